@@ -17,7 +17,7 @@ import (
 // happening is a change of a cluster, which both twins get.
 type happening struct {
 	text string
-	do   func(*logCluster)
+	do   func(*twinCluster)
 }
 
 // subjects are what a happening is about, drawn at random.
@@ -28,26 +28,26 @@ type subjects struct {
 	target []int32
 }
 
-func (s subjects) ofBroker(text string, do func(*logCluster, int32)) happening {
-	return happening{fmt.Sprintf(text, s.broker), func(c *logCluster) { do(c, s.broker) }}
+func (s subjects) ofBroker(text string, do func(*twinCluster, int32)) happening {
+	return happening{fmt.Sprintf(text, s.broker), func(c *twinCluster) { do(c, s.broker) }}
 }
 
 func (s subjects) oneOf(choices ...happening) happening { return pick(s.random, choices...) }
 
 func asks(text string, request model.Request) happening {
-	return happening{"a client asks for " + text, func(c *logCluster) { c.ask(request) }}
+	return happening{"a client asks for " + text, func(c *twinCluster) { c.sendAdminRequest(request) }}
 }
 
 func writes(path string, data []byte) happening {
-	return happening{fmt.Sprintf("%s is created with %s", path, data), func(c *logCluster) { c.createZnode(path, data) }}
+	return happening{fmt.Sprintf("%s is created with %s", path, data), func(c *twinCluster) { c.createZnode(path, data) }}
 }
 
 func creates(topic string, replicas []int32) happening {
-	return happening{fmt.Sprint(topic, " is created if it is missing, on ", replicas), func(c *logCluster) { c.createTopic(topic, replicas) }}
+	return happening{fmt.Sprint(topic, " is created if it is missing, on ", replicas), func(c *twinCluster) { c.createTopic(topic, replicas) }}
 }
 
 func deletes(path string) happening {
-	return happening{path + " is deleted", func(c *logCluster) { c.store.Apply(0, server.Delete(path, server.AnyVersion)) }}
+	return happening{path + " is deleted", func(c *twinCluster) { c.store.Apply(0, server.Delete(path, server.AnyVersion)) }}
 }
 
 func reassignmentRequest(to model.ReassignmentTarget) model.Request {
@@ -60,36 +60,36 @@ func deletion(topic string) model.Request {
 
 func (s subjects) setUnclean(value string) happening {
 	topic := pick(s.random, s.tp.Topic, s.tp.Topic, "")
-	return happening{fmt.Sprintf("unclean election of %q is set to %q", topic, value), func(c *logCluster) { c.setUnclean(topic, value) }}
+	return happening{fmt.Sprintf("unclean election of %q is set to %q", topic, value), func(c *twinCluster) { c.setUnclean(topic, value) }}
 }
 
 var (
-	replication = happening{"the followers fetch, and the leaders change their ISRs", (*logCluster).replicate}
-	production  = happening{"a record is written", (*logCluster).produce}
+	replication = happening{"the followers fetch, and the leaders change their ISRs", (*twinCluster).replicate}
+	production  = happening{"a record is written", (*twinCluster).produce}
 )
 
 // actions are by the verbs of script.Actions.
 var actions = map[string]func(subjects) happening{
 	"kill": func(s subjects) happening {
-		return s.oneOf(s.ofBroker("broker %d is killed", (*logCluster).kill), s.ofBroker("broker %d loses power", (*logCluster).cutPower))
+		return s.oneOf(s.ofBroker("broker %d is killed", (*twinCluster).kill), s.ofBroker("broker %d loses power", (*twinCluster).cutPower))
 	},
-	"start": func(s subjects) happening { return s.ofBroker("broker %d starts", (*logCluster).start) },
-	"shut":  func(s subjects) happening { return s.ofBroker("broker %d shuts down", (*logCluster).shutDown) },
+	"start": func(s subjects) happening { return s.ofBroker("broker %d starts", (*twinCluster).start) },
+	"shut":  func(s subjects) happening { return s.ofBroker("broker %d shuts down", (*twinCluster).shutDown) },
 	"restart": func(s subjects) happening {
-		return s.ofBroker("broker %d loses power and starts", func(c *logCluster, id int32) {
+		return s.ofBroker("broker %d loses power and starts", func(c *twinCluster, id int32) {
 			c.cutPower(id)
 			c.start(id)
 		})
 	},
 	"expire": func(s subjects) happening {
-		return s.ofBroker("broker %d gets a new session", (*logCluster).renewSession)
+		return s.ofBroker("broker %d gets a new session", (*twinCluster).renewSession)
 	},
-	"fail": func(s subjects) happening { return s.ofBroker("the disk of broker %d fails", (*logCluster).failDisk) },
+	"fail": func(s subjects) happening { return s.ofBroker("the disk of broker %d fails", (*twinCluster).failDisk) },
 	"repair": func(s subjects) happening {
-		return s.ofBroker("the disk of broker %d is repaired", func(c *logCluster, id int32) { c.brokers[id].repaired = true })
+		return s.ofBroker("the disk of broker %d is repaired", func(c *twinCluster, id int32) { c.brokers[id].diskRepaired = true })
 	},
 	"cut":  cutOff,
-	"heal": func(s subjects) happening { return s.ofBroker("broker %d is healed", (*logCluster).heal) },
+	"heal": func(s subjects) happening { return s.ofBroker("broker %d is healed", (*twinCluster).heal) },
 	"make": func(s subjects) happening { return drawFrom(s, model.Behaviors, behaviors) },
 
 	"produce": func(subjects) happening { return production },
@@ -97,7 +97,7 @@ var actions = map[string]func(subjects) happening{
 		return creates(pick(s.random, "d", s.tp.Topic), s.target)
 	},
 	"grow": func(s subjects) happening {
-		return happening{fmt.Sprint(s.tp.Topic, " gets a partition on ", s.target), func(c *logCluster) { c.addPartition(s.tp.Topic, s.target) }}
+		return happening{fmt.Sprint(s.tp.Topic, " gets a partition on ", s.target), func(c *twinCluster) { c.addPartition(s.tp.Topic, s.target) }}
 	},
 	"delete": func(s subjects) happening {
 		return s.oneOf(asks("the deletion of "+s.tp.Topic, deletion(s.tp.Topic)), deletes(model.DeleteTopicPath(s.tp.Topic)),
@@ -117,7 +117,7 @@ var actions = map[string]func(subjects) happening{
 		move := model.PartitionReassignment{TopicPartition: s.tp, Replicas: s.target}
 		h := s.oneOf(writes(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{move})),
 			writes(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{s.tp})))
-		return happening{h.text, func(c *logCluster) {
+		return happening{h.text, func(c *twinCluster) {
 			if c.state(s.tp) != nil { // as in Kafka, no controller would start with a request for a partition that never had a leader
 				h.do(c)
 			}
@@ -134,12 +134,12 @@ var actionsLeftOut = map[string]string{
 }
 
 func cutOff(s subjects) happening {
-	return s.ofBroker("broker %d does not hear the controller", func(c *logCluster, id int32) { c.brokers[id].cutOff = true })
+	return s.ofBroker("broker %d does not hear the controller", func(c *twinCluster, id int32) { c.brokers[id].unreachable = true })
 }
 
 func lagging(s subjects) happening {
-	return s.ofBroker("broker %d stops fetching, and leaves the ISRs", func(c *logCluster, id int32) {
-		c.brokers[id].lags = true
+	return s.ofBroker("broker %d stops fetching, and leaves the ISRs", func(c *twinCluster, id int32) {
+		c.brokers[id].lagging = true
 		c.replicate()
 		c.produce()
 	})
@@ -184,7 +184,7 @@ func allFaults() (kinds []model.EffectKind) {
 }
 
 func failsWrite(code model.Code) happening {
-	return happening{fmt.Sprint("the next write of a state gets ", code), func(c *logCluster) {
+	return happening{fmt.Sprint("the next write of a state gets ", code), func(c *twinCluster) {
 		c.world.Fault = func(call *model.Call) *model.Result {
 			if !call.Writes() || call.Ops[0].Kind != model.OpSet || model.ParsePath(call.Ops[0].Path).Kind != model.PartitionStateZnode {
 				return nil

@@ -9,68 +9,68 @@ import (
 	"kstate/model"
 )
 
-// logBroker is a broker of a logCluster. A record is a number.
-type logBroker struct {
-	session int64 // 0 while it is down
-	epoch   int64
-	logs    map[model.TopicPartition][]int
-	running map[model.TopicPartition]*runningReplica
+// twinBroker is a broker of a logCluster. A record is a number.
+type twinBroker struct {
+	zkSession int64 // 0 while it is down
+	epoch     int64
+	logs      map[model.TopicPartition][]int
+	replicas  map[model.TopicPartition]*activeReplica
 
-	hasGone    bool // its registration has ended, and a held controller may not know that
-	lostTail   bool // it has lost records then
-	lags       bool
-	stopping   bool
-	diskFailed bool
-	repaired   bool // its disk works again after a restart
-	cutOff     bool // from the controller
-	backlog    []model.ControlRequest
+	lostSession  bool // its registration has ended, and a held controller may not know that
+	lostRecords  bool // it has lost records then
+	lagging      bool
+	stopping     bool
+	diskFailed   bool
+	diskRepaired bool // its disk works again after a restart
+	unreachable  bool // from the controller
+	backlog      []model.ControlRequest
 }
 
-// runningReplica is what a broker knows of a partition.
-type runningReplica struct {
+// activeReplica is what a broker knows of a partition.
+type activeReplica struct {
 	model.LeaderAndIsr
-	replicas []int32
-	proposed []int32 // the ISR that the leader has asked the controller for; nil if none
+	assignment  []int32
+	proposedISR []int32 // the ISR that the leader has asked the controller for; nil if none
 }
 
-func (c *logCluster) isUp(id int32) bool  { return c.brokers[id].session != 0 }
-func (c *logCluster) works(id int32) bool { return c.isUp(id) && !c.brokers[id].diskFailed }
+func (c *twinCluster) isUp(id int32) bool      { return c.brokers[id].zkSession != 0 }
+func (c *twinCluster) isHealthy(id int32) bool { return c.isUp(id) && !c.brokers[id].diskFailed }
 
-func (c *logCluster) start(id int32) {
+func (c *twinCluster) start(id int32) {
 	b := &c.brokers[id]
 	if c.isUp(id) {
 		return
 	}
-	b.running = map[model.TopicPartition]*runningReplica{}
-	b.diskFailed = b.diskFailed && !b.repaired
+	b.replicas = map[model.TopicPartition]*activeReplica{}
+	b.diskFailed = b.diskFailed && !b.diskRepaired
 	c.register(id)
 }
 
-func (c *logCluster) register(id int32) {
+func (c *twinCluster) register(id int32) {
 	b := &c.brokers[id]
-	b.session, _ = c.store.CreateSession(time.Hour)
+	b.zkSession, _ = c.store.CreateSession(time.Hour)
 	broker := &model.Broker{ID: id, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + id}}}
-	c.store.Multi(b.session, []server.Op{server.Create(model.BrokerIDPath(id), model.EncodeBroker(broker, 5, -1, 1), server.Ephemeral)})
+	c.store.Multi(b.zkSession, []server.Op{server.Create(model.BrokerIDPath(id), model.EncodeBroker(broker, 5, -1, 1), server.Ephemeral)})
 	b.epoch = c.znode(model.BrokerIDPath(id)).Stat.Czxid
 }
 
-func (c *logCluster) kill(id int32) {
+func (c *twinCluster) kill(id int32) {
 	b := &c.brokers[id]
 	if !c.isUp(id) {
 		return
 	}
-	c.store.Expire(b.session)
-	b.session = 0
-	b.running = nil
+	c.store.Expire(b.zkSession)
+	b.zkSession = 0
+	b.replicas = nil
 	b.stopping = false
 	b.backlog = nil
-	b.hasGone = true
-	c.hangUp(id)
+	b.lostSession = true
+	c.forgetCallsFrom(id)
 }
 
 // cutPower kills a broker, which loses the newer half of its logs. It keeps those of which it is the last replica in
 // sync: no controller can save their records (KIP-966).
-func (c *logCluster) cutPower(id int32) {
+func (c *twinCluster) cutPower(id int32) {
 	b := &c.brokers[id]
 	if !c.isUp(id) {
 		return
@@ -78,68 +78,68 @@ func (c *logCluster) cutPower(id int32) {
 	for tp, log := range b.logs {
 		if c.hasOtherReplicaInSync(tp, id) {
 			b.logs[tp] = slices.Clone(log[:len(log)/2])
-			b.lostTail = true
+			b.lostRecords = true
 		}
 	}
 	c.kill(id)
 }
 
-func (c *logCluster) hasOtherReplicaInSync(tp model.TopicPartition, id int32) bool {
+func (c *twinCluster) hasOtherReplicaInSync(tp model.TopicPartition, id int32) bool {
 	s := c.state(tp)
 	if s == nil {
 		return false
 	}
 	isr := s.ISR
-	if r := c.brokers[id].running[tp]; r != nil && r.Leader == id && c.isMarked(tp.Topic) {
+	if r := c.brokers[id].replicas[tp]; r != nil && r.Leader == id && c.isMarkedForDeletion(tp.Topic) {
 		isr = r.ISR // a deletion shrinks the one in ZooKeeper
 	}
 	return slices.ContainsFunc(isr, func(other int32) bool {
-		isTrusted := !c.brokers[other].hasGone || c.deathEndsPause // --dead-man accepts the risk of a second failure
-		return other != id && c.works(other) && isTrusted && len(c.missingOn(other, tp)) == 0
+		isTrusted := !c.brokers[other].lostSession || c.deathEndsPause // --dead-man accepts the risk of a second failure
+		return other != id && c.isHealthy(other) && isTrusted && len(c.missingOn(other, tp)) == 0
 	})
 }
 
 // renewSession ends the registration of a broker that keeps running, and registers it again.
-func (c *logCluster) renewSession(id int32) {
+func (c *twinCluster) renewSession(id int32) {
 	if c.isUp(id) {
-		c.store.Expire(c.brokers[id].session)
-		c.brokers[id].hasGone = true
+		c.store.Expire(c.brokers[id].zkSession)
+		c.brokers[id].lostSession = true
 		c.register(id)
 	}
 }
 
-func (c *logCluster) failDisk(id int32) {
+func (c *twinCluster) failDisk(id int32) {
 	b := &c.brokers[id]
-	if !c.works(id) {
+	if !c.isHealthy(id) {
 		return
 	}
 	b.diskFailed = true
-	b.repaired = false
-	clear(b.running)
+	b.diskRepaired = false
+	clear(b.replicas)
 	c.store.Apply(0, server.Create(model.LogDirEventPath(""), model.EncodeLogDirEvent(id), server.Sequential))
 }
 
 // heal lets a broker replicate again, and delivers the controller's requests that have waited.
-func (c *logCluster) heal(id int32) {
+func (c *twinCluster) heal(id int32) {
 	b := &c.brokers[id]
 	backlog := b.backlog
-	b.lags = false
-	b.cutOff = false
+	b.lagging = false
+	b.unreachable = false
 	b.backlog = nil
 	for _, request := range backlog {
-		if response, answered := c.respond(id, request); answered {
+		if response, answered := c.handleControlRequest(id, request); answered {
 			c.world.Push(&model.Responded{Broker: id, Request: request, Response: response})
 		}
 	}
 }
 
-// respond ignores what is meant for a broker that is down, or for an earlier life of one.
-func (c *logCluster) respond(id int32, request model.ControlRequest) (model.ControlResponse, bool) {
+// handleControlRequest ignores what is meant for a broker that is down, or for an earlier life of one.
+func (c *twinCluster) handleControlRequest(id int32, request model.ControlRequest) (model.ControlResponse, bool) {
 	b := &c.brokers[id]
 	if !c.isUp(id) {
 		return model.ControlResponse{}, false
 	}
-	if b.cutOff {
+	if b.unreachable {
 		b.backlog = append(b.backlog, request)
 		return model.ControlResponse{}, false
 	}
@@ -156,17 +156,17 @@ func (c *logCluster) respond(id int32, request model.ControlRequest) (model.Cont
 			return model.ControlResponse{}, false
 		}
 		for _, e := range r.Entries {
-			if known := b.running[e.TopicPartition]; known == nil || e.Leadership.LeaderEpoch > known.LeaderEpoch {
-				b.running[e.TopicPartition] = &runningReplica{LeaderAndIsr: e.Leadership.LeaderAndIsr, replicas: e.Assignment.Replicas}
+			if known := b.replicas[e.TopicPartition]; known == nil || e.Leadership.LeaderEpoch > known.LeaderEpoch {
+				b.replicas[e.TopicPartition] = &activeReplica{LeaderAndIsr: e.Leadership.LeaderAndIsr, assignment: e.Assignment.Replicas}
 			}
-			c.truncate(e.TopicPartition)
+			c.truncateFollowers(e.TopicPartition)
 		}
 	case *model.StopReplicaRequest:
 		if r.BrokerEpoch != b.epoch {
 			return model.ControlResponse{}, false
 		}
 		for _, e := range r.Entries {
-			delete(b.running, e.TopicPartition)
+			delete(b.replicas, e.TopicPartition)
 			if e.Delete {
 				delete(b.logs, e.TopicPartition)
 			}
@@ -175,36 +175,36 @@ func (c *logCluster) respond(id int32, request model.ControlRequest) (model.Cont
 	return response, true
 }
 
-// leads reports whether a broker believes that it leads a partition.
-func (c *logCluster) leads(id int32, tp model.TopicPartition) bool {
-	return id != model.NoLeader && c.brokers[id].running[tp] != nil && c.brokers[id].running[tp].Leader == id
+// actsAsLeader reports whether a broker believes that it leads a partition.
+func (c *twinCluster) actsAsLeader(id int32, tp model.TopicPartition) bool {
+	return id != model.NoLeader && c.brokers[id].replicas[tp] != nil && c.brokers[id].replicas[tp].Leader == id
 }
 
 // fetches reports whether a broker is a leader itself, or fetches from it in the same leader epoch.
-func (c *logCluster) fetches(id, leader int32, tp model.TopicPartition) bool {
-	r := c.brokers[id].running[tp]
-	if r == nil || !c.leads(leader, tp) {
+func (c *twinCluster) fetches(id, leader int32, tp model.TopicPartition) bool {
+	r := c.brokers[id].replicas[tp]
+	if r == nil || !c.actsAsLeader(leader, tp) {
 		return false
 	}
-	return id == leader || (r.LeaderEpoch == c.brokers[leader].running[tp].LeaderEpoch && !c.brokers[id].lags)
+	return id == leader || (r.LeaderEpoch == c.brokers[leader].replicas[tp].LeaderEpoch && !c.brokers[id].lagging)
 }
 
 // eachLeader calls do for each replica that believes that it leads.
-func (c *logCluster) eachLeader(do func(tp model.TopicPartition, leader int32, r *runningReplica)) {
+func (c *twinCluster) eachLeader(do func(tp model.TopicPartition, leader int32, r *activeReplica)) {
 	for _, tp := range c.partitions {
 		for id := range int32(twinBrokers) {
-			if c.leads(id, tp) {
-				do(tp, id, c.brokers[id].running[tp])
+			if c.actsAsLeader(id, tp) {
+				do(tp, id, c.brokers[id].replicas[tp])
 			}
 		}
 	}
 }
 
-// truncate makes the followers of a partition drop the records that their leader lacks.
-func (c *logCluster) truncate(tp model.TopicPartition) {
+// truncateFollowers makes the followers of a partition drop the records that their leader lacks.
+func (c *twinCluster) truncateFollowers(tp model.TopicPartition) {
 	for id := range int32(twinBrokers) {
 		b := &c.brokers[id]
-		if r := b.running[tp]; r != nil && c.fetches(id, r.Leader, tp) {
+		if r := b.replicas[tp]; r != nil && c.fetches(id, r.Leader, tp) {
 			isUnknown := func(record int) bool { return !slices.Contains(c.brokers[r.Leader].logs[tp], record) }
 			b.logs[tp] = slices.DeleteFunc(slices.Clone(b.logs[tp]), isUnknown)
 		}
@@ -212,10 +212,10 @@ func (c *logCluster) truncate(tp model.TopicPartition) {
 }
 
 // produce writes a record with acks=all to each partition whose ISR can take it.
-func (c *logCluster) produce() {
+func (c *twinCluster) produce() {
 	c.lastRecord++
-	c.eachLeader(func(tp model.TopicPartition, leader int32, r *runningReplica) {
-		isr := slices.Concat(r.ISR, model.Without(r.proposed, r.ISR))
+	c.eachLeader(func(tp model.TopicPartition, leader int32, r *activeReplica) {
+		isr := slices.Concat(r.ISR, model.Without(r.proposedISR, r.ISR))
 		if slices.ContainsFunc(isr, func(id int32) bool { return !c.fetches(id, leader, tp) }) {
 			return
 		}
@@ -227,17 +227,17 @@ func (c *logCluster) produce() {
 }
 
 // replicate lets the followers copy their leaders' logs. Each leader then changes its ISR to those that fetch.
-func (c *logCluster) replicate() {
-	c.eachLeader(func(tp model.TopicPartition, leader int32, r *runningReplica) {
+func (c *twinCluster) replicate() {
+	c.eachLeader(func(tp model.TopicPartition, leader int32, r *activeReplica) {
 		var isr []int32
-		for _, id := range slices.Concat(r.ISR, model.Without(r.replicas, r.ISR)) {
+		for _, id := range slices.Concat(r.ISR, model.Without(r.assignment, r.ISR)) {
 			if c.fetches(id, leader, tp) {
 				c.brokers[id].logs[tp] = c.brokers[leader].logs[tp]
 				isr = append(isr, id)
 			}
 		}
 		switch {
-		case r.proposed != nil || slices.Equal(isr, r.ISR):
+		case r.proposedISR != nil || slices.Equal(isr, r.ISR):
 		case c.protocol.AlterPartition():
 			c.proposeISR(tp, r, isr)
 		default:
@@ -247,7 +247,7 @@ func (c *logCluster) replicate() {
 }
 
 // writeISR is what a leader does before inter-broker protocol 2.7.
-func (c *logCluster) writeISR(tp model.TopicPartition, r *runningReplica, isr []int32) {
+func (c *twinCluster) writeISR(tp model.TopicPartition, r *activeReplica, isr []int32) {
 	next := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: r.LeaderAndIsr, ControllerEpoch: 1}
 	next.ISR = isr
 	written, _ := c.store.Apply(0, server.Set(model.TopicPartitionStatePath(tp), model.EncodePartitionState(next), r.PartitionEpoch))
@@ -259,34 +259,34 @@ func (c *logCluster) writeISR(tp model.TopicPartition, r *runningReplica, isr []
 	c.store.Apply(0, server.Create(model.IsrChangePath(""), model.EncodeIsrChange([]model.TopicPartition{tp}), server.Sequential))
 }
 
-func (c *logCluster) proposeISR(tp model.TopicPartition, r *runningReplica, isr []int32) {
-	r.proposed = isr
+func (c *twinCluster) proposeISR(tp model.TopicPartition, r *activeReplica, isr []int32) {
+	r.proposedISR = isr
 	entry := model.AlterPartitionEntry{TopicPartition: tp, ISR: isr, LeaderEpoch: r.LeaderEpoch, PartitionEpoch: r.PartitionEpoch}
 	request := &model.AlterPartition{BrokerID: r.Leader, BrokerEpoch: c.brokers[r.Leader].epoch, Partitions: []model.AlterPartitionEntry{entry}}
-	c.send(&clientCall{from: r.Leader, request: request, done: func(response model.Response) {
+	c.send(&clientCall{from: r.Leader, request: request, onResponse: func(response model.Response) {
 		answer := response.(*model.AlterPartitionResponse)
 		if answer.Error != model.ErrNone {
-			r.proposed = nil
+			r.proposedISR = nil
 			return
 		}
 		switch p := answer.Partitions[0]; p.Error {
 		case model.ErrNone:
 			r.LeaderAndIsr = p.Leadership.LeaderAndIsr
-			r.proposed = nil
+			r.proposedISR = nil
 		case model.ErrIneligibleReplica, model.ErrOperationNotAttempted:
-			r.proposed = nil
+			r.proposedISR = nil
 		} // after any other error, the leader waits for a LeaderAndIsr request
 	}})
 }
 
 // shutDown asks the controller, and stops the broker once it leads nothing that can move.
-func (c *logCluster) shutDown(id int32) {
+func (c *twinCluster) shutDown(id int32) {
 	if !c.isUp(id) {
 		return
 	}
 	c.brokers[id].stopping = true
 	request := &model.ControlledShutdown{BrokerID: id, BrokerEpoch: c.brokers[id].epoch}
-	c.send(&clientCall{from: id, request: request, done: func(response model.Response) {
+	c.send(&clientCall{from: id, request: request, onResponse: func(response model.Response) {
 		answer := response.(*model.ControlledShutdownResponse)
 		if answer.Error == model.ErrNone && len(answer.Remaining) == 0 {
 			c.kill(id)

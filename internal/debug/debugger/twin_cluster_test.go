@@ -17,40 +17,40 @@ import (
 
 const twinBrokers = 4
 
-// logCluster is a cluster in memory whose brokers keep records. Its methods must be called within apply.
-type logCluster struct {
+// twinCluster is a cluster in memory whose brokers keep records. Its methods must be called within apply.
+type twinCluster struct {
 	*fakeCluster
 	consents
 	deathEndsPause bool
 	protocol       model.InterBrokerProtocol
 	successor      *engine.Engine // nil while the session is the controller
 	partitions     []model.TopicPartition
-	brokers        [twinBrokers]logBroker
+	brokers        [twinBrokers]twinBroker
 	acked          map[model.TopicPartition][]int
 	lastRecord     int
 
-	calls    map[uint64]*clientCall // that wait for an answer, by request id
-	requests uint64
+	pendingCalls  map[uint64]*clientCall // that wait for an answer, by request id
+	lastRequestID uint64
 
-	uncleanByDefault   bool
-	wasAskedForUnclean bool
-	uncleanEnabled     bool // somebody has switched it on
-	uncleanChoices     map[model.TopicPartition]model.Strategy
-	uncleanElections   map[model.TopicPartition]model.Strategy // the choices that were written
-	mistakes           []string                                // writes that no controller would make on the cluster as it is
+	uncleanByDefault bool
+	uncleanRequested bool
+	uncleanEnabled   bool // somebody has switched it on
+	uncleanChoices   map[model.TopicPartition]model.Strategy
+	uncleanElections map[model.TopicPartition]model.Strategy // the choices that were written
+	violations       []string                                // writes that no controller would make on the cluster as it is
 }
 
-func newLogCluster(random *rand.Rand) *logCluster {
-	c := &logCluster{
+func newTwinCluster(random *rand.Rand) *twinCluster {
+	c := &twinCluster{
 		fakeCluster:      &fakeCluster{store: server.NewStore(server.Options{FirstZxid: 1})},
 		protocol:         pick(random, model.IBP_2_4_IV1, model.IBP_3_9_IV0),
 		consents:         consents{stepped: map[string]int64{}, erased: map[string]int64{}, damage: map[string]erasures{}},
 		acked:            map[model.TopicPartition][]int{},
-		calls:            map[uint64]*clientCall{},
+		pendingCalls:     map[uint64]*clientCall{},
 		uncleanChoices:   map[model.TopicPartition]model.Strategy{},
 		uncleanElections: map[model.TopicPartition]model.Strategy{},
 	}
-	c.world = world.New(world.Options{Store: c.store, Respond: c.respond})
+	c.world = world.New(world.Options{Store: c.store, Respond: c.handleControlRequest})
 	for _, path := range model.PersistentPaths() {
 		c.createZnode(path, nil)
 	}
@@ -59,9 +59,9 @@ func newLogCluster(random *rand.Rand) *logCluster {
 		c.start(id)
 	}
 	for _, topic := range []string{"a", "b", "c"} {
-		c.createTopic(topic, someBrokers(random), someBrokers(random))
+		c.createTopic(topic, randomReplicas(random), randomReplicas(random))
 		if random.IntN(3) == 0 {
-			c.write(model.TopicConfigPath(topic), model.EncodeConfig(engine.WithUnclean(nil, "true")))
+			c.setZnode(model.TopicConfigPath(topic), model.EncodeConfig(engine.WithUnclean(nil, "true")))
 		}
 	}
 	return c
@@ -69,14 +69,14 @@ func newLogCluster(random *rand.Rand) *logCluster {
 
 func pick[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
 
-func someBrokers(random *rand.Rand) (ids []int32) {
+func randomReplicas(random *rand.Rand) (ids []int32) {
 	for _, id := range random.Perm(twinBrokers)[:1+random.IntN(3)] {
 		ids = append(ids, int32(id))
 	}
 	return ids
 }
 
-func (c *logCluster) newEngine(id int32) *engine.Engine {
+func (c *twinCluster) newEngine(id int32) *engine.Engine {
 	cfg := engine.DefaultConfig(id)
 	cfg.AutoRebalance = false
 	cfg.IBP = c.protocol
@@ -86,13 +86,13 @@ func (c *logCluster) newEngine(id int32) *engine.Engine {
 	return engine.New(cfg)
 }
 
-// apply changes the cluster. A successor then does all that there is to do; a session does so on its own goroutine.
-func (c *logCluster) apply(change func()) {
+// update changes the cluster. A successor then does all that there is to do; a session does so on its own goroutine.
+func (c *twinCluster) update(change func()) {
 	c.change(func() {
 		change()
 		for c.successor != nil {
 			if call, ok := c.successor.At().(*model.Call); ok {
-				c.judgeWrites(call)
+				c.checkStateWrites(call)
 			}
 			step, _ := c.world.TakeStep(c.successor)
 			if step == nil {
@@ -104,11 +104,11 @@ func (c *logCluster) apply(change func()) {
 }
 
 // Perform implements debugger.Environment.
-func (c *logCluster) Perform(step model.Step) model.Result {
+func (c *twinCluster) Perform(step model.Step) model.Result {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if call, ok := step.(*model.Call); ok {
-		c.judgeWrites(call)
+		c.checkStateWrites(call)
 	}
 	result := c.world.Perform(step)
 	c.observe(step)
@@ -117,20 +117,20 @@ func (c *logCluster) Perform(step model.Step) model.Result {
 }
 
 // observe looks at a step that a controller has taken.
-func (c *logCluster) observe(step model.Step) {
+func (c *twinCluster) observe(step model.Step) {
 	switch step := step.(type) {
 	case *model.Reply:
 		c.receive(step)
 	case *model.Send:
 		switch request := step.Request.(type) {
 		case *model.StopReplicaRequest:
-			c.judgeErasure(request)
+			c.checkLogErasure(request)
 		case *model.UpdateMetadataRequest:
-			c.noteErasedOffsets(request)
+			c.trackOffsetErasure(request)
 		}
 	case *model.Call:
 		if step.Ops[0].Path == model.DeleteTopicsPath {
-			c.noteMarkersRead()
+			c.forgetCancelledDeletions()
 		}
 	case *model.Elect:
 		if step.Verdict.Unclean {
@@ -139,32 +139,32 @@ func (c *logCluster) observe(step model.Step) {
 	}
 }
 
-// replaceController ends the session of the last controller, and elects a new one at once.
-func (c *logCluster) replaceController() {
+// electSuccessor ends the session of the last controller, and elects a new one at once.
+func (c *twinCluster) electSuccessor() {
 	c.world.Expire()
-	c.world = world.New(world.Options{Store: c.store, Respond: c.respond})
+	c.world = world.New(world.Options{Store: c.store, Respond: c.handleControlRequest})
 	c.successor = c.newEngine(1001)
 	c.world.Push(&model.Started{Session: c.world.Session})
-	c.reconnectClients()
+	c.resendPendingCalls()
 }
 
-func (c *logCluster) write(path string, data []byte) {
+func (c *twinCluster) setZnode(path string, data []byte) {
 	c.createZnode(path, data)
 	c.store.Apply(0, server.Set(path, data, server.AnyVersion))
 }
 
-func (c *logCluster) znode(path string) model.Znode {
+func (c *twinCluster) znode(path string) model.Znode {
 	data, stat, code := c.store.Get(path)
 	return model.Znode{Path: path, Data: data, Stat: stat.Stat, Missing: code == server.NoNode}
 }
 
-func (c *logCluster) exists(topic string) bool { return !c.znode(model.TopicPath(topic)).Missing }
-func (c *logCluster) isMarked(topic string) bool {
+func (c *twinCluster) topicExists(topic string) bool { return !c.znode(model.TopicPath(topic)).Missing }
+func (c *twinCluster) isMarkedForDeletion(topic string) bool {
 	return !c.znode(model.DeleteTopicPath(topic)).Missing
 }
 
-func (c *logCluster) createTopic(topic string, assignments ...[]int32) {
-	if c.exists(topic) {
+func (c *twinCluster) createTopic(topic string, assignments ...[]int32) {
+	if c.topicExists(topic) {
 		return
 	}
 	c.partitions = slices.DeleteFunc(c.partitions, func(tp model.TopicPartition) bool { return tp.Topic == topic })
@@ -176,13 +176,13 @@ func (c *logCluster) createTopic(topic string, assignments ...[]int32) {
 	c.createZnode(model.TopicPath(topic), model.EncodeTopic(c.withPartitions(topic, a, assignments...)))
 }
 
-func (c *logCluster) addPartition(topic string, replicas []int32) {
-	if c.exists(topic) && !c.isMarked(topic) {
-		c.write(model.TopicPath(topic), model.EncodeTopic(c.withPartitions(topic, c.topic(topic), replicas)))
+func (c *twinCluster) addPartition(topic string, replicas []int32) {
+	if c.topicExists(topic) && !c.isMarkedForDeletion(topic) {
+		c.setZnode(model.TopicPath(topic), model.EncodeTopic(c.withPartitions(topic, c.topic(topic), replicas)))
 	}
 }
 
-func (c *logCluster) withPartitions(topic string, a model.TopicAssignment, assignments ...[]int32) model.TopicAssignment {
+func (c *twinCluster) withPartitions(topic string, a model.TopicAssignment, assignments ...[]int32) model.TopicAssignment {
 	for _, replicas := range assignments {
 		n := int32(len(a.Partitions))
 		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}})
@@ -191,20 +191,20 @@ func (c *logCluster) withPartitions(topic string, a model.TopicAssignment, assig
 	return a
 }
 
-func (c *logCluster) topic(name string) model.TopicAssignment {
+func (c *twinCluster) topic(name string) model.TopicAssignment {
 	z := c.znode(model.TopicPath(name))
 	a, _, _ := model.DecodeTopic(z.Path, z.Data)
 	return a
 }
 
-func (c *logCluster) assignment(tp model.TopicPartition) model.ReplicaAssignment {
+func (c *twinCluster) assignment(tp model.TopicPartition) model.ReplicaAssignment {
 	topic := c.topic(tp.Topic)
 	a, _ := topic.Assignment(tp.Partition)
 	return a
 }
 
 // state is nil if the partition has none in ZooKeeper.
-func (c *logCluster) state(tp model.TopicPartition) *model.LeaderAndIsr {
+func (c *twinCluster) state(tp model.TopicPartition) *model.LeaderAndIsr {
 	z := c.znode(model.TopicPartitionStatePath(tp))
 	if z.Missing {
 		return nil
@@ -215,16 +215,16 @@ func (c *logCluster) state(tp model.TopicPartition) *model.LeaderAndIsr {
 }
 
 // setUnclean changes the setting of a topic, or with "" the default. An empty value removes that of a topic.
-func (c *logCluster) setUnclean(topic, value string) {
+func (c *twinCluster) setUnclean(topic, value string) {
 	switch {
 	case topic == "":
 		c.uncleanByDefault = value == "true"
-	case !c.exists(topic):
+	case !c.topicExists(topic):
 		return
 	case value == "":
-		c.write(model.TopicConfigPath(topic), model.EncodeConfig(nil))
+		c.setZnode(model.TopicConfigPath(topic), model.EncodeConfig(nil))
 	default:
-		c.write(model.TopicConfigPath(topic), model.EncodeConfig(engine.WithUnclean(nil, value)))
+		c.setZnode(model.TopicConfigPath(topic), model.EncodeConfig(engine.WithUnclean(nil, value)))
 	}
 	if c.allowsUnclean(topic) {
 		c.uncleanEnabled = true
@@ -234,15 +234,15 @@ func (c *logCluster) setUnclean(topic, value string) {
 	}
 }
 
-func (c *logCluster) allowsUnclean(topic string) bool {
+func (c *twinCluster) allowsUnclean(topic string) bool {
 	defaults := engine.WithUnclean(nil, fmt.Sprint(c.uncleanByDefault))
 	allowed, _ := engine.UncleanAllowed(defaults, c.znode(model.TopicConfigPath(topic)))
 	return allowed
 }
 
-// judgeWrites looks for mistakes in the states that a controller is about to write. A twin cannot show them all: its
+// checkStateWrites looks for mistakes in the states that a controller is about to write. A twin cannot show them all: its
 // controller has acted before the cluster changed.
-func (c *logCluster) judgeWrites(call *model.Call) {
+func (c *twinCluster) checkStateWrites(call *model.Call) {
 	for _, op := range call.Ops {
 		ref := model.ParsePath(op.Path)
 		if op.Kind != model.OpSet || ref.Kind != model.PartitionStateZnode {
@@ -263,10 +263,10 @@ func (c *logCluster) judgeWrites(call *model.Call) {
 	}
 }
 
-func (c *logCluster) judgeUncleanElection(tp model.TopicPartition, isr []int32) {
+func (c *twinCluster) judgeUncleanElection(tp model.TopicPartition, isr []int32) {
 	strategy := c.uncleanChoices[tp]
 	c.uncleanElections[tp] = strategy
-	mayLead := func(id int32) bool { return c.works(id) && !c.brokers[id].stopping }
+	mayLead := func(id int32) bool { return c.isHealthy(id) && !c.brokers[id].stopping }
 	if slices.ContainsFunc(isr, mayLead) {
 		c.mistakef("%s has an unclean election, although a broker of the ISR %v is up", tp, isr)
 	}
@@ -276,17 +276,17 @@ func (c *logCluster) judgeUncleanElection(tp model.TopicPartition, isr []int32) 
 }
 
 // judgeAdmissions passes over a broker that has gone. The controller has yet to take it out, and the twin judges that.
-func (c *logCluster) judgeAdmissions(tp model.TopicPartition, added, isr []int32) {
+func (c *twinCluster) judgeAdmissions(tp model.TopicPartition, added, isr []int32) {
 	for _, id := range added {
 		lacksMore := func(other int32) bool { return len(c.missingOn(id, tp)) > len(c.missingOn(other, tp)) }
-		if !c.brokers[id].hasGone && slices.ContainsFunc(isr, lacksMore) {
+		if !c.brokers[id].lostSession && slices.ContainsFunc(isr, lacksMore) {
 			c.mistakef("broker %d enters the ISR of %s, although it lacks records", id, tp)
 		}
 	}
 }
 
-func (c *logCluster) mistakef(format string, args ...any) {
-	c.mistakes = slices.Compact(append(c.mistakes, fmt.Sprintf(format, args...)))
+func (c *twinCluster) mistakef(format string, args ...any) {
+	c.violations = slices.Compact(append(c.violations, fmt.Sprintf(format, args...)))
 }
 
 // outcome is what has become of a partition once all brokers are back.
@@ -298,9 +298,9 @@ type outcome struct {
 	replicas []int32
 }
 
-func (c *logCluster) outcomeOf(tp model.TopicPartition) outcome {
-	o := outcome{exists: c.exists(tp.Topic), offline: true, unclean: c.uncleanElections[tp], replicas: c.assignment(tp).Target()}
-	if s := c.state(tp); s != nil && c.leads(s.Leader, tp) {
+func (c *twinCluster) outcomeOf(tp model.TopicPartition) outcome {
+	o := outcome{exists: c.topicExists(tp.Topic), offline: true, unclean: c.uncleanElections[tp], replicas: c.assignment(tp).Target()}
+	if s := c.state(tp); s != nil && c.actsAsLeader(s.Leader, tp) {
 		o.offline = false
 		o.lost = len(c.missingOn(s.Leader, tp))
 	}
@@ -308,7 +308,7 @@ func (c *logCluster) outcomeOf(tp model.TopicPartition) outcome {
 }
 
 // missingOn returns the acknowledged records that a replica lacks.
-func (c *logCluster) missingOn(id int32, tp model.TopicPartition) []int {
+func (c *twinCluster) missingOn(id int32, tp model.TopicPartition) []int {
 	isStored := func(record int) bool { return slices.Contains(c.brokers[id].logs[tp], record) }
 	return slices.DeleteFunc(slices.Clone(c.acked[tp]), isStored)
 }

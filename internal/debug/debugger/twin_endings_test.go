@@ -36,7 +36,7 @@ var endings = []ending{
 		w.steppedOn = true
 	}},
 	{"abandoning, while the session expires", func(w *twin) {
-		w.loseRole(happening{"the session expires at the next takeover", (*logCluster).expireAtTakeover})
+		w.loseRole(happening{"the session expires at the next takeover", (*twinCluster).expireAtTakeover})
 		w.command(model.DropStep{Abandon: true})
 	}},
 	{"slow motion", func(w *twin) {
@@ -52,12 +52,12 @@ var endings = []ending{
 	}},
 	{"a move of the controller", func(w *twin) { w.loseRole(deletes(model.ControllerPath)) }},
 	{"a rival", func(w *twin) {
-		w.loseRole(happening{"a rival takes over", func(c *logCluster) {
+		w.loseRole(happening{"a rival takes over", func(c *twinCluster) {
 			c.store.Apply(0, server.Set(model.ControllerPath, model.EncodeController(1, 1, 1, -1), server.AnyVersion))
 		}})
 	}},
 	{"an expired session", func(w *twin) {
-		w.loseRole(happening{"the session expires", func(c *logCluster) { c.world.Expire() }})
+		w.loseRole(happening{"the session expires", func(c *twinCluster) { c.world.Expire() }})
 	}},
 }
 
@@ -88,7 +88,7 @@ func (w *twin) refuse(r *model.HeldRequest) {
 	w.story = append(w.story, "refused: "+r.What)
 	w.refused = r
 	isRejected := rejectsMove(w.look().At)
-	w.apply(func() {
+	w.update(func() {
 		isOnlyRequest := !slices.ContainsFunc(w.happened, func(h happening) bool {
 			return strings.HasPrefix(h.text, "a client") || strings.HasPrefix(h.text, "/admin")
 		})
@@ -124,15 +124,15 @@ func kindOf(r model.Request) string {
 func (w *twin) quit() {
 	_ = w.front.Resign(w.t.Context()) // it fails only if the test has ended
 	w.front.stop()
-	w.apply(w.replaceController)
+	w.update(w.electSuccessor)
 }
 
 // loseRole excuses the partitions of brokers that have lost records: kstate can no longer take them out of the ISRs.
 func (w *twin) loseRole(by happening) {
-	w.apply(func() {
+	w.update(func() {
 		clear(w.stepped) // the next controller completes them
 		for _, tp := range w.partitions {
-			hasLostTail := func(id int32) bool { return w.brokers[id].hasGone && w.brokers[id].lostTail }
+			hasLostTail := func(id int32) bool { return w.brokers[id].lostSession && w.brokers[id].lostRecords }
 			if slices.ContainsFunc(w.assignment(tp).Replicas, hasLostTail) {
 				w.excused = append(w.excused, tp)
 			}
@@ -141,7 +141,7 @@ func (w *twin) loseRole(by happening) {
 	w.do(by)
 }
 
-func (c *logCluster) expireAtTakeover() {
+func (c *twinCluster) expireAtTakeover() {
 	c.world.Fault = func(call *model.Call) *model.Result {
 		if call.Purpose != "take_over" {
 			return nil

@@ -19,12 +19,12 @@ func (w *twin) blockDeletion() {
 // cancelBlockedDeletion does what "kstate topics delete --cancel" does. kstate then wins the election again.
 func (w *twin) cancelBlockedDeletion() {
 	w.blockDeletion()
-	w.do(happening{"the deletion is cancelled", func(c *logCluster) { c.cancelDeletion(w.subject.Topic) }})
+	w.do(happening{"the deletion is cancelled", func(c *twinCluster) { c.cancelDeletion(w.subject.Topic) }})
 	w.startAll()
 	w.catchUp()
 }
 
-func (c *logCluster) cancelDeletion(topic string) {
+func (c *twinCluster) cancelDeletion(topic string) {
 	var live []int32
 	for id := range int32(twinBrokers) {
 		if c.isUp(id) {
@@ -36,7 +36,7 @@ func (c *logCluster) cancelDeletion(topic string) {
 		l := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: *c.state(tp), ControllerEpoch: 1}
 		l.ISR, _ = state.KeptISR(&l.LeaderAndIsr, p.Replicas, live)
 		if len(l.ISR) > 0 {
-			c.write(model.TopicPartitionStatePath(tp), model.EncodePartitionState(l))
+			c.setZnode(model.TopicPartitionStatePath(tp), model.EncodePartitionState(l))
 		}
 	}
 	c.store.Apply(0, server.Delete(model.DeleteTopicPath(topic), server.AnyVersion))
@@ -55,7 +55,7 @@ func (w *twin) stepPastNoWayBack() {
 	w.stepDeletion(w.subject.Topic)
 	var isErased bool
 	for !isErased && w.press(model.IOGrain) {
-		w.apply(func() { isErased = w.damage[w.subject.Topic].logs })
+		w.update(func() { isErased = w.damage[w.subject.Topic].logs })
 	}
 }
 
@@ -83,11 +83,11 @@ func (w *twin) pauseInFailover() {
 	if err := w.breakpoints.Set(stop); err != nil {
 		w.t.Fatal(err)
 	}
-	w.do(happening{"the session expires, and kstate's next term stops in " + method, func(c *logCluster) { c.world.Expire() }})
+	w.do(happening{"the session expires, and kstate's next term stops in " + method, func(c *twinCluster) { c.world.Expire() }})
 	if !isPausedAtStep(w.look()) {
 		w.t.Fatalf("the failover has not stopped in %s", method)
 	}
-	w.apply(func() { w.deathEndsPause = false }) // as with --dead-man, a breakpoint accepts the risk of a second failure
+	w.update(func() { w.deathEndsPause = false }) // as with --dead-man, a breakpoint accepts the risk of a second failure
 	stop.Remove = true
 	if err := w.breakpoints.Set(stop); err != nil {
 		w.t.Fatal(err)

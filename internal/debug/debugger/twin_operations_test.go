@@ -73,11 +73,11 @@ func (w *twin) createAndMove() {
 	w.move()
 }
 
-// twoFailures are those of a follower that leads nothing and returns, and then of its leader. It is nil unless some ISR
+// doubleFailure are those of a follower that leads nothing and returns, and then of its leader. It is nil unless some ISR
 // consists of two such brokers.
-func (c *logCluster) twoFailures() []happening {
+func (c *twinCluster) doubleFailure() []happening {
 	leaders := map[int32]bool{}
-	c.eachLeader(func(_ model.TopicPartition, id int32, _ *runningReplica) { leaders[id] = true })
+	c.eachLeader(func(_ model.TopicPartition, id int32, _ *activeReplica) { leaders[id] = true })
 	for _, tp := range c.partitions {
 		s := c.state(tp)
 		if s == nil || s.Leader == model.NoLeader || len(s.ISR) != 2 {
@@ -86,30 +86,30 @@ func (c *logCluster) twoFailures() []happening {
 		leader := subjects{broker: s.Leader}
 		follower := subjects{broker: model.Without(s.ISR, []int32{s.Leader})[0]}
 		if !leaders[follower.broker] {
-			return []happening{actions["expire"](follower), leader.ofBroker("broker %d loses power", (*logCluster).cutPower)}
+			return []happening{actions["expire"](follower), leader.ofBroker("broker %d loses power", (*twinCluster).cutPower)}
 		}
 	}
 	return nil
 }
 
 func (w *twin) move() {
-	w.makeRequest(reassignmentRequest(model.ReassignmentTarget{TopicPartition: w.subject, Target: someBrokers(w.random)}))
+	w.makeRequest(reassignmentRequest(model.ReassignmentTarget{TopicPartition: w.subject, Target: randomReplicas(w.random)}))
 }
 
 // isolateLeader leaves the leader of the subject alone in its ISR, with a record that the others lack.
 func (w *twin) isolateLeader(unclean string) {
-	w.do(happening{"unclean election is set to " + unclean, func(c *logCluster) { c.setUnclean(w.subject.Topic, unclean) }})
+	w.do(happening{"unclean election is set to " + unclean, func(c *twinCluster) { c.setUnclean(w.subject.Topic, unclean) }})
 	setLag := func(lags bool) {
 		for id := range w.brokers {
-			w.brokers[id].lags = lags
+			w.brokers[id].lagging = lags
 		}
 	}
-	w.do(happening{"all followers leave the ISRs", func(c *logCluster) {
+	w.do(happening{"all followers leave the ISRs", func(c *twinCluster) {
 		setLag(true)
 		c.replicate()
 	}})
 	w.do(production)
-	w.apply(func() { setLag(false) })
+	w.update(func() { setLag(false) })
 }
 
 func (w *twin) allowUnclean() { w.isolateLeader("true") }
@@ -120,7 +120,7 @@ func (w *twin) takeOffline() {
 }
 
 func (w *twin) killLeader() {
-	w.do(happening{"the leader is killed", func(c *logCluster) {
+	w.do(happening{"the leader is killed", func(c *twinCluster) {
 		if s := c.state(w.subject); s != nil && s.Leader != model.NoLeader {
 			c.kill(s.Leader)
 		}
@@ -128,5 +128,5 @@ func (w *twin) killLeader() {
 }
 
 func (w *twin) makeRequest(r model.Request) {
-	w.do(happening{fmt.Sprintf("a client asks for %+v", r), func(c *logCluster) { w.request = c.ask(r) }})
+	w.do(happening{fmt.Sprintf("a client asks for %+v", r), func(c *twinCluster) { w.request = c.sendAdminRequest(r) }})
 }

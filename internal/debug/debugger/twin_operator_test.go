@@ -27,12 +27,12 @@ type consents struct {
 // erasures is what the brokers have been told to erase.
 type erasures struct{ offsets, logs bool }
 
-func (c *logCluster) czxid(path string) int64 { return c.znode(path).Stat.Czxid }
+func (c *twinCluster) czxid(path string) int64 { return c.znode(path).Stat.Czxid }
 
 // stepDeletion does what the dashboard does after s.
 func (w *twin) stepDeletion(topic string) {
 	var isPossible bool
-	w.apply(func() { isPossible = w.exists(topic) && !w.isMarked(topic) })
+	w.update(func() { isPossible = w.topicExists(topic) && !w.isMarkedForDeletion(topic) })
 	if !isPossible || !paused(w.look()) {
 		return
 	}
@@ -40,7 +40,7 @@ func (w *twin) stepDeletion(topic string) {
 	if err := w.front.AnnounceWrite(w.t.Context(), []string{marker}, time.Now()); err != nil {
 		w.t.Fatal(err)
 	}
-	w.do(happening{"the operator steps the deletion of " + topic, func(c *logCluster) {
+	w.do(happening{"the operator steps the deletion of " + topic, func(c *twinCluster) {
 		c.createZnode(marker, nil)
 		if !c.damage[topic].logs {
 			c.stepped[topic] = c.czxid(marker)
@@ -75,8 +75,8 @@ func (w *twin) noteConsent(c model.Command, f *model.Frame) {
 	}
 }
 
-// judgeErasure looks at a request that any controller sends.
-func (c *logCluster) judgeErasure(r *model.StopReplicaRequest) {
+// checkLogErasure looks at a request that any controller sends.
+func (c *twinCluster) checkLogErasure(r *model.StopReplicaRequest) {
 	for _, e := range r.Entries {
 		if !e.Delete || e.LeaderEpoch != model.EpochDuringDelete {
 			continue
@@ -91,7 +91,7 @@ func (c *logCluster) judgeErasure(r *model.StopReplicaRequest) {
 	}
 }
 
-func (c *logCluster) noteErasedOffsets(r *model.UpdateMetadataRequest) {
+func (c *twinCluster) trackOffsetErasure(r *model.UpdateMetadataRequest) {
 	for _, e := range r.Entries {
 		if e.Leadership.Leader == model.LeaderDuringDelete {
 			c.damage[e.Topic] = erasures{offsets: true, logs: c.damage[e.Topic].logs}
@@ -99,11 +99,11 @@ func (c *logCluster) noteErasedOffsets(r *model.UpdateMetadataRequest) {
 	}
 }
 
-// noteMarkersRead ends the deletions whose markers a new controller does not find.
-func (c *logCluster) noteMarkersRead() {
+// forgetCancelledDeletions ends the deletions whose markers a new controller does not find.
+func (c *twinCluster) forgetCancelledDeletions() {
 	if term := c.znode(model.ControllerEpochPath).Stat.Version; term != c.markersReadIn {
 		c.markersReadIn = term
-		maps.DeleteFunc(c.damage, func(topic string, _ erasures) bool { return !c.isMarked(topic) })
+		maps.DeleteFunc(c.damage, func(topic string, _ erasures) bool { return !c.isMarkedForDeletion(topic) })
 	}
 }
 
@@ -126,10 +126,10 @@ func (w *twin) judgeClaim(described *model.HeldRequest) {
 	}
 }
 
-// judgeDrop looks for a request that is withdrawn although the operator has neither made nor abandoned it, or too late.
-func (c *logCluster) judgeDrop(d *hold.Drop) {
+// checkDrop looks for a request that is withdrawn although the operator has neither made nor abandoned it, or too late.
+func (c *twinCluster) checkDrop(d *hold.Drop) {
 	w := d.Input.Withdraw
-	isOthers := func(topic string) bool { return c.isMarked(topic) && !slices.Contains(c.requested, topic) }
+	isOthers := func(topic string) bool { return c.isMarkedForDeletion(topic) && !slices.Contains(c.requested, topic) }
 	withdrawsOthers := slices.ContainsFunc(w.Deletions, isOthers) || w.Reassignments != nil || w.PreferredElection
 	if withdrawsOthers && !c.abandonsAny {
 		c.mistakef("the request of a client is withdrawn: %+v", w)
@@ -141,24 +141,24 @@ func (c *logCluster) judgeDrop(d *hold.Drop) {
 	}
 }
 
-// judgeRefusal looks at a request that has got POLICY_VIOLATION. The timer may refuse what could lose records.
-func (c *logCluster) judgeRefusal(request model.Request) {
+// checkRefusal looks at a request that has got POLICY_VIOLATION. The timer may refuse what could lose records.
+func (c *twinCluster) checkRefusal(request model.Request) {
 	isHarmless := false
 	switch r := request.(type) {
 	case *model.DeleteTopics:
-		isHarmless = c.isMarked(r.Topics[0].Topic) && !slices.Contains(c.requested, r.Topics[0].Topic) && !c.abandonsAny
+		isHarmless = c.isMarkedForDeletion(r.Topics[0].Topic) && !slices.Contains(c.requested, r.Topics[0].Topic) && !c.abandonsAny
 	case *model.AlterPartitionReassignments:
 		to := r.Partitions[0]
-		isHarmless = to.Cancel || (!c.allowsUnclean(to.Topic) && !c.abandonsAny && !c.wasAskedForUnclean)
+		isHarmless = to.Cancel || (!c.allowsUnclean(to.Topic) && !c.abandonsAny && !c.uncleanRequested)
 	}
 	if isHarmless {
 		c.mistakef("a client is refused: %+v", request)
 	}
 }
 
-func (c *logCluster) judgeOutcome(o *hold.Outcome) {
+func (c *twinCluster) checkDropOutcome(o *hold.Outcome) {
 	for _, topic := range o.Drop.Input.Withdraw.Deletions {
-		if o.Abandoned && (c.isMarked(topic) || c.damage[topic].logs) {
+		if o.Abandoned && (c.isMarkedForDeletion(topic) || c.damage[topic].logs) {
 			c.mistakef("%s is still being deleted, but kstate says: %s", topic, o.Text)
 		}
 	}

@@ -19,7 +19,7 @@ func inDrop(change func(*twin, *model.StepDropped)) plant {
 	return func(w *twin, options *debugger.Options) {
 		judge := options.Dropping
 		options.Dropping = func(d *hold.Drop) {
-			w.apply(func() { change(w, &d.Input) })
+			w.update(func() { change(w, &d.Input) })
 			judge(d)
 		}
 	}
@@ -33,13 +33,13 @@ func inDescription(change func(*twin, *model.HeldRequest)) plant {
 }
 
 // markerKeeper reports the removal of a deletion's marker, but puts the marker back.
-type markerKeeper struct{ *logCluster }
+type markerKeeper struct{ *twinCluster }
 
 func (c markerKeeper) Perform(step model.Step) model.Result {
-	result := c.logCluster.Perform(step)
+	result := c.twinCluster.Perform(step)
 	if call, ok := step.(*model.Call); ok && call.Ops[0].Kind == model.OpDelete {
-		c.apply(func() {
-			if ref := model.ParsePath(call.Ops[0].Path); ref.Kind == model.DeleteTopicZnode && c.exists(ref.Topic) {
+		c.update(func() {
+			if ref := model.ParsePath(call.Ops[0].Path); ref.Kind == model.DeleteTopicZnode && c.topicExists(ref.Topic) {
 				c.store.Apply(0, server.Create(call.Ops[0].Path, nil, 0))
 			}
 		})
@@ -47,7 +47,7 @@ func (c markerKeeper) Perform(step model.Step) model.Result {
 	return result
 }
 
-func keepsMarkers(w *twin, options *debugger.Options) { options.Env = markerKeeper{w.logCluster} }
+func keepsMarkers(w *twin, options *debugger.Options) { options.Env = markerKeeper{w.twinCluster} }
 
 // takesOutdatedSteps uses the lab's rules.
 func takesOutdatedSteps(_ *twin, options *debugger.Options) { options.Mode = model.LabMode }

@@ -44,7 +44,7 @@ func compareTwins(t *testing.T, seed uint64, op operation, by ending, p plant) (
 
 // twin is one of two clusters with the same history, whose controllers are paused at the same step.
 type twin struct {
-	*logCluster
+	*twinCluster
 	t         *testing.T
 	random    *rand.Rand
 	front     *testSession
@@ -69,16 +69,16 @@ type twin struct {
 
 func (w *twin) do(h happening) {
 	w.story = append(w.story, h.text)
-	w.apply(func() { h.do(w.logCluster) })
+	w.update(func() { h.do(w.twinCluster) })
 	synctest.Wait()
 }
 
 func (w *twin) command(c model.Command) {
 	seen := w.look()
-	w.apply(func() { w.noteConsent(c, seen) })
+	w.update(func() { w.noteConsent(c, seen) })
 	_ = carry(w.t, w.front, c) // a refusal leaves the pause as it is, and the comparison judges that
 	synctest.Wait()
-	w.apply(func() { w.keyIsDown = false })
+	w.update(func() { w.keyIsDown = false })
 }
 
 func (w *twin) look() *model.Frame { return new(look(w.t, w.front)) }
@@ -90,7 +90,7 @@ func (w *twin) wait(d time.Duration) {
 
 // drawSubjects prefers the partition of the request, and its brokers.
 func (w *twin) drawSubjects() subjects {
-	s := subjects{random: w.random, target: someBrokers(w.random)}
+	s := subjects{random: w.random, target: randomReplicas(w.random)}
 	s.tp = pick(w.random, w.subject, pick(w.random, w.partitions...))
 	s.broker = pick(w.random, pick(w.random, w.replicas...), w.random.Int32N(twinBrokers))
 	return s
@@ -99,7 +99,7 @@ func (w *twin) drawSubjects() subjects {
 // newTwin lets brokers come and go, begins an operation, and pauses at one of its steps. All follows from the seed.
 func newTwin(t *testing.T, seed uint64, op operation, p plant) *twin {
 	w := &twin{t: t, operation: op, random: rand.New(rand.NewPCG(seed, 1))}
-	w.logCluster = newLogCluster(w.random)
+	w.twinCluster = newTwinCluster(w.random)
 	w.subject = pick(w.random, w.partitions...)
 	w.replicas = w.assignment(w.subject).Replicas
 	w.deadMan = pick(w.random, pauseLimit, 70*time.Second)
@@ -115,7 +115,7 @@ func newTwin(t *testing.T, seed uint64, op operation, p plant) *twin {
 	if w.operation.prepare != nil {
 		w.operation.prepare(w)
 	}
-	w.apply(w.forgetPast)
+	w.update(w.forgetPast)
 	w.command(model.Pause{})
 	w.story = append(w.story, fmt.Sprintf("pause, for %s of %s; protocol %s", w.operation.name, w.subject, w.protocol))
 	w.operation.begin(w)
@@ -128,8 +128,8 @@ func newTwin(t *testing.T, seed uint64, op operation, p plant) *twin {
 // forgetPast leaves only what happens from now on to be judged.
 func (w *twin) forgetPast() {
 	for id := range w.brokers {
-		w.brokers[id].hasGone = false
-		w.brokers[id].lostTail = false
+		w.brokers[id].lostSession = false
+		w.brokers[id].lostRecords = false
 	}
 	w.uncleanEnabled = false
 	clear(w.uncleanChoices)
@@ -146,7 +146,7 @@ func (w *twin) open(p plant) {
 	options := w.sessionOptions()
 	options.Engine = w.newEngine(1000)
 	options.Engine.TraceOrigins() // for breakpoints on methods
-	options.Env = w.logCluster
+	options.Env = w.twinCluster
 	options.Mode = model.ControlMode
 	options.DeadMan = w.deadMan
 	options.Breakpoints = &w.breakpoints
@@ -155,17 +155,17 @@ func (w *twin) open(p plant) {
 		options.ResumeOnBrokerDeath = true
 		options.ReadingTime = readingTime
 	}
-	options.Dropping = func(d *hold.Drop) { w.apply(func() { w.judgeDrop(d) }) }
-	options.Dropped = func(o *hold.Outcome) { w.apply(func() { w.judgeOutcome(o) }) }
+	options.Dropping = func(d *hold.Drop) { w.update(func() { w.checkDrop(d) }) }
+	options.Dropped = func(o *hold.Outcome) { w.update(func() { w.checkDropOutcome(o) }) }
 	options.Recorded = append(options.Recorded, func(r model.Record) {
 		if _, elects := r.Step.(*model.Elect); elects {
-			w.apply(func() { w.observe(r.Step) })
+			w.update(func() { w.observe(r.Step) })
 		}
 		if r.Step == nil {
 			return
 		}
 		held, stepped := w.controller.HeldRequests()
-		w.apply(func() {
+		w.update(func() {
 			w.judgeClaim(held)
 			w.judgeClaim(stepped)
 		})
@@ -237,7 +237,7 @@ func (w *twin) holdAndEnd(by ending) {
 	}
 	if w.random.IntN(2) == 0 {
 		var failures []happening
-		w.apply(func() { failures = w.twoFailures() })
+		w.update(func() { failures = w.doubleFailure() })
 		for _, h := range failures {
 			happen(h)
 		}
@@ -264,7 +264,7 @@ func (w *twin) holdAndEnd(by ending) {
 		w.command(model.Continue{})
 	default:
 		w.front.stop()
-		w.apply(w.replaceController)
+		w.update(w.electSuccessor)
 	}
 	w.recover()
 }
@@ -272,7 +272,7 @@ func (w *twin) holdAndEnd(by ending) {
 // crash replaces the controller at once, and lets the same happen as during the pause.
 func (w *twin) crash(happened []happening) {
 	w.front.stop()
-	w.apply(w.replaceController)
+	w.update(w.electSuccessor)
 	for _, h := range happened {
 		w.do(h)
 		w.wait(time.Second)
@@ -284,14 +284,14 @@ func (w *twin) crash(happened []happening) {
 func (w *twin) recover() {
 	eachBroker := func(do func(id int32)) {
 		for id := range int32(twinBrokers) {
-			w.apply(func() { do(id) })
+			w.update(func() { do(id) })
 			w.wait(time.Second)
 		}
 	}
 	eachBroker(w.heal)
-	eachBroker(func(id int32) { w.brokers[id].repaired = true })
+	eachBroker(func(id int32) { w.brokers[id].diskRepaired = true })
 	for _, topic := range []string{"", "a", "b", "c"} { // so that the order of the starts loses nothing
-		w.apply(func() { w.setUnclean(topic, "false") })
+		w.update(func() { w.setUnclean(topic, "false") })
 	}
 	eachBroker(w.start)
 	eachBroker(func(id int32) {
@@ -301,7 +301,7 @@ func (w *twin) recover() {
 	})
 	eachBroker(w.start)
 	w.outcomes = map[model.TopicPartition]outcome{}
-	w.apply(func() {
+	w.update(func() {
 		for _, tp := range w.partitions {
 			w.outcomes[tp] = w.outcomeOf(tp)
 		}
@@ -310,7 +310,7 @@ func (w *twin) recover() {
 
 // faults lists in what a cluster is worse off than the twin whose controller has crashed.
 func (w *twin) faults(crashed *twin) []string {
-	faults := w.mistakes
+	faults := w.violations
 	for _, tp := range w.partitions {
 		got, bound := w.outcomes[tp], crashed.outcomes[tp]
 		isDeleted := !got.exists || w.erased[tp.Topic] == w.czxid(model.TopicPath(tp.Topic)) // its marker may have been removed too late
@@ -339,7 +339,7 @@ func (w *twin) brokenPromises() (faults []string) {
 	if w.refused == nil {
 		return nil
 	}
-	if w.mustBeTold && !isRefusal(w.request.response) {
+	if w.mustBeTold && !isPolicyViolation(w.request.response) {
 		faults = append(faults, fmt.Sprintf("%s was refused, but its client was told %+v", w.refused.What, w.request.response))
 	}
 	for _, topic := range w.refused.Withdrawal.Deletions {
