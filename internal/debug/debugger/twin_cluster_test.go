@@ -44,7 +44,7 @@ func newTwinCluster(random *rand.Rand) *twinCluster {
 	c := &twinCluster{
 		fakeCluster:      &fakeCluster{store: server.NewStore(server.Options{FirstZxid: 1})},
 		protocol:         pick(random, model.IBP_2_4_IV1, model.IBP_3_9_IV0),
-		consents:         consents{stepped: map[string]int64{}, erased: map[string]int64{}, damage: map[string]erasures{}},
+		consents:         consents{awaitingConsent: map[string]int64{}, erasedTopicCzxids: map[string]int64{}, erasures: map[string]erasure{}},
 		acked:            map[model.TopicPartition][]int{},
 		pendingCalls:     map[uint64]*clientCall{},
 		uncleanChoices:   map[model.TopicPartition]model.Strategy{},
@@ -169,7 +169,7 @@ func (c *twinCluster) createTopic(topic string, assignments ...[]int32) {
 	}
 	c.partitions = slices.DeleteFunc(c.partitions, func(tp model.TopicPartition) bool { return tp.Topic == topic })
 	maps.DeleteFunc(c.acked, func(tp model.TopicPartition, _ []int) bool { return tp.Topic == topic })
-	delete(c.damage, topic)
+	delete(c.erasures, topic)
 	a := model.TopicAssignment{Version: 3}
 	copy(a.ID[1:], topic)
 	c.createZnode(model.TopicConfigPath(topic), model.EncodeConfig(nil))
@@ -291,18 +291,18 @@ func (c *twinCluster) mistakef(format string, args ...any) {
 
 // outcome is what has become of a partition once all brokers are back.
 type outcome struct {
-	exists   bool
-	offline  bool
-	lost     int            // acknowledged records
-	unclean  model.Strategy // of an unclean election since the pause began; 0 if there was none
-	replicas []int32
+	exists          bool
+	offline         bool
+	lostRecords     int            // acknowledged records
+	uncleanElection model.Strategy // of an unclean election since the pause began; 0 if there was none
+	replicas        []int32
 }
 
 func (c *twinCluster) outcomeOf(tp model.TopicPartition) outcome {
-	o := outcome{exists: c.topicExists(tp.Topic), offline: true, unclean: c.uncleanElections[tp], replicas: c.assignment(tp).Target()}
+	o := outcome{exists: c.topicExists(tp.Topic), offline: true, uncleanElection: c.uncleanElections[tp], replicas: c.assignment(tp).Target()}
 	if s := c.state(tp); s != nil && c.actsAsLeader(s.Leader, tp) {
 		o.offline = false
-		o.lost = len(c.missingOn(s.Leader, tp))
+		o.lostRecords = len(c.missingOn(s.Leader, tp))
 	}
 	return o
 }

@@ -12,19 +12,19 @@ import (
 // ending is a way out of a pause.
 type ending struct {
 	name string
-	end  func(*twin)
+	run  func(*twin)
 }
 
 var endings = []ending{
 	{"the step key", func(w *twin) {
-		w.steppedOn = true
+		w.tookExtraSteps = true
 		for f := w.look(); isPausedAtStep(f); f = w.look() {
 			w.command(keyFor(f, model.StepBy{Grain: model.EffectGrain, Position: f.Position}))
 			w.wait(time.Second)
 		}
 	}},
 	{"space", func(w *twin) {
-		w.steppedOn = true
+		w.tookExtraSteps = true
 		w.command(keyFor(w.look(), model.Continue{}))
 	}},
 	{"abandoning", (*twin).abandon},
@@ -33,14 +33,14 @@ var endings = []ending{
 		w.wait(time.Second)
 		w.stepDeletion(w.drawSubjects().tp.Topic)
 		w.step()
-		w.steppedOn = true
+		w.tookExtraSteps = true
 	}},
 	{"abandoning, while the session expires", func(w *twin) {
 		w.loseRole(happening{"the session expires at the next takeover", (*twinCluster).expireAtTakeover})
 		w.command(model.DropStep{Abandon: true})
 	}},
 	{"slow motion", func(w *twin) {
-		w.steppedOn = true
+		w.tookExtraSteps = true
 		w.command(model.SetPace{Pace: 20})
 		w.command(keyFor(w.look(), model.Continue{}))
 	}},
@@ -85,18 +85,18 @@ func (w *twin) walkAway() {
 
 // refuse notes what must not happen. It is about the twin's own request only if no other was made during the pause.
 func (w *twin) refuse(r *model.HeldRequest) {
-	w.story = append(w.story, "refused: "+r.What)
-	w.refused = r
+	w.trace = append(w.trace, "refused: "+r.What)
+	w.abandoned = r
 	isRejected := rejectsMove(w.look().At)
 	w.update(func() {
-		isOnlyRequest := !slices.ContainsFunc(w.happened, func(h happening) bool {
+		isOnlyRequest := !slices.ContainsFunc(w.changesDuringPause, func(h happening) bool {
 			return strings.HasPrefix(h.text, "a client") || strings.HasPrefix(h.text, "/admin")
 		})
 		if !isOnlyRequest || w.hasOtherRequests {
-			w.refused = nil
+			w.abandoned = nil
 		}
-		isWaiting := w.request != nil && w.request.response == nil && !isRejected
-		w.mustBeTold = isWaiting && strings.Contains(r.What, kindOf(w.request.request))
+		isWaiting := w.clientCall != nil && w.clientCall.response == nil && !isRejected
+		w.clientMustBeRefused = isWaiting && strings.Contains(r.What, kindOf(w.clientCall.request))
 	})
 }
 
@@ -122,19 +122,19 @@ func kindOf(r model.Request) string {
 }
 
 func (w *twin) quit() {
-	_ = w.front.Resign(w.t.Context()) // it fails only if the test has ended
-	w.front.stop()
+	_ = w.session.Resign(w.t.Context()) // it fails only if the test has ended
+	w.session.stop()
 	w.update(w.electSuccessor)
 }
 
 // loseRole excuses the partitions of brokers that have lost records: kstate can no longer take them out of the ISRs.
 func (w *twin) loseRole(by happening) {
 	w.update(func() {
-		clear(w.stepped) // the next controller completes them
+		clear(w.awaitingConsent) // the next controller completes them
 		for _, tp := range w.partitions {
 			hasLostTail := func(id int32) bool { return w.brokers[id].lostSession && w.brokers[id].lostRecords }
 			if slices.ContainsFunc(w.assignment(tp).Replicas, hasLostTail) {
-				w.excused = append(w.excused, tp)
+				w.exemptPartitions = append(w.exemptPartitions, tp)
 			}
 		}
 	})

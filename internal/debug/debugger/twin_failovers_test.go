@@ -12,14 +12,14 @@ import (
 func (w *twin) blockDeletion() {
 	w.startAll()
 	w.catchUp()
-	w.do(actions["kill"](subjects{random: w.random, broker: pick(w.random, w.replicas...)}))
-	w.do(writes(model.DeleteTopicPath(w.subject.Topic), nil))
+	w.do(actions["kill"](subjects{random: w.random, broker: pick(w.random, w.originalReplicas...)}))
+	w.do(writes(model.DeleteTopicPath(w.partition.Topic), nil))
 }
 
 // cancelBlockedDeletion does what "kstate topics delete --cancel" does. kstate then wins the election again.
 func (w *twin) cancelBlockedDeletion() {
 	w.blockDeletion()
-	w.do(happening{"the deletion is cancelled", func(c *twinCluster) { c.cancelDeletion(w.subject.Topic) }})
+	w.do(happening{"the deletion is cancelled", func(c *twinCluster) { c.cancelDeletion(w.partition.Topic) }})
 	w.startAll()
 	w.catchUp()
 }
@@ -41,21 +41,21 @@ func (c *twinCluster) cancelDeletion(topic string) {
 	}
 	c.store.Apply(0, server.Delete(model.DeleteTopicPath(topic), server.AnyVersion))
 	c.store.Apply(0, server.Delete(model.ControllerPath, server.AnyVersion))
-	delete(c.erased, topic)
+	delete(c.erasedTopicCzxids, topic)
 }
 
 // unmarkBlockedDeletion removes only the request's znode, so the controller keeps the topic queued.
 func (w *twin) unmarkBlockedDeletion() {
 	w.blockDeletion()
-	w.do(deletes(model.DeleteTopicPath(w.subject.Topic)))
+	w.do(deletes(model.DeleteTopicPath(w.partition.Topic)))
 }
 
 // stepPastNoWayBack stops when the first broker has been told to delete a log.
 func (w *twin) stepPastNoWayBack() {
-	w.stepDeletion(w.subject.Topic)
+	w.stepDeletion(w.partition.Topic)
 	var isErased bool
 	for !isErased && w.press(model.IOGrain) {
-		w.update(func() { isErased = w.damage[w.subject.Topic].logs })
+		w.update(func() { isErased = w.erasures[w.partition.Topic].logs })
 	}
 }
 
@@ -64,7 +64,7 @@ func (w *twin) inheritDeletion() {
 	w.startAll()
 	w.catchUp()
 	w.command(model.Pause{})
-	w.do(writes(model.DeleteTopicPath(w.subject.Topic), nil))
+	w.do(writes(model.DeleteTopicPath(w.partition.Topic), nil))
 	for range w.random.IntN(7) {
 		w.press(model.EffectGrain)
 	}
@@ -97,7 +97,7 @@ func (w *twin) pauseInFailover() {
 // deleteAnotherTopic comes from a client or from the operator.
 func (w *twin) deleteAnotherTopic() {
 	topic := "a"
-	if w.subject.Topic == topic {
+	if w.partition.Topic == topic {
 		topic = "b"
 	}
 	if w.random.IntN(3) == 0 {

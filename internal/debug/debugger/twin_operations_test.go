@@ -8,10 +8,10 @@ import (
 
 // operation is work for the controller, which is asked for during the pause.
 type operation struct {
-	name      string
-	prepare   func(*twin) // before the pause; may be nil
-	begin     func(*twin)
-	dependsOn []string // the actions that change what it is decided on, which are drawn more often
+	name           string
+	prepare        func(*twin) // before the pause; may be nil
+	begin          func(*twin)
+	favoredActions []string // the actions that change what it is decided on, which are drawn more often
 }
 
 var (
@@ -27,14 +27,14 @@ var operations = []operation{
 	{"the end of a move", (*twin).move, (*twin).catchUp, onBrokers},
 	{"a preferred election", (*twin).catchUp, func(w *twin) { w.makeRequest(&model.ElectLeaders{Type: model.PreferredElection}) }, onBrokers},
 	{"an unclean election", (*twin).takeOffline, func(w *twin) { w.makeRequest(&model.ElectLeaders{Type: model.UncleanElection}) }, onBrokers},
-	{"a deletion", (*twin).catchUp, func(w *twin) { w.makeRequest(deletion(w.subject.Topic)) }, onISRs},
-	{"a deletion by znode", nil, func(w *twin) { w.do(writes(model.DeleteTopicPath(w.subject.Topic), nil)) }, onISRs},
-	{"a stepped deletion", (*twin).catchUp, func(w *twin) { w.stepDeletion(w.subject.Topic) }, onISRs},
-	{"a stepped deletion in an outage", nil, func(w *twin) { w.stepDeletion(w.subject.Topic) }, onBrokers},
+	{"a deletion", (*twin).catchUp, func(w *twin) { w.makeRequest(deletion(w.partition.Topic)) }, onISRs},
+	{"a deletion by znode", nil, func(w *twin) { w.do(writes(model.DeleteTopicPath(w.partition.Topic), nil)) }, onISRs},
+	{"a stepped deletion", (*twin).catchUp, func(w *twin) { w.stepDeletion(w.partition.Topic) }, onISRs},
+	{"a stepped deletion in an outage", nil, func(w *twin) { w.stepDeletion(w.partition.Topic) }, onBrokers},
 	{"a stepped deletion among clients", (*twin).catchUp, (*twin).stepAmongClients, byClients},
 	{"a deletion of a topic that comes back", (*twin).startAll, (*twin).deleteAndCreate, byClients},
 	{"a deletion after a cancelled one", (*twin).cancelBlockedDeletion, (*twin).stepPastNoWayBack, onISRs},
-	{"a deletion whose marker was removed", (*twin).unmarkBlockedDeletion, func(w *twin) { w.stepDeletion(w.subject.Topic) }, onBrokers},
+	{"a deletion whose marker was removed", (*twin).unmarkBlockedDeletion, func(w *twin) { w.stepDeletion(w.partition.Topic) }, onBrokers},
 	{"an inherited deletion", (*twin).inheritDeletion, (*twin).deleteAnotherTopic, onBrokers},
 	{"an inherited, blocked deletion", (*twin).inheritBlockedDeletion, (*twin).deleteAnotherTopic, byClients},
 	{"a move of a new topic", nil, (*twin).createAndMove, byClients},
@@ -55,20 +55,20 @@ func (w *twin) startAll() {
 func (w *twin) stepAmongClients() {
 	w.hasOtherRequests = true
 	w.do(drawFrom(w.drawSubjects(), byClients, actions))
-	w.stepDeletion(w.subject.Topic)
+	w.stepDeletion(w.partition.Topic)
 	w.do(drawFrom(w.drawSubjects(), byClients, actions))
 }
 
 func (w *twin) deleteAndCreate() {
-	w.stepDeletion(w.subject.Topic)
+	w.stepDeletion(w.partition.Topic)
 	for w.press(model.EffectGrain) {
 	}
-	w.do(creates(w.subject.Topic, w.replicas))
+	w.do(creates(w.partition.Topic, w.originalReplicas))
 }
 
 func (w *twin) createAndMove() {
-	w.subject = model.TP("d", 0)
-	w.do(creates("d", w.replicas))
+	w.partition = model.TP("d", 0)
+	w.do(creates("d", w.originalReplicas))
 	w.step()
 	w.move()
 }
@@ -93,12 +93,12 @@ func (c *twinCluster) doubleFailure() []happening {
 }
 
 func (w *twin) move() {
-	w.makeRequest(reassignmentRequest(model.ReassignmentTarget{TopicPartition: w.subject, Target: randomReplicas(w.random)}))
+	w.makeRequest(reassignmentRequest(model.ReassignmentTarget{TopicPartition: w.partition, Target: randomReplicas(w.random)}))
 }
 
 // isolateLeader leaves the leader of the subject alone in its ISR, with a record that the others lack.
 func (w *twin) isolateLeader(unclean string) {
-	w.do(happening{"unclean election is set to " + unclean, func(c *twinCluster) { c.setUnclean(w.subject.Topic, unclean) }})
+	w.do(happening{"unclean election is set to " + unclean, func(c *twinCluster) { c.setUnclean(w.partition.Topic, unclean) }})
 	setLag := func(lags bool) {
 		for id := range w.brokers {
 			w.brokers[id].lagging = lags
@@ -121,12 +121,12 @@ func (w *twin) takeOffline() {
 
 func (w *twin) killLeader() {
 	w.do(happening{"the leader is killed", func(c *twinCluster) {
-		if s := c.state(w.subject); s != nil && s.Leader != model.NoLeader {
+		if s := c.state(w.partition); s != nil && s.Leader != model.NoLeader {
 			c.kill(s.Leader)
 		}
 	}})
 }
 
 func (w *twin) makeRequest(r model.Request) {
-	w.do(happening{fmt.Sprintf("a client asks for %+v", r), func(c *twinCluster) { w.request = c.sendAdminRequest(r) }})
+	w.do(happening{fmt.Sprintf("a client asks for %+v", r), func(c *twinCluster) { w.clientCall = c.sendAdminRequest(r) }})
 }

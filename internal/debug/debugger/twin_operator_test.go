@@ -14,18 +14,18 @@ import (
 
 // consents is what the operator has asked for and allowed. It is a part of logCluster.
 type consents struct {
-	stepped     map[string]int64 // the czxid of each marker of a stepped deletion
-	requested   []string         // all topics whose deletion the operator has asked for
-	keyIsDown   bool             // a key under NO WAY BACK is being carried out
-	abandonsAny bool             // the operator has abandoned a held request, whoever had made it
-	erased      map[string]int64 // the czxid of each topic of which a broker was told to delete a log
+	awaitingConsent   map[string]int64 // the czxid of each marker of a stepped deletion
+	operatorDeletions []string         // all topics whose deletion the operator has asked for
+	steppingErasure   bool             // a key under NO WAY BACK is being carried out
+	operatorAbandoned bool             // the operator has abandoned a held request, whoever had made it
+	erasedTopicCzxids map[string]int64 // the czxid of each topic of which a broker was told to delete a log
 
-	damage        map[string]erasures // of each topic's pending deletion, by any controller
-	markersReadIn int32               // the version of /controller_epoch when a controller last listed the markers
+	erasures        map[string]erasure // of each topic's pending deletion, by any controller
+	markersListedIn int32              // the version of /controller_epoch when a controller last listed the markers
 }
 
-// erasures is what the brokers have been told to erase.
-type erasures struct{ offsets, logs bool }
+// erasure is what the brokers have been told to erase.
+type erasure struct{ offsets, logs bool }
 
 func (c *twinCluster) czxid(path string) int64 { return c.znode(path).Stat.Czxid }
 
@@ -37,22 +37,22 @@ func (w *twin) stepDeletion(topic string) {
 		return
 	}
 	marker := model.DeleteTopicPath(topic)
-	if err := w.front.AnnounceWrite(w.t.Context(), []string{marker}, time.Now()); err != nil {
+	if err := w.session.AnnounceWrite(w.t.Context(), []string{marker}, time.Now()); err != nil {
 		w.t.Fatal(err)
 	}
 	w.do(happening{"the operator steps the deletion of " + topic, func(c *twinCluster) {
 		c.createZnode(marker, nil)
-		if !c.damage[topic].logs {
-			c.stepped[topic] = c.czxid(marker)
+		if !c.erasures[topic].logs {
+			c.awaitingConsent[topic] = c.czxid(marker)
 		}
-		c.requested = append(c.requested, topic)
+		c.operatorDeletions = append(c.operatorDeletions, topic)
 	}})
 }
 
 // read takes a person's time, with or without a key that only looks.
 func (w *twin) read() {
 	d := pick(w.random, 0, 0, 0, 10*time.Second, 30*time.Second, time.Minute)
-	w.story = append(w.story, "the operator reads for "+d.String())
+	w.trace = append(w.trace, "the operator reads for "+d.String())
 	w.wait(d)
 	if w.random.IntN(2) == 0 {
 		w.command(model.KeepPaused{})
@@ -66,12 +66,12 @@ func (w *twin) noteConsent(c model.Command, f *model.Frame) {
 	switch c := c.(type) {
 	case model.Continue:
 		if paused(f) && (f.Pace == 0 || isAtNoWayBack) {
-			clear(w.stepped)
+			clear(w.awaitingConsent)
 		}
 	case model.StepBy:
-		w.keyIsDown = isAtNoWayBack
+		w.steppingErasure = isAtNoWayBack
 	case model.DropStep:
-		w.abandonsAny = w.abandonsAny || c.Abandon
+		w.operatorAbandoned = w.operatorAbandoned || c.Abandon
 	}
 }
 
@@ -81,29 +81,29 @@ func (c *twinCluster) checkLogErasure(r *model.StopReplicaRequest) {
 		if !e.Delete || e.LeaderEpoch != model.EpochDuringDelete {
 			continue
 		}
-		marker, isStepped := c.stepped[e.Topic]
-		if isStepped && marker == c.czxid(model.DeleteTopicPath(e.Topic)) && !c.keyIsDown {
+		marker, isStepped := c.awaitingConsent[e.Topic]
+		if isStepped && marker == c.czxid(model.DeleteTopicPath(e.Topic)) && !c.steppingErasure {
 			c.mistakef("the logs of %s are deleted without a key", e.Topic)
 		}
-		delete(c.stepped, e.Topic)
-		c.damage[e.Topic] = erasures{offsets: true, logs: true}
-		c.erased[e.Topic] = c.czxid(model.TopicPath(e.Topic))
+		delete(c.awaitingConsent, e.Topic)
+		c.erasures[e.Topic] = erasure{offsets: true, logs: true}
+		c.erasedTopicCzxids[e.Topic] = c.czxid(model.TopicPath(e.Topic))
 	}
 }
 
 func (c *twinCluster) trackOffsetErasure(r *model.UpdateMetadataRequest) {
 	for _, e := range r.Entries {
 		if e.Leadership.Leader == model.LeaderDuringDelete {
-			c.damage[e.Topic] = erasures{offsets: true, logs: c.damage[e.Topic].logs}
+			c.erasures[e.Topic] = erasure{offsets: true, logs: c.erasures[e.Topic].logs}
 		}
 	}
 }
 
 // forgetCancelledDeletions ends the deletions whose markers a new controller does not find.
 func (c *twinCluster) forgetCancelledDeletions() {
-	if term := c.znode(model.ControllerEpochPath).Stat.Version; term != c.markersReadIn {
-		c.markersReadIn = term
-		maps.DeleteFunc(c.damage, func(topic string, _ erasures) bool { return !c.isMarkedForDeletion(topic) })
+	if term := c.znode(model.ControllerEpochPath).Stat.Version; term != c.markersListedIn {
+		c.markersListedIn = term
+		maps.DeleteFunc(c.erasures, func(topic string, _ erasure) bool { return !c.isMarkedForDeletion(topic) })
 	}
 }
 
@@ -113,11 +113,11 @@ func (w *twin) judgeClaim(described *model.HeldRequest) {
 		return
 	}
 	r := *described
-	if w.falsify != nil {
-		w.falsify(&r)
+	if w.falsifyDescription != nil {
+		w.falsifyDescription(&r)
 	}
 	for _, topic := range r.Withdrawal.Deletions {
-		switch gone := w.damage[topic]; {
+		switch gone := w.erasures[topic]; {
 		case gone.logs:
 			w.mistakef("kstate promises the logs of %s, which are gone: %s", topic, r.Returns)
 		case gone.offsets && r.Lost == "":
@@ -129,13 +129,15 @@ func (w *twin) judgeClaim(described *model.HeldRequest) {
 // checkDrop looks for a request that is withdrawn although the operator has neither made nor abandoned it, or too late.
 func (c *twinCluster) checkDrop(d *hold.Drop) {
 	w := d.Input.Withdraw
-	isOthers := func(topic string) bool { return c.isMarkedForDeletion(topic) && !slices.Contains(c.requested, topic) }
+	isOthers := func(topic string) bool {
+		return c.isMarkedForDeletion(topic) && !slices.Contains(c.operatorDeletions, topic)
+	}
 	withdrawsOthers := slices.ContainsFunc(w.Deletions, isOthers) || w.Reassignments != nil || w.PreferredElection
-	if withdrawsOthers && !c.abandonsAny {
+	if withdrawsOthers && !c.operatorAbandoned {
 		c.mistakef("the request of a client is withdrawn: %+v", w)
 	}
 	for _, topic := range w.Deletions {
-		if c.damage[topic].logs {
+		if c.erasures[topic].logs {
 			c.mistakef("the deletion of %s is withdrawn after its logs have gone", topic)
 		}
 	}
@@ -146,10 +148,10 @@ func (c *twinCluster) checkRefusal(request model.Request) {
 	isHarmless := false
 	switch r := request.(type) {
 	case *model.DeleteTopics:
-		isHarmless = c.isMarkedForDeletion(r.Topics[0].Topic) && !slices.Contains(c.requested, r.Topics[0].Topic) && !c.abandonsAny
+		isHarmless = c.isMarkedForDeletion(r.Topics[0].Topic) && !slices.Contains(c.operatorDeletions, r.Topics[0].Topic) && !c.operatorAbandoned
 	case *model.AlterPartitionReassignments:
 		to := r.Partitions[0]
-		isHarmless = to.Cancel || (!c.allowsUnclean(to.Topic) && !c.abandonsAny && !c.uncleanRequested)
+		isHarmless = to.Cancel || (!c.allowsUnclean(to.Topic) && !c.operatorAbandoned && !c.uncleanRequested)
 	}
 	if isHarmless {
 		c.mistakef("a client is refused: %+v", request)
@@ -158,7 +160,7 @@ func (c *twinCluster) checkRefusal(request model.Request) {
 
 func (c *twinCluster) checkDropOutcome(o *hold.Outcome) {
 	for _, topic := range o.Drop.Input.Withdraw.Deletions {
-		if o.Abandoned && (c.isMarkedForDeletion(topic) || c.damage[topic].logs) {
+		if o.Abandoned && (c.isMarkedForDeletion(topic) || c.erasures[topic].logs) {
 			c.mistakef("%s is still being deleted, but kstate says: %s", topic, o.Text)
 		}
 	}

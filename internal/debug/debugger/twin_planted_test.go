@@ -11,11 +11,11 @@ import (
 	"kstate/model"
 )
 
-// plant puts a fault between kstate and the cluster, or between kstate and the operator.
-type plant func(*twin, *debugger.Options)
+// plantedBug puts a fault between kstate and the cluster, or between kstate and the operator.
+type plantedBug func(*twin, *debugger.Options)
 
 // inDrop changes what a drop tells the engine to do.
-func inDrop(change func(*twin, *model.StepDropped)) plant {
+func inDrop(change func(*twin, *model.StepDropped)) plantedBug {
 	return func(w *twin, options *debugger.Options) {
 		judge := options.Dropping
 		options.Dropping = func(d *hold.Drop) {
@@ -26,9 +26,9 @@ func inDrop(change func(*twin, *model.StepDropped)) plant {
 }
 
 // inDescription changes what the operator is told about the held request.
-func inDescription(change func(*twin, *model.HeldRequest)) plant {
+func inDescription(change func(*twin, *model.HeldRequest)) plantedBug {
 	return func(w *twin, _ *debugger.Options) {
-		w.falsify = func(r *model.HeldRequest) { change(w, r) }
+		w.falsifyDescription = func(r *model.HeldRequest) { change(w, r) }
 	}
 }
 
@@ -55,7 +55,7 @@ func takesOutdatedSteps(_ *twin, options *debugger.Options) { options.Mode = mod
 var (
 	hidesErasedLogs = inDescription(func(w *twin, r *model.HeldRequest) {
 		r.TooLate = ""
-		r.Withdrawal.Deletions = []string{w.subject.Topic}
+		r.Withdrawal.Deletions = []string{w.partition.Topic}
 	})
 	hidesErasedOffsets = inDescription(func(_ *twin, r *model.HeldRequest) { r.Lost = "" })
 
@@ -65,9 +65,9 @@ var (
 	keepsUnclean       = inDrop(func(_ *twin, in *model.StepDropped) { in.Withdraw.ForbidUnclean = nil })
 	refusesNobody      = inDrop(func(_ *twin, in *model.StepDropped) { in.Refuse = nil })
 	refusesEverybody   = inDrop(func(w *twin, in *model.StepDropped) { in.Refuse = w.partitions })
-	withdrawsSubject   = inDrop(func(w *twin, in *model.StepDropped) { in.Withdraw.Deletions = []string{w.subject.Topic} })
+	withdrawsSubject   = inDrop(func(w *twin, in *model.StepDropped) { in.Withdraw.Deletions = []string{w.partition.Topic} })
 	fillsISR           = inDrop(func(w *twin, in *model.StepDropped) {
-		in.Withdraw.Leaders = []model.FormerLeader{{TopicPartition: w.subject, Leader: w.replicas[0], ISR: w.replicas}}
+		in.Withdraw.Leaders = []model.FormerLeader{{TopicPartition: w.partition, Leader: w.originalReplicas[0], ISR: w.originalReplicas}}
 	})
 )
 
@@ -75,7 +75,7 @@ func TestEachOracleOfTheTwinsCanFail(t *testing.T) {
 	const seedsTried = 1000
 	firstSeeds := map[string]uint64{"were to be prevented": 267, "although that is forbidden": 66} // shorten the longest searches
 	for _, c := range []struct {
-		plant                    plant
+		plant                    plantedBug
 		operation, ending, fault string
 	}{
 		{hidesErasedLogs, "a stepped deletion", "space", "promises the logs"},

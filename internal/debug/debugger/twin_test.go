@@ -29,7 +29,7 @@ func TestAPauseIsNoWorseThanACrash(t *testing.T) {
 }
 
 // compareTwins returns what has happened and what is wrong, a line for each. The plant may be nil.
-func compareTwins(t *testing.T, seed uint64, op operation, by ending, p plant) (story, faults string) {
+func compareTwins(t *testing.T, seed uint64, op operation, by ending, p plantedBug) (story, faults string) {
 	var paused, crashed *twin
 	synctest.Test(t, func(t *testing.T) {
 		paused = newTwin(t, seed, op, p)
@@ -37,38 +37,38 @@ func compareTwins(t *testing.T, seed uint64, op operation, by ending, p plant) (
 	})
 	synctest.Test(t, func(t *testing.T) {
 		crashed = newTwin(t, seed, op, p)
-		crashed.crash(paused.happened)
+		crashed.crash(paused.changesDuringPause)
 	})
-	return strings.Join(paused.story, "\n"), strings.Join(paused.faults(crashed), "\n")
+	return strings.Join(paused.trace, "\n"), strings.Join(paused.faults(crashed), "\n")
 }
 
 // twin is one of two clusters with the same history, whose controllers are paused at the same step.
 type twin struct {
 	*twinCluster
-	t         *testing.T
-	random    *rand.Rand
-	front     *testSession
-	deadMan   time.Duration
-	story     []string
-	subject   model.TopicPartition // of the request
-	replicas  []int32              // that it had at first
-	operation operation
-	request   *clientCall // nil unless a client has made it
-	happened  []happening // during the pause
+	t                  *testing.T
+	random             *rand.Rand
+	session            *testSession
+	deadMan            time.Duration
+	trace              []string
+	partition          model.TopicPartition // of the request
+	originalReplicas   []int32              // that it had at first
+	operation          operation
+	clientCall         *clientCall // nil unless a client has made it
+	changesDuringPause []happening // during the pause
 
-	breakpoints debugger.Breakpoints
-	falsify     func(*model.HeldRequest) // nil unless a fault is planted in the descriptions
+	breakpoints        debugger.Breakpoints
+	falsifyDescription func(*model.HeldRequest) // nil unless a fault is planted in the descriptions
 
-	hasOtherRequests bool                   // than the one that is refused
-	steppedOn        bool                   // the operator has taken steps that the twin has not
-	refused          *model.HeldRequest     // abandoned, or dropped because it needs the operator
-	mustBeTold       bool                   // the client was still waiting then
-	excused          []model.TopicPartition // a replica has lost records during a pause that has ended without kstate
-	outcomes         map[model.TopicPartition]outcome
+	hasOtherRequests    bool                   // than the one that is refused
+	tookExtraSteps      bool                   // the operator has taken steps that the twin has not
+	abandoned           *model.HeldRequest     // abandoned, or dropped because it needs the operator
+	clientMustBeRefused bool                   // the client was still waiting then
+	exemptPartitions    []model.TopicPartition // a replica has lost records during a pause that has ended without kstate
+	outcomes            map[model.TopicPartition]outcome
 }
 
 func (w *twin) do(h happening) {
-	w.story = append(w.story, h.text)
+	w.trace = append(w.trace, h.text)
 	w.update(func() { h.do(w.twinCluster) })
 	synctest.Wait()
 }
@@ -76,12 +76,12 @@ func (w *twin) do(h happening) {
 func (w *twin) command(c model.Command) {
 	seen := w.look()
 	w.update(func() { w.noteConsent(c, seen) })
-	_ = carry(w.t, w.front, c) // a refusal leaves the pause as it is, and the comparison judges that
+	_ = carry(w.t, w.session, c) // a refusal leaves the pause as it is, and the comparison judges that
 	synctest.Wait()
-	w.update(func() { w.keyIsDown = false })
+	w.update(func() { w.steppingErasure = false })
 }
 
-func (w *twin) look() *model.Frame { return new(look(w.t, w.front)) }
+func (w *twin) look() *model.Frame { return new(look(w.t, w.session)) }
 
 func (w *twin) wait(d time.Duration) {
 	time.Sleep(d)
@@ -91,17 +91,17 @@ func (w *twin) wait(d time.Duration) {
 // drawSubjects prefers the partition of the request, and its brokers.
 func (w *twin) drawSubjects() subjects {
 	s := subjects{random: w.random, target: randomReplicas(w.random)}
-	s.tp = pick(w.random, w.subject, pick(w.random, w.partitions...))
-	s.broker = pick(w.random, pick(w.random, w.replicas...), w.random.Int32N(twinBrokers))
+	s.tp = pick(w.random, w.partition, pick(w.random, w.partitions...))
+	s.broker = pick(w.random, pick(w.random, w.originalReplicas...), w.random.Int32N(twinBrokers))
 	return s
 }
 
 // newTwin lets brokers come and go, begins an operation, and pauses at one of its steps. All follows from the seed.
-func newTwin(t *testing.T, seed uint64, op operation, p plant) *twin {
+func newTwin(t *testing.T, seed uint64, op operation, p plantedBug) *twin {
 	w := &twin{t: t, operation: op, random: rand.New(rand.NewPCG(seed, 1))}
 	w.twinCluster = newTwinCluster(w.random)
-	w.subject = pick(w.random, w.partitions...)
-	w.replicas = w.assignment(w.subject).Replicas
+	w.partition = pick(w.random, w.partitions...)
+	w.originalReplicas = w.assignment(w.partition).Replicas
 	w.deadMan = pick(w.random, pauseLimit, 70*time.Second)
 	w.open(p)
 	for range w.random.IntN(9) {
@@ -117,7 +117,7 @@ func newTwin(t *testing.T, seed uint64, op operation, p plant) *twin {
 	}
 	w.update(w.forgetPast)
 	w.command(model.Pause{})
-	w.story = append(w.story, fmt.Sprintf("pause, for %s of %s; protocol %s", w.operation.name, w.subject, w.protocol))
+	w.trace = append(w.trace, fmt.Sprintf("pause, for %s of %s; protocol %s", w.operation.name, w.partition, w.protocol))
 	w.operation.begin(w)
 	if w.random.IntN(3) > 0 {
 		w.step()
@@ -142,7 +142,7 @@ func (w *twin) forgetPast() {
 	}
 }
 
-func (w *twin) open(p plant) {
+func (w *twin) open(p plantedBug) {
 	options := w.sessionOptions()
 	options.Engine = w.newEngine(1000)
 	options.Engine.TraceOrigins() // for breakpoints on methods
@@ -178,7 +178,7 @@ func (w *twin) open(p plant) {
 	if p != nil {
 		p(w, &options)
 	}
-	w.front = startSession(w.t, w.fakeCluster, options)
+	w.session = startSession(w.t, w.fakeCluster, options)
 	synctest.Wait()
 }
 
@@ -205,7 +205,7 @@ func (w *twin) step() {
 			w.stepToWrite()
 		}
 	}
-	w.story = append(w.story, fmt.Sprint("paused at ", w.look().At))
+	w.trace = append(w.trace, fmt.Sprint("paused at ", w.look().At))
 	w.read()
 }
 
@@ -231,7 +231,7 @@ func (w *twin) press(grain model.Grain) bool {
 // holdAndEnd lets a few things happen until the pause ends by itself, and otherwise ends it.
 func (w *twin) holdAndEnd(by ending) {
 	happen := func(h happening) {
-		w.happened = append(w.happened, h)
+		w.changesDuringPause = append(w.changesDuringPause, h)
 		w.do(h)
 		w.wait(time.Second)
 	}
@@ -246,24 +246,24 @@ func (w *twin) holdAndEnd(by ending) {
 		if !paused(w.look()) {
 			break
 		}
-		happen(drawHappening(w.drawSubjects(), w.operation.dependsOn))
+		happen(drawHappening(w.drawSubjects(), w.operation.favoredActions))
 	}
 	if w.deadMan > requestTimeout && w.random.IntN(3) == 0 {
-		w.story = append(w.story, "the clients send their requests again")
+		w.trace = append(w.trace, "the clients send their requests again")
 		w.wait(requestTimeout)
 	}
 	if w.random.IntN(2) == 0 {
 		w.step()
-		w.steppedOn = true
+		w.tookExtraSteps = true
 	}
-	by.end(w)
+	by.run(w)
 	w.wait(w.deadMan + readingTime + 10*time.Second) // after a drop by key, the controller is paused again
 	switch {
 	case w.successor != nil:
 	case w.look().Controller.Self:
 		w.command(model.Continue{})
 	default:
-		w.front.stop()
+		w.session.stop()
 		w.update(w.electSuccessor)
 	}
 	w.recover()
@@ -271,7 +271,7 @@ func (w *twin) holdAndEnd(by ending) {
 
 // crash replaces the controller at once, and lets the same happen as during the pause.
 func (w *twin) crash(happened []happening) {
-	w.front.stop()
+	w.session.stop()
 	w.update(w.electSuccessor)
 	for _, h := range happened {
 		w.do(h)
@@ -313,14 +313,14 @@ func (w *twin) faults(crashed *twin) []string {
 	faults := w.violations
 	for _, tp := range w.partitions {
 		got, bound := w.outcomes[tp], crashed.outcomes[tp]
-		isDeleted := !got.exists || w.erased[tp.Topic] == w.czxid(model.TopicPath(tp.Topic)) // its marker may have been removed too late
-		if slices.Contains(w.excused, tp) || isDeleted || (got.unclean != 0 && w.hasChosenUnclean(bound)) {
+		isDeleted := !got.exists || w.erasedTopicCzxids[tp.Topic] == w.czxid(model.TopicPath(tp.Topic)) // its marker may have been removed too late
+		if slices.Contains(w.exemptPartitions, tp) || isDeleted || (got.uncleanElection != 0 && w.hasChosenUnclean(bound)) {
 			continue
 		}
 		if !bound.exists { // the twin has deleted it, so it is held to a cluster without a loss
 			bound = outcome{}
 		}
-		losesMore := got.lost > bound.lost
+		losesMore := got.lostRecords > bound.lostRecords
 		if losesMore || (got.offline && !bound.offline) {
 			faults = append(faults, fmt.Sprintf("%s has %+v, and after a crash %+v", tp, got, bound))
 		}
@@ -331,25 +331,25 @@ func (w *twin) faults(crashed *twin) []string {
 // hasChosenUnclean reports whether the twin is no yardstick for a partition with an unclean election. What that loses
 // depends on when it is made, and judgeWrites has checked that it was needed and allowed.
 func (w *twin) hasChosenUnclean(twins outcome) bool {
-	return twins.unclean != 0 || !twins.exists || w.steppedOn || w.uncleanEnabled
+	return twins.uncleanElection != 0 || !twins.exists || w.tookExtraSteps || w.uncleanEnabled
 }
 
 // brokenPromises lists what was done although the operator has refused it.
 func (w *twin) brokenPromises() (faults []string) {
-	if w.refused == nil {
+	if w.abandoned == nil {
 		return nil
 	}
-	if w.mustBeTold && !isPolicyViolation(w.request.response) {
-		faults = append(faults, fmt.Sprintf("%s was refused, but its client was told %+v", w.refused.What, w.request.response))
+	if w.clientMustBeRefused && !isPolicyViolation(w.clientCall.response) {
+		faults = append(faults, fmt.Sprintf("%s was refused, but its client was told %+v", w.abandoned.What, w.clientCall.response))
 	}
-	for _, topic := range w.refused.Withdrawal.Deletions {
+	for _, topic := range w.abandoned.Withdrawal.Deletions {
 		if !w.outcomes[model.TP(topic, 0)].exists {
 			faults = append(faults, fmt.Sprintf("%s is gone, although its deletion was abandoned", topic))
 		}
 	}
-	for _, back := range w.refused.Withdrawal.Reassignments {
+	for _, back := range w.abandoned.Withdrawal.Reassignments {
 		got := w.outcomes[back.TopicPartition]
-		if got.unclean != 0 && got.lost > 0 && slices.Contains(w.refused.Withdrawal.ForbidUnclean, back.Topic) {
+		if got.uncleanElection != 0 && got.lostRecords > 0 && slices.Contains(w.abandoned.Withdrawal.ForbidUnclean, back.Topic) {
 			faults = append(faults, fmt.Sprintf("%s has %+v, although unclean elections were to be prevented", back.TopicPartition, got))
 		}
 		if got.exists && len(model.Without(got.replicas, back.Target)) > 0 {
