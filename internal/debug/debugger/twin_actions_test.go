@@ -14,117 +14,119 @@ import (
 // behaviors and faults. An entry that is added there fails TestTheTwinsKnowAllThatTheLabCanDo until it is given an
 // effect here, or a reason to leave it out.
 
-// happening is a change of a cluster, which both twins get.
-type happening struct {
+// clusterChange is a change of a cluster, which both twins get.
+type clusterChange struct {
 	text string
 	do   func(*twinCluster)
 }
 
-// subjects are what a happening is about, drawn at random.
-type subjects struct {
-	random *rand.Rand
-	broker int32
-	tp     model.TopicPartition
-	target []int32
+// changeArgs are what a happening is about, drawn at random.
+type changeArgs struct {
+	random   *rand.Rand
+	broker   int32
+	tp       model.TopicPartition
+	replicas []int32
 }
 
-func (s subjects) ofBroker(text string, do func(*twinCluster, int32)) happening {
-	return happening{fmt.Sprintf(text, s.broker), func(c *twinCluster) { do(c, s.broker) }}
+func (s changeArgs) ofBroker(text string, do func(*twinCluster, int32)) clusterChange {
+	return clusterChange{fmt.Sprintf(text, s.broker), func(c *twinCluster) { do(c, s.broker) }}
 }
 
-func (s subjects) oneOf(choices ...happening) happening { return pick(s.random, choices...) }
+func (s changeArgs) oneOf(choices ...clusterChange) clusterChange { return pick(s.random, choices...) }
 
-func asks(text string, request model.Request) happening {
-	return happening{"a client asks for " + text, func(c *twinCluster) { c.sendAdminRequest(request) }}
+func asks(text string, request model.Request) clusterChange {
+	return clusterChange{"a client asks for " + text, func(c *twinCluster) { c.sendAdminRequest(request) }}
 }
 
-func writes(path string, data []byte) happening {
-	return happening{fmt.Sprintf("%s is created with %s", path, data), func(c *twinCluster) { c.createZnode(path, data) }}
+func znodeCreation(path string, data []byte) clusterChange {
+	return clusterChange{fmt.Sprintf("%s is created with %s", path, data), func(c *twinCluster) { c.createZnode(path, data) }}
 }
 
-func creates(topic string, replicas []int32) happening {
-	return happening{fmt.Sprint(topic, " is created if it is missing, on ", replicas), func(c *twinCluster) { c.createTopic(topic, replicas) }}
+func topicCreation(topic string, replicas []int32) clusterChange {
+	return clusterChange{fmt.Sprint(topic, " is created if it is missing, on ", replicas), func(c *twinCluster) { c.createTopic(topic, replicas) }}
 }
 
-func deletes(path string) happening {
-	return happening{path + " is deleted", func(c *twinCluster) { c.store.Apply(0, server.Delete(path, server.AnyVersion)) }}
+func znodeDeletion(path string) clusterChange {
+	return clusterChange{path + " is deleted", func(c *twinCluster) { c.store.Apply(0, server.Delete(path, server.AnyVersion)) }}
 }
 
 func reassignmentRequest(to model.ReassignmentTarget) model.Request {
 	return &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{to}}
 }
 
-func deletion(topic string) model.Request {
+func deleteTopicRequest(topic string) model.Request {
 	return &model.DeleteTopics{Version: 5, Mutation: model.Mutation{TimeoutMillis: 60_000}, Topics: []model.TopicOrID{{Topic: topic}}}
 }
 
-func (s subjects) setUnclean(value string) happening {
+func (s changeArgs) setUnclean(value string) clusterChange {
 	topic := pick(s.random, s.tp.Topic, s.tp.Topic, "")
-	return happening{fmt.Sprintf("unclean election of %q is set to %q", topic, value), func(c *twinCluster) { c.setUnclean(topic, value) }}
+	return clusterChange{fmt.Sprintf("unclean election of %q is set to %q", topic, value), func(c *twinCluster) { c.setUnclean(topic, value) }}
 }
 
 var (
-	replication = happening{"the followers fetch, and the leaders change their ISRs", (*twinCluster).replicate}
-	production  = happening{"a record is written", (*twinCluster).produce}
+	replicateLogs  = clusterChange{"the followers fetch, and the leaders change their ISRs", (*twinCluster).replicate}
+	produceRecords = clusterChange{"a record is written", (*twinCluster).produce}
 )
 
 // actions are by the verbs of script.Actions.
-var actions = map[string]func(subjects) happening{
-	"kill": func(s subjects) happening {
+var actions = map[string]func(changeArgs) clusterChange{
+	"kill": func(s changeArgs) clusterChange {
 		return s.oneOf(s.ofBroker("broker %d is killed", (*twinCluster).kill), s.ofBroker("broker %d loses power", (*twinCluster).cutPower))
 	},
-	"start": func(s subjects) happening { return s.ofBroker("broker %d starts", (*twinCluster).start) },
-	"shut":  func(s subjects) happening { return s.ofBroker("broker %d shuts down", (*twinCluster).shutDown) },
-	"restart": func(s subjects) happening {
+	"start": func(s changeArgs) clusterChange { return s.ofBroker("broker %d starts", (*twinCluster).start) },
+	"shut":  func(s changeArgs) clusterChange { return s.ofBroker("broker %d shuts down", (*twinCluster).shutDown) },
+	"restart": func(s changeArgs) clusterChange {
 		return s.ofBroker("broker %d loses power and starts", func(c *twinCluster, id int32) {
 			c.cutPower(id)
 			c.start(id)
 		})
 	},
-	"expire": func(s subjects) happening {
+	"expire": func(s changeArgs) clusterChange {
 		return s.ofBroker("broker %d gets a new session", (*twinCluster).renewSession)
 	},
-	"fail": func(s subjects) happening { return s.ofBroker("the disk of broker %d fails", (*twinCluster).failDisk) },
-	"repair": func(s subjects) happening {
+	"fail": func(s changeArgs) clusterChange {
+		return s.ofBroker("the disk of broker %d fails", (*twinCluster).failDisk)
+	},
+	"repair": func(s changeArgs) clusterChange {
 		return s.ofBroker("the disk of broker %d is repaired", func(c *twinCluster, id int32) { c.brokers[id].diskRepaired = true })
 	},
 	"cut":  cutOff,
-	"heal": func(s subjects) happening { return s.ofBroker("broker %d is healed", (*twinCluster).heal) },
-	"make": func(s subjects) happening { return drawFrom(s, model.Behaviors, behaviors) },
+	"heal": func(s changeArgs) clusterChange { return s.ofBroker("broker %d is healed", (*twinCluster).heal) },
+	"make": func(s changeArgs) clusterChange { return drawFrom(s, model.Behaviors, behaviors) },
 
-	"produce": func(subjects) happening { return production },
-	"create": func(s subjects) happening {
-		return creates(pick(s.random, "d", s.tp.Topic), s.target)
+	"produce": func(changeArgs) clusterChange { return produceRecords },
+	"create": func(s changeArgs) clusterChange {
+		return topicCreation(pick(s.random, "d", s.tp.Topic), s.replicas)
 	},
-	"grow": func(s subjects) happening {
-		return happening{fmt.Sprint(s.tp.Topic, " gets a partition on ", s.target), func(c *twinCluster) { c.addPartition(s.tp.Topic, s.target) }}
+	"grow": func(s changeArgs) clusterChange {
+		return clusterChange{fmt.Sprint(s.tp.Topic, " gets a partition on ", s.replicas), func(c *twinCluster) { c.addPartition(s.tp.Topic, s.replicas) }}
 	},
-	"delete": func(s subjects) happening {
-		return s.oneOf(asks("the deletion of "+s.tp.Topic, deletion(s.tp.Topic)), deletes(model.DeleteTopicPath(s.tp.Topic)),
-			deletes(model.ReassignPartitionsPath), deletes(model.PreferredReplicaElectionPath))
+	"delete": func(s changeArgs) clusterChange {
+		return s.oneOf(asks("the deletion of "+s.tp.Topic, deleteTopicRequest(s.tp.Topic)), znodeDeletion(model.DeleteTopicPath(s.tp.Topic)),
+			znodeDeletion(model.ReassignPartitionsPath), znodeDeletion(model.PreferredReplicaElectionPath))
 	},
-	"reassign": func(s subjects) happening {
-		return asks(fmt.Sprint(s.tp, " on ", s.target), reassignmentRequest(model.ReassignmentTarget{TopicPartition: s.tp, Target: s.target}))
+	"reassign": func(s changeArgs) clusterChange {
+		return asks(fmt.Sprint(s.tp, " on ", s.replicas), reassignmentRequest(model.ReassignmentTarget{TopicPartition: s.tp, Target: s.replicas}))
 	},
-	"cancel": func(s subjects) happening {
+	"cancel": func(s changeArgs) clusterChange {
 		return asks(fmt.Sprint("the cancellation for ", s.tp), reassignmentRequest(model.ReassignmentTarget{TopicPartition: s.tp, Cancel: true}))
 	},
-	"elect": func(s subjects) happening {
+	"elect": func(s changeArgs) clusterChange {
 		kind := pick(s.random, model.PreferredElection, model.UncleanElection)
 		return asks(fmt.Sprint("an election: ", kind), &model.ElectLeaders{Type: kind})
 	},
-	"write": func(s subjects) happening {
-		move := model.PartitionReassignment{TopicPartition: s.tp, Replicas: s.target}
-		h := s.oneOf(writes(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{move})),
-			writes(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{s.tp})))
-		return happening{h.text, func(c *twinCluster) {
+	"write": func(s changeArgs) clusterChange {
+		move := model.PartitionReassignment{TopicPartition: s.tp, Replicas: s.replicas}
+		h := s.oneOf(znodeCreation(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{move})),
+			znodeCreation(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{s.tp})))
+		return clusterChange{h.text, func(c *twinCluster) {
 			if c.state(s.tp) != nil { // as in Kafka, no controller would start with a request for a partition that never had a leader
 				h.do(c)
 			}
 		}}
 	},
-	"set":   func(s subjects) happening { return s.setUnclean(pick(s.random, "true", "false")) },
-	"unset": func(s subjects) happening { return s.setUnclean("") },
+	"set":   func(s changeArgs) clusterChange { return s.setUnclean(pick(s.random, "true", "false")) },
+	"unset": func(s changeArgs) clusterChange { return s.setUnclean("") },
 }
 
 var actionsLeftOut = map[string]string{
@@ -133,11 +135,11 @@ var actionsLeftOut = map[string]string{
 	"rival": "it ends the pause, and is among the endings",
 }
 
-func cutOff(s subjects) happening {
+func cutOff(s changeArgs) clusterChange {
 	return s.ofBroker("broker %d does not hear the controller", func(c *twinCluster, id int32) { c.brokers[id].unreachable = true })
 }
 
-func lagging(s subjects) happening {
+func lagging(s changeArgs) clusterChange {
 	return s.ofBroker("broker %d stops fetching, and leaves the ISRs", func(c *twinCluster, id int32) {
 		c.brokers[id].lagging = true
 		c.replicate()
@@ -145,8 +147,8 @@ func lagging(s subjects) happening {
 	})
 }
 
-var behaviors = map[model.Behavior]func(subjects) happening{
-	model.Well:     func(subjects) happening { return replication },
+var behaviors = map[model.Behavior]func(changeArgs) clusterChange{
+	model.Well:     func(changeArgs) clusterChange { return replicateLogs },
 	model.Lagging:  lagging,
 	model.Refusing: cutOff,
 }
@@ -159,9 +161,9 @@ var behaviorsLeftOut = map[model.Behavior]string{
 }
 
 // faults strike the first write of a partition's state after the pause.
-var faults = map[model.EffectKind]func(subjects) happening{
-	model.AnswerCode: func(subjects) happening { return failsWrite(model.CodeBadVersion) },
-	model.LostBefore: func(subjects) happening { return failsWrite(model.CodeConnectionLoss) },
+var faults = map[model.EffectKind]func(changeArgs) clusterChange{
+	model.AnswerCode: func(changeArgs) clusterChange { return failsWrite(model.CodeBadVersion) },
+	model.LostBefore: func(changeArgs) clusterChange { return failsWrite(model.CodeConnectionLoss) },
 }
 
 var faultsLeftOut = map[model.EffectKind]string{
@@ -183,8 +185,8 @@ func allFaults() (kinds []model.EffectKind) {
 	return kinds
 }
 
-func failsWrite(code model.Code) happening {
-	return happening{fmt.Sprint("the next write of a state gets ", code), func(c *twinCluster) {
+func failsWrite(code model.Code) clusterChange {
+	return clusterChange{fmt.Sprint("the next write of a state gets ", code), func(c *twinCluster) {
 		c.world.Fault = func(call *model.Call) *model.Result {
 			if !call.Writes() || call.Ops[0].Kind != model.OpSet || model.ParsePath(call.Ops[0].Path).Kind != model.PartitionStateZnode {
 				return nil
@@ -200,7 +202,7 @@ func failsWrite(code model.Code) happening {
 }
 
 // drawFrom draws an entry of one of the lab's tables that is not left out.
-func drawFrom[K comparable](s subjects, table []K, effects map[K]func(subjects) happening) happening {
+func drawFrom[K comparable](s changeArgs, table []K, effects map[K]func(changeArgs) clusterChange) clusterChange {
 	for {
 		if effect := effects[pick(s.random, table...)]; effect != nil {
 			return effect(s)
@@ -208,8 +210,8 @@ func drawFrom[K comparable](s subjects, table []K, effects map[K]func(subjects) 
 	}
 }
 
-// drawHappening prefers some actions.
-func drawHappening(s subjects, preferred []string) happening {
+// randomChange prefers some actions.
+func randomChange(s changeArgs, preferred []string) clusterChange {
 	switch s.random.IntN(12) {
 	case 0:
 		return drawFrom(s, allFaults(), faults)
@@ -225,7 +227,7 @@ func TestTheTwinsKnowAllThatTheLabCanDo(t *testing.T) {
 	checkKnown(t, allFaults(), faults, faultsLeftOut)
 }
 
-func checkKnown[K comparable](t *testing.T, table []K, effects map[K]func(subjects) happening, leftOut map[K]string) {
+func checkKnown[K comparable](t *testing.T, table []K, effects map[K]func(changeArgs) clusterChange, leftOut map[K]string) {
 	for _, entry := range table {
 		if (effects[entry] == nil) == (leftOut[entry] == "") {
 			t.Errorf("%T %v needs either an effect on the twins, or a reason to leave it out", entry, entry)

@@ -18,46 +18,46 @@ type ending struct {
 var endings = []ending{
 	{"the step key", func(w *twin) {
 		w.tookExtraSteps = true
-		for f := w.look(); isPausedAtStep(f); f = w.look() {
-			w.command(keyFor(f, model.StepBy{Grain: model.EffectGrain, Position: f.Position}))
+		for f := w.frame(); isPausedAtStep(f); f = w.frame() {
+			w.execute(keyFor(f, model.StepBy{Grain: model.EffectGrain, Position: f.Position}))
 			w.wait(time.Second)
 		}
 	}},
 	{"space", func(w *twin) {
 		w.tookExtraSteps = true
-		w.command(keyFor(w.look(), model.Continue{}))
+		w.execute(keyFor(w.frame(), model.Continue{}))
 	}},
 	{"abandoning", (*twin).abandon},
 	{"abandoning, and a second request", func(w *twin) {
-		w.command(model.DropStep{Abandon: w.random.IntN(2) == 0})
+		w.execute(model.DropStep{Abandon: w.random.IntN(2) == 0})
 		w.wait(time.Second)
-		w.stepDeletion(w.drawSubjects().tp.Topic)
-		w.step()
+		w.requestSteppedDeletion(w.randomArgs().tp.Topic)
+		w.stepRandomly()
 		w.tookExtraSteps = true
 	}},
 	{"abandoning, while the session expires", func(w *twin) {
-		w.loseRole(happening{"the session expires at the next takeover", (*twinCluster).expireAtTakeover})
-		w.command(model.DropStep{Abandon: true})
+		w.loseRole(clusterChange{"the session expires at the next takeover", (*twinCluster).expireAtTakeover})
+		w.execute(model.DropStep{Abandon: true})
 	}},
 	{"slow motion", func(w *twin) {
 		w.tookExtraSteps = true
-		w.command(model.SetPace{Pace: 20})
-		w.command(keyFor(w.look(), model.Continue{}))
+		w.execute(model.SetPace{Pace: 20})
+		w.execute(keyFor(w.frame(), model.Continue{}))
 	}},
 	{"the timer", (*twin).walkAway},
 	{"quitting", (*twin).quit},
 	{"quitting in slow motion", func(w *twin) {
-		w.command(model.SetPace{Pace: 1})
+		w.execute(model.SetPace{Pace: 1})
 		w.quit()
 	}},
-	{"a move of the controller", func(w *twin) { w.loseRole(deletes(model.ControllerPath)) }},
+	{"a move of the controller", func(w *twin) { w.loseRole(znodeDeletion(model.ControllerPath)) }},
 	{"a rival", func(w *twin) {
-		w.loseRole(happening{"a rival takes over", func(c *twinCluster) {
+		w.loseRole(clusterChange{"a rival takes over", func(c *twinCluster) {
 			c.store.Apply(0, server.Set(model.ControllerPath, model.EncodeController(1, 1, 1, -1), server.AnyVersion))
 		}})
 	}},
 	{"an expired session", func(w *twin) {
-		w.loseRole(happening{"the session expires", func(c *twinCluster) { c.world.Expire() }})
+		w.loseRole(clusterChange{"the session expires", func(c *twinCluster) { c.world.Expire() }})
 	}},
 }
 
@@ -70,15 +70,15 @@ func keyFor(f *model.Frame, c model.Command) model.Command {
 }
 
 func (w *twin) abandon() {
-	r := w.look().Request
-	if r != nil && r.TooLate == "" && paused(w.look()) {
+	r := w.frame().Request
+	if r != nil && r.TooLate == "" && paused(w.frame()) {
 		w.refuse(r)
 	}
-	w.command(model.DropStep{Abandon: true, Prevent: true})
+	w.execute(model.DropStep{Abandon: true, Prevent: true})
 }
 
 func (w *twin) walkAway() {
-	if f := w.look(); f.DropsStep && f.Request != nil && f.Request.LosesRecords && f.Request.InMemory {
+	if f := w.frame(); f.DropsStep && f.Request != nil && f.Request.LosesRecords && f.Request.InMemory {
 		w.refuse(&model.HeldRequest{What: f.Request.What})
 	}
 }
@@ -87,9 +87,9 @@ func (w *twin) walkAway() {
 func (w *twin) refuse(r *model.HeldRequest) {
 	w.trace = append(w.trace, "refused: "+r.What)
 	w.abandoned = r
-	isRejected := rejectsMove(w.look().At)
+	isRejected := rejectsMove(w.frame().At)
 	w.update(func() {
-		isOnlyRequest := !slices.ContainsFunc(w.changesDuringPause, func(h happening) bool {
+		isOnlyRequest := !slices.ContainsFunc(w.changesDuringPause, func(h clusterChange) bool {
 			return strings.HasPrefix(h.text, "a client") || strings.HasPrefix(h.text, "/admin")
 		})
 		if !isOnlyRequest || w.hasOtherRequests {
@@ -128,7 +128,7 @@ func (w *twin) quit() {
 }
 
 // loseRole excuses the partitions of brokers that have lost records: kstate can no longer take them out of the ISRs.
-func (w *twin) loseRole(by happening) {
+func (w *twin) loseRole(by clusterChange) {
 	w.update(func() {
 		clear(w.awaitingConsent) // the next controller completes them
 		for _, tp := range w.partitions {
@@ -138,7 +138,7 @@ func (w *twin) loseRole(by happening) {
 			}
 		}
 	})
-	w.do(by)
+	w.apply(by)
 }
 
 func (c *twinCluster) expireAtTakeover() {

@@ -10,17 +10,17 @@ import (
 
 // blockDeletion deletes the subject's topic while one of its brokers is down. The other brokers delete their logs.
 func (w *twin) blockDeletion() {
-	w.startAll()
+	w.startAllBrokers()
 	w.catchUp()
-	w.do(actions["kill"](subjects{random: w.random, broker: pick(w.random, w.originalReplicas...)}))
-	w.do(writes(model.DeleteTopicPath(w.partition.Topic), nil))
+	w.apply(actions["kill"](changeArgs{random: w.random, broker: pick(w.random, w.originalReplicas...)}))
+	w.apply(znodeCreation(model.DeleteTopicPath(w.partition.Topic), nil))
 }
 
 // cancelBlockedDeletion does what "kstate topics delete --cancel" does. kstate then wins the election again.
 func (w *twin) cancelBlockedDeletion() {
 	w.blockDeletion()
-	w.do(happening{"the deletion is cancelled", func(c *twinCluster) { c.cancelDeletion(w.partition.Topic) }})
-	w.startAll()
+	w.apply(clusterChange{"the deletion is cancelled", func(c *twinCluster) { c.cancelDeletion(w.partition.Topic) }})
+	w.startAllBrokers()
 	w.catchUp()
 }
 
@@ -47,26 +47,26 @@ func (c *twinCluster) cancelDeletion(topic string) {
 // unmarkBlockedDeletion removes only the request's znode, so the controller keeps the topic queued.
 func (w *twin) unmarkBlockedDeletion() {
 	w.blockDeletion()
-	w.do(deletes(model.DeleteTopicPath(w.partition.Topic)))
+	w.apply(znodeDeletion(model.DeleteTopicPath(w.partition.Topic)))
 }
 
-// stepPastNoWayBack stops when the first broker has been told to delete a log.
-func (w *twin) stepPastNoWayBack() {
-	w.stepDeletion(w.partition.Topic)
+// stepUntilLogsErased stops when the first broker has been told to delete a log.
+func (w *twin) stepUntilLogsErased() {
+	w.requestSteppedDeletion(w.partition.Topic)
 	var isErased bool
-	for !isErased && w.press(model.IOGrain) {
+	for !isErased && w.tryStep(model.IOGrain) {
 		w.update(func() { isErased = w.erasures[w.partition.Topic].logs })
 	}
 }
 
 // inheritDeletion ends a term at any phase of a deletion.
 func (w *twin) inheritDeletion() {
-	w.startAll()
+	w.startAllBrokers()
 	w.catchUp()
-	w.command(model.Pause{})
-	w.do(writes(model.DeleteTopicPath(w.partition.Topic), nil))
+	w.execute(model.Pause{})
+	w.apply(znodeCreation(model.DeleteTopicPath(w.partition.Topic), nil))
 	for range w.random.IntN(7) {
-		w.press(model.EffectGrain)
+		w.tryStep(model.EffectGrain)
 	}
 	w.pauseInFailover()
 }
@@ -83,8 +83,8 @@ func (w *twin) pauseInFailover() {
 	if err := w.breakpoints.Set(stop); err != nil {
 		w.t.Fatal(err)
 	}
-	w.do(happening{"the session expires, and kstate's next term stops in " + method, func(c *twinCluster) { c.world.Expire() }})
-	if !isPausedAtStep(w.look()) {
+	w.apply(clusterChange{"the session expires, and kstate's next term stops in " + method, func(c *twinCluster) { c.world.Expire() }})
+	if !isPausedAtStep(w.frame()) {
 		w.t.Fatalf("the failover has not stopped in %s", method)
 	}
 	w.update(func() { w.deathEndsPause = false }) // as with --dead-man, a breakpoint accepts the risk of a second failure
@@ -101,8 +101,8 @@ func (w *twin) deleteAnotherTopic() {
 		topic = "b"
 	}
 	if w.random.IntN(3) == 0 {
-		w.stepDeletion(topic)
+		w.requestSteppedDeletion(topic)
 	} else {
-		w.do(writes(model.DeleteTopicPath(topic), nil))
+		w.apply(znodeCreation(model.DeleteTopicPath(topic), nil))
 	}
 }

@@ -27,55 +27,55 @@ var operations = []operation{
 	{"the end of a move", (*twin).move, (*twin).catchUp, onBrokers},
 	{"a preferred election", (*twin).catchUp, func(w *twin) { w.makeRequest(&model.ElectLeaders{Type: model.PreferredElection}) }, onBrokers},
 	{"an unclean election", (*twin).takeOffline, func(w *twin) { w.makeRequest(&model.ElectLeaders{Type: model.UncleanElection}) }, onBrokers},
-	{"a deletion", (*twin).catchUp, func(w *twin) { w.makeRequest(deletion(w.partition.Topic)) }, onISRs},
-	{"a deletion by znode", nil, func(w *twin) { w.do(writes(model.DeleteTopicPath(w.partition.Topic), nil)) }, onISRs},
-	{"a stepped deletion", (*twin).catchUp, func(w *twin) { w.stepDeletion(w.partition.Topic) }, onISRs},
-	{"a stepped deletion in an outage", nil, func(w *twin) { w.stepDeletion(w.partition.Topic) }, onBrokers},
+	{"a deletion", (*twin).catchUp, func(w *twin) { w.makeRequest(deleteTopicRequest(w.partition.Topic)) }, onISRs},
+	{"a deletion by znode", nil, func(w *twin) { w.apply(znodeCreation(model.DeleteTopicPath(w.partition.Topic), nil)) }, onISRs},
+	{"a stepped deletion", (*twin).catchUp, func(w *twin) { w.requestSteppedDeletion(w.partition.Topic) }, onISRs},
+	{"a stepped deletion in an outage", nil, func(w *twin) { w.requestSteppedDeletion(w.partition.Topic) }, onBrokers},
 	{"a stepped deletion among clients", (*twin).catchUp, (*twin).stepAmongClients, byClients},
-	{"a deletion of a topic that comes back", (*twin).startAll, (*twin).deleteAndCreate, byClients},
-	{"a deletion after a cancelled one", (*twin).cancelBlockedDeletion, (*twin).stepPastNoWayBack, onISRs},
-	{"a deletion whose marker was removed", (*twin).unmarkBlockedDeletion, func(w *twin) { w.stepDeletion(w.partition.Topic) }, onBrokers},
+	{"a deletion of a topic that comes back", (*twin).startAllBrokers, (*twin).deleteAndCreate, byClients},
+	{"a deletion after a cancelled one", (*twin).cancelBlockedDeletion, (*twin).stepUntilLogsErased, onISRs},
+	{"a deletion whose marker was removed", (*twin).unmarkBlockedDeletion, func(w *twin) { w.requestSteppedDeletion(w.partition.Topic) }, onBrokers},
 	{"an inherited deletion", (*twin).inheritDeletion, (*twin).deleteAnotherTopic, onBrokers},
 	{"an inherited, blocked deletion", (*twin).inheritBlockedDeletion, (*twin).deleteAnotherTopic, byClients},
 	{"a move of a new topic", nil, (*twin).createAndMove, byClients},
-	{"a request by znode", nil, func(w *twin) { w.do(actions["write"](w.drawSubjects())) }, onBrokers},
-	{"a shutdown", nil, func(w *twin) { w.do(actions["shut"](w.drawSubjects())) }, onBrokers},
+	{"a request by znode", nil, func(w *twin) { w.apply(actions["write"](w.randomArgs())) }, onBrokers},
+	{"a shutdown", nil, func(w *twin) { w.apply(actions["shut"](w.randomArgs())) }, onBrokers},
 	{"a failover", nil, (*twin).toggleAnyBroker, onBrokers},
 	{"an unclean failover", (*twin).allowUnclean, (*twin).killLeader, onSetting},
 }
 
-func (w *twin) catchUp() { w.do(replication) }
+func (w *twin) catchUp() { w.apply(replicateLogs) }
 
-func (w *twin) startAll() {
+func (w *twin) startAllBrokers() {
 	for id := range int32(twinBrokers) {
-		w.do(actions["start"](subjects{broker: id}))
+		w.apply(actions["start"](changeArgs{broker: id}))
 	}
 }
 
 func (w *twin) stepAmongClients() {
 	w.hasOtherRequests = true
-	w.do(drawFrom(w.drawSubjects(), byClients, actions))
-	w.stepDeletion(w.partition.Topic)
-	w.do(drawFrom(w.drawSubjects(), byClients, actions))
+	w.apply(drawFrom(w.randomArgs(), byClients, actions))
+	w.requestSteppedDeletion(w.partition.Topic)
+	w.apply(drawFrom(w.randomArgs(), byClients, actions))
 }
 
 func (w *twin) deleteAndCreate() {
-	w.stepDeletion(w.partition.Topic)
-	for w.press(model.EffectGrain) {
+	w.requestSteppedDeletion(w.partition.Topic)
+	for w.tryStep(model.EffectGrain) {
 	}
-	w.do(creates(w.partition.Topic, w.originalReplicas))
+	w.apply(topicCreation(w.partition.Topic, w.originalReplicas))
 }
 
 func (w *twin) createAndMove() {
 	w.partition = model.TP("d", 0)
-	w.do(creates("d", w.originalReplicas))
-	w.step()
+	w.apply(topicCreation("d", w.originalReplicas))
+	w.stepRandomly()
 	w.move()
 }
 
 // doubleFailure are those of a follower that leads nothing and returns, and then of its leader. It is nil unless some ISR
 // consists of two such brokers.
-func (c *twinCluster) doubleFailure() []happening {
+func (c *twinCluster) doubleFailure() []clusterChange {
 	leaders := map[int32]bool{}
 	c.eachLeader(func(_ model.TopicPartition, id int32, _ *activeReplica) { leaders[id] = true })
 	for _, tp := range c.partitions {
@@ -83,10 +83,10 @@ func (c *twinCluster) doubleFailure() []happening {
 		if s == nil || s.Leader == model.NoLeader || len(s.ISR) != 2 {
 			continue
 		}
-		leader := subjects{broker: s.Leader}
-		follower := subjects{broker: model.Without(s.ISR, []int32{s.Leader})[0]}
+		leader := changeArgs{broker: s.Leader}
+		follower := changeArgs{broker: model.Without(s.ISR, []int32{s.Leader})[0]}
 		if !leaders[follower.broker] {
-			return []happening{actions["expire"](follower), leader.ofBroker("broker %d loses power", (*twinCluster).cutPower)}
+			return []clusterChange{actions["expire"](follower), leader.ofBroker("broker %d loses power", (*twinCluster).cutPower)}
 		}
 	}
 	return nil
@@ -98,17 +98,17 @@ func (w *twin) move() {
 
 // isolateLeader leaves the leader of the subject alone in its ISR, with a record that the others lack.
 func (w *twin) isolateLeader(unclean string) {
-	w.do(happening{"unclean election is set to " + unclean, func(c *twinCluster) { c.setUnclean(w.partition.Topic, unclean) }})
+	w.apply(clusterChange{"unclean election is set to " + unclean, func(c *twinCluster) { c.setUnclean(w.partition.Topic, unclean) }})
 	setLag := func(lags bool) {
 		for id := range w.brokers {
 			w.brokers[id].lagging = lags
 		}
 	}
-	w.do(happening{"all followers leave the ISRs", func(c *twinCluster) {
+	w.apply(clusterChange{"all followers leave the ISRs", func(c *twinCluster) {
 		setLag(true)
 		c.replicate()
 	}})
-	w.do(production)
+	w.apply(produceRecords)
 	w.update(func() { setLag(false) })
 }
 
@@ -120,7 +120,7 @@ func (w *twin) takeOffline() {
 }
 
 func (w *twin) killLeader() {
-	w.do(happening{"the leader is killed", func(c *twinCluster) {
+	w.apply(clusterChange{"the leader is killed", func(c *twinCluster) {
 		if s := c.state(w.partition); s != nil && s.Leader != model.NoLeader {
 			c.kill(s.Leader)
 		}
@@ -128,5 +128,5 @@ func (w *twin) killLeader() {
 }
 
 func (w *twin) makeRequest(r model.Request) {
-	w.do(happening{fmt.Sprintf("a client asks for %+v", r), func(c *twinCluster) { w.clientCall = c.sendAdminRequest(r) }})
+	w.apply(clusterChange{fmt.Sprintf("a client asks for %+v", r), func(c *twinCluster) { w.clientCall = c.sendAdminRequest(r) }})
 }

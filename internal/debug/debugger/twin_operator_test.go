@@ -29,18 +29,18 @@ type erasure struct{ offsets, logs bool }
 
 func (c *twinCluster) czxid(path string) int64 { return c.znode(path).Stat.Czxid }
 
-// stepDeletion does what the dashboard does after s.
-func (w *twin) stepDeletion(topic string) {
+// requestSteppedDeletion does what the dashboard does after s.
+func (w *twin) requestSteppedDeletion(topic string) {
 	var isPossible bool
 	w.update(func() { isPossible = w.topicExists(topic) && !w.isMarkedForDeletion(topic) })
-	if !isPossible || !paused(w.look()) {
+	if !isPossible || !paused(w.frame()) {
 		return
 	}
 	marker := model.DeleteTopicPath(topic)
 	if err := w.session.AnnounceWrite(w.t.Context(), []string{marker}, time.Now()); err != nil {
 		w.t.Fatal(err)
 	}
-	w.do(happening{"the operator steps the deletion of " + topic, func(c *twinCluster) {
+	w.apply(clusterChange{"the operator steps the deletion of " + topic, func(c *twinCluster) {
 		c.createZnode(marker, nil)
 		if !c.erasures[topic].logs {
 			c.awaitingConsent[topic] = c.czxid(marker)
@@ -55,7 +55,7 @@ func (w *twin) read() {
 	w.trace = append(w.trace, "the operator reads for "+d.String())
 	w.wait(d)
 	if w.random.IntN(2) == 0 {
-		w.command(model.KeepPaused{})
+		w.execute(model.KeepPaused{})
 	}
 }
 
@@ -107,8 +107,8 @@ func (c *twinCluster) forgetCancelledDeletions() {
 	}
 }
 
-// judgeClaim checks what kstate promises for abandoning a request, which may be nil.
-func (w *twin) judgeClaim(described *model.HeldRequest) {
+// checkDescription checks what kstate promises for abandoning a request, which may be nil.
+func (w *twin) checkDescription(described *model.HeldRequest) {
 	if described == nil {
 		return
 	}

@@ -33,11 +33,11 @@ func compareTwins(t *testing.T, seed uint64, op operation, by ending, p plantedB
 	var paused, crashed *twin
 	synctest.Test(t, func(t *testing.T) {
 		paused = newTwin(t, seed, op, p)
-		paused.holdAndEnd(by)
+		paused.runPause(by)
 	})
 	synctest.Test(t, func(t *testing.T) {
 		crashed = newTwin(t, seed, op, p)
-		crashed.crash(paused.changesDuringPause)
+		crashed.runCrash(paused.changesDuringPause)
 	})
 	return strings.Join(paused.trace, "\n"), strings.Join(paused.faults(crashed), "\n")
 }
@@ -53,8 +53,8 @@ type twin struct {
 	partition          model.TopicPartition // of the request
 	originalReplicas   []int32              // that it had at first
 	operation          operation
-	clientCall         *clientCall // nil unless a client has made it
-	changesDuringPause []happening // during the pause
+	clientCall         *clientCall     // nil unless a client has made it
+	changesDuringPause []clusterChange // during the pause
 
 	breakpoints        debugger.Breakpoints
 	falsifyDescription func(*model.HeldRequest) // nil unless a fault is planted in the descriptions
@@ -67,30 +67,30 @@ type twin struct {
 	outcomes            map[model.TopicPartition]outcome
 }
 
-func (w *twin) do(h happening) {
+func (w *twin) apply(h clusterChange) {
 	w.trace = append(w.trace, h.text)
 	w.update(func() { h.do(w.twinCluster) })
 	synctest.Wait()
 }
 
-func (w *twin) command(c model.Command) {
-	seen := w.look()
+func (w *twin) execute(c model.Command) {
+	seen := w.frame()
 	w.update(func() { w.noteConsent(c, seen) })
 	_ = carry(w.t, w.session, c) // a refusal leaves the pause as it is, and the comparison judges that
 	synctest.Wait()
 	w.update(func() { w.steppingErasure = false })
 }
 
-func (w *twin) look() *model.Frame { return new(look(w.t, w.session)) }
+func (w *twin) frame() *model.Frame { return new(look(w.t, w.session)) }
 
 func (w *twin) wait(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
 }
 
-// drawSubjects prefers the partition of the request, and its brokers.
-func (w *twin) drawSubjects() subjects {
-	s := subjects{random: w.random, target: randomReplicas(w.random)}
+// randomArgs prefers the partition of the request, and its brokers.
+func (w *twin) randomArgs() changeArgs {
+	s := changeArgs{random: w.random, replicas: randomReplicas(w.random)}
 	s.tp = pick(w.random, w.partition, pick(w.random, w.partitions...))
 	s.broker = pick(w.random, pick(w.random, w.originalReplicas...), w.random.Int32N(twinBrokers))
 	return s
@@ -105,22 +105,22 @@ func newTwin(t *testing.T, seed uint64, op operation, p plantedBug) *twin {
 	w.deadMan = pick(w.random, pauseLimit, 70*time.Second)
 	w.open(p)
 	for range w.random.IntN(9) {
-		w.do(production)
+		w.apply(produceRecords)
 		w.toggleAnyBroker()
 		if w.random.IntN(2) == 0 {
-			w.do(replication)
+			w.apply(replicateLogs)
 		}
 	}
-	w.do(production)
+	w.apply(produceRecords)
 	if w.operation.prepare != nil {
 		w.operation.prepare(w)
 	}
 	w.update(w.forgetPast)
-	w.command(model.Pause{})
+	w.execute(model.Pause{})
 	w.trace = append(w.trace, fmt.Sprintf("pause, for %s of %s; protocol %s", w.operation.name, w.partition, w.protocol))
 	w.operation.begin(w)
 	if w.random.IntN(3) > 0 {
-		w.step()
+		w.stepRandomly()
 	}
 	return w
 }
@@ -166,8 +166,8 @@ func (w *twin) open(p plantedBug) {
 		}
 		held, stepped := w.controller.HeldRequests()
 		w.update(func() {
-			w.judgeClaim(held)
-			w.judgeClaim(stepped)
+			w.checkDescription(held)
+			w.checkDescription(stepped)
 		})
 	})
 	options.Znodes = func() model.Znodes {
@@ -183,85 +183,85 @@ func (w *twin) open(p plantedBug) {
 }
 
 func (w *twin) toggleAnyBroker() {
-	s := w.drawSubjects()
+	s := w.randomArgs()
 	if w.isUp(s.broker) {
-		w.do(actions["kill"](s))
+		w.apply(actions["kill"](s))
 	} else {
-		w.do(actions["start"](s))
+		w.apply(actions["start"](s))
 	}
 }
 
-// step presses a step key a few times. Half of the time it ends before a write, where most is at stake.
-func (w *twin) step() {
+// stepRandomly presses a step key a few times. Half of the time it ends before a write, where most is at stake.
+func (w *twin) stepRandomly() {
 	if w.random.IntN(2) == 0 {
 		grain := pick(w.random, model.EventGrain, model.EffectGrain, model.IOGrain, model.TransitionGrain)
 		for range w.random.IntN(1 + w.random.IntN(24)) {
-			w.press(grain)
+			w.tryStep(grain)
 		}
 	} else {
 		w.stepToWrite()
 		for range w.random.IntN(1 + w.random.IntN(4)) {
-			w.press(model.IOGrain)
+			w.tryStep(model.IOGrain)
 			w.stepToWrite()
 		}
 	}
-	w.trace = append(w.trace, fmt.Sprint("paused at ", w.look().At))
+	w.trace = append(w.trace, fmt.Sprint("paused at ", w.frame().At))
 	w.read()
 }
 
 func (w *twin) stepToWrite() {
 	for {
-		call, isCall := w.look().At.(*model.Call)
-		if (isCall && call.Writes()) || !w.press(model.IOGrain) {
+		call, isCall := w.frame().At.(*model.Call)
+		if (isCall && call.Writes()) || !w.tryStep(model.IOGrain) {
 			return
 		}
 	}
 }
 
-// press takes a step, and reports whether the controller was paused at one that is current.
-func (w *twin) press(grain model.Grain) bool {
-	f := w.look()
+// tryStep takes a step, and reports whether the controller was paused at one that is current.
+func (w *twin) tryStep(grain model.Grain) bool {
+	f := w.frame()
 	if !isPausedAtStep(f) || f.Outdated != nil {
 		return false
 	}
-	w.command(model.StepBy{Grain: grain, Position: f.Position})
+	w.execute(model.StepBy{Grain: grain, Position: f.Position})
 	return true
 }
 
-// holdAndEnd lets a few things happen until the pause ends by itself, and otherwise ends it.
-func (w *twin) holdAndEnd(by ending) {
-	happen := func(h happening) {
+// runPause lets a few things happen until the pause ends by itself, and otherwise ends it.
+func (w *twin) runPause(by ending) {
+	happen := func(h clusterChange) {
 		w.changesDuringPause = append(w.changesDuringPause, h)
-		w.do(h)
+		w.apply(h)
 		w.wait(time.Second)
 	}
 	if w.random.IntN(2) == 0 {
-		var failures []happening
+		var failures []clusterChange
 		w.update(func() { failures = w.doubleFailure() })
 		for _, h := range failures {
 			happen(h)
 		}
 	}
 	for range w.random.IntN(5) {
-		if !paused(w.look()) {
+		if !paused(w.frame()) {
 			break
 		}
-		happen(drawHappening(w.drawSubjects(), w.operation.favoredActions))
+		happen(randomChange(w.randomArgs(), w.operation.favoredActions))
 	}
 	if w.deadMan > requestTimeout && w.random.IntN(3) == 0 {
 		w.trace = append(w.trace, "the clients send their requests again")
 		w.wait(requestTimeout)
 	}
 	if w.random.IntN(2) == 0 {
-		w.step()
+		w.stepRandomly()
 		w.tookExtraSteps = true
 	}
 	by.run(w)
 	w.wait(w.deadMan + readingTime + 10*time.Second) // after a drop by key, the controller is paused again
 	switch {
 	case w.successor != nil:
-	case w.look().Controller.Self:
-		w.command(model.Continue{})
+	case w.frame().Controller.Self:
+		w.execute(model.Continue{})
 	default:
 		w.session.stop()
 		w.update(w.electSuccessor)
@@ -269,12 +269,12 @@ func (w *twin) holdAndEnd(by ending) {
 	w.recover()
 }
 
-// crash replaces the controller at once, and lets the same happen as during the pause.
-func (w *twin) crash(happened []happening) {
+// runCrash replaces the controller at once, and lets the same happen as during the pause.
+func (w *twin) runCrash(happened []clusterChange) {
 	w.session.stop()
 	w.update(w.electSuccessor)
 	for _, h := range happened {
-		w.do(h)
+		w.apply(h)
 		w.wait(time.Second)
 	}
 	w.recover()
