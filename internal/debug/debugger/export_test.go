@@ -2,5 +2,6 @@ package debugger
 
 import "kstate/model"
 
-// HeldRequests is what a frame would show if the controller were paused now. Only the session's loop may call it.
+// HeldRequests returns the Request and Stepped fields that a frame would have if the controller were paused
+// now. It must be called on the goroutine of the session's loop.
 func (s *Session) HeldRequests() (held, stepped *model.HeldRequest) { return s.hold.Requests() }

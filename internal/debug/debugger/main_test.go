@@ -7,4 +7,7 @@ import (
 	"kstate/internal/testkit/testmain"
 )
 
-func TestMain(m *testing.M) { os.Exit(testmain.Run(m, 6)) }
+func TestMain(m *testing.M) {
+	const parallelTests = 6 // they mostly wait, so this may exceed the number of CPUs
+	os.Exit(testmain.Run(m, parallelTests))
+}

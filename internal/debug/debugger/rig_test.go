@@ -13,6 +13,12 @@ import (
 	"kstate/model"
 )
 
+// operate accepts any lab command, and does nothing.
+func (r *rig) operate(context.Context, model.Command) (string, error) {
+	r.waitAtGate()
+	return "", nil
+}
+
 // pauseLimit is the time limit of a pause in a rig.
 const pauseLimit = 20 * time.Second
 
