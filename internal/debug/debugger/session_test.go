@@ -17,27 +17,6 @@ import (
 	"kstate/model"
 )
 
-const waitTimeout = time.Minute
-
-// testSession is what a front end does: it takes frames and gives commands.
-type testSession struct {
-	*debugger.Session
-	t            testing.TB
-	mu           sync.Mutex
-	latest       model.Frame
-	arrivals     []time.Time
-	frameArrived chan struct{}
-	stop         func() // ends the loop and waits for it
-}
-
-// startSession runs a session until the end of the test.
-func startSession(t testing.TB, o *fakeCluster, options debugger.Options) *testSession {
-	f := &testSession{Session: debugger.NewSession(options), t: t, frameArrived: make(chan struct{})}
-	o.controller = f.Session
-	f.run()
-	return f
-}
-
 func (f *testSession) run() {
 	ctx, cancel := context.WithCancel(context.Background())
 	var loop sync.WaitGroup
@@ -60,44 +39,8 @@ func (f *testSession) run() {
 	f.t.Cleanup(f.stop)
 }
 
-func (f *testSession) lastPublished() model.Frame {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return f.latest
-}
-
-func (f *testSession) waitFor(what string, holds func(*model.Frame) bool) model.Frame {
-	f.t.Helper()
-	deadline := time.After(waitTimeout)
-	for {
-		f.mu.Lock()
-		x, next := f.latest, f.frameArrived
-		f.mu.Unlock()
-		if x.Position > 0 && holds(&x) {
-			return x
-		}
-		select {
-		case <-next:
-		case <-deadline:
-			f.t.Fatalf("within %v no frame in which %s; the last is %s, position %d, at %v, notices %v", waitTimeout, what, x.Run, x.Position, x.At, x.Notices)
-		}
-	}
-}
-
-func idle(f *model.Frame) bool           { return f.At == nil && f.QueueLen == 0 && f.Run != model.Waiting }
-func paused(f *model.Frame) bool         { return f.Run == model.Paused }
-func isPausedAtStep(f *model.Frame) bool { return f.Run == model.Paused && f.At != nil }
-
-func isActiveAndIdle(f *model.Frame) bool { return idle(f) && f.Controller.Self }
-
-// waitForNotice waits for the next notice after one.
-func (f *testSession) waitForNotice(after uint64) model.Notice {
-	f.t.Helper()
-	x := f.waitFor("a notice is given", func(x *model.Frame) bool {
-		return len(x.Notices) > 0 && x.Notices[len(x.Notices)-1].Seq > after
-	})
-	return x.Notices[len(x.Notices)-1]
-}
+func idle(f *model.Frame) bool   { return f.At == nil && f.QueueLen == 0 && f.Run != model.Waiting }
+func paused(f *model.Frame) bool { return f.Run == model.Paused }
 
 func TestPauseHoldsAndContinueRuns(t *testing.T) {
 	o := newFakeCluster(2)

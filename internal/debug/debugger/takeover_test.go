@@ -1,26 +1,24 @@
 package debugger_test
 
 import (
-	"strings"
 	"testing"
 
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-// A znode that no controller can start beside makes it win and lose the role in
-// a loop; the operator is told once why, and it works once the znode is gone.
-func TestWhyNoControllerStartsIsSaidOnce(t *testing.T) {
-	o := newFakeCluster(1)
-	o.createZnode(model.BrokerIDsPath+"/foo", []byte("{}"))
-	f := startSession(t, o, o.sessionOptions())
-	n := f.waitForNotice(0)
-	if !strings.Contains(n.Text, "/brokers/ids/foo") || n.Level != model.Error {
-		t.Fatalf("notice %q at level %s", n.Text, n.Level)
-	}
-	o.change(func() { o.store.Apply(0, server.Delete(model.BrokerIDsPath+"/foo", server.AnyVersion)) })
-	x := f.waitFor("it is the controller", isActiveAndIdle)
-	if got := len(x.Notices); got != 1 {
-		t.Errorf("%d notices: %v", got, x.Notices)
+// A broker registration with a non-numeric ID makes the controller win the election and resign, over and
+// over. The operator gets a single notice about it, and the controller starts once the znode is gone.
+func TestRepeatedTakeoverFailureIsReportedOnce(t *testing.T) {
+	const badZnode = "/brokers/ids/foo"
+	cluster := newFakeCluster(1)
+	cluster.createZnode(badZnode, []byte("{}"))
+
+	session := startSession(t, cluster, cluster.sessionOptions())
+	checkNotice(t, session.waitForNotice(0), model.Error, badZnode)
+
+	cluster.change(func() { cluster.store.Apply(0, server.Delete(badZnode, server.AnyVersion)) })
+	if notices := session.waitUntilActive().Notices; len(notices) != 1 {
+		t.Errorf("got notices %v, want exactly one", notices)
 	}
 }

@@ -1,0 +1,236 @@
+package debugger_test
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"kstate/internal/debug/debugger"
+	"kstate/model"
+)
+
+// waitTimeout is how long a test waits for something that should happen at once.
+const waitTimeout = time.Minute
+
+// A testSession runs a debugger.Session and takes the place of the dashboard: it sends commands, and
+// receives frames, which are snapshots of the controller's state. For example:
+//
+//	cluster := newFakeCluster(1)
+//	session := startSession(t, cluster, cluster.sessionOptions())
+//	session.waitUntilActive()
+//	session.pause()
+//	cluster.createTopics("late")
+//	frame := session.waitFor("a pause before the event", isPausedAtStep)
+type testSession struct {
+	*debugger.Session
+	t    testing.TB
+	stop func() // ends the session's loop and waits for it
+
+	mu           sync.Mutex
+	latest       model.Frame
+	arrivals     []time.Time   // when each frame was received
+	frameArrived chan struct{} // closed and replaced at each frame
+}
+
+// startSession runs a controller of cluster until the test ends.
+func startSession(t testing.TB, cluster *fakeCluster, options debugger.Options) *testSession {
+	cluster.controller = debugger.NewSession(options)
+	return runSession(t, cluster.controller)
+}
+
+// runSession runs the loop of an existing session until the test ends.
+func runSession(t testing.TB, session *debugger.Session) *testSession {
+	s := &testSession{Session: session, t: t, frameArrived: make(chan struct{})}
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() { s.Run(ctx) })
+	running.Go(func() { s.receiveFrames(ctx) })
+
+	s.stop = func() {
+		cancel()
+		running.Wait()
+	}
+	t.Cleanup(s.stop)
+	return s
+}
+
+func (s *testSession) receiveFrames(ctx context.Context) {
+	for {
+		select {
+		case frame := <-s.Frames():
+			s.mu.Lock()
+			s.latest = frame
+			s.arrivals = append(s.arrivals, time.Now())
+			close(s.frameArrived)
+			s.frameArrived = make(chan struct{})
+			s.mu.Unlock()
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// lastPublished returns the last frame that the session published, which may be slightly out of date.
+func (s *testSession) lastPublished() model.Frame {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.latest
+}
+
+// currentFrame asks the session for an up-to-date frame.
+func (s *testSession) currentFrame() model.Frame {
+	s.t.Helper()
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
+	defer cancel()
+	frame, err := s.Frame(ctx)
+	if err != nil {
+		s.t.Fatalf("Frame: %v", err)
+	}
+	return frame
+}
+
+// tryExecute executes a command and returns its error.
+func (s *testSession) tryExecute(c model.Command) error {
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
+	defer cancel()
+	_, err := s.Execute(ctx, c)
+	return err
+}
+
+func (s *testSession) mustExecute(c model.Command) {
+	s.t.Helper()
+	if err := s.tryExecute(c); err != nil {
+		s.t.Fatalf("Execute(%T): %v", c, err)
+	}
+}
+
+// waitFor waits for a published frame that satisfies condition, and returns it.
+func (s *testSession) waitFor(what string, condition func(*model.Frame) bool) model.Frame {
+	s.t.Helper()
+	deadline := time.After(waitTimeout)
+	for {
+		s.mu.Lock()
+		frame := s.latest
+		frameArrived := s.frameArrived
+		s.mu.Unlock()
+		if frame.Position > 0 && condition(&frame) {
+			return frame
+		}
+
+		select {
+		case <-frameArrived:
+		case <-deadline:
+			s.t.Fatalf("timed out waiting for %s; the last frame is %s at position %d, step %v, notices %v",
+				what, frame.Run, frame.Position, frame.At, frame.Notices)
+		}
+	}
+}
+
+func (s *testSession) waitUntilActive() model.Frame {
+	s.t.Helper()
+	return s.waitFor("an active, idle controller", isActiveAndIdle)
+}
+
+// waitForPauseAfter waits until the controller is paused before a step beyond the given position.
+func (s *testSession) waitForPauseAfter(position uint64) model.Frame {
+	s.t.Helper()
+	return s.waitFor("a pause at a later step", func(f *model.Frame) bool {
+		return isPausedAtStep(f) && f.Position > position
+	})
+}
+
+// waitForNotice waits for a notice whose sequence number exceeds afterSeq, and returns the newest one.
+func (s *testSession) waitForNotice(afterSeq uint64) model.Notice {
+	s.t.Helper()
+	frame := s.waitFor("a new notice", func(f *model.Frame) bool { return lastNotice(f).Seq > afterSeq })
+	return lastNotice(&frame)
+}
+
+// pause pauses the controller, and returns the frame that shows the pause.
+func (s *testSession) pause() model.Frame {
+	s.t.Helper()
+	s.Do(model.Pause{})
+	return s.waitFor("a pause", isPaused)
+}
+
+// Frame.At is the step that the controller will take next, or nil if it has nothing to do.
+
+func isIdle(f *model.Frame) bool          { return f.At == nil && f.QueueLen == 0 && f.Run != model.Waiting }
+func isActiveAndIdle(f *model.Frame) bool { return isIdle(f) && f.Controller.Self }
+func isPaused(f *model.Frame) bool        { return f.Run == model.Paused }
+func isPausedAtStep(f *model.Frame) bool  { return f.Run == model.Paused && f.At != nil }
+
+func onlinePartitions(f *model.Frame) int { return f.View.PartitionCounts[model.OnlinePartition] }
+
+// timeLeft returns how long it is until the controller resumes by itself.
+func timeLeft(f *model.Frame) time.Duration {
+	return time.Duration(f.ContinuesAt-f.Now) * time.Millisecond
+}
+
+// lastNotice returns the newest notice in f, or the zero Notice.
+func lastNotice(f *model.Frame) model.Notice {
+	if len(f.Notices) == 0 {
+		return model.Notice{}
+	}
+	return f.Notices[len(f.Notices)-1]
+}
+
+func hasNotice(f *model.Frame, text model.Pattern) bool {
+	return slices.ContainsFunc(f.Notices, func(n model.Notice) bool { return text.In(n.Text) })
+}
+
+// historyHasRemark reports whether a note in the history contains text.
+func historyHasRemark(f *model.Frame, text string) bool {
+	for i := range f.History.N {
+		if remark, ok := f.History.At(i).Input.(*model.Remarked); ok && strings.Contains(remark.Text, text) {
+			return true
+		}
+	}
+	return false
+}
+
+// stepsInHistory returns the steps of type S that the controller has taken, in order.
+func stepsInHistory[S model.Step](f *model.Frame) []S {
+	var steps []S
+	for i := range f.History.N {
+		if step, ok := f.History.At(i).Step.(S); ok {
+			steps = append(steps, step)
+		}
+	}
+	return steps
+}
+
+func setBreakpoint(breakpoints *debugger.Breakpoints, condition string) error {
+	return breakpoints.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: condition}})
+}
+
+func checkEqual[T comparable](t testing.TB, what string, got, want T) {
+	t.Helper()
+	if got != want {
+		t.Errorf("%s: got %+v, want %+v", what, got, want)
+	}
+}
+
+func checkContains(t testing.TB, what, got, want string) {
+	t.Helper()
+	if !strings.Contains(got, want) {
+		t.Errorf("%s: got %q, want it to contain %q", what, got, want)
+	}
+}
+
+func checkErrorContains(t testing.TB, err error, want string) {
+	t.Helper()
+	if err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got error %v, want one that contains %q", err, want)
+	}
+}
+
+func checkNotice(t testing.TB, got model.Notice, wantLevel model.Level, wantText string) {
+	t.Helper()
+	if got.Level != wantLevel || !strings.Contains(got.Text, wantText) {
+		t.Errorf("got %s notice %q, want %s notice that contains %q", got.Level, got.Text, wantLevel, wantText)
+	}
+}
