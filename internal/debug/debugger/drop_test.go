@@ -12,28 +12,6 @@ import (
 	"kstate/model"
 )
 
-var t0Partition = model.TP("t0", 0)
-
-func killBroker(id int32) action {
-	return write(server.Delete(model.BrokerIDPath(id), server.AnyVersion))
-}
-
-func startBroker(id int32) action {
-	broker := &model.Broker{ID: id, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + id}}}
-	return write(server.Create(model.BrokerIDPath(id), model.EncodeBroker(broker, 5, -1, 1), 0))
-}
-
-func request(r model.Request) action { return input(&model.Asked{ID: 1, Request: r}) }
-
-// stepTo takes single calls until the next step has a text.
-func stepTo(step model.Pattern) action {
-	return func(r *rig) {
-		for x := look(r.t, r.session); x.At == nil || !step.In(x.At.String()); x = look(r.t, r.session) {
-			inOrder(wantPausedAtStep, stepBy(model.IOGrain))(r)
-		}
-	}
-}
-
 func wantLeader(id int32) action {
 	return func(r *rig) {
 		z := r.readZnode(model.TopicPartitionStatePath(t0Partition))
@@ -58,12 +36,7 @@ func wantEpoch(epoch int32) action {
 }
 
 var (
-	waitASecond      = sleep(time.Second)
-	exceedPauseLimit = sleep(pauseLimit + time.Second)
-	t0StateWrite     = model.Pattern("call set /brokers/topics/t0/partitions/0/state")
-	dropStep         = command(model.DropStep{})
-	abandonRequest   = command(model.DropStep{Abandon: true})
-	wantCurrent      = wantFrame("a current step", func(x *model.Frame) bool { return isPausedAtStep(x) && x.Outdated == nil })
+	wantCurrent = wantFrame("a current step", func(x *model.Frame) bool { return isPausedAtStep(x) && x.Outdated == nil })
 
 	// pauseBeforeUncleanElection pauses before the write that makes broker 1 the leader. Broker 0 is down, and alone in the ISR.
 	pauseBeforeUncleanElection = inOrder(killBroker(1), killBroker(2), killBroker(0), startBroker(1), wantLeader(model.NoLeader),
@@ -71,9 +44,8 @@ var (
 	// pauseBeforePreferredElection pauses before the write that makes broker 2 the leader, in place of broker 0.
 	pauseBeforePreferredElection = inOrder(request(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: t0Partition, Target: []int32{2, 0, 1}}}}),
 		pause, request(&model.ElectLeaders{Type: model.PreferredElection}), stepTo(t0StateWrite))
-	inSyncReturns  = inOrder(pauseBeforeUncleanElection, startBroker(0), waitASecond, wantOutdated("broker 0 is back", "lose records from t0-0"))
-	chosenDies     = inOrder(pauseBeforePreferredElection, killBroker(2), waitASecond, wantOutdated("broker 2 is down", "leave t0-0 without a working leader"))
-	createT0Marker = write(server.Create(model.DeleteTopicPath("t0"), nil, 0))
+	inSyncReturns = inOrder(pauseBeforeUncleanElection, startBroker(0), waitASecond, wantOutdated("broker 0 is back", "lose records from t0-0"))
+	chosenDies    = inOrder(pauseBeforePreferredElection, killBroker(2), waitASecond, wantOutdated("broker 2 is down", "leave t0-0 without a working leader"))
 )
 
 func TestHowAPauseEndsOnARealCluster(t *testing.T) {

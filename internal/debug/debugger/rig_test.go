@@ -9,9 +9,18 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/debug/debugger"
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
+
+// do runs actions, and lets the controller react after each one.
+func (r *rig) do(actions ...action) {
+	for _, act := range actions {
+		act(r)
+		synctest.Wait()
+	}
+}
+
+func (r *rig) frame() *model.Frame { return new(r.session.currentFrame()) }
 
 // operate accepts any lab command, and does nothing.
 func (r *rig) operate(context.Context, model.Command) (string, error) {
@@ -136,10 +145,6 @@ func inOrder(actions ...action) action {
 	}
 }
 
-func command(c model.Command) action { return func(r *rig) { r.lastErr = carry(r.t, r.session, c) } }
-func input(in model.Input) action    { return func(r *rig) { r.session.Input(in) } }
-func sleep(d time.Duration) action   { return func(*rig) { time.Sleep(d) } }
-
 // together has the session's loop find several commands in its queue at once.
 func together(commands ...model.Command) action {
 	return func(r *rig) {
@@ -152,51 +157,7 @@ func together(commands ...model.Command) action {
 	}
 }
 
-func stepBy(grain model.Grain) action {
-	return func(r *rig) { command(model.StepBy{Grain: grain, Position: look(r.t, r.session).Position})(r) }
-}
-
-func breakAt(condition string) action {
-	return func(r *rig) {
-		if err := r.breakpoints.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: condition}}); err != nil {
-			r.t.Fatal(err)
-		}
-	}
-}
-
-func setChannels(list ...model.Channel) action {
-	return func(r *rig) { r.change(func() { r.channels = list }) }
-}
-
-func write(ops ...server.Op) action {
-	return func(r *rig) { r.change(func() { r.store.Multi(0, ops) }) }
-}
-
-func createLateTopic(r *rig) { r.change(func() { r.createTopicLocked("late") }) }
-func disconnect(r *rig)      { r.change(func() { r.disconnected = true }) }
-func expireSession(r *rig)   { r.change(r.world.Expire) }
-func blockCalls(r *rig)      { r.change(func() { r.gate = make(chan struct{}) }) }
-
-func unblockCalls(r *rig) {
-	r.change(func() {
-		if r.gate != nil {
-			close(r.gate)
-			r.gate = nil
-		}
-	})
-}
-
-// startResigning begins the shutdown of the controller, and does not wait for its end.
-func startResigning(r *rig) { go r.session.Resign(r.t.Context()) }
-
 var (
-	pause           = command(model.Pause{})
-	startSlowMotion = command(model.SetPace{Pace: 1})
-	regainRole      = write(server.Delete(model.ControllerPath, server.AnyVersion))
-	loseRole        = write(server.Delete(model.ControllerPath, server.AnyVersion),
-		server.Create(model.ControllerPath, model.EncodeController(1, 1, 1, -1), 0))
-	killLeader = write(server.Delete(model.BrokerIDPath(0), server.AnyVersion))
-
 	wantRunning      = wantFrame("running and idle", func(x *model.Frame) bool { return x.Run == model.Running && idle(x) })
 	wantPausedAtStep = wantFrame("paused before a step", isPausedAtStep)
 	wantNoLimit      = wantFrame("no time limit", func(x *model.Frame) bool { return x.ContinuesAt == 0 })

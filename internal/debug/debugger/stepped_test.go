@@ -9,11 +9,6 @@ import (
 	"kstate/model"
 )
 
-// announceWrite is what the dashboard does before it creates a znode by a plan of some age.
-func announceWrite(path string, age time.Duration) action {
-	return func(r *rig) { r.lastErr = r.session.AnnounceWrite(r.t.Context(), []string{path}, time.Now().Add(-age)) }
-}
-
 func wantDeleted(topic string) action {
 	return func(r *rig) {
 		if !r.readZnode(model.TopicPath(topic)).Missing {
@@ -27,19 +22,9 @@ func wantTimeLeft(d time.Duration) action {
 }
 
 var (
-	t0Marker                      = model.DeleteTopicPath("t0")
-	operatorDeletesT0             = inOrder(announceWrite(t0Marker, 0), createT0Marker)
-	startSteppedDeletion          = inOrder(pause, operatorDeletesT0)
 	wantPausedBeforeOffsetErasure = inOrder(wantPausedAtStep, wantAtStep("OfflinePartition -> NonExistentPartition"))
 	wantPausedBeforeLogErasure    = inOrder(wantPausedAtStep, wantAtStep("OfflineReplica -> ReplicaDeletionStarted"))
-	stepToLogErasure              = inOrder(stepBy(model.EventGrain), wantPausedBeforeOffsetErasure, stepBy(model.EventGrain), wantPausedBeforeLogErasure)
-	pauseBeforeLogErasure         = inOrder(startSteppedDeletion, stepToLogErasure)
-	resume                        = command(model.Continue{})
-	pressAnyKey                   = command(model.KeepPaused{})
-	exceedReadingTime             = sleep(readingTime + time.Second)
 	wantRescue                    = wantNotice("the deletion of t0 is abandoned")
-	reassignLate                  = request(reassignmentRequest(model.ReassignmentTarget{TopicPartition: model.TP("late", 0), Target: []int32{1}}))
-	createLateMarker              = write(server.Create(model.DeleteTopicPath("late"), nil, 0))
 )
 
 func TestSteppedDeletionEndings(t *testing.T) {

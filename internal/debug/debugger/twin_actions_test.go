@@ -50,10 +50,6 @@ func znodeDeletion(path string) clusterChange {
 	return clusterChange{path + " is deleted", func(c *twinCluster) { c.store.Apply(0, server.Delete(path, server.AnyVersion)) }}
 }
 
-func reassignmentRequest(to model.ReassignmentTarget) model.Request {
-	return &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{to}}
-}
-
 func deleteTopicRequest(topic string) model.Request {
 	return &model.DeleteTopics{Version: 5, Mutation: model.Mutation{TimeoutMillis: 60_000}, Topics: []model.TopicOrID{{Topic: topic}}}
 }
