@@ -12,15 +12,6 @@ import (
 	"kstate/model"
 )
 
-func wantLeader(id int32) action {
-	return func(r *rig) {
-		z := r.readZnode(model.TopicPartitionStatePath(t0Partition))
-		if l, _, err := model.DecodePartitionState(z.Path, z.Data); err != nil || l.Leader != id {
-			r.t.Fatalf("want leader %d; ZooKeeper has %s", id, z.Data)
-		}
-	}
-}
-
 func wantOutdated(change, cost string) action {
 	return wantFrame("an outdated step", func(x *model.Frame) bool {
 		return x.Outdated != nil && *x.Outdated == model.Outdated{Change: change, Cost: cost}
@@ -29,10 +20,6 @@ func wantOutdated(change, cost string) action {
 
 func wantRequest(what string, holds func(*model.HeldRequest) bool) action {
 	return wantFrame(what, func(x *model.Frame) bool { return x.Request != nil && holds(x.Request) })
-}
-
-func wantEpoch(epoch int32) action {
-	return wantFrame("another epoch", func(x *model.Frame) bool { return x.Controller.Self && x.Controller.Epoch == epoch })
 }
 
 var (
@@ -73,28 +60,12 @@ func TestHowAPauseEndsOnARealCluster(t *testing.T) {
 	}.run(t, model.ControlMode)
 }
 
-// withDeadManFlag has the effect of --dead-man.
-func withDeadManFlag(o *debugger.Options) {
-	o.ResumeOnBrokerDeath = false
-	o.ReadingTime = 0
-}
-
 func TestTheLabTakesAnOutdatedStep(t *testing.T) {
 	scripts{
 		"by a key":                       {inSyncReturns, stepBy(model.EffectGrain), wantLeader(1), wantEpoch(1)},
 		"unless it is asked":             {inSyncReturns, abandonRequest, waitASecond, wantLeader(0), wantEpoch(2)},
 		"also for a broker that is down": {chosenDies, stepBy(model.EffectGrain), wantLeader(2), wantEpoch(1)},
 	}.run(t, model.LabMode, withDeadManFlag)
-}
-
-func wantT0Intact(r *rig) {
-	if r.readZnode(model.TopicPath("t0")).Missing || !r.readZnode(model.DeleteTopicPath("t0")).Missing {
-		r.t.Fatal("the topic is gone, or is still to be deleted")
-	}
-	z := r.readZnode(model.TopicPartitionStatePath(t0Partition))
-	if l, _, _ := model.DecodePartitionState(z.Path, z.Data); !slices.Equal(l.ISR, []int32{0, 1, 2}) {
-		r.t.Fatalf("the state is %s", z.Data)
-	}
 }
 
 func TestAbandoning(t *testing.T) {

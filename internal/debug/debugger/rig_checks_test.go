@@ -1,9 +1,122 @@
 package debugger_test
 
 import (
+	"fmt"
+	"slices"
+	"time"
+
 	"kstate/model"
 )
 
+// This file has the checks that scripts share. A check is an action that ends the script if it fails; see
+// rig_test.go.
+
+// wantFrame checks that the current frame satisfies a condition, which what describes.
+func wantFrame(what string, condition func(*model.Frame) bool) action {
+	return func(r *rig) {
+		if f := r.frame(); !condition(f) {
+			r.t.Fatalf("got %s (%q) at step %v, urgent %q, notices %v; want %s",
+				f.Run, f.StopReason, f.At, f.Urgent, f.Notices, what)
+		}
+	}
+}
+
+var (
+	wantPaused       = wantFrame("a pause", isPaused)
+	wantPausedAtStep = wantFrame("a pause before a step", isPausedAtStep)
+
+	wantRunning = wantFrame("a running, idle controller", func(f *model.Frame) bool {
+		return f.Run == model.Running && isIdle(f)
+	})
+
+	// Brokers erase a topic's committed offsets, and then its logs, as a result of these transitions.
+	wantPausedBeforeOffsetErasure = inOrder(wantPausedAtStep, wantAtStep("OfflinePartition -> NonExistentPartition"))
+	wantPausedBeforeLogErasure    = inOrder(wantPausedAtStep, wantAtStep("OfflineReplica -> ReplicaDeletionStarted"))
+)
+
+// wantPauseReason checks that the controller is paused for the given reason.
+func wantPauseReason(reason string) action {
+	return wantFrame(fmt.Sprintf("a pause with reason %q", reason), func(f *model.Frame) bool {
+		return isPaused(f) && f.StopReason == reason
+	})
+}
+
+// wantAtStep checks that the pending step matches a pattern.
+func wantAtStep(step model.Pattern) action {
+	return wantFrame("the step "+string(step), func(f *model.Frame) bool { return isAtStep(f, step) })
+}
+
 func isAtStep(f *model.Frame, step model.Pattern) bool {
 	return f.At != nil && step.In(f.At.String())
+}
+
+func wantNotice(text model.Pattern) action {
+	return wantFrame("the notice "+string(text), func(f *model.Frame) bool { return hasNotice(f, text) })
+}
+
+// wantTimeLeft checks how long it is until the controller resumes by itself.
+func wantTimeLeft(want time.Duration) action {
+	return func(r *rig) {
+		if got := timeLeft(r.frame()); got != want {
+			r.t.Fatalf("got %v until the pause ends, want %v", got, want)
+		}
+	}
+}
+
+// wantEpoch checks that kstate is the active controller, in the given controller epoch.
+func wantEpoch(epoch int32) action {
+	return func(r *rig) {
+		if got := r.frame().Controller; !got.Self || got.Epoch != epoch {
+			r.t.Fatalf("got controller %+v, want kstate in epoch %d", got, epoch)
+		}
+	}
+}
+
+// wantError checks that the last command failed with an error that matches a pattern.
+func wantError(text model.Pattern) action {
+	return func(r *rig) {
+		if r.lastErr == nil || !text.In(r.lastErr.Error()) {
+			r.t.Fatalf("got error %v, want %q", r.lastErr, text)
+		}
+	}
+}
+
+// wantLeader checks which leader ZooKeeper has for t0-0.
+func wantLeader(id int32) action {
+	return func(r *rig) {
+		if got := r.t0State().Leader; got != id {
+			r.t.Fatalf("got leader %d for t0-0, want %d", got, id)
+		}
+	}
+}
+
+func wantDeleted(topic string) action {
+	return func(r *rig) {
+		if !r.readZnode(model.TopicPath(topic)).Missing {
+			r.t.Fatalf("topic %s exists, want it deleted; the controller is at %v", topic, r.frame().At)
+		}
+	}
+}
+
+// wantT0Intact checks that t0 exists, is not marked for deletion, and has its full ISR.
+func wantT0Intact(r *rig) {
+	if r.readZnode(model.TopicPath("t0")).Missing {
+		r.t.Fatal("t0 was deleted, want it kept")
+	}
+	if !r.readZnode(t0Marker).Missing {
+		r.t.Fatal("t0 is still marked for deletion, want the marker removed")
+	}
+	if got, want := r.t0State().ISR, []int32{0, 1, 2}; !slices.Equal(got, want) {
+		r.t.Fatalf("got ISR %v for t0-0, want %v", got, want)
+	}
+}
+
+// t0State returns the leader and ISR that ZooKeeper has for t0-0.
+func (r *rig) t0State() model.LeaderAndIsr {
+	znode := r.readZnode(model.TopicPartitionStatePath(t0Partition))
+	state, _, err := model.DecodePartitionState(znode.Path, znode.Data)
+	if err != nil {
+		r.t.Fatalf("decoding the state of t0-0, %q: %v", znode.Data, err)
+	}
+	return state.LeaderAndIsr
 }

@@ -9,22 +9,8 @@ import (
 	"kstate/model"
 )
 
-func wantDeleted(topic string) action {
-	return func(r *rig) {
-		if !r.readZnode(model.TopicPath(topic)).Missing {
-			r.t.Fatalf("%s is not deleted; the controller is at %v", topic, look(r.t, r.session).At)
-		}
-	}
-}
-
-func wantTimeLeft(d time.Duration) action {
-	return wantFrame(d.String()+" to remain", func(x *model.Frame) bool { return x.ContinuesAt-x.Now == d.Milliseconds() })
-}
-
 var (
-	wantPausedBeforeOffsetErasure = inOrder(wantPausedAtStep, wantAtStep("OfflinePartition -> NonExistentPartition"))
-	wantPausedBeforeLogErasure    = inOrder(wantPausedAtStep, wantAtStep("OfflineReplica -> ReplicaDeletionStarted"))
-	wantRescue                    = wantNotice("the deletion of t0 is abandoned")
+	wantRescue = wantNotice("the deletion of t0 is abandoned")
 )
 
 func TestSteppedDeletionEndings(t *testing.T) {
