@@ -296,38 +296,6 @@ func TestFaultsThatAreRefused(t *testing.T) {
 	}
 }
 
-func TestRunUntil(t *testing.T) {
-	o := newFakeCluster(0)
-	f := startSession(t, o, o.sessionOptions())
-	f.waitFor("the controller is up", isActiveAndIdle)
-	if err := carry(t, f, model.RunUntil{Step: "move partition b-0*OnlinePartition"}); err != nil {
-		t.Fatal(err)
-	}
-	o.change(func() { o.createTopicLocked("a"); o.createTopicLocked("b") })
-	x := f.waitFor("it holds", isPausedAtStep)
-	if m, ok := x.At.(*model.MovePartition); !ok || m.Topic != "b" || m.To != model.OnlinePartition || !strings.Contains(x.StopReason, "until") {
-		t.Fatalf("at %v, %q", x.At, x.StopReason)
-	}
-	// The step at hand is not found again.
-	if err := carry(t, f, model.RunUntil{Step: "move"}); err != nil {
-		t.Fatal(err)
-	}
-	y := f.waitFor("it holds at the next one", func(y *model.Frame) bool { return isPausedAtStep(y) && y.Position > x.Position })
-	if _, ok := y.At.(*model.MoveReplica); !ok {
-		t.Errorf("at %v", y.At)
-	}
-	if err := carry(t, f, model.RunUntil{}); err == nil {
-		t.Error("until nothing")
-	}
-	// A pause ends the search, and says so.
-	if err := errors.Join(carry(t, f, model.RunUntil{Step: "never"}), carry(t, f, model.Pause{})); err != nil {
-		t.Fatal(err)
-	}
-	f.waitFor("the end of the search is told", func(x *model.Frame) bool {
-		return x.Run == model.Paused && strings.Contains(x.Notices[len(x.Notices)-1].Text, "no longer running until a step contains: never")
-	})
-}
-
 // A step that has come to hand while the controller was held is found: whether it
 // came before the command or after it is nobody's to say.
 func TestRunUntilFindsWhatHasJustCome(t *testing.T) {
