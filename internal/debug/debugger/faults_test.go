@@ -14,6 +14,10 @@ import (
 	"kstate/model"
 )
 
+func injectFault(match model.FaultMatch, effect model.FaultEffect) model.InjectFault {
+	return model.InjectFault{Fault: model.Fault{Match: match, Effect: effect}}
+}
+
 func carry(t *testing.T, f *testSession, c model.Command) error {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
