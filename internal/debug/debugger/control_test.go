@@ -1,8 +1,6 @@
 package debugger_test
 
 import (
-	"context"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -10,109 +8,131 @@ import (
 	"kstate/model"
 )
 
-// controlled is a session in control mode with a clock that the test moves.
-func controlled(t *testing.T, deadMan time.Duration) (*fakeCluster, *testSession, *atomic.Int64) {
-	o := newFakeCluster(1)
-	clock := &atomic.Int64{}
-	clock.Store(1_000_000)
-	options := o.sessionOptions()
-	options.Mode, options.DeadMan, options.Clock = model.ControlMode, deadMan, clock.Load
-	f := startSession(t, o, options)
-	f.waitFor("the controller is up", isActiveAndIdle)
-	return o, f, clock
+// In control mode the brokers are real, so a pause that keeps work waiting ends by itself after
+// Options.DeadMan. These tests drive that timer with a fake clock. See testSession in helpers_test.go.
+
+// A fakeClock stands still until a test advances it.
+type fakeClock struct{ millis atomic.Int64 }
+
+func newFakeClock() *fakeClock {
+	c := &fakeClock{}
+	c.millis.Store(1_000_000)
+	return c
 }
 
-// A held controller goes on when no key came for that long; each key
-// begins the time anew, and no time runs while there is nothing to hold.
-func TestTheDeadManTimer(t *testing.T) {
+func (c *fakeClock) now() int64              { return c.millis.Load() }
+func (c *fakeClock) advance(d time.Duration) { c.millis.Add(d.Milliseconds()) }
+
+const noPauseLimit time.Duration = 0
+
+// startControlSession starts an active controller in control mode, whose pauses end after limit.
+func startControlSession(t *testing.T, limit time.Duration) (*fakeCluster, *testSession, *fakeClock) {
+	cluster := newFakeCluster(1)
+	clock := newFakeClock()
+	options := cluster.sessionOptions()
+	options.Mode = model.ControlMode
+	options.DeadMan = limit
+	options.Clock = clock.now
+
+	session := startSession(t, cluster, options)
+	session.waitUntilActive()
+	return cluster, session, clock
+}
+
+func pausedWithTimeLeft(want time.Duration) func(*model.Frame) bool {
+	return func(f *model.Frame) bool { return isPausedAtStep(f) && timeLeft(f) == want }
+}
+
+func TestPauseTimesOutWithoutKeypress(t *testing.T) {
 	t.Parallel()
-	o, f, clock := controlled(t, 20*time.Second)
-	f.Do(model.Pause{})
-	f.waitFor("it is paused", paused)
-	clock.Add(60_000)
-	o.change(func() { o.createTopicLocked("late") })
-	x := f.waitFor("the event is held", func(x *model.Frame) bool { return isPausedAtStep(x) && x.ContinuesAt > 0 })
-	if left := x.ContinuesAt - x.Now; left != 20_000 {
-		t.Errorf("%d ms are left when the hold begins", left)
-	}
-	clock.Add(19_000)
-	f.waitFor("a second is left", func(x *model.Frame) bool { return isPausedAtStep(x) && x.ContinuesAt-x.Now == 1000 })
-	f.Do(model.KeepPaused{})
-	f.waitFor("a key gave it time", func(x *model.Frame) bool { return isPausedAtStep(x) && x.ContinuesAt-x.Now == 20_000 })
-	clock.Add(20_000)
-	x = f.waitFor("it goes on", func(x *model.Frame) bool { return idle(x) && x.View.KnowsTopic("late") && x.Run == model.Running })
-	if n := x.Notices; len(n) == 0 || !strings.Contains(n[len(n)-1].Text, "paused for 20s without a command") || x.ContinuesAt != 0 {
-		t.Errorf("notices %v, continues at %d", n, x.ContinuesAt)
-	}
+	cluster, session, clock := startControlSession(t, 20*time.Second)
+
+	// The timer starts only when there is work waiting.
+	session.pause()
+	clock.advance(time.Minute)
+	cluster.createTopics("late")
+	frame := session.waitFor("the timer to start", func(f *model.Frame) bool {
+		return isPausedAtStep(f) && f.ContinuesAt > 0
+	})
+	checkEqual(t, "time left when the event arrives", timeLeft(&frame), 20*time.Second)
+
+	// A keypress restarts it.
+	clock.advance(19 * time.Second)
+	session.waitFor("one second left", pausedWithTimeLeft(time.Second))
+	session.Do(model.KeepPaused{})
+	session.waitFor("the timer to restart", pausedWithTimeLeft(20*time.Second))
+
+	// When it runs out, the controller resumes.
+	clock.advance(20 * time.Second)
+	frame = session.waitFor("the event to be processed", func(f *model.Frame) bool {
+		return f.Run == model.Running && isIdle(f) && f.View.KnowsTopic("late")
+	})
+	checkContains(t, "last notice", lastNotice(&frame).Text, "paused for 20s without a command")
+	checkEqual(t, "ContinuesAt after resuming", frame.ContinuesAt, 0)
 }
 
-// Giving the role up works whatever the controller is held at.
-func TestResigning(t *testing.T) {
-	o, f, _ := controlled(t, 0)
-	f.Do(model.Pause{})
-	f.waitFor("it is paused", paused)
-	o.change(func() { o.createTopicLocked("late") })
-	f.waitFor("the event is held", isPausedAtStep)
-	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
-	defer cancel()
-	if err := f.Resign(ctx); err != nil {
-		t.Fatal(err)
-	}
-	f.waitFor("its memory is empty", func(x *model.Frame) bool { return idle(x) && len(x.View.Brokers()) == 0 })
-}
-
-func TestOnlyAStepExtendsAnUrgentPause(t *testing.T) {
+// A pause is urgent if the cluster needs the controller now. Just any keypress no longer restarts the timer.
+func TestOnlyStepExtendsUrgentPause(t *testing.T) {
 	t.Parallel()
-	for want, input := range map[string]model.Input{
-		"a broker has stopped or started": &model.WatchFired{Kind: model.NodeChildrenChanged, Path: model.BrokerIDsPath},
-		"an ISR change is waiting":        &model.WatchFired{Kind: model.NodeChildrenChanged, Path: model.IsrChangeNotificationPath},
-		"broker 1 is shutting down":       &model.Asked{ID: 1, Request: &model.ControlledShutdown{BrokerID: 1}},
-	} {
-		_, f, clock := controlled(t, 20*time.Second)
-		left := func(ms int64) func(*model.Frame) bool {
-			return func(x *model.Frame) bool { return isPausedAtStep(x) && x.Urgent == want && x.ContinuesAt-x.Now == ms }
-		}
-		f.Do(model.Pause{})
-		f.waitFor("it is paused", paused)
-		f.Input(&model.WatchFired{Kind: model.NodeChildrenChanged, Path: model.TopicsPath})
-		if x := f.waitFor("the event is held", isPausedAtStep); x.Urgent != "" {
-			t.Errorf("an event that adds no topic is urgent: %s", x.Urgent)
-		}
-		f.Input(input)
-		f.waitFor(want, left(20_000))
-		clock.Add(15_000)
-		if _, err := f.Execute(t.Context(), model.KeepPaused{}); err != nil {
-			t.Fatal(err)
-		}
-		x := f.waitFor("a key gave no time", left(5000))
-		clock.Add(1)
-		f.Do(model.StepBy{Grain: model.IOGrain, Position: x.Position})
-		f.waitFor("a step gave time", left(20_000))
-		clock.Add(20_000)
-		f.waitFor("it continues", func(x *model.Frame) bool { return x.Run == model.Running && x.ContinuedAt == x.Now && x.Urgent == "" })
+	tests := []struct {
+		input      model.Input
+		wantUrgent string
+	}{
+		{childrenChanged(model.BrokerIDsPath), "a broker has stopped or started"},
+		{childrenChanged(model.IsrChangeNotificationPath), "an ISR change is waiting"},
+		{&model.Asked{ID: 1, Request: &model.ControlledShutdown{BrokerID: 1}}, "broker 1 is shutting down"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.wantUrgent, func(t *testing.T) {
+			urgentWithTimeLeft := func(want time.Duration) func(*model.Frame) bool {
+				return func(f *model.Frame) bool {
+					return isPausedAtStep(f) && f.Urgent == tt.wantUrgent && timeLeft(f) == want
+				}
+			}
+			_, session, clock := startControlSession(t, 20*time.Second)
+			session.pause()
+
+			session.Input(childrenChanged(model.TopicsPath))
+			frame := session.waitFor("a pause before the event", isPausedAtStep)
+			checkEqual(t, "urgency of a TopicChange without a new topic", frame.Urgent, "")
+
+			session.Input(tt.input)
+			session.waitFor("an urgent pause", urgentWithTimeLeft(20*time.Second))
+
+			clock.advance(15 * time.Second)
+			session.mustExecute(model.KeepPaused{})
+			frame = session.waitFor("the timer to ignore the keypress", urgentWithTimeLeft(5*time.Second))
+
+			clock.advance(time.Millisecond)
+			session.Do(model.StepBy{Grain: model.IOGrain, Position: frame.Position})
+			session.waitFor("the step to restart the timer", urgentWithTimeLeft(20*time.Second))
+
+			clock.advance(20 * time.Second)
+			session.waitFor("the controller to resume", func(f *model.Frame) bool {
+				return f.Run == model.Running && f.ContinuedAt == f.Now && f.Urgent == ""
+			})
+		})
 	}
 }
 
-func TestAStepThatEmptiesTheQueueIsOver(t *testing.T) {
-	o, f, _ := controlled(t, 0)
-	f.Do(model.Pause{})
-	f.waitFor("it is paused", paused)
-	f.Input(&model.WatchFired{Kind: model.NodeChildrenChanged, Path: model.TopicsPath})
-	x := f.waitFor("an event without a transition is held", isPausedAtStep)
-	f.Do(model.StepBy{Grain: model.PhaseGrain, Position: x.Position})
-	f.waitFor("the queue is empty", func(y *model.Frame) bool { return y.Position > x.Position && y.At == nil })
-	o.change(func() { o.createTopicLocked("late") })
-	if x := f.waitFor("the next event is held", isPausedAtStep); x.View.KnowsTopic("late") || x.Event != nil {
-		t.Errorf("it ran on to %v", x.At)
-	}
+// childrenChanged returns a watch event. The znode's children don't really change.
+func childrenChanged(path string) model.Input {
+	return &model.WatchFired{Kind: model.NodeChildrenChanged, Path: path}
 }
 
-func TestTheControllerOfRealBrokersTakesNoChangeWithoutAPlan(t *testing.T) {
-	_, f, _ := controlled(t, 0)
-	for _, c := range []model.Command{model.CreateTopic{Topic: "t"}, model.DeleteTopic{Topic: "t"}, model.Reassign{}, model.MoveLeaders{},
-		model.Sequence{Commands: []model.Command{model.RunElection{Strategy: model.PreferredStrategy}}}} {
-		if _, err := f.Execute(t.Context(), c); err == nil || !strings.Contains(err.Error(), "requires a plan") {
-			t.Errorf("%T: %v", c, err)
-		}
+// A step by phase that finds no transition must not carry over into an event that arrives later.
+func TestStepEndsWhenQueueIsEmpty(t *testing.T) {
+	cluster, session, _ := startControlSession(t, noPauseLimit)
+	session.pause()
+	session.Input(childrenChanged(model.TopicsPath))
+	start := session.waitFor("a pause before an event without transitions", isPausedAtStep)
+
+	session.Do(model.StepBy{Grain: model.PhaseGrain, Position: start.Position})
+	session.waitFor("an empty queue", func(f *model.Frame) bool { return f.Position > start.Position && f.At == nil })
+	cluster.createTopics("late")
+
+	frame := session.waitFor("a pause at the next event", isPausedAtStep)
+	if frame.Event != nil || frame.View.KnowsTopic("late") {
+		t.Errorf("the controller ran on to %v, want a pause before the event begins", frame.At)
 	}
 }

@@ -1,98 +1,181 @@
 package debugger_test
 
 import (
-	"fmt"
-	"slices"
 	"testing"
 	"time"
 
 	"kstate/internal/debug/debugger"
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-func TestThePauseWhenABrokerDies(t *testing.T) {
+// When a broker dies, a paused controller of a real cluster resumes to handle the failover, unless the
+// operator has opted out with --dead-man or a breakpoint. In these tests, broker 0 leads the only
+// partition, and broker 1 follows it. The clock stands still, so no pause times out.
+
+func TestBrokerDeathEndsPause(t *testing.T) {
 	t.Parallel()
-	const leader, follower = 0, 1
-	newTopic := func(o *fakeCluster, f *testSession) model.Frame {
-		o.change(func() { o.createTopicLocked("late") })
-		return f.waitFor("the event is held", isPausedAtStep)
-	}
-	pause := func(_ *fakeCluster, f *testSession) {
-		f.Do(model.Pause{})
-		f.waitFor("it is paused", paused)
-	}
-	step := func(f *testSession, at model.Frame) {
-		f.Do(model.StepBy{Grain: model.IOGrain, Position: at.Position})
-		f.waitFor("a step is taken", func(x *model.Frame) bool { return isPausedAtStep(x) && x.Position > at.Position })
-	}
-	slowMotion := func(_ *fakeCluster, f *testSession) {
-		f.Do(model.ChangePace{Slower: true})
-		f.waitFor("the pace", func(x *model.Frame) bool { return x.Pace > 0 })
-	}
-	for name, c := range map[string]struct {
-		hold       func(*fakeCluster, *testSession)
+	const leaderNotice = "broker 0 died while leading 1 partition; resuming the controller"
+	tests := []struct {
+		name       string
 		breakpoint string
-		dies       int32
-		deadManSet bool
-		because    string // why the pause ends; empty if it does not
-		stopReason string // of the pause afterwards; empty if the failover completes
+		pause      func(*fakeCluster, *testSession)
+		kill       int32
+		wantCause  string
+		wantNotice model.Pattern
 	}{
-		"an idle pause":   {hold: pause, because: "broker 0 died"},
-		"a follower dies": {hold: pause, dies: follower, because: "broker 1 died"},
-		"slow motion":     {hold: slowMotion, because: "broker 0 died"},
-		"between steps":   {hold: func(o *fakeCluster, f *testSession) { pause(o, f); step(f, newTopic(o, f)) }, because: "broker 0 died"},
-		"a step after a breakpoint": {hold: func(o *fakeCluster, f *testSession) { step(f, newTopic(o, f)) },
-			breakpoint: "event=TopicChange begin", because: "broker 0 died"},
-
-		"--dead-man is given": {hold: pause, deadManSet: true, stopReason: "paused on request"},
-		"a breakpoint in the failover": {hold: pause,
-			breakpoint: "state=OfflinePartition", stopReason: "breakpoint 1: state=OfflinePartition"},
-		"stopped at a breakpoint": {hold: func(o *fakeCluster, f *testSession) { newTopic(o, f) },
-			breakpoint: "event=TopicChange begin", stopReason: "breakpoint 1: event=TopicChange begin"},
-	} {
-		t.Run(name, func(t *testing.T) {
+		{
+			name:       "leader dies during an idle pause",
+			pause:      pauseWhileIdle,
+			kill:       0,
+			wantCause:  "broker 0 died",
+			wantNotice: leaderNotice,
+		},
+		{
+			name:       "follower dies during an idle pause",
+			pause:      pauseWhileIdle,
+			kill:       1,
+			wantCause:  "broker 1 died",
+			wantNotice: "broker 1 died; resuming the controller",
+		},
+		{
+			name: "leader dies during slow motion",
+			pause: func(_ *fakeCluster, session *testSession) {
+				session.Do(model.ChangePace{Slower: true})
+				session.waitFor("slow motion", func(f *model.Frame) bool { return f.Pace > 0 })
+			},
+			kill:       0,
+			wantCause:  "broker 0 died",
+			wantNotice: leaderNotice,
+		},
+		{
+			name: "leader dies between two steps",
+			pause: func(cluster *fakeCluster, session *testSession) {
+				session.pause()
+				stepIntoTopicChange(cluster, session)
+			},
+			kill:       0,
+			wantCause:  "broker 0 died",
+			wantNotice: leaderNotice,
+		},
+		{
+			name:       "leader dies one step after a breakpoint",
+			breakpoint: "event=TopicChange begin",
+			pause:      stepIntoTopicChange,
+			kill:       0,
+			wantCause:  "broker 0 died",
+			wantNotice: leaderNotice,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			const now = 1_000_000 // the clock stands still, so no pause times out
-			o := newFakeCluster(1)
-			options := o.sessionOptions()
-			options.Mode, options.Clock = model.ControlMode, func() int64 { return now }
-			options.DeadMan, options.ResumeOnBrokerDeath = 20*time.Second, !c.deadManSet
-			options.Breakpoints = &debugger.Breakpoints{}
-			f := startSession(t, o, options)
-			f.waitFor("the controller is up", isActiveAndIdle)
-			if c.breakpoint != "" {
-				if err := options.Breakpoints.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: c.breakpoint}}); err != nil {
-					t.Fatal(err)
-				}
-			}
-			c.hold(o, f)
-			o.change(func() { o.store.Apply(0, server.Delete(model.BrokerIDPath(c.dies), -1)) })
+			cluster, session := startWithStoppedClock(t, tt.breakpoint, nil)
+			tt.pause(cluster, session)
 
-			if c.stopReason != "" {
-				urgent := fmt.Sprintf("broker %d is down", c.dies)
-				if c.breakpoint == "state=OfflinePartition" { // the controller has forgotten the broker by then
-					urgent = "a broker has stopped or started"
-				}
-				x := f.waitFor("the failover waits", func(x *model.Frame) bool {
-					return isPausedAtStep(x) && x.StopReason == c.stopReason && x.Urgent == urgent
-				})
-				if x.ContinuesAt != now+20_000 || x.ContinuedBecause != "" {
-					t.Errorf("it continues at %d, and has continued because %q", x.ContinuesAt, x.ContinuedBecause)
-				}
-				return
-			}
-			x := f.waitFor("the failover is complete", func(x *model.Frame) bool { return idle(x) && !x.View.IsLive(c.dies) && x.View.Leads(c.dies) == 0 })
-			if x.Run != model.Running || x.Pace != 0 || x.ContinuedAt != now || x.ContinuedBecause != c.because {
-				t.Errorf("%s at pace %d, continued at %d because %q", x.Run, x.Pace, x.ContinuedAt, x.ContinuedBecause)
-			}
-			told := map[int32]model.Pattern{
-				leader:   "broker 0 died while leading 1 partition; resuming the controller",
-				follower: "broker 1 died; resuming the controller",
-			}[c.dies]
-			if !slices.ContainsFunc(x.Notices, func(n model.Notice) bool { return told.In(n.Text) }) {
-				t.Errorf("the notices are %v", x.Notices)
+			cluster.killBroker(tt.kill)
+
+			frame := session.waitFor("the failover to finish", func(f *model.Frame) bool {
+				return isIdle(f) && !f.View.IsLive(tt.kill) && f.View.Leads(tt.kill) == 0
+			})
+			checkEqual(t, "Run", frame.Run, model.Running)
+			checkEqual(t, "Pace", frame.Pace, 0)
+			checkEqual(t, "ContinuedAt", frame.ContinuedAt, stoppedTime)
+			checkEqual(t, "ContinuedBecause", frame.ContinuedBecause, tt.wantCause)
+			if !hasNotice(&frame, tt.wantNotice) {
+				t.Errorf("got notices %v, want %q", frame.Notices, tt.wantNotice)
 			}
 		})
 	}
+}
+
+func TestFailoverWaitsIfOperatorOptedOut(t *testing.T) {
+	t.Parallel()
+	tests := []struct {
+		name           string
+		configure      func(*debugger.Options)
+		breakpoint     string
+		pause          func(*fakeCluster, *testSession)
+		wantStopReason string
+		wantUrgent     string
+	}{
+		{
+			name:           "--dead-man is given",
+			configure:      withDeadManFlag,
+			pause:          pauseWhileIdle,
+			wantStopReason: "paused on request",
+			wantUrgent:     "broker 0 is down",
+		},
+		{
+			name:           "breakpoint within the failover",
+			breakpoint:     "state=OfflinePartition",
+			pause:          pauseWhileIdle,
+			wantStopReason: "breakpoint 1: state=OfflinePartition",
+			wantUrgent:     "a broker has stopped or started", // the controller has forgotten broker 0 by then
+		},
+		{
+			name:           "already stopped at a breakpoint",
+			breakpoint:     "event=TopicChange begin",
+			pause:          stopBeforeTopicChange,
+			wantStopReason: "breakpoint 1: event=TopicChange begin",
+			wantUrgent:     "broker 0 is down",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			cluster, session := startWithStoppedClock(t, tt.breakpoint, tt.configure)
+			tt.pause(cluster, session)
+
+			cluster.killBroker(0)
+
+			frame := session.waitFor("an urgent pause", func(f *model.Frame) bool {
+				return isPausedAtStep(f) && f.StopReason == tt.wantStopReason && f.Urgent == tt.wantUrgent
+			})
+			checkEqual(t, "time left", timeLeft(&frame), 20*time.Second)
+			checkEqual(t, "ContinuedBecause", frame.ContinuedBecause, "")
+		})
+	}
+}
+
+// stoppedTime is the time on the stopped clock, in Unix milliseconds.
+const stoppedTime = 1_000_000
+
+// startWithStoppedClock starts an active controller in control mode, with a pause limit of 20 seconds.
+// breakpoint and configure are optional.
+func startWithStoppedClock(t *testing.T, breakpoint string, configure func(*debugger.Options)) (*fakeCluster, *testSession) {
+	cluster := newFakeCluster(1)
+	options := cluster.sessionOptions()
+	options.Mode = model.ControlMode
+	options.Clock = func() int64 { return stoppedTime }
+	options.DeadMan = 20 * time.Second
+	options.ResumeOnBrokerDeath = true
+	options.Breakpoints = &debugger.Breakpoints{}
+	if configure != nil {
+		configure(&options)
+	}
+	session := startSession(t, cluster, options)
+	session.waitUntilActive()
+
+	if breakpoint != "" {
+		if err := setBreakpoint(options.Breakpoints, breakpoint); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return cluster, session
+}
+
+func pauseWhileIdle(_ *fakeCluster, session *testSession) { session.pause() }
+
+// stopBeforeTopicChange creates a topic, and waits until a pause or a breakpoint stops its event.
+func stopBeforeTopicChange(cluster *fakeCluster, session *testSession) {
+	cluster.createTopics("late")
+	session.waitFor("a pause before the event", isPausedAtStep)
+}
+
+// stepIntoTopicChange goes one step further than stopBeforeTopicChange.
+func stepIntoTopicChange(cluster *fakeCluster, session *testSession) {
+	stopBeforeTopicChange(cluster, session)
+	position := session.lastPublished().Position
+	session.Do(model.StepBy{Grain: model.IOGrain, Position: position})
+	session.waitForPauseAfter(position)
 }
