@@ -165,18 +165,6 @@ func (r *rig) Connection() model.Connection {
 	return model.Connection{Connected: !r.disconnected}
 }
 
-// together has the session's loop find several commands in its queue at once.
-func together(commands ...model.Command) action {
-	return func(r *rig) {
-		r.onRemark <- func() {
-			for _, c := range commands {
-				r.session.Do(c)
-			}
-		}
-		r.session.Remark("the loop queues the commands itself")
-	}
-}
-
 var (
 	wantNoLimit = wantFrame("no time limit", func(x *model.Frame) bool { return x.ContinuesAt == 0 })
 )
