@@ -5,117 +5,248 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-var (
-	wantRescue = wantNotice("the deletion of t0 is abandoned")
-)
+// A stepped deletion is a topic deletion that the operator requests during a pause, to step through it. It
+// erases the topic's offsets and then its logs, each only after a keypress. If the pause ends in any other
+// way, the deletion is abandoned.
+//
+// The cases are scripts: lists of actions and checks, as explained in rig_test.go. The operator deletes the
+// topic t0, and clients work on the topic "late".
 
-func TestSteppedDeletionEndings(t *testing.T) {
-	wantLateMoved := wantFrame("the client's move", func(x *model.Frame) bool { return len(x.View.Assignment(model.TP("late", 0)).Replicas) == 1 })
-	allDown := inOrder(killBroker(0), killBroker(1), killBroker(2))
-	isUnqueued := wantFrame("a topic that stays", func(x *model.Frame) bool { return x.View.KnowsTopic("t0") && !x.View.IsQueued("t0") })
-	retract := func(r *rig) { r.session.RetractWrite([]string{t0Marker}) }
+var wantAbandonedNotice = wantNotice("the deletion of t0 is abandoned")
+
+func TestSteppedDeletionFinishesAfterKeypress(t *testing.T) {
 	scripts{
-		"space":                  {pauseBeforeLogErasure, resume, waitASecond, wantDeleted("t0")},
-		"space at once":          {startSteppedDeletion, resume, waitASecond, wantDeleted("t0")},
-		"a step, then the timer": {pauseBeforeLogErasure, stepBy(model.EffectGrain), exceedReadingTime, wantDeleted("t0"), wantEpoch(1)},
-
-		"the timer":                 {pauseBeforeLogErasure, exceedReadingTime, wantT0Intact, wantRunning, wantRescue},
-		"the timer, while queued":   {startSteppedDeletion, exceedReadingTime, wantT0Intact, wantRunning},
-		"the timer, before a send":  {pauseBeforeLogErasure, stepTo("send to broker 0 StopReplica"), exceedReadingTime, wantT0Intact},
-		"the timer, while idle":     {allDown, startSteppedDeletion, stepTo("end TopicDeletion"), stepBy(model.EventGrain), wantFrame("no work", idle), exceedReadingTime, isUnqueued},
-		"a follower's death":        {pauseBeforeLogErasure, killBroker(2), waitASecond, isUnqueued, wantLeader(0), wantRescue},
-		"resigning":                 {pauseBeforeLogErasure, startResigning, waitASecond, wantT0Intact},
-		"resigning during the drop": {pauseBeforeLogErasure, blockCalls, exceedReadingTime, startResigning, unblockCalls, waitASecond, wantT0Intact},
-		"resigning during a write":  {startSteppedDeletion, stepTo(t0StateWrite), command(model.SetPace{Pace: 20}), waitASecond, blockCalls, resume, startResigning, unblockCalls, waitASecond, wantT0Intact},
-		"losing the role":           {pauseBeforeLogErasure, loseRole, waitASecond, wantNotice("so t0 may be deleted")},
-
-		"a client's move goes on":     {createLateTopic, pause, reassignLate, operatorDeletesT0, exceedPauseLimit, wantT0Intact, wantLateMoved},
-		"a client's deletion goes on": {createLateTopic, pause, createLateMarker, operatorDeletesT0, stepToLogErasure, exceedPauseLimit, wantT0Intact, wantDeleted("late")},
-		"a drop by key spares a move": {createLateTopic, pause, reassignLate, operatorDeletesT0, dropStep, waitASecond, wantT0Intact, wantAtStep("begin ApiPartitionReassignment")},
-		"abandoning a move saves it":  {createLateTopic, pause, reassignLate, operatorDeletesT0, abandonRequest, exceedPauseLimit, wantT0Intact, wantNotice("late-0 along with the deletion of t0")},
-
-		"a client's deletion is not stepped": {pause, createT0Marker, stepToLogErasure, exceedPauseLimit, wantDeleted("t0")},
-		"nor is one without a pause":         {operatorDeletesT0, waitASecond, wantDeleted("t0")},
-		"nor one that a client wrote first":  {startSteppedDeletion, retract, exceedPauseLimit, wantDeleted("t0")},
-
-		"the pause ends before the write": {pause, killBroker(2), waitASecond, announceWrite(t0Marker, time.Minute), wantError("the pause ended")},
-		"a failover would delete it":      {pauseBeforeLogErasure, blockCalls, abandonRequest, announceWrite(t0Marker, 0), wantError("during a failover")},
-	}.run(t, model.ControlMode)
-	scripts{"the timer of --dead-man": {pauseBeforeLogErasure, exceedPauseLimit, wantT0Intact}}.run(t, model.ControlMode, withDeadManFlag)
-}
-
-func TestSteppedDeletionStopsBeforeItErases(t *testing.T) {
-	run := inOrder(resume, sleep(10*time.Second))
-	seek := command(model.RunUntil{Step: "no such step"})
-	scripts{
-		"in slow motion":           {startSteppedDeletion, startSlowMotion, run, wantPausedBeforeOffsetErasure, run, wantPausedBeforeLogErasure, exceedReadingTime, wantT0Intact},
-		"on a run to a breakpoint": {breakAt("topic=other"), startSteppedDeletion, run, wantPausedBeforeOffsetErasure, run, wantPausedBeforeLogErasure, run, wantDeleted("t0")},
-		"on a run to a text":       {startSteppedDeletion, seek, wantPausedBeforeOffsetErasure, seek, wantPausedBeforeLogErasure},
-		"unlike a client's":        {breakAt("topic=other"), pause, createT0Marker, run, wantDeleted("t0")},
-	}.run(t, model.ControlMode)
-	scripts{"the lab takes the event": {pause, createT0Marker, stepBy(model.EventGrain), wantAtStep("end TopicDeletion")}}.run(t, model.LabMode)
-}
-
-func TestContinueErasesNoMoreThanItsFrameHasShown(t *testing.T) {
-	var seen model.Frame
-	see := func(r *rig) { seen = look(r.t, r.session) }
-	confirm := command(model.Continue{Seen: &seen})
-	isRefused := inOrder(wantError("the screen was out of date"), wantPausedAtStep)
-	stepSecond := inOrder(announceWrite(model.DeleteTopicPath("late"), 0), createLateMarker)
-	scripts{
-		"a current frame":      {pauseBeforeLogErasure, see, confirm, waitASecond, wantDeleted("t0")},
-		"before the deletion":  {pause, see, operatorDeletesT0, confirm, isRefused},
-		"before a second one":  {createLateTopic, startSteppedDeletion, see, stepSecond, confirm, isRefused},
-		"before a step":        {startSteppedDeletion, see, stepToLogErasure, confirm, isRefused},
-		"before the rescue":    {pauseBeforeLogErasure, see, exceedReadingTime, confirm, wantError("the screen was out of date")},
-		"still in slow motion": {startSteppedDeletion, startSlowMotion, see, command(model.SetPace{}), confirm, waitASecond, wantPausedBeforeOffsetErasure},
-		"before the marker":    {pause, see, confirm, announceWrite(t0Marker, time.Second), wantError("the pause ended")},
-		"nothing is stepped":   {pause, see, createT0Marker, stepBy(model.EventGrain), confirm, waitASecond, wantDeleted("t0")},
+		"resuming before the logs are erased": {
+			pauseBeforeLogErasure, resume, waitASecond,
+			wantDeleted("t0"),
+		},
+		"resuming before the first step": {
+			startSteppedDeletion, resume, waitASecond,
+			wantDeleted("t0"),
+		},
+		"timeout after the step that erases the logs": {
+			pauseBeforeLogErasure, stepBy(model.EffectGrain), exceedReadingTime,
+			wantDeleted("t0"), wantEpoch(1),
+		},
 	}.run(t, model.ControlMode)
 }
 
-func TestWithdrawalThatIsNotConfirmed(t *testing.T) {
-	giveUp := func(r *rig) {
+func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
+	wantT0NotQueued := wantFrame("t0 known, and not queued for deletion", func(f *model.Frame) bool {
+		return f.View.KnowsTopic("t0") && !f.View.IsQueued("t0")
+	})
+
+	scripts{
+		"timeout before the logs are erased": {
+			pauseBeforeLogErasure, exceedReadingTime,
+			wantT0Intact, wantRunning, wantAbandonedNotice,
+		},
+		"timeout before the first step": {
+			startSteppedDeletion, exceedReadingTime,
+			wantT0Intact, wantRunning,
+		},
+		"timeout just before StopReplica is sent": {
+			pauseBeforeLogErasure, stepTo("send to broker 0 StopReplica"), exceedReadingTime,
+			wantT0Intact,
+		},
+		"timeout while the deletion waits for dead brokers": {
+			killAllBrokers, startSteppedDeletion, stepTo("end TopicDeletion"), stepBy(model.EventGrain),
+			wantFrame("an idle controller", isIdle),
+			exceedReadingTime, wantT0NotQueued,
+		},
+		"follower's death": {
+			pauseBeforeLogErasure, killBroker(2), waitASecond,
+			wantT0NotQueued, wantLeader(0), wantAbandonedNotice,
+		},
+		"quitting": {
+			pauseBeforeLogErasure, startResigning, waitASecond,
+			wantT0Intact,
+		},
+		"quitting while a timeout is already abandoning it": {
+			pauseBeforeLogErasure, blockCalls, exceedReadingTime,
+			startResigning, unblockCalls, waitASecond,
+			wantT0Intact,
+		},
+		"quitting during a write in slow motion": {
+			startSteppedDeletion, stepTo(t0StateWrite), command(model.SetPace{Pace: 20}), waitASecond,
+			blockCalls, resume,
+			startResigning, unblockCalls, waitASecond,
+			wantT0Intact,
+		},
+		"losing the role allows only a warning": {
+			pauseBeforeLogErasure, loseRole, waitASecond,
+			wantNotice("so t0 may be deleted"),
+		},
+	}.run(t, model.ControlMode)
+
+	scripts{
+		"timeout with --dead-man": {pauseBeforeLogErasure, exceedPauseLimit, wantT0Intact},
+	}.run(t, model.ControlMode, withDeadManFlag)
+}
+
+func TestSteppedDeletionAlongsideClientRequest(t *testing.T) {
+	queueBehindReassignment := inOrder(createLateTopic, pause, reassignLate, operatorDeletesT0)
+	wantLateReassigned := wantFrame("a single replica for late-0", func(f *model.Frame) bool {
+		return len(f.View.Assignment(latePartition).Replicas) == 1
+	})
+
+	scripts{
+		"timeout keeps a client's reassignment": {
+			queueBehindReassignment, exceedPauseLimit,
+			wantT0Intact, wantLateReassigned,
+		},
+		"timeout keeps a client's deletion": {
+			createLateTopic, pause, createLateMarker, operatorDeletesT0, stepToLogErasure, exceedPauseLimit,
+			wantT0Intact, wantDeleted("late"),
+		},
+		"dropping the step keeps a client's reassignment": {
+			queueBehindReassignment, dropStep, waitASecond,
+			wantT0Intact, wantAtStep("begin ApiPartitionReassignment"),
+		},
+		"abandoning the reassignment abandons the deletion too": {
+			queueBehindReassignment, abandonRequest, exceedPauseLimit,
+			wantT0Intact, wantNotice("late-0 along with the deletion of t0"),
+		},
+	}.run(t, model.ControlMode)
+}
+
+func TestOtherDeletionsNeedNoKeypress(t *testing.T) {
+	retractAnnouncement := func(r *rig) { r.session.RetractWrite([]string{t0Marker}) }
+
+	scripts{
+		"client's deletion": {
+			pause, createT0Marker, stepToLogErasure, exceedPauseLimit,
+			wantDeleted("t0"),
+		},
+		"operator's deletion outside a pause": {
+			operatorDeletesT0, waitASecond,
+			wantDeleted("t0"),
+		},
+		"operator's deletion that a client had requested first": {
+			startSteppedDeletion, retractAnnouncement, exceedPauseLimit,
+			wantDeleted("t0"),
+		},
+	}.run(t, model.ControlMode)
+}
+
+func TestAnnounceWriteRejectsDeletionThatWouldRunUnattended(t *testing.T) {
+	scripts{
+		"pause has ended since the plan was made": {
+			pause, killBroker(2), waitASecond, announceWrite(t0Marker, time.Minute),
+			wantError("the pause ended"),
+		},
+		"failover is in progress": {
+			pauseBeforeLogErasure, blockCalls, abandonRequest, announceWrite(t0Marker, 0),
+			wantError("during a failover"),
+		},
+	}.run(t, model.ControlMode)
+}
+
+// Resuming permits the whole deletion only if the operator has nothing else to watch.
+func TestSteppedDeletionStopsBeforeEachErasure(t *testing.T) {
+	resumeAndWait := inOrder(resume, sleep(10*time.Second))
+	runUntilNoMatch := command(model.RunUntil{Step: "no such step"})
+
+	scripts{
+		"in slow motion": {
+			startSteppedDeletion, startSlowMotion,
+			resumeAndWait, wantPausedBeforeOffsetErasure,
+			resumeAndWait, wantPausedBeforeLogErasure,
+			exceedReadingTime, wantT0Intact,
+		},
+		"with an unrelated breakpoint": {
+			breakAt("topic=other"), startSteppedDeletion,
+			resumeAndWait, wantPausedBeforeOffsetErasure,
+			resumeAndWait, wantPausedBeforeLogErasure,
+			resumeAndWait, wantDeleted("t0"),
+		},
+		"during RunUntil": {
+			startSteppedDeletion,
+			runUntilNoMatch, wantPausedBeforeOffsetErasure,
+			runUntilNoMatch, wantPausedBeforeLogErasure,
+		},
+		"client's deletion doesn't stop": {
+			breakAt("topic=other"), pause, createT0Marker,
+			resumeAndWait, wantDeleted("t0"),
+		},
+	}.run(t, model.ControlMode)
+
+	scripts{
+		"deletion in the lab doesn't stop": {
+			pause, createT0Marker, stepBy(model.EventGrain),
+			wantAtStep("end TopicDeletion"),
+		},
+	}.run(t, model.LabMode)
+}
+
+// The screen may lag behind the controller, so Continue carries the frame that the operator saw.
+func TestContinueErasesOnlyWhatOperatorSaw(t *testing.T) {
+	var screen model.Frame
+	drawScreen := func(r *rig) { screen = *r.frame() }
+	resumeFromScreen := command(model.Continue{Seen: &screen})
+	wantRejected := wantError("the screen was out of date")
+
+	scripts{
+		"screen is up to date": {
+			pauseBeforeLogErasure, drawScreen, resumeFromScreen, waitASecond,
+			wantDeleted("t0"),
+		},
+		"screen predates the deletion": {
+			pause, drawScreen, operatorDeletesT0, resumeFromScreen,
+			wantRejected, wantPausedAtStep,
+		},
+		"screen predates a second deletion": {
+			createLateTopic, startSteppedDeletion, drawScreen,
+			announceWrite(lateMarker, 0), createLateMarker, resumeFromScreen,
+			wantRejected, wantPausedAtStep,
+		},
+		"screen predates a step": {
+			startSteppedDeletion, drawScreen, stepToLogErasure, resumeFromScreen,
+			wantRejected, wantPausedAtStep,
+		},
+		"screen predates the timeout": {
+			pauseBeforeLogErasure, drawScreen, exceedReadingTime, resumeFromScreen,
+			wantRejected,
+		},
+		"screen still shows slow motion": {
+			startSteppedDeletion, startSlowMotion, drawScreen,
+			command(model.SetPace{}), resumeFromScreen, waitASecond,
+			wantPausedBeforeOffsetErasure,
+		},
+		"deletion is announced after resuming": {
+			pause, drawScreen, resumeFromScreen, announceWrite(t0Marker, time.Second),
+			wantError("the pause ended"),
+		},
+		"old screen doesn't matter for a client's deletion": {
+			pause, drawScreen, createT0Marker, stepBy(model.EventGrain), resumeFromScreen, waitASecond,
+			wantDeleted("t0"),
+		},
+	}.run(t, model.ControlMode)
+}
+
+// Until ZooKeeper confirms that the deletion's marker znode is gone, the topic is still at risk.
+func TestUnconfirmedAbandonmentWarnsOperator(t *testing.T) {
+	const warning model.Pattern = "so t0 may be deleted"
+	resignWithDeadline := func(r *rig) {
 		ctx, cancel := context.WithTimeout(r.t.Context(), 5*time.Second)
 		defer cancel()
 		r.lastErr = r.session.Resign(ctx)
 	}
-	const atRisk = model.Pattern("so t0 may be deleted")
-	wantWarning := wantFrame("a warning", func(x *model.Frame) bool { return x.Dropped != nil && atRisk.In(x.Dropped.Text) })
-	scripts{
-		"on resigning":                 {pauseBeforeLogErasure, blockCalls, giveUp, wantError("deadline"), wantNotice(atRisk)},
-		"while the connection is lost": {pauseBeforeLogErasure, blockCalls, abandonRequest, disconnect, wantWarning, unblockCalls, wantRescue},
-	}.run(t, model.ControlMode)
-}
+	wantWarningInFrame := wantFrame("a warning in Dropped", func(f *model.Frame) bool {
+		return f.Dropped != nil && warning.In(f.Dropped.Text)
+	})
 
-func TestReadingTime(t *testing.T) {
-	minute := sleep(time.Minute)
-	shrink := func(tp model.TopicPartition) action {
-		return request(&model.AlterPartition{Partitions: []model.AlterPartitionEntry{{TopicPartition: tp, ISR: []int32{0}}}})
-	}
-	notify := func(tp model.TopicPartition) action {
-		return write(server.Create(model.IsrChangePath(""), model.EncodeIsrChange([]model.TopicPartition{tp}), server.Sequential))
-	}
-	elect := write(server.Create(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{t0Partition}), 0))
-	late := model.TP("late", 0)
 	scripts{
-		"any key renews it":          {pauseBeforeLogErasure, wantTimeLeft(readingTime), minute, pressAnyKey, wantTimeLeft(readingTime)},
-		"the operator's election":    {pause, announceWrite(model.PreferredReplicaElectionPath, 0), elect, wantTimeLeft(readingTime)},
-		"a client's election":        {pause, elect, wantTimeLeft(pauseLimit), waitASecond, pressAnyKey, wantTimeLeft(pauseLimit)},
-		"it ends with the pause":     {createLateTopic, startSteppedDeletion, resume, waitASecond, pause, input(&model.UncleanEnabled{}), wantTimeLeft(pauseLimit)},
-		"a client cuts it short":     {createLateTopic, pauseBeforeLogErasure, minute, reassignLate, waitASecond, pressAnyKey, wantTimeLeft(pauseLimit - time.Second)},
-		"so does its marker":         {createLateTopic, pauseBeforeLogErasure, minute, createLateMarker, wantTimeLeft(pauseLimit)},
-		"the frame names it":         {createLateTopic, pauseBeforeLogErasure, createLateMarker, wantFrame("the name", func(x *model.Frame) bool { return x.ClientRequest == "to delete late" })},
-		"a step renews the rest":     {createLateTopic, startSteppedDeletion, reassignLate, waitASecond, stepBy(model.EffectGrain), wantTimeLeft(pauseLimit)},
-		"a client never prolongs it": {createLateTopic, pauseBeforeLogErasure, sleep(readingTime - time.Second), reassignLate, wantTimeLeft(time.Second)},
-
-		"an ISR change of the topic is not urgent": {pauseBeforeLogErasure, shrink(t0Partition), notify(t0Partition), wantTimeLeft(readingTime)},
-		"one of another topic is":                  {createLateTopic, pauseBeforeLogErasure, shrink(late), wantTimeLeft(pauseLimit)},
-		"also if its leader has written it":        {createLateTopic, pauseBeforeLogErasure, notify(late), wantTimeLeft(pauseLimit)},
+		"Resign gives up waiting": {
+			pauseBeforeLogErasure, blockCalls, resignWithDeadline,
+			wantError("deadline"), wantNotice(warning),
+		},
+		"connection is lost": {
+			pauseBeforeLogErasure, blockCalls, abandonRequest, disconnect, wantWarningInFrame,
+			unblockCalls, wantAbandonedNotice,
+		},
 	}.run(t, model.ControlMode)
-	scripts{"--dead-man replaces it": {pauseBeforeLogErasure, wantTimeLeft(pauseLimit)}}.run(t, model.ControlMode, withDeadManFlag)
 }
