@@ -4,24 +4,47 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-func TestISRReportsHaveNoStops(t *testing.T) {
-	report := write(server.Create(model.IsrChangePath(""), model.EncodeIsrChange([]model.TopicPartition{t0Partition}), server.Sequential))
-	phase := stepBy(model.EffectGrain)
-	isIdle := wantFrame("a paused controller without work", func(x *model.Frame) bool { return x.At == nil && x.Run == model.Paused })
+// Leaders report ISR changes all the time, so a step by effect passes over the controller's routine
+// handling of them. A step that is requested while the controller is idle applies to the next event.
+// The cases are scripts: lists of actions and checks, as explained in rig_test.go.
+
+func TestSteppingSkipsISRChangeNotifications(t *testing.T) {
+	reportISRChange := notifyISRChange(t0Partition)
+	wantPausedAndIdle := wantFrame("a paused controller without work", func(f *model.Frame) bool {
+		return isPaused(f) && f.At == nil
+	})
+
 	scripts{
-		"one that comes after the last step": {pause, phase, report, waitASecond, isIdle},
-		"one before other work":              {pause, phase, report, createT0Marker, wantAtStep("OnlinePartition -> OfflinePartition")},
-		"unless the pause began at it":       {pause, report, phase, wantAtStep("send to broker 0 UpdateMetadata")},
-		"or the steps are smaller":           {pause, stepBy(model.IOGrain), report, wantAtStep("begin IsrChangeNotification")},
+		"notification after the last step is skipped": {
+			pause, stepBy(model.EffectGrain), reportISRChange, waitASecond,
+			wantPausedAndIdle,
+		},
+		"notification before other work is skipped": {
+			pause, stepBy(model.EffectGrain), reportISRChange, createT0Marker,
+			wantAtStep("OnlinePartition -> OfflinePartition"),
+		},
+		"notification at which stepping begins is not skipped": {
+			pause, reportISRChange, stepBy(model.EffectGrain),
+			wantAtStep("send to broker 0 UpdateMetadata"),
+		},
+		"step by I/O doesn't skip it": {
+			pause, stepBy(model.IOGrain), reportISRChange,
+			wantAtStep("begin IsrChangeNotification"),
+		},
 	}.run(t, model.LabMode)
 
-	allDown := inOrder(killBroker(0), killBroker(1), killBroker(2))
-	blocked := inOrder(allDown, startSteppedDeletion, stepTo("end TopicDeletion"), phase, isIdle)
+	// The deletion waits for the dead brokers, which keeps the pause's timer running.
+	pauseInBlockedDeletion := inOrder(
+		killAllBrokers, startSteppedDeletion, stepTo("end TopicDeletion"), stepBy(model.EffectGrain),
+		wantPausedAndIdle,
+	)
 	scripts{
-		"it does not renew the pause": {blocked, sleep(time.Minute), report, isIdle, wantTimeLeft(readingTime - time.Minute)},
+		"skipped notification doesn't restart the timer": {
+			pauseInBlockedDeletion, sleep(time.Minute), reportISRChange,
+			wantPausedAndIdle, wantTimeLeft(readingTime - time.Minute),
+		},
 	}.run(t, model.ControlMode)
 }

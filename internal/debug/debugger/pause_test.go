@@ -1,91 +1,210 @@
 package debugger_test
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
 	"kstate/model"
 )
 
-func TestWhereAStepEnds(t *testing.T) {
+// These tests check where a controller pauses, and what makes it resume by itself. The cases are scripts:
+// lists of actions and checks, as explained in rig_test.go. createLateTopic gives the controller an event to
+// process, and blockCalls keeps it waiting for ZooKeeper.
+
+// The pause at the end of a step has no reason, unlike one that was requested or caused by a breakpoint.
+var wantPausedAfterStep = wantPauseReason("")
+
+func TestWhereControllerPauses(t *testing.T) {
 	scripts{
-		"a broker's answer continues a step that has emptied the queue": {
-			pause, input(&model.WatchFired{Kind: model.NodeChildrenChanged, Path: model.TopicsPath}), stepBy(model.PhaseGrain),
-			input(&model.Responded{Request: &model.UpdateMetadataRequest{}}), wantPauseReason("")},
-		"a step from an effect takes the whole phase": {
-			breakAt("state=NewReplica broker=0"), createLateTopic, stepBy(model.EffectGrain), wantAtStep("call create")},
-		"a step from a log line stops before the next effect": {
-			pause, createLateTopic, func(r *rig) {
-				for x := look(r.t, r.session); x.At != nil; x = look(r.t, r.session) {
-					if (&model.Record{Step: x.At}).IsEffect() {
-						inOrder(stepBy(model.IOGrain))(r)
-						continue
-					}
-					inOrder(stepBy(model.EffectGrain))(r)
-					history := look(r.t, r.session).History
-					for i := x.History.N; i < history.N; i++ {
-						if history.At(i).IsEffect() {
-							r.t.Fatalf("the step from %v has also taken %v", x.At, history.At(i).Step)
-						}
-					}
-				}
-			}},
-		"slow motion does not delay a step":             {startSlowMotion, pause, createLateTopic, stepBy(model.EventGrain), wantPausedAtStep},
-		"slow motion delays only transitions":           {startSlowMotion, createLateTopic, wantAtStep("move partition")},
-		"a breakpoint leaves an earlier pause as it is": {pause, breakAt("begin"), createLateTopic, wantPauseReason("paused on request")},
-		"a breakpoint stops once at a step": {
-			breakAt("event=TopicChange begin"), createLateTopic, wantPausedAtStep, command(model.Continue{}), wantRunning},
+		"broker's response continues a step that has emptied the queue": {
+			pause, input(childrenChanged(model.TopicsPath)), stepBy(model.PhaseGrain),
+			input(&model.Responded{Request: &model.UpdateMetadataRequest{}}),
+			wantPausedAfterStep,
+		},
+		"step by effect finishes the current phase": {
+			breakAt("state=NewReplica broker=0"), createLateTopic, stepBy(model.EffectGrain),
+			wantAtStep("call create"),
+		},
+		"step by effect from a read or a log line stops before the next effect": {
+			pause, createLateTopic,
+			wantStopBeforeEachEffect,
+		},
+		"slow motion doesn't delay a step": {
+			startSlowMotion, pause, createLateTopic, stepBy(model.EventGrain),
+			wantPausedAtStep,
+		},
+		"slow motion delays only transitions": {
+			startSlowMotion, createLateTopic,
+			wantAtStep("move partition"),
+		},
+		"breakpoint doesn't change the reason of an earlier pause": {
+			pause, breakAt("begin"), createLateTopic,
+			wantPauseReason("paused on request"),
+		},
+		"breakpoint stops only once at the same step": {
+			breakAt("event=TopicChange begin"), createLateTopic, wantPausedAtStep,
+			resume, wantRunning,
+		},
 	}.run(t, model.ControlMode)
 }
 
-func TestWhatEndsAPause(t *testing.T) {
-	almost := sleep(pauseLimit - time.Second)
-	wantUrgent := func(reason string) action {
-		return wantFrame("the urgent reason "+reason, func(x *model.Frame) bool { return x.Urgent == reason })
+// wantStopBeforeEachEffect steps until the controller is idle. An effect is a step that changes something.
+// From every other step, a step by effect must take none.
+func wantStopBeforeEachEffect(r *rig) {
+	for before := r.frame(); before.At != nil; before = r.frame() {
+		pending := model.Record{Step: before.At}
+		if pending.IsEffect() {
+			r.do(stepBy(model.IOGrain))
+			continue
+		}
+
+		r.do(stepBy(model.EffectGrain))
+		history := r.frame().History
+		for i := before.History.N; i < history.N; i++ {
+			if history.At(i).IsEffect() {
+				r.t.Fatalf("stepping from %v took the effect %v, want a stop before it", before.At, history.At(i).Step)
+			}
+		}
 	}
+}
+
+var wantNoTimeLimit = wantFrame("no time limit", func(f *model.Frame) bool { return f.ContinuesAt == 0 })
+
+func TestPauseTimeLimit(t *testing.T) {
+	almostReachLimit := sleep(pauseLimit - time.Second)
+
 	scripts{
-		"an idle pause has no limit":         {pause, sleep(2 * pauseLimit), wantPauseReason("paused on request")},
-		"waiting for ZooKeeper has no limit": {blockCalls, createLateTopic, pause, wantNoLimit},
-		"the limit goes with the pause":      {pause, createLateTopic, command(model.Continue{}), wantNoLimit},
-		"other commands give no time":        {pause, createLateTopic, almost, pause, sleep(2 * time.Second), wantRunning},
-		"the limit disables breakpoints":     {breakAt("topic=late"), createLateTopic, almost, wantPausedAtStep, sleep(2 * time.Second), wantRunning},
-		"the limit ends slow motion":         {startSlowMotion, pause, createLateTopic, sleep(pauseLimit + time.Second), wantRunning},
-		"a leader that changes its registration has not died": {
-			pause, input(&model.WatchFired{Kind: model.NodeDataChanged, Path: model.BrokerIDPath(0)}), wantPausedAtStep},
-		"a leader's death ends an unfinished step": {pause, stepBy(model.EventGrain), killLeader, wantRunning},
-		"a leader's death without a pause ends none": {
-			killLeader, wantFrame("no resumption", func(x *model.Frame) bool { return x.ContinuedAt == 0 })},
-		"a new topic is urgent":       {pause, createLateTopic, wantUrgent("a new topic is waiting for its first leader")},
-		"a lost connection is urgent": {pause, disconnect, wantUrgent("ZooKeeper is unreachable")},
-		"slow motion can be urgent":   {startSlowMotion, disconnect, wantUrgent("ZooKeeper is unreachable")},
+		"doesn't apply while the controller is idle": {
+			pause, sleep(2 * pauseLimit),
+			wantPauseReason("paused on request"),
+		},
+		"doesn't apply while waiting for ZooKeeper": {
+			blockCalls, createLateTopic, pause,
+			wantNoTimeLimit,
+		},
+		"is cleared on resuming": {
+			pause, createLateTopic, resume,
+			wantNoTimeLimit,
+		},
+		"is not extended by another Pause": {
+			pause, createLateTopic, almostReachLimit,
+			pause, sleep(2 * time.Second),
+			wantRunning,
+		},
+		"disables breakpoints when it is reached": {
+			breakAt("topic=late"), createLateTopic,
+			almostReachLimit, wantPausedAtStep,
+			sleep(2 * time.Second), wantRunning,
+		},
+		"ends slow motion when it is reached": {
+			startSlowMotion, pause, createLateTopic, exceedPauseLimit,
+			wantRunning,
+		},
 	}.run(t, model.ControlMode)
+}
+
+func TestResumeOnLeaderDeath(t *testing.T) {
 	scripts{
-		"nothing is urgent in a lab": {pause, createLateTopic, wantUrgent("")},
+		"changed registration is not a death": {
+			pause, input(&model.WatchFired{Kind: model.NodeDataChanged, Path: model.BrokerIDPath(0)}),
+			wantPausedAtStep,
+		},
+		"death ends an unfinished step": {
+			pause, stepBy(model.EventGrain), killLeader,
+			wantRunning,
+		},
+		"death without a pause is not reported as resuming": {
+			killLeader,
+			wantFrame("no resumption", func(f *model.Frame) bool { return f.ContinuedAt == 0 }),
+		},
+	}.run(t, model.ControlMode)
+}
+
+// Frame.Urgent tells the operator why the cluster needs its controller now.
+func TestUrgentReason(t *testing.T) {
+	wantUrgent := func(reason string) action {
+		return wantFrame(fmt.Sprintf("urgent %q", reason), func(f *model.Frame) bool { return f.Urgent == reason })
+	}
+
+	scripts{
+		"new topic during a pause": {
+			pause, createLateTopic,
+			wantUrgent("a new topic is waiting for its first leader"),
+		},
+		"lost connection during a pause": {
+			pause, disconnect,
+			wantUrgent("ZooKeeper is unreachable"),
+		},
+		"lost connection during slow motion": {
+			startSlowMotion, disconnect,
+			wantUrgent("ZooKeeper is unreachable"),
+		},
+	}.run(t, model.ControlMode)
+
+	scripts{
+		"nothing is urgent in the lab": {pause, createLateTopic, wantUrgent("")},
 	}.run(t, model.LabMode)
 }
 
+// kstate is on standby while another broker is the controller. It may win an election at any time, and must
+// then take over without delay, so a pause is postponed until after the takeover.
 func TestStandbyIsNeverPaused(t *testing.T) {
-	wantPausedAgain := inOrder(wantPauseReason("paused after the takeover"), wantFrame("an idle controller", isActiveAndIdle))
-	unanswered := setChannels(model.Channel{Broker: 1, Connected: true, Depth: 1})
-	touchController := func(kind model.WatchKind) action {
-		return input(&model.WatchFired{Kind: kind, Path: model.ControllerPath})
-	}
+	wantPausedAfterTakeover := inOrder(
+		wantPauseReason("paused after the takeover"),
+		wantFrame("an active, idle controller", isActiveAndIdle),
+	)
+
 	scripts{
-		"losing the role ends a pause":           {pause, loseRole, wantRunning, regainRole, wantRunning},
-		"an expired session ends a pause":        {pause, expireSession, wantRunning},
-		"a pause on standby is postponed":        {loseRole, pause, wantRunning, regainRole, wantPausedAgain},
-		"continuing cancels a postponed pause":   {loseRole, pause, command(model.Continue{}), regainRole, wantRunning},
-		"a postponed pause happens once":         {pause, expireSession, pause, stepBy(model.EventGrain), wantPauseReason("")},
-		"the creation of /controller is no loss": {pause, touchController(model.NodeCreated), wantPausedAtStep},
-		"the pause waits for a slow takeover": {
-			loseRole, startSlowMotion, pause, regainRole, wantFrame("no pause yet", func(x *model.Frame) bool { return !paused(x) })},
-		"the pause waits three seconds for the brokers, at each takeover": {
-			unanswered, loseRole, pause, regainRole, sleep(2 * time.Second), wantRunning, sleep(2 * time.Second), wantPausedAgain,
-			loseRole, pause, regainRole, wantRunning},
-		"a deposed controller is not slowed down": {loseRole, startSlowMotion, createLateTopic, wantRunning},
-		"losing the role ends slow motion":        {startSlowMotion, loseRole, wantFrame("full speed", func(x *model.Frame) bool { return x.Pace == 0 })},
-		"a deposed controller has no time limit":  {blockCalls, loseRole, startSlowMotion, wantNoLimit},
-		"a deposed controller ignores a leader's death": {
-			blockCalls, loseRole, startSlowMotion, killLeader, wantFrame("slow motion", func(x *model.Frame) bool { return x.Pace == 1 })},
+		"losing the role ends a pause": {
+			pause, loseRole, wantRunning,
+			regainRole, wantRunning,
+		},
+		"session expiry ends a pause": {
+			pause, expireSession,
+			wantRunning,
+		},
+		"creation of /controller doesn't end a pause": {
+			pause, input(&model.WatchFired{Kind: model.NodeCreated, Path: model.ControllerPath}),
+			wantPausedAtStep,
+		},
+		"pause on standby is postponed": {
+			loseRole, pause, wantRunning,
+			regainRole, wantPausedAfterTakeover,
+		},
+		"resuming cancels a postponed pause": {
+			loseRole, pause, resume, regainRole,
+			wantRunning,
+		},
+		"postponed pause takes effect only once": {
+			pause, expireSession, pause, stepBy(model.EventGrain),
+			wantPausedAfterStep,
+		},
+		"postponed pause waits for a slow takeover": {
+			loseRole, startSlowMotion, pause, regainRole,
+			wantFrame("no pause yet", func(f *model.Frame) bool { return !isPaused(f) }),
+		},
+		"postponed pause waits three seconds for the brokers at each takeover": {
+			leaveRequestUnanswered, loseRole, pause, regainRole,
+			sleep(2 * time.Second), wantRunning,
+			sleep(2 * time.Second), wantPausedAfterTakeover,
+			loseRole, pause, regainRole, wantRunning,
+		},
+		"slow motion doesn't delay a standby": {
+			loseRole, startSlowMotion, createLateTopic,
+			wantRunning,
+		},
+		"losing the role ends slow motion": {
+			startSlowMotion, loseRole,
+			wantFrame("full speed", func(f *model.Frame) bool { return f.Pace == 0 }),
+		},
+		"deposed controller has no time limit": {
+			blockCalls, loseRole, startSlowMotion,
+			wantNoTimeLimit,
+		},
+		"deposed controller ignores a leader's death": {
+			blockCalls, loseRole, startSlowMotion, killLeader,
+			wantFrame("slow motion", func(f *model.Frame) bool { return f.Pace == 1 }),
+		},
 	}.run(t, model.ControlMode)
 }

@@ -1,62 +1,119 @@
 package debugger_test
 
 import (
-	"sync/atomic"
+	"sync"
 	"testing"
 
 	"kstate/internal/debug/debugger"
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-func TestPauseEndsWithItsPurpose(t *testing.T) {
-	var underWay [3]atomic.Bool // by the number of the plan
-	followPlans := func(options *debugger.Options) {
-		for i := range underWay {
-			underWay[i].Store(false)
-		}
-		options.IsUnderWay = func(plan uint64) bool { return underWay[plan].Load() }
-	}
+// The operator changes a real cluster by confirming a plan, and can pause the controller just to step
+// through it. Such a pause ends by itself when the plan has finished, unless there is more to watch.
+// The cases are scripts: lists of actions and checks, as explained in rig_test.go.
 
-	confirm := func(plan uint64) action {
-		return inOrder(func(*rig) { underWay[plan].Store(true) }, command(model.Consent{Number: plan}))
-	}
-	end := func(plan uint64) action {
-		return inOrder(func(r *rig) {
-			underWay[plan].Store(false)
-			r.session.Redraw()
-		}, waitASecond)
-	}
-
+func TestPauseForPlanEndsWithPlan(t *testing.T) {
+	var plans planTracker
 	pauseForPlan := command(model.Pause{ForPlan: true})
-	stepThrough := inOrder(pauseForPlan, confirm(1))
-	stillPaused := wantFrame("a pause", paused)
-	resumed := inOrder(wantRunning, wantFrame("the cause", func(x *model.Frame) bool { return x.ContinuedBecause == model.RequestEnded }))
-	lateStep := func(r *rig) {
-		command(model.StepBy{Grain: model.EffectGrain, Position: look(r.t, r.session).Position})(r)
-	}
-	announceDeletion := announceWrite(t0Marker, 0)
-	abandon := command(model.DropStep{Abandon: true})
-	otherDeletion := write(server.Create(t0Marker, nil, 0))
+	pauseForPlan1 := inOrder(pauseForPlan, plans.confirm(1))
+	wantAutoResumed := wantFrame("an idle controller that has resumed by itself", func(f *model.Frame) bool {
+		return f.Run == model.Running && isIdle(f) && f.ContinuedBecause == model.RequestEnded
+	})
 
 	scripts{
-		"its request ends":          {stepThrough, stillPaused, end(1), resumed},
-		"its plan is refused":       {pauseForPlan, command(model.Consent{Number: 1}), resumed},
-		"its plan has yet to come":  {pauseForPlan, waitASecond, stillPaused},
-		"a second request":          {stepThrough, confirm(2), end(1), stillPaused, end(2), resumed},
-		"a second s is on its way":  {stepThrough, pauseForPlan, end(1), stillPaused, confirm(2), end(2), resumed},
-		"space paused":              {pause, stepThrough, end(1), stillPaused},
-		"space paused it again":     {stepThrough, resume, pause, end(1), stillPaused},
-		"slow motion was on":        {startSlowMotion, stepThrough, end(1), stillPaused},
-		"a breakpoint is armed":     {stepThrough, breakAt("topic=late"), end(1), stillPaused},
-		"a deletion is stepped":     {stepThrough, announceDeletion, end(1), stillPaused},
-		"another's step is held":    {stepThrough, otherDeletion, end(1), wantPausedAtStep},
-		"the request was abandoned": {stepThrough, operatorDeletesT0, stepToLogErasure, abandon, end(1), waitASecond, stillPaused},
-		"a step comes too late":     {stepThrough, end(1), lateStep, wantError("the controller is running"), resumed},
-		"a new pause can step":      {stepThrough, end(1), pause, createLateTopic, stepBy(model.EffectGrain), wantAtStep("NewPartition")},
-
-		"a deletion that was planned for the pause": {
-			stepThrough, end(1), announceWrite(t0Marker, readingTime), wantError("the pause ended after the plan was made"),
+		"resumes when the plan finishes": {
+			pauseForPlan1, wantPaused,
+			plans.finish(1), wantAutoResumed,
 		},
-	}.run(t, model.ControlMode, followPlans)
+		"resumes if the plan never gets under way": {
+			pauseForPlan, command(model.Consent{Number: 1}),
+			wantAutoResumed,
+		},
+		"waits for the plan to be confirmed": {
+			pauseForPlan, waitASecond,
+			wantPaused,
+		},
+		"waits for a second plan": {
+			pauseForPlan1, plans.confirm(2),
+			plans.finish(1), wantPaused,
+			plans.finish(2), wantAutoResumed,
+		},
+		"waits for a second plan that is not yet confirmed": {
+			pauseForPlan1, pauseForPlan,
+			plans.finish(1), wantPaused,
+			plans.confirm(2), plans.finish(2), wantAutoResumed,
+		},
+
+		"stays paused if the operator paused first": {
+			pause, pauseForPlan1,
+			plans.finish(1), wantPaused,
+		},
+		"stays paused if the operator resumed and paused again": {
+			pauseForPlan1, resume, pause,
+			plans.finish(1), wantPaused,
+		},
+		"stays paused if slow motion was on": {
+			startSlowMotion, pauseForPlan1,
+			plans.finish(1), wantPaused,
+		},
+		"stays paused if a breakpoint is set": {
+			pauseForPlan1, breakAt("topic=late"),
+			plans.finish(1), wantPaused,
+		},
+		"stays paused if the operator has announced a deletion": {
+			pauseForPlan1, announceWrite(t0Marker, 0),
+			plans.finish(1), wantPaused,
+		},
+		"stays paused if a client's request is pending": {
+			pauseForPlan1, createT0Marker,
+			plans.finish(1), wantPausedAtStep,
+		},
+		"stays paused if the operator abandoned the request": {
+			pauseForPlan1, operatorDeletesT0, stepToLogErasure, abandonRequest,
+			plans.finish(1), waitASecond, wantPaused,
+		},
+
+		"step after the pause has ended is rejected": {
+			pauseForPlan1, plans.finish(1), stepBy(model.EffectGrain),
+			wantError("the controller is running"), wantAutoResumed,
+		},
+		"step in a later pause works": {
+			pauseForPlan1, plans.finish(1),
+			pause, createLateTopic, stepBy(model.EffectGrain),
+			wantAtStep("NewPartition"),
+		},
+		"deletion that was planned during the ended pause is rejected": {
+			pauseForPlan1, plans.finish(1), announceWrite(t0Marker, readingTime),
+			wantError("the pause ended after the plan was made"),
+		},
+	}.run(t, model.ControlMode, plans.attach)
+}
+
+// A planTracker stands in for the part of kstate that carries out plans, which are identified by number.
+type planTracker struct {
+	underWay sync.Map // the keys are plan numbers
+}
+
+// attach resets p for a new session, and lets that session query it.
+func (p *planTracker) attach(options *debugger.Options) {
+	p.underWay.Clear()
+	options.IsUnderWay = func(plan uint64) bool {
+		_, ok := p.underWay.Load(plan)
+		return ok
+	}
+}
+
+func (p *planTracker) confirm(plan uint64) action {
+	return func(r *rig) {
+		p.underWay.Store(plan, true)
+		r.do(command(model.Consent{Number: plan}))
+	}
+}
+
+func (p *planTracker) finish(plan uint64) action {
+	return func(r *rig) {
+		p.underWay.Delete(plan)
+		r.session.Redraw()
+		r.do(waitASecond)
+	}
 }

@@ -164,7 +164,3 @@ func (r *rig) Connection() model.Connection {
 	defer r.mu.Unlock()
 	return model.Connection{Connected: !r.disconnected}
 }
-
-var (
-	wantNoLimit = wantFrame("no time limit", func(x *model.Frame) bool { return x.ContinuesAt == 0 })
-)
