@@ -2,56 +2,81 @@ package debugger_test
 
 import (
 	"testing"
-	"time"
 
 	"kstate/model"
 )
 
-// list asks for the reassignments, and returns the answer if that comes at once.
-func (r *rig) list() (answer *model.ListPartitionReassignmentsResponse) {
-	r.change(func() { r.world.Replies = nil })
-	inOrder(input(&model.Asked{ID: 99, Request: &model.ListPartitionReassignments{All: true}}))(r)
-	r.change(func() {
-		for _, reply := range r.world.Replies {
-			answer, _ = reply.Response.(*model.ListPartitionReassignmentsResponse)
-		}
-	})
-	return answer
+// ListPartitionReassignments changes nothing, so a paused controller responds to it at once, provided that
+// the response is reliable. The cases are scripts: lists of actions and checks (see rig_test.go).
+
+func TestListReassignmentsDuringPause(t *testing.T) {
+	scripts{
+		"responds at each step of a deletion": {
+			createLateTopic, startBroker(7), reassign(latePartition, 7),
+			startSteppedDeletion, wantLateListedAtEachStep,
+			wantDeleted("t0"), wantLateListed,
+		},
+		"waits behind a queued reassignment": {
+			createLateTopic, startSteppedDeletion, reassignLate,
+			wantNoListResponse,
+		},
+		"waits while a request is being abandoned": {
+			pauseBeforeLogErasure, blockCalls, abandonRequest,
+			wantNoListResponse,
+		},
+		"waits while ZooKeeper is unreachable": {
+			pause, disconnect,
+			wantNoListResponse,
+		},
+		"fails on standby": {
+			loseRole, pause,
+			wantNotControllerResponse,
+		},
+	}.run(t, model.ControlMode)
 }
 
-func TestListingDuringAPause(t *testing.T) {
-	late := model.TP("late", 0)
-	startMove := inOrder(createLateTopic, startBroker(7), request(reassignmentRequest(model.ReassignmentTarget{TopicPartition: late, Target: []int32{7}})))
-	isAnswered := func(r *rig) {
-		before := look(r.t, r.session)
-		time.Sleep(time.Second)
-		if answer := r.list(); answer == nil || len(answer.Partitions) != 1 || answer.Partitions[0].TopicPartition != late {
-			r.t.Fatalf("at %v, the answer is %+v", before.At, answer)
+// listReassignments sends the request, and returns the response, or nil if none comes at once.
+func (r *rig) listReassignments() (response *model.ListPartitionReassignmentsResponse) {
+	r.change(func() { r.world.Replies = nil })
+	r.do(input(&model.Asked{ID: 99, Request: &model.ListPartitionReassignments{All: true}}))
+	r.change(func() {
+		for _, reply := range r.world.Replies {
+			response, _ = reply.Response.(*model.ListPartitionReassignmentsResponse)
 		}
-		wantFrame("the same countdown and history", func(x *model.Frame) bool {
-			return x.ContinuesAt == before.ContinuesAt && !x.ClientWaits && x.History.End() == before.History.End()
-		})(r)
+	})
+	return response
+}
+
+// wantLateListed checks that the reassignment of late-0 is listed, and that asking doesn't affect the pause.
+func wantLateListed(r *rig) {
+	before := r.frame()
+	waitASecond(r) // so that a restart of the pause's timer would show
+
+	response := r.listReassignments()
+	if response == nil || len(response.Partitions) != 1 || response.Partitions[0].TopicPartition != latePartition {
+		r.t.Fatalf("at %v: got response %+v, want only late-0", before.At, response)
 	}
-	atEachStop := func(r *rig) {
-		for look(r.t, r.session).At != nil {
-			inOrder(isAnswered, stepBy(model.IOGrain))(r)
-		}
+
+	after := r.frame()
+	checkEqual(r.t, "end of the pause", after.ContinuesAt, before.ContinuesAt)
+	checkEqual(r.t, "end of the history", after.History.End(), before.History.End())
+	checkEqual(r.t, "ClientWaits", after.ClientWaits, false)
+}
+
+func wantLateListedAtEachStep(r *rig) {
+	for r.frame().At != nil {
+		r.do(wantLateListed, stepBy(model.IOGrain))
 	}
-	waits := func(r *rig) {
-		if answer := r.list(); answer != nil {
-			r.t.Errorf("the answer is %+v", answer)
-		}
+}
+
+func wantNoListResponse(r *rig) {
+	if response := r.listReassignments(); response != nil {
+		r.t.Errorf("got response %+v, want the request to wait", response)
 	}
-	isRefused := func(r *rig) {
-		if answer := r.list(); answer == nil || answer.Error != model.ErrNotController {
-			r.t.Errorf("the answer is %+v", answer)
-		}
+}
+
+func wantNotControllerResponse(r *rig) {
+	if response := r.listReassignments(); response == nil || response.Error != model.ErrNotController {
+		r.t.Errorf("got response %+v, want NOT_CONTROLLER", response)
 	}
-	scripts{
-		"at each stop of a deletion": {startMove, startSteppedDeletion, atEachStop, wantDeleted("t0"), isAnswered},
-		"behind a reassignment":      {createLateTopic, startSteppedDeletion, reassignLate, waits},
-		"during a drop":              {pauseBeforeLogErasure, blockCalls, abandonRequest, waits},
-		"without ZooKeeper":          {pause, disconnect, waits},
-		"on standby":                 {loseRole, pause, isRefused},
-	}.run(t, model.ControlMode)
 }

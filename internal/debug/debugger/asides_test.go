@@ -8,45 +8,55 @@ import (
 	"kstate/model"
 )
 
-// counted counts the random numbers that the controller draws, and calls first at the first.
-type counted struct {
+// A topicIDCounter tracks the progress of a CreateTopics request. The controller takes one Draw step, a
+// request for random bytes, for each topic's ID.
+type topicIDCounter struct {
 	debugger.Environment
-	draws int
-	first func()
+	count   int
+	onFirst func()
 }
 
-func (c *counted) Perform(s model.Step) model.Result {
-	if _, draw := s.(*model.Draw); draw {
-		if c.draws++; c.draws == 1 {
-			c.first()
+func (c *topicIDCounter) Perform(step model.Step) model.Result {
+	if _, isDraw := step.(*model.Draw); isDraw {
+		c.count++
+		if c.count == 1 {
+			c.onFirst()
 		}
 	}
-	return c.Environment.Perform(s)
+	return c.Environment.Perform(step)
 }
 
-// A request for thousands of topics must not keep inputs and commands waiting, nor the end
-// of kstate.
-func TestALongRequestLeavesRoomForOthers(t *testing.T) {
-	const topics = 20_000
-	o := newFakeCluster(0)
-	options := o.sessionOptions()
-	env := &counted{Environment: o}
-	options.Env = env
-	heard := make(chan int, 1)
-	options.Recorded = []func(model.Record){func(r model.Record) {
-		if _, remark := r.Input.(*model.Remarked); remark {
-			heard <- env.draws
+// A request for thousands of topics must not hold up inputs, commands or kstate's shutdown. The test
+// sends an input, a remark, as soon as the request has begun, and sees how far the request gets before
+// the session records it.
+func TestLongAdminRequestDoesNotStarveInputs(t *testing.T) {
+	const (
+		topics     = 20_000
+		wantWithin = 1000
+	)
+	cluster := newFakeCluster(0)
+	topicIDs := &topicIDCounter{Environment: cluster}
+	topicsBeforeRemark := make(chan int, 1)
+	options := cluster.sessionOptions()
+	options.Env = topicIDs
+	options.Recorded = append(options.Recorded, func(r model.Record) {
+		if _, isRemark := r.Input.(*model.Remarked); isRemark {
+			topicsBeforeRemark <- topicIDs.count
 		}
-	}}
-	f := startSession(t, o, options)
-	env.first = func() { f.Remark("meanwhile") }
-	f.waitFor("the controller is up", isActiveAndIdle)
-	q := &model.CreateTopics{}
+	})
+	session := startSession(t, cluster, options)
+	topicIDs.onFirst = func() { session.Remark("meanwhile") }
+	session.waitUntilActive()
+
+	// The names are invalid, so no topic is actually created.
+	create := &model.CreateTopics{}
 	for i := range topics {
-		q.Topics = append(q.Topics, model.NewTopic{Topic: fmt.Sprintf("not valid %d", i), Partitions: 1, ReplicationFactor: 1})
+		name := fmt.Sprintf("not valid %d", i)
+		create.Topics = append(create.Topics, model.NewTopic{Topic: name, Partitions: 1, ReplicationFactor: 1})
 	}
-	f.Input(&model.Asked{ID: 1, From: "client", Request: q})
-	if after := <-heard; after > 1000 {
-		t.Errorf("an input was taken after %d of %d topics", after, topics)
+	session.Input(&model.Asked{ID: 1, From: "client", Request: create})
+
+	if got := <-topicsBeforeRemark; got > wantWithin {
+		t.Errorf("the input was handled after %d of %d topics, want at most %d", got, topics, wantWithin)
 	}
 }

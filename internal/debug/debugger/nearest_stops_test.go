@@ -1,34 +1,37 @@
 package debugger_test
 
 import (
-	"fmt"
 	"os"
 	"strings"
 	"testing"
 
 	"kstate/internal/debug/debugger"
-	"kstate/model"
 )
 
-func TestMethodWithoutAStopLeadsToOneThatWorks(t *testing.T) {
+// kstate can't stop in every method of Kafka's controller. A breakpoint on such a method is rejected with
+// an error that suggests the nearest stop, and that suggestion must be a valid breakpoint.
+func TestUnsupportedMethodBreakpointSuggestsValidOne(t *testing.T) {
 	table, err := os.ReadFile("../../query/nearest_stops.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
-	set := func(when string) error {
-		return new(debugger.Breakpoints).Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: when}})
-	}
+
+	// Each line has a breakpoint condition, followed by the methods for which it is suggested.
 	for line := range strings.Lines(string(table)) {
-		words := strings.Fields(line)
-		if len(words) == 0 || words[0] == "#" {
+		fields := strings.Fields(line)
+		if len(fields) == 0 || fields[0] == "#" {
 			continue
 		}
-		if err := set(words[0]); err != nil {
-			t.Errorf("%s: %v", words[0], err)
+		suggestion := fields[0]
+		if err := setBreakpoint(new(debugger.Breakpoints), suggestion); err != nil {
+			t.Errorf("the suggested breakpoint %q is rejected: %v", suggestion, err)
 		}
-		for _, method := range words[1:] {
-			if err := set("method=" + method); !strings.HasSuffix(fmt.Sprint(err), "the nearest stop is "+words[0]) {
-				t.Errorf("%s: %v", method, err)
+
+		wantSuffix := "the nearest stop is " + suggestion
+		for _, method := range fields[1:] {
+			err := setBreakpoint(new(debugger.Breakpoints), "method="+method)
+			if err == nil || !strings.HasSuffix(err.Error(), wantSuffix) {
+				t.Errorf("method=%s: got error %v, want one that ends with %q", method, err, wantSuffix)
 			}
 		}
 	}

@@ -2,10 +2,8 @@ package debugger_test
 
 import (
 	"errors"
-	"fmt"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -14,6 +12,192 @@ import (
 	"kstate/internal/query"
 	"kstate/model"
 )
+
+// These tests cover breakpoints. A breakpoint's condition is a filter, such as "state=OnlinePartition", over
+// the controller's steps. In a model.Pattern, * matches any text. See testSession in helpers_test.go.
+
+// A breakpointFixture is an active controller with breakpoints, whose pauses end after 20 s on a fake clock.
+type breakpointFixture struct {
+	cluster     *fakeCluster
+	session     *testSession
+	clock       *fakeClock
+	breakpoints debugger.Breakpoints
+}
+
+func startWithBreakpoints(t *testing.T, breakpoints ...model.Breakpoint) *breakpointFixture {
+	fx := &breakpointFixture{cluster: newFakeCluster(1), clock: newFakeClock()}
+	options := fx.cluster.sessionOptions()
+	options.DeadMan = 20 * time.Second
+	options.Clock = fx.clock.now
+	options.Breakpoints = &fx.breakpoints
+	options.Engine.TraceOrigins() // for breakpoints on methods
+	fx.session = startSession(t, fx.cluster, options)
+	fx.session.waitUntilActive()
+
+	for _, b := range breakpoints {
+		if err := fx.breakpoints.Set(model.SetBreakpoint{Breakpoint: b}); err != nil {
+			t.Fatalf("setting breakpoint %q: %v", b.When, err)
+		}
+	}
+	return fx
+}
+
+func TestBreakpointStopsBeforeMatchingStep(t *testing.T) {
+	tests := []struct {
+		when     string
+		count    int // the first hit that stops
+		wantStep model.Pattern
+	}{
+		{when: "state=OnlinePartition", wantStep: "move partition late-0 NewPartition"},
+		{when: "from=NewReplica broker=1", wantStep: "move replica late-0@1 NewReplica"},
+		{when: "partition=late-0", count: 2, wantStep: "move replica late-0@0 NonExistentReplica"},
+		{when: "topic=late read", wantStep: "call get /brokers/topics/late"},
+		{when: "znode~state$ write", wantStep: "call create */state"},
+		{when: "request=LeaderAndIsr", wantStep: "send to broker 0 LeaderAndIsr"},
+		{when: "event=TopicChange", wantStep: "begin TopicChange"},
+		{when: "method=onNewPartitionCreation", wantStep: "new partition creation callback"},
+		{when: "method=ZkReplicaStateMachine.doHandleStateChanges", count: 2, wantStep: "move replica late-0@0 NewReplica"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.when, func(t *testing.T) {
+			// Breakpoints 1 and 2 match the event's first step, but must not stop there.
+			fx := startWithBreakpoints(t,
+				model.Breakpoint{When: "begin", Off: true},
+				model.Breakpoint{When: "event=TopicChange begin", LogOnly: true},
+				model.Breakpoint{When: tt.when, Count: tt.count},
+			)
+
+			fx.cluster.createTopics("late")
+
+			frame := fx.session.waitFor("a stop at the breakpoint", isPausedAtStep)
+			if !isAtStep(&frame, tt.wantStep) {
+				t.Errorf("stopped at %q, want %q", frame.At, tt.wantStep)
+			}
+			checkEqual(t, "stop reason", frame.StopReason, "breakpoint 3: "+tt.when)
+			if want := "breakpoint 2, hit 1: begin TopicChange"; !historyHasRemark(&frame, want) {
+				t.Errorf("the history lacks the remark %q", want)
+			}
+		})
+	}
+}
+
+// Neither slow motion nor a breakpoint may delay the controller indefinitely.
+func TestTimeoutEndsSlowMotionAndDisablesBreakpoints(t *testing.T) {
+	const transitionsPerSecond = 20
+	fx := startWithBreakpoints(t, model.Breakpoint{When: "state=OnlineReplica"})
+	fx.session.Do(model.ChangePace{Slower: true})
+	fx.session.waitFor("slow motion", func(f *model.Frame) bool { return f.Pace == transitionsPerSecond })
+	fx.clock.advance(time.Second)
+
+	// The new topic's transitions each wait for the clock, until one hits the breakpoint.
+	fx.cluster.createTopics("late")
+	transitions := []model.Pattern{"@0 NonExistent", "@1 NonExistent", "@2 NonExistent", "-> OnlinePartition"}
+	for _, transition := range transitions {
+		fx.session.waitFor("a delay before "+string(transition), func(f *model.Frame) bool {
+			return isAtStep(f, transition) && f.Run == model.Running && f.ContinuesAt > 0
+		})
+		fx.clock.advance(time.Second / transitionsPerSecond)
+	}
+	fx.session.waitFor("a stop at the breakpoint", isPausedAtStep)
+
+	fx.clock.advance(20 * time.Second)
+	frame := fx.session.waitFor("the event to finish", isIdle)
+	checkEqual(t, "pace after the timeout", frame.Pace, 0)
+	if b := fx.breakpoints.List()[0]; !b.Off {
+		t.Errorf("got breakpoint %+v after the timeout, want it off", b)
+	}
+}
+
+func TestBreakpointsAreSaved(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "lab", "breakpoints.json")
+	var saved, loaded debugger.Breakpoints
+	if err := saved.PersistTo(file); err != nil {
+		t.Fatal(err)
+	}
+	breakpoint := model.Breakpoint{When: "broker<3", Count: 2, LogOnly: true}
+	if err := saved.Set(model.SetBreakpoint{Breakpoint: breakpoint}); err != nil {
+		t.Fatal(err)
+	}
+
+	if err := loaded.PersistTo(file); err != nil {
+		t.Fatal(err)
+	}
+
+	breakpoint.ID = 1
+	if got, want := loaded.List(), []model.Breakpoint{breakpoint}; !slices.Equal(got, want) {
+		t.Errorf("loaded %+v, want %+v", got, want)
+	}
+	if err := setBreakpoint(&saved, "colour=red"); err == nil {
+		t.Error("a breakpoint on an unknown field was accepted, want an error")
+	}
+}
+
+func TestBreakpointThatCannotMatchIsRejected(t *testing.T) {
+	tests := []struct{ when, wantErr string }{
+		{"state=Offline", "try OfflinePartition, OfflineReplica"},
+		{"from:onlime", "try OnlinePartition"},
+		{"event=BrokerChanged", "try BrokerChange"},
+		{"request!=StopReplicas", "try StopReplica"},
+		{"finding=offline-partitions", "try offline-partition"},
+		{"method=onPratitionDeletion", "try onPartitionDeletion"},
+		{"method=KafkaController.onPartitionDeletion", "try onPartitionDeletion"},
+		{"method=KafkaController.isActive", "cannot stop at"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.when, func(t *testing.T) {
+			checkErrorContains(t, setBreakpoint(new(debugger.Breakpoints), tt.when), tt.wantErr)
+		})
+	}
+}
+
+func TestBreakpointThatCanMatchIsAccepted(t *testing.T) {
+	conditions := []string{
+		"method=leaderForOffline",
+		"method=handleStateChanges(NewReplica)",
+		"state:offline",      // part of a name
+		"event=brokerchange", // in another case
+		"request~^Stop",      // a regular expression
+		"topic=later",        // a topic that may be created later
+	}
+	for _, when := range conditions {
+		if err := setBreakpoint(new(debugger.Breakpoints), when); err != nil {
+			t.Errorf("breakpoint %q: got error %v, want none", when, err)
+		}
+	}
+}
+
+// A recording without call stacks can't support breakpoints on methods.
+func TestMethodBreakpointsNeedStacks(t *testing.T) {
+	var breakpoints debugger.Breakpoints
+	if err := setBreakpoint(&breakpoints, "method=elect"); err != nil {
+		t.Fatal(err)
+	}
+
+	if err := breakpoints.RefuseMethods(); !errors.Is(err, query.ErrNoStacks) {
+		t.Errorf("RefuseMethods with a method breakpoint: got error %v, want ErrNoStacks", err)
+	}
+	if err := setBreakpoint(&breakpoints, "bad or method:elect"); !errors.Is(err, query.ErrNoStacks) {
+		t.Errorf("setting a new method breakpoint: got error %v, want ErrNoStacks", err)
+	}
+
+	if err := breakpoints.Set(model.SetBreakpoint{Breakpoint: breakpoints.List()[0], Remove: true}); err != nil {
+		t.Errorf("removing the method breakpoint: %v", err)
+	}
+	if err := setBreakpoint(&breakpoints, `"a method=elect"`); err != nil {
+		t.Errorf("setting a breakpoint on quoted text: %v", err)
+	}
+}
+
+// It is unsafe to pause a real cluster's controller at the very start of a failover, so a breakpoint there
+// takes effect later. The test is a script, as explained in rig_test.go.
+func TestBreakpointEarlyInFailoverIsDelayed(t *testing.T) {
+	scripts{
+		"until the brokers have been read": {
+			breakAt(`"registering handlers"`), expireSession,
+			wantPausedAtStep, wantAtStep("currently active brokers"),
+		},
+	}.run(t, model.ControlMode)
+}
 
 func stopping(t *testing.T, list ...model.Breakpoint) (*fakeCluster, *testSession, *atomic.Int64, *debugger.Breakpoints) {
 	o, clock, table := newFakeCluster(1), &atomic.Int64{}, &debugger.Breakpoints{}
@@ -29,106 +213,4 @@ func stopping(t *testing.T, list ...model.Breakpoint) (*fakeCluster, *testSessio
 		}
 	}
 	return o, f, clock, table
-}
-
-func TestBreakpointsStopBeforeTheirStep(t *testing.T) {
-	for b, want := range map[model.Breakpoint]model.Pattern{
-		{When: "state=OnlinePartition"}:                                       "move partition late-0 NewPartition",
-		{When: "from=NewReplica broker=1"}:                                    "move replica late-0@1 NewReplica",
-		{When: "partition=late-0", Count: 2}:                                  "move replica late-0@0 NonExistentReplica",
-		{When: "topic=late read"}:                                             "call get /brokers/topics/late",
-		{When: "znode~state$ write"}:                                          "call create */state",
-		{When: "request=LeaderAndIsr"}:                                        "send to broker 0 LeaderAndIsr",
-		{When: "event=TopicChange"}:                                           "begin TopicChange",
-		{When: "method=onNewPartitionCreation"}:                               "new partition creation callback",
-		{When: "method=ZkReplicaStateMachine.doHandleStateChanges", Count: 2}: "move replica late-0@0 NewReplica",
-	} {
-		o, f, _, _ := stopping(t, model.Breakpoint{When: "begin", Off: true}, model.Breakpoint{When: "event=TopicChange begin", LogOnly: true}, b)
-		o.change(func() { o.createTopicLocked("late") })
-		x := f.waitFor("it stops", isPausedAtStep)
-		if !want.In(x.At.String()) || x.StopReason != "breakpoint 3: "+b.When || !hasRemark(&x, "breakpoint 2, hit 1: begin TopicChange") {
-			t.Errorf("%s stops at %s, because of %s", b.When, x.At, x.StopReason)
-		}
-	}
-}
-
-// Neither slow motion nor breakpoints can hold a cluster's controller for good.
-func TestPaceAndTheDeadMan(t *testing.T) {
-	o, f, clock, table := stopping(t, model.Breakpoint{When: "state=OnlineReplica"})
-	f.Do(model.ChangePace{Slower: true})
-	f.waitFor("the pace", func(x *model.Frame) bool { return x.Pace == 20 })
-	clock.Add(1000)
-	o.change(func() { o.createTopicLocked("late") })
-	for _, next := range []model.Pattern{"@0 NonExistent", "@1 NonExistent", "@2 NonExistent", "-> OnlinePartition"} {
-		f.waitFor("it waits before "+string(next), func(x *model.Frame) bool {
-			return x.At != nil && next.In(x.At.String()) && x.Run == model.Running && x.ContinuesAt > 0
-		})
-		clock.Add(50)
-	}
-	f.waitFor("the breakpoint", isPausedAtStep)
-	clock.Add(20_000)
-	if x := f.waitFor("it goes on", idle); x.Pace != 0 || !table.List()[0].Off {
-		t.Errorf("pace %d, %+v", x.Pace, table.List())
-	}
-}
-
-func TestBreakpointsAreSaved(t *testing.T) {
-	file, want := filepath.Join(t.TempDir(), "lab", "breakpoints.json"), model.Breakpoint{When: "broker<3", Count: 2, LogOnly: true}
-	var first, second debugger.Breakpoints
-	err := errors.Join(first.PersistTo(file), first.Set(model.SetBreakpoint{Breakpoint: want}), second.PersistTo(file))
-	if want.ID = 1; err != nil || !slices.Equal(second.List(), []model.Breakpoint{want}) {
-		t.Errorf("%+v, %v", second.List(), err)
-	}
-	if first.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "colour=red"}}) == nil {
-		t.Error("an unknown field is accepted")
-	}
-}
-
-func TestABreakpointThatCouldNeverStopIsRefused(t *testing.T) {
-	for when, advice := range map[string]string{
-		"state=Offline": "try OfflinePartition, OfflineReplica", "from:onlime": "try OnlinePartition", "event=BrokerChanged": "try BrokerChange",
-		"request!=StopReplicas": "try StopReplica", "finding=offline-partitions": "try offline-partition",
-		"method=onPratitionDeletion": "try onPartitionDeletion", "method=KafkaController.onPartitionDeletion": "try onPartitionDeletion",
-		"method=KafkaController.isActive": "cannot stop at", "method=leaderForOffline": "<nil>", "method=handleStateChanges(NewReplica)": "<nil>",
-		"state:offline": "<nil>", "event=brokerchange": "<nil>", "request~^Stop": "<nil>", "topic=later": "<nil>",
-	} {
-		if err := new(debugger.Breakpoints).Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: when}}); !strings.Contains(fmt.Sprint(err), advice) {
-			t.Errorf("%s: %v, want %s", when, err, advice)
-		}
-	}
-}
-
-// hasRemark reports whether an input in the history, or a notice, contains a text.
-func hasRemark(f *model.Frame, text string) bool {
-	for i := range f.History.N {
-		if in := f.History.At(i).Input; in != nil && strings.Contains(in.String(), text) {
-			return true
-		}
-	}
-	return slices.ContainsFunc(f.Notices, func(n model.Notice) bool { return strings.Contains(n.Text, text) })
-}
-
-func TestMethodBreakpointsNeedStacks(t *testing.T) {
-	var table debugger.Breakpoints
-	set := func(when string) error {
-		return table.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: when}})
-	}
-	if err := set("method=elect"); err != nil {
-		t.Fatal(err)
-	}
-	for _, err := range []error{table.RefuseMethods(), set("bad or method:elect")} {
-		if !errors.Is(err, query.ErrNoStacks) {
-			t.Errorf("a method without stacks: %v", err)
-		}
-	}
-	removal := model.SetBreakpoint{Breakpoint: table.List()[0], Remove: true}
-	if err := errors.Join(table.Set(removal), set(`"a method=elect"`)); err != nil {
-		t.Error(err)
-	}
-}
-
-func TestBreakpointInATakeoverWaitsForTheBrokersChannels(t *testing.T) {
-	scripts{
-		"before the brokers are read": {breakAt(`"registering handlers"`), expireSession, wantPausedAtStep, wantAtStep("currently active brokers")},
-	}.run(t, model.ControlMode)
 }
