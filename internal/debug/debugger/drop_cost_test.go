@@ -9,82 +9,96 @@ import (
 	"kstate/model"
 )
 
-// skewedOutside has partitions that broker 0 leads, and that prefer broker 2.
-func skewedOutside(partitions int) *fakeCluster {
-	const perTopic = 100
-	o := newFakeCluster(0)
-	replicas := []int32{2, 0, 1}
-	led := model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 0, ISR: replicas}})
-	for i := range partitions / perTopic {
-		topic, a := fmt.Sprint("t", i), model.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(i >> 8), byte(i)}}
-		for n := range int32(perTopic) {
-			a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}})
-		}
-		o.createZnode(model.TopicPath(topic), model.EncodeTopic(a))
-		for n := range int32(perTopic) {
-			o.createZnode(model.TopicPartitionStatePath(model.TP(topic, n)), led)
-		}
-	}
-	return o
-}
+// These benchmarks pause a controller before the preferred election of all partitions, and kill the broker
+// that it has chosen. The pending step is then outdated, and must be dropped by starting a new epoch.
 
-func killPreferred(o *fakeCluster) {
-	o.store.Apply(0, server.Delete(model.BrokerIDPath(2), server.AnyVersion))
-}
+const preferredBroker = 2
 
-func takeOver(b *testing.B, o *fakeCluster) *testSession {
-	options := o.sessionOptions()
-	options.Mode = model.ControlMode
-	f := startSession(b, o, options)
-	f.waitFor("the takeover", isActiveAndIdle)
-	return f
-}
-
-// outdatedElection pauses a controller before the preferred election of all partitions, and kills the broker that it
-// has chosen.
-func outdatedElection(b *testing.B, partitions int) *testSession {
-	o := skewedOutside(partitions)
-	f := takeOver(b, o)
-	f.Do(model.Pause{})
-	f.waitFor("the pause", paused)
-	f.Input(&model.Asked{ID: 1, Request: &model.ElectLeaders{Type: model.PreferredElection}})
-	x := f.waitFor("the request", isPausedAtStep)
-	f.Do(model.StepBy{Grain: model.EffectGrain, Position: x.Position})
-	f.waitFor("the choice", func(next *model.Frame) bool { return isPausedAtStep(next) && next.Position > x.Position })
-	o.change(func() { killPreferred(o) })
-	f.waitFor("the outdated step", func(x *model.Frame) bool { return x.Outdated != nil })
-	return f
-}
-
+// A frame should cost the same for 100,000 partitions as for 1,000: about 20 µs.
 func BenchmarkFrameOfAnOutdatedStep(b *testing.B) {
 	for _, partitions := range []int{1000, 100_000} {
 		b.Run(fmt.Sprint(partitions), func(b *testing.B) {
-			f := outdatedElection(b, partitions)
+			session := pauseAtOutdatedElection(b, partitions)
 			b.ReportAllocs()
 			for b.Loop() {
-				if x, err := f.Frame(b.Context()); err != nil || x.Outdated == nil || x.Request == nil {
-					b.Fatal(x.Outdated, x.Request, err)
+				frame, err := session.Frame(b.Context())
+				if err != nil {
+					b.Fatal(err)
+				}
+				if frame.Outdated == nil || frame.Request == nil {
+					b.Fatalf("got Outdated %v and Request %v, want both set", frame.Outdated, frame.Request)
 				}
 			}
 		})
 	}
 }
 
-// BenchmarkDrop also reports what a new controller takes for the same cluster.
+// A drop should take as long as a new controller needs for the same cluster, which is reported as takeover-s.
 func BenchmarkDrop(b *testing.B) {
-	var takeovers time.Duration
+	const partitions = 100_000
+	var takeoverTime time.Duration
 	for b.Loop() {
 		b.StopTimer()
-		o := skewedOutside(100_000)
-		killPreferred(o)
-		began := time.Now()
-		takeOver(b, o).stop()
-		takeovers += time.Since(began)
-		f := outdatedElection(b, 100_000)
+		cluster := newImbalancedCluster(partitions)
+		cluster.store.Apply(0, server.Delete(model.BrokerIDPath(preferredBroker), server.AnyVersion))
+		start := time.Now()
+		takeOver(b, cluster).stop()
+		takeoverTime += time.Since(start)
+
+		session := pauseAtOutdatedElection(b, partitions)
 		b.StartTimer()
-		f.Do(model.DropStep{})
-		f.waitFor("the new term", func(x *model.Frame) bool { return x.Controller.Epoch == 2 && isActiveAndIdle(x) })
-		f.stop()
+		session.Do(model.DropStep{})
+		session.waitFor("epoch 2", func(f *model.Frame) bool { return f.Controller.Epoch == 2 && isActiveAndIdle(f) })
+		session.stop()
 	}
-	b.ReportMetric(takeovers.Seconds()/float64(b.N), "takeover-s")
+	b.ReportMetric(takeoverTime.Seconds()/float64(b.N), "takeover-s")
+}
+
+func pauseAtOutdatedElection(b *testing.B, partitions int) *testSession {
+	cluster := newImbalancedCluster(partitions)
+	session := takeOver(b, cluster)
+	session.pause()
+
+	// Step until the controller has chosen the new leaders, but has not yet written them.
+	session.Input(&model.Asked{ID: 1, Request: &model.ElectLeaders{Type: model.PreferredElection}})
+	frame := session.waitFor("a pause before the request", isPausedAtStep)
+	session.Do(model.StepBy{Grain: model.EffectGrain, Position: frame.Position})
+	session.waitForPauseAfter(frame.Position)
+
+	cluster.killBroker(preferredBroker)
+	session.waitFor("an outdated step", func(f *model.Frame) bool { return f.Outdated != nil })
+	return session
+}
+
+// takeOver starts a controller in control mode, and waits until it is active.
+func takeOver(b *testing.B, cluster *fakeCluster) *testSession {
+	options := cluster.sessionOptions()
+	options.Mode = model.ControlMode
+	session := startSession(b, cluster, options)
+	session.waitUntilActive()
+	return session
+}
+
+// newImbalancedCluster returns a cluster in which broker 0 leads all partitions, instead of preferredBroker.
+func newImbalancedCluster(partitions int) *fakeCluster {
+	const perTopic = 100
+	assignment := model.ReplicaAssignment{Replicas: []int32{preferredBroker, 0, 1}}
+	state := model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
+		LeaderAndIsr: model.LeaderAndIsr{Leader: 0, ISR: assignment.Replicas},
+	})
+
+	cluster := newFakeCluster(0)
+	for i := range partitions / perTopic {
+		name := fmt.Sprint("t", i)
+		topic := model.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(i >> 8), byte(i)}}
+		for n := range int32(perTopic) {
+			partition := model.PartitionAssignment{Partition: n, ReplicaAssignment: assignment}
+			topic.Partitions = append(topic.Partitions, partition)
+		}
+		cluster.createZnode(model.TopicPath(name), model.EncodeTopic(topic))
+		for n := range int32(perTopic) {
+			cluster.createZnode(model.TopicPartitionStatePath(model.TP(name, n)), state)
+		}
+	}
+	return cluster
 }

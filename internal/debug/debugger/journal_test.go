@@ -23,176 +23,232 @@ import (
 	"kstate/zkwatch"
 )
 
-// transcript is every step as it was proposed, to the byte.
-type transcript struct {
-	mu    sync.Mutex
-	steps []string
-}
+// password is used in both a broker config and a topic config. It must not appear in the journal.
+const password = "hunter2"
 
-func (t *transcript) add(s model.Step) {
-	text, err := json.Marshal(s)
-	if err != nil {
-		text = []byte(err.Error())
-	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.steps = append(t.steps, fmt.Sprintf("%T %s %s", s, s, text))
-}
-
-// onLab is a controller of a lab's brokers, with a journal.
-func onLab(t *testing.T, path string, seen *transcript) (*testSession, *journal.Writer) {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	t.Cleanup(cancel)
-	l, err := lab.Start(ctx, lab.Options{Brokers: 3, TickTime: 250 * time.Millisecond})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { l.Close() })
-	var session *debugger.Session
-	ready := make(chan struct{})
-	out, err := env.Dial(ctx, env.Options{ControllerID: 1000, Listener: "PLAINTEXT", ClusterID: lab.ClusterID,
-		OnInput:   func(s model.Input) { <-ready; session.Input(s) },
-		ZooKeeper: zkwatch.Options{Servers: l.Addr(), SessionTimeout: 4 * time.Second, Gate: zkwatch.Controller()}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(out.Close)
-	cfg := engine.DefaultConfig(1000)
-	self := out.Self()
-	cfg.Self = &self
-	cfg.BrokerConfig = map[string]string{"ssl.key.password": "hunter2", "num.partitions": "2"}
-	eng := engine.New(cfg)
-	w, err := journal.Create(journal.Options{Path: path, Header: journal.Header{Kstate: "test", Mode: model.ControlMode, Source: l.Addr(), ClusterID: lab.ClusterID}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	session = debugger.NewSession(debugger.Options{Engine: eng, Env: &fakeLab{Environment: out, operate: l.Operate}, Mode: model.ControlMode, Source: l.Addr(), Journal: w,
-		Recorded: []func(model.Record){func(r model.Record) {
-			if r.Step != nil {
-				seen.add(r.Step)
-			}
-		}}})
-	close(ready)
-	f := &testSession{Session: session, t: t, frameArrived: make(chan struct{})}
-	f.run()
-	return f, w
-}
-
-// What the journal of a session on sockets holds is enough: a fresh engine fed
-// from it takes the same steps, to the byte, elections, a failed broker, a
-// deletion and admin requests among them. No secret is in it.
-func TestAJournalIsEnoughToTakeTheSameStepsAgain(t *testing.T) {
+// A new engine that is fed from a journal takes exactly the steps that the recorded one took. The recorded
+// controller talks to a simulated ZooKeeper and brokers over real sockets.
+func TestJournalReplaysSameSteps(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "lab.journal")
-	var seen transcript
-	f, w := onLab(t, path, &seen)
-	f.waitFor("the controller with its partitions", func(m *model.Frame) bool {
-		return isActiveAndIdle(m) && m.View.PartitionCounts[model.OnlinePartition] == 6
-	})
-	secret := model.CreateTopic{Topic: "refused", Partitions: 1, ReplicationFactor: 1, Config: map[string]string{"sasl.jaas.config": "hunter2"}}
-	f.Do(secret)
-	ask := func(r model.Request) {
-		if _, err := f.Ask(t.Context(), r); err != nil {
-			t.Fatal(err)
+	var recorded transcript
+	session, writer := startRecordedSession(t, path, &recorded)
+	exerciseController(t, session)
+	session.stop()
+	if err := writer.Close(); err != nil {
+		t.Fatal(err)
+	}
+
+	got := replayJournal(t, path)
+	want := recorded.steps
+	if len(got) == 0 || len(got) != len(want) {
+		t.Errorf("replayed %d steps, want %d, and more than 0", len(got), len(want))
+	}
+	for i := range min(len(got), len(want)) {
+		if got[i] != want[i] {
+			t.Fatalf("step %d of %d:\n got %s\nwant %s", i, len(want), got[i], want[i])
+		}
+	}
+
+	// The journal has the names of secret configs, but not their values.
+	text := readGzipFile(t, path)
+	if strings.Contains(text, password) {
+		t.Errorf("the journal contains the password:\n%.4000s", text)
+	}
+	for _, name := range []string{"sasl.jaas.config", "ssl.key.password"} {
+		if !strings.Contains(text, name) {
+			t.Errorf("the journal lacks the config name %s:\n%.4000s", name, text)
+		}
+	}
+}
+
+// In observe and admin mode kstate runs no controller, so there are no steps to replay.
+func TestReplayRejectsJournalWithoutController(t *testing.T) {
+	for _, mode := range []model.Mode{model.ObserveMode, model.AdminMode} {
+		t.Run(fmt.Sprint(mode), func(t *testing.T) {
+			path := filepath.Join(t.TempDir(), "beside.journal")
+			writer := mustCreateJournal(t, path, journal.Header{Mode: mode, Source: "a cluster"})
+			if err := writer.Close(); err != nil {
+				t.Fatal(err)
+			}
+			reader, err := journal.Open(path, false)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer reader.Close()
+
+			_, err = debugger.NewReplay(reader)
+
+			checkErrorContains(t, err, "was recorded from outside (observe or admin mode), and cannot be replayed")
+		})
+	}
+}
+
+// exerciseController causes many kinds of step: admin requests, a broker's failure, a deletion and elections.
+func exerciseController(t *testing.T, session *testSession) {
+	mustAsk := func(r model.Request) {
+		if _, err := session.Ask(t.Context(), r); err != nil {
+			t.Fatalf("Ask(%T): %v", r, err)
 		}
 	}
 	mutation := model.Mutation{From: "operator", TimeoutMillis: 30_000}
-	ask(&model.CreateTopics{Mutation: mutation, Topics: []model.NewTopic{{Topic: secret.Topic, Partitions: 1, ReplicationFactor: 1, Config: secret.Config}}})
-	ask(&model.CreateTopics{Mutation: mutation, Topics: []model.NewTopic{{Topic: "made", Partitions: 4, ReplicationFactor: 3, Config: map[string]string{"cleanup.policy": "compact"}}}})
-	f.waitFor("a topic that was asked for", func(m *model.Frame) bool { return idle(m) && m.View.PartitionCounts[model.OnlinePartition] == 10 })
-	f.Do(model.KillBroker{Broker: 2})
-	f.waitFor("broker 2 is gone", func(m *model.Frame) bool { return idle(m) && !m.View.IsLive(2) })
-	ask(&model.DeleteTopics{Mutation: mutation, Version: 5, Topics: []model.TopicOrID{{Topic: "orders"}}})
-	f.waitFor("a deletion that waits", func(m *model.Frame) bool { return idle(m) && m.View.TopicsIneligibleForDeletion.Has("orders") })
-	f.Do(model.StartBroker{Broker: 2})
-	f.waitFor("the deletion is done", func(m *model.Frame) bool {
-		return idle(m) && !m.View.TopicsToBeDeleted.Has("orders") && m.View.IsLive(2)
+	session.waitFor("the lab's 6 partitions", func(f *model.Frame) bool {
+		return isActiveAndIdle(f) && onlinePartitions(f) == 6
 	})
-	ask(&model.OperatorElects{Strategy: model.PreferredStrategy, Partitions: []model.TopicPartition{model.TP("made", 0), model.TP("made", 1)}})
-	f.Do(model.Pause{})
-	f.waitFor("a stop", func(m *model.Frame) bool { return m.Run == model.Paused })
-	f.Do(model.Continue{})
-	f.waitFor("rest", func(m *model.Frame) bool { return idle(m) && m.Run == model.Running })
-	f.stop()
-	if err := w.Close(); err != nil {
-		t.Fatal(err)
-	}
 
-	replayed := replay(t, path)
-	if len(replayed) == 0 || len(replayed) != len(seen.steps) {
-		t.Errorf("%d steps again, %d before", len(replayed), len(seen.steps))
-	}
-	for i := range min(len(replayed), len(seen.steps)) {
-		if replayed[i] != seen.steps[i] {
-			t.Fatalf("step %d of %d:\n%s\nwas\n%s", i, len(seen.steps), replayed[i], seen.steps[i])
-		}
-	}
-	if text := textOf(t, path); strings.Contains(text, "hunter2") || !strings.Contains(text, "sasl.jaas.config") || !strings.Contains(text, "ssl.key.password") {
-		t.Errorf("a secret is in the journal, or its name is not:\n%.4000s", text)
-	}
+	// Try to create a topic with a secret config, both as a command and as a request.
+	secret := map[string]string{"sasl.jaas.config": password}
+	session.Do(model.CreateTopic{Topic: "refused", Partitions: 1, ReplicationFactor: 1, Config: secret})
+	mustAsk(&model.CreateTopics{Mutation: mutation, Topics: []model.NewTopic{
+		{Topic: "refused", Partitions: 1, ReplicationFactor: 1, Config: secret},
+	}})
+
+	// Create a valid topic.
+	mustAsk(&model.CreateTopics{Mutation: mutation, Topics: []model.NewTopic{
+		{Topic: "made", Partitions: 4, ReplicationFactor: 3, Config: map[string]string{"cleanup.policy": "compact"}},
+	}})
+	session.waitFor("4 more partitions", func(f *model.Frame) bool { return isIdle(f) && onlinePartitions(f) == 10 })
+
+	// Delete a topic while one of its brokers is down, and then bring the broker back.
+	session.Do(model.KillBroker{Broker: 2})
+	session.waitFor("broker 2 to be down", func(f *model.Frame) bool { return isIdle(f) && !f.View.IsLive(2) })
+	mustAsk(&model.DeleteTopics{Mutation: mutation, Version: 5, Topics: []model.TopicOrID{{Topic: "orders"}}})
+	session.waitFor("a blocked deletion", func(f *model.Frame) bool {
+		return isIdle(f) && f.View.TopicsIneligibleForDeletion.Has("orders")
+	})
+	session.Do(model.StartBroker{Broker: 2})
+	session.waitFor("the deletion to finish", func(f *model.Frame) bool {
+		return isIdle(f) && !f.View.TopicsToBeDeleted.Has("orders") && f.View.IsLive(2)
+	})
+
+	// Elect leaders, pause and resume.
+	partitions := []model.TopicPartition{model.TP("made", 0), model.TP("made", 1)}
+	mustAsk(&model.OperatorElects{Strategy: model.PreferredStrategy, Partitions: partitions})
+	session.pause()
+	session.Do(model.Continue{})
+	session.waitFor("a running, idle controller", func(f *model.Frame) bool { return isIdle(f) && f.Run == model.Running })
 }
 
-// replay feeds a fresh engine from the journal and gives its steps.
-func replay(t *testing.T, path string) []string {
+// startRecordedSession starts a lab with three brokers, and a controller for it that writes a journal to
+// path and adds its steps to steps.
+func startRecordedSession(t *testing.T, path string, steps *transcript) (*testSession, *journal.Writer) {
 	t.Helper()
-	in, err := journal.Open(path, false)
+	const controllerID = 1000
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	t.Cleanup(cancel)
+	cluster, err := lab.Start(ctx, lab.Options{Brokers: 3, TickTime: 250 * time.Millisecond})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer in.Close()
-	p, err := debugger.NewReplay(in)
+	t.Cleanup(func() { cluster.Close() })
+
+	// The connection must exist before the session, so its first inputs have to wait.
+	var session *debugger.Session
+	sessionCreated := make(chan struct{})
+	live, err := env.Dial(ctx, env.Options{
+		ControllerID: controllerID,
+		Listener:     "PLAINTEXT",
+		ClusterID:    lab.ClusterID,
+		ZooKeeper:    zkwatch.Options{Servers: cluster.Addr(), SessionTimeout: 4 * time.Second, Gate: zkwatch.Controller()},
+		OnInput: func(in model.Input) {
+			<-sessionCreated
+			session.Input(in)
+		},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { p.Close() }()
-	var steps transcript
-	p.Each = steps.add
+	t.Cleanup(live.Close)
+
+	cfg := engine.DefaultConfig(controllerID)
+	cfg.Self = new(live.Self())
+	cfg.BrokerConfig = map[string]string{"ssl.key.password": password, "num.partitions": "2"}
+	header := journal.Header{Kstate: "test", Mode: model.ControlMode, Source: cluster.Addr(), ClusterID: lab.ClusterID}
+	writer := mustCreateJournal(t, path, header)
+	session = debugger.NewSession(debugger.Options{
+		Engine:   engine.New(cfg),
+		Env:      &fakeLab{Environment: live, operate: cluster.Operate},
+		Mode:     model.ControlMode,
+		Source:   cluster.Addr(),
+		Journal:  writer,
+		Recorded: []func(model.Record){steps.addRecord},
+	})
+	close(sessionCreated)
+	return runSession(t, session), writer
+}
+
+func mustCreateJournal(t *testing.T, path string, header journal.Header) *journal.Writer {
+	t.Helper()
+	writer, err := journal.Create(journal.Options{Path: path, Header: header})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return writer
+}
+
+// replayJournal feeds a new engine from a journal, and returns the transcript of its steps.
+func replayJournal(t *testing.T, path string) []string {
+	t.Helper()
+	reader, err := journal.Open(path, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer reader.Close()
+	replay, err := debugger.NewReplay(reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer replay.Close()
+
+	var replayed transcript
+	replay.Each = replayed.addStep
 	for {
-		if _, err := p.Next(); errors.Is(err, io.EOF) {
-			return steps.steps
-		} else if err != nil {
+		_, err := replay.Next()
+		if errors.Is(err, io.EOF) {
+			return replayed.steps
+		}
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
 }
 
-// textOf is what zcat prints of a journal.
-func textOf(t *testing.T, path string) string {
+func readGzipFile(t *testing.T, path string) string {
 	t.Helper()
-	f, err := os.Open(path)
+	file, err := os.Open(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer f.Close()
-	z, err := gzip.NewReader(f)
+	defer file.Close()
+	unzipped, err := gzip.NewReader(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, err := io.ReadAll(z)
+	text, err := io.ReadAll(unzipped)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return string(text)
 }
 
-// A recording of what was only looked at feeds no engine.
-func TestNoEngineIsFedFromBeside(t *testing.T) {
-	for _, mode := range []model.Mode{model.ObserveMode, model.AdminMode} {
-		path := filepath.Join(t.TempDir(), "beside.journal")
-		w, err := journal.Create(journal.Options{Path: path, Header: journal.Header{Mode: mode, Source: "a cluster"}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := w.Close(); err != nil {
-			t.Fatal(err)
-		}
-		in, err := journal.Open(path, false)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer in.Close()
-		if _, err := debugger.NewReplay(in); err == nil || !strings.Contains(err.Error(), "was recorded from outside (observe or admin mode), and cannot be replayed") {
-			t.Errorf("%s: %v", mode, err)
-		}
+// A transcript holds the type, the text and the JSON of each step, for an exact comparison.
+type transcript struct {
+	mu    sync.Mutex
+	steps []string
+}
+
+func (t *transcript) addRecord(r model.Record) {
+	if r.Step != nil {
+		t.addStep(r.Step)
 	}
+}
+
+func (t *transcript) addStep(step model.Step) {
+	encoded, err := json.Marshal(step)
+	if err != nil {
+		encoded = []byte(err.Error())
+	}
+
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.steps = append(t.steps, fmt.Sprintf("%T %s %s", step, step, encoded))
 }
