@@ -9,28 +9,51 @@ import (
 	"kstate/model"
 )
 
-func TestForecastStopsBeforeAnErasureInControlMode(t *testing.T) {
-	const (
-		offline = model.Pattern("OnlinePartition -> OfflinePartition")
-		offsets = model.Pattern("OfflinePartition -> NonExistentPartition")
-		logs    = model.Pattern("OfflineReplica -> ReplicaDeletionStarted")
-	)
-	forecasts := func(wanted ...model.Pattern) action {
-		return func(r *rig) {
-			f := look(r.t, r.session)
-			forecast := debugger.Forecast(&f, model.EventGrain, f.Znodes.(*znodes.Tree))
-			for _, step := range []model.Pattern{offline, offsets, logs} {
-				found := slices.ContainsFunc(forecast.Records, func(x model.Record) bool { return step.In(x.Step.String()) })
-				if found != slices.Contains(wanted, step) {
-					r.t.Errorf("at %v, the forecast has %s: %t", f.At, step, found)
-				}
+// A forecast lists what the operator's next step will do. On a real cluster, stepping through a topic
+// deletion stops before each transition that erases data, so the forecast must stop there too.
+// The cases are scripts: lists of actions and checks, as explained in rig_test.go.
+
+// The stages of a deletion, each identified by one of its transitions.
+const (
+	takeOffline  model.Pattern = "OnlinePartition -> OfflinePartition"
+	eraseOffsets model.Pattern = "OfflinePartition -> NonExistentPartition"
+	eraseLogs    model.Pattern = "OfflineReplica -> ReplicaDeletionStarted"
+)
+
+func TestForecastStopsBeforeErasureInControlMode(t *testing.T) {
+	withHistory := func(options *debugger.Options) { options.HistoryBytes = 1 << 24 }
+
+	scripts{
+		"real cluster has one stage per step": {
+			startSteppedDeletion, wantForecast(takeOffline),
+			stepBy(model.EventGrain), wantPausedBeforeOffsetErasure, wantForecast(eraseOffsets),
+			stepBy(model.EventGrain), wantPausedBeforeLogErasure, wantForecast(eraseLogs),
+		},
+	}.run(t, model.ControlMode, withHistory)
+
+	scripts{
+		"lab has all stages in one step": {
+			pause, createT0Marker,
+			wantForecast(takeOffline, eraseOffsets, eraseLogs),
+		},
+	}.run(t, model.LabMode, withHistory)
+}
+
+// wantForecast checks which stages of a deletion are in the forecast for a step by event.
+func wantForecast(want ...model.Pattern) action {
+	return func(r *rig) {
+		frame := r.frame()
+		forecast := debugger.Forecast(frame, model.EventGrain, frame.Znodes.(*znodes.Tree))
+
+		var got []model.Pattern
+		for _, stage := range []model.Pattern{takeOffline, eraseOffsets, eraseLogs} {
+			isOfStage := func(record model.Record) bool { return stage.In(record.Step.String()) }
+			if slices.ContainsFunc(forecast.Records, isOfStage) {
+				got = append(got, stage)
 			}
 		}
+		if !slices.Equal(got, want) {
+			r.t.Errorf("forecast at %v: got %q, want %q", frame.At, got, want)
+		}
 	}
-	withHistory := func(o *debugger.Options) { o.HistoryBytes = 1 << 24 }
-	next := stepBy(model.EventGrain)
-	scripts{
-		"control": {startSteppedDeletion, forecasts(offline), next, wantPausedBeforeOffsetErasure, forecasts(offsets), next, wantPausedBeforeLogErasure, forecasts(logs)},
-	}.run(t, model.ControlMode, withHistory)
-	scripts{"lab": {pause, createT0Marker, forecasts(offline, offsets, logs)}}.run(t, model.LabMode, withHistory)
 }

@@ -7,28 +7,46 @@ import (
 	"kstate/model"
 )
 
-func TestForecastRecorderKeepsTheCountsAndLossesOfALongStep(t *testing.T) {
+// A long forecast leaves out most steps to save memory. It must still count every transition, and keep
+// the steps that warn of data loss.
+func TestForecastRecorderKeepsCountsAndRiskySteps(t *testing.T) {
 	const partitions = 5 * detailedForecastRecords
-	kept := forecastRecorder{Forecast: &model.Forecast{Repeats: map[int]int{}}}
+	topics := []string{"clicks", "orders"}
+	riskySteps := []model.Step{
+		&model.Elect{Verdict: model.Verdict{Unclean: true}},
+		&model.Mark{Topic: "orders"},
+	}
+
+	recorder := forecastRecorder{Forecast: &model.Forecast{Repeats: map[int]int{}}}
 	for n := range int32(partitions) {
-		for _, topic := range []string{"clicks", "orders"} {
-			kept.add(&model.Record{Step: &model.MovePartition{TopicPartition: model.TP(topic, n), To: model.OfflinePartition}})
-			kept.add(&model.Record{Step: &model.Elect{}})
+		for _, topic := range topics {
+			move := &model.MovePartition{TopicPartition: model.TP(topic, n), To: model.OfflinePartition}
+			recorder.add(&model.Record{Step: move})
+			recorder.add(&model.Record{Step: &model.Elect{}})
 		}
 	}
-	for _, step := range []model.Step{&model.Elect{Verdict: model.Verdict{Unclean: true}}, &model.Mark{Topic: "orders"}} {
-		kept.add(&model.Record{Step: step})
-		if !slices.ContainsFunc(kept.Records, func(r model.Record) bool { return r.Step == step }) {
-			t.Errorf("a late %T is left out", step)
+	for _, step := range riskySteps {
+		recorder.add(&model.Record{Step: step})
+		if !slices.ContainsFunc(recorder.Records, func(r model.Record) bool { return r.Step == step }) {
+			t.Errorf("a %T at the end of a long forecast was left out, want it kept", step)
 		}
 	}
-	counts := map[string]int{}
-	for i, r := range kept.Records {
-		if move, ok := r.Step.(*model.MovePartition); ok {
-			counts[move.Topic] += 1 + kept.Repeats[i]
+
+	transitions := map[string]int{}
+	for i, record := range recorder.Records {
+		if move, ok := record.Step.(*model.MovePartition); ok {
+			transitions[move.Topic] += 1 + recorder.Repeats[i]
 		}
 	}
-	if counts["clicks"] != partitions || counts["orders"] != partitions || len(kept.Records) > detailedForecastRecords+4 {
-		t.Errorf("%d records count %v", len(kept.Records), counts)
+	for _, topic := range topics {
+		if got := transitions[topic]; got != partitions {
+			t.Errorf("got %d transitions for %s, want %d", got, topic, partitions)
+		}
+	}
+
+	// Beyond the limit, there is room for one transition per topic and for the risky steps.
+	maxRecords := detailedForecastRecords + len(topics) + len(riskySteps)
+	if got := len(recorder.Records); got > maxRecords {
+		t.Errorf("got %d records, want at most %d", got, maxRecords)
 	}
 }

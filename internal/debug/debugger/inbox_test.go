@@ -8,45 +8,55 @@ import (
 	"kstate/model"
 )
 
-// The tests in this file play the part of the loop, to place an input between two of its actions.
+// These tests don't run the session's loop. They call its steps themselves, so that an input can arrive
+// between two of them.
 
-func idleSession(t *testing.T) *Session {
-	s := NewSession(Options{Engine: engine.New(engine.DefaultConfig(1000)), Env: &channels{}, Begun: true})
+// newIdleSession returns a session whose engine has nothing to do.
+func newIdleSession(t *testing.T) *Session {
+	s := NewSession(Options{Engine: engine.New(engine.DefaultConfig(1000)), Env: &stubEnv{}, Begun: true})
 	t.Cleanup(func() { s.opt.Engine.Close() })
 	return s
 }
 
-// restartOnly is a Lab that can do nothing but restart the controller.
-type restartOnly struct{ Lab }
+// restartOnlyLab is a Lab that can do nothing but restart the controller.
+type restartOnlyLab struct{ Lab }
 
-func (restartOnly) Restart(context.Context, model.Command) (*engine.Engine, Environment, error) {
-	return engine.New(engine.DefaultConfig(1000)), &channels{}, nil
+func (restartOnlyLab) Restart(context.Context, model.Command) (*engine.Engine, Environment, error) {
+	return engine.New(engine.DefaultConfig(1000)), &stubEnv{}, nil
 }
 
-func TestALastInputOfTheOldEnvironmentIsDropped(t *testing.T) {
-	s := idleSession(t)
-	s.replaceEngine(t.Context(), restartOnly{}, pendingCommand{}, func(error) {})
+func TestRestartDiscardsLastInputOfOldEnvironment(t *testing.T) {
+	s := newIdleSession(t)
+
+	// The restart runs in the background, and then queues a job that installs the new engine.
+	s.replaceEngine(t.Context(), restartOnlyLab{}, pendingCommand{}, func(error) {})
 	<-s.wake
 	_, jobs, _ := s.inbox.take(false)
+	installNewEngine := jobs[0]
+
+	// The old environment sends an input after the loop has taken that job, but before the job runs.
 	s.Input(&model.SessionExpired{})
-	jobs[0]() // installs the new engine
+	installNewEngine()
 	s.drainInbox(t.Context())
+
 	if step := s.opt.Engine.At(); step != nil {
-		t.Errorf("the new engine is at %v", step)
+		t.Errorf("the new engine is at %v, want it idle", step)
 	}
 }
 
-func TestAPostponedPauseWaitsForQueuedInputs(t *testing.T) {
-	s := idleSession(t)
+func TestPostponedPauseWaitsForQueuedInputs(t *testing.T) {
+	s := newIdleSession(t)
 	s.role.postponePause(afterTakeover)
 	s.Remark("queued")
+
 	s.updatePostponedPause()
 	if s.stepper.is(paused) {
-		t.Error("paused while an input is queued")
+		t.Error("paused while an input is queued, want the pause to wait")
 	}
+
 	s.drainInbox(t.Context())
 	s.updatePostponedPause()
 	if !s.stepper.is(paused) {
-		t.Error("not paused after the input was handled")
+		t.Error("not paused after the input was handled, want a pause")
 	}
 }

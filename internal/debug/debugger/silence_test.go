@@ -1,59 +1,74 @@
 package debugger
 
 import (
-	"strings"
+	"slices"
 	"testing"
 
 	"kstate/engine"
 	"kstate/model"
 )
 
-// channels are an environment of which only they are asked for.
-type channels struct {
+// stubEnv is an Environment that only reports the state of the controller's channels to the brokers.
+type stubEnv struct {
 	Environment
-	list []model.Channel
+	channels []model.Channel
 }
 
-func (c *channels) Channels() []model.Channel                { return c.list }
-func (c *channels) Connection() model.Connection             { return model.Connection{} }
-func (c *channels) Brokers(*model.View) []model.BrokerStatus { return nil }
+func (e *stubEnv) Channels() []model.Channel                { return e.channels }
+func (e *stubEnv) Connection() model.Connection             { return model.Connection{} }
+func (e *stubEnv) Brokers(*model.View) []model.BrokerStatus { return nil }
 
-// A broker that does not answer is said once, and its end once; while it lasts the
-// frame has it.
-func TestASilentBrokerIsSaid(t *testing.T) {
-	now := int64(100_000)
-	env := &channels{list: []model.Channel{{Broker: 1, Connected: true}, {Broker: 2, Connected: true, Depth: 3, Head: "StopReplica t-0 epoch=3", HeadSince: now}}}
-	s := NewSession(Options{Engine: engine.New(engine.DefaultConfig(1000)), Env: env, Clock: func() int64 { return now }})
+// There is one notice when a broker stops responding, and one when it responds again. In between, each
+// frame has an alert.
+func TestUnresponsiveBrokerIsReportedOnce(t *testing.T) {
+	const (
+		alertAfter10s  = "broker 2 has not responded for 10 s: StopReplica t-0 epoch=3"
+		alertAfter15s  = "broker 2 has not responded for 15 s: StopReplica t-0 epoch=3"
+		silenceNotice  = alertAfter10s + "; queued behind it: 2 requests; the controller will wait until the broker responds or goes down"
+		recoveryNotice = "broker 2 is responding again"
+	)
+	nowMillis := int64(100_000)
+	env := &stubEnv{channels: []model.Channel{
+		{Broker: 1, Connected: true},
+		{Broker: 2, Connected: true, Depth: 3, Head: "StopReplica t-0 epoch=3", HeadSince: nowMillis},
+	}}
+	s := NewSession(Options{
+		Engine: engine.New(engine.DefaultConfig(1000)),
+		Env:    env,
+		Clock:  func() int64 { return nowMillis },
+	})
 	defer s.opt.Engine.Close()
-	texts := func() string {
-		var out []string
-		for _, n := range s.notices {
-			out = append(out, n.Text)
+
+	checkFrame := func(when, wantAlert string, wantNotices ...string) {
+		t.Helper()
+		if got := s.frame().Alert; got != wantAlert {
+			t.Errorf("%s: got alert %q, want %q", when, got, wantAlert)
 		}
-		return strings.Join(out, "\n")
+		var notices []string
+		for _, notice := range s.notices {
+			notices = append(notices, notice.Text)
+		}
+		if !slices.Equal(notices, wantNotices) {
+			t.Errorf("%s: got notices %q, want %q", when, notices, wantNotices)
+		}
 	}
-	now += model.SilentAfter - 1
-	if f := s.frame(); f.Alert != "" || texts() != "" {
-		t.Fatalf("too early: %q, %q", f.Alert, texts())
-	}
-	now++
-	const silence = "broker 2 has not responded for 10 s: StopReplica t-0 epoch=3"
-	const said = silence + "; queued behind it: 2 requests; the controller will wait until the broker responds or goes down"
-	if f := s.frame(); f.Alert != silence || texts() != said {
-		t.Fatalf("silent: %q, %q", f.Alert, texts())
-	}
-	now += 5000
-	if f := s.frame(); f.Alert != strings.Replace(silence, "10", "15", 1) || texts() != said {
-		t.Errorf("still silent: %q, %q", f.Alert, texts())
-	}
-	env.list[1].HeadSince = now // answered; the next is the head
-	if f := s.frame(); f.Alert != "" || texts() != said+"\nbroker 2 is responding again" {
-		t.Errorf("it answers: %q, %q", f.Alert, texts())
-	}
-	now += model.SilentAfter
-	s.frame()
-	env.list = env.list[:1] // its registration ended
-	if f := s.frame(); f.Alert != "" || strings.Count(texts(), silence) != 2 || strings.Count(texts(), "is responding again") != 1 {
-		t.Errorf("it is gone: %q, %q", f.Alert, texts())
-	}
+
+	nowMillis += model.SilentAfter - 1
+	checkFrame("just before the threshold", "")
+
+	nowMillis++
+	checkFrame("at the threshold", alertAfter10s, silenceNotice)
+
+	nowMillis += 5000
+	checkFrame("five seconds later", alertAfter15s, silenceNotice)
+
+	env.channels[1].HeadSince = nowMillis // the broker has responded, and the next request is in flight
+	checkFrame("after a response", "", silenceNotice, recoveryNotice)
+
+	nowMillis += model.SilentAfter
+	checkFrame("in a second silence", alertAfter10s, silenceNotice, recoveryNotice, silenceNotice)
+
+	// A broker that goes down has not recovered, so there is no further notice.
+	env.channels = env.channels[:1]
+	checkFrame("after the broker's death", "", silenceNotice, recoveryNotice, silenceNotice)
 }
