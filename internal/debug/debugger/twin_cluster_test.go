@@ -12,48 +12,48 @@ import (
 	"kstate/model"
 )
 
-// This file has the cluster of the twin test: its ZooKeeper, its controllers, and what is judged in it. The brokers are
-// in twin_brokers_test.go, and the clients in twin_clients_test.go.
+// This file has the simulated cluster of the twin test (see twin_test.go): its controllers and its data in
+// ZooKeeper. The brokers are in twin_brokers_test.go, and the clients in twin_clients_test.go.
 
 const twinBrokers = 4
 
-// twinCluster is a cluster in memory whose brokers keep records. Its methods must be called within apply.
+// A twinCluster is an in-memory cluster whose brokers store records. Its first controller is the debugger's
+// session. Once that has stopped, the successor takes over: a plain engine that is never paused.
+//
+// While the session may be running, call the methods that read or change the cluster within update.
 type twinCluster struct {
 	*fakeCluster
-	consents
-	deathEndsPause bool
+	oracleState
 	protocol       model.InterBrokerProtocol
 	successor      *engine.Engine // nil while the session is the controller
-	partitions     []model.TopicPartition
-	brokers        [twinBrokers]twinBroker
-	acked          map[model.TopicPartition][]int
-	lastRecord     int
+	deathEndsPause bool           // false with --dead-man, and after a stop at a breakpoint
 
-	pendingCalls  map[uint64]*clientCall // that wait for an answer, by request id
+	brokers          [twinBrokers]twinBroker
+	partitions       []model.TopicPartition
+	uncleanByDefault bool // the brokers' unclean.leader.election.enable
+
+	acked      map[model.TopicPartition][]int // the records that were acknowledged to producers
+	lastRecord int
+
+	pendingCalls  map[uint64]*clientCall // by request ID
 	lastRequestID uint64
-
-	uncleanByDefault bool
-	uncleanRequested bool
-	uncleanEnabled   bool // somebody has switched it on
-	uncleanChoices   map[model.TopicPartition]model.Strategy
-	uncleanElections map[model.TopicPartition]model.Strategy // the choices that were written
-	violations       []string                                // writes that no controller would make on the cluster as it is
 }
 
+// newTwinCluster returns a cluster with the topics a, b and c, which each have two partitions on random
+// brokers. A third of the topics allow unclean elections.
 func newTwinCluster(random *rand.Rand) *twinCluster {
 	c := &twinCluster{
-		fakeCluster:      &fakeCluster{store: server.NewStore(server.Options{FirstZxid: 1})},
-		protocol:         pick(random, model.IBP_2_4_IV1, model.IBP_3_9_IV0),
-		consents:         consents{awaitingConsent: map[string]int64{}, erasedTopicCzxids: map[string]int64{}, erasures: map[string]erasure{}},
-		acked:            map[model.TopicPartition][]int{},
-		pendingCalls:     map[uint64]*clientCall{},
-		uncleanChoices:   map[model.TopicPartition]model.Strategy{},
-		uncleanElections: map[model.TopicPartition]model.Strategy{},
+		fakeCluster:  &fakeCluster{store: server.NewStore(server.Options{FirstZxid: 1})},
+		oracleState:  newOracleState(),
+		protocol:     pick(random, model.IBP_2_4_IV1, model.IBP_3_9_IV0),
+		acked:        map[model.TopicPartition][]int{},
+		pendingCalls: map[uint64]*clientCall{},
 	}
 	c.world = world.New(world.Options{Store: c.store, Respond: c.handleControlRequest})
 	for _, path := range model.PersistentPaths() {
 		c.createZnode(path, nil)
 	}
+
 	for id := range int32(twinBrokers) {
 		c.brokers[id].logs = map[model.TopicPartition][]int{}
 		c.start(id)
@@ -67,43 +67,53 @@ func newTwinCluster(random *rand.Rand) *twinCluster {
 	return c
 }
 
-func pick[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
-
-func randomReplicas(random *rand.Rand) (ids []int32) {
-	for _, id := range random.Perm(twinBrokers)[:1+random.IntN(3)] {
-		ids = append(ids, int32(id))
-	}
-	return ids
-}
-
 func (c *twinCluster) newEngine(id int32) *engine.Engine {
 	cfg := engine.DefaultConfig(id)
 	cfg.AutoRebalance = false
 	cfg.IBP = c.protocol
-	cfg.Fix.HalfDeletedTopics = true // or, as in Kafka, no controller starts after the move of a partition that never had a leader
-	cfg.Self = &model.Broker{ID: id, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9000}}}
-	cfg.BrokerConfig = engine.WithUnclean(nil, fmt.Sprint(c.uncleanByDefault))
+	cfg.Self = &model.Broker{ID: id, Endpoints: localEndpoints(9000)}
+	cfg.BrokerConfig = c.brokerConfig()
+
+	// Without this fix, as in Kafka, no controller can start after the reassignment of a partition that
+	// never had a leader.
+	cfg.Fix.HalfDeletedTopics = true
 	return engine.New(cfg)
 }
 
-// update changes the cluster. A successor then does all that there is to do; a session does so on its own goroutine.
-func (c *twinCluster) update(change func()) {
+// electSuccessor expires the last controller's ZooKeeper session, and starts a new controller at once.
+func (c *twinCluster) electSuccessor() {
+	c.world.Expire()
+	c.world = world.New(world.Options{Store: c.store, Respond: c.handleControlRequest})
+	c.successor = c.newEngine(1001)
+	c.world.Push(&model.Started{Session: c.world.Session})
+	c.resendPendingCalls()
+}
+
+// update calls f with the cluster locked. A successor reacts before update returns, whereas the session
+// reacts on its own goroutine.
+func (c *twinCluster) update(f func()) {
 	c.change(func() {
-		change()
-		for c.successor != nil {
-			if call, ok := c.successor.At().(*model.Call); ok {
-				c.checkStateWrites(call)
-			}
-			step, _ := c.world.TakeStep(c.successor)
-			if step == nil {
-				return
-			}
-			c.observe(step)
+		f()
+		if c.successor != nil {
+			c.runSuccessorUntilIdle()
 		}
 	})
 }
 
-// Perform implements debugger.Environment.
+func (c *twinCluster) runSuccessorUntilIdle() {
+	for {
+		if call, ok := c.successor.At().(*model.Call); ok {
+			c.checkStateWrites(call)
+		}
+		step, _ := c.world.TakeStep(c.successor)
+		if step == nil {
+			return
+		}
+		c.observe(step)
+	}
+}
+
+// Perform implements debugger.Environment. It checks the session's steps like those of a successor.
 func (c *twinCluster) Perform(step model.Step) model.Result {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -116,7 +126,7 @@ func (c *twinCluster) Perform(step model.Step) model.Result {
 	return result
 }
 
-// observe looks at a step that a controller has taken.
+// observe shows the clients and the oracles a step that a controller has taken.
 func (c *twinCluster) observe(step model.Step) {
 	switch step := step.(type) {
 	case *model.Reply:
@@ -139,85 +149,106 @@ func (c *twinCluster) observe(step model.Step) {
 	}
 }
 
-// electSuccessor ends the session of the last controller, and elects a new one at once.
-func (c *twinCluster) electSuccessor() {
-	c.world.Expire()
-	c.world = world.New(world.Options{Store: c.store, Respond: c.handleControlRequest})
-	c.successor = c.newEngine(1001)
-	c.world.Push(&model.Started{Session: c.world.Session})
-	c.resendPendingCalls()
-}
-
-func (c *twinCluster) setZnode(path string, data []byte) {
-	c.createZnode(path, data)
-	c.store.Apply(0, server.Set(path, data, server.AnyVersion))
-}
+// Znodes.
 
 func (c *twinCluster) znode(path string) model.Znode {
 	data, stat, code := c.store.Get(path)
 	return model.Znode{Path: path, Data: data, Stat: stat.Stat, Missing: code == server.NoNode}
 }
 
-func (c *twinCluster) topicExists(topic string) bool { return !c.znode(model.TopicPath(topic)).Missing }
+// czxid returns the transaction that created a znode, which tells it from an earlier one at the same path.
+func (c *twinCluster) czxid(path string) int64 { return c.znode(path).Stat.Czxid }
+
+// setZnode creates or overwrites a znode.
+func (c *twinCluster) setZnode(path string, data []byte) {
+	c.createZnode(path, data)
+	c.store.Apply(0, server.Set(path, data, server.AnyVersion))
+}
+
+func (c *twinCluster) deleteZnode(path string) {
+	c.store.Apply(0, server.Delete(path, server.AnyVersion))
+}
+
+// Topics and partitions, as stored in ZooKeeper.
+
+func (c *twinCluster) topicExists(topic string) bool {
+	return !c.znode(model.TopicPath(topic)).Missing
+}
+
 func (c *twinCluster) isMarkedForDeletion(topic string) bool {
 	return !c.znode(model.DeleteTopicPath(topic)).Missing
 }
 
-func (c *twinCluster) createTopic(topic string, assignments ...[]int32) {
-	if c.topicExists(topic) {
-		return
-	}
-	c.partitions = slices.DeleteFunc(c.partitions, func(tp model.TopicPartition) bool { return tp.Topic == topic })
-	maps.DeleteFunc(c.acked, func(tp model.TopicPartition, _ []int) bool { return tp.Topic == topic })
-	delete(c.erasures, topic)
-	a := model.TopicAssignment{Version: 3}
-	copy(a.ID[1:], topic)
-	c.createZnode(model.TopicConfigPath(topic), model.EncodeConfig(nil))
-	c.createZnode(model.TopicPath(topic), model.EncodeTopic(c.withPartitions(topic, a, assignments...)))
-}
-
-func (c *twinCluster) addPartition(topic string, replicas []int32) {
-	if c.topicExists(topic) && !c.isMarkedForDeletion(topic) {
-		c.setZnode(model.TopicPath(topic), model.EncodeTopic(c.withPartitions(topic, c.topic(topic), replicas)))
-	}
-}
-
-func (c *twinCluster) withPartitions(topic string, a model.TopicAssignment, assignments ...[]int32) model.TopicAssignment {
-	for _, replicas := range assignments {
-		n := int32(len(a.Partitions))
-		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}})
-		c.partitions = append(c.partitions, model.TP(topic, n))
-	}
-	return a
-}
-
 func (c *twinCluster) topic(name string) model.TopicAssignment {
-	z := c.znode(model.TopicPath(name))
-	a, _, _ := model.DecodeTopic(z.Path, z.Data)
-	return a
+	znode := c.znode(model.TopicPath(name))
+	topic, _, _ := model.DecodeTopic(znode.Path, znode.Data)
+	return topic
 }
 
 func (c *twinCluster) assignment(tp model.TopicPartition) model.ReplicaAssignment {
 	topic := c.topic(tp.Topic)
-	a, _ := topic.Assignment(tp.Partition)
-	return a
+	assignment, _ := topic.Assignment(tp.Partition)
+	return assignment
 }
 
-// state is nil if the partition has none in ZooKeeper.
+// state returns the leader and ISR of tp, or nil if it has no state znode.
 func (c *twinCluster) state(tp model.TopicPartition) *model.LeaderAndIsr {
-	z := c.znode(model.TopicPartitionStatePath(tp))
-	if z.Missing {
+	znode := c.znode(model.TopicPartitionStatePath(tp))
+	if znode.Missing {
 		return nil
 	}
-	l, _, _ := model.DecodePartitionState(z.Path, z.Data)
-	l.PartitionEpoch = z.Stat.Version
-	return &l.LeaderAndIsr
+	state, _, _ := model.DecodePartitionState(znode.Path, znode.Data)
+	state.PartitionEpoch = znode.Stat.Version
+	return &state.LeaderAndIsr
 }
 
-// setUnclean changes the setting of a topic, or with "" the default. An empty value removes that of a topic.
+// createTopic creates a topic with one partition for each replica list, unless the topic exists.
+func (c *twinCluster) createTopic(name string, replicaLists ...[]int32) {
+	if c.topicExists(name) {
+		return
+	}
+
+	// Forget any deleted topic of the same name.
+	c.partitions = slices.DeleteFunc(c.partitions, func(tp model.TopicPartition) bool { return tp.Topic == name })
+	maps.DeleteFunc(c.acked, func(tp model.TopicPartition, _ []int) bool { return tp.Topic == name })
+	delete(c.erasures, name)
+
+	topic := model.TopicAssignment{Version: 3}
+	copy(topic.ID[1:], name)
+	for _, replicas := range replicaLists {
+		c.appendPartition(name, &topic, replicas)
+	}
+	c.createZnode(model.TopicConfigPath(name), model.EncodeConfig(nil))
+	c.createZnode(model.TopicPath(name), model.EncodeTopic(topic))
+}
+
+// addPartition adds a partition to a topic, unless the topic is missing or being deleted.
+func (c *twinCluster) addPartition(name string, replicas []int32) {
+	if !c.topicExists(name) || c.isMarkedForDeletion(name) {
+		return
+	}
+	topic := c.topic(name)
+	c.appendPartition(name, &topic, replicas)
+	c.setZnode(model.TopicPath(name), model.EncodeTopic(topic))
+}
+
+// appendPartition adds the next partition to topic and to c.partitions. The caller writes the znode.
+func (c *twinCluster) appendPartition(name string, topic *model.TopicAssignment, replicas []int32) {
+	n := int32(len(topic.Partitions))
+	assignment := model.ReplicaAssignment{Replicas: replicas}
+	topic.Partitions = append(topic.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: assignment})
+	c.partitions = append(c.partitions, model.TP(name, n))
+}
+
+// The config unclean.leader.election.enable.
+
+// clusterDefault, in place of a topic's name, stands for the brokers' default.
+const clusterDefault = ""
+
+// setUnclean sets the config of a topic or the clusterDefault to "true" or "false". An empty value removes it.
 func (c *twinCluster) setUnclean(topic, value string) {
 	switch {
-	case topic == "":
+	case topic == clusterDefault:
 		c.uncleanByDefault = value == "true"
 	case !c.topicExists(topic):
 		return
@@ -226,18 +257,32 @@ func (c *twinCluster) setUnclean(topic, value string) {
 	default:
 		c.setZnode(model.TopicConfigPath(topic), model.EncodeConfig(engine.WithUnclean(nil, value)))
 	}
+
+	// Tell the controller, as its config watcher would.
 	if c.allowsUnclean(topic) {
 		c.uncleanEnabled = true
 		c.world.Push(&model.UncleanEnabled{Topic: topic})
-	} else if topic == "" {
+	} else if topic == clusterDefault {
 		c.world.Push(&model.UncleanDisabled{})
 	}
 }
 
 func (c *twinCluster) allowsUnclean(topic string) bool {
-	defaults := engine.WithUnclean(nil, fmt.Sprint(c.uncleanByDefault))
-	allowed, _ := engine.UncleanAllowed(defaults, c.znode(model.TopicConfigPath(topic)))
+	allowed, _ := engine.UncleanAllowed(c.brokerConfig(), c.znode(model.TopicConfigPath(topic)))
 	return allowed
+}
+
+func (c *twinCluster) brokerConfig() map[string]string {
+	return engine.WithUnclean(nil, fmt.Sprint(c.uncleanByDefault))
+}
+
+func pick[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
+
+func randomReplicas(random *rand.Rand) (ids []int32) {
+	for _, id := range random.Perm(twinBrokers)[:1+random.IntN(3)] {
+		ids = append(ids, int32(id))
+	}
+	return ids
 }
 
 // checkStateWrites looks for mistakes in the states that a controller is about to write. A twin cannot show them all: its

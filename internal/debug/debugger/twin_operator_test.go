@@ -27,8 +27,6 @@ type consents struct {
 // erasure is what the brokers have been told to erase.
 type erasure struct{ offsets, logs bool }
 
-func (c *twinCluster) czxid(path string) int64 { return c.znode(path).Stat.Czxid }
-
 // requestSteppedDeletion does what the dashboard does after s.
 func (w *twin) requestSteppedDeletion(topic string) {
 	var isPossible bool
