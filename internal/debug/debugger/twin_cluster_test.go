@@ -285,55 +285,6 @@ func randomReplicas(random *rand.Rand) (ids []int32) {
 	return ids
 }
 
-// checkStateWrites looks for mistakes in the states that a controller is about to write. A twin cannot show them all: its
-// controller has acted before the cluster changed.
-func (c *twinCluster) checkStateWrites(call *model.Call) {
-	for _, op := range call.Ops {
-		ref := model.ParsePath(op.Path)
-		if op.Kind != model.OpSet || ref.Kind != model.PartitionStateZnode {
-			continue
-		}
-		tp := ref.TopicPartition()
-		was := c.state(tp)
-		if was == nil || was.PartitionEpoch != op.Version {
-			continue // ZooKeeper refuses it
-		}
-		next, _, _ := model.DecodePartitionState(op.Path, op.Data)
-		added := model.Without(next.ISR, was.ISR)
-		if _, chosen := c.uncleanChoices[tp]; chosen && slices.Equal(added, next.ISR) {
-			c.judgeUncleanElection(tp, was.ISR)
-		} else {
-			c.judgeAdmissions(tp, added, was.ISR)
-		}
-	}
-}
-
-func (c *twinCluster) judgeUncleanElection(tp model.TopicPartition, isr []int32) {
-	strategy := c.uncleanChoices[tp]
-	c.uncleanElections[tp] = strategy
-	mayLead := func(id int32) bool { return c.isHealthy(id) && !c.brokers[id].stopping }
-	if slices.ContainsFunc(isr, mayLead) {
-		c.mistakef("%s has an unclean election, although a broker of the ISR %v is up", tp, isr)
-	}
-	if strategy == model.OfflineStrategy && !c.allowsUnclean(tp.Topic) {
-		c.mistakef("%s has an unclean election, although that is forbidden", tp)
-	}
-}
-
-// judgeAdmissions passes over a broker that has gone. The controller has yet to take it out, and the twin judges that.
-func (c *twinCluster) judgeAdmissions(tp model.TopicPartition, added, isr []int32) {
-	for _, id := range added {
-		lacksMore := func(other int32) bool { return len(c.missingOn(id, tp)) > len(c.missingOn(other, tp)) }
-		if !c.brokers[id].lostSession && slices.ContainsFunc(isr, lacksMore) {
-			c.mistakef("broker %d enters the ISR of %s, although it lacks records", id, tp)
-		}
-	}
-}
-
-func (c *twinCluster) mistakef(format string, args ...any) {
-	c.violations = slices.Compact(append(c.violations, fmt.Sprintf(format, args...)))
-}
-
 // outcome is what has become of a partition once all brokers are back.
 type outcome struct {
 	exists          bool

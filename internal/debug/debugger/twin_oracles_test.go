@@ -1,6 +1,11 @@
 package debugger_test
 
 import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
@@ -33,6 +38,9 @@ type oracleState struct {
 	markersListedIn   int32              // the version of /controller_epoch when the markers were last listed
 }
 
+// An erasure says which of a topic's data the brokers have been told to erase.
+type erasure struct{ offsets, logs bool }
+
 func newOracleState() oracleState {
 	return oracleState{
 		uncleanChoices:    map[model.TopicPartition]model.Strategy{},
@@ -40,5 +48,177 @@ func newOracleState() oracleState {
 		awaitingConsent:   map[string]int64{},
 		erasures:          map[string]erasure{},
 		erasedTopicCzxids: map[string]int64{},
+	}
+}
+
+// violationf records a violation, unless it repeats the previous one.
+func (s *oracleState) violationf(format string, args ...any) {
+	s.violations = slices.Compact(append(s.violations, fmt.Sprintf(format, args...)))
+}
+
+// checkStateWrites checks the leaders and ISRs that a controller is about to write against the cluster as it
+// is now. Comparing the twins isn't enough, because the crashed twin's controller acts before the changes.
+func (c *twinCluster) checkStateWrites(call *model.Call) {
+	for _, op := range call.Ops {
+		if !isStateWrite(op) {
+			continue
+		}
+		ref := model.ParsePath(op.Path)
+		tp := ref.TopicPartition()
+		current := c.state(tp)
+		if current == nil || current.PartitionEpoch != op.Version {
+			continue // ZooKeeper will reject the write
+		}
+
+		next, _, _ := model.DecodePartitionState(op.Path, op.Data)
+		added := model.Without(next.ISR, current.ISR)
+		replacesWholeISR := slices.Equal(added, next.ISR)
+		if _, isUnclean := c.uncleanChoices[tp]; isUnclean && replacesWholeISR {
+			c.checkUncleanElection(tp, current.ISR)
+		} else {
+			c.checkISRExpansion(tp, added, current.ISR)
+		}
+	}
+}
+
+func isStateWrite(op model.Op) bool {
+	return op.Kind == model.OpSet && model.ParsePath(op.Path).Kind == model.PartitionStateZnode
+}
+
+// checkUncleanElection checks that an unclean election is needed and, if it is automatic, that it is allowed.
+func (c *twinCluster) checkUncleanElection(tp model.TopicPartition, isr []int32) {
+	strategy := c.uncleanChoices[tp]
+	c.uncleanElections[tp] = strategy
+
+	canLead := func(id int32) bool { return c.isHealthy(id) && !c.brokers[id].stopping }
+	if slices.ContainsFunc(isr, canLead) {
+		c.violationf("%s has an unclean election, although a broker of the ISR %v is up", tp, isr)
+	}
+	if strategy == model.OfflineStrategy && !c.allowsUnclean(tp.Topic) {
+		c.violationf("%s has an unclean election, although that is forbidden", tp)
+	}
+}
+
+// checkISRExpansion checks that no added broker lacks more records than a current member of the ISR.
+func (c *twinCluster) checkISRExpansion(tp model.TopicPartition, added, isr []int32) {
+	for _, id := range added {
+		if c.brokers[id].lostSession {
+			continue // the controller has yet to remove it again, which comparing the twins will verify
+		}
+		missing := len(c.missingOn(id, tp))
+		hasMoreRecords := func(member int32) bool { return len(c.missingOn(member, tp)) < missing }
+		if slices.ContainsFunc(isr, hasMoreRecords) {
+			c.violationf("broker %d enters the ISR of %s, although it lacks records", id, tp)
+		}
+	}
+}
+
+// checkLogErasure records which topics' logs a request erases, and checks that the operator has consented.
+func (c *twinCluster) checkLogErasure(request *model.StopReplicaRequest) {
+	for _, entry := range request.Entries {
+		if !entry.Delete || entry.LeaderEpoch != model.EpochDuringDelete {
+			continue // not a topic deletion's erasure
+		}
+		topic := entry.Topic
+		marker, isStepped := c.awaitingConsent[topic]
+		if isStepped && marker == c.czxid(model.DeleteTopicPath(topic)) && !c.steppingErasure {
+			c.violationf("the logs of %s are deleted without a keypress", topic)
+		}
+
+		delete(c.awaitingConsent, topic)
+		c.erasures[topic] = erasure{offsets: true, logs: true}
+		c.erasedTopicCzxids[topic] = c.czxid(model.TopicPath(topic))
+	}
+}
+
+// trackOffsetErasure records the topics that a request announces as deleted, which erases their offsets.
+func (c *twinCluster) trackOffsetErasure(request *model.UpdateMetadataRequest) {
+	for _, entry := range request.Entries {
+		if entry.Leadership.Leader == model.LeaderDuringDelete {
+			erased := c.erasures[entry.Topic]
+			erased.offsets = true
+			c.erasures[entry.Topic] = erased
+		}
+	}
+}
+
+// forgetCancelledDeletions is called when a controller lists the markers. The first time that it does so in
+// its epoch, any deletion without a marker is over.
+func (c *twinCluster) forgetCancelledDeletions() {
+	epochVersion := c.znode(model.ControllerEpochPath).Stat.Version
+	if epochVersion == c.markersListedIn {
+		return
+	}
+	c.markersListedIn = epochVersion
+	maps.DeleteFunc(c.erasures, func(topic string, _ erasure) bool { return !c.isMarkedForDeletion(topic) })
+}
+
+// checkDescription checks that kstate doesn't offer to save data that is already erased. described may be nil.
+func (tw *twin) checkDescription(described *model.HeldRequest) {
+	if described == nil {
+		return
+	}
+	request := *described
+	if tw.falsifyDescription != nil {
+		tw.falsifyDescription(&request)
+	}
+
+	for _, topic := range request.Withdrawal.Deletions {
+		switch erased := tw.erasures[topic]; {
+		case erased.logs:
+			tw.violationf("kstate promises the logs of %s, which are gone: %s", topic, request.Returns)
+		case erased.offsets && request.Lost == "":
+			tw.violationf("kstate promises the offsets of %s, which are gone: %s", topic, request.Done)
+		}
+	}
+}
+
+// checkDrop checks the requests that kstate withdraws when it drops a step. A client's request may be
+// withdrawn only if the operator abandons it, and a deletion only while its logs exist.
+func (c *twinCluster) checkDrop(drop *hold.Drop) {
+	withdrawn := drop.Input.Withdraw
+	affectsClient := slices.ContainsFunc(withdrawn.Deletions, c.isDeletedByClient) ||
+		withdrawn.Reassignments != nil || withdrawn.PreferredElection
+	if affectsClient && !c.operatorAbandoned {
+		c.violationf("the request of a client is withdrawn: %+v", withdrawn)
+	}
+
+	for _, topic := range withdrawn.Deletions {
+		if c.erasures[topic].logs {
+			c.violationf("the deletion of %s is withdrawn after its logs have gone", topic)
+		}
+	}
+}
+
+func (c *twinCluster) isDeletedByClient(topic string) bool {
+	return c.isMarkedForDeletion(topic) && !slices.Contains(c.operatorDeletions, topic)
+}
+
+// checkDropOutcome checks that a deletion has really stopped if kstate reports it as abandoned.
+func (c *twinCluster) checkDropOutcome(result *hold.Outcome) {
+	if !result.Abandoned {
+		return
+	}
+	for _, topic := range result.Drop.Input.Withdraw.Deletions {
+		if c.isMarkedForDeletion(topic) || c.erasures[topic].logs {
+			c.violationf("%s is still being deleted, but kstate says: %s", topic, result.Text)
+		}
+	}
+}
+
+// checkRefusal checks that kstate had a reason to respond to request with POLICY_VIOLATION. The reasons are
+// that the operator has abandoned it, or that it could lose records.
+func (c *twinCluster) checkRefusal(request model.Request) {
+	isUnjustified := false
+	switch r := request.(type) {
+	case *model.DeleteTopics:
+		isUnjustified = c.isDeletedByClient(r.Topics[0].Topic) && !c.operatorAbandoned
+	case *model.AlterPartitionReassignments:
+		target := r.Partitions[0]
+		couldLoseRecords := c.allowsUnclean(target.Topic) || c.uncleanRequested
+		isUnjustified = target.Cancel || (!couldLoseRecords && !c.operatorAbandoned)
+	}
+	if isUnjustified {
+		c.violationf("a client is refused: %+v", request)
 	}
 }
