@@ -175,11 +175,6 @@ func (c *twinCluster) handleControlRequest(id int32, request model.ControlReques
 	return response, true
 }
 
-// actsAsLeader reports whether a broker believes that it leads a partition.
-func (c *twinCluster) actsAsLeader(id int32, tp model.TopicPartition) bool {
-	return id != model.NoLeader && c.brokers[id].replicas[tp] != nil && c.brokers[id].replicas[tp].Leader == id
-}
-
 // fetches reports whether a broker is a leader itself, or fetches from it in the same leader epoch.
 func (c *twinCluster) fetches(id, leader int32, tp model.TopicPartition) bool {
 	r := c.brokers[id].replicas[tp]
@@ -198,85 +193,6 @@ func (c *twinCluster) eachLeader(do func(tp model.TopicPartition, leader int32, 
 			}
 		}
 	}
-}
-
-// truncateFollowers makes the followers of a partition drop the records that their leader lacks.
-func (c *twinCluster) truncateFollowers(tp model.TopicPartition) {
-	for id := range int32(twinBrokers) {
-		b := &c.brokers[id]
-		if r := b.replicas[tp]; r != nil && c.fetches(id, r.Leader, tp) {
-			isUnknown := func(record int) bool { return !slices.Contains(c.brokers[r.Leader].logs[tp], record) }
-			b.logs[tp] = slices.DeleteFunc(slices.Clone(b.logs[tp]), isUnknown)
-		}
-	}
-}
-
-// produce writes a record with acks=all to each partition whose ISR can take it.
-func (c *twinCluster) produce() {
-	c.lastRecord++
-	c.eachLeader(func(tp model.TopicPartition, leader int32, r *activeReplica) {
-		isr := slices.Concat(r.ISR, model.Without(r.proposedISR, r.ISR))
-		if slices.ContainsFunc(isr, func(id int32) bool { return !c.fetches(id, leader, tp) }) {
-			return
-		}
-		c.acked[tp] = append(c.acked[tp], c.lastRecord)
-		for _, id := range isr {
-			c.brokers[id].logs[tp] = append(slices.Clone(c.brokers[id].logs[tp]), c.lastRecord)
-		}
-	})
-}
-
-// replicate lets the followers copy their leaders' logs. Each leader then changes its ISR to those that fetch.
-func (c *twinCluster) replicate() {
-	c.eachLeader(func(tp model.TopicPartition, leader int32, r *activeReplica) {
-		var isr []int32
-		for _, id := range slices.Concat(r.ISR, model.Without(r.assignment, r.ISR)) {
-			if c.fetches(id, leader, tp) {
-				c.brokers[id].logs[tp] = c.brokers[leader].logs[tp]
-				isr = append(isr, id)
-			}
-		}
-		switch {
-		case r.proposedISR != nil || slices.Equal(isr, r.ISR):
-		case c.protocol.AlterPartition():
-			c.proposeISR(tp, r, isr)
-		default:
-			c.writeISR(tp, r, isr)
-		}
-	})
-}
-
-// writeISR is what a leader does before inter-broker protocol 2.7.
-func (c *twinCluster) writeISR(tp model.TopicPartition, r *activeReplica, isr []int32) {
-	next := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: r.LeaderAndIsr, ControllerEpoch: 1}
-	next.ISR = isr
-	written, _ := c.store.Apply(0, server.Set(model.TopicPartitionStatePath(tp), model.EncodePartitionState(next), r.PartitionEpoch))
-	if written.Code != server.OK {
-		return
-	}
-	r.ISR = isr
-	r.PartitionEpoch = written.Stat.Version
-	c.store.Apply(0, server.Create(model.IsrChangePath(""), model.EncodeIsrChange([]model.TopicPartition{tp}), server.Sequential))
-}
-
-func (c *twinCluster) proposeISR(tp model.TopicPartition, r *activeReplica, isr []int32) {
-	r.proposedISR = isr
-	entry := model.AlterPartitionEntry{TopicPartition: tp, ISR: isr, LeaderEpoch: r.LeaderEpoch, PartitionEpoch: r.PartitionEpoch}
-	request := &model.AlterPartition{BrokerID: r.Leader, BrokerEpoch: c.brokers[r.Leader].epoch, Partitions: []model.AlterPartitionEntry{entry}}
-	c.send(&clientCall{from: r.Leader, request: request, onResponse: func(response model.Response) {
-		answer := response.(*model.AlterPartitionResponse)
-		if answer.Error != model.ErrNone {
-			r.proposedISR = nil
-			return
-		}
-		switch p := answer.Partitions[0]; p.Error {
-		case model.ErrNone:
-			r.LeaderAndIsr = p.Leadership.LeaderAndIsr
-			r.proposedISR = nil
-		case model.ErrIneligibleReplica, model.ErrOperationNotAttempted:
-			r.proposedISR = nil
-		} // after any other error, the leader waits for a LeaderAndIsr request
-	}})
 }
 
 // shutDown asks the controller, and stops the broker once it leads nothing that can move.

@@ -302,9 +302,3 @@ func (c *twinCluster) outcomeOf(tp model.TopicPartition) outcome {
 	}
 	return o
 }
-
-// missingOn returns the acknowledged records that a replica lacks.
-func (c *twinCluster) missingOn(id int32, tp model.TopicPartition) []int {
-	isStored := func(record int) bool { return slices.Contains(c.brokers[id].logs[tp], record) }
-	return slices.DeleteFunc(slices.Clone(c.acked[tp]), isStored)
-}
