@@ -170,6 +170,4 @@ func (f *testSession) run() {
 	f.stop = func() { cancel(); loop.Wait() }
 	f.t.Cleanup(f.stop)
 }
-
-func idle(f *model.Frame) bool   { return f.At == nil && f.QueueLen == 0 && f.Run != model.Waiting }
 func paused(f *model.Frame) bool { return f.Run == model.Paused }

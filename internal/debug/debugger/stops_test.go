@@ -4,7 +4,6 @@ import (
 	"errors"
 	"path/filepath"
 	"slices"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -197,20 +196,4 @@ func TestBreakpointEarlyInFailoverIsDelayed(t *testing.T) {
 			wantPausedAtStep, wantAtStep("currently active brokers"),
 		},
 	}.run(t, model.ControlMode)
-}
-
-func stopping(t *testing.T, list ...model.Breakpoint) (*fakeCluster, *testSession, *atomic.Int64, *debugger.Breakpoints) {
-	o, clock, table := newFakeCluster(1), &atomic.Int64{}, &debugger.Breakpoints{}
-	clock.Store(1_000_000)
-	options := o.sessionOptions()
-	options.DeadMan, options.Clock, options.Breakpoints = 20*time.Second, clock.Load, table
-	options.Engine.TraceOrigins()
-	f := startSession(t, o, options)
-	f.waitFor("the controller is up", func(x *model.Frame) bool { return isActiveAndIdle(x) && idle(x) })
-	for _, b := range list {
-		if err := table.Set(model.SetBreakpoint{Breakpoint: b}); err != nil {
-			t.Fatal(err)
-		}
-	}
-	return o, f, clock, table
 }

@@ -9,56 +9,65 @@ import (
 	"kstate/model"
 )
 
-// twinBroker is a broker of a logCluster. A record is a number.
+// This file simulates the brokers of the twin test (see twin_test.go): how they start and fail, and how they
+// respond to the controller. twin_replication_test.go has what they do with their logs.
+
+// A twinBroker is a broker that stores records, so that the test can tell which ones are lost.
 type twinBroker struct {
-	zkSession int64 // 0 while it is down
+	zkSession int64 // 0 while the broker is down
 	epoch     int64
-	logs      map[model.TopicPartition][]int
+	logs      map[model.TopicPartition][]int // a record is just a unique number
 	replicas  map[model.TopicPartition]*activeReplica
 
-	lostSession  bool // its registration has ended, and a held controller may not know that
-	lostRecords  bool // it has lost records then
-	lagging      bool
-	stopping     bool
+	// The broker's current troubles.
+	lagging      bool // it doesn't fetch from its leaders
+	stopping     bool // it has asked for a controlled shutdown
 	diskFailed   bool
-	diskRepaired bool // its disk works again after a restart
-	unreachable  bool // from the controller
-	backlog      []model.ControlRequest
+	diskRepaired bool                   // the disk will work again after a restart
+	unreachable  bool                   // the controller's requests don't arrive
+	backlog      []model.ControlRequest // those requests
+
+	// What has happened to it since the pause began. A paused controller may not know of it.
+	lostSession bool
+	lostRecords bool
 }
 
-// activeReplica is what a broker knows of a partition.
+// An activeReplica is a broker's own view of a partition that it leads or follows.
 type activeReplica struct {
 	model.LeaderAndIsr
 	assignment  []int32
-	proposedISR []int32 // the ISR that the leader has asked the controller for; nil if none
+	proposedISR []int32 // sent to the controller in AlterPartition, and not yet confirmed; nil if none
 }
 
 func (c *twinCluster) isUp(id int32) bool      { return c.brokers[id].zkSession != 0 }
 func (c *twinCluster) isHealthy(id int32) bool { return c.isUp(id) && !c.brokers[id].diskFailed }
 
 func (c *twinCluster) start(id int32) {
-	b := &c.brokers[id]
 	if c.isUp(id) {
 		return
 	}
+	b := &c.brokers[id]
 	b.replicas = map[model.TopicPartition]*activeReplica{}
-	b.diskFailed = b.diskFailed && !b.diskRepaired
+	if b.diskRepaired {
+		b.diskFailed = false
+	}
 	c.register(id)
 }
 
 func (c *twinCluster) register(id int32) {
 	b := &c.brokers[id]
+	path := model.BrokerIDPath(id)
 	b.zkSession, _ = c.store.CreateSession(time.Hour)
-	broker := &model.Broker{ID: id, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + id}}}
-	c.store.Multi(b.zkSession, []server.Op{server.Create(model.BrokerIDPath(id), model.EncodeBroker(broker, 5, -1, 1), server.Ephemeral)})
-	b.epoch = c.znode(model.BrokerIDPath(id)).Stat.Czxid
+	c.store.Multi(b.zkSession, []server.Op{server.Create(path, brokerRegistration(id), server.Ephemeral)})
+	b.epoch = c.czxid(path)
 }
 
+// kill stops a broker at once. Its logs survive.
 func (c *twinCluster) kill(id int32) {
-	b := &c.brokers[id]
 	if !c.isUp(id) {
 		return
 	}
+	b := &c.brokers[id]
 	c.store.Expire(b.zkSession)
 	b.zkSession = 0
 	b.replicas = nil
@@ -68,13 +77,31 @@ func (c *twinCluster) kill(id int32) {
 	c.forgetCallsFrom(id)
 }
 
-// cutPower kills a broker, which loses the newer half of its logs. It keeps those of which it is the last replica in
-// sync: no controller can save their records (KIP-966).
-func (c *twinCluster) cutPower(id int32) {
-	b := &c.brokers[id]
+// shutDown requests a controlled shutdown, and stops the broker if the controller moves all its leaderships.
+func (c *twinCluster) shutDown(id int32) {
 	if !c.isUp(id) {
 		return
 	}
+	c.brokers[id].stopping = true
+	c.send(&clientCall{
+		from:    id,
+		request: &model.ControlledShutdown{BrokerID: id, BrokerEpoch: c.brokers[id].epoch},
+		onResponse: func(r model.Response) {
+			response := r.(*model.ControlledShutdownResponse)
+			if response.Error == model.ErrNone && len(response.Remaining) == 0 {
+				c.kill(id)
+			}
+		},
+	})
+}
+
+// cutPower kills a broker, which loses the newer half of each log. It keeps the logs for which it is the
+// last in-sync replica, because no controller could save those records (KIP-966).
+func (c *twinCluster) cutPower(id int32) {
+	if !c.isUp(id) {
+		return
+	}
+	b := &c.brokers[id]
 	for tp, log := range b.logs {
 		if c.hasOtherReplicaInSync(tp, id) {
 			b.logs[tp] = slices.Clone(log[:len(log)/2])
@@ -84,56 +111,81 @@ func (c *twinCluster) cutPower(id int32) {
 	c.kill(id)
 }
 
+func (c *twinCluster) powerCycle(id int32) {
+	c.cutPower(id)
+	c.start(id)
+}
+
+// hasOtherReplicaInSync reports whether an ISR member other than broker id could take over tp without a loss.
 func (c *twinCluster) hasOtherReplicaInSync(tp model.TopicPartition, id int32) bool {
-	s := c.state(tp)
-	if s == nil {
+	state := c.state(tp)
+	if state == nil {
 		return false
 	}
-	isr := s.ISR
-	if r := c.brokers[id].replicas[tp]; r != nil && r.Leader == id && c.isMarkedForDeletion(tp.Topic) {
-		isr = r.ISR // a deletion shrinks the one in ZooKeeper
+
+	// A deletion shrinks the ISR in ZooKeeper, so use the leader's own.
+	isr := state.ISR
+	if c.actsAsLeader(id, tp) && c.isMarkedForDeletion(tp.Topic) {
+		isr = c.brokers[id].replicas[tp].ISR
 	}
+
 	return slices.ContainsFunc(isr, func(other int32) bool {
-		isTrusted := !c.brokers[other].lostSession || c.deathEndsPause // --dead-man accepts the risk of a second failure
-		return other != id && c.isHealthy(other) && isTrusted && len(c.missingOn(other, tp)) == 0
+		// With --dead-man, the operator accepts the risk of a second failure during a pause. So a broker
+		// that has already failed once isn't expected to save the records.
+		isDependable := !c.brokers[other].lostSession || c.deathEndsPause
+		return other != id && c.isHealthy(other) && isDependable && len(c.missingOn(other, tp)) == 0
 	})
 }
 
-// renewSession ends the registration of a broker that keeps running, and registers it again.
+// renewSession expires the ZooKeeper session of a broker, which keeps running and registers again.
 func (c *twinCluster) renewSession(id int32) {
-	if c.isUp(id) {
-		c.store.Expire(c.brokers[id].zkSession)
-		c.brokers[id].lostSession = true
-		c.register(id)
+	if !c.isUp(id) {
+		return
 	}
+	c.store.Expire(c.brokers[id].zkSession)
+	c.brokers[id].lostSession = true
+	c.register(id)
 }
 
 func (c *twinCluster) failDisk(id int32) {
-	b := &c.brokers[id]
 	if !c.isHealthy(id) {
 		return
 	}
+	b := &c.brokers[id]
 	b.diskFailed = true
 	b.diskRepaired = false
 	clear(b.replicas)
 	c.store.Apply(0, server.Create(model.LogDirEventPath(""), model.EncodeLogDirEvent(id), server.Sequential))
 }
 
-// heal lets a broker replicate again, and delivers the controller's requests that have waited.
+func (c *twinCluster) repairDisk(id int32) { c.brokers[id].diskRepaired = true }
+
+func (c *twinCluster) cutOff(id int32) { c.brokers[id].unreachable = true }
+
+// fallBehind makes a broker stop fetching, so that it leaves the ISRs and misses the next record.
+func (c *twinCluster) fallBehind(id int32) {
+	c.brokers[id].lagging = true
+	c.replicate()
+	c.produce()
+}
+
+// heal undoes cutOff and fallBehind, and delivers the controller's requests that have been waiting.
 func (c *twinCluster) heal(id int32) {
 	b := &c.brokers[id]
 	backlog := b.backlog
 	b.lagging = false
 	b.unreachable = false
 	b.backlog = nil
+
 	for _, request := range backlog {
-		if response, answered := c.handleControlRequest(id, request); answered {
+		if response, ok := c.handleControlRequest(id, request); ok {
 			c.world.Push(&model.Responded{Broker: id, Request: request, Response: response})
 		}
 	}
 }
 
-// handleControlRequest ignores what is meant for a broker that is down, or for an earlier life of one.
+// handleControlRequest lets a broker handle a request from the controller, and reports whether it responds.
+// A LeaderAndIsr or StopReplica request for an earlier broker epoch is ignored.
 func (c *twinCluster) handleControlRequest(id int32, request model.ControlRequest) (model.ControlResponse, bool) {
 	b := &c.brokers[id]
 	if !c.isUp(id) {
@@ -143,45 +195,50 @@ func (c *twinCluster) handleControlRequest(id int32, request model.ControlReques
 		b.backlog = append(b.backlog, request)
 		return model.ControlResponse{}, false
 	}
-	response, _ := world.Obey(id, request)
+
+	response, _ := world.Obey(id, request) // success for each partition
 	if b.diskFailed {
 		for i := range response.Partitions {
 			response.Partitions[i].Error = model.ErrKafkaStorageError
 		}
 		return response, true
 	}
-	switch r := request.(type) {
+
+	switch request := request.(type) {
 	case *model.LeaderAndIsrRequest:
-		if r.BrokerEpoch != b.epoch {
+		if request.BrokerEpoch != b.epoch {
 			return model.ControlResponse{}, false
 		}
-		for _, e := range r.Entries {
-			if known := b.replicas[e.TopicPartition]; known == nil || e.Leadership.LeaderEpoch > known.LeaderEpoch {
-				b.replicas[e.TopicPartition] = &activeReplica{LeaderAndIsr: e.Leadership.LeaderAndIsr, assignment: e.Assignment.Replicas}
-			}
-			c.truncateFollowers(e.TopicPartition)
-		}
+		c.applyLeaderAndIsr(b, request)
 	case *model.StopReplicaRequest:
-		if r.BrokerEpoch != b.epoch {
+		if request.BrokerEpoch != b.epoch {
 			return model.ControlResponse{}, false
 		}
-		for _, e := range r.Entries {
-			delete(b.replicas, e.TopicPartition)
-			if e.Delete {
-				delete(b.logs, e.TopicPartition)
-			}
-		}
+		b.stopReplicas(request)
 	}
 	return response, true
 }
 
-// fetches reports whether a broker is a leader itself, or fetches from it in the same leader epoch.
-func (c *twinCluster) fetches(id, leader int32, tp model.TopicPartition) bool {
-	r := c.brokers[id].replicas[tp]
-	if r == nil || !c.actsAsLeader(leader, tp) {
-		return false
+func (c *twinCluster) applyLeaderAndIsr(b *twinBroker, request *model.LeaderAndIsrRequest) {
+	for _, entry := range request.Entries {
+		tp := entry.TopicPartition
+		if current := b.replicas[tp]; current == nil || entry.Leadership.LeaderEpoch > current.LeaderEpoch {
+			b.replicas[tp] = &activeReplica{
+				LeaderAndIsr: entry.Leadership.LeaderAndIsr,
+				assignment:   entry.Assignment.Replicas,
+			}
+		}
+		c.truncateFollowers(tp)
 	}
-	return id == leader || (r.LeaderEpoch == c.brokers[leader].replicas[tp].LeaderEpoch && !c.brokers[id].lagging)
+}
+
+func (b *twinBroker) stopReplicas(request *model.StopReplicaRequest) {
+	for _, entry := range request.Entries {
+		delete(b.replicas, entry.TopicPartition)
+		if entry.Delete {
+			delete(b.logs, entry.TopicPartition)
+		}
+	}
 }
 
 // eachLeader calls do for each replica that believes that it leads.
@@ -193,19 +250,4 @@ func (c *twinCluster) eachLeader(do func(tp model.TopicPartition, leader int32, 
 			}
 		}
 	}
-}
-
-// shutDown asks the controller, and stops the broker once it leads nothing that can move.
-func (c *twinCluster) shutDown(id int32) {
-	if !c.isUp(id) {
-		return
-	}
-	c.brokers[id].stopping = true
-	request := &model.ControlledShutdown{BrokerID: id, BrokerEpoch: c.brokers[id].epoch}
-	c.send(&clientCall{from: id, request: request, onResponse: func(response model.Response) {
-		answer := response.(*model.ControlledShutdownResponse)
-		if answer.Error == model.ErrNone && len(answer.Remaining) == 0 {
-			c.kill(id)
-		}
-	}})
 }

@@ -8,54 +8,78 @@ import (
 	"kstate/model"
 )
 
-// requestTimeout is request.timeout.ms of Java's admin client.
-const requestTimeout = 30 * time.Second
+// This file simulates those who send requests to the controller in the twin test (see twin_test.go): admin
+// clients and brokers. Their retries matter, because a retry can bring back a request that was abandoned.
 
-// clientCall is a request to the controller, with all of its attempts.
+const (
+	requestTimeout = 30 * time.Second       // request.timeout.ms of the Java admin client
+	retryBackoff   = 100 * time.Millisecond // its retry.backoff.ms
+)
+
+// A clientCall is a request to the controller, across all of its attempts. Each attempt has its own ID.
 type clientCall struct {
 	from       int32 // a broker, or model.NoBroker for an admin client
 	request    model.Request
-	onResponse func(model.Response) // may be nil
-	response   model.Response       // nil until it has one that it does not retry
+	response   model.Response       // the final response; nil until there is one
+	onResponse func(model.Response) // called with the final response; may be nil
 }
 
-// sendAdminRequest sends a request as Java's admin client does: again after NOT_CONTROLLER, after a lost connection, and once more
-// if the first attempt has no answer in time.
+// sendAdminRequest sends a request as the Java admin client does. It is sent again after NOT_CONTROLLER,
+// after a change of controller, and if the first attempt times out.
 func (c *twinCluster) sendAdminRequest(request model.Request) *clientCall {
-	call := &clientCall{from: model.NoBroker, request: request}
 	if election, ok := request.(*model.ElectLeaders); ok && election.Type == model.UncleanElection {
 		c.uncleanRequested = true
 	}
+	call := &clientCall{from: model.NoBroker, request: request}
 	id := c.send(call)
-	time.AfterFunc(requestTimeout, func() {
-		c.update(func() {
-			if c.pendingCalls[id] != nil {
-				delete(c.pendingCalls, id)
-				c.world.Push(&model.ClientLeft{ID: id})
-				c.send(call)
-			}
-		})
+
+	c.ifStillPendingAfter(requestTimeout, id, func() {
+		c.world.Push(&model.ClientLeft{ID: id})
+		c.send(call)
 	})
 	return call
 }
 
-func (c *twinCluster) send(call *clientCall) (id uint64) {
+// send makes one attempt, and returns its ID.
+func (c *twinCluster) send(call *clientCall) uint64 {
+	id := c.addPending(call)
+	c.world.Push(&model.Asked{ID: id, Request: call.request})
+	return id
+}
+
+func (c *twinCluster) addPending(call *clientCall) (id uint64) {
 	c.lastRequestID++
 	c.pendingCalls[c.lastRequestID] = call
-	c.world.Push(&model.Asked{ID: c.lastRequestID, Request: call.request})
 	return c.lastRequestID
 }
 
+// ifStillPendingAfter gives up an attempt after a delay and calls resend, unless the attempt has ended by then.
+func (c *twinCluster) ifStillPendingAfter(delay time.Duration, id uint64, resend func()) {
+	time.AfterFunc(delay, func() {
+		c.update(func() {
+			if c.pendingCalls[id] != nil {
+				delete(c.pendingCalls, id)
+				resend()
+			}
+		})
+	})
+}
+
+// receive passes the controller's reply to its client, if that is still waiting.
 func (c *twinCluster) receive(reply *model.Reply) {
 	call := c.pendingCalls[reply.RequestID]
 	if call == nil {
 		return
 	}
 	delete(c.pendingCalls, reply.RequestID)
-	if isRetried(reply.Response) {
-		c.retry(call)
+
+	if isNotController(reply.Response) {
+		// During the backoff, the call is pending under an ID that no controller knows.
+		id := c.addPending(call)
+		c.ifStillPendingAfter(retryBackoff, id, func() { c.send(call) })
 		return
 	}
+
 	call.response = reply.Response
 	if isPolicyViolation(reply.Response) {
 		c.checkRefusal(call.request)
@@ -65,23 +89,22 @@ func (c *twinCluster) receive(reply *model.Reply) {
 	}
 }
 
-// retry sends a request again after the client's backoff. Meanwhile it waits under an id that no controller knows.
-func (c *twinCluster) retry(call *clientCall) {
-	const backoff = 100 * time.Millisecond
-	c.lastRequestID++
-	id := c.lastRequestID
-	c.pendingCalls[id] = call
-	time.AfterFunc(backoff, func() {
-		c.update(func() {
-			if c.pendingCalls[id] != nil {
-				delete(c.pendingCalls, id)
-				c.send(call)
-			}
-		})
-	})
+// resendPendingCalls sends the pending requests to a new controller, oldest first.
+func (c *twinCluster) resendPendingCalls() {
+	pending := c.pendingCalls
+	c.pendingCalls = map[uint64]*clientCall{}
+	for _, id := range slices.Sorted(maps.Keys(pending)) {
+		c.send(pending[id])
+	}
 }
 
-func isRetried(response model.Response) bool {
+// forgetCallsFrom forgets the requests of a broker that has died. The controller may still carry them out.
+func (c *twinCluster) forgetCallsFrom(broker int32) {
+	maps.DeleteFunc(c.pendingCalls, func(_ uint64, call *clientCall) bool { return call.from == broker })
+}
+
+// isNotController reports whether a response is NOT_CONTROLLER, for the kinds of request that are retried.
+func isNotController(response model.Response) bool {
 	switch r := response.(type) {
 	case *model.AlterPartitionResponse:
 		return r.Error == model.ErrNotController
@@ -93,36 +116,25 @@ func isRetried(response model.Response) bool {
 	return false
 }
 
-// resendPendingCalls sends all waiting requests to a new controller.
-func (c *twinCluster) resendPendingCalls() {
-	waiting := c.pendingCalls
-	c.pendingCalls = map[uint64]*clientCall{}
-	for _, id := range slices.Sorted(maps.Keys(waiting)) {
-		c.send(waiting[id])
-	}
-}
-
-// forgetCallsFrom forgets the requests of a broker that has died. The controller may still carry them out.
-func (c *twinCluster) forgetCallsFrom(broker int32) {
-	maps.DeleteFunc(c.pendingCalls, func(_ uint64, call *clientCall) bool { return call.from == broker })
-}
-
-// isPolicyViolation reports whether a response is POLICY_VIOLATION for each partition or topic.
+// isPolicyViolation reports whether a response is POLICY_VIOLATION for each of its partitions or topics.
+// That is how kstate refuses a request that has been abandoned.
 func isPolicyViolation(response model.Response) bool {
 	var codes []model.KafkaError
 	switch r := response.(type) {
 	case *model.AlterPartitionReassignmentsResponse:
-		for _, p := range r.Partitions {
-			codes = append(codes, p.Error)
+		for _, partition := range r.Partitions {
+			codes = append(codes, partition.Error)
 		}
 	case *model.ElectLeadersResponse:
-		for _, p := range r.Results {
-			codes = append(codes, p.Error)
+		for _, partition := range r.Results {
+			codes = append(codes, partition.Error)
 		}
 	case *model.DeleteTopicsResponse:
-		for _, t := range r.Topics {
-			codes = append(codes, t.Error)
+		for _, topic := range r.Topics {
+			codes = append(codes, topic.Error)
 		}
 	}
-	return slices.Equal(slices.Compact(codes), []model.KafkaError{model.ErrPolicyViolation})
+
+	isOtherCode := func(code model.KafkaError) bool { return code != model.ErrPolicyViolation }
+	return len(codes) > 0 && !slices.ContainsFunc(codes, isOtherCode)
 }
