@@ -2,31 +2,11 @@ package debugger_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"testing"
 
 	"kstate/internal/lab/script"
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
-
-// This file has what can happen during the pause of the twin test. It is drawn from the lab's tables of actions,
-// behaviors and faults. An entry that is added there fails TestTheTwinsKnowAllThatTheLabCanDo until it is given an
-// effect here, or a reason to leave it out.
-
-// clusterChange is a change of a cluster, which both twins get.
-type clusterChange struct {
-	text string
-	do   func(*twinCluster)
-}
-
-// changeArgs are what a happening is about, drawn at random.
-type changeArgs struct {
-	random   *rand.Rand
-	broker   int32
-	tp       model.TopicPartition
-	replicas []int32
-}
 
 func (s changeArgs) ofBroker(text string, do func(*twinCluster, int32)) clusterChange {
 	return clusterChange{fmt.Sprintf(text, s.broker), func(c *twinCluster) { do(c, s.broker) }}
@@ -38,31 +18,10 @@ func asks(text string, request model.Request) clusterChange {
 	return clusterChange{"a client asks for " + text, func(c *twinCluster) { c.sendAdminRequest(request) }}
 }
 
-func znodeCreation(path string, data []byte) clusterChange {
-	return clusterChange{fmt.Sprintf("%s is created with %s", path, data), func(c *twinCluster) { c.createZnode(path, data) }}
-}
-
-func topicCreation(topic string, replicas []int32) clusterChange {
-	return clusterChange{fmt.Sprint(topic, " is created if it is missing, on ", replicas), func(c *twinCluster) { c.createTopic(topic, replicas) }}
-}
-
-func znodeDeletion(path string) clusterChange {
-	return clusterChange{path + " is deleted", func(c *twinCluster) { c.store.Apply(0, server.Delete(path, server.AnyVersion)) }}
-}
-
-func deleteTopicRequest(topic string) model.Request {
-	return &model.DeleteTopics{Version: 5, Mutation: model.Mutation{TimeoutMillis: 60_000}, Topics: []model.TopicOrID{{Topic: topic}}}
-}
-
 func (s changeArgs) setUnclean(value string) clusterChange {
 	topic := pick(s.random, s.tp.Topic, s.tp.Topic, "")
 	return clusterChange{fmt.Sprintf("unclean election of %q is set to %q", topic, value), func(c *twinCluster) { c.setUnclean(topic, value) }}
 }
-
-var (
-	replicateLogs  = clusterChange{"the followers fetch, and the leaders change their ISRs", (*twinCluster).replicate}
-	produceRecords = clusterChange{"a record is written", (*twinCluster).produce}
-)
 
 // actions are by the verbs of script.Actions.
 var actions = map[string]func(changeArgs) clusterChange{
@@ -125,12 +84,6 @@ var actions = map[string]func(changeArgs) clusterChange{
 	"unset": func(s changeArgs) clusterChange { return s.setUnclean("") },
 }
 
-var actionsLeftOut = map[string]string{
-	"fill":  "a full disk changes only what the broker tells clients; fail has what follows from it",
-	"move":  "it ends the pause, and is among the endings",
-	"rival": "it ends the pause, and is among the endings",
-}
-
 func cutOff(s changeArgs) clusterChange {
 	return s.ofBroker("broker %d does not hear the controller", func(c *twinCluster, id int32) { c.brokers[id].unreachable = true })
 }
@@ -149,29 +102,10 @@ var behaviors = map[model.Behavior]func(changeArgs) clusterChange{
 	model.Refusing: cutOff,
 }
 
-var behaviorsLeftOut = map[model.Behavior]string{
-	model.Silent:        "the controller's later requests wait, as for a broker that is refusing",
-	model.Frozen:        "it is lagging and refusing at once",
-	model.Misadvertised: "only clients notice it",
-	model.Denying:       "only clients notice it",
-}
-
 // faults strike the first write of a partition's state after the pause.
 var faults = map[model.EffectKind]func(changeArgs) clusterChange{
 	model.AnswerCode: func(changeArgs) clusterChange { return failsWrite(model.CodeBadVersion) },
 	model.LostBefore: func(changeArgs) clusterChange { return failsWrite(model.CodeConnectionLoss) },
-}
-
-var faultsLeftOut = map[model.EffectKind]string{
-	model.FenceFails:     "the controller loses its role, which is among the endings",
-	model.LeavesDirty:    "the controller loses its role, which is among the endings",
-	model.ExpiresSession: "the controller loses its role, which is among the endings",
-	model.LostAfter:      "the repeated write gets BADVERSION, as with AnswerCode",
-	model.DropAnswer:     "the controller's later requests wait, as with cut",
-	model.DelayAnswer:    "the controller's later requests wait, as with cut",
-	model.HoldAnswer:     "the controller's later requests wait, as with cut",
-	model.ErrorAnswer:    "the one error that changes a decision comes with fail",
-	model.DoFirst:        "it is one of the actions, at a step; the pause is at any step",
 }
 
 func allFaults() (kinds []model.EffectKind) {
@@ -204,17 +138,6 @@ func drawFrom[K comparable](s changeArgs, table []K, effects map[K]func(changeAr
 			return effect(s)
 		}
 	}
-}
-
-// randomChange prefers some actions.
-func randomChange(s changeArgs, preferred []string) clusterChange {
-	switch s.random.IntN(12) {
-	case 0:
-		return drawFrom(s, allFaults(), faults)
-	case 1, 2, 3, 4, 5:
-		return drawFrom(s, preferred, actions)
-	}
-	return drawFrom(s, script.Actions(), actions)
 }
 
 func TestTheTwinsKnowAllThatTheLabCanDo(t *testing.T) {
