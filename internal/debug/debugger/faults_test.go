@@ -217,14 +217,3 @@ func carry(t *testing.T, f *testSession, c model.Command) error {
 	_, err := f.Execute(ctx, c)
 	return err
 }
-
-func look(t *testing.T, f *testSession) model.Frame {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
-	defer cancel()
-	x, err := f.Frame(ctx)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return x
-}

@@ -148,26 +148,4 @@ func TestSessionLeaksNoGoroutines(t *testing.T) {
 		runtime.Gosched()
 	}
 }
-
-func (f *testSession) run() {
-	ctx, cancel := context.WithCancel(context.Background())
-	var loop sync.WaitGroup
-	loop.Go(func() { f.Run(ctx) })
-	loop.Go(func() {
-		for {
-			select {
-			case x := <-f.Frames():
-				f.mu.Lock()
-				f.latest, f.arrivals = x, append(f.arrivals, time.Now())
-				close(f.frameArrived)
-				f.frameArrived = make(chan struct{})
-				f.mu.Unlock()
-			case <-ctx.Done():
-				return
-			}
-		}
-	})
-	f.stop = func() { cancel(); loop.Wait() }
-	f.t.Cleanup(f.stop)
-}
 func paused(f *model.Frame) bool { return f.Run == model.Paused }

@@ -276,15 +276,6 @@ func (c *twinCluster) brokerConfig() map[string]string {
 	return engine.WithUnclean(nil, fmt.Sprint(c.uncleanByDefault))
 }
 
-func pick[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
-
-func randomReplicas(random *rand.Rand) (ids []int32) {
-	for _, id := range random.Perm(twinBrokers)[:1+random.IntN(3)] {
-		ids = append(ids, int32(id))
-	}
-	return ids
-}
-
 // outcome is what has become of a partition once all brokers are back.
 type outcome struct {
 	exists          bool

@@ -2,14 +2,12 @@ package debugger_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/hold"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
@@ -42,104 +40,12 @@ func compareTwins(t *testing.T, seed uint64, op operation, by ending, p plantedB
 	return strings.Join(paused.trace, "\n"), strings.Join(paused.faults(crashed), "\n")
 }
 
-// twin is one of two clusters with the same history, whose controllers are paused at the same step.
-type twin struct {
-	*twinCluster
-	t                  *testing.T
-	random             *rand.Rand
-	session            *testSession
-	deadMan            time.Duration
-	trace              []string
-	partition          model.TopicPartition // of the request
-	originalReplicas   []int32              // that it had at first
-	operation          operation
-	clientCall         *clientCall     // nil unless a client has made it
-	changesDuringPause []clusterChange // during the pause
-
-	breakpoints        debugger.Breakpoints
-	falsifyDescription func(*model.HeldRequest) // nil unless a fault is planted in the descriptions
-
-	hasOtherRequests    bool                   // than the one that is refused
-	tookExtraSteps      bool                   // the operator has taken steps that the twin has not
-	abandoned           *model.HeldRequest     // abandoned, or dropped because it needs the operator
-	clientMustBeRefused bool                   // the client was still waiting then
-	exemptPartitions    []model.TopicPartition // a replica has lost records during a pause that has ended without kstate
-	outcomes            map[model.TopicPartition]outcome
-}
-
-func (w *twin) apply(h clusterChange) {
-	w.trace = append(w.trace, h.text)
-	w.update(func() { h.do(w.twinCluster) })
-	synctest.Wait()
-}
-
 func (w *twin) execute(c model.Command) {
 	seen := w.frame()
 	w.update(func() { w.noteConsent(c, seen) })
 	_ = carry(w.t, w.session, c) // a refusal leaves the pause as it is, and the comparison judges that
 	synctest.Wait()
 	w.update(func() { w.steppingErasure = false })
-}
-
-func (w *twin) frame() *model.Frame { return new(look(w.t, w.session)) }
-
-func (w *twin) wait(d time.Duration) {
-	time.Sleep(d)
-	synctest.Wait()
-}
-
-// randomArgs prefers the partition of the request, and its brokers.
-func (w *twin) randomArgs() changeArgs {
-	s := changeArgs{random: w.random, replicas: randomReplicas(w.random)}
-	s.tp = pick(w.random, w.partition, pick(w.random, w.partitions...))
-	s.broker = pick(w.random, pick(w.random, w.originalReplicas...), w.random.Int32N(twinBrokers))
-	return s
-}
-
-// newTwin lets brokers come and go, begins an operation, and pauses at one of its steps. All follows from the seed.
-func newTwin(t *testing.T, seed uint64, op operation, p plantedBug) *twin {
-	w := &twin{t: t, operation: op, random: rand.New(rand.NewPCG(seed, 1))}
-	w.twinCluster = newTwinCluster(w.random)
-	w.partition = pick(w.random, w.partitions...)
-	w.originalReplicas = w.assignment(w.partition).Replicas
-	w.deadMan = pick(w.random, pauseLimit, 70*time.Second)
-	w.open(p)
-	for range w.random.IntN(9) {
-		w.apply(produceRecords)
-		w.toggleAnyBroker()
-		if w.random.IntN(2) == 0 {
-			w.apply(replicateLogs)
-		}
-	}
-	w.apply(produceRecords)
-	if w.operation.prepare != nil {
-		w.operation.prepare(w)
-	}
-	w.update(w.forgetPast)
-	w.execute(model.Pause{})
-	w.trace = append(w.trace, fmt.Sprintf("pause, for %s of %s; protocol %s", w.operation.name, w.partition, w.protocol))
-	w.operation.begin(w)
-	if w.random.IntN(3) > 0 {
-		w.stepRandomly()
-	}
-	return w
-}
-
-// forgetPast leaves only what happens from now on to be judged.
-func (w *twin) forgetPast() {
-	for id := range w.brokers {
-		w.brokers[id].lostSession = false
-		w.brokers[id].lostRecords = false
-	}
-	w.uncleanEnabled = false
-	clear(w.uncleanChoices)
-	clear(w.uncleanElections)
-	for _, tp := range w.partitions {
-		if s := w.state(tp); s != nil {
-			lost := w.missingOn(s.ISR[0], tp)
-			w.acked[tp] = slices.DeleteFunc(w.acked[tp], func(record int) bool { return slices.Contains(lost, record) })
-		}
-	}
 }
 
 func (w *twin) open(p plantedBug) {
@@ -226,58 +132,6 @@ func (w *twin) tryStep(grain model.Grain) bool {
 	}
 	w.execute(model.StepBy{Grain: grain, Position: f.Position})
 	return true
-}
-
-// runPause lets a few things happen until the pause ends by itself, and otherwise ends it.
-func (w *twin) runPause(by ending) {
-	happen := func(h clusterChange) {
-		w.changesDuringPause = append(w.changesDuringPause, h)
-		w.apply(h)
-		w.wait(time.Second)
-	}
-	if w.random.IntN(2) == 0 {
-		var failures []clusterChange
-		w.update(func() { failures = w.doubleFailure() })
-		for _, h := range failures {
-			happen(h)
-		}
-	}
-	for range w.random.IntN(5) {
-		if !paused(w.frame()) {
-			break
-		}
-		happen(randomChange(w.randomArgs(), w.operation.favoredActions))
-	}
-	if w.deadMan > requestTimeout && w.random.IntN(3) == 0 {
-		w.trace = append(w.trace, "the clients send their requests again")
-		w.wait(requestTimeout)
-	}
-	if w.random.IntN(2) == 0 {
-		w.stepRandomly()
-		w.tookExtraSteps = true
-	}
-	by.run(w)
-	w.wait(w.deadMan + readingTime + 10*time.Second) // after a drop by key, the controller is paused again
-	switch {
-	case w.successor != nil:
-	case w.frame().Controller.Self:
-		w.execute(model.Continue{})
-	default:
-		w.session.stop()
-		w.update(w.electSuccessor)
-	}
-	w.recover()
-}
-
-// runCrash replaces the controller at once, and lets the same happen as during the pause.
-func (w *twin) runCrash(happened []clusterChange) {
-	w.session.stop()
-	w.update(w.electSuccessor)
-	for _, h := range happened {
-		w.apply(h)
-		w.wait(time.Second)
-	}
-	w.recover()
 }
 
 // recover brings all brokers back in good order, and notes what has become of each partition.

@@ -1,0 +1,286 @@
+package debugger_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"kstate/internal/debug/debugger"
+	"kstate/internal/debug/hold"
+	"kstate/model"
+)
+
+// This file drives a round of the twin test, which compares a paused controller with a crashed one (see
+// twin_test.go). newTwin runs up to the pause, and either runPause or runCrash does the rest. All of it
+// runs in a synctest bubble, and every random choice follows from the seed.
+
+// A twin is one of two clusters with the same history, together with its controller and its operator.
+type twin struct {
+	*twinCluster
+	t           *testing.T
+	random      *rand.Rand
+	session     *testSession
+	breakpoints debugger.Breakpoints
+	deadMan     time.Duration // the time limit of a pause
+
+	// The operation during which the controller is paused.
+	operation        operation
+	partition        model.TopicPartition // the partition that it is about
+	originalReplicas []int32              // that partition's replicas at the start
+	clientCall       *clientCall          // its request; nil unless a client has sent one
+
+	// What has happened.
+	trace              []string // for failure messages
+	changesDuringPause []clusterChange
+	outcomes           map[model.TopicPartition]outcome
+
+	// Facts that decide which checks apply at the end.
+	hasOtherRequests    bool                   // the operation includes several requests
+	tookExtraSteps      bool                   // the operator has stepped beyond the point of the crash
+	abandoned           *model.HeldRequest     // the request that must not be carried out, or nil
+	clientMustBeRefused bool                   // clientCall was still waiting when it was abandoned
+	exemptPartitions    []model.TopicPartition // see loseRole
+
+	falsifyDescription func(*model.HeldRequest) // nil unless a plantedBug sets it
+}
+
+// newTwin creates a cluster with a random past, and pauses its controller somewhere in op. bug may be nil.
+func newTwin(t *testing.T, seed uint64, op operation, bug plantedBug) *twin {
+	tw := &twin{t: t, operation: op, random: rand.New(rand.NewPCG(seed, 1))}
+	tw.twinCluster = newTwinCluster(tw.random)
+	tw.partition = pick(tw.random, tw.partitions...)
+	tw.originalReplicas = tw.assignment(tw.partition).Replicas
+	tw.deadMan = pick(tw.random, pauseLimit, 70*time.Second)
+	tw.startController(bug)
+
+	// Let brokers come and go while records are produced.
+	for range tw.random.IntN(9) {
+		tw.apply(produceRecords)
+		tw.toggleAnyBroker()
+		if tw.oneIn(2) {
+			tw.apply(replicateLogs)
+		}
+	}
+	tw.apply(produceRecords)
+	if op.prepare != nil {
+		op.prepare(tw)
+	}
+	tw.update(tw.forgetPast)
+
+	tw.execute(model.Pause{})
+	tw.tracef("pause, for %s of %s; protocol %s", op.name, tw.partition, tw.protocol)
+	op.begin(tw)
+	if !tw.oneIn(3) {
+		tw.stepRandomly()
+	}
+	return tw
+}
+
+// startController starts the debugger's session, with the oracles attached.
+func (tw *twin) startController(bug plantedBug) {
+	options := tw.sessionOptions()
+	options.Engine = tw.newEngine(1000)
+	options.Engine.TraceOrigins() // for breakpoints on methods
+	options.Env = tw.twinCluster
+	options.Mode = model.ControlMode
+	options.Breakpoints = &tw.breakpoints
+	options.Znodes = tw.snapshotZnodes
+
+	// Any limit but the default stands for the --dead-man flag.
+	options.DeadMan = tw.deadMan
+	tw.deathEndsPause = tw.deadMan == pauseLimit
+	if tw.deathEndsPause {
+		options.ResumeOnBrokerDeath = true
+		options.ReadingTime = readingTime
+	}
+
+	options.Dropping = func(drop *hold.Drop) {
+		tw.update(func() { tw.checkDrop(drop) })
+	}
+	options.Dropped = func(result *hold.Outcome) {
+		tw.update(func() { tw.checkDropOutcome(result) })
+	}
+	options.Recorded = append(options.Recorded, tw.onRecord)
+	if bug != nil {
+		bug(tw, &options)
+	}
+
+	tw.session = startSession(tw.t, tw.fakeCluster, options)
+	synctest.Wait()
+}
+
+// onRecord checks kstate's description of the current requests after each step.
+func (tw *twin) onRecord(record model.Record) {
+	if record.Step == nil {
+		return
+	}
+	// An election has no external effect, so Perform doesn't see it.
+	if _, isElection := record.Step.(*model.Elect); isElection {
+		tw.update(func() { tw.observe(record.Step) })
+	}
+
+	current, steppedDeletions := tw.controller.HeldRequests()
+	tw.update(func() {
+		tw.checkDescription(current)
+		tw.checkDescription(steppedDeletions)
+	})
+}
+
+// forgetPast makes the checks ignore what happened before the pause, such as records that were already lost.
+func (tw *twin) forgetPast() {
+	for id := range tw.brokers {
+		tw.brokers[id].lostSession = false
+		tw.brokers[id].lostRecords = false
+	}
+	tw.uncleanEnabled = false
+	clear(tw.uncleanChoices)
+	clear(tw.uncleanElections)
+
+	for _, tp := range tw.partitions {
+		if state := tw.state(tp); state != nil {
+			lost := tw.missingOn(state.ISR[0], tp)
+			isLost := func(record int) bool { return slices.Contains(lost, record) }
+			tw.acked[tp] = slices.DeleteFunc(tw.acked[tp], isLost)
+		}
+	}
+}
+
+// runPause makes a few random changes during the pause, ends it, and brings the cluster back.
+func (tw *twin) runPause(end ending) {
+	if tw.oneIn(2) {
+		var failures []clusterChange
+		tw.update(func() { failures = tw.doubleFailure() })
+		for _, change := range failures {
+			tw.applyDuringPause(change)
+		}
+	}
+	for range tw.random.IntN(5) {
+		if !isPaused(tw.frame()) {
+			break // a change has ended the pause
+		}
+		tw.applyDuringPause(randomChange(tw.randomArgs(), tw.operation.favoredActions))
+	}
+	if tw.deadMan > requestTimeout && tw.oneIn(3) {
+		tw.tracef("the clients send their requests again")
+		tw.wait(requestTimeout)
+	}
+	if tw.oneIn(2) {
+		tw.stepRandomly()
+		tw.tookExtraSteps = true
+	}
+
+	end.run(tw)
+	tw.wait(tw.deadMan + readingTime + 10*time.Second) // a drop by the operator pauses the controller again
+
+	// Make sure that some controller is running.
+	if tw.successor == nil {
+		if tw.frame().Controller.Self {
+			tw.execute(model.Continue{})
+		} else {
+			tw.crashController()
+		}
+	}
+	tw.recoverCluster()
+}
+
+func (tw *twin) applyDuringPause(change clusterChange) {
+	tw.changesDuringPause = append(tw.changesDuringPause, change)
+	tw.apply(change)
+	tw.wait(time.Second)
+}
+
+// runCrash replaces the controller at once, makes the given changes, and brings the cluster back.
+func (tw *twin) runCrash(changes []clusterChange) {
+	tw.crashController()
+	for _, change := range changes {
+		tw.apply(change)
+		tw.wait(time.Second)
+	}
+	tw.recoverCluster()
+}
+
+// crashController stops the debugger's session, and lets a plain controller take over.
+func (tw *twin) crashController() {
+	tw.session.stop()
+	tw.update(tw.electSuccessor)
+}
+
+// recoverCluster repairs and starts all brokers, and records the outcome for each partition.
+func (tw *twin) recoverCluster() {
+	forEachBroker := func(do func(id int32)) {
+		for id := range int32(twinBrokers) {
+			tw.update(func() { do(id) })
+			tw.wait(time.Second)
+		}
+	}
+	forEachBroker(tw.heal)
+	forEachBroker(tw.repairDisk)
+
+	// Disable unclean elections, so that the order in which the brokers start loses no records.
+	for _, topic := range []string{clusterDefault, "a", "b", "c"} {
+		tw.update(func() { tw.setUnclean(topic, "false") })
+	}
+	forEachBroker(tw.start)
+
+	// Restart the brokers that are up but can't work.
+	forEachBroker(func(id int32) {
+		if b := &tw.brokers[id]; b.diskFailed || b.stopping {
+			tw.kill(id)
+		}
+	})
+	forEachBroker(tw.start)
+
+	tw.outcomes = map[model.TopicPartition]outcome{}
+	tw.update(func() {
+		for _, tp := range tw.partitions {
+			tw.outcomes[tp] = tw.outcomeOf(tp)
+		}
+	})
+}
+
+// apply makes a change, and lets the controller react.
+func (tw *twin) apply(change clusterChange) {
+	tw.trace = append(tw.trace, change.text)
+	tw.update(func() { change.do(tw.twinCluster) })
+	synctest.Wait()
+}
+
+func (tw *twin) wait(d time.Duration) {
+	time.Sleep(d)
+	synctest.Wait()
+}
+
+func (tw *twin) frame() *model.Frame { return new(tw.session.currentFrame()) }
+
+func (tw *twin) tracef(format string, args ...any) {
+	tw.trace = append(tw.trace, fmt.Sprintf(format, args...))
+}
+
+func (tw *twin) oneIn(n int) bool { return tw.random.IntN(n) == 0 }
+
+// randomArgs favors the operation's partition and its brokers.
+func (tw *twin) randomArgs() changeArgs {
+	args := changeArgs{random: tw.random, replicas: randomReplicas(tw.random)}
+
+	anyPartition := pick(tw.random, tw.partitions...)
+	args.tp = pick(tw.random, tw.partition, anyPartition)
+
+	replica := pick(tw.random, tw.originalReplicas...)
+	anyBroker := tw.random.Int32N(twinBrokers)
+	args.broker = pick(tw.random, replica, anyBroker)
+	return args
+}
+
+func pick[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
+
+// randomReplicas returns one to three different brokers.
+func randomReplicas(random *rand.Rand) (ids []int32) {
+	shuffled := random.Perm(twinBrokers)
+	for _, id := range shuffled[:1+random.IntN(3)] {
+		ids = append(ids, int32(id))
+	}
+	return ids
+}
