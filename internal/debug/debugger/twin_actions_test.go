@@ -2,9 +2,7 @@ package debugger_test
 
 import (
 	"fmt"
-	"testing"
 
-	"kstate/internal/lab/script"
 	"kstate/model"
 )
 
@@ -108,13 +106,6 @@ var faults = map[model.EffectKind]func(changeArgs) clusterChange{
 	model.LostBefore: func(changeArgs) clusterChange { return failsWrite(model.CodeConnectionLoss) },
 }
 
-func allFaults() (kinds []model.EffectKind) {
-	for kind := model.AnswerCode; kind <= model.DoFirst; kind++ {
-		kinds = append(kinds, kind)
-	}
-	return kinds
-}
-
 func failsWrite(code model.Code) clusterChange {
 	return clusterChange{fmt.Sprint("the next write of a state gets ", code), func(c *twinCluster) {
 		c.world.Fault = func(call *model.Call) *model.Result {
@@ -137,22 +128,5 @@ func drawFrom[K comparable](s changeArgs, table []K, effects map[K]func(changeAr
 		if effect := effects[pick(s.random, table...)]; effect != nil {
 			return effect(s)
 		}
-	}
-}
-
-func TestTheTwinsKnowAllThatTheLabCanDo(t *testing.T) {
-	checkKnown(t, script.Actions(), actions, actionsLeftOut)
-	checkKnown(t, model.Behaviors, behaviors, behaviorsLeftOut)
-	checkKnown(t, allFaults(), faults, faultsLeftOut)
-}
-
-func checkKnown[K comparable](t *testing.T, table []K, effects map[K]func(changeArgs) clusterChange, leftOut map[K]string) {
-	for _, entry := range table {
-		if (effects[entry] == nil) == (leftOut[entry] == "") {
-			t.Errorf("%T %v needs either an effect on the twins, or a reason to leave it out", entry, entry)
-		}
-	}
-	if len(effects)+len(leftOut) != len(table) {
-		t.Errorf("the twins know %d entries, and the lab has %v", len(effects)+len(leftOut), table)
 	}
 }

@@ -240,14 +240,3 @@ func (b *twinBroker) stopReplicas(request *model.StopReplicaRequest) {
 		}
 	}
 }
-
-// eachLeader calls do for each replica that believes that it leads.
-func (c *twinCluster) eachLeader(do func(tp model.TopicPartition, leader int32, r *activeReplica)) {
-	for _, tp := range c.partitions {
-		for id := range int32(twinBrokers) {
-			if c.actsAsLeader(id, tp) {
-				do(tp, id, c.brokers[id].replicas[tp])
-			}
-		}
-	}
-}

@@ -6,127 +6,253 @@ import (
 	"kstate/model"
 )
 
-// operation is work for the controller, which is asked for during the pause.
+// This file has the operations of the twin test (see twin_test.go): the work in which the controller is
+// paused. Most of them are about one partition, twin.partition, or about its topic.
+
 type operation struct {
 	name           string
-	prepare        func(*twin) // before the pause; may be nil
-	begin          func(*twin)
-	favoredActions []string // the actions that change what it is decided on, which are drawn more often
+	prepare        func(*twin) // runs before the pause; may be nil
+	begin          func(*twin) // gives the paused controller its work
+	favoredActions []string    // the changes most likely to affect that work; keys of actionGenerators
 }
 
 var (
-	onBrokers = []string{"kill", "start", "restart"}
-	onISRs    = []string{"make", "make", "make", "restart"}
-	byClients = []string{"delete", "reassign", "cancel", "elect", "write"}
-	onSetting = []string{"unset", "start", "restart"}
+	brokerActions = []string{"kill", "start", "restart"}
+	isrActions    = []string{"make", "make", "make", "restart"} // "make" lets followers lag or catch up
+	clientActions = []string{"delete", "reassign", "cancel", "elect", "write"}
 )
 
+// Each seed selects an operation by its index.
 var operations = []operation{
-	{"a move", nil, (*twin).move, onBrokers},
-	{"a move of an offline partition", (*twin).takeOffline, (*twin).move, []string{"set", "start"}},
-	{"the end of a move", (*twin).move, (*twin).catchUp, onBrokers},
-	{"a preferred election", (*twin).catchUp, func(w *twin) { w.makeRequest(&model.ElectLeaders{Type: model.PreferredElection}) }, onBrokers},
-	{"an unclean election", (*twin).takeOffline, func(w *twin) { w.makeRequest(&model.ElectLeaders{Type: model.UncleanElection}) }, onBrokers},
-	{"a deletion", (*twin).catchUp, func(w *twin) { w.makeRequest(deleteTopicRequest(w.partition.Topic)) }, onISRs},
-	{"a deletion by znode", nil, func(w *twin) { w.apply(znodeCreation(model.DeleteTopicPath(w.partition.Topic), nil)) }, onISRs},
-	{"a stepped deletion", (*twin).catchUp, func(w *twin) { w.requestSteppedDeletion(w.partition.Topic) }, onISRs},
-	{"a stepped deletion in an outage", nil, func(w *twin) { w.requestSteppedDeletion(w.partition.Topic) }, onBrokers},
-	{"a stepped deletion among clients", (*twin).catchUp, (*twin).stepAmongClients, byClients},
-	{"a deletion of a topic that comes back", (*twin).startAllBrokers, (*twin).deleteAndCreate, byClients},
-	{"a deletion after a cancelled one", (*twin).cancelBlockedDeletion, (*twin).stepUntilLogsErased, onISRs},
-	{"a deletion whose marker was removed", (*twin).unmarkBlockedDeletion, func(w *twin) { w.requestSteppedDeletion(w.partition.Topic) }, onBrokers},
-	{"an inherited deletion", (*twin).inheritDeletion, (*twin).deleteAnotherTopic, onBrokers},
-	{"an inherited, blocked deletion", (*twin).inheritBlockedDeletion, (*twin).deleteAnotherTopic, byClients},
-	{"a move of a new topic", nil, (*twin).createAndMove, byClients},
-	{"a request by znode", nil, func(w *twin) { w.apply(actions["write"](w.randomArgs())) }, onBrokers},
-	{"a shutdown", nil, func(w *twin) { w.apply(actions["shut"](w.randomArgs())) }, onBrokers},
-	{"a failover", nil, (*twin).toggleAnyBroker, onBrokers},
-	{"an unclean failover", (*twin).allowUnclean, (*twin).killLeader, onSetting},
+	{
+		name:           "a move",
+		begin:          (*twin).requestReassignment,
+		favoredActions: brokerActions,
+	},
+	{
+		name:           "a move of an offline partition",
+		prepare:        (*twin).takePartitionOffline,
+		begin:          (*twin).requestReassignment,
+		favoredActions: []string{"set", "start"},
+	},
+	{
+		name:           "the end of a move",
+		prepare:        (*twin).requestReassignment,
+		begin:          (*twin).catchUp,
+		favoredActions: brokerActions,
+	},
+	{
+		name:           "a preferred election",
+		prepare:        (*twin).catchUp,
+		begin:          func(tw *twin) { tw.sendRequest(&model.ElectLeaders{Type: model.PreferredElection}) },
+		favoredActions: brokerActions,
+	},
+	{
+		name:           "an unclean election",
+		prepare:        (*twin).takePartitionOffline,
+		begin:          func(tw *twin) { tw.sendRequest(&model.ElectLeaders{Type: model.UncleanElection}) },
+		favoredActions: brokerActions,
+	},
+	{
+		name:           "a deletion",
+		prepare:        (*twin).catchUp,
+		begin:          func(tw *twin) { tw.sendRequest(deleteTopicRequest(tw.partition.Topic)) },
+		favoredActions: isrActions,
+	},
+	{
+		name:           "a deletion by znode",
+		begin:          (*twin).deleteByZnode,
+		favoredActions: isrActions,
+	},
+	{
+		name:           "a stepped deletion",
+		prepare:        (*twin).catchUp,
+		begin:          (*twin).deleteAsOperator,
+		favoredActions: isrActions,
+	},
+	{
+		name:           "a stepped deletion in an outage",
+		begin:          (*twin).deleteAsOperator,
+		favoredActions: brokerActions,
+	},
+	{
+		name:           "a stepped deletion among clients",
+		prepare:        (*twin).catchUp,
+		begin:          (*twin).deleteBetweenClientRequests,
+		favoredActions: clientActions,
+	},
+	{
+		name:           "a deletion of a topic that comes back",
+		prepare:        (*twin).startAllBrokers,
+		begin:          (*twin).deleteAndRecreate,
+		favoredActions: clientActions,
+	},
+	{
+		name:           "a deletion after a cancelled one",
+		prepare:        (*twin).cancelBlockedDeletion,
+		begin:          (*twin).stepUntilLogsErased,
+		favoredActions: isrActions,
+	},
+	{
+		name:           "a deletion whose marker was removed",
+		prepare:        (*twin).unmarkBlockedDeletion,
+		begin:          (*twin).deleteAsOperator,
+		favoredActions: brokerActions,
+	},
+	{
+		name:           "an inherited deletion",
+		prepare:        (*twin).inheritDeletion,
+		begin:          (*twin).deleteAnotherTopic,
+		favoredActions: brokerActions,
+	},
+	{
+		name:           "an inherited, blocked deletion",
+		prepare:        (*twin).inheritBlockedDeletion,
+		begin:          (*twin).deleteAnotherTopic,
+		favoredActions: clientActions,
+	},
+	{
+		name:           "a move of a new topic",
+		begin:          (*twin).createAndReassign,
+		favoredActions: clientActions,
+	},
+	{
+		name:           "a request by znode",
+		begin:          func(tw *twin) { tw.apply(genRequestByZnode(tw.randomArgs())) },
+		favoredActions: brokerActions,
+	},
+	{
+		name:           "a shutdown",
+		begin:          func(tw *twin) { tw.apply(genShutdown(tw.randomArgs())) },
+		favoredActions: brokerActions,
+	},
+	{
+		name:           "a failover",
+		begin:          (*twin).toggleAnyBroker,
+		favoredActions: brokerActions,
+	},
+	{
+		name:           "an unclean failover",
+		prepare:        func(tw *twin) { tw.isolateLeader("true") },
+		begin:          (*twin).killLeader,
+		favoredActions: []string{"unset", "start", "restart"},
+	},
 }
 
-func (w *twin) catchUp() { w.apply(replicateLogs) }
+// Requests.
 
-func (w *twin) startAllBrokers() {
+// sendRequest has an admin client send the operation's request.
+func (tw *twin) sendRequest(request model.Request) {
+	text := fmt.Sprintf("a client asks for %+v", request)
+	tw.apply(clusterChange{text, func(c *twinCluster) { tw.clientCall = c.sendAdminRequest(request) }})
+}
+
+func (tw *twin) requestReassignment() {
+	target := model.ReassignmentTarget{TopicPartition: tw.partition, Target: randomReplicas(tw.random)}
+	tw.sendRequest(reassignmentRequest(target))
+}
+
+// createAndReassign reassigns a new partition, which may not have had a leader yet.
+func (tw *twin) createAndReassign() {
+	tw.partition = model.TP("d", 0)
+	tw.apply(topicCreation("d", tw.originalReplicas))
+	tw.stepRandomly()
+	tw.requestReassignment()
+}
+
+func (tw *twin) deleteByZnode() {
+	tw.apply(znodeCreation(model.DeleteTopicPath(tw.partition.Topic), nil))
+}
+
+func (tw *twin) deleteAsOperator() { tw.requestSteppedDeletion(tw.partition.Topic) }
+
+func (tw *twin) deleteBetweenClientRequests() {
+	tw.hasOtherRequests = true
+	tw.apply(generate(tw.randomArgs(), clientActions, actionGenerators))
+	tw.deleteAsOperator()
+	tw.apply(generate(tw.randomArgs(), clientActions, actionGenerators))
+}
+
+func (tw *twin) deleteAndRecreate() {
+	tw.deleteAsOperator()
+	for tw.tryStep(model.EffectGrain) {
+		// Step to the end of the deletion.
+	}
+	tw.apply(topicCreation(tw.partition.Topic, tw.originalReplicas))
+}
+
+// Changes to the brokers.
+
+func (tw *twin) catchUp() { tw.apply(replicateLogs) }
+
+func (tw *twin) startAllBrokers() {
 	for id := range int32(twinBrokers) {
-		w.apply(actions["start"](changeArgs{broker: id}))
+		tw.apply(genStart(changeArgs{broker: id}))
 	}
 }
 
-func (w *twin) stepAmongClients() {
-	w.hasOtherRequests = true
-	w.apply(drawFrom(w.randomArgs(), byClients, actions))
-	w.requestSteppedDeletion(w.partition.Topic)
-	w.apply(drawFrom(w.randomArgs(), byClients, actions))
-}
-
-func (w *twin) deleteAndCreate() {
-	w.requestSteppedDeletion(w.partition.Topic)
-	for w.tryStep(model.EffectGrain) {
+// toggleAnyBroker kills a random broker, or starts it if it is down.
+func (tw *twin) toggleAnyBroker() {
+	args := tw.randomArgs()
+	if tw.isUp(args.broker) {
+		tw.apply(genKill(args))
+	} else {
+		tw.apply(genStart(args))
 	}
-	w.apply(topicCreation(w.partition.Topic, w.originalReplicas))
 }
 
-func (w *twin) createAndMove() {
-	w.partition = model.TP("d", 0)
-	w.apply(topicCreation("d", w.originalReplicas))
-	w.stepRandomly()
-	w.move()
+func (tw *twin) killLeader() {
+	tw.apply(clusterChange{"the leader is killed", func(c *twinCluster) {
+		if state := c.state(tw.partition); state != nil && state.Leader != model.NoLeader {
+			c.kill(state.Leader)
+		}
+	}})
 }
 
-// doubleFailure are those of a follower that leads nothing and returns, and then of its leader. It is nil unless some ISR
-// consists of two such brokers.
+// isolateLeader sets the topic's unclean.leader.election.enable. It then leaves the leader alone in the ISR,
+// with a record that the followers lack.
+func (tw *twin) isolateLeader(uncleanConfig string) {
+	tw.apply(clusterChange{"unclean election is set to " + uncleanConfig, func(c *twinCluster) {
+		c.setUnclean(tw.partition.Topic, uncleanConfig)
+	}})
+	tw.apply(clusterChange{"all followers leave the ISRs", func(c *twinCluster) {
+		c.setAllLagging(true)
+		c.replicate()
+	}})
+	tw.apply(produceRecords)
+	tw.update(func() { tw.setAllLagging(false) })
+}
+
+func (c *twinCluster) setAllLagging(lagging bool) {
+	for id := range c.brokers {
+		c.brokers[id].lagging = lagging
+	}
+}
+
+func (tw *twin) takePartitionOffline() {
+	tw.isolateLeader("false")
+	tw.killLeader()
+}
+
+// doubleFailure returns two changes that are dangerous if the controller misses the first. A follower that
+// leads no partition loses its session, and then its leader, the only other ISR member, loses power.
+// It returns nil if no ISR consists of two such brokers.
 func (c *twinCluster) doubleFailure() []clusterChange {
-	leaders := map[int32]bool{}
-	c.eachLeader(func(_ model.TopicPartition, id int32, _ *activeReplica) { leaders[id] = true })
+	isLeader := map[int32]bool{}
+	c.forEachLeader(func(_ model.TopicPartition, replica *activeReplica) { isLeader[replica.Leader] = true })
+
 	for _, tp := range c.partitions {
-		s := c.state(tp)
-		if s == nil || s.Leader == model.NoLeader || len(s.ISR) != 2 {
+		state := c.state(tp)
+		if state == nil || state.Leader == model.NoLeader || len(state.ISR) != 2 {
 			continue
 		}
-		leader := changeArgs{broker: s.Leader}
-		follower := changeArgs{broker: model.Without(s.ISR, []int32{s.Leader})[0]}
-		if !leaders[follower.broker] {
-			return []clusterChange{actions["expire"](follower), leader.ofBroker("broker %d loses power", (*twinCluster).cutPower)}
+		follower := model.Without(state.ISR, []int32{state.Leader})[0]
+		if !isLeader[follower] {
+			return []clusterChange{
+				genSessionExpiry(changeArgs{broker: follower}),
+				genPowerLoss(changeArgs{broker: state.Leader}),
+			}
 		}
 	}
 	return nil
-}
-
-func (w *twin) move() {
-	w.makeRequest(reassignmentRequest(model.ReassignmentTarget{TopicPartition: w.partition, Target: randomReplicas(w.random)}))
-}
-
-// isolateLeader leaves the leader of the subject alone in its ISR, with a record that the others lack.
-func (w *twin) isolateLeader(unclean string) {
-	w.apply(clusterChange{"unclean election is set to " + unclean, func(c *twinCluster) { c.setUnclean(w.partition.Topic, unclean) }})
-	setLag := func(lags bool) {
-		for id := range w.brokers {
-			w.brokers[id].lagging = lags
-		}
-	}
-	w.apply(clusterChange{"all followers leave the ISRs", func(c *twinCluster) {
-		setLag(true)
-		c.replicate()
-	}})
-	w.apply(produceRecords)
-	w.update(func() { setLag(false) })
-}
-
-func (w *twin) allowUnclean() { w.isolateLeader("true") }
-
-func (w *twin) takeOffline() {
-	w.isolateLeader("false")
-	w.killLeader()
-}
-
-func (w *twin) killLeader() {
-	w.apply(clusterChange{"the leader is killed", func(c *twinCluster) {
-		if s := c.state(w.partition); s != nil && s.Leader != model.NoLeader {
-			c.kill(s.Leader)
-		}
-	}})
-}
-
-func (w *twin) makeRequest(r model.Request) {
-	w.apply(clusterChange{fmt.Sprintf("a client asks for %+v", r), func(c *twinCluster) { w.clientCall = c.sendAdminRequest(r) }})
 }

@@ -88,15 +88,6 @@ func (w *twin) open(p plantedBug) {
 	synctest.Wait()
 }
 
-func (w *twin) toggleAnyBroker() {
-	s := w.randomArgs()
-	if w.isUp(s.broker) {
-		w.apply(actions["kill"](s))
-	} else {
-		w.apply(actions["start"](s))
-	}
-}
-
 // stepRandomly presses a step key a few times. Half of the time it ends before a write, where most is at stake.
 func (w *twin) stepRandomly() {
 	if w.random.IntN(2) == 0 {
