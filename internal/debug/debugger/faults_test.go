@@ -209,11 +209,3 @@ func TestNoFaultsOptionRejectsValidFault(t *testing.T) {
 
 	checkErrorContains(t, err, options.NoFaults)
 }
-
-func carry(t *testing.T, f *testSession, c model.Command) error {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
-	defer cancel()
-	_, err := f.Execute(ctx, c)
-	return err
-}

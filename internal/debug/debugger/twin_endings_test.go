@@ -9,6 +9,8 @@ import (
 	"kstate/model"
 )
 
+var controllerSessionExpiry = clusterChange{"the session expires", func(c *twinCluster) { c.world.Expire() }}
+
 // ending is a way out of a pause.
 type ending struct {
 	name string

@@ -2,28 +2,30 @@ package debugger_test
 
 import (
 	"kstate/internal/cluster/state"
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-// This file has the operations of the twin test whose deletion began before the pause, often in an earlier term.
+// This file has the operations of the twin test (see twin_test.go) in which a topic's deletion began before
+// the pause, often in an earlier controller epoch. The topic is that of twin.partition.
 
-// blockDeletion deletes the subject's topic while one of its brokers is down. The other brokers delete their logs.
-func (w *twin) blockDeletion() {
-	w.startAllBrokers()
-	w.catchUp()
-	w.apply(actions["kill"](changeArgs{random: w.random, broker: pick(w.random, w.originalReplicas...)}))
-	w.apply(znodeCreation(model.DeleteTopicPath(w.partition.Topic), nil))
+// startBlockedDeletion deletes the topic while one of its brokers is down. The other brokers erase their logs.
+func (tw *twin) startBlockedDeletion() {
+	tw.startAllBrokers()
+	tw.catchUp()
+	replica := pick(tw.random, tw.originalReplicas...)
+	tw.apply(genKill(changeArgs{random: tw.random, broker: replica}))
+	tw.deleteByZnode()
 }
 
-// cancelBlockedDeletion does what "kstate topics delete --cancel" does. kstate then wins the election again.
-func (w *twin) cancelBlockedDeletion() {
-	w.blockDeletion()
-	w.apply(clusterChange{"the deletion is cancelled", func(c *twinCluster) { c.cancelDeletion(w.partition.Topic) }})
-	w.startAllBrokers()
-	w.catchUp()
+// cancelBlockedDeletion starts a blocked deletion and cancels it. kstate then wins the next election.
+func (tw *twin) cancelBlockedDeletion() {
+	tw.startBlockedDeletion()
+	tw.apply(clusterChange{"the deletion is cancelled", func(c *twinCluster) { c.cancelDeletion(tw.partition.Topic) }})
+	tw.startAllBrokers()
+	tw.catchUp()
 }
 
+// cancelDeletion does what "kstate topics delete --cancel" does.
 func (c *twinCluster) cancelDeletion(topic string) {
 	var live []int32
 	for id := range int32(twinBrokers) {
@@ -31,78 +33,90 @@ func (c *twinCluster) cancelDeletion(topic string) {
 			live = append(live, id)
 		}
 	}
-	for _, p := range c.topic(topic).Partitions {
-		tp := model.TP(topic, p.Partition)
-		l := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: *c.state(tp), ControllerEpoch: 1}
-		l.ISR, _ = state.KeptISR(&l.LeaderAndIsr, p.Replicas, live)
-		if len(l.ISR) > 0 {
-			c.setZnode(model.TopicPartitionStatePath(tp), model.EncodePartitionState(l))
+
+	// Repair the ISRs, which the deletion has shrunk.
+	for _, partition := range c.topic(topic).Partitions {
+		tp := model.TP(topic, partition.Partition)
+		repaired := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: *c.state(tp), ControllerEpoch: 1}
+		repaired.ISR, _ = state.KeptISR(&repaired.LeaderAndIsr, partition.Replicas, live)
+		if len(repaired.ISR) > 0 {
+			c.setZnode(model.TopicPartitionStatePath(tp), model.EncodePartitionState(repaired))
 		}
 	}
-	c.store.Apply(0, server.Delete(model.DeleteTopicPath(topic), server.AnyVersion))
-	c.store.Apply(0, server.Delete(model.ControllerPath, server.AnyVersion))
+
+	// Remove the request, and force an election so that the controller forgets it.
+	c.deleteZnode(model.DeleteTopicPath(topic))
+	c.deleteZnode(model.ControllerPath)
 	delete(c.erasedTopicCzxids, topic)
 }
 
-// unmarkBlockedDeletion removes only the request's znode, so the controller keeps the topic queued.
-func (w *twin) unmarkBlockedDeletion() {
-	w.blockDeletion()
-	w.apply(znodeDeletion(model.DeleteTopicPath(w.partition.Topic)))
+// unmarkBlockedDeletion starts a blocked deletion and removes only its znode, so the topic stays queued.
+func (tw *twin) unmarkBlockedDeletion() {
+	tw.startBlockedDeletion()
+	tw.apply(znodeDeletion(model.DeleteTopicPath(tw.partition.Topic)))
 }
 
-// stepUntilLogsErased stops when the first broker has been told to delete a log.
-func (w *twin) stepUntilLogsErased() {
-	w.requestSteppedDeletion(w.partition.Topic)
-	var isErased bool
-	for !isErased && w.tryStep(model.IOGrain) {
-		w.update(func() { isErased = w.erasures[w.partition.Topic].logs })
+// stepUntilLogsErased steps through the topic's deletion until the first broker is told to erase a log.
+func (tw *twin) stepUntilLogsErased() {
+	tw.deleteAsOperator()
+	erased := false
+	for !erased && tw.tryStep(model.IOGrain) {
+		tw.update(func() { erased = tw.erasures[tw.partition.Topic].logs })
 	}
 }
 
-// inheritDeletion ends a term at any phase of a deletion.
-func (w *twin) inheritDeletion() {
-	w.startAllBrokers()
-	w.catchUp()
-	w.execute(model.Pause{})
-	w.apply(znodeCreation(model.DeleteTopicPath(w.partition.Topic), nil))
-	for range w.random.IntN(7) {
-		w.tryStep(model.EffectGrain)
+// inheritDeletion ends an epoch at a random phase of the topic's deletion, and pauses the next one.
+func (tw *twin) inheritDeletion() {
+	tw.startAllBrokers()
+	tw.catchUp()
+	tw.execute(model.Pause{})
+	tw.deleteByZnode()
+	for range tw.random.IntN(7) {
+		tw.tryStep(model.EffectGrain)
 	}
-	w.pauseInFailover()
+	tw.pauseInFailover()
 }
 
-func (w *twin) inheritBlockedDeletion() {
-	w.blockDeletion()
-	w.pauseInFailover()
+func (tw *twin) inheritBlockedDeletion() {
+	tw.startBlockedDeletion()
+	tw.pauseInFailover()
 }
 
-// pauseInFailover lets kstate's session expire, and stops its next term at a breakpoint.
-func (w *twin) pauseInFailover() {
-	method := pick(w.random, "TopicDeletionManager.init", "TopicDeletionManager.init", "ZkReplicaStateMachine.handleStateChanges", "initializeControllerContext")
-	stop := model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "method=" + method}}
-	if err := w.breakpoints.Set(stop); err != nil {
-		w.t.Fatal(err)
+// pauseInFailover expires kstate's ZooKeeper session, and stops the following failover at a breakpoint.
+func (tw *twin) pauseInFailover() {
+	method := pick(tw.random,
+		"TopicDeletionManager.init", "TopicDeletionManager.init", // twice as likely
+		"ZkReplicaStateMachine.handleStateChanges",
+		"initializeControllerContext",
+	)
+	breakpoint := model.Breakpoint{When: "method=" + method}
+	if err := tw.breakpoints.Set(model.SetBreakpoint{Breakpoint: breakpoint}); err != nil {
+		tw.t.Fatal(err)
 	}
-	w.apply(clusterChange{"the session expires, and kstate's next term stops in " + method, func(c *twinCluster) { c.world.Expire() }})
-	if !isPausedAtStep(w.frame()) {
-		w.t.Fatalf("the failover has not stopped in %s", method)
+
+	tw.apply(controllerSessionExpiry)
+	if frame := tw.frame(); !isPausedAtStep(frame) {
+		tw.t.Fatalf("got %s at %v, want a stop in %s", frame.Run, frame.At, method)
 	}
-	w.update(func() { w.deathEndsPause = false }) // as with --dead-man, a breakpoint accepts the risk of a second failure
-	stop.Remove = true
-	if err := w.breakpoints.Set(stop); err != nil {
-		w.t.Fatal(err)
+	tw.tracef("the failover stops in %s", method)
+
+	// Like --dead-man, a breakpoint means that the operator accepts the risk of a second failure.
+	tw.update(func() { tw.deathEndsPause = false })
+	if err := tw.breakpoints.Set(model.SetBreakpoint{Breakpoint: breakpoint, Remove: true}); err != nil {
+		tw.t.Fatal(err)
 	}
 }
 
-// deleteAnotherTopic comes from a client or from the operator.
-func (w *twin) deleteAnotherTopic() {
+// deleteAnotherTopic has a client, or sometimes the operator, delete a second topic.
+func (tw *twin) deleteAnotherTopic() {
 	topic := "a"
-	if w.partition.Topic == topic {
+	if tw.partition.Topic == "a" {
 		topic = "b"
 	}
-	if w.random.IntN(3) == 0 {
-		w.requestSteppedDeletion(topic)
+
+	if tw.oneIn(3) {
+		tw.requestSteppedDeletion(topic)
 	} else {
-		w.apply(znodeCreation(model.DeleteTopicPath(topic), nil))
+		tw.apply(znodeCreation(model.DeleteTopicPath(topic), nil))
 	}
 }

@@ -1,68 +1,126 @@
 package debugger_test
 
 import (
+	"testing/synctest"
 	"time"
 
 	"kstate/model"
 )
 
-// This file has the operator of the twin test: the deletions that they step, the time that they take to read, and
-// whether what they are told is true.
+// This file simulates the operator of the twin test (see twin_test.go), who steps through a paused
+// controller, takes time to read the screen, and requests topic deletions.
 
-// consents is what the operator has asked for and allowed. It is a part of logCluster.
-type consents struct {
-	awaitingConsent   map[string]int64 // the czxid of each marker of a stepped deletion
-	operatorDeletions []string         // all topics whose deletion the operator has asked for
-	steppingErasure   bool             // a key under NO WAY BACK is being carried out
-	operatorAbandoned bool             // the operator has abandoned a held request, whoever had made it
-	erasedTopicCzxids map[string]int64 // the czxid of each topic of which a broker was told to delete a log
+// execute gives a command as the operator.
+func (tw *twin) execute(c model.Command) {
+	screen := tw.frame()
+	tw.update(func() { tw.trackConsent(c, screen) })
 
-	erasures        map[string]erasure // of each topic's pending deletion, by any controller
-	markersListedIn int32              // the version of /controller_epoch when a controller last listed the markers
+	_ = tw.session.tryExecute(c) // a rejected command leaves the pause as it is, which must be safe too
+	synctest.Wait()
+
+	tw.update(func() { tw.steppingErasure = false })
 }
 
-// requestSteppedDeletion does what the dashboard does after s.
-func (w *twin) requestSteppedDeletion(topic string) {
-	var isPossible bool
-	w.update(func() { isPossible = w.topicExists(topic) && !w.isMarkedForDeletion(topic) })
-	if !isPossible || !paused(w.frame()) {
-		return
-	}
-	marker := model.DeleteTopicPath(topic)
-	if err := w.session.AnnounceWrite(w.t.Context(), []string{marker}, time.Now()); err != nil {
-		w.t.Fatal(err)
-	}
-	w.apply(clusterChange{"the operator steps the deletion of " + topic, func(c *twinCluster) {
-		c.createZnode(marker, nil)
-		if !c.erasures[topic].logs {
-			c.awaitingConsent[topic] = c.czxid(marker)
-		}
-		c.operatorDeletions = append(c.operatorDeletions, topic)
-	}})
-}
-
-// read takes a person's time, with or without a key that only looks.
-func (w *twin) read() {
-	d := pick(w.random, 0, 0, 0, 10*time.Second, 30*time.Second, time.Minute)
-	w.trace = append(w.trace, "the operator reads for "+d.String())
-	w.wait(d)
-	if w.random.IntN(2) == 0 {
-		w.execute(model.KeepPaused{})
-	}
-}
-
-// noteConsent looks at a command, and at the screen on which it is given.
-func (w *twin) noteConsent(c model.Command, f *model.Frame) {
-	move, moves := f.At.(*model.MoveReplica)
-	isAtNoWayBack := (moves && move.To == model.ReplicaDeletionStarted) || f.View.ReplicaCounts[model.ReplicaDeletionStarted] > 0
+// trackConsent tells the oracles what the operator allows by giving c while looking at screen.
+func (tw *twin) trackConsent(c model.Command, screen *model.Frame) {
 	switch c := c.(type) {
 	case model.Continue:
-		if paused(f) && (f.Pace == 0 || isAtNoWayBack) {
-			clear(w.awaitingConsent)
+		// At full speed, resuming allows the stepped deletions to finish. In slow motion, it does so only
+		// if their erasure is on the screen.
+		if isPaused(screen) && (screen.Pace == 0 || showsLogErasure(screen)) {
+			clear(tw.awaitingConsent)
 		}
 	case model.StepBy:
-		w.steppingErasure = isAtNoWayBack
+		tw.steppingErasure = showsLogErasure(screen)
 	case model.DropStep:
-		w.operatorAbandoned = w.operatorAbandoned || c.Abandon
+		if c.Abandon {
+			tw.operatorAbandoned = true
+		}
 	}
+}
+
+// showsLogErasure reports whether the controller is about to have logs erased, or has begun to.
+func showsLogErasure(f *model.Frame) bool {
+	if move, ok := f.At.(*model.MoveReplica); ok && move.To == model.ReplicaDeletionStarted {
+		return true
+	}
+	return f.View.ReplicaCounts[model.ReplicaDeletionStarted] > 0
+}
+
+// tryStep takes a step if the controller is paused at one that isn't outdated, and reports whether it was.
+func (tw *twin) tryStep(grain model.Grain) bool {
+	screen := tw.frame()
+	if !isPausedAtStep(screen) || screen.Outdated != nil {
+		return false
+	}
+	tw.execute(model.StepBy{Grain: grain, Position: screen.Position})
+	return true
+}
+
+// stepRandomly takes a few steps, and then reads the screen. Half of the time it stops just before a
+// ZooKeeper write, where most is at stake.
+func (tw *twin) stepRandomly() {
+	if tw.oneIn(2) {
+		grain := pick(tw.random, model.EventGrain, model.EffectGrain, model.IOGrain, model.TransitionGrain)
+		for range tw.smallCount(24) {
+			tw.tryStep(grain)
+		}
+	} else {
+		tw.stepToWrite()
+		for range tw.smallCount(4) {
+			tw.tryStep(model.IOGrain)
+			tw.stepToWrite()
+		}
+	}
+	tw.tracef("paused at %v", tw.frame().At)
+	tw.readScreen()
+}
+
+// smallCount returns a random number below limit, and favors small ones.
+func (tw *twin) smallCount(limit int) int {
+	return tw.random.IntN(1 + tw.random.IntN(limit))
+}
+
+// stepToWrite steps until the next step is a ZooKeeper write, or no step can be taken.
+func (tw *twin) stepToWrite() {
+	for {
+		if call, ok := tw.frame().At.(*model.Call); ok && call.Writes() {
+			return
+		}
+		if !tw.tryStep(model.IOGrain) {
+			return
+		}
+	}
+}
+
+// readScreen lets up to a minute pass, and sometimes presses a key that doesn't step.
+func (tw *twin) readScreen() {
+	duration := pick(tw.random, 0, 0, 0, 10*time.Second, 30*time.Second, time.Minute)
+	tw.tracef("the operator reads for %s", duration)
+	tw.wait(duration)
+	if tw.oneIn(2) {
+		tw.execute(model.KeepPaused{})
+	}
+}
+
+// requestSteppedDeletion deletes a topic as the dashboard does when the operator chooses to step through the
+// deletion. It does nothing unless the controller is paused and the topic can be deleted.
+func (tw *twin) requestSteppedDeletion(topic string) {
+	var canDelete bool
+	tw.update(func() { canDelete = tw.topicExists(topic) && !tw.isMarkedForDeletion(topic) })
+	if !canDelete || !isPaused(tw.frame()) {
+		return
+	}
+
+	marker := model.DeleteTopicPath(topic)
+	if err := tw.session.AnnounceWrite(tw.t.Context(), []string{marker}, time.Now()); err != nil {
+		tw.t.Fatalf("AnnounceWrite(%s): %v", marker, err)
+	}
+	tw.apply(clusterChange{"the operator steps the deletion of " + topic, func(c *twinCluster) {
+		c.createZnode(marker, nil)
+		c.operatorDeletions = append(c.operatorDeletions, topic)
+		if !c.erasures[topic].logs { // otherwise there is nothing left to consent to
+			c.awaitingConsent[topic] = c.czxid(marker)
+		}
+	}})
 }

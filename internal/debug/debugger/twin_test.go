@@ -40,14 +40,6 @@ func compareTwins(t *testing.T, seed uint64, op operation, by ending, p plantedB
 	return strings.Join(paused.trace, "\n"), strings.Join(paused.faults(crashed), "\n")
 }
 
-func (w *twin) execute(c model.Command) {
-	seen := w.frame()
-	w.update(func() { w.noteConsent(c, seen) })
-	_ = carry(w.t, w.session, c) // a refusal leaves the pause as it is, and the comparison judges that
-	synctest.Wait()
-	w.update(func() { w.steppingErasure = false })
-}
-
 func (w *twin) open(p plantedBug) {
 	options := w.sessionOptions()
 	options.Engine = w.newEngine(1000)
@@ -86,43 +78,6 @@ func (w *twin) open(p plantedBug) {
 	}
 	w.session = startSession(w.t, w.fakeCluster, options)
 	synctest.Wait()
-}
-
-// stepRandomly presses a step key a few times. Half of the time it ends before a write, where most is at stake.
-func (w *twin) stepRandomly() {
-	if w.random.IntN(2) == 0 {
-		grain := pick(w.random, model.EventGrain, model.EffectGrain, model.IOGrain, model.TransitionGrain)
-		for range w.random.IntN(1 + w.random.IntN(24)) {
-			w.tryStep(grain)
-		}
-	} else {
-		w.stepToWrite()
-		for range w.random.IntN(1 + w.random.IntN(4)) {
-			w.tryStep(model.IOGrain)
-			w.stepToWrite()
-		}
-	}
-	w.trace = append(w.trace, fmt.Sprint("paused at ", w.frame().At))
-	w.read()
-}
-
-func (w *twin) stepToWrite() {
-	for {
-		call, isCall := w.frame().At.(*model.Call)
-		if (isCall && call.Writes()) || !w.tryStep(model.IOGrain) {
-			return
-		}
-	}
-}
-
-// tryStep takes a step, and reports whether the controller was paused at one that is current.
-func (w *twin) tryStep(grain model.Grain) bool {
-	f := w.frame()
-	if !isPausedAtStep(f) || f.Outdated != nil {
-		return false
-	}
-	w.execute(model.StepBy{Grain: grain, Position: f.Position})
-	return true
 }
 
 // recover brings all brokers back in good order, and notes what has become of each partition.
