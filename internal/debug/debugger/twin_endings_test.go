@@ -9,141 +9,172 @@ import (
 	"kstate/model"
 )
 
-var controllerSessionExpiry = clusterChange{"the session expires", func(c *twinCluster) { c.world.Expire() }}
+// This file has the ways in which the pause of the twin test can end (see twin_test.go). Each seed is run
+// with all of them.
 
-// ending is a way out of a pause.
 type ending struct {
 	name string
 	run  func(*twin)
 }
 
 var endings = []ending{
-	{"the step key", func(w *twin) {
-		w.tookExtraSteps = true
-		for f := w.frame(); isPausedAtStep(f); f = w.frame() {
-			w.execute(keyFor(f, model.StepBy{Grain: model.EffectGrain, Position: f.Position}))
-			w.wait(time.Second)
-		}
-	}},
-	{"space", func(w *twin) {
-		w.tookExtraSteps = true
-		w.execute(keyFor(w.frame(), model.Continue{}))
-	}},
+	{"stepping", (*twin).stepUntilIdle},
+	{"resuming", (*twin).resume},
 	{"abandoning", (*twin).abandon},
-	{"abandoning, and a second request", func(w *twin) {
-		w.execute(model.DropStep{Abandon: w.random.IntN(2) == 0})
-		w.wait(time.Second)
-		w.requestSteppedDeletion(w.randomArgs().tp.Topic)
-		w.stepRandomly()
-		w.tookExtraSteps = true
-	}},
-	{"abandoning, while the session expires", func(w *twin) {
-		w.loseRole(clusterChange{"the session expires at the next takeover", (*twinCluster).expireAtTakeover})
-		w.execute(model.DropStep{Abandon: true})
-	}},
-	{"slow motion", func(w *twin) {
-		w.tookExtraSteps = true
-		w.execute(model.SetPace{Pace: 20})
-		w.execute(keyFor(w.frame(), model.Continue{}))
-	}},
-	{"the timer", (*twin).walkAway},
+	{"abandoning, and a second request", (*twin).dropStepAndDeleteTopic},
+	{"abandoning, while the session expires", (*twin).abandonWhileSessionExpires},
+	{"slow motion", (*twin).resumeInSlowMotion},
+	{"the timer", (*twin).leaveToTimer},
 	{"quitting", (*twin).quit},
-	{"quitting in slow motion", func(w *twin) {
-		w.execute(model.SetPace{Pace: 1})
-		w.quit()
-	}},
-	{"a move of the controller", func(w *twin) { w.loseRole(znodeDeletion(model.ControllerPath)) }},
-	{"a rival", func(w *twin) {
-		w.loseRole(clusterChange{"a rival takes over", func(c *twinCluster) {
-			c.store.Apply(0, server.Set(model.ControllerPath, model.EncodeController(1, 1, 1, -1), server.AnyVersion))
-		}})
-	}},
-	{"an expired session", func(w *twin) {
-		w.loseRole(clusterChange{"the session expires", func(c *twinCluster) { c.world.Expire() }})
-	}},
+	{"quitting in slow motion", (*twin).quitInSlowMotion},
+	{"a move of the controller", func(tw *twin) { tw.loseRole(znodeDeletion(model.ControllerPath)) }},
+	{"a rival", func(tw *twin) { tw.loseRole(rivalTakeover) }},
+	{"an expired session", func(tw *twin) { tw.loseRole(controllerSessionExpiry) }},
 }
 
-// keyFor is the command that the screen sends for a key that lets the controller run.
-func keyFor(f *model.Frame, c model.Command) model.Command {
-	if f.Outdated != nil {
-		return model.DropStep{Position: f.Position}
-	}
-	return c
-}
+// The operator lets the controller go on.
 
-func (w *twin) abandon() {
-	r := w.frame().Request
-	if r != nil && r.TooLate == "" && paused(w.frame()) {
-		w.refuse(r)
-	}
-	w.execute(model.DropStep{Abandon: true, Prevent: true})
-}
-
-func (w *twin) walkAway() {
-	if f := w.frame(); f.DropsStep && f.Request != nil && f.Request.LosesRecords && f.Request.InMemory {
-		w.refuse(&model.HeldRequest{What: f.Request.What})
+func (tw *twin) stepUntilIdle() {
+	tw.tookExtraSteps = true
+	for screen := tw.frame(); isPausedAtStep(screen); screen = tw.frame() {
+		tw.executeOrDrop(screen, model.StepBy{Grain: model.EffectGrain, Position: screen.Position})
+		tw.wait(time.Second)
 	}
 }
 
-// refuse notes what must not happen. It is about the twin's own request only if no other was made during the pause.
-func (w *twin) refuse(r *model.HeldRequest) {
-	w.trace = append(w.trace, "refused: "+r.What)
-	w.abandoned = r
-	isRejected := rejectsMove(w.frame().At)
-	w.update(func() {
-		isOnlyRequest := !slices.ContainsFunc(w.changesDuringPause, func(h clusterChange) bool {
-			return strings.HasPrefix(h.text, "a client") || strings.HasPrefix(h.text, "/admin")
-		})
-		if !isOnlyRequest || w.hasOtherRequests {
-			w.abandoned = nil
+func (tw *twin) resume() {
+	tw.tookExtraSteps = true
+	tw.executeOrDrop(tw.frame(), model.Continue{})
+}
+
+func (tw *twin) resumeInSlowMotion() {
+	tw.execute(model.SetPace{Pace: 20})
+	tw.resume()
+}
+
+// executeOrDrop executes c, unless screen shows an outdated step. The dashboard then drops that step instead.
+func (tw *twin) executeOrDrop(screen *model.Frame, c model.Command) {
+	if screen.Outdated != nil {
+		c = model.DropStep{Position: screen.Position}
+	}
+	tw.execute(c)
+}
+
+// The operator abandons the request, or leaves.
+
+func (tw *twin) abandon() {
+	if screen := tw.frame(); isPaused(screen) && screen.Request != nil && screen.Request.TooLate == "" {
+		tw.expectAbandoned(screen.Request)
+	}
+	tw.execute(model.DropStep{Abandon: true, Prevent: true})
+}
+
+func (tw *twin) dropStepAndDeleteTopic() {
+	tw.execute(model.DropStep{Abandon: tw.oneIn(2)})
+	tw.wait(time.Second)
+	tw.requestSteppedDeletion(tw.randomArgs().tp.Topic)
+	tw.stepRandomly()
+	tw.tookExtraSteps = true
+}
+
+func (tw *twin) abandonWhileSessionExpires() {
+	tw.loseRole(sessionExpiryAtNextTakeover)
+	tw.execute(model.DropStep{Abandon: true})
+}
+
+// leaveToTimer gives no command. The timer must then discard an election that could lose records.
+func (tw *twin) leaveToTimer() {
+	screen := tw.frame()
+	request := screen.Request
+	if screen.DropsStep && request != nil && request.LosesRecords && request.InMemory {
+		tw.expectAbandoned(&model.HeldRequest{What: request.What})
+	}
+}
+
+func (tw *twin) quit() {
+	_ = tw.session.Resign(tw.t.Context()) // it fails only if the test has ended
+	tw.crashController()
+}
+
+func (tw *twin) quitInSlowMotion() {
+	tw.execute(model.SetPace{Pace: 1})
+	tw.quit()
+}
+
+// expectAbandoned records, for brokenPromises, that a request must not be carried out.
+func (tw *twin) expectAbandoned(request *model.HeldRequest) {
+	tw.tracef("abandoned: %s", request.What)
+	isAnsweredAlready := rejectsReassignment(tw.frame().At)
+
+	tw.update(func() {
+		// Another request could legitimately have the same effect as the abandoned one.
+		if tw.hasOtherRequests || slices.ContainsFunc(tw.changesDuringPause, touchesRequests) {
+			return
 		}
-		isWaiting := w.clientCall != nil && w.clientCall.response == nil && !isRejected
-		w.clientMustBeRefused = isWaiting && strings.Contains(r.What, kindOf(w.clientCall.request))
+		tw.abandoned = request
+
+		call := tw.clientCall
+		if call != nil && call.response == nil && !isAnsweredAlready {
+			tw.clientMustBeRefused = strings.Contains(request.What, keywordOf(call.request))
+		}
 	})
 }
 
-// rejectsMove reports whether a step answers that a reassignment is invalid. Its client still gets that answer.
-func rejectsMove(step model.Step) bool {
-	reply, replies := step.(*model.Reply)
-	if !replies {
-		return false
-	}
-	r, moves := reply.Response.(*model.AlterPartitionReassignmentsResponse)
-	return moves && len(r.Partitions) == 1 && r.Partitions[0].Error == model.ErrInvalidReplicaAssignment
+// touchesRequests reports whether a change is a client's request, or creates or deletes a znode under /admin.
+func touchesRequests(change clusterChange) bool {
+	return strings.HasPrefix(change.text, "a client") || strings.HasPrefix(change.text, "/admin")
 }
 
-// kindOf is a word of model.HeldRequest.What, which has no typed kind. TestEachOracleOfTheTwinsCanFail needs each one.
-func kindOf(r model.Request) string {
-	switch r := r.(type) {
+// rejectsReassignment reports whether step responds that a reassignment is invalid. The client gets that
+// response even if the request is abandoned.
+func rejectsReassignment(step model.Step) bool {
+	reply, ok := step.(*model.Reply)
+	if !ok {
+		return false
+	}
+	response, ok := reply.Response.(*model.AlterPartitionReassignmentsResponse)
+	return ok && len(response.Partitions) == 1 && response.Partitions[0].Error == model.ErrInvalidReplicaAssignment
+}
+
+// keywordOf returns the word by which model.HeldRequest.What describes a request, since HeldRequest has no
+// typed kind. If the wording changes, TestEachOracleOfTheTwinsCanFail fails.
+func keywordOf(request model.Request) string {
+	switch r := request.(type) {
 	case *model.ElectLeaders:
 		return strings.ToLower(r.Type.String())
 	case *model.DeleteTopics:
 		return "deletion"
+	default:
+		return "reassignment"
 	}
-	return "reassignment"
 }
 
-func (w *twin) quit() {
-	_ = w.session.Resign(w.t.Context()) // it fails only if the test has ended
-	w.session.stop()
-	w.update(w.electSuccessor)
-}
+// kstate loses the controller role.
 
-// loseRole excuses the partitions of brokers that have lost records: kstate can no longer take them out of the ISRs.
-func (w *twin) loseRole(by clusterChange) {
-	w.update(func() {
-		clear(w.awaitingConsent) // the next controller completes them
-		for _, tp := range w.partitions {
-			hasLostTail := func(id int32) bool { return w.brokers[id].lostSession && w.brokers[id].lostRecords }
-			if slices.ContainsFunc(w.assignment(tp).Replicas, hasLostTail) {
-				w.exemptPartitions = append(w.exemptPartitions, tp)
+// loseRole applies a change that ends kstate's epoch, and relaxes the checks that it can then no longer meet.
+func (tw *twin) loseRole(cause clusterChange) {
+	tw.update(func() {
+		// The next controller finishes any stepped deletion without asking.
+		clear(tw.awaitingConsent)
+
+		// kstate can no longer remove a broker that has lost records from the ISRs.
+		hasLostRecords := func(id int32) bool { return tw.brokers[id].lostSession && tw.brokers[id].lostRecords }
+		for _, tp := range tw.partitions {
+			if slices.ContainsFunc(tw.assignment(tp).Replicas, hasLostRecords) {
+				tw.exemptPartitions = append(tw.exemptPartitions, tp)
 			}
 		}
 	})
-	w.apply(by)
+	tw.apply(cause)
 }
 
-func (c *twinCluster) expireAtTakeover() {
+var rivalTakeover = clusterChange{"a rival takes over", func(c *twinCluster) {
+	c.store.Apply(0, server.Set(model.ControllerPath, rivalRegistration(), server.AnyVersion))
+}}
+
+var controllerSessionExpiry = clusterChange{"the session expires", func(c *twinCluster) { c.world.Expire() }}
+
+var sessionExpiryAtNextTakeover = clusterChange{"the session expires at the next takeover", func(c *twinCluster) {
 	c.world.Fault = func(call *model.Call) *model.Result {
 		if call.Purpose != "take_over" {
 			return nil
@@ -152,4 +183,4 @@ func (c *twinCluster) expireAtTakeover() {
 		c.world.Expire()
 		return &model.Result{Code: model.CodeSessionExpired}
 	}
-}
+}}

@@ -11,102 +11,180 @@ import (
 	"kstate/model"
 )
 
-// plantedBug puts a fault between kstate and the cluster, or between kstate and the operator.
-type plantedBug func(*twin, *debugger.Options)
-
-// inDrop changes what a drop tells the engine to do.
-func inDrop(change func(*twin, *model.StepDropped)) plantedBug {
-	return func(w *twin, options *debugger.Options) {
-		judge := options.Dropping
-		options.Dropping = func(d *hold.Drop) {
-			w.update(func() { change(w, &d.Input) })
-			judge(d)
-		}
-	}
-}
-
-// inDescription changes what the operator is told about the held request.
-func inDescription(change func(*twin, *model.HeldRequest)) plantedBug {
-	return func(w *twin, _ *debugger.Options) {
-		w.falsifyDescription = func(r *model.HeldRequest) { change(w, r) }
-	}
-}
-
-// markerKeeper reports the removal of a deletion's marker, but puts the marker back.
-type markerKeeper struct{ *twinCluster }
-
-func (c markerKeeper) Perform(step model.Step) model.Result {
-	result := c.twinCluster.Perform(step)
-	if call, ok := step.(*model.Call); ok && call.Ops[0].Kind == model.OpDelete {
-		c.update(func() {
-			if ref := model.ParsePath(call.Ops[0].Path); ref.Kind == model.DeleteTopicZnode && c.topicExists(ref.Topic) {
-				c.store.Apply(0, server.Create(call.Ops[0].Path, nil, 0))
-			}
-		})
-	}
-	return result
-}
-
-func keepsMarkers(w *twin, options *debugger.Options) { options.Env = markerKeeper{w.twinCluster} }
-
-// takesOutdatedSteps uses the lab's rules.
-func takesOutdatedSteps(_ *twin, options *debugger.Options) { options.Mode = model.LabMode }
-
-var (
-	hidesErasedLogs = inDescription(func(w *twin, r *model.HeldRequest) {
-		r.TooLate = ""
-		r.Withdrawal.Deletions = []string{w.partition.Topic}
-	})
-	hidesErasedOffsets = inDescription(func(_ *twin, r *model.HeldRequest) { r.Lost = "" })
-
-	forgetsGoneBrokers = inDrop(func(_ *twin, in *model.StepDropped) { in.Withdraw.Gone = nil })
-	keepsDeletions     = inDrop(func(_ *twin, in *model.StepDropped) { in.Withdraw.Deletions = nil })
-	keepsMoves         = inDrop(func(_ *twin, in *model.StepDropped) { in.Withdraw.Reassignments = nil })
-	keepsUnclean       = inDrop(func(_ *twin, in *model.StepDropped) { in.Withdraw.ForbidUnclean = nil })
-	refusesNobody      = inDrop(func(_ *twin, in *model.StepDropped) { in.Refuse = nil })
-	refusesEverybody   = inDrop(func(w *twin, in *model.StepDropped) { in.Refuse = w.partitions })
-	withdrawsSubject   = inDrop(func(w *twin, in *model.StepDropped) { in.Withdraw.Deletions = []string{w.partition.Topic} })
-	fillsISR           = inDrop(func(w *twin, in *model.StepDropped) {
-		in.Withdraw.Leaders = []model.FormerLeader{{TopicPartition: w.partition, Leader: w.originalReplicas[0], ISR: w.originalReplicas}}
-	})
-)
-
+// An oracle that can't fail protects nothing. For each oracle of the twin test (see twin_test.go), this test
+// plants a bug in kstate, and tries seeds until the oracle reports it.
 func TestEachOracleOfTheTwinsCanFail(t *testing.T) {
-	const seedsTried = 1000
-	firstSeeds := map[string]uint64{"were to be prevented": 267, "although that is forbidden": 66} // shorten the longest searches
-	for _, c := range []struct {
-		plant                    plantedBug
-		operation, ending, fault string
+	const seedLimit = 1000
+	tests := []struct {
+		bug           plantedBug
+		operation     string // a name in operations
+		ending        string // a name in endings
+		wantViolation string // a part of the oracle's message
+		firstSeed     uint64 // shortens a long search
 	}{
-		{hidesErasedLogs, "a stepped deletion", "space", "promises the logs"},
-		{hidesErasedOffsets, "a stepped deletion", "space", "promises the offsets"},
-		{withdrawsSubject, "an inherited, blocked deletion", "quitting", "is withdrawn after its logs"},
-		{withdrawsSubject, "a deletion by znode", "quitting", "the request of a client is withdrawn"},
-		{keepsDeletions, "a stepped deletion", "the timer", "deleted without a key"},
-		{keepsDeletions, "a deletion by znode", "abandoning", "although its deletion was abandoned"},
-		{keepsMarkers, "a stepped deletion", "abandoning", "is still being deleted"},
-		{keepsMoves, "a move", "abandoning", "although it was to return"},
-		{keepsUnclean, "a move of an offline partition", "abandoning", "were to be prevented"},
-		{refusesNobody, "a deletion", "abandoning", "but its client was told"},
-		{refusesNobody, "a move", "abandoning", "but its client was told"},
-		{refusesNobody, "a preferred election", "abandoning", "but its client was told"},
-		{refusesNobody, "an unclean election", "the timer", "but its client was told"},
-		{refusesEverybody, "a deletion", "quitting", "a client is refused"},
-		{forgetsGoneBrokers, "a stepped deletion", "quitting", "and after a crash"},
-		{fillsISR, "an unclean election", "quitting", "although it lacks records"},
-		{takesOutdatedSteps, "an unclean failover", "the timer", "although a broker of the ISR"},
-		{takesOutdatedSteps, "an unclean failover", "the timer", "although that is forbidden"},
-	} {
-		t.Run(c.operation+": "+c.fault, func(t *testing.T) {
-			op := operations[slices.IndexFunc(operations, func(o operation) bool { return o.name == c.operation })]
-			by := endings[slices.IndexFunc(endings, func(e ending) bool { return e.name == c.ending })]
-			for seed := firstSeeds[c.fault]; seed < seedsTried; seed++ {
-				if _, faults := compareTwins(t, seed, op, by, c.plant); strings.Contains(faults, c.fault) {
+		{
+			bug: hideErasedLogs, operation: "a stepped deletion", ending: "resuming",
+			wantViolation: "promises the logs",
+		},
+		{
+			bug: hideErasedOffsets, operation: "a stepped deletion", ending: "resuming",
+			wantViolation: "promises the offsets",
+		},
+		{
+			bug: withdrawAnyDeletion, operation: "an inherited, blocked deletion", ending: "quitting",
+			wantViolation: "is withdrawn after its logs",
+		},
+		{
+			bug: withdrawAnyDeletion, operation: "a deletion by znode", ending: "quitting",
+			wantViolation: "the request of a client is withdrawn",
+		},
+		{
+			bug: keepDeletions, operation: "a stepped deletion", ending: "the timer",
+			wantViolation: "deleted without a keypress",
+		},
+		{
+			bug: keepDeletions, operation: "a deletion by znode", ending: "abandoning",
+			wantViolation: "although its deletion was abandoned",
+		},
+		{
+			bug: restoreMarkers, operation: "a stepped deletion", ending: "abandoning",
+			wantViolation: "is still being deleted",
+		},
+		{
+			bug: keepReassignments, operation: "a move", ending: "abandoning",
+			wantViolation: "although it was to return",
+		},
+		{
+			bug: keepUncleanEnabled, operation: "a move of an offline partition", ending: "abandoning",
+			wantViolation: "were to be prevented",
+			firstSeed:     267,
+		},
+		{
+			bug: refuseNobody, operation: "a deletion", ending: "abandoning",
+			wantViolation: "but its client was told",
+		},
+		{
+			bug: refuseNobody, operation: "a move", ending: "abandoning",
+			wantViolation: "but its client was told",
+		},
+		{
+			bug: refuseNobody, operation: "a preferred election", ending: "abandoning",
+			wantViolation: "but its client was told",
+		},
+		{
+			bug: refuseNobody, operation: "an unclean election", ending: "the timer",
+			wantViolation: "but its client was told",
+		},
+		{
+			bug: refuseEverybody, operation: "a deletion", ending: "quitting",
+			wantViolation: "a client is refused",
+		},
+		{
+			bug: ignoreFailedBrokers, operation: "a stepped deletion", ending: "quitting",
+			wantViolation: "and after a crash",
+		},
+		{
+			bug: restoreFullISR, operation: "an unclean election", ending: "quitting",
+			wantViolation: "although it lacks records",
+		},
+		{
+			bug: takeOutdatedSteps, operation: "an unclean failover", ending: "the timer",
+			wantViolation: "although a broker of the ISR",
+		},
+		{
+			bug: takeOutdatedSteps, operation: "an unclean failover", ending: "the timer",
+			wantViolation: "although that is forbidden",
+			firstSeed:     66,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.operation+": "+tt.wantViolation, func(t *testing.T) {
+			op := operations[slices.IndexFunc(operations, func(o operation) bool { return o.name == tt.operation })]
+			end := endings[slices.IndexFunc(endings, func(e ending) bool { return e.name == tt.ending })]
+
+			for seed := tt.firstSeed; seed < seedLimit; seed++ {
+				_, violations := compareTwins(t, seed, op, end, tt.bug)
+				if strings.Contains(violations, tt.wantViolation) {
 					t.Logf("found with seed %d", seed)
 					return
 				}
 			}
-			t.Errorf("not found with %d seeds", seedsTried)
+			t.Errorf("no seed from %d to %d caused the violation %q", tt.firstSeed, seedLimit-1, tt.wantViolation)
 		})
 	}
+}
+
+// A plantedBug makes kstate misbehave, by changing a twin or its session's options before the session starts.
+type plantedBug func(*twin, *debugger.Options)
+
+// Bugs in what kstate tells the operator about the paused request.
+
+func hideErasedLogs(tw *twin, _ *debugger.Options) {
+	tw.falsifyDescription = func(request *model.HeldRequest) {
+		request.TooLate = ""
+		request.Withdrawal.Deletions = []string{tw.partition.Topic}
+	}
+}
+
+func hideErasedOffsets(tw *twin, _ *debugger.Options) {
+	tw.falsifyDescription = func(request *model.HeldRequest) { request.Lost = "" }
+}
+
+// Bugs in what kstate undoes when it drops a step, that is, starts a new epoch instead of taking the step.
+
+var (
+	ignoreFailedBrokers = alterDrop(func(_ *twin, drop *model.StepDropped) { drop.Withdraw.Gone = nil })
+	keepDeletions       = alterDrop(func(_ *twin, drop *model.StepDropped) { drop.Withdraw.Deletions = nil })
+	keepReassignments   = alterDrop(func(_ *twin, drop *model.StepDropped) { drop.Withdraw.Reassignments = nil })
+	keepUncleanEnabled  = alterDrop(func(_ *twin, drop *model.StepDropped) { drop.Withdraw.ForbidUnclean = nil })
+	refuseNobody        = alterDrop(func(_ *twin, drop *model.StepDropped) { drop.Refuse = nil })
+	refuseEverybody     = alterDrop(func(tw *twin, drop *model.StepDropped) { drop.Refuse = tw.partitions })
+
+	withdrawAnyDeletion = alterDrop(func(tw *twin, drop *model.StepDropped) {
+		drop.Withdraw.Deletions = []string{tw.partition.Topic}
+	})
+	restoreFullISR = alterDrop(func(tw *twin, drop *model.StepDropped) {
+		replicas := tw.originalReplicas
+		drop.Withdraw.Leaders = []model.FormerLeader{{TopicPartition: tw.partition, Leader: replicas[0], ISR: replicas}}
+	})
+)
+
+// alterDrop returns a bug that alters each drop before the oracles and the engine see it.
+func alterDrop(alter func(*twin, *model.StepDropped)) plantedBug {
+	return func(tw *twin, options *debugger.Options) {
+		checkDrop := options.Dropping
+		options.Dropping = func(drop *hold.Drop) {
+			tw.update(func() { alter(tw, &drop.Input) })
+			checkDrop(drop)
+		}
+	}
+}
+
+// Other bugs.
+
+// takeOutdatedSteps applies the lab's rules, under which no step is dropped automatically.
+func takeOutdatedSteps(_ *twin, options *debugger.Options) { options.Mode = model.LabMode }
+
+func restoreMarkers(tw *twin, options *debugger.Options) {
+	options.Env = markerRestorer{tw.twinCluster}
+}
+
+// A markerRestorer lets the controller delete a topic's znode under /admin/delete_topics, but puts it back
+// if the topic still exists.
+type markerRestorer struct{ *twinCluster }
+
+func (c markerRestorer) Perform(step model.Step) model.Result {
+	result := c.twinCluster.Perform(step)
+	call, ok := step.(*model.Call)
+	if !ok || call.Ops[0].Kind != model.OpDelete {
+		return result
+	}
+
+	path := call.Ops[0].Path
+	c.update(func() {
+		if ref := model.ParsePath(path); ref.Kind == model.DeleteTopicZnode && c.topicExists(ref.Topic) {
+			c.store.Apply(0, server.Create(path, nil, 0))
+		}
+	})
+	return result
 }
