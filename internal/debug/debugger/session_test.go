@@ -148,4 +148,3 @@ func TestSessionLeaksNoGoroutines(t *testing.T) {
 		runtime.Gosched()
 	}
 }
-func paused(f *model.Frame) bool { return f.Run == model.Paused }

@@ -275,21 +275,3 @@ func (c *twinCluster) allowsUnclean(topic string) bool {
 func (c *twinCluster) brokerConfig() map[string]string {
 	return engine.WithUnclean(nil, fmt.Sprint(c.uncleanByDefault))
 }
-
-// outcome is what has become of a partition once all brokers are back.
-type outcome struct {
-	exists          bool
-	offline         bool
-	lostRecords     int            // acknowledged records
-	uncleanElection model.Strategy // of an unclean election since the pause began; 0 if there was none
-	replicas        []int32
-}
-
-func (c *twinCluster) outcomeOf(tp model.TopicPartition) outcome {
-	o := outcome{exists: c.topicExists(tp.Topic), offline: true, uncleanElection: c.uncleanElections[tp], replicas: c.assignment(tp).Target()}
-	if s := c.state(tp); s != nil && c.actsAsLeader(s.Leader, tp) {
-		o.offline = false
-		o.lostRecords = len(c.missingOn(s.Leader, tp))
-	}
-	return o
-}

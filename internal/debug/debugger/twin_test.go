@@ -6,155 +6,150 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
-	"time"
 
-	"kstate/internal/debug/hold"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
 
-// Pause anywhere, let anything happen that the lab or a client can do, and end the pause in any way. The cluster is then
-// no worse off than its twin, whose controller has died at that step and was replaced at once. And what the operator
-// has refused is not done. Only a key deletes the logs of a stepped deletion, and what kstate says of them is true.
-func TestAPauseIsNoWorseThanACrash(t *testing.T) {
+// The twin test checks that pausing a real cluster's controller is never worse than a controller crash.
+//
+// Each round builds two identical simulated clusters, the twins, from one seed. Both get a request, called
+// the operation, and both controllers are paused at the same step of it. Then:
+//
+//   - The first twin stays paused while random changes happen, such as broker failures and client requests.
+//     The pause then ends in one of many ways, called endings.
+//   - The second twin's controller crashes and is replaced at once. It then gets the same changes.
+//
+// Finally all brokers are brought back. The paused twin must not have lost more acknowledged records than
+// the crashed one, nor have a partition offline that the crashed one has online. Further checks, the
+// oracles, make sure that a request that the operator has abandoned is not carried out, that no logs are
+// erased without the operator's consent, and that what kstate tells the operator is true.
+//
+// The parts are in the files named twin_*_test.go:
+//
+//	driver                  the course of a round
+//	operations, failovers   the requests during which the controller is paused
+//	changes, operator       what the cluster and the operator do during the pause
+//	endings                 how the pause ends
+//	cluster, clients        the simulated cluster and its clients
+//	brokers, replication    its brokers and their logs
+//	oracles                 the checks that run throughout a round
+//	planted                 a test that each oracle can fail
+
+func TestPauseIsNoWorseThanCrash(t *testing.T) {
 	for seed := range len(operations) * rounds.Tiered(1, 10, 75) {
-		for _, ending := range endings {
-			if story, faults := compareTwins(t, uint64(seed), operations[seed%len(operations)], ending, nil); faults != "" {
-				t.Errorf("seed %d, ended by %s:\n%s\n%s", seed, ending.name, story, faults)
+		op := operations[seed%len(operations)]
+		for _, end := range endings {
+			trace, violations := compareTwins(t, uint64(seed), op, end, nil)
+			if violations != "" {
+				t.Errorf("seed %d, ended by %s:\n%s\nviolations:\n%s", seed, end.name, trace, violations)
 			}
 		}
 	}
 }
 
-// compareTwins returns what has happened and what is wrong, a line for each. The plant may be nil.
-func compareTwins(t *testing.T, seed uint64, op operation, by ending, p plantedBug) (story, faults string) {
+// compareTwins runs one round. It returns what happened to the paused twin and what went wrong, each with
+// one item per line. bug may be nil.
+func compareTwins(t *testing.T, seed uint64, op operation, end ending, bug plantedBug) (trace, violations string) {
 	var paused, crashed *twin
 	synctest.Test(t, func(t *testing.T) {
-		paused = newTwin(t, seed, op, p)
-		paused.runPause(by)
+		paused = newTwin(t, seed, op, bug)
+		paused.runPause(end)
 	})
 	synctest.Test(t, func(t *testing.T) {
-		crashed = newTwin(t, seed, op, p)
+		crashed = newTwin(t, seed, op, bug)
 		crashed.runCrash(paused.changesDuringPause)
 	})
-	return strings.Join(paused.trace, "\n"), strings.Join(paused.faults(crashed), "\n")
+
+	all := slices.Concat(paused.violations, worseOutcomes(paused, crashed), paused.brokenPromises())
+	return strings.Join(paused.trace, "\n"), strings.Join(all, "\n")
 }
 
-func (w *twin) open(p plantedBug) {
-	options := w.sessionOptions()
-	options.Engine = w.newEngine(1000)
-	options.Engine.TraceOrigins() // for breakpoints on methods
-	options.Env = w.twinCluster
-	options.Mode = model.ControlMode
-	options.DeadMan = w.deadMan
-	options.Breakpoints = &w.breakpoints
-	w.deathEndsPause = w.deadMan == pauseLimit
-	if w.deathEndsPause {
-		options.ResumeOnBrokerDeath = true
-		options.ReadingTime = readingTime
-	}
-	options.Dropping = func(d *hold.Drop) { w.update(func() { w.checkDrop(d) }) }
-	options.Dropped = func(o *hold.Outcome) { w.update(func() { w.checkDropOutcome(o) }) }
-	options.Recorded = append(options.Recorded, func(r model.Record) {
-		if _, elects := r.Step.(*model.Elect); elects {
-			w.update(func() { w.observe(r.Step) })
-		}
-		if r.Step == nil {
-			return
-		}
-		held, stepped := w.controller.HeldRequests()
-		w.update(func() {
-			w.checkDescription(held)
-			w.checkDescription(stepped)
-		})
-	})
-	options.Znodes = func() model.Znodes {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		return new(w.store.Znodes())
-	}
-	if p != nil {
-		p(w, &options)
-	}
-	w.session = startSession(w.t, w.fakeCluster, options)
-	synctest.Wait()
+// An outcome is the state of a partition after all brokers are back.
+type outcome struct {
+	exists          bool
+	offline         bool
+	lostRecords     int            // acknowledged records that the leader lacks
+	uncleanElection model.Strategy // of an unclean election since the pause began; 0 if there was none
+	replicas        []int32
 }
 
-// recover brings all brokers back in good order, and notes what has become of each partition.
-func (w *twin) recover() {
-	eachBroker := func(do func(id int32)) {
-		for id := range int32(twinBrokers) {
-			w.update(func() { do(id) })
-			w.wait(time.Second)
-		}
+func (o outcome) hadUncleanElection() bool { return o.uncleanElection != 0 }
+
+func (c *twinCluster) outcomeOf(tp model.TopicPartition) outcome {
+	o := outcome{
+		exists:          c.topicExists(tp.Topic),
+		offline:         true,
+		uncleanElection: c.uncleanElections[tp],
+		replicas:        c.assignment(tp).Target(),
 	}
-	eachBroker(w.heal)
-	eachBroker(func(id int32) { w.brokers[id].diskRepaired = true })
-	for _, topic := range []string{"", "a", "b", "c"} { // so that the order of the starts loses nothing
-		w.update(func() { w.setUnclean(topic, "false") })
+	if state := c.state(tp); state != nil && c.actsAsLeader(state.Leader, tp) {
+		o.offline = false
+		o.lostRecords = len(c.missingOn(state.Leader, tp))
 	}
-	eachBroker(w.start)
-	eachBroker(func(id int32) {
-		if b := &w.brokers[id]; b.diskFailed || b.stopping {
-			w.kill(id)
-		}
-	})
-	eachBroker(w.start)
-	w.outcomes = map[model.TopicPartition]outcome{}
-	w.update(func() {
-		for _, tp := range w.partitions {
-			w.outcomes[tp] = w.outcomeOf(tp)
-		}
-	})
+	return o
 }
 
-// faults lists in what a cluster is worse off than the twin whose controller has crashed.
-func (w *twin) faults(crashed *twin) []string {
-	faults := w.violations
-	for _, tp := range w.partitions {
-		got, bound := w.outcomes[tp], crashed.outcomes[tp]
-		isDeleted := !got.exists || w.erasedTopicCzxids[tp.Topic] == w.czxid(model.TopicPath(tp.Topic)) // its marker may have been removed too late
-		if slices.Contains(w.exemptPartitions, tp) || isDeleted || (got.uncleanElection != 0 && w.hasChosenUnclean(bound)) {
+// worseOutcomes describes each partition that has fared worse in the paused twin than in the crashed one.
+func worseOutcomes(paused, crashed *twin) (violations []string) {
+	for _, tp := range paused.partitions {
+		got := paused.outcomes[tp]
+		baseline := crashed.outcomes[tp]
+		if !paused.isComparable(tp, baseline) {
 			continue
 		}
-		if !bound.exists { // the twin has deleted it, so it is held to a cluster without a loss
-			bound = outcome{}
+		if !baseline.exists {
+			baseline = outcome{} // only the crashed twin has deleted the topic, so allow no loss at all
 		}
-		losesMore := got.lostRecords > bound.lostRecords
-		if losesMore || (got.offline && !bound.offline) {
-			faults = append(faults, fmt.Sprintf("%s has %+v, and after a crash %+v", tp, got, bound))
+
+		if got.lostRecords > baseline.lostRecords || (got.offline && !baseline.offline) {
+			violations = append(violations, fmt.Sprintf("%s has %+v, and after a crash %+v", tp, got, baseline))
 		}
 	}
-	return append(faults, w.brokenPromises()...)
+	return violations
 }
 
-// hasChosenUnclean reports whether the twin is no yardstick for a partition with an unclean election. What that loses
-// depends on when it is made, and judgeWrites has checked that it was needed and allowed.
-func (w *twin) hasChosenUnclean(twins outcome) bool {
-	return twins.uncleanElection != 0 || !twins.exists || w.tookExtraSteps || w.uncleanEnabled
+// isComparable reports whether the crashed twin's outcome for tp is a fair baseline for the paused twin's.
+func (tw *twin) isComparable(tp model.TopicPartition, baseline outcome) bool {
+	got := tw.outcomes[tp]
+
+	// A topic may exist without its logs, if its deletion was cancelled too late.
+	logsErased := tw.erasedTopicCzxids[tp.Topic] == tw.czxid(model.TopicPath(tp.Topic))
+	if !got.exists || logsErased || slices.Contains(tw.exemptPartitions, tp) {
+		return false
+	}
+
+	// How much an unclean election loses depends on when it happens. Skip it if the twins had a reason to
+	// differ: checkUncleanElection has already made sure that it was needed and allowed.
+	mayDiffer := baseline.hadUncleanElection() || !baseline.exists || tw.tookExtraSteps || tw.uncleanEnabled
+	return !(got.hadUncleanElection() && mayDiffer)
 }
 
-// brokenPromises lists what was done although the operator has refused it.
-func (w *twin) brokenPromises() (faults []string) {
-	if w.abandoned == nil {
+// brokenPromises describes each effect of the abandoned request that kstate had promised to prevent.
+func (tw *twin) brokenPromises() (violations []string) {
+	if tw.abandoned == nil {
 		return nil
 	}
-	if w.clientMustBeRefused && !isPolicyViolation(w.clientCall.response) {
-		faults = append(faults, fmt.Sprintf("%s was refused, but its client was told %+v", w.abandoned.What, w.clientCall.response))
+	report := func(format string, args ...any) { violations = append(violations, fmt.Sprintf(format, args...)) }
+	promised := tw.abandoned.Withdrawal
+
+	if tw.clientMustBeRefused && !isPolicyViolation(tw.clientCall.response) {
+		report("%s was refused, but its client was told %+v", tw.abandoned.What, tw.clientCall.response)
 	}
-	for _, topic := range w.abandoned.Withdrawal.Deletions {
-		if !w.outcomes[model.TP(topic, 0)].exists {
-			faults = append(faults, fmt.Sprintf("%s is gone, although its deletion was abandoned", topic))
+	for _, topic := range promised.Deletions {
+		if !tw.outcomes[model.TP(topic, 0)].exists {
+			report("%s is gone, although its deletion was abandoned", topic)
 		}
 	}
-	for _, back := range w.abandoned.Withdrawal.Reassignments {
-		got := w.outcomes[back.TopicPartition]
-		if got.uncleanElection != 0 && got.lostRecords > 0 && slices.Contains(w.abandoned.Withdrawal.ForbidUnclean, back.Topic) {
-			faults = append(faults, fmt.Sprintf("%s has %+v, although unclean elections were to be prevented", back.TopicPartition, got))
+	for _, rollback := range promised.Reassignments {
+		tp := rollback.TopicPartition
+		got := tw.outcomes[tp]
+		if got.hadUncleanElection() && got.lostRecords > 0 && slices.Contains(promised.ForbidUnclean, tp.Topic) {
+			report("%s has %+v, although unclean elections were to be prevented", tp, got)
 		}
-		if got.exists && len(model.Without(got.replicas, back.Target)) > 0 {
-			faults = append(faults, fmt.Sprintf("%s is on %v, although it was to return to %v", back.TopicPartition, got.replicas, back.Target))
+		if got.exists && len(model.Without(got.replicas, rollback.Target)) > 0 {
+			report("%s is on %v, although it was to return to %v", tp, got.replicas, rollback.Target)
 		}
 	}
-	return faults
+	return violations
 }
