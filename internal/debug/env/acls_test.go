@@ -8,36 +8,50 @@ import (
 	"kstate/model"
 )
 
-// If the lists can't be read, the old ones must stay in force: no rules would let everybody
-// in, or nobody.
-func TestUnreadListsAreNoEmptyLists(t *testing.T) {
-	do := func(c *model.Call) model.Result {
-		if c.Ops[0].Kind == model.OpChildren {
+// If the ACLs can't be read, the old ones must stay in force. Treating them as empty would let in either
+// everybody or nobody.
+func TestFailedACLReadKeepsOldRules(t *testing.T) {
+	// Listing the resources works, but reading their ACLs fails.
+	zk := func(call *model.Call) model.Result {
+		if call.Ops[0].Kind == model.OpChildren {
 			return model.Result{Ops: []model.OpResult{{Children: []string{"orders"}}}}
 		}
 		return model.Result{Code: model.CodeConnectionLoss}
 	}
-	var failed error
-	a := newACLFollower(Authorizer{EveryoneIfNone: true}, do, func(err error) { failed = err }, nil)
-	before := a.rules.Load()
-	a.reload()
-	if failed == nil || a.rules.Load() != before {
-		t.Errorf("error %v, the lists were replaced: %t", failed, a.rules.Load() != before)
+	var reported error
+	onFailure := func(err error) { reported = err }
+	acls := newACLFollower(Authorizer{EveryoneIfNone: true}, zk, onFailure, nil)
+	oldRules := acls.rules.Load()
+
+	acls.reload()
+
+	if reported == nil {
+		t.Error("the failed read was not reported")
+	}
+	if acls.rules.Load() != oldRules {
+		t.Error("the rules were replaced, want the old ones kept")
 	}
 }
 
-// Clients must wait until it is known who may do what, or they would be refused.
-func TestNobodyIsServedBeforeTheListsAreRead(t *testing.T) {
-	do := func(c *model.Call) model.Result {
+// Clients are served once onReady is called. If that happened before the ACLs were read, they would be rejected.
+func TestACLsAreReadBeforeClientsAreServed(t *testing.T) {
+	emptyZK := func(*model.Call) model.Result {
 		return model.Result{Ops: []model.OpResult{{Code: model.CodeNoNode}}}
 	}
-	ctx, cancel := context.WithCancel(context.Background())
-	var a *aclFollower
-	var before, then *security.Rules
-	a = newACLFollower(Authorizer{EveryoneIfNone: true}, do, func(err error) { t.Error(err) }, func() { then = a.rules.Load(); cancel() })
-	before = a.rules.Load()
-	a.run(ctx)
-	if then == nil || then == before {
-		t.Error("clients are served before the lists have been read")
+	ctx, stop := context.WithCancel(context.Background())
+	var acls *aclFollower
+	var rulesWhenReady *security.Rules
+	onReady := func() {
+		rulesWhenReady = acls.rules.Load()
+		stop()
+	}
+	onFailure := func(err error) { t.Errorf("reading the ACLs: %v", err) }
+	acls = newACLFollower(Authorizer{EveryoneIfNone: true}, emptyZK, onFailure, onReady)
+	initialRules := acls.rules.Load()
+
+	acls.run(ctx)
+
+	if rulesWhenReady == nil || rulesWhenReady == initialRules {
+		t.Error("onReady was not called with the rules from ZooKeeper in force")
 	}
 }

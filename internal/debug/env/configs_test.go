@@ -8,77 +8,106 @@ import (
 	"kstate/model"
 )
 
-// The controller learns of a default only if it changes for itself: its own value in
-// ZooKeeper beats the one for all brokers, and server.properties apply when both are gone.
-func TestTheControllerLearnsOfItsDefault(t *testing.T) {
-	znodes := map[string][]byte{}
-	var changes []string
-	do := func(c *model.Call) model.Result {
-		op := c.Ops[0]
-		data, ok := znodes[op.Path]
-		switch {
-		case op.Kind == model.OpChildren:
-			return model.Result{Ops: []model.OpResult{{Children: changes}}}
-		case !ok:
-			return model.Result{Ops: []model.OpResult{{Code: model.CodeNoNode}}}
-		}
-		return model.Result{Ops: []model.OpResult{{Data: data}}}
+// A configFollower reads config change notifications, and tells the controller about those that affect
+// unclean.leader.election.enable.
+
+// A fakeConfigStore is the part of ZooKeeper that holds configs and their change notifications.
+type fakeConfigStore struct {
+	znodes        map[string][]byte
+	notifications []string // the names of the children of /config/changes
+	throttledPath string   // reading this znode fails
+}
+
+func newFakeConfigStore() *fakeConfigStore { return &fakeConfigStore{znodes: map[string][]byte{}} }
+
+func (s *fakeConfigStore) call(call *model.Call) model.Result {
+	op := call.Ops[0]
+	data, exists := s.znodes[op.Path]
+
+	var result model.OpResult
+	switch {
+	case op.Kind == model.OpChildren:
+		result.Children = s.notifications
+	case op.Path == s.throttledPath:
+		result.Code = model.CodeThrottledOp
+	case !exists:
+		result.Code = model.CodeNoNode
+	default:
+		result.Data = data
 	}
-	var told []model.Input
-	c := newConfigFollower(do, &Options{ControllerID: 7, UncleanStatic: true, Unclean: true, OnInput: func(in model.Input) { told = append(told, in) }})
-	c.reload()
-	for i, step := range []struct {
-		entity, value string // no value: it is deleted
-		want          model.Input
+	return model.Result{Ops: []model.OpResult{result}}
+}
+
+// setUnclean sets the config of an entity such as "topics/t", or deletes it if value is empty. It also adds
+// a notification.
+func (s *fakeConfigStore) setUnclean(entity, value string) {
+	path := model.ConfigPath + "/" + entity
+	if value == "" {
+		delete(s.znodes, path)
+	} else {
+		s.znodes[path] = model.EncodeConfig(map[string]string{model.UncleanSetting: value})
+	}
+
+	sequence := fmt.Sprintf("%010d", len(s.notifications))
+	s.notifications = append(s.notifications, "config_change_"+sequence)
+	s.znodes[model.ConfigChangePath(sequence)] = model.EncodeConfigChange(entity)
+}
+
+// The controller hears of the default only when its own effective value changes. Its own dynamic config
+// overrides the one for all brokers, and server.properties applies when neither is set.
+func TestConfigFollowerReportsEffectiveUncleanDefault(t *testing.T) {
+	const (
+		ownBroker  = "brokers/7"
+		allBrokers = "brokers/" + model.DefaultEntity
+	)
+	store := newFakeConfigStore()
+	var got []model.Input
+	configs := newConfigFollower(store.call, &Options{
+		ControllerID:  7,
+		UncleanStatic: true, // as in server.properties
+		Unclean:       true,
+		OnInput:       func(in model.Input) { got = append(got, in) },
+	})
+	configs.reload()
+
+	// Each step builds on the previous ones.
+	steps := []struct {
+		entity string
+		value  string // empty to delete the config
+		want   []model.Input
 	}{
-		{"brokers/7", "false", &model.UncleanDisabled{}},
-		{"brokers/" + model.DefaultEntity, "true", nil},
-		{"topics/t", "true", &model.UncleanEnabled{Topic: "t"}},
-		{"brokers/" + model.DefaultEntity, "false", nil},
-		{"brokers/7", "", nil},
-		{"brokers/" + model.DefaultEntity, "", &model.UncleanEnabled{}},
-	} {
-		path := model.ConfigPath + "/" + step.entity
-		if delete(znodes, path); step.value != "" {
-			znodes[path] = model.EncodeConfig(map[string]string{model.UncleanSetting: step.value})
-		}
-		sequence := fmt.Sprintf("%010d", i)
-		changes = append(changes, "config_change_"+sequence)
-		znodes[model.ConfigChangePath(sequence)] = model.EncodeConfigChange(step.entity)
-		told = nil
-		c.reload()
-		var want []model.Input
-		if step.want != nil {
-			want = []model.Input{step.want}
-		}
-		if !reflect.DeepEqual(told, want) {
-			t.Errorf("%s = %q: told %v, want %v", step.entity, step.value, told, want)
+		{entity: ownBroker, value: "false", want: []model.Input{&model.UncleanDisabled{}}},
+		{entity: allBrokers, value: "true"}, // overridden by ownBroker
+		{entity: "topics/t", value: "true", want: []model.Input{&model.UncleanEnabled{Topic: "t"}}},
+		{entity: allBrokers, value: "false"},
+		{entity: ownBroker, value: ""}, // allBrokers keeps it disabled
+		{entity: allBrokers, value: "", want: []model.Input{&model.UncleanEnabled{}}},
+	}
+	for _, step := range steps {
+		got = nil
+		store.setUnclean(step.entity, step.value)
+		configs.reload()
+
+		if !reflect.DeepEqual(got, step.want) {
+			t.Errorf("after setting %s to %q: got inputs %v, want %v", step.entity, step.value, got, step.want)
 		}
 	}
 }
 
-func TestAFailedReadIsNoSetting(t *testing.T) {
-	var changes []string
-	failing := true
-	do := func(c *model.Call) model.Result {
-		switch op := c.Ops[0]; {
-		case op.Kind == model.OpChildren:
-			return model.Result{Ops: []model.OpResult{{Children: changes}}}
-		case op.Path != model.TopicConfigPath("t"):
-			return model.Result{Ops: []model.OpResult{{Data: model.EncodeConfigChange("topics/t")}}}
-		case failing:
-			return model.Result{Ops: []model.OpResult{{Code: model.CodeThrottledOp}}}
-		}
-		return model.Result{Ops: []model.OpResult{{Data: model.EncodeConfig(map[string]string{model.UncleanSetting: "true"})}}}
-	}
-	var told []model.Input
-	c := newConfigFollower(do, &Options{OnInput: func(in model.Input) { told = append(told, in) }})
-	c.reload()
-	changes = []string{"config_change_0000000000"}
-	c.reload()
-	failing = false
-	c.reload()
-	if want := []model.Input{&model.UncleanEnabled{Topic: "t"}}; !reflect.DeepEqual(told, want) {
-		t.Errorf("told %v, want %v", told, want)
+// A config that can't be read must not be taken for an empty one, or the change would be missed.
+func TestConfigFollowerRetriesFailedRead(t *testing.T) {
+	store := newFakeConfigStore()
+	var got []model.Input
+	configs := newConfigFollower(store.call, &Options{OnInput: func(in model.Input) { got = append(got, in) }})
+	configs.reload()
+
+	store.setUnclean("topics/t", "true")
+	store.throttledPath = model.TopicConfigPath("t")
+	configs.reload()
+	store.throttledPath = ""
+	configs.reload()
+
+	if want := []model.Input{&model.UncleanEnabled{Topic: "t"}}; !reflect.DeepEqual(got, want) {
+		t.Errorf("got inputs %v, want %v", got, want)
 	}
 }

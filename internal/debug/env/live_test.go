@@ -7,24 +7,33 @@ import (
 	"kstate/model"
 )
 
-func TestMetadataHidesATopicOnceTheBrokersAreTold(t *testing.T) {
-	memory := model.NewCluster()
-	update := &model.UpdateMetadataRequest{Round: 1}
-	for topic, leader := range map[string]int32{"doomed": model.LeaderDuringDelete, "offline": model.NoLeader} {
-		memory.AddTopic(topic)
-		leadership := &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: leader}}
-		update.Entries = append(update.Entries, model.UpdateMetadataEntry{TopicPartition: model.TP(topic, 0), Leadership: leadership})
-	}
-	before := memory.Freeze()
-	o := &Live{channels: wire.NewChannels(wire.Options{})}
-	defer o.channels.Close()
-	o.view.Store(before)
+// Live answers clients' metadata requests from a view, which omits the topics that are queued for deletion.
+// A topic must vanish from it as soon as the brokers are told of its deletion, even in the middle of an event.
+func TestMetadataHidesTopicOnceBrokersLearnOfDeletion(t *testing.T) {
+	controllerState := model.NewCluster()
+	controllerState.AddTopic("doomed")
+	controllerState.AddTopic("offline")
+	oldView := controllerState.Freeze()
+	live := &Live{channels: wire.NewChannels(wire.Options{})}
+	defer live.channels.Close()
+	live.view.Store(oldView)
 
-	o.Perform(&model.Send{Broker: 1, Request: update})
-	if shown := o.view.Load(); !shown.IsQueued("doomed") || shown.IsQueued("offline") {
-		t.Errorf("the hidden topics are %v", shown.TopicsToBeDeleted)
+	live.Perform(&model.Send{Broker: 1, Request: &model.UpdateMetadataRequest{
+		Round: 1,
+		Entries: []model.UpdateMetadataEntry{
+			{TopicPartition: model.TP("doomed", 0), Leadership: ledBy(model.LeaderDuringDelete)},
+			{TopicPartition: model.TP("offline", 0), Leadership: ledBy(model.NoLeader)},
+		},
+	}})
+
+	view := live.view.Load()
+	if !view.IsQueued("doomed") {
+		t.Error("the deleted topic is still shown, want it hidden")
 	}
-	if before.IsQueued("doomed") || memory.IsQueued("doomed") {
-		t.Error("the controller's memory has changed")
+	if view.IsQueued("offline") {
+		t.Error("the leaderless topic is hidden, want it shown")
+	}
+	if oldView.IsQueued("doomed") || controllerState.IsQueued("doomed") {
+		t.Error("hiding the topic changed the controller's own state")
 	}
 }

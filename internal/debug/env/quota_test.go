@@ -2,6 +2,8 @@ package env
 
 import "testing"
 
+// The levels must be in Kafka's order of precedence. Each has the znode that configures the quota, and a
+// name for the clients that share it.
 func TestQuotaLevels(t *testing.T) {
 	want := []quotaLevel{
 		{"/config/users/u/clients/c", "user u, client c"},
@@ -13,17 +15,24 @@ func TestQuotaLevels(t *testing.T) {
 		{"/config/clients/c", "client c"},
 		{"/config/clients/<default>", "client c"},
 	}
+
 	for i, got := range quotaLevels("u", "c") {
 		if got != want[i] {
-			t.Errorf("level %d: %v, want %v", i, got, want[i])
+			t.Errorf("level %d: got %v, want %v", i, got, want[i])
 		}
 	}
 }
 
 func TestSanitize(t *testing.T) {
-	for name, want := range map[string]string{"": "", "a-B_9.x": "a-B_9.x", "a b/c*": "a%20b%2Fc%2A", "ä~": "%C3%A4%7E"} {
-		if got := sanitize(name); got != want {
-			t.Errorf("%q becomes %q, want %q", name, got, want)
+	tests := []struct{ name, want string }{
+		{"", ""},
+		{"a-B_9.x", "a-B_9.x"},
+		{"a b/c*", "a%20b%2Fc%2A"},
+		{"ä~", "%C3%A4%7E"},
+	}
+	for _, tt := range tests {
+		if got := sanitize(tt.name); got != tt.want {
+			t.Errorf("sanitize(%q) = %q, want %q", tt.name, got, tt.want)
 		}
 	}
 }

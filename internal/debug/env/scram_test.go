@@ -10,45 +10,67 @@ import (
 	"kstate/model"
 )
 
-func TestScramUsers(t *testing.T) {
+func TestAlterScramCredentials(t *testing.T) {
+	const (
+		user   = "ann lee" // must be escaped in znode paths
+		sha256 = security.ScramSHA256
+		sha512 = security.ScramSHA512
+		remove = "" // in place of a credential
+	)
+	salt := []byte("salt")
+	credential := security.NewScramCredential(sha512, salt, make([]byte, 64), security.MinScramIterations).Encode()
+
 	store := server.NewStore(server.Options{FirstZxid: 1})
 	for _, path := range []string{"/config", model.ConfigUsersPath, model.ConfigChangesPath} {
 		store.Apply(0, server.Create(path, nil, 0))
 	}
-	world := world.New(world.Options{Store: store})
-	users := scramUsers{func(c *model.Call) model.Result { return world.Perform(c) }}
-	alter := func(want model.KafkaError, credentials map[security.Mechanism]string) {
+	zk := world.New(world.Options{Store: store})
+	users := scramUsers{do: func(call *model.Call) model.Result { return zk.Perform(call) }}
+
+	alter := func(changes map[security.Mechanism]string, want model.KafkaError) {
 		t.Helper()
-		if code, text := users.alter("ann lee", credentials); code != want {
-			t.Errorf("error %v (%s), want %v", code, text, want)
+		if got, message := users.alter(user, changes); got != want {
+			t.Errorf("alter: got %v (%s), want %v", got, message, want)
 		}
 	}
-	has := func(m security.Mechanism) bool {
+	hasCredential := func(mechanism security.Mechanism) bool {
 		t.Helper()
-		_, ok, err := users.credential("ann lee", m)
+		_, found, err := users.credential(user, mechanism)
 		if err != nil {
-			t.Error(err)
+			t.Errorf("reading the %v credential: %v", mechanism, err)
 		}
-		return ok
+		return found
 	}
-	credential := security.NewScramCredential(security.ScramSHA512, []byte("salt"), make([]byte, 64), security.MinScramIterations).Encode()
-	alter(wire.ErrResourceNotFound, map[security.Mechanism]string{security.ScramSHA256: "", security.ScramSHA512: credential})
-	if has(security.ScramSHA512) {
-		t.Error("a credential is there after a refusal")
+
+	// Removing a credential that doesn't exist fails the whole request.
+	alter(map[security.Mechanism]string{sha256: remove, sha512: credential}, wire.ErrResourceNotFound)
+	if hasCredential(sha512) {
+		t.Error("the failed request stored its SHA-512 credential")
 	}
-	alter(model.ErrNone, map[security.Mechanism]string{security.ScramSHA256: credential, security.ScramSHA512: credential})
-	alter(model.ErrNone, map[security.Mechanism]string{security.ScramSHA256: ""})
-	if !has(security.ScramSHA512) || has(security.ScramSHA256) {
-		t.Error("the wrong credential was removed")
+
+	// Removing one credential keeps the other.
+	alter(map[security.Mechanism]string{sha256: credential, sha512: credential}, model.ErrNone)
+	alter(map[security.Mechanism]string{sha256: remove}, model.ErrNone)
+	if hasCredential(sha256) {
+		t.Error("the SHA-256 credential exists, want it removed")
 	}
-	names, _, _ := store.Children(model.ConfigChangesPath)
-	if len(names) != 2 {
-		t.Fatalf("announced %v", names)
+	if !hasCredential(sha512) {
+		t.Error("the SHA-512 credential is gone, want it kept")
 	}
-	for _, name := range names {
+
+	// The brokers are notified of the two successful requests.
+	notifications, _, _ := store.Children(model.ConfigChangesPath)
+	if len(notifications) != 2 {
+		t.Fatalf("got notifications %v, want two", notifications)
+	}
+	for _, name := range notifications {
 		data, _, _ := store.Get(model.ConfigChangesPath + "/" + name)
-		if change, _, err := model.DecodeConfigChange(name, data); err != nil || change.EntityPath != "users/ann%20lee" {
-			t.Errorf("%s announces %+v, %v", name, change, err)
+		change, _, err := model.DecodeConfigChange(name, data)
+		if err != nil {
+			t.Fatalf("decoding %s: %v", name, err)
+		}
+		if want := "users/ann%20lee"; change.EntityPath != want {
+			t.Errorf("%s is for the entity %q, want %q", name, change.EntityPath, want)
 		}
 	}
 }
