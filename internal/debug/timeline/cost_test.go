@@ -14,155 +14,218 @@ import (
 	"kstate/model"
 )
 
-// stage is a controller on a cluster in memory, whose history has moments.
-type stage struct {
-	*world.World
-	engine  *engine.Engine
-	history *model.History
-	session int64 // of the brokers
-	events  int
-}
+// These tests measure what a controller's history costs: the memory that it takes, and the work that FrameAt
+// needs to rebuild an earlier state from it.
 
-func newStage(t testing.TB, brokers, topics, partitions int, bytes int64) *stage {
-	s := &stage{World: world.New(world.Options{Store: server.NewStore(server.Options{FirstZxid: 1}), Respond: world.Obey}), engine: engine.New(engine.DefaultConfig(1)), history: model.NewHistory(bytes)}
-	t.Cleanup(s.engine.Close)
-	s.session, _ = s.Store.CreateSession(time.Hour)
-	for _, path := range []string{model.BrokersPath, model.BrokerIDsPath, model.TopicsPath} {
-		s.Store.Apply(s.session, server.Create(path, nil, 0))
+const megabyte = 1 << 20
+
+// A history only estimates the size of its records. The heap that it really uses must be near its limit.
+func TestHistoryMemoryStaysNearLimit(t *testing.T) {
+	const limit = 16 * megabyte
+	sizes := []clusterSize{
+		{brokers: 5, topics: 2, partitionsPerTopic: 3},
+		{brokers: 5, topics: 1000, partitionsPerTopic: 1},
+		{brokers: 5, topics: 5, partitionsPerTopic: 600},
 	}
-	var all []model.Broker
-	for id := range int32(brokers) {
-		all = append(all, model.Broker{ID: id + 1})
-		s.start(id + 1)
-	}
-	for i := range topics {
-		var a model.TopicAssignment
-		for n, replicas := range model.Place(all, partitions, 3, 0, i, i) {
-			a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: int32(n), ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}})
+	for _, size := range sizes {
+		c := newRecordedCluster(t, size, limit)
+		for c.history.Added() < 2*limit {
+			c.restartBroker3()
 		}
-		a.Version, a.ID = 3, model.Uuid{1, byte(i), byte(i >> 8)}
-		s.Store.Apply(s.session, server.Create(model.TopicPath(fmt.Sprint("t", i)), model.EncodeTopic(a), 0))
-	}
-	s.Push(&model.Started{Session: s.Session})
-	s.run()
-	return s
-}
 
-func (s *stage) start(id int32) {
-	b := &model.Broker{Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "b", Port: id}}}
-	s.Store.Apply(s.session, server.Create(model.BrokerIDPath(id), model.EncodeBroker(b, 5, -1, 0), server.Ephemeral))
-}
+		withHistory := liveHeapBytes()
+		c.history = nil
+		used := withHistory - liveHeapBytes()
+		runtime.KeepAlive(c) // only the history may be freed
 
-func (s *stage) kill(id int32) { s.Store.Apply(s.session, server.Delete(model.BrokerIDPath(id), -1)) }
-
-func (s *stage) run() {
-	for {
-		r := model.Record{Step: s.engine.At(), EventSeq: s.engine.EventSeq(), Digest: s.engine.Digest()}
-		if s.history.NeedsMoment(&r) {
-			r.Before = debugger.MomentOf(s.engine)
-			r.Before.Znodes = new(s.Store.Znodes())
+		t.Logf("%+v: %d%% of the limit", size, used*100/limit)
+		if used < limit/3 || used > limit*3/2 {
+			t.Errorf("%+v: the history uses %d%% of its limit, want 33%% to 150%%", size, used*100/limit)
 		}
-		step, result := s.TakeStep(s.engine)
-		switch r.Step = step; step.(type) {
-		case nil:
-			return
-		case *model.Begin:
-			s.events++
-		case *model.Call:
-			r.Result = &result
-		}
-		s.history.Append(r)
 	}
 }
 
-func (s *stage) bounce() {
-	s.kill(3)
-	s.run()
-	s.start(3)
-	s.run()
-}
-
-func heap() int64 {
-	var m runtime.MemStats
+func liveHeapBytes() int64 {
+	var stats runtime.MemStats
 	runtime.GC()
-	runtime.ReadMemStats(&m)
-	return int64(m.HeapAlloc)
+	runtime.ReadMemStats(&stats)
+	return int64(stats.HeapAlloc)
 }
 
-func TestAHistoryKeepsToItsBytes(t *testing.T) {
-	const limit = 16 << 20
-	for _, size := range [][2]int{{2, 3}, {1000, 1}, {5, 600}} {
-		s := newStage(t, 5, size[0], size[1], limit)
-		for s.history.Added() < 2*limit {
-			s.bounce()
+// FrameAt starts from the last saved state before a record, not from the beginning of the record's event. So
+// an event that is ten times as long must not cost much more.
+func TestFrameAtCostDoesNotGrowWithEvent(t *testing.T) {
+	maxAllocations := func(topics int) (most int) {
+		c := newRecordedCluster(t, clusterSize{brokers: 5, topics: topics, partitionsPerTopic: 100}, 128*megabyte)
+		eventStart := c.history.Snapshot().End()
+		c.killBroker3()
+
+		history := c.history.Snapshot()
+		for _, record := range sampleRecords(eventStart, history.End()) {
+			allocations, _ := cost.Allocations(func() { FrameAt(&model.Frame{}, history, record) })
+			most = max(most, allocations)
 		}
-		with := heap()
-		s.history = nil
-		used := with - heap()
-		if t.Logf("%v: %d%% of the limit", size, used*100/limit); used > limit*3/2 || used < limit/3 {
-			t.Error("the estimate is far off")
-		}
-		runtime.KeepAlive(s)
+		return most
+	}
+
+	small := maxAllocations(10)
+	large := maxAllocations(100)
+
+	t.Logf("at most %d allocations with 1,000 partitions, %d with 10,000", small, large)
+	if large > 2*small {
+		t.Errorf("got %d allocations with 10,000 partitions, want at most twice the %d with 1,000", large, small)
 	}
 }
 
-// A moment is rebuilt from the last view before it, not from the beginning of its event.
-func TestLookingBackDoesNotGrowWithTheEvent(t *testing.T) {
-	dearest := func(topics int) (allocations int) {
-		s := newStage(t, 5, topics, 100, 128<<20)
-		from := s.history.Snapshot().End()
-		s.kill(3)
-		s.run()
-		h := s.history.Snapshot()
-		for n := from; n < h.End(); n += 1 + (h.End()-from)/300 {
-			objects, _ := cost.Allocations(func() { FrameAt(&model.Frame{}, h, n) })
-			allocations = max(allocations, objects)
-		}
-		return allocations
+// sampleRecords returns up to 300 evenly spaced record numbers in [from, to).
+func sampleRecords(from, to int) (records []int) {
+	stride := 1 + (to-from)/300
+	for record := from; record < to; record += stride {
+		records = append(records, record)
 	}
-	small, large := dearest(10), dearest(100)
-	if t.Logf("at most %d allocations with 1,000 partitions, %d with 10,000", small, large); large > 2*small {
-		t.Error("that grows with the cluster")
-	}
+	return records
 }
 
-// The aim for the slowest moment is 100 ms.
+// The slowest moment should take at most 100 ms to rebuild.
 func BenchmarkLookingBack(b *testing.B) {
-	look := func(b *testing.B, s *stage, from int) {
-		h, slowest := s.history.Snapshot(), time.Duration(0)
-		if h.First > from {
-			b.Fatalf("the first %d records are dropped", h.First-from)
-		}
-		for b.Loop() {
-			for n := from; n < h.End(); n += 1 + (h.End()-from)/300 {
-				best := time.Hour
-				for range 3 {
-					began := time.Now()
-					if f := FrameAt(&model.Frame{}, h, n); f.Past.Differs != "" {
-						b.Fatal(f.At, f.Past.Differs)
-					}
-					best = min(best, time.Since(began))
-				}
-				slowest = max(slowest, best)
-			}
-		}
-		b.ReportMetric(slowest.Seconds()*1000, "ms/slowest-moment")
-		b.ReportMetric(float64(h.End()-from), "records")
-	}
 	b.Run("a broker's death at 200,000 partitions", func(b *testing.B) {
-		s := newStage(b, 20, 2000, 100, 128<<20)
-		from, bytes := s.history.Snapshot().End(), s.history.Added()
-		s.kill(3)
-		s.run()
-		look(b, s, from)
-		b.ReportMetric(float64((s.history.Added()-bytes)>>20), "history-MB")
+		c := newRecordedCluster(b, clusterSize{brokers: 20, topics: 2000, partitionsPerTopic: 100}, 128*megabyte)
+		eventStart := c.history.Snapshot().End()
+		bytesBefore := c.history.Added()
+		c.killBroker3()
+
+		reportSlowestMoment(b, c, eventStart)
+		b.ReportMetric(float64((c.history.Added()-bytesBefore)/megabyte), "history-MB")
 	})
+
 	b.Run("100,000 events", func(b *testing.B) {
-		s := newStage(b, 3, 2, 3, 768<<20)
-		for s.events < 100_000 {
-			s.bounce()
+		c := newRecordedCluster(b, clusterSize{brokers: 3, topics: 2, partitionsPerTopic: 3}, 768*megabyte)
+		for c.events < 100_000 {
+			c.restartBroker3()
 		}
-		look(b, s, 0)
-		b.ReportMetric(float64(s.history.Added()>>20), "history-MB")
+
+		reportSlowestMoment(b, c, 0)
+		b.ReportMetric(float64(c.history.Added()/megabyte), "history-MB")
 	})
+}
+
+// reportSlowestMoment times FrameAt for a sample of the records, beginning at from.
+func reportSlowestMoment(b *testing.B, c *recordedCluster, from int) {
+	history := c.history.Snapshot()
+	if history.First > from {
+		b.Fatalf("the history has discarded %d of the records to measure", history.First-from)
+	}
+	records := sampleRecords(from, history.End())
+
+	var slowest time.Duration
+	for b.Loop() {
+		for _, record := range records {
+			bestOfThree := time.Hour
+			for range 3 {
+				start := time.Now()
+				frame := FrameAt(&model.Frame{}, history, record)
+				bestOfThree = min(bestOfThree, time.Since(start))
+				if frame.Past.Differs != "" {
+					b.Fatalf("the state rebuilt at %v differs from the recorded one: %s", frame.At, frame.Past.Differs)
+				}
+			}
+			slowest = max(slowest, bestOfThree)
+		}
+	}
+	b.ReportMetric(slowest.Seconds()*1000, "ms/slowest-moment")
+	b.ReportMetric(float64(history.End()-from), "records")
+}
+
+// A recordedCluster is an in-memory cluster whose controller's steps are recorded in a history.
+type recordedCluster struct {
+	*world.World
+	engine        *engine.Engine
+	history       *model.History
+	brokerSession int64 // the ZooKeeper session that all brokers share
+	events        int   // how many the controller has begun
+}
+
+type clusterSize struct{ brokers, topics, partitionsPerTopic int }
+
+// newRecordedCluster returns a cluster whose controller has started up. Its brokers are numbered from 1.
+func newRecordedCluster(t testing.TB, size clusterSize, historyBytes int64) *recordedCluster {
+	store := server.NewStore(server.Options{FirstZxid: 1})
+	c := &recordedCluster{
+		World:   world.New(world.Options{Store: store, Respond: world.Obey}),
+		engine:  engine.New(engine.DefaultConfig(1)),
+		history: model.NewHistory(historyBytes),
+	}
+	t.Cleanup(c.engine.Close)
+	c.brokerSession, _ = store.CreateSession(time.Hour)
+	for _, path := range []string{model.BrokersPath, model.BrokerIDsPath, model.TopicsPath} {
+		store.Apply(c.brokerSession, server.Create(path, nil, 0))
+	}
+
+	var brokers []model.Broker
+	for id := int32(1); id <= int32(size.brokers); id++ {
+		brokers = append(brokers, model.Broker{ID: id})
+		c.registerBroker(id)
+	}
+	for i := range size.topics {
+		c.createTopic(i, brokers, size.partitionsPerTopic)
+	}
+
+	c.Push(&model.Started{Session: c.Session})
+	c.runUntilIdle()
+	return c
+}
+
+// createTopic creates topic number i, whose number also staggers its replicas across the brokers.
+func (c *recordedCluster) createTopic(i int, brokers []model.Broker, partitions int) {
+	const replicationFactor, firstPartition = 3, 0
+	topic := model.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(i), byte(i >> 8)}}
+	for n, replicas := range model.Place(brokers, partitions, replicationFactor, firstPartition, i, i) {
+		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+			Partition:         int32(n),
+			ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
+		})
+	}
+	c.Store.Apply(c.brokerSession, server.Create(model.TopicPath(fmt.Sprint("t", i)), model.EncodeTopic(topic), 0))
+}
+
+func (c *recordedCluster) registerBroker(id int32) {
+	const version, noJMXPort, timestamp = 5, -1, 0
+	endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "b", Port: id}
+	data := model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, version, noJMXPort, timestamp)
+	c.Store.Apply(c.brokerSession, server.Create(model.BrokerIDPath(id), data, server.Ephemeral))
+}
+
+func (c *recordedCluster) killBroker3() {
+	c.Store.Apply(c.brokerSession, server.Delete(model.BrokerIDPath(3), server.AnyVersion))
+	c.runUntilIdle()
+}
+
+func (c *recordedCluster) restartBroker3() {
+	c.killBroker3()
+	c.registerBroker(3)
+	c.runUntilIdle()
+}
+
+// runUntilIdle takes the controller's steps, and records them as a debugger session would.
+func (c *recordedCluster) runUntilIdle() {
+	for {
+		record := model.Record{Step: c.engine.At(), EventSeq: c.engine.EventSeq(), Digest: c.engine.Digest()}
+		if c.history.NeedsMoment(&record) {
+			record.Before = debugger.MomentOf(c.engine)
+			record.Before.Znodes = new(c.Store.Znodes())
+		}
+
+		step, result := c.TakeStep(c.engine)
+		if step == nil {
+			return
+		}
+		record.Step = step
+		switch step.(type) {
+		case *model.Begin:
+			c.events++
+		case *model.Call:
+			record.Result = &result
+		}
+		c.history.Append(record)
+	}
 }

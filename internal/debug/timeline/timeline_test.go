@@ -6,10 +6,24 @@ import (
 	"kstate/model"
 )
 
-func TestContinueFromThePastIsNotPassedOn(t *testing.T) {
-	for seen, passes := range map[*model.Frame]bool{nil: true, {}: true, {Past: &model.Past{}}: false} {
-		if got := new(timeline).handleCommand(model.Continue{Seen: seen}); got != passes {
-			t.Errorf("passed on: %v, after %+v", got, seen)
-		}
+// The screen may still show the past when the timeline is already back in the present. A key that was meant
+// to play back the history must not resume the live controller.
+func TestContinueFromPastFrameIsNotForwarded(t *testing.T) {
+	tests := []struct {
+		name          string
+		seen          *model.Frame
+		wantForwarded bool
+	}{
+		{"no frame given", nil, true},
+		{"frame of the present", &model.Frame{}, true},
+		{"frame of the past", &model.Frame{Past: &model.Past{}}, false},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got := new(timeline).handleCommand(model.Continue{Seen: tt.seen})
+			if got != tt.wantForwarded {
+				t.Errorf("forwarded to the session: got %t, want %t", got, tt.wantForwarded)
+			}
+		})
 	}
 }
