@@ -2,12 +2,12 @@ package analysis
 
 import "kstate/model"
 
-// Explain is the explanation of a frame of kstate's own controller, with advice that is not tried.
+// Explain explains a subject in a frame of kstate's own controller, without simulating the remedies.
 func Explain(f *model.Frame, s Snapshot, subject model.Subject) *model.Explanation {
-	var a Auditor
-	a.check(f, &s)
-	return a.explain(f, &s, subject, false)
+	var auditor Auditor
+	auditor.check(f, &s)
+	return auditor.explain(f, &s, subject, false)
 }
 
-// StartWith is Start with control over when trials run.
+// StartWith is like Start, but its last argument decides when each simulation of remedies runs.
 var StartWith = start

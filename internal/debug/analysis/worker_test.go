@@ -4,60 +4,12 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
-	"time"
 
-	"kstate/engine"
-	"kstate/internal/cluster/state"
 	"kstate/internal/debug/analysis"
-	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
-
-var (
-	topicT    = model.Subject{Kind: model.TopicSubject, Topic: "t"}
-	brokerOne = model.Subject{Kind: model.BrokerSubject, Broker: 1}
-)
-
-// workerFixture is a worker on a cluster with the brokers 1 and 2 and the topic t. It runs in a bubble of synctest.
-type workerFixture struct {
-	*analysis.Worker
-	mode          model.Mode
-	snapshotCount atomic.Int32
-
-	mu           sync.Mutex
-	tree         znodes.Tree
-	cluster      *state.Cluster
-	snapshotErr  error
-	snapshotGate chan struct{} // if it is not nil, a snapshot waits until it is closed
-}
-
-func newWorkerFixture(t *testing.T, mode model.Mode) *workerFixture {
-	b := &workerFixture{mode: mode, tree: znodes.New(), cluster: state.NewCluster(state.DefaultConfig())}
-	for _, id := range []string{"1", "2"} {
-		b.setZnode("/brokers/ids/"+id, `{"version":4,"jmx_port":-1,"endpoints":["PLAINTEXT://b`+id+`:9092"],"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}`)
-	}
-	b.setZnode("/controller", `{"version":1,"brokerid":1,"timestamp":"1"}`)
-	b.setZnode("/controller_epoch", "1")
-	b.setZnode("/brokers/topics/t", `{"version":1,"partitions":{"0":[1,2]}}`)
-	b.setZnode("/brokers/topics/t/partitions/0/state", `{"controller_epoch":1,"leader":2,"version":1,"leader_epoch":0,"isr":[1,2]}`)
-	b.Worker = analysis.Start(t.Context(), b.snapshot)
-	return b
-}
-
-func (b *workerFixture) snapshot(*model.Frame) analysis.Snapshot {
-	b.snapshotCount.Add(1)
-	b.mu.Lock()
-	s, hold := analysis.Snapshot{Snapshot: *state.SnapshotOf(b.tree.Fork(), nil), Err: b.snapshotErr, Controller: engine.DefaultConfig(1)}, b.snapshotGate
-	b.mu.Unlock()
-	if s.Controller.AutoRebalance = false; hold != nil {
-		<-hold
-	}
-	return s
-}
 
 func (b *workerFixture) change(do func()) {
 	b.mu.Lock()
@@ -65,37 +17,10 @@ func (b *workerFixture) change(do func()) {
 	do()
 }
 
-func (b *workerFixture) applyZnode(z model.Znode) {
-	b.change(func() {
-		b.tree.Apply(&z)
-		b.cluster.Apply(z)
-	})
-}
-
-func (b *workerFixture) setZnode(path, data string) {
-	z := model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{Czxid: 1}}
-	if path == model.ControllerPath || strings.HasPrefix(path, model.BrokerIDsPath) {
-		z.Stat.EphemeralOwner = 7
-	}
-	b.applyZnode(z)
-}
-
 func (b *workerFixture) frame(past *model.Past) *model.Frame {
 	c := b.cluster.Controller()
 	c.Self = !b.mode.Beside()
 	return &model.Frame{Mode: b.mode, View: b.cluster.Freeze(), Controller: c, Past: past}
-}
-
-// analyze submits the present, and returns the answers once the worker has nothing more to do.
-func (b *workerFixture) analyze(s analysis.Subjects) analysis.Answers {
-	b.Submit(b.frame(nil), s)
-	return b.waitForAnswers()
-}
-
-func (b *workerFixture) waitForAnswers() analysis.Answers {
-	time.Sleep(time.Minute)
-	a, _ := b.Answers()
-	return a
 }
 
 func TestAnswersFollowTheZnodes(t *testing.T) {
