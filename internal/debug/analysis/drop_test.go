@@ -9,72 +9,112 @@ import (
 	"kstate/model"
 )
 
-// The term after a drop resumes every deletion that is not withdrawn, and the operator must be asked about that.
-func TestThePlanOfADropHasTheEffectsOfTheNewTerm(t *testing.T) {
+// Dropping a paused controller's step starts a new epoch, and may also abandon the step's request. The plan
+// that the operator is shown must include whatever that new epoch will do. The cluster is described at
+// workerFixture, in fixture_test.go; it has no broker 3.
+
+const (
+	pausedPosition = 5 // of the step that would be dropped
+	uncleanConfig  = `{"version":1,"config":{"unclean.leader.election.enable":"true"}}`
+)
+
+// pausedFrame returns a frame that is paused in the given request, which may be nil.
+func (w *workerFixture) pausedFrame(request *model.HeldRequest) *model.Frame {
+	frame := w.presentFrame()
+	frame.Position = pausedPosition
+	frame.Request = request
+	return frame
+}
+
+// dropPlanFor submits a frame, and returns the plan that gets attached to it, or an empty one.
+func (w *workerFixture) dropPlanFor(frame *model.Frame) *model.Plan {
+	w.Submit(frame, analysis.Subjects{})
+	w.waitForAnswers().Attach(frame)
+	if frame.Drop == nil {
+		return &model.Plan{}
+	}
+	return frame.Drop.Plan
+}
+
+func TestDropPlanIncludesDeletionThatNewEpochResumes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := newWorkerFixture(t, model.ControlMode)
-		plan := func(change func(*model.Frame)) *model.Plan {
-			f := b.frame(nil)
-			f.Position = 5
-			change(f)
-			b.Submit(f, analysis.Subjects{})
-			if b.waitForAnswers().Attach(f); f.Drop == nil {
-				return &model.Plan{}
-			}
-			return f.Drop.Plan
-		}
-		outdated := func(f *model.Frame) { f.Outdated = &model.Outdated{} }
-		if p := plan(outdated); p.Risk != model.NoDataLoss {
-			t.Errorf("with nothing to resume: %+v", p)
+		w := newWorkerFixture(t, model.ControlMode)
+		outdatedFrame := func() *model.Frame {
+			frame := w.pausedFrame(nil)
+			frame.Outdated = &model.Outdated{}
+			return frame
 		}
 
-		b.setZnode("/admin/delete_topics/t", "")
-		if p := plan(outdated); p.Risk != model.MayLoseData || len(p.Expect) != 1 {
-			t.Errorf("with a deletion to resume: %+v", p)
-		}
+		plan := w.dropPlanFor(outdatedFrame())
+		checkEqual(t, "risk without a deletion", plan.Risk, model.NoDataLoss)
 
-		b.PreviewDrop(model.PreviewDrop{Position: 5, Abandon: true})
-		request := &model.HeldRequest{What: "the deletion of t", Lost: "The offsets are gone.", Withdrawal: model.Withdrawal{Deletions: []string{"t"}}}
-		if p := plan(func(f *model.Frame) { f.Request = request }); p.Risk != model.NoDataLoss || !slices.Contains(p.Warnings, request.Lost) {
-			t.Errorf("with that deletion abandoned: %+v", p)
+		w.requestDeletionOfT()
+		plan = w.dropPlanFor(outdatedFrame())
+		checkEqual(t, "risk with a pending deletion", plan.Risk, model.MayLoseData)
+		checkEqual(t, "expected effects with a pending deletion", len(plan.Expect), 1)
+
+		deletion := &model.HeldRequest{
+			What:       "the deletion of t",
+			Lost:       "The offsets are gone.",
+			Withdrawal: model.Withdrawal{Deletions: []string{"t"}},
+		}
+		w.PreviewDrop(model.PreviewDrop{Position: pausedPosition, Abandon: true})
+		plan = w.dropPlanFor(w.pausedFrame(deletion))
+		checkEqual(t, "risk if the deletion is abandoned", plan.Risk, model.NoDataLoss)
+		if !slices.Contains(plan.Warnings, deletion.Lost) {
+			t.Errorf("got warnings %q, want them to include %q", plan.Warnings, deletion.Lost)
 		}
 	})
 }
 
-func TestThePlanOfAnAbandonmentHasItsPrevention(t *testing.T) {
+// The new epoch would elect a leader uncleanly, unless the operator also chooses to prevent that.
+func TestDropPlanHonorsPrevention(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := newWorkerFixture(t, model.ControlMode)
-		b.setZnode("/config/topics/t", `{"version":1,"config":{"unclean.leader.election.enable":"true"}}`)
-		b.setZnode("/brokers/topics/t/partitions/0/state", `{"controller_epoch":1,"leader":-1,"version":1,"leader_epoch":0,"isr":[3]}`)
-		f := b.frame(nil)
-		f.Position, f.Request = 5, &model.HeldRequest{Withdrawal: model.Withdrawal{ForbidUnclean: []string{"t"}}}
-		b.Submit(f, analysis.Subjects{})
-		for prevent, want := range map[bool]model.Risk{true: model.NoDataLoss, false: model.MayLoseData} {
-			b.PreviewDrop(model.PreviewDrop{Position: 5, Abandon: true, Prevent: prevent})
-			if a := b.waitForAnswers(); a.Drop.Plan.Risk != want {
-				t.Errorf("with prevention %v: %+v", prevent, a.Drop.Plan)
-			}
-		}
+		w := newWorkerFixture(t, model.ControlMode)
+		w.setZnode("/config/topics/t", uncleanConfig)
+		w.setZnode(statePath, `{"controller_epoch":1,"leader":-1,"version":1,"leader_epoch":0,"isr":[3]}`)
+		request := &model.HeldRequest{Withdrawal: model.Withdrawal{ForbidUnclean: []string{"t"}}}
+		w.Submit(w.pausedFrame(request), analysis.Subjects{})
+
+		w.PreviewDrop(model.PreviewDrop{Position: pausedPosition, Abandon: true, Prevent: true})
+		checkEqual(t, "risk with prevention", w.waitForAnswers().Drop.Plan.Risk, model.NoDataLoss)
+
+		w.PreviewDrop(model.PreviewDrop{Position: pausedPosition, Abandon: true, Prevent: false})
+		checkEqual(t, "risk without prevention", w.waitForAnswers().Drop.Plan.Risk, model.MayLoseData)
 	})
 }
 
-// The topic whose deletion is abandoned is a part of the trial: its former leader may have died meanwhile.
-func TestThePlanOfAnAbandonedDeletionTestsItsTopic(t *testing.T) {
-	for leader, want := range map[int32]model.Risk{2: model.NoDataLoss, 3: model.MayLoseData} {
-		synctest.Test(t, func(t *testing.T) {
-			b := newWorkerFixture(t, model.ControlMode)
-			b.setZnode("/config/topics/t", `{"version":1,"config":{"unclean.leader.election.enable":"true"}}`)
-			b.setZnode("/brokers/topics/t", `{"version":1,"partitions":{"0":[1,2,3]}}`)
-			b.setZnode("/brokers/topics/t/partitions/0/state", `{"controller_epoch":1,"leader":-1,"version":1,"leader_epoch":1,"isr":[3]}`)
-			b.setZnode("/admin/delete_topics/t", "")
-			former := model.FormerLeader{TopicPartition: model.TP("t", 0), Leader: leader, ISR: []int32{leader}}
-			f := b.frame(nil)
-			f.Position, f.Request = 5, &model.HeldRequest{Withdrawal: model.Withdrawal{Deletions: []string{"t"}, Leaders: []model.FormerLeader{former}}}
-			b.Submit(f, analysis.Subjects{})
-			b.PreviewDrop(model.PreviewDrop{Position: 5, Abandon: true})
-			if p := b.waitForAnswers().Drop.Plan; p.Risk != want {
-				t.Errorf("with the former leader %d: %+v", leader, p)
-			}
+// Abandoning a deletion restores the topic's former leader. If that broker has died in the meantime, an
+// unclean election follows, so the plan must simulate the restored topic too.
+func TestDropPlanSimulatesTopicOfAbandonedDeletion(t *testing.T) {
+	tests := []struct {
+		name         string
+		formerLeader int32
+		wantRisk     model.Risk
+	}{
+		{"former leader is up", 2, model.NoDataLoss},
+		{"former leader is down", 3, model.MayLoseData},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := newWorkerFixture(t, model.ControlMode)
+				w.setZnode("/config/topics/t", uncleanConfig)
+				w.setZnode("/brokers/topics/t", `{"version":1,"partitions":{"0":[1,2,3]}}`)
+				w.setZnode(statePath, `{"controller_epoch":1,"leader":-1,"version":1,"leader_epoch":1,"isr":[3]}`)
+				w.requestDeletionOfT()
+				deletion := &model.HeldRequest{Withdrawal: model.Withdrawal{
+					Deletions: []string{"t"},
+					Leaders: []model.FormerLeader{
+						{TopicPartition: model.TP("t", 0), Leader: tt.formerLeader, ISR: []int32{tt.formerLeader}},
+					},
+				}}
+				w.Submit(w.pausedFrame(deletion), analysis.Subjects{})
+
+				w.PreviewDrop(model.PreviewDrop{Position: pausedPosition, Abandon: true})
+
+				checkEqual(t, "risk", w.waitForAnswers().Drop.Plan.Risk, tt.wantRisk)
+			})
 		})
 	}
 }

@@ -11,185 +11,242 @@ import (
 	"kstate/model"
 )
 
-func (b *workerFixture) change(do func()) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	do()
+// A Worker computes answers for the dashboard in the background: the findings (Attention), and an explanation
+// and an inspection of the selected subject. These tests check that its answers belong to the latest
+// submission. The cluster is described at workerFixture, in fixture_test.go.
+
+// explainAndInspect asks for both kinds of answer about a subject.
+func explainAndInspect(subject model.Subject) analysis.Subjects {
+	return analysis.Subjects{Explain: subject, Inspect: model.Inspect{Subject: subject}}
 }
 
-func (b *workerFixture) frame(past *model.Past) *model.Frame {
-	c := b.cluster.Controller()
-	c.Self = !b.mode.Beside()
-	return &model.Frame{Mode: b.mode, View: b.cluster.Freeze(), Controller: c, Past: past}
-}
-
-func TestAnswersFollowTheZnodes(t *testing.T) {
+func TestAnswersFollowZnodesAndSubject(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b, subjects := newWorkerFixture(t, model.ObserveMode), analysis.Subjects{Inspect: model.Inspect{Subject: topicT}, Explain: topicT}
-		a := b.analyze(subjects)
-		if a.Explanation.State != "not-deleting" || a.Attention.BrokersDown != 0 || len(a.Inspection.Znodes) != 3 || !a.Inspection.Znodes[2].Missing {
-			t.Errorf("at first: %+v, %+v, %+v", a.Explanation, a.Attention, a.Inspection)
+		const deletionMarker = 2 // the last of a topic's inspected znodes
+		w := newWorkerFixture(t, model.ObserveMode)
+
+		// The cluster is healthy.
+		answers := w.analyze(explainAndInspect(topicT))
+		checkEqual(t, "state of t", answers.Explanation.State, "not-deleting")
+		checkEqual(t, "brokers down", answers.Attention.BrokersDown, 0)
+		if got := answers.Inspection.Znodes; len(got) != 3 || !got[deletionMarker].Missing {
+			t.Errorf("got znodes %+v, want three, of which the deletion marker is missing", got)
 		}
-		b.applyZnode(model.Znode{Path: "/brokers/ids/2", Missing: true})
-		b.setZnode("/admin/delete_topics/t", "")
-		a = b.analyze(subjects)
-		if e := a.Explanation; e.Memory || !slices.Equal(e.BlockedBy, []string{"broker:2"}) || a.Attention.BrokersDown != 1 || a.Inspection.Znodes[2].Missing {
-			t.Errorf("while the deletion waits: %+v, %+v, %+v", e, a.Attention, a.Inspection)
+
+		// The topic's deletion waits for a dead broker.
+		w.killBroker2()
+		w.requestDeletionOfT()
+		answers = w.analyze(explainAndInspect(topicT))
+		if got, want := answers.Explanation.BlockedBy, []string{"broker:2"}; !slices.Equal(got, want) {
+			t.Errorf("the deletion is blocked by %q, want %q", got, want)
 		}
-		if e := b.analyze(analysis.Subjects{Explain: model.Subject{Kind: model.BrokerSubject, Broker: 9}}).Explanation; !strings.HasPrefix(e.Answer, "there is no broker 9") {
-			t.Errorf("about broker 9: %+v", e)
+		checkEqual(t, "explained from the controller's memory", answers.Explanation.Memory, false)
+		checkEqual(t, "brokers down", answers.Attention.BrokersDown, 1)
+		checkEqual(t, "deletion marker is missing", answers.Inspection.Znodes[deletionMarker].Missing, false)
+
+		// The subject doesn't exist.
+		answers = w.analyze(analysis.Subjects{Explain: model.Subject{Kind: model.BrokerSubject, Broker: 9}})
+		if got, want := answers.Explanation.Answer, "there is no broker 9"; !strings.HasPrefix(got, want) {
+			t.Errorf("got explanation %q, want prefix %q", got, want)
 		}
-		if a = b.analyze(analysis.Subjects{}); a.Explanation != nil || a.Inspection != nil {
-			t.Errorf("nothing is chosen: %+v", a)
-		}
+
+		// There is no subject.
+		answers = w.analyze(analysis.Subjects{})
+		checkEqual(t, "explanation without a subject", answers.Explanation, nil)
+		checkEqual(t, "inspection without a subject", answers.Inspection, nil)
 	})
 }
 
-func TestIdleStaysIdle(t *testing.T) {
+func TestWorkerIsQuietWhileNothingChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b, subjects := newWorkerFixture(t, model.ObserveMode), analysis.Subjects{Inspect: model.Inspect{Subject: topicT}, Explain: topicT}
-		first := b.analyze(subjects)
-		<-b.Changed()
-		before := b.snapshotCount.Load()
-		if b.waitForAnswers(); b.snapshotCount.Load() != before {
-			t.Error("it works without a frame")
-		}
-		if b.analyze(subjects) != first || len(b.Changed()) > 0 {
-			t.Error("there are new answers about the same cluster")
-		}
+		w := newWorkerFixture(t, model.ObserveMode)
+		first := w.analyze(explainAndInspect(topicT))
+		<-w.Changed()
+
+		snapshots := w.snapshotCount.Load()
+		w.waitForAnswers()
+		checkEqual(t, "snapshots after a minute without a submission", w.snapshotCount.Load(), snapshots)
+
+		checkEqual(t, "answers for the same cluster", w.analyze(explainAndInspect(topicT)), first)
+		checkEqual(t, "change notifications", len(w.Changed()), 0)
 	})
 }
 
-func TestALateAnswerIsDropped(t *testing.T) {
-	for name, move := range map[string]func(*workerFixture){
-		"another subject": func(b *workerFixture) {
-			b.Submit(b.frame(&model.Past{Record: 1}), analysis.Subjects{Inspect: model.Inspect{Subject: brokerOne}, Explain: brokerOne})
-		},
-		"another moment": func(b *workerFixture) {
-			b.Submit(b.frame(&model.Past{Record: 2}), analysis.Subjects{Inspect: model.Inspect{Subject: topicT}, Explain: topicT})
-		},
-	} {
-		synctest.Test(t, func(t *testing.T) {
-			b, first, second := newWorkerFixture(t, model.ObserveMode), make(chan struct{}), make(chan struct{})
-			b.change(func() { b.snapshotGate = first })
-			b.Submit(b.frame(&model.Past{Record: 1}), analysis.Subjects{Inspect: model.Inspect{Subject: topicT}, Explain: topicT})
-			synctest.Wait()
-			b.change(func() { b.snapshotGate = second })
-			move(b)
-			close(first)
-			synctest.Wait()
-			if a, complete := b.Answers(); a.Inspection != nil || a.Explanation != nil || complete {
-				t.Errorf("%s: complete %t, with %+v", name, complete, a)
-			}
-			close(second)
-			synctest.Wait()
-			if a, complete := b.Answers(); a.Inspection == nil || a.Explanation == nil || a.Attention == nil || !complete {
-				t.Errorf("%s, at the end: complete %t, with %+v", name, complete, a)
-			}
+// The worker is still busy with topic t at record 1 when the dashboard moves on.
+func TestAnswersForSupersededSubmissionAreDiscarded(t *testing.T) {
+	tests := []struct {
+		name        string
+		nextRecord  int
+		nextSubject model.Subject
+	}{
+		{"another subject", 1, brokerOne},
+		{"another moment", 2, topicT},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := newWorkerFixture(t, model.ObserveMode)
+				finishFirst := w.blockSnapshots()
+				w.Submit(w.pastFrame(1), explainAndInspect(topicT))
+				synctest.Wait()
+				finishSecond := w.blockSnapshots()
+				w.Submit(w.pastFrame(tt.nextRecord), explainAndInspect(tt.nextSubject))
+
+				finishFirst()
+				synctest.Wait()
+				answers, complete := w.Answers()
+				checkEqual(t, "inspection after the first job", answers.Inspection, nil)
+				checkEqual(t, "explanation after the first job", answers.Explanation, nil)
+				checkEqual(t, "complete after the first job", complete, false)
+
+				finishSecond()
+				synctest.Wait()
+				answers, complete = w.Answers()
+				if answers.Inspection == nil || answers.Explanation == nil || answers.Attention == nil {
+					t.Errorf("got %+v after the second job, want an inspection, an explanation and findings", answers)
+				}
+				checkEqual(t, "complete after the second job", complete, true)
+			})
 		})
 	}
 }
 
-func TestAPreviewBelongsToItsMoment(t *testing.T) {
+func TestPreviewIsDiscardedWhenMomentChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := newWorkerFixture(t, model.ObserveMode)
-		b.Submit(b.frame(&model.Past{Record: 1}), analysis.Subjects{})
-		b.Preview(model.PreviewElection{Strategy: model.PreferredStrategy})
-		if p := b.waitForAnswers().Preview; p == nil || len(p.Results) != 1 || p.Results[0].Verdict.New.Leader != 1 {
-			t.Errorf("the preview is %+v", p)
+		w := newWorkerFixture(t, model.ObserveMode)
+		w.Submit(w.pastFrame(1), analysis.Subjects{})
+
+		w.Preview(model.PreviewElection{Strategy: model.PreferredStrategy})
+		preview := w.waitForAnswers().Preview
+		if preview == nil || len(preview.Results) != 1 {
+			t.Fatalf("got preview %+v, want one result", preview)
 		}
-		b.Submit(b.frame(&model.Past{Record: 2}), analysis.Subjects{})
-		if p := b.waitForAnswers().Preview; p != nil {
-			t.Errorf("at the next moment it is %+v", p)
+		checkEqual(t, "previewed leader", preview.Results[0].Verdict.New.Leader, 1)
+
+		w.Submit(w.pastFrame(2), analysis.Subjects{})
+		checkEqual(t, "preview at the next moment", w.waitForAnswers().Preview, nil)
+	})
+}
+
+// If kstate is the controller, it can explain a subject from its in-memory state alone.
+func TestExplanationUsesMemoryIfZnodesAreUnavailable(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const problem = "kstate is missing changes"
+		w := newWorkerFixture(t, model.ControlMode)
+		w.failSnapshots(errors.New(problem))
+
+		answers := w.analyze(explainAndInspect(brokerOne))
+
+		checkEqual(t, "why the findings are unknown", answers.Attention.Unknown, problem)
+		checkEqual(t, "error of the inspected znode", answers.Inspection.Znodes[0].Err, problem)
+		checkEqual(t, "explained from the controller's memory", answers.Explanation.Memory, true)
+	})
+}
+
+// Broker 1 has an imbalance of 100%, but the fixture's controller has automatic rebalancing disabled.
+func TestLeadershipExplanationPromisesNoElectionIfBalancerIsOff(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorkerFixture(t, model.LabMode)
+
+		answers := w.analyze(analysis.Subjects{Explain: model.Subject{Kind: model.LeadershipSubject}})
+
+		var words []string
+		for _, line := range answers.Explanation.Lines(0) {
+			words = append(words, strings.Fields(line.Text)...)
+		}
+		text := strings.Join(words, " ")
+		if want := "100.0% is off"; !strings.Contains(text, want) {
+			t.Errorf("got explanation %q, want it to contain %q", text, want)
+		}
+		if strings.Contains(text, "elects") {
+			t.Errorf("got explanation %q, want no promise of an election", text)
 		}
 	})
 }
 
-func TestMemoryIsExplainedWithoutZnodes(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		b := newWorkerFixture(t, model.ControlMode)
-		b.change(func() { b.snapshotErr = errors.New("kstate is missing changes") })
-		a := b.analyze(analysis.Subjects{Inspect: model.Inspect{Subject: brokerOne}, Explain: brokerOne})
-		if a.Attention.Unknown != b.snapshotErr.Error() || a.Inspection.Znodes[0].Err != b.snapshotErr.Error() || !a.Explanation.Memory {
-			t.Errorf("%+v, %+v, %+v", a.Attention, a.Inspection, a.Explanation)
-		}
-	})
-}
-
-// The table of leaders does not promise what the balancer would do while it is off.
-func TestTheBalancerIsOff(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		e := newWorkerFixture(t, model.LabMode).analyze(analysis.Subjects{Explain: model.Subject{Kind: model.LeadershipSubject}}).Explanation
-		text := ""
-		for _, l := range e.Lines(0) {
-			text += l.Text + "\n"
-		}
-		if !strings.Contains(strings.Join(strings.Fields(text), " "), "100.0% is off") || strings.Contains(text, "elects") {
-			t.Errorf("the balancer is off:\n%s", text)
-		}
-	})
-}
-
+// A trial simulates a finding's remedies, which can be slow. Newer findings must not wait for it.
 func TestFindingsDoNotWaitForTrials(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b, proceed := newWorkerFixture(t, model.ObserveMode), make(chan struct{})
-		b.Worker = analysis.StartWith(t.Context(), b.snapshot, func(trial func()) {
+		w := newWorkerFixture(t, model.ObserveMode)
+		runTrial := make(chan struct{})
+		w.Worker = analysis.StartWith(t.Context(), w.snapshot, func(trial func()) {
 			go func() {
-				<-proceed
+				<-runTrial
 				trial()
 			}()
 		})
 		hasRemedy := func(a analysis.Answers) bool { return len(a.Attention.Find("broker-down 2").Fix) > 0 }
 
-		b.applyZnode(model.Znode{Path: "/brokers/ids/2", Missing: true})
-		if a := b.analyze(analysis.Subjects{}); !a.Attention.Trying || hasRemedy(a) {
-			t.Fatalf("during the first trial: %+v", a.Attention)
+		// A finding appears before its remedy has been tried.
+		w.killBroker2()
+		answers := w.analyze(analysis.Subjects{})
+		if !answers.Attention.Trying {
+			t.Fatalf("got findings %+v, want a trial in progress", answers.Attention)
 		}
-		b.analyze(analysis.Subjects{Explain: brokerOne})
-		b.setZnode("/admin/delete_topics/t", "")
-		b.analyze(analysis.Subjects{Explain: topicT})
-		if a, complete := b.Answers(); complete || a.Attention.DeletionsWaiting != 1 || a.Explanation.Subject != topicT {
-			t.Fatalf("after a change during the trials: complete %t, %+v, %+v", complete, a.Attention, a.Explanation)
-		}
+		checkEqual(t, "during the first trial: has a remedy", hasRemedy(answers), false)
 
-		proceed <- struct{}{}
-		if a := b.waitForAnswers(); !a.Attention.Trying || !hasRemedy(a) || a.Attention.DeletionsWaiting != 1 {
-			t.Errorf("after the outdated trial: %+v", a.Attention)
-		}
-		close(proceed)
-		b.waitForAnswers()
-		if a, complete := b.Answers(); !complete || a.Attention.Trying || !hasRemedy(a) || len(a.Explanation.Causes[0].Fix) == 0 {
-			t.Errorf("at the end: complete %t, %+v, %+v", complete, a.Attention, a.Explanation)
+		// So do a later finding and a new explanation.
+		w.analyze(analysis.Subjects{Explain: brokerOne})
+		w.requestDeletionOfT()
+		w.analyze(analysis.Subjects{Explain: topicT})
+		answers, complete := w.Answers()
+		checkEqual(t, "after a change: complete", complete, false)
+		checkEqual(t, "after a change: waiting deletions", answers.Attention.DeletionsWaiting, 1)
+		checkEqual(t, "after a change: explained subject", answers.Explanation.Subject, topicT)
+
+		// The first trial, now outdated, adds its remedy without removing the later finding.
+		runTrial <- struct{}{}
+		answers = w.waitForAnswers()
+		checkEqual(t, "after the first trial: Trying", answers.Attention.Trying, true)
+		checkEqual(t, "after the first trial: has a remedy", hasRemedy(answers), true)
+		checkEqual(t, "after the first trial: waiting deletions", answers.Attention.DeletionsWaiting, 1)
+
+		// The remaining trials complete the answers.
+		close(runTrial)
+		w.waitForAnswers()
+		answers, complete = w.Answers()
+		checkEqual(t, "after all trials: complete", complete, true)
+		checkEqual(t, "after all trials: Trying", answers.Attention.Trying, false)
+		checkEqual(t, "after all trials: has a remedy", hasRemedy(answers), true)
+		if len(answers.Explanation.Causes[0].Fix) == 0 {
+			t.Errorf("after all trials: got explanation %+v, want a remedy for its first cause", answers.Explanation)
 		}
 	})
 }
 
-// On a large cluster the new findings take long. Until then, there are none.
-func TestFindingsDoNotOutliveAGap(t *testing.T) {
+// On a large cluster, new findings take a long time. Until they are ready, those from before a lost
+// connection must not pass for current ones.
+func TestFindingsAreClearedOnReconnect(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := newWorkerFixture(t, model.ObserveMode)
-		submit := func(c model.Connection) {
-			f := b.frame(nil)
-			f.Connection = c
-			b.Submit(f, analysis.Subjects{})
+		w := newWorkerFixture(t, model.ObserveMode)
+		findingsWith := func(connection model.Connection) *model.Attention {
+			frame := w.presentFrame()
+			frame.Connection = connection
+			w.Submit(frame, analysis.Subjects{})
+			return w.waitForAnswers().Attention
 		}
-		submit(model.Connection{Connected: true, Since: 1})
-		b.waitForAnswers()
-		submit(model.Connection{Since: 2})
-		if b.waitForAnswers().Attention == nil {
-			t.Error("a stale screen has no findings")
+		findingsWith(model.Connection{Connected: true, Since: 1})
+
+		if findingsWith(model.Connection{Connected: false, Since: 2}) == nil {
+			t.Error("got no findings while disconnected, want the last ones")
 		}
 
-		hold := make(chan struct{})
-		b.change(func() { b.snapshotGate = hold })
-		b.applyZnode(model.Znode{Path: "/brokers/ids/2", Missing: true})
-		submit(model.Connection{Connected: true, Since: 3})
-		if a := b.waitForAnswers().Attention; a != nil {
-			t.Errorf("the old findings count as current: %+v", a)
-		}
-		close(hold)
-		if a := b.waitForAnswers().Attention; a.BrokersDown != 1 || len(a.Departed) > 0 || !a.Concerns[0].Earlier {
-			t.Errorf("the death is missing, or has a time: %+v", a)
-		}
+		finishAnalysis := w.blockSnapshots()
+		w.killBroker2()
+		findings := findingsWith(model.Connection{Connected: true, Since: 3})
+		checkEqual(t, "findings just after reconnecting", findings, nil)
+
+		// The broker died during the outage, so the time of its death is unknown.
+		finishAnalysis()
+		findings = w.waitForAnswers().Attention
+		checkEqual(t, "brokers down", findings.BrokersDown, 1)
+		checkEqual(t, "brokers seen going down", len(findings.Departed), 0)
+		checkEqual(t, "problem began at an unknown earlier time", findings.Concerns[0].Earlier, true)
 	})
+}
+
+func (b *workerFixture) change(do func()) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	do()
 }
