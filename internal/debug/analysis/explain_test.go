@@ -1,10 +1,12 @@
 package analysis_test
 
 import (
+	"fmt"
 	"io"
 	"path/filepath"
 	"testing"
 
+	"kstate/engine"
 	"kstate/internal/app/sim"
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/analysis"
@@ -15,60 +17,89 @@ import (
 	"kstate/model"
 )
 
-// In the middle of an event the controller's memory is half done. The operator may ask even then.
-func TestWhyHasAnAnswerBeforeEveryStep(t *testing.T) {
-	for seed := range uint64(rounds.Of(2, 40)) {
-		must := func(err error) {
-			if t.Helper(); err != nil {
-				t.Fatalf("seed %d: %v", seed+1, err)
-			}
-		}
-		path := filepath.Join(t.TempDir(), "journal")
-		w, err := journal.Create(journal.Options{Path: path, Header: journal.Header{Mode: model.LabMode}})
-		must(err)
-		sim.Play(sim.Options{Seed: seed + 1, Journal: w, Of: 1000})
-		must(w.Close())
-		in, err := journal.Open(path, false)
-		must(err)
-		p, err := debugger.NewReplay(in)
-		must(err)
-		tree, last := znodes.New(), uint32(0)
-		p.Settled = func(s model.Step, r model.Result) {
-			if call, ok := s.(*model.Call); ok {
-				tree.Learn(call, &r, 1)
-			}
-		}
-		p.Before = func(r model.Record) {
-			if p.Engine.Digest() == last {
-				return
-			}
-			last = p.Engine.Digest()
-			m := debugger.MomentOf(p.Engine)
-			for _, s := range subjectsOf(m.View) {
-				if e := analysis.Explain(&model.Frame{Mode: model.LabMode, View: m.View, Controller: m.Controller, QueueLen: 1}, analysis.Snapshot{Snapshot: state.Snapshot{Znodes: tree}, Controller: p.Engine.Config()}, s); e.Answer == "" {
-					t.Fatalf("seed %d, before %v: no answer about %v", seed+1, r.Step, s)
+// In the middle of an event, the controller's in-memory state is only half updated. The operator can ask for
+// an explanation even then, so this test replays random simulations and asks about everything at each step.
+func TestExplainAnswersBeforeEveryStep(t *testing.T) {
+	for round := range uint64(rounds.Of(2, 40)) {
+		seed := round + 1
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			replay := replaySimulation(t, seed)
+
+			// Mirror the znodes that the controller reads and writes.
+			tree := znodes.New()
+			replay.Settled = func(step model.Step, result model.Result) {
+				if call, ok := step.(*model.Call); ok {
+					tree.Learn(call, &result, 1)
 				}
 			}
-		}
-		for _, err := p.Next(); err != io.EOF; _, err = p.Next() {
-			must(err)
-		}
-		p.Close()
-		in.Close()
+
+			// Skip the steps before which the in-memory state hasn't changed.
+			var lastDigest uint32
+			replay.Before = func(record model.Record) {
+				if digest := replay.Engine.Digest(); digest != lastDigest {
+					lastDigest = digest
+					checkAllExplained(t, replay.Engine, tree, record.Step)
+				}
+			}
+
+			for _, err := replay.Next(); err != io.EOF; _, err = replay.Next() {
+				if err != nil {
+					t.Fatal(err)
+				}
+			}
+		})
 	}
 }
 
-func subjectsOf(v *model.View) []model.Subject {
-	all := []model.Subject{{Kind: model.ControllerSubject}, {Kind: model.LeadershipSubject}}
-	for _, b := range v.BrokerStatuses() {
-		all = append(all, model.Subject{Kind: model.BrokerSubject, Broker: b.ID})
+// replaySimulation records a random simulation in a journal, and opens that for replay.
+func replaySimulation(t *testing.T, seed uint64) *debugger.Replay {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "journal")
+	writer, err := journal.Create(journal.Options{Path: path, Header: journal.Header{Mode: model.LabMode}})
+	if err != nil {
+		t.Fatal(err)
 	}
-	for t := range v.Entries() {
-		all = append(all, model.Subject{Kind: model.TopicSubject, Topic: t.Name})
-		for n := range t.Entries() {
-			all = append(all, model.Subject{Kind: model.PartitionSubject, Topic: t.Name, Partition: n})
-			for _, id := range v.Assignment(model.TP(t.Name, n)).Replicas {
-				all = append(all, model.Subject{Kind: model.ReplicaSubject, Topic: t.Name, Partition: n, Broker: id})
+	sim.Play(sim.Options{Seed: seed, Journal: writer, Of: 1000})
+	if err := writer.Close(); err != nil {
+		t.Fatal(err)
+	}
+
+	reader, err := journal.Open(path, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { reader.Close() })
+	replay, err := debugger.NewReplay(reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { replay.Close() })
+	return replay
+}
+
+func checkAllExplained(t *testing.T, controller *engine.Engine, tree znodes.Tree, nextStep model.Step) {
+	moment := debugger.MomentOf(controller)
+	for _, subject := range allSubjects(moment.View) {
+		frame := &model.Frame{Mode: model.LabMode, View: moment.View, Controller: moment.Controller, QueueLen: 1}
+		snap := analysis.Snapshot{Snapshot: state.Snapshot{Znodes: tree}, Controller: controller.Config()}
+		if analysis.Explain(frame, snap, subject).Answer == "" {
+			t.Fatalf("before %v: got an empty explanation of %v", nextStep, subject)
+		}
+	}
+}
+
+// allSubjects returns the controller, the leadership, and each broker, topic, partition and replica.
+func allSubjects(view *model.View) []model.Subject {
+	all := []model.Subject{{Kind: model.ControllerSubject}, {Kind: model.LeadershipSubject}}
+	for _, broker := range view.BrokerStatuses() {
+		all = append(all, model.Subject{Kind: model.BrokerSubject, Broker: broker.ID})
+	}
+	for topic := range view.Entries() {
+		all = append(all, model.Subject{Kind: model.TopicSubject, Topic: topic.Name})
+		for n := range topic.Entries() {
+			all = append(all, model.Subject{Kind: model.PartitionSubject, Topic: topic.Name, Partition: n})
+			for _, id := range view.Assignment(model.TP(topic.Name, n)).Replicas {
+				all = append(all, model.Subject{Kind: model.ReplicaSubject, Topic: topic.Name, Partition: n, Broker: id})
 			}
 		}
 	}

@@ -3,6 +3,7 @@ package analysis_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"sync"
 	"testing"
@@ -15,144 +16,192 @@ import (
 	"kstate/model"
 )
 
-// fakeBrokers is one broker, which takes a second to answer.
-type fakeBrokers struct {
-	mu     sync.Mutex
-	answer state.BrokerAnswer
-	err    error
-	bytes  int64
+// A Poller queries the brokers in rounds. In these tests there is one broker, a round takes a second, and the
+// poller rests for at least five seconds between rounds. Time is simulated by synctest.
+
+// A fakeBroker responds to the poller as broker 1.
+type fakeBroker struct {
+	mu        sync.Mutex
+	response  state.BrokerAnswer
+	err       error
+	bytesSent int64
 }
 
-func (b *fakeBrokers) Ask(ctx context.Context, _ *state.Snapshot, _ *state.Cluster, _ probe.Read) (state.BrokerAnswers, error) {
-	at := time.Now().UnixMilli()
+func (b *fakeBroker) Ask(context.Context, *state.Snapshot, *state.Cluster, probe.Read) (state.BrokerAnswers, error) {
+	start := time.Now().UnixMilli()
 	time.Sleep(time.Second)
+
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.bytes += b.answer.Traffic; b.err != nil {
+	b.bytesSent += b.response.Traffic
+	if b.err != nil {
 		return state.BrokerAnswers{}, b.err
 	}
-	return state.BrokerAnswers{At: at, Brokers: map[int32]*state.BrokerAnswer{1: new(b.answer)}}, nil
+	return state.BrokerAnswers{At: start, Brokers: map[int32]*state.BrokerAnswer{1: new(b.response)}}, nil
 }
 
-func (b *fakeBrokers) change(do func()) {
+// update calls f with the broker locked.
+func (b *fakeBroker) update(f func()) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	do()
+	f()
 }
 
-// withPoller runs a test in a bubble of synctest. Its poller rests for 5 s.
-func withPoller(t *testing.T, on bool, test func(*testing.T, *analysis.Poller, *fakeBrokers)) {
+func (b *fakeBroker) totalBytes() int64 {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.bytesSent
+}
+
+// The initial state of a poller.
+const (
+	switchedOn  = true
+	switchedOff = false
+)
+
+// startPoller runs a poller until the test ends. It must be called within a synctest bubble.
+func startPoller(t *testing.T, on bool) (*analysis.Poller, *fakeBroker) {
+	broker := &fakeBroker{response: state.BrokerAnswer{Contact: state.Answered, Traffic: 1000}}
+	poller := analysis.NewPoller(broker, 5*time.Second, on)
+	noZnodes := func() (*state.Snapshot, error) { return state.NewSnapshot(""), nil }
+
+	var running sync.WaitGroup
+	running.Go(func() { poller.Run(t.Context(), noZnodes) })
+	t.Cleanup(running.Wait)
+	return poller, broker
+}
+
+func TestPollerQueriesOnlyWhileSwitchedOn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := &fakeBrokers{answer: state.BrokerAnswer{Contact: state.Answered, Traffic: 1000}}
-		p := analysis.NewPoller(b, 5*time.Second, on)
-		ctx, cancel := context.WithCancel(t.Context())
-		var running sync.WaitGroup
-		running.Go(func() { p.Run(ctx, func() (*state.Snapshot, error) { return state.NewSnapshot(""), nil }) })
-		defer running.Wait()
-		defer cancel()
-		test(t, p, b)
-	})
-}
-
-func TestNoBrokerIsAskedUnlessWanted(t *testing.T) {
-	withPoller(t, false, func(t *testing.T, p *analysis.Poller, b *fakeBrokers) {
+		poller, broker := startPoller(t, switchedOff)
 		time.Sleep(time.Minute)
-		b.change(func() {
-			if b.bytes > 0 {
-				t.Error("it has asked while it was off")
-			}
-		})
-		p.Switch(true)
-		if time.Sleep(2 * time.Second); !p.Answers().Asked() {
-			t.Error("it has not asked")
-		}
-		time.Sleep(4500 * time.Millisecond) // into the next round
-		p.Switch(false)
-		if time.Sleep(time.Minute); p.Answers().Asked() {
-			t.Error("there are still answers")
-		}
+		checkEqual(t, "bytes transferred while off", broker.totalBytes(), 0)
+
+		poller.Switch(true)
+		time.Sleep(2 * time.Second)
+		checkEqual(t, "has responses after switching on", poller.Answers().Asked(), true)
+
+		time.Sleep(4500 * time.Millisecond) // into the middle of the second round
+		poller.Switch(false)
+		time.Sleep(time.Minute)
+		checkEqual(t, "has responses after switching off", poller.Answers().Asked(), false)
 	})
 }
 
-func TestTheTrafficToABrokerIsLimited(t *testing.T) {
-	for _, size := range []int64{1000, 400_000, 700_000, 12_000_000} {
-		withPoller(t, false, func(t *testing.T, p *analysis.Poller, b *fakeBrokers) {
-			const seconds = 3600
-			b.change(func() { b.answer.Traffic = size })
-			for range seconds / 2 { // an impatient operator
-				p.Switch(true)
-				time.Sleep(2 * time.Second)
-			}
-			b.change(func() {
-				if rate := b.bytes / seconds; rate >= 100_000 || b.bytes < 10*size {
-					t.Errorf("with rounds of %d bytes: %d bytes a second", size, rate)
+// The limit holds even if an impatient operator keeps switching the poller on.
+func TestPollerLimitsTrafficPerBroker(t *testing.T) {
+	const (
+		testSeconds         = 3600
+		limitBytesPerSecond = 100_000
+		minRounds           = 10
+	)
+	for _, bytesPerRound := range []int64{1000, 400_000, 700_000, 12_000_000} {
+		t.Run(fmt.Sprint(bytesPerRound, " bytes per round"), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				poller, broker := startPoller(t, switchedOff)
+				broker.update(func() { broker.response.Traffic = bytesPerRound })
+
+				for range testSeconds / 2 {
+					poller.Switch(true)
+					time.Sleep(2 * time.Second)
+				}
+
+				total := broker.totalBytes()
+				if rate := total / testSeconds; rate >= limitBytesPerSecond {
+					t.Errorf("got %d bytes per second, want less than %d", rate, limitBytesPerSecond)
+				}
+				if rounds := total / bytesPerRound; rounds < minRounds {
+					t.Errorf("got %d rounds in an hour, want at least %d", rounds, minRounds)
 				}
 			})
 		})
 	}
 }
 
-func TestAPausedControllerMakesNoBrokerStale(t *testing.T) {
-	withPoller(t, true, func(t *testing.T, p *analysis.Poller, b *fakeBrokers) {
-		f := model.Frame{Mode: model.LabMode, Run: model.Paused, Event: &model.QueuedEvent{}, Connection: model.Connection{Connected: true}}
-		p.See(&f)
-		b.change(func() { b.answer.Stale, b.answer.Dirs = []state.ReportedPartition{{}}, []state.LogDir{{Failed: true}} })
+// While the controller is paused within an event, a broker's metadata is bound to differ from ZooKeeper.
+// The poller must not report that as stale, but must still report unrelated problems.
+func TestPollerIgnoresStaleMetadataDuringPause(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		poller, broker := startPoller(t, switchedOn)
+		connected := model.Connection{Connected: true}
+
+		poller.See(&model.Frame{Mode: model.LabMode, Connection: connected, Run: model.Paused, Event: &model.QueuedEvent{}})
+		broker.update(func() {
+			broker.response.Stale = []state.ReportedPartition{{}}
+			broker.response.Dirs = []state.LogDir{{Failed: true}}
+		})
 		time.Sleep(time.Minute)
-		if a := p.Answers().Brokers[1]; a.Stale != nil || a.Dirs == nil {
-			t.Errorf("while it is paused: %+v", a)
+		response := poller.Answers().Brokers[1]
+		if response.Stale != nil {
+			t.Errorf("got stale partitions %+v during the pause, want none", response.Stale)
 		}
-		f.Run, f.Event = model.Running, nil
-		p.See(&f)
-		if time.Sleep(time.Minute); p.Answers().Brokers[1].Stale == nil {
-			t.Error("the broker is not stale after the pause")
+		if response.Dirs == nil {
+			t.Error("got no log directories during the pause, want the failed one")
+		}
+
+		poller.See(&model.Frame{Mode: model.LabMode, Connection: connected, Run: model.Running})
+		time.Sleep(time.Minute)
+		if poller.Answers().Brokers[1].Stale == nil {
+			t.Error("got no stale partitions after the pause, want one")
 		}
 	})
 }
 
-func TestAStaleScreenGetsNoNewAnswers(t *testing.T) {
-	withPoller(t, true, func(t *testing.T, p *analysis.Poller, b *fakeBrokers) {
+// Without ZooKeeper the screen is out of date, and newer responses from the brokers wouldn't match it.
+func TestPollerStopsWhileZooKeeperIsDisconnected(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		poller, broker := startPoller(t, switchedOn)
 		time.Sleep(2 * time.Second)
-		f := model.Frame{Mode: model.ObserveMode}
-		p.See(&f)
-		b.change(func() { b.answer.Dirs = []state.LogDir{{Failed: true}} })
+
+		poller.See(&model.Frame{Mode: model.ObserveMode, Connection: model.Connection{Connected: false}})
+		broker.update(func() { broker.response.Dirs = []state.LogDir{{Failed: true}} })
 		time.Sleep(time.Minute)
-		if dirs := p.Answers().Brokers[1].Dirs; dirs != nil {
-			t.Errorf("without a connection: %+v", dirs)
+		if dirs := poller.Answers().Brokers[1].Dirs; dirs != nil {
+			t.Errorf("got log directories %+v while disconnected, want the old response", dirs)
 		}
-		f.Connection.Connected = true
-		p.See(&f)
+
+		poller.See(&model.Frame{Mode: model.ObserveMode, Connection: model.Connection{Connected: true}})
 		time.Sleep(time.Minute)
-		if p.Answers().Brokers[1].Dirs == nil {
-			t.Error("the brokers are not asked after the reconnect")
+		if poller.Answers().Brokers[1].Dirs == nil {
+			t.Error("got the old response after reconnecting, want the failed log directory")
 		}
 	})
 }
 
-func TestOldAnswersGoIfTheBrokersCannotBeAsked(t *testing.T) {
-	withPoller(t, true, func(t *testing.T, p *analysis.Poller, b *fakeBrokers) {
+func TestPollerKeepsUnchangedResponsesUntilQueryFails(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		poller, broker := startPoller(t, switchedOn)
 		time.Sleep(2 * time.Second)
-		first := p.Answers().At
-		if time.Sleep(time.Minute); p.Answers().At != first || p.Status().At == first {
-			t.Error("the same answers count as new ones, or as old ones")
+		firstRoundAt := poller.Answers().At
+
+		// An identical response doesn't count as new, but the status shows that it was confirmed.
+		time.Sleep(time.Minute)
+		checkEqual(t, "time of the unchanged responses", poller.Answers().At, firstRoundAt)
+		if poller.Status().At == firstRoundAt {
+			t.Error("the status still has the time of the first round, want a later one")
 		}
-		b.change(func() { b.err = errors.New("no listener") })
-		if time.Sleep(time.Minute); p.Answers().Asked() || !strings.Contains(p.Status().Problem, "no listener") {
-			t.Errorf("%+v", p.Status())
+
+		broker.update(func() { broker.err = errors.New("no listener") })
+		time.Sleep(time.Minute)
+		checkEqual(t, "has responses after a failure", poller.Answers().Asked(), false)
+		if got, want := poller.Status().Problem, "no listener"; !strings.Contains(got, want) {
+			t.Errorf("got problem %q, want it to contain %q", got, want)
 		}
 	})
 }
 
-func TestAnswersFromBeforeAGoalWasReachedAreDropped(t *testing.T) {
-	withPoller(t, true, func(t *testing.T, p *analysis.Poller, _ *fakeBrokers) {
-		f := &model.Frame{Scenario: &model.Scenario{Reached: true}}
-		f.Connection.Connected = true
+// Once the goal of a lab scenario is reached, older responses would contradict the screen.
+func TestPollerDiscardsResponsesOnceWhenGoalIsReached(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		poller, _ := startPoller(t, switchedOn)
+		goalReached := &model.Frame{Scenario: &model.Scenario{Reached: true}, Connection: model.Connection{Connected: true}}
+
 		time.Sleep(2 * time.Second)
-		if p.See(f); p.Answers().Asked() {
-			t.Error("the old answers are kept")
-		}
+		poller.See(goalReached)
+		checkEqual(t, "has responses when the goal is reached", poller.Answers().Asked(), false)
+
 		time.Sleep(2 * time.Second)
-		if p.See(f); !p.Answers().Asked() {
-			t.Error("there are no new ones")
-		}
+		poller.See(goalReached)
+		checkEqual(t, "has responses at a later frame", poller.Answers().Asked(), true)
 	})
 }

@@ -244,9 +244,3 @@ func TestFindingsAreClearedOnReconnect(t *testing.T) {
 		checkEqual(t, "problem began at an unknown earlier time", findings.Concerns[0].Earlier, true)
 	})
 }
-
-func (b *workerFixture) change(do func()) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	do()
-}
