@@ -12,6 +12,10 @@ import (
 	"kstate/model"
 )
 
+// An inspection supplies the dashboard's state tree with the znodes before and after the controller's last
+// step. It must not reveal secrets. In these tests, each secret contains "hunter".
+
+// treeOf returns a tree with the given data, by path.
 func treeOf(data map[string]string) znodes.Tree {
 	tree := znodes.New()
 	for path, text := range data {
@@ -20,76 +24,89 @@ func treeOf(data map[string]string) znodes.Tree {
 	return tree
 }
 
-// afterStep is a frame of a controller that has taken one step since it was paused.
-func afterStep(mode model.Mode, r model.Record, before, now znodes.Tree) *model.Frame {
-	h := model.NewHistory(1 << 20)
-	r.Stop = true
-	r.Before = &model.Moment{View: &model.View{}, Znodes: &before}
-	h.Append(r)
-	return &model.Frame{Mode: mode, Run: model.Paused, View: &model.View{}, History: h.Snapshot(), Znodes: &now}
+// frameAfterStep returns the frame of a paused controller that has taken one step, described by record.
+func frameAfterStep(mode model.Mode, record model.Record, before, after znodes.Tree) *model.Frame {
+	record.Stop = true
+	record.Before = &model.Moment{View: &model.View{}, Znodes: &before}
+	history := model.NewHistory(1 << 20)
+	history.Append(record)
+	return &model.Frame{Mode: mode, Run: model.Paused, View: &model.View{}, History: history.Snapshot(), Znodes: &after}
 }
 
-func inspectTree(f *model.Frame, find string) *model.Inspection {
-	return analysis.Inspect(f, &analysis.Snapshot{Snapshot: *state.NewSnapshot("")}, model.Inspect{Tree: true, Find: find}, nil)
+func emptySnapshot() *analysis.Snapshot {
+	return &analysis.Snapshot{Snapshot: *state.NewSnapshot("")}
 }
 
-func TestInspectionHasNoSecrets(t *testing.T) {
+// inspectTree inspects the state tree of a frame, and searches it for a text unless that is empty.
+func inspectTree(frame *model.Frame, search string) *model.Inspection {
+	return analysis.Inspect(frame, emptySnapshot(), model.Inspect{Tree: true, Find: search}, nil)
+}
+
+// shownZnodes returns the znodes as the state tree shows them.
+func shownZnodes(data map[string]string) model.Znodes {
+	frame := frameAfterStep(model.LabMode, model.Record{Step: &model.Log{}}, treeOf(data), treeOf(data))
+	return inspectTree(frame, "").Now.Znodes
+}
+
+func TestInspectionRevealsNoSecrets(t *testing.T) {
 	for _, chroot := range []string{"", "/kafka", "/brokers/inner", "/a/config/b"} {
-		with := func(secret string) znodes.Tree {
-			return treeOf(map[string]string{
-				chroot + "/config/brokers/1":                                       `{"version":1,"config":{"ssl.key.password":"` + secret + `","num.io.threads":"12"}}`,
-				chroot + "/config/brokers/2":                                       `{"config":{"plugin.key":"` + secret,
-				chroot + "/config/users/ann":                                       `{"version":1,"config":{"SCRAM-SHA-256":"salt=` + secret + `"}}`,
-				chroot + "/config/users/brokers/ids":                               `{"version":1,"config":{"SCRAM-SHA-256":"` + secret + `"}}`,
-				chroot + "/delegation_token/tokens/" + secret:                      secret,
-				chroot + "/delegation_token/token_changes/token_change_0000000000": secret,
-			})
-		}
-		f := afterStep(model.LabMode, model.Record{Step: &model.Call{}}, with("hunter1"), with("hunter2"))
-		in := inspectTree(f, "hunter")
-		tree := statetree.New(f, in)
-		var seen strings.Builder
-		var visit func(id statetree.ID)
-		visit = func(id statetree.ID) {
-			fmt.Fprintf(&seen, "%s %s %s\n", id, in.Before.Znodes.Znode(string(id)).Data, in.Now.Znodes.Znode(string(id)).Data)
-			for child := range tree.Children(id) {
-				visit(child)
+		t.Run(fmt.Sprintf("chroot %q", chroot), func(t *testing.T) {
+			// The step changes nothing but the secrets.
+			before := treeWithSecrets(chroot, "hunter1")
+			after := treeWithSecrets(chroot, "hunter2")
+			frame := frameAfterStep(model.LabMode, model.Record{Step: &model.Call{}}, before, after)
+
+			inspection := inspectTree(frame, "hunter")
+
+			// Try to reach the token change directly too, in case the tree hides it from its parent.
+			tree := statetree.New(frame, inspection)
+			text := dumpSubtree(tree, inspection, statetree.ZooKeeper) +
+				dumpSubtree(tree, inspection, statetree.ID(chroot+tokenChangePath))
+			if strings.Contains(text, "hunter") {
+				t.Errorf("the tree shows a secret:\n%s", text)
 			}
-		}
-		visit(statetree.ZooKeeper)
-		visit(statetree.ID(chroot + "/delegation_token/token_changes/token_change_0000000000"))
-		text := seen.String()
-		if strings.Contains(text, "hunter") || !strings.Contains(text, `"num.io.threads":"12"`) || !strings.Contains(text, "/delegation_token 1 token") {
-			t.Errorf("below %q, the tree has\n%s", chroot, text)
-		}
-		if in.Matches > 0 || tree.HasChangesBelow(statetree.ZooKeeper) {
-			t.Errorf("below %q, secrets were searched or compared: %v, %v", chroot, in.Found, in.Changed)
-		}
+			for _, want := range []string{`"num.io.threads":"12"`, "/delegation_token 1 token"} {
+				if !strings.Contains(text, want) {
+					t.Errorf("the tree lacks %q:\n%s", want, text)
+				}
+			}
+			if inspection.Matches > 0 {
+				t.Errorf("searching for a secret found %v, want nothing", inspection.Found)
+			}
+			if tree.HasChangesBelow(statetree.ZooKeeper) {
+				t.Errorf("the tree marks %v as changed, want changes to secrets hidden", inspection.Changed)
+			}
+		})
 	}
 }
 
-func TestInspectionHasAWriteThatTheMirrorStillLacks(t *testing.T) {
-	mirror := treeOf(map[string]string{"/controller_epoch": "1"})
-	write := model.Record{
-		Step:   &model.Call{Ops: []model.Op{{Kind: model.OpSet, Path: "/controller_epoch", Data: []byte("2")}}},
-		Result: &model.Result{Ops: []model.OpResult{{Stat: model.Stat{Czxid: 1, Mzxid: 2, Version: 1}}}},
-	}
-	f := afterStep(model.ControlMode, write, mirror.Fork(), mirror.Fork())
-	z := statetree.New(f, inspectTree(f, "")).Znode("/controller_epoch")
-	if string(z.Data) != "2" || string(z.Former.Data) != "1" {
-		t.Errorf("it has %q, and had %q", z.Data, z.Former.Data)
-	}
+const tokenChangePath = "/delegation_token/token_changes/token_change_0000000000"
+
+func treeWithSecrets(chroot, secret string) znodes.Tree {
+	return treeOf(map[string]string{
+		chroot + "/config/brokers/1":         `{"version":1,"config":{"ssl.key.password":"` + secret + `","num.io.threads":"12"}}`,
+		chroot + "/config/brokers/2":         `{"config":{"plugin.key":"` + secret, // malformed
+		chroot + "/config/users/ann":         `{"version":1,"config":{"SCRAM-SHA-256":"salt=` + secret + `"}}`,
+		chroot + "/config/users/brokers/ids": `{"version":1,"config":{"SCRAM-SHA-256":"` + secret + `"}}`,
+
+		chroot + "/delegation_token/tokens/" + secret: secret,
+		chroot + tokenChangePath:                      secret,
+	})
 }
 
-func TestInspectionOfASubjectHasNoTree(t *testing.T) {
-	f := afterStep(model.LabMode, model.Record{Step: &model.Call{}}, znodes.New(), znodes.New())
-	in := analysis.Inspect(f, &analysis.Snapshot{Snapshot: *state.NewSnapshot("")}, model.Inspect{Subject: brokerOne}, nil)
-	if len(in.Znodes) != 1 || in.Now != nil || in.Before != nil || in.Changed != nil {
-		t.Errorf("%+v", in)
+// dumpSubtree returns a line for id and each of its descendants, with the data before and after the step.
+func dumpSubtree(tree *statetree.Tree, inspection *model.Inspection, id statetree.ID) string {
+	before := inspection.Before.Znodes.Znode(string(id))
+	after := inspection.Now.Znodes.Znode(string(id))
+	text := fmt.Sprintf("%s %s %s\n", id, before.Data, after.Data)
+	for child := range tree.Children(id) {
+		text += dumpSubtree(tree, inspection, child)
 	}
+	return text
 }
 
-func TestInspectionMasksWhatAnExportDrops(t *testing.T) {
+// The state tree and an exported snapshot must agree on which znodes are secret.
+func TestInspectionAndExportHideSameData(t *testing.T) {
 	data := map[string]string{}
 	for _, chroot := range []string{"", "/kafka", "/secret/kafka"} {
 		data[chroot+"/brokers/topics/tokens"] = `{"partitions":{"0":[1]}}`
@@ -99,35 +116,84 @@ func TestInspectionMasksWhatAnExportDrops(t *testing.T) {
 		data[chroot+"/app/pwd"] = "hunter2"
 		data[chroot+"/config/cluster-links/a"] = `{"version":1,"config":{"sasl.jaas.config":"hunter2"}}`
 	}
-	shown := inspectTree(afterStep(model.LabMode, model.Record{Step: &model.Log{}}, treeOf(data), treeOf(data)), "").Now.Znodes
+
+	shown := shownZnodes(data)
 	exported, _ := state.SnapshotOf(treeOf(data), nil).WithoutSecrets()
-	for path, original := range data {
-		isSecret := strings.Contains(original, "hunter2")
-		for _, got := range []string{string(shown.Znode(path).Data), string(exported.Znodes.Znode(path).Data)} {
-			if strings.Contains(got, "hunter2") || (!isSecret && got != original) {
-				t.Errorf("%s has %q", path, got)
-			}
+
+	check := func(where, path string, got []byte) {
+		if strings.Contains(string(got), "hunter2") {
+			t.Errorf("%s in the %s: got %q, want the secret hidden", path, where, got)
+		}
+		if original := data[path]; !strings.Contains(original, "hunter2") && string(got) != original {
+			t.Errorf("%s in the %s: got %q, want %q", path, where, got, original)
 		}
 	}
-}
-
-func TestInspectionHidesAllDataOfOtherApplications(t *testing.T) {
-	data := map[string]string{"/kafka": "hunter2", "/kafka/app": "hunter2", "/solr/live/1": "hunter2", "/kafka/brokers/ids/1": "{}"}
-	shown := inspectTree(afterStep(model.LabMode, model.Record{Step: &model.Log{}}, treeOf(data), treeOf(data)), "").Now.Znodes
 	for path := range data {
-		if z := shown.Znode(path); z.Missing || strings.Contains(string(z.Data), "hunter2") {
-			t.Errorf("%s has %q; missing: %t", path, z.Data, z.Missing)
+		check("inspection", path, shown.Znode(path).Data)
+		check("export", path, exported.Znodes.Znode(path).Data)
+	}
+}
+
+func TestInspectionHidesDataOfOtherApplications(t *testing.T) {
+	data := map[string]string{
+		"/kafka/brokers/ids/1": "{}", // makes /kafka a Kafka chroot
+		"/kafka":               "hunter2",
+		"/kafka/app":           "hunter2",
+		"/solr/live/1":         "hunter2",
+	}
+
+	shown := shownZnodes(data)
+
+	for path := range data {
+		znode := shown.Znode(path)
+		if znode.Missing {
+			t.Errorf("%s is missing, want it listed", path)
+		}
+		if strings.Contains(string(znode.Data), "hunter2") {
+			t.Errorf("%s: got %q, want the data hidden", path, znode.Data)
 		}
 	}
 }
 
-func TestInspectionOfAStepInFlightIsNotTakenForItsResult(t *testing.T) {
-	f := afterStep(model.LabMode, model.Record{Step: &model.Call{}}, znodes.New(), znodes.New())
-	f.Run = model.Waiting
-	inFlight := inspectTree(f, "")
-	f.Run = model.Paused
-	result := analysis.Inspect(f, &analysis.Snapshot{Snapshot: *state.NewSnapshot("")}, model.Inspect{Tree: true}, inFlight)
-	if inFlight.Record == f.Moment() || result.Record != f.Moment() {
-		t.Errorf("at %d, they are for the records %d and %d", f.Moment(), inFlight.Record, result.Record)
+// kstate's mirror of ZooKeeper learns of a write only through a watch, so it may lag behind the controller.
+func TestInspectionShowsWriteThatMirrorStillLacks(t *testing.T) {
+	mirror := treeOf(map[string]string{"/controller_epoch": "1"})
+	write := model.Record{
+		Step:   &model.Call{Ops: []model.Op{{Kind: model.OpSet, Path: "/controller_epoch", Data: []byte("2")}}},
+		Result: &model.Result{Ops: []model.OpResult{{Stat: model.Stat{Czxid: 1, Mzxid: 2, Version: 1}}}},
 	}
+	frame := frameAfterStep(model.ControlMode, write, mirror.Fork(), mirror.Fork())
+
+	znode := statetree.New(frame, inspectTree(frame, "")).Znode("/controller_epoch")
+
+	checkEqual(t, "data after the step", string(znode.Data), "2")
+	checkEqual(t, "data before the step", string(znode.Former.Data), "1")
+}
+
+func TestInspectionOfSubjectHasNoTree(t *testing.T) {
+	frame := frameAfterStep(model.LabMode, model.Record{Step: &model.Call{}}, znodes.New(), znodes.New())
+
+	inspection := analysis.Inspect(frame, emptySnapshot(), model.Inspect{Subject: brokerOne}, nil)
+
+	checkEqual(t, "znodes of the broker", len(inspection.Znodes), 1)
+	checkEqual(t, "Now", inspection.Now, nil)
+	checkEqual(t, "Before", inspection.Before, nil)
+	if inspection.Changed != nil {
+		t.Errorf("Changed: got %v, want nil", inspection.Changed)
+	}
+}
+
+// An inspection from while a call was in flight must not be reused once the call has returned.
+func TestInspectionDuringCallIsNotReusedForItsResult(t *testing.T) {
+	frame := frameAfterStep(model.LabMode, model.Record{Step: &model.Call{}}, znodes.New(), znodes.New())
+
+	frame.Run = model.Waiting
+	duringCall := inspectTree(frame, "")
+	frame.Run = model.Paused
+	afterCall := analysis.Inspect(frame, emptySnapshot(), model.Inspect{Tree: true}, duringCall)
+
+	if duringCall.Record == frame.Moment() {
+		t.Errorf("the inspection during the call is for record %d, want it to differ from the result's", duringCall.Record)
+	}
+	checkEqual(t, "record of the inspection after the call", afterCall.Record, frame.Moment())
 }
