@@ -3,7 +3,7 @@ package model
 // A History has a memory limit, so it must know how much memory each record keeps alive. This file
 // estimates the data that belongs to one record alone. For data that records share, see sharedData.
 //
-// All sizes are approximate. TestAHistoryKeepsToItsBytes compares them with the actual heap.
+// All sizes are approximate. TestHistoryMemoryStaysNearLimit compares them with the actual heap.
 
 // estimateBytes returns the size of r without the data that it may share with other records.
 func (r *Record) estimateBytes() int64 {
