@@ -31,7 +31,7 @@ var goldenTests = []string{
 	"TestPictures",
 	"TestRecordDetail",
 	"TestElectionDialogPictures",
-	"TestTheGraphOfAMigration",
+	"TestHomeShowsKRaftMigrationOnlyWhileItExists",
 	"TestReorderDialogPictures",
 	"TestScenarioPictures",
 	"TestTooSmallTerminalShowsMessage",

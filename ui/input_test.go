@@ -5,157 +5,219 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/ui/internal/canvas"
-
 	tea "charm.land/bubbletea/v2"
+
+	"kstate/ui/internal/canvas"
 )
 
+// These tests cover input, the text field of forms and filters. In a list of keys, a leading "'" marks
+// text to enter. The key C opens the form that creates a topic.
+
 func TestInputEditing(t *testing.T) {
-	for _, c := range []struct {
-		start string
-		keys  []string
-		want  string
-		at    int
+	tests := []struct {
+		name       string
+		text       string // the cursor starts at its end
+		keys       string // separated by spaces
+		want       string
+		wantCursor int
 	}{
-		{"abc", []string{"left", "'X"}, "abXc", 3},
-		{"abc", []string{"home", "delete", "'Z"}, "Zbc", 1},
-		{"abc", []string{"ctrl+a", "right", "ctrl+k"}, "a", 1},
-		{"abc", []string{"ctrl+b", "ctrl+u"}, "c", 0},
-		{"abc", []string{"home", "ctrl+e", "backspace", "ctrl+h"}, "a", 1},
-		{"one two  ", []string{"ctrl+w"}, "one ", 4},
-		{"", []string{"backspace", "delete", "left", "ctrl+w", "ctrl+d"}, "", 0},
-		{"a", []string{"ctrl+x", "space", "ctrl+f"}, "a ", 2},
-		{"one two", []string{"home", "alt+f", "alt+d"}, "one", 3},
-		{"ab c", []string{"left", "alt+d"}, "ab ", 3},
-		{"a", []string{"up", "down", "tab", "ctrl+n", "ctrl+p", "ctrl+v"}, "a", 1},
-	} {
-		in := newInput(c.start)
-		for _, k := range c.keys {
-			if k[0] == '\'' {
-				in.insert(k[1:])
-				continue
+		{"insert in the middle", "abc", "left 'X", "abXc", 3},
+		{"replace the first character", "abc", "home delete 'Z", "Zbc", 1},
+		{"delete to the end", "abc", "ctrl+a right ctrl+k", "a", 1},
+		{"delete to the start", "abc", "ctrl+b ctrl+u", "c", 0},
+		{"delete backwards", "abc", "home ctrl+e backspace ctrl+h", "a", 1},
+		{"delete the previous word", "one two  ", "ctrl+w", "one ", 4},
+		{"delete in an empty field", "", "backspace delete left ctrl+w ctrl+d", "", 0},
+		{"type a space", "a", "ctrl+x space ctrl+f", "a ", 2},
+		{"delete the next word", "one two", "home alt+f alt+d", "one", 3},
+		{"delete a last word of one character", "ab c", "left alt+d", "ab ", 3},
+		{"suggestion and clipboard keys do nothing", "a", "up down tab ctrl+n ctrl+p ctrl+v", "a", 1},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			in := newInput(tt.text)
+
+			for key := range strings.FieldsSeq(tt.keys) {
+				if text, isText := strings.CutPrefix(key, "'"); isText {
+					in.insert(text)
+				} else {
+					in.press(keyPress(key))
+				}
 			}
-			in.press(keyPress(k))
-		}
-		if in.value() != c.want || in.field.Position() != c.at {
-			t.Errorf("%q and %v: %q with the cursor at %d, want %q at %d", c.start, c.keys, in.value(), in.field.Position(), c.want, c.at)
-		}
+
+			if got := in.value(); got != tt.want {
+				t.Errorf("%s on %q: got %q, want %q", tt.keys, tt.text, got, tt.want)
+			}
+			if got := in.field.Position(); got != tt.wantCursor {
+				t.Errorf("%s on %q: got cursor %d, want %d", tt.keys, tt.text, got, tt.wantCursor)
+			}
+		})
 	}
 }
 
 func TestInputDropsControlCharacters(t *testing.T) {
 	in := newInput("")
+
 	in.insert("a\x1b[31mb\r\n\u202ec")
-	if in.value() != "a[31mbc" {
-		t.Errorf("the field holds %q", in.value())
+
+	if got, want := in.value(), "a[31mbc"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
-// Typing or pasting replaces a proposed text, deleting removes all of it, and moving the cursor
-// keeps it.
-func TestProposedText(t *testing.T) {
-	for _, c := range []struct {
+// A proposal is a suggested text that the operator has not touched yet.
+func TestProposalIsReplacedUnlessCursorMovesFirst(t *testing.T) {
+	const proposal = "12"
+	tests := []struct {
+		name string
 		keys []string
 		want string
 	}{
-		{nil, "12"}, {[]string{"'3"}, "3"}, {[]string{"'34"}, "34"}, {[]string{"backspace"}, ""}, {[]string{"delete", "'5"}, "5"},
-		{[]string{"left", "'3"}, "132"}, {[]string{"end", "'3"}, "123"}, {[]string{"end", "backspace"}, "1"},
-	} {
-		s := newScreen(labFrame(), 80, 24).pressKeys("C", "tab")
-		in := &s.dialogs.top().(*form).fields[1].input
-		*in = newProposal("12")
-		if s.pressKeys(c.keys...); in.value() != c.want {
-			t.Errorf("after %v the field holds %q, want %q", c.keys, in.value(), c.want)
-		}
+		{"no key", nil, "12"},
+		{"type one digit", []string{"'3"}, "3"},
+		{"type two digits", []string{"'34"}, "34"},
+		{"backspace", []string{"backspace"}, ""},
+		{"delete and type", []string{"delete", "'5"}, "5"},
+		{"move left and type", []string{"left", "'3"}, "132"},
+		{"move to the end and type", []string{"end", "'3"}, "123"},
+		{"move to the end and backspace", []string{"end", "backspace"}, "1"},
 	}
-	in := newProposal("12")
-	if in.insert("v"); in.value() != "v" {
-		t.Errorf("after a paste the field holds %q", in.value())
-	}
-	if in := newProposal(""); in.proposed {
-		t.Error("an empty field proposes something")
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newScreen(labFrame(), 80, 24).pressKeys("C", "tab")
+			partitions := &s.dialogs.top().(*form).fields[1].input
+			*partitions = newProposal(proposal)
+
+			s.pressKeys(tt.keys...)
+
+			if got := partitions.value(); got != tt.want {
+				t.Errorf("after %v: got %q, want %q", tt.keys, got, tt.want)
+			}
+		})
 	}
 }
 
-// The cursor stays visible if the field is too narrow for the text.
-func TestInputShowsTheCursor(t *testing.T) {
+func TestPasteReplacesProposal(t *testing.T) {
+	in := newProposal("12")
+
+	in.insert("v")
+
+	if got, want := in.value(), "v"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestEmptyTextIsNotProposed(t *testing.T) {
+	if newProposal("").proposed {
+		t.Error(`newProposal("").proposed = true, want false`)
+	}
+}
+
+func TestNarrowInputScrollsToCursor(t *testing.T) {
+	const width, focused = 10, true
 	in := newInput("abcdefghijklmnopqrstuvwxyz")
 	var c canvas.Canvas
-	c.Reset(10, 1)
-	in.draw(c.All(), true)
-	if got := c.Text(); got != "rstuvwxyz\n" {
-		t.Errorf("the end shows %q", got)
+
+	c.Reset(width, 1)
+	in.draw(c.All(), focused)
+	if got, want := c.Text(), "rstuvwxyz\n"; got != want {
+		t.Errorf("cursor at the end: got %q, want %q", got, want)
 	}
+
 	in.field.CursorStart()
-	c.Reset(10, 1)
-	in.draw(c.All(), true)
-	if got := c.Text(); got != "abcdefghi…\n" || c.All().At(0, 0).Style != field|selected {
-		t.Errorf("the beginning shows %q", got)
+	c.Reset(width, 1)
+	in.draw(c.All(), focused)
+	if got, want := c.Text(), "abcdefghi…\n"; got != want {
+		t.Errorf("cursor at the start: got %q, want %q", got, want)
+	}
+	if got, want := c.All().At(0, 0).Style, field|selected; got != want {
+		t.Errorf("cursor at the start: got style %v in the first cell, want %v", got, want)
 	}
 }
 
-// No keys break the field, and none makes a command.
-func TestInputTakesAnyKeys(t *testing.T) {
-	keys := []string{"left", "right", "home", "end", "backspace", "delete", "ctrl+u", "ctrl+k", "ctrl+w", "ctrl+a", "ctrl+e", "ctrl+v",
-		"alt+b", "alt+f", "alt+d", "alt+backspace", "alt+delete", "ctrl+left", "ctrl+right", "tab", "space", "x", "字"}
-	r := rand.New(rand.NewPCG(3, 4))
+// inputEditingKeys has the keys that edit text or move the cursor, and a few characters.
+var inputEditingKeys = []string{
+	"left", "right", "home", "end", "backspace", "delete",
+	"ctrl+u", "ctrl+k", "ctrl+w", "ctrl+a", "ctrl+e", "ctrl+v",
+	"alt+b", "alt+f", "alt+d", "alt+backspace", "alt+delete", "ctrl+left", "ctrl+right",
+	"tab", "space", "x", "字",
+}
+
+func TestInputSurvivesRandomKeys(t *testing.T) {
+	random := rand.New(rand.NewPCG(3, 4))
 	in := newInput("")
 	for range 20_000 {
-		k := keyPress(keys[r.IntN(len(keys))])
-		in.press(k)
-		if at := in.field.Position(); at < 0 || at > len([]rune(in.value())) {
-			t.Fatalf("after %s the cursor is at %d of %q", k, at, in.value())
+		key := pickOne(random, inputEditingKeys)
+		in.press(keyPress(key))
+
+		cursor := in.field.Position()
+		if cursor < 0 || cursor > len([]rune(in.value())) {
+			t.Fatalf("after %s: got cursor %d, want it inside %q", key, cursor, in.value())
 		}
 	}
-	for _, k := range keys {
-		if k == "alt+d" || k == "alt+delete" {
-			continue // press has its own way with these at the end of a text
+
+	// input discards the commands of the underlying Bubbles field, so no key may depend on one.
+	for _, key := range inputEditingKeys {
+		if key == "alt+d" || key == "alt+delete" {
+			continue // Bubbles can panic on these, unless they go through input.press
 		}
-		if _, command := in.field.Update(keyPress(k)); command != nil {
-			t.Errorf("%s makes a command", k)
+		_, command := in.field.Update(keyPress(key))
+		if command != nil {
+			t.Errorf("%s: got a Bubble Tea command, want none", key)
 		}
 	}
 }
 
-func TestInputIsBounded(t *testing.T) {
+func TestInputLengthIsLimited(t *testing.T) {
 	in := newInput("")
+
 	for range maxInputLength {
 		in.insert("ab")
 	}
 	in.press(tea.KeyPressMsg{Code: 'c', Text: "c"})
-	if n := len(in.value()); n != maxInputLength {
-		t.Errorf("the field holds %d characters", n)
+
+	if got := len(in.value()); got != maxInputLength {
+		t.Errorf("got %d characters, want %d", got, maxInputLength)
 	}
 }
 
-// Drawing must not look at the whole text for each character of it.
-func TestALongTextCostsNoMore(t *testing.T) {
+func TestDrawingLongInputAllocatesNoMoreThanShort(t *testing.T) {
+	const focused = true
 	var c canvas.Canvas
 	c.Reset(20, 1)
-	cost := func(n int) float64 {
-		in := newInput(strings.Repeat("x", n))
-		return testing.AllocsPerRun(10, func() { in.draw(c.All(), true) })
+	allocsToDraw := func(length int) float64 {
+		in := newInput(strings.Repeat("x", length))
+		return testing.AllocsPerRun(10, func() { in.draw(c.All(), focused) })
 	}
-	if short, long := cost(100), cost(maxInputLength); long > short {
-		t.Errorf("drawing %d characters takes %v allocations, drawing 100 takes %v", maxInputLength, long, short)
+
+	short := allocsToDraw(100)
+	long := allocsToDraw(maxInputLength)
+
+	if long > short {
+		t.Errorf("got %v allocations for %d characters, want at most the %v for 100", long, maxInputLength, short)
 	}
 }
 
-func TestTheLimitOfATextIsShown(t *testing.T) {
+func TestInputWarnsWhenTextIsTooLong(t *testing.T) {
+	const warning = "at most 1000 characters"
 	s := newScreen(labFrame(), 80, 24).pressKeys("C")
-	in := &s.dialogs.top().(*form).fields[0].input
-	said := func() bool { return strings.Contains(s.text(), "at most 1000 characters") }
+	topicName := &s.dialogs.top().(*form).fields[0].input
+
 	s.paste(strings.Repeat("x", maxInputLength))
-	if said() {
-		t.Error("a text that fits is too long")
+	checkOmits(t, "a text that just fits", s.text(), warning)
+
+	s.pressKeys("y")
+	checkContains(t, "after typing one more", s.text(), warning)
+	if got := len(topicName.value()); got != maxInputLength {
+		t.Errorf("after typing one more: got %d characters, want %d", got, maxInputLength)
 	}
-	if s.pressKeys("y"); !said() || len(in.value()) != maxInputLength {
-		t.Errorf("one more is typed, and the field has %d:\n%s", len(in.value()), s.text())
-	}
-	if s.pressKeys("backspace"); said() {
-		t.Error("the limit is shown when there is room again")
-	}
-	if s.paste("yz"); !said() || len(in.value()) != maxInputLength {
-		t.Errorf("two more are pasted, and the field has %d:\n%s", len(in.value()), s.text())
+
+	s.pressKeys("backspace")
+	checkOmits(t, "with room for one", s.text(), warning)
+
+	s.paste("yz")
+	checkContains(t, "after pasting two more", s.text(), warning)
+	if got := len(topicName.value()); got != maxInputLength {
+		t.Errorf("after pasting two more: got %d characters, want %d", got, maxInputLength)
 	}
 }
