@@ -2,7 +2,6 @@ package ui
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"kstate/model"
@@ -11,235 +10,229 @@ import (
 	"kstate/ui/internal/panes"
 )
 
-// shown returns the partitions in a window of h rows.
-func shown(l *partitionList, v *model.View, h int) []string {
-	var out []string
-	for _, tp := range l.rows(facts.PartitionSource{View: v}, h) {
-		out = append(out, tp.String())
+// These tests cover the order, scrolling and filtering of the lists of topics, partitions and brokers.
+// For pressKeys, "'" starts text to type, ">" names a page, "/" opens the filter and 3 lists the brokers.
+
+func TestPartitionsAreSortedWorstFirst(t *testing.T) {
+	cluster := newProductionCluster(t)
+	f := cluster.killBroker(5).frameWhenIdle()
+	ranking := facts.RankPartitions(f)
+
+	rows := mustListPartitions(t, f, ranking)
+	var conditions []string
+	for _, tp := range rows {
+		row := facts.PartitionRowOf(f, tp)
+		condition := facts.ServiceText(row) // whether the partition serves clients
+		if panes.PartitionStyle(row) == warn {
+			condition = "under-replicated"
+		}
+		conditions = append(conditions, condition)
 	}
-	return out
+	want := []string{"no", "no acks=all", "under-replicated", "yes"}
+	if got := slices.Compact(conditions); !slices.Equal(got, want) {
+		t.Errorf("got the groups %q, want %q", got, want)
+	}
+
+	// A ranking keeps its order when the cluster changes.
+	secondFailure := cluster.killBroker(1).frameWhenIdle()
+	if got := mustListPartitions(t, secondFailure, ranking); !slices.Equal(got, rows) {
+		t.Errorf("after a second failure: got %v, want the same order as before, %v", got, rows)
+	}
+
+	// The list stays complete during a deletion, and even if the ranking knows none of the topics.
+	deleting := cluster.deleteTopic(cartTopic).frameWhenIdle()
+	mustListPartitions(t, deleting, facts.RankPartitions(deleting))
+	mustListPartitions(t, hugeFrame(), ranking)
 }
 
-// walkPartitions returns all rows, which must be the same forwards, backwards and in a search.
-func walkPartitions(t *testing.T, f *model.Frame, by *facts.PartitionRanking) []model.TopicPartition {
+// mustListPartitions returns the rows of the partition list. It checks that they are complete and sorted,
+// and that scrolling down, scrolling up and searching all see the same rows.
+func mustListPartitions(t *testing.T, f *model.Frame, ranking *facts.PartitionRanking) []model.TopicPartition {
 	t.Helper()
-	s := facts.PartitionSource{View: f.View, Ranking: by}
+	source := facts.PartitionSource{View: f.View, Ranking: ranking}
+
 	var forwards, backwards, searched []model.TopicPartition
-	for tp, ok := s.Last(); ok; tp, ok = s.Before(tp) {
+	for tp, ok := source.First(); ok; tp, ok = source.After(tp) {
+		forwards = append(forwards, tp)
+	}
+	for tp, ok := source.Last(); ok; tp, ok = source.Before(tp) {
 		backwards = append(backwards, tp)
 	}
 	slices.Reverse(backwards)
-	for tp, ok := s.First(); ok; tp, ok = s.After(tp) {
-		forwards = append(forwards, tp)
-	}
-	for tp := range facts.AllPartitions(f, by) {
+	for tp := range facts.AllPartitions(f, ranking) {
 		searched = append(searched, tp)
 	}
-	if !slices.Equal(forwards, backwards) || !slices.Equal(forwards, searched) {
-		t.Fatalf("forwards %v\nbackwards %v\nsearched %v", forwards, backwards, searched)
+
+	if !slices.Equal(backwards, forwards) {
+		t.Fatalf("scrolling up: got %v, want %v", backwards, forwards)
 	}
-	if len(forwards) != f.View.PartitionCount() || !slices.IsSortedFunc(forwards, s.Compare) {
-		t.Fatalf("want %d sorted rows, got %d: %v", f.View.PartitionCount(), len(forwards), forwards)
+	if !slices.Equal(searched, forwards) {
+		t.Fatalf("searching: got %v, want %v", searched, forwards)
+	}
+	if got, want := len(forwards), f.View.PartitionCount(); got != want {
+		t.Fatalf("got %d rows, want %d", got, want)
+	}
+	if !slices.IsSortedFunc(forwards, source.Compare) {
+		t.Fatalf("got %v, want sorted rows", forwards)
 	}
 	return forwards
 }
 
-func TestPartitionsAreWorstFirst(t *testing.T) {
-	stage := newProductionCluster(t)
-	f := stage.killBroker(5).frameWhenIdle()
-	by := facts.RankPartitions(f)
-	rows := walkPartitions(t, f, by)
-	var kinds []string
-	for _, tp := range rows {
-		p := facts.PartitionRowOf(f, tp)
-		kind := facts.ServiceText(p)
-		if panes.PartitionStyle(p) == warn {
-			kind = "under-replicated"
+func TestPartitionListScrollsThroughHugeCluster(t *testing.T) {
+	source := facts.PartitionSource{View: hugeFrame().View} // 2,000 topics of 100 partitions
+	partitions := &partitionList{}
+	checkWindow := func(label string, want ...string) {
+		t.Helper()
+		var got []string
+		for _, tp := range partitions.rows(source, len(want)) {
+			got = append(got, tp.String())
 		}
-		kinds = append(kinds, kind)
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: got rows %v, want %v", label, got, want)
+		}
 	}
-	if got := slices.Compact(kinds); !slices.Equal(got, []string{"no", "no acks=all", "under-replicated", "yes"}) {
-		t.Errorf("the order is %q", got)
-	}
-	if !slices.Equal(walkPartitions(t, stage.killBroker(1).frameWhenIdle(), by), rows) {
-		t.Error("a second failure has moved the rows of an earlier ranking")
-	}
-	deleting := stage.deleteTopic(cartTopic).frameWhenIdle()
-	walkPartitions(t, deleting, facts.RankPartitions(deleting))
-	walkPartitions(t, hugeFrame(), by) // every ranked topic is gone, and all others are new
-}
 
-func TestPartitionWindow(t *testing.T) {
-	v := hugeFrame().View
-	l := &partitionList{}
-	if got := shown(l, v, 3); !slices.Equal(got, []string{"topic-00000-0", "topic-00000-1", "topic-00000-2"}) {
-		t.Errorf("the first rows are %v", got)
+	checkWindow("at the start", "topic-00000-0", "topic-00000-1", "topic-00000-2")
+
+	partitions.list.move(source, canvas.MoveEnd)
+	checkWindow("at the end", "topic-01999-97", "topic-01999-98", "topic-01999-99")
+
+	partitions.list.move(source, canvas.MovePageUp)
+	checkWindow("a page up", "topic-01999-96", "topic-01999-97", "topic-01999-98")
+	if got, want := partitions.cursor, model.TP("topic-01999", 96); got != want {
+		t.Errorf("a page up: got cursor %s, want %s", got, want)
 	}
-	l.list.move(facts.PartitionSource{View: v}, canvas.MoveEnd)
-	if got := shown(l, v, 3); !slices.Equal(got, []string{"topic-01999-97", "topic-01999-98", "topic-01999-99"}) {
-		t.Errorf("the last rows are %v", got)
-	}
-	l.list.move(facts.PartitionSource{View: v}, canvas.MovePageUp)
-	if got := shown(l, v, 3); l.cursor != model.TP("topic-01999", 96) || got[0] != "topic-01999-96" {
-		t.Errorf("a page up: cursor %s, rows %v", l.cursor, got)
-	}
-	l.choose(model.TP("topic-01000", 99))
-	l.list.move(facts.PartitionSource{View: v}, canvas.MoveDown)
-	if got := shown(l, v, 2); l.cursor != model.TP("topic-01001", 0) || !slices.Equal(got, []string{"topic-01001-0", "topic-01001-1"}) {
-		t.Errorf("down over the end of a topic: cursor %s, rows %v", l.cursor, got)
+
+	partitions.choose(model.TP("topic-01000", 99))
+	partitions.list.move(source, canvas.MoveDown)
+	checkWindow("down into the next topic", "topic-01001-0", "topic-01001-1")
+	if got, want := partitions.cursor, model.TP("topic-01001", 0); got != want {
+		t.Errorf("down into the next topic: got cursor %s, want %s", got, want)
 	}
 }
 
-// If the selected row disappears, its neighbour is selected. New rows above the window do not
-// move it.
-func TestCursorStaysWhereItIs(t *testing.T) {
-	c := sampleCluster()
-	l := &topicList{}
-	v := c.Freeze()
-	l.list.move(facts.TopicSource{View: v}, canvas.MoveDown)
-	l.rows(facts.TopicSource{View: v}, 2)
-	addTopic(c, "aaa", []int32{1})
-	c.DropTopic("orders")
-	v = c.Freeze()
-	rows := slices.Clone(l.rows(facts.TopicSource{View: v}, 2))
-	if l.cursor != "unclean" || !slices.Equal(rows, []string{"clicks", "unclean"}) {
-		t.Errorf("cursor %s, rows %v", l.cursor, rows)
+func TestListCursorMovesToNeighbourOfDeletedRow(t *testing.T) {
+	const height = 2
+	cluster := sampleCluster() // clicks, orders and unclean
+	topics := &topicList{}
+	drawRows := func() []string { return topics.rows(facts.TopicSource{View: cluster.Freeze()}, height) }
+
+	// Select orders.
+	topics.list.move(facts.TopicSource{View: cluster.Freeze()}, canvas.MoveDown)
+	drawRows()
+
+	// The next row takes over. A new row above the window doesn't scroll it.
+	addTopic(cluster, "aaa", []int32{1})
+	cluster.DropTopic("orders")
+	if got, want := drawRows(), []string{"clicks", "unclean"}; !slices.Equal(got, want) {
+		t.Errorf("without orders: got rows %v, want %v", got, want)
 	}
-	c.DropTopic("unclean")
-	v = c.Freeze()
-	if rows := l.rows(facts.TopicSource{View: v}, 2); l.cursor != "clicks" || len(rows) != 2 {
-		t.Errorf("after the last one went: cursor %s, rows %v", l.cursor, rows)
+	if got, want := topics.cursor, "unclean"; got != want {
+		t.Errorf("without orders: got cursor %s, want %s", got, want)
 	}
-	for _, name := range []string{"aaa", "clicks"} {
-		c.DropTopic(name)
+
+	// At the end of the list, the previous row takes over.
+	cluster.DropTopic("unclean")
+	if got := drawRows(); len(got) != height {
+		t.Errorf("without the last topic: got rows %v, want %d", got, height)
 	}
-	if rows := l.rows(facts.TopicSource{View: c.Freeze()}, 2); len(rows) != 0 {
-		t.Errorf("an empty cluster shows %v", rows)
+	if got, want := topics.cursor, "clicks"; got != want {
+		t.Errorf("without the last topic: got cursor %s, want %s", got, want)
+	}
+
+	cluster.DropTopic("aaa")
+	cluster.DropTopic("clicks")
+	if got := drawRows(); len(got) != 0 {
+		t.Errorf("without topics: got rows %v, want none", got)
 	}
 }
 
-func TestFilterOnTheScreen(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).pressKeys(">Partitions", "/", "'ord", "enter")
-	if text := s.text(); strings.Contains(text, "clicks-0") || !strings.Contains(text, "orders-2") || !strings.Contains(text, "filter ord") {
-		t.Errorf("the filter does not hold:\n%s", text)
-	}
+func TestFilterNarrowsList(t *testing.T) {
+	s := newScreen(labFrame(), 80, 24)
+
+	s.pressKeys(">Partitions", "/", "'ord", "enter")
+	checkContains(t, "filtered partitions", s.text(), "orders-2", "filter ord")
+	checkOmits(t, "filtered partitions", s.text(), "clicks-0")
+
 	s.pressKeys("/", "'x")
-	if !strings.Contains(s.text(), "nothing matches ordx") {
-		t.Errorf("nothing is said of an empty list:\n%s", s.text())
-	}
+	checkContains(t, "without a match", s.text(), "nothing matches ordx")
+
 	s.pressKeys("esc")
-	if !strings.Contains(s.text(), "clicks-0") {
-		t.Errorf("esc does not clear the filter:\n%s", s.text())
-	}
+	checkContains(t, "after esc", s.text(), "clicks-0")
+
 	s.pressKeys("3", "/", "'9092", "enter")
-	if text := s.text(); strings.Contains(text, ":9091") || !strings.Contains(text, ":9092") {
-		t.Errorf("brokers are not filtered:\n%s", text)
+	checkContains(t, "filtered brokers", s.text(), ":9092")
+	checkOmits(t, "filtered brokers", s.text(), ":9091")
+}
+
+func TestPasteFillsListFilter(t *testing.T) {
+	s := newScreen(labFrame(), 80, 24).pressKeys(">Topics", "/")
+
+	s.paste("ord")
+	s.draw()
+
+	if got, want := s.topics.query, "ord"; got != want {
+		t.Errorf("got filter %q, want %q", got, want)
 	}
 }
 
-// The first row of a list follows the frame, as all others do.
-func TestFirstRowIsFresh(t *testing.T) {
+func TestFirstRowOfListFollowsNewFrame(t *testing.T) {
 	s := newScreen(labFrame(), 80, 24).pressKeys("3")
 	s.draw()
+
 	f := labFrame()
 	f.Brokers[0].State = model.BrokerDown
 	s.setFrame(f)
+
 	checkContains(t, "broker 1 went down", s.text(), "     1   down")
 }
 
-// After a migration to KRaft, ZooKeeper does not show how brokers and partitions are.
-func TestUnknownIsNotDown(t *testing.T) {
-	c := model.NewCluster()
-	addTopic(c, "orders", []int32{1})
-	c.KRaft = true
-	c.PutPartitionState(model.TP("orders", 0), model.NoPartitionState)
+// After a migration to KRaft, ZooKeeper no longer has the state of brokers and partitions. They must
+// not look as if they were down.
+func TestListsShowUnknownStateAfterKRaftMigration(t *testing.T) {
+	cluster := model.NewCluster()
+	addTopic(cluster, "orders", []int32{1})
+	cluster.KRaft = true
+	cluster.PutPartitionState(model.TP("orders", 0), model.NoPartitionState)
 	f := disconnectedFrame()
-	f.View, f.Brokers = c.Freeze(), []model.BrokerStatus{c.BrokerStatus(1)}
-	checkContains(t, "the graph", newScreen(f, 160, 50).text(), "Partitions 1 unknown")
+	f.View = cluster.Freeze()
+	f.Brokers = []model.BrokerStatus{cluster.BrokerStatus(1)}
+
+	checkContains(t, "Home", newScreen(f, 160, 50).text(), "Partitions 1 unknown")
 	s := newScreen(f, 80, 24)
-	checkContains(t, "partitions", s.pressKeys(">Partitions").text(), "orders-0", "unknown")
-	checkContains(t, "brokers", s.pressKeys("3").text(), "     1   unknown")
+	checkContains(t, "Partitions", s.pressKeys(">Partitions").text(), "orders-0", "unknown")
+	checkContains(t, "Brokers", s.pressKeys("3").text(), "     1   unknown")
 }
 
-// The log follows new records, except while it is scrolled back.
-func TestLogStaysWhenScrolledBack(t *testing.T) {
-	h := sampleHistory(100)
-	f := labFrame()
-	f.History = h.Snapshot()
-	s := newScreen(f, 80, 24).pressKeys("v")
-	lastRow := func() string { return strings.Split(s.text(), "\n")[21] }
-	more := func(n int) {
-		for range n {
-			h.Append(model.Record{Position: uint64(101 + h.Snapshot().N), At: testNow, Input: &model.Started{}})
-		}
-		g := labFrame()
-		g.History = h.Snapshot()
-		s.setFrame(g)
+func TestListsHaveBordersOnlyOnWideScreens(t *testing.T) {
+	const noBorder, border = " ", "│ "
+	screens := []struct {
+		width        int
+		wantLeftEdge string
+	}{
+		{minWidth, noBorder},
+		{wideScreenWidth - 1, noBorder},
+		{wideScreenWidth, border},
+		{200, border},
 	}
-	if !strings.Contains(lastRow(), " 100 ") {
-		t.Fatalf("the last row is %q", lastRow())
+	firstTextByPage := map[string]string{
+		"Home":       "✗",
+		"Topics":     "TOPIC",
+		"Partitions": "PARTITION",
+		"Map":        "PARTITION",
+		"Brokers":    "BROKER",
+		"Requests":   "BROKER",
+		"Events":     "18:", // a time of day
+		"Entries":    "18:",
 	}
-	s.pressKeys("pgup")
-	back := lastRow()
-	more(50)
-	if lastRow() != back {
-		t.Errorf("scrolled back, the last row became %q from %q", lastRow(), back)
-	}
-	s.pressKeys("end")
-	more(1)
-	if !strings.Contains(lastRow(), "started") || s.records.pinned {
-		t.Errorf("after end the last row is %q", lastRow())
-	}
-	// Records that are dropped move a view that was on them.
-	s.pressKeys("home")
-	more(6000)
-	if row := lastRow(); row == back || !strings.Contains(s.text(), "dropped") {
-		t.Errorf("the log shows records that are gone: %q", row)
-	}
-}
 
-// The cursor of the log scrolls only at the edge of the window.
-func TestLogCursor(t *testing.T) {
-	f := labFrame()
-	f.History = sampleHistory(100).Snapshot()
-	s := newScreen(f, 80, 24).pressKeys("v")
-	s.draw()
-	for _, c := range []struct {
-		key  string
-		at   uint64
-		back bool
-	}{{"up", 99, true}, {"up", 98, true}, {"down", 99, true}, {"down", 100, false}, {"down", 100, false}, {"home", 1, true}, {"up", 1, true}, {"pgdown", 16, true}, {"end", 100, false}, {"pgup", 85, true}} {
-		s.pressKeys(c.key)
-		if r, _ := s.records.current(f); r.Position != c.at || s.records.pinned != c.back {
-			t.Errorf("after %s the cursor is on %d, scrolled back %v, want %d, %v", c.key, r.Position, s.records.pinned, c.at, c.back)
-		}
-	}
-	empty := newScreen(labFrame(), 80, 24).pressKeys("v", "up", "enter")
-	if empty.dialogs.len() != 0 || !strings.Contains(empty.text(), "nothing has happened yet") {
-		t.Errorf("an empty log:\n%s", empty.text())
-	}
-}
-
-func TestATopicWithoutPartitionsOpensItsZnodes(t *testing.T) {
-	t.Parallel()
-	o, _ := startScenario(t, "broken", "brokers 1\nstart:\n wait idle\n write znode /brokers/topics/broken nonsense\n wait idle\n")
-	o.play("2|~TOPIC.*broken|enter|~Topic broken|enter|~/brokers/topics/broken.*topic_id")
-}
-
-func TestListsHaveTheFramesOfHome(t *testing.T) {
 	f := brokerDownFrame()
-	for w, edge := range map[int]string{minWidth: " ", wideScreenWidth - 1: " ", wideScreenWidth: "│ ", 200: "│ "} {
-		for page, first := range map[string]string{"Home": "✗", "Topics": "TOPIC", "Partitions": "PARTITION", "Map": "PARTITION",
-			"Brokers": "BROKER", "Requests": "BROKER", "Events": "18:", "Entries": "18:"} {
-			s := newScreen(f, w, 30).showView(page)
-			checkContains(t, page, s.text(), "\n"+edge+first)
-			checkContains(t, page+", zoomed", s.pressKeys("z").text(), "\n"+edge+first)
+	for _, tt := range screens {
+		for page, firstText := range firstTextByPage {
+			want := "\n" + tt.wantLeftEdge + firstText
+			s := newScreen(f, tt.width, 30).showView(page)
+			checkContains(t, page, s.text(), want)
+			checkContains(t, page+", zoomed", s.pressKeys("z").text(), want)
 		}
 	}
-}
-
-func TestShortLogShowsTheSelectedEvent(t *testing.T) {
-	s := newScreen(productionFrame(t), 120, 30).showView("Events")
-	checkContains(t, "the last event", s.text(), "begin BrokerChange", "enter expands")
-	checkContains(t, "the first event", s.pressKeys("home").text(), "begin Startup")
 }
