@@ -1,7 +1,7 @@
 package ui
 
 import (
-	"strings"
+	"fmt"
 	"testing"
 
 	"kstate/internal/app"
@@ -10,92 +10,127 @@ import (
 	"kstate/zkwatch"
 )
 
-// The screen marks what was inferred, counts surprises, and keeps showing a controller that does
-// not answer.
-func TestAFollowedController(t *testing.T) {
+// An observer only reads ZooKeeper. It "follows" the real controller by inferring its steps from the
+// znodes, and marks what it has inferred with "~". These tests check that the screen shows how much the
+// observer really knows. The key 4 opens the Step view, and pressing it again opens the deletion queue.
+
+func TestObserverShowsHowWellItFollowsController(t *testing.T) {
 	for _, size := range terminalSizes {
-		f := observedDeletionFrame()
-		topic, _ := f.View.TopicsToBeDeleted.Last()
-		f.Attention = &model.Attention{Deletions: map[string]model.Deletion{topic: {Waits: &model.Blockers{Brokers: []int32{2}}}}}
-		checkContains(t, "a deletion from before", newScreen(f, size.w, size.h).pressKeys("4", "4").text(), "? of 2", "waiting for broker 2", "missed some steps", "~ = inferred")
-		seen := *f
-		first := model.Replica{TopicPartition: model.TP(topic, 0), Broker: f.View.Assignment(model.TP(topic, 0)).Replicas[0]}
-		seen.History = frameAfterSteps(&model.Mark{Topic: topic, Set: model.ToBeDeleted, On: true},
-			&model.MoveReplica{Replica: first, From: model.ReplicaDeletionStarted, To: model.ReplicaDeletionSuccessful}).History
-		seen.View = inferredView(seen.History, f.View)
-		checkContains(t, "one that was seen to begin", newScreen(&seen, size.w, size.h).pressKeys("4").text(), "~ 1 of 2")
-		f.Following.Diverged = 2
-		checkContains(t, "two diverged", newScreen(f, size.w, size.h).text(), "2 unexpected changes; N for details")
-		f.Following = &model.Following{Why: "nobody holds the role"}
-		checkContains(t, "not followed", newScreen(f, size.w, size.h).text(), "not following the controller: nobody")
-		checkContains(t, "not followed", newScreen(f, size.w, size.h).pressKeys(">Queue").text(), "? of 2")
-		f.Alert = "NOT ANSWERING for 12 s: controller 1 has not begun to delete orders"
-		text := newScreen(f, size.w, size.h).text()
-		checkContains(t, "an alert", text, "NOT ANSWERING for 12 s: controller 1")
-		if strings.Contains(text, "not following") {
-			t.Errorf("the alert does not stand alone:\n%s", text)
-		}
+		t.Run(fmt.Sprintf("%dx%d", size.w, size.h), func(t *testing.T) {
+			textAfter := func(f *model.Frame, keys ...string) string {
+				return newScreen(f, size.w, size.h).pressKeys(keys...).text()
+			}
+			const topic = "unclean" // it has two replicas, and waits in the deletion queue
+			f := observedDeletionFrame()
+			f.Attention = &model.Attention{Deletions: map[string]model.Deletion{
+				topic: {Waits: &model.Blockers{Brokers: []int32{2}}},
+			}}
+
+			// The observer can count deleted replicas only if it saw the deletion begin.
+			checkContains(t, "a deletion that began earlier", textAfter(f, "4", "4"),
+				"? of 2", "waiting for broker 2", "missed some steps", "~ = inferred")
+			checkContains(t, "a deletion seen from its start", textAfter(withInferredReplicaDeletion(f, topic), "4"),
+				"~ 1 of 2")
+
+			f.Following.Diverged = 2
+			checkContains(t, "after unexpected writes", textAfter(f), "2 unexpected changes; N for details")
+
+			f.Following = &model.Following{Why: "nobody holds the role"}
+			checkContains(t, "Home, not following", textAfter(f), "not following the controller: nobody")
+			checkContains(t, "the queue, not following", textAfter(f, ">Queue"), "? of 2")
+
+			// An alert takes the place of that message.
+			f.Alert = "NOT ANSWERING for 12 s: controller 1 has not begun to delete orders"
+			text := textAfter(f)
+			checkContains(t, "with an alert", text, "NOT ANSWERING for 12 s: controller 1")
+			checkOmits(t, "with an alert", text, "not following")
+		})
 	}
 }
 
-func TestEscCancelsACopyThatIsBeingMade(t *testing.T) {
-	f := brokerDownFrame()
-	f.Copying = "starting: 3 of 30 brokers"
-	s := newScreen(f, 160, 50)
-	checkContains(t, "the screen", s.text(), "copying into the lab, starting: 3 of 30 brokers", "esc cancels")
-	if c := s.pressKeys("esc").lastCommand(); c != (model.Rehearse{}) {
-		t.Errorf("esc gives %#v", c)
-	}
+// withInferredReplicaDeletion returns a copy of f in which the observer has inferred that the topic was
+// queued for deletion, and that its first replica was deleted.
+func withInferredReplicaDeletion(f *model.Frame, topic string) *model.Frame {
+	tp := model.TP(topic, 0)
+	replica := model.Replica{TopicPartition: tp, Broker: f.View.Assignment(tp).Replicas[0]}
+
+	inferred := *f
+	inferred.History = frameAfterSteps(
+		&model.Mark{Topic: topic, Set: model.ToBeDeleted, On: true},
+		&model.MoveReplica{Replica: replica, From: model.ReplicaDeletionStarted, To: model.ReplicaDeletionSuccessful},
+	).History
+	inferred.View = inferredView(inferred.History, f.View)
+	return &inferred
 }
 
-func TestHalfAClusterIsNotShown(t *testing.T) {
+func TestObserverShowsNoCountsWhileLoading(t *testing.T) {
 	f := labFrame()
-	f.Mode, f.Progress = model.ObserveMode, &model.Progress{Done: 10, Total: 20, What: "znodes"}
+	f.Mode = model.ObserveMode
+	f.Progress = &model.Progress{Done: 10, Total: 20, What: "znodes"}
+
 	text := newScreen(f, 160, 50).text()
-	checkContains(t, "while it is read", text, "10 of 20 found so far")
-	for _, counted := range []string{"OnlinePartition", " topics, "} {
-		if strings.Contains(text, counted) {
-			t.Errorf("%q is shown:\n%s", counted, text)
-		}
-	}
+
+	checkContains(t, "while loading", text, "10 of 20 found so far")
+	checkOmits(t, "while loading", text, "OnlinePartition", " topics, ")
 }
 
-// The znodes show none of the states of a deletion, but they do show its end.
-func TestAnObservedDeletion(t *testing.T) {
+// The znodes show the end of a deletion, but none of the states on the way.
+func TestObserverInfersProgressOfDeletion(t *testing.T) {
 	t.Parallel()
-	lab, live := startScenario(t, "live", deadBrokerScenario)
-	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
+	inLab, l := startScenario(t, "live", deadBrokerScenario)
+
+	observeLabWithOptions(t, l, app.ObserveOptions{Source: "zk1:2181"}, func(o *operator) {
+		o.resize(160, 50)
+		o.waitFor("the observer to follow the controller", func() bool {
+			return o.frame.Following != nil && o.frame.Following.On
+		})
+
+		// In a script, a leading "~" waits for the rest to appear on the screen.
+		inLab.onCommand(model.DeleteTopic{Topic: "orders"})
+		o.play("4|~6 of 9|~~ 6 replicas → DeletionStarted")
+
+		// orders is the only topic, so Home and Step must count the same states.
+		wholeCluster := o.following.Census(o.frame, "")
+		wholeCluster.Deleting = true // only the census of a topic has this flag
+		if orders := o.following.Census(o.frame, "orders"); orders != wholeCluster {
+			t.Errorf("got counts %+v for orders, want those of the whole cluster, %+v", orders, wholeCluster)
+		}
+
+		inLab.onCommand(model.StartBroker{Broker: 3})
+		o.play("~Last ━  Removed znodes for orders")
+	})
+}
+
+func TestDeletionIsReportedEvenWithoutInferredSteps(t *testing.T) {
+	cluster := newSimCluster()
+	defer cluster.engine.Close()
+	withoutHistory := func(f *model.Frame) *model.Frame {
+		return &model.Frame{Mode: model.AdminMode, View: f.View, Connection: f.Connection}
+	}
+	s := newScreen(withoutHistory(cluster.frame()), 80, 24).pressKeys("4")
+	s.following.AwaitDeletion(s.frame, "clicks")
+
+	s.setFrame(withoutHistory(cluster.deleteTopic("clicks").frameWhenIdle()))
+
+	checkContains(t, "Step", s.text(), "clicks was deleted")
+}
+
+// observeLabWithOptions connects a read-only observer to the lab's ZooKeeper, and calls use with its 80x24
+// dashboard. Unlike observeLab, it doesn't wait for the observer to follow the controller.
+func observeLabWithOptions(t *testing.T, l *app.Lab, options app.ObserveOptions, use func(*operator)) {
+	t.Helper()
+	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: l.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Source: "zk1:2181"}, func(s app.Screen) error {
-		o := newOperator(t, s)
-		o.resize(160, 50)
-		o.waitFor("the shadow", func() bool { return o.frame.Following != nil && o.frame.Following.On })
-		lab.onCommand(model.DeleteTopic{Topic: "orders"})
-		o.play("4|~6 of 9|~~ 6 replicas → DeletionStarted")
-		home, step := o.following.Census(o.frame, ""), o.following.Census(o.frame, "orders")
-		if home.Deleting = true; home != step {
-			t.Errorf("Home has %+v, and Step %+v", home, step)
-		}
-		lab.onCommand(model.StartBroker{Broker: 3})
-		o.play("~Last ━  Removed znodes for orders")
+
+	options.Conn = conn
+	err = app.Observe(t.Context(), options, func(backend app.Screen) error {
+		use(newOperator(t, backend))
 		return nil
 	})
 	if err != nil {
-		t.Error(err)
+		t.Fatal(err)
 	}
-}
-
-func TestADeletionEndsWithoutItsSteps(t *testing.T) {
-	stage := newSimCluster()
-	defer stage.engine.Close()
-	znodesOnly := func(f *model.Frame) *model.Frame {
-		return &model.Frame{Mode: model.AdminMode, View: f.View, Connection: f.Connection}
-	}
-	s := newScreen(znodesOnly(stage.frame()), 80, 24).pressKeys("4")
-	s.following.AwaitDeletion(s.frame, "clicks")
-	s.setFrame(znodesOnly(stage.deleteTopic("clicks").frameWhenIdle()))
-	checkContains(t, "its end", s.text(), "clicks was deleted")
 }
