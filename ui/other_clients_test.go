@@ -2,7 +2,6 @@ package ui
 
 import (
 	"slices"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -10,70 +9,110 @@ import (
 	"kstate/model"
 )
 
-func TestPauseNamesTheWaitingRequest(t *testing.T) {
-	f := noWayBackFrame()
+// In control mode, a pause holds up a real cluster, whose other clients go on sending requests. These tests
+// check what the operator is told about that. The key 4 opens the Step view, and space ends the pause.
+
+func TestPauseNamesWaitingRequest(t *testing.T) {
+	f := noWayBackFrame() // paused in the deletion of orders
 	f.ClientWaits = true
 	f.ClientRequest = "to delete clicks"
-	checkContains(t, "beside the operator's", newScreen(f, 80, 24).pressKeys("4").text(), "client waiting to delete clicks")
+
+	s := newScreen(f, 80, 24).pressKeys("4")
+	checkContains(t, "paused in the operator's request", s.text(), "client waiting to delete clicks")
+
 	f.Stepped = nil
-	checkContains(t, "held", newScreen(f, 80, 24).pressKeys("4").text(), "resuming in 120 s; will delete orders")
+	s = newScreen(f, 80, 24).pressKeys("4")
+	checkContains(t, "paused in a request that is not stepped", s.text(), "resuming in 120 s; will delete orders")
 }
 
-func TestPauseSaysWhenTheRequestIsDone(t *testing.T) {
+func TestPauseAdvisesResumingOnceRequestHasEnded(t *testing.T) {
 	const advice = "Press space to resume the controller"
-	for _, answer := range []string{"s", "y"} {
-		f := pausedFrame()
-		f.Mode = model.ControlMode
-		s := newScreen(f, 80, 24).pressKeys("D", "'orders", "enter")
-		s.setFrame(withPlan(f, samplePlan(1), nil))
-		s.pressKeys("'orders", "enter", answer)
-		shown := func(at model.Step, state string, done bool) string {
-			next := withPlan(f, samplePlan(1), &model.PlanProgress{Number: 1, State: state, Done: done})
-			next.At = at
-			s.setFrame(next)
-			return s.text()
-		}
-		if text := shown(nil, "running", false) + shown(f.At, "done", true); strings.Contains(text, advice) {
-			t.Errorf("the request has steps left:\n%s", text)
-		}
-		checkContains(t, answer, shown(nil, "abandoned", true), "Your request has ended. "+advice)
-		checkContains(t, answer, shown(nil, "done", true), "Your request is complete. "+advice)
-		checkContains(t, "Home", s.pressKeys("1").text(), advice)
+	tests := []struct{ name, confirmKey string }{
+		{"step through the plan", "s"},
+		{"run the plan", "y"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			// Ask to delete orders, and confirm the plan by typing the topic's name again.
+			paused := pausedFrame()
+			paused.Mode = model.ControlMode
+			s := newScreen(paused, 80, 24).pressKeys("D", "'orders", "enter")
+			s.setFrame(withPlan(paused, samplePlan(1), nil))
+			s.pressKeys("'orders", "enter", tt.confirmKey)
+
+			showProgress := func(progress model.PlanProgress, nextStep model.Step) {
+				progress.Number = 1
+				f := withPlan(paused, samplePlan(1), &progress)
+				f.At = nextStep
+				s.setFrame(f)
+			}
+
+			showProgress(model.PlanProgress{State: "running"}, nil)
+			checkOmits(t, "while the plan runs", s.text(), advice)
+
+			showProgress(model.PlanProgress{State: "done", Done: true}, paused.At)
+			checkOmits(t, "while the controller has steps left", s.text(), advice)
+
+			showProgress(model.PlanProgress{State: "abandoned", Done: true}, nil)
+			checkContains(t, "abandoned", s.text(), "Your request has ended. "+advice)
+
+			showProgress(model.PlanProgress{State: "done", Done: true}, nil)
+			checkContains(t, "done", s.text(), "Your request is complete. "+advice)
+			checkContains(t, "done, in Home", s.pressKeys("1").text(), advice)
+		})
 	}
 }
 
-func TestDropAsksForYIfContinuingDeletesTheSame(t *testing.T) {
+// Dropping an outdated step usually needs a typed confirmation if it may lose data. y is enough if the
+// only loss is a topic that would be deleted anyway.
+func TestDropNeedsOnlyYIfTopicIsDeletedAnyway(t *testing.T) {
 	f := outdatedFrame(model.MayLoseData)
 	f.Drop.Plan.DeletedAnyway = []string{"clicks"}
+
 	s := newScreen(f, 80, 24).pressKeys("4", "space")
 	checkContains(t, "the prompt", s.text(), "A pending request will delete clicks", "y drop")
-	if !slices.Contains(s.pressKeys("y").commands, model.Command(model.DropStep{Position: f.Position})) {
-		t.Errorf("y sends %#v", s.commands)
+
+	s.pressKeys("y")
+	var want model.Command = model.DropStep{Position: f.Position}
+	if !slices.Contains(s.commands, want) {
+		t.Errorf("got commands %#v, want %#v among them", s.commands, want)
 	}
 }
 
-func TestLateKeysForAClosedQuestionAreIgnored(t *testing.T) {
+// A dialog may close by itself while the operator types the answer. The letters must not run commands.
+func TestLateAnswerToClosedDialogIsIgnored(t *testing.T) {
 	f := outdatedFrame(model.MayLoseData)
-	for name, end := range map[string]func(*screen){
-		"enter":   func(s *screen) { s.pressKeys("enter") },
-		"esc":     func(s *screen) { s.pressKeys("esc") },
-		"silence": func(*screen) { time.Sleep(lateKeyWindow) },
-	} {
-		synctest.Test(t, func(t *testing.T) {
-			s := newScreen(f, 80, 24).pressKeys("4", "space")
-			s.setFrame(labFrame())
-			s.commands = nil
-			for _, letter := range "abandon" {
-				time.Sleep(lateKeyWindow - time.Millisecond)
-				checkContains(t, string(letter), s.pressKeys(string(letter)).text(), "key ignored")
-			}
-			if s.commands != nil || s.dialogs.len() != 0 {
-				t.Errorf("the letters send %#v:\n%s", s.commands, s.text())
-			}
-			end(s)
-			if s.pressKeys("?").dialogs.len() != 1 {
-				t.Errorf("keys do not count after %s", name)
-			}
+	tests := []struct {
+		name      string
+		endAnswer func(*screen)
+	}{
+		{"until enter", func(s *screen) { s.pressKeys("enter") }},
+		{"until esc", func(s *screen) { s.pressKeys("esc") }},
+		{"until typing stops", func(*screen) { time.Sleep(lateKeyWindow) }},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				// The dialog opens, and closes again because the next frame is no longer paused.
+				s := newScreen(f, 80, 24).pressKeys("4", "space")
+				s.setFrame(labFrame())
+				s.commands = nil
+
+				for _, letter := range "abandon" {
+					time.Sleep(lateKeyWindow - time.Millisecond)
+					s.pressKeys(string(letter))
+					checkContains(t, string(letter), s.text(), "key ignored")
+				}
+				checkScreenSentNothing(t, "after the letters", s)
+				checkScreenHasNoDialog(t, "after the letters", s)
+
+				// Then keys work again.
+				tt.endAnswer(s)
+				s.pressKeys("?")
+				if got := s.dialogs.len(); got != 1 {
+					t.Errorf("after ?: got %d dialogs, want the help", got)
+				}
+			})
 		})
 	}
 }

@@ -7,62 +7,88 @@ import (
 	"kstate/model"
 )
 
-// resumedAfterRequest returns the Step view of a real cluster whose pause has just ended with the operator's request,
-// and the commands that it sends from now on.
-func resumedAfterRequest() (*screen, *[]model.Command) {
-	before := pausedFrame()
-	before.Mode = model.ControlMode
-	s := newScreen(before, 80, 24).pressKeys("4")
+// In control mode, a pause ends by itself when it times out, or when it was only for stepping through a
+// request and that request has ended. These tests check that this doesn't take the operator by surprise.
 
-	after := *before
-	after.Run = model.Running
-	after.At = nil
-	after.ContinuedAt = after.Now
-	after.ContinuedBecause = model.RequestEnded
-	s.setFrame(&after)
+func TestSteppingThroughPlanPausesOnlyForThatPlan(t *testing.T) {
+	running := pausedFrame()
+	running.Mode = model.ControlMode
+	running.Run = model.Running
+	running.At = nil
 
-	var sent []model.Command
-	s.onCommand = func(c model.Command) { sent = append(sent, c) }
-	return s, &sent
-}
-
-func TestKeysMeantForAnEndedPauseStartNoNewOne(t *testing.T) {
-	for name, test := range map[string]struct {
-		keys   []string
-		pauses bool
-	}{
-		"space":                   {[]string{"space"}, false},
-		"space twice":             {[]string{"space", "space"}, true},
-		"a held arrow":            {[]string{"right", "right", "right"}, false},
-		"a held arrow and space":  {[]string{"right", "right", "space"}, false},
-		"space after another key": {[]string{"1", "space"}, true},
-	} {
-		s, sent := resumedAfterRequest()
-		checkContains(t, name, s.text(), "RUNNING", "The controller is running again, because your request has ended")
-
-		s.pressKeys(test.keys...)
-		if pauses := slices.Contains(*sent, model.Command(model.Pause{})); pauses != test.pauses {
-			t.Errorf("%s: the commands are %#v", name, *sent)
-		}
-		if !test.pauses {
-			checkContains(t, name, s.text(), "key ignored: your request has ended")
-		}
-	}
-}
-
-func TestOnlyAPlanGivesAPauseItsPurpose(t *testing.T) {
-	f := pausedFrame()
-	f.Mode = model.ControlMode
-	f.Run = model.Running
-	f.At = nil
-	s := newScreen(f, 80, 24).pressKeys("D", "'orders", "enter")
-	s.setFrame(withPlan(f, samplePlan(1), nil))
-
-	var sent []model.Command
-	s.onCommand = func(c model.Command) { sent = append(sent, c) }
+	// Ask to delete orders, confirm the plan by typing the name again, and press s to step through it.
+	s := newScreen(running, 80, 24).pressKeys("D", "'orders", "enter")
+	s.setFrame(withPlan(running, samplePlan(1), nil))
+	s.commands = nil
 	s.pressKeys("'orders", "enter", "s")
 
-	if !slices.Contains(sent, model.Command(model.Pause{ForPlan: true})) {
-		t.Errorf("the commands are %#v", sent)
+	var want model.Command = model.Pause{ForPlan: true}
+	if !slices.Contains(s.commands, want) {
+		t.Errorf("got commands %#v, want %#v among them", s.commands, want)
 	}
+}
+
+// Space and the right arrow would pause a running controller. Just after a pause has ended, they were
+// probably meant to resume it or to take another step.
+func TestKeysMeantForEndedPauseDoNotPauseAgain(t *testing.T) {
+	tests := []struct {
+		name      string
+		keys      []string
+		wantPause bool
+	}{
+		{"space", []string{"space"}, false},
+		{"space twice", []string{"space", "space"}, true},
+		{"a held arrow", []string{"right", "right", "right"}, false},
+		{"a held arrow and space", []string{"right", "right", "space"}, false},
+		{"space after another key", []string{"1", "space"}, true},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := screenAfterPauseEndedWithRequest()
+			checkContains(t, "before the keys", s.text(),
+				"RUNNING", "The controller is running again, because your request has ended")
+
+			s.pressKeys(tt.keys...)
+
+			gotPause := slices.Contains(s.commands, model.Command(model.Pause{}))
+			if gotPause != tt.wantPause {
+				t.Errorf("got pause %t, want %t; the commands are %#v", gotPause, tt.wantPause, s.commands)
+			}
+			if !tt.wantPause {
+				checkContains(t, "after the keys", s.text(), "key ignored: your request has ended")
+			}
+		})
+	}
+}
+
+// screenAfterPauseEndedWithRequest returns the Step view of a controller that has just resumed by itself.
+func screenAfterPauseEndedWithRequest() *screen {
+	paused := pausedFrame()
+	paused.Mode = model.ControlMode
+	s := newScreen(paused, 80, 24).pressKeys("4")
+
+	resumed := *paused
+	resumed.Run = model.Running
+	resumed.At = nil
+	resumed.ContinuedAt = resumed.Now
+	resumed.ContinuedBecause = model.RequestEnded
+	s.setFrame(&resumed)
+
+	s.commands = nil
+	return s
+}
+
+// The operator may have been away, so the notice starts to expire only with the next key.
+func TestPauseTimeoutNoticeStaysUntilOperatorReturns(t *testing.T) {
+	const message = "the pause timed out"
+	f := labFrame()
+	f.ContinuedAt = f.Now - 10*errorNoticeMillis
+
+	s := newScreen(f, 120, 24).pressKeys("2")
+	checkContains(t, "at the first key", s.text(), message)
+
+	later := *f
+	later.Now += errorNoticeMillis
+	s.setFrame(&later)
+	checkOmits(t, "some time after that key", s.text(), message)
 }

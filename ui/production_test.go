@@ -11,83 +11,132 @@ import (
 	"kstate/ui/internal/words"
 )
 
-func TestRowsDoNotJumpUnderTheCursor(t *testing.T) {
-	stage := newProductionCluster(t)
-	idle, busy := newScreen(stage.frame(), 80, 24).pressKeys("2"), newScreen(stage.frame(), 80, 24).pressKeys("2", "down", "down")
-	busy.draw()
-	rows, cursor := slices.Clone(busy.topics.visible), busy.chosen()
-	f := stage.killBroker(5).frameWhenIdle()
-	idle.setFrame(f)
-	busy.setFrame(f)
-	checkContains(t, "an untouched list", idle.text(), "trace-span.v1", "reject acks=all, 2")
-	checkContains(t, "a list in use", busy.text(), "g sorts worst first")
-	if !slices.Equal(busy.topics.visible, rows) || busy.chosen() != cursor {
-		t.Errorf("the rows have moved:\n%s", busy.text())
+// These tests check that the dashboard stays usable under production conditions: hundreds of topics with
+// long, similar names, and broker configs that it doesn't know. The keys 2, 3 and 4 open the tabs Topics,
+// Brokers and Step, and "'" starts text to type.
+
+func TestTopicListIsNotResortedWhileInUse(t *testing.T) {
+	cluster := newProductionCluster(t)
+	untouched := newScreen(cluster.frame(), 80, 24).pressKeys("2")
+	inUse := newScreen(cluster.frame(), 80, 24).pressKeys("2", "down", "down")
+	inUse.draw()
+	rowsBefore := slices.Clone(inUse.topics.visible)
+	cursorBefore := inUse.chosen()
+
+	outage := cluster.killBroker(5).frameWhenIdle()
+	untouched.setFrame(outage)
+	inUse.setFrame(outage)
+
+	// An untouched list shows the worst topics at once.
+	checkContains(t, "the untouched list", untouched.text(), "trace-span.v1", "reject acks=all, 2")
+
+	// A list in use only offers to.
+	checkContains(t, "the list in use", inUse.text(), "g sorts worst first")
+	if got := inUse.topics.visible; !slices.Equal(got, rowsBefore) {
+		t.Errorf("got rows %v, want the same as before, %v", got, rowsBefore)
 	}
-	if busy.pressKeys("g").chosen() != idle.chosen() {
-		t.Errorf("g does not sort again:\n%s", busy.text())
+	if got := inUse.chosen(); got != cursorBefore {
+		t.Errorf("got the cursor on %v, want it still on %v", got, cursorBefore)
+	}
+
+	inUse.pressKeys("g")
+	if got, want := inUse.chosen(), untouched.chosen(); got != want {
+		t.Errorf("after g: got the cursor on %v, want the worst topic, %v", got, want)
 	}
 }
 
-func TestCutNamesStayDistinct(t *testing.T) {
-	v := newProductionCluster(t).frame().View
-	for w := 24; w < 60; w++ {
-		seen := map[string]string{}
-		for topic := range v.Topics() {
-			short := words.ShortName(v, topic.Name, w)
-			if canvas.Width(short) != min(w, len(topic.Name)) || strings.Count(short, canvas.Ellipsis) > 1 || len(topic.Name) <= w && short != topic.Name || seen[short] != "" {
-				t.Fatalf("in %d columns, %s is %s; the same as %q", w, topic.Name, short, seen[short])
+func TestShortenedTopicNamesStayDistinct(t *testing.T) {
+	view := newProductionCluster(t).frame().View
+
+	for width := 24; width < 60; width++ {
+		fullNames := map[string]string{} // by short name
+		for topic := range view.Topics() {
+			name := topic.Name
+			short := words.ShortName(view, name, width)
+
+			switch {
+			case canvas.Width(short) != min(width, len(name)):
+				t.Fatalf("ShortName(%q, %d) = %q, want %d columns", name, width, short, min(width, len(name)))
+			case strings.Count(short, canvas.Ellipsis) > 1:
+				t.Fatalf("ShortName(%q, %d) = %q, want at most one ellipsis", name, width, short)
+			case len(name) <= width && short != name:
+				t.Fatalf("ShortName(%q, %d) = %q, want the name unchanged", name, width, short)
+			case fullNames[short] != "":
+				t.Fatalf("ShortName(%q, %d) = %q, the same as for %q", name, width, short, fullNames[short])
 			}
-			seen[short] = topic.Name
+			fullNames[short] = name
 		}
 	}
-	short := strings.ReplaceAll(words.ShortName(v, cartTopic, words.MaxShortNameWidth), canvas.Ellipsis, ellipsisMark)
-	if got := subjectNamed(v, short+"-0"); got.Name() != cartTopic+"-0" {
-		t.Errorf("a click on %q leads to %v", short, got)
+
+	// A click reads the name from the screen, so a short name must lead back to its topic.
+	short := words.ShortName(view, cartTopic, words.MaxShortNameWidth)
+	clicked := strings.ReplaceAll(short, canvas.Ellipsis, ellipsisMark) + "-0"
+	if got, want := subjectNamed(view, clicked).Name(), cartTopic+"-0"; got != want {
+		t.Errorf("subjectNamed(%q) = %q, want %q", clicked, got, want)
 	}
 }
 
-func TestAPickedTopicNeedsOnlyY(t *testing.T) {
-	s := newScreen(productionFrame(t), 80, 24).pressKeys("D", "'prod eu-west abandoned", "enter", "enter")
-	if len(s.commands) > 0 {
-		t.Fatalf("without y: %#v", s.commands)
-	}
-	if s.pressKeys("y"); s.lastCommand() != model.Command(model.DeleteTopic{Topic: cartTopic}) || s.view != &s.home {
-		t.Errorf("y gives %#v:\n%s", s.commands, s.text())
+func TestTopicPickedByWordsIsDeletedWithY(t *testing.T) {
+	s := newScreen(productionFrame(t), 80, 24)
+
+	// The first enter picks the matching topic. The second must not confirm its deletion.
+	s.pressKeys("D", "'prod eu-west abandoned", "enter", "enter")
+	checkScreenSentNothing(t, "before y", s)
+
+	s.pressKeys("y")
+	checkScreenSent(t, "after y", s, model.DeleteTopic{Topic: cartTopic})
+	if got := s.viewName(s.view); got != "Home" {
+		t.Errorf("after y: got view %s, want Home", got)
 	}
 }
 
-func TestAnIncidentShowsItsAssumptions(t *testing.T) {
-	stage := newSimCluster()
-	defer stage.engine.Close()
-	stage.settings = nil
-	s := newScreen(stage.frame(), 80, 24)
-	f := stage.killBroker(3).frameWhenIdle()
-	f.Mode, f.Asking = model.ObserveMode, &model.Asking{}
-	s.setFrame(f)
-	checkContains(t, "Home", s.text(), "Assuming min.insync.replicas is 1", "press a to query")
-	checkContains(t, "a larger Home", newScreen(f, 120, 36).text(), "Assuming min.insync.replicas is 1", "last seen at 18:36:04 on PLAINTEXT://127.0.0.1:9093")
-	checkContains(t, "Topics", s.pressKeys("2").text(), "may reject acks=all", "press a to query")
-	if text := newScreen(f, 120, 36).pressKeys("4").text(); strings.Contains(text, "not queried") {
-		t.Errorf("Step needs its rows for the step:\n%s", text)
-	}
-	checkContains(t, "Brokers", s.pressKeys("3").text(), "down since 18:36:04", "127.0.0.1:9093")
-}
+func TestNoticeOmitsLongTopicNameToKeepOutcomeVisible(t *testing.T) {
+	f := newProductionCluster(t).killBroker(5).deleteTopic(cartTopic).frameWhenIdle()
+	s := newScreen(f, 80, 24).pressKeys("4")
 
-func TestAnInternalTopicWaitsForTheDeadBroker(t *testing.T) {
-	s := newSimCluster()
-	defer s.engine.Close()
-	s.settings = config.OfSettingValues([]model.SettingValue{{Name: config.OffsetsFactor, Value: "3"}})
-	causes := s.killBroker(3).frameWhenIdle().Attention.Concerns
-	at := slices.IndexFunc(causes[0].Effects, func(c model.Concern) bool { return c.Kind == "internal-topic-not-creatable" })
-	if at < 0 || len(causes[0].Effects[at].Fix) == 0 {
-		t.Fatalf("it is no effect with a fix: %+v", causes)
-	}
-	checkContains(t, "its fix", causes[0].Effects[at].Fix[0].Do, "start broker 3")
-}
-
-func TestALongNameLeavesRoomForTheOutcome(t *testing.T) {
-	s := newScreen(newProductionCluster(t).killBroker(5).deleteTopic(cartTopic).frameWhenIdle(), 80, 24).pressKeys("4")
 	s.notify(model.Info, "delete topic "+cartTopic+": done: the topic is gone")
-	checkContains(t, "the notice", s.text(), "delete the topic: done: the topic is gone", cartTopic)
+
+	checkContains(t, "the notice", s.text(), "delete the topic: done: the topic is gone")
+	checkContains(t, "the rest of the screen", s.text(), cartTopic)
+}
+
+func TestObserverStatesItsAssumptionsDuringOutage(t *testing.T) {
+	const assumption = "Assuming min.insync.replicas is 1"
+	cluster := newSimCluster()
+	defer cluster.engine.Close()
+	cluster.settings = nil // the broker config is unknown
+	small := newScreen(cluster.frame(), 80, 24)
+
+	f := cluster.killBroker(3).frameWhenIdle()
+	f.Mode = model.ObserveMode
+	f.Asking = &model.Asking{} // the brokers could be queried, but that is off
+	small.setFrame(f)
+
+	checkContains(t, "Home", small.text(), assumption, "press a to query")
+	checkContains(t, "Topics", small.pressKeys("2").text(), "may reject acks=all", "press a to query")
+	checkContains(t, "Brokers", small.pressKeys("3").text(), "down since 18:36:04", "127.0.0.1:9093")
+
+	large := newScreen(f, 120, 36)
+	checkContains(t, "a larger Home", large.text(), assumption, "last seen at 18:36:04 on PLAINTEXT://127.0.0.1:9093")
+	checkOmits(t, "Step, which needs its rows for the step", large.pressKeys("4").text(), "not queried")
+}
+
+// With two live brokers, Kafka can't create __consumer_offsets with three replicas.
+func TestDeadBrokerIsBlamedForMissingInternalTopic(t *testing.T) {
+	cluster := newSimCluster()
+	defer cluster.engine.Close()
+	cluster.settings = config.OfSettingValues([]model.SettingValue{{Name: config.OffsetsFactor, Value: "3"}})
+
+	brokerDown := cluster.killBroker(3).frameWhenIdle().Attention.Concerns[0]
+
+	const kind = "internal-topic-not-creatable"
+	i := slices.IndexFunc(brokerDown.Effects, func(effect model.Concern) bool { return effect.Kind == kind })
+	if i < 0 {
+		t.Fatalf("got effects %+v, want one of kind %s", brokerDown.Effects, kind)
+	}
+	fixes := brokerDown.Effects[i].Fix
+	if len(fixes) == 0 {
+		t.Fatalf("got no fix for %s, want one", kind)
+	}
+	checkContains(t, "the fix", fixes[0].Do, "start broker 3")
 }
