@@ -3,7 +3,6 @@ package ui
 import (
 	"context"
 	"errors"
-	"strings"
 	"testing"
 	"time"
 
@@ -13,75 +12,97 @@ import (
 	"kstate/model"
 )
 
-// These tests run the whole program over pipes. They wait for what it does, never for time to
-// pass.
+// Most of these tests run the whole program over pipes (see program_rig_test.go), and give it raw
+// terminal input. They wait for what it does, never for time to pass.
 
-func TestRunDrawsAndGivesCommands(t *testing.T) {
-	r := startProgram(t, context.Background())
-	r.sendFrame(pausedFrame())
-	r.waitForText("Needs attention", "NonExistent")
-	r.press("l")
-	if c := r.waitForCommand(); c != (model.StepBy{Grain: model.EffectGrain, Position: 4711}) {
-		t.Errorf("l gives %#v", c)
+func TestRunDrawsFramesAndSendsCommands(t *testing.T) {
+	const (
+		pasteOfKillKeys  = "\x1b[200~K1\r\x1b[201~" // typed, K1 and enter would open the form to kill broker 1
+		clickOnTopicsTab = "\x1b[<0;20;1M"
+	)
+	program := startProgram(t, context.Background())
+	f := pausedFrame()
+	program.sendFrame(f)
+	program.waitForText("Needs attention", "NonExistent")
+
+	// l takes a step.
+	program.press("l")
+	if got, want := program.waitForCommand(), (model.StepBy{Grain: model.EffectGrain, Position: f.Position}); got != want {
+		t.Errorf("after l: got %#v, want %#v", got, want)
 	}
-	r.press("\x1b[200~K1\r\x1b[201~") // a paste
-	r.press("\x1b[<0;20;1M")          // a click on the second tab
-	r.waitForText("MIN ISR")
-	r.press("Dy")
-	if c := r.waitForCommand(); c != (model.DeleteTopic{Topic: "clicks"}) {
-		t.Errorf("D gives %#v", c)
+
+	// A paste runs nothing, and a click opens a tab.
+	program.press(pasteOfKillKeys)
+	program.press(clickOnTopicsTab)
+	program.waitForText("MIN ISR")
+
+	// D and y delete the selected topic.
+	program.press("Dy")
+	if got, want := program.waitForCommand(), (model.DeleteTopic{Topic: "clicks"}); got != want {
+		t.Errorf("after Dy: got %#v, want %#v", got, want)
 	}
-	r.press("q")
-	if err := r.waitForExit(); err != nil {
-		t.Errorf("q ends with %v", err)
+
+	program.press("q")
+	if err := program.waitForExit(); err != nil {
+		t.Errorf("after q: Run returned %v, want nil", err)
 	}
 }
 
-func TestLineFeedIsEnter(t *testing.T) {
-	r := startProgram(t, t.Context())
-	r.sendFrame(pausedFrame())
-	r.waitForText("Needs attention")
-	r.press("2/orders\nDy")
-	if c := r.waitForCommand(); c != (model.DeleteTopic{Topic: "orders"}) {
-		t.Errorf("the keys give %#v", c)
+func TestRunTreatsLineFeedAsEnter(t *testing.T) {
+	program := startProgram(t, t.Context())
+	program.sendFrame(pausedFrame())
+	program.waitForText("Needs attention")
+
+	// Open Topics, filter it, apply the filter with a line feed, and delete the selected topic.
+	program.press("2/orders\nDy")
+
+	if got, want := program.waitForCommand(), (model.DeleteTopic{Topic: "orders"}); got != want {
+		t.Errorf("got %#v, want %#v", got, want)
 	}
 }
 
-func TestRunEndsWithTheFrames(t *testing.T) {
-	r := startProgram(t, context.Background())
-	r.sendFrame(labFrame())
-	close(r.frames)
-	if err := r.waitForExit(); err != nil {
-		t.Errorf("ended with %v", err)
+func TestRunReturnsWhenFramesChannelCloses(t *testing.T) {
+	program := startProgram(t, context.Background())
+	program.sendFrame(labFrame())
+
+	close(program.frames)
+
+	if err := program.waitForExit(); err != nil {
+		t.Errorf("Run returned %v, want nil", err)
 	}
 }
 
-func TestRunEndsWithItsContext(t *testing.T) {
+func TestRunReturnsCauseOfCancellation(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(context.Background())
-	r := startProgram(t, ctx)
-	r.sendFrame(labFrame())
-	because := errors.New("the lab is gone")
-	cancel(because)
-	if err := r.waitForExit(); !errors.Is(err, because) {
-		t.Errorf("ended with %v, want %v", err, because)
+	program := startProgram(t, ctx)
+	program.sendFrame(labFrame())
+
+	cause := errors.New("the lab is gone")
+	cancel(cause)
+
+	if err := program.waitForExit(); !errors.Is(err, cause) {
+		t.Errorf("Run returned %v, want %v", err, cause)
 	}
 }
 
-// Many keys at once are drawn once.
-func TestKeysDoNotWaitForTheScreen(t *testing.T) {
+func TestBurstOfKeysIsDrawnOnce(t *testing.T) {
 	p := newProgram(t.Context(), Options{Do: func(model.Command) {}}, nil)
 	p.resize(80, 24)
 	p.setFrame(labFrame())
 	before := p.View().Content
-	p.lastDrawn = time.Now().Add(time.Hour) // just now, however slow this test is
-	for _, r := range "2/orders" {
-		p.Update(tea.KeyPressMsg{Code: r, Text: string(r)})
+	p.lastDrawn = time.Now().Add(time.Hour) // no redraw is due, however slowly this test runs
+
+	for _, key := range "2/orders" {
+		p.Update(tea.KeyPressMsg{Code: key, Text: string(key)})
 		if p.View().Content != before {
-			t.Fatalf("the screen is drawn for %q", r)
+			t.Fatalf("the screen was redrawn after %q, want it to wait for the timer", key)
 		}
 	}
+
 	p.Update(redrawMsg{})
-	if text := ansi.Strip(p.View().Content); !strings.Contains(text, "orders") || p.View().Content == before {
-		t.Errorf("the last key is not on the screen:\n%s", text)
+	after := p.View().Content
+	if after == before {
+		t.Error("the screen is unchanged after the timer, want it redrawn")
 	}
+	checkContains(t, "after the timer", ansi.Strip(after), "orders")
 }

@@ -10,13 +10,15 @@ import (
 	"testing"
 )
 
-func TestRunEndsWithTheTerminal(t *testing.T) {
-	r := startProgram(t, context.Background())
-	r.sendFrame(labFrame())
+func TestRunReturnsWhenTerminalHangsUp(t *testing.T) {
+	program := startProgram(t, context.Background())
+	program.sendFrame(labFrame())
+
 	if err := syscall.Kill(os.Getpid(), syscall.SIGHUP); err != nil {
 		t.Fatal(err)
 	}
-	if err := r.waitForExit(); !errors.Is(err, ErrHangup) {
-		t.Errorf("ended with %v", err)
+
+	if err := program.waitForExit(); !errors.Is(err, ErrHangup) {
+		t.Errorf("Run returned %v, want %v", err, ErrHangup)
 	}
 }

@@ -12,76 +12,100 @@ import (
 	"kstate/model"
 )
 
-// startOnTerminal treats the pipes as a terminal. The test may look at the program once it has ended.
-func startOnTerminal(t *testing.T, ascii bool) (*runningProgram, *program) {
-	t.Setenv("TERM", "xterm")
-	made := make(chan *program)
-	r := startProgramWith(t, func(o Options) error {
-		o.ASCII = ascii
-		o.NoColor = false
-		p := newProgram(t.Context(), o, nil)
-		p.tty = o.Out
-		made <- p
-		_, err := tea.NewProgram(p, o.teaOptions(t.Context(), o.Out)...).Run()
-		return err
-	})
-	return r, <-made
-}
+// At its start, the program prints sampleSymbols and asks the terminal for the cursor position. If the
+// reply shows that the symbols have the wrong width, it falls back to ASCII. These tests play the
+// terminal's part over pipes (see program_rig_test.go).
 
-func TestSymbolQuery(t *testing.T) {
-	const right, wrong, shiftF3 = "\x1b[2;5R", "\x1b[2;8R", "\x1b[1;2R"
-	for name, c := range map[string]struct {
-		early, late string // before the first frame; between two keys
-		ascii       bool
+func TestSymbolQueryFallsBackToASCIIOnWrongWidth(t *testing.T) {
+	const (
+		rightWidth = "\x1b[2;5R" // row 2, column 5
+		wrongWidth = "\x1b[2;8R"
+		shiftF3    = "\x1b[1;2R" // a key that looks like a reply for row 1
+	)
+	tests := []struct {
+		name       string
+		earlyReply string // arrives before the first frame
+		lateReply  string // arrives between two keys
+		wantASCII  bool
 	}{
-		"a right reply":      {early: right},
-		"a wrong reply":      {early: wrong, ascii: true},
-		"a late right reply": {late: right},
-		"a late wrong reply": {late: wrong, ascii: true},
-		"no reply":           {},
-		"a second reply":     {early: right, late: wrong},
-		"F3 is no reply":     {late: shiftF3 + right},
-	} {
-		t.Run(name, func(t *testing.T) {
-			r, p := startOnTerminal(t, false)
-			r.waitForText(sampleSymbols)
-			r.press(c.early + "1")
-			r.sendFrame(pausedFrame())
-			r.waitForText("Needs attention")
-			r.press("2/ord" + c.late + "ers\rDy")
-			if got := r.waitForCommand(); got != (model.DeleteTopic{Topic: "orders"}) {
-				t.Errorf("the keys around the reply give %#v", got)
+		{name: "right width", earlyReply: rightWidth},
+		{name: "wrong width", earlyReply: wrongWidth, wantASCII: true},
+		{name: "right width, late", lateReply: rightWidth},
+		{name: "wrong width, late", lateReply: wrongWidth, wantASCII: true},
+		{name: "no reply"},
+		{name: "second reply is ignored", earlyReply: rightWidth, lateReply: wrongWidth},
+		{name: "F3 is not taken for a reply", lateReply: shiftF3 + rightWidth},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			running, state := startProgramOnTerminal(t, func(*Options) {})
+			running.waitForText(sampleSymbols)
+			running.press(tt.earlyReply + "1") // 1 opens Home
+			running.sendFrame(pausedFrame())
+			running.waitForText("Needs attention")
+
+			// A reply must not disturb the keys around it. These filter the topics, and delete the match.
+			running.press("2/ord" + tt.lateReply + "ers\rDy")
+			if got, want := running.waitForCommand(), (model.DeleteTopic{Topic: "orders"}); got != want {
+				t.Errorf("got %#v, want %#v", got, want)
 			}
-			r.press("q")
-			if err := r.waitForExit(); err != nil {
+
+			running.press("q")
+			if err := running.waitForExit(); err != nil {
 				t.Fatal(err)
 			}
-			isASCII := !strings.ContainsFunc(p.draw(), func(r rune) bool { return r > '~' })
-			saysSo := slices.ContainsFunc(p.notices.recent(), func(n notice) bool { return n.text == asciiNotice })
-			if isASCII != c.ascii || saysSo != c.ascii {
-				t.Errorf("ASCII: %t, says so: %t; want %t", isASCII, saysSo, c.ascii)
+
+			isASCII := !strings.ContainsFunc(state.draw(), func(r rune) bool { return r > '~' })
+			if isASCII != tt.wantASCII {
+				t.Errorf("got ASCII output %t, want %t", isASCII, tt.wantASCII)
+			}
+			hasNotice := slices.ContainsFunc(state.notices.recent(), func(n notice) bool { return n.text == asciiNotice })
+			if hasNotice != tt.wantASCII {
+				t.Errorf("got a notice about ASCII %t, want %t", hasNotice, tt.wantASCII)
 			}
 		})
 	}
 }
 
-func TestASCIIAsksOnlyForTheBackground(t *testing.T) {
-	r, _ := startOnTerminal(t, true)
+func TestASCIIOptionSkipsSymbolQuery(t *testing.T) {
+	running, _ := startProgramOnTerminal(t, func(o *Options) { o.ASCII = true })
+
+	// The program still asks for the background colour, which shows that it has started.
 	wait.For(t, "the query for the background", func() bool {
-		r.out.mu.Lock()
-		defer r.out.mu.Unlock()
-		return strings.Contains(r.out.buf.String(), ansi.RequestBackgroundColor)
+		running.out.mu.Lock()
+		defer running.out.mu.Unlock()
+		return strings.Contains(running.out.buf.String(), ansi.RequestBackgroundColor)
 	})
-	if strings.Contains(r.out.text(), sampleSymbols) {
-		t.Error("the symbols were printed")
+
+	checkOmits(t, "the output", running.out.text(), sampleSymbols)
+}
+
+func TestASCIINoticeDoesNotHideWarning(t *testing.T) {
+	const warning = "a warning"
+	p := newProgram(t.Context(), Options{}, nil)
+	p.notify(model.Warn, warning)
+
+	p.useASCII()
+
+	if got := p.notices.current().text; got != warning {
+		t.Errorf("got notice %q, want %q", got, warning)
 	}
 }
 
-func TestASCIINoticeHidesNoWarning(t *testing.T) {
-	p := newProgram(t.Context(), Options{}, nil)
-	p.notify(model.Warn, "a warning")
-	p.useASCII()
-	if got := p.notices.current().text; got != "a warning" {
-		t.Errorf("the screen says %q", got)
-	}
+// startProgramOnTerminal is like startProgram, but the program takes the pipes for a colour terminal.
+// It also returns the program's state, which the test may read once the program has ended.
+func startProgramOnTerminal(t *testing.T, configure func(*Options)) (*runningProgram, *program) {
+	t.Setenv("TERM", "xterm")
+	created := make(chan *program)
+	running := startProgramWith(t, func(options Options) error {
+		options.NoColor = false
+		configure(&options)
+		p := newProgram(t.Context(), options, nil)
+		p.tty = options.Out
+		created <- p
+
+		_, err := tea.NewProgram(p, options.teaOptions(t.Context(), options.Out)...).Run()
+		return err
+	})
+	return running, <-created
 }

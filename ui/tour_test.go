@@ -8,56 +8,81 @@ import (
 	"testing"
 )
 
+// docs/tour.md leads the reader through a lab with tables like this one:
+//
+//	| keys | what you see |
+//	|---|---|
+//	| `K`, type `3`, `y` | "broker 3 is down", followed by the effects: "1 offline" |
+//
+// The test presses the keys of each row, and waits for the screen to show everything in double quotes.
+
 var (
-	tourTable = regexp.MustCompile(`\| keys \| what you see \|\n.*\n((?:\|.*\n)+)`)
-	tourKey   = regexp.MustCompile("(type )?`([^`]+)`")
-	tourQuote = regexp.MustCompile(`"([^"]+)"`)
+	tourTablePattern = regexp.MustCompile(`\| keys \| what you see \|\n.*\n((?:\|.*\n)+)`) // captures the rows
+	tourKeyPattern   = regexp.MustCompile("(type )?`([^`]+)`")
+	tourQuotePattern = regexp.MustCompile(`"([^"]+)"`)
+
+	tourArrowNames = strings.NewReplacer("→", "right", "←", "left", "↓", "down")
 )
 
-// The keys come from the tables of docs/tour.md, and the screen must then show all that their row quotes.
-func TestTheTour(t *testing.T) {
+func TestTourWorksAsDocumented(t *testing.T) {
 	t.Parallel()
-	read := func(name string) string {
-		text, err := os.ReadFile("../docs/" + name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return string(text)
-	}
-	o, _ := startScenario(t, "tour", read("tour.kstate"))
-	tables := tourTable.FindAllStringSubmatch(read("tour.md"), -1)
+	o, _ := startScenario(t, "tour", mustReadTourFile(t, "../docs/tour.kstate"))
+	tables := tourTablePattern.FindAllStringSubmatch(mustReadTourFile(t, "../docs/tour.md"), -1)
 	if len(tables) != 4 {
-		t.Fatalf("%d tables of keys, want one for each use, and one for Inspect", len(tables))
+		t.Fatalf("got %d tables of keys, want 4", len(tables))
 	}
+
 	for _, table := range tables {
 		for row := range strings.Lines(table[1]) {
 			cells := strings.Split(row, "|")
-			o.followTour(cells[1], cells[2])
+			pressTourKeys(o, cells[1])
+			waitForTourQuotes(o, cells[2])
 		}
 	}
 }
 
-func (o *operator) followTour(press, see string) {
+func mustReadTourFile(t *testing.T, path string) string {
+	t.Helper()
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(data)
+}
+
+// pressTourKeys presses the keys in a cell of the column "keys".
+func pressTourKeys(o *operator, cell string) {
 	o.t.Helper()
-	arrows := strings.NewReplacer("→", "right", "←", "left", "↓", "down")
-	for _, key := range tourKey.FindAllStringSubmatch(press, -1) {
+	for _, match := range tourKeyPattern.FindAllStringSubmatch(cell, -1) {
+		isText := match[1] != ""
+		key := match[2]
 		switch {
-		case key[1] != "":
-			o.pressKeys("'" + key[2])
-		case key[2] == "space" && !o.pace.Held: // a reader is slower than the brokers
+		case isText:
+			o.pressKeys("'" + key)
+		case key == "space" && !o.pace.Held:
+			// A reader is slower than the brokers, and would pause a controller that is idle again.
 			o.play("idle|space")
 		default:
-			o.pressKeys(arrows.Replace(key[2]))
+			o.pressKeys(tourArrowNames.Replace(key))
 		}
 	}
-	quotes := tourQuote.FindAllStringSubmatch(see, -1)
-	if quotes == nil {
-		o.t.Fatalf("the tour quotes nothing after%s", press)
+}
+
+// waitForTourQuotes waits until the screen has shown each quote in a cell of the column "what you see".
+// They need not appear together: on a slow machine, a notice may expire before the next one is there.
+func waitForTourQuotes(o *operator, cell string) {
+	o.t.Helper()
+	var unseen []string
+	for _, match := range tourQuotePattern.FindAllStringSubmatch(cell, -1) {
+		unseen = append(unseen, match[1])
 	}
-	// They need not be there at once: on a slow machine, a message expires before the brokers have been asked again.
-	o.waitFor(see, func() bool {
+	if len(unseen) == 0 {
+		o.t.Fatalf("want a quote from the screen in the cell %q", cell)
+	}
+
+	o.waitFor(cell, func() bool {
 		text := o.text()
-		quotes = slices.DeleteFunc(quotes, func(quote []string) bool { return strings.Contains(text, quote[1]) })
-		return len(quotes) == 0
+		unseen = slices.DeleteFunc(unseen, func(quote string) bool { return strings.Contains(text, quote) })
+		return len(unseen) == 0
 	})
 }
