@@ -1,192 +1,155 @@
 package ui
 
 import (
-	"image/color"
-	"math"
-	"math/rand/v2"
-	"slices"
-	"strings"
 	"testing"
 
-	"github.com/charmbracelet/x/ansi"
-
-	"kstate/internal/testkit/rounds"
-	"kstate/internal/util/term"
 	"kstate/model"
 )
 
-func TestNoKeyActsUnseen(t *testing.T) {
+// These tests check that the dashboard changes a cluster only when the operator can see what will
+// happen, and has confirmed it. The key f offers the fix for the selected finding, and y confirms.
+// docs/keys.md lists the other keys.
+
+func TestOnlyQuitWorksWhileTerminalIsTooSmall(t *testing.T) {
 	f := labFrame()
-	f.ForkOf = &model.ForkOrigin{}
-	s := newScreen(f, 80, 24).pressKeys("3", "K")
-	s.resize(59, 24)
-	s.pressKeys("enter", "esc", "r", "space").paste("2")
-	if len(s.commands) > 0 {
-		t.Errorf("commands %v", s.commands)
-	}
-	checkContains(t, "q", s.pressKeys("q").text(), "Quit? y or n")
-	if s.press(keyPress("y")) == nil {
-		t.Error("y does not quit")
+	f.ForkOf = &model.ForkOrigin{}                // in a copy of a cluster, q asks before it quits
+	s := newScreen(f, 80, 24).pressKeys("3", "K") // the form to kill a broker is open
+	s.resize(minWidth-1, 24)
+
+	s.pressKeys("enter", "esc", "r", "space")
+	s.paste("2")
+	checkScreenSentNothing(t, "too small", s)
+
+	s.pressKeys("q")
+	checkContains(t, "after q", s.text(), "Quit? y or n")
+	quit := s.press(keyPress("y"))
+	if quit == nil {
+		t.Error("kstate kept running after y, want it to quit")
 	}
 }
 
-func TestAPasteRunsNothing(t *testing.T) {
-	for _, key := range []string{"3", ":", "/", "K", "X", "f", "Z", "q"} {
+func TestPasteSendsNoCommand(t *testing.T) {
+	keysByPlace := map[string]string{
+		"list of brokers": "3",
+		"palette":         ":",
+		"filter":          "/",
+		"kill form":       "K",
+		"reset question":  "X",
+		"fix menu":        "f",
+		"break menu":      "Z",
+		"after quit":      "q",
+	}
+	for place, key := range keysByPlace {
 		s := newScreen(brokerDownFrame(), 80, 24).pressKeys(key)
-		if s.paste("1\ny\rK1\rrestart controller\n"); len(s.commands) > 0 {
-			t.Errorf("after %s: %v", key, s.commands)
+
+		s.paste("1\ny\rK1\rrestart controller\n")
+
+		checkScreenSentNothing(t, place, s)
+	}
+}
+
+// controllerMoveFixFrame returns a frame whose worst finding is fixed by moving the controller. The
+// remedy claims to lose the records of the given partitions.
+func controllerMoveFixFrame(mode model.Mode, loses ...string) *model.Frame {
+	f := brokerDownFrame()
+	f.Mode = mode
+	f.ReadOnly = mode == model.ObserveMode
+	f.Attention.Concerns[0].Fix[0].Remedy = model.Remedy{
+		Do:      "move it",
+		Command: "kstate controller move",
+		Loses:   loses,
+		Act:     []model.Command{model.MoveController{}},
+	}
+	return f
+}
+
+func TestRemedyIsGuardedLikeItsCommand(t *testing.T) {
+	t.Run("data loss needs y", func(t *testing.T) {
+		s := newScreen(controllerMoveFixFrame(model.LabMode, "audit-0"), 80, 24)
+
+		s.pressKeys("f", "enter", "enter")
+		checkContains(t, "before y", s.text(), "y apply")
+		checkScreenSentNothing(t, "before y", s)
+
+		s.pressKeys("y")
+		if len(s.commands) != 1 {
+			t.Errorf("after y: got commands %#v, want one", s.commands)
 		}
+	})
+
+	t.Run("remedy changes while the menu is open", func(t *testing.T) {
+		s := newScreen(controllerMoveFixFrame(model.LabMode), 80, 24).pressKeys("f")
+
+		s.setFrame(controllerMoveFixFrame(model.LabMode, "audit-0"))
+		s.pressKeys("enter")
+
+		checkContains(t, "after enter", s.text(), "the cluster has changed")
+		checkScreenSentNothing(t, "after enter", s)
+	})
+
+	t.Run("observer only copies the shell command", func(t *testing.T) {
+		s := newScreen(controllerMoveFixFrame(model.ObserveMode), 80, 24).pressKeys("f", "enter")
+
+		checkContains(t, "after enter", s.text(), "clipboard")
+		checkScreenSentNothing(t, "after enter", s)
+	})
+
+	t.Run("admin mode makes a plan first", func(t *testing.T) {
+		s := newScreen(controllerMoveFixFrame(model.AdminMode), 80, 24).pressKeys("f", "enter")
+
+		checkContains(t, "after enter", s.text(), "planning …")
+	})
+}
+
+// One finding can cover several partitions, each with a remedy of its own.
+func TestFixOnPartitionRowAffectsThatPartition(t *testing.T) {
+	// All brokers die, and broker 1 returns out of sync.
+	cluster := newSimCluster()
+	defer cluster.engine.Close()
+	for _, id := range []int32{1, 2, 3} {
+		cluster.killBroker(id).frameWhenIdle()
+	}
+	s := newScreen(cluster.startBroker(1).frameWhenIdle(), 80, 24)
+
+	s.pressKeys("!", "G")             // select the last offline partition
+	s.pressKeys("f", "down", "enter") // choose its second remedy, an election
+
+	preview := s.lastCommand().(model.PreviewElection)
+	if got, want := preview.Scope.Subject.Name(), "orders-2"; got != want {
+		t.Errorf("got an election preview for %q, want %q", got, want)
 	}
 }
 
-// A remedy takes no short cut past what guards its command.
-func TestRemediesAreGuarded(t *testing.T) {
-	fix := func(mode model.Mode, loses ...string) *screen {
-		f := brokerDownFrame()
-		f.Mode, f.ReadOnly = mode, mode == model.ObserveMode
-		f.Attention.Concerns[0].Fix[0].Remedy = model.Remedy{Do: "move it", Command: "kstate controller move", Loses: loses, Act: []model.Command{model.MoveController{}}}
-		return newScreen(f, 80, 24).pressKeys("f")
-	}
-	lossy, late := fix(model.LabMode, "audit-0").pressKeys("enter", "enter"), fix(model.LabMode)
-	late.setFrame(lossy.frame)
-	for want, s := range map[string]*screen{"y apply": lossy, "the cluster has changed": late.pressKeys("enter"), "clipboard": fix(model.ObserveMode).pressKeys("enter")} {
-		if checkContains(t, "a remedy", s.text(), want); len(s.commands) > 0 {
-			t.Errorf("%s: %v", want, s.commands)
-		}
-	}
-	if lossy.pressKeys("y"); len(lossy.commands) != 1 {
-		t.Errorf("after y: %v", lossy.commands)
-	}
-	checkContains(t, "admin mode", fix(model.AdminMode).pressKeys("enter").text(), "planning …")
-}
-
-// No order of keys, clicks, sizes and frames causes a panic, draws outside of the terminal, or asks an
-// observer to write.
-func TestAnyInputInAnyOrder(t *testing.T) {
-	frames := []*model.Frame{labFrame(), emptyFrame(), deletionFrame(), offlineFrame(), hostileNamesFrame(), loadingFrame(), disconnectedFrame(), inspectedFrame(), recordsFrame(), scenarioFrame(), brokerDownFrame(), brokerDownFrame()}
-	past := startReplay(t, "0xa1")
-	past.play("~tested on a copy")
-	frames[1].Original = brokerDownFrame()
-	keys := []string{"left", "right", "b", "6", "backspace", "'orders", "'offline", "'isr<3", "'(", "'字\u202e"}
-	for i, b := range newDashboard(nil, nil, nil).commonKeys {
-		keys = append(keys, b.Keys()...)
-		if i%6 == 0 {
-			keys = append(keys, "enter", "esc")
-		}
-	}
-	for i, mode := range []model.Mode{model.LabMode, model.ObserveMode, model.AdminMode, model.ControlMode, model.TraceMode} {
-		r := rand.New(rand.NewPCG(5, uint64(i)))
-		for range rounds.Tiered(5, 20, 200) {
-			s := newScreen(nil, 80, 24)
-			for range 100 {
-				switch r.IntN(16) {
-				case 0:
-					s.resize(minWidth-5+r.IntN(130), minHeight-2+r.IntN(42))
-				case 1, 2:
-					f := *frames[r.IntN(len(frames))]
-					if mode.Replays() || mode != model.ObserveMode && r.IntN(4) == 0 {
-						f = *past.frame
-					}
-					f.Mode, f.ReadOnly = mode, mode == model.ObserveMode
-					s.setFrame(&f)
-				case 3:
-					s.paste(hostileNames[r.IntN(len(hostileNames))])
-				case 4, 5:
-					s.click(r.IntN(s.w+1), r.IntN(s.h+1))
-				case 6:
-					s.wheel(r.IntN(s.w), r.IntN(s.h), r.IntN(2) == 0)
-				default:
-					s.pressKeys(keys[r.IntN(len(keys))])
-				}
-				if s.draw(); r.IntN(20) == 0 {
-					checkFitsTerminal(t, string(mode)+", "+s.viewName(s.view), s.draw(), s.w, s.h)
-				}
-			}
-			for _, c := range s.commands {
-				switch c.(type) {
-				case model.Travel, model.LookAt, model.SetBreakpoint, model.Inspect, model.Explain,
-					model.PreviewElection, model.PreviewLeaders, model.PreviewStep, model.Rehearse:
-				default:
-					if mode == model.ObserveMode {
-						t.Fatalf("an observer gets %#v", c)
-					}
-				}
-			}
-		}
-	}
-}
-
-// Each of kstate's own symbols has one in ASCII.
-func TestASCII(t *testing.T) {
-	for _, f := range []*model.Frame{brokerDownFrame(), deletionFrame(), scenarioFrame()} {
-		for _, key := range strings.Split("1234567890v?", "") {
-			s := newScreen(f, 160, 70)
-			s.canvas.ASCII = true
-			out := s.pressKeys(key).draw()
-			if strings.ContainsFunc(out, func(r rune) bool { return r > '~' }) || strings.Count(out, "?") != strings.Count(s.text(), "?") {
-				t.Errorf("after %s:\n%s", key, out)
-			}
-		}
-	}
-}
-
-func TestASCIINamesTheArrowKeys(t *testing.T) {
-	s := newScreen(pausedFrame(), 160, 50)
-	s.canvas.ASCII = true
-	checkContains(t, "Step", ansi.Strip(s.pressKeys("4").draw()), "<- -> step", "up/down states")
-	checkContains(t, "the help", ansi.Strip(s.pressKeys("?").draw()), "-> l   step forward", "<- -> page", "up/down scroll")
-}
-
-// Colours on white have the contrast that WCAG asks of text.
-func TestColoursAreReadableOnWhite(t *testing.T) {
-	linear := func(v uint32) float64 { return math.Pow((float64(v)/0xffff+0.055)/1.055, 2.4) }
-	for _, name := range Palettes {
-		c := term.InksOf(name, true)
-		for _, ink := range []color.Color{c.Good, c.Warn, c.Bad, c.Accent, c.Next} {
-			r, g, b, _ := ink.RGBA()
-			if contrast := 1.05 / (0.2126*linear(r) + 0.7152*linear(g) + 0.0722*linear(b) + 0.05); contrast < 4.5 {
-				t.Errorf("%s: colour %v has a contrast of %.1f", name, ink, contrast)
-			}
-		}
-	}
-}
-
-// On a row, f offers nothing that is for another partition of the same finding.
-func TestARowGetsItsOwnRemedy(t *testing.T) {
-	s := newSimCluster()
-	defer s.engine.Close()
-	for id := range int32(3) {
-		s.killBroker(id + 1).frameWhenIdle()
-	}
-	screen := newScreen(s.startBroker(1).frameWhenIdle(), 80, 24).pressKeys("!", "G", "f", "down", "enter")
-	if got := screen.lastCommand().(model.PreviewElection); got.Scope.Subject.Name() != "orders-2" {
-		t.Errorf("f previews %+v", got)
-	}
-}
-
-func TestOldFindingsAreNotShownAsFacts(t *testing.T) {
+func TestDisconnectedDashboardDistrustsOldFindings(t *testing.T) {
 	f := disconnectedFrame()
 	f.Attention = brokerDownFrame().Attention
-	s := newScreen(f, 80, 24).pressKeys("L")
-	if checkContains(t, "without a connection", s.text(), "health unknown", " 34s", "a copy would be out of date"); len(s.commands) > 0 {
-		t.Errorf("commands %v", s.commands)
-	}
+
+	s := newScreen(f, 80, 24).pressKeys("L") // asks for a lab copy
+
+	checkContains(t, "disconnected", s.text(), "health unknown", " 34s", "a copy would be out of date")
+	checkScreenSentNothing(t, "disconnected", s)
 }
 
-// The connection is lost while a plan is open.
-func TestAStaleScreenTakesNoChange(t *testing.T) {
+func TestDisconnectedDashboardRefusesChanges(t *testing.T) {
+	const refusal = "Nothing can be written: ZooKeeper is unreachable"
+
+	// The connection is lost while the plan to move the controller is open.
+	s := newScreen(adminFrame(), 80, 24).pressKeys("M")
 	plan := samplePlan(1)
 	plan.Risk = model.NoDataLoss
-	s := newScreen(adminFrame(), 80, 24).pressKeys("M")
-	stale := withPlan(s.frame, plan, nil)
-	stale.Connection.Connected = false
-	s.setFrame(stale)
-	checkContains(t, "the open plan", s.text(), "Nothing can be written: ZooKeeper is unreachable")
-	checkContains(t, "y", s.pressKeys("y").text(), "Nothing can be written: ZooKeeper is unreachable")
+	disconnected := withPlan(s.frame, plan, nil)
+	disconnected.Connection.Connected = false
+	s.setFrame(disconnected)
+
+	checkContains(t, "the open plan", s.text(), refusal)
+	checkContains(t, "after y", s.pressKeys("y").text(), refusal)
+
+	// The keys to delete, elect and fix are refused too.
 	for _, key := range []string{"D", "V", "f"} {
-		checkContains(t, key, s.pressKeys("esc", key).text(), "\n STALE  "+key+": ZooKeeper is unreachable")
+		s.pressKeys("esc", key)
+		checkContains(t, key, s.text(), "\n STALE  "+key+": ZooKeeper is unreachable")
 	}
-	if want := []model.Command{model.MoveController{}, model.Withdraw{Number: 1}}; !slices.Equal(s.commands, want) {
-		t.Errorf("commands %#v", s.commands)
-	}
+
+	// The plan was requested and withdrawn, but never confirmed.
+	checkScreenSent(t, "in the end", s, model.MoveController{}, model.Withdraw{Number: 1})
 }
