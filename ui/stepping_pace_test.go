@@ -3,6 +3,7 @@ package ui
 import (
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -10,50 +11,109 @@ import (
 	"kstate/model"
 )
 
-// The brokers answer in any order.
-var answeringBroker = regexp.MustCompile(`that broker \d deleted`)
-
-// The brokers of this lab are so quick that they report their ISRs between any two keys of the slow operator. The full
-// tier takes half a minute for each key.
-func TestStopsDoNotDependOnThePace(t *testing.T) {
+// The brokers keep working while the controller is paused. Still, an operator who takes time to read
+// must be shown the same steps as one who doesn't. The brokers of this lab are so quick that they report
+// their ISRs between any two keys of the slow operator.
+func TestStepsDoNotDependOnOperatorsPace(t *testing.T) {
 	t.Parallel()
-	const cluster = "brokers 4\ntopic orders assignment 1,2,3;2,3,1;3,1,2\nlag 100ms\ncatch-up 10ms\nstart:\n wait idle\n"
-	const down = " kill broker 3\n expect eventually leader orders-2 1\n wait idle\n"
-	const back = down + " start broker 3\n expect eventually isr orders-2 1,2,3\n wait idle\n"
-	slow := time.Duration(rounds.Tiered(250, 500, 30_000)) * time.Millisecond
-	for name, c := range map[string]struct {
+	readingTime := time.Duration(rounds.Tiered(250, 500, 30_000)) * time.Millisecond
+
+	// A test's scenario (see docs/scenarios.md) consists of the healthy cluster and its setup.
+	const (
+		healthy = `brokers 4
+topic orders assignment 1,2,3;2,3,1;3,1,2
+lag 100ms
+catch-up 10ms
+start:
+ wait idle
+`
+		killBroker3  = " kill broker 3\n expect eventually leader orders-2 1\n wait idle\n"
+		startBroker3 = " start broker 3\n expect eventually isr orders-2 1,2,3\n wait idle\n"
+		deleteTopic  = " delete topic orders\n wait idle\n"
+	)
+	tests := []struct {
+		name    string
 		setup   string
 		command model.Command
-		result  string
+		endText string // the screen shows this when the command's work is done
 	}{
-		"deletion":         {"", model.DeleteTopic{Topic: "orders"}, "orders was deleted"},
-		"blocked deletion": {down + " delete topic orders\n wait idle\n", model.StartBroker{Broker: 3}, "orders was deleted"},
-		"death":            {"", model.KillBroker{Broker: 1}, "✓ replicas offline"},
-		"start":            {down, model.StartBroker{Broker: 3}, "✓ replicas online"},
-		"shutdown":         {"", model.ShutDownBroker{Broker: 1}, "✓ replicas offline"},
-		"election":         {back, model.RunElection{Strategy: model.PreferredStrategy}, "✓ written"},
-		"reassignment":     {"", model.Reassign{TopicPartition: model.TP("orders", 0), Target: []int32{4, 2, 3}}, "✓ old replicas removed"},
-	} {
-		t.Run(name, func(t *testing.T) {
+		{
+			name:    "deletion",
+			command: model.DeleteTopic{Topic: "orders"},
+			endText: "orders was deleted",
+		},
+		{
+			name:    "blocked deletion",
+			setup:   killBroker3 + deleteTopic,
+			command: model.StartBroker{Broker: 3},
+			endText: "orders was deleted",
+		},
+		{
+			name:    "broker failure",
+			command: model.KillBroker{Broker: 1},
+			endText: "✓ replicas offline",
+		},
+		{
+			name:    "broker start",
+			setup:   killBroker3,
+			command: model.StartBroker{Broker: 3},
+			endText: "✓ replicas online",
+		},
+		{
+			name:    "controlled shutdown",
+			command: model.ShutDownBroker{Broker: 1},
+			endText: "✓ replicas offline",
+		},
+		{
+			name:    "preferred election",
+			setup:   killBroker3 + startBroker3,
+			command: model.RunElection{Strategy: model.PreferredStrategy},
+			endText: "✓ written",
+		},
+		{
+			name:    "reassignment",
+			command: model.Reassign{TopicPartition: model.TP("orders", 0), Target: []int32{4, 2, 3}},
+			endText: "✓ old replicas removed",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			stops := func(reading time.Duration) (list []string) {
-				o, _ := startScenario(t, "pace", cluster+c.setup)
-				o.play("idle|4")
-				o.stepThrough(c.command)
-				o.waitForStop()
-				for result := regexp.MustCompile(c.result); o.frame.At != nil; {
-					list = append(list, answeringBroker.ReplaceAllString(nextRowsPattern.FindStringSubmatch(o.text())[1], ""))
-					time.Sleep(reading)
-					o.pressKeys("right")
-					o.waitFor("a stop or the result", func() bool {
-						return o.frame.Run == model.Paused && !o.steps.hasInFlight() && (o.frame.At != nil || result.MatchString(o.text()))
-					})
-				}
-				return list
-			}
-			if hurried, leisurely := stops(0), stops(slow); !slices.Equal(hurried, leisurely) {
-				t.Errorf("at once:\n%q\nslowly:\n%q", hurried, leisurely)
+
+			fast := stepsAtPace(t, healthy+tt.setup, tt.command, tt.endText, 0)
+			slow := stepsAtPace(t, healthy+tt.setup, tt.command, tt.endText, readingTime)
+
+			if !slices.Equal(slow, fast) {
+				t.Errorf("the slow operator got the steps\n%q\nwant those of the fast one:\n%q", slow, fast)
 			}
 		})
 	}
+}
+
+// Brokers respond in any order, so steps are compared without the ID of the one that responded.
+var respondingBrokerPattern = regexp.MustCompile(`that broker \d deleted`)
+
+// stepsAtPace starts a lab and steps through a command, waiting for readingTime before each key. It
+// returns the sentence with which the Step view announced each step.
+func stepsAtPace(t *testing.T, scenario string, command model.Command, endText string, readingTime time.Duration) []string {
+	o, _ := startScenario(t, "pace", scenario)
+	o.play("idle|4") // wait for the controller, and open the Step view
+	o.stepThrough(command)
+	o.waitForStop()
+
+	var steps []string
+	for o.frame.At != nil {
+		sentence := nextRowsPattern.FindStringSubmatch(o.text())[1]
+		steps = append(steps, respondingBrokerPattern.ReplaceAllString(sentence, ""))
+
+		time.Sleep(readingTime)
+		o.pressKeys("right")
+		o.waitFor("the next step or the end", func() bool {
+			if o.frame.Run != model.Paused || o.steps.hasInFlight() {
+				return false
+			}
+			return o.frame.At != nil || strings.Contains(o.text(), endText)
+		})
+	}
+	return steps
 }
