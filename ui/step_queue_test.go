@@ -1,59 +1,191 @@
 package ui
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"kstate/model"
 )
 
-func TestWhenAKeyStepsTheController(t *testing.T) {
+// The right arrow steps a paused controller. If the screen doesn't show the next step yet, the key waits
+// in a stepQueue, but only in the lab. On a real cluster, a key must never take a step that the
+// operator has not seen. The key 4 opens the Step view.
+
+func TestWaitingKeyStepsOnlyInPresentOfLab(t *testing.T) {
+	// These are options for frameInMode.
 	idle := func(f *model.Frame) { f.Run = model.Paused }
-	beforeEffect := func(f *model.Frame) {
+	beforeStep := func(f *model.Frame) {
 		f.Run = model.Paused
 		f.At = deletionFrame().At
 	}
-	lab := func(changes ...func(*model.Frame)) *model.Frame { return frameInMode(model.LabMode, changes...) }
-	for _, c := range []struct {
-		name  string
-		first *model.Frame
-		keys  string
-		next  *model.Frame
-		steps bool
+
+	tests := []struct {
+		name      string
+		frame     *model.Frame
+		keys      string
+		nextFrame *model.Frame
+		wantStep  bool
 	}{
-		{"a key waits in the lab", lab(idle), "right", lab(beforeEffect), true},
-		{"not on a real cluster", frameInMode(model.ControlMode, idle), "right", frameInMode(model.ControlMode, beforeEffect), false},
-		{"another key cancels it", lab(idle), "right z", lab(beforeEffect), false},
-		{"in the past", lab(beforeEffect, inHistory), "right", lab(beforeEffect, inHistory), false},
-		{"on the way to the past", lab(beforeEffect), "left right", lab(beforeEffect), false},
-	} {
-		s := newScreen(c.first, 80, 24)
-		for key := range strings.FieldsSeq(c.keys) {
-			s.press(keyPress(key))
-		}
-		s.setFrame(c.next)
-		if _, steps := s.lastCommand().(model.StepBy); steps != c.steps {
-			t.Errorf("%s: commands %#v", c.name, s.commands)
-		}
+		{
+			name:      "in the lab",
+			frame:     frameInMode(model.LabMode, idle),
+			keys:      "right",
+			nextFrame: frameInMode(model.LabMode, beforeStep),
+			wantStep:  true,
+		},
+		{
+			name:      "on a real cluster",
+			frame:     frameInMode(model.ControlMode, idle),
+			keys:      "right",
+			nextFrame: frameInMode(model.ControlMode, beforeStep),
+		},
+		{
+			name:      "cancelled by another key",
+			frame:     frameInMode(model.LabMode, idle),
+			keys:      "right z",
+			nextFrame: frameInMode(model.LabMode, beforeStep),
+		},
+		{
+			name:      "in the past",
+			frame:     frameInMode(model.LabMode, beforeStep, inHistory),
+			keys:      "right",
+			nextFrame: frameInMode(model.LabMode, beforeStep, inHistory),
+		},
+		{
+			name:      "on the way to the past",
+			frame:     frameInMode(model.LabMode, beforeStep),
+			keys:      "left right",
+			nextFrame: frameInMode(model.LabMode, beforeStep),
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newScreen(tt.frame, 80, 24)
+
+			for key := range strings.FieldsSeq(tt.keys) {
+				s.press(keyPress(key))
+			}
+			s.setFrame(tt.nextFrame)
+
+			_, gotStep := s.lastCommand().(model.StepBy)
+			if gotStep != tt.wantStep {
+				t.Errorf("got step %t, want %t; the commands are %#v", gotStep, tt.wantStep, s.commands)
+			}
+		})
 	}
 }
 
-func TestOnlyReadsInThePresentAreSkipped(t *testing.T) {
+func TestSecondKeyWaitsForNextFrameOnlyInLab(t *testing.T) {
+	const seen, unseen = 4711, 4720 // positions of the controller
+	tests := []struct {
+		mode          model.Mode
+		wantPositions []uint64 // in the step commands
+	}{
+		{model.LabMode, []uint64{seen, unseen}},
+		{model.ControlMode, []uint64{seen, seen}},
+	}
+	for _, tt := range tests {
+		t.Run(string(tt.mode), func(t *testing.T) {
+			pausedAt := func(position uint64) *model.Frame {
+				f := pausedFrame()
+				f.Mode = tt.mode
+				f.Position = position
+				return f
+			}
+
+			s := newScreen(pausedAt(seen), 80, 24).pressKeys("4", "right", "right")
+			s.setFrame(pausedAt(unseen))
+
+			var got []uint64
+			for _, command := range s.commands {
+				got = append(got, command.(model.StepBy).Position)
+			}
+			if !slices.Equal(got, tt.wantPositions) {
+				t.Errorf("got steps from positions %v, want %v", got, tt.wantPositions)
+			}
+		})
+	}
+}
+
+func TestWaitingKeyOutlastsSlowBrokerButNotIdleController(t *testing.T) {
+	anyStep := &model.Log{}
+	f := labFrame()
+	f.Run = model.Paused
+	f.Position = 1
+	f.At = anyStep
+
+	// The first arrow takes a step, and two have to wait.
+	s := newScreen(f, 80, 24).pressKeys("4", "right", "right", "right")
+
+	// Each frame comes later than keys wait for an idle controller.
+	showLater := func(position uint64, nextStep model.Step, channels ...model.Channel) {
+		next := *s.frame
+		next.Now += 2 * keyWaitMillis
+		next.Position = position
+		next.At = nextStep
+		next.Channels = channels
+		s.setFrame(&next)
+	}
+
+	// A broker takes long to respond, and its response gives the second arrow a step to take.
+	awaitsResponse := model.Channel{Depth: 1}
+	showLater(2, nil, awaitsResponse)
+	showLater(2, nil, awaitsResponse)
+	showLater(2, nil)
+	showLater(3, anyStep)
+	if len(s.commands) != 2 {
+		t.Fatalf("after the response: got commands %v, want two steps", s.commands)
+	}
+
+	// The controller stays idle, so the third arrow expires, and doesn't step a later event.
+	showLater(4, nil)
+	showLater(4, nil)
+	checkContains(t, "while idle", s.text(), "nothing to step")
+	showLater(4, anyStep)
+	if len(s.commands) != 2 {
+		t.Errorf("after a new event: got commands %v, want still two steps", s.commands)
+	}
+}
+
+// Keys that come before the frames have caught up take the same steps as slow ones. In a script, "~"
+// waits for the screen to match, "'" types text, and other steps are keys.
+func TestBurstOfArrowsLosesNoStep(t *testing.T) {
+	t.Parallel()
+	o, _ := startScenario(t, "burst", deadBrokerScenario)
+	o.play(pauseInStepView)
+	o.play("D|'orders|enter|y|~► orders.*○ queued.*Next ═  Handle") // delete orders
+
+	o.play("right|right|right|~Next ═  Mark")
+	o.play("left|left|right|right|right|~Last ━  Marked.*PAUSED")
+}
+
+// When the operator steps through a request, the dashboard skips ahead to its first effect.
+func TestFastForwardSkipsOnlyReadsInPresent(t *testing.T) {
+	read := &model.Call{Ops: []model.Op{{Kind: model.OpGet, Path: "/controller"}}}
 	beforeRead := func(f *model.Frame) {
 		f.Run = model.Paused
-		f.At = &model.Call{Ops: []model.Op{{Kind: model.OpGet, Path: "/controller"}}}
+		f.At = read
 	}
-	for name, c := range map[string]struct {
+	pastRead := frameInMode(model.ControlMode, beforeRead, inHistory)
+	pastRead.History = frameAfterSteps(read, read).History
+
+	tests := []struct {
+		name  string
 		frame *model.Frame
 		want  stepDecision
 	}{
-		"a read":             {frameInMode(model.ControlMode, beforeRead), fastForward},
-		"a read in the past": {frameInMode(model.ControlMode, beforeRead, inHistory, func(f *model.Frame) { f.History = frameAfterSteps(f.At, f.At).History }), keepWaiting},
-		"a write":            {inspectedFrame(), keepWaiting},
-	} {
-		q := newFastForwardQueue()
-		if got, _ := q.next(c.frame); got != c.want {
-			t.Errorf("%s: decision %d, want %d", name, got, c.want)
-		}
+		{"a read", frameInMode(model.ControlMode, beforeRead), fastForward},
+		{"a read in the past", pastRead, keepWaiting},
+		{"a write", inspectedFrame(), keepWaiting},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			queue := newFastForwardQueue()
+			got, _ := queue.next(tt.frame)
+			if got != tt.want {
+				t.Errorf("got decision %d, want %d", got, tt.want)
+			}
+		})
 	}
 }

@@ -10,49 +10,76 @@ import (
 	"kstate/model"
 )
 
-// newHalfDeletedPlay has deleted orders on brokers 1 and 2, and removed the request while broker 3 was down.
-func newHalfDeletedPlay(t *testing.T) *deletionChecker {
-	p := newDeletionChecker(t, 0)
-	p.apply(killBroker(3), deleteOrders, removeZnode(model.DeleteTopicPath("orders")))
-	return p
+// Removing the request for a blocked deletion leaves a topic half deleted: only the dead broker still
+// has its records. These tests check that the dashboard's advice protects that last copy. They use the
+// lab's and an observer's dashboard of one cluster (see deletion_rig_test.go).
+
+// newHalfDeletedCluster deletes orders while broker 3 is down, and then removes the deletion request.
+func newHalfDeletedCluster(t *testing.T) *deletionChecker {
+	const seed = 0 // unused, because these tests make no random changes
+	c := newDeletionChecker(t, seed)
+	c.apply(killBroker(3), deleteOrders, removeZnode(model.DeleteTopicPath("orders")))
+	return c
 }
 
-func TestWithdrawnDeletionNoticeAdvisesNoMove(t *testing.T) {
+func TestWithdrawnDeletionWarnsBeforeControllerMove(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		notices := newHalfDeletedPlay(t).observer.frame.Notices
+		notices := newHalfDeletedCluster(t).observer.frame.Notices
+
 		i := slices.IndexFunc(notices, func(n model.Notice) bool { return strings.Contains(n.Text, "is withdrawn") })
-		if i < 0 || !strings.Contains(notices[i].Text, "Before you start or stop a broker or move the controller, run: kstate why topic orders") {
-			t.Errorf("no notice warns of the controller move: %v", notices)
+		if i < 0 {
+			t.Fatalf("got notices %v, want one about the withdrawn deletion", notices)
+		}
+		checkContains(t, "the notice", notices[i].Text,
+			"Before you start or stop a broker or move the controller, run: kstate why topic orders")
+	})
+}
+
+func TestFixSavesLogsBeforeStartingBrokerWithLastCopy(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newHalfDeletedCluster(t)
+
+		c.apply(moveController)
+
+		for _, f := range []*model.Frame{c.lab.frame, c.observer.frame} {
+			fixes := fixesMentioning(f, "start broker 3")
+			if len(fixes) == 0 {
+				t.Errorf("%s mode: got no fix that starts broker 3, want one", f.Mode)
+			}
+			for _, fix := range fixes {
+				if got, want := fix.Order[0].Kind, model.ActionSaveLogs; got != want {
+					t.Errorf("%s mode: fix %q begins with %v, want %v", f.Mode, fix.Do, got, want)
+				}
+			}
 		}
 	})
 }
 
-func TestHomeSavesTheLastCopyAfterAFailover(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		p := newHalfDeletedPlay(t)
-		p.apply(removeZnode(model.ControllerPath))
-		for _, d := range []*manualScreen{p.lab, p.observer} {
-			var starts []model.Fix
-			for c := range d.frame.Attention.All {
-				starts = append(starts, slices.DeleteFunc(slices.Clone(c.Fix), func(x model.Fix) bool { return !strings.Contains(x.Do, "start broker 3") })...)
-			}
-			if len(starts) == 0 || slices.ContainsFunc(starts, func(x model.Fix) bool { return x.Order[0].Kind != model.ActionSaveLogs }) {
-				t.Errorf("%s: %+v", d.frame.Mode, starts)
+// fixesMentioning returns the fixes of all findings whose description contains phrase.
+func fixesMentioning(f *model.Frame, phrase string) []model.Fix {
+	var fixes []model.Fix
+	for finding := range f.Attention.All {
+		for _, fix := range finding.Fix {
+			if strings.Contains(fix.Do, phrase) {
+				fixes = append(fixes, fix)
 			}
 		}
-	})
+	}
+	return fixes
 }
 
-func TestElectionPreviewDoubtsAHalfDeletedTopic(t *testing.T) {
+func TestUncleanElectionIsNotAdvisedForHalfDeletedTopic(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := newHalfDeletedPlay(t)
-		p.startObserver(p.cluster.Store) // this one has not seen the request
-		p.advance(observerSettleTime)
-		p.observer.pressKeys("V", "3")
-		p.advance(time.Second)
-		text := strings.Join(strings.Fields(p.observer.text()), " ")
-		if strings.Contains(text, "No data loss") || !strings.Contains(text, "Not advised for 2 partitions") {
-			t.Error(p.observer.text())
-		}
+		// Start a new observer, which has never seen the deletion request.
+		c := newHalfDeletedCluster(t)
+		c.startObserver(c.cluster.Store)
+		c.advance(observerSettleTime)
+
+		c.observer.pressKeys("V", "3") // preview an unclean election
+		c.advance(time.Second)
+
+		unwrapped := strings.Join(strings.Fields(c.observer.text()), " ")
+		checkContains(t, "the preview", unwrapped, "Not advised for 2 partitions")
+		checkOmits(t, "the preview", unwrapped, "No data loss")
 	})
 }

@@ -1,45 +1,77 @@
 package ui
 
 import (
-	"strings"
+	"fmt"
 	"testing"
 
 	"kstate/model"
 )
 
-// While another broker is the controller, kstate control knows nothing. No view may look like
-// an empty cluster that is well.
-func TestOnStandbyNothingLooksEmpty(t *testing.T) {
+// In control mode, kstate is on standby while another broker is the controller. Its own controller's
+// in-memory state is then empty. These tests check that the screen doesn't pass that off as the cluster.
+
+// standbyBehindBroker3Frame shows kstate on standby, with broker 3 as the controller.
+func standbyBehindBroker3Frame() *model.Frame {
+	f := emptyFrame()
+	f.Mode = model.ControlMode
+	f.Controller = model.ControllerStatus{Status: model.ControllerActive, ID: 3, Epoch: -1}
+	f.Term = &model.Term{}
+	return f
+}
+
+func TestStandbyDoesNotLookLikeEmptyCluster(t *testing.T) {
+	// Home, Topics, Partitions, Brokers, the deletion queue, Requests and the controller's details.
+	viewKeys := []string{"1", "2", ">Partitions", "3", ">Queue", ">Requests", "8"}
+	signsOfEmptyCluster := []string{
+		"idle", "no topics", "no partitions", "0 topics", "0 brokers", "nothing to delete",
+		"│ 0 ", "│0 ", "no epoch", "0 up",
+	}
+
 	for _, size := range terminalSizes {
-		f := emptyFrame()
-		f.Mode, f.Controller = model.ControlMode, model.ControllerStatus{Status: model.ControllerActive, ID: 3, Epoch: -1}
-		f.Term = &model.Term{}
-		s := newScreen(f, size.w, size.h)
-		for _, key := range []string{"1", "2", ">Partitions", "3", ">Queue", ">Requests", "8"} {
-			text := s.pressKeys(key).text()
-			checkContains(t, "view "+key, text, "STANDBY", "Broker 3 is the controller; press M to take over")
-			for _, claim := range []string{"idle", "no topics", "no partitions", "0 topics", "0 brokers", "nothing to delete", "│ 0 ", "│0 ", "no epoch", "0 up"} {
-				if strings.Contains(text, claim) {
-					t.Errorf("view %s says %q:\n%s", key, claim, text)
-				}
+		t.Run(fmt.Sprintf("%dx%d", size.w, size.h), func(t *testing.T) {
+			f := standbyBehindBroker3Frame()
+			s := newScreen(f, size.w, size.h)
+
+			for _, key := range viewKeys {
+				text := s.pressKeys(key).text()
+				checkContains(t, "view "+key, text, "STANDBY", "Broker 3 is the controller; press M to take over")
+				checkOmits(t, "view "+key, text, signsOfEmptyCluster...)
 			}
-		}
-		s.press(keyPress("D"))
-		checkContains(t, "a change", s.text(), "D: Broker 3 is the controller")
-		f.Controller = model.ControllerStatus{Status: model.ControllerAbsent, ID: -1, Epoch: -1}
-		s.setFrame(f)
-		s.press(keyPress("1"))
-		checkContains(t, "without a controller", s.text(), "There is no controller; kstate has no data")
+
+			s.pressKeys("D")
+			checkContains(t, "after the key to delete a topic", s.text(), "D: Broker 3 is the controller")
+
+			f.Controller = model.ControllerStatus{Status: model.ControllerAbsent, ID: -1, Epoch: -1}
+			s.setFrame(f)
+			s.pressKeys("1")
+			checkContains(t, "without a controller", s.text(), "There is no controller; kstate has no data")
+		})
 	}
 }
 
-// On standby the findings come from the znodes. The header and the graphs show the same numbers, or none.
-func TestOnStandbyTheGraphsAgreeWithTheHeader(t *testing.T) {
-	f, found := emptyFrame(), *brokerDownFrame().Attention
-	f.Mode, f.Controller = model.ControlMode, model.ControllerStatus{Status: model.ControllerActive, ID: 3, Epoch: -1}
-	f.Term, f.Attention = &model.Term{}, &found
-	checkContains(t, "read", newScreen(f, 60, 18).text(), "1 offline + 2 deleting", "Partitions 3 Online  3 Offline")
+// On standby, the findings come from the znodes. The header and the graphs both show their numbers, or
+// neither does.
+func TestStandbyGraphsAgreeWithHeader(t *testing.T) {
+	f := standbyBehindBroker3Frame()
+	f.Attention = brokerDownFrame().Attention
+	checkContains(t, "with all znodes", newScreen(f, 60, 18).text(),
+		"1 offline + 2 deleting", "Partitions 3 Online  3 Offline")
 
-	found.Unknown = "a znode is unreadable"
-	checkContains(t, "not read", newScreen(f, 60, 18).text(), "health unknown", "Partitions unknown")
+	f.Attention.Unknown = "a znode is unreadable"
+	checkContains(t, "with an unreadable znode", newScreen(f, 60, 18).text(),
+		"health unknown", "Partitions unknown")
+}
+
+func TestStandbyHomeTakesItsPanesFromFindings(t *testing.T) {
+	f := brokerDownFrame()
+	f.Mode = model.ControlMode
+	f.Controller = model.ControllerStatus{Status: model.ControllerActive, ID: 1}
+
+	// Leave nothing but the findings.
+	f.View = model.NewCluster().Freeze()
+	f.Brokers = nil
+	f.History = model.HistoryView{}
+
+	checkContains(t, "Home", newScreen(f, 120, 36).text(),
+		"STANDBY", "Deletion queue ─ 1 topic", "? of 4", "broker 2  1 ▇")
 }
