@@ -21,7 +21,7 @@ var update = flag.Bool("update", false, "rewrite the golden files and docs/keys.
 // goldenTests lists the tests that compare their output with golden files.
 var goldenTests = []string{
 	"TestALargeElectionIsCountedByOutcome",
-	"TestAReplayOfZooKeepersData",
+	"TestReplayShowsWhenPartitionLostItsLeader",
 	"TestRiskyPlanIsConfirmedByTypedName",
 	"TestDialogs",
 	"TestEachElectionHasItsStory",
