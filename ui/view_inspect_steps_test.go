@@ -13,315 +13,190 @@ import (
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
-	"kstate/ui/internal/words"
 )
 
-// Random operations are stepped in Inspect, by random sizes, and then back. After each key, the marked rows are those
-// that differ between two pictures of the engine and the server, which are taken without package statetree.
-func TestInspectMarksWhatAStepHasChanged(t *testing.T) {
+// The Inspect view shows the controller's memory and the znodes as a tree, and marks the rows that the
+// last step changed. This test steps through random operations in a lab (see stepper_rig_test.go), with
+// random step sizes, and then steps back. After each key, the marks must match the difference between two
+// snapshots, which the test takes without the product's tree code.
+//
+// The snapshots are in view_inspect_snapshot_test.go, and their comparison with the tree is in
+// view_inspect_marks_test.go.
+func TestInspectMarksWhatEachStepChanged(t *testing.T) {
 	t.Parallel()
+	const randomOperations = 4
 	for seed := range uint64(rounds.Tiered(2, 6, 60)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(seed, 98))
 			o, l := startScenario(t, "inspected", randomScenario(random))
 			o.resize(200, 40)
-			o.play("6|space|~PAUSED")
+			o.play("6|space|~PAUSED") // open Inspect, pause, and wait for the badge
 			s := &randomStepper{operator: o, lab: l, random: random}
-			for _, c := range s.riskyCommands(seed) {
-				s.startOperation(c)
-				s.inspectSteps()
+
+			for _, command := range s.riskyCommands(seed) {
+				s.startOperation(command)
+				s.inspectOperation()
 			}
-			for i := range 4 {
-				s.startRandomOperation(i)
-				s.inspectSteps()
+			for round := range randomOperations {
+				s.startRandomOperation(round)
+				s.inspectOperation()
 			}
 		})
 	}
 }
 
-// rowValues has the contents of each row, in any notation.
-type rowValues map[statetree.ID]string
-
-var (
-	groupedFields = []string{"partitionStates", "replicaStates", "partitionLeadershipInfo"}
-	// The brokers answer at any time, and a moment of the past may lack the other three.
-	unpicturedFields = []string{"request queues", "request batch", "config", "watches"}
-)
-
-// members reads those of a group or a grouped field, each with its group.
-func (rows rowValues) members(id statetree.ID) map[string]string {
-	groups := map[string]string{}
-	for line := range strings.Lines(strings.TrimSpace(rows[id])) {
-		columns := strings.Fields(line)
-		groups[columns[0]] = columns[1]
-	}
-	return groups
-}
-
-func valuesOf(m *model.Moment, tree *znodes.Tree) rowValues {
-	v := m.View
-	rows := rowValues{"Controller": fmt.Sprint(v.Epoch, v.EpochZkVersion), "Controller/replicasOnOfflineDirs": ""}
-	add := func(path string, values ...any) { rows[statetree.ID("Controller/"+path)] = fmt.Sprintln(values...) }
-	for name, ids := range map[string][]int32{"liveBrokers": v.LiveOrShuttingDown(), "shuttingDownBrokerIds": v.ShuttingDown()} {
-		add(name, ids)
-		for _, id := range ids {
-			add(name + "/" + itoa(id))
-		}
-	}
-	for name, set := range map[string]*model.TopicSet{"topicsToBeDeleted": &v.TopicsToBeDeleted,
-		"topicsWithDeletionStarted": &v.TopicsWithDeletionStarted, "topicsIneligibleForDeletion": &v.TopicsIneligibleForDeletion} {
-		add(name, set.Slice())
-		for topic := range set.All() {
-			add(name + "/" + topic)
-		}
-	}
-	for _, b := range v.Brokers() {
-		add("liveBrokers/"+itoa(b.ID), b)
-	}
-	for topic := range v.TopicsIneligibleForDeletion.All() {
-		add("topicsIneligibleForDeletion/"+topic, v.IneligibleReason(topic))
-	}
-	add("partitionsBeingReassigned", v.ReassigningCount())
-	add("allTopics", v.TopicCount)
-	add("event queue", m.QueueLen)
-	for _, name := range groupedFields {
-		add(name)
-	}
-	addToGroup := func(field string, group any, member, value string) {
-		for _, path := range []string{field, fmt.Sprint(field, "/", group)} {
-			rows[statetree.ID("Controller/"+path)] += fmt.Sprintln(member, group, value)
-		}
-	}
-	for t := range v.Topics() {
-		add("allTopics/"+t.Name, t.ID, t.PartitionCount())
-		for n, p := range t.Partitions() {
-			path := "allTopics/" + t.Name + "/" + itoa(n)
-			add(path, p.State, p.Reassigning, fmt.Sprint(p.Assignment.Replicas, p.Assignment.Adding, p.Assignment.Removing), leadershipOf(p))
-			name := model.TP(t.Name, n).String()
-			addToGroup("partitionStates", words.OrNone(p.State.String()), name, "")
-			addToGroup("partitionLeadershipInfo", model.LeaderName(p.Leader()), name, leadershipOf(p))
-			for _, r := range p.Replicas {
-				addToGroup("replicaStates", words.OrNone(r.State.String()), name+"@"+itoa(r.Broker), "")
-				add(path+"/"+itoa(r.Broker), r)
-			}
-		}
-	}
-	for t := range v.Entries() { // a deleted topic's partition can stay in this set
-		for n, p := range t.Entries() {
-			if p.Reassigning {
-				add("partitionsBeingReassigned/" + t.Name + "-" + itoa(n))
-			}
-		}
-	}
-	tree.Walk("/", func(path string, n *znodes.Node) bool {
-		if !strings.HasPrefix(path, model.DelegationTokenPath+"/") {
-			rows[statetree.ID(path)] = fmt.Sprint(n.Mzxid)
-		}
-		return true
+// inspectOperation steps to the end of the current operation, goes back a few steps, and returns to the present.
+func (s *randomStepper) inspectOperation() {
+	const (
+		maxStepsOfRandomSize = 8 // small steps would take long to reach the end
+		maxStepsBack         = 4
+	)
+	size := pickOne(s.random, []model.Grain{
+		model.EventGrain, model.EffectGrain, model.EffectGrain, model.TransitionGrain, model.IOGrain,
 	})
-	return rows
-}
 
-func leadershipOf(p *model.Partition) string {
-	if p.Leadership == nil {
-		return ""
-	}
-	return words.LeaderAndISRText(p.Leadership)
-}
-
-// valuesBefore returns those that the session took from the engine and the server right before a record.
-func (s *randomStepper) valuesBefore(record int) rowValues {
-	m, _ := s.frame.History.Moment(record)
-	tree, _ := znodes.Of(m)
-	return valuesOf(m, &tree)
-}
-
-func (s *randomStepper) isInspected() bool {
-	in := s.frame.Inspection
-	return s.frame.Run == model.Paused && in != nil && in.Record == s.frame.Moment()
-}
-
-// awaitServersZnodes waits until each znode of the tree equals the server's. The brokers may write at any time.
-func (s *randomStepper) awaitServersZnodes() rowValues {
-	var tree znodes.Tree
-	s.waitFor("the server's znodes", func() bool {
-		tree = s.lab.Cluster().Store().Znodes()
-		equal := s.isInspected() && s.frame.Inspection.Now.QueueLen == s.frame.QueueLen
-		tree.Walk("/", func(path string, n *znodes.Node) bool {
-			want := n.Znode(path)
-			want.Stat.NumChildren = int32(n.Len())
-			equal = equal && reflect.DeepEqual(s.frame.Inspection.Now.Znodes.Znode(path), want)
-			return equal
-		})
-		return equal
-	})
-	return valuesOf(&model.Moment{View: s.frame.View, QueueLen: s.frame.QueueLen}, &tree)
-}
-
-func (s *randomStepper) inspectSteps() {
-	size := pickOne(s.random, []model.Grain{model.EventGrain, model.EffectGrain, model.EffectGrain, model.TransitionGrain, model.IOGrain})
 	steps := 0
-	for ; s.waitForNextStep(); steps++ {
-		if steps == 8 { // small steps would take long
+	for s.waitForNextStep() {
+		if steps == maxStepsOfRandomSize {
 			size = model.EffectGrain
 		}
 		s.setStepSize(size)
-		cursor := pickOne(s.random, slices.Sorted(maps.Keys(s.awaitServersZnodes())))
-		s.inspector.Reveal(cursor)
-		taken := s.frame.History.End()
-		step := s.frame.At
-		s.pressKeys("s")
-		s.waitFor("the step", func() bool {
-			for taken < s.frame.History.End() && s.frame.History.Record(taken).Step != step { // inputs may come first
-				taken++
-			}
-			return taken < s.frame.History.End()
-		})
-		now := s.awaitServersZnodes()
-		s.checkMarks(s.valuesBefore(taken), now)
-		s.checkCursor(cursor, now)
+		s.inspectStepForward()
+		steps++
 	}
-	for range min(steps, 4) {
-		from := s.frame.Moment()
-		s.pressKeys("b")
-		s.waitFor("the step before", func() bool { return s.frame.Past != nil && s.frame.Moment() < from && s.isInspected() })
-		start := s.frame.Moment() - 1
-		for r := s.frame.History.Record(start); !r.Stop && (r.Passed || !size.StopsAt(r, model.Phase{})); r = s.frame.History.Record(start) {
-			start--
-		}
-		s.checkMarks(s.valuesBefore(start), s.valuesBefore(s.frame.Moment()))
+
+	for range min(steps, maxStepsBack) {
+		s.inspectStepBack(size)
 	}
 	s.pressKeys(".")
 	s.waitFor("the present", func() bool { return s.frame.Past == nil })
 }
 
-func (s *randomStepper) checkMarks(before, now rowValues) {
+// inspectStepForward selects a random row and takes a step. It then checks the marks and the cursor.
+func (s *randomStepper) inspectStepForward() {
+	rows := slices.Sorted(maps.Keys(s.waitForCurrentSnapshot()))
+	selectedRow := pickOne(s.random, rows)
+	s.inspector.Reveal(selectedRow)
+
+	step := s.frame.At
+	stepRecord := s.frame.History.End()
+	s.pressKeys("s")
+	s.waitFor("the step's record", func() bool {
+		// The records of inputs may come first.
+		history := s.frame.History
+		for stepRecord < history.End() && history.Record(stepRecord).Step != step {
+			stepRecord++
+		}
+		return stepRecord < history.End()
+	})
+
+	after := s.waitForCurrentSnapshot()
+	checkInspectMarks(s.operator, s.snapshotBefore(stepRecord), after)
+	s.checkInspectCursor(selectedRow, after)
+}
+
+// inspectStepBack goes back one step. The marks must then show the step that led to that moment.
+func (s *randomStepper) inspectStepBack(size model.Grain) {
+	from := s.frame.Moment()
+	s.pressKeys("b")
+	s.waitFor("an earlier moment", func() bool {
+		return s.frame.Past != nil && s.frame.Moment() < from && s.hasCurrentInspection()
+	})
+
+	// That step began where the controller really paused, or where a step of this size would pause.
+	beginsStep := func(r *model.Record) bool {
+		return r.Stop || (!r.Passed && size.StopsAt(r, model.Phase{}))
+	}
+	end := s.frame.Moment()
+	start := end - 1
+	for !beginsStep(s.frame.History.Record(start)) {
+		start--
+	}
+	checkInspectMarks(s.operator, s.snapshotBefore(start), s.snapshotBefore(end))
+}
+
+// checkInspectCursor checks that the cursor is still on the wanted row, even if the step has removed it.
+// On the screen, the row must say whether it is gone, and begin with the mark for its change.
+func (s *randomStepper) checkInspectCursor(want statetree.ID, now inspectSnapshot) {
 	s.t.Helper()
-	want := map[statetree.ID]statetree.Change{}
-	for id := range before {
-		want[id] = statetree.Removed
+	if got := s.inspector.Cursor(); got != want {
+		s.t.Fatalf("got the cursor on %s, want %s:\n%s", got, want, s.text())
 	}
-	for id, value := range now {
-		switch former, existed := before[id]; {
-		case !existed:
-			want[id] = statetree.Added
-		case former != value:
-			want[id] = statetree.Modified
-		default:
-			want[id] = statetree.Unchanged
-		}
+	row := s.highlightedInspectRow()
+	if !strings.Contains(row, want.Name()) {
+		s.t.Fatalf("got the highlighted row %q, want %s:\n%s", row, want, s.text())
 	}
-	tree := statetree.New(s.frame, s.frame.Inspection)
-	s.checkTallies(tree, want, before, now)
-	var visit func(parent statetree.ID) (changed bool)
-	visit = func(parent statetree.ID) (changed bool) {
-		for id := range tree.Children(parent) {
-			if parent == statetree.Controller && slices.Contains(unpicturedFields, id.Name()) {
-				changed = changed || tree.Change(id) != statetree.Unchanged
-				continue
-			}
-			change, expected := want[id]
-			delete(want, id)
-			below := false
-			if id.IsGroup() {
-				change = min(change, statetree.Modified)
-				s.checkMembers(tree, id, now)
-			} else if !id.IsMember() && id.Name() != "event queue" {
-				below = visit(id)
-			}
-			if !expected || tree.Change(id) != change || tree.HasChangesBelow(id) != below {
-				s.t.Fatalf("%s went from %q to %q, and has the mark %d, below it %t:\n%s", id, before[id], now[id], tree.Change(id), tree.HasChangesBelow(id), s.text())
-			}
-			changed = changed || below || change != statetree.Unchanged
-		}
-		return changed
+
+	_, exists := now[want]
+	if looksGone := inspectRowLooksGone(want, row); looksGone == exists {
+		s.t.Fatalf("row %q: got shown as gone %t, want %t:\n%s", row, looksGone, !exists, s.text())
 	}
-	visit(statetree.Root)
-	if len(want) > 0 {
-		s.t.Fatalf("the tree lacks %v", want)
+
+	marks := map[statetree.Change]string{statetree.Modified: "*", statetree.Added: "+", statetree.Removed: "-"}
+	change := statetree.New(s.frame, s.frame.Inspection).Change(want)
+	if !strings.HasPrefix(row, marks[change]) {
+		s.t.Fatalf("got row %q, want it to begin with %q", row, marks[change])
 	}
 }
 
-func (s *randomStepper) checkMembers(tree *statetree.Tree, group statetree.ID, now rowValues) {
-	s.t.Helper()
-	var listed []string
-	for id := range tree.Children(group) {
-		listed = append(listed, id.Subject().Name())
-	}
-	slices.Sort(listed)
-	if want := slices.Sorted(maps.Keys(now.members(group))); !slices.Equal(listed, want) || tree.Len(group) != len(want) {
-		s.t.Fatalf("%s counts %d, and lists %v; want %v", group, tree.Len(group), listed, want)
-	}
-}
-
-// checkTallies holds the counts of transitions, leaders, znodes and new or removed rows, and finds them on the screen.
-func (s *randomStepper) checkTallies(tree *statetree.Tree, changes map[statetree.ID]statetree.Change, before, now rowValues) {
-	s.t.Helper()
-	want := map[string]int{}
-	for _, field := range groupedFields {
-		id := statetree.ID("Controller/" + field)
-		former := before.members(id)
-		for member, group := range now.members(id) {
-			switch from := former[member]; {
-			case from == "", from == group:
-			case field == "partitionLeadershipInfo":
-				want["leader"]++
-			default:
-				want[from+" → "+group]++
-			}
-		}
-	}
-	for id, change := range changes {
-		switch {
-		case id.IsZnode() && change != statetree.Unchanged:
-			want["znodes"]++
-		case id.IsGroup():
-		case change == statetree.Added:
-			want["added to"]++
-		case change == statetree.Removed:
-			want["removed from"]++
-		}
-	}
-	got := map[string]int{}
-	for i, x := range tree.Tallies() {
-		switch {
-		case x.First.IsZnode():
-			got["znodes"] += x.Count
-		case x.OfState:
-			got[x.Former+" → "+x.Text] += x.Count
-		case slices.Contains([]string{"leader", "added to", "removed from"}, x.Label):
-			got[x.Label] += x.Count
-		}
-		if i < 3 {
-			checkContains(s.t, "the changes", s.text(), "│ "+x.Rows()+"  ", x.Text)
-		}
-	}
-	if !maps.Equal(got, want) {
-		s.t.Fatalf("the changes are counted as %v, want %v:\n%s", got, want, s.text())
-	}
-}
-
-// checkCursor reads the selected row from the screen.
-func (s *randomStepper) checkCursor(want statetree.ID, now rowValues) {
-	s.t.Helper()
+// highlightedInspectRow returns the text of the tree's selected row, without the pane's borders.
+func (s *screen) highlightedInspectRow() string {
+	const columnInTree = 2
 	lines := strings.Split(s.text(), "\n")
 	row := ""
 	for y := range s.h {
-		if s.canvas.All().At(2, y).Style&selected != 0 {
+		if s.canvas.All().At(columnInTree, y).Style&selected != 0 {
 			row = strings.Split(lines[y], "│")[1]
 		}
 	}
-	_, exists := now[want]
+	return row
+}
+
+// inspectRowLooksGone reports whether the text of a row says that its subject doesn't exist.
+func inspectRowLooksGone(id statetree.ID, row string) bool {
 	absent := "absent"
-	if want.Parent().IsGroup() {
+	if id.Parent().IsGroup() {
 		absent = "not in this group"
 	}
-	saysGone := strings.Contains(row, "  removed") || strings.Contains(row, absent) || (want.IsGroup() && strings.HasSuffix(strings.TrimRight(row, " ↓"), " 0"))
-	if s.inspector.Cursor() != want || !strings.Contains(row, want.Name()) || saysGone == exists {
-		s.t.Fatalf("the cursor has left %s for %q:\n%s", want, row, s.text())
-	}
-	if change := statetree.New(s.frame, s.frame.Inspection).Change(want); change != statetree.Unchanged && row[0] != " *+-"[change] {
-		s.t.Fatalf("%q lacks the mark %d", row, change)
-	}
+	isEmptyGroup := id.IsGroup() && strings.HasSuffix(strings.TrimRight(row, " ↓"), " 0")
+	return strings.Contains(row, "  removed") || strings.Contains(row, absent) || isEmptyGroup
+}
+
+// snapshotBefore returns the state that the debugger saved just before a record of the history.
+func (s *randomStepper) snapshotBefore(record int) inspectSnapshot {
+	moment, _ := s.frame.History.Moment(record)
+	tree, _ := znodes.Of(moment)
+	return newInspectSnapshot(moment, &tree)
+}
+
+// waitForCurrentSnapshot waits until Inspect has caught up with the ZooKeeper server, to which the
+// brokers may write at any time. It returns the state at that point.
+func (s *randomStepper) waitForCurrentSnapshot() inspectSnapshot {
+	var onServer znodes.Tree
+	s.waitFor("Inspect to show the server's znodes", func() bool {
+		onServer = s.store().Znodes()
+		return s.hasCurrentInspection() &&
+			s.frame.Inspection.Now.QueueLen == s.frame.QueueLen &&
+			s.inspectionHasZnodes(&onServer)
+	})
+	return newInspectSnapshot(&model.Moment{View: s.frame.View, QueueLen: s.frame.QueueLen}, &onServer)
+}
+
+// hasCurrentInspection reports whether the frame is paused, and has the Inspect data for its own moment.
+func (s *randomStepper) hasCurrentInspection() bool {
+	inspection := s.frame.Inspection
+	return s.frame.Run == model.Paused && inspection != nil && inspection.Record == s.frame.Moment()
+}
+
+// inspectionHasZnodes reports whether the frame's Inspect data has each znode of tree, unchanged.
+func (s *randomStepper) inspectionHasZnodes(tree *znodes.Tree) bool {
+	allEqual := true
+	tree.Walk("/", func(path string, node *znodes.Node) bool {
+		want := node.Znode(path)
+		want.Stat.NumChildren = int32(node.Len())
+		allEqual = allEqual && reflect.DeepEqual(s.frame.Inspection.Now.Znodes.Znode(path), want)
+		return allEqual
+	})
+	return allEqual
 }
