@@ -1,0 +1,134 @@
+package ui
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"kstate/model"
+	"kstate/ui/internal/story"
+)
+
+// In Inspect (the key 6), s takes a step. In control mode, a step that may destroy data must be taken in
+// the Step view (the key 4), which shows the warning. These tests check that Inspect refuses such steps.
+
+func TestInspectTakesNoDestructiveStepInControlMode(t *testing.T) {
+	tests := []struct {
+		name   string
+		frame  *model.Frame
+		erases bool // the step deletes logs or offsets
+	}{
+		{"deleting logs", noWayBackFrame(), true},
+		{"deleting offsets", frameBeforeOffsetsAreDeleted(), true},
+		{"unclean election", frameBeforeUncleanLeaderIsWritten(), false},
+	}
+	for _, tt := range tests {
+		f := tt.frame
+		f.Mode = model.ControlMode
+		f.Erases = tt.erases
+		t.Run(tt.name, func(t *testing.T) { checkInspectRefusesStep(t, f) })
+
+		// A forecast arrives some time after the pause.
+		withoutForecast := *f
+		withoutForecast.Forecast = nil
+		t.Run(tt.name+" without a forecast", func(t *testing.T) { checkInspectRefusesStep(t, &withoutForecast) })
+	}
+}
+
+func checkInspectRefusesStep(t *testing.T, f *model.Frame) {
+	synctest.Test(t, func(t *testing.T) {
+		// No key takes the step, even if it is held down. Space and c still resume the controller,
+		// except during a deletion that the operator is stepping through.
+		for _, key := range allKeyNames() {
+			s := newScreen(f, 80, 24).pressKeys("6")
+			for range 3 {
+				if len(key) == 1 {
+					s.press(keyPress(key)) // pressKeys gives some characters a special meaning
+				} else {
+					s.pressKeys(key)
+				}
+			}
+
+			wantRun := f.Stepped == nil && (key == "space" || key == "c")
+			if got := s.hasLetControllerRun(); got != wantRun {
+				t.Errorf("%s: got run %t, want %t; the commands are %#v", key, got, wantRun, s.commands)
+			}
+		}
+
+		// Neither does a command from the palette.
+		for _, step := range namedSteps {
+			command := ":next " + stepSizeName(step.grain)
+			s := newScreen(f, 80, 24).pressKeys("6", command)
+			if s.hasLetControllerRun() {
+				t.Errorf("%s: got commands %#v, want no step", command, s.commands)
+			}
+		}
+
+		// s points to the Step view, where the right arrow works.
+		s := newScreen(f, 80, 24).pressKeys("6", "s")
+		checkContains(t, "after s", s.text(), "[6 Inspect]", "go to Step")
+
+		s.pressKeys("4").draw()
+		time.Sleep(minReadingTime)
+		s.pressKeys("right")
+		if got, want := s.lastCommand(), (model.StepBy{Grain: model.EffectGrain, Position: f.Position}); got != want {
+			t.Errorf("right arrow in Step: got %#v, want %#v", got, want)
+		}
+	})
+}
+
+// frameBeforeOffsetsAreDeleted is paused before a deletion removes the topic's partitions. That makes the
+// brokers delete the consumers' offsets.
+func frameBeforeOffsetsAreDeleted() *model.Frame {
+	cluster := newOrdersCluster([]int32{1, 2, 3})
+	defer cluster.engine.Close()
+
+	cluster.deleteTopic("orders").runUntil(func(next model.Step) bool {
+		move, ok := next.(*model.MovePartition)
+		return ok && move.To == model.NonExistentPartition
+	})
+	return cluster.frame()
+}
+
+// frameBeforeUncleanLeaderIsWritten is paused before broker 2, which is out of sync, becomes a leader.
+func frameBeforeUncleanLeaderIsWritten() *model.Frame {
+	cluster := newOrdersCluster([]int32{1, 2})
+	defer cluster.engine.Close()
+	cluster.killBroker(2).runUntilIdle()
+	cluster.killBroker(1).runUntilIdle()
+	cluster.startBroker(2).runUntilIdle()
+
+	cluster.requestElection(model.OfflineUncleanStrategy, model.TP("orders", 0))
+	cluster.runUntil(isWrite)
+	return cluster.frame()
+}
+
+func TestInspectTakesStepInControlModeOnlyIfKnownHarmless(t *testing.T) {
+	// The controller is about to write a clean election. The frame's forecast is for a whole phase.
+	cluster := newOrdersCluster([]int32{1, 2, 3})
+	defer cluster.engine.Close()
+	cluster.killBroker(1).runUntil(isWrite)
+	f := cluster.frame()
+	f.Mode = model.ControlMode
+
+	tests := []struct {
+		name     string
+		keys     []string
+		wantStep bool
+	}{
+		{"step with a forecast", []string{"s"}, true},
+		{"smaller step without a forecast", []string{"u", "s"}, false}, // u changes the step size
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newScreen(f, 80, 24).pressKeys("6").pressKeys(tt.keys...)
+
+			if got := story.LetsRun(s.lastCommand()); got != tt.wantStep {
+				t.Errorf("got step %t, want %t; the last command is %#v", got, tt.wantStep, s.lastCommand())
+			}
+			if !s.showsInspect() {
+				t.Errorf("got view %s, want Inspect", s.viewName(s.view))
+			}
+		})
+	}
+}
