@@ -4,136 +4,191 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/lab/script"
 	"kstate/model"
 )
 
-// The column LEADERLESS does not count such a partition, so its topic would look well.
-func TestATopicWithAnUnreadStateHasANote(t *testing.T) {
-	c := sampleCluster()
-	c.SetUnseen(model.TP("orders", 0), "NOAUTH")
+// These tests cover the Topics and Brokers tabs, which the keys 2 and 3 open.
+//
+// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
+// the screen, "'" starts text to type, and other steps are keys.
+
+// A partition whose state can't be read doesn't count as leaderless, so its topic would look healthy.
+func TestTopicWithUnreadablePartitionHasNote(t *testing.T) {
+	cluster := sampleCluster()
+	cluster.SetUnseen(model.TP("orders", 0), "NOAUTH")
 	f := labFrame()
-	f.View = c.Freeze()
-	checkContains(t, "the topics", newScreen(f, 120, 36).pressKeys("2").text(), "1 partition unreadable")
+	f.View = cluster.Freeze()
+
+	s := newScreen(f, 120, 36).pressKeys("2")
+
+	checkContains(t, "Topics", s.text(), "1 partition unreadable")
 }
 
-func TestBrokersBesideKafkasController(t *testing.T) {
+func TestBrokersTabMarksControllerAndHasNoRequestsPageForObserver(t *testing.T) {
 	f := observedDeletionFrame()
 	f.Controller.ID = 2
 	f.Controller.Self = false
-	checkContains(t, "3 twice", newScreen(f, 80, 24).pressKeys("3", "3").text(), "─ Brokers ─", "2   up, controller")
+
+	// If kstate were the controller, the second 3 would open its requests.
+	s := newScreen(f, 80, 24).pressKeys("3", "3")
+
+	checkContains(t, "after 3 twice", s.text(), "─ Brokers ─", "2   up, controller")
 }
 
-func TestATopicIsHealthyOnlyIfNothingIsWrong(t *testing.T) {
+func TestTopicIsCalledHealthyOnlyWhileAllReplicasAreUp(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "why", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n")
-	o.play("2|w|~orders is healthy|K|'3|y|~because broker 3 is down")
+
+	// w explains the selected topic, and K kills a broker.
+	o.play("2|w|~orders is healthy")
+	o.play("K|'3|y|~because broker 3 is down")
+
+	// The explanation of a partition ends with a table of replicas, in which broker 3's log dir is unknown.
 	o.play(`2|enter|w|~Evidence|end|~log dir.*\n│ +3 +no +no +unknown `)
 }
 
-// sizedFrame has a topic for each kind of size. Without sizes, the brokers were not queried.
-func sizedFrame(sizes map[string]model.TopicSize) *model.Frame {
-	c := model.NewCluster()
-	for _, name := range []string{"big", "empty", "new", "partial"} {
-		addTopic(c, name, []int32{1, 2, 3})
+func TestTopicWithoutPartitionsOpensItsZnodes(t *testing.T) {
+	t.Parallel()
+	o, _ := startScenario(t, "broken", `brokers 1
+start:
+ wait idle
+ write znode /brokers/topics/broken nonsense
+ wait idle
+`)
+
+	o.play("2|~TOPIC.*broken")
+	o.play("enter|~Topic broken")
+	o.play("enter|~/brokers/topics/broken.*topic_id")
+}
+
+func TestTopicColumnsSurviveLongNames(t *testing.T) {
+	t.Parallel()
+	o, _ := startShippedScenario(t, "production")
+
+	for _, width := range []int{120, 160} {
+		o.resize(width, 36)
+		o.turnToPage("Topics")
+		o.play(`~PARTITIONS  RF  MIN ISR +SIZE  NOTES.*trace-span.v1 +6   1        1  +>=1.0 GB  1 offline`)
 	}
+}
+
+// sampleTopicSizes has a size for each topic of topicSizesFrame but "new". That of "partial" is a lower bound.
+var sampleTopicSizes = map[string]model.TopicSize{
+	"big":     {Bytes: 12e9, Exact: true},
+	"empty":   {Bytes: 0, Exact: true},
+	"partial": {Bytes: 900e6, Exact: false},
+}
+
+// topicSizesFrame returns a frame with four topics. sizes is nil if the brokers were not queried.
+func topicSizesFrame(sizes map[string]model.TopicSize) *model.Frame {
 	f := labFrame()
-	f.View = c.Freeze()
+	f.View = viewWithTopicsNamed("big", "empty", "new", "partial")
 	f.Attention = &model.Attention{Sizes: sizes}
 	return f
 }
 
-var sampleSizes = map[string]model.TopicSize{"big": {Bytes: 12e9, Exact: true}, "empty": {Exact: true}, "partial": {Bytes: 900e6}}
-
-func topicOrder(s *screen) string {
-	s.draw()
-	return strings.Join(s.topics.lastSearch.rows, " ")
+func viewWithTopicsNamed(names ...string) *model.View {
+	cluster := model.NewCluster()
+	for _, name := range names {
+		addTopic(cluster, name, []int32{1, 2, 3})
+	}
+	return cluster.Freeze()
 }
 
-func sortBySize(s *screen) { s.pressKeys("s", "j", "j", "j", "j", "j", "enter") }
+// sortTopicsBySize chooses SIZE, the sixth entry of the sort menu. Choosing it again reverses the order.
+func sortTopicsBySize(s *screen) { s.pressKeys("s", "j", "j", "j", "j", "j", "enter") }
+
+// checkTopicOrder checks the rows of the topic list, whose names are separated by spaces in want.
+func checkTopicOrder(t *testing.T, label string, s *screen, want string) {
+	t.Helper()
+	s.draw()
+	if got := strings.Join(s.topics.lastSearch.rows, " "); got != want {
+		t.Errorf("%s: got topics %q, want %q", label, got, want)
+	}
+}
 
 func TestSizeColumnAppearsOnlyWithSizes(t *testing.T) {
-	s := newScreen(sizedFrame(sampleSizes), 80, 24).showView("Topics")
-	checkContains(t, "the topics", s.text(), "SIZE", " 12.0 GB", " 0 B", ">=900.0 MB")
-	s.setFrame(sizedFrame(nil))
-	if strings.Contains(s.text(), "SIZE") {
-		t.Errorf("the column has stayed:\n%s", s.text())
-	}
+	s := newScreen(topicSizesFrame(sampleTopicSizes), 80, 24).showView("Topics")
+	checkContains(t, "with sizes", s.text(), "SIZE", " 12.0 GB", " 0 B", ">=900.0 MB")
+
+	s.setFrame(topicSizesFrame(nil))
+	checkOmits(t, "without sizes", s.text(), "SIZE")
 }
 
 func TestSizeSortsUnknownTopicsLast(t *testing.T) {
-	s := newScreen(sizedFrame(sampleSizes), 80, 24).showView("Topics")
-	for _, want := range []string{"empty partial big new", "big partial empty new"} {
-		sortBySize(s)
-		if got := topicOrder(s); got != want {
-			t.Errorf("the order is %s, want %s", got, want)
-		}
-	}
-	s.setFrame(sizedFrame(nil))
-	if got := topicOrder(s); got != "big empty new partial" {
-		t.Errorf("without sizes, the order is %s", got)
-	}
+	s := newScreen(topicSizesFrame(sampleTopicSizes), 80, 24).showView("Topics")
+
+	sortTopicsBySize(s)
+	checkTopicOrder(t, "ascending", s, "empty partial big new")
+
+	sortTopicsBySize(s)
+	checkTopicOrder(t, "descending", s, "big partial empty new")
+
+	s.setFrame(topicSizesFrame(nil))
+	checkTopicOrder(t, "without sizes", s, "big empty new partial")
 }
 
-func TestSizeOrderIsReusedUntilTheTopicsChange(t *testing.T) {
-	f := sizedFrame(sampleSizes)
+func TestSizeOrderIsReusedUntilTopicCountChanges(t *testing.T) {
+	f := topicSizesFrame(sampleTopicSizes)
 	s := newScreen(f, 80, 24).showView("Topics")
-	sortBySize(s)
+	sortTopicsBySize(s)
 	s.draw()
-	sorted := s.topics.lastSearch
-	show := func(topics ...string) string {
-		c := model.NewCluster()
-		for _, name := range topics {
-			addTopic(c, name, []int32{1})
-		}
-		next := *f
-		next.View = c.Freeze()
-		s.setFrame(&next)
-		return topicOrder(s)
+	firstSort := s.topics.lastSearch
+
+	// One topic replaces another, and the sizes have not caught up. The old order must still be drawable.
+	replaced := *f
+	replaced.View = viewWithTopicsNamed("big", "empty", "new", "replacement")
+	s.setFrame(&replaced)
+	s.draw()
+	if s.topics.lastSearch != firstSort {
+		t.Error("the list was sorted again for the same sizes, want the old order reused")
 	}
-	show("big", "empty", "new", "replacement") // the findings have not caught up, and the list must still be drawn
-	if s.topics.lastSearch != sorted {
-		t.Error("a frame with the same findings was sorted again")
-	}
-	if got := show("big", "empty"); got != "empty big" {
-		t.Errorf("after a deletion, the order is %s", got)
-	}
+
+	deleted := *f
+	deleted.View = viewWithTopicsNamed("big", "empty")
+	s.setFrame(&deleted)
+	checkTopicOrder(t, "after a deletion", s, "empty big")
 }
 
 func TestSizeFilterCountsUnknownTopics(t *testing.T) {
-	s := newScreen(sizedFrame(sampleSizes), 80, 24).showView("Topics").pressKeys("/", "'size>1GB", "enter")
-	checkContains(t, "the topics", s.text(), "1 of 4 topics", "unknown for 2", "12.0 GB")
-	s.setFrame(sizedFrame(nil))
-	checkContains(t, "the topics without sizes", s.text(), "Unknown for 4 topics: no broker has reported a size")
+	s := newScreen(topicSizesFrame(sampleTopicSizes), 80, 24).showView("Topics")
+
+	s.pressKeys("/", "'size>1GB", "enter")
+	checkContains(t, "with sizes", s.text(), "1 of 4 topics", "unknown for 2", "12.0 GB")
+
+	s.setFrame(topicSizesFrame(nil))
+	checkContains(t, "without sizes", s.text(), "Unknown for 4 topics: no broker has reported a size")
 }
 
-func TestSizeFollowsTheLab(t *testing.T) {
+// In these labs, 400 records take 40 kB in each replica.
+
+func TestTopicSizeComesFromLiveLabBrokers(t *testing.T) {
 	t.Parallel()
-	o, _ := startScenario(t, "sizes", "brokers 3\ntopic orders 1x3\nstart:\n expect eventually writable orders-0\n produce 400 to orders-0\n wait idle\n")
-	o.play(`2|~orders .* 120.0 kB|D|~It will erase 120.0 kB|esc|K|ctrl+u|'3|y|~>=80.0 kB`)
+	o, _ := startScenario(t, "sizes", `brokers 3
+topic orders 1x3
+start:
+ expect eventually writable orders-0
+ produce 400 to orders-0
+ wait idle
+`)
+
+	// The list and the dialog to delete the topic both show the size.
+	o.play("2|~orders .* 120.0 kB")
+	o.play("D|~It will erase 120.0 kB|esc")
+
+	// After broker 3 is killed, only a lower bound is known.
+	o.play("K|ctrl+u|'3|y|~>=80.0 kB")
 }
 
 func TestScenarioRecordsAreReplicated(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "records", "brokers 3\ntopic orders assignment 1,2\nrecords 400\nstart:\n wait idle\n")
 
-	o.play(`2|~orders .* 80.0 kB`)
+	o.play("2|~orders .* 80.0 kB")
 	if got := o.frame.History.Episodes.Len(); got != 1 {
 		t.Errorf("got %d recent events, want only the controller's election", got)
 	}
 
 	o.sendCommand(model.Reassign{TopicPartition: model.TP("orders", 0), Target: []int32{1, 2, 3}})
-	o.play(`~orders .* 120.0 kB`)
-}
-
-func TestTopicColumnsSurviveLongNames(t *testing.T) {
-	t.Parallel()
-	text, _ := script.Text("production")
-	o, _ := startScenario(t, "production", text)
-
-	for _, w := range []int{120, 160} {
-		o.resize(w, 36)
-		o.turnToPage("Topics")
-		o.play(`~PARTITIONS  RF  MIN ISR +SIZE  NOTES.*trace-span.v1 +6   1        1  +>=1.0 GB  1 offline`)
-	}
+	o.play("~orders .* 120.0 kB")
 }
