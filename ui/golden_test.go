@@ -20,11 +20,11 @@ var update = flag.Bool("update", false, "rewrite the golden files and docs/keys.
 
 // goldenTests lists the tests that compare their output with golden files.
 var goldenTests = []string{
-	"TestALargeElectionIsCountedByOutcome",
+	"TestLargeElectionIsCountedByOutcome",
 	"TestReplayShowsWhenPartitionLostItsLeader",
 	"TestRiskyPlanIsConfirmedByTypedName",
 	"TestDialogs",
-	"TestEachElectionHasItsStory",
+	"TestStepViewExplainsEachKindOfElection",
 	"TestFiltersDocument",
 	"TestInspectAtEachSize",
 	"TestKeysDocument",

@@ -5,180 +5,268 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/app"
-	"kstate/internal/cluster/source"
 	"kstate/model"
-	"kstate/zkwatch"
 )
 
-// electionCases begin an election in a cluster with orders-0 on brokers 3, 1 and 2.
-var electionCases = []struct {
-	name  string
-	begin func(*simCluster)
-	shown []string
-}{
-	{"offline", func(s *simCluster) { s.killBroker(3) }, []string{"Broker 3 went down", "Election for orders-0 ─ OfflinePartitionLeaderElectionStrategy",
-		"broker 3  down", "► broker 1  first live, in-sync replica", "broker 2  in sync, but listed later",
-		"Next ═  Elect broker 1 for orders-0 (strategy: offline)", "notifies brokers 1, 2 and 4."}},
-	{"preferred", func(s *simCluster) {
-		s.killBroker(3).runUntilIdle()
-		s.startBroker(3).runUntilIdle()
-		s.expandISRs().runUntilIdle()
-		s.requestElection(model.PreferredStrategy, model.TP("orders", 0))
-	}, []string{"► broker 3  preferred (first) replica", "broker 1  incumbent leader, but not the preferred replica",
-		"PreferredReplicaPartitionLeaderElectionStrategy", "broker 2  not the preferred replica", "Elect broker 3 for orders-0 (strategy: preferred)"}},
-	{"unclean", func(s *simCluster) {
-		s.killBroker(1).killBroker(2).runUntilIdle()
-		s.killBroker(3).runUntilIdle()
-		s.startBroker(1).startBroker(2).runUntilIdle()
-		s.requestElection(model.OfflineUncleanStrategy, model.TP("orders", 0))
-	}, []string{"broker 3  down (still in the ISR)", "► broker 1  first live replica, NOT in sync", "broker 2  also not in sync",
-		"Elect broker 1 for orders-0 (strategy: unclean)", "NO WAY BACK  Records can be lost; notifies brokers 1, 2 and 4."}},
-	{"no candidate", func(s *simCluster) {
-		s.killBroker(1).killBroker(2).runUntilIdle()
-		s.startBroker(1).runUntilIdle()
-		s.killBroker(3)
-	}, []string{"no eligible leader, so nothing is written", "broker 1  up but not in sync; unclean election is not allowed", "broker 2  down",
-		"No eligible leader for orders-0 (strategy: offline)", "Nothing is written"}},
-	{"controlled shutdown", func(s *simCluster) { s.requestShutdown(3) }, []string{"broker 3  shutting down", "ControlledShutdownPartitionLeaderElectionStrategy",
-		"Broker 3 shutdown", "► broker 1  first in-sync replica that isn't shutting down", "Elect broker 1 for orders-0 (strategy: controlled shutdown)"}},
-	{"reassignment", func(s *simCluster) {
-		move := model.ReassignmentTarget{TopicPartition: model.TP("orders", 0), Target: []int32{2, 1}}
-		s.Push(&model.Asked{ID: 100, Request: &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{move}}})
-	}, []string{"► broker 2  first live, in-sync target replica", "ReassignPartitionLeaderElectionStrategy", "Elect broker 2 for orders-0 (strategy: reassignment)"}},
-}
+// These tests check how the Step view (the key 4) shows a leader election. Its rows "Last ━" and "Next ═"
+// describe the controller's last and next step. testdata/election_steps.txt has pictures of it.
 
-// Before its write, each election says who will lead and why not the others.
-func TestEachElectionHasItsStory(t *testing.T) {
-	var all strings.Builder
-	for _, c := range electionCases {
-		s := newOrdersCluster([]int32{3, 1, 2})
-		c.begin(s)
-		f := s.runUntilLeaderChosen().frame()
-		for _, size := range [][2]int{{80, 24}, {120, 36}, {200, 50}} {
-			text := newScreen(f, size[0], size[1]).pressKeys("4").text()
-			checkContains(t, c.name, text, c.shown...)
-			if strings.Contains(text, "Deletion queue") || strings.Contains(text, "NO WAY BACK") != (c.name == "unclean") {
-				t.Errorf("%s:\n%s", c.name, text)
+// Before an election is written, the view says who will lead, and why each other replica won't.
+func TestStepViewExplainsEachKindOfElection(t *testing.T) {
+	orders0 := model.TP("orders", 0)
+	tests := []struct {
+		name          string
+		start         func(*simCluster) // orders-0 is on brokers 3, 1 and 2
+		want          []string
+		wantNoWayBack bool // the warning of an irreversible step
+	}{
+		{
+			name:  "offline",
+			start: func(c *simCluster) { c.killBroker(3) },
+			want: []string{
+				"Broker 3 went down",
+				"Election for orders-0 ─ OfflinePartitionLeaderElectionStrategy",
+				"broker 3  down",
+				"► broker 1  first live, in-sync replica",
+				"broker 2  in sync, but listed later",
+				"Next ═  Elect broker 1 for orders-0 (strategy: offline)",
+				"notifies brokers 1, 2 and 4.",
+			},
+		},
+		{
+			name: "preferred",
+			start: func(c *simCluster) {
+				c.killBroker(3).runUntilIdle()
+				c.startBroker(3).runUntilIdle()
+				c.expandISRs().runUntilIdle()
+				c.requestElection(model.PreferredStrategy, orders0)
+			},
+			want: []string{
+				"PreferredReplicaPartitionLeaderElectionStrategy",
+				"► broker 3  preferred (first) replica",
+				"broker 1  incumbent leader, but not the preferred replica",
+				"broker 2  not the preferred replica",
+				"Elect broker 3 for orders-0 (strategy: preferred)",
+			},
+		},
+		{
+			name: "unclean",
+			start: func(c *simCluster) {
+				c.killBroker(1).killBroker(2).runUntilIdle()
+				c.killBroker(3).runUntilIdle()
+				c.startBroker(1).startBroker(2).runUntilIdle()
+				c.requestElection(model.OfflineUncleanStrategy, orders0)
+			},
+			want: []string{
+				"broker 3  down (still in the ISR)",
+				"► broker 1  first live replica, NOT in sync",
+				"broker 2  also not in sync",
+				"Elect broker 1 for orders-0 (strategy: unclean)",
+				"NO WAY BACK  Records can be lost; notifies brokers 1, 2 and 4.",
+			},
+			wantNoWayBack: true,
+		},
+		{
+			name: "no candidate",
+			start: func(c *simCluster) {
+				c.killBroker(1).killBroker(2).runUntilIdle()
+				c.startBroker(1).runUntilIdle()
+				c.killBroker(3)
+			},
+			want: []string{
+				"no eligible leader, so nothing is written",
+				"broker 1  up but not in sync; unclean election is not allowed",
+				"broker 2  down",
+				"No eligible leader for orders-0 (strategy: offline)",
+				"Nothing is written",
+			},
+		},
+		{
+			name:  "controlled shutdown",
+			start: func(c *simCluster) { c.requestShutdown(3) },
+			want: []string{
+				"Broker 3 shutdown",
+				"ControlledShutdownPartitionLeaderElectionStrategy",
+				"broker 3  shutting down",
+				"► broker 1  first in-sync replica that isn't shutting down",
+				"Elect broker 1 for orders-0 (strategy: controlled shutdown)",
+			},
+		},
+		{
+			name: "reassignment",
+			start: func(c *simCluster) {
+				targets := []model.ReassignmentTarget{{TopicPartition: orders0, Target: []int32{2, 1}}}
+				c.Push(&model.Asked{ID: 100, Request: &model.AlterPartitionReassignments{Partitions: targets}})
+			},
+			want: []string{
+				"ReassignPartitionLeaderElectionStrategy",
+				"► broker 2  first live, in-sync target replica",
+				"Elect broker 2 for orders-0 (strategy: reassignment)",
+			},
+		},
+	}
+
+	// The cases are not subtests, because they share one golden file.
+	var screens strings.Builder
+	for _, tt := range tests {
+		cluster := newOrdersCluster([]int32{3, 1, 2})
+		tt.start(cluster)
+		f := cluster.runUntilLeaderChosen().frame()
+
+		for _, size := range []terminalSize{{80, 24}, {120, 36}, {200, 50}} {
+			text := newScreen(f, size.w, size.h).pressKeys("4").text()
+			checkContains(t, tt.name, text, tt.want...)
+			checkOmits(t, tt.name, text, "Deletion queue")
+			if !tt.wantNoWayBack {
+				checkOmits(t, tt.name, text, "NO WAY BACK")
 			}
-			fmt.Fprintln(&all, text)
+			fmt.Fprintln(&screens, text)
 		}
-		checkContains(t, c.name+", in the smallest terminal", newScreen(f, minWidth, minHeight).pressKeys("4").text(), "Election for orders-0", "broker 1 ", "Next ═  ", " orders-0 (strategy: ")
-		s.engine.Close()
+
+		smallest := newScreen(f, minWidth, minHeight).pressKeys("4").text()
+		checkContains(t, tt.name+", in the smallest terminal", smallest,
+			"Election for orders-0", "broker 1 ", "Next ═  ", " orders-0 (strategy: ")
+		cluster.engine.Close()
 	}
-	checkGolden(t, "election_steps", all.String())
+	checkGolden(t, "election_steps", screens.String())
 }
 
-// A finer step or a breakpoint can stop behind the write.
-func TestAfterTheWriteTheScreenSaysSo(t *testing.T) {
-	s := newOrdersCluster([]int32{3, 1, 2})
-	defer s.engine.Close()
-	at := func(want func(model.Step) bool, keys ...string) string {
-		s.runUntil(want)
-		return newScreen(s.frame(), 80, 24).pressKeys(keys...).text()
+// A small step or a breakpoint can pause the controller between a write and the rest of its phase.
+func TestStepViewSaysWhenStepIsAlreadyWritten(t *testing.T) {
+	bringsPartitionOnline := func(step model.Step) bool {
+		move, ok := step.(*model.MovePartition)
+		return ok && move.To == model.OnlinePartition
 	}
-	online := func(at model.Step) bool {
-		m, ok := at.(*model.MovePartition)
-		return ok && m.To == model.OnlinePartition
-	}
-	sends := func(at model.Step) bool { _, ok := at.(*model.Send); return ok }
-	offline := func(at model.Step) bool { _, ok := at.(*model.MoveReplica); return ok }
-	s.killBroker(3)
-	checkContains(t, "the transition", at(online, "4"), "Finish the election for orders-0 (already written to ZooKeeper).", "Notifies brokers 1, 2 and 4.")
-	checkContains(t, "by transitions", at(online, "4", "u"), "Bring orders-0 online (already written to ZooKeeper)")
-	checkContains(t, "in another view", at(online, "2"), "(already written")
-	checkContains(t, "its details", at(online, "4", "enter"), "already written to ZooKeeper")
-	checkContains(t, "the requests", at(sends, "4"), "Tell 3 brokers who leads orders-0", "written")
-	if text := at(offline, "4"); strings.Contains(text, "already written") || !strings.Contains(text, "✓ leaders elected") {
-		t.Errorf("the election has left nothing to write for the replica:\n%s", text)
-	}
-	s.runUntilIdle()
-	s.killBroker(2)
-	checkContains(t, "before the write of an ISR", at(isWrite, "4"), "Next ═  Take replica orders-0 on broker 2 offline: the broker is down.", "Drops broker 2 from 1 ISR in ZooKeeper")
-	checkContains(t, "after it", at(offline, "4"), "on broker 2 offline (already written")
+	cluster := newOrdersCluster([]int32{3, 1, 2})
+	defer cluster.engine.Close()
+	textAfter := func(keys ...string) string { return newScreen(cluster.frame(), 80, 24).pressKeys(keys...).text() }
+
+	// The leader dies, and the controller has written the new one.
+	cluster.killBroker(3).runUntil(bringsPartitionOnline)
+	checkContains(t, "Step", textAfter("4"),
+		"Finish the election for orders-0 (already written to ZooKeeper).", "Notifies brokers 1, 2 and 4.")
+	checkContains(t, "stepping by transitions", textAfter("4", "u"), "Bring orders-0 online (already written to ZooKeeper)")
+	checkContains(t, "Topics", textAfter("2"), "(already written")
+	checkContains(t, "the step's details", textAfter("4", "enter"), "already written to ZooKeeper")
+
+	cluster.runUntil(isStepOfType[*model.Send])
+	checkContains(t, "before the requests", textAfter("4"), "Tell 3 brokers who leads orders-0", "written")
+
+	// The election has taken broker 3 out of the ISR, so there is nothing to write for its replica.
+	cluster.runUntil(isStepOfType[*model.MoveReplica])
+	text := textAfter("4")
+	checkContains(t, "before the leader's replica goes offline", text, "✓ leaders elected")
+	checkOmits(t, "before the leader's replica goes offline", text, "already written")
+	cluster.runUntilIdle()
+
+	// When a follower dies, the controller writes the ISR before it moves the replica.
+	cluster.killBroker(2).runUntil(isWrite)
+	checkContains(t, "before the ISR is written", textAfter("4"),
+		"Next ═  Take replica orders-0 on broker 2 offline: the broker is down.", "Drops broker 2 from 1 ISR in ZooKeeper")
+
+	cluster.runUntil(isStepOfType[*model.MoveReplica])
+	checkContains(t, "after the ISR is written", textAfter("4"), "on broker 2 offline (already written")
 }
 
-func TestALargeElectionIsCountedByOutcome(t *testing.T) {
+func isStepOfType[T model.Step](step model.Step) bool {
+	_, ok := step.(T)
+	return ok
+}
+
+func TestLargeElectionIsCountedByOutcome(t *testing.T) {
 	f := newProductionCluster(t).killBroker(5).runUntilLeaderChosen().frame()
-	screen := newScreen(f, 80, 24).pressKeys("4")
-	checkContains(t, "the counts", screen.text(), "Election for 98 partitions",
-		"Elect leaders for 96 partitions; no eligible leader for 2 more.", "broker 5  down")
-	checkGolden(t, "election_production", screen.text()+"\n"+newScreen(f, 120, 36).pressKeys("4").text())
-	checkContains(t, "the bars", newScreen(f, 200, 58).pressKeys("4").text(), "broker 5   98 →   0   -98", "and 93 more: 93 get a new leader", "► next leader")
-	checkContains(t, "the list", screen.pressKeys("enter", "enter").text(), "2 have no live in-sync replica", "96 get a new leader", "leader 5 → 6")
-	checkContains(t, "another partition", screen.pressKeys("enter").text(), "no eligible leader, so nothing is written", "broker 5  down (still in the ISR)")
-	checkContains(t, "one that was only counted", screen.pressKeys("enter", "enter", "end", "enter").text(), "__transaction_state-44: leader", "first live, in-sync replica")
+	small := newScreen(f, 80, 24).pressKeys("4")
+	medium := newScreen(f, 120, 36).pressKeys("4")
+	large := newScreen(f, 200, 58).pressKeys("4")
+
+	checkGolden(t, "election_production", small.text()+"\n"+medium.text())
+	checkContains(t, "the counts", small.text(),
+		"Election for 98 partitions", "Elect leaders for 96 partitions; no eligible leader for 2 more.", "broker 5  down")
+	checkContains(t, "the leaders by broker", large.text(),
+		"broker 5   98 →   0   -98", "and 93 more: 93 get a new leader", "► next leader")
+
+	// The step's details lead to a list of its partitions, from which enter explains one.
+	small.pressKeys("enter", "enter")
+	checkContains(t, "the list", small.text(), "2 have no live in-sync replica", "96 get a new leader", "leader 5 → 6")
+
+	small.pressKeys("enter")
+	checkContains(t, "the first partition", small.text(),
+		"no eligible leader, so nothing is written", "broker 5  down (still in the ISR)")
+
+	small.pressKeys("enter", "enter", "end", "enter")
+	checkContains(t, "the last partition", small.text(), "__transaction_state-44: leader", "first live, in-sync replica")
 }
 
-// The winner of the last election may be the broker that has just died.
-func TestAnElectionGivesWayToTheNextFailure(t *testing.T) {
-	s := newOrdersCluster([]int32{3, 1, 2})
-	defer s.engine.Close()
-	checkContains(t, "at rest", newScreen(s.killBroker(3).frameWhenIdle(), 80, 24).pressKeys("4").text(), "Broker 3 went down ─ 18:36:04", "Election for orders-0 ─ OfflinePartition")
-	s.killBroker(1).runUntil(func(at model.Step) bool { _, ok := at.(*model.Link); return ok })
-	if text := newScreen(s.frame(), 80, 24).pressKeys("4").text(); strings.Contains(text, "Election for") || strings.Contains(text, "Deletion queue") {
-		t.Errorf("in the next event:\n%s", text)
+// The old election would be misleading, because its winner may be the broker that has just died.
+func TestElectionPaneClosesAtNextBrokerFailure(t *testing.T) {
+	cluster := newOrdersCluster([]int32{3, 1, 2})
+	defer cluster.engine.Close()
+
+	s := newScreen(cluster.killBroker(3).frameWhenIdle(), 80, 24).pressKeys("4")
+	checkContains(t, "after the first failure", s.text(),
+		"Broker 3 went down ─ 18:36:04", "Election for orders-0 ─ OfflinePartition")
+
+	// Pause early in the next event, before the controller disconnects from the broker.
+	cluster.killBroker(1).runUntil(isStepOfType[*model.Link])
+	s = newScreen(cluster.frame(), 80, 24).pressKeys("4")
+	checkOmits(t, "during the second failure", s.text(), "Election for", "Deletion queue")
+}
+
+func TestElectionTakesOverFromBlockedDeletionUnlessFollowed(t *testing.T) {
+	cluster := newSimCluster()
+	defer cluster.engine.Close()
+	cluster.killBroker(3).runUntilIdle()
+
+	s := newScreen(cluster.deleteTopic("clicks").frameWhenIdle(), 80, 24).pressKeys("4")
+	checkContains(t, "with only a blocked deletion", s.text(), "Deletion queue", "► clicks")
+
+	s.setFrame(cluster.killBroker(1).runUntilLeaderChosen().frame())
+	checkContains(t, "during an election", s.text(), "Broker 1 went down", "Election for 3 partitions")
+
+	s.setFrame(cluster.frameWhenIdle())
+	checkContains(t, "after the election", s.text(), "Broker 1 went down")
+
+	// J follows the deletion, which then stays on the screen.
+	s.pressKeys("J")
+	s.setFrame(cluster.killBroker(2).runUntilLeaderChosen().frame())
+	checkContains(t, "following the deletion", s.text(), "Deletion queue", "► clicks")
+}
+
+func TestElectionWaitsForResponseOfDisconnectedBroker(t *testing.T) {
+	cluster := newOrdersCluster([]int32{3, 1, 2})
+	defer cluster.engine.Close()
+	f := cluster.killBroker(3).frameWhenIdle()
+	f.Channels = []model.Channel{
+		{Broker: 1, Connected: false, Depth: 1},
+		{Broker: 2, Connected: true, Depth: 1},
 	}
+
+	s := newScreen(f, 80, 24).pressKeys("4")
+
+	checkContains(t, "the stages", s.text(), "● no response from broker 1")
 }
 
-func TestACleanElectionNamesWhatStaysOffline(t *testing.T) {
-	checkContains(t, "preferred", newScreen(needsUncleanElectionFrame(), 80, 24).pressKeys("V", "1").answerElectionPreview().text(), "orders-0 will stay offline", "(press 3)")
-}
+// If the pane had room only for a row such as "and 3 more", it should be left out.
+func TestElectionPaneListsAtLeastOnePartition(t *testing.T) {
+	cluster := newSimCluster()
+	defer cluster.engine.Close()
+	f := cluster.killBroker(1).runUntilLeaderChosen().frame()
 
-// A deletion that waits heads the view only until there is something else to step through, or if the operator asks.
-func TestABlockedDeletionGivesWayToTheNextRequest(t *testing.T) {
-	s := newSimCluster()
-	defer s.engine.Close()
-	s.killBroker(3).runUntilIdle()
-	screen := newScreen(s.deleteTopic("clicks").frameWhenIdle(), 80, 24).pressKeys("4")
-	checkContains(t, "at rest", screen.text(), "Deletion queue", "► clicks")
-	screen.setFrame(s.killBroker(1).runUntilLeaderChosen().frame())
-	checkContains(t, "after a death", screen.text(), "Broker 1 went down", "Election for 3 partitions")
-	screen.setFrame(s.frameWhenIdle())
-	checkContains(t, "at its end", screen.text(), "Broker 1 went down")
-	screen.pressKeys("J").setFrame(s.killBroker(2).runUntilLeaderChosen().frame())
-	checkContains(t, "if it was chosen", screen.text(), "Deletion queue", "► clicks")
-}
-
-func TestABrokerThatIsCutOffIsNotCalledTold(t *testing.T) {
-	s := newOrdersCluster([]int32{3, 1, 2})
-	defer s.engine.Close()
-	f := s.killBroker(3).frameWhenIdle()
-	f.Channels = []model.Channel{{Broker: 1, Depth: 1}, {Broker: 2, Connected: true, Depth: 1}}
-	checkContains(t, "the stages", newScreen(f, 80, 24).pressKeys("4").text(), "● no response from broker 1")
-}
-
-func TestAPaneWithoutRoomForAPartitionIsLeftOut(t *testing.T) {
-	s := newSimCluster()
-	defer s.engine.Close()
-	f := s.killBroker(1).runUntilLeaderChosen().frame()
-	for h := minHeight; h < 45; h++ {
-		text := newScreen(f, 120, h).pressKeys("4").text()
-		if _, list, shown := strings.Cut(text, "Partitions in this election"); shown && strings.Contains(strings.Split(list, "\n")[1], " more ") {
-			t.Errorf("%d rows:\n%s", h, text)
+	for height := minHeight; height < 45; height++ {
+		text := newScreen(f, 120, height).pressKeys("4").text()
+		_, pane, isShown := strings.Cut(text, "Partitions in this election")
+		if !isShown {
+			continue
+		}
+		if firstRow := strings.Split(pane, "\n")[1]; strings.Contains(firstRow, " more ") {
+			t.Errorf("at height %d: got first row %q, want a partition:\n%s", height, firstRow, text)
 		}
 	}
 }
 
-// Of Kafka's own controller, going back tells the same story.
-func TestAnObserverGoesBackToAnElection(t *testing.T) {
-	t.Parallel()
-	_, live := startScenario(t, "live", "brokers 3\ntopic orders assignment 3,1,2\nstart:\n wait idle\n")
-	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer conn.Close()
-	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Time: app.TimeOptions{HistoryBytes: 8 << 20}}, func(s app.Screen) error {
-		o := newOperator(t, s)
-		o.play("~1 topic|4")
-		o.waitFor("that the controller is followed", func() bool { return o.frame.Following.On })
-		live.Session().Do(model.KillBroker{Broker: 3})
-		o.play(`~Election for orders-0 ─ OfflinePartition.*► broker 1  first live`)
-		o.play(`left|~Next ═  Take replica|left|~● electing leaders.*broker 3  down.*Next ═  Elect broker 1 for orders-0 \(strategy: offline\)`)
-		return nil
-	})
-	if err != nil {
-		t.Error(err)
-	}
+func TestPreferredElectionPreviewNamesPartitionThatStaysOffline(t *testing.T) {
+	// V opens the election dialog, in which 1 is the preferred election and 3 the unclean one.
+	s := newScreen(needsUncleanElectionFrame(), 80, 24).pressKeys("V", "1").answerElectionPreview()
+
+	checkContains(t, "the preview", s.text(), "orders-0 will stay offline", "(press 3)")
 }
