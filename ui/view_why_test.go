@@ -3,7 +3,6 @@ package ui
 import (
 	"fmt"
 	"math/rand/v2"
-	"reflect"
 	"strings"
 	"testing"
 
@@ -14,182 +13,243 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// blocked explains a topic whose deletion waits for a broker.
-func blocked() *model.Explanation {
-	version := int32(4)
-	znode := func(path, says string) model.Evidence {
-		return model.Evidence{Path: path, Version: &version, Says: says}
-	}
-	return &model.Explanation{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}, Kind: "topic", Name: "orders", Found: true, Memory: true,
-		State: "waiting", Answer: "Deletion of orders is stuck: broker 3 is down and still hosts 3 replicas", IneligibleReasons: []model.IneligibleReason{model.OfflineReplicas}, BlockedBy: []string{"broker:3"},
-		Causes: []model.Cause{
-			{What: "offline-replica", Subject: "broker 3 is down and still hosts 3 replicas", Holds: true, BlockedBy: []string{"broker:3"}, Evidence: []model.Evidence{
-				{Path: "/brokers/ids/3", Missing: true, Says: "broker 3 is not registered"}, znode("/brokers/topics/orders", "broker 3 hosts a replica of partitions 0,1,2"),
-				{Says: "replica orders-0@3 is OfflineReplica"}},
-				Resumes: []model.Advice{{Remedy: model.Remedy{Do: "start broker 3", Tested: true}, Tried: true}, {Remedy: model.Remedy{Do: "if broker 3 is gone for good, start an empty broker with its id"}}}},
-			{What: "reassignment-in-progress", Subject: "orders-1 is being reassigned", Evidence: []model.Evidence{znode("/brokers/topics/orders", "partition 1: adding 3, removing 1")}},
-		},
-		Facts:    []model.Evidence{znode("/admin/delete_topics/orders", "the deletion request"), {Says: "orders is in topicsToBeDeleted"}},
-		NotKnown: []string{"what the brokers' server.properties say"}}
-}
+// The key w opens the Why view, which explains the selected row, or else the controller. The view asks
+// for its text with an Explain command, and cancels that with an empty one. The key W explains the
+// leadership, 2 opens Topics, 3 opens Brokers, and 8 inspects the controller.
 
-// tables explain a partition and the leadership.
-func tables() (partition, leadership *model.Explanation) {
-	no := false
-	partition = &model.Explanation{Subject: ordersPartition1, Kind: "partition", Name: "orders-1", State: "OnlinePartition", Answer: "orders-1 is online, led by broker 1",
-		Replicas: []model.ReplicaVerdict{{Broker: 1, Live: true, ShuttingDown: &no, OfflineDir: &no, InISR: true, Clean: true, Leader: true, State: "OnlineReplica"},
-			{Broker: 2, State: "OfflineReplica", ShuttingDown: &no}}}
-	leadership = &model.Explanation{Subject: model.Subject{Kind: model.LeadershipSubject}, Kind: "leadership", State: "imbalanced", Found: true,
-		Answer:  "The preferred replica is not the leader for 4 of 12 partitions",
-		Balance: []model.BrokerBalance{{Broker: 1, Live: true, Preferring: 4, Elsewhere: 4, Percent: 100, Acts: true, Elects: []string{"t-0"}}, {Broker: 2, Live: true, Leads: 8, Preferring: 4}}}
-	return partition, leadership
+// whyScreenShowing returns a screen whose Why view shows an explanation.
+func whyScreenShowing(explanation *model.Explanation, w, h int) *screen {
+	f := deletionFrame()
+	f.Explanation = explanation
+	s := newScreen(f, w, h)
+	s.explainSubject(explanation.Subject)
+	return s
 }
 
 func TestWhyPane(t *testing.T) {
-	partition, leadership := tables()
-	for _, size := range terminalSizes {
-		var b strings.Builder
-		for _, e := range []*model.Explanation{nil, blocked(), partition, leadership} {
-			f := deletionFrame()
-			s := newScreen(f, size.w, size.h)
-			subject := model.Subject{Kind: model.TopicSubject, Topic: "orders"}
-			if e != nil {
-				subject = e.Subject
-			}
-			s.explainSubject(subject)
-			g := deletionFrame()
-			g.Explanation = e
-			s.setFrame(g)
-			rows := strings.Split(s.text(), "\n")
-			fmt.Fprintf(&b, "%s\n%s\n", words.SubjectName(subject), strings.Join(rows[:size.h-1], "\n")) // but for the footer
-		}
-		checkGolden(t, fmt.Sprintf("why_%dx%d", size.w, size.h), b.String())
-	}
-}
-
-func TestWhyKeys(t *testing.T) {
-	topic := model.Subject{Kind: model.TopicSubject, Topic: "clicks"}
-	tree := model.Inspect{Subject: topic, Tree: true, Grain: model.EffectGrain}
-	for _, c := range []struct {
-		keys []string
-		want []model.Command
-		has  string
+	deletion := stuckDeletionExplanation()
+	partition := onlinePartitionExplanation()
+	imbalance := leaderImbalanceExplanation()
+	pictures := []struct {
+		subject     model.Subject
+		explanation *model.Explanation
 	}{
-		{[]string{"2", "w"}, []model.Command{model.Explain{Subject: topic}}, "─ Why ─ topic clicks"},
-		{[]string{"2", "w", "w"}, []model.Command{model.Explain{Subject: topic}, model.Explain{}, tree}, "─ Topic clicks ─"},
-		{[]string{"2", "w", "w", "w"}, []model.Command{model.Explain{Subject: topic}, model.Explain{}, tree, model.Inspect{}, model.Explain{Subject: topic}}, "─ Why ─"},
-		{[]string{"w"}, []model.Command{model.Explain{Subject: model.Subject{Kind: model.ControllerSubject}}}, "─ Why ─ controller"},
-		{[]string{"w", "w"}, []model.Command{model.Explain{Subject: model.Subject{Kind: model.ControllerSubject}}, model.Explain{}}, "Needs attention"},
-		{[]string{"3", "W"}, []model.Command{model.Explain{Subject: model.Subject{Kind: model.LeadershipSubject}}}, "─ Why ─ leadership"},
-		{[]string{"3", "w", "esc"}, []model.Command{model.Explain{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}, model.Explain{}}, "─ Brokers ─"},
-	} {
-		s := newScreen(deletionFrame(), 100, 30).pressKeys(c.keys...)
-		if !reflect.DeepEqual(s.commands, c.want) || !strings.Contains(s.text(), c.has) {
-			t.Errorf("%v: commands %#v, want %#v, and %q in\n%s", c.keys, s.commands, c.want, c.has, s.text())
+		{deletion.Subject, nil}, // it has not arrived yet
+		{deletion.Subject, deletion},
+		{partition.Subject, partition},
+		{imbalance.Subject, imbalance},
+	}
+
+	for _, size := range terminalSizes {
+		var screens strings.Builder
+		for _, picture := range pictures {
+			s := newScreen(deletionFrame(), size.w, size.h)
+			s.explainSubject(picture.subject)
+			answer := deletionFrame()
+			answer.Explanation = picture.explanation
+			s.setFrame(answer)
+
+			aboveFooter := strings.Split(s.text(), "\n")[:size.h-1]
+			fmt.Fprintf(&screens, "%s\n%s\n", words.SubjectName(picture.subject), strings.Join(aboveFooter, "\n"))
 		}
+		checkGolden(t, fmt.Sprintf("why_%dx%d", size.w, size.h), screens.String())
 	}
 }
 
-// The footer says where w leads. There is nothing to inspect behind an explanation of the
-// controller.
-func TestFromTheExplanationOfTheController(t *testing.T) {
-	footer := func(s *screen) string {
-		rows := strings.Split(strings.TrimRight(s.text(), "\n"), "\n")
+func TestWhyKeysRequestAndCancelExplanations(t *testing.T) {
+	clicks := model.Subject{Kind: model.TopicSubject, Topic: "clicks"} // the first topic
+	var (
+		explainClicks     = model.Explain{Subject: clicks}
+		explainController = model.Explain{Subject: model.Subject{Kind: model.ControllerSubject}}
+		explainLeadership = model.Explain{Subject: model.Subject{Kind: model.LeadershipSubject}}
+		explainBroker1    = model.Explain{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}
+		stopExplaining    = model.Explain{}
+		inspectClicks     = model.Inspect{Subject: clicks, Tree: true, Grain: model.EffectGrain}
+		stopInspecting    = model.Inspect{}
+	)
+	tests := []struct {
+		name         string
+		keys         []string
+		wantCommands []model.Command
+		wantText     string
+	}{
+		{
+			name:         "topic",
+			keys:         []string{"2", "w"},
+			wantCommands: []model.Command{explainClicks},
+			wantText:     "─ Why ─ topic clicks",
+		},
+		{
+			name:         "second w inspects the topic",
+			keys:         []string{"2", "w", "w"},
+			wantCommands: []model.Command{explainClicks, stopExplaining, inspectClicks},
+			wantText:     "─ Topic clicks ─",
+		},
+		{
+			name:         "third w explains it again",
+			keys:         []string{"2", "w", "w", "w"},
+			wantCommands: []model.Command{explainClicks, stopExplaining, inspectClicks, stopInspecting, explainClicks},
+			wantText:     "─ Why ─",
+		},
+		{
+			name:         "controller",
+			keys:         []string{"w"},
+			wantCommands: []model.Command{explainController},
+			wantText:     "─ Why ─ controller",
+		},
+		{
+			name:         "second w returns from the controller",
+			keys:         []string{"w", "w"},
+			wantCommands: []model.Command{explainController, stopExplaining},
+			wantText:     "Needs attention",
+		},
+		{
+			name:         "leadership",
+			keys:         []string{"3", "W"},
+			wantCommands: []model.Command{explainLeadership},
+			wantText:     "─ Why ─ leadership",
+		},
+		{
+			name:         "esc returns from a broker",
+			keys:         []string{"3", "w", "esc"},
+			wantCommands: []model.Command{explainBroker1, stopExplaining},
+			wantText:     "─ Brokers ─",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newScreen(deletionFrame(), 100, 30).pressKeys(tt.keys...)
+
+			label := fmt.Sprint("after ", tt.keys)
+			checkScreenSent(t, label, s, tt.wantCommands...)
+			checkContains(t, label, s.text(), tt.wantText)
+		})
+	}
+}
+
+func TestWhyFooterSaysWhereWLeads(t *testing.T) {
+	footerAfter := func(keys ...string) string {
+		text := newScreen(deletionFrame(), 160, 50).pressKeys(keys...).text()
+		rows := strings.Split(strings.TrimRight(text, "\n"), "\n")
 		return rows[len(rows)-1]
 	}
-	s := newScreen(deletionFrame(), 160, 50).pressKeys("w")
-	if got := footer(s); !strings.Contains(got, "w back") || strings.Contains(got, "w inspect") {
-		t.Errorf("of the controller: %q", got)
-	}
-	if got := footer(newScreen(deletionFrame(), 160, 50).pressKeys("2", "w")); !strings.Contains(got, "w inspect") {
-		t.Errorf("of a topic: %q", got)
-	}
-	if text := s.pressKeys("8").text(); strings.Contains(text, "─ Why ─") || s.why.subject.Kind != model.NoSubject {
-		t.Errorf("8 in the inspector leaves %v:\n%s", s.why.subject, text)
+
+	checkContains(t, "explaining a topic", footerAfter("2", "w"), "w inspect")
+
+	footer := footerAfter("w")
+	checkContains(t, "explaining the controller", footer, "w back")
+	checkOmits(t, "explaining the controller", footer, "w inspect")
+}
+
+func TestInspectingControllerEndsItsExplanation(t *testing.T) {
+	s := newScreen(deletionFrame(), 160, 50).pressKeys("w", "8")
+
+	checkOmits(t, "after 8", s.text(), "─ Why ─")
+	if got := s.why.subject; got.Kind != model.NoSubject {
+		t.Errorf("got an explanation of %v, want none", got)
 	}
 }
 
-// After esc the explanation is gone.
-func TestLeavingAnExplanation(t *testing.T) {
+func TestEscEndsExplanation(t *testing.T) {
+	keysBySubject := map[string][]string{
+		"controller": {"w"},
+		"topic":      {"2", "w"},
+		"deletion":   {">Queue", "w"},
+		"leadership": {"3", "W"},
+		"partition":  {"2", "enter", "w"},
+	}
 	for _, size := range terminalSizes {
-		for _, keys := range [][]string{{"w"}, {"2", "w"}, {">Queue", "w"}, {"3", "W"}, {"2", "enter", "w"}} {
-			s := newScreen(deletionFrame(), size.w, size.h).pressKeys(keys...).pressKeys("esc")
-			if text := s.text(); strings.Contains(text, "─ Why ─") || s.view == &s.why {
-				t.Errorf("%v esc at %dx%d leaves the explanation there:\n%s", keys, size.w, size.h, text)
-			}
-			if text := s.pressKeys("8").text(); !strings.Contains(text, "─ Controller ─") || s.why.subject.Kind != model.NoSubject {
-				t.Errorf("%v esc 8 at %dx%d shows %v:\n%s", keys, size.w, size.h, s.why.subject, text)
-			}
+		for subject, keys := range keysBySubject {
+			t.Run(fmt.Sprintf("%s at %dx%d", subject, size.w, size.h), func(t *testing.T) {
+				s := newScreen(deletionFrame(), size.w, size.h).pressKeys(keys...)
+
+				s.pressKeys("esc")
+				checkOmits(t, "after esc", s.text(), "─ Why ─")
+				if s.view == &s.why {
+					t.Error("after esc: got the Why view, want the previous one")
+				}
+
+				// It doesn't come back with Inspect.
+				s.pressKeys("8")
+				checkContains(t, "after 8", s.text(), "─ Controller ─")
+				if got := s.why.subject; got.Kind != model.NoSubject {
+					t.Errorf("after 8: got an explanation of %v, want none", got)
+				}
+			})
 		}
+	}
+}
+
+func TestEscReturnsFromTopicToList(t *testing.T) {
+	for _, size := range terminalSizes {
 		s := newScreen(deletionFrame(), size.w, size.h).pressKeys("2", "enter", "esc")
-		if s.view != &s.topics {
-			t.Errorf("%dx%d shows %s after the inspector was left", size.w, size.h, s.viewName(s.view))
+
+		if got := s.viewName(s.view); got != "Topics" {
+			t.Errorf("at %dx%d: got view %s, want Topics", size.w, size.h, got)
 		}
 	}
 }
 
-// The explanation of another subject is not shown.
-func TestExplanationOfAnotherSubject(t *testing.T) {
+func TestWhyIgnoresExplanationOfAnotherSubject(t *testing.T) {
 	f := deletionFrame()
-	f.Explanation = blocked()
-	s := newScreen(f, 80, 24).pressKeys("2", "w")
-	if text := s.text(); !strings.Contains(text, "looking for the cause") || strings.Contains(text, "Deletion of orders is stuck") {
-		t.Errorf("another subject's explanation is shown:\n%s", text)
-	}
+	f.Explanation = stuckDeletionExplanation() // of orders
+
+	s := newScreen(f, 80, 24).pressKeys("2", "w") // explains clicks
+
+	checkContains(t, "Why", s.text(), "looking for the cause")
+	checkOmits(t, "Why", s.text(), "Deletion of orders is stuck")
 }
 
-// A long explanation can be scrolled.
-func TestWhyScrolls(t *testing.T) {
-	f := deletionFrame()
-	f.Explanation = blocked()
-	s := newScreen(f, 60, 16)
-	s.explainSubject(f.Explanation.Subject)
-	if !strings.Contains(s.text(), "more lines") {
-		t.Fatalf("nothing says that there is more:\n%s", s.text())
-	}
+func TestLongExplanationScrolls(t *testing.T) {
+	s := whyScreenShowing(stuckDeletionExplanation(), 60, 16)
+	checkContains(t, "at the top", s.text(), "more lines")
+
 	s.pressKeys("end")
-	if text := s.text(); !strings.Contains(text, "server.properties") || strings.Contains(text, "more lines") {
-		t.Errorf("the end is not shown:\n%s", text)
-	}
-	checkFitsTerminal(t, "why", s.draw(), 60, 16)
+
+	checkContains(t, "at the end", s.text(), "server.properties")
+	checkOmits(t, "at the end", s.text(), "more lines")
+	checkFitsTerminal(t, "at the end", s.draw(), 60, 16)
 }
 
-// No row is wider than the terminal, with any size and any names.
-func TestWhyStaysInside(t *testing.T) {
-	odd := blocked()
-	odd.Name = "naïve\x1b[31m\u202e漢字\t" + strings.Repeat("long", 60)
-	odd.Subject.Topic = odd.Name
-	for i := range odd.Causes {
-		odd.Causes[i].Subject += " " + odd.Name
+func TestWhyFitsTerminalAtAnySizeAndScrollPosition(t *testing.T) {
+	hostile := stuckDeletionExplanation()
+	hostile.Name = "naïve\x1b[31m\u202e漢字\t" + strings.Repeat("long", 60)
+	hostile.Subject.Topic = hostile.Name
+	for i := range hostile.Causes {
+		hostile.Causes[i].Subject += " " + hostile.Name
 	}
-	partition, leadership := tables()
-	r := rand.New(rand.NewPCG(3, 4))
+	explanations := []*model.Explanation{hostile, onlinePartitionExplanation(), leaderImbalanceExplanation()}
+	scrollKeys := []string{"down", "pgdown", "end", "right", "up"}
+
+	random := rand.New(rand.NewPCG(3, 4))
 	for range rounds.Of(30, 300) {
-		w, h := minWidth+r.IntN(140), minHeight+r.IntN(45)
-		for _, e := range []*model.Explanation{odd, partition, leadership} {
-			f := deletionFrame()
-			f.Explanation = e
-			s := newScreen(f, w, h)
-			s.explainSubject(e.Subject)
-			for range r.IntN(4) {
-				s.pressKeys([]string{"down", "pgdown", "end", "right", "up"}[r.IntN(5)])
+		width := minWidth + random.IntN(140)
+		height := minHeight + random.IntN(45)
+		for _, explanation := range explanations {
+			s := whyScreenShowing(explanation, width, height)
+			for range random.IntN(4) {
+				s.pressKeys(pickOne(random, scrollKeys))
 			}
-			checkFitsTerminal(t, fmt.Sprintf("%s at %dx%d", e.Kind, w, h), s.draw(), w, h)
+			checkFitsTerminal(t, fmt.Sprintf("%s at %dx%d", explanation.Kind, width, height), s.draw(), width, height)
 		}
 	}
 }
 
-func TestWhyOpensARemedyAndCopiesItsCommand(t *testing.T) {
-	command := "edit " + strings.Repeat("x", 200)
-	f := deletionFrame()
-	f.Explanation = blocked()
-	f.Explanation.Causes[0].Resumes[1].Command = command
-	s := newScreen(f, 80, 24)
-	s.explainSubject(f.Explanation.Subject)
+func TestWhyOpensRemedyAndCopiesItsCommand(t *testing.T) {
+	longCommand := "edit " + strings.Repeat("x", 200)
+	explanation := stuckDeletionExplanation()
+	explanation.Causes[0].Resumes[1].Command = longCommand
+
+	s := whyScreenShowing(explanation, 80, 24)
 	checkContains(t, "closed", s.text(), "▸ Try: if broker 3 is gone", "enter open")
-	checkContains(t, "open", s.pressKeys("enter").text(), "y copies the whole command", "enter close")
+
+	s.pressKeys("enter")
+	checkContains(t, "open", s.text(), "y copies the whole command", "enter close")
+
+	// Choose the second entry of the copy menu, and run the resulting request to Bubble Tea.
 	s.pressKeys("y", "down")
-	if got := s.press(keyPress("enter"))(); got != tea.SetClipboard(command)() {
-		t.Errorf("it copies %v", got)
+	request := s.press(keyPress("enter"))
+	if got, want := request(), tea.SetClipboard(longCommand)(); got != want {
+		t.Errorf("got message %v, want %v", got, want)
 	}
 }
