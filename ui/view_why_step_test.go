@@ -7,86 +7,127 @@ import (
 	"kstate/model"
 )
 
-const whyStepLab = `brokers 3
+// In the Step view, the key w explains why the controller takes the step in the row "Next ═".
+//
+// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
+// the screen, and other steps are keys. The arrows step forwards and back, and esc closes the explanation.
+
+// stepIntoDeletion returns a dashboard that is paused before the first phase of the deletion of orders.
+func stepIntoDeletion(t *testing.T) *operator {
+	o, _ := startScenario(t, "why", `brokers 3
 topic orders assignment 1,2,3
 topic clicks assignment 1,2
 start:
  wait idle
-`
-
-// stepIntoDeletion returns a dashboard that is paused before the first phase of the deletion of orders.
-func stepIntoDeletion(t *testing.T) *operator {
-	o, _ := startScenario(t, "why", whyStepLab)
+`)
 	o.resize(160, 48)
+
+	// Select orders in Topics, ask to delete it, and choose to step through that.
 	o.play("idle|2|down|D|~delete topic orders|s|~Next ═  Take orders-0 offline")
 	return o
 }
 
-func TestWhyExplainsEachPhaseOfADeletion(t *testing.T) {
+func TestWhyExplainsEachPhaseOfDeletion(t *testing.T) {
 	t.Parallel()
+	phases := []struct{ step, wantReason string }{
+		{
+			step:       "Take orders-0 offline",
+			wantReason: "Only an offline partition can be removed",
+		},
+		{
+			step:       "Remove orders-0",
+			wantReason: "Clients must stop using a topic before its logs go",
+		},
+		{
+			step: "Take 3 replicas",
+			wantReason: "A replica can be deleted only once it is offline" +
+				".*OfflineReplica can follow NewReplica, OnlineReplica",
+		},
+		{
+			step:       "Ask brokers",
+			wantReason: "the controller can only ask.*ReplicaDeletionStarted can only follow OfflineReplica",
+		},
+	}
 	o := stepIntoDeletion(t)
 
-	for _, phase := range []struct{ next, reason string }{
-		{"Take orders-0 offline", "Only an offline partition can be removed"},
-		{"Remove orders-0", "Clients must stop using a topic before its logs go"},
-		{"Take 3 replicas", "A replica can be deleted only once it is offline.*OfflineReplica can follow NewReplica, OnlineReplica"},
-		{"Ask brokers", "the controller can only ask.*ReplicaDeletionStarted can only follow OfflineReplica"},
-	} {
-		o.play("~Next ═  " + phase.next + "|w|~Next: " + phase.next + ".*" + phase.reason + ".*Topic orders.*Evidence")
-		if strings.Contains(o.text(), "Cause: the controller is paused") {
-			t.Errorf("the operator's own pause is called a cause:\n%s", o.text())
-		}
+	for _, phase := range phases {
+		o.play("~Next ═  " + phase.step)
+		o.play("w|~Next: " + phase.step + ".*" + phase.wantReason + ".*Topic orders.*Evidence")
+
+		// The operator has paused on purpose, so that is not a problem to report.
+		checkOmits(t, phase.step, o.text(), "Cause: the controller is paused")
 		o.play("esc|right")
 	}
 }
 
-func TestWhyExplainsTheStepThatIsShownInThePast(t *testing.T) {
+func TestWhyExplainsStepInPast(t *testing.T) {
 	t.Parallel()
 	o := stepIntoDeletion(t)
+	o.play("right|right|~Next ═  Take 3 replicas")
+	o.play("left|~Next ═  Remove orders-0")
 
-	o.play("right|right|~Next ═  Take 3 replicas|left|~Next ═  Remove orders-0")
 	o.play("w|~Next: Remove orders-0.*Clients must stop using a topic")
 }
 
-func TestWhyExplainsASingleRequest(t *testing.T) {
+func TestWhyExplainsSingleRequest(t *testing.T) {
 	t.Parallel()
 	o := stepIntoDeletion(t)
 
+	// Change the step size to one call, and step up to the first request.
 	o.play("right|~Next ═  Remove orders-0|u|u")
 	for !strings.Contains(o.text(), "Next ═  Send UpdateMetadata") {
 		position := o.frame.Position
 		o.pressKeys("right")
 		o.waitFor("the next call", func() bool { return o.frame.Position > position && o.frame.Run == model.Paused })
 	}
+
 	o.play("w|~Next: Send UpdateMetadata.*with -2 as the leader")
 }
 
-func TestWhyBeginsWithTheFailureOfTheLastStep(t *testing.T) {
+func TestWhyBeginsWithFailureOfLastStep(t *testing.T) {
 	t.Parallel()
 	o := stepIntoDeletion(t)
 
-	o.play("right|right|~Next ═  Take 3 replicas|F|~fails with NOAUTH|down|down|y|~faults: 1|right|~Next ═  Fail to move orders-0@1")
+	// Inject a fault (F) that makes ZooKeeper reject the next write, and take that step.
+	o.play("right|right|~Next ═  Take 3 replicas")
+	o.play("F|~fails with NOAUTH|down|down|y|~faults: 1")
+	o.play("right|~Next ═  Fail to move orders-0@1")
+
 	o.play(`w|~Last step failed: ZooKeeper rejected the write to /brokers/topics/orders/partitions/0/state \(NOAUTH\)` +
 		".*ACL does not let the controller write it.*Next: Fail to move")
-	o.play("esc|right|~Last ━  Could not move|w|~Last step failed: orders-0@1 did not reach OfflineReplica.*ACL does not let")
+
+	// The transition that fails as a result has the same cause.
+	o.play("esc|right|~Last ━  Could not move")
+	o.play("w|~Last step failed: orders-0@1 did not reach OfflineReplica.*ACL does not let")
 }
 
-func TestWhyGivesTheDecisionOfAnElection(t *testing.T) {
+func TestWhyExplainsWinnerOfElection(t *testing.T) {
 	t.Parallel()
-	o, _ := startScenario(t, "why", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n pause\n kill broker 1\n")
+	o, _ := startScenario(t, "why", `brokers 2
+topic orders assignment 1,2
+start:
+ wait idle
+ pause
+ kill broker 1
+`)
 	o.resize(160, 48)
 
-	o.play("4|~PAUSED|~Next ═  Handle event|w|~Next: Handle event.*as long as its ephemeral znode exists|esc")
-	o.play("right|~Next ═  Take orders-0 offline|right|~Next ═  Elect broker 2")
-	o.play("w|~Next: Elect broker 2.*The first assigned replica that is live and in the ISR wins.*For orders-0, broker 1 is down; broker 2 is up and in sync")
+	// Open the Step view, where the controller is about to handle the broker's failure.
+	o.play("4|~PAUSED|~Next ═  Handle event")
+	o.play("w|~Next: Handle event.*as long as its ephemeral znode exists|esc")
+
+	o.play("right|~Next ═  Take orders-0 offline")
+	o.play("right|~Next ═  Elect broker 2")
+	o.play("w|~Next: Elect broker 2.*The first assigned replica that is live and in the ISR wins" +
+		".*For orders-0, broker 1 is down; broker 2 is up and in sync")
 }
 
-func TestWhyOutsideStepStillBlamesThePause(t *testing.T) {
+// Topics (the key 2) shows no step, so there w explains only why the topic is not deleted yet.
+func TestWhyOutsideStepViewBlamesPause(t *testing.T) {
 	t.Parallel()
 	o := stepIntoDeletion(t)
 
 	o.play("2|w|~Why ─ topic orders.*Cause: the controller is paused")
-	if strings.Contains(o.text(), "Next: ") {
-		t.Errorf("a step is explained although none was on the screen:\n%s", o.text())
-	}
+
+	checkOmits(t, "the explanation", o.text(), "Next: ")
 }
