@@ -2,10 +2,12 @@ package ui
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"kstate/internal/app"
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
 // These tests move through the history of a running lab or a replay, with steps and breakpoints.
@@ -186,8 +188,15 @@ func TestReplayShowsWhenPartitionLostItsLeader(t *testing.T) {
 	o.play(`1|*|'finding=deletion-blocked|enter|~\*1`)
 	o.play("[|~1 deletion blocked.*stopped at breakpoint 1")
 
-	o.click(9, 47)
-	o.play("~14:24:13")
+	// A click on the timeline's first cell goes to its start. Only the header shows a time with its date.
+	const beforeTimeline = "│14:24:13 "
+	rows := strings.Split(o.text(), "\n")
+	y := slices.IndexFunc(rows, func(row string) bool { return strings.HasPrefix(row, beforeTimeline) })
+	if y < 0 {
+		t.Fatalf("want a timeline that starts with %q in:\n%s", beforeTimeline, o.text())
+	}
+	o.click(canvas.Width(beforeTimeline), y)
+	o.play("~2026-12-17 14:24:13")
 }
 
 func TestDamagedReplayIsMarkedAndCannotBeCopied(t *testing.T) {
