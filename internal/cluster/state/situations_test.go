@@ -10,11 +10,6 @@ import (
 // This file has more situations that a test can stage on a backlogTree. Most concern the partition t-0.
 // For example, b.ask() followed by b.reportStall(2) makes its leader report that broker 2 is not fetching.
 
-var (
-	t0          = model.TP("t", 0)
-	t0StatePath = model.TopicPartitionStatePath(t0)
-)
-
 // staged returns the cluster of a new backlogTree after the given changes.
 func staged(stages ...func(*backlogTree)) *Cluster {
 	tree := newBacklogTree()

@@ -13,8 +13,6 @@ import (
 // backlogNow is the time of these tests, in ms since 1970.
 const backlogNow = 1_700_000_000_000
 
-func ago(d time.Duration) int64 { return backlogNow - d.Milliseconds() }
-
 // backlogTree has the brokers 1 to 3, of which 1 is the controller, and the topics t and u with one partition each.
 type backlogTree struct {
 	*Snapshot
