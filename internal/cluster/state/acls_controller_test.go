@@ -6,65 +6,129 @@ import (
 	"kstate/model"
 )
 
-func sasl(user, perms string) ACL { return ACL{Scheme: "sasl", ID: user, Perms: perms} }
+// ZooKeeper doesn't say which user the controller is. kstate infers that from the ACL of /controller
+// or of a broker's registration. These tests set such ACLs on a testTree (see fixture_test.go).
 
-func anyone(perms string) ACL { return ACL{Scheme: "world", ID: "anyone", Perms: perms} }
+// Writers returns nil if the controller may write a znode, and otherwise the users who may.
+func TestWritersNamesOwnersIfControllerIsLockedOut(t *testing.T) {
+	const strayPath = model.BrokerIDsPath + "/typo"
+	registrationPath := model.BrokerIDPath(2)
+	ownedByKafka := []ACL{worldACL("r"), saslACL("kafka", "rwcda")}
+	ownedByAlice := []ACL{worldACL("r"), saslACL("alice", "rwcda")}
 
-func TestWritersNamesThoseWhoLockTheControllerOut(t *testing.T) {
-	type acls = map[string][]ACL
-	ofKafka := []ACL{anyone("r"), sasl("kafka", "rwcda")}
-	ofAlice := []ACL{anyone("r"), sasl("alice", "rwcda")}
-
-	for name, c := range map[string]struct {
-		acls acls
-		want []string
+	tests := []struct {
+		name string
+		acls map[string][]ACL // by path
+		want []string         // Writers of t-0's state
 	}{
-		"the controller owns the state": {acls: acls{model.ControllerPath: ofKafka, t0StatePath: ofKafka}},
-		"somebody else owns it":         {acls: acls{model.ControllerPath: ofKafka, t0StatePath: ofAlice}, want: []string{"alice"}},
-		"anyone may write it":           {acls: acls{model.ControllerPath: ofKafka, t0StatePath: {anyone("rw"), sasl("alice", "rwcda")}}},
-		"the controller is unknown":     {acls: acls{t0StatePath: ofAlice}},
-		"anyone may write /controller":  {acls: acls{model.ControllerPath: {anyone("rw")}, t0StatePath: ofAlice}},
-		"a registration identifies it":  {acls: acls{model.BrokerIDPath(2): ofKafka, t0StatePath: ofAlice}, want: []string{"alice"}},
-		"a stray znode does not":        {acls: acls{model.BrokerIDsPath + "/typo": ofKafka, t0StatePath: ofAlice}},
-		"/controller counts before a registration": {want: []string{"alice"},
-			acls: acls{model.ControllerPath: ofKafka, model.BrokerIDPath(2): ofAlice, t0StatePath: ofAlice}},
-		"a reader of /controller is not the controller": {want: []string{"alice"},
-			acls: acls{model.ControllerPath: {sasl("kafka", "rwcda"), sasl("alice", "r")}, t0StatePath: ofAlice}},
-	} {
-		s := staged(func(b *backlogTree) {
-			b.put(model.BrokerIDsPath+"/typo", "")
-			for path, acl := range c.acls {
-				b.SetACL(path, acl)
+		{
+			name: "controller owns the state",
+			acls: map[string][]ACL{model.ControllerPath: ownedByKafka, t0StatePath: ownedByKafka},
+		},
+		{
+			name: "another user owns the state",
+			acls: map[string][]ACL{model.ControllerPath: ownedByKafka, t0StatePath: ownedByAlice},
+			want: []string{"alice"},
+		},
+		{
+			name: "anyone may write the state",
+			acls: map[string][]ACL{
+				model.ControllerPath: ownedByKafka,
+				t0StatePath:          {worldACL("rw"), saslACL("alice", "rwcda")},
+			},
+		},
+		{
+			name: "controller's user is unknown",
+			acls: map[string][]ACL{t0StatePath: ownedByAlice},
+		},
+		{
+			name: "anyone may write the controller znode",
+			acls: map[string][]ACL{model.ControllerPath: {worldACL("rw")}, t0StatePath: ownedByAlice},
+		},
+		{
+			name: "registration identifies the controller's user",
+			acls: map[string][]ACL{registrationPath: ownedByKafka, t0StatePath: ownedByAlice},
+			want: []string{"alice"},
+		},
+		{
+			name: "stray znode among the registrations identifies nobody",
+			acls: map[string][]ACL{strayPath: ownedByKafka, t0StatePath: ownedByAlice},
+		},
+		{
+			name: "controller znode takes precedence over a registration",
+			acls: map[string][]ACL{
+				model.ControllerPath: ownedByKafka,
+				registrationPath:     ownedByAlice,
+				t0StatePath:          ownedByAlice,
+			},
+			want: []string{"alice"},
+		},
+		{
+			name: "reader of the controller znode is not the controller",
+			acls: map[string][]ACL{
+				model.ControllerPath: {saslACL("kafka", "rwcda"), saslACL("alice", "r")},
+				t0StatePath:          ownedByAlice,
+			},
+			want: []string{"alice"},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			tree := newTestTree()
+			tree.put(strayPath, "")
+			for path, acl := range tt.acls {
+				tree.SetACL(path, acl)
 			}
-		})
 
-		equal(t, name, s.Writers(t0StatePath), c.want)
+			checkEqual(t, "Writers", tree.cluster().Writers(t0StatePath), tt.want)
+		})
 	}
 }
 
+// MarkerAccess reports whether the brokers may create and delete znodes in /admin/delete_topics.
 func TestMarkerAccess(t *testing.T) {
-	for name, c := range map[string]struct {
-		acl            []ACL // of /admin/delete_topics
-		brokersUnknown bool  // otherwise they are sasl:kafka
-		want           MarkerAccess
+	tests := []struct {
+		name        string
+		acl         []ACL // of /admin/delete_topics
+		userUnknown bool  // otherwise the brokers are known to be the user kafka
+		want        MarkerAccess
 	}{
-		"the brokers own it": {acl: []ACL{sasl("kafka", "rwcda")}},
-		"they may not create": {acl: []ACL{sasl("kafka", "d"), sasl("alice", "c"), sasl("bob", "d")},
-			want: MarkerAccess{NoCreate: true, Sure: true, Owners: []string{"sasl:alice"}}},
-		"they may not delete": {acl: []ACL{anyone("c"), sasl("alice", "c"), sasl("bob", "d")},
-			want: MarkerAccess{NoDelete: true, Sure: true, Owners: []string{"sasl:bob"}}},
-		"the owner is an address": {acl: []ACL{{Scheme: "ip", ID: "192.0.2.1", Perms: "cd"}},
-			want: MarkerAccess{NoCreate: true, NoDelete: true, Owners: []string{"ip:192.0.2.1"}}},
-		"the owner may be the brokers": {acl: []ACL{sasl("kafka", "cd")}, brokersUnknown: true,
-			want: MarkerAccess{NoCreate: true, NoDelete: true, Owners: []string{"sasl:kafka"}}},
-	} {
-		s := staged(func(b *backlogTree) {
-			b.SetACL(model.DeleteTopicsPath, c.acl)
-			if !c.brokersUnknown {
-				b.SetACL(model.ControllerPath, []ACL{sasl("kafka", "rwcda")})
+		{
+			name: "brokers have all permissions",
+			acl:  []ACL{saslACL("kafka", "rwcda")},
+			want: MarkerAccess{},
+		},
+		{
+			name: "brokers may not create",
+			acl:  []ACL{saslACL("kafka", "d"), saslACL("alice", "c"), saslACL("bob", "d")},
+			want: MarkerAccess{NoCreate: true, Sure: true, Owners: []string{"sasl:alice"}},
+		},
+		{
+			name: "brokers may not delete",
+			acl:  []ACL{worldACL("c"), saslACL("alice", "c"), saslACL("bob", "d")},
+			want: MarkerAccess{NoDelete: true, Sure: true, Owners: []string{"sasl:bob"}},
+		},
+		{
+			name: "owner is an IP address",
+			acl:  []ACL{{Scheme: "ip", ID: "192.0.2.1", Perms: "cd"}},
+			want: MarkerAccess{NoCreate: true, NoDelete: true, Owners: []string{"ip:192.0.2.1"}},
+		},
+		{
+			name:        "owner may be the brokers' user",
+			acl:         []ACL{saslACL("kafka", "cd")},
+			userUnknown: true,
+			want:        MarkerAccess{NoCreate: true, NoDelete: true, Owners: []string{"sasl:kafka"}},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			tree := newTestTree()
+			tree.SetACL(model.DeleteTopicsPath, tt.acl)
+			if !tt.userUnknown {
+				tree.SetACL(model.ControllerPath, []ACL{saslACL("kafka", "rwcda")})
 			}
-		})
 
-		equal(t, name, s.MarkerAccess(), c.want)
+			checkEqual(t, "MarkerAccess", tree.cluster().MarkerAccess(), tt.want)
+		})
 	}
 }

@@ -7,59 +7,94 @@ import (
 	"kstate/model"
 )
 
+// If kstate only assumes that unclean elections are disabled, and a replica is out of sync,
+// Alternatives must return a variant of the cluster in which they are enabled.
 func TestAlternatives(t *testing.T) {
+	// In the base cluster, broker 1 is the controller, and t-0's replica on broker 2 is out of sync.
 	const controller = 1
-	unclean := func(path, value string) model.Znode {
-		return model.Znode{Path: path, Data: model.EncodeConfig(map[string]string{model.UncleanSetting: value})}
-	}
-	withISR := func(isr string) model.Znode {
-		return model.Znode{Path: model.TopicPartitionStatePath(model.TP("t", 0)),
-			Data: []byte(`{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":[` + isr + `]}`)}
-	}
-	registration, ephemeral := []byte(`{"version":1,"host":"h","port":1,"jmx_port":-1}`), model.Stat{EphemeralOwner: 1}
+	registration := []byte(`{"version":1,"host":"h","port":1,"jmx_port":-1}`)
+	ephemeral := model.Stat{EphemeralOwner: 1}
 	base := []model.Znode{
-		{Path: model.ControllerPath, Data: model.EncodeController(2, controller, 1, -1), Stat: ephemeral},
+		{Path: model.ControllerPath, Data: encodeController(controller, 1), Stat: ephemeral},
 		{Path: model.BrokerIDPath(1), Data: registration, Stat: ephemeral},
 		{Path: model.BrokerIDPath(2), Data: registration, Stat: ephemeral},
 		{Path: model.TopicPath("t"), Data: []byte(`{"partitions":{"0":[1,2]}}`)},
-		withISR("1"),
+		stateZnode{leader: 1, isr: []int32{1}, controllerEpoch: 1}.encode(),
 	}
-	ofTopic := model.TopicConfigPath("t")
-	off, onAt2 := unclean(model.BrokerDefaultConfigPath(), "false"), unclean(model.BrokerConfigPath(2), "true")
 
-	for name, row := range map[string]struct {
-		znodes  []model.Znode
-		assumed string // empty if there is no alternative
+	uncleanConfig := func(path, value string) model.Znode {
+		return model.Znode{Path: path, Data: model.EncodeConfig(map[string]string{model.UncleanSetting: value})}
+	}
+	disabledByDefault := uncleanConfig(model.BrokerDefaultConfigPath(), "false")
+	enabledOnBroker2 := uncleanConfig(model.BrokerConfigPath(2), "true")
+	allowsUnclean := func(s *Cluster) bool { return s.Settings().AllowsUnclean("t", controller) }
+
+	tests := []struct {
+		name        string
+		znodes      []model.Znode // applied after base
+		wantAssumed string        // empty if there must be no alternative
 	}{
-		"the setting is not given":     {nil, "false"},
-		"all replicas are in sync":     {[]model.Znode{withISR("1,2")}, ""},
-		"it is off":                    {[]model.Znode{off}, ""},
-		"it is on":                     {[]model.Znode{unclean(model.BrokerDefaultConfigPath(), "true")}, ""},
-		"the topic's value is hidden":  {[]model.Znode{off, {Path: ofTopic, Err: "NoAuth"}}, "false"},
-		"another broker has it on":     {[]model.Znode{off, onAt2}, "false on the next controller, although broker 2 has it enabled"},
-		"a dead broker has it on":      {[]model.Znode{off, onAt2, {Path: model.BrokerIDPath(2), Missing: true}}, ""},
-		"an absent broker 0 has it on": {[]model.Znode{off, unclean(model.BrokerConfigPath(0), "true")}, ""},
-		"only another broker sets it":  {[]model.Znode{onAt2}, "false"},
-		"the topic overrides a broker": {[]model.Znode{off, onAt2, unclean(ofTopic, "false")}, ""},
-	} {
-		t.Run(name, func(t *testing.T) {
+		{
+			name:        "setting is not given",
+			wantAssumed: "false",
+		},
+		{
+			name:   "all replicas are in sync",
+			znodes: []model.Znode{stateZnode{leader: 1, isr: []int32{1, 2}, controllerEpoch: 1}.encode()},
+		},
+		{
+			name:   "disabled for all brokers",
+			znodes: []model.Znode{disabledByDefault},
+		},
+		{
+			name:   "enabled for all brokers",
+			znodes: []model.Znode{uncleanConfig(model.BrokerDefaultConfigPath(), "true")},
+		},
+		{
+			name:        "topic config is unreadable",
+			znodes:      []model.Znode{disabledByDefault, {Path: model.TopicConfigPath("t"), Err: "NoAuth"}},
+			wantAssumed: "false",
+		},
+		{
+			name:        "enabled on another broker",
+			znodes:      []model.Znode{disabledByDefault, enabledOnBroker2},
+			wantAssumed: "false on the next controller, although broker 2 has it enabled",
+		},
+		{
+			name:   "enabled on a dead broker",
+			znodes: []model.Znode{disabledByDefault, enabledOnBroker2, {Path: model.BrokerIDPath(2), Missing: true}},
+		},
+		{
+			name:   "enabled on broker 0, which does not exist",
+			znodes: []model.Znode{disabledByDefault, uncleanConfig(model.BrokerConfigPath(0), "true")},
+		},
+		{
+			name:        "given only for another broker",
+			znodes:      []model.Znode{enabledOnBroker2},
+			wantAssumed: "false",
+		},
+		{
+			name:   "topic config overrides the other broker",
+			znodes: []model.Znode{disabledByDefault, enabledOnBroker2, uncleanConfig(model.TopicConfigPath("t"), "false")},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
 			snap := NewSnapshot("")
-			for _, z := range slices.Concat(base, row.znodes) {
+			for _, z := range slices.Concat(base, tt.znodes) {
 				snap.Apply(z)
 			}
-			allowsUnclean := func(s *Cluster) bool { return s.Settings().AllowsUnclean("t", controller) }
 			original := ClusterOf(snap)
+
 			assumed := ""
 			for _, alt := range Alternatives(snap, original) {
 				assumed += alt.Assumption.Value
-				if !allowsUnclean(alt.Cluster) || !allowsUnclean(ClusterOf(alt.Snapshot)) {
-					t.Error("the alternative allows no unclean election")
-				}
-				if allowsUnclean(original) || allowsUnclean(ClusterOf(snap)) {
-					t.Error("the original has changed")
-				}
+				checkEqual(t, "unclean elections in alt.Cluster", allowsUnclean(alt.Cluster), true)
+				checkEqual(t, "unclean elections in alt.Snapshot", allowsUnclean(ClusterOf(alt.Snapshot)), true)
+				checkEqual(t, "unclean elections in the original cluster", allowsUnclean(original), false)
+				checkEqual(t, "unclean elections in the original snapshot", allowsUnclean(ClusterOf(snap)), false)
 			}
-			equal(t, "the assumed value", assumed, row.assumed)
+			checkEqual(t, "assumed value", assumed, tt.wantAssumed)
 		})
 	}
 }

@@ -1,14 +1,15 @@
 package state
 
 import (
-	"slices"
 	"testing"
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
-func TestALabIsNoClusterInAFile(t *testing.T) {
+// A lab, kstate's simulated cluster, may share a ZooKeeper with a real cluster. Its chroot must not
+// be mistaken for another cluster's.
+func TestChrootsOmitLabs(t *testing.T) {
 	tree := znodes.New()
 	var file File
 	for _, chroot := range []string{"/kafka", model.LabChrootPrefix + "abc"} {
@@ -17,11 +18,8 @@ func TestALabIsNoClusterInAFile(t *testing.T) {
 			file.Znodes = append(file.Znodes, Znode{Path: path})
 		}
 	}
+
 	want := []string{"/kafka"}
-	if got := FindChroots(&tree); !slices.Equal(got, want) {
-		t.Errorf("the tree has clusters at %v, want %v", got, want)
-	}
-	if got := file.Chroots(); !slices.Equal(got, want) {
-		t.Errorf("the file has clusters at %v, want %v", got, want)
-	}
+	checkEqual(t, "FindChroots", FindChroots(&tree), want)
+	checkEqual(t, "File.Chroots", file.Chroots(), want)
 }
