@@ -6,93 +6,193 @@ import (
 	"kstate/model"
 )
 
+// Before an unclean election, LongestLog compares the candidate's log with those of the other
+// replicas. These tests use a testTree (see fixture_test.go), in which t-0 is on brokers 1 to 3.
+
 func TestLongestLog(t *testing.T) {
-	divergence := func(newer, older int32, offset int64) Divergence {
-		return Divergence{Observed: Observed{Topic: "t"}, Newer: newer, Older: older, Offset: offset}
-	}
-	twoOverOne := divergence(2, 1, 40)
-	threeOverOne := divergence(3, 1, 30)
-	threeOverTwo := divergence(3, 2, 30)
+	observed := Observed{Topic: "t"}
+	twoNewerThanOne := Divergence{Observed: observed, Newer: 2, Older: 1, Offset: 40}
+	threeNewerThanOne := Divergence{Observed: observed, Newer: 3, Older: 1, Offset: 30}
+	threeNewerThanTwo := Divergence{Observed: observed, Newer: 3, Older: 2, Offset: 30}
 
-	for name, c := range map[string]struct {
-		ends        [3]int64 // of brokers 1 to 3
+	tests := []struct {
+		name        string
+		logEnds     map[int32]int64 // by broker
 		divergences Divergences
-		then        func(*backlogTree)
-		leader      int32
+		afterQuery  treeChange
+		candidate   int32
 		want        LongestLog
-		best        int32
+		wantBest    int32
 	}{
-		"the leader is furthest ahead": {ends: [3]int64{100, 90, 80}, leader: 1,
-			want: LongestLog{Broker: 1, End: 100}, best: 1},
-		"another log is as long": {ends: [3]int64{100, 100, 100}, leader: 2,
-			want: LongestLog{Broker: 2, End: 100}, best: 2},
-		"other logs are longer": {ends: [3]int64{80, 100, 90}, leader: 1,
-			want: LongestLog{Broker: 2, End: 100, Lost: 20}, best: 2},
-		"the longest log's broker has died": {ends: [3]int64{80, 100, 90}, leader: 1, then: func(b *backlogTree) { b.kill(2) },
-			want: LongestLog{Broker: 3, End: 90, Lost: 10}, best: 3},
+		{
+			name:      "candidate is furthest ahead",
+			logEnds:   map[int32]int64{1: 100, 2: 90, 3: 80},
+			candidate: 1,
+			want:      LongestLog{Broker: 1, End: 100},
+			wantBest:  1,
+		},
+		{
+			name:      "all logs are equally long",
+			logEnds:   map[int32]int64{1: 100, 2: 100, 3: 100},
+			candidate: 2,
+			want:      LongestLog{Broker: 2, End: 100},
+			wantBest:  2,
+		},
+		{
+			name:      "other logs are longer",
+			logEnds:   map[int32]int64{1: 80, 2: 100, 3: 90},
+			candidate: 1,
+			want:      LongestLog{Broker: 2, End: 100, Lost: 20},
+			wantBest:  2,
+		},
+		{
+			name:       "broker with the longest log has died",
+			logEnds:    map[int32]int64{1: 80, 2: 100, 3: 90},
+			afterQuery: func(tree *testTree) { tree.killBroker(2) },
+			candidate:  1,
+			want:       LongestLog{Broker: 3, End: 90, Lost: 10},
+			wantBest:   3,
+		},
 
-		"the leader has the longer but older log": {ends: [3]int64{100, 50, 10}, divergences: Divergences{twoOverOne}, leader: 1,
-			want: LongestLog{Broker: 1, End: 100, Lost: 10, Diverged: &twoOverOne}, best: 2},
-		"the leader has the shorter but newer log": {ends: [3]int64{100, 50, 10}, divergences: Divergences{twoOverOne}, leader: 2,
-			want: LongestLog{Broker: 1, End: 100, Lost: 60, Diverged: &twoOverOne}, best: 2},
-		"the longest log is also the newest": {ends: [3]int64{50, 100, 10}, divergences: Divergences{twoOverOne}, leader: 1,
-			want: LongestLog{Broker: 2, End: 100, Lost: 60}, best: 2},
-		"the diverged log's broker has died": {ends: [3]int64{100, 50, 10}, divergences: Divergences{twoOverOne}, leader: 1,
-			then: func(b *backlogTree) { b.kill(2) },
-			want: LongestLog{Broker: 1, End: 100}, best: 1},
-		"the newest log is preferred": {ends: [3]int64{100, 60, 50}, divergences: Divergences{twoOverOne, threeOverOne, threeOverTwo}, leader: 1,
-			want: LongestLog{Broker: 1, End: 100, Lost: 20, Diverged: &threeOverOne}, best: 3},
-		"the newest log's broker has died": {ends: [3]int64{100, 60, 50}, divergences: Divergences{twoOverOne, threeOverOne, threeOverTwo}, leader: 1,
-			then: func(b *backlogTree) { b.kill(3) },
-			want: LongestLog{Broker: 1, End: 100, Lost: 20, Diverged: &twoOverOne}, best: 2},
-		"the longer of two newer logs is preferred": {ends: [3]int64{100, 60, 50}, divergences: Divergences{twoOverOne, threeOverOne}, leader: 1,
-			want: LongestLog{Broker: 1, End: 100, Lost: 20, Diverged: &twoOverOne}, best: 2},
-		"a leader has been elected since": {ends: [3]int64{100, 50, 10}, divergences: Divergences{twoOverOne}, leader: 1,
-			then: func(b *backlogTree) { b.lead("t", 1, "1") },
-			want: LongestLog{Broker: 1, End: 100}, best: 1},
-	} {
-		s := staged(func(b *backlogTree) {
-			b.lead("t", model.NoLeader, "4")
-			b.ask(1, 2, 3)
-			for i, end := range c.ends {
-				b.answer(int32(i + 1)).Logs["t"][0].End = end
+		// Where logs have diverged, the offsets from the point of divergence on are lost.
+		{
+			name:        "candidate has the longer but older log",
+			logEnds:     map[int32]int64{1: 100, 2: 50, 3: 10},
+			divergences: Divergences{twoNewerThanOne},
+			candidate:   1,
+			want:        LongestLog{Broker: 1, End: 100, Lost: 10, Diverged: &twoNewerThanOne},
+			wantBest:    2,
+		},
+		{
+			name:        "candidate has the shorter but newer log",
+			logEnds:     map[int32]int64{1: 100, 2: 50, 3: 10},
+			divergences: Divergences{twoNewerThanOne},
+			candidate:   2,
+			want:        LongestLog{Broker: 1, End: 100, Lost: 60, Diverged: &twoNewerThanOne},
+			wantBest:    2,
+		},
+		{
+			name:        "longest log is also the newest",
+			logEnds:     map[int32]int64{1: 50, 2: 100, 3: 10},
+			divergences: Divergences{twoNewerThanOne},
+			candidate:   1,
+			want:        LongestLog{Broker: 2, End: 100, Lost: 60},
+			wantBest:    2,
+		},
+		{
+			name:        "broker with the diverged log has died",
+			logEnds:     map[int32]int64{1: 100, 2: 50, 3: 10},
+			divergences: Divergences{twoNewerThanOne},
+			afterQuery:  func(tree *testTree) { tree.killBroker(2) },
+			candidate:   1,
+			want:        LongestLog{Broker: 1, End: 100},
+			wantBest:    1,
+		},
+		{
+			name:        "newest log is preferred",
+			logEnds:     map[int32]int64{1: 100, 2: 60, 3: 50},
+			divergences: Divergences{twoNewerThanOne, threeNewerThanOne, threeNewerThanTwo},
+			candidate:   1,
+			want:        LongestLog{Broker: 1, End: 100, Lost: 20, Diverged: &threeNewerThanOne},
+			wantBest:    3,
+		},
+		{
+			name:        "broker with the newest log has died",
+			logEnds:     map[int32]int64{1: 100, 2: 60, 3: 50},
+			divergences: Divergences{twoNewerThanOne, threeNewerThanOne, threeNewerThanTwo},
+			afterQuery:  func(tree *testTree) { tree.killBroker(3) },
+			candidate:   1,
+			want:        LongestLog{Broker: 1, End: 100, Lost: 20, Diverged: &twoNewerThanOne},
+			wantBest:    2,
+		},
+		{
+			name:        "longer of two newer logs is preferred",
+			logEnds:     map[int32]int64{1: 100, 2: 60, 3: 50},
+			divergences: Divergences{twoNewerThanOne, threeNewerThanOne},
+			candidate:   1,
+			want:        LongestLog{Broker: 1, End: 100, Lost: 20, Diverged: &twoNewerThanOne},
+			wantBest:    2,
+		},
+		{
+			name:        "leader has been elected since the query",
+			logEnds:     map[int32]int64{1: 100, 2: 50, 3: 10},
+			divergences: Divergences{twoNewerThanOne},
+			afterQuery:  func(tree *testTree) { tree.setLeaderAndISR("t", 1, "1") },
+			candidate:   1,
+			want:        LongestLog{Broker: 1, End: 100},
+			wantBest:    1,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			queryOfflinePartition := func(tree *testTree) {
+				tree.setLeaderAndISR("t", model.NoLeader, "4")
+				tree.queryBrokers()
+				for id, end := range tt.logEnds {
+					tree.answer(id).Logs = map[string][]Log{"t": {{End: end}}}
+				}
+				tree.Brokers.Symptoms.Divergences = tt.divergences
 			}
-			b.Brokers.Symptoms.Divergences = c.divergences
-		}, c.then)
 
-		got, known := s.LongestLog(t0, c.leader)
+			got, known := clusterAfter(queryOfflinePartition, tt.afterQuery).LongestLog(t0, tt.candidate)
 
-		equal(t, name+": known", known, true)
-		equal(t, name, got, c.want)
-		equal(t, name+": the best broker", got.Best(), c.best)
+			checkEqual(t, "known", known, true)
+			checkEqual(t, "LongestLog", got, tt.want)
+			checkEqual(t, "Best", got.Best(), tt.wantBest)
+		})
 	}
 }
 
-func TestLongestLogIsUnknownWithoutTheLeadersLog(t *testing.T) {
-	_, known := staged(func(b *backlogTree) { b.ask(2, 3) }).LongestLog(t0, 1)
+func TestLongestLogIsUnknownWithoutCandidateLog(t *testing.T) {
+	const candidate = 1
+	tree := newTestTree()
+	tree.queryBrokers()
+	tree.reportLog("t", 2, 3)
 
-	equal(t, "known", known, false)
+	_, known := tree.cluster().LongestLog(t0, candidate)
+
+	checkEqual(t, "known", known, false)
 }
 
-func TestLongestLogNamesALossOnlyIfThereIsOne(t *testing.T) {
-	for want, longest := range map[string]LongestLog{
-		"any records that broker 1 is missing will be lost: " + NoLongerLog:   {Broker: 1, End: 100},
-		"at least 20 offsets lost: broker 1 is furthest ahead, at offset 100": {Broker: 1, End: 100, Lost: 20},
-		"at least 10 offsets lost: the logs have diverged; broker 1 has the longest, and broker 2 has newer records from offset 40 on": {
-			Broker: 1, End: 100, Lost: 10, Diverged: &Divergence{Newer: 2, Older: 1, Offset: 40}},
-	} {
-		equal(t, "the text", longest.String(), want)
+func TestLongestLogString(t *testing.T) {
+	tests := []struct {
+		longest LongestLog
+		want    string
+	}{
+		{
+			longest: LongestLog{Broker: 1, End: 100},
+			want:    "any records that broker 1 is missing will be lost: " + NoLongerLog,
+		},
+		{
+			longest: LongestLog{Broker: 1, End: 100, Lost: 20},
+			want:    "at least 20 offsets lost: broker 1 is furthest ahead, at offset 100",
+		},
+		{
+			longest: LongestLog{Broker: 1, End: 100, Lost: 10, Diverged: &Divergence{Newer: 2, Older: 1, Offset: 40}},
+			want:    "at least 10 offsets lost: the logs have diverged; broker 1 has the longest, and broker 2 has newer records from offset 40 on",
+		},
+	}
+	for _, tt := range tests {
+		checkEqual(t, "String", tt.longest.String(), tt.want)
 	}
 }
 
-func TestDivergencesConcernOnlyTheirOwnPair(t *testing.T) {
-	list := Divergences{{Newer: 2, Older: 1, Offset: 40}}
-	for pair, want := range map[[2]int32]bool{
-		{1, 2}: true, {2, 1}: true,
-		{1, 3}: false, {3, 1}: false, {2, 3}: false, {3, 2}: false,
-	} {
-		if _, got := list.Between(pair[0], pair[1]); got != want {
-			t.Errorf("brokers %v: got %t, want %t", pair, got, want)
+func TestDivergencesBetweenMatchesPairInEitherOrder(t *testing.T) {
+	divergences := Divergences{{Newer: 2, Older: 1, Offset: 40}}
+	tests := []struct {
+		a, b int32
+		want bool
+	}{
+		{1, 2, true},
+		{2, 1, true},
+		{1, 3, false},
+		{3, 1, false},
+		{2, 3, false},
+		{3, 2, false},
+	}
+	for _, tt := range tests {
+		if _, got := divergences.Between(tt.a, tt.b); got != tt.want {
+			t.Errorf("Between(%d, %d): got %t, want %t", tt.a, tt.b, got, tt.want)
 		}
 	}
 }

@@ -6,84 +6,153 @@ import (
 	"kstate/model"
 )
 
-func TestCoverageNamesTheReasonForMissingFacts(t *testing.T) {
-	denied := func(path string, facts Facts) *MissingFacts {
-		return &MissingFacts{Facts: facts, Reason: PermissionDenied, Path: path}
-	}
-	hideState := func(b *backlogTree) { b.hide(t0StatePath) }
+// Facts are the kinds of information that a diagnosis can depend on, such as partition states.
+// These tests check that a Cluster knows which ones it lacks, and why. They use a testTree (see
+// fixture_test.go), which has the topics t and u.
+
+func TestCheckTopicFactsNamesReasonForMissingFacts(t *testing.T) {
+	denyReadingState := func(tree *testTree) { tree.denyRead(t0StatePath) }
 	paste := Paste{Tool: "kafka-topics --describe"}
 
-	for name, c := range map[string]struct {
-		stage func(*backlogTree)
+	tests := []struct {
+		name  string
+		setup treeChange
 		topic string
 		facts Facts
-		want  *MissingFacts
+		want  *MissingFacts // nil if the facts are known
 	}{
-		"everything can be read":     {topic: "t", facts: AllFacts},
-		"a hidden state":             {stage: hideState, topic: "t", facts: States, want: denied(t0StatePath, States)},
-		"other facts of its topic":   {stage: hideState, topic: "t", facts: Assignments},
-		"the states of other topics": {stage: hideState, topic: "u", facts: States},
-		"hidden deletion requests": {stage: func(b *backlogTree) { b.hide(model.DeleteTopicsPath) },
-			topic: "t", facts: Deletions, want: denied(model.DeleteTopicsPath, Deletions)},
-		"a read that failed": {stage: func(b *backlogTree) { b.Apply(model.Znode{Path: t0StatePath, Err: model.CodeConnectionLoss.String()}) },
-			topic: "t", facts: States, want: &MissingFacts{Facts: States, Reason: ReadFailed, Path: t0StatePath}},
-		"a malformed state was still read": {stage: func(b *backlogTree) { b.put(t0StatePath, "{") }, topic: "t", facts: States},
-		"a paste": {stage: func(b *backlogTree) { b.Config.Paste = paste },
-			topic: "t", facts: Znodes, want: &MissingFacts{Facts: paste.missingFacts(), Reason: NotInPaste}},
-		"a KRaft controller that may not write": {stage: (*backlogTree).migrate,
-			topic: "t", facts: States, want: &MissingFacts{Facts: ZooKeeperMode | LiveBrokers | States, Reason: OwnedByKRaft}},
-		"a KRaft controller in dual write": {topic: "t", facts: States, stage: func(b *backlogTree) {
-			b.migrate()
-			b.Config.DualWrite = true
-		}},
-	} {
-		s := staged(c.stage)
+		{
+			name:  "everything is readable",
+			topic: "t",
+			facts: AllFacts,
+		},
+		{
+			name:  "unreadable state",
+			setup: denyReadingState,
+			topic: "t",
+			facts: States,
+			want:  &MissingFacts{Facts: States, Reason: PermissionDenied, Path: t0StatePath},
+		},
+		{
+			name:  "unreadable state does not affect other facts",
+			setup: denyReadingState,
+			topic: "t",
+			facts: Assignments,
+		},
+		{
+			name:  "unreadable state does not affect other topics",
+			setup: denyReadingState,
+			topic: "u",
+			facts: States,
+		},
+		{
+			name:  "unreadable deletion markers",
+			setup: func(tree *testTree) { tree.denyRead(model.DeleteTopicsPath) },
+			topic: "t",
+			facts: Deletions,
+			want:  &MissingFacts{Facts: Deletions, Reason: PermissionDenied, Path: model.DeleteTopicsPath},
+		},
+		{
+			name: "failed read",
+			setup: func(tree *testTree) {
+				tree.Apply(model.Znode{Path: t0StatePath, Err: model.CodeConnectionLoss.String()})
+			},
+			topic: "t",
+			facts: States,
+			want:  &MissingFacts{Facts: States, Reason: ReadFailed, Path: t0StatePath},
+		},
+		{
+			name:  "malformed state counts as read",
+			setup: func(tree *testTree) { tree.put(t0StatePath, "{") },
+			topic: "t",
+			facts: States,
+		},
+		{
+			name:  "pasted tool output",
+			setup: func(tree *testTree) { tree.Config.Paste = paste },
+			topic: "t",
+			facts: Znodes,
+			want:  &MissingFacts{Facts: paste.missingFacts(), Reason: NotInPaste},
+		},
+		{
+			name:  "KRaft controller that may not be writing to ZooKeeper",
+			setup: func(tree *testTree) { tree.migrateToKRaft() },
+			topic: "t",
+			facts: States,
+			want:  &MissingFacts{Facts: ZooKeeperMode | LiveBrokers | States, Reason: OwnedByKRaft},
+		},
+		{
+			name: "KRaft controller in dual-write mode",
+			setup: func(tree *testTree) {
+				tree.migrateToKRaft()
+				tree.Config.DualWrite = true
+			},
+			topic: "t",
+			facts: States,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := clusterAfter(tt.setup)
 
-		equal(t, name, s.CheckTopicFacts(c.topic, c.facts), c.want)
-		equal(t, name+": listed as missing", s.Coverage().Missing(c.topic)&c.facts != 0, c.want != nil)
+			checkEqual(t, "CheckTopicFacts", s.CheckTopicFacts(tt.topic, tt.facts), tt.want)
+			listedAsMissing := s.Coverage().Missing(tt.topic)&tt.facts != 0
+			checkEqual(t, "listed by Coverage.Missing", listedAsMissing, tt.want != nil)
+		})
 	}
 }
 
 func TestCoverageListsOnlyUnreadableZnodesAsUnread(t *testing.T) {
-	coverage := staged(func(b *backlogTree) {
-		b.hide(t0StatePath)
-		b.hide(model.DeleteTopicsPath)
-	}).Coverage()
+	tree := newTestTree()
+	tree.denyRead(t0StatePath)
+	tree.denyRead(model.DeleteTopicsPath)
 
-	equal(t, "the unread facts", coverage.Unread().Missing("t"), States|Deletions)
-	equal(t, "the paths", coverage.Paths(States|ControllerMemory), []string{t0StatePath})
-	equal(t, "messages about states", len(coverage.NotRead(States)), 1)
-	equal(t, "messages about assignments", coverage.NotRead(Assignments), nil)
+	coverage := tree.cluster().Coverage()
+
+	checkEqual(t, "unread facts", coverage.Unread().Missing("t"), States|Deletions)
+	checkEqual(t, "paths", coverage.Paths(States|ControllerMemory), []string{t0StatePath})
+	checkEqual(t, "number of messages about states", len(coverage.NotRead(States)), 1)
+	checkEqual(t, "messages about assignments", coverage.NotRead(Assignments), nil)
 }
 
-func TestCheckFactsSuggestsQueryingTheBrokersOnlyOnce(t *testing.T) {
-	hideConfig := func(b *backlogTree) { b.hide(model.BrokerDefaultConfigPath()) }
-	suggestsQuery := func(s *Cluster) bool { return s.CheckFacts(BrokerSettings).Supply() == "pass --ask-brokers" }
+func TestCheckFactsSuggestsQueryOnlyUntilBrokersAreQueried(t *testing.T) {
+	const suggestQuery = "pass --ask-brokers"
+	tree := newTestTree()
+	tree.denyRead(model.BrokerDefaultConfigPath())
+	checkEqual(t, "advice before the query", tree.cluster().CheckFacts(BrokerSettings).Supply(), suggestQuery)
 
-	equal(t, "before the query", suggestsQuery(staged(hideConfig)), true)
-	equal(t, "after the query", suggestsQuery(staged(hideConfig, askAll)), false)
-	equal(t, "facts that are known", staged(hideConfig, askAll).CheckFacts(States), nil)
+	tree.queryBrokers()
+	tree.reportLog("t", 1, 2, 3)
+	s := tree.cluster()
+	if got := s.CheckFacts(BrokerSettings).Supply(); got == suggestQuery {
+		t.Errorf("advice after the query: got %q, want something else", got)
+	}
+	checkEqual(t, "missing states", s.CheckFacts(States), nil)
 }
 
 func TestCheckZnode(t *testing.T) {
 	const usersPath = "/config/users"
-	s := staged(func(b *backlogTree) {
-		b.hide(model.TopicPath("t"))
-		b.hide(usersPath)
-		b.hide(model.DeleteTopicsPath)
-		b.mark("u")
-	})
+	tree := newTestTree()
+	tree.denyRead(model.TopicPath("t"))
+	tree.denyRead(usersPath)
+	tree.denyRead(model.DeleteTopicsPath)
+	tree.markForDeletion("u")
+	s := tree.cluster()
 
-	for name, c := range map[string]struct {
-		path    string
-		unknown bool
+	tests := []struct {
+		name        string
+		path        string
+		wantUnknown bool
 	}{
-		"a readable znode":                 {path: model.TopicPath("u")},
-		"a hidden znode":                   {path: model.TopicPath("t"), unknown: true},
-		"a znode below a hidden one":       {path: t0StatePath, unknown: true},
-		"one that was seen all the same":   {path: model.DeleteTopicPath("u")},
-		"a hidden znode that has no facts": {path: usersPath},
-	} {
-		equal(t, name+": unknown", s.CheckZnode(c.path) != nil, c.unknown)
+		{"readable", model.TopicPath("u"), false},
+		{"unreadable", model.TopicPath("t"), true},
+		{"below an unreadable znode", t0StatePath, true},
+		{"seen although its parent is unreadable", model.DeleteTopicPath("u"), false},
+		{"unreadable, but holds no facts", usersPath, false},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			checkEqual(t, tt.path+" is unknown", s.CheckZnode(tt.path) != nil, tt.wantUnknown)
+		})
 	}
 }
