@@ -1,61 +1,90 @@
 package state
 
 import (
-	"strings"
 	"testing"
 
 	"kstate/model"
 )
 
-func TestFlapsLeaveOutCleanRestarts(t *testing.T) {
-	for events, want := range map[string]int{
-		"removed down up rejoins": 0, // a controlled shutdown
-		"down removed up rejoins": 3, // a crash
-		"down up removed rejoins": 3, // it is back before the controller notices
-		"down up removed":         3, // and dies again before it is in sync
-		"lags down up rejoins":    3,
-	} {
-		s := NewCluster(DefaultConfig())
-		var tracker FlapTracker
-		var zxid int64
-		var epoch int32
-		apply := func(z model.Znode) {
-			zxid++
-			if !z.Missing {
-				z.Stat = model.Stat{Czxid: zxid, Mzxid: zxid, EphemeralOwner: 1}
+// A broker flaps if it keeps reregistering without having shut down cleanly. The order of events
+// shows the difference: in a controlled shutdown, the controller removes the broker from the ISR
+// while it is still registered.
+func TestFlapsOmitCleanRestarts(t *testing.T) {
+	tests := []struct {
+		name    string
+		restart []brokerEvent // repeated flapLimit times
+		want    int           // registrations that count as flapping
+	}{
+		{"controlled shutdown", []brokerEvent{removedByController, goesDown, registers, rejoinsISR}, 0},
+		{"crash", []brokerEvent{goesDown, removedByController, registers, rejoinsISR}, 3},
+		{"back before the controller notices", []brokerEvent{goesDown, registers, removedByController, rejoinsISR}, 3},
+		{"dies again before it is in sync", []brokerEvent{goesDown, registers, removedByController}, 3},
+		{"lags before it crashes", []brokerEvent{removedByLeader, goesDown, registers, rejoinsISR}, 3},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			c := &trackedCluster{cluster: NewCluster(DefaultConfig())}
+			c.apply(model.Znode{Path: model.TopicPath("t"), Data: []byte(`{"partitions":{"0":[2,1]}}`)})
+			c.play(registers, rejoinsISR)
+
+			for range flapLimit {
+				c.play(tt.restart...)
 			}
-			tracker.NoteZnode(s, &z, zxid)
-			s.Apply(z)
-		}
-		setISR := func(isr ...int32) {
-			l := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 2, LeaderEpoch: epoch, ISR: isr}}
-			apply(model.Znode{Path: model.TopicPartitionStatePath(model.TP("t", 0)), Data: model.EncodePartitionState(l)})
-		}
-		play := func(events string) {
-			for event := range strings.FieldsSeq(events) {
-				switch event {
-				case "up":
-					apply(model.Znode{Path: model.BrokerIDPath(1), Data: []byte(`{"version":2,"host":"h","port":1,"jmx_port":-1,"timestamp":"1","endpoints":["PLAINTEXT://h:1"]}`)})
-				case "down":
-					apply(model.Znode{Path: model.BrokerIDPath(1), Missing: true})
-				case "removed":
-					epoch++
-					setISR(2)
-				case "lags":
-					setISR(2)
-				case "rejoins":
-					setISR(2, 1)
-				}
-			}
-			tracker.Update(s, zxid)
-		}
-		apply(model.Znode{Path: model.TopicPath("t"), Data: []byte(`{"partitions":{"0":[2,1]}}`)})
-		play("up rejoins")
-		for range flapLimit {
-			play(events)
-		}
-		if got := s.Flaps().Registrations[1]; got != want {
-			t.Errorf("%s: %d registrations count, want %d", events, got, want)
+
+			checkEqual(t, "registrations of broker 1", c.cluster.Flaps().Registrations[1], tt.want)
+		})
+	}
+}
+
+// A brokerEvent happens to broker 1, a follower of t-0. Broker 2 is the leader throughout.
+type brokerEvent int
+
+const (
+	registers brokerEvent = iota
+	goesDown
+	rejoinsISR
+	removedByController // from the ISR, which raises the leader epoch
+	removedByLeader     // from the ISR, for lagging
+)
+
+// A trackedCluster passes each change to a FlapTracker. The zxid also serves as the time.
+type trackedCluster struct {
+	cluster     *Cluster
+	tracker     FlapTracker
+	zxid        int64
+	leaderEpoch int32
+}
+
+// play applies the events, and then updates the cluster's Flaps.
+func (c *trackedCluster) play(events ...brokerEvent) {
+	const registration = `{"version":2,"host":"h","port":1,"jmx_port":-1,"timestamp":"1","endpoints":["PLAINTEXT://h:1"]}`
+	for _, event := range events {
+		switch event {
+		case registers:
+			c.apply(model.Znode{Path: model.BrokerIDPath(1), Data: []byte(registration)})
+		case goesDown:
+			c.apply(model.Znode{Path: model.BrokerIDPath(1), Missing: true})
+		case rejoinsISR:
+			c.setISR(2, 1)
+		case removedByController:
+			c.leaderEpoch++
+			c.setISR(2)
+		case removedByLeader:
+			c.setISR(2)
 		}
 	}
+	c.tracker.Update(c.cluster, c.zxid)
+}
+
+func (c *trackedCluster) setISR(isr ...int32) {
+	c.apply(stateZnode{leader: 2, isr: isr, leaderEpoch: c.leaderEpoch}.encode())
+}
+
+func (c *trackedCluster) apply(z model.Znode) {
+	c.zxid++
+	if !z.Missing {
+		z.Stat = model.Stat{Czxid: c.zxid, Mzxid: c.zxid, EphemeralOwner: 1}
+	}
+	c.tracker.NoteZnode(c.cluster, &z, c.zxid)
+	c.cluster.Apply(z)
 }
