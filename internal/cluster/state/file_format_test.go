@@ -8,15 +8,17 @@ import (
 	"kstate/model"
 )
 
+// A tree file gets the lowest format number that can hold its content, so that older releases of
+// kstate can read as many files as possible.
 func TestWriteUsesLowestFormat(t *testing.T) {
 	broker := &BrokerAnswer{}
 	f := &File{Config: DefaultConfig()}
 
 	// Each step adds content to the file of the previous step.
 	steps := []struct {
-		content string
-		add     func()
-		want    int
+		content    string
+		add        func()
+		wantFormat int
 	}{
 		{"nothing", func() {}, 1},
 		{"broker answers", func() { f.Brokers = BrokerAnswers{At: 1, Brokers: map[int32]*BrokerAnswer{1: broker}} }, 3},
@@ -28,18 +30,14 @@ func TestWriteUsesLowestFormat(t *testing.T) {
 	for _, step := range steps {
 		step.add()
 
-		var text strings.Builder
-		if err := Write(&text, f); err != nil {
-			t.Fatal(err)
-		}
-
-		got, _, _ := strings.Cut(text.String(), "\n")
-		if want := fmt.Sprintf(`{"format": %d,`, step.want); got != want {
+		got, _, _ := strings.Cut(mustWrite(t, f), "\n")
+		if want := fmt.Sprintf(`{"format": %d,`, step.wantFormat); got != want {
 			t.Errorf("after adding %s: got %s, want %s", step.content, got, want)
 		}
 	}
 }
 
+// The znodes of pasted tool output are made up, so they say nothing about the Kafka release.
 func TestFileSnapshotInfersRelease(t *testing.T) {
 	f := &File{Config: DefaultConfig(), Znodes: []Znode{{Path: model.FeaturePath}}}
 	check := func(source string, want model.InterBrokerProtocol) {
