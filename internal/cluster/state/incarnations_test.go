@@ -7,44 +7,64 @@ import (
 	"kstate/model"
 )
 
-// topicNumber is the znode of the n-th topic with a name; 0 for none.
-func topicNumber(name string, n byte) model.Znode {
-	return model.Znode{Path: model.TopicPath(name), Missing: n == 0, Stat: model.Stat{Czxid: int64(n)}, Data: model.EncodeTopic(model.TopicAssignment{ID: model.Uuid{9, n}})}
-}
+// These tests number the successive topics of one name, its incarnations, from 1.
 
-func TestATopicThatComesBack(t *testing.T) {
-	for _, c := range []struct {
-		name     string
-		seen     []byte
-		old, new byte
-	}{
-		{"deleted, then created", []byte{1, 0, 2}, 1, 2},
-		{"both in one change", []byte{1, 2}, 1, 2},
-		{"twice", []byte{1, 2, 0, 3}, 2, 3},
-		{"only changed", []byte{1, 1}, 0, 0},
-		{"still gone", []byte{1, 0}, 0, 0},
-		{"rolled back", []byte{2, 1}, 0, 0},
-		{"back and forth", []byte{1, 0, 1}, 0, 0},
-		{"back and forth after it came back", []byte{1, 2, 0, 2}, 1, 2},
-	} {
-		s := NewCluster(DefaultConfig())
-		for _, n := range c.seen {
-			s.Apply(topicNumber("t", n))
-		}
-		if got, found := s.RecreatedTopic("t"); found != (c.old != 0) || got.Old.ID[1] != c.old || got.New.ID[1] != c.new {
-			t.Errorf("%s: %v, %v", c.name, got, found)
-		}
+const noIncarnation = 0 // the topic does not exist
+
+// incarnationZnode returns the znode of incarnation n of a topic. Both its czxid and its ID contain n.
+func incarnationZnode(topic string, n byte) model.Znode {
+	return model.Znode{
+		Path:    model.TopicPath(topic),
+		Data:    model.EncodeTopic(model.TopicAssignment{ID: model.Uuid{9, n}}),
+		Stat:    model.Stat{Czxid: int64(n)},
+		Missing: n == noIncarnation,
 	}
 }
 
-func TestOnlySoManyDeletedTopicsAreRemembered(t *testing.T) {
+func incarnationNumber(i Incarnation) byte { return i.ID[1] }
+
+func TestRecreatedTopic(t *testing.T) {
+	tests := []struct {
+		name             string
+		seen             []byte // incarnations, in the order applied; a view of the past goes backwards
+		wantOld, wantNew byte   // 0 if the topic must not count as recreated
+	}{
+		{name: "deleted, then created", seen: []byte{1, noIncarnation, 2}, wantOld: 1, wantNew: 2},
+		{name: "replaced in one change", seen: []byte{1, 2}, wantOld: 1, wantNew: 2},
+		{name: "recreated twice", seen: []byte{1, 2, noIncarnation, 3}, wantOld: 2, wantNew: 3},
+		{name: "only rewritten", seen: []byte{1, 1}},
+		{name: "only deleted", seen: []byte{1, noIncarnation}},
+		{name: "rewound to the earlier topic", seen: []byte{2, 1}},
+		{name: "deleted, then rewound", seen: []byte{1, noIncarnation, 1}},
+		{name: "recreated, deleted, then rewound", seen: []byte{1, 2, noIncarnation, 2}, wantOld: 1, wantNew: 2},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := NewCluster(DefaultConfig())
+			for _, n := range tt.seen {
+				s.Apply(incarnationZnode("t", n))
+			}
+
+			got, found := s.RecreatedTopic("t")
+
+			checkEqual(t, "found", found, tt.wantOld != noIncarnation)
+			checkEqual(t, "old incarnation", incarnationNumber(got.Old), tt.wantOld)
+			checkEqual(t, "new incarnation", incarnationNumber(got.New), tt.wantNew)
+		})
+	}
+}
+
+func TestOldestDeletedTopicIsForgottenAtLimit(t *testing.T) {
 	s := NewCluster(DefaultConfig())
 	for i := range maxEnded + 1 {
-		s.Apply(topicNumber(fmt.Sprint("t", i), 1))
-		s.Apply(topicNumber(fmt.Sprint("t", i), 2))
+		topic := fmt.Sprint("t", i)
+		s.Apply(incarnationZnode(topic, 1))
+		s.Apply(incarnationZnode(topic, 2))
 	}
-	_, first := s.RecreatedTopic("t0")
-	if _, second := s.RecreatedTopic("t1"); first || !second || len(s.deletedTopics) != maxEnded {
-		t.Errorf("first %v, second %v, %d in all", first, second, len(s.deletedTopics))
-	}
+
+	_, found := s.RecreatedTopic("t0")
+	checkEqual(t, "oldest topic is remembered", found, false)
+	_, found = s.RecreatedTopic("t1")
+	checkEqual(t, "second oldest topic is remembered", found, true)
+	checkEqual(t, "number of remembered topics", len(s.deletedTopics), maxEnded)
 }

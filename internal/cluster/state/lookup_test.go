@@ -6,44 +6,46 @@ import (
 	"kstate/model"
 )
 
-func TestLook(t *testing.T) {
-	s := NewCluster(DefaultConfig())
-	for _, z := range []model.Znode{
-		{Path: "/brokers/topics/t", Data: []byte(`{"partitions":{"0":[1],"1":[1]}}`), Stat: model.Stat{Version: 4}},
+// A Cluster keeps some znodes only in decoded form. Lookup must still know their existence and version.
+func TestLookup(t *testing.T) {
+	assignment := []byte(`{"partitions":{"0":[1],"1":[1]}}`)
+	state := []byte(`{"leader":1,"leader_epoch":0,"isr":[1],"controller_epoch":1}`)
+	znodes := []model.Znode{
+		{Path: "/brokers/topics/t", Data: assignment, Stat: model.Stat{Version: 4}},
 		{Path: "/brokers/topics/t/partitions/0"},
-		{Path: "/brokers/topics/t/partitions/0/state", Data: []byte(`{"leader":1,"leader_epoch":0,"isr":[1],"controller_epoch":1}`), Stat: model.Stat{Version: 7}},
-		{Path: "/brokers/topics/t/partitions/1/state", Data: []byte("no"), Stat: model.Stat{Version: 8}},
-		{Path: "/brokers/topics/t/partitions/9/state", Data: []byte(`{"leader":1,"leader_epoch":0,"isr":[1],"controller_epoch":1}`), Stat: model.Stat{Version: 9}},
+		{Path: "/brokers/topics/t/partitions/0/state", Data: state, Stat: model.Stat{Version: 7}},
+		{Path: "/brokers/topics/t/partitions/1/state", Data: []byte("no"), Stat: model.Stat{Version: 8}}, // malformed
+		{Path: "/brokers/topics/t/partitions/9/state", Data: state, Stat: model.Stat{Version: 9}},        // not assigned
 		{Path: "/admin/delete_topics/t", Stat: model.Stat{Version: 2}},
 		{Path: "/brokers/ids", Err: "NoAuth"},
-	} {
+	}
+	s := NewCluster(DefaultConfig())
+	for _, z := range znodes {
 		s.Apply(z)
 	}
-	for _, c := range []struct {
-		path    string
-		exists  bool
-		version int32 // -1 for none
-		err     bool
+
+	tests := []struct {
+		path        string
+		wantExists  bool
+		wantVersion *int32
+		wantErr     bool
 	}{
-		{"/brokers/topics/t", true, 4, false},
-		{"/brokers/topics/t/partitions/0", true, -1, false},
-		{"/brokers/topics/t/partitions/0/state", true, 7, false},
-		{"/brokers/topics/t/partitions/1/state", true, 8, true},
-		{"/brokers/topics/t/partitions/9/state", true, 9, false},
-		{"/brokers/topics/t/partitions/2/state", false, -1, false},
-		{"/brokers/topics/u", false, -1, false},
-		{"/admin/delete_topics/t", true, 2, false},
-		{"/admin/delete_topics/u", false, -1, false},
-		{"/brokers/ids", true, -1, true},
-		{"/brokers/ids/3", false, -1, true},
-	} {
-		see := s.Lookup(c.path)
-		version := int32(-1)
-		if see.Version != nil {
-			version = *see.Version
-		}
-		if see.Exists != c.exists || version != c.version || (see.Err != "") != c.err {
-			t.Errorf("%s: exists %t, version %d, error %q", c.path, see.Exists, version, see.Err)
-		}
+		{path: "/brokers/topics/t", wantExists: true, wantVersion: new(int32(4))},
+		{path: "/brokers/topics/t/partitions/0", wantExists: true},
+		{path: "/brokers/topics/t/partitions/0/state", wantExists: true, wantVersion: new(int32(7))},
+		{path: "/brokers/topics/t/partitions/1/state", wantExists: true, wantVersion: new(int32(8)), wantErr: true},
+		{path: "/brokers/topics/t/partitions/9/state", wantExists: true, wantVersion: new(int32(9))},
+		{path: "/brokers/topics/t/partitions/2/state"},
+		{path: "/brokers/topics/u"},
+		{path: "/admin/delete_topics/t", wantExists: true, wantVersion: new(int32(2))},
+		{path: "/admin/delete_topics/u"},
+		{path: "/brokers/ids", wantExists: true, wantErr: true},
+		{path: "/brokers/ids/3", wantErr: true},
+	}
+	for _, tt := range tests {
+		got := s.Lookup(tt.path)
+		checkEqual(t, tt.path+": Exists", got.Exists, tt.wantExists)
+		checkEqual(t, tt.path+": Version", got.Version, tt.wantVersion)
+		checkEqual(t, tt.path+": has Err", got.Err != "", tt.wantErr)
 	}
 }

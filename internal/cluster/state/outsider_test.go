@@ -1,25 +1,37 @@
 package state
 
 import (
-	"slices"
 	"testing"
 
 	"kstate/model"
 )
 
-func TestKstatesOwnControllerIsNoBroker(t *testing.T) {
+// When kstate is the controller, its ID may also have a registration. That must not count as a live
+// broker, whichever of the two znodes arrives first.
+func TestKstateAsControllerIsNotLiveBroker(t *testing.T) {
+	const kstateID = 1000
+	ephemeral := model.Stat{EphemeralOwner: 1}
 	registration := func(id int32) model.Znode {
-		b := &model.Broker{Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "a", Port: id}}}
-		return model.Znode{Path: model.BrokerIDPath(id), Data: model.EncodeBroker(b, 4, -1, 0), Stat: model.Stat{EphemeralOwner: 1}}
+		const version, noJMXPort, timestamp = 4, -1, 0
+		endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "a", Port: id}
+		data := model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, version, noJMXPort, timestamp)
+		return model.Znode{Path: model.BrokerIDPath(id), Data: data, Stat: ephemeral}
 	}
-	role := model.Znode{Path: model.ControllerPath, Data: model.EncodeOutsider(1000, 1), Stat: model.Stat{EphemeralOwner: 1}}
-	for _, order := range [][]model.Znode{{role, registration(1), registration(1000)}, {registration(1000), registration(1), role}} {
-		s := NewCluster(DefaultConfig())
-		for _, z := range order {
-			s.Apply(z)
-		}
-		if live := s.View().Live(); !slices.Equal(live, []int32{1}) || s.Controller().Status != model.ControllerActive {
-			t.Errorf("brokers %v, controller %+v", live, s.Controller())
-		}
+	controller := model.Znode{Path: model.ControllerPath, Data: model.EncodeOutsider(kstateID, 1), Stat: ephemeral}
+
+	orders := map[string][]model.Znode{
+		"controller first": {controller, registration(1), registration(kstateID)},
+		"controller last":  {registration(kstateID), registration(1), controller},
+	}
+	for name, znodes := range orders {
+		t.Run(name, func(t *testing.T) {
+			s := NewCluster(DefaultConfig())
+			for _, z := range znodes {
+				s.Apply(z)
+			}
+
+			checkEqual(t, "live brokers", s.View().Live(), []int32{1})
+			checkEqual(t, "controller status", s.Controller().Status, model.ControllerActive)
+		})
 	}
 }
