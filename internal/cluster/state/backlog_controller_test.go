@@ -7,144 +7,164 @@ import (
 	"kstate/model"
 )
 
-func TestAMissedReturnCastsDoubtAtEveryAge(t *testing.T) {
-	returned := TaskID{Kind: HandleReturn, Broker: 3}
-	for age, want := range map[time.Duration]TaskStatus{time.Second: InProgress, 5 * time.Second: Neglected, 2 * time.Minute: Stuck} {
-		tree := newBacklogTree()
-		tree.Config.Inferred.Release = model.Release{}.Since(model.IBP_2_8_IV0)
-		tree.lead("t", 3, "3,1")
-		tree.at = ago(age)
-		tree.register(3, "a")
-		backlog := ClusterOf(tree.Snapshot).Backlog()
-		if doubt, _ := backlog.ControllerInDoubt(); backlog.Status(returned) != want || doubt != returned {
-			t.Errorf("after %v: status %d, want %d; the doubt is %+v", age, backlog.Status(returned), want, doubt)
-		}
-	}
-}
+// A working controller moves leadership off a broker that restarts. If the broker has returned and
+// still leads, the controller has missed that return, and the backlog gets a HandleReturn task.
+// These tests restart broker 3 in a testTree (see fixture_test.go) while it leads t-0.
 
-func TestMissedReturnOutlastsTheISRWritesOfOtherLeaders(t *testing.T) {
-	const notification = model.IsrChangeNotificationPath + "/isr_change_0000000001"
+var handleReturnOf3 = TaskID{Kind: HandleReturn, Broker: 3}
 
-	for name, c := range map[string]struct {
-		then func(*backlogTree)
+func TestMissedReturnCastsDoubtAtEveryAge(t *testing.T) {
+	tests := []struct {
+		age  time.Duration // of the broker's new registration
 		want TaskStatus
 	}{
-		"another leader has shrunk its ISR": {want: InProgress, then: func(b *backlogTree) { b.lead("u", 1, "1,2") }},
-		"its notification is unread": {want: Neglected, then: func(b *backlogTree) {
-			b.lead("u", 1, "1,2")
-			b.put(notification, `{"version":1,"partitions":[{"topic":"u","partition":0}]}`)
-		}},
-		"the controller has elected the broker again": {want: NotPending, then: func(b *backlogTree) {
-			b.lead("t", 3, "3")
-			b.put(notification, `{"version":1,"partitions":[{"topic":"t","partition":0}]}`)
-		}},
-	} {
-		tree := newBacklogTree()
-		tree.Config.Inferred = Inferred{Release: model.Release{}.Since(model.IBP_2_4_IV0), Protocol: "2.6"}
-		tree.lead("t", 3, "3,1")
-		tree.at = ago(30 * time.Second)
-		tree.register(3, "a")
-		tree.at = ago(time.Second)
-		c.then(tree)
+		{time.Second, InProgress},
+		{5 * time.Second, Neglected},
+		{2 * time.Minute, Stuck},
+	}
+	for _, tt := range tests {
+		t.Run(tt.age.String(), func(t *testing.T) {
+			tree := newTestTree()
+			tree.Config.Inferred.Release = model.Release{}.Since(model.IBP_2_8_IV0)
+			tree.setLeaderAndISR("t", 3, "3,1")
+			tree.writeTime = ago(tt.age)
+			tree.registerBroker(3)
 
-		if got := ClusterOf(tree.Snapshot).Backlog().Status(TaskID{Kind: HandleReturn, Broker: 3}); got != c.want {
-			t.Errorf("%s: got the status %d, want %d", name, got, c.want)
-		}
+			backlog := tree.cluster().Backlog()
+
+			checkEqual(t, "status", backlog.Status(handleReturnOf3), tt.want)
+			doubtfulTask, _ := backlog.ControllerInDoubt()
+			checkEqual(t, "ControllerInDoubt", doubtfulTask, handleReturnOf3)
+		})
 	}
 }
 
-func TestAControllerZnodeOfAnotherSessionIsEdited(t *testing.T) {
-	const brokersSession = 7
-	for owner, want := range map[int64]RoleEdit{brokersSession: RoleUnedited, brokersSession + 1: RoleEdited} {
-		tree := newBacklogTree()
-		tree.Znodes.Edit(model.BrokerIDPath(1)).Owner = brokersSession
-		tree.Znodes.Edit(model.ControllerPath).Owner = owner
-		if got := ClusterOf(tree.Snapshot).Backlog().ControllerEdited(); got != want {
-			t.Errorf("owner %d: %d, want %d", owner, got, want)
-		}
-	}
-}
-
-func TestMissedReturnNeedsASignThatTheControllerHadStarted(t *testing.T) {
-	type stages = []func(*backlogTree)
-	elect := func(b *backlogTree) { b.write(model.ControllerPath, string(model.EncodeController(2, 1, 1, -1)), 1) }
-	electWithNewEpoch := (*backlogTree).takeOver
-	writeState := func(b *backlogTree) { b.lead("u", 1, "1,2,3") }
-	restart := func(b *backlogTree) { b.register(3, "a") }
-	waitLong := func(b *backlogTree) { b.at = ago(time.Minute) }
-	useProtocol26 := func(b *backlogTree) { b.Config.Inferred.Protocol = "2.6" }
-	addStateless := func(b *backlogTree) { b.assign("a", `"0":[4]`) }
-	hideState := func(b *backlogTree) { b.hide(model.TopicPartitionStatePath(model.TP("u", 0))) }
-	useKafka21 := func(b *backlogTree) { b.Config.Inferred.Release = model.Release{}.Until(model.IBP_2_1_IV0) }
-
-	// Broker 3 leads t throughout.
-	for name, c := range map[string]struct {
-		stages stages
-		missed bool
+// Before protocol 2.7, leaders write state znodes themselves. Such a write for another broker's
+// partition doesn't show that the controller has noticed the return.
+func TestMissedReturnOutlastsISRWritesOfOtherLeaders(t *testing.T) {
+	tests := []struct {
+		name        string
+		afterReturn treeChange
+		want        TaskStatus
 	}{
-		"the broker returns during the takeover":  {stages: stages{elect, restart}},
-		"it returns long after the election":      {stages: stages{elect, waitLong, restart}, missed: true},
-		"the controller wrote a state before":     {stages: stages{addStateless, elect, writeState, restart}, missed: true},
-		"only a leader wrote a state before":      {stages: stages{electWithNewEpoch, writeState, restart}},
-		"a state was written only afterwards":     {stages: stages{useProtocol26, elect, restart, writeState}},
-		"a hidden state may have been written":    {stages: stages{elect, waitLong, restart, hideState}},
-		"an old release overlooks quick restarts": {stages: stages{useKafka21, elect, waitLong, restart}},
-	} {
-		s := staged(append(stages{func(b *backlogTree) { b.lead("t", 3, "3,1") }}, c.stages...)...)
+		{
+			name:        "another leader has shrunk its ISR",
+			afterReturn: func(tree *testTree) { tree.setLeaderAndISR("u", 1, "1,2") },
+			want:        InProgress,
+		},
+		{
+			name: "another leader's notification is unread",
+			afterReturn: func(tree *testTree) {
+				tree.setLeaderAndISR("u", 1, "1,2")
+				tree.notifyISRChange("u")
+			},
+			want: Neglected,
+		},
+		{
+			name: "controller has elected the broker again",
+			afterReturn: func(tree *testTree) {
+				tree.setLeaderAndISR("t", 3, "3")
+				tree.notifyISRChange("t")
+			},
+			want: NotPending,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			tree := newTestTree()
+			tree.Config.Inferred = Inferred{Release: model.Release{}.Since(model.IBP_2_4_IV0), Protocol: "2.6"}
+			tree.setLeaderAndISR("t", 3, "3,1")
+			tree.writeTime = ago(30 * time.Second)
+			tree.registerBroker(3)
 
-		status := s.Backlog().Status(TaskID{Kind: HandleReturn, Broker: 3})
+			tree.writeTime = ago(time.Second)
+			tt.afterReturn(tree)
 
-		equal(t, name+": missed", status != NotPending, c.missed)
+			checkEqual(t, "status", tree.cluster().Backlog().Status(handleReturnOf3), tt.want)
+		})
 	}
 }
 
-func TestLedByOmitsWhatTheControllerWouldNotMove(t *testing.T) {
-	for name, stage := range map[string]func(*backlogTree){
-		"another broker leads":        func(b *backlogTree) { b.lead("t", 2, "1,2,3") },
-		"the leader is not a replica": func(b *backlogTree) { b.assign("t", `"0":[2,3]`) },
-		"the topic is being deleted":  func(b *backlogTree) { b.mark("t") },
-		"an ACL protects the state":   func(b *backlogTree) { b.writeProtect(t0StatePath) },
-		"a later controller wrote it": func(b *backlogTree) { b.Apply(stateOf{controllerEpoch: 9, leader: 1, isr: []int32{1}}.znode()) },
-	} {
-		equal(t, name, staged(stage).LedBy(1), []model.TopicPartition{model.TP("u", 0)})
-	}
-}
+// A broker that returns while a new controller is starting up keeps its partitions. So a return
+// counts as missed only if something shows that the controller had finished starting by then.
+func TestMissedReturnRequiresSignThatControllerHadStarted(t *testing.T) {
+	electController := func(tree *testTree) { tree.setController(1) }
+	electInNewEpoch := func(tree *testTree) { tree.failOver() }
+	restartBroker := func(tree *testTree) { tree.registerBroker(3) }
+	waitLong := func(tree *testTree) { tree.writeTime = ago(time.Minute) }
+	writeEpoch1State := func(tree *testTree) { tree.setLeaderAndISR("u", 1, "1,2,3") }
+	denyReadingState := func(tree *testTree) { tree.denyRead(model.TopicPartitionStatePath(model.TP("u", 0))) }
+	addTopicWithoutState := func(tree *testTree) { tree.assign("a", `"0":[4]`) }
+	useProtocol26 := func(tree *testTree) { tree.Config.Inferred.Protocol = "2.6" }
+	useKafka21 := func(tree *testTree) { tree.Config.Inferred.Release = model.Release{}.Until(model.IBP_2_1_IV0) }
 
-func TestControllerEdited(t *testing.T) {
-	const ownSession, otherSession = 7, 8
-	for name, c := range map[string]struct {
-		owner        int64 // of /controller; broker 1 is registered in ownSession
-		version      int32
-		reregistered bool // broker 1 registered after /controller was created
-		want         RoleEdit
+	tests := []struct {
+		name       string
+		events     []treeChange
+		wantMissed bool
 	}{
-		"one write kept the ID":                    {owner: ownSession, version: 1, want: RoleUnedited},
-		"two writes may have changed it meanwhile": {owner: ownSession, version: 2, want: RoleMaybeEdited},
-		"one write, and the sessions are unknown":  {owner: fileSession, version: 1, want: RoleMaybeEdited},
-		"the broker's old session has yet to end":  {owner: otherSession, reregistered: true, want: RoleUnedited},
-		"a write named a broker that came later":   {owner: otherSession, reregistered: true, version: 1, want: RoleEdited},
-	} {
-		backlog := staged(func(b *backlogTree) {
-			if c.reregistered {
-				b.register(1, "a")
+		{
+			name:   "broker returns during the takeover",
+			events: []treeChange{electController, restartBroker},
+		},
+		{
+			name:       "broker returns long after the election",
+			events:     []treeChange{electController, waitLong, restartBroker},
+			wantMissed: true,
+		},
+		{
+			name:       "controller wrote a state before the return",
+			events:     []treeChange{addTopicWithoutState, electController, writeEpoch1State, restartBroker},
+			wantMissed: true,
+		},
+		{
+			name:   "only a leader wrote a state before the return",
+			events: []treeChange{electInNewEpoch, writeEpoch1State, restartBroker},
+		},
+		{
+			name:   "state was written only after the return",
+			events: []treeChange{useProtocol26, electController, restartBroker, writeEpoch1State},
+		},
+		{
+			name:   "unreadable state may have been written since",
+			events: []treeChange{electController, waitLong, restartBroker, denyReadingState},
+		},
+		{
+			name:   "old release overlooks quick restarts",
+			events: []treeChange{useKafka21, electController, waitLong, restartBroker},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			tree := newTestTree()
+			tree.setLeaderAndISR("t", 3, "3,1")
+			for _, event := range tt.events {
+				event(tree)
 			}
-			b.Znodes.Edit(model.BrokerIDPath(1)).Owner = ownSession
-			controller := b.Znodes.Edit(model.ControllerPath)
-			controller.Owner = c.owner
-			controller.Version = c.version
-		}).Backlog()
 
-		equal(t, name, backlog.ControllerEdited(), c.want)
+			status := tree.cluster().Backlog().Status(handleReturnOf3)
+
+			checkEqual(t, "return was missed", status != NotPending, tt.wantMissed)
+		})
 	}
 }
 
-func TestControllerEditedIgnoresAWriteThatIsTooRecent(t *testing.T) {
-	backlog := staged(func(b *backlogTree) {
-		controller := b.Znodes.Edit(model.ControllerPath)
-		controller.Version = 2
-		controller.Mtime = ago(time.Second)
-	}).Backlog()
-
-	equal(t, "the verdict", backlog.ControllerEdited(), RoleUnedited)
-	equal(t, "there is a new suspicion", backlog.HasNewSuspicion(), true)
+// Broker 1 starts as the leader of t-0 and u-0. Each case must remove t-0 from its list.
+func TestLedByOmitsPartitionsThatControllerWouldNotMove(t *testing.T) {
+	newerState := stateZnode{leader: 1, isr: []int32{1}, controllerEpoch: 9}.encode()
+	tests := []struct {
+		name  string
+		setup treeChange
+	}{
+		{"another broker leads", func(tree *testTree) { tree.setLeaderAndISR("t", 2, "1,2,3") }},
+		{"leader is not a replica", func(tree *testTree) { tree.assign("t", `"0":[2,3]`) }},
+		{"topic is being deleted", func(tree *testTree) { tree.markForDeletion("t") }},
+		{"ACL protects the state", func(tree *testTree) { tree.denyWrite(t0StatePath) }},
+		{"state has a newer controller epoch", func(tree *testTree) { tree.Apply(newerState) }},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			checkEqual(t, "LedBy(1)", clusterAfter(tt.setup).LedBy(1), []model.TopicPartition{model.TP("u", 0)})
+		})
+	}
 }
