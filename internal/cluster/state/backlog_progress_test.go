@@ -1,104 +1,134 @@
 package state
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
 	"kstate/model"
 )
 
-func TestServedSinceReturnsTheOldestKnownTime(t *testing.T) {
-	earlier := &Backlog{tasks: []Task{{readyAt: 30}, {readyAt: 10}, {readyAt: 20}, {readyAt: 0}}}
+// These tests check what counts as evidence that the controller is working or has stopped. Most use
+// a testTree (see fixture_test.go), whose writes are an hour old unless the test sets writeTime.
 
-	got, _ := new(Backlog).servedSince(earlier)
+func TestServedSinceReturnsOldestKnownReadyTime(t *testing.T) {
+	const unknown = 0
+	earlier := &Backlog{tasks: []Task{{readyAt: 30}, {readyAt: 10}, {readyAt: 20}, {readyAt: unknown}}}
+	var later Backlog
 
-	equal(t, "the time", got, 10)
+	got, _ := later.servedSince(earlier)
+
+	checkEqual(t, "oldest ready time", got, 10)
 }
 
-func TestIdleCountsOnlyTheControllersOwnWork(t *testing.T) {
-	backlog := Backlog{tasks: []Task{
-		{Idle: time.Minute},
-		{Idle: time.Hour, AwaitsBrokers: true},
-		{Idle: time.Hour, obsolete: true},
-	}}
+// A client can end a momentary task, for example by removing the topic config that it has written.
+// So the end of such a task doesn't show that the controller works.
+func TestServedSinceIgnoresMomentaryTasks(t *testing.T) {
+	var later Backlog
 
-	equal(t, "the idle time", backlog.Idle(), time.Minute)
+	_, served := later.servedSince(&Backlog{tasks: []Task{{momentary: false}}})
+	checkEqual(t, "served after an ordinary task has ended", served, true)
+
+	_, served = later.servedSince(&Backlog{tasks: []Task{{momentary: true}}})
+	checkEqual(t, "served after a momentary task has ended", served, false)
 }
 
-func TestBacklogsAgreeOnlyWithTheSameConclusions(t *testing.T) {
-	for name, c := range map[string]struct {
-		other Backlog
-		want  bool
+func TestLeadersISRWriteIsNotControllerProgress(t *testing.T) {
+	tree := newTestTree()
+	tree.markForDeletion("t")
+
+	tree.writeTime = ago(time.Second)
+	tree.setLeaderAndISR("u", 1, "1,2")
+	tree.notifyISRChange("u")
+
+	checkEqual(t, "ControllerStopped", tree.cluster().Backlog().ControllerStopped(), true)
+}
+
+// Without timestamps, the amount of waiting work is the only sign of a stopped controller. With
+// them, recent work must not count against it, however much there is.
+func TestPiledUpWorkBlamesControllerOnlyWithoutTimestamps(t *testing.T) {
+	tests := []struct {
+		name        string
+		setup       treeChange
+		wantStopped bool // without timestamps
 	}{
-		"only the times differ": {other: Backlog{lastWriteAt: backlogNow}, want: true},
-		"an edit is confirmed":  {other: Backlog{confirmedEdit: RoleEdited}},
-		"a takeover has begun":  {other: Backlog{patience: ForTakeover}},
-		"there is a task":       {other: Backlog{tasks: []Task{{Status: InProgress}}}},
-	} {
-		equal(t, name, new(Backlog).Agrees(&c.other), c.want)
+		{
+			name: "many notifications",
+			setup: func(tree *testTree) {
+				for n := range ManyNotifications {
+					tree.put(fmt.Sprintf("%s/isr_change_%010d", model.IsrChangeNotificationPath, n), "")
+				}
+			},
+			wantStopped: true,
+		},
+		{
+			name:  "deletion",
+			setup: func(tree *testTree) { tree.markForDeletion("t") },
+		},
+		{
+			name: "deletion and election",
+			setup: func(tree *testTree) {
+				tree.markForDeletion("t")
+				tree.requestElection("u")
+			},
+			wantStopped: true,
+		},
+		{
+			name: "deletion and unparsable election",
+			setup: func(tree *testTree) {
+				tree.markForDeletion("t")
+				tree.put(model.PreferredReplicaElectionPath, "{")
+			},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			tree := newTestTree()
+			tree.writeTime = ago(time.Second)
+			tt.setup(tree)
+			checkEqual(t, "stopped, with timestamps", tree.cluster().Backlog().ControllerStopped(), false)
+
+			tree.Timing = Timing{}
+			checkEqual(t, "stopped, without timestamps", tree.cluster().Backlog().ControllerStopped(), tt.wantStopped)
+		})
 	}
 }
 
-func TestDeletionWaitsForTheBrokersThatKeepTheirLogs(t *testing.T) {
-	s := staged(func(b *backlogTree) {
-		b.beginDeletion("t")
-		b.ask(2)
-	})
-
-	equal(t, "the brokers", s.DeletionWaitsFor("t"), []int32{2})
-}
-
-func TestDeletionWaitsForABrokerWithAFailedLogDirectory(t *testing.T) {
-	s := staged(func(b *backlogTree) {
-		b.mark("t")
-		b.ask()
-		b.answer(3).Dirs[0].Failed = true
-	})
-
-	equal(t, "the brokers", s.DeletionWaitsFor("t"), []int32{3})
-}
-
-func TestCreationIsAdvancedByTheTopicsFirstZnodes(t *testing.T) {
-	s := staged(func(b *backlogTree) {
-		b.assign("v", `"0":[1,2]`)
-		b.at = ago(time.Minute)
-		b.put(model.TopicPartitionsPath("v"), "")
-	})
-
-	equal(t, "the wait", s.Backlog().Task(TaskID{Kind: CreateTopic, Topic: "v"}).Waited, time.Minute)
-}
-
-func TestDeadLeaderOfSeveralTopicsIsOneTask(t *testing.T) {
-	s := staged((*backlogTree).killLeader, func(b *backlogTree) { b.lead("u", 3, "3,1") })
-
-	equal(t, "the number of tasks", len(s.Backlog().tasks), 1)
-}
-
-// A controller that remembers an earlier topic ignores the new one, so it must not be blamed for that.
-func TestCreationOfARecreatedTopicMayBeIgnored(t *testing.T) {
-	for name, c := range map[string]struct {
-		then func(*backlogTree)
-		want TaskStatus
+// A finished deletion leaves no timestamp, so it takes two snapshots to see the queue of deletions
+// advance. Between them, u is deleted while t has waited for an hour.
+func TestFinishedDeletionShowsThatQueueAdvances(t *testing.T) {
+	tests := []struct {
+		name         string
+		uRequestedAt int64
+		want         TaskStatus // of t's deletion
 	}{
-		"nothing else is known":       {want: NotPending},
-		"no broker has an old log":    {then: func(b *backlogTree) { b.ask() }, want: Stuck},
-		"the controller has begun it": {then: func(b *backlogTree) { b.put(model.TopicPartitionsPath("t"), "") }, want: Stuck},
-	} {
-		s := staged((*backlogTree).recreate, c.then)
-		s.NoteEnded(Incarnation{Topic: "t", Czxid: 1})
-
-		backlog := s.listBacklog().withStatuses(&s.timing)
-
-		equal(t, name, backlog.Status(TaskID{Kind: CreateTopic, Topic: "t"}), c.want)
+		{name: "request of the same age is done", uRequestedAt: ago(time.Hour), want: InProgress},
+		{name: "much newer request is done", uRequestedAt: ago(2 * time.Minute), want: Overdue},
 	}
-}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			tree := newTestTree()
+			tree.markForDeletion("t")
+			tree.writeTime = tt.uRequestedAt
+			tree.markForDeletion("u")
 
-func TestCreationOfAnAddedPartitionIsNotAdvancedByOtherWrites(t *testing.T) {
-	s := staged(func(b *backlogTree) {
-		b.assign("t", `"0":[1,2,3],"1":[1,2]`)
-		b.at = ago(10 * time.Minute)
-		b.lead("t", 1, "1,2")
-	})
+			first := tree.Snapshot
+			second := first.Fork()
+			second.Znodes.Remove(model.TopicPath("u"))
+			second.Znodes.Remove(model.DeleteTopicPath("u"))
 
-	equal(t, "the wait", s.Backlog().Task(TaskID{Kind: CreateTopic, Topic: "t"}).Waited, time.Hour)
+			// A command reads the cluster twice and compares the backlogs.
+			reread := ClusterOf(second)
+			reread.CompareWith(ClusterOf(first).Backlog())
+			checkEqual(t, "status after CompareWith", reread.Backlog().Status(deleteT), tt.want)
+
+			// The dashboard keeps one cluster up to date.
+			const supervised = false
+			watched := ClusterOf(first)
+			watched.Tick(ago(time.Minute), DefaultTimeouts, supervised)
+			watched.MoveTo(&first.Znodes, second)
+			watched.Tick(testNow, DefaultTimeouts, supervised)
+			checkEqual(t, "status after Tick", watched.Backlog().Status(deleteT), tt.want)
+		})
+	}
 }

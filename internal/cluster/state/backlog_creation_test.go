@@ -1,0 +1,156 @@
+package state
+
+import (
+	"testing"
+	"time"
+
+	"kstate/model"
+)
+
+// These tests check when a partition without a state znode counts as the controller's pending work.
+// They change a testTree (see fixture_test.go), which has the topics t and u on brokers 1 to 3.
+// The topic v is new.
+
+var (
+	createT = TaskID{Kind: CreateTopic, Topic: "t"}
+	createV = TaskID{Kind: CreateTopic, Topic: "v"}
+)
+
+// A case without want expects no task. A task is momentary if its state znode may have been removed
+// by hand, so that it counts as pending only while it is very recent.
+func TestListBacklogCreation(t *testing.T) {
+	doLaterWork := func(tree *testTree) {
+		tree.writeTime = ago(time.Minute)
+		tree.setLeaderAndISR("u", 2, "1,2,3")
+	}
+
+	runListingTests(t, []listingTest{
+		{
+			name:  "new topic",
+			setup: func(tree *testTree) { tree.assign("v", `"0":[1,2]`) },
+			want:  &Task{TaskID: createV, readyAt: hourAgo},
+		},
+		{
+			name:  "new topic without a live broker",
+			setup: func(tree *testTree) { tree.assign("v", `"0":[4]`) },
+		},
+		{
+			name:  "config without a topic",
+			setup: func(tree *testTree) { tree.put(model.TopicConfigPath("v"), `{"version":1,"config":{}}`) },
+			want:  &Task{TaskID: createV, readyAt: hourAgo, momentary: true},
+		},
+		{
+			name: "controller has passed over a new topic",
+			setup: func(tree *testTree) {
+				tree.assign("v", `"0":[1,2]`)
+				doLaterWork(tree)
+			},
+			want: &Task{TaskID: createV, readyAt: hourAgo, mayBeRecreated: true},
+		},
+		{
+			name:  "added partition",
+			setup: func(tree *testTree) { tree.assign("t", `"0":[1,2,3],"1":[1,2]`) },
+			want:  &Task{TaskID: createT, readyAt: hourAgo},
+		},
+		{
+			name: "controller has passed over an added partition",
+			setup: func(tree *testTree) {
+				tree.assign("t", `"0":[1,2,3],"1":[1,2]`)
+				doLaterWork(tree)
+			},
+			want: &Task{TaskID: createT, readyAt: hourAgo},
+		},
+		{
+			name: "controller may not write the new topic",
+			setup: func(tree *testTree) {
+				tree.assign("v", `"0":[1,2]`)
+				tree.denyWrite(model.TopicPath("v"))
+			},
+		},
+		{
+			name: "broker already has the log",
+			setup: func(tree *testTree) {
+				tree.assign("v", `"0":[1,2]`)
+				tree.queryBrokers()
+				tree.reportLog("v", 1)
+			},
+			want: &Task{TaskID: createV, readyAt: hourAgo, momentary: true},
+		},
+		{
+			name: "topic has lost a znode, but no broker has the log",
+			setup: func(tree *testTree) {
+				tree.assign("v", `"0":[1,2]`)
+				tree.Pruned["v"] = true
+				tree.queryBrokers()
+			},
+			want: &Task{TaskID: createV, readyAt: hourAgo},
+		},
+		{
+			name:  "state is unreadable",
+			setup: func(tree *testTree) { tree.denyRead(t0StatePath) },
+		},
+		{
+			name: "state was removed",
+			setup: func(tree *testTree) {
+				tree.assign("t", `"0":[1,2,3]`)
+				tree.Znodes.Remove(t0StatePath)
+				tree.Pruned["t"] = true
+			},
+			want: &Task{TaskID: createT, readyAt: hourAgo, momentary: true},
+		},
+	})
+}
+
+func TestCreationWaitRestartsAtTopicsFirstZnode(t *testing.T) {
+	tree := newTestTree()
+	tree.writeTime = ago(time.Hour)
+	tree.assign("v", `"0":[1,2]`)
+	tree.writeTime = ago(time.Minute)
+	tree.put(model.TopicPartitionsPath("v"), "")
+
+	checkEqual(t, "Waited", tree.cluster().Backlog().Task(createV).Waited, time.Minute)
+}
+
+func TestCreationWaitIgnoresWritesToOlderPartitions(t *testing.T) {
+	tree := newTestTree()
+	tree.writeTime = ago(time.Hour)
+	tree.assign("t", `"0":[1,2,3],"1":[1,2]`)
+	tree.writeTime = ago(10 * time.Minute)
+	tree.setLeaderAndISR("t", 1, "1,2")
+
+	checkEqual(t, "Waited", tree.cluster().Backlog().Task(createT).Waited, time.Hour)
+}
+
+// A controller that remembers an earlier topic ignores the new one, so it must not be blamed for that.
+func TestCreationOfRecreatedTopicMayBeIgnored(t *testing.T) {
+	tests := []struct {
+		name  string
+		setup treeChange // runs after t has been recreated
+		want  TaskStatus
+	}{
+		{
+			name: "nothing else is known",
+			want: NotPending,
+		},
+		{
+			name:  "no broker has an old log",
+			setup: func(tree *testTree) { tree.queryBrokers() },
+			want:  Stuck,
+		},
+		{
+			name:  "controller has begun the creation",
+			setup: func(tree *testTree) { tree.put(model.TopicPartitionsPath("t"), "") },
+			want:  Stuck,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := clusterAfter(func(tree *testTree) { tree.recreateTopic("t") }, tt.setup)
+			s.NoteEnded(Incarnation{Topic: "t", Czxid: 1})
+
+			backlog := s.listBacklog().withStatuses(&s.timing)
+
+			checkEqual(t, "status", backlog.Status(createT), tt.want)
+		})
+	}
+}
