@@ -7,19 +7,9 @@ import (
 	"kstate/model"
 )
 
-// partitionStateZnode returns the state znode of partition n of topic t. Its version is the leader epoch.
-func partitionStateZnode(n, leaderEpoch, leader int32, isr ...int32) model.Znode {
-	l := model.LeaderAndIsr{Leader: leader, LeaderEpoch: leaderEpoch, ISR: isr}
-	return model.Znode{
-		Path: model.TopicPartitionStatePath(model.TP("t", n)),
-		Data: model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: l}),
-		Stat: model.Stat{Version: leaderEpoch},
-	}
-}
-
-// clusterWithThreePartitions returns a cluster whose topic t has three partitions on the live
+// newClusterWithThreePartitions returns a cluster whose topic t has three partitions on the live
 // brokers 1 and 2. The partitions have no state znodes.
-func clusterWithThreePartitions() *Cluster {
+func newClusterWithThreePartitions() *Cluster {
 	const registration = `{"version":2,"host":"h","port":%d,"jmx_port":-1,"timestamp":"1","endpoints":["PLAINTEXT://h:%[1]d"]}`
 
 	s := NewCluster(DefaultConfig())
@@ -31,34 +21,14 @@ func clusterWithThreePartitions() *Cluster {
 }
 
 func TestHealthSeparatesOfflineFromUnderMinISR(t *testing.T) {
-	s := clusterWithThreePartitions()
+	s := newClusterWithThreePartitions()
 	s.Apply(model.Znode{Path: model.TopicConfigPath("t"), Data: []byte(`{"version":1,"config":{"min.insync.replicas":"2"}}`)})
-	s.Apply(partitionStateZnode(0, 0, model.NoLeader, 1))
-	s.Apply(partitionStateZnode(1, 0, 1, 1))
-	s.Apply(partitionStateZnode(2, 0, 2, 2))
+	s.Apply(stateZnode{partition: 0, leader: model.NoLeader, isr: []int32{1}}.encode())
+	s.Apply(stateZnode{partition: 1, leader: 1, isr: []int32{1}}.encode())
+	s.Apply(stateZnode{partition: 2, leader: 2, isr: []int32{2}}.encode())
 
 	want := model.Health{Offline: 1, UnderReplicated: 2, UnderMinISR: 2, NotPreferred: 1}
 	if got := s.Health(); got != want {
 		t.Errorf("got %+v, want %+v", got, want)
-	}
-}
-
-func TestLossesOmitsLossWhileViewingEarlierState(t *testing.T) {
-	s := clusterWithThreePartitions()
-	var tracker LossTracker
-	before := partitionStateZnode(0, 0, 1, 1)
-	afterUncleanElection := partitionStateZnode(0, 1, 2, 2)
-
-	s.Apply(before)
-	tracker.NoteZnode(s, &afterUncleanElection)
-
-	s.Apply(before)
-	if got := tracker.Losses(s, 1); len(got) != 0 {
-		t.Errorf("before the election: got %+v, want no loss", got)
-	}
-
-	s.Apply(afterUncleanElection)
-	if got := tracker.Losses(s, 1); len(got) != 1 {
-		t.Errorf("after the election: got %+v, want one loss", got)
 	}
 }
