@@ -7,143 +7,218 @@ import (
 	"kstate/model"
 )
 
-// takeOver elects broker 2 as the controller.
-func (b *backlogTree) takeOver() {
-	b.put(model.ControllerEpochPath, "2")
-	b.write(model.ControllerPath, string(model.EncodeController(2, 2, 1, -1)), 1)
+// After a failover, a broker failure or a restart, the controller gets a few seconds to react before
+// kstate judges it. Patience names the work that it is being given time for. These tests check when
+// that time begins and ends (see DefaultTimeouts), on a testTree (see fixture_test.go).
+
+func checkPatience(t *testing.T, when string, backlog *Backlog, want Patience) {
+	t.Helper()
+	if got := backlog.Patience(); got != want {
+		t.Errorf("Patience %s: got %q, want %q", when, got, want)
+	}
 }
 
-// createPartitions gives the topic t the znode that dates its partitions.
-func (b *backlogTree) createPartitions() {
-	b.Znodes.Remove(model.TopicPartitionsPath("t"))
-	b.put(model.TopicPartitionsPath("t"), "")
+// tickAt sets the time of a cluster that kstate only observes.
+func tickAt(s *Cluster, now int64) {
+	const supervised = false
+	s.Tick(now, DefaultTimeouts, supervised)
 }
 
 func TestPatience(t *testing.T) {
-	withDeadLeader := func(b *backlogTree) {
-		b.killLeader()
-		b.takeOver()
+	failOverWithDeadLeader := func(tree *testTree) {
+		tree.killLeader()
+		tree.failOver()
 	}
-	withReturnedBroker := func(b *backlogTree) {
-		b.lead("t", model.NoLeader, "3")
-		b.register(3, "a")
+	restartLastInSyncBroker := func(tree *testTree) {
+		tree.setLeaderAndISR("t", model.NoLeader, "3")
+		tree.registerBroker(3)
 	}
 
-	for name, c := range map[string]struct {
-		stage func(*backlogTree)
-		age   time.Duration // of the writes that stage makes
+	tests := []struct {
+		name  string
+		setup treeChange
+		age   time.Duration // of the writes that setup makes
 		want  Patience
 	}{
-		"a new controller with a dead leader": {stage: withDeadLeader, age: 29 * time.Second, want: ForTakeover},
-		"its time is up":                      {stage: withDeadLeader, age: 30 * time.Second, want: NoPatience},
-		"a new controller with nothing to do": {stage: (*backlogTree).takeOver, age: time.Second, want: NoPatience},
-		"a new controller with a dead follower": {want: ForTakeover, age: time.Second, stage: func(b *backlogTree) {
-			b.Znodes.Remove(model.BrokerIDPath(3))
-			b.takeOver()
-		}},
-		"a new controller with a leaderless partition": {want: ForTakeover, age: 20 * time.Second, stage: func(b *backlogTree) {
-			b.lead("t", model.NoLeader, "3")
-			b.takeOver()
-		}},
-		"the partition is newer than the controller and the brokers": {want: NoPatience, age: time.Second, stage: func(b *backlogTree) {
-			b.register(3, "a")
-			b.takeOver()
-			b.createPartitions()
-			b.lead("t", model.NoLeader, "3")
-		}},
-		"/controller has been edited": {want: NoPatience, age: 5 * time.Second, stage: func(b *backlogTree) {
-			withDeadLeader(b)
-			b.Znodes.Edit(model.ControllerPath).Version = 2
-		}},
-		"kstate's own controller is paused": {want: NoPatience, age: time.Second, stage: func(b *backlogTree) {
-			withDeadLeader(b)
-			b.Timing.Supervised = true
-		}},
-		"the source has no times": {want: NoPatience, age: time.Second, stage: func(b *backlogTree) {
-			withDeadLeader(b)
-			b.Timing = Timing{}
-		}},
+		{
+			name:  "new controller with a dead leader",
+			setup: failOverWithDeadLeader,
+			age:   29 * time.Second,
+			want:  ForTakeover,
+		},
+		{
+			name:  "new controller's time is up",
+			setup: failOverWithDeadLeader,
+			age:   30 * time.Second,
+			want:  NoPatience,
+		},
+		{
+			name:  "new controller with nothing to do",
+			setup: func(tree *testTree) { tree.failOver() },
+			age:   time.Second,
+			want:  NoPatience,
+		},
+		{
+			name: "new controller with a dead follower",
+			setup: func(tree *testTree) {
+				tree.killBroker(3)
+				tree.failOver()
+			},
+			age:  time.Second,
+			want: ForTakeover,
+		},
+		{
+			name: "new controller with a leaderless partition",
+			setup: func(tree *testTree) {
+				tree.setLeaderAndISR("t", model.NoLeader, "3")
+				tree.failOver()
+			},
+			age:  20 * time.Second,
+			want: ForTakeover,
+		},
+		{
+			name: "leaderless partition is newer than the controller and the brokers",
+			setup: func(tree *testTree) {
+				tree.registerBroker(3)
+				tree.failOver()
+				tree.Znodes.Remove(model.TopicPartitionsPath("t"))
+				tree.put(model.TopicPartitionsPath("t"), "")
+				tree.setLeaderAndISR("t", model.NoLeader, "3")
+			},
+			age:  time.Second,
+			want: NoPatience,
+		},
+		{
+			name: "controller znode was edited",
+			setup: func(tree *testTree) {
+				failOverWithDeadLeader(tree)
+				tree.Znodes.Edit(model.ControllerPath).Version = 2
+			},
+			age:  5 * time.Second,
+			want: NoPatience,
+		},
+		{
+			name: "kstate's own controller is paused",
+			setup: func(tree *testTree) {
+				failOverWithDeadLeader(tree)
+				tree.Timing.Supervised = true
+			},
+			age:  time.Second,
+			want: NoPatience,
+		},
+		{
+			name: "source has no timestamps",
+			setup: func(tree *testTree) {
+				failOverWithDeadLeader(tree)
+				tree.Timing = Timing{}
+			},
+			age:  time.Second,
+			want: NoPatience,
+		},
+		{
+			name:  "broker has returned",
+			setup: restartLastInSyncBroker,
+			age:   9 * time.Second,
+			want:  ForReturn,
+		},
+		{
+			name:  "returned broker was not elected in time",
+			setup: restartLastInSyncBroker,
+			age:   10 * time.Second,
+			want:  NoPatience,
+		},
+		{
+			name: "broker has returned without its log",
+			setup: func(tree *testTree) {
+				restartLastInSyncBroker(tree)
+				tree.queryBrokers()
+			},
+			age:  time.Second,
+			want: NoPatience,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			tree := newTestTree()
+			tree.writeTime = ago(tt.age)
+			tt.setup(tree)
 
-		"a broker has returned":        {stage: withReturnedBroker, age: 9 * time.Second, want: ForReturn},
-		"it has not been elected soon": {stage: withReturnedBroker, age: 10 * time.Second, want: NoPatience},
-		"it has returned without its log": {want: NoPatience, age: time.Second, stage: func(b *backlogTree) {
-			withReturnedBroker(b)
-			b.ask()
-		}},
-	} {
-		tree := newBacklogTree()
-		tree.at = ago(c.age)
-		c.stage(tree)
-
-		if got := ClusterOf(tree.Snapshot).Backlog().Patience(); got != c.want {
-			t.Errorf("%s: got %q, want %q", name, got, c.want)
-		}
+			checkPatience(t, "after "+tt.age.String(), tree.cluster().Backlog(), tt.want)
+		})
 	}
 }
 
-func TestPatienceWithAVacancyNeedsAWitness(t *testing.T) {
-	gone := model.Znode{Path: model.ControllerPath, Missing: true}
-	patienceAt := func(s *Cluster, seconds int64) Patience {
-		s.Tick(backlogNow+seconds*1000, DefaultTimeouts, false)
-		return s.Backlog().Patience()
-	}
+// A deleted znode leaves no timestamp, so kstate waits for the next controller only if it saw the
+// last one go.
+func TestPatienceForVacancyRequiresSeeingControllerGo(t *testing.T) {
+	controllerGone := model.Znode{Path: model.ControllerPath, Missing: true}
 
-	watched := ClusterOf(newBacklogTree().Snapshot)
-	patienceAt(watched, 0)
-	watched.Apply(gone)
-	if got := patienceAt(watched, 10); got != ForVacancy {
-		t.Errorf("just after the controller has gone: got %q, want %q", got, ForVacancy)
-	}
-	if got := patienceAt(watched, 13); got != NoPatience {
-		t.Errorf("3 s later: got %q, want no patience", got)
-	}
+	watched := newTestTree().cluster()
+	tickAt(watched, testNow)
+	watched.Apply(controllerGone)
+	tickAt(watched, testNow+10_000)
+	checkPatience(t, "just after the controller has gone", watched.Backlog(), ForVacancy)
 
-	openedLater := ClusterOf(newBacklogTree().Snapshot)
-	openedLater.Apply(gone)
-	if got := patienceAt(openedLater, 0); got != NoPatience {
-		t.Errorf("if the controller was gone from the start: got %q, want no patience", got)
-	}
+	tickAt(watched, testNow+13_000)
+	checkPatience(t, "3s later", watched.Backlog(), NoPatience)
+
+	openedLater := newTestTree().cluster()
+	openedLater.Apply(controllerGone)
+	tickAt(openedLater, testNow)
+	checkPatience(t, "if the controller was gone from the start", openedLater.Backlog(), NoPatience)
 }
 
-func TestPatienceWithABrokerFailureEndsWhenItIsNeglected(t *testing.T) {
-	for name, c := range map[string]struct {
-		leader int32         // of t; broker 3 goes down
-		after  time.Duration // since kstate saw it go
-		want   Patience
+func TestPatienceForBrokerFailureExpires(t *testing.T) {
+	tests := []struct {
+		name    string
+		leader  int32         // of t-0
+		downFor time.Duration // since kstate saw broker 3 go
+		want    Patience
 	}{
-		"a follower has just gone":           {leader: 1, after: 2 * time.Second, want: ForFailure},
-		"a recheck has confirmed that":       {leader: 1, after: 3 * time.Second, want: NoPatience},
-		"a leader has gone":                  {leader: 3, after: 9 * time.Second, want: ForFailure},
-		"the controller has not replaced it": {leader: 3, after: 10 * time.Second, want: NoPatience},
-	} {
-		s := staged(func(b *backlogTree) { b.lead("t", c.leader, "1,2,3") })
-		s.Tick(ago(time.Minute), DefaultTimeouts, false)
+		{name: "follower has just gone", leader: 1, downFor: 2 * time.Second, want: ForFailure},
+		{name: "follower stays down for a recheck", leader: 1, downFor: 3 * time.Second, want: NoPatience},
+		{name: "leader has gone", leader: 3, downFor: 9 * time.Second, want: ForFailure},
+		{name: "leader was not replaced in time", leader: 3, downFor: 10 * time.Second, want: NoPatience},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			tree := newTestTree()
+			tree.setLeaderAndISR("t", tt.leader, "1,2,3")
+			s := tree.cluster()
+			tickAt(s, ago(time.Minute))
 
-		s.Apply(model.Znode{Path: model.BrokerIDPath(3), Missing: true})
-		s.Tick(ago(c.after), DefaultTimeouts, false)
-		s.Tick(backlogNow, DefaultTimeouts, false)
+			s.Apply(model.Znode{Path: model.BrokerIDPath(3), Missing: true})
+			tickAt(s, ago(tt.downFor))
+			tickAt(s, testNow)
 
-		if got := s.Backlog().Patience(); got != c.want {
-			t.Errorf("%s: got %q, want %q", name, got, c.want)
-		}
+			checkPatience(t, "after "+tt.downFor.String(), s.Backlog(), tt.want)
+		})
 	}
 }
 
-func TestPatienceIsNotGivenForAnEventThatDoesNotApply(t *testing.T) {
-	justDeparted := map[int32]int64{3: backlogNow}
-	for name, c := range map[string]struct {
+func TestPatienceIgnoresEventsThatDoNotApply(t *testing.T) {
+	// listBacklog makes the index only if there is a controller to do the work.
+	withController := Backlog{index: map[TaskID]int{}}
+	withoutController := Backlog{}
+	justDeparted := map[int32]int64{3: testNow}
+
+	tests := []struct {
+		name    string
 		backlog Backlog
 		timing  Timing
 	}{
-		"a broker was down at the first read": {backlog: Backlog{index: map[TaskID]int{}}, timing: Timing{Departed: justDeparted}},
-		"no controller can handle a failure":  {timing: Timing{Departed: justDeparted, Watched: true}},
-		"the vacancy has been filled":         {backlog: Backlog{index: map[TaskID]int{}}, timing: Timing{Vacated: backlogNow, Watched: true}},
-	} {
-		c.timing.Timeouts = DefaultTimeouts
-		c.timing.Now = backlogNow
+		{"broker was down at the first read", withController, Timing{Departed: justDeparted, Watched: false}},
+		{"no controller can handle the failure", withoutController, Timing{Departed: justDeparted, Watched: true}},
+		{"vacancy has been filled", withController, Timing{Vacated: testNow, Watched: true}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			tt.timing.Timeouts = DefaultTimeouts
+			tt.timing.Now = testNow
 
-		if got := new(c.backlog.withStatuses(&c.timing)).Patience(); got != NoPatience {
-			t.Errorf("%s: got %q, want no patience", name, got)
-		}
+			backlog := tt.backlog.withStatuses(&tt.timing)
+
+			checkPatience(t, "just after the event", &backlog, NoPatience)
+		})
 	}
 }
