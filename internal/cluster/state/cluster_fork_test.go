@@ -11,49 +11,76 @@ import (
 	"kstate/model"
 )
 
-func TestAForkAndItsOriginalGoTheirOwnWays(t *testing.T) {
+// These tests compare clusters by their dumpCluster text. See cluster_random_test.go for that
+// function and for drawZnode.
+
+// A fork and its original each get random changes. Each must end up like a reference cluster that got
+// the same changes but never shared anything.
+func TestForkAndOriginalAreIndependent(t *testing.T) {
 	property.Check(t, func(t *rapid.T) {
-		change := func(clusters ...*Cluster) {
-			for range rapid.IntRange(0, 30).Draw(t, "changes") {
-				z := drawZnode(t)
-				for _, s := range clusters {
-					s.Apply(z)
-				}
-			}
-		}
-		original, likeOriginal, likeFork := NewCluster(DefaultConfig()), NewCluster(DefaultConfig()), NewCluster(DefaultConfig())
-		change(original, likeOriginal, likeFork)
+		original := NewCluster(DefaultConfig())
+		wantOriginal := NewCluster(DefaultConfig())
+		wantFork := NewCluster(DefaultConfig())
+		applyRandomChanges(t, original, wantOriginal, wantFork)
+
 		fork := original.Fork()
-		change(fork, likeFork)
-		change(original, likeOriginal)
-		change(fork, likeFork)
-		if have, want := picture(original)+picture(fork), picture(likeOriginal)+picture(likeFork); have != want {
-			t.Fatalf("%s\nwant\n%s", have, want)
+		applyRandomChanges(t, fork, wantFork)
+		applyRandomChanges(t, original, wantOriginal)
+		applyRandomChanges(t, fork, wantFork)
+
+		if got, want := dumpCluster(original), dumpCluster(wantOriginal); got != want {
+			t.Fatalf("original: got\n%s\nwant\n%s", got, want)
+		}
+		if got, want := dumpCluster(fork), dumpCluster(wantFork); got != want {
+			t.Fatalf("fork: got\n%s\nwant\n%s", got, want)
 		}
 	})
 }
 
-// A map that is added to Cluster must be added to Fork.
-func TestAForkSharesNoMap(t *testing.T) {
-	s := ClusterOf(loadFile(t, reportFiles(t)[0]).Snapshot())
-	original, fork := reflect.ValueOf(*s), reflect.ValueOf(*s.Fork())
-	for i := range original.NumField() {
-		if f := original.Field(i); f.Kind() == reflect.Map && !f.IsNil() && f.Pointer() == fork.Field(i).Pointer() {
-			t.Errorf("both have the same %s", original.Type().Field(i).Name)
+// applyRandomChanges applies the same changes to all the clusters.
+func applyRandomChanges(t *rapid.T, clusters ...*Cluster) {
+	for range rapid.IntRange(0, 30).Draw(t, "changes") {
+		z := drawZnode(t)
+		for _, s := range clusters {
+			s.Apply(z)
 		}
 	}
 }
 
-func TestAnotherConfigIsAsIfItHadAlwaysBeen(t *testing.T) {
-	configs := []Config{DefaultConfig(), DefaultConfig().With(config.OfFile("", map[string]string{config.DeleteTopicEnable: "false"})), DefaultConfig(), DefaultConfig()}
-	configs[2].Inferred.Release, configs[3].DualWrite = model.Release{}.Since(model.IBP_2_4_IV0), true
-	for _, name := range reportFiles(t) {
-		snap := loadFile(t, name).Snapshot()
+// A map that is added to Cluster must be added to Fork.
+func TestForkSharesNoMap(t *testing.T) {
+	s := ClusterOf(mustLoadFile(t, reportFiles(t)[0]).Snapshot())
+	original := reflect.ValueOf(*s)
+	fork := reflect.ValueOf(*s.Fork())
+
+	for i := range original.NumField() {
+		field := original.Field(i)
+		if field.Kind() != reflect.Map || field.IsNil() {
+			continue
+		}
+		if field.Pointer() == fork.Field(i).Pointer() {
+			t.Errorf("the fork shares the map %s with the original, want a copy", original.Type().Field(i).Name)
+		}
+	}
+}
+
+func TestSetConfigMatchesDecodingWithThatConfig(t *testing.T) {
+	deletionDisabled := DefaultConfig().With(config.OfFile("", map[string]string{config.DeleteTopicEnable: "false"}))
+	since24 := DefaultConfig()
+	since24.Inferred.Release = model.Release{}.Since(model.IBP_2_4_IV0)
+	dualWrite := DefaultConfig()
+	dualWrite.DualWrite = true
+	configs := []Config{DefaultConfig(), deletionDisabled, since24, dualWrite, DefaultConfig()}
+
+	for _, path := range reportFiles(t) {
+		snap := mustLoadFile(t, path).Snapshot()
 		s := ClusterOf(snap)
-		for _, c := range append(configs, configs[0]) {
-			snap.Config = c
-			if s.SetConfig(c); picture(s) != picture(ClusterOf(snap)) {
-				t.Fatalf("%s with %+v:\n%s\nwant\n%s", name, c, picture(s), picture(ClusterOf(snap)))
+		for _, cfg := range configs {
+			snap.Config = cfg
+			s.SetConfig(cfg)
+
+			if got, want := dumpCluster(s), dumpCluster(ClusterOf(snap)); got != want {
+				t.Fatalf("%s after SetConfig(%+v): got\n%s\nwant\n%s", path, cfg, got, want)
 			}
 		}
 	}
