@@ -5,8 +5,11 @@ import (
 	"testing"
 )
 
+// These benchmarks use a tree file with 1,000 topics of 100 partitions each.
+
+// BenchmarkLoad measures parsing the file.
 func BenchmarkLoad(b *testing.B) {
-	text := largeTree(b, 1000, 100)
+	text := LargeTree(b, 1000, 100)
 	b.SetBytes(int64(len(text)))
 	b.ReportAllocs()
 	for b.Loop() {
@@ -16,13 +19,11 @@ func BenchmarkLoad(b *testing.B) {
 	}
 }
 
+// BenchmarkSurvey measures decoding the parsed file into a Cluster.
 func BenchmarkSurvey(b *testing.B) {
-	f, err := Load(strings.NewReader(largeTree(b, 1000, 100)))
-	if err != nil {
-		b.Fatal(err)
-	}
+	file := mustLoad(b, LargeTree(b, 1000, 100))
 	b.ReportAllocs()
 	for b.Loop() {
-		ClusterOf(f.Snapshot())
+		ClusterOf(file.Snapshot())
 	}
 }

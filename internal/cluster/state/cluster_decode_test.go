@@ -2,29 +2,124 @@ package state
 
 import (
 	"fmt"
+	"runtime"
+	"slices"
+	"strings"
 	"testing"
 
 	"kstate/internal/testkit/cost"
+	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
 
-func TestWhatASmallTopicAllocates(t *testing.T) {
+// These tests limit the memory that it takes to decode a large cluster.
+
+func TestDecodingSmallTopicsAllocatesLittle(t *testing.T) {
 	const topics = 1000
-	snap, replicas := NewSnapshot(""), model.ReplicaAssignment{Replicas: []int32{1, 2, 3}}
+	snap := NewSnapshot("")
 	for i := range topics {
-		name := fmt.Sprintf("orders-%04d", i)
-		snap.Apply(model.Znode{Path: model.TopicPath(name), Data: model.EncodeTopic(model.TopicAssignment{ID: model.Uuid{1, byte(i >> 8), byte(i)},
-			Partitions: []model.PartitionAssignment{{Partition: 0, ReplicaAssignment: replicas}, {Partition: 1, ReplicaAssignment: replicas}}})})
-		snap.Apply(model.Znode{Path: model.TopicConfigPath(name), Data: model.EncodeConfig(nil)})
-		for n := range int32(2) {
-			snap.Apply(model.Znode{Path: model.TopicPartitionStatePath(model.TP(name, n)),
-				Data: model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 1, ISR: replicas.Replicas}})})
-		}
+		addSmallTopic(snap, i)
 	}
+
 	var s *Cluster
-	decoding, _ := cost.Allocations(func() { s = ClusterOf(snap) })
-	looking, _ := cost.Allocations(func() { s.Fork(); s.Health() })
-	if decoding > 40*topics || looking > 50 {
-		t.Errorf("%d objects to decode %d topics, %d to fork them and look at them", decoding, topics, looking)
+	objects, _ := cost.Allocations(func() { s = ClusterOf(snap) })
+	if limit := 40 * topics; objects > limit {
+		t.Errorf("decoding %d topics: got %d allocations, want at most %d", topics, objects, limit)
 	}
+
+	objects, _ = cost.Allocations(func() {
+		s.Fork()
+		s.Health()
+	})
+	if limit := 50; objects > limit {
+		t.Errorf("Fork and Health: got %d allocations, want at most %d", objects, limit)
+	}
+}
+
+// addSmallTopic adds topic number i, with two partitions and an empty config.
+func addSmallTopic(snap *Snapshot, i int) {
+	name := fmt.Sprintf("orders-%04d", i)
+	replicas := model.ReplicaAssignment{Replicas: []int32{1, 2, 3}}
+	leadership := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 1, ISR: replicas.Replicas}}
+	topic := model.TopicAssignment{
+		ID: model.Uuid{1, byte(i >> 8), byte(i)},
+		Partitions: []model.PartitionAssignment{
+			{Partition: 0, ReplicaAssignment: replicas},
+			{Partition: 1, ReplicaAssignment: replicas},
+		},
+	}
+
+	snap.Apply(model.Znode{Path: model.TopicPath(name), Data: model.EncodeTopic(topic)})
+	snap.Apply(model.Znode{Path: model.TopicConfigPath(name), Data: model.EncodeConfig(nil)})
+	for _, p := range topic.Partitions {
+		path := model.TopicPartitionStatePath(model.TP(name, p.Partition))
+		snap.Apply(model.Znode{Path: path, Data: model.EncodePartitionState(leadership)})
+	}
+}
+
+// 100,000 partitions should stay below 300 MB. The garbage collector may let the heap double, so the
+// live heap must stay below 140 MB.
+func TestLargeClusterRetainsLittleMemory(t *testing.T) {
+	const partitionsPerTopic = 100
+	topics := rounds.Of(100, 1000)
+	partitions := topics * partitionsPerTopic
+	text := LargeTree(t, topics, partitionsPerTopic)
+
+	before := liveHeapMB()
+	file := mustLoad(t, text)
+	s := ClusterOf(file.Snapshot())
+	retained := liveHeapMB() - before
+
+	checkEqual(t, "online partitions", s.View().PartitionCounts[model.OnlinePartition], partitions)
+	checkEqual(t, "online replicas", s.View().ReplicaCounts[model.OnlineReplica], 3*partitions)
+	if limit := 140 * partitions / 100_000; retained > limit {
+		t.Errorf("file and cluster of %d partitions: got %d MB, want at most %d MB", partitions, retained, limit)
+	}
+	runtime.KeepAlive(file)
+}
+
+// liveHeapMB returns the memory in use after a garbage collection.
+func liveHeapMB() int {
+	runtime.GC()
+	var stats runtime.MemStats
+	runtime.ReadMemStats(&stats)
+	return int(stats.HeapAlloc >> 20)
+}
+
+// LargeTree returns the text of a tree file with 12 brokers and the given numbers of topics and of
+// partitions per topic. Each partition has three replicas. It is exported for report_test.go.
+func LargeTree(t testing.TB, topics, partitions int) string {
+	t.Helper()
+	const brokers = 12
+	file := &File{Config: DefaultConfig()}
+	add := func(z Znode) {
+		z.Czxid = int64(len(file.Znodes))
+		file.Znodes = append(file.Znodes, z)
+	}
+
+	for id := int32(1); id <= brokers; id++ {
+		add(Znode{Path: model.BrokerIDPath(id), Data: encodeRegistration("h", id), Ephemeral: true})
+	}
+	for i := range int32(topics) {
+		name := fmt.Sprintf("topic-%05d", i)
+		var topic model.TopicAssignment
+		for n := range int32(partitions) {
+			replicas := []int32{(i+n)%brokers + 1, (i+n+1)%brokers + 1, (i+n+2)%brokers + 1}
+			topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+				Partition:         n,
+				ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
+			})
+
+			tp := model.TP(name, n)
+			state := model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
+				LeaderAndIsr: model.LeaderAndIsr{Leader: replicas[0], ISR: replicas, LeaderEpoch: n},
+			})
+			add(Znode{Path: model.TopicPartitionPath(tp)})
+			add(Znode{Path: model.TopicPartitionStatePath(tp), Data: state})
+		}
+		add(Znode{Path: model.TopicPath(name), Data: model.EncodeTopic(topic)})
+	}
+
+	slices.SortFunc(file.Znodes, func(a, b Znode) int { return strings.Compare(a.Path, b.Path) })
+	return mustWrite(t, file)
 }

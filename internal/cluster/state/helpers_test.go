@@ -104,29 +104,3 @@ func (s stateZnode) encode() model.Znode {
 		Stat: model.Stat{Version: s.version},
 	}
 }
-
-func loadFile(t testing.TB, path string) *File {
-	t.Helper()
-	r, err := os.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer r.Close()
-	f, err := Load(r)
-	if err != nil {
-		t.Fatalf("%s: %v", path, err)
-	}
-	return f
-}
-
-func equal[T any](t *testing.T, what string, got, want T) {
-	t.Helper()
-	if !reflect.DeepEqual(got, want) {
-		g, _ := json.Marshal(got)
-		w, _ := json.Marshal(want)
-		t.Errorf("%s: got %s, want %s", what, g, w)
-	}
-}
-
-// LargeTree is for the tests that also need package report.
-var LargeTree = largeTree
