@@ -1,7 +1,6 @@
 package source_test
 
 import (
-	"context"
 	"errors"
 	"strings"
 	"testing"
@@ -13,87 +12,141 @@ import (
 	"kstate/model"
 )
 
-// pastDir is what a real cluster left behind: broker 1 died at 0x4e, and broker 2 took over.
-// The logs are compressed, as people do before they send them.
+// pastDir is the ZooKeeper data directory of a real cluster, whose chroot is /kafka. Broker 1 died at
+// zxid 0x4e, and broker 2 took over. The logs are compressed, as people do before they send them.
 const pastDir = "testdata/past"
 
-func openPast(t *testing.T, chroot, at string) *source.DataDir {
+// dataDirOptions are the arguments of source.OpenDataDir. The zero values select the only cluster and
+// the last transaction.
+type dataDirOptions struct{ chroot, at string }
+
+func openDataDir(path string, opts dataDirOptions) (*source.DataDir, error) {
+	return source.OpenDataDir([]userfile.Source{userfile.Path(path)}, opts.chroot, opts.at)
+}
+
+func mustOpenDataDir(t *testing.T, path string, opts dataDirOptions) *source.DataDir {
 	t.Helper()
-	p, err := source.OpenDataDir([]userfile.Source{userfile.Path(pastDir)}, chroot, at)
+	dir, err := openDataDir(path, opts)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return p
+	return dir
 }
 
-func TestThePastAsASource(t *testing.T) {
-	death := time.UnixMilli(1797524713077) // 0x4e
-	for _, c := range []struct {
-		at      string
-		zxid    int64
-		brokers string
-		leader  int32 // of orders-0
+func TestDataDirShowsClusterAtGivenMoment(t *testing.T) {
+	death := time.UnixMilli(1797524713077) // of broker 1
+	utc := func(at time.Time) string { return at.UTC().Format(time.RFC3339Nano) }
+	timeOfDay := death.Add(time.Second).Format("15:04:05")
+
+	tests := []struct {
+		name        string
+		at          string
+		wantZxid    int64
+		wantBrokers string
+		wantLeader  int32 // of orders-0
 	}{
-		{"", 0x88, "2", 2},
-		{"0x4d", 0x4d, "1,2", 1},
-		{"0x4E", 0x4e, "2", 1},
-		{death.UTC().Format(time.RFC3339Nano), 0x4e, "2", 1},
-		{death.Add(-time.Millisecond).UTC().Format(time.RFC3339Nano), 0x4d, "1,2", 1},
-		{death.Add(time.Second).Format("15:04:05"), 0x5a, "2", 2},
-	} {
-		p := openPast(t, "", c.at)
-		snap, err := p.Snapshot(context.Background(), source.ControllerZnodes)
-		if err != nil {
-			t.Fatal(err)
-		}
-		s := state.ClusterOf(snap)
-		if have := model.JoinIDs(model.BrokerIDs(s.View().Brokers())); p.Moment.Zxid != c.zxid || have != c.brokers || s.View().Leadership(model.TP("orders", 0)).Leader != c.leader {
-			t.Errorf("--at %q: %s, brokers %s", c.at, p, have)
+		{name: "end of the log", at: "", wantZxid: 0x88, wantBrokers: "2", wantLeader: 2},
+		{name: "zxid before the death", at: "0x4d", wantZxid: 0x4d, wantBrokers: "1,2", wantLeader: 1},
+		{name: "zxid of the death", at: "0x4E", wantZxid: 0x4e, wantBrokers: "2", wantLeader: 1},
+		{name: "time of the death", at: utc(death), wantZxid: 0x4e, wantBrokers: "2", wantLeader: 1},
+		{name: "1ms earlier", at: utc(death.Add(-time.Millisecond)), wantZxid: 0x4d, wantBrokers: "1,2", wantLeader: 1},
+		{name: "time of day after the election", at: timeOfDay, wantZxid: 0x5a, wantBrokers: "2", wantLeader: 2},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			dir := mustOpenDataDir(t, pastDir, dataDirOptions{at: tt.at})
+			snap, err := dir.Snapshot(t.Context(), source.ControllerZnodes)
+			if err != nil {
+				t.Fatal(err)
+			}
+			view := state.ClusterOf(snap).View()
+
+			if got := dir.Moment.Zxid; got != tt.wantZxid {
+				t.Errorf("got zxid %#x, want %#x", got, tt.wantZxid)
+			}
+			if got := model.JoinIDs(model.BrokerIDs(view.Brokers())); got != tt.wantBrokers {
+				t.Errorf("got brokers %s, want %s", got, tt.wantBrokers)
+			}
+			if got := view.Leadership(model.TP("orders", 0)).Leader; got != tt.wantLeader {
+				t.Errorf("got leader %d, want %d", got, tt.wantLeader)
+			}
+		})
+	}
+}
+
+func TestDataDirRejectsMomentOutsideLog(t *testing.T) {
+	tests := []struct{ at, wantErr string }{
+		{"0x89", "ends at 0x88"},
+		{"2001-01-01T00:00:00Z", "begins only at 0x1 ("},
+	}
+	for _, tt := range tests {
+		_, err := openDataDir(pastDir, dataDirOptions{at: tt.at})
+
+		if _, isUnknown := errors.AsType[*source.UnknownError](err); !isUnknown {
+			t.Errorf("--at %s: got error %v, want an UnknownError", tt.at, err)
+		} else if !strings.Contains(err.Error(), tt.wantErr) {
+			t.Errorf("--at %s: got error %q, want it to contain %q", tt.at, err, tt.wantErr)
 		}
 	}
 }
 
-func TestMomentsThatThePastDoesNotHave(t *testing.T) {
-	for at, want := range map[string]string{
-		"0x89":                 "ends at 0x88",
-		"2001-01-01T00:00:00Z": "begins only at 0x1 (",
-	} {
-		_, err := source.OpenDataDir([]userfile.Source{userfile.Path(pastDir)}, "", at)
-		if _, unknown := errors.AsType[*source.UnknownError](err); !unknown || !strings.Contains(err.Error(), want) {
-			t.Errorf("--at %s: %v", at, err)
-		}
-	}
-	if _, err := source.OpenDataDir([]userfile.Source{userfile.Path(pastDir)}, "/kavka", ""); err == nil || !strings.Contains(err.Error(), "has no znode /kavka; there are Kafka trees under /kafka") {
-		t.Errorf("a wrong chroot: %v", err)
+func TestDataDirSuggestsRightChroot(t *testing.T) {
+	const wantErr = "has no znode /kavka; there are Kafka trees under /kafka"
+
+	_, err := openDataDir(pastDir, dataDirOptions{chroot: "/kavka"})
+
+	if err == nil || !strings.Contains(err.Error(), wantErr) {
+		t.Errorf("got error %v, want one containing %q", err, wantErr)
 	}
 }
 
-// Without a chroot, an export has the whole tree, except ZooKeeper's own znodes.
-func TestExportOfThePast(t *testing.T) {
-	export := func(chroot string) *state.File {
-		snap, err := openPast(t, chroot, "").Snapshot(context.Background(), source.AllZnodes)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return snap.File()
+// Unless the operator gives a chroot, an export has the whole tree, except ZooKeeper's own znodes.
+func TestDataDirExportIsLimitedToGivenChroot(t *testing.T) {
+	tests := []struct {
+		chroot        string
+		wantFirstPath string
+		wantZnodes    int
+	}{
+		{chroot: "", wantFirstPath: "/", wantZnodes: 43},
+		{chroot: "/kafka/", wantFirstPath: "/kafka", wantZnodes: 42},
 	}
-	if f := export(""); f.Chroot != "/kafka" || f.Znodes[0].Path != "/" || len(f.Znodes) != 43 {
-		t.Errorf("chroot %q, %d znodes", f.Chroot, len(f.Znodes))
-	}
-	if f := export("/kafka/"); f.Znodes[0].Path != "/kafka" || len(f.Znodes) != 42 {
-		t.Errorf("%d znodes below the chroot", len(f.Znodes))
+	for _, tt := range tests {
+		t.Run("chroot="+tt.chroot, func(t *testing.T) {
+			dir := mustOpenDataDir(t, pastDir, dataDirOptions{chroot: tt.chroot})
+			snap, err := dir.Snapshot(t.Context(), source.AllZnodes)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			file := snap.File()
+
+			if file.Chroot != "/kafka" {
+				t.Errorf("got chroot %q, want /kafka", file.Chroot)
+			}
+			if got := len(file.Znodes); got != tt.wantZnodes {
+				t.Fatalf("got %d znodes, want %d", got, tt.wantZnodes)
+			}
+			if got := file.Znodes[0].Path; got != tt.wantFirstPath {
+				t.Errorf("got first path %s, want %s", got, tt.wantFirstPath)
+			}
+		})
 	}
 }
 
-func TestTopicsThatThePastHasSeenEnd(t *testing.T) {
-	p, err := source.OpenDataDir([]userfile.Source{userfile.Path("../../debug/replay/testdata/kafka-3.9.2/zookeeper")}, "", "")
-	if err != nil {
-		t.Fatal(err)
+// In this recording, the topic orders was deleted once, and clicks never.
+func TestDataDirFindsDeletedTopics(t *testing.T) {
+	dir := mustOpenDataDir(t, "../../debug/replay/testdata/kafka-3.9.2/zookeeper", dataDirOptions{})
+
+	ended, err := dir.EndedTopics("orders")
+	if err != nil || len(ended) != 1 {
+		t.Fatalf("EndedTopics(orders): got %v, %v; want one topic", ended, err)
 	}
-	if ended, err := p.EndedTopics("orders"); err != nil || len(ended) != 1 || ended[0].ID.IsZero() || ended[0].Czxid == 0 {
-		t.Errorf("a deleted topic: %v, %v", ended, err)
+	if ended[0].ID.IsZero() || ended[0].Czxid == 0 {
+		t.Errorf("EndedTopics(orders): got %+v, want an ID and a czxid", ended[0])
 	}
-	if ended, err := p.EndedTopics("clicks"); err != nil || len(ended) > 0 {
-		t.Errorf("a topic that stays: %v, %v", ended, err)
+
+	ended, err = dir.EndedTopics("clicks")
+	if err != nil || len(ended) > 0 {
+		t.Errorf("EndedTopics(clicks): got %v, %v; want none", ended, err)
 	}
 }

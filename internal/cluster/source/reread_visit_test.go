@@ -9,33 +9,63 @@ import (
 	"kstate/zkwatch"
 )
 
-func TestWhatAVisitMarksToBeReadAgain(t *testing.T) {
-	const began, later = 10, 11
+// A znode that has changed since the reader's pass began must be read again. Mzxid dates a change to
+// its data, and Pzxid a change to its children.
+func TestReaderStoreMarksNewerZnodesDirty(t *testing.T) {
+	const passStart, later = 10, 11
 	tp := model.TP("t", 0)
-	partition := state.UnstablePaths{model.TopicPartitionPath(tp)}
-	topic := state.UnstablePaths{model.TopicPath("t")}
-	for name, c := range map[string]struct {
-		path string
-		stat model.Stat
-		want state.UnstablePaths
+
+	tests := []struct {
+		name      string
+		path      string
+		stat      model.Stat
+		wantDirty state.UnstablePaths
 	}{
-		"nothing has changed":     {model.TopicPartitionStatePath(tp), model.Stat{Mzxid: began, Pzxid: began}, nil},
-		"a state was written":     {model.TopicPartitionStatePath(tp), model.Stat{Mzxid: later, Pzxid: began}, partition},
-		"a state was removed":     {model.TopicPartitionPath(tp), model.Stat{Mzxid: began, Pzxid: later}, partition},
-		"a partition was removed": {model.TopicPartitionsPath("t"), model.Stat{Mzxid: began, Pzxid: later}, topic},
-	} {
-		r := &reader{extent: ControllerZnodes, snap: state.NewSnapshot(""), passStartZxid: began, dirty: newDirtySet()}
-		r.store(zkwatch.Znode{Path: c.path, Stat: c.stat})
-		if got := r.dirty.unstablePaths(); !slices.Equal(got, c.want) {
-			t.Errorf("%s: %v, want %v", name, got, c.want)
-		}
+		{
+			name: "nothing has changed",
+			path: model.TopicPartitionStatePath(tp),
+			stat: model.Stat{Mzxid: passStart, Pzxid: passStart},
+		},
+		{
+			name:      "state was written",
+			path:      model.TopicPartitionStatePath(tp),
+			stat:      model.Stat{Mzxid: later, Pzxid: passStart},
+			wantDirty: state.UnstablePaths{model.TopicPartitionPath(tp)},
+		},
+		{
+			name:      "state was removed",
+			path:      model.TopicPartitionPath(tp),
+			stat:      model.Stat{Mzxid: passStart, Pzxid: later},
+			wantDirty: state.UnstablePaths{model.TopicPartitionPath(tp)},
+		},
+		{
+			name:      "partition was removed",
+			path:      model.TopicPartitionsPath("t"),
+			stat:      model.Stat{Mzxid: passStart, Pzxid: later},
+			wantDirty: state.UnstablePaths{model.TopicPath("t")},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			r := &reader{extent: ControllerZnodes, snap: state.NewSnapshot(""), passStartZxid: passStart, dirty: newDirtySet()}
+
+			r.store(zkwatch.Znode{Path: tt.path, Stat: tt.stat})
+
+			if got := r.dirty.unstablePaths(); !slices.Equal(got, tt.wantDirty) {
+				t.Errorf("got dirty paths %v, want %v", got, tt.wantDirty)
+			}
+		})
 	}
 }
 
-func TestAVisitKeepsWhenTheBrokersLastChanged(t *testing.T) {
+// Package probe needs this Pzxid to tell whether a broker has come or gone.
+func TestReaderStoreKeepsPzxidOfBrokerList(t *testing.T) {
+	const pzxid = 60
 	r := &reader{extent: ControllerZnodes, snap: state.NewSnapshot(""), dirty: newDirtySet()}
-	r.store(zkwatch.Znode{Path: model.BrokerIDsPath, Stat: model.Stat{Pzxid: 60}})
-	if got := r.snap.Znodes.Find(model.BrokerIDsPath).Pzxid; got != 60 {
-		t.Errorf("Pzxid is %d", got)
+
+	r.store(zkwatch.Znode{Path: model.BrokerIDsPath, Stat: model.Stat{Pzxid: pzxid}})
+
+	if got := r.snap.Znodes.Find(model.BrokerIDsPath).Pzxid; got != pzxid {
+		t.Errorf("got Pzxid %d, want %d", got, pzxid)
 	}
 }
