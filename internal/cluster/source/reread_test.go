@@ -2,13 +2,10 @@ package source_test
 
 import (
 	"bytes"
-	"context"
 	"fmt"
 	"math/rand/v2"
-	"net"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kstate/internal/cluster/source"
@@ -16,220 +13,155 @@ import (
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/server"
 	"kstate/model"
-	"kstate/zkwatch"
 )
 
-// busyCluster changes only in transactions after which each ISR is the assignment, on brokers that are up. Its
-// clock is simulated.
-type busyCluster struct {
-	t       *testing.T
-	store   *server.Store
-	session int64
-	live    source.Live
-	on      map[string]int32 // the one broker of each topic
-	brokers []int32
-	created int
-}
+// A snapshot takes many requests, and the cluster may change between them. These tests read a
+// busyCluster (see busy_cluster_test.go), which runs on a simulated clock. Its partitions are online
+// and in sync after every transaction, so a snapshot that shows anything else is inconsistent.
 
-const busyPartitions = 10
+const noSkew = 0
 
-func withBusyCluster(t *testing.T, skew time.Duration, test func(*busyCluster)) {
-	synctest.Test(t, func(t *testing.T) {
-		c := &busyCluster{t: t, on: map[string]int32{}}
-		c.store = server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return time.Now().Add(skew) }})
-		c.session, _ = c.store.CreateSession(time.Hour)
-		for _, path := range []string{model.BrokersPath, model.BrokerIDsPath, model.TopicsPath, model.AdminPath, model.DeleteTopicsPath,
-			model.ConfigPath, model.ConfigTopicsPath} {
-			c.write(server.Create(path, nil, 0))
-		}
-		c.write(c.register(), c.register(), c.register(), server.Create(model.ControllerEpochPath, []byte("1"), 0),
-			server.Create(model.ControllerPath, []byte(`{"version":1,"brokerid":1,"timestamp":"1"}`), server.Ephemeral))
-		for range 6 {
-			c.write(c.create(2)...)
-		}
-		zk := server.NewServer(c.store, server.ServerOptions{})
-		c.live.ZooKeeper = zkwatch.Options{Servers: "127.0.0.1:2181", ReadRate: 100,
-			Dialer: func(context.Context, string, string) (net.Conn, error) { return zk.Dial("kstate") }}
-		defer time.Sleep(time.Minute) // until go-zookeeper has ended
-		defer zk.Close()
-		test(c)
-	})
-}
-
-func (c *busyCluster) write(ops ...server.Op) {
-	results, _ := c.store.Multi(c.session, ops)
-	for _, r := range results {
-		if r.Code != server.OK {
-			c.t.Errorf("a write has failed: %v", r.Code)
-		}
-	}
-}
-
-func (c *busyCluster) register() server.Op {
-	id := slices.Max(append([]int32{0}, c.brokers...)) + 1
-	c.brokers = append(c.brokers, id)
-	return server.Create(model.BrokerIDPath(id), fmt.Appendf(nil, `{"version":1,"host":"b%d","port":9092,"jmx_port":-1}`, id), server.Ephemeral)
-}
-
-func topicZnodes(topic string) []string {
-	paths := []string{model.TopicConfigPath(topic), model.TopicPath(topic), model.TopicPartitionsPath(topic)}
-	for n := range int32(busyPartitions) {
-		paths = append(paths, model.TopicPartitionPath(model.TP(topic, n)), model.TopicPartitionStatePath(model.TP(topic, n)))
-	}
-	return paths
-}
-
-func (c *busyCluster) create(broker int32) (ops []server.Op) {
-	topic := topicName(c.created)
-	c.created++
-	for _, path := range topicZnodes(topic) {
-		ops = append(ops, server.Create(path, nil, 0))
-	}
-	return append(ops, c.move(topic, broker)...)
-}
-
-func (c *busyCluster) move(topic string, broker int32) (ops []server.Op) {
-	c.on[topic] = broker
-	var a model.TopicAssignment
-	led := model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: broker, ISR: []int32{broker}}})
-	for n := range int32(busyPartitions) {
-		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{broker}}})
-		ops = append(ops, server.Set(model.TopicPartitionStatePath(model.TP(topic, n)), led, -1))
-	}
-	return append(ops, server.Set(model.TopicPath(topic), model.EncodeTopic(a), -1))
-}
-
-func (c *busyCluster) changeAtRandom(r *rand.Rand) {
-	topic := topicName(r.IntN(c.created))
-	broker := c.brokers[r.IntN(len(c.brokers))]
-	var ops []server.Op
-	switch kind := r.IntN(4); {
-	case kind == 0 || c.on[topic] == 0:
-		ops = c.create(broker)
-	case kind == 1:
-		delete(c.on, topic)
-		for _, path := range slices.Backward(topicZnodes(topic)) {
-			ops = append(ops, server.Delete(path, -1))
-		}
-	case kind == 2:
-		ops = c.move(topic, broker)
-	default: // another broker replaces this one
-		ops = []server.Op{c.register(), server.Delete(model.BrokerIDPath(broker), -1)}
-		c.brokers = model.Without(c.brokers, []int32{broker})
-		for name, on := range c.on {
-			if on == broker {
-				ops = append(ops, c.move(name, slices.Max(c.brokers))...)
-			}
-		}
-	}
-	c.write(ops...)
-}
-
-func (c *busyCluster) read() *state.Snapshot {
-	snap, err := c.live.Snapshot(c.t.Context(), source.ControllerZnodes)
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	return snap
-}
-
-func TestAReadingIsConsistent(t *testing.T) {
+// Each part of a snapshot must be either consistent or listed in UnstablePaths.
+func TestSnapshotOfChangingClusterIsConsistent(t *testing.T) {
 	for seed := range uint64(rounds.Of(60, 2000)) {
-		withBusyCluster(t, 0, func(c *busyCluster) {
-			r := rand.New(rand.NewPCG(seed, 0))
-			changes := 1 + r.IntN(4)
-			go func() {
-				for range changes {
-					time.Sleep(time.Duration(r.IntN(1500)) * time.Millisecond)
-					c.changeAtRandom(r)
-				}
-			}()
-			s := state.ClusterOf(c.read())
-			if changes == 1 && s.UnstablePaths() != nil {
-				t.Errorf("seed %d: after one change, %s", seed, s.UnstablePaths())
-			}
-			for topic := range s.SettingsWithoutTopic() {
-				if !s.UnstablePaths().Topic(topic) {
-					t.Errorf("seed %d: only the settings of %s were read", seed, topic)
-				}
-			}
-			for topic := range s.View().Topics() {
-				for n, p := range topic.Partitions() {
-					tp := model.TP(topic.Name, n)
-					if !s.UnstablePaths().Partition(tp) && (!p.IsOnline() || !slices.Equal(p.ISR(), p.Assignment.Replicas)) {
-						t.Errorf("seed %d: %s is %s, on %v with the ISR %v", seed, tp, p.State, p.Assignment.Replicas, p.ISR())
-						return
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			withBusyCluster(t, noSkew, func(t *testing.T, c *busyCluster) {
+				r := rand.New(rand.NewPCG(seed, 0))
+				changes := 1 + r.IntN(4)
+				go func() {
+					for range changes {
+						time.Sleep(time.Duration(r.IntN(1500)) * time.Millisecond)
+						c.changeAtRandom(r)
 					}
+				}()
+
+				cluster := state.ClusterOf(c.mustSnapshot())
+
+				if changes == 1 && cluster.UnstablePaths() != nil {
+					t.Errorf("after a single change: got unstable paths %s, want none", cluster.UnstablePaths())
 				}
-			}
+				checkStablePartsAreConsistent(t, cluster)
+			})
 		})
 	}
 }
 
-func TestWhatKeepsChangingIsNamedAndSaved(t *testing.T) {
-	withBusyCluster(t, 0, func(c *busyCluster) {
+func checkStablePartsAreConsistent(t *testing.T, cluster *state.Cluster) {
+	t.Helper()
+	unstable := cluster.UnstablePaths()
+	for topic := range cluster.SettingsWithoutTopic() {
+		if !unstable.Topic(topic) {
+			t.Errorf("the snapshot has the config of %s, but not the topic", topic)
+		}
+	}
+
+	for topic := range cluster.View().Topics() {
+		for n, p := range topic.Partitions() {
+			tp := model.TP(topic.Name, n)
+			if unstable.Partition(tp) {
+				continue
+			}
+			if !p.IsOnline() {
+				t.Fatalf("%s: got state %s, want online", tp, p.State)
+			}
+			if !slices.Equal(p.ISR(), p.Assignment.Replicas) {
+				t.Fatalf("%s: got ISR %v, want the replicas %v", tp, p.ISR(), p.Assignment.Replicas)
+			}
+		}
+	}
+}
+
+func TestTopicThatKeepsChangingIsSavedAsUnstable(t *testing.T) {
+	withBusyCluster(t, noSkew, func(t *testing.T, c *busyCluster) {
+		changing := model.TP(topicName(3), 0)
+		quiet := model.TP(topicName(2), 0)
 		go func() {
 			for i := range 2000 {
-				c.write(c.move(topicName(3), c.brokers[i%3])...)
+				c.commit(c.moveTopicOps(changing.Topic, c.brokers[i%3])...)
 				time.Sleep(10 * time.Millisecond)
 			}
 		}()
+
+		// Unstable paths need format 6 of the tree file.
 		var file bytes.Buffer
-		if err := state.Write(&file, c.read().File()); err != nil || !bytes.HasPrefix(file.Bytes(), []byte(`{"format": 6,`)) {
-			t.Errorf("%v: %.40s", err, &file)
+		if err := state.Write(&file, c.mustSnapshot().File()); err != nil {
+			t.Fatal(err)
 		}
+		if want := `{"format": 6,`; !bytes.HasPrefix(file.Bytes(), []byte(want)) {
+			t.Errorf("the file begins with %.40s, want %s", &file, want)
+		}
+
 		saved, err := state.ReadSnapshot(&file)
 		if err != nil {
-			c.t.Fatal(err)
+			t.Fatal(err)
 		}
-		if got := saved.UnstablePaths; !got.Partition(model.TP(topicName(3), 0)) || got.Partition(model.TP(topicName(2), 0)) {
-			t.Errorf("changing: %v", got)
+		if !saved.UnstablePaths.Partition(changing) {
+			t.Errorf("got unstable paths %v, want them to cover %s", saved.UnstablePaths, changing)
+		}
+		if saved.UnstablePaths.Partition(quiet) {
+			t.Errorf("got unstable paths %v, want them not to cover %s", saved.UnstablePaths, quiet)
 		}
 	})
 }
 
-func TestTheSecondLookAllowsForClocksThatDiffer(t *testing.T) {
-	for name, want := range map[string]struct {
-		skew, wait time.Duration
-		busy       bool
-		status     state.TaskStatus
+// If the controller might be stuck, Decode reads the cluster again. A write between the two reads
+// shows how far ZooKeeper's clock is off.
+func TestDecodeAllowsForClockSkew(t *testing.T) {
+	tests := []struct {
+		name              string
+		skew              time.Duration // of ZooKeeper's clock
+		age               time.Duration // of a deletion request
+		writeBetweenReads bool
+		want              state.TaskStatus // of the deletion
 	}{
-		"young":                          {0, time.Minute, false, state.InProgress},
-		"old":                            {0, 2 * time.Minute, false, state.Stuck},
-		"ZooKeeper is behind, and busy":  {-time.Hour, 0, true, state.InProgress},
-		"ZooKeeper is ahead, and silent": {time.Hour, 2 * time.Minute, false, state.AgeUnknown},
-	} {
-		withBusyCluster(t, want.skew, func(c *busyCluster) {
-			c.write(server.Create(model.DeleteTopicPath(topicName(0)), nil, 0))
-			time.Sleep(want.wait)
-			first := c.read()
-			if want.busy {
-				c.write(c.move(topicName(1), 3)...)
-			}
-			_, s, err := source.Decode(c.t.Context(), c.live, first)
-			if err != nil {
-				c.t.Fatal(err)
-			}
-			if got := s.Backlog().Status(state.TaskID{Kind: state.DeleteTopic, Topic: topicName(0)}); got != want.status {
-				t.Errorf("%s: status %d, want %d", name, got, want.status)
-			}
+		{name: "recent request", age: time.Minute, want: state.InProgress},
+		{name: "old request", age: 2 * time.Minute, want: state.Stuck},
+		{name: "ZooKeeper is behind and busy", skew: -time.Hour, writeBetweenReads: true, want: state.InProgress},
+		{name: "ZooKeeper is ahead and idle", skew: time.Hour, age: 2 * time.Minute, want: state.AgeUnknown},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			withBusyCluster(t, tt.skew, func(t *testing.T, c *busyCluster) {
+				deletion := state.TaskID{Kind: state.DeleteTopic, Topic: topicName(0)}
+				c.commit(createEmpty(model.DeleteTopicPath(deletion.Topic)))
+				time.Sleep(tt.age)
+				first := c.mustSnapshot()
+				if tt.writeBetweenReads {
+					c.commit(c.moveTopicOps(topicName(1), 3)...)
+				}
+
+				_, cluster, err := source.Decode(t.Context(), c.live, first)
+				if err != nil {
+					t.Fatal(err)
+				}
+
+				if got := cluster.Backlog().Status(deletion); got != tt.want {
+					t.Errorf("got status %d, want %d", got, tt.want)
+				}
+			})
 		})
 	}
 }
 
-func TestWhatHappensBetweenTwoLooksGetsAThird(t *testing.T) {
-	withBusyCluster(t, 0, func(c *busyCluster) {
-		c.write(server.Create(model.DeleteTopicPath(topicName(0)), nil, 0))
+// An edit of /controller just before the second read is too recent to judge, so Decode must read a third time.
+func TestDecodeReadsAgainAfterNewSuspicion(t *testing.T) {
+	withBusyCluster(t, noSkew, func(t *testing.T, c *busyCluster) {
+		// An old deletion request causes the second read.
+		c.commit(createEmpty(model.DeleteTopicPath(topicName(0))))
 		time.Sleep(2 * time.Minute)
-		first := c.read()
+		first := c.mustSnapshot()
+
+		// A single write would count as harmless, so make two.
 		edit := server.Set(model.ControllerPath, first.Znodes.Znode(model.ControllerPath).Data, server.AnyVersion)
-		time.AfterFunc(2*time.Second, func() { c.write(edit, edit) })
-		_, s, err := source.Decode(c.t.Context(), c.live, first)
+		time.AfterFunc(2*time.Second, func() { c.commit(edit, edit) })
+
+		_, cluster, err := source.Decode(t.Context(), c.live, first)
 		if err != nil {
-			c.t.Fatal(err)
+			t.Fatal(err)
 		}
-		if s.Backlog().ControllerEdited() == state.RoleUnedited {
-			t.Error("the edit is taken for harmless because it is young")
+
+		if cluster.Backlog().ControllerEdited() == state.RoleUnedited {
+			t.Error("ControllerEdited: got RoleUnedited, want the edit to be reported")
 		}
 	})
 }
