@@ -1,7 +1,6 @@
 package integration_test
 
 import (
-	"context"
 	"errors"
 	"strings"
 	"testing"
@@ -18,127 +17,162 @@ import (
 	"kstate/zkwatch"
 )
 
-func reportTree(t *testing.T, name string) *state.File {
+// These tests serve saved tree files from a local ZooKeeper, and read them as live clusters.
+
+// loadReportTree loads one of the tree files that reproduce faults reported by operators.
+func loadReportTree(t *testing.T, name string) *state.File {
 	t.Helper()
 	return labtest.LoadTree(t, "../../state/testdata/reports/"+name)
 }
 
-func liveOf(t *testing.T, f *state.File) source.Live {
-	_, addr := labtest.ServeTree(t, f)
-	return source.Live{ZooKeeper: zkwatch.Options{Servers: addr + f.Chroot}}
+// serveLive starts a ZooKeeper with the file's znodes, and returns a source that reads from it.
+func serveLive(t *testing.T, file *state.File) source.Live {
+	_, addr := labtest.ServeTree(t, file)
+	return source.Live{ZooKeeper: zkwatch.Options{Servers: addr + file.Chroot}}
 }
 
-// A live cluster and its saved tree must give the same answers.
-func TestSourcesAreAlike(t *testing.T) {
-	f := reportTree(t, "35-auto-rebalance-imbalance.json")
-	f.Znodes = append(f.Znodes, state.Znode{Path: model.JoinChroot(f.Chroot, "/consumers/group")})
-	live := liveOf(t, f)
-	ctx := context.Background()
-	var counts []string
-	saved := f.Snapshot()
+func mustSnapshot(t *testing.T, from source.Source, extent source.Extent) *state.Snapshot {
+	t.Helper()
+	snap, err := from.Snapshot(t.Context(), extent)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return snap
+}
+
+func TestLiveClusterMatchesItsTreeFile(t *testing.T) {
+	const consumerPath = "/consumers/group"
+	file := loadReportTree(t, "35-auto-rebalance-imbalance.json")
+	file.Znodes = append(file.Znodes, state.Znode{Path: model.JoinChroot(file.Chroot, consumerPath)})
+	live := serveLive(t, file)
+	saved := file.Snapshot()
 	saved.Source = "a file"
-	for _, from := range []source.Source{source.File{Saved: saved}, live} {
-		snap, err := from.Snapshot(ctx, source.ControllerZnodes)
-		if err != nil {
-			t.Fatal(err)
-		}
-		s := state.ClusterOf(snap)
-		if err := source.Unreadable(from.String(), s); err != nil {
-			t.Fatal(err)
-		}
-		var text strings.Builder
-		for topic := range s.Topics() {
-			text.WriteString(topic.Name + " ")
-		}
-		counts = append(counts, text.String()+model.JoinIDs(model.BrokerIDs(s.View().Brokers())))
+
+	want := listTopicsAndBrokers(t, source.File{Saved: saved})
+	if len(want) < 5 {
+		t.Fatalf("the file has only %q, want some topics and brokers", want)
 	}
-	if counts[0] != counts[1] || len(counts[0]) < 5 {
-		t.Errorf("the file shows %q, the live cluster %q", counts[0], counts[1])
+	if got := listTopicsAndBrokers(t, live); got != want {
+		t.Errorf("live cluster: got %q, want %q as in the file", got, want)
 	}
-	for _, extent := range []source.Extent{source.ControllerZnodes, source.AllZnodes} {
-		all := extent.Scope == source.ScopeAll
-		got, err := live.Snapshot(ctx, extent)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if has := got.Znodes.Find("/consumers/group") != nil; has != all {
-			t.Errorf("all %v: /consumers/group is in the file: %v", all, has)
-		}
+
+	// A znode that the controller doesn't need is read only on request.
+	if mustSnapshot(t, live, source.ControllerZnodes).Znodes.Find(consumerPath) != nil {
+		t.Errorf("the snapshot of ControllerZnodes has %s, want it left out", consumerPath)
+	}
+	if mustSnapshot(t, live, source.AllZnodes).Znodes.Find(consumerPath) == nil {
+		t.Errorf("the snapshot of AllZnodes lacks %s", consumerPath)
 	}
 }
 
-// Brokers with different identities can lock each other out. A live cluster must show that.
-func TestWhoMayWriteALiveCluster(t *testing.T) {
-	f := reportTree(t, "20-isr-only-member-dead.json")
-	for i := range f.Znodes {
-		only := func(user string) []state.ACL {
-			return []state.ACL{{Scheme: "digest", ID: user + ":x", Perms: "cdrwa"}, {Scheme: "world", ID: "anyone", Perms: "r"}}
-		}
-		switch f.Znodes[i].Path {
-		case model.JoinChroot(f.Chroot, model.ControllerPath):
-			f.Znodes[i].ACL = only("broker-1")
-		case model.JoinChroot(f.Chroot, model.TopicPartitionStatePath(model.TP("payments", 2))):
-			f.Znodes[i].ACL = only("broker-2")
+// listTopicsAndBrokers returns a summary of a source, such as "clicks orders 1,2,3".
+func listTopicsAndBrokers(t *testing.T, from source.Source) string {
+	t.Helper()
+	cluster := state.ClusterOf(mustSnapshot(t, from, source.ControllerZnodes))
+	if err := source.Unreadable(from.String(), cluster); err != nil {
+		t.Fatal(err)
+	}
+
+	var topics strings.Builder
+	for topic := range cluster.Topics() {
+		topics.WriteString(topic.Name + " ")
+	}
+	return topics.String() + model.JoinIDs(model.BrokerIDs(cluster.View().Brokers()))
+}
+
+// Brokers with different identities can lock each other out. A live snapshot must have the ACLs that show it.
+func TestLiveSnapshotShowsThatControllerIsLockedOut(t *testing.T) {
+	writableOnlyBy := func(user string) []state.ACL {
+		return []state.ACL{
+			{Scheme: "digest", ID: user + ":x", Perms: "cdrwa"},
+			{Scheme: "world", ID: "anyone", Perms: "r"},
 		}
 	}
-	got, err := liveOf(t, f).Snapshot(context.Background(), source.ControllerZnodes)
+	file := loadReportTree(t, "20-isr-only-member-dead.json")
+	for i, z := range file.Znodes {
+		switch z.Path {
+		case model.JoinChroot(file.Chroot, model.ControllerPath):
+			file.Znodes[i].ACL = writableOnlyBy("broker-1")
+		case model.JoinChroot(file.Chroot, model.TopicPartitionStatePath(model.TP("payments", 2))):
+			file.Znodes[i].ACL = writableOnlyBy("broker-2")
+		}
+	}
+
+	audited, err := audit.New(mustSnapshot(t, serveLive(t, file), source.ControllerZnodes))
 	if err != nil {
 		t.Fatal(err)
 	}
-	audited, err := audit.New(got)
+	explanation, err := audited.Explain(model.Subject{Kind: model.PartitionSubject, Topic: "payments", Partition: 2})
 	if err != nil {
 		t.Fatal(err)
 	}
-	e, err := audited.Explain(model.Subject{Kind: model.PartitionSubject, Topic: "payments", Partition: 2})
-	if err != nil || e.Answer != "payments-2 is offline: the controller has no permission to write its state (only broker-2 can)" {
-		t.Errorf("%q, %v", e.Answer, err)
+
+	const want = "payments-2 is offline: the controller has no permission to write its state (only broker-2 can)"
+	if explanation.Answer != want {
+		t.Errorf("got %q, want %q", explanation.Answer, want)
 	}
 }
 
-// No controller can start on this tree: each is elected and resigns, up to 200 times a second.
-// Whom /controller names at the moment is chance.
-func TestAControllerThatDoesNotStayIsNotActive(t *testing.T) {
-	d := labtest.Start(t, lab.Options{Brokers: 1, Znodes: app.LabZnodes(reportTree(t, "55-topic-znode-null-data.json").Snapshot())})
-	d.Await("several elections", func(f *model.Frame) bool { return f.Controller.Epoch > 10 })
-	live := source.Live{ZooKeeper: zkwatch.Options{Servers: d.Cluster().Addr()}}
+// No controller can start on this tree: each is elected and resigns, up to 200 times a second. The
+// report must not name whichever broker happens to hold /controller.
+func TestControllerThatKeepsResigningIsUnstable(t *testing.T) {
+	znodes := app.LabZnodes(loadReportTree(t, "55-topic-znode-null-data.json").Snapshot())
+	running := labtest.Start(t, lab.Options{Brokers: 1, Znodes: znodes})
+	running.Await("several elections", func(f *model.Frame) bool { return f.Controller.Epoch > 10 })
+	live := source.Live{ZooKeeper: zkwatch.Options{Servers: running.Cluster().Addr()}}
+
 	// On a busy machine, the lab may not manage two elections during a read.
-	const reads = 50
-	for range reads {
-		snap, err := live.Snapshot(context.Background(), source.ControllerZnodes)
-		if err != nil {
-			t.Fatal(err)
-		}
+	const attempts = 50
+	for range attempts {
+		snap := mustSnapshot(t, live, source.ControllerZnodes)
 		if snap.Znodes.Find(model.ControllerEpochPath).Mtime == 0 {
-			t.Fatal("the snapshot has no times")
+			t.Fatal("the snapshot has no timestamps")
 		}
-		if c := report.BuildState(state.ClusterOf(snap), "observe", "").Controller; c.Status == "unstable" && c.ID == nil {
+
+		controller := report.BuildState(state.ClusterOf(snap), "observe", "").Controller
+		if controller.Status == "unstable" && controller.ID == nil {
 			return
 		}
 	}
-	t.Errorf("none of %d reads has found the controller unstable", reads)
+	t.Errorf("none of %d snapshots shows an unstable controller without an ID", attempts)
 }
 
-// Scripts must be able to tell a wrong address from a cluster that doesn't answer.
-func TestWhyASourceCannotBeRead(t *testing.T) {
-	secret := reportTree(t, "04-delete-decommissioned-broker.json")
-	for i := range secret.Znodes {
-		secret.Znodes[i].Error = "NoAuth"
+// Scripts must be able to tell a wrong chroot from a cluster whose state is unknown, so only the
+// latter is an UnknownError.
+func TestLiveSnapshotExplainsFailure(t *testing.T) {
+	noServer := source.Live{ZooKeeper: zkwatch.Options{Servers: "127.0.0.1:1", SessionTimeout: 300 * time.Millisecond}}
+
+	unreadable := loadReportTree(t, "04-delete-decommissioned-broker.json")
+	for i := range unreadable.Znodes {
+		unreadable.Znodes[i].Error = "NoAuth"
 	}
-	chroot := liveOf(t, reportTree(t, "04-delete-decommissioned-broker.json"))
-	chroot.ZooKeeper.Servers += "/nowhere"
-	for name, c := range map[string]struct {
-		from    source.Live
-		want    string
-		unknown bool
+
+	missingChroot := serveLive(t, loadReportTree(t, "04-delete-decommissioned-broker.json"))
+	missingChroot.ZooKeeper.Servers += "/nowhere"
+
+	unusedChroot := serveLive(t, loadReportTree(t, "74-wrong-chroot.json"))
+
+	tests := []struct {
+		name        string
+		from        source.Live
+		wantErr     string
+		wantUnknown bool
 	}{
-		"no server":         {source.Live{ZooKeeper: zkwatch.Options{Servers: "127.0.0.1:1", SessionTimeout: 300 * time.Millisecond}}, "127.0.0.1:1", true},
-		"no permission":     {liveOf(t, secret), "NOAUTH", true},
-		"no such chroot":    {chroot, "there is one under /", false},
-		"an unused cluster": {liveOf(t, reportTree(t, "74-wrong-chroot.json")), "is the chroot wrong?", false},
-	} {
-		_, err := c.from.Snapshot(context.Background(), source.ControllerZnodes)
-		if _, unknown := errors.AsType[*source.UnknownError](err); err == nil || unknown != c.unknown || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%s: %v (unknown: %v), want %q", name, err, unknown, c.want)
-		}
+		{name: "no server", from: noServer, wantErr: "127.0.0.1:1", wantUnknown: true},
+		{name: "no permission", from: serveLive(t, unreadable), wantErr: "NOAUTH", wantUnknown: true},
+		{name: "chroot does not exist", from: missingChroot, wantErr: "there is one under /"},
+		{name: "chroot is unused", from: unusedChroot, wantErr: "is the chroot wrong?"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			_, err := tt.from.Snapshot(t.Context(), source.ControllerZnodes)
+
+			if err == nil || !strings.Contains(err.Error(), tt.wantErr) {
+				t.Errorf("got error %v, want one containing %q", err, tt.wantErr)
+			}
+			if _, isUnknown := errors.AsType[*source.UnknownError](err); isUnknown != tt.wantUnknown {
+				t.Errorf("error is an UnknownError: got %t, want %t", isUnknown, tt.wantUnknown)
+			}
+		})
 	}
 }
