@@ -2,113 +2,88 @@ package report
 
 import (
 	"encoding/json"
-	"flag"
-	"os"
-	"path/filepath"
+	"fmt"
 	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
 )
 
-var update = flag.Bool("update", false, "rewrite the golden files of this package")
+// These tests format the saved clusters in package state's testdata. A golden file is named for the
+// number of its cluster.
 
-// golden compares a text with testdata/golden/name.
-func golden(t *testing.T, name, have string) {
-	t.Helper()
-	path := filepath.Join("testdata", "golden", name)
-	if *update {
-		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, []byte(have), 0o644); err != nil {
-			t.Fatal(err)
-		}
+func TestTextMatchesGoldenFiles(t *testing.T) {
+	tests := []struct{ tree, golden string }{
+		{"04-delete-decommissioned-broker.json", "04.txt"},
+		{"20-isr-only-member-dead.json", "20.txt"},
+		{"56-topic-znode-malformed-json.json", "56.txt"},
+		{"74-wrong-chroot.json", "74.txt"},
 	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if have != string(want) {
-		t.Errorf("%s differs (go test -update rewrites it); have\n%s", path, have)
+	for _, tt := range tests {
+		t.Run(tt.tree, func(t *testing.T) {
+			s := mustLoadCluster(t, tt.tree)
+
+			var out strings.Builder
+			out.WriteString(mustWriteText(t, BuildState(s, "tree", tt.tree), noLimit))
+			out.WriteString("\n--- topics list\n")
+			if err := WriteTopicList(&out, TopicList(s, TopicFilter{})); err != nil {
+				t.Fatal(err)
+			}
+			out.WriteString("\n--- topics describe\n")
+			out.WriteString(mustDescribeTopics(t, s))
+
+			checkGolden(t, tt.golden, out.String())
+		})
 	}
 }
 
-func TestOutputsForAReader(t *testing.T) {
-	for _, name := range []string{"04-delete-decommissioned-broker", "20-isr-only-member-dead", "56-topic-znode-malformed-json", "74-wrong-chroot"} {
-		s := state.ClusterOf(loadFile(t, "../state/testdata/reports/"+name+".json").Snapshot())
-		var b strings.Builder
-		if err := BuildState(s, "tree", name+".json").WriteText(&b, 0); err != nil {
-			t.Fatal(err)
-		}
-		b.WriteString("\n--- topics list\n")
-		if err := WriteTopicList(&b, TopicList(s, TopicFilter{})); err != nil {
-			t.Fatal(err)
-		}
-		b.WriteString("\n--- topics describe\n")
-		if _, err := DescribeTopics(&b, s, TopicFilter{}); err != nil {
-			t.Fatal(err)
-		}
-		golden(t, name[:2]+".txt", b.String())
+func TestJSONMatchesGoldenFiles(t *testing.T) {
+	s := mustLoadCluster(t, "20-isr-only-member-dead.json")
+	checkGolden(t, "20-state.json", mustWriteJSON(t, BuildState(s, "tree", "20.json")))
+
+	var described strings.Builder
+	if _, err := DescribeTopicsJSON(&described, s, TopicFilter{}); err != nil {
+		t.Fatal(err)
 	}
+	checkGolden(t, "20-describe.json", described.String())
 }
 
-func TestStateJSONKeepsItsFields(t *testing.T) {
-	s := state.ClusterOf(loadFile(t, "../state/testdata/reports/20-isr-only-member-dead.json").Snapshot())
-	var b strings.Builder
-	if err := BuildState(s, "tree", "20.json").WriteJSON(&b); err != nil {
-		t.Fatal(err)
-	}
-	golden(t, "20-state.json", b.String())
-	b.Reset()
-	if _, err := DescribeTopicsJSON(&b, s, TopicFilter{}); err != nil {
-		t.Fatal(err)
-	}
-	golden(t, "20-describe.json", b.String())
+// The cluster has 40 partitions that are not online, and more than 10 others that are under-replicated.
+func TestTextCountsPartitionsBeyondLimit(t *testing.T) {
+	s := mustLoadCluster(t, "45-wide-cluster-counts.json")
+
+	// A limit of 50 cuts off the second list.
+	text := mustWriteText(t, BuildState(s, "tree", "45.json"), 50)
+	checkContains(t, text,
+		"partitions not online: 40\n",
+		"partitions online but under-replicated: ",
+		" more: --limit 0 shows all")
+
+	// A limit of 7 cuts off the first list, and that is said only once.
+	text = mustWriteText(t, BuildState(s, "tree", "45.json"), 7)
+	checkContains(t, text, "... and 33 more")
+	checkEqual(t, "notes about omitted partitions", strings.Count(text, " more: "), 1)
 }
 
-func TestWhatIsLeftOutIsCounted(t *testing.T) {
-	s := state.ClusterOf(loadFile(t, "../state/testdata/reports/45-wide-cluster-counts.json").Snapshot())
-	var b strings.Builder
-	if err := BuildState(s, "tree", "45.json").WriteText(&b, 50); err != nil {
-		t.Fatal(err)
-	}
-	text := b.String()
-	for _, want := range []string{"partitions not online: 40\n", "partitions online but under-replicated: ", " more: --limit 0 shows all"} {
-		if !strings.Contains(text, want) {
-			t.Errorf("%q is not said in\n%s", want, text)
-		}
-	}
-	b.Reset()
-	if err := BuildState(s, "tree", "45.json").WriteText(&b, 7); err != nil {
-		t.Fatal(err)
-	}
-	if n := strings.Count(b.String(), " more: "); n != 1 || !strings.Contains(b.String(), "... and 33 more") {
-		t.Errorf("with room for 7 of 40 partitions it says\n%s", b.String())
-	}
-}
-
-func TestNamesCannotSteerTheTerminal(t *testing.T) {
-	f := state.File{Config: state.DefaultConfig(), Znodes: []state.Znode{
+// Names come from ZooKeeper or the command line, and must not be able to control the terminal.
+func TestTextEscapesControlCharacters(t *testing.T) {
+	file := state.File{Config: state.DefaultConfig(), Znodes: []state.Znode{
 		{Path: "/brokers/topics/a\x1b[2Jb", Data: []byte(`{"partitions":{"0":[1]}}`)},
 		{Path: "/admin/delete_topics/c\nd"},
 	}}
-	s := state.ClusterOf(f.Snapshot())
-	var b strings.Builder
-	if err := BuildState(s, "tree", "f\x07").WriteText(&b, 0); err != nil {
-		t.Fatal(err)
+	s := state.ClusterOf(file.Snapshot())
+
+	text := mustWriteText(t, BuildState(s, "tree", "f\x07"), noLimit) + mustDescribeTopics(t, s)
+
+	if strings.ContainsAny(text, "\x1b\x07") {
+		t.Errorf("got %q, want no control characters", text)
 	}
-	if _, err := DescribeTopics(&b, s, TopicFilter{}); err != nil {
-		t.Fatal(err)
-	}
-	if strings.ContainsAny(b.String(), "\x1b\x07") || !strings.Contains(b.String(), `a\x1b[2Jb`) || !strings.Contains(b.String(), `c\nd`) {
-		t.Errorf("control characters reach the terminal: %q", b.String())
-	}
+	checkContains(t, text, `a\x1b[2Jb`, `c\nd`)
 }
 
 func TestTopicFilters(t *testing.T) {
-	s := state.ClusterOf(loadFile(t, "../state/testdata/reports/20-isr-only-member-dead.json").Snapshot())
-	for _, c := range []struct {
+	s := mustLoadCluster(t, "20-isr-only-member-dead.json")
+	tests := []struct {
 		name   string
 		filter TopicFilter
 		want   []string
@@ -117,40 +92,42 @@ func TestTopicFilters(t *testing.T) {
 		{"unavailable", TopicFilter{Unavailable: true}, []string{"payments-0", "payments-2"}},
 		{"under-replicated", TopicFilter{UnderReplicated: true}, []string{"payments-0"}},
 		{"no match", TopicFilter{Match: func(string) bool { return false }}, nil},
-	} {
-		var b strings.Builder
-		n, err := DescribeTopicsJSON(&b, s, c.filter)
-		if err != nil {
-			t.Fatal(err)
-		}
-		var described struct {
-			Topics []struct {
-				Topic      string
-				Partitions []struct{ Partition json.Number }
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			var out strings.Builder
+			topicCount, err := DescribeTopicsJSON(&out, s, tt.filter)
+			if err != nil {
+				t.Fatal(err)
 			}
-		}
-		if err := json.Unmarshal([]byte(b.String()), &described); err != nil {
-			t.Fatalf("%v in %s", err, b.String())
-		}
-		var have []string
-		for _, topic := range described.Topics {
-			for _, p := range topic.Partitions {
-				have = append(have, topic.Topic+"-"+p.Partition.String())
+
+			var described struct {
+				Topics []struct {
+					Topic      string
+					Partitions []struct{ Partition json.Number }
+				}
 			}
-		}
-		equal(t, c.name, have, c.want)
-		equal(t, c.name+": topics", n, len(described.Topics))
+			mustUnmarshal(t, out.String(), &described)
+			var got []string
+			for _, topic := range described.Topics {
+				for _, p := range topic.Partitions {
+					got = append(got, fmt.Sprintf("%s-%s", topic.Topic, p.Partition))
+				}
+			}
+
+			checkEqual(t, "partitions", got, tt.want)
+			checkEqual(t, "returned number of topics", topicCount, len(described.Topics))
+		})
 	}
 }
 
-func TestTheSummaryCountsWhatTheBrokersSay(t *testing.T) {
-	st := BuildState(state.ClusterOf(loadFile(t, "../state/testdata/reports/20-isr-only-member-dead.json").Snapshot()), "tree", "20.json")
+func TestSummaryLineIncludesBrokerResponses(t *testing.T) {
+	st := BuildState(mustLoadCluster(t, "20-isr-only-member-dead.json"), "tree", "20.json")
 	st.Brokers[0].Answer = &BrokerAnswer{Contact: state.Silent}
 	st.Brokers[2].Answer = &BrokerAnswer{Contact: state.Answered, Dirs: []LogDir{{Path: "/a", Failed: true}}}
-	var b strings.Builder
-	if err := st.WriteText(&b, 0); err != nil {
-		t.Fatal(err)
-	}
-	first, _, _ := strings.Cut(b.String(), "\n")
-	equal(t, "summary", first, "2 partitions offline, 1 broker with a failed log directory, 1 of 3 brokers down, no response from 1 broker")
+
+	got, _, _ := strings.Cut(mustWriteText(t, st, noLimit), "\n")
+
+	const want = "2 partitions offline, 1 broker with a failed log directory, 1 of 3 brokers down, no response from 1 broker"
+	checkEqual(t, "first line", got, want)
 }
