@@ -1,50 +1,81 @@
 package report
 
 import (
-	"encoding/json"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"path/filepath"
-	"reflect"
 	"slices"
-	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
-// The trees for these tests contain the expected results, in a field that Load ignores.
-// Only those that don't need a controller are checked here.
+// Each tree file in treeDir reproduces a fault that an operator reported. Its field "expect", which
+// state.Load ignores, says what kstate must find in it. This test checks the expectations that don't
+// need a controller, and that the cluster can be printed.
+func TestReportTreesMeetTheirExpectations(t *testing.T) {
+	paths, err := filepath.Glob(filepath.Join(treeDir, "*.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(paths) < 40 {
+		t.Fatalf("got %d files in %s, want at least 40", len(paths), treeDir)
+	}
 
-type expectations struct {
-	Expect struct {
-		Controller  *controllerWanted          `json:"controller"`
-		LiveBrokers []int32                    `json:"live_brokers"`
-		Topics      map[string]topicWanted     `json:"topics"`
-		Partitions  map[string]partitionWanted `json:"partitions"`
-		Summary     *summaryWanted             `json:"summary"`
-	} `json:"expect"`
+	for _, path := range paths {
+		name := filepath.Base(path)
+		t.Run(name, func(t *testing.T) {
+			want := mustReadExpectations(t, path)
+			s := mustLoadCluster(t, name)
+
+			if want.Controller != nil {
+				checkEqual(t, "controller", describeController(s.Controller()), Controller(*want.Controller))
+			}
+			if want.LiveBrokers != nil {
+				checkEqual(t, "live brokers", s.View().Live(), want.LiveBrokers)
+			}
+			if want.Topics != nil {
+				checkTopics(t, s, want.Topics)
+			}
+			if want.Summary != nil {
+				checkEqual(t, "summary", actualSummary(s), *want.Summary)
+			} else if want.Partitions != nil {
+				checkPartitions(t, s, want.Partitions)
+			}
+
+			checkStateJSON(t, s)
+			mustWriteText(t, BuildState(s, "tree", path), 5)
+		})
+	}
 }
 
-type controllerWanted struct {
+// expectations is the field "expect" of a tree file. A file may omit any part of it.
+type expectations struct {
+	Controller  *expectedController          `json:"controller"`
+	LiveBrokers []int32                      `json:"live_brokers"`
+	Topics      map[string]expectedTopic     `json:"topics"`
+	Partitions  map[string]expectedPartition `json:"partitions"`
+	Summary     *expectedSummary             `json:"summary"` // replaces Partitions in a large cluster
+}
+
+type expectedController struct {
 	Status model.RoleState `json:"status"`
 	ID     *int32          `json:"id"`
 	Epoch  *int32          `json:"epoch"`
 }
 
-type topicWanted struct {
-	Exists     bool      `json:"exists"`
-	Deleting   bool      `json:"deleting"`
-	Readable   *bool     `json:"readable"`
-	Partitions *int      `json:"partitions"`
-	Reasons    *[]string `json:"ineligible_reasons"`
-	BlockedBy  *[]string `json:"blocked_by"`
+type expectedTopic struct {
+	Exists            bool      `json:"exists"`
+	Deleting          bool      `json:"deleting"`
+	Readable          *bool     `json:"readable"`
+	Partitions        *int      `json:"partitions"`
+	IneligibleReasons *[]string `json:"ineligible_reasons"`
+	BlockedBy         *[]string `json:"blocked_by"`
 }
 
-type partitionWanted struct {
+type expectedPartition struct {
 	Replicas []int32  `json:"replicas"`
 	Adding   []int32  `json:"adding"`
 	Removing []int32  `json:"removing"`
@@ -54,212 +85,175 @@ type partitionWanted struct {
 	Why      []string `json:"why"`
 }
 
-type summaryWanted struct {
-	Topics, Partitions, Offline int
-	OfflineElectable            int            `json:"offline_electable"`
-	UnderReplicated             int            `json:"under_replicated"`
-	LeaderNotPreferred          int            `json:"leader_not_preferred"`
-	LeadersByBroker             map[string]int `json:"leaders_by_broker"`
+type expectedSummary struct {
+	Topics             int            `json:"topics"`
+	Partitions         int            `json:"partitions"`
+	Offline            int            `json:"offline"`
+	OfflineElectable   int            `json:"offline_electable"`
+	UnderReplicated    int            `json:"under_replicated"`
+	LeaderNotPreferred int            `json:"leader_not_preferred"`
+	LeadersByBroker    map[string]int `json:"leaders_by_broker"`
 }
 
-func reportFiles(t *testing.T) []string {
+func mustReadExpectations(t *testing.T, path string) expectations {
 	t.Helper()
-	files, err := filepath.Glob("../state/testdata/reports/*.json")
-	if err != nil || len(files) < 40 {
-		t.Fatalf("only %d report trees found: %v", len(files), err)
-	}
-	return files
-}
-
-func loadFile(t testing.TB, path string) *state.File {
-	t.Helper()
-	r, err := os.Open(path)
+	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer r.Close()
-	f, err := state.Load(r)
-	if err != nil {
-		t.Fatalf("%s: %v", path, err)
+	var file struct {
+		Expect expectations `json:"expect"`
 	}
-	return f
+	mustUnmarshal(t, string(text), &file)
+	return file.Expect
 }
 
-func TestReportTreesAreReadAsExpected(t *testing.T) {
-	for _, path := range reportFiles(t) {
-		t.Run(filepath.Base(path)[:2], func(t *testing.T) {
-			text, err := os.ReadFile(path)
-			if err != nil {
-				t.Fatal(err)
-			}
-			var want expectations
-			if err := json.Unmarshal(text, &want); err != nil {
-				t.Fatal(err)
-			}
-			s := state.ClusterOf(loadFile(t, path).Snapshot())
-			checkCluster(t, s, &want)
-			checkTopics(t, s, want.Expect.Topics)
-			if want.Expect.Summary != nil {
-				checkSummary(t, s, want.Expect.Summary)
-			} else {
-				checkPartitions(t, s, want.Expect.Partitions)
-			}
-			checkStateJSON(t, s)
-			if err := BuildState(s, "tree", path).WriteText(io.Discard, 5); err != nil {
-				t.Error(err)
-			}
-		})
-	}
-}
-
-func checkCluster(t *testing.T, s *state.Cluster, want *expectations) {
+func checkTopics(t *testing.T, s *state.Cluster, wantTopics map[string]expectedTopic) {
 	t.Helper()
-	if want.Expect.Controller != nil {
-		equal(t, "controller", describeController(s.Controller()), Controller(*want.Expect.Controller))
-	}
-	if want.Expect.LiveBrokers != nil {
-		equal(t, "live brokers", s.View().Live(), want.Expect.LiveBrokers)
-	}
-}
-
-func checkTopics(t *testing.T, s *state.Cluster, want map[string]topicWanted) {
-	t.Helper()
-	have := map[string]state.TopicStatus{}
+	statuses := map[string]state.TopicStatus{}
 	for status := range s.Topics() {
-		have[status.Name] = status
+		statuses[status.Name] = status
 	}
-	if want != nil {
-		equal(t, "topics", slices.Sorted(maps.Keys(have)), slices.Sorted(maps.Keys(want)))
-	}
-	for name, w := range want {
-		status := have[name]
-		equal(t, name+" exists", status.Exists, w.Exists)
-		equal(t, name+" deleting", status.Deleting, w.Deleting)
-		if !w.Exists {
+	checkEqual(t, "topics", slices.Sorted(maps.Keys(statuses)), slices.Sorted(maps.Keys(wantTopics)))
+
+	for name, want := range wantTopics {
+		status := statuses[name]
+		checkEqual(t, name+" exists", status.Exists, want.Exists)
+		checkEqual(t, name+" is being deleted", status.Deleting, want.Deleting)
+		if !want.Exists {
 			continue
 		}
-		sum := summarizeTopic(s, status)
-		equal(t, name+" readable", sum.Readable, *w.Readable)
-		equal(t, name+" partitions", sum.Partitions, w.Partitions)
-		equal(t, name+" queued", s.View().IsQueued(name), w.Deleting)
-		if w.Reasons != nil {
-			td := describeTopicDeletion(s, name)
-			reasons := []string{}
-			for _, r := range td.IneligibleReasons {
-				reasons = append(reasons, string(r))
-			}
-			equal(t, name+" ineligible", reasons, *w.Reasons)
-			equal(t, name+" blocked by", td.BlockedBy, *w.BlockedBy)
-			equal(t, name+" marked ineligible", s.View().TopicsIneligibleForDeletion.Has(name), len(reasons) > 0)
+
+		summary := summarizeTopic(s, status)
+		checkEqual(t, name+" is readable", summary.Readable, *want.Readable)
+		checkEqual(t, "partitions of "+name, summary.Partitions, want.Partitions)
+		checkEqual(t, name+" is queued for deletion", s.View().IsQueued(name), want.Deleting)
+		if want.IneligibleReasons != nil {
+			checkDeletionBlockers(t, s, name, want)
 		}
 	}
 }
 
-func checkPartitions(t *testing.T, s *state.Cluster, want map[string]partitionWanted) {
+func checkDeletionBlockers(t *testing.T, s *state.Cluster, topic string, want expectedTopic) {
 	t.Helper()
-	n := 0
+	deletion := describeTopicDeletion(s, topic)
+	reasons := []string{}
+	for _, reason := range deletion.IneligibleReasons {
+		reasons = append(reasons, string(reason))
+	}
+
+	checkEqual(t, "reasons why "+topic+" is ineligible", reasons, *want.IneligibleReasons)
+	checkEqual(t, "blockers of "+topic, deletion.BlockedBy, *want.BlockedBy)
+	checkEqual(t, topic+" is marked ineligible", s.View().TopicsIneligibleForDeletion.Has(topic), len(reasons) > 0)
+}
+
+func checkPartitions(t *testing.T, s *state.Cluster, wantPartitions map[string]expectedPartition) {
+	t.Helper()
+	total := 0
 	for topic := range s.View().Topics() {
-		n += topic.PartitionCount()
+		total += topic.PartitionCount()
 	}
-	if want != nil {
-		equal(t, "partitions in all", n, len(want))
-	}
-	for name, w := range want {
+	checkEqual(t, "number of partitions", total, len(wantPartitions))
+
+	for name, want := range wantPartitions {
 		tp, err := model.ParseTopicPartition(name)
 		if err != nil {
 			t.Fatal(err)
 		}
-		equal(t, name, partitionSeen(s, tp), w.withLists())
+		checkEqual(t, name, actualPartition(s, tp), want.normalized())
 	}
 }
 
-// withLists turns missing lists into empty ones, and sorts why.
-func (w partitionWanted) withLists() partitionWanted {
-	w.Replicas, w.Adding, w.Removing = listed(w.Replicas), listed(w.Adding), listed(w.Removing)
-	w.Why = slices.Sorted(slices.Values(w.Why))
-	return w
-}
-
-func listed(ids []int32) []int32 { return append([]int32{}, ids...) }
-
-func partitionSeen(s *state.Cluster, tp model.TopicPartition) partitionWanted {
+// actualPartition returns what s says about tp, in the form of an expectation.
+func actualPartition(s *state.Cluster, tp model.TopicPartition) expectedPartition {
 	p := s.View().Partition(tp)
 	if p == nil {
-		return partitionWanted{State: "unknown"}
+		return expectedPartition{State: "unknown"}
 	}
-	a := p.Assignment
-	have := partitionWanted{Replicas: a.Replicas, Adding: a.Adding, Removing: a.Removing, State: state.PartitionStateName(p), Why: s.Why(tp)}
+
+	actual := expectedPartition{
+		Replicas: p.Assignment.Replicas,
+		Adding:   p.Assignment.Adding,
+		Removing: p.Assignment.Removing,
+		State:    state.PartitionStateName(p),
+		Why:      s.Why(tp),
+	}
 	if p.Leadership != nil {
-		leader := p.Leadership.Leader
-		have.Leader, have.ISR = &leader, listed(p.Leadership.ISR)
+		actual.Leader = new(p.Leadership.Leader)
+		actual.ISR = emptyIfNil(p.Leadership.ISR)
 	}
-	return have.withLists()
+	return actual.normalized()
 }
 
-func checkSummary(t *testing.T, s *state.Cluster, w *summaryWanted) {
-	t.Helper()
-	v := s.View()
-	have := summaryWanted{Topics: v.TopicCount, Offline: v.PartitionCounts[model.OfflinePartition],
-		LeaderNotPreferred: 0, LeadersByBroker: map[string]int{}}
-	for topic := range v.Topics() {
+// normalized removes the differences that don't matter: missing replica lists, and the order of Why.
+func (p expectedPartition) normalized() expectedPartition {
+	p.Replicas = emptyIfNil(p.Replicas)
+	p.Adding = emptyIfNil(p.Adding)
+	p.Removing = emptyIfNil(p.Removing)
+	p.Why = slices.Sorted(slices.Values(p.Why))
+	return p
+}
+
+func emptyIfNil(ids []int32) []int32 { return append([]int32{}, ids...) }
+
+// actualSummary returns the totals of s, in the form of an expectation.
+func actualSummary(s *state.Cluster) expectedSummary {
+	view := s.View()
+	counts := expectedSummary{
+		Topics:          view.TopicCount,
+		Offline:         view.PartitionCounts[model.OfflinePartition],
+		LeadersByBroker: map[string]int{},
+	}
+
+	for topic := range view.Topics() {
 		for n, p := range topic.Partitions() {
-			have.Partitions++
-			if p.State == model.OnlinePartition && p.Leader() != p.Assignment.Replicas[0] {
-				have.LeaderNotPreferred++
+			counts.Partitions++
+			isOnline := p.State == model.OnlinePartition
+			if isOnline && p.Leader() != p.Assignment.Replicas[0] {
+				counts.LeaderNotPreferred++
 			}
-			if p.State == model.OnlinePartition && isUnderReplicated(p) {
-				have.UnderReplicated++
+			if isOnline && isUnderReplicated(p) {
+				counts.UnderReplicated++
 			}
 			if slices.Contains(s.Why(model.TP(topic.Name, n)), state.ElectableNow) {
-				have.OfflineElectable++
+				counts.OfflineElectable++
 			}
 		}
 	}
-	for _, b := range s.Brokers() {
-		have.LeadersByBroker[fmt.Sprint(b.ID)] = b.Leads
+	for _, broker := range s.Brokers() {
+		counts.LeadersByBroker[fmt.Sprint(broker.ID)] = broker.Leads
 	}
-	equal(t, "summary", have, *w)
+	return counts
 }
 
-func equal[T any](t *testing.T, what string, have, want T) {
-	t.Helper()
-	if !reflect.DeepEqual(have, want) {
-		h, _ := json.Marshal(have)
-		w, _ := json.Marshal(want)
-		t.Errorf("%s: have %s, want %s", what, h, w)
-	}
-}
-
-// checkStateJSON decodes what State writes and compares it with the cluster.
+// checkStateJSON checks that the totals in `kstate state --json` match its own lists, and that its
+// deletion queue matches the cluster's.
 func checkStateJSON(t *testing.T, s *state.Cluster) {
 	t.Helper()
-	var b strings.Builder
-	if err := BuildState(s, "tree", "x").WriteJSON(&b); err != nil {
-		t.Fatal(err)
+	var got stateJSON
+	mustUnmarshal(t, mustWriteJSON(t, BuildState(s, "tree", "x")), &got)
+
+	partitionsByState := map[string]int{}
+	for _, p := range got.Partitions {
+		partitionsByState[p.State]++
 	}
-	var st stateJSON
-	if err := json.Unmarshal([]byte(b.String()), &st); err != nil {
-		t.Fatalf("%v in\n%s", err, b.String())
+	for name, count := range got.Counts.Partitions {
+		checkEqual(t, "count of "+name, count, partitionsByState[name])
 	}
-	counts, replicas := map[string]int{}, map[string]int{}
-	for _, p := range st.Partitions {
-		counts[p.State]++
+
+	replicasByState := map[string]int{}
+	for _, replica := range got.Replicas {
+		replicasByState[replica.State]++
+		checkEqual(t, "evidence for a replica's state", replica.Evidence, "observed")
 	}
-	for _, r := range st.Replicas {
-		replicas[r.State]++
-		equal(t, "evidence", r.Evidence, "observed")
+	for name, count := range got.Counts.Replicas {
+		checkEqual(t, "count of "+name, count, replicasByState[name])
 	}
-	for state, n := range st.Counts.Partitions {
-		equal(t, "count of "+state, n, counts[state])
-	}
-	for state, n := range st.Counts.Replicas {
-		equal(t, "count of "+state, n, replicas[state])
-	}
-	equal(t, "queued", st.Deletion.Queued, s.View().TopicsToBeDeleted.Slice())
+
+	checkEqual(t, "deletion queue", got.Deletion.Queued, s.View().TopicsToBeDeleted.Slice())
 }
 
-// stateJSON repeats the format of `kstate state --json`, so that an accidental change of it
-// fails a test.
+// stateJSON repeats the format of `kstate state --json`, so that decoding fails if a field changes its type.
 type stateJSON struct {
 	Mode, Source string
 	Controller   struct {
