@@ -1,68 +1,118 @@
 package config
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
 	"kstate/model"
 )
 
-func controllerWith(t *testing.T, overrides ...string) *Controller {
+// When kstate takes over as the controller, it adopts the settings that a broker reports, except
+// those that the operator has overridden.
+
+// mustController returns a controller's settings, given only overrides of the form name=value.
+func mustController(t *testing.T, overrides ...string) *Controller {
 	t.Helper()
-	var b *Broker
-	for _, o := range overrides {
-		name, text, _ := strings.Cut(o, "=")
-		b = b.With(OverrideSource, name, text)
+	var given *Broker
+	for _, override := range overrides {
+		name, value, _ := strings.Cut(override, "=")
+		given = given.With(OverrideSource, name, value)
 	}
-	c, err := b.Controller()
+
+	controller, err := given.Controller()
 	if err != nil {
 		t.Fatal(err)
 	}
-	return c
+	return controller
 }
 
-func TestUnknownSettingsMoveNoLeader(t *testing.T) {
-	a := controllerWith(t).Adopt(Reported{Broker: 1, Values: map[string]string{AutoRebalance: "perhaps"}})
-	if e := a.Engine; e.AutoRebalance || model.IsOn(e.BrokerConfig[model.UncleanSetting]) || !e.DeleteTopicEnable || e.ReplicationFactor != 1 {
-		t.Errorf("%+v", e)
-	}
-	if len(a.Assumed()) != len(decisiveSettings) || a.Origins() != nil {
-		t.Errorf("assumed %q, known %q", a.Assumed(), a.Origins())
-	}
+// Without a usable value, kstate must assume settings under which it moves no leader by itself.
+func TestAdoptAssumesCautiousValuesForUnknownSettings(t *testing.T) {
+	adopted := mustController(t).Adopt(Reported{Broker: 1, Values: map[string]string{AutoRebalance: "perhaps"}})
+
+	cfg := adopted.Engine
+	checkEqual(t, "AutoRebalance", cfg.AutoRebalance, false)
+	checkEqual(t, "unclean elections", model.IsOn(cfg.BrokerConfig[model.UncleanSetting]), false)
+	checkEqual(t, "DeleteTopicEnable", cfg.DeleteTopicEnable, true)
+	checkEqual(t, "ReplicationFactor", cfg.ReplicationFactor, 1)
+
+	checkEqual(t, "number of assumed settings", len(adopted.Assumed()), len(decisiveSettings))
+	checkEqual(t, "Origins", adopted.Origins(), nil)
 }
 
-func TestTheOperatorWinsOverTheBrokers(t *testing.T) {
-	reported := map[string]string{AutoRebalance: "true", model.UncleanSetting: "true", DeleteTopicEnable: "false",
-		"num.partitions": "6", "default.replication.factor": "2", Protocol: "2.6-IV0"}
-	a := controllerWith(t, AutoRebalance+"=false").Adopt(Reported{Broker: 2, Values: reported})
-	if e := a.Engine; e.AutoRebalance || e.DeleteTopicEnable || e.NumPartitions != 6 || e.ReplicationFactor != 2 || e.IBP != model.IBP_2_6_IV0 {
-		t.Errorf("%+v", e)
+func TestAdoptPrefersOverridesToReportedValues(t *testing.T) {
+	reported := map[string]string{
+		AutoRebalance:                "true",
+		model.UncleanSetting:         "true",
+		DeleteTopicEnable:            "false",
+		"num.partitions":             "6",
+		"default.replication.factor": "2",
+		Protocol:                     "2.6-IV0",
 	}
-	want := []string{"settings from --override: auto.leader.rebalance.enable=false",
-		"settings from broker 2: unclean.leader.election.enable=true, delete.topic.enable=false, num.partitions=6, default.replication.factor=2, inter.broker.protocol.version=2.6-IV0"}
-	if !slices.Equal(a.Origins(), want) || a.Assumed() != nil {
-		t.Errorf("known %q, assumed %q", a.Origins(), a.Assumed())
-	}
-	if on, known := a.InForce().WithReported(reported).Switch(AutoRebalance); on || !known {
-		t.Error("plans go by the brokers' setting, not by the controller's")
-	}
+
+	adopted := mustController(t, AutoRebalance+"=false").Adopt(Reported{Broker: 2, Values: reported})
+
+	cfg := adopted.Engine
+	checkEqual(t, "AutoRebalance", cfg.AutoRebalance, false)
+	checkEqual(t, "DeleteTopicEnable", cfg.DeleteTopicEnable, false)
+	checkEqual(t, "NumPartitions", cfg.NumPartitions, 6)
+	checkEqual(t, "ReplicationFactor", cfg.ReplicationFactor, 2)
+	checkEqual(t, "IBP", cfg.IBP, model.IBP_2_6_IV0)
+
+	checkEqual(t, "Assumed", adopted.Assumed(), nil)
+	checkEqual(t, "Origins", adopted.Origins(), []string{
+		"settings from --override: auto.leader.rebalance.enable=false",
+		"settings from broker 2: unclean.leader.election.enable=true, delete.topic.enable=false, num.partitions=6, default.replication.factor=2, inter.broker.protocol.version=2.6-IV0",
+	})
+
+	// Plans must also go by the controller's value, even if the brokers report theirs again.
+	enabled, known := adopted.InForce().WithReported(reported).Switch(AutoRebalance)
+	checkEqual(t, "AutoRebalance in force is known", known, true)
+	checkEqual(t, "AutoRebalance in force", enabled, false)
 }
 
-func TestRulesThatKstateDoesNotEnforce(t *testing.T) {
-	const acls = "kafka.security.authorizer.AclAuthorizer"
-	for _, c := range []struct {
-		reported, want string
-		given          []string
+func TestUnenforcedWarnsAboutACLsAndPolicies(t *testing.T) {
+	const class = "kafka.security.authorizer.AclAuthorizer"
+	tests := []struct {
+		name        string
+		reported    string // the setting for which the brokers report a class
+		overrides   []string
+		wantWarning string // empty if there must be none
 	}{
-		{authorizerClass, "checks no ACLs", nil},
-		{authorizerClass, "without super.users", []string{authorizerClass + "=" + acls}},
-		{authorizerClass, "", []string{authorizerClass + "=" + acls, "super.users=User:kafka"}},
-		{CreateTopicPolicy, "have a policy", nil},
-	} {
-		got := strings.Join(controllerWith(t, c.given...).Unenforced(Reported{Values: map[string]string{c.reported: acls}}, false), "\n")
-		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
-			t.Errorf("%+v: %q", c, got)
-		}
+		{
+			name:        "only the brokers have an authorizer",
+			reported:    authorizerClass,
+			wantWarning: "checks no ACLs",
+		},
+		{
+			name:        "authorizer is given without super users",
+			reported:    authorizerClass,
+			overrides:   []string{authorizerClass + "=" + class},
+			wantWarning: "without super.users",
+		},
+		{
+			name:      "authorizer is given with super users",
+			reported:  authorizerClass,
+			overrides: []string{authorizerClass + "=" + class, "super.users=User:kafka"},
+		},
+		{
+			name:        "brokers have a topic creation policy",
+			reported:    CreateTopicPolicy,
+			wantWarning: "have a policy",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			const hasOwnRules = false
+			reported := Reported{Values: map[string]string{tt.reported: class}}
+
+			got := strings.Join(mustController(t, tt.overrides...).Unenforced(reported, hasOwnRules), "\n")
+
+			if tt.wantWarning == "" {
+				checkEqual(t, "warnings", got, "")
+			} else if !strings.Contains(got, tt.wantWarning) {
+				t.Errorf("got warnings %q, want %q among them", got, tt.wantWarning)
+			}
+		})
 	}
 }
