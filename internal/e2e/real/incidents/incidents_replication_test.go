@@ -177,12 +177,22 @@ func editedStateZnode(c *incidentCluster) {
 		state.LeaderEpoch++
 	})
 
-	report := c.waitForAudit("alarms state-differs-from-brokers",
-		"state-differs-from-brokers partition=edited-0 zookeeper_leader=2 brokers_leader=1")
+	conditions := []string{
+		"alarms state-differs-from-brokers",
+		"state-differs-from-brokers partition=edited-0 zookeeper_leader=2 brokers_leader=1",
+	}
+	c.waitForAudit(conditions...)
 	c.write("edited", 1)
 	c.checkKstate("audit", clitest.ExitFound, "ZooKeeper has leader 2, but they have 1")
 
-	firstFix, _, _ := strings.Cut(report.Only("state-differs-from-brokers").Commands(), "\n")
+	// For the first 30 seconds kstate only advises waiting, because the brokers may be busy.
+	var commands string
+	wait.For(c.t, "a command that fixes the disagreement", func() bool {
+		commands = c.waitForAudit(conditions...).Only("state-differs-from-brokers").Commands()
+		return commands != ""
+	})
+
+	firstFix, _, _ := strings.Cut(commands, "\n")
 	if want := "kstate controller move"; firstFix != want {
 		c.t.Fatalf("first fix = %q, want %q", firstFix, want)
 	}
