@@ -41,7 +41,7 @@ func (l *lab) peer(id int32) *peer {
 // A silent broker does what the controller asks, and answers when it is silent no
 // more. Clients are answered all the time.
 func TestSilent(t *testing.T) {
-	l := newLab(t, labOptions{brokers: []int32{1}})
+	l := newLab(t, oldLabOptions{brokers: []int32{1}})
 	l.set(Behavior{Mode: model.Silent})
 	lead := func(p int32) kmsg.Request {
 		return request{7, 5, -1}.leaderAndISR(state{tp: model.TP("t", p), leader: 1, replicas: []int32{1}, isr: []int32{1}})
@@ -68,7 +68,7 @@ func TestSilent(t *testing.T) {
 }
 
 func TestHeldAnswerOfAClosedConnection(t *testing.T) {
-	l := newLab(t, labOptions{brokers: []int32{1}})
+	l := newLab(t, oldLabOptions{brokers: []int32{1}})
 	l.set(Behavior{Mode: model.Silent})
 	p := l.peer(1)
 	if err := p.send(request{4, 5, -1}.stopReplica(stopEntry{t0, -2, true})); err != nil {
@@ -80,7 +80,7 @@ func TestHeldAnswerOfAClosedConnection(t *testing.T) {
 }
 
 func TestRefusing(t *testing.T) {
-	l := newLab(t, labOptions{brokers: []int32{1}})
+	l := newLab(t, oldLabOptions{brokers: []int32{1}})
 	old := l.peer(1)
 	if _, err := old.call(kmsg.NewPtrMetadataRequest()); err != nil {
 		t.Fatal(err)
@@ -97,7 +97,7 @@ func TestRefusing(t *testing.T) {
 }
 
 func TestControllerCut(t *testing.T) {
-	l := newLab(t, labOptions{brokers: []int32{1, 2}})
+	l := newLab(t, oldLabOptions{brokers: []int32{1, 2}})
 	l.metadata(1, 2)
 	client, controller := l.peer(1), l.peer(1)
 	if _, err := controller.call(request{8, 5, -1}.updateMetadata(9, nil)); err != nil {
@@ -128,7 +128,7 @@ func TestControllerCut(t *testing.T) {
 }
 
 func TestPipelinedRequestsAreAnsweredInOrder(t *testing.T) {
-	l := newLab(t, labOptions{brokers: []int32{1}})
+	l := newLab(t, oldLabOptions{brokers: []int32{1}})
 	p := l.peer(1)
 	var all []byte
 	for i := int32(1); i <= 50; i++ {

@@ -28,7 +28,7 @@ func TestRegistration(t *testing.T) {
 		{model.IBP_0_9_0, `{"version":2,"host":"127.0.0.1","port":%d,"jmx_port":-1,"timestamp":"T","endpoints":["PLAINTEXT://127.0.0.1:%d"]}`},
 	} {
 		t.Run(c.ibp.String(), func(t *testing.T) {
-			l := newLab(t, labOptions{clock: newHandClock(), chroot: "/kafka", brokers: []int32{7}, set: Settings{InterBrokerProtocol: c.ibp, Rack: "r"}})
+			l := newLab(t, oldLabOptions{clock: newHandClock(), chroot: "/kafka", brokers: []int32{7}, set: Settings{InterBrokerProtocol: c.ibp, Rack: "r"}})
 			data, stat, _ := l.get("/kafka/brokers/ids/7")
 			e, up := l.broker(7).Address()
 			var got, want any
@@ -63,7 +63,7 @@ func TestTwentyBrokers(t *testing.T) {
 		ids[i] = int32(i)
 	}
 	start := time.Now()
-	l := newLab(t, labOptions{brokers: ids})
+	l := newLab(t, oldLabOptions{brokers: ids})
 	t.Logf("20 brokers are up after %s", time.Since(start))
 	for _, s := range l.c.snapshots() {
 		if !s.Up || s.Epoch <= 0 {
@@ -75,7 +75,7 @@ func TestTwentyBrokers(t *testing.T) {
 func refused(err error) bool { return oserr.IsRefused(err) }
 
 func TestKillLeavesTheSession(t *testing.T) {
-	l := newLab(t, labOptions{})
+	l := newLab(t, oldLabOptions{})
 	session := l.broker(2).SessionID()
 	p, err := l.dial(2)
 	if err != nil {
@@ -106,7 +106,7 @@ func TestKillLeavesTheSession(t *testing.T) {
 // TestRestart: the disk stays, memory does not, and the session that a kill left
 // behind is in the way until it ends.
 func TestRestart(t *testing.T) {
-	l := newLab(t, labOptions{})
+	l := newLab(t, oldLabOptions{})
 	l.metadata(1, 2, 3)
 	l.lead(state{tp: t0, id: idA, leader: 1, epoch: 4}, 1, 2, 3)
 	before := l.broker(2).Snapshot()
@@ -141,7 +141,7 @@ func TestRestart(t *testing.T) {
 }
 
 func TestStartAwaitsTheOldRegistration(t *testing.T) {
-	l := newLab(t, labOptions{set: Settings{AwaitOldRegistration: true}})
+	l := newLab(t, oldLabOptions{set: Settings{AwaitOldRegistration: true}})
 	session := l.broker(3).SessionID()
 	l.broker(3).Kill()
 	done := make(chan error, 1)
@@ -157,7 +157,7 @@ func TestStartAwaitsTheOldRegistration(t *testing.T) {
 }
 
 func TestExpiryRegistersAnew(t *testing.T) {
-	l := newLab(t, labOptions{})
+	l := newLab(t, oldLabOptions{})
 	b := l.broker(1)
 	first := b.Snapshot().Epoch
 	l.store.Expire(b.SessionID())
@@ -176,7 +176,7 @@ func TestExpiryRegistersAnew(t *testing.T) {
 // TestStrangerTakesTheRegistration: after an expiry a broker does not push a
 // stranger aside.
 func TestStrangerTakesTheRegistration(t *testing.T) {
-	l := newLab(t, labOptions{})
+	l := newLab(t, oldLabOptions{})
 	b := l.broker(1)
 	b.SetBehavior(Behavior{ZooKeeperCut: true})
 	l.store.Expire(b.SessionID())
@@ -195,7 +195,7 @@ func TestStrangerTakesTheRegistration(t *testing.T) {
 }
 
 func TestZooKeeperCutKeepsTheSession(t *testing.T) {
-	l := newLab(t, labOptions{set: Settings{LogDirs: 2}})
+	l := newLab(t, oldLabOptions{set: Settings{LogDirs: 2}})
 	b := l.broker(1)
 	session, epoch := b.SessionID(), b.Snapshot().Epoch
 	b.SetBehavior(Behavior{ZooKeeperCut: true})
@@ -216,7 +216,7 @@ func TestZooKeeperCutKeepsTheSession(t *testing.T) {
 }
 
 func TestHostileFrameClosesItsConnectionOnly(t *testing.T) {
-	l := newLab(t, labOptions{brokers: []int32{1}})
+	l := newLab(t, oldLabOptions{brokers: []int32{1}})
 	good, err := l.dial(1)
 	if err != nil {
 		t.Fatal(err)
@@ -261,7 +261,7 @@ func TestApiVersions(t *testing.T) {
 		{model.IBP_3_2_IV0, [3]int16{6, 3, 7}},
 		{model.IBP_3_9_IV0, [3]int16{7, 4, 8}},
 	} {
-		l := newLab(t, labOptions{brokers: []int32{1}, set: Settings{Release: c.release, InterBrokerProtocol: model.IBP_0_11_0_IV0}})
+		l := newLab(t, oldLabOptions{brokers: []int32{1}, set: Settings{Release: c.release, InterBrokerProtocol: model.IBP_0_11_0_IV0}})
 		req := kmsg.NewPtrApiVersionsRequest()
 		got := map[int16]int16{}
 		for _, k := range l.call(1, req).(*kmsg.ApiVersionsResponse).ApiKeys {
@@ -294,7 +294,7 @@ func TestApiVersions(t *testing.T) {
 }
 
 func TestNotTheController(t *testing.T) {
-	l := newLab(t, labOptions{brokers: []int32{1}})
+	l := newLab(t, oldLabOptions{brokers: []int32{1}})
 	l.metadata(1)
 	name := "t"
 	create := kmsg.NewPtrCreateTopicsRequest()

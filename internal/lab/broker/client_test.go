@@ -15,7 +15,7 @@ import (
 // TestAdminClient: a client that we did not write finds its way by ApiVersions
 // and Metadata.
 func TestAdminClient(t *testing.T) {
-	l := newLab(t, labOptions{})
+	l := newLab(t, oldLabOptions{})
 	l.metadata(1, 2, 3)
 	live := l.broker(1).Snapshot().Alive
 	req := request{8, 5, -1}.updateMetadata(2, live, cached{t0, idA, 1}, cached{model.TP("t", 1), idA, 3})

@@ -13,7 +13,7 @@ func (l *lab) expectStored(id int32, want ...Range) {
 }
 
 func TestAWriteNeedsTheWholeISR(t *testing.T) {
-	l := newLab(t, labOptions{clock: newHandClock()})
+	l := newLab(t, oldLabOptions{clock: newHandClock()})
 	l.metadata(1, 2, 3)
 	l.tell(state{leader: 1, epoch: 4, isr: []int32{1, 2, 3}}, 1, 2, 3)
 	leader := l.broker(1)
@@ -35,7 +35,7 @@ func TestAWriteNeedsTheWholeISR(t *testing.T) {
 
 func TestAFailedDirectoryKeepsItsRecordsUntilItIsErased(t *testing.T) {
 	const dir = "/lab/broker-1/0"
-	l := newLab(t, labOptions{brokers: []int32{1}, set: Settings{LogDirs: 2}})
+	l := newLab(t, oldLabOptions{brokers: []int32{1}, set: Settings{LogDirs: 2}})
 	l.metadata(1)
 	l.tell(state{leader: 1, isr: []int32{1}}, 1)
 	l.produce(10)

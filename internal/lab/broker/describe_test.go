@@ -72,7 +72,7 @@ func (l *lab) expectEnds(want ...int64) {
 }
 
 func TestListOffsets(t *testing.T) {
-	l := newLab(t, labOptions{clock: newHandClock(), set: Settings{LogDirs: 2}})
+	l := newLab(t, oldLabOptions{clock: newHandClock(), set: Settings{LogDirs: 2}})
 	l.metadata(1, 2, 3)
 	l.tell(state{leader: 1, epoch: 4, isr: []int32{1, 2, 3}}, 1, 2, 3)
 	l.produce(100)
@@ -96,7 +96,7 @@ func TestListOffsets(t *testing.T) {
 }
 
 func TestUncleanElectionTruncates(t *testing.T) {
-	l := newLab(t, labOptions{clock: newHandClock()})
+	l := newLab(t, oldLabOptions{clock: newHandClock()})
 	l.metadata(1, 2, 3)
 	l.tell(state{leader: 3, epoch: 1, isr: []int32{1, 2, 3}}, 1, 2, 3)
 	l.produce(100)
@@ -114,7 +114,7 @@ func TestUncleanElectionTruncates(t *testing.T) {
 
 func TestAThrottleHoldsACopyBack(t *testing.T) {
 	clock := newHandClock()
-	l := newLab(t, labOptions{clock: clock})
+	l := newLab(t, oldLabOptions{clock: clock})
 	configs := map[string][]byte{
 		model.TopicConfigPath(t0.Topic): model.EncodeConfig(map[string]string{"follower.replication.throttled.replicas": "0:3"}),
 		model.BrokerConfigPath(3):       model.EncodeConfig(map[string]string{"follower.replication.throttled.rate": "2000"})}
@@ -138,7 +138,7 @@ func TestAThrottleHoldsACopyBack(t *testing.T) {
 
 func TestDescribeLogDirs(t *testing.T) {
 	stray := model.TP("stray", 0)
-	l := newLab(t, labOptions{brokers: []int32{1}, set: Settings{LogDirs: 3, Logs: []model.TopicPartition{stray, t0}, LostLogs: []model.TopicPartition{model.TP("lost", 0)}}})
+	l := newLab(t, oldLabOptions{brokers: []int32{1}, set: Settings{LogDirs: 3, Logs: []model.TopicPartition{stray, t0}, LostLogs: []model.TopicPartition{model.TP("lost", 0)}}})
 	l.metadata(1)
 	l.tell(state{leader: 1, isr: []int32{1}}, 1)
 	l.produce(10)
@@ -161,7 +161,7 @@ func TestDescribeLogDirs(t *testing.T) {
 
 // The plan of a deletion asks for them, and warns if it gets no answer.
 func TestABrokerListsNoGroups(t *testing.T) {
-	l := newLab(t, labOptions{brokers: []int32{1}})
+	l := newLab(t, oldLabOptions{brokers: []int32{1}})
 	if got := ask[*kmsg.ListGroupsResponse](l, 1, kmsg.NewPtrListGroupsRequest()); got.ErrorCode != 0 || len(got.Groups) != 0 {
 		t.Errorf("got %+v, want an empty list", got)
 	}
@@ -177,7 +177,7 @@ func configsOf(ids ...string) *kmsg.DescribeConfigsRequest {
 }
 
 func TestDescribeConfigs(t *testing.T) {
-	l := newLab(t, labOptions{brokers: []int32{1}})
+	l := newLab(t, oldLabOptions{brokers: []int32{1}})
 	l.c.SetProperties(map[string]string{minISRSetting: "2", "ssl.key.password": "secret"})
 	got := ask[*kmsg.DescribeConfigsResponse](l, 1, configsOf("1", "2")).Resources
 	if c := got[0].Configs; *c[0].Value != "true" || c[0].Source != kmsg.ConfigSourceDefaultConfig ||
@@ -191,7 +191,7 @@ func TestDescribeConfigs(t *testing.T) {
 
 func TestAClientWithoutACLs(t *testing.T) {
 	for release, dirsCode := range map[model.InterBrokerProtocol]int16{model.IBP_1_0_IV0: 0, model.IBP_2_8_IV1: 0, model.IBP_3_9_IV0: 31} {
-		l := newLab(t, labOptions{brokers: []int32{1}, set: Settings{Release: release, InterBrokerProtocol: release, ClientListener: "CLIENT"}})
+		l := newLab(t, oldLabOptions{brokers: []int32{1}, set: Settings{Release: release, InterBrokerProtocol: release, ClientListener: "CLIENT"}})
 		l.c.update(func() { l.c.brokers[1].process.replicas.cache.put(t0.Topic, partitionMetadata{}) })
 		l.broker(1).SetBehavior(Behavior{Mode: model.Denying})
 		all := ask[*kmsg.MetadataResponse](l, 1, kmsg.NewPtrMetadataRequest())
@@ -206,7 +206,7 @@ func TestAClientWithoutACLs(t *testing.T) {
 }
 
 func TestAFrozenBrokerAnswersWhenItGoesOn(t *testing.T) {
-	l := newLab(t, labOptions{brokers: []int32{1}})
+	l := newLab(t, oldLabOptions{brokers: []int32{1}})
 	b := l.broker(1)
 	b.SetBehavior(Behavior{Mode: model.Frozen})
 	answered := make(chan error)
@@ -228,7 +228,7 @@ func TestAFrozenBrokerAnswersWhenItGoesOn(t *testing.T) {
 }
 
 func TestAWrongAddressIsOnlyForClients(t *testing.T) {
-	l := newLab(t, labOptions{brokers: []int32{1}, set: Settings{ClientListener: "CLIENT"}})
+	l := newLab(t, oldLabOptions{brokers: []int32{1}, set: Settings{ClientListener: "CLIENT"}})
 	ports := func() (out []int32) {
 		data, _, _ := l.get(model.BrokerIDPath(1))
 		reg, _ := model.DecodeBroker(model.BrokerIDPath(1), []byte(data))

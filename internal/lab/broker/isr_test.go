@@ -12,7 +12,7 @@ import (
 
 // leading is broker 1 as the leader of t-0 with an ISR.
 func leading(t *testing.T, isr ...int32) (*Replicas, *partition) {
-	r := newReplicas(t, 1)
+	r := oldReplicas(t, 1)
 	r.Handle(epoch0, now7.leaderAndISR(state{tp: t0, id: idA, leader: 1, epoch: 4, partitionEpoch: 7, isr: isr}))
 	return r, r.partitions[t0]
 }
@@ -185,7 +185,7 @@ func TestAnswersOfAnotherTimeAreIgnored(t *testing.T) {
 }
 
 func TestShutDownStopsFetching(t *testing.T) {
-	r := newReplicas(t, 1)
+	r := oldReplicas(t, 1)
 	r.ShutDown()
 	_, codes := leaderCodes(r.Handle(epoch0, now7.leaderAndISR(state{tp: t0, leader: 2})))
 	if p := r.partitions[t0]; codes[0] != 0 || p.leader != 2 || p.fetching {

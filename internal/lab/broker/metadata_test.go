@@ -23,7 +23,7 @@ func TestUpdateMetadataChecks(t *testing.T) {
 		{request{8, 6, 101}, 0},
 		{request{8, 5, -1}, 0},
 	} {
-		r := newReplicas(t, 1)
+		r := oldReplicas(t, 1)
 		got := r.Handle(epoch0, c.req.updateMetadata(3, nil)).(*kmsg.UpdateMetadataResponse).ErrorCode
 		if got != c.want || (r.cache.controller == 3) != (c.want == 0) {
 			t.Errorf("%+v: answered %d, controller %d", c.req, got, r.cache.controller)
@@ -32,7 +32,7 @@ func TestUpdateMetadataChecks(t *testing.T) {
 }
 
 func TestMetadataCache(t *testing.T) {
-	r := newReplicas(t, 1)
+	r := oldReplicas(t, 1)
 	u0 := model.TP("u", 0)
 	t1 := model.TP("t", 1)
 	r.Handle(epoch0, now8.updateMetadata(2, []int32{1, 2}, cached{t0, idA, 1}, cached{t1, idA, 2}, cached{u0, idB, 1}))
@@ -56,7 +56,7 @@ func TestMetadataCache(t *testing.T) {
 }
 
 func TestMetadataVersions(t *testing.T) {
-	r := newReplicas(t, 1)
+	r := oldReplicas(t, 1)
 	r.Handle(epoch0, now8.updateMetadata(2, []int32{1, 2}, cached{t0, idA, 1}, cached{model.TP("t", 1), idA, 3}))
 	for version := int16(0); version <= 12; version++ {
 		req := kmsg.NewPtrMetadataRequest()
@@ -92,7 +92,7 @@ func TestMetadataVersions(t *testing.T) {
 }
 
 func TestMetadataByName(t *testing.T) {
-	r := newReplicas(t, 1)
+	r := oldReplicas(t, 1)
 	r.Handle(epoch0, now8.updateMetadata(2, []int32{1, 2}, cached{t0, idA, 1}))
 	ask := func(version int16, want ...kmsg.MetadataRequestTopic) []int16 {
 		req := kmsg.NewPtrMetadataRequest()
@@ -119,7 +119,7 @@ func TestMetadataByName(t *testing.T) {
 }
 
 func TestListenerNotFound(t *testing.T) {
-	r := newReplicas(t, 1)
+	r := oldReplicas(t, 1)
 	r.Handle(epoch0, now8.updateMetadata(2, []int32{1, 2}, cached{t0, idA, 1}))
 	for version, want := range map[int16]int16{5: codeLeaderNotAvailable, 6: codeListenerNotFound} {
 		req := kmsg.NewPtrMetadataRequest()

@@ -26,7 +26,7 @@ func alter(t *testing.T, req *kmsg.AlterPartitionRequest) kmsg.AlterPartitionReq
 
 func TestISRThroughTheController(t *testing.T) {
 	clock := newHandClock()
-	l := newLab(t, labOptions{clock: clock, set: Settings{CatchUp: 10 * time.Second}})
+	l := newLab(t, oldLabOptions{clock: clock, set: Settings{CatchUp: 10 * time.Second}})
 	l.metadata(1, 2, 3)
 	l.lead(state{tp: t0, id: idA, leader: 1, epoch: 4, partitionEpoch: 7, isr: []int32{1, 2}}, 1, 2, 3)
 	l.await("fetching", func() bool { return l.hosted(2, t0).Fetching && l.hosted(3, t0).Fetching })
@@ -67,7 +67,7 @@ func TestISRThroughTheController(t *testing.T) {
 // TestSilentFollower is taken out although its broker lives, and comes back.
 func TestSilentFollower(t *testing.T) {
 	clock := newHandClock()
-	l := newLab(t, labOptions{clock: clock, set: Settings{ReplicaLagTime: 5 * time.Second}})
+	l := newLab(t, oldLabOptions{clock: clock, set: Settings{ReplicaLagTime: 5 * time.Second}})
 	l.metadata(1, 2, 3)
 	l.lead(state{tp: t0, id: idA, leader: 1}, 1, 2, 3)
 	l.broker(3).SetBehavior(Behavior{Mode: model.Lagging})
@@ -90,7 +90,7 @@ func TestSilentFollower(t *testing.T) {
 // TestOneRequestForMany: what becomes due while a request is on its way goes
 // together in the next one.
 func TestOneRequestForMany(t *testing.T) {
-	l := newLab(t, labOptions{})
+	l := newLab(t, oldLabOptions{})
 	l.metadata(1, 2, 3)
 	tps := []model.TopicPartition{t0, model.TP("t", 1), model.TP("u", 0)}
 	for i, tp := range tps {
@@ -115,7 +115,7 @@ func TestOneRequestForMany(t *testing.T) {
 }
 
 func TestNotControllerLooksAgain(t *testing.T) {
-	l := newLab(t, labOptions{})
+	l := newLab(t, oldLabOptions{})
 	l.metadata(1, 2, 3)
 	l.lead(state{tp: t0, id: idA, leader: 1, isr: []int32{1}, replicas: []int32{1, 2}}, 1, 2)
 	a := l.next()
@@ -150,7 +150,7 @@ func TestRefusedProposals(t *testing.T) {
 		{"unknown topic id", 0, codeUnknownTopicID, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			l := newLab(t, labOptions{brokers: []int32{1, 2}, set: Settings{FetchInterval: time.Millisecond}})
+			l := newLab(t, oldLabOptions{brokers: []int32{1, 2}, set: Settings{FetchInterval: time.Millisecond}})
 			l.metadata(1, 2)
 			l.lead(state{tp: t0, id: idA, leader: 1, isr: []int32{1}, replicas: []int32{1, 2}}, 1, 2)
 			a := l.next()
@@ -201,7 +201,7 @@ func (l *lab) leadOld(partitionEpoch int32) {
 
 func TestISRThroughZooKeeper(t *testing.T) {
 	clock := newHandClock()
-	l := newLab(t, labOptions{clock: clock, set: Settings{InterBrokerProtocol: model.IBP_2_6_IV0}})
+	l := newLab(t, oldLabOptions{clock: clock, set: Settings{InterBrokerProtocol: model.IBP_2_6_IV0}})
 	l.plant(3)
 	l.metadata(1, 2, 3)
 	l.leadOld(3)
@@ -238,7 +238,7 @@ func TestISRThroughZooKeeper(t *testing.T) {
 // linger: the last one is more than a minute old.
 func TestISRAnnouncementAfterALongSilence(t *testing.T) {
 	clock := newHandClock()
-	l := newLab(t, labOptions{clock: clock, set: Settings{InterBrokerProtocol: model.IBP_2_6_IV0}})
+	l := newLab(t, oldLabOptions{clock: clock, set: Settings{InterBrokerProtocol: model.IBP_2_6_IV0}})
 	clock.move(2 * time.Minute)
 	l.plant(3)
 	l.metadata(1, 2, 3)
@@ -272,7 +272,7 @@ func TestJitterIsSeeded(t *testing.T) {
 }
 
 func TestISRConflictInZooKeeperIsStuck(t *testing.T) {
-	l := newLab(t, labOptions{set: Settings{InterBrokerProtocol: model.IBP_2_6_IV0}})
+	l := newLab(t, oldLabOptions{set: Settings{InterBrokerProtocol: model.IBP_2_6_IV0}})
 	l.plant(3)
 	l.metadata(1, 2, 3)
 	l.leadOld(2)
@@ -292,7 +292,7 @@ func TestISRConflictInZooKeeperIsStuck(t *testing.T) {
 // write meets a conflict with equal content, which is success.
 func TestLostReplyOfAnISRWrite(t *testing.T) {
 	var cut atomic.Int32
-	l := newLab(t, labOptions{set: Settings{InterBrokerProtocol: model.IBP_2_6_IV0}, intercept: func(r server.Request) server.Verdict {
+	l := newLab(t, oldLabOptions{set: Settings{InterBrokerProtocol: model.IBP_2_6_IV0}, intercept: func(r server.Request) server.Verdict {
 		if r.Op == server.OpSetData && r.Session != 0 && cut.Add(1) == 1 {
 			return server.Verdict{Cut: server.CutAfter}
 		}
@@ -308,7 +308,7 @@ func TestLostReplyOfAnISRWrite(t *testing.T) {
 }
 
 func TestLogDirFailureIsAnnounced(t *testing.T) {
-	l := newLab(t, labOptions{set: Settings{LogDirs: 2}})
+	l := newLab(t, oldLabOptions{set: Settings{LogDirs: 2}})
 	l.metadata(1, 2, 3)
 	t1 := model.TP("t", 1)
 	l.lead(state{tp: t0, id: idA, leader: 1, replicas: []int32{1, 2}, isr: []int32{1, 2}}, 1, 2)
@@ -356,7 +356,7 @@ func TestLogDirFailureIsAnnounced(t *testing.T) {
 
 func TestDeletedLogIsPurged(t *testing.T) {
 	clock := newHandClock()
-	l := newLab(t, labOptions{clock: clock, brokers: []int32{1}})
+	l := newLab(t, oldLabOptions{clock: clock, brokers: []int32{1}})
 	l.lead(state{tp: t0, id: idA, leader: 1, replicas: []int32{1}, isr: []int32{1}}, 1)
 	l.call(1, request{4, 5, -1}.stopReplica(stopEntry{t0, -2, true}))
 	deleting := func() int { return len(l.broker(1).Snapshot().Dirs[0].Deleting) }

@@ -56,7 +56,7 @@ func TestThirtyBrokersTakeLittleMoreMemoryThanThree(t *testing.T) {
 	for id := range int32(30) {
 		ids = append(ids, id+1)
 	}
-	l := newLab(t, labOptions{brokers: ids, clock: newHandClock(), unseen: true})
+	l := newLab(t, oldLabOptions{brokers: ids, clock: newHandClock(), unseen: true})
 	for leader := range int32(2) { // a takeover, and an election
 		req := allPartitions(partitions, leader+1, ids)
 		if three, others := l.tellAll(req, ids[:3]...), l.tellAll(req, ids[3:]...); others > three/2 {
@@ -73,7 +73,7 @@ func TestThirtyBrokersTakeLittleMoreMemoryThanThree(t *testing.T) {
 func TestBrokersShareOnlyWhatTheyWereAllTold(t *testing.T) {
 	const partitions = 2000 // several pieces
 	ids := []int32{1, 2, 3}
-	l := newLab(t, labOptions{brokers: ids, clock: newHandClock()})
+	l := newLab(t, oldLabOptions{brokers: ids, clock: newHandClock()})
 	req := allPartitions(partitions, 1, ids)
 	l.tellAll(req, 1, 2)
 	req.TopicStates[0].PartitionStates[partitions-1].Leader = 3

@@ -44,7 +44,7 @@ func (l *lab) nextShutdown() (*kmsg.ControlledShutdownRequest, func(code int16, 
 }
 
 func TestControlledShutdown(t *testing.T) {
-	l := newLab(t, labOptions{brokers: []int32{1, 2}})
+	l := newLab(t, oldLabOptions{brokers: []int32{1, 2}})
 	l.metadata(1, 2)
 	b := l.broker(1)
 	epoch, session := b.Snapshot().Epoch, b.SessionID()
@@ -81,7 +81,7 @@ func TestControlledShutdown(t *testing.T) {
 }
 
 func TestControlledShutdownRetries(t *testing.T) {
-	l := newLab(t, labOptions{brokers: []int32{1}, set: Settings{ControlledShutdownBackoff: time.Millisecond}})
+	l := newLab(t, oldLabOptions{brokers: []int32{1}, set: Settings{ControlledShutdownBackoff: time.Millisecond}})
 	l.metadata(1)
 	done := l.stopping()
 	_, answer := l.nextShutdown()
@@ -101,14 +101,14 @@ func TestControlledShutdownRetries(t *testing.T) {
 }
 
 func TestControlledShutdownWithoutController(t *testing.T) {
-	l := newLab(t, labOptions{brokers: []int32{1}, set: Settings{ControlledShutdownBackoff: time.Millisecond, ControlledShutdownRetries: 2}})
+	l := newLab(t, oldLabOptions{brokers: []int32{1}, set: Settings{ControlledShutdownBackoff: time.Millisecond, ControlledShutdownRetries: 2}})
 	if s := <-l.stopping(); s.Controlled || s.Attempts != 2 || s.Err == nil {
 		t.Errorf("it went %+v", s)
 	}
 }
 
 func TestControlledShutdownSwitchedOff(t *testing.T) {
-	l := newLab(t, labOptions{brokers: []int32{1}, set: Settings{NoControlledShutdown: true}})
+	l := newLab(t, oldLabOptions{brokers: []int32{1}, set: Settings{NoControlledShutdown: true}})
 	l.metadata(1)
 	if s := <-l.stopping(); s.Controlled || s.Attempts != 0 || l.has("/brokers/ids/1") {
 		t.Errorf("it went %+v", s)
@@ -120,7 +120,7 @@ func TestOldReleasesFindTheControllerInZooKeeper(t *testing.T) {
 		ibp  model.InterBrokerProtocol
 		want int16
 	}{{model.IBP_2_8_IV1, 3}, {model.IBP_2_2_IV0, 2}, {model.IBP_1_0_IV0, 1}} {
-		l := newLab(t, labOptions{brokers: []int32{1}, set: Settings{Release: model.IBP_2_8_IV1, InterBrokerProtocol: c.ibp,
+		l := newLab(t, oldLabOptions{brokers: []int32{1}, set: Settings{Release: model.IBP_2_8_IV1, InterBrokerProtocol: c.ibp,
 			ControlledShutdownBackoff: time.Millisecond, ControlledShutdownRetries: 1}})
 		_, port, err := net.SplitHostPort(l.ctl.listener.Addr().String())
 		if err != nil {
@@ -148,7 +148,7 @@ func TestOldReleasesFindTheControllerInZooKeeper(t *testing.T) {
 
 // TestOldReleaseMissesAnUnregisteredController: the metadata cache does not count.
 func TestOldReleaseMissesAnUnregisteredController(t *testing.T) {
-	l := newLab(t, labOptions{brokers: []int32{1}, set: Settings{Release: model.IBP_2_8_IV1, InterBrokerProtocol: model.IBP_2_8_IV1, ControlledShutdownRetries: 1}})
+	l := newLab(t, oldLabOptions{brokers: []int32{1}, set: Settings{Release: model.IBP_2_8_IV1, InterBrokerProtocol: model.IBP_2_8_IV1, ControlledShutdownRetries: 1}})
 	l.call(1, request{7, 5, -1}.updateMetadata(9, []int32{9}))
 	if res, _ := l.store.Apply(0, server.Create("/controller", []byte(`{"version":1,"brokerid":9,"timestamp":"1"}`), 0)); res.Code != 0 {
 		t.Fatal(res.Code)
@@ -159,7 +159,7 @@ func TestOldReleaseMissesAnUnregisteredController(t *testing.T) {
 }
 
 func TestKillWhileStopping(t *testing.T) {
-	l := newLab(t, labOptions{brokers: []int32{1}})
+	l := newLab(t, oldLabOptions{brokers: []int32{1}})
 	l.metadata(1)
 	done := make(chan error, 1)
 	go func() {

@@ -146,9 +146,9 @@ func stopCodes(resp kmsg.Response) (int16, []int16) {
 	return r.ErrorCode, codes
 }
 
-// newReplicas is broker 1 of brokers 1 to 3, registered with epoch 100, whose
+// oldReplicas is broker 1 of brokers 1 to 3, registered with epoch 100, whose
 // cache knows them all; controller epoch 5 was seen.
-func newReplicas(t *testing.T, dirs int) *Replicas {
+func oldReplicas(t *testing.T, dirs int) *Replicas {
 	t.Helper()
 	r := NewReplicas(1, NewDisk("d", dirs), time.Minute)
 	r.SetBrokerEpoch(100)
@@ -281,7 +281,7 @@ func TestLeaderAndIsrChecks(t *testing.T) {
 			}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := newReplicas(t, max(c.dirs, 1))
+			r := oldReplicas(t, max(c.dirs, 1))
 			if c.prepare != nil {
 				c.prepare(r)
 			}
@@ -326,7 +326,7 @@ func TestStopReplicaChecks(t *testing.T) {
 		{name: "version 2", prepare: hosted, req: request{2, 5, 100}, send: stopEntry{t0, 0, true}, codes: []int16{0}, gone: true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := newReplicas(t, max(c.dirs, 1))
+			r := oldReplicas(t, max(c.dirs, 1))
 			if c.prepare != nil {
 				c.prepare(r)
 			}
@@ -355,7 +355,7 @@ func TestStopReplicaChecks(t *testing.T) {
 }
 
 func TestDeletedLogsStayForAWhile(t *testing.T) {
-	r := newReplicas(t, 1)
+	r := oldReplicas(t, 1)
 	r.Handle(epoch0, now7.leaderAndISR(state{tp: t0, leader: 1}))
 	r.Handle(epoch0, request{4, 5, 100}.stopReplica(stopEntry{t0, -2, true}))
 	want := "t-0.00000000000000000000000000000001-delete"
@@ -373,7 +373,7 @@ func TestDeletedLogsStayForAWhile(t *testing.T) {
 }
 
 func TestDirectoryFailure(t *testing.T) {
-	r := newReplicas(t, 2)
+	r := oldReplicas(t, 2)
 	t1 := model.TP("t", 1)
 	r.Handle(epoch0, now7.leaderAndISR(state{tp: t0, leader: 1}, state{tp: t1, leader: 2}))
 	if a, b := r.partitions[t0].log.dir.path, r.partitions[t1].log.dir.path; a != "d/0" || b != "d/1" {
@@ -406,7 +406,7 @@ func TestDirectoryFailure(t *testing.T) {
 // must come of it.
 func TestRequestVersions(t *testing.T) {
 	for version := int16(0); version <= 7; version++ {
-		r := newReplicas(t, 1)
+		r := oldReplicas(t, 1)
 		in := request{version, 5, 100}.leaderAndISR(state{tp: t0, id: idA, leader: 1, epoch: 3, partitionEpoch: 2})
 		top, codes := leaderCodes(r.Handle(epoch0, overTheWire(t, in)))
 		p := r.partitions[t0]
@@ -418,7 +418,7 @@ func TestRequestVersions(t *testing.T) {
 		}
 	}
 	for version := int16(0); version <= 4; version++ {
-		r := newReplicas(t, 1)
+		r := oldReplicas(t, 1)
 		r.Handle(epoch0, now7.leaderAndISR(state{tp: t0, leader: 1, epoch: 3}))
 		in := request{version, 5, 100}.stopReplica(stopEntry{t0, 3, true})
 		if top, codes := stopCodes(r.Handle(epoch0, overTheWire(t, in))); top != 0 || !slices.Equal(codes, []int16{0}) || r.partitions[t0] != nil {
@@ -426,7 +426,7 @@ func TestRequestVersions(t *testing.T) {
 		}
 	}
 	for version := int16(0); version <= 8; version++ {
-		r := newReplicas(t, 1)
+		r := oldReplicas(t, 1)
 		in := request{version, 5, 100}.updateMetadata(3, []int32{1, 3}, cached{t0, idA, 3})
 		code := r.Handle(epoch0, overTheWire(t, in)).(*kmsg.UpdateMetadataResponse).ErrorCode
 		e, ok := r.cache.endpoint(3, "PLAINTEXT")

@@ -38,7 +38,7 @@ type lab struct {
 	events []Event
 }
 
-type labOptions struct {
+type oldLabOptions struct {
 	clock     Clock
 	chroot    string
 	intercept func(server.Request) server.Verdict
@@ -48,7 +48,7 @@ type labOptions struct {
 }
 
 // newLab starts a server, and brokers 1 to 3 unless told otherwise.
-func newLab(t *testing.T, o labOptions) *lab {
+func newLab(t *testing.T, o oldLabOptions) *lab {
 	t.Helper()
 	before := goroutines()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
