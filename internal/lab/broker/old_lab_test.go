@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"net"
 	"runtime"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -109,14 +108,6 @@ func (l *lab) await(what string, cond func() bool) {
 	if !wait.Within(wait.Timeout, cond) {
 		l.t.Fatalf("timed out waiting for %s\n%+v", what, l.c.snapshots())
 	}
-}
-
-// snapshots of all brokers, in order.
-func (c *Cluster) snapshots() (out []Snapshot) {
-	for _, id := range c.IDs() {
-		out = append(out, c.Broker(id).Snapshot())
-	}
-	return out
 }
 
 const anyAPI int16 = -1
@@ -313,14 +304,6 @@ func alterAnswer(req *kmsg.AlterPartitionRequest, top, code int16) kmsg.Response
 		resp.Topics = append(resp.Topics, x)
 	}
 	return resp
-}
-
-func proposedISR(p kmsg.AlterPartitionRequestTopicPartition) []int32 {
-	isr := slices.Clone(p.NewISR)
-	for _, m := range p.NewEpochISR {
-		isr = append(isr, m.BrokerID)
-	}
-	return isr
 }
 
 // dial opens a connection to a broker.

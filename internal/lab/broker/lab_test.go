@@ -1,0 +1,287 @@
+package broker
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"net"
+	"sync"
+	"testing"
+	"time"
+
+	"kstate/internal/testkit/wait"
+	"kstate/internal/zk/server"
+	"kstate/model"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// This file defines testLab, which runs simulated brokers and a ZooKeeper server on loopback
+// sockets. There is no real controller: the test sends the controller's requests itself, and
+// responds to the brokers' requests through a fakeController. For example:
+//
+//	lab := startLab(t, labOptions{})     // start brokers 1 to 3
+//	lab.sendMetadata(1, 2, 3)            // tell them where the controller is
+//	lab.sendLeaderAndISR(state, 1, 2, 3) // give them a partition
+//	lab.nextAlterPartition().accept()    // grant the leader's request to change the ISR
+//	lab.waitForISR(tp0, []int32{1, 2, 3})
+
+// labClusterID is the cluster ID that the first broker writes to ZooKeeper.
+const labClusterID = "a3N0YXRlLWxhYi1jbHVzdA"
+
+type testLab struct {
+	t          *testing.T
+	ctx        context.Context
+	store      *server.Store // ZooKeeper's data
+	cluster    *Cluster
+	controller *fakeController
+
+	mu       sync.Mutex
+	observed []Event
+}
+
+type labOptions struct {
+	brokers    []int32  // default: 1, 2, 3
+	settings   Settings // for each broker
+	clock      Clock    // default: the real clock
+	chroot     string
+	intercept  func(server.Request) server.Verdict // injects faults into ZooKeeper
+	noObserver bool                                // don't record events, which would keep every request in memory
+}
+
+// startLab starts ZooKeeper and the brokers. When the test ends, it stops them and checks that no
+// goroutine has leaked.
+func startLab(t *testing.T, opts labOptions) *testLab {
+	t.Helper()
+	goroutinesBefore := countGoroutines()
+	ctx, cancel := context.WithTimeout(context.Background(), wait.Timeout)
+	t.Cleanup(cancel)
+	lab := &testLab{t: t, ctx: ctx, store: server.NewStore(server.Options{Intercept: opts.intercept})}
+
+	zooKeeper := server.NewServer(lab.store, server.ServerOptions{})
+	addr, err := zooKeeper.Listen("127.0.0.1:0")
+	must(t, err)
+
+	cfg := Config{ZooKeeper: []string{addr.String()}, Chroot: opts.chroot, Clock: opts.clock}
+	if !opts.noObserver {
+		cfg.Observe = lab.observe
+	}
+	lab.cluster = New(cfg)
+	lab.controller = startFakeController(t)
+	t.Cleanup(func() {
+		lab.controller.close()
+		lab.cluster.Close()
+		zooKeeper.Close()
+		checkNoLeakedGoroutines(t, goroutinesBefore)
+	})
+
+	if opts.brokers == nil {
+		opts.brokers = []int32{1, 2, 3}
+	}
+	for _, id := range opts.brokers {
+		_, err := lab.cluster.Add(id, opts.settings)
+		must(t, err)
+	}
+	must(t, lab.cluster.Start(ctx))
+	return lab
+}
+
+func (l *testLab) broker(id int32) *Broker { return l.cluster.Broker(id) }
+
+// replica returns the state of a broker's replica of tp, or the zero value if it has none.
+func (l *testLab) replica(id int32, tp model.TopicPartition) Hosted {
+	replica, _ := l.broker(id).Snapshot().Find(tp)
+	return replica
+}
+
+// snapshots returns a snapshot of each broker, sorted by ID.
+func (c *Cluster) snapshots() []Snapshot {
+	var snapshots []Snapshot
+	for _, id := range c.IDs() {
+		snapshots = append(snapshots, c.Broker(id).Snapshot())
+	}
+	return snapshots
+}
+
+func (l *testLab) waitFor(what string, cond func() bool) {
+	l.t.Helper()
+	if !wait.Within(wait.Timeout, cond) {
+		l.t.Fatalf("timed out waiting for %s\n%+v", what, l.cluster.snapshots())
+	}
+}
+
+// Events.
+
+func (l *testLab) observe(event Event) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.observed = append(l.observed, event)
+}
+
+// events returns a broker's events of one kind so far.
+func (l *testLab) events(id int32, kind Kind) []Event {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	var events []Event
+	for _, event := range l.observed {
+		if event.Broker == id && event.Kind == kind {
+			events = append(events, event)
+		}
+	}
+	return events
+}
+
+// countRequests counts those of a broker's events of one kind whose request has the given API key.
+func (l *testLab) countRequests(id int32, kind Kind, key int16) int {
+	count := 0
+	for _, event := range l.events(id, kind) {
+		if event.Request != nil && event.Request.Key() == key {
+			count++
+		}
+	}
+	return count
+}
+
+// waitForEvent waits until a broker has exactly one event of the given kind, and returns it.
+func (l *testLab) waitForEvent(id int32, kind Kind) Event {
+	l.t.Helper()
+	l.waitFor(fmt.Sprintf("one %s event of broker %d", kind, id), func() bool { return len(l.events(id, kind)) == 1 })
+	return l.events(id, kind)[0]
+}
+
+// ZooKeeper.
+
+// znode returns the data and stat of a znode that must exist.
+func (l *testLab) znode(path string) (string, server.Stat) {
+	l.t.Helper()
+	data, stat, code := l.store.Get(path)
+	if code != server.OK {
+		l.t.Fatalf("get %s: %v", path, code)
+	}
+	return string(data), stat
+}
+
+func (l *testLab) createZnode(path, data string) {
+	l.t.Helper()
+	result, _ := l.store.Apply(0, server.Create(path, []byte(data), server.Persistent))
+	if result.Code != server.OK {
+		l.t.Fatalf("create %s: %v", path, result.Code)
+	}
+}
+
+func (l *testLab) children(path string) []string {
+	names, _, _ := l.store.Children(path)
+	return names
+}
+
+func (l *testLab) isRegistered(id int32) bool {
+	_, _, code := l.store.Get(model.BrokerIDPath(id))
+	return code == server.OK
+}
+
+// Requests to brokers.
+
+// A testConn is a connection from the test to a broker.
+type testConn struct {
+	net.Conn
+	reader      *bufio.Reader
+	correlation int32 // of the last request
+}
+
+func (l *testLab) dial(id int32) (*testConn, error) {
+	endpoint, _ := l.broker(id).Address()
+	conn, err := net.Dial("tcp", hostPort(endpoint))
+	if err != nil {
+		return nil, err
+	}
+	l.t.Cleanup(func() { conn.Close() })
+
+	if err := conn.SetDeadline(time.Now().Add(wait.Timeout)); err != nil {
+		return nil, err
+	}
+	return &testConn{Conn: conn, reader: bufio.NewReader(conn)}, nil
+}
+
+func (l *testLab) mustDial(id int32) *testConn {
+	l.t.Helper()
+	conn, err := l.dial(id)
+	must(l.t, err)
+	return conn
+}
+
+func hostPort(e model.Endpoint) string { return net.JoinHostPort(e.Host, fmt.Sprint(e.Port)) }
+
+func (c *testConn) send(req kmsg.Request) error {
+	c.correlation++
+	_, err := c.Write(appendRequest(nil, req, c.correlation, "9"))
+	return err
+}
+
+// receive reads the response to req, which must have the given correlation ID.
+func (c *testConn) receive(req kmsg.Request, correlation int32) (kmsg.Response, error) {
+	frame, err := readFrame(c.reader, maxRequestBytes)
+	if err != nil {
+		return nil, err
+	}
+	return parseResponse(frame, req, correlation)
+}
+
+// call sends req and waits for the response.
+func (c *testConn) call(req kmsg.Request) (kmsg.Response, error) {
+	if err := c.send(req); err != nil {
+		return nil, err
+	}
+	return c.receive(req, c.correlation)
+}
+
+// call sends req to a broker on a new connection and waits for the response.
+func (l *testLab) call(id int32, req kmsg.Request) (kmsg.Response, error) {
+	conn, err := l.dial(id)
+	if err != nil {
+		return nil, err
+	}
+	defer conn.Close()
+	return conn.call(req)
+}
+
+func (l *testLab) mustCall(id int32, req kmsg.Request) kmsg.Response {
+	l.t.Helper()
+	resp, err := l.call(id, req)
+	if err != nil {
+		l.t.Fatalf("%T to broker %d: %v", req, id, err)
+	}
+	return resp
+}
+
+// epochsFor returns the epochs of an up-to-date request to a broker.
+func (l *testLab) epochsFor(id int32) epochs {
+	return epochs{controller: controllerEpoch, broker: l.broker(id).Snapshot().Epoch}
+}
+
+// sendMetadata tells the given brokers the addresses of the controller and of the running brokers.
+func (l *testLab) sendMetadata(ids ...int32) {
+	l.t.Helper()
+	var live []kmsg.UpdateMetadataRequestLiveBroker
+	for _, broker := range l.cluster.snapshots() {
+		if broker.Up {
+			live = append(live, newLiveBroker(broker.ID, "127.0.0.1", broker.Port))
+		}
+	}
+	live = append(live, newLiveBroker(controllerID, "127.0.0.1", l.controller.port()))
+
+	for _, id := range ids {
+		req := l.epochsFor(id).updateMetadata(clusterMetadata{controller: controllerID})
+		req.LiveBrokers = live
+		got := codesOf(l.mustCall(id, req))
+		mustEqual(l.t, fmt.Sprint("UpdateMetadata error of broker ", id), got.top, codeNone)
+	}
+}
+
+// sendLeaderAndISR sends a partition's state to the given brokers, which must accept it.
+func (l *testLab) sendLeaderAndISR(state partitionState, ids ...int32) {
+	l.t.Helper()
+	for _, id := range ids {
+		got := codesOf(l.mustCall(id, l.epochsFor(id).leaderAndISR(state)))
+		mustEqual(l.t, fmt.Sprint("LeaderAndIsr errors of broker ", id), got, partitionCodes(codeNone))
+	}
+}
