@@ -1,7 +1,7 @@
 package broker
 
 import (
-	"slices"
+	"fmt"
 	"testing"
 
 	"kstate/model"
@@ -9,124 +9,174 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-var now8 = request{8, 5, 100}
+// These tests check how UpdateMetadata requests fill a broker's metadata cache, and what clients get
+// from it. The helpers are in replicas_test.go and requests_test.go.
 
-func TestUpdateMetadataChecks(t *testing.T) {
-	for _, c := range []struct {
-		req  request
-		want int16
+func TestUpdateMetadataChecksEpochs(t *testing.T) {
+	tests := []struct {
+		name      string
+		epochs    epochs
+		wantError int16
 	}{
-		{request{8, 5, 99}, codeStaleBrokerEpoch},
-		{request{8, 4, 99}, codeStaleBrokerEpoch},
-		{request{8, 4, 100}, codeStaleControllerEpoch},
-		{request{8, 5, 100}, 0},
-		{request{8, 6, 101}, 0},
-		{request{8, 5, -1}, 0},
-	} {
-		r := oldReplicas(t, 1)
-		got := r.Handle(epoch0, c.req.updateMetadata(3, nil)).(*kmsg.UpdateMetadataResponse).ErrorCode
-		if got != c.want || (r.cache.controller == 3) != (c.want == 0) {
-			t.Errorf("%+v: answered %d, controller %d", c.req, got, r.cache.controller)
-		}
+		{"older broker epoch", olderBrokerEpoch, codeStaleBrokerEpoch},
+		{"broker epoch is checked before controller epoch", olderEpochs, codeStaleBrokerEpoch},
+		{"older controller epoch", olderControllerEpoch, codeStaleControllerEpoch},
+		{"current epochs", currentEpochs, codeNone},
+		{"newer epochs", epochs{controller: controllerEpoch + 1, broker: brokerEpoch + 1}, codeNone},
+		{"no broker epoch", withoutBrokerEpoch, codeNone},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			r := newReplicas(t, 1)
+
+			got := handle(r, tt.epochs.updateMetadata(clusterMetadata{controller: 3}))
+
+			checkEqual(t, "error", got.top, tt.wantError)
+			checkEqual(t, "cache has the new controller", r.cache.controller == 3, tt.wantError == codeNone)
+		})
 	}
 }
 
-func TestMetadataCache(t *testing.T) {
-	r := oldReplicas(t, 1)
+// newCacheWith returns a broker and its cache, in which broker 2 is the controller, brokers 1 and 2 are
+// alive, and the given partitions exist.
+func newCacheWith(t *testing.T, leaders ...partitionLeader) (*Replicas, *metadataCache) {
+	r := newReplicas(t, 1)
+	handle(r, currentEpochs.updateMetadata(clusterMetadata{controller: 2, live: []int32{1, 2}, leaders: leaders}))
+	return r, r.cache
+}
+
+func TestMetadataCacheAppliesUpdatesIncrementally(t *testing.T) {
 	u0 := model.TP("u", 0)
-	t1 := model.TP("t", 1)
-	r.Handle(epoch0, now8.updateMetadata(2, []int32{1, 2}, cached{t0, idA, 1}, cached{t1, idA, 2}, cached{u0, idB, 1}))
-	r.Handle(epoch0, now8.updateMetadata(-7, []int32{3}))
-	m := r.cache
-	if m.controller != model.NoLeader || m.isAlive(1) || !m.isAlive(3) || len(m.find("t").allPartitions()) != 2 {
-		t.Fatalf("a request without partitions replaces brokers and controller only: %+v", m)
+	r, cache := newCacheWith(t,
+		partitionLeader{tp: tp0, id: topicID, leader: 1},
+		partitionLeader{tp: tp1, id: topicID, leader: 2},
+		partitionLeader{tp: u0, id: otherTopicID, leader: 1},
+	)
+	update := func(entry partitionLeader) {
+		handle(r, currentEpochs.updateMetadata(clusterMetadata{controller: 2, leaders: []partitionLeader{entry}}))
 	}
-	r.Handle(epoch0, now8.updateMetadata(2, nil, cached{t0, idA, model.LeaderDuringDelete}))
-	if len(m.find("t").allPartitions()) != 1 || m.find("t").id != idA {
-		t.Errorf("leader -2 took %v", m.find("t"))
-	}
-	r.Handle(epoch0, now8.updateMetadata(2, nil, cached{t1, idA, model.LeaderDuringDelete}))
-	if m.hasTopic("t") || !m.find("t").topicID().IsZero() || !m.hasTopic("u") {
-		t.Errorf("the topic is still there: %v", m.find("t"))
-	}
-	r.Handle(epoch0, now8.updateMetadata(2, nil, cached{u0, model.Uuid{}, 1}))
-	if !m.find("u").id.IsZero() {
-		t.Error("a zero topic id does not remove the known one")
-	}
+
+	// A request without partitions replaces only the controller and the live brokers.
+	handle(r, currentEpochs.updateMetadata(clusterMetadata{controller: -7, live: []int32{3}}))
+	checkEqual(t, "controller for a negative ID", cache.controller, noController)
+	checkEqual(t, "broker 1 is alive", cache.isAlive(1), false)
+	checkEqual(t, "broker 3 is alive", cache.isAlive(3), true)
+	mustEqual(t, "partitions of t", len(cache.find("t").allPartitions()), 2)
+
+	// LeaderDuringDelete removes a partition.
+	update(partitionLeader{tp: tp0, id: topicID, leader: model.LeaderDuringDelete})
+	checkEqual(t, "partitions of t after deleting t-0", len(cache.find("t").allPartitions()), 1)
+	checkEqual(t, "ID of t after deleting t-0", cache.find("t").id, topicID)
+
+	// A topic goes away with its last partition.
+	update(partitionLeader{tp: tp1, id: topicID, leader: model.LeaderDuringDelete})
+	checkEqual(t, "t exists after deleting t-1", cache.hasTopic("t"), false)
+	checkEqual(t, "ID of t after deleting t-1", cache.find("t").topicID(), model.Uuid{})
+	checkEqual(t, "u exists", cache.hasTopic("u"), true)
+
+	// An update without a topic ID removes the cached one.
+	update(partitionLeader{tp: u0, leader: 1})
+	checkEqual(t, "ID of u", cache.find("u").id, model.Uuid{})
 }
 
-func TestMetadataVersions(t *testing.T) {
-	r := oldReplicas(t, 1)
-	r.Handle(epoch0, now8.updateMetadata(2, []int32{1, 2}, cached{t0, idA, 1}, cached{model.TP("t", 1), idA, 3}))
+func TestMetadataResponseInEveryVersion(t *testing.T) {
+	// Broker 3 is dead. It is a replica of both partitions, and the leader of t-1.
+	_, cache := newCacheWith(t,
+		partitionLeader{tp: tp0, id: topicID, leader: 1},
+		partitionLeader{tp: tp1, id: topicID, leader: 3},
+	)
 	for version := int16(0); version <= 12; version++ {
-		req := kmsg.NewPtrMetadataRequest()
-		req.Version = version
-		if version == 0 {
-			req.Topics = []kmsg.MetadataRequestTopic{}
-		}
-		in := overTheWire(t, req).(*kmsg.MetadataRequest)
-		raw := appendResponse(nil, r.cache.metadataResponse(in, "cid", "PLAINTEXT"), 1)
-		resp, err := parseResponse(raw[4:], in, 1)
-		if err != nil {
-			t.Fatalf("version %d: %v", version, err)
-		}
-		m := resp.(*kmsg.MetadataResponse)
-		if len(m.Brokers) != 2 || m.Brokers[1].Port != 9002 || len(m.Topics) != 1 || *m.Topics[0].Topic != "t" {
-			t.Fatalf("version %d: %+v", version, m)
-		}
-		if version >= 1 && m.ControllerID != 2 || version >= 2 && *m.ClusterID != "cid" || version >= 10 && m.Topics[0].TopicID != idA {
-			t.Errorf("version %d: %+v", version, m)
-		}
-		p := m.Topics[0].Partitions
-		code, replicas := int16(0), []int32{1, 2, 3}
-		if version == 0 {
-			code, replicas = codeReplicaNotAvailable, []int32{1, 2}
-		}
-		if p[0].ErrorCode != code || p[0].Leader != 1 || !slices.Equal(p[0].Replicas, replicas) {
-			t.Errorf("version %d: %+v", version, p[0])
-		}
-		if p[1].ErrorCode != codeLeaderNotAvailable || p[1].Leader != -1 {
-			t.Errorf("version %d: %+v", version, p[1])
-		}
+		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
+			req := &kmsg.MetadataRequest{Version: version}
+			if version == 0 {
+				req.Topics = []kmsg.MetadataRequestTopic{} // version 0 asks for all topics with an empty list
+			}
+			req = roundTrip(t, req).(*kmsg.MetadataRequest)
+
+			frame := appendResponse(nil, cache.metadataResponse(req, "cid", "PLAINTEXT"), 1)
+			parsed, err := parseResponse(withoutLength(frame), req, 1)
+			must(t, err)
+			resp := parsed.(*kmsg.MetadataResponse)
+
+			mustEqual(t, "number of brokers", len(resp.Brokers), 2)
+			checkEqual(t, "port of broker 2", resp.Brokers[1].Port, 9002)
+			mustEqual(t, "number of topics", len(resp.Topics), 1)
+			topic := resp.Topics[0]
+			checkEqual(t, "topic", *topic.Topic, "t")
+			if version >= 1 {
+				checkEqual(t, "controller", resp.ControllerID, 2)
+			}
+			if version >= 2 {
+				checkEqual(t, "cluster ID", *resp.ClusterID, "cid")
+			}
+			if version >= 10 {
+				checkEqual(t, "topic ID", topic.TopicID, topicID)
+			}
+
+			// Version 0 omits a dead replica and reports an error.
+			wantError := codeNone
+			wantReplicas := []int32{1, 2, 3}
+			if version == 0 {
+				wantError = codeReplicaNotAvailable
+				wantReplicas = []int32{1, 2}
+			}
+			checkEqual(t, "error of t-0", topic.Partitions[0].ErrorCode, wantError)
+			checkEqual(t, "replicas of t-0", topic.Partitions[0].Replicas, wantReplicas)
+			checkEqual(t, "leader of t-0", topic.Partitions[0].Leader, 1)
+			checkEqual(t, "error of t-1", topic.Partitions[1].ErrorCode, codeLeaderNotAvailable)
+			checkEqual(t, "leader of t-1", topic.Partitions[1].Leader, model.NoLeader)
+		})
 	}
 }
 
-func TestMetadataByName(t *testing.T) {
-	r := oldReplicas(t, 1)
-	r.Handle(epoch0, now8.updateMetadata(2, []int32{1, 2}, cached{t0, idA, 1}))
-	ask := func(version int16, want ...kmsg.MetadataRequestTopic) []int16 {
-		req := kmsg.NewPtrMetadataRequest()
-		req.Version, req.Topics = version, want
-		if want == nil {
-			req.Topics = []kmsg.MetadataRequestTopic{}
-		}
-		var codes []int16
-		for _, x := range r.cache.metadataResponse(req, "", "PLAINTEXT").(*kmsg.MetadataResponse).Topics {
-			codes = append(codes, x.ErrorCode)
-		}
-		return codes
+func TestMetadataResponseForSelectedTopics(t *testing.T) {
+	_, cache := newCacheWith(t, partitionLeader{tp: tp0, id: topicID, leader: 1})
+	tests := []struct {
+		name       string
+		version    int16
+		topics     []kmsg.MetadataRequestTopic
+		wantErrors []int16
+	}{
+		{
+			name:       "by name",
+			version:    9,
+			topics:     []kmsg.MetadataRequestTopic{{Topic: new("t")}, {Topic: new("no")}, {Topic: new("bad/name")}},
+			wantErrors: []int16{codeNone, codeUnknownTopicOrPartition, codeInvalidTopic},
+		},
+		{
+			name:       "by ID",
+			version:    12,
+			topics:     []kmsg.MetadataRequestTopic{{TopicID: topicID}, {TopicID: otherTopicID}},
+			wantErrors: []int16{codeNone, codeUnknownTopicID},
+		},
+		{name: "empty list", version: 9, topics: []kmsg.MetadataRequestTopic{}},
 	}
-	name := func(s string) kmsg.MetadataRequestTopic { return kmsg.MetadataRequestTopic{Topic: &s} }
-	if got := ask(9, name("t"), name("no"), name("bad/name")); !slices.Equal(got, []int16{0, codeUnknownTopicOrPartition, codeInvalidTopic}) {
-		t.Errorf("codes %v", got)
-	}
-	if got := ask(12, kmsg.MetadataRequestTopic{TopicID: idA}, kmsg.MetadataRequestTopic{TopicID: idB}); !slices.Equal(got, []int16{0, codeUnknownTopicID}) {
-		t.Errorf("codes by id %v", got)
-	}
-	if got := ask(9); got != nil {
-		t.Errorf("no topics: %v", got)
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			req := &kmsg.MetadataRequest{Version: tt.version, Topics: tt.topics}
+
+			resp := cache.metadataResponse(req, "", "PLAINTEXT").(*kmsg.MetadataResponse)
+
+			var got []int16
+			for _, topic := range resp.Topics {
+				got = append(got, topic.ErrorCode)
+			}
+			checkEqual(t, "errors of the topics", got, tt.wantErrors)
+		})
 	}
 }
 
-func TestListenerNotFound(t *testing.T) {
-	r := oldReplicas(t, 1)
-	r.Handle(epoch0, now8.updateMetadata(2, []int32{1, 2}, cached{t0, idA, 1}))
-	for version, want := range map[int16]int16{5: codeLeaderNotAvailable, 6: codeListenerNotFound} {
-		req := kmsg.NewPtrMetadataRequest()
-		req.Version = version
-		m := r.cache.metadataResponse(req, "", "CLIENT").(*kmsg.MetadataResponse)
-		if got := m.Topics[0].Partitions[0].ErrorCode; got != want || len(m.Brokers) != 0 {
-			t.Errorf("version %d: code %d, brokers %v", version, got, m.Brokers)
-		}
+func TestMetadataResponseForListenerThatBrokersLack(t *testing.T) {
+	_, cache := newCacheWith(t, partitionLeader{tp: tp0, id: topicID, leader: 1})
+	wantErrorByVersion := map[int16]int16{5: codeLeaderNotAvailable, 6: codeListenerNotFound}
+	for version, wantError := range wantErrorByVersion {
+		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
+			req := &kmsg.MetadataRequest{Version: version}
+
+			resp := cache.metadataResponse(req, "", "CLIENT").(*kmsg.MetadataResponse)
+
+			checkEqual(t, "error of t-0", resp.Topics[0].Partitions[0].ErrorCode, wantError)
+			checkEqual(t, "number of brokers", len(resp.Brokers), 0)
+		})
 	}
 }
