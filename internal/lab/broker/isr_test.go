@@ -1,7 +1,6 @@
 package broker
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -10,234 +9,273 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// leading is broker 1 as the leader of t-0 with an ISR.
-func leading(t *testing.T, isr ...int32) (*Replicas, *partition) {
-	r := oldReplicas(t, 1)
-	r.Handle(epoch0, now7.leaderAndISR(state{tp: t0, id: idA, leader: 1, epoch: 4, partitionEpoch: 7, isr: isr}))
-	return r, r.partitions[t0]
+// These tests check when a leader proposes an ISR change and how it handles the outcome. They drive
+// a bare Replicas (replicas_test.go) and pass the time explicitly. A partition's pending field is
+// the proposal that it is waiting on, and Replicas.touched lists the partitions to review.
+
+// newLeader returns broker 1 as the leader of t-0, in leader epoch 4 and partition epoch 7. The
+// replicas are brokers 1 to 3, and no follower is fetching yet.
+func newLeader(t *testing.T, isr []int32) (*Replicas, *partition) {
+	r := newReplicas(t, 1)
+	applyStates(r, partitionState{tp: tp0, id: topicID, leader: 1, leaderEpoch: 4, partitionEpoch: 7, isr: isr})
+	return r, r.partitions[tp0]
 }
 
-func after(d time.Duration) time.Time { return epoch0.Add(d) }
+// newExpandingLeader returns a leader that has proposed to expand the ISR from 1, 2 to 1, 2, 3.
+func newExpandingLeader(t *testing.T) (*Replicas, *partition) {
+	r, p := newLeader(t, []int32{1, 2})
+	startFetching(r, startTime, 3, 0)
+	return r, p
+}
 
-func takes(d time.Duration) func() time.Duration { return func() time.Duration { return d } }
+// nextEpoch keeps broker 1 as the leader, but increments both epochs of newLeader.
+var nextEpoch = partitionState{tp: tp0, id: topicID, leader: 1, leaderEpoch: 5, partitionEpoch: 8, isr: []int32{1, 2}}
+
+func atSecond(n int) time.Time { return startTime.Add(time.Duration(n) * time.Second) }
+
+// startFetching tells the leader that a follower is fetching t-0, and would need catchUp to catch up
+// from scratch. It returns the period to pass to markCaughtUp, and the time that is still needed.
+func startFetching(r *Replicas, now time.Time, follower int32, catchUp time.Duration) (period int, wait time.Duration) {
+	return r.setFetching(now, tp0, follower, true, func() time.Duration { return catchUp })
+}
+
+func stopFetching(r *Replicas, now time.Time, follower int32) {
+	r.setFetching(now, tp0, follower, false, nil)
+}
+
+// mustHaveProposed stops the test unless p is waiting on a proposal for the given ISR.
+func mustHaveProposed(t *testing.T, p *partition, isr []int32) {
+	t.Helper()
+	if p.pending == nil {
+		t.Fatalf("got no proposal, want one for ISR %v", isr)
+	}
+	mustEqual(t, "proposed ISR", p.pending.To.ISR, isr)
+}
 
 func TestFollowerCatchesUpAndIsProposed(t *testing.T) {
-	r, p := leading(t, 1, 2)
-	session, in := r.setFetching(epoch0, t0, 3, true, takes(time.Second))
-	if in != time.Second || p.pending != nil {
-		t.Fatalf("ready in %s, pending %+v", in, p.pending)
-	}
-	r.markCaughtUp(after(time.Second), t0, 3, session)
-	want := model.LeaderAndIsr{Leader: 1, LeaderEpoch: 4, ISR: []int32{1, 2, 3}, PartitionEpoch: 7}
-	if p.pending == nil || !p.pending.To.Equal(want) || p.pending.TopicID != idA || p.pending.ControllerEpoch != 5 {
-		t.Fatalf("proposed %+v", p.pending)
-	}
-	want.PartitionEpoch = 8
-	r.applyConfirmation(r.Proposals()[0], want)
-	if !slices.Equal(p.isr, []int32{1, 2, 3}) || p.partitionEpoch != 8 || p.pending != nil || len(r.sendQueue) != 0 {
-		t.Errorf("after the answer %+v", p)
-	}
+	r, p := newLeader(t, []int32{1, 2})
+
+	period, wait := startFetching(r, startTime, 3, time.Second)
+	mustEqual(t, "time to catch up", wait, time.Second)
+	mustEqual(t, "proposal before catching up", p.pending, nil)
+
+	r.markCaughtUp(atSecond(1), tp0, 3, period)
+	proposed := model.LeaderAndIsr{Leader: 1, LeaderEpoch: 4, ISR: []int32{1, 2, 3}, PartitionEpoch: 7}
+	mustHaveProposed(t, p, proposed.ISR)
+	checkEqual(t, "proposed state", p.pending.To, proposed)
+	checkEqual(t, "topic ID of the proposal", p.pending.TopicID, topicID)
+	checkEqual(t, "controller epoch of the proposal", p.pending.ControllerEpoch, controllerEpoch)
+
+	confirmed := proposed
+	confirmed.PartitionEpoch = 8
+	r.applyConfirmation(r.Proposals()[0], confirmed)
+	checkEqual(t, "ISR", p.isr, []int32{1, 2, 3})
+	checkEqual(t, "partition epoch", p.partitionEpoch, 8)
+	checkEqual(t, "proposal after the confirmation", p.pending, nil)
+	checkEqual(t, "queued proposals", len(r.sendQueue), 0)
 }
 
-func TestMembersOfTheISRNeedNoCatchingUp(t *testing.T) {
-	r, p := leading(t, 1, 2)
-	if _, in := r.setFetching(epoch0, t0, 2, true, takes(time.Hour)); in != 0 || !p.followers.find(2).isCaughtUp() {
-		t.Errorf("ready in %s, %+v", in, p.followers.find(2))
-	}
+func TestISRMemberNeedsNoTimeToCatchUp(t *testing.T) {
+	r, p := newLeader(t, []int32{1, 2})
+
+	_, wait := startFetching(r, startTime, 2, time.Hour)
+
+	checkEqual(t, "time to catch up", wait, 0)
+	checkEqual(t, "caught up", p.followers.find(2).isCaughtUp(), true)
 }
 
-// TestInterruptedCatchingUpGoesOn: what was fetched from the same leader counts.
-func TestInterruptedCatchingUpGoesOn(t *testing.T) {
-	r, p := leading(t, 1, 2)
-	old, _ := r.setFetching(epoch0, t0, 3, true, takes(10*time.Second))
-	r.setFetching(after(4*time.Second), t0, 3, false, nil)
-	r.markCaughtUp(after(10*time.Second), t0, 3, old)
-	if p.followers.find(3).isCaughtUp() {
-		t.Error("caught up while it did not fetch")
-	}
-	if _, in := r.setFetching(after(20*time.Second), t0, 3, true, takes(time.Hour)); in != 6*time.Second {
-		t.Errorf("ready in %s, want the missing 6s", in)
-	}
-	r.Handle(after(21*time.Second), now7.leaderAndISR(state{tp: t0, id: idA, leader: 1, epoch: 5, partitionEpoch: 8, isr: []int32{1, 2}}))
-	if _, in := r.setFetching(after(30*time.Second), t0, 3, true, takes(time.Hour)); in != 5*time.Second {
-		t.Errorf("after an epoch of the same leader ready in %s, want 5s", in)
-	}
+func TestInterruptedFollowerKeepsProgressWithSameLeader(t *testing.T) {
+	r, p := newLeader(t, []int32{1, 2})
+
+	// The follower stops after 4 of the 10 seconds that it needs.
+	period, _ := startFetching(r, startTime, 3, 10*time.Second)
+	stopFetching(r, atSecond(4), 3)
+	r.markCaughtUp(atSecond(10), tp0, 3, period)
+	checkEqual(t, "caught up while not fetching", p.followers.find(3).isCaughtUp(), false)
+
+	_, wait := startFetching(r, atSecond(20), 3, time.Hour)
+	checkEqual(t, "time to catch up after resuming", wait, 6*time.Second)
+
+	// A new leader epoch interrupts it again one second later.
+	r.Handle(atSecond(21), currentEpochs.leaderAndISR(nextEpoch))
+	_, wait = startFetching(r, atSecond(30), 3, time.Hour)
+	checkEqual(t, "time to catch up in the new epoch", wait, 5*time.Second)
 }
 
 func TestDeadFollowerIsNotProposed(t *testing.T) {
-	r, p := leading(t, 1)
-	r.Handle(epoch0, request{8, 5, 100}.updateMetadata(2, []int32{1, 2}))
-	r.setFetching(epoch0, t0, 3, true, takes(0))
-	if p.pending != nil {
-		t.Fatalf("proposed %v with broker 3 not in the cache", p.pending.To.ISR)
-	}
+	r, p := newLeader(t, []int32{1})
+
+	handle(r, currentEpochs.updateMetadata(clusterMetadata{controller: 2, live: []int32{1, 2}}))
+	startFetching(r, startTime, 3, 0)
+	mustEqual(t, "proposal while broker 3 is not alive", p.pending, nil)
+
 	r.touched = nil
-	r.Handle(epoch0, request{8, 5, 100}.updateMetadata(2, []int32{1, 2, 3}))
-	if !slices.Equal(r.touched, []model.TopicPartition{t0}) {
-		t.Fatalf("to look at: %v", r.touched)
-	}
+	handle(r, currentEpochs.updateMetadata(clusterMetadata{controller: 2, live: []int32{1, 2, 3}}))
+	mustEqual(t, "partitions to review", r.touched, []model.TopicPartition{tp0})
 	r.maybeExpandISR(p)
-	if p.pending == nil || !slices.Equal(p.pending.To.ISR, []int32{1, 3}) {
-		t.Errorf("proposed %+v", p.pending)
-	}
+	mustHaveProposed(t, p, []int32{1, 3})
 }
 
-func TestLaggardsAreTakenOut(t *testing.T) {
-	const lag = 30 * time.Second
-	r, p := leading(t, 1, 2, 3)
-	r.setFetching(epoch0, t0, 2, true, takes(0))
-	if next := r.maybeShrinkISR(epoch0, t0, lag); !next.Equal(after(lag)) {
-		t.Fatalf("next look at %s, want 30s after the leadership began", next.Sub(epoch0))
-	}
-	r.setFetching(after(5*time.Second), t0, 3, true, takes(0))
-	if next := r.maybeShrinkISR(after(lag), t0, lag); !next.IsZero() || p.pending != nil {
-		t.Fatalf("next %s, pending %+v: nobody lags", next, p.pending)
-	}
-	r.setFetching(after(40*time.Second), t0, 2, false, nil)
-	r.setFetching(after(50*time.Second), t0, 3, false, nil)
-	if next := r.maybeShrinkISR(after(69*time.Second), t0, lag); !next.Equal(after(70 * time.Second)) {
-		t.Fatalf("next look at %s", next.Sub(epoch0))
-	}
-	r.maybeShrinkISR(after(70*time.Second), t0, lag)
-	if p.pending == nil || !slices.Equal(p.pending.To.ISR, []int32{1, 3}) {
-		t.Fatalf("proposed %+v", p.pending)
-	}
+func TestLaggingFollowersAreRemovedFromISR(t *testing.T) {
+	const maxLag = 30 * time.Second
+	r, p := newLeader(t, []int32{1, 2, 3})
+
+	// Until broker 3 fetches, its lag counts from the start of the leadership.
+	startFetching(r, startTime, 2, 0)
+	mustEqual(t, "next check", r.maybeShrinkISR(startTime, tp0, maxLag), atSecond(30))
+
+	startFetching(r, atSecond(5), 3, 0)
+	mustEqual(t, "next check when nobody lags", r.maybeShrinkISR(atSecond(30), tp0, maxLag), time.Time{})
+	mustEqual(t, "proposal when nobody lags", p.pending, nil)
+
+	// Each follower is removed maxLag after it stops fetching.
+	stopFetching(r, atSecond(40), 2)
+	stopFetching(r, atSecond(50), 3)
+	mustEqual(t, "next check when both lag", r.maybeShrinkISR(atSecond(69), tp0, maxLag), atSecond(70))
+
+	r.maybeShrinkISR(atSecond(70), tp0, maxLag)
+	mustHaveProposed(t, p, []int32{1, 3})
 	r.applyConfirmation(p.pending, p.pending.To)
-	r.maybeShrinkISR(after(80*time.Second), t0, lag)
-	if p.pending == nil || !slices.Equal(p.pending.To.ISR, []int32{1}) {
-		t.Errorf("proposed %+v", p.pending)
-	}
+
+	r.maybeShrinkISR(atSecond(80), tp0, maxLag)
+	mustHaveProposed(t, p, []int32{1})
 }
 
-func TestRefusals(t *testing.T) {
-	for _, c := range []struct {
-		code    int16
-		want    rejectionOutcome
-		pending bool
-		queued  bool
+func TestRejectedProposalOutcomeDependsOnError(t *testing.T) {
+	tests := []struct {
+		name string
+		code int16
+		want rejectionOutcome
 	}{
-		{codeOperationNotAttempted, proposalRolledBack, false, false},
-		{codeIneligibleReplica, proposalRolledBack, false, false},
-		{codeUnknownTopicOrPartition, proposalStuck, true, false},
-		{codeUnknownTopicID, proposalStuck, true, false},
-		{codeFencedLeaderEpoch, proposalStuck, true, false},
-		{codeInvalidUpdateVersion, proposalStuck, true, false},
-		{codeInvalidRequest, proposalStuck, true, false},
-		{codeNewLeaderElected, proposalStuck, true, false},
-		{codeUnknownServerError, proposalRequeued, true, true},
-		{codeKafkaStorageError, proposalRequeued, true, true},
-	} {
-		r, p := leading(t, 1, 2)
-		r.setFetching(epoch0, t0, 3, true, takes(0))
-		if got := r.applyRejection(p.pending, c.code); got != c.want || (p.pending != nil) != c.pending || (len(r.sendQueue) > 0) != c.queued {
-			t.Errorf("code %d: verdict %d, pending %t, queued %t", c.code, got, p.pending != nil, len(r.sendQueue) > 0)
-		}
-		if !slices.Equal(p.isr, []int32{1, 2}) {
-			t.Errorf("code %d: ISR %v", c.code, p.isr)
-		}
-		r.Handle(epoch0, now7.leaderAndISR(state{tp: t0, id: idA, leader: 1, epoch: 5, partitionEpoch: 8, isr: []int32{1, 2}}))
-		if p.pending != nil {
-			t.Errorf("code %d: still pending after a LeaderAndIsr", c.code)
-		}
+		{"OPERATION_NOT_ATTEMPTED", codeOperationNotAttempted, proposalRolledBack},
+		{"INELIGIBLE_REPLICA", codeIneligibleReplica, proposalRolledBack},
+		{"UNKNOWN_TOPIC_OR_PARTITION", codeUnknownTopicOrPartition, proposalStuck},
+		{"UNKNOWN_TOPIC_ID", codeUnknownTopicID, proposalStuck},
+		{"FENCED_LEADER_EPOCH", codeFencedLeaderEpoch, proposalStuck},
+		{"INVALID_UPDATE_VERSION", codeInvalidUpdateVersion, proposalStuck},
+		{"INVALID_REQUEST", codeInvalidRequest, proposalStuck},
+		{"NEW_LEADER_ELECTED", codeNewLeaderElected, proposalStuck},
+		{"UNKNOWN_SERVER_ERROR", codeUnknownServerError, proposalRequeued},
+		{"KAFKA_STORAGE_ERROR", codeKafkaStorageError, proposalRequeued},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			r, p := newExpandingLeader(t)
+
+			checkEqual(t, "outcome", r.applyRejection(p.pending, tt.code), tt.want)
+			checkEqual(t, "still pending", p.pending != nil, tt.want != proposalRolledBack)
+			checkEqual(t, "queued again", len(r.sendQueue) > 0, tt.want == proposalRequeued)
+			checkEqual(t, "ISR", p.isr, []int32{1, 2})
+
+			applyStates(r, nextEpoch)
+			checkEqual(t, "proposal after the next LeaderAndIsr", p.pending, nil)
+		})
 	}
 }
 
-// TestOvertakenProposal: a LeaderAndIsr comes while the proposal is on its way.
-func TestOvertakenProposal(t *testing.T) {
-	r, p := leading(t, 1, 2)
-	r.setFetching(epoch0, t0, 3, true, takes(0))
-	first := p.pending
-	r.Handle(epoch0, now7.leaderAndISR(state{tp: t0, id: idA, leader: 1, epoch: 5, partitionEpoch: 8, isr: []int32{1, 2}}))
-	r.setFetching(epoch0, t0, 3, true, takes(0))
-	if p.pending != nil {
-		t.Fatal("a second proposal is attempted while the first is on its way")
-	}
-	state := first.To
-	state.PartitionEpoch = 8
+func TestLeaderAndISROvertakesProposalInFlight(t *testing.T) {
+	r, p := newExpandingLeader(t)
+	inFlight := p.pending
+
+	// The leader sends no second proposal while the first is in flight.
+	applyStates(r, nextEpoch)
+	startFetching(r, startTime, 3, 0)
+	mustEqual(t, "second proposal", p.pending, nil)
+
+	// The late confirmation doesn't change the ISR, but lets the leader propose again.
+	confirmed := inFlight.To
+	confirmed.PartitionEpoch = 8
 	r.touched = nil
-	r.applyConfirmation(first, state)
-	if !slices.Equal(r.touched, []model.TopicPartition{t0}) {
-		t.Errorf("to look at: %v", r.touched)
-	}
-	if !slices.Equal(p.isr, []int32{1, 2}) {
-		t.Errorf("ISR %v: the answer was for an earlier state", p.isr)
-	}
+	r.applyConfirmation(inFlight, confirmed)
+	checkEqual(t, "ISR", p.isr, []int32{1, 2})
+	checkEqual(t, "partitions to review", r.touched, []model.TopicPartition{tp0})
+
 	r.maybeExpandISR(p)
-	if p.pending == nil || p.pending.To.LeaderEpoch != 5 || p.pending.To.PartitionEpoch != 8 {
-		t.Errorf("proposed %+v", p.pending)
+	mustHaveProposed(t, p, []int32{1, 2, 3})
+	checkEqual(t, "proposed leader epoch", p.pending.To.LeaderEpoch, 5)
+	checkEqual(t, "proposed partition epoch", p.pending.To.PartitionEpoch, 8)
+}
+
+func TestConfirmationWithWrongEpochIsIgnored(t *testing.T) {
+	tests := map[string]func(*model.LeaderAndIsr){
+		"different leader epoch": func(s *model.LeaderAndIsr) { s.LeaderEpoch++ },
+		"older partition epoch":  func(s *model.LeaderAndIsr) { s.PartitionEpoch-- },
+	}
+	for name, changeEpoch := range tests {
+		t.Run(name, func(t *testing.T) {
+			r, p := newExpandingLeader(t)
+			confirmed := p.pending.To
+			changeEpoch(&confirmed)
+
+			r.applyConfirmation(p.pending, confirmed)
+
+			checkEqual(t, "ISR", p.isr, []int32{1, 2})
+			checkEqual(t, "still pending", p.pending != nil, true)
+			checkEqual(t, "queued proposals", len(r.sendQueue), 0)
+		})
 	}
 }
 
-func TestAnswersOfAnotherTimeAreIgnored(t *testing.T) {
-	for name, change := range map[string]func(*model.LeaderAndIsr){
-		"leader epoch":          func(s *model.LeaderAndIsr) { s.LeaderEpoch++ },
-		"older partition epoch": func(s *model.LeaderAndIsr) { s.PartitionEpoch-- },
-	} {
-		r, p := leading(t, 1, 2)
-		r.setFetching(epoch0, t0, 3, true, takes(0))
-		state := p.pending.To
-		change(&state)
-		r.applyConfirmation(p.pending, state)
-		if p.pending == nil || len(r.sendQueue) != 0 || !slices.Equal(p.isr, []int32{1, 2}) {
-			t.Errorf("%s: pending %+v, ISR %v", name, p.pending, p.isr)
-		}
-	}
-}
-
-func TestShutDownStopsFetching(t *testing.T) {
-	r := oldReplicas(t, 1)
-	r.ShutDown()
-	_, codes := leaderCodes(r.Handle(epoch0, now7.leaderAndISR(state{tp: t0, leader: 2})))
-	if p := r.partitions[t0]; codes[0] != 0 || p.leader != 2 || p.fetching {
-		t.Errorf("code %d, %+v", codes[0], p)
-	}
-}
-
-func TestAlterPartitionVersions(t *testing.T) {
-	r, p := leading(t, 1, 2)
-	r.setFetching(epoch0, t0, 3, true, takes(0))
-	for _, c := range []struct {
-		ibp, release  model.InterBrokerProtocol
-		controllerMax int16
-		id            model.Uuid
-		want          int16
+func TestAlterPartitionUsesHighestCommonVersion(t *testing.T) {
+	const noRequest = -1
+	newest := Settings{InterBrokerProtocol: model.LatestIBP, Release: model.IBP_3_9_IV0}
+	tests := []struct {
+		name          string
+		settings      Settings
+		controllerMax int16 // the highest version that the controller supports
+		noTopicID     bool
+		wantVersion   int16
 	}{
-		{model.LatestIBP, model.IBP_3_9_IV0, 3, idA, 3},
-		{model.LatestIBP, model.IBP_3_9_IV0, 2, idA, 2},
-		{model.LatestIBP, model.IBP_3_9_IV0, 3, model.Uuid{}, 1},
-		{model.IBP_2_7_IV2, model.IBP_3_9_IV0, 3, idA, 1},
-		{model.IBP_2_7_IV2, model.IBP_2_7_IV0, 3, idA, 0},
-		{model.IBP_3_2_IV0, model.IBP_3_2_IV0, 3, idA, 1},
-		{model.LatestIBP, model.IBP_3_9_IV0, 0, idA, 0},
-		{model.LatestIBP, model.IBP_3_9_IV0, -1, idA, -1},
-	} {
-		b := &Broker{id: 1, settings: Settings{InterBrokerProtocol: c.ibp, Release: c.release}}
-		x := *p.pending
-		x.TopicID = c.id
-		req := b.buildAlterPartition([]*Proposal{&x}, 100, c.controllerMax)
-		if req == nil {
-			if c.want != -1 {
-				t.Errorf("%+v: no request", c)
+		{name: "newest broker and controller", settings: newest, controllerMax: 3, wantVersion: 3},
+		{name: "controller supports version 2", settings: newest, controllerMax: 2, wantVersion: 2},
+		{name: "controller supports version 0", settings: newest, controllerMax: 0, wantVersion: 0},
+		{name: "controller lacks the API", settings: newest, controllerMax: noSupportedVersion, wantVersion: noRequest},
+		{name: "topic has no ID", settings: newest, controllerMax: 3, noTopicID: true, wantVersion: 1},
+		{
+			name:          "protocol has no topic IDs",
+			settings:      Settings{InterBrokerProtocol: model.IBP_2_7_IV2, Release: model.IBP_3_9_IV0},
+			controllerMax: 3,
+			wantVersion:   1,
+		},
+		{
+			name:          "release 2.7",
+			settings:      Settings{InterBrokerProtocol: model.IBP_2_7_IV2, Release: model.IBP_2_7_IV0},
+			controllerMax: 3,
+			wantVersion:   0,
+		},
+		{
+			name:          "release 3.2",
+			settings:      Settings{InterBrokerProtocol: model.IBP_3_2_IV0, Release: model.IBP_3_2_IV0},
+			controllerMax: 3,
+			wantVersion:   1,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			_, p := newExpandingLeader(t)
+			if tt.noTopicID {
+				p.pending.TopicID = model.Uuid{}
 			}
-			continue
-		}
-		if req.Version != c.want {
-			t.Errorf("%+v: version %d", c, req.Version)
-		}
-		got := overTheWire(t, req).(*kmsg.AlterPartitionRequest)
-		part := got.Topics[0].Partitions[0]
-		isr := part.NewISR
-		for _, m := range part.NewEpochISR {
-			isr = append(isr, m.BrokerID)
-			if m.BrokerEpoch != -1 {
-				t.Errorf("%+v: broker epoch %d in the ISR", c, m.BrokerEpoch)
+			broker := &Broker{id: 1, settings: tt.settings}
+
+			built := broker.buildAlterPartition([]*Proposal{p.pending}, brokerEpoch, tt.controllerMax)
+
+			mustEqual(t, "a request was built", built != nil, tt.wantVersion != noRequest)
+			if built == nil {
+				return
 			}
-		}
-		if !slices.Equal(isr, []int32{1, 2, 3}) || part.LeaderEpoch != 4 || part.PartitionEpoch != 7 || got.BrokerEpoch != 100 {
-			t.Errorf("%+v: %+v", c, got)
-		}
-		if named := got.Topics[0].Topic == "t"; named != (c.want <= 1) {
-			t.Errorf("%+v: topic %q, id %x", c, got.Topics[0].Topic, got.Topics[0].TopicID)
-		}
+			req := roundTrip(t, built).(*kmsg.AlterPartitionRequest)
+			checkEqual(t, "version", req.Version, tt.wantVersion)
+			checkEqual(t, "broker epoch", req.BrokerEpoch, brokerEpoch)
+			checkEqual(t, "topic is sent by name", req.Topics[0].Topic == "t", tt.wantVersion <= 1)
+
+			proposal := req.Topics[0].Partitions[0]
+			checkEqual(t, "ISR", proposedISR(proposal), []int32{1, 2, 3})
+			checkEqual(t, "leader epoch", proposal.LeaderEpoch, 4)
+			checkEqual(t, "partition epoch", proposal.PartitionEpoch, 7)
+			for _, member := range proposal.NewEpochISR {
+				checkEqual(t, "broker epoch of an ISR member", int64(member.BrokerEpoch), unknownBrokerEpoch)
+			}
+		})
 	}
 }

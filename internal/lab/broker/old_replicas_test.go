@@ -2,7 +2,6 @@ package broker
 
 import (
 	"slices"
-	"testing"
 	"time"
 
 	"kstate/model"
@@ -135,33 +134,4 @@ func leaderCodes(resp kmsg.Response) (int16, []int16) {
 		}
 	}
 	return r.ErrorCode, codes
-}
-
-// oldReplicas is broker 1 of brokers 1 to 3, registered with epoch 100, whose
-// cache knows them all; controller epoch 5 was seen.
-func oldReplicas(t *testing.T, dirs int) *Replicas {
-	t.Helper()
-	r := NewReplicas(1, NewDisk("d", dirs), time.Minute)
-	r.SetBrokerEpoch(100)
-	resp := r.Handle(epoch0, request{8, 5, 100}.updateMetadata(2, []int32{1, 2, 3}))
-	if code := resp.(*kmsg.UpdateMetadataResponse).ErrorCode; code != 0 {
-		t.Fatalf("UpdateMetadata is answered with %d", code)
-	}
-	return r
-}
-
-var now7 = request{7, 5, 100}
-
-// overTheWire encodes and decodes a request.
-func overTheWire(t *testing.T, req kmsg.Request) kmsg.Request {
-	t.Helper()
-	h, body, err := parseHeader(appendRequest(nil, req, 1, "9")[4:])
-	if err != nil {
-		t.Fatal(err)
-	}
-	out, err := parseBody(h, body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return out
 }

@@ -1,0 +1,7 @@
+package broker
+
+import (
+	"time"
+)
+
+func after(d time.Duration) time.Time { return epoch0.Add(d) }
