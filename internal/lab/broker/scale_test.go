@@ -1,91 +1,115 @@
 package broker
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/testkit/cost"
-	"kstate/model"
 )
 
-// allPartitions is an UpdateMetadata about so many partitions of one topic.
-func allPartitions(n int, leader int32, live []int32) *kmsg.UpdateMetadataRequest {
-	req := request{8, 5, -1}.updateMetadata(9, live, cached{model.TP("t", 0), idA, leader})
-	t := &req.TopicStates[0]
-	t.PartitionStates = slices.Repeat(t.PartitionStates, n)
-	for i := range t.PartitionStates {
-		t.PartitionStates[i].Partition = int32(i)
+// Brokers that receive the same metadata share one copy of it, so that a large lab fits in memory.
+// These tests check that in a testLab (lab_test.go), by comparing pointers and counting allocations.
+
+// largeUpdate returns an UpdateMetadata request for topic t, whose partitions all have one leader.
+func largeUpdate(partitions int, leader int32, live []int32) *kmsg.UpdateMetadataRequest {
+	req := withoutBrokerEpoch.updateMetadata(clusterMetadata{
+		controller: controllerID,
+		live:       live,
+		leaders:    []partitionLeader{{tp: tp0, id: topicID, leader: leader}},
+	})
+	topic := &req.TopicStates[0]
+	topic.PartitionStates = slices.Repeat(topic.PartitionStates, partitions)
+	for i := range topic.PartitionStates {
+		topic.PartitionStates[i].Partition = int32(i)
 	}
 	return req
 }
 
-// tellAll sends a request to brokers, each time with the epoch of that broker. It returns how many bytes they
-// have allocated.
-func (l *lab) tellAll(req *kmsg.UpdateMetadataRequest, ids ...int32) (bytes int) {
+// sendUpdate sends req to each of the given brokers, with that broker's epoch. It returns the bytes
+// that were allocated while they handled it.
+func (l *testLab) sendUpdate(req *kmsg.UpdateMetadataRequest, ids ...int32) (allocated int) {
 	l.t.Helper()
 	for _, id := range ids {
 		req.BrokerEpoch = l.broker(id).Snapshot().Epoch
-		p, frame := l.peer(id), appendRequest(nil, req, id, "9")
-		_, n := cost.Allocations(func() {
-			if _, err := p.conn.Write(frame); err != nil {
-				l.t.Fatal(err)
-			}
-			answer, err := readFrame(p.in, maxRequestBytes)
-			if err != nil {
-				l.t.Fatal(err)
-			}
-			if resp, err := parseResponse(answer, req, id); err != nil || resp.(*kmsg.UpdateMetadataResponse).ErrorCode != codeNone {
-				l.t.Fatalf("broker %d: %+v, %v", id, resp, err)
-			}
+		conn := l.mustDial(id)
+		correlation := id
+		frame := appendRequest(nil, req, correlation, "9")
+
+		_, bytes := cost.Allocations(func() {
+			_, err := conn.Write(frame)
+			must(l.t, err)
+			resp, err := conn.receive(req, correlation)
+			must(l.t, err)
+			mustEqual(l.t, "UpdateMetadata error", codesOf(resp).top, codeNone)
 		})
-		bytes += n
+		allocated += bytes
 	}
-	return bytes
+	return allocated
 }
 
-func (l *lab) cachedTopic(id int32) (t *topicMetadata) {
-	l.c.withLock(func() { t = l.c.brokers[id].process.replicas.cache.find("t") })
-	return t
+// cachedTopic returns the entry for topic t in a broker's metadata cache.
+func (l *testLab) cachedTopic(id int32) (topic *topicMetadata) {
+	l.cluster.withLock(func() { topic = l.cluster.brokers[id].process.replicas.cache.find("t") })
+	return topic
 }
 
 func TestThirtyBrokersTakeLittleMoreMemoryThanThree(t *testing.T) {
 	const partitions = 10_000
 	var ids []int32
-	for id := range int32(30) {
-		ids = append(ids, id+1)
+	for id := int32(1); id <= 30; id++ {
+		ids = append(ids, id)
 	}
-	l := newLab(t, oldLabOptions{brokers: ids, clock: newHandClock(), unseen: true})
-	for leader := range int32(2) { // a takeover, and an election
-		req := allPartitions(partitions, leader+1, ids)
-		if three, others := l.tellAll(req, ids[:3]...), l.tellAll(req, ids[3:]...); others > three/2 {
-			t.Errorf("three brokers allocate %d bytes, and the other 27 another %d", three, others)
+	lab := startLab(t, labOptions{brokers: ids, clock: newManualClock(), noObserver: true})
+
+	// The first update fills the caches, and the second changes every partition.
+	for _, leader := range []int32{1, 2} {
+		req := largeUpdate(partitions, leader, ids)
+		firstThree := lab.sendUpdate(req, ids[:3]...)
+		others := lab.sendUpdate(req, ids[3:]...)
+		if others > firstThree/2 {
+			t.Errorf("leader %d: the other 27 brokers allocated %d bytes, want at most half of the first three's %d",
+				leader, others, firstThree)
 		}
 	}
+
+	shared := lab.cachedTopic(2)
+	mustEqual(t, "cached partitions", len(shared.allPartitions()), partitions)
+	checkEqual(t, "leader of t-7", shared.partition(7).Leader, 2)
 	for _, id := range ids {
-		if got := l.cachedTopic(id); got != l.cachedTopic(2) || len(got.allPartitions()) != partitions || got.partition(7).Leader != 2 {
-			t.Fatalf("broker %d has a cache of its own", id)
+		if lab.cachedTopic(id) != shared {
+			t.Fatalf("broker %d has its own copy of the topic, want it to share broker 2's", id)
 		}
 	}
 }
 
-func TestBrokersShareOnlyWhatTheyWereAllTold(t *testing.T) {
-	const partitions = 2000 // several pieces
+func TestBrokersShareOnlyIdenticalMetadata(t *testing.T) {
+	const (
+		partitions = 2000 // enough for a request to span several chunks
+		last       = partitions - 1
+	)
 	ids := []int32{1, 2, 3}
-	l := newLab(t, oldLabOptions{brokers: ids, clock: newHandClock()})
-	req := allPartitions(partitions, 1, ids)
-	l.tellAll(req, 1, 2)
-	req.TopicStates[0].PartitionStates[partitions-1].Leader = 3
-	l.tellAll(req, 3)
-	for id, want := range map[int32]int32{1: 1, 2: 1, 3: 3} {
-		got := l.saw(id, Received)[0].Request.(*kmsg.UpdateMetadataRequest).BrokerEpoch
-		if leader := l.cachedTopic(id).partition(partitions - 1).Leader; leader != want || got != l.broker(id).Snapshot().Epoch {
-			t.Errorf("broker %d has leader %d, and got broker epoch %d", id, leader, got)
-		}
+	lab := startLab(t, labOptions{brokers: ids, clock: newManualClock()})
+
+	// Broker 3 gets a different leader for the last partition.
+	req := largeUpdate(partitions, 1, ids)
+	lab.sendUpdate(req, 1, 2)
+	req.TopicStates[0].PartitionStates[last].Leader = 3
+	lab.sendUpdate(req, 3)
+
+	wantLeaders := map[int32]int32{1: 1, 2: 1, 3: 3} // by broker
+	for id, wantLeader := range wantLeaders {
+		checkEqual(t, fmt.Sprint("leader cached by broker ", id), lab.cachedTopic(id).partition(last).Leader, wantLeader)
+
+		received := lab.events(id, Received)[0].Request.(*kmsg.UpdateMetadataRequest)
+		checkEqual(t, fmt.Sprint("epoch received by broker ", id), received.BrokerEpoch, lab.broker(id).Snapshot().Epoch)
 	}
-	req.ControllerEpoch++ // other bytes, but the same partitions
-	if l.tellAll(req, 1); l.cachedTopic(1) != l.cachedTopic(3) || l.cachedTopic(2).partition(partitions-1).Leader != 1 {
-		t.Error("a broker that has caught up does not share the topic again, or another one has changed with it")
-	}
+
+	// Broker 1 then gets the same partitions as broker 3, though in a request with different bytes.
+	req.ControllerEpoch++
+	lab.sendUpdate(req, 1)
+	checkEqual(t, "brokers 1 and 3 share the topic", lab.cachedTopic(1) == lab.cachedTopic(3), true)
+	checkEqual(t, "leader cached by broker 2", lab.cachedTopic(2).partition(last).Leader, 1)
 }
