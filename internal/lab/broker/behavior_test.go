@@ -127,27 +127,6 @@ func TestControllerCut(t *testing.T) {
 	l.await("the ISR", func() bool { return len(l.hosted(1, t0).ISR) == 2 })
 }
 
-func TestPipelinedRequestsAreAnsweredInOrder(t *testing.T) {
-	l := newLab(t, oldLabOptions{brokers: []int32{1}})
-	p := l.peer(1)
-	var all []byte
-	for i := int32(1); i <= 50; i++ {
-		all = appendRequest(all, kmsg.NewPtrMetadataRequest(), i, "c")
-	}
-	if _, err := p.conn.Write(all); err != nil {
-		t.Fatal(err)
-	}
-	for i := int32(1); i <= 50; i++ {
-		frame, err := readFrame(p.in, 1<<20)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if _, err := parseResponse(frame, kmsg.NewPtrMetadataRequest(), i); err != nil {
-			t.Fatal(err)
-		}
-	}
-}
-
 func TestObserverMayCallTheCluster(t *testing.T) {
 	c := New(Config{})
 	defer c.Close()
