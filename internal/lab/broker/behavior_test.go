@@ -8,141 +8,172 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// set replaces the behavior of broker 1.
-func (l *lab) set(x Behavior) {
-	l.t.Helper()
-	l.broker(1).SetBehavior(x)
-}
+// These tests make broker 1 of a testLab (lab_test.go) misbehave, and check that it recovers when
+// its Behavior is reset to the zero value.
 
-// reply is a call that is under way.
-type reply struct {
-	resp kmsg.Response
-	err  error
-}
-
-func (p *peer) start(req kmsg.Request) <-chan reply {
-	out := make(chan reply, 1)
+// callInBackground sends req and returns a channel that gets the outcome when the call ends.
+func (c *testConn) callInBackground(req kmsg.Request) <-chan error {
+	done := make(chan error, 1)
 	go func() {
-		resp, err := p.call(req)
-		out <- reply{resp, err}
+		_, err := c.call(req)
+		done <- err
 	}()
-	return out
+	return done
 }
 
-func (l *lab) peer(id int32) *peer {
-	l.t.Helper()
-	p, err := l.dial(id)
-	if err != nil {
-		l.t.Fatal(err)
-	}
-	return p
-}
+// A silent broker executes the controller's requests but holds back the responses. It keeps
+// serving clients.
+func TestSilentBrokerHoldsBackResponsesToController(t *testing.T) {
+	lab := startLab(t, labOptions{brokers: []int32{1}})
+	lab.broker(1).SetBehavior(Behavior{Mode: model.Silent})
 
-// A silent broker does what the controller asks, and answers when it is silent no
-// more. Clients are answered all the time.
-func TestSilent(t *testing.T) {
-	l := newLab(t, oldLabOptions{brokers: []int32{1}})
-	l.set(Behavior{Mode: model.Silent})
-	lead := func(p int32) kmsg.Request {
-		return request{7, 5, -1}.leaderAndISR(state{tp: model.TP("t", p), leader: 1, replicas: []int32{1}, isr: []int32{1}})
+	var calls []<-chan error
+	for _, tp := range []model.TopicPartition{tp0, tp1} {
+		state := partitionState{tp: tp, leader: 1, replicas: []int32{1}, isr: []int32{1}}
+		calls = append(calls, lab.mustDial(1).callInBackground(withoutBrokerEpoch.leaderAndISR(state)))
 	}
-	first, second := l.peer(1).start(lead(0)), l.peer(1).start(lead(1))
-	l.await("both requests", func() bool { return l.count(1, Received, keyLeaderAndISR) == 2 })
-	if l.hosted(1, model.TP("t", 0)).Leader != 1 || l.hosted(1, model.TP("t", 1)).Leader != 1 {
-		t.Error("a request is not carried out")
-	}
-	l.call(1, kmsg.NewPtrMetadataRequest())
-	select {
-	case <-first:
-		t.Error("the first is answered")
-	case <-second:
-		t.Error("the second is answered")
-	default:
-	}
-	l.set(Behavior{})
-	for _, answer := range []<-chan reply{first, second} {
-		if r := <-answer; r.err != nil {
-			t.Error(r.err)
+	lab.waitFor("both requests", func() bool { return lab.countRequests(1, Received, keyLeaderAndISR) == 2 })
+
+	checkEqual(t, "leader of t-0", lab.replica(1, tp0).Leader, 1)
+	checkEqual(t, "leader of t-1", lab.replica(1, tp1).Leader, 1)
+	lab.mustCall(1, kmsg.NewPtrMetadataRequest())
+	for i, done := range calls {
+		if len(done) > 0 {
+			t.Errorf("call %d ended while the broker was silent", i)
 		}
 	}
+
+	lab.broker(1).SetBehavior(Behavior{})
+	for _, done := range calls {
+		must(t, <-done)
+	}
 }
 
-func TestHeldAnswerOfAClosedConnection(t *testing.T) {
-	l := newLab(t, oldLabOptions{brokers: []int32{1}})
-	l.set(Behavior{Mode: model.Silent})
-	p := l.peer(1)
-	if err := p.send(request{4, 5, -1}.stopReplica(stopEntry{t0, -2, true})); err != nil {
-		t.Fatal(err)
-	}
-	l.await("the request", func() bool { return l.count(1, Received, keyStopReplica) == 1 })
-	p.conn.Close()
-	l.await("the end of it", func() bool { return l.count(1, Unanswered, keyStopReplica) == 1 })
+func TestSilentBrokerDropsHeldResponseWhenConnectionCloses(t *testing.T) {
+	lab := startLab(t, labOptions{brokers: []int32{1}})
+	lab.broker(1).SetBehavior(Behavior{Mode: model.Silent})
+	conn := lab.mustDial(1)
+	must(t, conn.send(withoutBrokerEpoch.stopReplica(deleteTP0)))
+	lab.waitFor("the request", func() bool { return lab.countRequests(1, Received, keyStopReplica) == 1 })
+
+	conn.Close()
+
+	lab.waitFor("the Unanswered event", func() bool { return lab.countRequests(1, Unanswered, keyStopReplica) == 1 })
 }
 
-func TestRefusing(t *testing.T) {
-	l := newLab(t, oldLabOptions{brokers: []int32{1}})
-	old := l.peer(1)
-	if _, err := old.call(kmsg.NewPtrMetadataRequest()); err != nil {
-		t.Fatal(err)
-	}
-	l.set(Behavior{Mode: model.Refusing})
-	if _, err := old.call(kmsg.NewPtrMetadataRequest()); err == nil {
-		t.Error("an old connection is served")
-	}
-	if _, err := l.tryCall(1, kmsg.NewPtrMetadataRequest()); err == nil {
-		t.Error("a new connection is served")
-	}
-	l.set(Behavior{})
-	l.call(1, kmsg.NewPtrMetadataRequest())
+func TestFrozenBrokerHandlesRequestAfterThaw(t *testing.T) {
+	lab := startLab(t, labOptions{brokers: []int32{1}})
+	broker := lab.broker(1)
+	broker.SetBehavior(Behavior{Mode: model.Frozen})
+
+	done := lab.mustDial(1).callInBackground(kmsg.NewPtrApiVersionsRequest())
+	lab.waitFor("the request to block", func() (blocked bool) {
+		lab.cluster.withLock(func() { blocked = broker.process.blocked.thawed != nil })
+		return blocked
+	})
+	checkEqual(t, "requests handled while frozen", len(lab.events(1, Received)), 0)
+
+	broker.SetBehavior(Behavior{})
+	must(t, <-done)
 }
 
-func TestControllerCut(t *testing.T) {
-	l := newLab(t, oldLabOptions{brokers: []int32{1, 2}})
-	l.metadata(1, 2)
-	client, controller := l.peer(1), l.peer(1)
-	if _, err := controller.call(request{8, 5, -1}.updateMetadata(9, nil)); err != nil {
-		t.Fatal(err)
+func TestRefusingBrokerServesNoConnection(t *testing.T) {
+	lab := startLab(t, labOptions{brokers: []int32{1}})
+	req := kmsg.NewPtrMetadataRequest()
+	existing := lab.mustDial(1)
+	_, err := existing.call(req)
+	must(t, err)
+
+	lab.broker(1).SetBehavior(Behavior{Mode: model.Refusing})
+	if _, err := existing.call(req); err == nil {
+		t.Error("a request on an existing connection succeeded, want an error")
 	}
-	l.metadata(1, 2)
-	if _, err := client.call(kmsg.NewPtrMetadataRequest()); err != nil {
-		t.Fatal(err)
+	if _, err := lab.call(1, req); err == nil {
+		t.Error("a request on a new connection succeeded, want an error")
 	}
-	l.lead(state{tp: t0, id: idA, leader: 1, isr: []int32{1}, replicas: []int32{1, 2}}, 1, 2)
-	a := l.next() // on its way when the cut comes
-	l.set(Behavior{ControllerCut: true})
-	if _, err := controller.call(request{8, 5, -1}.updateMetadata(9, nil)); err == nil {
-		t.Error("the controller's old connection is served")
-	}
-	if _, err := l.tryCall(1, request{8, 5, -1}.updateMetadata(9, nil)); err == nil {
-		t.Error("the controller's new connection is served")
-	}
-	if _, err := client.call(kmsg.NewPtrMetadataRequest()); err != nil {
-		t.Errorf("a client is not served: %v", err)
-	}
-	l.await("the broken request", func() bool { return l.count(1, Returned, keyAlterPartition) == 1 })
-	a.answer <- nil
-	l.set(Behavior{})
-	_, answer := l.nextAlter()
-	answer(0)
-	l.await("the ISR", func() bool { return len(l.hosted(1, t0).ISR) == 2 })
+
+	lab.broker(1).SetBehavior(Behavior{})
+	lab.mustCall(1, req)
 }
 
-func TestObserverMayCallTheCluster(t *testing.T) {
-	c := New(Config{})
-	defer c.Close()
-	seen := make(chan Event, 10)
-	var b *Broker
-	c.cfg.Observe = func(e Event) {
-		b.Snapshot()
-		b.SetBehavior(Behavior{Mode: model.Refusing})
-		seen <- e
+func TestMisadvertisedBrokerChangesOnlyClientPort(t *testing.T) {
+	lab := startLab(t, labOptions{brokers: []int32{1}, settings: Settings{ClientListener: "CLIENT"}})
+	type ports struct{ client, controller int32 }
+	registeredPorts := func() ports {
+		path := model.BrokerIDPath(1)
+		data, _ := lab.znode(path)
+		registration, err := model.DecodeBroker(path, []byte(data))
+		must(t, err)
+		mustEqual(t, "number of endpoints", len(registration.Endpoints), 2)
+		return ports{client: registration.Endpoints[0].Port, controller: registration.Endpoints[1].Port}
 	}
-	b, err := c.Add(1, Settings{})
-	if err != nil {
-		t.Fatal(err)
+	correct := registeredPorts()
+	wrong := ports{client: 0, controller: correct.controller}
+
+	lab.broker(1).SetBehavior(Behavior{Mode: model.Misadvertised})
+	lab.waitFor("the wrong client port", func() bool { return registeredPorts() == wrong })
+
+	lab.broker(1).SetBehavior(Behavior{})
+	lab.waitFor("the correct client port", func() bool { return registeredPorts() == correct })
+}
+
+func TestControllerCutBlocksOnlyControllerTraffic(t *testing.T) {
+	lab := startLab(t, labOptions{brokers: []int32{1, 2}})
+	lab.sendMetadata(1, 2)
+	clientRequest := kmsg.NewPtrMetadataRequest()
+	controllerRequest := withoutBrokerEpoch.updateMetadata(clusterMetadata{controller: controllerID})
+
+	// The broker tells connections apart by the requests that it has seen on them.
+	clientConn := lab.mustDial(1)
+	_, err := clientConn.call(clientRequest)
+	must(t, err)
+	controllerConn := lab.mustDial(1)
+	_, err = controllerConn.call(controllerRequest)
+	must(t, err)
+	lab.sendMetadata(1, 2) // controllerRequest listed no live brokers
+
+	// Cut the broker off while it is asking to add broker 2 to the ISR.
+	lab.sendLeaderAndISR(followerOutOfSync, 1, 2)
+	inFlight := lab.nextAlterPartition()
+	lab.broker(1).SetBehavior(Behavior{ControllerCut: true})
+
+	if _, err := controllerConn.call(controllerRequest); err == nil {
+		t.Error("a controller's request on an existing connection succeeded, want an error")
 	}
-	c.update(func() { b.emit(Event{Kind: Started}); b.emit(Event{Kind: Stopped}) })
-	if a, b := <-seen, <-seen; a.Kind != Started || b.Kind != Stopped {
-		t.Errorf("saw %s, %s", a.Kind, b.Kind)
+	if _, err := lab.call(1, controllerRequest); err == nil {
+		t.Error("a controller's request on a new connection succeeded, want an error")
 	}
+	if _, err := clientConn.call(clientRequest); err != nil {
+		t.Errorf("a client's request failed: %v", err)
+	}
+	lab.waitFor("AlterPartition to fail", func() bool { return lab.countRequests(1, Returned, keyAlterPartition) == 1 })
+	inFlight.hangUp()
+
+	// After the cut, the broker asks again.
+	lab.broker(1).SetBehavior(Behavior{})
+	lab.nextAlterPartition().accept()
+	lab.waitForISR(tp0, []int32{1, 2})
+}
+
+func TestZooKeeperCutKeepsSession(t *testing.T) {
+	lab := startLab(t, labOptions{settings: Settings{LogDirs: 2}})
+	broker := lab.broker(1)
+	session := broker.SessionID()
+	epoch := broker.Snapshot().Epoch
+
+	// During the cut, the broker serves clients but can't announce a failed log directory.
+	broker.SetBehavior(Behavior{ZooKeeperCut: true})
+	lab.mustCall(1, kmsg.NewPtrMetadataRequest())
+	must(t, broker.FailLogDir("/lab/broker-1/0"))
+	if got := lab.children(model.LogDirEventNotificationPath); len(got) > 0 {
+		t.Errorf("notifications during the cut: got %v, want none", got)
+	}
+
+	broker.SetBehavior(Behavior{})
+	lab.waitForEvent(1, DirAnnounced)
+
+	_, stat := lab.znode("/brokers/ids/1")
+	checkEqual(t, "owner of the registration", stat.EphemeralOwner, session)
+	checkEqual(t, "czxid of the registration", stat.Czxid, epoch)
+	checkEqual(t, "session", broker.SessionID(), session)
 }

@@ -275,37 +275,6 @@ func (l *lab) next() asked {
 	}
 }
 
-// nextAlter waits for an AlterPartition.
-func (l *lab) nextAlter() (*kmsg.AlterPartitionRequest, func(code int16)) {
-	l.t.Helper()
-	a := l.next()
-	req, ok := a.req.(*kmsg.AlterPartitionRequest)
-	if !ok {
-		l.t.Fatalf("the controller was asked %T", a.req)
-	}
-	return req, func(code int16) { a.answer <- alterAnswer(req, 0, code) }
-}
-
-// alterAnswer answers each partition with a code; 0 confirms what was proposed.
-func alterAnswer(req *kmsg.AlterPartitionRequest, top, code int16) kmsg.Response {
-	resp := req.ResponseKind().(*kmsg.AlterPartitionResponse)
-	resp.ErrorCode = top
-	for _, t := range req.Topics {
-		x := kmsg.NewAlterPartitionResponseTopic()
-		x.Topic, x.TopidID = t.Topic, t.TopicID
-		for _, p := range t.Partitions {
-			y := kmsg.NewAlterPartitionResponseTopicPartition()
-			y.Partition, y.ErrorCode = p.Partition, code
-			if code == 0 {
-				y.LeaderID, y.LeaderEpoch, y.ISR, y.PartitionEpoch = req.BrokerID, p.LeaderEpoch, proposedISR(p), p.PartitionEpoch+1
-			}
-			x.Partitions = append(x.Partitions, y)
-		}
-		resp.Topics = append(resp.Topics, x)
-	}
-	return resp
-}
-
 // dial opens a connection to a broker.
 func (l *lab) dial(id int32) (*peer, error) {
 	e, _ := l.broker(id).Address()

@@ -67,25 +67,6 @@ func (r request) leaderAndISR(states ...state) *kmsg.LeaderAndISRRequest {
 	return req
 }
 
-func (r request) stopReplica(stops ...stopEntry) *kmsg.StopReplicaRequest {
-	req := kmsg.NewPtrStopReplicaRequest()
-	req.Version, req.ControllerID, req.ControllerEpoch, req.BrokerEpoch = r.version, 9, r.controllerEpoch, r.brokerEpoch
-	for _, s := range stops {
-		t := kmsg.NewStopReplicaRequestTopic()
-		t.Topic = s.tp.Topic
-		switch {
-		case r.version == 0:
-			t.Partition, req.DeletePartitions = s.tp.Partition, s.delete
-		case r.version < 3:
-			t.Partitions, req.DeletePartitions = []int32{s.tp.Partition}, s.delete
-		default:
-			t.PartitionStates = []kmsg.StopReplicaRequestTopicPartitionState{{Partition: s.tp.Partition, LeaderEpoch: s.epoch, Delete: s.delete}}
-		}
-		req.Topics = append(req.Topics, t)
-	}
-	return req
-}
-
 // cached is one partition of an UpdateMetadata.
 type cached struct {
 	tp     model.TopicPartition
