@@ -263,18 +263,6 @@ func (c *ctl) close() {
 	c.wg.Wait()
 }
 
-// next waits for a broker's request.
-func (l *lab) next() asked {
-	l.t.Helper()
-	select {
-	case a := <-l.ctl.asked:
-		return a
-	case <-l.ctx.Done():
-		l.t.Fatalf("no request came to the controller\n%+v", l.c.snapshots())
-		panic("unreachable")
-	}
-}
-
 // dial opens a connection to a broker.
 func (l *lab) dial(id int32) (*peer, error) {
 	e, _ := l.broker(id).Address()

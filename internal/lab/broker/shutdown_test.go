@@ -1,177 +1,181 @@
 package broker
 
 import (
-	"net"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
 
-	"kstate/internal/zk/server"
+	"kstate/internal/util/oserr"
 	"kstate/model"
-
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// stopping starts a Stop of broker 1.
-func (l *lab) stopping() <-chan Shutdown {
-	out := make(chan Shutdown, 1)
+// These tests stop broker 1 of a testLab (lab_test.go), and respond to its ControlledShutdown
+// requests for the controller (fake_controller_test.go).
+
+// controllerZnode names the fake controller in /controller.
+const controllerZnode = `{"version":1,"brokerid":9,"timestamp":"1"}`
+
+// stopInBackground calls Stop on broker 1 and returns a channel that gets the result.
+func (l *testLab) stopInBackground() <-chan Shutdown {
+	done := make(chan Shutdown, 1)
 	go func() {
-		s, err := l.broker(1).Stop(l.ctx)
+		result, err := l.broker(1).Stop(l.ctx)
 		if err != nil {
-			l.t.Error(err)
+			l.t.Errorf("Stop: %v", err)
 		}
-		out <- s
+		done <- result
 	}()
-	return out
+	return done
 }
 
-// nextShutdown waits for a ControlledShutdown.
-func (l *lab) nextShutdown() (*kmsg.ControlledShutdownRequest, func(code int16, left ...int32)) {
-	l.t.Helper()
-	a := l.next()
-	req, ok := a.req.(*kmsg.ControlledShutdownRequest)
-	if !ok {
-		l.t.Fatalf("the controller was asked %T", a.req)
+// checkShutdownFailed checks that a controlled shutdown gave up with an error.
+func checkShutdownFailed(t *testing.T, got Shutdown, wantAttempts int) {
+	t.Helper()
+	if got.Controlled || got.Err == nil {
+		t.Errorf("got %+v, want an uncontrolled shutdown with an error", got)
 	}
-	return req, func(code int16, left ...int32) {
-		resp := req.ResponseKind().(*kmsg.ControlledShutdownResponse)
-		resp.ErrorCode = code
-		for _, p := range left {
-			resp.PartitionsRemaining = append(resp.PartitionsRemaining, kmsg.ControlledShutdownResponsePartitionsRemaining{Topic: "t", Partition: p})
-		}
-		a.answer <- resp
-	}
+	checkEqual(t, "attempts", got.Attempts, wantAttempts)
 }
 
 func TestControlledShutdown(t *testing.T) {
-	l := newLab(t, oldLabOptions{brokers: []int32{1, 2}})
-	l.metadata(1, 2)
-	b := l.broker(1)
-	epoch, session := b.Snapshot().Epoch, b.SessionID()
-	done := l.stopping()
-	req, answer := l.nextShutdown()
-	if req.Version != 3 || req.BrokerID != 1 || req.BrokerEpoch != epoch {
-		t.Errorf("asked %+v", req)
+	lab := startLab(t, labOptions{brokers: []int32{1, 2}})
+	lab.sendMetadata(1, 2)
+	broker := lab.broker(1)
+	epoch := broker.Snapshot().Epoch
+	session := broker.SessionID()
+
+	done := lab.stopInBackground()
+	call := lab.nextControlledShutdown()
+	checkEqual(t, "request version", call.req.Version, 3)
+	checkEqual(t, "broker ID", call.req.BrokerID, 1)
+	checkEqual(t, "broker epoch", call.req.BrokerEpoch, epoch)
+
+	// While it waits, the broker still accepts a new leader, but doesn't fetch from it.
+	state := partitionState{tp: tp0, id: topicID, leader: 2, replicas: []int32{1, 2}, isr: []int32{2}}
+	lab.sendLeaderAndISR(state, 1, 2)
+	checkEqual(t, "up", broker.Snapshot().Up, true)
+	checkEqual(t, "stopping", broker.Snapshot().Stopping, true)
+	checkEqual(t, "leader of t-0", lab.replica(1, tp0).Leader, 2)
+	checkEqual(t, "fetching", lab.replica(1, tp0).Fetching, false)
+	checkEqual(t, "registered before the response", lab.isRegistered(1), true)
+
+	// Once the controller agrees, the broker closes its session and its port.
+	call.respond(codeNone)
+	checkEqual(t, "result", <-done, Shutdown{Controlled: true, Attempts: 1})
+	checkEqual(t, "registered after the shutdown", lab.isRegistered(1), false)
+	checkEqual(t, "session is open", slices.Contains(lab.store.Sessions(), session), false)
+	if _, err := lab.dial(1); !oserr.IsRefused(err) {
+		t.Errorf("dial: got %v, want connection refused", err)
 	}
-	// While it asks, it serves; what it comes to follow it does not fetch.
-	l.lead(state{tp: t0, id: idA, leader: 2, replicas: []int32{1, 2}, isr: []int32{2}}, 1, 2)
-	if s := b.Snapshot(); !s.Up || !s.Stopping || l.hosted(1, t0).Leader != 2 || l.hosted(1, t0).Fetching {
-		t.Errorf("while it stops: %+v", s)
+
+	if _, err := broker.Stop(lab.ctx); err == nil {
+		t.Error("Stop of a stopped broker succeeded, want an error")
 	}
-	if !l.has("/brokers/ids/1") {
-		t.Error("unregistered before the controller has agreed")
-	}
-	answer(0)
-	s := <-done
-	if !s.Controlled || s.Attempts != 1 || s.Err != nil {
-		t.Errorf("it went %+v", s)
-	}
-	if l.has("/brokers/ids/1") || slices.Contains(l.store.Sessions(), session) {
-		t.Error("the session is still there")
-	}
-	if _, err := l.dial(1); !refused(err) {
-		t.Errorf("dialled with %v", err)
-	}
-	if _, err := b.Stop(l.ctx); err == nil {
-		t.Error("it stopped twice")
-	}
-	if err := b.Start(l.ctx); err != nil {
-		t.Errorf("it does not start again: %v", err)
+	if err := broker.Start(lab.ctx); err != nil {
+		t.Errorf("Start after the shutdown: %v", err)
 	}
 }
 
-func TestControlledShutdownRetries(t *testing.T) {
-	l := newLab(t, oldLabOptions{brokers: []int32{1}, set: Settings{ControlledShutdownBackoff: time.Millisecond}})
-	l.metadata(1)
-	done := l.stopping()
-	_, answer := l.nextShutdown()
-	answer(codeStaleControllerEpoch)
-	a := l.next()
-	a.answer <- nil // hangs up
-	_, answer = l.nextShutdown()
-	answer(0, 4, 5)
-	s := <-done
-	if s.Controlled || s.Attempts != 3 || s.Err == nil || !slices.Equal(s.Remaining, []model.TopicPartition{model.TP("t", 4), model.TP("t", 5)}) {
-		t.Errorf("it went %+v", s)
-	}
-	if l.has("/brokers/ids/1") {
-		t.Error("still registered")
-	}
-	l.await("the observer", func() bool { return len(l.saw(1, Stopped)) == 1 && l.saw(1, Stopped)[0].Err != nil })
-}
+func TestControlledShutdownGivesUpAfterThreeAttempts(t *testing.T) {
+	lab := startLab(t, labOptions{brokers: []int32{1}, settings: Settings{ControlledShutdownBackoff: time.Millisecond}})
+	lab.sendMetadata(1)
+	stillLed := []model.TopicPartition{model.TP("t", 4), model.TP("t", 5)}
 
-func TestControlledShutdownWithoutController(t *testing.T) {
-	l := newLab(t, oldLabOptions{brokers: []int32{1}, set: Settings{ControlledShutdownBackoff: time.Millisecond, ControlledShutdownRetries: 2}})
-	if s := <-l.stopping(); s.Controlled || s.Attempts != 2 || s.Err == nil {
-		t.Errorf("it went %+v", s)
+	done := lab.stopInBackground()
+	lab.nextControlledShutdown().respond(codeStaleControllerEpoch)
+	lab.nextControlledShutdown().hangUp()
+	lab.nextControlledShutdown().respond(codeNone, stillLed...)
+	result := <-done
+
+	checkShutdownFailed(t, result, 3)
+	checkEqual(t, "remaining partitions", result.Remaining, stillLed)
+	checkEqual(t, "registered", lab.isRegistered(1), false)
+	if event := lab.waitForEvent(1, Stopped); event.Err == nil {
+		t.Error("the Stopped event has no error, want the reason for the failure")
 	}
 }
 
-func TestControlledShutdownSwitchedOff(t *testing.T) {
-	l := newLab(t, oldLabOptions{brokers: []int32{1}, set: Settings{NoControlledShutdown: true}})
-	l.metadata(1)
-	if s := <-l.stopping(); s.Controlled || s.Attempts != 0 || l.has("/brokers/ids/1") {
-		t.Errorf("it went %+v", s)
-	}
+func TestControlledShutdownFailsWithoutController(t *testing.T) {
+	settings := Settings{ControlledShutdownBackoff: time.Millisecond, ControlledShutdownRetries: 2}
+	lab := startLab(t, labOptions{brokers: []int32{1}, settings: settings})
+
+	checkShutdownFailed(t, <-lab.stopInBackground(), 2)
 }
 
-func TestOldReleasesFindTheControllerInZooKeeper(t *testing.T) {
-	for _, c := range []struct {
-		ibp  model.InterBrokerProtocol
-		want int16
-	}{{model.IBP_2_8_IV1, 3}, {model.IBP_2_2_IV0, 2}, {model.IBP_1_0_IV0, 1}} {
-		l := newLab(t, oldLabOptions{brokers: []int32{1}, set: Settings{Release: model.IBP_2_8_IV1, InterBrokerProtocol: c.ibp,
-			ControlledShutdownBackoff: time.Millisecond, ControlledShutdownRetries: 1}})
-		_, port, err := net.SplitHostPort(l.ctl.listener.Addr().String())
-		if err != nil {
-			t.Fatal(err)
-		}
-		for path, data := range map[string]string{
-			"/controller":    `{"version":1,"brokerid":9,"timestamp":"1"}`,
-			"/brokers/ids/9": `{"version":4,"host":"127.0.0.1","port":` + port + `,"jmx_port":-1,"endpoints":["PLAINTEXT://127.0.0.1:` + port + `"],"timestamp":"1"}`,
-		} {
-			if res, _ := l.store.Apply(0, server.Create(path, []byte(data), 0)); res.Code != 0 {
-				t.Fatalf("create %s: %v", path, res.Code)
+func TestControlledShutdownCanBeDisabled(t *testing.T) {
+	lab := startLab(t, labOptions{brokers: []int32{1}, settings: Settings{NoControlledShutdown: true}})
+	lab.sendMetadata(1)
+
+	result := <-lab.stopInBackground()
+
+	checkEqual(t, "controlled", result.Controlled, false)
+	checkEqual(t, "attempts", result.Attempts, 0)
+	checkEqual(t, "registered", lab.isRegistered(1), false)
+}
+
+func TestOldReleaseFindsControllerInZooKeeper(t *testing.T) {
+	const registration = `{"version":4,"host":"127.0.0.1","port":%[1]d,"jmx_port":-1,` +
+		`"endpoints":["PLAINTEXT://127.0.0.1:%[1]d"],"timestamp":"1"}`
+	tests := []struct {
+		ibp         model.InterBrokerProtocol
+		wantVersion int16
+	}{
+		{model.IBP_2_8_IV1, 3},
+		{model.IBP_2_2_IV0, 2},
+		{model.IBP_1_0_IV0, 1},
+	}
+	for _, tt := range tests {
+		t.Run(tt.ibp.String(), func(t *testing.T) {
+			lab := startLab(t, labOptions{brokers: []int32{1}, settings: Settings{
+				Release:                   model.IBP_2_8_IV1,
+				InterBrokerProtocol:       tt.ibp,
+				ControlledShutdownBackoff: time.Millisecond,
+				ControlledShutdownRetries: 1,
+			}})
+			lab.createZnode("/controller", controllerZnode)
+			lab.createZnode("/brokers/ids/9", fmt.Sprintf(registration, lab.controller.port()))
+
+			done := lab.stopInBackground()
+			call := lab.nextControlledShutdown()
+			checkEqual(t, "request version", call.req.Version, tt.wantVersion)
+			call.respond(codeNone)
+
+			if result := <-done; !result.Controlled {
+				t.Errorf("got %+v, want a controlled shutdown", result)
 			}
-		}
-		done := l.stopping()
-		req, answer := l.nextShutdown()
-		if req.Version != c.want {
-			t.Errorf("%s: version %d", c.ibp, req.Version)
-		}
-		answer(0)
-		if s := <-done; !s.Controlled {
-			t.Errorf("%s: it went %+v", c.ibp, s)
-		}
+		})
 	}
 }
 
-// TestOldReleaseMissesAnUnregisteredController: the metadata cache does not count.
-func TestOldReleaseMissesAnUnregisteredController(t *testing.T) {
-	l := newLab(t, oldLabOptions{brokers: []int32{1}, set: Settings{Release: model.IBP_2_8_IV1, InterBrokerProtocol: model.IBP_2_8_IV1, ControlledShutdownRetries: 1}})
-	l.call(1, request{7, 5, -1}.updateMetadata(9, []int32{9}))
-	if res, _ := l.store.Apply(0, server.Create("/controller", []byte(`{"version":1,"brokerid":9,"timestamp":"1"}`), 0)); res.Code != 0 {
-		t.Fatal(res.Code)
-	}
-	if s := <-l.stopping(); s.Controlled || s.Err == nil {
-		t.Errorf("it went %+v", s)
-	}
+// An old release ignores its metadata cache, even if the controller's address is in there.
+func TestOldReleaseCannotFindUnregisteredController(t *testing.T) {
+	lab := startLab(t, labOptions{brokers: []int32{1}, settings: Settings{
+		Release:                   model.IBP_2_8_IV1,
+		InterBrokerProtocol:       model.IBP_2_8_IV1,
+		ControlledShutdownRetries: 1,
+	}})
+	metadata := clusterMetadata{controller: controllerID, live: []int32{controllerID}}
+	lab.mustCall(1, withoutBrokerEpoch.updateMetadataInVersion(7, metadata))
+	lab.createZnode("/controller", controllerZnode)
+
+	checkShutdownFailed(t, <-lab.stopInBackground(), 1)
 }
 
-func TestKillWhileStopping(t *testing.T) {
-	l := newLab(t, oldLabOptions{brokers: []int32{1}})
-	l.metadata(1)
-	done := make(chan error, 1)
+func TestKillInterruptsControlledShutdown(t *testing.T) {
+	lab := startLab(t, labOptions{brokers: []int32{1}})
+	lab.sendMetadata(1)
+	stopErr := make(chan error, 1)
 	go func() {
-		_, err := l.broker(1).Stop(l.ctx)
-		done <- err
+		_, err := lab.broker(1).Stop(lab.ctx)
+		stopErr <- err
 	}()
-	l.next()
-	l.broker(1).Kill()
-	if err := <-done; err == nil {
-		t.Error("a killed broker has stopped in a controlled way")
+	lab.nextControlledShutdown()
+
+	lab.broker(1).Kill()
+
+	if err := <-stopErr; err == nil {
+		t.Error("Stop of a killed broker succeeded, want an error")
 	}
-	if !l.has("/brokers/ids/1") {
-		t.Error("the session was closed")
-	}
+	checkEqual(t, "registered", lab.isRegistered(1), true)
 }

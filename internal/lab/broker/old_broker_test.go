@@ -1,7 +1,0 @@
-package broker
-
-import (
-	"kstate/internal/util/oserr"
-)
-
-func refused(err error) bool { return oserr.IsRefused(err) }
