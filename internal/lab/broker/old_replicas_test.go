@@ -67,40 +67,6 @@ func (r request) leaderAndISR(states ...state) *kmsg.LeaderAndISRRequest {
 	return req
 }
 
-// cached is one partition of an UpdateMetadata.
-type cached struct {
-	tp     model.TopicPartition
-	id     model.Uuid
-	leader int32
-}
-
-// updateMetadata makes the given brokers live, at host h<id>.
-func (r request) updateMetadata(controller int32, live []int32, parts ...cached) *kmsg.UpdateMetadataRequest {
-	req := kmsg.NewPtrUpdateMetadataRequest()
-	req.Version, req.ControllerID, req.ControllerEpoch, req.BrokerEpoch = r.version, controller, r.controllerEpoch, r.brokerEpoch
-	for _, id := range live {
-		b := kmsg.NewUpdateMetadataRequestLiveBroker()
-		b.ID, b.Host, b.Port = id, "h", 9000+id
-		e := kmsg.NewUpdateMetadataRequestLiveBrokerEndpoint()
-		e.Host, e.Port, e.ListenerName = "h", 9000+id, "PLAINTEXT"
-		b.Endpoints = append(b.Endpoints, e)
-		req.LiveBrokers = append(req.LiveBrokers, b)
-	}
-	for _, c := range parts {
-		p := kmsg.NewUpdateMetadataRequestTopicPartition()
-		p.Topic, p.Partition, p.Leader, p.ISR, p.Replicas = c.tp.Topic, c.tp.Partition, c.leader, []int32{c.leader}, []int32{1, 2, 3}
-		if r.version < 5 {
-			req.PartitionStates = append(req.PartitionStates, p)
-			continue
-		}
-		t := kmsg.NewUpdateMetadataRequestTopicState()
-		t.Topic, t.TopicID = c.tp.Topic, c.id
-		t.PartitionStates = append(t.PartitionStates, p)
-		req.TopicStates = append(req.TopicStates, t)
-	}
-	return req
-}
-
 // leaderCodes are the top-level code and the partitions' codes of an answer, in
 // the order of the request.
 func leaderCodes(resp kmsg.Response) (int16, []int16) {
