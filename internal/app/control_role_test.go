@@ -20,7 +20,7 @@ func TestAFailedTakeoverGoesOnOnlyWithoutAController(t *testing.T) {
 		"the role is vacant, and the log fails":    {vacant: true, logFails: true, warns: true},
 		"a broker has the role, and the log fails": {logFails: true, ends: true},
 	} {
-		b := newBareCluster(t)
+		b := newOldCluster(t)
 		b.options.TakeOver = true
 		if !row.vacant {
 			b.write(claimByBroker())
@@ -46,7 +46,7 @@ func TestAFailedTakeoverGoesOnOnlyWithoutAController(t *testing.T) {
 
 func TestAPlanForAVacantRoleDoesNotDeposeTheBrokerThatWinsIt(t *testing.T) {
 	t.Parallel()
-	b := newBareCluster(t)
+	b := newOldCluster(t)
 	b.write(claimByBroker())
 	err := b.control(func(ctx context.Context, c *Control) {
 		ownEngine{c}.TakeOver(engine.NoController)

@@ -24,8 +24,8 @@ import (
 	"kstate/zkwatch"
 )
 
-// bareCluster is a ZooKeeper in which a test plays the brokers and the other controllers.
-type bareCluster struct {
+// oldCluster is a ZooKeeper in which a test plays the brokers and the other controllers.
+type oldCluster struct {
 	t       *testing.T
 	store   *server.Store
 	session int64 // owns the test's ephemeral znodes
@@ -36,8 +36,8 @@ type bareCluster struct {
 	beforeRead  atomic.Pointer[func()] // is called once, before kstate's next read
 }
 
-func newBareCluster(t *testing.T) *bareCluster {
-	b := &bareCluster{t: t}
+func newOldCluster(t *testing.T) *oldCluster {
+	b := &oldCluster{t: t}
 	b.store = server.NewStore(server.Options{Intercept: b.intercept})
 	b.session, _ = b.store.CreateSession(time.Hour)
 	b.write(server.Create(model.BrokersPath, nil, 0), server.Create(model.BrokerIDsPath, nil, 0),
@@ -66,7 +66,7 @@ func newBareCluster(t *testing.T) *bareCluster {
 	return b
 }
 
-func (b *bareCluster) intercept(r server.Request) server.Verdict {
+func (b *oldCluster) intercept(r server.Request) server.Verdict {
 	var hook *func()
 	switch {
 	case r.Peer == "": // the test's own request
@@ -81,7 +81,7 @@ func (b *bareCluster) intercept(r server.Request) server.Verdict {
 	return server.Verdict{}
 }
 
-func (b *bareCluster) write(ops ...server.Op) {
+func (b *oldCluster) write(ops ...server.Op) {
 	results, _ := b.store.Multi(b.session, ops)
 	for i, r := range results {
 		if r.Code != server.OK {
@@ -91,7 +91,7 @@ func (b *bareCluster) write(ops ...server.Op) {
 }
 
 // replaceController gives the role to broker 1, in one transaction with any further writes.
-func (b *bareCluster) replaceController(more ...server.Op) {
+func (b *oldCluster) replaceController(more ...server.Op) {
 	b.write(append(more, server.Delete(model.ControllerPath, -1), claimByBroker(),
 		server.Set(model.ControllerEpochPath, []byte("9"), -1))...)
 }
@@ -101,13 +101,13 @@ func claimByBroker() server.Op {
 }
 
 // controllerOwner is the session that has /controller, or 0.
-func (b *bareCluster) controllerOwner() int64 {
+func (b *oldCluster) controllerOwner() int64 {
 	stat, _ := b.store.Exists(model.ControllerPath)
 	return stat.EphemeralOwner
 }
 
 // addRefusingBroker registers a broker that closes every connection.
-func (b *bareCluster) addRefusingBroker(id int32) {
+func (b *oldCluster) addRefusingBroker(id int32) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		b.t.Fatal(err)
@@ -124,7 +124,7 @@ func (b *bareCluster) addRefusingBroker(id int32) {
 }
 
 // control runs control mode until operate returns.
-func (b *bareCluster) control(operate func(context.Context, *Control)) error {
+func (b *oldCluster) control(operate func(context.Context, *Control)) error {
 	c, err := NewControl(b.t.Context(), b.options)
 	if err != nil {
 		b.t.Fatal(err)
@@ -135,19 +135,19 @@ func (b *bareCluster) control(operate func(context.Context, *Control)) error {
 	})
 }
 
-func (b *bareCluster) awaitTerm(c *Control) *term {
+func (b *oldCluster) awaitTerm(c *Control) *term {
 	wait.For(b.t, "the term", func() bool { return c.term.Load() != nil })
 	return c.term.Load()
 }
 
-func (b *bareCluster) awaitNotice(c *Control, text string) {
+func (b *oldCluster) awaitNotice(c *Control, text string) {
 	wait.For(b.t, "the notice: "+text, func() bool {
 		f, _ := c.Session().Frame(b.t.Context())
 		return strings.Contains(fmt.Sprint(f.Notices), text)
 	})
 }
 
-func (b *bareCluster) wantAudited(entries ...string) {
+func (b *oldCluster) wantAudited(entries ...string) {
 	b.t.Helper()
 	log, err := os.ReadFile(b.options.AuditLog)
 	for _, what := range entries {
@@ -160,24 +160,24 @@ func (b *bareCluster) wantAudited(entries ...string) {
 func TestLeaveDeletesOnlyItsOwnControllerZnode(t *testing.T) {
 	t.Parallel()
 	for name, row := range map[string]struct {
-		change      func(*bareCluster, *zkwatch.Conn)
+		change      func(*oldCluster, *zkwatch.Conn)
 		kept, fails bool
 	}{
-		"kstate has the role":     {change: func(*bareCluster, *zkwatch.Conn) {}},
-		"a broker has taken over": {kept: true, change: func(b *bareCluster, _ *zkwatch.Conn) { b.replaceController() }},
-		"a broker takes over just before the deletion": {kept: true, fails: true, change: func(b *bareCluster, _ *zkwatch.Conn) {
+		"kstate has the role":     {change: func(*oldCluster, *zkwatch.Conn) {}},
+		"a broker has taken over": {kept: true, change: func(b *oldCluster, _ *zkwatch.Conn) { b.replaceController() }},
+		"a broker takes over just before the deletion": {kept: true, fails: true, change: func(b *oldCluster, _ *zkwatch.Conn) {
 			b.beforeWrite.Store(new(func() { b.replaceController() }))
 		}},
-		"the session expires during the read": {kept: true, change: func(b *bareCluster, conn *zkwatch.Conn) {
+		"the session expires during the read": {kept: true, change: func(b *oldCluster, conn *zkwatch.Conn) {
 			b.replaceController()
 			b.beforeRead.Store(new(func() { b.store.Expire(conn.State().SessionID) }))
 		}},
-		"there is no connection": {kept: true, fails: true, change: func(b *bareCluster, conn *zkwatch.Conn) {
+		"there is no connection": {kept: true, fails: true, change: func(b *oldCluster, conn *zkwatch.Conn) {
 			b.replaceController()
 			conn.Close()
 		}},
 	} {
-		b := newBareCluster(t)
+		b := newOldCluster(t)
 		b.options.ZooKeeper.Gate = zkwatch.Controller()
 		conn, err := zkwatch.Dial(t.Context(), b.options.ZooKeeper)
 		if err != nil {
@@ -223,7 +223,7 @@ func TestResigningGivesUpOnAStepThatHangs(t *testing.T) {
 
 func TestStartingOnStandbyPlansNoTakeover(t *testing.T) {
 	t.Parallel()
-	b := newBareCluster(t)
+	b := newOldCluster(t)
 	b.write(claimByBroker())
 	err := b.control(func(context.Context, *Control) {})
 	if log, _ := os.ReadFile(b.options.AuditLog); err != nil || len(log) > 0 {
@@ -234,7 +234,7 @@ func TestStartingOnStandbyPlansNoTakeover(t *testing.T) {
 func TestWithoutZooKeeperTheEndOfATermClaimsNothing(t *testing.T) {
 	t.Parallel()
 	const unknown = "kstate can't tell whether replicas are left"
-	b := newBareCluster(t)
+	b := newOldCluster(t)
 	err := b.control(func(_ context.Context, c *Control) {
 		b.awaitTerm(c)
 		c.admin.Conn.Close()
@@ -254,7 +254,7 @@ func TestOnlyABrokerCountsAsASuccessor(t *testing.T) {
 	t.Parallel()
 	const nobody = "no broker is registered that could take over"
 	for holder, want := range map[int32]string{1: "broker 1 is the controller now", firstOwnID: nobody, engine.NoController: nobody} {
-		b := newBareCluster(t)
+		b := newOldCluster(t)
 		if holder != engine.NoController {
 			b.write(server.Create(model.ControllerPath, model.EncodeController(2, holder, 1, -1), server.Ephemeral))
 		}
@@ -273,7 +273,7 @@ func TestOnlyABrokerCountsAsASuccessor(t *testing.T) {
 
 func TestWithoutASuccessorBrokersMayStillListKstate(t *testing.T) {
 	t.Parallel()
-	b := newBareCluster(t)
+	b := newOldCluster(t)
 	b.addRefusingBroker(1)
 	var report []string
 	err := b.control(func(_ context.Context, c *Control) { report = c.findLeftovers() })
@@ -284,7 +284,7 @@ func TestWithoutASuccessorBrokersMayStillListKstate(t *testing.T) {
 
 func TestATermEndsWhileTheScreenHangs(t *testing.T) {
 	t.Parallel()
-	b := newBareCluster(t)
+	b := newOldCluster(t)
 	err := b.control(func(_ context.Context, c *Control) {
 		term := b.awaitTerm(c)
 		c.end(nil) // as a signal does
@@ -302,7 +302,7 @@ func TestATermEndsWhileTheScreenHangs(t *testing.T) {
 func TestADeposedControllerStopsAndNamesItsLeftovers(t *testing.T) {
 	t.Parallel()
 	const warning = "on kstate's id 1000: t-0"
-	b := newBareCluster(t)
+	b := newOldCluster(t)
 	err := b.control(func(ctx context.Context, c *Control) {
 		term := b.awaitTerm(c)
 		b.replaceController(server.Create(model.TopicPath("t"), []byte(`{"version":2,"partitions":{"0":[1,1000]}}`), 0))
@@ -323,7 +323,7 @@ func TestADeposedControllerStopsAndNamesItsLeftovers(t *testing.T) {
 
 func TestNoTermBeginsWhileNoBrokerAcceptsKstate(t *testing.T) {
 	t.Parallel()
-	b := newBareCluster(t)
+	b := newOldCluster(t)
 	b.addRefusingBroker(1)
 	err := b.control(func(_ context.Context, c *Control) {
 		b.awaitNotice(c, "kstate cannot take over")
@@ -343,7 +343,7 @@ func TestNoTermBeginsWhileNoBrokerAcceptsKstate(t *testing.T) {
 
 func TestATermEndsWhenEveryBrokerDeniesKstate(t *testing.T) {
 	t.Parallel()
-	b := newBareCluster(t)
+	b := newOldCluster(t)
 	err := b.control(func(ctx context.Context, c *Control) {
 		b.awaitTerm(c)
 		c.traffic.mu.Lock()
@@ -360,7 +360,7 @@ func TestATermEndsWhenEveryBrokerDeniesKstate(t *testing.T) {
 
 func TestKstateResignsIfABrokerTakesItsID(t *testing.T) {
 	t.Parallel()
-	b := newBareCluster(t)
+	b := newOldCluster(t)
 	err := b.control(func(ctx context.Context, c *Control) {
 		b.awaitTerm(c)
 		b.addRefusingBroker(c.id)
@@ -374,7 +374,7 @@ func TestKstateResignsIfABrokerTakesItsID(t *testing.T) {
 
 func TestKstateResignsIfNoControllerCanStart(t *testing.T) {
 	t.Parallel()
-	b := newBareCluster(t)
+	b := newOldCluster(t)
 	b.write(claimByBroker())
 	err := b.control(func(ctx context.Context, _ *Control) {
 		b.write(server.Create(model.BrokerIDsPath+"/one", nil, 0), server.Delete(model.ControllerPath, -1))
