@@ -7,7 +7,9 @@ import (
 	"kstate/internal/ops/admin"
 )
 
-// SnapshotNow is what the lab's screen judges.
+// These methods expose internals to the tests in package app_test.
+
+// SnapshotNow returns the snapshot from which the lab's dashboard derives its findings.
 func (l *Lab) SnapshotNow(t *testing.T) *state.Snapshot {
 	snap, err := l.snapshot(t.Context())
 	if err != nil {
@@ -16,8 +18,8 @@ func (l *Lab) SnapshotNow(t *testing.T) *state.Snapshot {
 	return snap
 }
 
-// Administrator makes the operator's changes while Run runs.
+// Administrator returns the component that executes the operator's changes during Run.
 func (c *Control) Administrator() *admin.Administrator { return c.admin }
 
-// StepDown ends control mode, but not the context of Run.
+// StepDown ends control mode without cancelling the context of Run.
 func (c *Control) StepDown() { c.stepDown() }

@@ -15,7 +15,8 @@ import (
 // stackCalls collects the calls in the stacks of a scenario.
 type stackCalls map[string]bool
 
-func (stackCalls) Begin(script.Line)  {}
+func (stackCalls) Begin(script.Line) {}
+
 func (stackCalls) End(script.Outcome) {}
 
 func (calls stackCalls) Record(r model.Record) {

@@ -22,7 +22,9 @@ func TestMain(m *testing.M) { os.Exit(testmain.Run(m, 8)) }
 type transcript []string
 
 func (t *transcript) Record(r model.Record) { *t = append(*t, labtest.RecordText(&r)) }
-func (t *transcript) Begin(l script.Line)   { *t = append(*t, "> "+l.Do.String()) }
+
+func (t *transcript) Begin(l script.Line) { *t = append(*t, "> "+l.Do.String()) }
+
 func (t *transcript) End(o script.Outcome) {
 	*t = append(*t, fmt.Sprintf("failed %t: %s", o.Failed, o.Text))
 }

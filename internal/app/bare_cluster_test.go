@@ -1,0 +1,192 @@
+package app
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"kstate/internal/config"
+	"kstate/internal/debug/env"
+	"kstate/internal/debug/journal"
+	"kstate/internal/testkit/wait"
+	"kstate/internal/zk/server"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// A bareCluster is a ZooKeeper without brokers, for testing control mode. The test writes the znodes
+// that brokers and rival controllers would. For example:
+//
+//	cluster := newBareCluster(t)
+//	err := cluster.runControl(func(ctx context.Context, control *Control) {
+//		cluster.waitForTerm(control) // kstate wins the vacant /controller
+//		cluster.replaceController()  // broker 1 takes it away
+//	})
+type bareCluster struct {
+	t       *testing.T
+	store   *server.Store
+	session int64           // owns the ephemeral znodes that the test writes
+	options ControlOptions  // a test may change them before runControl
+	output  strings.Builder // what control mode has printed
+
+	// Each hook is called once, before kstate's next request of that kind.
+	beforeWrite atomic.Pointer[func()]
+	beforeRead  atomic.Pointer[func()]
+}
+
+func newBareCluster(t *testing.T) *bareCluster {
+	b := &bareCluster{t: t}
+	b.store = server.NewStore(server.Options{Intercept: b.runHook})
+	b.session, _ = b.store.CreateSession(time.Hour)
+	b.write(
+		server.Create(model.BrokersPath, nil, server.Persistent),
+		server.Create(model.BrokerIDsPath, nil, server.Persistent),
+		server.Create(model.TopicsPath, nil, server.Persistent),
+		server.Create(model.ControllerEpochPath, []byte("1"), server.Persistent),
+	)
+
+	zk := server.NewServer(b.store, server.ServerOptions{})
+	t.Cleanup(func() { zk.Close() })
+	addr, err := zk.Listen("127.0.0.1:0")
+	must(t, err)
+
+	settings, err := new(config.Broker).With(config.OverrideSource, config.Protocol, "3.9").Controller()
+	must(t, err)
+	dir := t.TempDir()
+	b.options = ControlOptions{
+		ZooKeeper:  zkwatch.Options{Servers: addr.String(), SessionTimeout: time.Minute},
+		Settings:   settings,
+		ID:         firstOwnID,
+		Listeners:  []env.Listener{{Name: "PLAINTEXT", Address: "127.0.0.1:0"}},
+		MinTimeout: time.Minute,
+		Journal:    journal.Options{Path: filepath.Join(dir, "journal")},
+		AuditLog:   filepath.Join(dir, "audit.log"),
+		Say:        func(line string) { fmt.Fprintln(&b.output, line) },
+	}
+	return b
+}
+
+func (b *bareCluster) runHook(req server.Request) server.Verdict {
+	var hook *func()
+	switch {
+	case req.Peer == "": // the test's own request
+	case len(req.Ops) > 0:
+		hook = b.beforeWrite.Swap(nil)
+	case len(req.Paths) > 0:
+		hook = b.beforeRead.Swap(nil)
+	}
+	if hook != nil {
+		(*hook)()
+	}
+	return server.Verdict{}
+}
+
+// write executes ops in one transaction of the test's session.
+func (b *bareCluster) write(ops ...server.Op) {
+	results, _ := b.store.Multi(b.session, ops)
+	for i, result := range results {
+		if result.Code != server.OK {
+			b.t.Errorf("writing %s: %s", ops[i].Path, result.Code)
+		}
+	}
+}
+
+// createController returns the operation with which a broker claims /controller.
+func createController(broker int32) server.Op {
+	return server.Create(model.ControllerPath, model.EncodeController(2, broker, 1, -1), server.Ephemeral)
+}
+
+// electBroker gives the vacant /controller to broker 1.
+func (b *bareCluster) electBroker() { b.write(createController(1)) }
+
+// replaceController gives the occupied /controller to broker 1, in one transaction with the extra writes.
+func (b *bareCluster) replaceController(extra ...server.Op) {
+	ops := append(extra,
+		server.Delete(model.ControllerPath, server.AnyVersion),
+		createController(1),
+		server.Set(model.ControllerEpochPath, []byte("9"), server.AnyVersion),
+	)
+	b.write(ops...)
+}
+
+// controllerOwner returns the session that owns /controller, or 0 if the znode doesn't exist.
+func (b *bareCluster) controllerOwner() int64 {
+	stat, _ := b.store.Exists(model.ControllerPath)
+	return stat.EphemeralOwner
+}
+
+func (b *bareCluster) hasController() bool      { return b.controllerOwner() != 0 }
+func (b *bareCluster) brokerIsController() bool { return b.controllerOwner() == b.session }
+
+// addRefusingBroker registers a broker that closes every connection.
+func (b *bareCluster) addRefusingBroker(id int32) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(b.t, err)
+	b.t.Cleanup(func() { listener.Close() })
+	go func() {
+		for {
+			conn, err := listener.Accept()
+			if err != nil {
+				return
+			}
+			conn.Close()
+		}
+	}()
+
+	port := int32(listener.Addr().(*net.TCPAddr).Port)
+	b.write(server.Create(model.BrokerIDPath(id), brokerRegistration(port), server.Ephemeral))
+}
+
+// brokerRegistration returns the znode data of a broker that listens on a loopback port.
+func brokerRegistration(port int32) []byte {
+	endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: port}
+	return model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, 5, -1, 0)
+}
+
+// runControl runs control mode, with operate in place of the dashboard. It quits when operate
+// returns. The context passed to operate ends if control mode stops by itself.
+func (b *bareCluster) runControl(operate func(context.Context, *Control)) error {
+	control, err := NewControl(b.t.Context(), b.options)
+	must(b.t, err)
+	return control.Run(b.t.Context(), func(ctx context.Context, _ Screen) error {
+		operate(ctx, control)
+		return nil
+	})
+}
+
+// startAndQuit runs control mode and quits as soon as it has started.
+func (b *bareCluster) startAndQuit() error {
+	return b.runControl(func(context.Context, *Control) {})
+}
+
+// waitForTerm waits until kstate is the controller, and returns its term of office.
+func (b *bareCluster) waitForTerm(control *Control) *term {
+	wait.For(b.t, "the term", func() bool { return control.term.Load() != nil })
+	return control.term.Load()
+}
+
+func (b *bareCluster) waitForNotice(control *Control, text string) {
+	wait.For(b.t, "the notice: "+text, func() bool {
+		frame, _ := control.Session().Frame(b.t.Context())
+		return strings.Contains(fmt.Sprint(frame.Notices), text)
+	})
+}
+
+func (b *bareCluster) checkPrinted(want string) {
+	b.t.Helper()
+	checkContains(b.t, "output", b.output.String(), want)
+}
+
+// checkAudited checks that the audit log has an entry for the given action.
+func (b *bareCluster) checkAudited(action string) {
+	b.t.Helper()
+	log, err := os.ReadFile(b.options.AuditLog)
+	must(b.t, err)
+	checkContains(b.t, "audit log", string(log), `"what":"`+action+`"`)
+}
