@@ -2,65 +2,122 @@ package app
 
 import (
 	"context"
-	"fmt"
+	"os"
 	"strings"
 	"testing"
 
 	"kstate/engine"
 	"kstate/internal/testkit/wait"
+	"kstate/model"
 )
 
-func TestAFailedTakeoverGoesOnOnlyWithoutAController(t *testing.T) {
+// These tests cover when kstate becomes the controller and when it stays on standby. They use a
+// bareCluster (bare_cluster_test.go).
+
+func TestStartingOnStandbyPlansNoTakeover(t *testing.T) {
 	t.Parallel()
-	for name, row := range map[string]struct {
-		vacant, logFails bool
-		warns, ends      bool
-	}{
-		"the role is vacant":                       {vacant: true},
-		"the role is vacant, and the log fails":    {vacant: true, logFails: true, warns: true},
-		"a broker has the role, and the log fails": {logFails: true, ends: true},
-	} {
-		b := newOldCluster(t)
-		b.options.TakeOver = true
-		if !row.vacant {
-			b.write(claimByBroker())
-		}
-		c, err := NewControl(t.Context(), b.options)
-		if err != nil {
-			t.Fatal(err)
-		}
-		c.opt.Say = func(line string) {
-			b.options.Say(line)
-			if row.logFails && strings.HasPrefix(line, "recording to") { // the last line before the takeover
-				c.admin.Audit.Close()
-			}
-		}
-		err = c.Run(t.Context(), func(context.Context, Screen) error { return nil })
-		warns := strings.Contains(b.said.String(), "kstate will try anyway")
-		ends := strings.Contains(fmt.Sprint(err), "could not be recorded first")
-		if warns != row.warns || ends != row.ends || err != nil && !ends {
-			t.Errorf("%s: %v; it said:\n%s", name, err, &b.said)
-		}
+	cluster := newBareCluster(t)
+	cluster.electBroker()
+
+	must(t, cluster.startAndQuit())
+
+	if log, _ := os.ReadFile(cluster.options.AuditLog); len(log) > 0 {
+		t.Errorf("audit log: got %q, want it empty", log)
 	}
 }
 
-func TestAPlanForAVacantRoleDoesNotDeposeTheBrokerThatWinsIt(t *testing.T) {
+// A takeover must be recorded in the audit log first. If that fails, kstate may still run for a
+// vacant /controller, but must not depose a broker.
+func TestUnauditedTakeoverContinuesOnlyIfRoleIsVacant(t *testing.T) {
 	t.Parallel()
-	b := newOldCluster(t)
-	b.write(claimByBroker())
-	err := b.control(func(ctx context.Context, c *Control) {
-		ownEngine{c}.TakeOver(engine.NoController)
-		wait.For(b.t, "an empty queue", func() bool {
-			f, err := c.Session().Frame(ctx)
-			return err == nil && f.Event == nil && f.QueueLen == 0
+	tests := []struct {
+		name               string
+		brokerIsController bool
+		auditLogFails      bool
+		wantWarning        bool
+		wantError          string
+	}{
+		{name: "vacant"},
+		{name: "vacant and audit log fails", auditLogFails: true, wantWarning: true},
+		{
+			name:               "occupied and audit log fails",
+			brokerIsController: true,
+			auditLogFails:      true,
+			wantError:          "could not be recorded first",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			cluster := newBareCluster(t)
+			cluster.options.TakeOver = true
+			if tt.brokerIsController {
+				cluster.electBroker()
+			}
+			control, err := NewControl(t.Context(), cluster.options)
+			must(t, err)
+
+			// Break the audit log when kstate prints its last line before the takeover.
+			control.opt.Say = func(line string) {
+				cluster.options.Say(line)
+				if tt.auditLogFails && strings.HasPrefix(line, "recording to") {
+					control.admin.Audit.Close()
+				}
+			}
+			err = control.Run(t.Context(), func(context.Context, Screen) error { return nil })
+
+			checkError(t, err, tt.wantError)
+			output := cluster.output.String()
+			if got := strings.Contains(output, "kstate will try anyway"); got != tt.wantWarning {
+				t.Errorf("printed a warning: got %t, want %t; output:\n%s", got, tt.wantWarning, output)
+			}
 		})
-		if b.controllerOwner() != b.session {
-			t.Error("the broker has lost the role")
+	}
+}
+
+func TestTakeoverOfVacantRoleDoesNotDeposeBrokerThatWonIt(t *testing.T) {
+	t.Parallel()
+	cluster := newBareCluster(t)
+	cluster.electBroker()
+
+	err := cluster.runControl(func(ctx context.Context, control *Control) {
+		// This takeover was planned while there was no controller.
+		ownEngine{control}.TakeOver(engine.NoController)
+		wait.For(t, "an empty queue", func() bool {
+			frame, err := control.Session().Frame(ctx)
+			return err == nil && frame.Event == nil && frame.QueueLen == 0
+		})
+		if !cluster.brokerIsController() {
+			t.Error("broker 1 has lost /controller")
 		}
-		ownEngine{c}.TakeOver(1) // a plan that names the broker does depose it
-		b.awaitTerm(c)
+
+		// A takeover that names the broker does depose it.
+		ownEngine{control}.TakeOver(1)
+		cluster.waitForTerm(control)
 	})
-	if err != nil {
-		t.Error(err)
+
+	must(t, err)
+}
+
+func TestKstateDoesNotTakeOverWhileNoBrokerAcceptsIt(t *testing.T) {
+	t.Parallel()
+	cluster := newBareCluster(t)
+	cluster.addRefusingBroker(1)
+
+	// kstate stays out of the election for a vacant /controller.
+	err := cluster.runControl(func(_ context.Context, control *Control) {
+		cluster.waitForNotice(control, "kstate cannot take over")
+		cluster.waitForNotice(control, "staying out of the election")
+	})
+	must(t, err)
+	if stat, _ := cluster.store.Exists(model.ControllerEpochPath); stat.Version != 0 {
+		t.Errorf("got %d writes to /controller_epoch, want none", stat.Version)
+	}
+
+	// It also refuses an explicit takeover.
+	cluster.electBroker()
+	cluster.options.TakeOver = true
+	checkError(t, cluster.startAndQuit(), "cannot take over: no broker accepts")
+	if !cluster.brokerIsController() {
+		t.Error("broker 1 has lost /controller")
 	}
 }

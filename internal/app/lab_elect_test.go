@@ -197,8 +197,6 @@ func (d electing) followed(tp model.TopicPartition, isr ...int32) {
 	d.Settled()
 }
 
-var orders0, orders1, clicks0, unclean0 = model.TP("orders", 0), model.TP("orders", 1), model.TP("clicks", 0), model.TP("unclean", 0)
-
 func TestPreferredElection(t *testing.T) {
 	t.Parallel()
 	d := electing{labtest.StartWithScreen(t, lab.Options{Brokers: 3})}

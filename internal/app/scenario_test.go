@@ -2,7 +2,6 @@ package app_test
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -12,11 +11,8 @@ import (
 	"kstate/internal/lab/script"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/testkit/testmain"
 	"kstate/model"
 )
-
-func TestMain(m *testing.M) { os.Exit(testmain.Run(m, 8)) }
 
 // transcript is the course of a scenario, as text.
 type transcript []string
