@@ -8,165 +8,190 @@ import (
 
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-// passed collects the states that something goes through.
-type passed[K comparable, S comparable] map[K][]S
+// These tests delete a topic in a labtest.Lab. The topic orders has three partitions, each on brokers
+// 1 to 3. The lab's Cut kills a broker and Back restarts it.
 
-func (p passed[K, S]) note(k K, s S) {
-	if l := p[k]; len(l) == 0 || l[len(l)-1] != s {
-		p[k] = append(l, s)
+const ordersPartitions = 3
+
+// ordersZnodes returns the znodes of orders in the order in which Kafka deletes them: the topic's
+// tree from the bottom up, then its config, and finally the deletion marker.
+func ordersZnodes() []string {
+	var paths []string
+	for n := range int32(ordersPartitions) {
+		tp := model.TP("orders", n)
+		paths = append(paths, model.TopicPartitionStatePath(tp), model.TopicPartitionPath(tp))
 	}
+	return append(paths,
+		model.TopicPartitionsPath("orders"),
+		model.TopicPath("orders"),
+		model.TopicConfigPath("orders"),
+		model.DeleteTopicPath("orders"),
+	)
 }
 
-// noteTopic collects the states of a topic's partitions and replicas in a frame. If a
-// replica is no longer in memory, it counts as NonExistentReplica.
-func noteTopic(f *model.Frame, topic string, partitions passed[model.TopicPartition, model.PartitionState], replicas passed[model.Replica, model.ReplicaState], brokers ...int32) {
-	for n := range int32(3) {
-		tp := model.TP(topic, n)
-		if s := f.View.PartitionState(tp); s != model.NoPartitionState {
-			partitions.note(tp, s)
+func watchOrdersDeletions(l *labtest.Lab) *labtest.Deletions {
+	return l.WatchDeletions(model.TopicPath("orders"), model.TopicConfigPath("orders"), model.DeleteTopicPath("orders"))
+}
+
+func awaitDeletion(l *labtest.Lab, topic string) model.Frame {
+	l.T.Helper()
+	return l.Await(topic+" is deleted", func(f *model.Frame) bool { return !f.View.KnowsTopic(topic) && labtest.Idle(f) })
+}
+
+// A stateLog records the states that the partitions and replicas of orders pass through.
+type stateLog struct {
+	partitions map[model.TopicPartition][]model.PartitionState
+	replicas   map[model.Replica][]model.ReplicaState
+}
+
+func (log stateLog) record(view *model.View) {
+	for n := range int32(ordersPartitions) {
+		tp := model.TP("orders", n)
+		if state := view.PartitionState(tp); state != model.NoPartitionState {
+			log.partitions[tp] = slices.Compact(append(log.partitions[tp], state))
 		}
-		for _, b := range brokers {
-			r := model.Replica{TopicPartition: tp, Broker: b}
-			s := f.View.ReplicaState(r)
-			if s == model.NoReplicaState {
-				s = model.NonExistentReplica
+
+		for _, id := range []int32{1, 2, 3} {
+			replica := model.Replica{TopicPartition: tp, Broker: id}
+			state := view.ReplicaState(replica)
+			if state == model.NoReplicaState {
+				state = model.NonExistentReplica // the controller forgets a replica in that state
 			}
-			replicas.note(r, s)
+			log.replicas[replica] = slices.Compact(append(log.replicas[replica], state))
 		}
 	}
 }
 
-// Steps through a deletion and checks what the frame shows at each step.
-func TestADeletionStepByStep(t *testing.T) {
+func TestSteppingThroughDeletionShowsEveryState(t *testing.T) {
 	t.Parallel()
-	d := labtest.Start(t, lab.Options{Brokers: 3})
-	d.Up()
-	gone := d.WatchDeletions(model.TopicPath("orders"), model.TopicConfigPath("orders"), model.DeleteTopicPath("orders"))
-	d.Pause()
-	d.Do(model.DeleteTopic{Topic: "orders"})
-	partitions, replicas := passed[model.TopicPartition, model.PartitionState]{}, passed[model.Replica, model.ReplicaState]{}
-	started, marked := false, []string{}
-	last := d.Frame()
-	for n := 0; d.Frame().View.KnowsTopic("orders"); n++ {
-		if n > 2000 {
-			t.Fatal("the deletion does not end")
+	const maxSteps = 2000
+	l := labtest.Start(t, lab.Options{Brokers: 3})
+	l.Up()
+	deletions := watchOrdersDeletions(l)
+	l.Pause()
+	l.Do(model.DeleteTopic{Topic: "orders"})
+
+	// Step through the deletion, looking at the frame before each step and after the last.
+	states := stateLog{
+		partitions: map[model.TopicPartition][]model.PartitionState{},
+		replicas:   map[model.Replica][]model.ReplicaState{},
+	}
+	var setChanges []string // the steps that change the controller's deletion sets
+	seenAsStarted := false
+	last := l.Frame()
+	for steps := 0; l.Frame().View.KnowsTopic("orders"); steps++ {
+		if steps > maxSteps {
+			t.Fatalf("the deletion has not ended after %d steps", maxSteps)
 		}
-		f := d.Held()
-		noteTopic(&f, "orders", partitions, replicas, 1, 2, 3)
-		if m, ok := f.At.(*model.Mark); ok {
-			marked = append(marked, m.String())
+		frame := l.Held()
+		states.record(frame.View)
+		if mark, ok := frame.At.(*model.Mark); ok {
+			setChanges = append(setChanges, mark.String())
 		}
-		started = started || f.View.TopicsWithDeletionStarted.Has("orders")
-		last = d.Step(model.IOGrain)
-	}
-	noteTopic(&last, "orders", partitions, replicas, 1, 2, 3)
-	wantPartition := []model.PartitionState{model.OnlinePartition, model.OfflinePartition, model.NonExistentPartition}
-	wantReplica := []model.ReplicaState{model.OnlineReplica, model.OfflineReplica, model.ReplicaDeletionStarted, model.ReplicaDeletionSuccessful, model.NonExistentReplica}
-	if len(partitions) != 3 || len(replicas) != 9 {
-		t.Fatalf("%d partitions and %d replicas were seen", len(partitions), len(replicas))
-	}
-	for tp, seen := range partitions {
-		if !slices.Equal(seen, wantPartition) {
-			t.Errorf("%s was seen in %v, want %v", tp, seen, wantPartition)
+		if frame.View.TopicsWithDeletionStarted.Has("orders") {
+			seenAsStarted = true
 		}
+		last = l.Step(model.IOGrain)
 	}
-	for r, seen := range replicas {
-		if !slices.Equal(seen, wantReplica) {
-			t.Errorf("%s was seen in %v, want %v", r, seen, wantReplica)
-		}
+	states.record(last.View)
+
+	mustEqual(t, "partitions seen", len(states.partitions), 3)
+	for tp, got := range states.partitions {
+		want := []model.PartitionState{model.OnlinePartition, model.OfflinePartition, model.NonExistentPartition}
+		checkEqual(t, fmt.Sprint("states of ", tp), got, want)
 	}
-	if !started {
-		t.Error("the topic was never in topicsWithDeletionStarted")
+	mustEqual(t, "replicas seen", len(states.replicas), 9)
+	for replica, got := range states.replicas {
+		checkEqual(t, fmt.Sprint("states of ", replica), got, []model.ReplicaState{
+			model.OnlineReplica,
+			model.OfflineReplica,
+			model.ReplicaDeletionStarted,
+			model.ReplicaDeletionSuccessful,
+			model.NonExistentReplica,
+		})
 	}
-	if want := []string{"+topicsToBeDeleted", "+topicsWithDeletionStarted", "-topicsToBeDeleted"}; !eachContains(marked, want) {
-		t.Errorf("marks %q, want %q", marked, want)
+
+	checkEqual(t, "seen in topicsWithDeletionStarted", seenAsStarted, true)
+	wantChanges := []string{"+topicsToBeDeleted", "+topicsWithDeletionStarted", "-topicsToBeDeleted"}
+	if !slices.EqualFunc(setChanges, wantChanges, strings.Contains) {
+		t.Errorf("changes of the deletion sets: got %q, want %q", setChanges, wantChanges)
 	}
-	if got, want := gone.List(), kafkasOrder("orders", 3); !slices.Equal(got, want) {
-		t.Errorf("znodes went in the order\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
-	}
-	d.Continue()
-	d.Online(3, 6)
+	checkEqual(t, "deleted znodes", deletions.List(), ordersZnodes())
+
+	// The other topics stay online.
+	l.Continue()
+	l.Online(3, 6)
 }
 
-func eachContains(texts, parts []string) bool {
-	return slices.EqualFunc(texts, parts, strings.Contains)
-}
-
-// kafkasOrder is the order in which Kafka deletes a topic's znodes: first the tree from the
-// bottom up, then the config, and last the marker.
-func kafkasOrder(topic string, partitions int) []string {
-	var out []string
-	for n := range int32(partitions) {
-		tp := model.TP(topic, n)
-		out = append(out, model.TopicPartitionStatePath(tp), model.TopicPartitionPath(tp))
-	}
-	return append(out, model.TopicPartitionsPath(topic), model.TopicPath(topic), model.TopicConfigPath(topic), model.DeleteTopicPath(topic))
-}
-
-func TestADeletionWaitsForADeadBroker(t *testing.T) {
+func TestDeletionWaitsForDeadBroker(t *testing.T) {
 	t.Parallel()
-	d := labtest.Start(t, lab.Options{Brokers: 3})
-	d.Up()
-	d.Cut(3)
-	d.Do(model.DeleteTopic{Topic: "orders"})
-	f := d.Await("the deletion is halted", func(f *model.Frame) bool {
-		return f.View.TopicsIneligibleForDeletion.Has("orders") && labtest.Idle(f) &&
-			f.View.Topic("orders").ReplicaCounts[model.ReplicaDeletionSuccessful] == 6
+	l := labtest.Start(t, lab.Options{Brokers: 3})
+	l.Up()
+
+	// The six replicas on the live brokers are deleted, but the three on broker 3 hold up the topic.
+	l.Cut(3)
+	l.Do(model.DeleteTopic{Topic: "orders"})
+	frame := l.Await("the deletion is blocked", func(f *model.Frame) bool {
+		blocked := f.View.TopicsIneligibleForDeletion.Has("orders") && labtest.Idle(f)
+		return blocked && f.View.Topic("orders").ReplicaCounts[model.ReplicaDeletionSuccessful] == 6
 	})
-	if why := f.View.IneligibleReason("orders"); why != model.OfflineReplicas {
-		t.Errorf("the reason is %q, want %q", why, model.OfflineReplicas)
+
+	topic := frame.View.Topic("orders")
+	ineligible := stepsContaining[*model.MoveReplica](&frame, "@3 OfflineReplica -> ReplicaDeletionIneligible")
+	checkEqual(t, "reason", frame.View.IneligibleReason("orders"), model.OfflineReplicas)
+	checkEqual(t, "offline replicas", topic.ReplicaCounts[model.OfflineReplica], 3)
+	checkEqual(t, "nonexistent partitions", topic.PartitionCounts[model.NonExistentPartition], 3)
+	checkEqual(t, "replicas on broker 3 that became ineligible", len(ineligible), 3)
+	checkEqual(t, "deletion marker exists", znodeExists(l, model.DeleteTopicPath("orders")), true)
+
+	// The deletion finishes when the broker returns.
+	l.Back(3)
+	frame = awaitDeletion(l, "orders")
+
+	for _, path := range ordersZnodes() {
+		checkEqual(t, path+" exists", znodeExists(l, path), false)
 	}
-	topic := f.View.Topic("orders")
-	if topic.ReplicaCounts[model.OfflineReplica] != 3 || topic.PartitionCounts[model.NonExistentPartition] != 3 {
-		t.Errorf("replicas %v, partitions %v", topic.ReplicaCounts, topic.PartitionCounts)
-	}
-	if ineligible := stepTexts[*model.MoveReplica](&f, "@3 OfflineReplica -> ReplicaDeletionIneligible"); len(ineligible) != 3 {
-		t.Errorf("%d replicas became ineligible, want the 3 of the dead broker: %q", len(ineligible), ineligible)
-	}
-	if _, code := d.Cluster().Store().Exists(model.DeleteTopicPath("orders")); code != server.OK {
-		t.Errorf("the marker: %s", code)
-	}
-	d.Back(3)
-	f = d.Await("the deletion is done", func(f *model.Frame) bool { return !f.View.KnowsTopic("orders") && labtest.Idle(f) })
-	for _, p := range kafkasOrder("orders", 3) {
-		if _, code := d.Cluster().Store().Exists(p); code != server.NoNode {
-			t.Errorf("%s: %s", p, code)
-		}
-	}
-	if f.View.TopicsToBeDeleted.Len() != 0 || f.View.TopicsIneligibleForDeletion.Len() != 0 {
-		t.Error("a deletion set is not empty")
-	}
-	d.Online(3, 6)
+	checkEqual(t, "topics to be deleted", frame.View.TopicsToBeDeleted.Len(), 0)
+	checkEqual(t, "topics ineligible for deletion", frame.View.TopicsIneligibleForDeletion.Len(), 0)
+	l.Online(3, 6) // the other topics
 }
 
-// stepTexts returns the texts of all steps of one type that contain part.
-func stepTexts[S model.Step](f *model.Frame, part string) []string {
-	var out []string
-	for _, s := range labtest.Steps[S](f, 0) {
-		if text := s.String(); strings.Contains(text, part) {
-			out = append(out, text)
-		}
-	}
-	return out
-}
-
-func TestAReturningBrokerIsToldOfADeletion(t *testing.T) {
+func TestReturningBrokerDeletesItsReplica(t *testing.T) {
 	t.Parallel()
-	d := labtest.Start(t, lab.Options{Brokers: 3})
-	d.Up()
-	d.Cut(2)
-	d.Do(model.DeleteTopic{Topic: "clicks"})
-	d.Await("the deletion is halted", func(f *model.Frame) bool { return f.View.TopicsIneligibleForDeletion.Has("clicks") && labtest.Idle(f) })
-	tp := model.TP("clicks", 0)
-	d.Back(2)
-	d.Await("the deletion is done", func(f *model.Frame) bool { return !f.View.KnowsTopic("clicks") && labtest.Idle(f) })
+	l := labtest.Start(t, lab.Options{Brokers: 3})
+	l.Up()
+	l.Cut(2)
+	l.Do(model.DeleteTopic{Topic: "clicks"}) // it is on brokers 1 and 2
+	l.Await("the deletion is blocked", func(f *model.Frame) bool {
+		return f.View.TopicsIneligibleForDeletion.Has("clicks") && labtest.Idle(f)
+	})
+
+	l.Back(2)
+	awaitDeletion(l, "clicks")
+
 	for _, id := range []int32{1, 2} {
-		if h, ok := d.Cluster().Cluster().Broker(id).Snapshot().Find(tp); ok {
-			t.Errorf("broker %d still hosts %s", id, fmt.Sprintf("%+v", h))
+		if replica, found := l.Cluster().Cluster().Broker(id).Snapshot().Find(clicks0); found {
+			t.Errorf("broker %d: got replica %+v, want it deleted", id, replica)
 		}
+	}
+}
+
+func TestMarkerFromZooKeeperClientDeletesTopic(t *testing.T) {
+	l := labtest.Start(t, lab.Options{Brokers: 3})
+	l.Up()
+	client := labtest.Client(t, l.Cluster().Addr())
+	deletions := watchOrdersDeletions(l)
+
+	labtest.CreateMarker(t, client, "orders")
+	frame := awaitDeletion(l, "orders")
+
+	checkEqual(t, "deleted znodes", deletions.List(), ordersZnodes())
+	removed := stepsContaining[*model.MoveReplica](&frame, "ReplicaDeletionSuccessful -> NonExistentReplica")
+	checkEqual(t, "replicas removed in the history", len(removed), 9)
+	if edge := frame.Edges.LastReplica; edge == nil || edge.To != model.NonExistentReplica {
+		t.Errorf("last replica transition: got %+v, want one to NonExistentReplica", edge)
 	}
 }

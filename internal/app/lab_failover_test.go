@@ -1,0 +1,114 @@
+package app_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/internal/lab"
+	"kstate/internal/testkit/labtest"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// In these tests, the controller of a labtest.Lab loses /controller and runs for it again.
+
+// awaitReelection waits until the lab's controller is active in the epoch after oldEpoch.
+func awaitReelection(l *labtest.Lab, oldEpoch int32) model.Frame {
+	l.T.Helper()
+	return l.Await("the controller is elected again", func(f *model.Frame) bool {
+		reelected := f.Controller.Self && f.Controller.Epoch == oldEpoch+1
+		return reelected && f.Connection.Connected && labtest.Idle(f)
+	})
+}
+
+func TestDeletingControllerZnodeCausesFailover(t *testing.T) {
+	l := labtest.Start(t, lab.Options{Brokers: 3})
+	before := l.Up()
+	from := labtest.Records(&before)
+
+	client := labtest.Client(t, l.Cluster().Addr())
+	must(t, client.Delete(model.ControllerPath, server.AnyVersion))
+	after := awaitReelection(l, before.Controller.Epoch)
+
+	var history strings.Builder
+	for i := range after.History.N {
+		if record := after.History.At(i); record.Position > from {
+			history.WriteString(labtest.RecordText(record) + "\n")
+		}
+	}
+	wantLines := []string{
+		"» watch fired: NodeDeleted /controller",
+		"begin Reelect",
+		"/controller_epoch",
+		"initializing partition state",
+		"send to broker 1 UpdateMetadata",
+		"end Reelect",
+	}
+	for _, want := range wantLines {
+		if !strings.Contains(history.String(), want) {
+			t.Errorf("the history of the failover lacks %q:\n%s", want, &history)
+		}
+	}
+	l.Online(defaultPartitions, defaultReplicas)
+}
+
+func TestControllerRecoversFromRepeatedSessionExpiry(t *testing.T) {
+	t.Parallel()
+	l := labtest.Start(t, lab.Options{Brokers: 3})
+	l.Up()
+	store := l.Cluster().Store()
+
+	for range 2 {
+		before := l.Settled()
+		stat, code := store.Exists(model.ControllerPath)
+		mustEqual(t, "result of looking up /controller", code, server.OK)
+		if !store.Expire(stat.EphemeralOwner) {
+			t.Fatalf("the owner of /controller, %#x, is not an open session", stat.EphemeralOwner)
+		}
+		after := awaitReelection(l, before.Controller.Epoch)
+
+		var events []string
+		for _, end := range labtest.Steps[*model.End](&after, labtest.Records(&before)) {
+			events = append(events, end.Event.Event.String())
+		}
+		i := slices.Index(events, "Expire")
+		if i < 0 || i+1 == len(events) || events[i+1] != "RegisterBrokerAndReelect" {
+			t.Errorf("got events %q, want Expire followed by RegisterBrokerAndReelect", events)
+		}
+		l.Online(defaultPartitions, defaultReplicas)
+	}
+
+	// The controller still notices new topics.
+	l.Do(model.CreateTopic{Topic: "after", Partitions: 2, ReplicationFactor: 3})
+	l.Online(defaultPartitions+2, defaultReplicas+6)
+}
+
+func TestControllerThatLosesElectionDoesNotReportWinning(t *testing.T) {
+	l := labtest.Start(t, lab.Options{Brokers: 1})
+	l.Settled()
+
+	// The next attempt to create /controller fails as if a broker had been faster.
+	l.Do(model.InjectFault{Fault: model.Fault{
+		Match: model.FaultMatch{
+			At:   model.AtOp,
+			Op:   model.OpMatch(model.OpCreate.String()),
+			Path: model.Pattern(model.ControllerPath),
+			Nth:  1,
+		},
+		Effect: model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeNodeExists},
+	}})
+	l.Session().Do(model.ExpireSession{Broker: -1}) // -1 is the controller
+
+	reportsLoss := func(notice model.Notice) bool {
+		return notice.Level == model.Warn && strings.Contains(notice.Text, "another broker became the controller first")
+	}
+	frame := l.Await("the loss is reported", func(f *model.Frame) bool {
+		return slices.ContainsFunc(f.Notices, reportsLoss)
+	})
+	for _, notice := range frame.Notices {
+		if strings.Contains(notice.Text, "was elected as the controller") {
+			t.Errorf("got notice %q, want no claim of victory", notice.Text)
+		}
+	}
+}
