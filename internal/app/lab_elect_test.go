@@ -34,14 +34,6 @@ func (d electing) preview(s model.Strategy, scope model.Scope) *model.ElectionPr
 	return f.Preview
 }
 
-// isSamePreview also recognizes the copy that each new answer of the brokers makes. before may be nil.
-func isSamePreview(p, before *model.ElectionPreview) bool {
-	if before == nil || len(p.Results) == 0 || len(before.Results) == 0 {
-		return p == before
-	}
-	return &p.Results[0] == &before.Results[0]
-}
-
 // elected is the effect of an election on a partition.
 type elected struct {
 	verdict model.Verdict
