@@ -14,356 +14,230 @@ import (
 	"kstate/model"
 )
 
-// electing is a lab for testing elections.
-type electing struct{ *labtest.Lab }
+// These tests run each leader election strategy in an electionLab (lab_elect_helpers_test.go).
+// orders-0 is on brokers 1, 2, 3, clicks-0 on 1, 2, and unclean-0 on 2, 3. The lab's Cut kills a
+// broker and Back restarts it.
 
-func partition(tp model.TopicPartition) model.Scope {
-	return model.Scope{Subject: model.Subject{Kind: model.PartitionSubject, Topic: tp.Topic, Partition: tp.Partition}}
-}
-
-// preview asks for the result of an election without running it.
-func (d electing) preview(s model.Strategy, scope model.Scope) *model.ElectionPreview {
-	d.T.Helper()
-	f := d.Frame()
-	before := f.Preview
-	d.Press(model.PreviewElection{Strategy: s, Scope: scope})
-	f = d.Await("the preview is there", func(f *model.Frame) bool {
-		p := f.Preview
-		return p != nil && !isSamePreview(p, before) && p.Strategy == s && p.Scope == scope
-	})
-	return f.Preview
-}
-
-// elected is the effect of an election on a partition.
-type elected struct {
-	verdict model.Verdict
-	record  model.LeaderIsrAndControllerEpoch // as written to ZooKeeper
-	sent    []int32                           // brokers that got a LeaderAndIsr request with it
-}
-
-// elect runs an election and returns its effect on a partition. It returns false if the
-// partition was left out.
-func (d electing) elect(s model.Strategy, scope model.Scope, tp model.TopicPartition) (elected, bool) {
-	d.T.Helper()
-	f := d.Frame()
-	from := labtest.Records(&f)
-	d.Do(model.RunElection{Strategy: s, Scope: scope})
-	f = d.Await("the election has ended", func(f *model.Frame) bool {
-		return slices.ContainsFunc(labtest.Steps[*model.End](f, from), func(e *model.End) bool {
-			return e.Event.Event.State() == model.StateManualLeaderBalance
-		})
-	})
-	return outcomeOf(&f, from, tp)
-}
-
-// outcomeOf finds the operator's last election after a position and returns its effect.
-func outcomeOf(f *model.Frame, from uint64, tp model.TopicPartition) (out elected, ok bool) {
-	within := false
-	for i := range f.History.N {
-		r := f.History.At(i)
-		if r.Position <= from {
-			continue
-		}
-		switch s := r.Step.(type) {
-		case *model.Begin:
-			within = s.Event.Event.State() == model.StateManualLeaderBalance
-			if within {
-				out, ok = elected{}, false
-			}
-		case *model.End:
-			within = false
-		case *model.Elect:
-			if within && s.TopicPartition == tp {
-				out.verdict, ok = s.Verdict, true
-			}
-		case *model.MovePartition:
-			if within && s.TopicPartition == tp {
-				out.record = *s.Leadership
-			}
-		case *model.Send:
-			if l, is := s.Request.(*model.LeaderAndIsrRequest); within && is && tells(l, tp, out.record.LeaderEpoch) {
-				out.sent = append(out.sent, s.Broker)
-			}
-		}
-	}
-	slices.Sort(out.sent)
-	return out, ok
-}
-
-// tells reports whether the request contains the partition with that epoch, and not as a
-// new one.
-func tells(r *model.LeaderAndIsrRequest, tp model.TopicPartition, epoch int32) bool {
-	return slices.ContainsFunc(r.Entries, func(e model.LeaderAndIsrEntry) bool {
-		return e.TopicPartition == tp && e.Leadership.LeaderEpoch == epoch && !e.IsNew
-	})
-}
-
-// outcome is the expected result of an election.
-type outcome struct {
-	leader   int32
-	isr      []int32
-	recovery model.RecoveryState
-	unclean  bool
-	told     []int32 // live brokers that get a LeaderAndIsr request
-}
-
-// elects previews an election and runs it, and compares both with the expected outcome. It
-// also checks that the leader epoch has increased.
-func (d electing) elects(s model.Strategy, tp model.TopicPartition, want outcome) {
-	d.T.Helper()
-	before, events := d.State(tp), d.EventCount()
-	p := d.preview(s, partition(tp))
-	if len(p.Results) != 1 || p.Total != 1 {
-		d.T.Fatalf("the preview has %d results of %d", len(p.Results), p.Total)
-	}
-	r := p.Results[0]
-	if r.Error != model.ErrNone || r.OldLeader != before.Leader || r.Verdict.New == nil {
-		d.T.Fatalf("the preview says %s %s, leader before %d", r.Error, r.Why, r.OldLeader)
-	}
-	got, ok := d.elect(s, partition(tp), tp)
-	if !ok {
-		d.T.Fatal("nothing was elected")
-	}
-	if got.record.Leader != want.leader || !slices.Equal(got.record.ISR, want.isr) || got.record.Recovery != want.recovery || got.verdict.Unclean != want.unclean {
-		d.T.Errorf("elected %s, record %+v, want %+v", &got.verdict, got.record, want)
-	}
-	if got.record.LeaderEpoch != before.LeaderEpoch+1 || got.record.PartitionEpoch != before.PartitionEpoch+1 {
-		d.T.Errorf("leader epoch %d, version %d after %d, %d", got.record.LeaderEpoch, got.record.PartitionEpoch, before.LeaderEpoch, before.PartitionEpoch)
-	}
-	if f := d.Frame(); got.record.ControllerEpoch != f.View.Epoch {
-		d.T.Errorf("controller epoch %d in the record", got.record.ControllerEpoch)
-	}
-	if !slices.Equal(got.sent, want.told) {
-		d.T.Errorf("LeaderAndIsr went to %v, want %v", got.sent, want.told)
-	}
-	if n := r.Verdict.New; n.Leader != got.record.Leader || !slices.Equal(n.ISR, got.record.ISR) || n.LeaderEpoch != got.record.LeaderEpoch ||
-		n.Recovery != got.record.Recovery || r.Verdict.Unclean != got.verdict.Unclean || !slices.Equal(r.Verdict.Recipients, got.verdict.Recipients) {
-		d.T.Errorf("previewed %s to %v, but came out %s to %v", &r.Verdict, r.Verdict.Recipients, &got.verdict, got.verdict.Recipients)
-	}
-	if now := d.State(tp); now.Leader != want.leader || now.LeaderEpoch != got.record.LeaderEpoch {
-		d.T.Errorf("the state znode says leader %d epoch %d", now.Leader, now.LeaderEpoch)
-	}
-	for _, id := range want.told {
-		d.Await("the broker knows the leader", func(*model.Frame) bool {
-			b := d.Cluster().Cluster().Broker(id).Snapshot()
-			h, hosts := b.Find(tp)
-			return hosts && h.Leader == want.leader && h.LeaderEpoch >= got.record.LeaderEpoch
-		})
-	}
-	d.Settled()
-	if told := d.ToldOf(events, tp, got.record.LeaderEpoch); !slices.Equal(told, want.told) {
-		d.T.Errorf("on their sockets %v got LeaderAndIsr, want %v", told, want.told)
-	}
-}
-
-// passesOver previews and runs an election that must not change a partition.
-func (d electing) passesOver(s model.Strategy, tp model.TopicPartition, code model.KafkaError) {
-	d.T.Helper()
-	d.Await("nobody is to join the ISR", func(f *model.Frame) bool { // otherwise the leader could write in the meantime
-		l := f.View.Leadership(tp)
-		return labtest.Idle(f) && (l.Leader == model.NoLeader || !slices.ContainsFunc(f.View.Assignment(tp).Replicas, func(id int32) bool {
-			return f.View.Broker(id) != nil && !slices.Contains(l.ISR, id)
-		}))
-	})
-	d.Settled()
-	before := d.State(tp)
-	r := d.preview(s, partition(tp)).Results[0]
-	if r.Error != code || r.Why == "" || r.Verdict.New != nil {
-		d.T.Errorf("the preview of %s on %s says %s %q, want %s", s, tp, r.Error, r.Why, code)
-	}
-	if got, _ := d.elect(s, partition(tp), tp); got.verdict.New != nil {
-		d.T.Errorf("%s on %s: %s", s, tp, &got.verdict)
-	}
-	if now := d.State(tp); now.PartitionEpoch != before.PartitionEpoch {
-		d.T.Errorf("the state znode of %s was written", tp)
-	}
-}
-
-// followed waits until these brokers are in a partition's ISR again.
-func (d electing) followed(tp model.TopicPartition, isr ...int32) {
-	d.T.Helper()
-	d.Await("the ISR is whole", func(f *model.Frame) bool {
-		l := f.View.Leadership(tp)
-		return l != nil && len(l.ISR) == len(isr) && !slices.ContainsFunc(isr, func(id int32) bool { return !slices.Contains(l.ISR, id) }) && labtest.Idle(f)
-	})
-	d.Settled()
-}
+var allThreeBrokers = []int32{1, 2, 3}
 
 func TestPreferredElection(t *testing.T) {
 	t.Parallel()
-	d := electing{labtest.StartWithScreen(t, lab.Options{Brokers: 3})}
-	d.Up()
-	d.Cut(1)
-	d.passesOver(model.PreferredStrategy, orders0, model.ErrPreferredLeaderNotAvailable)
-	d.Back(1)
-	d.followed(orders0, 1, 2, 3)
-	isr := d.State(orders0).ISR
-	d.elects(model.PreferredStrategy, orders0, outcome{leader: 1, isr: isr, told: []int32{1, 2, 3}})
-	d.passesOver(model.PreferredStrategy, orders0, model.ErrElectionNotNeeded)
-	d.passesOver(model.PreferredStrategy, orders1, model.ErrElectionNotNeeded)
+	l := startElectionLab(t, 3)
+
+	l.Cut(1)
+	l.checkSkips(model.PreferredStrategy, orders0, model.ErrPreferredLeaderNotAvailable)
+
+	l.Back(1)
+	l.awaitISR(orders0, allThreeBrokers)
+	isr := l.State(orders0).ISR
+	l.checkElects(model.PreferredStrategy, orders0, wantElection{leader: 1, isr: isr, sentTo: allThreeBrokers})
+
+	l.checkSkips(model.PreferredStrategy, orders0, model.ErrElectionNotNeeded)
+	l.checkSkips(model.PreferredStrategy, orders1, model.ErrElectionNotNeeded)
+}
+
+// takeClicksOffline leaves clicks-0 without a leader. Broker 1, the last member of its ISR, is dead,
+// and broker 2 is alive but out of sync.
+func (l electionLab) takeClicksOffline() {
+	l.T.Helper()
+	l.awaitISR(clicks0, []int32{1, 2})
+	l.Cut(2)
+	l.Cut(1)
+	view := l.Back(2).View
+
+	mustEqual(l.T, "state of clicks-0", view.PartitionState(clicks0), model.OfflinePartition)
+	mustEqual(l.T, "leader of clicks-0", view.Leadership(clicks0).Leader, model.NoLeader)
+	mustEqual(l.T, "ISR of clicks-0", view.Leadership(clicks0).ISR, []int32{1})
+}
+
+// uncleanBroker2 is the result of an unclean election after takeClicksOffline.
+var uncleanBroker2 = wantElection{
+	leader:   2,
+	isr:      []int32{2},
+	recovery: model.Recovering,
+	unclean:  true,
+	sentTo:   []int32{2},
 }
 
 func TestOfflineElection(t *testing.T) {
 	t.Parallel()
-	d := electing{labtest.StartWithScreen(t, lab.Options{Brokers: 3})}
-	d.Up()
-	d.Cut(1)
-	d.Back(1)
-	d.followed(orders0, 1, 2, 3)
-	isr := d.State(orders0).ISR // 1 comes last now, but the order doesn't matter
-	d.elects(model.OfflineStrategy, orders0, outcome{leader: 1, isr: isr, told: []int32{1, 2, 3}})
+	l := startElectionLab(t, 3)
 
-	d.lose(clicks0)
-	d.passesOver(model.OfflineStrategy, clicks0, model.ErrEligibleLeadersNotAvailable)
-	path := model.TopicConfigPath("clicks")
-	if r, _ := d.Cluster().Store().Apply(0, server.Set(path, model.EncodeConfig(map[string]string{"unclean.leader.election.enable": "true"}), server.AnyVersion)); r.Code != server.OK {
-		t.Fatalf("set %s: %s", path, r.Code)
-	}
-	d.elects(model.OfflineStrategy, clicks0, outcome{leader: 2, isr: []int32{2}, recovery: model.Recovering, unclean: true, told: []int32{2}})
-}
+	// The first replica of the assignment wins, although it has rejoined the ISR last.
+	l.restartBroker(1)
+	l.awaitISR(orders0, allThreeBrokers)
+	isr := l.State(orders0).ISR
+	l.checkElects(model.OfflineStrategy, orders0, wantElection{leader: 1, isr: isr, sentTo: allThreeBrokers})
 
-// lose leaves clicks-0 without a leader: broker 1 was the last one in the ISR and is dead,
-// and broker 2 is live but not in sync.
-func (d electing) lose(model.TopicPartition) {
-	d.T.Helper()
-	d.followed(clicks0, 1, 2) // otherwise another broker might be the last one
-	d.Cut(2)
-	d.Cut(1)
-	f := d.Back(2)
-	if l := f.View.Leadership(clicks0); l.Leader != model.NoLeader || !slices.Equal(l.ISR, []int32{1}) || f.View.PartitionState(clicks0) != model.OfflinePartition {
-		d.T.Fatalf("%s has leader %d, ISR %v", clicks0, l.Leader, l.ISR)
-	}
+	// An out-of-sync replica wins only if the topic's config allows it.
+	l.takeClicksOffline()
+	l.checkSkips(model.OfflineStrategy, clicks0, model.ErrEligibleLeadersNotAvailable)
+
+	allowUnclean := model.EncodeConfig(map[string]string{"unclean.leader.election.enable": "true"})
+	write := server.Set(model.TopicConfigPath("clicks"), allowUnclean, server.AnyVersion)
+	result, _ := l.Cluster().Store().Apply(0, write)
+	mustEqual(t, "result of writing the config", result.Code, server.OK)
+	l.checkElects(model.OfflineStrategy, clicks0, uncleanBroker2)
 }
 
 func TestUncleanElection(t *testing.T) {
 	t.Parallel()
-	d := electing{labtest.StartWithScreen(t, lab.Options{Brokers: 3})}
-	d.Up()
-	d.lose(clicks0)
-	d.passesOver(model.OfflineUncleanStrategy, orders1, model.ErrElectionNotNeeded)
-	d.elects(model.OfflineUncleanStrategy, clicks0, outcome{leader: 2, isr: []int32{2}, recovery: model.Recovering, unclean: true, told: []int32{2}})
-	d.passesOver(model.OfflineUncleanStrategy, clicks0, model.ErrElectionNotNeeded)
+	l := startElectionLab(t, 3)
+	l.takeClicksOffline()
+
+	l.checkSkips(model.OfflineUncleanStrategy, orders1, model.ErrElectionNotNeeded)
+	l.checkElects(model.OfflineUncleanStrategy, clicks0, uncleanBroker2)
+	l.checkSkips(model.OfflineUncleanStrategy, clicks0, model.ErrElectionNotNeeded)
 }
 
 func TestReassignElection(t *testing.T) {
-	d := electing{labtest.StartWithScreen(t, lab.Options{Brokers: 4})}
-	d.Up()
-	d.Cluster().Cluster().Broker(4).SetBehavior(broker.Behavior{Mode: model.Lagging})
-	d.Do(model.Reassign{TopicPartition: unclean0, Target: []int32{4, 3}})
-	d.Await("the move is under way", func(f *model.Frame) bool { return f.View.IsBeingReassigned(unclean0) && labtest.Idle(f) })
-	d.Settled()
-	// The target is 4,3. Broker 4 is not in the ISR. Broker 2 leaves, so it gets no
-	// request.
-	d.elects(model.ReassignStrategy, unclean0, outcome{leader: 3, isr: []int32{2, 3}, told: []int32{3, 4}})
+	// The reassignment from 2, 3 to 4, 3 can't finish, because broker 4 never catches up.
+	l := startElectionLab(t, 4)
+	l.Cluster().Cluster().Broker(4).SetBehavior(broker.Behavior{Mode: model.Lagging})
+	l.Do(model.Reassign{TopicPartition: unclean0, Target: []int32{4, 3}})
+	l.Await("the reassignment is under way", func(f *model.Frame) bool {
+		return f.View.IsBeingReassigned(unclean0) && labtest.Idle(f)
+	})
+	l.Settled()
+
+	// The first target replica that is in sync wins. Broker 2 is being removed, so it gets no request.
+	l.checkElects(model.ReassignStrategy, unclean0, wantElection{leader: 3, isr: []int32{2, 3}, sentTo: []int32{3, 4}})
+}
+
+// isPausedAt reports whether the text of the controller's next step contains part.
+func isPausedAt(f *model.Frame, part string) bool {
+	return f.At != nil && strings.Contains(f.At.String(), part)
 }
 
 func TestControlledShutdownElection(t *testing.T) {
 	t.Parallel()
-	d := electing{labtest.StartWithScreen(t, lab.Options{Brokers: 3})}
-	d.Up()
-	d.Pause()
-	d.Session().Do(model.ShutDownBroker{Broker: 1})
-	d.Await("the broker has asked", func(f *model.Frame) bool { return f.At != nil && strings.Contains(f.At.String(), "ControlledShutdown") })
-	// The election is queued behind the shutdown, so nothing can happen between them.
-	d.Do(model.RunElection{Strategy: model.ControlledShutdownStrategy, Scope: partition(orders0)})
-	d.Await("the election is queued", func(f *model.Frame) bool { return f.QueueLen >= 2 })
-	var f model.Frame
-	for range 3 { // past the shutdown, to where the election begins
-		if f = d.Step(model.EventGrain); f.At != nil && strings.Contains(f.At.String(), "OperatorElection") {
+	const strategy = model.ControlledShutdownStrategy
+	l := startElectionLab(t, 3)
+
+	// Queue the election right behind broker 1's shutdown request, so that nothing comes between them.
+	l.Pause()
+	l.Session().Do(model.ShutDownBroker{Broker: 1})
+	l.Await("the shutdown request has arrived", func(f *model.Frame) bool { return isPausedAt(f, "ControlledShutdown") })
+	l.Do(model.RunElection{Strategy: strategy, Scope: partitionScope(orders0)})
+	l.Await("the election is queued", func(f *model.Frame) bool { return f.QueueLen >= 2 })
+
+	// Step through the shutdown, which already moves the leadership to broker 2.
+	var frame model.Frame
+	for range 3 {
+		frame = l.Step(model.EventGrain)
+		if isPausedAt(&frame, "OperatorElection") {
 			break
 		}
 	}
-	if !slices.Equal(f.View.ShuttingDown(), []int32{1}) {
-		t.Fatalf("shutting down: %v, at %v", f.View.ShuttingDown(), f.At)
-	}
-	before := *f.View.Leadership(orders0)
-	if before.Leader != 2 || !slices.Equal(before.ISR, []int32{2, 3}) {
-		t.Fatalf("the shutdown left leader %d, ISR %v", before.Leader, before.ISR)
-	}
-	r := d.preview(model.ControlledShutdownStrategy, partition(orders0)).Results[0]
-	f = d.Frame()
-	from := labtest.Records(&f)
-	d.Continue()
-	f = d.Await("the election has ended", func(f *model.Frame) bool {
-		got, ok := outcomeOf(f, from, orders0)
-		return ok && len(got.sent) == 3
+	before := *frame.View.Leadership(orders0)
+	mustEqual(t, "brokers shutting down", frame.View.ShuttingDown(), []int32{1})
+	mustEqual(t, "leader after the shutdown", before.Leader, 2)
+	mustEqual(t, "ISR after the shutdown", before.ISR, []int32{2, 3})
+
+	// The election passes over broker 1, but still notifies it.
+	predicted := l.preview(strategy, partitionScope(orders0)).Results[0]
+	from := historyPosition(l.Lab)
+	l.Continue()
+	frame = l.Await("the election has sent its requests", func(f *model.Frame) bool {
+		effect := lastElectionEffect(f, from, orders0)
+		return effect.included && len(effect.sentTo) == 3
 	})
-	got, _ := outcomeOf(&f, from, orders0)
-	if got.record.Leader != 2 || !slices.Equal(got.record.ISR, []int32{2, 3}) || got.record.LeaderEpoch != before.LeaderEpoch+1 || !slices.Equal(got.sent, []int32{1, 2, 3}) {
-		t.Errorf("record %+v sent to %v, before %+v", got.record, got.sent, before)
-	}
-	if r.Error != model.ErrNone || r.Verdict.String() != got.verdict.String() || !slices.Equal(r.Verdict.Recipients, []int32{1, 2, 3}) {
-		t.Errorf("previewed %s %s to %v, came out %s", r.Error, &r.Verdict, r.Verdict.Recipients, &got.verdict)
-	}
-	d.Await("the broker is gone", func(f *model.Frame) bool { return f.View.Broker(1) == nil && labtest.Idle(f) })
-	d.Back(1)
-	d.followed(orders0, 1, 2, 3)
-	// No broker is shutting down, so the first replica leads again, and the ISR stays the
-	// same.
-	d.elects(model.ControlledShutdownStrategy, orders0, outcome{leader: 1, isr: d.State(orders0).ISR, told: []int32{1, 2, 3}})
+	got := lastElectionEffect(&frame, from, orders0)
+	checkEqual(t, "leader", got.written.Leader, 2)
+	checkEqual(t, "ISR", got.written.ISR, []int32{2, 3})
+	checkEqual(t, "leader epoch", got.written.LeaderEpoch, before.LeaderEpoch+1)
+	checkEqual(t, "brokers that were sent LeaderAndIsr", got.sentTo, allThreeBrokers)
+	checkEqual(t, "previewed error", predicted.Error, model.ErrNone)
+	checkEqual(t, "previewed verdict", predicted.Verdict.String(), got.verdict.String())
+	checkEqual(t, "previewed recipients", predicted.Verdict.Recipients, allThreeBrokers)
+
+	// When no broker is shutting down, the first replica wins and the ISR stays the same.
+	l.Await("broker 1 is gone", func(f *model.Frame) bool { return f.View.Broker(1) == nil && labtest.Idle(f) })
+	l.Back(1)
+	l.awaitISR(orders0, allThreeBrokers)
+	l.checkElects(strategy, orders0, wantElection{leader: 1, isr: l.State(orders0).ISR, sentTo: allThreeBrokers})
 }
 
-func TestElectionOnATopicAndOnABroker(t *testing.T) {
+func TestElectionScopes(t *testing.T) {
 	t.Parallel()
-	d := electing{labtest.StartWithScreen(t, lab.Options{Brokers: 3})}
-	d.Up()
-	d.Cut(1)
-	d.Back(1)
-	d.followed(orders0, 1, 2, 3)
-	d.followed(clicks0, 1, 2)
-	scope := model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}
-	p := d.preview(model.PreferredStrategy, scope)
+	const strategy = model.PreferredStrategy
+
+	// Broker 1 is the preferred leader of orders-0 and clicks-0, and loses both.
+	l := startElectionLab(t, 3)
+	l.restartBroker(1)
+	l.awaitISR(orders0, allThreeBrokers)
+	l.awaitISR(clicks0, []int32{1, 2})
+
+	// A topic.
+	topicScope := model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}
+	wantErrors := []model.KafkaError{model.ErrNone, model.ErrElectionNotNeeded, model.ErrElectionNotNeeded}
+	checkEqual(t, "previewed errors for orders", previewedErrors(l.preview(strategy, topicScope)), wantErrors)
+
+	// The whole cluster.
+	checkEqual(t, "partitions in the cluster", l.preview(strategy, model.Scope{}).Total, defaultPartitions)
+
+	// A broker. The first election covers clicks-0 too, so the second leaves it out.
+	brokerScope := model.Scope{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}
+	checkEqual(t, "partitions on broker 1", l.preview(strategy, brokerScope).Total, 5)
+	first := l.elect(strategy, brokerScope, orders0)
+	checkEqual(t, "first election included orders-0", first.included, true)
+	checkEqual(t, "leader of orders-0", first.written.Leader, 1)
+	second := l.elect(strategy, brokerScope, clicks0)
+	checkEqual(t, "second election included clicks-0", second.included, false)
+
+	// A partition that doesn't exist.
+	l.Do(model.DeleteTopic{Topic: "unclean"})
+	awaitDeletion(l.Lab, "unclean")
+	unknownScope := partitionScope(model.TP("nosuch", 7))
+	if notice := l.Ask(model.RunElection{Strategy: strategy, Scope: unknownScope}); notice.Level != model.Info {
+		t.Errorf("election of an unknown partition: got %s %q, want level %s", notice.Level, notice.Text, model.Info)
+	}
+	wantErrors = []model.KafkaError{model.ErrUnknownTopicOrPartition}
+	checkEqual(t, "previewed errors for nosuch-7", previewedErrors(l.preview(strategy, unknownScope)), wantErrors)
+}
+
+func previewedErrors(preview *model.ElectionPreview) []model.KafkaError {
 	var codes []model.KafkaError
-	for _, r := range p.Results {
-		codes = append(codes, r.Error)
+	for _, result := range preview.Results {
+		codes = append(codes, result.Error)
 	}
-	if want := []model.KafkaError{model.ErrNone, model.ErrElectionNotNeeded, model.ErrElectionNotNeeded}; !slices.Equal(codes, want) {
-		t.Errorf("the preview of the topic says %v, want %v", codes, want)
-	}
-	if n := d.preview(model.PreferredStrategy, model.Scope{}).Total; n != 6 {
-		t.Errorf("all partitions are %d", n)
-	}
-	scope = model.Scope{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}
-	if n := d.preview(model.PreferredStrategy, scope).Total; n != 5 {
-		t.Errorf("broker 1 has %d partitions", n)
-	}
-	if got, ok := d.elect(model.PreferredStrategy, scope, orders0); !ok || got.record.Leader != 1 {
-		t.Errorf("%s has leader %d", orders0, got.record.Leader)
-	}
-	if _, ok := d.elect(model.PreferredStrategy, scope, clicks0); ok {
-		t.Errorf("%s was elected again", clicks0)
-	}
-	d.Do(model.DeleteTopic{Topic: "unclean"})
-	d.Await("the topic is gone", func(f *model.Frame) bool { return !f.View.KnowsTopic("unclean") && labtest.Idle(f) })
-	if n := d.Ask(model.RunElection{Strategy: model.PreferredStrategy, Scope: partition(model.TP("nosuch", 7))}); n.Level != model.Info {
-		t.Errorf("%s", n.Text)
-	}
-	if r := d.preview(model.PreferredStrategy, partition(model.TP("nosuch", 7))).Results; len(r) != 1 || r[0].Error != model.ErrUnknownTopicOrPartition {
-		t.Errorf("a partition that is not there: %+v", r)
-	}
+	return codes
 }
 
-func TestPreferredElectionIsARequestExceptInScenarios(t *testing.T) {
+// From the dashboard, a preferred election takes the path of Kafka's ElectLeaders request. In a
+// scenario, it is kstate's own OperatorElection event.
+func TestPreferredElectionUsesElectLeadersExceptInScenarios(t *testing.T) {
 	t.Parallel()
-	d := labtest.Start(t, lab.Options{Brokers: 3})
-	d.Up()
-	for event, stage := range map[string]script.Stage{
-		"ReplicaLeaderElection": d.Session(),
-		"OperatorElection":      debugger.ScenarioStage{Session: d.Session()},
-	} {
-		d.Cut(1)
-		d.Back(1)
-		before := d.Await("broker 1 is in sync", func(f *model.Frame) bool { return slices.Contains(f.View.Partition(orders0).ISR(), 1) })
-		if _, err := stage.Execute(t.Context(), model.RunElection{Strategy: model.PreferredStrategy, Scope: partition(orders0)}); err != nil {
-			t.Fatal(err)
-		}
-		isResult := func(n model.Notice) bool {
-			return n.Seq > before.Notices.Seq() && n.Text == "1 leader changed: broker 1 now leads orders-0"
-		}
-		after := d.Await("the result", func(f *model.Frame) bool { return slices.ContainsFunc(f.Notices, isResult) })
-		isEvent := func(b *model.Begin) bool { return strings.HasPrefix(b.Event.Event.String(), event) }
-		if !slices.ContainsFunc(labtest.Steps[*model.Begin](&after, labtest.Records(&before)), isEvent) {
-			t.Errorf("there was no event %s", event)
+	const wantNotice = "1 leader changed: broker 1 now leads orders-0"
+	l := labtest.Start(t, lab.Options{Brokers: 3})
+	l.Up()
+
+	tests := []struct {
+		stage     script.Stage
+		wantEvent string
+	}{
+		{l.Session(), "ReplicaLeaderElection"},
+		{debugger.ScenarioStage{Session: l.Session()}, "OperatorElection"},
+	}
+	for _, tt := range tests {
+		l.Cut(1)
+		l.Back(1)
+		before := l.Await("broker 1 is in sync", func(f *model.Frame) bool {
+			return slices.Contains(f.View.Partition(orders0).ISR(), 1)
+		})
+
+		election := model.RunElection{Strategy: model.PreferredStrategy, Scope: partitionScope(orders0)}
+		_, err := tt.stage.Execute(t.Context(), election)
+		must(t, err)
+		isResult := func(n model.Notice) bool { return n.Seq > before.Notices.Seq() && n.Text == wantNotice }
+		after := l.Await("the result is shown", func(f *model.Frame) bool {
+			return slices.ContainsFunc(f.Notices, isResult)
+		})
+
+		events := labtest.Steps[*model.Begin](&after, labtest.Records(&before))
+		isWanted := func(begin *model.Begin) bool { return strings.HasPrefix(begin.Event.Event.String(), tt.wantEvent) }
+		if !slices.ContainsFunc(events, isWanted) {
+			t.Errorf("got events %v, want %s among them", events, tt.wantEvent)
 		}
 	}
 }
