@@ -12,49 +12,74 @@ import (
 	"kstate/model"
 )
 
+// uniformTopic returns a topic whose partitions all have the same replicas, and so the same leader.
+func uniformTopic(partitions int, replicas []int32) []model.CreateTopic {
+	return []model.CreateTopic{{Topic: "t", Assignment: slices.Repeat([][]int32{replicas}, partitions)}}
+}
+
 func TestLeadersAreMovedAsPreviewed(t *testing.T) {
 	t.Parallel()
-	d := labtest.StartWithScreen(t, lab.Options{Brokers: 3, Topics: []model.CreateTopic{{Topic: "t", Assignment: slices.Repeat([][]int32{{1, 2, 3}}, 6)}}})
-	d.Online(6, 18)
-	d.Settled() // a broker that is not connected yet would be refused as a leader
-	for _, c := range []struct {
+	const partitions = 6
+	l := labtest.StartWithScreen(t, lab.Options{Brokers: 3, Topics: uniformTopic(partitions, []int32{1, 2, 3})})
+	l.Online(partitions, 3*partitions)
+	l.Settled() // a broker that is not connected yet would be rejected as a leader
+
+	// Each step starts from the result of the previous one.
+	type leaderCounts [3]int // of brokers 1, 2 and 3
+	before := leaderCounts{6, 0, 0}
+	steps := []struct {
 		command model.PreviewLeaders
-		want    string
+		want    leaderCounts
 	}{
-		{model.PreviewLeaders{Goal: model.BalanceLeaders}, "[{1 6 2} {2 0 2} {3 0 2}]"},
-		{model.PreviewLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}}, "[{1 2 0} {2 2 3} {3 2 3}]"},
-		{model.PreviewLeaders{Goal: model.RestoreLeaders}, "[{1 0 2} {2 3 2} {3 3 2}]"},
-		{model.PreviewLeaders{Goal: model.NamedLeader, Leader: 3}, "[{1 2 0} {2 2 0} {3 2 6}]"},
-	} {
-		d.Press(c.command)
-		plan := d.Await("the preview", func(f *model.Frame) bool {
-			return f.LeaderPreview != nil && f.LeaderPreview.Command.Goal == c.command.Goal
+		{model.PreviewLeaders{Goal: model.BalanceLeaders}, leaderCounts{2, 2, 2}},
+		{model.PreviewLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}}, leaderCounts{0, 3, 3}},
+		{model.PreviewLeaders{Goal: model.RestoreLeaders}, leaderCounts{2, 2, 2}},
+		{model.PreviewLeaders{Goal: model.NamedLeader, Leader: 3}, leaderCounts{0, 0, 6}},
+	}
+	for _, step := range steps {
+		l.Press(step.command)
+		plan := l.Await("the preview is shown", func(f *model.Frame) bool {
+			return f.LeaderPreview != nil && f.LeaderPreview.Command.Goal == step.command.Goal
 		}).LeaderPreview
-		d.Do(plan.Command)
-		f := d.Await("the end", func(f *model.Frame) bool { return f.Batches != nil && f.Batches.What == plan.What && f.Batches.Over })
-		if have := fmt.Sprint(plan.Brokers); have != c.want || f.Batches.Level != model.Info {
-			t.Errorf("%s: %s, want %s; %s", plan.What, have, c.want, f.Batches.Result)
-		}
-		for _, b := range plan.Brokers {
-			if f.View.Leads(b.Broker) != b.After {
-				t.Errorf("%s: broker %d leads %d", plan.What, b.Broker, f.View.Leads(b.Broker))
-			}
-		}
+		checkEqual(t, plan.What+": preview", plan.Brokers, []model.BrokerLeaders{
+			{Broker: 1, Before: before[0], After: step.want[0]},
+			{Broker: 2, Before: before[1], After: step.want[1]},
+			{Broker: 3, Before: before[2], After: step.want[2]},
+		})
+
+		l.Do(plan.Command)
+		frame := l.Await("the batches have ended", func(f *model.Frame) bool {
+			return f.Batches != nil && f.Batches.What == plan.What && f.Batches.Over
+		})
+		checkEqual(t, fmt.Sprintf("level of the result %q", frame.Batches.Result), frame.Batches.Level, model.Info)
+		got := leaderCounts{frame.View.Leads(1), frame.View.Leads(2), frame.View.Leads(3)}
+		checkEqual(t, plan.What+": leaders per broker", got, step.want)
+
+		before = step.want
 	}
 }
 
-func TestALargeElectionCanBeStoppedBetweenItsBatches(t *testing.T) {
+func TestLargeElectionCanBeStoppedBetweenBatches(t *testing.T) {
 	t.Parallel()
-	const partitions = leaders.ElectionBatch + 1
-	d := labtest.Start(t, lab.Options{Brokers: 2, Topics: []model.CreateTopic{{Topic: "t", Assignment: slices.Repeat([][]int32{{1, 2}}, partitions)}}})
-	d.Online(partitions, 2*partitions)
-	d.Cut(1)
-	d.Pause()
-	d.Do(model.RunElection{Strategy: model.PreferredStrategy})
-	d.Do(model.StopBatches{})
-	d.Continue()
-	f := d.Await("the end", func(f *model.Frame) bool { return f.Batches != nil && f.Batches.Over })
-	if b := f.Batches; b.Of != 2 || b.Batch > 1 || !strings.HasPrefix(b.Result, "interrupted") {
-		t.Errorf("%+v", b)
+	const partitions = leaders.ElectionBatch + 1 // two batches
+	l := labtest.Start(t, lab.Options{Brokers: 2, Topics: uniformTopic(partitions, []int32{1, 2})})
+	l.Online(partitions, 2*partitions)
+	l.Cut(1) // kill the preferred leader, so that each partition needs an election
+
+	// With the controller paused, the first batch can't finish before the stop.
+	l.Pause()
+	l.Do(model.RunElection{Strategy: model.PreferredStrategy})
+	l.Do(model.StopBatches{})
+	l.Continue()
+	batches := l.Await("the batches have ended", func(f *model.Frame) bool {
+		return f.Batches != nil && f.Batches.Over
+	}).Batches
+
+	checkEqual(t, "planned batches", batches.Of, 2)
+	if batches.Batch > 1 {
+		t.Errorf("got as far as batch %d, want at most 1", batches.Batch)
+	}
+	if !strings.HasPrefix(batches.Result, "interrupted") {
+		t.Errorf(`result: got %q, want it to start with "interrupted"`, batches.Result)
 	}
 }

@@ -16,116 +16,176 @@ import (
 	"kstate/model"
 )
 
-// change is something that happens in the lab, and the same on a copy.
-type change struct {
-	name   string
-	real   func()
-	copied model.Change
-}
-
-// draw makes up a change that is possible in this situation.
-func draw(d *labtest.Lab, r *rand.Rand) change {
-	f := d.Frame()
-	v := f.View
-	live := slices.Clone(v.Live())
-	var down []int32
-	for id := int32(1); id <= 4; id++ {
-		if !slices.Contains(live, id) {
-			down = append(down, id)
-		}
-	}
-	var topics []string
-	var all []model.TopicPartition
-	for t := range v.Topics() {
-		if v.IsQueued(t.Name) {
-			continue
-		}
-		topics = append(topics, t.Name)
-		for n := range t.Partitions() {
-			all = append(all, model.TP(t.Name, n))
-		}
-	}
-	for {
-		switch n := r.IntN(8); {
-		case n < 2 && len(live) > 1:
-			id := live[r.IntN(len(live))]
-			return change{fmt.Sprintf("broker %d dies", id), func() { d.Cut(id) }, model.Change{Do: "broker_down", Broker: id}}
-		case n < 4 && len(down) > 0:
-			id := down[r.IntN(len(down))]
-			return change{fmt.Sprintf("broker %d starts", id), func() { d.Back(id) }, model.Change{Do: "broker_up", Broker: id}}
-		case n == 4 && len(topics) > 1:
-			topic := topics[r.IntN(len(topics))]
-			return change{"delete " + topic, func() { d.Do(model.DeleteTopic{Topic: topic}) }, model.Change{Do: "create", Path: model.DeleteTopicPath(topic)}}
-		case n == 5 && len(all) > 0:
-			tp := all[r.IntN(len(all))]
-			return change{"elect " + tp.String(), func() {
-				d.Ask(model.RunElection{Strategy: model.PreferredStrategy, Scope: model.Scope{Subject: model.Subject{Kind: model.PartitionSubject, Topic: tp.Topic, Partition: tp.Partition}}})
-			}, model.Change{Do: "elect", Strategy: "preferred", Partition: tp.String()}}
-		case n == 6 && len(all) > 0:
-			tp := all[r.IntN(len(all))]
-			r.Shuffle(len(live), func(i, j int) { live[i], live[j] = live[j], live[i] })
-			target := live[:1+r.IntN(len(live))]
-			partitions, _ := json.Marshal(map[string][]int32{tp.String(): target})
-			return change{fmt.Sprintf("move %s to %v", tp, target), func() { d.Ask(model.Reassign{TopicPartition: tp, Target: target}) }, model.Change{Do: "reassign", Partitions: partitions}}
-		case n == 7:
-			move := func() {
-				d.Do(model.MoveController{})
-				d.Await("the next controller", func(now *model.Frame) bool { return now.View.Epoch > v.Epoch }) // the topics look the same meanwhile
-			}
-			return change{"move the controller", move, model.Change{Do: "delete", Path: model.ControllerPath}}
-		}
-	}
-}
-
-// picture is what a tree shows of its topics: a line for each partition.
-func picture(f *state.Snapshot) string {
-	var b strings.Builder
-	s := state.ClusterOf(f)
-	for t := range s.View().Topics() {
-		fmt.Fprintf(&b, "%s, to be deleted: %v\n", t.Name, s.View().IsQueued(t.Name))
-		for n, p := range t.Partitions() {
-			a := p.Assignment
-			fmt.Fprintf(&b, "  %d on %v, adding %v, removing %v", n, a.Replicas, a.Adding, a.Removing)
-			if l := p.Leadership; l != nil {
-				fmt.Fprintf(&b, ": leader %d, in sync %v", l.Leader, slices.Sorted(slices.Values(l.ISR)))
-			}
-			b.WriteString("\n")
-		}
-	}
-	return b.String()
-}
-
-// What the comparison predicts is what the controller then does.
+// Package whatif predicts the effect of a change by applying it to a copy of the znodes. This test
+// predicts random changes, makes each one in a running lab, and waits until the lab's topics match
+// the prediction.
 func TestPredictionsComeTrue(t *testing.T) {
 	t.Parallel()
+	const changesPerSeed = 6
 	for seed := range uint64(rounds.Of(3, 40)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			r := rand.New(rand.NewPCG(seed, 0))
-			d := labtest.Start(t, lab.Options{Brokers: 4})
-			d.Up()
-			for range 6 {
-				d.Settled()
-				before := state.SnapshotOf(d.Cluster().Store().Znodes(), nil)
-				c := draw(d, r)
-				now, err := whatif.Adopt(before, state.ClusterOf(before))
-				if err != nil {
-					t.Fatal(err)
-				}
-				if err := now.Change(c.copied); err != nil {
-					t.Fatalf("%s: %v", c.name, err)
-				}
-				want := picture(now.Snapshot())
-				now.Close()
-				c.real()
-				have := ""
-				holds := func(*model.Frame) bool {
-					have = picture(state.SnapshotOf(d.Cluster().Store().Znodes(), nil))
-					return have == want
-				}
-				t.Log(c.name)
-				d.Await("that "+c.name+" comes to\n"+want+"from\n"+picture(before), holds)
+			l := labtest.Start(t, lab.Options{Brokers: predictionBrokers})
+			l.Up()
+
+			for range changesPerSeed {
+				l.Settled()
+				before := snapshotOf(l)
+				change := randomChange(l, r)
+				t.Log(change.name)
+				want := predictTopics(t, before, change)
+
+				change.applyToLab()
+
+				what := fmt.Sprintf("%q has changed\n%sinto\n%s", change.name, describeTopics(before), want)
+				l.Await(what, func(*model.Frame) bool { return describeTopics(snapshotOf(l)) == want })
 			}
 		})
+	}
+}
+
+const predictionBrokers = 4
+
+func snapshotOf(l *labtest.Lab) *state.Snapshot {
+	return state.SnapshotOf(l.Cluster().Store().Znodes(), nil)
+}
+
+// predictTopics describes the topics that whatif expects after the change.
+func predictTopics(t *testing.T, before *state.Snapshot, change labChange) string {
+	copied, err := whatif.Adopt(before, state.ClusterOf(before))
+	must(t, err)
+	defer copied.Close()
+
+	if err := copied.Change(change.forWhatIf); err != nil {
+		t.Fatalf("predicting %q: %v", change.name, err)
+	}
+	return describeTopics(copied.Snapshot())
+}
+
+// describeTopics formats a snapshot's topics for comparison, with a line for each partition.
+func describeTopics(snap *state.Snapshot) string {
+	var text strings.Builder
+	view := state.ClusterOf(snap).View()
+	for topic := range view.Topics() {
+		fmt.Fprintf(&text, "%s, to be deleted: %v\n", topic.Name, view.IsQueued(topic.Name))
+		for n, partition := range topic.Partitions() {
+			assignment := partition.Assignment
+			fmt.Fprintf(&text, "  %d on %v, adding %v, removing %v",
+				n, assignment.Replicas, assignment.Adding, assignment.Removing)
+			if current := partition.Leadership; current != nil {
+				fmt.Fprintf(&text, ": leader %d, in sync %v", current.Leader, slices.Sorted(slices.Values(current.ISR)))
+			}
+			text.WriteString("\n")
+		}
+	}
+	return text.String()
+}
+
+// A labChange is one change in two forms: for whatif, and for the running lab.
+type labChange struct {
+	name       string
+	forWhatIf  model.Change
+	applyToLab func()
+}
+
+// randomChange returns a change that is possible in the lab's current state.
+func randomChange(l *labtest.Lab, r *rand.Rand) labChange {
+	view := l.Frame().View
+	live := slices.Clone(view.Live())
+	var dead []int32
+	for id := int32(1); id <= predictionBrokers; id++ {
+		if !slices.Contains(live, id) {
+			dead = append(dead, id)
+		}
+	}
+	topics, partitions := topicsNotBeingDeleted(view)
+
+	// Draw until the kind of change is possible.
+	for {
+		switch kind := r.IntN(8); {
+		case kind < 2 && len(live) > 1:
+			return killBroker(l, pickOne(r, live))
+		case kind < 4 && len(dead) > 0:
+			return startBroker(l, pickOne(r, dead))
+		case kind == 4 && len(topics) > 1:
+			return deleteTopic(l, pickOne(r, topics))
+		case kind == 5 && len(partitions) > 0:
+			return electPreferred(l, pickOne(r, partitions))
+		case kind == 6 && len(partitions) > 0:
+			tp := pickOne(r, partitions)
+			r.Shuffle(len(live), func(i, j int) { live[i], live[j] = live[j], live[i] })
+			return reassign(l, tp, live[:1+r.IntN(len(live))])
+		case kind == 7:
+			return moveController(l, view.Epoch)
+		}
+	}
+}
+
+func pickOne[T any](r *rand.Rand, choices []T) T { return choices[r.IntN(len(choices))] }
+
+func topicsNotBeingDeleted(view *model.View) (topics []string, partitions []model.TopicPartition) {
+	for topic := range view.Topics() {
+		if view.IsQueued(topic.Name) {
+			continue
+		}
+		topics = append(topics, topic.Name)
+		for n := range topic.Partitions() {
+			partitions = append(partitions, model.TP(topic.Name, n))
+		}
+	}
+	return topics, partitions
+}
+
+func killBroker(l *labtest.Lab, id int32) labChange {
+	return labChange{
+		name:       fmt.Sprint("kill broker ", id),
+		forWhatIf:  model.Change{Do: "broker_down", Broker: id},
+		applyToLab: func() { l.Cut(id) },
+	}
+}
+
+func startBroker(l *labtest.Lab, id int32) labChange {
+	return labChange{
+		name:       fmt.Sprint("start broker ", id),
+		forWhatIf:  model.Change{Do: "broker_up", Broker: id},
+		applyToLab: func() { l.Back(id) },
+	}
+}
+
+func deleteTopic(l *labtest.Lab, topic string) labChange {
+	return labChange{
+		name:       "delete " + topic,
+		forWhatIf:  model.Change{Do: "create", Path: model.DeleteTopicPath(topic)},
+		applyToLab: func() { l.Do(model.DeleteTopic{Topic: topic}) },
+	}
+}
+
+func electPreferred(l *labtest.Lab, tp model.TopicPartition) labChange {
+	return labChange{
+		name:       "elect " + tp.String(),
+		forWhatIf:  model.Change{Do: "elect", Strategy: "preferred", Partition: tp.String()},
+		applyToLab: func() { l.Ask(model.RunElection{Strategy: model.PreferredStrategy, Scope: partitionScope(tp)}) },
+	}
+}
+
+func reassign(l *labtest.Lab, tp model.TopicPartition, target []int32) labChange {
+	partitions, _ := json.Marshal(map[string][]int32{tp.String(): target})
+	return labChange{
+		name:       fmt.Sprintf("reassign %s to %v", tp, target),
+		forWhatIf:  model.Change{Do: "reassign", Partitions: partitions},
+		applyToLab: func() { l.Ask(model.Reassign{TopicPartition: tp, Target: target}) },
+	}
+}
+
+func moveController(l *labtest.Lab, oldEpoch int32) labChange {
+	return labChange{
+		name:      "move the controller",
+		forWhatIf: model.Change{Do: "delete", Path: model.ControllerPath},
+		applyToLab: func() {
+			// The topics may match the prediction before the failover, so wait for it here.
+			l.Do(model.MoveController{})
+			l.Await("the next controller is active", func(f *model.Frame) bool { return f.View.Epoch > oldEpoch })
+		},
 	}
 }
