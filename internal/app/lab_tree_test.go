@@ -2,6 +2,7 @@ package app_test
 
 import (
 	"fmt"
+	"math"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,75 +16,88 @@ import (
 	"kstate/model"
 )
 
-// Starts a lab from the tree of each report, with simulated brokers in place of the
-// registered ones. The controller must do what it can, and accept commands. Some trees
-// can't be loaded by any controller: then it resigns and tries again, like Kafka's.
-func TestALabOfEachReport(t *testing.T) {
+// A lab can start from an existing tree of znodes, with a simulated broker in place of each
+// registered one.
+
+var startNewBroker = model.StartBroker{Broker: -1}
+
+// The reports are trees of broken clusters. No controller can load some of them, so the test only
+// requires that it tries, and that the lab stays usable.
+func TestLabStartsFromEachReport(t *testing.T) {
 	t.Parallel()
 	files, err := filepath.Glob("../cluster/state/testdata/reports/*.json")
-	if err != nil || len(files) == 0 {
-		t.Fatal(len(files), err)
+	must(t, err)
+	if len(files) == 0 {
+		t.Fatal("found no reports")
 	}
-	for _, name := range rounds.Sample(files, 4) {
-		t.Run(strings.TrimSuffix(filepath.Base(name), ".json"), func(t *testing.T) {
+
+	for _, file := range rounds.Sample(files, 4) {
+		t.Run(strings.TrimSuffix(filepath.Base(file), ".json"), func(t *testing.T) {
 			t.Parallel()
-			znodes := app.LabZnodes(labtest.LoadSnapshot(t, name))
-			ids, _ := registered(znodes)
-			d := labtest.Start(t, lab.Options{Brokers: 3, Znodes: znodes})
-			x := d.Await("the controller has tried", func(f *model.Frame) bool { return f.History.First > 0 || len(labtest.Steps[*model.End](f, 0)) > 1 })
+			znodes := app.LabZnodes(labtest.LoadSnapshot(t, file))
+			ids := registeredBrokers(znodes)
+
+			l := labtest.Start(t, lab.Options{Brokers: 3, Znodes: znodes})
+			frame := l.Await("the controller has handled its first events", func(f *model.Frame) bool {
+				historyOverflowed := f.History.First > 0
+				return historyOverflowed || len(labtest.Steps[*model.End](f, 0)) > 1
+			})
+
 			for _, id := range ids {
-				if _, code := d.Cluster().Store().Exists(model.BrokerIDPath(id)); code != server.OK {
-					t.Errorf("broker %d is not registered: %s", id, code)
+				checkEqual(t, fmt.Sprintf("broker %d is registered", id), znodeExists(l, model.BrokerIDPath(id)), true)
+			}
+			for _, broker := range frame.Brokers {
+				if slices.Contains(ids, broker.ID) && broker.State == "down" {
+					t.Errorf("broker %d is down, want it running", broker.ID)
 				}
 			}
-			for i := range x.Brokers {
-				if b := &x.Brokers[i]; slices.Contains(ids, b.ID) && b.State == "down" {
-					t.Errorf("broker %d is %s", b.ID, b.State)
-				}
+
+			// The lab accepts commands.
+			notice := l.Ask(startNewBroker)
+			nextIDIsFree := len(ids) > 0 && slices.Max(ids) < math.MaxInt32
+			if nextIDIsFree && notice.Level != model.Info {
+				t.Errorf("starting a new broker: got %s %q, want success", notice.Level, notice.Text)
 			}
-			if n := d.Ask(model.StartBroker{Broker: -1}); n.Level != model.Info && len(ids) > 0 && ids[len(ids)-1] < 1<<31-1 {
-				t.Errorf("one more broker: %s", n.Text)
-			}
-			d.Session().Do(model.Pause{})
-			d.Await("it is paused", func(f *model.Frame) bool { return f.Run == model.Paused })
+			l.Session().Do(model.Pause{})
+			l.Await("the controller is paused", func(f *model.Frame) bool { return f.Run == model.Paused })
 		})
 	}
 }
 
-// registered returns the ids of a tree's brokers, sorted.
-func registered(znodes []server.Znode) (ids []int32, odd bool) {
-	for _, z := range znodes {
-		if ref := model.ParsePath(z.Path); ref.Kind == model.BrokerZnode {
+func registeredBrokers(znodes []server.Znode) []int32 {
+	var ids []int32
+	for _, znode := range znodes {
+		if ref := model.ParsePath(znode.Path); ref.Kind == model.BrokerZnode {
 			ids = append(ids, ref.Broker)
-			odd = odd || ref.Broker > 1000
 		}
 	}
-	slices.Sort(ids)
-	return ids, odd
+	return ids
 }
 
-func TestOddBrokerIDs(t *testing.T) {
-	reg := func(id string) server.Znode {
-		return server.Znode{Path: "/brokers/ids/" + id, Data: []byte(`{"version":1,"host":"x","port":1,"endpoints":["PLAINTEXT://x:1"]}`)}
-	}
-	topic := server.Znode{Path: "/brokers/topics/t", Data: []byte(`{"version":1,"partitions":{"0":[1000,2147483647],"1":[7,0]}}`)}
-	d := labtest.Start(t, lab.Options{Brokers: 3, Znodes: []server.Znode{reg("0"), reg("1000"), reg("2147483647"), topic}})
-	f := d.Await("all is up", func(f *model.Frame) bool {
+func TestLabAcceptsUnusualBrokerIDs(t *testing.T) {
+	registration := []byte(`{"version":1,"host":"x","port":1,"endpoints":["PLAINTEXT://x:1"]}`)
+	topic := []byte(`{"version":1,"partitions":{"0":[1000,2147483647],"1":[7,0]}}`)
+	l := labtest.Start(t, lab.Options{Brokers: 3, Znodes: []server.Znode{
+		{Path: "/brokers/ids/0", Data: registration},
+		{Path: "/brokers/ids/1000", Data: registration},       // the controller's usual ID
+		{Path: "/brokers/ids/2147483647", Data: registration}, // the highest possible ID
+		{Path: "/brokers/topics/t", Data: topic},
+	}})
+	frame := l.Await("both partitions are online", func(f *model.Frame) bool {
 		return labtest.Idle(f) && f.Controller.Self && f.View.PartitionCounts[model.OnlinePartition] == 2
 	})
-	if f.Controller.ID != 1001 {
-		t.Errorf("the controller is %d, beside a broker 1000", f.Controller.ID)
-	}
+
+	checkEqual(t, "controller ID", frame.Controller.ID, 1001)
 	var states []string
-	for _, b := range f.Brokers {
-		states = append(states, fmt.Sprint(b.ID, b.State))
+	for _, broker := range frame.Brokers {
+		states = append(states, fmt.Sprintf("%d %s", broker.ID, broker.State))
 	}
-	if want := []string{"0live", "7down", "1000live", "2147483647live"}; !slices.Equal(states, want) {
-		t.Errorf("brokers %q, want %q", states, want)
-	}
-	if n := d.Ask(model.StartBroker{Broker: -1}); n.Level != model.Error || !strings.Contains(n.Text, "beyond 2147483647") {
-		t.Errorf("a broker more: %s", n.Text)
-	}
-	d.Back(7) // it has replicas, but was not registered
-	d.Await("its replica is online", func(f *model.Frame) bool { return f.View.ReplicaCounts[model.OnlineReplica] == 4 })
+	checkEqual(t, "brokers", states, []string{"0 live", "7 down", "1000 live", "2147483647 live"})
+	checkRejected(l, startNewBroker, "beyond 2147483647")
+
+	// Broker 7 was never registered, but it has a replica and can be started.
+	l.Back(7)
+	l.Await("all replicas are online", func(f *model.Frame) bool {
+		return f.View.ReplicaCounts[model.OnlineReplica] == 4
+	})
 }

@@ -12,129 +12,181 @@ import (
 	"kstate/model"
 )
 
-// A deletion waits for a dead broker. The lab's controller must explain that until the
-// broker is back.
-func TestADeletionThatWaitsIsExplained(t *testing.T) {
-	t.Parallel()
-	d := labtest.StartWithScreen(t, lab.Options{Brokers: 3})
-	d.Up()
-	topic := model.Subject{Kind: model.TopicSubject, Topic: "orders"}
-	d.Press(model.Explain{Subject: topic})
-	d.Await("orders is explained", func(f *model.Frame) bool {
-		return f.Explanation != nil && f.Explanation.Subject == topic && f.Explanation.State == "not-deleting"
-	})
-	d.Cut(3)
-	d.Do(model.DeleteTopic{Topic: "orders"})
-	f := d.Await("its deletion waits for broker 3", func(f *model.Frame) bool {
-		return f.Explanation != nil && f.Explanation.State == "waiting" && slices.Equal(f.Explanation.BlockedBy, []string{"broker:3"})
-	})
-	e := f.Explanation
-	if !e.Memory || !e.Found || !slices.Equal(e.IneligibleReasons, []model.IneligibleReason{model.OfflineReplicas}) {
-		t.Errorf("explained: %+v", e)
-	}
-	if fix := e.Causes[0].Fix; len(fix) == 0 || fix[0].Do != "start broker 3" {
-		t.Errorf("no tried advice: %+v", e.Causes[0])
-	}
-	for i := range e.Causes {
-		for _, ev := range e.Causes[i].Evidence {
-			if ev.Path != "" && ev.Missing != (ev.Path == model.BrokerIDPath(3)) {
-				t.Errorf("%s: missing %t", ev.Path, ev.Missing)
-			}
-		}
-	}
-	d.Back(3)
-	d.Await("the topic is gone", func(f *model.Frame) bool {
-		return f.Explanation != nil && strings.HasPrefix(f.Explanation.Answer, "there is no topic orders")
+// These tests break a labtest.Lab and check the dashboard's diagnosis. Frame.Attention holds its
+// list of findings. Frame.Explanation is the answer to model.Explain (the "why" key), and is kept up
+// to date as the cluster changes.
+
+var ordersSubject = model.Subject{Kind: model.TopicSubject, Topic: "orders"}
+
+func brokerSubject(id int32) model.Subject {
+	return model.Subject{Kind: model.BrokerSubject, Broker: id}
+}
+
+// withTwoLogDirs lets a broker survive the failure of a log directory.
+func withTwoLogDirs(_ int32, settings *broker.Settings) { settings.LogDirs = 2 }
+
+// awaitExplanation waits until the dashboard shows an explanation that matches, and returns it.
+func awaitExplanation(l *labtest.Lab, what string, matches func(*model.Explanation) bool) *model.Explanation {
+	l.T.Helper()
+	frame := l.Await(what, func(f *model.Frame) bool { return f.Explanation != nil && matches(f.Explanation) })
+	return frame.Explanation
+}
+
+// explain asks for the explanation of a subject and returns it.
+func explain(l *labtest.Lab, subject model.Subject) *model.Explanation {
+	l.T.Helper()
+	l.Press(model.Explain{Subject: subject})
+	return awaitExplanation(l, "the explanation is shown", func(e *model.Explanation) bool {
+		return e.Subject == subject
 	})
 }
 
-// Broker 2 is cut off, so the deletion is still running when broker 3 dies.
-func TestABrokerThatHasDeletedItsReplicasBlocksNothing(t *testing.T) {
+func hasCause(e *model.Explanation, what string) bool {
+	return slices.ContainsFunc(e.Causes, func(cause model.Cause) bool { return cause.What == what })
+}
+
+func TestExplanationFollowsDeletionBlockedByDeadBroker(t *testing.T) {
 	t.Parallel()
-	d := labtest.StartWithScreen(t, lab.Options{Brokers: 3})
-	d.Up()
-	d.Do(model.CutBroker{Broker: 2, From: model.ControllerSide})
-	d.Do(model.DeleteTopic{Topic: "orders"})
-	d.Await("broker 3 has deleted its replicas", func(f *model.Frame) bool {
-		r, _ := f.View.Partition(model.TP("orders", 0)).Replica(3)
-		return r.State == model.ReplicaDeletionSuccessful
+	l := labtest.StartWithScreen(t, lab.Options{Brokers: 3})
+	l.Up()
+	l.Press(model.Explain{Subject: ordersSubject})
+	awaitExplanation(l, "orders is not being deleted", func(e *model.Explanation) bool {
+		return e.Subject == ordersSubject && e.State == "not-deleting"
 	})
-	d.Do(model.KillBroker{Broker: 3})
-	d.Do(model.ExpireSession{Broker: 3})
-	d.Await("the deletion waits for broker 2 alone", func(f *model.Frame) bool {
-		if f.Attention == nil || f.Attention.BrokersDown == 0 || !f.View.TopicsIneligibleForDeletion.Has("orders") {
+
+	l.Cut(3) // kill it and expire its session
+	l.Do(model.DeleteTopic{Topic: "orders"})
+	got := awaitExplanation(l, "the deletion waits for broker 3", func(e *model.Explanation) bool {
+		return e.State == "waiting" && slices.Equal(e.BlockedBy, []string{"broker:3"})
+	})
+
+	checkEqual(t, "based on the controller's in-memory state", got.Memory, true)
+	checkEqual(t, "found a problem", got.Found, true)
+	checkEqual(t, "reasons", got.IneligibleReasons, []model.IneligibleReason{model.OfflineReplicas})
+	if fixes := got.Causes[0].Fix; len(fixes) == 0 || fixes[0].Do != "start broker 3" {
+		t.Errorf(`fixes: got %+v, want "start broker 3" first`, fixes)
+	}
+
+	// Of the znodes cited as evidence, only broker 3's registration is missing.
+	for _, cause := range got.Causes {
+		for _, evidence := range cause.Evidence {
+			if evidence.Path != "" {
+				checkEqual(t, evidence.Path+" is missing", evidence.Missing, evidence.Path == model.BrokerIDPath(3))
+			}
+		}
+	}
+
+	l.Back(3)
+	awaitExplanation(l, "the topic is gone", func(e *model.Explanation) bool {
+		return strings.HasPrefix(e.Answer, "there is no topic orders")
+	})
+}
+
+func TestDeadBrokerThatDeletedItsReplicasIsNotBlamed(t *testing.T) {
+	t.Parallel()
+	l := labtest.StartWithScreen(t, lab.Options{Brokers: 3})
+	l.Up()
+
+	// Broker 2 is cut off from the controller, so the deletion is still running when broker 3 dies.
+	l.Do(model.CutBroker{Broker: 2, From: model.ControllerSide})
+	l.Do(model.DeleteTopic{Topic: "orders"})
+	l.Await("broker 3 has deleted its replicas", func(f *model.Frame) bool {
+		replica, _ := f.View.Partition(orders0).Replica(3)
+		return replica.State == model.ReplicaDeletionSuccessful
+	})
+	l.Do(model.KillBroker{Broker: 3})
+	l.Do(model.ExpireSession{Broker: 3})
+
+	l.Await("the deletion waits only for broker 2", func(f *model.Frame) bool {
+		deathNoticed := f.Attention != nil && f.Attention.BrokersDown > 0
+		if !deathNoticed || !f.View.TopicsIneligibleForDeletion.Has("orders") {
 			return false
 		}
 		waits := f.Attention.Deletions["orders"].Waits
 		return waits != nil && slices.Equal(waits.Brokers, []int32{2})
 	})
-	for subject, wrong := range map[model.Subject][]string{
-		{Kind: model.TopicSubject, Topic: "orders"}: {string(model.OfflineReplicas), string(model.ReplicaDeletionFailed)},
-		{Kind: model.BrokerSubject, Broker: 3}:      {rules.WaitsForBroker},
-	} {
-		d.Press(model.Explain{Subject: subject})
-		f := d.Await("the explanation", func(f *model.Frame) bool { return f.Explanation != nil && f.Explanation.Subject == subject })
-		for _, cause := range f.Explanation.Causes {
-			if slices.Contains(wrong, cause.What) {
-				t.Errorf("%v: %s", subject, cause.Subject)
-			}
-		}
-	}
-	d.Do(model.HealBroker{Broker: 2})
-	d.Await("the topic is gone without broker 3", func(f *model.Frame) bool { return !f.View.KnowsTopic("orders") })
+
+	ofTopic := explain(l, ordersSubject)
+	checkEqual(t, "offline replicas are blamed", hasCause(ofTopic, string(model.OfflineReplicas)), false)
+	checkEqual(t, "a failed deletion is blamed", hasCause(ofTopic, string(model.ReplicaDeletionFailed)), false)
+	ofBroker := explain(l, brokerSubject(3))
+	checkEqual(t, "something waits for broker 3", hasCause(ofBroker, rules.WaitsForBroker), false)
+
+	l.Do(model.HealBroker{Broker: 2})
+	l.Await("the topic is deleted without broker 3", func(f *model.Frame) bool { return !f.View.KnowsTopic("orders") })
 }
 
-// Whatever the screen finds, w on its subject lists it.
+func TestDeletionBlockedByFailedLogDirAdvisesRepair(t *testing.T) {
+	t.Parallel()
+	l := labtest.StartWithScreen(t, lab.Options{Brokers: 3, Setup: withTwoLogDirs})
+	l.Up()
+	l.Do(model.FailLogDir{Broker: 2})
+	l.Await("the controller knows of the failure", func(f *model.Frame) bool { return f.View.OnOfflineDirs(2) > 0 })
+
+	l.Do(model.DeleteTopic{Topic: "orders"})
+	l.Press(model.Explain{Subject: brokerSubject(2)})
+	frame := l.Await("the deletion waits for the log directory", func(f *model.Frame) bool {
+		if f.Attention == nil || f.Explanation == nil || !hasCause(f.Explanation, rules.WaitsForBroker) {
+			return false
+		}
+		waits := f.Attention.Deletions["orders"].Waits
+		hasAdvice := len(f.Explanation.Causes[0].Resumes) > 0
+		return hasAdvice && waits != nil && waits.Other == "a log directory on broker 2"
+	})
+
+	checkContains(t, "first advice", frame.Explanation.Causes[0].Resumes[0].Do, "repair")
+}
+
+// For each finding on the dashboard, the explanation of the finding's subject must list it too.
 func TestWhyListsWhatTheScreenFinds(t *testing.T) {
 	t.Parallel()
-	for kind, breaks := range map[rules.Kind]func(d *labtest.Lab){
-		rules.DeletionBlocked: func(d *labtest.Lab) { d.Cut(3); d.Do(model.DeleteTopic{Topic: "orders"}) },
-		rules.LabFailure:      func(d *labtest.Lab) { d.Do(model.CutBroker{Broker: 2, From: model.ControllerSide}) },
-		rules.LogDirOffline:   func(d *labtest.Lab) { d.Do(model.FailLogDir{Broker: 2}) },
-		rules.ControllerRival: func(d *labtest.Lab) { d.Do(model.RivalTakesOver{}) },
-		rules.LeftoverThrottle: func(d *labtest.Lab) {
-			d.Do(model.WriteZnode{Path: model.TopicConfigPath("orders"), Data: model.EncodeConfig(map[string]string{"leader.replication.throttled.replicas": "*"})})
-		},
-	} {
-		t.Run(string(kind), func(t *testing.T) {
+	throttle := model.EncodeConfig(map[string]string{"leader.replication.throttled.replicas": "*"})
+	tests := []struct {
+		kind       rules.Kind
+		deadBroker int32 // killed before the command; 0 for none
+		command    model.Command
+	}{
+		{kind: rules.DeletionBlocked, deadBroker: 3, command: model.DeleteTopic{Topic: "orders"}},
+		{kind: rules.LabFailure, command: model.CutBroker{Broker: 2, From: model.ControllerSide}},
+		{kind: rules.LogDirOffline, command: model.FailLogDir{Broker: 2}},
+		{kind: rules.ControllerRival, command: model.RivalTakesOver{}},
+		{kind: rules.LeftoverThrottle, command: model.WriteZnode{Path: model.TopicConfigPath("orders"), Data: throttle}},
+	}
+	for _, tt := range tests {
+		t.Run(string(tt.kind), func(t *testing.T) {
 			t.Parallel()
-			twoDirs := func(_ int32, s *broker.Settings) { s.LogDirs = 2 } // or a broker ends when one fails
-			d := labtest.StartWithScreen(t, lab.Options{Brokers: 3, Setup: twoDirs})
-			d.Up()
-			breaks(d)
-			shown := func(f *model.Frame, kind string) bool {
-				return f.Attention != nil && slices.ContainsFunc(slices.Collect(f.Attention.All), func(c *model.Concern) bool { return c.Kind == kind })
+			l := labtest.StartWithScreen(t, lab.Options{Brokers: 3, Setup: withTwoLogDirs})
+			l.Up()
+			if tt.deadBroker != 0 {
+				l.Cut(tt.deadBroker)
 			}
-			f := d.Await("the screen finds it", func(f *model.Frame) bool { return shown(f, string(kind)) })
-			for c := range f.Attention.All {
-				d.Press(model.Explain{Subject: c.About})
-				d.Await("w lists "+c.Text, func(f *model.Frame) bool {
-					e := f.Explanation
-					passed := c.Kind != string(kind) && !slices.ContainsFunc(slices.Collect(f.Attention.All), func(now *model.Concern) bool { return now.Key == c.Key && now.About == c.About })
-					return passed || e != nil && e.Subject == c.About && rules.First(e.Problems, rules.Kind(c.Kind)) != nil
+			l.Do(tt.command)
+
+			isExpected := func(finding *model.Concern) bool { return finding.Kind == string(tt.kind) }
+			frame := l.Await("the finding is shown", func(f *model.Frame) bool { return hasFinding(f, isExpected) })
+
+			for finding := range frame.Attention.All {
+				l.Press(model.Explain{Subject: finding.About})
+				l.Await("the explanation lists "+finding.Text, func(f *model.Frame) bool {
+					// A finding other than the expected one may go away in the meantime.
+					wentAway := !isExpected(finding) && !stillShown(f, finding)
+					return wentAway || explanationLists(f.Explanation, finding)
 				})
 			}
 		})
 	}
 }
 
-func TestADeletionBehindAFailedLogDirectoryNamesIt(t *testing.T) {
-	t.Parallel()
-	d := labtest.StartWithScreen(t, lab.Options{Brokers: 3, Setup: func(_ int32, s *broker.Settings) { s.LogDirs = 2 }})
-	d.Up()
-	d.Do(model.FailLogDir{Broker: 2})
-	d.Await("the controller knows", func(f *model.Frame) bool { return f.View.OnOfflineDirs(2) > 0 })
-	d.Do(model.DeleteTopic{Topic: "orders"})
-	d.Press(model.Explain{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 2}})
-	f := d.Await("the deletion is waiting for it", func(f *model.Frame) bool {
-		if f.Attention == nil || f.Explanation == nil {
-			return false
-		}
-		waits := f.Attention.Deletions["orders"].Waits
-		return waits != nil && waits.Other == "a log directory on broker 2" && len(f.Explanation.Causes) > 0 && len(f.Explanation.Causes[0].Resumes) > 0 &&
-			slices.ContainsFunc(f.Explanation.Causes, func(x model.Cause) bool { return x.What == rules.WaitsForBroker })
+func hasFinding(f *model.Frame, matches func(*model.Concern) bool) bool {
+	return f.Attention != nil && slices.ContainsFunc(slices.Collect(f.Attention.All), matches)
+}
+
+func stillShown(f *model.Frame, finding *model.Concern) bool {
+	return hasFinding(f, func(other *model.Concern) bool {
+		return other.Key == finding.Key && other.About == finding.About
 	})
-	if first := f.Explanation.Causes[0].Resumes[0].Do; !strings.Contains(first, "repair") {
-		t.Errorf("the first advice is %q", first)
-	}
+}
+
+func explanationLists(e *model.Explanation, finding *model.Concern) bool {
+	return e != nil && e.Subject == finding.About && rules.First(e.Problems, rules.Kind(finding.Kind)) != nil
 }
