@@ -1,7 +1,6 @@
 package app_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
@@ -12,55 +11,62 @@ import (
 	"kstate/model"
 )
 
-// stackCalls collects the calls in the stacks of a scenario.
-type stackCalls map[string]bool
-
-func (stackCalls) Begin(script.Line) {}
-
-func (stackCalls) End(script.Outcome) {}
-
-func (calls stackCalls) Record(r model.Record) {
-	if r.Origin == nil {
-		return
-	}
-	for _, call := range *r.Origin {
-		calls[call] = true
-	}
-}
-
+// The history records a stack of Kafka method names with the controller's steps. Whenever a method
+// appears in such a stack, a breakpoint on that method must have been hit.
 func TestMethodBreakpointsFireInShippedScenarios(t *testing.T) {
 	t.Parallel()
 	for _, name := range rounds.Sample(script.Names(), 4) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s, err := script.Shipped(name)
-			if err != nil {
-				t.Fatal(err)
-			}
-			const never = 1 << 30 // hits are counted, but do not disturb the scenario
-			breakpoints := &debugger.Breakpoints{}
-			for _, call := range breakpoints.Methods() {
-				if err := breakpoints.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "method=" + call, Count: never}}); err != nil {
-					t.Fatal(err)
-				}
-			}
-			opt := seeded(s, 1)
+			scenario, err := script.Shipped(name)
+			must(t, err)
+			breakpoints := countingBreakpoints(t)
+			opt := scenarioOptions(scenario, 1)
 			opt.Time = app.TimeOptions{HistoryBytes: 1 << 20, Breakpoints: breakpoints}
-			calls := stackCalls{}
-			if failed, err := app.PlayScenario(t.Context(), opt, true, calls); err != nil || failed > 0 || len(calls) == 0 {
-				t.Fatalf("%d expectations failed, %d calls, %v", failed, len(calls), err)
+
+			called := methodRecorder{}
+			failed, err := app.PlayScenario(t.Context(), opt, withSolution, called)
+			must(t, err)
+			mustEqual(t, "failed expectations", failed, 0)
+			if len(called) == 0 {
+				t.Fatal("the history has no stacks")
 			}
-			var fired []string
-			for _, b := range breakpoints.List() {
-				if b.Hits > 0 {
-					fired = append(fired, strings.TrimPrefix(b.When, "method="))
-				}
+
+			wasHit := map[string]bool{}
+			for _, breakpoint := range breakpoints.List() {
+				wasHit[strings.TrimPrefix(breakpoint.When, "method=")] = breakpoint.Hits > 0
 			}
-			for call := range calls {
-				if !slices.Contains(fired, call) {
-					t.Errorf("no breakpoint has fired at %s", call)
+			for method := range called {
+				if !wasHit[method] {
+					t.Errorf("%s was called, but no breakpoint on it was hit", method)
 				}
 			}
 		})
+	}
+}
+
+// countingBreakpoints sets a breakpoint on every method. They count their hits, but would pause the
+// controller only at a count that is never reached.
+func countingBreakpoints(t *testing.T) *debugger.Breakpoints {
+	breakpoints := &debugger.Breakpoints{}
+	for _, method := range breakpoints.Methods() {
+		breakpoint := model.Breakpoint{When: "method=" + method, Count: 1 << 30}
+		must(t, breakpoints.Set(model.SetBreakpoint{Breakpoint: breakpoint}))
+	}
+	return breakpoints
+}
+
+// A methodRecorder is an app.ScenarioReport that collects the methods in the records' stacks.
+type methodRecorder map[string]bool
+
+func (methodRecorder) Begin(script.Line)  {}
+func (methodRecorder) End(script.Outcome) {}
+
+func (m methodRecorder) Record(record model.Record) {
+	if record.Origin == nil {
+		return
+	}
+	for _, method := range *record.Origin {
+		m[method] = true
 	}
 }

@@ -16,36 +16,52 @@ import (
 	"kstate/zkwatch"
 )
 
-func TestWatchTellsOfAMigration(t *testing.T) {
+// writeMigration returns a command that writes the /migration znode of a KRaft migration.
+func writeMigration(metadataOffset int) model.Command {
+	const format = `{"version":0,"kraft_metadata_offset":%d,"kraft_controller_id":-1,` +
+		`"kraft_metadata_epoch":-1,"kraft_controller_epoch":-1}`
+	return model.WriteZnode{Path: model.MigrationPath, Data: fmt.Appendf(nil, format, metadataOffset)}
+}
+
+func TestWatchReportsMigrationProgress(t *testing.T) {
 	t.Parallel()
-	d := labtest.Start(t, lab.Options{Brokers: 3})
-	d.Up()
-	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: d.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := labtest.Start(t, lab.Options{Brokers: 3})
+	l.Up()
+	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: l.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
+	must(t, err)
 	defer conn.Close()
-	offset := func(n int) model.Command {
-		return model.WriteZnode{Path: model.MigrationPath, Data: fmt.Appendf(nil, `{"version":0,"kraft_metadata_offset":%d,"kraft_controller_id":-1,"kraft_metadata_epoch":-1,"kraft_controller_epoch":-1}`, n)}
-	}
-	changes := []model.Command{offset(-1), offset(9), model.WriteZnode{Path: model.MigrationPath, Delete: true}}
-	want := []model.Pattern{`"what":"synced"`, `"phases":["waiting"]*"unknown":[1,2,3]*--bootstrap-server`, `"kind":"migration-left-behind"`, `"what":"no migration is under way"}`}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	err = app.Watch(ctx, conn, "", nil, nil, func(e observe.Event) error {
-		if e.Type != observe.MigrationEvent && e.Type != observe.ConnectionEvent {
+
+	// Each step's command is sent when the previous step's event has arrived.
+	steps := []struct {
+		command   model.Command
+		wantEvent model.Pattern // a part of its JSON; * matches anything
+	}{
+		{nil, `"what":"synced"`},
+		{writeMigration(-1), `"phases":["waiting"]*"unknown":[1,2,3]*--bootstrap-server`},
+		{writeMigration(9), `"kind":"migration-left-behind"`},
+		{model.WriteZnode{Path: model.MigrationPath, Delete: true}, `"what":"no migration is under way"}`},
+	}
+	current := 0
+	err = app.Watch(ctx, conn, "", nil, nil, func(event observe.Event) error {
+		if event.Type != observe.MigrationEvent && event.Type != observe.ConnectionEvent {
 			return nil
 		}
-		if line, _ := json.Marshal(e); !want[0].In(string(line)) {
-			return fmt.Errorf("%s", line)
+		got, _ := json.Marshal(event)
+		if !steps[current].wantEvent.In(string(got)) {
+			return fmt.Errorf("unexpected event %s", got)
 		}
-		if want = want[1:]; len(want) == 0 {
-			return context.Canceled
+
+		current++
+		if current == len(steps) {
+			return context.Canceled // stop watching
 		}
-		d.Session().Do(changes[len(changes)-len(want)])
+		l.Session().Do(steps[current].command)
 		return nil
 	})
-	if len(want) > 0 {
-		t.Errorf("got %v, want %s", err, want[0])
+
+	if current < len(steps) {
+		t.Errorf("step %d: got %v, want an event with %s", current, err, steps[current].wantEvent)
 	}
 }

@@ -12,34 +12,40 @@ import (
 	"kstate/zkwatch"
 )
 
-// On the screen too, advice is tried on a copy: only what helps is called a fix.
-func TestTheScreenShowsAdviceThatWasTried(t *testing.T) {
-	_, addr := labtest.ServeTree(t, labtest.LoadTree(t, "../cluster/state/testdata/reports/20-isr-only-member-dead.json"))
+// The dashboard of observe mode tries each piece of advice on a copy of the cluster, and lists it as
+// a fix only if it helps. Here, payments-0 is offline because its only ISR member, broker 2, is dead.
+func TestObserveShowsFixesThatWereTriedOnCopy(t *testing.T) {
+	tree := labtest.LoadTree(t, "../cluster/state/testdata/reports/20-isr-only-member-dead.json")
+	_, addr := labtest.ServeTree(t, tree)
 	live := source.Live{ZooKeeper: zkwatch.Options{Servers: addr}}
 	conn, err := source.Connect(context.Background(), live.ZooKeeper)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer conn.Close()
 	ctx, cancel := context.WithTimeout(context.Background(), labtest.Timeout)
 	defer cancel()
-	err = app.Observe(ctx, app.ObserveOptions{Conn: conn, Source: live.String(), Say: func(string) {}}, func(s app.Screen) error {
-		s.Do(model.Explain{Subject: model.Subject{Kind: model.PartitionSubject, Topic: "payments"}})
-		for {
-			select {
-			case f := <-s.Frames:
-				if e := f.Explanation; e != nil && len(e.Causes) > 0 && len(e.Causes[0].Fix) > 0 {
-					if fix := e.Causes[0].Fix[0].Do; fix != "start broker 2 if it still has its data" {
-						t.Errorf("the fix is %q", fix)
-					}
-					return nil
-				}
-			case <-ctx.Done():
-				return errors.New("no advice was tried")
-			}
-		}
+
+	var got string
+	opt := app.ObserveOptions{Conn: conn, Source: live.String(), Say: func(string) {}}
+	err = app.Observe(ctx, opt, func(screen app.Screen) (err error) {
+		screen.Do(model.Explain{Subject: model.Subject{Kind: model.PartitionSubject, Topic: "payments"}})
+		got, err = awaitFirstFix(ctx, screen.Frames)
+		return err
 	})
-	if err != nil {
-		t.Error(err)
+
+	must(t, err)
+	checkEqual(t, "first fix", got, "start broker 2 if it still has its data")
+}
+
+// awaitFirstFix waits for an explanation whose first cause has a fix, and returns the fix's text.
+func awaitFirstFix(ctx context.Context, frames <-chan model.Frame) (string, error) {
+	for {
+		select {
+		case frame := <-frames:
+			if e := frame.Explanation; e != nil && len(e.Causes) > 0 && len(e.Causes[0].Fix) > 0 {
+				return e.Causes[0].Fix[0].Do, nil
+			}
+		case <-ctx.Done():
+			return "", errors.New("timed out waiting for a fix")
+		}
 	}
 }

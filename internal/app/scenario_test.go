@@ -14,122 +14,184 @@ import (
 	"kstate/model"
 )
 
-// transcript is the course of a scenario, as text.
-type transcript []string
+// A scenario (see docs/scenarios.md) has three sections. Start sets up a problem, Reached states the
+// goal as expectations, and Solution gets there. PlayScenario returns how many expectations failed.
 
-func (t *transcript) Record(r model.Record) { *t = append(*t, labtest.RecordText(&r)) }
+// Values for the solution parameter of app.PlayScenario.
+const (
+	withSolution = true
+	startOnly    = false
+)
 
-func (t *transcript) Begin(l script.Line) { *t = append(*t, "> "+l.Do.String()) }
-
-func (t *transcript) End(o script.Outcome) {
-	*t = append(*t, fmt.Sprintf("failed %t: %s", o.Failed, o.Text))
+func scenarioOptions(scenario *script.Scenario, seed uint64) app.LabOptions {
+	return app.LabOptions{Scenario: scenario, Cluster: lab.Options{Seed: seed}}
 }
 
-func seeded(s *script.Scenario, seed uint64) app.LabOptions {
-	return app.LabOptions{Scenario: s, Cluster: lab.Options{Seed: seed}}
+// A transcript is an app.ScenarioReport that keeps the course of a scenario for failure messages.
+type transcript struct{ strings.Builder }
+
+func (t *transcript) Record(record model.Record) { fmt.Fprintln(t, labtest.RecordText(&record)) }
+func (t *transcript) Begin(line script.Line)     { fmt.Fprintln(t, ">", line.Do) }
+func (t *transcript) End(outcome script.Outcome) {
+	fmt.Fprintf(t, "failed %t: %s\n", outcome.Failed, outcome.Text)
 }
 
-// Every scenario that comes with kstate must be solved by its solution, but not without it.
+// Each scenario that comes with kstate must be solved by its own solution.
 func TestShippedScenarios(t *testing.T) {
 	t.Parallel()
 	names := script.Names()
 	if len(names) < 16 {
-		t.Errorf("%d scenarios", len(names))
+		t.Errorf("got %d shipped scenarios, want at least 16", len(names))
 	}
-	for _, name := range rounds.Sample(names, 4) { // the dashboard's tests solve each by keys
+
+	// A sample is enough, because the dashboard's tests solve each scenario with keystrokes.
+	for _, name := range rounds.Sample(names, 4) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s, err := script.Shipped(name)
-			if err != nil {
-				t.Fatal(err)
-			}
-			var seen transcript
-			failed, err := app.PlayScenario(t.Context(), seeded(s, 1), true, &seen)
+			scenario, err := script.Shipped(name)
+			must(t, err)
+
+			var log transcript
+			failed, err := app.PlayScenario(t.Context(), scenarioOptions(scenario, 1), withSolution, &log)
+
 			if err != nil || failed > 0 {
-				t.Errorf("%d expectations failed, %v\n%s", failed, err, strings.Join(seen, "\n"))
+				t.Errorf("got %d failed expectations and error %v, want neither\n%s", failed, err, &log)
 			}
 		})
 	}
 }
 
-// The goal of an exercise must not be reached from the start.
-func TestGoalsAreNotReachedAtOnce(t *testing.T) {
+// checkGoalAfter plays a scenario's start and the given lines, and then checks its goal at once,
+// without waiting for it.
+func checkGoalAfter(t *testing.T, scenario *script.Scenario, lines []script.Line, wantReached bool) {
+	t.Helper()
+	scenario.Start = slices.Concat(scenario.Start, lines, scenario.Reached)
+
+	var log transcript
+	failed, err := app.PlayScenario(t.Context(), scenarioOptions(scenario, 1), startOnly, &log)
+	if err != nil {
+		t.Fatalf("%v\n%s", err, &log)
+	}
+	if reached := failed == 0; reached != wantReached {
+		t.Errorf("goal reached: got %t, want %t\n%s", reached, wantReached, &log)
+	}
+}
+
+func TestGoalsAreNotReachedAtStart(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"delete-topic", "offline-restart", "deletion-dead-broker"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s, err := script.Shipped(name)
-			if err != nil {
-				t.Fatal(err)
-			}
-			s.Solution = nil
-			s.Start = append(s.Start, s.Reached...) // checked at once, without waiting
-			if failed, err := app.PlayScenario(t.Context(), seeded(s, 1), false, &transcript{}); err != nil || failed == 0 {
-				t.Errorf("%d expectations failed, %v", failed, err)
-			}
+			scenario, err := script.Shipped(name)
+			must(t, err)
+
+			checkGoalAfter(t, scenario, nil, false)
 		})
 	}
 }
 
-// looksAround is a condition that is always true and runs a check.
-type looksAround func(script.Surroundings)
-
-func (looksAround) String() string { return "told" }
-
-func (f looksAround) Holds(_ *model.Frame, see script.Surroundings) (bool, string) {
-	f(see)
-	return true, ""
-}
-
-// The same seed must give the same topic ids, and another seed different ones.
-func TestTheSeedOfALab(t *testing.T) {
+// A goal must accept any solution that does what the goal's text asks for, and no shortcut.
+func TestGoalsAcceptOnlyValidAlternativeSolutions(t *testing.T) {
 	t.Parallel()
-	id := func(seed uint64) string {
-		s, err := script.Parse("x", "brokers 1\ntopic a 1x1\nstart:\nwait idle\n")
-		if err != nil {
-			t.Fatal(err)
-		}
-		out := ""
-		s.Start = append(s.Start, script.Line{Do: &script.Expect{Condition: looksAround(func(see script.Surroundings) { out = string(see.Znode("/brokers/topics/a").Data) })}})
-		if _, err := app.PlayScenario(t.Context(), seeded(s, seed), false, &transcript{}); err != nil {
-			t.Fatal(err)
-		}
-		return out
-	}
-	a, b, c := id(1), id(1), id(2)
-	if a == "" || a != b || a == c {
-		t.Errorf("of seed 1 %s and %s, of seed 2 %s", a, b, c)
-	}
-}
-
-// A goal is reached by whatever does what it says, and by nothing else.
-func TestGoalsCheckWhatTheySay(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct {
-		name, way string
-		reaches   bool
+	tests := []struct {
+		scenario    string
+		solution    string
+		wantReached bool
 	}{
-		{"deletion-failover", "continue\nexpect eventually topic orders absent\nrestart controller\nexpect eventually epoch 2", false},
-		{"recreation", "start broker 2\nexpect eventually znode /admin/delete_topics/orders absent\ncreate topic orders 3x1\nexpect eventually partition orders-2 Online", true},
-		{"offline-restart", "elect unclean all\nexpect eventually leader orders-0 2", false},
-		{"offline-unclean-election", "start broker 1\nexpect eventually leader orders-0 1", false},
-		{"offline-unclean-setting", "set unclean.leader.election.enable true\nexpect eventually leader orders-0 2\nset unclean.leader.election.enable true of topic orders\nexpect eventually event TopicUncleanLeaderElectionEnable", false},
-		{"balancer", "elect preferred all\nexpect eventually leader orders-0 1", false},
-		{"migration-back-by-hand", "start broker 1\nexpect eventually broker 1 live", false},
-	} {
-		t.Run(c.name, func(t *testing.T) {
+		{
+			scenario: "recreation",
+			solution: `
+				start broker 2
+				expect eventually znode /admin/delete_topics/orders absent
+				create topic orders 3x1
+				expect eventually partition orders-2 Online`,
+			wantReached: true,
+		},
+		{
+			scenario: "deletion-failover", // the new controller must finish the deletion
+			solution: `
+				continue
+				expect eventually topic orders absent
+				restart controller
+				expect eventually epoch 2`,
+		},
+		{
+			scenario: "offline-restart", // no record may be lost
+			solution: `
+				elect unclean all
+				expect eventually leader orders-0 2`,
+		},
+		{
+			scenario: "offline-unclean-election", // broker 1 must stay down
+			solution: `
+				start broker 1
+				expect eventually leader orders-0 1`,
+		},
+		{
+			scenario: "offline-unclean-setting", // only the topic may allow unclean elections
+			solution: `
+				set unclean.leader.election.enable true
+				expect eventually leader orders-0 2
+				set unclean.leader.election.enable true of topic orders
+				expect eventually event TopicUncleanLeaderElectionEnable`,
+		},
+		{
+			scenario: "balancer", // the automatic rebalance must move the leader
+			solution: `
+				elect preferred all
+				expect eventually leader orders-0 1`,
+		},
+		{
+			scenario: "migration-back-by-hand", // broker 1 must stay down
+			solution: `
+				start broker 1
+				expect eventually broker 1 live`,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.scenario, func(t *testing.T) {
 			t.Parallel()
-			text, _ := script.Text(c.name)
-			text, _, _ = strings.Cut(text, "solution:")
-			s, err := script.Parse(c.name, text+"solution:\n"+c.way+"\n")
-			if err != nil {
-				t.Fatal(err)
-			}
-			var seen transcript
-			s.Start = slices.Concat(s.Start, s.Solution, s.Reached) // checked at once, without waiting
-			if failed, err := app.PlayScenario(t.Context(), seeded(s, 1), false, &seen); err != nil || (failed == 0) != c.reaches {
-				t.Errorf("%d expectations failed, %v\n%s", failed, err, strings.Join(seen, "\n"))
-			}
+			text, _ := script.Text(tt.scenario)
+			problem, _, _ := strings.Cut(text, "solution:")
+			scenario, err := script.Parse(tt.scenario, problem+"solution:\n"+tt.solution+"\n")
+			must(t, err)
+
+			checkGoalAfter(t, scenario, scenario.Solution, tt.wantReached)
 		})
 	}
+}
+
+func TestLabSeedDeterminesTopicIDs(t *testing.T) {
+	t.Parallel()
+	first := topicZnodeWithSeed(t, 1)
+	if first == "" {
+		t.Fatal("the topic's znode is empty")
+	}
+
+	checkEqual(t, "topic znode with the same seed", topicZnodeWithSeed(t, 1), first)
+	if topicZnodeWithSeed(t, 2) == first {
+		t.Errorf("seeds 1 and 2 both gave %s, want different topic IDs", first)
+	}
+}
+
+// topicZnodeWithSeed plays a scenario with one topic, and returns the znode that holds its ID.
+func topicZnodeWithSeed(t *testing.T, seed uint64) string {
+	scenario, err := script.Parse("x", "brokers 1\ntopic a 1x1\nstart:\nwait idle\n")
+	must(t, err)
+	probe := &znodeProbe{path: "/brokers/topics/a"}
+	scenario.Start = append(scenario.Start, script.Line{Do: &script.Expect{Condition: probe}})
+
+	_, err = app.PlayScenario(t.Context(), scenarioOptions(scenario, seed), startOnly, &transcript{})
+	must(t, err)
+	return probe.data
+}
+
+// A znodeProbe is a scenario condition that always holds. It reads a znode while the lab is running.
+type znodeProbe struct{ path, data string }
+
+func (p *znodeProbe) String() string { return "probe " + p.path }
+
+func (p *znodeProbe) Holds(_ *model.Frame, cluster script.Surroundings) (bool, string) {
+	p.data = string(cluster.Znode(p.path).Data)
+	return true, ""
 }
