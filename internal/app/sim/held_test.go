@@ -14,102 +14,121 @@ import (
 	"kstate/model"
 )
 
-// failing finds a seed that fails because of an added bug. It returns the seed's options
-// and the failure.
-func failing(t *testing.T, p Plant) (Options, *Failure) {
+// A failing seed can be investigated in two ways: by replaying a controller's journal, or by holding
+// the controller shortly before the failure and continuing in a debugger. These tests plant a
+// deliberate bug to get such a seed.
+
+// findFailingSeed returns the options and the failure of the first seed that fails with a planted bug.
+func findFailingSeed(t *testing.T, bug Plant) (Options, *Failure) {
 	t.Helper()
 	for seed := uint64(1); seed < 200; seed++ {
-		opt := Options{Seed: seed, Plant: p}
-		if f := Play(opt).Failure; f != nil {
-			return opt, f
+		opt := Options{Seed: seed, Plant: bug}
+		if failure := Play(opt).Failure; failure != nil {
+			return opt, failure
 		}
 	}
-	t.Fatalf("no seed fails with %s", p)
+	t.Fatalf("no seed fails with %s", bug)
 	return Options{}, nil
 }
 
-// The recording of a controller in a failing seed can be replayed to its end, even if the
-// controller crashed and started again in between.
-func TestAFailingSeedLeavesARecordingThatReplays(t *testing.T) {
-	opt, f := failing(t, BadVersionIgnored)
+// The journal must replay to its end, even if the controller crashed and restarted along the way.
+func TestFailingSeedLeavesReplayableJournal(t *testing.T) {
+	opt, failure := findFailingSeed(t, BadVersionIgnored)
 	path := filepath.Join(t.TempDir(), "seed.journal")
-	w, err := journal.Create(journal.Options{Path: path, Header: journal.Header{Mode: model.LabMode, Source: "a seed"}})
+	header := journal.Header{Mode: model.LabMode, Source: "a seed"}
+	writer, err := journal.Create(journal.Options{Path: path, Header: header})
 	if err != nil {
 		t.Fatal(err)
 	}
-	opt.Journal, opt.Of = w, f.Controller
+
+	// Play the seed again, recording the controller that failed.
+	opt.Journal = writer
+	opt.Of = failure.Controller
 	Play(opt)
-	if err := w.Close(); err != nil {
+	if err := writer.Close(); err != nil {
 		t.Fatal(err)
 	}
-	in, err := journal.Open(path, false)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer in.Close()
-	p, err := debugger.NewReplay(in)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer p.Close()
-	steps := 0
-	p.Each = func(model.Step) { steps++ }
-	for {
-		if _, err := p.Next(); errors.Is(err, io.EOF) {
-			break
-		} else if err != nil {
-			t.Fatal(err)
-		}
-	}
-	if steps < f.Own {
-		t.Errorf("%d steps were replayed, the controller had taken %d", steps, f.Own)
+
+	if got := countReplayedSteps(t, path); got < failure.Own {
+		t.Errorf("replayed %d steps, want at least the %d that the controller took before failing", got, failure.Own)
 	}
 }
 
-// When a debugger takes a controller's steps from some point before the failure, the same
-// failure happens.
-func TestAHeldControllerGoesOnAsItWould(t *testing.T) {
-	opt, f := failing(t, FenceSkipped)
-	h, err := Hold(opt, f.Controller, max(1, f.Own-10))
+func countReplayedSteps(t *testing.T, path string) int {
+	t.Helper()
+	reader, err := journal.Open(path, false)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer h.Close()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	found := make(chan string, 1)
-	h.s.onFailure = func(what string) {
+	defer reader.Close()
+	replay, err := debugger.NewReplay(reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer replay.Close()
+
+	steps := 0
+	replay.Each = func(model.Step) { steps++ }
+	for {
+		_, err := replay.Next()
+		if errors.Is(err, io.EOF) {
+			return steps
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func TestHeldControllerReachesSameFailureInDebugger(t *testing.T) {
+	// Hold the controller ten steps before it fails.
+	opt, want := findFailingSeed(t, FenceSkipped)
+	held, err := Hold(opt, want.Controller, max(1, want.Own-10))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer held.Close()
+	firstFailure := make(chan string, 1)
+	held.s.onFailure = func(what string) {
 		select {
-		case found <- what:
+		case firstFailure <- what:
 		default:
 		}
 	}
-	o := h.Options()
-	o.Paused = false
-	s := debugger.NewSession(o)
-	h.Attach(s.Input)
-	var loop sync.WaitGroup
-	loop.Go(func() { s.Run(ctx) })
-	loop.Go(func() {
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case frame := <-s.Frames():
-				if frame.At == nil && frame.QueueLen == 0 {
-					h.Pass()
-				}
-			}
-		}
-	})
+
+	// Let a debugger session run it from there.
+	sessionOptions := held.Options()
+	sessionOptions.Paused = false
+	session := debugger.NewSession(sessionOptions)
+	held.Attach(session.Input)
+
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	var running sync.WaitGroup
+	defer running.Wait()
+	defer cancel()
+	running.Go(func() { session.Run(ctx) })
+	running.Go(func() { passTimeWhenIdle(ctx, session, held) })
+
 	select {
-	case what := <-found:
-		if what != f.What[0] {
-			t.Errorf("held, it failed with %s, not %s", what, f.What[0])
+	case got := <-firstFailure:
+		if got != want.What[0] {
+			t.Errorf("failure in the debugger:\n got %s\nwant %s", got, want.What[0])
 		}
 	case <-ctx.Done():
-		t.Error("held, it did not fail")
+		t.Errorf("got no failure in the debugger, want %s", want.What[0])
 	}
-	cancel()
-	loop.Wait()
+}
+
+// passTimeWhenIdle advances virtual time whenever the controller has nothing to do, until ctx ends.
+func passTimeWhenIdle(ctx context.Context, session *debugger.Session, held *Held) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case frame := <-session.Frames():
+			if frame.At == nil && frame.QueueLen == 0 {
+				held.Pass()
+			}
+		}
+	}
 }

@@ -14,75 +14,121 @@ import (
 	"kstate/model"
 )
 
-// picture is all that a view says.
-func picture(v *model.View) string {
-	all := []any{v, v.Brokers(), v.ShuttingDown(), v.BrokerStatuses(), v.TopicsToBeDeleted.Slice(), v.TopicsWithDeletionStarted.Slice(), v.TopicsIneligibleForDeletion.Slice()}
-	for t := range v.Entries() {
-		all = append(all, t, v.IneligibleReason(t.Name), maps.Collect(t.Entries()))
-	}
-	text, _ := json.Marshal(all)
-	return string(text)
-}
-
-// longRun is more records than model keeps a moment for each of. It is odd, so that both histories in
-// randomHistory begin a chunk at the same records.
-const longRun = 33
-
-// randomHistory is that of a controller in the simulation, with a picture from before each record.
-func randomHistory(t *testing.T, seed uint64) (model.HistoryView, []string) {
-	must := func(err error) {
-		if t.Helper(); err != nil {
-			t.Fatalf("seed %d: %v", seed, err)
-		}
-	}
-	path := filepath.Join(t.TempDir(), "journal")
-	w, err := journal.Create(journal.Options{Path: path, Header: journal.Header{Mode: model.LabMode}})
-	must(err)
-	sim.Play(sim.Options{Seed: seed, Journal: w, Of: 1000})
-	must(w.Close())
-	in, err := journal.Open(path, false)
-	must(err)
-	defer in.Close()
-	p, err := debugger.NewReplay(in)
-	must(err)
-	defer p.Close()
-	h := model.NewHistory(1 << 30)
-	// Only a long run of similar records goes without moments, and small clusters have none. So this history,
-	// which gets each record many times, decides where moments are needed.
-	stretched := model.NewHistory(0)
-	var pictures []string
-	p.Before = func(r model.Record) {
-		r.Digest = p.Engine.Digest()
-		needsMoment := stretched.NeedsMoment(&r)
-		for range longRun {
-			stretched.Append(r)
-		}
-		if needsMoment {
-			r.Before = debugger.MomentOf(p.Engine)
-		}
-		h.Append(r)
-		pictures = append(pictures, picture(p.Engine.View()))
-	}
-	for _, err := p.Next(); err != io.EOF; _, err = p.Next() {
-		must(err)
-	}
-	return h.Snapshot(), pictures
-}
-
-func TestEveryMomentIsWhatWasThere(t *testing.T) {
+// A moment is the controller's state just before a record of its history. To save memory, a history
+// stores the moment for only some records, and rebuilds the others on demand. This test replays
+// simulated controllers and compares every moment with the state that the engine really had.
+func TestHistoryRebuildsEveryMoment(t *testing.T) {
 	rebuilt := 0
-	for seed := range uint64(rounds.Tiered(4, 20, 300)) {
-		h, want := randomHistory(t, seed+1)
-		for n := range h.N {
-			if h.At(n).Before == nil {
+	for i := range uint64(rounds.Tiered(4, 20, 300)) {
+		seed := i + 1
+		history, wantViews := replayIntoHistory(t, recordSimulation(t, seed))
+
+		for n := range history.N {
+			record := history.At(n)
+			if record.Before == nil {
 				rebuilt++
 			}
-			if m, differs := h.Moment(n); differs != "" || picture(m.View) != want[n] {
-				t.Fatalf("seed %d, before %v: %s\n%s\nwant\n%s", seed+1, h.At(n).Step, differs, picture(m.View), want[n])
+
+			moment, mismatch := history.Moment(n)
+			if mismatch != "" {
+				t.Fatalf("seed %d, before %v: %s", seed, record.Step, mismatch)
+			}
+			if got := viewAsJSON(moment.View); got != wantViews[n] {
+				t.Fatalf("seed %d, before %v:\n got %s\nwant %s", seed, record.Step, got, wantViews[n])
 			}
 		}
 	}
-	if t.Logf("%d moments were rebuilt", rebuilt); rebuilt < 100 {
-		t.Error("too few")
+
+	t.Logf("%d moments were rebuilt", rebuilt)
+	if rebuilt < 100 {
+		t.Errorf("got %d rebuilt moments, want at least 100 for a meaningful test", rebuilt)
 	}
+}
+
+// recordSimulation plays a seed and returns the path of its first controller's journal.
+func recordSimulation(t *testing.T, seed uint64) string {
+	const firstController = 1000
+	path := filepath.Join(t.TempDir(), "journal")
+	writer, err := journal.Create(journal.Options{Path: path, Header: journal.Header{Mode: model.LabMode}})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	sim.Play(sim.Options{Seed: seed, Journal: writer, Of: firstController})
+	if err := writer.Close(); err != nil {
+		t.Fatalf("seed %d: %v", seed, err)
+	}
+	return path
+}
+
+// replayIntoHistory replays a journal. It returns a history that stores few moments, and the
+// engine's actual view before each record.
+func replayIntoHistory(t *testing.T, path string) (model.HistoryView, []string) {
+	reader, err := journal.Open(path, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer reader.Close()
+	replay, err := debugger.NewReplay(reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer replay.Close()
+
+	history := model.NewHistory(1 << 30)
+	sampler := momentSampler{stretched: model.NewHistory(0)}
+	var views []string
+	replay.Before = func(record model.Record) {
+		record.Digest = replay.Engine.Digest()
+		if sampler.needsMoment(record) {
+			record.Before = debugger.MomentOf(replay.Engine)
+		}
+		history.Append(record)
+		views = append(views, viewAsJSON(replay.Engine.View()))
+	}
+
+	for {
+		_, err := replay.Next()
+		if err == io.EOF {
+			return history.Snapshot(), views
+		}
+		if err != nil {
+			t.Fatalf("replaying %s: %v", path, err)
+		}
+	}
+}
+
+// A momentSampler decides which records get a stored moment. A history omits moments only in long
+// runs of similar records, which a small cluster never produces. So the sampler asks a second
+// history, in which each record is repeated.
+type momentSampler struct{ stretched *model.History }
+
+func (s momentSampler) needsMoment(record model.Record) bool {
+	// This is enough to count as a long run. It is odd, so that both histories start a new chunk at
+	// the same records.
+	const repeats = 33
+
+	needed := s.stretched.NeedsMoment(&record)
+	for range repeats {
+		s.stretched.Append(record)
+	}
+	return needed
+}
+
+// viewAsJSON formats the whole content of a view, for comparison.
+func viewAsJSON(v *model.View) string {
+	parts := []any{
+		v,
+		v.Brokers(),
+		v.ShuttingDown(),
+		v.BrokerStatuses(),
+		v.TopicsToBeDeleted.Slice(),
+		v.TopicsWithDeletionStarted.Slice(),
+		v.TopicsIneligibleForDeletion.Slice(),
+	}
+	for topic := range v.Entries() {
+		parts = append(parts, topic, v.IneligibleReason(topic.Name), maps.Collect(topic.Entries()))
+	}
+	text, _ := json.Marshal(parts)
+	return string(text)
 }

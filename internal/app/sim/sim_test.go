@@ -6,105 +6,115 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
 	"kstate/internal/testkit/rounds"
 )
 
-// sweep plays n seeds and reports those that fail.
-func sweep(t *testing.T, from uint64, n int) Stats {
-	t.Helper()
+// TestSeedsHold runs the simulation with consecutive seeds. No seed may violate an invariant, and
+// together they must exercise the controller's main tasks.
+func TestSeedsHold(t *testing.T) {
+	seeds := rounds.Of(8, 1000)
 	total := NewStats()
-	Sweep(t.Context(), Options{Seed: from}, n, runtime.GOMAXPROCS(0), func(o Outcome) bool {
-		total.Add(o.Stats)
-		if o.Failure != nil {
-			t.Error(o.Failure)
+	Sweep(t.Context(), Options{Seed: 1}, seeds, runtime.GOMAXPROCS(0), func(outcome Outcome) bool {
+		total.Add(outcome.Stats)
+		if outcome.Failure != nil {
+			t.Error(outcome.Failure)
 		}
 		return true
 	})
-	return total
-}
+	t.Logf("%+v", total)
 
-func TestSeedsHold(t *testing.T) {
-	n := rounds.Of(8, 1000)
-	total := sweep(t, 1, n)
-	if total.Seeds != n || total.Steps == 0 || total.Failovers < n || total.Deletions == 0 || total.Elections["offline"] == 0 || total.Transactions == 0 {
-		t.Errorf("too little happened: %+v", total)
+	if total.Seeds != seeds {
+		t.Errorf("got %d seeds, want %d", total.Seeds, seeds)
 	}
-	for _, f := range Faults {
-		if rounds.All() && total.Faults[string(f)] == 0 {
-			t.Errorf("no %s in %d seeds", f, n)
+	checkAtLeast := func(what string, got, want int) {
+		if got < want {
+			t.Errorf("%s: got %d in %d seeds, want at least %d", what, got, seeds, want)
 		}
 	}
-	t.Logf("%+v", total)
-}
+	checkAtLeast("steps", total.Steps, 1)
+	checkAtLeast("failovers", total.Failovers, seeds)
+	checkAtLeast("topic deletions", total.Deletions, 1)
+	checkAtLeast("offline elections", total.Elections["offline"], 1)
+	checkAtLeast("ZooKeeper transactions", int(total.Transactions), 1)
 
-// traceHash returns a hash of everything that happens in n seeds.
-func traceHash(from uint64, n int) string {
-	h := sha256.New()
-	for seed := from; seed < from+uint64(n); seed++ {
-		Play(Options{Seed: seed, Trace: h})
+	// Only a full sweep has enough seeds to inject every kind of fault.
+	if rounds.All() {
+		for _, fault := range Faults {
+			checkAtLeast("fault "+string(fault), total.Faults[string(fault)], 1)
+		}
 	}
-	return fmt.Sprintf("%x", h.Sum(nil))
 }
 
-func hashedSeeds() int { return rounds.Of(5, 20) }
+// traceHash returns a hash of everything that happens in count consecutive seeds.
+func traceHash(firstSeed uint64, count int) string {
+	hash := sha256.New()
+	for i := range uint64(count) {
+		Play(Options{Seed: firstSeed + i, Trace: hash})
+	}
+	return fmt.Sprintf("%x", hash.Sum(nil))
+}
 
-// The same seeds must give exactly the same trace: a second time in this process, and in
-// another process with only one processor.
-func TestTheSameSeedGivesTheSameBytes(t *testing.T) {
+// The trace must be identical in a second run, and in another process with only one processor.
+func TestSameSeedGivesSameTrace(t *testing.T) {
+	seeds := rounds.Of(5, 20)
 	if os.Getenv("KSTATE_SIM_HASH") != "" {
-		fmt.Printf("hash %s\n", traceHash(1, hashedSeeds()))
+		// This is the child process, started below.
+		fmt.Printf("hash %s\n", traceHash(1, seeds))
 		return
 	}
-	want := traceHash(1, hashedSeeds())
-	if got := traceHash(1, hashedSeeds()); got != want {
-		t.Errorf("the second time %d seeds gave other bytes", hashedSeeds())
+
+	want := traceHash(1, seeds)
+	if got := traceHash(1, seeds); got != want {
+		t.Errorf("second run of %d seeds: got hash %s, want %s", seeds, got, want)
 	}
-	cmd := exec.Command(os.Args[0], "-test.run", "^TestTheSameSeedGivesTheSameBytes$", "-test.count=1")
-	cmd.Env = append(os.Environ(), "KSTATE_SIM_HASH=1", "GOMAXPROCS=1")
-	out, err := cmd.CombinedOutput()
+
+	child := exec.Command(os.Args[0], "-test.run", "^"+t.Name()+"$", "-test.count=1")
+	child.Env = append(os.Environ(), "KSTATE_SIM_HASH=1", "GOMAXPROCS=1")
+	out, err := child.CombinedOutput()
 	if err != nil {
-		t.Fatalf("another process: %v\n%s", err, out)
+		t.Fatalf("child process: %v\n%s", err, out)
 	}
 	if !strings.Contains(string(out), "hash "+want+"\n") {
-		t.Errorf("another process gave other bytes: %s, not %s", out, want)
+		t.Errorf("child process: got %q, want hash %s", out, want)
 	}
 }
 
-func TestSeedsDiffer(t *testing.T) {
+func TestDifferentSeedsGiveDifferentTraces(t *testing.T) {
 	if traceHash(1, 1) == traceHash(2, 1) {
-		t.Error("seeds 1 and 2 give the same bytes")
+		t.Error("seeds 1 and 2 have the same trace")
 	}
 }
 
-// The simulation must find each added bug, and the check that is meant for it must be the
-// one that finds it.
+// The simulation must catch each deliberate bug, with a check that is meant for it.
 func TestPlantedBugsAreFound(t *testing.T) {
-	by := map[Plant][]string{FenceSkipped: {"SIM1", "SIM2"}, DeadMemberKept: {"SIM5"}, MarkerFirst: {"SIM9"},
-		StartedWithoutOffline: {"SIM6"}, BadVersionIgnored: {"SIM5", "INV28"}}
-	for _, p := range Plants {
-		t.Run(string(p), func(t *testing.T) {
-			seeds, found := 0, false
-			Sweep(t.Context(), Options{Seed: 1, Plant: p}, 1000, runtime.GOMAXPROCS(0), func(o Outcome) bool {
-				seeds++
-				if o.Failure == nil {
-					return true
-				}
-				found = true
-				t.Logf("seed %d, the %d. one: %s", o.Seed, seeds, o.Failure.What[0])
-				what := o.Failure.What[0]
-				for _, name := range by[p] {
-					if strings.Contains(what, name+":") {
-						return false
-					}
-				}
-				t.Errorf("it was found by %s, meant were %v", what, by[p])
-				return false
+	const maxSeeds = 1000
+	wantChecks := map[Plant][]string{ // see docs/dev/sim.md for the names of the checks
+		FenceSkipped:          {"SIM1", "SIM2"},
+		DeadMemberKept:        {"SIM5"},
+		MarkerFirst:           {"SIM9"},
+		StartedWithoutOffline: {"SIM6"},
+		BadVersionIgnored:     {"SIM5", "INV28"},
+	}
+	for _, bug := range Plants {
+		t.Run(string(bug), func(t *testing.T) {
+			var failure *Failure
+			Sweep(t.Context(), Options{Seed: 1, Plant: bug}, maxSeeds, runtime.GOMAXPROCS(0), func(outcome Outcome) bool {
+				failure = outcome.Failure
+				return failure == nil // stop at the first failure
 			})
-			if !found {
-				t.Errorf("not found within %d seeds", seeds)
+			if failure == nil {
+				t.Fatalf("the bug was not found in %d seeds", maxSeeds)
+			}
+
+			violation := failure.What[0]
+			t.Logf("seed %d: %s", failure.Seed, violation)
+			reportedIt := func(check string) bool { return strings.Contains(violation, check+":") }
+			if !slices.ContainsFunc(wantChecks[bug], reportedIt) {
+				t.Errorf("got violation %q, want one from %v", violation, wantChecks[bug])
 			}
 		})
 	}
