@@ -17,29 +17,37 @@ import (
 	"kstate/zkwatch"
 )
 
-func outside(t *testing.T) (*server.Server, string) {
-	s := server.NewServer(server.NewStore(server.Options{}), server.ServerOptions{})
-	addr, err := s.Listen("127.0.0.1:0")
+// A hosted lab may share its ZooKeeper with a production cluster. These tests check that a Chroot
+// stays within its own znodes, sessions and limits. An embedded server stands in for that ZooKeeper.
+
+func startZooKeeper(t *testing.T) (zk *server.Server, addr string) {
+	t.Helper()
+	zk = server.NewServer(server.NewStore(server.Options{}), server.ServerOptions{})
+	listening, err := zk.Listen("127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { s.Close() })
-	return s, addr.String()
+	t.Cleanup(func() { zk.Close() })
+	return zk, listening.String()
 }
 
-func created(t *testing.T, addr string) *Chroot {
-	c, err := Connect(t.Context(), []string{addr}, time.Minute, nil)
-	if err == nil {
-		err = c.Create()
-	}
+// createChroot connects to the ZooKeeper at addr and creates a lab's chroot there.
+func createChroot(t *testing.T, addr string) *Chroot {
+	t.Helper()
+	chroot, err := Connect(t.Context(), []string{addr}, time.Minute, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(c.conn.Close)
-	return c
+	t.Cleanup(chroot.conn.Close)
+	if err := chroot.Create(); err != nil {
+		t.Fatal(err)
+	}
+	return chroot
 }
 
-func dialed(t *testing.T, opt zkwatch.Options) int64 {
+// openSession connects a client and returns its session ID.
+func openSession(t *testing.T, opt zkwatch.Options) int64 {
+	t.Helper()
 	conn, err := zkwatch.Dial(t.Context(), opt)
 	if err != nil {
 		t.Fatal(err)
@@ -49,146 +57,210 @@ func dialed(t *testing.T, opt zkwatch.Options) int64 {
 }
 
 func TestExpireEndsOnlyOwnSessions(t *testing.T) {
-	s, addr := outside(t)
-	c := created(t, addr)
-	own, foreign := dialed(t, c.Options()), dialed(t, zkwatch.Options{Servers: c.Address().String()})
-	if !c.Expire(own) || s.Store().Expire(own) {
-		t.Error("its own session goes on")
+	zk, addr := startZooKeeper(t)
+	chroot := createChroot(t, addr)
+	own := openSession(t, chroot.Options())
+	foreign := openSession(t, zkwatch.Options{Servers: chroot.Address().String()})
+	isOpen := func(session int64) bool { return slices.Contains(zk.Store().Sessions(), session) }
+
+	if !chroot.Expire(own) {
+		t.Error("Expire of the lab's own session: got false, want true")
 	}
-	if c.Expire(foreign) || !s.Store().Expire(foreign) {
-		t.Error("it has ended another client's session")
+	if isOpen(own) {
+		t.Error("the lab's own session is still open after Expire")
+	}
+
+	if chroot.Expire(foreign) {
+		t.Error("Expire of another client's session: got true, want false")
+	}
+	if !isOpen(foreign) {
+		t.Error("Expire ended another client's session")
 	}
 }
 
 func TestConnectionsAreLimited(t *testing.T) {
-	_, addr := outside(t)
-	c := created(t, addr)
-	defer c.Close()
-	for n := range maxClients + 1 {
-		if _, err := c.DialBroker("tcp", addr, time.Minute); (err == nil) != (n < maxClients) {
-			t.Fatalf("connection %d: %v", n+1, err)
+	_, addr := startZooKeeper(t)
+	chroot := createChroot(t, addr)
+	defer chroot.Close()
+
+	for i := range maxClients {
+		if _, err := chroot.DialBroker("tcp", addr, time.Minute); err != nil {
+			t.Fatalf("connection %d of %d: %v", i+1, maxClients, err)
 		}
+	}
+
+	if _, err := chroot.DialBroker("tcp", addr, time.Minute); err == nil {
+		t.Error("a connection over the limit succeeded, want an error")
 	}
 }
 
-func TestBrokersCannotWriteOutside(t *testing.T) {
-	_, addr := outside(t)
-	c := created(t, addr)
-	defer c.Close()
-	conn, err := c.DialBroker("tcp", addr, time.Minute)
+func TestBrokersCannotWriteOutsideChroot(t *testing.T) {
+	_, addr := startZooKeeper(t)
+	chroot := createChroot(t, addr)
+	defer chroot.Close()
+	conn, err := chroot.DialBroker("tcp", addr, time.Minute)
 	if err != nil {
 		t.Fatal(err)
 	}
-	conn.Write(withLength(append(make([]byte, 24), withLength(make([]byte, 16))...)))
-	deletion := slices.Concat(binary.BigEndian.AppendUint64(nil, uint64(server.OpDelete)), withLength([]byte("/controller")), make([]byte, 4))
-	if _, err := conn.Write(withLength(deletion)); err == nil || !strings.Contains(err.Error(), "outside the chroot") {
-		t.Errorf("the deletion of /controller: %v", err)
+
+	// Speak ZooKeeper's protocol directly, starting with the handshake for a new session.
+	handshake := slices.Concat(
+		make([]byte, 24),             // protocol version, last zxid, timeout and session ID
+		withLength(make([]byte, 16)), // password
+	)
+	conn.Write(withLength(handshake))
+	deleteRequest := slices.Concat(
+		make([]byte, 4), // xid
+		binary.BigEndian.AppendUint32(nil, uint32(server.OpDelete)),
+		withLength([]byte("/controller")),
+		make([]byte, 4), // znode version
+	)
+	_, err = conn.Write(withLength(deleteRequest))
+
+	const want = "outside the chroot"
+	if err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("deleting /controller: got %v, want an error with %q", err, want)
 	}
 }
 
-func topic(partitions int32) []byte {
-	a := model.TopicAssignment{Version: 1}
+// topicData returns the data of a topic znode with the given number of partitions.
+func topicData(partitions int32) []byte {
+	topic := model.TopicAssignment{Version: 1}
+	replicas := model.ReplicaAssignment{Replicas: []int32{1}}
 	for n := range partitions {
-		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{1}}})
+		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: replicas})
 	}
-	return model.EncodeTopic(a)
+	return model.EncodeTopic(topic)
+}
+
+func createTopic(name string, partitions int32) server.Op {
+	return server.Create(model.TopicPath(name), topicData(partitions), server.Persistent)
+}
+
+func growTopic(name string, partitions int32) server.Op {
+	return server.Set(model.TopicPath(name), topicData(partitions), server.AnyVersion)
+}
+
+// mustApply executes op in the chroot, and stops the test unless it has the wanted result.
+func mustApply(t *testing.T, chroot *Chroot, op server.Op, want model.Code) {
+	t.Helper()
+	if result, _ := chroot.Apply(0, op); result.Code != want {
+		t.Fatalf("writing %s: got %s, want %s", op.Path, result.Code, want)
+	}
 }
 
 func TestPartitionsAreLimited(t *testing.T) {
-	_, addr := outside(t)
-	c := created(t, addr)
-	for _, step := range []struct {
-		op   server.Op
-		want model.Code
-	}{
-		{server.Create(model.BrokersPath, nil, 0), model.CodeOK},
-		{server.Create(model.TopicsPath, nil, 0), model.CodeOK},
-		{server.Create(model.TopicPath("a"), topic(MaxPartitions-1), 0), model.CodeOK},
-		{server.Create(model.TopicPath("b"), topic(2), 0), model.CodeQuotaExceeded},
-		{server.Set(model.TopicPath("a"), topic(MaxPartitions), -1), model.CodeOK},
-		{server.Set(model.TopicPath("a"), topic(MaxPartitions+1), -1), model.CodeQuotaExceeded},
-		{server.Delete(model.TopicPath("a"), -1), model.CodeOK},
-		{server.Create(model.TopicPath("b"), topic(2), 0), model.CodeOK},
-	} {
-		if r, _ := c.Apply(0, step.op); r.Code != step.want {
-			t.Fatalf("%s: %s, want %s", step.op.Path, r.Code, step.want)
-		}
-	}
+	_, addr := startZooKeeper(t)
+	chroot := createChroot(t, addr)
+	mustApply(t, chroot, server.Create(model.BrokersPath, nil, server.Persistent), model.CodeOK)
+	mustApply(t, chroot, server.Create(model.TopicsPath, nil, server.Persistent), model.CodeOK)
+
+	// The limit applies to all topics together.
+	mustApply(t, chroot, createTopic("a", MaxPartitions-1), model.CodeOK)
+	mustApply(t, chroot, createTopic("b", 2), model.CodeQuotaExceeded)
+
+	// A topic may grow up to the limit.
+	mustApply(t, chroot, growTopic("a", MaxPartitions), model.CodeOK)
+	mustApply(t, chroot, growTopic("a", MaxPartitions+1), model.CodeQuotaExceeded)
+
+	// Deleting a topic frees its partitions.
+	mustApply(t, chroot, server.Delete(model.TopicPath("a"), server.AnyVersion), model.CodeOK)
+	mustApply(t, chroot, createTopic("b", 2), model.CodeOK)
 }
 
 func TestWipeFreesAllPartitions(t *testing.T) {
-	_, addr := outside(t)
-	c := created(t, addr)
-	for _, name := range []string{"before", "after"} {
-		c.Apply(0, server.Create(model.BrokersPath, nil, 0))
-		c.Apply(0, server.Create(model.TopicsPath, nil, 0))
-		if r, _ := c.Apply(0, server.Create(model.TopicPath(name), topic(MaxPartitions), 0)); r.Code != model.CodeOK {
-			t.Fatalf("the largest topic %s a reset: %s", name, r.Code)
-		}
-		if err := c.Wipe(t.Context()); err != nil {
+	_, addr := startZooKeeper(t)
+	chroot := createChroot(t, addr)
+
+	for _, topic := range []string{"before", "after"} {
+		chroot.Apply(0, server.Create(model.BrokersPath, nil, server.Persistent))
+		chroot.Apply(0, server.Create(model.TopicsPath, nil, server.Persistent))
+		mustApply(t, chroot, createTopic(topic, MaxPartitions), model.CodeOK)
+
+		if err := chroot.Wipe(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 	}
 }
 
-func TestCloseRemovesOnlyItsOwn(t *testing.T) {
-	s, addr := outside(t)
-	killed, running, c := created(t, addr), created(t, addr), created(t, addr)
-	for _, lab := range []*Chroot{running, c} {
-		lab.Apply(0, server.Create(model.ControllerPath, nil, server.Ephemeral))
-	}
-	if left, err := c.Abandoned(t.Context()); err != nil || len(left) != 1 || left[0].Chroot != killed.Address().Chroot {
-		t.Errorf("abandoned are %v, %v", left, err)
-	}
-	if err := c.Close(); err != nil {
+func TestCloseRemovesOnlyOwnChroot(t *testing.T) {
+	// Three labs share the server. The one without a controller counts as abandoned.
+	zk, addr := startZooKeeper(t)
+	abandoned := createChroot(t, addr)
+	running := createChroot(t, addr)
+	own := createChroot(t, addr)
+	running.Apply(0, server.Create(model.ControllerPath, nil, server.Ephemeral))
+	own.Apply(0, server.Create(model.ControllerPath, nil, server.Ephemeral))
+
+	found, err := own.Abandoned(t.Context())
+	if err != nil {
 		t.Fatal(err)
 	}
-	for lab, want := range map[*Chroot]model.Code{killed: model.CodeOK, running: model.CodeOK, c: model.CodeNoNode} {
-		if _, code := s.Store().Exists(lab.Address().Chroot); code != want {
-			t.Errorf("%s: %s, want %s", lab.Address(), code, want)
+	if len(found) != 1 || found[0].Chroot != abandoned.Address().Chroot {
+		t.Errorf("Abandoned: got %v, want only %s", found, abandoned.Address())
+	}
+
+	if err := own.Close(); err != nil {
+		t.Fatal(err)
+	}
+	wantCodes := map[*Chroot]model.Code{abandoned: model.CodeOK, running: model.CodeOK, own: model.CodeNoNode}
+	for chroot, want := range wantCodes {
+		if _, got := zk.Store().Exists(chroot.Address().Chroot); got != want {
+			t.Errorf("Exists(%s): got %s, want %s", chroot.Address().Chroot, got, want)
 		}
 	}
 }
 
-func TestCloseWithoutTheServerNamesTheCommand(t *testing.T) {
+func TestCloseWithoutServerReportsCleanupCommand(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		defer time.Sleep(time.Minute) // until go-zookeeper has ended
-		const addr = "127.0.0.1:2181" // only a name: the simulated clock needs a connection in memory
-		s := server.NewServer(server.NewStore(server.Options{FirstZxid: 1}), server.ServerOptions{})
+		defer time.Sleep(time.Minute) // lets the goroutines of go-zookeeper end
+
+		// The address is never dialed, because synctest's clock needs an in-memory connection.
+		const addr = "127.0.0.1:2181"
+		zk := server.NewServer(server.NewStore(server.Options{FirstZxid: 1}), server.ServerOptions{})
 		address := zkwatch.Address{Servers: []string{addr}, Chroot: model.LabChrootPrefix + "test"}
-		dial := func(context.Context, string, string) (net.Conn, error) { return s.Dial("lab") }
-		conn, err := zkwatch.Dial(t.Context(), zkwatch.Options{Servers: address.String(), Gate: zkwatch.Lab(), Dialer: dial})
+		conn, err := zkwatch.Dial(t.Context(), zkwatch.Options{
+			Servers: address.String(),
+			Gate:    zkwatch.Lab(),
+			Dialer:  func(context.Context, string, string) (net.Conn, error) { return zk.Dial("lab") },
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
-		c := &Chroot{address: address, conn: conn}
-		if err := c.Create(); err != nil {
+		chroot := &Chroot{address: address, conn: conn}
+		if err := chroot.Create(); err != nil {
 			t.Fatal(err)
 		}
-		s.Close()
-		wait.For(t, "the loss of the server", func() bool { return c.Unreachable() != nil })
-		if err := c.Close(); err == nil || !strings.HasSuffix(err.Error(), "zkCli.sh -server "+addr+" deleteall "+c.Address().Chroot) {
-			t.Error(err)
+
+		zk.Close()
+		wait.For(t, "the loss of the server", func() bool { return chroot.Unreachable() != nil })
+		err = chroot.Close()
+
+		want := "zkCli.sh -server " + addr + " deleteall " + chroot.Address().Chroot
+		if err == nil || !strings.HasSuffix(err.Error(), want) {
+			t.Errorf("Close: got %v, want an error that ends in %q", err, want)
 		}
 	})
 }
 
-func TestAWriteOutlastsAReconnection(t *testing.T) {
-	s, addr := outside(t)
-	broken := make(chan struct{})
-	noteBreak := sync.OnceFunc(func() { close(broken) })
-	c, err := Connect(t.Context(), []string{addr}, time.Minute, func(state zkwatch.State) {
+func TestWriteSucceedsAcrossReconnection(t *testing.T) {
+	zk, addr := startZooKeeper(t)
+	disconnected := make(chan struct{})
+	signalDisconnected := sync.OnceFunc(func() { close(disconnected) })
+	chroot, err := Connect(t.Context(), []string{addr}, time.Minute, func(state zkwatch.State) {
 		if state.Phase == zkwatch.Disconnected {
-			noteBreak()
+			signalDisconnected()
 		}
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer c.Close()
-	s.Cut(c.conn.State().SessionID)
-	<-broken
-	if err := c.Create(); err != nil {
-		t.Error(err)
+	defer chroot.Close()
+
+	zk.Cut(chroot.conn.State().SessionID)
+	<-disconnected
+
+	if err := chroot.Create(); err != nil {
+		t.Errorf("Create after a disconnect: %v", err)
 	}
 }
