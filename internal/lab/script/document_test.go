@@ -9,11 +9,16 @@ import (
 	"testing"
 )
 
-// word is one row of the tables in docs/scenarios.md: a form of the language, and an
-// example.
-type word struct{ form, example string }
+// These tests keep docs/scenarios.md in step with the parser. Its tables have a row for each form of
+// statement, with a description and an example:
+//
+//	| `session TIME` | the timeout of ZooKeeper sessions (20s) | `session 6s` |
 
-func document(t testing.TB) string {
+type docRow struct{ form, example string }
+
+var docRowPattern = regexp.MustCompile("(?m)^\\| `([^`]+)` \\| .* \\| `([^`]+)` \\|$")
+
+func readDoc(t testing.TB) string {
 	text, err := os.ReadFile("../../../docs/scenarios.md")
 	if err != nil {
 		t.Fatal(err)
@@ -21,38 +26,63 @@ func document(t testing.TB) string {
 	return string(text)
 }
 
-// documented returns all these rows.
-func documented(t testing.TB) (out []word) {
-	row := regexp.MustCompile("(?m)^\\| `([^`]+)` \\| .* \\| `([^`]+)` \\|$")
-	for _, m := range row.FindAllStringSubmatch(document(t), -1) {
-		out = append(out, word{m[1], m[2]})
+func readDocRows(t testing.TB) []docRow {
+	var rows []docRow
+	for _, match := range docRowPattern.FindAllStringSubmatch(readDoc(t), -1) {
+		rows = append(rows, docRow{form: match[1], example: match[2]})
 	}
-	if len(out) < 50 {
-		t.Fatalf("docs/scenarios.md has only %d rows of the form: form, what it does, example", len(out))
+	if len(rows) < 50 {
+		t.Fatalf("got %d table rows from docs/scenarios.md, want at least 50", len(rows))
 	}
-	return out
+	return rows
 }
 
-// docs/scenarios.md must describe every word of the language, and Parse must understand
-// every example there.
-func TestDocument(t *testing.T) {
-	words := documented(t)
-	for _, list := range [][]string{headerKeywords, slices.Sorted(maps.Keys(controlParsers)), slices.Sorted(maps.Keys(actionParsers)), slices.Sorted(maps.Keys(conditionParsers))} {
-		for _, want := range list {
-			if !strings.HasSuffix(want, ":") && !slices.ContainsFunc(words, func(w word) bool { return strings.HasPrefix(w.example, want) || strings.HasPrefix(w.form, want) }) {
-				t.Errorf("docs/scenarios.md has no row for %s", want)
+func TestDocCoversEveryKeyword(t *testing.T) {
+	rows := readDocRows(t)
+	keywords := slices.Concat(
+		headerKeywords,
+		slices.Sorted(maps.Keys(controlParsers)),
+		slices.Sorted(maps.Keys(actionParsers)),
+		slices.Sorted(maps.Keys(conditionParsers)),
+	)
+
+	for _, keyword := range keywords {
+		if strings.HasSuffix(keyword, ":") {
+			continue // a section heading, such as "start:"
+		}
+		documented := slices.ContainsFunc(rows, func(row docRow) bool {
+			return strings.HasPrefix(row.form, keyword) || strings.HasPrefix(row.example, keyword)
+		})
+		if !documented {
+			t.Errorf("docs/scenarios.md has no row for %q", keyword)
+		}
+	}
+}
+
+func TestDocExamplesParseAndPrintUnchanged(t *testing.T) {
+	for _, row := range readDocRows(t) {
+		// An example belongs either to the header or to a section.
+		scenario, headerErr := Parse("", row.example)
+		if headerErr != nil {
+			var sectionErr error
+			scenario, sectionErr = Parse("", "start:\n"+row.example)
+			if sectionErr != nil {
+				t.Errorf("%q does not parse\nin the header: %v\nafter start: %v", row.example, headerErr, sectionErr)
+				continue
 			}
 		}
-	}
-	for _, w := range words {
-		_, head := Parse("", w.example)
-		_, part := Parse("", "start:\n"+w.example)
-		if head != nil && part != nil {
-			t.Errorf("%s: %v; %v", w.example, head, part)
+
+		printed := scenario.String()
+		mayDiffer := row.form == "session TIME" || row.form == "file-delete TIME"
+		if !mayDiffer && !strings.Contains(printed, row.example) {
+			t.Errorf("String: got\n%s\nwant it to contain %q", printed, row.example)
 		}
 	}
-	example, _ := Text("deletion-dead-broker")
-	if !strings.Contains(document(t), "```kstate\n"+example+"```\n") {
-		t.Error("the example in docs/scenarios.md is not the shipped scenario deletion-dead-broker")
+}
+
+func TestDocQuotesShippedScenario(t *testing.T) {
+	text, _ := Text("deletion-dead-broker")
+	if !strings.Contains(readDoc(t), "```kstate\n"+text+"```\n") {
+		t.Error("the example in docs/scenarios.md differs from the shipped scenario deletion-dead-broker")
 	}
 }
