@@ -2,15 +2,16 @@ package lab
 
 import (
 	"context"
+	"maps"
 	"testing"
 	"time"
 
 	"kstate/model"
 )
 
-// A controller that has just lost its role remembers no brokers. The lab still knows
-// which processes run: it must show a running broker as running, not as dead.
-func TestBrokersThatTheControllerDoesNotKnow(t *testing.T) {
+// A controller that has just lost its role knows no brokers. The lab must still show a broker whose
+// process is up as running, not as down.
+func TestBrokersReportsProcessStateWhenControllerKnowsNoBrokers(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	l, err := Start(ctx, Options{Brokers: 2, NoTopics: true})
@@ -21,11 +22,15 @@ func TestBrokersThatTheControllerDoesNotKnow(t *testing.T) {
 	if _, err := l.Operate(ctx, model.KillBroker{Broker: 2}); err != nil {
 		t.Fatal(err)
 	}
+
+	emptyView := model.NewCluster().Freeze()
 	got := map[int32]string{}
-	for _, b := range l.Brokers(model.NewCluster().Freeze()) {
-		got[b.ID] = string(b.State)
+	for _, broker := range l.Brokers(emptyView) {
+		got[broker.ID] = string(broker.State)
 	}
-	if len(got) != 2 || got[1] != "running" || got[2] != "down" {
-		t.Errorf("states %v, want 1 running and 2 down", got)
+
+	want := map[int32]string{1: "running", 2: "down"}
+	if !maps.Equal(got, want) {
+		t.Errorf("broker states: got %v, want %v", got, want)
 	}
 }
