@@ -72,9 +72,7 @@ func TestDocExamplesParseAndPrintUnchanged(t *testing.T) {
 			}
 		}
 
-		printed := scenario.String()
-		mayDiffer := row.form == "session TIME" || row.form == "file-delete TIME"
-		if !mayDiffer && !strings.Contains(printed, row.example) {
+		if printed := scenario.String(); !strings.Contains(printed, row.example) {
 			t.Errorf("String: got\n%s\nwant it to contain %q", printed, row.example)
 		}
 	}
