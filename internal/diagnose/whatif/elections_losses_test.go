@@ -36,6 +36,18 @@ func TestPreviewReportsLossOfPendingElection(t *testing.T) {
 	}
 }
 
+// If the new leader hasn't reported its log, the loss is unknown. It must not be reported as zero.
+func TestPreviewStatesNoLossWithoutLeadersLog(t *testing.T) {
+	snap := withResponses(leaderAndISR(model.NoLeader, "3"), broker2IsSilent, func(b *state.BrokerAnswer) { b.Logs = nil })
+	elections := []Election{{Partition: t0, Leader: new(int32(2)), Unclean: true}}
+
+	AddBrokerDetails(elections, state.ClusterOf(snap), model.OfflineStrategy)
+
+	if lost := elections[0].Lost; lost != nil {
+		t.Errorf("got %d lost records, want an unknown number", *lost)
+	}
+}
+
 // The snapshot doesn't show whether unclean elections are enabled by default.
 func TestPreviewReportsLossThatDependsOnUnknownSetting(t *testing.T) {
 	snap := leaderAndISR(model.NoLeader, "3")
