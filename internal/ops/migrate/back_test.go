@@ -36,7 +36,7 @@ func TestTheWayBack(t *testing.T) {
 		for i := range steps {
 			if s := &steps[i]; s.Step == step {
 				found = true
-				m := Back(s.seen())
+				m := Back(s.observation())
 				if (m.Obstacle == "") != (want.against == "") || !strings.HasPrefix(m.Obstacle, want.against) || m.HighestEpoch != want.highest {
 					t.Errorf("%s: %+v, want %+v", step, m, want)
 				}
@@ -57,7 +57,7 @@ func TestTheWayBackWithoutAnswers(t *testing.T) {
 		"/brokers/ids/1":    {`{"version":5,"endpoints":["PLAINTEXT://a:1"],"jmx_port":-1,"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}`, true},
 		"/brokers/topics/t": {`{"version":3,"partitions":{"0":[1,2]},"topic_id":"fkLVZOomBwqA2buCC5ZTsA"}`, nil},
 	}}
-	if m := Back(s.seen()); !strings.Contains(m.Obstacle, "broker 2. Pass --bootstrap-server") {
+	if m := Back(s.observation()); !strings.Contains(m.Obstacle, "broker 2. Pass --bootstrap-server") {
 		t.Errorf("%+v", m)
 	}
 }
@@ -96,7 +96,7 @@ func TestStatusAndPlanAgree(t *testing.T) {
 	}
 	for i := range steps {
 		for _, asked := range []bool{true, false} {
-			seen := steps[i].seen()
+			seen := steps[i].observation()
 			seen.Quorum = Quorum{}
 			seen.Cluster.SetDualWrite(false)
 			if !asked {

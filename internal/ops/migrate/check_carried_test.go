@@ -16,9 +16,6 @@ var (
 	common = with(map[string]string{}, "controller.quorum.voters=3000@a:1,3001@b:1,3002@c:1", "controller.listener.names=CONTROLLER",
 		protocolMapSetting+"=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT",
 		"super.users=User:kafka;User:ops", "authorizer.class.name="+standardAuthorizer)
-	hybridFile     = with(common, "broker.id=1", "zookeeper.connect=zk:2181", "zookeeper.metadata.migration.enable=true", "authorizer.class.name="+zooKeeperAuthorizers[0])
-	controllerFile = with(common, "process.roles=controller", "node.id=3000", "listeners=CONTROLLER://:1", "zookeeper.connect=zk:2181", "zookeeper.metadata.migration.enable=true")
-	kraftFile      = with(common, "process.roles=broker", "node.id=1")
 )
 
 // compared checks processes on the healthy cluster with some changes.
@@ -42,15 +39,6 @@ func fileOf(name string, settings map[string]string) Process {
 
 func files(broker, controller, kraftBroker map[string]string) []Process {
 	return []Process{fileOf("B", broker), fileOf("C", controller), fileOf("K", kraftBroker)}
-}
-
-func reportText(t *testing.T, r *Report) string {
-	t.Helper()
-	var b strings.Builder
-	if err := r.WriteText(&b, 0); err != nil {
-		t.Fatal(err)
-	}
-	return b.String()
 }
 
 func TestFilesAreCompared(t *testing.T) {

@@ -27,7 +27,7 @@ func TestAMigrationIsNoOutage(t *testing.T) {
 		if i == len(outages) || outages[i].step != s.Step {
 			t.Fatalf("step %q is not in the table", s.Step)
 		}
-		survey := s.seen().Cluster
+		survey := s.observation().Cluster
 		live := summary(survey)
 		for path := range s.Znodes { // in any order
 			survey.Apply(model.Znode{Path: path, Missing: true})
@@ -83,7 +83,7 @@ var outages = []struct{ step, live, saved string }{
 	{"forward: about to claim", "1 live, 2 live, 3 live; 5 online", ""},
 	{"forward: claimed", "1 live, 2 live, 3 live; 5 online", ""},
 	{"forward: copying", "1 live, 2 live, 3 live; 5 online", ""},
-	{"forward: writing back", "1 live, 2 live, 3 live; 5 online", ""},
+	{"forward: dualWrite back", "1 live, 2 live, 3 live; 5 online", ""},
 	{"forward: dual write", "1 live, 2 live, 3 live; 5 online", ""},
 	{"forward: a topic made in dual write", "1 live, 2 live, 3 live; 6 online", ""},
 	{"forward: broker 1 in KRaft mode", "1 live, 2 live, 3 live; 6 online", "1 unknown, 2 live, 3 live; 6 online; may be old"},

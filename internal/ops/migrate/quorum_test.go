@@ -121,7 +121,7 @@ func (w world) quorum() Quorum {
 	return q
 }
 
-func (w world) seen() Observation {
+func (w world) observation() Observation {
 	owner, offset := int32(3001), int64(writtenOffset)
 	if w.dualWrite() {
 		owner, _ = w.leader()
@@ -129,12 +129,12 @@ func (w world) seen() Observation {
 	if w.finalized() {
 		offset += 50
 	}
-	seen := (&recordedStep{Rises: w.dualWrite(), Znodes: map[string][2]any{
+	seen := (&recordedStep{DualWrite: w.dualWrite(), Znodes: map[string][2]any{
 		"/controller":       {fmt.Sprintf(`{"version":2,"brokerid":%d,"timestamp":"1","kraftControllerEpoch":%d}`, owner, claimedEpoch), nil},
 		"/controller_epoch": {"7", nil},
 		"/migration": {fmt.Sprintf(`{"version":0,"kraft_controller_id":%d,"kraft_controller_epoch":%d,"kraft_metadata_offset":%d,"kraft_metadata_epoch":%[2]d}`,
 			owner, claimedEpoch, writtenOffset), nil},
-	}}).seen()
+	}}).observation()
 	seen.Nodes = map[int32]*Node{1: {ID: 1, Mode: w.brokers, Offset: offset}}
 	seen.Quorum = w.quorum()
 	return seen
@@ -151,7 +151,7 @@ func textOf(t *testing.T, st *Status) string {
 
 func TestEveryQuorumOfThree(t *testing.T) {
 	for _, w := range worlds() {
-		seen := w.seen()
+		seen := w.observation()
 		st := StatusOf(seen)
 		text := textOf(t, st)
 		must := func(holds bool, what string) {
@@ -332,7 +332,7 @@ func TestAControllerBehindTLSRuns(t *testing.T) {
 
 // After a loss of the quorum, KRaft's epoch is above ZooKeeper's. That matters only on the way back.
 func TestAHighEpochIsANoteInDualWrite(t *testing.T) {
-	seen := world{[3]fakeController{{active, true}, {follower, true}, {follower, true}}, false, HybridMode}.seen()
+	seen := world{[3]fakeController{{active, true}, {follower, true}, {follower, true}}, false, HybridMode}.observation()
 	seen.Cluster.Apply(model.Znode{Path: "/brokers/topics/t", Data: []byte(`{"version":3,"partitions":{"0":[1]},"topic_id":"fkLVZOomBwqA2buCC5ZTsA"}`)})
 	seen.Cluster.Apply(model.Znode{Path: "/brokers/topics/t/partitions/0/state", Data: []byte(`{"controller_epoch":40,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`)})
 	st := StatusOf(seen)

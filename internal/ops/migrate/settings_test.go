@@ -2,7 +2,6 @@ package migrate
 
 import (
 	"bytes"
-	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -11,16 +10,6 @@ import (
 	"kstate/internal/config"
 	"kstate/model"
 )
-
-// with is a copy of settings with some of them changed, as in name=value.
-func with(settings map[string]string, changes ...string) map[string]string {
-	out := maps.Clone(settings)
-	for _, c := range changes {
-		name, value, _ := strings.Cut(c, "=")
-		out[name] = value
-	}
-	return out
-}
 
 func TestSettings(t *testing.T) {
 	broker := map[string]string{"broker.id": "1", "zookeeper.connect": "zk:2181", "log.dirs": "/a", "inter.broker.protocol.version": "3.9",

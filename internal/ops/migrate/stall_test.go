@@ -22,7 +22,7 @@ type moment struct {
 	owner        int32 // of /controller; 1 is a broker
 	migration    string
 	age          time.Duration
-	writing      bool
+	dualWrite    bool
 	leader       *Leader
 	modes        [2]Mode
 	metadataSync MetadataSync
@@ -40,14 +40,14 @@ const claimZxid = 50
 
 // inDualWrite has a topic that was created at some zxid.
 func inDualWrite(czxid int64) *state.Cluster {
-	s := moment{owner: 3001, migration: copied, writing: true}.seen().Cluster
+	s := moment{owner: 3001, migration: copied, dualWrite: true}.observation().Cluster
 	s.Apply(model.Znode{Path: "/brokers/topics/t", Data: []byte(`{"partitions":{"0":[1]}}`), Stat: model.Stat{Czxid: czxid}})
 	return s
 }
 
 var hybrids = [2]Mode{HybridMode, HybridMode}
 
-func (m moment) seen() Observation {
+func (m moment) observation() Observation {
 	const written = 1_700_000_000_000
 	s := state.NewCluster(state.DefaultConfig())
 	put := func(path, data string) {
@@ -59,7 +59,7 @@ func (m moment) seen() Observation {
 	if m.migration != "" {
 		put("/migration", m.migration)
 	}
-	s.SetDualWrite(m.writing)
+	s.SetDualWrite(m.dualWrite)
 	s.Tick(written+m.age.Milliseconds(), state.DefaultTimeouts, false)
 	seen := Observation{Cluster: s, Nodes: map[int32]*Node{}, Quorum: Quorum{Leader: m.leader}}
 	for i, mode := range m.modes {
@@ -114,7 +114,7 @@ func TestAPhaseIsHealthyOnlyOnEvidence(t *testing.T) {
 		"step 6":               {moment{1, "", old, false, nil, [2]Mode{ZooKeeperMode, ZooKeeperMode}, 0, ""}, "", "delete the log directories|meta.properties"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			seen := c.seen()
+			seen := c.observation()
 			firstLook := StatusOf(seen)
 			if len(firstLook.Dangers) > 0 {
 				t.Errorf("one look shows %v", firstLook.Dangers)
@@ -133,7 +133,7 @@ func TestAPhaseIsHealthyOnlyOnEvidence(t *testing.T) {
 }
 
 func TestTheWayBackNeedsTheZooKeeperLogin(t *testing.T) {
-	seen := moment{3001, copied, time.Hour, true, &Leader{ID: 3001, Epoch: 4}, hybrids, SyncConfirmed, Answered}.seen()
+	seen := moment{3001, copied, time.Hour, true, &Leader{ID: 3001, Epoch: 4}, hybrids, SyncConfirmed, Answered}.observation()
 	seen.LacksLogin = true
 	if reason := StatusOf(seen).Back.Reason; !strings.Contains(reason, "--jaas") || strings.Contains(reason, "stop") {
 		t.Error(reason)
@@ -246,7 +246,7 @@ func TestControllersOfAnotherCluster(t *testing.T) {
 		warning := "controller 3001 at " + controller.address + " has another cluster id (" + theirs + ") than ZooKeeper (ours)|Next: check whether|" +
 			"Only if|with cluster id ours|not:|stop the KRaft controllers|restart it"
 		for id, want := range map[string]string{"theirs": "wait|not:|another cluster id", "ours": warning} {
-			seen := moment{1, uncopied, time.Second, false, nil, hybrids, 0, ""}.seen()
+			seen := moment{1, uncopied, time.Second, false, nil, hybrids, 0, ""}.observation()
 			seen.Quorum.Controllers = Controllers{{ID: 3001, Address: controller.address, Contact: Answered, Flag: new(false)}}
 			seen.Cluster.Apply(model.Znode{Path: model.ClusterIDPath, Data: model.EncodeClusterID(id)})
 			seen.Quorum.markForeignControllers(t.Context(), plainClient(t, controller.address), id)

@@ -6,83 +6,10 @@ import (
 	"os"
 	"reflect"
 	"slices"
-	"strconv"
 	"testing"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
-	"kstate/model"
 )
-
-// recordedStep is a moment of a migration that Kafka 3.9.2 carried out: what could be seen from
-// outside, and what was true.
-type recordedStep struct {
-	Step   string
-	Rises  bool
-	Znodes map[string][2]any // data, ephemeral
-	Nodes  map[string]struct {
-		KRaft, Ready bool
-		Offset       int64
-	}
-	Quorum *loneController
-	Want   struct {
-		Phase          Phase
-		Phases         []Phase // those that can't be told apart
-		Modes          map[string]Mode
-		Finalize, Back *bool
-		Dangers        []Danger
-	}
-}
-
-// loneController is what the only controller of a quorum said.
-type loneController struct {
-	Answers, Ready bool
-	Epoch          int32
-	Offset         int64
-	Copied         *bool
-}
-
-func (c *loneController) quorum() Quorum {
-	switch {
-	case c == nil:
-		return Quorum{}
-	case !c.Answers:
-		return Quorum{Controllers: Controllers{{ID: 3000, Contact: NoAnswer}}}
-	}
-	return Quorum{Controllers: Controllers{{ID: 3000, Contact: Answered, Flag: &c.Ready, Active: true}},
-		Leader: &Leader{ID: 3000, Epoch: c.Epoch, Offset: c.Offset, Copied: c.Copied}}
-}
-
-func (s *recordedStep) znode(path string) model.Znode {
-	z := model.Znode{Path: path}
-	if text, ok := s.Znodes[path][0].(string); ok {
-		z.Data = []byte(text)
-	}
-	if s.Znodes[path][1] == true {
-		z.Stat.EphemeralOwner = 1
-	}
-	return z
-}
-
-func (s *recordedStep) seen() Observation {
-	survey := state.NewCluster(state.DefaultConfig())
-	for _, path := range slices.Sorted(maps.Keys(s.Znodes)) {
-		survey.Apply(s.znode(path))
-	}
-	survey.SetDualWrite(s.Rises)
-	seen := Observation{Cluster: survey, Quorum: s.Quorum.quorum()}
-	for name, n := range s.Nodes {
-		if seen.Nodes == nil {
-			seen.Nodes = map[int32]*Node{}
-		}
-		id, err := strconv.Atoi(name)
-		if err != nil {
-			panic(err)
-		}
-		seen.Nodes[int32(id)] = &Node{ID: int32(id), Mode: modeOf(n.KRaft, n.Ready), Offset: n.Offset}
-	}
-	return seen
-}
 
 func TestRecordedMigrations(t *testing.T) {
 	data, err := os.ReadFile("testdata/migrations.json")
@@ -98,7 +25,7 @@ func TestRecordedMigrations(t *testing.T) {
 	}
 	for _, s := range steps {
 		t.Run(s.Step, func(t *testing.T) {
-			have, w := StatusOf(s.seen()), s.Want
+			have, w := StatusOf(s.observation()), s.Want
 			if !slices.Contains(have.Phases, w.Phase) {
 				t.Errorf("phases %v, but it is %s", have.Phases, w.Phase)
 			}
@@ -150,7 +77,7 @@ func TestDangers(t *testing.T) {
 		{"finalized too early", loneController{Answers: true}, 0, CutOff, -1, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			seen := (&recordedStep{Znodes: znodes}).seen()
+			seen := (&recordedStep{Znodes: znodes}).observation()
 			seen.Quorum, seen.LostTopics, seen.Nodes = c.quorum.quorum(), c.lost, map[int32]*Node{3: &late}
 			st := StatusOf(seen)
 			if !slices.Equal(st.Dangers, []Danger{c.want}) || *st.Back.Safe != c.back || *st.Finalize.Safe {
@@ -173,7 +100,7 @@ func TestWhomAMigrationWaitsFor(t *testing.T) {
 		"/migration":        {`{"version":0,"kraft_controller_id":-1,"kraft_controller_epoch":-1,"kraft_metadata_offset":-1,"kraft_metadata_epoch":-1}`, nil},
 		"/brokers/topics/t": {`{"version":3,"partitions":{"0":[1,4],"1":[2,7]},"adding_replicas":{"1":[7]},"removing_replicas":{},"topic_id":"fkLVZOomBwqA2buCC5ZTsA"}`, nil},
 	}}
-	seen := s.seen()
+	seen := s.observation()
 	seen.Nodes = map[int32]*Node{1: {Mode: HybridMode}, 2: {Mode: HybridMode}, 3: {Mode: ZooKeeperMode}}
 	seen.Quorum = Quorum{Controllers: Controllers{{ID: 3001, Contact: Answered, Flag: new(false)}}, Leader: &Leader{Brokers: []int32{1}}}
 	want := []string{

@@ -59,9 +59,6 @@ func changed(t *testing.T, changes ...string) []byte {
 	return data
 }
 
-// configData is the data of a znode below /config.
-func configData(settings string) string { return ` {"version":1,"config":{` + settings + `}}` }
-
 // topic is the data of a topic's znode.
 func topic(partitions, id string) string {
 	return ` {"version":3,"partitions":{` + partitions + `},"adding_replicas":{},"removing_replicas":{},"topic_id":"` + id + `"}`
