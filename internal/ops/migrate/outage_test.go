@@ -1,9 +1,8 @@
 package migrate
 
 import (
-	"encoding/json"
+	"cmp"
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 
@@ -12,105 +11,146 @@ import (
 	"kstate/model"
 )
 
-// A migration is no outage. Each step is looked at twice: as a live cluster, where kstate sees
-// whether the KRaft controller is at work, and as a saved tree, which does not show that.
-func TestAMigrationIsNoOutage(t *testing.T) {
-	data, err := os.ReadFile("testdata/migrations.json")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var steps []recordedStep
-	if err := json.Unmarshal(data, &steps); err != nil {
-		t.Fatal(err)
-	}
-	for i, s := range steps {
-		if i == len(outages) || outages[i].step != s.Step {
-			t.Fatalf("step %q is not in the table", s.Step)
+// A broker that restarts in KRaft mode disappears from ZooKeeper, but must not be reported as dead.
+//
+// This test checks each step of the real migrations (see recorded_helpers_test.go) twice: as a live
+// cluster, where kstate sees whether the KRaft controller is writing to ZooKeeper, and as a snapshot,
+// which doesn't show that.
+func TestMigrationIsNotReportedAsOutage(t *testing.T) {
+	for i, step := range mustReadRecordedSteps(t) {
+		if i == len(healthByStep) || healthByStep[i].step != step.Step {
+			t.Fatalf("step %q is not in row %d of healthByStep", step.Step, i)
 		}
-		survey := s.observation().Cluster
-		live := summary(survey)
-		for path := range s.Znodes { // in any order
-			survey.Apply(model.Znode{Path: path, Missing: true})
-			survey.Apply(s.znode(path))
-		}
-		if again := summary(survey); again != live {
-			t.Errorf("%s: after each znode was gone for a moment: %s", s.Step, again)
-		}
-		survey.SetDualWrite(false)
-		saved := summary(survey)
-		want := outages[i]
-		if want.saved == "" {
-			want.saved = want.live
-		}
-		if live != want.live || saved != want.saved {
-			t.Errorf("%s:\nlive  %s\nwant  %s\nsaved %s\nwant  %s", s.Step, live, want.live, saved, want.saved)
-		}
-		for _, b := range survey.Brokers() {
-			if mode := s.Want.Modes[fmt.Sprint(b.ID)]; b.State == "dead" && mode != Down && mode != "" || b.State == "live" && mode == Down {
-				t.Errorf("%s: broker %d is %s, and kstate says %s", s.Step, b.ID, mode, b.State)
+		wantLive := healthByStep[i].live
+		wantSnapshot := cmp.Or(healthByStep[i].snapshot, wantLive)
+
+		t.Run(step.Step, func(t *testing.T) {
+			cluster := step.observation().Cluster
+			if got := describeHealth(cluster); got != wantLive {
+				t.Errorf("live cluster:\n got %s\nwant %s", got, wantLive)
 			}
-		}
+
+			// The order in which the znodes arrive doesn't matter.
+			for path := range step.Znodes {
+				cluster.Apply(model.Znode{Path: path, Missing: true})
+				cluster.Apply(step.znode(path))
+			}
+			if got := describeHealth(cluster); got != wantLive {
+				t.Errorf("after deleting and restoring each znode:\n got %s\nwant %s", got, wantLive)
+			}
+
+			cluster.SetDualWrite(false)
+			if got := describeHealth(cluster); got != wantSnapshot {
+				t.Errorf("snapshot:\n got %s\nwant %s", got, wantSnapshot)
+			}
+
+			// A broker's state may be unknown, but must not be wrong.
+			for _, broker := range cluster.Brokers() {
+				mode := step.Want.Modes[fmt.Sprint(broker.ID)]
+				wronglyDead := broker.State == "dead" && mode != Down && mode != ""
+				wronglyLive := broker.State == "live" && mode == Down
+				if wronglyDead || wronglyLive {
+					t.Errorf("broker %d is reported as %s, but was really %s", broker.ID, broker.State, mode)
+				}
+			}
+		})
 	}
 }
 
-// summary is the state of each broker, and how many partitions are in each state.
-func summary(s *state.Cluster) string {
-	st := report.BuildState(s, "", "")
-	var out []string
-	for _, b := range st.Brokers {
-		out = append(out, fmt.Sprintf("%d %s", b.ID, b.State))
+// describeHealth returns the state of each broker, and the number of partitions in each state.
+func describeHealth(cluster *state.Cluster) string {
+	health := report.BuildState(cluster, "", "")
+	var brokers []string
+	for _, broker := range health.Brokers {
+		brokers = append(brokers, fmt.Sprintf("%d %s", broker.ID, broker.State))
 	}
-	p := st.Counts.Partitions
-	text := strings.Join(out, ", ") + fmt.Sprintf("; %d online", p.Online)
-	if p.Offline > 0 {
-		text += fmt.Sprintf(", %d offline", p.Offline)
+
+	partitions := health.Counts.Partitions
+	text := fmt.Sprintf("%s; %d online", strings.Join(brokers, ", "), partitions.Online)
+	if partitions.Offline > 0 {
+		text += fmt.Sprintf(", %d offline", partitions.Offline)
 	}
-	if p.Unknown > 0 {
-		text += fmt.Sprintf(", %d unknown", p.Unknown)
+	if partitions.Unknown > 0 {
+		text += fmt.Sprintf(", %d unknown", partitions.Unknown)
 	}
-	if s.Outdated() != "" {
+	if cluster.Outdated() != "" {
 		text += "; may be old"
 	}
 	return text
 }
 
-// outages is what kstate has to say at each step. saved is empty if a saved tree shows the same.
-var outages = []struct{ step, live, saved string }{
-	{"forward: before", "1 live, 2 live, 3 live; 5 online", ""},
-	{"forward: controller provisioned", "1 live, 2 live, 3 live; 5 online", ""},
-	{"forward: broker 1 in hybrid mode", "1 live, 2 live, 3 live; 5 online", ""},
-	{"forward: broker 3 down", "1 live, 2 live, 3 dead; 5 online", ""},
-	{"forward: about to claim", "1 live, 2 live, 3 live; 5 online", ""},
-	{"forward: claimed", "1 live, 2 live, 3 live; 5 online", ""},
-	{"forward: copying", "1 live, 2 live, 3 live; 5 online", ""},
-	{"forward: dualWrite back", "1 live, 2 live, 3 live; 5 online", ""},
-	{"forward: dual write", "1 live, 2 live, 3 live; 5 online", ""},
-	{"forward: a topic made in dual write", "1 live, 2 live, 3 live; 6 online", ""},
-	{"forward: broker 1 in KRaft mode", "1 live, 2 live, 3 live; 6 online", "1 unknown, 2 live, 3 live; 6 online; may be old"},
-	{"forward: broker 2 in KRaft mode", "1 live, 2 live, 3 live; 6 online", "1 unknown, 2 unknown, 3 live; 4 online, 2 unknown; may be old"},
-	{"forward: broker 3 in KRaft mode", "1 live, 2 live, 3 live; 6 online", "1 unknown, 2 unknown, 3 unknown; 0 online, 6 unknown; may be old"},
-	{"forward: controller down in dual write", "1 unknown, 2 unknown, 3 unknown; 0 online, 6 unknown; may be old", ""},
-	{"forward: controller back in dual write", "1 live, 2 live, 3 live; 6 online", "1 unknown, 2 unknown, 3 unknown; 0 online, 6 unknown; may be old"},
-	{"forward: finalized", "1 unknown, 2 unknown, 3 unknown; 0 online, 6 unknown; may be old", ""},
-	{"forward: a topic made after finalizing", "1 unknown, 2 unknown, 3 unknown; 0 online, 6 unknown; may be old", ""},
-	{"missing-broker: before", "1 live, 2 live, 3 live; 7 online", ""},
-	{"missing-broker: a partition assigned to broker 7", "1 live, 2 live, 3 live, 7 dead; 7 online", ""},
-	{"missing-broker: waits for broker 7", "1 live, 2 live, 3 live, 7 dead; 7 online", ""},
-	{"missing-broker: ledger-0 back on brokers 1 and 2", "1 live, 2 live, 3 live; 7 online", ""},
-	{"missing-broker: dual write", "1 live, 2 live, 3 live; 7 online", ""},
-	{"back: before", "1 live, 2 live, 3 live; 5 online", ""},
-	{"back: dual write", "1 live, 2 live, 3 live; 5 online", ""},
-	{"back: broker 2 bounced", "1 live, 2 live, 3 live; 5 online", ""},
-	{"back: KRaft controller stopped", "1 live, 2 live, 3 live; 5 online", ""},
-	{"back: znodes deleted", "1 live, 2 live, 3 live; 5 online", ""},
-	{"back: broker 1 back in ZooKeeper mode", "1 live, 2 live, 3 live; 5 online", ""},
-	{"back: broker 2 back in ZooKeeper mode", "1 live, 2 live, 3 live; 5 online", ""},
-	{"back: broker 3 back in ZooKeeper mode", "1 live, 2 live, 3 live; 5 online", ""},
-	{"back: broker 2 died", "1 live, 2 dead, 3 live; 5 online", ""},
-	{"back: epoch raised", "1 live, 2 dead, 3 live; 5 online", ""},
-	{"back: broker 2 back", "1 live, 2 live, 3 live; 5 online", ""},
-	{"brokers-die: before", "1 live, 2 live, 3 live; 5 online", ""},
-	{"brokers-die: all in KRaft mode", "1 live, 2 live, 3 live; 5 online", "1 unknown, 2 unknown, 3 unknown; 0 online, 5 unknown; may be old"},
-	{"brokers-die: brokers 1 and 2 died", "1 unknown, 2 unknown, 3 live; 4 online, 1 offline", "1 unknown, 2 unknown, 3 unknown; 0 online, 5 unknown; may be old"},
-	{"brokers-die: broker 2 back", "1 unknown, 2 live, 3 live; 4 online, 1 offline", "1 unknown, 2 unknown, 3 unknown; 0 online, 5 unknown; may be old"},
+// healthByStep holds the expected results of describeHealth, in the order of the recorded steps.
+var healthByStep = []struct {
+	step     string
+	live     string
+	snapshot string // empty if it is the same as live
+}{
+	{step: "forward: before", live: "1 live, 2 live, 3 live; 5 online"},
+	{step: "forward: controller provisioned", live: "1 live, 2 live, 3 live; 5 online"},
+	{step: "forward: broker 1 in hybrid mode", live: "1 live, 2 live, 3 live; 5 online"},
+	{step: "forward: broker 3 down", live: "1 live, 2 live, 3 dead; 5 online"},
+	{step: "forward: about to claim", live: "1 live, 2 live, 3 live; 5 online"},
+	{step: "forward: claimed", live: "1 live, 2 live, 3 live; 5 online"},
+	{step: "forward: copying", live: "1 live, 2 live, 3 live; 5 online"},
+	{step: "forward: writing back", live: "1 live, 2 live, 3 live; 5 online"},
+	{step: "forward: dual write", live: "1 live, 2 live, 3 live; 5 online"},
+	{step: "forward: a topic made in dual write", live: "1 live, 2 live, 3 live; 6 online"},
+	{
+		step:     "forward: broker 1 in KRaft mode",
+		live:     "1 live, 2 live, 3 live; 6 online",
+		snapshot: "1 unknown, 2 live, 3 live; 6 online; may be old",
+	},
+	{
+		step:     "forward: broker 2 in KRaft mode",
+		live:     "1 live, 2 live, 3 live; 6 online",
+		snapshot: "1 unknown, 2 unknown, 3 live; 4 online, 2 unknown; may be old",
+	},
+	{
+		step:     "forward: broker 3 in KRaft mode",
+		live:     "1 live, 2 live, 3 live; 6 online",
+		snapshot: "1 unknown, 2 unknown, 3 unknown; 0 online, 6 unknown; may be old",
+	},
+	{step: "forward: controller down in dual write", live: "1 unknown, 2 unknown, 3 unknown; 0 online, 6 unknown; may be old"},
+	{
+		step:     "forward: controller back in dual write",
+		live:     "1 live, 2 live, 3 live; 6 online",
+		snapshot: "1 unknown, 2 unknown, 3 unknown; 0 online, 6 unknown; may be old",
+	},
+	{step: "forward: finalized", live: "1 unknown, 2 unknown, 3 unknown; 0 online, 6 unknown; may be old"},
+	{step: "forward: a topic made after finalizing", live: "1 unknown, 2 unknown, 3 unknown; 0 online, 6 unknown; may be old"},
+
+	{step: "missing-broker: before", live: "1 live, 2 live, 3 live; 7 online"},
+	{step: "missing-broker: a partition assigned to broker 7", live: "1 live, 2 live, 3 live, 7 dead; 7 online"},
+	{step: "missing-broker: waits for broker 7", live: "1 live, 2 live, 3 live, 7 dead; 7 online"},
+	{step: "missing-broker: ledger-0 back on brokers 1 and 2", live: "1 live, 2 live, 3 live; 7 online"},
+	{step: "missing-broker: dual write", live: "1 live, 2 live, 3 live; 7 online"},
+
+	{step: "back: before", live: "1 live, 2 live, 3 live; 5 online"},
+	{step: "back: dual write", live: "1 live, 2 live, 3 live; 5 online"},
+	{step: "back: broker 2 bounced", live: "1 live, 2 live, 3 live; 5 online"},
+	{step: "back: KRaft controller stopped", live: "1 live, 2 live, 3 live; 5 online"},
+	{step: "back: znodes deleted", live: "1 live, 2 live, 3 live; 5 online"},
+	{step: "back: broker 1 back in ZooKeeper mode", live: "1 live, 2 live, 3 live; 5 online"},
+	{step: "back: broker 2 back in ZooKeeper mode", live: "1 live, 2 live, 3 live; 5 online"},
+	{step: "back: broker 3 back in ZooKeeper mode", live: "1 live, 2 live, 3 live; 5 online"},
+	{step: "back: broker 2 died", live: "1 live, 2 dead, 3 live; 5 online"},
+	{step: "back: epoch raised", live: "1 live, 2 dead, 3 live; 5 online"},
+	{step: "back: broker 2 back", live: "1 live, 2 live, 3 live; 5 online"},
+
+	{step: "brokers-die: before", live: "1 live, 2 live, 3 live; 5 online"},
+	{
+		step:     "brokers-die: all in KRaft mode",
+		live:     "1 live, 2 live, 3 live; 5 online",
+		snapshot: "1 unknown, 2 unknown, 3 unknown; 0 online, 5 unknown; may be old",
+	},
+	{
+		step:     "brokers-die: brokers 1 and 2 died",
+		live:     "1 unknown, 2 unknown, 3 live; 4 online, 1 offline",
+		snapshot: "1 unknown, 2 unknown, 3 unknown; 0 online, 5 unknown; may be old",
+	},
+	{
+		step:     "brokers-die: broker 2 back",
+		live:     "1 unknown, 2 live, 3 live; 4 online, 1 offline",
+		snapshot: "1 unknown, 2 unknown, 3 unknown; 0 online, 5 unknown; may be old",
+	},
 }
