@@ -1,111 +1,149 @@
 package migrate
 
 import (
-	"encoding/json"
-	"os"
+	"slices"
 	"strings"
 	"testing"
 )
 
-// The way back is refused while it would do harm.
-func TestTheWayBack(t *testing.T) {
-	data, err := os.ReadFile("testdata/migrations.json")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var steps []recordedStep
-	if err := json.Unmarshal(data, &steps); err != nil {
-		t.Fatal(err)
-	}
-	for step, want := range map[string]struct {
-		against string // or empty
-		highest int32
+// These tests check the facts that Back gathers for planning a rollback. Some replay the steps of real
+// migrations (see recorded_helpers_test.go). Others change the znodes of a healthy cluster with one
+// topic, t, by giving "PATH DATA" (see znode_helpers_test.go).
+
+func TestBackAtRecordedSteps(t *testing.T) {
+	steps := mustReadRecordedSteps(t)
+	tests := []struct {
+		step             string
+		wantObstacle     string // how it starts, or "" if the rollback may go ahead
+		wantHighestEpoch int32
 	}{
-		"forward: controller provisioned":        {"", 1}, // no broker knows the controllers yet
-		"forward: dual write":                    {"a KRaft controller is running", 3},
-		"forward: broker 1 in KRaft mode":        {"a KRaft controller is running", 1},
-		"forward: controller down in dual write": {"restart brokers 1, 2, 3 in ZooKeeper mode first", 1},
-		"forward: finalized":                     {"the migration is finalized", 2},
-		"back: dual write":                       {"a KRaft controller is running", 41},
-		"back: KRaft controller stopped":         {"", 41},
-		"back: znodes deleted":                   {"", 41},
-		"brokers-die: brokers 1 and 2 died":      {"a KRaft controller is running", 1},
-		"missing-broker: waits for broker 7":     {"a KRaft controller is running", 2},
-	} {
-		found := false
-		for i := range steps {
-			if s := &steps[i]; s.Step == step {
-				found = true
-				m := Back(s.observation())
-				if (m.Obstacle == "") != (want.against == "") || !strings.HasPrefix(m.Obstacle, want.against) || m.HighestEpoch != want.highest {
-					t.Errorf("%s: %+v, want %+v", step, m, want)
-				}
+		{"forward: controller provisioned", "", 1}, // no broker knows the controllers yet
+		{"forward: dual write", "a KRaft controller is running", 3},
+		{"forward: broker 1 in KRaft mode", "a KRaft controller is running", 1},
+		{"forward: controller down in dual write", "restart brokers 1, 2, 3 in ZooKeeper mode first", 1},
+		{"forward: finalized", "the migration is finalized", 2},
+		{"back: dual write", "a KRaft controller is running", 41},
+		{"back: KRaft controller stopped", "", 41},
+		{"back: znodes deleted", "", 41},
+		{"brokers-die: brokers 1 and 2 died", "a KRaft controller is running", 1},
+		{"missing-broker: waits for broker 7", "a KRaft controller is running", 2},
+	}
+	for _, tt := range tests {
+		t.Run(tt.step, func(t *testing.T) {
+			i := slices.IndexFunc(steps, func(s recordedStep) bool { return s.Step == tt.step })
+			if i < 0 {
+				t.Fatal("no such step is recorded")
 			}
-		}
-		if !found {
-			t.Errorf("there is no step %s", step)
-		}
+
+			got := Back(steps[i].observation())
+
+			if tt.wantObstacle == "" && got.Obstacle != "" {
+				t.Errorf("Obstacle = %q, want none", got.Obstacle)
+			}
+			if !strings.HasPrefix(got.Obstacle, tt.wantObstacle) {
+				t.Errorf("Obstacle = %q, want it to start with %q", got.Obstacle, tt.wantObstacle)
+			}
+			if got.HighestEpoch != tt.wantHighestEpoch {
+				t.Errorf("HighestEpoch = %d, want %d", got.HighestEpoch, tt.wantHighestEpoch)
+			}
+		})
 	}
 }
 
-// Without answers from the brokers, nobody knows whether one that is not registered is down or
-// runs in KRaft mode.
-func TestTheWayBackWithoutAnswers(t *testing.T) {
-	s := recordedStep{Znodes: map[string][2]any{
-		"/controller":       {`{"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":4}`, nil},
-		"/controller_epoch": {"7", nil},
+// Broker 2 has a replica but isn't registered. Only the brokers can tell whether it is down or runs
+// in KRaft mode.
+func TestBackNeedsBrokerResponsesIfBrokerIsUnregistered(t *testing.T) {
+	seen := observationOf(map[string][2]any{
+		"/controller":       {`{"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":4}`, false},
+		"/controller_epoch": {"7", false},
 		"/brokers/ids/1":    {`{"version":5,"endpoints":["PLAINTEXT://a:1"],"jmx_port":-1,"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}`, true},
-		"/brokers/topics/t": {`{"version":3,"partitions":{"0":[1,2]},"topic_id":"fkLVZOomBwqA2buCC5ZTsA"}`, nil},
-	}}
-	if m := Back(s.observation()); !strings.Contains(m.Obstacle, "broker 2. Pass --bootstrap-server") {
-		t.Errorf("%+v", m)
-	}
+		"/brokers/topics/t": {`{"version":3,"partitions":{"0":[1,2]},"topic_id":"fkLVZOomBwqA2buCC5ZTsA"}`, false},
+	})
+
+	checkInOrder(t, Back(seen).Obstacle, "broker 2. Pass --bootstrap-server")
 }
 
-// What a new controller must not be elected with.
-func TestTheWayBackDoesNoHarm(t *testing.T) {
-	const other = ` {"version":3,"partitions":{"0":[1]},"topic_id":"XGuufBb9nPswqkTkkkw5pg"}`
-	for name, c := range map[string]struct {
-		changes      []string
-		lost, hidden string
+// A rollback elects a new controller, which would empty a topic that has lost its ID. Back must report
+// such topics, and any znode that it would have to read to rule them out.
+func TestBackReportsLostTopicIDsAndUnreadableZnodes(t *testing.T) {
+	const dataWithID = ` {"version":3,"partitions":{"0":[1]},"topic_id":"XGuufBb9nPswqkTkkkw5pg"}`
+	tests := []struct {
+		name           string
+		changes        []string
+		wantWithoutID  []string
+		wantUnreadable string
 	}{
-		"KRaft was in charge":            {[]string{kraft, wrote, noID}, "t", ""},
-		"its epochs are left":            {[]string{"/controller_epoch 1", noID}, "t", ""},
-		"another topic has an id":        {[]string{noID, "/brokers/topics/u" + other}, "t", ""},
-		"the cluster may never have any": {[]string{noID}, "", ""},
-		"it is being deleted":            {[]string{kraft, wrote, noID, "/admin/delete_topics/t"}, "", ""},
-		"a state is hidden":              {[]string{kraft, wrote, "?/brokers/topics/t/partitions/0/state"}, "", "/brokers/topics/t/partitions/0/state"},
-		"a topic is hidden":              {[]string{kraft, wrote, "?/brokers/topics/t"}, "", "/brokers/topics/t"},
-	} {
-		if m := Back(watched(t, c.changes...)); strings.Join(m.TopicsWithoutID, ",") != c.lost || m.UnreadablePath != c.hidden {
-			t.Errorf("%s: %+v, want %+v", name, m, c)
-		}
+		{
+			name:          "no ID after KRaft has taken over",
+			changes:       []string{kraftController, copyDone, topicWithoutID},
+			wantWithoutID: []string{"t"},
+		},
+		{
+			name:          "no ID, and partition epochs above the controller's",
+			changes:       []string{"/controller_epoch 1", topicWithoutID},
+			wantWithoutID: []string{"t"},
+		},
+		{
+			name:          "no ID while another topic has one",
+			changes:       []string{topicWithoutID, "/brokers/topics/u" + dataWithID},
+			wantWithoutID: []string{"t"},
+		},
+		{
+			name:    "no ID in a cluster that may never have had IDs",
+			changes: []string{topicWithoutID},
+		},
+		{
+			name:    "no ID on a topic that is being deleted",
+			changes: []string{kraftController, copyDone, topicWithoutID, "/admin/delete_topics/t"},
+		},
+		{
+			name:           "unreadable partition state",
+			changes:        []string{kraftController, copyDone, unreadable("/brokers/topics/t/partitions/0/state")},
+			wantUnreadable: "/brokers/topics/t/partitions/0/state",
+		},
+		{
+			name:           "unreadable topic",
+			changes:        []string{kraftController, copyDone, unreadable("/brokers/topics/t")},
+			wantUnreadable: "/brokers/topics/t",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got := Back(observationWith(t, tt.changes...))
+
+			if !slices.Equal(got.TopicsWithoutID, tt.wantWithoutID) {
+				t.Errorf("TopicsWithoutID = %q, want %q", got.TopicsWithoutID, tt.wantWithoutID)
+			}
+			if got.UnreadablePath != tt.wantUnreadable {
+				t.Errorf("UnreadablePath = %q, want %q", got.UnreadablePath, tt.wantUnreadable)
+			}
+		})
 	}
 }
 
-// If the status says that there is a way back, the plan doesn't refuse it once the KRaft
-// controllers are stopped.
-func TestStatusAndPlanAgree(t *testing.T) {
-	data, err := os.ReadFile("testdata/migrations.json")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var steps []recordedStep
-	if err := json.Unmarshal(data, &steps); err != nil {
-		t.Fatal(err)
-	}
-	for i := range steps {
-		for _, asked := range []bool{true, false} {
-			seen := steps[i].observation()
+// Once the KRaft controllers are stopped, Back must not refuse a rollback that the status calls safe,
+// except to ask for the same first step as the status.
+func TestBackAgreesWithStatus(t *testing.T) {
+	for _, step := range mustReadRecordedSteps(t) {
+		for _, brokersQueried := range []bool{true, false} {
+			seen := step.observation()
 			seen.Quorum = Quorum{}
 			seen.Cluster.SetDualWrite(false)
-			if !asked {
+			if !brokersQueried {
 				seen.Nodes = nil
 			}
-			st, m := StatusOf(seen), Back(seen)
-			firstStep, _, _ := strings.Cut(st.Back.Reason, ", with the migration flag")
-			if st.Back.Safe != nil && *st.Back.Safe && !strings.HasPrefix(m.Obstacle, firstStep) && m.Obstacle != "" {
-				t.Errorf("%s: %s\nbut %s", steps[i].Step, st.Back.Reason, m.Obstacle)
+
+			verdict := StatusOf(seen).Back
+			obstacle := Back(seen).Obstacle
+
+			isSafe := verdict.Safe != nil && *verdict.Safe
+			if !isSafe || obstacle == "" {
+				continue
+			}
+			firstStep, _, _ := strings.Cut(verdict.Reason, ", with the migration flag")
+			if !strings.HasPrefix(obstacle, firstStep) {
+				t.Errorf("%s, brokers queried: %t: Obstacle = %q, want none or %q",
+					step.Step, brokersQueried, obstacle, firstStep)
 			}
 		}
 	}
