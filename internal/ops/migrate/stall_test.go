@@ -17,18 +17,6 @@ import (
 	"kstate/model"
 )
 
-// moment is a migration with three controllers and two brokers, whose znodes were all written some time ago.
-type moment struct {
-	owner        int32 // of /controller; 1 is a broker
-	migration    string
-	age          time.Duration
-	dualWrite    bool
-	leader       *Leader
-	modes        [2]Mode
-	metadataSync MetadataSync
-	contact      Contact // of each controller; empty if their addresses are not known
-}
-
 const (
 	uncopied = `{"version":0,"kraft_controller_id":-1,"kraft_controller_epoch":-1,"kraft_metadata_offset":-1,"kraft_metadata_epoch":-1}`
 	copying  = `{"version":0,"kraft_controller_id":3001,"kraft_controller_epoch":4,"kraft_metadata_offset":-1,"kraft_metadata_epoch":-1}`
@@ -46,34 +34,6 @@ func inDualWrite(czxid int64) *state.Cluster {
 }
 
 var hybrids = [2]Mode{HybridMode, HybridMode}
-
-func (m moment) observation() Observation {
-	const written = 1_700_000_000_000
-	s := state.NewCluster(state.DefaultConfig())
-	put := func(path, data string) {
-		s.Apply(model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{Ctime: written, Mtime: written, Mzxid: claimZxid, EphemeralOwner: 1}})
-	}
-	epoch := map[bool]int{true: 4, false: -1}[m.owner > 1]
-	put("/controller", fmt.Sprintf(`{"version":2,"brokerid":%d,"timestamp":"1","kraftControllerEpoch":%d}`, m.owner, epoch))
-	put("/controller_epoch", "7")
-	if m.migration != "" {
-		put("/migration", m.migration)
-	}
-	s.SetDualWrite(m.dualWrite)
-	s.Tick(written+m.age.Milliseconds(), state.DefaultTimeouts, false)
-	seen := Observation{Cluster: s, Nodes: map[int32]*Node{}, Quorum: Quorum{Leader: m.leader}}
-	for i, mode := range m.modes {
-		seen.Nodes[int32(i+1)] = &Node{Mode: mode, MetadataSync: m.metadataSync, Offset: 200}
-	}
-	for id := int32(3001); id <= 3003 && m.contact != ""; id++ {
-		c := Controller{ID: id, Contact: m.contact, Active: m.leader != nil && m.leader.ID == id}
-		if m.contact == Answered {
-			c.Flag = new(true)
-		}
-		seen.Quorum.Controllers = append(seen.Quorum.Controllers, c)
-	}
-	return seen
-}
 
 func TestAPhaseIsHealthyOnlyOnEvidence(t *testing.T) {
 	const young, old = 10 * time.Second, 100 * time.Second

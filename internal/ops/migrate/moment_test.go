@@ -1,0 +1,91 @@
+package migrate
+
+import (
+	"fmt"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// A moment describes a migration with brokers 1 and 2 and controllers 3001 to 3003, some time after
+// its znodes were last written. For example, a copy that hasn't advanced for a minute is:
+//
+//	moment{owner: kraftLeader, migration: migrationCopying, age: time.Minute, modes: bothHybrid}
+type moment struct {
+	// What ZooKeeper shows.
+	owner     int32         // of /controller: zkController or kraftLeader
+	migration string        // the data of /migration, or "" if it doesn't exist
+	age       time.Duration // the time since the znodes were written
+	dualWrite bool          // kstate has seen the KRaft controller write to ZooKeeper
+
+	// What the nodes respond.
+	leader       *Leader      // nil if no node names one
+	modes        [2]Mode      // of brokers 1 and 2
+	metadataSync MetadataSync // of both brokers
+	contact      Contact      // with each controller; empty if their addresses aren't known
+}
+
+// The owners of /controller.
+const (
+	zkController = 1
+	kraftLeader  = 3001
+)
+
+// The data of /migration before, during and after the copy.
+const (
+	migrationInitial = `{"version":0,"kraft_controller_id":-1,"kraft_controller_epoch":-1,"kraft_metadata_offset":-1,"kraft_metadata_epoch":-1}`
+	migrationCopying = `{"version":0,"kraft_controller_id":3001,"kraft_controller_epoch":4,"kraft_metadata_offset":-1,"kraft_metadata_epoch":-1}`
+	migrationCopied  = `{"version":0,"kraft_controller_id":3001,"kraft_controller_epoch":4,"kraft_metadata_offset":100,"kraft_metadata_epoch":4}`
+)
+
+// When the znodes were written.
+const (
+	takeoverMillis = 1_700_000_000_000
+	takeoverZxid   = 50
+)
+
+var bothHybrid = [2]Mode{HybridMode, HybridMode}
+
+// observation returns what kstate observes at this moment.
+func (m moment) observation() Observation {
+	seen := Observation{Cluster: m.cluster(), Nodes: map[int32]*Node{}, Quorum: Quorum{Leader: m.leader}}
+	for i, mode := range m.modes {
+		seen.Nodes[int32(i+1)] = &Node{Mode: mode, MetadataSync: m.metadataSync, Offset: 200}
+	}
+	if m.contact == "" {
+		return seen
+	}
+
+	for _, id := range []int32{3001, 3002, 3003} {
+		controller := Controller{ID: id, Contact: m.contact, Active: m.leader != nil && m.leader.ID == id}
+		if m.contact == Answered {
+			controller.Flag = new(true)
+		}
+		seen.Quorum.Controllers = append(seen.Quorum.Controllers, controller)
+	}
+	return seen
+}
+
+// cluster returns the state of ZooKeeper at this moment.
+func (m moment) cluster() *state.Cluster {
+	cluster := state.NewCluster(state.DefaultConfig())
+	put := func(path, data string) {
+		stat := model.Stat{Ctime: takeoverMillis, Mtime: takeoverMillis, Mzxid: takeoverZxid, EphemeralOwner: 1}
+		cluster.Apply(model.Znode{Path: path, Data: []byte(data), Stat: stat})
+	}
+
+	kraftEpoch := -1
+	if m.owner == kraftLeader {
+		kraftEpoch = 4
+	}
+	put("/controller", fmt.Sprintf(`{"version":2,"brokerid":%d,"timestamp":"1","kraftControllerEpoch":%d}`, m.owner, kraftEpoch))
+	put("/controller_epoch", "7")
+	if m.migration != "" {
+		put("/migration", m.migration)
+	}
+
+	cluster.SetDualWrite(m.dualWrite)
+	cluster.Tick(takeoverMillis+m.age.Milliseconds(), state.DefaultTimeouts, false)
+	return cluster
+}
