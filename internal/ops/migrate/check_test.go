@@ -1,66 +1,49 @@
 package migrate
 
 import (
-	"bytes"
-	"encoding/json"
-	"os"
 	"path/filepath"
 	"slices"
 	"testing"
-
-	"kstate/internal/cluster/state"
 )
 
-// trees are clusters on which Kafka 3.9.2 itself has tried the migration.
-const trees = "testdata/trees/"
-
-// TestOutcomesOfKafka compares the prediction with what Kafka did.
-func TestOutcomesOfKafka(t *testing.T) {
-	files, err := filepath.Glob(trees + "*.json")
-	if err != nil || len(files) < 40 {
-		t.Fatalf("only %d trees: %v", len(files), err)
+// Each snapshot in treesDir records the outcome of Kafka's own attempt to migrate that cluster, and
+// the findings that explain it.
+func TestCheckPredictsRecordedOutcomes(t *testing.T) {
+	files, err := filepath.Glob(treesDir + "*.json")
+	if err != nil {
+		t.Fatal(err)
 	}
+	if len(files) < 40 {
+		t.Fatalf("got %d snapshots in %s, want at least 40", len(files), treesDir)
+	}
+
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
-			data, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			var want struct {
+			var recorded struct {
 				Expect struct {
 					Outcome  Outcome
-					Findings []string // notes may be missing
+					Findings []string // "KIND SUBJECT"; notes may be left out
 				}
 			}
-			if err := json.Unmarshal(data, &want); err != nil {
-				t.Fatal(err)
+			data := mustReadJSON(t, file, &recorded)
+			want := recorded.Expect
+
+			report := Check(mustParseSnapshot(t, data), Inputs{})
+
+			if report.Outcome != want.Outcome {
+				t.Errorf("outcome = %s, want %s", report.Outcome, want.Outcome)
 			}
-			r := check(t, data)
-			if r.Outcome != want.Expect.Outcome {
-				t.Errorf("outcome %s, want %s", r.Outcome, want.Expect.Outcome)
-			}
-			var have []string
-			for _, f := range r.Findings {
-				name := f.Kind + " " + f.Subject
-				have = append(have, name)
-				if f.Severity != Note && !slices.Contains(want.Expect.Findings, name) {
-					t.Errorf("false alarm: %s", name)
+			got := findingNames(report)
+			for i, name := range got {
+				if report.Findings[i].Severity != Note && !slices.Contains(want.Findings, name) {
+					t.Errorf("unexpected finding %q, want %q", name, want.Findings)
 				}
 			}
-			for _, name := range want.Expect.Findings {
-				if !slices.Contains(have, name) {
-					t.Errorf("%s is missing", name)
+			for _, name := range want.Findings {
+				if !slices.Contains(got, name) {
+					t.Errorf("findings = %q, want them to include %q", got, name)
 				}
 			}
 		})
 	}
-}
-
-func check(t *testing.T, data []byte) *Report {
-	t.Helper()
-	f, err := state.ReadSnapshot(bytes.NewReader(data))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return Check(f, Inputs{})
 }
