@@ -44,10 +44,6 @@ func TestEachKindOfProblemHasAnEnd(t *testing.T) {
 	}
 }
 
-func goesOffline(partition string) string {
-	return "ERROR [Controller id=3 epoch=1] Controller 3 epoch 1 failed to change state for partition " + partition + " from OfflinePartition to OnlinePartition"
-}
-
 func TestAnIncidentInheritsNothing(t *testing.T) {
 	const (
 		unanswered = "WARN " + fetcher + "Error in response for fetch request" + noAnswer

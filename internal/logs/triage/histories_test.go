@@ -16,8 +16,6 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-const stampLayout = "[2006-01-02 15:04:05,000]"
-
 // record is a line of a log with its stack trace.
 type record struct {
 	at   time.Time

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"path/filepath"
 	"runtime"
 	"strings"
 	"testing"
@@ -13,17 +12,9 @@ import (
 	"kstate/internal/debug/replay"
 	"kstate/internal/logs/triage"
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/util/limit"
 	"kstate/internal/util/term"
 	"kstate/internal/util/userfile"
 )
-
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
-}
 
 // logsOf reads logs as kstate replay does.
 func logsOf(texts ...string) *replay.Source {
@@ -34,14 +25,6 @@ func logsOf(texts ...string) *replay.Source {
 	return must(replay.Logs(context.Background(), logs, "", time.UTC, func(string) {}))
 }
 
-// logOf puts a time before each line, one second after the other.
-func logOf(lines ...string) (log string) {
-	for i, line := range lines {
-		log += once(i, line)
-	}
-	return log
-}
-
 func summaryIn(span replay.Span, s *replay.Source) string {
 	var b strings.Builder
 	p := term.NewPrinter(&b)
@@ -49,8 +32,6 @@ func summaryIn(span replay.Span, s *replay.Source) string {
 	must(0, p.Flush())
 	return b.String()
 }
-
-func summaryOf(logs ...string) string { return summaryIn(replay.Span{}, logsOf(logs...)) }
 
 // says checks that a text has some words in their order, and none of those that begin with !.
 func says(t *testing.T, name, text string, words ...string) {
@@ -69,8 +50,6 @@ func says(t *testing.T, name, text string, words ...string) {
 	}
 }
 
-var logBegins = time.Date(2025, 3, 4, 14, 0, 0, 0, time.UTC)
-
 // during logs a line each second, from one second of the log to another.
 func during(from, to int, line string) string {
 	var b strings.Builder
@@ -87,7 +66,6 @@ const (
 	hasStarted   = "INFO [KafkaServer id=3] started"
 	shuttingDown = "INFO [KafkaServer id=3] shutting down"
 	hasShutDown  = "INFO [KafkaServer id=3] shut down completed"
-	idleLine     = "INFO [GroupMetadataManager brokerId=3] Removed 0 expired offsets in 0 milliseconds."
 	fetcher      = "[ReplicaFetcher replicaId=3, leaderId=2, fetcherId=0] "
 	noConnection = "WARN " + fetcher + "Connection to node 2 (k2/10.0.0.2:9092) could not be established. Broker may not be available."
 	noAnswer     = "\njava.io.IOException: Connection to 2 was disconnected before the response was read"
@@ -270,13 +248,6 @@ func TestRepeatedLinesTakeNoMemory(t *testing.T) {
 	if late == 0 || late-early > 8*2*seconds {
 		t.Errorf("%d bytes after 100 lines, and %d after %d", early, late, seen)
 	}
-}
-
-func realLogs(pattern string) (texts []string) {
-	for _, name := range must(filepath.Glob("testdata/" + pattern + ".log.gz")) {
-		texts = append(texts, must(userfile.Read(userfile.Path(name), limit.Tree)))
-	}
-	return texts
 }
 
 func TestARollingRestartLeavesNothingToActOn(t *testing.T) {

@@ -1,7 +1,6 @@
 package triage_test
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 )
@@ -9,18 +8,9 @@ import (
 const (
 	controller      = "INFO [Controller id=3] "
 	deletionManager = "INFO [Topic Deletion Manager 3] "
-	resigned        = controller + "Resigned"
 	assigned        = controller + "Successfully updated assignment of partition a-1 to ReplicaAssignment"
 	moveBegins      = assigned + "(replicas=4,2,1, addingReplicas=4, removingReplicas=1)"
 )
-
-func electedIn(epoch int) string {
-	return fmt.Sprint(controller, "3 successfully elected as the controller. Epoch incremented to ", epoch)
-}
-
-func liveBrokers(ids string) string {
-	return controller + "Newly added brokers: , all live brokers: " + ids
-}
 
 type workCase struct{ log, want []string }
 
