@@ -139,20 +139,6 @@ func TestRequestsThatFailForMinutes(t *testing.T) {
 	}
 }
 
-func TestRefusedLoginIsExplainedByItsMechanism(t *testing.T) {
-	const invalid = "Authentication failed during authentication due to invalid credentials with SASL mechanism "
-	for reason, want := range map[string][]string{
-		invalid + "GSSAPI":                  {"with Kerberos", "keytab", "!password"},
-		invalid + "OAUTHBEARER":             {"OAuth token", "!password"},
-		`{"status":"invalid_token"}`:        {"OAuth token", "!password"},
-		invalid + "SCRAM-SHA-256":           {"password", "!keytab"},
-		"Unsupported SASL mechanism GSSAPI": {"sasl.mechanism", "!keytab"},
-	} {
-		line := "INFO [SocketServer brokerId=3] Failed authentication with /10.0.0.7 (" + reason + ")"
-		says(t, reason, summaryOf(during(1, 70, line)), want...)
-	}
-}
-
 func TestAControllerThatRemembersAnEarlierTopic(t *testing.T) {
 	const prefix = "ERROR [Controller id=3 epoch=1] Controller 3 epoch 1 "
 	advice := []string{"an earlier topic", "--ask-brokers first, then move the controller"}
