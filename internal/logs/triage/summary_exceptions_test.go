@@ -1,0 +1,190 @@
+package triage_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// These tests check that a summary explains a failure by its exception, in whatever form that is
+// logged. logOf puts lines one second apart; the numbers given to lineAt, everySecond and startAt
+// are seconds after 14:00:00 (see helpers_test.go).
+
+func TestExceptionExplainsFailedLogDirectory(t *testing.T) {
+	tests := []struct {
+		name       string
+		exception  string
+		wantAdvice string
+	}{
+		{
+			name:       "out of file descriptors",
+			exception:  "java.nio.file.FileSystemException: /d/a-1/0.log: Too many open files",
+			wantAdvice: "ulimit -n",
+		},
+		{
+			name:       "full disk",
+			exception:  "java.io.IOException: No space left on device",
+			wantAdvice: "df -h",
+		},
+		{
+			name:       "out of memory maps",
+			exception:  "java.io.IOException: Map failed\nCaused by: java.lang.OutOfMemoryError: Map failed",
+			wantAdvice: "vm.max_map_count",
+		},
+		{
+			name:       "out of heap",
+			exception:  "java.lang.OutOfMemoryError: Java heap space",
+			wantAdvice: "-Xmx",
+		},
+		{
+			name:       "failing disk",
+			exception:  "java.io.IOException: Input/output error",
+			wantAdvice: "dmesg",
+		},
+		{
+			name:       "wrong permissions",
+			exception:  "java.nio.file.AccessDeniedException: /d/a-1/0.log",
+			wantAdvice: "chown",
+		},
+		{
+			name:       "rename on Windows",
+			exception:  `java.nio.file.AccessDeniedException: C:\d\a-1 -> C:\d\a-1.x-delete`,
+			wantAdvice: "Windows",
+		},
+		{
+			name:       "missing file",
+			exception:  "java.nio.file.NoSuchFileException: /d/a-1/0.log",
+			wantAdvice: "/tmp",
+		},
+		{
+			name:       "unknown exception is quoted",
+			exception:  "java.io.IOException: something new",
+			wantAdvice: "something new",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			summary := summaryOf(logOf(
+				brokerStarted,
+				"ERROR Error while rolling log segment for a-1 in dir /d\n"+tt.exception,
+				"WARN [ReplicaManager broker=3] Stopping serving replicas in dir /d",
+				"ERROR Shutdown broker because all log dirs in /d have failed",
+			))
+
+			checkInOrder(t, summary, "1 problem to act on", "stopped by an error", tt.wantAdvice)
+			checkInOrder(t, summary, "Effects: broker 3 took /d offline; broker 3 shut down")
+		})
+	}
+}
+
+func TestRootCauseIsFoundInEachLogFormat(t *testing.T) {
+	const (
+		message      = "WARN " + fetcherPrefix + "Error in response for fetch request (kafka.server.ReplicaFetcherThread)"
+		filebeatJSON = `{"@timestamp":"2025-03-04T14:00:00.000Z","log":{"level":"WARN"},"message":%q,"kafka":{"log":{"trace":{"full":%q}}}}`
+		log4j2JSON   = `{"timeMillis":1741096800000,"level":"WARN","message":"` + fetcherPrefix + `Error in response for fetch request","thrown":{` +
+			`"name":"org.apache.kafka.common.errors.SslAuthenticationException","message":"SSL handshake failed","cause":{` +
+			`"name":"javax.net.ssl.SSLHandshakeException","message":"no","cause":{` +
+			`"name":"java.security.cert.CertificateExpiredException","message":"NotAfter: Tue Mar 04"}}}}` + "\n"
+	)
+	frames := strings.Repeat("\n\tat a.B.c(B.java:1)", 100)
+	trace := "\norg.apache.kafka.common.errors.SslAuthenticationException: SSL handshake failed" + frames +
+		"\nCaused by: javax.net.ssl.SSLHandshakeException: no" + frames +
+		"\nCaused by: java.security.cert.CertificateExpiredException: NotAfter: Tue Mar 04" + frames
+
+	logs := map[string]string{
+		"plain":             logOf(message + trace),
+		"rsyslog":           logOf(message + strings.NewReplacer("\n", "#012", "\t", "#011").Replace(trace)),
+		"escaped":           logOf(message + strings.NewReplacer("\n", `\n`, "\t", `\t`).Replace(trace)),
+		"escaped CRLF":      logOf(message + strings.ReplaceAll(trace, "\n", `\r\n`)),
+		"newest line first": newestFirst(lineAt(0, brokerStarted) + everySecond(1, 9, message+trace)),
+		"Filebeat":          fmt.Sprintf(filebeatJSON, message, trace),
+		"log4j 2":           log4j2JSON,
+	}
+	for name, log := range logs {
+		t.Run(name, func(t *testing.T) {
+			checkInOrder(t, summaryOf(log), "broker 2 presented an expired certificate", "NotAfter")
+		})
+	}
+}
+
+// newestFirst reverses the lines of a log, as journalctl -r does.
+func newestFirst(log string) string {
+	lines := slices.Collect(strings.Lines(log))
+	slices.Reverse(lines)
+	return strings.Join(lines, "")
+}
+
+// The JVM prints a thread's uncaught exception without a timestamp or a level, and keeps running.
+func TestUncaughtExceptionIsErrorButNotExit(t *testing.T) {
+	tests := []struct{ name, line, want string }{
+		{
+			name: "exception handler runs out of memory",
+			line: `Exception: java.lang.OutOfMemoryError thrown from the UncaughtExceptionHandler in thread "kafka-request-handler-2"`,
+			want: "-Xmx",
+		},
+		{
+			name: "thread runs out of memory",
+			line: `Exception in thread "kafka-scheduler-1" java.lang.OutOfMemoryError: Java heap space`,
+			want: "-Xmx",
+		},
+		{
+			name: "exception without a thread name",
+			line: "java.lang.OutOfMemoryError: Java heap space",
+			want: "-Xmx",
+		},
+		{
+			name: "unknown error",
+			line: `Exception in thread "x" java.lang.StrangeError`,
+			want: "cannot explain 1 line",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			summary := summaryOf(logOf(brokerStarted, idleLine) + tt.line + "\n")
+			checkInOrder(t, summary, tt.want)
+			checkAbsent(t, summary, "stopped by an error")
+		})
+	}
+}
+
+// The JVM's last message has no timestamp, so it counts as logged with the line before it.
+func TestJVMExitIsError(t *testing.T) {
+	const (
+		outOfMemory = "Terminating due to java.lang.OutOfMemoryError: Java heap space\n"
+		crash       = "# A fatal error has been detected by the Java Runtime Environment:\n"
+	)
+	running := logOf(brokerStarted, cannotConnect)
+	runSummaryCases(t, []summaryCase{
+		{
+			name: "out of memory",
+			log:  running + outOfMemory,
+			want: []string{"to act on", "stopped by an error at 14:00:01", "-Xmx"},
+		},
+		{
+			name: "out of memory in a container",
+			log:  running + "kafka-1 | Aborting due to java.lang.OutOfMemoryError: Java heap space\n",
+			want: []string{"to act on", "stopped by an error at 14:00:01", "-Xmx"},
+		},
+		{
+			name: "crash",
+			log:  running + crash,
+			want: []string{"to act on", "stopped by an error at 14:00:01", "hs_err"},
+		},
+		{
+			name: "crash with the path of its report",
+			log:  logOf(brokerStarted) + "#\n" + crash + "#\n# It is saved as:\n# /var/log/hs_err_pid7.log\n",
+			want: []string{"/var/log/hs_err_pid7.log"},
+		},
+		{
+			name: "newest line first",
+			log:  newestFirst(startAt(0) + everySecond(6, 20, idleLine) + outOfMemory),
+			want: []string{"stopped by an error at 14:00:20", "-Xmx"},
+		},
+		{
+			name: "newest line first, with a later start",
+			log:  newestFirst(startAt(0) + outOfMemory + startAt(100) + everySecond(106, 120, idleLine)),
+			want: []string{"nothing to act on", "Earlier", "heap"},
+		},
+	})
+}
