@@ -2,179 +2,307 @@ package triage_test
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 )
 
-func TestALayoutKeepsTheRootCause(t *testing.T) {
-	const (
-		message = "WARN " + fetcher + "Error in response for fetch request (kafka.server.ReplicaFetcherThread)"
-		thrown  = "org.apache.kafka.common.errors.SslAuthenticationException: SSL handshake failed"
-		root    = "java.security.cert.CertificateExpiredException: NotAfter: Tue Mar 04"
-	)
-	frames := strings.Repeat("\n\tat a.B.c(B.java:1)", 100)
-	trace := "\n" + thrown + frames + "\nCaused by: javax.net.ssl.SSLHandshakeException: no" + frames + "\nCaused by: " + root + frames
-	nested := `{"timeMillis":1741096800000,"level":"WARN","message":"` + fetcher + `Error in response for fetch request","thrown":{` +
-		`"name":"org.apache.kafka.common.errors.SslAuthenticationException","message":"SSL handshake failed","cause":{` +
-		`"name":"javax.net.ssl.SSLHandshakeException","message":"no","cause":{` +
-		`"name":"java.security.cert.CertificateExpiredException","message":"NotAfter: Tue Mar 04"}}}}` + "\n"
-	for name, log := range map[string]string{
-		"plain":             logOf(message + trace),
-		"rsyslog":           logOf(message + strings.NewReplacer("\n", "#012", "\t", "#011").Replace(trace)),
-		"escaped":           logOf(message + strings.NewReplacer("\n", `\n`, "\t", `\t`).Replace(trace)),
-		"newest line first": backwards(once(0, hasStarted) + during(1, 9, message+trace)),
-		"Filebeat":          fmt.Sprintf(`{"@timestamp":"2025-03-04T14:00:00.000Z","log":{"level":"WARN"},"message":%q,"kafka":{"log":{"trace":{"full":%q}}}}`, message, trace),
-		"from Windows":      logOf(message + strings.ReplaceAll(trace, "\n", `\r\n`)),
-		"log4j 2":           nested,
-	} {
-		says(t, name, summaryOf(log), "broker 2 presented an expired certificate", "NotAfter")
+// These tests check that a summary reports one problem for each fault, however many lines the fault
+// causes, and none for routine events. logOf puts lines one second apart; the numbers given to
+// lineAt and everySecond are seconds after 14:00:00. See helpers_test.go, also for summaryCase.
+
+const (
+	logPrefix          = "[UnifiedLog partition=a-1, dir=/d] "
+	highWatermarkFalls = "WARN " + logPrefix + "Non-monotonic update of high watermark from (offset=100) to (offset=40)"
+	behindLogStart     = "WARN " + fetcherPrefix + "Reset fetch offset for partition a-1 from 5 to current leader's start offset 9"
+)
+
+// leaderElected returns the line in which the controller elects a leader for a-1.
+func leaderElected(leaderAndISR string) string {
+	return "INFO [Controller id=3 epoch=6] Changed partition a-1 from OfflinePartition to OnlinePartition " +
+		"with state LeaderAndIsr(" + leaderAndISR + ")"
+}
+
+// tooFewBrokers returns the line with which a topic is refused for its replication factor.
+func tooFewBrokers(topic string, factor, brokers int) string {
+	return fmt.Sprintf("INFO [Admin Manager on Broker 3]: Error processing create topic request CreatableTopic(name='%s')\n"+
+		"org.apache.kafka.common.errors.InvalidReplicationFactorException: Replication factor: %d larger than available brokers: %d.",
+		topic, factor, brokers)
+}
+
+// restartLoop returns the log of a broker that is started and stopped five times in five minutes.
+func restartLoop() string {
+	var log string
+	for second := 0; second < 300; second += 60 {
+		log += lineAt(second, "INFO starting") + lineAt(second+5, brokerStarted)
+		log += lineAt(second+40, brokerStopping) + lineAt(second+43, brokerStopped)
 	}
+	return log
 }
 
-// backwards is a log as journalctl -r prints it.
-func backwards(log string) string {
-	lines := slices.Collect(strings.Lines(log))
-	slices.Reverse(lines)
-	return strings.Join(lines, "")
-}
-
-func TestThreadsThatDieWithoutATimeAreErrors(t *testing.T) {
-	for line, want := range map[string]string{
-		`Exception: java.lang.OutOfMemoryError thrown from the UncaughtExceptionHandler in thread "kafka-request-handler-2"`: "-Xmx",
-		`Exception in thread "kafka-scheduler-1" java.lang.OutOfMemoryError: Java heap space`:                                "-Xmx",
-		"java.lang.OutOfMemoryError: Java heap space":                                                                        "-Xmx",
-		`Exception in thread "x" java.lang.StrangeError`:                                                                     "cannot explain 1 line",
-	} {
-		says(t, line, summaryOf(logOf(hasStarted, idleLine)+line+"\n"), want, "!stopped by an error")
-	}
-	const dies = "Terminating due to java.lang.OutOfMemoryError: Java heap space\n"
-	says(t, "newest first", summaryOf(backwards(start(0)+during(6, 20, idleLine)+dies)), "stopped by an error at 14:00:20", "-Xmx")
-	says(t, "newest first, and over", summaryOf(backwards(start(0)+dies+start(100)+during(106, 120, idleLine))), "nothing to act on", "Earlier", "heap")
-	crash := "#\n# A fatal error has been detected by the Java Runtime Environment:\n#\n# It is saved as:\n# /var/log/hs_err_pid7.log\n"
-	says(t, "a crash", summaryOf(logOf(hasStarted)+crash), "/var/log/hs_err_pid7.log")
-}
-
-func TestTheLastWordsOfTheJVMAreAnError(t *testing.T) {
-	for line, want := range map[string]string{
-		"Terminating due to java.lang.OutOfMemoryError: Java heap space":        "-Xmx",
-		"kafka-1 | Aborting due to java.lang.OutOfMemoryError: Java heap space": "-Xmx",
-		"# A fatal error has been detected by the Java Runtime Environment:":    "hs_err",
-	} {
-		says(t, line, summaryOf(once(0, hasStarted)+once(1, noConnection)+line+"\n"), "to act on", "stopped by an error at 14:00:01", want)
-	}
-}
-
-func TestLogsThatWereJoinedHaveTheirOwnEnds(t *testing.T) {
-	log := once(0, "INFO [KafkaServer id=1] started") + once(0, hasStarted) + once(500, idleLine)
-	says(t, "cat", summaryOf(log), "broker 1 started at 14:00:00; its log ends at 14:00:00", "broker 3 started at 14:00:00; its log ends at 14:08:20")
-}
-
-// A preferred election under load: the former leader drops what was not committed, and then takes the lower high
-// watermark of the new one.
-func TestATruncationToTheHighWatermarkLosesNothing(t *testing.T) {
-	const ofLog = "[UnifiedLog partition=a-1, dir=/d] "
-	log := logOf(hasStarted, "INFO "+ofLog+"Truncating to offset 10725",
-		"WARN "+ofLog+"Non-monotonic update of high watermark from (offset=10725, segment=[0:1179720]) to (offset=10363, segment=[-1:-1])")
-	says(t, "3.9.2", summaryOf(log), "nothing to act on")
-}
-
-func TestOffsetRequestForAMissingReplicaIsHarmless(t *testing.T) {
-	log := logOf(hasStarted, "ERROR [KafkaApi-3] Error while responding to offset request\n"+
-		"org.apache.kafka.common.errors.ReplicaNotAvailableException: no log of a-1")
-	says(t, "2.4.1", summaryOf(log), "nothing to act on")
-}
-
-// Each of these logs has one fault, which is its only problem.
 func TestOneFaultIsOneProblem(t *testing.T) {
 	const (
-		ofLog     = "[UnifiedLog partition=a-1, dir=/d] "
-		falls     = "WARN " + ofLog + "Non-monotonic update of high watermark from (offset=100) to (offset=40)"
-		led       = "INFO [Controller id=3 epoch=6] Changed partition a-1 from OfflinePartition to OnlinePartition with state LeaderAndIsr("
-		offline   = "WARN [ReplicaManager broker=3] Stopping serving replicas in dir /d"
-		exits     = "ERROR Shutdown broker because all log dirs in /d have failed"
-		unsafe    = "\njava.lang.InternalError: a fault occurred in a recent unsafe memory access operation"
-		overtaken = "WARN " + fetcher + "Reset fetch offset for partition a-1 from 5 to current leader's start offset 9"
-		noBroker  = "INFO [Admin Manager on Broker 3]: Error processing create topic request CreatableTopic(name='a')\n" +
-			"org.apache.kafka.common.errors.InvalidReplicationFactorException: Replication factor: 1 larger than available brokers: 0."
-		noOffsets = "INFO [Admin Manager on Broker 3]: Error processing create topic request CreatableTopic(name='__consumer_offsets')\n" +
-			"org.apache.kafka.common.errors.InvalidReplicationFactorException: Replication factor: 3 larger than available brokers: 1."
+		dirOffline    = "WARN [ReplicaManager broker=3] Stopping serving replicas in dir /d"
+		allDirsFailed = "ERROR Shutdown broker because all log dirs in /d have failed"
+		memoryFault   = "\njava.lang.InternalError: a fault occurred in a recent unsafe memory access operation"
 	)
-	var loop string
-	for i := range 5 {
-		loop += once(60*i, "INFO starting") + once(60*i+5, hasStarted) + once(60*i+40, shuttingDown) + once(60*i+43, hasShutDown)
+	tests := []summaryCase{
+		{
+			name: "truncation below the high watermark",
+			log:  logOf(brokerStarted, "INFO "+logPrefix+"Truncating to offset 40", highWatermarkFalls),
+			want: []string{"dropped records of a-1", "DATA LOSS"},
+		},
+		{
+			name: "truncation that takes a long time",
+			log:  lineAt(0, "INFO "+logPrefix+"Truncating to offset 40") + lineAt(90, highWatermarkFalls),
+			want: []string{"DATA LOSS"},
+		},
+		{
+			name: "unclean election",
+			log: logOf(
+				leaderElected("leader=1, leaderEpoch=1, isr=List(1), zkVersion=1"),
+				leaderElected("leader=2, leaderEpoch=2, isr=List(2), zkVersion=2"),
+			),
+			want: []string{"a-1 that was not in sync"},
+		},
+		{
+			name: "too few brokers for the offsets topic",
+			log:  everySecond(0, 100, tooFewBrokers("__consumer_offsets", 3, 1)),
+			want: []string{"needs 3 brokers"},
+		},
+		{
+			name: "no live broker",
+			log:  everySecond(0, 100, tooFewBrokers("a", 1, 0)),
+			want: []string{"knew of no live broker", "advertised"},
+		},
+		{
+			name: "broker can't resolve its own name",
+			log: logOf(
+				"ERROR Processor got uncaught exception.\njava.lang.ExceptionInInitializerError\nCaused by: java.net.UnknownHostException: k3: not known",
+				"ERROR Processor got uncaught exception.\njava.lang.NoClassDefFoundError: Could not initialize class kafka.network.RequestChannel$",
+			),
+			want: []string{"its own name, k3", "/etc/hosts"},
+		},
+		{
+			name: "broker can't resolve its own name at startup",
+			log: logOf(
+				"ERROR Fatal error during KafkaServer startup.\njava.net.UnknownHostException: k3: k3: not known",
+			),
+			want: []string{"its own name, k3"},
+		},
+		{
+			name: "stopped during startup",
+			log: logOf(
+				"INFO starting",
+				"INFO Recovering 3 logs from /d since no clean shutdown file was found",
+				brokerStopping,
+				"ERROR Fatal error during KafkaServer shutdown.\njava.lang.IllegalStateException: Kafka server is still starting up, cannot shut down!",
+				"ERROR Halting Kafka.",
+			),
+			want: []string{"stopped from outside", "probe"},
+		},
+		{
+			name: "one exit is logged twice",
+			log: logOf(
+				"ERROR Fatal error during KafkaServer startup.\njava.lang.StrangeException: no",
+				"ERROR Exiting Kafka.",
+			),
+			want: []string{"StrangeException"},
+		},
+		{
+			name: "restart loop",
+			log:  restartLoop(),
+			want: []string{"started again and again (5 times, 14:00:00 to", "probe"},
+		},
+		{
+			name: "follower falls behind retention",
+			log:  logOf(behindLogStart, behindLogStart, behindLogStart),
+			want: []string{"too slowly", "a restart won't help"},
+		},
+		{
+			name: "client finds no leader",
+			log:  everySecond(0, 100, "WARN [Producer clientId=x] Error while fetching metadata with correlation id 3 : {a=LEADER_NOT_AVAILABLE}"),
+			want: []string{"kstate why topic a "},
+		},
+		{
+			name: "directory fails with two exceptions",
+			log: logOf(
+				"ERROR Error while writing to checkpoint file /d/x\njava.io.FileNotFoundException: /d/x.tmp (Not a directory)",
+				"ERROR Error while writing to highwatermark file in directory /d\norg.apache.kafka.common.errors.KafkaStorageException: Error",
+			),
+			want: []string{"read or write in /d", "Not a directory"},
+		},
+		{
+			name: "directory fails without an exception",
+			log:  logOf(dirOffline, allDirsFailed),
+			want: []string{"took /d offline", "Effects: broker 3 shut down"},
+		},
+		{
+			name: "full disk fails the next start too",
+			log: logOf(
+				"ERROR Error while appending records to a-1 in dir /d\njava.io.IOException: No space left on device",
+				dirOffline,
+				allDirsFailed,
+				"INFO starting",
+				"INFO Recovering 3 logs from /d since no clean shutdown file was found",
+				"ERROR [KafkaServer id=3] Fatal error during KafkaServer startup."+memoryFault,
+			),
+			want:       []string{"out of disk space"},
+			wantAbsent: []string{"remount"},
+		},
+		{
+			name: "malformed checkpoint",
+			log: logOf(
+				"ERROR Error while reading checkpoint file /d/c\njava.io.IOException: Malformed line in checkpoint file [/d/c]",
+				dirOffline,
+				allDirsFailed,
+			),
+			want: []string{"/d/c is incomplete", "move that file"},
+		},
+		{
+			name: "lost volume",
+			log: logOf(
+				"ERROR Error while writing to checkpoint file /d/c\njava.io.FileNotFoundException: /d/c.tmp (No such file or directory)",
+				allDirsFailed,
+			),
+			want: []string{"mount the volume", "run kstate audit"},
+		},
+		{
+			name:       "leader doesn't respond",
+			log:        everySecond(0, 200, fetchUnanswered),
+			want:       []string{"the connection was open"},
+			wantAbsent: []string{"advertised"},
+		},
+		{
+			name: "leader advertises a loopback address",
+			log:  everySecond(0, 200, strings.Replace(cannotConnect, "k2/10.0.0.2", "/127.0.0.1", 1)),
+			want: []string{"loopback"},
+		},
+		{
+			name: "all followers drop out of the ISR",
+			log:  lineAt(0, "INFO [Partition a-1 broker=3] Shrinking ISR from 3,1,2 to 3") + lineAt(600, idleLine),
+			want: []string{"look at broker 3 first"},
+		},
 	}
-	for name, c := range map[string]struct {
-		log  string
-		want []string
-	}{
-		"a truncation":                {logOf(hasStarted, "INFO "+ofLog+"Truncating to offset 40", falls), []string{"dropped records of a-1", "DATA LOSS"}},
-		"a truncation of a large log": {once(0, "INFO "+ofLog+"Truncating to offset 40") + once(90, falls), []string{"DATA LOSS"}},
-		"an unclean election": {logOf(led+"leader=1, leaderEpoch=1, isr=List(1), zkVersion=1)", led+"leader=2, leaderEpoch=2, isr=List(2), zkVersion=2)"),
-			[]string{"a-1 that was not in sync"}},
-		"no offsets topic": {during(0, 100, noOffsets), []string{"needs 3 brokers"}},
-		"no live broker":   {during(0, 100, noBroker), []string{"knew of no live broker", "advertised"}},
-		"its own name": {logOf("ERROR Processor got uncaught exception.\njava.lang.ExceptionInInitializerError\nCaused by: java.net.UnknownHostException: k3: not known",
-			"ERROR Processor got uncaught exception.\njava.lang.NoClassDefFoundError: Could not initialize class kafka.network.RequestChannel$"), []string{"its own name, k3", "/etc/hosts"}},
-		"its own name, at the start": {logOf("ERROR Fatal error during KafkaServer startup.\njava.net.UnknownHostException: k3: k3: not known"), []string{"its own name, k3"}},
-		"stopped while it starts": {logOf("INFO starting", "INFO Recovering 3 logs from /d since no clean shutdown file was found", shuttingDown,
-			"ERROR Fatal error during KafkaServer shutdown.\njava.lang.IllegalStateException: Kafka server is still starting up, cannot shut down!", "ERROR Halting Kafka."),
-			[]string{"stopped from outside", "probe"}},
-		"one exit, logged twice": {logOf("ERROR Fatal error during KafkaServer startup.\njava.lang.StrangeException: no", "ERROR Exiting Kafka."), []string{"StrangeException"}},
-		"a loop":                 {loop, []string{"started again and again (5 times, 14:00:00 to", "probe"}},
-		"retention":              {logOf(overtaken, overtaken, overtaken), []string{"too slowly", "a restart won't help"}},
-		"a client":               {during(0, 100, "WARN [Producer clientId=x] Error while fetching metadata with correlation id 3 : {a=LEADER_NOT_AVAILABLE}"), []string{"kstate why topic a "}},
-		"a directory with two exceptions": {logOf("ERROR Error while writing to checkpoint file /d/x\njava.io.FileNotFoundException: /d/x.tmp (Not a directory)",
-			"ERROR Error while writing to highwatermark file in directory /d\norg.apache.kafka.common.errors.KafkaStorageException: Error"), []string{"read or write in /d", "Not a directory"}},
-		"a directory": {logOf(offline, exits), []string{"took /d offline", "Effects: broker 3 shut down"}},
-		"a full disk": {logOf("ERROR Error while appending records to a-1 in dir /d\njava.io.IOException: No space left on device", offline, exits, "INFO starting",
-			"INFO Recovering 3 logs from /d since no clean shutdown file was found", "ERROR [KafkaServer id=3] Fatal error during KafkaServer startup."+unsafe),
-			[]string{"out of disk space", "!remount"}},
-		"a checkpoint": {logOf("ERROR Error while reading checkpoint file /d/c\njava.io.IOException: Malformed line in checkpoint file [/d/c]", offline, exits),
-			[]string{"/d/c is incomplete", "move that file"}},
-		"a lost volume": {logOf("ERROR Error while writing to checkpoint file /d/c\njava.io.FileNotFoundException: /d/c.tmp (No such file or directory)", exits),
-			[]string{"mount the volume", "run kstate audit"}},
-		"no answer": {during(0, 200, "WARN "+fetcher+"Error in response for fetch request"+noAnswer), []string{"the connection was open", "!advertised"}},
-		"loopback":  {during(0, 200, strings.Replace(noConnection, "k2/10.0.0.2", "/127.0.0.1", 1)), []string{"loopback"}},
-		"a leader":  {once(0, "INFO [Partition a-1 broker=3] Shrinking ISR from 3,1,2 to 3") + once(600, idleLine), []string{"look at broker 3 first"}},
-	} {
-		says(t, name, summaryOf(c.log), append([]string{"1 problem to act on"}, c.want...)...)
-	}
-	for name, log := range map[string]string{
-		"a high watermark falls after a new state": logOf("INFO "+ofLog+"Truncating to offset 40", "INFO [ReplicaFetcherManager on broker 3] Removed fetcher for partitions Set(a-1)", falls),
-		"it stays above the last truncation":       logOf(hasStarted, "INFO "+ofLog+"Truncating to offset 30", falls),
-		"a change of the ISR was missed":           logOf(led+"leader=1, leaderEpoch=1, isr=List(1), zkVersion=1)", led+"leader=2, leaderEpoch=2, isr=List(2), zkVersion=3)"),
-		"deletion is off":                          logOf(hasStarted, "INFO [Topic Deletion Manager 3] Removing Set() since delete topic is disabled"),
-		"a client asks for too many replicas":      once(0, hasStarted) + during(0, 5, strings.Replace(noOffsets, "__consumer_offsets", "a", 1)),
-		"a new replica":                            logOf(hasStarted, overtaken),
-		"a loop has ended":                         loop + once(300, "INFO starting") + once(305, hasStarted) + once(2000, idleLine),
-	} {
-		says(t, name, summaryOf(log), "nothing to act on")
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			summary := summaryOf(tt.log)
+			checkInOrder(t, summary, append([]string{"1 problem to act on"}, tt.want...)...)
+			checkAbsent(t, summary, tt.wantAbsent...)
+		})
 	}
 }
 
-func TestAnAllClearIsEarned(t *testing.T) {
-	const never = "!nothing to act on"
-	for name, c := range map[string]struct {
-		log  string
-		want []string
-	}{
-		"a clean stop":        {logOf(hasStarted, shuttingDown, hasShutDown), []string{"nothing to act on.", "!dmesg"}},
-		"it just ends":        {logOf(hasStarted, idleLine), []string{"nothing to act on, unless a broker has died since.", "dmesg"}},
-		"a rotated log ends":  {logOf(idleLine), []string{"unless a broker has died since", "dmesg"}},
-		"an unknown warning":  {logOf(hasStarted, "WARN something new"), []string{never, "cannot explain 1 line", "something new", "Next: read"}},
-		"it is still loading": {logOf("INFO Loading logs."), []string{never, "not serving"}},
-		"it may go on":        {during(0, 5, noConnection), []string{never, "not known to be over"}},
-		"after what is over":  {during(0, 5, noConnection) + once(60, "ERROR something new"), []string{never, "Not explained", "Earlier:"}},
-	} {
-		says(t, name, summaryOf(c.log), c.want...)
+func TestRoutineEventIsNoProblem(t *testing.T) {
+	tests := []struct{ name, log string }{
+		{
+			name: "high watermark falls after the fetcher is removed",
+			log: logOf(
+				"INFO "+logPrefix+"Truncating to offset 40",
+				"INFO [ReplicaFetcherManager on broker 3] Removed fetcher for partitions Set(a-1)",
+				highWatermarkFalls,
+			),
+		},
+		{
+			name: "high watermark stays above the truncation",
+			log:  logOf(brokerStarted, "INFO "+logPrefix+"Truncating to offset 30", highWatermarkFalls),
+		},
+		{
+			name: "log misses an ISR change between two elections",
+			log: logOf(
+				leaderElected("leader=1, leaderEpoch=1, isr=List(1), zkVersion=1"),
+				leaderElected("leader=2, leaderEpoch=2, isr=List(2), zkVersion=3"),
+			),
+		},
+		{
+			name: "topic deletion is disabled but not requested",
+			log: logOf(
+				brokerStarted,
+				"INFO [Topic Deletion Manager 3] Removing Set() since delete topic is disabled",
+			),
+		},
+		{
+			name: "client asks for too many replicas",
+			log:  lineAt(0, brokerStarted) + everySecond(0, 5, tooFewBrokers("a", 3, 1)),
+		},
+		{
+			name: "new replica starts behind the leader's log",
+			log:  logOf(brokerStarted, behindLogStart),
+		},
+		{
+			name: "restart loop has ended",
+			log:  restartLoop() + lineAt(300, "INFO starting") + lineAt(305, brokerStarted) + lineAt(2000, idleLine),
+		},
+		{
+			// The former leader drops what wasn't committed, then takes the new leader's lower high watermark.
+			name: "preferred election under load in 3.9.2",
+			log: logOf(
+				brokerStarted,
+				"INFO "+logPrefix+"Truncating to offset 10725",
+				"WARN "+logPrefix+"Non-monotonic update of high watermark from (offset=10725, segment=[0:1179720]) to (offset=10363, segment=[-1:-1])",
+			),
+		},
+		{
+			name: "offset request for a missing replica in 2.4.1",
+			log: logOf(brokerStarted, "ERROR [KafkaApi-3] Error while responding to offset request\n"+
+				"org.apache.kafka.common.errors.ReplicaNotAvailableException: no log of a-1"),
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			checkInOrder(t, summaryOf(tt.log), "nothing to act on")
+		})
 	}
 }
 
-func TestARecoveryIsNoEffectOfWhatFollowsIt(t *testing.T) {
-	log := once(1, "INFO starting (kafka.server.KafkaServer)") +
-		once(2, "INFO Recovering 2 logs from /data since no clean shutdown file was found (kafka.log.LogManager)") +
-		once(3, hasStarted+" (kafka.server.KafkaServer)") +
-		once(9, "ERROR [KafkaApi-3] Unexpected error handling request (kafka.server.KafkaApis)\njava.lang.OutOfMemoryError: Java heap space")
-	says(t, "the summary", summaryOf(log), "ran out of heap", "unclean shutdown", "!Effects")
+func TestRollingRestartLeavesNothingToActOn(t *testing.T) {
+	for _, release := range []string{"0.11.0.3", "2.4.1", "3.9.2"} {
+		t.Run(release, func(t *testing.T) {
+			logs := realLogs("rolling-restart-" + release + "-?")
+			if len(logs) != 3 {
+				t.Fatalf("got %d logs, want 3", len(logs))
+			}
+			for _, log := range logs {
+				summary := summaryOf(log)
+				checkInOrder(t, summary, "nothing to act on", " started at ")
+				checkAbsent(t, summary, "Not explained")
+			}
+		})
+	}
+}
+
+func TestRecoveryIsNotEffectOfLaterError(t *testing.T) {
+	log := lineAt(1, "INFO starting (kafka.server.KafkaServer)") +
+		lineAt(2, "INFO Recovering 2 logs from /data since no clean shutdown file was found (kafka.log.LogManager)") +
+		lineAt(3, brokerStarted+" (kafka.server.KafkaServer)") +
+		lineAt(9, "ERROR [KafkaApi-3] Unexpected error handling request (kafka.server.KafkaApis)\n"+
+			"java.lang.OutOfMemoryError: Java heap space")
+
+	summary := summaryOf(log)
+
+	checkInOrder(t, summary, "ran out of heap", "unclean shutdown")
+	checkAbsent(t, summary, "Effects")
+}
+
+// After a long pause, a broker logs that everything has timed out at once.
+func TestPauseIsOneProblem(t *testing.T) {
+	pause := lineAt(10, fetchUnanswered) +
+		lineAt(10, "INFO [Partition a-1 broker=3] Shrinking ISR from 3,1,2 to 3") +
+		lineAt(10, "WARN Client session timed out, have not heard from server in 38949ms") +
+		lineAt(11, sessionExpired) +
+		lineAt(11, brokerRegistered) +
+		lineAt(12, "INFO [Partition a-2 broker=3] Cached zkVersion 13 not equal to that in zookeeper, skip updating ISR")
+
+	runSummaryCases(t, []summaryCase{
+		{
+			name:       "timeouts are effects of the expired session",
+			log:        pause,
+			want:       []string{"1 problem to act on", "expired", "Effects"},
+			wantAbsent: []string{"Not known to be over", "server.log of broker 2", "controller move"},
+		},
+		{
+			name: "later ISR shrink is not an effect",
+			log:  pause + lineAt(40, "INFO [Partition b-1 broker=3] Shrinking ISR from 3,4 to 3") + lineAt(600, idleLine),
+			want: []string{"1 problem to act on", "broker 4 dropped out"},
+		},
+	})
 }
