@@ -3,61 +3,81 @@ package triage
 import (
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 )
 
-// A row that stands too late in the table would never be reached.
+// The first matching kind wins, so an earlier kind in the table can hide a later one.
 func TestEachPhraseFindsItsKind(t *testing.T) {
 	for _, kind := range problemKinds {
 		for _, phrase := range kind.phrases {
-			if got := kindOf(strings.ReplaceAll(phrase, "*", " x ")); got != kind && !kind.needsDetails {
-				t.Errorf("%q is taken for %+v", phrase, got)
+			if got := kindOf(fillWildcards(phrase)); got != kind && !kind.needsDetails {
+				t.Errorf("kindOf(%q) = %+v, want the kind %q", phrase, got, kind.title)
 			}
 		}
 	}
 }
 
 func TestEachKindSaysWhatToDo(t *testing.T) {
-	placeholder := regexp.MustCompile(`{(\w*)}`)
-	told := []*problemKind{silentZooKeeper, expiredSession, uncleanStop, unknownExit, droppedFollower, staleZnodeVersion, startLoop,
-		deletionBehindBroker, deletionBehindReplica, deletionBehindSomeReplica, deletionBehindMove, haltedDeletion, runningDeletion, deletionElsewhere,
-		moveBehindBroker, moveWithoutLeader, runningMove, moveElsewhere}
-	for _, kind := range slices.Concat(problemKinds, told) {
+	notInTable := []*problemKind{
+		silentZooKeeper, expiredSession, uncleanStop, unknownExit, droppedFollower, staleZnodeVersion, startLoop,
+		deletionBehindBroker, deletionBehindReplica, deletionBehindSomeReplica, deletionBehindMove,
+		haltedDeletion, runningDeletion, deletionElsewhere,
+		moveBehindBroker, moveWithoutLeader, runningMove, moveElsewhere,
+	}
+	for _, kind := range slices.Concat(problemKinds, notInTable) {
 		if kind.course == harmless {
 			continue
 		}
-		overAtOnce := kind.course == transient && kind.repeatsWithin == 0 && kind.end.check == nil
-		if kind.title == "" || kind.cause == "" || kind.severity == "" || kind.next == "" && !overAtOnce {
-			t.Errorf("%q lacks a title, a cause, a severity or a next step", kind.title)
+		if kind.title == "" {
+			t.Errorf("the kind with the phrases %q has no title", kind.phrases)
 		}
-		names := []string{"broker", "id", "peer", "partitions", "partition", "topics", "topic", "dir", "clients"}
-		if kind.details != nil {
-			names = append(names, kind.details.SubexpNames()[1:]...)
+		if kind.cause == "" {
+			t.Errorf("%q has no cause", kind.title)
 		}
-		for _, m := range placeholder.FindAllStringSubmatch(kind.title+kind.cause+kind.next, -1) {
-			if !slices.Contains(names, m[1]) {
-				t.Errorf("%q: nothing fills %s", kind.title, m[0])
-			}
+		if kind.severity == "" {
+			t.Errorf("%q has no severity", kind.title)
+		}
+		if kind.next == "" && !endsAtOnce(kind) {
+			t.Errorf("%q has no next step", kind.title)
+		}
+		checkPlaceholders(t, kind)
+	}
+}
+
+var placeholderPattern = regexp.MustCompile(`{(\w*)}`)
+
+// checkPlaceholders checks that each placeholder in a kind's texts is a standard one, or is captured by
+// the kind's details.
+func checkPlaceholders(t *testing.T, kind *problemKind) {
+	t.Helper()
+	known := []string{"broker", "id", "peer", "partitions", "partition", "topics", "topic", "dir", "clients"}
+	if kind.details != nil {
+		known = append(known, kind.details.SubexpNames()[1:]...)
+	}
+
+	for _, match := range placeholderPattern.FindAllStringSubmatch(kind.title+kind.cause+kind.next, -1) {
+		if name := match[1]; !slices.Contains(known, name) {
+			t.Errorf("%q uses the placeholder {%s}, want one of %q", kind.title, name, known)
 		}
 	}
 }
 
 func TestNoProblemIsItsOwnCause(t *testing.T) {
-	var follow func(path []*problemKind)
-	follow = func(path []*problemKind) {
-		last := path[len(path)-1]
-		for _, kind := range problemKinds {
-			if kind == last || last.links.leadsTo&kind.links.followsFrom == 0 {
-				continue
-			}
-			if slices.Contains(path, kind) {
-				t.Fatalf("%q follows from itself, by way of %q", kind.title, last.title)
-			}
-			follow(append(slices.Clip(path), kind))
-		}
-	}
 	for _, kind := range problemKinds {
-		follow([]*problemKind{kind})
+		checkNoCycle(t, []*problemKind{kind})
+	}
+}
+
+// checkNoCycle extends a chain of causes by each possible effect, and fails if a kind comes up again.
+func checkNoCycle(t *testing.T, chain []*problemKind) {
+	cause := chain[len(chain)-1]
+	for _, effect := range problemKinds {
+		if effect == cause || cause.links.leadsTo&effect.links.followsFrom == 0 {
+			continue
+		}
+		if slices.Contains(chain, effect) {
+			t.Fatalf("%q follows from itself, by way of %q", effect.title, cause.title)
+		}
+		checkNoCycle(t, append(slices.Clip(chain), effect))
 	}
 }

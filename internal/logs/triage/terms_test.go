@@ -8,35 +8,62 @@ import (
 	"kstate/internal/logs/triage"
 )
 
-func acceptedFrom(epoch int) string {
+// A line with a newer controller epoch shows that another controller has taken over, even if its
+// election isn't in the log. See helpers_test.go for the functions that build logs.
+
+// requestFromEpoch returns the line with which broker 3 accepts a request from a controller.
+func requestFromEpoch(epoch int) string {
 	return fmt.Sprint("INFO [Broker id=3] Add 1 partitions and deleted 0 partitions from metadata cache ",
 		"in response to UpdateMetadata request sent by controller 1 epoch ", epoch)
 }
 
-func TestNewerEpochPutsTheEndOfWorkInAnotherLog(t *testing.T) {
-	blockedUntil := func(last string) []string {
-		return []string{electedIn(1), moveBegins, liveBrokers("1,3,4"), last}
-	}
-	changedIn := func(epoch int) string {
-		return fmt.Sprintf("INFO [Controller id=3 epoch=%d] Changed partition b-0 state from NonExistentPartition to NewPartition", epoch)
-	}
-	blocked := []string{"To act on:", "a-1 is waiting for broker 2"}
-	unknown := []string{"!To act on", "another broker's log"}
-	checkWorkCases(t, map[string]workCase{
-		"a request of the same epoch": {blockedUntil(acceptedFrom(1)), blocked},
-		"a request of a newer epoch":  {blockedUntil(acceptedFrom(2)), unknown},
-		"a line of the same epoch":    {blockedUntil(changedIn(1)), blocked},
-		"a line after a missing term": {blockedUntil(changedIn(3)), unknown},
-	})
+// stateChangeInEpoch returns a line that broker 3 logs as the controller, about an unrelated partition.
+func stateChangeInEpoch(epoch int) string {
+	return fmt.Sprintf("INFO [Controller id=3 epoch=%d] Changed partition b-0 state from NonExistentPartition to NewPartition", epoch)
 }
 
-func TestNewerEpochEndsAControllersProblem(t *testing.T) {
-	for _, c := range triage.KindCases() {
-		if !strings.Contains(c.End, "elected as the controller") || c.BySilence {
+func TestReassignmentMayHaveEndedUnderNewerController(t *testing.T) {
+	tests := []struct {
+		name        string
+		lastLine    string
+		wantBlocked bool
+	}{
+		{name: "request from the same epoch", lastLine: requestFromEpoch(1), wantBlocked: true},
+		{name: "request from a newer epoch", lastLine: requestFromEpoch(2)},
+		{name: "state change in the same epoch", lastLine: stateChangeInEpoch(1), wantBlocked: true},
+		{name: "state change after a missing epoch", lastLine: stateChangeInEpoch(3)},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			// In epoch 1, the reassignment needs broker 2, which is down.
+			log := logOf(electedIn(1), reassignmentBegins, liveBrokers("1,3,4"), tt.lastLine) + lineAt(3600, idleLine)
+
+			summary := summaryOf(log)
+
+			if tt.wantBlocked {
+				checkInOrder(t, summary, "To act on:", "a-1 is waiting for broker 2")
+			} else {
+				checkInOrder(t, summary, "another broker's log")
+				checkAbsent(t, summary, "To act on")
+			}
+		})
+	}
+}
+
+// A newer epoch must end each kind of problem that an election ends.
+func TestNewerEpochEndsControllerProblem(t *testing.T) {
+	for _, kind := range triage.KindCases() {
+		if !strings.Contains(kind.EndLine, "elected as the controller") || kind.EndsBySilence {
 			continue
 		}
-		log := once(0, hasStarted) + once(1, acceptedFrom(8)) + once(10, c.Line)
-		says(t, c.Title, summaryOf(log+once(20, acceptedFrom(8))+once(200, idleLine)), "!a new controller took over")
-		says(t, c.Title, summaryOf(log+once(20, acceptedFrom(9))+once(200, idleLine)), "a new controller took over")
+		t.Run(kind.Title, func(t *testing.T) {
+			log := lineAt(0, brokerStarted) + lineAt(1, requestFromEpoch(8)) + lineAt(10, kind.Line)
+
+			sameEpoch := log + lineAt(20, requestFromEpoch(8)) + lineAt(200, idleLine)
+			checkAbsent(t, summaryOf(sameEpoch), "a new controller took over")
+
+			newerEpoch := log + lineAt(20, requestFromEpoch(9)) + lineAt(200, idleLine)
+			checkInOrder(t, summaryOf(newerEpoch), "a new controller took over")
+		})
 	}
 }
