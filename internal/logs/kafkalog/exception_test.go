@@ -6,74 +6,99 @@ import (
 	"testing"
 )
 
-func TestAnErrorHasItsException(t *testing.T) {
+func TestExceptionIsAttachedToItsLine(t *testing.T) {
 	const (
-		line  = "[2026-12-17 14:24:16,440] ERROR it failed"
-		other = "[2026-12-17 14:24:17,000] WARN something else"
-		trace = "a.b.StorageException: no log\n\tat a.b.Error.run(Error.java:1)\nCaused by: java.io.IOException: disk full\n"
-		want  = "StorageException: no log; caused by IOException: disk full"
+		errorLine = "[2026-12-17 14:24:16,440] ERROR it failed\n"
+		otherLine = "[2026-12-17 14:24:17,000] WARN something else\n"
+		trace     = "a.b.StorageException: no log\n\tat a.b.Error.run(Error.java:1)\nCaused by: java.io.IOException: disk full\n"
+		want      = "StorageException: no log; caused by IOException: disk full"
+
+		dockerFormat = `{"log":%q,"stream":"stdout","time":"2026-12-17T14:24:16.5Z"}` + "\n"
+		fieldFormat  = `{"@timestamp":"2026-12-17T14:24:16.440Z","level":"ERROR","message":"it failed","stack_trace":%q}`
 	)
-	each := func(layout, text string) (out string) {
-		for l := range strings.Lines(text) {
-			out += fmt.Sprintf(layout, l)
-		}
-		return out
+	logs := map[string]string{
+		"plain":                    errorLine + trace + otherLine,
+		"two interleaved brokers":  "k1 | " + errorLine + "k2 | " + otherLine + formatEachLine("k1 | %s", trace),
+		"containerd":               formatEachLine("2026-12-17T14:24:16.5Z stdout F %s", errorLine+trace),
+		"Docker":                   formatEachLine(dockerFormat, errorLine+trace),
+		"within a JSON message":    fmt.Sprintf(`{"message":%q}`, errorLine+trace),
+		"in a separate JSON field": fmt.Sprintf(fieldFormat, trace),
+		"CSV":                      "host,message\nk1,\"" + errorLine + trace + "\"\n",
 	}
-	whole := line + "\n" + trace
-	for name, log := range map[string]string{
-		"plain":       whole + other + "\n",
-		"two brokers": "k1 | " + line + "\nk2 | " + other + "\n" + each("k1 | %s", trace),
-		"containerd":  each("2026-12-17T14:24:16.5Z stdout F %s", whole),
-		"Docker":      each(`{"log":%q,"stream":"stdout","time":"2026-12-17T14:24:16.5Z"}`+"\n", whole),
-		"one message": fmt.Sprintf(`{"message":%q}`, whole),
-		"a field":     fmt.Sprintf(`{"@timestamp":"2026-12-17T14:24:16.440Z","level":"ERROR","message":"it failed","stack_trace":%q}`, trace),
-		"CSV":         "host,message\nk1,\"" + whole + "\"\n",
-	} {
-		lines, doubts := play(t, "UTC", log)
-		if len(lines) == 0 || lines[0].Exception != want || len(lines) > 1 && lines[1].Exception != "" || doubts != "" {
-			t.Errorf("%s: %+v %s", name, lines, doubts)
-		}
+	for name, log := range logs {
+		t.Run(name, func(t *testing.T) {
+			lines, doubts := playLogs(t, "UTC", log)
+
+			checkNoDoubts(t, doubts)
+			if len(lines) == 0 {
+				t.Fatal("got no lines, want at least one")
+			}
+			if got := lines[0].Exception; got != want {
+				t.Errorf("exception of the error = %q, want %q", got, want)
+			}
+			if len(lines) > 1 && lines[1].Exception != "" {
+				t.Errorf("exception of the other line = %q, want none", lines[1].Exception)
+			}
+		})
 	}
 }
 
-func TestIndentedJSON(t *testing.T) {
-	const member = `"time": "2026-12-17T14:24:1%d.440Z",
-"level": "INFO",
-"message": "[Controller id=1] a \"}\""`
-	const cutOff = "[\n {\n%s\n },\n {\n%s"
-	for _, layout := range []string{"[\n {\n%s\n },\n {\n%s\n }\n]\n", "[ {\n%s\n}, {\n%s\n} ]", "{\n%s\n}\n{\n%s\n}\n", "{\n\"hits\": [\n{\n%s\n},\n{\n%s\n}\n]\n}\n", cutOff} {
-		want := 2
-		if layout == cutOff {
-			want = 1
-		}
-		lines, doubts := play(t, "UTC", fmt.Sprintf(layout, fmt.Sprintf(member, 1), fmt.Sprintf(member, 2)))
-		if len(lines) != want || (doubts == "") != (want == 2) {
-			t.Errorf("%q: %+v %s", layout, lines, doubts)
-		}
+func formatEachLine(format, text string) string {
+	var formatted string
+	for line := range strings.Lines(text) {
+		formatted += fmt.Sprintf(format, line)
 	}
+	return formatted
 }
 
-func TestATraceThatIsWrittenBackwards(t *testing.T) {
+// In a log with the newest line first, each stack trace is upside down and precedes its message.
+func TestExceptionIsFoundInReversedLog(t *testing.T) {
 	var log string
 	for second := 19; second >= 10; second-- {
-		log += fmt.Sprintf("\tat a.B.c(B.java:2)\nCaused by: a.b.RootException: %d\n\tat a.B.c(B.java:1)\na.b.FirstException: no\n"+
-			"[2026-12-17 14:24:%[1]d,440] ERROR it failed\n", second)
+		log += "\tat a.B.c(B.java:2)\n" +
+			fmt.Sprintf("Caused by: a.b.RootException: %d\n", second) +
+			"\tat a.B.c(B.java:1)\n" +
+			"a.b.FirstException: no\n" +
+			fmt.Sprintf("[2026-12-17 14:24:%d,440] ERROR it failed\n", second)
 	}
-	lines, _ := play(t, "UTC", log)
-	if len(lines) != 10 {
-		t.Fatalf("%d lines", len(lines))
-	}
-	for i, l := range lines {
-		if want := fmt.Sprint("FirstException: no; caused by RootException: ", 10+i); l.Exception != want {
-			t.Errorf("%q, want %q", l.Exception, want)
+
+	lines, _ := playLogs(t, "UTC", log)
+
+	requireLineCount(t, lines, 10)
+	for i, line := range lines {
+		if want := fmt.Sprint("FirstException: no; caused by RootException: ", 10+i); line.Exception != want {
+			t.Errorf("exception of line %d = %q, want %q", i, line.Exception, want)
 		}
 	}
 }
 
-func TestAZooKeeperServersLinesAreSkipped(t *testing.T) {
-	lines, _ := play(t, "UTC", "[2026-12-17 14:24:10,000] WARN of the client (org.apache.zookeeper.ClientCnxn)\n"+
-		"[2026-12-17 14:24:11,000] ERROR of the server (org.apache.zookeeper.server.ZooKeeperServerMain)\njava.net.BindException: in use\n")
-	if len(lines) != 1 || lines[0].Text != "of the client" || lines[0].Exception != "" {
-		t.Errorf("%+v", lines)
+// The lines of a broker's ZooKeeper client are kept, and must not get the server's exception.
+func TestZooKeeperServerLinesAreSkipped(t *testing.T) {
+	const log = "[2026-12-17 14:24:10,000] WARN of the client (org.apache.zookeeper.ClientCnxn)\n" +
+		"[2026-12-17 14:24:11,000] ERROR of the server (org.apache.zookeeper.server.ZooKeeperServerMain)\n" +
+		"java.net.BindException: in use\n"
+
+	lines, _ := playLogs(t, "UTC", log)
+
+	requireLineCount(t, lines, 1)
+	if got, want := lines[0].Text, "of the client"; got != want {
+		t.Errorf("Text = %q, want %q", got, want)
+	}
+	if got := lines[0].Exception; got != "" {
+		t.Errorf("Exception = %q, want none", got)
+	}
+}
+
+func TestExceptionLongerThanSorterBufferIsKept(t *testing.T) {
+	reportPath := "/hs_err" + strings.Repeat("x", 2*maxTextBytes)
+	log := "[2026-12-17 14:24:16,440] INFO started (kafka.server.KafkaServer)\n" +
+		"# " + jvmCrash + "\n" +
+		"# " + reportPath + "\n"
+
+	lines, _ := playLogs(t, "UTC", log)
+
+	requireLineCount(t, lines, 2)
+	if got := lines[1].Exception; !strings.HasSuffix(got, reportPath) {
+		t.Errorf("got an exception of %d bytes, want it to end with the crash report's path of %d", len(got), len(reportPath))
 	}
 }

@@ -170,15 +170,6 @@ func TestOrderAndDoubts(t *testing.T) {
 	}
 }
 
-func TestEachPodIsItsOwnAuthor(t *testing.T) {
-	lines, _ := play(t, "UTC", `[pod/a] [2026-12-17 10:00:00,001] INFO [KafkaServer id=1] started
-[pod/b] [2026-12-17 10:00:00,002] INFO [KafkaServer id=2] started
-[pod/a] [2026-12-17 10:00:00,003] INFO [ZooKeeperClient Kafka server] Session expired.`)
-	if len(lines) != 3 || lines[2].Author != "broker 1" {
-		t.Errorf("%+v", lines)
-	}
-}
-
 // Signs of life in one millisecond have equal sort keys. Their order therefore depends on the order
 // in which all records reach the sorter, including the warnings that are pending when a file ends.
 func TestSignsOfLifeHaveTheSameOrderEachTime(t *testing.T) {

@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-func TestTheShortcutsAgreeWithTheExpressions(t *testing.T) {
+// isLogger and isThread skip their regular expressions in common cases, but must give the same results.
+func TestNameShortcutsAgreeWithRegexps(t *testing.T) {
 	pieces := []string{"kafka", "log", "Log", "logger", ".", ".", ".", "$", "1", " ", "-", "thread", "Thread", "=", ":"}
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 50_000 {
@@ -14,8 +15,13 @@ func TestTheShortcutsAgreeWithTheExpressions(t *testing.T) {
 		for range 1 + random.IntN(6) {
 			b.WriteString(pieces[random.IntN(len(pieces))])
 		}
-		if name := b.String(); isLogger(name) != loggerName.MatchString(name) || isThread(name) != threadName.MatchString(name) {
-			t.Fatalf("%q", name)
+		name := b.String()
+
+		if got, want := isLogger(name), loggerName.MatchString(name); got != want {
+			t.Fatalf("isLogger(%q) = %t, want %t", name, got, want)
+		}
+		if got, want := isThread(name), threadName.MatchString(name); got != want {
+			t.Fatalf("isThread(%q) = %t, want %t", name, got, want)
 		}
 	}
 }

@@ -6,19 +6,26 @@ import (
 	"testing"
 )
 
-func TestANeedleIsFoundWhereItIs(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 2))
-	text := func(n int) string {
-		b := make([]byte, n)
-		for i := range b {
-			b[i] = "abc"[r.IntN(3)]
+// A needle scans for the byte that is rarest in a sample. The result must not depend on that sample.
+func TestNeedleAgreesWithStringsContains(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	randomText := func(length int) string {
+		text := make([]byte, length)
+		for i := range text {
+			text[i] = "abc"[random.IntN(3)]
 		}
-		return string(b)
+		return string(text)
 	}
+
 	for range 5000 {
-		wanted, line := text(1+r.IntN(4)), text(r.IntN(12))
-		if n := needleFor(wanted, text(5)); n.in([]byte(line)) != strings.Contains(line, wanted) {
-			t.Fatalf("%+v in %q", n, line)
+		substring := randomText(1 + random.IntN(4))
+		line := randomText(random.IntN(12))
+		sample := randomText(5)
+
+		got := needleFor(substring, sample).in([]byte(line))
+
+		if want := strings.Contains(line, substring); got != want {
+			t.Fatalf("needleFor(%q, %q).in(%q) = %t, want %t", substring, sample, line, got, want)
 		}
 	}
 }
