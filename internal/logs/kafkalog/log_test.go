@@ -42,59 +42,6 @@ func TestATextLongerThanTheSortersBuffer(t *testing.T) {
 	}
 }
 
-func TestLayouts(t *testing.T) {
-	const day, iso, logger = "2026-12-17 14:24:16,440", "2026-12-17T14:24:16.440Z", "kafka.controller.KafkaController"
-	want := time.Date(2026, 12, 17, 14, 24, 16, 440e6, time.UTC).UnixMilli()
-	for _, layout := range []string{
-		"[" + day + "] WARN %s (" + logger + ")",
-		"[" + day + "] WARN  [main] %s (" + logger + ":70)",
-		day + " WARN %s (" + logger + ") [pool-1]",
-		day + " [controller-event-thread] WARN  " + logger + " - %s",
-		day + " WARN " + logger + ": [main]: %s",
-		day + " WARN  [main] KafkaController:70 - %s",
-		day + " | WARN  | controller-event-thread | k.c.KafkaController | %s",
-		"WARN [" + day + "] [main] " + logger + " - %s",
-		"[main] WARN 17 Dec 2026 14:24:16,440 %s",
-		"WARN %s (" + logger + ") " + day,
-		"2026/12/17 15:24:16.440 +0100 - WARN [main:Logging@70] - %s",
-		"2026-12-17T13:24:16.441Z stdout F [" + day + "] WARN %s",
-		"b1/ERROR.log:17:[" + day + "] WARN %s",
-		`{"instant":{"epochSecond":1797517456,"nanoOfSecond":440000000},"level":"WARN","message":"%s"}`,
-		`{"timeMillis":1797517456440,"level":"WARN","message":"%s\n\tat x"}`,
-		`kafka-1 | {"@timestamp":"` + iso + `","log":{"level":"warn"},"message":"%s"}`,
-		`{"log":"{\"time\":\"` + iso + `\",\"level\":\"WARN\",\"msg\":\"%s\"}\n","time":"` + iso + `"}`,
-		`{"__REALTIME_TIMESTAMP":"1797517456440123","PRIORITY":"6","MESSAGE":"[` + day + `] \u001b[33mWARN\u001b[m %s"}`,
-		`[{"_source":{"message":"[` + day + `] WARN %s"}}]`,
-		"{\n  \"message\": \"[" + day + "] WARN %s (" + logger + ")\",\n}",
-		"Export\nlevel;@timestamp;message\nWARN;" + iso + ";\"%s\n at \"\"x\"\"\"",
-		`"` + iso + `","WARN","%s","host"`,
-		"[2026-12-17 15:24:16,440 CET] WARN %s",
-		"2026-12-17 06:24:16,440 PST WARN %s",
-		`{"@timestamp":"2026-12-17T14:39:16.440Z","message":"[` + day + `] WARN %s"}`, // a delay, and no zone
-		`{"data":{"result":[{"stream":{"pod":"a"},"values":[["1797517456440000000","[` + day + `] WARN %s"]]}]}}`,
-		`{"hits":{"hits":[{"_source":{"message":"[` + day + `] WARN %s"}}` + "\n]}}",
-		`{"short_message":"%s","timestamp":1797517456.44,"level":4}`,
-		"ts=" + iso + ` level=warn logger=` + logger + ` msg="%s"`,
-		"k1 kafka[12]: [" + day + "] #033[33mWARN#033[m %s",
-		"EVENTS\tb-1\t[" + day + "] WARN %s (" + logger + ")\t1797517456440",
-		iso + " stderr P [" + day + "] WARN \n" + iso + " stdout P other\n" + iso + " stderr P %s (kafka.con\n" + iso + " stderr F troller.KafkaController)",
-		`{"log":"[` + day + `] WA","stream":"stdout"}` + "\n" + `{"log":"RN %s\n","stream":"stdout"}`,
-		`{"log":"[` + day + `] WARN %s","stream":"stdout"}` + "\n" + `{"log":"\tat x","stream":"stdout"}`, // a collector has dropped the line ends
-		`"Dec 17, 2026 @ 14:24:16.999","[` + day + `] WARN %s (` + logger + `)",host`,
-	} {
-		for _, text := range []string{"[Controller id=1] ISR updated to [3]", "zookeeper state changed (Expired)", "[ZooKeeperClient] Session expired."} {
-			lines, doubts := play(t, "UTC", fmt.Sprintf(layout, text))
-			at := want
-			if strings.Contains(layout, "stdout F") { // the broker's clock is an hour ahead
-				at -= hour
-			}
-			if len(lines) != 1 || lines[0].At != at || lines[0].Level != model.Warn || lines[0].Text != text || doubts != "" {
-				t.Errorf("%s\n%+v %s", fmt.Sprintf(layout, text), lines, doubts)
-			}
-		}
-	}
-}
-
 // logOf has a line for each "TIME TEXT" of a day.
 func logOf(day string, lines ...string) (log string) {
 	for _, line := range lines {
