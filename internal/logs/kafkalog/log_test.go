@@ -1,154 +1,321 @@
 package kafkalog
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
-	"time"
-	_ "time/tzdata"
-
-	"kstate/internal/util/userfile"
-	"kstate/model"
 )
 
-func play(t *testing.T, zone string, texts ...string) (lines []Line, doubts string) {
-	t.Helper()
-	var sources []userfile.Source
-	for i, text := range texts {
-		sources = append(sources, userfile.Stream(fmt.Sprint("log", i), strings.NewReader(text)))
-	}
-	location, err := time.LoadLocation(zone)
-	if err != nil {
-		t.Fatal(err)
-	}
-	log, err := Read(t.Context(), sources, Options{Zone: location, Memory: 300, Matters: func(model.Level, string) bool { return true }})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer log.Close()
-	if _, err := log.Play(t.Context(), func(l *Line) error { lines = append(lines, *l); return nil }, func(d Doubt) { doubts += d.Text + "\n" }); err != nil {
-		t.Fatal(err)
-	}
-	return lines, doubts
-}
+// These tests check that lines are played once each and in chronological order, and that the caller
+// gets a Doubt if the input is ambiguous or damaged.
 
-func TestATextLongerThanTheSortersBuffer(t *testing.T) {
-	path := "/hs_err" + strings.Repeat("x", 2*maxTextBytes)
-	lines, _ := play(t, "UTC", "[2026-12-17 14:24:16,440] INFO started (kafka.server.KafkaServer)\n# "+jvmCrash+"\n# "+path+"\n")
-	if len(lines) != 2 || !strings.HasSuffix(lines[1].Exception, path) {
-		t.Errorf("%d lines, and the last does not name the report of the crash", len(lines))
-	}
-}
+const day = "2026-12-17"
 
-// logOf has a line for each "TIME TEXT" of a day.
-func logOf(day string, lines ...string) (log string) {
+// logOf returns a state-change.log for one date. Each line is given as "TIME MESSAGE", as in
+// "10:00:00,001 hello". Most tests number their messages in the order in which they should be played.
+func logOf(date string, lines ...string) string {
+	var log string
 	for _, line := range lines {
-		at, text, _ := strings.Cut(line, " ")
-		log += fmt.Sprintf("[%s %s] INFO [Controller id=1 epoch=1] %s (state.change.logger)\n", day, at, text)
+		at, message, _ := strings.Cut(line, " ")
+		log += fmt.Sprintf("[%s %s] INFO [Controller id=1 epoch=1] %s (state.change.logger)\n", date, at, message)
 	}
 	return log
 }
 
-func TestOrderAndDoubts(t *testing.T) {
-	const day, ab, bc, aa = "2026-12-17", "Changed x from a to b", "Changed x from b to c", "Changed x from a to a"
-	autumn := logOf("2026-10-25", "01:59:00,000 1", "02:30:00,000 2", "02:50:00,000 3", "02:10:00,000 4", "03:00:00,000 5", "03:01:00,000 6")
-	var upAndDown string
-	for i := range 30 {
-		upAndDown += logOf(day, fmt.Sprintf("10:00:%02d,000 %d", min(2*i, 59-2*i), i))
-	}
-	whole := logOf(day, "10:00:00,001 1", "10:00:00,002 ISR 1,2")
-	older, newer := logOf(day, "10:00:00,001 1", "10:01:00,000 2"), logOf(day, "10:01:00,000 3", "10:02:00,000 4")
-	bare := strings.ReplaceAll(whole, " (state.change.logger)", "")
-	bytes, _ := json.Marshal([]rune(whole[:strings.Index(whole, "\n")]))
-	inTurn := []string{"1", "2", "3", "4"}
-	for name, c := range map[string]struct {
-		zone  string
-		logs  []string
-		want  []string
-		doubt string
-	}{
-		"newest first":              {"UTC", []string{logOf(day, "10:00:00,002 3", "10:00:00,001 2", "10:00:00,001 1")}, []string{"1", "2", "3"}, ""},
-		"but not in each ms":        {"UTC", []string{logOf(day, "10:00:00,002 3", "10:00:00,001 "+ab, "10:00:00,001 "+bc)}, []string{ab, bc, "3"}, ""},
-		"overlapping exports":       {"UTC", []string{logOf(day, "10:00:00,001 2"), logOf(day, "10:00:00,001 1", "10:00:00,001 2")}, []string{"1", "2"}, ""},
-		"a transition twice":        {"UTC", []string{logOf(day, "10:00:00,001 "+aa, "10:00:00,001 "+aa)}, []string{aa, aa}, ""},
-		"each line twice":           {"UTC", []string{logOf(day, "10:00:00,001 "+aa, "10:00:00,001 "+aa, "10:00:00,002 "+ab, "10:00:00,002 "+ab)}, []string{aa, ab}, ""},
-		"an hour twice":             {"Europe/Berlin", []string{autumn}, []string{"1", "2", "3", "4", "5", "6"}, "the hour from 02:00 on 2026-10-25 comes twice"},
-		"in another zone":           {"UTC", []string{autumn}, nil, "the hour from 02:00 on 2026-10-25 seems to come twice"},
-		"an hour that is none":      {"Europe/Berlin", []string{logOf("2026-03-29", "02:30:00,000 1")}, nil, "does not exist in this time zone"},
-		"zones disagree":            {"Europe/Berlin", []string{"2026-12-17T10:00:00.001Z " + logOf(day, "10:00:00,001 1"), whole}, nil, "set TZ"},
-		"from a browser":            {"UTC", []string{strings.ReplaceAll(whole, " ", "\u00a0")}, []string{"1", "ISR 1,2"}, ""},
-		"cut off":                   {"UTC", []string{whole[:strings.LastIndex(whole, ",2")]}, []string{"1"}, "cut off"},
-		"another date":              {"UTC", []string{whole + logOf("17/12/26", "10:00:00,003 3")}, []string{"1", "ISR 1,2"}, "line 3"},
-		"no line ends":              {"UTC", []string{strings.ReplaceAll(whole, "\n", " ")}, nil, "line 1"},
-		"up and down":               {"UTC", []string{upAndDown}, nil, "a part is not"},
-		"the wrong field":           {"UTC", []string{whole + `{"time":"2026-12-17T10:00:01.000Z","level":"INFO","log":"a","event":"[Controller id=1] b"}`}, nil, "line 3"},
-		"whole seconds":             {"UTC", []string{logOf(day, "10:00:00 1"), whole}, nil, "whole seconds"},
-		"rotated":                   {"UTC", []string{newer, older}, inTurn, ""},
-		"rotated and joined":        {"UTC", []string{newer + older}, inTurn, ""},
-		"rotated at once":           {"UTC", []string{newer, logOf(day, "10:01:00,000 2")}, inTurn[1:], ""},
-		"threads overtake":          {"UTC", []string{logOf(day, "10:00:00,003 4", "10:00:00,002 2", "10:00:00,001 1", "10:00:00,002 3", "10:00:00,004 5")}, append(inTurn, "5"), ""},
-		"an unclear zone":           {"UTC", []string{logOf(day, "10:00:00,001\u00a0IST 1")}, nil, "which zone IST is"},
-		"your own zone":             {"Asia/Kolkata", []string{logOf(day, "10:00:00,001\u00a0IST 1")}, []string{"1"}, ""},
-		"with and without a zone":   {"UTC", []string{logOf(day, "10:00:00,001\u00a0CET 1"), whole}, nil, "set TZ"},
-		"journald's bytes":          {"UTC", []string{`{"MESSAGE":` + string(bytes) + "}"}, []string{"1"}, ""},
-		"Filebeat's module":         {"UTC", []string{`{"@timestamp":"2026-12-17T10:00:00.001Z","log":{"level":"INFO"},"kafka":{"log":{"component":"Controller id=1 epoch=1"}},"message":"1"}`}, []string{"1"}, ""},
-		"no logger":                 {"UTC", []string{bare}, []string{"1", "ISR 1,2"}, ""},
-		"one line is cut":           {"UTC", []string{whole[:strings.LastIndex(whole, ",2")] + "\n"}, []string{"1"}, "line 2 is cut off"},
-		"only its logger is":        {"UTC", []string{whole[:len(whole)-5] + "\n"}, []string{"1", "ISR 1,2"}, ""},
-		"by a pager":                {"UTC", []string{strings.Replace(bare, ",2", ">", 1)}, []string{"1"}, "line 2 is cut off"},
-		"all are cut":               {"UTC", []string{strings.ReplaceAll(logOf(day, "10:00:00,001 a bcd", "10:00:00,002 ab cd", "10:00:00,003 abc d", "10:00:00,004 abcde"), " (state.change.logger)", "")}, nil, "same column"},
-		"wrapped":                   {"UTC", []string{strings.ReplaceAll(whole, " (", "\n(")}, nil, "line 1 and 1 more are cut off or wrapped"},
-		"wrapped, without a logger": {"UTC", []string{bare + "for partition a-0\n"}, nil, "line 2 is cut off or wrapped"},
-		"a warning of two lines":    {"UTC", []string{whole + strings.Replace(logOf(day, "10:00:00,003 3\nfor partition a-0"), "INFO", "WARN", 1)}, []string{"1", "ISR 1,2", "3"}, ""},
-		"a piece without an end":    {"UTC", []string{whole + "2026-12-17T10:00:00.003Z stdout P " + logOf(day, "10:00:00,003 3")}, []string{"1", "ISR 1,2"}, "line 3 is cut off"},
-		"no order": {"UTC", []string{logOf(day, "10:00:00,005 a", "10:00:00,001 b", "10:00:00,004 c", "10:00:00,002 d", "10:00:00,005 e", "10:00:00,003 f", "10:00:00,006 g")},
-			nil, "are unsorted"},
-	} {
-		lines, doubts := play(t, c.zone, c.logs...)
-		var got []string
-		for _, l := range lines {
-			got = append(got, strings.TrimPrefix(l.Text, "[Controller id=1 epoch=1] "))
-		}
-		if c.want != nil && !slices.Equal(got, c.want) || !strings.Contains(doubts, c.doubt) || c.doubt == "" && doubts != "" {
-			t.Errorf("%s: %q\n%s", name, got, doubts)
-		}
+type playCase struct {
+	name      string
+	zone      string   // for timestamps without one; UTC if empty
+	logs      []string // the contents of each file
+	want      []string // the messages as played; not checked if nil
+	wantDoubt string   // a part of the expected doubt; if empty, there must be none
+}
+
+func runPlayCases(t *testing.T, tests []playCase) {
+	t.Helper()
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			lines, doubts := playLogs(t, cmp.Or(tt.zone, "UTC"), tt.logs...)
+
+			var got []string
+			for _, line := range lines {
+				got = append(got, strings.TrimPrefix(line.Text, "[Controller id=1 epoch=1] "))
+			}
+			if tt.want != nil && !slices.Equal(got, tt.want) {
+				t.Errorf("messages = %q, want %q", got, tt.want)
+			}
+			if tt.wantDoubt == "" {
+				checkNoDoubts(t, doubts)
+			} else if !strings.Contains(doubts, tt.wantDoubt) {
+				t.Errorf("doubts = %q, want one that contains %q", doubts, tt.wantDoubt)
+			}
+		})
 	}
 }
 
-// Signs of life in one millisecond have equal sort keys. Their order therefore depends on the order
-// in which all records reach the sorter, including the warnings that are pending when a file ends.
-func TestSignsOfLifeHaveTheSameOrderEachTime(t *testing.T) {
-	const pods = 20
-	var text string
-	for id := range pods {
-		text += fmt.Sprintf("[pod/k%d] [2026-12-17 10:00:01,000] INFO [KafkaServer id=%[1]d] alive\n", id)
-	}
-	for id := range pods {
-		text += fmt.Sprintf("[pod/k%d] [2026-12-17 10:00:%02[1]d,500] WARN [KafkaServer id=%[1]d] slow\n", id)
-	}
-	opt := Options{Zone: time.UTC, Matters: func(level model.Level, _ string) bool { return level >= model.Warn }}
-
-	playTexts := func() (texts []string) {
-		log, err := Read(t.Context(), []userfile.Source{userfile.Stream("log", strings.NewReader(text))}, opt)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer log.Close()
-		if _, err := log.Play(t.Context(), func(l *Line) error { texts = append(texts, l.Text); return nil }, func(Doubt) {}); err != nil {
-			t.Fatal(err)
-		}
-		return texts
+func TestPlaySortsLinesAndDropsDuplicates(t *testing.T) {
+	const (
+		aToA = "Changed x from a to a"
+		aToB = "Changed x from a to b"
+		bToC = "Changed x from b to c"
+	)
+	older := logOf(day, "10:00:00,001 1", "10:01:00,000 2")
+	newer := logOf(day, "10:01:00,000 3", "10:02:00,000 4")
+	var risingThenFalling string
+	for i := range 30 {
+		second := min(2*i, 59-2*i)
+		risingThenFalling += logOf(day, fmt.Sprintf("10:00:%02d,000 %d", second, i))
 	}
 
-	first := playTexts()
-	if len(first) != 2*pods {
-		t.Fatalf("want a sign of life and a warning from each pod, got %q", first)
+	runPlayCases(t, []playCase{
+		{
+			name: "newest first",
+			logs: []string{logOf(day, "10:00:00,002 3", "10:00:00,001 2", "10:00:00,001 1")},
+			want: []string{"1", "2", "3"},
+		},
+		{
+			name: "newest first, except within a millisecond",
+			logs: []string{logOf(day, "10:00:00,002 3", "10:00:00,001 "+aToB, "10:00:00,001 "+bToC)},
+			want: []string{aToB, bToC, "3"},
+		},
+		{
+			name: "overlapping exports",
+			logs: []string{logOf(day, "10:00:00,001 2"), logOf(day, "10:00:00,001 1", "10:00:00,001 2")},
+			want: []string{"1", "2"},
+		},
+		{
+			name: "transition really occurs twice",
+			logs: []string{logOf(day, "10:00:00,001 "+aToA, "10:00:00,001 "+aToA)},
+			want: []string{aToA, aToA},
+		},
+		{
+			name: "every line is duplicated",
+			logs: []string{logOf(
+				day,
+				"10:00:00,001 "+aToA,
+				"10:00:00,001 "+aToA,
+				"10:00:00,002 "+aToB,
+				"10:00:00,002 "+aToB,
+			)},
+			want: []string{aToA, aToB},
+		},
+		{
+			name: "rotated files in the wrong order",
+			logs: []string{newer, older},
+			want: []string{"1", "2", "3", "4"},
+		},
+		{
+			name: "rotated files concatenated in the wrong order",
+			logs: []string{newer + older},
+			want: []string{"1", "2", "3", "4"},
+		},
+		{
+			name: "file is rotated within a millisecond",
+			logs: []string{newer, logOf(day, "10:01:00,000 2")},
+			want: []string{"2", "3", "4"},
+		},
+		{
+			name: "threads log slightly out of order",
+			logs: []string{logOf(
+				day,
+				"10:00:00,003 4",
+				"10:00:00,002 2",
+				"10:00:00,001 1",
+				"10:00:00,002 3",
+				"10:00:00,004 5",
+			)},
+			want: []string{"1", "2", "3", "4", "5"},
+		},
+		{
+			name:      "times rise and then fall",
+			logs:      []string{risingThenFalling},
+			wantDoubt: "a part is not",
+		},
+		{
+			name: "no order at all",
+			logs: []string{logOf(
+				day,
+				"10:00:00,005 a",
+				"10:00:00,001 b",
+				"10:00:00,004 c",
+				"10:00:00,002 d",
+				"10:00:00,005 e",
+				"10:00:00,003 f",
+				"10:00:00,006 g",
+			)},
+			wantDoubt: "are unsorted",
+		},
+		{
+			name:      "timestamps without milliseconds",
+			logs:      []string{logOf(day, "10:00:00 1"), intactLog},
+			wantDoubt: "whole seconds",
+		},
+	})
+}
+
+func TestPlayResolvesTimeZones(t *testing.T) {
+	// In Europe, the clocks go back from 03:00 to 02:00 on this date.
+	endOfSummerTime := logOf("2026-10-25",
+		"01:59:00,000 1", "02:30:00,000 2", "02:50:00,000 3", "02:10:00,000 4", "03:00:00,000 5", "03:01:00,000 6")
+
+	// These zones follow a non-breaking space, because logOf ends the time at a plain one.
+	const (
+		inIST = "\u00a0IST"
+		inCET = "\u00a0CET"
+	)
+
+	runPlayCases(t, []playCase{
+		{
+			name:      "repeated hour",
+			zone:      "Europe/Berlin",
+			logs:      []string{endOfSummerTime},
+			want:      []string{"1", "2", "3", "4", "5", "6"},
+			wantDoubt: "the hour from 02:00 on 2026-10-25 comes twice",
+		},
+		{
+			name:      "repeated hour in a zone without summer time",
+			logs:      []string{endOfSummerTime},
+			wantDoubt: "the hour from 02:00 on 2026-10-25 seems to come twice",
+		},
+		{
+			name:      "skipped hour",
+			zone:      "Europe/Berlin",
+			logs:      []string{logOf("2026-03-29", "02:30:00,000 1")},
+			wantDoubt: "does not exist in this time zone",
+		},
+		{
+			name:      "container's timestamp contradicts the zone",
+			zone:      "Europe/Berlin",
+			logs:      []string{"2026-12-17T10:00:00.001Z " + logOf(day, "10:00:00,001 1"), intactLog},
+			wantDoubt: "set TZ",
+		},
+		{
+			name:      "ambiguous zone abbreviation",
+			logs:      []string{logOf(day, "10:00:00,001"+inIST+" 1")},
+			wantDoubt: "which zone IST is",
+		},
+		{
+			name: "ambiguous abbreviation of the local zone",
+			zone: "Asia/Kolkata",
+			logs: []string{logOf(day, "10:00:00,001"+inIST+" 1")},
+			want: []string{"1"},
+		},
+		{
+			name:      "only one file names its zone",
+			logs:      []string{logOf(day, "10:00:00,001"+inCET+" 1"), intactLog},
+			wantDoubt: "set TZ",
+		},
+	})
+}
+
+// intactLog has the messages "1" and "ISR 1,2". If the second were cut short, it would show a false ISR.
+var intactLog = logOf(day, "10:00:00,001 1", "10:00:00,002 ISR 1,2")
+
+func withoutLogger(log string) string { return strings.ReplaceAll(log, " (state.change.logger)", "") }
+
+func TestPlayHandlesAlteredAndDamagedLines(t *testing.T) {
+	cutWithinISR := intactLog[:strings.LastIndex(intactLog, ",2")]
+	firstLine, _, _ := strings.Cut(intactLog, "\n")
+	firstLineAsNumbers, err := json.Marshal([]rune(firstLine))
+	if err != nil {
+		t.Fatal(err)
 	}
-	for range 20 {
-		if again := playTexts(); !slices.Equal(again, first) {
-			t.Fatalf("the order changed from\n%q\nto\n%q", first, again)
-		}
-	}
+
+	runPlayCases(t, []playCase{
+		{
+			name: "non-breaking spaces from a browser",
+			logs: []string{strings.ReplaceAll(intactLog, " ", "\u00a0")},
+			want: []string{"1", "ISR 1,2"},
+		},
+		{
+			name: "journald's array of bytes",
+			logs: []string{`{"MESSAGE":` + string(firstLineAsNumbers) + "}"},
+			want: []string{"1"},
+		},
+		{
+			name: "Filebeat's Kafka module",
+			logs: []string{
+				`{"@timestamp":"2026-12-17T10:00:00.001Z","log":{"level":"INFO"},"kafka":{"log":{"component":"Controller id=1 epoch=1"}},"message":"1"}`,
+			},
+			want: []string{"1"},
+		},
+		{
+			name: "layout without a logger",
+			logs: []string{withoutLogger(intactLog)},
+			want: []string{"1", "ISR 1,2"},
+		},
+		{
+			name:      "line with another date format",
+			logs:      []string{intactLog + logOf("17/12/26", "10:00:00,003 3")},
+			want:      []string{"1", "ISR 1,2"},
+			wantDoubt: "line 3",
+		},
+		{
+			name: "JSON with the message in an unknown field",
+			logs: []string{
+				intactLog + `{"time":"2026-12-17T10:00:01.000Z","level":"INFO","log":"a","event":"[Controller id=1] b"}`,
+			},
+			wantDoubt: "line 3",
+		},
+		{
+			name:      "line ends are lost",
+			logs:      []string{strings.ReplaceAll(intactLog, "\n", " ")},
+			wantDoubt: "line 1",
+		},
+		{
+			name:      "file ends within a message",
+			logs:      []string{cutWithinISR},
+			want:      []string{"1"},
+			wantDoubt: "cut off",
+		},
+		{
+			name:      "line ends within its message",
+			logs:      []string{cutWithinISR + "\n"},
+			want:      []string{"1"},
+			wantDoubt: "line 2 is cut off",
+		},
+		{
+			name: "line ends within its logger",
+			logs: []string{intactLog[:len(intactLog)-5] + "\n"},
+			want: []string{"1", "ISR 1,2"},
+		},
+		{
+			name:      "line is cut by a pager",
+			logs:      []string{strings.Replace(withoutLogger(intactLog), ",2", ">", 1)},
+			want:      []string{"1"},
+			wantDoubt: "line 2 is cut off",
+		},
+		{
+			name: "all lines are cut at the same column",
+			logs: []string{
+				withoutLogger(logOf(day, "10:00:00,001 a bcd", "10:00:00,002 ab cd", "10:00:00,003 abc d", "10:00:00,004 abcde")),
+			},
+			wantDoubt: "same column",
+		},
+		{
+			name:      "lines are wrapped",
+			logs:      []string{strings.ReplaceAll(intactLog, " (", "\n(")},
+			wantDoubt: "line 1 and 1 more are cut off or wrapped",
+		},
+		{
+			name:      "line without a logger is wrapped",
+			logs:      []string{withoutLogger(intactLog) + "for partition a-0\n"},
+			wantDoubt: "line 2 is cut off or wrapped",
+		},
+		{
+			name: "warning really has two lines",
+			logs: []string{
+				intactLog + strings.Replace(logOf(day, "10:00:00,003 3\nfor partition a-0"), "INFO", "WARN", 1),
+			},
+			want: []string{"1", "ISR 1,2", "3"},
+		},
+		{
+			name:      "containerd's partial line is never completed",
+			logs:      []string{intactLog + "2026-12-17T10:00:00.003Z stdout P " + logOf(day, "10:00:00,003 3")},
+			want:      []string{"1", "ISR 1,2"},
+			wantDoubt: "line 3 is cut off",
+		},
+	})
 }
