@@ -9,41 +9,60 @@ import (
 	"kstate/internal/testkit/rounds"
 )
 
-func TestAWordIsFoundAtEveryPlace(t *testing.T) {
+// Rules looks up a line in chunks of four bytes, so a word's offset must not matter.
+func TestMentionFindsWordAtEveryOffset(t *testing.T) {
 	words := []string{"esigned", "Loaded ", "] Truncating to offset "}
 	var list []Rule[int]
 	for _, word := range words {
 		list = append(list, Rule[int]{Word: word})
 	}
-	rules := NewRules(list)
+	index := NewRules(list)
+
 	for _, word := range words {
-		for before := range 8 {
-			text := strings.Repeat("?", before) + word
-			if !rules.Mention(text) || rules.Mention(text[:before+3]) {
-				t.Errorf("%q", text)
+		for offset := range 8 {
+			padding := strings.Repeat("?", offset)
+			if whole := padding + word; !index.Mention(whole) {
+				t.Errorf("Mention(%q) = false, want true", whole)
+			}
+			if partial := padding + word[:3]; index.Mention(partial) {
+				t.Errorf("Mention(%q) = true, want false", partial)
 			}
 		}
 	}
 }
 
-func TestAFormatMatchesAsItsExpression(t *testing.T) {
-	pieces := []string{"a", "b.c", "_", "-", "-", "1", "23", ",", "[", "]", " from ", "a-1", "[a,1]", " "}
-	r, groups := rand.New(rand.NewPCG(1, 2)), strings.NewReplacer("%d", `(\d+)`, "%w", `(\w+)`, "%p", PartitionName)
-	for _, source := range []string{"%p", "%p from %w", "%d from %p", " from %p "} {
-		fast, plain, found := Format(source), Expression("^"+groups.Replace(source)), 0
+func TestFormatMatchesLikeEquivalentRegexp(t *testing.T) {
+	verbsToGroups := strings.NewReplacer("%d", `(\d+)`, "%w", `(\w+)`, "%p", PartitionName)
+	random := rand.New(rand.NewPCG(1, 2))
+
+	for _, format := range []string{"%p", "%p from %w", "%d from %p", " from %p "} {
+		matchFormat := Format(format)
+		matchRegexp := Expression("^" + verbsToGroups.Replace(format))
+
+		matches := 0
 		for range rounds.Of(20_000, 1_000_000) {
-			text := ""
-			for range r.IntN(7) {
-				text += pieces[r.IntN(len(pieces))]
+			text := randomText(random)
+			got := matchFormat(text)
+			if want := matchRegexp(text); !reflect.DeepEqual(got, want) {
+				t.Fatalf("Format(%q)(%q) = %q, want %q", format, text, got, want)
 			}
-			if got, want := fast(text), plain(text); !reflect.DeepEqual(got, want) {
-				t.Fatalf("%q in %q: %q, want %q", source, text, got, want)
-			} else if got != nil {
-				found++
+			if got != nil {
+				matches++
 			}
 		}
-		if found == 0 {
-			t.Errorf("%q has matched nothing", source)
+		if matches == 0 {
+			t.Errorf("Format(%q) matched none of the random texts, want some for a meaningful comparison", format)
 		}
 	}
+}
+
+var textPieces = []string{"a", "b.c", "_", "-", "-", "1", "23", ",", "[", "]", " from ", "a-1", "[a,1]", " "}
+
+// randomText joins up to six of textPieces.
+func randomText(random *rand.Rand) string {
+	var text string
+	for range random.IntN(7) {
+		text += textPieces[random.IntN(len(textPieces))]
+	}
+	return text
 }
