@@ -29,12 +29,12 @@ var kindsTestedElsewhere = map[rules.Kind]string{
 	rules.ControllerReplaced: "TestMonitorReportsReplacedController",
 	rules.LabFailure:         "app.TestWhyListsWhatTheScreenFinds",
 	rules.ControllerRival:    "app.TestWhyListsWhatTheScreenFinds",
-	rules.CopySkipped:        "migrate.TestDangers",
-	rules.BrokerCutOff:       "migrate.TestDangers",
-	rules.KRaftQuorumLost:    "migrate.TestEveryQuorumOfThree",
-	rules.KRaftFlagMissing:   "migrate.TestEveryQuorumOfThree",
-	rules.KRaftNotHeard:      "migrate.TestAPhaseIsHealthyOnlyOnEvidence",
-	rules.MigrationStalled:   "migrate.TestAPhaseIsHealthyOnlyOnEvidence",
+	rules.CopySkipped:        "migrate.TestStatusReportsDangers",
+	rules.BrokerCutOff:       "migrate.TestStatusReportsDangers",
+	rules.KRaftQuorumLost:    "migrate.TestStatusOfEveryThreeControllerQuorum",
+	rules.KRaftFlagMissing:   "migrate.TestStatusOfEveryThreeControllerQuorum",
+	rules.KRaftNotHeard:      "migrate.TestStatusDetectsStalls",
+	rules.MigrationStalled:   "migrate.TestStatusDetectsStalls",
 }
 
 func TestHealthyClusterHasNoFindings(t *testing.T) {
