@@ -12,8 +12,6 @@ import (
 	"kstate/model"
 )
 
-const absent = "\x00"
-
 // world is a cluster of three brokers and two topics, with changes to it: pairs
 // of path and data; absent takes a znode away.
 func world(changes ...string) *state.File {
@@ -55,8 +53,6 @@ func world(changes ...string) *state.File {
 	}
 	return f
 }
-
-const stateOfT0 = "/brokers/topics/t/partitions/0/state"
 
 // ledBy is the data of a state znode in the world.
 func ledBy(leader int32, isr string) string {
