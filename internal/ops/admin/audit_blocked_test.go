@@ -11,42 +11,60 @@ import (
 	"kstate/model"
 )
 
-// hungAudit writes nothing until the function that it returns is called, which gives all that was written.
-func hungAudit() (*Audit, func() string) {
+// newBlockedAudit returns an audit log whose disk hangs. unblock lets the pending writes finish, and
+// returns the log's text. It must be used inside synctest.Test.
+func newBlockedAudit() (audit *Audit, unblock func() string) {
 	var text strings.Builder
-	disk := make(chan struct{})
+	diskReady := make(chan struct{})
 	write := func(lines []byte) error {
-		<-disk
+		<-diskReady
 		text.Write(lines)
 		return nil
 	}
-	return &Audit{spool: spool.New(spool.Options{Write: write, MaxBytes: auditSpoolBytes})}, func() string {
-		close(disk)
+
+	audit = &Audit{spool: spool.New(spool.Options{Write: write, MaxBytes: auditSpoolBytes})}
+	unblock = func() string {
+		close(diskReady)
 		synctest.Wait()
 		return text.String()
 	}
+	return audit, unblock
 }
 
-func TestAHungAuditLogRefusesAChange(t *testing.T) {
+const anySessionID = 1
+
+func TestBlockedAuditLogRefusesChange(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		log, unblock := hungAudit()
-		err := log.Intent(&model.Plan{What: "delete topic t"}, 1)
-		if text := unblock(); !errors.Is(err, spool.ErrTimeout) || !strings.Contains(text, `"outcome":"refused`) {
-			t.Errorf("Intent: %v; the log has %s", err, text)
+		audit, unblock := newBlockedAudit()
+
+		err := audit.Intent(&model.Plan{What: "delete topic t"}, anySessionID)
+
+		if !errors.Is(err, spool.ErrTimeout) {
+			t.Errorf("Intent: got error %v, want %v", err, spool.ErrTimeout)
 		}
+		// If the intent reaches the disk after all, the log must also say that nothing came of it.
+		checkContains(t, "audit log", unblock(), `"outcome":"refused`)
 	})
 }
 
-func TestAHungAuditLogDoesNotHoldTheController(t *testing.T) {
+// The controller can't wait for a disk, so it records in the background and learns of failures later.
+func TestBlockedAuditLogDoesNotDelayController(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		log, unblock := hungAudit()
-		began := time.Now()
+		audit, unblock := newBlockedAudit()
 		failures := make(chan error)
-		if err := log.InBackground(func(err error) { failures <- err }).End(&model.Plan{}, 1, "done"); err != nil || time.Since(began) > 0 {
-			t.Errorf("after %v: %v", time.Since(began), err)
+		background := audit.InBackground(func(err error) { failures <- err })
+		start := time.Now()
+
+		if err := background.End(&model.Plan{}, anySessionID, "done"); err != nil {
+			t.Errorf("End: %v", err)
 		}
-		if err := <-failures; !errors.Is(err, spool.ErrTimeout) || !strings.Contains(unblock(), `"outcome":"done"`) {
-			t.Errorf("the failure is %v", err)
+
+		if elapsed := time.Since(start); elapsed > 0 {
+			t.Errorf("End took %v, want it to return at once", elapsed)
 		}
+		if err := <-failures; !errors.Is(err, spool.ErrTimeout) {
+			t.Errorf("got the failure %v, want %v", err, spool.ErrTimeout)
+		}
+		checkContains(t, "audit log", unblock(), `"outcome":"done"`)
 	})
 }

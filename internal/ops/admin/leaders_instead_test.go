@@ -6,22 +6,44 @@ import (
 	"kstate/model"
 )
 
-func TestAnUncleanElectionNamesTheWayWithoutLoss(t *testing.T) {
-	for want, isrs := range map[string][][]int32{
-		"": nil,
-		"To avoid data loss, start broker 2 instead, if it still has its data.":         {{2}, {3, 2}},
-		"To avoid data loss, start brokers 2,3 instead, if they still have their data.": {{3}, {2}},
-	} {
-		c, plan := model.NewCluster(), &model.LeaderPlan{}
-		c.AddTopic("orders")
-		for n, isr := range isrs {
-			tp := model.TP("orders", int32(n))
-			c.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: []int32{1, 2, 3}})
-			c.PutLeadership(tp, &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: model.NoLeader, ISR: isr}})
-			plan.Changes = append(plan.Changes, model.LeaderChange{TopicPartition: tp, Unclean: true})
-		}
-		if got := describeLosslessAlternative(c.Freeze(), plan); got != want {
-			t.Errorf("with the ISRs %v: %q", isrs, got)
-		}
+// An unclean election is unnecessary if one in-sync replica of each offline partition comes back.
+func TestUncleanElectionNamesBrokersToStartInstead(t *testing.T) {
+	tests := []struct {
+		name string
+		isrs [][]int32 // of the offline partitions; all brokers are down
+		want string
+	}{
+		{
+			name: "no partitions",
+			want: "",
+		},
+		{
+			name: "one broker is in both ISRs",
+			isrs: [][]int32{{2}, {3, 2}},
+			want: "To avoid data loss, start broker 2 instead, if it still has its data.",
+		},
+		{
+			name: "each partition needs its own broker",
+			isrs: [][]int32{{3}, {2}},
+			want: "To avoid data loss, start brokers 2,3 instead, if they still have their data.",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			cluster := model.NewCluster()
+			cluster.AddTopic("orders")
+			plan := &model.LeaderPlan{}
+			for n, isr := range tt.isrs {
+				tp := model.TP("orders", int32(n))
+				offline := model.LeaderAndIsr{Leader: model.NoLeader, ISR: isr}
+				cluster.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: []int32{1, 2, 3}})
+				cluster.PutLeadership(tp, &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: offline})
+				plan.Changes = append(plan.Changes, model.LeaderChange{TopicPartition: tp, Unclean: true})
+			}
+
+			if got := describeLosslessAlternative(cluster.Freeze(), plan); got != tt.want {
+				t.Errorf("got %q, want %q", got, tt.want)
+			}
+		})
 	}
 }

@@ -7,12 +7,19 @@ import (
 	"kstate/model"
 )
 
-// The dashboard's prober reads through a snapshot, and recognises a rolling restart by this value.
-func TestSnapshotSourceShowsWhenChildrenLastChanged(t *testing.T) {
+// A znode's Pzxid is the last change to its list of children. The dashboard's prober reads through a
+// snapshot, and recognizes a rolling restart by the Pzxid of /brokers/ids.
+func TestSnapshotSourceKeepsPzxid(t *testing.T) {
+	const pzxid = 60
 	snap := state.NewSnapshot("")
-	snap.Znodes.ApplyWatched(&model.Znode{Path: model.BrokerIDsPath, Stat: model.Stat{Pzxid: 60}}, false)
-	list, err := model.ReadZnodes(OfSnapshot(snap).Do, "read the brokers", model.BrokerIDsPath)
-	if err != nil || list[0].Stat.Pzxid != 60 {
-		t.Errorf("%+v, %v", list, err)
+	snap.Znodes.ApplyWatched(&model.Znode{Path: model.BrokerIDsPath, Stat: model.Stat{Pzxid: pzxid}}, false)
+
+	read, err := model.ReadZnodes(OfSnapshot(snap).Do, "read the brokers", model.BrokerIDsPath)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if got := read[0].Stat.Pzxid; got != pzxid {
+		t.Errorf("Pzxid = %d, want %d", got, pzxid)
 	}
 }
