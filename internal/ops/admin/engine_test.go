@@ -11,56 +11,74 @@ import (
 	"kstate/model"
 )
 
-// attentiveEngine keeps the znodes that it takes for the operator's.
-type attentiveEngine struct {
+// In control mode, the cluster's controller is kstate's own Engine. These tests cover how it and the
+// operator's changes keep each other informed. For prepareOperation, see server_test.go.
+
+// A recordingEngine remembers which znodes it has been told are the operator's.
+type recordingEngine struct {
 	Engine
-	refusal error
-	own     []string
+	announceErr error // the result of AnnounceWrite
+	announced   []string
 }
 
-func (e *attentiveEngine) AnnounceWrite(_ context.Context, created []string, _ time.Time) error {
-	e.own = created
-	return e.refusal
+func (e *recordingEngine) AnnounceWrite(_ context.Context, created []string, _ time.Time) error {
+	e.announced = created
+	return e.announceErr
 }
 
-func (e *attentiveEngine) RetractWrite([]string) { e.own = nil }
+func (e *recordingEngine) RetractWrite([]string) { e.announced = nil }
 
-func TestEngineKnowsWhoseMarkerItIs(t *testing.T) {
+// ZooKeeper doesn't show who has requested a deletion. The engine must take the marker for the
+// operator's only if the operator's write has succeeded.
+func TestEngineKnowsWhetherOperatorWroteMarker(t *testing.T) {
 	marker := model.DeleteTopicPath("t")
-	for name, c := range map[string]struct {
-		refusal       error
-		before        []server.Op
-		exists, isOwn bool
+	tests := []struct {
+		name          string
+		announceErr   error
+		earlierWrites []server.Op
+		wantMarker    bool
+		wantWritten   bool // by the operator
 	}{
-		"the operator writes it": {exists: true, isOwn: true},
-		"the engine forbids it":  {refusal: errors.New("the pause ended")},
-		"a client is faster":     {before: []server.Op{server.Create(marker, nil, 0)}, exists: true},
-		"a drop is faster":       {before: []server.Op{server.Set(model.ControllerEpochPath, []byte("99"), server.AnyVersion)}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			r := newConfirmedRun(t, world(), deletes("t"))
-			e := &attentiveEngine{refusal: c.refusal}
-			r.operation.admin.Engine = e
-			for _, op := range c.before {
-				r.apply(op)
+		{name: "write succeeds", wantMarker: true, wantWritten: true},
+		{name: "engine forbids the write", announceErr: errors.New("the pause ended")},
+		{name: "another client creates the marker first", earlierWrites: []server.Op{createOp(marker)}, wantMarker: true},
+		{name: "controller epoch changes first", earlierWrites: []server.Op{setOp(model.ControllerEpochPath, "99")}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			op := prepareOperation(t, testCluster(), planDeletion("t"))
+			engine := &recordingEngine{announceErr: tt.announceErr}
+			op.operation.admin.Engine = engine
+			op.apply(tt.earlierWrites...)
+
+			_, err := op.operation.send(t.Context())
+
+			if succeeded := err == nil; succeeded != tt.wantWritten {
+				t.Errorf("send: got error %v, want success = %t", err, tt.wantWritten)
 			}
-			_, err := r.operation.send(t.Context())
-			if (err == nil) != c.isOwn || r.there(marker) != c.exists || slices.Contains(e.own, marker) != c.isOwn {
-				t.Errorf("%v; the marker exists: %t; the operator's znodes are %v", err, r.there(marker), e.own)
+			op.checkExists(marker, tt.wantMarker)
+			if got := slices.Contains(engine.announced, marker); got != tt.wantWritten {
+				t.Errorf("the engine takes the marker for the operator's = %t, want %t", got, tt.wantWritten)
 			}
 		})
 	}
 }
 
-func TestAbandonmentEndsAChangeOnlyOnceItIsConfirmed(t *testing.T) {
+// A change counts as abandoned only once ZooKeeper has confirmed that its request was withdrawn.
+func TestAbandonmentEndsChangeOnlyOnceConfirmed(t *testing.T) {
+	const stopsBatches = false
 	for _, confirmed := range []bool{true, false} {
-		x := new(Administrator).Abandon(model.Withdrawal{}, false)
-		if p := x.progress(); p.Result != Open {
-			t.Errorf("before the result: %+v", p)
+		abandonment := new(Administrator).Abandon(model.Withdrawal{}, stopsBatches)
+		if progress := abandonment.progress(); progress.Result != Open {
+			t.Errorf("before Settle: got %+v, want the change to be open", progress)
 		}
-		x.Settle(confirmed)
-		if p := x.progress(); (p != nil && p.State == "abandoned") != confirmed {
-			t.Errorf("confirmed: %t; %+v", confirmed, p)
+
+		abandonment.Settle(confirmed)
+
+		progress := abandonment.progress()
+		isAbandoned := progress != nil && progress.State == "abandoned"
+		if isAbandoned != confirmed {
+			t.Errorf("after Settle(%t): got %+v, want abandoned = %t", confirmed, progress, confirmed)
 		}
 	}
 }
