@@ -1,96 +1,96 @@
 package admin
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/config"
 	"kstate/model"
 )
 
-func TestHalfDeletedTopicDecidesMoveAndCancellation(t *testing.T) {
-	const leaderless = `{"controller_epoch":7,"leader":-1,"version":1,"leader_epoch":3,"isr":[2]}`
-	const stateOfT1 = "/brokers/topics/t/partitions/1/state"
-	tree := world("/brokers/ids/3", absent, stateOfT0, leaderless, stateOfT1, leaderless)
+// These tests cover plans for a topic whose deletion has stopped halfway. They use topic t of
+// testCluster (see cluster_test.go), whose partitions have the replicas 1,2 and 2,3.
+
+// halfDeletedT is topic t after a deletion that got stuck because broker 3 is down: the controller has
+// taken both partitions offline, with broker 2 as the last member of their ISRs.
+var halfDeletedT = znodes{
+	"/brokers/ids/3": absent,
+	stateOfT0:        partitionState(model.NoLeader, "2"),
+	stateOfT1:        partitionState(model.NoLeader, "2"),
+}
+
+// If the deletion's marker is gone, only the live brokers' logs show whether records were deleted. If
+// they were, a failover would elect an empty replica, and only broker 3 still has the records of t-1.
+func TestBrokerLogsDecidePlansForHalfDeletedTopic(t *testing.T) {
+	tree := testCluster(halfDeletedT)
 	withLogs := func(logs ...state.Log) *state.Snapshot {
-		return answering(tree, func(a *state.BrokerAnswers) {
-			for _, b := range a.Brokers {
-				b.Logs["t"] = logs
+		return withBrokerAnswers(tree, func(answers *state.BrokerAnswers) {
+			for _, broker := range answers.Brokers {
+				broker.Logs["t"] = logs
 			}
 		})
 	}
-	for name, c := range map[string]struct {
-		snap       *state.Snapshot
-		riskOfMove model.Risk
-		repairs    bool
+	tests := []struct {
+		name             string
+		snap             *state.Snapshot
+		wantFailoverRisk model.Risk
+		wantISRRepair    bool // the cancellation makes broker 3 the ISR of t-1; otherwise it is refused
 	}{
-		"brokers were not queried": {tree.Snapshot(), model.MayLoseData, false},
-		"they have the logs":       {withLogs(state.Log{Partition: 0}, state.Log{Partition: 1}), model.NoDataLoss, false},
-		"the logs are gone":        {withLogs(), model.MayLoseData, true},
-	} {
-		snap := withUnclean(c.snap, "false")
-		if move, err := prepared(t, snap, (*Planner).MoveController); err != nil || move.Risk != c.riskOfMove {
-			t.Errorf("%s: the move is %+v, %v", name, move, err)
-		}
-		cancel, err := prepared(t, snap, func(p *Planner) (*Plan, error) { return p.CancelDeletion("t") })
-		if err != nil {
-			t.Fatal(err)
-		}
-		repairs := false
-		for _, w := range cancel.Writes {
-			repairs = repairs || (w.Op.Path == stateOfT1 && strings.Contains(string(w.Op.Data), `"isr":[3]`))
-		}
-		if repairs != c.repairs || (cancel.Refused() == "") != c.repairs {
-			t.Errorf("%s: the cancellation is %v", name, cancel.Text(0))
-		}
+		{
+			name:             "brokers were not queried",
+			snap:             tree.Snapshot(),
+			wantFailoverRisk: model.MayLoseData,
+		},
+		{
+			name:             "brokers still have the logs",
+			snap:             withLogs(state.Log{Partition: 0}, state.Log{Partition: 1}),
+			wantFailoverRisk: model.NoDataLoss,
+		},
+		{
+			name:             "logs are gone",
+			snap:             withLogs(),
+			wantFailoverRisk: model.MayLoseData,
+			wantISRRepair:    true,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			snap := withUncleanElection(tt.snap, "false")
+
+			failover := mustPrepare(t, snap, planControllerMove)
+			if failover.Risk != tt.wantFailoverRisk {
+				t.Errorf("failover: got the risk %q, want %q", failover.Risk, tt.wantFailoverRisk)
+			}
+
+			cancellation := mustPrepare(t, snap, planCancelDeletion("t"))
+			checkRefused(t, cancellation.Refused(), !tt.wantISRRepair)
+			repairsISR := slices.ContainsFunc(cancellation.Writes, func(w model.PlannedWrite) bool {
+				return w.Op.Path == stateOfT1 && strings.Contains(string(w.Op.Data), `"isr":[3]`)
+			})
+			if repairsISR != tt.wantISRRepair {
+				t.Errorf("cancellation repairs the ISR = %t, want %t:\n%v", repairsISR, tt.wantISRRepair, cancellation.Text(0))
+			}
+		})
 	}
 }
 
 func TestCancellationWarnsIfSeveralReplicasAreDown(t *testing.T) {
-	const leaderless = `{"controller_epoch":7,"leader":-1,"version":1,"leader_epoch":3,"isr":[2]}`
-	deleting := []string{"/admin/delete_topics/t", "", "/brokers/ids/3", absent, stateOfT0, leaderless, "/brokers/topics/t/partitions/1/state", leaderless}
-	for _, twoAreDown := range []bool{false, true} {
-		changes := deleting
-		if twoAreDown {
-			changes = append(changes, "/brokers/ids/2", absent)
-		}
-		cancel, err := prepared(t, withUnclean(world(changes...).Snapshot(), "false"), func(p *Planner) (*Plan, error) { return p.CancelDeletion("t") })
-		if err != nil {
-			t.Fatal(err)
-		}
-		warnings := strings.Join(cancel.Warnings, "\n")
-		doubts := strings.Contains(warnings, "any of brokers 2 and 3 may have deleted its logs for t")
-		if doubts != twoAreDown || !strings.Contains(warnings, "after the surviving broker went down are gone") {
-			t.Errorf("two are down: %t:\n%s", twoAreDown, warnings)
-		}
+	tests := []struct {
+		name      string
+		tree      *state.File
+		wantDoubt bool // about which broker still has its logs
+	}{
+		{"broker 3 is down", testCluster(halfDeletedT, markedForDeletion("t")), false},
+		{"brokers 2 and 3 are down", testCluster(halfDeletedT, markedForDeletion("t"), brokerDown(2)), true},
 	}
-}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			plan := mustPrepare(t, withUncleanElection(tt.tree.Snapshot(), "false"), planCancelDeletion("t"))
 
-func TestMoveBesideARecreatedTopicMayLoseData(t *testing.T) {
-	tree := world(stateOfT0, absent, "/brokers/topics/t/partitions/1/state", absent)
-	move, err := prepared(t, withUnclean(tree.Snapshot(), "false"), (*Planner).MoveController)
-	if err != nil || move.Risk != model.MayLoseData || !strings.Contains(move.Warnings[0], "if t was removed by hand and recreated") {
-		t.Errorf("%+v, %v", move, err)
-	}
-}
-
-func TestMoveWarnsOfTheBalancer(t *testing.T) {
-	for setting, want := range map[string]string{
-		"":      "the balancer will move up to 1 leader to the preferred replicas, unless auto.leader.rebalance.enable is false",
-		"true":  "the balancer will move up to 1 leader to the preferred replicas\n",
-		"false": "The failover won't change any leaders",
-	} {
-		snap := world().Snapshot()
-		if setting != "" {
-			snap = snap.With(new(config.Broker).With(config.OverrideSource, config.AutoRebalance, setting))
-		}
-		move, err := prepared(t, snap, (*Planner).MoveController)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if text := move.Outcome + strings.Join(move.Warnings, "\n") + "\n"; !strings.Contains(text, want) {
-			t.Errorf("%q: %s", setting, text)
-		}
+			warnings := joinLines(plan.Warnings)
+			checkContains(t, "warnings", warnings, "after the surviving broker went down are gone")
+			checkMentions(t, "warnings", warnings, "any of brokers 2 and 3 may have deleted its logs for t", tt.wantDoubt)
+		})
 	}
 }
