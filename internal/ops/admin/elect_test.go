@@ -9,53 +9,100 @@ import (
 	"kstate/model"
 )
 
-// A request that names a partition without a state keeps every controller from starting.
-func TestElectionsLeaveOutPartitionsWithoutAState(t *testing.T) {
-	for name, state := range map[string]string{"missing": absent, "empty": "", "not JSON": "{"} {
-		f := world("/brokers/topics/u/partitions/0/state", state, "/brokers/ids/3", absent,
-			"/brokers/topics/t/partitions/1/state", `{"controller_epoch":7,"leader":-1,"version":1,"leader_epoch":3,"isr":[3]}`)
-		preferred, err := planner(f, Settings{}).Elect(model.PreferredStrategy, "", nil, "")
-		if err != nil {
-			t.Fatal(err)
-		}
-		if w := written(preferred); !strings.Contains(w, `"topic":"t"`) || strings.Contains(w, `"topic":"u"`) || !strings.Contains(strings.Join(preferred.Notes, "\n"), "u-0") {
-			t.Errorf("%s: writes %s with the notes %q", name, w, preferred.Notes)
-		}
-		unclean, err := planner(f, Settings{}).Elect(model.OfflineUncleanStrategy, "", nil, "a broker")
-		if err != nil || !slices.Equal(partitionsOfChanges(unclean.Leaders.Changes), []model.TopicPartition{model.TP("t", 1)}) {
-			t.Errorf("%s: an unclean election for %v, %v; want only t-1", name, unclean.Request, err)
-		}
-		if meant, _ := planner(f, Settings{}).Elect(model.PreferredStrategy, "u", nil, ""); !strings.Contains(meant.Refused(), "u-0") {
-			t.Errorf("%s: an election for u alone is not refused: %q", name, meant.Nothing)
-		}
+// These tests cover the plans for leader elections. In testCluster (see cluster_test.go), t-0 has the
+// replicas 1,2 and is led by broker 2. The partitions t-1 and u-0 have a replica on broker 3.
+
+// An election request that names a partition without a state keeps every controller from starting.
+func TestElectionsSkipPartitionsWithoutState(t *testing.T) {
+	badStates := map[string]string{"missing": absent, "empty": "", "not JSON": "{"}
+	for name, badState := range badStates {
+		t.Run(name, func(t *testing.T) {
+			// Both u-0 and t-1 are offline, but only t-1 has a state.
+			tree := testCluster(brokerDown(3), znodes{stateOfU0: badState, stateOfT1: partitionState(model.NoLeader, "3")})
+
+			preferred := mustPlan(t, newPlanner(tree), planElection(""))
+			writes := joinLines(writesOf(preferred))
+			checkContains(t, "preferred election's writes", writes, `"topic":"t"`)
+			checkOmits(t, "preferred election's writes", writes, `"topic":"u"`)
+			checkContains(t, "preferred election's notes", joinLines(preferred.Notes), "u-0")
+
+			unclean := mustPlan(t, newPlanner(tree), planElectionRequest(model.OfflineUncleanStrategy))
+			got := partitionsOfChanges(unclean.Leaders.Changes)
+			if want := []model.TopicPartition{model.TP("t", 1)}; !slices.Equal(got, want) {
+				t.Errorf("got an unclean election of %v, want %v", got, want)
+			}
+
+			onlyU := mustPlan(t, newPlanner(tree), planElection("u"))
+			checkContains(t, "refusal of an election in topic u", onlyU.Refused(), "u-0")
+		})
 	}
 }
 
-func TestElectionPlanWarnsOfLessEvenLeaders(t *testing.T) {
-	var znodes, lists []string
+func TestElectionWarnsIfLeadershipGetsLessBalanced(t *testing.T) {
+	// The three brokers lead four partitions of t each, but broker 1 is the preferred replica of all.
+	topic := znodes{}
+	var assignments []string
 	for n := range int32(12) {
-		lists = append(lists, fmt.Sprintf(`"%d":[1,2,3]`, n))
-		znodes = append(znodes, model.TopicPartitionStatePath(model.TP("t", n)),
-			fmt.Sprintf(`{"controller_epoch":7,"leader":%d,"version":1,"leader_epoch":3,"isr":[1,2,3]}`, n%3+1))
+		assignments = append(assignments, fmt.Sprintf(`"%d":[1,2,3]`, n))
+		topic[model.TopicPartitionStatePath(model.TP("t", n))] = partitionState(n%3+1, "1,2,3")
 	}
-	znodes = append(znodes, model.TopicPath("t"), `{"version":1,"partitions":{`+strings.Join(lists, ",")+`}}`)
-	for name, c := range map[string]struct {
-		topic      string
-		partitions []int32
-		warns      bool
+	topic[model.TopicPath("t")] = `{"version":1,"partitions":{` + strings.Join(assignments, ",") + `}}`
+
+	tests := []struct {
+		name        string
+		election    PlanFunc
+		wantWarning bool
 	}{
-		"all":                            {warns: true},
-		"a topic":                        {topic: "t", warns: true},
-		"the other leaders are not read": {topic: "t", partitions: []int32{1, 2, 4, 5, 7, 8}},
-	} {
-		plan, err := planner(world(znodes...), Settings{}).Elect(model.PreferredStrategy, c.topic, c.partitions, "")
-		if err != nil {
-			t.Fatal(err)
-		}
-		// The election dialog knows the warning by these words.
-		warns := slices.ContainsFunc(plan.Warnings, func(text string) bool { return strings.HasPrefix(text, "leadership will be less balanced") })
-		if warns != c.warns {
-			t.Errorf("%s: %q", name, plan.Warnings)
-		}
+		{"all topics", planElection(""), true},
+		{"one topic", planElection("t"), true},
+		{"some partitions, so that the other leaders aren't read", planElection("t", 1, 2, 4, 5, 7, 8), false},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			plan := mustPlan(t, newPlanner(testCluster(topic)), tt.election)
+
+			// The dashboard's election dialog recognizes the warning by this prefix.
+			warns := slices.ContainsFunc(plan.Warnings, func(warning string) bool {
+				return strings.HasPrefix(warning, "leadership will be less balanced")
+			})
+			if warns != tt.wantWarning {
+				t.Errorf("warns of imbalance = %t, want %t: %q", warns, tt.wantWarning, plan.Warnings)
+			}
+		})
+	}
+}
+
+func TestElectionWarnsIfPreferredReplicaIsDown(t *testing.T) {
+	plan := mustPlan(t, newPlanner(testCluster(brokerDown(1))), planElection("t"))
+
+	checkContains(t, "warnings", joinLines(plan.Warnings), "no new leader can be elected right now for 1 partition: t-0")
+}
+
+// A countingSource counts the calls to a Source. Each would be a round trip to ZooKeeper.
+type countingSource struct {
+	Source
+	calls int
+}
+
+func (s *countingSource) Do(call *model.Call) model.Result {
+	s.calls++
+	return s.Source.Do(call)
+}
+
+func TestElectionRoundTripsDoNotGrowWithTopics(t *testing.T) {
+	roundTrips := func(changes ...znodes) int {
+		planner := newPlanner(testCluster(changes...))
+		source := &countingSource{Source: planner.Source}
+		planner.Source = source
+		mustPlanAccepted(t, planner, planElection(""))
+		return source.calls
+	}
+	moreTopics := znodes{}
+	for i := range 20 {
+		moreTopics[model.TopicPath(fmt.Sprint("more", i))] = `{"partitions":{"0":[1]},"version":1}`
+	}
+
+	if got, want := roundTrips(moreTopics), roundTrips(); got != want {
+		t.Errorf("got %d round trips for 22 topics, want %d as for 2 topics", got, want)
 	}
 }
