@@ -1,7 +1,6 @@
 package admin_test
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -11,34 +10,74 @@ import (
 	"kstate/model"
 )
 
-// The present controller survives such a request, but no other one starts while it is there.
-func TestAWriteThatStopsTheNextControllerIsRefused(t *testing.T) {
+// An election request may name a partition that has no state znode. The current controller survives
+// that, but no other controller can start while the request exists. The preflight must notice such a
+// partition even if it is the last of many.
+func TestPreflightRefusesWriteThatStopsNextController(t *testing.T) {
+	broker := &model.Broker{
+		ID:        1,
+		Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 1}},
+	}
 	znodes := []string{
-		`{"path":"/controller","ephemeral":true,"data":"{\"version\":1,\"brokerid\":1,\"timestamp\":\"1\"}"}`,
-		`{"path":"/controller_epoch","data":"1"}`, `{"path":"/admin/delete_topics"}`,
-		fmt.Sprintf(`{"path":"/brokers/ids/1","ephemeral":true,"data":%q}`, model.EncodeBroker(&model.Broker{ID: 1,
-			Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 1}}}, 5, -1, 1)),
-		`{"path":"/brokers/topics/z-later","data":"{\"version\":1,\"partitions\":{\"0\":[3]}}"}`,
+		ephemeralZnode("/controller", `{"version":1,"brokerid":1,"timestamp":"1"}`),
+		ephemeralZnode("/brokers/ids/1", string(model.EncodeBroker(broker, 5, -1, 1))),
+		persistentZnode("/controller_epoch", "1"),
+		`{"path":"/admin/delete_topics"}`,
 	}
-	plan := &admin.Plan{}
-	var list []model.TopicPartition
-	for i := range 150 { // the harmful one comes last of many
+
+	// Add many healthy topics, and then one whose partition has no state.
+	const healthyState = `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`
+	var topics []string
+	for i := range 150 {
 		topic := fmt.Sprintf("t%03d", i)
-		znodes = append(znodes, `{"path":"/brokers/topics/`+topic+`","data":"{\"version\":1,\"partitions\":{\"0\":[1]}}"}`,
-			`{"path":"/brokers/topics/`+topic+`/partitions/0/state","data":"{\"controller_epoch\":1,\"leader\":1,\"version\":1,\"leader_epoch\":0,\"isr\":[1]}"}`)
-		plan.Topics, list = append(plan.Topics, topic), append(list, model.TP(topic, 0))
+		topics = append(topics, topic)
+		znodes = append(znodes,
+			persistentZnode(model.TopicPath(topic), `{"version":1,"partitions":{"0":[1]}}`),
+			persistentZnode(model.TopicPartitionStatePath(model.TP(topic, 0)), healthyState))
 	}
-	plan.Topics, list = append(plan.Topics, "z-later"), append(list, model.TP("z-later", 0))
-	plan.Writes = []model.PlannedWrite{{Op: model.Op{Kind: model.OpCreate, Path: model.PreferredReplicaElectionPath, Data: model.EncodePreferredReplicaElection(list)}}}
-	f, err := state.ReadSnapshot(strings.NewReader(`{"format":1,"znodes":[` + strings.Join(znodes, ",") + `]}`))
+	topics = append(topics, "z-later")
+	znodes = append(znodes, persistentZnode("/brokers/topics/z-later", `{"version":1,"partitions":{"0":[3]}}`))
+
+	snap, err := state.ReadSnapshot(strings.NewReader(`{"format":1,"znodes":[` + strings.Join(znodes, ",") + `]}`))
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := &admin.Administrator{Ctx: context.Background(), Saved: f, Planner: &admin.Planner{Source: admin.OfSnapshot(f)}}
-	if _, err := a.Prepare(func(*admin.Planner) (*admin.Plan, error) { return plan, nil }); err != nil {
+	administrator := &admin.Administrator{Ctx: t.Context(), Saved: snap, Planner: &admin.Planner{Source: admin.OfSnapshot(snap)}}
+	plan := uncheckedElection(topics)
+
+	if _, err := administrator.Prepare(func(*admin.Planner) (*admin.Plan, error) { return plan, nil }); err != nil {
 		t.Fatal(err)
 	}
-	if why := plan.Refused(); !strings.Contains(why, "no broker could become the controller") || plan.Writes != nil {
-		t.Errorf("refused: %q; %d writes", why, len(plan.Writes))
+
+	if got, want := plan.Refused(), "no broker could become the controller"; !strings.Contains(got, want) {
+		t.Errorf("got the refusal %q, want it to contain %q", got, want)
 	}
+	if plan.Writes != nil {
+		t.Errorf("got %d writes, want none", len(plan.Writes))
+	}
+}
+
+// uncheckedElection returns a plan for a preferred election of partition 0 of each topic. It bypasses
+// the planner, which would leave out a partition without a state.
+func uncheckedElection(topics []string) *admin.Plan {
+	var partitions []model.TopicPartition
+	for _, topic := range topics {
+		partitions = append(partitions, model.TP(topic, 0))
+	}
+	request := model.Op{
+		Kind: model.OpCreate,
+		Path: model.PreferredReplicaElectionPath,
+		Data: model.EncodePreferredReplicaElection(partitions),
+	}
+	return &admin.Plan{Plan: model.Plan{Writes: []model.PlannedWrite{{Op: request}}}, Topics: topics}
+}
+
+// persistentZnode and ephemeralZnode return entries of a snapshot file.
+
+func persistentZnode(path, data string) string {
+	return fmt.Sprintf(`{"path":%q,"data":%q}`, path, data)
+}
+
+func ephemeralZnode(path, data string) string {
+	return fmt.Sprintf(`{"path":%q,"ephemeral":true,"data":%q}`, path, data)
 }

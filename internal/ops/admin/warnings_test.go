@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/config"
 	"kstate/internal/diagnose/placement"
 	"kstate/model"
 )
@@ -104,13 +103,6 @@ func TestAnUnevenCopyNamesItsBusiestBroker(t *testing.T) {
 		}
 	}
 }
-
-// idleEngine is enough of an Engine to plan a takeover.
-type idleEngine struct{ Engine }
-
-func (idleEngine) ID() int32                                        { return 1000 }
-func (idleEngine) Settings() *config.Broker                         { return nil }
-func (idleEngine) Terms() (notes, warnings []string, refusal error) { return nil, nil, nil }
 
 func TestATakeoverKeepsTheIdentityOfTheBrokers(t *testing.T) {
 	snap := world().Snapshot()
