@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -9,89 +10,134 @@ import (
 	"kstate/model"
 )
 
-func TestAPlanNeedsItsTopicsToHoldStill(t *testing.T) {
-	for _, c := range []struct {
-		changing string
-		topics   []string
-		takeover bool
-		refused  bool
+// The preflight simulates a plan on a copy of the relevant part of the cluster. These tests cover what
+// that copy must include, and which znodes must not change while they are read. For testCluster and its
+// topics t and u, see cluster_test.go.
+
+func TestPreflightNeedsPlansZnodesToBeStable(t *testing.T) {
+	tests := []struct {
+		name         string
+		unstablePath string
+		planTopics   []string // nil means all
+		isTakeover   bool
+		wantErr      bool
 	}{
-		{model.TopicPartitionPath(model.TP("t", 0)), []string{"t"}, false, true},
-		{model.TopicPath("t"), nil, false, true},
-		{model.BrokerIDsPath, []string{"t"}, false, true},
-		{model.TopicPath("u"), []string{"t"}, false, false},
-		{model.BrokerIDsPath, nil, true, false},
-	} {
-		snap := state.NewSnapshot("")
-		snap.UnstablePaths = state.UnstablePaths{c.changing}
-		p := &Plan{}
-		if c.takeover {
-			p.failover.kind = engineTakeover
-		}
-		p.Topics = c.topics
-		if err := checkStable(p, state.ClusterOf(snap)); (err != nil) != c.refused {
-			t.Errorf("%+v: %v", c, err)
-		}
+		{
+			name:         "partition of the plan's topic",
+			unstablePath: model.TopicPartitionPath(model.TP("t", 0)),
+			planTopics:   []string{"t"},
+			wantErr:      true,
+		},
+		{name: "topic in a plan for all topics", unstablePath: model.TopicPath("t"), wantErr: true},
+		{name: "broker list", unstablePath: model.BrokerIDsPath, planTopics: []string{"t"}, wantErr: true},
+		{name: "another topic", unstablePath: model.TopicPath("u"), planTopics: []string{"t"}},
+		{name: "broker list during a takeover", unstablePath: model.BrokerIDsPath, isTakeover: true},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			snap := state.NewSnapshot("")
+			snap.UnstablePaths = state.UnstablePaths{tt.unstablePath}
+			plan := &Plan{Topics: tt.planTopics}
+			if tt.isTakeover {
+				plan.failover.kind = engineTakeover
+			}
+
+			err := checkStable(plan, state.ClusterOf(snap))
+
+			if failed := err != nil; failed != tt.wantErr {
+				t.Errorf("checkStable = %v, want an error: %t", err, tt.wantErr)
+			}
+		})
 	}
 }
 
-func TestAFailoverNeedsOfflineTopicsToHoldStill(t *testing.T) {
-	online, offline := model.TopicPath("t"), model.TopicPath("u")
-	for _, c := range []struct {
-		changing state.UnstablePaths
-		refused  bool
+// A new controller leaves partitions with a leader alone, so only offline topics matter.
+func TestFailoverNeedsOfflineTopicsToBeStable(t *testing.T) {
+	onlineTopic, offlineTopic := model.TopicPath("t"), model.TopicPath("u")
+	tests := []struct {
+		name     string
+		unstable state.UnstablePaths
+		wantErr  bool
 	}{
-		{state.UnstablePaths{online}, false},
-		{state.UnstablePaths{offline}, true},
-		{state.UnstablePaths{model.BrokerIDsPath, offline}, true},
-	} {
-		snap := world("/brokers/ids/3", absent).Snapshot()
-		snap.UnstablePaths = c.changing
-		_, err := prepared(t, snap, (*Planner).MoveController)
-		if refused := err != nil && strings.Contains(err.Error(), "try again"); refused != c.refused {
-			t.Errorf("%v: %v", c.changing, err)
-		}
+		{"online topic", state.UnstablePaths{onlineTopic}, false},
+		{"offline topic", state.UnstablePaths{offlineTopic}, true},
+		{"broker list and offline topic", state.UnstablePaths{model.BrokerIDsPath, offlineTopic}, true},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			snap := testCluster(brokerDown(3)).Snapshot() // broker 3 has the only replica of u
+			snap.UnstablePaths = tt.unstable
+
+			_, err := prepare(t, snap, planControllerMove)
+
+			checkMentions(t, "error", fmt.Sprint(err), "try again", tt.wantErr)
+		})
 	}
 }
 
-func TestTheCopyHasTheTopicsOfWaitingRequests(t *testing.T) {
+func TestPreflightCopyIncludesTopicsOfPendingRequests(t *testing.T) {
+	const requestForU = `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[1]}]}`
 	for _, path := range []string{model.ReassignPartitionsPath, model.PreferredReplicaElectionPath} {
-		tree := world(path, `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[1]}]}`)
-		snap, err := onSaved(t, tree.Snapshot()).readAffected(&Plan{Topics: []string{"t"}})
-		if err != nil || snap.Znodes.Find(model.TopicPath("u")) == nil {
-			t.Errorf("%s: the copy lacks u: %v", path, err)
+		admin := newOfflineAdmin(t, testCluster(znodes{path: requestForU}).Snapshot())
+
+		copied, err := admin.readAffected(&Plan{Topics: []string{"t"}})
+		if err != nil {
+			t.Fatalf("with %s: %v", path, err)
 		}
+
+		if copied.Znodes.Find(model.TopicPath("u")) == nil {
+			t.Errorf("with %s: the copy lacks topic u", path)
+		}
+	}
+}
+
+// The preflight simulates only a sample of a large drain. The sample must include any partition that
+// could make a controller fail, even if it comes last.
+func TestPreflightSampleIncludesUnusualPartitions(t *testing.T) {
+	const stateFormat = `{"controller_epoch":%d,"leader":1,"version":1,"leader_epoch":0,"isr":[1,2]}`
+	const currentEpoch, futureEpoch = 7, 9
+	topics := znodes{}
+	for i := range 202 {
+		tp := model.TP(fmt.Sprintf("m%03d", i), 0)
+		topics[model.TopicPath(tp.Topic)] = `{"version":2,"partitions":{"0":[1,2]}}`
+		topics[model.TopicPartitionStatePath(tp)] = fmt.Sprintf(stateFormat, currentEpoch)
+	}
+	topics["/brokers/topics/m201/partitions/0/state"] = fmt.Sprintf(stateFormat, futureEpoch)
+
+	plan := mustPrepare(t, testCluster(topics).Snapshot(), planDrain(1, byZnode))
+
+	if plan.Refused() == "" {
+		t.Error("the drain is accepted, want it refused because of the future controller epoch of m201-0")
 	}
 }
 
 // The copy holds only the topics that a plan changes, but a plan may name partitions of other topics too.
-func TestPreflightDescribesLeadersWhenAPartitionIsOutsideTheCopy(t *testing.T) {
-	const moving = `{"partitions":{"0":[1,3]},"adding_replicas":{"0":[1]},"removing_replicas":{"0":[3]},"version":2}`
-
-	for name, c := range map[string]struct {
-		tree *state.File
-		plan planning
-		want string
+func TestPreflightDescribesLeadersWhenPartitionIsOutsideCopy(t *testing.T) {
+	tests := []struct {
+		name       string
+		tree       *state.File
+		change     PlanFunc
+		wantSuffix string
 	}{
-		"a reorder that leaves one topic as it is": {
-			tree: world(),
-			plan: moves(to("t", 0, 2, 1), to("u", 0, 3)),
-			want: "1 reordered partition. No data will be copied. No leaders will change.",
+		{
+			name:       "reorder that leaves one topic as it is",
+			tree:       testCluster(),
+			change:     planReassignment(moveTo("t-0", 2, 1), moveTo("u-0", 3)),
+			wantSuffix: "1 reordered partition. No data will be copied. No leaders will change.",
 		},
-		"a replacement that is already running in one topic": {
-			tree: world("/brokers/topics/u", moving),
-			plan: repairs(placement.Goal{Replace: []int32{3}}),
-			want: "It will also wait for 1 running reassignment. No leaders will change.",
+		{
+			name:       "replacement that is already running in one topic",
+			tree:       testCluster(u0MovingFrom3To1),
+			change:     planRepair(placement.Goal{Replace: []int32{3}}),
+			wantSuffix: "It will also wait for 1 running reassignment. No leaders will change.",
 		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			plan, err := prepared(t, c.tree.Snapshot(), c.plan)
-			if err != nil {
-				t.Fatal(err)
-			}
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			plan := mustPrepare(t, tt.tree.Snapshot(), tt.change)
 
-			if !strings.HasSuffix(plan.Outcome, c.want) {
-				t.Errorf("got the outcome %q, want it to end with %q", plan.Outcome, c.want)
+			if !strings.HasSuffix(plan.Outcome, tt.wantSuffix) {
+				t.Errorf("got the outcome %q, want it to end with %q", plan.Outcome, tt.wantSuffix)
 			}
 		})
 	}

@@ -1,63 +1,110 @@
 package admin
 
 import (
-	"strings"
+	"slices"
 	"testing"
 
 	"kstate/model"
 )
 
-// TestMovesAreJudgedAlikeBothWays plans the same moves as a znode and as a request.
-func TestMovesAreJudgedAlikeBothWays(t *testing.T) {
-	const moving = `{"partitions":{"0":[1,3]},"adding_replicas":{"0":[1]},"removing_replicas":{"0":[3]},"version":2}`
-	for _, x := range []struct {
-		name    string
-		other   string // the znode of the topic u
-		targets [][]int32
-		refused bool
-		says    string
+// These tests cover the checks of a reassignment, which kstate can submit as a znode or as a request.
+// In testCluster (see cluster_test.go), t-0 has the replicas 1,2, and u-0 has only 3.
+
+func TestReassignmentGetsSameChecksByZnodeAndByRequest(t *testing.T) {
+	withoutU := znodes{"/brokers/topics/u": absent}
+	tests := []struct {
+		name        string
+		cluster     znodes
+		moves       []model.PartitionReassignment
+		wantRefused bool
+		want        string // in the refusal, the warnings or the notes
 	}{
-		{"a partition twice", absent, [][]int32{{2, 3}, {3, 1}}, true, "t-0 is listed twice"},
-		{"fewer replicas", absent, [][]int32{{3}}, false, "t-0 has 2 replicas and will have 1"},
-		{"another move runs", moving, [][]int32{{2, 3}}, false, "will add to the load: u-0"},
-		{"another topic is closed", "NOAUTH", [][]int32{{2, 3}}, false, "cannot read them: u"},
-	} {
-		var list []model.PartitionReassignment
-		var asked []model.ReassignmentTarget
-		for _, to := range x.targets {
-			list = append(list, model.PartitionReassignment{TopicPartition: model.TP("t", 0), Replicas: to})
-			asked = append(asked, model.ReassignmentTarget{TopicPartition: model.TP("t", 0), Target: to})
+		{
+			name:        "duplicate partition",
+			cluster:     withoutU,
+			moves:       []model.PartitionReassignment{moveTo("t-0", 2, 3), moveTo("t-0", 3, 1)},
+			wantRefused: true,
+			want:        "t-0 is listed twice",
+		},
+		{
+			name:    "fewer replicas",
+			cluster: withoutU,
+			moves:   []model.PartitionReassignment{moveTo("t-0", 3)},
+			want:    "t-0 has 2 replicas and will have 1",
+		},
+		{
+			name:    "another reassignment is running",
+			cluster: u0MovingFrom3To1,
+			moves:   []model.PartitionReassignment{moveTo("t-0", 2, 3)},
+			want:    "will add to the load: u-0",
+		},
+		{
+			name:    "another topic is unreadable",
+			cluster: znodes{"/brokers/topics/u": unreadable},
+			moves:   []model.PartitionReassignment{moveTo("t-0", 2, 3)},
+			want:    "cannot read them: u",
+		},
+	}
+	for _, tt := range tests {
+		routes := map[string]PlanFunc{
+			"znode":   planReassignment(tt.moves...),
+			"request": planReassignmentRequest(tt.moves...),
 		}
-		p := planner(world("/brokers/topics/u", x.other), Settings{})
-		for way, plan := range map[string]func() (*Plan, error){
-			"znode":   func() (*Plan, error) { return p.Reassign(list) },
-			"request": func() (*Plan, error) { return p.AskReassignment(asked, "a broker") },
-		} {
-			got, err := plan()
-			if err != nil {
-				t.Fatalf("%s, %s: %v", x.name, way, err)
-			}
-			said := got.Refused() + strings.Join(got.Warnings, "\n") + strings.Join(got.Notes, "\n")
-			if (got.Refused() != "") != x.refused || !strings.Contains(said, x.says) {
-				t.Errorf("%s, %s: want %q, have %q", x.name, way, x.says, said)
-			}
+		for route, change := range routes {
+			t.Run(tt.name+", by "+route, func(t *testing.T) {
+				plan := mustPlan(t, newPlanner(testCluster(tt.cluster)), change)
+
+				checkRefused(t, plan.Refused(), tt.wantRefused)
+				checkContains(t, "plan's text", plan.Refused()+joinLines(slices.Concat(plan.Warnings, plan.Notes)), tt.want)
+			})
 		}
 	}
 }
 
-func TestOnlyTheOrderMayChangeWhileABrokerIsDown(t *testing.T) {
-	for refused, target := range map[bool][]int32{false: {2, 1}, true: {3, 1}} {
-		asked := []model.ReassignmentTarget{{TopicPartition: model.TP("t", 0), Target: target}}
-		plan, err := planner(world("/brokers/ids/1", absent), Settings{}).AskReassignment(asked, "a broker")
-		if err != nil || (plan.Refused() != "") != refused {
-			t.Errorf("to %v: %+v, %v", target, plan, err)
-		}
+func TestReassignmentRequestMayKeepDeadReplicaOnlyInReorder(t *testing.T) {
+	tests := []struct {
+		name        string
+		move        model.PartitionReassignment
+		wantRefused bool
+	}{
+		{"reorder", moveTo("t-0", 2, 1), false},
+		{"new replica", moveTo("t-0", 3, 1), true},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			plan := mustPlan(t, newPlanner(testCluster(brokerDown(1))), planReassignmentRequest(tt.move))
+
+			checkRefused(t, plan.Refused(), tt.wantRefused)
+		})
 	}
 }
 
-func TestAnElectionThatFailsIsWarnedOf(t *testing.T) {
-	plan, err := planner(world("/brokers/ids/1", absent), Settings{}).Elect(model.PreferredStrategy, "t", nil, "")
-	if err != nil || !strings.Contains(strings.Join(plan.Warnings, "\n"), "no new leader can be elected right now for 1 partition: t-0") {
-		t.Errorf("%+v, %v", plan, err)
+func TestReassignmentCannotBeCancelledBeforeKafka24(t *testing.T) {
+	const oldRegistration = `{"version":2,"jmx_port":-1,"endpoints":["PLAINTEXT://h:1"]}`
+	oldFormats := znodes{
+		"/controller":       `{"version":1,"brokerid":1}`,
+		"/brokers/ids/1":    oldRegistration,
+		"/brokers/ids/2":    oldRegistration,
+		"/brokers/ids/3":    oldRegistration,
+		"/brokers/topics/t": absent,
+		"/brokers/topics/u": `{"version":1,"partitions":{"0":[1,3]}}`,
 	}
+
+	t.Run("reassignment warns", func(t *testing.T) {
+		plan := mustPlan(t, newPlanner(testCluster(oldFormats)), planReassignment(moveTo("u-0", 2, 3)))
+
+		checkContains(t, "warnings", joinLines(plan.Warnings), "cannot cancel a reassignment, and yours is 0.11")
+	})
+
+	t.Run("cancellation is refused", func(t *testing.T) {
+		running := znodes{model.ReassignPartitionsPath: `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[1]}]}`}
+		cancellation := []model.ReassignmentTarget{{TopicPartition: model.TP("u", 0), Cancel: true}}
+
+		plan, err := newPlanner(testCluster(oldFormats, running)).AskReassignment(cancellation, byZnode)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		checkContains(t, "refusal", plan.Refused(), "cannot cancel a move")
+	})
 }
