@@ -3,7 +3,6 @@ package admin
 import (
 	"errors"
 	"fmt"
-	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
@@ -11,125 +10,222 @@ import (
 	"kstate/model"
 )
 
-// unchecked plans a write without any of the planner's checks, so that only the preflight can refuse it.
-func unchecked(op model.Op) planning {
+// The preflight simulates a plan on a copy of the cluster. These tests cover what it concludes: a
+// refusal, a risk, or warnings. In testCluster (see cluster_test.go), t-0 has the replicas 1,2.
+
+var (
+	// A controller fails to start if a broker's ID isn't a number.
+	malformedBrokerID = znodes{"/brokers/ids/one": "x"}
+
+	// Broker 1 is down, but still in the ISR of t-0.
+	deadFollower = znodes{"/brokers/ids/1": absent, "/controller": `{"version":1,"brokerid":2,"timestamp":"1"}`}
+)
+
+// planUnchecked plans a write without any of the planner's checks, so that only the preflight can refuse it.
+func planUnchecked(op model.Op) PlanFunc {
 	return func(*Planner) (*Plan, error) {
 		return &Plan{Plan: model.Plan{Writes: []model.PlannedWrite{{Op: op}}}, effects: newEffects()}, nil
 	}
 }
 
-func TestTheVerdictOfAPreflight(t *testing.T) {
-	failover := (*Planner).MoveController
-	// Broker 1 is in the ISR of t-0, but it is down.
-	deadFollower := world("/brokers/ids/1", absent, "/controller", `{"version":1,"brokerid":2,"timestamp":"1"}`)
-	for name, c := range map[string]struct {
-		tree *state.File
-		plan planning
-		want string // in the summary, or in the error
+func planUncheckedReassignment(move model.PartitionReassignment) PlanFunc {
+	data := model.EncodeReassignPartitions([]model.PartitionReassignment{move})
+	return planUnchecked(model.Op{Kind: model.OpCreate, Path: model.ReassignPartitionsPath, Data: data})
+}
+
+func TestPreflightVerdictAppearsInSummary(t *testing.T) {
+	tests := []struct {
+		name   string
+		tree   *state.File
+		change PlanFunc
+		want   string
 	}{
-		"no controller can start":      {world("/brokers/ids/one", "x"), failover, "Not possible"},
-		"the next one damages a topic": {world("/brokers/topics/u", `{"version":1,"partitions":{"0":[3]}}`), failover, "This can cause data loss"},
-		"a state is hidden":            {world(stateOfT0, "NOAUTH"), failover, "cannot test the plan"},
-		"a move is waiting": {world(model.ReassignPartitionsPath, `{"version":1,"partitions":[]}`), drains(2, ""),
-			"has not finished the last reassignment"},
-		"a move removes the last leader": {deadFollower, unchecked(model.Op{Kind: model.OpCreate, Path: model.ReassignPartitionsPath,
-			Data: model.EncodeReassignPartitions([]model.PartitionReassignment{to("t", 0, 1)})}), "the only in-sync replica would be removed"},
-	} {
-		p, err := prepared(t, c.tree.Snapshot(), c.plan)
-		have := fmt.Sprint(err)
-		if err == nil {
-			have = fmt.Sprint(p.Summary())
-		}
-		if !strings.Contains(have, c.want) {
-			t.Errorf("%s: want %q: %s", name, c.want, have)
-		}
+		{
+			name:   "no controller can start",
+			tree:   testCluster(malformedBrokerID),
+			change: planControllerMove,
+			want:   "Not possible",
+		},
+		{
+			name:   "next controller damages a topic that has lost its ID",
+			tree:   testCluster(znodes{"/brokers/topics/u": `{"version":1,"partitions":{"0":[3]}}`}),
+			change: planControllerMove,
+			want:   "This can cause data loss",
+		},
+		{
+			name:   "drain while a reassignment is pending",
+			tree:   testCluster(znodes{model.ReassignPartitionsPath: `{"version":1,"partitions":[]}`}),
+			change: planDrain(2, byZnode),
+			want:   "has not finished the last reassignment",
+		},
+		{
+			name:   "reassignment removes the last possible leader",
+			tree:   testCluster(deadFollower),
+			change: planUncheckedReassignment(moveTo("t-0", 1)),
+			want:   "the only in-sync replica would be removed",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			plan := mustPrepare(t, tt.tree.Snapshot(), tt.change)
+
+			checkContains(t, "summary", fmt.Sprint(plan.Summary()), tt.want)
+		})
 	}
 }
 
-func TestAPreflightEndsAtItsFirstRefusal(t *testing.T) {
-	// No controller can resume the move of a partition whose state has a later controller epoch.
-	laterEpoch := world(stateOfT0, `{"controller_epoch":9,"leader":2,"version":1,"leader_epoch":3,"isr":[1,2]}`)
-	deadFollower := world("/brokers/ids/1", absent, "/controller", `{"version":1,"brokerid":2,"timestamp":"1"}`)
-	writesMove := func(target ...int32) planning {
-		data := model.EncodeReassignPartitions([]model.PartitionReassignment{to("t", 0, target...)})
-		return unchecked(model.Op{Kind: model.OpCreate, Path: model.ReassignPartitionsPath, Data: data})
-	}
-	requestsMove := func(*Planner) (*Plan, error) {
+func TestPreflightFailsIfPartitionStateIsUnreadable(t *testing.T) {
+	_, err := prepare(t, testCluster(znodes{stateOfT0: unreadable}).Snapshot(), planControllerMove)
+
+	checkContains(t, "error", fmt.Sprint(err), "cannot test the plan")
+}
+
+// The preflight simulates the change, and a failover at several points around it. Each case is refused
+// at another point, and the later ones must then add nothing to the plan.
+func TestPreflightStopsAtFirstRefusal(t *testing.T) {
+	// No controller can resume the reassignment of a partition whose state has a future controller epoch.
+	futureEpoch := znodes{stateOfT0: `{"controller_epoch":9,"leader":2,"version":1,"leader_epoch":3,"isr":[1,2]}`}
+	uncheckedRequest := func(*Planner) (*Plan, error) {
 		targets := []model.ReassignmentTarget{{TopicPartition: model.TP("t", 0), Target: []int32{2, 3}}}
 		return &Plan{Ask: &model.AlterPartitionReassignments{Partitions: targets}, effects: newEffects()}, nil
 	}
-	for name, c := range map[string]struct {
-		tree *state.File
-		plan planning
-		want string
+	tests := []struct {
+		name   string
+		tree   *state.File
+		change PlanFunc
+		want   string
 	}{
-		"a takeover before the write": {world("/brokers/ids/one", "x"), unchecked(model.Op{Kind: model.OpDelete, Path: model.ControllerPath, Version: -1}),
-			"no other broker can become the controller"},
-		"a takeover after the write":  {laterEpoch, writesMove(2, 3), "startup would fail on /admin/reassign_partitions"},
-		"the change":                  {deadFollower, writesMove(1), "the only in-sync replica would be removed"},
-		"a takeover after the change": {laterEpoch, requestsMove, "startup would fail on /brokers/topics/t"},
-	} {
-		p, err := prepared(t, c.tree.Snapshot(), c.plan)
-		if err != nil {
-			t.Fatalf("%s: %v", name, err)
-		}
-		if !strings.Contains(p.Refused(), c.want) || len(p.Checks) != 1 || p.Risk != model.Untested || p.Notes != nil {
-			t.Errorf("%s: checks %+v, risk %q, notes %q", name, p.Checks, p.Risk, p.Notes)
-		}
+		{
+			name:   "failover before the write",
+			tree:   testCluster(malformedBrokerID),
+			change: planUnchecked(model.Op{Kind: model.OpDelete, Path: model.ControllerPath, Version: model.AnyVersion}),
+			want:   "no other broker can become the controller",
+		},
+		{
+			name:   "failover after the write",
+			tree:   testCluster(futureEpoch),
+			change: planUncheckedReassignment(moveTo("t-0", 2, 3)),
+			want:   "startup would fail on /admin/reassign_partitions",
+		},
+		{
+			name:   "the change itself",
+			tree:   testCluster(deadFollower),
+			change: planUncheckedReassignment(moveTo("t-0", 1)),
+			want:   "the only in-sync replica would be removed",
+		},
+		{
+			name:   "failover after the change",
+			tree:   testCluster(futureEpoch),
+			change: uncheckedRequest,
+			want:   "startup would fail on /brokers/topics/t",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			plan := mustPrepare(t, tt.tree.Snapshot(), tt.change)
+
+			checkContains(t, "refusal", plan.Refused(), tt.want)
+			checkRisk(t, plan.Risk, model.Untested)
+			if len(plan.Checks) != 1 {
+				t.Errorf("got the checks %+v, want only the failed one", plan.Checks)
+			}
+			if plan.Notes != nil {
+				t.Errorf("got the notes %q, want none", plan.Notes)
+			}
+		})
 	}
 }
 
-func TestWhichHarmIsRefused(t *testing.T) {
-	offline := whatif.Difference{Offline: []model.TopicPartition{model.TP("t", 0)}}
-	creating := func(path string) *Plan {
+func TestRefuseHarm(t *testing.T) {
+	t0Offline := whatif.Difference{Offline: []model.TopicPartition{model.TP("t", 0)}}
+	planThatCreates := func(path string) *Plan {
 		return &Plan{Plan: model.Plan{Writes: []model.PlannedWrite{{Op: model.Op{Kind: model.OpCreate, Path: path}}}}}
 	}
-	for name, c := range map[string]struct {
-		plan    *Plan
-		trial   whatif.Difference
-		refused bool
+	tests := []struct {
+		name        string
+		plan        *Plan
+		diff        whatif.Difference
+		wantRefused bool
 	}{
-		"no controller is left":                {&Plan{}, whatif.Difference{NoController: errors.New("it fails")}, true},
-		"a written move takes a leader away":   {creating(model.ReassignPartitionsPath), offline, true},
-		"a requested move takes a leader away": {&Plan{Ask: &model.AlterPartitionReassignments{}}, offline, true},
-		"a deletion takes a leader away":       {creating(model.DeleteTopicPath("t")), offline, false},
-	} {
-		refuseHarm(c.plan, &c.trial)
-		if why := c.plan.Refused(); (why != "") != c.refused {
-			t.Errorf("%s: refused because %q", name, why)
-		}
+		{"no controller is left", &Plan{}, whatif.Difference{NoController: errors.New("it fails")}, true},
+		{"reassignment by znode takes a partition offline", planThatCreates(model.ReassignPartitionsPath), t0Offline, true},
+		{"reassignment by request takes a partition offline", &Plan{Ask: &model.AlterPartitionReassignments{}}, t0Offline, true},
+		{"deletion takes a partition offline", planThatCreates(model.DeleteTopicPath("t")), t0Offline, false},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			refuseHarm(tt.plan, &tt.diff)
+
+			checkRefused(t, tt.plan.Refused(), tt.wantRefused)
+		})
 	}
 }
 
-func TestEveryLossOfATrialIsRatedAndNamed(t *testing.T) {
+// The plan in this test cancels the deletion of topic u. Each case is one result of simulating it.
+func TestSimulatedHarmSetsRiskAndWarning(t *testing.T) {
 	t0 := model.TP("t", 0)
-	s := decodeSnapshot(t.Context(), world().Snapshot())
-	for _, c := range []struct {
-		trial   whatif.Difference
-		risk    model.Risk
-		warning string
+	cluster := decodeSnapshot(t.Context(), testCluster().Snapshot())
+	tests := []struct {
+		name        string
+		diff        whatif.Difference
+		wantRisk    model.Risk
+		wantWarning string
 	}{
-		{whatif.Difference{Lost: []model.TopicPartition{t0}}, model.MayLoseData, "records will be LOST: t-0"},
-		{whatif.Difference{Guessed: []model.TopicPartition{t0}}, model.MayLoseData, "LOST if any of a partition's replicas was not in sync"},
-		{whatif.Difference{Erased: []string{model.GroupMetadataTopic}}, model.MayLoseData, "the deletion of __consumer_offsets will continue"},
-		{whatif.Difference{Gone: []string{"t"}}, model.MayLoseData, "a blocked deletion will resume"},
-		{whatif.Difference{Gone: []string{"u"}}, model.MayLoseData, "it may finish before you cancel it"},
-		{whatif.Difference{Rejecting: []whatif.RejectingReplica{{Replica: model.Replica{TopicPartition: t0}}}}, model.NoDataLoss, "will ignore the controller for t-0"},
-	} {
-		p := &Plan{}
-		p.Writes = []model.PlannedWrite{{Op: model.Op{Kind: model.OpDelete, Path: model.DeleteTopicPath("u")}}}
-		describeTrial(p, &c.trial, s, s)
-		p.setRisk(&c.trial, nil)
-		if p.Risk != c.risk || !strings.Contains(fmt.Sprint(p.Warnings), c.warning) {
-			t.Errorf("want %q: risk %q, warnings %q", c.warning, p.Risk, p.Warnings)
-		}
+		{
+			name:        "lost records",
+			diff:        whatif.Difference{Lost: []model.TopicPartition{t0}},
+			wantRisk:    model.MayLoseData,
+			wantWarning: "records will be LOST: t-0",
+		},
+		{
+			name:        "guessed leader",
+			diff:        whatif.Difference{Guessed: []model.TopicPartition{t0}},
+			wantRisk:    model.MayLoseData,
+			wantWarning: "LOST if any of a partition's replicas was not in sync",
+		},
+		{
+			name:        "erased logs",
+			diff:        whatif.Difference{Erased: []string{model.GroupMetadataTopic}},
+			wantRisk:    model.MayLoseData,
+			wantWarning: "the deletion of __consumer_offsets will continue",
+		},
+		{
+			name:        "another deletion finishes",
+			diff:        whatif.Difference{Gone: []string{"t"}},
+			wantRisk:    model.MayLoseData,
+			wantWarning: "a blocked deletion will resume",
+		},
+		{
+			name:        "cancelled deletion finishes",
+			diff:        whatif.Difference{Gone: []string{"u"}},
+			wantRisk:    model.MayLoseData,
+			wantWarning: "it may finish before you cancel it",
+		},
+		{
+			name:        "replica ignores the controller",
+			diff:        whatif.Difference{Rejecting: []whatif.RejectingReplica{{Replica: model.Replica{TopicPartition: t0}}}},
+			wantRisk:    model.NoDataLoss,
+			wantWarning: "will ignore the controller for t-0",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			plan := &Plan{}
+			plan.Writes = []model.PlannedWrite{{Op: model.Op{Kind: model.OpDelete, Path: model.DeleteTopicPath("u")}}}
+
+			describeTrial(plan, &tt.diff, cluster, cluster)
+			plan.setRisk(&tt.diff, nil)
+
+			checkRisk(t, plan.Risk, tt.wantRisk)
+			checkContains(t, "warnings", joinLines(plan.Warnings), tt.wantWarning)
+		})
 	}
 }
 
-func TestATrialNeverLowersTheRisk(t *testing.T) {
-	p := &Plan{Plan: model.Plan{Risk: model.MayLoseData}}
-	p.setRisk(&whatif.Difference{}, nil)
-	if p.Risk != model.MayLoseData {
-		t.Errorf("the risk is %q", p.Risk)
-	}
+func TestHarmlessSimulationDoesNotLowerRisk(t *testing.T) {
+	plan := &Plan{Plan: model.Plan{Risk: model.MayLoseData}}
+
+	plan.setRisk(&whatif.Difference{}, nil)
+
+	checkRisk(t, plan.Risk, model.MayLoseData)
 }

@@ -7,115 +7,120 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/placement"
-	"kstate/model"
 )
 
-// onSaved plans changes of a cluster that is not live, and tries them on a copy.
-func onSaved(t *testing.T, snap *state.Snapshot) *Administrator {
-	return &Administrator{Ctx: t.Context(), Saved: snap, Planner: &Planner{Source: OfSnapshot(snap), Name: "a tree"}}
-}
+// The operator may read only a plan's first warning, so the most serious one must come first. In
+// testCluster (see cluster_test.go), t-0 is on brokers 1,2, t-1 is on 2,3, and u-0 is on 3.
 
-func TestTheWorstWarningComesFirst(t *testing.T) {
-	for name, c := range map[string]struct {
-		plan PlanFunc
-		want []string // in this order
+func TestWarningsAreSortedBySeverity(t *testing.T) {
+	tests := []struct {
+		name   string
+		change PlanFunc
+		want   []string // parts of warnings, in order, starting with the first
 	}{
-		"a deletion": {PlanFunc(deletes("t")), []string{"all records in the topic will be lost", "a migration", "delete.topic.enable", "auto.create.topics.enable"}},
-		"a move":     {PlanFunc(moves(to("t", 0, 3))), []string{"has 2 replicas and will have 1", "a migration", "full speed"}},
-	} {
-		op, err := onSaved(t, world("/migration", "{}").Snapshot()).Prepare(c.plan)
-		if err != nil {
-			t.Fatal(err)
-		}
-		warnings := op.Plan().Warnings
-		var places []int
-		for _, part := range c.want {
-			places = append(places, slices.IndexFunc(warnings, func(w string) bool { return strings.Contains(w, part) }))
-		}
-		if places[0] != 0 || !slices.IsSorted(places) {
-			t.Errorf("%s: want %q in this order, have\n%s", name, c.want, strings.Join(warnings, "\n"))
-		}
+		{
+			name:   "deletion",
+			change: planDeletion("t"),
+			want: []string{
+				"all records in the topic will be lost",
+				"a migration",
+				"delete.topic.enable",
+				"auto.create.topics.enable",
+			},
+		},
+		{
+			name:   "reassignment",
+			change: planReassignment(moveTo("t-0", 3)),
+			want:   []string{"has 2 replicas and will have 1", "a migration", "full speed"},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			migrating := testCluster(znodes{"/migration": "{}"})
+
+			warnings := mustPrepare(t, migrating.Snapshot(), tt.change).Warnings
+
+			var positions []int
+			for _, part := range tt.want {
+				positions = append(positions, slices.IndexFunc(warnings, func(w string) bool { return strings.Contains(w, part) }))
+			}
+			if positions[0] != 0 || !slices.IsSorted(positions) {
+				t.Errorf("got the warnings\n%s\nwant %q, in this order", joinLines(warnings), tt.want)
+			}
+		})
 	}
 }
 
-func TestMoreReplicasAreNoRisk(t *testing.T) {
-	p, err := planner(world(), Settings{}).Reassign([]model.PartitionReassignment{to("t", 0, 1, 2, 3), to("t", 1, 2)})
-	if want := []string{"t-1 has 2 replicas and will have 1"}; err != nil || !slices.Equal(p.Warnings, want) {
-		t.Errorf("warnings %q, %v; want %q", p.Warnings, err, want)
-	}
-}
-
-func TestWhatAReassignmentWarnsOf(t *testing.T) {
-	emptying3 := world("/brokers/topics/u", `{"partitions":{"0":[1,3]},"adding_replicas":{"0":[1]},"removing_replicas":{"0":[3]},"version":2}`,
-		"/brokers/topics/t", `{"partitions":{"0":[1,2]},"version":2}`, "/brokers/topics/t/partitions/1/state", absent)
-	lagging1 := world("/brokers/topics/t/partitions/0/state", `{"controller_epoch":7,"leader":2,"version":1,"leader_epoch":3,"isr":[2]}`)
-	threeReplicas := world("/brokers/topics/t", `{"partitions":{"0":[1,2],"1":[2,3,1]},"version":2}`)
-	for _, c := range []struct {
-		tree  *state.File
-		plan  planning
-		first string
-	}{
-		{emptying3, repairs(placement.Goal{Topic: "t", Replace: []int32{2}}),
-			"running reassignments are moving every replica off broker 3, but this will put new ones there. To avoid that, pass --replace-broker 2,3"},
-		{emptying3, asks(to("u", 0, 2)), "this will replace the running reassignment of u-0 (to 1)"},
-		{lagging1, moves(to("t", 0, 1, 2, 3)), "the reassignment of t-0 will wait for the out-of-sync replicas on broker 1"},
-		{threeReplicas, moves(to("t", 0, 2), to("t", 1, 2)), "t-1 has 3 replicas and will have 1"},
-	} {
-		op, err := onSaved(t, c.tree.Snapshot()).Prepare(PlanFunc(c.plan))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if p := op.Plan(); len(p.Warnings) == 0 || p.Warnings[0] != c.first {
-			t.Errorf("want first %q, have %q; refused: %q", c.first, p.Warnings, p.Refused())
-		}
-	}
-}
-
-// Whether or not the deletion can end, the next controller has the brokers delete their logs.
-func TestAFailoverNamesTheLossOfAPendingDeletion(t *testing.T) {
-	pending := func() *state.File { return world(model.DeleteTopicPath("t"), "") }
-	silent := answering(pending(), func(a *state.BrokerAnswers) {
-		for _, b := range a.Brokers {
-			b.Contact = state.Silent
-		}
+func TestReassignmentPutsWorstWarningFirst(t *testing.T) {
+	// Without t-1, the only replica on broker 3 is that of u-0, which is moving away.
+	emptyingBroker3 := testCluster(u0MovingFrom3To1, znodes{
+		"/brokers/topics/t": `{"partitions":{"0":[1,2]},"version":2}`,
+		stateOfT1:           absent,
 	})
-	for name, snap := range map[string]*state.Snapshot{
-		"all brokers are up": pending().Snapshot(),
-		"one is silent":      answering(pending(), func(a *state.BrokerAnswers) { a.Brokers[3].Contact = state.Silent }),
-		"none answers":       silent,
-	} {
-		op, err := onSaved(t, snap).Prepare((*Planner).MoveController)
-		if err != nil {
-			t.Fatal(name, err)
-		}
-		if p := op.Plan(); p.Risk != model.MayLoseData || !strings.Contains(strings.Join(p.Warnings, "\n"), "deletion") {
-			t.Errorf("%s: %s %q", name, p.Risk, p.Warnings)
-		}
+	tests := []struct {
+		name   string
+		tree   *state.File
+		change PlanFunc
+		want   string
+	}{
+		{
+			name:   "refills a broker that is being emptied",
+			tree:   emptyingBroker3,
+			change: planRepair(placement.Goal{Topic: "t", Replace: []int32{2}}),
+			want:   "running reassignments are moving every replica off broker 3, but this will put new ones there. To avoid that, pass --replace-broker 2,3",
+		},
+		{
+			name:   "replaces a running reassignment",
+			tree:   emptyingBroker3,
+			change: planReassignmentRequest(moveTo("u-0", 2)),
+			want:   "this will replace the running reassignment of u-0 (to 1)",
+		},
+		{
+			name:   "keeps an out-of-sync replica",
+			tree:   testCluster(znodes{stateOfT0: partitionState(2, "2")}),
+			change: planReassignment(moveTo("t-0", 1, 2, 3)),
+			want:   "the reassignment of t-0 will wait for the out-of-sync replicas on broker 1",
+		},
+		{
+			name:   "shrinks one partition more than another",
+			tree:   testCluster(znodes{"/brokers/topics/t": `{"partitions":{"0":[1,2],"1":[2,3,1]},"version":2}`}),
+			change: planReassignment(moveTo("t-0", 2), moveTo("t-1", 2)),
+			want:   "t-1 has 3 replicas and will have 1",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			plan := mustPrepare(t, tt.tree.Snapshot(), tt.change)
+
+			if len(plan.Warnings) == 0 || plan.Warnings[0] != tt.want {
+				t.Errorf("got the warnings %q, want %q first; refusal: %q", plan.Warnings, tt.want, plan.Refused())
+			}
+		})
 	}
 }
 
-func TestAnUnevenCopyNamesItsBusiestBroker(t *testing.T) {
-	for want, brokers := range map[string][]int32{"": {1, 1, 2, 3}, " (3 of them to broker 2)": {1, 2, 2, 2, 3}} {
+func TestReassignmentWarnsOfFewerReplicasButNotOfMore(t *testing.T) {
+	plan := mustPlan(t, newPlanner(testCluster()), planReassignment(moveTo("t-0", 1, 2, 3), moveTo("t-1", 2)))
+
+	if want := []string{"t-1 has 2 replicas and will have 1"}; !slices.Equal(plan.Warnings, want) {
+		t.Errorf("got the warnings %q, want %q", plan.Warnings, want)
+	}
+}
+
+func TestLargestShareNamesBrokerWithOverTwiceTheMean(t *testing.T) {
+	tests := []struct {
+		brokers []int32 // the broker of each new replica
+		want    string
+	}{
+		{[]int32{1, 1, 2, 3}, ""},
+		{[]int32{1, 2, 2, 2, 3}, " (3 of them to broker 2)"},
+	}
+	for _, tt := range tests {
 		var copied replicaTally
-		copied.add(brokers)
-		if have := copied.largestShare(); have != want {
-			t.Errorf("%v: %q", brokers, have)
-		}
-	}
-}
+		copied.add(tt.brokers)
 
-func TestATakeoverKeepsTheIdentityOfTheBrokers(t *testing.T) {
-	snap := world().Snapshot()
-	for _, path := range []string{model.ControllerPath, model.DeleteTopicsPath} {
-		snap.SetACL(path, []state.ACL{{Scheme: "sasl", ID: "kafka", Perms: "cdrwa"}, {Scheme: "world", ID: "anyone", Perms: "r"}})
-	}
-	a := onSaved(t, snap)
-	a.Engine = idleEngine{}
-	op, err := a.TakeOver()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if p := op.Plan(); p.Risk != model.NoDataLoss || strings.Contains(strings.Join(p.Warnings, "\n"), "sasl:kafka") {
-		t.Errorf("%s %q", p.Risk, p.Warnings)
+		if got := copied.largestShare(); got != tt.want {
+			t.Errorf("largestShare of %v = %q, want %q", tt.brokers, got, tt.want)
+		}
 	}
 }
