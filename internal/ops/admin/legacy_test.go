@@ -2,8 +2,6 @@ package admin
 
 import (
 	"context"
-	"kstate/internal/cluster/state"
-	"testing"
 	"time"
 )
 
@@ -20,8 +18,3 @@ func (e *attentiveEngine) AnnounceWrite(_ context.Context, created []string, _ t
 }
 
 func (e *attentiveEngine) RetractWrite([]string) { e.own = nil }
-
-// onSaved plans changes of a cluster that is not live, and tries them on a copy.
-func onSaved(t *testing.T, snap *state.Snapshot) *Administrator {
-	return &Administrator{Ctx: t.Context(), Saved: snap, Planner: &Planner{Source: OfSnapshot(snap), Name: "a tree"}}
-}

@@ -1,121 +1,164 @@
 package admin
 
 import (
-	"errors"
-	"strings"
 	"testing"
 	"time"
 
-	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/placement"
 	"kstate/model"
 )
 
-func repairs(goal placement.Goal) planning {
-	return func(p *Planner) (*Plan, error) { return p.Repair(goal, "") }
+// If a change was requested earlier and is still running, its plan writes nothing, but must not report
+// success either: it is "under way". In testCluster (see cluster_test.go), u-0 starts out on broker 3.
+
+// kafka23Reassigning returns a cluster on Kafka 2.3 in which u-0 has the replicas 3,1 and is being
+// reassigned to target. Such a controller shows the target only in the request.
+func kafka23Reassigning(target string) *state.File {
+	const registration = `{"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"},"endpoints":["PLAINTEXT://h:1"],` +
+		`"jmx_port":-1,"port":1,"host":"h","version":4,"timestamp":"1"}`
+	return testCluster(znodes{
+		"/controller":    `{"version":1,"brokerid":1,"timestamp":"1"}`,
+		"/brokers/ids/1": registration,
+		"/brokers/ids/2": registration,
+		"/brokers/ids/3": registration,
+
+		"/brokers/topics/t": absent,
+		stateOfT0:           absent,
+		stateOfT1:           absent,
+
+		"/brokers/topics/u":          `{"version":1,"partitions":{"0":[3,1]}}`,
+		"/admin/reassign_partitions": `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[` + target + `]}]}`,
+	})
 }
 
-func asks(list ...model.PartitionReassignment) planning {
-	return func(p *Planner) (*Plan, error) { return p.AskReassignment(Targets(list, false), "a broker") }
-}
+func TestRunningChangeIsUnderWayNotDone(t *testing.T) {
+	replacing := testCluster(u0MovingFrom3To1)
+	adding := testCluster(znodes{
+		"/brokers/topics/u": `{"partitions":{"0":[3,1]},"adding_replicas":{"0":[1]},"removing_replicas":{},"version":2}`,
+	})
+	replaceBroker3 := planRepair(placement.Goal{Topic: "u", Replace: []int32{3}})
+	addReplica := planRepair(placement.Goal{Topic: "u", Factor: 2})
+	rollback := planRollback(Migration{HighestEpoch: 7})
 
-// request23 is u-0 on its way from broker 3 to these, as a controller before Kafka 2.4 shows it.
-func request23(replicas, target string) *state.File {
-	return world("/brokers/topics/t", absent, "/brokers/topics/t/partitions/0/state", absent, "/brokers/topics/t/partitions/1/state", absent,
-		"/controller", `{"version":1,"brokerid":1,"timestamp":"1"}`, "/brokers/ids/1", registration23, "/brokers/ids/2", registration23, "/brokers/ids/3", registration23,
-		"/brokers/topics/u", `{"version":1,"partitions":{"0":[`+replicas+`]}}`,
-		"/admin/reassign_partitions", `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[`+target+`]}]}`)
-}
-
-const registration23 = `{"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"},"endpoints":["PLAINTEXT://h:1"],"jmx_port":-1,"port":1,"host":"h","version":4,"timestamp":"1"}`
-
-func TestRequestedIsNotDone(t *testing.T) {
-	replaced := world("/brokers/topics/u", `{"partitions":{"0":[1,3]},"adding_replicas":{"0":[1]},"removing_replicas":{"0":[3]},"version":2}`)
-	grown := world("/brokers/topics/u", `{"partitions":{"0":[3,1]},"adding_replicas":{"0":[1]},"removing_replicas":{},"version":2}`)
-	replace, grow := repairs(placement.Goal{Topic: "u", Replace: []int32{3}}), repairs(placement.Goal{Topic: "u", Factor: 2})
-	back := func(p *Planner) (*Plan, error) { return p.TakeBack(Migration{HighestEpoch: 7}, false) }
-	for name, c := range map[string]struct {
-		tree     *state.File
-		plan     planning
-		underWay bool
+	tests := []struct {
+		name         string
+		tree         *state.File
+		change       PlanFunc
+		wantUnderWay bool
 	}{
-		"a broker is replaced":           {replaced, replace, true},
-		"the same, before 2.4":           {request23("3,1", "1"), replace, true},
-		"the same, by its replicas":      {replaced, moves(to("u", 0, 1), to("t", 0, 1, 2)), true},
-		"the same, through the brokers":  {replaced, asks(to("u", 0, 1)), true},
-		"a replica is added":             {grown, grow, true},
-		"it is added before 2.4":         {request23("3,1", "3,1"), grow, true},
-		"it is added by name before 2.4": {request23("3,1", "3,1"), moves(to("u", 0, 3, 1)), true},
-		"nobody is the controller yet":   {world("/controller", absent), back, true},
-		"the move is not for this goal":  {replaced, repairs(placement.Goal{Topic: "u", Factor: 1}), false},
-		"the move is off another broker": {replaced, repairs(placement.Goal{Topic: "u", Replace: []int32{2}}), false},
-		"the brokers are in charge":      {world(), back, false},
-	} {
-		op, err := onSaved(t, c.tree.Snapshot()).Prepare(PlanFunc(c.plan))
-		if err != nil {
-			t.Fatal(name, err)
-		}
-		opt := RunOptions{DryRun: true, Timeout: time.Minute, Show: func(*model.Plan) error { return nil }, Report: func(Progress) {}}
-		_, err = op.Run(opt)
-		_, unfinished := errors.AsType[*source.UnknownError](err)
-		if p := op.Plan(); p.Nothing == "" || UnderWay(p) != c.underWay || unfinished != c.underWay {
-			t.Errorf("%s: nothing %q, refused %q, error %v", name, p.Nothing, p.Refused(), err)
-		}
-		opt.Timeout = 0
-		if _, err = op.Run(opt); err != nil {
-			t.Errorf("%s, told not to wait: %v", name, err)
-		}
-	}
-}
+		{"replacing a broker", replacing, replaceBroker3, true},
+		{"replacing a broker on Kafka 2.3", kafka23Reassigning("1"), replaceBroker3, true},
+		{"same reassignment by znode", replacing, planReassignment(moveTo("u-0", 1), moveTo("t-0", 1, 2)), true},
+		{"same reassignment by request", replacing, planReassignmentRequest(moveTo("u-0", 1)), true},
+		{"adding a replica", adding, addReplica, true},
+		{"adding a replica on Kafka 2.3", kafka23Reassigning("3,1"), addReplica, true},
+		{"same reassignment on Kafka 2.3", kafka23Reassigning("3,1"), planReassignment(moveTo("u-0", 3, 1)), true},
+		{"rollback without a controller yet", testCluster(znodes{"/controller": absent}), rollback, true},
 
-// The znodes of the topics do not show a reassignment that the controller has not begun.
-func TestAGoalIsNotReachedWhileAQueuedMoveMayUndoIt(t *testing.T) {
-	leaders := func(c model.MoveLeaders) planning {
-		c.Scope.Subject = model.Subject{Kind: model.TopicSubject, Topic: "u"}
-		return func(p *Planner) (*Plan, error) { return p.MoveLeaders(c, "", "") }
+		{"goal is met without the reassignment", replacing, planRepair(placement.Goal{Topic: "u", Factor: 1}), false},
+		{"another broker is being replaced", replacing, planRepair(placement.Goal{Topic: "u", Replace: []int32{2}}), false},
+		{"rollback has finished", testCluster(), rollback, false},
 	}
-	queued := func(move model.PartitionReassignment) *state.File {
-		return world(model.ReassignPartitionsPath, string(model.EncodeReassignPartitions([]model.PartitionReassignment{move})))
-	}
-	for name, plan := range map[string]planning{
-		"a replacement":  repairs(placement.Goal{Topic: "u", Replace: []int32{1}}),
-		"a named leader": leaders(model.MoveLeaders{Goal: model.NamedLeader, Leader: 3}),
-		"a drain":        leaders(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}}),
-	} {
-		p, err := plan(planner(queued(to("u", 0, 1, 3)), Settings{}))
-		if err != nil || p.Nothing != "" || !strings.Contains(p.Refused(), "u-0 has been requested, but the controller has not started it") {
-			t.Errorf("%s: %+v, %v", name, p, err)
-		}
-		for _, harmless := range []model.PartitionReassignment{to("u", 0, 3), to("t", 0, 1, 3), to("gone", 0, 1)} {
-			if p, err = plan(planner(queued(harmless), Settings{})); err != nil || p.Nothing == "" {
-				t.Errorf("%s, beside %v: %+v, %v", name, harmless, p, err)
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			operation, err := newOfflineAdmin(t, tt.tree.Snapshot()).Prepare(tt.change)
+			if err != nil {
+				t.Fatal(err)
 			}
-		}
-	}
-	p, err := planner(queued(to("u", 0, 1, 3)), Settings{}).AskReassignment(Targets([]model.PartitionReassignment{to("u", 0)}, true), "a broker")
-	if err != nil || !strings.Contains(p.Refused(), "has not started it") {
-		t.Errorf("a cancellation: %+v, %v", p, err)
+
+			plan := operation.Plan()
+			if plan.Nothing == "" {
+				t.Errorf("the plan doesn't say that there is nothing to do; refusal: %q", plan.Refused())
+			}
+			if got := UnderWay(plan); got != tt.wantUnderWay {
+				t.Errorf("UnderWay = %t, want %t: %s", got, tt.wantUnderWay, plan.Nothing)
+			}
+
+			// A dry run doesn't wait, so the outcome of running work is unknown.
+			options := RunOptions{
+				DryRun:  true,
+				Timeout: time.Minute,
+				Show:    func(*model.Plan) error { return nil },
+				Report:  func(Progress) {},
+			}
+			if _, err := operation.Run(options); isUnknownError(err) != tt.wantUnderWay {
+				t.Errorf("Run: got error %v, want an UnknownError: %t", err, tt.wantUnderWay)
+			}
+
+			// With --timeout 0, the operator doesn't ask for the outcome.
+			options.Timeout = 0
+			if _, err := operation.Run(options); err != nil {
+				t.Errorf("Run without waiting: %v", err)
+			}
+		})
 	}
 }
 
-func TestTheDashboardRefusesAMoveThatRuns(t *testing.T) {
-	moving := world("/brokers/topics/u", `{"partitions":{"0":[1,3]},"adding_replicas":{"0":[1]},"removing_replicas":{"0":[3]},"version":2}`)
-	op, err := onSaved(t, moving.Snapshot()).Plan(model.Reassign{TopicPartition: model.TP("u", 0), Target: []int32{1}})
-	if err != nil || !strings.Contains(op.Plan().Refused(), "is still running: u-0") {
-		t.Errorf("%+v, %v", op, err)
+// withQueuedMove returns a cluster with a reassignment request that the controller hasn't started. The
+// topic znodes don't show such a reassignment yet.
+func withQueuedMove(move model.PartitionReassignment) *state.File {
+	request := model.EncodeReassignPartitions([]model.PartitionReassignment{move})
+	return testCluster(znodes{model.ReassignPartitionsPath: string(request)})
+}
+
+// The cluster already meets each goal, because u-0 is only on broker 3.
+func TestGoalIsNotMetWhileQueuedMoveMayUndoIt(t *testing.T) {
+	goals := map[string]PlanFunc{
+		"replace broker 1":   planRepair(placement.Goal{Topic: "u", Replace: []int32{1}}),
+		"make broker 3 lead": planLeaderMove("u", model.MoveLeaders{Goal: model.NamedLeader, Leader: 3}, byZnode),
+		"drain broker 1":     planLeaderMove("u", model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}}, byZnode),
+	}
+	harmlessMoves := []model.PartitionReassignment{moveTo("u-0", 3), moveTo("t-0", 1, 3), moveTo("gone-0", 1)}
+
+	for name, goal := range goals {
+		t.Run(name, func(t *testing.T) {
+			plan := mustPlan(t, newPlanner(withQueuedMove(moveTo("u-0", 1, 3))), goal)
+			checkContains(t, "refusal", plan.Refused(), "u-0 has been requested, but the controller has not started it")
+			if plan.Nothing != "" {
+				t.Errorf("the plan says that there is nothing to do: %s", plan.Nothing)
+			}
+
+			for _, move := range harmlessMoves {
+				plan := mustPlan(t, newPlanner(withQueuedMove(move)), goal)
+				if plan.Nothing == "" {
+					t.Errorf("with %v queued: got %+v, want nothing to do", move, plan.Plan)
+				}
+			}
+		})
 	}
 }
 
-// The second half of a replacement is done only with the first.
-func TestARepairAlsoWaitsForItsRunningMoves(t *testing.T) {
-	const running = `{"partitions":{"0":[1,3]},"adding_replicas":{"0":[1]},"removing_replicas":{"0":[3]},"version":2}`
-	p, err := repairs(placement.Goal{Replace: []int32{3}})(planner(world("/brokers/topics/u", running), Settings{}))
-	if err != nil || len(p.Writes) == 0 {
-		t.Fatal(p, err)
+func TestQueuedMoveCannotBeCancelled(t *testing.T) {
+	plan := mustPlan(t, newPlanner(withQueuedMove(moveTo("u-0", 1, 3))), planCancelReassignment("u-0"))
+
+	checkContains(t, "refusal", plan.Refused(), "has not started it")
+}
+
+func TestDashboardRefusesReassignmentThatIsRunning(t *testing.T) {
+	admin := newOfflineAdmin(t, testCluster(u0MovingFrom3To1).Snapshot())
+
+	operation, err := admin.Plan(model.Reassign{TopicPartition: model.TP("u", 0), Target: []int32{1}})
+	if err != nil {
+		t.Fatal(err)
 	}
-	later := world("/brokers/topics/u", running, "/brokers/topics/t", `{"partitions":{"0":[1,2],"1":[2,1]},"version":2}`)
-	if o := p.Follower().Poll(state.ClusterOf(later.Snapshot()), time.Now()); o.Result != Open || !strings.Contains(o.Text, "1 of 2 partitions moved; u-0") {
-		t.Errorf("%+v", o)
+
+	checkContains(t, "refusal", operation.Plan().Refused(), "is still running: u-0")
+}
+
+// To replace broker 3, the plan has to move only t-1, because u-0 is moving already. But the broker
+// isn't replaced until both have moved.
+func TestRepairAlsoWaitsForEarlierMoves(t *testing.T) {
+	plan := mustPlan(t, newPlanner(testCluster(u0MovingFrom3To1)), planRepair(placement.Goal{Replace: []int32{3}}))
+	if len(plan.Writes) == 0 {
+		t.Fatalf("got no writes, want a reassignment of t-1: %+v", plan.Plan)
 	}
+	t1Moved := znodes{"/brokers/topics/t": `{"partitions":{"0":[1,2],"1":[2,1]},"version":2}`}
+
+	progress := plan.Follower().Poll(clusterOf(testCluster(u0MovingFrom3To1, t1Moved)), time.Now())
+
+	if progress.Result != Open {
+		t.Errorf("got %+v, want the change to be open", progress)
+	}
+	checkContains(t, "progress", progress.Text, "1 of 2 partitions moved; u-0")
 }
