@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"kstate/model"
 	"time"
 )
 
@@ -18,3 +19,9 @@ func (e *attentiveEngine) AnnounceWrite(_ context.Context, created []string, _ t
 }
 
 func (e *attentiveEngine) RetractWrite([]string) { e.own = nil }
+
+func drains(id int32, via string) planning {
+	return func(p *Planner) (*Plan, error) {
+		return p.MoveLeaders(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{id}}, via, "")
+	}
+}
