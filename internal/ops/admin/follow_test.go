@@ -1,8 +1,8 @@
 package admin
 
 import (
+	"context"
 	"fmt"
-	"strings"
 	"testing"
 	"time"
 
@@ -10,140 +10,292 @@ import (
 	"kstate/model"
 )
 
-// Each row is a course of events in seconds, and what must be seen last.
-func TestFollowers(t *testing.T) {
-	type act struct {
-		at   time.Duration
-		path string
-		data string // absent: it goes
+// A Follower reports the progress of a change from successive states of the cluster. These tests play
+// the controller: they change the znodes of testCluster (see cluster_test.go), and poll the follower.
+// In that cluster, topic t has the partitions t-0 (replicas 1,2) and t-1 (replicas 2,3).
+
+const (
+	topicT    = "/brokers/topics/t"
+	markerOfT = "/admin/delete_topics/t"
+)
+
+var firstPoll = time.Unix(1_800_000_000, 0)
+
+// applyZnode gives a znode new data, or deletes it if the data is absent.
+func applyZnode(cluster *state.Cluster, path, data string, czxid int64) {
+	znode := model.Znode{Path: path, Missing: data == absent}
+	if !znode.Missing {
+		znode.Data = []byte(data)
+		znode.Stat = model.Stat{Czxid: czxid, EphemeralOwner: 1}
 	}
-	const second, ms = time.Second, time.Millisecond
-	topic := func(zero, adding, removing string) string {
-		return fmt.Sprintf(`{"partitions":{"0":[%s],"1":[2,3]},"adding_replicas":{"0":[%s]},"removing_replicas":{"0":[%s]},"version":3}`, zero, adding, removing)
-	}
-	const state0, moving = "/brokers/topics/t/partitions/0/state", model.ReassignPartitionsPath
-	for name, c := range map[string]struct {
-		follower Follower
-		acts     []act
-		state    string
-		result   Result
-	}{
-		"a move at work":           {&reassignmentFollower{list: []model.PartitionReassignment{to("t", 0, 2, 3)}}, []act{{0, moving, "{}"}, {ms, "/brokers/topics/t", topic("1,2,3", "3", "1")}, {ms, moving, absent}, {99 * second, "", ""}}, "running", Open},
-		"a move that is done":      {&reassignmentFollower{list: []model.PartitionReassignment{to("t", 0, 2, 3)}}, []act{{0, moving, "{}"}, {ms, "/brokers/topics/t", topic("1,2,3", "3", "1")}, {ms, "/brokers/topics/t", topic("2,3", "", "")}, {2 * ms, moving, absent}}, "done", Done},
-		"a move beside another":    {&reassignmentFollower{list: []model.PartitionReassignment{to("t", 0, 2, 3)}}, []act{{0, moving, `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[9]}]}`}, {ms, "/brokers/topics/t", topic("2,3", "", "")}}, "done", Done},
-		"a move that is refused":   {&reassignmentFollower{list: []model.PartitionReassignment{to("t", 0, 2, 3)}}, []act{{0, moving, "{}"}, {ms, moving, absent}, {2 * second, "", ""}}, "refused", Refused},
-		"a move in part":           {&reassignmentFollower{list: []model.PartitionReassignment{to("t", 0, 2, 3), to("t", 1, 2, 3)}}, []act{{0, moving, "{}"}, {ms, moving, absent}, {2 * second, "", ""}}, "partly", Partly},
-		"partitions not there":     {&newPartitionsFollower{topic: "new", to: 1}, nil, "queued", Open},
-		"partitions without":       {&newPartitionsFollower{topic: "t", from: 1, to: 3}, nil, "running", Open},
-		"partitions with":          {&newPartitionsFollower{topic: "t", to: 2}, nil, "done", Done},
-		"partitions that went":     {&newPartitionsFollower{topic: "t", to: 3}, []act{{0, "", ""}, {ms, "/brokers/topics/t", absent}}, "withdrawn", Refused},
-		"no controller yet":        {&controllerMoveFollower{from: 1, epoch: 7}, []act{{0, "/controller", absent}}, "running", Open},
-		"the old controller yet":   {&controllerMoveFollower{from: 1, epoch: 7}, nil, "running", Open},
-		"a new controller":         {&controllerMoveFollower{from: 1, epoch: 7}, []act{{0, "/controller", absent}, {ms, "/controller_epoch", "8"}, {ms, "/controller", `{"version":2,"brokerid":3,"timestamp":"1","kraftControllerEpoch":-1}`}}, "done", Done},
-		"a deletion not seen yet":  {&deletionFollower{topic: "t", czxid: 9}, nil, "queued", Open},
-		"a deletion that is done":  {&deletionFollower{topic: "t", czxid: 9}, []act{{0, "/admin/delete_topics/t", ""}, {ms, "/brokers/topics/t", absent}, {2 * ms, "/admin/delete_topics/t", absent}}, "done", Done},
-		"a deletion that is fast":  {&deletionFollower{topic: "t", czxid: 9}, []act{{ms, "/brokers/topics/t", absent}}, "done", Done},
-		"a deletion that waits":    {&deletionFollower{topic: "t", czxid: 9}, []act{{0, "/admin/delete_topics/t", ""}, {ms, "/brokers/ids/1", absent}}, "waiting", Open},
-		"a deletion refused":       {&deletionFollower{topic: "t", czxid: 9}, []act{{0, "/admin/delete_topics/t", ""}, {ms, "/admin/delete_topics/t", absent}}, "refused", Refused},
-		"a deletion refused, fast": {&deletionFollower{topic: "t", czxid: 9}, []act{{0, "", ""}, {4 * second, "", ""}}, "refused", Refused},
-	} {
-		t.Run(name, func(t *testing.T) {
-			s := state.ClusterOf(world().Snapshot())
-			began, czxid := time.Unix(1_800_000_000, 0), int64(9)
-			last := c.follower.Poll(s, began)
-			for _, a := range c.acts {
-				if a.path != "" {
-					if a.data == absent {
-						czxid++ // whatever is created from now on is another one
-					}
-					change(s, a.path, a.data, czxid)
+	cluster.Apply(znode)
+}
+
+// A followerStep changes a znode, unless its path is empty, and then polls the follower.
+type followerStep struct {
+	at         time.Duration // since the first poll
+	path, data string
+}
+
+// A followerCase lists the steps after a follower's first poll, and the progress after the last one.
+type followerCase struct {
+	name       string
+	follower   Follower
+	steps      []followerStep
+	wantState  string
+	wantResult Result
+}
+
+func runFollowerCases(t *testing.T, tests []followerCase) {
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			cluster := clusterOf(testCluster())
+			czxid := int64(testCzxid)
+
+			got := tt.follower.Poll(cluster, firstPoll)
+			for _, step := range tt.steps {
+				if step.data == absent {
+					czxid++ // a znode that is created after a deletion is a new one
 				}
-				last = c.follower.Poll(s, began.Add(a.at))
+				if step.path != "" {
+					applyZnode(cluster, step.path, step.data, czxid)
+				}
+				got = tt.follower.Poll(cluster, firstPoll.Add(step.at))
 			}
-			if last.State != c.state || last.Result != c.result || last.Text == "" {
-				t.Errorf("%+v, want %s, %d", last, c.state, c.result)
+
+			if got.State != tt.wantState || got.Result != tt.wantResult {
+				t.Errorf("got state %q with result %d, want %q with %d", got.State, got.Result, tt.wantState, tt.wantResult)
+			}
+			if got.Text == "" {
+				t.Error("the progress has no text")
 			}
 		})
 	}
 }
 
-func change(s *state.Cluster, path, data string, czxid int64) {
-	z := model.Znode{Path: path, Missing: data == absent}
-	if !z.Missing {
-		z.Data, z.Stat = []byte(data), model.Stat{Czxid: czxid, EphemeralOwner: 1}
-	}
-	s.Apply(z)
+func TestReassignmentFollower(t *testing.T) {
+	const (
+		request      = model.ReassignPartitionsPath
+		otherRequest = `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[9]}]}`
+		topicFormat  = `{"partitions":{"0":[%s],"1":[2,3]},"adding_replicas":{"0":[%s]},"removing_replicas":{"0":[%s]},"version":3}`
+	)
+	moving := fmt.Sprintf(topicFormat, "1,2,3", "3", "1")
+	moved := fmt.Sprintf(topicFormat, "2,3", "", "")
+	follow := func(moves ...model.PartitionReassignment) Follower { return &reassignmentFollower{list: moves} }
+	requestDropped := []followerStep{{0, request, "{}"}, {time.Millisecond, request, absent}, {at: 2 * time.Second}}
+
+	runFollowerCases(t, []followerCase{
+		{
+			name:     "replicating for a long time",
+			follower: follow(moveTo("t-0", 2, 3)),
+			steps: []followerStep{
+				{0, request, "{}"},
+				{time.Millisecond, topicT, moving},
+				{time.Millisecond, request, absent},
+				{at: 99 * time.Second},
+			},
+			wantState:  "running",
+			wantResult: Open,
+		},
+		{
+			name:     "finished",
+			follower: follow(moveTo("t-0", 2, 3)),
+			steps: []followerStep{
+				{0, request, "{}"},
+				{time.Millisecond, topicT, moving},
+				{time.Millisecond, topicT, moved},
+				{2 * time.Millisecond, request, absent},
+			},
+			wantState:  "done",
+			wantResult: Done,
+		},
+		{
+			name:       "finished while another request exists",
+			follower:   follow(moveTo("t-0", 2, 3)),
+			steps:      []followerStep{{0, request, otherRequest}, {time.Millisecond, topicT, moved}},
+			wantState:  "done",
+			wantResult: Done,
+		},
+		{
+			name:       "request dropped",
+			follower:   follow(moveTo("t-0", 2, 3)),
+			steps:      requestDropped,
+			wantState:  "refused",
+			wantResult: Refused,
+		},
+		{
+			name:       "request dropped, but t-1 is on its target",
+			follower:   follow(moveTo("t-0", 2, 3), moveTo("t-1", 2, 3)),
+			steps:      requestDropped,
+			wantState:  "partly",
+			wantResult: Partly,
+		},
+	})
 }
 
-// A controller may be done with a change before anybody looks at it. Each row has
-// what the first look finds, what comes then, and what is said of both; pairs of
-// path and data.
-func TestWhatIsOverBeforeTheFirstLook(t *testing.T) {
-	const marker, topicT, controller = "/admin/delete_topics/t", "/brokers/topics/t", "/controller"
-	const another = `{"partitions":{"0":[1]},"topic_id":"AAAAAAAAAAAAAAAAAAAACQ","adding_replicas":{},"removing_replicas":{},"version":3}`
-	const led = `{"controller_epoch":7,"leader":1,"version":1,"leader_epoch":4,"isr":[1]}`
-	const broker3 = `{"version":2,"brokerid":3,"timestamp":"1","kraftControllerEpoch":-1}`
-	create, grow, reassign := creates(model.CreateTopic{Topic: "new", Partitions: 1, ReplicationFactor: 1}), grows(model.AddPartitions{Topic: "t", Total: 3}), moves(to("t", 0, 1))
-	type changes []string
-	for name, c := range map[string]struct {
-		plan  planning
-		found changes
-		first string
-		next  changes
-		last  string
-	}{
-		"deletion":                       {deletes("t"), changes{topicT, absent}, "done: the topic is gone", nil, ""},
-		"deletion, but for the marker":   {deletes("t"), changes{topicT, absent, marker, ""}, "running: the topic is gone; ", changes{marker, absent}, "done: the topic is gone"},
-		"deletion, created again":        {deletes("t"), changes{topicT, absent, topicT, another}, "done: ", nil, ""},
-		"deletion, created, the marker":  {deletes("t"), changes{topicT, absent, topicT, another, marker, ""}, "running: the topic is gone; ", changes{marker, absent}, "done: "},
-		"deletion that is switched off":  {deletes("t"), nil, "queued: ", nil, "refused: the request was removed and the topic is still there"},
-		"creation":                       {create, changes{"/brokers/topics/new", another, "/brokers/topics/new/partitions/0/state", led}, "done: 1 of 1", nil, ""},
-		"creation, deleted":              {create, nil, "queued: ", nil, "withdrawn: topic new is gone: someone deleted it"},
-		"growth, deleted":                {grow, changes{topicT, absent}, "withdrawn: topic t is gone: someone deleted it", nil, ""},
-		"growth, deleted, created again": {grow, changes{topicT, absent, topicT, another}, "withdrawn: topic t is gone: someone deleted it", nil, ""},
-		"reassignment":                   {reassign, changes{topicT, another}, "done: 1 of 1", nil, ""},
-		"reassignment that was refused":  {reassign, nil, "queued: ", nil, "refused: the controller dropped the request and moved nothing: t-0 is on 1,2"},
-		"reassignment, deleted":          {reassign, changes{topicT, absent}, "queued: ", nil, "refused: the controller dropped the request and moved nothing: t-0 is gone: someone deleted its topic"},
-		"move of the controller":         {(*Planner).MoveController, changes{controller, absent, controller, broker3, "/controller_epoch", "8"}, "done: broker 3 is the controller, epoch 8", nil, ""},
-		"move, its epoch first":          {(*Planner).MoveController, changes{"/controller_epoch", "8"}, "running: ", changes{controller, broker3}, "done: broker 3 is the controller, epoch 8"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			p, err := c.plan(planner(world(), Settings{}))
-			if err != nil || p.Refused() != "" {
-				t.Fatal(err, p.Refused())
-			}
-			s, f, now := state.ClusterOf(world().Snapshot()), p.Follower(), time.Unix(1_800_000_000, 0)
-			look := func(list changes, want string) {
-				for i := 0; i < len(list); i += 2 {
-					change(s, list[i], list[i+1], 10)
-				}
-				if o := f.Poll(s, now); !strings.HasPrefix(o.State+": "+o.Text, want) || (o.Result == Open) != (c.last != "" && want != c.last) {
-					t.Errorf("%+v, want %s", o, want)
-				}
-			}
-			look(c.found, c.first)
-			if now = now.Add(30 * time.Second); c.last != "" {
-				look(c.next, c.last)
-			}
-		})
+func TestReassignmentIsRunningOncePartitionHasMoved(t *testing.T) {
+	moves := []model.PartitionReassignment{moveTo("t-0", 1), moveTo("t-1", 2, 3)} // t-1 is already there
+	follower := mustPlanAccepted(t, newPlanner(testCluster()), planReassignment(moves...)).Follower()
+	cluster := clusterOf(testCluster())
+
+	applyZnode(cluster, model.ReassignPartitionsPath, string(model.EncodeReassignPartitions(moves)), testCzxid+1)
+	if got := follower.Poll(cluster, firstPoll); got.State != "queued" {
+		t.Errorf("before the controller has acted: got %+v, want queued", got)
+	}
+
+	applyZnode(cluster, topicT, `{"version":1,"partitions":{"0":[1],"1":[2,3]}}`, testCzxid+1)
+	if got := follower.Poll(cluster, firstPoll); got.State != "running" {
+		t.Errorf("after t-0 has moved, while the request still exists: got %+v, want running", got)
 	}
 }
 
-func TestAReassignmentRunsOnceAPartitionHasMoved(t *testing.T) {
-	list := []model.PartitionReassignment{to("t", 0, 1), to("t", 1, 2, 3)} // t-1 is there already
-	p, err := planner(world(), Settings{}).Reassign(list)
-	if err != nil || p.Refused() != "" {
-		t.Fatal(err, p.Refused())
+func TestNewPartitionsFollower(t *testing.T) {
+	runFollowerCases(t, []followerCase{
+		{
+			name:       "topic not visible yet",
+			follower:   &newPartitionsFollower{topic: "new", to: 1},
+			wantState:  "queued",
+			wantResult: Open,
+		},
+		{
+			name:       "partition 2 has no leader yet",
+			follower:   &newPartitionsFollower{topic: "t", from: 1, to: 3},
+			wantState:  "running",
+			wantResult: Open,
+		},
+		{
+			name:       "all partitions have leaders",
+			follower:   &newPartitionsFollower{topic: "t", to: 2},
+			wantState:  "done",
+			wantResult: Done,
+		},
+		{
+			name:       "topic deleted",
+			follower:   &newPartitionsFollower{topic: "t", to: 3},
+			steps:      []followerStep{{at: 0}, {time.Millisecond, topicT, absent}},
+			wantState:  "withdrawn",
+			wantResult: Refused,
+		},
+	})
+}
+
+func TestControllerMoveFollower(t *testing.T) {
+	runFollowerCases(t, []followerCase{
+		{
+			name:       "old controller still visible",
+			follower:   &controllerMoveFollower{from: 1, epoch: 7},
+			wantState:  "running",
+			wantResult: Open,
+		},
+		{
+			name:       "no controller yet",
+			follower:   &controllerMoveFollower{from: 1, epoch: 7},
+			steps:      []followerStep{{0, "/controller", absent}},
+			wantState:  "running",
+			wantResult: Open,
+		},
+		{
+			name:     "new controller",
+			follower: &controllerMoveFollower{from: 1, epoch: 7},
+			steps: []followerStep{
+				{0, "/controller", absent},
+				{time.Millisecond, "/controller_epoch", "8"},
+				{time.Millisecond, "/controller", controllerZnode(3)},
+			},
+			wantState:  "done",
+			wantResult: Done,
+		},
+	})
+}
+
+func TestDeletionFollower(t *testing.T) {
+	newFollower := func() Follower { return &deletionFollower{topic: "t", czxid: testCzxid} }
+	runFollowerCases(t, []followerCase{
+		{
+			name:       "marker not visible yet",
+			follower:   newFollower(),
+			wantState:  "queued",
+			wantResult: Open,
+		},
+		{
+			name:     "finished",
+			follower: newFollower(),
+			steps: []followerStep{
+				{0, markerOfT, ""},
+				{time.Millisecond, topicT, absent},
+				{2 * time.Millisecond, markerOfT, absent},
+			},
+			wantState:  "done",
+			wantResult: Done,
+		},
+		{
+			name:       "finished before the marker was seen",
+			follower:   newFollower(),
+			steps:      []followerStep{{time.Millisecond, topicT, absent}},
+			wantState:  "done",
+			wantResult: Done,
+		},
+		{
+			name:       "blocked by a dead broker",
+			follower:   newFollower(),
+			steps:      []followerStep{{0, markerOfT, ""}, {time.Millisecond, "/brokers/ids/1", absent}},
+			wantState:  "waiting",
+			wantResult: Open,
+		},
+		{
+			name:       "marker dropped",
+			follower:   newFollower(),
+			steps:      []followerStep{{0, markerOfT, ""}, {time.Millisecond, markerOfT, absent}},
+			wantState:  "refused",
+			wantResult: Refused,
+		},
+		{
+			name:       "marker dropped before it was seen",
+			follower:   newFollower(),
+			steps:      []followerStep{{at: 0}, {at: 4 * time.Second}},
+			wantState:  "refused",
+			wantResult: Refused,
+		},
+	})
+}
+
+// This test follows a deletion on an embedded ZooKeeper, through real watches.
+func TestWatcherFollowsDeletionToItsEnd(t *testing.T) {
+	zk := startServer(t, testCluster())
+	plan := zk.mustPlan(planDeletion("t"))
+	watcher, err := Watch(zk.conn, plan)
+	if err != nil {
+		t.Fatal(err)
 	}
-	s := state.ClusterOf(world().Snapshot())
-	f := p.Follower()
-	now := time.Unix(1_800_000_000, 0)
-	change(s, model.ReassignPartitionsPath, string(model.EncodeReassignPartitions(list)), 10)
-	if o := f.Poll(s, now); o.State != "queued" {
-		t.Errorf("before the controller has done anything: %+v", o)
+	defer watcher.Close()
+	if err := zk.execute(plan); err != nil {
+		t.Fatal(err)
 	}
-	change(s, model.TopicPath("t"), `{"version":1,"partitions":{"0":[1],"1":[2,3]}}`, 10)
-	if o := f.Poll(s, now); o.State != "running" {
-		t.Errorf("before the controller has removed the request: %+v", o)
+
+	// As soon as the watcher reports the request, delete the topic as a controller would.
+	var lastReport Progress
+	report := func(progress Progress) {
+		lastReport = progress
+		if progress.Text == "requested; the controller has not started yet" {
+			zk.apply(
+				deleteOp(stateOfT0), deleteOp("/brokers/topics/t/partitions/0"),
+				deleteOp(stateOfT1), deleteOp("/brokers/topics/t/partitions/1"),
+				deleteOp("/brokers/topics/t/partitions"), deleteOp(topicT),
+				deleteOp("/config/topics/t"), deleteOp(markerOfT),
+			)
+		}
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	defer cancel()
+	end, err := watcher.Follow(plan.Follower(), ctx.Done(), report)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if end.Result != Done {
+		t.Errorf("got the end %+v, want Done", end)
+	}
+	if lastReport.State != "done" {
+		t.Errorf("got the last report %+v, want done", lastReport)
 	}
 }

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"kstate/internal/cluster/state"
 	"kstate/model"
 	"time"
 )
@@ -19,6 +20,14 @@ func (e *attentiveEngine) AnnounceWrite(_ context.Context, created []string, _ t
 }
 
 func (e *attentiveEngine) RetractWrite([]string) { e.own = nil }
+
+func change(s *state.Cluster, path, data string, czxid int64) {
+	z := model.Znode{Path: path, Missing: data == absent}
+	if !z.Missing {
+		z.Data, z.Stat = []byte(data), model.Stat{Czxid: czxid, EphemeralOwner: 1}
+	}
+	s.Apply(z)
+}
 
 func drains(id int32, via string) planning {
 	return func(p *Planner) (*Plan, error) {
