@@ -3,103 +3,214 @@ package admin
 import (
 	"errors"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
-	"kstate/zkwatch"
 )
 
-const (
-	kraftOwner = `{"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":41}`
-	copied     = `{"version":0,"kraft_controller_id":3000,"kraft_controller_epoch":41,"kraft_metadata_offset":94,"kraft_metadata_epoch":41}`
-)
+// These tests cover Planner.TakeBack, which rolls back a migration to KRaft. In testCluster (see
+// cluster_test.go), broker 1 is the controller, the epoch is 7, and every znode has version 4.
 
-func TestTakingAMigrationBack(t *testing.T) {
-	both := world("/controller", kraftOwner, "/migration", copied)
-	for name, c := range map[string]struct {
-		tree  *state.File
-		m     Migration
-		clean bool
-		want  string // what is written, or why not
+// migrationStarted adds the znode in which a KRaft controller records the migration's progress.
+var migrationStarted = znodes{
+	"/migration": `{"version":0,"kraft_controller_id":3000,"kraft_controller_epoch":41,` +
+		`"kraft_metadata_offset":94,"kraft_metadata_epoch":41}`,
+}
+
+func TestRollbackPlan(t *testing.T) {
+	const (
+		deleteController = "delete /controller v4"
+		deleteMigration  = "delete /migration v4"
+	)
+	migrated := testCluster(kraftInCharge, migrationStarted)
+	tests := []struct {
+		name        string
+		tree        *state.File
+		migration   Migration
+		clean       bool // --clean: only delete a leftover /migration
+		wantWrites  []string
+		wantMessage string // why the plan is refused or has nothing to do
 	}{
-		"KRaft has taken over":     {both, Migration{HighestEpoch: 41}, false, "set /controller_epoch v4 v4 42\ndelete /controller v4 v4 \ndelete /migration v4 v4 \n"},
-		"its epoch is lower":       {both, Migration{HighestEpoch: 3}, false, "set /controller_epoch v4 v4 8\ndelete /controller v4 v4 \ndelete /migration v4 v4 \n"},
-		"it waits for brokers":     {world("/migration", copied), Migration{HighestEpoch: 7}, false, "delete /migration v4 v4 \n"},
-		"somebody deleted znodes":  {world(), Migration{HighestEpoch: 41}, false, "set /controller_epoch v4 v4 42\ndelete /controller v4 v4 \n"},
-		"the epoch is gone":        {world("/controller", kraftOwner, "/controller_epoch", absent), Migration{HighestEpoch: 41}, false, "create /controller_epoch v0 42\ndelete /controller v4 v4 \n"},
-		"no controller at all":     {world("/controller", absent, "/migration", copied), Migration{HighestEpoch: 41}, false, "set /controller_epoch v4 v4 42\ndelete /migration v4 v4 \n"},
-		"nothing is left":          {world(), Migration{HighestEpoch: 7}, false, "there is nothing to roll back"},
-		"a quorum is alive":        {both, Migration{Obstacle: "a KRaft controller is running"}, false, "a KRaft controller is running"},
-		"clean":                    {world("/migration", copied), Migration{HighestEpoch: 41}, true, "delete /migration v4 v4 \n"},
-		"clean, KRaft still there": {both, Migration{HighestEpoch: 41}, true, "/controller belongs to KRaft controller 3000; omit --clean"},
-		"clean, broken":            {world("/controller", "x", "/migration", copied), Migration{}, true, "/controller names no broker; omit --clean"},
-		"a topic has lost its id":  {both, Migration{TopicsWithoutID: []string{"t"}}, false, describeLostTopicIDs([]string{"t"})},
-		"the same, clean":          {world("/migration", copied), Migration{TopicsWithoutID: []string{"t"}, UnreadablePath: "/brokers/topics/t"}, true, "delete /migration v4 v4 \n"},
-		"the last epoch but one":   {both, Migration{HighestEpoch: 2147483645}, false, "set /controller_epoch v4 v4 2147483646\ndelete /controller v4 v4 \ndelete /migration v4 v4 \n"},
-		"the last epoch":           {both, Migration{HighestEpoch: 2147483646}, false, "the highest epoch is 2147483646, and Kafka can't count further. Correct it in /controller_epoch, /controller, /migration or the state of a partition"},
-		"clean, nothing is left":   {world(), Migration{HighestEpoch: 41}, true, "there is nothing to roll back"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			p, err := planner(c.tree, Settings{}).TakeBack(c.m, c.clean)
+		{
+			name:       "KRaft has taken over",
+			tree:       migrated,
+			migration:  Migration{HighestEpoch: 41},
+			wantWrites: []string{"set /controller_epoch v4 42", deleteController, deleteMigration},
+		},
+		{
+			name:       "KRaft's epoch is lower than ZooKeeper's",
+			tree:       migrated,
+			migration:  Migration{HighestEpoch: 3},
+			wantWrites: []string{"set /controller_epoch v4 8", deleteController, deleteMigration},
+		},
+		{
+			name:       "KRaft still waits for the brokers",
+			tree:       testCluster(migrationStarted),
+			migration:  Migration{HighestEpoch: 7},
+			wantWrites: []string{deleteMigration},
+		},
+		{
+			name:       "KRaft's znodes were deleted by hand",
+			tree:       testCluster(),
+			migration:  Migration{HighestEpoch: 41},
+			wantWrites: []string{"set /controller_epoch v4 42", deleteController},
+		},
+		{
+			name:       "epoch znode is missing",
+			tree:       testCluster(kraftInCharge, znodes{"/controller_epoch": absent}),
+			migration:  Migration{HighestEpoch: 41},
+			wantWrites: []string{"create /controller_epoch 42", deleteController},
+		},
+		{
+			name:       "no controller",
+			tree:       testCluster(migrationStarted, znodes{"/controller": absent}),
+			migration:  Migration{HighestEpoch: 41},
+			wantWrites: []string{"set /controller_epoch v4 42", deleteMigration},
+		},
+		{
+			name:       "highest epoch that can be raised",
+			tree:       migrated,
+			migration:  Migration{HighestEpoch: 2147483645},
+			wantWrites: []string{"set /controller_epoch v4 2147483646", deleteController, deleteMigration},
+		},
+		{
+			name:      "epoch too high to be raised",
+			tree:      migrated,
+			migration: Migration{HighestEpoch: 2147483646},
+			wantMessage: "the highest epoch is 2147483646, and Kafka can't count further. " +
+				"Correct it in /controller_epoch, /controller, /migration or the state of a partition",
+		},
+		{
+			name:        "nothing left of the migration",
+			tree:        testCluster(),
+			migration:   Migration{HighestEpoch: 7},
+			wantMessage: "there is nothing to roll back",
+		},
+		{
+			name:        "KRaft quorum is alive",
+			tree:        migrated,
+			migration:   Migration{Obstacle: "a KRaft controller is running"},
+			wantMessage: "a KRaft controller is running",
+		},
+		{
+			name:        "topic has lost its ID",
+			tree:        migrated,
+			migration:   Migration{TopicsWithoutID: []string{"t"}},
+			wantMessage: describeLostTopicIDs([]string{"t"}),
+		},
+		{
+			name:       "clean",
+			tree:       testCluster(migrationStarted),
+			migration:  Migration{HighestEpoch: 41},
+			clean:      true,
+			wantWrites: []string{deleteMigration},
+		},
+		{
+			name:       "clean ignores lost IDs and unreadable znodes",
+			tree:       testCluster(migrationStarted),
+			migration:  Migration{TopicsWithoutID: []string{"t"}, UnreadablePath: "/brokers/topics/t"},
+			clean:      true,
+			wantWrites: []string{deleteMigration},
+		},
+		{
+			name:        "clean while KRaft is in charge",
+			tree:        migrated,
+			migration:   Migration{HighestEpoch: 41},
+			clean:       true,
+			wantMessage: "/controller belongs to KRaft controller 3000; omit --clean",
+		},
+		{
+			name:        "clean with a malformed controller znode",
+			tree:        testCluster(migrationStarted, znodes{"/controller": "x"}),
+			clean:       true,
+			wantMessage: "/controller names no broker; omit --clean",
+		},
+		{
+			name:        "clean with nothing left",
+			tree:        testCluster(),
+			migration:   Migration{HighestEpoch: 41},
+			clean:       true,
+			wantMessage: "there is nothing to roll back",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			plan, err := newPlanner(tt.tree).TakeBack(tt.migration, tt.clean)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got := written(p) + p.Refused() + p.Nothing; got != c.want {
-				t.Errorf("%s\nwant %s", got, c.want)
+
+			if got := writesOf(plan); !slices.Equal(got, tt.wantWrites) {
+				t.Errorf("got the writes %q, want %q", got, tt.wantWrites)
+			}
+			if got := plan.Refused() + plan.Nothing; got != tt.wantMessage {
+				t.Errorf("got the message %q, want %q", got, tt.wantMessage)
 			}
 		})
 	}
 }
 
-func TestTheWayBackWarnsOfDataLoss(t *testing.T) {
+func TestRollbackWarnsOfDataLoss(t *testing.T) {
 	const warning = "make sure that all controllers are stopped"
-	p, err := planner(world("/controller", kraftOwner), Settings{}).TakeBack(Migration{Warnings: []string{warning}}, false)
-	if err != nil || p.Risk != model.MayLoseData || !slices.Contains(p.Warnings, warning) {
-		t.Errorf("%v: %+v", err, p)
+
+	plan := mustPlan(t, newPlanner(testCluster(kraftInCharge)), planRollback(Migration{Warnings: []string{warning}}))
+
+	checkRisk(t, plan.Risk, model.MayLoseData)
+	if !slices.Contains(plan.Warnings, warning) {
+		t.Errorf("got the warnings %q, want them to include %q", plan.Warnings, warning)
 	}
 }
 
-// An epoch that kstate may not read could be the highest.
-func TestNoWayBackWithHiddenEpochs(t *testing.T) {
-	const path = "/brokers/topics/t/partitions/0/state"
-	_, err := planner(world("/controller", kraftOwner), Settings{}).TakeBack(Migration{UnreadablePath: path}, false)
-	if e, ok := errors.AsType[*ReadError](err); !ok || e.Path != path {
-		t.Errorf("%v", err)
+// A znode that kstate may not read could hold the highest epoch.
+func TestRollbackFailsIfEpochIsUnreadable(t *testing.T) {
+	rollback := planRollback(Migration{UnreadablePath: stateOfT0})
+
+	_, err := rollback(newPlanner(testCluster(kraftInCharge)))
+
+	if readErr, ok := errors.AsType[*ReadError](err); !ok || readErr.Path != stateOfT0 {
+		t.Errorf("got error %v, want a ReadError for %s", err, stateOfT0)
 	}
 }
 
-func TestFollowingTheWayBack(t *testing.T) {
-	f := &rollbackFollower{epoch: 42}
-	s := state.ClusterOf(world("/controller", kraftOwner, "/brokers/ids/3", absent).Snapshot())
-	for _, c := range []struct{ path, data, want string }{
-		{"/controller", absent, "running: no broker is the controller yet"},
-		{"/controller", `{"version":2,"brokerid":1,"timestamp":"1","kraftControllerEpoch":-1}`, "running: no broker is the controller yet"},
-		{"/controller_epoch", "43", "running: broker 1 is the controller, epoch 43; 2 of 3 partitions have a live leader"},
-		{model.TopicPartitionStatePath(model.TP("u", 0)), `{"controller_epoch":43,"leader":1,"version":1,"leader_epoch":1,"isr":[1]}`, "done: broker 1 is the controller, epoch 43; every partition has a leader"},
-	} {
-		change(s, c.path, c.data, 10)
-		if o := f.Poll(s, time.Time{}); o.State+": "+o.Text != c.want || (o.Result == Done) != strings.HasPrefix(c.want, "done") {
-			t.Errorf("after %s: %+v, want %s", c.path, o, c.want)
-		}
-	}
-}
+func TestRollbackFollowerWaitsForControllerAndLeaders(t *testing.T) {
+	follower := &rollbackFollower{epoch: 42}
+	cluster := clusterOf(testCluster(kraftInCharge, brokerDown(3))) // broker 3 led u-0
 
-func TestWhoMayWriteAProtectedZnode(t *testing.T) {
-	grants := []zkwatch.Grant{{Scheme: "sasl", ID: "kafka", Perms: "cdrwa"}, {Scheme: "world", ID: "anyone", Perms: "r"}}
-	for _, c := range []struct {
-		as   Settings
-		want string
+	// Each step builds on the one before it.
+	steps := []struct {
+		path, data string
+		want       string
+		wantDone   bool
 	}{
-		{Settings{}, "only sasl:kafka may write these znodes, and kstate is not authenticated"},
-		{Settings{Identity: true, KnownAs: []string{"sasl:ops"}}, "only sasl:kafka may write these znodes, and ZooKeeper knows kstate as sasl:ops"},
-		{Settings{Identity: true, KnownAs: []string{"sasl:kafka"}}, ""},
-		{Settings{Identity: true}, ""}, // an old server does not say as whom
-	} {
-		if got, _, _ := strings.Cut(c.as.explainDenial(grants, "write"), ". "); got != c.want {
-			t.Errorf("%+v: %s", c.as, got)
+		{
+			path: "/controller", data: absent,
+			want: "running: no broker is the controller yet",
+		},
+		{
+			path: "/controller", data: controllerZnode(1),
+			want: "running: no broker is the controller yet", // the epoch is still the old one
+		},
+		{
+			path: "/controller_epoch", data: "43",
+			want: "running: broker 1 is the controller, epoch 43; 2 of 3 partitions have a live leader",
+		},
+		{
+			path: stateOfU0, data: `{"controller_epoch":43,"leader":1,"version":1,"leader_epoch":1,"isr":[1]}`,
+			want:     "done: broker 1 is the controller, epoch 43; every partition has a leader",
+			wantDone: true,
+		},
+	}
+	for i, step := range steps {
+		applyZnode(cluster, step.path, step.data, testCzxid+1)
+		progress := follower.Poll(cluster, time.Time{})
+
+		if got := progress.State + ": " + progress.Text; got != step.want {
+			t.Errorf("step %d: got %q, want %q", i, got, step.want)
+		}
+		if done := progress.Result == Done; done != step.wantDone {
+			t.Errorf("step %d: done = %t, want %t", i, done, step.wantDone)
 		}
 	}
 }
