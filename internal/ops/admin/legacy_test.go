@@ -4,6 +4,7 @@ import (
 	"context"
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"testing"
 	"time"
 )
 
@@ -29,8 +30,28 @@ func change(s *state.Cluster, path, data string, czxid int64) {
 	s.Apply(z)
 }
 
-func drains(id int32, via string) planning {
-	return func(p *Planner) (*Plan, error) {
-		return p.MoveLeaders(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{id}}, via, "")
+// confirmedRun is a prepared operation on a stage, with the options of an operator who agrees.
+type confirmedRun struct {
+	*stage
+	operation *Operation
+	options   RunOptions
+	interrupt context.CancelFunc
+}
+
+func newConfirmedRun(t *testing.T, tree *state.File, plan planning) *confirmedRun {
+	t.Helper()
+	s := newStage(t, tree)
+	ctx, interrupt := context.WithCancel(t.Context())
+	t.Cleanup(interrupt)
+	a := &Administrator{Ctx: ctx, Conn: s.conn, Planner: s.planner, Audit: s.audit}
+	operation, err := a.Prepare(PlanFunc(plan))
+	if err != nil {
+		t.Fatal(err)
 	}
+	return &confirmedRun{stage: s, operation: operation, interrupt: interrupt, options: RunOptions{
+		Show:   func(*model.Plan) error { return nil },
+		Ask:    func(word string) (string, error) { return word, nil },
+		Wrote:  func() {},
+		Report: func(Progress) {},
+	}}
 }
