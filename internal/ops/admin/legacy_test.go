@@ -4,7 +4,6 @@ import (
 	"context"
 	"kstate/internal/cluster/state"
 	"kstate/model"
-	"testing"
 	"time"
 )
 
@@ -30,28 +29,15 @@ func change(s *state.Cluster, path, data string, czxid int64) {
 	s.Apply(z)
 }
 
-// confirmedRun is a prepared operation on a stage, with the options of an operator who agrees.
-type confirmedRun struct {
-	*stage
-	operation *Operation
-	options   RunOptions
-	interrupt context.CancelFunc
+// sent is a plan as if it had just been sent, after the transaction zxid.
+func (s *stage) sent(p *Plan, zxid int64) *sentWrite {
+	return &sentWrite{conn: s.conn, plan: p, at: time.Now(), session: s.conn.State(), zxid: zxid}
 }
 
-func newConfirmedRun(t *testing.T, tree *state.File, plan planning) *confirmedRun {
-	t.Helper()
-	s := newStage(t, tree)
-	ctx, interrupt := context.WithCancel(t.Context())
-	t.Cleanup(interrupt)
-	a := &Administrator{Ctx: ctx, Conn: s.conn, Planner: s.planner, Audit: s.audit}
-	operation, err := a.Prepare(PlanFunc(plan))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &confirmedRun{stage: s, operation: operation, interrupt: interrupt, options: RunOptions{
-		Show:   func(*model.Plan) error { return nil },
-		Ask:    func(word string) (string, error) { return word, nil },
-		Wrote:  func() {},
-		Report: func(Progress) {},
-	}}
+func (s *stage) verdictOf(w *sentWrite) verdict {
+	found := make(chan verdict, 1)
+	w.awaitVerdict(s.t.Context(), found)
+	return <-found
 }
+
+func (s *stage) verdictOn(p *Plan, zxid int64) verdict { return s.verdictOf(s.sent(p, zxid)) }
