@@ -10,122 +10,151 @@ import (
 
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/leaders"
 	"kstate/internal/kafka/client"
-	"kstate/internal/kafka/security"
 	"kstate/internal/lab"
 	"kstate/internal/ops/admin"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
-	"kstate/zkwatch"
 )
 
-var plaintext = security.Channel{Protocol: security.Plaintext}
+// These tests drain broker 1 of the lab from startCluster, and check what stops the drain. Its first
+// batch moves the leadership of t-0 to broker 2, and its second that of t-1. A batch first reorders the
+// partition's replicas, and then runs a preferred election.
 
-func patientProber() *probe.Prober {
-	return &probe.Prober{Channel: plaintext, Pause: time.Millisecond, ContactTimeout: labtest.Timeout, RequestTimeout: labtest.Timeout}
-}
-
-// twoBatches is a lab in which broker 1 leads t-0 and t-1, and broker 2 follows. A killed broker stays registered.
-func twoBatches(t *testing.T) (*labtest.Lab, *admin.Administrator) {
-	d := labtest.Start(t, lab.Options{Brokers: 3, SessionTimeout: labtest.Timeout,
-		Topics: []model.CreateTopic{{Topic: "t", Assignment: [][]int32{{1, 2}, {1, 2}}}}})
-	d.Online(2, 4)
-	a := &admin.Administrator{Ctx: t.Context()}
-	if err := a.Connect(zkwatch.Options{Servers: d.Cluster().Addr()}, admin.Settings{}, false); err != nil {
-		t.Fatal(err)
-	}
-	t.TempDir() // the first call registers the removal, which on Windows must follow the closing of the audit log
-	t.Cleanup(a.Close)
-	a.Planner.Pace = leaders.Pace{BatchSize: 1}
-	return d, a
-}
-
-// drainBroker1 calls meanwhile after the first write with 0, and after the first batch with 1.
-func drainBroker1(t *testing.T, a *admin.Administrator, opt admin.RunOptions, meanwhile func(batchesDone int)) error {
-	dir := t.TempDir()
-	op, err := a.MoveLeaders(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}}, filepath.Join(dir, "order.json"))
+// runDrain drains broker 1. If onProgress isn't nil, it is called with 0 after the first write, and with
+// 1 after the first batch.
+func runDrain(t *testing.T, administrator *admin.Administrator, timeout time.Duration, onProgress func(batchesDone int)) error {
+	operation, err := administrator.MoveLeaders(drainBroker1, filepath.Join(t.TempDir(), "order.json"))
 	if err != nil {
 		return err
 	}
-	opt.AuditLog = filepath.Join(dir, "audit.log")
-	opt.Show = func(*model.Plan) error { return nil }
-	opt.Wrote = func() {}
-	opt.Report = func(p admin.Progress) {
-		if !p.Batches.Over {
-			meanwhile(p.Batches.Batch)
+
+	options := newRunOptions(t)
+	options.Timeout = timeout
+	options.Report = func(progress admin.Progress) {
+		if !progress.Batches.Over && onProgress != nil {
+			onProgress(progress.Batches.Batch)
 		}
 	}
-	_, err = op.Run(opt)
+	_, err = operation.Run(options)
 	return err
 }
 
-func TestWhatStopsARunOfBatches(t *testing.T) {
+func TestDrainStopsBeforeNextBatchIfClusterChanges(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	second := model.TP("t", 1)
-	killTarget := func(d *labtest.Lab) { d.Do(model.KillBroker{Broker: 2}) }
-	for name, c := range map[string]struct {
-		after      int // batches
-		askBrokers bool
-		happens    func(*labtest.Lab)
-		want       string
+	killBroker2 := func(cluster *labtest.Lab) { cluster.Do(model.KillBroker{Broker: 2}) }
+	tests := []struct {
+		name         string
+		afterBatches int // when the event happens
+		queryBrokers bool
+		event        func(*labtest.Lab)
+		wantErr      string
 	}{
-		"the new leader dies during a reorder": {0, true, killTarget, "broker 2 has stopped answering"},
-		"the new leader dies between batches":  {1, true, killTarget, "broker 2 has stopped answering"},
-		"another broker goes down":             {1, false, func(d *labtest.Lab) { d.Cut(3) }, "broker 3 has gone down"},
-		"a znode can no longer be read": {1, false, func(d *labtest.Lab) {
-			writeOnly := []server.ACL{{Perms: server.PermWrite, Scheme: "world", ID: "anyone"}}
-			d.Cluster().Store().Apply(0, server.Op{Kind: server.OpSetACL, Path: model.ControllerEpochPath, ACL: writeOnly, Version: -1})
-		}, "cannot read /controller_epoch"},
-		"KRaft takes over": {1, false, func(d *labtest.Lab) {
-			d.Pause()
-			d.Cluster().Store().Apply(0, server.Set(model.ControllerPath, model.EncodeController(2, 3000, 1, 5), -1))
-		}, "KRaft controller 3000"},
-		"a partition is reassigned": {1, false, func(d *labtest.Lab) {
-			d.Do(model.Reassign{TopicPartition: second, Target: []int32{1}})
-			d.Online(2, 3)
-		}, "t-1"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			d, a := twoBatches(t)
-			if c.askBrokers {
-				a.Probe = patientProber()
+		{
+			name:         "new leader dies during a reorder",
+			afterBatches: 0,
+			queryBrokers: true,
+			event:        killBroker2,
+			wantErr:      "broker 2 has stopped answering",
+		},
+		{
+			name:         "new leader dies between batches",
+			afterBatches: 1,
+			queryBrokers: true,
+			event:        killBroker2,
+			wantErr:      "broker 2 has stopped answering",
+		},
+		{
+			name:         "another broker goes down",
+			afterBatches: 1,
+			event:        func(cluster *labtest.Lab) { cluster.Cut(3) },
+			wantErr:      "broker 3 has gone down",
+		},
+		{
+			name:         "znode becomes unreadable",
+			afterBatches: 1,
+			event: func(cluster *labtest.Lab) {
+				writeOnly := []server.ACL{{Perms: server.PermWrite, Scheme: "world", ID: "anyone"}}
+				cluster.Cluster().Store().Apply(0, server.Op{
+					Kind:    server.OpSetACL,
+					Path:    model.ControllerEpochPath,
+					ACL:     writeOnly,
+					Version: server.AnyVersion,
+				})
+			},
+			wantErr: "cannot read /controller_epoch",
+		},
+		{
+			name:         "KRaft takes over",
+			afterBatches: 1,
+			event: func(cluster *labtest.Lab) {
+				const formatVersion, kraftID, timestamp, kraftEpoch = 2, 3000, 1, 5
+				kraft := model.EncodeController(formatVersion, kraftID, timestamp, kraftEpoch)
+				cluster.Pause()
+				cluster.Cluster().Store().Apply(0, server.Set(model.ControllerPath, kraft, server.AnyVersion))
+			},
+			wantErr: "KRaft controller 3000",
+		},
+		{
+			name:         "next partition is reassigned",
+			afterBatches: 1,
+			event: func(cluster *labtest.Lab) {
+				cluster.Do(model.Reassign{TopicPartition: t1, Target: []int32{1}})
+				cluster.Online(2, 3) // partitions, replicas
+			},
+			wantErr: "t-1",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			cluster, administrator := startCluster(t)
+			if tt.queryBrokers {
+				administrator.Probe = newProber()
 			}
-			err := drainBroker1(t, a, admin.RunOptions{Timeout: labtest.Timeout}, func(batchesDone int) {
-				if batchesDone == c.after {
-					c.happens(d)
+
+			err := runDrain(t, administrator, labtest.Timeout, func(batchesDone int) {
+				if batchesDone == tt.afterBatches {
+					tt.event(cluster)
 				}
 			})
-			if !strings.Contains(fmt.Sprint(err), c.want) {
-				t.Errorf("%v, want %q", err, c.want)
+
+			checkError(t, err, tt.wantErr)
+
+			// The second batch must not have begun.
+			if leader := cluster.State(t1).Leader; leader != 1 {
+				t.Errorf("broker %d leads t-1, want broker 1", leader)
 			}
-			assignment, _, _ := d.Cluster().Store().Get(model.TopicPath("t"))
-			if d.State(second).Leader != 1 || strings.Contains(string(assignment), `"1":[2,1]`) {
-				t.Error("the second batch has begun")
+			topic, _, _ := cluster.Cluster().Store().Get(model.TopicPath("t"))
+			if strings.Contains(string(topic), `"1":[2,1]`) {
+				t.Errorf("t-1 has been reordered: %s", topic)
 			}
 		})
 	}
 }
 
-func TestARunStopsIfANewLeaderDoesNotAnswer(t *testing.T) {
+func TestDrainStopsIfElectedLeaderDoesNotRespond(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	d, a := twoBatches(t)
-	a.Probe = patientProber()
-	first := model.TP("t", 0)
-	d.Do(model.Reassign{TopicPartition: first, Target: []int32{2, 1}}) // so that the first write is the election
-	d.Await("t-0 is reordered", func(f *model.Frame) bool { return f.View.Assignment(first).Replicas[0] == 2 && labtest.Idle(f) })
-	err := drainBroker1(t, a, admin.RunOptions{Timeout: labtest.Timeout}, func(batchesDone int) {
+	cluster, administrator := startCluster(t)
+	administrator.Probe = newProber()
+
+	// Reorder t-0 beforehand, so that the drain's first write is the election.
+	cluster.Do(model.Reassign{TopicPartition: t0, Target: []int32{2, 1}})
+	cluster.Await("t-0 is reordered", func(f *model.Frame) bool {
+		return f.View.Assignment(t0).Replicas[0] == 2 && labtest.Idle(f)
+	})
+
+	err := runDrain(t, administrator, labtest.Timeout, func(batchesDone int) {
 		if batchesDone == 0 {
-			d.Do(model.KillBroker{Broker: 2})
+			cluster.Do(model.KillBroker{Broker: 2})
 		}
 	})
-	if !strings.Contains(fmt.Sprint(err), "t-0 may be unavailable") || !strings.Contains(err.Error(), "0 of 2") {
-		t.Error(err)
-	}
+
+	checkError(t, err, "t-0 may be unavailable", "0 of 2")
 }
 
-// faultyLeader reports that the new leader does not fetch one partition, or refuses to lead one.
+// A faultyLeader replaces kstate's checks of a new leader. It reports that the broker doesn't fetch one
+// partition before its election, or refuses to lead one afterwards.
 type faultyLeader struct {
 	*probe.Prober
 	stalled, refused model.TopicPartition
@@ -138,61 +167,88 @@ func (f faultyLeader) NotFetching(_ context.Context, _ state.BrokerAnswers, batc
 	return ""
 }
 
-func (f faultyLeader) NotLeading(context.Context, state.BrokerAnswers, map[model.TopicPartition]int32, time.Duration) map[model.TopicPartition]probe.Doubt {
+func (f faultyLeader) NotLeading(
+	context.Context, state.BrokerAnswers, map[model.TopicPartition]int32, time.Duration,
+) map[model.TopicPartition]probe.Doubt {
 	return map[model.TopicPartition]probe.Doubt{f.refused: {Refuses: true, Why: "it refuses"}}
 }
 
-func TestARunFailsIfANewLeaderDoesNotFetchOrLead(t *testing.T) {
-	first, last := model.TP("t", 0), model.TP("t", 1)
-	for name, c := range map[string]struct {
-		fault   faultyLeader
-		want    string
-		leaders [2]int32 // afterwards
+func TestDrainFailsIfNewLeaderDoesNotFetchOrLead(t *testing.T) {
+	tests := []struct {
+		name        string
+		fault       faultyLeader
+		wantErr     string
+		wantLeaders [2]int32 // of t-0 and t-1
 	}{
-		"stalled in the first batch": {faultyLeader{stalled: first}, "nothing was written because it does not fetch", [2]int32{1, 1}},
-		"stalled in the last batch":  {faultyLeader{stalled: last}, "it does not fetch", [2]int32{2, 1}},
-		"refused in the first batch": {faultyLeader{refused: first}, "clients can't write to t-0", [2]int32{2, 1}},
-		"refused in the last batch":  {faultyLeader{refused: last}, "clients can't write to t-1", [2]int32{2, 2}},
-	} {
-		t.Run(name, func(t *testing.T) {
+		{
+			name:        "stalled in the first batch",
+			fault:       faultyLeader{stalled: t0},
+			wantErr:     "nothing was written because it does not fetch",
+			wantLeaders: [2]int32{1, 1},
+		},
+		{
+			name:        "stalled in the last batch",
+			fault:       faultyLeader{stalled: t1},
+			wantErr:     "it does not fetch",
+			wantLeaders: [2]int32{2, 1},
+		},
+		{
+			name:        "refused in the first batch",
+			fault:       faultyLeader{refused: t0},
+			wantErr:     "clients can't write to t-0",
+			wantLeaders: [2]int32{2, 1},
+		},
+		{
+			name:        "refused in the last batch",
+			fault:       faultyLeader{refused: t1},
+			wantErr:     "clients can't write to t-1",
+			wantLeaders: [2]int32{2, 2},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
 			t.Setenv("XDG_STATE_HOME", t.TempDir())
-			d, a := twoBatches(t)
-			a.Probe = patientProber()
-			c.fault.Prober = a.Probe
-			a.CheckLeadersWith(c.fault)
-			err := drainBroker1(t, a, admin.RunOptions{Timeout: labtest.Timeout}, func(int) {})
-			if !strings.Contains(fmt.Sprint(err), c.want) {
-				t.Errorf("%v, want %q", err, c.want)
-			}
-			if have := [2]int32{d.State(first).Leader, d.State(last).Leader}; have != c.leaders {
-				t.Errorf("the leaders are %v, want %v", have, c.leaders)
+			cluster, administrator := startCluster(t)
+			administrator.Probe = newProber()
+			tt.fault.Prober = administrator.Probe
+			administrator.CheckLeadersWith(tt.fault)
+
+			err := runDrain(t, administrator, labtest.Timeout, nil)
+
+			checkError(t, err, tt.wantErr)
+			if got := [2]int32{cluster.State(t0).Leader, cluster.State(t1).Leader}; got != tt.wantLeaders {
+				t.Errorf("got the leaders %v, want %v", got, tt.wantLeaders)
 			}
 		})
 	}
 }
 
-func TestARunThatIsNotFollowedStillTakesEveryStep(t *testing.T) {
+// With --timeout 0, kstate doesn't wait for the last step, but it must still take it.
+func TestDrainWithZeroTimeoutRunsEveryBatch(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	d, a := twoBatches(t)
-	if err := drainBroker1(t, a, admin.RunOptions{Timeout: 0}, func(int) {}); err != nil {
+	cluster, administrator := startCluster(t)
+
+	if err := runDrain(t, administrator, 0, nil); err != nil {
 		t.Fatal(err)
 	}
-	d.Await("broker 2 leads both partitions", func(f *model.Frame) bool { return f.View.Leads(2) == 2 })
+
+	cluster.Await("broker 2 leads both partitions", func(f *model.Frame) bool { return f.View.Leads(2) == 2 })
 }
 
-func TestNoRequestGoesToTheBrokersOfAnotherCluster(t *testing.T) {
+func TestDrainRefusesBootstrapServerOfAnotherCluster(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	_, a := twoBatches(t)
+	_, administrator := startCluster(t)
+
 	other := labtest.Start(t, lab.Options{Brokers: 3, ClusterID: "another-cluster-000000"})
 	endpoint := other.Up().View.Broker(1).Endpoints[0]
-	brokers, err := client.New([]string{fmt.Sprintf("%s:%d", endpoint.Host, endpoint.Port)}, plaintext)
+	otherBrokers, err := client.New([]string{fmt.Sprintf("%s:%d", endpoint.Host, endpoint.Port)}, plaintext)
 	if err != nil {
 		t.Fatal(err)
 	}
-	brokers.Timeout = labtest.Timeout
-	a.Brokers = brokers
-	err = drainBroker1(t, a, admin.RunOptions{}, func(int) {})
-	if !strings.Contains(fmt.Sprint(err), "belongs to cluster another-cluster-000000") {
-		t.Error(err)
-	}
+	otherBrokers.Timeout = labtest.Timeout
+	administrator.Brokers = otherBrokers
+
+	err = runDrain(t, administrator, 0, nil)
+
+	checkError(t, err, "belongs to cluster another-cluster-000000")
 }
