@@ -1,7 +1,6 @@
 package integration_test
 
 import (
-	"context"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,48 +16,57 @@ import (
 	"kstate/zkwatch"
 )
 
-func TestBatchesRunBesideTheScreen(t *testing.T) {
+// The dashboard runs batches in the background, so the operator can stop a drain, finish it later, and
+// undo it. Broker 1 starts out as the leader of four partitions, and each batch moves one of them.
+func TestBackgroundDrainCanBeStoppedResumedAndRestored(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	d := labtest.Start(t, lab.Options{Brokers: 2, Topics: []model.CreateTopic{{Topic: "t", Assignment: slices.Repeat([][]int32{{1, 2}}, 4)}}})
-	d.Online(4, 8)
-	a := &admin.Administrator{Ctx: context.Background()}
-	err := a.Connect(zkwatch.Options{Servers: d.Cluster().Addr()}, admin.Settings{}, false)
-	if err == nil {
-		a.Audit, err = admin.OpenAudit(filepath.Join(t.TempDir(), "audit.log"))
-	}
+	topic := model.CreateTopic{Topic: "t", Assignment: slices.Repeat([][]int32{{1, 2}}, 4)}
+	cluster := labtest.Start(t, lab.Options{Brokers: 2, Topics: []model.CreateTopic{topic}})
+	cluster.Online(4, 8) // partitions, replicas
+
+	administrator := connect(t, zkwatch.Options{Servers: cluster.Cluster().Addr()})
+	audit, err := admin.OpenAudit(filepath.Join(t.TempDir(), "audit.log"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer a.Close()
-	start := func(c model.MoveLeaders, pause time.Duration) {
+	administrator.Audit = audit
+
+	startBatches := func(command model.MoveLeaders, pause time.Duration) {
 		t.Helper()
-		a.Planner.Pace = leaders.Pace{BatchSize: 1, Pause: pause}
-		ch, err := a.Plan(c)
-		if err == nil {
-			_, err = ch.Write()
-		}
-		if err != nil {
+		administrator.Planner.Pace = leaders.Pace{BatchSize: 1, Pause: pause}
+		if _, err := mustPlan(t, administrator, command).Write(); err != nil {
 			t.Fatal(err)
 		}
 	}
-	endsWith := func(want string, leads int) {
+	waitForResult := func(want string) {
 		t.Helper()
-		wait.For(t, "the end of the batches", func() bool { return a.Batches().Over })
-		if !strings.Contains(a.Batches().Result, want) {
-			t.Fatalf("%+v", a.Batches())
+		wait.For(t, "the end of the batches", func() bool { return administrator.Batches().Over })
+		if got := administrator.Batches().Result; !strings.Contains(got, want) {
+			t.Fatalf("got the result %q, want it to contain %q", got, want)
 		}
-		d.Await("broker 1 leads what it should", func(f *model.Frame) bool { return f.View.Leads(1) == leads })
 	}
-	drain := model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}}
-	start(drain, time.Hour)
-	if second, err := a.Plan(drain); err != nil || second.Plan().Refused() == "" {
-		t.Errorf("a second run may begin during the first: %v", err)
+	waitUntilBroker1Leads := func(partitions int) {
+		t.Helper()
+		cluster.Await("broker 1 leads what it should", func(f *model.Frame) bool { return f.View.Leads(1) == partitions })
 	}
-	a.StopBatches()
-	endsWith("interrupted; after 1 of 4 batches", 3)
-	start(drain, 0)
-	endsWith("done: 3 of 3", 0)
-	a.FollowOrders() // as after a restart
-	start(model.MoveLeaders{Goal: model.RestoreLeaders}, 0)
-	endsWith("done: 4 of 4", 4)
+
+	// The long pause keeps the drain at its first batch. Meanwhile, no second run may begin.
+	startBatches(drainBroker1, time.Hour)
+	if second := mustPlan(t, administrator, drainBroker1); second.Plan().Refused() == "" {
+		t.Error("a second drain is accepted during the first, want it refused")
+	}
+	administrator.StopBatches()
+	waitForResult("interrupted; after 1 of 4 batches")
+	waitUntilBroker1Leads(3)
+
+	// Draining again moves the remaining leaders.
+	startBatches(drainBroker1, 0)
+	waitForResult("done: 3 of 3")
+	waitUntilBroker1Leads(0)
+
+	// The saved order covers both runs, even if it is read from its file as after a restart.
+	administrator.FollowOrders()
+	startBatches(model.MoveLeaders{Goal: model.RestoreLeaders}, 0)
+	waitForResult("done: 4 of 4")
+	waitUntilBroker1Leads(4)
 }

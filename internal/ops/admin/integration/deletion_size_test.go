@@ -1,56 +1,69 @@
 package integration_test
 
 import (
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kstate/internal/ops/admin"
 	"kstate/model"
 )
 
+// If kstate queries the brokers, the plan for a deletion says how many bytes it will erase. The lab from
+// startCluster has one topic, t, which is empty.
+
 func TestDeletionSizeCostsNoExtraRequest(t *testing.T) {
-	d, a := twoBatches(t)
-	d.Settled()
-	plan := func(c model.Command) (outcome string, requests int) {
-		before := d.Received(kmsg.DescribeLogDirs)
-		change, err := a.Plan(c)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return change.Plan().Outcome, d.Received(kmsg.DescribeLogDirs) - before
+	cluster, administrator := startCluster(t)
+	cluster.Settled()
+
+	// plan returns the predicted outcome of a command, and how many DescribeLogDirs requests that took.
+	plan := func(command model.Command) (outcome string, requests int) {
+		before := cluster.Received(kmsg.DescribeLogDirs)
+		outcome = mustPlan(t, administrator, command).Plan().Outcome
+		return outcome, cluster.Received(kmsg.DescribeLogDirs) - before
 	}
-	if outcome, requests := plan(model.DeleteTopic{Topic: "t"}); requests > 0 || strings.Contains(outcome, "erase") {
-		t.Errorf("with queries off, %d requests: %s", requests, outcome)
+
+	outcome, requests := plan(model.DeleteTopic{Topic: "t"})
+	if requests > 0 {
+		t.Errorf("with queries off: got %d requests, want none", requests)
 	}
-	a.Probe = patientProber()
-	_, usual := plan(model.AddPartitions{Topic: "t", Total: 3})
-	if outcome, requests := plan(model.DeleteTopic{Topic: "t"}); usual == 0 || requests != usual || !strings.Contains(outcome, "erase 0 B") {
-		t.Errorf("%d requests, and %d for another plan: %s", requests, usual, outcome)
+	if strings.Contains(outcome, "erase") {
+		t.Errorf("with queries off: got the outcome %q, want no size", outcome)
+	}
+
+	administrator.Probe = newProber()
+	_, usualRequests := plan(model.AddPartitions{Topic: "t", Total: 3})
+	if usualRequests == 0 {
+		t.Error("with queries on: got no requests for adding partitions, want some")
+	}
+	outcome, requests = plan(model.DeleteTopic{Topic: "t"})
+	if requests != usualRequests {
+		t.Errorf("with queries on: got %d requests, want %d as for adding partitions", requests, usualRequests)
+	}
+	if want := "erase 0 B"; !strings.Contains(outcome, want) {
+		t.Errorf("with queries on: got the outcome %q, want it to contain %q", outcome, want)
 	}
 }
 
-func TestDeletionSizeMayChangeBeforeTheConfirmation(t *testing.T) {
-	d, a := twoBatches(t)
-	d.Settled()
-	a.Probe = patientProber()
-	change, err := a.Prepare(func(p *admin.Planner) (*admin.Plan, error) { return p.DeleteTopic("t") })
-	if err != nil {
-		t.Fatal(err)
-	}
-	confirmed := change.Plan().Outcome
-	produceAndConfirm := func(string) (string, error) {
-		d.Do(model.Produce{TopicPartition: model.TP("t", 0), Records: 5, Size: 10})
+// A topic that is in use grows all the time. That must not make the recheck stop its deletion.
+func TestDeletionSizeMayChangeBeforeConfirmation(t *testing.T) {
+	cluster, administrator := startCluster(t)
+	cluster.Settled()
+	administrator.Probe = newProber()
+	operation := mustPrepare(t, administrator, planDeletion("t"))
+	shown := operation.Plan().Outcome
+
+	options := newRunOptions(t)
+	options.Timeout = 0 // don't wait for the deletion
+	options.Ask = func(string) (string, error) {
+		cluster.Do(model.Produce{TopicPartition: t0, Records: 5, Size: 10})
 		return "t", nil
 	}
-	_, err = change.Run(admin.RunOptions{AuditLog: filepath.Join(t.TempDir(), "audit.log"), Ask: produceAndConfirm,
-		Show: func(*model.Plan) error { return nil }, Wrote: func() {}, Report: func(admin.Progress) {}})
-	if err != nil {
+	if _, err := operation.Run(options); err != nil {
 		t.Fatal(err)
 	}
-	if change.Plan().Outcome == confirmed {
-		t.Errorf("the size has not changed: %s", confirmed)
+
+	if rechecked := operation.Plan().Outcome; rechecked == shown {
+		t.Errorf("the outcome is still %q, want a larger size", shown)
 	}
 }

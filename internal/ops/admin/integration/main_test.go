@@ -8,14 +8,18 @@ import (
 	"kstate/internal/testkit/testmain"
 )
 
-// Parallel tests cannot use t.Setenv, so they share this state directory.
+const parallelTests = 6
+
 func TestMain(m *testing.M) {
-	home, err := os.MkdirTemp("", "kstate-state")
+	// Parallel tests cannot use t.Setenv, so they share this state directory.
+	stateDir, err := os.MkdirTemp("", "kstate-state")
 	if err != nil {
 		log.Fatal(err)
 	}
-	os.Setenv("XDG_STATE_HOME", home)
-	code := testmain.Run(m, 6)
-	os.RemoveAll(home)
+	os.Setenv("XDG_STATE_HOME", stateDir)
+
+	code := testmain.Run(m, parallelTests)
+
+	os.RemoveAll(stateDir)
 	os.Exit(code)
 }

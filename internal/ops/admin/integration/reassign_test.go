@@ -9,22 +9,28 @@ import (
 )
 
 func TestReassignmentPlanNamesTheLeader(t *testing.T) {
-	d, a := twoBatches(t)
-	d.Do(model.CreateTopic{Topic: "moved", Assignment: [][]int32{{1, 2}}})
-	d.Settled()
-	for want, replicas := range map[string][]int32{
-		"The leader will change from broker 1 to broker 2.":                          {2},
-		"Broker 1 will remain the leader.":                                           {1},
-		"Broker 1 will remain the leader until a preferred election picks broker 2.": {2, 1},
-	} {
-		change, err := a.Prepare(func(p *admin.Planner) (*admin.Plan, error) {
-			return p.Reassign([]model.PartitionReassignment{{TopicPartition: model.TP("moved", 0), Replicas: replicas}})
+	cluster, administrator := startCluster(t)
+	cluster.Do(model.CreateTopic{Topic: "moved", Assignment: [][]int32{{1, 2}}})
+	cluster.Settled()
+
+	tests := []struct {
+		name       string
+		target     []int32
+		wantSuffix string
+	}{
+		{"leader is removed", []int32{2}, "The leader will change from broker 1 to broker 2."},
+		{"follower is removed", []int32{1}, "Broker 1 will remain the leader."},
+		{"reorder", []int32{2, 1}, "Broker 1 will remain the leader until a preferred election picks broker 2."},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			moves := []model.PartitionReassignment{{TopicPartition: model.TP("moved", 0), Replicas: tt.target}}
+
+			operation := mustPrepare(t, administrator, func(p *admin.Planner) (*admin.Plan, error) { return p.Reassign(moves) })
+
+			if got := operation.Plan().Outcome; !strings.HasSuffix(got, tt.wantSuffix) {
+				t.Errorf("got the outcome %q, want it to end with %q", got, tt.wantSuffix)
+			}
 		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := change.Plan().Outcome; !strings.HasSuffix(got, want) {
-			t.Errorf("to %v: %s", replicas, got)
-		}
 	}
 }

@@ -1,7 +1,7 @@
 package integration_test
 
 import (
-	"context"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -12,51 +12,46 @@ import (
 	"kstate/zkwatch"
 )
 
-func TestAPlanIsRefusedIfItsZnodeAppearsMeanwhile(t *testing.T) {
-	d := labtest.Start(t, lab.Options{Brokers: 1, Topics: []model.CreateTopic{{Topic: "t", Assignment: [][]int32{{1}}}}})
-	d.Online(1, 1)
-	a := &admin.Administrator{Ctx: context.Background()}
-	if err := a.Connect(zkwatch.Options{Servers: d.Cluster().Addr()}, admin.Settings{}, false); err != nil {
-		t.Fatal(err)
-	}
-	defer a.Close()
-	create := model.CreateTopic{Topic: "new", Assignment: [][]int32{{1}}}
-	plan, err := a.Planner.CreateTopic(create)
-	d.Do(create)
-	d.Online(2, 2)
-	change, err := a.Prepare(func(*admin.Planner) (*admin.Plan, error) { return plan, err })
+// In these tests, someone else changes the cluster after a plan has been made.
+
+func TestPreflightRefusesPlanWhoseZnodeHasAppeared(t *testing.T) {
+	cluster := labtest.Start(t, lab.Options{Brokers: 1, Topics: []model.CreateTopic{{Topic: "t", Assignment: [][]int32{{1}}}}})
+	cluster.Online(1, 1) // partitions, replicas
+	administrator := connect(t, zkwatch.Options{Servers: cluster.Cluster().Addr()})
+	creation := model.CreateTopic{Topic: "new", Assignment: [][]int32{{1}}}
+	stalePlan, err := administrator.Planner.CreateTopic(creation)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if why := change.Plan().Refused(); !strings.HasSuffix(why, "/topics/new changed during planning; try again") {
-		t.Errorf("refused because %q", why)
+
+	cluster.Do(creation)
+	cluster.Online(2, 2)
+	operation := mustPrepare(t, administrator, func(*admin.Planner) (*admin.Plan, error) { return stalePlan, nil })
+
+	const want = "/topics/new changed during planning; try again"
+	if got := operation.Plan().Refused(); !strings.HasSuffix(got, want) {
+		t.Errorf("got the refusal %q, want it to end with %q", got, want)
 	}
 }
 
-func TestTheDashboardChecksAPlanAgain(t *testing.T) {
+func TestDashboardRechecksPlanBeforeWriting(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	tp := model.TP("t", 0)
-	for _, c := range []model.Command{
-		model.Reassign{TopicPartition: tp, Target: []int32{1, 3}},
-		model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}},
-	} {
-		d := labtest.Start(t, lab.Options{Brokers: 3, Topics: []model.CreateTopic{{Topic: "t", Assignment: [][]int32{{1, 2}}}}})
-		d.Online(1, 2)
-		a := &admin.Administrator{Ctx: context.Background()}
-		if err := a.Connect(zkwatch.Options{Servers: d.Cluster().Addr()}, admin.Settings{}, false); err != nil {
-			t.Fatal(err)
-		}
-		defer a.Close()
-		change, err := a.Plan(c)
-		if err != nil {
-			t.Fatal(err)
-		}
-		d.Do(model.Reassign{TopicPartition: tp, Target: []int32{1, 2, 3}})
-		d.Await("it is moved", func(f *model.Frame) bool {
-			return len(f.View.Partition(tp).ISR()) == 3 && !f.View.IsBeingReassigned(tp) && labtest.Idle(f)
+	topic := model.CreateTopic{Topic: "t", Assignment: [][]int32{{1, 2}}}
+	commands := []model.Command{model.Reassign{TopicPartition: t0, Target: []int32{1, 3}}, drainBroker1}
+
+	for _, command := range commands {
+		t.Run(fmt.Sprintf("%T", command), func(t *testing.T) {
+			cluster := labtest.Start(t, lab.Options{Brokers: 3, Topics: []model.CreateTopic{topic}})
+			cluster.Online(1, 2) // partitions, replicas
+			operation := mustPlan(t, connect(t, zkwatch.Options{Servers: cluster.Cluster().Addr()}), command)
+
+			cluster.Do(model.Reassign{TopicPartition: t0, Target: []int32{1, 2, 3}})
+			cluster.Await("t-0 has three replicas", func(f *model.Frame) bool {
+				return len(f.View.Partition(t0).ISR()) == 3 && !f.View.IsBeingReassigned(t0) && labtest.Idle(f)
+			})
+			_, err := operation.Write()
+
+			checkError(t, err, "for t-0 you confirmed replicas 1,2 -> ")
 		})
-		if _, err := change.Write(); err == nil || !strings.Contains(err.Error(), "for t-0 you confirmed replicas 1,2 -> ") {
-			t.Errorf("%T: %v", c, err)
-		}
 	}
 }
