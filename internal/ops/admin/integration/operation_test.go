@@ -1,8 +1,6 @@
 package integration_test
 
 import (
-	"context"
-	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,90 +14,131 @@ import (
 	"kstate/zkwatch"
 )
 
-// deleting is a clerk who deletes a topic on a ZooKeeper without a controller, and notes
-// what happens.
-type deleting struct {
-	*admin.Administrator
-	t     *testing.T
-	store *server.Store
-	log   string
-	did   []string
+// A deletionTest deletes topics as a command does, on a ZooKeeper that has the topic "payments" but no
+// running controller. It records the order in which Operation.Run calls back.
+type deletionTest struct {
+	t             *testing.T
+	administrator *admin.Administrator
+	store         *server.Store
+	auditLog      string
+	calls         []string // "show", "ask" and "wrote", for the latest run
 }
 
-func newDeleting(t *testing.T) *deleting {
+func newDeletionTest(t *testing.T) *deletionTest {
 	t.Helper()
-	store, addr := labtest.ServeTree(t, labtest.LoadTree(t, "../../../cluster/state/testdata/reports/20-isr-only-member-dead.json"))
-	d := &deleting{&admin.Administrator{Ctx: context.Background()}, t, store, filepath.Join(t.TempDir(), "audit.log"), nil}
-	if err := d.Connect(zkwatch.Options{Servers: addr}, admin.Settings{}, false); err != nil {
-		t.Fatal(err)
+	tree := labtest.LoadTree(t, "../../../cluster/state/testdata/reports/20-isr-only-member-dead.json")
+	store, addr := labtest.ServeTree(t, tree)
+	return &deletionTest{
+		t:             t,
+		administrator: connect(t, zkwatch.Options{Servers: addr}),
+		store:         store,
+		auditLog:      filepath.Join(t.TempDir(), "audit.log"),
 	}
-	t.Cleanup(d.Close)
-	return d
 }
 
-// run deletes a topic for an operator who types this. It compares the error, and what has
-// happened.
-func (d *deleting) run(topic, typed string, change func(*admin.RunOptions), want string, did ...string) *admin.Progress {
+// typing returns the options of an operator who types this at the prompt, and doesn't wait for the outcome.
+func (d *deletionTest) typing(typed string) admin.RunOptions {
+	return admin.RunOptions{
+		AuditLog: d.auditLog,
+		Show: func(*model.Plan) error {
+			d.calls = append(d.calls, "show")
+			return nil
+		},
+		Ask: func(string) (string, error) {
+			d.calls = append(d.calls, "ask")
+			return typed, nil
+		},
+		Wrote:  func() { d.calls = append(d.calls, "wrote") },
+		Report: func(admin.Progress) {},
+	}
+}
+
+func (d *deletionTest) deleteTopic(topic string, options admin.RunOptions) (*admin.Progress, error) {
 	d.t.Helper()
-	ch, err := d.Prepare(func(p *admin.Planner) (*admin.Plan, error) { return p.DeleteTopic(topic) })
-	if err != nil {
-		d.t.Fatal(err)
-	}
-	d.did = nil
-	note := func(what string) { d.did = append(d.did, what) }
-	opt := admin.RunOptions{Report: func(admin.Progress) {}, AuditLog: d.log, Show: func(*model.Plan) error { note("show"); return nil },
-		Ask: func(string) (string, error) { note("ask"); return typed, nil }, Wrote: func() { note("wrote") }}
-	if change != nil {
-		change(&opt)
-	}
-	end, err := ch.Run(opt)
-	if err == nil {
-		err = errors.New("no error")
-	}
-	if !strings.Contains(err.Error(), want) || !slices.Equal(d.did, did) {
-		d.t.Errorf("%q: %v, want %q; it did %q, want %q", typed, err, want, d.did, did)
-	}
-	return end
+	d.calls = nil
+	return mustPrepare(d.t, d.administrator, planDeletion(topic)).Run(options)
 }
 
-func (d *deleting) marked() bool {
-	_, code := d.store.Exists(model.DeleteTopicPath("payments"))
+func (d *deletionTest) isMarkedForDeletion(topic string) bool {
+	_, code := d.store.Exists(model.DeleteTopicPath(topic))
 	return code == server.OK
 }
 
-func (d *deleting) records() int {
-	data, _ := os.ReadFile(d.log)
-	return strings.Count(string(data), "\n")
-}
-
-// Nothing may be written before the operator has seen the plan and agreed.
-func TestAChangeNeedsConsent(t *testing.T) {
-	d := newDeleting(t)
-	before := d.store.Zxid()
-	d.run("nosuch", "nosuch", nil, "cannot delete topic nosuch: there is no topic nosuch", "show")
-	d.run("payments", "payments", func(o *admin.RunOptions) { o.DryRun = true }, "no error", "show")
-	d.run("payments", "y\n", nil, "you did not type payments, so nothing was written", "show", "ask")
-	if d.store.Zxid() != before || d.records() != 0 {
-		t.Fatalf("it was written without consent; %d records", d.records())
-	}
-	if end := d.run("payments", "payments\n", nil, "no error", "show", "ask", "wrote"); end != nil || !d.marked() || d.records() != 2 {
-		t.Errorf("the end is %+v, the marker is there: %v, %d records", end, d.marked(), d.records())
+func (d *deletionTest) checkCalls(want ...string) {
+	d.t.Helper()
+	if !slices.Equal(d.calls, want) {
+		d.t.Errorf("got the calls %q, want %q", d.calls, want)
 	}
 }
 
-// The test removes the request. It depends on the time whether that looks like a controller or
-// like somebody else.
-func TestAChangeIsFollowedToItsEnd(t *testing.T) {
-	d := newDeleting(t)
-	end := d.run("payments", "", func(o *admin.RunOptions) {
-		o.Ask, o.Timeout = nil, labtest.Timeout
-		o.Report = func(admin.Progress) {
-			if d.marked() {
-				d.store.Apply(0, server.Delete(model.DeleteTopicPath("payments"), -1))
-			}
+func (d *deletionTest) checkAuditRecords(want int) {
+	d.t.Helper()
+	data, _ := os.ReadFile(d.auditLog) // a missing log has no records
+	if got := strings.Count(string(data), "\n"); got != want {
+		d.t.Errorf("got %d audit records, want %d:\n%s", got, want, data)
+	}
+}
+
+func TestRunWritesOnlyAfterConfirmation(t *testing.T) {
+	d := newDeletionTest(t)
+	zxidBefore := d.store.Zxid()
+
+	// A refused plan is only shown.
+	_, err := d.deleteTopic("nosuch", d.typing("nosuch"))
+	checkError(t, err, "cannot delete topic nosuch: there is no topic nosuch")
+	d.checkCalls("show")
+
+	// So is the plan of a dry run.
+	dryRun := d.typing("payments")
+	dryRun.DryRun = true
+	if _, err := d.deleteTopic("payments", dryRun); err != nil {
+		t.Errorf("dry run: %v", err)
+	}
+	d.checkCalls("show")
+
+	// "y" isn't enough to confirm a deletion.
+	_, err = d.deleteTopic("payments", d.typing("y\n"))
+	checkError(t, err, "you did not type payments, so nothing was written")
+	d.checkCalls("show", "ask")
+
+	d.checkAuditRecords(0)
+	if d.store.Zxid() != zxidBefore {
+		t.Fatal("ZooKeeper was written to without confirmation")
+	}
+
+	// The topic's name confirms it.
+	end, err := d.deleteTopic("payments", d.typing("payments\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	d.checkCalls("show", "ask", "wrote")
+	d.checkAuditRecords(2) // intent and outcome
+	if !d.isMarkedForDeletion("payments") {
+		t.Error("the topic isn't marked for deletion")
+	}
+	if end != nil {
+		t.Errorf("got the end %+v, want none for a change that isn't followed", end)
+	}
+}
+
+func TestRunFollowsChangeToItsEnd(t *testing.T) {
+	d := newDeletionTest(t)
+	options := d.typing("")
+	options.Ask = nil // as with --yes
+	options.Timeout = labtest.Timeout
+	options.Report = func(admin.Progress) {
+		if d.isMarkedForDeletion("payments") {
+			d.store.Apply(0, server.Delete(model.DeleteTopicPath("payments"), server.AnyVersion))
 		}
-	}, " the request", "show", "wrote")
-	if end == nil || end.Result != admin.Refused || d.records() != 3 {
-		t.Errorf("the end is %+v; %d records, want intent, outcome and end", end, d.records())
 	}
+
+	end, err := d.deleteTopic("payments", options)
+
+	// Depending on timing, the error blames the controller or someone else for removing the request.
+	checkError(t, err, " the request")
+	if end == nil || end.Result != admin.Refused {
+		t.Errorf("got the end %+v, want Refused", end)
+	}
+	d.checkCalls("show", "wrote")
+	d.checkAuditRecords(3) // intent, outcome and end
 }
