@@ -13,7 +13,8 @@ import (
 	"kstate/model"
 )
 
-func sample(t *testing.T) string {
+// readSample returns an order file of four lines: a header, clicks-0, views-4, and the closing brackets.
+func readSample(t *testing.T) string {
 	t.Helper()
 	data, err := os.ReadFile("testdata/format-1.json")
 	if err != nil {
@@ -22,105 +23,183 @@ func sample(t *testing.T) string {
 	return string(data)
 }
 
-func TestAFileIsReadHoweverItWasSaved(t *testing.T) {
-	text := sample(t)
-	utf16 := func(order binary.AppendByteOrder) string {
-		var out []byte
-		for _, r := range "\ufeff" + text {
-			out = order.AppendUint16(out, uint16(r))
-		}
-		return string(out)
+func parse(text string) (*File, error) { return Read(userfile.Stream("f", strings.NewReader(text))) }
+
+const byteOrderMark = "\ufeff"
+
+func encodeUTF16(text string, byteOrder binary.AppendByteOrder) string {
+	var encoded []byte
+	for _, r := range byteOrderMark + text {
+		encoded = byteOrder.AppendUint16(encoded, uint16(r))
 	}
-	for _, saved := range []string{text, "\ufeff" + text, strings.ReplaceAll(text, "\n", "\r\n"), utf16(binary.LittleEndian), utf16(binary.BigEndian)} {
-		f, err := Read(userfile.Stream("f", strings.NewReader(saved)))
-		if err != nil {
-			t.Fatalf("%.20q: %v", saved, err)
-		}
-		if again, err := f.encode(); string(again) != text {
-			t.Errorf("%.20q is read as %s, %v", saved, again, err)
-		}
-	}
+	return string(encoded)
 }
 
-func TestABadFileIsRefusedWithTheCause(t *testing.T) {
-	text := sample(t)
-	with := func(old, new string) string { return strings.Replace(text, old, new, 1) }
-	for want, saved := range map[string]string{
-		"it is empty":                     " \n",
-		"line 2 is not valid JSON":        text[:200],
-		"line 5 is not valid JSON":        text + "x",
-		"not a file that kstate elect":    `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1]}]}`,
-		"a newer kstate":                  with(`"format":1`, `"format":2`),
-		`"partitions" is missing`:         with(`"partitions"`, `"p"`),
-		"line 3: partitions.partition":    with(`"partition":4`, `"partition":"4"`),
-		"entry 1 has no topic or no part": with(`"partition":0,`, ""),
-		"clicks-0 is in it twice":         with(`"views","partition":4`, `"clicks","partition":0`),
-		"the same broker twice":           with("[1,2,3]", "[1,1,3]"),
-		"must list other orders":          with("[1,2,3]", "[1,2]"),
-	} {
-		if _, err := Read(userfile.Stream("f", strings.NewReader(saved))); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%v, want %s", err, want)
-		}
+// An operator may edit the file, and the editor may save it in another encoding.
+func TestReadAcceptsCommonEncodings(t *testing.T) {
+	sample := readSample(t)
+	encodings := map[string]string{
+		"UTF-8":          sample,
+		"UTF-8 with BOM": byteOrderMark + sample,
+		"CRLF":           strings.ReplaceAll(sample, "\n", "\r\n"),
+		"UTF-16LE":       encodeUTF16(sample, binary.LittleEndian),
+		"UTF-16BE":       encodeUTF16(sample, binary.BigEndian),
+	}
+	for name, text := range encodings {
+		t.Run(name, func(t *testing.T) {
+			file, err := parse(text)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			got, err := file.encode()
+			if err != nil {
+				t.Fatal(err)
+			}
+			if string(got) != sample {
+				t.Errorf("got\n%s\nwant\n%s", got, sample)
+			}
+		})
 	}
 }
 
-func TestTheLastPartitionMayBeRemoved(t *testing.T) {
-	lines := strings.SplitAfter(sample(t), "\n")
-	f, err := Read(userfile.Stream("f", strings.NewReader(strings.Join(slices.Delete(lines, 2, 3), ""))))
-	if err != nil || len(f.Order.Partitions) != 1 {
-		t.Errorf("%+v, %v", f, err)
+func TestReadExplainsInvalidFile(t *testing.T) {
+	sample := readSample(t)
+	edited := func(old, replacement string) string { return strings.Replace(sample, old, replacement, 1) }
+	tests := []struct{ name, text, wantErr string }{
+		{"blank", " \n", "it is empty"},
+		{"truncated", sample[:200], "line 2 is not valid JSON"},
+		{"trailing text", sample + "x", "line 5 is not valid JSON"},
+		{
+			"reassignment file",
+			`{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1]}]}`,
+			"not a file that kstate elect",
+		},
+		{"newer format", edited(`"format":1`, `"format":2`), "a newer kstate"},
+		{"no partition list", edited(`"partitions"`, `"p"`), `"partitions" is missing`},
+		{"wrong type", edited(`"partition":4`, `"partition":"4"`), "line 3: partitions.partition"},
+		{"no partition number", edited(`"partition":0,`, ""), "entry 1 has no topic or no part"},
+		{"duplicate partition", edited(`"views","partition":4`, `"clicks","partition":0`), "clicks-0 is in it twice"},
+		{"duplicate replica", edited("[1,2,3]", "[1,1,3]"), "the same broker twice"},
+		{"orders of different replicas", edited("[1,2,3]", "[1,2]"), "must list other orders"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			_, err := parse(tt.text)
+			if err == nil || !strings.Contains(err.Error(), tt.wantErr) {
+				t.Errorf("got error %v, want it to contain %q", err, tt.wantErr)
+			}
+		})
 	}
 }
 
-// viewWith has t-0 on these replicas.
-func viewWith(replicas string) *model.View {
-	s := state.NewCluster(state.Config{})
-	s.Apply(model.Znode{Path: model.TopicPath("t"), Data: []byte(`{"version":1,"partitions":{"0":[` + replicas + `]}}`)})
-	return s.View()
+// Deleting the last partition's line leaves a trailing comma, which JSON doesn't allow.
+func TestReadAcceptsFileWithLastPartitionRemoved(t *testing.T) {
+	lines := strings.SplitAfter(readSample(t), "\n")
+	lines = slices.Delete(lines, 2, 3)
+
+	file, err := parse(strings.Join(lines, ""))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if got := file.Order.Partitions; len(got) != 1 {
+		t.Errorf("got the partitions %+v, want one", got)
+	}
 }
 
-func TestOnlyTheFileOfAnUnfinishedRunIsWrittenAgain(t *testing.T) {
+// viewWithReplicas returns a cluster in which t-0 has the given replicas, such as "1,2".
+func viewWithReplicas(replicas string) *model.View {
+	cluster := state.NewCluster(state.Config{})
+	data := `{"version":1,"partitions":{"0":[` + replicas + `]}}`
+	cluster.Apply(model.Znode{Path: model.TopicPath("t"), Data: []byte(data)})
+	return cluster.View()
+}
+
+func mustFor(t *testing.T, path, clusterID, what string, view *model.View) *File {
+	t.Helper()
+	file, err := For(path, clusterID, what, view)
+	if err != nil {
+		t.Fatalf("For(%q, %q, %q): %v", path, clusterID, what, err)
+	}
+	return file
+}
+
+// For reuses a file only for the same change to the same cluster, and only while that change is
+// unfinished and still in effect.
+func TestForReusesOnlyFileOfUnfinishedRun(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	const what = "drain broker 1"
-	drained, restored := viewWith("2,1"), viewWith("1,2")
-	order := model.SavedOrder{What: what, Partitions: []model.SavedPartition{{TopicPartition: model.TP("t", 0), Replicas: []int32{1, 2}, Reordered: [][]int32{{2, 1}}}}}
-	for _, path := range []string{"", filepath.Join(t.TempDir(), "order.json")} {
-		first, _ := For(path, "a", what, restored)
-		rival, _ := For(first.Path, "a", what, restored)
-		if err := first.Save(order); err != nil {
-			t.Fatal(err)
-		}
-		if rival.Save(order) == nil {
-			t.Error("a file that has appeared meanwhile is overwritten")
-		}
-		continues := func(cluster, what string) bool {
-			f, err := For(path, cluster, what, drained)
-			return err == nil && f.Path == first.Path && f.Order != nil
-		}
-		if !continues("a", what) || continues("b", what) || continues("a", "drain broker 10") {
-			t.Errorf("%s: the wrong run goes on with the file", first.Path)
-		}
-		if f, err := For(path, "a", what, restored); err != nil || f.Order != nil {
-			t.Errorf("%s is restored, and a run goes on with it: %v", first.Path, err)
-		}
-		if err := first.Finish(); err != nil || continues("a", what) {
-			t.Errorf("%s is finished (%v), and would be written again", first.Path, err)
-		}
+	const clusterID, drain = "a", "drain broker 1"
+	original, drained := viewWithReplicas("1,2"), viewWithReplicas("2,1")
+	order := model.SavedOrder{
+		What:       drain,
+		Partitions: []model.SavedPartition{{TopicPartition: model.TP("t", 0), Replicas: []int32{1, 2}, Reordered: [][]int32{{2, 1}}}},
+	}
+
+	paths := map[string]string{"default path": "", "given path": filepath.Join(t.TempDir(), "order.json")}
+	for name, path := range paths {
+		t.Run(name, func(t *testing.T) {
+			first := mustFor(t, path, clusterID, drain, original)
+			rival := mustFor(t, first.Path, clusterID, drain, original)
+			reusesFirst := func(clusterID, what string) bool {
+				file, err := For(path, clusterID, what, drained)
+				return err == nil && file.Path == first.Path && file.Order != nil
+			}
+
+			// Of two runs that have picked the same new file, only one may save.
+			if err := first.Save(order); err != nil {
+				t.Fatal(err)
+			}
+			if err := rival.Save(order); err == nil {
+				t.Error("Save overwrote a file that had appeared since For")
+			}
+
+			if !reusesFirst(clusterID, drain) {
+				t.Error("the same drain doesn't reuse its unfinished file")
+			}
+			if reusesFirst("b", drain) {
+				t.Error("a drain of another cluster reuses the file")
+			}
+			if reusesFirst(clusterID, "drain broker 10") {
+				t.Error("a drain of another broker reuses the file")
+			}
+			if file := mustFor(t, path, clusterID, drain, original); file.Order != nil {
+				t.Error("the file is reused although the original order has been restored")
+			}
+
+			if err := first.Finish(); err != nil {
+				t.Fatal(err)
+			}
+			if reusesFirst(clusterID, drain) {
+				t.Error("the file is reused although it is finished")
+			}
+		})
 	}
 }
 
-func TestTheNewestOrderOfAClusterIsFound(t *testing.T) {
+func TestNewestReturnsClustersOrdersNewestFirst(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	const clusterID = "a"
 	for _, what := range []string{"drain broker 2", "balance", "drain broker 1"} {
-		f, _ := For("", "a", what, viewWith("1"))
-		if err := f.Save(model.SavedOrder{What: what}); err != nil {
+		file := mustFor(t, "", clusterID, what, viewWithReplicas("1"))
+		if err := file.Save(model.SavedOrder{What: what}); err != nil {
 			t.Fatal(err)
 		}
-		if o := Newest("a"); o == nil || o.What != what || Newest("b") != nil {
-			t.Errorf("after %s: %+v", what, o)
+
+		if got := Newest(clusterID); got == nil || got.What != what {
+			t.Fatalf("Newest = %+v, want the order of %q", got, what)
+		}
+		if got := Newest("b"); got != nil {
+			t.Errorf("Newest of another cluster = %+v, want nil", got)
 		}
 	}
-	if o := Newest("a").Earlier; o == nil || o.What != "balance" || o.Earlier == nil {
-		t.Errorf("before the newest: %+v", o)
+
+	// Each order links to the one before it.
+	second := Newest(clusterID).Earlier
+	if second == nil || second.What != "balance" {
+		t.Fatalf("got %+v before the newest order, want that of balance", second)
+	}
+	if second.Earlier == nil {
+		t.Error("got no order before that of balance, want one")
 	}
 }
