@@ -7,64 +7,103 @@ import (
 	"kstate/model"
 )
 
-// If a file of moves is invalid, the error must explain why.
-func TestMovesThatAreNone(t *testing.T) {
-	const one = `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1],"log_dirs":["any"]}]}`
-	for in, want := range map[string]string{
-		"":                                       "it is empty; an example: {",
-		"{":                                      "it ends in the middle of the JSON",
-		"[]":                                     "it contains a JSON array, not an object; an example: {",
-		"x":                                      "line 1 is not valid JSON at column 1",
-		`{}`:                                     `it has no "partitions"`,
-		`{"version":2}`:                          `"version" must be 1`,
-		`{"version":1,"topics":[{"topic":"t"}]}`: "kafka-reassign-partitions --generate makes a plan of it",
-		currentTitle + "\n" + one:                "it has the current assignment, but no",
-		proposedTitle + one + proposedTitle + one: "it has 2 proposed plans",
-		one + one: "there is more text after the JSON object, which ends at byte",
-		`{"version":1,"partitions":[{"topic":"t","partition":99999999999}]}`: "partition cannot be a JSON number 99999999999",
-		`{"version":1,"partitions":[{"partition":0}]}`:                       "entry 1 has no topic",
-		strings.Replace(one, "[1]", "[1,null]", 1):                           "t-0: replicas cannot have a JSON null",
-		strings.Replace(one, "any", "/data", 1):                              "t-0: kstate cannot move replicas between log directories",
-	} {
-		if _, err := ReadReassignments(strings.NewReader(in)); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %q", in, err, want)
-		}
-	}
-	if list, err := ReadReassignments(strings.NewReader(one + "\n\n")); err != nil || len(list.List) != 1 || list.List[0].TopicPartition != model.TP("t", 0) {
-		t.Errorf("%+v, %v", list, err)
+// Besides plain JSON, ReadReassignments accepts the output of kafka-reassign-partitions --generate.
+// That has two JSON objects, which follow the headings currentTitle and proposedTitle.
+
+const validPlan = `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1],"log_dirs":["any"]}]}`
+
+func checkReadError(t *testing.T, input, want string) {
+	t.Helper()
+	_, err := ReadReassignments(strings.NewReader(input))
+	if err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("ReadReassignments(%q): got error %v, want it to contain %q", input, err, want)
 	}
 }
 
-func TestSyntaxErrorsHaveTheirPositionInTheFile(t *testing.T) {
-	const plan = `{"partitions":[{"topic":"é","partition":0,"replicas":[1,]}]}`
-	for in, want := range map[string]string{
-		plan: "line 1 is not valid JSON at column 57",
-		currentTitle + "\n{}\n\n" + proposedTitle + "\n" + plan: "line 5 is not valid JSON at column 57",
-	} {
-		if _, err := ReadReassignments(strings.NewReader(in)); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %q", in, err, want)
-		}
+func TestReadReassignmentsAcceptsTrailingBlankLines(t *testing.T) {
+	moves, err := ReadReassignments(strings.NewReader(validPlan + "\n\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if len(moves.List) != 1 || moves.List[0].TopicPartition != model.TP("t", 0) {
+		t.Errorf("got %+v, want one reassignment of t-0", moves.List)
 	}
 }
 
+func TestReadReassignmentsExplainsInvalidFile(t *testing.T) {
+	tests := []struct{ name, input, wantErr string }{
+		{"empty", "", "it is empty; an example: {"},
+		{"truncated", "{", "it ends in the middle of the JSON"},
+		{"array", "[]", "it contains a JSON array, not an object; an example: {"},
+		{"not JSON", "x", "line 1 is not valid JSON at column 1"},
+		{"no partitions", `{}`, `it has no "partitions"`},
+		{"unknown version", `{"version":2}`, `"version" must be 1`},
+		{"no proposed plan", currentTitle + "\n" + validPlan, "it has the current assignment, but no"},
+		{"two proposed plans", proposedTitle + validPlan + proposedTitle + validPlan, "it has 2 proposed plans"},
+		{"two objects", validPlan + validPlan, "there is more text after the JSON object, which ends at byte"},
+		{"no topic", `{"version":1,"partitions":[{"partition":0}]}`, "entry 1 has no topic"},
+		{
+			name:    "list of topics to move",
+			input:   `{"version":1,"topics":[{"topic":"t"}]}`,
+			wantErr: "kafka-reassign-partitions --generate makes a plan of it",
+		},
+		{
+			name:    "partition number out of range",
+			input:   `{"version":1,"partitions":[{"topic":"t","partition":99999999999}]}`,
+			wantErr: "partition cannot be a JSON number 99999999999",
+		},
+		{
+			name:    "null replica",
+			input:   strings.Replace(validPlan, "[1]", "[1,null]", 1),
+			wantErr: "t-0: replicas cannot have a JSON null",
+		},
+		{
+			name:    "specific log directory",
+			input:   strings.Replace(validPlan, "any", "/data", 1),
+			wantErr: "t-0: kstate cannot move replicas between log directories",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) { checkReadError(t, tt.input, tt.wantErr) })
+	}
+}
+
+// Lines count from the start of the file, and columns count characters, not bytes.
+func TestSyntaxErrorGivesPositionInFile(t *testing.T) {
+	const trailingComma = `{"partitions":[{"topic":"é","partition":0,"replicas":[1,]}]}`
+	generated := currentTitle + "\n{}\n\n" + proposedTitle + "\n" + trailingComma
+
+	checkReadError(t, trailingComma, "line 1 is not valid JSON at column 57")
+	checkReadError(t, generated, "line 5 is not valid JSON at column 57")
+}
+
+// Whatever the input, the parsers return only valid partitions, and their errors don't expose the
+// messages of encoding/json.
 func FuzzToolFiles(f *testing.F) {
 	const plan = `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2],"log_dirs":["any","any"]}]}`
 	f.Add(plan)
 	f.Add(currentTitle + "\n" + plan + "\n\n" + proposedTitle + "\n" + plan + "\n$ ")
+
 	f.Fuzz(func(t *testing.T, text string) {
-		moves, movesErr := ReadReassignments(strings.NewReader(text))
-		list, listErr := ReadElection(strings.NewReader(text))
-		for _, m := range moves.List {
-			list = append(list, m.TopicPartition)
+		moves, reassignmentErr := ReadReassignments(strings.NewReader(text))
+		partitions, electionErr := ReadElection(strings.NewReader(text))
+
+		for _, move := range moves.List {
+			partitions = append(partitions, move.TopicPartition)
 		}
-		for _, tp := range list {
+		for _, tp := range partitions {
 			if tp.Topic == "" || tp.Partition < 0 {
-				t.Errorf("%q is no partition", tp)
+				t.Errorf("got the invalid partition %q", tp)
 			}
 		}
-		for _, err := range []error{movesErr, listErr} {
-			if err != nil && strings.Contains(err.Error(), "json:") && !strings.Contains(text, "json") {
-				t.Errorf("Go's own words: %v", err)
+
+		if strings.Contains(text, "json") {
+			return // an error may quote the input
+		}
+		for _, err := range []error{reassignmentErr, electionErr} {
+			if err != nil && strings.Contains(err.Error(), "json:") {
+				t.Errorf("got error %q, want one without encoding/json's wording", err)
 			}
 		}
 	})
