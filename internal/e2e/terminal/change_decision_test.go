@@ -8,11 +8,19 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-// A real terminal is recognised as one, and has the decision on its screen.
-func TestTheQuestionInATerminal(t *testing.T) {
+// A command must recognize a real terminal and prompt in it. Even in a small one, the plan's outcome and
+// risk must still be visible at the prompt.
+func TestDeleteCommandPromptsInTerminal(t *testing.T) {
 	t.Parallel()
-	_, c := clitest.PlainCluster(t)
+	_, cluster := clitest.PlainCluster(t)
 	topic, _ := clitest.TopicOf(t)
-	p := clitest.OpenPane(t, 80, 24, "topics", "delete", topic, "--zookeeper", c.Addr, "--audit-log", c.Log)
-	p.Await(clitest.Timeout, "the decision", clitest.Holding("delete topic "+topic, "This will delete", "This will cause data loss.\n! WARNING: all records", "Type "+topic+" to write this deletion."))
+
+	pane := clitest.OpenPane(t, 80, 24, "topics", "delete", topic, "--zookeeper", cluster.Addr, "--audit-log", cluster.Log)
+
+	waitForText(pane,
+		"delete topic "+topic,
+		"This will delete",
+		"This will cause data loss.\n! WARNING: all records",
+		"Type "+topic+" to write this deletion.",
+	)
 }

@@ -8,34 +8,57 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/lab"
 	"kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
 
-// An unclean election needs a request to the controller. The brokers that are being asked take it.
-func TestAnUncleanElectionGoesThroughTheAskedBrokers(t *testing.T) {
+// An unclean election can't be requested through ZooKeeper. Without --bootstrap-server, the dashboard
+// sends the request through the brokers that it is querying. Each row that is passed to Follow has a key
+// to press, and texts that must then appear.
+func TestUncleanElectionUsesQueriedBrokers(t *testing.T) {
 	t.Parallel()
 	clitest.NeedTmux(t)
-	d := labtest.Start(t, lab.Options{Brokers: 3})
-	d.Up()
-	tp := model.TP("clicks", 0)
-	d.Cut(2)
-	d.Cut(1)
-	d.Back(2)
-	log := filepath.Join(t.TempDir(), "audit.log")
-	p := clitest.OpenPane(t, 100, 30, "admin", "--zookeeper", d.Cluster().Addr(), "--audit-log", log)
-	p.Home()
-	p.Follow([][]string{{"2", "clicks"}, {"2", "clicks-0"}, {"Home"}, {"V", "Elect leaders"}, {"3", "No plan", "press a to query them"}, {"y", "Nothing was done: an unclean election needs"}})
-	p.LeaveDialogs()
-	p.Follow([][]string{{"a", "querying brokers"}, {"V", "Elect leaders"}, {"3", "clicks-0 will lose records", "p plan"}, {"p", "the brokers that kstate is querying", "To confirm, type clicks-0"}})
-	if leader := d.State(tp).Leader; leader != model.NoLeader {
-		t.Fatalf("broker %d leads before the confirmation", leader)
+	cluster, addr := startCluster(t)
+	clicks0 := model.TP("clicks", 0)
+
+	// Take clicks-0 offline: broker 1 dies as the last member of its ISR, and broker 2 returns out of sync.
+	cluster.Cut(2)
+	cluster.Cut(1)
+	cluster.Back(2)
+	auditLog := filepath.Join(t.TempDir(), "audit.log")
+	pane := clitest.OpenPane(t, 100, 30, "admin", "--zookeeper", addr, "--audit-log", auditLog)
+	pane.Home()
+
+	// Select clicks-0. As long as kstate isn't querying the brokers, there is no plan.
+	pane.Follow([][]string{
+		{"2", "clicks"},
+		{"2", "clicks-0"},
+		{"Home"},
+		{"V", "Elect leaders"},
+		{"3", "No plan", "press a to query them"},
+		{"y", "Nothing was done: an unclean election needs"},
+	})
+	pane.LeaveDialogs()
+
+	// Start querying, and plan the election again.
+	pane.Follow([][]string{
+		{"a", "querying brokers"},
+		{"V", "Elect leaders"},
+		{"3", "clicks-0 will lose records", "p plan"},
+		{"p", "the brokers that kstate is querying", "To confirm, type clicks-0"},
+	})
+	if leader := cluster.State(clicks0).Leader; leader != model.NoLeader {
+		t.Fatalf("broker %d leads before the confirmation, want no leader", leader)
 	}
-	p.Keys("clicks-0", "Enter")
-	d.Await("broker 2 leads", func(f *model.Frame) bool { return f.View.Partition(tp).Leader() == 2 })
-	if recorded, _ := os.ReadFile(log); !strings.Contains(string(recorded), "ElectLeaders UNCLEAN") {
-		t.Errorf("the audit log has: %s", recorded)
+
+	pane.Keys("clicks-0", "Enter")
+	cluster.Await("broker 2 leads", func(f *model.Frame) bool { return f.View.Partition(clicks0).Leader() == 2 })
+
+	recorded, err := os.ReadFile(auditLog)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if want := "ElectLeaders UNCLEAN"; !strings.Contains(string(recorded), want) {
+		t.Errorf("got the audit log\n%swant it to contain %q", recorded, want)
 	}
 }

@@ -10,13 +10,19 @@ import (
 	"kstate/internal/testkit/wait"
 )
 
-func TestHostedLabIsNamedByControl(t *testing.T) {
+// A hosted lab (kstate lab --zookeeper) keeps its simulated cluster in a chroot of the operator's own
+// ZooKeeper. In these tests, clitest.Keeper starts that ZooKeeper, which is empty.
+
+func TestCommandsSuggestHostedLabForEmptyZooKeeper(t *testing.T) {
 	t.Parallel()
-	at := clitest.Keeper(t).Addr()
-	p := clitest.OpenPane(t, 80, 24, "control", "--zookeeper", at, "--listener", "127.0.0.1:0")
-	p.Await(clitest.Timeout, "the way out", clitest.Holding("[1 Home]", "kstate lab --zookeeper "+at))
-	if said := clitest.Kstate(t, "audit", "--zookeeper", at).Err; !strings.Contains(said, "kstate lab --zookeeper "+at) {
-		t.Errorf("audit says %q", said)
+	addr := clitest.Keeper(t).Addr()
+	suggestion := "kstate lab --zookeeper " + addr
+
+	pane := clitest.OpenPane(t, 80, 24, "control", "--zookeeper", addr, "--listener", "127.0.0.1:0")
+	waitForText(pane, "[1 Home]", suggestion)
+
+	if got := clitest.Kstate(t, "audit", "--zookeeper", addr).Err; !strings.Contains(got, suggestion) {
+		t.Errorf("audit printed %q, want it to contain %q", got, suggestion)
 	}
 }
 
@@ -25,10 +31,12 @@ func TestHostedLabPlaysTheDemos(t *testing.T) {
 	clitest.PlayDemosAt(t, clitest.Keeper(t).Addr())
 }
 
-func TestHostedLabEndsWithItsTerminal(t *testing.T) {
+func TestHostedLabRemovesItsChrootWhenTerminalCloses(t *testing.T) {
 	t.Parallel()
-	outside := clitest.Keeper(t)
-	p, chroot := clitest.OpenHostedLab(t, outside.Addr())
-	p.Tmux("kill-server")
-	wait.For(t, "the removal", func() bool { return outside.Read(chroot).Missing })
+	zooKeeper := clitest.Keeper(t)
+	pane, chroot := clitest.OpenHostedLab(t, zooKeeper.Addr())
+
+	pane.Tmux("kill-server")
+
+	wait.For(t, "the chroot is removed", func() bool { return zooKeeper.Read(chroot).Missing })
 }

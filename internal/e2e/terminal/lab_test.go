@@ -26,8 +26,8 @@ import (
 	"kstate/model"
 )
 
-// stateCounts puts all counts of kstate state into one map.
-func stateCounts(st *clitest.ClusterState) map[string]int {
+// allCounts puts all counts of kstate state into one map.
+func allCounts(st *clitest.ClusterState) map[string]int {
 	out := map[string]int{}
 	maps.Copy(out, st.Counts.Partitions)
 	maps.Copy(out, st.Counts.Replicas)
@@ -35,8 +35,8 @@ func stateCounts(st *clitest.ClusterState) map[string]int {
 	return out
 }
 
-// openLab starts the lab in a terminal and waits until all partitions are online.
-func openLab(t *testing.T, width, height int, args ...string) (*clitest.Pane, string) {
+// openLabAt starts the lab in a terminal and waits until all partitions are online.
+func openLabAt(t *testing.T, width, height int, args ...string) (*clitest.Pane, string) {
 	t.Helper()
 	p := clitest.OpenPane(t, width, height, append([]string{"lab", "--zookeeper-tick", "1000"}, args...)...)
 	p.Home()
@@ -96,7 +96,7 @@ func agrees(p *clitest.Pane, addr, action string, done func(*clitest.ClusterStat
 		if err != nil {
 			p.T.Fatal(err)
 		}
-		if want = stateCounts(&st); maps.Equal(want, have) {
+		if want = allCounts(&st); maps.Equal(want, have) {
 			break
 		}
 		if time.Since(began) > clitest.Timeout {
@@ -111,7 +111,7 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 	t.Parallel()
 	for _, size := range sizes() {
 		t.Run(fmt.Sprintf("%dx%d", size[0], size[1]), func(t *testing.T) {
-			p, addr := openLab(t, size[0], size[1])
+			p, addr := openLabAt(t, size[0], size[1])
 			check := func(action string, done func(*clitest.ClusterState) bool) {
 				t.Helper()
 				agrees(p, addr, action, done)
@@ -151,22 +151,13 @@ func TestTheScreenAgreesWithTheTree(t *testing.T) {
 	}
 }
 
-func isrOf(st *clitest.ClusterState, topic string, partition int32) []int32 {
-	for i := range st.Partitions {
-		if p := &st.Partitions[i]; p.Topic == topic && p.Partition == partition {
-			return p.ISR
-		}
-	}
-	return nil
-}
-
 // If a deletion is stuck, the controller's memory differs from ZooKeeper. The screen must
 // show the memory, and kstate state ZooKeeper. The inspector must mark the difference.
 func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 	t.Parallel()
 	for _, size := range sizes() {
 		t.Run(fmt.Sprintf("%dx%d", size[0], size[1]), func(t *testing.T) {
-			p, addr := openLab(t, size[0], size[1])
+			p, addr := openLabAt(t, size[0], size[1])
 			p.Asked("K", "Kill a broker", clitest.ClearLine, "3", "y")
 			agrees(p, addr, "kill broker 3", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 6, 11) })
 			p.Asked("D", "Delete a topic", "orders", "Enter", "y", "1")
@@ -176,7 +167,7 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 				t.Fatal(err)
 			}
 			want := map[string]int{}
-			for name := range stateCounts(&st) {
+			for name := range allCounts(&st) {
 				want[name] = 0
 			}
 			for _, x := range st.Partitions {
@@ -216,7 +207,7 @@ func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
 // Plain kstate shows a deletion at enter and s, and → alone takes it through every state to its end.
 func TestADeletionByKeys(t *testing.T) {
 	t.Parallel()
-	p, addr := openLab(t, 80, 24, "--no-motion") // the boxes have each step's counts at once
+	p, addr := openLabAt(t, 80, 24, "--no-motion") // the boxes have each step's counts at once
 	p.Await(clitest.Timeout, "the first screen", clitest.Holding("► Step through a deletion"))
 	p.Follow([][]string{{"Enter", "s step  y delete"}, {"s", "[4 Step]", "0 of 9", "Next ═  Take 3 partitions", "PAUSED"}})
 	most, last := map[string]int{}, ""
@@ -246,7 +237,7 @@ func TestADeletionByKeys(t *testing.T) {
 // The election of the first screen is left to the operator.
 func TestThePlainLabHasNoBalancer(t *testing.T) {
 	t.Parallel()
-	p, _ := openLab(t, 120, 36)
+	p, _ := openLabAt(t, 120, 36)
 	p.Await(clitest.Timeout, "the first screen", clitest.Holding("► Step through a deletion"))
 	p.Keys("8", "/", "auto.leader", "Enter")
 	p.Await(clitest.Timeout, "the controller's settings", clitest.Holding("auto.leader.rebalance.enable  false"))
@@ -256,7 +247,7 @@ func TestThePlainLabHasNoBalancer(t *testing.T) {
 // match the preview.
 func TestAnElectionByKeys(t *testing.T) {
 	t.Parallel()
-	p, addr := openLab(t, 80, 24)
+	p, addr := openLabAt(t, 80, 24)
 	kill := func(id string, replicas int) {
 		p.Asked("K", "Kill a broker", clitest.ClearLine, id, "y")
 		clitest.AwaitState(t, addr, "broker "+id+" is gone", func(st *clitest.ClusterState) bool { return st.Counts.Replicas["OnlineReplica"] == replicas })
@@ -289,7 +280,7 @@ func TestAnElectionByKeys(t *testing.T) {
 
 func TestAForeignClientIsSeenOnTheScreen(t *testing.T) {
 	t.Parallel()
-	p, addr := openLab(t, 160, 50)
+	p, addr := openLabAt(t, 160, 50)
 	c := labtest.Client(t, addr)
 	labtest.CreateMarker(t, c, "orders")
 	p.Await(clitest.Timeout, "the deletion", func(text string) bool {
@@ -413,7 +404,7 @@ func TestTheTerminalIsSaneAfterTheEnd(t *testing.T) {
 // If the terminal closes, kstate and its lab must end, too.
 func TestAHangupEndsTheLab(t *testing.T) {
 	t.Parallel()
-	p, addr := openLab(t, 80, 24)
+	p, addr := openLabAt(t, 80, 24)
 	pid, err := strconv.Atoi(strings.TrimSpace(p.Tmux("display-message", "-p", "#{pane_pid}")))
 	if err != nil {
 		t.Fatal(err)
@@ -428,7 +419,7 @@ func TestAHangupEndsTheLab(t *testing.T) {
 
 func TestTheTerminalIsResized(t *testing.T) {
 	t.Parallel()
-	p, _ := openLab(t, 80, 24)
+	p, _ := openLabAt(t, 80, 24)
 	for _, size := range [][2]int{{160, 50}, {100, 30}, {80, 24}, {200, 60}, {80, 24}} {
 		p.Tmux("resize-window", "-x", strconv.Itoa(size[0]), "-y", strconv.Itoa(size[1]))
 		p.Await(clitest.Timeout, "the graphs at that size", func(text string) bool {
