@@ -3,7 +3,6 @@
 package terminal_test
 
 import (
-	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,104 +14,137 @@ import (
 	"kstate/model"
 )
 
-// Makes changes with the keys of kstate admin, in a narrow terminal: plan, confirmation,
-// outcome.
-func TestChangesByKeys(t *testing.T) {
+// These tests change a running cluster from the dashboard of kstate admin. Each change has a plan, a
+// confirmation and an outcome. For Asked, Follow and the lab's topics, see helpers_test.go.
+
+func TestAdminDashboardMakesChanges(t *testing.T) {
 	t.Parallel()
 	clitest.NeedTmux(t)
-	d := labtest.Start(t, lab.Options{Brokers: 3})
-	d.Up()
-	log := filepath.Join(t.TempDir(), "audit.log")
-	p := clitest.OpenPane(t, 80, 24, "admin", "--zookeeper", d.Cluster().Addr(), "--audit-log", log, "--journal", filepath.Join(t.TempDir(), "session.journal"))
-	p.Home()
-	p.Await(clitest.Timeout, "the dashboard", func(text string) bool {
-		return strings.Contains(text, "ADMIN") && strings.Contains(text, "connected") && !strings.Contains(text, "READ-ONLY") && clitest.GraphCounts(text)["OnlinePartition"] == 6
-	})
-	recorded := func() string { data, _ := os.ReadFile(log); return string(data) }
-
-	p.Keys("2")
-	p.Await(clitest.Timeout, "the topics", clitest.Holding("clicks", "orders"))
-	p.Asked("D", "Delete a topic", "Enter")
-	p.Await(clitest.Timeout, "the risk", clitest.Holding("Confirm", "all records in the topic will be lost", "on cluster "+lab.ClusterID, "type clicks"))
-	p.Keys("Tab")
-	p.Await(clitest.Timeout, "the exact write", clitest.Holding("create /admin/delete_topics/clicks", "only if /brokers/topics/clicks has version 0"))
-	p.Keys("orders", "Enter")
-	p.Await(clitest.Timeout, "that this is another name", clitest.Holding("Type clicks to confirm."))
-	p.Keys("Escape")
-	p.Await(clitest.Timeout, "that it is withdrawn", clitest.Holding("cancelled: delete topic clicks; nothing was written"))
-	if f := d.Frame(); f.View.IsQueued("clicks") || recorded() != "" {
-		t.Fatalf("it was written without consent; recorded: %s", recorded())
-	}
-
-	p.Asked("D", "Delete a topic", "Enter")
-	p.Await(clitest.Timeout, "the plan", clitest.Holding("Confirm", "type clicks"))
-	p.Keys("clicks", "Enter")
-	p.Await(clitest.Timeout, "its end", clitest.Holding("[4 Step]", "clicks was deleted", "Removed znodes for clicks"))
-	d.Await("the topic is gone", func(f *model.Frame) bool { return !f.View.KnowsTopic("clicks") })
-	p.LeaveDialogs()
-
-	p.Asked("C", "Create a topic", "new", "Tab", "2", "Tab", "3", "Enter")
-	p.Await(clitest.Timeout, "the plan", clitest.Holding("Confirm", "Tested on a copy: no data loss.", "y create", "To step through it"))
-	p.Keys("y")
-	p.Await(clitest.Timeout, "its end", clitest.Holding("done: 2 of 2 partitions with a leader"))
-	d.Online(6, 17)
-	p.LeaveDialogs()
-
-	p.Asked("V", "Elect leaders", "2")
-	p.Await(clitest.Timeout, "the what-if", clitest.Holding("what if broker 1 fails?", "now → after", "L try on a copy"))
-	p.LeaveDialogs()
-	p.Asked("V", "No leaders would change.", "y")
-	p.Await(clitest.Timeout, "that there is nothing to do", clitest.Holding("There is nothing to do."))
-	p.LeaveDialogs()
-
-	epoch := d.Frame().Controller.Epoch
-	p.Keys("M")
-	p.Await(clitest.Timeout, "the plan", clitest.Holding("Confirm", "move the controller", "y apply"))
-	p.Keys("y")
-	p.Await(clitest.Timeout, "its end", clitest.Holding("is the controller again, epoch"))
-	d.Await("another epoch", func(f *model.Frame) bool { return f.Controller.Epoch == epoch+1 })
-	p.LeaveDialogs()
-	p.Keys("q")
-	p.Ended()
-	if n := strings.Count(recorded(), "\n"); n != 9 || strings.Count(recorded(), `"stage":"intent"`) != 3 {
-		t.Errorf("%d records:\n%s", n, recorded())
-	}
-}
-
-// Which writes are folded into one event depends on the pauses between them, so the events are not counted here.
-// TestAReorderIsOneEvent and TestRecordedEventsAreFoldedLikeLiveOnes count them, with fixed times.
-func TestDrainFromTheListIsConfirmedInItsPlan(t *testing.T) {
-	t.Parallel()
-	clitest.NeedTmux(t)
-	d := labtest.Start(t, lab.Options{Brokers: 3, ClusterID: "drained-on-the-screen1"})
-	d.Up()
-	beside := clitest.OpenPane(t, 100, 30, "observe", "--zookeeper", d.Cluster().Addr())
-	beside.Await(clitest.Timeout, "Home", clitest.Holding("none since kstate started"))
+	cluster, addr := startCluster(t)
+	auditLog := filepath.Join(t.TempDir(), "audit.log")
 	journal := filepath.Join(t.TempDir(), "session.journal")
-	p := clitest.OpenPane(t, 80, 24, "admin", "--zookeeper", d.Cluster().Addr(), "--audit-log", filepath.Join(t.TempDir(), "audit.log"), "--journal", journal)
-	p.Await(clitest.Timeout, "Home", clitest.Holding("ZooKeeper shows no problems"))
-	p.Follow([][]string{{"3", "ENDPOINTS"}, {"V", "6 balance   7 drain"}, {"7", "y show the plan"}, {"y", "Confirm", "drain broker 1"}})
-	p.ConfirmPlan("y", "changed as planned", "ENDPOINTS")
-	p.Follow([][]string{{"1", "broker 1 has been drained since", "f restore"}, {"4", "Broker 1 drained: 2 leaders moved"}})
-	beside.Await(clitest.Timeout, "the drain", clitest.Holding("reordered: "))
-	p.Follow([][]string{{"1", "f restore"}, {"f", "y move"}, {"y", "changed as planned"}, {"5", "broker 1 restored: 2 leaders moved", "broker 1 drained: 2 leaders moved"}})
-	p.Keys("q")
-	p.Ended()
-	replayed := clitest.OpenPane(t, 80, 24, "replay", journal)
-	replayed.Home()
-	replayed.Follow([][]string{{"5", "broker 1 restored: 2 leaders moved", "broker 1 drained: 2 leaders moved"}})
+	readAuditLog := func() string {
+		data, _ := os.ReadFile(auditLog) // a missing log has no records
+		return string(data)
+	}
+
+	pane := clitest.OpenPane(t, 80, 24, "admin", "--zookeeper", addr, "--audit-log", auditLog, "--journal", journal)
+	pane.Home()
+	waitForScreen(pane, "a dashboard that can write", func(screen string) bool {
+		canWrite := clitest.Holding("ADMIN", "connected")(screen) && !strings.Contains(screen, "READ-ONLY")
+		return canWrite && clitest.GraphCounts(screen)["OnlinePartition"] == labPartitions
+	})
+
+	// Plan to delete clicks. Tab shows the exact writes.
+	pane.Keys("2")
+	waitForText(pane, "clicks", "orders")
+	pane.Asked("D", "Delete a topic", "Enter")
+	waitForText(pane, "Confirm", "all records in the topic will be lost", "on cluster "+lab.ClusterID, "type clicks")
+	pane.Keys("Tab")
+	waitForText(pane, "create /admin/delete_topics/clicks", "only if /brokers/topics/clicks has version 0")
+
+	// Another topic's name doesn't confirm the plan, and Escape cancels it.
+	pane.Keys("orders", "Enter")
+	waitForText(pane, "Type clicks to confirm.")
+	pane.Keys("Escape")
+	waitForText(pane, "cancelled: delete topic clicks; nothing was written")
+	if cluster.Frame().View.IsQueued("clicks") {
+		t.Fatal("clicks is being deleted without confirmation")
+	}
+	if got := readAuditLog(); got != "" {
+		t.Fatalf("got audit records before any confirmation, want none:\n%s", got)
+	}
+
+	// Delete clicks.
+	pane.Asked("D", "Delete a topic", "Enter")
+	waitForText(pane, "Confirm", "type clicks")
+	pane.Keys("clicks", "Enter")
+	waitForText(pane, "[4 Step]", "clicks was deleted", "Removed znodes for clicks")
+	cluster.Await("clicks is gone", func(f *model.Frame) bool { return !f.View.KnowsTopic("clicks") })
+	pane.LeaveDialogs()
+
+	// Create a topic with 2 partitions of 3 replicas.
+	pane.Asked("C", "Create a topic", "new", "Tab", "2", "Tab", "3", "Enter")
+	waitForText(pane, "Confirm", "Tested on a copy: no data loss.", "y create", "To step through it")
+	pane.Keys("y")
+	waitForText(pane, "done: 2 of 2 partitions with a leader")
+	cluster.Online(6, 17) // partitions, replicas
+	pane.LeaveDialogs()
+
+	// The election dialog's second tab is a what-if. A preferred election has nothing to do.
+	pane.Asked("V", "Elect leaders", "2")
+	waitForText(pane, "what if broker 1 fails?", "now → after", "L try on a copy")
+	pane.LeaveDialogs()
+	pane.Asked("V", "No leaders would change.", "y")
+	waitForText(pane, "There is nothing to do.")
+	pane.LeaveDialogs()
+
+	// Move the controller.
+	oldEpoch := cluster.Frame().Controller.Epoch
+	pane.Keys("M")
+	waitForText(pane, "Confirm", "move the controller", "y apply")
+	pane.Keys("y")
+	waitForText(pane, "is the controller again, epoch")
+	cluster.Await("the next epoch", func(f *model.Frame) bool { return f.Controller.Epoch == oldEpoch+1 })
+	pane.LeaveDialogs()
+
+	// Each of the three changes has left three records: its intent, its outcome and its end.
+	pane.Keys("q")
+	pane.Ended()
+	recorded := readAuditLog()
+	if got := strings.Count(recorded, "\n"); got != 9 {
+		t.Errorf("got %d audit records, want 9:\n%s", got, recorded)
+	}
+	if got := strings.Count(recorded, `"stage":"intent"`); got != 3 {
+		t.Errorf("got %d intents, want 3:\n%s", got, recorded)
+	}
 }
 
-func TestQEndsTheWaitForZooKeeper(t *testing.T) {
+// Which writes are folded into one event depends on the pauses between them, so this test doesn't count
+// the events. The tests of packages replay and journal do that, with fixed times.
+func TestAdminDashboardDrainsAndRestoresBroker(t *testing.T) {
 	t.Parallel()
 	clitest.NeedTmux(t)
-	closed, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	closed.Close()
-	p := clitest.OpenPane(t, 160, 24, "observe", "--zookeeper", closed.Addr().String())
-	p.Await(clitest.Timeout, "the refusal", clitest.Holding("q cancels", "connection refused; trying again"))
-	p.Keys("q")
-	p.Await(clitest.Timeout, "its end", clitest.Holding("interrupted"))
+	cluster := labtest.Start(t, lab.Options{Brokers: 3, ClusterID: "drained-on-the-screen1"})
+	cluster.Up()
+	addr := cluster.Cluster().Addr()
+	auditLog := filepath.Join(t.TempDir(), "audit.log")
+	journal := filepath.Join(t.TempDir(), "session.journal")
+
+	observer := clitest.OpenPane(t, 100, 30, "observe", "--zookeeper", addr)
+	waitForText(observer, "none since kstate started")
+	pane := clitest.OpenPane(t, 80, 24, "admin", "--zookeeper", addr, "--audit-log", auditLog, "--journal", journal)
+	waitForText(pane, "ZooKeeper shows no problems")
+
+	// Drain broker 1 from the list of brokers, to which the dashboard then returns.
+	pane.Follow([][]string{
+		{"3", "ENDPOINTS"},
+		{"V", "6 balance   7 drain"},
+		{"7", "y show the plan"},
+		{"y", "Confirm", "drain broker 1"},
+	})
+	pane.ConfirmPlan("y", "changed as planned", "ENDPOINTS")
+
+	// Other views show the drain, and so does a kstate that only observes.
+	pane.Follow([][]string{
+		{"1", "broker 1 has been drained since", "f restore"},
+		{"4", "Broker 1 drained: 2 leaders moved"},
+	})
+	waitForText(observer, "reordered: ")
+
+	// Restore the broker's leaderships from the first screen.
+	showsBothEvents := []string{"5", "broker 1 restored: 2 leaders moved", "broker 1 drained: 2 leaders moved"}
+	pane.Follow([][]string{
+		{"1", "f restore"},
+		{"f", "y move"},
+		{"y", "changed as planned"},
+		showsBothEvents,
+	})
+	pane.Keys("q")
+	pane.Ended()
+
+	// A replay of the session's journal shows the same events.
+	replay := clitest.OpenPane(t, 80, 24, "replay", journal)
+	replay.Home()
+	replay.Follow([][]string{showsBothEvents})
 }

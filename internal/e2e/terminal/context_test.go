@@ -6,62 +6,90 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/lab"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-func TestAContextGuardsItsCluster(t *testing.T) {
+// checkSucceeds runs a kstate command line, and checks its standard output and standard error. An empty
+// text matches anything.
+func checkSucceeds(t *testing.T, command, wantInOut, wantInErr string) {
+	t.Helper()
+	clitest.Kstate(t, strings.Fields(command)...).Check(t, clitest.ExitOK, wantInOut, wantInErr)
+}
+
+// checkFails runs a kstate command line, and checks its error message.
+func checkFails(t *testing.T, command, wantInErr string) {
+	t.Helper()
+	clitest.Kstate(t, strings.Fields(command)...).Check(t, clitest.ExitError, "", wantInErr)
+}
+
+func setClusterID(cluster *labtest.Lab, id string) {
+	cluster.Cluster().Store().Apply(0, server.Set(model.ClusterIDPath, model.EncodeClusterID(id), server.AnyVersion))
+}
+
+// A context is a saved connection. It remembers its cluster's ID and may be read-only, and commands must
+// respect both. The steps build on one another, and use the contexts prod (read-only) and rw.
+func TestContextGuardsItsCluster(t *testing.T) {
+	const createTopic = "topics create --topic new --replica-assignment 1 --yes "
 	clitest.OwnContexts(t)
-	d := labtest.Start(t, lab.Options{Brokers: 3})
-	d.Up()
-	addr, id := d.Cluster().Addr(), d.Cluster().ClusterID()
-	line := func(text string) clitest.Output { return clitest.Kstate(t, strings.Fields(text)...) }
-	line("context save prod --read-only --zookeeper "+addr).Check(t, clitest.ExitOK, "has cluster "+id+": 3 brokers", "")
-	line("context save rw --offline --zookeeper "+addr).Check(t, clitest.ExitOK, "Saved", "")
-	line("topics delete --topic orders --dry-run --context rw").Check(t, clitest.ExitOK, "", "would not notice another cluster")
-	line("context test rw").Check(t, clitest.ExitOK, "Saved this cluster's id", "")
-	line("context test prod").Check(t, clitest.ExitOK, "has not authenticated", "")
-	line("context save rw --replace --read-only --zookeeper "+addr+" --zookeeper-digest @"+clitest.PEMFile(t, "ann:hush")).Check(t, clitest.ExitOK, "authenticated to ZooKeeper as digest:ann", "")
-	line("context save rw --replace --read-write --offline --zookeeper "+addr).Check(t, clitest.ExitOK, "Saved", "")
-	line("context show rw").Check(t, clitest.ExitOK, id, "")
+	cluster, addr := startCluster(t)
+	clusterID := cluster.Cluster().ClusterID()
 
-	const create = "topics create --topic new --replica-assignment 1 --yes "
-	line(create+"--context prod").Check(t, clitest.ExitError, "", "context prod is read-only")
-	line("admin --headless --context prod").Check(t, clitest.ExitError, "", "context prod is read-only")
-	line("control --headless --listener 127.0.0.1:0 --context prod").Check(t, clitest.ExitError, "", "context prod is read-only")
-	line(create+"--context prod --dry-run").Check(t, clitest.ExitOK, "on prod: cluster "+id, "")
-	line(create+"--context rw --json").Check(t, clitest.ExitOK, `"context": "rw"`, "")
-	line("__complete why topic --context rw n").Check(t, clitest.ExitOK, "new\n", "")
+	// Saving records the cluster's ID. A context that was saved offline learns it when it is tested.
+	checkSucceeds(t, "context save prod --read-only --zookeeper "+addr, "has cluster "+clusterID+": 3 brokers", "")
+	checkSucceeds(t, "context save rw --offline --zookeeper "+addr, "Saved", "")
+	checkSucceeds(t, "topics delete --topic orders --dry-run --context rw", "", "would not notice another cluster")
+	checkSucceeds(t, "context test rw", "Saved this cluster's id", "")
+	checkSucceeds(t, "context test prod", "has not authenticated", "")
 
-	other := labtest.Start(t, lab.Options{Brokers: 3})
-	other.Up()
-	other.Cluster().Store().Apply(0, server.Set(model.ClusterIDPath, model.EncodeClusterID("other"), -1))
-	for _, command := range []string{"state", "watch", "lab --headless", "control --headless --listener 127.0.0.1:0", create} {
-		flag := " --zookeeper "
-		if strings.HasPrefix(command, "lab") {
-			flag = " --fork "
-		}
-		line(command+" --context rw"+flag+other.Cluster().Addr()).Check(t, clitest.ExitError, "", "has cluster other, not "+id)
+	// Replacing a context keeps the ID, even offline.
+	digest := " --zookeeper-digest @" + clitest.PEMFile(t, "ann:hush")
+	checkSucceeds(t, "context save rw --replace --read-only --zookeeper "+addr+digest,
+		"authenticated to ZooKeeper as digest:ann", "")
+	checkSucceeds(t, "context save rw --replace --read-write --offline --zookeeper "+addr, "Saved", "")
+	checkSucceeds(t, "context show rw", clusterID, "")
+
+	// A read-only context allows a dry run, but nothing that writes.
+	checkFails(t, createTopic+"--context prod", "context prod is read-only")
+	checkFails(t, "admin --headless --context prod", "context prod is read-only")
+	checkFails(t, "control --headless --listener 127.0.0.1:0 --context prod", "context prod is read-only")
+	checkSucceeds(t, createTopic+"--context prod --dry-run", "on prod: cluster "+clusterID, "")
+
+	// The other context can write, and shell completion uses it too.
+	checkSucceeds(t, createTopic+"--context rw --json", `"context": "rw"`, "")
+	checkSucceeds(t, "__complete why topic --context rw n", "new\n", "")
+
+	// Commands refuse an address at which they find another cluster.
+	other, otherAddr := startCluster(t)
+	setClusterID(other, "other")
+	for _, command := range []string{
+		"state --context rw --zookeeper ",
+		"watch --context rw --zookeeper ",
+		"lab --headless --context rw --fork ",
+		"control --headless --listener 127.0.0.1:0 --context rw --zookeeper ",
+		createTopic + "--context rw --zookeeper ",
+	} {
+		checkFails(t, command+otherAddr, "has cluster other, not "+clusterID)
 	}
 
 	t.Run("KSTATE_READ_ONLY", func(t *testing.T) {
 		t.Setenv("KSTATE_READ_ONLY", "true")
-		line(create+"--context rw").Check(t, clitest.ExitError, "", "nothing was written: KSTATE_READ_ONLY is set")
+		checkFails(t, createTopic+"--context rw", "nothing was written: KSTATE_READ_ONLY is set")
 	})
 
+	// KSTATE_CONTEXT selects the default context. Errors and dashboards say which one is in use.
 	t.Setenv("KSTATE_CONTEXT", "prod")
-	line("context list").Check(t, clitest.ExitOK, "*  prod", "")
-	line("topics describe gone").Check(t, clitest.ExitError, "", "(with --zookeeper from context prod)")
-	line(create+"--zookeeper "+other.Cluster().Addr()).Check(t, clitest.ExitError, "", "add --context none")
-	p := clitest.OpenPane(t, 80, 24, "observe")
-	p.Await(clitest.Timeout, "the context's name", clitest.Holding("OBSERVE  prod "))
-	clitest.OpenPane(t, 120, 24, "lab", "--context", "rw").Await(clitest.Timeout, "the context's name", clitest.Holding("COPY of rw ("))
+	checkSucceeds(t, "context list", "*  prod", "")
+	checkFails(t, "topics describe gone", "(with --zookeeper from context prod)")
+	checkFails(t, createTopic+"--zookeeper "+otherAddr, "add --context none")
+	waitForText(clitest.OpenPane(t, 80, 24, "observe"), "OBSERVE  prod ")
+	waitForText(clitest.OpenPane(t, 120, 24, "lab", "--context", "rw"), "COPY of rw (")
 
-	d.Cluster().Store().Apply(0, server.Set(model.ClusterIDPath, model.EncodeClusterID("new"), -1))
-	line("context test prod").Check(t, clitest.ExitError, "", "(context prod is for another cluster")
-	line("context save prod --replace --zookeeper "+addr).Check(t, clitest.ExitOK, "has cluster new", "was for cluster "+id)
-	line(create).Check(t, clitest.ExitError, "", "context prod is read-only")
+	// If the cluster gets a new ID, the context must be saved again. It stays read-only.
+	setClusterID(cluster, "new")
+	checkFails(t, "context test prod", "(context prod is for another cluster")
+	checkSucceeds(t, "context save prod --replace --zookeeper "+addr, "has cluster new", "was for cluster "+clusterID)
+	checkFails(t, createTopic, "context prod is read-only")
 }
