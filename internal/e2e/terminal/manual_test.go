@@ -9,78 +9,109 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/lab"
 	"kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
 )
 
-// These tests run the commands of the manual as they are written there.
-
-func TestTheCommandsOfTheManual(t *testing.T) {
+// Every kstate command in the manual must work as it is written there. Only its example addresses and
+// paths are replaced. A page may mark a command as run by a script or by a test against real Kafka.
+func TestManualCommandsWork(t *testing.T) {
 	for _, page := range []string{"README.md", "docs/tour.md", "docs/examples/README.md"} {
 		t.Run(page, func(t *testing.T) {
 			clitest.OwnContexts(t)
-			d := labtest.Start(t, lab.Options{Brokers: 3})
-			d.Up()
-			addr, properties := d.Cluster().Addr(), filepath.Join(t.TempDir(), "server.properties")
-			if err := os.WriteFile(properties, []byte("broker.id=1\nzookeeper.connect="+addr+"\n"), 0o600); err != nil {
-				t.Fatal(err)
-			}
+			_, addr := startCluster(t)
 			t.Setenv("KSTATE_ZOOKEEPER", addr) // for a sentence that names only the command
-			examples := strings.NewReplacer("zk1:2181/kafka", addr, "localhost:2181", clitest.Keeper(t).Addr(),
-				"/etc/kafka/server.properties", properties,
-				"/etc/kafka/kafka_server_jaas.conf", clitest.PEMFile(t, "Client { "+clitest.ByPassword(clitest.DigestModule, "ann", clitest.Password)+"; };"),
-				"server.log", clitest.AbsolutePath(t, clitest.Testdata+"answers/412-broker-stops-with-a-failed-directory.log"),
-				"/var/lib/zookeeper", clitest.AbsolutePath(t, clitest.ProjectRoot+"internal/debug/replay/testdata/kafka-3.9.2/zookeeper"))
-			ran := map[string]bool{}
-			for _, c := range clitest.CommandsOf(t, page) {
-				if c.Runner != "" {
-					checkRunner(t, c.Runner)
-				} else if !ran[c.Line] {
-					ran[c.Line] = true
-					t.Run(c.Line, func(t *testing.T) { runAsReader(t, c.Arguments(t, examples)) })
+			examples := newExampleReplacer(t, addr)
+
+			alreadyRun := map[string]bool{}
+			for _, command := range clitest.CommandsOf(t, page) {
+				if command.Runner != "" {
+					checkRunnerExists(t, command.Runner)
+					continue
+				}
+				if !alreadyRun[command.Line] {
+					alreadyRun[command.Line] = true
+					t.Run(command.Line, func(t *testing.T) { checkCommandWorks(t, command.Arguments(t, examples)) })
 				}
 			}
-			if len(ran) == 0 {
-				t.Error("the page has no commands")
+
+			if len(alreadyRun) == 0 {
+				t.Error("found no commands on the page")
 			}
 		})
 	}
 }
 
-// checkRunner makes sure that the script or the test is there, and reads the README.
-func checkRunner(t *testing.T, name string) {
+// newExampleReplacer maps the manual's example addresses and paths to real ones. addr is the address of
+// a running cluster's ZooKeeper.
+func newExampleReplacer(t *testing.T, addr string) *strings.Replacer {
 	t.Helper()
-	files, want := []string{clitest.ProjectRoot + name}, "README.md"
-	if strings.HasPrefix(name, "Test") {
-		files, _ = filepath.Glob(clitest.ProjectRoot + "internal/e2e/real/*/*_test.go") // the pattern is valid
-		want = "func " + name + "("
+	properties := filepath.Join(t.TempDir(), "server.properties")
+	if err := os.WriteFile(properties, []byte("broker.id=1\nzookeeper.connect="+addr+"\n"), 0o600); err != nil {
+		t.Fatal(err)
 	}
+	jaas := "Client { " + clitest.ByPassword(clitest.DigestModule, "ann", clitest.Password) + "; };"
+	brokerLog := clitest.Testdata + "answers/412-broker-stops-with-a-failed-directory.log"
+	zooKeeperData := clitest.ProjectRoot + "internal/debug/replay/testdata/kafka-3.9.2/zookeeper"
+
+	return strings.NewReplacer(
+		"zk1:2181/kafka", addr,
+		"localhost:2181", clitest.Keeper(t).Addr(), // an empty ZooKeeper
+		"/etc/kafka/server.properties", properties,
+		"/etc/kafka/kafka_server_jaas.conf", clitest.PEMFile(t, jaas),
+		"server.log", clitest.AbsolutePath(t, brokerLog),
+		"/var/lib/zookeeper", clitest.AbsolutePath(t, zooKeeperData),
+	)
+}
+
+// checkRunnerExists checks that runner is a test against real Kafka, or a script that reads the README.
+func checkRunnerExists(t *testing.T, runner string) {
+	t.Helper()
+	if !strings.HasPrefix(runner, "Test") {
+		if script := string(clitest.Contents(t, clitest.ProjectRoot+runner)); !strings.Contains(script, "README.md") {
+			t.Errorf("the script %s does not read README.md", runner)
+		}
+		return
+	}
+
+	files, _ := filepath.Glob(clitest.ProjectRoot + "internal/e2e/real/*/*_test.go") // the pattern is valid
 	for _, file := range files {
-		if strings.Contains(string(clitest.Contents(t, file)), want) {
+		if strings.Contains(string(clitest.Contents(t, file)), "func "+runner+"(") {
 			return
 		}
 	}
-	t.Errorf("%s does not run the README's commands", name)
+	t.Errorf("found no test %s in internal/e2e/real", runner)
 }
 
-// runAsReader waits for the screen of a command that has one. Any other must succeed, or find something,
-// and a change is confirmed.
-func runAsReader(t *testing.T, args []string) {
-	if strings.Contains(clitest.Kstate(t, append(slices.Clone(args), "--help")...).Out, " --headless ") || len(args) == 0 {
-		mark := "epoch"
-		if strings.Contains(strings.Join(args, " "), ".log") { // a broker's log may name no controller
-			mark = "Summary of"
-		}
-		p := clitest.OpenPane(t, 100, 30, args...)
-		if slices.Contains(args, "lab") && slices.Contains(args, "--zookeeper") {
-			p.Await(clitest.Timeout, "the prompt", clitest.Holding("Type yes"))
-			p.Keys("yes", "Enter")
-		}
-		p.Await(clitest.Timeout, "the first screen", clitest.Holding("1 Home", mark))
+// checkCommandWorks runs a command as a reader of the manual would, and confirms any change.
+func checkCommandWorks(t *testing.T, args []string) {
+	help := clitest.Kstate(t, append(slices.Clone(args), "--help")...).Out
+	if hasDashboard := len(args) == 0 || strings.Contains(help, " --headless "); hasDashboard {
+		checkDashboardOpens(t, args)
 		return
 	}
-	if o := clitest.KstateWith(t, "y\n", args...); o.Code != clitest.ExitOK && o.Code != clitest.ExitFound || o.Out+o.Err == "" {
-		t.Errorf("exit code %d\n%s%s", o.Code, o.Out, o.Err)
+
+	output := clitest.KstateWith(t, "y\n", args...)
+	if output.Code != clitest.ExitOK && output.Code != clitest.ExitFound {
+		t.Errorf("got exit code %d, want success or findings:\n%s%s", output.Code, output.Out, output.Err)
+	}
+	if output.Out+output.Err == "" {
+		t.Error("the command printed nothing")
+	}
+}
+
+func checkDashboardOpens(t *testing.T, args []string) {
+	pane := clitest.OpenPane(t, 100, 30, args...)
+
+	// A lab asks before it writes to the operator's own ZooKeeper.
+	if slices.Contains(args, "lab") && slices.Contains(args, "--zookeeper") {
+		waitForText(pane, "Type yes")
+		pane.Keys("yes", "Enter")
+	}
+
+	// The first screen shows the controller's epoch, but a broker's log may name no controller.
+	if readsLog := strings.Contains(strings.Join(args, " "), ".log"); readsLog {
+		waitForText(pane, "1 Home", "Summary of")
+	} else {
+		waitForText(pane, "1 Home", "epoch")
 	}
 }

@@ -3,7 +3,6 @@
 package terminal_test
 
 import (
-	"os"
 	"os/exec"
 	"regexp"
 	"slices"
@@ -12,20 +11,23 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-// openBehind runs kstate behind a command such as env, which gets the program as its last argument.
-func openBehind(t *testing.T, wrapper ...string) *clitest.Pane {
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	p := clitest.OpenPane(t, 120, 150, "version")
-	p.Tmux(slices.Concat([]string{"respawn-pane", "-k", "env", clitest.AsCommand + "=1"}, wrapper, []string{self})...)
-	return p
+// These tests run kstate without arguments in terminals that lack something. If it can't show its
+// dashboard, it must print the demos instead.
+
+// openWrapped runs kstate through a command such as env, which gets the program as its last argument.
+func openWrapped(t *testing.T, wrapper ...string) *clitest.Pane {
+	pane := clitest.OpenPane(t, 120, 150, "version") // only to get a pane, whose command is then replaced
+	respawn := []string{"respawn-pane", "-k", "env", clitest.AsCommand + "=1"}
+	pane.Tmux(slices.Concat(respawn, wrapper, []string{testBinary(t)})...)
+	return pane
 }
 
 func TestDemosOnADumbTerminal(t *testing.T) {
 	t.Parallel()
-	openBehind(t, "env", "TERM=dumb").Await(clitest.Timeout, "the demos", clitest.Holding("Demo 1 of 3", "Demo 2 of 3"))
+
+	pane := openWrapped(t, "env", "TERM=dumb")
+
+	waitForText(pane, "Demo 1 of 3", "Demo 2 of 3")
 }
 
 func TestDemosWithoutAKeyboard(t *testing.T) {
@@ -33,15 +35,20 @@ func TestDemosWithoutAKeyboard(t *testing.T) {
 	if exec.Command("setsid", "-w", "true").Run() != nil {
 		t.Skip("this needs setsid of util-linux")
 	}
-	p := openBehind(t, "sh", "-c", `setsid -w "$0" </dev/null`)
-	p.Await(clitest.Timeout, "the demos", clitest.Holding("Demo 1 of 3", "Demo 2 of 3"))
+
+	// In a session of its own, kstate can't fall back on /dev/tty for its input.
+	pane := openWrapped(t, "sh", "-c", `setsid -w "$0" </dev/null`)
+
+	waitForText(pane, "Demo 1 of 3", "Demo 2 of 3")
 }
 
 func TestSelectedRowShowsWithoutTERM(t *testing.T) {
 	t.Parallel()
-	p := openBehind(t, "env", "-u", "TERM")
-	p.Await(clitest.Timeout, "Home", clitest.Holding("[1 Home]"))
-	p.Keys("2")
-	reversedRow := regexp.MustCompile(`\x1b\[(\d+;)*7m.*clicks`)
-	p.Await(clitest.Timeout, "the selection", func(string) bool { return reversedRow.MatchString(p.Tmux("capture-pane", "-e", "-p")) })
+	pane := openWrapped(t, "env", "-u", "TERM")
+	pane.Home()
+
+	pane.Keys("2") // the list of topics, which starts with clicks
+
+	reverseVideoRow := regexp.MustCompile(`\x1b\[(\d+;)*7m.*clicks`)
+	waitForScreen(pane, "the selection", func(string) bool { return reverseVideoRow.MatchString(captureWithStyles(pane)) })
 }

@@ -9,48 +9,62 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-// Plays a scenario in a terminal: it is set up, a key injects a fault into the next step,
-// and the goal is reached.
-func TestAScenarioInATerminal(t *testing.T) {
+// These tests open the lab's built-in scenarios in a terminal. Asked presses a key, waits for the dialog
+// with the given title, and presses the remaining keys.
+
+// The scenario pauses before an election. Its goal is to make the election's write fail with BADVERSION.
+func TestScenarioCanBePlayedToItsGoal(t *testing.T) {
 	t.Parallel()
-	for _, size := range sizes() {
-		p := clitest.OpenPane(t, size[0], size[1], "lab", "badversion-race")
-		p.Home()
-		p.Await(clitest.Timeout, "the situation", func(text string) bool {
-			return clitest.Holding("Goal: ", "next: Elect broker 2 for orders-0")(text) && !strings.Contains(text, "Setting up")
+	for _, size := range testSizes() {
+		t.Run(size.String(), func(t *testing.T) {
+			pane := clitest.OpenPane(t, size.width, size.height, "lab", "badversion-race")
+			pane.Home()
+			showsTask := clitest.Holding("Goal: ", "next: Elect broker 2 for orders-0")
+			waitForScreen(pane, "the finished setup", func(screen string) bool {
+				return showsTask(screen) && !strings.Contains(screen, "Setting up")
+			})
+
+			// Ask for a hint.
+			pane.Asked("H", "Scenario badversion-race", "h")
+			waitForText(pane, "Hint: Inject a fault")
+			pane.LeaveDialogs()
+
+			// Arm the first fault in the list, which is BADVERSION for the next write, and continue.
+			pane.Asked("F", "Faults", "y")
+			waitForText(pane, "faults: 1")
+			pane.Keys("Space")
+
+			waitForText(pane, "✓ Goal reached")
+			if screen, _ := pane.Capture(); strings.Contains(screen, "faults: 1") {
+				t.Errorf("the fault still counts as armed after it was triggered:\n%s", screen)
+			}
+			pane.Keys("q")
 		})
-		p.Asked("H", "Scenario badversion-race", "h")
-		p.Await(clitest.Timeout, "a hint", clitest.Holding("Hint: Inject a fault"))
-		p.LeaveDialogs()
-		p.Asked("F", "Faults", "y") // BADVERSION for the next write
-		p.Await(clitest.Timeout, "the fault armed", clitest.Holding("faults: 1"))
-		p.Keys("Space")
-		p.Await(clitest.Timeout, "the goal reached", clitest.Holding("✓ Goal reached"))
-		if text, _ := p.Capture(); strings.Contains(text, "faults: 1") {
-			t.Errorf("a spent fault still counts:\n%s", text)
-		}
-		p.Keys("q")
 	}
 }
 
-// A key changes a setting of the lab, and the inspector shows a broker's disk.
-func TestSettingsAndDisksInATerminal(t *testing.T) {
+func TestScenarioShowsDisksAndAppliesConfigChange(t *testing.T) {
 	t.Parallel()
-	p := clitest.OpenPane(t, 160, 50, "lab", "delete-topic")
-	p.Await(clitest.Timeout, "the situation", func(text string) bool {
-		return strings.Contains(text, "Goal: ") && clitest.GraphCounts(text)["OnlinePartition"] == 3
-	})
-	p.Keys("3")
-	p.Keys("Enter")
-	p.Await(clitest.Timeout, "the disk", clitest.Holding("Log directories", "/lab/broker-1/0", "orders-0"))
-	p.Asked("O", "Configuration", "Down", "y") // delete.topic.enable
-	p.Await(clitest.Timeout, "the restart", clitest.Holding("the controller was restarted because Kafka"))
-	p.Await(clitest.Timeout, "the controller again", clitest.Holding("kstate epoch 2"))
-	p.Keys("2")
+	pane := clitest.OpenPane(t, 160, 50, "lab", "delete-topic")
+	waitForCounts(pane, stateCounts{"OnlinePartition": 3}, "Goal: ")
+
+	// Inspect the first broker.
+	pane.Keys("3")
+	pane.Keys("Enter")
+	waitForText(pane, "Log directories", "/lab/broker-1/0", "orders-0")
+
+	// Turn off delete.topic.enable, which restarts the controller.
+	pane.Asked("O", "Configuration", "Down", "y")
+	waitForText(pane, "the controller was restarted because Kafka")
+	waitForText(pane, "kstate epoch 2")
+
 	// A new controller has its epoch before it has read the topics, and D needs a selected row.
-	p.Await(clitest.Timeout, "the selected topic", clitest.Holding("Topic clicks"))
-	p.Asked("D", "delete topic clicks", "y")
-	p.Keys("v")
-	p.Await(clitest.Timeout, "that the marker is dropped", clitest.Holding("removing topics [clicks] since delete topic is disab"))
-	p.Keys("q")
+	pane.Keys("2")
+	waitForText(pane, "Topic clicks")
+
+	// The log shows that the controller now drops a deletion request.
+	pane.Asked("D", "delete topic clicks", "y")
+	pane.Keys("v")
+	waitForText(pane, "removing topics [clicks] since delete topic is disab")
+	pane.Keys("q")
 }
