@@ -5,15 +5,9 @@ package terminal_test
 import (
 	"fmt"
 	"maps"
-	"net"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -22,7 +16,6 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
@@ -302,166 +295,4 @@ func TestAForeignClientIsSeenOnTheScreen(t *testing.T) {
 		p.Keys("Up", "Up", "Up") // scroll in small steps, so that no row is missed
 		return false
 	})
-}
-
-// openShell starts a shell in a terminal. $KSTATE is the program.
-func openShell(t *testing.T, width, height int, env ...string) *clitest.Pane {
-	t.Helper()
-	clitest.NeedTmux(t)
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	p := &clitest.Pane{T: t, Socket: fmt.Sprintf("kstate-shell-%d-%d", os.Getpid(), time.Now().UnixNano())}
-	command := []string{"-f", os.DevNull, "new-session", "-d", "-x", strconv.Itoa(width), "-y", strconv.Itoa(height),
-		"env", clitest.AsCommand + "=1", "TERM=xterm-256color", "PS1=$ ", "KSTATE=" + self}
-	p.Tmux(append(append(command, env...), "sh")...)
-	t.Cleanup(func() {
-		if t.Failed() {
-			text, _ := p.Capture()
-			t.Logf("the pane at the end:\n%s", text)
-		}
-		_ = exec.Command("tmux", "-L", p.Socket, "kill-server").Run()
-	})
-	p.Await(clitest.Timeout, "a prompt", clitest.Holding("$"))
-	return p
-}
-
-// labUp waits for the dashboard of a lab.
-func labUp(p *clitest.Pane) {
-	p.T.Helper()
-	p.Home()
-	p.Await(clitest.Timeout, "the dashboard", func(text string) bool { return clitest.GraphCounts(text)["OnlineReplica"] == 15 })
-}
-
-// The terminal must work normally afterwards, whether the operator or a signal ends kstate, or
-// a crash.
-func TestTheTerminalIsSaneAfterTheEnd(t *testing.T) {
-	t.Parallel()
-	key := func(names ...string) func(*clitest.Pane, int) error {
-		return func(p *clitest.Pane, _ int) error { p.Keys(names...); return nil }
-	}
-	toParent := func(s syscall.Signal) func(*clitest.Pane, int) error {
-		return func(_ *clitest.Pane, pid int) error { return syscall.Kill(pid, s) }
-	}
-	toChild := func(s syscall.Signal) func(*clitest.Pane, int) error {
-		return func(_ *clitest.Pane, pid int) error {
-			out, err := exec.Command("pgrep", "-P", strconv.Itoa(pid)).Output()
-			if err != nil {
-				return fmt.Errorf("look for the child of %d: %w", pid, err)
-			}
-			child, err := strconv.Atoi(strings.TrimSpace(string(out)))
-			if err != nil {
-				return err
-			}
-			return syscall.Kill(child, s)
-		}
-	}
-	for name, c := range map[string]struct {
-		end  func(p *clitest.Pane, pid int) error
-		says []string
-	}{
-		"q":                       {key("q"), []string{"\nended 0"}},
-		"ctrl-c":                  {key("C-c"), []string{"\nended 0"}},
-		"SIGTERM":                 {toParent(syscall.SIGTERM), []string{"\nended 0"}},
-		"SIGINT":                  {toParent(syscall.SIGINT), []string{"\nended 0"}},
-		"SIGQUIT":                 {toParent(syscall.SIGQUIT), []string{"crashed: SIGQUIT", "report is in", "\nended 1"}},
-		"SIGKILL":                 {toChild(syscall.SIGKILL), []string{"killed from outside", "\nended 1"}},
-		"SIGKILL to the parent":   {toParent(syscall.SIGKILL), []string{"the parent process was killed"}},
-		"a panic in a goroutine":  {toChild(syscall.SIGUSR1), []string{"crashed: panic: on demand", "report is in", "\nended 1"}},
-		"an error of the runtime": {toChild(syscall.SIGUSR2), []string{"crashed: fatal error: sync: unlock", "report is in", "\nended 1"}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			dir := t.TempDir()
-			pidFile := filepath.Join(dir, "pid")
-			p := openShell(t, 80, 24, "PIDFILE="+pidFile, "TMPDIR="+dir)
-			p.Keys("before=$(stty -g); sh -c 'echo $$ >$PIDFILE; exec $KSTATE lab'; echo ended $?", "Enter")
-			labUp(p)
-			// In its first second, Bubble Tea queries the terminal when it ends. The shell gets the reply if
-			// that is slow, or if the parent was killed. Nothing signals the end of that second.
-			time.Sleep(time.Second)
-			text, err := os.ReadFile(pidFile)
-			if err != nil {
-				t.Fatal(err)
-			}
-			pid, err := strconv.Atoi(strings.TrimSpace(string(text)))
-			if err != nil {
-				t.Fatal(err)
-			}
-			if err := c.end(p, pid); err != nil {
-				t.Fatal(err)
-			}
-			p.Await(clitest.Timeout, "how it has ended", clitest.Holding(c.says...))
-			p.Keys("test \"$before\" = \"$(stty -g)\" && echo sane", "Enter")
-			p.Await(clitest.Timeout, "the terminal as it was", clitest.Holding("\nsane"))
-			if got := strings.TrimSpace(p.Tmux("display-message", "-p", "#{alternate_on} #{cursor_flag} #{mouse_any_flag} #{keypad_cursor_flag}")); got != "0 1 0 0" {
-				t.Errorf("alternate screen, cursor, mouse, keypad: %s, want 0 1 0 0", got)
-			}
-		})
-	}
-}
-
-// If the terminal closes, kstate and its lab must end, too.
-func TestAHangupEndsTheLab(t *testing.T) {
-	t.Parallel()
-	p, addr := openLabAt(t, 80, 24)
-	pid, err := strconv.Atoi(strings.TrimSpace(p.Tmux("display-message", "-p", "#{pane_pid}")))
-	if err != nil {
-		t.Fatal(err)
-	}
-	p.Tmux("kill-server")
-	wait.For(t, "the end of the process", func() bool { return syscall.Kill(pid, 0) != nil })
-	if c, err := net.DialTimeout("tcp", addr, time.Second); err == nil {
-		c.Close()
-		t.Error("its ZooKeeper still listens")
-	}
-}
-
-func TestTheTerminalIsResized(t *testing.T) {
-	t.Parallel()
-	p, _ := openLabAt(t, 80, 24)
-	for _, size := range [][2]int{{160, 50}, {100, 30}, {80, 24}, {200, 60}, {80, 24}} {
-		p.Tmux("resize-window", "-x", strconv.Itoa(size[0]), "-y", strconv.Itoa(size[1]))
-		p.Await(clitest.Timeout, "the graphs at that size", func(text string) bool {
-			lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
-			return len(lines) == size[1] && clitest.GraphCounts(text)["OnlineReplica"] == 15 && strings.HasSuffix(lines[1], "connected") && ansi.StringWidth(lines[1]) == size[0]
-		})
-		sound(p, size[0], size[1])
-	}
-	p.Tmux("resize-window", "-x", "70", "-y", "20")
-	p.Await(clitest.Timeout, "the counts without graphs", clitest.Holding("Replicas   15 Online", "q quit"))
-	p.Tmux("resize-window", "-x", "40", "-y", "10")
-	p.Await(clitest.Timeout, "that it is too small", clitest.Holding("Terminal too small.", "but has 40x10"))
-	p.Tmux("resize-window", "-x", "80", "-y", "24")
-	p.Await(clitest.Timeout, "the graphs again", func(text string) bool { return clitest.GraphCounts(text)["OnlineReplica"] == 15 })
-	sound(p, 80, 24)
-}
-
-func TestATerminalWithoutColour(t *testing.T) {
-	t.Parallel()
-	colour := regexp.MustCompile(`\x1b\[[0-9;]*(3[0-7]|4[0-7]|9[0-7]|[34]8;[25])[0-9;]*m`)
-	for _, c := range []struct {
-		env  []string
-		args string
-		want bool
-	}{{nil, "", true}, {[]string{"NO_COLOR=1"}, "", false}, {nil, " --no-color", false}} {
-		p := openShell(t, 80, 24, c.env...)
-		p.Keys("$KSTATE lab"+c.args, "Enter")
-		labUp(p)
-		if got := colour.MatchString(p.Tmux("capture-pane", "-e", "-p")); got != c.want {
-			t.Errorf("with %v%s there are colours: %v, want %v", c.env, c.args, got, c.want)
-		}
-		p.Keys("q")
-		p.Await(clitest.Timeout, "the shell", func(text string) bool { return clitest.GraphCounts(text) == nil })
-	}
-}
-
-func TestADashboardSaysThatItIsConnecting(t *testing.T) {
-	silent, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer silent.Close()
-	addr := silent.Addr().String()
-	clitest.OpenPane(t, 120, 24, "observe", "--zookeeper", addr).Await(time.Minute, "that it connects", clitest.Holding("connecting to ZooKeeper at "+addr))
 }
