@@ -5,294 +5,267 @@ package terminal_test
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
-	"time"
-
-	"github.com/charmbracelet/x/ansi"
 
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
-	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
 
-// allCounts puts all counts of kstate state into one map.
-func allCounts(st *clitest.ClusterState) map[string]int {
-	out := map[string]int{}
-	maps.Copy(out, st.Counts.Partitions)
-	maps.Copy(out, st.Counts.Replicas)
-	delete(out, "unreadable")
-	return out
-}
+// These tests operate kstate lab by its keys, and check that the screen agrees with the lab's ZooKeeper.
+// The lab starts with 6 partitions and 15 replicas, and online(6, 15) is the condition that this many
+// are online (see lab_helpers_test.go). For Asked and Follow, see helpers_test.go.
 
-// openLabAt starts the lab in a terminal and waits until all partitions are online.
-func openLabAt(t *testing.T, width, height int, args ...string) (*clitest.Pane, string) {
-	t.Helper()
-	p := clitest.OpenPane(t, width, height, append([]string{"lab", "--zookeeper-tick", "1000"}, args...)...)
-	p.Home()
-	p.Await(clitest.Timeout, "the cluster", func(text string) bool {
-		n := clitest.GraphCounts(text)
-		return n["OnlinePartition"] == 6 && n["OnlineReplica"] == 15
-	})
-	text, _ := p.Capture()
-	addr := regexp.MustCompile(`127\.0\.0\.1:\d+`).FindString(text)
-	if addr == "" {
-		t.Fatalf("no address on the screen:\n%s", text)
-	}
-	return p, addr
-}
-
-// sound waits until kstate is idle, and checks the screen: it must have as many
-// lines as the terminal, no line may be too wide, and the first and last must be complete.
-func sound(p *clitest.Pane, width, height int) {
-	p.T.Helper()
-	last := p.Idle()
-	lines := strings.Split(strings.TrimSuffix(last, "\n"), "\n")
-	if len(lines) != height {
-		p.T.Errorf("%d lines in a terminal of %d:\n%s", len(lines), height, last)
-	}
-	for i, l := range lines {
-		if w := ansi.StringWidth(l); w > width {
-			p.T.Errorf("line %d is %d wide: %s", i+1, w, l)
-		}
-	}
-	if !strings.HasPrefix(lines[1], " LAB ") || !strings.HasPrefix(lines[0], " kstate ") || clitest.GraphCounts(last) == nil {
-		p.T.Errorf("the picture is torn:\n%s", last)
-	}
-}
-
-// sizes are the terminal sizes to test.
-func sizes() [][2]int {
-	if !rounds.Thorough() {
-		return [][2]int{{80, 24}}
-	}
-	return [][2]int{{80, 24}, {160, 50}}
-}
-
-// agrees waits until ZooKeeper shows that an action is done, and then until the graphs show
-// the same.
-func agrees(p *clitest.Pane, addr, action string, done func(*clitest.ClusterState) bool) {
-	p.T.Helper()
-	clitest.AwaitState(p.T, addr, "the end of: "+action, done)
-	began := time.Now()
-	var want, have map[string]int
-	for {
-		text, err := p.Capture()
-		if err != nil {
-			p.T.Fatal(err)
-		}
-		have = clitest.GraphCounts(text)
-		st, err := clitest.LiveState(p.T, addr)
-		if err != nil {
-			p.T.Fatal(err)
-		}
-		if want = allCounts(&st); maps.Equal(want, have) {
-			break
-		}
-		if time.Since(began) > clitest.Timeout {
-			p.T.Errorf("after %s: %v after the tree says %v, the screen says %v:\n%s", action, time.Since(began), want, have, text)
-			return
-		}
-	}
-	p.T.Logf("%s: the screen agreed after %v", action, time.Since(began).Round(time.Millisecond))
-}
-
-func TestTheScreenAgreesWithTheTree(t *testing.T) {
+func TestLabGraphsMatchZooKeeperAfterEachAction(t *testing.T) {
 	t.Parallel()
-	for _, size := range sizes() {
-		t.Run(fmt.Sprintf("%dx%d", size[0], size[1]), func(t *testing.T) {
-			p, addr := openLabAt(t, size[0], size[1])
-			check := func(action string, done func(*clitest.ClusterState) bool) {
+	for _, size := range testSizes() {
+		t.Run(size.String(), func(t *testing.T) {
+			const erase = clitest.ClearLine // empties a field of a dialog
+			pane, addr := openLab(t, size)
+			checkAfter := func(action string, isDone clusterCondition) {
 				t.Helper()
-				agrees(p, addr, action, done)
-				sound(p, size[0], size[1])
+				waitForGraphsToMatch(pane, addr, action, isDone)
+				checkScreenIsIntact(pane, size)
 			}
-			online := func(partitions, replicas int) func(*clitest.ClusterState) bool {
-				return func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, partitions, replicas) }
-			}
-			check("start", online(6, 15))
-			p.Asked("K", "Kill a broker", clitest.ClearLine, "3", "y")
-			check("kill broker 3", online(6, 11))
-			p.Asked("S", "Start a broker", clitest.ClearLine, "3", "y")
-			check("start broker 3", func(st *clitest.ClusterState) bool {
-				return clitest.OnlineIn(st, 6, 15) && len(isrOf(st, "orders", 2)) == 3
+			checkAfter("start", online(6, 15))
+
+			killBroker(pane, "3")
+			checkAfter("kill broker 3", online(6, 11))
+
+			startBroker(pane, "3")
+			checkAfter("start broker 3", func(state *clitest.ClusterState) bool {
+				return clitest.OnlineIn(state, 6, 15) && len(isrOf(state, "orders", 2)) == 3
 			})
-			p.Asked("C", "Create a topic", "fresh", "Tab", clitest.ClearLine, "4", "Tab", clitest.ClearLine, "2", "Enter", "y")
-			check("create a topic", online(10, 23))
-			p.Asked("A", "Add partitions", clitest.ClearLine, "fresh", "Tab", clitest.ClearLine, "6", "Enter", "y")
-			check("add partitions", online(12, 27))
-			p.Asked("V", "Elect leaders")
-			p.Await(clitest.Timeout, "the preview", clitest.Holding("preferred]", "will change"))
-			p.Keys("y")
-			p.Await(clitest.Timeout, "the election", clitest.Holding("1 leader changed: broker 3 now leads orders-2"))
-			p.LeaveDialogs()
-			check("elect", online(12, 27))
-			p.Asked("R", "Reassign a partition", clitest.ClearLine, "visits-0", "Tab", clitest.ClearLine, "1,2,3", "Enter", "y")
-			check("reassign", func(st *clitest.ClusterState) bool {
-				return clitest.OnlineIn(st, 12, 28) && len(isrOf(st, "visits", 0)) == 3
+
+			pane.Asked("C", "Create a topic", "fresh", "Tab", erase, "4", "Tab", erase, "2", "Enter", "y")
+			checkAfter("create 4 partitions of 2 replicas", online(10, 23))
+
+			pane.Asked("A", "Add partitions", erase, "fresh", "Tab", erase, "6", "Enter", "y")
+			checkAfter("add 2 partitions", online(12, 27))
+
+			pane.Asked("V", "Elect leaders")
+			waitForText(pane, "preferred]", "will change")
+			pane.Keys("y")
+			waitForText(pane, "1 leader changed: broker 3 now leads orders-2")
+			pane.LeaveDialogs()
+			checkAfter("elect preferred leaders", online(12, 27))
+
+			pane.Asked("R", "Reassign a partition", erase, "visits-0", "Tab", erase, "1,2,3", "Enter", "y")
+			checkAfter("add a replica to visits-0", func(state *clitest.ClusterState) bool {
+				return clitest.OnlineIn(state, 12, 28) && len(isrOf(state, "visits", 0)) == 3
 			})
-			p.Asked("d", "Shut down a broker", clitest.ClearLine, "2", "y")
-			check("shut broker 2 down", func(st *clitest.ClusterState) bool {
-				return len(isrOf(st, "visits", 0)) == 2 && st.Counts.Partitions["OnlinePartition"] == 12 && st.Counts.Replicas["OfflineReplica"] > 0
+
+			pane.Asked("d", "Shut down a broker", erase, "2", "y")
+			checkAfter("shut down broker 2", func(state *clitest.ClusterState) bool {
+				counts := countsOf(state)
+				return len(isrOf(state, "visits", 0)) == 2 && counts["OnlinePartition"] == 12 && counts["OfflineReplica"] > 0
 			})
-			p.Asked("X", "Reset the lab", "y")
-			check("reset the lab", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 6, 15) && len(st.Brokers) == 3 })
+
+			pane.Asked("X", "Reset the lab", "y")
+			checkAfter("reset the lab", func(state *clitest.ClusterState) bool {
+				return clitest.OnlineIn(state, 6, 15) && len(state.Brokers) == 3
+			})
 		})
 	}
 }
 
-// If a deletion is stuck, the controller's memory differs from ZooKeeper. The screen must
-// show the memory, and kstate state ZooKeeper. The inspector must mark the difference.
-func TestTheScreenShowsTheMemoryOfAQueuedTopic(t *testing.T) {
+// While a deletion is stuck, the controller's in-memory state differs from what ZooKeeper suggests. The
+// graphs must show the in-memory state.
+func TestLabShowsInMemoryStateOfStuckDeletion(t *testing.T) {
 	t.Parallel()
-	for _, size := range sizes() {
-		t.Run(fmt.Sprintf("%dx%d", size[0], size[1]), func(t *testing.T) {
-			p, addr := openLabAt(t, size[0], size[1])
-			p.Asked("K", "Kill a broker", clitest.ClearLine, "3", "y")
-			agrees(p, addr, "kill broker 3", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 6, 11) })
-			p.Asked("D", "Delete a topic", "orders", "Enter", "y", "1")
-			clitest.AwaitState(t, addr, "orders is queued", func(st *clitest.ClusterState) bool { return slices.Equal(st.Deletion.Queued, []string{"orders"}) })
-			st, err := clitest.LiveState(t, addr)
-			if err != nil {
-				t.Fatal(err)
-			}
-			want := map[string]int{}
-			for name := range allCounts(&st) {
-				want[name] = 0
-			}
-			for _, x := range st.Partitions {
-				if x.Topic != "orders" {
-					want[x.State]++
-				}
-			}
-			for _, r := range st.Replicas {
-				if r.Topic != "orders" {
-					want[r.State]++
-				}
-			}
-			// In memory, the topic has no partitions any more. Two brokers have deleted
-			// their replicas, and the third is dead.
+	for _, size := range testSizes() {
+		t.Run(size.String(), func(t *testing.T) {
+			pane, addr := openLab(t, size)
+			killBroker(pane, "3")
+			waitForGraphsToMatch(pane, addr, "kill broker 3", online(6, 11))
+			pane.Asked("D", "Delete a topic", "orders", "Enter", "y", "1")
+			clitest.AwaitState(t, addr, "orders is queued", func(state *clitest.ClusterState) bool {
+				return slices.Equal(state.Deletion.Queued, []string{"orders"})
+			})
+
+			// In memory, the three partitions of orders no longer exist. Two brokers have deleted their
+			// replicas, and the third is dead.
+			want := countsWithoutTopic(mustReadState(t, addr), "orders")
 			want["NonExistentPartition"] += 3
 			want["ReplicaDeletionSuccessful"] += 6
 			want["OfflineReplica"] += 3
-			p.Await(clitest.Timeout, fmt.Sprintf("%v", want), func(text string) bool { return maps.Equal(clitest.GraphCounts(text), want) })
-			sound(p, size[0], size[1])
-			p.Keys("4", "4")
-			p.Await(clitest.Timeout, "the reason", clitest.Holding("6 of 9", "waiting for broker 3", "topicsIneligibleForDeletion"))
-			p.Keys("2")
-			p.Await(clitest.Timeout, "the topics", clitest.Holding("TOPIC"))
-			p.Keys("Home", "Down", "Right") // the partitions of orders
-			p.Await(clitest.Timeout, "the partitions", clitest.Holding("orders-0"))
-			p.Keys("Enter")
-			p.Await(clitest.Timeout, "a state that no znode contradicts", func(text string) bool {
-				return clitest.Holding("[6 Inspect]", "Partition orders-0", "NonExistent", "ZooKeeper")(text) && !strings.Contains(text, "≠")
+			waitForScreen(pane, fmt.Sprint(want), func(screen string) bool { return maps.Equal(clitest.GraphCounts(screen), want) })
+			checkScreenIsIntact(pane, size)
+
+			// The deletion's view says why it is stuck.
+			pane.Keys("4", "4")
+			waitForText(pane, "6 of 9", "waiting for broker 3", "topicsIneligibleForDeletion")
+
+			// No znode contradicts the state of orders-0, so the inspector must not mark it with ≠.
+			pane.Keys("2")
+			waitForText(pane, "TOPIC")
+			pane.Keys("Home", "Down", "Right") // open the partitions of orders
+			waitForText(pane, "orders-0")
+			pane.Keys("Enter")
+			showsPartition := clitest.Holding("[6 Inspect]", "Partition orders-0", "NonExistent", "ZooKeeper")
+			waitForScreen(pane, "orders-0 without a ≠", func(screen string) bool {
+				return showsPartition(screen) && !strings.Contains(screen, "≠")
 			})
-			p.Keys("1")
-			p.Asked("S", "Start a broker", clitest.ClearLine, "3", "y")
-			agrees(p, addr, "the end of the deletion", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
+
+			// The deletion finishes when the broker returns.
+			pane.Keys("1")
+			startBroker(pane, "3")
+			waitForGraphsToMatch(pane, addr, "delete orders", ordersDeleted)
 		})
 	}
 }
 
-// Plain kstate shows a deletion at enter and s, and → alone takes it through every state to its end.
-func TestADeletionByKeys(t *testing.T) {
+// countsWithoutTopic is like countsOf, but leaves out the partitions and replicas of one topic.
+func countsWithoutTopic(state *clitest.ClusterState, topic string) stateCounts {
+	counts := stateCounts{}
+	for name := range countsOf(state) {
+		counts[name] = 0
+	}
+	for _, partition := range state.Partitions {
+		if partition.Topic != topic {
+			counts[partition.State]++
+		}
+	}
+	for _, replica := range state.Replicas {
+		if replica.Topic != topic {
+			counts[replica.State]++
+		}
+	}
+	return counts
+}
+
+// The first screen offers to step through the deletion of orders. After Enter and s, the right arrow
+// alone must take its 3 partitions and 9 replicas through every state.
+func TestLabStepsThroughDeletion(t *testing.T) {
 	t.Parallel()
-	p, addr := openLabAt(t, 80, 24, "--no-motion") // the boxes have each step's counts at once
-	p.Await(clitest.Timeout, "the first screen", clitest.Holding("► Step through a deletion"))
-	p.Follow([][]string{{"Enter", "s step  y delete"}, {"s", "[4 Step]", "0 of 9", "Next ═  Take 3 partitions", "PAUSED"}})
-	most, last := map[string]int{}, ""
-	p.Await(clitest.Timeout, "its end", func(text string) bool {
-		if clitest.AwaitsForecast(text) {
+	pane, addr := openLab(t, smallTerminal, "--no-motion") // so that the graphs show each step's counts at once
+	waitForText(pane, "► Step through a deletion")
+	pane.Follow([][]string{
+		{"Enter", "s step  y delete"},
+		{"s", "[4 Step]", "0 of 9", "Next ═  Take 3 partitions", "PAUSED"},
+	})
+
+	peaks := stepUntil(pane, "orders was deleted")
+
+	wantPeaks := stateCounts{
+		"NonExistentPartition":      3,
+		"OfflineReplica":            9,
+		"ReplicaDeletionStarted":    9,
+		"ReplicaDeletionSuccessful": 9,
+		"ReplicaDeletionIneligible": 0,
+	}
+	for state, want := range wantPeaks {
+		if got := peaks[state]; got != want {
+			t.Errorf("the highest count of %s was %d, want %d", state, got, want)
+		}
+	}
+	pane.Keys("1")
+	waitForGraphsToMatch(pane, addr, "delete orders", ordersDeleted)
+}
+
+// stepUntil presses the right arrow at each pause, until the screen contains end. It returns the highest
+// count that each state had at a pause.
+func stepUntil(pane *clitest.Pane, end string) (peaks stateCounts) {
+	pane.T.Helper()
+	peaks = stateCounts{}
+	previousSteps := ""
+	waitForScreen(pane, end, func(screen string) bool {
+		if clitest.AwaitsForecast(screen) {
 			return false
 		}
-		_, told, _ := strings.Cut(text, "Last ━")
-		if told, _, _ = strings.Cut(told, "Then"); told != last && (last == "" || strings.Contains(text, "PAUSED") && !strings.Contains(told, "idle")) {
-			for state, n := range clitest.GraphCounts(text) {
-				most[state] = max(most[state], n)
+
+		// This part of the screen describes the last step and the next one.
+		_, steps, _ := strings.Cut(screen, "Last ━")
+		steps, _, _ = strings.Cut(steps, "Then")
+
+		isFirstPause := previousSteps == ""
+		hasNextStep := strings.Contains(screen, "PAUSED") && !strings.Contains(steps, "idle")
+		if steps != previousSteps && (isFirstPause || hasNextStep) {
+			for state, count := range clitest.GraphCounts(screen) {
+				peaks[state] = max(peaks[state], count)
 			}
-			last = told
-			p.Keys("Right")
+			previousSteps = steps
+			pane.Keys("Right")
 		}
-		return strings.Contains(text, "orders was deleted")
+		return strings.Contains(screen, end)
 	})
-	for state, n := range map[string]int{"NonExistentPartition": 3, "OfflineReplica": 9, "ReplicaDeletionStarted": 9, "ReplicaDeletionSuccessful": 9, "ReplicaDeletionIneligible": 0} {
-		if most[state] != n {
-			t.Errorf("at most %d in %s, want %d", most[state], state, n)
-		}
-	}
-	p.Keys("1")
-	agrees(p, addr, "the deletion", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 3, 6) && len(st.Deletion.Queued) == 0 })
+	return peaks
 }
 
-// The election of the first screen is left to the operator.
-func TestThePlainLabHasNoBalancer(t *testing.T) {
+// The first screen offers an election, which the leader balancer must not run before the operator does.
+func TestDefaultLabDisablesLeaderBalancer(t *testing.T) {
 	t.Parallel()
-	p, _ := openLabAt(t, 120, 36)
-	p.Await(clitest.Timeout, "the first screen", clitest.Holding("► Step through a deletion"))
-	p.Keys("8", "/", "auto.leader", "Enter")
-	p.Await(clitest.Timeout, "the controller's settings", clitest.Holding("auto.leader.rebalance.enable  false"))
+	pane, _ := openLab(t, terminalSize{120, 36})
+	waitForText(pane, "► Step through a deletion")
+
+	pane.Keys("8", "/", "auto.leader", "Enter") // search the controller's settings
+
+	waitForText(pane, "auto.leader.rebalance.enable  false")
 }
 
-// Runs an unclean election by key. The preview must say what it costs, and the result must
-// match the preview.
-func TestAnElectionByKeys(t *testing.T) {
+// The preview of an unclean election must say what it costs, and the result must match the preview.
+func TestLabRunsUncleanElection(t *testing.T) {
 	t.Parallel()
-	p, addr := openLabAt(t, 80, 24)
-	kill := func(id string, replicas int) {
-		p.Asked("K", "Kill a broker", clitest.ClearLine, id, "y")
-		clitest.AwaitState(t, addr, "broker "+id+" is gone", func(st *clitest.ClusterState) bool { return st.Counts.Replicas["OnlineReplica"] == replicas })
-		p.Await(clitest.Timeout, "the same on the screen", func(text string) bool { return clitest.GraphCounts(text)["OnlineReplica"] == replicas })
+	pane, addr := openLab(t, smallTerminal)
+	killAndWait := func(broker string, wantOnlineReplicas int) {
+		killBroker(pane, broker)
+		clitest.AwaitState(t, addr, "broker "+broker+" is gone", func(state *clitest.ClusterState) bool {
+			return state.Counts.Replicas["OnlineReplica"] == wantOnlineReplicas
+		})
+		waitForCounts(pane, stateCounts{"OnlineReplica": wantOnlineReplicas})
 	}
-	kill("2", 9) // leaves only broker 1 in the ISR of clicks-0
-	kill("1", 4) // now none of the ISR is alive
-	p.Asked("S", "Start a broker", clitest.ClearLine, "2", "y")
-	p.Await(clitest.Timeout, "the offline partitions", func(text string) bool {
-		n := clitest.GraphCounts(text)
-		return n["OfflinePartition"] == 2 && n["OnlineReplica"] == 10
-	})
-	p.Keys("2", "2")
-	p.Await(clitest.Timeout, "the partitions", clitest.Holding("clicks-0"))
-	p.Keys("Home")
-	p.Asked("V", "Elect leaders", "3")
-	p.Await(clitest.Timeout, "the preview", clitest.Holding("[3 unclean]", "none → 2", "clicks-0 will lose records"))
-	p.Keys("y")
-	clitest.AwaitState(t, addr, "that clicks-0 is led by 2", func(st *clitest.ClusterState) bool {
-		for i := range st.Partitions {
-			if x := &st.Partitions[i]; x.Topic == "clicks" && x.Partition == 0 {
-				return x.Leader != nil && *x.Leader == 2 && slices.Equal(x.ISR, []int32{2})
+
+	// Take clicks-0 offline: broker 1 dies as the last member of its ISR, and broker 2 returns out of sync.
+	killAndWait("2", 9)
+	killAndWait("1", 4)
+	startBroker(pane, "2")
+	waitForCounts(pane, stateCounts{"OfflinePartition": 2, "OnlineReplica": 10})
+
+	// Select clicks-0, and elect its leader.
+	pane.Keys("2", "2")
+	waitForText(pane, "clicks-0")
+	pane.Keys("Home")
+	pane.Asked("V", "Elect leaders", "3")
+	waitForText(pane, "[3 unclean]", "none → 2", "clicks-0 will lose records")
+	pane.Keys("y")
+
+	clitest.AwaitState(t, addr, "that broker 2 leads clicks-0", func(state *clitest.ClusterState) bool {
+		for i := range state.Partitions {
+			if p := &state.Partitions[i]; p.Topic == "clicks" && p.Partition == 0 {
+				return p.Leader != nil && *p.Leader == 2 && slices.Equal(p.ISR, []int32{2})
 			}
 		}
 		return false
 	})
-	p.Keys("1")
-	p.Await(clitest.Timeout, "the graphs", func(text string) bool { return clitest.GraphCounts(text)["OfflinePartition"] == 1 })
+	pane.Keys("1")
+	waitForCounts(pane, stateCounts{"OfflinePartition": 1})
 }
 
-func TestAForeignClientIsSeenOnTheScreen(t *testing.T) {
+func TestLabShowsWritesOfAnotherClient(t *testing.T) {
 	t.Parallel()
-	p, addr := openLabAt(t, 160, 50)
-	c := labtest.Client(t, addr)
-	labtest.CreateMarker(t, c, "orders")
-	p.Await(clitest.Timeout, "the deletion", func(text string) bool {
-		n := clitest.GraphCounts(text)
-		return n["OnlinePartition"] == 3 && n["OnlineReplica"] == 6 && strings.Contains(text, "9 of 9  deleted")
-	})
-	if err := c.Delete(model.ControllerPath, -1); err != nil {
+	pane, addr := openLab(t, largeTerminal)
+	client := labtest.Client(t, addr)
+	withoutOrders := stateCounts{"OnlinePartition": 3, "OnlineReplica": 6}
+
+	// Request a deletion.
+	labtest.CreateMarker(t, client, "orders")
+	waitForCounts(pane, withoutOrders, "9 of 9  deleted")
+
+	// Force a failover.
+	if err := client.Delete(model.ControllerPath, model.AnyVersion); err != nil {
 		t.Fatal(err)
 	}
-	p.Await(clitest.Timeout, "the failover", func(text string) bool {
-		n := clitest.GraphCounts(text)
-		return strings.Contains(text, "epoch 2") && n["OnlinePartition"] == 3 && n["OnlineReplica"] == 6
-	})
-	p.Keys("v") // the log with its steps
-	p.Await(clitest.Timeout, "the steps of the failover", func(text string) bool {
-		if strings.Contains(text, "begin Reelect") {
+	waitForCounts(pane, withoutOrders, "epoch 2")
+
+	// The log lists the failover's steps. Scroll up slowly, so that no row is missed.
+	pane.Keys("v")
+	waitForScreen(pane, "the steps of the failover", func(screen string) bool {
+		if strings.Contains(screen, "begin Reelect") {
 			return true
 		}
-		p.Keys("Up", "Up", "Up") // scroll in small steps, so that no row is missed
+		pane.Keys("Up", "Up", "Up")
 		return false
 	})
 }
