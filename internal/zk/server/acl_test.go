@@ -7,8 +7,8 @@ import (
 )
 
 func TestDigestACLs(t *testing.T) {
-	_, addr := listening(t)
-	owner, other := connected(t, addr), connected(t, addr)
+	_, addr := startServer(t)
+	owner, other := newClient(t, addr), newClient(t, addr)
 	if a := owner.want(OK, OpAuth, authBody("digest", "ann:secret")); a.zxid != 0 {
 		t.Errorf("auth answers zxid %d, want 0", a.zxid)
 	}
@@ -32,12 +32,12 @@ func TestDigestACLs(t *testing.T) {
 	other.want(OK, OpGetData, watchBody("/n/k", false)) // no inheritance
 	owner.want(OK, OpDelete, versionBody("/n/k", -1))
 	owner.want(OK, OpDelete, versionBody("/n", -1))
-	other.quiet() // a refused read leaves no watch
+	other.wantNoEvents() // a refused read leaves no watch
 }
 
 func TestAUserWithReadSeesNoHash(t *testing.T) {
-	_, addr := listening(t)
-	c := connected(t, addr)
+	_, addr := startServer(t)
+	c := newClient(t, addr)
 	c.want(OK, OpCreate, createACLBody("/n", []ACL{{Perms: PermRead, Scheme: "world", ID: "anyone"}, {Perms: PermAll, Scheme: "digest", ID: "ann:hash"}}))
 	d := jute.NewDecoder(c.want(OK, OpGetACL, pathBody("/n")).body)
 	if got := decodeACL(d); got[1].ID != "ann:x" {
@@ -46,15 +46,15 @@ func TestAUserWithReadSeesNoHash(t *testing.T) {
 }
 
 func TestUnreadableEventsAreDropped(t *testing.T) {
-	_, addr := listening(t)
-	owner, other := connected(t, addr), connected(t, addr)
+	_, addr := startServer(t)
+	owner, other := newClient(t, addr), newClient(t, addr)
 	owner.want(OK, OpAuth, authBody("digest", "ann:secret"))
 	other.want(OK, OpAddWatch, versionBody("/", 1))
 	other.want(NoNode, OpExists, watchBody("/n", true))
 	owner.want(OK, OpCreate, createACLBody("/n", []ACL{{Perms: PermAll, Scheme: "auth", ID: ""}}))
 	owner.want(OK, OpCreate, createBody("/n/open", nil, 0))
 	other.wantEvents("NodeCreated /n/open")
-	other.quiet()
+	other.wantNoEvents()
 }
 
 func TestWhichACLsAreValid(t *testing.T) {
@@ -74,8 +74,8 @@ func TestWhichACLsAreValid(t *testing.T) {
 }
 
 func TestIPACLsMatchThePeer(t *testing.T) {
-	_, addr := listening(t)
-	c := connected(t, addr)
+	_, addr := startServer(t)
+	c := newClient(t, addr)
 	c.want(OK, OpCreate, createACLBody("/near", []ACL{{Perms: PermAll, Scheme: "ip", ID: "127.0.0.0/8"}}))
 	c.want(OK, OpCreate, createACLBody("/far", []ACL{{Perms: PermAll, Scheme: "ip", ID: "10.0.0.1"}}))
 	c.want(OK, OpGetData, watchBody("/near", false))
@@ -83,15 +83,15 @@ func TestIPACLsMatchThePeer(t *testing.T) {
 }
 
 func TestUnknownSchemeFailsAndCloses(t *testing.T) {
-	_, addr := listening(t)
-	c := connected(t, addr)
+	_, addr := startServer(t)
+	c := newClient(t, addr)
 	c.want(AuthFailed, OpAuth, authBody("kerberos", "x"))
 	c.wantClosed()
 }
 
 func TestSuperDigestPassesEverything(t *testing.T) {
-	_, addr := listening(t, func(o *Options) { o.SuperDigest = Digest("super:test") })
-	c := connected(t, addr)
+	_, addr := startServer(t, func(o *Options) { o.SuperDigest = Digest("super:test") })
+	c := newClient(t, addr)
 	c.want(OK, OpCreate, createACLBody("/n", []ACL{{Perms: PermAll, Scheme: "digest", ID: "ann:hash"}}))
 	c.want(NoAuth, OpGetData, watchBody("/n", false))
 	c.want(OK, OpAuth, authBody("digest", "super:test"))
@@ -99,11 +99,11 @@ func TestSuperDigestPassesEverything(t *testing.T) {
 }
 
 func TestIdentitiesBelongToTheConnection(t *testing.T) {
-	_, addr := listening(t)
-	c := connected(t, addr)
+	_, addr := startServer(t)
+	c := newClient(t, addr)
 	c.want(OK, OpAuth, authBody("digest", "ann:secret"))
 	c.want(OK, OpCreate, createACLBody("/n", []ACL{{Perms: PermAll, Scheme: "auth", ID: ""}}))
-	n := c.reconnected(addr)
+	n := c.reconnect(addr)
 	n.want(NoAuth, OpGetData, watchBody("/n", false))
 	n.want(OK, OpAuth, authBody("digest", "ann:secret"))
 	n.want(OK, OpGetData, watchBody("/n", false))

@@ -48,9 +48,9 @@ func BenchmarkGetDeep(b *testing.B) {
 
 // BenchmarkPipelinedReads sends 1,000 reads at a time over loopback.
 func BenchmarkPipelinedReads(b *testing.B) {
-	s, addr := listening(b)
+	s, addr := startServer(b)
 	must(b, s.Store(), 0, Create("/n", make([]byte, 74), 0))
-	c := connected(b, addr)
+	c := newClient(b, addr)
 	const window = 1000
 	var all []byte
 	for i := range int32(window) {
@@ -58,9 +58,9 @@ func BenchmarkPipelinedReads(b *testing.B) {
 		all = append(putInt32(all, int32(len(body))), body...)
 	}
 	for b.Loop() {
-		go c.nc.Write(all)
+		go c.conn.Write(all)
 		for range window {
-			c.rawBytes(4 + 16 + 4 + 74 + 68)
+			c.readBytes(4 + 16 + 4 + 74 + 68)
 		}
 	}
 	b.ReportMetric(float64(b.N)*window/b.Elapsed().Seconds(), "reads/s")
@@ -68,7 +68,7 @@ func BenchmarkPipelinedReads(b *testing.B) {
 
 func BenchmarkGoZookeeperGet(b *testing.B) {
 	store, _ := quietStore(b)
-	s := serveStore(b, store)
+	s := newTestServer(b, store)
 	must(b, store, 0, Create("/n", make([]byte, 74), 0))
 	a, err := s.Listen("127.0.0.1:0")
 	if err != nil {

@@ -19,19 +19,19 @@ import (
 // can send what no real client would. It knows only the server's address, so the same
 // test can run against any ZooKeeper.
 type rawClient struct {
-	t      testing.TB
-	nc     net.Conn
-	xid    int32
-	id     int64
-	passwd []byte
-	millis int32
+	t             testing.TB
+	conn          net.Conn
+	xid           int32
+	session       int64
+	passwd        []byte
+	timeoutMillis int32
 }
 
-// patience is how long a test waits for something that must happen.
-const patience = time.Minute
+// waitTimeout is how long a test waits for something that must happen.
+const waitTimeout = time.Minute
 
-// serveStore starts a server for a store.
-func serveStore(t testing.TB, store *Store, change ...func(*ServerOptions)) *Server {
+// newTestServer starts a server for a store.
+func newTestServer(t testing.TB, store *Store, change ...func(*ServerOptions)) *Server {
 	t.Helper()
 	var o ServerOptions
 	for _, f := range change {
@@ -42,12 +42,12 @@ func serveStore(t testing.TB, store *Store, change ...func(*ServerOptions)) *Ser
 	return s
 }
 
-// listening starts a server with its own store on a loopback port.
-func listening(t testing.TB, change ...func(*Options)) (*Server, string) {
+// startServer starts a server with its own store on a loopback port.
+func startServer(t testing.TB, change ...func(*Options)) (*Server, string) {
 	t.Helper()
 	store, _ := quietStore(t, change...)
 	store.opt.Now = nil // expiry by the real clock
-	s := serveStore(t, store)
+	s := newTestServer(t, store)
 	addr, err := s.Listen("127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -55,45 +55,45 @@ func listening(t testing.TB, change ...func(*Options)) (*Server, string) {
 	return s, addr.String()
 }
 
-func rawDial(t testing.TB, addr string) *rawClient {
+func dialRaw(t testing.TB, addr string) *rawClient {
 	t.Helper()
 	nc, err := net.Dial("tcp", addr)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { nc.Close() })
-	return &rawClient{t: t, nc: nc}
+	return &rawClient{t: t, conn: nc}
 }
 
-// connected returns a client with a new session.
-func connected(t testing.TB, addr string) *rawClient {
+// newClient returns a client with a new session.
+func newClient(t testing.TB, addr string) *rawClient {
 	t.Helper()
-	c := rawDial(t, addr)
+	c := dialRaw(t, addr)
 	c.connect(0, 40_000, 0, nil)
 	return c
 }
 
 func (c *rawClient) write(b []byte) {
 	c.t.Helper()
-	c.nc.SetWriteDeadline(time.Now().Add(patience))
-	if _, err := c.nc.Write(b); err != nil {
+	c.conn.SetWriteDeadline(time.Now().Add(waitTimeout))
+	if _, err := c.conn.Write(b); err != nil {
 		c.t.Fatalf("write: %v", err)
 	}
 }
 
-func (c *rawClient) frame(body []byte) {
+func (c *rawClient) writeFrame(body []byte) {
 	c.t.Helper()
 	c.write(append(putInt32(nil, int32(len(body))), body...))
 }
 
-// read returns the next frame, or the error that has ended the connection.
-func (c *rawClient) read() ([]byte, error) {
-	c.nc.SetReadDeadline(time.Now().Add(patience))
-	b, err := readFrame(c.nc, nil, 0, 1<<30)
+// readFrame returns the next frame, or the error that has ended the connection.
+func (c *rawClient) readFrame() ([]byte, error) {
+	c.conn.SetReadDeadline(time.Now().Add(waitTimeout))
+	b, err := readFrame(c.conn, nil, 0, 1<<30)
 	var ne net.Error
 	if errors.As(err, &ne) && ne.Timeout() {
 		c.t.Helper()
-		c.t.Fatalf("nothing came for %v", patience)
+		c.t.Fatalf("nothing came for %v", waitTimeout)
 	}
 	return b, err
 }
@@ -105,14 +105,14 @@ func (c *rawClient) connect(lastZxid int64, millis int32, id int64, passwd []byt
 		passwd = make([]byte, 16)
 	}
 	b := putInt64(putInt32(nil, 0), lastZxid)
-	c.frame(putBuffer(putInt64(putInt32(b, millis), id), passwd))
-	b, err := c.read()
+	c.writeFrame(putBuffer(putInt64(putInt32(b, millis), id), passwd))
+	b, err := c.readFrame()
 	if err != nil {
 		c.t.Fatalf("handshake: %v", err)
 	}
 	d := jute.NewDecoder(b)
 	d.Int32()
-	c.millis, c.id, c.passwd = d.Int32(), d.Int64(), d.Buffer()
+	c.timeoutMillis, c.session, c.passwd = d.Int32(), d.Int64(), d.Buffer()
 	if d.Err() != nil || len(b) != 36 {
 		c.t.Fatalf("handshake reply %x", b)
 	}
@@ -122,21 +122,21 @@ func (c *rawClient) connect(lastZxid int64, millis int32, id int64, passwd []byt
 func (c *rawClient) send(op OpCode, body []byte) int32 {
 	c.t.Helper()
 	c.xid++
-	c.frame(append(putInt32(putInt32(nil, c.xid), int32(op)), body...))
+	c.writeFrame(append(putInt32(putInt32(nil, c.xid), int32(op)), body...))
 	return c.xid
 }
 
-// answer is one decoded frame from the server.
-type answer struct {
+// serverFrame is one decoded frame from the server.
+type serverFrame struct {
 	xid  int32
 	zxid int64
 	code Code
 	body []byte
 }
 
-func (c *rawClient) next() answer {
+func (c *rawClient) receive() serverFrame {
 	c.t.Helper()
-	b, err := c.read()
+	b, err := c.readFrame()
 	if err != nil {
 		c.t.Fatalf("no reply: %v", err)
 	}
@@ -144,14 +144,14 @@ func (c *rawClient) next() answer {
 		c.t.Fatalf("frame of %d bytes after the handshake: %x", len(b), b)
 	}
 	d := jute.NewDecoder(b)
-	return answer{d.Int32(), d.Int64(), Code(d.Int32()), d.Rest()}
+	return serverFrame{d.Int32(), d.Int64(), Code(d.Int32()), d.Rest()}
 }
 
 // call sends a request and returns the reply. It fails the test if an event comes first.
-func (c *rawClient) call(op OpCode, body []byte) answer {
+func (c *rawClient) call(op OpCode, body []byte) serverFrame {
 	c.t.Helper()
 	xid := c.send(op, body)
-	a := c.next()
+	a := c.receive()
 	if a.xid != xid && op != OpPing {
 		c.t.Fatalf("%v: xid %d came instead of %d: %v", op, a.xid, xid, a)
 	}
@@ -162,7 +162,7 @@ func (c *rawClient) call(op OpCode, body []byte) answer {
 }
 
 // want sends a request and fails the test unless the reply has this code.
-func (c *rawClient) want(code Code, op OpCode, body []byte) answer {
+func (c *rawClient) want(code Code, op OpCode, body []byte) serverFrame {
 	c.t.Helper()
 	a := c.call(op, body)
 	if a.code != code {
@@ -174,7 +174,7 @@ func (c *rawClient) want(code Code, op OpCode, body []byte) answer {
 // event returns the next frame, which must be an event.
 func (c *rawClient) event() string {
 	c.t.Helper()
-	a := c.next()
+	a := c.receive()
 	d := jute.NewDecoder(a.body)
 	kind, state, path := model.WatchKind(d.Int32()), d.Int32(), d.NonNullText()
 	if a.xid != -1 || a.zxid != -1 || a.code != OK || state != 3 || d.Err() != nil || len(d.Rest()) > 0 {
@@ -196,14 +196,14 @@ func (c *rawClient) wantEvents(want ...string) {
 // anything more.
 func (c *rawClient) wantClosed() {
 	c.t.Helper()
-	if b, err := c.read(); err == nil {
+	if b, err := c.readFrame(); err == nil {
 		c.t.Fatalf("a frame instead of the end: %x", b)
 	}
 }
 
-// quiet fails the test if the server has sent anything: the next frame must be the answer
+// wantNoEvents fails the test if the server has sent anything: the next frame must be the answer
 // to a ping.
-func (c *rawClient) quiet() {
+func (c *rawClient) wantNoEvents() {
 	c.t.Helper()
 	if a := c.call(OpPing, nil); a.xid != -2 {
 		c.t.Fatalf("something came before the ping's answer: %+v", a)
@@ -286,13 +286,13 @@ func wantBytes(t testing.TB, what string, got []byte, want string) {
 	}
 }
 
-// word sends a four-letter word and returns the complete answer.
-func word(t testing.TB, addr, w string) string {
+// sendFourLetterWord sends a four-letter word and returns the complete answer.
+func sendFourLetterWord(t testing.TB, addr, w string) string {
 	t.Helper()
-	c := rawDial(t, addr)
+	c := dialRaw(t, addr)
 	c.write([]byte(w))
-	c.nc.SetReadDeadline(time.Now().Add(patience))
-	b, err := io.ReadAll(c.nc)
+	c.conn.SetReadDeadline(time.Now().Add(waitTimeout))
+	b, err := io.ReadAll(c.conn)
 	if err != nil {
 		t.Fatal(err)
 	}

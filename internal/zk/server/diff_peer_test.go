@@ -74,13 +74,13 @@ func (p *diffPeer) dial(id int64, passwd []byte, millis int32, readOnly bool) (*
 }
 
 func (c *diffConn) frame(body []byte) error {
-	c.nc.SetWriteDeadline(time.Now().Add(patience))
+	c.nc.SetWriteDeadline(time.Now().Add(waitTimeout))
 	_, err := c.nc.Write(append(putInt32(nil, int32(len(body))), body...))
 	return err
 }
 
 func (c *diffConn) read() ([]byte, error) {
-	c.nc.SetReadDeadline(time.Now().Add(patience))
+	c.nc.SetReadDeadline(time.Now().Add(waitTimeout))
 	return readFrame(c.nc, nil, 0, 1<<30)
 }
 
@@ -297,7 +297,7 @@ func (p *diffPeer) request(c *diffConn, s step, root, who string) error {
 		_, err = p.await(c, who, OpCheck) // the pong
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {
-		return fmt.Errorf("%s: no answer to %v within %v", p.name, s, patience)
+		return fmt.Errorf("%s: no answer to %v within %v", p.name, s, waitTimeout)
 	}
 	if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) && !isReset(err) {
 		return err

@@ -113,14 +113,14 @@ func converse(t *testing.T, b []byte) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c := &rawClient{t: t, nc: nc}
+		c := &rawClient{t: t, conn: nc}
 		c.connect(0, 10_000, 0, nil)
 		talk := append(putInt32(nil, int32(len(b))), b...)
 		talk = append(talk, unhex("00000008 fffffffe 0000000b")...) // the server answers this ping, unless the frame has ended the connection
-		go c.nc.Write(talk)
-		c.nc.SetReadDeadline(time.Now().Add(patience))
+		go c.conn.Write(talk)
+		c.conn.SetReadDeadline(time.Now().Add(waitTimeout))
 		for {
-			answer, err := readFrame(c.nc, nil, 16, 1<<30)
+			answer, err := readFrame(c.conn, nil, 16, 1<<30)
 			if err != nil {
 				if ne, ok := err.(net.Error); ok && ne.Timeout() {
 					t.Fatal("no answer and no end")
@@ -173,23 +173,23 @@ func FuzzReadLog(f *testing.F) {
 // TestRandomBytesInTheStreamHarmNobody sends valid requests in which some bytes were
 // changed at random.
 func TestRandomBytesInTheStreamHarmNobody(t *testing.T) {
-	s, addr := listening(t)
-	witness := connected(t, addr)
+	s, addr := startServer(t)
+	witness := newClient(t, addr)
 	rnd := rand.New(rand.NewSource(42))
 	seeds := seedRequests()
 	for range 300 {
-		c := connected(t, addr)
+		c := newClient(t, addr)
 		frame := bytes.Clone(seeds[rnd.Intn(len(seeds))])
 		for range 1 + rnd.Intn(4) {
 			frame[rnd.Intn(len(frame))] = byte(rnd.Intn(256))
 		}
-		c.frame(frame)
-		c.nc.(interface{ CloseWrite() error }).CloseWrite()
-		c.nc.SetReadDeadline(time.Now().Add(patience))
-		io.Copy(io.Discard, c.nc)
-		c.nc.Close()
+		c.writeFrame(frame)
+		c.conn.(interface{ CloseWrite() error }).CloseWrite()
+		c.conn.SetReadDeadline(time.Now().Add(waitTimeout))
+		io.Copy(io.Discard, c.conn)
+		c.conn.Close()
 	}
-	witness.quiet()
+	witness.wantNoEvents()
 	if err := s.Store().check(); err != nil {
 		t.Error(err)
 	}

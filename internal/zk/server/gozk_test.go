@@ -35,7 +35,7 @@ func client(t *testing.T, dial func() (net.Conn, error)) (*zk.Conn, <-chan zk.Ev
 // await takes events until one has the state.
 func await(t *testing.T, events <-chan zk.Event, state zk.State) {
 	t.Helper()
-	limit := time.After(patience)
+	limit := time.After(waitTimeout)
 	for {
 		select {
 		case e := <-events:
@@ -50,7 +50,7 @@ func await(t *testing.T, events <-chan zk.Event, state zk.State) {
 
 func TestGoZookeeperOverAnInMemoryConnection(t *testing.T) {
 	store, _ := quietStore(t)
-	s := serveStore(t, store)
+	s := newTestServer(t, store)
 	c, _ := client(t, func() (net.Conn, error) { return s.Dial("client") })
 	if _, err := c.Create("/a", nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
 		t.Fatal(err)
@@ -75,7 +75,7 @@ func TestGoZookeeperOverAnInMemoryConnection(t *testing.T) {
 	}
 	id := c.SessionID()
 	c.Close()
-	for deadline := time.Now().Add(patience); len(store.Ephemerals(id)) > 0 || len(store.Sessions()) > 0; {
+	for deadline := time.Now().Add(waitTimeout); len(store.Ephemerals(id)) > 0 || len(store.Sessions()) > 0; {
 		if time.Now().After(deadline) {
 			t.Fatal("Close leaves the session")
 		}
@@ -83,18 +83,18 @@ func TestGoZookeeperOverAnInMemoryConnection(t *testing.T) {
 }
 
 func TestGoZookeeperParsesTheFourLetterWords(t *testing.T) {
-	_, addr := listening(t)
-	c := connected(t, addr)
-	c.quiet()
-	stats, ok := zk.FLWSrvr([]string{addr}, patience)
+	_, addr := startServer(t)
+	c := newClient(t, addr)
+	c.wantNoEvents()
+	stats, ok := zk.FLWSrvr([]string{addr}, waitTimeout)
 	if !ok || stats[0].Mode != zk.ModeStandalone || stats[0].NodeCount != 4 {
 		t.Errorf("srvr: %+v", stats[0])
 	}
-	if ok := zk.FLWRuok([]string{addr}, patience); !ok[0] {
+	if ok := zk.FLWRuok([]string{addr}, waitTimeout); !ok[0] {
 		t.Error("ruok")
 	}
-	cons, ok := zk.FLWCons([]string{addr}, patience)
-	if !ok || len(cons[0].Clients) != 1 || cons[0].Clients[0].SessionID != c.id {
+	cons, ok := zk.FLWCons([]string{addr}, waitTimeout)
+	if !ok || len(cons[0].Clients) != 1 || cons[0].Clients[0].SessionID != c.session {
 		t.Errorf("cons: %+v", cons[0])
 	}
 }
@@ -106,7 +106,7 @@ func TestACutClientComesBackInItsSession(t *testing.T) {
 	t.Parallel()
 	store, _ := quietStore(t)
 	store.opt.Now = nil
-	s := serveStore(t, store)
+	s := newTestServer(t, store)
 	c, events := client(t, func() (net.Conn, error) { return s.Dial("client") })
 	await(t, events, zk.StateHasSession)
 	id := c.SessionID()
@@ -125,7 +125,7 @@ func TestACutClientComesBackInItsSession(t *testing.T) {
 		if e.Type != zk.EventNodeCreated {
 			t.Errorf("%+v", e)
 		}
-	case <-time.After(patience):
+	case <-time.After(waitTimeout):
 		t.Error("setWatches does not tell what was missed")
 	}
 	if _, st, err := c.Exists("/e"); err != nil || st.EphemeralOwner != id || c.SessionID() != id {
@@ -193,7 +193,7 @@ func TestAStoppedProcessExpiresNobody(t *testing.T) {
 		server.Wait()
 	})
 	var nc net.Conn
-	for deadline := time.Now().Add(patience); ; {
+	for deadline := time.Now().Add(waitTimeout); ; {
 		if nc, err = net.Dial("tcp", addr); err == nil {
 			break
 		}
@@ -203,16 +203,16 @@ func TestAStoppedProcessExpiresNobody(t *testing.T) {
 		time.Sleep(5 * time.Millisecond)
 	}
 	defer nc.Close()
-	c := &rawClient{t: t, nc: nc}
+	c := &rawClient{t: t, conn: nc}
 	c.connect(0, 1000, 0, nil)
 	signal := func(name string) {
 		if out, err := exec.Command(kill, "-"+name, fmt.Sprint(server.Process.Pid)).CombinedOutput(); err != nil {
 			t.Fatalf("kill -%s: %v %s", name, err, out)
 		}
 	}
-	c.quiet()
+	c.wantNoEvents()
 	signal("STOP")
 	time.Sleep(2500 * time.Millisecond) // more than twice the session's timeout
 	signal("CONT")
-	c.quiet()
+	c.wantNoEvents()
 }

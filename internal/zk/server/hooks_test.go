@@ -41,8 +41,8 @@ func (f *faults) on(op OpCode, v Verdict) {
 
 func TestFaultCodesAreAnsweredAndNothingIsDone(t *testing.T) {
 	f := &faults{}
-	s, addr := listening(t, f.install)
-	c := connected(t, addr)
+	s, addr := startServer(t, f.install)
+	c := newClient(t, addr)
 	f.on(OpCreate, Verdict{Code: NoAuth})
 	before := s.Store().Zxid()
 	if a := c.want(NoAuth, OpCreate, createBody("/a", nil, 0)); a.zxid != before+1 {
@@ -59,28 +59,28 @@ func TestFaultCodesAreAnsweredAndNothingIsDone(t *testing.T) {
 		t.Errorf("made %v", names)
 	}
 	last := f.asked[len(f.asked)-2]
-	if last.Op != OpMulti || len(last.Ops) != 3 || last.Ops[0].Path != "/m" || last.Session != c.id || last.Peer != c.nc.LocalAddr().String() {
+	if last.Op != OpMulti || len(last.Ops) != 3 || last.Ops[0].Path != "/m" || last.Session != c.session || last.Peer != c.conn.LocalAddr().String() {
 		t.Errorf("the hook saw %+v", last)
 	}
 }
 
 func TestCutBeforeAndAfterTheCommit(t *testing.T) {
 	f := &faults{}
-	s, addr := listening(t, f.install)
-	c := connected(t, addr)
+	s, addr := startServer(t, f.install)
+	c := newClient(t, addr)
 	f.on(OpCreate, Verdict{Cut: CutBefore})
 	c.send(OpCreate, createBody("/before", nil, 0))
 	c.wantClosed()
-	c = c.reconnected(addr)
+	c = c.reconnect(addr)
 	f.on(OpCreate, Verdict{Cut: CutAfter})
 	c.send(OpCreate, createBody("/after", nil, 0))
 	c.wantClosed()
-	c = c.reconnected(addr)
+	c = c.reconnect(addr)
 	f.on(OpCreate, Verdict{DropReply: true})
 	c.want(OK, OpAddWatch, versionBody("/", 1))
 	c.send(OpCreate, createBody("/dropped", nil, 0))
 	c.wantEvents("NodeCreated /dropped")
-	c.quiet()
+	c.wantNoEvents()
 	if names, _, _ := s.Store().Children("/"); !slices.Equal(names, []string{"after", "dropped", "zookeeper"}) {
 		t.Errorf("made %v", names)
 	}
@@ -88,33 +88,33 @@ func TestCutBeforeAndAfterTheCommit(t *testing.T) {
 
 func TestAHeldRequestKeepsItsSessionAlive(t *testing.T) {
 	f := &faults{}
-	s, addr := listening(t, f.install)
-	c := connected(t, addr)
+	s, addr := startServer(t, f.install)
+	c := newClient(t, addr)
 	release := make(chan struct{})
 	f.on(OpCreate, Verdict{Hold: release, Delay: time.Millisecond})
 	xid := c.send(OpCreate, createBody("/held", nil, 0))
-	other := connected(t, addr)
+	other := newClient(t, addr)
 	other.want(NoNode, OpExists, watchBody("/held", false)) // other clients are not held up
 	store := s.Store()
 	heldNow := func() bool {
 		store.mu.Lock()
 		defer store.mu.Unlock()
-		return store.sessions[c.id].heldRequests == 1
+		return store.sessions[c.session].heldRequests == 1
 	}
-	for deadline := time.Now().Add(patience); !heldNow(); {
+	for deadline := time.Now().Add(waitTimeout); !heldNow(); {
 		if time.Now().After(deadline) {
 			t.Fatal("never held")
 		}
-		other.quiet()
+		other.wantNoEvents()
 	}
 	store.mu.Lock()
-	store.sessions[c.id].deadline = time.Time{} // long overdue
+	store.sessions[c.session].deadline = time.Time{} // long overdue
 	store.mu.Unlock()
 	if due := store.ExpireDue(); due != nil {
 		t.Fatalf("expired %x while the server holds its request", due)
 	}
 	close(release)
-	if a := c.next(); a.xid != xid || a.code != OK {
+	if a := c.receive(); a.xid != xid || a.code != OK {
 		t.Errorf("%+v", a)
 	}
 }

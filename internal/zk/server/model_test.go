@@ -257,11 +257,11 @@ func body(op Op) []byte {
 
 // reply reads frames until the reply with this xid. The events before it must be those
 // that the twin has sent to this client.
-func (r *race) reply(client int, xid int32) answer {
+func (r *race) reply(client int, xid int32) serverFrame {
 	r.t.Helper()
 	var got []string
 	for {
-		a := r.clients[client].next()
+		a := r.clients[client].receive()
 		if a.xid != -1 {
 			want := r.m.events[client]
 			delete(r.m.events, client)
@@ -362,7 +362,7 @@ func (r *race) read(client int) {
 	want := Stat{Stat: model.Stat{Czxid: n.czxid, Mzxid: n.mzxid, Pzxid: n.pzxid, Version: n.version, CVersion: 2*n.created - int32(len(kids)),
 		NumChildren: int32(len(kids)), Ctime: st.Ctime, Mtime: st.Mtime}, DataLength: int32(len(n.data))}
 	if n.owner != 0 {
-		want.EphemeralOwner = r.clients[n.owner-1].id
+		want.EphemeralOwner = r.clients[n.owner-1].session
 	}
 	r.check("stat of "+path, st, want)
 }
@@ -382,13 +382,13 @@ func (r *race) play(steps int) {
 			r.reply(client, c.send(OpAddWatch, versionBody(path, int32(mode))))
 		case n < 98:
 			r.m.disconnect(client)
-			r.clients[client] = c.reconnected(r.addr)
+			r.clients[client] = c.reconnect(r.addr)
 		default:
 			r.m.end(client)
 			r.reply(client, c.send(OpCloseSession, nil))
 			c.wantClosed()
 			r.m.disconnect(client)
-			r.clients[client] = connected(r.t, r.addr)
+			r.clients[client] = newClient(r.t, r.addr)
 			r.m.zxid++
 		}
 		for i, other := range r.clients { // every client must have got exactly the twin's events
@@ -402,10 +402,10 @@ func TestServerEqualsItsDumbTwin(t *testing.T) {
 	steps, seeds := rounds.Of(500, 1500), rounds.Of(2, 4)
 	for seed := range seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			s, addr := listening(t)
+			s, addr := startServer(t)
 			r := &race{t: t, rnd: rand.New(rand.NewSource(int64(seed))), addr: addr, m: newTwin()}
 			for range 3 {
-				r.clients = append(r.clients, connected(t, addr))
+				r.clients = append(r.clients, newClient(t, addr))
 				r.m.zxid++
 			}
 			r.play(steps)

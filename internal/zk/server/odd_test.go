@@ -10,8 +10,8 @@ import (
 // Each of these surprised us when random requests were sent to a real ZooKeeper 3.8.4
 // (TestRealDifferential).
 func TestOddRequestsAreAnsweredAsZooKeeperDoes(t *testing.T) {
-	s, addr := listening(t)
-	c := connected(t, addr)
+	s, addr := startServer(t)
+	c := newClient(t, addr)
 	owner := func(path string) int64 {
 		t.Helper()
 		st, code := s.Store().Exists(path)
@@ -65,14 +65,14 @@ func TestOddRequestsAreAnsweredAsZooKeeperDoes(t *testing.T) {
 	c.want(NoAuth, OpGetData, watchBody("/secret", false))
 	c.send(OpSetWatches, setWatchesBody(since, []string{"/secret"}, []string{"/secret"}, []string{"/secret"}))
 	c.wantEvents("NodeDataChanged /secret", "NodeCreated /secret", "NodeChildrenChanged /secret")
-	if a := c.next(); a.code != OK {
+	if a := c.receive(); a.code != OK {
 		t.Errorf("setWatches: %v", a.code)
 	}
 }
 
 func TestHalfARecursiveWatchIsLeft(t *testing.T) {
-	_, addr := listening(t)
-	c, w := connected(t, addr), connected(t, addr)
+	_, addr := startServer(t)
+	c, w := newClient(t, addr), newClient(t, addr)
 	w.want(OK, OpAddWatch, versionBody("/a", 1))
 	w.want(MarshallingError, OpCheckWatches, versionBody("a", 3)) // with a recursive watch anywhere, it also looks at the paths above
 	w.want(NoWatcher, OpCheckWatches, versionBody("", 3))
@@ -80,7 +80,7 @@ func TestHalfARecursiveWatchIsLeft(t *testing.T) {
 	c.want(OK, OpCreate, createBody("/a", nil, 0))
 	c.want(OK, OpCreate, createBody("/a/b", nil, 0))
 	c.want(OK, OpSetData, setBody("/a/b", nil, AnyVersion))
-	w.quiet()
+	w.wantNoEvents()
 	c.want(OK, OpDelete, versionBody("/a/b", AnyVersion))
 	w.wantEvents("NodeDeleted /a/b")
 	w.want(OK, OpRemoveWatches, versionBody("/a", 1))

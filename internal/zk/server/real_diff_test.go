@@ -46,7 +46,7 @@ func startBoth(t *testing.T, jars *realkafka.Jars) (ours, real string) {
 	z := realkafka.StartZooKeeper(t, jars, map[string]string{
 		"minSessionTimeout": "2000", "maxSessionTimeout": "20000", "extendedTypesEnabled": "true",
 		"DigestAuthenticationProvider.superDigest": Digest(super)})
-	s := serveStore(t, NewStore(Options{FirstZxid: 1, SuperDigest: Digest(super)}), func(o *ServerOptions) { o.TickTime = time.Second })
+	s := newTestServer(t, NewStore(Options{FirstZxid: 1, SuperDigest: Digest(super)}), func(o *ServerOptions) { o.TickTime = time.Second })
 	addr, err := s.Listen("127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -28,124 +28,124 @@ func (s *Store) Touch(id int64) bool {
 	return true
 }
 
-// reconnected returns a new connection in the same session.
-func (c *rawClient) reconnected(addr string) *rawClient {
+// reconnect returns a new connection in the same session.
+func (c *rawClient) reconnect(addr string) *rawClient {
 	c.t.Helper()
-	n := rawDial(c.t, addr)
-	n.connect(0, 10_000, c.id, c.passwd)
-	if n.id != c.id {
-		c.t.Fatalf("session %x came back as %x", c.id, n.id)
+	n := dialRaw(c.t, addr)
+	n.connect(0, 10_000, c.session, c.passwd)
+	if n.session != c.session {
+		c.t.Fatalf("session %x came back as %x", c.session, n.session)
 	}
 	return n
 }
 
-// isGone fails the test if the session still exists.
-func (c *rawClient) isGone(addr string) {
+// wantSessionGone fails the test if the session still exists.
+func (c *rawClient) wantSessionGone(addr string) {
 	c.t.Helper()
-	n := rawDial(c.t, addr)
-	n.connect(0, 10_000, c.id, c.passwd)
-	if n.id != 0 || n.millis != 0 {
-		c.t.Fatalf("session %x is alive", c.id)
+	n := dialRaw(c.t, addr)
+	n.connect(0, 10_000, c.session, c.passwd)
+	if n.session != 0 || n.timeoutMillis != 0 {
+		c.t.Fatalf("session %x is alive", c.session)
 	}
 	n.wantClosed()
 }
 
 func TestTimeoutsAreClamped(t *testing.T) {
-	_, addr := listening(t)
+	_, addr := startServer(t)
 	for asked, want := range map[int32]int32{0: 4000, -5: 4000, 3999: 4000, 6000: 6000, 1 << 30: 40000} {
-		c := rawDial(t, addr)
+		c := dialRaw(t, addr)
 		c.connect(0, asked, 0, nil)
-		if c.millis != want {
-			t.Errorf("asked %d, got %d, want %d", asked, c.millis, want)
+		if c.timeoutMillis != want {
+			t.Errorf("asked %d, got %d, want %d", asked, c.timeoutMillis, want)
 		}
 	}
 }
 
 func TestAClientThatIsAheadIsRefused(t *testing.T) {
-	_, addr := listening(t)
-	c := rawDial(t, addr)
-	c.frame(putBuffer(putInt64(putInt32(putInt64(putInt32(nil, 0), 1<<40), 10_000), 0), nil))
+	_, addr := startServer(t)
+	c := dialRaw(t, addr)
+	c.writeFrame(putBuffer(putInt64(putInt32(putInt64(putInt32(nil, 0), 1<<40), 10_000), 0), nil))
 	c.wantClosed()
 }
 
 func TestReattachKeepsEphemeralsAndDropsWatches(t *testing.T) {
-	_, addr := listening(t)
-	c := connected(t, addr)
+	_, addr := startServer(t)
+	c := newClient(t, addr)
 	c.want(OK, OpCreate, createBody("/e", nil, Ephemeral))
 	c.want(OK, OpGetData, watchBody("/e", true))
-	n := c.reconnected(addr) // the old connection still looks alive
+	n := c.reconnect(addr) // the old connection still looks alive
 	c.wantClosed()
 	a := n.want(OK, OpExists, watchBody("/e", false))
-	if st := decodeStat(jute.NewDecoder(a.body)); st.EphemeralOwner != c.id {
+	if st := decodeStat(jute.NewDecoder(a.body)); st.EphemeralOwner != c.session {
 		t.Errorf("%+v", st)
 	}
 	n.want(OK, OpSetData, setBody("/e", nil, -1))
-	n.quiet()
+	n.wantNoEvents()
 }
 
 func TestAWrongPasswordMovesNothing(t *testing.T) {
-	_, addr := listening(t)
-	c := connected(t, addr)
-	n := rawDial(t, addr)
-	n.connect(0, 10_000, c.id, make([]byte, 16))
-	if n.id != 0 {
+	_, addr := startServer(t)
+	c := newClient(t, addr)
+	n := dialRaw(t, addr)
+	n.connect(0, 10_000, c.session, make([]byte, 16))
+	if n.session != 0 {
 		t.Error("the wrong password was taken")
 	}
 	n.wantClosed()
-	c.quiet()
+	c.wantNoEvents()
 }
 
 func TestCloseSessionSendsItsEventsThenTheReplyThenEnds(t *testing.T) {
-	_, addr := listening(t)
-	c, w := connected(t, addr), connected(t, addr)
+	_, addr := startServer(t)
+	c, w := newClient(t, addr), newClient(t, addr)
 	c.want(OK, OpCreate, createBody("/e", nil, Ephemeral))
 	c.want(OK, OpExists, watchBody("/e", true))
 	w.want(OK, OpExists, watchBody("/e", true))
 	xid := c.send(OpCloseSession, nil)
 	c.send(OpCreate, createBody("/after", nil, 0)) // sent, but must not be carried out
 	c.wantEvents("NodeDeleted /e")
-	if a := c.next(); a.xid != xid || a.code != OK {
+	if a := c.receive(); a.xid != xid || a.code != OK {
 		t.Errorf("reply %+v", a)
 	}
 	c.wantClosed()
 	w.wantEvents("NodeDeleted /e")
 	w.want(NoNode, OpExists, watchBody("/after", false))
-	c.isGone(addr)
+	c.wantSessionGone(addr)
 }
 
 func TestASilentSessionExpiresAndIsToldSo(t *testing.T) {
 	store, _ := quietStore(t)
 	store.opt.Now = nil
-	s := serveStore(t, store, func(o *ServerOptions) { o.TickTime = 100 * time.Millisecond })
+	s := newTestServer(t, store, func(o *ServerOptions) { o.TickTime = 100 * time.Millisecond })
 	a, err := s.Listen("127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	addr := a.String()
-	w := connected(t, addr)
-	silent := rawDial(t, addr)
+	w := newClient(t, addr)
+	silent := dialRaw(t, addr)
 	silent.connect(0, 1500, 0, nil)
 	silent.want(OK, OpCreate, createBody("/e", nil, Ephemeral))
 	w.want(OK, OpExists, watchBody("/e", true))
 	heard := time.Now()
-	silent.quiet()
+	silent.wantNoEvents()
 	silent.wantClosed()
 	if after := time.Since(heard); after < 1500*time.Millisecond {
 		t.Errorf("expired %v after its last frame: early", after)
 	}
 	w.wantEvents("NodeDeleted /e")
-	silent.isGone(addr)
+	silent.wantSessionGone(addr)
 }
 
 func TestExpireNowClosesTheConnection(t *testing.T) {
-	s, addr := listening(t)
-	c := connected(t, addr)
+	s, addr := startServer(t)
+	c := newClient(t, addr)
 	c.want(OK, OpCreate, createBody("/e", nil, Ephemeral))
-	if !s.Store().Expire(c.id) {
+	if !s.Store().Expire(c.session) {
 		t.Fatal("no such session")
 	}
 	c.wantClosed()
-	c.isGone(addr)
+	c.wantSessionGone(addr)
 	if _, code := s.Store().Exists("/e"); code != NoNode {
 		t.Errorf("its ephemeral: %v", code)
 	}
@@ -174,20 +174,20 @@ func TestSessionsExpireByTheClockOfTheServer(t *testing.T) {
 }
 
 func TestCutAndPartition(t *testing.T) {
-	s, addr := listening(t)
-	c := connected(t, addr)
-	if !s.Cut(c.id) || s.Cut(c.id) {
+	s, addr := startServer(t)
+	c := newClient(t, addr)
+	if !s.Cut(c.session) || s.Cut(c.session) {
 		t.Error("one connection to cut")
 	}
 	c.wantClosed()
-	c = c.reconnected(addr)
-	s.PartitionSession(c.id)
+	c = c.reconnect(addr)
+	s.PartitionSession(c.session)
 	c.wantClosed()
-	n := rawDial(t, addr)
-	n.frame(putBuffer(putInt64(putInt32(putInt64(putInt32(nil, 0), 0), 10_000), c.id), c.passwd))
+	n := dialRaw(t, addr)
+	n.writeFrame(putBuffer(putInt64(putInt32(putInt64(putInt32(nil, 0), 0), 10_000), c.session), c.passwd))
 	n.wantClosed()
-	other := connected(t, addr)
-	other.quiet()
-	s.HealSession(c.id)
-	c.reconnected(addr).quiet()
+	other := newClient(t, addr)
+	other.wantNoEvents()
+	s.HealSession(c.session)
+	c.reconnect(addr).wantNoEvents()
 }

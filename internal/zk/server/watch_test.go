@@ -140,31 +140,31 @@ func TestUnwatchLeavesNothing(t *testing.T) {
 }
 
 func TestEventComesBeforeAnyReplyThatCouldShowIt(t *testing.T) {
-	_, addr := listening(t)
-	c, w := connected(t, addr), connected(t, addr)
+	_, addr := startServer(t)
+	c, w := newClient(t, addr), newClient(t, addr)
 	w.want(OK, OpCreate, createBody("/n", nil, 0))
 	for i := range 200 {
 		w.want(OK, OpGetData, watchBody("/n", true))
 		xid := c.send(OpSetData, setBody("/n", nil, -1))
 		read := w.send(OpGetData, watchBody("/n", false))
-		first := w.next()
+		first := w.receive()
 		if first.xid == read { // it has read the old version, so the event must come later
 			if v := decodeStat(jute.NewDecoder(first.body[4:])).Version; v != int32(i) {
 				t.Fatalf("round %d: version %d before its event", i, v)
 			}
 			w.wantEvents("NodeDataChanged /n")
-		} else if reply := w.next(); first.xid != -1 || reply.xid != read {
+		} else if reply := w.receive(); first.xid != -1 || reply.xid != read {
 			t.Fatalf("round %d: %+v then %+v", i, first, reply)
 		}
-		if a := c.next(); a.xid != xid {
+		if a := c.receive(); a.xid != xid {
 			t.Fatalf("round %d: %+v", i, a)
 		}
 	}
 }
 
 func TestFailedReadsArmNothing(t *testing.T) {
-	_, addr := listening(t)
-	c := connected(t, addr)
+	_, addr := startServer(t)
+	c := newClient(t, addr)
 	c.want(NoNode, OpGetData, watchBody("/n", true))
 	c.want(NoNode, OpGetChildren2, watchBody("/n", true))
 	c.want(OK, OpCreate, createBody("/n", nil, 0))
@@ -172,12 +172,12 @@ func TestFailedReadsArmNothing(t *testing.T) {
 	c.want(NoNode, OpExists, watchBody("/n", true))
 	c.send(OpCreate, createBody("/n", nil, 0))
 	c.wantEvents("NodeCreated /n")
-	c.next()
+	c.receive()
 }
 
 func TestSetWatchesGivesWhatWasMissed(t *testing.T) {
-	_, addr := listening(t)
-	c := connected(t, addr)
+	_, addr := startServer(t)
+	c := newClient(t, addr)
 	for _, p := range []string{"/same", "/changed", "/gone", "/kids", "/kids-same", "/kids-gone"} {
 		c.want(OK, OpCreate, createBody(p, nil, 0))
 	}
@@ -187,38 +187,38 @@ func TestSetWatchesGivesWhatWasMissed(t *testing.T) {
 	c.want(OK, OpDelete, versionBody("/kids-gone", -1))
 	c.want(OK, OpCreate, createBody("/kids/k", nil, 0))
 	c.want(OK, OpCreate, createBody("/appeared", nil, 0))
-	n := c.reconnected(addr)
+	n := c.reconnect(addr)
 	xid := n.send(OpSetWatches, setWatchesBody(since, []string{"/same", "/changed", "/gone"},
 		[]string{"/appeared", "/missing"}, []string{"/kids", "/kids-same", "/kids-gone"}))
 	n.wantEvents("NodeDataChanged /changed", "NodeDeleted /gone", "NodeCreated /appeared",
 		"NodeChildrenChanged /kids", "NodeDeleted /kids-gone")
-	if a := n.next(); a.xid != xid || a.code != OK {
+	if a := n.receive(); a.xid != xid || a.code != OK {
 		t.Fatalf("events come first, then the reply: %+v", a)
 	}
 	n.send(OpMulti, multiBody(part{OpSetData, setBody("/same", nil, -1)}, part{OpCreate, createBody("/missing", nil, 0)},
 		part{OpCreate, createBody("/kids-same/k", nil, 0)}, part{OpSetData, setBody("/changed", nil, -1)}))
 	n.wantEvents("NodeDataChanged /same", "NodeCreated /missing", "NodeChildrenChanged /kids-same")
-	n.next()
-	n.quiet()
+	n.receive()
+	n.wantNoEvents()
 }
 
 func TestSetWatches2RearmsPersistentWatchesWithoutReplay(t *testing.T) {
-	_, addr := listening(t)
-	c := connected(t, addr)
+	_, addr := startServer(t)
+	c := newClient(t, addr)
 	c.want(OK, OpAddWatch, versionBody("/p", 0))
 	c.want(OK, OpAddWatch, versionBody("/r", 1))
-	n := c.reconnected(addr)
+	n := c.reconnect(addr)
 	n.want(OK, OpCreate, createBody("/p", nil, 0))
 	n.want(OK, OpCreate, createBody("/r", nil, 0))
 	n.want(OK, OpSetWatches2, setWatchesBody(0, nil, nil, nil, []string{"/p"}, []string{"/r"}))
 	n.send(OpMulti, multiBody(part{OpCreate, createBody("/p/k", nil, 0)}, part{OpCreate, createBody("/r/k", nil, 0)}))
 	n.wantEvents("NodeChildrenChanged /p", "NodeCreated /r/k")
-	n.next()
+	n.receive()
 }
 
 func TestRemoveAndCheckWatches(t *testing.T) {
-	_, addr := listening(t)
-	c := connected(t, addr)
+	_, addr := startServer(t)
+	c := newClient(t, addr)
 	c.want(OK, OpCreate, createBody("/n", nil, 0))
 	c.want(NoWatcher, OpRemoveWatches, versionBody("/n", 3))
 	c.want(OK, OpGetData, watchBody("/n", true))
@@ -234,19 +234,19 @@ func TestRemoveAndCheckWatches(t *testing.T) {
 	c.want(OK, OpRemoveWatches, versionBody("/n", 3))
 	c.want(OK, OpSetData, setBody("/n", nil, -1))
 	c.want(OK, OpAddWatch, versionBody("/\x00", 1)) // addWatch does not check the path
-	other := connected(t, addr)
+	other := newClient(t, addr)
 	other.want(OK, OpCheckWatches, versionBody("/\x00", 3)) // as in ZooKeeper 3.8, this includes the watches of other clients
 	other.want(NoWatcher, OpRemoveWatches, versionBody("/\x00", 3))
 }
 
 func TestWatchesGoWithTheirConnection(t *testing.T) {
-	s, addr := listening(t)
-	c := connected(t, addr)
+	s, addr := startServer(t)
+	c := newClient(t, addr)
 	c.want(OK, OpAddWatch, versionBody("/", 1))
 	c.want(OK, OpGetChildren, watchBody("/", true))
-	n := c.reconnected(addr)
+	n := c.reconnect(addr)
 	n.want(OK, OpCreate, createBody("/x", nil, 0))
-	n.quiet()
+	n.wantNoEvents()
 	if f := s.Store().stats(); f.watches != 0 {
 		t.Errorf("%d watches are left", f.watches)
 	}

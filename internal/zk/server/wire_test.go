@@ -14,9 +14,9 @@ import (
 )
 
 func TestAllOpsAnswerOnTheWire(t *testing.T) {
-	_, addr := listening(t)
-	c := connected(t, addr)
-	stat := func(a answer, skip func(*jute.Decoder)) Stat {
+	_, addr := startServer(t)
+	c := newClient(t, addr)
+	stat := func(a serverFrame, skip func(*jute.Decoder)) Stat {
 		d := jute.NewDecoder(a.body)
 		skip(d)
 		st := decodeStat(d)
@@ -31,7 +31,7 @@ func TestAllOpsAnswerOnTheWire(t *testing.T) {
 	a := c.want(OK, OpCreate, createBody("/a", []byte("xy"), 0))
 	wantBytes(t, "create", a.body, "00000002 2f61")
 	a = c.want(OK, OpCreate2, createBody("/a/b", nil, Ephemeral))
-	if st := stat(a, path); st.EphemeralOwner != c.id || st.Czxid != a.zxid {
+	if st := stat(a, path); st.EphemeralOwner != c.session || st.Czxid != a.zxid {
 		t.Errorf("create2 %+v", st)
 	}
 	a = c.want(OK, OpExists, watchBody("/a", false))
@@ -87,12 +87,12 @@ func TestAllOpsAnswerOnTheWire(t *testing.T) {
 	wantBytes(t, "multiRead goes on after an error", d.Rest(),
 		"ffffffff 00 ffffff9b ffffff9b"+"00000008 00 00000000 00000001 00000001 62"+"ffffffff 01 ffffffff")
 	c.want(OK, OpDelete, versionBody("/a/b", 1))
-	c.quiet() // the watch flags in a multiRead have no effect
+	c.wantNoEvents() // the watch flags in a multiRead have no effect
 }
 
 func TestZxidsOfReplies(t *testing.T) {
-	_, addr := listening(t)
-	c := connected(t, addr) // 1
+	_, addr := startServer(t)
+	c := newClient(t, addr) // 1
 	for _, s := range []struct {
 		code Code
 		op   OpCode
@@ -124,8 +124,8 @@ func TestZxidsOfReplies(t *testing.T) {
 }
 
 func TestMalformedBodiesKeepTheConnection(t *testing.T) {
-	_, addr := listening(t)
-	c := connected(t, addr)
+	_, addr := startServer(t)
+	c := newClient(t, addr)
 	bodies := map[OpCode][]byte{
 		OpCreate: createBody("/a", []byte("d"), 0), OpCreate2: createBody("/b", nil, 0), OpDelete: versionBody("/none", 0),
 		OpExists: watchBody("/a", false), OpGetData: watchBody("/a", false), OpSetData: setBody("/a", nil, 0),
@@ -155,22 +155,22 @@ func TestMalformedBodiesKeepTheConnection(t *testing.T) {
 // ZooKeeper closes the connection if one of these two requests is too short. Other short
 // requests get an error as their answer.
 func TestMalformedCredentialsCloseTheConnection(t *testing.T) {
-	_, addr := listening(t)
+	_, addr := startServer(t)
 	for op, body := range map[OpCode][]byte{OpAuth: authBody("digest", "u:p"), OpSASL: putBuffer(nil, []byte("token"))} {
 		for n := range body {
-			c := connected(t, addr)
+			c := newClient(t, addr)
 			c.send(op, body[:n])
 			c.wantClosed()
 		}
 	}
-	c := connected(t, addr)
+	c := newClient(t, addr)
 	c.send(OpSASL, putBuffer(nil, nil))
 	c.wantClosed()
 }
 
 func TestNullACLAndNullVectors(t *testing.T) {
-	_, addr := listening(t)
-	c := connected(t, addr)
+	_, addr := startServer(t)
+	c := newClient(t, addr)
 	c.want(InvalidACL, OpCreate, putInt32(putInt32(putBuffer(putText(nil, "/a"), nil), -1), 0))
 	c.want(InvalidACL, OpCreate, createACLBody("/a", nil))
 	c.want(OK, OpSetWatches, putInt32(putInt32(putInt32(putInt64(nil, 0), -1), -1), -1))
@@ -179,7 +179,7 @@ func TestNullACLAndNullVectors(t *testing.T) {
 func TestHostileFramesCloseWithAReason(t *testing.T) {
 	lines := make(chan string, 100)
 	store, _ := quietStore(t)
-	s := serveStore(t, store, func(o *ServerOptions) { o.Log = func(l string) { lines <- l } })
+	s := newTestServer(t, store, func(o *ServerOptions) { o.Log = func(l string) { lines <- l } })
 	a, err := s.Listen("127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -191,7 +191,7 @@ func TestHostileFramesCloseWithAReason(t *testing.T) {
 			if !strings.Contains(l, part) {
 				t.Errorf("log says %q, want something with %q", l, part)
 			}
-		case <-time.After(patience):
+		case <-time.After(waitTimeout):
 			t.Fatalf("no log line with %q", part)
 		}
 	}
@@ -200,45 +200,45 @@ func TestHostileFramesCloseWithAReason(t *testing.T) {
 		{"7fffffff", "frame length 2147483647"}, {"474554 20", "frame length"}, // GET
 		{"0000001c" + strings.Repeat("00", 24) + "00000010", "malformed handshake"}, // the password is longer than the frame
 	} {
-		c := rawDial(t, a.String())
+		c := dialRaw(t, a.String())
 		c.write(unhex(h.bytes))
 		c.wantClosed()
 		expect(h.reason)
 	}
-	bystander := connected(t, a.String())
+	bystander := newClient(t, a.String())
 	for _, h := range []struct{ bytes, reason string }{
 		{"00000007", "frame length 7"}, {"00100000", "frame length 1048576"}, {"80000000", "frame length -2147483648"},
 	} {
-		c := connected(t, a.String())
+		c := newClient(t, a.String())
 		c.write(unhex(h.bytes))
 		c.wantClosed()
 		expect(h.reason)
 	}
-	torn := connected(t, a.String())
+	torn := newClient(t, a.String())
 	torn.write(unhex("00000020 0000"))
-	torn.nc.(*net.TCPConn).CloseWrite()
+	torn.conn.(*net.TCPConn).CloseWrite()
 	torn.wantClosed()
 	expect("in the middle of a request")
-	bystander.quiet()
+	bystander.wantNoEvents()
 }
 
 func TestHandshakeMustComeInTime(t *testing.T) {
 	store, _ := quietStore(t)
 	lines := make(chan string, 10)
-	s := serveStore(t, store, func(o *ServerOptions) {
+	s := newTestServer(t, store, func(o *ServerOptions) {
 		o.HandshakeTimeout = 50 * time.Millisecond
 		o.Log = func(l string) { lines <- l }
 	})
 	a, _ := s.Listen("127.0.0.1:0")
-	rawDial(t, a.String()).wantClosed()
+	dialRaw(t, a.String()).wantClosed()
 	if l := <-lines; !strings.Contains(l, "read the handshake") {
 		t.Errorf("log %q", l)
 	}
 }
 
 func TestPipelinedRepliesLeaveInOrder(t *testing.T) {
-	_, addr := listening(t)
-	c := connected(t, addr)
+	_, addr := startServer(t)
+	c := newClient(t, addr)
 	c.want(OK, OpCreate, createBody("/n", []byte("v"), 0))
 	var all []byte
 	const n = 5000 // more than maxQueuedReplies
@@ -249,10 +249,10 @@ func TestPipelinedRepliesLeaveInOrder(t *testing.T) {
 	sent := make(chan struct{})
 	go func() {
 		defer close(sent)
-		c.nc.Write(all)
+		c.conn.Write(all)
 	}()
 	for i := range int32(n) {
-		if a := c.next(); a.xid != i+100 || a.code != OK {
+		if a := c.receive(); a.xid != i+100 || a.code != OK {
 			t.Fatalf("reply %d: %+v", i, a)
 		}
 	}
@@ -261,7 +261,7 @@ func TestPipelinedRepliesLeaveInOrder(t *testing.T) {
 
 func TestAPanicInAHookEndsThatConnectionOnly(t *testing.T) {
 	var armed atomic.Bool
-	s, addr := listening(t,
+	s, addr := startServer(t,
 		func(o *Options) {
 			o.Intercept = func(r Request) Verdict {
 				if len(r.Paths) > 0 && r.Paths[0] == "/boom" {
@@ -275,17 +275,17 @@ func TestAPanicInAHookEndsThatConnectionOnly(t *testing.T) {
 				}
 			}
 		})
-	other := connected(t, addr)
-	c := connected(t, addr)
+	other := newClient(t, addr)
+	c := newClient(t, addr)
 	c.send(OpGetData, watchBody("/boom", false))
 	c.wantClosed()
 	other.want(NoNode, OpExists, watchBody("/late", true))
-	c = connected(t, addr)
+	c = newClient(t, addr)
 	armed.Store(true)
 	c.send(OpCreate, createBody("/late", nil, 0))
 	c.wantClosed()
 	other.wantEvents("NodeCreated /late") // the write has succeeded, and the watchers get the event
-	other.quiet()
+	other.wantNoEvents()
 	if _, code := s.Store().Exists("/late"); code != OK {
 		t.Errorf("after the panic: %v", code)
 	}
@@ -294,12 +294,12 @@ func TestAPanicInAHookEndsThatConnectionOnly(t *testing.T) {
 func TestASlowReaderLosesItsConnectionNotItsSession(t *testing.T) {
 	store, _ := quietStore(t)
 	closed := make(chan string, 10)
-	s := serveStore(t, store, func(o *ServerOptions) {
+	s := newTestServer(t, store, func(o *ServerOptions) {
 		o.MaxBacklog = 100_000
 		o.Log = func(l string) { closed <- l }
 	})
 	a, _ := s.Listen("127.0.0.1:0")
-	c := connected(t, a.String())
+	c := newClient(t, a.String())
 	c.want(OK, OpAddWatch, versionBody("/", 1))
 	long := "/" + strings.Repeat("x", 50_000)
 	must(t, store, 0, Create(long, nil, 0))
@@ -309,17 +309,17 @@ func TestASlowReaderLosesItsConnectionNotItsSession(t *testing.T) {
 	if l := <-closed; !strings.Contains(l, "does not read") {
 		t.Errorf("log %q", l)
 	}
-	again := rawDial(t, a.String())
-	again.connect(0, 10_000, c.id, c.passwd)
-	if again.id != c.id {
+	again := dialRaw(t, a.String())
+	again.connect(0, 10_000, c.session, c.passwd)
+	if again.session != c.session {
 		t.Error("the session is gone")
 	}
 }
 
 func TestAMultiReadCannotAskForAnyNumberOfBytes(t *testing.T) {
-	s, addr := listening(t)
+	s, addr := startServer(t)
 	must(t, s.Store(), 0, Create("/big", make([]byte, 1_000_000), 0))
-	c := connected(t, addr)
+	c := newClient(t, addr)
 	reads := func(n int) []byte {
 		return multiBody(slices.Repeat([]part{{OpGetData, watchBody("/big", false)}}, n)...)
 	}
@@ -330,26 +330,26 @@ func TestAMultiReadCannotAskForAnyNumberOfBytes(t *testing.T) {
 }
 
 func TestARequestBurstWithoutReadingDoesNotBlockPingsOfOthers(t *testing.T) {
-	s, addr := listening(t)
+	s, addr := startServer(t)
 	must(t, s.Store(), 0, Create("/big", make([]byte, 500_000), 0))
-	greedy, other := connected(t, addr), connected(t, addr)
+	greedy, other := newClient(t, addr), newClient(t, addr)
 	for range 100 { // 50 MB of replies that the client does not read yet
 		greedy.send(OpGetData, watchBody("/big", false))
 	}
-	other.quiet()
+	other.wantNoEvents()
 	for range 100 {
-		if a := greedy.next(); len(a.body) != 4+500_000+68 {
+		if a := greedy.receive(); len(a.body) != 4+500_000+68 {
 			t.Fatalf("reply of %d bytes", len(a.body))
 		}
 	}
 }
 
 func TestFourLetterWords(t *testing.T) {
-	s, addr := listening(t)
-	c := connected(t, addr)
+	s, addr := startServer(t)
+	c := newClient(t, addr)
 	c.want(OK, OpCreate, createBody("/e", nil, Ephemeral))
 	c.want(NoNode, OpExists, watchBody("/x", true))
-	for deadline := time.Now().Add(patience); s.outstanding() > 0; runtime.Gosched() { // a reply may arrive before the server has counted it as sent
+	for deadline := time.Now().Add(waitTimeout); s.outstanding() > 0; runtime.Gosched() { // a reply may arrive before the server has counted it as sent
 		if time.Now().After(deadline) {
 			t.Fatalf("%d replies wait though each was read", s.outstanding())
 		}
@@ -360,18 +360,18 @@ func TestFourLetterWords(t *testing.T) {
 		"srvr": {"Zookeeper version: 3.8.4-kstate, built on 01/01/2026 00:00 GMT\nLatency min/avg/max: ", "\nReceived: 2\nSent: 3\nConnections: ", "\nOutstanding: 0\nZxid: 0x2\nMode: standalone\nNode count: 5\n"},
 		"stat": {"GMT\nClients:\n /127.0.0.1:", "\n\nLatency"},
 		"mntr": {"zk_znode_count\t5\n", "zk_ephemerals_count\t1\n", "zk_watch_count\t1\n", "zk_server_state\tstandalone\n", "zk_global_sessions\t1\n"},
-		"cons": {fmt.Sprintf(",sid=0x%x,", c.id)},
+		"cons": {fmt.Sprintf(",sid=0x%x,", c.session)},
 		"wchs": {"1 connections watching 1 paths\nTotal watches:1"},
-		"dump": {fmt.Sprintf("0x%x:\n\t/e\n", c.id)},
+		"dump": {fmt.Sprintf("0x%x:\n\t/e\n", c.session)},
 	} {
-		got := word(t, addr, w)
+		got := sendFourLetterWord(t, addr, w)
 		for _, part := range parts {
 			if !strings.Contains(got, part) {
 				t.Errorf("%s answered %q, without %q", w, got, part)
 			}
 		}
 	}
-	if word(t, addr, "ruok") != "imok" {
+	if sendFourLetterWord(t, addr, "ruok") != "imok" {
 		t.Error("ruok")
 	}
 	s.Close()
@@ -387,25 +387,25 @@ func TestCloseLeavesNoGoroutine(t *testing.T) {
 	a, _ := s.Listen("127.0.0.1:0")
 	var clients []*rawClient
 	for range 5 {
-		clients = append(clients, connected(t, a.String()))
+		clients = append(clients, newClient(t, a.String()))
 		p, err := s.Dial("p")
 		if err != nil {
 			t.Fatal(err)
 		}
-		c := &rawClient{t: t, nc: p}
+		c := &rawClient{t: t, conn: p}
 		c.connect(0, 10_000, 0, nil)
 		c.send(OpPing, nil) // the client never reads the reply
 		clients = append(clients, c)
 	}
 	clients[0].want(OK, OpAddWatch, versionBody("/", 1))
-	rawDial(t, a.String()) // connected, but without a handshake
+	dialRaw(t, a.String()) // connected, but without a handshake
 	s.Close()
 	if len(store.watchers)+len(store.watchersByPath) > 0 {
 		t.Error("watches outlive the server")
 	}
 	for _, c := range clients {
 		for {
-			if _, err := c.read(); err != nil {
+			if _, err := c.readFrame(); err != nil {
 				break
 			}
 		}
@@ -416,7 +416,7 @@ func TestCloseLeavesNoGoroutine(t *testing.T) {
 	if _, err := s.Dial("p"); err == nil {
 		t.Error("a closed server takes connections")
 	}
-	for deadline := time.Now().Add(patience); runtime.NumGoroutine() > before; runtime.Gosched() {
+	for deadline := time.Now().Add(waitTimeout); runtime.NumGoroutine() > before; runtime.Gosched() {
 		if time.Now().After(deadline) {
 			buf := make([]byte, 1<<20)
 			t.Fatalf("%d goroutines, %d before\n%s", runtime.NumGoroutine(), before, buf[:runtime.Stack(buf, true)])
@@ -425,14 +425,14 @@ func TestCloseLeavesNoGoroutine(t *testing.T) {
 }
 
 func TestRepliesMayBeLargerThanRequests(t *testing.T) {
-	s, addr := listening(t)
+	s, addr := startServer(t)
 	var want []string
 	for i := range 2000 {
 		name := fmt.Sprintf("%04d%s", i, strings.Repeat("n", 996))
 		must(t, s.Store(), 0, Create("/"+name, nil, 0))
 		want = append(want, name)
 	}
-	c := connected(t, addr)
+	c := newClient(t, addr)
 	a := c.want(OK, OpGetChildren, watchBody("/", false))
 	if got := decodeTexts(jute.NewDecoder(a.body)); !slices.Equal(got, append(want, "zookeeper")) {
 		t.Errorf("%d names", len(got))
