@@ -20,16 +20,16 @@ func TestDigestACLs(t *testing.T) {
 	if got := decodeACL(d); len(got) != 1 || got[0] != (ACL{Perms: PermAll, Scheme: "digest", ID: Digest("ann:secret")}) {
 		t.Errorf("auth becomes the caller's digest, once: %v", got)
 	}
-	for _, refused := range []part{
-		{OpGetData, watchBody("/n", true)}, {OpExists, watchBody("/n", true)}, {OpGetChildren2, watchBody("/n", true)},
-		{OpSetData, setBody("/n", nil, -1)}, {OpSetACL, aclBody("/n", OpenACL, -1)}, {OpGetACL, pathBody("/n")},
+	for _, refused := range []rawRequest{
+		{OpGetData, readBody("/n", true)}, {OpExists, readBody("/n", true)}, {OpGetChildren2, readBody("/n", true)},
+		{OpSetData, setDataBody("/n", nil, -1)}, {OpSetACL, setACLBody("/n", OpenACL, -1)}, {OpGetACL, pathBody("/n")},
 		{OpCreate, createBody("/n/k", nil, 0)}, {OpDelete, versionBody("/n/k", -1)}, {OpCheck, versionBody("/n", 0)},
 		{OpCountChildren, pathBody("/n")},
 	} {
 		other.want(NoAuth, refused.op, refused.body)
 	}
 	owner.want(OK, OpCreate, createBody("/n/k", nil, 0))
-	other.want(OK, OpGetData, watchBody("/n/k", false)) // no inheritance
+	other.want(OK, OpGetData, readBody("/n/k", false)) // no inheritance
 	owner.want(OK, OpDelete, versionBody("/n/k", -1))
 	owner.want(OK, OpDelete, versionBody("/n", -1))
 	other.wantNoEvents() // a refused read leaves no watch
@@ -50,7 +50,7 @@ func TestUnreadableEventsAreDropped(t *testing.T) {
 	owner, other := newClient(t, addr), newClient(t, addr)
 	owner.want(OK, OpAuth, authBody("digest", "ann:secret"))
 	other.want(OK, OpAddWatch, versionBody("/", 1))
-	other.want(NoNode, OpExists, watchBody("/n", true))
+	other.want(NoNode, OpExists, readBody("/n", true))
 	owner.want(OK, OpCreate, createACLBody("/n", []ACL{{Perms: PermAll, Scheme: "auth", ID: ""}}))
 	owner.want(OK, OpCreate, createBody("/n/open", nil, 0))
 	other.wantEvents("NodeCreated /n/open")
@@ -78,8 +78,8 @@ func TestIPACLsMatchThePeer(t *testing.T) {
 	c := newClient(t, addr)
 	c.want(OK, OpCreate, createACLBody("/near", []ACL{{Perms: PermAll, Scheme: "ip", ID: "127.0.0.0/8"}}))
 	c.want(OK, OpCreate, createACLBody("/far", []ACL{{Perms: PermAll, Scheme: "ip", ID: "10.0.0.1"}}))
-	c.want(OK, OpGetData, watchBody("/near", false))
-	c.want(NoAuth, OpGetData, watchBody("/far", false))
+	c.want(OK, OpGetData, readBody("/near", false))
+	c.want(NoAuth, OpGetData, readBody("/far", false))
 }
 
 func TestUnknownSchemeFailsAndCloses(t *testing.T) {
@@ -93,9 +93,9 @@ func TestSuperDigestPassesEverything(t *testing.T) {
 	_, addr := startServer(t, func(o *Options) { o.SuperDigest = Digest("super:test") })
 	c := newClient(t, addr)
 	c.want(OK, OpCreate, createACLBody("/n", []ACL{{Perms: PermAll, Scheme: "digest", ID: "ann:hash"}}))
-	c.want(NoAuth, OpGetData, watchBody("/n", false))
+	c.want(NoAuth, OpGetData, readBody("/n", false))
 	c.want(OK, OpAuth, authBody("digest", "super:test"))
-	c.want(OK, OpGetData, watchBody("/n", false))
+	c.want(OK, OpGetData, readBody("/n", false))
 }
 
 func TestIdentitiesBelongToTheConnection(t *testing.T) {
@@ -104,7 +104,7 @@ func TestIdentitiesBelongToTheConnection(t *testing.T) {
 	c.want(OK, OpAuth, authBody("digest", "ann:secret"))
 	c.want(OK, OpCreate, createACLBody("/n", []ACL{{Perms: PermAll, Scheme: "auth", ID: ""}}))
 	n := c.reconnect(addr)
-	n.want(NoAuth, OpGetData, watchBody("/n", false))
+	n.want(NoAuth, OpGetData, readBody("/n", false))
 	n.want(OK, OpAuth, authBody("digest", "ann:secret"))
-	n.want(OK, OpGetData, watchBody("/n", false))
+	n.want(OK, OpGetData, readBody("/n", false))
 }

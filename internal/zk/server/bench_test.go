@@ -54,7 +54,7 @@ func BenchmarkPipelinedReads(b *testing.B) {
 	const window = 1000
 	var all []byte
 	for i := range int32(window) {
-		body := append(putInt32(putInt32(nil, i+1), int32(OpGetData)), watchBody("/n", false)...)
+		body := append(putInt32(putInt32(nil, i+1), int32(OpGetData)), readBody("/n", false)...)
 		all = append(putInt32(all, int32(len(body))), body...)
 	}
 	for b.Loop() {
@@ -80,7 +80,7 @@ func BenchmarkGoZookeeperGet(b *testing.B) {
 	} {
 		for _, callers := range []int{1, 64} {
 			b.Run(fmt.Sprint(name, "/", callers), func(b *testing.B) {
-				c, _, err := zk.Connect([]string{"127.0.0.1:1"}, 10*time.Second, zk.WithLogger(silent{}), zk.WithLogInfo(false),
+				c, _, err := zk.Connect([]string{"127.0.0.1:1"}, 10*time.Second, zk.WithLogger(discardLogger{}), zk.WithLogInfo(false),
 					zk.WithDialer(func(string, string, time.Duration) (net.Conn, error) { return dial() }))
 				if err != nil {
 					b.Fatal(err)

@@ -220,23 +220,23 @@ func createACLBody(path string, acl []ACL) []byte {
 	return putInt32(putACL(putBuffer(putText(nil, path), nil), acl), 0)
 }
 
-func ttlBody(path string, flags int32, millis int64) []byte {
+func createTTLBody(path string, flags int32, millis int64) []byte {
 	return putInt64(createBody(path, nil, flags), millis)
 }
 
-func setBody(path string, data []byte, version int32) []byte {
+func setDataBody(path string, data []byte, version int32) []byte {
 	return putInt32(putBuffer(putText(nil, path), data), version)
 }
 
 func versionBody(path string, version int32) []byte { return putInt32(putText(nil, path), version) }
-func watchBody(path string, watch bool) []byte      { return putBool(putText(nil, path), watch) }
+func readBody(path string, watch bool) []byte       { return putBool(putText(nil, path), watch) }
 func pathBody(path string) []byte                   { return putText(nil, path) }
 
 func authBody(scheme, blob string) []byte {
 	return putBuffer(putText(putInt32(nil, 0), scheme), []byte(blob))
 }
 
-func aclBody(path string, acl []ACL, version int32) []byte {
+func setACLBody(path string, acl []ACL, version int32) []byte {
 	return putInt32(putACL(putText(nil, path), acl), version)
 }
 
@@ -248,13 +248,13 @@ func setWatchesBody(since int64, lists ...[]string) []byte {
 	return b
 }
 
-// part is one operation of a multi, with its body.
-type part struct {
+// rawRequest is one operation of a multi, with its body.
+type rawRequest struct {
 	op   OpCode
 	body []byte
 }
 
-func multiBody(parts ...part) []byte {
+func multiBody(parts ...rawRequest) []byte {
 	var b []byte
 	for _, p := range parts {
 		b = append(putMultiHeader(b, p.op, false, -1), p.body...)
@@ -279,7 +279,7 @@ func unhex(s string) []byte {
 	return b
 }
 
-func wantBytes(t testing.TB, what string, got []byte, want string) {
+func checkHex(t testing.TB, what string, got []byte, want string) {
 	t.Helper()
 	if !bytes.Equal(got, unhex(want)) {
 		t.Errorf("%s\n got %x\nwant %x", what, got, unhex(want))

@@ -377,7 +377,7 @@ func (p *diffPeer) finish(root string) error {
 		c.nc.Close()
 	}
 	for _, path := range []string{"/", "/zookeeper", "/zookeeper/quota"} { // the sequence may have changed their ACLs
-		if err := p.order(OpSetACL, aclBody(path, OpenACL, AnyVersion)); err != nil {
+		if err := p.order(OpSetACL, setACLBody(path, OpenACL, AnyVersion)); err != nil {
 			return err
 		}
 	}
@@ -387,7 +387,7 @@ func (p *diffPeer) finish(root string) error {
 // deleteAll deletes a znode and everything below it. No ACL can prevent that, because the
 // control connection belongs to the super user.
 func (p *diffPeer) deleteAll(path string) error {
-	if err := p.control.send(OpGetChildren, watchBody(path, false)); err != nil {
+	if err := p.control.send(OpGetChildren, readBody(path, false)); err != nil {
 		return err
 	}
 	b, err := p.control.read()
@@ -429,7 +429,7 @@ func (p *diffPeer) order(op OpCode, body []byte) error {
 // equal again after a sequence in which they differed.
 func (p *diffPeer) burn(zxid int64) error {
 	for p.zxid < zxid {
-		if err := p.order(OpSetData, setBody("/burnt", nil, AnyVersion)); err != nil {
+		if err := p.order(OpSetData, setDataBody("/burnt", nil, AnyVersion)); err != nil {
 			return err
 		}
 	}

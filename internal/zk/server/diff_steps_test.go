@@ -104,11 +104,11 @@ func (s step) whole(root string, zxid int64) []byte {
 	case OpDelete, OpCheck:
 		return versionBody(path, s.version)
 	case OpSetData:
-		return setBody(path, s.data, s.version)
+		return setDataBody(path, s.data, s.version)
 	case OpSetACL:
 		return putInt32(acl(putText(nil, path)), s.version)
 	case OpExists, OpGetData, OpGetChildren, OpGetChildren2:
-		return watchBody(path, s.watch)
+		return readBody(path, s.watch)
 	case OpGetACL, OpSync, OpGetEphemerals, OpCountChildren:
 		return pathBody(path)
 	case OpCheckWatches, OpRemoveWatches, OpAddWatch:
@@ -130,9 +130,9 @@ func (s step) whole(root string, zxid int64) []byte {
 		}
 		return setWatchesBody(zxid-s.back, lists...)
 	case OpMulti, OpMultiRead:
-		var parts []part
+		var parts []rawRequest
 		for _, p := range s.parts {
-			parts = append(parts, part{p.op, p.whole(root, zxid)})
+			parts = append(parts, rawRequest{p.op, p.whole(root, zxid)})
 		}
 		return multiBody(parts...)
 	}

@@ -22,20 +22,20 @@ func seedRequests() [][]byte {
 		out = append(out, append(putInt32(putInt32(nil, 7), int32(op)), body...))
 	}
 	add(OpCreate, createBody("/a", []byte("d"), 0))
-	add(OpCreateTTL, ttlBody("/t", PersistentTTL, 1000))
-	add(OpSetData, setBody("/a", []byte("e"), -1))
-	add(OpSetACL, aclBody("/a", OpenACL, -1))
+	add(OpCreateTTL, createTTLBody("/t", PersistentTTL, 1000))
+	add(OpSetData, setDataBody("/a", []byte("e"), -1))
+	add(OpSetACL, setACLBody("/a", OpenACL, -1))
 	add(OpDelete, versionBody("/a", -1))
 	add(OpAddWatch, versionBody("/", 1))
 	for _, op := range []OpCode{OpExists, OpGetData, OpGetChildren, OpGetChildren2} {
-		add(op, watchBody("/", true))
+		add(op, readBody("/", true))
 	}
 	for _, op := range []OpCode{OpGetACL, OpSync, OpCountChildren, OpGetEphemerals, OpPing, OpWhoAmI, OpCloseSession, 0} {
 		add(op, pathBody("/"))
 	}
 	add(OpRemoveWatches, versionBody("/", 3))
-	add(OpMulti, multiBody(part{OpCreate, createBody("/m", nil, 3)}, part{OpCheck, versionBody("/", 0)}))
-	add(OpMultiRead, multiBody(part{OpGetData, watchBody("/", false)}, part{OpGetChildren, watchBody("/", false)}))
+	add(OpMulti, multiBody(rawRequest{OpCreate, createBody("/m", nil, 3)}, rawRequest{OpCheck, versionBody("/", 0)}))
+	add(OpMultiRead, multiBody(rawRequest{OpGetData, readBody("/", false)}, rawRequest{OpGetChildren, readBody("/", false)}))
 	add(OpAuth, authBody("digest", "u:p"))
 	add(OpSetWatches2, setWatchesBody(0, []string{"/a"}, []string{"/b"}, []string{"/"}, []string{"/"}, []string{"/"}))
 	add(OpReconfig, make([]byte, 20))
@@ -164,7 +164,7 @@ func FuzzReadLog(f *testing.F) {
 		if r, _ := s.Apply(0, Create("/after", nil, Sequential)); r.Code != OK {
 			t.Errorf("%v", r.Code)
 		}
-		if err := s.check(); err != nil {
+		if err := s.checkInvariants(); err != nil {
 			t.Error(err)
 		}
 	})
@@ -190,7 +190,7 @@ func TestRandomBytesInTheStreamHarmNobody(t *testing.T) {
 		c.conn.Close()
 	}
 	witness.wantNoEvents()
-	if err := s.Store().check(); err != nil {
+	if err := s.Store().checkInvariants(); err != nil {
 		t.Error(err)
 	}
 }

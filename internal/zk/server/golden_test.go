@@ -29,8 +29,8 @@ func TestGoldenHandshakes(t *testing.T) {
 	c := dialRaw(t, addr)
 	c.write(unhex("0000002c" + plain))
 	got := c.readBytes(40)
-	wantBytes(t, "reply head", got[:12], "00000024 00000000 00002710")
-	wantBytes(t, "password length", got[20:24], "00000010")
+	checkHex(t, "reply head", got[:12], "00000024 00000000 00002710")
+	checkHex(t, "password length", got[20:24], "00000010")
 	if got[12] != 0 || bytes.Equal(got[12:20], make([]byte, 8)) || bytes.Equal(got[24:], make([]byte, 16)) {
 		t.Errorf("session id and password %x", got[12:])
 	}
@@ -38,7 +38,7 @@ func TestGoldenHandshakes(t *testing.T) {
 	java := dialRaw(t, addr)
 	java.write(unhex("0000002d" + plain + "00"))
 	got = java.readBytes(41)
-	wantBytes(t, "reply head with the read-only byte", got[:12], "00000025 00000000 00002710")
+	checkHex(t, "reply head with the read-only byte", got[:12], "00000025 00000000 00002710")
 	if got[40] != 0 {
 		t.Errorf("read-only byte %d", got[40])
 	}
@@ -46,11 +46,11 @@ func TestGoldenHandshakes(t *testing.T) {
 	stranger := "00000000 0000000000000000 00002710 0000000000000077 00000010" + noPasswd
 	lost := dialRaw(t, addr)
 	lost.write(unhex("0000002c" + stranger))
-	wantBytes(t, "refused session", lost.readBytes(40), "00000024 00000000 00000000 0000000000000000 00000010"+noPasswd)
+	checkHex(t, "refused session", lost.readBytes(40), "00000024 00000000 00000000 0000000000000000 00000010"+noPasswd)
 	lost.wantClosed()
 	lost = dialRaw(t, addr)
 	lost.write(unhex("0000002d" + stranger + "01"))
-	wantBytes(t, "refused session, Java", lost.readBytes(41), "00000025 00000000 00000000 0000000000000000 00000010"+noPasswd+"00")
+	checkHex(t, "refused session, Java", lost.readBytes(41), "00000025 00000000 00000000 0000000000000000 00000010"+noPasswd+"00")
 	lost.wantClosed()
 }
 
@@ -59,7 +59,7 @@ func TestGoldenPing(t *testing.T) {
 	c := newClient(t, addr) // zxid 1
 	for _, xid := range []string{"fffffffe", "00000007"} {
 		c.write(unhex("00000008" + xid + "0000000b"))
-		wantBytes(t, "pong", c.readBytes(20), "00000010 fffffffe 0000000000000001 00000000")
+		checkHex(t, "pong", c.readBytes(20), "00000010 fffffffe 0000000000000001 00000000")
 	}
 }
 
@@ -67,9 +67,9 @@ func TestGoldenEvent(t *testing.T) {
 	_, addr := startServer(t)
 	c := newClient(t, addr)
 	c.want(OK, OpCreate, createBody("/a", nil, 0))
-	c.want(OK, OpGetData, watchBody("/a", true))
-	c.send(OpSetData, setBody("/a", nil, -1))
-	wantBytes(t, "event", c.readBytes(0x1e+4), "0000001e ffffffff ffffffffffffffff 00000000 00000003 00000003 00000002 2f61")
+	c.want(OK, OpGetData, readBody("/a", true))
+	c.send(OpSetData, setDataBody("/a", nil, -1))
+	checkHex(t, "event", c.readBytes(0x1e+4), "0000001e ffffffff ffffffffffffffff 00000000 00000003 00000003 00000002 2f61")
 	if a := c.receive(); a.xid != c.xid || a.code != OK {
 		t.Errorf("the reply comes after the event: %+v", a)
 	}
@@ -79,15 +79,15 @@ func TestGoldenMulti(t *testing.T) {
 	_, addr := startServer(t)
 	c := newClient(t, addr)
 	a := c.want(OK, OpMulti, multiBody(
-		part{OpCreate, createBody("/a", nil, 0)}, part{OpSetData, setBody("/a", nil, 9)}, part{OpDelete, versionBody("/a", -1)}))
-	wantBytes(t, "refused multi", a.body, "ffffffff 00 00000000 00000000"+"ffffffff 00 ffffff99 ffffff99"+
+		rawRequest{OpCreate, createBody("/a", nil, 0)}, rawRequest{OpSetData, setDataBody("/a", nil, 9)}, rawRequest{OpDelete, versionBody("/a", -1)}))
+	checkHex(t, "refused multi", a.body, "ffffffff 00 00000000 00000000"+"ffffffff 00 ffffff99 ffffff99"+
 		"ffffffff 00 fffffffe fffffffe"+"ffffffff 01 ffffffff")
-	wantBytes(t, "empty multi", c.want(OK, OpMulti, multiBody()).body, "ffffffff 01 ffffffff")
+	checkHex(t, "empty multi", c.want(OK, OpMulti, multiBody()).body, "ffffffff 01 ffffffff")
 
 	a = c.want(OK, OpMulti, multiBody(
-		part{OpCreate, createBody("/m", nil, 0)}, part{OpSetData, setBody("/m", []byte("x"), 0)}, part{OpCheck, versionBody("/m", 1)},
-		part{OpCreate2, createBody("/m2", nil, 0)}, part{OpCreateContainer, createBody("/m3", nil, Container)},
-		part{OpCreateTTL, ttlBody("/m4", PersistentTTL, 9)}, part{OpDelete, versionBody("/m2", 0)}))
+		rawRequest{OpCreate, createBody("/m", nil, 0)}, rawRequest{OpSetData, setDataBody("/m", []byte("x"), 0)}, rawRequest{OpCheck, versionBody("/m", 1)},
+		rawRequest{OpCreate2, createBody("/m2", nil, 0)}, rawRequest{OpCreateContainer, createBody("/m3", nil, Container)},
+		rawRequest{OpCreateTTL, createTTLBody("/m4", PersistentTTL, 9)}, rawRequest{OpDelete, versionBody("/m2", 0)}))
 	d := jute.NewDecoder(a.body)
 	next := func(want OpCode) {
 		t.Helper()
@@ -114,7 +114,7 @@ func TestGoldenMulti(t *testing.T) {
 		}
 	}
 	next(OpDelete)
-	wantBytes(t, "end of the multi", d.Rest(), "ffffffff 01 ffffffff")
+	checkHex(t, "end of the multi", d.Rest(), "ffffffff 01 ffffffff")
 }
 
 func TestGoldenUnknownOp(t *testing.T) {
@@ -122,7 +122,7 @@ func TestGoldenUnknownOp(t *testing.T) {
 		_, addr := startServer(t)
 		c := newClient(t, addr)
 		c.write(putInt32(unhex("00000008 00000005"), op))
-		wantBytes(t, "unknown op", c.readBytes(20), "00000010 00000005 ffffffffffffffff fffffffa")
+		checkHex(t, "unknown op", c.readBytes(20), "00000010 00000005 ffffffffffffffff fffffffa")
 		c.wantClosed()
 	}
 }

@@ -15,15 +15,15 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// silent drops go-zookeeper's log lines.
-type silent struct{}
+// discardLogger drops go-zookeeper's log lines.
+type discardLogger struct{}
 
-func (silent) Printf(string, ...any) {}
+func (discardLogger) Printf(string, ...any) {}
 
 // client is a go-zookeeper client of whatever server dial reaches.
 func client(t *testing.T, dial func() (net.Conn, error)) (*zk.Conn, <-chan zk.Event) {
 	t.Helper()
-	c, events, err := zk.Connect([]string{"127.0.0.1:1"}, 10*time.Second, zk.WithLogger(silent{}), zk.WithLogInfo(false),
+	c, events, err := zk.Connect([]string{"127.0.0.1:1"}, 10*time.Second, zk.WithLogger(discardLogger{}), zk.WithLogInfo(false),
 		zk.WithDialer(func(string, string, time.Duration) (net.Conn, error) { return dial() }))
 	if err != nil {
 		t.Fatal(err)

@@ -49,10 +49,10 @@ func TestFaultCodesAreAnsweredAndNothingIsDone(t *testing.T) {
 		t.Errorf("zxid %d, want %d", a.zxid, before+1)
 	}
 	f.on(OpGetData, Verdict{Code: NoNode})
-	c.want(NoNode, OpGetData, watchBody("/", true))
+	c.want(NoNode, OpGetData, readBody("/", true))
 	f.on(OpMulti, Verdict{Code: BadVersion, At: 1})
-	a := c.want(OK, OpMulti, multiBody(part{OpCreate, createBody("/m", nil, 0)}, part{OpCheck, versionBody("/", 0)}, part{OpCheck, versionBody("/", 0)}))
-	wantBytes(t, "multi", a.body, "ffffffff 00 00000000 00000000"+"ffffffff 00 ffffff99 ffffff99"+"ffffffff 00 fffffffe fffffffe"+"ffffffff 01 ffffffff")
+	a := c.want(OK, OpMulti, multiBody(rawRequest{OpCreate, createBody("/m", nil, 0)}, rawRequest{OpCheck, versionBody("/", 0)}, rawRequest{OpCheck, versionBody("/", 0)}))
+	checkHex(t, "multi", a.body, "ffffffff 00 00000000 00000000"+"ffffffff 00 ffffff99 ffffff99"+"ffffffff 00 fffffffe fffffffe"+"ffffffff 01 ffffffff")
 	f.on(OpReconfig, Verdict{Code: NoAuth})
 	c.want(NoAuth, OpReconfig, make([]byte, 20))
 	if names, _, _ := s.Store().Children("/"); len(names) != 1 {
@@ -94,7 +94,7 @@ func TestAHeldRequestKeepsItsSessionAlive(t *testing.T) {
 	f.on(OpCreate, Verdict{Hold: release, Delay: time.Millisecond})
 	xid := c.send(OpCreate, createBody("/held", nil, 0))
 	other := newClient(t, addr)
-	other.want(NoNode, OpExists, watchBody("/held", false)) // other clients are not held up
+	other.want(NoNode, OpExists, readBody("/held", false)) // other clients are not held up
 	store := s.Store()
 	heldNow := func() bool {
 		store.mu.Lock()

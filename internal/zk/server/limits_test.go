@@ -20,14 +20,14 @@ func TestLimitsRefuseWithQuotaExceeded(t *testing.T) {
 	if r, _ := s.Apply(0, Op{Kind: OpSetACL, Path: "/a", ACL: long, Version: -1}); r.Code != QuotaExceeded {
 		t.Errorf("too long an ACL: %v", r.Code)
 	}
-	w := &seen{}
-	if code := s.watchFor(w, "/a", DataWatch); code != OK {
+	w := &eventRecorder{}
+	if code := s.setWatch(w, "/a", DataWatch); code != OK {
 		t.Error(code)
 	}
-	if code := s.watchFor(w, "/a", ChildWatch); code != OK {
+	if code := s.setWatch(w, "/a", ChildWatch); code != OK {
 		t.Errorf("same path: %v", code)
 	}
-	if code := s.watchFor(w, "/z", ExistsWatch); code != QuotaExceeded {
+	if code := s.setWatch(w, "/z", ExistsWatch); code != QuotaExceeded {
 		t.Errorf("second path: %v", code)
 	}
 }

@@ -250,7 +250,7 @@ func body(op Op) []byte {
 	case OpCreate:
 		return createBody(op.Path, op.Data, op.Flags)
 	case OpSetData:
-		return setBody(op.Path, op.Data, op.Version)
+		return setDataBody(op.Path, op.Data, op.Version)
 	}
 	return versionBody(op.Path, op.Version)
 }
@@ -305,9 +305,9 @@ func (r *race) write(client int) {
 		}
 		return
 	}
-	var parts []part
+	var parts []rawRequest
 	for _, op := range ops {
-		parts = append(parts, part{op.Kind, body(op)})
+		parts = append(parts, rawRequest{op.Kind, body(op)})
 	}
 	a := r.reply(client, c.send(OpMulti, multiBody(parts...)))
 	r.check("zxid of a multi", a.zxid, r.m.zxid)
@@ -332,7 +332,7 @@ func (r *race) read(client int) {
 	path, watch := r.path(), r.rnd.Intn(4) > 0
 	op := []OpCode{OpExists, OpGetData, OpGetChildren2}[r.rnd.Intn(3)]
 	n := r.m.nodes[path]
-	a := r.reply(client, r.clients[client].send(op, watchBody(path, watch)))
+	a := r.reply(client, r.clients[client].send(op, readBody(path, watch)))
 	if watch && (n != nil || op == OpExists) {
 		kind := DataWatch
 		if op == OpGetChildren2 {

@@ -29,24 +29,24 @@ func TestOddRequestsAreAnsweredAsZooKeeperDoes(t *testing.T) {
 	c.want(BadArguments, OpCreateContainer, createBody("/c2", nil, PersistentTTL))
 
 	// In a multi, the flags decide what is created, not the operation.
-	multi := func(p part) []byte { t.Helper(); return c.want(OK, OpMulti, multiBody(p)).body }
-	if op, _ := decodeMultiHeader(jute.NewDecoder(multi(part{OpCreate, createBody("/m4", nil, Container)}))); op != OpCreate2 || cow.Len(&s.Store().content.sweepable) != 2 {
+	multi := func(p rawRequest) []byte { t.Helper(); return c.want(OK, OpMulti, multiBody(p)).body }
+	if op, _ := decodeMultiHeader(jute.NewDecoder(multi(rawRequest{OpCreate, createBody("/m4", nil, Container)}))); op != OpCreate2 || cow.Len(&s.Store().content.sweepable) != 2 {
 		t.Errorf("create with flags 4 in a multi: answered as %v, %d containers", op, cow.Len(&s.Store().content.sweepable))
 	}
-	if op, _ := decodeMultiHeader(jute.NewDecoder(multi(part{OpCreateContainer, createBody("/m0", nil, Persistent)}))); op != OpCreate2 || cow.Len(&s.Store().content.sweepable) != 3 {
+	if op, _ := decodeMultiHeader(jute.NewDecoder(multi(rawRequest{OpCreateContainer, createBody("/m0", nil, Persistent)}))); op != OpCreate2 || cow.Len(&s.Store().content.sweepable) != 3 {
 		t.Errorf("createContainer with flags 0 in a multi: answered as %v, %d containers", op, cow.Len(&s.Store().content.sweepable))
 	}
-	if op, _ := decodeMultiHeader(jute.NewDecoder(multi(part{OpCreateTTL, ttlBody("/m1", Persistent, 1000)}))); op != OpCreate || cow.Len(&s.Store().content.sweepable) != 3 {
+	if op, _ := decodeMultiHeader(jute.NewDecoder(multi(rawRequest{OpCreateTTL, createTTLBody("/m1", Persistent, 1000)}))); op != OpCreate || cow.Len(&s.Store().content.sweepable) != 3 {
 		t.Errorf("createTTL with flags 0 in a multi: answered as %v, %d containers and TTL znodes", op, cow.Len(&s.Store().content.sweepable))
 	}
 	for _, flags := range []int32{-1, 7, PersistentTTL} { // the first two don't exist, the last one needs a time to live
-		c.want(MarshallingError, OpMulti, multiBody(part{OpCreate, createBody("/m", nil, flags)}))
+		c.want(MarshallingError, OpMulti, multiBody(rawRequest{OpCreate, createBody("/m", nil, flags)}))
 	}
-	wantBytes(t, "createTTL with flags 7 in a multi", multi(part{OpCreateTTL, ttlBody("/m", 7, 1000)}), "ffffffff 00 fffffff8 fffffff8 ffffffff 01 ffffffff")
+	checkHex(t, "createTTL with flags 7 in a multi", multi(rawRequest{OpCreateTTL, createTTLBody("/m", 7, 1000)}), "ffffffff 00 fffffff8 fffffff8 ffffffff 01 ffffffff")
 
 	// Of the reads, only exists refuses a path with a NUL.
-	c.want(BadArguments, OpExists, watchBody("/\x00", false))
-	c.want(NoNode, OpGetData, watchBody("/\x00", false))
+	c.want(BadArguments, OpExists, readBody("/\x00", false))
+	c.want(NoNode, OpGetData, readBody("/\x00", false))
 	c.want(NoNode, OpGetACL, pathBody("/\x00"))
 	c.want(OK, OpSync, pathBody("/\x00"))
 
@@ -62,7 +62,7 @@ func TestOddRequestsAreAnsweredAsZooKeeperDoes(t *testing.T) {
 	// setWatches reports missed changes even if the ACL forbids reading the znode.
 	since := s.Store().Zxid()
 	c.want(OK, OpCreate, createACLBody("/secret", []ACL{{Perms: PermAll, Scheme: "ip", ID: "10.0.0.1"}}))
-	c.want(NoAuth, OpGetData, watchBody("/secret", false))
+	c.want(NoAuth, OpGetData, readBody("/secret", false))
 	c.send(OpSetWatches, setWatchesBody(since, []string{"/secret"}, []string{"/secret"}, []string{"/secret"}))
 	c.wantEvents("NodeDataChanged /secret", "NodeCreated /secret", "NodeChildrenChanged /secret")
 	if a := c.receive(); a.code != OK {
@@ -79,7 +79,7 @@ func TestHalfARecursiveWatchIsLeft(t *testing.T) {
 	w.want(OK, OpRemoveWatches, versionBody("/a", 2)) // removes the data half; the child half still gets deletions
 	c.want(OK, OpCreate, createBody("/a", nil, 0))
 	c.want(OK, OpCreate, createBody("/a/b", nil, 0))
-	c.want(OK, OpSetData, setBody("/a/b", nil, AnyVersion))
+	c.want(OK, OpSetData, setDataBody("/a/b", nil, AnyVersion))
 	w.wantNoEvents()
 	c.want(OK, OpDelete, versionBody("/a/b", AnyVersion))
 	w.wantEvents("NodeDeleted /a/b")

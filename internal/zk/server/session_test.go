@@ -72,14 +72,14 @@ func TestReattachKeepsEphemeralsAndDropsWatches(t *testing.T) {
 	_, addr := startServer(t)
 	c := newClient(t, addr)
 	c.want(OK, OpCreate, createBody("/e", nil, Ephemeral))
-	c.want(OK, OpGetData, watchBody("/e", true))
+	c.want(OK, OpGetData, readBody("/e", true))
 	n := c.reconnect(addr) // the old connection still looks alive
 	c.wantClosed()
-	a := n.want(OK, OpExists, watchBody("/e", false))
+	a := n.want(OK, OpExists, readBody("/e", false))
 	if st := decodeStat(jute.NewDecoder(a.body)); st.EphemeralOwner != c.session {
 		t.Errorf("%+v", st)
 	}
-	n.want(OK, OpSetData, setBody("/e", nil, -1))
+	n.want(OK, OpSetData, setDataBody("/e", nil, -1))
 	n.wantNoEvents()
 }
 
@@ -99,8 +99,8 @@ func TestCloseSessionSendsItsEventsThenTheReplyThenEnds(t *testing.T) {
 	_, addr := startServer(t)
 	c, w := newClient(t, addr), newClient(t, addr)
 	c.want(OK, OpCreate, createBody("/e", nil, Ephemeral))
-	c.want(OK, OpExists, watchBody("/e", true))
-	w.want(OK, OpExists, watchBody("/e", true))
+	c.want(OK, OpExists, readBody("/e", true))
+	w.want(OK, OpExists, readBody("/e", true))
 	xid := c.send(OpCloseSession, nil)
 	c.send(OpCreate, createBody("/after", nil, 0)) // sent, but must not be carried out
 	c.wantEvents("NodeDeleted /e")
@@ -109,7 +109,7 @@ func TestCloseSessionSendsItsEventsThenTheReplyThenEnds(t *testing.T) {
 	}
 	c.wantClosed()
 	w.wantEvents("NodeDeleted /e")
-	w.want(NoNode, OpExists, watchBody("/after", false))
+	w.want(NoNode, OpExists, readBody("/after", false))
 	c.wantSessionGone(addr)
 }
 
@@ -126,7 +126,7 @@ func TestASilentSessionExpiresAndIsToldSo(t *testing.T) {
 	silent := dialRaw(t, addr)
 	silent.connect(0, 1500, 0, nil)
 	silent.want(OK, OpCreate, createBody("/e", nil, Ephemeral))
-	w.want(OK, OpExists, watchBody("/e", true))
+	w.want(OK, OpExists, readBody("/e", true))
 	heard := time.Now()
 	silent.wantNoEvents()
 	silent.wantClosed()

@@ -19,9 +19,9 @@ const (
 	RecursiveWatch                       // znode created or deleted, or data changed, at the path or below it, until removed
 )
 
-// watchFor sets a watch for w. If the znode does not exist, DataWatch and ChildWatch return
+// setWatch sets a watch for w. If the znode does not exist, DataWatch and ChildWatch return
 // NoNode and set nothing.
-func (s *Store) watchFor(w Watcher, path string, kind WatchKind) Code {
+func (s *Store) setWatch(w Watcher, path string, kind WatchKind) Code {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var bits watchBits
@@ -58,9 +58,9 @@ func TestWhatEachWatchFiresOn(t *testing.T) {
 	}
 	for kind, want := range all {
 		s, _ := quietStore(t)
-		w := &seen{}
+		w := &eventRecorder{}
 		for i, op := range steps {
-			code := s.watchFor(w, "/w", kind)
+			code := s.setWatch(w, "/w", kind)
 			if needs := kind == DataWatch || kind == ChildWatch; (code == NoNode) != (needs && i == 0) {
 				t.Errorf("kind %d step %d: %v", kind, i, code)
 			}
@@ -74,7 +74,7 @@ func TestWhatEachWatchFiresOn(t *testing.T) {
 
 func TestOneShotWatchesFireOnce(t *testing.T) {
 	s, _ := quietStore(t)
-	w := &seen{}
+	w := &eventRecorder{}
 	s.ExistsW(w, "/w")
 	must(t, s, 0, Create("/w", nil, 0))
 	must(t, s, 0, Set("/w", nil, -1))
@@ -86,13 +86,13 @@ func TestOneShotWatchesFireOnce(t *testing.T) {
 
 func TestOneEventWhereWatchesMeet(t *testing.T) {
 	s, _ := quietStore(t)
-	w, other := &seen{}, &seen{}
+	w, other := &eventRecorder{}, &eventRecorder{}
 	must(t, s, 0, Create("/w", nil, 0))
 	s.GetW(w, "/w")
 	s.ExistsW(w, "/w")
 	s.ChildrenW(w, "/w")
-	s.watchFor(w, "/w", PersistentWatch)
-	s.watchFor(w, "/", RecursiveWatch)
+	s.setWatch(w, "/w", PersistentWatch)
+	s.setWatch(w, "/", RecursiveWatch)
 	s.ChildrenW(other, "/w")
 	must(t, s, 0, Delete("/w", -1))
 	wantEvents(t, w, "NodeDeleted /w")
@@ -101,9 +101,9 @@ func TestOneEventWhereWatchesMeet(t *testing.T) {
 
 func TestAMultiFiresForEachOpInOrder(t *testing.T) {
 	s, _ := quietStore(t)
-	w := &seen{}
-	s.watchFor(w, "/", PersistentWatch)
-	s.watchFor(w, "/a", PersistentWatch)
+	w := &eventRecorder{}
+	s.setWatch(w, "/", PersistentWatch)
+	s.setWatch(w, "/a", PersistentWatch)
 	s.Multi(0, []Op{Create("/a", nil, 0), Set("/a", nil, -1), Set("/a", nil, -1), Delete("/a", -1)})
 	wantEvents(t, w, "NodeCreated /a", "NodeChildrenChanged /", "NodeDataChanged /a", "NodeDataChanged /a",
 		"NodeDeleted /a", "NodeChildrenChanged /")
@@ -111,14 +111,14 @@ func TestAMultiFiresForEachOpInOrder(t *testing.T) {
 
 func TestOneShotAndPersistentLiveSideBySide(t *testing.T) {
 	s, _ := quietStore(t) // ZooKeeper 3.8 loses the persistent watch here: ZOOKEEPER-4466
-	w := &seen{}
+	w := &eventRecorder{}
 	must(t, s, 0, Create("/w", nil, 0))
-	s.watchFor(w, "/w", RecursiveWatch)
+	s.setWatch(w, "/w", RecursiveWatch)
 	s.ChildrenW(w, "/w")
 	must(t, s, 0, Create("/w/a", nil, 0))
 	must(t, s, 0, Create("/w/b", nil, 0))
 	wantEvents(t, w, "NodeCreated /w/a", "NodeChildrenChanged /w", "NodeCreated /w/b")
-	s.watchFor(w, "/w", PersistentWatch) // replaces the recursive one
+	s.setWatch(w, "/w", PersistentWatch) // replaces the recursive one
 	must(t, s, 0, Create("/w/c", nil, 0))
 	wantEvents(t, w, "NodeChildrenChanged /w")
 	if s.recursiveWatches != 0 {
@@ -128,9 +128,9 @@ func TestOneShotAndPersistentLiveSideBySide(t *testing.T) {
 
 func TestUnwatchLeavesNothing(t *testing.T) {
 	s, _ := quietStore(t)
-	w := &seen{}
-	s.watchFor(w, "/", RecursiveWatch)
-	s.watchFor(w, "/x", ExistsWatch)
+	w := &eventRecorder{}
+	s.setWatch(w, "/", RecursiveWatch)
+	s.setWatch(w, "/x", ExistsWatch)
 	s.Unwatch(w)
 	must(t, s, 0, Create("/x", nil, 0))
 	wantEvents(t, w)
@@ -144,9 +144,9 @@ func TestEventComesBeforeAnyReplyThatCouldShowIt(t *testing.T) {
 	c, w := newClient(t, addr), newClient(t, addr)
 	w.want(OK, OpCreate, createBody("/n", nil, 0))
 	for i := range 200 {
-		w.want(OK, OpGetData, watchBody("/n", true))
-		xid := c.send(OpSetData, setBody("/n", nil, -1))
-		read := w.send(OpGetData, watchBody("/n", false))
+		w.want(OK, OpGetData, readBody("/n", true))
+		xid := c.send(OpSetData, setDataBody("/n", nil, -1))
+		read := w.send(OpGetData, readBody("/n", false))
 		first := w.receive()
 		if first.xid == read { // it has read the old version, so the event must come later
 			if v := decodeStat(jute.NewDecoder(first.body[4:])).Version; v != int32(i) {
@@ -165,11 +165,11 @@ func TestEventComesBeforeAnyReplyThatCouldShowIt(t *testing.T) {
 func TestFailedReadsArmNothing(t *testing.T) {
 	_, addr := startServer(t)
 	c := newClient(t, addr)
-	c.want(NoNode, OpGetData, watchBody("/n", true))
-	c.want(NoNode, OpGetChildren2, watchBody("/n", true))
+	c.want(NoNode, OpGetData, readBody("/n", true))
+	c.want(NoNode, OpGetChildren2, readBody("/n", true))
 	c.want(OK, OpCreate, createBody("/n", nil, 0))
 	c.want(OK, OpDelete, versionBody("/n", -1))
-	c.want(NoNode, OpExists, watchBody("/n", true))
+	c.want(NoNode, OpExists, readBody("/n", true))
 	c.send(OpCreate, createBody("/n", nil, 0))
 	c.wantEvents("NodeCreated /n")
 	c.receive()
@@ -182,7 +182,7 @@ func TestSetWatchesGivesWhatWasMissed(t *testing.T) {
 		c.want(OK, OpCreate, createBody(p, nil, 0))
 	}
 	since := c.call(OpPing, nil).zxid
-	c.want(OK, OpSetData, setBody("/changed", nil, -1))
+	c.want(OK, OpSetData, setDataBody("/changed", nil, -1))
 	c.want(OK, OpDelete, versionBody("/gone", -1))
 	c.want(OK, OpDelete, versionBody("/kids-gone", -1))
 	c.want(OK, OpCreate, createBody("/kids/k", nil, 0))
@@ -195,8 +195,8 @@ func TestSetWatchesGivesWhatWasMissed(t *testing.T) {
 	if a := n.receive(); a.xid != xid || a.code != OK {
 		t.Fatalf("events come first, then the reply: %+v", a)
 	}
-	n.send(OpMulti, multiBody(part{OpSetData, setBody("/same", nil, -1)}, part{OpCreate, createBody("/missing", nil, 0)},
-		part{OpCreate, createBody("/kids-same/k", nil, 0)}, part{OpSetData, setBody("/changed", nil, -1)}))
+	n.send(OpMulti, multiBody(rawRequest{OpSetData, setDataBody("/same", nil, -1)}, rawRequest{OpCreate, createBody("/missing", nil, 0)},
+		rawRequest{OpCreate, createBody("/kids-same/k", nil, 0)}, rawRequest{OpSetData, setDataBody("/changed", nil, -1)}))
 	n.wantEvents("NodeDataChanged /same", "NodeCreated /missing", "NodeChildrenChanged /kids-same")
 	n.receive()
 	n.wantNoEvents()
@@ -211,7 +211,7 @@ func TestSetWatches2RearmsPersistentWatchesWithoutReplay(t *testing.T) {
 	n.want(OK, OpCreate, createBody("/p", nil, 0))
 	n.want(OK, OpCreate, createBody("/r", nil, 0))
 	n.want(OK, OpSetWatches2, setWatchesBody(0, nil, nil, nil, []string{"/p"}, []string{"/r"}))
-	n.send(OpMulti, multiBody(part{OpCreate, createBody("/p/k", nil, 0)}, part{OpCreate, createBody("/r/k", nil, 0)}))
+	n.send(OpMulti, multiBody(rawRequest{OpCreate, createBody("/p/k", nil, 0)}, rawRequest{OpCreate, createBody("/r/k", nil, 0)}))
 	n.wantEvents("NodeChildrenChanged /p", "NodeCreated /r/k")
 	n.receive()
 }
@@ -221,18 +221,18 @@ func TestRemoveAndCheckWatches(t *testing.T) {
 	c := newClient(t, addr)
 	c.want(OK, OpCreate, createBody("/n", nil, 0))
 	c.want(NoWatcher, OpRemoveWatches, versionBody("/n", 3))
-	c.want(OK, OpGetData, watchBody("/n", true))
-	c.want(OK, OpGetChildren, watchBody("/n", true))
+	c.want(OK, OpGetData, readBody("/n", true))
+	c.want(OK, OpGetChildren, readBody("/n", true))
 	c.want(OK, OpCheckWatches, versionBody("/n", 1))
 	c.want(OK, OpRemoveWatches, versionBody("/n", 1))
 	c.want(NoWatcher, OpCheckWatches, versionBody("/n", 1))
 	c.want(OK, OpCheckWatches, versionBody("/n", 3))
 	c.want(OK, OpRemoveWatches, versionBody("/n", 2))
 	c.want(NoWatcher, OpCheckWatches, versionBody("/n", 3))
-	c.want(OK, OpSetData, setBody("/n", nil, -1))
+	c.want(OK, OpSetData, setDataBody("/n", nil, -1))
 	c.want(OK, OpAddWatch, versionBody("/n", 1))
 	c.want(OK, OpRemoveWatches, versionBody("/n", 3))
-	c.want(OK, OpSetData, setBody("/n", nil, -1))
+	c.want(OK, OpSetData, setDataBody("/n", nil, -1))
 	c.want(OK, OpAddWatch, versionBody("/\x00", 1)) // addWatch does not check the path
 	other := newClient(t, addr)
 	other.want(OK, OpCheckWatches, versionBody("/\x00", 3)) // as in ZooKeeper 3.8, this includes the watches of other clients
@@ -243,7 +243,7 @@ func TestWatchesGoWithTheirConnection(t *testing.T) {
 	s, addr := startServer(t)
 	c := newClient(t, addr)
 	c.want(OK, OpAddWatch, versionBody("/", 1))
-	c.want(OK, OpGetChildren, watchBody("/", true))
+	c.want(OK, OpGetChildren, readBody("/", true))
 	n := c.reconnect(addr)
 	n.want(OK, OpCreate, createBody("/x", nil, 0))
 	n.wantNoEvents()

@@ -29,33 +29,33 @@ func TestAllOpsAnswerOnTheWire(t *testing.T) {
 	path := func(d *jute.Decoder) { d.NonNullText() }
 
 	a := c.want(OK, OpCreate, createBody("/a", []byte("xy"), 0))
-	wantBytes(t, "create", a.body, "00000002 2f61")
+	checkHex(t, "create", a.body, "00000002 2f61")
 	a = c.want(OK, OpCreate2, createBody("/a/b", nil, Ephemeral))
 	if st := stat(a, path); st.EphemeralOwner != c.session || st.Czxid != a.zxid {
 		t.Errorf("create2 %+v", st)
 	}
-	a = c.want(OK, OpExists, watchBody("/a", false))
+	a = c.want(OK, OpExists, readBody("/a", false))
 	if st := stat(a, none); st.NumChildren != 1 || st.DataLength != 2 || a.zxid != st.Pzxid {
 		t.Errorf("exists %+v", st)
 	}
-	a = c.want(OK, OpGetData, watchBody("/a/b", false))
+	a = c.want(OK, OpGetData, readBody("/a/b", false))
 	if data := jute.NewDecoder(a.body).Int32(); data != -1 {
 		t.Errorf("null data has length %d", data)
 	}
-	c.want(OK, OpSetData, setBody("/a/b", []byte{}, 0))
-	a = c.want(OK, OpGetData, watchBody("/a/b", false))
+	c.want(OK, OpSetData, setDataBody("/a/b", []byte{}, 0))
+	a = c.want(OK, OpGetData, readBody("/a/b", false))
 	if data := jute.NewDecoder(a.body).Int32(); data != 0 {
 		t.Errorf("empty data has length %d", data)
 	}
-	a = c.want(OK, OpGetChildren, watchBody("/a", false))
-	wantBytes(t, "getChildren", a.body, "00000001 00000001 62")
-	a = c.want(OK, OpGetChildren2, watchBody("/a/b", false))
-	wantBytes(t, "no children: count 0, never null", a.body[:4], "00000000")
+	a = c.want(OK, OpGetChildren, readBody("/a", false))
+	checkHex(t, "getChildren", a.body, "00000001 00000001 62")
+	a = c.want(OK, OpGetChildren2, readBody("/a/b", false))
+	checkHex(t, "no children: count 0, never null", a.body[:4], "00000000")
 	a = c.want(OK, OpSync, pathBody("/a"))
-	wantBytes(t, "sync", a.body, "00000002 2f61")
+	checkHex(t, "sync", a.body, "00000002 2f61")
 	a = c.want(OK, OpGetACL, pathBody("/a"))
-	wantBytes(t, "getACL", a.body[:27], "00000001 0000001f 00000005 776f726c64 00000006 616e796f6e65")
-	a = c.want(OK, OpSetACL, aclBody("/a", OpenACL, 0))
+	checkHex(t, "getACL", a.body[:27], "00000001 0000001f 00000005 776f726c64 00000006 616e796f6e65")
+	a = c.want(OK, OpSetACL, setACLBody("/a", OpenACL, 0))
 	if st := stat(a, none); st.AVersion != 1 || st.Version != 0 {
 		t.Errorf("setACL %+v", st)
 	}
@@ -66,25 +66,25 @@ func TestAllOpsAnswerOnTheWire(t *testing.T) {
 	c.want(ReconfigDisabled, OpReconfig, putInt64(putText(putText(putText(nil, ""), ""), ""), -1))
 	a = c.want(OK, OpCreateContainer, createBody("/c", nil, Container))
 	stat(a, path)
-	a = c.want(OK, OpCreateTTL, ttlBody("/t", SequentialTTL, 5000))
-	wantBytes(t, "createTTL", a.body[:16], "0000000c 2f74 30303030303030303032")
+	a = c.want(OK, OpCreateTTL, createTTLBody("/t", SequentialTTL, 5000))
+	checkHex(t, "createTTL", a.body[:16], "0000000c 2f74 30303030303030303032")
 	a = c.want(OK, OpGetEphemerals, pathBody("/"))
-	wantBytes(t, "getEphemerals", a.body, "00000001 00000004 2f612f62")
+	checkHex(t, "getEphemerals", a.body, "00000001 00000004 2f612f62")
 	a = c.want(OK, OpGetEphemerals, pathBody("/x"))
-	wantBytes(t, "getEphemerals elsewhere", a.body, "00000000")
+	checkHex(t, "getEphemerals elsewhere", a.body, "00000000")
 	a = c.want(OK, OpCountChildren, pathBody("/"))
-	wantBytes(t, "getAllChildrenNumber", a.body, "00000007")
+	checkHex(t, "getAllChildrenNumber", a.body, "00000007")
 	a = c.want(OK, OpSASL, putBuffer(nil, []byte("token")))
-	wantBytes(t, "sasl", a.body, "ffffffff")
+	checkHex(t, "sasl", a.body, "ffffffff")
 	a = c.want(OK, OpWhoAmI, nil)
-	wantBytes(t, "whoAmI", a.body, "00000001 00000002 6970 00000009 3132372e302e302e31")
-	a = c.want(OK, OpMultiRead, multiBody(part{OpGetData, watchBody("/a", true)}, part{OpGetChildren, watchBody("/none", false)},
-		part{OpGetChildren, watchBody("/a", true)}))
+	checkHex(t, "whoAmI", a.body, "00000001 00000002 6970 00000009 3132372e302e302e31")
+	a = c.want(OK, OpMultiRead, multiBody(rawRequest{OpGetData, readBody("/a", true)}, rawRequest{OpGetChildren, readBody("/none", false)},
+		rawRequest{OpGetChildren, readBody("/a", true)}))
 	d := jute.NewDecoder(a.body)
 	if op, _ := decodeMultiHeader(d); op != OpGetData || string(d.Buffer()) != "xy" || decodeStat(d).AVersion != 1 {
 		t.Errorf("multiRead %x", a.body)
 	}
-	wantBytes(t, "multiRead goes on after an error", d.Rest(),
+	checkHex(t, "multiRead goes on after an error", d.Rest(),
 		"ffffffff 00 ffffff9b ffffff9b"+"00000008 00 00000000 00000001 00000001 62"+"ffffffff 01 ffffffff")
 	c.want(OK, OpDelete, versionBody("/a/b", 1))
 	c.wantNoEvents() // the watch flags in a multiRead have no effect
@@ -101,18 +101,18 @@ func TestZxidsOfReplies(t *testing.T) {
 	}{
 		{OK, OpCreate, createBody("/a", nil, 0), 2},
 		{NoNode, OpDelete, versionBody("/none", 0), 3}, // refused, but uses up a zxid
-		{OK, OpExists, watchBody("/a", false), 3},
-		{NoNode, OpExists, watchBody("/none", false), 3},
+		{OK, OpExists, readBody("/a", false), 3},
+		{NoNode, OpExists, readBody("/none", false), 3},
 		{OK, OpSync, pathBody("/a"), 3},
 		{OK, OpAuth, authBody("digest", "u:p"), 0},
 		{OK, OpAddWatch, versionBody("/w", 0), 3},
 		{MarshallingError, OpAddWatch, versionBody("/w", 2), 3},
-		{OK, OpMulti, multiBody(part{OpCreate, createBody("/b", nil, 0)}, part{OpCreate, createBody("/c", nil, 0)}), 4},
-		{OK, OpMulti, multiBody(part{OpCheck, versionBody("/none", 0)}), 5},
+		{OK, OpMulti, multiBody(rawRequest{OpCreate, createBody("/b", nil, 0)}, rawRequest{OpCreate, createBody("/c", nil, 0)}), 4},
+		{OK, OpMulti, multiBody(rawRequest{OpCheck, versionBody("/none", 0)}), 5},
 		{ReconfigDisabled, OpReconfig, make([]byte, 20), 6},
 		{MarshallingError, OpSetData, []byte{1}, 7},
-		{MarshallingError, OpMulti, multiBody(part{OpGetData, watchBody("/a", false)}), 8},
-		{MarshallingError, OpMultiRead, multiBody(part{OpCreate, createBody("/d", nil, 0)}), 8},
+		{MarshallingError, OpMulti, multiBody(rawRequest{OpGetData, readBody("/a", false)}), 8},
+		{MarshallingError, OpMultiRead, multiBody(rawRequest{OpCreate, createBody("/d", nil, 0)}), 8},
 		{OK, OpPing, nil, 8},
 		{OK, OpCloseSession, nil, 9},
 	} {
@@ -128,11 +128,11 @@ func TestMalformedBodiesKeepTheConnection(t *testing.T) {
 	c := newClient(t, addr)
 	bodies := map[OpCode][]byte{
 		OpCreate: createBody("/a", []byte("d"), 0), OpCreate2: createBody("/b", nil, 0), OpDelete: versionBody("/none", 0),
-		OpExists: watchBody("/a", false), OpGetData: watchBody("/a", false), OpSetData: setBody("/a", nil, 0),
-		OpGetACL: pathBody("/a"), OpSetACL: aclBody("/a", OpenACL, 0), OpGetChildren: watchBody("/a", false),
-		OpSync: pathBody("/a"), OpGetChildren2: watchBody("/a", false), OpCheck: versionBody("/a", 0),
-		OpMulti: multiBody(part{OpCheck, versionBody("/a", 0)}), OpMultiRead: multiBody(part{OpGetData, watchBody("/a", false)}),
-		OpCreateContainer: createBody("/c", nil, Container), OpCreateTTL: ttlBody("/d", PersistentTTL, 1),
+		OpExists: readBody("/a", false), OpGetData: readBody("/a", false), OpSetData: setDataBody("/a", nil, 0),
+		OpGetACL: pathBody("/a"), OpSetACL: setACLBody("/a", OpenACL, 0), OpGetChildren: readBody("/a", false),
+		OpSync: pathBody("/a"), OpGetChildren2: readBody("/a", false), OpCheck: versionBody("/a", 0),
+		OpMulti: multiBody(rawRequest{OpCheck, versionBody("/a", 0)}), OpMultiRead: multiBody(rawRequest{OpGetData, readBody("/a", false)}),
+		OpCreateContainer: createBody("/c", nil, Container), OpCreateTTL: createTTLBody("/d", PersistentTTL, 1),
 		OpSetWatches:    setWatchesBody(0, nil, nil, nil),
 		OpGetEphemerals: pathBody("/"), OpCountChildren: pathBody("/"), OpAddWatch: versionBody("/a", 0),
 		OpSetWatches2: setWatchesBody(0, nil, nil, nil, nil, nil), OpRemoveWatches: versionBody("/a", 3), OpCheckWatches: versionBody("/a", 3),
@@ -149,7 +149,7 @@ func TestMalformedBodiesKeepTheConnection(t *testing.T) {
 		c.want(MarshallingError, OpGetData, append(huge, 0))
 	}
 	c.want(MarshallingError, OpSetWatches, append(putInt64(nil, 0), 0x7f, 0xff, 0xff, 0xff))
-	c.want(OK, OpExists, append(watchBody("/", false), 1, 2, 3)) // extra bytes are ignored
+	c.want(OK, OpExists, append(readBody("/", false), 1, 2, 3)) // extra bytes are ignored
 }
 
 // ZooKeeper closes the connection if one of these two requests is too short. Other short
@@ -243,7 +243,7 @@ func TestPipelinedRepliesLeaveInOrder(t *testing.T) {
 	var all []byte
 	const n = 5000 // more than maxQueuedReplies
 	for i := range int32(n) {
-		body := append(putInt32(putInt32(nil, i+100), int32(OpGetData)), watchBody("/n", false)...)
+		body := append(putInt32(putInt32(nil, i+100), int32(OpGetData)), readBody("/n", false)...)
 		all = append(putInt32(all, int32(len(body))), body...)
 	}
 	sent := make(chan struct{})
@@ -277,9 +277,9 @@ func TestAPanicInAHookEndsThatConnectionOnly(t *testing.T) {
 		})
 	other := newClient(t, addr)
 	c := newClient(t, addr)
-	c.send(OpGetData, watchBody("/boom", false))
+	c.send(OpGetData, readBody("/boom", false))
 	c.wantClosed()
-	other.want(NoNode, OpExists, watchBody("/late", true))
+	other.want(NoNode, OpExists, readBody("/late", true))
 	c = newClient(t, addr)
 	armed.Store(true)
 	c.send(OpCreate, createBody("/late", nil, 0))
@@ -321,7 +321,7 @@ func TestAMultiReadCannotAskForAnyNumberOfBytes(t *testing.T) {
 	must(t, s.Store(), 0, Create("/big", make([]byte, 1_000_000), 0))
 	c := newClient(t, addr)
 	reads := func(n int) []byte {
-		return multiBody(slices.Repeat([]part{{OpGetData, watchBody("/big", false)}}, n)...)
+		return multiBody(slices.Repeat([]rawRequest{{OpGetData, readBody("/big", false)}}, n)...)
 	}
 	c.want(QuotaExceeded, OpMultiRead, reads(40_000))
 	if a := c.want(OK, OpMultiRead, reads(3)); len(a.body) < 3_000_000 {
@@ -334,7 +334,7 @@ func TestARequestBurstWithoutReadingDoesNotBlockPingsOfOthers(t *testing.T) {
 	must(t, s.Store(), 0, Create("/big", make([]byte, 500_000), 0))
 	greedy, other := newClient(t, addr), newClient(t, addr)
 	for range 100 { // 50 MB of replies that the client does not read yet
-		greedy.send(OpGetData, watchBody("/big", false))
+		greedy.send(OpGetData, readBody("/big", false))
 	}
 	other.wantNoEvents()
 	for range 100 {
@@ -348,7 +348,7 @@ func TestFourLetterWords(t *testing.T) {
 	s, addr := startServer(t)
 	c := newClient(t, addr)
 	c.want(OK, OpCreate, createBody("/e", nil, Ephemeral))
-	c.want(NoNode, OpExists, watchBody("/x", true))
+	c.want(NoNode, OpExists, readBody("/x", true))
 	for deadline := time.Now().Add(waitTimeout); s.outstanding() > 0; runtime.Gosched() { // a reply may arrive before the server has counted it as sent
 		if time.Now().After(deadline) {
 			t.Fatalf("%d replies wait though each was read", s.outstanding())
@@ -433,7 +433,7 @@ func TestRepliesMayBeLargerThanRequests(t *testing.T) {
 		want = append(want, name)
 	}
 	c := newClient(t, addr)
-	a := c.want(OK, OpGetChildren, watchBody("/", false))
+	a := c.want(OK, OpGetChildren, readBody("/", false))
 	if got := decodeTexts(jute.NewDecoder(a.body)); !slices.Equal(got, append(want, "zookeeper")) {
 		t.Errorf("%d names", len(got))
 	}
