@@ -17,7 +17,7 @@ const (
 	silentCheck = "a check on its own that succeeds is answered"
 	// 3.8.4 closes a session's old connection before it checks the password on the new
 	// one.
-	droppedByImpostor = "a wrong password does not cost the session its connection"
+	wrongPasswordDisconnects = "a wrong password does not cost the session its connection"
 	// 3.8.4 treats the empty path as the root.
 	emptyPath = "the empty path is not the root"
 
@@ -33,9 +33,9 @@ const (
 	brokenText = "bytes that are no UTF-8 come back as they were sent"
 )
 
-// excuse removes an expected difference from the lines of both servers. It returns the
+// stripKnownDeviation removes an expected difference from the lines of both servers. It returns the
 // name of the difference, or "" if there is none.
-func excuse(s step, ours, real *[]string) string {
+func stripKnownDeviation(s step, ours, real *[]string) string {
 	if len(*ours) == 0 || len(*real) == 0 {
 		return ""
 	}
@@ -51,8 +51,8 @@ func excuse(s step, ours, real *[]string) string {
 	return ""
 }
 
-// deviations provokes each difference and checks both answers.
-func (w *twins) deviations() {
+// checkDeviations provokes each difference and checks both answers.
+func (w *serverPair) checkDeviations() {
 	w.t.Helper()
 	request := func(op OpCode, path string) step { return step{op: op, path: path, acl: OpenACL, version: AnyVersion} }
 	watched := request(OpGetData, "@")
@@ -66,7 +66,7 @@ func (w *twins) deviations() {
 		ours, real string // part of the answer
 	}{
 		{silentCheck, []step{request(OpCheck, "@")}, "check at", "no reply to check"},
-		{droppedByImpostor, []step{{kind: stepImpostor}}, "the connection lives", "the connection is lost"},
+		{wrongPasswordDisconnects, []step{{kind: stepWrongPassword}}, "the connection lives", "the connection is lost"},
 		{emptyPath, []step{request(OpGetChildren, "")}, "code -101", "burnt"},
 		{oneShotOnPersistent, []step{request(OpAddWatch, "@"), watched, request(OpSetData, "@"), request(OpSetData, "@")},
 			"event NodeDataChanged", "client 0: setData"},
@@ -74,15 +74,15 @@ func (w *twins) deviations() {
 		{surrogates, []step{request(OpSync, "@/\U0001f600")}, "\U0001f600", `\xed\xa0\xbd\xed\xb8\x80`},
 		{brokenText, []step{request(OpSync, "@/\xff")}, `\xff`, "\ufffd"},
 	} {
-		w.roots++
-		root := fmt.Sprintf("/s%d", w.roots)
-		if err := w.both(func(p *diffPeer) error { return p.begin(root) }); err != nil {
+		w.sequences++
+		root := fmt.Sprintf("/s%d", w.sequences)
+		if err := w.onBoth(func(p *diffPeer) error { return p.beginSequence(root) }); err != nil {
 			w.t.Fatal(err)
 		}
 		lines := map[*diffPeer]string{}
 		for _, p := range []*diffPeer{w.ours, w.real} {
 			for i, s := range c.steps {
-				got, err := p.do(s, root)
+				got, err := p.runStep(s, root)
 				if err != nil {
 					w.t.Fatalf("%s: step %d, %v: %v", c.name, i, s, err)
 				}
@@ -94,18 +94,18 @@ func (w *twins) deviations() {
 			{"ours", lines[w.ours], c.ours, c.real}, {"ZooKeeper", lines[w.real], c.real, c.ours},
 		} {
 			first, _, _ := strings.Cut(got.have, "\n")
-			if c.name == droppedByImpostor {
+			if c.name == wrongPasswordDisconnects {
 				first = got.have
 			}
 			if !strings.Contains(first, got.want) || strings.Contains(first, got.not) {
 				w.t.Errorf("deviation %q: %s answers\n%s\nwant %q and not %q", c.name, got.what, got.have, got.want, got.not)
 			}
 		}
-		if err := w.both(func(p *diffPeer) error { return p.finish(root) }); err != nil {
+		if err := w.onBoth(func(p *diffPeer) error { return p.endSequence(root) }); err != nil {
 			w.t.Fatalf("after %q: %v", c.name, err)
 		}
 		last := max(w.ours.zxid, w.real.zxid)
-		if err := w.both(func(p *diffPeer) error { return p.burn(last) }); err != nil {
+		if err := w.onBoth(func(p *diffPeer) error { return p.advanceZxid(last) }); err != nil {
 			w.t.Fatal(err)
 		}
 	}

@@ -24,7 +24,7 @@ import (
 type diffPeer struct {
 	name, addr string
 	zxid       int64 // the highest seen so far
-	control    *diffConn
+	admin      *diffConn
 	clients    [diffClients]*diffConn
 	sessions   map[int64]string // names for the session ids of this sequence, to compare ephemeralOwner
 	lines      []string         // what was received in the current step
@@ -33,14 +33,14 @@ type diffPeer struct {
 
 // diffConn is one connection, on which the test sends and reads single frames.
 type diffConn struct {
-	nc      net.Conn
-	id      int64
+	conn    net.Conn
+	session int64
 	passwd  []byte
 	timeout int32
 	xid     int32
 }
 
-func (p *diffPeer) say(format string, args ...any) {
+func (p *diffPeer) record(format string, args ...any) {
 	p.lines = append(p.lines, fmt.Sprintf(format, args...))
 }
 
@@ -51,7 +51,7 @@ func (p *diffPeer) dial(id int64, passwd []byte, millis int32, readOnly bool) (*
 	if err != nil {
 		return nil, err
 	}
-	c := &diffConn{nc: nc}
+	c := &diffConn{conn: nc}
 	if passwd == nil {
 		passwd = make([]byte, passwdLen)
 	}
@@ -59,41 +59,41 @@ func (p *diffPeer) dial(id int64, passwd []byte, millis int32, readOnly bool) (*
 	if readOnly {
 		hello = putBool(hello, false) // as Java does
 	}
-	if err := c.frame(hello); err != nil {
+	if err := c.writeFrame(hello); err != nil {
 		return nil, err
 	}
-	b, err := c.read()
+	b, err := c.readFrame()
 	if err != nil {
 		return nil, err
 	}
 	d := jute.NewDecoder(b)
 	version, timeout := d.Int32(), d.Int32()
-	c.id, c.passwd, c.timeout = d.Int64(), d.Buffer(), timeout
-	p.say("handshake: version %d timeout %d session %v password of %d, %d bytes, bad %v", version, timeout, c.id != 0, len(c.passwd), len(b), d.Err() != nil)
+	c.session, c.passwd, c.timeout = d.Int64(), d.Buffer(), timeout
+	p.record("handshake: version %d timeout %d session %v password of %d, %d bytes, bad %v", version, timeout, c.session != 0, len(c.passwd), len(b), d.Err() != nil)
 	return c, nil
 }
 
-func (c *diffConn) frame(body []byte) error {
-	c.nc.SetWriteDeadline(time.Now().Add(waitTimeout))
-	_, err := c.nc.Write(append(putInt32(nil, int32(len(body))), body...))
+func (c *diffConn) writeFrame(body []byte) error {
+	c.conn.SetWriteDeadline(time.Now().Add(waitTimeout))
+	_, err := c.conn.Write(append(putInt32(nil, int32(len(body))), body...))
 	return err
 }
 
-func (c *diffConn) read() ([]byte, error) {
-	c.nc.SetReadDeadline(time.Now().Add(waitTimeout))
-	return readFrame(c.nc, nil, 0, 1<<30)
+func (c *diffConn) readFrame() ([]byte, error) {
+	c.conn.SetReadDeadline(time.Now().Add(waitTimeout))
+	return readFrame(c.conn, nil, 0, 1<<30)
 }
 
 func (c *diffConn) send(op OpCode, body []byte) error {
 	c.xid++
-	return c.frame(append(putInt32(putInt32(nil, c.xid), int32(op)), body...))
+	return c.writeFrame(append(putInt32(putInt32(nil, c.xid), int32(op)), body...))
 }
 
-// await reads frames until the reply to the last request arrives. If the answer to a
+// recordUntilReply reads frames until the reply to the last request arrives. If the answer to a
 // later ping arrives first, there was no reply, and came is false.
-func (p *diffPeer) await(c *diffConn, who string, op OpCode) (came bool, err error) {
+func (p *diffPeer) recordUntilReply(c *diffConn, who string, op OpCode) (came bool, err error) {
 	for {
-		b, err := c.read()
+		b, err := c.readFrame()
 		if err != nil {
 			return false, err
 		}
@@ -102,30 +102,30 @@ func (p *diffPeer) await(c *diffConn, who string, op OpCode) (came bool, err err
 		p.zxid = max(p.zxid, zxid)
 		switch {
 		case d.Err() != nil:
-			p.say("%s: a frame of %d bytes: %x", who, len(b), b)
+			p.record("%s: a frame of %d bytes: %x", who, len(b), b)
 		case xid == -1:
-			p.say("%s: event %v state %d %q, zxid %d code %d%s", who, model.WatchKind(d.Int32()), d.Int32(), d.NonNullText(), zxid, code, rest(d))
+			p.record("%s: event %v state %d %q, zxid %d code %d%s", who, model.WatchKind(d.Int32()), d.Int32(), d.NonNullText(), zxid, code, formatRest(d))
 		case xid == -2:
 			if op != OpPing {
 				return false, nil
 			}
-			p.say("%s: pong at %d, code %d%s", who, zxid, code, rest(d))
+			p.record("%s: pong at %d, code %d%s", who, zxid, code, formatRest(d))
 			return true, nil
 		default:
 			if xid != c.xid {
-				p.say("%s: xid %d after request %d", who, xid, c.xid)
+				p.record("%s: xid %d after request %d", who, xid, c.xid)
 			}
 			if code == OK {
-				p.say("%s: %v at %d: %s", who, op, zxid, p.render(op, d)+rest(d))
+				p.record("%s: %v at %d: %s", who, op, zxid, p.formatReply(op, d)+formatRest(d))
 			} else {
-				p.say("%s: %v at %d: code %d%s", who, op, zxid, code, rest(d))
+				p.record("%s: %v at %d: code %d%s", who, op, zxid, code, formatRest(d))
 			}
 			return true, nil
 		}
 	}
 }
 
-func rest(d *jute.Decoder) string {
+func formatRest(d *jute.Decoder) string {
 	switch {
 	case d.Err() != nil:
 		return " SHORT"
@@ -135,24 +135,24 @@ func rest(d *jute.Decoder) string {
 	return ""
 }
 
-// render returns the body of a successful reply as text.
-func (p *diffPeer) render(op OpCode, d *jute.Decoder) string {
+// formatReply returns the body of a successful reply as text.
+func (p *diffPeer) formatReply(op OpCode, d *jute.Decoder) string {
 	switch op {
 	case OpCreate, OpSync:
 		return fmt.Sprintf("%q", d.NonNullText())
 	case OpCreate2, OpCreateContainer, OpCreateTTL:
-		return fmt.Sprintf("%q %s", d.NonNullText(), p.stat(d))
+		return fmt.Sprintf("%q %s", d.NonNullText(), p.formatStat(d))
 	case OpSetData, OpSetACL, OpExists:
-		return p.stat(d)
+		return p.formatStat(d)
 	case OpGetData:
 		data := d.Buffer()
-		return fmt.Sprintf("%q null %v %s", data, data == nil, p.stat(d))
+		return fmt.Sprintf("%q null %v %s", data, data == nil, p.formatStat(d))
 	case OpGetACL:
-		return fmt.Sprint(decodeACL(d), " ", p.stat(d))
+		return fmt.Sprint(decodeACL(d), " ", p.formatStat(d))
 	case OpGetChildren, OpGetEphemerals:
 		return fmt.Sprintf("%q", slices.Sorted(slices.Values(decodeTexts(d))))
 	case OpGetChildren2:
-		return fmt.Sprintf("%q %s", slices.Sorted(slices.Values(decodeTexts(d))), p.stat(d))
+		return fmt.Sprintf("%q %s", slices.Sorted(slices.Values(decodeTexts(d))), p.formatStat(d))
 	case OpCountChildren, OpAddWatch:
 		return fmt.Sprint(d.Int32())
 	case OpSASL:
@@ -165,12 +165,12 @@ func (p *diffPeer) render(op OpCode, d *jute.Decoder) string {
 		slices.Sort(ids)
 		return fmt.Sprint(ids)
 	case OpMulti, OpMultiRead:
-		return p.entries(d)
+		return p.formatMulti(d)
 	}
 	return ""
 }
 
-func (p *diffPeer) entries(d *jute.Decoder) string {
+func (p *diffPeer) formatMulti(d *jute.Decoder) string {
 	var out []string
 	for d.Err() == nil {
 		op, done, code := OpCode(d.Int32()), d.Bool(), d.Int32()
@@ -181,14 +181,14 @@ func (p *diffPeer) entries(d *jute.Decoder) string {
 		if op == -1 {
 			out = append(out, fmt.Sprintf("%d %d", code, d.Int32()))
 		} else {
-			out = append(out, fmt.Sprintf("%v %d %s", op, code, p.render(op, d)))
+			out = append(out, fmt.Sprintf("%v %d %s", op, code, p.formatReply(op, d)))
 		}
 	}
 	return "[" + strings.Join(out, "; ") + "]"
 }
 
-// stat returns a Stat as text. Of the times it says only whether they are set.
-func (p *diffPeer) stat(d *jute.Decoder) string {
+// formatStat returns a Stat as text. Of the times it says only whether they are set.
+func (p *diffPeer) formatStat(d *jute.Decoder) string {
 	st := decodeStat(d)
 	owner := "0"
 	if st.EphemeralOwner != 0 {
@@ -198,64 +198,64 @@ func (p *diffPeer) stat(d *jute.Decoder) string {
 		st.Version, st.CVersion, st.AVersion, owner, st.DataLength, st.NumChildren, st.Ctime > 0, st.Mtime > 0)
 }
 
-// javaLike reports whether a client sends the byte readOnly in its handshake.
-func javaLike(client int) bool { return client == 1 }
+// sendsReadOnlyFlag reports whether a client sends the byte readOnly in its handshake.
+func sendsReadOnlyFlag(client int) bool { return client == 1 }
 
-// open connects a client with a new session.
-func (p *diffPeer) open(client int, millis int32) error {
-	c, err := p.dial(0, nil, millis, javaLike(client))
+// openSession connects a client with a new session.
+func (p *diffPeer) openSession(client int, millis int32) error {
+	c, err := p.dial(0, nil, millis, sendsReadOnlyFlag(client))
 	if err != nil {
 		return err
 	}
 	p.clients[client] = c
-	p.sessions[c.id] = fmt.Sprintf("session-%d", len(p.sessions))
+	p.sessions[c.session] = fmt.Sprintf("session-%d", len(p.sessions))
 	return nil
 }
 
-// back connects a client again, in the session that it had.
-func (p *diffPeer) back(client int) error {
+// resumeSession connects a client again, in the session that it had.
+func (p *diffPeer) resumeSession(client int) error {
 	old := p.clients[client]
-	c, err := p.dial(old.id, old.passwd, old.timeout, javaLike(client))
+	c, err := p.dial(old.session, old.passwd, old.timeout, sendsReadOnlyFlag(client))
 	if err != nil {
 		return err
 	}
-	if c.id != old.id {
-		return fmt.Errorf("%s: session 0x%x is not taken back", p.name, old.id)
+	if c.session != old.session {
+		return fmt.Errorf("%s: session 0x%x is not taken back", p.name, old.session)
 	}
 	p.clients[client] = c
 	return nil
 }
 
-// ended waits until the server closes the connection. A reset counts, too.
-func (p *diffPeer) ended(c *diffConn, who string) error {
-	b, err := c.read()
+// waitForClose waits until the server closes the connection. A reset counts, too.
+func (p *diffPeer) waitForClose(c *diffConn, who string) error {
+	b, err := c.readFrame()
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		return fmt.Errorf("%s: the connection of %s stays open", p.name, who)
 	}
 	if err == nil {
-		p.say("%s: %x instead of the end", who, b)
+		p.record("%s: %x instead of the end", who, b)
 	}
-	c.nc.Close()
+	c.conn.Close()
 	return nil
 }
 
-// do carries out a step, and then collects what the other clients have received.
-func (p *diffPeer) do(s step, root string) (lines []string, err error) {
+// runStep carries out a step, and then collects what the other clients have received.
+func (p *diffPeer) runStep(s step, root string) (lines []string, err error) {
 	p.lines, p.dropped = nil, false
 	who := fmt.Sprintf("client %d", s.client)
 	c := p.clients[s.client]
 	switch s.kind {
-	case stepCut:
-		c.nc.Close()
-		err = p.back(s.client)
+	case stepReconnect:
+		c.conn.Close()
+		err = p.resumeSession(s.client)
 	case stepMove:
-		if err = p.back(s.client); err == nil {
-			err = p.ended(c, who)
+		if err = p.resumeSession(s.client); err == nil {
+			err = p.waitForClose(c, who)
 		}
-	case stepImpostor:
-		err = p.impostor(s.client)
+	case stepWrongPassword:
+		err = p.tryWrongPassword(s.client)
 	default:
-		err = p.request(c, s, root, who)
+		err = p.runRequest(c, s, root, who)
 	}
 	if err != nil {
 		return p.lines, err
@@ -264,13 +264,13 @@ func (p *diffPeer) do(s step, root string) (lines []string, err error) {
 		slices.Sort(p.lines)
 	}
 	for i, other := range p.clients {
-		if err := other.frame(putInt32(putInt32(nil, -2), int32(OpPing))); err != nil {
+		if err := other.writeFrame(putInt32(putInt32(nil, -2), int32(OpPing))); err != nil {
 			return p.lines, fmt.Errorf("%s: ping of client %d: %w", p.name, i, err)
 		}
 	}
 	for i, other := range p.clients {
 		before := len(p.lines)
-		if _, err := p.await(other, fmt.Sprintf("client %d", i), OpPing); err != nil {
+		if _, err := p.recordUntilReply(other, fmt.Sprintf("client %d", i), OpPing); err != nil {
 			return p.lines, fmt.Errorf("%s: pong of client %d: %w", p.name, i, err)
 		}
 		if s.op == OpCloseSession {
@@ -280,21 +280,21 @@ func (p *diffPeer) do(s step, root string) (lines []string, err error) {
 	return p.lines, nil
 }
 
-func (p *diffPeer) request(c *diffConn, s step, root, who string) error {
+func (p *diffPeer) runRequest(c *diffConn, s step, root, who string) error {
 	if err := c.send(s.op, s.body(root, p.zxid)); err != nil {
 		return err
 	}
 	if s.op == OpCheck { // ZooKeeper does not answer if it succeeds
-		if err := c.frame(putInt32(putInt32(nil, -2), int32(OpPing))); err != nil {
+		if err := c.writeFrame(putInt32(putInt32(nil, -2), int32(OpPing))); err != nil {
 			return err
 		}
 	}
-	came, err := p.await(c, who, s.op)
+	came, err := p.recordUntilReply(c, who, s.op)
 	switch {
 	case err == nil && !came:
-		p.say("%s: no reply to %v", who, s.op)
+		p.record("%s: no reply to %v", who, s.op)
 	case err == nil && s.op == OpCheck:
-		_, err = p.await(c, who, OpCheck) // the pong
+		_, err = p.recordUntilReply(c, who, OpCheck) // the pong
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		return fmt.Errorf("%s: no answer to %v within %v", p.name, s, waitTimeout)
@@ -304,19 +304,19 @@ func (p *diffPeer) request(c *diffConn, s step, root, who string) error {
 	}
 	switch {
 	case err != nil:
-		p.say("%s: closed", who)
-		c.nc.Close()
-		return p.back(s.client)
-	case !s.ends():
+		p.record("%s: closed", who)
+		c.conn.Close()
+		return p.resumeSession(s.client)
+	case !s.closesConnection():
 		return nil
 	}
-	if err := p.ended(c, who); err != nil {
+	if err := p.waitForClose(c, who); err != nil {
 		return err
 	}
 	if s.op == OpCloseSession {
-		return p.open(s.client, s.millis)
+		return p.openSession(s.client, s.timeoutMillis)
 	}
-	return p.back(s.client)
+	return p.resumeSession(s.client)
 }
 
 func isReset(err error) bool {
@@ -324,60 +324,60 @@ func isReset(err error) bool {
 	return errors.As(err, &op) && !op.Timeout()
 }
 
-// impostor connects to a client's session with a wrong password, and checks whether the
+// tryWrongPassword connects to a client's session with a wrong password, and checks whether the
 // client loses its connection.
-func (p *diffPeer) impostor(client int) error {
+func (p *diffPeer) tryWrongPassword(client int) error {
 	own := p.clients[client]
 	wrong := slices.Clone(own.passwd)
 	wrong[0]++
-	c, err := p.dial(own.id, wrong, 10_000, javaLike(client))
+	c, err := p.dial(own.session, wrong, 10_000, sendsReadOnlyFlag(client))
 	if err != nil {
 		return err
 	}
-	if err := p.ended(c, "impostor"); err != nil {
+	if err := p.waitForClose(c, "impostor"); err != nil {
 		return err
 	}
-	err = own.frame(putInt32(putInt32(nil, -2), int32(OpPing)))
+	err = own.writeFrame(putInt32(putInt32(nil, -2), int32(OpPing)))
 	if err == nil {
-		_, err = own.read()
+		_, err = own.readFrame()
 	}
 	if p.dropped = err != nil; p.dropped && errors.Is(err, os.ErrDeadlineExceeded) {
 		return err
 	}
-	own.nc.Close()
-	return p.back(client)
+	own.conn.Close()
+	return p.resumeSession(client)
 }
 
-// begin creates a new root for a sequence and connects its clients.
-func (p *diffPeer) begin(root string) error {
+// beginSequence creates a new root for a sequence and connects its clients.
+func (p *diffPeer) beginSequence(root string) error {
 	p.sessions = map[int64]string{}
-	if err := p.order(OpCreate, createBody(root, nil, 0)); err != nil {
+	if err := p.adminCall(OpCreate, createBody(root, nil, 0)); err != nil {
 		return err
 	}
 	for i := range p.clients {
-		if err := p.open(i, 10_000); err != nil {
+		if err := p.openSession(i, 10_000); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// finish closes the clients' sessions and deletes the root with everything below it.
-func (p *diffPeer) finish(root string) error {
+// endSequence closes the clients' sessions and deletes the root with everything below it.
+func (p *diffPeer) endSequence(root string) error {
 	for i, c := range p.clients {
 		if c == nil {
 			continue
 		}
 		if err := c.send(OpCloseSession, nil); err == nil {
-			_, err = p.await(c, fmt.Sprintf("client %d", i), OpCloseSession)
+			_, err = p.recordUntilReply(c, fmt.Sprintf("client %d", i), OpCloseSession)
 			if errors.Is(err, os.ErrDeadlineExceeded) {
 				return err
 			}
 		}
-		c.nc.Close()
+		c.conn.Close()
 	}
 	for _, path := range []string{"/", "/zookeeper", "/zookeeper/quota"} { // the sequence may have changed their ACLs
-		if err := p.order(OpSetACL, setACLBody(path, OpenACL, AnyVersion)); err != nil {
+		if err := p.adminCall(OpSetACL, setACLBody(path, OpenACL, AnyVersion)); err != nil {
 			return err
 		}
 	}
@@ -387,10 +387,10 @@ func (p *diffPeer) finish(root string) error {
 // deleteAll deletes a znode and everything below it. No ACL can prevent that, because the
 // control connection belongs to the super user.
 func (p *diffPeer) deleteAll(path string) error {
-	if err := p.control.send(OpGetChildren, readBody(path, false)); err != nil {
+	if err := p.admin.send(OpGetChildren, readBody(path, false)); err != nil {
 		return err
 	}
-	b, err := p.control.read()
+	b, err := p.admin.readFrame()
 	if err != nil {
 		return err
 	}
@@ -405,16 +405,16 @@ func (p *diffPeer) deleteAll(path string) error {
 			return err
 		}
 	}
-	return p.order(OpDelete, versionBody(path, AnyVersion))
+	return p.adminCall(OpDelete, versionBody(path, AnyVersion))
 }
 
-// order sends a request on the control connection. The request must succeed.
-func (p *diffPeer) order(op OpCode, body []byte) error {
+// adminCall sends a request on the control connection. The request must succeed.
+func (p *diffPeer) adminCall(op OpCode, body []byte) error {
 	p.lines = nil
-	if err := p.control.send(op, body); err != nil {
+	if err := p.admin.send(op, body); err != nil {
 		return err
 	}
-	b, err := p.control.read()
+	b, err := p.admin.readFrame()
 	if err != nil {
 		return err
 	}
@@ -425,11 +425,11 @@ func (p *diffPeer) order(op OpCode, body []byte) error {
 	return nil
 }
 
-// burn uses up zxids until the last one is the given one. That makes the two servers
+// advanceZxid uses up zxids until the last one is the given one. That makes the two servers
 // equal again after a sequence in which they differed.
-func (p *diffPeer) burn(zxid int64) error {
+func (p *diffPeer) advanceZxid(zxid int64) error {
 	for p.zxid < zxid {
-		if err := p.order(OpSetData, setDataBody("/burnt", nil, AnyVersion)); err != nil {
+		if err := p.adminCall(OpSetData, setDataBody("/burnt", nil, AnyVersion)); err != nil {
 			return err
 		}
 	}

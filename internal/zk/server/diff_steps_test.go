@@ -17,10 +17,10 @@ import (
 type stepKind uint8
 
 const (
-	stepRequest  stepKind = iota
-	stepCut               // the client closes its connection and connects again in the same session
-	stepMove              // the client connects again while the old connection is still open
-	stepImpostor          // somebody else tries to use its session with a wrong password
+	stepRequest       stepKind = iota
+	stepReconnect              // the client closes its connection and connects again in the same session
+	stepMove                   // the client connects again while the old connection is still open
+	stepWrongPassword          // somebody else tries to use its session with a wrong password
 )
 
 // diffClients is the number of clients in a sequence.
@@ -35,46 +35,46 @@ type step struct {
 	data   []byte
 	version,
 	flags, mode int32
-	ttl     int64
-	acl     []ACL
-	nullACL bool
-	watch   bool
-	scheme  string
-	millis  int32      // closeSession: the timeout of the next session
-	back    int64      // setWatches: how far the zxid that it gives is behind the last one
-	lists   [][]string // setWatches
-	parts   []step     // multi, multiRead
-	torn    int        // how many bytes are missing at the end of the body
+	ttl           int64
+	acl           []ACL
+	nullACL       bool
+	watch         bool
+	scheme        string
+	timeoutMillis int32      // closeSession: the timeout of the next session
+	zxidLag       int64      // setWatches: how far the zxid that it gives is behind the last one
+	lists         [][]string // setWatches
+	parts         []step     // multi, multiRead
+	missingBytes  int        // how many bytes are missing at the end of the body
 }
 
 // String returns the step in a form that can be repeated by hand.
 func (s step) String() string {
 	text := fmt.Sprintf("client %d: ", s.client)
 	switch s.kind {
-	case stepCut:
+	case stepReconnect:
 		return text + "cut and back"
 	case stepMove:
 		return text + "moved to a second connection"
-	case stepImpostor:
+	case stepWrongPassword:
 		return text + "somebody with a wrong password"
 	}
-	text += s.ask()
-	if s.torn > 0 {
-		text += fmt.Sprintf(" without its last %d bytes", s.torn)
+	text += s.describeRequest()
+	if s.missingBytes > 0 {
+		text += fmt.Sprintf(" without its last %d bytes", s.missingBytes)
 	}
 	return text
 }
 
-func (s step) ask() string {
+func (s step) describeRequest() string {
 	switch s.op {
 	case OpMulti, OpMultiRead:
 		var parts []string
 		for _, p := range s.parts {
-			parts = append(parts, p.ask())
+			parts = append(parts, p.describeRequest())
 		}
 		return fmt.Sprintf("%v [%s]", s.op, strings.Join(parts, "; "))
 	case OpSetWatches, OpSetWatches2:
-		return fmt.Sprintf("%v since %d back %q", s.op, s.back, s.lists)
+		return fmt.Sprintf("%v since %d back %q", s.op, s.zxidLag, s.lists)
 	case OpAuth:
 		return fmt.Sprintf("auth %q %q", s.scheme, s.data)
 	}
@@ -84,11 +84,11 @@ func (s step) ask() string {
 
 // body returns the body of the request. root replaces the "@" in paths.
 func (s step) body(root string, zxid int64) []byte {
-	b := s.whole(root, zxid)
-	return b[:max(0, len(b)-s.torn)]
+	b := s.fullBody(root, zxid)
+	return b[:max(0, len(b)-s.missingBytes)]
 }
 
-func (s step) whole(root string, zxid int64) []byte {
+func (s step) fullBody(root string, zxid int64) []byte {
 	path := strings.Replace(s.path, "@", root, 1)
 	acl := func(b []byte) []byte {
 		if s.nullACL {
@@ -128,24 +128,24 @@ func (s step) whole(root string, zxid int64) []byte {
 			}
 			lists = append(lists, paths)
 		}
-		return setWatchesBody(zxid-s.back, lists...)
+		return setWatchesBody(zxid-s.zxidLag, lists...)
 	case OpMulti, OpMultiRead:
 		var parts []rawRequest
 		for _, p := range s.parts {
-			parts = append(parts, rawRequest{p.op, p.whole(root, zxid)})
+			parts = append(parts, rawRequest{p.op, p.fullBody(root, zxid)})
 		}
 		return multiBody(parts...)
 	}
 	return nil // ping, whoAmI, closeSession, unknown
 }
 
-// ends reports whether the server must close the connection after its reply.
-func (s step) ends() bool {
+// closesConnection reports whether the server must close the connection after its reply.
+func (s step) closesConnection() bool {
 	switch s.op {
 	case OpCloseSession:
 		return true
 	case OpAuth:
-		return s.torn == 0 && s.scheme != "digest" && s.scheme != "ip"
+		return s.missingBytes == 0 && s.scheme != "digest" && s.scheme != "ip"
 	}
 	_, known := opNames[s.op]
 	return !known
@@ -161,8 +161,8 @@ type drawing struct {
 	children [diffClients]map[string]bool // paths with a one-time watch for children
 }
 
-// draw returns the sequence for a seed, with n steps.
-func draw(seed uint64, n int) []step {
+// randomSequence returns the sequence for a seed, with n steps.
+func randomSequence(seed uint64, n int) []step {
 	d := drawing{Rand: rand.New(rand.NewPCG(seed, 0x6b73))}
 	for i := range d.lasting {
 		d.lasting[i], d.children[i] = map[string]bool{}, map[string]bool{}
@@ -226,15 +226,15 @@ func (d drawing) step() step {
 	s := step{client: d.IntN(diffClients)}
 	switch n := d.IntN(1000); {
 	case n < 15:
-		s.kind = stepCut
+		s.kind = stepReconnect
 	case n < 25:
 		s.kind = stepMove
 	case n < 30:
-		s.kind = stepImpostor
+		s.kind = stepWrongPassword
 	default:
 		d.request(&s)
 	}
-	if s.kind == stepCut || s.kind == stepMove || s.kind == stepImpostor || s.ends() {
+	if s.kind == stepReconnect || s.kind == stepMove || s.kind == stepWrongPassword || s.closesConnection() {
 		clear(d.lasting[s.client])
 		clear(d.children[s.client])
 	}
@@ -287,13 +287,13 @@ func (d drawing) request(s *step) {
 	case n < 980:
 		s.op, s.data = []OpCode{OpPing, OpWhoAmI, OpReconfig, OpSASL}[d.IntN(4)], []byte("token")
 	case n < 990:
-		s.op, s.millis = OpCloseSession, int32(d.IntN(30_000)-2000)
+		s.op, s.timeoutMillis = OpCloseSession, int32(d.IntN(30_000)-2000)
 	default:
 		s.op = []OpCode{-12, -9, 23, 99, 108, 1000}[d.IntN(6)]
 	}
 	if _, known := opNames[s.op]; known && s.op != OpCloseSession && d.chance(3) {
-		if n := len(s.whole("@", 0)); n > 0 {
-			s.torn = 1 + d.IntN(n)
+		if n := len(s.fullBody("@", 0)); n > 0 {
+			s.missingBytes = 1 + d.IntN(n)
 		}
 	}
 }
@@ -352,7 +352,7 @@ func (d drawing) watching(s *step) {
 			s.mode = int32(d.IntN(6) - 1)
 		}
 	default:
-		s.op, s.back = OpSetWatches, int64(d.IntN(30))
+		s.op, s.zxidLag = OpSetWatches, int64(d.IntN(30))
 		lists := 3
 		if d.chance(50) {
 			s.op, lists = OpSetWatches2, 5

@@ -27,17 +27,17 @@ const (
 	diffSeed = "KSTATE_DIFF_SEED"
 )
 
-// twins are our server and a real ZooKeeper, which get the same requests.
-type twins struct {
-	t          *testing.T
-	ours, real *diffPeer
-	roots      int
-	steps      int
-	excused    map[string]int // by deviation
+// serverPair are our server and a real ZooKeeper, which get the same requests.
+type serverPair struct {
+	t               *testing.T
+	ours, real      *diffPeer
+	sequences       int
+	steps           int
+	deviationCounts map[string]int // by deviation
 }
 
-// super is the user and password that may do everything on both servers.
-const super = "super:secret"
+// superCredential is the user and password that may do everything on both servers.
+const superCredential = "super:secret"
 
 // startBoth starts a ZooKeeper 3.8.4 and our server with the same settings and the same
 // first zxid. It returns their addresses.
@@ -45,8 +45,8 @@ func startBoth(t *testing.T, jars *realkafka.Jars) (ours, real string) {
 	t.Helper()
 	z := realkafka.StartZooKeeper(t, jars, map[string]string{
 		"minSessionTimeout": "2000", "maxSessionTimeout": "20000", "extendedTypesEnabled": "true",
-		"DigestAuthenticationProvider.superDigest": Digest(super)})
-	s := newTestServer(t, NewStore(Options{FirstZxid: 1, SuperDigest: Digest(super)}), func(o *ServerOptions) { o.TickTime = time.Second })
+		"DigestAuthenticationProvider.superDigest": Digest(superCredential)})
+	s := newTestServer(t, NewStore(Options{FirstZxid: 1, SuperDigest: Digest(superCredential)}), func(o *ServerOptions) { o.TickTime = time.Second })
 	addr, err := s.Listen("127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -54,25 +54,25 @@ func startBoth(t *testing.T, jars *realkafka.Jars) (ours, real string) {
 	return addr.String(), z.Addr
 }
 
-func newTwins(t *testing.T) *twins {
+func newServerPair(t *testing.T) *serverPair {
 	t.Helper()
 	ours, real := startBoth(t, realkafka.Require(t, "3.9.2"))
-	w := &twins{t: t, ours: &diffPeer{name: "ours", addr: ours}, real: &diffPeer{name: "ZooKeeper", addr: real}, excused: map[string]int{}}
+	w := &serverPair{t: t, ours: &diffPeer{name: "ours", addr: ours}, real: &diffPeer{name: "ZooKeeper", addr: real}, deviationCounts: map[string]int{}}
 	for _, p := range []*diffPeer{w.ours, w.real} {
 		var err error
 		p.sessions = map[int64]string{}
-		if p.control, err = p.dial(0, nil, 20_000, false); err != nil {
+		if p.admin, err = p.dial(0, nil, 20_000, false); err != nil {
 			t.Fatalf("connect to %s: %v", p.name, err)
 		}
-		if err := errors.Join(p.order(OpAuth, authBody("digest", super)), p.order(OpCreate, createBody("/burnt", nil, 0))); err != nil {
+		if err := errors.Join(p.adminCall(OpAuth, authBody("digest", superCredential)), p.adminCall(OpCreate, createBody("/burnt", nil, 0))); err != nil {
 			t.Fatalf("prepare %s: %v", p.name, err)
 		}
 	}
 	return w
 }
 
-// both calls a function for both servers at the same time.
-func (w *twins) both(what func(*diffPeer) error) error {
+// onBoth calls a function for both servers at the same time.
+func (w *serverPair) onBoth(what func(*diffPeer) error) error {
 	result := make(chan error, 1)
 	do := func(p *diffPeer) error {
 		if err := what(p); err != nil {
@@ -84,40 +84,40 @@ func (w *twins) both(what func(*diffPeer) error) error {
 	return errors.Join(do(w.ours), <-result)
 }
 
-// play plays a sequence on both servers and returns the first difference, or "" if there
+// compareSequence plays a sequence on both servers and returns the first difference, or "" if there
 // is none.
-func (w *twins) play(sequence []step) (difference string) {
+func (w *serverPair) compareSequence(sequence []step) (difference string) {
 	w.t.Helper()
-	w.roots++
-	root := fmt.Sprintf("/s%d", w.roots)
-	if err := w.both(func(p *diffPeer) error { return p.begin(root) }); err != nil {
+	w.sequences++
+	root := fmt.Sprintf("/s%d", w.sequences)
+	if err := w.onBoth(func(p *diffPeer) error { return p.beginSequence(root) }); err != nil {
 		w.t.Fatal(err)
 	}
 	for i, s := range sequence {
-		if difference = w.take(s, root); difference != "" {
+		if difference = w.compareStep(s, root); difference != "" {
 			difference = fmt.Sprintf("step %d, %v\n%s", i, s, difference)
 			break
 		}
 		w.steps++
 	}
-	if err := w.both(func(p *diffPeer) error { return p.finish(root) }); err != nil {
+	if err := w.onBoth(func(p *diffPeer) error { return p.endSequence(root) }); err != nil {
 		w.t.Fatalf("%s\n%v", difference, err)
 	}
 	if difference == "" && w.ours.zxid != w.real.zxid {
 		difference = fmt.Sprintf("at the end the last zxid is %d here, %d there", w.ours.zxid, w.real.zxid)
 	}
 	last := max(w.ours.zxid, w.real.zxid)
-	if err := w.both(func(p *diffPeer) error { return p.burn(last) }); err != nil {
+	if err := w.onBoth(func(p *diffPeer) error { return p.advanceZxid(last) }); err != nil {
 		w.t.Fatal(err)
 	}
 	return difference
 }
 
-// take plays one step on both servers and returns the difference, or "".
-func (w *twins) take(s step, root string) string {
+// compareStep plays one step on both servers and returns the difference, or "".
+func (w *serverPair) compareStep(s step, root string) string {
 	var lines [2][]string
-	err := w.both(func(p *diffPeer) error {
-		got, err := p.do(s, root)
+	err := w.onBoth(func(p *diffPeer) error {
+		got, err := p.runStep(s, root)
 		if p == w.ours {
 			lines[0] = got
 		} else {
@@ -129,11 +129,11 @@ func (w *twins) take(s step, root string) string {
 		return err.Error() + "\n" + sideBySide(lines[0], lines[1])
 	}
 	if w.real.dropped {
-		w.excused[droppedByImpostor]++
+		w.deviationCounts[wrongPasswordDisconnects]++
 	}
 	ours, real := lines[0], lines[1]
-	if name := excuse(s, &ours, &real); name != "" {
-		w.excused[name]++
+	if name := stripKnownDeviation(s, &ours, &real); name != "" {
+		w.deviationCounts[name]++
 	}
 	if w.ours.dropped {
 		return "the impostor cost us the connection"
@@ -149,11 +149,11 @@ func sideBySide(ours, real []string) string {
 }
 
 // shrink removes as many steps as possible while the servers still differ.
-func (w *twins) shrink(sequence []step) []step {
+func (w *serverPair) shrink(sequence []step) []step {
 	for size := len(sequence) / 2; size > 0; size /= 2 {
 		for at := 0; at+size <= len(sequence); {
 			less := slices.Concat(sequence[:at], sequence[at+size:])
-			if w.play(less) == "" {
+			if w.compareSequence(less) == "" {
 				at += size
 			} else {
 				sequence = less
@@ -166,8 +166,8 @@ func (w *twins) shrink(sequence []step) []step {
 // Our server must answer random requests of three clients like a real ZooKeeper 3.8.4,
 // and send the same events in the same order.
 func TestRealDifferential(t *testing.T) {
-	w := newTwins(t)
-	w.deviations()
+	w := newServerPair(t)
+	w.checkDeviations()
 	began := time.Now()
 	first, last := uint64(1), uint64(diffSequences)
 	if text := os.Getenv(diffSeed); text != "" {
@@ -179,23 +179,23 @@ func TestRealDifferential(t *testing.T) {
 	}
 	failures := 0
 	for seed := first; seed <= last && failures < 5 && time.Since(began) < diffTimeout; seed++ {
-		sequence := draw(seed, diffSteps)
-		difference := w.play(sequence)
+		sequence := randomSequence(seed, diffSteps)
+		difference := w.compareSequence(sequence)
 		if difference == "" {
 			continue
 		}
 		failures++
-		if again := w.play(sequence); again == "" {
+		if again := w.compareSequence(sequence); again == "" {
 			t.Errorf("seed %d (not when played again): %s", seed, difference)
 			continue
 		}
 		least := w.shrink(sequence)
-		t.Errorf("seed %d (%s=%d plays it again): %s", seed, diffSeed, seed, w.play(least))
+		t.Errorf("seed %d (%s=%d plays it again): %s", seed, diffSeed, seed, w.compareSequence(least))
 		for i, s := range least {
 			t.Logf("step %d: %v", i, s)
 		}
 	}
-	t.Logf("%d steps in %v; excepted: %v", w.steps, time.Since(began).Round(time.Millisecond), w.excused)
+	t.Logf("%d steps in %v; excepted: %v", w.steps, time.Since(began).Round(time.Millisecond), w.deviationCounts)
 	if first != last && w.steps < diffLeast {
 		t.Errorf("%d steps within %v, want %d at least", w.steps, diffTimeout, diffLeast)
 	}
