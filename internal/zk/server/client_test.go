@@ -1,13 +1,10 @@
 package server
 
 import (
-	"bytes"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
 	"net"
-	"strings"
 	"testing"
 	"time"
 
@@ -126,14 +123,6 @@ func (c *rawClient) send(op OpCode, body []byte) int32 {
 	return c.xid
 }
 
-// serverFrame is one decoded frame from the server.
-type serverFrame struct {
-	xid  int32
-	zxid int64
-	code Code
-	body []byte
-}
-
 func (c *rawClient) receive() serverFrame {
 	c.t.Helper()
 	b, err := c.readFrame()
@@ -211,80 +200,6 @@ func (c *rawClient) wantNoEvents() {
 }
 
 // The next functions make the bodies of requests.
-
-func createBody(path string, data []byte, flags int32) []byte {
-	return putInt32(putACL(putBuffer(putText(nil, path), data), OpenACL), flags)
-}
-
-func createACLBody(path string, acl []ACL) []byte {
-	return putInt32(putACL(putBuffer(putText(nil, path), nil), acl), 0)
-}
-
-func createTTLBody(path string, flags int32, millis int64) []byte {
-	return putInt64(createBody(path, nil, flags), millis)
-}
-
-func setDataBody(path string, data []byte, version int32) []byte {
-	return putInt32(putBuffer(putText(nil, path), data), version)
-}
-
-func versionBody(path string, version int32) []byte { return putInt32(putText(nil, path), version) }
-func readBody(path string, watch bool) []byte       { return putBool(putText(nil, path), watch) }
-func pathBody(path string) []byte                   { return putText(nil, path) }
-
-func authBody(scheme, blob string) []byte {
-	return putBuffer(putText(putInt32(nil, 0), scheme), []byte(blob))
-}
-
-func setACLBody(path string, acl []ACL, version int32) []byte {
-	return putInt32(putACL(putText(nil, path), acl), version)
-}
-
-func setWatchesBody(since int64, lists ...[]string) []byte {
-	b := putInt64(nil, since)
-	for _, l := range lists {
-		b = putTexts(b, l)
-	}
-	return b
-}
-
-// rawRequest is one operation of a multi, with its body.
-type rawRequest struct {
-	op   OpCode
-	body []byte
-}
-
-func multiBody(parts ...rawRequest) []byte {
-	var b []byte
-	for _, p := range parts {
-		b = append(putMultiHeader(b, p.op, false, -1), p.body...)
-	}
-	return putMultiHeader(b, -1, true, -1)
-}
-
-// decodeStat reads a Stat.
-func decodeStat(d *jute.Decoder) (s Stat) {
-	s.Czxid, s.Mzxid, s.Ctime, s.Mtime = d.Int64(), d.Int64(), d.Int64(), d.Int64()
-	s.Version, s.CVersion, s.AVersion, s.EphemeralOwner = d.Int32(), d.Int32(), d.Int32(), d.Int64()
-	s.DataLength, s.NumChildren, s.Pzxid = d.Int32(), d.Int32(), d.Int64()
-	return s
-}
-
-// unhex decodes hexadecimal digits and ignores spaces.
-func unhex(s string) []byte {
-	b, err := hex.DecodeString(strings.ReplaceAll(s, " ", ""))
-	if err != nil {
-		panic(err)
-	}
-	return b
-}
-
-func checkHex(t testing.TB, what string, got []byte, want string) {
-	t.Helper()
-	if !bytes.Equal(got, unhex(want)) {
-		t.Errorf("%s\n got %x\nwant %x", what, got, unhex(want))
-	}
-}
 
 // sendFourLetterWord sends a four-letter word and returns the complete answer.
 func sendFourLetterWord(t testing.TB, addr, w string) string {
