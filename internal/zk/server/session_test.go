@@ -9,25 +9,6 @@ import (
 	"kstate/internal/zk/jute"
 )
 
-// Ephemerals lists the paths of a session's ephemeral znodes, in order.
-func (s *Store) Ephemerals(id int64) []string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.content.ephemeralsOf(id)
-}
-
-// Touch records a sign of life from a session. It returns false if the session has ended.
-func (s *Store) Touch(id int64) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	own := s.sessions[id]
-	if own == nil {
-		return false
-	}
-	s.touch(own)
-	return true
-}
-
 // reconnect returns a new connection in the same session.
 func (c *rawClient) reconnect(addr string) *rawClient {
 	c.t.Helper()

@@ -7,45 +7,6 @@ import (
 	"kstate/internal/zk/jute"
 )
 
-// WatchKind says which events a watch waits for.
-type WatchKind uint8
-
-// The kinds of watches. The first three fire only once.
-const (
-	DataWatch       WatchKind = iota + 1 // data changed or znode deleted; the znode must exist
-	ExistsWatch                          // znode created or deleted, or data changed
-	ChildWatch                           // children changed or znode deleted; the znode must exist
-	PersistentWatch                      // all of these events, until removed
-	RecursiveWatch                       // znode created or deleted, or data changed, at the path or below it, until removed
-)
-
-// setWatch sets a watch for w. If the znode does not exist, DataWatch and ChildWatch return
-// NoNode and set nothing.
-func (s *Store) setWatch(w Watcher, path string, kind WatchKind) Code {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	var bits watchBits
-	switch kind {
-	case DataWatch, ChildWatch:
-		if _, code := s.read(inProcess, path); code != OK {
-			return code
-		}
-		bits = bitDataOnce
-		if kind == ChildWatch {
-			bits = bitChildOnce
-		}
-	case ExistsWatch:
-		bits = bitDataOnce
-	case PersistentWatch:
-		bits = bitDataPersistent | bitChildPersistent
-	case RecursiveWatch:
-		bits = bitDataPersistent | bitChildPersistent | bitRecursive
-	default:
-		return BadArguments
-	}
-	return s.addWatch(w, inProcess, path, bits)
-}
-
 func TestWhatEachWatchFiresOn(t *testing.T) {
 	steps := []Op{Create("/w", nil, 0), Set("/w", nil, -1), {Kind: OpSetACL, Path: "/w", Version: -1},
 		Create("/w/k", nil, 0), Set("/w/k", nil, -1), Delete("/w/k", -1), Delete("/w", -1)}
