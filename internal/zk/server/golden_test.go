@@ -3,25 +3,10 @@ package server
 import (
 	"bytes"
 	"fmt"
-	"io"
 	"testing"
-	"time"
 
 	"kstate/internal/zk/jute"
 )
-
-// readBytes reads exactly n bytes.
-func (c *rawClient) readBytes(n int) []byte {
-	c.t.Helper()
-	b := make([]byte, n)
-	c.conn.SetReadDeadline(time.Now().Add(waitTimeout))
-	if _, err := io.ReadFull(c.conn, b); err != nil {
-		c.t.Fatalf("read %d bytes: %v", n, err)
-	}
-	return b
-}
-
-const noPasswd = "00000000000000000000000000000000"
 
 func TestGoldenHandshakes(t *testing.T) {
 	_, addr := startServer(t)

@@ -9,28 +9,6 @@ import (
 	"kstate/internal/zk/jute"
 )
 
-// reconnect returns a new connection in the same session.
-func (c *rawClient) reconnect(addr string) *rawClient {
-	c.t.Helper()
-	n := dialRaw(c.t, addr)
-	n.connect(0, 10_000, c.session, c.passwd)
-	if n.session != c.session {
-		c.t.Fatalf("session %x came back as %x", c.session, n.session)
-	}
-	return n
-}
-
-// wantSessionGone fails the test if the session still exists.
-func (c *rawClient) wantSessionGone(addr string) {
-	c.t.Helper()
-	n := dialRaw(c.t, addr)
-	n.connect(0, 10_000, c.session, c.passwd)
-	if n.session != 0 || n.timeoutMillis != 0 {
-		c.t.Fatalf("session %x is alive", c.session)
-	}
-	n.wantClosed()
-}
-
 func TestTimeoutsAreClamped(t *testing.T) {
 	_, addr := startServer(t)
 	for asked, want := range map[int32]int32{0: 4000, -5: 4000, 3999: 4000, 6000: 6000, 1 << 30: 40000} {
