@@ -6,105 +6,184 @@ import (
 	"kstate/internal/zk/jute"
 )
 
+// These tests check authentication and ACLs, mostly through the raw client of client_test.go.
+
+// creatorOnlyACL grants everything to the digest identities of the client that sets it.
+var creatorOnlyACL = aclOf(PermAll, "auth", "")
+
+func getACL(client *rawClient, path string) []ACL {
+	client.t.Helper()
+	reply := client.mustCall(OpGetACL, pathBody(path))
+	return decodeACL(jute.NewDecoder(reply.body))
+}
+
 func TestDigestACLs(t *testing.T) {
 	_, addr := startServer(t)
-	owner, other := newClient(t, addr), newClient(t, addr)
-	if a := owner.want(OK, OpAuth, authBody("digest", "ann:secret")); a.zxid != 0 {
-		t.Errorf("auth answers zxid %d, want 0", a.zxid)
-	}
-	other.want(OK, OpAuth, authBody("digest", "nocolon")) // succeeds, with or without a colon
-	mine := []ACL{{Perms: PermAll, Scheme: "auth", ID: ""}, {Perms: PermAll, Scheme: "digest", ID: Digest("ann:secret")}}
-	owner.want(OK, OpCreate, createACLBody("/n", mine))
-	a := owner.want(OK, OpGetACL, pathBody("/n"))
-	d := jute.NewDecoder(a.body)
-	if got := decodeACL(d); len(got) != 1 || got[0] != (ACL{Perms: PermAll, Scheme: "digest", ID: Digest("ann:secret")}) {
-		t.Errorf("auth becomes the caller's digest, once: %v", got)
-	}
-	for _, refused := range []rawRequest{
-		{OpGetData, readBody("/n", true)}, {OpExists, readBody("/n", true)}, {OpGetChildren2, readBody("/n", true)},
-		{OpSetData, setDataBody("/n", nil, -1)}, {OpSetACL, setACLBody("/n", OpenACL, -1)}, {OpGetACL, pathBody("/n")},
-		{OpCreate, createBody("/n/k", nil, 0)}, {OpDelete, versionBody("/n/k", -1)}, {OpCheck, versionBody("/n", 0)},
-		{OpCountChildren, pathBody("/n")},
-	} {
-		other.want(NoAuth, refused.op, refused.body)
-	}
-	owner.want(OK, OpCreate, createBody("/n/k", nil, 0))
-	other.want(OK, OpGetData, readBody("/n/k", false)) // no inheritance
-	owner.want(OK, OpDelete, versionBody("/n/k", -1))
-	owner.want(OK, OpDelete, versionBody("/n", -1))
-	other.wantNoEvents() // a refused read leaves no watch
+	owner := newClient(t, addr)
+	other := newClient(t, addr)
+
+	// Any digest credential is accepted, even one without a colon.
+	reply := owner.mustCall(OpAuth, authBody("digest", "ann:secret"))
+	checkEqual(t, "zxid of the auth reply", reply.zxid, 0)
+	other.mustCall(OpAuth, authBody("digest", "nocolon"))
+
+	// The "auth" entry becomes the owner's digest, and the resulting duplicate is dropped.
+	ownerEntry := ACL{Perms: PermAll, Scheme: "digest", ID: Digest("ann:secret")}
+	owner.mustCall(OpCreate, createACLBody("/n", []ACL{{Perms: PermAll, Scheme: "auth"}, ownerEntry}))
+	checkEqual(t, "ACL of /n", getACL(owner, "/n"), []ACL{ownerEntry})
+
+	// Another user can neither read nor change the znode.
+	other.wantError(NoAuth, OpGetData, readBody("/n", withWatch))
+	other.wantError(NoAuth, OpExists, readBody("/n", withWatch))
+	other.wantError(NoAuth, OpGetChildren2, readBody("/n", withWatch))
+	other.wantError(NoAuth, OpSetData, setDataBody("/n", nil, AnyVersion))
+	other.wantError(NoAuth, OpSetACL, setACLBody("/n", OpenACL, AnyVersion))
+	other.wantError(NoAuth, OpGetACL, pathBody("/n"))
+	other.wantError(NoAuth, OpCreate, createBody("/n/k", nil, Persistent))
+	other.wantError(NoAuth, OpDelete, versionBody("/n/k", AnyVersion))
+	other.wantError(NoAuth, OpCheck, versionBody("/n", 0))
+	other.wantError(NoAuth, OpCountChildren, pathBody("/n"))
+
+	// A child doesn't inherit the ACL.
+	owner.mustCall(OpCreate, createBody("/n/k", nil, Persistent))
+	other.mustCall(OpGetData, readBody("/n/k", noWatch))
+
+	// The rejected reads have set no watches.
+	owner.mustCall(OpDelete, versionBody("/n/k", AnyVersion))
+	owner.mustCall(OpDelete, versionBody("/n", AnyVersion))
+	other.wantNoEvents()
 }
 
-func TestAUserWithReadSeesNoHash(t *testing.T) {
+func TestGetACLMasksHashesWithoutAdminPermission(t *testing.T) {
 	_, addr := startServer(t)
-	c := newClient(t, addr)
-	c.want(OK, OpCreate, createACLBody("/n", []ACL{{Perms: PermRead, Scheme: "world", ID: "anyone"}, {Perms: PermAll, Scheme: "digest", ID: "ann:hash"}}))
-	d := jute.NewDecoder(c.want(OK, OpGetACL, pathBody("/n")).body)
-	if got := decodeACL(d); got[1].ID != "ann:x" {
-		t.Errorf("%v", got)
-	}
+	client := newClient(t, addr)
+	client.mustCall(OpCreate, createACLBody("/n", []ACL{
+		{Perms: PermRead, Scheme: "world", ID: "anyone"},
+		{Perms: PermAll, Scheme: "digest", ID: "ann:hash"},
+	}))
+
+	acl := getACL(client, "/n")
+
+	checkEqual(t, "ID of the digest entry", acl[1].ID, "ann:x")
 }
 
-func TestUnreadableEventsAreDropped(t *testing.T) {
+func TestEventsOfUnreadableZnodesAreDropped(t *testing.T) {
 	_, addr := startServer(t)
-	owner, other := newClient(t, addr), newClient(t, addr)
-	owner.want(OK, OpAuth, authBody("digest", "ann:secret"))
-	other.want(OK, OpAddWatch, versionBody("/", 1))
-	other.want(NoNode, OpExists, readBody("/n", true))
-	owner.want(OK, OpCreate, createACLBody("/n", []ACL{{Perms: PermAll, Scheme: "auth", ID: ""}}))
-	owner.want(OK, OpCreate, createBody("/n/open", nil, 0))
+	owner := newClient(t, addr)
+	other := newClient(t, addr)
+	owner.mustCall(OpAuth, authBody("digest", "ann:secret"))
+	other.mustCall(OpAddWatch, addWatchBody("/", modeRecursive))
+	other.wantError(NoNode, OpExists, readBody("/n", withWatch))
+
+	owner.mustCall(OpCreate, createACLBody("/n", creatorOnlyACL))
+	owner.mustCall(OpCreate, createBody("/n/open", nil, Persistent))
+
 	other.wantEvents("NodeCreated /n/open")
 	other.wantNoEvents()
 }
 
-func TestWhichACLsAreValid(t *testing.T) {
-	s, _ := quietStore(t)
-	for _, c := range []struct {
+func TestAcceptACLRejectsInvalidEntries(t *testing.T) {
+	store := newTestStore(t)
+	tests := []struct {
 		scheme, id string
-		ok         bool
+		wantValid  bool
 	}{
-		{"world", "anyone", true}, {"world", "x", false}, {"digest", "a:b", true}, {"digest", "a", false}, {"digest", "a:b:c", false},
-		{"ip", "10.0.0.1", true}, {"ip", "10.0.0.0/8", true}, {"ip", "10.0.0.0/33", false}, {"ip", "10.0.0", false},
-		{"auth", "", false}, {"sasl", "x", false}, {"", "", false},
-	} {
-		if got := s.acceptACL(&caller{}, []ACL{{Perms: PermAll, Scheme: c.scheme, ID: c.id}}) != nil; got != c.ok {
-			t.Errorf("%s:%s valid %v, want %v", c.scheme, c.id, got, c.ok)
+		{"world", "anyone", true},
+		{"world", "x", false},
+		{"digest", "a:b", true},
+		{"digest", "a", false},
+		{"digest", "a:b:c", false},
+		{"ip", "10.0.0.1", true},
+		{"ip", "10.0.0.0/8", true},
+		{"ip", "10.0.0.0/33", false},
+		{"ip", "10.0.0", false},
+		{"auth", "", false}, // the caller has not authenticated
+		{"sasl", "x", false},
+		{"", "", false},
+	}
+	for _, tt := range tests {
+		valid := store.acceptACL(&caller{}, aclOf(PermAll, tt.scheme, tt.id)) != nil
+		if valid != tt.wantValid {
+			t.Errorf("%s:%s: got valid = %v, want %v", tt.scheme, tt.id, valid, tt.wantValid)
 		}
 	}
 }
 
-func TestIPACLsMatchThePeer(t *testing.T) {
-	_, addr := startServer(t)
-	c := newClient(t, addr)
-	c.want(OK, OpCreate, createACLBody("/near", []ACL{{Perms: PermAll, Scheme: "ip", ID: "127.0.0.0/8"}}))
-	c.want(OK, OpCreate, createACLBody("/far", []ACL{{Perms: PermAll, Scheme: "ip", ID: "10.0.0.1"}}))
-	c.want(OK, OpGetData, readBody("/near", false))
-	c.want(NoAuth, OpGetData, readBody("/far", false))
+// ZooKeeper's Java code ignores trailing colons in a digest and leading zeros in an address.
+func TestValidIDParsesLikeJava(t *testing.T) {
+	tests := []struct {
+		scheme, id string
+		want       bool
+	}{
+		{"digest", "u:p", true},
+		{"digest", ":p", true},
+		{"digest", "u:p:", true},
+		{"digest", "u:p::", true},
+		{"digest", "u", false},
+		{"digest", "u:", false},
+		{"digest", "::", false},
+		{"digest", "u:p:q", false},
+		{"digest", "", false},
+
+		{"ip", "1.2.3.4", true},
+		{"ip", "01.002.3.4", true},
+		{"ip", "1.2.3.4/0", true},
+		{"ip", "1.2.3.4/32", true},
+		{"ip", "1.2.3.4/33", false},
+		{"ip", "1.2.3.4/", false},
+		{"ip", "1.2.3", false},
+		{"ip", "1.2.3.256", false},
+		{"ip", "", false},
+
+		{"world", "anyone", true},
+		{"world", "else", false},
+		{"none", "x", false},
+	}
+	for _, tt := range tests {
+		if got := validID(tt.scheme, tt.id); got != tt.want {
+			t.Errorf("validID(%q, %q) = %v, want %v", tt.scheme, tt.id, got, tt.want)
+		}
+	}
 }
 
-func TestUnknownSchemeFailsAndCloses(t *testing.T) {
+func TestIPACLsMatchClientAddress(t *testing.T) {
 	_, addr := startServer(t)
-	c := newClient(t, addr)
-	c.want(AuthFailed, OpAuth, authBody("kerberos", "x"))
-	c.wantClosed()
+	client := newClient(t, addr) // from 127.0.0.1
+	client.mustCall(OpCreate, createACLBody("/near", aclOf(PermAll, "ip", "127.0.0.0/8")))
+	client.mustCall(OpCreate, createACLBody("/far", aclOf(PermAll, "ip", "10.0.0.1")))
+
+	client.mustCall(OpGetData, readBody("/near", noWatch))
+	client.wantError(NoAuth, OpGetData, readBody("/far", noWatch))
 }
 
-func TestSuperDigestPassesEverything(t *testing.T) {
+func TestUnknownAuthSchemeClosesConnection(t *testing.T) {
+	_, addr := startServer(t)
+	client := newClient(t, addr)
+
+	client.wantError(AuthFailed, OpAuth, authBody("kerberos", "x"))
+	client.wantClosed()
+}
+
+func TestSuperUserBypassesACLs(t *testing.T) {
 	_, addr := startServer(t, func(o *Options) { o.SuperDigest = Digest("super:test") })
-	c := newClient(t, addr)
-	c.want(OK, OpCreate, createACLBody("/n", []ACL{{Perms: PermAll, Scheme: "digest", ID: "ann:hash"}}))
-	c.want(NoAuth, OpGetData, readBody("/n", false))
-	c.want(OK, OpAuth, authBody("digest", "super:test"))
-	c.want(OK, OpGetData, readBody("/n", false))
+	client := newClient(t, addr)
+	client.mustCall(OpCreate, createACLBody("/n", aclOf(PermAll, "digest", "ann:hash")))
+	client.wantError(NoAuth, OpGetData, readBody("/n", noWatch))
+
+	client.mustCall(OpAuth, authBody("digest", "super:test"))
+	client.mustCall(OpGetData, readBody("/n", noWatch))
 }
 
-func TestIdentitiesBelongToTheConnection(t *testing.T) {
+// Identities belong to the connection, not to the session.
+func TestClientMustAuthenticateAgainAfterReconnect(t *testing.T) {
 	_, addr := startServer(t)
-	c := newClient(t, addr)
-	c.want(OK, OpAuth, authBody("digest", "ann:secret"))
-	c.want(OK, OpCreate, createACLBody("/n", []ACL{{Perms: PermAll, Scheme: "auth", ID: ""}}))
-	n := c.reconnect(addr)
-	n.want(NoAuth, OpGetData, readBody("/n", false))
-	n.want(OK, OpAuth, authBody("digest", "ann:secret"))
-	n.want(OK, OpGetData, readBody("/n", false))
+	client := newClient(t, addr)
+	client.mustCall(OpAuth, authBody("digest", "ann:secret"))
+	client.mustCall(OpCreate, createACLBody("/n", creatorOnlyACL))
+
+	client = client.reconnect(addr)
+	client.wantError(NoAuth, OpGetData, readBody("/n", noWatch))
+
+	client.mustCall(OpAuth, authBody("digest", "ann:secret"))
+	client.mustCall(OpGetData, readBody("/n", noWatch))
 }
