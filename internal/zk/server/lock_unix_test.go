@@ -7,23 +7,27 @@ import (
 	"testing"
 )
 
-func TestAClosedLogIsFreeAlthoughAChildSharesIt(t *testing.T) {
+// Between fork and exec, a child process shares the log's file descriptor and with it the lock.
+// Close must release the lock anyway.
+func TestCloseUnlocksLogSharedWithChildProcess(t *testing.T) {
 	dir := t.TempDir()
 	first, err := Open(dir, Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	shared, err := syscall.Dup(int(first.log.file.Fd())) // as between fork and exec
+	childFD, err := syscall.Dup(int(first.log.file.Fd()))
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer syscall.Close(shared)
+	defer syscall.Close(childFD)
+
 	if err := first.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	second, err := Open(dir, Options{})
 	if err != nil {
-		t.Fatal(err)
+		t.Fatalf("Open after Close: %v", err)
 	}
 	second.Close()
 }
