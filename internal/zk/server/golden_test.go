@@ -8,106 +8,161 @@ import (
 	"kstate/internal/zk/jute"
 )
 
+// These tests compare what the server sends with ZooKeeper's wire format, byte for byte. In the hex
+// strings, spaces separate the fields. A whole frame starts with its length, and a reply continues
+// with its xid, zxid and error code.
+
+// hexZeroPasswd is a password of 16 zero bytes, preceded by its length.
+const hexZeroPasswd = "00000010 00000000000000000000000000000000"
+
+// Connect requests: protocol version, last zxid, timeout (10 s), session ID and password. The
+// response has the same fields, except for the zxid. Java clients append a read-only flag, and
+// then get one in the response.
+const (
+	hexConnectNewSession     = "00000000 0000000000000000 00002710 0000000000000000" + hexZeroPasswd
+	hexConnectUnknownSession = "00000000 0000000000000000 00002710 0000000000000077" + hexZeroPasswd
+)
+
 func TestGoldenHandshakes(t *testing.T) {
 	_, addr := startServer(t)
-	plain := "00000000 0000000000000000 00002710 0000000000000000 00000010" + noPasswd
-	c := dialRaw(t, addr)
-	c.write(unhex("0000002c" + plain))
-	got := c.readBytes(40)
-	checkHex(t, "reply head", got[:12], "00000024 00000000 00002710")
-	checkHex(t, "password length", got[20:24], "00000010")
-	if got[12] != 0 || bytes.Equal(got[12:20], make([]byte, 8)) || bytes.Equal(got[24:], make([]byte, 16)) {
-		t.Errorf("session id and password %x", got[12:])
-	}
 
-	java := dialRaw(t, addr)
-	java.write(unhex("0000002d" + plain + "00"))
-	got = java.readBytes(41)
-	checkHex(t, "reply head with the read-only byte", got[:12], "00000025 00000000 00002710")
-	if got[40] != 0 {
-		t.Errorf("read-only byte %d", got[40])
-	}
+	t.Run("new session", func(t *testing.T) {
+		client := dialRaw(t, addr)
+		client.write(unhex("0000002c" + hexConnectNewSession))
 
-	stranger := "00000000 0000000000000000 00002710 0000000000000077 00000010" + noPasswd
-	lost := dialRaw(t, addr)
-	lost.write(unhex("0000002c" + stranger))
-	checkHex(t, "refused session", lost.readBytes(40), "00000024 00000000 00000000 0000000000000000 00000010"+noPasswd)
-	lost.wantClosed()
-	lost = dialRaw(t, addr)
-	lost.write(unhex("0000002d" + stranger + "01"))
-	checkHex(t, "refused session, Java", lost.readBytes(41), "00000025 00000000 00000000 0000000000000000 00000010"+noPasswd+"00")
-	lost.wantClosed()
+		response := client.readBytes(40)
+		checkHex(t, "length, version and timeout", response[:12], "00000024 00000000 00002710")
+		if id := response[12:20]; id[0] != 0 || bytes.Equal(id, make([]byte, 8)) {
+			t.Errorf("got session ID %x, want a nonzero ID whose top byte is 0", id)
+		}
+		checkHex(t, "password length", response[20:24], "00000010")
+		if passwd := response[24:]; bytes.Equal(passwd, make([]byte, 16)) {
+			t.Errorf("got password %x, want a random one", passwd)
+		}
+	})
+
+	t.Run("new session with read-only flag", func(t *testing.T) {
+		client := dialRaw(t, addr)
+		client.write(unhex("0000002d" + hexConnectNewSession + "00"))
+
+		response := client.readBytes(41)
+		checkHex(t, "length, version and timeout", response[:12], "00000025 00000000 00002710")
+		checkHex(t, "read-only flag", response[40:], "00")
+	})
+
+	t.Run("unknown session", func(t *testing.T) {
+		client := dialRaw(t, addr)
+		client.write(unhex("0000002c" + hexConnectUnknownSession))
+
+		checkHex(t, "response", client.readBytes(40), "00000024 00000000 00000000 0000000000000000"+hexZeroPasswd)
+		client.wantClosed()
+	})
+
+	t.Run("unknown session with read-only flag", func(t *testing.T) {
+		client := dialRaw(t, addr)
+		client.write(unhex("0000002d" + hexConnectUnknownSession + "01"))
+
+		checkHex(t, "response", client.readBytes(41), "00000025 00000000 00000000 0000000000000000"+hexZeroPasswd+"00")
+		client.wantClosed()
+	})
 }
 
+// The reply to a ping (opcode 0xb) has the xid -2, whatever xid the ping had.
 func TestGoldenPing(t *testing.T) {
 	_, addr := startServer(t)
-	c := newClient(t, addr) // zxid 1
+	client := newClient(t, addr) // zxid 1
+
 	for _, xid := range []string{"fffffffe", "00000007"} {
-		c.write(unhex("00000008" + xid + "0000000b"))
-		checkHex(t, "pong", c.readBytes(20), "00000010 fffffffe 0000000000000001 00000000")
+		client.write(unhex("00000008" + xid + "0000000b"))
+		checkHex(t, "reply to xid "+xid, client.readBytes(20), "00000010 fffffffe 0000000000000001 00000000")
 	}
 }
 
 func TestGoldenEvent(t *testing.T) {
 	_, addr := startServer(t)
-	c := newClient(t, addr)
-	c.want(OK, OpCreate, createBody("/a", nil, 0))
-	c.want(OK, OpGetData, readBody("/a", true))
-	c.send(OpSetData, setDataBody("/a", nil, -1))
-	checkHex(t, "event", c.readBytes(0x1e+4), "0000001e ffffffff ffffffffffffffff 00000000 00000003 00000003 00000002 2f61")
-	if a := c.receive(); a.xid != c.xid || a.code != OK {
-		t.Errorf("the reply comes after the event: %+v", a)
-	}
+	client := newClient(t, addr)
+	client.mustCall(OpCreate, createBody("/a", nil, Persistent))
+	client.mustCall(OpGetData, readBody("/a", withWatch))
+
+	xid := client.send(OpSetData, setDataBody("/a", nil, AnyVersion))
+
+	const (
+		header = "0000001e ffffffff ffffffffffffffff 00000000"
+		body   = "00000003 00000003 00000002 2f61" // NodeDataChanged, SyncConnected, "/a"
+	)
+	checkHex(t, "event", client.readBytes(lengthBytes+0x1e), header+body)
+	client.wantReply(xid)
 }
 
-func TestGoldenMulti(t *testing.T) {
+func TestGoldenFailedMulti(t *testing.T) {
 	_, addr := startServer(t)
-	c := newClient(t, addr)
-	a := c.want(OK, OpMulti, multiBody(
-		rawRequest{OpCreate, createBody("/a", nil, 0)}, rawRequest{OpSetData, setDataBody("/a", nil, 9)}, rawRequest{OpDelete, versionBody("/a", -1)}))
-	checkHex(t, "refused multi", a.body, "ffffffff 00 00000000 00000000"+"ffffffff 00 ffffff99 ffffff99"+
-		"ffffffff 00 fffffffe fffffffe"+"ffffffff 01 ffffffff")
-	checkHex(t, "empty multi", c.want(OK, OpMulti, multiBody()).body, "ffffffff 01 ffffffff")
 
-	a = c.want(OK, OpMulti, multiBody(
-		rawRequest{OpCreate, createBody("/m", nil, 0)}, rawRequest{OpSetData, setDataBody("/m", []byte("x"), 0)}, rawRequest{OpCheck, versionBody("/m", 1)},
-		rawRequest{OpCreate2, createBody("/m2", nil, 0)}, rawRequest{OpCreateContainer, createBody("/m3", nil, Container)},
-		rawRequest{OpCreateTTL, createTTLBody("/m4", PersistentTTL, 9)}, rawRequest{OpDelete, versionBody("/m2", 0)}))
-	d := jute.NewDecoder(a.body)
-	next := func(want OpCode) {
-		t.Helper()
-		if op, more := decodeMultiHeader(d); op != want || !more {
-			t.Fatalf("entry of %v, want %v", op, want)
-		}
-	}
-	next(OpCreate)
-	if p := d.NonNullText(); p != "/m" {
-		t.Errorf("path %s", p)
-	}
-	next(OpSetData)
-	if st := decodeStat(d); st.Version != 1 || st.DataLength != 1 || st.Mzxid != a.zxid || st.Czxid != a.zxid {
-		t.Errorf("stat %+v", st)
-	}
-	next(OpCheck)
-	for i := 2; i <= 4; i++ {
-		next(OpCreate2)
-		if p := d.NonNullText(); p != fmt.Sprintf("/m%d", i) {
-			t.Errorf("path %s", p)
-		}
-		if st := decodeStat(d); st.Czxid != a.zxid {
-			t.Errorf("stat %+v", st)
-		}
-	}
-	next(OpDelete)
-	checkHex(t, "end of the multi", d.Rest(), "ffffffff 01 ffffffff")
+	reply := newClient(t, addr).mustCall(OpMulti, multiBody(
+		rawRequest{OpCreate, createBody("/a", nil, Persistent)},
+		rawRequest{OpSetData, setDataBody("/a", nil, 9)},
+		rawRequest{OpDelete, versionBody("/a", AnyVersion)},
+	))
+
+	checkHex(t, "reply", reply.body, hexRolledBackEntry+hexBadVersionEntry+hexRuntimeInconsistencyEntry+hexMultiEnd)
 }
 
+func TestGoldenEmptyMulti(t *testing.T) {
+	_, addr := startServer(t)
+
+	reply := newClient(t, addr).mustCall(OpMulti, multiBody())
+
+	checkHex(t, "reply", reply.body, hexMultiEnd)
+}
+
+func TestGoldenSuccessfulMulti(t *testing.T) {
+	_, addr := startServer(t)
+
+	reply := newClient(t, addr).mustCall(OpMulti, multiBody(
+		rawRequest{OpCreate, createBody("/m", nil, Persistent)},
+		rawRequest{OpSetData, setDataBody("/m", []byte("x"), 0)},
+		rawRequest{OpCheck, versionBody("/m", 1)},
+		rawRequest{OpCreate2, createBody("/m2", nil, Persistent)},
+		rawRequest{OpCreateContainer, createBody("/m3", nil, Container)},
+		rawRequest{OpCreateTTL, createTTLBody("/m4", PersistentTTL, 9)},
+		rawRequest{OpDelete, versionBody("/m2", 0)},
+	))
+
+	d := jute.NewDecoder(reply.body)
+	wantMultiEntry(t, d, OpCreate)
+	checkEqual(t, "created path", d.NonNullText(), "/m")
+
+	wantMultiEntry(t, d, OpSetData)
+	stat := decodeStat(d)
+	checkEqual(t, "version of /m", stat.Version, 1)
+	checkEqual(t, "data length of /m", stat.DataLength, 1)
+	checkEqual(t, "czxid of /m", stat.Czxid, reply.zxid)
+	checkEqual(t, "mzxid of /m", stat.Mzxid, reply.zxid)
+
+	wantMultiEntry(t, d, OpCheck)
+
+	// The entries for createContainer and createTTL look like that for create2.
+	for _, path := range []string{"/m2", "/m3", "/m4"} {
+		wantMultiEntry(t, d, OpCreate2)
+		checkEqual(t, "created path", d.NonNullText(), path)
+		checkEqual(t, "czxid of "+path, decodeStat(d).Czxid, reply.zxid)
+	}
+
+	wantMultiEntry(t, d, OpDelete)
+	checkHex(t, "end of the multi", d.Rest(), hexMultiEnd)
+}
+
+// The server replies with zxid -1 and the code Unimplemented (-6), and then disconnects.
 func TestGoldenUnknownOp(t *testing.T) {
-	for _, op := range []int32{0, 10, -10, 20, 999} {
-		_, addr := startServer(t)
-		c := newClient(t, addr)
-		c.write(putInt32(unhex("00000008 00000005"), op))
-		checkHex(t, "unknown op", c.readBytes(20), "00000010 00000005 ffffffffffffffff fffffffa")
-		c.wantClosed()
+	const xid = 5
+	for _, op := range []OpCode{0, 10, -10, 20, 999} {
+		t.Run(fmt.Sprint(op), func(t *testing.T) {
+			_, addr := startServer(t)
+			client := newClient(t, addr)
+
+			client.writeFrame(encodeRequest(xid, op, nil))
+
+			checkHex(t, "reply", client.readBytes(20), "00000010 00000005 ffffffffffffffff fffffffa")
+			client.wantClosed()
+		})
 	}
 }

@@ -4,166 +4,211 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 )
 
-// faults is an Intercept hook whose verdicts a test can change at any time.
-type faults struct {
-	mu    sync.Mutex
-	rule  func(Request) Verdict
-	asked []Request
+// These tests check the Intercept hook, which injects faults, and the OnTxn hook, which observes
+// transactions. Those that need a connection use the raw client of client_test.go.
+
+// A faultInjector is an Intercept hook that applies one verdict to requests with one opcode.
+type faultInjector struct {
+	mu       sync.Mutex
+	op       OpCode
+	verdict  Verdict
+	requests []Request // all that the hook has seen
 }
 
-func (f *faults) install(o *Options) {
-	o.Intercept = func(r Request) Verdict {
-		f.mu.Lock()
-		defer f.mu.Unlock()
-		f.asked = append(f.asked, r)
-		if f.rule == nil {
-			return Verdict{}
-		}
-		return f.rule(r)
-	}
-}
+// install is an option of startServer and newTestStore.
+func (f *faultInjector) install(o *Options) { o.Intercept = f.intercept }
 
-// on sets the verdict for all further requests of one operation.
-func (f *faults) on(op OpCode, v Verdict) {
+func (f *faultInjector) intercept(r Request) Verdict {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.rule = func(r Request) Verdict {
-		if r.Op == op {
-			return v
-		}
-		return Verdict{}
+	f.requests = append(f.requests, r)
+	if r.Op == f.op {
+		return f.verdict
 	}
+	return Verdict{}
 }
 
-func TestFaultCodesAreAnsweredAndNothingIsDone(t *testing.T) {
-	f := &faults{}
-	s, addr := startServer(t, f.install)
-	c := newClient(t, addr)
-	f.on(OpCreate, Verdict{Code: NoAuth})
-	before := s.Store().Zxid()
-	if a := c.want(NoAuth, OpCreate, createBody("/a", nil, 0)); a.zxid != before+1 {
-		t.Errorf("zxid %d, want %d", a.zxid, before+1)
-	}
-	f.on(OpGetData, Verdict{Code: NoNode})
-	c.want(NoNode, OpGetData, readBody("/", true))
-	f.on(OpMulti, Verdict{Code: BadVersion, At: 1})
-	a := c.want(OK, OpMulti, multiBody(rawRequest{OpCreate, createBody("/m", nil, 0)}, rawRequest{OpCheck, versionBody("/", 0)}, rawRequest{OpCheck, versionBody("/", 0)}))
-	checkHex(t, "multi", a.body, "ffffffff 00 00000000 00000000"+"ffffffff 00 ffffff99 ffffff99"+"ffffffff 00 fffffffe fffffffe"+"ffffffff 01 ffffffff")
-	f.on(OpReconfig, Verdict{Code: NoAuth})
-	c.want(NoAuth, OpReconfig, make([]byte, 20))
-	if names, _, _ := s.Store().Children("/"); len(names) != 1 {
-		t.Errorf("made %v", names)
-	}
-	last := f.asked[len(f.asked)-2]
-	if last.Op != OpMulti || len(last.Ops) != 3 || last.Ops[0].Path != "/m" || last.Session != c.session || last.Peer != c.conn.LocalAddr().String() {
-		t.Errorf("the hook saw %+v", last)
-	}
+// inject replaces the current fault.
+func (f *faultInjector) inject(op OpCode, verdict Verdict) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.op = op
+	f.verdict = verdict
 }
 
-func TestCutBeforeAndAfterTheCommit(t *testing.T) {
-	f := &faults{}
-	s, addr := startServer(t, f.install)
-	c := newClient(t, addr)
-	f.on(OpCreate, Verdict{Cut: CutBefore})
-	c.send(OpCreate, createBody("/before", nil, 0))
-	c.wantClosed()
-	c = c.reconnect(addr)
-	f.on(OpCreate, Verdict{Cut: CutAfter})
-	c.send(OpCreate, createBody("/after", nil, 0))
-	c.wantClosed()
-	c = c.reconnect(addr)
-	f.on(OpCreate, Verdict{DropReply: true})
-	c.want(OK, OpAddWatch, versionBody("/", 1))
-	c.send(OpCreate, createBody("/dropped", nil, 0))
-	c.wantEvents("NodeCreated /dropped")
-	c.wantNoEvents()
-	if names, _, _ := s.Store().Children("/"); !slices.Equal(names, []string{"after", "dropped", "zookeeper"}) {
-		t.Errorf("made %v", names)
-	}
+func (f *faultInjector) lastRequest() Request {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.requests[len(f.requests)-1]
 }
 
-func TestAHeldRequestKeepsItsSessionAlive(t *testing.T) {
-	f := &faults{}
-	s, addr := startServer(t, f.install)
-	c := newClient(t, addr)
+func TestInjectedErrorIsReturnedWithoutExecuting(t *testing.T) {
+	faults := &faultInjector{}
+	server, addr := startServer(t, faults.install)
+	client := newClient(t, addr)
+
+	// A write that fails in this way still consumes a zxid.
+	faults.inject(OpCreate, Verdict{Code: NoAuth})
+	zxidBefore := server.Store().Zxid()
+	reply := client.wantError(NoAuth, OpCreate, createBody("/a", nil, Persistent))
+	checkEqual(t, "zxid of the failed create", reply.zxid, zxidBefore+1)
+
+	faults.inject(OpGetData, Verdict{Code: NoNode})
+	client.wantError(NoNode, OpGetData, readBody("/", withWatch))
+
+	// In a multi, At selects the operation that fails.
+	faults.inject(OpMulti, Verdict{Code: BadVersion, At: 1})
+	reply = client.mustCall(OpMulti, multiBody(
+		rawRequest{OpCreate, createBody("/m", nil, Persistent)},
+		rawRequest{OpCheck, versionBody("/", 0)},
+		rawRequest{OpCheck, versionBody("/", 0)},
+	))
+	checkHex(t, "multi", reply.body, hexRolledBackEntry+hexBadVersionEntry+hexRuntimeInconsistencyEntry+hexMultiEnd)
+	checkEqual(t, "request passed to the hook", faults.lastRequest(), Request{
+		Session: client.session,
+		Peer:    client.conn.LocalAddr().String(),
+		Op:      OpMulti,
+		Ops:     []Op{{Kind: OpCreate, Path: "/m", ACL: OpenACL}, Check("/", 0), Check("/", 0)},
+	})
+
+	faults.inject(OpReconfig, Verdict{Code: NoAuth})
+	client.wantError(NoAuth, OpReconfig, reconfigBody(0))
+
+	checkChildren(t, server.Store(), "/", "zookeeper")
+}
+
+// Of three writes that get no reply, only the one that was cut before its execution has no effect.
+func TestCutBeforeAndAfterCommit(t *testing.T) {
+	faults := &faultInjector{}
+	server, addr := startServer(t, faults.install)
+	client := newClient(t, addr)
+
+	faults.inject(OpCreate, Verdict{Cut: CutBefore})
+	client.send(OpCreate, createBody("/before", nil, Persistent))
+	client.wantClosed()
+
+	client = client.reconnect(addr)
+	faults.inject(OpCreate, Verdict{Cut: CutAfter})
+	client.send(OpCreate, createBody("/after", nil, Persistent))
+	client.wantClosed()
+
+	// DropReply keeps the connection, and the event still arrives.
+	client = client.reconnect(addr)
+	faults.inject(OpCreate, Verdict{DropReply: true})
+	client.mustCall(OpAddWatch, addWatchBody("/", modeRecursive))
+	client.send(OpCreate, createBody("/dropped", nil, Persistent))
+	client.wantEvents("NodeCreated /dropped")
+	client.mustPing()
+
+	checkChildren(t, server.Store(), "/", "after", "dropped", "zookeeper")
+}
+
+func TestHeldRequestKeepsSessionAlive(t *testing.T) {
+	faults := &faultInjector{}
+	server, addr := startServer(t, faults.install)
+	store := server.Store()
+	client := newClient(t, addr)
 	release := make(chan struct{})
-	f.on(OpCreate, Verdict{Hold: release, Delay: time.Millisecond})
-	xid := c.send(OpCreate, createBody("/held", nil, 0))
-	other := newClient(t, addr)
-	other.want(NoNode, OpExists, readBody("/held", false)) // other clients are not held up
-	store := s.Store()
-	heldNow := func() bool {
+	faults.inject(OpCreate, Verdict{Hold: release, Delay: time.Millisecond})
+	heldXid := client.send(OpCreate, createBody("/held", nil, Persistent))
+
+	// Other clients are served meanwhile.
+	newClient(t, addr).wantError(NoNode, OpExists, readBody("/held", noWatch))
+	waitFor(t, "the server to hold the request", func() bool {
 		store.mu.Lock()
 		defer store.mu.Unlock()
-		return store.sessions[c.session].heldRequests == 1
-	}
-	for deadline := time.Now().Add(waitTimeout); !heldNow(); {
-		if time.Now().After(deadline) {
-			t.Fatal("never held")
-		}
-		other.wantNoEvents()
-	}
+		return store.sessions[client.session].heldRequests == 1
+	})
+
+	// The session doesn't expire even if its deadline has long passed.
 	store.mu.Lock()
-	store.sessions[c.session].deadline = time.Time{} // long overdue
+	store.sessions[client.session].deadline = time.Time{}
 	store.mu.Unlock()
-	if due := store.ExpireDue(); due != nil {
-		t.Fatalf("expired %x while the server holds its request", due)
+	if expired := store.ExpireDue(); expired != nil {
+		t.Fatalf("ExpireDue = %#x, want none while a request is held", expired)
 	}
+
 	close(release)
-	if a := c.receive(); a.xid != xid || a.code != OK {
-		t.Errorf("%+v", a)
-	}
+	client.wantReply(heldXid)
 }
 
-func TestFaultsInProcess(t *testing.T) {
-	f := &faults{}
-	s, _ := quietStore(t, f.install)
-	f.on(OpCreate, Verdict{Cut: CutBefore})
-	if r, _ := s.Apply(0, Create("/a", nil, 0)); r.Code != ConnectionLoss || s.Zxid() != 0 {
-		t.Errorf("%v at zxid %d", r.Code, s.Zxid())
-	}
-	f.on(OpCreate, Verdict{Cut: CutAfter})
-	if r, _ := s.Apply(0, Create("/a", nil, 0)); r.Code != ConnectionLoss {
-		t.Errorf("%v", r.Code)
-	}
-	if _, code := s.Exists("/a"); code != OK {
-		t.Errorf("after a cut that comes after: %v", code)
-	}
-	f.on(OpMulti, Verdict{Code: BadVersion, At: 7})
-	if res, _ := s.Multi(0, []Op{Check("/", -1), Check("/", -1)}); res[0].Code != OK || res[1].Code != BadVersion {
-		t.Errorf("%v", res)
-	}
+func TestFaultsApplyToDirectStoreCalls(t *testing.T) {
+	faults := &faultInjector{}
+	store := newTestStore(t, faults.install)
+
+	faults.inject(OpCreate, Verdict{Cut: CutBefore})
+	checkApplyFails(t, store, Create("/a", nil, Persistent), ConnectionLoss)
+	checkEqual(t, "zxid after CutBefore", store.Zxid(), 0)
+
+	faults.inject(OpCreate, Verdict{Cut: CutAfter})
+	checkApplyFails(t, store, Create("/a", nil, Persistent), ConnectionLoss)
+	checkExists(t, store, "/a", OK)
+
+	// If At is beyond the end of a multi, its last operation fails.
+	faults.inject(OpMulti, Verdict{Code: BadVersion, At: 7})
+	results, _ := store.Multi(noSession, []Op{Check("/", AnyVersion), Check("/", AnyVersion)})
+	checkEqual(t, "codes of the multi", codesOf(results), []Code{OK, BadVersion})
 }
 
-func TestTxnHookSeesBeforeAndAfter(t *testing.T) {
-	var lines []string
-	text := func(v *Value) string {
-		if v == nil {
-			return "-"
-		}
-		return fmt.Sprintf("%s/%d/%d", v.Data, v.Stat.Version, v.Stat.AVersion)
-	}
-	s, c := quietStore(t, func(o *Options) {
-		o.OnTxn = func(x Txn) {
-			line := fmt.Sprintf("%d %v %v %v", x.Zxid, x.Kind, x.Op, x.Code.String())
-			for _, ch := range x.Changes {
-				line += fmt.Sprintf(" %s %s>%s", ch.Path, text(ch.Before), text(ch.After))
+func TestPanicInHookClosesOnlyThatConnection(t *testing.T) {
+	var panicInNextTxn atomic.Bool
+	server, addr := startServer(t, func(o *Options) {
+		o.Intercept = func(r Request) Verdict {
+			if slices.Contains(r.Paths, "/boom") {
+				panic("boom in Intercept")
 			}
-			lines = append(lines, line)
+			return Verdict{}
+		}
+		o.OnTxn = func(Txn) {
+			if panicInNextTxn.Swap(false) {
+				panic("boom in OnTxn")
+			}
 		}
 	})
-	id, _ := s.CreateSession(time.Second)
-	s.Apply(id, Create("/a", []byte("x"), Ephemeral))
-	s.Multi(id, []Op{Set("/a", []byte("y"), 0), {Kind: OpSetACL, Path: "/a", Version: 0}, Set("/a", []byte("z"), 1)})
-	s.Apply(0, Set("/a", nil, 9))
-	s.Apply(0, Op{Kind: OpCreateTTL, Path: "/t", Flags: PersistentTTL, TTLMillis: 10})
-	c.at = c.at.Add(time.Second)
-	s.Sweep()
-	s.ExpireDue()
+	bystander := newClient(t, addr)
+
+	reader := newClient(t, addr)
+	reader.send(OpGetData, readBody("/boom", noWatch))
+	reader.wantClosed()
+	bystander.wantError(NoNode, OpExists, readBody("/late", withWatch))
+
+	writer := newClient(t, addr)
+	panicInNextTxn.Store(true)
+	writer.send(OpCreate, createBody("/late", nil, Persistent))
+	writer.wantClosed()
+
+	// The write has succeeded despite the panic, so watchers get its event.
+	bystander.wantEvents("NodeCreated /late")
+	bystander.wantNoEvents()
+	checkExists(t, server.Store(), "/late", OK)
+}
+
+func TestTxnHookSeesValuesBeforeAndAfter(t *testing.T) {
+	var got []string
+	clock := newFakeClock()
+	store := newTestStore(t, withClock(clock), func(o *Options) {
+		o.OnTxn = func(txn Txn) { got = append(got, formatTxn(txn)) }
+	})
+
+	session, _ := store.CreateSession(time.Second)
+	store.Apply(session, Create("/a", []byte("x"), Ephemeral))
+	store.Multi(session, []Op{
+		Set("/a", []byte("y"), 0),
+		{Kind: OpSetACL, Path: "/a", Version: 0},
+		Set("/a", []byte("z"), 1),
+	})
+	store.Apply(noSession, Set("/a", nil, 9))
+	store.Apply(noSession, Op{Kind: OpCreateTTL, Path: "/t", Flags: PersistentTTL, TTLMillis: 10})
+	clock.advance(time.Second)
+	store.Sweep()
+	store.ExpireDue()
+
+	// Each change reads "path before>after". A value is "data/version/aversion", or "-" for no znode.
 	want := []string{
 		"1 createSession op 0 OK",
 		"2 request create OK /a ->x/0/0",
@@ -173,7 +218,22 @@ func TestTxnHookSeesBeforeAndAfter(t *testing.T) {
 		"6 sweep delete OK /t /0/0>-",
 		"7 expireSession closeSession OK /a z/2/1>-",
 	}
-	if !slices.Equal(lines, want) {
-		t.Errorf("got\n%q\nwant\n%q", lines, want)
+	if !slices.Equal(got, want) {
+		t.Errorf("transactions:\n got %q\nwant %q", got, want)
 	}
+}
+
+func formatTxn(txn Txn) string {
+	text := fmt.Sprintf("%d %v %v %v", txn.Zxid, txn.Kind, txn.Op, txn.Code)
+	for _, change := range txn.Changes {
+		text += fmt.Sprintf(" %s %s>%s", change.Path, formatValue(change.Before), formatValue(change.After))
+	}
+	return text
+}
+
+func formatValue(v *Value) string {
+	if v == nil {
+		return "-"
+	}
+	return fmt.Sprintf("%s/%d/%d", v.Data, v.Stat.Version, v.Stat.AVersion)
 }
