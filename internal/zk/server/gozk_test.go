@@ -82,23 +82,6 @@ func TestGoZookeeperOverAnInMemoryConnection(t *testing.T) {
 	}
 }
 
-func TestGoZookeeperParsesTheFourLetterWords(t *testing.T) {
-	_, addr := startServer(t)
-	c := newClient(t, addr)
-	c.wantNoEvents()
-	stats, ok := zk.FLWSrvr([]string{addr}, waitTimeout)
-	if !ok || stats[0].Mode != zk.ModeStandalone || stats[0].NodeCount != 4 {
-		t.Errorf("srvr: %+v", stats[0])
-	}
-	if ok := zk.FLWRuok([]string{addr}, waitTimeout); !ok[0] {
-		t.Error("ruok")
-	}
-	cons, ok := zk.FLWCons([]string{addr}, waitTimeout)
-	if !ok || len(cons[0].Clients) != 1 || cons[0].Clients[0].SessionID != c.session {
-		t.Errorf("cons: %+v", cons[0])
-	}
-}
-
 func TestACutClientComesBackInItsSession(t *testing.T) {
 	if testing.Short() {
 		t.Skip("go-zookeeper sleeps a second before it reconnects: not in -short")

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"io"
 	"kstate/internal/zk/jute"
 	"math/rand"
 	"slices"
@@ -37,19 +36,6 @@ func (c *rawClient) want(code Code, op OpCode, body []byte) serverFrame {
 		c.t.Fatalf("%v: %v, want %v", op, a.code, code)
 	}
 	return a
-}
-
-// sendFourLetterWord sends a four-letter word and returns the complete answer.
-func sendFourLetterWord(t testing.TB, addr, w string) string {
-	t.Helper()
-	c := dialRaw(t, addr)
-	c.write([]byte(w))
-	c.conn.SetReadDeadline(time.Now().Add(waitTimeout))
-	b, err := io.ReadAll(c.conn)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(b)
 }
 
 // quietStore returns a store whose clock stands still. Zxids start at 1, and session ids

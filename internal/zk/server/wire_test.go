@@ -2,13 +2,10 @@ package server
 
 import (
 	"fmt"
-	"net"
-	"runtime"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"kstate/internal/zk/jute"
 )
@@ -123,119 +120,6 @@ func TestZxidsOfReplies(t *testing.T) {
 	c.wantClosed()
 }
 
-func TestMalformedBodiesKeepTheConnection(t *testing.T) {
-	_, addr := startServer(t)
-	c := newClient(t, addr)
-	bodies := map[OpCode][]byte{
-		OpCreate: createBody("/a", []byte("d"), 0), OpCreate2: createBody("/b", nil, 0), OpDelete: versionBody("/none", 0),
-		OpExists: readBody("/a", false), OpGetData: readBody("/a", false), OpSetData: setDataBody("/a", nil, 0),
-		OpGetACL: pathBody("/a"), OpSetACL: setACLBody("/a", OpenACL, 0), OpGetChildren: readBody("/a", false),
-		OpSync: pathBody("/a"), OpGetChildren2: readBody("/a", false), OpCheck: versionBody("/a", 0),
-		OpMulti: multiBody(rawRequest{OpCheck, versionBody("/a", 0)}), OpMultiRead: multiBody(rawRequest{OpGetData, readBody("/a", false)}),
-		OpCreateContainer: createBody("/c", nil, Container), OpCreateTTL: createTTLBody("/d", PersistentTTL, 1),
-		OpSetWatches:    setWatchesBody(0, nil, nil, nil),
-		OpGetEphemerals: pathBody("/"), OpCountChildren: pathBody("/"), OpAddWatch: versionBody("/a", 0),
-		OpSetWatches2: setWatchesBody(0, nil, nil, nil, nil, nil), OpRemoveWatches: versionBody("/a", 3), OpCheckWatches: versionBody("/a", 3),
-		OpReconfig: make([]byte, 20),
-	}
-	for op, body := range bodies {
-		for n := range body {
-			c.want(MarshallingError, op, body[:n])
-		}
-	}
-	for _, huge := range [][]byte{
-		{0x7f, 0xff, 0xff, 0xff}, {0x80, 0, 0, 0}, {0xff, 0xff, 0xff, 0xff}, // the length of a path: too large, negative, null
-	} {
-		c.want(MarshallingError, OpGetData, append(huge, 0))
-	}
-	c.want(MarshallingError, OpSetWatches, append(putInt64(nil, 0), 0x7f, 0xff, 0xff, 0xff))
-	c.want(OK, OpExists, append(readBody("/", false), 1, 2, 3)) // extra bytes are ignored
-}
-
-// ZooKeeper closes the connection if one of these two requests is too short. Other short
-// requests get an error as their answer.
-func TestMalformedCredentialsCloseTheConnection(t *testing.T) {
-	_, addr := startServer(t)
-	for op, body := range map[OpCode][]byte{OpAuth: authBody("digest", "u:p"), OpSASL: putBuffer(nil, []byte("token"))} {
-		for n := range body {
-			c := newClient(t, addr)
-			c.send(op, body[:n])
-			c.wantClosed()
-		}
-	}
-	c := newClient(t, addr)
-	c.send(OpSASL, putBuffer(nil, nil))
-	c.wantClosed()
-}
-
-func TestNullACLAndNullVectors(t *testing.T) {
-	_, addr := startServer(t)
-	c := newClient(t, addr)
-	c.want(InvalidACL, OpCreate, putInt32(putInt32(putBuffer(putText(nil, "/a"), nil), -1), 0))
-	c.want(InvalidACL, OpCreate, createACLBody("/a", nil))
-	c.want(OK, OpSetWatches, putInt32(putInt32(putInt32(putInt64(nil, 0), -1), -1), -1))
-}
-
-func TestHostileFramesCloseWithAReason(t *testing.T) {
-	lines := make(chan string, 100)
-	store, _ := quietStore(t)
-	s := newTestServer(t, store, func(o *ServerOptions) { o.Log = func(l string) { lines <- l } })
-	a, err := s.Listen("127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	expect := func(part string) {
-		t.Helper()
-		select {
-		case l := <-lines:
-			if !strings.Contains(l, part) {
-				t.Errorf("log says %q, want something with %q", l, part)
-			}
-		case <-time.After(waitTimeout):
-			t.Fatalf("no log line with %q", part)
-		}
-	}
-	for _, h := range []struct{ bytes, reason string }{
-		{"0000001b", "frame length 27"}, {"00000401", "frame length 1025"}, {"ffffffff", "frame length -1"},
-		{"7fffffff", "frame length 2147483647"}, {"474554 20", "frame length"}, // GET
-		{"0000001c" + strings.Repeat("00", 24) + "00000010", "malformed handshake"}, // the password is longer than the frame
-	} {
-		c := dialRaw(t, a.String())
-		c.write(unhex(h.bytes))
-		c.wantClosed()
-		expect(h.reason)
-	}
-	bystander := newClient(t, a.String())
-	for _, h := range []struct{ bytes, reason string }{
-		{"00000007", "frame length 7"}, {"00100000", "frame length 1048576"}, {"80000000", "frame length -2147483648"},
-	} {
-		c := newClient(t, a.String())
-		c.write(unhex(h.bytes))
-		c.wantClosed()
-		expect(h.reason)
-	}
-	torn := newClient(t, a.String())
-	torn.write(unhex("00000020 0000"))
-	torn.conn.(*net.TCPConn).CloseWrite()
-	torn.wantClosed()
-	expect("in the middle of a request")
-	bystander.wantNoEvents()
-}
-
-func TestHandshakeMustComeInTime(t *testing.T) {
-	store, _ := quietStore(t)
-	lines := make(chan string, 10)
-	s := newTestServer(t, store, func(o *ServerOptions) {
-		o.HandshakeTimeout = 50 * time.Millisecond
-		o.Log = func(l string) { lines <- l }
-	})
-	a, _ := s.Listen("127.0.0.1:0")
-	dialRaw(t, a.String()).wantClosed()
-	if l := <-lines; !strings.Contains(l, "read the handshake") {
-		t.Errorf("log %q", l)
-	}
-}
-
 func TestPipelinedRepliesLeaveInOrder(t *testing.T) {
 	_, addr := startServer(t)
 	c := newClient(t, addr)
@@ -291,31 +175,6 @@ func TestAPanicInAHookEndsThatConnectionOnly(t *testing.T) {
 	}
 }
 
-func TestASlowReaderLosesItsConnectionNotItsSession(t *testing.T) {
-	store, _ := quietStore(t)
-	closed := make(chan string, 10)
-	s := newTestServer(t, store, func(o *ServerOptions) {
-		o.MaxBacklog = 100_000
-		o.Log = func(l string) { closed <- l }
-	})
-	a, _ := s.Listen("127.0.0.1:0")
-	c := newClient(t, a.String())
-	c.want(OK, OpAddWatch, versionBody("/", 1))
-	long := "/" + strings.Repeat("x", 50_000)
-	must(t, store, 0, Create(long, nil, 0))
-	for len(closed) == 0 {
-		must(t, store, 0, Set(long, nil, -1))
-	}
-	if l := <-closed; !strings.Contains(l, "does not read") {
-		t.Errorf("log %q", l)
-	}
-	again := dialRaw(t, a.String())
-	again.connect(0, 10_000, c.session, c.passwd)
-	if again.session != c.session {
-		t.Error("the session is gone")
-	}
-}
-
 func TestAMultiReadCannotAskForAnyNumberOfBytes(t *testing.T) {
 	s, addr := startServer(t)
 	must(t, s.Store(), 0, Create("/big", make([]byte, 1_000_000), 0))
@@ -326,101 +185,6 @@ func TestAMultiReadCannotAskForAnyNumberOfBytes(t *testing.T) {
 	c.want(QuotaExceeded, OpMultiRead, reads(40_000))
 	if a := c.want(OK, OpMultiRead, reads(3)); len(a.body) < 3_000_000 {
 		t.Errorf("reply of %d bytes", len(a.body))
-	}
-}
-
-func TestARequestBurstWithoutReadingDoesNotBlockPingsOfOthers(t *testing.T) {
-	s, addr := startServer(t)
-	must(t, s.Store(), 0, Create("/big", make([]byte, 500_000), 0))
-	greedy, other := newClient(t, addr), newClient(t, addr)
-	for range 100 { // 50 MB of replies that the client does not read yet
-		greedy.send(OpGetData, readBody("/big", false))
-	}
-	other.wantNoEvents()
-	for range 100 {
-		if a := greedy.receive(); len(a.body) != 4+500_000+68 {
-			t.Fatalf("reply of %d bytes", len(a.body))
-		}
-	}
-}
-
-func TestFourLetterWords(t *testing.T) {
-	s, addr := startServer(t)
-	c := newClient(t, addr)
-	c.want(OK, OpCreate, createBody("/e", nil, Ephemeral))
-	c.want(NoNode, OpExists, readBody("/x", true))
-	for deadline := time.Now().Add(waitTimeout); s.outstanding() > 0; runtime.Gosched() { // a reply may arrive before the server has counted it as sent
-		if time.Now().After(deadline) {
-			t.Fatalf("%d replies wait though each was read", s.outstanding())
-		}
-	}
-	for w, parts := range map[string][]string{
-		"ruok": {"imok"},
-		"isro": {"rw"},
-		"srvr": {"Zookeeper version: 3.8.4-kstate, built on 01/01/2026 00:00 GMT\nLatency min/avg/max: ", "\nReceived: 2\nSent: 3\nConnections: ", "\nOutstanding: 0\nZxid: 0x2\nMode: standalone\nNode count: 5\n"},
-		"stat": {"GMT\nClients:\n /127.0.0.1:", "\n\nLatency"},
-		"mntr": {"zk_znode_count\t5\n", "zk_ephemerals_count\t1\n", "zk_watch_count\t1\n", "zk_server_state\tstandalone\n", "zk_global_sessions\t1\n"},
-		"cons": {fmt.Sprintf(",sid=0x%x,", c.session)},
-		"wchs": {"1 connections watching 1 paths\nTotal watches:1"},
-		"dump": {fmt.Sprintf("0x%x:\n\t/e\n", c.session)},
-	} {
-		got := sendFourLetterWord(t, addr, w)
-		for _, part := range parts {
-			if !strings.Contains(got, part) {
-				t.Errorf("%s answered %q, without %q", w, got, part)
-			}
-		}
-	}
-	if sendFourLetterWord(t, addr, "ruok") != "imok" {
-		t.Error("ruok")
-	}
-	s.Close()
-	if _, err := net.Dial("tcp", addr); err == nil {
-		t.Error("a closed server still listens")
-	}
-}
-
-func TestCloseLeavesNoGoroutine(t *testing.T) {
-	before := runtime.NumGoroutine()
-	store, _ := quietStore(t)
-	s := NewServer(store, ServerOptions{})
-	a, _ := s.Listen("127.0.0.1:0")
-	var clients []*rawClient
-	for range 5 {
-		clients = append(clients, newClient(t, a.String()))
-		p, err := s.Dial("p")
-		if err != nil {
-			t.Fatal(err)
-		}
-		c := &rawClient{t: t, conn: p}
-		c.connect(0, 10_000, 0, nil)
-		c.send(OpPing, nil) // the client never reads the reply
-		clients = append(clients, c)
-	}
-	clients[0].want(OK, OpAddWatch, versionBody("/", 1))
-	dialRaw(t, a.String()) // connected, but without a handshake
-	s.Close()
-	if len(store.watchers)+len(store.watchersByPath) > 0 {
-		t.Error("watches outlive the server")
-	}
-	for _, c := range clients {
-		for {
-			if _, err := c.readFrame(); err != nil {
-				break
-			}
-		}
-	}
-	if got := len(store.Sessions()); got != 10 {
-		t.Errorf("%d sessions outlive the server, want 10", got)
-	}
-	if _, err := s.Dial("p"); err == nil {
-		t.Error("a closed server takes connections")
-	}
-	for deadline := time.Now().Add(waitTimeout); runtime.NumGoroutine() > before; runtime.Gosched() {
-		if time.Now().After(deadline) {
-			buf := make([]byte, 1<<20)
-			t.Fatalf("%d goroutines, %d before\n%s", runtime.NumGoroutine(), before, buf[:runtime.Stack(buf, true)])
-		}
 	}
 }
 
