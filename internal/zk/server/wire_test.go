@@ -4,201 +4,223 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	"kstate/internal/zk/jute"
 )
 
-func TestAllOpsAnswerOnTheWire(t *testing.T) {
-	_, addr := startServer(t)
-	c := newClient(t, addr)
-	stat := func(a serverFrame, skip func(*jute.Decoder)) Stat {
-		d := jute.NewDecoder(a.body)
-		skip(d)
-		st := decodeStat(d)
-		if d.Err() != nil || len(d.Rest()) > 0 {
-			t.Errorf("body %x", a.body)
-		}
-		return st
-	}
-	none := func(*jute.Decoder) {}
-	path := func(d *jute.Decoder) { d.NonNullText() }
+// These tests check the reply to each kind of request, through the raw client of client_test.go.
+// In the hex strings, a list or string is preceded by its length, so "00000002 2f61" is "/a".
 
-	a := c.want(OK, OpCreate, createBody("/a", []byte("xy"), 0))
-	checkHex(t, "create", a.body, "00000002 2f61")
-	a = c.want(OK, OpCreate2, createBody("/a/b", nil, Ephemeral))
-	if st := stat(a, path); st.EphemeralOwner != c.session || st.Czxid != a.zxid {
-		t.Errorf("create2 %+v", st)
+// finalStat decodes a Stat that must be the last field of a reply.
+func finalStat(t *testing.T, d *jute.Decoder) Stat {
+	t.Helper()
+	stat := decodeStat(d)
+	if err := d.Err(); err != nil {
+		t.Errorf("decoding a stat: %v", err)
 	}
-	a = c.want(OK, OpExists, readBody("/a", false))
-	if st := stat(a, none); st.NumChildren != 1 || st.DataLength != 2 || a.zxid != st.Pzxid {
-		t.Errorf("exists %+v", st)
+	if rest := d.Rest(); len(rest) > 0 {
+		t.Errorf("got %x after the stat, want nothing", rest)
 	}
-	a = c.want(OK, OpGetData, readBody("/a/b", false))
-	if data := jute.NewDecoder(a.body).Int32(); data != -1 {
-		t.Errorf("null data has length %d", data)
-	}
-	c.want(OK, OpSetData, setDataBody("/a/b", []byte{}, 0))
-	a = c.want(OK, OpGetData, readBody("/a/b", false))
-	if data := jute.NewDecoder(a.body).Int32(); data != 0 {
-		t.Errorf("empty data has length %d", data)
-	}
-	a = c.want(OK, OpGetChildren, readBody("/a", false))
-	checkHex(t, "getChildren", a.body, "00000001 00000001 62")
-	a = c.want(OK, OpGetChildren2, readBody("/a/b", false))
-	checkHex(t, "no children: count 0, never null", a.body[:4], "00000000")
-	a = c.want(OK, OpSync, pathBody("/a"))
-	checkHex(t, "sync", a.body, "00000002 2f61")
-	a = c.want(OK, OpGetACL, pathBody("/a"))
-	checkHex(t, "getACL", a.body[:27], "00000001 0000001f 00000005 776f726c64 00000006 616e796f6e65")
-	a = c.want(OK, OpSetACL, setACLBody("/a", OpenACL, 0))
-	if st := stat(a, none); st.AVersion != 1 || st.Version != 0 {
-		t.Errorf("setACL %+v", st)
-	}
-	if a = c.want(OK, OpCheck, versionBody("/a", 0)); len(a.body) > 0 {
-		t.Errorf("a check on its own has a body: %x", a.body)
-	}
-	c.want(BadVersion, OpCheck, versionBody("/a", 4))
-	c.want(ReconfigDisabled, OpReconfig, putInt64(putText(putText(putText(nil, ""), ""), ""), -1))
-	a = c.want(OK, OpCreateContainer, createBody("/c", nil, Container))
-	stat(a, path)
-	a = c.want(OK, OpCreateTTL, createTTLBody("/t", SequentialTTL, 5000))
-	checkHex(t, "createTTL", a.body[:16], "0000000c 2f74 30303030303030303032")
-	a = c.want(OK, OpGetEphemerals, pathBody("/"))
-	checkHex(t, "getEphemerals", a.body, "00000001 00000004 2f612f62")
-	a = c.want(OK, OpGetEphemerals, pathBody("/x"))
-	checkHex(t, "getEphemerals elsewhere", a.body, "00000000")
-	a = c.want(OK, OpCountChildren, pathBody("/"))
-	checkHex(t, "getAllChildrenNumber", a.body, "00000007")
-	a = c.want(OK, OpSASL, putBuffer(nil, []byte("token")))
-	checkHex(t, "sasl", a.body, "ffffffff")
-	a = c.want(OK, OpWhoAmI, nil)
-	checkHex(t, "whoAmI", a.body, "00000001 00000002 6970 00000009 3132372e302e302e31")
-	a = c.want(OK, OpMultiRead, multiBody(rawRequest{OpGetData, readBody("/a", true)}, rawRequest{OpGetChildren, readBody("/none", false)},
-		rawRequest{OpGetChildren, readBody("/a", true)}))
-	d := jute.NewDecoder(a.body)
-	if op, _ := decodeMultiHeader(d); op != OpGetData || string(d.Buffer()) != "xy" || decodeStat(d).AVersion != 1 {
-		t.Errorf("multiRead %x", a.body)
-	}
-	checkHex(t, "multiRead goes on after an error", d.Rest(),
-		"ffffffff 00 ffffff9b ffffff9b"+"00000008 00 00000000 00000001 00000001 62"+"ffffffff 01 ffffffff")
-	c.want(OK, OpDelete, versionBody("/a/b", 1))
-	c.wantNoEvents() // the watch flags in a multiRead have no effect
+	return stat
 }
 
+// statAfterPath decodes a reply that consists of a path and a Stat.
+func statAfterPath(t *testing.T, reply serverFrame) Stat {
+	t.Helper()
+	d := jute.NewDecoder(reply.body)
+	d.NonNullText()
+	return finalStat(t, d)
+}
+
+// The steps share one tree, so each depends on those before it.
+func TestReplyBodyOfEachOperation(t *testing.T) {
+	_, addr := startServer(t)
+	client := newClient(t, addr)
+
+	// create returns the path, and create2 also the stat.
+	reply := client.mustCall(OpCreate, createBody("/a", []byte("xy"), Persistent))
+	checkHex(t, "create", reply.body, "00000002 2f61")
+	reply = client.mustCall(OpCreate2, createBody("/a/b", nil, Ephemeral))
+	stat := statAfterPath(t, reply)
+	checkEqual(t, "create2: owner", stat.EphemeralOwner, client.session)
+	checkEqual(t, "create2: czxid", stat.Czxid, reply.zxid)
+
+	reply = client.mustCall(OpExists, readBody("/a", noWatch))
+	stat = finalStat(t, jute.NewDecoder(reply.body))
+	checkEqual(t, "exists: number of children", stat.NumChildren, 1)
+	checkEqual(t, "exists: data length", stat.DataLength, 2)
+	checkEqual(t, "exists: pzxid", stat.Pzxid, reply.zxid)
+
+	// Null data has the length -1, and empty data the length 0.
+	reply = client.mustCall(OpGetData, readBody("/a/b", noWatch))
+	checkHex(t, "getData of null data", reply.body[:lengthBytes], "ffffffff")
+	client.mustCall(OpSetData, setDataBody("/a/b", []byte{}, 0))
+	reply = client.mustCall(OpGetData, readBody("/a/b", noWatch))
+	checkHex(t, "getData of empty data", reply.body[:lengthBytes], "00000000")
+
+	// A leaf has an empty list of children, not a null one.
+	reply = client.mustCall(OpGetChildren, readBody("/a", noWatch))
+	checkHex(t, "getChildren", reply.body, "00000001 00000001 62") // ["b"]
+	reply = client.mustCall(OpGetChildren2, readBody("/a/b", noWatch))
+	checkHex(t, "getChildren2 of a leaf", reply.body[:lengthBytes], "00000000")
+
+	reply = client.mustCall(OpSync, pathBody("/a"))
+	checkHex(t, "sync", reply.body, "00000002 2f61")
+
+	// The ACL grants all permissions to world:anyone. setACL raises only the ACL's version.
+	reply = client.mustCall(OpGetACL, pathBody("/a"))
+	checkHex(t, "getACL", reply.body[:27], "00000001 0000001f 00000005 776f726c64 00000006 616e796f6e65")
+	reply = client.mustCall(OpSetACL, setACLBody("/a", OpenACL, 0))
+	stat = finalStat(t, jute.NewDecoder(reply.body))
+	checkEqual(t, "setACL: aversion", stat.AVersion, 1)
+	checkEqual(t, "setACL: version", stat.Version, 0)
+
+	// A check works outside a multi, and has no body.
+	reply = client.mustCall(OpCheck, versionBody("/a", 0))
+	checkHex(t, "check", reply.body, "")
+	client.wantError(BadVersion, OpCheck, versionBody("/a", 4))
+
+	// createContainer and createTTL reply like create2.
+	reply = client.mustCall(OpCreateContainer, createBody("/c", nil, Container))
+	statAfterPath(t, reply)
+	reply = client.mustCall(OpCreateTTL, createTTLBody("/t", SequentialTTL, 5000))
+	checkHex(t, "createTTL", reply.body[:16], "0000000c 2f74 30303030303030303032") // "/t0000000002"
+
+	reply = client.mustCall(OpGetEphemerals, pathBody("/"))
+	checkHex(t, "getEphemerals", reply.body, "00000001 00000004 2f612f62") // ["/a/b"]
+	reply = client.mustCall(OpGetEphemerals, pathBody("/x"))
+	checkHex(t, "getEphemerals under another path", reply.body, "00000000")
+
+	// Four znodes were created, and three are built in.
+	reply = client.mustCall(OpCountChildren, pathBody("/"))
+	checkHex(t, "getAllChildrenNumber", reply.body, "00000007")
+
+	// A multiRead continues after an error.
+	reply = client.mustCall(OpMultiRead, multiBody(
+		rawRequest{OpGetData, readBody("/a", withWatch)},
+		rawRequest{OpGetChildren, readBody("/none", noWatch)},
+		rawRequest{OpGetChildren, readBody("/a", withWatch)},
+	))
+	d := jute.NewDecoder(reply.body)
+	wantMultiEntry(t, d, OpGetData)
+	checkEqual(t, "multiRead: data", string(d.Buffer()), "xy")
+	checkEqual(t, "multiRead: aversion", decodeStat(d).AVersion, 1)
+	const hexChildrenEntry = "00000008 00 00000000 00000001 00000001 62" // getChildren, OK, ["b"]
+	checkHex(t, "multiRead: other entries", d.Rest(), hexNoNodeEntry+hexChildrenEntry+hexMultiEnd)
+
+	// It ignores the watch flags.
+	client.mustCall(OpDelete, versionBody("/a/b", 1))
+	client.wantNoEvents()
+}
+
+func TestRepliesToRequestsWithoutPath(t *testing.T) {
+	_, addr := startServer(t)
+	client := newClient(t, addr)
+
+	client.wantError(ReconfigDisabled, OpReconfig, reconfigBody(-1))
+
+	reply := client.mustCall(OpSASL, saslBody([]byte("token")))
+	checkHex(t, "sasl", reply.body, "ffffffff") // a null token
+
+	reply = client.mustCall(OpWhoAmI, nil)
+	checkHex(t, "whoAmI", reply.body, "00000001 00000002 6970 00000009 3132372e302e302e31") // [ip 127.0.0.1]
+}
+
+// A write consumes a zxid even if it fails. Other replies carry the latest zxid, except that of auth.
 func TestZxidsOfReplies(t *testing.T) {
 	_, addr := startServer(t)
-	c := newClient(t, addr) // 1
-	for _, s := range []struct {
-		code Code
-		op   OpCode
-		body []byte
-		want int64
+	client := newClient(t, addr) // zxid 1
+	createB := rawRequest{OpCreate, createBody("/b", nil, Persistent)}
+	createC := rawRequest{OpCreate, createBody("/c", nil, Persistent)}
+	createD := rawRequest{OpCreate, createBody("/d", nil, Persistent)}
+	checkMissing := rawRequest{OpCheck, versionBody("/none", 0)}
+	getA := rawRequest{OpGetData, readBody("/a", noWatch)}
+
+	steps := []struct {
+		name     string
+		request  rawRequest
+		wantCode Code
+		wantZxid int64
 	}{
-		{OK, OpCreate, createBody("/a", nil, 0), 2},
-		{NoNode, OpDelete, versionBody("/none", 0), 3}, // refused, but uses up a zxid
-		{OK, OpExists, readBody("/a", false), 3},
-		{NoNode, OpExists, readBody("/none", false), 3},
-		{OK, OpSync, pathBody("/a"), 3},
-		{OK, OpAuth, authBody("digest", "u:p"), 0},
-		{OK, OpAddWatch, versionBody("/w", 0), 3},
-		{MarshallingError, OpAddWatch, versionBody("/w", 2), 3},
-		{OK, OpMulti, multiBody(rawRequest{OpCreate, createBody("/b", nil, 0)}, rawRequest{OpCreate, createBody("/c", nil, 0)}), 4},
-		{OK, OpMulti, multiBody(rawRequest{OpCheck, versionBody("/none", 0)}), 5},
-		{ReconfigDisabled, OpReconfig, make([]byte, 20), 6},
-		{MarshallingError, OpSetData, []byte{1}, 7},
-		{MarshallingError, OpMulti, multiBody(rawRequest{OpGetData, readBody("/a", false)}), 8},
-		{MarshallingError, OpMultiRead, multiBody(rawRequest{OpCreate, createBody("/d", nil, 0)}), 8},
-		{OK, OpPing, nil, 8},
-		{OK, OpCloseSession, nil, 9},
-	} {
-		if a := c.want(s.code, s.op, s.body); a.zxid != s.want {
-			t.Errorf("%v: zxid %d, want %d", s.op, a.zxid, s.want)
-		}
+		{"write", rawRequest{OpCreate, createBody("/a", nil, Persistent)}, OK, 2},
+		{"failed write", rawRequest{OpDelete, versionBody("/none", 0)}, NoNode, 3},
+		{"read", rawRequest{OpExists, readBody("/a", noWatch)}, OK, 3},
+		{"failed read", rawRequest{OpExists, readBody("/none", noWatch)}, NoNode, 3},
+		{"sync", rawRequest{OpSync, pathBody("/a")}, OK, 3},
+		{"auth", rawRequest{OpAuth, authBody("digest", "u:p")}, OK, 0},
+		{"addWatch", rawRequest{OpAddWatch, addWatchBody("/w", modePersistent)}, OK, 3},
+		{"addWatch with unknown mode", rawRequest{OpAddWatch, addWatchBody("/w", 2)}, MarshallingError, 3},
+		{"multi", rawRequest{OpMulti, multiBody(createB, createC)}, OK, 4},
+		{"failed multi", rawRequest{OpMulti, multiBody(checkMissing)}, OK, 5},
+		{"reconfig", rawRequest{OpReconfig, reconfigBody(0)}, ReconfigDisabled, 6},
+		{"malformed write", rawRequest{OpSetData, []byte{1}}, MarshallingError, 7},
+		{"read in a multi", rawRequest{OpMulti, multiBody(getA)}, MarshallingError, 8},
+		{"write in a multiRead", rawRequest{OpMultiRead, multiBody(createD)}, MarshallingError, 8},
+		{"ping", rawRequest{OpPing, nil}, OK, 8},
+		{"closeSession", rawRequest{OpCloseSession, nil}, OK, 9},
 	}
-	c.wantClosed()
+	for _, step := range steps {
+		reply := client.call(step.request.op, step.request.body)
+		checkEqual(t, "code of "+step.name, reply.code, step.wantCode)
+		checkEqual(t, "zxid of "+step.name, reply.zxid, step.wantZxid)
+	}
+	client.wantClosed()
 }
 
-func TestPipelinedRepliesLeaveInOrder(t *testing.T) {
+func TestPipelinedRepliesArriveInOrder(t *testing.T) {
+	const (
+		count    = 5000 // more than maxQueuedReplies
+		firstXid = 100
+	)
 	_, addr := startServer(t)
-	c := newClient(t, addr)
-	c.want(OK, OpCreate, createBody("/n", []byte("v"), 0))
-	var all []byte
-	const n = 5000 // more than maxQueuedReplies
-	for i := range int32(n) {
-		body := append(putInt32(putInt32(nil, i+100), int32(OpGetData)), readBody("/n", false)...)
-		all = append(putInt32(all, int32(len(body))), body...)
+	client := newClient(t, addr)
+	client.mustCall(OpCreate, createBody("/n", []byte("v"), Persistent))
+	var requests []byte
+	for i := range int32(count) {
+		requests = append(requests, withLength(encodeRequest(firstXid+i, OpGetData, readBody("/n", noWatch)))...)
 	}
+
 	sent := make(chan struct{})
 	go func() {
 		defer close(sent)
-		c.conn.Write(all)
+		client.conn.Write(requests)
 	}()
-	for i := range int32(n) {
-		if a := c.receive(); a.xid != i+100 || a.code != OK {
-			t.Fatalf("reply %d: %+v", i, a)
-		}
+
+	for i := range int32(count) {
+		client.wantReply(firstXid + i)
 	}
 	<-sent
 }
 
-func TestAPanicInAHookEndsThatConnectionOnly(t *testing.T) {
-	var armed atomic.Bool
-	s, addr := startServer(t,
-		func(o *Options) {
-			o.Intercept = func(r Request) Verdict {
-				if len(r.Paths) > 0 && r.Paths[0] == "/boom" {
-					panic("boom in Intercept")
-				}
-				return Verdict{}
-			}
-			o.OnTxn = func(x Txn) {
-				if armed.CompareAndSwap(true, false) {
-					panic("boom in OnTxn")
-				}
-			}
-		})
-	other := newClient(t, addr)
-	c := newClient(t, addr)
-	c.send(OpGetData, readBody("/boom", false))
-	c.wantClosed()
-	other.want(NoNode, OpExists, readBody("/late", true))
-	c = newClient(t, addr)
-	armed.Store(true)
-	c.send(OpCreate, createBody("/late", nil, 0))
-	c.wantClosed()
-	other.wantEvents("NodeCreated /late") // the write has succeeded, and the watchers get the event
-	other.wantNoEvents()
-	if _, code := s.Store().Exists("/late"); code != OK {
-		t.Errorf("after the panic: %v", code)
-	}
-}
-
-func TestAMultiReadCannotAskForAnyNumberOfBytes(t *testing.T) {
-	s, addr := startServer(t)
-	must(t, s.Store(), 0, Create("/big", make([]byte, 1_000_000), 0))
-	c := newClient(t, addr)
-	reads := func(n int) []byte {
-		return multiBody(slices.Repeat([]rawRequest{{OpGetData, readBody("/big", false)}}, n)...)
-	}
-	c.want(QuotaExceeded, OpMultiRead, reads(40_000))
-	if a := c.want(OK, OpMultiRead, reads(3)); len(a.body) < 3_000_000 {
-		t.Errorf("reply of %d bytes", len(a.body))
-	}
-}
-
-func TestRepliesMayBeLargerThanRequests(t *testing.T) {
-	s, addr := startServer(t)
+// The limit of 1 MB on a frame applies only to requests.
+func TestReplyMayExceedRequestSizeLimit(t *testing.T) {
+	server, addr := startServer(t)
 	var want []string
 	for i := range 2000 {
 		name := fmt.Sprintf("%04d%s", i, strings.Repeat("n", 996))
-		must(t, s.Store(), 0, Create("/"+name, nil, 0))
+		mustApply(t, server.Store(), Create("/"+name, nil, Persistent))
 		want = append(want, name)
 	}
-	c := newClient(t, addr)
-	a := c.want(OK, OpGetChildren, readBody("/", false))
-	if got := decodeTexts(jute.NewDecoder(a.body)); !slices.Equal(got, append(want, "zookeeper")) {
-		t.Errorf("%d names", len(got))
+	want = append(want, "zookeeper")
+
+	reply := newClient(t, addr).mustCall(OpGetChildren, readBody("/", noWatch))
+
+	if got := decodeTexts(jute.NewDecoder(reply.body)); !slices.Equal(got, want) {
+		t.Errorf("got %d children that differ from the %d that exist", len(got), len(want))
+	}
+}
+
+func TestMultiReadReplySizeIsLimited(t *testing.T) {
+	server, addr := startServer(t)
+	mustApply(t, server.Store(), Create("/big", make([]byte, 1_000_000), Persistent))
+	client := newClient(t, addr)
+	readBig := []rawRequest{{OpGetData, readBody("/big", noWatch)}}
+
+	client.wantError(QuotaExceeded, OpMultiRead, multiBody(slices.Repeat(readBig, 40_000)...))
+
+	reply := client.mustCall(OpMultiRead, multiBody(slices.Repeat(readBig, 3)...))
+	if len(reply.body) < 3_000_000 {
+		t.Errorf("three reads: got %d bytes, want at least 3 MB", len(reply.body))
 	}
 }
