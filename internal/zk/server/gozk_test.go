@@ -3,14 +3,9 @@ package server
 import (
 	"fmt"
 	"net"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"sync/atomic"
 	"testing"
 	"time"
-
-	"kstate/internal/testkit/system"
 
 	"github.com/go-zookeeper/zk"
 )
@@ -140,62 +135,4 @@ func TestAClientOfAnEarlierLifeRecovers(t *testing.T) {
 		t.Errorf("%v %v", ok, err)
 	}
 	now.Load().Close()
-}
-
-func TestAStoppedProcessExpiresNobody(t *testing.T) {
-	if testing.Short() {
-		t.Skip("stops a server process for seconds: not in -short")
-	}
-	t.Parallel()
-	system.NeedUnix(t, "SIGSTOP")
-	kill, err := exec.LookPath("kill")
-	if err != nil {
-		t.Skip("needs kill")
-	}
-	dir := t.TempDir()
-	l, err := net.Listen("tcp", "127.0.0.1:0") // a port that is free just now
-	if err != nil {
-		t.Fatal(err)
-	}
-	addr := l.Addr().String()
-	l.Close()
-	_, port, _ := net.SplitHostPort(addr)
-	config := filepath.Join(dir, "zoo.cfg")
-	os.WriteFile(config, []byte("dataDir="+dir+"\ntickTime=500\nclientPort="+port+"\n"), 0o666)
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	server := exec.Command(self)
-	server.Env = append(os.Environ(), configVariable+"="+config)
-	if err := server.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		server.Process.Kill()
-		server.Wait()
-	})
-	var nc net.Conn
-	for deadline := time.Now().Add(waitTimeout); ; {
-		if nc, err = net.Dial("tcp", addr); err == nil {
-			break
-		}
-		if time.Now().After(deadline) {
-			t.Fatal(err)
-		}
-		time.Sleep(5 * time.Millisecond)
-	}
-	defer nc.Close()
-	c := &rawClient{t: t, conn: nc}
-	c.connect(0, 1000, 0, nil)
-	signal := func(name string) {
-		if out, err := exec.Command(kill, "-"+name, fmt.Sprint(server.Process.Pid)).CombinedOutput(); err != nil {
-			t.Fatalf("kill -%s: %v %s", name, err, out)
-		}
-	}
-	c.wantNoEvents()
-	signal("STOP")
-	time.Sleep(2500 * time.Millisecond) // more than twice the session's timeout
-	signal("CONT")
-	c.wantNoEvents()
 }

@@ -1,92 +1,36 @@
 package server
 
 import (
-	"bufio"
 	"fmt"
 	"os"
 	"os/exec"
-	"os/signal"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
-	"time"
 
 	"github.com/go-zookeeper/zk"
 
 	"kstate/internal/testkit/rounds"
 )
 
-// configVariable turns this test binary into a server. The tests of go-zookeeper start a
-// server with "zkServer.sh start-foreground CONFIG", and kill it.
-const configVariable = "KSTATE_TEST_ZKSERVER_CONFIG"
+// This file runs go-zookeeper's own, unmodified test suite against our server. That suite starts
+// ZooKeeper with "zkServer.sh start-foreground CONFIG". Here, zkServer.sh is a script that runs this
+// test binary as a server (see process_test.go).
 
-func TestMain(m *testing.M) {
-	if path := os.Getenv(configVariable); path != "" {
-		if err := serveConfig(path); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			os.Exit(1)
-		}
-		return
-	}
-	os.Exit(m.Run())
+// ensembleTests are skipped, because they need several servers.
+var ensembleTests = []string{
+	"TestIntegration_BasicCluster",
+	"TestIntegration_ClientClusterFailover",
+	"TestIntegration_NoQuorum",
+	"TestIntegration_RecurringReAuthHang",
+	"TestIntegration_DNSHostProviderReconnect",
+	"TestIntegration_IncrementalReconfig",
+	"TestIntegration_Reconfig",
 }
 
-// serveConfig runs a server with the settings from a ZooKeeper configuration file until
-// it gets a signal. The server keeps its data on disk.
-func serveConfig(path string) error {
-	file, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer file.Close()
-	var o ServerOptions
-	port, dir := "", ""
-	for in := bufio.NewScanner(file); in.Scan(); {
-		key, value, _ := strings.Cut(strings.TrimSpace(in.Text()), "=")
-		switch {
-		case key == "clientPort":
-			port = value
-		case key == "dataDir":
-			dir = value
-		case key == "tickTime":
-			millis, err := strconv.Atoi(value)
-			if err != nil {
-				return fmt.Errorf("%s: tickTime=%s: %w", path, value, err)
-			}
-			o.TickTime = time.Duration(millis) * time.Millisecond
-		case strings.HasPrefix(key, "server."):
-			return fmt.Errorf("%s: %s: this server is always alone", path, key)
-		}
-	}
-	o.Log = func(line string) { fmt.Fprintln(os.Stderr, line) }
-	store, err := Open(dir, Options{Log: o.Log})
-	if err != nil {
-		return err
-	}
-	defer store.Close()
-	s := NewServer(store, o)
-	defer s.Close()
-	if _, err := s.Listen("127.0.0.1:" + port); err != nil {
-		return err
-	}
-	stop := make(chan os.Signal, 1)
-	signal.Notify(stop, os.Interrupt, syscall.SIGTERM)
-	<-stop
-	return nil
-}
-
-// threeServers are the tests of go-zookeeper that need an ensemble.
-var threeServers = []string{"TestIntegration_BasicCluster", "TestIntegration_ClientClusterFailover", "TestIntegration_NoQuorum",
-	"TestIntegration_RecurringReAuthHang", "TestIntegration_DNSHostProviderReconnect", "TestIntegration_IncrementalReconfig",
-	"TestIntegration_Reconfig"}
-
-// TestTheClientsOwnSuitePasses runs the unmodified tests of go-zookeeper against our
-// server. They mostly wait, so all of them run at the same time, each in its own process.
-func TestTheClientsOwnSuitePasses(t *testing.T) {
+func TestGoZookeeperSuitePasses(t *testing.T) {
 	if testing.Short() || !rounds.Thorough() {
 		t.Skip("builds and runs go-zookeeper's test suite: only with KSTATE_THOROUGH=1, and not in -short")
 	}
@@ -97,86 +41,104 @@ func TestTheClientsOwnSuitePasses(t *testing.T) {
 		t.Skip("needs /bin/sh")
 	}
 	t.Parallel()
-	s := newSuite(t)
-	var wait sync.WaitGroup
-	for _, test := range s.tests {
-		wait.Go(func() { s.run(test) })
+	suite := buildUpstreamSuite(t)
+
+	// The tests mostly wait, so run them all at once, each in its own process.
+	var running sync.WaitGroup
+	for _, test := range suite.tests {
+		running.Go(func() { suite.run(test) })
 	}
-	wait.Wait()
-	if slices.ContainsFunc(s.tests, func(test *suiteTest) bool { return strings.Contains(test.out, "address already in use") }) {
-		t.Log("two of the tests have drawn the same port: what failed runs again")
-		for _, test := range s.tests {
+	running.Wait()
+
+	if slices.ContainsFunc(suite.tests, (*upstreamTest).hadPortConflict) {
+		t.Log("two tests chose the same port, so the failed tests run again")
+		for _, test := range suite.tests {
 			if !test.passed() {
-				s.run(test)
+				suite.run(test)
 			}
 		}
 	}
-	integration := 0
-	for _, test := range s.tests {
-		switch {
-		case !test.passed() && !lostToTheClient(test):
-			t.Errorf("go-zookeeper's %s:\n%s", test.name, test.out)
-		case strings.HasPrefix(test.name, "TestIntegration_"):
-			integration++
+
+	integrationTests := 0
+	for _, test := range suite.tests {
+		if !test.passed() && !test.hitClientRace() {
+			t.Errorf("go-zookeeper's %s failed:\n%s", test.name, test.output)
+		} else if strings.HasPrefix(test.name, "TestIntegration_") {
+			integrationTests++
 		}
 	}
-	if integration < 21 {
-		t.Errorf("%d integration tests passed, there were 21", integration)
+	if integrationTests < 21 {
+		t.Errorf("%d integration tests passed, want at least 21", integrationTests)
 	}
 }
 
-// suite is the test binary of go-zookeeper, set up to start our server instead of
-// ZooKeeper.
-type suite struct {
-	dir, binary string
-	env         []string
-	tests       []*suiteTest
+// An upstreamSuite is go-zookeeper's compiled test binary.
+type upstreamSuite struct {
+	dir    string // holds the binary and zkServer.sh
+	binary string
+	tests  []*upstreamTest
 }
 
-type suiteTest struct{ name, out string }
-
-func (t *suiteTest) passed() bool { return strings.Contains(t.out, "\n--- PASS: "+t.name+" ") }
-
-func newSuite(t *testing.T) *suite {
+func buildUpstreamSuite(t *testing.T) *upstreamSuite {
 	t.Helper()
+	dir := t.TempDir()
+	suite := &upstreamSuite{dir: dir, binary: filepath.Join(dir, "zk.test")}
+
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	bin := t.TempDir()
 	script := fmt.Sprintf("#!/bin/sh\n%s=\"$2\" exec '%s'\n", configVariable, self)
-	if err := os.WriteFile(filepath.Join(bin, "zkServer.sh"), []byte(script), 0o755); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, "zkServer.sh"), []byte(script), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	s := &suite{dir: bin, binary: filepath.Join(bin, "zk.test"), env: append(os.Environ(), "ZOOKEEPER_BIN_PATH="+bin)}
-	if out, err := exec.Command("go", "test", "-c", "-o", s.binary, "github.com/go-zookeeper/zk").CombinedOutput(); err != nil {
-		t.Fatalf("go test -c github.com/go-zookeeper/zk: %v\n%s", err, out)
-	}
-	list, err := exec.Command(s.binary, "-test.list", "^Test").Output()
+
+	output, err := exec.Command("go", "test", "-c", "-o", suite.binary, "github.com/go-zookeeper/zk").CombinedOutput()
 	if err != nil {
-		t.Fatalf("the tests of go-zookeeper: %v", err)
+		t.Fatalf("go test -c github.com/go-zookeeper/zk: %v\n%s", err, output)
 	}
-	for _, name := range strings.Fields(string(list)) {
-		if !slices.Contains(threeServers, name) {
-			s.tests = append(s.tests, &suiteTest{name: name})
+
+	names, err := exec.Command(suite.binary, "-test.list", "^Test").Output()
+	if err != nil {
+		t.Fatalf("listing go-zookeeper's tests: %v", err)
+	}
+	for _, name := range strings.Fields(string(names)) {
+		if !slices.Contains(ensembleTests, name) {
+			suite.tests = append(suite.tests, &upstreamTest{name: name})
 		}
 	}
-	return s
+	return suite
 }
 
-func (s *suite) run(test *suiteTest) {
+// run runs one test and stores its output.
+func (s *upstreamSuite) run(test *upstreamTest) {
 	cmd := exec.Command(s.binary, "-test.v", "-test.timeout=5m", "-test.run", "^"+test.name+"$")
-	cmd.Dir, cmd.Env = s.dir, s.env
-	out, err := cmd.CombinedOutput()
-	if test.out = "\n" + string(out); err != nil {
-		test.out += err.Error()
+	cmd.Dir = s.dir
+	cmd.Env = append(os.Environ(), "ZOOKEEPER_BIN_PATH="+s.dir)
+
+	output, err := cmd.CombinedOutput()
+	test.output = "\n" + string(output)
+	if err != nil {
+		test.output += err.Error()
 	}
 }
 
-// lostToTheClient reports whether SlowServer has failed because of a race in the client.
-// While the client waits to reconnect, it fails all requests that it has not sent yet.
-// Sometimes that includes the Create that the test sends after its Delete has failed. The
-// server has nothing to do with it.
-func lostToTheClient(test *suiteTest) bool {
-	return test.name == "TestIntegration_SlowServer" && strings.Contains(test.out, zk.ErrNoServer.Error())
+type upstreamTest struct {
+	name   string
+	output string // of the last run
+}
+
+func (u *upstreamTest) passed() bool {
+	return strings.Contains(u.output, "\n--- PASS: "+u.name+" ")
+}
+
+func (u *upstreamTest) hadPortConflict() bool {
+	return strings.Contains(u.output, "address already in use")
+}
+
+// hitClientRace reports whether SlowServer failed because of a race in the client, which is not the
+// server's fault. While the client waits to reconnect, it fails all unsent requests. Sometimes that
+// includes the Create that the test sends after its Delete has failed.
+func (u *upstreamTest) hitClientRace() bool {
+	return u.name == "TestIntegration_SlowServer" && strings.Contains(u.output, zk.ErrNoServer.Error())
 }
