@@ -1,105 +1,105 @@
 package server
 
 import (
-	"fmt"
 	"net"
 	"testing"
-	"time"
-
-	"github.com/go-zookeeper/zk"
 )
 
+// benchDataBytes is about the size of a partition's state znode.
+const benchDataBytes = 74
+
 func BenchmarkApplySet(b *testing.B) {
-	s, _ := quietStore(b)
-	must(b, s, 0, Create("/n", nil, 0))
-	data := make([]byte, 74)
-	for b.Loop() {
-		s.Apply(0, Set("/n", data, -1))
-	}
+	benchmarkSet(b, newTestStore(b))
 }
 
+// BenchmarkLoggedSet is like BenchmarkApplySet, but with a transaction log.
 func BenchmarkLoggedSet(b *testing.B) {
-	s, err := Open(b.TempDir(), Options{})
+	store, err := Open(b.TempDir(), Options{})
 	if err != nil {
 		b.Fatal(err)
 	}
-	defer s.Close()
-	must(b, s, 0, Create("/n", nil, 0))
-	data := make([]byte, 74)
+	defer store.Close()
+
+	benchmarkSet(b, store)
+}
+
+func benchmarkSet(b *testing.B, store *Store) {
+	mustApply(b, store, Create("/n", nil, Persistent))
+	data := make([]byte, benchDataBytes)
 	for b.Loop() {
-		s.Apply(0, Set("/n", data, -1))
+		store.Apply(noSession, Set("/n", data, AnyVersion))
 	}
 }
 
 func BenchmarkCreateDelete(b *testing.B) {
-	s, _ := quietStore(b)
+	store := newTestStore(b)
 	for b.Loop() {
-		s.Multi(0, []Op{Create("/n", nil, 0), Delete("/n", 0)})
+		store.Multi(noSession, []Op{Create("/n", nil, Persistent), Delete("/n", 0)})
 	}
 }
 
 func BenchmarkGetDeep(b *testing.B) {
-	s, _ := quietStore(b)
-	s.Load([]Znode{{Path: "/kafka/brokers/topics/orders/partitions/0/state"}})
+	const path = "/kafka/brokers/topics/orders/partitions/0/state"
+	store := newTestStore(b)
+	store.Load([]Znode{{Path: path}})
 	for b.Loop() {
-		s.Get("/kafka/brokers/topics/orders/partitions/0/state")
+		store.Get(path)
 	}
 }
 
 // BenchmarkPipelinedReads sends 1,000 reads at a time over loopback.
 func BenchmarkPipelinedReads(b *testing.B) {
-	s, addr := startServer(b)
-	must(b, s.Store(), 0, Create("/n", make([]byte, 74), 0))
-	c := newClient(b, addr)
-	const window = 1000
-	var all []byte
-	for i := range int32(window) {
-		body := append(putInt32(putInt32(nil, i+1), int32(OpGetData)), readBody("/n", false)...)
-		all = append(putInt32(all, int32(len(body))), body...)
+	const (
+		batchSize  = 1000
+		replyBytes = lengthBytes + replyHeaderBytes + lengthBytes + benchDataBytes + statBytes
+	)
+	server, addr := startServer(b)
+	mustApply(b, server.Store(), Create("/n", make([]byte, benchDataBytes), Persistent))
+	client := newClient(b, addr)
+	var requests []byte
+	for i := range int32(batchSize) {
+		requests = append(requests, withLength(encodeRequest(i+1, OpGetData, readBody("/n", noWatch)))...)
 	}
+
 	for b.Loop() {
-		go c.conn.Write(all)
-		for range window {
-			c.readBytes(4 + 16 + 4 + 74 + 68)
+		go client.conn.Write(requests)
+		for range batchSize {
+			client.readBytes(replyBytes)
 		}
 	}
-	b.ReportMetric(float64(b.N)*window/b.Elapsed().Seconds(), "reads/s")
+	b.ReportMetric(float64(b.N)*batchSize/b.Elapsed().Seconds(), "reads/s")
 }
 
+// BenchmarkGoZookeeperGet reads through go-zookeeper, over loopback and in memory. The number in
+// each name is its parallelism.
 func BenchmarkGoZookeeperGet(b *testing.B) {
-	store, _ := quietStore(b)
-	s := newTestServer(b, store)
-	must(b, store, 0, Create("/n", make([]byte, 74), 0))
-	a, err := s.Listen("127.0.0.1:0")
-	if err != nil {
-		b.Fatal(err)
+	store := newTestStore(b)
+	server := newTestServer(b, store)
+	mustApply(b, store, Create("/n", make([]byte, benchDataBytes), Persistent))
+	addr := mustListen(b, server)
+
+	dialers := map[string]func() (net.Conn, error){
+		"tcp":  func() (net.Conn, error) { return net.Dial("tcp", addr) },
+		"pipe": func() (net.Conn, error) { return server.Dial("bench") },
 	}
-	for name, dial := range map[string]func() (net.Conn, error){
-		"tcp":  func() (net.Conn, error) { return net.Dial("tcp", a.String()) },
-		"pipe": func() (net.Conn, error) { return s.Dial("bench") },
-	} {
-		for _, callers := range []int{1, 64} {
-			b.Run(fmt.Sprint(name, "/", callers), func(b *testing.B) {
-				c, _, err := zk.Connect([]string{"127.0.0.1:1"}, 10*time.Second, zk.WithLogger(discardLogger{}), zk.WithLogInfo(false),
-					zk.WithDialer(func(string, string, time.Duration) (net.Conn, error) { return dial() }))
-				if err != nil {
-					b.Fatal(err)
+	for name, dial := range dialers {
+		b.Run(name+"/1", func(b *testing.B) {
+			client, _ := newGoZookeeperClient(b, dial)
+			for b.Loop() {
+				client.Get("/n")
+			}
+			b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "reads/s")
+		})
+
+		b.Run(name+"/64", func(b *testing.B) {
+			client, _ := newGoZookeeperClient(b, dial)
+			b.SetParallelism(64)
+			b.RunParallel(func(pb *testing.PB) {
+				for pb.Next() {
+					client.Get("/n")
 				}
-				defer c.Close()
-				b.SetParallelism(callers)
-				if callers == 1 {
-					for b.Loop() {
-						c.Get("/n")
-					}
-				} else {
-					b.RunParallel(func(pb *testing.PB) {
-						for pb.Next() {
-							c.Get("/n")
-						}
-					})
-				}
-				b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "reads/s")
 			})
-		}
+			b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "reads/s")
+		})
 	}
 }

@@ -10,129 +10,151 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
+// These tests use the server through go-zookeeper, the client library that kstate itself uses.
+
 // discardLogger drops go-zookeeper's log lines.
 type discardLogger struct{}
 
 func (discardLogger) Printf(string, ...any) {}
 
-// client is a go-zookeeper client of whatever server dial reaches.
-func client(t *testing.T, dial func() (net.Conn, error)) (*zk.Conn, <-chan zk.Event) {
+// newGoZookeeperClient returns a client that gets its connections from dial, and its session events.
+func newGoZookeeperClient(t testing.TB, dial func() (net.Conn, error)) (*zk.Conn, <-chan zk.Event) {
 	t.Helper()
-	c, events, err := zk.Connect([]string{"127.0.0.1:1"}, 10*time.Second, zk.WithLogger(discardLogger{}), zk.WithLogInfo(false),
-		zk.WithDialer(func(string, string, time.Duration) (net.Conn, error) { return dial() }))
+	const unusedAddr = "127.0.0.1:1" // the dialer ignores it
+	client, events, err := zk.Connect([]string{unusedAddr}, 10*time.Second,
+		zk.WithLogger(discardLogger{}),
+		zk.WithLogInfo(false),
+		zk.WithDialer(func(string, string, time.Duration) (net.Conn, error) { return dial() }),
+	)
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(c.Close)
-	return c, events
+	t.Cleanup(client.Close)
+	return client, events
 }
 
-// await takes events until one has the state.
-func await(t *testing.T, events <-chan zk.Event, state zk.State) {
+// waitForState discards session events until one has the given state.
+func waitForState(t *testing.T, events <-chan zk.Event, want zk.State) {
 	t.Helper()
-	limit := time.After(waitTimeout)
+	timeout := time.After(waitTimeout)
 	for {
 		select {
-		case e := <-events:
-			if e.State == state {
+		case event := <-events:
+			if event.State == want {
 				return
 			}
-		case <-limit:
-			t.Fatalf("the client never reached %v", state)
+		case <-timeout:
+			t.Fatalf("timed out waiting for %v", want)
 		}
 	}
 }
 
-func TestGoZookeeperOverAnInMemoryConnection(t *testing.T) {
-	store, _ := quietStore(t)
-	s := newTestServer(t, store)
-	c, _ := client(t, func() (net.Conn, error) { return s.Dial("client") })
-	if _, err := c.Create("/a", nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
-		t.Fatal(err)
+func mustCreate(t *testing.T, client *zk.Conn, path string, flags int32) {
+	t.Helper()
+	if _, err := client.Create(path, nil, flags, zk.WorldACL(zk.PermAll)); err != nil {
+		t.Fatalf("create %s: %v", path, err)
 	}
-	_, _, events, err := c.GetW("/a")
+}
+
+func TestGoZookeeperOverInMemoryConnection(t *testing.T) {
+	store := newTestStore(t)
+	server := newTestServer(t, store)
+	client, _ := newGoZookeeperClient(t, func() (net.Conn, error) { return server.Dial("client") })
+	mustCreate(t, client, "/a", Persistent)
+	_, _, watch, err := client.GetW("/a")
 	if err != nil {
 		t.Fatal(err)
 	}
-	res, err := c.Multi(&zk.CheckVersionRequest{Path: "/a", Version: 0}, &zk.SetDataRequest{Path: "/a", Data: []byte("x"), Version: 0})
-	if err != nil || len(res) != 2 || res[1].Stat.Version != 1 {
-		t.Fatalf("%v %v", res, err)
+
+	// A successful multi changes the znode and fires the watch.
+	checkVersion0 := &zk.CheckVersionRequest{Path: "/a", Version: 0}
+	results, err := client.Multi(checkVersion0, &zk.SetDataRequest{Path: "/a", Data: []byte("x"), Version: 0})
+	if err != nil || len(results) != 2 {
+		t.Fatalf("first multi: got %+v, %v, want 2 results and no error", results, err)
 	}
-	if e := <-events; e.Type != zk.EventNodeDataChanged || e.Path != "/a" {
-		t.Errorf("%+v", e)
+	checkEqual(t, "version after the multi", results[1].Stat.Version, 1)
+	event := <-watch
+	checkEqual(t, "type of the event", event.Type, zk.EventNodeDataChanged)
+	checkEqual(t, "path of the event", event.Path, "/a")
+
+	// A failed multi still has a result for each operation.
+	results, err = client.Multi(checkVersion0, &zk.DeleteRequest{Path: "/a", Version: AnyVersion})
+	if err != zk.ErrBadVersion || len(results) != 2 {
+		t.Fatalf("second multi: got %+v, %v, want 2 results and %v", results, err, zk.ErrBadVersion)
 	}
-	res, err = c.Multi(&zk.CheckVersionRequest{Path: "/a", Version: 0}, &zk.DeleteRequest{Path: "/a", Version: -1})
-	if err != zk.ErrBadVersion || len(res) != 2 || res[0].Error != zk.ErrBadVersion {
-		t.Errorf("a refused multi has all its entries: %+v %v", res, err)
+	checkEqual(t, "error of the check", results[0].Error, zk.ErrBadVersion)
+
+	if err := client.AddAuth("digest", []byte("nocolon")); err != nil {
+		t.Errorf("AddAuth: %v", err)
 	}
-	if err := c.AddAuth("digest", []byte("nocolon")); err != nil {
-		t.Error(err)
-	}
-	id := c.SessionID()
-	c.Close()
-	for deadline := time.Now().Add(waitTimeout); len(store.Ephemerals(id)) > 0 || len(store.Sessions()) > 0; {
-		if time.Now().After(deadline) {
-			t.Fatal("Close leaves the session")
-		}
-	}
+
+	session := client.SessionID()
+	client.Close()
+	waitFor(t, "Close to end the session", func() bool {
+		return len(store.Ephemerals(session)) == 0 && len(store.Sessions()) == 0
+	})
 }
 
-func TestACutClientComesBackInItsSession(t *testing.T) {
+func TestGoZookeeperResumesSessionAfterCut(t *testing.T) {
 	if testing.Short() {
 		t.Skip("go-zookeeper sleeps a second before it reconnects: not in -short")
 	}
 	t.Parallel()
-	store, _ := quietStore(t)
-	store.opt.Now = nil
-	s := newTestServer(t, store)
-	c, events := client(t, func() (net.Conn, error) { return s.Dial("client") })
-	await(t, events, zk.StateHasSession)
-	id := c.SessionID()
-	if _, err := c.Create("/e", nil, zk.FlagEphemeral, zk.WorldACL(zk.PermAll)); err != nil {
-		t.Fatal(err)
-	}
-	_, _, watch, err := c.ExistsW("/missed")
+	store := newTestStore(t, withRealClock)
+	server := newTestServer(t, store)
+	client, events := newGoZookeeperClient(t, func() (net.Conn, error) { return server.Dial("client") })
+	waitForState(t, events, zk.StateHasSession)
+	session := client.SessionID()
+	mustCreate(t, client, "/e", zk.FlagEphemeral)
+	_, _, watch, err := client.ExistsW("/missed")
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.Cut(id)
-	must(t, store, 0, Create("/missed", nil, 0))
-	await(t, events, zk.StateHasSession)
+
+	server.Cut(session)
+	mustApply(t, store, Create("/missed", nil, Persistent))
+	waitForState(t, events, zk.StateHasSession)
+
+	// The client gets the event that it missed while it was disconnected.
 	select {
-	case e := <-watch:
-		if e.Type != zk.EventNodeCreated {
-			t.Errorf("%+v", e)
-		}
+	case event := <-watch:
+		checkEqual(t, "type of the missed event", event.Type, zk.EventNodeCreated)
 	case <-time.After(waitTimeout):
-		t.Error("setWatches does not tell what was missed")
+		t.Error("timed out waiting for the missed event")
 	}
-	if _, st, err := c.Exists("/e"); err != nil || st.EphemeralOwner != id || c.SessionID() != id {
-		t.Errorf("%+v %v", st, err)
+
+	_, stat, err := client.Exists("/e")
+	if err != nil {
+		t.Fatal(err)
 	}
+	checkEqual(t, "session after the cut", client.SessionID(), session)
+	checkEqual(t, "owner of /e", stat.EphemeralOwner, session)
 }
 
-func TestAClientOfAnEarlierLifeRecovers(t *testing.T) {
+// A server refuses a client that has seen a later zxid than its own. A new, empty server must
+// therefore start with a higher zxid, so that the client can learn that its session has expired.
+func TestGoZookeeperRecoversWhenServerIsReplaced(t *testing.T) {
 	if testing.Short() {
 		t.Skip("go-zookeeper sleeps a second before it reconnects: not in -short")
 	}
 	t.Parallel()
-	var now atomic.Pointer[Server]
-	start := func() { now.Store(NewServer(NewStore(Options{}), ServerOptions{})) }
-	start()
-	c, events := client(t, func() (net.Conn, error) { return now.Load().Dial("client") })
-	await(t, events, zk.StateHasSession)
+	original := newTestServer(t, NewStore(Options{}))
+	var current atomic.Pointer[Server]
+	current.Store(original)
+	client, events := newGoZookeeperClient(t, func() (net.Conn, error) { return current.Load().Dial("client") })
+	waitForState(t, events, zk.StateHasSession)
 	for i := range 500 {
-		if _, err := c.Create(fmt.Sprintf("/n%d", i), nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
-			t.Fatal(err)
-		}
+		mustCreate(t, client, fmt.Sprintf("/n%d", i), Persistent)
 	}
-	old := now.Load()
-	start() // an empty tree, with higher zxids than the client has seen
-	old.Close()
-	await(t, events, zk.StateExpired)
-	await(t, events, zk.StateHasSession)
-	if ok, _, err := c.Exists("/n0"); ok || err != nil {
-		t.Errorf("%v %v", ok, err)
+
+	replacement := NewServer(NewStore(Options{}), ServerOptions{})
+	defer replacement.Close()
+	current.Store(replacement)
+	original.Close()
+
+	waitForState(t, events, zk.StateExpired)
+	waitForState(t, events, zk.StateHasSession)
+	if exists, _, err := client.Exists("/n0"); exists || err != nil {
+		t.Errorf("Exists(/n0) on the new server = %v, %v, want false, nil", exists, err)
 	}
-	now.Load().Close()
 }
