@@ -2,11 +2,11 @@ package server
 
 import (
 	"bytes"
+	"errors"
 	"io"
 	"math/rand"
 	"net"
 	"os"
-	"path/filepath"
 	"runtime"
 	"testing"
 	"time"
@@ -14,183 +14,202 @@ import (
 	"kstate/internal/zk/jute"
 )
 
-// seedRequests returns one complete request for each operation, without the length in
-// front.
+// No input from a client or from a damaged log may make the server panic, hang, or allocate much
+// more memory than the input's size.
+
+// seedRequests returns request frames, without their lengths, for most operations.
 func seedRequests() [][]byte {
-	var out [][]byte
-	add := func(op OpCode, body []byte) {
-		out = append(out, append(putInt32(putInt32(nil, 7), int32(op)), body...))
+	const xid = 7
+	requests := []rawRequest{
+		{OpCreate, createBody("/a", []byte("d"), Persistent)},
+		{OpCreateTTL, createTTLBody("/t", PersistentTTL, 1000)},
+		{OpSetData, setDataBody("/a", []byte("e"), AnyVersion)},
+		{OpSetACL, setACLBody("/a", OpenACL, AnyVersion)},
+		{OpDelete, versionBody("/a", AnyVersion)},
+		{OpAddWatch, addWatchBody("/", modeRecursive)},
+		{OpExists, readBody("/", withWatch)},
+		{OpGetData, readBody("/", withWatch)},
+		{OpGetChildren, readBody("/", withWatch)},
+		{OpGetChildren2, readBody("/", withWatch)},
+		{OpGetACL, pathBody("/")},
+		{OpSync, pathBody("/")},
+		{OpCountChildren, pathBody("/")},
+		{OpGetEphemerals, pathBody("/")},
+		{OpPing, pathBody("/")},
+		{OpWhoAmI, pathBody("/")},
+		{OpCloseSession, pathBody("/")},
+		{0, pathBody("/")}, // an unknown opcode
+		{OpRemoveWatches, watcherTypeBody("/", watcherTypeAny)},
+		{OpMulti, multiBody(
+			rawRequest{OpCreate, createBody("/m", nil, EphemeralSequential)},
+			rawRequest{OpCheck, versionBody("/", 0)},
+		)},
+		{OpMultiRead, multiBody(
+			rawRequest{OpGetData, readBody("/", noWatch)},
+			rawRequest{OpGetChildren, readBody("/", noWatch)},
+		)},
+		{OpAuth, authBody("digest", "u:p")},
+		{OpSetWatches2, setWatchesBody(0, []string{"/a"}, []string{"/b"}, []string{"/"}, []string{"/"}, []string{"/"})},
+		{OpReconfig, reconfigBody(0)},
+		{OpSASL, saslBody(nil)},
+		{OpGetData, unhex("7fffffff")}, // a huge path length
 	}
-	add(OpCreate, createBody("/a", []byte("d"), 0))
-	add(OpCreateTTL, createTTLBody("/t", PersistentTTL, 1000))
-	add(OpSetData, setDataBody("/a", []byte("e"), -1))
-	add(OpSetACL, setACLBody("/a", OpenACL, -1))
-	add(OpDelete, versionBody("/a", -1))
-	add(OpAddWatch, versionBody("/", 1))
-	for _, op := range []OpCode{OpExists, OpGetData, OpGetChildren, OpGetChildren2} {
-		add(op, readBody("/", true))
+
+	var frames [][]byte
+	for _, r := range requests {
+		frames = append(frames, encodeRequest(xid, r.op, r.body))
 	}
-	for _, op := range []OpCode{OpGetACL, OpSync, OpCountChildren, OpGetEphemerals, OpPing, OpWhoAmI, OpCloseSession, 0} {
-		add(op, pathBody("/"))
-	}
-	add(OpRemoveWatches, versionBody("/", 3))
-	add(OpMulti, multiBody(rawRequest{OpCreate, createBody("/m", nil, 3)}, rawRequest{OpCheck, versionBody("/", 0)}))
-	add(OpMultiRead, multiBody(rawRequest{OpGetData, readBody("/", false)}, rawRequest{OpGetChildren, readBody("/", false)}))
-	add(OpAuth, authBody("digest", "u:p"))
-	add(OpSetWatches2, setWatchesBody(0, []string{"/a"}, []string{"/b"}, []string{"/"}, []string{"/"}, []string{"/"}))
-	add(OpReconfig, make([]byte, 20))
-	add(OpSASL, putBuffer(nil, nil))
-	add(OpGetData, []byte{0x7f, 0xff, 0xff, 0xff})
-	return out
+	return frames
 }
 
-// FuzzDecodeRequest checks that no request makes the decoder panic, or allocate much more
-// memory than the request has bytes.
 func FuzzDecodeRequest(f *testing.F) {
-	for _, s := range seedRequests() {
-		f.Add(s)
+	for _, frame := range seedRequests() {
+		f.Add(frame)
 	}
-	f.Fuzz(func(t *testing.T, b []byte) {
-		if len(b) < 8 {
+	f.Fuzz(func(t *testing.T, frame []byte) {
+		if len(frame) < minFrame {
 			return
 		}
-		var before, after runtime.MemStats
-		d := jute.NewDecoder(b)
+		d := jute.NewDecoder(frame)
 		r := &request{xid: d.Int32(), op: OpCode(d.Int32())}
+
+		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		decodeRequest(r, d.Rest())
 		runtime.ReadMemStats(&after)
-		// A list element has at least 4 bytes, and becomes a string header of 16. Growing
-		// slices double that.
-		if got := after.TotalAlloc - before.TotalAlloc; got > uint64(64*len(b)+64<<10) {
-			t.Errorf("%d bytes made the decoder allocate %d", len(b), got)
+
+		// The limit is generous, because a list element of 4 bytes becomes a string header of 16,
+		// and growing a slice doubles that.
+		limit := uint64(64*len(frame) + 64<<10)
+		if allocated := after.TotalAlloc - before.TotalAlloc; allocated > limit {
+			t.Errorf("decoding %d bytes allocated %d, want at most %d", len(frame), allocated, limit)
 		}
 	})
 }
 
 func FuzzDecodeConnect(f *testing.F) {
-	f.Add(make([]byte, 28))
-	f.Add(unhex("00000000 0000000000000000 00002710 0000000000000000 00000010" + noPasswd + "00"))
-	f.Fuzz(func(t *testing.T, b []byte) {
-		if r, ok := decodeConnect(b); ok && len(r.passwd) > len(b) {
-			t.Errorf("a password of %d bytes out of %d", len(r.passwd), len(b))
+	f.Add(make([]byte, minHandshake))
+	f.Add(unhex(hexConnectNewSession + "00"))
+	f.Fuzz(func(t *testing.T, frame []byte) {
+		if r, ok := decodeConnect(frame); ok && len(r.passwd) > len(frame) {
+			t.Errorf("got a password of %d bytes from a frame of only %d", len(r.passwd), len(frame))
 		}
 	})
 }
 
 func FuzzReadFrame(f *testing.F) {
-	f.Add([]byte{0, 0, 0, 8, 1, 2, 3, 4, 5, 6, 7, 8})
-	f.Add([]byte{0, 0x0f, 0xff, 0xff, 1})
-	f.Add([]byte{0xff, 0xff, 0xff, 0xff})
-	f.Fuzz(func(t *testing.T, b []byte) {
-		in := bytes.NewReader(b)
-		got, err := readFrame(in, nil, minFrame, maxFrame)
-		if err == nil && !bytes.Equal(got, b[4:4+len(got)]) {
-			t.Errorf("frame %x out of %x", got, b)
+	f.Add(unhex("00000008 0102030405060708")) // complete
+	f.Add(unhex("000fffff 01"))               // the largest length, but only one byte
+	f.Add(unhex("ffffffff"))                  // a negative length
+	f.Fuzz(func(t *testing.T, input []byte) {
+		frame, err := readFrame(bytes.NewReader(input), nil, minFrame, maxFrame)
+
+		if err == nil && !bytes.HasPrefix(input[lengthBytes:], frame) {
+			t.Errorf("got frame %x from %x, want the bytes after the length", frame, input)
 		}
-		if cap(got) > 2*len(b)+64<<10 {
-			t.Errorf("%d bytes made a buffer of %d", len(b), cap(got))
+		if limit := 2*len(input) + 64<<10; cap(frame) > limit {
+			t.Errorf("reading %d bytes made a buffer of %d, want at most %d", len(input), cap(frame), limit)
 		}
 	})
 }
 
-// FuzzConversation sends any frame to a server, which must survive it and continue to
-// serve others.
+// FuzzConversation sends any frame to a server. It does so on two connections in turn, to check
+// that the server still works after the first.
 func FuzzConversation(f *testing.F) {
-	for _, s := range seedRequests() {
-		f.Add(s)
+	for _, frame := range seedRequests() {
+		f.Add(frame)
 	}
-	f.Fuzz(converse)
+	f.Fuzz(func(t *testing.T, frame []byte) {
+		server := newTestServer(t, newTestStore(t))
+		for range 2 {
+			sendThenPing(t, server, frame)
+		}
+	})
 }
 
-// converse sends a frame twice, each time on a new connection.
-func converse(t *testing.T, b []byte) {
-	s, _ := quietStore(t)
-	srv := NewServer(s, ServerOptions{})
-	defer srv.Close()
-	for range 2 {
-		nc, err := srv.Dial("fuzz")
-		if err != nil {
-			t.Fatal(err)
+// sendThenPing sends a frame and a ping on a new connection. The server must either reply to the
+// ping or close the connection.
+func sendThenPing(t *testing.T, server *Server, frame []byte) {
+	conn := newPipeClient(t, server).conn
+	defer conn.Close()
+
+	ping := encodeRequest(xidPing, OpPing, nil)
+	go conn.Write(append(withLength(frame), withLength(ping)...))
+
+	conn.SetReadDeadline(time.Now().Add(waitTimeout))
+	for {
+		reply, err := readFrame(conn, nil, replyHeaderBytes, 1<<30)
+		if errors.Is(err, os.ErrDeadlineExceeded) {
+			t.Fatal("the server neither replied to the ping nor closed the connection")
 		}
-		c := &rawClient{t: t, conn: nc}
-		c.connect(0, 10_000, 0, nil)
-		talk := append(putInt32(nil, int32(len(b))), b...)
-		talk = append(talk, unhex("00000008 fffffffe 0000000b")...) // the server answers this ping, unless the frame has ended the connection
-		go c.conn.Write(talk)
-		c.conn.SetReadDeadline(time.Now().Add(waitTimeout))
-		for {
-			answer, err := readFrame(c.conn, nil, 16, 1<<30)
-			if err != nil {
-				if ne, ok := err.(net.Error); ok && ne.Timeout() {
-					t.Fatal("no answer and no end")
-				}
-				break
-			}
-			if bytes.Equal(answer[:4], unhex("fffffffe")) {
-				break
-			}
+		if err != nil || decodeServerFrame(reply).xid == xidPing {
+			return
 		}
-		nc.Close()
 	}
 }
 
+// FuzzReadLog checks that any log that Open accepts gives a consistent, writable store.
 func FuzzReadLog(f *testing.F) {
-	dir := f.TempDir()
-	s, err := Open(dir, Options{FirstZxid: 1, Random: rand.New(rand.NewSource(1))})
-	if err != nil {
-		f.Fatal(err)
-	}
-	id, _ := s.CreateSession(time.Second)
-	s.Apply(id, Create("/a", []byte("x"), Ephemeral))
-	s.Load([]Znode{{Path: "/l"}})
-	s.CloseSession(id)
-	s.Close()
-	whole, err := os.ReadFile(filepath.Join(dir, logName))
-	if err != nil {
-		f.Fatal(err)
-	}
-	f.Add(whole)
-	f.Add(whole[:len(whole)-3])
+	log := seedLog(f)
+	f.Add(log)
+	f.Add(log[:len(log)-3])
 	f.Add([]byte{})
-	f.Fuzz(func(t *testing.T, b []byte) {
+	f.Fuzz(func(t *testing.T, log []byte) {
 		dir := t.TempDir()
-		os.WriteFile(filepath.Join(dir, logName), b, 0o666)
-		s, err := Open(dir, Options{})
+		writeLogFile(t, dir, log)
+		store, err := Open(dir, Options{})
 		if err != nil {
 			return
 		}
-		defer s.Close()
-		if r, _ := s.Apply(0, Create("/after", nil, Sequential)); r.Code != OK {
-			t.Errorf("%v", r.Code)
-		}
-		if err := s.checkInvariants(); err != nil {
+		defer store.Close()
+
+		mustApply(t, store, Create("/after", nil, Sequential))
+		if err := store.checkInvariants(); err != nil {
 			t.Error(err)
 		}
 	})
 }
 
-// TestRandomBytesInTheStreamHarmNobody sends valid requests in which some bytes were
-// changed at random.
-func TestRandomBytesInTheStreamHarmNobody(t *testing.T) {
-	s, addr := startServer(t)
-	witness := newClient(t, addr)
-	rnd := rand.New(rand.NewSource(42))
-	seeds := seedRequests()
-	for range 300 {
-		c := newClient(t, addr)
-		frame := bytes.Clone(seeds[rnd.Intn(len(seeds))])
-		for range 1 + rnd.Intn(4) {
-			frame[rnd.Intn(len(frame))] = byte(rnd.Intn(256))
-		}
-		c.writeFrame(frame)
-		c.conn.(interface{ CloseWrite() error }).CloseWrite()
-		c.conn.SetReadDeadline(time.Now().Add(waitTimeout))
-		io.Copy(io.Discard, c.conn)
-		c.conn.Close()
+// seedLog returns a valid transaction log with a few kinds of records.
+func seedLog(f *testing.F) []byte {
+	dir := f.TempDir()
+	store, err := Open(dir, Options{FirstZxid: 1, Random: rand.New(rand.NewSource(1))})
+	if err != nil {
+		f.Fatal(err)
 	}
-	witness.wantNoEvents()
-	if err := s.Store().checkInvariants(); err != nil {
+
+	session, _ := store.CreateSession(time.Second)
+	store.Apply(session, Create("/a", []byte("x"), Ephemeral))
+	store.Load([]Znode{{Path: "/l"}})
+	store.CloseSession(session)
+	store.Close()
+	return readLogFile(f, dir)
+}
+
+func TestCorruptedRequestsDoNotAffectOtherClients(t *testing.T) {
+	server, addr := startServer(t)
+	bystander := newClient(t, addr)
+	random := rand.New(rand.NewSource(42))
+	seeds := seedRequests()
+
+	for range 300 {
+		// Overwrite one to four bytes of a request.
+		frame := bytes.Clone(seeds[random.Intn(len(seeds))])
+		for range 1 + random.Intn(4) {
+			frame[random.Intn(len(frame))] = byte(random.Intn(256))
+		}
+
+		// Send it, and discard whatever comes back until the server closes the connection.
+		client := newClient(t, addr)
+		client.writeFrame(frame)
+		client.conn.(*net.TCPConn).CloseWrite()
+		client.conn.SetReadDeadline(time.Now().Add(waitTimeout))
+		io.Copy(io.Discard, client.conn)
+		client.conn.Close()
+	}
+
+	bystander.wantNoEvents()
+	if err := server.Store().checkInvariants(); err != nil {
 		t.Error(err)
 	}
 }
