@@ -2,250 +2,180 @@ package server
 
 import (
 	"fmt"
-	"maps"
 	"math/rand"
-	"slices"
-	"strings"
+	"reflect"
 	"testing"
-
-	"kstate/model"
 
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/jute"
+	"kstate/model"
 )
 
-// The twin is a deliberately simple ZooKeeper: a map of paths and a list of watches. It
-// stores nothing that it can count, and spells out each rule where it applies. Several
-// clients send the same random operations to the twin and to a server. Codes, zxids,
-// stats, data and all events must be equal.
-
-type twinNode struct {
-	data                []byte
-	czxid, mzxid, pzxid int64
-	version, created    int32
-	owner               int // client number + 1, 0 for none
-}
-
-type twinWatch struct {
-	client int
-	path   string
-	kind   WatchKind // DataWatch is also used for exists
-}
-
-type twin struct {
-	nodes   map[string]*twinNode
-	watches []twinWatch
-	zxid    int64
-	events  map[int][]string // by client, those not compared yet
-}
-
-func newTwin() *twin {
-	return &twin{nodes: map[string]*twinNode{"/": {}}, events: map[int][]string{}}
-}
-
-func (m *twin) children(path string) []string {
-	var out []string
-	for p := range m.nodes {
-		if parent, name, _ := splitPath(p); p != "/" && parent == path {
-			out = append(out, name)
-		}
-	}
-	if path == "/" {
-		out = append(out, "zookeeper")
-	}
-	slices.Sort(out)
-	return out
-}
-
-func (m *twin) clone() map[string]*twinNode {
-	out := map[string]*twinNode{}
-	for p, n := range m.nodes {
-		c := *n
-		out[p] = &c
-	}
-	return out
-}
-
-// write carries out operations as one txn and returns the code of each.
-func (m *twin) write(client int, ops []Op) (codes []Code, paths []string) {
-	m.zxid++
-	before := m.clone()
-	var events []Event
-	for i, op := range ops {
-		code, path, fired := m.one(client, op)
-		codes, paths = append(codes, code), append(paths, path)
-		events = append(events, fired...)
-		if code != OK {
-			m.nodes = before
-			for j := range codes[:i] {
-				codes[j] = OK
+// Three clients send the same random requests to a server and to the simple ZooKeeper of
+// reference_test.go. Codes, zxids, stats, data and events must be the same.
+func TestServerMatchesReference(t *testing.T) {
+	const builtinZnodes = 3 // /zookeeper and its children, which the reference lacks
+	steps := rounds.Of(500, 1500)
+	for seed := range rounds.Of(2, 4) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			server, addr := startServer(t)
+			run := &modelRun{t: t, random: rand.New(rand.NewSource(int64(seed))), addr: addr, ref: newReference()}
+			for range 3 {
+				run.clients = append(run.clients, run.connect())
 			}
-			for range ops[i+1:] {
-				codes = append(codes, RuntimeInconsistency)
+
+			for step := range steps {
+				run.step = step
+				run.takeRandomAction()
+				run.compareAllEvents()
 			}
-			return codes, nil
-		}
-	}
-	for _, e := range events {
-		m.fire(e)
-	}
-	return codes, paths
-}
 
-func (m *twin) one(client int, op Op) (Code, string, []Event) {
-	parent, _, _ := splitPath(op.Path)
-	n := m.nodes[op.Path]
-	switch op.Kind {
-	case OpCreate:
-		up := m.nodes[parent]
-		if up == nil {
-			return NoNode, "", nil
-		}
-		path := op.Path
-		if op.Flags&Sequential != 0 {
-			path += fmt.Sprintf("%010d", up.created)
-		}
-		if m.nodes[path] != nil {
-			return NodeExists, "", nil
-		}
-		if up.owner != 0 {
-			return NoChildrenEphemerals, "", nil
-		}
-		up.created++
-		up.pzxid = m.zxid
-		made := &twinNode{data: op.Data, czxid: m.zxid, mzxid: m.zxid, pzxid: m.zxid}
-		if op.Flags&Ephemeral != 0 {
-			made.owner = client + 1
-		}
-		m.nodes[path] = made
-		return OK, path, []Event{{Type: model.NodeCreated, Path: path}, {Type: model.NodeChildrenChanged, Path: parent}}
-	case OpDelete:
-		switch {
-		case op.Path == "/":
-			return BadArguments, "", nil
-		case n == nil:
-			return NoNode, "", nil
-		case op.Version != -1 && op.Version != n.version:
-			return BadVersion, "", nil
-		case len(m.children(op.Path)) > 0:
-			return NotEmpty, "", nil
-		}
-		delete(m.nodes, op.Path)
-		m.nodes[parent].pzxid = m.zxid
-		return OK, "", []Event{{Type: model.NodeDeleted, Path: op.Path}, {Type: model.NodeChildrenChanged, Path: parent}}
-	}
-	switch {
-	case n == nil:
-		return NoNode, "", nil
-	case op.Version != -1 && op.Version != n.version:
-		return BadVersion, "", nil
-	case op.Kind == OpCheck:
-		return OK, "", nil
-	}
-	n.data, n.mzxid = op.Data, m.zxid
-	n.version++
-	return OK, "", []Event{{Type: model.NodeDataChanged, Path: op.Path}}
-}
-
-// fire sends an event once to each client that watches for it.
-func (m *twin) fire(e Event) {
-	told := map[int]bool{}
-	var left []twinWatch
-	for _, w := range m.watches {
-		hit, keep := false, true
-		switch here := w.path == e.Path; w.kind {
-		case DataWatch:
-			hit = here && e.Type != model.NodeChildrenChanged
-			keep = !hit
-		case ChildWatch:
-			hit = here && (e.Type == model.NodeChildrenChanged || e.Type == model.NodeDeleted)
-			keep = !hit
-		case PersistentWatch:
-			hit = here
-		case RecursiveWatch:
-			below := here || w.path == "/" || strings.HasPrefix(e.Path, w.path+"/")
-			hit = below && e.Type != model.NodeChildrenChanged
-		}
-		if hit && !told[w.client] {
-			told[w.client] = true
-			m.events[w.client] = append(m.events[w.client], fmt.Sprint(e.Type, " ", e.Path))
-		}
-		if keep {
-			left = append(left, w)
-		}
-	}
-	m.watches = left
-}
-
-func (m *twin) watch(client int, path string, kind WatchKind) {
-	lasting := func(k WatchKind) bool { return k == PersistentWatch || k == RecursiveWatch }
-	m.watches = slices.DeleteFunc(m.watches, func(w twinWatch) bool {
-		return w.client == client && w.path == path && (w.kind == kind || lasting(kind) && lasting(w.kind))
-	})
-	m.watches = append(m.watches, twinWatch{client, path, kind})
-}
-
-func (m *twin) disconnect(client int) {
-	m.watches = slices.DeleteFunc(m.watches, func(w twinWatch) bool { return w.client == client })
-}
-
-// end deletes a client's ephemeral znodes in one txn.
-func (m *twin) end(client int) {
-	m.zxid++
-	for _, p := range slices.Sorted(maps.Keys(m.nodes)) {
-		if m.nodes[p].owner != client+1 {
-			continue
-		}
-		parent, _, _ := splitPath(p)
-		delete(m.nodes, p)
-		m.nodes[parent].pzxid = m.zxid
-		m.fire(Event{Type: model.NodeDeleted, Path: p})
-		m.fire(Event{Type: model.NodeChildrenChanged, Path: parent})
+			checkEqual(t, "number of znodes", server.Store().Len(), len(run.ref.nodes)+builtinZnodes)
+		})
 	}
 }
 
-// race compares the twin with a server.
-type race struct {
+// A modelRun is the state of the test for one seed. Its methods identify a client by its index.
+type modelRun struct {
 	t       *testing.T
-	rnd     *rand.Rand
+	random  *rand.Rand
 	addr    string
-	m       *twin
+	ref     *reference
 	clients []*rawClient
-	step    int
+	step    int // for failure messages
 }
 
-// path returns a random path, which may or may not exist. There are only a few, so that
-// operations and watches often meet.
-func (r *race) path() string {
-	if r.rnd.Intn(3) == 0 {
-		all := slices.Sorted(maps.Keys(r.m.nodes))
-		return all[r.rnd.Intn(len(all))]
+func (r *modelRun) takeRandomAction() {
+	client := r.random.Intn(len(r.clients))
+	switch percent := r.random.Intn(100); {
+	case percent < 45:
+		r.write(client)
+	case percent < 90:
+		r.read(client)
+	case percent < 96:
+		r.addPersistentWatch(client)
+	case percent < 98:
+		r.ref.disconnect(client)
+		r.clients[client] = r.clients[client].reconnect(r.addr)
+	default:
+		r.replaceSession(client)
 	}
-	p := ""
-	for range 1 + r.rnd.Intn(3) {
-		p += "/" + string(rune('a'+r.rnd.Intn(2)))
-	}
-	return p
 }
 
-func (r *race) op() Op {
-	version := int32(r.rnd.Intn(4) - 1)
-	data := []byte{byte(r.rnd.Intn(256))}
-	if r.rnd.Intn(4) == 0 {
-		data = nil
+// compareAllEvents pings the server from each client, which makes call compare any pending events.
+func (r *modelRun) compareAllEvents() {
+	for client := range r.clients {
+		r.call(client, OpPing, nil)
 	}
-	switch r.rnd.Intn(8) {
-	case 0, 1, 2:
-		return Create(r.path(), data, []int32{0, 0, 0, 0, 1, 1, 2, 3}[r.rnd.Intn(8)])
-	case 3, 4, 5:
-		return Delete(r.path(), version)
-	case 6:
-		return Set(r.path(), data, version)
-	}
-	return Check(r.path(), version)
 }
 
-func body(op Op) []byte {
+// call sends a request to the server and returns the reply. The events that precede the reply must
+// be those that the reference has queued for the client.
+func (r *modelRun) call(client int, op OpCode, body []byte) serverFrame {
+	r.t.Helper()
+	c := r.clients[client]
+	wantXid := c.send(op, body)
+	if op == OpPing {
+		wantXid = xidPing
+	}
+
+	var events []string
+	frame := c.receive()
+	for frame.xid == xidWatchEvent {
+		events = append(events, c.decodeEvent(frame))
+		frame = c.receive()
+	}
+
+	r.mustEqual(fmt.Sprint("events of client ", client), events, r.ref.takeEvents(client))
+	r.mustEqual("xid", frame.xid, wantXid)
+	return frame
+}
+
+func (r *modelRun) mustEqual(what string, got, want any) {
+	r.t.Helper()
+	if !reflect.DeepEqual(got, want) {
+		r.t.Fatalf("step %d: %s: got %+v, want %+v", r.step, what, got, want)
+	}
+}
+
+func (r *modelRun) connect() *rawClient {
+	r.ref.createSession()
+	return newClient(r.t, r.addr)
+}
+
+func (r *modelRun) replaceSession(client int) {
+	r.ref.closeSession(client)
+	r.call(client, OpCloseSession, nil)
+	r.clients[client].wantClosed()
+	r.clients[client] = r.connect()
+}
+
+func (r *modelRun) addPersistentWatch(client int) {
+	path := r.randomPath()
+	mode := int32(r.random.Intn(2))
+	kind := PersistentWatch
+	if mode == modeRecursive {
+		kind = RecursiveWatch
+	}
+
+	r.ref.addWatch(client, path, kind)
+	r.call(client, OpAddWatch, addWatchBody(path, mode))
+}
+
+// write sends a single write or, one time in three, a multi of up to four.
+func (r *modelRun) write(client int) {
+	ops := []Op{r.randomOp()}
+	if r.random.Intn(3) != 0 {
+		r.writeOne(client, ops[0])
+		return
+	}
+	for range r.random.Intn(4) {
+		ops = append(ops, r.randomOp())
+	}
+	r.writeMulti(client, ops)
+}
+
+func (r *modelRun) writeOne(client int, op Op) {
+	want, ok := r.ref.write(client, []Op{op})
+	reply := r.call(client, op.Kind, opBody(op))
+
+	r.mustEqual(fmt.Sprintf("code of %v", op), reply.code, want[0].code)
+	r.mustEqual("zxid of a write", reply.zxid, r.ref.zxid)
+	if ok && op.Kind == OpCreate {
+		r.mustEqual("created path", jute.NewDecoder(reply.body).NonNullText(), want[0].path)
+	}
+}
+
+func (r *modelRun) writeMulti(client int, ops []Op) {
+	var requests []rawRequest
+	for _, op := range ops {
+		requests = append(requests, rawRequest{op.Kind, opBody(op)})
+	}
+
+	want, ok := r.ref.write(client, ops)
+	reply := r.call(client, OpMulti, multiBody(requests...))
+
+	r.mustEqual("zxid of a multi", reply.zxid, r.ref.zxid)
+	d := jute.NewDecoder(reply.body)
+	for i, op := range ops {
+		kind, more := decodeMultiHeader(d)
+		if !more {
+			r.t.Fatalf("step %d: the reply to a multi has %d entries, want %d", r.step, i, len(ops))
+		}
+		switch {
+		case !ok:
+			r.mustEqual(fmt.Sprintf("code %d of %v", i, ops), Code(d.Int32()), want[i].code)
+		case kind == OpCreate:
+			r.mustEqual("created path", d.NonNullText(), want[i].path)
+		case kind == OpSetData:
+			decodeStat(d) // skipped, because reads compare stats
+		default:
+			r.mustEqual("opcode of an entry", kind, op.Kind)
+		}
+	}
+}
+
+func opBody(op Op) []byte {
 	switch op.Kind {
 	case OpCreate:
 		return createBody(op.Path, op.Data, op.Flags)
@@ -255,163 +185,103 @@ func body(op Op) []byte {
 	return versionBody(op.Path, op.Version)
 }
 
-// reply reads frames until the reply with this xid. The events before it must be those
-// that the twin has sent to this client.
-func (r *race) reply(client int, xid int32) serverFrame {
-	r.t.Helper()
-	var got []string
-	for {
-		a := r.clients[client].receive()
-		if a.xid != -1 {
-			want := r.m.events[client]
-			delete(r.m.events, client)
-			if !slices.Equal(got, want) {
-				r.t.Fatalf("step %d client %d: events %q, want %q", r.step, client, got, want)
-			}
-			if a.xid != xid {
-				r.t.Fatalf("step %d: xid %d, want %d", r.step, a.xid, xid)
-			}
-			return a
-		}
-		d := jute.NewDecoder(a.body)
-		kind, _, path := model.WatchKind(d.Int32()), d.Int32(), d.NonNullText()
-		got = append(got, fmt.Sprint(kind, " ", path))
-	}
-}
+// read sends an exists, getData or getChildren2, usually with a watch.
+func (r *modelRun) read(client int) {
+	path := r.randomPath()
+	watch := r.random.Intn(4) > 0
+	ops := []OpCode{OpExists, OpGetData, OpGetChildren2}
+	op := ops[r.random.Intn(len(ops))]
 
-func (r *race) check(what string, got, want any) {
-	r.t.Helper()
-	if fmt.Sprint(got) != fmt.Sprint(want) {
-		r.t.Fatalf("step %d: %s is %v, want %v", r.step, what, got, want)
-	}
-}
+	reply := r.call(client, op, readBody(path, watch))
 
-func (r *race) write(client int) {
-	ops := []Op{r.op()}
-	multi := r.rnd.Intn(3) == 0
-	if multi {
-		for range r.rnd.Intn(4) {
-			ops = append(ops, r.op())
-		}
-	}
-	codes, paths := r.m.write(client, ops)
-	c := r.clients[client]
-	if !multi {
-		a := r.reply(client, c.send(ops[0].Kind, body(ops[0])))
-		r.check(fmt.Sprintf("code of %v", ops), a.code.String(), codes[0].String())
-		r.check("zxid", a.zxid, r.m.zxid)
-		if ops[0].Kind == OpCreate && codes[0] == OK {
-			r.check("created path", jute.NewDecoder(a.body).NonNullText(), paths[0])
-		}
-		return
-	}
-	var parts []rawRequest
-	for _, op := range ops {
-		parts = append(parts, rawRequest{op.Kind, body(op)})
-	}
-	a := r.reply(client, c.send(OpMulti, multiBody(parts...)))
-	r.check("zxid of a multi", a.zxid, r.m.zxid)
-	d := jute.NewDecoder(a.body)
-	for i, op := range ops {
-		kind, more := decodeMultiHeader(d)
-		r.check("entry", more, true)
-		switch {
-		case paths == nil:
-			r.check(fmt.Sprintf("code %d of %v", i, ops), Code(d.Int32()).String(), codes[i].String())
-		case kind == OpCreate:
-			r.check("path", d.NonNullText(), paths[i])
-		case kind == OpSetData:
-			decodeStat(d)
-		default:
-			r.check("kind", kind, op.Kind)
-		}
-	}
-}
-
-func (r *race) read(client int) {
-	path, watch := r.path(), r.rnd.Intn(4) > 0
-	op := []OpCode{OpExists, OpGetData, OpGetChildren2}[r.rnd.Intn(3)]
-	n := r.m.nodes[path]
-	a := r.reply(client, r.clients[client].send(op, readBody(path, watch)))
-	if watch && (n != nil || op == OpExists) {
+	// Only exists sets a watch on a missing znode.
+	node := r.ref.nodes[path]
+	if watch && (node != nil || op == OpExists) {
 		kind := DataWatch
 		if op == OpGetChildren2 {
 			kind = ChildWatch
 		}
-		r.m.watch(client, path, kind)
+		r.ref.addWatch(client, path, kind)
 	}
-	r.check("zxid of a read", a.zxid, r.m.zxid)
-	if n == nil {
-		r.check("code of "+path, a.code, NoNode)
+
+	r.mustEqual("zxid of a read", reply.zxid, r.ref.zxid)
+	if node == nil {
+		r.mustEqual("code of reading "+path, reply.code, NoNode)
 		return
 	}
-	r.check("code of "+path, a.code.String(), OK.String())
-	d := jute.NewDecoder(a.body)
-	kids := r.m.children(path)
+	r.mustEqual("code of reading "+path, reply.code, OK)
+
+	d := jute.NewDecoder(reply.body)
 	switch op {
 	case OpGetData:
 		data := d.Buffer()
-		if path != "/" {
-			r.check("null", data == nil, n.data == nil)
-			r.check("data", data, n.data)
+		if path != "/" { // the server's root starts with empty data, and the reference's with null
+			r.mustEqual("data of "+path, data, node.data)
 		}
 	case OpGetChildren2:
-		r.check("children", decodeTexts(d), kids)
+		r.mustEqual("children of "+path, fmt.Sprint(decodeTexts(d)), fmt.Sprint(r.ref.children(path)))
 	}
-	st := decodeStat(d)
-	want := Stat{Stat: model.Stat{Czxid: n.czxid, Mzxid: n.mzxid, Pzxid: n.pzxid, Version: n.version, CVersion: 2*n.created - int32(len(kids)),
-		NumChildren: int32(len(kids)), Ctime: st.Ctime, Mtime: st.Mtime}, DataLength: int32(len(n.data))}
-	if n.owner != 0 {
-		want.EphemeralOwner = r.clients[n.owner-1].session
-	}
-	r.check("stat of "+path, st, want)
+	r.compareStat(path, decodeStat(d))
 }
 
-func (r *race) play(steps int) {
-	for r.step = range steps {
-		client := r.rnd.Intn(len(r.clients))
-		c := r.clients[client]
-		switch n := r.rnd.Intn(100); {
-		case n < 45:
-			r.write(client)
-		case n < 90:
-			r.read(client)
-		case n < 96:
-			path, mode := r.path(), r.rnd.Intn(2)
-			r.m.watch(client, path, PersistentWatch+WatchKind(mode))
-			r.reply(client, c.send(OpAddWatch, versionBody(path, int32(mode))))
-		case n < 98:
-			r.m.disconnect(client)
-			r.clients[client] = c.reconnect(r.addr)
-		default:
-			r.m.end(client)
-			r.reply(client, c.send(OpCloseSession, nil))
-			c.wantClosed()
-			r.m.disconnect(client)
-			r.clients[client] = newClient(r.t, r.addr)
-			r.m.zxid++
-		}
-		for i, other := range r.clients { // every client must have got exactly the twin's events
-			other.send(OpPing, nil)
-			r.reply(i, -2)
-		}
+func (r *modelRun) compareStat(path string, got Stat) {
+	node := r.ref.nodes[path]
+	children := int32(len(r.ref.children(path)))
+	childrenDeleted := node.childrenCreated - children
+	want := Stat{
+		Stat: model.Stat{
+			Czxid:       node.czxid,
+			Mzxid:       node.mzxid,
+			Pzxid:       node.pzxid,
+			Version:     node.version,
+			CVersion:    node.childrenCreated + childrenDeleted,
+			NumChildren: children,
+			Ctime:       got.Ctime, // the reference has no clock
+			Mtime:       got.Mtime,
+		},
+		DataLength: int32(len(node.data)),
 	}
+	if node.ephemeral {
+		want.EphemeralOwner = r.clients[node.owner].session
+	}
+	r.mustEqual("stat of "+path, got, want)
 }
 
-func TestServerEqualsItsDumbTwin(t *testing.T) {
-	steps, seeds := rounds.Of(500, 1500), rounds.Of(2, 4)
-	for seed := range seeds {
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			s, addr := startServer(t)
-			r := &race{t: t, rnd: rand.New(rand.NewSource(int64(seed))), addr: addr, m: newTwin()}
-			for range 3 {
-				r.clients = append(r.clients, newClient(t, addr))
-				r.m.zxid++
-			}
-			r.play(steps)
-			if got := s.Store().Len(); got != len(r.m.nodes)+3 {
-				t.Errorf("%d znodes, the twin has %d", got, len(r.m.nodes)+3)
-			}
-		})
+// randomPath returns an existing path, or one like /a/b/a. There are few such paths, so that writes
+// often hit watched znodes.
+func (r *modelRun) randomPath() string {
+	if r.random.Intn(3) == 0 {
+		existing := r.ref.paths()
+		return existing[r.random.Intn(len(existing))]
 	}
+
+	names := []string{"a", "b"}
+	path := ""
+	for range 1 + r.random.Intn(3) {
+		path += "/" + names[r.random.Intn(len(names))]
+	}
+	return path
+}
+
+// randomOp returns a create, delete, setData or check.
+func (r *modelRun) randomOp() Op {
+	version := int32(r.random.Intn(4) - 1) // AnyVersion, 0, 1 or 2
+	data := []byte{byte(r.random.Intn(256))}
+	if r.random.Intn(4) == 0 {
+		data = nil
+	}
+
+	switch r.random.Intn(8) {
+	case 0, 1, 2:
+		flags := []int32{
+			Persistent, Persistent, Persistent, Persistent,
+			Ephemeral, Ephemeral, Sequential, EphemeralSequential,
+		}
+		return Create(r.randomPath(), data, flags[r.random.Intn(len(flags))])
+	case 3, 4, 5:
+		return Delete(r.randomPath(), version)
+	case 6:
+		return Set(r.randomPath(), data, version)
+	}
+	return Check(r.randomPath(), version)
 }
