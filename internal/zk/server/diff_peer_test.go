@@ -10,7 +10,6 @@ import (
 	"net"
 	"os"
 	"slices"
-	"strings"
 	"time"
 
 	"kstate/internal/zk/jute"
@@ -116,86 +115,13 @@ func (p *diffPeer) recordUntilReply(c *diffConn, who string, op OpCode) (came bo
 				p.record("%s: xid %d after request %d", who, xid, c.xid)
 			}
 			if code == OK {
-				p.record("%s: %v at %d: %s", who, op, zxid, p.formatReply(op, d)+formatRest(d))
+				p.record("%s: %v at %d: %s", who, op, zxid, p.formatResult(op, d)+formatRest(d))
 			} else {
 				p.record("%s: %v at %d: code %d%s", who, op, zxid, code, formatRest(d))
 			}
 			return true, nil
 		}
 	}
-}
-
-func formatRest(d *jute.Decoder) string {
-	switch {
-	case d.Err() != nil:
-		return " SHORT"
-	case len(d.Rest()) > 0:
-		return fmt.Sprintf(" and %x", d.Rest())
-	}
-	return ""
-}
-
-// formatReply returns the body of a successful reply as text.
-func (p *diffPeer) formatReply(op OpCode, d *jute.Decoder) string {
-	switch op {
-	case OpCreate, OpSync:
-		return fmt.Sprintf("%q", d.NonNullText())
-	case OpCreate2, OpCreateContainer, OpCreateTTL:
-		return fmt.Sprintf("%q %s", d.NonNullText(), p.formatStat(d))
-	case OpSetData, OpSetACL, OpExists:
-		return p.formatStat(d)
-	case OpGetData:
-		data := d.Buffer()
-		return fmt.Sprintf("%q null %v %s", data, data == nil, p.formatStat(d))
-	case OpGetACL:
-		return fmt.Sprint(decodeACL(d), " ", p.formatStat(d))
-	case OpGetChildren, OpGetEphemerals:
-		return fmt.Sprintf("%q", slices.Sorted(slices.Values(decodeTexts(d))))
-	case OpGetChildren2:
-		return fmt.Sprintf("%q %s", slices.Sorted(slices.Values(decodeTexts(d))), p.formatStat(d))
-	case OpCountChildren, OpAddWatch:
-		return fmt.Sprint(d.Int32())
-	case OpSASL:
-		return fmt.Sprintf("%q", d.Buffer())
-	case OpWhoAmI:
-		var ids []string
-		for range d.Count(8) {
-			ids = append(ids, d.NonNullText()+":"+d.NonNullText())
-		}
-		slices.Sort(ids)
-		return fmt.Sprint(ids)
-	case OpMulti, OpMultiRead:
-		return p.formatMulti(d)
-	}
-	return ""
-}
-
-func (p *diffPeer) formatMulti(d *jute.Decoder) string {
-	var out []string
-	for d.Err() == nil {
-		op, done, code := OpCode(d.Int32()), d.Bool(), d.Int32()
-		if done {
-			out = append(out, fmt.Sprintf("end %d %d", op, code))
-			break
-		}
-		if op == -1 {
-			out = append(out, fmt.Sprintf("%d %d", code, d.Int32()))
-		} else {
-			out = append(out, fmt.Sprintf("%v %d %s", op, code, p.formatReply(op, d)))
-		}
-	}
-	return "[" + strings.Join(out, "; ") + "]"
-}
-
-// formatStat returns a Stat as text. Of the times it says only whether they are set.
-func (p *diffPeer) formatStat(d *jute.Decoder) string {
-	st := decodeStat(d)
-	owner := "0"
-	if st.EphemeralOwner != 0 {
-		owner = p.sessions[st.EphemeralOwner]
-	}
-	return fmt.Sprintf("{c%d m%d p%d v%d cv%d av%d owner %s length %d children %d times %v %v}", st.Czxid, st.Mzxid, st.Pzxid,
-		st.Version, st.CVersion, st.AVersion, owner, st.DataLength, st.NumChildren, st.Ctime > 0, st.Mtime > 0)
 }
 
 // sendsReadOnlyFlag reports whether a client sends the byte readOnly in its handshake.
