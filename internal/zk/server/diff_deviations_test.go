@@ -67,7 +67,7 @@ func (w *serverPair) checkDeviations() {
 	}{
 		{silentCheck, []step{request(OpCheck, "@")}, "check at", "no reply to check"},
 		{wrongPasswordDisconnects, []step{{kind: stepWrongPassword}}, "the connection lives", "the connection is lost"},
-		{emptyPath, []step{request(OpGetChildren, "")}, "code -101", "burnt"},
+		{emptyPath, []step{request(OpGetChildren, "")}, "code -101", "scratch"},
 		{oneShotOnPersistent, []step{request(OpAddWatch, "@"), watched, request(OpSetData, "@"), request(OpSetData, "@")},
 			"event NodeDataChanged", "client 0: setData"},
 		{nullACLInMulti, []step{foreign}, "[-114 -114; end -1 -1]", "code -5 and ffffffff01ffffffff"},

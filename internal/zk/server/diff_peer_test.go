@@ -3,239 +3,121 @@
 package server
 
 import (
-	"encoding/binary"
-	"errors"
 	"fmt"
-	"io"
 	"net"
-	"os"
 	"slices"
 	"time"
 
 	"kstate/internal/zk/jute"
-	"kstate/model"
 )
 
-// diffPeer is one of the two servers that the differential test compares, with the
-// clients that a sequence has there. It turns everything that the clients receive into
-// lines of text. The lines leave out what may differ: times, session ids and the order of
-// children.
+// A diffPeer drives one of the two servers that TestRealDifferential compares. runStep executes a step
+// (see diff_steps_test.go) and returns what the clients received, as lines of text.
 type diffPeer struct {
-	name, addr string
-	zxid       int64 // the highest seen so far
-	admin      *diffConn
-	clients    [diffClients]*diffConn
-	sessions   map[int64]string // names for the session ids of this sequence, to compare ephemeralOwner
-	lines      []string         // what was received in the current step
-	dropped    bool             // somebody with a wrong password has made the client lose its connection
-}
+	name  string
+	addr  string
+	admin *diffConn // sets up and cleans up each sequence
+	zxid  int64     // the highest seen so far
 
-// diffConn is one connection, on which the test sends and reads single frames.
-type diffConn struct {
-	conn    net.Conn
-	session int64
-	passwd  []byte
-	timeout int32
-	xid     int32
+	// The current sequence.
+	clients  [diffClients]*diffConn
+	sessions map[int64]string // for each session ID, a name that is the same on both servers
+
+	// The current step.
+	lines   []string // what the clients have received
+	dropped bool     // a wrong password has cost the session's owner its connection
 }
 
 func (p *diffPeer) record(format string, args ...any) {
 	p.lines = append(p.lines, fmt.Sprintf(format, args...))
 }
 
-// dial connects and sends the handshake. The password matters only with a session id.
-// readOnly adds the optional last byte.
-func (p *diffPeer) dial(id int64, passwd []byte, millis int32, readOnly bool) (*diffConn, error) {
-	nc, err := net.Dial("tcp", p.addr)
-	if err != nil {
-		return nil, err
-	}
-	c := &diffConn{conn: nc}
-	if passwd == nil {
-		passwd = make([]byte, passwdLen)
-	}
-	hello := putBuffer(putInt64(putInt32(putInt64(putInt32(nil, 0), p.zxid), millis), id), passwd)
-	if readOnly {
-		hello = putBool(hello, false) // as Java does
-	}
-	if err := c.writeFrame(hello); err != nil {
-		return nil, err
-	}
-	b, err := c.readFrame()
-	if err != nil {
-		return nil, err
-	}
-	d := jute.NewDecoder(b)
-	version, timeout := d.Int32(), d.Int32()
-	c.session, c.passwd, c.timeout = d.Int64(), d.Buffer(), timeout
-	p.record("handshake: version %d timeout %d session %v password of %d, %d bytes, bad %v", version, timeout, c.session != 0, len(c.passwd), len(b), d.Err() != nil)
-	return c, nil
-}
-
-func (c *diffConn) writeFrame(body []byte) error {
-	c.conn.SetWriteDeadline(time.Now().Add(waitTimeout))
-	_, err := c.conn.Write(append(putInt32(nil, int32(len(body))), body...))
-	return err
-}
-
-func (c *diffConn) readFrame() ([]byte, error) {
-	c.conn.SetReadDeadline(time.Now().Add(waitTimeout))
-	return readFrame(c.conn, nil, 0, 1<<30)
-}
-
-func (c *diffConn) send(op OpCode, body []byte) error {
-	c.xid++
-	return c.writeFrame(append(putInt32(putInt32(nil, c.xid), int32(op)), body...))
-}
-
-// recordUntilReply reads frames until the reply to the last request arrives. If the answer to a
-// later ping arrives first, there was no reply, and came is false.
-func (p *diffPeer) recordUntilReply(c *diffConn, who string, op OpCode) (came bool, err error) {
-	for {
-		b, err := c.readFrame()
-		if err != nil {
-			return false, err
-		}
-		d := jute.NewDecoder(b)
-		xid, zxid, code := d.Int32(), d.Int64(), Code(d.Int32())
-		p.zxid = max(p.zxid, zxid)
-		switch {
-		case d.Err() != nil:
-			p.record("%s: a frame of %d bytes: %x", who, len(b), b)
-		case xid == -1:
-			p.record("%s: event %v state %d %q, zxid %d code %d%s", who, model.WatchKind(d.Int32()), d.Int32(), d.NonNullText(), zxid, code, formatRest(d))
-		case xid == -2:
-			if op != OpPing {
-				return false, nil
-			}
-			p.record("%s: pong at %d, code %d%s", who, zxid, code, formatRest(d))
-			return true, nil
-		default:
-			if xid != c.xid {
-				p.record("%s: xid %d after request %d", who, xid, c.xid)
-			}
-			if code == OK {
-				p.record("%s: %v at %d: %s", who, op, zxid, p.formatResult(op, d)+formatRest(d))
-			} else {
-				p.record("%s: %v at %d: code %d%s", who, op, zxid, code, formatRest(d))
-			}
-			return true, nil
-		}
-	}
-}
-
-// sendsReadOnlyFlag reports whether a client sends the byte readOnly in its handshake.
-func sendsReadOnlyFlag(client int) bool { return client == 1 }
-
-// openSession connects a client with a new session.
-func (p *diffPeer) openSession(client int, millis int32) error {
-	c, err := p.dial(0, nil, millis, sendsReadOnlyFlag(client))
-	if err != nil {
-		return err
-	}
-	p.clients[client] = c
-	p.sessions[c.session] = fmt.Sprintf("session-%d", len(p.sessions))
-	return nil
-}
-
-// resumeSession connects a client again, in the session that it had.
-func (p *diffPeer) resumeSession(client int) error {
-	old := p.clients[client]
-	c, err := p.dial(old.session, old.passwd, old.timeout, sendsReadOnlyFlag(client))
-	if err != nil {
-		return err
-	}
-	if c.session != old.session {
-		return fmt.Errorf("%s: session 0x%x is not taken back", p.name, old.session)
-	}
-	p.clients[client] = c
-	return nil
-}
-
-// waitForClose waits until the server closes the connection. A reset counts, too.
-func (p *diffPeer) waitForClose(c *diffConn, who string) error {
-	b, err := c.readFrame()
-	if errors.Is(err, os.ErrDeadlineExceeded) {
-		return fmt.Errorf("%s: the connection of %s stays open", p.name, who)
-	}
-	if err == nil {
-		p.record("%s: %x instead of the end", who, b)
-	}
-	c.conn.Close()
-	return nil
-}
-
-// runStep carries out a step, and then collects what the other clients have received.
+// runStep executes a step in the sequence with the given root znode.
 func (p *diffPeer) runStep(s step, root string) (lines []string, err error) {
-	p.lines, p.dropped = nil, false
-	who := fmt.Sprintf("client %d", s.client)
-	c := p.clients[s.client]
+	p.lines = nil
+	p.dropped = false
+
 	switch s.kind {
+	case stepRequest:
+		err = p.runRequest(s, root)
 	case stepReconnect:
-		c.conn.Close()
+		p.clients[s.client].conn.Close()
 		err = p.resumeSession(s.client)
 	case stepMove:
-		if err = p.resumeSession(s.client); err == nil {
-			err = p.waitForClose(c, who)
-		}
+		err = p.moveSession(s.client)
 	case stepWrongPassword:
 		err = p.tryWrongPassword(s.client)
-	default:
-		err = p.runRequest(c, s, root, who)
 	}
 	if err != nil {
 		return p.lines, err
 	}
-	if s.op == OpCloseSession { // the znodes of a session may be deleted in any order
+
+	// A closed session's znodes may be deleted in any order.
+	unordered := s.op == OpCloseSession
+	if unordered {
 		slices.Sort(p.lines)
 	}
-	for i, other := range p.clients {
-		if err := other.writeFrame(putInt32(putInt32(nil, -2), int32(OpPing))); err != nil {
-			return p.lines, fmt.Errorf("%s: ping of client %d: %w", p.name, i, err)
-		}
-	}
-	for i, other := range p.clients {
-		before := len(p.lines)
-		if _, err := p.recordUntilReply(other, fmt.Sprintf("client %d", i), OpPing); err != nil {
-			return p.lines, fmt.Errorf("%s: pong of client %d: %w", p.name, i, err)
-		}
-		if s.op == OpCloseSession {
-			slices.Sort(p.lines[before:])
-		}
-	}
-	return p.lines, nil
+	err = p.collectEvents(unordered)
+	return p.lines, err
 }
 
-func (p *diffPeer) runRequest(c *diffConn, s step, root, who string) error {
+// collectEvents pings the server from each client and records the events that precede the reply.
+// If unordered is true, it sorts each client's lines.
+func (p *diffPeer) collectEvents(unordered bool) error {
+	for client, c := range p.clients {
+		if err := c.sendPing(); err != nil {
+			return fmt.Errorf("ping from client %d: %w", client, err)
+		}
+	}
+	for client, c := range p.clients {
+		start := len(p.lines)
+		if _, err := p.recordUntilReply(c, clientName(client), OpPing); err != nil {
+			return fmt.Errorf("reply to the ping from client %d: %w", client, err)
+		}
+		if unordered {
+			slices.Sort(p.lines[start:])
+		}
+	}
+	return nil
+}
+
+// runRequest sends a step's request and records the reply. If the server closes the connection, the
+// client reconnects.
+func (p *diffPeer) runRequest(s step, root string) error {
+	c := p.clients[s.client]
+	who := clientName(s.client)
 	if err := c.send(s.op, s.body(root, p.zxid)); err != nil {
 		return err
 	}
-	if s.op == OpCheck { // ZooKeeper does not answer if it succeeds
-		if err := c.writeFrame(putInt32(putInt32(nil, -2), int32(OpPing))); err != nil {
+
+	// ZooKeeper doesn't reply to a successful check, so follow it with a ping to have something to wait for.
+	if s.op == OpCheck {
+		if err := c.sendPing(); err != nil {
 			return err
 		}
 	}
-	came, err := p.recordUntilReply(c, who, s.op)
+	replied, err := p.recordUntilReply(c, who, s.op)
+	if err == nil {
+		if !replied {
+			p.record("%s: no reply to %v", who, s.op)
+		} else if s.op == OpCheck {
+			_, err = p.recordUntilReply(c, who, OpCheck) // consumes the reply to the ping
+		}
+	}
+
 	switch {
-	case err == nil && !came:
-		p.record("%s: no reply to %v", who, s.op)
-	case err == nil && s.op == OpCheck:
-		_, err = p.recordUntilReply(c, who, OpCheck) // the pong
-	}
-	if errors.Is(err, os.ErrDeadlineExceeded) {
-		return fmt.Errorf("%s: no answer to %v within %v", p.name, s, waitTimeout)
-	}
-	if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) && !isReset(err) {
-		return err
-	}
-	switch {
-	case err != nil:
+	case isTimeout(err):
+		return fmt.Errorf("no reply to %v within %v", s, waitTimeout)
+	case isClosed(err):
 		p.record("%s: closed", who)
 		c.conn.Close()
 		return p.resumeSession(s.client)
+	case err != nil:
+		return err
 	case !s.closesConnection():
 		return nil
 	}
+
 	if err := p.waitForClose(c, who); err != nil {
 		return err
 	}
@@ -245,119 +127,148 @@ func (p *diffPeer) runRequest(c *diffConn, s step, root, who string) error {
 	return p.resumeSession(s.client)
 }
 
-func isReset(err error) bool {
-	var op *net.OpError
-	return errors.As(err, &op) && !op.Timeout()
-}
-
-// tryWrongPassword connects to a client's session with a wrong password, and checks whether the
-// client loses its connection.
-func (p *diffPeer) tryWrongPassword(client int) error {
-	own := p.clients[client]
-	wrong := slices.Clone(own.passwd)
-	wrong[0]++
-	c, err := p.dial(own.session, wrong, 10_000, sendsReadOnlyFlag(client))
-	if err != nil {
-		return err
-	}
-	if err := p.waitForClose(c, "impostor"); err != nil {
-		return err
-	}
-	err = own.writeFrame(putInt32(putInt32(nil, -2), int32(OpPing)))
-	if err == nil {
-		_, err = own.readFrame()
-	}
-	if p.dropped = err != nil; p.dropped && errors.Is(err, os.ErrDeadlineExceeded) {
-		return err
-	}
-	own.conn.Close()
-	return p.resumeSession(client)
-}
-
-// beginSequence creates a new root for a sequence and connects its clients.
-func (p *diffPeer) beginSequence(root string) error {
-	p.sessions = map[int64]string{}
-	if err := p.adminCall(OpCreate, createBody(root, nil, 0)); err != nil {
-		return err
-	}
-	for i := range p.clients {
-		if err := p.openSession(i, 10_000); err != nil {
-			return err
+// recordUntilReply records frames up to and including the reply to the last request, whose opcode is
+// op. If the reply to a later ping comes first, the request got no reply, and it returns false.
+func (p *diffPeer) recordUntilReply(c *diffConn, who string, op OpCode) (replied bool, err error) {
+	for {
+		raw, err := c.readFrame()
+		if err != nil {
+			return false, err
 		}
-	}
-	return nil
-}
+		frame := decodeServerFrame(raw)
+		p.zxid = max(p.zxid, frame.zxid)
 
-// endSequence closes the clients' sessions and deletes the root with everything below it.
-func (p *diffPeer) endSequence(root string) error {
-	for i, c := range p.clients {
-		if c == nil {
-			continue
-		}
-		if err := c.send(OpCloseSession, nil); err == nil {
-			_, err = p.recordUntilReply(c, fmt.Sprintf("client %d", i), OpCloseSession)
-			if errors.Is(err, os.ErrDeadlineExceeded) {
-				return err
+		switch {
+		case len(raw) < replyHeaderBytes:
+			p.record("%s: a frame of %d bytes: %x", who, len(raw), raw)
+		case frame.xid == xidWatchEvent:
+			p.record("%s: %s", who, formatEvent(frame))
+		case frame.xid == xidPing && op != OpPing:
+			return false, nil
+		case frame.xid == xidPing:
+			p.record("%s: pong at %d, code %d%s", who, frame.zxid, frame.code, formatRest(jute.NewDecoder(frame.body)))
+			return true, nil
+		default:
+			if frame.xid != c.xid {
+				p.record("%s: xid %d after request %d", who, frame.xid, c.xid)
 			}
-		}
-		c.conn.Close()
-	}
-	for _, path := range []string{"/", "/zookeeper", "/zookeeper/quota"} { // the sequence may have changed their ACLs
-		if err := p.adminCall(OpSetACL, setACLBody(path, OpenACL, AnyVersion)); err != nil {
-			return err
+			p.record("%s: %s", who, p.formatReply(op, frame))
+			return true, nil
 		}
 	}
-	return p.deleteAll(root)
 }
 
-// deleteAll deletes a znode and everything below it. No ACL can prevent that, because the
-// control connection belongs to the super user.
-func (p *diffPeer) deleteAll(path string) error {
-	if err := p.admin.send(OpGetChildren, readBody(path, false)); err != nil {
-		return err
+// waitForClose waits until the server closes or resets the connection.
+func (p *diffPeer) waitForClose(c *diffConn, who string) error {
+	frame, err := c.readFrame()
+	if isTimeout(err) {
+		return fmt.Errorf("the connection of %s stays open", who)
 	}
-	b, err := p.admin.readFrame()
-	if err != nil {
-		return err
+	if err == nil {
+		p.record("%s: %x instead of the end", who, frame)
 	}
-	switch code := Code(binary.BigEndian.Uint32(b[12:])); {
-	case code == NoNode: // the sequence has deleted it
-		return nil
-	case code != OK:
-		return fmt.Errorf("%s: children of %q: %v", p.name, path, code)
-	}
-	for _, name := range slices.Sorted(slices.Values(decodeTexts(jute.NewDecoder(b[16:])))) {
-		if err := p.deleteAll(model.ChildPath(path, name)); err != nil {
-			return err
-		}
-	}
-	return p.adminCall(OpDelete, versionBody(path, AnyVersion))
-}
-
-// adminCall sends a request on the control connection. The request must succeed.
-func (p *diffPeer) adminCall(op OpCode, body []byte) error {
-	p.lines = nil
-	if err := p.admin.send(op, body); err != nil {
-		return err
-	}
-	b, err := p.admin.readFrame()
-	if err != nil {
-		return err
-	}
-	p.zxid = max(p.zxid, int64(binary.BigEndian.Uint64(b[4:])))
-	if code := Code(binary.BigEndian.Uint32(b[12:])); code != OK {
-		return fmt.Errorf("%s: %v of the test's own: %v", p.name, op, code)
-	}
+	c.conn.Close()
 	return nil
 }
 
-// advanceZxid uses up zxids until the last one is the given one. That makes the two servers
-// equal again after a sequence in which they differed.
-func (p *diffPeer) advanceZxid(zxid int64) error {
-	for p.zxid < zxid {
-		if err := p.adminCall(OpSetData, setDataBody("/burnt", nil, AnyVersion)); err != nil {
-			return err
-		}
+// dial connects, sends the handshake and records the response. It fills in the request's last zxid.
+func (p *diffPeer) dial(request connectRequest) (*diffConn, error) {
+	conn, err := net.Dial("tcp", p.addr)
+	if err != nil {
+		return nil, err
 	}
+	c := &diffConn{conn: conn}
+
+	request.lastZxid = p.zxid
+	if request.passwd == nil {
+		request.passwd = make([]byte, passwdLen)
+	}
+	if err := c.writeFrame(encodeConnect(request)); err != nil {
+		return nil, err
+	}
+	response, err := c.readFrame()
+	if err != nil {
+		return nil, err
+	}
+
+	d := jute.NewDecoder(response)
+	protocolVersion := d.Int32()
+	c.timeout = d.Int32()
+	c.session = d.Int64()
+	c.passwd = d.Buffer()
+	p.record("handshake: version %d timeout %d session %v password of %d, %d bytes, bad %v",
+		protocolVersion, c.timeout, c.session != noSession, len(c.passwd), len(response), d.Err() != nil)
+	return c, nil
+}
+
+// dialClient is like dial. Client 1 sends the optional read-only flag, as Java clients do.
+func (p *diffPeer) dialClient(client int, session int64, passwd []byte, timeoutMillis int32) (*diffConn, error) {
+	return p.dial(connectRequest{
+		timeout:     time.Duration(timeoutMillis) * time.Millisecond,
+		session:     session,
+		passwd:      passwd,
+		hasReadOnly: client == 1,
+	})
+}
+
+// openSession connects a client with a new session.
+func (p *diffPeer) openSession(client int, timeoutMillis int32) error {
+	c, err := p.dialClient(client, noSession, nil, timeoutMillis)
+	if err != nil {
+		return err
+	}
+	p.clients[client] = c
+	p.sessions[c.session] = fmt.Sprintf("session-%d", len(p.sessions))
 	return nil
+}
+
+// resumeSession gives a client a new connection in the same session.
+func (p *diffPeer) resumeSession(client int) error {
+	old := p.clients[client]
+	c, err := p.dialClient(client, old.session, old.passwd, old.timeout)
+	if err != nil {
+		return err
+	}
+	if c.session != old.session {
+		return fmt.Errorf("session 0x%x could not be resumed", old.session)
+	}
+	p.clients[client] = c
+	return nil
+}
+
+// moveSession resumes a client's session and expects the server to close the old connection.
+func (p *diffPeer) moveSession(client int) error {
+	old := p.clients[client]
+	if err := p.resumeSession(client); err != nil {
+		return err
+	}
+	return p.waitForClose(old, clientName(client))
+}
+
+// tryWrongPassword tries to resume a client's session with a wrong password, and sets p.dropped if
+// that costs the client its connection.
+func (p *diffPeer) tryWrongPassword(client int) error {
+	owner := p.clients[client]
+	wrongPasswd := slices.Clone(owner.passwd)
+	wrongPasswd[0]++
+	c, err := p.dialClient(client, owner.session, wrongPasswd, 10_000)
+	if err != nil {
+		return err
+	}
+	if err := p.waitForClose(c, "wrong password"); err != nil {
+		return err
+	}
+
+	err = owner.sendPing()
+	if err == nil {
+		_, err = owner.readFrame()
+	}
+	p.dropped = err != nil
+	if isTimeout(err) {
+		return err
+	}
+
+	// Reconnect in either case, so that both servers continue from the same state.
+	owner.conn.Close()
+	return p.resumeSession(client)
 }

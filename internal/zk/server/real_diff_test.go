@@ -61,10 +61,10 @@ func newServerPair(t *testing.T) *serverPair {
 	for _, p := range []*diffPeer{w.ours, w.real} {
 		var err error
 		p.sessions = map[int64]string{}
-		if p.admin, err = p.dial(0, nil, 20_000, false); err != nil {
+		if p.admin, err = p.dial(connectRequest{timeout: 20 * time.Second}); err != nil {
 			t.Fatalf("connect to %s: %v", p.name, err)
 		}
-		if err := errors.Join(p.adminCall(OpAuth, authBody("digest", superCredential)), p.adminCall(OpCreate, createBody("/burnt", nil, 0))); err != nil {
+		if err := errors.Join(p.adminCall(OpAuth, authBody("digest", superCredential)), p.adminCall(OpCreate, createBody(scratchPath, nil, 0))); err != nil {
 			t.Fatalf("prepare %s: %v", p.name, err)
 		}
 	}
