@@ -15,188 +15,230 @@ import (
 	"kstate/internal/testkit/realkafka"
 )
 
+// TestRealDifferential sends the same random requests from three clients to our server and to a real
+// ZooKeeper 3.8.4. Replies and events must be the same and come in the same order, apart from the
+// known deviations in diff_deviations_test.go.
+//
+// Each seed gives a sequence of steps (diff_steps_test.go). A diffPeer runs a step on one server and
+// returns what the clients received as lines of text, which a serverPair compares.
+
 const (
-	diffSequences = 120
-	diffSteps     = 60
-	// diffTimeout is when the test stops starting new sequences. After a minute, each
-	// server looks for empty containers, and not at the same moment.
+	diffSequences    = 120
+	stepsPerSequence = 60
+	maxDiffFailures  = 5
+
+	// The test starts no sequence after diffTimeout. After a minute, each server removes empty
+	// containers, but not at the same moment.
 	diffTimeout = 45 * time.Second
-	// diffLeast is how many steps the test must have compared by then.
-	diffLeast = 2000
-	// diffSeed is an environment variable. It selects one seed to play.
-	diffSeed = "KSTATE_DIFF_SEED"
+	// minDiffSteps is how many steps must have been compared by then.
+	minDiffSteps = 2000
+
+	// diffSeedVariable is an environment variable that selects a single seed.
+	diffSeedVariable = "KSTATE_DIFF_SEED"
 )
 
-// serverPair are our server and a real ZooKeeper, which get the same requests.
-type serverPair struct {
-	t               *testing.T
-	ours, real      *diffPeer
-	sequences       int
-	steps           int
-	deviationCounts map[string]int // by deviation
+func TestRealDifferential(t *testing.T) {
+	pair := newServerPair(t)
+	pair.checkDeviations()
+
+	start := time.Now()
+	firstSeed, lastSeed := diffSeeds(t)
+	failures := 0
+	for seed := firstSeed; seed <= lastSeed; seed++ {
+		if failures >= maxDiffFailures || time.Since(start) >= diffTimeout {
+			break
+		}
+		sequence := randomSequence(seed, stepsPerSequence)
+		if difference := pair.compareSequence(sequence); difference != "" {
+			failures++
+			pair.reportDifference(seed, sequence, difference)
+		}
+	}
+
+	elapsed := time.Since(start).Round(time.Millisecond)
+	t.Logf("%d steps in %v; known deviations: %v", pair.steps, elapsed, pair.deviationCounts)
+	if firstSeed != lastSeed && pair.steps < minDiffSteps {
+		t.Errorf("compared %d steps within %v, want at least %d", pair.steps, diffTimeout, minDiffSteps)
+	}
 }
 
-// superCredential is the user and password that may do everything on both servers.
+// diffSeeds returns the range of seeds to test.
+func diffSeeds(t *testing.T) (first, last uint64) {
+	text := os.Getenv(diffSeedVariable)
+	if text == "" {
+		return 1, diffSequences
+	}
+	seed, err := strconv.ParseUint(text, 10, 64)
+	if err != nil {
+		t.Fatalf("%s=%s: %v", diffSeedVariable, text, err)
+	}
+	return seed, seed
+}
+
+// superCredential is the user and password to whom no ACL applies, on both servers.
 const superCredential = "super:secret"
 
-// startBoth starts a ZooKeeper 3.8.4 and our server with the same settings and the same
-// first zxid. It returns their addresses.
-func startBoth(t *testing.T, jars *realkafka.Jars) (ours, real string) {
+// startBoth starts our server and a real ZooKeeper with the same settings and the same first zxid.
+func startBoth(t *testing.T, jars *realkafka.Jars) (ourAddr, realAddr string) {
 	t.Helper()
-	z := realkafka.StartZooKeeper(t, jars, map[string]string{
-		"minSessionTimeout": "2000", "maxSessionTimeout": "20000", "extendedTypesEnabled": "true",
-		"DigestAuthenticationProvider.superDigest": Digest(superCredential)})
-	s := newTestServer(t, NewStore(Options{FirstZxid: 1, SuperDigest: Digest(superCredential)}), func(o *ServerOptions) { o.TickTime = time.Second })
-	addr, err := s.Listen("127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return addr.String(), z.Addr
+	zookeeper := realkafka.StartZooKeeper(t, jars, map[string]string{
+		"minSessionTimeout":    "2000",
+		"maxSessionTimeout":    "20000",
+		"extendedTypesEnabled": "true",
+
+		"DigestAuthenticationProvider.superDigest": Digest(superCredential),
+	})
+
+	store := NewStore(Options{FirstZxid: 1, SuperDigest: Digest(superCredential)})
+	server := newTestServer(t, store, func(o *ServerOptions) { o.TickTime = time.Second })
+	return mustListen(t, server), zookeeper.Addr
+}
+
+// A serverPair sends the same requests to our server and to a real ZooKeeper.
+type serverPair struct {
+	t          *testing.T
+	ours, real *diffPeer
+
+	sequences       int            // begun so far
+	steps           int            // compared without a difference
+	deviationCounts map[string]int // how often each known deviation was tolerated
 }
 
 func newServerPair(t *testing.T) *serverPair {
 	t.Helper()
-	ours, real := startBoth(t, realkafka.Require(t, "3.9.2"))
-	w := &serverPair{t: t, ours: &diffPeer{name: "ours", addr: ours}, real: &diffPeer{name: "ZooKeeper", addr: real}, deviationCounts: map[string]int{}}
-	for _, p := range []*diffPeer{w.ours, w.real} {
-		var err error
-		p.sessions = map[int64]string{}
-		if p.admin, err = p.dial(connectRequest{timeout: 20 * time.Second}); err != nil {
-			t.Fatalf("connect to %s: %v", p.name, err)
-		}
-		if err := errors.Join(p.adminCall(OpAuth, authBody("digest", superCredential)), p.adminCall(OpCreate, createBody(scratchPath, nil, 0))); err != nil {
-			t.Fatalf("prepare %s: %v", p.name, err)
-		}
+	ourAddr, realAddr := startBoth(t, realkafka.Require(t, "3.9.2"))
+	pair := &serverPair{
+		t:               t,
+		ours:            &diffPeer{name: "ours", addr: ourAddr},
+		real:            &diffPeer{name: "ZooKeeper", addr: realAddr},
+		deviationCounts: map[string]int{},
 	}
-	return w
+	if err := pair.onBoth((*diffPeer).connectAdmin); err != nil {
+		t.Fatal(err)
+	}
+	return pair
 }
 
-// onBoth calls a function for both servers at the same time.
-func (w *serverPair) onBoth(what func(*diffPeer) error) error {
-	result := make(chan error, 1)
-	do := func(p *diffPeer) error {
-		if err := what(p); err != nil {
-			return fmt.Errorf("%s: %w", p.name, err)
+// onBoth calls action for both servers concurrently, and labels each error with the server's name.
+func (sp *serverPair) onBoth(action func(*diffPeer) error) error {
+	run := func(peer *diffPeer) error {
+		if err := action(peer); err != nil {
+			return fmt.Errorf("%s: %w", peer.name, err)
 		}
 		return nil
 	}
-	go func() { result <- do(w.real) }()
-	return errors.Join(do(w.ours), <-result)
+
+	realErr := make(chan error, 1)
+	go func() { realErr <- run(sp.real) }()
+	ourErr := run(sp.ours)
+	return errors.Join(ourErr, <-realErr)
 }
 
-// compareSequence plays a sequence on both servers and returns the first difference, or "" if there
-// is none.
-func (w *serverPair) compareSequence(sequence []step) (difference string) {
-	w.t.Helper()
-	w.sequences++
-	root := fmt.Sprintf("/s%d", w.sequences)
-	if err := w.onBoth(func(p *diffPeer) error { return p.beginSequence(root) }); err != nil {
-		w.t.Fatal(err)
+// beginSequence prepares both servers for a sequence and returns its new root znode.
+func (sp *serverPair) beginSequence() (root string) {
+	sp.t.Helper()
+	sp.sequences++
+	root = fmt.Sprintf("/s%d", sp.sequences)
+	if err := sp.onBoth(func(p *diffPeer) error { return p.beginSequence(root) }); err != nil {
+		sp.t.Fatal(err)
 	}
+	return root
+}
+
+func (sp *serverPair) endSequence(root string) error {
+	return sp.onBoth(func(p *diffPeer) error { return p.endSequence(root) })
+}
+
+// alignZxids advances the server that is behind, so that the next sequence starts at the same zxid.
+func (sp *serverPair) alignZxids() {
+	sp.t.Helper()
+	zxid := max(sp.ours.zxid, sp.real.zxid)
+	if err := sp.onBoth(func(p *diffPeer) error { return p.advanceZxid(zxid) }); err != nil {
+		sp.t.Fatal(err)
+	}
+}
+
+// compareSequence runs a sequence on both servers and returns the first difference, or "".
+func (sp *serverPair) compareSequence(sequence []step) (difference string) {
+	sp.t.Helper()
+	root := sp.beginSequence()
 	for i, s := range sequence {
-		if difference = w.compareStep(s, root); difference != "" {
-			difference = fmt.Sprintf("step %d, %v\n%s", i, s, difference)
+		if details := sp.compareStep(s, root); details != "" {
+			difference = fmt.Sprintf("step %d, %v\n%s", i, s, details)
 			break
 		}
-		w.steps++
+		sp.steps++
 	}
-	if err := w.onBoth(func(p *diffPeer) error { return p.endSequence(root) }); err != nil {
-		w.t.Fatalf("%s\n%v", difference, err)
+
+	if err := sp.endSequence(root); err != nil {
+		sp.t.Fatalf("%s\n%v", difference, err)
 	}
-	if difference == "" && w.ours.zxid != w.real.zxid {
-		difference = fmt.Sprintf("at the end the last zxid is %d here, %d there", w.ours.zxid, w.real.zxid)
+	if difference == "" && sp.ours.zxid != sp.real.zxid {
+		difference = fmt.Sprintf("our last zxid is %d, and ZooKeeper's is %d", sp.ours.zxid, sp.real.zxid)
 	}
-	last := max(w.ours.zxid, w.real.zxid)
-	if err := w.onBoth(func(p *diffPeer) error { return p.advanceZxid(last) }); err != nil {
-		w.t.Fatal(err)
-	}
+	sp.alignZxids()
 	return difference
 }
 
-// compareStep plays one step on both servers and returns the difference, or "".
-func (w *serverPair) compareStep(s step, root string) string {
-	var lines [2][]string
-	err := w.onBoth(func(p *diffPeer) error {
-		got, err := p.runStep(s, root)
-		if p == w.ours {
-			lines[0] = got
-		} else {
-			lines[1] = got
-		}
+// compareStep runs one step on both servers and returns the difference, or "".
+func (sp *serverPair) compareStep(s step, root string) string {
+	err := sp.onBoth(func(p *diffPeer) error {
+		_, err := p.runStep(s, root)
 		return err
 	})
+	ours := sp.ours.lines
+	real := sp.real.lines
 	if err != nil {
-		return err.Error() + "\n" + sideBySide(lines[0], lines[1])
+		return err.Error() + "\n" + formatBoth(ours, real)
 	}
-	if w.real.dropped {
-		w.deviationCounts[wrongPasswordDisconnects]++
+
+	if sp.real.dropped {
+		sp.deviationCounts[wrongPasswordDisconnects]++
 	}
-	ours, real := lines[0], lines[1]
-	if name := stripKnownDeviation(s, &ours, &real); name != "" {
-		w.deviationCounts[name]++
+	if deviation := toleratedDeviation(s, ours, real); deviation != "" {
+		sp.deviationCounts[deviation]++
+		ours = ours[1:]
+		real = real[1:]
 	}
-	if w.ours.dropped {
-		return "the impostor cost us the connection"
+
+	if sp.ours.dropped {
+		return "our server closed the session's connection because of a wrong password"
 	}
 	if !slices.Equal(ours, real) {
-		return sideBySide(ours, real)
+		return formatBoth(ours, real)
 	}
 	return ""
 }
 
-func sideBySide(ours, real []string) string {
+func formatBoth(ours, real []string) string {
 	return "ours\n\t" + strings.Join(ours, "\n\t") + "\nZooKeeper\n\t" + strings.Join(real, "\n\t")
 }
 
-// shrink removes as many steps as possible while the servers still differ.
-func (w *serverPair) shrink(sequence []step) []step {
+// reportDifference fails the test, with a shortened sequence if the difference is reproducible.
+func (sp *serverPair) reportDifference(seed uint64, sequence []step, difference string) {
+	if sp.compareSequence(sequence) == "" {
+		sp.t.Errorf("seed %d (not reproducible): %s", seed, difference)
+		return
+	}
+
+	shortened := sp.shrink(sequence)
+	sp.t.Errorf("seed %d (rerun with %s=%d): %s", seed, diffSeedVariable, seed, sp.compareSequence(shortened))
+	for i, s := range shortened {
+		sp.t.Logf("step %d: %v", i, s)
+	}
+}
+
+// shrink removes ever smaller chunks of steps, as long as the servers still differ without them.
+func (sp *serverPair) shrink(sequence []step) []step {
 	for size := len(sequence) / 2; size > 0; size /= 2 {
-		for at := 0; at+size <= len(sequence); {
-			less := slices.Concat(sequence[:at], sequence[at+size:])
-			if w.compareSequence(less) == "" {
-				at += size
+		for start := 0; start+size <= len(sequence); {
+			shorter := slices.Concat(sequence[:start], sequence[start+size:])
+			if sp.compareSequence(shorter) == "" {
+				start += size
 			} else {
-				sequence = less
+				sequence = shorter
 			}
 		}
 	}
 	return sequence
-}
-
-// Our server must answer random requests of three clients like a real ZooKeeper 3.8.4,
-// and send the same events in the same order.
-func TestRealDifferential(t *testing.T) {
-	w := newServerPair(t)
-	w.checkDeviations()
-	began := time.Now()
-	first, last := uint64(1), uint64(diffSequences)
-	if text := os.Getenv(diffSeed); text != "" {
-		seed, err := strconv.ParseUint(text, 10, 64)
-		if err != nil {
-			t.Fatalf("%s=%s: %v", diffSeed, text, err)
-		}
-		first, last = seed, seed
-	}
-	failures := 0
-	for seed := first; seed <= last && failures < 5 && time.Since(began) < diffTimeout; seed++ {
-		sequence := randomSequence(seed, diffSteps)
-		difference := w.compareSequence(sequence)
-		if difference == "" {
-			continue
-		}
-		failures++
-		if again := w.compareSequence(sequence); again == "" {
-			t.Errorf("seed %d (not when played again): %s", seed, difference)
-			continue
-		}
-		least := w.shrink(sequence)
-		t.Errorf("seed %d (%s=%d plays it again): %s", seed, diffSeed, seed, w.compareSequence(least))
-		for i, s := range least {
-			t.Logf("step %d: %v", i, s)
-		}
-	}
-	t.Logf("%d steps in %v; excepted: %v", w.steps, time.Since(began).Round(time.Millisecond), w.deviationCounts)
-	if first != last && w.steps < diffLeast {
-		t.Errorf("%d steps within %v, want %d at least", w.steps, diffTimeout, diffLeast)
-	}
 }
