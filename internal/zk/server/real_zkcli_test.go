@@ -71,29 +71,63 @@ quit
 `
 
 // ZooKeeper's command-line client must print the same for our server as for a real
-// ZooKeeper 3.8.4. Only times, session ids and the first zxid may differ.
+// ZooKeeper 3.8.4. Only times, session IDs and the first zxid may differ.
 func TestRealZkCli(t *testing.T) {
 	jars := realkafka.Require(t, "3.9.2")
-	ours, real := startBoth(t, jars)
-	type printed struct{ out, err []string }
-	run := func(addr string) printed {
-		out, errs, err := jars.Run(t, zkCliCommands, "org.apache.zookeeper.ZooKeeperMain", "-server", addr)
-		if err != nil && out == "" {
-			t.Fatal(err)
-		}
-		return printed{normalZkCli(out, addr), normalZkCli(errs, addr)}
-	}
-	a, b := run(ours), run(real)
-	if diff := firstDifference(a.out, b.out); diff != "" {
+	ourAddr, realAddr := startBoth(t, jars)
+
+	ourStdout, ourStderr := runZkCli(t, jars, ourAddr)
+	realStdout, realStderr := runZkCli(t, jars, realAddr)
+
+	if diff := firstDifference(ourStdout, realStdout); diff != "" {
 		t.Errorf("standard output: %s", diff)
 	}
-	if diff := firstDifference(a.err, b.err); diff != "" {
+	if diff := firstDifference(ourStderr, realStderr); diff != "" {
 		t.Errorf("standard error: %s", diff)
 	}
-	if len(a.out) < 100 || len(a.err) < 20 {
-		t.Errorf("only %d and %d lines were compared:\n%s\n%s", len(a.out), len(a.err), strings.Join(a.out, "\n"), strings.Join(a.err, "\n"))
+
+	// The comparison proves little if the client gave up early.
+	if len(ourStdout) < 100 {
+		t.Errorf("got %d lines of output, want at least 100:\n%s", len(ourStdout), strings.Join(ourStdout, "\n"))
 	}
-	t.Logf("%d commands, %d lines of output and %d of errors equal", strings.Count(zkCliCommands, "\n"), len(a.out), len(a.err))
+	if len(ourStderr) < 20 {
+		t.Errorf("got %d lines of errors, want at least 20:\n%s", len(ourStderr), strings.Join(ourStderr, "\n"))
+	}
+	t.Logf("%d commands printed %d lines of output and %d of errors",
+		strings.Count(zkCliCommands, "\n"), len(ourStdout), len(ourStderr))
+}
+
+// runZkCli runs zkCliCommands against a server and returns the normalized output.
+func runZkCli(t *testing.T, jars *realkafka.Jars, addr string) (stdout, stderr []string) {
+	t.Helper()
+	outText, errText, err := jars.Run(t, zkCliCommands, "org.apache.zookeeper.ZooKeeperMain", "-server", addr)
+	if err != nil && outText == "" {
+		t.Fatal(err)
+	}
+	return normalizeZkCli(outText, addr), normalizeZkCli(errText, addr)
+}
+
+// normalizeZkCli splits the client's output into lines and masks what differs between runs. Events
+// and the identities from whoami have no fixed order, so they are sorted and come last.
+func normalizeZkCli(output, addr string) []string {
+	var ordered, unordered []string
+	var masker zkCliMasker
+	for line := range strings.Lines(strings.ReplaceAll(output, addr, "ADDRESS")) {
+		line = masker.mask(strings.TrimRight(line, "\n"))
+
+		// The client may exit before it prints its own Closed event.
+		if line == "" || line == "WATCHER::" || strings.HasPrefix(line, "WatchedEvent state:Closed") {
+			continue
+		}
+		isIdentity := strings.HasPrefix(line, "ip: ") || strings.HasPrefix(line, "digest: ")
+		if isIdentity || strings.HasPrefix(line, "WatchedEvent") {
+			unordered = append(unordered, line)
+		} else {
+			ordered = append(ordered, line)
+		}
+	}
+	slices.Sort(unordered)
+	return slices.Concat(ordered, unordered)
 }
 
 var (
@@ -102,54 +136,46 @@ var (
 	zkCliSession = regexp.MustCompile(`0x[0-9a-f]{6,}`)
 )
 
-// normalZkCli returns the lines that the client has printed, without what differs in each
-// run. Events and the identities from whoami have no fixed order, so they are sorted and
-// come last.
-func normalZkCli(text, addr string) []string {
-	var lines, loose []string
-	first := int64(0) // zxid
-	text = strings.ReplaceAll(text, addr, "ADDRESS")
-	for line := range strings.Lines(text) {
-		line = strings.TrimRight(line, "\n")
-		if m := zkCliZxid.FindStringSubmatch(line); m != nil {
-			zxid, err := strconv.ParseInt(m[1], 16, 64)
-			if err == nil && zxid != 0 {
-				if first == 0 {
-					first = zxid
-				}
-				line = fmt.Sprintf("%s the first and %d", strings.TrimSuffix(line, m[1]), zxid-first)
-			}
-		} else if m := zkCliTime.FindStringSubmatch(line); m != nil && !strings.HasSuffix(m[2], "1970") {
-			line = m[1] + " = TIME"
-		} else {
-			line = zkCliSession.ReplaceAllString(line, "SESSION")
+// A zkCliMasker replaces times and session IDs with placeholders, and makes zxids relative to the
+// first one that it sees. It keeps values that are zero.
+type zkCliMasker struct{ firstZxid int64 }
+
+func (m *zkCliMasker) mask(line string) string {
+	if match := zkCliZxid.FindStringSubmatch(line); match != nil {
+		digits := match[1]
+		zxid, err := strconv.ParseInt(digits, 16, 64)
+		if err != nil || zxid == 0 {
+			return line
 		}
-		switch {
-		case line == "" || line == "WATCHER::":
-		case strings.HasPrefix(line, "WatchedEvent state:Closed"): // the client's own; it may exit before it has printed that
-		case strings.HasPrefix(line, "WatchedEvent"), strings.HasPrefix(line, "ip: "), strings.HasPrefix(line, "digest: "):
-			loose = append(loose, line)
-		default:
-			lines = append(lines, line)
+		if m.firstZxid == 0 {
+			m.firstZxid = zxid
 		}
+		return fmt.Sprintf("%sFIRST%+d", strings.TrimSuffix(line, digits), zxid-m.firstZxid)
 	}
-	slices.Sort(loose)
-	return slices.Concat(lines, loose)
+
+	if match := zkCliTime.FindStringSubmatch(line); match != nil && !strings.HasSuffix(match[2], "1970") {
+		return match[1] + " = TIME"
+	}
+	return zkCliSession.ReplaceAllString(line, "SESSION")
 }
 
-// firstDifference returns the first lines that differ, with some lines before them.
+// firstDifference describes the first line that differs, or returns "" if there is none.
 func firstDifference(ours, real []string) string {
+	const contextLines = 6
 	for i := range max(len(ours), len(real)) {
-		a, b := "(the end)", "(the end)"
-		if i < len(ours) {
-			a = ours[i]
-		}
-		if i < len(real) {
-			b = real[i]
-		}
-		if a != b {
-			return fmt.Sprintf("line %d is\n\t%s\nof ZooKeeper's\n\t%s\nafter\n\t%s", i+1, a, b, strings.Join(ours[max(0, min(i, len(ours))-6):min(i, len(ours))], "\n\t"))
+		got := lineAt(ours, i)
+		want := lineAt(real, i)
+		if got != want {
+			context := strings.Join(ours[max(0, i-contextLines):i], "\n\t")
+			return fmt.Sprintf("line %d:\n got %s\nwant %s\nafter\n\t%s", i+1, got, want, context)
 		}
 	}
 	return ""
+}
+
+func lineAt(lines []string, i int) string {
+	if i >= len(lines) {
+		return "(the end)"
+	}
+	return lines[i]
 }
