@@ -8,26 +8,29 @@ import (
 	"kstate/internal/testkit/txnlog"
 )
 
-// BenchmarkMillionRecords opens a log of a million records and replays it. heap-MB is the
-// largest live heap on the way.
+// BenchmarkMillionRecords opens a log of a million records and replays it. heap-MB is the largest
+// heap in a sample taken every 100,000 records.
 func BenchmarkMillionRecords(b *testing.B) {
-	dir := txnlog.BusyCluster(b, 1_000_000)
+	const records = 1_000_000
+	dir := txnlog.BusyCluster(b, records)
 	runtime.GC()
 	b.ReportAllocs()
+
 	for b.Loop() {
-		d := open(b, dir)
-		var peak uint64
-		n := 0
-		if err := d.Replay(0, math.MaxInt64, nil, func(Step) error {
-			if n++; n%100_000 == 0 {
-				var m runtime.MemStats
-				runtime.ReadMemStats(&m)
-				peak = max(peak, m.HeapAlloc)
+		var steps int
+		var peakHeapBytes uint64
+		mustReplay(b, mustOpen(b, dir), 0, math.MaxInt64, func(Step) {
+			steps++
+			if steps%100_000 == 0 {
+				var stats runtime.MemStats
+				runtime.ReadMemStats(&stats)
+				peakHeapBytes = max(peakHeapBytes, stats.HeapAlloc)
 			}
-			return nil
-		}); err != nil || n != 1_000_000 {
-			b.Fatal(n, err)
+		})
+
+		if steps != records {
+			b.Fatalf("got %d steps, want %d", steps, records)
 		}
-		b.ReportMetric(float64(peak)/1e6, "heap-MB")
+		b.ReportMetric(float64(peakHeapBytes)/1e6, "heap-MB")
 	}
 }

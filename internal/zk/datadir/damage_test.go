@@ -45,7 +45,7 @@ func recordsOf(t testing.TB, path string) []record {
 
 func zxids(t testing.TB, d *Dir) (list []int64, doubts []Anomaly) {
 	t.Helper()
-	txns, doubts := all(t, d)
+	txns, doubts := replayAll(t, d)
 	for _, x := range txns {
 		list = append(list, x.Zxid)
 	}
@@ -62,7 +62,7 @@ func TestOneWrongByte(t *testing.T) {
 		t.Fatal(err)
 	}
 	records := recordsOf(t, path)
-	whole, _ := zxids(t, open(t, dir))
+	whole, _ := zxids(t, mustOpen(t, dir))
 	step := int64(11)
 	if !rounds.Thorough() {
 		step = 61
@@ -79,7 +79,7 @@ func TestOneWrongByte(t *testing.T) {
 		if at != hit.to-1 { // the mark at a record's end is not needed to read it
 			want = slices.DeleteFunc(slices.Clone(whole), func(zxid int64) bool { return zxid == hit.zxid })
 		}
-		d := open(t, dir)
+		d := mustOpen(t, dir)
 		have, doubts := zxids(t, d)
 		if !slices.Equal(have, want) {
 			t.Fatalf("byte %d, in 0x%x: transactions %x, want %x", at, hit.zxid, have, want)
@@ -112,7 +112,7 @@ func TestCutAnywhere(t *testing.T) {
 				last = r.zxid
 			}
 		}
-		d := open(t, dir)
+		d := mustOpen(t, dir)
 		if s, _, err := d.At(d.Last.Zxid); err != nil || s.Zxid != last {
 			t.Fatalf("cut at %d: the tree is that at %v (%v), want 0x%x", at, d.Last, err, last)
 		}
@@ -133,8 +133,8 @@ func TestZerosInTheMiddle(t *testing.T) {
 	if err := os.WriteFile(path, b, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	d := open(t, dir)
-	if _, doubts := all(t, d); len(doubts) != 2 || doubts[0].Kind != Damaged || doubts[0].Offset != records[9].from ||
+	d := mustOpen(t, dir)
+	if _, doubts := replayAll(t, d); len(doubts) != 2 || doubts[0].Kind != Damaged || doubts[0].Offset != records[9].from ||
 		doubts[1].String() != "transactions 0xa to 0xc are missing" {
 		t.Errorf("doubts %v", doubts)
 	}
@@ -150,7 +150,7 @@ func TestZerosInTheMiddle(t *testing.T) {
 	if err := os.Remove(filepath.Join(dir, "version-2", "snapshot.53")); err != nil {
 		t.Fatal(err)
 	}
-	s, doubts, err := open(t, dir).AtEnd()
+	s, doubts, err := mustOpen(t, dir).AtEnd()
 	if err != nil || s.Zxid != 9 || len(doubts) != 1 || doubts[0].String() != "transactions 0xa to 0xc are missing: this is the cluster before that" {
 		t.Errorf("without a snapshot behind the gap: %v, %v", doubts, err)
 	}
@@ -159,7 +159,7 @@ func TestZerosInTheMiddle(t *testing.T) {
 // With a damaged snapshot, the one before it is used.
 func TestDamagedSnapshot(t *testing.T) {
 	dir := unpackData(t, "kafka-3.9.2")
-	want, _, err := open(t, dir).At(0x88)
+	want, _, err := mustOpen(t, dir).At(0x88)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -174,7 +174,7 @@ func TestDamagedSnapshot(t *testing.T) {
 		if err := os.WriteFile(path, b, 0o644); err != nil {
 			t.Fatal(err)
 		}
-		s, doubts, err := open(t, dir).At(0x88)
+		s, doubts, err := mustOpen(t, dir).At(0x88)
 		if at >= 8 && at < 16 { // nobody needs the dbid, but the checksum covers it
 			continue
 		}
@@ -187,7 +187,7 @@ func TestDamagedSnapshot(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if _, _, err := open(t, dir).At(0x88); err == nil || !strings.Contains(err.Error(), "snapshot.53, byte ") {
+	if _, _, err := mustOpen(t, dir).At(0x88); err == nil || !strings.Contains(err.Error(), "snapshot.53, byte ") {
 		t.Errorf("without another snapshot: %v", err)
 	}
 }
@@ -195,9 +195,9 @@ func TestDamagedSnapshot(t *testing.T) {
 // An old leader had written transactions that the others never got. It then missed some, and
 // got a snapshot instead.
 func TestOldLeader(t *testing.T) {
-	d := open(t, unpackData(t, "server-2"))
+	d := mustOpen(t, unpackData(t, "server-2"))
 	var doubts []string
-	_, list := all(t, d)
+	_, list := replayAll(t, d)
 	for _, x := range list {
 		doubts = append(doubts, x.String())
 	}
@@ -236,8 +236,8 @@ func TestLostAtARestart(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(logs, "log.55"), old, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	d := open(t, dir)
-	if _, doubts := all(t, d); len(doubts) != 2 || doubts[1].String() != "transactions 0x70 to 0x88 were lost when ZooKeeper restarted from the damaged log" {
+	d := mustOpen(t, dir)
+	if _, doubts := replayAll(t, d); len(doubts) != 2 || doubts[1].String() != "transactions 0x70 to 0x88 were lost when ZooKeeper restarted from the damaged log" {
 		t.Errorf("doubts %v", doubts)
 	}
 	lost, kept := 0, 0
@@ -265,9 +265,9 @@ func TestFilesThatCannotBeOpened(t *testing.T) {
 	} {
 		dir := unpackData(t, "kafka-3.9.2")
 		for _, name := range strings.Fields(c.closed) {
-			closeFile(t, filepath.Join(dir, "version-2", name))
+			makeUnreadable(t, filepath.Join(dir, "version-2", name))
 		}
-		d := open(t, dir)
+		d := mustOpen(t, dir)
 		s, doubts, err := d.AtEnd()
 		if c.want != "" {
 			if err == nil || !strings.Contains(err.Error(), c.want) {
@@ -312,7 +312,7 @@ func TestTheEndCannotBeRead(t *testing.T) {
 		if err := c.spoil(filepath.Join(dir, "version-2")); err != nil {
 			t.Fatal(err)
 		}
-		_, doubts, err := open(t, dir).AtEnd()
+		_, doubts, err := mustOpen(t, dir).AtEnd()
 		if err != nil || !slices.ContainsFunc(doubts, func(d Anomaly) bool { return d.AboutTree() && strings.Contains(d.String(), c.want) }) {
 			t.Errorf("%s: %v, %v", name, doubts, err)
 		}

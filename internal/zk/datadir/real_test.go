@@ -43,12 +43,12 @@ func TestRealHistories(t *testing.T) {
 				}
 				zxid, tree := look(t, conns[0])
 				seen[zxid] = tree
-				if live := open(t, server.DataDir); live.Last.Zxid < zxid {
+				if live := mustOpen(t, server.DataDir); live.Last.Zxid < zxid {
 					t.Errorf("while the server runs, the data ends at %s, not at 0x%x", live.Last, zxid)
 				}
 			}
 			server.Stop()
-			d := open(t, server.DataDir)
+			d := mustOpen(t, server.DataDir)
 			if len(d.logs) < 5 || len(d.snapshots) < 5 {
 				t.Errorf("only %d logs and %d snapshots", len(d.logs), len(d.snapshots))
 			}

@@ -1,14 +1,11 @@
 package datadir
 
 import (
-	"archive/tar"
 	"bytes"
-	"compress/gzip"
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"hash/adler32"
-	"io"
 	"math"
 	"os"
 	"path/filepath"
@@ -22,82 +19,6 @@ import (
 	"kstate/internal/zk/jute"
 	"kstate/internal/zk/znodes"
 )
-
-// unpackData unpacks a data directory of testdata.
-func unpackData(t testing.TB, name string) string {
-	t.Helper()
-	dir := t.TempDir()
-	in := tar.NewReader(bytes.NewReader(gunzip(t, filepath.Join("testdata", name, "data.tar.gz"))))
-	for {
-		h, err := in.Next()
-		if err == io.EOF {
-			return dir
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		path := filepath.Join(dir, h.Name)
-		if h.FileInfo().IsDir() {
-			continue
-		}
-		data, err := io.ReadAll(in)
-		if err == nil {
-			err = os.MkdirAll(filepath.Dir(path), 0o755)
-		}
-		if err == nil {
-			err = os.WriteFile(path, data, 0o644)
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-}
-
-func gunzip(t testing.TB, name string) []byte {
-	t.Helper()
-	packed, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r, err := gzip.NewReader(bytes.NewReader(packed))
-	if err != nil {
-		t.Fatal(err)
-	}
-	data, err := io.ReadAll(r)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return data
-}
-
-// all lists the transactions in their order, except those that were lost, and the doubts.
-func all(t testing.TB, d *Dir) (txns []*Txn, doubts []Anomaly) {
-	t.Helper()
-	if err := d.Replay(0, math.MaxInt64, nil, func(s Step) error {
-		if s.Doubt != nil {
-			doubts = append(doubts, *s.Doubt)
-		} else if s.Txn.Doubt != Lost {
-			txns = append(txns, s.Txn)
-		}
-		return nil
-	}); err != nil {
-		t.Fatal(err)
-	}
-	return txns, doubts
-}
-
-func open(t testing.TB, dirs ...string) *Dir {
-	t.Helper()
-	var sources []userfile.Source
-	for _, dir := range dirs {
-		sources = append(sources, userfile.Path(dir))
-	}
-	d, err := Open(sources...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return d
-}
 
 // expected is what ZooKeeper's own classes read.
 type expected struct {
@@ -240,8 +161,8 @@ func TestAsZooKeeperReadsIt(t *testing.T) {
 			if err := json.Unmarshal(gunzip(t, file), &want); err != nil {
 				t.Fatal(err)
 			}
-			d := open(t, unpackData(t, name))
-			txns, _ := all(t, d)
+			d := mustOpen(t, unpackData(t, name))
+			txns, _ := replayAll(t, d)
 			if len(txns) != len(want.Transactions) {
 				t.Fatalf("%d transactions, want %d", len(txns), len(want.Transactions))
 			}
@@ -278,7 +199,7 @@ func asList(v any) []any {
 // step of a replay.
 func TestDigests(t *testing.T) {
 	for name, want := range map[string]int{"3.6.4": 600, "kafka-3.9.2": 90, "server-2": 100} {
-		d := open(t, unpackData(t, name))
+		d := mustOpen(t, unpackData(t, name))
 		equal := 0
 		var before *Txn
 		check := func(s *State) {
@@ -339,10 +260,10 @@ func TestTwoDirectories(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if d := open(t, dir, logs); d.Last.Zxid != 0x88 || d.First.Zxid != 1 {
+	if d := mustOpen(t, dir, logs); d.Last.Zxid != 0x88 || d.First.Zxid != 1 {
 		t.Errorf("from %v to %v", d.First, d.Last)
 	}
-	if d := open(t, dir); d.Last.Zxid != 0x53 {
+	if d := mustOpen(t, dir); d.Last.Zxid != 0x53 {
 		t.Errorf("without the logs, the data ends at %v", d.Last)
 	}
 	if _, err := Open(userfile.Path(logs), userfile.Path(unpackData(t, "3.4.14"))); err == nil || !strings.Contains(err.Error(), "one server only") {
@@ -361,7 +282,7 @@ func TestReplayWithoutABeginning(t *testing.T) {
 	}
 	const path = "/kafka/brokers/topics/orders/partitions/0/state"
 	var before []string
-	if err := open(t, dir).Replay(0, 0x74, nil, func(s Step) error {
+	if err := mustOpen(t, dir).Replay(0, 0x74, nil, func(s Step) error {
 		if s.Whole {
 			t.Error("the tree cannot be whole")
 		}
