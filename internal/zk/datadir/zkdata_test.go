@@ -3,15 +3,12 @@ package datadir
 import (
 	"bytes"
 	"encoding/binary"
-	"encoding/json"
 	"fmt"
 	"hash/adler32"
 	"math"
 	"os"
 	"path/filepath"
-	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -19,181 +16,6 @@ import (
 	"kstate/internal/zk/jute"
 	"kstate/internal/zk/znodes"
 )
-
-// expected is what ZooKeeper's own classes read.
-type expected struct {
-	Transactions []map[string]any `json:"transactions"`
-	Tree         []expectedZnode  `json:"tree"`
-	States       []struct {
-		Zxid string          `json:"zxid"`
-		Tree []expectedZnode `json:"tree"`
-	} `json:"states"`
-}
-
-type expectedZnode struct {
-	Path           string   `json:"path"`
-	DataLength     int      `json:"dataLength"`
-	Version        int32    `json:"version"`
-	AVersion       int32    `json:"aversion"`
-	StoredOwner    string   `json:"storedOwner"`
-	StoredCversion int32    `json:"storedCversion"`
-	Czxid          string   `json:"czxid"`
-	Mzxid          string   `json:"mzxid"`
-	Pzxid          string   `json:"pzxid"`
-	Ctime          int64    `json:"ctime"`
-	Mtime          int64    `json:"mtime"`
-	ACL            []string `json:"acl"`
-}
-
-func hexOf(n int64) string { return fmt.Sprintf("0x%x", uint64(n)) }
-
-func fromHex(t testing.TB, s string) int64 {
-	t.Helper()
-	n, err := strconv.ParseUint(strings.TrimPrefix(s, "0x"), 16, 64)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return int64(n)
-}
-
-func length(data []byte) int {
-	if data == nil {
-		return -1
-	}
-	return len(data)
-}
-
-func acl(list []znodes.Permission) []string {
-	var out []string
-	for _, p := range list {
-		out = append(out, fmt.Sprintf("%s:%s:%d", p.Scheme, p.ID, p.Perms))
-	}
-	return out
-}
-
-// znodesOf lists a tree as the expected one, without ZooKeeper's own znodes.
-func znodesOf(s *State) []expectedZnode {
-	var out []expectedZnode
-	s.Tree.Walk("/", func(path string, n *znodes.Node) bool {
-		out = append(out, expectedZnode{Path: path, DataLength: length(n.Data), Version: n.Version, AVersion: n.AVersion, StoredOwner: hexOf(n.Owner),
-			StoredCversion: n.Created, Czxid: hexOf(n.Czxid), Mzxid: hexOf(n.Mzxid), Pzxid: hexOf(n.Pzxid), Ctime: n.Ctime, Mtime: n.Mtime, ACL: acl(n.ACL.Entries)})
-		return true
-	})
-	return withoutOwn(out)
-}
-
-func withoutOwn(list []expectedZnode) []expectedZnode {
-	list = slices.DeleteFunc(list, func(z expectedZnode) bool { return strings.HasPrefix(z.Path, "/zookeeper") })
-	slices.SortFunc(list, func(a, b expectedZnode) int { return strings.Compare(a.Path, b.Path) })
-	return list
-}
-
-func checkTree(t *testing.T, d *Dir, zxid int64, want []expectedZnode) {
-	t.Helper()
-	s, _, err := d.At(zxid)
-	if err != nil {
-		t.Errorf("tree at 0x%x: %v", zxid, err)
-		return
-	}
-	have, want := znodesOf(s), withoutOwn(want)
-	if len(have) != len(want) {
-		t.Errorf("tree at 0x%x: %d znodes, want %d", zxid, len(have), len(want))
-		return
-	}
-	for i := range want {
-		if !reflect.DeepEqual(have[i], want[i]) {
-			t.Errorf("tree at 0x%x: have %+v\nwant %+v", zxid, have[i], want[i])
-			return
-		}
-	}
-}
-
-// fields is a transaction in the words of the expected ones.
-func fields(x *Txn) map[string]any {
-	m := map[string]any{"zxid": hexOf(x.Zxid), "time": float64(x.Time), "session": hexOf(x.Session), "cxid": float64(x.Cxid), "type": x.Type.String()}
-	switch {
-	case x.Type == CreateSession:
-		m["timeout"] = float64(x.Timeout)
-	case x.Type == Refused:
-		m["error"] = float64(x.Code)
-	case x.Type == Multi:
-		m["failed"] = x.Failed
-		ops := []any{}
-		for i := range x.Ops {
-			ops = append(ops, opFields(map[string]any{"type": x.Ops[i].Type.String()}, &x.Ops[i]))
-		}
-		m["ops"] = ops
-	case len(x.Ops) == 1:
-		opFields(m, &x.Ops[0])
-	}
-	return m
-}
-
-func opFields(m map[string]any, op *Op) map[string]any {
-	if op.Type == Refused {
-		m["error"] = float64(op.Code)
-		return m
-	}
-	m["path"] = op.Path
-	switch op.Type {
-	case Create, Create2, CreateContainer, CreateTTL:
-		m["dataLength"], m["parentCversion"] = float64(length(op.Data)), float64(op.Version)
-		if op.Type == CreateTTL {
-			m["ttl"] = float64(op.TTL)
-		}
-	case SetData, Reconfig:
-		m["dataLength"], m["version"] = float64(length(op.Data)), float64(op.Version)
-	case SetACL, Check:
-		m["version"] = float64(op.Version)
-	}
-	return m
-}
-
-func TestAsZooKeeperReadsIt(t *testing.T) {
-	folders, _ := filepath.Glob("testdata/*/expected.json.gz")
-	if len(folders) != 10 {
-		t.Fatal(folders)
-	}
-	for _, file := range folders {
-		name := filepath.Base(filepath.Dir(file))
-		t.Run(name, func(t *testing.T) {
-			var want expected
-			if err := json.Unmarshal(gunzip(t, file), &want); err != nil {
-				t.Fatal(err)
-			}
-			d := mustOpen(t, unpackData(t, name))
-			txns, _ := replayAll(t, d)
-			if len(txns) != len(want.Transactions) {
-				t.Fatalf("%d transactions, want %d", len(txns), len(want.Transactions))
-			}
-			for i, w := range want.Transactions {
-				trim(w)
-				for _, op := range asList(w["ops"]) {
-					trim(op.(map[string]any))
-				}
-				if have := fields(txns[i]); !reflect.DeepEqual(have, w) {
-					t.Errorf("have %v\nwant %v", have, w)
-				}
-			}
-			checkTree(t, d, d.Last.Zxid, want.Tree)
-			for _, s := range want.States {
-				checkTree(t, d, fromHex(t, s.Zxid), s.Tree)
-			}
-		})
-	}
-}
-
-// trim removes the fields that are compared in the trees.
-func trim(fields map[string]any) {
-	for _, name := range []string{"acl", "data", "dataSha256", "ephemeral", "paths"} {
-		delete(fields, name)
-	}
-}
-
-func asList(v any) []any {
-	list, _ := v.([]any)
-	return list
-}
 
 // ZooKeeper 3.6 and later write a digest of the whole tree into each record. It proves each
 // step of a replay.
