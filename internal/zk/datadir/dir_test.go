@@ -1,0 +1,166 @@
+package datadir
+
+import (
+	"bytes"
+	"encoding/binary"
+	"hash/adler32"
+	"maps"
+	"math"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"kstate/internal/util/userfile"
+	"kstate/internal/zk/jute"
+	"kstate/internal/zk/znodes"
+)
+
+// These tests read undamaged data from real servers. unpackKafkaData, in helpers_test.go, lists the
+// files and zxids that most of them refer to.
+
+// From 3.6 on, ZooKeeper logs a digest of the whole tree with each transaction. The replayed tree
+// must have the same digest after each step.
+func TestReplayMatchesLoggedDigests(t *testing.T) {
+	tests := []struct {
+		fixture    string
+		minDigests int
+	}{
+		{"3.6.4", 600},
+		{"kafka-3.9.2", 90},
+		{"server-2", 100},
+	}
+	for _, tt := range tests {
+		t.Run(tt.fixture, func(t *testing.T) {
+			d := mustOpen(t, unpackData(t, tt.fixture))
+
+			// The tree before each step is the result of the previous transaction.
+			var previous *Txn
+			compared := 0
+			mustReplay(t, d, 0, math.MaxInt64, func(step Step) {
+				if previous != nil && previous.hasDigest && step.Before.Zxid == previous.Zxid {
+					compared++
+					if got := step.Before.digest; got != previous.digest {
+						t.Errorf("after %#x: got digest %x, want %x", previous.Zxid, got, previous.digest)
+					}
+				}
+				previous = step.Txn
+			})
+
+			if compared < tt.minDigests {
+				t.Errorf("compared %d digests, want at least %d", compared, tt.minDigests)
+			}
+		})
+	}
+}
+
+// A snapshot's trailers give the last zxid whose changes it may contain. ZooKeeper 3.6 added a trailer
+// with a digest, and 3.9 one with only a zxid. Either can be turned off.
+func TestSnapshotTrailersGiveLastZxid(t *testing.T) {
+	const digestTrailerBytes = 33
+	withDigest := mustRead(t, dataFile(unpackKafkaData(t), "snapshot.53"))
+	withoutTrailers := withDigest[:len(withDigest)-digestTrailerBytes]
+
+	tests := []struct {
+		name     string
+		snapshot []byte
+		want     int64
+	}{
+		{"3.5", withoutTrailers, noZxid},
+		{"3.6", withDigest, 0x53},
+		{"3.9", withZxidTrailer(withDigest, 0x60), 0x60},
+		{"3.9 without digests", withZxidTrailer(withoutTrailers, 0x60), 0x60},
+		{"truncated trailer", withDigest[:len(withDigest)-1], noZxid},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			state, err := readSnapshot(jute.NewStreamDecoder(bytes.NewReader(tt.snapshot)))
+			if err != nil {
+				t.Fatal(err)
+			}
+			checkZxid(t, "containsUpTo", state.containsUpTo, tt.want)
+		})
+	}
+}
+
+// withZxidTrailer returns a snapshot followed by a zxid, a checksum of all that, and the string "/".
+func withZxidTrailer(snapshot []byte, zxid uint64) []byte {
+	b := binary.BigEndian.AppendUint64(bytes.Clone(snapshot), zxid)
+	b = binary.BigEndian.AppendUint64(b, uint64(adler32.Checksum(b)))
+	return append(b, 0, 0, 0, 1, '/')
+}
+
+// A server with a dataLogDir keeps its logs apart from its snapshots.
+func TestOpenCombinesSnapshotAndLogDirectories(t *testing.T) {
+	snapshotDir := filepath.Join(unpackKafkaData(t), "version-2")
+	logDir := t.TempDir()
+	for _, name := range []string{"log.1", "log.55"} {
+		if err := os.Rename(filepath.Join(snapshotDir, name), filepath.Join(logDir, name)); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	both := mustOpen(t, snapshotDir, logDir)
+	checkZxid(t, "start of both directories", both.First.Zxid, 0x1)
+	checkZxid(t, "end of both directories", both.Last.Zxid, 0x88)
+
+	snapshotsOnly := mustOpen(t, snapshotDir)
+	checkZxid(t, "end of the snapshots alone", snapshotsOnly.Last.Zxid, 0x53)
+
+	_, err := Open(userfile.Path(logDir), userfile.Path(unpackData(t, "3.4.14")))
+	checkErrorContains(t, "Open with the data of two servers", err, "one server only")
+}
+
+// Without a snapshot, Replay starts from an empty tree and learns of znodes as they are written.
+func TestReplayWithoutSnapshotLearnsZnodes(t *testing.T) {
+	const statePath = "/kafka/brokers/topics/orders/partitions/0/state"
+	dir := unpackKafkaData(t)
+	removeDataFiles(t, dir, "log.1", "snapshot.0", "snapshot.53")
+
+	// The controller writes the state in a multi, after a check of its epoch.
+	knownBeforeWrite := map[int64]bool{} // by zxid
+	mustReplay(t, mustOpen(t, dir), 0, 0x74, func(step Step) {
+		if step.Whole {
+			t.Error("got a Whole tree, want a partial one")
+		}
+		if step.Txn != nil && len(step.Txn.Ops) == 2 && step.Txn.Ops[1].Path == statePath {
+			knownBeforeWrite[step.Txn.Zxid] = step.Before.Tree.Find(statePath) != nil
+		}
+	})
+
+	want := map[int64]bool{0x57: false, 0x6f: true, 0x74: true}
+	if !maps.Equal(knownBeforeWrite, want) {
+		t.Errorf("state znode known before each write: got %v, want %v", knownBeforeWrite, want)
+	}
+}
+
+// While ZooKeeper writes a snapshot, a child can be deleted after its parent was saved. The snapshot
+// then lacks the child, but replaying the deletion must still update the parent.
+func TestDeleteOfChildMissingFromSnapshotUpdatesParent(t *testing.T) {
+	const childPath = "/topics/a"
+	deleteChild := []Op{{Type: Delete, Path: childPath}}
+	tests := map[string]*Txn{
+		"delete":        {Zxid: 9, Type: Delete, Ops: deleteChild},
+		"multi":         {Zxid: 9, Type: Multi, Ops: deleteChild},
+		"close session": {Zxid: 9, Type: CloseSession, Session: 1, Ephemeral: []string{childPath}},
+	}
+	for name, txn := range tests {
+		t.Run(name, func(t *testing.T) {
+			state := newState()
+			saved := &znodes.Node{ACL: openACL, Czxid: 2, Mzxid: 2, Pzxid: 3, Created: 1}
+			if err := state.addFromSnapshot("/topics", saved); err != nil {
+				t.Fatal(err)
+			}
+
+			state.apply(txn)
+
+			parent := state.Tree.Find("/topics")
+			checkZxid(t, "pzxid of the parent", parent.Pzxid, txn.Zxid)
+			if parent.Created != 1 {
+				t.Errorf("got %d created children, want 1", parent.Created)
+			}
+			if want := digestOf("/topics", parent); state.digest != want {
+				t.Errorf("got digest %x, want %x", state.digest, want)
+			}
+		})
+	}
+}
