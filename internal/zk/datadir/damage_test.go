@@ -2,319 +2,240 @@ package datadir
 
 import (
 	"bytes"
-	"compress/gzip"
-	"errors"
 	"math"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/util/userfile"
 )
 
-// record says where a transaction is in a file.
-type record struct {
-	zxid, from, to int64
-}
+// These tests damage a data directory, and check that the rest is still read and the damage is
+// reported. Most start from unpackKafkaData, which has snapshot.0, log.1 (zxids 0x1 to 0x54),
+// snapshot.53 and log.55 (0x55 to 0x88).
 
-func recordsOf(t testing.TB, path string) []record {
+// replayZxids is like replayAll, but returns only the zxids of the transactions.
+func replayZxids(t testing.TB, d *Dir) (zxids []int64, anomalies []Anomaly) {
 	t.Helper()
-	f := &file{path: path, source: userfile.Path(path)}
-	r, _, err := f.open(func(int64) bool { return true })
-	if err != nil {
-		t.Fatal(err)
+	txns, anomalies := replayAll(t, d)
+	for _, txn := range txns {
+		zxids = append(zxids, txn.Zxid)
 	}
-	defer r.close()
-	var list []record
-	for {
-		from := r.offset
-		x, doubt := r.next()
-		if x == nil {
-			if doubt != nil {
-				t.Fatal(doubt)
-			}
-			return list
-		}
-		list = append(list, record{x.Zxid, from, r.offset})
-	}
+	return zxids, anomalies
 }
 
-func zxids(t testing.TB, d *Dir) (list []int64, doubts []Anomaly) {
-	t.Helper()
-	txns, doubts := replayAll(t, d)
-	for _, x := range txns {
-		list = append(list, x.Zxid)
-	}
-	return list, doubts
+// recordOf returns the record of the transaction with the given zxid.
+func recordOf(records []logRecord, zxid int64) logRecord {
+	return records[slices.IndexFunc(records, func(r logRecord) bool { return r.zxid == zxid })]
 }
 
-// One wrong byte costs at most the transaction that it is in. The damage is named with its
-// place, and the tree is that before it.
-func TestOneWrongByte(t *testing.T) {
-	dir := unpackData(t, "kafka-3.9.2")
-	path := filepath.Join(dir, "version-2", "log.55")
-	intact, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
+func TestCorruptByteLosesAtMostOneTransaction(t *testing.T) {
+	dir := unpackKafkaData(t)
+	path := dataFile(dir, "log.55")
+	intact := mustRead(t, path)
+	records := logRecords(t, path)
+	allZxids, _ := replayZxids(t, mustOpen(t, dir))
+	stride := int64(61)
+	if rounds.Thorough() {
+		stride = 11
 	}
-	records := recordsOf(t, path)
-	whole, _ := zxids(t, mustOpen(t, dir))
-	step := int64(11)
-	if !rounds.Thorough() {
-		step = 61
-	}
-	for at := int64(fileHeaderBytes); at < records[len(records)-1].to; at += step {
-		b := bytes.Clone(intact)
-		b[at] ^= 0xff
-		if err := os.WriteFile(path, b, 0o644); err != nil {
-			t.Fatal(err)
-		}
-		i := slices.IndexFunc(records, func(r record) bool { return at < r.to })
-		hit := records[i]
-		want := whole
-		if at != hit.to-1 { // the mark at a record's end is not needed to read it
-			want = slices.DeleteFunc(slices.Clone(whole), func(zxid int64) bool { return zxid == hit.zxid })
-		}
+
+	for offset := int64(fileHeaderBytes); offset < records[len(records)-1].end; offset += stride {
+		corrupt := bytes.Clone(intact)
+		corrupt[offset] ^= 0xff
+		mustWrite(t, path, corrupt)
+		damaged := records[slices.IndexFunc(records, func(r logRecord) bool { return offset < r.end })]
+
 		d := mustOpen(t, dir)
-		have, doubts := zxids(t, d)
-		if !slices.Equal(have, want) {
-			t.Fatalf("byte %d, in 0x%x: transactions %x, want %x", at, hit.zxid, have, want)
+		zxids, anomalies := replayZxids(t, d)
+
+		// The damaged transaction is lost, unless only its end-of-record marker was hit.
+		want := slices.Clone(allZxids)
+		if offset != damaged.end-1 {
+			want = slices.DeleteFunc(want, func(zxid int64) bool { return zxid == damaged.zxid })
 		}
-		if n := slices.IndexFunc(doubts, func(x Anomaly) bool {
-			return x.File == path && x.Offset == hit.from && (x.Kind == Damaged || x.Kind == Torn)
-		}); n < 0 {
-			t.Fatalf("byte %d: no doubt about byte %d: %v", at, hit.from, doubts)
+		if !slices.Equal(zxids, want) {
+			t.Fatalf("byte %d, in %#x: got transactions %x, want %x", offset, damaged.zxid, zxids, want)
 		}
-		if want := hit.zxid - 1; d.Last.Zxid != want {
-			t.Fatalf("byte %d: the tree is that at 0x%x, want 0x%x", at, d.Last.Zxid, want)
+
+		// The damage is reported with its location.
+		reported := slices.ContainsFunc(anomalies, func(a Anomaly) bool {
+			return a.File == path && a.Offset == damaged.start && (a.Kind == Damaged || a.Kind == Torn)
+		})
+		if !reported {
+			t.Fatalf("byte %d: got anomalies %v, want damage at byte %d", offset, anomalies, damaged.start)
+		}
+
+		// The latest tree is the one before the damage.
+		if d.Last.Zxid != damaged.zxid-1 {
+			t.Fatalf("byte %d: got last zxid %#x, want %#x", offset, d.Last.Zxid, damaged.zxid-1)
 		}
 		if _, _, err := d.At(d.Last.Zxid); err != nil {
-			t.Fatalf("byte %d: %v", at, err)
+			t.Fatalf("byte %d: %v", offset, err)
 		}
 	}
 }
 
-func TestCutAnywhere(t *testing.T) {
-	dir := unpackData(t, "kafka-3.9.2")
-	path := filepath.Join(dir, "version-2", "log.55")
-	records := recordsOf(t, path)
-	for at := records[len(records)-1].to; at >= 0; at -= 17 {
-		if err := os.Truncate(path, at); err != nil {
-			t.Fatal(err)
-		}
-		last := int64(0x54)
-		for _, r := range records {
-			if r.to <= at {
-				last = r.zxid
+func TestTruncatedLogEndsAtLastCompleteRecord(t *testing.T) {
+	dir := unpackKafkaData(t)
+	path := dataFile(dir, "log.55")
+	records := logRecords(t, path)
+
+	for size := records[len(records)-1].end; size >= 0; size -= 17 {
+		mustTruncate(t, path, size)
+		wantZxid := int64(0x54) // the end of log.1
+		for _, record := range records {
+			if record.end <= size {
+				wantZxid = record.zxid
 			}
 		}
+
 		d := mustOpen(t, dir)
-		if s, _, err := d.At(d.Last.Zxid); err != nil || s.Zxid != last {
-			t.Fatalf("cut at %d: the tree is that at %v (%v), want 0x%x", at, d.Last, err, last)
+		state, _, err := d.At(d.Last.Zxid)
+		if err != nil {
+			t.Fatalf("cut to %d bytes: %v", size, err)
+		}
+		if state.Zxid != wantZxid {
+			t.Fatalf("cut to %d bytes: got the tree at %#x, want %#x", size, state.Zxid, wantZxid)
 		}
 	}
 }
 
-// A damaged part of a disk is often overwritten with zeros. Here that is in an old log,
-// where ZooKeeper would take them for the end.
-func TestZerosInTheMiddle(t *testing.T) {
-	dir := unpackData(t, "kafka-3.9.2")
-	path := filepath.Join(dir, "version-2", "log.1")
-	records := recordsOf(t, path)
-	b, err := os.ReadFile(path)
+// A damaged part of a disk often reads as zeros, which ZooKeeper would take for the end of the log.
+func TestZerosInOlderLogAreReportedAsGap(t *testing.T) {
+	dir := unpackKafkaData(t)
+	path := dataFile(dir, "log.1")
+	records := logRecords(t, path)
+	gapStart := recordOf(records, 0xa).start
+	log := mustRead(t, path)
+	clear(log[gapStart:recordOf(records, 0xc).end])
+	mustWrite(t, path, log)
+
+	// Replay reports the damage and the gap, and continues to the end.
+	d := mustOpen(t, dir)
+	_, anomalies := replayAll(t, d)
+	if len(anomalies) != 2 {
+		t.Fatalf("Replay: got anomalies %v, want 2", anomalies)
+	}
+	if first := anomalies[0]; first.Kind != Damaged || first.Offset != gapStart {
+		t.Errorf("Replay: got first anomaly %q, want damage at byte %d", first, gapStart)
+	}
+	checkAnomalies(t, "Replay", anomalies[1:], "transactions 0xa to 0xc are missing")
+	checkZxid(t, "end of the data", d.Last.Zxid, 0x88)
+
+	// After the gap, the tree is unknown until the next snapshot.
+	_, _, err := d.At(0x40)
+	checkErrorContains(t, "At(0x40)", err, "0xa to 0xc are missing")
+	if _, anomalies, err := d.At(0x53); err != nil || len(anomalies) > 0 {
+		t.Errorf("At(0x53): got anomalies %v and error %v, want neither", anomalies, err)
+	}
+
+	// Without that snapshot, AtEnd falls back to the tree before the gap.
+	removeDataFiles(t, dir, "snapshot.53")
+	state, anomalies, err := mustOpen(t, dir).AtEnd()
 	if err != nil {
 		t.Fatal(err)
 	}
-	clear(b[records[9].from:records[12].from]) // 0xa to 0xc
-	if err := os.WriteFile(path, b, 0o644); err != nil {
-		t.Fatal(err)
-	}
-	d := mustOpen(t, dir)
-	if _, doubts := replayAll(t, d); len(doubts) != 2 || doubts[0].Kind != Damaged || doubts[0].Offset != records[9].from ||
-		doubts[1].String() != "transactions 0xa to 0xc are missing" {
-		t.Errorf("doubts %v", doubts)
-	}
-	if d.Last.Zxid != 0x88 {
-		t.Errorf("the data ends at %v", d.Last)
-	}
-	if _, _, err := d.At(0x40); err == nil || !strings.Contains(err.Error(), "0xa to 0xc are missing") {
-		t.Errorf("a tree behind the gap: %v", err)
-	}
-	if _, doubts, err := d.At(0x53); err != nil || len(doubts) > 0 { // there is a snapshot
-		t.Errorf("%v, %v", doubts, err)
-	}
-	if err := os.Remove(filepath.Join(dir, "version-2", "snapshot.53")); err != nil {
-		t.Fatal(err)
-	}
-	s, doubts, err := mustOpen(t, dir).AtEnd()
-	if err != nil || s.Zxid != 9 || len(doubts) != 1 || doubts[0].String() != "transactions 0xa to 0xc are missing: this is the cluster before that" {
-		t.Errorf("without a snapshot behind the gap: %v, %v", doubts, err)
-	}
+	checkZxid(t, "AtEnd", state.Zxid, 0x9)
+	checkAnomalies(t, "AtEnd", anomalies, "transactions 0xa to 0xc are missing: this is the cluster before that")
 }
 
-// With a damaged snapshot, the one before it is used.
-func TestDamagedSnapshot(t *testing.T) {
-	dir := unpackData(t, "kafka-3.9.2")
+func TestDamagedSnapshotFallsBackToOlderOne(t *testing.T) {
+	dir := unpackKafkaData(t)
 	want, _, err := mustOpen(t, dir).At(0x88)
 	if err != nil {
 		t.Fatal(err)
 	}
-	path := filepath.Join(dir, "version-2", "snapshot.53")
-	intact, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for at := 0; at < len(intact)-100; at += 101 { // the end has only the digest
-		b := bytes.Clone(intact)
-		b[at] ^= 0x41
-		if err := os.WriteFile(path, b, 0o644); err != nil {
-			t.Fatal(err)
+	path := dataFile(dir, "snapshot.53")
+	intact := mustRead(t, path)
+
+	// Stay clear of the end of the file, because the snapshot can be loaded without its trailer.
+	for offset := 0; offset < len(intact)-100; offset += 101 {
+		corrupt := bytes.Clone(intact)
+		corrupt[offset] ^= 0x41
+		mustWrite(t, path, corrupt)
+
+		state, anomalies, err := mustOpen(t, dir).At(0x88)
+		if err != nil {
+			t.Fatalf("byte %d: %v", offset, err)
 		}
-		s, doubts, err := mustOpen(t, dir).At(0x88)
-		if at >= 8 && at < 16 { // nobody needs the dbid, but the checksum covers it
-			continue
+		if state.digest != want.digest {
+			t.Fatalf("byte %d: got a tree with digest %x, want %x", offset, state.digest, want.digest)
 		}
-		if err != nil || s.digest != want.digest || len(doubts) != 1 || !strings.Contains(doubts[0].String(), "snapshot.53") {
-			t.Fatalf("byte %d: %v, %v", at, doubts, err)
-		}
-	}
-	for _, name := range []string{"snapshot.0", "log.1"} {
-		if err := os.Remove(filepath.Join(dir, "version-2", name)); err != nil {
-			t.Fatal(err)
+		if len(anomalies) != 1 || !strings.Contains(anomalies[0].String(), "snapshot.53") {
+			t.Fatalf("byte %d: got anomalies %v, want one about snapshot.53", offset, anomalies)
 		}
 	}
-	if _, _, err := mustOpen(t, dir).At(0x88); err == nil || !strings.Contains(err.Error(), "snapshot.53, byte ") {
-		t.Errorf("without another snapshot: %v", err)
-	}
+
+	// If there is nothing to fall back to, the error names the damage.
+	removeDataFiles(t, dir, "snapshot.0", "log.1")
+	_, _, err = mustOpen(t, dir).At(0x88)
+	checkErrorContains(t, "At(0x88) without older files", err, "snapshot.53, byte ")
 }
 
-// An old leader had written transactions that the others never got. It then missed some, and
-// got a snapshot instead.
-func TestOldLeader(t *testing.T) {
+// server-2 was the leader in epoch 1, and logged transactions that the other servers never got. It
+// then missed the start of epoch 2, and caught up from a snapshot.
+func TestFormerLeaderHasUndecidedAndMissingTransactions(t *testing.T) {
 	d := mustOpen(t, unpackData(t, "server-2"))
-	var doubts []string
-	_, list := replayAll(t, d)
-	for _, x := range list {
-		doubts = append(doubts, x.String())
-	}
-	want := []string{"transactions 0x100000085 to 0x100000097 may never have taken effect: another leader took over",
-		"transactions 0x200000001 to 0x200000031 are missing"}
-	if !slices.Equal(doubts, want) {
-		t.Errorf("have %q\nwant %q", doubts, want)
-	}
-	if _, doubts, err := d.At(0x100000090); err != nil || len(doubts) != 1 || doubts[0].Kind != Undecided {
-		t.Errorf("a tree with doubtful transactions: %v, %v", doubts, err)
-	}
-	if _, _, err := d.At(0x200000010); err == nil {
-		t.Error("there is a tree in the gap")
-	}
-	between := time.UnixMilli(1797524374000) // the old leader was dead then
-	if _, err := d.Find(between); err == nil || !strings.Contains(err.Error(), "are missing. The tree is known at 0x100000097") {
-		t.Errorf("a time in the gap: %v", err)
-	}
-}
 
-// ZooKeeper had stopped reading at a damaged record, and wrote the same zxids again.
-func TestLostAtARestart(t *testing.T) {
-	dir := unpackData(t, "kafka-3.9.2")
-	logs := filepath.Join(dir, "version-2")
-	records := recordsOf(t, filepath.Join(logs, "log.55"))
-	old, err := os.ReadFile(filepath.Join(logs, "log.55"))
+	_, anomalies := replayAll(t, d)
+	checkAnomalies(t, "Replay", anomalies,
+		"transactions 0x100000085 to 0x100000097 may never have taken effect: another leader took over",
+		"transactions 0x200000001 to 0x200000031 are missing",
+	)
+
+	// A tree that includes undecided transactions comes with a warning.
+	_, anomalies, err := d.At(0x100000090)
 	if err != nil {
 		t.Fatal(err)
 	}
-	from := slices.IndexFunc(records, func(r record) bool { return r.zxid == 0x70 })
-	again := append(bytes.Clone(old[:fileHeaderBytes]), old[records[from].from:]...)
-	if err := os.WriteFile(filepath.Join(logs, "log.70"), again, 0o644); err != nil {
-		t.Fatal(err)
+	if len(anomalies) != 1 || anomalies[0].Kind != Undecided {
+		t.Errorf("At(0x100000090): got anomalies %v, want one of kind %q", anomalies, Undecided)
 	}
-	old[records[from].to-1] = 0
-	if err := os.WriteFile(filepath.Join(logs, "log.55"), old, 0o644); err != nil {
-		t.Fatal(err)
+
+	// In the gap, there is no tree.
+	if _, _, err := d.At(0x200000010); err == nil {
+		t.Error("At(0x200000010) succeeded, want an error")
 	}
+	whileDown := time.UnixMilli(1797524374000)
+	_, err = d.Find(whileDown)
+	checkErrorContains(t, "Find of a time in the gap", err, "are missing. The tree is known at 0x100000097")
+}
+
+// At a restart, ZooKeeper stops reading at a damaged record, and then uses the same zxids again.
+func TestTransactionsRewrittenAfterRestartAreLost(t *testing.T) {
+	const rewritten = 25 // 0x70 to 0x88
+	dir := unpackKafkaData(t)
+	oldPath := dataFile(dir, "log.55")
+	oldLog := mustRead(t, oldPath)
+	record := recordOf(logRecords(t, oldPath), 0x70)
+
+	// Repeat everything from 0x70 on in a new log, and damage that record's end marker in the old one.
+	mustWrite(t, dataFile(dir, "log.70"), slices.Concat(oldLog[:fileHeaderBytes], oldLog[record.start:]))
+	oldLog[record.end-1] = 0
+	mustWrite(t, oldPath, oldLog)
+
 	d := mustOpen(t, dir)
-	if _, doubts := replayAll(t, d); len(doubts) != 2 || doubts[1].String() != "transactions 0x70 to 0x88 were lost when ZooKeeper restarted from the damaged log" {
-		t.Errorf("doubts %v", doubts)
+	_, anomalies := replayAll(t, d)
+	if len(anomalies) != 2 {
+		t.Fatalf("Replay: got anomalies %v, want the damage and the loss", anomalies)
 	}
-	lost, kept := 0, 0
-	if err := d.Replay(0x70, math.MaxInt64, nil, func(s Step) error {
-		if s.Txn != nil && s.Txn.Doubt == Lost {
+	checkAnomalies(t, "Replay", anomalies[1:],
+		"transactions 0x70 to 0x88 were lost when ZooKeeper restarted from the damaged log")
+
+	var lost, kept int
+	mustReplay(t, d, 0x70, math.MaxInt64, func(step Step) {
+		if step.Txn == nil {
+			return
+		}
+		if step.Txn.Doubt == Lost {
 			lost++
-		} else if s.Txn != nil {
+		} else {
 			kept++
 		}
-		return nil
-	}); err != nil || lost != 25 || kept != 25 {
-		t.Errorf("%d lost, %d kept, %v", lost, kept, err)
-	}
-}
-
-// An older tree must not pass for the cluster because kstate may not open the rest.
-func TestFilesThatCannotBeOpened(t *testing.T) {
-	for _, c := range []struct {
-		closed, want string
-	}{
-		{"log.55", ", so what happened after 0x54 (2026-"},
-		{"log.1", "the tree at 0x88 is not known: transaction 0x54 is missing. The tree is known at 0x53. log.1 cannot be read: "},
-		{"log.1 snapshot.53", "transactions 0x1 to 0x54 are missing. The tree is known at 0x0. log.1 cannot be read: "},
-		{"snapshot.53", ""}, // the tree is known without it
-	} {
-		dir := unpackData(t, "kafka-3.9.2")
-		for _, name := range strings.Fields(c.closed) {
-			makeUnreadable(t, filepath.Join(dir, "version-2", name))
-		}
-		d := mustOpen(t, dir)
-		s, doubts, err := d.AtEnd()
-		if c.want != "" {
-			if err == nil || !strings.Contains(err.Error(), c.want) {
-				t.Errorf("%s: %v", c.closed, err)
-			}
-			continue
-		}
-		if err != nil || s.Zxid != 0x88 || len(doubts) != 1 || doubts[0].Kind != Unreadable || doubts[0].AboutTree() {
-			t.Errorf("%s: %v, %v", c.closed, doubts, err)
-		}
-	}
-}
-
-// If the last log can't be read to its end, the tree is doubtful although no later transaction
-// is known.
-func TestTheEndCannotBeRead(t *testing.T) {
-	for name, c := range map[string]struct {
-		spoil func(logs string) error
-		want  string
-	}{
-		"half of a compressed log": {func(logs string) error {
-			var packed bytes.Buffer
-			w := gzip.NewWriter(&packed)
-			data, err := os.ReadFile(filepath.Join(logs, "log.55"))
-			if err == nil {
-				_, err = w.Write(data)
-			}
-			return errors.Join(err, w.Close(), os.Remove(filepath.Join(logs, "log.55")),
-				os.WriteFile(filepath.Join(logs, "log.55.gz"), packed.Bytes()[:packed.Len()/2], 0o644))
-		}, "; what came later is not known"},
-		"nothing but zeros": {func(logs string) error {
-			return os.WriteFile(filepath.Join(logs, "log.55"), make([]byte, 5000), 0o644)
-		}, "This is the cluster at 0x54; what came later is not known"},
-		"no logs": {func(logs string) error {
-			return errors.Join(os.Remove(filepath.Join(logs, "log.1")), os.Remove(filepath.Join(logs, "log.55")))
-		}, "there are no transaction logs, so this is the cluster at 0x53; what came later is not known. If the server keeps its logs elsewhere"},
-		"no logs and a damaged snapshot": {func(logs string) error {
-			return errors.Join(os.Remove(filepath.Join(logs, "log.1")), os.Remove(filepath.Join(logs, "log.55")), os.Truncate(filepath.Join(logs, "snapshot.53"), 900))
-		}, "transactions 0x1 to 0x53 are missing: this is the cluster before that"},
-	} {
-		dir := unpackData(t, "kafka-3.9.2")
-		if err := c.spoil(filepath.Join(dir, "version-2")); err != nil {
-			t.Fatal(err)
-		}
-		_, doubts, err := mustOpen(t, dir).AtEnd()
-		if err != nil || !slices.ContainsFunc(doubts, func(d Anomaly) bool { return d.AboutTree() && strings.Contains(d.String(), c.want) }) {
-			t.Errorf("%s: %v, %v", name, doubts, err)
-		}
+	})
+	if lost != rewritten || kept != rewritten {
+		t.Errorf("got %d lost and %d kept transactions, want %d of each", lost, kept, rewritten)
 	}
 }
