@@ -9,39 +9,98 @@ import (
 	"testing/iotest"
 )
 
+// null is the length -1, which encodes a null buffer, string or list.
 const null = "\xff\xff\xff\xff"
 
-func TestSlicesAndStreamsGiveTheSameValues(t *testing.T) {
-	data := []byte("\x00\x00\x00\x07\x01" + null + "\x00\x00\x00\x00" + "\x00\x00\x00\x02/a" + null)
+func TestSliceAndStreamDecodeSameValues(t *testing.T) {
+	data := []byte("\x00\x00\x00\x07" + // the number 7
+		"\x01" + // true
+		null + // a null buffer
+		"\x00\x00\x00\x00" + // an empty buffer
+		"\x00\x00\x00\x02/a" + // a string
+		null) // a null ACL
 	stream := NewStreamDecoder(iotest.OneByteReader(bytes.NewReader(data)))
-	for _, d := range []*Decoder{NewDecoder(data), stream} {
-		if d.Int32() != 7 || !d.Bool() || d.Buffer() != nil || d.Buffer() == nil || d.Text() != "/a" || d.ACL() != nil || d.Err() != nil {
-			t.Errorf("wrong value before byte %d: %v", d.Offset(), d.Err())
+
+	for name, d := range map[string]*Decoder{"slice": NewDecoder(data), "stream": stream} {
+		if got := d.Int32(); got != 7 {
+			t.Errorf("%s: Int32 = %d, want 7", name, got)
+		}
+		if !d.Bool() {
+			t.Errorf("%s: Bool = false, want true", name)
+		}
+		if got := d.Buffer(); got != nil {
+			t.Errorf("%s: first Buffer = %#v, want nil", name, got)
+		}
+		if got := d.Buffer(); got == nil {
+			t.Errorf("%s: second Buffer = nil, want an empty slice", name)
+		}
+		if got := d.Text(); got != "/a" {
+			t.Errorf("%s: Text = %q, want /a", name, got)
+		}
+		if got := d.ACL(); got != nil {
+			t.Errorf("%s: ACL = %#v, want nil", name, got)
+		}
+		if err := d.Err(); err != nil {
+			t.Errorf("%s: error at byte %d: %v", name, d.Offset(), err)
 		}
 	}
-	if stream.Checksum() != adler32.Checksum(data) {
-		t.Error("the checksum is not that of the data")
+
+	if got, want := stream.Checksum(), adler32.Checksum(data); got != want {
+		t.Errorf("Checksum = %#x, want %#x", got, want)
 	}
 	if n := stream.Available(8); n != 0 || stream.Err() != nil {
-		t.Errorf("at the end, %d bytes are available: %v", n, stream.Err())
+		t.Errorf("Available at the end = %d with error %v, want 0 and no error", n, stream.Err())
 	}
 }
 
-func TestTheFirstErrorStays(t *testing.T) {
-	for name, c := range map[string]struct {
-		d    *Decoder
-		read func(*Decoder)
-		want error
+// After an error, a decoder keeps that error and returns zero values.
+func TestFirstErrorIsSticky(t *testing.T) {
+	tests := []struct {
+		name    string
+		decoder *Decoder
+		read    func(*Decoder)
+		wantErr error
 	}{
-		"short slice":  {NewDecoder([]byte{0, 0}), func(d *Decoder) { d.Int32() }, ErrLength},
-		"short stream": {NewStreamDecoder(bytes.NewReader([]byte{0, 0})), func(d *Decoder) { d.Int32() }, io.ErrUnexpectedEOF},
-		"null text":    {NewDecoder([]byte(null + null)), func(d *Decoder) { d.NonNullText() }, ErrLength},
-		"long list":    {NewDecoder([]byte("\x00\x00\x00\x02" + null)), func(d *Decoder) { d.Count(4) }, ErrLength},
-	} {
-		c.read(c.d)
-		c.d.Fail(errors.New("later"))
-		if c.d.Int32() != 0 || c.d.Rest() != nil || c.d.Err() != c.want {
-			t.Errorf("%s: the error is %v, want %v", name, c.d.Err(), c.want)
-		}
+		{
+			name:    "short slice",
+			decoder: NewDecoder([]byte{0, 0}),
+			read:    func(d *Decoder) { d.Int32() },
+			wantErr: ErrLength,
+		},
+		{
+			name:    "short stream",
+			decoder: NewStreamDecoder(bytes.NewReader([]byte{0, 0})),
+			read:    func(d *Decoder) { d.Int32() },
+			wantErr: io.ErrUnexpectedEOF,
+		},
+		{
+			name:    "null text",
+			decoder: NewDecoder([]byte(null + null)),
+			read:    func(d *Decoder) { d.NonNullText() },
+			wantErr: ErrLength,
+		},
+		{
+			name:    "list of two with room for one",
+			decoder: NewDecoder([]byte("\x00\x00\x00\x02" + null)),
+			read:    func(d *Decoder) { d.Count(4) },
+			wantErr: ErrLength,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			d := tt.decoder
+			tt.read(d)
+			d.Fail(errors.New("later"))
+
+			if got := d.Int32(); got != 0 {
+				t.Errorf("Int32 = %d, want 0", got)
+			}
+			if got := d.Rest(); got != nil {
+				t.Errorf("Rest = %#v, want nil", got)
+			}
+			if err := d.Err(); err != tt.wantErr {
+				t.Errorf("Err = %v, want %v", err, tt.wantErr)
+			}
+		})
 	}
 }
