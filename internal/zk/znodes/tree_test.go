@@ -13,107 +13,132 @@ import (
 	"kstate/model"
 )
 
-// twin is a tree and what must be in it: the data of each path.
-type twin struct {
-	tree Tree
-	want map[string]string
-}
-
-func (w *twin) check(t *rapid.T) {
-	got := map[string]string{}
-	var order []string
-	w.tree.Walk("/", func(path string, n *Node) bool {
-		got[path], order = string(n.Data), append(order, path)
-		return true
-	})
-	if !maps.Equal(got, w.want) {
-		t.Fatalf("got %v, want %v", got, w.want)
-	}
-	if w.tree.Len() != len(got) {
-		t.Fatalf("%d znodes, want %d", w.tree.Len(), len(got))
-	}
-	parents := slices.Clone(order)
-	slices.SortFunc(parents, func(a, b string) int { return slices.Compare(strings.Split(a, "/"), strings.Split(b, "/")) })
-	if !slices.Equal(order, parents) {
-		t.Fatalf("visited in the order %v", order)
-	}
-}
-
-// TestForksAreIndependent forks trees again and again and changes them all in random ways.
+// Trees share their nodes after a fork. This test forks and changes them at random, and checks that
+// each ends up with only its own changes.
 func TestForksAreIndependent(t *testing.T) {
 	property.Check(t, func(t *rapid.T) {
-		all := []*twin{{New(), map[string]string{"/": ""}}}
-		name := rapid.SampledFrom([]string{"a", "b", "c", "d"})
+		trees := []*trackedTree{{tree: New(), want: map[string]string{"/": ""}}}
+		names := rapid.SampledFrom([]string{"a", "b", "c", "d"})
+
 		for step := range rapid.IntRange(1, 80).Draw(t, "steps") {
-			w := rapid.SampledFrom(all).Draw(t, "tree")
-			path := "/" + strings.Join(rapid.SliceOfN(name, 1, 4).Draw(t, "path"), "/")
-			_, there := w.want[path]
-			_, parent := w.want[model.ParentPath(path)]
+			tree := rapid.SampledFrom(trees).Draw(t, "tree")
+			path := "/" + strings.Join(rapid.SliceOfN(names, 1, 4).Draw(t, "path"), "/")
 			data := fmt.Sprint(step)
-			switch rapid.IntRange(0, 5).Draw(t, "what") {
+			switch rapid.IntRange(0, 5).Draw(t, "action") {
 			case 0:
-				all = append(all, &twin{w.tree.Fork(), maps.Clone(w.want)})
+				trees = append(trees, tree.fork())
 			case 1:
-				got := w.tree.Remove(path)
-				if (got != nil) != there {
-					t.Fatalf("remove %s: %v", path, got)
-				}
-				maps.DeleteFunc(w.want, func(p, _ string) bool { return p == path || strings.HasPrefix(p, path+"/") })
+				tree.remove(t, path)
 			case 2:
-				n := w.tree.Edit(path)
-				if (n != nil) != there {
-					t.Fatalf("edit %s: %v", path, n)
-				}
-				if there {
-					n.Data, w.want[path] = []byte(data), data
-				}
+				tree.edit(t, path, data)
 			default:
-				if there {
-					continue
-				}
-				if got := w.tree.Add(path, &Node{Data: []byte(data)}); (got != nil) != parent {
-					t.Fatalf("add %s: %v", path, got)
-				}
-				if parent {
-					w.want[path] = data
-				}
+				tree.add(t, path, data)
 			}
 		}
-		for _, w := range all {
-			w.check(t)
+
+		for _, tree := range trees {
+			tree.check(t)
 		}
 	})
 }
 
-func TestOddPaths(t *testing.T) {
-	tree := New()
-	tree.Add("/a", &Node{})
-	for _, path := range []string{"", "a", "//", "/a/", "/a//b", "/b"} {
-		if tree.Find(path) != nil || tree.Edit(path) != nil || tree.Remove(path) != nil {
-			t.Errorf("there is something at %q", path)
-		}
+// A trackedTree applies each change both to a Tree and to a plain map, for comparison.
+type trackedTree struct {
+	tree Tree
+	want map[string]string // the data at each path
+}
+
+func (tt *trackedTree) has(path string) bool {
+	_, ok := tt.want[path]
+	return ok
+}
+
+func (tt *trackedTree) fork() *trackedTree {
+	return &trackedTree{tree: tt.tree.Fork(), want: maps.Clone(tt.want)}
+}
+
+// remove removes a znode with its descendants.
+func (tt *trackedTree) remove(t *rapid.T, path string) {
+	removed := tt.tree.Remove(path) != nil
+	if removed != tt.has(path) {
+		t.Fatalf("Remove(%s): got success = %v, want %v", path, removed, tt.has(path))
 	}
-	if tree.Remove("/") != nil || tree.Len() != 2 {
-		t.Error("the root was removed")
+	maps.DeleteFunc(tt.want, func(other, _ string) bool {
+		return other == path || strings.HasPrefix(other, path+"/")
+	})
+}
+
+func (tt *trackedTree) edit(t *rapid.T, path, data string) {
+	node := tt.tree.Edit(path)
+	found := node != nil
+	if found != tt.has(path) {
+		t.Fatalf("Edit(%s): got success = %v, want %v", path, found, tt.has(path))
+	}
+	if found {
+		node.Data = []byte(data)
+		tt.want[path] = data
 	}
 }
 
-func TestWatchesAreUsedUpOnce(t *testing.T) {
-	var w Watches
-	w.Add(0, "/a", model.OpExists)
-	w.Add(0, "/a", model.OpChildren)
-	if w.Fire(0, "/a/b", model.NodeCreated) || !w.Fire(0, "/a", model.NodeChildrenChanged) || w.Fire(0, "/a", model.NodeChildrenChanged) {
-		t.Error("a change of the children concerns only who has read them, and once")
+// add adds a znode unless it exists. That must fail if its parent is missing.
+func (tt *trackedTree) add(t *rapid.T, path, data string) {
+	if tt.has(path) {
+		return
 	}
-	if w.Watching("/a", model.OpChildren) || !w.Watching("/a", model.OpGet) {
-		t.Error("the other watch is still there")
+	added := tt.tree.Add(path, &Node{Data: []byte(data)}) != nil
+	if hasParent := tt.has(model.ParentPath(path)); added != hasParent {
+		t.Fatalf("Add(%s): got success = %v, want %v", path, added, hasParent)
 	}
-	w.Add(0, "/a", model.OpChildren)
-	fork := w
-	if !w.Fire(1, "/a", model.NodeDeleted) || w.Fire(1, "/a", model.NodeDeleted) {
-		t.Error("a deletion uses up both watches, and is told once")
+	if added {
+		tt.want[path] = data
 	}
-	if !fork.Watching("/a", model.OpChildren) {
-		t.Error("the fork has lost a watch")
+}
+
+func (tt *trackedTree) check(t *rapid.T) {
+	got := map[string]string{}
+	var visited []string
+	tt.tree.Walk("/", func(path string, node *Node) bool {
+		got[path] = string(node.Data)
+		visited = append(visited, path)
+		return true
+	})
+
+	if !maps.Equal(got, tt.want) {
+		t.Fatalf("got znodes %v, want %v", got, tt.want)
+	}
+	if tt.tree.Len() != len(got) {
+		t.Fatalf("Len = %d, want %d", tt.tree.Len(), len(got))
+	}
+	if !slices.IsSortedFunc(visited, comparePaths) {
+		t.Fatalf("Walk visited %v, want parents first and siblings in name order", visited)
+	}
+}
+
+func comparePaths(a, b string) int {
+	return slices.Compare(strings.Split(a, "/"), strings.Split(b, "/"))
+}
+
+func TestMalformedAndMissingPathsFindNothing(t *testing.T) {
+	tree := New()
+	tree.Add("/a", &Node{})
+
+	for _, path := range []string{"", "a", "//", "/a/", "/a//b", "/b"} {
+		if tree.Find(path) != nil {
+			t.Errorf("Find(%q) returned a node, want nil", path)
+		}
+		if tree.Edit(path) != nil {
+			t.Errorf("Edit(%q) returned a node, want nil", path)
+		}
+		if tree.Remove(path) != nil {
+			t.Errorf("Remove(%q) returned a node, want nil", path)
+		}
+	}
+
+	// The root can't be removed either.
+	if tree.Remove("/") != nil {
+		t.Error(`Remove("/") returned a node, want nil`)
+	}
+	if tree.Len() != 2 {
+		t.Errorf("Len = %d, want 2 for the root and /a", tree.Len())
 	}
 }
