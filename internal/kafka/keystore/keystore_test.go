@@ -1,111 +1,132 @@
 package keystore
 
 import (
-	"bytes"
-	"crypto/tls"
-	"crypto/x509"
-	"crypto/x509/pkix"
-	"encoding/pem"
-	"errors"
 	"strings"
 	"testing"
-
-	jks "github.com/pavlo-v-chernykh/keystore-go/v4"
-	"github.com/youmark/pkcs8"
-	"software.sslmate.com/src/go-pkcs12"
-
-	"kstate/internal/testkit/testcert"
 )
 
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
+// These tests encode a sample (a certificate, its key and its CA; see sample_test.go) in each store
+// format, and read it back.
 
-// sample is a certificate for ann with its key, and its issuer.
-type sample struct {
-	certPEM, keyPEM, caPEM string
-	own                    tls.Certificate
-	ca                     *x509.Certificate
-}
-
-func newSample(t *testing.T) sample {
-	authority := testcert.NewAuthority(t)
-	s := sample{caPEM: authority.PEM}
-	s.certPEM, s.keyPEM = authority.Issue(t, pkix.Name{CommonName: "ann"}, "")
-	s.own = must(tls.X509KeyPair([]byte(s.certPEM), []byte(s.keyPEM)))
-	s.ca = must(pemCertificates([]byte(s.caPEM)))[0]
-	return s
-}
-
-// jks has the key and the issuer. The passwords are in ISO 8859-1.
-func (s sample) jks(storePassword, keyPassword string) []byte {
-	store, out := jks.New(), new(bytes.Buffer)
-	issuer := jks.Certificate{Type: "X.509", Content: s.ca.Raw}
-	entry := jks.PrivateKeyEntry{PrivateKey: must(x509.MarshalPKCS8PrivateKey(s.own.PrivateKey)), CertificateChain: []jks.Certificate{{Type: "X.509", Content: s.own.Leaf.Raw}, issuer}}
-	must(0, errors.Join(store.SetPrivateKeyEntry("ann", entry, []byte(keyPassword)), store.SetTrustedCertificateEntry("ca", jks.TrustedCertificateEntry{Certificate: issuer}),
-		store.Store(out, []byte(storePassword))))
-	return out.Bytes()
-}
-
-func (s sample) checkIdentity(t *testing.T, name string, list []tls.Certificate, err error) {
-	t.Helper()
-	if err != nil || len(list) != 1 || !list[0].Leaf.Equal(s.own.Leaf) || len(list[0].Certificate) != 2 || !bytes.Equal(list[0].Certificate[1], s.ca.Raw) {
-		t.Errorf("%s: %d keys, error %v", name, len(list), err)
-	}
-}
-
-func (s sample) checkTrust(t *testing.T, name string, pool *x509.CertPool, err error) {
-	t.Helper()
-	if err == nil {
-		_, err = s.own.Leaf.Verify(x509.VerifyOptions{Roots: pool})
-	}
-	if err != nil {
-		t.Errorf("%s: %v", name, err)
-	}
-}
-
-func TestStores(t *testing.T) {
+func TestKeyStoreFormats(t *testing.T) {
+	const (
+		storePassword       = "hüsh"
+		storePasswordLatin1 = "h\xfcsh"
+		keyPassword         = "hush"
+		byteOrderMark       = "\ufeff"
+	)
 	s := newSample(t)
-	encrypted := string(pem.EncodeToMemory(&pem.Block{Type: "ENCRYPTED PRIVATE KEY", Bytes: must(pkcs8.MarshalPrivateKey(s.own.PrivateKey, []byte("hush"), nil))}))
-	both := must(pkcs12.Modern.Encode(s.own.PrivateKey, s.ca, []*x509.Certificate{s.own.Leaf}, "hüsh"))
-	for name, data := range map[string][]byte{
-		"JKS":                            s.jks("h\xfcsh", "hush"),
-		"PKCS12 that begins with the CA": both,
+	encryptedPEM := s.encryptedKeyPEM(keyPassword) + s.certPEM + s.caPEM
+
+	stores := map[string][]byte{
+		"JKS":                            s.jks(storePasswordLatin1, keyPassword),
+		"PKCS12 that begins with the CA": s.pkcs12KeyStore(storePassword),
 		"PEM in any order":               []byte(s.caPEM + s.keyPEM + s.certPEM),
 		"PEM on one line":                []byte(strings.ReplaceAll(s.keyPEM+s.certPEM+s.caPEM, "\n", " ")),
-		"PEM from Windows":               []byte("\ufeff" + strings.ReplaceAll(encrypted+s.certPEM+s.caPEM, "\n", "\r\n")),
-	} {
-		list, err := Identities(data, "hüsh", "hush")
-		s.checkIdentity(t, name, list, err)
-		pool, err := Trusted(data, "hüsh")
-		s.checkTrust(t, name, pool, err)
+		"PEM from Windows":               []byte(byteOrderMark + strings.ReplaceAll(encryptedPEM, "\n", "\r\n")),
 	}
-	trustOnly := must(pkcs12.Modern.EncodeTrustStore([]*x509.Certificate{s.ca}, ""))
-	for name, data := range map[string][]byte{"JKS without its password": s.jks("hush", "hush"), "PKCS12": trustOnly, "DER": s.ca.Raw} {
-		pool, err := Trusted(data, "")
-		s.checkTrust(t, name, pool, err)
+	for name, data := range stores {
+		t.Run(name, func(t *testing.T) {
+			identities, err := Identities(data, storePassword, keyPassword)
+			if err != nil {
+				t.Fatalf("Identities: %v", err)
+			}
+			s.checkIdentity(t, identities)
+
+			// A key store also works as a trust store.
+			s.checkTrust(t, data, storePassword)
+		})
 	}
-	for _, bad := range []struct {
-		data            []byte
-		store, key, why string
+}
+
+func TestTrustStoreNeedsNoPassword(t *testing.T) {
+	s := newSample(t)
+	stores := map[string][]byte{
+		"JKS that has a password": s.jks("hush", "hush"),
+		"PKCS12":                  s.pkcs12TrustStore(),
+		"DER":                     s.ca.Raw,
+	}
+	for name, data := range stores {
+		t.Run(name, func(t *testing.T) { s.checkTrust(t, data, "") })
+	}
+}
+
+// An error must explain the problem without revealing the password, "hush".
+func TestKeyStoreErrors(t *testing.T) {
+	s := newSample(t)
+	jksStore := s.jks("hush", "hush")
+	pkcs12Store := s.pkcs12KeyStore("hüsh")
+
+	tests := []struct {
+		name                       string
+		data                       []byte
+		storePassword, keyPassword string
+		wantErr                    string
 	}{
-		{s.jks("hush", "hush"), "wrong", "hush", ErrStorePassword.Error()},
-		{s.jks("hush", "hush"), "hush", "wrong", ErrKeyPassword.Error()},
-		{s.jks("hush", "hush")[:200], "hush", "hush", "cut off"},
-		{s.jks("hush", "hush"), "hush€", "hush", "keytool -storepasswd"},
-		{both, "hush", "hush", ErrStorePassword.Error()},
-		{both[:200], "hüsh", "", "damaged"},
-		{trustOnly, "", "", "Is it a trust store?"},
-		{[]byte(encrypted + s.certPEM), "", "", ErrKeyPassword.Error()},
-		{[]byte(s.keyPEM + s.caPEM), "", "", "no certificate belongs to the private key"},
-		{[]byte("\xce\xce\xce\xcehush"), "", "", "JCEKS stores are not supported"},
-		{nil, "", "", "no private key"},
-	} {
-		if _, err := Identities(bad.data, bad.store, bad.key); err == nil || !strings.Contains(err.Error(), bad.why) || strings.Contains(err.Error(), "hush") {
-			t.Errorf("want %q, got %v", bad.why, err)
-		}
+		{
+			name: "JKS with wrong store password",
+			data: jksStore, storePassword: "wrong", keyPassword: "hush",
+			wantErr: ErrStorePassword.Error(),
+		},
+		{
+			name: "JKS with wrong key password",
+			data: jksStore, storePassword: "hush", keyPassword: "wrong",
+			wantErr: ErrKeyPassword.Error(),
+		},
+		{
+			name: "truncated JKS",
+			data: jksStore[:200], storePassword: "hush", keyPassword: "hush",
+			wantErr: "cut off",
+		},
+		{
+			name: "JKS password outside ISO 8859-1",
+			data: jksStore, storePassword: "hush€", keyPassword: "hush",
+			wantErr: "keytool -storepasswd",
+		},
+		{
+			name: "PKCS12 with wrong password",
+			data: pkcs12Store, storePassword: "hush", keyPassword: "hush",
+			wantErr: ErrStorePassword.Error(),
+		},
+		{
+			name: "truncated PKCS12",
+			data: pkcs12Store[:200], storePassword: "hüsh",
+			wantErr: "damaged",
+		},
+		{
+			name:    "PKCS12 without a key",
+			data:    s.pkcs12TrustStore(),
+			wantErr: "Is it a trust store?",
+		},
+		{
+			name:    "encrypted PEM without password",
+			data:    []byte(s.encryptedKeyPEM("hush") + s.certPEM),
+			wantErr: ErrKeyPassword.Error(),
+		},
+		{
+			name:    "PEM without the key's certificate",
+			data:    []byte(s.keyPEM + s.caPEM),
+			wantErr: "no certificate belongs to the private key",
+		},
+		{
+			name:    "JCEKS",
+			data:    []byte("\xce\xce\xce\xcehush"),
+			wantErr: "JCEKS stores are not supported",
+		},
+		{
+			name:    "empty file",
+			wantErr: "no private key",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			_, err := Identities(tt.data, tt.storePassword, tt.keyPassword)
+			if err == nil || !strings.Contains(err.Error(), tt.wantErr) {
+				t.Fatalf("got error %v, want one containing %q", err, tt.wantErr)
+			}
+			if strings.Contains(err.Error(), "hush") {
+				t.Errorf("error reveals the password: %v", err)
+			}
+		})
 	}
 }

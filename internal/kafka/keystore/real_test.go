@@ -11,50 +11,134 @@ import (
 	"testing"
 )
 
-// What openssl and keytool write is read. Where it is not, the command in the error helps.
+// These tests convert a sample (a certificate, its key and its CA; see sample_test.go) with openssl
+// and keytool. Each resulting store must either be readable, or cause an error that suggests a
+// command that makes it readable.
+
+const toolPassword = "hush-hush"
+
+// newToolDir returns a directory that has the sample in key.pem and chain.pem.
+func newToolDir(t *testing.T, s sample) string {
+	t.Helper()
+	dir := t.TempDir()
+	files := map[string]string{"key.pem": s.keyPEM, "chain.pem": s.certPEM + s.caPEM}
+	for name, text := range files {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
+// runTool runs command in dir and returns the content of the file that it writes, outputFile.
+func runTool(t *testing.T, dir, command, outputFile string) []byte {
+	t.Helper()
+	words := strings.Fields(command)
+	cmd := exec.Command(words[0], words[1:]...)
+	cmd.Dir = dir
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v: %s", command, err, out)
+	}
+	return must(os.ReadFile(filepath.Join(dir, outputFile)))
+}
+
+func TestRealEncryptedPEMKeys(t *testing.T) {
+	s := newSample(t)
+	dir := newToolDir(t, s)
+
+	schemes := []string{"-v2 aes-256-cbc", "-v1 PBE-SHA1-3DES", "-v1 PBE-MD5-DES -provider legacy -provider default"}
+	for _, scheme := range schemes {
+		t.Run(scheme, func(t *testing.T) {
+			key := runTool(t, dir, "openssl pkcs8 -topk8 -in key.pem -out out -passout pass:hush-hush "+scheme, "out")
+
+			identities, err := PEMIdentities([]byte(s.certPEM+s.caPEM), key, toolPassword)
+			if err != nil {
+				t.Fatal(err)
+			}
+			s.checkIdentity(t, identities)
+
+			if _, err := PEMIdentities([]byte(s.certPEM), key, "wrong"); !errors.Is(err, ErrKeyPassword) {
+				t.Errorf("wrong password: got error %v, want %v", err, ErrKeyPassword)
+			}
+		})
+	}
+}
+
 func TestRealStoresOfOtherTools(t *testing.T) {
-	s, dir := newSample(t), t.TempDir()
-	for name, text := range map[string]string{"key.pem": s.keyPEM, "chain.pem": s.certPEM + s.caPEM} {
-		must(0, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
+	const keytool = "keytool -importkeystore -noprompt -srcstorepass hush-hush -deststorepass hush-hush "
+	s := newSample(t)
+	dir := newToolDir(t, s)
+
+	// Later steps convert the output of earlier ones.
+	steps := []struct{ name, command, outputFile, wantErr string }{
+		{
+			name:       "PKCS12 from openssl",
+			command:    "openssl pkcs12 -export -in chain.pem -inkey key.pem -name a -out a.p12 -passout pass:hush-hush",
+			outputFile: "a.p12",
+		},
+		{
+			name:       "JKS",
+			command:    keytool + "-srckeystore a.p12 -destkeystore a.jks -deststoretype JKS",
+			outputFile: "a.jks",
+		},
+		{
+			name:       "JCEKS",
+			command:    keytool + "-srckeystore a.p12 -destkeystore a.jceks -deststoretype JCEKS",
+			outputFile: "a.jceks",
+			wantErr:    "-srcstoretype JCEKS",
+		},
+		{
+			name:       "JCEKS converted as suggested",
+			command:    keytool + "-srckeystore a.jceks -srcstoretype JCEKS -destkeystore b.p12",
+			outputFile: "b.p12",
+		},
+		{
+			name:       "PKCS12 with two keys",
+			command:    keytool + "-srckeystore a.p12 -srcalias a -destalias b -destkeystore b.p12",
+			outputFile: "b.p12",
+			wantErr:    "-srcalias",
+		},
+		{
+			name:       "one key extracted as suggested",
+			command:    keytool + "-srckeystore b.p12 -srcalias a -destkeystore c.p12",
+			outputFile: "c.p12",
+		},
+		{
+			name:       "PEM with legacy encryption",
+			command:    "openssl ec -in key.pem -aes128 -passout pass:hush-hush -out old.pem",
+			outputFile: "old.pem",
+			wantErr:    "openssl pkcs8 -topk8",
+		},
 	}
-	made := func(file, command string) []byte {
-		t.Helper()
-		words := strings.Fields(command)
-		cmd := exec.Command(words[0], words[1:]...)
-		cmd.Dir = dir
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("%s: %v: %s", command, err, out)
-		}
-		return must(os.ReadFile(filepath.Join(dir, file)))
+	for _, step := range steps {
+		t.Run(step.name, func(t *testing.T) {
+			store := runTool(t, dir, step.command, step.outputFile)
+
+			identities, err := Identities(store, toolPassword, toolPassword)
+			if step.wantErr != "" {
+				if err == nil || !strings.Contains(err.Error(), step.wantErr) {
+					t.Errorf("got error %v, want one containing %q", err, step.wantErr)
+				}
+				return
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			s.checkIdentity(t, identities)
+		})
 	}
-	const secret, keytool = "hush-hush", "keytool -importkeystore -noprompt -srcstorepass hush-hush -deststorepass hush-hush "
-	for _, scheme := range []string{"-v2 aes-256-cbc", "-v1 PBE-SHA1-3DES", "-v1 PBE-MD5-DES -provider legacy -provider default"} {
-		key := made("out", "openssl pkcs8 -topk8 -in key.pem -out out -passout pass:hush-hush "+scheme)
-		list, err := PEMIdentities([]byte(s.certPEM+s.caPEM), key, secret)
-		s.checkIdentity(t, scheme, list, err)
-		if _, err := PEMIdentities([]byte(s.certPEM), key, "wrong"); !errors.Is(err, ErrKeyPassword) {
-			t.Errorf("%s with a wrong password: %v", scheme, err)
-		}
+}
+
+// Unlike keytool, openssl doesn't mark the certificates in a PKCS12 store as trusted.
+func TestRealTrustStoreFromOpenSSL(t *testing.T) {
+	s := newSample(t)
+	dir := newToolDir(t, s)
+
+	store := runTool(t, dir, "openssl pkcs12 -export -nokeys -in chain.pem -out t.p12 -passout pass:hush-hush", "t.p12")
+	if _, err := Trusted(store, toolPassword); err == nil || !strings.Contains(err.Error(), "-nokeys") {
+		t.Errorf("got error %v, want one that suggests a conversion with -nokeys", err)
 	}
-	for _, step := range []struct{ file, command, refusal string }{
-		{"a.p12", "openssl pkcs12 -export -in chain.pem -inkey key.pem -name a -out a.p12 -passout pass:hush-hush", ""},
-		{"a.jks", keytool + "-srckeystore a.p12 -destkeystore a.jks -deststoretype JKS", ""},
-		{"a.jceks", keytool + "-srckeystore a.p12 -destkeystore a.jceks -deststoretype JCEKS", "-srcstoretype JCEKS"},
-		{"b.p12", keytool + "-srckeystore a.jceks -srcstoretype JCEKS -destkeystore b.p12", ""},
-		{"b.p12", keytool + "-srckeystore a.p12 -srcalias a -destalias b -destkeystore b.p12", "-srcalias"},
-		{"c.p12", keytool + "-srckeystore b.p12 -srcalias a -destkeystore c.p12", ""},
-		{"old.pem", "openssl ec -in key.pem -aes128 -passout pass:hush-hush -out old.pem", "openssl pkcs8 -topk8"},
-	} {
-		list, err := Identities(made(step.file, step.command), secret, secret)
-		if step.refusal == "" {
-			s.checkIdentity(t, step.command, list, err)
-		} else if err == nil || !strings.Contains(err.Error(), step.refusal) {
-			t.Errorf("%s: %v", step.command, err)
-		}
-	}
-	if _, err := Trusted(made("t.p12", "openssl pkcs12 -export -nokeys -in chain.pem -out t.p12 -passout pass:hush-hush"), secret); err == nil || !strings.Contains(err.Error(), "-nokeys") {
-		t.Errorf("certificates that are not marked as trusted: %v", err)
-	}
-	pool, err := Trusted(made("t.pem", "openssl pkcs12 -in t.p12 -nokeys -out t.pem -passin pass:hush-hush"), "")
-	s.checkTrust(t, "the same as PEM", pool, err)
+
+	converted := runTool(t, dir, "openssl pkcs12 -in t.p12 -nokeys -out t.pem -passin pass:hush-hush", "t.pem")
+	s.checkTrust(t, converted, "")
 }
