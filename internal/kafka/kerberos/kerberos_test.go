@@ -3,7 +3,6 @@ package kerberos
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -20,13 +19,6 @@ import (
 	"github.com/jcmturner/gokrb5/v8/types"
 )
 
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
-
 func write(t *testing.T, dir, name, content string) string {
 	t.Helper()
 	path := filepath.Join(dir, name)
@@ -39,42 +31,6 @@ func write(t *testing.T, dir, name, content string) string {
 // offline has no KDC, so nothing is sent anywhere.
 func offline(t *testing.T) *Config {
 	return must(ReadConfig(write(t, t.TempDir(), "krb5.conf", "[libdefaults]\ndefault_realm = A.TEST\ndns_lookup_kdc = false\n")))
-}
-
-func TestKrb5ConfAsDistributionsWriteIt(t *testing.T) {
-	included := t.TempDir()
-	write(t, included, "site.conf", "[realms]\n A.TEST = {\n kdc = [::1]\n }\n[libdefaults]\n default_realm = A.TEST\n")
-	write(t, included, "site.conf~", "[realms]\n A.TEST = {\n kdc = backup\n }\n")
-	c := must(ReadConfig(write(t, t.TempDir(), "krb5.conf", "\ufeffincludedir "+included+"\r\n"+`
-[libdefaults]
-  default_realm = OTHER.TEST
-  dns_canonicalize_hostname = fallback
-  dns_lookup_kdc = false # why
-  default_ccache_name = KEYRING:persistent:%{uid}
-  v4_name_convert = {
-    host = {
-      udp_preference_limit = 7
-    }
-  }
-  udp_preference_limit = 0
-[realms]
-  A.TEST =
-  {
-    kdc = localhost:1088
-    auth_to_local = RULE:[1:$1]s/=//
-  }
-[domain_realm]
-  b.test = B.TEST
-`)))
-	if d := c.krb5.LibDefaults; d.DefaultRealm != "A.TEST" || d.DNSLookupKDC || d.UDPPreferenceLimit != 1 {
-		t.Errorf("%+v", d)
-	}
-	if got := c.ensureRealm("A.TEST").KDC; !slices.Equal(got, []string{"[::1]:88", "localhost:1088"}) {
-		t.Errorf("the KDCs: %v", got)
-	}
-	if realm, cache := c.krb5.ResolveRealm("x.b.test"), (Login{Config: c}).cacheName(); realm != "B.TEST" || cache != standardCacheFile() {
-		t.Errorf("the realm is %q, the cache %q", realm, cache)
-	}
 }
 
 // keysOf makes a keytab. It is slow, because it derives the key.
@@ -176,16 +132,4 @@ func TestAListenerAcceptsOnlyItsOwnTickets(t *testing.T) {
 	}
 	offer, _, err = server.Next(nil)
 	finish(client, server, must(offer, err))
-}
-
-func TestShortNames(t *testing.T) {
-	n := must(NewShortNamer("A.TEST", []string{`RULE:[1:$1@$0](.*@B\.TEST)s/@.*///L`, `RULE:[2:$2-$1](h-.*)s/(.)-/$1_/`, `RULE:[3:$1]s/a/o/g/U`, `RULE:[1:$1@$0](.*@C)`, "DEFAULT"}))
-	for principal, want := range map[string]string{"Ann@B.TEST": "ann", "a-b/h@X": "h_a-b", "anna/b/c@X": "ONNO", "kafka/x@A.TEST": "kafka", "kafka/x@B.TEST": "", "ann@C": ""} {
-		if got, err := n.ShortName(ParsePrincipal(principal)); got != want || (err != nil) != (want == "") {
-			t.Errorf("%s: %q, %v", principal, got, err)
-		}
-	}
-	if _, err := NewShortNamer("", []string{"DEFAULT", "RULE:ann"}); err == nil || !strings.HasPrefix(err.Error(), "rule 2:") {
-		t.Error(err)
-	}
 }
