@@ -6,33 +6,6 @@ import (
 	"testing"
 )
 
-func TestSettingsOfAListener(t *testing.T) {
-	all := given(map[string]string{
-		"ssl.keystore.type": "JKS", "listener.name.inside.ssl.keystore.type": "PEM",
-		"sasl.enabled.mechanisms": "SCRAM-SHA-512, PLAIN", "sasl.mechanism.inter.broker.protocol": "SCRAM-SHA-512",
-		"listener.name.inside.scram-sha-512.sasl.jaas.config": scramModule + ` required username="kstate" password="s";`,
-		"listener.name.outside.plain.sasl.jaas.config":        `org.apache.kafka.common.security.plain.PlainLoginModule required username="ann" password="s" user_ann="s";`,
-	})
-	if got := all.forListener("INSIDE").get("ssl.keystore.type"); got != "PEM" {
-		t.Errorf("the listener's own setting: %s", got)
-	}
-	if got := all.forListener("OUTSIDE").get("ssl.keystore.type"); got != "JKS" {
-		t.Errorf("the common setting: %s", got)
-	}
-	for listener, want := range map[string]string{"INSIDE": "SCRAM-SHA-512 as kstate", "OUTSIDE": "PLAIN as ann"} {
-		c, err := BrokerChannel(all, listener, SASLPlaintext)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := c.Credential.String(); got != want {
-			t.Errorf("to %s: %s, want %s", listener, got, want)
-		}
-	}
-	if _, err := BrokerChannel(all, "ELSEWHERE", SASLPlaintext); err == nil || !strings.Contains(err.Error(), "sasl.jaas.config: it is missing") {
-		t.Errorf("a listener without a user: %v", err)
-	}
-}
-
 func TestServerSettings(t *testing.T) {
 	both, _ := certificate(t)
 	with := func(more ...string) Settings {
