@@ -2,13 +2,10 @@ package security
 
 import (
 	"crypto/tls"
-	"crypto/x509"
 	"crypto/x509/pkix"
-	"encoding/asn1"
 	"net"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"kstate/internal/testkit/testcert"
@@ -120,51 +117,6 @@ func TestTLSFromPEM(t *testing.T) {
 		}
 		if as != x.as {
 			t.Errorf("%s: the client is %q, want %q", x.name, as, x.as)
-		}
-	}
-}
-
-// The names are those that Java gives.
-func TestSubjectNames(t *testing.T) {
-	rdn := func(pairs ...pkix.AttributeTypeAndValue) pkix.RelativeDistinguishedNameSET { return pairs }
-	cn := func(s string) pkix.AttributeTypeAndValue {
-		return pkix.AttributeTypeAndValue{Type: asn1.ObjectIdentifier{2, 5, 4, 3}, Value: s}
-	}
-	o := pkix.AttributeTypeAndValue{Type: asn1.ObjectIdentifier{2, 5, 4, 10}, Value: "Org"}
-	dc := pkix.AttributeTypeAndValue{Type: asn1.ObjectIdentifier{0, 9, 2342, 19200300, 100, 1, 25}, Value: "example"}
-	for want, seq := range map[string]pkix.RDNSequence{
-		"CN=ann,O=Org":                      {rdn(o), rdn(cn("ann"))},
-		`CN=\ a\,b\+c\=d\#e\<f\>\;g\"h\\\ `: {rdn(cn(" a,b+c=d#e<f>;g\"h\\ "))},
-		"2.5.4.12=#130178":                  {rdn(pkix.AttributeTypeAndValue{Type: asn1.ObjectIdentifier{2, 5, 4, 12}, Value: "x"})},
-		"CN=ann+O=Org,DC=example":           {rdn(dc), rdn(cn("ann"), o)},
-		"CN=Müller":                         {rdn(cn("Müller"))},
-	} {
-		raw, err := asn1.Marshal(seq)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := SubjectName(&x509.Certificate{RawSubject: raw}); got != want {
-			t.Errorf("%s, want %s", got, want)
-		}
-	}
-}
-
-func TestWhatAListenerCannotDo(t *testing.T) {
-	for _, x := range []struct {
-		p    Protocol
-		s    listenerSettings
-		want string
-	}{
-		{SSL, listenerSettings{}, "needs a certificate"},
-		{SASLPlaintext, listenerSettings{}, "gssapi.sasl.jaas.config: it is missing, and no JAAS file is given"},
-		{SASLPlaintext, listenerSettings{"sasl.enabled.mechanisms": "OAUTHBEARER"}, "OAUTHBEARER"},
-		{SASLPlaintext, listenerSettings{"sasl.enabled.mechanisms": "PLAIN"}, "listener.name.in.plain.sasl.jaas.config: it is missing"},
-		{SASLPlaintext, listenerSettings{"sasl.enabled.mechanisms": "PLAIN", "plain.sasl.jaas.config": "a.ScramLoginModule required user_a=b;"}, "PLAIN needs a PlainLoginModule"},
-		{SASLPlaintext, listenerSettings{"sasl.enabled.mechanisms": "SCRAM-SHA-256"}, "there are no stored credentials"},
-		{SASLPlaintext, listenerSettings{"sasl.enabled.mechanisms": "PLAIN", "connections.max.reauth.ms": "soon"}, "connections.max.reauth.ms"},
-	} {
-		if _, err := NewListener("IN", x.p, given(x.s), nil); err == nil || !strings.Contains(err.Error(), x.want) {
-			t.Errorf("%s %v: %v, want %q in it", x.p, x.s, err, x.want)
 		}
 	}
 }

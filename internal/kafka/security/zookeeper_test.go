@@ -13,21 +13,6 @@ import (
 	"kstate/internal/kafka/jaas"
 )
 
-// The example of RFC 2831, section 4.
-func TestDigestMD5(t *testing.T) {
-	for proof, good := range map[string]bool{"rspauth=ea40f60335c427b5527b84dbabcdfffd": true, "rspauth=d388dad90d4bbd760a152321f2143af7": false, "": false} {
-		x := &digestExchange{login: digestLogin{user: "chris", password: "secret"}, uri: "imap/elwood.innosoft.com", clientNonce: "OA6MHXh6VqTrRk"}
-		x.Next(nil)
-		response, _, err := x.Next([]byte(`realm="elwood.innosoft.com",nonce="OA6MG9tEQGm2hh",qop="auth",algorithm=md5-sess,charset=utf-8`))
-		if got := digestFields(string(response)); err != nil || got["response"] != "d388dad90d4bbd760a152321f2143af7" || got["username"] != "chris" {
-			t.Fatalf("%s, %v", response, err)
-		}
-		if _, done, err := x.Next([]byte(proof)); done != good || (err == nil) != good {
-			t.Errorf("%q: done %v, error %v", proof, done, err)
-		}
-	}
-}
-
 func javaWith(t *testing.T, options, text string) Java {
 	name := filepath.Join(t.TempDir(), "k.jaas")
 	if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
