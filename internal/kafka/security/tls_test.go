@@ -4,119 +4,180 @@ import (
 	"crypto/tls"
 	"crypto/x509/pkix"
 	"net"
-	"os"
-	"path/filepath"
 	"testing"
 
 	"kstate/internal/testkit/testcert"
 )
 
-type listenerSettings = map[string]string
+// These tests run TLS handshakes with configurations that are built from Kafka's ssl.* settings.
+// newSettings merges its arguments.
 
-// shake lets two ends meet and returns what the server knows of the client.
-func shake(t *testing.T, server *tls.Config, client *tls.Config, host string) (*tls.ConnectionState, error) {
+// handshake connects a client that expects host to a server. It returns the subject of the client's
+// certificate as the server sees it, or "" if there is none. The error may come from either side.
+func handshake(t *testing.T, server, client *tls.Config, host string) (subject string, err error) {
 	t.Helper()
-	ln, err := tls.Listen("tcp", "127.0.0.1:0", server)
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer ln.Close()
-	type met struct {
-		state tls.ConnectionState
-		err   error
+	defer listener.Close()
+	dialed, err := net.Dial("tcp", listener.Addr().String())
+	if err != nil {
+		t.Fatal(err)
 	}
-	taken := make(chan met, 1)
+	defer dialed.Close()
+	accepted, err := listener.Accept()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	serverConn := tls.Server(accepted, server)
+	serverResult := make(chan error, 1)
 	go func() {
-		c, err := ln.Accept()
-		if err != nil {
-			taken <- met{err: err}
-			return
-		}
-		defer c.Close()
-		err = c.(*tls.Conn).Handshake()
-		taken <- met{c.(*tls.Conn).ConnectionState(), err}
+		defer serverConn.Close()
+		serverResult <- serverConn.Handshake()
 	}()
-	conn, err := net.Dial("tcp", ln.Addr().String())
-	if err != nil {
-		t.Fatal(err)
+	client = client.Clone()
+	client.ServerName = host
+	clientErr := tls.Client(dialed, client).Handshake()
+	serverErr := <-serverResult
+	if clientErr != nil {
+		return "", clientErr
 	}
-	defer conn.Close()
-	config := client.Clone()
-	config.ServerName = host
-	clientErr := tls.Client(conn, config).Handshake()
-	m := <-taken
-	if m.err != nil {
-		return nil, m.err
+	if serverErr != nil {
+		return "", serverErr
 	}
-	return &m.state, clientErr
+
+	if certs := serverConn.ConnectionState().PeerCertificates; len(certs) > 0 {
+		return SubjectName(certs[0]), nil
+	}
+	return "", nil
 }
 
-func TestTLSFromPEM(t *testing.T) {
+func TestTLSHandshakeWithPEMStores(t *testing.T) {
+	const annSubject = `CN=ann,O=Ex\, ample`
 	ca := testcert.NewAuthority(t)
 	serverCert, serverKey := ca.Issue(t, pkix.Name{CommonName: "broker"}, "localhost")
-	clientCert, clientKey := ca.Issue(t, pkix.Name{CommonName: "ann", Organization: []string{"Ex, ample"}}, "")
-	write := func(name, content string) string {
-		path := filepath.Join(t.TempDir(), name)
-		if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		return path
+	annCert, annKey := ca.Issue(t, pkix.Name{CommonName: "ann", Organization: []string{"Ex, ample"}}, "")
+
+	trustCA := properties{"ssl.truststore.type": "PEM", "ssl.truststore.location": writeTempFile(t, "ca.pem", ca.PEM)}
+	trustOtherCA := properties{"ssl.truststore.type": "PEM", "ssl.truststore.certificates": testcert.NewAuthority(t).PEM}
+	ignoreHost := properties{"ssl.endpoint.identification.algorithm": ""}
+	annKeyStore := properties{
+		"ssl.keystore.type":              "PEM",
+		"ssl.keystore.certificate.chain": annCert,
+		"ssl.keystore.key":               annKey,
 	}
-	trust := listenerSettings{"ssl.truststore.type": "PEM", "ssl.truststore.location": write("ca.pem", ca.PEM)}
-	with := func(base listenerSettings, more listenerSettings) listenerSettings {
-		out := listenerSettings{}
-		for _, s := range []listenerSettings{base, more} {
-			for k, v := range s {
-				out[k] = v
-			}
-		}
-		return out
+	serverKeyStore := properties{
+		"ssl.keystore.type":     "PEM",
+		"ssl.keystore.location": writeTempFile(t, "own.pem", serverKey+serverCert),
 	}
-	ownInFile := listenerSettings{"ssl.keystore.type": "PEM", "ssl.keystore.location": write("own.pem", serverKey+serverCert)}
-	ownInline := listenerSettings{"ssl.keystore.type": "PEM", "ssl.keystore.certificate.chain": clientCert, "ssl.keystore.key": clientKey}
-	server := func(auth string) *tls.Config {
-		l, err := NewListener("X", SSL, given(with(with(trust, ownInFile), listenerSettings{"listener.name.x.ssl.client.auth": auth})), nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return l.TLS
-	}
-	client := func(s listenerSettings) *tls.Config {
-		c, err := ClientChannel(given(with(s, listenerSettings{"security.protocol": "SSL"})))
-		if err != nil {
-			t.Fatal(err)
-		}
-		return c.TLS
-	}
-	known, unknown := client(with(trust, ownInline)), client(trust)
-	for _, x := range []struct {
-		name   string
-		server *tls.Config
-		client *tls.Config
-		host   string
-		fine   bool
-		as     string
+
+	tests := []struct {
+		name        string
+		clientAuth  string // the server's ssl.client.auth
+		host        string // the host that the client expects
+		client      Settings
+		wantSubject string
+		wantErr     bool
 	}{
-		{"no client authentication", server("none"), known, "localhost", true, ""},
-		{"another host", server("none"), known, "elsewhere", false, ""},
-		{"another host, names not looked at", server("none"), client(with(trust, listenerSettings{"ssl.endpoint.identification.algorithm": ""})), "elsewhere", true, ""},
-		{"an unknown authority, names not looked at", server("none"), client(with(listenerSettings{"ssl.truststore.type": "PEM", "ssl.truststore.certificates": testcert.NewAuthority(t).PEM}, listenerSettings{"ssl.endpoint.identification.algorithm": ""})), "localhost", false, ""},
-		{"the system's authorities", server("none"), client(listenerSettings{}), "localhost", false, ""},
-		{"requested and shown", server("requested"), known, "localhost", true, `CN=ann,O=Ex\, ample`},
-		{"requested and not shown", server("requested"), unknown, "localhost", true, ""},
-		{"required and shown", server("required"), known, "localhost", true, `CN=ann,O=Ex\, ample`},
-		{"required and not shown", server("required"), unknown, "localhost", false, ""},
-	} {
-		state, err := shake(t, x.server, x.client, x.host)
-		if (err == nil) != x.fine {
-			t.Errorf("%s: %v", x.name, err)
-		}
-		as := ""
-		if err == nil && len(state.PeerCertificates) > 0 {
-			as = SubjectName(state.PeerCertificates[0])
-		}
-		if as != x.as {
-			t.Errorf("%s: the client is %q, want %q", x.name, as, x.as)
-		}
+		{
+			name:       "no client authentication",
+			clientAuth: "none", host: "localhost", client: newSettings(trustCA, annKeyStore),
+		},
+		{
+			name:       "wrong host",
+			clientAuth: "none", host: "elsewhere", client: newSettings(trustCA, annKeyStore),
+			wantErr: true,
+		},
+		{
+			name:       "wrong host is ignored",
+			clientAuth: "none", host: "elsewhere", client: newSettings(trustCA, ignoreHost),
+		},
+		{
+			name:       "unknown CA although the host is ignored",
+			clientAuth: "none", host: "localhost", client: newSettings(trustOtherCA, ignoreHost),
+			wantErr: true,
+		},
+		{
+			name:       "client trusts only the system CAs",
+			clientAuth: "none", host: "localhost", client: newSettings(),
+			wantErr: true,
+		},
+		{
+			name:       "certificate requested and presented",
+			clientAuth: "requested", host: "localhost", client: newSettings(trustCA, annKeyStore),
+			wantSubject: annSubject,
+		},
+		{
+			name:       "certificate requested but missing",
+			clientAuth: "requested", host: "localhost", client: newSettings(trustCA),
+		},
+		{
+			name:       "certificate required and presented",
+			clientAuth: "required", host: "localhost", client: newSettings(trustCA, annKeyStore),
+			wantSubject: annSubject,
+		},
+		{
+			name:       "certificate required but missing",
+			clientAuth: "required", host: "localhost", client: newSettings(trustCA),
+			wantErr: true,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			clientAuth := properties{"listener.name.x.ssl.client.auth": tt.clientAuth}
+			server, err := NewListener("X", SSL, newSettings(trustCA, serverKeyStore, clientAuth), nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			tt.client.Values["security.protocol"] = "SSL"
+			client, err := ClientChannel(tt.client)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			subject, err := handshake(t, server.TLS, client.TLS, tt.host)
+
+			if (err != nil) != tt.wantErr {
+				t.Errorf("got error %v, want error: %v", err, tt.wantErr)
+			}
+			if subject != tt.wantSubject {
+				t.Errorf("server sees the client as %q, want %q", subject, tt.wantSubject)
+			}
+		})
+	}
+}
+
+// Without endpoint identification, the server's name doesn't matter, but its chain still does.
+func TestEndpointIdentificationAffectsOnlyHostCheck(t *testing.T) {
+	serverPEM, serverCert := newSelfSignedCertificate(t) // for example.org, not for 127.0.0.1
+	unrelatedPEM, _ := newSelfSignedCertificate(t)
+	server := &tls.Config{Certificates: []tls.Certificate{serverCert}}
+
+	tests := []struct {
+		name, trustedPEM, algorithm string
+		wantErr                     bool
+	}{
+		{name: "name checked", trustedPEM: serverPEM, algorithm: "https", wantErr: true},
+		{name: "name not checked", trustedPEM: serverPEM, algorithm: "", wantErr: false},
+		{name: "chain not trusted", trustedPEM: unrelatedPEM, algorithm: "", wantErr: true},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			settings := newSettings(properties{
+				"ssl.truststore.type":                   "PEM",
+				"ssl.truststore.certificates":           tt.trustedPEM,
+				"ssl.endpoint.identification.algorithm": tt.algorithm,
+			})
+			client, _, err := clientTLS(settings, &tls.Config{})
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			if _, err := handshake(t, server, client, "127.0.0.1"); (err != nil) != tt.wantErr {
+				t.Errorf("got error %v, want error: %v", err, tt.wantErr)
+			}
+		})
 	}
 }

@@ -1,5 +1,7 @@
 package security
 
+type listenerSettings = map[string]string
+
 const rules = `# who may what
 --allow-principal User:ann --operation Read --operation Alter --topic orders
 --add --allow-principal=User:ann --allow-host 10.0.0.1 --operation Create --cluster
