@@ -1,4 +1,0 @@
-package security
-
-// given are settings without a file.
-func given(values map[string]string) Settings { return Settings{Values: values} }
