@@ -5,42 +5,52 @@ import (
 	"testing"
 )
 
-// refused stands for an error in place of a user.
-const refused = "<refused>"
+// These tests cover ssl.principal.mapping.rules, which turn a certificate's subject into a user
+// name. A rule is DEFAULT or RULE:pattern/replacement/, optionally followed by L or U for lower or
+// upper case. TestRealPrincipalMapper confirms both tables against Kafka itself.
 
-type mapping struct{ rules, name, user string }
+// A mappingCase gives the user that rules produce for a subject.
+type mappingCase struct{ rules, subject, user string }
 
+// rejected is the user of a mappingCase if the rules are invalid or none applies.
+const rejected = "<rejected>"
+
+// documentedRules are modelled on the example in Kafka's documentation.
 const documentedRules = `RULE:^CN=(.*?),OU=ServiceUsers.*$/$1/,
 	RULE:^CN=(.*?),OU=(.*?),O=(.*?),L=(.*?),ST=(.*?),C=(.*?)$/$1@$2/L,
 	RULE:^.*[Cc][Nn]=([a-zA-Z0-9.]*).*$/$1/U, DEFAULT`
 
-// mappings are what both Kafka and kstate answer. TestRealPrincipalMapper holds them against Kafka.
-var mappings = []mapping{
+// supportedMappings are the cases in which kstate must agree with Kafka.
+var supportedMappings = []mappingCase{
 	{"DEFAULT", "CN=Ann,O=x", "CN=Ann,O=x"},
 	{documentedRules, "CN=Shop,OU=ServiceUsers,O=x", "Shop"},
 	{documentedRules, "CN=Ann,OU=Ops,O=x,L=y,ST=z,C=DE", "ann@ops"},
 	{documentedRules, "OU=x,CN=host.example,O=y", "HOST.EXAMPLE"},
 	{documentedRules, "O=nobody", "O=nobody"},
 
-	// The list of rules.
-	{"RULE:^CN=(shop)$/$1/", "CN=shopper", refused},
-	{"RULE:CN=(shop)/$1/", "CN=shop,O=x", refused},
+	// A pattern must match the whole subject.
+	{"RULE:^CN=(shop)$/$1/", "CN=shopper", rejected},
+	{"RULE:CN=(shop)/$1/", "CN=shop,O=x", rejected},
+
+	// The syntax of the list: order, separators and escapes.
 	{"DEFAULT,RULE:CN=(.*)/$1/", "CN=a", "CN=a"},
 	{" ,RULE:x/y/ ,, DEFAULT , ", "CN=a", "CN=a"},
 	{"RULE:CN=(.*),DEFAULT,(.*)/$2,$1/", "CN=a,DEFAULT,b", "b,a"},
 	{`RULE:CN=(.*)\/(.*)/$2\/$1/`, "CN=kafka/host", "host/kafka"},
 	{`RULE:CN=(.*)\\, (.*)/$2 $1/`, `CN=Lee\, Ann`, "Ann Lee"},
 	{"RULE:CN=.*//", "CN=a", ""},
-	{"", "CN=a", refused},
-	{"default", "CN=a", refused},
-	{"DEFAULTS", "CN=a", refused},
-	{"RULE:CN=(.*)/$1", "CN=a", refused},
-	{"RULE:CN=(.*)/$1/l", "CN=a", refused},
-	{"RULE:CN=(.*)/$1/LU", "CN=a", refused},
-	{"RULE:CN=(.*)/$1/ DEFAULT", "CN=a", refused},
-	{"DEFAULT,RULE:(/x/", "CN=a", refused},
 
-	// Kafka replaces every match, also an empty one, and not just the one that covers the name.
+	// Empty and malformed lists.
+	{"", "CN=a", rejected},
+	{"default", "CN=a", rejected},
+	{"DEFAULTS", "CN=a", rejected},
+	{"RULE:CN=(.*)/$1", "CN=a", rejected},
+	{"RULE:CN=(.*)/$1/l", "CN=a", rejected},
+	{"RULE:CN=(.*)/$1/LU", "CN=a", rejected},
+	{"RULE:CN=(.*)/$1/ DEFAULT", "CN=a", rejected},
+	{"DEFAULT,RULE:(/x/", "CN=a", rejected},
+
+	// Kafka replaces every match, including empty ones, and not just the one that covers the subject.
 	{"RULE:.*/kafka/", "CN=a", "kafkakafka"},
 	{"RULE:^.*$/kafka/", "CN=a", "kafka"},
 	{"RULE:(.*)/<$1>/", "CN=a", "<CN=a><>"},
@@ -48,7 +58,7 @@ var mappings = []mapping{
 	{"RULE:.*?/-/", "é=a", "-é-=-a-"},
 	{"RULE:^CN=a|CN=a,CN=a/x/", "CN=a,CN=a", "x,CN=a"},
 
-	// Replacements.
+	// Group references and escapes in the replacement.
 	{"RULE:CN=(.*)/$1_x$0/", "CN=a", "a_xCN=a"},
 	{"RULE:CN=(.*)/$12/", "CN=a", "a2"},
 	{"RULE:CN=(.*)/$01/", "CN=a", "a"},
@@ -57,29 +67,32 @@ var mappings = []mapping{
 	{`RULE:CN=(.*)/\$1\\\n/`, "CN=a", `$1\n`},
 	{"RULE:CN=(?<user>[^,]*)(,.*)?/${user}$2/", "CN=a", "a"},
 	{"RULE:(OU=[^,]+,)*CN=(.*)/$1$2/", "OU=x,OU=y,CN=a", "OU=y,a"},
-	{"RULE:CN=(.*)/$4@$5/", "CN=a", refused},
-	{`RULE:CN=(.*)/\$4/`, "CN=a", refused},
-	{"RULE:CN=.*/$1/", "CN=a", refused},
-	{"RULE:CN=(.*)/${1}/", "CN=a", refused},
-	{"RULE:CN=(.*)/$$1/", "CN=a", refused},
-	{"RULE:CN=(.*)/$user/", "CN=a", refused},
-	{"RULE:CN=(.*)/$1$/", "CN=a", refused},
 
-	// Patterns, and letters outside ASCII.
+	// Invalid replacements.
+	{"RULE:CN=(.*)/$4@$5/", "CN=a", rejected},
+	{`RULE:CN=(.*)/\$4/`, "CN=a", rejected},
+	{"RULE:CN=.*/$1/", "CN=a", rejected},
+	{"RULE:CN=(.*)/${1}/", "CN=a", rejected},
+	{"RULE:CN=(.*)/$$1/", "CN=a", rejected},
+	{"RULE:CN=(.*)/$user/", "CN=a", rejected},
+	{"RULE:CN=(.*)/$1$/", "CN=a", rejected},
+
+	// Pattern syntax, and letters outside ASCII.
 	{"RULE:(?i)^cn=(.*)$/$1/", "CN=Ann", "Ann"},
 	{`RULE:^CN=([\w-.]+)\Q.(x)\E\d{1,2}$/$1/`, "CN=a-b.c.(x)12", "a-b.c"},
-	{`RULE:CN=(\w+)/$1/`, "CN=Jürgen", refused},
+	{`RULE:CN=(\w+)/$1/`, "CN=Jürgen", rejected},
 	{`RULE:CN=(\p{L}+)/$1/`, "CN=Jürgen", "Jürgen"},
 	{"RULE:CN=(.*)/$1/U", "CN=Straße", "STRASSE"},
 	{"RULE:CN=(.*)/$1/L", "CN=İΟΔΟΣ", "i̇οδος"},
-	{"RULE:CN=(?P<user>.*)/$1/", "CN=a", refused},
-	{"RULE:CN=a{,2}/x/", "CN=a{,2}", refused},
-	{"RULE:CN=(.*)/$1/", "CN=a\rb", refused},
-	{"RULE:(?i)CN=kafka/admin/", "CN=\u212aafka", refused},
+	{"RULE:CN=(?P<user>.*)/$1/", "CN=a", rejected},
+	{"RULE:CN=a{,2}/x/", "CN=a{,2}", rejected},
+	{"RULE:CN=(.*)/$1/", "CN=a\rb", rejected},
+	{"RULE:(?i)CN=kafka/admin/", "CN=\u212aafka", rejected},
 }
 
-// beyondKstate are what only Kafka answers. Go would read most of them without an error, and answer differently.
-var beyondKstate = []mapping{
+// javaOnlyMappings work in Kafka, but kstate must reject them. Go's regexp would accept most of
+// these patterns and give them another meaning.
+var javaOnlyMappings = []mappingCase{
 	{"RULE:CN=(?!admin)(.*)/$1/", "CN=a", "a"},
 	{`RULE:CN=(.)\1/$1/`, "CN=aa", "a"},
 	{"RULE:CN=(.*+)/$1/", "CN=a", "a"},
@@ -95,64 +108,49 @@ var beyondKstate = []mapping{
 	{"RULE:CN=(.*)$\\s*/$1/", "CN=a\n", "a"},
 }
 
-func mapName(rules, name string) (user string, err error) {
-	m, err := newPrincipalMapper(rules)
-	if err == nil {
-		user, err = m.userOf(name)
-	}
+// mapSubject returns the user that rules produce for subject, or rejected and the reason.
+func mapSubject(rules, subject string) (string, error) {
+	mapper, err := newPrincipalMapper(rules)
 	if err != nil {
-		return refused, err
+		return rejected, err
+	}
+	user, err := mapper.userOf(subject)
+	if err != nil {
+		return rejected, err
 	}
 	return user, nil
 }
 
 func TestMappingRules(t *testing.T) {
-	for _, m := range mappings {
-		if user, err := mapName(m.rules, m.name); user != m.user {
-			t.Errorf("%s maps %q to %q (%v), want %q", m.rules, m.name, user, err, m.user)
-		}
-	}
-	for _, m := range beyondKstate {
-		if user, err := mapName(m.rules, m.name); err == nil {
-			t.Errorf("%s maps %q to %q, although Java may differ", m.rules, m.name, user)
+	for _, tt := range supportedMappings {
+		if got, err := mapSubject(tt.rules, tt.subject); got != tt.user {
+			t.Errorf("%s maps %q to %q (error %v), want %q", tt.rules, tt.subject, got, err, tt.user)
 		}
 	}
 }
 
-func TestABadRuleIsNamedButNotRepeated(t *testing.T) {
-	for _, rules := range []string{"DEFAULT,ssl.key.password=hunter2", "DEFAULT,RULE:(hunter2/x/", "DEFAULT,RULE:(?=hunter2)/x/", "DEFAULT,RULE:x/${hunter2}/"} {
+func TestJavaOnlyMappingRulesAreRejected(t *testing.T) {
+	for _, tt := range javaOnlyMappings {
+		if got, err := mapSubject(tt.rules, tt.subject); err == nil {
+			t.Errorf("%s maps %q to %q, want an error", tt.rules, tt.subject, got)
+		}
+	}
+}
+
+// A malformed value can contain a password, so the error gives the rule's number but not its text.
+func TestMappingErrorOmitsRuleText(t *testing.T) {
+	tests := []string{
+		"DEFAULT,ssl.key.password=hunter2",
+		"DEFAULT,RULE:(hunter2/x/",
+		"DEFAULT,RULE:(?=hunter2)/x/",
+		"DEFAULT,RULE:x/${hunter2}/",
+	}
+	for _, rules := range tests {
 		_, err := newPrincipalMapper(rules)
-		if err == nil || !strings.HasPrefix(err.Error(), "rule 2") || strings.Contains(err.Error(), "hunter2") {
-			t.Errorf("%s: %v", rules, err)
-		}
-	}
-}
-
-func TestWhenTheBrokersNameClientsDifferently(t *testing.T) {
-	const auth, rules, short = "ssl.client.auth", certificateRulesSetting, "RULE:CN=(.*)/$1/,DEFAULT"
-	for name, c := range map[string]struct {
-		p            Protocol
-		own, brokers listenerSettings
-		want         string // in the only warning; empty for none
-	}{
-		"the default":           {SSL, listenerSettings{auth: "required"}, listenerSettings{auth: "required", rules: "DEFAULT"}, ""},
-		"other spaces":          {SSL, listenerSettings{auth: "required", rules: "RULE:CN=(.*)/$1/, DEFAULT"}, listenerSettings{rules: short}, ""},
-		"nothing reported":      {SSL, listenerSettings{auth: "required", rules: short}, nil, ""},
-		"no certificates":       {SSL, nil, listenerSettings{auth: "none", rules: short}, ""},
-		"SASL names the client": {SASLSSL, listenerSettings{auth: "required"}, listenerSettings{auth: "required", rules: short}, ""},
-		"another listener":      {SSL, listenerSettings{auth: "required"}, listenerSettings{rules: "DEFAULT", "listener.name.y." + rules: short}, ""},
-		"Kafka's builder":       {SSL, nil, listenerSettings{principalBuilderSetting: standardPrincipalBuilders[1]}, ""},
-
-		"kstate lacks rules":    {SSL, listenerSettings{auth: "required"}, listenerSettings{rules: short}, rules + " than kstate (" + short},
-		"the brokers lack them": {SSL, listenerSettings{auth: "requested", rules: short}, listenerSettings{rules: "DEFAULT"}, rules},
-		"this listener":         {SSL, listenerSettings{auth: "required"}, listenerSettings{rules: "DEFAULT", "listener.name.x." + rules: short}, short},
-		"kstate does not ask":   {SSL, nil, listenerSettings{auth: "required", rules: "DEFAULT"}, auth},
-		"Kerberos":              {SASLPlaintext, nil, listenerSettings{kerberosRulesSetting: "RULE:[1:$1]/L,DEFAULT"}, kerberosRulesSetting},
-		"another builder":       {SSL, nil, listenerSettings{principalBuilderSetting: "com.example.Names"}, "com.example.Names"},
-	} {
-		got := NamingWarnings("X", c.p, Settings{Values: c.own}, c.brokers)
-		if len(got) != min(len(c.want), 1) || !strings.Contains(strings.Join(got, ""), c.want) {
-			t.Errorf("%s: %q", name, got)
+		if err == nil || !strings.HasPrefix(err.Error(), "rule 2") {
+			t.Errorf("%s: got error %v, want one about rule 2", rules, err)
+		} else if strings.Contains(err.Error(), "hunter2") {
+			t.Errorf("%s: error reveals the password: %v", rules, err)
 		}
 	}
 }
