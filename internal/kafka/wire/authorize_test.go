@@ -15,7 +15,7 @@ import (
 )
 
 // ruled is a server with rules about who is not authenticated, on the golden cluster.
-func ruled(t *testing.T, rules string) *testServer {
+func ruled(t *testing.T, rules string) *oldTestServer {
 	t.Helper()
 	list, err := security.ReadRules([]byte(rules))
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 )
 
 // channels makes Channels to one fake broker and the stream of what they report.
-func channels(t *testing.T, b *fakeBroker, change func(*Options)) (*Channels, chan *model.Responded, chan error) {
+func channels(t *testing.T, b *oldFakeBroker, change func(*Options)) (*Channels, chan *model.Responded, chan error) {
 	t.Helper()
 	inputs, failures := make(chan *model.Responded, 100), make(chan error, 1000)
 	opt := Options{
@@ -136,14 +136,14 @@ func TestARequestIsTriedUntilItIsAnswered(t *testing.T) {
 		}
 	}
 	spoil := []struct {
-		how  func(*fakeConn, fakeFrame)
+		how  func(*oldFakeConn, fakeFrame)
 		want string
 	}{
-		{func(fc *fakeConn, _ fakeFrame) { fc.c.Close() }, "closed the connection"},
-		{func(fc *fakeConn, f fakeFrame) { fc.raw([]byte{1, 2, 3, 4, 0, 0, 0, 1, 0}) }, "correlation id"},
-		{func(fc *fakeConn, f fakeFrame) { fc.raw([]byte{0, 0, 0, byte(f.correlationID), 0, 1}) }, "cannot be decoded"},
-		{func(fc *fakeConn, f fakeFrame) { fc.c.Write([]byte{0xff, 0, 0, 0}) }, "frame size"},
-		{func(fc *fakeConn, f fakeFrame) { fc.c.Write([]byte{0, 0, 0, 9, 0}); fc.c.Close() }, "unexpected EOF"},
+		{func(fc *oldFakeConn, _ fakeFrame) { fc.c.Close() }, "closed the connection"},
+		{func(fc *oldFakeConn, f fakeFrame) { fc.raw([]byte{1, 2, 3, 4, 0, 0, 0, 1, 0}) }, "correlation id"},
+		{func(fc *oldFakeConn, f fakeFrame) { fc.raw([]byte{0, 0, 0, byte(f.correlationID), 0, 1}) }, "cannot be decoded"},
+		{func(fc *oldFakeConn, f fakeFrame) { fc.c.Write([]byte{0xff, 0, 0, 0}) }, "frame size"},
+		{func(fc *oldFakeConn, f fakeFrame) { fc.c.Write([]byte{0, 0, 0, 9, 0}); fc.c.Close() }, "unexpected EOF"},
 	}
 	for i, s := range spoil {
 		conn := take(t, b.conns, "connection")
@@ -444,7 +444,7 @@ func TestChannelOverTCP(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer accepted.Close()
-	conn := &fakeConn{t: t, c: accepted, frames: make(chan fakeFrame, 100)}
+	conn := &oldFakeConn{t: t, c: accepted, frames: make(chan fakeFrame, 100)}
 	go conn.read()
 	f := conn.frame()
 	if want, err := encodePayload(big, nil); err != nil || f.key != 4 || f.version != 7 || !slices.Equal(f.payload[1:], want.bytes()) {

@@ -60,15 +60,15 @@ func noGoroutinesLeft(t *testing.T) {
 	until(t, "no goroutine is left after Close", func() bool { return ownGoroutines() == 0 })
 }
 
-// fakeBroker is the far end of a channel, moved by the test. Connections are
+// oldFakeBroker is the far end of a channel, moved by the test. Connections are
 // synchronous pipes: what is written is in the reader's hands.
-type fakeBroker struct {
+type oldFakeBroker struct {
 	t      *testing.T
-	conns  chan *fakeConn // each connection that was opened
-	refuse chan error     // errors for the next attempts to connect
+	conns  chan *oldFakeConn // each connection that was opened
+	refuse chan error        // errors for the next attempts to connect
 }
 
-type fakeConn struct {
+type oldFakeConn struct {
 	t      *testing.T
 	c      net.Conn
 	frames chan fakeFrame // closed when the controller ended the connection
@@ -80,25 +80,25 @@ type fakeFrame struct {
 	payload       []byte // what follows the header
 }
 
-func newFakeBroker(t *testing.T) *fakeBroker {
-	return &fakeBroker{t: t, conns: make(chan *fakeConn, 100), refuse: make(chan error, 100)}
+func newFakeBroker(t *testing.T) *oldFakeBroker {
+	return &oldFakeBroker{t: t, conns: make(chan *oldFakeConn, 100), refuse: make(chan error, 100)}
 }
 
 // dial is the channel's Dialer.
-func (b *fakeBroker) dial(ctx context.Context, _ model.Endpoint) (net.Conn, error) {
+func (b *oldFakeBroker) dial(ctx context.Context, _ model.Endpoint) (net.Conn, error) {
 	select {
 	case err := <-b.refuse:
 		return nil, err
 	default:
 	}
 	near, far := net.Pipe()
-	fc := &fakeConn{t: b.t, c: far, frames: make(chan fakeFrame, 100)}
+	fc := &oldFakeConn{t: b.t, c: far, frames: make(chan fakeFrame, 100)}
 	go fc.read()
 	b.conns <- fc
 	return near, nil
 }
 
-func (fc *fakeConn) read() {
+func (fc *oldFakeConn) read() {
 	defer close(fc.frames)
 	for {
 		f, err := readFrame(fc.c, 8, MaxFrameSize)
@@ -112,7 +112,7 @@ func (fc *fakeConn) read() {
 }
 
 // frame waits for the next request.
-func (fc *fakeConn) frame() fakeFrame {
+func (fc *oldFakeConn) frame() fakeFrame {
 	fc.t.Helper()
 	f := take(fc.t, fc.frames, "request")
 	if f.payload == nil {
@@ -122,7 +122,7 @@ func (fc *fakeConn) frame() fakeFrame {
 }
 
 // ended waits until the controller has closed the connection.
-func (fc *fakeConn) ended() {
+func (fc *oldFakeConn) ended() {
 	fc.t.Helper()
 	if f := take(fc.t, fc.frames, "end of the connection"); f.payload != nil {
 		fc.t.Fatalf("a request came: %+v", f)
@@ -131,14 +131,14 @@ func (fc *fakeConn) ended() {
 
 // answer answers a StopReplica of version 3 with a top-level error. It tells
 // whether the controller still took it.
-func (fc *fakeConn) answer(f fakeFrame, e model.KafkaError) bool {
+func (fc *oldFakeConn) answer(f fakeFrame, e model.KafkaError) bool {
 	body := binary.BigEndian.AppendUint32(nil, uint32(f.correlationID))
 	body = append(body, 0)
 	body = binary.BigEndian.AppendUint16(body, uint16(e))
 	return fc.raw(append(body, 1, 0))
 }
 
-func (fc *fakeConn) raw(frame []byte) bool {
+func (fc *oldFakeConn) raw(frame []byte) bool {
 	_, err := fc.c.Write(slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(len(frame))), frame))
 	return err == nil
 }

@@ -17,7 +17,7 @@ import (
 )
 
 // relayTo serves with a relay whose far ends come on the channel.
-func relayTo(t *testing.T, refusals int) (*testServer, <-chan net.Conn) {
+func relayTo(t *testing.T, refusals int) (*oldTestServer, <-chan net.Conn) {
 	far := make(chan net.Conn, 10)
 	return newTestServer(t, func(o *ServerOptions) {
 		o.Relay = &Relay{

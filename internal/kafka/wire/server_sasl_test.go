@@ -46,7 +46,7 @@ func newSecured(t *testing.T) secured {
 }
 
 // listen opens listener X on a free port of the server.
-func (s secured) listen(t *testing.T, ts *testServer, p security.Protocol, more ...string) string {
+func (s secured) listen(t *testing.T, ts *oldTestServer, p security.Protocol, more ...string) string {
 	t.Helper()
 	for i := 0; i < len(more); i += 2 {
 		s.server[more[i]] = more[i+1]

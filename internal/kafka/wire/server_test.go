@@ -18,8 +18,8 @@ import (
 	"kstate/model"
 )
 
-// testServer is a Server on a free port with what it passed on.
-type testServer struct {
+// oldTestServer is a Server on a free port with what it passed on.
+type oldTestServer struct {
 	*Server
 	t        *testing.T
 	addr     string
@@ -28,9 +28,9 @@ type testServer struct {
 	failures chan error
 }
 
-func newTestServer(t *testing.T, change func(*ServerOptions)) *testServer {
+func newTestServer(t *testing.T, change func(*ServerOptions)) *oldTestServer {
 	t.Helper()
-	ts := &testServer{t: t, asked: make(chan *model.Asked, 100), left: make(chan *model.ClientLeft, 100), failures: make(chan error, 100)}
+	ts := &oldTestServer{t: t, asked: make(chan *model.Asked, 100), left: make(chan *model.ClientLeft, 100), failures: make(chan error, 100)}
 	opt := ServerOptions{
 		OnInput: func(s model.Input) {
 			if a, ok := s.(*model.Asked); ok {
@@ -82,7 +82,7 @@ type client struct {
 	c net.Conn
 }
 
-func (ts *testServer) connect() *client {
+func (ts *oldTestServer) connect() *client {
 	ts.t.Helper()
 	c, err := net.Dial("tcp", ts.addr)
 	if err != nil {
