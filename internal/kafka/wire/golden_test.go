@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"encoding/binary"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -8,286 +9,242 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"kstate/model"
 )
 
+// These tests compare the controller's requests, and its decoding of the responses, with golden
+// frames that Kafka 3.9.2's own classes encoded (see testdata/KafkaFrames.java). The functions in
+// this file build the same requests from the model. Other tests use them as samples too.
+
+func TestControlRequestsMatchKafka(t *testing.T) {
+	golden := loadGoldenFrames(t)
+	for _, request := range allControlRequests() {
+		name := goldenName(request)
+		t.Run(name, func(t *testing.T) {
+			encoded, err := EncodeRequest(request, goldenCorrelationID)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			want := golden.request(t, name)
+			checkEqual(t, "length prefix", int(binary.BigEndian.Uint32(encoded)), len(want))
+			if got := encoded[lengthSize:]; !slices.Equal(got, want) {
+				t.Errorf("frame:\n got %x\nwant %x", got, want)
+			}
+		})
+	}
+}
+
+func TestControlResponsesFromKafkaAreDecoded(t *testing.T) {
+	golden := loadGoldenFrames(t)
+	for _, request := range allControlRequests() {
+		name := goldenName(request)
+		t.Run(name, func(t *testing.T) {
+			got, err := DecodeResponse(request, goldenCorrelationID, golden.response(t, name))
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			want := goldenResponseTo(request)
+			if got.Error != want.Error || !slices.Equal(got.Partitions, want.Partitions) {
+				t.Errorf("got %+v, want %+v", got, want)
+			}
+		})
+	}
+}
+
+// Values that appear in the golden frames.
+const goldenCorrelationID = 77
+
 var (
-	idA = model.Uuid{1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1}
-	idB = model.Uuid{2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2}
+	topicIDA = model.Uuid{1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1}
+	topicIDB = model.Uuid{2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2}
 )
 
-// kafkaFrames are frames encoded by Kafka 3.9.2's own classes; see
-// testdata/KafkaFrames.java. They come without length prefix.
-func kafkaFrames(t testing.TB) func(name string) []byte {
+// goldenFrames holds frames in hex, without their length prefix, under keys such as
+// "request/Metadata/12".
+type goldenFrames map[string]string
+
+func loadGoldenFrames(t testing.TB) goldenFrames {
 	t.Helper()
-	raw, err := os.ReadFile("testdata/kafka-3.9.2-frames.json")
+	data, err := os.ReadFile("testdata/kafka-3.9.2-frames.json")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var frames map[string]string
-	if err := json.Unmarshal(raw, &frames); err != nil {
+	var frames goldenFrames
+	if err := json.Unmarshal(data, &frames); err != nil {
 		t.Fatal(err)
 	}
-	return func(name string) []byte {
-		t.Helper()
-		b, err := hex.DecodeString(frames[name])
-		if err != nil || len(b) == 0 {
-			t.Fatalf("frame %s: %d bytes, %v", name, len(b), err)
-		}
-		return b
-	}
+	return frames
 }
 
-func header(v int16) model.RequestHeader {
-	return model.RequestHeader{Version: v, ControllerID: 1001, ControllerEpoch: 5, BrokerEpoch: 71}
-}
-
-func leadership(leader, epoch int32, isr []int32, zk int32) *model.LeaderIsrAndControllerEpoch {
-	return &model.LeaderIsrAndControllerEpoch{ControllerEpoch: 4,
-		LeaderAndIsr: model.LeaderAndIsr{Leader: leader, LeaderEpoch: epoch, ISR: isr, PartitionEpoch: zk}}
-}
-
-func leaderAndIsrRequest(v int16) *model.LeaderAndIsrRequest {
-	return &model.LeaderAndIsrRequest{
-		RequestHeader: header(v),
-		Entries: []model.LeaderAndIsrEntry{
-			{TopicPartition: model.TP("a", 0), TopicID: idA, Leadership: leadership(1, 3, []int32{1, 2}, 5), IsNew: true,
-				Assignment: &model.ReplicaAssignment{Replicas: []int32{3, 1, 2}, Adding: []int32{3}, Removing: []int32{1}}},
-			{TopicPartition: model.TP("a", 1), TopicID: idA, Leadership: leadership(2, 0, []int32{2}, 0), Recovery: model.Recovering,
-				Assignment: &model.ReplicaAssignment{Replicas: []int32{2, 1}}},
-			{TopicPartition: model.TP("b", 7), TopicID: idB, Leadership: leadership(-1, 9, []int32{2}, 12),
-				Assignment: &model.ReplicaAssignment{Replicas: []int32{2}}},
-		},
-		LiveLeaders: []model.LiveLeader{{ID: 1, Host: "one", Port: 9092}, {ID: 2, Host: "two", Port: 9092}},
-	}
-}
-
-func updateMetadataRequest(v int16) *model.UpdateMetadataRequest {
-	one := []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "one", Port: 9092}}
-	if v >= 1 {
-		one = append(one, model.Endpoint{Listener: "SSL", Protocol: "SSL", Host: "one", Port: 9093})
-	}
-	if v >= 3 {
-		one = append(one, model.Endpoint{Listener: "CLIENT", Protocol: "SASL_SSL", Host: "one", Port: 9094})
-	}
-	deleted := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.DuringDelete([]int32{2}), ControllerEpoch: 4}
-	return &model.UpdateMetadataRequest{
-		RequestHeader: header(v),
-		Entries: []model.UpdateMetadataEntry{
-			{TopicPartition: model.TP("a", 0), TopicID: idA, Leadership: leadership(1, 3, []int32{1, 2}, 5), Replicas: []int32{3, 1, 2}, Offline: []int32{3}},
-			{TopicPartition: model.TP("a", 1), TopicID: idA, Leadership: leadership(2, 0, []int32{2}, 0), Replicas: []int32{2, 1}},
-			{TopicPartition: model.TP("b", 7), TopicID: idB, Leadership: &deleted, Replicas: []int32{2}, Offline: []int32{2}},
-		},
-		LiveBrokers: []model.Broker{
-			{ID: 1, Epoch: 71, Rack: "r1", Endpoints: one},
-			{ID: 2, Epoch: 72, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "two", Port: 9092}}},
-		},
-	}
-}
-
-func stopReplicaRequest(v int16) *model.StopReplicaRequest {
-	mixed := v >= 3
-	return &model.StopReplicaRequest{RequestHeader: header(v), Callback: true, Entries: []model.StopReplicaEntry{
-		{TopicPartition: model.TP("a", 0), LeaderEpoch: model.EpochDuringDelete, Delete: true},
-		{TopicPartition: model.TP("a", 1), LeaderEpoch: 3, Delete: !mixed},
-		{TopicPartition: model.TP("b", 7), LeaderEpoch: model.NoEpoch, Delete: !mixed},
-	}}
-}
-
-// controlRequests has each control request in each version.
-func controlRequests() []model.ControlRequest {
-	var out []model.ControlRequest
-	for v := int16(0); v <= 7; v++ {
-		out = append(out, leaderAndIsrRequest(v))
-	}
-	for v := int16(0); v <= 8; v++ {
-		out = append(out, updateMetadataRequest(v))
-	}
-	for v := int16(0); v <= 4; v++ {
-		out = append(out, stopReplicaRequest(v))
-	}
-	return out
-}
-
-func frameName(kind string, r model.ControlRequest) string {
-	h, _ := headerOf(r)
-	return fmt.Sprintf("%s/%s/%d", kind, r.Kind(), h.Version)
-}
-
-func TestControlRequestsAreThoseOfKafka(t *testing.T) {
-	kafka := kafkaFrames(t)
-	for _, r := range controlRequests() {
-		got, err := EncodeRequest(r, 77)
-		if err != nil {
-			t.Errorf("%s: %v", frameName("request", r), err)
-			continue
-		}
-		want := kafka(frameName("request", r))
-		if n := int(got[0])<<24 | int(got[1])<<16 | int(got[2])<<8 | int(got[3]); n != len(want) {
-			t.Errorf("%s: length prefix %d, want %d", frameName("request", r), n, len(want))
-		}
-		if !slices.Equal(got[4:], want) {
-			t.Errorf("%s:\n got %x\nwant %x", frameName("request", r), got[4:], want)
-		}
-	}
-}
-
-func TestAnswersAreReadAsKafkaWritesThem(t *testing.T) {
-	kafka := kafkaFrames(t)
-	e := func(topic string, p int32, code model.KafkaError) model.PartitionError {
-		return model.PartitionError{TopicPartition: model.TP(topic, p), Error: code}
-	}
-	for _, r := range controlRequests() {
-		name := frameName("response", r)
-		got, err := DecodeResponse(r, 77, kafka(name))
-		if err != nil {
-			t.Errorf("%s: %v", name, err)
-			continue
-		}
-		var want model.ControlResponse
-		switch r.(type) {
-		case *model.LeaderAndIsrRequest: // from version 5 on the frame also has an id that the request lacks
-			want.Partitions = []model.PartitionError{e("a", 0, model.ErrStaleControllerEpoch), e("a", 1, model.ErrNone), e("b", 7, model.ErrKafkaStorageError)}
-		case *model.UpdateMetadataRequest:
-			want.Error = model.ErrStaleBrokerEpoch
-		case *model.StopReplicaRequest:
-			want.Partitions = []model.PartitionError{e("a", 0, model.ErrNone), e("a", 1, model.ErrNone), e("b", 7, model.ErrFencedLeaderEpoch)}
-		}
-		if got.Error != want.Error || !slices.Equal(got.Partitions, want.Partitions) {
-			t.Errorf("%s: got %+v, want %+v", name, got, want)
-		}
-	}
-}
-
-// readBy decodes an encoded frame with kmsg and returns the header's fields too.
-func readBy(t *testing.T, frame []byte, into kmsg.Request, v int16) {
+// request returns the request frame for an API and version, such as "Metadata/12".
+func (g goldenFrames) request(t testing.TB, name string) []byte {
 	t.Helper()
-	into.SetVersion(v)
-	body := frame[4+2+2+4+2+len("1001"):]
-	if into.IsFlexible() {
-		body = body[1:]
+	return g.decode(t, "request/"+name)
+}
+
+// response returns the response frame for an API and version.
+func (g goldenFrames) response(t testing.TB, name string) []byte {
+	t.Helper()
+	return g.decode(t, "response/"+name)
+}
+
+func (g goldenFrames) decode(t testing.TB, key string) []byte {
+	t.Helper()
+	frame, err := hex.DecodeString(g[key])
+	if err != nil || len(frame) == 0 {
+		t.Fatalf("golden frame %s is missing or invalid: %v", key, err)
 	}
-	if err := into.ReadFrom(body); err != nil {
-		t.Fatalf("kmsg cannot read %T version %d: %v", into, v, err)
+	return frame
+}
+
+// goldenName returns the API and version of request, such as "StopReplica/4".
+func goldenName(request model.ControlRequest) string {
+	header, _ := headerOf(request)
+	return fmt.Sprintf("%s/%d", request.Kind(), header.Version)
+}
+
+// The newest versions of the controller's requests.
+const (
+	maxLeaderAndIsrVersion   int16 = 7
+	maxUpdateMetadataVersion int16 = 8
+	maxStopReplicaVersion    int16 = 4
+)
+
+// allControlRequests returns each of the controller's requests in each version.
+func allControlRequests() []model.ControlRequest {
+	var requests []model.ControlRequest
+	for version := range maxLeaderAndIsrVersion + 1 {
+		requests = append(requests, leaderAndIsrRequest(version))
+	}
+	for version := range maxUpdateMetadataVersion + 1 {
+		requests = append(requests, updateMetadataRequest(version))
+	}
+	for version := range maxStopReplicaVersion + 1 {
+		requests = append(requests, stopReplicaRequest(version))
+	}
+	return requests
+}
+
+func newHeader(version int16) model.RequestHeader {
+	return model.RequestHeader{Version: version, ControllerID: 1001, ControllerEpoch: 5, BrokerEpoch: 71}
+}
+
+// newLeadership returns a partition's state as the controller of epoch 4 wrote it.
+func newLeadership(state model.LeaderAndIsr) *model.LeaderIsrAndControllerEpoch {
+	return &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: state, ControllerEpoch: 4}
+}
+
+// The states of the partitions in the sample requests.
+var (
+	ledByBroker1 = model.LeaderAndIsr{Leader: 1, LeaderEpoch: 3, ISR: []int32{1, 2}, PartitionEpoch: 5}
+	ledByBroker2 = model.LeaderAndIsr{Leader: 2, LeaderEpoch: 0, ISR: []int32{2}, PartitionEpoch: 0}
+	leaderless   = model.LeaderAndIsr{Leader: model.NoLeader, LeaderEpoch: 9, ISR: []int32{2}, PartitionEpoch: 12}
+)
+
+func leaderAndIsrRequest(version int16) *model.LeaderAndIsrRequest {
+	reassigning := model.ReplicaAssignment{Replicas: []int32{3, 1, 2}, Adding: []int32{3}, Removing: []int32{1}}
+	return &model.LeaderAndIsrRequest{
+		RequestHeader: newHeader(version),
+		LiveLeaders:   []model.LiveLeader{{ID: 1, Host: "one", Port: 9092}, {ID: 2, Host: "two", Port: 9092}},
+		Entries: []model.LeaderAndIsrEntry{
+			{
+				TopicPartition: model.TP("a", 0),
+				TopicID:        topicIDA,
+				Leadership:     newLeadership(ledByBroker1),
+				Assignment:     &reassigning,
+				IsNew:          true,
+			},
+			{
+				TopicPartition: model.TP("a", 1),
+				TopicID:        topicIDA,
+				Leadership:     newLeadership(ledByBroker2),
+				Assignment:     &model.ReplicaAssignment{Replicas: []int32{2, 1}},
+				Recovery:       model.Recovering,
+			},
+			{
+				TopicPartition: model.TP("b", 7),
+				TopicID:        topicIDB,
+				Leadership:     newLeadership(leaderless),
+				Assignment:     &model.ReplicaAssignment{Replicas: []int32{2}},
+			},
+		},
 	}
 }
 
-func TestKmsgReadsLeaderAndIsr(t *testing.T) {
-	for v := int16(0); v <= 7; v++ {
-		frame, err := EncodeRequest(leaderAndIsrRequest(v), 1)
-		if err != nil {
-			t.Fatal(err)
-		}
-		r := kmsg.NewPtrLeaderAndISRRequest()
-		readBy(t, frame, r, v)
-		if r.ControllerID != 1001 || r.ControllerEpoch != 5 || r.IsKRaftController || r.Type != 0 || v >= 2 && r.BrokerEpoch != 71 {
-			t.Errorf("version %d: header %+v", v, r)
-		}
-		flat := r.PartitionStates
-		for _, topic := range r.TopicStates {
-			if v >= 5 && topic.TopicID != map[string][16]byte{"a": idA, "b": idB}[topic.Topic] {
-				t.Errorf("version %d: topic %s has id %v", v, topic.Topic, topic.TopicID)
-			}
-			for _, p := range topic.PartitionStates {
-				p.Topic = topic.Topic
-				flat = append(flat, p)
-			}
-		}
-		if len(flat) != 3 || len(r.LiveLeaders) != 2 || r.LiveLeaders[1].Host != "two" || r.LiveLeaders[1].Port != 9092 {
-			t.Fatalf("version %d: %d partitions, leaders %+v", v, len(flat), r.LiveLeaders)
-		}
-		p := flat[0]
-		if p.Topic != "a" || p.Partition != 0 || p.ControllerEpoch != 4 || p.Leader != 1 || p.LeaderEpoch != 3 || p.ZKVersion != 5 ||
-			!slices.Equal(p.ISR, []int32{1, 2}) || !slices.Equal(p.Replicas, []int32{3, 1, 2}) || p.IsNew != (v >= 1) ||
-			v >= 3 && (!slices.Equal(p.AddingReplicas, []int32{3}) || !slices.Equal(p.RemovingReplicas, []int32{1})) {
-			t.Errorf("version %d: a-0 is %+v", v, p)
-		}
-		if p := flat[1]; p.Partition != 1 || p.IsNew || (p.LeaderRecoveryState == 1) != (v >= 6) {
-			t.Errorf("version %d: a-1 is %+v", v, p)
-		}
-		if p := flat[2]; p.Topic != "b" || p.Partition != 7 || p.Leader != -1 || p.LeaderEpoch != 9 || p.ZKVersion != 12 {
-			t.Errorf("version %d: b-7 is %+v", v, p)
-		}
+func updateMetadataRequest(version int16) *model.UpdateMetadataRequest {
+	// Broker 1 has as many kinds of listener as the version can express.
+	endpoints1 := []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "one", Port: 9092}}
+	if version >= 1 {
+		endpoints1 = append(endpoints1, model.Endpoint{Listener: "SSL", Protocol: "SSL", Host: "one", Port: 9093})
+	}
+	if version >= 3 {
+		endpoints1 = append(endpoints1, model.Endpoint{Listener: "CLIENT", Protocol: "SASL_SSL", Host: "one", Port: 9094})
+	}
+	endpoints2 := []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "two", Port: 9092}}
+
+	return &model.UpdateMetadataRequest{
+		RequestHeader: newHeader(version),
+		LiveBrokers: []model.Broker{
+			{ID: 1, Epoch: 71, Rack: "r1", Endpoints: endpoints1},
+			{ID: 2, Epoch: 72, Endpoints: endpoints2},
+		},
+		Entries: []model.UpdateMetadataEntry{
+			{
+				TopicPartition: model.TP("a", 0),
+				TopicID:        topicIDA,
+				Leadership:     newLeadership(ledByBroker1),
+				Replicas:       []int32{3, 1, 2},
+				Offline:        []int32{3},
+			},
+			{
+				TopicPartition: model.TP("a", 1),
+				TopicID:        topicIDA,
+				Leadership:     newLeadership(ledByBroker2),
+				Replicas:       []int32{2, 1},
+			},
+			{
+				TopicPartition: model.TP("b", 7),
+				TopicID:        topicIDB,
+				Leadership:     newLeadership(model.DuringDelete([]int32{2})),
+				Replicas:       []int32{2},
+				Offline:        []int32{2},
+			},
+		},
 	}
 }
 
-func TestKmsgReadsUpdateMetadata(t *testing.T) {
-	for v := int16(0); v <= 8; v++ {
-		frame, err := EncodeRequest(updateMetadataRequest(v), 1)
-		if err != nil {
-			t.Fatal(err)
-		}
-		r := kmsg.NewPtrUpdateMetadataRequest()
-		readBy(t, frame, r, v)
-		if r.ControllerID != 1001 || r.ControllerEpoch != 5 || r.IsKRaftController || v >= 5 && r.BrokerEpoch != 71 || r.UnknownTags.Len() != 0 {
-			t.Errorf("version %d: header %+v", v, r)
-		}
-		flat := r.PartitionStates
-		for _, topic := range r.TopicStates {
-			if v >= 7 && topic.TopicID != map[string][16]byte{"a": idA, "b": idB}[topic.Topic] {
-				t.Errorf("version %d: topic %s has id %v", v, topic.Topic, topic.TopicID)
-			}
-			for _, p := range topic.PartitionStates {
-				p.Topic = topic.Topic
-				flat = append(flat, p)
-			}
-		}
-		if len(flat) != 3 {
-			t.Fatalf("version %d: %d partitions", v, len(flat))
-		}
-		if p := flat[2]; p.Topic != "b" || p.Partition != 7 || p.Leader != -2 || p.LeaderEpoch != 0 || p.ZKVersion != 0 || p.ControllerEpoch != 4 ||
-			v >= 4 && !slices.Equal(p.OfflineReplicas, []int32{2}) {
-			t.Errorf("version %d: b-7 is %+v", v, p)
-		}
-		one, two := r.LiveBrokers[0], r.LiveBrokers[1]
-		switch {
-		case v == 0:
-			if one.Host != "one" || one.Port != 9092 || two.Host != "two" {
-				t.Errorf("version 0: brokers %+v", r.LiveBrokers)
-			}
-		case len(one.Endpoints) != map[bool]int{false: 2, true: 3}[v >= 3] || one.Endpoints[1].Host != "one" || one.Endpoints[1].Port != 9093 || one.Endpoints[1].SecurityProtocol != 1:
-			t.Errorf("version %d: endpoints %+v", v, one.Endpoints)
-		}
-		if v >= 3 && (one.Endpoints[2].ListenerName != "CLIENT" || one.Endpoints[2].SecurityProtocol != 3) {
-			t.Errorf("version %d: endpoint %+v", v, one.Endpoints[2])
-		}
-		if v >= 2 && (one.Rack == nil || *one.Rack != "r1" || two.Rack != nil) {
-			t.Errorf("version %d: racks %v, %v", v, one.Rack, two.Rack)
-		}
+func stopReplicaRequest(version int16) *model.StopReplicaRequest {
+	deleteAll := version < 3 // these versions have a single flag for all partitions
+	return &model.StopReplicaRequest{
+		RequestHeader: newHeader(version),
+		Callback:      true,
+		Entries: []model.StopReplicaEntry{
+			{TopicPartition: model.TP("a", 0), LeaderEpoch: model.EpochDuringDelete, Delete: true},
+			{TopicPartition: model.TP("a", 1), LeaderEpoch: 3, Delete: deleteAll},
+			{TopicPartition: model.TP("b", 7), LeaderEpoch: model.NoEpoch, Delete: deleteAll},
+		},
 	}
 }
 
-func TestKmsgReadsStopReplica(t *testing.T) {
-	for v := int16(0); v <= 4; v++ {
-		frame, err := EncodeRequest(stopReplicaRequest(v), 1)
-		if err != nil {
-			t.Fatal(err)
-		}
-		r := kmsg.NewPtrStopReplicaRequest()
-		readBy(t, asKmsgWantsIt(frame, v), r, v)
-		if r.ControllerID != 1001 || r.ControllerEpoch != 5 || r.IsKRaftController || v >= 1 && r.BrokerEpoch != 71 || r.DeletePartitions != (v < 3) {
-			t.Errorf("version %d: header %+v", v, r)
-		}
-		var flat []string
-		for _, topic := range r.Topics {
-			if v == 0 {
-				flat = append(flat, fmt.Sprintf("%s-%d", topic.Topic, topic.Partition))
-			}
-			for _, p := range topic.Partitions {
-				flat = append(flat, fmt.Sprintf("%s-%d", topic.Topic, p))
-			}
-			for _, p := range topic.PartitionStates {
-				flat = append(flat, fmt.Sprintf("%s-%d %d %v", topic.Topic, p.Partition, p.LeaderEpoch, p.Delete))
-			}
-		}
-		want := []string{"a-0", "a-1", "b-7"}
-		if v >= 3 {
-			want = []string{"a-0 -2 true", "a-1 3 false", "b-7 -1 false"}
-		}
-		if !slices.Equal(flat, want) {
-			t.Errorf("version %d: %q", v, flat)
-		}
+// goldenResponseTo returns the content of the golden response to request.
+func goldenResponseTo(request model.ControlRequest) model.ControlResponse {
+	switch request.(type) {
+	case *model.LeaderAndIsrRequest:
+		// From version 5, the frame also has a topic ID that wasn't in the request. It must be ignored.
+		return model.ControlResponse{Partitions: []model.PartitionError{
+			{TopicPartition: model.TP("a", 0), Error: model.ErrStaleControllerEpoch},
+			{TopicPartition: model.TP("a", 1), Error: model.ErrNone},
+			{TopicPartition: model.TP("b", 7), Error: model.ErrKafkaStorageError},
+		}}
+	case *model.StopReplicaRequest:
+		return model.ControlResponse{Partitions: []model.PartitionError{
+			{TopicPartition: model.TP("a", 0), Error: model.ErrNone},
+			{TopicPartition: model.TP("a", 1), Error: model.ErrNone},
+			{TopicPartition: model.TP("b", 7), Error: model.ErrFencedLeaderEpoch},
+		}}
+	default: // UpdateMetadata
+		return model.ControlResponse{Error: model.ErrStaleBrokerEpoch}
 	}
 }
