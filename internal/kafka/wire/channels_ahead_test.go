@@ -7,54 +7,61 @@ import (
 	"kstate/model"
 )
 
-func sendAhead(t *testing.T, c *Channels, b model.Broker, r model.ControlRequest) {
-	t.Helper()
-	if err := c.SendAhead(b, r); err != nil {
-		t.Fatal(err)
+// SendAhead sends a request to a broker that the controller may not have linked yet. These tests
+// play both the controller and the broker, with the rig in fake_broker_test.go.
+
+func (c *testChannels) mustSendAhead(broker model.Broker, request model.ControlRequest) {
+	c.t.Helper()
+	if err := c.SendAhead(broker, request); err != nil {
+		c.t.Fatal(err)
 	}
 }
 
-func TestRequestsSentAheadShareTheControllersQueue(t *testing.T) {
-	b := newFakeBroker(t)
-	c, inputs, _ := channels(t, b, nil)
-	sendAhead(t, c, brokerWith(1), numbered(0))
-	conn := take(t, b.conns, "connection")
-	linkUp(t, c, 1)
-	sendAhead(t, c, brokerWith(1), numbered(1))
-	c.DropAhead(brokerWith(1))
-	own := numbered(2)
-	send(t, c, 1, own)
-	for want := range int32(3) {
-		f := conn.frame()
-		if got := f.number(t); got != want {
-			t.Fatalf("request %d came in place of %d", got, want)
-		}
-		conn.answer(f, model.ErrNone)
+func TestSendAheadSharesControllerQueue(t *testing.T) {
+	channels, broker := startChannels(t)
+	registration := brokerWithID(broker1)
+	channels.mustSendAhead(registration, numberedRequest(0))
+	conn := broker.accept()
+
+	// Link takes over the channel, so DropAhead must leave it open.
+	channels.mustLink(broker1)
+	channels.mustSendAhead(registration, numberedRequest(1))
+	channels.DropAhead(registration)
+	controllerRequest := numberedRequest(2)
+	channels.mustSend(broker1, controllerRequest)
+
+	// The broker gets all three requests in order, but the controller gets only its own response.
+	for i := range int32(3) {
+		conn.respond(conn.expectRequest(i), model.ErrNone)
 	}
-	if in := take(t, inputs, "answer"); in.Request != own {
-		t.Errorf("the controller got the answer to %v", in.Request)
+	if got := channels.nextResponse().Request; got != controllerRequest {
+		t.Errorf("got a response to %v, want one to %v", got, controllerRequest)
 	}
 }
 
-func TestARestartedBrokerGetsItsOwnChannelAhead(t *testing.T) {
-	b := newFakeBroker(t)
-	c, _, _ := channels(t, b, nil)
-	linkUp(t, c, 1)
-	send(t, c, 1, numbered(0))
-	take(t, b.conns, "connection").frame() // is never answered
-
-	restarted := brokerWith(1)
+func TestSendAheadOpensNewChannelToRestartedBroker(t *testing.T) {
+	// The controller's channel is stuck on the broker's previous session.
+	channels, broker := startChannels(t)
+	channels.mustLink(broker1)
+	channels.mustSend(broker1, numberedRequest(0))
+	broker.accept().nextRequest()
+	restarted := brokerWithID(broker1)
 	restarted.Epoch++
-	for _, end := range []func(){func() { c.DropAhead(restarted) }, c.Close} {
-		sendAhead(t, c, restarted, numbered(1))
-		conn := take(t, b.conns, "connection")
-		if got := conn.frame().number(t); got != 1 {
-			t.Errorf("request %d came", got)
-		}
-		end()
-		conn.ended()
-	}
-	if err := c.SendAhead(restarted, numbered(2)); !errors.Is(err, errClosed) {
-		t.Errorf("after Close: %v", err)
+
+	// The new session gets its own channel, which DropAhead closes.
+	channels.mustSendAhead(restarted, numberedRequest(1))
+	conn := broker.accept()
+	conn.expectRequest(1)
+	channels.DropAhead(restarted)
+	conn.expectClosed()
+
+	// Close closes such a channel too, and prevents new ones.
+	channels.mustSendAhead(restarted, numberedRequest(1))
+	conn = broker.accept()
+	conn.expectRequest(1)
+	channels.Close()
+	conn.expectClosed()
+	if err := channels.SendAhead(restarted, numberedRequest(2)); !errors.Is(err, errClosed) {
+		t.Errorf("SendAhead after Close: got error %v, want %v", err, errClosed)
 	}
 }

@@ -163,6 +163,3 @@ func (f fakeFrame) number(t *testing.T) int32 {
 func brokerWith(id int32) model.Broker {
 	return model.Broker{ID: id, Endpoints: []model.Endpoint{{Listener: "INTERNAL", Protocol: "PLAINTEXT", Host: "b", Port: 9092}}}
 }
-
-// bytes joins the parts.
-func (p *payload) bytes() []byte { return slices.Concat(p.head, p.shared, p.tail) }
