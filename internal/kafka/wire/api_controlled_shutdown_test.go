@@ -9,26 +9,37 @@ import (
 	"kstate/model"
 )
 
-func TestAControlledShutdownIsAnsweredAfterItsStopReplica(t *testing.T) {
-	b := newFakeBroker(t)
-	links, _, _ := channels(t, b, nil)
-	linkUp(t, links, 1)
-	send(t, links, 1, numbered(0))
-	s := NewServer(ServerOptions{Cluster: goldenCluster, Channels: links})
-	ready := make(chan reply, 1)
-	s.pending[1] = &pendingRequest{call: &call{request: &kmsg.ControlledShutdownRequest{BrokerID: 1}}, ready: ready}
-	s.Reply(&model.Reply{RequestID: 1, Response: &model.ControlledShutdownResponse{}})
-	if len(ready) > 0 {
-		t.Fatal("the answer has overtaken the request")
-	}
-	delivered := make(chan bool, 1)
-	links.AfterDelivery(1, time.Hour, func() { delivered <- true })
-	send(t, links, 1, numbered(1)) // never answered
-	conn := take(t, b.conns, "connection")
-	conn.answer(conn.frame(), model.ErrNone)
-	take(t, delivered, "delivery")
-	take(t, ready, "answer")
+// A broker stops handling requests once its controlled shutdown is confirmed, so the response must
+// wait for the StopReplica requests that are queued for it. The rig is in fake_broker_test.go.
+func TestControlledShutdownResponseWaitsForQueuedRequests(t *testing.T) {
+	channels, broker := startChannels(t)
+	channels.mustLink(broker1)
+	channels.mustSend(broker1, numberedRequest(0))
 
-	links.AfterDelivery(1, time.Millisecond, func() { delivered <- true })
-	take(t, delivered, "end of the wait for a silent broker")
+	// Pretend that the server has received ControlledShutdown from broker 1.
+	const requestID = 1
+	server := NewServer(ServerOptions{Cluster: goldenCluster, Channels: channels.Channels})
+	shutdownResponse := make(chan reply, 1)
+	server.pending[requestID] = &pendingRequest{
+		call:  &call{request: &kmsg.ControlledShutdownRequest{BrokerID: broker1}},
+		ready: shutdownResponse,
+	}
+
+	server.Reply(&model.Reply{RequestID: requestID, Response: &model.ControlledShutdownResponse{}})
+	if len(shutdownResponse) > 0 {
+		t.Fatal("the response overtook the queued StopReplica request")
+	}
+
+	// The server waits with AfterDelivery, which ignores requests that are queued later.
+	done := make(chan bool, 1)
+	channels.AfterDelivery(broker1, time.Hour, func() { done <- true })
+	channels.mustSend(broker1, numberedRequest(1)) // never gets a response
+	conn := broker.accept()
+	conn.respond(conn.expectRequest(0), model.ErrNone)
+	waitFor(t, done, "the AfterDelivery callback")
+	waitFor(t, shutdownResponse, "the ControlledShutdown response")
+
+	// If the broker doesn't respond, AfterDelivery gives up at its time limit.
+	channels.AfterDelivery(broker1, time.Millisecond, func() { done <- true })
+	waitFor(t, done, "the AfterDelivery callback at the time limit")
 }

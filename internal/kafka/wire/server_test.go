@@ -59,23 +59,6 @@ func newTestServer(t *testing.T, change func(*ServerOptions)) *oldTestServer {
 	return ts
 }
 
-// goldenCluster is the cluster of testdata/KafkaFrames.java.
-func goldenCluster() Cluster {
-	c := model.NewCluster()
-	plain := func(host string) []model.Endpoint {
-		return []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: host, Port: 9092}}
-	}
-	c.PutBroker(model.Broker{ID: 1, Epoch: 71, Rack: "r1", Endpoints: plain("one")})
-	c.PutBroker(model.Broker{ID: 2, Epoch: 72, Endpoints: plain("two")})
-	c.AddTopic("a")
-	c.PutTopicID("a", idA)
-	c.UpdateAssignment(model.TP("a", 0), model.ReplicaAssignment{Replicas: []int32{1, 2, 3}})
-	c.PutLeadership(model.TP("a", 0), leadership(1, 3, []int32{1, 2}, 0))
-	c.UpdateAssignment(model.TP("a", 1), model.ReplicaAssignment{Replicas: []int32{3}})
-	c.PutLeadership(model.TP("a", 1), leadership(3, 4, []int32{3}, 0))
-	return Cluster{View: c.Freeze(), ControllerID: 2, ClusterID: "cluster-1"}
-}
-
 // client is one connection to the server.
 type client struct {
 	t *testing.T
