@@ -10,6 +10,20 @@ import (
 	"testing"
 )
 
+// bigRequest has n partitions in topics of 50, three replicas each.
+func bigRequest(n int) *model.LeaderAndIsrRequest {
+	r := &model.LeaderAndIsrRequest{RequestHeader: header(7), LiveLeaders: []model.LiveLeader{{ID: 1, Host: "one", Port: 9092}}}
+	for i := range n {
+		r.Entries = append(r.Entries, model.LeaderAndIsrEntry{
+			TopicPartition: model.TP(fmt.Sprintf("topic-%06d", i/50), int32(i%50)),
+			TopicID:        model.Uuid{byte(i / 50), byte(i / 50 >> 8), 1},
+			Leadership:     leadership(1, 3, []int32{1, 2, 3}, 5),
+			Assignment:     &model.ReplicaAssignment{Replicas: []int32{1, 2, 3}},
+		})
+	}
+	return r
+}
+
 var (
 	idA = model.Uuid{1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1}
 	idB = model.Uuid{2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2}
