@@ -1,11 +1,11 @@
 package wire
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -13,160 +13,12 @@ import (
 	"kstate/model"
 )
 
-// scenarioRequest is a request of testdata/control_requests.json.
-type scenarioRequest struct {
-	API             string
-	Version         int16
-	ControllerEpoch int32   `json:"controller_epoch"`
-	LiveBrokers     []int32 `json:"live_brokers"`
-	LiveLeaders     []int32 `json:"live_leaders"`
-	Partitions      []struct {
-		TP              string
-		Leader          int32
-		LeaderEpoch     int32 `json:"leader_epoch"`
-		ISR             []int32
-		PartitionEpoch  int32 `json:"partition_epoch"`
-		ControllerEpoch int32 `json:"controller_epoch"`
-		Replicas        []int32
-		Adding          []int32
-		Removing        []int32
-		Offline         []int32 `json:"offline_replicas"`
-		IsNew           bool    `json:"is_new"`
-		Recovery        string
-		Delete          bool
-	}
-}
-
-// request makes it a request of the model, and the lines that kmsg should read.
-func (s *scenarioRequest) request(t *testing.T) (model.ControlRequest, []string) {
-	t.Helper()
-	h := model.RequestHeader{Version: s.Version, ControllerID: 1001, ControllerEpoch: s.ControllerEpoch, BrokerEpoch: 71}
-	lisr, um, sr := &model.LeaderAndIsrRequest{RequestHeader: h}, &model.UpdateMetadataRequest{RequestHeader: h}, &model.StopReplicaRequest{RequestHeader: h}
-	for _, id := range s.LiveLeaders {
-		lisr.LiveLeaders = append(lisr.LiveLeaders, model.LiveLeader{ID: id, Host: "h", Port: 1})
-	}
-	for _, id := range s.LiveBrokers {
-		um.LiveBrokers = append(um.LiveBrokers, model.Broker{ID: id, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "h", Port: 1}}})
-	}
-	var want []string
-	for _, p := range s.Partitions {
-		tp, err := model.ParseTopicPartition(p.TP)
-		if err != nil {
-			t.Fatal(err)
-		}
-		l := leadership(p.Leader, p.LeaderEpoch, p.ISR, p.PartitionEpoch)
-		l.ControllerEpoch = p.ControllerEpoch
-		recovery := model.Recovered
-		if p.Recovery == "RECOVERING" {
-			recovery = model.Recovering
-		}
-		state := fmt.Sprint(tp, p.Leader, p.LeaderEpoch, p.ISR, p.PartitionEpoch, p.ControllerEpoch, p.Replicas)
-		switch s.API {
-		case "LEADER_AND_ISR":
-			lisr.Entries = append(lisr.Entries, model.LeaderAndIsrEntry{TopicPartition: tp, Leadership: l, IsNew: p.IsNew, Recovery: recovery,
-				Assignment: &model.ReplicaAssignment{Replicas: p.Replicas, Adding: p.Adding, Removing: p.Removing}})
-			state += since(s.Version, 1, p.IsNew) + since(s.Version, 3, fmt.Sprint(p.Adding, p.Removing)) + since(s.Version, 6, int8(recovery))
-		case "UPDATE_METADATA":
-			um.Entries = append(um.Entries, model.UpdateMetadataEntry{TopicPartition: tp, Leadership: l, Replicas: p.Replicas, Offline: p.Offline})
-			state += since(s.Version, 4, p.Offline)
-		case "STOP_REPLICA":
-			sr.Entries = append(sr.Entries, model.StopReplicaEntry{TopicPartition: tp, LeaderEpoch: p.LeaderEpoch, Delete: p.Delete})
-			state = fmt.Sprint(tp, p.Delete) + since(s.Version, 3, p.LeaderEpoch)
-		}
-		want = append(want, state)
-	}
-	want = append(want, fmt.Sprint("brokers", s.LiveBrokers, s.LiveLeaders))
-	switch s.API {
-	case "LEADER_AND_ISR":
-		return lisr, want
-	case "UPDATE_METADATA":
-		return um, want
-	}
-	return sr, want
-}
-
-// since is empty before the version from which on a field is sent.
-func since(version, first int16, field any) string {
-	if version < first {
-		return ""
-	}
-	return fmt.Sprint(" ", field)
-}
-
-// readBack tells with kmsg's decoder what a frame says.
-func readBack(t *testing.T, r model.ControlRequest, frame []byte) []string {
-	t.Helper()
-	h, _ := headerOf(r)
-	var got []string
-	brokers, leaders := []int32(nil), []int32(nil)
-	switch r.(type) {
-	case *model.LeaderAndIsrRequest:
-		q := kmsg.NewPtrLeaderAndISRRequest()
-		readBy(t, frame, q, h.Version)
-		add := func(topic string, p kmsg.LeaderAndISRRequestTopicPartition) {
-			got = append(got, fmt.Sprint(model.TP(topic, p.Partition), p.Leader, p.LeaderEpoch, p.ISR, p.ZKVersion, p.ControllerEpoch, p.Replicas)+
-				since(h.Version, 1, p.IsNew)+since(h.Version, 3, fmt.Sprint(p.AddingReplicas, p.RemovingReplicas))+since(h.Version, 6, p.LeaderRecoveryState))
-		}
-		for _, p := range q.PartitionStates {
-			add(p.Topic, p)
-		}
-		for _, topic := range q.TopicStates {
-			for _, p := range topic.PartitionStates {
-				add(topic.Topic, p)
-			}
-		}
-		for _, l := range q.LiveLeaders {
-			leaders = append(leaders, l.BrokerID)
-		}
-	case *model.UpdateMetadataRequest:
-		q := kmsg.NewPtrUpdateMetadataRequest()
-		readBy(t, frame, q, h.Version)
-		add := func(topic string, p kmsg.UpdateMetadataRequestTopicPartition) {
-			got = append(got, fmt.Sprint(model.TP(topic, p.Partition), p.Leader, p.LeaderEpoch, p.ISR, p.ZKVersion, p.ControllerEpoch, p.Replicas)+since(h.Version, 4, p.OfflineReplicas))
-		}
-		for _, p := range q.PartitionStates {
-			add(p.Topic, p)
-		}
-		for _, topic := range q.TopicStates {
-			for _, p := range topic.PartitionStates {
-				add(topic.Topic, p)
-			}
-		}
-		for _, b := range q.LiveBrokers {
-			brokers = append(brokers, b.ID)
-		}
-	case *model.StopReplicaRequest:
-		q := kmsg.NewPtrStopReplicaRequest()
-		readBy(t, asKmsgWantsIt(frame, h.Version), q, h.Version)
-		for _, topic := range q.Topics {
-			for _, p := range topic.Partitions {
-				got = append(got, fmt.Sprint(model.TP(topic.Topic, p), q.DeletePartitions))
-			}
-			if h.Version == 0 {
-				got = append(got, fmt.Sprint(model.TP(topic.Topic, topic.Partition), q.DeletePartitions))
-			}
-			for _, p := range topic.PartitionStates {
-				got = append(got, fmt.Sprint(model.TP(topic.Topic, p.Partition), p.Delete)+since(h.Version, 3, p.LeaderEpoch))
-			}
-		}
-	}
-	return append(got, fmt.Sprint("brokers", brokers, leaders))
-}
-
-// asKmsgWantsIt moves isKRaftController of StopReplica version 4 behind the
-// controller epoch, where kmsg 1.15 reads it.
-func asKmsgWantsIt(frame []byte, version int16) []byte {
-	if version < 4 {
-		return frame
-	}
-	at := 4 + 2 + 2 + 4 + 2 + len("1001") + 1 + 4
-	return slices.Concat(frame[:at], frame[at+1:at+5], frame[at:at+1], frame[at+5:])
-}
-
-// Each request that a batch of the scenarios turns into, under the inter-broker
-// protocol given, says on the wire what it should.
-func TestRequestsOfTheScenarios(t *testing.T) {
-	raw, err := os.ReadFile("testdata/control_requests.json")
+// Each scenario in testdata/control_requests.json lists the requests that a controller sends under
+// some inter-broker protocol. This test checks their versions, and that they survive a round trip:
+//
+//	scenarioRequest -> model request -> EncodeRequest -> kmsg's decoder -> scenarioRequest
+func TestScenarioRequestsSurviveEncoding(t *testing.T) {
+	data, err := os.ReadFile("testdata/control_requests.json")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -174,41 +26,236 @@ func TestRequestsOfTheScenarios(t *testing.T) {
 		ID     string
 		Given  struct{ IBP string }
 		Expect struct {
-			Requests map[string][]scenarioRequest
+			Requests map[string][]scenarioRequest // by broker
 		}
 	}
-	if err := json.Unmarshal(raw, &scenarios); err != nil {
+	if err := json.Unmarshal(data, &scenarios); err != nil {
 		t.Fatal(err)
 	}
-	n := 0
-	for _, s := range scenarios {
-		ibp, err := model.ParseInterBrokerProtocol(s.Given.IBP)
+
+	count := 0
+	for _, scenario := range scenarios {
+		protocol, err := model.ParseInterBrokerProtocol(scenario.Given.IBP)
 		if err != nil {
-			t.Errorf("%s: %v", s.ID, err)
-			continue
+			t.Fatalf("%s: %v", scenario.ID, err)
 		}
-		versions := map[string]int16{"LEADER_AND_ISR": ibp.LeaderAndIsrVersion(), "UPDATE_METADATA": ibp.UpdateMetadataVersion(), "STOP_REPLICA": ibp.StopReplicaVersion()}
-		for broker, requests := range s.Expect.Requests {
-			for i := range requests {
-				n++
-				q := &requests[i]
-				name := fmt.Sprintf("%s, broker %s, %s", s.ID, broker, strings.ToLower(q.API))
-				if v, ok := versions[q.API]; !ok || v != q.Version {
-					t.Errorf("%s: version %d under %s, want %d", name, v, ibp, q.Version)
-				}
-				r, want := q.request(t)
-				frame, err := EncodeRequest(r, 1)
-				if err != nil {
-					t.Errorf("%s: %v", name, err)
-					continue
-				}
-				if got := readBack(t, r, frame); !slices.Equal(got, want) {
-					t.Errorf("%s says\n  %q, want\n  %q", name, got, want)
-				}
+		for broker, requests := range scenario.Expect.Requests {
+			for _, request := range requests {
+				count++
+				t.Run(fmt.Sprintf("%s/broker %s/%s", scenario.ID, broker, request.API), func(t *testing.T) {
+					checkScenarioRequest(t, protocol, request)
+				})
 			}
 		}
 	}
-	if n < 50 {
-		t.Errorf("only %d requests were found", n)
+	if count < 50 {
+		t.Errorf("found %d requests in the scenarios, want at least 50", count)
 	}
+}
+
+func checkScenarioRequest(t *testing.T, protocol model.InterBrokerProtocol, original scenarioRequest) {
+	var version int16
+	var decoded scenarioRequest
+	switch original.API {
+	case "LEADER_AND_ISR":
+		version = protocol.LeaderAndIsrVersion()
+		decoded = roundTripLeaderAndIsr(t, original)
+	case "UPDATE_METADATA":
+		version = protocol.UpdateMetadataVersion()
+		decoded = roundTripUpdateMetadata(t, original)
+	case "STOP_REPLICA":
+		version = protocol.StopReplicaVersion()
+		decoded = roundTripStopReplica(t, original)
+	default:
+		t.Fatalf("unknown API %q", original.API)
+	}
+
+	checkEqual(t, fmt.Sprint("version under ", protocol), version, original.Version)
+	if got, want := decoded.describe(), original.describe(); !slices.Equal(got, want) {
+		t.Errorf("after the round trip:\n got %q\nwant %q", got, want)
+	}
+}
+
+type scenarioRequest struct {
+	API             string
+	Version         int16
+	ControllerEpoch int32   `json:"controller_epoch"`
+	LiveBrokers     []int32 `json:"live_brokers"`
+	LiveLeaders     []int32 `json:"live_leaders"`
+	Partitions      []scenarioPartition
+}
+
+type scenarioPartition struct {
+	TP              string
+	Leader          int32
+	LeaderEpoch     int32 `json:"leader_epoch"`
+	ISR             []int32
+	PartitionEpoch  int32 `json:"partition_epoch"`
+	ControllerEpoch int32 `json:"controller_epoch"`
+	Replicas        []int32
+	Adding          []int32
+	Removing        []int32
+	Offline         []int32 `json:"offline_replicas"`
+	IsNew           bool    `json:"is_new"`
+	Recovery        string  // empty means RECOVERED
+	Delete          bool
+}
+
+// describe returns a line for the brokers and one for each partition, with only the fields that the
+// request's API and version can carry.
+func (r scenarioRequest) describe() []string {
+	lines := []string{fmt.Sprintf("brokers=%v leaders=%v", r.LiveBrokers, r.LiveLeaders)}
+	for _, p := range r.Partitions {
+		line := p.TP
+		addSince := func(firstVersion int16, field string, value any) {
+			if r.Version >= firstVersion {
+				line += fmt.Sprintf(" %s=%v", field, value)
+			}
+		}
+		leadership := fmt.Sprint(p.Leader, p.LeaderEpoch, p.ISR, p.PartitionEpoch, p.ControllerEpoch)
+		switch r.API {
+		case "LEADER_AND_ISR":
+			addSince(0, "leadership", leadership)
+			addSince(0, "replicas", p.Replicas)
+			addSince(1, "isNew", p.IsNew)
+			addSince(3, "adding", p.Adding)
+			addSince(3, "removing", p.Removing)
+			addSince(6, "recovery", cmp.Or(p.Recovery, "RECOVERED"))
+		case "UPDATE_METADATA":
+			addSince(0, "leadership", leadership)
+			addSince(0, "replicas", p.Replicas)
+			addSince(4, "offline", p.Offline)
+		case "STOP_REPLICA":
+			addSince(0, "delete", p.Delete)
+			addSince(3, "leaderEpoch", p.LeaderEpoch)
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+func (r scenarioRequest) header() model.RequestHeader {
+	header := newHeader(r.Version)
+	header.ControllerEpoch = r.ControllerEpoch
+	return header
+}
+
+func (p scenarioPartition) topicPartition(t *testing.T) model.TopicPartition {
+	t.Helper()
+	tp, err := model.ParseTopicPartition(p.TP)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return tp
+}
+
+func (p scenarioPartition) leadership() *model.LeaderIsrAndControllerEpoch {
+	state := model.LeaderAndIsr{Leader: p.Leader, LeaderEpoch: p.LeaderEpoch, ISR: p.ISR, PartitionEpoch: p.PartitionEpoch}
+	return &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: state, ControllerEpoch: p.ControllerEpoch}
+}
+
+func roundTripLeaderAndIsr(t *testing.T, original scenarioRequest) scenarioRequest {
+	request := &model.LeaderAndIsrRequest{RequestHeader: original.header()}
+	for _, id := range original.LiveLeaders {
+		request.LiveLeaders = append(request.LiveLeaders, model.LiveLeader{ID: id, Host: "h", Port: 1})
+	}
+	for _, p := range original.Partitions {
+		entry := model.LeaderAndIsrEntry{
+			TopicPartition: p.topicPartition(t),
+			Leadership:     p.leadership(),
+			Assignment:     &model.ReplicaAssignment{Replicas: p.Replicas, Adding: p.Adding, Removing: p.Removing},
+			IsNew:          p.IsNew,
+			Recovery:       model.Recovered,
+		}
+		if p.Recovery == "RECOVERING" {
+			entry.Recovery = model.Recovering
+		}
+		request.Entries = append(request.Entries, entry)
+	}
+
+	decoded := kmsg.NewPtrLeaderAndISRRequest()
+	encodeAndReadBack(t, request, decoded)
+
+	result := scenarioRequest{API: original.API, Version: original.Version}
+	for _, leader := range decoded.LiveLeaders {
+		result.LiveLeaders = append(result.LiveLeaders, leader.BrokerID)
+	}
+	recoveryNames := []string{"RECOVERED", "RECOVERING"}
+	for _, p := range leaderAndIsrPartitions(decoded) {
+		result.Partitions = append(result.Partitions, scenarioPartition{
+			TP:              model.TP(p.Topic, p.Partition).String(),
+			Leader:          p.Leader,
+			LeaderEpoch:     p.LeaderEpoch,
+			ISR:             p.ISR,
+			PartitionEpoch:  p.ZKVersion,
+			ControllerEpoch: p.ControllerEpoch,
+			Replicas:        p.Replicas,
+			Adding:          p.AddingReplicas,
+			Removing:        p.RemovingReplicas,
+			IsNew:           p.IsNew,
+			Recovery:        recoveryNames[p.LeaderRecoveryState],
+		})
+	}
+	return result
+}
+
+func roundTripUpdateMetadata(t *testing.T, original scenarioRequest) scenarioRequest {
+	request := &model.UpdateMetadataRequest{RequestHeader: original.header()}
+	endpoints := []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "h", Port: 1}}
+	for _, id := range original.LiveBrokers {
+		request.LiveBrokers = append(request.LiveBrokers, model.Broker{ID: id, Endpoints: endpoints})
+	}
+	for _, p := range original.Partitions {
+		request.Entries = append(request.Entries, model.UpdateMetadataEntry{
+			TopicPartition: p.topicPartition(t),
+			Leadership:     p.leadership(),
+			Replicas:       p.Replicas,
+			Offline:        p.Offline,
+		})
+	}
+
+	decoded := kmsg.NewPtrUpdateMetadataRequest()
+	encodeAndReadBack(t, request, decoded)
+
+	result := scenarioRequest{API: original.API, Version: original.Version}
+	for _, broker := range decoded.LiveBrokers {
+		result.LiveBrokers = append(result.LiveBrokers, broker.ID)
+	}
+	for _, p := range updateMetadataPartitions(decoded) {
+		result.Partitions = append(result.Partitions, scenarioPartition{
+			TP:              model.TP(p.Topic, p.Partition).String(),
+			Leader:          p.Leader,
+			LeaderEpoch:     p.LeaderEpoch,
+			ISR:             p.ISR,
+			PartitionEpoch:  p.ZKVersion,
+			ControllerEpoch: p.ControllerEpoch,
+			Replicas:        p.Replicas,
+			Offline:         p.OfflineReplicas,
+		})
+	}
+	return result
+}
+
+func roundTripStopReplica(t *testing.T, original scenarioRequest) scenarioRequest {
+	request := &model.StopReplicaRequest{RequestHeader: original.header()}
+	for _, p := range original.Partitions {
+		request.Entries = append(request.Entries, model.StopReplicaEntry{
+			TopicPartition: p.topicPartition(t),
+			LeaderEpoch:    p.LeaderEpoch,
+			Delete:         p.Delete,
+		})
+	}
+
+	decoded := kmsg.NewPtrStopReplicaRequest()
+	encodeAndReadBack(t, request, decoded)
+
+	result := scenarioRequest{API: original.API, Version: original.Version}
+	for _, p := range stopReplicaPartitions(decoded) {
+		result.Partitions = append(result.Partitions, scenarioPartition{
+			TP:          p.TopicPartition.String(),
+			LeaderEpoch: p.LeaderEpoch,
+			Delete:      p.Delete,
+		})
+	}
+	return result
 }

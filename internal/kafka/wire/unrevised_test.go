@@ -4,11 +4,18 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
-	"github.com/twmb/franz-go/pkg/kmsg"
 	"kstate/model"
 	"os"
 	"testing"
 )
+
+// since is empty before the version from which on a field is sent.
+func since(version, first int16, field any) string {
+	if version < first {
+		return ""
+	}
+	return fmt.Sprint(" ", field)
+}
 
 // bigRequest has n partitions in topics of 50, three replicas each.
 func bigRequest(n int) *model.LeaderAndIsrRequest {
@@ -78,17 +85,4 @@ func controlRequests() []model.ControlRequest {
 func frameName(kind string, r model.ControlRequest) string {
 	h, _ := headerOf(r)
 	return fmt.Sprintf("%s/%s/%d", kind, r.Kind(), h.Version)
-}
-
-// readBy decodes an encoded frame with kmsg and returns the header's fields too.
-func readBy(t *testing.T, frame []byte, into kmsg.Request, v int16) {
-	t.Helper()
-	into.SetVersion(v)
-	body := frame[4+2+2+4+2+len("1001"):]
-	if into.IsFlexible() {
-		body = body[1:]
-	}
-	if err := into.ReadFrom(body); err != nil {
-		t.Fatalf("kmsg cannot read %T version %d: %v", into, v, err)
-	}
 }
