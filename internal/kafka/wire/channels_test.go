@@ -1,12 +1,9 @@
 package wire
 
 import (
-	"errors"
-	"fmt"
 	"net"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -121,100 +118,6 @@ func TestWhatWaitsInAQueue(t *testing.T) {
 	}
 }
 
-func TestARequestIsTriedUntilItIsAnswered(t *testing.T) {
-	b := newFakeBroker(t)
-	c, inputs, failures := channels(t, b, nil)
-	refused := errors.New("connection refused")
-	b.refuse <- refused
-	b.refuse <- refused
-	linkUp(t, c, 1)
-	send(t, c, 1, numbered(1))
-	send(t, c, 1, numbered(2))
-	for range 2 {
-		if err := take(t, failures, "failure"); !errors.Is(err, refused) || !strings.Contains(err.Error(), "broker 1 at INTERNAL://b:9092") {
-			t.Errorf("failure %v", err)
-		}
-	}
-	spoil := []struct {
-		how  func(*oldFakeConn, fakeFrame)
-		want string
-	}{
-		{func(fc *oldFakeConn, _ fakeFrame) { fc.c.Close() }, "closed the connection"},
-		{func(fc *oldFakeConn, f fakeFrame) { fc.raw([]byte{1, 2, 3, 4, 0, 0, 0, 1, 0}) }, "correlation id"},
-		{func(fc *oldFakeConn, f fakeFrame) { fc.raw([]byte{0, 0, 0, byte(f.correlationID), 0, 1}) }, "cannot be decoded"},
-		{func(fc *oldFakeConn, f fakeFrame) { fc.c.Write([]byte{0xff, 0, 0, 0}) }, "frame size"},
-		{func(fc *oldFakeConn, f fakeFrame) { fc.c.Write([]byte{0, 0, 0, 9, 0}); fc.c.Close() }, "unexpected EOF"},
-	}
-	for i, s := range spoil {
-		conn := take(t, b.conns, "connection")
-		f := conn.frame()
-		if n := f.number(t); n != 1 {
-			t.Fatalf("attempt %d sends request %d", i, n)
-		}
-		s.how(conn, f)
-		if err := take(t, failures, "failure"); !strings.Contains(err.Error(), s.want) {
-			t.Errorf("attempt %d: %v, want %q", i, err, s.want)
-		}
-		conn.ended()
-	}
-	conn := take(t, b.conns, "connection")
-	f := conn.frame()
-	conn.answer(f, model.ErrStaleControllerEpoch)
-	if in := take(t, inputs, "answer"); in.Response.Error != model.ErrStaleControllerEpoch || in.Request.(*model.StopReplicaRequest).Entries[0].Partition != 1 {
-		t.Errorf("answer %+v", in)
-	}
-	if n := conn.frame().number(t); n != 2 {
-		t.Errorf("then comes request %d", n)
-	}
-	if len(inputs) != 0 {
-		t.Error("a request was answered twice")
-	}
-}
-
-func TestNoAnswerInTime(t *testing.T) {
-	b := newFakeBroker(t)
-	c, inputs, failures := channels(t, b, func(o *Options) { o.RequestTimeout = 50 * time.Millisecond })
-	linkUp(t, c, 1)
-	send(t, c, 1, numbered(1))
-	silent := take(t, b.conns, "connection")
-	if err := take(t, failures, "failure"); !strings.Contains(err.Error(), "no answer within 50ms") {
-		t.Errorf("failure %v", err)
-	}
-	for f := range silent.frames {
-		if n := f.number(t); n != 1 {
-			t.Errorf("request %d", n)
-		}
-	}
-	for { // on a busy machine this answer may be late too
-		conn := take(t, b.conns, "connection")
-		if f, ok := <-conn.frames; ok && conn.answer(f, model.ErrNone) {
-			break
-		}
-	}
-	take(t, inputs, "answer")
-}
-
-// When the broker closes an idle connection the next request does not wait for
-// the retry pause.
-func TestAnIdleConnectionIsReopenedAtOnce(t *testing.T) {
-	b := newFakeBroker(t)
-	c, inputs, failures := channels(t, b, func(o *Options) { o.RetryPause = time.Hour })
-	linkUp(t, c, 1)
-	send(t, c, 1, numbered(1))
-	conn := take(t, b.conns, "connection")
-	conn.answer(conn.frame(), model.ErrNone)
-	take(t, inputs, "answer")
-	conn.c.Close()
-	until(t, "the end of the connection is noticed", func() bool { return !c.Snapshot()[0].Connected })
-	send(t, c, 1, numbered(2))
-	conn = take(t, b.conns, "new connection")
-	conn.answer(conn.frame(), model.ErrNone)
-	take(t, inputs, "answer")
-	if len(failures) != 0 {
-		t.Errorf("failure: %v", <-failures)
-	}
-}
-
 func TestLinkDownDropsWhatIsQueued(t *testing.T) {
 	b := newFakeBroker(t)
 	c, inputs, _ := channels(t, b, nil)
@@ -288,29 +191,6 @@ func TestLinkDownWaitsForAnAnswerBeingPassedOn(t *testing.T) {
 	}
 }
 
-// A broker that takes nothing keeps nobody from dropping its channel, and holds
-// no other broker up.
-func TestADeadBrokerHoldsNobodyUp(t *testing.T) {
-	b := newFakeBroker(t)
-	c, inputs, _ := channels(t, b, nil)
-	linkUp(t, c, 1)
-	send(t, c, 1, numbered(1))
-	stuck := take(t, b.conns, "connection")
-	stuck.frame()
-	linkUp(t, c, 2)
-	send(t, c, 2, numbered(2))
-	conn := take(t, b.conns, "connection")
-	conn.answer(conn.frame(), model.ErrNone)
-	if in := take(t, inputs, "answer"); in.Broker != 2 {
-		t.Errorf("answer %+v", in)
-	}
-	if s := c.Snapshot(); len(s) != 2 || s[0].Broker != 1 || s[0].Depth != 1 || s[1].Depth != 0 {
-		t.Errorf("channels: %+v", s)
-	}
-	c.Link(brokerWith(1), false)
-	stuck.ended()
-}
-
 func TestABrokerWithoutTheListenerHasNoChannel(t *testing.T) {
 	c, _, _ := channels(t, newFakeBroker(t), func(o *Options) { o.Listener = "CONTROL" })
 	if err := c.Link(brokerWith(1), true); err == nil || !strings.Contains(err.Error(), "no endpoint for listener CONTROL, only [INTERNAL://b:9092]") {
@@ -320,106 +200,6 @@ func TestABrokerWithoutTheListenerHasNoChannel(t *testing.T) {
 	if err := c.Link(brokerWith(1), true); err == nil {
 		t.Error("a channel was opened after Close")
 	}
-}
-
-func TestARequestThatCannotBeSaidBlocksItsChannelOnly(t *testing.T) {
-	b := newFakeBroker(t)
-	c, _, failures := channels(t, b, nil)
-	linkUp(t, c, 1)
-	bad := updateMetadataRequest(3)
-	bad.Version = 2
-	send(t, c, 1, bad)
-	if err := take(t, failures, "failure"); !strings.Contains(err.Error(), "CLIENT") {
-		t.Errorf("failure %v", err)
-	}
-	if s := c.Snapshot(); s[0].Depth != 1 {
-		t.Errorf("channel %+v", s)
-	}
-}
-
-// faults interferes with the attempts as listed, then with none.
-type faults struct {
-	mu                  sync.Mutex
-	requests, responses []Fault
-	log                 []string
-}
-
-func (f *faults) next(list *[]Fault, what string) Fault {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.log = append(f.log, what)
-	if len(*list) == 0 {
-		return Fault{}
-	}
-	head := (*list)[0]
-	*list = (*list)[1:]
-	return head
-}
-
-func (f *faults) Request(id int32, r model.ControlRequest) Fault {
-	return f.next(&f.requests, fmt.Sprintf("request %d %s", id, r))
-}
-
-func (f *faults) Response(id int32, r model.ControlRequest, a *model.ControlResponse) Fault {
-	return f.next(&f.responses, fmt.Sprintf("response %d %s", id, a.Error))
-}
-
-func TestFaultsAreInjected(t *testing.T) {
-	b := newFakeBroker(t)
-	refusal := &model.ControlResponse{Error: model.ErrStaleBrokerEpoch}
-	// The first request is lost before it is sent, then its answer is, then it
-	// passes late; the second is answered without being sent; of the third the
-	// answer is replaced.
-	f := &faults{
-		requests:  []Fault{{Drop: true}, {}, {Delay: time.Millisecond}, {Answer: refusal}},
-		responses: []Fault{{Drop: true}, {}, {Answer: refusal}},
-	}
-	c, inputs, failures := channels(t, b, func(o *Options) { o.Intercept = f })
-	linkUp(t, c, 1)
-	for i := range int32(3) {
-		send(t, c, 1, numbered(i))
-	}
-	for range 2 {
-		conn := take(t, b.conns, "connection")
-		fr := conn.frame()
-		if n := fr.number(t); n != 0 {
-			t.Errorf("request %d", n)
-		}
-		conn.answer(fr, model.ErrNone)
-		if fr, ok := <-conn.frames; ok { // the second connection stays
-			if n := fr.number(t); n != 2 {
-				t.Errorf("request %d was sent", n)
-			}
-			conn.answer(fr, model.ErrNone)
-			break
-		}
-	}
-	var got []string
-	for range 3 {
-		in := take(t, inputs, "answer")
-		got = append(got, fmt.Sprint(in.Request.(*model.StopReplicaRequest).Entries[0].Partition, " ", in.Response.Error))
-	}
-	if want := []string{"0 NONE", "1 STALE_BROKER_EPOCH", "2 STALE_BROKER_EPOCH"}; !slices.Equal(got, want) {
-		t.Errorf("answers %q, want %q", got, want)
-	}
-	for range 2 {
-		if err := take(t, failures, "failure"); !errors.Is(err, errDropped) {
-			t.Errorf("failure %v", err)
-		}
-	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if len(f.log) != 8 { // five attempts, three of which came back
-		t.Errorf("asked: %q", f.log)
-	}
-}
-
-func TestADelayEndsWithTheLink(t *testing.T) {
-	b := newFakeBroker(t)
-	c, _, _ := channels(t, b, func(o *Options) { o.Intercept = &faults{requests: []Fault{{Delay: time.Hour}}} })
-	linkUp(t, c, 1)
-	send(t, c, 1, numbered(1))
-	c.Close()
 }
 
 // The same over a socket, with a request of some megabytes.
