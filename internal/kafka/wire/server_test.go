@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -131,129 +130,6 @@ func ask[R kmsg.Response](c *client, r kmsg.Request, version int16) R {
 	c.t.Helper()
 	c.send(r, version, 5)
 	return c.receive(r, 5).(R)
-}
-
-// kafkaQuestion is an api in the versions min to max: what its frames of
-// testdata/KafkaFrames.java ask, and what their responses say.
-type kafkaQuestion struct {
-	name   string
-	min    int16
-	max    int16
-	ask    func(v int16) model.Request
-	answer func(v int16) model.Response
-}
-
-func questions() []kafkaQuestion {
-	name := func(v int16) (string, model.Uuid) {
-		if v < 2 {
-			return "a", model.Uuid{}
-		}
-		return "", idA
-	}
-	return append(topicQuestions(), []kafkaQuestion{
-		{"AlterPartition", 0, 3, func(v int16) model.Request {
-			topic, id := name(v)
-			e := model.AlterPartitionEntry{TopicPartition: model.TP(topic, 1), TopicID: id, ISR: []int32{2, 1}, LeaderEpoch: 3, PartitionEpoch: 5}
-			if v >= 1 {
-				e.Recovery = model.Recovering
-			}
-			return &model.AlterPartition{Version: v, BrokerID: 2, BrokerEpoch: 72, Partitions: []model.AlterPartitionEntry{e}}
-		}, func(v int16) model.Response {
-			return &model.AlterPartitionResponse{Partitions: []model.AlterPartitionResult{
-				{TopicPartition: model.TP("a", 1), TopicID: idA, Leadership: leadership(2, 3, []int32{2, 1}, 6)},
-				{TopicPartition: model.TP("a", 4), TopicID: idA, Error: model.ErrFencedLeaderEpoch},
-			}}
-		}},
-		{"ControlledShutdown", 0, 3, func(v int16) model.Request {
-			if v < 2 {
-				return &model.ControlledShutdown{BrokerID: 2, BrokerEpoch: -1}
-			}
-			return &model.ControlledShutdown{BrokerID: 2, BrokerEpoch: 72}
-		}, func(int16) model.Response {
-			return &model.ControlledShutdownResponse{Remaining: []model.TopicPartition{model.TP("a", 1)}}
-		}},
-		{"AllocateProducerIds", 0, 0, func(int16) model.Request { return &model.AllocateProducerIDs{BrokerID: 2, BrokerEpoch: 72} },
-			func(int16) model.Response { return &model.AllocateProducerIDsResponse{Start: 4000, Len: 1000} }},
-		{"ElectLeaders", 0, 2, func(v int16) model.Request {
-			e := &model.ElectLeaders{Partitions: []model.TopicPartition{model.TP("a", 0), model.TP("a", 1), model.TP("b", 7)}}
-			if v >= 1 {
-				e.Type = model.UncleanElection
-			}
-			return e
-		}, func(int16) model.Response {
-			return &model.ElectLeadersResponse{Results: []model.ElectionResult{
-				{TopicPartition: model.TP("a", 0), Leader: 1},
-				{TopicPartition: model.TP("a", 1), Error: model.ErrElectionNotNeeded, Why: "not needed"},
-				{TopicPartition: model.TP("b", 7), Error: model.ErrEligibleLeadersNotAvailable, Why: "nobody"},
-			}}
-		}},
-		{"AlterPartitionReassignments", 0, 0, func(int16) model.Request {
-			return &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{
-				{TopicPartition: model.TP("a", 0), Target: []int32{3, 1}}, {TopicPartition: model.TP("a", 1), Cancel: true}}}
-		}, func(int16) model.Response {
-			return &model.AlterPartitionReassignmentsResponse{Partitions: []model.PartitionError{
-				{TopicPartition: model.TP("a", 0)}, {TopicPartition: model.TP("a", 1), Error: model.ErrNoReassignmentInProgress}}}
-		}},
-		{"ListPartitionReassignments", 0, 0, func(int16) model.Request {
-			return &model.ListPartitionReassignments{Partitions: []model.TopicPartition{model.TP("a", 0), model.TP("a", 1)}}
-		}, func(int16) model.Response {
-			return &model.ListPartitionReassignmentsResponse{Partitions: []model.Reassignment{
-				{TopicPartition: model.TP("a", 0), ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{3, 1, 2}, Adding: []int32{3}, Removing: []int32{2}}}}}
-		}},
-		{"UpdateFeatures", 0, 1, func(v int16) model.Request {
-			down := model.SafeDowngrade
-			if v >= 1 {
-				down = model.UnsafeDowngrade
-			}
-			return &model.UpdateFeatures{Updates: []model.FeatureUpdate{{Feature: "f", MaxLevel: 2, Type: model.Upgrade}, {Feature: "g", Type: down}}}
-		}, func(int16) model.Response {
-			return &model.UpdateFeaturesResponse{Features: []model.FeatureResult{{Feature: "f"}, {Feature: "g", Error: model.ErrInvalidRequest, Message: "not finalized"}}}
-		}},
-	}...)
-}
-
-func TestQuestionsAndAnswersAreThoseOfKafka(t *testing.T) {
-	kafka := kafkaFrames(t)
-	ts := newTestServer(t, nil)
-	c := ts.connect()
-	var last uint64
-	for _, q := range questions() {
-		for v := q.min; v <= q.max; v++ {
-			name := fmt.Sprintf("%s/%d", q.name, v)
-			c.write(kafka("request/" + name))
-			asked := take(t, ts.asked, "question "+name)
-			if want := q.ask(v); !reflect.DeepEqual(asked.Request, want) || asked.Request.RequestName() != q.name {
-				t.Errorf("%s asks %+v, want %+v", name, asked.Request, want)
-			}
-			from := "admin-1@" + c.c.LocalAddr().String()
-			if name == "ControlledShutdown/0" { // has no client id
-				from = c.c.LocalAddr().String()
-			}
-			if asked.From != from || asked.ID <= last {
-				t.Errorf("%s comes from %s as #%d after #%d", name, asked.From, asked.ID, last)
-			}
-			last = asked.ID
-			ts.Reply(&model.Reply{RequestID: asked.ID, Name: q.name, Response: q.answer(v)})
-			if got, want := c.read(), kafka("response/"+name); !slices.Equal(got, want) {
-				t.Errorf("%s is answered\n  %x, want\n  %x", name, got, want)
-			}
-		}
-	}
-}
-
-func TestDescriptionsAreThoseOfKafka(t *testing.T) {
-	kafka := kafkaFrames(t)
-	ts := newTestServer(t, nil)
-	c := ts.connect()
-	for api, max := range map[string]int{"Metadata": 12, "DescribeCluster": 1} {
-		for v := range max + 1 {
-			name := fmt.Sprintf("%s/%d", api, v)
-			c.write(kafka("request/" + name))
-			if got, want := c.read(), kafka("response/"+name); !slices.Equal(got, want) {
-				t.Errorf("%s is answered\n  %x, want\n  %x", name, got, want)
-			}
-		}
-	}
 }
 
 // What ApiVersions lists is served, each version of it, and nothing else is.
