@@ -1,7 +1,6 @@
 package wire
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -10,57 +9,91 @@ import (
 	"kstate/model"
 )
 
-// Each user's changes are judged as a whole: one that is wrong stops all of that
-// user's, and nobody else's.
+// These tests send one AlterUserScramCredentials request with both valid and invalid changes. The
+// rig is in server_helpers_test.go.
+
+// Kafka's codes for SCRAM mechanisms.
+const (
+	scramSHA256Code  = 1
+	scramSHA512Code  = 2
+	unknownScramCode = 3
+)
+
+var (
+	scramSalt           = []byte("salt")
+	scramSaltedPassword = make([]byte, 64)
+)
+
+func newAlterScramRequest() *kmsg.AlterUserSCRAMCredentialsRequest {
+	request := kmsg.NewPtrAlterUserSCRAMCredentialsRequest()
+	request.Upsertions = []kmsg.AlterUserSCRAMCredentialsRequestUpsertion{
+		{Name: "ann", Mechanism: scramSHA256Code, Iterations: 4096},
+		{Name: "ann", Mechanism: scramSHA512Code, Iterations: 8192},
+		{Name: "bob", Mechanism: scramSHA512Code, Iterations: 100},
+		{Name: "", Mechanism: scramSHA256Code, Iterations: 4096},
+		{Name: "cat", Mechanism: unknownScramCode, Iterations: 4096},
+		{Name: "dan", Mechanism: scramSHA256Code, Iterations: 4096},
+		{Name: "dan", Mechanism: scramSHA256Code, Iterations: 4096},
+		{Name: "fay", Mechanism: scramSHA256Code, Iterations: 16385},
+	}
+	for i := range request.Upsertions {
+		request.Upsertions[i].Salt = scramSalt
+		request.Upsertions[i].SaltedPassword = scramSaltedPassword
+	}
+	request.Deletions = []kmsg.AlterUserSCRAMCredentialsRequestDeletion{{Name: "eve", Mechanism: scramSHA256Code}}
+	return request
+}
+
+// A scramStore records the changes that the server makes, by user. An empty credential is a deletion.
+type scramStore map[string]map[security.Mechanism]string
+
+func withScramStore(store scramStore) func(*ServerOptions) {
+	return func(o *ServerOptions) {
+		o.AlterScram = func(user string, credentials map[security.Mechanism]string) (model.KafkaError, string) {
+			store[user] = credentials
+			return model.ErrNone, ""
+		}
+	}
+}
+
+// An invalid change is rejected along with that user's other changes, but doesn't affect other users.
 func TestAlterUserScramCredentials(t *testing.T) {
-	salted := make([]byte, 64)
-	q := kmsg.NewPtrAlterUserSCRAMCredentialsRequest()
-	for _, x := range []struct {
-		user       string
-		mechanism  int8
-		iterations int32
-	}{{"ann", 1, 4096}, {"ann", 2, 8192}, {"bob", 2, 100}, {"", 1, 4096}, {"cat", 3, 4096}, {"dan", 1, 4096}, {"dan", 1, 4096}, {"fay", 1, 16385}} {
-		q.Upsertions = append(q.Upsertions, kmsg.AlterUserSCRAMCredentialsRequestUpsertion{Name: x.user, Mechanism: x.mechanism, Iterations: x.iterations, Salt: []byte("salt"), SaltedPassword: salted})
+	store := scramStore{}
+	client := startServer(t, withScramStore(store)).connect(t)
+
+	response := roundTrip[*kmsg.AlterUserSCRAMCredentialsResponse](client, newAlterScramRequest(), 0)
+
+	var results []string
+	for _, result := range response.Results {
+		results = append(results, result.User+": "+codeName(result.ErrorCode))
 	}
-	q.Deletions = []kmsg.AlterUserSCRAMCredentialsRequestDeletion{{Name: "eve", Mechanism: 1}}
-	const unacceptable, duplicate, unsupported = 93, 92, 33
-	for name, x := range map[string]struct {
-		change  func(*ServerOptions)
-		codes   []int16 // of "", ann, bob, cat, dan, eve, fay
-		altered int
-	}{
-		"allowed": {nil, []int16{unacceptable, 0, unacceptable, unsupported, duplicate, 0, unacceptable}, 2},
-		"denied": {func(o *ServerOptions) { o.Rules = func() *security.Rules { return security.NewRules(nil, nil, false) } },
-			[]int16{denied, denied, denied, denied, denied, denied, denied}, 0},
-	} {
-		t.Run(name, func(t *testing.T) {
-			altered := map[string]map[security.Mechanism]string{}
-			ts := newTestServer(t, func(o *ServerOptions) {
-				o.AlterScram = func(user string, credentials map[security.Mechanism]string) (model.KafkaError, string) {
-					altered[user] = credentials
-					return model.ErrNone, ""
-				}
-				if x.change != nil {
-					x.change(o)
-				}
-			})
-			var codes []int16
-			for _, r := range ask[*kmsg.AlterUserSCRAMCredentialsResponse](ts.connect(), q, 0).Results {
-				codes = append(codes, r.ErrorCode)
-			}
-			if !slices.Equal(codes, x.codes) || len(altered) != x.altered {
-				t.Errorf("errors %v, %d users are altered", codes, len(altered))
-			}
-			if x.altered == 0 {
-				return
-			}
-			want := security.NewScramCredential(security.ScramSHA512, []byte("salt"), salted, 8192).Encode()
-			if len(altered["ann"]) != 2 || altered["ann"][security.ScramSHA512] != want {
-				t.Errorf("ann has %d credentials, or the wrong ones", len(altered["ann"]))
-			}
-			if credential, there := altered["eve"][security.ScramSHA256]; !there || credential != "" {
-				t.Error("eve keeps hers")
-			}
-		})
+	checkEqual(t, "results", results, []string{
+		": UNACCEPTABLE_CREDENTIAL", // no user name
+		"ann: NONE",
+		"bob: UNACCEPTABLE_CREDENTIAL", // too few iterations
+		"cat: UNSUPPORTED_SASL_MECHANISM",
+		"dan: DUPLICATE_RESOURCE",
+		"eve: NONE",
+		"fay: UNACCEPTABLE_CREDENTIAL", // too many iterations
+	})
+
+	annSHA256 := security.NewScramCredential(security.ScramSHA256, scramSalt, scramSaltedPassword, 4096)
+	annSHA512 := security.NewScramCredential(security.ScramSHA512, scramSalt, scramSaltedPassword, 8192)
+	checkEqual(t, "stored changes", store, scramStore{
+		"ann": {security.ScramSHA256: annSHA256.Encode(), security.ScramSHA512: annSHA512.Encode()},
+		"eve": {security.ScramSHA256: ""},
+	})
+}
+
+func TestAlterUserScramCredentialsRequiresPermission(t *testing.T) {
+	store := scramStore{}
+	client := startServer(t, withScramStore(store), withACLs(t, "")).connect(t)
+
+	response := roundTrip[*kmsg.AlterUserSCRAMCredentialsResponse](client, newAlterScramRequest(), 0)
+
+	checkEqual(t, "number of users", len(response.Results), 7)
+	for _, result := range response.Results {
+		checkCode(t, "user "+result.User, result.ErrorCode, model.ErrClusterAuthorizationFailed)
 	}
+	checkEqual(t, "stored changes", store, scramStore{})
 }

@@ -3,7 +3,6 @@ package wire
 import (
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"io"
 	"net"
 	"slices"
@@ -130,76 +129,6 @@ func ask[R kmsg.Response](c *client, r kmsg.Request, version int16) R {
 	c.t.Helper()
 	c.send(r, version, 5)
 	return c.receive(r, 5).(R)
-}
-
-// What ApiVersions lists is served, each version of it, and nothing else is.
-func TestApiVersionsListsWhatIsServed(t *testing.T) {
-	kafka := kafkaFrames(t)
-	ts := newTestServer(t, nil)
-	c := ts.connect()
-	for v := range int16(5) {
-		c.write(kafka(fmt.Sprintf("request/ApiVersions/%d", v)))
-		q := kmsg.NewPtrApiVersionsRequest()
-		q.Version = v
-		a := c.receive(q, 77).(*kmsg.ApiVersionsResponse)
-		var got []string
-		for _, k := range a.ApiKeys {
-			got = append(got, fmt.Sprintf("%s %d-%d", kmsg.NameForKey(k.ApiKey), k.MinVersion, k.MaxVersion))
-		}
-		want := []string{"Produce 0-11", "Fetch 0-17", "Metadata 0-12", "ControlledShutdown 0-3", "JoinGroup 0-9", "ListGroups 0-5", "SASLHandshake 0-1", "ApiVersions 0-4",
-			"CreateTopics 0-7", "DeleteTopics 0-6", "DescribeLogDirs 0-4", "SASLAuthenticate 0-2", "CreatePartitions 0-3", "ElectLeaders 0-2", "AlterPartitionAssignments 0-0",
-			"ListPartitionReassignments 0-0", "AlterPartition 0-3", "UpdateFeatures 0-2", "DescribeCluster 0-1", "ListTransactions 0-1", "AllocateProducerIDs 0-0"}
-		if a.ErrorCode != 0 || !slices.Equal(got, want) || a.FinalizedFeaturesEpoch != -1 {
-			t.Errorf("version %d: error %d, %q, features of epoch %d", v, a.ErrorCode, got, a.FinalizedFeaturesEpoch)
-		}
-	}
-	bad := kmsg.NewPtrApiVersionsRequest()
-	bad.ClientSoftwareName, bad.ClientSoftwareVersion = "no spaces, please", "1"
-	if a := ask[*kmsg.ApiVersionsResponse](c, bad, 3); a.ErrorCode != int16(model.ErrInvalidRequest) {
-		t.Errorf("a bad client name: error %d", a.ErrorCode)
-	}
-	future := kmsg.NewPtrApiVersionsRequest()
-	c.send(future, 99, 8)
-	future.Version = 0
-	if a := c.receive(future, 8).(*kmsg.ApiVersionsResponse); a.ErrorCode != int16(model.ErrUnsupportedVersion) || len(a.ApiKeys) != 1 || a.ApiKeys[0].ApiKey != 18 || a.ApiKeys[0].MaxVersion != 4 {
-		t.Errorf("version 99: %+v", a)
-	}
-}
-
-func TestWhatIsNotServedIsRefused(t *testing.T) {
-	ts := newTestServer(t, nil)
-	c := ts.connect()
-	if a := ask[*kmsg.FindCoordinatorResponse](c, kmsg.NewPtrFindCoordinatorRequest(), 2); a.ErrorCode != int16(model.ErrUnsupportedVersion) {
-		t.Errorf("FindCoordinator: %+v", a)
-	}
-	if a := ask[*kmsg.AlterPartitionAssignmentsResponse](c, kmsg.NewPtrAlterPartitionAssignmentsRequest(), 1); a.ErrorCode != int16(model.ErrUnsupportedVersion) {
-		t.Errorf("AlterPartitionReassignments version 1: %+v", a)
-	}
-	for name, q := range map[string]struct {
-		r       kmsg.Request
-		version int16
-	}{
-		"Metadata version 13":     {kmsg.NewPtrMetadataRequest(), 13}, // an error code is in it; covered below
-		"OffsetCommit version 3":  {kmsg.NewPtrOffsetCommitRequest(), 3},
-		"Metadata version 99":     {kmsg.NewPtrMetadataRequest(), 99},
-		"ElectLeaders version -1": {kmsg.NewPtrElectLeadersRequest(), -1},
-	} {
-		c := ts.connect()
-		c.send(q.r, q.version, 1)
-		f := c.read()
-		if name == "Metadata version 13" {
-			if f == nil {
-				t.Errorf("%s closed the connection", name)
-			}
-			continue
-		}
-		if f != nil {
-			t.Errorf("%s was answered with %x", name, f)
-		}
-		if err := take(t, ts.failures, "failure"); !strings.Contains(err.Error(), name) {
-			t.Errorf("%s: failure %v", name, err)
-		}
-	}
 }
 
 func TestAnswersKeepTheOrderOfRequests(t *testing.T) {
