@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"kstate/internal/testkit/wait"
-	"kstate/model"
 )
 
 // deadline is how long a test waits for something that is bound to happen.
@@ -54,8 +53,4 @@ func ownGoroutines() int {
 func noGoroutinesLeft(t *testing.T) {
 	t.Helper()
 	until(t, "no goroutine is left after Close", func() bool { return ownGoroutines() == 0 })
-}
-
-func brokerWith(id int32) model.Broker {
-	return model.Broker{ID: id, Endpoints: []model.Endpoint{{Listener: "INTERNAL", Protocol: "PLAINTEXT", Host: "b", Port: 9092}}}
 }

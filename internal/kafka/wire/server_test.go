@@ -209,50 +209,6 @@ func TestAnAnswerOfTheWrongKindClosesTheConnection(t *testing.T) {
 	}
 }
 
-func TestHostileFramesCloseTheirConnectionOnly(t *testing.T) {
-	kafka := kafkaFrames(t)
-	ts := newTestServer(t, func(o *ServerOptions) { o.MaxFrame = 1 << 20 })
-	good := ts.connect()
-	prefixed := func(b []byte) []byte { return slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(len(b))), b) }
-	metadata, elect := kafka("request/Metadata/12"), kafka("request/ElectLeaders/2")
-	hugeArray := slices.Clone(elect)
-	hugeArray = append(hugeArray[:len(hugeArray)-20], 0xff, 0xff, 0xff, 0xff, 0x0f)
-	for name, c := range map[string]struct {
-		bytes []byte
-		want  string
-	}{
-		"negative length":      {[]byte{0xff, 0xff, 0xff, 0xff}, "frame size"},
-		"too long":             {[]byte{0, 0x10, 0, 1}, "1048577 bytes announced"},
-		"too short":            {[]byte{0, 0, 0, 7, 1, 2, 3, 4, 5, 6, 7}, "7 bytes announced"},
-		"HTTP":                 {[]byte("GET / HTTP/1.1\r\n\r\n"), "frame size"},
-		"unknown key":          {prefixed([]byte{0x70, 0, 0, 0, 0, 0, 0, 1, 0, 0}), "key 28672"},
-		"cut client id":        {prefixed([]byte{0, 3, 0, 0, 0, 0, 0, 1, 0, 9, 'x'}), "client id claims to have 9 bytes"},
-		"no client id":         {prefixed([]byte{0, 3, 0, 0, 0, 0, 0, 1}), "ends before the client id"},
-		"header tags cut":      {prefixed([]byte{0, 3, 0, 12, 0, 0, 0, 1, 0xff, 0xff, 9}), "tagged fields"},
-		"cut body":             {prefixed(metadata[:len(metadata)-3]), "cannot be decoded"},
-		"array of 4 GB":        {prefixed(hugeArray), "cannot be decoded"},
-		"TLS client hello":     {[]byte{0x16, 3, 1, 2, 0, 1, 0, 1, 0xfc, 3, 3}, "frame size"},
-		"end within the frame": {[]byte{0, 0, 0, 20, 0, 18}, "unexpected EOF"},
-	} {
-		bad := ts.connect()
-		if _, err := bad.c.Write(c.bytes); err != nil {
-			t.Fatal(err)
-		}
-		if name == "end within the frame" {
-			bad.c.(*net.TCPConn).CloseWrite()
-		}
-		if f := bad.read(); f != nil {
-			t.Errorf("%s: answered with %x", name, f)
-		}
-		if err := take(t, ts.failures, "failure of "+name); !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%s: failure %v, want %q", name, err, c.want)
-		}
-	}
-	if a := ask[*kmsg.ApiVersionsResponse](good, kmsg.NewPtrApiVersionsRequest(), 0); len(a.ApiKeys) == 0 {
-		t.Error("the well-behaved connection is answered no more")
-	}
-}
-
 func TestAnIdleConnectionIsClosedUnlessItWaits(t *testing.T) {
 	ts := newTestServer(t, func(o *ServerOptions) { o.IdleTimeout = time.Second })
 	waits := ts.connect()

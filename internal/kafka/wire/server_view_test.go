@@ -10,64 +10,117 @@ import (
 	"kstate/model"
 )
 
-// What was done to topics is answered when metadata shows it: a client that asks
-// next finds it.
-func TestAnswersWaitForTheView(t *testing.T) {
-	var now atomic.Pointer[model.View]
-	show := func(topic string, partitions int32) {
-		c := model.NewCluster()
-		c.PutBroker(brokerWith(1))
-		c.AddTopic(topic)
-		for p := range partitions {
-			c.UpdateAssignment(model.TP(topic, p), model.ReplicaAssignment{Replicas: []int32{1}})
-			c.PutLeadership(model.TP(topic, p), leadership(1, 0, []int32{1}, 0))
-		}
-		now.Store(c.Freeze())
-	}
-	show("other", 1)
-	ts := newTestServer(t, func(o *ServerOptions) {
-		o.Cluster = func() Cluster { return Cluster{View: now.Load()} }
+// The server holds back the response to a topic change until its view of the cluster shows the
+// change, so that the client's next Metadata request finds it. These tests use the rig in
+// server_helpers_test.go. The number passed to send is the request's version.
+
+func TestTopicChangeResponseWaitsForView(t *testing.T) {
+	var view atomic.Pointer[model.View]
+	view.Store(newViewWithTopic("other", 1))
+	server := startServer(t, func(o *ServerOptions) {
+		o.Cluster = func() Cluster { return Cluster{View: view.Load()} }
 		o.ViewTimeout = time.Hour
 	})
-	create, grow, remove := kmsg.NewPtrCreateTopicsRequest(), kmsg.NewPtrCreatePartitionsRequest(), kmsg.NewPtrDeleteTopicsRequest()
-	create.Topics = []kmsg.CreateTopicsRequestTopic{{Topic: "a"}}
-	grow.Topics = []kmsg.CreatePartitionsRequestTopic{{Topic: "a", Count: 3}}
-	for _, x := range []struct {
-		q      kmsg.Request
-		answer model.Response
-		show   func()
+
+	createPartitions := kmsg.NewPtrCreatePartitionsRequest()
+	createPartitions.Topics = []kmsg.CreatePartitionsRequestTopic{{Topic: "a", Count: 3}}
+
+	// Each step starts from the view that the previous one left.
+	steps := []struct {
+		request   kmsg.Request
+		response  model.Response
+		viewAfter *model.View
 	}{
-		{create, &model.CreateTopicsResponse{Topics: []model.CreatedTopic{{Topic: "a", Partitions: 2}}}, func() { show("a", 2) }},
-		{grow, &model.CreatePartitionsResponse{Topics: []model.TopicResult{{Topic: "a"}}}, func() { show("a", 3) }},
-		{remove, &model.DeleteTopicsResponse{Topics: []model.DeletedTopic{{TopicOrID: model.TopicOrID{Topic: "a"}}}}, func() { show("other", 1) }},
-	} {
-		c := ts.connect()
-		c.send(x.q, 3, 1)
-		ts.Reply(&model.Reply{RequestID: take(t, ts.asked, "question").ID, Response: x.answer})
-		ts.ViewChanged()
-		ts.mu.Lock()
-		held := len(ts.held)
-		ts.mu.Unlock()
-		if held != 1 {
-			t.Errorf("%T is not held", x.answer)
-		}
-		x.show()
-		ts.ViewChanged()
-		c.receive(x.q, 1)
+		{
+			request:   newCreateTopicsRequest("a"),
+			response:  &model.CreateTopicsResponse{Topics: []model.CreatedTopic{{Topic: "a", Partitions: 2}}},
+			viewAfter: newViewWithTopic("a", 2),
+		},
+		{
+			request:   createPartitions,
+			response:  &model.CreatePartitionsResponse{Topics: []model.TopicResult{{Topic: "a"}}},
+			viewAfter: newViewWithTopic("a", 3),
+		},
+		{
+			request:   kmsg.NewPtrDeleteTopicsRequest(),
+			response:  &model.DeleteTopicsResponse{Topics: []model.DeletedTopic{{TopicOrID: model.TopicOrID{Topic: "a"}}}},
+			viewAfter: newViewWithTopic("other", 1),
+		},
 	}
-	// What was only validated, or refused, is not waited for.
-	create.ValidateOnly = true
-	c := ts.connect()
-	c.send(create, 3, 1)
-	ts.Reply(&model.Reply{RequestID: take(t, ts.asked, "question").ID, Response: &model.CreateTopicsResponse{Topics: []model.CreatedTopic{{Topic: "a", Partitions: 2}}}})
-	c.receive(create, 1)
-	create.ValidateOnly = false
-	c.send(create, 3, 2)
-	ts.Reply(&model.Reply{RequestID: take(t, ts.asked, "question").ID, Response: &model.CreateTopicsResponse{Topics: []model.CreatedTopic{{Topic: "a", Error: model.ErrInvalidConfig}}}})
-	c.receive(create, 2)
-	// A view that never comes holds nobody for ever.
-	ts.opt.ViewTimeout = 1
-	c.send(create, 3, 3)
-	ts.Reply(&model.Reply{RequestID: take(t, ts.asked, "question").ID, Response: &model.CreateTopicsResponse{Topics: []model.CreatedTopic{{Topic: "a", Partitions: 2}}}})
-	c.receive(create, 3)
+	for _, step := range steps {
+		client := server.connect(t)
+		sent := client.send(step.request, 3)
+		server.replyToNext(t, step.response)
+
+		// A view without the change doesn't release the response.
+		server.ViewChanged()
+		if got := server.heldCount(); got != 1 {
+			t.Errorf("%T: %d responses are held, want 1", step.response, got)
+		}
+
+		view.Store(step.viewAfter)
+		server.ViewChanged()
+		receive[kmsg.Response](client, sent)
+	}
+}
+
+// In these cases, the response must arrive although the view never shows the topic.
+func TestCreateTopicsResponseIsSentWithoutView(t *testing.T) {
+	created := model.CreatedTopic{Topic: "a", Partitions: 2}
+	rejected := model.CreatedTopic{Topic: "a", Error: model.ErrInvalidConfig}
+	tests := []struct {
+		name         string
+		validateOnly bool
+		result       model.CreatedTopic
+		viewTimeout  time.Duration
+	}{
+		{name: "only validated", validateOnly: true, result: created, viewTimeout: time.Hour},
+		{name: "rejected", result: rejected, viewTimeout: time.Hour},
+		{name: "view timeout", result: created, viewTimeout: time.Nanosecond},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			view := newViewWithTopic("other", 1)
+			server := startServer(t, func(o *ServerOptions) {
+				o.Cluster = func() Cluster { return Cluster{View: view} }
+				o.ViewTimeout = tt.viewTimeout
+			})
+			client := server.connect(t)
+			request := newCreateTopicsRequest("a")
+			request.ValidateOnly = tt.validateOnly
+
+			sent := client.send(request, 3)
+			server.replyToNext(t, &model.CreateTopicsResponse{Topics: []model.CreatedTopic{tt.result}})
+
+			receive[*kmsg.CreateTopicsResponse](client, sent)
+		})
+	}
+}
+
+func newCreateTopicsRequest(names ...string) *kmsg.CreateTopicsRequest {
+	request := kmsg.NewPtrCreateTopicsRequest()
+	for _, name := range names {
+		request.Topics = append(request.Topics, kmsg.CreateTopicsRequestTopic{Topic: name})
+	}
+	return request
+}
+
+// newViewWithTopic returns a cluster of one broker and one topic.
+func newViewWithTopic(topic string, partitions int32) *model.View {
+	c := model.NewCluster()
+	c.PutBroker(brokerWithID(1))
+	c.AddTopic(topic)
+	for partition := range partitions {
+		tp := model.TP(topic, partition)
+		c.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: []int32{1}})
+		c.PutLeadership(tp, newLeadership(model.LeaderAndIsr{Leader: 1, ISR: []int32{1}}))
+	}
+	return c.Freeze()
+}
+
+// heldCount returns the number of responses that wait for the view.
+func (s *Server) heldCount() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.held)
 }
