@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -97,37 +96,4 @@ func TestOnlyBrokersUseTheBrokersMemory(t *testing.T) {
 	if used, _ := ts.brokerPool.state(); used != 0 {
 		t.Errorf("%d bytes of the brokers' memory are used", used)
 	}
-}
-
-// The controller hears when nobody waits for its answer any more.
-func TestTheControllerHearsThatAClientHasGone(t *testing.T) {
-	ts := newTestServer(t, nil)
-	c := ts.connect()
-	q := kmsg.NewPtrCreateTopicsRequest()
-	q.Topics = []kmsg.CreateTopicsRequestTopic{{Topic: "a"}}
-	c.send(q, 3, 1)
-	question := take(t, ts.asked, "question")
-	c.c.Close()
-	if left := take(t, ts.left, "end of the client"); left.ID != question.ID {
-		t.Errorf("%v, want #%d", left, question.ID)
-	}
-}
-
-// Close doesn't wait for an answer that takes forever.
-func TestCloseHasABound(t *testing.T) {
-	begun, hang := make(chan struct{}), make(chan struct{})
-	ts := newTestServer(t, func(o *ServerOptions) {
-		o.CloseTimeout = time.Millisecond
-		o.AlterScram = func(string, map[security.Mechanism]string) (model.KafkaError, string) {
-			close(begun)
-			<-hang
-			return 0, ""
-		}
-	})
-	q := kmsg.NewPtrAlterUserSCRAMCredentialsRequest()
-	q.Deletions = []kmsg.AlterUserSCRAMCredentialsRequestDeletion{{Name: "ann", Mechanism: 1}}
-	ts.connect().send(q, 0, 1)
-	take(t, begun, "work on the request")
-	ts.Close()
-	close(hang)
 }

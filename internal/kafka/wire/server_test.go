@@ -1,9 +1,6 @@
 package wire
 
 import (
-	"encoding/binary"
-	"errors"
-	"io"
 	"net"
 	"slices"
 	"strings"
@@ -16,259 +13,175 @@ import (
 	"kstate/model"
 )
 
-// oldTestServer is a Server on a free port with what it passed on.
-type oldTestServer struct {
-	*Server
-	t        *testing.T
-	addr     string
-	asked    chan *model.Asked
-	left     chan *model.ClientLeft
-	failures chan error
+// These tests check how a Server manages its connections and the requests in progress on them. Each
+// test plays both the client and the controller, with the rig in server_helpers_test.go. The number
+// passed to send is the request's version.
+
+// sendControllerRequest sends a request that waits for the controller's reply: ControlledShutdown.
+func (c *testClient) sendControllerRequest() sentRequest {
+	c.t.Helper()
+	return c.send(kmsg.NewPtrControlledShutdownRequest(), 3)
 }
 
-func newTestServer(t *testing.T, change func(*ServerOptions)) *oldTestServer {
-	t.Helper()
-	ts := &oldTestServer{t: t, asked: make(chan *model.Asked, 100), left: make(chan *model.ClientLeft, 100), failures: make(chan error, 100)}
-	opt := ServerOptions{
-		OnInput: func(s model.Input) {
-			if a, ok := s.(*model.Asked); ok {
-				ts.asked <- a
-			} else {
-				ts.left <- s.(*model.ClientLeft)
-			}
-		},
-		Cluster:     goldenCluster,
-		OnFailure:   func(_ string, err error) { ts.failures <- err },
-		ViewTimeout: 1, // the view of most tests never changes
+func TestResponsesKeepRequestOrder(t *testing.T) {
+	server := startServer(t)
+	client := server.connect(t)
+
+	// Send four requests for the controller. In the middle, send one that the server handles at once.
+	brokerIDs := []int32{0, 1, 3, 4}
+	const middle = 2
+	var sentApiVersions sentRequest
+	var sent []sentRequest
+	var pending []*model.Asked
+	for i, id := range brokerIDs {
+		if i == middle {
+			sentApiVersions = client.send(kmsg.NewPtrApiVersionsRequest(), 0)
+		}
+		request := kmsg.NewPtrAllocateProducerIDsRequest()
+		request.BrokerID = id
+		sent = append(sent, client.send(request, 0))
+		pending = append(pending, server.nextRequest(t))
 	}
-	if change != nil {
-		change(&opt)
+
+	// Reply in reverse order. A second reply to the same request must be ignored.
+	for _, asked := range slices.Backward(pending) {
+		id := asked.Request.(*model.AllocateProducerIDs).BrokerID
+		server.replyTo(asked, &model.AllocateProducerIDsResponse{Start: int64(id) * 1000})
 	}
-	ts.Server = NewServer(opt)
-	addr, err := ts.Listen("127.0.0.1:0", "PLAINTEXT", nil)
-	if err != nil {
-		t.Fatal(err)
+	server.replyTo(pending[0], &model.AllocateProducerIDsResponse{})
+
+	for i, id := range brokerIDs {
+		if i == middle {
+			receive[*kmsg.ApiVersionsResponse](client, sentApiVersions)
+		}
+		response := receive[*kmsg.AllocateProducerIDsResponse](client, sent[i])
+		checkEqual(t, "ProducerIDStart", response.ProducerIDStart, int64(id)*1000)
 	}
-	ts.addr = addr.String()
-	t.Cleanup(func() {
-		ts.Close()
-		noGoroutinesLeft(t)
+	checkEqual(t, "pending requests", server.pendingCount(), 0)
+}
+
+func TestPendingRequestsPerConnectionAreLimited(t *testing.T) {
+	const limit = 2
+	server := startServer(t, func(o *ServerOptions) { o.MaxUnanswered = limit })
+	client := server.connect(t)
+	var sent []sentRequest
+	for range 4 {
+		sent = append(sent, client.sendControllerRequest())
+	}
+
+	for _, request := range sent {
+		asked := server.nextRequest(t)
+		if got := server.pendingCount(); got > limit {
+			t.Errorf("%d requests are pending, want at most %d", got, limit)
+		}
+		server.replyTo(asked, &model.ControlledShutdownResponse{})
+		receive[*kmsg.ControlledShutdownResponse](client, request)
+	}
+}
+
+func TestDisconnectDropsOnlyThatClientsRequests(t *testing.T) {
+	server := startServer(t)
+	leaving := server.connect(t)
+	staying := server.connect(t)
+	leaving.sendControllerRequest()
+	abandoned := server.nextRequest(t)
+	sent := staying.sendControllerRequest()
+	awaited := server.nextRequest(t)
+
+	leaving.conn.Close()
+	waitUntil(t, "only one request is pending", func() bool { return server.pendingCount() == 1 })
+
+	rejection := &model.ControlledShutdownResponse{Error: model.ErrStaleControllerEpoch}
+	server.replyTo(abandoned, rejection)
+	server.replyTo(awaited, rejection)
+	response := receive[*kmsg.ControlledShutdownResponse](staying, sent)
+	checkCode(t, "ControlledShutdown", response.ErrorCode, model.ErrStaleControllerEpoch)
+}
+
+func TestDisconnectIsReportedToController(t *testing.T) {
+	server := startServer(t)
+	client := server.connect(t)
+	client.send(newCreateTopicsRequest("a"), 3)
+	asked := server.nextRequest(t)
+
+	client.conn.Close()
+
+	left := waitFor(t, server.clientsLeft, "ClientLeft")
+	checkEqual(t, "ID of the abandoned request", left.ID, asked.ID)
+}
+
+func TestReplyOfWrongTypeClosesConnection(t *testing.T) {
+	server := startServer(t)
+	client := server.connect(t)
+
+	client.sendControllerRequest()
+	server.replyToNext(t, &model.ElectLeadersResponse{})
+
+	client.expectClosed()
+	checkErrorContains(t, server.nextFailure(t), "ControlledShutdown was answered with a *model.ElectLeadersResponse")
+}
+
+func TestIdleTimeoutSparesConnectionWithPendingRequest(t *testing.T) {
+	server := startServer(t, func(o *ServerOptions) { o.IdleTimeout = time.Second })
+	waiting := server.connect(t)
+	sent := waiting.sendControllerRequest()
+	asked := server.nextRequest(t)
+
+	idle := server.connect(t)
+	idle.expectClosed()
+	checkErrorContains(t, server.nextFailure(t), "no requests for 1s")
+
+	// The other client has been silent for even longer, but is still connected.
+	server.replyTo(asked, &model.ControlledShutdownResponse{})
+	receive[*kmsg.ControlledShutdownResponse](waiting, sent)
+}
+
+// Client IDs end up in a terminal, so they are shortened and stripped of unprintable bytes.
+func TestClientIDIsSanitized(t *testing.T) {
+	server := startServer(t)
+	client := server.connect(t)
+	formatter := kmsg.NewRequestFormatter(kmsg.FormatterClientID("\x1b[2J\xff" + strings.Repeat("x", 100)))
+
+	client.writeRaw(formatter.AppendRequest(nil, kmsg.NewPtrAllocateProducerIDsRequest(), 1))
+
+	want := "?[2J?" + strings.Repeat("x", 59) + "...@" + client.conn.LocalAddr().String()
+	checkEqual(t, "From", server.nextRequest(t).From, want)
+}
+
+func TestCloseEndsConnectionsAndListeners(t *testing.T) {
+	server := startServer(t)
+	client := server.connect(t)
+	client.sendControllerRequest()
+	server.nextRequest(t)
+
+	server.Close()
+
+	client.expectClosed()
+	if _, err := server.Open("127.0.0.1:0", "PLAINTEXT", nil); err == nil {
+		t.Error("Open succeeded after Close, want an error")
+	}
+	if _, err := net.Dial("tcp", server.addr.String()); err == nil {
+		t.Error("connecting succeeded after Close, want an error")
+	}
+	server.Close() // closing twice is harmless
+}
+
+func TestCloseDoesNotWaitForStuckHandler(t *testing.T) {
+	entered := make(chan struct{})
+	release := make(chan struct{})
+	server := startServer(t, func(o *ServerOptions) {
+		o.CloseTimeout = time.Millisecond
+		o.AlterScram = func(string, map[security.Mechanism]string) (model.KafkaError, string) {
+			close(entered)
+			<-release
+			return model.ErrNone, ""
+		}
 	})
-	return ts
-}
+	request := kmsg.NewPtrAlterUserSCRAMCredentialsRequest()
+	request.Deletions = []kmsg.AlterUserSCRAMCredentialsRequestDeletion{{Name: "ann", Mechanism: scramSHA256Code}}
+	server.connect(t).send(request, 0)
+	waitFor(t, entered, "a call of AlterScram")
 
-// client is one connection to the server.
-type client struct {
-	t *testing.T
-	c net.Conn
-}
-
-func (ts *oldTestServer) connect() *client {
-	ts.t.Helper()
-	c, err := net.Dial("tcp", ts.addr)
-	if err != nil {
-		ts.t.Fatal(err)
-	}
-	ts.t.Cleanup(func() { c.Close() })
-	return &client{t: ts.t, c: c}
-}
-
-func (c *client) write(frame []byte) {
-	c.t.Helper()
-	if _, err := c.c.Write(slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(len(frame))), frame)); err != nil {
-		c.t.Fatal(err)
-	}
-}
-
-// read waits for a frame, or the end of the connection: then it is nil.
-func (c *client) read() []byte {
-	c.t.Helper()
-	c.c.SetReadDeadline(time.Now().Add(deadline))
-	f, err := readFrame(c.c, 4, MaxFrameSize)
-	switch {
-	case errors.Is(err, io.EOF) || err != nil && strings.Contains(err.Error(), "connection reset"):
-		return nil
-	case err != nil:
-		c.t.Fatal(err)
-	}
-	return f
-}
-
-// send writes a request.
-func (c *client) send(r kmsg.Request, version int16, correlationID int32) {
-	c.t.Helper()
-	r.SetVersion(version)
-	f := kmsg.NewRequestFormatter(kmsg.FormatterClientID("test")).AppendRequest(nil, r, correlationID)
-	if _, err := c.c.Write(f); err != nil {
-		c.t.Fatal(err)
-	}
-}
-
-// receive reads the answer to a request.
-func (c *client) receive(r kmsg.Request, correlationID int32) kmsg.Response {
-	c.t.Helper()
-	f := c.read()
-	if f == nil {
-		c.t.Fatalf("no answer to %s: the connection was closed", kmsg.NameForKey(r.Key()))
-	}
-	if got := int32(binary.BigEndian.Uint32(f)); got != correlationID {
-		c.t.Fatalf("correlation id %d, want %d", got, correlationID)
-	}
-	response := r.ResponseKind()
-	body := f[4:]
-	if response.IsFlexible() && response.Key() != 18 {
-		body = body[1:]
-	}
-	if err := response.ReadFrom(body); err != nil {
-		c.t.Fatalf("answer to %s: %v", kmsg.NameForKey(r.Key()), err)
-	}
-	return response
-}
-
-func ask[R kmsg.Response](c *client, r kmsg.Request, version int16) R {
-	c.t.Helper()
-	c.send(r, version, 5)
-	return c.receive(r, 5).(R)
-}
-
-func TestAnswersKeepTheOrderOfRequests(t *testing.T) {
-	ts := newTestServer(t, nil)
-	c := ts.connect()
-	var asked []*model.Asked
-	for i := range int32(5) {
-		if i == 2 {
-			c.send(kmsg.NewPtrApiVersionsRequest(), 0, i) // is answered at once, in its turn
-			continue
-		}
-		q := kmsg.NewPtrAllocateProducerIDsRequest()
-		q.BrokerID = i
-		c.send(q, 0, i)
-		asked = append(asked, take(t, ts.asked, "question"))
-	}
-	for _, a := range slices.Backward(asked) {
-		ts.Reply(&model.Reply{RequestID: a.ID, Response: &model.AllocateProducerIDsResponse{Start: int64(a.Request.(*model.AllocateProducerIDs).BrokerID) * 1000}})
-	}
-	ts.Reply(&model.Reply{RequestID: asked[0].ID, Response: &model.AllocateProducerIDsResponse{}}) // a second time: nothing
-	for i := range int32(5) {
-		if i == 2 {
-			c.receive(&kmsg.ApiVersionsRequest{}, i)
-			continue
-		}
-		if a := c.receive(&kmsg.AllocateProducerIDsRequest{}, i).(*kmsg.AllocateProducerIDsResponse); a.ProducerIDStart != int64(i)*1000 {
-			t.Errorf("answer %d: %+v", i, a)
-		}
-	}
-	if n := ts.Unanswered(); n != 0 {
-		t.Errorf("%d questions are left", n)
-	}
-}
-
-func TestAConnectionMayNotAskWithoutEnd(t *testing.T) {
-	ts := newTestServer(t, func(o *ServerOptions) { o.MaxUnanswered = 2 })
-	c := ts.connect()
-	for i := range int32(4) {
-		c.send(kmsg.NewPtrControlledShutdownRequest(), 3, i)
-	}
-	for i := range int32(4) {
-		first := take(t, ts.asked, "question")
-		if n := ts.Unanswered(); n > 2 {
-			t.Errorf("%d questions of one connection are unanswered", n)
-		}
-		ts.Reply(&model.Reply{RequestID: first.ID, Response: &model.ControlledShutdownResponse{}})
-		c.receive(&kmsg.ControlledShutdownRequest{Version: 3}, i)
-	}
-}
-
-func TestAnAskerThatGoesAwayIsForgotten(t *testing.T) {
-	ts := newTestServer(t, nil)
-	gone, stays := ts.connect(), ts.connect()
-	gone.send(kmsg.NewPtrControlledShutdownRequest(), 3, 1)
-	lost := take(t, ts.asked, "question")
-	stays.send(kmsg.NewPtrControlledShutdownRequest(), 3, 2)
-	kept := take(t, ts.asked, "question")
-	gone.c.Close()
-	until(t, "the question is forgotten", func() bool { return ts.Unanswered() == 1 })
-	for _, a := range []*model.Asked{lost, kept} {
-		ts.Reply(&model.Reply{RequestID: a.ID, Response: &model.ControlledShutdownResponse{Error: model.ErrStaleControllerEpoch}})
-	}
-	if a := stays.receive(&kmsg.ControlledShutdownRequest{Version: 3}, 2).(*kmsg.ControlledShutdownResponse); a.ErrorCode != int16(model.ErrStaleControllerEpoch) {
-		t.Errorf("answer %+v", a)
-	}
-}
-
-func TestAnAnswerOfTheWrongKindClosesTheConnection(t *testing.T) {
-	ts := newTestServer(t, nil)
-	c := ts.connect()
-	c.send(kmsg.NewPtrControlledShutdownRequest(), 3, 1)
-	ts.Reply(&model.Reply{RequestID: take(t, ts.asked, "question").ID, Response: &model.ElectLeadersResponse{}})
-	if f := c.read(); f != nil {
-		t.Errorf("answered with %x", f)
-	}
-	if err := take(t, ts.failures, "failure"); !strings.Contains(err.Error(), "ControlledShutdown was answered with a *model.ElectLeadersResponse") {
-		t.Errorf("failure %v", err)
-	}
-}
-
-func TestAnIdleConnectionIsClosedUnlessItWaits(t *testing.T) {
-	ts := newTestServer(t, func(o *ServerOptions) { o.IdleTimeout = time.Second })
-	waits := ts.connect()
-	waits.send(kmsg.NewPtrControlledShutdownRequest(), 3, 1)
-	q := take(t, ts.asked, "question")
-	idle := ts.connect()
-	if f := idle.read(); f != nil {
-		t.Errorf("the idle connection got %x", f)
-	}
-	if err := take(t, ts.failures, "failure"); !strings.Contains(err.Error(), "no requests for 1s") {
-		t.Errorf("failure %v", err)
-	}
-	ts.Reply(&model.Reply{RequestID: q.ID, Response: &model.ControlledShutdownResponse{}})
-	waits.receive(&kmsg.ControlledShutdownRequest{Version: 3}, 1)
-}
-
-func TestClientIDsAreFitForAScreen(t *testing.T) {
-	ts := newTestServer(t, nil)
-	c := ts.connect()
-	q := kmsg.NewPtrAllocateProducerIDsRequest()
-	id := "\x1b[2J\xff" + strings.Repeat("x", 100)
-	if _, err := c.c.Write(kmsg.NewRequestFormatter(kmsg.FormatterClientID(id)).AppendRequest(nil, q, 1)); err != nil {
-		t.Fatal(err)
-	}
-	want := "?[2J?" + strings.Repeat("x", 59) + "...@" + c.c.LocalAddr().String()
-	if asked := take(t, ts.asked, "question"); asked.From != want {
-		t.Errorf("from %q, want %q", asked.From, want)
-	}
-}
-
-func TestCloseEndsEverything(t *testing.T) {
-	ts := newTestServer(t, nil)
-	c := ts.connect()
-	c.send(kmsg.NewPtrControlledShutdownRequest(), 3, 1)
-	take(t, ts.asked, "question")
-	ts.Close()
-	if f := c.read(); f != nil {
-		t.Errorf("got %x", f)
-	}
-	if _, err := ts.Listen("127.0.0.1:0", "PLAINTEXT", nil); err == nil {
-		t.Error("listens after Close")
-	}
-	if _, err := net.Dial("tcp", ts.addr); err == nil {
-		t.Error("accepts connections after Close")
-	}
-	ts.Close()
-}
-
-// Listen is Open and Start.
-func (s *Server) Listen(address, listener string, how *security.Listener) (net.Addr, error) {
-	addr, err := s.Open(address, listener, how)
-	if err == nil {
-		s.Start()
-	}
-	return addr, err
-}
-
-// Unanswered is the number of questions without a reply.
-func (s *Server) Unanswered() int {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return len(s.pending)
+	server.Close() // the test times out if this waits for AlterScram
+	close(release)
 }
