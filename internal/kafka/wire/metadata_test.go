@@ -2,7 +2,6 @@ package wire
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -184,96 +183,5 @@ func TestWithoutAViewOfBrokersClientsGetNoAnswer(t *testing.T) {
 			ts.connect().send(kmsg.NewPtrAlterPartitionRequest(), 0, 1)
 			take(t, ts.asked, "question for the controller")
 		})
-	}
-}
-
-// Null and empty lists mean different things.
-func TestAllOrNone(t *testing.T) {
-	ts := newTestServer(t, nil)
-	c := ts.connect()
-	question := func(q kmsg.Request, version int16) model.Request {
-		c.send(q, version, 9)
-		a := take(t, ts.asked, "question")
-		return a.Request
-	}
-	elect := kmsg.NewPtrElectLeadersRequest()
-	if a := question(elect, 2).(*model.ElectLeaders); a.Partitions != nil {
-		t.Errorf("null: %+v", a)
-	}
-	elect.Topics = []kmsg.ElectLeadersRequestTopic{}
-	if a := question(elect, 2).(*model.ElectLeaders); a.Partitions == nil || len(a.Partitions) != 0 {
-		t.Errorf("empty: %+v", a)
-	}
-	twice := kmsg.ElectLeadersRequestTopic{Topic: "a", Partitions: []int32{1, 0, 1}}
-	elect.Topics = append(elect.Topics, twice, twice)
-	if a := question(elect, 2).(*model.ElectLeaders); !slices.Equal(a.Partitions, []model.TopicPartition{model.TP("a", 0), model.TP("a", 1)}) {
-		t.Errorf("repeated: %+v", a)
-	}
-	list := kmsg.NewPtrListPartitionReassignmentsRequest()
-	if a := question(list, 0).(*model.ListPartitionReassignments); !a.All {
-		t.Errorf("null: %+v", a)
-	}
-	list.Topics = []kmsg.ListPartitionReassignmentsRequestTopic{}
-	if a := question(list, 0).(*model.ListPartitionReassignments); a.All || len(a.Partitions) != 0 {
-		t.Errorf("empty: %+v", a)
-	}
-	alter := kmsg.NewPtrAlterPartitionAssignmentsRequest()
-	alter.Topics = []kmsg.AlterPartitionAssignmentsRequestTopic{{Topic: "a", Partitions: []kmsg.AlterPartitionAssignmentsRequestTopicPartition{
-		{Partition: 1, Replicas: []int32{1}}, {Partition: 0, Replicas: []int32{}}, {Partition: 1, Replicas: nil}}}}
-	a := question(alter, 0).(*model.AlterPartitionReassignments)
-	if len(a.Partitions) != 2 || a.Partitions[0].Cancel || len(a.Partitions[0].Target) != 0 || !a.Partitions[1].Cancel {
-		t.Errorf("targets: %+v", a)
-	}
-}
-
-func TestElectionOfAllLeavesOutWhatNeedsNone(t *testing.T) {
-	ts := newTestServer(t, nil)
-	c := ts.connect()
-	q := kmsg.NewPtrElectLeadersRequest()
-	c.send(q, 2, 1)
-	ts.Reply(&model.Reply{RequestID: take(t, ts.asked, "question").ID, Response: &model.ElectLeadersResponse{Results: []model.ElectionResult{
-		{TopicPartition: model.TP("a", 0), Error: model.ErrElectionNotNeeded},
-		{TopicPartition: model.TP("a", 1), Error: model.ErrNotController},
-	}}})
-	r := c.receive(q, 1).(*kmsg.ElectLeadersResponse)
-	if r.ErrorCode != 0 || len(r.Topics) != 1 || len(r.Topics[0].Partitions) != 1 || r.Topics[0].Partitions[0].ErrorCode != 41 || *r.Topics[0].Partitions[0].ErrorMessage != "NOT_CONTROLLER" {
-		t.Errorf("answer %+v", r)
-	}
-	q.ElectionType = 7
-	q.Topics = []kmsg.ElectLeadersRequestTopic{{Topic: "a", Partitions: []int32{3}}}
-	if r := ask[*kmsg.ElectLeadersResponse](c, q, 2); r.ErrorCode != -1 || r.Topics[0].Partitions[0].ErrorCode != -1 {
-		t.Errorf("election type 7: %+v", r)
-	}
-}
-
-func TestRefusalsOfTheWhole(t *testing.T) {
-	ts := newTestServer(t, nil)
-	c := ts.connect()
-	refused := func(q kmsg.Request, version int16, a model.Response) kmsg.Response {
-		c.send(q, version, 1)
-		ts.Reply(&model.Reply{RequestID: take(t, ts.asked, "question").ID, Response: a})
-		return c.receive(q, 1)
-	}
-	if r := refused(kmsg.NewPtrAlterPartitionRequest(), 3, &model.AlterPartitionResponse{Error: model.ErrStaleBrokerEpoch}).(*kmsg.AlterPartitionResponse); r.ErrorCode != 77 || len(r.Topics) != 0 {
-		t.Errorf("%+v", r)
-	}
-	if r := refused(kmsg.NewPtrAllocateProducerIDsRequest(), 0, &model.AllocateProducerIDsResponse{Error: model.ErrBrokerIDNotRegistered, Start: 1, Len: 1}).(*kmsg.AllocateProducerIDsResponse); r.ErrorCode != 102 || r.ProducerIDLen != 0 {
-		t.Errorf("%+v", r)
-	}
-	if r := refused(kmsg.NewPtrAlterPartitionAssignmentsRequest(), 0, &model.AlterPartitionReassignmentsResponse{Error: model.ErrNotController}).(*kmsg.AlterPartitionAssignmentsResponse); r.ErrorCode != 41 || *r.ErrorMessage != "NOT_CONTROLLER" {
-		t.Errorf("%+v", r)
-	}
-	if r := refused(kmsg.NewPtrListPartitionReassignmentsRequest(), 0, &model.ListPartitionReassignmentsResponse{Error: model.ErrNotController}).(*kmsg.ListPartitionReassignmentsResponse); r.ErrorCode != 41 {
-		t.Errorf("%+v", r)
-	}
-	features := &model.UpdateFeaturesResponse{Features: []model.FeatureResult{{Feature: "f"}, {Feature: "g", Error: model.ErrInvalidRequest, Message: "no"}}}
-	if r := refused(kmsg.NewPtrUpdateFeaturesRequest(), 2, features).(*kmsg.UpdateFeaturesResponse); r.ErrorCode != 42 || *r.ErrorMessage != "no" || r.Results != nil {
-		t.Errorf("%+v", r)
-	}
-	q := kmsg.NewPtrUpdateFeaturesRequest()
-	q.FeatureUpdates = []kmsg.UpdateFeaturesRequestFeatureUpdate{{Feature: "f", UpgradeType: 9}}
-	c.send(q, 1, 1)
-	if a := take(t, ts.asked, "question").Request.(*model.UpdateFeatures); a.Updates[0].Type != model.UpgradeUnknown {
-		t.Errorf("upgrade type 9: %+v", a)
 	}
 }

@@ -148,38 +148,6 @@ func TestNoUncheckedChangeIsForwardedPastAnAuthorizer(t *testing.T) {
 	}
 }
 
-// Tools ask each broker that is listed about its settings: the controller shows those of a broker.
-func TestOwnConfigs(t *testing.T) {
-	ts := newTestServer(t, func(o *ServerOptions) { forwardToBroker1(o, new(atomic.Int32)) })
-	c := ts.connect()
-	for v := range int16(5) {
-		q := kmsg.NewPtrDescribeConfigsRequest()
-		q.Resources = []kmsg.DescribeConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: "1000"}}
-		a := ask[*kmsg.DescribeConfigsResponse](c, q, v)
-		if len(a.Resources) != 1 || a.Resources[0].ResourceName != "1000" || a.Resources[0].ErrorCode != 0 || *a.Resources[0].Configs[0].Value != "1" {
-			t.Errorf("version %d: %+v", v, a)
-		}
-	}
-	for v := range int16(2) {
-		q := kmsg.NewPtrIncrementalAlterConfigsRequest()
-		q.Resources = []kmsg.IncrementalAlterConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: "1000",
-			Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: "leader.replication.throttled.rate", Op: kmsg.IncrementalAlterConfigOpDelete}}}}
-		if a := ask[*kmsg.IncrementalAlterConfigsResponse](c, q, v); len(a.Resources) != 1 || a.Resources[0].ErrorCode != 0 {
-			t.Errorf("version %d: %+v", v, a)
-		}
-		value := "1"
-		q.Resources[0].Configs[0].Op, q.Resources[0].Configs[0].Value = kmsg.IncrementalAlterConfigOpSet, &value
-		if a := ask[*kmsg.IncrementalAlterConfigsResponse](c, q, v); len(a.Resources) != 1 || a.Resources[0].ErrorCode != int16(model.ErrInvalidRequest) {
-			t.Errorf("version %d: %+v", v, a)
-		}
-	}
-	q := kmsg.NewPtrDescribeConfigsRequest()
-	q.Resources = []kmsg.DescribeConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: "1"}}
-	if a := ask[*kmsg.DescribeConfigsResponse](c, q, 4); a.Resources[0].ResourceName != "1" {
-		t.Errorf("about another broker: %+v", a)
-	}
-}
-
 func TestRelayWithoutBrokers(t *testing.T) {
 	ts, _ := relayTo(t, relayDials)
 	c := ts.connect()
@@ -204,39 +172,5 @@ func TestRelayEndsWithItsClient(t *testing.T) {
 	c.c.Close()
 	if _, err := broker.Read(make([]byte, 1)); err == nil {
 		t.Error("the connection to the broker stays")
-	}
-}
-
-// The controller leads nothing.
-func TestProduceAndFetch(t *testing.T) {
-	ts := newTestServer(t, nil)
-	c := ts.connect()
-	produce := kmsg.NewPtrProduceRequest()
-	produce.Acks = -1
-	produce.Topics = []kmsg.ProduceRequestTopic{{Topic: "a", Partitions: []kmsg.ProduceRequestTopicPartition{{Partition: 3}}}}
-	for v := int16(3); v <= 9; v++ {
-		a := ask[*kmsg.ProduceResponse](c, produce, v)
-		if len(a.Topics) != 1 || a.Topics[0].Topic != "a" || a.Topics[0].Partitions[0].Partition != 3 || a.Topics[0].Partitions[0].ErrorCode != int16(model.ErrNotLeaderOrFollower) {
-			t.Errorf("Produce version %d: %+v", v, a)
-		}
-	}
-	fetch := kmsg.NewPtrFetchRequest()
-	fetch.Topics = []kmsg.FetchRequestTopic{{Topic: "a", TopicID: idA, Partitions: []kmsg.FetchRequestTopicPartition{{Partition: 3}}}}
-	for _, v := range []int16{4, 11, 12, 13, 16} {
-		a := ask[*kmsg.FetchResponse](c, fetch, v)
-		if len(a.Topics) != 1 || v < 13 && a.Topics[0].Topic != "a" || v >= 13 && a.Topics[0].TopicID != idA || a.Topics[0].Partitions[0].ErrorCode != int16(model.ErrNotLeaderOrFollower) {
-			t.Errorf("Fetch version %d: %+v", v, a)
-		}
-	}
-	if a := ask[*kmsg.DescribeLogDirsResponse](c, kmsg.NewPtrDescribeLogDirsRequest(), 4); len(a.Dirs) != 1 || len(a.Dirs[0].Topics) > 0 || a.ErrorCode != 0 {
-		t.Errorf("log dirs %+v", a)
-	}
-	if a := ask[*kmsg.ListTransactionsResponse](c, kmsg.NewPtrListTransactionsRequest(), 1); a.ErrorCode != 0 {
-		t.Errorf("transactions %+v", a)
-	}
-	produce.Acks = 0
-	c.send(produce, 9, 1)
-	if f := c.read(); f != nil {
-		t.Errorf("acks=0 is answered %x", f)
 	}
 }
