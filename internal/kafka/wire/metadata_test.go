@@ -10,178 +10,280 @@ import (
 	"kstate/model"
 )
 
-// mixedCluster has topics in all the shapes that Metadata tells apart.
+// These tests check the responses to Metadata and DescribeCluster, which the server builds from its
+// view of the cluster. The rig is in server_helpers_test.go. The number passed to send and
+// roundTrip is the request's version.
+
+// mixedCluster returns a cluster with a topic in each state that Metadata distinguishes. Broker 1
+// is shutting down, so its replicas count as offline. Broker 3 lacks the PLAINTEXT listener. The
+// controller, 1001, is not a broker.
 func mixedCluster() Cluster {
 	c := model.NewCluster()
-	put := func(id int32, listeners ...string) {
-		b := model.Broker{ID: id}
-		for _, l := range listeners {
-			b.Endpoints = append(b.Endpoints, model.Endpoint{Listener: l, Protocol: "PLAINTEXT", Host: fmt.Sprintf("b%d", id), Port: 9092})
+	addBroker := func(id int32, listeners ...string) {
+		broker := model.Broker{ID: id}
+		for _, listener := range listeners {
+			endpoint := model.Endpoint{Listener: listener, Protocol: "PLAINTEXT", Host: fmt.Sprintf("b%d", id), Port: 9092}
+			broker.Endpoints = append(broker.Endpoints, endpoint)
 		}
-		c.PutBroker(b)
+		c.PutBroker(broker)
 	}
-	put(1, "PLAINTEXT", "INTERNAL")
-	put(2, "PLAINTEXT", "INTERNAL")
-	put(3, "INTERNAL")
-	topic := func(name string, id byte, leaders ...int32) {
-		c.AddTopic(name)
-		c.PutTopicID(name, model.Uuid{id})
-		for n, leader := range leaders {
-			tp := model.TP(name, int32(n))
-			c.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: []int32{1, 2, 3}})
-			if leader != -9 {
-				c.PutLeadership(tp, leadership(leader, 1, []int32{1, 2}, 0))
-			}
-		}
-	}
-	topic("fine", 1, 1)
-	topic("leaderless", 2, -1)
-	topic("elsewhere", 3, 3)
-	topic("new", 4, -9, -9)
-	topic("half", 5, -9, 2)
-	topic("queued", 6, 1)
-	c.QueueTopicDeletion("queued")
-	topic("__consumer_offsets", 7, 1)
-	c.PutReplicaState(model.Replica{TopicPartition: model.TP("fine", 0), Broker: 2}, model.OnlineReplica)
-	c.SetOfflineDir(model.Replica{TopicPartition: model.TP("fine", 0), Broker: 2}, true)
-	c.SetShuttingDown(1, true)
-	self := model.Broker{ID: 1001, Rack: "r", Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "kstate", Port: 1}}}
-	return Cluster{View: c.Freeze(), ControllerID: 1001, Self: &self}
-}
+	addBroker(1, "PLAINTEXT", "INTERNAL")
+	addBroker(2, "PLAINTEXT", "INTERNAL")
+	addBroker(3, "INTERNAL")
 
-// describe writes a Metadata answer down, one line for each thing in it.
-func describe(r *kmsg.MetadataResponse) string {
-	var b strings.Builder
-	for _, n := range r.Brokers {
-		fmt.Fprintf(&b, "%d=%s:%d ", n.NodeID, n.Host, n.Port)
-	}
-	fmt.Fprintf(&b, "controller %d", r.ControllerID)
-	for _, t := range r.Topics {
-		name := "-"
-		if t.Topic != nil {
-			name = *t.Topic
-		}
-		fmt.Fprintf(&b, "\n%s id=%d error=%d", name, t.TopicID[0], t.ErrorCode)
-		if t.IsInternal {
-			b.WriteString(" internal")
-		}
-		for _, p := range t.Partitions {
-			fmt.Fprintf(&b, "; %d leader=%d error=%d offline=%v", p.Partition, p.Leader, p.ErrorCode, p.OfflineReplicas)
-		}
-	}
-	return b.String()
-}
-
-func byName(names ...string) *kmsg.MetadataRequest {
-	q := kmsg.NewPtrMetadataRequest()
-	q.Topics = []kmsg.MetadataRequestTopic{}
-	for _, n := range names {
-		t := kmsg.NewMetadataRequestTopic()
-		t.Topic = &n
-		q.Topics = append(q.Topics, t)
-	}
-	return q
-}
-
-const mixedBrokers = "1=b1:9092 2=b2:9092 1001=kstate:1 controller 1001"
-
-func TestMetadataOfTopics(t *testing.T) {
-	ts := newTestServer(t, func(o *ServerOptions) { o.Cluster = mixedCluster })
-	c := ts.connect()
-	all := kmsg.NewPtrMetadataRequest()
-	byID := kmsg.NewPtrMetadataRequest()
-	for _, id := range []byte{1, 6, 99, 1} {
-		q := kmsg.NewMetadataRequestTopic()
-		q.TopicID = [16]byte{id}
-		byID.Topics = append(byID.Topics, q)
-	}
-	everything := "\n__consumer_offsets id=7 error=0 internal; 0 leader=1 error=0 offline=[1]" +
-		"\nelsewhere id=3 error=0; 0 leader=-1 error=72 offline=[1]" +
-		"\nfine id=1 error=0; 0 leader=1 error=0 offline=[1 2]" +
-		"\nhalf id=5 error=0; 1 leader=2 error=0 offline=[1]" +
-		"\nleaderless id=2 error=0; 0 leader=-1 error=5 offline=[1]"
-	for name, x := range map[string]struct {
-		q       *kmsg.MetadataRequest
-		version int16
-		want    string
+	const uninitialized = -9 // a partition that has no leadership state yet
+	topics := []struct {
+		name    string
+		id      byte
+		leaders []int32 // by partition
 	}{
-		"all":                 {all, 12, everything},
-		"none":                {byName(), 12, ""},
-		"version 0: all":      {byName(), 0, ""}, // checked below
-		"listener not found":  {byName("elsewhere"), 5, "\nelsewhere id=0 error=0; 0 leader=-1 error=5 offline=[1]"},
-		"unknown and invalid": {byName("nope", "no/pe", "new", "queued", "nope", "__transaction_state"), 12, "\nnope id=0 error=3\nno/pe id=0 error=17\nnew id=0 error=3\nqueued id=0 error=3\n__transaction_state id=0 error=3 internal"},
-		"by id":               {byID, 12, "\nfine id=1 error=0; 0 leader=1 error=0 offline=[1 2]\n- id=6 error=100\n- id=99 error=100"},
-		"by id, too early":    {byID, 11, ""}, // checked below
-	} {
-		got := describe(ask[*kmsg.MetadataResponse](c, x.q, x.version))
-		switch name {
-		case "version 0: all":
-			if n := strings.Count(got, "\n"); n != 5 {
-				t.Errorf("%s: %s", name, got)
-			}
-		case "by id, too early":
-			if !strings.HasPrefix(got, "controller -1\n id=1 error=42") || strings.Count(got, "error=42") != 4 {
-				t.Errorf("%s: %s", name, got)
-			}
-		default:
-			if got != mixedBrokers+x.want {
-				t.Errorf("%s:\n%s\nwant\n%s", name, got, mixedBrokers+x.want)
+		{"fine", 1, []int32{1}},
+		{"leaderless", 2, []int32{model.NoLeader}},
+		{"elsewhere", 3, []int32{3}},
+		{"new", 4, []int32{uninitialized, uninitialized}},
+		{"half", 5, []int32{uninitialized, 2}},
+		{"queued", 6, []int32{1}},
+		{"__consumer_offsets", 7, []int32{1}},
+	}
+	for _, topic := range topics {
+		c.AddTopic(topic.name)
+		c.PutTopicID(topic.name, model.Uuid{topic.id})
+		for partition, leader := range topic.leaders {
+			tp := model.TP(topic.name, int32(partition))
+			c.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: []int32{1, 2, 3}})
+			if leader != uninitialized {
+				c.PutLeadership(tp, newLeadership(model.LeaderAndIsr{Leader: leader, LeaderEpoch: 1, ISR: []int32{1, 2}}))
 			}
 		}
 	}
+	c.QueueTopicDeletion("queued")
+
+	inFailedDir := model.Replica{TopicPartition: model.TP("fine", 0), Broker: 2}
+	c.PutReplicaState(inFailedDir, model.OnlineReplica)
+	c.SetOfflineDir(inFailedDir, true)
+	c.SetShuttingDown(1, true)
+
+	endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "kstate", Port: 1}
+	self := &model.Broker{ID: 1001, Rack: "r", Endpoints: []model.Endpoint{endpoint}}
+	return Cluster{View: c.Freeze(), ControllerID: 1001, Self: self}
 }
 
-// Another listener name shows other brokers.
-func TestMetadataIsOfTheListener(t *testing.T) {
-	ts := newTestServer(t, func(o *ServerOptions) { o.Cluster = mixedCluster })
-	addr, err := ts.Listen("127.0.0.1:0", "INTERNAL", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	ts.addr = addr.String()
-	c := ts.connect()
-	got := describe(ask[*kmsg.MetadataResponse](c, byName("elsewhere"), 12))
-	if want := "1=b1:9092 2=b2:9092 3=b3:9092 controller 1001\nelsewhere id=3 error=0; 0 leader=3 error=0 offline=[1]"; got != want {
-		t.Errorf("%s\nwant\n%s", got, want)
-	}
-	d := ask[*kmsg.DescribeClusterResponse](c, kmsg.NewPtrDescribeClusterRequest(), 1)
-	if len(d.Brokers) != 3 || d.ControllerID != -1 { // the controller has no such listener
-		t.Errorf("cluster %+v", d)
-	}
-}
+func withMixedCluster(o *ServerOptions) { o.Cluster = mixedCluster }
 
-func TestClusterIsDescribed(t *testing.T) {
-	ts := newTestServer(t, func(o *ServerOptions) { o.Cluster = mixedCluster })
-	c := ts.connect()
-	d := ask[*kmsg.DescribeClusterResponse](c, kmsg.NewPtrDescribeClusterRequest(), 1)
-	if d.ControllerID != 1001 || len(d.Brokers) != 3 || d.Brokers[2].Host != "kstate" || d.Brokers[2].Rack == nil || *d.Brokers[2].Rack != "r" || d.EndpointType != 1 {
-		t.Errorf("cluster %+v", d)
-	}
-	for endpointType, want := range map[int8]model.KafkaError{2: 114, 3: 115} {
-		q := kmsg.NewPtrDescribeClusterRequest()
-		q.EndpointType = endpointType
-		if d := ask[*kmsg.DescribeClusterResponse](c, q, 1); model.KafkaError(d.ErrorCode) != want || d.ErrorMessage == nil {
-			t.Errorf("endpoint type %d: %+v", endpointType, d)
-		}
-	}
-}
+func TestMetadataDescribesTopics(t *testing.T) {
+	const wantBrokers = "1=b1:9092 2=b2:9092 1001=kstate:1 controller 1001"
+	server := startServer(t, withMixedCluster)
 
-func TestWithoutAViewOfBrokersClientsGetNoAnswer(t *testing.T) {
-	for _, view := range []*model.View{nil, model.NewCluster().Freeze()} {
-		t.Run(fmt.Sprint("view ", view != nil), func(t *testing.T) {
-			ts := newTestServer(t, func(o *ServerOptions) {
-				o.Cluster = func() Cluster { return Cluster{View: view, Self: &model.Broker{ID: 1000}} }
-			})
-			for _, key := range []kmsg.Key{kmsg.Metadata, kmsg.DescribeCluster, kmsg.ApiVersions, kmsg.FindCoordinator,
-				kmsg.InitProducerID, kmsg.AlterUserSCRAMCredentials} {
-				c := ts.connect()
-				c.send(key.Request(), 0, 1)
-				if f := c.read(); f != nil {
-					t.Errorf("%s is answered %x", key.Name(), f)
-				}
-			}
-			ts.connect().send(kmsg.NewPtrAlterPartitionRequest(), 0, 1)
-			take(t, ts.asked, "question for the controller")
+	tests := []struct {
+		name       string
+		request    *kmsg.MetadataRequest
+		version    int16
+		wantTopics []string
+	}{
+		{
+			name:    "null list means all topics",
+			request: kmsg.NewPtrMetadataRequest(),
+			version: 12,
+			wantTopics: []string{
+				"__consumer_offsets id=7 NONE internal; partition 0 NONE leader=1 offline=[1]",
+				"elsewhere id=3 NONE; partition 0 LISTENER_NOT_FOUND leader=-1 offline=[1]",
+				"fine id=1 NONE; partition 0 NONE leader=1 offline=[1 2]",
+				"half id=5 NONE; partition 1 NONE leader=2 offline=[1]",
+				"leaderless id=2 NONE; partition 0 LEADER_NOT_AVAILABLE leader=-1 offline=[1]",
+			},
+		},
+		{
+			name:    "empty list means no topics",
+			request: newMetadataRequestByName(),
+			version: 12,
+		},
+		{
+			name:       "old version has no LISTENER_NOT_FOUND",
+			request:    newMetadataRequestByName("elsewhere"),
+			version:    5,
+			wantTopics: []string{"elsewhere id=0 NONE; partition 0 LEADER_NOT_AVAILABLE leader=-1 offline=[1]"},
+		},
+		{
+			name:    "unknown, invalid and repeated names",
+			request: newMetadataRequestByName("nope", "no/pe", "new", "queued", "nope", "__transaction_state"),
+			version: 12,
+			wantTopics: []string{
+				"nope id=0 UNKNOWN_TOPIC_OR_PARTITION",
+				"no/pe id=0 INVALID_TOPIC_EXCEPTION",
+				"new id=0 UNKNOWN_TOPIC_OR_PARTITION",
+				"queued id=0 UNKNOWN_TOPIC_OR_PARTITION",
+				"__transaction_state id=0 UNKNOWN_TOPIC_OR_PARTITION internal",
+			},
+		},
+		{
+			name:    "known, deleted, unknown and repeated IDs",
+			request: newMetadataRequestByID(model.Uuid{1}, model.Uuid{6}, model.Uuid{99}, model.Uuid{1}),
+			version: 12,
+			wantTopics: []string{
+				"fine id=1 NONE; partition 0 NONE leader=1 offline=[1 2]",
+				"<null> id=6 UNKNOWN_TOPIC_ID",
+				"<null> id=99 UNKNOWN_TOPIC_ID",
+			},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			response := roundTrip[*kmsg.MetadataResponse](server.connect(t), tt.request, tt.version)
+
+			checkEqual(t, "brokers", describeBrokers(response), wantBrokers)
+			checkEqual(t, "topics", describeTopics(response), tt.wantTopics)
 		})
 	}
+}
+
+func TestMetadataVersion0TreatsEmptyListAsAllTopics(t *testing.T) {
+	client := startServer(t, withMixedCluster).connect(t)
+
+	response := roundTrip[*kmsg.MetadataResponse](client, newMetadataRequestByName(), 0)
+
+	checkEqual(t, "number of topics", len(response.Topics), 5)
+}
+
+func TestMetadataRejectsTopicIDsBeforeVersion12(t *testing.T) {
+	client := startServer(t, withMixedCluster).connect(t)
+	request := newMetadataRequestByID(model.Uuid{1}, model.Uuid{6}, model.Uuid{99}, model.Uuid{1})
+
+	response := roundTrip[*kmsg.MetadataResponse](client, request, 11)
+
+	checkEqual(t, "brokers", describeBrokers(response), "controller -1")
+	checkEqual(t, "topics, with empty names", describeTopics(response), []string{
+		" id=1 INVALID_REQUEST",
+		" id=6 INVALID_REQUEST",
+		" id=99 INVALID_REQUEST",
+		" id=1 INVALID_REQUEST",
+	})
+}
+
+// On INTERNAL, broker 3 is reachable but the controller isn't.
+func TestAdvertisedBrokersDependOnListener(t *testing.T) {
+	server := startServer(t, withMixedCluster)
+	client := connectTo(t, server.mustListen(t, "INTERNAL", nil))
+
+	metadata := roundTrip[*kmsg.MetadataResponse](client, newMetadataRequestByName("elsewhere"), 12)
+	checkEqual(t, "Metadata brokers", describeBrokers(metadata), "1=b1:9092 2=b2:9092 3=b3:9092 controller 1001")
+	checkEqual(t, "Metadata topics", describeTopics(metadata),
+		[]string{"elsewhere id=3 NONE; partition 0 NONE leader=3 offline=[1]"})
+
+	cluster := roundTrip[*kmsg.DescribeClusterResponse](client, kmsg.NewPtrDescribeClusterRequest(), 1)
+	checkEqual(t, "DescribeCluster brokers", len(cluster.Brokers), 3)
+	checkEqual(t, "DescribeCluster controller", cluster.ControllerID, -1)
+}
+
+func TestDescribeClusterListsControllerAmongBrokers(t *testing.T) {
+	client := startServer(t, withMixedCluster).connect(t)
+
+	response := roundTrip[*kmsg.DescribeClusterResponse](client, kmsg.NewPtrDescribeClusterRequest(), 1)
+
+	checkEqual(t, "ControllerID", response.ControllerID, 1001)
+	checkEqual(t, "EndpointType", response.EndpointType, 1) // brokers
+	if len(response.Brokers) != 3 {
+		t.Fatalf("got brokers %+v, want 1, 2 and 1001", response.Brokers)
+	}
+	checkEqual(t, "controller's host", response.Brokers[2].Host, "kstate")
+	checkEqual(t, "controller's rack", response.Brokers[2].Rack, new("r"))
+}
+
+func TestDescribeClusterRejectsOtherEndpointTypes(t *testing.T) {
+	client := startServer(t, withMixedCluster).connect(t)
+	tests := []struct {
+		name         string
+		endpointType int8
+		want         string
+	}{
+		{"KRaft controllers", 2, "MISMATCHED_ENDPOINT_TYPE"},
+		{"unknown type", 3, "UNSUPPORTED_ENDPOINT_TYPE"},
+	}
+	for _, tt := range tests {
+		request := kmsg.NewPtrDescribeClusterRequest()
+		request.EndpointType = tt.endpointType
+
+		response := roundTrip[*kmsg.DescribeClusterResponse](client, request, 1)
+
+		checkEqual(t, tt.name, codeName(response.ErrorCode), tt.want)
+		if response.ErrorMessage == nil {
+			t.Errorf("%s: got no error message, want one", tt.name)
+		}
+	}
+}
+
+// A client replaces its list of brokers with the response, so an empty one would cut it off from
+// the cluster. Closing the connection makes it try another broker.
+func TestServerWithoutBrokersServesOnlyControllerRequests(t *testing.T) {
+	views := map[string]*model.View{"no view": nil, "empty view": model.NewCluster().Freeze()}
+	anyBrokerAPIs := []kmsg.Key{
+		kmsg.Metadata, kmsg.DescribeCluster, kmsg.ApiVersions,
+		kmsg.FindCoordinator, kmsg.InitProducerID, kmsg.AlterUserSCRAMCredentials,
+	}
+	for name, view := range views {
+		t.Run(name, func(t *testing.T) {
+			server := startServer(t, func(o *ServerOptions) {
+				o.Cluster = func() Cluster { return Cluster{View: view, Self: &model.Broker{ID: 1000}} }
+			})
+
+			for _, key := range anyBrokerAPIs {
+				client := server.connect(t)
+				client.send(key.Request(), 0)
+				if frame := client.readFrame(); frame != nil {
+					t.Errorf("%s: got response %x, want the connection closed", key.Name(), frame)
+				}
+			}
+
+			server.connect(t).send(kmsg.NewPtrAlterPartitionRequest(), 0)
+			server.nextRequest(t)
+		})
+	}
+}
+
+// newMetadataRequestByName returns a request whose list of topics may be empty, but is not null.
+func newMetadataRequestByName(names ...string) *kmsg.MetadataRequest {
+	request := kmsg.NewPtrMetadataRequest()
+	request.Topics = []kmsg.MetadataRequestTopic{}
+	for _, name := range names {
+		request.Topics = append(request.Topics, kmsg.MetadataRequestTopic{Topic: &name})
+	}
+	return request
+}
+
+func newMetadataRequestByID(ids ...model.Uuid) *kmsg.MetadataRequest {
+	request := kmsg.NewPtrMetadataRequest()
+	for _, id := range ids {
+		request.Topics = append(request.Topics, kmsg.MetadataRequestTopic{TopicID: id})
+	}
+	return request
+}
+
+func describeBrokers(response *kmsg.MetadataResponse) string {
+	var text strings.Builder
+	for _, broker := range response.Brokers {
+		fmt.Fprintf(&text, "%d=%s:%d ", broker.NodeID, broker.Host, broker.Port)
+	}
+	fmt.Fprintf(&text, "controller %d", response.ControllerID)
+	return text.String()
+}
+
+// describeTopics returns a line for each topic, with its name, the first byte of its ID, its error
+// code and its partitions.
+func describeTopics(response *kmsg.MetadataResponse) []string {
+	var lines []string
+	for _, topic := range response.Topics {
+		name := "<null>"
+		if topic.Topic != nil {
+			name = *topic.Topic
+		}
+		line := fmt.Sprintf("%s id=%d %s", name, topic.TopicID[0], codeName(topic.ErrorCode))
+		if topic.IsInternal {
+			line += " internal"
+		}
+		for _, p := range topic.Partitions {
+			line += fmt.Sprintf("; partition %d %s leader=%d offline=%v",
+				p.Partition, codeName(p.ErrorCode), p.Leader, p.OfflineReplicas)
+		}
+		lines = append(lines, line)
+	}
+	return lines
 }

@@ -176,11 +176,6 @@ func kafkaFrames(t testing.TB) func(name string) []byte {
 	}
 }
 
-func leadership(leader, epoch int32, isr []int32, zk int32) *model.LeaderIsrAndControllerEpoch {
-	return &model.LeaderIsrAndControllerEpoch{ControllerEpoch: 4,
-		LeaderAndIsr: model.LeaderAndIsr{Leader: leader, LeaderEpoch: epoch, ISR: isr, PartitionEpoch: zk}}
-}
-
 // controlRequests has each control request in each version.
 func controlRequests() []model.ControlRequest {
 	var out []model.ControlRequest
