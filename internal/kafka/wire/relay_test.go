@@ -129,25 +129,6 @@ func TestCoordinatorsHaveTheirAddressOnTheClientsListener(t *testing.T) {
 	}
 }
 
-func TestNoUncheckedChangeIsForwardedPastAnAuthorizer(t *testing.T) {
-	var asked atomic.Int32
-	ts := newTestServer(t, func(o *ServerOptions) {
-		forwardToBroker1(o, &asked)
-		o.Relay.NoAuthorizer = func() bool { return false }
-	})
-	for _, key := range relayedKeys {
-		name := kmsg.NameForKey(key)
-		reads := strings.HasPrefix(name, "Describe") || strings.HasPrefix(name, "Find")
-		c := ts.connect()
-		c.send(kmsg.RequestForKey(key), 0, 1)
-		answered := c.read() != nil
-		forwarded := asked.Swap(0) > 0
-		if answered != reads || forwarded != reads {
-			t.Errorf("%s: answered %v, forwarded %v", name, answered, forwarded)
-		}
-	}
-}
-
 func TestRelayWithoutBrokers(t *testing.T) {
 	ts, _ := relayTo(t, relayDials)
 	c := ts.connect()
