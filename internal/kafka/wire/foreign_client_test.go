@@ -2,9 +2,6 @@ package wire
 
 import (
 	"context"
-	"net"
-	"slices"
-	"strconv"
 	"sync/atomic"
 	"testing"
 
@@ -14,86 +11,105 @@ import (
 	"kstate/model"
 )
 
-// A client of another make finds the controller through Metadata and is served.
-func TestForeignClient(t *testing.T) {
+// franz-go's admin client must find the controller through Metadata, and then be able to use it.
+// The test plays the controller, node 1001 of mixedCluster (see metadata_test.go).
+func TestFranzGoAdminClientIsServed(t *testing.T) {
+	// The controller's endpoint is known only once the server is listening.
 	var self atomic.Pointer[model.Broker]
-	ts := newTestServer(t, func(o *ServerOptions) {
+	server := startServer(t, func(o *ServerOptions) {
 		o.Cluster = func() Cluster {
-			c := mixedCluster()
-			c.Self = self.Load()
-			return c
+			cluster := mixedCluster()
+			cluster.Self = self.Load()
+			return cluster
 		}
 	})
-	host, port, err := net.SplitHostPort(ts.addr)
-	if err != nil {
-		t.Fatal(err)
-	}
-	n, err := strconv.Atoi(port)
-	if err != nil {
-		t.Fatal(err)
-	}
-	self.Store(&model.Broker{ID: 1001, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: host, Port: int32(n)}}})
+	self.Store(&model.Broker{ID: 1001, Endpoints: []model.Endpoint{plaintextEndpoint("PLAINTEXT", server.addr)}})
 
-	client, err := kgo.NewClient(kgo.SeedBrokers(ts.addr), kgo.ClientID("foreign"))
+	client, err := kgo.NewClient(kgo.SeedBrokers(server.addr.String()), kgo.ClientID("foreign"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer client.Close()
-	ctx, cancel := context.WithTimeout(t.Context(), deadline)
-	defer cancel()
 	admin := kadm.NewClient(client)
-	answers := func(answer func(model.Request) model.Response) {
-		go func() {
-			asked, ok := <-ts.asked
-			if ok {
-				ts.Reply(&model.Reply{RequestID: asked.ID, Response: answer(asked.Request)})
-			}
-		}()
-	}
+	ctx, cancel := context.WithTimeout(t.Context(), waitLimit)
+	defer cancel()
 
-	m, err := admin.Metadata(ctx)
-	if err != nil || m.Controller != 1001 || !slices.Equal(m.Brokers.NodeIDs(), []int32{1, 2, 1001}) {
-		t.Fatalf("metadata %+v, %v", m, err)
+	metadata, err := admin.Metadata(ctx)
+	if err != nil {
+		t.Fatal(err)
 	}
-	if got := m.Topics.Names(); !slices.Equal(got, []string{"__consumer_offsets", "elsewhere", "fine", "half", "leaderless"}) {
-		t.Errorf("topics %q", got)
+	if metadata.Controller != 1001 {
+		t.Fatalf("got controller %d, want 1001", metadata.Controller)
 	}
+	checkEqual(t, "brokers", metadata.Brokers.NodeIDs(), []int32{1, 2, 1001})
+	wantTopics := []string{"__consumer_offsets", "elsewhere", "fine", "half", "leaderless"}
+	checkEqual(t, "topics", metadata.Topics.Names(), wantTopics)
 
-	answers(func(a model.Request) model.Response {
-		q := a.(*model.ElectLeaders)
-		if q.Type != model.UncleanElection || !slices.Equal(q.Partitions, []model.TopicPartition{model.TP("leaderless", 0)}) {
-			t.Errorf("asked %+v", q)
+	t.Run("ElectLeaders", func(t *testing.T) {
+		tp := model.TP("leaderless", 0)
+		requests := replyInBackground(server, &model.ElectLeadersResponse{Results: []model.ElectionResult{
+			{TopicPartition: tp, Error: model.ErrEligibleLeadersNotAvailable, Why: "no replica is online"},
+		}})
+
+		results, err := admin.ElectLeaders(ctx, kadm.ElectLiveReplica, kadm.TopicsSet{"leaderless": {0: {}}})
+		if err != nil {
+			t.Fatal(err)
 		}
-		return &model.ElectLeadersResponse{Results: []model.ElectionResult{{TopicPartition: q.Partitions[0], Error: model.ErrEligibleLeadersNotAvailable, Why: "no replica is online"}}}
-	})
-	elected, err := admin.ElectLeaders(ctx, kadm.ElectLiveReplica, kadm.TopicsSet{"leaderless": {0: {}}})
-	if r := elected["leaderless"][0]; err != nil || r.Err == nil || r.ErrMessage != "no replica is online" {
-		t.Errorf("elected %+v, %v", elected, err)
-	}
 
-	answers(func(a model.Request) model.Response {
-		if q := a.(*model.ListPartitionReassignments); q.All || len(q.Partitions) != 1 {
-			t.Errorf("asked %+v", q)
-		}
-		return &model.ListPartitionReassignmentsResponse{Partitions: []model.Reassignment{
-			{TopicPartition: model.TP("fine", 0), ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{3, 1, 2}, Adding: []int32{3}, Removing: []int32{2}}}}}
+		request := waitFor(t, requests, "the request").(*model.ElectLeaders)
+		checkEqual(t, "election type", request.Type, model.UncleanElection)
+		checkEqual(t, "partitions", request.Partitions, []model.TopicPartition{tp})
+		result := results["leaderless"][0]
+		checkErrorContains(t, result.Err, "ELIGIBLE_LEADERS_NOT_AVAILABLE")
+		checkEqual(t, "message", result.ErrMessage, "no replica is online")
 	})
-	moves, err := admin.ListPartitionReassignments(ctx, kadm.TopicsSet{"fine": {0: {}}})
-	if r := moves["fine"][0]; err != nil || !slices.Equal(r.Replicas, []int32{3, 1, 2}) || !slices.Equal(r.AddingReplicas, []int32{3}) || !slices.Equal(r.RemovingReplicas, []int32{2}) {
-		t.Errorf("reassignments %+v, %v", moves, err)
-	}
 
-	answers(func(a model.Request) model.Response {
-		q := a.(*model.AlterPartitionReassignments)
-		if len(q.Partitions) != 1 || !slices.Equal(q.Partitions[0].Target, []int32{2, 3}) {
-			t.Errorf("asked %+v", q)
+	t.Run("ListPartitionReassignments", func(t *testing.T) {
+		want := model.ReplicaAssignment{Replicas: []int32{3, 1, 2}, Adding: []int32{3}, Removing: []int32{2}}
+		requests := replyInBackground(server, &model.ListPartitionReassignmentsResponse{
+			Partitions: []model.Reassignment{{TopicPartition: model.TP("fine", 0), ReplicaAssignment: want}},
+		})
+
+		results, err := admin.ListPartitionReassignments(ctx, kadm.TopicsSet{"fine": {0: {}}})
+		if err != nil {
+			t.Fatal(err)
 		}
-		return &model.AlterPartitionReassignmentsResponse{Partitions: []model.PartitionError{{TopicPartition: model.TP("fine", 0)}}}
+
+		request := waitFor(t, requests, "the request").(*model.ListPartitionReassignments)
+		checkEqual(t, "All", request.All, false)
+		checkEqual(t, "number of partitions", len(request.Partitions), 1)
+		result := results["fine"][0]
+		checkEqual(t, "replicas", result.Replicas, want.Replicas)
+		checkEqual(t, "adding", result.AddingReplicas, want.Adding)
+		checkEqual(t, "removing", result.RemovingReplicas, want.Removing)
 	})
-	var want kadm.AlterPartitionAssignmentsReq
-	want.Assign("fine", 0, []int32{2, 3})
-	altered, err := admin.AlterPartitionAssignments(ctx, want)
-	if err != nil || altered.Error() != nil {
-		t.Errorf("altered %+v, %v", altered, err)
-	}
+
+	t.Run("AlterPartitionReassignments", func(t *testing.T) {
+		requests := replyInBackground(server, &model.AlterPartitionReassignmentsResponse{
+			Partitions: []model.PartitionError{{TopicPartition: model.TP("fine", 0)}},
+		})
+		var assignments kadm.AlterPartitionAssignmentsReq
+		assignments.Assign("fine", 0, []int32{2, 3})
+
+		results, err := admin.AlterPartitionAssignments(ctx, assignments)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		request := waitFor(t, requests, "the request").(*model.AlterPartitionReassignments)
+		checkEqual(t, "target", mustBeSingle(t, request.Partitions).Target, []int32{2, 3})
+		checkEqual(t, "partition error", results.Error(), nil)
+	})
+}
+
+// replyInBackground replies to the controller's next request with response, and delivers that
+// request on the returned channel.
+func replyInBackground(server *testServer, response model.Response) <-chan model.Request {
+	requests := make(chan model.Request, 1)
+	go func() {
+		asked := <-server.controllerRequests
+		requests <- asked.Request
+		server.replyTo(asked, response)
+	}()
+	return requests
 }

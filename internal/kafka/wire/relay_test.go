@@ -1,14 +1,11 @@
 package wire
 
 import (
-	"bufio"
 	"context"
 	"encoding/binary"
 	"errors"
 	"net"
 	"slices"
-	"strings"
-	"sync/atomic"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -16,142 +13,172 @@ import (
 	"kstate/model"
 )
 
-// relayTo serves with a relay whose far ends come on the channel.
-func relayTo(t *testing.T, refusals int) (*oldTestServer, <-chan net.Conn) {
-	far := make(chan net.Conn, 10)
-	return newTestServer(t, func(o *ServerOptions) {
-		o.Relay = &Relay{
-			Versions: func() map[int16]model.VersionRange {
-				return map[int16]model.VersionRange{10: {Min: 1, Max: 4}, 32: {Min: 1, Max: 2}, 50: {Max: 0}, 99: {Max: 3}}
-			},
-			Listener: "PLAINTEXT",
-			Dial: func(context.Context) (net.Conn, int32, error) {
-				if refusals > 0 {
-					refusals--
-					return nil, 0, errors.New("refused")
-				}
-				near, distant := net.Pipe()
-				far <- distant
-				return near, 1, nil
-			},
-		}
-	}), far
-}
+// The server forwards some requests, such as FindCoordinator, to a broker. In these tests, the test
+// itself plays that broker, as well as the client (see server_helpers_test.go). The number that
+// follows a request is its version.
 
-// What any broker may be asked goes there and back byte for byte, and keeps its
-// place among what is answered here.
-func TestRelay(t *testing.T) {
-	ts, far := relayTo(t, 2)
-	c := ts.connect()
-	find := kmsg.NewPtrFindCoordinatorRequest()
-	find.CoordinatorKeys = []string{"group"}
-	c.send(find, 4, 7)
-	c.send(kmsg.NewPtrListGroupsRequest(), 3, 8)
-	broker := take(t, far, "connection to a broker")
-	got, err := readFrame(bufio.NewReader(broker), 8, MaxFrameSize)
-	want := kmsg.NewRequestFormatter(kmsg.FormatterClientID("test")).AppendRequest(nil, find, 7)[4:]
-	if err != nil || !slices.Equal(got, want) {
-		t.Fatalf("handed on %x, %v, want %x", got, err, want)
-	}
-	body := slices.Concat([]byte{0, 0, 0, 7}, []byte("whatever the broker says"))
-	if _, err := broker.Write(slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(len(body))), body)); err != nil {
-		t.Fatal(err)
-	}
-	if f := c.read(); !slices.Equal(f, body) {
-		t.Errorf("answered %x, want %x", f, body)
-	}
-	if a := c.receive(&kmsg.ListGroupsRequest{Version: 3}, 8).(*kmsg.ListGroupsResponse); a.ErrorCode != 0 || len(a.Groups) > 0 {
-		t.Errorf("groups %+v", a)
-	}
+// unknownAPIKey is an API that the brokers support, but the server doesn't know.
+const unknownAPIKey = 99
 
-	q := kmsg.NewPtrApiVersionsRequest()
-	var ranges []int16
-	for _, k := range ask[*kmsg.ApiVersionsResponse](c, q, 0).ApiKeys {
-		if slices.Contains(relayedKeys, k.ApiKey) || k.ApiKey == 99 {
-			ranges = append(ranges, k.ApiKey, k.MinVersion, k.MaxVersion)
-		}
+// startRelayServer starts a server whose first failedDials attempts to connect to a broker fail.
+// The broker's end of each later connection arrives on the returned channel.
+func startRelayServer(t *testing.T, failedDials int) (*testServer, <-chan net.Conn) {
+	t.Helper()
+	brokerVersions := map[int16]model.VersionRange{
+		kmsg.FindCoordinator.Int16():              {Min: 1, Max: 4},
+		kmsg.DescribeConfigs.Int16():              {Min: 1, Max: 2},
+		kmsg.DescribeUserSCRAMCredentials.Int16(): {Min: 0, Max: 0},
+		unknownAPIKey:                             {Min: 0, Max: 3},
 	}
-	if want := []int16{10, 1, 4, 32, 1, 2, 50, 0, 0}; !slices.Equal(ranges, want) {
-		t.Errorf("ApiVersions lists %v, want %v", ranges, want)
-	}
-	if a := ask[*kmsg.FindCoordinatorResponse](c, kmsg.NewPtrFindCoordinatorRequest(), 0); a.ErrorCode != int16(model.ErrUnsupportedVersion) {
-		t.Errorf("a version that brokers do not take: %+v", a)
-	}
-
-	// The broker goes away in between: the next one is asked.
-	broker.Close()
-	c.send(find, 4, 9)
-	second := take(t, far, "second connection to a broker")
-	if _, err := readFrame(bufio.NewReader(second), 8, MaxFrameSize); err != nil {
-		t.Fatal(err)
-	}
-	// And this one in the middle of a request: whether it took it is not known.
-	second.Close()
-	if f := c.read(); f != nil {
-		t.Errorf("answered %x", f)
-	}
-	if err := take(t, ts.failures, "failure"); !strings.Contains(err.Error(), "pass on a request with key 10 to a broker") {
-		t.Errorf("failure %v", err)
-	}
-}
-
-// forwardToBroker1 relays to a broker without an authorizer, on another listener than the client's.
-func forwardToBroker1(o *ServerOptions, asked *atomic.Int32) {
-	o.Cluster = func() Cluster { return Cluster{View: goldenCluster().View, Self: &model.Broker{ID: 1000}} }
-	versions := map[int16]model.VersionRange{}
-	for _, key := range relayedKeys {
-		versions[key] = model.VersionRange{Max: 4}
-	}
-	o.Relay = &Relay{
-		Listener:     "INTERNAL",
-		Versions:     func() map[int16]model.VersionRange { return versions },
-		NoAuthorizer: func() bool { return true },
+	brokerConns := make(chan net.Conn, 10)
+	relay := &Relay{
+		Listener: "PLAINTEXT",
+		Versions: func() map[int16]model.VersionRange { return brokerVersions },
 		Dial: func(context.Context) (net.Conn, int32, error) {
-			near, far := net.Pipe()
-			go configures(far, asked)
-			return near, 1, nil
+			if failedDials > 0 {
+				failedDials--
+				return nil, 0, errors.New("refused")
+			}
+			serverEnd, brokerEnd := net.Pipe()
+			brokerConns <- brokerEnd
+			return serverEnd, broker1, nil
 		},
 	}
+	return startServer(t, func(o *ServerOptions) { o.Relay = relay }), brokerConns
 }
 
-func TestCoordinatorsHaveTheirAddressOnTheClientsListener(t *testing.T) {
-	c := newTestServer(t, func(o *ServerOptions) { forwardToBroker1(o, new(atomic.Int32)) }).connect()
-	q := kmsg.NewPtrFindCoordinatorRequest()
-	q.CoordinatorKeys = []string{"on broker 2", "on an unknown broker"}
-	for v := range int16(4) {
-		if a := ask[*kmsg.FindCoordinatorResponse](c, q, v); a.ErrorCode != 0 || a.Host != "two" || a.Port != 9092 {
-			t.Errorf("version %d: %+v", v, a)
-		}
-	}
-	found := ask[*kmsg.FindCoordinatorResponse](c, q, 4).Coordinators
-	if found[0].Host != "two" || found[1].Host != "" || found[1].ErrorCode != int16(errCoordinatorNotAvailable) {
-		t.Errorf("version 4: %+v", found)
-	}
-}
-
-func TestRelayWithoutBrokers(t *testing.T) {
-	ts, _ := relayTo(t, relayDials)
-	c := ts.connect()
-	c.send(kmsg.NewPtrFindCoordinatorRequest(), 2, 1)
-	if f := c.read(); f != nil {
-		t.Errorf("answered %x", f)
-	}
-	if err := take(t, ts.failures, "failure"); !strings.Contains(err.Error(), "refused") {
-		t.Errorf("failure %v", err)
-	}
-}
-
-// A broker that does not answer does not hold a connection that has ended.
-func TestRelayEndsWithItsClient(t *testing.T) {
-	ts, far := relayTo(t, 0)
-	c := ts.connect()
-	c.send(kmsg.NewPtrFindCoordinatorRequest(), 2, 1)
-	broker := take(t, far, "connection to a broker")
-	if _, err := readFrame(bufio.NewReader(broker), 8, MaxFrameSize); err != nil {
+// acceptForwarded waits for a connection to the broker, and returns it with its first request.
+func acceptForwarded(t *testing.T, brokerConns <-chan net.Conn) (net.Conn, []byte) {
+	t.Helper()
+	conn := waitFor(t, brokerConns, "a connection to the broker")
+	frame, err := readFrame(conn, minRequestFrame, MaxFrameSize)
+	if err != nil {
 		t.Fatal(err)
 	}
-	c.c.Close()
-	if _, err := broker.Read(make([]byte, 1)); err == nil {
-		t.Error("the connection to the broker stays")
+	return conn, frame
+}
+
+// respondWithGibberish sends a response that has a valid correlation ID but can't be decoded, and
+// returns its frame.
+func respondWithGibberish(t *testing.T, broker net.Conn, sent sentRequest) []byte {
+	t.Helper()
+	frame := binary.BigEndian.AppendUint32(nil, uint32(sent.correlationID))
+	frame = append(frame, "whatever the broker says"...)
+	if _, err := broker.Write(withLengthPrefix(frame)); err != nil {
+		t.Fatal(err)
 	}
+	return frame
+}
+
+func newFindCoordinatorRequest(groups ...string) *kmsg.FindCoordinatorRequest {
+	request := kmsg.NewPtrFindCoordinatorRequest()
+	request.CoordinatorKeys = groups
+	return request
+}
+
+func TestRelayForwardsFramesUnchangedAndInOrder(t *testing.T) {
+	server, brokerConns := startRelayServer(t, 2) // the third attempt to connect succeeds
+	client := server.connect(t)
+	client.lastCorrelationID = 6 // so that an ID of the server's own can't match by chance
+
+	// The server forwards the first request and handles the second itself.
+	find := newFindCoordinatorRequest("group")
+	sentFind := client.send(find, 4)
+	sentList := client.send(kmsg.NewPtrListGroupsRequest(), 3)
+
+	broker, forwarded := acceptForwarded(t, brokerConns)
+	if want := formatRequest(find, sentFind.correlationID)[lengthSize:]; !slices.Equal(forwarded, want) {
+		t.Fatalf("the broker got %x, want %x", forwarded, want)
+	}
+	want := respondWithGibberish(t, broker, sentFind)
+
+	if got := client.readFrame(); !slices.Equal(got, want) {
+		t.Errorf("the client got %x, want %x", got, want)
+	}
+	groups := receive[*kmsg.ListGroupsResponse](client, sentList)
+	checkCode(t, "ListGroups", groups.ErrorCode, model.ErrNone)
+	checkEqual(t, "number of groups", len(groups.Groups), 0)
+}
+
+func TestRelayOffersOnlyVersionsThatBrokersSupport(t *testing.T) {
+	server, _ := startRelayServer(t, 0)
+	client := server.connect(t)
+
+	var advertised []kmsg.ApiVersionsResponseApiKey
+	for _, api := range roundTrip[*kmsg.ApiVersionsResponse](client, kmsg.NewPtrApiVersionsRequest(), 0).ApiKeys {
+		if slices.Contains(relayedKeys, api.ApiKey) || api.ApiKey == unknownAPIKey {
+			advertised = append(advertised, api)
+		}
+	}
+	checkEqual(t, "forwarded APIs", advertised, []kmsg.ApiVersionsResponseApiKey{
+		{ApiKey: kmsg.FindCoordinator.Int16(), MinVersion: 1, MaxVersion: 4},
+		{ApiKey: kmsg.DescribeConfigs.Int16(), MinVersion: 1, MaxVersion: 2},
+		{ApiKey: kmsg.DescribeUserSCRAMCredentials.Int16(), MinVersion: 0, MaxVersion: 0},
+	})
+
+	response := roundTrip[*kmsg.FindCoordinatorResponse](client, newFindCoordinatorRequest(), 0)
+	checkCode(t, "FindCoordinator version 0", response.ErrorCode, model.ErrUnsupportedVersion)
+}
+
+func TestRelayReconnectsOnlyBetweenRequests(t *testing.T) {
+	server, brokerConns := startRelayServer(t, 0)
+	client := server.connect(t)
+	find := newFindCoordinatorRequest("group")
+	sent := client.send(find, 4)
+	first, _ := acceptForwarded(t, brokerConns)
+	respondWithGibberish(t, first, sent)
+	client.readFrame()
+
+	// The broker disconnects while idle, so the next request goes to a new connection.
+	first.Close()
+	client.send(find, 4)
+	second, _ := acceptForwarded(t, brokerConns)
+
+	// This one disconnects before responding. It may have executed the request, so there is no retry.
+	second.Close()
+	client.expectClosed()
+	checkErrorContains(t, server.nextFailure(t), "pass on a request with key 10 to a broker")
+}
+
+func TestRelayClosesClientIfNoBrokerIsReachable(t *testing.T) {
+	server, _ := startRelayServer(t, relayDials)
+	client := server.connect(t)
+
+	client.send(newFindCoordinatorRequest(), 2)
+
+	client.expectClosed()
+	checkErrorContains(t, server.nextFailure(t), "refused")
+}
+
+func TestRelayClosesBrokerConnectionWhenClientLeaves(t *testing.T) {
+	server, brokerConns := startRelayServer(t, 0)
+	client := server.connect(t)
+	client.send(newFindCoordinatorRequest(), 2)
+	broker, _ := acceptForwarded(t, brokerConns) // it never responds
+
+	client.conn.Close()
+
+	if _, err := broker.Read(make([]byte, 1)); err == nil {
+		t.Error("the broker got more data, want its connection closed")
+	}
+}
+
+// If the server reaches the brokers on another listener than the client does, it must replace the
+// coordinator's address. The fakeUpstream names brokers 2 and 3, of which only 2 is registered.
+func TestRelayTranslatesCoordinatorToClientListener(t *testing.T) {
+	server := startServer(t, withRelayTo(new(fakeUpstream)))
+	request := newFindCoordinatorRequest("on broker 2", "on an unknown broker")
+
+	// Versions up to 3 look up a single coordinator.
+	forEachVersion(t, 3, func(t *testing.T, version int16) {
+		response := roundTrip[*kmsg.FindCoordinatorResponse](server.connect(t), request, version)
+		checkCode(t, "response", response.ErrorCode, model.ErrNone)
+		checkEqual(t, "host", response.Host, "two")
+		checkEqual(t, "port", response.Port, 9092)
+	})
+
+	coordinators := roundTrip[*kmsg.FindCoordinatorResponse](server.connect(t), request, 4).Coordinators
+	checkEqual(t, "host of broker 2", coordinators[0].Host, "two")
+	checkEqual(t, "host of the unknown broker", coordinators[1].Host, "")
+	checkCode(t, "unknown broker", coordinators[1].ErrorCode, errCoordinatorNotAvailable)
 }

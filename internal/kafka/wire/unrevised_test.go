@@ -1,7 +1,6 @@
 package wire
 
 import (
-	"bufio"
 	"encoding/binary"
 	"encoding/hex"
 	"encoding/json"
@@ -15,7 +14,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -191,59 +189,6 @@ func controlRequests() []model.ControlRequest {
 func frameName(kind string, r model.ControlRequest) string {
 	h, _ := headerOf(r)
 	return fmt.Sprintf("%s/%s/%d", kind, r.Kind(), h.Version)
-}
-
-// configures answers DescribeConfigs version 4 and IncrementalAlterConfigs version 1
-// for each resource that it is asked about, and counts requests.
-func configures(c net.Conn, asked *atomic.Int32) {
-	defer c.Close()
-	r := bufio.NewReader(c)
-	for {
-		frame, err := readFrame(r, minRequestFrame, MaxFrameSize)
-		if err != nil {
-			return
-		}
-		asked.Add(1)
-		q := kmsg.RequestForKey(int16(binary.BigEndian.Uint16(frame)))
-		q.SetVersion(int16(binary.BigEndian.Uint16(frame[2:])))
-		in := &call{}
-		body, err := in.readClientID(frame[minRequestFrame:])
-		if err == nil && q.IsFlexible() {
-			body, err = skipTags(body)
-		}
-		if err != nil || q.ReadFrom(body) != nil {
-			return
-		}
-		out := q.ResponseKind()
-		switch q := q.(type) {
-		case *kmsg.FindCoordinatorRequest:
-			found := out.(*kmsg.FindCoordinatorResponse)
-			found.NodeID, found.Host = 2, "internal"
-			for i, key := range q.CoordinatorKeys {
-				found.Coordinators = append(found.Coordinators, kmsg.FindCoordinatorResponseCoordinator{Key: key, NodeID: int32(i + 2), Host: "internal"})
-			}
-		case *kmsg.DescribeConfigsRequest:
-			for _, resource := range q.Resources {
-				x := kmsg.NewDescribeConfigsResponseResource()
-				x.ResourceType, x.ResourceName = resource.ResourceType, resource.ResourceName
-				x.Configs = []kmsg.DescribeConfigsResponseResourceConfig{{Name: "asked.for", Value: &resource.ResourceName}}
-				out.(*kmsg.DescribeConfigsResponse).Resources = append(out.(*kmsg.DescribeConfigsResponse).Resources, x)
-			}
-		case *kmsg.IncrementalAlterConfigsRequest:
-			for _, resource := range q.Resources {
-				x := kmsg.NewIncrementalAlterConfigsResponseResource()
-				x.ResourceType, x.ResourceName = resource.ResourceType, resource.ResourceName
-				out.(*kmsg.IncrementalAlterConfigsResponse).Resources = append(out.(*kmsg.IncrementalAlterConfigsResponse).Resources, x)
-			}
-		}
-		encoded, err := encodeResponse(out, int32(binary.BigEndian.Uint32(frame[4:])))
-		if err != nil {
-			return
-		}
-		if _, err := c.Write(encoded); err != nil {
-			return
-		}
-	}
 }
 
 func send(t *testing.T, c *Channels, id int32, r model.ControlRequest) {
