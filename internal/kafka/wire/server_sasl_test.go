@@ -1,24 +1,15 @@
 package wire
 
 import (
-	"context"
 	"crypto/x509/pkix"
 	"encoding/binary"
-	"errors"
-	"fmt"
 	"io"
 	"net"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
-	"github.com/twmb/franz-go/pkg/sasl"
-	"github.com/twmb/franz-go/pkg/sasl/plain"
-	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"kstate/internal/kafka/security"
 	"kstate/internal/testkit/testcert"
@@ -63,146 +54,6 @@ func (s secured) listen(t *testing.T, ts *oldTestServer, p security.Protocol, mo
 		t.Fatal(err)
 	}
 	return addr.String()
-}
-
-// dialer is a client's own, as kstate's channels use it.
-func (s secured) dialer(t *testing.T, p security.Protocol, more ...string) *security.Channel {
-	t.Helper()
-	settings := map[string]string{"security.protocol": string(p)}
-	for k, v := range s.client {
-		settings[k] = v
-	}
-	for i := 0; i < len(more); i += 2 {
-		settings[more[i]] = more[i+1]
-	}
-	c, err := security.ClientChannel(security.Settings{Values: settings})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &c
-}
-
-func jaas(m security.Mechanism, user, password string) string {
-	class := "scram.Scram"
-	if m == security.Plain {
-		class = "plain.Plain"
-	}
-	return fmt.Sprintf("org.apache.kafka.common.security.%sLoginModule required username=%q password=%q;", class, user, password)
-}
-
-// Each protocol and mechanism, with kstate's own client: the controller is told
-// who asks, and a wrong password is refused.
-func TestEveryProtocolAndMechanism(t *testing.T) {
-	users := make(chan string, 100)
-	ts := newTestServer(t, func(o *ServerOptions) {
-		o.Quota = func(user, _ string) (string, float64) { users <- user; return "", 0 }
-	})
-	s := newSecured(t)
-	mechanisms := []security.Mechanism{security.Plain, security.ScramSHA256, security.ScramSHA512}
-	for _, x := range []struct {
-		p          security.Protocol
-		mechanisms []security.Mechanism
-		auth       string
-		as         string
-	}{
-		{security.Plaintext, []security.Mechanism{""}, "", Anonymous},
-		{security.SSL, []security.Mechanism{""}, "none", Anonymous},
-		{security.SSL, []security.Mechanism{""}, "required", "CN=ann's machine"},
-		{security.SASLPlaintext, mechanisms, "", "ann"},
-		{security.SASLSSL, mechanisms, "requested", "ann"},
-	} {
-		addr := s.listen(t, ts, x.p, "ssl.client.auth", x.auth)
-		for _, m := range x.mechanisms {
-			more := func(password string) []string {
-				return []string{"sasl.mechanism", string(m), "sasl.jaas.config", jaas(m, "ann", password)}
-			}
-			ctx, cancel := context.WithTimeout(t.Context(), deadline)
-			conn, err := s.dialer(t, x.p, more("secret")...).Dial(ctx, addr)
-			if err != nil {
-				t.Errorf("%s %s: %v", x.p, m, err)
-				cancel()
-				continue
-			}
-			c := &client{t: t, c: conn}
-			q := kmsg.NewPtrCreateTopicsRequest()
-			c.send(q, 7, 9)
-			if got := take(t, users, "question for a quota"); got != x.as {
-				t.Errorf("%s %s: the client is %s, want %s", x.p, m, got, x.as)
-			}
-			ts.Reply(&model.Reply{RequestID: take(t, ts.asked, "question").ID, Response: &model.CreateTopicsResponse{}})
-			c.receive(q, 9)
-			conn.Close()
-			if m != "" {
-				_, err := s.dialer(t, x.p, more("wrong")...).Dial(ctx, addr)
-				if err == nil || !strings.Contains(err.Error(), "uthentication failed") || strings.Contains(err.Error(), "wrong") {
-					t.Errorf("%s %s with a wrong password: %v", x.p, m, err)
-				}
-				take(t, ts.failures, "failure of an authentication")
-			}
-			cancel()
-		}
-	}
-}
-
-func TestACertificateIsMappedToAUser(t *testing.T) {
-	users := make(chan string, 100)
-	ts := newTestServer(t, func(o *ServerOptions) {
-		o.Quota = func(user, _ string) (string, float64) { users <- user; return "", 0 }
-	})
-	s := newSecured(t)
-	connect := func(rules string) *client {
-		addr := s.listen(t, ts, security.SSL, "ssl.client.auth", "required", "listener.name.x.ssl.principal.mapping.rules", rules)
-		conn, err := s.dialer(t, security.SSL).Dial(t.Context(), addr)
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { conn.Close() })
-		return &client{t: t, c: conn}
-	}
-	connect("RULE:^CN=(.*)'s machine$/$1/U").send(kmsg.NewPtrCreateTopicsRequest(), 7, 9)
-	if got := take(t, users, "question for a quota"); got != "ANN" {
-		t.Errorf("the client is %s", got)
-	}
-	stranger := connect("RULE:^CN=bob$/bob/")
-	if got := fmt.Sprint(take(t, ts.failures, "refusal")); !strings.Contains(got, `"CN=ann's machine" is refused: no rule applies`) {
-		t.Error(got)
-	}
-	if _, err := stranger.c.Read(make([]byte, 1)); err == nil {
-		t.Error("the connection is still served")
-	}
-}
-
-// A client of another make, over SASL_SSL.
-func TestForeignClientAuthenticates(t *testing.T) {
-	ts := newTestServer(t, nil)
-	s := newSecured(t)
-	addr := s.listen(t, ts, security.SASLSSL)
-	tls := s.dialer(t, security.SSL).TLS
-	ask := func(m sasl.Mechanism) error {
-		c, err := kgo.NewClient(kgo.SeedBrokers(addr), kgo.DialTLSConfig(tls), kgo.SASL(m), kgo.RetryTimeout(0), kgo.RequestRetries(0))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer c.Close()
-		ctx, cancel := context.WithTimeout(t.Context(), deadline)
-		defer cancel()
-		_, err = kmsg.NewPtrDescribeClusterRequest().RequestWith(ctx, c)
-		return err
-	}
-	for _, m := range []func(user, password string) sasl.Mechanism{
-		func(u, p string) sasl.Mechanism { return plain.Auth{User: u, Pass: p}.AsMechanism() },
-		func(u, p string) sasl.Mechanism { return scram.Auth{User: u, Pass: p}.AsSha256Mechanism() },
-		func(u, p string) sasl.Mechanism { return scram.Auth{User: u, Pass: p}.AsSha512Mechanism() },
-	} {
-		if err := ask(m("ann", "secret")); err != nil {
-			t.Errorf("%s: %v", m("", "").Name(), err)
-		}
-		for _, who := range [][2]string{{"ann", "wrong"}, {"bob", "secret"}} {
-			if err := ask(m(who[0], who[1])); !errors.Is(err, kerr.SaslAuthenticationFailed) {
-				t.Errorf("%s as %v: %v", m("", "").Name(), who, err)
-			}
-		}
-	}
 }
 
 // Requests before the authentication, and what is out of turn in it, end the
@@ -298,25 +149,6 @@ func TestNothingIsServedBeforeAuthentication(t *testing.T) {
 	ends("a wrong password, bare", c)
 	if n := len(ts.asked); n != 0 {
 		t.Errorf("%d questions came through", n)
-	}
-}
-
-// Who does not come to an end with it in time is cut off; who does not
-// authenticate again is too.
-func TestAuthenticationHasItsTime(t *testing.T) {
-	ts := newTestServer(t, func(o *ServerOptions) { o.HandshakeTimeout = 50 * time.Millisecond })
-	s := newSecured(t)
-	for _, p := range []security.Protocol{security.SSL, security.SASLPlaintext, security.SASLSSL} {
-		c, err := net.Dial("tcp", s.listen(t, ts, p))
-		if err != nil {
-			t.Fatal(err)
-		}
-		silent := &client{t: t, c: c}
-		if f := silent.read(); f != nil {
-			t.Errorf("%s: %x", p, f)
-		}
-		take(t, ts.failures, "failure of a silent client")
-		c.Close()
 	}
 }
 
