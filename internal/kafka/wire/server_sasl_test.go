@@ -1,8 +1,7 @@
 package wire
 
 import (
-	"crypto/x509/pkix"
-	"encoding/binary"
+	"io"
 	"net"
 	"slices"
 	"testing"
@@ -11,179 +10,169 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/kafka/security"
-	"kstate/internal/testkit/testcert"
 	"kstate/model"
 )
 
-// secured are settings of a listener X for which ann has a password in every
-// mechanism, and of clients of it.
-type secured struct{ server, client map[string]string }
+// These tests go through the SASL exchange one request at a time, to check that the server accepts
+// it only in the right order. The rig is in server_helpers_test.go. The number that follows a
+// request is its version.
 
-func newSecured(t *testing.T) secured {
-	ca := testcert.NewAuthority(t)
-	cert, key := ca.Issue(t, pkix.Name{CommonName: "controller"}, "localhost")
-	own, ownKey := ca.Issue(t, pkix.Name{CommonName: "ann's machine"}, "")
-	trust := map[string]string{"ssl.truststore.type": "PEM", "ssl.truststore.certificates": ca.PEM, "ssl.keystore.type": "PEM"}
-	s := secured{map[string]string{}, map[string]string{}}
-	for k, v := range trust {
-		s.server[k], s.client[k] = v, v
-	}
-	s.server["ssl.keystore.certificate.chain"], s.server["ssl.keystore.key"] = cert, key
-	s.client["ssl.keystore.certificate.chain"], s.client["ssl.keystore.key"] = own, ownKey
-	s.server["sasl.enabled.mechanisms"] = "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512"
-	s.server["listener.name.x.plain.sasl.jaas.config"] = `org.apache.kafka.common.security.plain.PlainLoginModule required user_ann="secret";`
-	return s
-}
+// Messages of the PLAIN mechanism. The only user is ann.
+const (
+	correctLogin     = "\x00ann\x00secret"
+	wrongPassword    = "\x00ann\x00wrong"
+	anotherUserLogin = "\x00bob\x00secret"
+)
 
-// listen opens listener X on a free port of the server.
-func (s secured) listen(t *testing.T, ts *oldTestServer, p security.Protocol, more ...string) string {
+// startSASLServer starts a server with a SASL_PLAINTEXT listener, and returns that listener's
+// address. No request may reach the controller.
+func startSASLServer(t *testing.T, settings properties) (*testServer, net.Addr) {
 	t.Helper()
-	for i := 0; i < len(more); i += 2 {
-		s.server[more[i]] = more[i+1]
-	}
-	l, err := security.NewListener("X", p, security.Settings{Values: s.server}, func(user string, m security.Mechanism) (security.ScramCredential, bool, error) {
-		c, err := security.DeriveScram(m, "secret", []byte("salt"), security.MinScramIterations)
-		return c, user == "ann", err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	addr, err := ts.Listen("127.0.0.1:0", "X", l)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return addr.String()
+	server := startServer(t, func(o *ServerOptions) { o.MaxFrame = 2 << 20 })
+	t.Cleanup(func() { checkEqual(t, "requests to the controller", len(server.controllerRequests), 0) })
+	return server, newSecuritySetup(t).listen(t, server, security.SASLPlaintext, settings)
 }
 
-// Requests before the authentication, and what is out of turn in it, end the
-// connection.
-func TestNothingIsServedBeforeAuthentication(t *testing.T) {
-	ts := newTestServer(t, func(o *ServerOptions) { o.MaxFrame = 2 << 20 })
-	s := newSecured(t)
-	addr := s.listen(t, ts, security.SASLPlaintext, "sasl.server.max.receive.size", "1000")
-	connect := func() *client {
-		c, err := net.Dial("tcp", addr)
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { c.Close() })
-		return &client{t: t, c: c}
+// smallSASLFrames limits the frames of a client that hasn't authenticated yet.
+var smallSASLFrames = properties{"sasl.server.max.receive.size": "1000"}
+
+// saslHandshake selects a mechanism and returns the response's error code.
+func (c *testClient) saslHandshake(mechanism string, version int16) int16 {
+	c.t.Helper()
+	request := kmsg.NewPtrSASLHandshakeRequest()
+	request.Mechanism = mechanism
+	return roundTrip[*kmsg.SASLHandshakeResponse](c, request, version).ErrorCode
+}
+
+func (c *testClient) saslAuthenticate(message string, version int16) *kmsg.SASLAuthenticateResponse {
+	c.t.Helper()
+	request := kmsg.NewPtrSASLAuthenticateRequest()
+	request.SASLAuthBytes = []byte(message)
+	return roundTrip[*kmsg.SASLAuthenticateResponse](c, request, version)
+}
+
+// checkAuthenticated checks that the server now responds to ordinary requests.
+func (c *testClient) checkAuthenticated() {
+	c.t.Helper()
+	metadata := roundTrip[*kmsg.MetadataResponse](c, kmsg.NewPtrMetadataRequest(), 1)
+	checkEqual(c.t, "controller in Metadata", metadata.ControllerID, 2)
+}
+
+func TestInvalidSASLExchangeClosesConnection(t *testing.T) {
+	server, addr := startSASLServer(t, smallSASLFrames)
+
+	exchanges := map[string]func(*testing.T, *testClient){
+		"Metadata before handshake": func(t *testing.T, client *testClient) {
+			client.send(kmsg.NewPtrMetadataRequest(), 1)
+		},
+		"SaslAuthenticate before handshake": func(t *testing.T, client *testClient) {
+			client.send(kmsg.NewPtrSASLAuthenticateRequest(), 1)
+		},
+		"frame above the limit": func(t *testing.T, client *testClient) {
+			client.writeFrame(make([]byte, 1001))
+		},
+		"ApiVersions twice": func(t *testing.T, client *testClient) {
+			response := roundTrip[*kmsg.ApiVersionsResponse](client, kmsg.NewPtrApiVersionsRequest(), 0)
+			checkCode(t, "first ApiVersions", response.ErrorCode, model.ErrNone)
+			listed := slices.ContainsFunc(response.ApiKeys, func(api kmsg.ApiVersionsResponseApiKey) bool {
+				return api.ApiKey == kmsg.SASLAuthenticate.Int16()
+			})
+			checkEqual(t, "SaslAuthenticate is listed", listed, true)
+
+			client.send(kmsg.NewPtrApiVersionsRequest(), 0)
+		},
+		"Metadata after handshake": func(t *testing.T, client *testClient) {
+			client.saslHandshake("PLAIN", 1)
+			client.send(kmsg.NewPtrMetadataRequest(), 1)
+		},
+		"wrong password": func(t *testing.T, client *testClient) {
+			client.saslHandshake("PLAIN", 1)
+			response := client.saslAuthenticate(wrongPassword, 2)
+			checkCode(t, "SaslAuthenticate", response.ErrorCode, errSaslAuthenticationFailed)
+			if response.ErrorMessage == nil {
+				t.Error("got no error message, want one")
+			}
+		},
+		"wrong password in a raw token": func(t *testing.T, client *testClient) {
+			client.saslHandshake("PLAIN", 0)
+			client.writeFrame([]byte(wrongPassword))
+		},
 	}
-	hello := func(c *client, mechanism string, version int16) model.KafkaError {
-		q := kmsg.NewPtrSASLHandshakeRequest()
-		q.Mechanism = mechanism
-		return model.KafkaError(ask[*kmsg.SASLHandshakeResponse](c, q, version).ErrorCode)
+	for name, exchange := range exchanges {
+		t.Run(name, func(t *testing.T) {
+			client := connectTo(t, addr)
+			exchange(t, client)
+
+			client.expectClosed()
+			server.nextFailure(t)
+		})
 	}
-	prove := func(c *client, message string, version int16) *kmsg.SASLAuthenticateResponse {
-		q := kmsg.NewPtrSASLAuthenticateRequest()
-		q.SASLAuthBytes = []byte(message)
-		return ask[*kmsg.SASLAuthenticateResponse](c, q, version)
+}
+
+func TestUnsupportedSASLMechanismClosesConnection(t *testing.T) {
+	_, addr := startSASLServer(t, smallSASLFrames)
+	client := connectTo(t, addr)
+
+	checkCode(t, "SaslHandshake", client.saslHandshake("GSSAPI", 1), errUnsupportedSaslMechanism)
+	client.expectClosed()
+}
+
+func TestSASLAuthenticateSucceedsOnce(t *testing.T) {
+	_, addr := startSASLServer(t, smallSASLFrames)
+
+	forEachVersion(t, 2, func(t *testing.T, version int16) {
+		client := connectTo(t, addr)
+		client.saslHandshake("PLAIN", 1)
+
+		first := client.saslAuthenticate(correctLogin, version)
+		checkCode(t, "first SaslAuthenticate", first.ErrorCode, model.ErrNone)
+		checkEqual(t, "SessionLifetimeMillis", first.SessionLifetimeMillis, 0)
+		client.checkAuthenticated()
+
+		second := client.saslAuthenticate(correctLogin, version)
+		checkCode(t, "second SaslAuthenticate", second.ErrorCode, errIllegalSaslState)
+	})
+}
+
+// After version 0 of the handshake, as in Kafka 0.10, SASL messages have no request header.
+func TestSASLHandshakeVersion0UsesRawTokens(t *testing.T) {
+	_, addr := startSASLServer(t, smallSASLFrames)
+	client := connectTo(t, addr)
+
+	client.saslHandshake("PLAIN", 0)
+	client.writeFrame([]byte(correctLogin))
+
+	// The server confirms with an empty frame.
+	var length [lengthSize]byte
+	client.conn.SetReadDeadline(time.Now().Add(waitLimit))
+	if _, err := io.ReadFull(client.conn, length[:]); err != nil {
+		t.Fatal(err)
 	}
-	ends := func(what string, c *client) {
-		t.Helper()
-		if f := c.read(); f != nil {
-			t.Errorf("%s: answered with %x", what, f)
-		}
-		take(t, ts.failures, "failure: "+what)
-	}
-	c := connect()
-	c.send(kmsg.NewPtrMetadataRequest(), 1, 1)
-	ends("Metadata first", c)
-	c = connect()
-	c.send(kmsg.NewPtrSASLAuthenticateRequest(), 1, 1)
-	ends("SaslAuthenticate without SaslHandshake", c)
-	c = connect()
-	c.write(make([]byte, 1001))
-	ends("a frame that is too long", c)
-	c = connect()
-	if a := ask[*kmsg.ApiVersionsResponse](c, kmsg.NewPtrApiVersionsRequest(), 0); a.ErrorCode != 0 || !slices.ContainsFunc(a.ApiKeys, func(k kmsg.ApiVersionsResponseApiKey) bool { return k.ApiKey == 36 }) {
-		t.Errorf("ApiVersions first: %+v", a)
-	}
-	c.send(kmsg.NewPtrApiVersionsRequest(), 0, 2)
-	ends("ApiVersions twice", c)
-	c = connect()
-	if e := hello(c, "GSSAPI", 1); e != errUnsupportedSaslMechanism {
-		t.Errorf("GSSAPI: %v", e)
-	}
-	if f := c.read(); f != nil {
-		t.Errorf("after an unknown mechanism: %x", f)
-	}
-	c = connect()
-	hello(c, "PLAIN", 1)
-	c.send(kmsg.NewPtrMetadataRequest(), 1, 1)
-	ends("Metadata in the authentication", c)
-	c = connect()
-	hello(c, "PLAIN", 1)
-	if a := prove(c, "\x00ann\x00wrong", 2); model.KafkaError(a.ErrorCode) != errSaslAuthenticationFailed || a.ErrorMessage == nil {
-		t.Errorf("a wrong password: %+v", a)
-	}
-	ends("a wrong password", c)
-	for v := range int16(3) {
-		c = connect()
-		hello(c, "PLAIN", 1)
-		if a := prove(c, "\x00ann\x00secret", v); a.ErrorCode != 0 || a.SessionLifetimeMillis != 0 {
-			t.Errorf("version %d: %+v", v, a)
-		}
-		if a := ask[*kmsg.MetadataResponse](c, kmsg.NewPtrMetadataRequest(), 1); a.ControllerID != 2 {
-			t.Errorf("no metadata after version %d", v)
-		}
-		if a := prove(c, "\x00ann\x00secret", v); model.KafkaError(a.ErrorCode) != errIllegalSaslState {
-			t.Errorf("authenticating twice: %+v", a)
-		}
-	}
-	c = connect() // as in 0.10: no header around the messages
-	hello(c, "PLAIN", 0)
-	c.write([]byte("\x00ann\x00secret"))
-	var empty [4]byte
-	c.c.SetReadDeadline(time.Now().Add(deadline))
-	if _, err := c.c.Read(empty[:]); err != nil || binary.BigEndian.Uint32(empty[:]) != 0 {
-		t.Errorf("the answer to a bare message: %x, %v", empty, err)
-	}
-	if a := ask[*kmsg.MetadataResponse](c, kmsg.NewPtrMetadataRequest(), 1); a.ControllerID != 2 {
-		t.Error("no metadata after a bare message")
-	}
-	c = connect()
-	hello(c, "PLAIN", 0)
-	c.write([]byte("\x00ann\x00wrong"))
-	ends("a wrong password, bare", c)
-	if n := len(ts.asked); n != 0 {
-		t.Errorf("%d questions came through", n)
-	}
+	checkEqual(t, "length of the response", length, [lengthSize]byte{0, 0, 0, 0})
+	client.checkAuthenticated()
 }
 
 func TestReauthentication(t *testing.T) {
-	ts := newTestServer(t, nil)
-	s := newSecured(t)
-	addr := s.listen(t, ts, security.SASLPlaintext, "connections.max.reauth.ms", "60000")
-	conn, err := net.Dial("tcp", addr)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer conn.Close()
-	c := &client{t: t, c: conn}
-	as := func(user string) *kmsg.SASLAuthenticateResponse {
-		q := kmsg.NewPtrSASLHandshakeRequest()
-		q.Mechanism = "PLAIN"
-		if a := ask[*kmsg.SASLHandshakeResponse](c, q, 1); a.ErrorCode != 0 {
-			t.Fatalf("%+v", a)
-		}
-		p := kmsg.NewPtrSASLAuthenticateRequest()
-		p.SASLAuthBytes = []byte("\x00" + user + "\x00secret")
-		return ask[*kmsg.SASLAuthenticateResponse](c, p, 1)
-	}
+	_, addr := startSASLServer(t, properties{"connections.max.reauth.ms": "60000"})
+	client := connectTo(t, addr)
+
+	// The same user can log in repeatedly.
 	for range 2 {
-		if a := as("ann"); a.ErrorCode != 0 || a.SessionLifetimeMillis != 60000 {
-			t.Fatalf("%+v", a)
-		}
+		checkCode(t, "SaslHandshake", client.saslHandshake("PLAIN", 1), model.ErrNone)
+		response := client.saslAuthenticate(correctLogin, 1)
+		checkCode(t, "login as ann", response.ErrorCode, model.ErrNone)
+		checkEqual(t, "SessionLifetimeMillis", response.SessionLifetimeMillis, 60000)
 	}
-	i := authState{user: "ann", expires: time.Now().Add(-time.Second)}
-	if i.checkExpiry() == nil {
-		t.Error("a session that is over goes on")
-	}
-	if a := as("bob"); model.KafkaError(a.ErrorCode) != errSaslAuthenticationFailed {
-		t.Errorf("as somebody else: %+v", a)
-	}
-	if f := c.read(); f != nil {
-		t.Errorf("after that: %x", f)
+
+	// A failed login ends the connection.
+	checkCode(t, "SaslHandshake", client.saslHandshake("PLAIN", 1), model.ErrNone)
+	checkCode(t, "login as bob", client.saslAuthenticate(anotherUserLogin, 1).ErrorCode, errSaslAuthenticationFailed)
+	client.expectClosed()
+}
+
+func TestExpiredSessionIsRejected(t *testing.T) {
+	session := authState{user: "ann", expires: time.Now().Add(-time.Second)}
+	if err := session.checkExpiry(); err == nil {
+		t.Error("checkExpiry() = nil, want an error")
 	}
 }
