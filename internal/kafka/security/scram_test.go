@@ -115,7 +115,7 @@ func TestListenerAuthenticatesFranzGoClient(t *testing.T) {
 					if err != nil {
 						t.Errorf("got error %v, want none", err)
 					}
-					if client.Name() == "PLAIN" && server.User() != tt.user {
+					if server.User() != tt.user {
 						t.Errorf("User() = %q, want %q", server.User(), tt.user)
 					}
 					return
