@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"errors"
 	"sync/atomic"
 	"testing"
 
@@ -81,11 +82,16 @@ func TestLinkFailsWithoutControllerListener(t *testing.T) {
 	channels, _ := startChannels(t, func(o *Options) { o.Listener = "CONTROL" })
 
 	err := channels.Link(brokerWithID(broker1), true)
-	checkErrorContains(t, err, "no endpoint for listener CONTROL, only [INTERNAL://b:9092]")
 
+	checkErrorContains(t, err, "no endpoint for listener CONTROL, only [INTERNAL://b:9092]")
+}
+
+func TestLinkFailsAfterClose(t *testing.T) {
+	channels, _ := startChannels(t)
 	channels.Close()
-	if err := channels.Link(brokerWithID(broker1), true); err == nil {
-		t.Error("Link succeeded after Close, want an error")
+
+	if err := channels.Link(brokerWithID(broker1), true); !errors.Is(err, errClosed) {
+		t.Errorf("got error %v, want %v", err, errClosed)
 	}
 }
 
