@@ -98,6 +98,10 @@ func TestCloseInterruptsInjectedDelay(t *testing.T) {
 	channels, _ := startChannels(t, func(o *Options) { o.Intercept = interceptor })
 	channels.mustLink(broker1)
 	channels.mustSend(broker1, numberedRequest(1))
+	waitUntil(t, "the request is intercepted", func() bool {
+		requests, _ := interceptor.calls()
+		return requests > 0
+	})
 
 	channels.Close() // the test times out if this waits for the delay
 }
