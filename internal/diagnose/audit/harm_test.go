@@ -18,9 +18,10 @@ func TestNoAdviceDoesHarm(t *testing.T) {
 	files := mustGlob(t, "testdata/harm/*.json")
 	files = append(files, rounds.Sample(mustGlob(t, reportsDir+"*.json"), sampleStride)...)
 
-	checked := 0
+	var ran, checked int
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
+			ran++
 			a := mustAudit(t, loadFile(t, file))
 			for _, advice := range slices.Concat(failoversAdvisedByWhy(t, a), failoversAdvisedByAudit(a)) {
 				checkFailover(t, a, advice)
@@ -29,6 +30,9 @@ func TestNoAdviceDoesHarm(t *testing.T) {
 		})
 	}
 
+	if ran < len(files) {
+		return // -run has selected only some files
+	}
 	wantAtLeast := 1
 	if rounds.Thorough() {
 		wantAtLeast = 50

@@ -17,9 +17,10 @@ import (
 // The copied controller must remember what the znodes show, and must change none of them.
 func TestAdoptedControllerMatchesSnapshot(t *testing.T) {
 	files, _ := filepath.Glob(reportsDir + "*.json")
-	adopted := 0
+	var ran, adopted int
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
+			ran++
 			snap := loadTreeFile(t, file)
 			c, err := Adopt(snap, state.ClusterOf(snap))
 			if err != nil {
@@ -36,6 +37,9 @@ func TestAdoptedControllerMatchesSnapshot(t *testing.T) {
 		})
 	}
 
+	if ran < len(files) {
+		return // -run has selected only some files
+	}
 	if adopted < 38 {
 		t.Errorf("copied %d of %d controllers, want at least 38", adopted, len(files))
 	}
