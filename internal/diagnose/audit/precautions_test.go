@@ -242,7 +242,10 @@ func TestDeadBrokerStartsBeforeAnotherIsRepaired(t *testing.T) {
 		actions = append(actions, actionsOf(&remedy))
 	}
 
-	beforeRepair, _, _ := strings.Cut(strings.Join(actions, "; "), "repair-dir [2]")
+	beforeRepair, _, found := strings.Cut(strings.Join(actions, "; "), "repair-dir [2]")
+	if !found {
+		t.Fatalf("got the actions %q, want a repair of broker 2's directory among them", actions)
+	}
 	wantContains(t, beforeRepair, "start [3]")
 	wantAbsent(t, beforeRepair, "restart")
 }
