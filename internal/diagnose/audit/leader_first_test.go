@@ -140,7 +140,7 @@ func TestFollowersThatFlapTogetherNameTheirLeader(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			// The ISR expands and shrinks four times, with a change every 20 seconds.
+			// The ISR shrinks four times and recovers in between, with a change every 20 seconds.
 			var m Monitor
 			c := healthyCluster()
 			for i, ids := range slices.Repeat([][]int32{{1, 2, 3}, tt.shrunkISR}, 4) {

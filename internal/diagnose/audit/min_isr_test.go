@@ -16,8 +16,9 @@ func TestAddingReplicasComesBeforeLoweringMinISR(t *testing.T) {
 	offsets := loadIncident(t, "offsets-below-the-minimum-on-kafka-1").With(override(config.MinISR, "2"))
 	wantInOrder(t, auditText(t, offsets),
 		"Fix: ", "raise the replication factor", "Or:  set min.insync.replicas=1", "kafka-configs.sh --zookeeper")
+}
 
-	// In this incident, lowering the minimum is the first fix.
+func TestLoweringMinISRIsFirstFixIfThereIsOnlyOneBroker(t *testing.T) {
 	transactions := loadIncident(t, "transactions-below-the-minimum-on-kafka-2-4")
 	wantInOrder(t, auditText(t, transactions), "Fix: set min.insync.replicas=1", "kafka-configs.sh --zookeeper")
 }

@@ -25,26 +25,69 @@ func TestFirstStepForSymptomNamesLikelyCausesAndLogFile(t *testing.T) {
 		wantCauses string
 		wantLog    string
 	}{
-		{"follower fetches nothing", damage[rules.FollowerNotFetching], connection, "broker 3's server.log"},
-		{"one log is stalled", damage[rules.LogNotReplicating], "or a changed topic id", "broker 3's server.log"},
-		{"follower stays out of the ISR", damage[rules.ISRNotExpanding], connection, "broker 2's server.log"},
-		{"in-sync follower is stalled", damage[rules.HighWatermarkStuck], connection, "broker 2's server.log"},
-
-		{"one broker has stale metadata", damage[rules.BrokerMetadataStale], connection, controllerLogs},
-		{"one broker names another controller", withWrongControllerOn(2), connection, controllerLogs},
-		{"all name another controller", withWrongControllerOn(1, 2, 3), "a higher controller epoch", controllerLogs},
-		{"all lack a partition", withT0UnknownToBrokers, "a higher controller epoch", controllerLogs},
-
-		{"broker is unresponsive", damage[rules.BrokerSilent], "a stalled disk", "broker 2's server.log"},
-		{"broker is unreachable", damage[rules.ListenerUnreachable], "check broker 2's process", "server.log"},
-		{"broker rejects kstate", rejectsKstate, "the certificate", "broker 2's server.log"},
+		// Followers
 		{
-			"log directory has failed", damage[rules.LogDirOffline],
-			"full disk, its permissions, or too many open files", "broker 3's server.log",
+			name: "follower fetches nothing", change: damage[rules.FollowerNotFetching],
+			wantCauses: connection, wantLog: "broker 3's server.log",
+		},
+		{
+			name: "one log is stalled", change: damage[rules.LogNotReplicating],
+			wantCauses: "or a changed topic id", wantLog: "broker 3's server.log",
+		},
+		{
+			name: "follower stays out of the ISR", change: damage[rules.ISRNotExpanding],
+			wantCauses: connection, wantLog: "broker 2's server.log",
+		},
+		{
+			name: "in-sync follower is stalled", change: damage[rules.HighWatermarkStuck],
+			wantCauses: connection, wantLog: "broker 2's server.log",
 		},
 
-		{"leader rejects requests", damage[rules.LeaderNotServing], "a changed topic id", "broker 1's state-change.log"},
-		{"leader has an unserved log", withUnservedLeaderLog, "a changed topic id", "broker 1's state-change.log"},
+		// The brokers' metadata
+		{
+			name: "one broker has stale metadata", change: damage[rules.BrokerMetadataStale],
+			wantCauses: connection, wantLog: controllerLogs,
+		},
+		{
+			name: "one broker names another controller", change: withWrongControllerOn(2),
+			wantCauses: connection, wantLog: controllerLogs,
+		},
+		{
+			name: "all name another controller", change: withWrongControllerOn(1, 2, 3),
+			wantCauses: "a higher controller epoch", wantLog: controllerLogs,
+		},
+		{
+			name: "all lack a partition", change: withT0UnknownToBrokers,
+			wantCauses: "a higher controller epoch", wantLog: controllerLogs,
+		},
+
+		// A broker's process and disks
+		{
+			name: "broker is unresponsive", change: damage[rules.BrokerSilent],
+			wantCauses: "a stalled disk", wantLog: "broker 2's server.log",
+		},
+		{
+			name: "broker is unreachable", change: damage[rules.ListenerUnreachable],
+			wantCauses: "check broker 2's process", wantLog: "server.log",
+		},
+		{
+			name: "broker rejects kstate", change: rejectsKstate,
+			wantCauses: "the certificate", wantLog: "broker 2's server.log",
+		},
+		{
+			name: "log directory has failed", change: damage[rules.LogDirOffline],
+			wantCauses: "full disk, its permissions, or too many open files", wantLog: "broker 3's server.log",
+		},
+
+		// Leaders
+		{
+			name: "leader rejects requests", change: damage[rules.LeaderNotServing],
+			wantCauses: "a changed topic id", wantLog: "broker 1's state-change.log",
+		},
+		{
+			name: "leader has an unserved log", change: withUnservedLeaderLog,
+			wantCauses: "a changed topic id", wantLog: "broker 1's state-change.log",
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -69,7 +112,7 @@ func TestFirstStepForSymptomNamesLikelyCausesAndLogFile(t *testing.T) {
 func TestSymptomsGetUntestedFixes(t *testing.T) {
 	tests := []struct {
 		kind        rules.Kind
-		wantActions string   // in the first remedy, as actionsOf formats it
+		wantActions string   // in the first remedy; "repair-network [3 2]" is a step on brokers 3 and 2
 		dontWant    []string // anywhere in the output
 	}{
 		{rules.FollowerNotFetching, "repair-network [3 2]", []string{"wait"}},

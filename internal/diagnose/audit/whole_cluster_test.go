@@ -63,8 +63,8 @@ func canSimulateWhole(snap *state.Snapshot) bool {
 	return snap.Znodes.Len() <= maxZnodes && decoded.CheckFacts(state.AllFacts) == nil && len(decoded.Brokers()) > 0
 }
 
-// addTopicsAtRisk returns snap with two offline topics, one at each end of the alphabet. Most of them
-// allow unclean elections, so they lose records if the wrong broker starts or the controller changes.
+// addTopicsAtRisk returns snap with two offline topics, one at each end of the alphabet. Each usually
+// allows unclean elections, and then loses records if the wrong broker starts or the controller changes.
 func addTopicsAtRisk(snap *state.Snapshot, random *rand.Rand) *state.Snapshot {
 	const deadBroker = 77
 	brokers := state.ClusterOf(snap).Brokers()
