@@ -163,31 +163,41 @@ func TestReducedCopyPredictsSameFailover(t *testing.T) {
 		if err != nil {
 			continue
 		}
-		for i := range steps {
-			// Ignore errors: a step that is impossible changes nothing.
-			if c.Active() {
-				_ = c.Change(steps[i])
-			} else if steps[i].Path != "" {
-				_ = c.applyStep(&steps[i], &After{})
-			}
-		}
+		applyPossibleSteps(c, steps)
 
-		describe := func(next *Copy, err error) string {
-			if err != nil {
-				return err.Error()
-			}
-			defer next.Close()
-			diff := next.Since(whole)
-			diff.Gone = nil // topics left out of a reduced copy would appear to be deleted
-			return toJSON(diff)
-		}
 		changed := state.ClusterOf(c.Snapshot())
-		got := describe(c.NextController(changed))
-		want := describe(c.nextController(Everything, changed))
+		reduced, err := c.NextController(changed)
+		got := effectOfFailover(whole, reduced, err)
+		full, err := c.nextController(Everything, changed)
+		want := effectOfFailover(whole, full, err)
 		if got != want {
 			t.Fatalf("seed %d: failover after %s in the reduced copy:\n got %s\nwant %s",
 				seed, toJSON(steps), got, want)
 		}
 		c.Close()
 	}
+}
+
+// applyPossibleSteps applies the steps to c, ignoring errors: a step that is impossible changes nothing.
+// Without an active controller, it applies only the steps that edit a znode.
+func applyPossibleSteps(c *Copy, steps []model.Change) {
+	for i := range steps {
+		if c.Active() {
+			_ = c.Change(steps[i])
+		} else if steps[i].Path != "" {
+			_ = c.applyStep(&steps[i], &After{})
+		}
+	}
+}
+
+// effectOfFailover describes how the next controller's cluster differs from the original one, or the
+// error that kept it from starting. It closes next.
+func effectOfFailover(original *state.Cluster, next *Copy, startErr error) string {
+	if startErr != nil {
+		return startErr.Error()
+	}
+	defer next.Close()
+	diff := next.Since(original)
+	diff.Gone = nil // topics left out of a reduced copy would appear to be deleted
+	return toJSON(diff)
 }
