@@ -6,12 +6,10 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/cluster/probe"
-	"kstate/internal/cluster/source"
 	"kstate/internal/debug/analysis"
 	"kstate/internal/kafka/security"
 	"kstate/internal/lab/broker"
 	"kstate/model"
-	"kstate/zkwatch"
 )
 
 // In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
@@ -62,25 +60,12 @@ start:
 // observeWithPoller connects an observer to the lab, and calls use with its dashboard. The observer can
 // query the brokers, but doesn't at first.
 func observeWithPoller(t *testing.T, lab *app.Lab, use func(*operator)) {
-	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: lab.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer conn.Close()
-
 	prober := &probe.Prober{
 		Channel:        security.Channel{Protocol: security.Plaintext},
 		Pause:          time.Millisecond,
 		ContactTimeout: 300 * time.Millisecond,
 	}
 	const period, startsOn = 20 * time.Millisecond, false
-	options := app.ObserveOptions{Conn: conn, Source: "zk1:2181", Poller: analysis.NewPoller(prober, period, startsOn)}
-
-	err = app.Observe(t.Context(), options, func(backend app.Screen) error {
-		use(newOperator(t, backend))
-		return nil
-	})
-	if err != nil {
-		t.Errorf("Observe: %v", err)
-	}
+	poller := analysis.NewPoller(prober, period, startsOn)
+	observeLabWithOptions(t, lab, app.ObserveOptions{Source: "zk1:2181", Poller: poller}, use)
 }

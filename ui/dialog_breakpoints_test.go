@@ -134,9 +134,6 @@ func TestBreakpointHitIsReportedOnceAndPointsToCallStack(t *testing.T) {
 	}
 }
 
-// crashBroker3 kills broker 3, and expires its session so that the controller notices at once.
-var crashBroker3 = model.Sequence{Commands: []model.Command{model.KillBroker{Broker: 3}, model.ExpireSession{Broker: 3}}}
-
 func TestBreakpointStopsInElectionMethod(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "methods", threeByThreeScenario)
@@ -144,7 +141,7 @@ func TestBreakpointStopsInElectionMethod(t *testing.T) {
 	o.play(`>Step|U|'leaderForOffline|enter|~\*1`) // "*1" counts the breakpoints
 
 	// In the call stack, ► marks the current method.
-	o.onCommand(crashBroker3)
+	o.onCommand(killBrokerAndExpireSession(3))
 	o.play("~► leaderForOffline.*PAUSED")
 	o.play("right")
 	o.play(`~► onReplicasBecomeOffline.*triggerOnlinePartitionStateChange.*\(OnlinePartition\).*after leaderForOffline`)
@@ -162,7 +159,7 @@ func TestCallStackMarksMethodOfBreakpoint(t *testing.T) {
 	o.resize(120, 36)
 	o.play(`>Step|*|'electLeaderForPartitions|enter|~\*1`)
 
-	o.onCommand(crashBroker3)
+	o.onCommand(killBrokerAndExpireSession(3))
 
 	o.play("~► electLeaderForPartitions.*PAUSED")
 	o.play(">Brokers|~down.*Broker 3 ─ controller's memory.*registered")
