@@ -10,7 +10,7 @@ import (
 	"kstate/model"
 )
 
-// The dashboard draws up to 30 frames per second, so the cost of a frame must stay low, however large
+// The dashboard draws up to 15 frames per second, so the cost of a frame must stay low, however large
 // the cluster is. These benchmarks and tests measure it on hand-built frames.
 
 // drawFrame does the dashboard's work for one frame.

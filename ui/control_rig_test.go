@@ -22,7 +22,7 @@ import (
 // a real debugger session and timeline, but the cluster is a simCluster. The rig records which data
 // the controller's requests would have erased on the brokers.
 //
-// It must run in a synctest bubble. Time passes only in advance, and the screen gets a frame only in
+// It must run in a synctest bubble. The method advance moves the clock. The screen gets a frame only from
 // showNewestFrame, so a test can press keys on a screen that is out of date:
 //
 //	r := newControlRig(t, 80, 24)

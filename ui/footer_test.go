@@ -8,8 +8,9 @@ import (
 	"kstate/ui/internal/narration"
 )
 
-// These tests cover the rows that surround every view: the tabs at the top, and at the bottom the status
-// row and the footer, which lists keys.
+// These tests cover the rows that surround every view: the tabs at the top, and at the bottom the
+// controller's status row (RUNNING, PAUSED) and the footer, which lists keys. status_test.go covers the
+// other status row, below the tabs.
 
 // statusAndFooter returns the last two rows of a screen that has 24.
 func statusAndFooter(s *screen) (status, footer string) {

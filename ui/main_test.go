@@ -20,7 +20,7 @@ import (
 //	randomStepper    is an operator who steps through random operations           stepper_rig_test.go
 //	runningProgram   runs the whole terminal program over pipes                   program_rig_test.go
 //
-// Ready-made frames are in frames_test.go and frames_simulated_test.go.
+// Ready-made frames are in frames_test.go and the frames_*_test.go files.
 
 func TestMain(m *testing.M) {
 	const parallelTests = 8

@@ -162,8 +162,8 @@ func (s *screen) skipReadingTime() *screen {
 	return s
 }
 
-// newAnimatedScreen returns a screen with animations on, after pressing keys. Only playAnimation
-// advances its clock.
+// newAnimatedScreen returns a screen with animations on, after pressing keys. Its clock stands still
+// until the test calls playAnimation or motion.advance.
 func newAnimatedScreen(f *model.Frame, w, h int, keys ...string) *screen {
 	s := newScreen(nil, w, h)
 	s.motion = motion{enabled: true, now: time.UnixMilli(testNow)}

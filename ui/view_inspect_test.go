@@ -79,7 +79,7 @@ func TestEnterInspectsSelectedRowAndEscReturns(t *testing.T) {
 	}
 }
 
-// In other views, the left and right arrows take steps. Here they move through the tree.
+// In Home and Step, the left and right arrows take steps. Here they move through the tree.
 func TestInspectArrowsDoNotStep(t *testing.T) {
 	s := inspectedDeletionScreen(80, 24)
 	s.commands = nil
