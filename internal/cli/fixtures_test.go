@@ -82,6 +82,16 @@ func writeTempFile(t testing.TB, name, contents string) string {
 	return path
 }
 
+// writeTempDir writes files, given by name and contents, in a new temporary directory and returns its path.
+func writeTempDir(t *testing.T, files map[string]string) string {
+	t.Helper()
+	dir := t.TempDir()
+	for name, contents := range files {
+		mustWriteFile(t, filepath.Join(dir, name), contents)
+	}
+	return dir
+}
+
 // encodeTree returns the text of a tree file.
 func encodeTree(t *testing.T, tree *state.File) string {
 	t.Helper()
