@@ -12,90 +12,131 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-const generated = "<!-- Made by go test ./internal/cli -run TestTheReferenceIsUpToDate -update -->\n"
+// Two pages of the documentation are generated from the code. This file generates docs/cli.md from
+// the commands' help, and reference_json_test.go generates docs/json.md.
 
+const generatedNotice = "<!-- Made by go test ./internal/cli -run TestTheReferenceIsUpToDate -update -->\n"
+
+// The committed pages must match the generated ones. With -update, the test rewrites them first.
 func TestTheReferenceIsUpToDate(t *testing.T) {
-	for page, have := range map[string]string{"docs/cli.md": commandReference(commands()), "docs/json.md": outputReference(t)} {
+	pages := []struct{ name, want string }{
+		{"docs/cli.md", commandReference(commands())},
+		{"docs/json.md", outputReference(t)},
+	}
+	for _, page := range pages {
+		path := clitest.ProjectRoot + page.name
 		if *clitest.Update {
-			if err := os.WriteFile(clitest.ProjectRoot+page, []byte(have), 0o644); err != nil {
+			if err := os.WriteFile(path, []byte(page.want), 0o644); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if have != string(clitest.Contents(t, clitest.ProjectRoot+page)) {
-			t.Errorf("%s is out of date: go test ./internal/cli -run %s -update", page, t.Name())
+		if mustReadFile(t, path) != page.want {
+			t.Errorf("%s is out of date: go test ./internal/cli -run %s -update", page.name, t.Name())
 		}
 	}
 }
 
-func documentedCommands(c *cobra.Command) []*cobra.Command {
-	return slices.DeleteFunc(leafCommands(c), func(c *cobra.Command) bool { return c.Hidden })
+const commandReferenceIntro = "# Command line\n\n" + generatedNotice + "\n" +
+	"Flags are written `--name VALUE` or `--name=VALUE`, before or after the arguments. " +
+	"Everything after `--` is an argument. " +
+	"A duration takes a unit, as in `500ms`, `30s` or `5m`. A list may end with a comma. " +
+	"[Exit codes](json.md#exit-codes) are listed by command.\n"
+
+// commandReference returns the text of docs/cli.md: an index of the commands, the flags that several
+// of them share, and a section for each command.
+func commandReference(root *cobra.Command) string {
+	var page strings.Builder
+	page.WriteString(commandReferenceIntro)
+	writeCommandIndex(&page, root)
+
+	for _, group := range sharedFlagGroups() {
+		fmt.Fprintf(&page, "\n## Shared flags: %s\n\n%s\n", group.name, group.text)
+		writeMarkdownTable(&page, "flag | meaning", flagEntries(group.flags))
+	}
+
+	for _, command := range documentedCommands(root) {
+		writeCommandHelp(&page, command)
+		writeCommandFlags(&page, command)
+	}
+	return page.String()
 }
 
-// flagGroups are the help topics with flags. Unlike the help, the page does not repeat those of changes.
-func flagGroups() (groups []helpTopic) {
+// writeCommandIndex writes a table of links for each group of commands.
+func writeCommandIndex(page *strings.Builder, root *cobra.Command) {
+	for _, group := range root.Groups() {
+		fmt.Fprintf(page, "\n| %s | |\n|---|---|\n", strings.TrimSuffix(group.Title, ":"))
+		for _, c := range documentedCommands(root) {
+			if c.GroupID == group.ID || c.Parent().GroupID == group.ID {
+				fmt.Fprintf(page, "| [`%s`](#%s) | %s |\n", c.CommandPath(), manName(c), escapeTableCell(c.Short))
+			}
+		}
+	}
+}
+
+// writeCommandHelp writes a command's heading, usage, examples and description.
+func writeCommandHelp(page *strings.Builder, c *cobra.Command) {
+	fmt.Fprintf(page, "\n## %s\n\n%s.\n\n`%s`\n", c.CommandPath(), c.Short, c.UseLine())
+	if c.Example != "" {
+		unindented := strings.ReplaceAll(strings.TrimPrefix(c.Example, "  "), "\n  ", "\n")
+		fmt.Fprintf(page, "\n```sh\n%s\n```\n", unindented)
+	}
+	if c.Long != "" {
+		// Leave out the closing text that many commands share.
+		fmt.Fprintf(page, "\n%s\n", strings.TrimSuffix(c.Long, planAndConfirmHelp))
+	}
+}
+
+// writeCommandFlags writes a table of the command's own flags, and links to the shared ones.
+func writeCommandFlags(page *strings.Builder, c *cobra.Command) {
+	ownFlags := flagsOf(c)
+	var links []string
+	for _, group := range sharedFlagGroups() {
+		var shared []string
+		ownFlags, shared = splitShared(ownFlags, group.flags)
+		if len(shared) > 0 {
+			links = append(links, fmt.Sprintf("[%s](#shared-flags-%s)", group.name, group.name))
+		}
+	}
+
+	writeMarkdownTable(page, "flag | meaning", flagEntries(ownFlags))
+	if len(links) > 0 {
+		fmt.Fprintf(page, "\nShared flags: %s.\n", strings.Join(links, ", "))
+	}
+}
+
+// documentedCommands returns the commands below root that have no subcommands and are not hidden.
+func documentedCommands(root *cobra.Command) []*cobra.Command {
+	return slices.DeleteFunc(leafCommands(root), func(c *cobra.Command) bool { return c.Hidden })
+}
+
+// sharedFlagGroups returns the groups of flags that the page describes only once: the help topics that
+// have flags, and the output flags.
+func sharedFlagGroups() (groups []helpTopic) {
 	for _, topic := range helpTopics() {
 		if topic.name == "changes" {
-			topic.flags, _ = splitShared(slices.Concat(changeFlags(), paceFlags(), controllerRequestFlags()), slices.Concat(sourceFlags(), jsonFlags()))
+			// The page lists the flags of changes here, except for those that another group has.
+			all := slices.Concat(changeFlags(), paceFlags(), controllerRequestFlags())
+			inOtherGroups := slices.Concat(sourceFlags(), jsonFlags())
+			topic.flags, _ = splitShared(all, inOtherGroups)
 		}
 		if topic.flags != nil {
 			groups = append(groups, topic)
 		}
 	}
-	return append(groups, helpTopic{name: "output", text: "See [JSON, metrics and exit codes](json.md).", flags: jsonFlags()})
+
+	output := helpTopic{name: "output", text: "See [JSON, metrics and exit codes](json.md).", flags: jsonFlags()}
+	return append(groups, output)
 }
 
-// commandReference generates docs/cli.md.
-func commandReference(root *cobra.Command) string {
-	var b strings.Builder
-	b.WriteString("# Command line\n\n" + generated + "\nFlags are written `--name VALUE` or `--name=VALUE`, before or after the arguments. Everything after `--` is an argument. " +
-		"A duration takes a unit, as in `500ms`, `30s` or `5m`. A list may end with a comma. [Exit codes](json.md#exit-codes) are listed by command.\n")
-	for _, g := range root.Groups() {
-		fmt.Fprintf(&b, "\n| %s | |\n|---|---|\n", strings.TrimSuffix(g.Title, ":"))
-		for _, c := range documentedCommands(root) {
-			if c.GroupID == g.ID || c.Parent().GroupID == g.ID {
-				fmt.Fprintf(&b, "| [`%s`](#%s) | %s |\n", c.CommandPath(), manName(c), cell(c.Short))
-			}
-		}
+// writeMarkdownTable writes a table of two columns, or nothing if there are no rows.
+func writeMarkdownTable(page *strings.Builder, header string, rows []helpEntry) {
+	if len(rows) == 0 {
+		return
 	}
-	for _, group := range flagGroups() {
-		fmt.Fprintf(&b, "\n## Shared flags: %s\n\n%s\n", group.name, group.text)
-		writeTable(&b, "flag | meaning", flagEntries(group.flags))
-	}
-	for _, c := range documentedCommands(root) {
-		writeReference(&b, c)
-	}
-	return b.String()
-}
-
-func writeReference(b *strings.Builder, c *cobra.Command) {
-	fmt.Fprintf(b, "\n## %s\n\n%s.\n\n`%s`\n", c.CommandPath(), c.Short, c.UseLine())
-	if c.Example != "" {
-		fmt.Fprintf(b, "\n```sh\n%s\n```\n", strings.ReplaceAll(strings.TrimPrefix(c.Example, "  "), "\n  ", "\n"))
-	}
-	if c.Long != "" {
-		fmt.Fprintf(b, "\n%s\n", strings.TrimSuffix(c.Long, planAndConfirmHelp))
-	}
-	own, links := flagsOf(c), []string{}
-	for _, group := range flagGroups() {
-		var names []string
-		if own, names = splitShared(own, group.flags); names != nil {
-			links = append(links, fmt.Sprintf("[%s](#shared-flags-%[1]s)", group.name))
-		}
-	}
-	writeTable(b, "flag | meaning", flagEntries(own))
-	if len(links) > 0 {
-		fmt.Fprintf(b, "\nShared flags: %s.\n", strings.Join(links, ", "))
+	fmt.Fprintf(page, "\n| %s |\n|---|---|\n", header)
+	for _, row := range rows {
+		fmt.Fprintf(page, "| `%s` | %s |\n", escapeTableCell(row.label), escapeTableCell(row.text))
 	}
 }
 
-func writeTable(b *strings.Builder, header string, entries []helpEntry) {
-	if len(entries) > 0 {
-		fmt.Fprintf(b, "\n| %s |\n|---|---|\n", header)
-	}
-	for _, e := range entries {
-		fmt.Fprintf(b, "| `%s` | %s |\n", cell(e.label), cell(e.text))
-	}
-}
-
-// cell escapes characters that would end a cell of a table.
-func cell(s string) string { return strings.ReplaceAll(s, "|", `\|`) }
+func escapeTableCell(s string) string { return strings.ReplaceAll(s, "|", `\|`) }
