@@ -10,16 +10,24 @@ import (
 	"kstate/internal/util/term"
 )
 
+// A slow command must not be silent on a terminal. Even if it reports no task of its own, the status
+// line shows "working".
 func TestStatusLineAppearsWithoutTask(t *testing.T) {
 	t.Parallel()
 	shown := make(chan struct{})
-	terminal := &term.Terminal{Writer: &clitest.Trigger{Text: "working", Do: func() { close(shown) }}}
-	inv := &invocation{ctx: t.Context(), command: newGroup("topics", ""), console: console{out: io.Discard, err: terminal}}
+	stderr := &clitest.Trigger{Text: "working", Do: func() { close(shown) }} // calls Do when Text is written
+	inv := &invocation{
+		ctx:     t.Context(),
+		command: newGroup("topics", ""),
+		console: console{out: io.Discard, err: &term.Terminal{Writer: stderr}},
+	}
+
 	inv.showProgress()
 	defer inv.workingTask.End()
+
 	select {
 	case <-shown:
 	case <-time.After(labtest.Timeout):
-		t.Error("there is no status line")
+		t.Errorf(`got no status line after %v, want "working"`, labtest.Timeout)
 	}
 }

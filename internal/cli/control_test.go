@@ -1,23 +1,26 @@
 package cli
 
-import (
-	"os"
-	"path/filepath"
-	"testing"
-)
+import "testing"
 
-// --override must win over --properties.
 func TestOverrideBeatsPropertiesFile(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "server.properties")
-	if err := os.WriteFile(file, []byte("num.partitions=4\nbroker.rack=r\n"), 0o600); err != nil {
-		t.Fatal(err)
+	properties := writeTempFile(t, "server.properties", "num.partitions=4\nbroker.rack=r\n")
+	inv := &invocation{
+		command: controlCommand(),
+		flagValues: map[string][]string{
+			"properties": {properties},
+			"override":   {"num.partitions=8", "anything=else"}, // an unknown config is not an error
+		},
 	}
-	inv := &invocation{command: controlCommand(), flagValues: map[string][]string{"properties": {file}, "override": {"num.partitions=8", "anything=else"}}}
-	s, err := controllerSettings(inv)
+
+	settings, err := controllerSettings(inv)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.Engine.NumPartitions != 8 || s.Rack != "r" {
-		t.Errorf("%+v", s)
+
+	if got := settings.Engine.NumPartitions; got != 8 {
+		t.Errorf("got num.partitions %d, want 8 from --override", got)
+	}
+	if got := settings.Rack; got != "r" {
+		t.Errorf(`got broker.rack %q, want "r" from --properties`, got)
 	}
 }

@@ -1,24 +1,16 @@
 package cli
 
-import (
-	"os"
-	"path/filepath"
-	"testing"
+import "testing"
 
-	"kstate/internal/testkit/clitest"
-)
-
+// If --properties has none of the configs that matter, it is probably the wrong file. The exit code
+// must show that doubt, whichever source the cluster is read from.
 func TestIrrelevantPropertiesMakeResultUnknown(t *testing.T) {
-	properties := filepath.Join(t.TempDir(), "server.properties")
-	if err := os.WriteFile(properties, []byte("colour=blue\n"), 0o600); err != nil {
-		t.Fatal(err)
+	properties := writeTempFile(t, "server.properties", "colour=blue\n")
+	sources := []string{
+		"--tree testdata/format5/tree.json",
+		"--zookeeper-data ../../internal/debug/replay/testdata/kafka-3.9.2/zookeeper",
 	}
-	for flag, place := range map[string]string{
-		"--tree":           "testdata/format5/tree.json",
-		"--zookeeper-data": "../../internal/debug/replay/testdata/kafka-3.9.2/zookeeper",
-	} {
-		if o := clitest.Kstate(t, "state", flag, place, "--properties", properties); o.Code != exitUnknown {
-			t.Errorf("%s: exit code %d\n%s", flag, o.Code, o.Err)
-		}
+	for _, source := range sources {
+		runKstate(t, "state "+source, "--properties", properties).wantExit(exitUnknown)
 	}
 }

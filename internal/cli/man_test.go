@@ -5,37 +5,52 @@ import (
 	"runtime/debug"
 	"strings"
 	"testing"
-
-	"github.com/spf13/pflag"
-
-	"kstate/internal/testkit/clitest"
 )
 
 func TestManPagesListEveryCommandAndFlag(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "man1")
-	clitest.Kstate(t, "man", dir).Check(t, exitOK, "", "")
-	for _, c := range leafCommands(commands()) {
-		if c.Hidden {
-			continue
-		}
-		page := string(clitest.Contents(t, filepath.Join(dir, manName(c)+".1")))
-		c.Flags().VisitAll(func(f *pflag.Flag) {
-			if !strings.Contains(page, `\fB\-\-`+strings.ReplaceAll(f.Name, "-", `\-`)+`\fR`) {
-				t.Errorf("%s lacks --%s", manName(c), f.Name)
+	runKstate(t, "man", dir).wantExit(exitOK)
+
+	for _, command := range documentedCommands(commands()) {
+		name := manName(command) + ".1"
+		page := mustReadFile(t, filepath.Join(dir, name))
+		for _, flag := range flagsOf(command) {
+			// In roff, \fB and \fR enclose bold text, and \- is a dash.
+			want := `\fB\-\-` + strings.ReplaceAll(flag.Name, "-", `\-`) + `\fR`
+			if !strings.Contains(page, want) {
+				t.Errorf("%s lacks --%s", name, flag.Name)
 			}
-		})
+		}
 	}
-	if got, want := roff(".a\\b\n.c 'd'"), `\&.a\eb`+"\n"+`\&.c \(aqd\(aq`; got != want {
-		t.Errorf("%s, want %s", got, want)
+}
+
+func TestRoffEscapesLeadingDotsBackslashesAndQuotes(t *testing.T) {
+	const text = `.a\b` + "\n" + `.c 'd'`
+	const want = `\&.a\eb` + "\n" + `\&.c \(aqd\(aq`
+	if got := roff(text); got != want {
+		t.Errorf("roff(%q) = %q, want %q", text, got, want)
 	}
 }
 
 func TestVersionNamesCommit(t *testing.T) {
-	settings := []debug.BuildSetting{{Key: "vcs.revision", Value: "0123456789abcdef"}, {Key: "vcs.modified", Value: "true"}}
-	for n, want := range []string{"unknown", "0123456789ab", "0123456789ab-dirty"} {
-		if got := recordedCommit(settings[:n]); got != want {
-			t.Errorf("%s, want %s", got, want)
-		}
+	revision := debug.BuildSetting{Key: "vcs.revision", Value: "0123456789abcdef"}
+	modified := debug.BuildSetting{Key: "vcs.modified", Value: "true"}
+	tests := []struct {
+		name     string
+		settings []debug.BuildSetting
+		want     string
+	}{
+		{"built outside a clone", nil, "unknown"},
+		{"clean clone", []debug.BuildSetting{revision}, "0123456789ab"},
+		{"uncommitted changes", []debug.BuildSetting{revision, modified}, "0123456789ab-dirty"},
 	}
-	clitest.Kstate(t, "version").Check(t, exitOK, "kstate "+release+" (commit ", "")
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := recordedCommit(tt.settings); got != tt.want {
+				t.Errorf("recordedCommit(%v) = %q, want %q", tt.settings, got, tt.want)
+			}
+		})
+	}
+
+	runKstate(t, "version").wantExit(exitOK).wantInStdout("kstate " + release + " (commit ")
 }

@@ -1,28 +1,19 @@
 package cli
 
-import (
-	"bytes"
-	"os"
-	"path/filepath"
-	"testing"
+import "testing"
 
-	"kstate/internal/testkit/clitest"
-)
-
+// kstate elect drain and balance save the replica order in a file, which is needed to undo them.
+// Other commands must refuse to overwrite such a file.
 func TestOutDoesNotReplaceSavedReplicaOrder(t *testing.T) {
-	saved, err := os.ReadFile("../../internal/ops/order/testdata/format-1.json")
-	if err != nil {
-		t.Fatal(err)
-	}
-	file := filepath.Join(t.TempDir(), "plan.json")
-	if err := os.WriteFile(file, saved, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	for _, command := range [][]string{{"reassign", "--replace-broker", "3"}, {"export"}, {"bundle"}} {
-		args := append(command, "--tree", "testdata/promised/healthy.json", "--out", file)
-		clitest.Kstate(t, args...).Check(t, exitError, "", "kstate elect restore needs that file")
-		if now, _ := os.ReadFile(file); !bytes.Equal(now, saved) {
-			t.Fatalf("%s has replaced it", command[0])
+	savedOrder := mustReadFile(t, "../../internal/ops/order/testdata/format-1.json")
+	file := writeTempFile(t, "plan.json", savedOrder)
+
+	for _, command := range []string{"reassign --replace-broker 3", "export", "bundle"} {
+		got := runKstate(t, command, "--tree", "testdata/promised/healthy.json", "--out", file)
+
+		got.wantExit(exitError).wantInStderr("kstate elect restore needs that file")
+		if mustReadFile(t, file) != savedOrder {
+			t.Fatalf("%s overwrote the saved order", command)
 		}
 	}
 }

@@ -3,6 +3,7 @@
 package cli
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/go-zookeeper/zk"
@@ -13,37 +14,45 @@ import (
 	"kstate/model"
 )
 
-// BenchmarkObservingALargeCluster with a real ZooKeeper.
+// These benchmarks use a real ZooKeeper in place of kstate's own server. They share their clusters and
+// measurements with the benchmarks in scale_test.go and small_topics_test.go.
+
+// BenchmarkRealObservingALargeCluster measures what it costs to load and follow a large cluster.
 func BenchmarkRealObservingALargeCluster(b *testing.B) {
-	addr := serveReal(b, largeCluster(), clitest.RoleHolder())
+	addr := startRealZooKeeper(b, largeCluster(), clitest.RoleHolder())
 	for b.Loop() {
 		observeLarge(b, addr)
 	}
 }
 
-// BenchmarkSmallTopics with a real ZooKeeper.
+// BenchmarkRealSmallTopics compares the cost of the same number of partitions in large topics and in
+// small ones.
 func BenchmarkRealSmallTopics(b *testing.B) {
-	large := serveReal(b, degradedCluster(b, scaleTopics, scalePartitions), degradedController())
-	small := serveReal(b, degradedCluster(b, smallTopics, smallPartitions), degradedController())
+	large := startRealZooKeeper(b, degradedCluster(b, scaleTopics, scalePartitions), degradedController())
+	small := startRealZooKeeper(b, degradedCluster(b, smallTopics, smallPartitions), degradedController())
 	compareInTurns(b, large, small)
 }
 
-// serveReal starts a real ZooKeeper with these znodes, and with that data in /controller.
-func serveReal(b *testing.B, znodes []server.Znode, controller []byte) (addr string) {
-	z := realkafka.StartZooKeeper(b, realkafka.Require(b, "3.9.2"))
-	conn := realkafka.Dial(b, z.Addr)
-	var ops []any
-	for i := range znodes {
-		ops = append(ops, &zk.CreateRequest{Path: znodes[i].Path, Data: znodes[i].Data, Acl: zk.WorldACL(zk.PermAll)})
-		if len(ops) == 1000 || i == len(znodes)-1 {
-			if _, err := conn.Multi(ops...); err != nil {
-				b.Fatal(err)
-			}
-			ops = nil
+// startRealZooKeeper starts a ZooKeeper server, creates the znodes and an ephemeral /controller with
+// controllerData, and returns the server's address.
+func startRealZooKeeper(b *testing.B, znodes []server.Znode, controllerData []byte) (addr string) {
+	zookeeper := realkafka.StartZooKeeper(b, realkafka.Require(b, "3.9.2"))
+	conn := realkafka.Dial(b, zookeeper.Addr)
+	openACL := zk.WorldACL(zk.PermAll)
+
+	const znodesPerMulti = 1000
+	for batch := range slices.Chunk(znodes, znodesPerMulti) {
+		var creates []any
+		for _, znode := range batch {
+			creates = append(creates, &zk.CreateRequest{Path: znode.Path, Data: znode.Data, Acl: openACL})
+		}
+		if _, err := conn.Multi(creates...); err != nil {
+			b.Fatal(err)
 		}
 	}
-	if _, err := conn.Create(model.ControllerPath, controller, zk.FlagEphemeral, zk.WorldACL(zk.PermAll)); err != nil {
+
+	if _, err := conn.Create(model.ControllerPath, controllerData, zk.FlagEphemeral, openACL); err != nil {
 		b.Fatal(err)
 	}
-	return z.Addr
+	return zookeeper.Addr
 }

@@ -1,42 +1,51 @@
 package cli
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"kstate/internal/testkit/clitest"
 )
 
+// A repair is a reassignment in which kstate chooses the new brokers itself. It is requested with
+// --replace-broker or --replication-factor.
+
 func TestRepairRejectsInvalidFlags(t *testing.T) {
-	for _, flags := range []string{
-		"--replace-broker 3 --partition 0", "--replace-broker 3 --list", "--replace-broker 3 --replication-factor 2",
-		"--replication-factor 2", "--topic t --replication-factor 2000000000", "--list --allow-fewer-replicas",
-		"--list --out plan.json", "--replace-broker 3 --out -", "--replace-broker 3 --out plan.json --execute",
-	} {
-		if o := clitest.Kstate(t, strings.Fields("reassign --dry-run --tree testdata/promised/healthy.json "+flags)...); o.Code != exitUsage {
-			t.Errorf("%s: %+v", flags, o)
-		}
+	tests := []struct{ name, flags string }{
+		{"repair of a single partition", "--replace-broker 3 --partition 0"},
+		{"repair with list", "--replace-broker 3 --list"},
+		{"both kinds of repair", "--replace-broker 3 --replication-factor 2"},
+		{"replication factor without a topic", "--replication-factor 2"},
+		{"huge replication factor", "--topic t --replication-factor 2000000000"},
+		{"fewer replicas without a repair", "--list --allow-fewer-replicas"},
+		{"saving without a repair", "--list --out plan.json"},
+		{"saving to stdout", "--replace-broker 3 --out -"},
+		{"saving and executing", "--replace-broker 3 --out plan.json --execute"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			runKstate(t, "reassign --dry-run --tree testdata/promised/healthy.json "+tt.flags).wantExit(exitUsage)
+		})
 	}
 }
 
+// With --out, kstate saves the plan and prints the commands that run it with Kafka's own tools. Those
+// need --command-config if the brokers' listeners are secured.
 func TestSuggestedKafkaCommandsIncludeSecurityFlags(t *testing.T) {
-	healthy, err := os.ReadFile("testdata/promised/healthy.json")
-	if err != nil {
-		t.Fatal(err)
+	const (
+		securityFlag = "--command-config ..."
+		passwordHint = "dynamic passwords" // kafka-configs may ask for them, whatever the listener
+	)
+	savePlan := func(tree string) commandResult {
+		treeFile := writeTempFile(t, "tree.json", tree)
+		planFile := filepath.Join(t.TempDir(), "plan.json")
+		return runKstate(t, "reassign --replace-broker 3 --tree", treeFile, "--out", planFile)
 	}
-	tree := strings.Replace(string(healthy), "/brokers/ids/3", "/brokers/ids/4", 1)
-	secured := strings.ReplaceAll(tree, `: \"PLAINTEXT\"`, `: \"SASL_SSL\"`)
-	for text, want := range map[string]bool{tree: false, secured: true} {
-		dir := t.TempDir()
-		file := filepath.Join(dir, "tree.json")
-		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		o := clitest.Kstate(t, "reassign", "--replace-broker", "3", "--tree", file, "--out", filepath.Join(dir, "plan.json"))
-		if strings.Contains(o.Out, "--command-config ...") != want || !strings.Contains(o.Out, "dynamic passwords") {
-			t.Errorf("secured %t: %+v", want, o)
-		}
-	}
+
+	// Broker 3 is down, and broker 4 is there to replace it.
+	healthy := mustReadFile(t, "testdata/promised/healthy.json")
+	plaintext := strings.Replace(healthy, "/brokers/ids/3", "/brokers/ids/4", 1)
+	savePlan(plaintext).wantInStdout(passwordHint).wantNotInStdout(securityFlag)
+
+	secured := strings.ReplaceAll(plaintext, `: \"PLAINTEXT\"`, `: \"SASL_SSL\"`)
+	savePlan(secured).wantInStdout(passwordHint, securityFlag)
 }

@@ -1,43 +1,53 @@
 package cli
 
 import (
-	"encoding/json"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
-	"kstate/internal/testkit/clitest"
 	"kstate/model"
 )
 
+// kstate audit suggests remedies for the problems that it finds. If a remedy is a kstate command,
+// kstate must not then refuse to run it. This test tries each one, as a dry run, on the stored
+// cluster for which it was suggested.
 func TestSuggestedRemediesPassDryRun(t *testing.T) {
 	t.Parallel()
-	reports, _ := filepath.Glob(filepath.Join(filepath.Dir(clitest.TreeFile(t, "01")), "*.json"))
-	incidents, _ := filepath.Glob("../../internal/diagnose/audit/testdata/*/*.json")
+	incidentTrees, err := filepath.Glob("../../internal/diagnose/audit/testdata/*/*.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+
 	tried := 0
-	for _, file := range slices.Concat(reports, incidents) {
-		var answer struct{ Problems []model.Finding }
-		if err := json.Unmarshal([]byte(clitest.Kstate(t, "audit", "--json", "--tree", file).Out), &answer); err != nil {
-			t.Fatalf("%s: %v", file, err)
+	for _, tree := range slices.Concat(allReportTrees(t), incidentTrees) {
+		for _, command := range suggestedRemedies(t, tree) {
+			line := strings.TrimPrefix(command, "kstate ")
+			runKstate(t, line, "--dry-run", "--tree", tree).wantExit(exitOK)
+			tried++
 		}
-		commands := map[string]bool{}
-		for _, f := range answer.Problems {
-			for _, fix := range f.Fix {
-				for r := &fix; r != nil; r = r.Else {
-					commands[r.Command] = true
+	}
+
+	if tried < 50 {
+		t.Errorf("got %d commands to try, want at least 50", tried)
+	}
+}
+
+// suggestedRemedies returns the distinct commands that an audit of a tree file suggests, including
+// each remedy's alternatives.
+func suggestedRemedies(t *testing.T, tree string) (commands []string) {
+	t.Helper()
+	var audit struct{ Problems []model.Finding }
+	runKstate(t, "audit --json --tree", tree).mustDecodeJSON(&audit)
+
+	for _, problem := range audit.Problems {
+		for _, fix := range problem.Fix {
+			for remedy := &fix; remedy != nil; remedy = remedy.Else {
+				if remedy.Command != "" && !slices.Contains(commands, remedy.Command) {
+					commands = append(commands, remedy.Command)
 				}
 			}
 		}
-		delete(commands, "")
-		for command := range commands {
-			tried++
-			if o := clitest.Kstate(t, append(strings.Fields(command)[1:], "--dry-run", "--tree", file)...); o.Code != exitOK {
-				t.Errorf("%s: %s: exit code %d\n%s%s", filepath.Base(file), command, o.Code, o.Err, o.Out)
-			}
-		}
 	}
-	if tried < 50 {
-		t.Errorf("only %d fixes begin with a command", tried)
-	}
+	return commands
 }

@@ -1,11 +1,9 @@
 package cli
 
-import (
-	"testing"
+import "testing"
 
-	"kstate/internal/testkit/clitest"
-)
-
+// A tree file of format 6 can record a broker's controlled shutdown. Such a file must stay readable.
 func TestStoredShutdown(t *testing.T) {
-	clitest.Kstate(t, "audit", "--tree", clitest.Testdata+"format6/shutdown.json").Check(t, exitFound, "broker 2 is shutting down", "")
+	got := runKstate(t, "audit --tree testdata/format6/shutdown.json")
+	got.wantExit(exitFound).wantInStdout("broker 2 is shutting down")
 }

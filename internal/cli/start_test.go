@@ -5,13 +5,14 @@ import (
 	"testing"
 )
 
-// BenchmarkVersion measures what every command pays at its start, including the construction of all
-// commands and their flags.
+// BenchmarkVersion measures the start-up cost that every command pays, including the construction of
+// all commands and their flags.
 func BenchmarkVersion(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
-		if code := run(b.Context(), []string{"version"}, console{out: io.Discard, err: io.Discard}); code != 0 {
-			b.Fatalf("exit code %d", code)
+		code := run(b.Context(), []string{"version"}, console{out: io.Discard, err: io.Discard})
+		if code != exitOK {
+			b.Fatalf("got exit code %d, want %d", code, exitOK)
 		}
 	}
 }
