@@ -11,6 +11,7 @@ func TestIrrelevantPropertiesMakeResultUnknown(t *testing.T) {
 		"--zookeeper-data ../../internal/debug/replay/testdata/kafka-3.9.2/zookeeper",
 	}
 	for _, source := range sources {
-		runKstate(t, "state "+source, "--properties", properties).wantExit(exitUnknown)
+		got := runKstate(t, "state "+source, "--properties", properties)
+		got.wantExit(exitUnknown).wantInStderr("is not a broker's server.properties")
 	}
 }
