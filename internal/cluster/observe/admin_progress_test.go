@@ -1,0 +1,113 @@
+package observe
+
+// These tests check what the operator is shown between confirming a change and its taking effect.
+// They use adminRig (admin_rig_test.go), whose plans are numbered from 1 and are all called "a change".
+
+import (
+	"testing"
+	"time"
+
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+func TestLostConnectionDuringWriteIsReportedOnce(t *testing.T) {
+	rig := newAdminRig(t)
+	rig.planDeletion()
+	rig.confirm(1)
+
+	rig.conn.loaded = false
+	rig.admin.Follow()
+	rig.admin.Follow()
+	rig.finishJob()
+
+	lines := rig.admin.outcome.Lines
+	if len(lines) != 3 {
+		t.Fatalf("got progress lines %+v, want 3: the start, the lost connection and the result", lines)
+	}
+	checkContains(t, "second line", lines[1].Text, "connection was lost")
+	checkEqual(t, "third line", lines[2].Text, "written")
+}
+
+func TestWrittenChangeIsFollowedUntilDone(t *testing.T) {
+	rig := newAdminRig(t)
+	rig.planDeletion()
+	rig.confirm(1)
+	rig.finishJob()
+	written := rig.planner.latest
+
+	// The write has left two progress lines. A state that is seen twice adds only one more.
+	rig.reportProgress(written, "waiting")
+	rig.reportProgress(written, "waiting")
+	waiting := rig.admin.outcome
+	rig.checkLastNotice("a change: waiting: seen")
+	checkEqual(t, "progress lines", len(waiting.Lines), 3)
+	checkEqual(t, "Done", waiting.Done, false)
+
+	// The change is still followed after the dashboard has moved on to another plan.
+	rig.handleCommand(model.DeleteTopic{Topic: "v"})
+	rig.finishJob()
+	rig.reportProgress(written, "done")
+	rig.checkLastNotice("a change: done: seen")
+	checkEqual(t, "changes still followed", len(rig.admin.takingEffect), 0)
+	checkEqual(t, "outcome of the new plan", rig.admin.outcome, nil)
+
+	// Frames share the progress, so an earlier value must not change.
+	checkEqual(t, "lines of the earlier progress", len(waiting.Lines), 3)
+}
+
+// The operator's own deletion gets notices from its plan, so its request znode must not cause more.
+// Other deletions get theirs from the request znode. Events are reported for both kinds.
+func TestOwnDeletionGetsNoDuplicateNotices(t *testing.T) {
+	rig := newAdminRig(t)
+	rig.planner.template.Writes[0].Op = model.Op{Kind: model.OpCreate, Path: deleteRequestPath}
+	events := 0
+	rig.out.onEvent = func(Event) { events++ }
+
+	// see applies a change of a request znode, and runs the periodic checks at once.
+	see := func(request model.Znode) {
+		rig.cluster.Apply(request)
+		rig.deletions.noteChange(model.ParsePath(request.Path), request.Missing, 1)
+		rig.checks.lastRun = time.Time{}
+		rig.runPeriodicChecks()
+	}
+
+	// The operator deletes t and somebody else deletes u. Both requests show before the write returns.
+	rig.planDeletion()
+	rig.confirm(1)
+	noticesBefore := len(rig.out.notices)
+	see(model.Znode{Path: deleteRequestPath})
+	see(model.Znode{Path: model.DeleteTopicPath("u")})
+	checkEqual(t, "events after both requests", events, 2)
+	checkEqual(t, "notices for both requests", len(rig.out.notices)-noticesBefore, 1)
+	rig.checkLastNoticePrefix("deletion of u is queued")
+
+	// The plan reports the end of the deletion, and the request's removal adds only an event.
+	rig.finishJob()
+	rig.reportProgress(rig.planner.latest, "done")
+	rig.checkLastNotice("a change: done: seen")
+	noticesBefore = len(rig.out.notices)
+	see(model.Znode{Path: deleteRequestPath, Missing: true})
+	checkEqual(t, "events after the request's removal", events, 3)
+	checkEqual(t, "notices for the request's removal", len(rig.out.notices)-noticesBefore, 0)
+
+	// The next deletion of t is somebody else's.
+	see(model.Znode{Path: deleteRequestPath})
+	rig.checkLastNoticePrefix("deletion of t is queued")
+}
+
+// Reading a request takes time, so it may show only after its topic is gone. That must not be
+// confused with a request for a topic that never existed.
+func TestRequestSeenAfterTopicRemovalEndsAsDone(t *testing.T) {
+	rig := newAdminRig(t)
+
+	applyChanges(rig.Observer, created(topicPath, testCluster[topicPath], 9))
+	applyChanges(rig.Observer, deleted(topicPath))
+	applyChanges(rig.Observer, zkwatch.Change{Path: deleteRequestPath})
+	applyChanges(rig.Observer, deleted(deleteRequestPath))
+	rig.checkLastNotice("deletion of t is done: the topic is gone")
+
+	applyChanges(rig.Observer, zkwatch.Change{Path: model.DeleteTopicPath("u")})
+	applyChanges(rig.Observer, deleted(model.DeleteTopicPath("u")))
+	rig.checkLastNoticePrefix("deletion of u is refused: there is no such topic")
+}
