@@ -1,5 +1,8 @@
 package probe
 
+// These tests cover Prober.Readers, which finds the consumer groups of a topic that is about to be
+// deleted.
+
 import (
 	"context"
 	"maps"
@@ -13,63 +16,84 @@ import (
 	"kstate/model"
 )
 
-// group is what a coordinator knows of a group.
-type group struct {
-	member    []byte // the subscription of its member; nil if it has none
-	committed bool
-	code      int16 // of DescribeGroups
+// A fakeGroupCoordinator responds to requests about the groups that it maps by name.
+type fakeGroupCoordinator map[string]fakeGroup
+
+type fakeGroup struct {
+	subscription  []byte // of its only member; nil if it has no member
+	hasCommitted  bool
+	describeError int16
 }
 
-// coordinator answers the requests about groups.
-type coordinator map[string]group
-
-func (c coordinator) Request(_ context.Context, q kmsg.Request) (kmsg.Response, error) {
-	response := q.ResponseKind()
-	switch a := response.(type) {
+func (c fakeGroupCoordinator) Request(_ context.Context, req kmsg.Request) (kmsg.Response, error) {
+	response := req.ResponseKind()
+	switch resp := response.(type) {
 	case *kmsg.ListGroupsResponse:
 		for _, name := range slices.Sorted(maps.Keys(c)) {
-			a.Groups = append(a.Groups, kmsg.ListGroupsResponseGroup{Group: name, ProtocolType: "consumer"})
+			resp.Groups = append(resp.Groups, kmsg.ListGroupsResponseGroup{Group: name, ProtocolType: "consumer"})
 		}
+
 	case *kmsg.DescribeGroupsResponse:
-		for _, name := range q.(*kmsg.DescribeGroupsRequest).Groups {
-			g := kmsg.DescribeGroupsResponseGroup{Group: name, ErrorCode: c[name].code}
-			if c[name].member != nil {
-				g.Members = []kmsg.DescribeGroupsResponseGroupMember{{ProtocolMetadata: c[name].member}}
+		for _, name := range req.(*kmsg.DescribeGroupsRequest).Groups {
+			group := c[name]
+			described := kmsg.DescribeGroupsResponseGroup{Group: name, ErrorCode: group.describeError}
+			if group.subscription != nil {
+				described.Members = []kmsg.DescribeGroupsResponseGroupMember{{ProtocolMetadata: group.subscription}}
 			}
-			a.Groups = append(a.Groups, g)
+			resp.Groups = append(resp.Groups, described)
 		}
+
 	case *kmsg.OffsetFetchResponse:
-		p := kmsg.OffsetFetchResponseTopicPartition{Offset: -1}
-		if c[q.(*kmsg.OffsetFetchRequest).Group].committed {
-			p.Offset = 0
+		group := c[req.(*kmsg.OffsetFetchRequest).Group]
+		commit := kmsg.OffsetFetchResponseTopicPartition{Offset: -1} // nothing is committed
+		if group.hasCommitted {
+			commit.Offset = 0
 		}
-		a.Topics = []kmsg.OffsetFetchResponseTopic{{Partitions: []kmsg.OffsetFetchResponseTopicPartition{p}}}
+		resp.Topics = []kmsg.OffsetFetchResponseTopic{{Partitions: []kmsg.OffsetFetchResponseTopicPartition{commit}}}
 	}
 	return response, nil
 }
 
-func TestWhichGroupsReadATopic(t *testing.T) {
-	subscribed := func(topics ...string) []byte { return (&kmsg.ConsumerMemberMetadata{Topics: topics}).AppendTo(nil) }
+func subscriptionTo(topics ...string) []byte {
+	metadata := kmsg.ConsumerMemberMetadata{Topics: topics}
+	return metadata.AppendTo(nil)
+}
+
+func TestReadersAreFoundBySubscriptionOrCommit(t *testing.T) {
+	coordinator := fakeGroupCoordinator{
+		"reads":       {subscription: subscriptionTo("u", "t"), hasCommitted: true},
+		"elsewhere":   {subscription: subscriptionTo("u")},
+		"has read":    {hasCommitted: true},
+		"hidden":      {describeError: groupAuthorizationFailed},
+		"rebalancing": {subscription: []byte{}},
+	}
+
 	var got Readers
-	err := got.ask(t.Context(), coordinator{
-		"reads":       {member: subscribed("u", "t"), committed: true},
-		"elsewhere":   {member: subscribed("u")},
-		"has read":    {committed: true},
-		"hidden":      {code: groupAuthorizationFailed},
-		"rebalancing": {member: []byte{}},
-	}, "t", []int32{0})
-	want := Readers{Subscribed: []string{"reads"}, Committed: []string{"has read"},
-		Gaps: []string{"kstate lacks Describe on some groups", "group rebalancing does not show what it subscribes to now"}}
-	if err != nil || !reflect.DeepEqual(got, want) {
-		t.Errorf("%+v, %v", got, err)
+	if err := got.ask(t.Context(), coordinator, "t", []int32{0}); err != nil {
+		t.Fatal(err)
+	}
+
+	want := Readers{
+		Subscribed: []string{"reads"},
+		Committed:  []string{"has read"},
+		Gaps: []string{
+			"kstate lacks Describe on some groups",
+			"group rebalancing does not show what it subscribes to now",
+		},
+	}
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("readers of t:\n got %+v\nwant %+v", got, want)
 	}
 }
 
-func TestTheGroupsOfASilentBrokerAreNotKnown(t *testing.T) {
+func TestReadersReportSilentBrokerAsGap(t *testing.T) {
 	snap := state.NewSnapshot("")
 	snap.Apply(model.Znode{Path: model.BrokerIDPath(1), Data: model.EncodeBroker(&model.Broker{}, 5, -1, 0)})
 	snap.Brokers.Brokers = map[int32]*state.BrokerAnswer{1: {Contact: state.Silent}}
-	if got := new(Prober).Readers(t.Context(), state.ClusterOf(snap), "t"); !slices.Equal(got.Gaps, []string{"broker 1 could not be queried"}) {
-		t.Errorf("%+v", got)
+
+	got := new(Prober).Readers(t.Context(), state.ClusterOf(snap), "t")
+
+	if want := []string{"broker 1 could not be queried"}; !slices.Equal(got.Gaps, want) {
+		t.Errorf("got gaps %q, want %q", got.Gaps, want)
 	}
 }

@@ -1,5 +1,8 @@
 package probe
 
+// A round queries the brokers in a first pass and then rechecks them. newTestRound (helpers_test.go)
+// builds one without real brokers, given the numbers of brokers and of topics.
+
 import (
 	"testing"
 	"time"
@@ -8,27 +11,57 @@ import (
 	"kstate/model"
 )
 
-func TestOnlyNewReplicasAreWaitedFor(t *testing.T) {
+// A broker's metadata is outdated while it creates the logs of new replicas, so the recheck waits
+// for it. No other mismatch may delay the recheck.
+func TestRecheckWaitsOnlyForNewReplicas(t *testing.T) {
+	// In ZooKeeper, the partition's only replica is on broker 0, and its leader epoch is 1.
 	tp := model.TP("t0", 0)
-	r, snap := roundOf(&Prober{}, 1, 1)
-	r.snap = snap
-	led := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{LeaderEpoch: 1, ISR: []int32{0}}}
-	r.cluster.Apply(model.Znode{Path: model.TopicPartitionStatePath(tp), Data: model.EncodePartitionState(led)})
-	for name, c := range map[string]struct {
-		reported state.ReportedPartition
-		age      time.Duration
-		waits    bool
+	r := newTestRound(&Prober{}, 1, 1)
+	r.cluster.Apply(stateZnode(tp, model.LeaderAndIsr{Leader: 0, LeaderEpoch: 1, ISR: []int32{0}}))
+	assignedAt := time.UnixMilli(0)
+
+	tests := []struct {
+		name          string
+		reported      state.ReportedPartition
+		assignmentAge time.Duration
+		wantWait      bool
 	}{
-		"a new topic":         {state.ReportedPartition{Missing: true}, time.Second, true},
-		"an old topic":        {state.ReportedPartition{Missing: true}, time.Minute, false},
-		"a new move":          {state.ReportedPartition{Replicas: []int32{1}}, time.Second, true},
-		"the broker is ahead": {state.ReportedPartition{Replicas: []int32{1}, Epoch: 2}, time.Second, false},
-		"a missed election":   {state.ReportedPartition{Replicas: []int32{0}}, time.Second, false},
-	} {
-		l := newObservation()
-		l.mismatches[tp] = c.reported
-		if topics := r.topicsBeingApplied(l, time.UnixMilli(0).Add(c.age)); (topics != nil) != c.waits {
-			t.Errorf("%s: it waits for %v", name, topics)
-		}
+		{
+			name:          "new topic",
+			reported:      state.ReportedPartition{Missing: true},
+			assignmentAge: time.Second,
+			wantWait:      true,
+		},
+		{
+			name:          "old topic",
+			reported:      state.ReportedPartition{Missing: true},
+			assignmentAge: time.Minute,
+		},
+		{
+			name:          "new reassignment",
+			reported:      state.ReportedPartition{Replicas: []int32{1}, Epoch: 0},
+			assignmentAge: time.Second,
+			wantWait:      true,
+		},
+		{
+			name:          "broker is ahead of ZooKeeper",
+			reported:      state.ReportedPartition{Replicas: []int32{1}, Epoch: 2},
+			assignmentAge: time.Second,
+		},
+		{
+			name:          "broker missed an election",
+			reported:      state.ReportedPartition{Replicas: []int32{0}, Epoch: 0},
+			assignmentAge: time.Second,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			firstPass := newObservation()
+			firstPass.mismatches[tp] = tt.reported
+
+			awaited := r.topicsBeingApplied(firstPass, assignedAt.Add(tt.assignmentAge))
+
+			checkEqual(t, "waits for the topic", awaited != nil, tt.wantWait)
+		})
 	}
 }

@@ -1,0 +1,72 @@
+package probe
+
+// A round is one call of Prober.Ask. It queries the brokers in a first pass and, if something looks
+// wrong, rechecks them. Most tests here send no requests. They build a round, fill in each broker's
+// observations of the two passes (broker.first and broker.current), and call one step of the round.
+
+import (
+	"fmt"
+	"testing"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// newTestRound returns a round on a cluster with the given numbers of brokers and topics.
+//
+// The brokers are numbered from 0 and have empty observations. Each has the listeners SECURE (SSL),
+// INTERNAL and CLIENT (both PLAINTEXT), at host b and ports 100, 200 and 300 plus its ID.
+//
+// The topics were written in the order t0, t1 and so on. Each has 100 partitions, whose only replica
+// is on broker 0. No partition has a state yet.
+func newTestRound(p *Prober, brokers, topics int) *round {
+	r := &round{Prober: p, snap: state.NewSnapshot("")}
+	for id := range int32(brokers) {
+		registration := &model.Broker{Endpoints: []model.Endpoint{
+			{Listener: "SECURE", Protocol: "SSL", Host: "b", Port: 100 + id},
+			{Listener: "INTERNAL", Protocol: "PLAINTEXT", Host: "b", Port: 200 + id},
+			{Listener: "CLIENT", Protocol: "PLAINTEXT", Host: "b", Port: 300 + id},
+		}}
+		r.snap.Apply(model.Znode{Path: model.BrokerIDPath(id), Data: model.EncodeBroker(registration, 5, -1, 0)})
+		r.brokers = append(r.brokers, newTestBroker(id))
+	}
+
+	assignment := encodeAssignment(100, []int32{0})
+	for i := range topics {
+		path := model.TopicPath(fmt.Sprint("t", i))
+		r.snap.Apply(model.Znode{Path: path, Data: assignment, Stat: model.Stat{Mzxid: int64(i + 1)}})
+	}
+
+	r.cluster = state.ClusterOf(r.snap)
+	r.view = r.cluster.View()
+	return r
+}
+
+func newTestBroker(id int32) *broker {
+	return &broker{id: id, first: newObservation(), current: newObservation()}
+}
+
+// encodeAssignment returns the znode data of a topic whose partitions all have the same replicas.
+func encodeAssignment(partitions int32, replicas []int32) []byte {
+	topic := model.TopicAssignment{Version: 3}
+	for n := range partitions {
+		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+			Partition:         n,
+			ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
+		})
+	}
+	return model.EncodeTopic(topic)
+}
+
+// stateZnode returns tp's state znode with the given content.
+func stateZnode(tp model.TopicPartition, leaderAndISR model.LeaderAndIsr) model.Znode {
+	data := model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: leaderAndISR})
+	return model.Znode{Path: model.TopicPartitionStatePath(tp), Data: data}
+}
+
+func checkEqual[T comparable](t *testing.T, what string, got, want T) {
+	t.Helper()
+	if got != want {
+		t.Errorf("%s: got %v, want %v", what, got, want)
+	}
+}

@@ -1,0 +1,114 @@
+package probe
+
+// These tests check how kstate finds out where to reach a cluster's brokers.
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/kafka/security"
+	"kstate/model"
+)
+
+// The brokers of newTestRound have the listeners SECURE (SSL), INTERNAL and CLIENT (both PLAINTEXT).
+func TestChooseListener(t *testing.T) {
+	plaintext := security.Channel{Protocol: security.Plaintext}
+	ssl := security.Channel{Protocol: "SSL"}
+	sasl := security.Channel{Protocol: "SASL_SSL"}
+
+	tests := []struct {
+		name   string
+		prober Prober
+		want   string // the listener, or the start of the error
+	}{
+		{name: "first with PLAINTEXT", prober: Prober{Channel: plaintext}, want: "INTERNAL"},
+		{name: "first with SSL", prober: Prober{Channel: ssl}, want: "SECURE"},
+		{name: "named in lower case", prober: Prober{Channel: plaintext, Listener: "client"}, want: "CLIENT"},
+		{name: "by bootstrap address", prober: Prober{Channel: plaintext, Bootstrap: []string{"b:301"}}, want: "CLIENT"},
+		{
+			name:   "named listener has another protocol",
+			prober: Prober{Channel: plaintext, Listener: "SECURE"},
+			want:   "listener SECURE uses SSL, and kstate PLAINTEXT",
+		},
+		{
+			name:   "named listener does not exist",
+			prober: Prober{Channel: plaintext, Listener: "OTHER"},
+			want:   "the brokers have no listener OTHER; they have SECURE (SSL), INTERNAL (PLAINTEXT), CLIENT (PLAINTEXT)",
+		},
+		{
+			name:   "no listener has the protocol",
+			prober: Prober{Channel: sasl},
+			want:   "the brokers have no listener with SASL_SSL",
+		},
+		{
+			name:   "security settings are unusable",
+			prober: Prober{Channel: sasl, NoChannel: errors.New("no JAAS file")},
+			want:   "no JAAS file",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			r := newTestRound(&tt.prober, 2, 0)
+
+			got, _, err := r.chooseListener(t.Context())
+			if err != nil {
+				got = err.Error()
+			}
+
+			if !strings.HasPrefix(got, tt.want) {
+				t.Errorf("got %q, want %q", got, tt.want)
+			}
+		})
+	}
+}
+
+// During a migration, brokers in KRaft mode count as live, but ZooKeeper has no address for them.
+func TestOnlyRegisteredBrokersHaveAddresses(t *testing.T) {
+	cluster := state.NewCluster(state.DefaultConfig())
+	put := func(path, data string) {
+		cluster.Apply(model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{EphemeralOwner: 1}})
+	}
+	put("/controller", `{"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":4}`)
+	put("/brokers/topics/t", `{"partitions":{"0":[1,2]}}`)
+	put("/brokers/topics/t/partitions/0/state", `{"controller_epoch":4,"leader":1,"version":1,"leader_epoch":3,"isr":[1,2]}`)
+	cluster.SetDualWrite(true)
+	prober := &Prober{Channel: security.Channel{Protocol: security.Plaintext}}
+
+	got, err := prober.Addresses(t.Context(), cluster)
+	if got != nil || err != nil {
+		t.Errorf("with both brokers in KRaft mode: got %v, %v; want nil, nil", got, err)
+	}
+
+	put("/brokers/ids/2", `{"version":4,"host":"h","port":1,"jmx_port":-1,"timestamp":"1",`+
+		`"endpoints":["A://h:1"],"listener_security_protocol_map":{"A":"PLAINTEXT"}}`)
+	got, err = prober.Addresses(t.Context(), cluster)
+	if want := []string{"h:1"}; !slices.Equal(got, want) || err != nil {
+		t.Errorf("with broker 2 in ZooKeeper mode: got %v, %v; want %v, nil", got, err, want)
+	}
+}
+
+// A broker that is missing here may have joined another cluster by mistake. But if that cluster
+// also has the ID of a broker that is live here, the two clusters just use the same IDs.
+func TestMissingBrokerIsFoundInOtherCluster(t *testing.T) {
+	// Broker 1 is live, and broker 2 is missing.
+	cluster := state.NewCluster(state.Config{})
+	cluster.Apply(model.Znode{Path: model.BrokerIDPath(1), Data: []byte(`{"version":1,"jmx_port":-1,"host":"a","port":1}`)})
+	cluster.Apply(model.Znode{Path: model.TopicPath("t"), Data: []byte(`{"version":1,"partitions":{"0":[1,2]}}`)})
+	r := &round{cluster: cluster, view: cluster.View()}
+	other := &kmsg.MetadataResponse{ClusterID: new("other")}
+
+	other.Brokers = []kmsg.MetadataResponseBroker{{NodeID: 2}, {NodeID: 7}}
+	if got := r.foreignBrokersIn(other); len(got) != 1 || got[0].Broker != 2 {
+		t.Errorf("in a cluster with brokers 2 and 7: got %v, want broker 2", got)
+	}
+
+	other.Brokers = []kmsg.MetadataResponseBroker{{NodeID: 2}, {NodeID: 1}}
+	if got := r.foreignBrokersIn(other); got != nil {
+		t.Errorf("in a cluster with brokers 2 and 1: got %v, want none", got)
+	}
+}
