@@ -11,50 +11,89 @@ import (
 	"kstate/model"
 )
 
-// busyCoordinator has, for any group, offsets of so many partitions.
-type busyCoordinator struct{ partitions, requests, groups int }
+// A countingCoordinator is a fake group coordinator that counts what OffsetFetch asks for. All its
+// groups have committed offsets in topic t, and each group's are higher than the previous group's.
+type countingCoordinator struct {
+	offsetsPerGroup int32
 
-func (c *busyCoordinator) Request(_ context.Context, q kmsg.Request) (kmsg.Response, error) {
-	c.requests++
-	a := kmsg.NewPtrOffsetFetchResponse()
-	for _, g := range q.(*kmsg.OffsetFetchRequest).Groups {
-		c.groups++
-		t := kmsg.OffsetFetchResponseGroupTopic{Topic: "t"}
-		for n := range int32(c.partitions) {
-			t.Partitions = append(t.Partitions, kmsg.OffsetFetchResponseGroupTopicPartition{Partition: n, Offset: int64(c.groups)})
-		}
-		a.Groups = append(a.Groups, kmsg.OffsetFetchResponseGroup{Group: g.Group, Topics: []kmsg.OffsetFetchResponseGroupTopic{t}})
-	}
-	return a, nil
+	requests int
+	groups   int
 }
 
-func TestTheQuestionsAboutGroupsAreBounded(t *testing.T) {
+func (c *countingCoordinator) Request(_ context.Context, req kmsg.Request) (kmsg.Response, error) {
+	c.requests++
+	resp := kmsg.NewPtrOffsetFetchResponse()
+	for _, group := range req.(*kmsg.OffsetFetchRequest).Groups {
+		c.groups++
+		topic := kmsg.OffsetFetchResponseGroupTopic{Topic: "t"}
+		for n := range c.offsetsPerGroup {
+			commit := kmsg.OffsetFetchResponseGroupTopicPartition{Partition: n, Offset: int64(c.groups)}
+			topic.Partitions = append(topic.Partitions, commit)
+		}
+		resp.Groups = append(resp.Groups, kmsg.OffsetFetchResponseGroup{
+			Group:  group.Group,
+			Topics: []kmsg.OffsetFetchResponseGroupTopic{topic},
+		})
+	}
+	return resp, nil
+}
+
+// As one of five coordinators, a broker gets a fifth of the limits: 200 groups or 20,000 offsets.
+// The groups that are skipped must be reported as a gap.
+func TestFetchCommitsStaysWithinLimits(t *testing.T) {
 	const coordinators = 5
 	var groups []string
-	for i := range 10_000 / coordinators {
+	for i := range 2000 {
 		groups = append(groups, fmt.Sprint("g", i))
 	}
-	for name, test := range map[string]struct {
-		version    int16
-		everything bool
-		want       busyCoordinator
+
+	tests := []struct {
+		name            string
+		version         int16 // of OffsetFetch
+		offsetsPerGroup int32
+		everything      bool // Prober.Everything
+		wantRequests    int
+		wantGroups      int
 	}{
-		"small groups": {firstMultiGroupVersion, false, busyCoordinator{1, 10, 200}},
-		"large groups": {firstMultiGroupVersion, false, busyCoordinator{500, 2, 40}},
-		"one by one":   {firstMultiGroupVersion - 1, false, busyCoordinator{1, 200, 200}},
-		"everything":   {firstMultiGroupVersion, true, busyCoordinator{1, 100, 2000}},
-	} {
-		r := &round{Prober: &Prober{Everything: test.everything}}
-		b := &broker{current: newObservation(), versions: []kmsg.ApiVersionsResponseApiKey{{ApiKey: kmsg.OffsetFetch.Int16(), MaxVersion: test.version}}}
-		node := busyCoordinator{partitions: test.want.partitions}
-		if err := r.fetchCommits(t.Context(), b, &node, groups, coordinators); err != nil || node != test.want {
-			t.Errorf("%s: %+v, %v", name, node, err)
-		}
-		if said := strings.Contains(fmt.Sprint(b.Gaps), fmt.Sprintf("%d of 2000 groups", node.groups)); said == test.everything {
-			t.Errorf("%s: the gaps are %v", name, b.Gaps)
-		}
-		if highest := b.current.commits[model.TP("t", 0)]; highest.group != groups[node.groups-1] {
-			t.Errorf("%s: the highest commit is %+v", name, highest)
-		}
+		{
+			name:    "small groups reach the limit on groups",
+			version: firstMultiGroupVersion, offsetsPerGroup: 1,
+			wantRequests: 10, wantGroups: 200,
+		},
+		{
+			name:    "large groups reach the limit on offsets",
+			version: firstMultiGroupVersion, offsetsPerGroup: 500,
+			wantRequests: 2, wantGroups: 40,
+		},
+		{
+			name:    "old broker takes one group per request",
+			version: firstMultiGroupVersion - 1, offsetsPerGroup: 1,
+			wantRequests: 200, wantGroups: 200,
+		},
+		{
+			name:    "Everything lifts the limits",
+			version: firstMultiGroupVersion, offsetsPerGroup: 1, everything: true,
+			wantRequests: 100, wantGroups: 2000,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			r := &round{Prober: &Prober{Everything: tt.everything}}
+			b := newTestBroker(0)
+			b.versions = []kmsg.ApiVersionsResponseApiKey{{ApiKey: kmsg.OffsetFetch.Int16(), MaxVersion: tt.version}}
+			coordinator := &countingCoordinator{offsetsPerGroup: tt.offsetsPerGroup}
+
+			if err := r.fetchCommits(t.Context(), b, coordinator, groups, coordinators); err != nil {
+				t.Fatal(err)
+			}
+
+			checkEqual(t, "requests", coordinator.requests, tt.wantRequests)
+			checkEqual(t, "groups fetched", coordinator.groups, tt.wantGroups)
+			highest := b.current.commits[model.TP("t", 0)]
+			checkEqual(t, "group with the highest offset", highest.group, groups[tt.wantGroups-1])
+
+			gap := fmt.Sprintf("%d of 2000 groups", tt.wantGroups)
+			checkEqual(t, "has a gap that says "+gap, strings.Contains(fmt.Sprint(b.Gaps), gap), !tt.everything)
+		})
 	}
 }

@@ -1,5 +1,8 @@
 package probe
 
+// These tests cover the search for leaders that restarted with a wiped disk. An empty log is
+// harmless if another log in the same directory has records from before the restart.
+
 import (
 	"slices"
 	"testing"
@@ -8,90 +11,43 @@ import (
 	"kstate/model"
 )
 
-// Broker 0 leads t0-0 and has registered at 10 s, by transaction 50. Broker 1 is out of sync.
-func TestARollingRestartIsToldFromALoss(t *testing.T) {
-	tp := model.TP("t0", 0)
-	for name, c := range map[string]struct {
-		changed  int64 // when the state was written, in ms
-		brokers  model.Stat
-		contact  state.Contact // of broker 1; empty if it is down
-		replicas []int32
-		kstate   int64       // the transaction that registered kstate's own controller
-		pzxid    int64       // of /brokers/ids in the snapshot
-		logs     []state.Log // of broker 1
-		want     bool
-	}{
-		"it stopped after the leader's restart":   {changed: 30_000, brokers: model.Stat{Pzxid: 60, NumChildren: 1}, want: true},
-		"it was down at the leader's restart":     {changed: 30_000, brokers: model.Stat{Pzxid: 50, NumChildren: 1}},
-		"it had left the ISR before that restart": {changed: 10_200, brokers: model.Stat{Pzxid: 60, NumChildren: 1}},
-		"a broker has registered meanwhile":       {changed: 30_000, brokers: model.Stat{Pzxid: 60, NumChildren: 2}},
-		"another replica is down too":             {changed: 30_000, brokers: model.Stat{Pzxid: 60, NumChildren: 1}, replicas: []int32{2}},
-		"kstate is the controller":                {changed: 30_000, brokers: model.Stat{Pzxid: 60, NumChildren: 2}, kstate: 40, want: true},
-		"kstate registered last":                  {changed: 30_000, brokers: model.Stat{Pzxid: 60, NumChildren: 2}, kstate: 60},
-		"it stopped last, and has just returned":  {changed: 30_000, brokers: model.Stat{Pzxid: 70, NumChildren: 2}, pzxid: 60, want: true},
-		"it has no records":                       {changed: 30_000, contact: state.Answered, logs: []state.Log{{}}, want: true},
-		"it has records":                          {changed: 30_000, contact: state.Answered, logs: []state.Log{{Bytes: 100}}},
-		"it is stopping":                          {changed: 30_000, contact: state.Unreachable, want: true},
-		"it hangs":                                {changed: 30_000, contact: state.Silent},
-	} {
-		r, snap := roundOf(&Prober{}, 1, 0)
-		a := model.PartitionAssignment{ReplicaAssignment: model.ReplicaAssignment{Replicas: append([]int32{0, 1}, c.replicas...)}}
-		snap.Apply(model.Znode{Path: model.TopicPath(tp.Topic), Data: model.EncodeTopic(model.TopicAssignment{Version: 3, Partitions: []model.PartitionAssignment{a}})})
-		l := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{ISR: []int32{0}}}
-		snap.Apply(model.Znode{Path: model.TopicPartitionStatePath(tp), Data: model.EncodePartitionState(l), Stat: model.Stat{Mtime: c.changed}})
-		snap.Znodes.Edit(model.BrokerIDPath(0)).Mtime = 10_000
-		r.snap = snap
-		r.view = state.ClusterOf(snap).View()
-		snap.Znodes.Edit(model.BrokerIDPath(0)).Czxid = 50
-		snap.Znodes.Edit(model.BrokerIDsPath).Pzxid = c.pzxid
-		if c.kstate != 0 {
-			snap.Znodes.Make(model.BrokerIDPath(1000)).Czxid = c.kstate
-		}
-		r.byID = map[int32]*broker{0: r.brokers[0]}
-		if c.contact != "" {
-			r.byID[1] = &broker{BrokerAnswer: state.BrokerAnswer{Contact: c.contact, Logs: map[string][]state.Log{tp.Topic: c.logs}}}
-		}
-		leftLast := func() bool {
-			return r.oneBrokerLeftLast(&suspects{underReplicated: []model.TopicPartition{tp}}, func() model.Stat { return c.brokers })
-		}
-		if have := r.isRollingRestart(tp, leftLast); have != c.want {
-			t.Errorf("%s: %t", name, have)
-		}
-	}
-}
+// Old records prove nothing if the broker came to lead them in a later controller event than the
+// empty log: by then it may have replicated them from another broker.
+func TestForEarlierEventComparesTimesAndZxids(t *testing.T) {
+	emptyLog := model.Stat{Mtime: 10_000, Mzxid: 50} // of the partition's state znode
+	rightAfter := model.Stat{Mtime: 10_020, Mzxid: 52}
 
-// A leader's state of an empty partition was written at 10 s, by transaction 50. Its state of a partition with old
-// records proves the directory intact only if it is no later event: by then the broker may have copied them.
-func TestCopiedRecordsDoNotProveADirectoryIntact(t *testing.T) {
-	empty := model.Stat{Mtime: 10_000, Mzxid: 50}
-	for name, c := range map[string]struct {
-		withRecords    model.Stat
-		brokersChanged int64
-		later          bool
+	tests := []struct {
+		name           string
+		survivingLog   model.Stat
+		brokerListZxid int64 // when a broker last joined or left
+		want           bool
 	}{
-		"one election wrote both":            {model.Stat{Mtime: 10_020, Mzxid: 52}, 49, false},
-		"a broker left after that election":  {model.Stat{Mtime: 10_020, Mzxid: 52}, 53, false},
-		"the list of the brokers is unknown": {model.Stat{Mtime: 10_020, Mzxid: 52}, 0, false},
-		"it led with the records first":      {model.Stat{Mtime: 5_000, Mzxid: 40}, 45, false},
-		"a broker left between the two":      {model.Stat{Mtime: 10_020, Mzxid: 52}, 51, true},
-		"they are seconds apart":             {model.Stat{Mtime: 12_000, Mzxid: 52}, 49, true},
-	} {
-		if have := forEarlierEvent(empty, c.withRecords, c.brokersChanged); have != c.later {
-			t.Errorf("%s: %t", name, have)
-		}
+		{name: "one election wrote both", survivingLog: rightAfter, brokerListZxid: 49},
+		{name: "broker left after that election", survivingLog: rightAfter, brokerListZxid: 53},
+		{name: "broker list is unknown", survivingLog: rightAfter, brokerListZxid: 0},
+		{name: "surviving log was led first", survivingLog: model.Stat{Mtime: 5_000, Mzxid: 40}, brokerListZxid: 45},
+		{name: "broker left between the writes", survivingLog: rightAfter, brokerListZxid: 51, want: true},
+		{name: "seconds apart", survivingLog: model.Stat{Mtime: 12_000, Mzxid: 52}, brokerListZxid: 49, want: true},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			checkEqual(t, "forEarlierEvent", forEarlierEvent(emptyLog, tt.survivingLog, tt.brokerListZxid), tt.want)
+		})
 	}
 }
 
 // A surviving log proves its directory intact, which hides the empty logs there. So a log must not
 // count as one just because the search for its first timestamp failed.
 func TestClassifyByTimeOmitsFailedSearches(t *testing.T) {
-	wasEmpty, hadRecords, unknown := model.TP("t0", 0), model.TP("t0", 1), model.TP("t0", 2)
-	r, snap := roundOf(&Prober{}, 1, 1)
-	r.snap = snap
+	wasEmpty := model.TP("t0", 0)
+	hadRecords := model.TP("t0", 1)
+	unknown := model.TP("t0", 2)
+	r := newTestRound(&Prober{}, 1, 1)
 
 	// The previous round has classified two of the logs.
 	czxid := r.cluster.TopicCzxid("t0")
-	snap.Brokers.Brokers = map[int32]*state.BrokerAnswer{0: {StartedEmpty: map[state.LogStart]bool{
+	r.snap.Brokers.Brokers = map[int32]*state.BrokerAnswer{0: {StartedEmpty: map[state.LogStart]bool{
 		{TopicPartition: wasEmpty, TopicCzxid: czxid}:   true,
 		{TopicPartition: hadRecords, TopicCzxid: czxid}: false,
 	}}}

@@ -1,75 +1,103 @@
 package probe
 
+// These tests check when a broker's metadata counts as different from ZooKeeper. They use a round
+// without real brokers (see helpers_test.go), and fill in the responses themselves.
+
 import (
 	"testing"
-
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
-// roundWithState has two brokers that answer. t0-0 has that leader, the ISR 0, and leader epoch 5.
-func roundWithState(leader int32) (*round, model.TopicPartition) {
-	tp := model.TP("t0", 0)
-	r, _ := roundOf(&Prober{}, 2, 1)
-	led := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: leader, LeaderEpoch: 5, ISR: []int32{0}}}
-	r.cluster.Apply(model.Znode{Path: model.TopicPartitionStatePath(tp), Data: model.EncodePartitionState(led)})
+// newRoundWithLeader returns a round in which brokers 0 and 1 have responded. In ZooKeeper, tp has
+// the given leader, leader epoch 5, and broker 0 as its only replica and ISR member.
+func newRoundWithLeader(leader int32) (r *round, tp model.TopicPartition) {
+	tp = model.TP("t0", 0)
+	r = newTestRound(&Prober{}, 2, 1)
+	r.cluster.Apply(stateZnode(tp, model.LeaderAndIsr{Leader: leader, LeaderEpoch: 5, ISR: []int32{0}}))
 	r.view = r.cluster.View()
 	for _, b := range r.brokers {
 		b.Contact = state.Answered
-		b.first = newObservation()
-		b.current = newObservation()
 	}
 	return r, tp
 }
 
-func TestMetadataIsTrustedByVersion(t *testing.T) {
-	type told = kmsg.MetadataResponseTopicPartition
-	leaderless := told{Leader: model.NoLeader, LeaderEpoch: state.Unknown}
-	listenerNotFound := told{Leader: model.NoLeader, LeaderEpoch: state.Unknown, ErrorCode: 72}
-	for name, c := range map[string]struct {
-		version  int16
-		leader   int32 // in the znode
-		listener string
-		told     told
-		behind   bool // the leader does not know the epoch of the znode
-		differs  bool
+// Before Kafka 2.4, a broker may report too low a leader epoch. Old brokers also report "no leader"
+// in the same way whether there is none, or the leader merely lacks the client's listener.
+func TestMetadataMismatchAllowsForOldReleases(t *testing.T) {
+	// The versions of the Metadata response in some Kafka releases.
+	const (
+		kafka11 = 5
+		kafka22 = 7
+		kafka23 = 8
+		kafka24 = 9
+	)
+	const errListenerNotFound = 72
+	var (
+		olderEpoch = partitionMetadata{Leader: 0, LeaderEpoch: 4, ISR: []int32{0}}
+		newerEpoch = partitionMetadata{Leader: 0, LeaderEpoch: 6, ISR: []int32{0}}
+		noLeader   = partitionMetadata{Leader: model.NoLeader, LeaderEpoch: state.Unknown}
+		noListener = partitionMetadata{Leader: model.NoLeader, LeaderEpoch: state.Unknown, ErrorCode: errListenerNotFound}
+	)
+
+	tests := []struct {
+		name           string
+		version        int16
+		reported       partitionMetadata
+		listener       string // that kstate uses; the leader has CLIENT, but not NEW
+		offline        bool   // ZooKeeper has no leader
+		leaderIsBehind bool   // the leader doesn't know ZooKeeper's epoch either
+		wantMismatch   bool
 	}{
-		"a move on 2.3":             {version: 8, told: told{LeaderEpoch: 4, ISR: []int32{0}}},
-		"a missed update on 2.4":    {version: 9, told: told{LeaderEpoch: 4, ISR: []int32{0}}, differs: true},
-		"a raised znode on 2.2":     {version: 7, told: told{LeaderEpoch: 4, ISR: []int32{0}}, behind: true, differs: true},
-		"a restored znode on 2.2":   {version: 7, told: told{LeaderEpoch: 6, ISR: []int32{0}}, differs: true},
-		"an edited znode on 2.2":    {version: 7, listener: "CLIENT", told: listenerNotFound, differs: true},
-		"offline on 2.2":            {version: 7, leader: model.NoLeader, listener: "CLIENT", told: listenerNotFound},
-		"a missing listener on 2.2": {version: 7, listener: "NEW", told: listenerNotFound},
-		"offline on 1.1":            {version: 5, leader: model.NoLeader, told: leaderless},
-		"a missed election on 1.1":  {version: 5, listener: "CLIENT", told: leaderless, differs: true},
-		"a missing listener on 1.1": {version: 5, listener: "NEW", told: leaderless},
-	} {
-		r, tp := roundWithState(c.leader)
-		r.leaderIsBehind = map[model.TopicPartition]bool{tp: c.behind}
-		b := r.brokers[1]
-		b.Listener = c.listener
-		c.told.Replicas = []int32{0}
-		r.compareTopic(b, r.view.Topic(tp.Topic), []told{c.told}, c.version)
-		if reported, differs := b.current.mismatches[tp]; differs != c.differs {
-			t.Errorf("%s: differs is %t: %+v", name, differs, reported)
-		}
+		{name: "2.3 after a reassignment", version: kafka23, reported: olderEpoch},
+		{name: "2.4 missed an update", version: kafka24, reported: olderEpoch, wantMismatch: true},
+		{name: "2.2 with a raised znode", version: kafka22, reported: olderEpoch, leaderIsBehind: true, wantMismatch: true},
+		{name: "2.2 with a restored znode", version: kafka22, reported: newerEpoch, wantMismatch: true},
+
+		{name: "2.2 with an edited znode", version: kafka22, reported: noListener, listener: "CLIENT", wantMismatch: true},
+		{name: "2.2 offline", version: kafka22, reported: noListener, listener: "CLIENT", offline: true},
+		{name: "2.2 leader lacks the listener", version: kafka22, reported: noListener, listener: "NEW"},
+
+		{name: "1.1 missed an election", version: kafka11, reported: noLeader, listener: "CLIENT", wantMismatch: true},
+		{name: "1.1 offline", version: kafka11, reported: noLeader, offline: true},
+		{name: "1.1 leader lacks the listener", version: kafka11, reported: noLeader, listener: "NEW"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			leader := int32(0)
+			if tt.offline {
+				leader = model.NoLeader
+			}
+			r, tp := newRoundWithLeader(leader)
+			r.leaderIsBehind = map[model.TopicPartition]bool{tp: tt.leaderIsBehind}
+			b := r.brokers[1]
+			b.Listener = tt.listener
+			tt.reported.Replicas = []int32{0}
+
+			r.compareTopic(b, r.view.Topic(tp.Topic), []partitionMetadata{tt.reported}, tt.version)
+
+			_, mismatch := b.current.mismatches[tp]
+			checkEqual(t, "mismatch", mismatch, tt.wantMismatch)
+		})
 	}
 }
 
-func TestLateISRMakesNoBrokerStale(t *testing.T) {
-	for _, knownAtFirstLook := range []bool{false, true} {
-		r, tp := roundWithState(0)
-		written := partitionInZnodes(tp, r.view.Partition(tp))
-		earlier := written
-		earlier.ISR = []int32{0, 1}
-		r.brokers[0].first.describedTopics[tp.Topic] = knownAtFirstLook
-		r.brokers[1].current.mismatches[tp] = earlier
-		r.confirmStale(tp, &written)
-		if stale := r.brokers[1].Stale; (stale != nil) != knownAtFirstLook {
-			t.Errorf("known at the first look: %t; stale: %v", knownAtFirstLook, stale)
+// An ISR that a leader writes reaches the other brokers late, possibly during the recheck. So the
+// previous ISR makes a broker stale only if another broker knew the new one in the first pass.
+func TestOutdatedISRIsStaleOnlyIfOthersKnewBetter(t *testing.T) {
+	for _, knownInFirstPass := range []bool{false, true} {
+		r, tp := newRoundWithLeader(0)
+		inZnodes := partitionInZnodes(tp, r.view.Partition(tp))
+		outdated := inZnodes
+		outdated.ISR = []int32{0, 1}
+		r.brokers[0].first.describedTopics[tp.Topic] = knownInFirstPass
+		r.brokers[1].current.mismatches[tp] = outdated
+
+		r.confirmStale(tp, &inZnodes)
+
+		if stale := r.brokers[1].Stale != nil; stale != knownInFirstPass {
+			t.Errorf("with knownInFirstPass = %t: got stale = %t, want %t", knownInFirstPass, stale, knownInFirstPass)
 		}
 	}
 }
