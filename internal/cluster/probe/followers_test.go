@@ -1,101 +1,177 @@
 package probe
 
+// A round measures followers twice: in its first pass (broker.first) and in the recheck
+// (broker.current). These tests check what it concludes from the two measurements. In a
+// followerLag, end is the follower's log end offset.
+
 import (
 	"testing"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
-func TestWhenAFollowerKeepsUp(t *testing.T) {
-	for name, test := range map[string]struct {
+func TestKeepsUpComparesBothMeasurements(t *testing.T) {
+	tests := []struct {
+		name          string
 		first, second followerLag
 		want          bool
 	}{
-		"at the end of an idle log":       {followerLag{9, 9, 9}, followerLag{9, 9, 9}, true},
-		"it follows the high watermark":   {followerLag{8, 9, 8}, followerLag{18, 20, 18}, true},
-		"records have only just come":     {followerLag{9, 9, 9}, followerLag{9, 12, 9}, true},
-		"behind":                          {followerLag{2, 9, 9}, followerLag{4, 20, 20}, false},
-		"at a high watermark that sticks": {followerLag{1, 6, 1}, followerLag{1, 6, 1}, false},
-	} {
-		if keepsUp(test.first, test.second) != test.want {
-			t.Errorf("%s: want %t", name, test.want)
-		}
+		{
+			name:   "at the end of an idle log",
+			first:  followerLag{end: 9, leaderEnd: 9, highWatermark: 9},
+			second: followerLag{end: 9, leaderEnd: 9, highWatermark: 9},
+			want:   true,
+		},
+		{
+			name:   "advancing with the high watermark",
+			first:  followerLag{end: 8, leaderEnd: 9, highWatermark: 8},
+			second: followerLag{end: 18, leaderEnd: 20, highWatermark: 18},
+			want:   true,
+		},
+		{
+			name:   "records have only just arrived",
+			first:  followerLag{end: 9, leaderEnd: 9, highWatermark: 9},
+			second: followerLag{end: 9, leaderEnd: 12, highWatermark: 9},
+			want:   true,
+		},
+		{
+			name:   "behind the high watermark",
+			first:  followerLag{end: 2, leaderEnd: 9, highWatermark: 9},
+			second: followerLag{end: 4, leaderEnd: 20, highWatermark: 20},
+		},
+		{
+			name:   "at a stalled high watermark",
+			first:  followerLag{end: 1, leaderEnd: 6, highWatermark: 1},
+			second: followerLag{end: 1, leaderEnd: 6, highWatermark: 1},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			checkEqual(t, "keepsUp", keepsUp(tt.first, tt.second), tt.want)
+		})
 	}
 }
 
-func TestWhoWinsARace(t *testing.T) {
-	for name, test := range map[string]struct {
-		second        followerLag
-		close, isLost bool
+func TestProgressComparesReplicatedWithWrittenRecords(t *testing.T) {
+	first := followerLag{end: 10, leaderEnd: 100}
+
+	tests := []struct {
+		name              string
+		second            followerLag
+		wantInconclusive  bool
+		wantFallingBehind bool
 	}{
-		"nothing is written":   {followerLag{end: 10, leaderEnd: 100}, false, false},
-		"it stands still":      {followerLag{end: 10, leaderEnd: 130}, true, false},
-		"it copies a third":    {followerLag{end: 20, leaderEnd: 130}, true, true},
-		"it gains a little":    {followerLag{end: 45, leaderEnd: 130}, true, false},
-		"it clearly gains":     {followerLag{end: 90, leaderEnd: 130}, false, false},
-		"its end is not known": {followerLag{end: state.Unknown, leaderEnd: 130}, false, false},
-	} {
-		var x replicationProgress
-		x.add(followerLag{end: 10, leaderEnd: 100}, test.second)
-		if x.isInconclusive() != test.close || x.isFallingBehind() != test.isLost {
-			t.Errorf("%s: %+v", name, x)
-		}
+		{name: "nothing is written", second: followerLag{end: 10, leaderEnd: 100}},
+		{name: "follower stands still", second: followerLag{end: 10, leaderEnd: 130}, wantInconclusive: true},
+		{
+			name:              "follower replicates a third",
+			second:            followerLag{end: 20, leaderEnd: 130},
+			wantInconclusive:  true,
+			wantFallingBehind: true,
+		},
+		{name: "follower gains a little", second: followerLag{end: 45, leaderEnd: 130}, wantInconclusive: true},
+		{name: "follower clearly gains", second: followerLag{end: 90, leaderEnd: 130}},
+		{name: "follower's end is unknown", second: followerLag{end: state.Unknown, leaderEnd: 130}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			var progress replicationProgress
+			progress.add(first, tt.second)
+
+			checkEqual(t, "isInconclusive", progress.isInconclusive(), tt.wantInconclusive)
+			checkEqual(t, "isFallingBehind", progress.isFallingBehind(), tt.wantFallingBehind)
+		})
 	}
 }
 
-func TestWhenAFollowerInSyncHoldsUpWrites(t *testing.T) {
-	const waiting = 100 // the end of the leader's log at the first look
+// A partition is stalled if the records that were uncommitted in the first pass still are in the
+// recheck, even if the high watermark has moved.
+func TestSlowInSyncFollowerStallsPartition(t *testing.T) {
+	const (
+		firstLeaderEnd  = 100
+		secondLeaderEnd = 200
+	)
 	tp := model.TP("t", 0)
-	for name, test := range map[string]struct {
-		watermark int64 // at the second look
-		want      bool
+	brokerWithLog := func(id int32, end int64) *broker {
+		b := newTestBroker(id)
+		b.Contact = state.Answered
+		b.logEntry(tp).End = end
+		return b
+	}
+
+	tests := []struct {
+		name        string
+		followerEnd int64 // in the recheck; also the high watermark
+		wantStalls  int
 	}{
-		"it stands still": {40, true},
-		"it is too slow":  {70, true},
-		"it keeps up":     {180, false},
-	} {
-		withLog := func(id int32, end int64) *broker {
-			b := &broker{id: id, first: newObservation(), current: newObservation()}
-			b.Contact = state.Answered
-			b.logEntry(tp).End = end
-			return b
-		}
-		leader, follower := withLog(1, 200), withLog(2, test.watermark)
-		leader.first.uncommittedEnds[tp] = waiting
-		leader.current.uncommittedEnds[tp] = 200
-		leader.current.highWatermarks[tp] = test.watermark
-		leader.current.endsKnownAt = leader.first.endsKnownAt.Add(3900 * time.Millisecond)
-		r := &round{byID: map[int32]*broker{1: leader, 2: follower}}
-		r.confirmLeader(leader, tp, &state.ReportedPartition{ISR: []int32{1, 2}})
-		if (len(leader.Stalls) == 1 && leader.Stalls[0].Seconds == 3) != test.want {
-			t.Errorf("%s: %+v", name, leader.Stalls)
-		}
+		{name: "follower stands still", followerEnd: 40, wantStalls: 1},
+		{name: "follower is too slow", followerEnd: 70, wantStalls: 1},
+		{name: "follower keeps up", followerEnd: 180, wantStalls: 0},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			follower := brokerWithLog(2, tt.followerEnd)
+			leader := brokerWithLog(1, secondLeaderEnd)
+			leader.first.uncommittedEnds[tp] = firstLeaderEnd
+			leader.current.uncommittedEnds[tp] = secondLeaderEnd
+			leader.current.highWatermarks[tp] = tt.followerEnd
+			leader.current.endsKnownAt = leader.first.endsKnownAt.Add(3900 * time.Millisecond)
+			r := &round{byID: map[int32]*broker{1: leader, 2: follower}}
+
+			r.confirmLeader(leader, tp, &state.ReportedPartition{ISR: []int32{1, 2}})
+
+			checkEqual(t, "stalls", len(leader.Stalls), tt.wantStalls)
+			for _, stall := range leader.Stalls {
+				checkEqual(t, "whole seconds of the stall", stall.Seconds, 3)
+			}
+		})
 	}
 }
 
-func TestSlowFollowerIsJudgedOverAllItsLeaders(t *testing.T) {
-	r, snap := roundOf(&Prober{}, 3, 1)
-	r.snap = snap
+// Brokers 1 and 2 each append 30 records, and broker 0 replicates 40 from the first and none from the
+// second. Overall it is falling behind, so both partitions are reported.
+func TestFollowerSpeedIsSummedOverItsLeaders(t *testing.T) {
+	r := newTestRound(&Prober{}, 3, 1)
 	r.byID = map[int32]*broker{}
 	for _, b := range r.brokers {
-		b.first = newObservation()
-		b.current = newObservation()
 		r.byID[b.id] = b
 	}
+
 	follower := r.byID[0]
+	replicatedByLeader := map[int32]int64{1: 40, 2: 0}
 	unchanged := map[model.TopicPartition]bool{}
-	for leader, copied := range map[int32]int64{1: 40, 2: 0} { // it gains on the first, and loses more to the second
-		tp := model.TP("t0", leader)
-		l := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: leader, ISR: []int32{leader}}}
-		r.cluster.Apply(model.Znode{Path: model.TopicPartitionStatePath(tp), Data: model.EncodePartitionState(l)})
-		follower.first.lags[tp] = followerLag{10, 100, 100}
-		follower.current.lags[tp] = followerLag{10 + copied, 130, 130}
+	for leader, replicated := range replicatedByLeader {
+		tp := model.TP("t0", leader) // broker n leads partition n
+		r.cluster.Apply(stateZnode(tp, model.LeaderAndIsr{Leader: leader, ISR: []int32{leader}}))
+		follower.first.lags[tp] = followerLag{end: 10, leaderEnd: 100, highWatermark: 100}
+		follower.current.lags[tp] = followerLag{end: 10 + replicated, leaderEnd: 130, highWatermark: 130}
 		unchanged[tp] = true
 	}
 	r.view = r.cluster.View()
-	if list := r.findStalledFollowers(t.Context(), unchanged); len(list) != 2 {
-		t.Errorf("%+v", list)
+
+	if got := r.findStalledFollowers(t.Context(), unchanged); len(got) != 2 {
+		t.Errorf("got stalled followers %+v, want one for each of the 2 partitions", got)
 	}
+}
+
+// If the leader withholds its high watermark, followers are compared with its log end offset.
+func TestFollowersAreMeasuredWithoutHighWatermark(t *testing.T) {
+	tp := model.TP("t", 0)
+	leader := newTestBroker(0)
+	leader.logEntry(tp).End = 4
+	leader.recordHighWatermark(tp, &kmsg.ListOffsetsResponseTopicPartition{ErrorCode: int16(errOffsetNotAvailable)})
+
+	position, known := leader.position(tp)
+	if !known {
+		t.Fatal("the leader's position is unknown, want its log end offset")
+	}
+
+	lag := followerLag{end: 3, leaderEnd: position.End, highWatermark: position.HighWatermark}
+	checkEqual(t, "caught up at offset 3", lag.isCaughtUp(), false)
+	lag.end = 4
+	checkEqual(t, "caught up at offset 4", lag.isCaughtUp(), true)
 }
