@@ -1,173 +1,248 @@
 package shadow
 
+// Most of a topic deletion leaves no trace in ZooKeeper, so the tracker has to assume it. These tests
+// check those assumptions. The rig and the notation of transitions are explained in rig_test.go.
+// elapse takes milliseconds.
+
 import (
-	"fmt"
-	"math/rand/v2"
 	"slices"
 	"testing"
 
-	"kstate/internal/testkit/rounds"
-	"kstate/internal/zk/server"
+	"kstate/engine"
 	"kstate/model"
 )
 
-// slowMirror reports a deletion in the order of events, and any other change when it has come to read the znode.
-type slowMirror struct {
-	s       *scene
-	unread  []string
-	updates []Update
+func TestUnseenDeletionStepsAreMarkedAsInferred(t *testing.T) {
+	rig := newRig(t, 1, 2, 3)
+	rig.createTopic("t", []int32{1, 2}, []int32{2, 3})
+	rig.attachTracker()
+
+	rig.checkFollows("t is deleted", func() { rig.requestDeletion("t") })
+
+	rig.checkObserved("t-0@1 OnlineReplica>OfflineReplica") // this one writes the state znode
+	rig.checkInferred("t-0 OnlinePartition>OfflinePartition")
+	rig.checkInferred("t-0@1 OfflineReplica>ReplicaDeletionStarted")
+	rig.checkInferred("t-0@1 ReplicaDeletionStarted>ReplicaDeletionSuccessful")
+	rig.checkInferred("t-1@3 ReplicaDeletionSuccessful>NonExistentReplica")
 }
 
-// newSlowMirror replaces the scene's mirror with one that reads at random between the controller's steps.
-func newSlowMirror(s *scene, r *rand.Rand) *slowMirror {
-	s.late = true
-	m := &slowMirror{s: s}
-	s.store.Watch(m, "/")
-	slowness := 1 << r.IntN(9)
-	s.stopsAt = func() bool {
-		if len(m.unread) > 0 && r.IntN(slowness) == 0 {
-			m.read(r.IntN(len(m.unread)))
-		}
-		return false
-	}
-	return m
-}
+// The tracker assumes that brokers confirm a deletion, but only for 15 seconds.
+func TestAssumedConfirmationIsRetractedIfTopicRemains(t *testing.T) {
+	tp := model.TP("t", 0)
+	rig := newRig(t, 1, 2)
+	rig.createTopic("t", []int32{1, 2})
+	rig.attachTracker()
+	rig.ignoresStopReplica[2] = true
 
-func (m *slowMirror) Notify(e server.Event) {
-	m.unread = slices.DeleteFunc(m.unread, func(path string) bool { return path == e.Path })
-	if e.Type == model.NodeDeleted {
-		m.updates = append(m.updates, Update{Znode: model.Znode{Path: e.Path, Missing: true}})
-	} else {
-		m.unread = append(m.unread, e.Path)
-	}
-}
+	// After 10 seconds, the assumption is neither reported nor retracted.
+	rig.requestDeletion("t")
+	rig.elapse(10_000)
+	checkEqual(t, "notices after 10 s", len(rig.output.Notices), 0)
+	checkEqual(t, "confirmation reported as inferred after 10 s",
+		rig.inferred["t-0@2 ReplicaDeletionStarted>ReplicaDeletionSuccessful"], false)
 
-func (m *slowMirror) read(i int) {
-	path := m.unread[i]
-	m.unread = slices.Delete(m.unread, i, i+1)
-	data, stat, _ := m.s.store.Get(path)
-	m.updates = append(m.updates, Update{Znode: model.Znode{Path: path, Data: data, Stat: stat.Stat}})
-}
+	// After 20 seconds it has been retracted. The tracker can't tell which broker is at fault.
+	rig.elapse(10_000)
+	checkEqual(t, "notices after 20 s", len(rig.output.Notices), 1)
+	rig.checkNotice("deletion of t,")
+	rig.checkNoDivergence()
+	rig.elapse(10_000)
+	replicasByState := rig.tracker.status().Deleting["t"]
+	checkEqual(t, "replicas in ReplicaDeletionStarted", replicasByState[model.ReplicaDeletionStarted], 2)
 
-func (m *slowMirror) readAll() {
-	for len(m.unread) > 0 {
-		m.read(0)
-	}
-}
-
-// deliver feeds all updates to the tracker, with random pauses.
-func (m *slowMirror) deliver(r *rand.Rand) {
-	m.readAll()
-	pauses := []int64{20, 140, 500, 6_000, 20_000}
-	rarity := 1 + r.IntN(12)
-	for _, u := range m.updates {
-		m.s.tr.feed([]Update{u}, m.s.now)
-		if r.IntN(rarity) == 0 {
-			m.s.pass(pauses[r.IntN(len(pauses))])
-		}
-	}
-	m.s.pass(20_000)
-}
-
-func TestAWatchedDeletionHasAllItsStepsHoweverLateItIsSeen(t *testing.T) {
-	for seed := range uint64(rounds.Of(100, 2000)) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			r := rand.New(rand.NewPCG(seed, 0))
-			s := newScene(t, nil, 1, 2, 3)
-			assignment := [][]int32{{1, 2, 3}, {2, 3}, {3}}[:1+r.IntN(3)]
-			s.topic("t", assignment...)
-			s.attach()
-			m := newSlowMirror(s, r)
-			blocked := r.IntN(3) == 0
-			if blocked {
-				s.kill(3)
-				s.run()
-			}
-			s.create(model.DeleteTopicPath("t"), nil)
-			s.run()
-			if blocked && r.IntN(2) == 0 {
-				s.remove(model.ControllerPath)
-				s.run()
-			}
-			if blocked {
-				s.start(3)
-				s.run()
-			}
-			if r.IntN(4) == 0 {
-				s.topic("t", []int32{1})
-				s.run()
-			}
-			m.deliver(r)
-			checkDeletionSteps(t, s.updates.Records, assignment)
-		})
+	// Broker 2 responds at last, and the deletion finishes.
+	rig.ignoresStopReplica[2] = false
+	deleteReplica := model.StopReplicaEntry{TopicPartition: tp, Delete: true}
+	rig.world.Push(&model.Responded{
+		Broker:   2,
+		Request:  &model.StopReplicaRequest{Callback: true, Entries: []model.StopReplicaEntry{deleteReplica}},
+		Response: model.ControlResponse{Partitions: []model.PartitionError{{TopicPartition: tp}}},
+	})
+	rig.elapse(2_000)
+	for _, replica := range []string{"t-0@1", "t-0@2"} {
+		rig.checkReported(replica + " ReplicaDeletionStarted>ReplicaDeletionSuccessful")
+		rig.checkReported(replica + " ReplicaDeletionSuccessful>NonExistentReplica")
 	}
 }
 
-func checkDeletionSteps(t *testing.T, records []model.Record, assignment [][]int32) {
-	way := []model.ReplicaState{model.OfflineReplica, model.ReplicaDeletionStarted, model.ReplicaDeletionSuccessful, model.NonExistentReplica}
-	passed := map[model.Replica]int{}
-	removed := map[model.TopicPartition]bool{}
-	for _, r := range records {
-		switch move := r.Step.(type) {
-		case *model.MoveReplica:
-			if !model.ReplicaGraph.Allows(move.From, move.To) {
-				t.Errorf("no such edge: %s", move)
-			}
-			if passed[move.Replica] == len(way) && move.To == model.NonExistentReplica {
-				t.Errorf("repeated: %s", move)
-			}
-			if passed[move.Replica] == 0 && move.From == model.OfflineReplica { // since before the deletion
-				passed[move.Replica]++
-			}
-			if n := passed[move.Replica]; n < len(way) && way[n] == move.To {
-				passed[move.Replica]++
-			}
-		case *model.MovePartition:
-			if !model.PartitionGraph.Allows(move.From, move.To) {
-				t.Errorf("no such edge: %s", move)
-			}
-			removed[move.TopicPartition] = removed[move.TopicPartition] || move.To == model.NonExistentPartition
-		}
-	}
-	for n, replicas := range assignment {
-		tp := model.TP("t", int32(n))
-		if !removed[tp] {
-			t.Errorf("%s never becomes NonExistent", tp)
-		}
-		for _, b := range replicas {
-			if steps := passed[model.Replica{TopicPartition: tp, Broker: b}]; steps < len(way) {
-				t.Errorf("%s@%d never reaches %s", tp, b, way[steps])
-			}
-		}
-	}
-	if t.Failed() {
-		for _, r := range records {
-			t.Log(r.At, r.Step)
-		}
+func TestConfirmationIsNotAssumedFromBrokerThatDies(t *testing.T) {
+	rig := newRig(t, 1, 2)
+	rig.createTopic("t", []int32{1, 2})
+	rig.attachTracker()
+	rig.ignoresStopReplica[2] = true
+	rig.requestDeletion("t")
+	rig.elapse(1_000)
+
+	rig.killBroker(2)
+	rig.elapse(2_000)
+	replicasByState := rig.tracker.status().Deleting["t"]
+	checkEqual(t, "replicas in OfflineReplica", replicasByState[model.OfflineReplica], 1)
+	checkEqual(t, "replicas in ReplicaDeletionSuccessful", replicasByState[model.ReplicaDeletionSuccessful], 1)
+
+	rig.ignoresStopReplica[2] = false
+	rig.startBroker(2)
+	rig.elapse(3_000)
+	rig.checkSameTransitions("the whole deletion", rig.actual)
+}
+
+func TestDeletionIsReportedBeforeUnrelatedBrokerReturns(t *testing.T) {
+	rig := newRig(t, 1, 2, 3)
+	rig.createTopic("t", []int32{1, 2})
+	rig.createTopic("other", []int32{1, 3})
+	rig.attachTracker()
+	rig.checkFollows("brokers 2 and 3 die", func() {
+		rig.killBroker(2)
+		rig.killBroker(3)
+	})
+	rig.checkFollows("the deletion waits for broker 2", func() { rig.requestDeletion("t") })
+
+	rig.checkFollows("the brokers return in turn", func() {
+		rig.startBroker(2)
+		rig.runController()
+		rig.startBroker(3)
+	})
+
+	deletion := slices.Index(rig.reported, "t-0@2 OfflineReplica>ReplicaDeletionStarted")
+	broker3Returns := slices.Index(rig.reported, "other-0@3 OfflineReplica>OnlineReplica")
+	if broker3Returns < deletion {
+		t.Errorf("got transitions %q, want the deletion before broker 3's return", rig.reported)
 	}
 }
 
-func TestZnodesThatGoWithoutARequestDeleteNoReplica(t *testing.T) {
-	s := newScene(t, nil, 1, 2)
-	s.topic("t", []int32{1, 2})
-	s.attach()
-	for path := model.TopicPartitionStatePath(model.TP("t", 0)); path != model.TopicsPath; path = model.ParentPath(path) {
-		s.remove(path)
-	}
-	s.pass(10_000)
-	if len(s.told) > 0 {
-		t.Errorf("told: %v", s.told)
-	}
+// The request arrives while the tracker is pausing for a reordering of replicas.
+func TestBlockedDeletionIsFollowedRightAfterReordering(t *testing.T) {
+	rig := newRig(t, 1, 2, 3)
+	rig.createTopic("t", []int32{1, 2}, []int32{2, 3})
+	rig.attachTracker()
+	rig.checkFollows("broker 3 dies", func() { rig.killBroker(3) })
+
+	rig.reassignByZnode([]int32{2, 1}, model.TP("t", 0))
+	rig.elapse(800)
+	rig.requestDeletion("t")
+	rig.elapse(2_000)
+
+	rig.checkReported("t-0@1 OfflineReplica>ReplicaDeletionStarted")
 }
 
-func TestABlockedDeletionIsFollowedRightAfterAReordering(t *testing.T) {
-	s := newScene(t, nil, 1, 2, 3)
-	s.topic("t", []int32{1, 2}, []int32{2, 3})
-	s.attach()
-	s.step("broker 3 dies", func() { s.kill(3) })
-	s.create(model.ReassignPartitionsPath, []byte(`{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[2,1]}]}`))
-	s.pass(800)
-	s.create(model.DeleteTopicPath("t"), nil)
-	s.pass(2_000)
-	s.marks("t-0@1 OfflineReplica>ReplicaDeletionStarted")
+// The znodes don't show how far a blocked deletion had come when the tracker attached. So nothing that
+// the controller later writes for that topic is a divergence.
+func TestDeletionBegunBeforeAttachDoesNotDiverge(t *testing.T) {
+	rig := newRig(t, 1, 2, 3)
+	rig.createTopic("t", []int32{1, 2, 3}, []int32{2, 3, 1})
+	rig.killBroker(2)
+	rig.killBroker(3)
+	rig.runController()
+	rig.requestDeletion("t")
+	rig.runController()
+	rig.attachTracker()
+
+	rig.startBroker(2)
+	rig.elapse(20_000)
+
+	rig.checkFollowing()
+	rig.checkDivergedPartitions(0)
+}
+
+func TestEmptyTopicDeletedDuringAttachCanBeRecreated(t *testing.T) {
+	rig := newRig(t, 1, 2, 3)
+	rig.createTopic("t", []int32{1, 2}, []int32{2, 3})
+	rig.create(model.TopicPath("e"), []byte(`{"version":2,"partitions":{}}`))
+	rig.runController()
+
+	rig.controllerPaused = true
+	rig.requestDeletion("e")
+	rig.attachTracker()
+	rig.controllerPaused = false
+	rig.elapse(5_000)
+
+	rig.checkFollows("e is created again", func() { rig.createTopic("e", []int32{1, 2}) })
+	rig.checkFollows("broker 1 dies", func() { rig.killBroker(1) })
+}
+
+func TestTopicRemovedByHandIsNotReportedAsDeletion(t *testing.T) {
+	rig := newRig(t, 1, 2)
+	rig.createTopic("t", []int32{1, 2})
+	rig.attachTracker()
+
+	rig.removeTopicByHand("t")
+	rig.elapse(10_000)
+
+	rig.checkNothingReported()
+}
+
+// Broker 2 still has its replica, so the tracker must not report that the deletion has finished.
+func TestBlockedDeletionFinishedByHandIsNotReported(t *testing.T) {
+	rig := newRig(t, 1, 2)
+	rig.createTopic("t", []int32{1, 2})
+	rig.attachTracker()
+	rig.checkFollows("broker 2 dies", func() { rig.killBroker(2) })
+	rig.checkFollows("the deletion waits for broker 2", func() { rig.requestDeletion("t") })
+	rig.resetResults()
+	rig.controllerPaused = true
+
+	rig.removeTopicByHand("t")
+	rig.remove(model.DeleteTopicPath("t"))
+	rig.elapse(3_000)
+
+	rig.checkNothingReported()
+	checkEqual(t, "the tracker knows t", rig.trackerView().KnowsTopic("t"), false)
+}
+
+// disableDeletion sets delete.topic.enable=false. Such a controller just removes each request.
+func disableDeletion(c *engine.Config) { c.DeleteTopicEnable = false }
+
+func TestDroppedRequestsAreNotReportedAsDeletions(t *testing.T) {
+	rig := newRigWithConfig(t, disableDeletion, 1, 2)
+	rig.createTopic("t", []int32{1, 2})
+	rig.attachTracker()
+
+	for range 2 {
+		rig.requestDeletion("t")
+		rig.elapse(15_000)
+	}
+
+	rig.checkNothingReported()
+	rig.checkNoDivergence()
+	checkEqual(t, "t is queued for deletion in the tracker", rig.trackerView().IsQueued("t"), false)
+}
+
+// The controller drops the request only after the tracker has begun to expect the deletion.
+func TestRequestDroppedLateIsExplained(t *testing.T) {
+	rig := newRigWithConfig(t, disableDeletion, 1, 2)
+	rig.createTopic("t", []int32{1, 2})
+	rig.attachTracker()
+
+	rig.controllerPaused = true
+	rig.requestDeletion("t")
+	rig.elapse(1_000)
+	rig.controllerPaused = false
+	rig.elapse(20_000)
+
+	rig.checkNothingReported()
+	checkEqual(t, "t is queued for deletion in the tracker", rig.trackerView().IsQueued("t"), false)
+	rig.checkNotice("delete.topic.enable")
+}
+
+func TestTrackerLearnsThatDeletionIsEnabledAfterAll(t *testing.T) {
+	rig := newRig(t, 1, 2)
+	rig.createTopic("t", []int32{1, 2})
+	rig.createTopic("u", []int32{1, 2})
+	rig.attachTracker()
+
+	// Somebody withdraws a request at once, which looks as if the controller had dropped it.
+	rig.controllerPaused = true
+	rig.requestDeletion("t")
+	rig.deliverChanges()
+	rig.remove(model.DeleteTopicPath("t"))
+	rig.deliverChanges()
+	rig.controllerPaused = false
+	rig.elapse(15_000)
+	if !rig.tracker.assumptions.deletionDisabled {
+		t.Fatal("the tracker does not assume that deletion is disabled")
+	}
+
+	// The next deletion corrects that assumption.
+	rig.requestDeletion("u")
+	rig.elapse(20_000)
+	rig.checkFollows("t is deleted", func() { rig.requestDeletion("t") })
 }

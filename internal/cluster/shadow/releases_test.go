@@ -1,171 +1,151 @@
 package shadow
 
+// The tracker's engine behaves like Kafka 3.9, and so expects writes that older controllers never
+// make. These tests check that it follows those controllers anyway. Most of them pause the rig's
+// controller (see rig_test.go) and make the old release's writes by hand. elapse takes milliseconds.
+
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
-	"time"
 
 	"kstate/engine"
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-// newOldScene has the znodes of a release before 2.4, with the topics a on brokers 1,2 and b on 2,1. Its controller
-// is stopped: the test writes what such a release would.
-func newOldScene(t *testing.T) *scene {
-	s := newScene(t, func(c *engine.Config) { c.IBP = model.IBP_2_2_IV1 }, 1, 2, 3)
-	s.create(model.TopicPath("a"), oldTopic("1,2"))
-	s.create(model.TopicPath("b"), oldTopic("2,1"))
-	s.run()
-	s.stopped = true
-	s.remove(model.FeaturePath)
-	s.set(model.ControllerPath, []byte(oldController))
-	for _, b := range s.real.View().Brokers() {
-		s.set(model.BrokerIDPath(b.ID), model.EncodeBroker(&b, 4, -1, 1))
+// newKafka22Rig returns a rig with the znodes of Kafka 2.2, a paused controller and an attached
+// tracker. It has brokers 1 to 3, partition a-0 with replicas 1,2, and b-0 with replicas 2,1.
+func newKafka22Rig(t *testing.T) *testRig {
+	rig := newRigWithConfig(t, func(c *engine.Config) { c.IBP = model.IBP_2_2_IV1 }, 1, 2, 3)
+	rig.create(model.TopicPath("a"), oldTopicZnode("1,2"))
+	rig.create(model.TopicPath("b"), oldTopicZnode("2,1"))
+	rig.runController()
+	rig.controllerPaused = true
+
+	// Remove the traces of a newer release.
+	rig.remove(model.FeaturePath)
+	rig.set(model.ControllerPath, []byte(oldControllerZnode))
+	const oldRegistrationVersion = 4
+	for _, b := range rig.controller.View().Brokers() {
+		rig.set(model.BrokerIDPath(b.ID), model.EncodeBroker(&b, oldRegistrationVersion, -1, 1))
 	}
-	s.attach()
-	return s
+
+	rig.attachTracker()
+	return rig
 }
 
-const oldController = `{"version":1,"brokerid":3,"timestamp":"1"}`
-
-func oldTopic(replicas string) []byte {
+// oldTopicZnode returns a topic with one partition, in the format used before Kafka 2.4.
+func oldTopicZnode(replicas string) []byte {
 	return []byte(`{"version":1,"partitions":{"0":[` + replicas + `]}}`)
 }
 
-// electByHand makes broker 3 the controller, in two writes as before Kafka 2.1.
-func (s *scene) electByHand() {
-	s.remove(model.ControllerPath)
-	s.see()
-	session, _ := s.store.CreateSession(time.Hour)
-	s.store.Apply(session, server.Create(model.ControllerPath, []byte(oldController), server.Ephemeral))
-	s.set(model.ControllerEpochPath, model.EncodeControllerEpoch(s.tr.epoch+1))
-	s.pass(200)
-}
-
-// said reports whether a record or a notice contains some words.
-func (s *scene) said(words string) bool {
-	text := fmt.Sprint(s.updates.Notices)
-	for _, r := range s.updates.Records {
-		text += fmt.Sprintf("%#v\n", r.Step)
-	}
-	return strings.Contains(text, words)
-}
-
-// wantPartitionMoves checks all transitions of partitions that were reported, and that the tracker is well.
-func (s *scene) wantPartitionMoves(want ...string) {
-	s.t.Helper()
-	got := slices.DeleteFunc(slices.Clone(s.told), func(text string) bool { return strings.Contains(text, "@") })
-	if !slices.Equal(got, want) {
-		s.t.Errorf("told %q, want %q", got, want)
-	}
-	if st := s.tr.status(); !st.Following || len(st.Diverged) > 0 || s.said("NOAUTH") || s.said("cannot follow") {
-		s.t.Errorf("status %+v, news %v", st, s.updates)
-	}
-}
-
-func (s *scene) wantNoEventLost() {
-	s.t.Helper()
-	if s.said("which it did not write") {
-		s.t.Errorf("an event was given up: %v", s.updates.Records)
-	}
-}
-
+// An old controller neither writes /feature nor deletes ISR change notifications when it takes over.
 func TestOldTakeoverWritesNothing(t *testing.T) {
-	s := newOldScene(t)
-	s.create(model.IsrChangeNotificationPath+"/isr_change_0000000001", model.EncodeIsrChange(nil))
-	s.electByHand()
-	s.pass(20_000)
-	s.wantPartitionMoves()
-	s.wantNoEventLost()
-	if !s.marks("a-0@1 OnlineReplica>OnlineReplica") || s.said("write_feature") || s.said("delete_notifications") {
-		t.Errorf("records %v", s.updates.Records)
-	}
+	rig := newKafka22Rig(t)
+	rig.create(model.IsrChangeNotificationPath+"/isr_change_0000000001", model.EncodeIsrChange(nil))
+
+	rig.electBroker3ByHand()
+	rig.elapse(20_000)
+
+	rig.checkPartitionTransitions() // none
+	rig.checkNoEventAbandoned()
+	rig.checkInferred("a-0@1 OnlineReplica>OnlineReplica")
+	rig.checkOutputLacks("write_feature")
+	rig.checkOutputLacks("delete_notifications")
 }
 
+// Before Kafka 2.3, a new controller elects leaders but doesn't remove dead followers from ISRs.
 func TestOldTakeoverOnlyElects(t *testing.T) {
 	for _, upgrading := range []bool{false, true} {
 		t.Run(fmt.Sprint("upgrading=", upgrading), func(t *testing.T) {
-			s := newOldScene(t)
-			if upgrading {
-				s.set(model.TopicPath("b"), []byte(`{"version":2,"partitions":{"0":[2,1]},"adding_replicas":{},"removing_replicas":{}}`))
+			rig := newKafka22Rig(t)
+			if upgrading { // one topic already has the format of Kafka 2.4
+				const newerTopic = `{"version":2,"partitions":{"0":[2,1]},"adding_replicas":{},"removing_replicas":{}}`
+				rig.set(model.TopicPath("b"), []byte(newerTopic))
 			}
-			s.kill(1)
-			s.electByHand()
-			s.plant("a", 2, 1, 2)
-			s.pass(optionalWriteGraceMillis + 100)
-			s.wantPartitionMoves("a-0 OfflinePartition>OnlinePartition")
-			s.plant("b", 2, 0, 2) // its leader drops the dead follower
-			s.pass(20_000)
-			s.wantPartitionMoves("a-0 OfflinePartition>OnlinePartition")
-			s.wantNoEventLost()
-			if slices.Contains(s.told, "a-0@1 ReplicaDeletionIneligible>OfflineReplica") {
-				t.Errorf("told %v", s.told)
+
+			rig.killBroker(1)
+			rig.electBroker3ByHand()
+			rig.writeState("a", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 1, ISR: []int32{2}})
+			rig.elapse(optionalWriteGraceMillis + 100)
+			rig.checkPartitionTransitions("a-0 OfflinePartition>OnlinePartition")
+
+			// The leader of b-0 drops the dead follower itself, which keeps the leader epoch.
+			rig.writeState("b", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 0, ISR: []int32{2}})
+			rig.elapse(20_000)
+			rig.checkPartitionTransitions("a-0 OfflinePartition>OnlinePartition")
+			rig.checkNoEventAbandoned()
+			if unwanted := "a-0@1 ReplicaDeletionIneligible>OfflineReplica"; slices.Contains(rig.reported, unwanted) {
+				t.Errorf("got transition %q, which an old controller doesn't make", unwanted)
 			}
 		})
 	}
 }
 
-// The znodes of Kafka 2.3 look like those of 2.2.
+// Kafka 2.3 does remove dead replicas from ISRs, and its znodes look like those of 2.2.
 func TestOldTakeoverMayTakeReplicasOffline(t *testing.T) {
-	s := newOldScene(t)
-	s.kill(1)
-	s.electByHand()
-	s.pass(3_000)
-	s.plant("a", model.NoLeader, 1, 2)
-	s.plant("b", 2, 1, 2)
-	s.see()
-	s.plant("a", 2, 2, 2)
-	s.pass(20_000)
-	s.wantPartitionMoves("a-0 OfflinePartition>OnlinePartition")
-	if s.marks("b-0@1 ReplicaDeletionIneligible>OfflineReplica") {
-		t.Error("a transition that was written is marked as inferred")
-	}
+	rig := newKafka22Rig(t)
+	rig.killBroker(1)
+	rig.electBroker3ByHand()
+	rig.elapse(3_000)
+
+	// The controller removes broker 1 from both ISRs, and then elects a leader for a-0.
+	rig.writeState("a", model.LeaderAndIsr{Leader: model.NoLeader, LeaderEpoch: 1, ISR: []int32{2}})
+	rig.writeState("b", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 1, ISR: []int32{2}})
+	rig.deliverChanges()
+	rig.writeState("a", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 2, ISR: []int32{2}})
+	rig.elapse(20_000)
+
+	rig.checkPartitionTransitions("a-0 OfflinePartition>OnlinePartition")
+	rig.checkObserved("b-0@1 ReplicaDeletionIneligible>OfflineReplica")
 }
 
-// Until there is a topic, the znodes of Kafka 2.7 look like those of 2.8.
+// Until there is a topic, the znodes of Kafka 2.7 look like those of 2.8, which assigns topic IDs.
 func TestOldTopicGetsNoID(t *testing.T) {
-	s := newScene(t, func(c *engine.Config) { c.IBP = model.IBP_2_7_IV2 }, 1, 2)
-	s.attach()
-	s.step("the first topic", func() { s.create(model.TopicPath("a"), oldTopic("1,2")) })
-	s.wantNoEventLost()
+	rig := newRigWithConfig(t, func(c *engine.Config) { c.IBP = model.IBP_2_7_IV2 }, 1, 2)
+	rig.attachTracker()
+
+	rig.checkFollows("the first topic is created", func() { rig.create(model.TopicPath("a"), oldTopicZnode("1,2")) })
+
+	rig.checkNoEventAbandoned()
 }
 
-func (s *scene) requestMove(replicas ...int32) {
-	move := model.PartitionReassignment{TopicPartition: model.TP("a", 0), Replicas: replicas}
-	s.create(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{move}))
-	s.see()
+func TestOldReassignmentToSameReplicasIsIgnored(t *testing.T) {
+	rig := newKafka22Rig(t)
+	rig.reassignByZnode([]int32{1, 2}, model.TP("a", 0))
+	rig.deliverChanges()
+
+	rig.remove(model.ReassignPartitionsPath)
+	rig.elapse(20_000)
+
+	rig.checkPartitionTransitions() // none
+	rig.checkNoEventAbandoned()
 }
 
-func TestOldMoveToTheSameReplicasIsIgnored(t *testing.T) {
-	s := newOldScene(t)
-	s.requestMove(1, 2)
-	s.remove(model.ReassignPartitionsPath)
-	s.pass(20_000)
-	s.wantPartitionMoves()
-	s.wantNoEventLost()
+func TestOldReassignmentThatOnlyRemovesWritesTopicOnce(t *testing.T) {
+	rig := newKafka22Rig(t)
+	rig.reassignByZnode([]int32{2}, model.TP("a", 0))
+	rig.deliverChanges()
+
+	// The controller moves the leadership, shrinks the ISR, and only then writes the topic's znode.
+	rig.writeState("a", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 1, ISR: []int32{1, 2}})
+	rig.deliverChanges()
+	rig.writeState("a", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 2, ISR: []int32{2}})
+	rig.set(model.TopicPath("a"), oldTopicZnode("2"))
+	rig.remove(model.ReassignPartitionsPath)
+	rig.elapse(20_000)
+
+	rig.checkPartitionTransitions("a-0 OnlinePartition>OnlinePartition")
+	rig.checkNoEventAbandoned()
 }
 
-func TestOldMoveThatOnlyRemovesWritesTheTopicOnce(t *testing.T) {
-	s := newOldScene(t)
-	s.requestMove(2)
-	s.plant("a", 2, 1, 1, 2)
-	s.see()
-	s.plant("a", 2, 2, 2)
-	s.set(model.TopicPath("a"), oldTopic("2"))
-	s.remove(model.ReassignPartitionsPath)
-	s.pass(20_000)
-	s.wantPartitionMoves("a-0 OnlinePartition>OnlinePartition")
-	s.wantNoEventLost()
-}
+// A hung controller must not be mistaken for an old one that merely skips some writes.
+func TestOldControllerThatHangsReassignsNothing(t *testing.T) {
+	rig := newKafka22Rig(t)
 
-func TestOldControllerThatHangsMovesNothing(t *testing.T) {
-	s := newOldScene(t)
-	s.requestMove(2, 3)
-	s.pass(30_000)
-	if len(s.told) > 0 {
-		t.Errorf("told %v", s.told)
-	}
+	rig.reassignByZnode([]int32{2, 3}, model.TP("a", 0))
+	rig.deliverChanges()
+	rig.elapse(30_000)
+
+	rig.checkNothingReported()
 }
