@@ -1,40 +1,68 @@
 package rules_test
 
+// Plans use DescribeNewFindings, and breakpoints use NewConcerns. These tests check that both count
+// the same findings as new.
+
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
 
-// A plan and a breakpoint call the same findings new.
-func TestWhatIsNew(t *testing.T) {
-	offline := func(partition, text string) model.Finding {
-		return model.Finding{Kind: "offline-partition", Severity: model.SeverityError, Topic: "t", Partition: partition, Text: partition + text}
+func offlinePartition(partition, text string) model.Finding {
+	return model.Finding{
+		Kind:      "offline-partition",
+		Severity:  model.SeverityError,
+		Topic:     "t",
+		Partition: partition,
+		Text:      text,
 	}
-	down := func(id int32, text string) model.Finding {
-		return model.Finding{Kind: "broker-down", Severity: model.SeverityWarning, Broker: &id, Text: text}
+}
+
+func brokerDown(id int32, text string) model.Finding {
+	return model.Finding{Kind: "broker-down", Severity: model.SeverityWarning, Broker: &id, Text: text}
+}
+
+var (
+	originalFindings = []model.Finding{offlinePartition("t-0", "t-0 is offline"), brokerDown(1, "broker 1 is down")}
+	rewordedFindings = []model.Finding{offlinePartition("t-0", "t-0 has no leader"), brokerDown(1, "broker 1 is still down")}
+)
+
+func newConcerns(before, after []model.Finding) []*model.Concern {
+	return slices.Collect(rules.NewConcerns(
+		&model.Attention{Concerns: rules.Concerns(before)},
+		&model.Attention{Concerns: rules.Concerns(after)},
+	))
+}
+
+func TestRewordedFindingIsNotNew(t *testing.T) {
+	if got := rules.DescribeNewFindings(originalFindings, rewordedFindings, 0); got != nil {
+		t.Errorf("got new findings %q, want none", got)
 	}
-	attention := func(list []model.Finding) *model.Attention { return &model.Attention{Concerns: rules.Concerns(list)} }
-	before := []model.Finding{offline("t-0", " is offline"), down(1, "broker 1 is down")}
-	reworded := []model.Finding{offline("t-0", " has no leader"), down(1, "broker 1 is still down")}
-	if news, concerns := rules.DescribeNewFindings(before, reworded, 0), slices.Collect(rules.NewConcerns(attention(before), attention(reworded))); news != nil || concerns != nil {
-		t.Errorf("other words are new: %q, %+v", news, concerns)
+	if got := newConcerns(originalFindings, rewordedFindings); got != nil {
+		t.Errorf("got new concerns %+v, want none", got)
 	}
-	after := append(reworded, offline("t-1", " is offline"), down(2, "broker 2 is down"))
-	if got := strings.Join(rules.DescribeNewFindings(before, after, 0), "; "); got != "t-1 is offline; broker 2 is down" {
-		t.Errorf("the news are %q", got)
+}
+
+func TestFindingAboutAnotherSubjectIsNew(t *testing.T) {
+	added := []model.Finding{offlinePartition("t-1", "t-1 is offline"), brokerDown(2, "broker 2 is down")}
+	after := slices.Concat(rewordedFindings, added)
+
+	lines := rules.DescribeNewFindings(originalFindings, after, 0)
+	if want := []string{"t-1 is offline", "broker 2 is down"}; !slices.Equal(lines, want) {
+		t.Errorf("got new findings %q, want %q", lines, want)
 	}
+
 	var subjects []string
-	for c := range rules.NewConcerns(attention(before), attention(after)) {
-		for _, tp := range c.Partitions {
+	for _, concern := range newConcerns(originalFindings, after) {
+		for _, tp := range concern.Partitions {
 			subjects = append(subjects, tp.String())
 		}
-		subjects = append(subjects, c.Others...)
+		subjects = append(subjects, concern.Others...)
 	}
-	if !slices.Equal(subjects, []string{"t-1", "2"}) {
-		t.Errorf("the new concerns are about %q", subjects)
+	if want := []string{"t-1", "2"}; !slices.Equal(subjects, want) {
+		t.Errorf("got new concerns about %q, want %q", subjects, want)
 	}
 }
