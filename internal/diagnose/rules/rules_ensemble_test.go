@@ -5,37 +5,46 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
-// A closed tunnel refuses connections, too.
-func TestServersAreOutOnlyIfOneIsReached(t *testing.T) {
-	for other, blamed := range map[model.ServerState]bool{model.ServerRefusing: false, model.ServerServing: true} {
-		f := &model.Frame{Mode: model.ObserveMode, View: &model.View{}}
-		f.Connection.Ensemble = &model.Ensemble{Servers: []model.EnsembleServer{{Address: "a:1", State: model.ServerRefusing}, {Address: "b:1", State: other}}}
-		found := OfCluster(state.NewCluster(state.DefaultConfig())).OfFrame(f)
-		if slices.ContainsFunc(found, func(x model.Finding) bool { return KindOf(&x) == ZooKeeperServerOut }) != blamed {
-			t.Errorf("if the other server %s: %+v", other, found)
-		}
+// serverOutFindings returns the ZooKeeperServerOut findings for an ensemble with the given servers.
+func serverOutFindings(servers ...model.EnsembleServer) []model.Finding {
+	frame := &model.Frame{Mode: model.ObserveMode, View: &model.View{}}
+	frame.Connection.Ensemble = &model.Ensemble{Servers: servers}
+
+	findings := OfCluster(newCluster()).OfFrame(frame)
+	return slices.DeleteFunc(findings, func(f model.Finding) bool { return !f.Is(ZooKeeperServerOut) })
+}
+
+// If all servers refuse connections, the cause may just be a closed tunnel.
+func TestRefusingServerIsBlamedOnlyIfAnotherIsReached(t *testing.T) {
+	refusing := model.EnsembleServer{Address: "a:1", State: model.ServerRefusing}
+	alsoRefusing := model.EnsembleServer{Address: "b:1", State: model.ServerRefusing}
+	serving := model.EnsembleServer{Address: "b:1", State: model.ServerServing}
+
+	if got := serverOutFindings(refusing, alsoRefusing); len(got) > 0 {
+		t.Errorf("with both servers refusing: got %+v, want no finding", got)
+	}
+	if got := serverOutFindings(refusing, serving); len(got) == 0 {
+		t.Error("with one server serving: got no finding, want one about the other")
 	}
 }
 
 func TestLostQuorumIsOneErrorThatStartsTheDeadServers(t *testing.T) {
-	f := &model.Frame{Mode: model.ObserveMode, View: &model.View{}}
-	f.Connection.Ensemble = &model.Ensemble{Servers: []model.EnsembleServer{
-		{Address: "a:1", State: model.ServerNotServing},
-		{Address: "b:1", State: model.ServerRefusing},
-		{Address: "c:1", State: model.ServerRefusing},
-	}}
+	findings := serverOutFindings(
+		model.EnsembleServer{Address: "a:1", State: model.ServerNotServing},
+		model.EnsembleServer{Address: "b:1", State: model.ServerRefusing},
+		model.EnsembleServer{Address: "c:1", State: model.ServerRefusing},
+	)
 
-	found := OfCluster(state.NewCluster(state.DefaultConfig())).OfFrame(f)
-	found = slices.DeleteFunc(found, func(x model.Finding) bool { return !x.Is(ZooKeeperServerOut) })
-
-	if len(found) != 1 || found[0].Severity != model.SeverityError || found[0].Headline != "ZooKeeper has no quorum" {
-		t.Fatalf("got %+v, want one error about the quorum", found)
+	if len(findings) != 1 {
+		t.Fatalf("got findings %+v, want one", findings)
 	}
-	if got, want := found[0].Try[0].Do, "start ZooKeeper at b:1 and c:1,"; !strings.HasPrefix(got, want) {
-		t.Errorf("the fix is %q, want it to begin with %q", got, want)
+	finding := findings[0]
+	checkEqual(t, "Severity", finding.Severity, model.SeverityError)
+	checkEqual(t, "Headline", finding.Headline, "ZooKeeper has no quorum")
+	if got, want := finding.Try[0].Do, "start ZooKeeper at b:1 and c:1,"; !strings.HasPrefix(got, want) {
+		t.Errorf("got remedy %q, want it to start with %q", got, want)
 	}
 }
