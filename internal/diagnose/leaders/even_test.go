@@ -1,6 +1,7 @@
 package leaders
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -9,76 +10,118 @@ import (
 	"kstate/internal/testkit/rounds"
 )
 
-// costOf is what choose must make least, in this order: the sum of squares, changes of leader, reorders.
-func costOf(choices []choice, fixed map[int32]int, chosen []int32) (cost [3]int) {
-	var loads [5]int
-	for id, n := range fixed {
-		loads[id] = n
+// testBrokers is the number of brokers in a random problem. Their IDs start at 0.
+const testBrokers = 5
+
+// On small random problems, choose must find leaders that cost no more than the best result of an
+// exhaustive search.
+func TestChooseMatchesExhaustiveSearch(t *testing.T) {
+	for seed := range rounds.Of(400, 20_000) {
+		choices, fixedLoads := randomProblem(rand.New(rand.NewPCG(uint64(seed), 0)))
+
+		chosen := choose(choices, fixedLoads)
+
+		for i, id := range chosen {
+			if !slices.Contains(choices[i].candidates, id) {
+				t.Fatalf("seed %d: got leader %d for partition %d, want one of %v", seed, id, i, choices[i].candidates)
+			}
+		}
+		got := costOf(choices, fixedLoads, chosen)
+		want := lowestCost(choices, fixedLoads, nil)
+		if got != want {
+			t.Fatalf("seed %d: choose(%+v, %v) = %v, which costs %+v; want %+v", seed, choices, fixedLoads, chosen, got, want)
+		}
 	}
+}
+
+// A leadersCost holds what choose must minimize, in order of importance.
+type leadersCost struct {
+	imbalance     int // the sum of the squares of the brokers' loads
+	leaderChanges int
+	reorders      int
+}
+
+func compareCosts(a, b leadersCost) int {
+	return cmp.Or(a.imbalance-b.imbalance, a.leaderChanges-b.leaderChanges, a.reorders-b.reorders)
+}
+
+func costOf(choices []choice, fixedLoads map[int32]int, chosen []int32) leadersCost {
+	var loads [testBrokers]int
+	for id, load := range fixedLoads {
+		loads[id] = load
+	}
+
+	var cost leadersCost
 	for i, id := range chosen {
 		loads[id]++
 		if id != choices[i].leader {
-			cost[1]++
+			cost.leaderChanges++
 		}
 		if id != choices[i].first {
-			cost[2]++
+			cost.reorders++
 		}
 	}
-	for _, n := range loads {
-		cost[0] += n * n
+	for _, load := range loads {
+		cost.imbalance += load * load
 	}
 	return cost
 }
 
-// leastCost tries every way to choose.
-func leastCost(choices []choice, fixed map[int32]int, chosen []int32) [3]int {
+// lowestCost tries every way to choose the remaining leaders, given those already chosen.
+func lowestCost(choices []choice, fixedLoads map[int32]int, chosen []int32) leadersCost {
 	if len(chosen) == len(choices) {
-		return costOf(choices, fixed, chosen)
+		return costOf(choices, fixedLoads, chosen)
 	}
-	var costs [][3]int
+
+	var costs []leadersCost
 	for _, id := range choices[len(chosen)].candidates {
-		costs = append(costs, leastCost(choices, fixed, append(chosen, id)))
+		costs = append(costs, lowestCost(choices, fixedLoads, append(chosen, id)))
 	}
-	return slices.MinFunc(costs, func(a, b [3]int) int { return slices.Compare(a[:], b[:]) })
+	return slices.MinFunc(costs, compareCosts)
 }
 
-func TestTheChoiceIsTheBestOfAll(t *testing.T) {
-	for seed := range rounds.Of(400, 20_000) {
-		r := rand.New(rand.NewPCG(uint64(seed), 0))
-		choices, fixed := make([]choice, 1+r.IntN(9)), map[int32]int{r.Int32N(5): r.IntN(4)}
-		for i := range choices {
-			c := &choices[i]
-			for _, id := range r.Perm(5)[:1+r.IntN(3)] {
-				c.candidates = append(c.candidates, int32(id))
-			}
-			c.first = r.Int32N(5)
-			slices.Sort(c.candidates)
-			if c.leader = c.candidates[0]; r.IntN(4) == 0 { // as in a drain, it may be no candidate
-				c.leader = r.Int32N(5)
-			}
-		}
-		chosen := choose(choices, fixed)
-		for i, id := range chosen {
-			if !slices.Contains(choices[i].candidates, id) {
-				t.Fatalf("seed %d: %d is not one of %v", seed, id, choices[i].candidates)
-			}
-		}
-		if have, want := costOf(choices, fixed, chosen), leastCost(choices, fixed, nil); have != want {
-			t.Fatalf("seed %d: %v costs %v, and the best %v; of %+v with %v", seed, chosen, have, want, choices, fixed)
-		}
+// randomProblem returns up to nine partitions, and one broker that may already lead some others.
+func randomProblem(r *rand.Rand) (choices []choice, fixedLoads map[int32]int) {
+	choices = make([]choice, 1+r.IntN(9))
+	loadedBroker := r.Int32N(testBrokers)
+	fixedLoads = map[int32]int{loadedBroker: r.IntN(4)}
+	for i := range choices {
+		choices[i] = randomChoice(r)
 	}
+	return choices, fixedLoads
 }
 
-// BenchmarkChoosing has the lowest id of each partition as its leader, so that most must move.
+func randomChoice(r *rand.Rand) choice {
+	shuffled := r.Perm(testBrokers)
+	candidates := sortedIDs(shuffled[:1+r.IntN(3)])
+
+	c := choice{candidates: candidates, leader: candidates[0], first: r.Int32N(testBrokers)}
+	if r.IntN(4) == 0 {
+		c.leader = r.Int32N(testBrokers) // as in a drain, the current leader may not be a candidate
+	}
+	return c
+}
+
+func sortedIDs(numbers []int) []int32 {
+	var ids []int32
+	for _, n := range numbers {
+		ids = append(ids, int32(n))
+	}
+	slices.Sort(ids)
+	return ids
+}
+
+// BenchmarkChoosing balances 100,000 partitions. Each starts with its lowest broker ID as the leader,
+// so that most leaders must move.
 func BenchmarkChoosing(b *testing.B) {
 	for _, brokers := range []int{30, 300} {
 		r := rand.New(rand.NewPCG(1, 0))
 		choices := make([]choice, 100_000)
 		for i := range choices {
-			ids := r.Perm(brokers)[:3]
-			slices.Sort(ids)
-			choices[i] = choice{int32(ids[0]), int32(ids[0]), []int32{int32(ids[0]), int32(ids[1]), int32(ids[2])}}
+			replicas := sortedIDs(r.Perm(brokers)[:3])
+			choices[i] = choice{leader: replicas[0], first: replicas[0], candidates: replicas}
 		}
+
 		b.Run(fmt.Sprint(brokers, " brokers"), func(b *testing.B) {
 			for b.Loop() {
 				choose(choices, nil)

@@ -1,85 +1,171 @@
 package leaders
 
+// A Rollout applies a plan in batches, and checks each step against the cluster as it is by then. The
+// clusters (see helpers_test.go) have brokers 1 to 4, and partitions t-0, t-1 and so on.
+
 import (
-	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	"kstate/model"
 )
 
-func TestNoBatchIsTooLargeForZooKeeper(t *testing.T) {
+// defaultSize makes Batches choose the size of a batch.
+const defaultSize = 0
+
+func TestBatchesFitIntoZooKeeperRequest(t *testing.T) {
+	const maxBytes = 900_000 // ZooKeeper's limit is about 1 MB
+
+	// Make every entry as long as possible, with the longest legal topic name and ten-digit numbers.
+	topic := strings.Repeat("t", 249)
 	var changes []model.LeaderChange
 	for n := range int32(12_000) {
-		changes = append(changes, model.LeaderChange{TopicPartition: model.TP(strings.Repeat("t", 249), 1e9+n), From: []int32{1e9, 2e9}, To: []int32{2e9, 1e9}})
+		changes = append(changes, model.LeaderChange{
+			TopicPartition: model.TP(topic, 1e9+n),
+			From:           []int32{1e9, 2e9},
+			To:             []int32{2e9, 1e9},
+		})
 	}
-	total := 0
+
+	batched := 0
 	for _, batch := range Batches(changes, 1_000_000) {
-		var list []model.PartitionReassignment
-		for _, c := range batch {
-			list = append(list, model.PartitionReassignment{TopicPartition: c.TopicPartition, Replicas: c.To})
+		batched += len(batch)
+		var request []model.PartitionReassignment
+		for _, change := range batch {
+			request = append(request, model.PartitionReassignment{TopicPartition: change.TopicPartition, Replicas: change.To})
 		}
-		if total += len(batch); len(model.EncodeReassignPartitions(list)) > 900_000 {
-			t.Errorf("a batch of %d has %d bytes", len(batch), len(model.EncodeReassignPartitions(list)))
+		if size := len(model.EncodeReassignPartitions(request)); size > maxBytes {
+			t.Errorf("a batch of %d changes takes %d bytes, want at most %d", len(batch), size, maxBytes)
 		}
 	}
-	if total != len(changes) || len(Batches(changes, 0)[0]) != ReorderBatch {
-		t.Errorf("%d of %d are in batches", total, len(changes))
+	if batched != len(changes) {
+		t.Errorf("got %d changes in batches, want all %d", batched, len(changes))
+	}
+
+	if got := len(Batches(changes, defaultSize)[0]); got != ReorderBatch {
+		t.Errorf("got a default batch of %d changes, want %d", got, ReorderBatch)
 	}
 }
 
-func TestWhatHasChangedSinceThePlanIsNotWritten(t *testing.T) {
-	const was = "1,2 1 1,2"
-	r := NewRollout("drain", Batches(Plan(clusterOf(t, nil, was, was, was, was, was), drain1).Changes, 0))
-	others := []string{"1,3 1 1,3", "1,2,3 1 1,2 +3", "1,2 1 1"}
-	with := func(first string) Cluster { return clusterOf(t, nil, append([]string{first}, others...)...) }
-	if list := fmt.Sprint(r.ToReorder(with(was))); !strings.Contains(list, "t-0") || strings.Count(list, "t-") != 1 {
-		t.Errorf("it reorders %s", list)
+func TestRolloutDropsPartitionsChangedSincePlan(t *testing.T) {
+	const original = "replicas=1,2 leader=1 isr=1,2"
+	t0 := model.TP("t", 0)
+	plan := Plan(newCluster(t, original, original, original, original, original), drainBroker1)
+	rollout := NewRollout("drain", Batches(plan.Changes, defaultSize))
+
+	// After the plan, three partitions have changed and t-4 is gone. Only t-0 goes on as planned.
+	clusterWith := func(partition0 string) Cluster {
+		return newCluster(t,
+			partition0,
+			"replicas=1,3 leader=1 isr=1,3",
+			"replicas=1,2,3 leader=1 isr=1,2 adding=3",
+			"replicas=1,2 leader=1 isr=1",
+		)
 	}
-	if list := r.ToElect(with("2,1 1 1,2").View, model.PreferredStrategy); fmt.Sprint(list) != "[t-0]" {
-		t.Errorf("it elects %s", list)
+
+	reorders := rollout.ToReorder(clusterWith(original))
+	if len(reorders) != 1 || reorders[0].TopicPartition != t0 {
+		t.Errorf("got reorders %v, want only t-0", reorders)
 	}
-	r.EndBatch(with("2,1 2 1,2").View)
+
+	reordered := clusterWith("replicas=2,1 leader=1 isr=1,2")
+	elections := rollout.ToElect(reordered.View, model.PreferredStrategy)
+	if !slices.Equal(elections, []model.TopicPartition{t0}) {
+		t.Errorf("got elections %v, want only t-0", elections)
+	}
+
+	elected := clusterWith("replicas=2,1 leader=2 isr=1,2")
+	rollout.EndBatch(elected.View)
+	if got := rollout.Done(); got != 1 {
+		t.Errorf("got %d partitions done, want 1", got)
+	}
+	if got := rollout.Batch(); got != nil {
+		t.Errorf("got another batch %v, want none", got)
+	}
+
+	// The result says why each of the others was dropped.
 	var reasons []string
-	for _, m := range r.Misses() {
-		reasons = append(reasons, m.Why)
+	for _, miss := range rollout.Misses() {
+		reasons = append(reasons, miss.Why)
 	}
-	const want = "its replicas have changed since the plan, to 1,3; being reassigned to other brokers; broker 2 is not in sync; deleted"
-	if have := strings.Join(reasons, "; "); r.Done() != 1 || have != want || r.Batch() != nil {
-		t.Errorf("%d are done, and not: %s", r.Done(), have)
+	wantReasons := []string{
+		"its replicas have changed since the plan, to 1,3",
+		"being reassigned to other brokers",
+		"broker 2 is not in sync",
+		"deleted",
 	}
-	if text := r.Text(); !strings.HasSuffix(text, "; not t-3: broker 2 is not in sync; and 1 more for other reasons") {
-		t.Error(text)
+	if !slices.Equal(reasons, wantReasons) {
+		t.Errorf("got reasons %q, want %q", reasons, wantReasons)
 	}
-}
-
-func TestAnUncleanElectionChoosesNobodyButThePlannedLeader(t *testing.T) {
-	r := NewRollout("elect", Batches(Plan(clusterOf(t, []int32{1}, "1,3,2 -1 1"), leader2).Changes, 0))
-	if list := r.ToElect(clusterOf(t, []int32{1, 2}, "2,1,3 -1 1").View, model.OfflineUncleanStrategy); list != nil || !strings.Contains(r.Dropped(model.TP("t", 0)), "choose broker 3") {
-		t.Errorf("it elects %v", list)
-	}
-}
-
-func TestWorse(t *testing.T) {
-	before := clusterOf(t, []int32{4}, "1,2,3 1 1,2").View
-	for want, now := range map[string]Cluster{
-		"":                       clusterOf(t, nil, "2,1,3 2 1,2,3", "1,2 -1 1"),
-		"broker 3 has gone down": clusterOf(t, []int32{3, 4}, "1,2,3 1 1,2"),
-		"t-0 has gone offline":   clusterOf(t, nil, "1,2,3 -1 1"),
-		"broker 2 has fallen out of sync for t-0": clusterOf(t, nil, "1,2,3 1 1,3"),
-	} {
-		if have := Worse(before, now.View); have != want {
-			t.Errorf("%q, want %q", have, want)
-		}
+	const wantEnd = "; not t-3: broker 2 is not in sync; and 1 more for other reasons"
+	if got := rollout.Text(); !strings.HasSuffix(got, wantEnd) {
+		t.Errorf("got summary %q, want it to end with %q", got, wantEnd)
 	}
 }
 
-func TestADrainedBrokerMayFallOutOfSync(t *testing.T) {
-	before, now := clusterOf(t, nil, "1,2,3 1 1,2,3").View, clusterOf(t, nil, "1,2,3 1 1,3").View
-	if worse := Worse(before, now, 2); worse != "" {
-		t.Errorf("the drain of broker 2 stops because %s", worse)
+func TestUncleanElectionIsDroppedIfAnotherBrokerWouldWin(t *testing.T) {
+	planned := newClusterWithout(t, []int32{1}, "replicas=1,3,2 leader=-1 isr=1")
+	rollout := NewRollout("elect", Batches(Plan(planned, forceBroker2).Changes, defaultSize))
+
+	// Broker 2 dies after the reorder.
+	now := newClusterWithout(t, []int32{1, 2}, "replicas=2,1,3 leader=-1 isr=1")
+	elections := rollout.ToElect(now.View, model.OfflineUncleanStrategy)
+
+	if elections != nil {
+		t.Errorf("got elections %v, want none", elections)
 	}
-	if Worse(before, now, 3) == "" {
-		t.Error("the drain of broker 3 continues although broker 2 has fallen out of sync")
+	if got, want := rollout.Dropped(model.TP("t", 0)), "choose broker 3"; !strings.Contains(got, want) {
+		t.Errorf("got reason %q, want it to contain %q", got, want)
+	}
+}
+
+func TestWorseDescribesDegradedHealth(t *testing.T) {
+	before := newClusterWithout(t, []int32{4}, "replicas=1,2,3 leader=1 isr=1,2")
+
+	tests := []struct {
+		name string
+		now  Cluster
+		want string
+	}{
+		{
+			name: "only a new partition is offline",
+			now:  newCluster(t, "replicas=2,1,3 leader=2 isr=1,2,3", "replicas=1,2 leader=-1 isr=1"),
+			want: "",
+		},
+		{
+			name: "another broker is down",
+			now:  newClusterWithout(t, []int32{3, 4}, "replicas=1,2,3 leader=1 isr=1,2"),
+			want: "broker 3 has gone down",
+		},
+		{
+			name: "partition is offline",
+			now:  newCluster(t, "replicas=1,2,3 leader=-1 isr=1"),
+			want: "t-0 has gone offline",
+		},
+		{
+			name: "one follower replaced another in the ISR",
+			now:  newCluster(t, "replicas=1,2,3 leader=1 isr=1,3"),
+			want: "broker 2 has fallen out of sync for t-0",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := Worse(before.View, tt.now.View); got != tt.want {
+				t.Errorf("Worse() = %q, want %q", got, tt.want)
+			}
+		})
+	}
+}
+
+func TestDrainedBrokerMayFallOutOfSync(t *testing.T) {
+	before := newCluster(t, "replicas=1,2,3 leader=1 isr=1,2,3").View
+	withoutBroker2 := newCluster(t, "replicas=1,2,3 leader=1 isr=1,3").View
+
+	if got := Worse(before, withoutBroker2, 2); got != "" {
+		t.Errorf("while draining broker 2: got %q, want no complaint", got)
+	}
+	if got := Worse(before, withoutBroker2, 3); got == "" {
+		t.Error("while draining broker 3: got no complaint, want one about broker 2")
 	}
 }
