@@ -10,45 +10,52 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the graphs in docs/controller.md")
 
-// The graphs in docs/controller.md are drawn from the tables that the engine obeys.
-func TestControllerDocShowsTheGraphs(t *testing.T) {
+// The state diagrams in docs/controller.md are generated from the transition tables that the engine uses.
+func TestControllerDocGraphsAreUpToDate(t *testing.T) {
 	const path = "../docs/controller.md"
 	data, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := string(data)
-	want = between(t, want, "partition", mermaid(PartitionGraph))
-	want = between(t, want, "replica", mermaid(ReplicaGraph))
-	if want == string(data) {
+	got := string(data)
+
+	want := replaceDiagram(t, got, "partition", mermaidDiagram(PartitionGraph))
+	want = replaceDiagram(t, want, "replica", mermaidDiagram(ReplicaGraph))
+	if got == want {
 		return
 	}
+
 	if !*update {
-		t.Fatal("docs/controller.md does not show the graphs of this package: go test ./model -update")
+		t.Fatal("the graphs in docs/controller.md are out of date; run: go test ./model -update")
 	}
 	if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
 		t.Fatal(err)
 	}
 }
 
-func between(t *testing.T, doc, name, text string) string {
+// replaceDiagram returns doc with diagram between the begin and end markers of the named graph.
+func replaceDiagram(t *testing.T, doc, name, diagram string) string {
 	t.Helper()
-	begin, end := "<!-- begin "+name+" graph: go test ./model -update -->\n", "<!-- end "+name+" graph -->"
-	i, j := strings.Index(doc, begin), strings.Index(doc, end)
-	if i < 0 || j < i {
-		t.Fatalf("no place for the %s graph in docs/controller.md", name)
+	beginMarker := "<!-- begin " + name + " graph: go test ./model -update -->\n"
+	endMarker := "<!-- end " + name + " graph -->"
+
+	begin := strings.Index(doc, beginMarker)
+	end := strings.Index(doc, endMarker)
+	if begin < 0 || end < begin {
+		t.Fatalf("docs/controller.md lacks the markers for the %s graph", name)
 	}
-	return doc[:i+len(begin)] + text + doc[j:]
+	return doc[:begin+len(beginMarker)] + diagram + doc[end:]
 }
 
-func mermaid[S interface {
+// mermaidDiagram returns a Markdown block that draws g.
+func mermaidDiagram[S interface {
 	comparable
 	fmt.Stringer
 }](g *Graph[S]) string {
 	var b strings.Builder
 	b.WriteString("```mermaid\nstateDiagram-v2\n")
-	for _, e := range g.Edges {
-		fmt.Fprintf(&b, "    %s --> %s\n", e.From, e.To)
+	for _, edge := range g.Edges {
+		fmt.Fprintf(&b, "    %s --> %s\n", edge.From, edge.To)
 	}
 	b.WriteString("```\n")
 	return b.String()

@@ -6,8 +6,8 @@ import (
 	"kstate/model"
 )
 
-// The legal transitions are data: the engine refuses what is not in the graph, and the
-// screen draws what is in it.
+// A Graph lists a state machine's legal transitions. The engine rejects any other transition, and
+// the dashboard draws its diagrams from the same data.
 func ExampleGraph() {
 	fmt.Println(model.ReplicaGraph.Allows(model.OfflineReplica, model.ReplicaDeletionStarted))
 	fmt.Println(model.ReplicaGraph.Allows(model.OnlineReplica, model.ReplicaDeletionStarted))
@@ -18,14 +18,16 @@ func ExampleGraph() {
 	// [ReplicaDeletionSuccessful]
 }
 
-// Each kind of znode has a function that reads it and one that writes it, byte for byte
-// as Kafka does. An error names the path and the field.
+// The Decode and Encode functions convert znode data from and to Kafka's formats. A decoding error
+// names the path and the field.
 func ExampleDecodePartitionState() {
 	path := model.TopicPartitionStatePath(model.TP("orders", 0))
-	state, _, err := model.DecodePartitionState(path, []byte(`{"controller_epoch":3,"leader":2,"version":1,"leader_epoch":7,"isr":[2,1]}`))
+	data := []byte(`{"controller_epoch":3,"leader":2,"version":1,"leader_epoch":7,"isr":[2,1]}`)
+	state, _, err := model.DecodePartitionState(path, data)
 	fmt.Println(state.Leader, state.ISR, err)
 
-	state.Leader, state.LeaderEpoch = 1, 8
+	state.Leader = 1
+	state.LeaderEpoch = 8
 	fmt.Printf("%s\n", model.EncodePartitionState(state))
 
 	_, _, err = model.DecodePartitionState(path, []byte(`{"leader":"two"}`))

@@ -2,8 +2,9 @@ package model
 
 import "testing"
 
-func TestAnEmptyLogHasNothingToCopy(t *testing.T) {
-	if text := new(CopyProgress).String(); text != "nothing to copy" {
-		t.Errorf("got %q", text)
+func TestCopyProgressOfEmptyLog(t *testing.T) {
+	const want = "nothing to copy"
+	if got := new(CopyProgress).String(); got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -3,32 +3,67 @@ package model
 import "testing"
 
 func TestReadZnodes(t *testing.T) {
-	answer := Result{Ops: []OpResult{{Data: []byte("x"), Stat: Stat{Version: 3}}, {Code: CodeNoNode}, {Code: CodeNoAuth}}}
-	do := func(*Call) Result { return answer }
-	z, err := ReadZnodes(do, "test", "/a", "/b", "/c")
-	if err == nil || err.Error() != "get /c: ZooKeeper answered NOAUTH" {
-		t.Errorf("error %v", err)
+	respondWith := func(result Result) func(*Call) Result {
+		return func(*Call) Result { return result }
 	}
-	if string(z[0].Data) != "x" || z[0].Stat.Version != 3 || z[0].Err != "" || !z[1].Missing || z[1].Err != "" || z[2].Missing || z[2].Err != err.Error() {
-		t.Errorf("%+v", z)
-	}
-	answer = Result{Code: CodeConnectionLoss}
-	if z, err = ReadZnodes(do, "test", "/a"); err == nil || z[0].Missing || z[0].Err == "" {
-		t.Errorf("without an answer: %+v, %v", z, err)
-	}
-	if z, err = ReadZnodes(func(*Call) Result { panic("called") }, "test"); err != nil || len(z) != 0 {
-		t.Errorf("nothing to read: %+v, %v", z, err)
-	}
+
+	t.Run("readable, missing and forbidden znodes", func(t *testing.T) {
+		result := Result{Ops: []OpResult{
+			{Data: []byte("x"), Stat: Stat{Version: 3}},
+			{Code: CodeNoNode},
+			{Code: CodeNoAuth},
+		}}
+
+		znodes, err := ReadZnodes(respondWith(result), "test", "/a", "/b", "/c")
+
+		const wantErr = "get /c: ZooKeeper answered NOAUTH"
+		if err == nil || err.Error() != wantErr {
+			t.Errorf("got error %v, want %q", err, wantErr)
+		}
+		checkEqual(t, "data of /a", string(znodes[0].Data), "x")
+		checkEqual(t, "version of /a", znodes[0].Stat.Version, 3)
+		checkEqual(t, "error of /a", znodes[0].Err, "")
+		checkEqual(t, "/b is missing", znodes[1].Missing, true)
+		checkEqual(t, "error of /b", znodes[1].Err, "")
+		checkEqual(t, "/c is missing", znodes[2].Missing, false)
+		checkEqual(t, "error of /c", znodes[2].Err, wantErr)
+	})
+
+	t.Run("connection loss", func(t *testing.T) {
+		znodes, err := ReadZnodes(respondWith(Result{Code: CodeConnectionLoss}), "test", "/a")
+
+		if err == nil {
+			t.Error("got no error, want one")
+		}
+		if got := znodes[0]; got.Missing || got.Err == "" {
+			t.Errorf("got %+v, want a znode that is unreadable but not missing", got)
+		}
+	})
+
+	t.Run("no paths", func(t *testing.T) {
+		mustNotExecute := func(*Call) Result { panic("called") }
+
+		znodes, err := ReadZnodes(mustNotExecute, "test")
+
+		if err != nil || len(znodes) != 0 {
+			t.Errorf("got %+v, %v; want no znodes and no error", znodes, err)
+		}
+	})
 }
 
-func TestATopicThatBeginsWithADashIsNoFlag(t *testing.T) {
-	for want, subject := range map[string]Subject{
-		"partition x-0":                      PartitionAsSubject(TP("x", 0)),
-		"partition --topic=-x --partition 0": PartitionAsSubject(TP("-x", 0)),
-		"topic --topic=-x":                   {Kind: TopicSubject, Topic: "-x"},
-	} {
-		if got := subject.Arguments(); got != want {
-			t.Errorf("got %q, want %q", got, want)
+// On a command line, a topic name that starts with a dash would be mistaken for a flag.
+func TestSubjectArgumentsProtectLeadingDash(t *testing.T) {
+	tests := []struct {
+		subject Subject
+		want    string
+	}{
+		{PartitionAsSubject(TP("x", 0)), "partition x-0"},
+		{PartitionAsSubject(TP("-x", 0)), "partition --topic=-x --partition 0"},
+		{Subject{Kind: TopicSubject, Topic: "-x"}, "topic --topic=-x"},
+	}
+	for _, tt := range tests {
+		if got := tt.subject.Arguments(); got != tt.want {
+			t.Errorf("Arguments() = %q, want %q", got, tt.want)
 		}
 	}
 }

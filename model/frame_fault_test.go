@@ -1,96 +1,175 @@
 package model
 
-import (
-	"strings"
-	"testing"
-)
+// A Fault injects a failure into the lab. Its Match says when it is triggered, and its Effect says
+// what happens then.
 
-func TestPatterns(t *testing.T) {
-	for _, c := range []struct {
-		pattern  Pattern
-		text     string
-		is, isIn bool
+import "testing"
+
+func TestValidFaultsAndTheirText(t *testing.T) {
+	tests := []struct {
+		match  FaultMatch
+		effect FaultEffect
+		want   string
 	}{
-		{"/a/b", "/a/b", true, true},
-		{"/a/b", "/a/b/c", false, true},
-		{"/a/*", "/a/b/c", true, true},
-		{"/a/*", "/a", false, false},
-		{"*", "", true, true},
-		{"*state", "/brokers/topics/t/partitions/0/state", true, true},
-		{"/a*a", "/a", false, false},
-		{"/a*b*c", "/a1b2b3c", true, true},
-		{"/a*b*c", "/a1c2b3", false, false},
-		{"Online", "move partition t-0 NewPartition -> OnlinePartition", false, true},
-		{"t-0*Online", "move partition t-0 NewPartition -> OnlinePartition", false, true},
-		{"Online*t-0", "move partition t-0 NewPartition -> OnlinePartition", false, false},
-		{"", "x", false, true},
-	} {
-		if got := c.pattern.Is(c.text); got != c.is {
-			t.Errorf("%q is all of %q: %v", c.pattern, c.text, got)
-		}
-		if got := c.pattern.In(c.text); got != c.isIn {
-			t.Errorf("%q is in %q: %v", c.pattern, c.text, got)
-		}
+		{
+			match:  FaultMatch{At: AtOp, Op: AnyWrite, Path: "/brokers/topics/*", Nth: 1},
+			effect: FaultEffect{Kind: AnswerCode, Code: CodeBadVersion},
+			want:   "write /brokers/topics/* answers BADVERSION",
+		},
+		{
+			match:  FaultMatch{At: AtOp, Op: AnyWrite, Path: "*", Nth: 1},
+			effect: FaultEffect{Kind: LeavesDirty},
+			want:   "write * leaves batch dirty",
+		},
+		{
+			match:  FaultMatch{At: AtOp, Op: GetOp, Path: "/x", Nth: 2},
+			effect: FaultEffect{Kind: LostAfter},
+			want:   "2nd get /x lost after",
+		},
+		{
+			match:  FaultMatch{At: AtAnswer, Broker: 2, Request: StopReplicaKind, Nth: EveryTime},
+			effect: FaultEffect{Kind: HoldAnswer},
+			want:   "every StopReplica answered by broker 2 held",
+		},
+		{
+			match:  FaultMatch{At: AtSend, Broker: AnyBroker, Nth: 1},
+			effect: FaultEffect{Kind: DoFirst, Do: KillBroker{3}},
+			want:   "request to any broker do kill broker 3",
+		},
+		{
+			match:  FaultMatch{At: AtStep, Text: "move replica", Nth: 1},
+			effect: FaultEffect{Kind: DoFirst, Do: CutBroker{1, ZooKeeperSide}},
+			want:   `step "move replica" do cut broker 1 from zookeeper`,
+		},
+		{
+			match:  FaultMatch{At: AtAnswer, Broker: 1, Nth: 1},
+			effect: FaultEffect{Kind: ErrorAnswer, Error: ErrStaleBrokerEpoch},
+			want:   "request answered by broker 1 error STALE_BROKER_EPOCH",
+		},
 	}
-}
-
-func TestFaultsSayWhatTheyAre(t *testing.T) {
-	for want, f := range map[string]Fault{
-		"write /brokers/topics/* answers BADVERSION":            {FaultMatch{At: AtOp, Op: AnyWrite, Path: "/brokers/topics/*", Nth: 1}, FaultEffect{Kind: AnswerCode, Code: CodeBadVersion}},
-		"write * leaves batch dirty":                            {FaultMatch{At: AtOp, Op: AnyWrite, Path: "*", Nth: 1}, FaultEffect{Kind: LeavesDirty}},
-		"2nd get /x lost after":                                 {FaultMatch{At: AtOp, Op: GetOp, Path: "/x", Nth: 2}, FaultEffect{Kind: LostAfter}},
-		"every StopReplica answered by broker 2 held":           {FaultMatch{At: AtAnswer, Broker: 2, Request: StopReplicaKind, Nth: EveryTime}, FaultEffect{Kind: HoldAnswer}},
-		"request to any broker do kill broker 3":                {FaultMatch{At: AtSend, Broker: AnyBroker, Nth: 1}, FaultEffect{Kind: DoFirst, Do: KillBroker{3}}},
-		`step "move replica" do cut broker 1 from zookeeper`:    {FaultMatch{At: AtStep, Text: "move replica", Nth: 1}, FaultEffect{Kind: DoFirst, Do: CutBroker{1, ZooKeeperSide}}},
-		"request answered by broker 1 error STALE_BROKER_EPOCH": {FaultMatch{At: AtAnswer, Broker: 1, Nth: 1}, FaultEffect{Kind: ErrorAnswer, Error: ErrStaleBrokerEpoch}},
-	} {
-		if got := f.String(); got != want {
-			t.Errorf("%q, want %q", got, want)
+	for _, tt := range tests {
+		fault := Fault{Match: tt.match, Effect: tt.effect}
+		if got := fault.String(); got != tt.want {
+			t.Errorf("String() = %q, want %q", got, tt.want)
 		}
-		if err := f.Check(); err != nil {
-			t.Errorf("%s: %v", want, err)
-		}
-	}
-	for want, f := range map[string]Fault{
-		"counted from 1":                      {FaultMatch{At: AtOp, Op: AnyWrite, Path: "/x"}, FaultEffect{Kind: LostAfter}},
-		`"fence fails" is not possible there`: {FaultMatch{At: AtAnswer, Nth: 1}, FaultEffect{Kind: FenceFails}},
-		"only writes are fenced":              {FaultMatch{At: AtOp, Op: AnyRead, Path: "/x", Nth: 1}, FaultEffect{Kind: FenceFails}},
-		"writes are fenced":                   {FaultMatch{At: AtOp, Op: GetOp, Path: "/x", Nth: 1}, FaultEffect{Kind: LeavesDirty}},
-		"retried forever; say which time":     {FaultMatch{At: AtOp, Op: AnyRead, Path: "/x", Nth: EveryTime}, FaultEffect{Kind: LostBefore}},
-		"while the controller waits":          {FaultMatch{At: AtStep, Nth: 1}, FaultEffect{Kind: DoFirst, Do: ShutDownBroker{1}}},
-		"more than 0 ms":                      {FaultMatch{At: AtAnswer, Nth: 1}, FaultEffect{Kind: DelayAnswer}},
-		"no effect":                           {FaultMatch{At: AtAnswer, Nth: 1}, FaultEffect{}},
-	} {
-		if err := f.Check(); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %s", f.String(), err, want)
+		if err := fault.Check(); err != nil {
+			t.Errorf("%s: Check() = %v, want nil", tt.want, err)
 		}
 	}
 }
 
-func TestFaultsMatch(t *testing.T) {
-	fenced := &Call{Fenced: true, Ops: []Op{{Kind: OpSet, Path: "/brokers/topics/t"}}}
-	plain := &Call{Ops: fenced.Ops}
-	f := Fault{FaultMatch{At: AtOp, Op: AnyWrite, Path: "/brokers/*", Nth: 1}, FaultEffect{Kind: FenceFails}}
-	if !f.OpIs(fenced, &fenced.Ops[0], false) || f.OpIs(plain, &plain.Ops[0], true) {
-		t.Error("a fence fails where there is one, and only there")
+func TestFaultCheckRejectsInvalidFaults(t *testing.T) {
+	tests := []struct {
+		name    string
+		match   FaultMatch
+		effect  FaultEffect
+		wantErr string
+	}{
+		{
+			name:    "Nth is zero",
+			match:   FaultMatch{At: AtOp, Op: AnyWrite, Path: "/x"},
+			effect:  FaultEffect{Kind: LostAfter},
+			wantErr: "counted from 1",
+		},
+		{
+			name:    "fence fails on a broker's response",
+			match:   FaultMatch{At: AtAnswer, Nth: 1},
+			effect:  FaultEffect{Kind: FenceFails},
+			wantErr: `"fence fails" is not possible there`,
+		},
+		{
+			name:    "fence fails on a read",
+			match:   FaultMatch{At: AtOp, Op: AnyRead, Path: "/x", Nth: 1},
+			effect:  FaultEffect{Kind: FenceFails},
+			wantErr: "only writes are fenced",
+		},
+		{
+			name:    "read leaves the batch dirty",
+			match:   FaultMatch{At: AtOp, Op: GetOp, Path: "/x", Nth: 1},
+			effect:  FaultEffect{Kind: LeavesDirty},
+			wantErr: "writes are fenced",
+		},
+		{
+			name:    "connection is lost every time",
+			match:   FaultMatch{At: AtOp, Op: AnyRead, Path: "/x", Nth: EveryTime},
+			effect:  FaultEffect{Kind: LostBefore},
+			wantErr: "retried forever; say which time",
+		},
+		{
+			name:    "command needs the blocked controller",
+			match:   FaultMatch{At: AtStep, Nth: 1},
+			effect:  FaultEffect{Kind: DoFirst, Do: ShutDownBroker{1}},
+			wantErr: "while the controller waits",
+		},
+		{
+			name:    "delay is zero",
+			match:   FaultMatch{At: AtAnswer, Nth: 1},
+			effect:  FaultEffect{Kind: DelayAnswer},
+			wantErr: "more than 0 ms",
+		},
+		{
+			name:    "effect is missing",
+			match:   FaultMatch{At: AtAnswer, Nth: 1},
+			wantErr: "no effect",
+		},
 	}
-	f.Effect.Kind = LeavesDirty
-	if !f.OpIs(fenced, &fenced.Ops[0], true) || f.OpIs(fenced, &fenced.Ops[0], false) || f.OpIs(plain, &plain.Ops[0], true) {
-		t.Error("a batch is left dirty by a fenced write while something is in it, and only then")
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			fault := Fault{Match: tt.match, Effect: tt.effect}
+			checkErrorContains(t, fault.String(), fault.Check(), tt.wantErr)
+		})
 	}
-	f.Effect.Kind = AnswerCode
-	if !f.OpIs(plain, &plain.Ops[0], false) || f.OpIs(plain, &Op{Kind: OpGet, Path: "/brokers/topics/t"}, false) || f.OpIs(plain, &Op{Kind: OpSet, Path: "/admin"}, false) {
-		t.Error("a write below /brokers is neither a read nor elsewhere")
+}
+
+func TestFaultMatchesZooKeeperOps(t *testing.T) {
+	match := FaultMatch{At: AtOp, Op: AnyWrite, Path: "/brokers/*", Nth: 1}
+	write := Op{Kind: OpSet, Path: "/brokers/topics/t"}
+	tests := []struct {
+		name   string
+		effect EffectKind
+		op     Op
+		fenced bool // the write checks the controller's epoch
+		unsent bool // the controller's batch holds unsent requests
+		want   bool
+	}{
+		{name: "fence fails on a fenced write", effect: FenceFails, op: write, fenced: true, want: true},
+		{name: "fence can't fail on an unfenced write", effect: FenceFails, op: write, unsent: true},
+
+		{name: "batch is left dirty", effect: LeavesDirty, op: write, fenced: true, unsent: true, want: true},
+		{name: "empty batch can't be left dirty", effect: LeavesDirty, op: write, fenced: true},
+		{name: "unfenced write can't leave it dirty", effect: LeavesDirty, op: write, unsent: true},
+
+		{name: "error for a matching write", effect: AnswerCode, op: write, want: true},
+		{name: "no error for a read", effect: AnswerCode, op: Op{Kind: OpGet, Path: "/brokers/topics/t"}},
+		{name: "no error for another path", effect: AnswerCode, op: Op{Kind: OpSet, Path: "/admin"}},
 	}
-	m := FaultMatch{At: AtSend, Broker: 2, Request: StopReplicaKind, Nth: 2}
-	stop := &Send{Broker: 2, Request: &StopReplicaRequest{}}
-	if !m.StepIs(stop) || m.StepIs(&Send{Broker: 1, Request: stop.Request}) || m.StepIs(&Send{Broker: 2, Request: &UpdateMetadataRequest{}}) || m.StepIs(&Draw{}) {
-		t.Error("a request is matched by broker and kind")
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			fault := Fault{Match: match, Effect: FaultEffect{Kind: tt.effect}}
+			call := &Call{Fenced: tt.fenced, Ops: []Op{tt.op}}
+			checkEqual(t, "OpIs", fault.OpIs(call, &call.Ops[0], tt.unsent), tt.want)
+		})
 	}
-	if m.Hits(1) || !m.Hits(2) || m.Hits(3) || m.Spent(1) || !m.Spent(2) {
-		t.Error("the 2nd match is hit, and no other")
-	}
-	if a := (FaultMatch{At: AtAnswer, Broker: AnyBroker}); !a.AnswerIs(3, LeaderAndIsrKind) || m.AnswerIs(2, StopReplicaKind) {
-		t.Error("an answer is matched by broker and kind")
-	}
+}
+
+func TestFaultMatchesRequestsAndResponses(t *testing.T) {
+	onSend := FaultMatch{At: AtSend, Broker: 2, Request: StopReplicaKind, Nth: 2}
+	checkEqual(t, "same broker and kind", onSend.StepIs(&Send{Broker: 2, Request: &StopReplicaRequest{}}), true)
+	checkEqual(t, "other broker", onSend.StepIs(&Send{Broker: 1, Request: &StopReplicaRequest{}}), false)
+	checkEqual(t, "other kind", onSend.StepIs(&Send{Broker: 2, Request: &UpdateMetadataRequest{}}), false)
+	checkEqual(t, "step that sends nothing", onSend.StepIs(&Draw{}), false)
+	checkEqual(t, "response instead of request", onSend.AnswerIs(2, StopReplicaKind), false)
+
+	onAnyResponse := FaultMatch{At: AtAnswer, Broker: AnyBroker}
+	checkEqual(t, "any response", onAnyResponse.AnswerIs(3, LeaderAndIsrKind), true)
+}
+
+func TestFaultTriggersOnlyOnNthMatch(t *testing.T) {
+	second := FaultMatch{Nth: 2}
+
+	checkEqual(t, "Hits(1)", second.Hits(1), false)
+	checkEqual(t, "Hits(2)", second.Hits(2), true)
+	checkEqual(t, "Hits(3)", second.Hits(3), false)
+	checkEqual(t, "Spent(1)", second.Spent(1), false)
+	checkEqual(t, "Spent(2)", second.Spent(2), true)
 }

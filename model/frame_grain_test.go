@@ -4,7 +4,7 @@ import "testing"
 
 // Users can compare the results of Record.Phase, even for steps that aren't transitions.
 func TestRecordPhaseEquality(t *testing.T) {
-	for _, c := range []struct {
+	tests := []struct {
 		differIn  string
 		a, b      Step
 		wantEqual bool
@@ -18,10 +18,12 @@ func TestRecordPhaseEquality(t *testing.T) {
 		{differIn: "Link.Up", a: &Link{}, b: &Link{Up: true}},
 		{differIn: "Verdict.Unclean", a: &Elect{}, b: &Elect{Verdict: Verdict{Unclean: true}}},
 		{differIn: "a warning's level", a: &Log{Level: Warn}, b: &Log{Level: Error}},
-	} {
-		a, b := Record{Step: c.a}, Record{Step: c.b}
-		if got := a.Phase() == b.Phase(); got != c.wantEqual {
-			t.Errorf("steps that differ in %s: got equal phases = %v, want %v", c.differIn, got, c.wantEqual)
+	}
+	for _, tt := range tests {
+		a := Record{Step: tt.a}
+		b := Record{Step: tt.b}
+		if got := a.Phase() == b.Phase(); got != tt.wantEqual {
+			t.Errorf("steps that differ in %s: got equal phases = %v, want %v", tt.differIn, got, tt.wantEqual)
 		}
 	}
 }

@@ -5,30 +5,58 @@ import (
 	"testing"
 )
 
-// Only a plan that is known to lose nothing takes a y. The name always works.
-func TestConfirmationIsInProportion(t *testing.T) {
-	for risk, want := range map[Risk][]string{Untested: {"orders"}, MayLoseData: {"orders"}, NoDataLoss: {"orders", "y", "Y", "yes"}} {
-		p := &Plan{Confirm: "orders", Risk: risk}
-		got := slices.DeleteFunc([]string{"orders", "y", "Y", "yes", "n", "", "order"}, func(typed string) bool { return !p.Accepts(typed) })
-		if !slices.Equal(got, want) || !p.Accepts(p.Asks()) {
-			t.Errorf("%q accepts %q and asks for %q, want %q", risk, got, p.Asks(), want)
+// Typing the plan's Confirm text always confirms it. A "y" is enough only if no data can be lost.
+func TestPlanAcceptsYesOnlyWithoutDataLoss(t *testing.T) {
+	answers := []string{"orders", "y", "Y", "yes", "n", "", "order"}
+	tests := []struct {
+		risk         Risk
+		wantAccepted []string
+	}{
+		{Untested, []string{"orders"}},
+		{MayLoseData, []string{"orders"}},
+		{NoDataLoss, []string{"orders", "y", "Y", "yes"}},
+	}
+	for _, tt := range tests {
+		plan := &Plan{Confirm: "orders", Risk: tt.risk}
+		for _, answer := range answers {
+			want := slices.Contains(tt.wantAccepted, answer)
+			if got := plan.Accepts(answer); got != want {
+				t.Errorf("risk %q: Accepts(%q) = %t, want %t", tt.risk, answer, got, want)
+			}
+		}
+		if !plan.Accepts(plan.Asks()) {
+			t.Errorf("risk %q: the plan asks for %q, but doesn't accept it", tt.risk, plan.Asks())
 		}
 	}
 }
 
-func TestAPlanBeginsWithOutcomeAndRisks(t *testing.T) {
-	p := &Plan{What: "elect", Outcome: "1 leader will change.", Risk: NoDataLoss, Warnings: []string{"w"}, Expect: []string{"e"},
-		Writes: []PlannedWrite{{Op: Op{Kind: OpCreate, Path: "/a"}}}}
-	var kinds []PlanTextKind
-	for _, l := range p.Text(0) {
-		kinds = append(kinds, l.Kind)
+func TestPlanTextStartsWithOutcomeAndRisks(t *testing.T) {
+	plan := &Plan{
+		What:     "elect",
+		Outcome:  "1 leader will change.",
+		Risk:     NoDataLoss,
+		Warnings: []string{"w"},
+		Expect:   []string{"e"},
+		Writes:   []PlannedWrite{{Op: Op{Kind: OpCreate, Path: "/a"}}},
 	}
-	want := []PlanTextKind{PlanTitle, PlanFact, PlanOutcome, PlanFact, PlanWarning, PlanHeading, PlanFact, PlanHeading, PlanHeading, PlanOp, PlanNew}
-	if !slices.Equal(kinds, want) {
-		t.Errorf("the lines are %v", p.Text(0))
+
+	lines := plan.Text(0)
+
+	var got []PlanTextKind
+	for _, line := range lines {
+		got = append(got, line.Kind)
 	}
-	p.Warnings = nil
-	if verdict := p.Summary()[3]; verdict.Kind != PlanSafe {
-		t.Errorf("without a warning, the verdict is %v", verdict)
+	want := []PlanTextKind{
+		PlanTitle, PlanFact, PlanOutcome, PlanFact, PlanWarning, // the summary
+		PlanHeading, PlanFact, PlanHeading, PlanHeading, PlanOp, PlanNew, // the details
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got kinds %v, want %v; the lines are %v", got, want, lines)
+	}
+
+	// The fourth line states the risk. It is marked as safe only if there are no warnings.
+	plan.Warnings = nil
+	if risk := plan.Summary()[3]; risk.Kind != PlanSafe {
+		t.Errorf("without warnings: got line %v, want one of kind PlanSafe", risk)
 	}
 }
