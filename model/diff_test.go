@@ -9,37 +9,57 @@ import (
 	"kstate/internal/testkit/property"
 )
 
-// Whatever is written to a cluster, the diff has each topic that comes or goes and each partition whose
-// leader or ISR changes, and nothing if nothing was written.
-func TestADiffMissesNothing(t *testing.T) {
+// After random writes, a diff must list each topic that was added or removed, and each partition
+// whose leader or ISR changed. Without writes, it must be empty.
+func TestDiffViewsFindsEveryChange(t *testing.T) {
 	property.Check(t, func(t *rapid.T) {
 		c := NewCluster()
-		t.Repeat(clusterWriter{c}.actions())
+		t.Repeat(randomWrites(c))
 		before := c.Freeze()
-		if d := DiffViews(before, c.Freeze()); d.Brokers != nil || d.Topics != nil || d.Partitions != nil {
-			t.Fatalf("without a change: %+v", d)
+		if diff := DiffViews(before, c.Freeze()); diff.Brokers != nil || diff.Topics != nil || diff.Partitions != nil {
+			t.Fatalf("without any writes: got diff %+v, want an empty one", diff)
 		}
-		t.Repeat(clusterWriter{c}.actions())
+
+		t.Repeat(randomWrites(c))
 		after := c.Freeze()
-		d := DiffViews(before, after)
-		for _, name := range []string{"a", "b", "c", "d"} {
-			was, is := before.KnowsTopic(name), after.KnowsTopic(name)
-			if was != is && !slices.ContainsFunc(d.Topics, func(x TopicDiff) bool { return x.Name == name && (x.Before != nil) == was && (x.After != nil) == is }) {
-				t.Fatalf("topic %s is missing in %+v", name, d)
-			}
-			if !was || !is {
-				continue
-			}
-			for n, p := range before.Topic(name).Partitions() {
-				q := after.Topic(name).Partition(n)
-				if q == nil || q.Assignment == nil {
-					continue
-				}
-				differs := p.Leader() != q.Leader() || !slices.Equal(p.ISR(), q.ISR()) || before.IsLiveOrShuttingDown(p.Leader()) != after.IsLiveOrShuttingDown(p.Leader())
-				if differs && !slices.Contains(d.Partitions, PartitionDiff{TP(name, n), p, q}) {
-					t.Fatalf("%v is missing in %+v", TP(name, n), d)
-				}
+		diff := DiffViews(before, after)
+
+		for _, topic := range randomTopics {
+			existed := before.KnowsTopic(topic)
+			exists := after.KnowsTopic(topic)
+			if existed != exists {
+				checkDiffListsTopic(t, diff, topic, existed, exists)
+			} else if exists {
+				checkDiffListsChangedPartitions(t, diff, topic, before, after)
 			}
 		}
 	})
+}
+
+func checkDiffListsTopic(t *rapid.T, diff *ViewDiff, topic string, existed, exists bool) {
+	for _, entry := range diff.Topics {
+		hasBefore := entry.Before != nil
+		hasAfter := entry.After != nil
+		if entry.Name == topic && hasBefore == existed && hasAfter == exists {
+			return
+		}
+	}
+	t.Fatalf("topic %s (existed: %t, exists: %t) is missing from diff %+v", topic, existed, exists, diff)
+}
+
+func checkDiffListsChangedPartitions(t *rapid.T, diff *ViewDiff, topic string, before, after *View) {
+	for n, old := range before.Topic(topic).Partitions() {
+		now := after.Topic(topic).Partition(n)
+		if now == nil || now.Assignment == nil {
+			continue // the partition was dropped
+		}
+
+		changed := old.Leader() != now.Leader() ||
+			!slices.Equal(old.ISR(), now.ISR()) ||
+			before.IsLiveOrShuttingDown(old.Leader()) != after.IsLiveOrShuttingDown(old.Leader())
+		want := PartitionDiff{TopicPartition: TP(topic, n), Before: old, After: now}
+		if changed && !slices.Contains(diff.Partitions, want) {
+			t.Fatalf("changed partition %v is missing from diff %+v", TP(topic, n), diff)
+		}
+	}
 }
