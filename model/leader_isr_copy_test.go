@@ -5,18 +5,21 @@ import (
 	"testing"
 )
 
-func TestADerivedReplicaListIsACopy(t *testing.T) {
+// Assignments are shared, so a list that is derived from one must not alias it, even if it is equal.
+func TestDerivedReplicaListsAreCopies(t *testing.T) {
 	shared := ReplicaAssignment{Replicas: []int32{1, 2, 3}}
-	for name, derived := range map[string][]int32{
-		"Without nothing":    Without(shared.Replicas, nil),
-		"Without a stranger": Without(shared.Replicas, []int32{9}),
-		"Without the last":   Without(shared.Replicas, []int32{3}),
-		"Diff":               Diff(shared.Replicas, nil),
-		"Target":             shared.Target(),
-	} {
+	derivedLists := map[string][]int32{
+		"Without no broker":        Without(shared.Replicas, nil),
+		"Without an absent broker": Without(shared.Replicas, []int32{9}),
+		"Without the last broker":  Without(shared.Replicas, []int32{3}),
+		"Diff":                     Diff(shared.Replicas, nil),
+		"Target":                   shared.Target(),
+	}
+
+	for name, derived := range derivedLists {
 		clear(derived)
 		if !slices.Equal(shared.Replicas, []int32{1, 2, 3}) {
-			t.Fatalf("changing the result of %s changed the assignment to %v", name, shared.Replicas)
+			t.Fatalf("%s: clearing the result changed the assignment to %v", name, shared.Replicas)
 		}
 	}
 }

@@ -1,5 +1,8 @@
 package model
 
+// Methods such as TopicAfter and PartitionBefore walk through a view one element at a time, starting
+// anywhere and in either direction.
+
 import (
 	"fmt"
 	"math"
@@ -7,8 +10,9 @@ import (
 	"testing"
 )
 
-// The walks from any place must agree with the walk from the beginning.
-func TestWalksFromAnyPlace(t *testing.T) {
+// Walking forward or backward must visit the same elements as the view's iterators.
+func TestWalksMatchIterators(t *testing.T) {
+	// Add many topics out of order, each with up to four widely spaced partitions.
 	c := NewCluster()
 	for i := range 700 {
 		name := fmt.Sprintf("t%04d", i*7%1000)
@@ -17,74 +21,88 @@ func TestWalksFromAnyPlace(t *testing.T) {
 			c.UpdateAssignment(TP(name, p*40), ReplicaAssignment{Replicas: []int32{1}})
 		}
 		c.QueueTopicDeletion(name)
+
+		// A removed topic leaves its states behind. Walks must skip it.
 		if i%3 == 0 {
 			c.PutPartitionState(TP(name, 0), OfflinePartition)
-			c.RemoveTopic(name) // leaves the state behind: no longer known
+			c.RemoveTopic(name)
 		}
 	}
-	v := c.Freeze()
-	var want []string
-	for topic := range v.Topics() {
-		want = append(want, topic.Name)
-		checkPartitionWalk(t, topic)
+	view := c.Freeze()
+	if view.TopicCount == 0 || view.TopicsToBeDeleted.Len() == 0 {
+		t.Fatal("the view has no topics to walk through")
 	}
-	var forth, back []string
-	for topic := v.TopicAfter(""); topic != nil; topic = v.TopicAfter(topic.Name) {
-		forth = append(forth, topic.Name)
-	}
-	for topic := v.LastTopic(); topic != nil; topic = v.TopicBefore(topic.Name) {
-		back = append(back, topic.Name)
-	}
-	slices.Reverse(back)
-	if len(want) == 0 || !slices.Equal(forth, want) || !slices.Equal(back, want) {
-		t.Errorf("topics: %d from the beginning, %d by TopicAfter, %d by TopicBefore", len(want), len(forth), len(back))
-	}
-	set := v.TopicsToBeDeleted.Slice()
-	forth, back = nil, nil
-	for k, ok := v.TopicsToBeDeleted.After(""); ok; k, ok = v.TopicsToBeDeleted.After(k) {
-		forth = append(forth, k)
-	}
-	for k, ok := v.TopicsToBeDeleted.Last(); ok; k, ok = v.TopicsToBeDeleted.Before(k) {
-		back = append(back, k)
-	}
-	slices.Reverse(back)
-	if len(set) == 0 || !slices.Equal(forth, set) || !slices.Equal(back, set) {
-		t.Errorf("set: %d in all, %d by After, %d by Before", len(set), len(forth), len(back))
-	}
+
+	t.Run("topics", func(t *testing.T) {
+		var want, forward, backward []string
+		for topic := range view.Topics() {
+			want = append(want, topic.Name)
+		}
+		for topic := view.TopicAfter(""); topic != nil; topic = view.TopicAfter(topic.Name) {
+			forward = append(forward, topic.Name)
+		}
+		for topic := view.LastTopic(); topic != nil; topic = view.TopicBefore(topic.Name) {
+			backward = append(backward, topic.Name)
+		}
+		checkWalks(t, "topics", forward, backward, want)
+	})
+
+	t.Run("partitions", func(t *testing.T) {
+		for topic := range view.Topics() {
+			var want, forward, backward []int32
+			for n := range topic.Partitions() {
+				want = append(want, n)
+			}
+			for n, p := topic.PartitionAfter(-1); p != nil; n, p = topic.PartitionAfter(n) {
+				forward = append(forward, n)
+			}
+			for n, p := topic.PartitionBefore(math.MaxInt32); p != nil; n, p = topic.PartitionBefore(n) {
+				backward = append(backward, n)
+			}
+			checkWalks(t, topic.Name, forward, backward, want)
+		}
+	})
+
+	t.Run("topic set", func(t *testing.T) {
+		set := &view.TopicsToBeDeleted
+		var forward, backward []string
+		for name, ok := set.After(""); ok; name, ok = set.After(name) {
+			forward = append(forward, name)
+		}
+		for name, ok := set.Last(); ok; name, ok = set.Before(name) {
+			backward = append(backward, name)
+		}
+		checkWalks(t, "TopicsToBeDeleted", forward, backward, set.Slice())
+	})
 }
 
-func checkPartitionWalk(t *testing.T, topic *Topic) {
+// checkWalks checks that forward equals want, and that backward is its reverse.
+func checkWalks[T comparable](t *testing.T, what string, forward, backward, want []T) {
 	t.Helper()
-	var want, forth, back []int32
-	for n := range topic.Partitions() {
-		want = append(want, n)
+	if !slices.Equal(forward, want) {
+		t.Errorf("%s, forward: got %v, want %v", what, forward, want)
 	}
-	for n, p := topic.PartitionAfter(-1); p != nil; n, p = topic.PartitionAfter(n) {
-		forth = append(forth, n)
-	}
-	for n, p := topic.PartitionBefore(math.MaxInt32); p != nil; n, p = topic.PartitionBefore(n) {
-		back = append(back, n)
-	}
-	slices.Reverse(back)
-	if !slices.Equal(forth, want) || !slices.Equal(back, want) {
-		t.Errorf("%s: %v from the beginning, %v by PartitionAfter, %v by PartitionBefore", topic.Name, want, forth, back)
+	slices.Reverse(backward)
+	if !slices.Equal(backward, want) {
+		t.Errorf("%s, backward (reversed): got %v, want %v", what, backward, want)
 	}
 }
 
-func TestWalksOfNothing(t *testing.T) {
-	v := &View{}
-	if v.TopicAfter("") != nil || v.TopicBefore("x") != nil || v.LastTopic() != nil {
-		t.Error("an empty view has a topic")
+func TestWalksOfEmptyView(t *testing.T) {
+	view := &View{}
+	checkEqual(t, "TopicAfter", view.TopicAfter(""), nil)
+	checkEqual(t, "TopicBefore", view.TopicBefore("x"), nil)
+	checkEqual(t, "LastTopic", view.LastTopic(), nil)
+	if name, ok := view.TopicsToBeDeleted.Last(); ok {
+		t.Errorf("Last of an empty set: got %q, want none", name)
 	}
-	if _, ok := v.TopicsToBeDeleted.Last(); ok {
-		t.Error("an empty set has a last topic")
-	}
+
 	topic := &Topic{}
-	if _, p := topic.PartitionBefore(9); p != nil {
-		t.Error("an empty topic has a partition")
+	if n, p := topic.PartitionBefore(9); p != nil {
+		t.Errorf("PartitionBefore in an empty topic: got %d, want none", n)
 	}
-	if _, p := topic.PartitionAfter(math.MaxInt32 - 1); p != nil {
-		t.Error("an empty topic has a partition")
+	if n, p := topic.PartitionAfter(math.MaxInt32 - 1); p != nil {
+		t.Errorf("PartitionAfter in an empty topic: got %d, want none", n)
 	}
 }
 
@@ -99,7 +117,8 @@ func TestPartitionWalkWithExtremeNumbers(t *testing.T) {
 	topic := c.Freeze().Topic("orders")
 
 	for i := range len(numbers) - 1 {
-		lower, higher := numbers[i], numbers[i+1]
+		lower := numbers[i]
+		higher := numbers[i+1]
 		if got, _ := topic.PartitionAfter(lower); got != higher {
 			t.Errorf("after %d: got %d, want %d", lower, got, higher)
 		}
