@@ -1,0 +1,153 @@
+package model
+
+// To keep the dashboard's log short, a History merges related episodes. It folds similar routine
+// events into one entry, and joins an inferred event with the znode changes that revealed it.
+// The recorder and the other helpers are in history_episode_test.go.
+
+import "testing"
+
+func TestRoutineEventsAreFolded(t *testing.T) {
+	h := newRecorder()
+	changeISR := func() { h.addEvent(&AlterPartitionReceived{}, znodeWrite) }
+
+	// Three plain ISR changes make one episode.
+	changeISR()
+	early := h.Snapshot().Episodes
+	changeISR()
+	changeISR()
+
+	// One that completes a reassignment gets its own episode, and so does the next plain one.
+	h.addEvent(&AlterPartitionReceived{}, &MoveReplica{From: OnlineReplica, To: OfflineReplica}, znodeWrite)
+	changeISR()
+
+	// A pause starts a fourth episode.
+	h.nowMillis += routineMillis
+	changeISR()
+
+	first := mustHaveEpisodes(t, h.History, 4)[0]
+	checkEqual(t, "folded events", first.Folded, 2)
+	checkEqual(t, "last record", first.Last, 8)
+	checkEqual(t, "writes", first.Effects[0].Count, 3)
+	checkEqual(t, "Trouble", first.Trouble, false)
+
+	checkEqual(t, "folded events in the earlier snapshot", early.At(0).Folded, 0)
+	checkEqual(t, "writes in the earlier snapshot", early.At(0).Effects[0].Count, 1)
+}
+
+func TestReassignmentCompletionsAreFolded(t *testing.T) {
+	h := newRecorder()
+
+	for range 3 {
+		h.addZnodeChange(TopicPath("t"))
+		h.addEvent(&AlterPartitionReceived{}, &MoveReplica{From: OnlineReplica, To: OfflineReplica}, znodeWrite)
+	}
+
+	episode := mustHaveEpisodes(t, h.History, 1)[0]
+	checkEqual(t, "moved replicas", episode.Effects[0].Count, 3)
+}
+
+func TestReassignmentRequestsAreFoldedOnlyIfInferred(t *testing.T) {
+	tests := []struct {
+		name             string
+		inferred         bool
+		wantEpisodes     int
+		wantFirstEffects int
+	}{
+		{name: "inferred", inferred: true, wantEpisodes: 2, wantFirstEffects: 2},
+		{name: "not inferred", inferred: false, wantEpisodes: 4, wantFirstEffects: 1},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			h := newRecorder()
+
+			// Two requests start a reassignment, and two cancel one.
+			for _, to := range []ReplicaState{NewReplica, NewReplica, ReplicaDeletionStarted, ReplicaDeletionStarted} {
+				h.addZnodeChange(TopicConfigPath("t"))
+				h.addZnodeChange(TopicPath("t"))
+				h.add(Record{Step: &Begin{QueuedEvent{Event: &ApiPartitionReassignment{}}}, Inferred: tt.inferred})
+				h.add(Record{Step: &MoveReplica{To: to}})
+				h.add(Record{Step: &End{}})
+			}
+
+			first := mustHaveEpisodes(t, h.History, tt.wantEpisodes)[0]
+			checkEqual(t, "replicas moved in the first episode", first.Effects[0].Count, tt.wantFirstEffects)
+		})
+	}
+}
+
+func TestInferredEventJoinsItsZnodeChanges(t *testing.T) {
+	h := newRecorder()
+
+	// A broker registers. The event joins the znode change even before it ends.
+	h.addZnodeChange(BrokerIDPath(2))
+	h.add(Record{Step: &Begin{QueuedEvent{Event: &BrokerChange{}}}})
+	h.add(Record{Step: &Link{Broker: Broker{ID: 2}, Up: true}})
+	checkEqual(t, "episodes while the event runs", h.Snapshot().Episodes.Len(), 1)
+	h.add(Record{Step: &End{}})
+
+	// Three ISR changes are folded, along with their znode changes.
+	for partition := range int32(3) {
+		h.addZnodeChange(TopicPartitionStatePath(TP("orders", partition)))
+		h.addEvent(&AlterPartitionReceived{}, znodeWrite)
+	}
+
+	// A config change must not disappear among those routine events.
+	h.addZnodeChange(TopicConfigPath("orders"))
+	h.addEvent(&AlterPartitionReceived{}, znodeWrite)
+
+	episodes := mustHaveEpisodes(t, h.History, 3)
+	registration := episodes[0]
+	checkEqual(t, "registration: first record", registration.First, 0)
+	checkEqual(t, "registration: Done", registration.Done(), 3)
+	checkEqual(t, "registration: znode changes", registration.Seen, 1)
+	checkEqual(t, "registration: has an event", registration.Event != nil, true)
+	checkEqual(t, "registration: Trouble", registration.Trouble, false)
+
+	isrChanges := episodes[1]
+	checkEqual(t, "ISR changes: folded events", isrChanges.Folded, 2)
+	checkEqual(t, "ISR changes: znode changes", isrChanges.Seen, 3)
+}
+
+// Folding an ISR shrink into an earlier expansion would hide when the trouble began.
+func TestISRShrinkStartsNewEpisode(t *testing.T) {
+	expansion := []ISRChange{{Broker: 2, Count: 1}}
+	shrink := []ISRChange{{Broker: 2, Left: true, Count: 1}}
+	arrivals := []Episode{
+		{At: 0, ISRChanges: expansion},
+		{At: 40_000, ISRChanges: shrink},
+		{At: 40_100, ISRChanges: shrink},
+		{At: 50_000, ISRChanges: expansion},
+	}
+
+	var episodes []Episode
+	for _, episode := range arrivals {
+		episode.Event = &AlterPartitionReceived{}
+		episodes = joinLast(append(episodes, episode))
+	}
+
+	if len(episodes) != 2 {
+		t.Fatalf("got %d episodes, want 2: %+v", len(episodes), episodes)
+	}
+	checkEqual(t, "time of the second episode", episodes[1].At, 40_000)
+	checkEqual(t, "events folded into it", episodes[1].Folded, 2)
+}
+
+// Two notes mark the start and end of a leader change. Its episode also takes in the election event
+// that follows, but neither the next leader change nor an unrelated event.
+func TestLeaderChangeEpisodeKeepsItsEffects(t *testing.T) {
+	h := &recorder{History: NewHistory(1 << 20)}
+
+	for range 2 {
+		h.add(Record{Input: &Remarked{Text: "electing", Leaders: Begins}})
+		h.addZnodeChange(TopicPartitionStatePath(TP("t", 0)))
+		h.add(Record{Input: &Remarked{Text: "1 leader moved", Leaders: Ends}})
+		h.addEvent(&ReplicaLeaderElection{}, &MovePartition{From: OnlinePartition, To: OnlinePartition})
+	}
+	h.addEvent(&BrokerChange{}, &MovePartition{From: OnlinePartition, To: OfflinePartition})
+
+	second := mustHaveEpisodes(t, h.History, 3)[1]
+	checkEqual(t, "Event", second.Event, nil)
+	checkEqual(t, "znode changes", second.Seen, 1)
+	checkEqual(t, "number of effects", len(second.Effects), 1)
+	checkEqual(t, "moved partitions", second.Effects[0].Count, 1)
+}
