@@ -6,21 +6,30 @@ import (
 	"kstate/model"
 )
 
-func TestAMomentThatCannotBeRebuiltSaysSo(t *testing.T) {
-	c, h := model.NewCluster(), model.NewHistory(0)
+// A history rebuilds a past state by applying the recorded steps to an earlier snapshot. If the
+// cluster changed in a way that no step describes, Moment must warn that its result is inexact.
+func TestMomentWarnsAboutUnrecordedChange(t *testing.T) {
+	const lastExact = 70
+	cluster := model.NewCluster()
+	history := model.NewHistory(0)
 	for n := range int32(100) {
-		r := model.Record{Digest: c.Digest(), Step: &model.MovePartition{TopicPartition: model.TP("t", n), To: model.NewPartition}}
-		if h.NeedsMoment(&r) {
-			r.Before = &model.Moment{View: c.Freeze()}
+		step := &model.MovePartition{TopicPartition: model.TP("t", n), To: model.NewPartition}
+		record := model.Record{Digest: cluster.Digest(), Step: step}
+		if history.NeedsMoment(&record) {
+			record.Before = &model.Moment{View: cluster.Freeze()}
 		}
-		h.Append(r)
-		if c.Apply(r.Step); n == 70 { // no step says that
-			c.PutLeadership(model.TP("t", 0), &model.LeaderIsrAndControllerEpoch{})
+		history.Append(record)
+		cluster.Apply(step)
+
+		if n == lastExact { // make a change without recording it
+			cluster.PutLeadership(model.TP("t", 0), &model.LeaderIsrAndControllerEpoch{})
 		}
 	}
-	for n, want := range map[int]bool{70: false, 71: true} {
-		if _, differs := h.Snapshot().Moment(n); (differs != "") != want {
-			t.Errorf("record %d: %q", n, differs)
-		}
+
+	if _, warning := history.Snapshot().Moment(lastExact); warning != "" {
+		t.Errorf("before the unrecorded change: got warning %q, want none", warning)
+	}
+	if _, warning := history.Snapshot().Moment(lastExact + 1); warning == "" {
+		t.Error("after the unrecorded change: got no warning, want one")
 	}
 }
