@@ -1,31 +1,44 @@
 package model
 
+// Breakpoints accept only the names in EventNames and RequestNames. These tests compare the two lists
+// with the source code, so that a new event or request can't be forgotten.
+
 import (
 	"os"
 	"regexp"
-	"slices"
 	"testing"
 )
 
-// A breakpoint on a name that is not listed would be refused.
-func TestAllEventsAndRequestsAreListed(t *testing.T) {
-	for _, c := range []struct {
-		file, method  string
-		first, listed []string
-	}{
-		{"event.go", "String", nil, EventNames},
-		{"admin_request.go", "RequestName", []string{new(LeaderAndIsrRequest).Kind().String(), new(UpdateMetadataRequest).Kind().String(), new(StopReplicaRequest).Kind().String()}, RequestNames},
-	} {
-		code, err := os.ReadFile(c.file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		names := c.first
-		for _, m := range regexp.MustCompile(`\*\w+\) `+c.method+`\(\) string\s+\{[^"]*"(\w+)`).FindAllSubmatch(code, -1) {
-			names = append(names, string(m[1]))
-		}
-		if !slices.Equal(names, c.listed) {
-			t.Errorf("%s has %q, but lists %q", c.file, names, c.listed)
-		}
+func TestEventNamesListsEveryEvent(t *testing.T) {
+	checkEqual(t, "EventNames", EventNames, namesInSource(t, "event.go", "String"))
+}
+
+func TestRequestNamesListsEveryRequest(t *testing.T) {
+	want := []string{
+		new(LeaderAndIsrRequest).Kind().String(),
+		new(UpdateMetadataRequest).Kind().String(),
+		new(StopReplicaRequest).Kind().String(),
 	}
+	want = append(want, namesInSource(t, "admin_request.go", "RequestName")...)
+
+	checkEqual(t, "RequestNames", RequestNames, want)
+}
+
+// namesInSource finds each method with the given name in a Go file, and returns the first word of its
+// first string literal. For example, it finds "Startup" in
+//
+//	func (*Startup) String() string { return "Startup" }
+func namesInSource(t *testing.T, file, method string) []string {
+	t.Helper()
+	source, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	pattern := regexp.MustCompile(`\*\w+\) ` + method + `\(\) string\s+\{[^"]*"(\w+)`)
+	var names []string
+	for _, match := range pattern.FindAllSubmatch(source, -1) {
+		names = append(names, string(match[1]))
+	}
+	return names
 }

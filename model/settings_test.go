@@ -1,52 +1,138 @@
 package model
 
-import (
-	"reflect"
-	"testing"
-)
+import "testing"
 
-// A topic's own setting beats that of the broker, that beats the one for all brokers, and
-// server.properties come last.
-func TestUncleanElectionIsLayered(t *testing.T) {
+// unclean.leader.election.enable can be set in four places. In order of precedence, they are the
+// topic's config, the broker's config, the default config for all brokers, and server.properties.
+// Each case checks which value applies to topic t, and what the controller is notified of.
+func TestUncleanElectionConfigPrecedence(t *testing.T) {
 	const controller = 7
-	own, all, topic, other := BrokerConfigPath(controller), BrokerDefaultConfigPath(), TopicConfigPath("t"), BrokerConfigPath(8)
-	for name, c := range map[string]struct {
-		znodes         map[string]string
-		changed        string
-		before, static bool
-		value          string // for the topic
-		from           string
-		news           Input
+	var (
+		topic       = TopicConfigPath("t")
+		broker      = BrokerConfigPath(controller)
+		otherBroker = BrokerConfigPath(8)
+		allBrokers  = BrokerDefaultConfigPath()
+
+		on        = EncodeConfig(map[string]string{UncleanSetting: "true"})
+		paddedOn  = EncodeConfig(map[string]string{UncleanSetting: " True "})
+		off       = EncodeConfig(map[string]string{UncleanSetting: "false"})
+		malformed = []byte(`{"version":1,"config":{"` + UncleanSetting + `":1}}`)
+	)
+	tests := []struct {
+		name     string
+		znodes   map[string][]byte
+		changed  string // the znode that has just changed
+		wasOn    bool   // the controller's default before the change
+		staticOn bool   // the value in server.properties
+
+		wantValue string
+		wantPath  string // the znode that the value comes from
+		wantInput Input  // the notification, if any
 	}{
-		"nothing is set":                    {nil, all, false, false, "", "", nil},
-		"on for all":                        {map[string]string{all: "true"}, all, false, false, "true", all, &UncleanEnabled{}},
-		"on for all, as before":             {map[string]string{all: "true"}, all, true, false, "true", all, nil},
-		"on for all, but not this broker":   {map[string]string{all: "true", own: "false"}, all, false, false, "false", own, nil},
-		"on for this broker":                {map[string]string{own: " True "}, own, false, false, " True ", own, &UncleanEnabled{}},
-		"on for another broker":             {map[string]string{other: "true"}, other, false, false, "", "", nil},
-		"off for all again":                 {map[string]string{all: "false"}, all, true, true, "false", all, &UncleanDisabled{}},
-		"unset, and on in the broker":       {nil, all, false, true, "", "", &UncleanEnabled{}},
-		"unset, and off in the broker":      {nil, all, true, false, "", "", &UncleanDisabled{}},
-		"on for the topic":                  {map[string]string{topic: "true", own: "false"}, topic, false, false, "true", topic, &UncleanEnabled{Topic: "t"}},
-		"off for the topic, on for all":     {map[string]string{topic: "false", all: "true"}, topic, true, false, "false", topic, nil},
-		"a config that can't be read":       {map[string]string{own: "", all: "true"}, own, false, false, "true", all, &UncleanEnabled{}},
-		"a user's quota is not its concern": {map[string]string{all: "true"}, ConfigEntityPath(ConfigTypeUsers, "u"), false, false, "true", all, nil},
-	} {
-		read := func(path string) []byte {
-			switch value, ok := c.znodes[path]; {
-			case !ok:
-				return nil
-			case value == "":
-				return []byte(`{"version":1,"config":{"` + UncleanSetting + `":1}}`)
-			default:
-				return EncodeConfig(map[string]string{UncleanSetting: value})
-			}
-		}
-		if value, from := FindSetting(UncleanSetting, "t", controller, read); value != c.value || from != c.from {
-			t.Errorf("%s: %q from %q, want %q from %q", name, value, from, c.value, c.from)
-		}
-		if news := UncleanChange(ParsePath(c.changed), controller, c.before, c.static, read); !reflect.DeepEqual(news, c.news) {
-			t.Errorf("%s: the controller learns %v, want %v", name, news, c.news)
-		}
+		{
+			name:    "not set anywhere",
+			changed: allBrokers,
+		},
+		{
+			name:      "enabled for all brokers",
+			znodes:    map[string][]byte{allBrokers: on},
+			changed:   allBrokers,
+			wantValue: "true",
+			wantPath:  allBrokers,
+			wantInput: &UncleanEnabled{},
+		},
+		{
+			name:      "already enabled for all brokers",
+			znodes:    map[string][]byte{allBrokers: on},
+			changed:   allBrokers,
+			wasOn:     true,
+			wantValue: "true",
+			wantPath:  allBrokers,
+		},
+		{
+			name:      "broker overrides the default",
+			znodes:    map[string][]byte{allBrokers: on, broker: off},
+			changed:   allBrokers,
+			wantValue: "false",
+			wantPath:  broker,
+		},
+		{
+			name:      "enabled for this broker",
+			znodes:    map[string][]byte{broker: paddedOn},
+			changed:   broker,
+			wantValue: " True ",
+			wantPath:  broker,
+			wantInput: &UncleanEnabled{},
+		},
+		{
+			name:    "enabled for another broker",
+			znodes:  map[string][]byte{otherBroker: on},
+			changed: otherBroker,
+		},
+		{
+			name:      "default overrides server.properties",
+			znodes:    map[string][]byte{allBrokers: off},
+			changed:   allBrokers,
+			wasOn:     true,
+			staticOn:  true,
+			wantValue: "false",
+			wantPath:  allBrokers,
+			wantInput: &UncleanDisabled{},
+		},
+		{
+			name:      "removed, and enabled in server.properties",
+			changed:   allBrokers,
+			staticOn:  true,
+			wantInput: &UncleanEnabled{},
+		},
+		{
+			name:      "removed, and disabled in server.properties",
+			changed:   allBrokers,
+			wasOn:     true,
+			wantInput: &UncleanDisabled{},
+		},
+		{
+			name:      "topic overrides the broker",
+			znodes:    map[string][]byte{topic: on, broker: off},
+			changed:   topic,
+			wantValue: "true",
+			wantPath:  topic,
+			wantInput: &UncleanEnabled{Topic: "t"},
+		},
+		{
+			name:      "topic overrides the default",
+			znodes:    map[string][]byte{topic: off, allBrokers: on},
+			changed:   topic,
+			wasOn:     true,
+			wantValue: "false",
+			wantPath:  topic,
+		},
+		{
+			name:      "malformed config is skipped",
+			znodes:    map[string][]byte{broker: malformed, allBrokers: on},
+			changed:   broker,
+			wantValue: "true",
+			wantPath:  allBrokers,
+			wantInput: &UncleanEnabled{},
+		},
+		{
+			name:      "change to a user's config is ignored",
+			znodes:    map[string][]byte{allBrokers: on},
+			changed:   ConfigEntityPath(ConfigTypeUsers, "u"),
+			wantValue: "true",
+			wantPath:  allBrokers,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			read := func(path string) []byte { return tt.znodes[path] }
+
+			value, path := FindSetting(UncleanSetting, "t", controller, read)
+			checkEqual(t, "value", value, tt.wantValue)
+			checkEqual(t, "path", path, tt.wantPath)
+
+			input := UncleanChange(ParsePath(tt.changed), controller, tt.wasOn, tt.staticOn, read)
+			checkEqual(t, "notification", input, tt.wantInput)
+		})
 	}
 }
