@@ -1,8 +1,6 @@
 package model
 
 import (
-	"slices"
-	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -10,165 +8,274 @@ import (
 	"kstate/internal/testkit/property"
 )
 
-// pathOf is the inverse of ParsePath for the kinds that have fields, or a fixed
-// path.
-func pathOf(r ZnodeRef) (string, bool) {
-	fixed := map[ZnodeKind]string{RootZnode: "/", ControllerZnode: ControllerPath, ControllerEpochZnode: ControllerEpochPath, BrokersZnode: BrokersPath,
-		BrokerIDsZnode: BrokerIDsPath, BrokerSequenceIDZnode: BrokerSequenceIDPath, TopicsZnode: TopicsPath, AdminZnode: AdminPath, DeleteTopicsZnode: DeleteTopicsPath,
-		ReassignPartitionsZnode: ReassignPartitionsPath, PreferredReplicaElectionZnode: PreferredReplicaElectionPath, IsrChangesZnode: IsrChangeNotificationPath,
-		LogDirEventsZnode: LogDirEventNotificationPath, ConfigZnode: ConfigPath, ConfigChangesZnode: ConfigChangesPath, ClusterZnode: ClusterPath,
-		ClusterIDZnode: ClusterIDPath, FeatureZnode: FeaturePath, ProducerIDBlockZnode: ProducerIDBlockPath, MigrationZnode: MigrationPath}
-	if path, ok := fixed[r.Kind]; ok {
-		return path, true
-	}
-	switch r.Kind {
-	case BrokerZnode:
-		return BrokerIDPath(r.Broker), true
-	case TopicZnode:
-		return TopicPath(r.Topic), true
-	case TopicPartitionsZnode:
-		return TopicPartitionsPath(r.Topic), true
-	case TopicPartitionZnode:
-		return TopicPartitionPath(r.TopicPartition()), true
-	case PartitionStateZnode:
-		return TopicPartitionStatePath(r.TopicPartition()), true
-	case DeleteTopicZnode:
-		return DeleteTopicPath(r.Topic), true
-	case IsrChangeZnode:
-		return IsrChangePath(r.Name), true
-	case LogDirEventZnode:
-		return LogDirEventPath(r.Name), true
-	case ConfigChangeZnode:
-		return ConfigChangePath(r.Name), true
-	case ConfigTypeZnode:
-		return ConfigPath + "/" + r.Entity, true
-	case ConfigEntityZnode:
-		return ConfigEntityPath(r.Entity, r.Name), true
-	}
-	return "", false
-}
-
 func TestParsePath(t *testing.T) {
-	cases := []struct {
-		path string
-		want ZnodeRef
-	}{
-		{"/", ZnodeRef{Kind: RootZnode}},
-		{"/brokers/ids/7", ZnodeRef{Kind: BrokerZnode, Broker: 7}},
-		{"/brokers/ids/-1", ZnodeRef{Kind: BrokerZnode, Broker: -1}},
-		{"/brokers/ids/2147483647", ZnodeRef{Kind: BrokerZnode, Broker: 2147483647}},
-		{"/brokers/ids/-2147483648", ZnodeRef{Kind: BrokerZnode, Broker: -2147483648}},
-		{"/brokers/topics/a%2Fb", ZnodeRef{Kind: TopicZnode, Topic: "a%2Fb"}},
-		{"/brokers/topics/bad name/partitions/12/state", ZnodeRef{Kind: PartitionStateZnode, Topic: "bad name", Partition: 12}},
-		{"/brokers/topics/partitions/partitions/0", ZnodeRef{Kind: TopicPartitionZnode, Topic: "partitions"}},
-		{"/admin/delete_topics/orders", ZnodeRef{Kind: DeleteTopicZnode, Topic: "orders"}},
-		{"/isr_change_notification/isr_change_0000000102", ZnodeRef{Kind: IsrChangeZnode, Name: "0000000102"}},
-		{"/log_dir_event_notification/log_dir_event_0000000001", ZnodeRef{Kind: LogDirEventZnode, Name: "0000000001"}},
-		{"/config/changes/config_change_0000000003", ZnodeRef{Kind: ConfigChangeZnode, Name: "0000000003"}},
-		{"/config/topics/orders", ZnodeRef{Kind: ConfigEntityZnode, Entity: "topics", Name: "orders", Topic: "orders"}},
-		{"/config/brokers/<default>", ZnodeRef{Kind: ConfigEntityZnode, Entity: "brokers", Name: "<default>"}},
-		{"/config/users/u/clients/c", ZnodeRef{Kind: ConfigEntityZnode, Entity: "users", Name: "u/clients/c"}},
-		{"/consumers/g/offsets/t/0", ZnodeRef{Kind: ConsumersZnode, Name: "g/offsets/t/0"}},
-		{"/kafka-acl-changes/acl_changes_0000000000", ZnodeRef{Kind: ACLZnode, Name: "kafka-acl-changes/acl_changes_0000000000"}},
-		{"/delegation_token/tokens/x", ZnodeRef{Kind: DelegationTokenZnode, Name: "tokens/x"}},
+	tests := map[string]ZnodeRef{
+		"/": {Kind: RootZnode},
+
+		// Brokers.
+		"/brokers/ids/7":           {Kind: BrokerZnode, Broker: 7},
+		"/brokers/ids/-1":          {Kind: BrokerZnode, Broker: -1},
+		"/brokers/ids/2147483647":  {Kind: BrokerZnode, Broker: 2147483647},
+		"/brokers/ids/-2147483648": {Kind: BrokerZnode, Broker: -2147483648},
+
+		// Topics, whose names are taken as they are.
+		"/brokers/topics/a%2Fb":                        {Kind: TopicZnode, Topic: "a%2Fb"},
+		"/brokers/topics/bad name/partitions/12/state": {Kind: PartitionStateZnode, Topic: "bad name", Partition: 12},
+		"/brokers/topics/partitions/partitions/0":      {Kind: TopicPartitionZnode, Topic: "partitions"},
+		"/admin/delete_topics/orders":                  {Kind: DeleteTopicZnode, Topic: "orders"},
+
+		// Notifications.
+		"/isr_change_notification/isr_change_0000000102":       {Kind: IsrChangeZnode, Name: "0000000102"},
+		"/log_dir_event_notification/log_dir_event_0000000001": {Kind: LogDirEventZnode, Name: "0000000001"},
+		"/config/changes/config_change_0000000003":             {Kind: ConfigChangeZnode, Name: "0000000003"},
+
+		// Configs.
+		"/config/topics/orders":     {Kind: ConfigEntityZnode, Entity: "topics", Name: "orders", Topic: "orders"},
+		"/config/brokers/<default>": {Kind: ConfigEntityZnode, Entity: "brokers", Name: "<default>"},
+		"/config/users/u/clients/c": {Kind: ConfigEntityZnode, Entity: "users", Name: "u/clients/c"},
+
+		// Subtrees whose paths aren't split further.
+		"/consumers/g/offsets/t/0":   {Kind: ConsumersZnode, Name: "g/offsets/t/0"},
+		"/delegation_token/tokens/x": {Kind: DelegationTokenZnode, Name: "tokens/x"},
+		"/kafka-acl-changes/acl_changes_0000000000": {
+			Kind: ACLZnode, Name: "kafka-acl-changes/acl_changes_0000000000",
+		},
 	}
-	for _, c := range cases {
-		if got := ParsePath(c.path); got != c.want {
-			t.Errorf("ParsePath(%q) is %+v, want %+v", c.path, got, c.want)
-		}
-	}
-	for _, path := range []string{"", "x", "brokers/ids/1", "//", "/brokers/", "/brokers//ids", "/brokers/ids/", "/brokers/ids/07", "/brokers/ids/+7", "/brokers/ids/-0",
-		"/brokers/ids/x", "/brokers/ids/2147483648", "/brokers/ids/99999999999999999999", "/brokers/ids/1/x", "/brokers/topics/t/partition", "/brokers/topics/t/partitionsx",
-		"/brokers/topics/t/partitions/0/states", "/brokers/topics/t/partitions/0/state/x", "/brokers/topics/t/partitions/x", "/controller/x", "/zookeeper", "/kafka/controller",
-		"/admin/x", "/admin/delete_topics/a/b", "/config/x", "/config/topics/a/b", "/isr_change_notification/x", "/isr_change_notification/isr_change_", "/cluster/x", "/"} {
-		if got := ParsePath(path); path != "/" && got != (ZnodeRef{}) {
-			t.Errorf("ParsePath(%q) is %+v", path, got)
+	for path, want := range tests {
+		if got := ParsePath(path); got != want {
+			t.Errorf("ParsePath(%q) = %+v, want %+v", path, got, want)
 		}
 	}
 }
 
-func TestParsePathInverts(t *testing.T) {
-	name := rapid.StringMatching(`[^/]{1,12}`)
+func TestParsePathOfUnknownZnodes(t *testing.T) {
+	paths := []string{
+		// Malformed paths.
+		"", "x", "brokers/ids/1", "//", "/brokers/", "/brokers//ids", "/brokers/ids/",
+
+		// Numbers that Kafka wouldn't write.
+		"/brokers/ids/07", "/brokers/ids/+7", "/brokers/ids/-0", "/brokers/ids/x",
+		"/brokers/ids/2147483648", "/brokers/ids/99999999999999999999", "/brokers/topics/t/partitions/x",
+
+		// Names that are nearly right.
+		"/brokers/topics/t/partition", "/brokers/topics/t/partitionsx", "/brokers/topics/t/partitions/0/states",
+		"/isr_change_notification/x", "/isr_change_notification/isr_change_",
+
+		// Unexpected children.
+		"/brokers/ids/1/x", "/brokers/topics/t/partitions/0/state/x", "/controller/x", "/cluster/x",
+		"/admin/x", "/admin/delete_topics/a/b", "/config/x", "/config/topics/a/b",
+
+		// Other subtrees.
+		"/zookeeper", "/kafka/controller",
+	}
+	for _, path := range paths {
+		if got := ParsePath(path); got != (ZnodeRef{}) {
+			t.Errorf("ParsePath(%q) = %+v, want the zero ZnodeRef", path, got)
+		}
+	}
+}
+
+func TestParsePathInvertsPathBuilders(t *testing.T) {
+	names := rapid.StringMatching(`[^/]{1,12}`)
 	property.Check(t, func(t *rapid.T) {
-		tp := TP(name.Draw(t, "topic"), rapid.Int32().Draw(t, "partition"))
+		name := names.Draw(t, "topic")
+		number := rapid.Int32().Draw(t, "partition")
 		entity := rapid.SampledFrom([]string{"topics", "clients", "users", "brokers", "ips"}).Draw(t, "entity")
-		for _, path := range append(PersistentPaths(), TopicPath(tp.Topic), TopicPartitionsPath(tp.Topic), TopicPartitionPath(tp), TopicPartitionStatePath(tp),
-			DeleteTopicPath(tp.Topic), BrokerIDPath(tp.Partition), ConfigEntityPath(entity, tp.Topic), BrokerConfigPath(tp.Partition), BrokerDefaultConfigPath(),
-			TopicConfigPath(tp.Topic), IsrChangePath(tp.Topic), LogDirEventPath(tp.Topic), ConfigChangePath(tp.Topic), ConfigPath+"/"+entity) {
+		paths := append(PersistentPaths(),
+			TopicPath(name),
+			TopicPartitionsPath(name),
+			TopicPartitionPath(TP(name, number)),
+			TopicPartitionStatePath(TP(name, number)),
+			DeleteTopicPath(name),
+			BrokerIDPath(number),
+			ConfigPath+"/"+entity,
+			ConfigEntityPath(entity, name),
+			BrokerConfigPath(number),
+			BrokerDefaultConfigPath(),
+			TopicConfigPath(name),
+			IsrChangePath(name),
+			LogDirEventPath(name),
+			ConfigChangePath(name),
+		)
+
+		for _, path := range paths {
+			if path == ConsumersPath {
+				continue // buildPath doesn't cover it
+			}
 			ref := ParsePath(path)
-			back, known := pathOf(ref)
-			if path != ConsumersPath && (!known || back != path) {
-				t.Fatalf("%q is %+v, which lies at %q", path, ref, back)
+			if got, ok := buildPath(ref); !ok || got != path {
+				t.Fatalf("ParsePath(%q) = %+v, which builds the path %q", path, ref, got)
 			}
 		}
 	})
 }
 
-func TestZnodeKinds(t *testing.T) {
-	names := map[string]bool{}
-	for k := UnknownZnode; k <= ACLZnode; k++ {
-		if k.String() == "" || names[k.String()] {
-			t.Errorf("kind %d is named %q", k, k)
+// fixedPaths holds the path for each kind of znode that exists only once.
+var fixedPaths = map[ZnodeKind]string{
+	RootZnode:                     "/",
+	ControllerZnode:               ControllerPath,
+	ControllerEpochZnode:          ControllerEpochPath,
+	BrokersZnode:                  BrokersPath,
+	BrokerIDsZnode:                BrokerIDsPath,
+	BrokerSequenceIDZnode:         BrokerSequenceIDPath,
+	TopicsZnode:                   TopicsPath,
+	AdminZnode:                    AdminPath,
+	DeleteTopicsZnode:             DeleteTopicsPath,
+	ReassignPartitionsZnode:       ReassignPartitionsPath,
+	PreferredReplicaElectionZnode: PreferredReplicaElectionPath,
+	IsrChangesZnode:               IsrChangeNotificationPath,
+	LogDirEventsZnode:             LogDirEventNotificationPath,
+	ConfigZnode:                   ConfigPath,
+	ConfigChangesZnode:            ConfigChangesPath,
+	ClusterZnode:                  ClusterPath,
+	ClusterIDZnode:                ClusterIDPath,
+	FeatureZnode:                  FeaturePath,
+	ProducerIDBlockZnode:          ProducerIDBlockPath,
+	MigrationZnode:                MigrationPath,
+}
+
+// buildPath is the inverse of ParsePath. It returns false for unknown znodes, and for those of
+// consumers, ACLs and delegation tokens.
+func buildPath(ref ZnodeRef) (string, bool) {
+	switch ref.Kind {
+	case BrokerZnode:
+		return BrokerIDPath(ref.Broker), true
+	case TopicZnode:
+		return TopicPath(ref.Topic), true
+	case TopicPartitionsZnode:
+		return TopicPartitionsPath(ref.Topic), true
+	case TopicPartitionZnode:
+		return TopicPartitionPath(ref.TopicPartition()), true
+	case PartitionStateZnode:
+		return TopicPartitionStatePath(ref.TopicPartition()), true
+	case DeleteTopicZnode:
+		return DeleteTopicPath(ref.Topic), true
+	case IsrChangeZnode:
+		return IsrChangePath(ref.Name), true
+	case LogDirEventZnode:
+		return LogDirEventPath(ref.Name), true
+	case ConfigChangeZnode:
+		return ConfigChangePath(ref.Name), true
+	case ConfigTypeZnode:
+		return ConfigPath + "/" + ref.Entity, true
+	case ConfigEntityZnode:
+		return ConfigEntityPath(ref.Entity, ref.Name), true
+	}
+	path, ok := fixedPaths[ref.Kind]
+	return path, ok
+}
+
+func TestZnodeKindsHaveUniqueNames(t *testing.T) {
+	seen := map[string]bool{}
+	for kind := UnknownZnode; kind <= ACLZnode; kind++ {
+		name := kind.String()
+		if name == "" || seen[name] {
+			t.Errorf("kind %d is named %q, want a name of its own", kind, name)
 		}
-		names[k.String()] = true
+		seen[name] = true
 	}
-	if got := ZnodeKind(200).String(); got != "unknown" {
-		t.Errorf("kind 200 is named %q", got)
-	}
+
+	checkEqual(t, "name of an undefined kind", ZnodeKind(200).String(), "unknown")
 }
 
 func TestParsePathAllocatesNothing(t *testing.T) {
-	n := testing.AllocsPerRun(100, func() {
-		for _, path := range []string{"/brokers/topics/orders/partitions/17/state", "/brokers/ids/3", "/config/topics/orders", "/isr_change_notification/isr_change_1", "/x"} {
+	paths := []string{
+		"/brokers/topics/orders/partitions/17/state",
+		"/brokers/ids/3",
+		"/config/topics/orders",
+		"/isr_change_notification/isr_change_1",
+		"/x",
+	}
+
+	allocs := testing.AllocsPerRun(100, func() {
+		for _, path := range paths {
 			ParsePath(path)
 		}
 	})
-	if n != 0 {
-		t.Errorf("%v allocations", n)
-	}
+
+	checkEqual(t, "allocations", allocs, 0)
 }
 
-func TestChroot(t *testing.T) {
-	cases := []struct{ chroot, path, joined string }{
-		{"", "/controller", "/controller"}, {"/", "/controller", "/controller"}, {"", "/", "/"},
-		{"/kafka", "/controller", "/kafka/controller"}, {"/kafka/", "/brokers/ids", "/kafka/brokers/ids"}, {"/a/b", "/", "/a/b"},
+func TestJoinAndStripChroot(t *testing.T) {
+	tests := []struct{ chroot, path, joined string }{
+		{"", "/controller", "/controller"},
+		{"/", "/controller", "/controller"},
+		{"", "/", "/"},
+		{"/kafka", "/controller", "/kafka/controller"},
+		{"/kafka/", "/brokers/ids", "/kafka/brokers/ids"},
+		{"/a/b", "/", "/a/b"},
 	}
-	for _, c := range cases {
-		if got := JoinChroot(c.chroot, c.path); got != c.joined {
-			t.Errorf("JoinChroot(%q, %q) is %q, want %q", c.chroot, c.path, got, c.joined)
+	for _, tt := range tests {
+		if got := JoinChroot(tt.chroot, tt.path); got != tt.joined {
+			t.Errorf("JoinChroot(%q, %q) = %q, want %q", tt.chroot, tt.path, got, tt.joined)
 		}
-		if got, ok := StripChroot(c.chroot, c.joined); !ok || got != c.path {
-			t.Errorf("StripChroot(%q, %q) is %q, %v, want %q", c.chroot, c.joined, got, ok, c.path)
-		}
-	}
-	for _, c := range [][2]string{{"/kafka", "/kafka2/controller"}, {"/kafka", "/controller"}, {"/kafka", "/"}, {"/kafka", ""}, {"", ""}, {"", "x"}} {
-		if got, ok := StripChroot(c[0], c[1]); ok {
-			t.Errorf("StripChroot(%q, %q) is %q", c[0], c[1], got)
-		}
-	}
-}
-
-func TestPathParts(t *testing.T) {
-	for path, want := range map[string][2]string{"/a/b/c": {"/a/b", "c"}, "/a": {"/", "a"}, "/": {"", ""}, "": {"", ""}, "a": {"", "a"}} {
-		if p, c := ParentPath(path), ChildName(path); p != want[0] || c != want[1] {
-			t.Errorf("%q: parent %q, child %q, want %q", path, p, c, want)
+		if got, ok := StripChroot(tt.chroot, tt.joined); !ok || got != tt.path {
+			t.Errorf("StripChroot(%q, %q) = %q, %t; want %q, true", tt.chroot, tt.joined, got, ok, tt.path)
 		}
 	}
 }
 
-func TestFixedPaths(t *testing.T) {
-	want := "/consumers /brokers/ids /brokers/topics /config/changes /admin/delete_topics /brokers/seqid /isr_change_notification " +
-		"/latest_producer_id_block /log_dir_event_notification /config/topics /config/clients /config/users /config/brokers /config/ips"
-	if got := strings.Join(PersistentPaths(), " "); got != want {
-		t.Errorf("persistent paths %s, want %s", got, want)
+func TestStripChrootRejectsPathsOutsideIt(t *testing.T) {
+	tests := []struct{ chroot, path string }{
+		{"/kafka", "/kafka2/controller"},
+		{"/kafka", "/controller"},
+		{"/kafka", "/"},
+		{"/kafka", ""},
+		{"", ""},
+		{"", "x"},
 	}
-	for path, want := range map[string]bool{"/config/users/alice": true, "/config/brokers": true, "/config/topics/t": false, "/delegation_token/tokens/x": true, "/delegation_token": false} {
+	for _, tt := range tests {
+		if got, ok := StripChroot(tt.chroot, tt.path); ok {
+			t.Errorf("StripChroot(%q, %q) = %q, true; want false", tt.chroot, tt.path, got)
+		}
+	}
+}
+
+func TestParentPathAndChildName(t *testing.T) {
+	tests := []struct{ path, wantParent, wantChild string }{
+		{"/a/b/c", "/a/b", "c"},
+		{"/a", "/", "a"},
+		{"/", "", ""},
+		{"", "", ""},
+		{"a", "", "a"},
+	}
+	for _, tt := range tests {
+		if got := ParentPath(tt.path); got != tt.wantParent {
+			t.Errorf("ParentPath(%q) = %q, want %q", tt.path, got, tt.wantParent)
+		}
+		if got := ChildName(tt.path); got != tt.wantChild {
+			t.Errorf("ChildName(%q) = %q, want %q", tt.path, got, tt.wantChild)
+		}
+	}
+}
+
+func TestPersistentPaths(t *testing.T) {
+	want := []string{
+		"/consumers", "/brokers/ids", "/brokers/topics", "/config/changes", "/admin/delete_topics",
+		"/brokers/seqid", "/isr_change_notification", "/latest_producer_id_block", "/log_dir_event_notification",
+		"/config/topics", "/config/clients", "/config/users", "/config/brokers", "/config/ips",
+	}
+	checkEqual(t, "PersistentPaths()", PersistentPaths(), want)
+}
+
+func TestIsSensitivePath(t *testing.T) {
+	tests := map[string]bool{
+		"/config/users/alice":        true,
+		"/config/brokers":            true,
+		"/delegation_token/tokens/x": true,
+		"/config/topics/t":           false,
+		"/delegation_token":          false,
+	}
+	for path, want := range tests {
 		if got := IsSensitivePath(path); got != want {
-			t.Errorf("IsSensitivePath(%q) is %v", path, got)
+			t.Errorf("IsSensitivePath(%q) = %t, want %t", path, got, want)
 		}
 	}
-	paths := []string{ACLResourcePath(PrefixedPattern, "TRANSACTIONAL_ID", "x"), ACLChangePath(LiteralPattern, "1"), DelegationTokenInfoPath("id")}
-	if want := []string{"/kafka-acl-extended/prefixed/TransactionalId/x", "/kafka-acl-changes/acl_changes_1", "/delegation_token/tokens/id"}; !slices.Equal(paths, want) {
-		t.Errorf("paths %q, want %q", paths, want)
-	}
+}
+
+func TestSecurityPaths(t *testing.T) {
+	checkEqual(t, "ACLResourcePath", ACLResourcePath(PrefixedPattern, "TRANSACTIONAL_ID", "x"),
+		"/kafka-acl-extended/prefixed/TransactionalId/x")
+	checkEqual(t, "ACLChangePath", ACLChangePath(LiteralPattern, "1"), "/kafka-acl-changes/acl_changes_1")
+	checkEqual(t, "DelegationTokenInfoPath", DelegationTokenInfoPath("id"), "/delegation_token/tokens/id")
 }
