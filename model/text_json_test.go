@@ -6,18 +6,32 @@ import (
 	"testing"
 )
 
-// A name in JSON must not turn a terminal's text around, or send it a command.
-func TestJSONIsPrintable(t *testing.T) {
-	for in, want := range map[string]string{
-		"a\u202eb": `"a\u202eb"`, "\u009b31m": `"\u009b31m"`, "x\x7f": `"x\u007f"`, "\u2066\U000e0001": `"\u2066\udb40\udc01"`, "Käse 😀 ─": `"Käse 😀 ─"`, "": `""`,
-	} {
-		var b strings.Builder
-		if err := json.NewEncoder(JSONWriter(&b)).Encode(in); err != nil || b.String() != want+"\n" {
-			t.Errorf("%q: %s, %v; want %s", in, b.String(), err, want)
-		}
-		var back string
-		if err := json.Unmarshal([]byte(b.String()), &back); err != nil || back != in {
-			t.Errorf("%q came back as %q, %v", in, back, err)
-		}
+// JSON output often goes to a terminal. A name in it must not be able to reverse the text's direction
+// or send a command, and must still decode to the same string.
+func TestJSONWriterEscapesUnprintableCharacters(t *testing.T) {
+	tests := []struct{ name, text, want string }{
+		{"right-to-left override", "a\u202eb", `"a\u202eb"`},
+		{"control sequence", "\u009b31m", `"\u009b31m"`},
+		{"delete", "x\x7f", `"x\u007f"`},
+		{"invisible characters", "\u2066\U000e0001", `"\u2066\udb40\udc01"`},
+		{"printable characters", "Käse 😀 ─", `"Käse 😀 ─"`},
+		{"empty", "", `""`},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			var out strings.Builder
+			if err := json.NewEncoder(JSONWriter(&out)).Encode(tt.text); err != nil {
+				t.Fatal(err)
+			}
+			checkEqual(t, "output", out.String(), tt.want+"\n")
+
+			var decoded string
+			if err := json.Unmarshal([]byte(out.String()), &decoded); err != nil {
+				t.Fatal(err)
+			}
+			if decoded != tt.text {
+				t.Errorf("the output decodes to %q, want %q", decoded, tt.text)
+			}
+		})
 	}
 }
