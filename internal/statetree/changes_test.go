@@ -1,5 +1,8 @@
 package statetree
 
+// These tests cover how the tree shows what the last step changed. The cluster and the changes to it
+// are defined in fixture_test.go. The changes after beginStep make up the last step.
+
 import (
 	"slices"
 	"strings"
@@ -11,124 +14,180 @@ import (
 var changeNames = [...]string{Unchanged: "unchanged", Modified: "modified", Added: "added", Removed: "removed"}
 
 func TestChange(t *testing.T) {
-	restat := func(stat model.Stat) change {
-		return func(w *world) { w.znodes["/controller_epoch"] = model.Znode{Data: []byte("1"), Stat: stat} }
+	const epochZnode = "/controller_epoch"
+	setEpochStat := func(stat model.Stat) change {
+		return func(f *fixture) { f.znodes[epochZnode] = model.Znode{Data: []byte("1"), Stat: stat} }
 	}
-	shrinkISR := func(w *world) { w.lead(orders0, 1, 1) }
-	loseBatch := func(w *world) { w.frame.Open = &model.OpenRequests{Total: model.NotKept} }
-	for _, c := range []struct {
+	recreate := setEpochStat(model.Stat{Czxid: 8})
+	rewrite := setEpochStat(model.Stat{Czxid: 7, Version: 1})
+	forgetZxid := setEpochStat(model.Stat{})
+	learnZxid := setEpochStat(model.Stat{Czxid: 7})
+	shrinkISR := func(f *fixture) { f.setLeaderAndISR(orders0, 1, []int32{1}) }
+	loseBatch := func(f *fixture) { f.frame.Open = &model.OpenRequests{Total: model.NotKept} }
+
+	const offlineGroup = partitionStates + "/OfflinePartition"
+	tests := []struct {
 		name    string
 		changes []change
 		row     ID
 		want    Change
 	}{
-		{"nothing to compare", []change{outage}, orders + "/0", Unchanged},
-		{"a recreated znode", []change{step, restat(model.Stat{Czxid: 8})}, "/controller_epoch", Modified},
-		{"the same data again", []change{step, restat(model.Stat{Czxid: 7, Version: 1})}, "/controller_epoch", Modified},
-		{"a zxid that is learned later", []change{restat(model.Stat{}), step, restat(model.Stat{Czxid: 7})}, "/controller_epoch", Unchanged},
-		{"a new znode", []change{step, put("/x", "")}, "/x", Added},
-		{"a dead broker", []change{step, outage}, liveBrokers + "/1", Removed},
-		{"a replica on another broker", []change{step, outage}, orders + "/0/2", Unchanged},
-		{"an observed deletion", []change{observed, step, queued}, orders + "/0/1", Modified},
-		{"a deletion that is only queued", []change{step, queued}, orders + "/0/1", Unchanged},
-		{"a new group", []change{step, outage}, partitionStates + "/OfflinePartition", Modified},
-		{"an alias", []change{step, outage}, partitionStates + "/OfflinePartition/orders-0", Modified},
-		{"an ISR", []change{step, shrinkISR}, leadershipInfo + "/1", Modified},
-		{"an ISR of another leader", []change{step, shrinkISR}, leadershipInfo + "/2", Unchanged},
-		{"an ISR is no state", []change{step, shrinkISR}, partitionStates, Unchanged},
-		{"a resignation", []change{step, onStandby}, orders + "/0", Removed},
-		{"a longer queue", []change{step, busy}, eventQueue, Modified},
-		{"its entry", []change{step, busy}, eventQueue + "/0", Unchanged},
-		{"a batch that was not kept", []change{step, loseBatch}, requestBatch, Unchanged},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			tree := newWorld().after(c.changes...).tree()
-			if got := tree.Change(c.row); got != c.want {
-				t.Errorf("%s is %s, want %s", c.row, changeNames[got], changeNames[c.want])
+		{"no earlier state", []change{failBroker1}, ordersRow + "/0", Unchanged},
+
+		// Znodes.
+		{"recreated znode", []change{beginStep, recreate}, epochZnode, Modified},
+		{"znode rewritten with the same data", []change{beginStep, rewrite}, epochZnode, Modified},
+		{"zxid learned later", []change{forgetZxid, beginStep, learnZxid}, epochZnode, Unchanged},
+		{"new znode", []change{beginStep, setZnode("/x", "")}, "/x", Added},
+
+		// Brokers, partitions and replicas.
+		{"failed broker", []change{beginStep, failBroker1}, liveBrokers + "/1", Removed},
+		{"replica on another broker", []change{beginStep, failBroker1}, ordersRow + "/0/2", Unchanged},
+		{"observed deletion", []change{observeOnly, beginStep, queueDeletion}, ordersRow + "/0/1", Modified},
+		{"deletion that is only queued", []change{beginStep, queueDeletion}, ordersRow + "/0/1", Unchanged},
+		{"partition after resigning", []change{beginStep, resign}, ordersRow + "/0", Removed},
+
+		// Groups of partitions.
+		{"new group", []change{beginStep, failBroker1}, offlineGroup, Modified},
+		{"partition in a new group", []change{beginStep, failBroker1}, offlineGroup + "/orders-0", Modified},
+		{"ISR changes its leader's group", []change{beginStep, shrinkISR}, leadershipInfo + "/1", Modified},
+		{"ISR leaves other leaders' groups", []change{beginStep, shrinkISR}, leadershipInfo + "/2", Unchanged},
+		{"ISR leaves the partition states", []change{beginStep, shrinkISR}, partitionStates, Unchanged},
+
+		// Queues.
+		{"longer queue", []change{beginStep, makeBusy}, eventQueue, Modified},
+		{"queue entry", []change{beginStep, makeBusy}, eventQueue + "/0", Unchanged},
+		{"batch that was not recorded", []change{beginStep, loseBatch}, requestBatch, Unchanged},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			tree := newTree(tt.changes...)
+
+			if got := tree.Change(tt.row); got != tt.want {
+				t.Errorf("Change(%s) = %s, want %s", tt.row, changeNames[got], changeNames[tt.want])
 			}
-			checkRows(t, tree, Root)
+			checkSubtree(t, tree, Root)
 		})
 	}
 }
 
 func TestZnodeHasItsFormerData(t *testing.T) {
-	z := newWorld().after(step, put("/controller_epoch", "2")).tree().Znode("/controller_epoch")
-	if string(z.Former.Data) != "1" || string(z.Data) != "2" {
-		t.Errorf("it went from %q to %q", z.Former.Data, z.Data)
+	znode := newTree(beginStep, setZnode("/controller_epoch", "2")).Znode("/controller_epoch")
+
+	if got := string(znode.Former.Data); got != "1" {
+		t.Errorf(`got former data %q, want "1"`, got)
+	}
+	if got := string(znode.Data); got != "2" {
+		t.Errorf(`got data %q, want "2"`, got)
 	}
 }
 
 func TestChangeAfterVisitsEachChangeOnce(t *testing.T) {
-	w := newWorld().after(step)
-	w.PutPartitionState(model.TP("orders", 1), model.OfflinePartition)
-	w.addTopic("b", 1)
-	w.put("/brokers.old", "")
-	tree := w.tree()
-	want := []ID{allTopics, allTopics + "/b", orders + "/1", "/brokers/topics/b", "/brokers.old", Root}
-	at := Root
-	for _, next := range want {
-		at = tree.ChangeAfter(at)
-		if at != next {
-			t.Fatalf("at %q, want %q", at, next)
+	f := newFixture(beginStep)
+	f.PutPartitionState(model.TP("orders", 1), model.OfflinePartition)
+	f.addTopic("b", 1)
+	f.putZnode("/brokers.old", "") // as a string, it sorts between /brokers and that znode's children
+	tree := f.tree()
+
+	previous := Root
+	for _, want := range []ID{allTopics, allTopics + "/b", ordersRow + "/1", "/brokers/topics/b", "/brokers.old", Root} {
+		if got := tree.ChangeAfter(previous); got != want {
+			t.Fatalf("ChangeAfter(%q) = %q, want %q", previous, got, want)
 		}
+		previous = want
 	}
 }
 
+// Tallies summarizes the last step, with one line for each kind of change. In the expected lines,
+// each "!" stands for one level of severity.
 func TestTallies(t *testing.T) {
-	for name, c := range map[string]struct {
-		change change
-		want   []string
+	tests := []struct {
+		name string
+		step change
+		want []string
 	}{
-		"nothing": {step, nil},
-		"an outage, the worst first": {outage, []string{
-			"orders-0: OnlinePartition → OfflinePartition!!",
-			"orders-0: leader 1 → none!!",
-			"broker 1: removed from liveBrokers!",
-			"3 partitions: ISR 1,2 → 2!",
-			"4 replicas: OnlineReplica → OfflineReplica!",
-			"clicks-0: leader 1 → 2",
-			"1 znode: deleted /brokers/ids/1",
-			"4 znodes: set below /brokers/topics",
-		}},
-		"different values": {func(w *world) {
-			w.lead(orders0, 2, 2)
-			w.lead(model.TP("orders", 1), 1, 1)
-		}, []string{
-			"2 partitions: ISR: brokers 1,2 removed!",
-			"2 partitions: leader 1 or 2 → 1 or 2",
-			"2 znodes: set below /brokers/topics/orders/partitions",
-		}},
-		"only an epoch": {func(w *world) { w.lead(orders0, 1, 1, 2) }, []string{
-			"orders-0: leader epoch 0 → 1",
-			"1 znode: set " + statePath,
-		}},
-		"a new topic": {func(w *world) { w.addTopic("prod.eu-west-1.orders", 2) }, []string{
-			"1 topic: added to allTopics",
-			"2 partitions: added to allTopics",
-			"4 replicas: added to replicaStates",
-			"6 znodes: created /brokers/topics/prod.eu-west-1.orders",
-		}},
-		"queues give way to other changes": {func(w *world) {
-			w.frame.QueueLen = 1
-			w.Epoch = 2
-			w.put("/controller_epoch", "2")
-		}, []string{"Controller: epoch 1 → 2", "1 znode: set /controller_epoch"}},
-		"only a queue": {func(w *world) { w.frame.QueueLen = 1 }, []string{"event queue: 0 → 1"}},
-	} {
-		var got []string
-		for _, x := range newWorld().after(step, c.change).tree().Tallies() {
-			got = append(got, x.Rows()+": "+textOfPhrases(x.Phrase))
-		}
-		if !slices.Equal(got, c.want) {
-			t.Errorf("%s:\n%s", name, strings.Join(got, "\n"))
-		}
+		{
+			name: "no change",
+			step: func(*fixture) {},
+		},
+		{
+			name: "broker failure lists the worst first",
+			step: failBroker1,
+			want: []string{
+				"orders-0: OnlinePartition → OfflinePartition!!",
+				"orders-0: leader 1 → none!!",
+				"broker 1: removed from liveBrokers!",
+				"3 partitions: ISR 1,2 → 2!",
+				"4 replicas: OnlineReplica → OfflineReplica!",
+				"clicks-0: leader 1 → 2",
+				"1 znode: deleted /brokers/ids/1",
+				"4 znodes: set below /brokers/topics",
+			},
+		},
+		{
+			name: "partitions with different values",
+			step: func(f *fixture) {
+				f.setLeaderAndISR(orders0, 2, []int32{2})
+				f.setLeaderAndISR(model.TP("orders", 1), 1, []int32{1})
+			},
+			want: []string{
+				"2 partitions: ISR: brokers 1,2 removed!",
+				"2 partitions: leader 1 or 2 → 1 or 2",
+				"2 znodes: set below /brokers/topics/orders/partitions",
+			},
+		},
+		{
+			name: "only the leader epoch",
+			step: func(f *fixture) { f.setLeaderAndISR(orders0, 1, []int32{1, 2}) },
+			want: []string{"orders-0: leader epoch 0 → 1", "1 znode: set " + orders0StatePath},
+		},
+		{
+			name: "new topic",
+			step: func(f *fixture) { f.addTopic("prod.eu-west-1.orders", 2) },
+			want: []string{
+				"1 topic: added to allTopics",
+				"2 partitions: added to allTopics",
+				"4 replicas: added to replicaStates",
+				"6 znodes: created /brokers/topics/prod.eu-west-1.orders",
+			},
+		},
+		{
+			name: "queue is omitted if anything else changed",
+			step: func(f *fixture) {
+				f.frame.QueueLen = 1
+				f.Epoch = 2
+				f.putZnode("/controller_epoch", "2")
+			},
+			want: []string{"Controller: epoch 1 → 2", "1 znode: set /controller_epoch"},
+		},
+		{
+			name: "only a queue",
+			step: func(f *fixture) { f.frame.QueueLen = 1 },
+			want: []string{"event queue: 0 → 1"},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			var got []string
+			for _, tally := range newTree(beginStep, tt.step).Tallies() {
+				got = append(got, tally.Rows()+": "+formatPhrases(tally.Phrase))
+			}
+
+			if !slices.Equal(got, tt.want) {
+				t.Errorf("got:\n%s\nwant:\n%s", strings.Join(got, "\n"), strings.Join(tt.want, "\n"))
+			}
+		})
 	}
 }
 
-func TestInspectionWithoutAnIndexIsCompared(t *testing.T) {
-	w := newWorld().after(step, outage)
-	f := w.frozen()
-	if !New(f, &model.Inspection{Now: MomentOf(f), Before: w.before}).HasChangesBelow(orders) {
-		t.Error("no change is marked")
+// New must find the changes even if its caller hasn't run Index.
+func TestTreeFindsChangesWithoutIndex(t *testing.T) {
+	f := newFixture(beginStep, failBroker1)
+	frame := f.frozenFrame()
+
+	tree := New(frame, &model.Inspection{Now: MomentOf(frame), Before: f.before})
+
+	if !tree.HasChangesBelow(ordersRow) {
+		t.Errorf("HasChangesBelow(%s) = false, want true", ordersRow)
 	}
 }

@@ -1,5 +1,7 @@
 package statetree
 
+// These tests search the cluster of fixture_test.go, whose topics clicks and orders have two partitions each.
+
 import (
 	"slices"
 	"strings"
@@ -7,54 +9,81 @@ import (
 )
 
 func TestFind(t *testing.T) {
-	tree := newWorld().after(queued, busy).tree()
-	for query, want := range map[string]string{
-		"ORDER":                "Controller/topicsToBeDeleted/orders Controller/allTopics/orders /brokers/topics/orders",
-		"orders":               "Controller/allTopics/orders /brokers/topics/orders Controller/topicsToBeDeleted/orders",
-		"ORDERS-1":             "Controller/allTopics/orders/1",
-		"s-1":                  "Controller/allTopics/clicks/1 Controller/allTopics/orders/1",
-		"orders-2":             "",
-		"OnlinePartition":      "Controller/partitionStates/OnlinePartition",
-		"NewReplica":           "Controller/replicaStates/NewReplica",
-		"delete.topic":         "Controller/config/0",
-		"/":                    "/",
-		"/brokers/ids/":        "/brokers/ids",
-		"ers/partitions/1/st":  "/brokers/topics/orders/partitions/1/state",
-		"Controller/nothing/3": "",
-	} {
-		rows, n := tree.Find(query)
-		if got := strings.Join(rows, " "); got != want || n != len(rows) {
-			t.Errorf("%s finds %d: %q, want %q", query, n, got, want)
-		}
+	tests := []struct {
+		name  string
+		query string
+		want  []string
+	}{
+		{
+			name:  "part of a topic name, in any case",
+			query: "ORDER",
+			want:  []string{"Controller/topicsToBeDeleted/orders", "Controller/allTopics/orders", "/brokers/topics/orders"},
+		},
+		{
+			name:  "exact name lists the topic first",
+			query: "orders",
+			want:  []string{"Controller/allTopics/orders", "/brokers/topics/orders", "Controller/topicsToBeDeleted/orders"},
+		},
+		{
+			name:  "end of a partition name",
+			query: "s-1",
+			want:  []string{"Controller/allTopics/clicks/1", "Controller/allTopics/orders/1"},
+		},
+		{name: "partition", query: "ORDERS-1", want: []string{"Controller/allTopics/orders/1"}},
+		{name: "missing partition", query: "orders-2"},
+		{name: "state", query: "OnlinePartition", want: []string{"Controller/partitionStates/OnlinePartition"}},
+		{name: "state without members", query: "NewReplica", want: []string{"Controller/replicaStates/NewReplica"}},
+		{name: "config", query: "delete.topic", want: []string{"Controller/config/0"}},
+		{name: "root znode", query: "/", want: []string{"/"}},
+		{name: "trailing slash", query: "/brokers/ids/", want: []string{"/brokers/ids"}},
+		{name: "part of a path", query: "ers/partitions/1/st", want: []string{"/brokers/topics/orders/partitions/1/state"}},
+		{name: "missing row", query: "Controller/nothing/3"},
+	}
+	tree := newTree(queueDeletion, makeBusy)
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got, count := tree.Find(tt.query)
+			if !slices.Equal(got, tt.want) || count != len(tt.want) {
+				t.Errorf("Find(%q) = %q, %d; want %q, %d", tt.query, got, count, tt.want, len(tt.want))
+			}
+		})
 	}
 }
 
+// Searching for one of Kafka's variables finds its row, or else the most closely related row.
 func TestFindKnowsEveryVariable(t *testing.T) {
-	tree := newWorld().tree()
-	all := variablesWith("")
-	for _, f := range fields {
-		all = append(all, variable{name: f.id.Name(), row: f.id})
+	tree := newTree()
+	variables := variablesWith("")
+	for _, field := range fields {
+		variables = append(variables, variable{name: field.id.Name(), row: field.id})
 	}
-	for _, v := range all {
-		rows, _ := tree.Find(v.name)
-		if slices.Index(rows, string(v.row)) != 0 || (!tree.Has(v.row) && !v.row.IsGroup()) {
-			t.Errorf("%s finds %v, want %s first", v.name, rows, v.row)
+
+	for _, v := range variables {
+		checkFirstMatch(t, tree, v.name, v.row)
+		if !tree.Has(v.row) && !v.row.IsGroup() {
+			t.Errorf("%s refers to the row %s, which doesn't exist", v.name, v.row)
 		}
-		if why := WhyFound(v.row, v.name); strings.HasPrefix(why, v.name+" ") == (v.name == v.row.Name()) {
-			t.Errorf("%s is explained as %q", v.name, why)
+
+		// A match needs an explanation only if the row has another name.
+		why := WhyFound(v.row, v.name)
+		explained := strings.HasPrefix(why, v.name+" ")
+		if want := v.name != v.row.Name(); explained != want {
+			t.Errorf("WhyFound(%s, %q) = %q, want an explanation: %t", v.row, v.name, why, want)
 		}
 	}
 }
 
-func TestFindTakesAQualifiedName(t *testing.T) {
-	tree := newWorld().tree()
-	for query, want := range map[string]ID{
-		"controllerContext.":                Controller,
-		"controllerContext.replicaStates":   replicaStates,
-		"ControllerContext.partitionStates": partitionStates,
-	} {
-		if rows, _ := tree.Find(query); slices.Index(rows, string(want)) != 0 {
-			t.Errorf("%s finds %v, want %s first", query, rows, want)
-		}
+func TestFindAcceptsQualifiedNames(t *testing.T) {
+	tree := newTree()
+
+	checkFirstMatch(t, tree, "controllerContext.", Controller)
+	checkFirstMatch(t, tree, "controllerContext.replicaStates", replicaStates)
+	checkFirstMatch(t, tree, "ControllerContext.partitionStates", partitionStates)
+}
+
+func checkFirstMatch(t *testing.T, tree *Tree, query string, want ID) {
+	t.Helper()
+	if rows, _ := tree.Find(query); len(rows) == 0 || rows[0] != string(want) {
+		t.Errorf("Find(%q) = %v, want %s first", query, rows, want)
 	}
 }
