@@ -1,5 +1,8 @@
 package statetree
 
+// A row's Details compare its in-memory values with those in ZooKeeper. The cluster and the changes
+// to it, such as failBroker1, are defined in fixture_test.go.
+
 import (
 	"slices"
 	"strings"
@@ -8,14 +11,21 @@ import (
 	"kstate/model"
 )
 
-// valueText returns a value as "former → memory = stored", with ≠ or ? in place of = if they differ, or may.
-func valueText(d Details, label string) string {
-	i := slices.IndexFunc(d.Values, func(v Value) bool { return strings.TrimSpace(v.Label()) == label })
+// formatValue returns the value with the given label in one of these forms, or "" if there is none:
+//
+//	1            the in-memory value, which has no counterpart in ZooKeeper
+//	1 = 1        ZooKeeper has the same value
+//	1 ≠ 2        ZooKeeper has a different value
+//	1 ?          the value in ZooKeeper is unknown
+//	1 → 2 = 2    the last step changed the in-memory value
+func formatValue(details Details, label string) string {
+	i := slices.IndexFunc(details.Values, func(v Value) bool { return strings.TrimSpace(v.Label()) == label })
 	if i < 0 {
 		return ""
 	}
-	v := d.Values[i]
-	text := textOfPhrases(Phrase{Former: v.Former.String(), Text: v.Now.String()})
+
+	v := details.Values[i]
+	text := formatPhrases(Phrase{Former: v.Former.String(), Text: v.Now.String()})
 	switch {
 	case v.Differs():
 		return text + " ≠ " + v.Stored.String()
@@ -28,126 +38,300 @@ func valueText(d Details, label string) string {
 }
 
 func TestDetailsCompareMemoryAndZooKeeper(t *testing.T) {
-	const partition = orders + "/0"
-	otherISR := put(statePath, `{"controller_epoch":0,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`)
-	otherAssignment := put("/brokers/topics/orders", `{"version":1,"partitions":{"0":[1,2],"1":[3]}}`)
-	reassigned := func(w *world) {
-		w.UpdateAssignment(orders0, model.ReplicaAssignment{Replicas: []int32{1, 2}, Adding: []int32{2}})
+	const (
+		broker1   = liveBrokers + "/1"
+		partition = ordersRow + "/0"
+		replica1  = partition + "/1"
+		replica2  = partition + "/2"
+	)
+	shrinkStoredISR := setZnode(orders0StatePath, `{"controller_epoch":0,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`)
+	moveStoredReplicas := setZnode("/brokers/topics/orders", `{"version":1,"partitions":{"0":[1,2],"1":[3]}}`)
+	reassignInMemory := func(f *fixture) {
+		f.UpdateAssignment(orders0, model.ReplicaAssignment{Replicas: []int32{1, 2}, Adding: []int32{2}})
 	}
-	for _, c := range []struct {
-		changes     []change
-		row         ID
-		label, want string
-	}{
-		{nil, Controller, "activeControllerId", "1 = 1"},
-		{nil, Controller, "epoch", "1 = 1"},
-		{nil, partition, "state", "OnlinePartition"},
-		{nil, partition, "reassigning", "no"},
-		{nil, partition, "ineligible", "no"},
-		{nil, partition + "/1", "leads", "yes = yes"},
-		{nil, partition + "/1", "broker", "live"},
-		{nil, orders, "replicas", "4 = 4"},
-		{nil, liveBrokers + "/1", "leads", "2"},
-		{nil, liveBrokers + "/1", "broker epoch", "7 = 7"},
-		{[]change{busy}, Controller, "unclean elections", "0"},
-		{[]change{stuck}, orders, "ineligible", "yes: a replica is offline"},
-		{[]change{stuck}, orders, "DeletionSuccessful", "2"},
-		{[]change{outage}, liveBrokers + "/1", "state", "down"},
-		{[]change{step, outage}, partition, "leader", "1 → none = none"},
-		{[]change{step, stuck}, orders, "DeletionSuccessful", "0 → 2"},
-		{[]change{step, outage}, Controller, "offlinePartitionCount", "0 → 1"},
 
-		{[]change{otherISR}, partition, "ISR", "1,2 ≠ 1"},
-		{[]change{otherISR}, partition + "/2", "in the ISR", "yes ≠ no"},
-		{[]change{otherAssignment}, orders, "partition 1", "2,1 ≠ 3"},
-		{[]change{otherAssignment}, orders, "partition 0", ""},
-		{[]change{reassigned}, orders, "partition 0", "1,2, adding 2, removing none ≠ 1,2"},
-		{[]change{put("/admin/delete_topics/orders", "")}, orders, "to be deleted", "no ≠ yes"},
-		{[]change{remove("/brokers/ids/1")}, partition, "state", "OnlinePartition"},
-		{[]change{remove("/brokers/ids/1")}, partition + "/1", "state", "OnlineReplica"},
-
-		// What is absent differs.
-		{[]change{remove("/controller")}, Controller, "activeControllerId", "1 ≠ none"},
-		{[]change{remove("/controller_epoch")}, Controller, "epoch", "1 ≠ none"},
-		{[]change{remove("/brokers/ids/1")}, liveBrokers + "/1", "broker epoch", "7 ≠ none"},
-		{[]change{remove(statePath)}, partition, "ISR", "1,2 ≠ none"},
-		{[]change{reassigned}, partition, "adding", "2 ≠ none"},
-
-		// What is unknown does not.
-		{[]change{forbid("/controller")}, Controller, "activeControllerId", "1 ?"},
-		{[]change{forbid(statePath)}, partition, "leader", "1 ?"},
-		{[]change{put(statePath, `{"leader":"one"}`)}, partition, "leader", "1 ?"},
-		{[]change{forbid("/brokers/ids/1")}, liveBrokers + "/1", "registered", "yes ?"},
-		{[]change{forbid("/brokers/topics/orders")}, partition, "assignment", "1,2 ?"},
-		{[]change{forbid("/brokers/topics/orders")}, orders, "partitions", "2 ?"},
-		{[]change{forbid(model.DeleteTopicsPath)}, orders, "to be deleted", "no ?"},
-
-		{[]change{observed}, partition, "leader", "1"},
-		{[]change{observed}, Controller, "epochZkVersion", ""},
-		{[]change{observed}, Controller, "offlinePartitionCount", ""},
-		{[]change{observed, queued}, partition, "state", "unknown"},
-		{[]change{observed, queued}, orders, "Online", ""},
-		{[]change{observed, queued}, orders, "deletion started", "unknown"},
-		{[]change{onStandby}, Controller, "epoch", ""},
-		{[]change{onStandby}, orders, "to be deleted", ""},
-		{[]change{ofLogs}, Controller, "activeControllerId", "unknown"},
-		{[]change{ofLogs}, Controller, "epoch", ""},
-		{[]change{ofLogs}, liveBrokers + "/1", "registered", "unknown"},
-		{[]change{ofLogs}, liveBrokers + "/1", "state", "unknown"},
-		{[]change{ofLogs}, orders, "replicas", "unknown"},
-		{[]change{ofLogs}, orders, "to be deleted", "unknown"},
-		{[]change{ofLogs}, partition, "state", "unknown"},
-		{[]change{ofLogs}, partition, "leader", "unknown"},
-		{[]change{ofLogs}, partition, "assignment", "1"},
-	} {
-		if got := valueText(newWorld().after(c.changes...).tree().Details(c.row), c.label); got != c.want {
-			t.Errorf("%s of %s is %q, want %q", c.label, c.row, got, c.want)
-		}
+	type value struct {
+		row   ID
+		label string
+		text  string // see formatValue
 	}
-}
-
-func TestDetailsSayWhatIsMissing(t *testing.T) {
-	for _, c := range []struct {
+	tests := []struct {
+		name    string
 		changes []change
-		row     ID
-		want    string // the end of the last note or error
+		want    []value
 	}{
-		{nil, orders, ""},
-		{nil, watches, "it was not recorded for this moment."},
-		{nil, eventQueue, "eventManager.queue."},
-		{[]change{busy}, eventQueue, "Showing the first 2 of 5."},
-		{[]change{func(w *world) { w.frame.Event = &model.QueuedEvent{Event: &model.Startup{}} }}, eventQueue, "Running: Startup"},
-		{[]change{busy}, config + "/0", "delete.topic.enable  true"},
-		{[]change{observed}, eventQueue, "only the real controller knows this."},
-		{[]change{observed, queued}, orders, "kstate didn't see this deletion's steps."},
-		{[]change{observed, put("/brokers/ids/1", `{"version":1,"host":"a","port":1}`)}, liveBrokers + "/1", "jmx_port is missing (missing_field)"},
-		{[]change{ofLogs}, liveBrokers, "the records mention no members."},
-		{[]change{ofLogs}, orders, "mentioned so far."},
-		{[]change{func(w *world) { w.RemoveTopic("orders") }}, orders, "controller's memory, as they do in Kafka."},
-	} {
-		d := newWorld().after(c.changes...).tree().Details(c.row)
-		got := strings.Join(slices.Concat(d.Notes, d.Errors), " ")
-		if !strings.HasSuffix(got, c.want) || (got == "") != (c.want == "") {
-			t.Errorf("%s says %q, want %q", c.row, got, c.want)
-		}
+		{
+			name: "healthy cluster",
+			want: []value{
+				{Controller, "activeControllerId", "1 = 1"},
+				{Controller, "epoch", "1 = 1"},
+				{partition, "state", "OnlinePartition"},
+				{partition, "reassigning", "no"},
+				{partition, "ineligible", "no"},
+				{replica1, "leads", "yes = yes"},
+				{replica1, "broker", "live"},
+				{ordersRow, "replicas", "4 = 4"},
+				{broker1, "leads", "2"},
+				{broker1, "broker epoch", "7 = 7"},
+			},
+		},
+		{
+			name:    "busy controller",
+			changes: []change{makeBusy},
+			want:    []value{{Controller, "unclean elections", "0"}},
+		},
+		{
+			name:    "stalled deletion",
+			changes: []change{stallDeletion},
+			want: []value{
+				{ordersRow, "ineligible", "yes: a replica is offline"},
+				{ordersRow, "DeletionSuccessful", "2"},
+			},
+		},
+		{
+			name:    "failed broker",
+			changes: []change{failBroker1},
+			want:    []value{{broker1, "state", "down"}},
+		},
+		{
+			name:    "broker fails in the last step",
+			changes: []change{beginStep, failBroker1},
+			want: []value{
+				{partition, "leader", "1 → none = none"},
+				{Controller, "offlinePartitionCount", "0 → 1"},
+			},
+		},
+		{
+			name:    "deletion stalls in the last step",
+			changes: []change{beginStep, stallDeletion},
+			want:    []value{{ordersRow, "DeletionSuccessful", "0 → 2"}},
+		},
+
+		// Memory and ZooKeeper disagree.
+		{
+			name:    "different ISR",
+			changes: []change{shrinkStoredISR},
+			want: []value{
+				{partition, "ISR", "1,2 ≠ 1"},
+				{replica2, "in the ISR", "yes ≠ no"},
+			},
+		},
+		{
+			name:    "different assignment",
+			changes: []change{moveStoredReplicas},
+			want: []value{
+				{ordersRow, "partition 1", "2,1 ≠ 3"},
+				{ordersRow, "partition 0", ""},
+			},
+		},
+		{
+			name:    "reassignment only in memory",
+			changes: []change{reassignInMemory},
+			want: []value{
+				{ordersRow, "partition 0", "1,2, adding 2, removing none ≠ 1,2"},
+				{partition, "adding", "2 ≠ none"},
+			},
+		},
+		{
+			name:    "deletion marker only in ZooKeeper",
+			changes: []change{setZnode("/admin/delete_topics/orders", "")},
+			want:    []value{{ordersRow, "to be deleted", "no ≠ yes"}},
+		},
+
+		// A missing znode counts as a difference.
+		{
+			name:    "missing broker znode",
+			changes: []change{deleteZnode("/brokers/ids/1")},
+			want: []value{
+				{partition, "state", "OnlinePartition"},
+				{replica1, "state", "OnlineReplica"},
+				{broker1, "broker epoch", "7 ≠ none"},
+			},
+		},
+		{
+			name:    "missing controller znode",
+			changes: []change{deleteZnode("/controller")},
+			want:    []value{{Controller, "activeControllerId", "1 ≠ none"}},
+		},
+		{
+			name:    "missing epoch znode",
+			changes: []change{deleteZnode("/controller_epoch")},
+			want:    []value{{Controller, "epoch", "1 ≠ none"}},
+		},
+		{
+			name:    "missing state znode",
+			changes: []change{deleteZnode(orders0StatePath)},
+			want:    []value{{partition, "ISR", "1,2 ≠ none"}},
+		},
+
+		// An unreadable znode doesn't count as a difference.
+		{
+			name:    "unreadable controller znode",
+			changes: []change{denyRead("/controller")},
+			want:    []value{{Controller, "activeControllerId", "1 ?"}},
+		},
+		{
+			name:    "unreadable state znode",
+			changes: []change{denyRead(orders0StatePath)},
+			want:    []value{{partition, "leader", "1 ?"}},
+		},
+		{
+			name:    "malformed state znode",
+			changes: []change{setZnode(orders0StatePath, `{"leader":"one"}`)},
+			want:    []value{{partition, "leader", "1 ?"}},
+		},
+		{
+			name:    "unreadable broker znode",
+			changes: []change{denyRead("/brokers/ids/1")},
+			want:    []value{{broker1, "registered", "yes ?"}},
+		},
+		{
+			name:    "unreadable topic znode",
+			changes: []change{denyRead("/brokers/topics/orders")},
+			want: []value{
+				{partition, "assignment", "1,2 ?"},
+				{ordersRow, "partitions", "2 ?"},
+			},
+		},
+		{
+			name:    "unreadable deletion markers",
+			changes: []change{denyRead(model.DeleteTopicsPath)},
+			want:    []value{{ordersRow, "to be deleted", "no ?"}},
+		},
+
+		// kstate is not the active controller, so it knows less.
+		{
+			name:    "observed controller",
+			changes: []change{observeOnly},
+			want: []value{
+				{partition, "leader", "1"},
+				{Controller, "epochZkVersion", ""},
+				{Controller, "offlinePartitionCount", ""},
+			},
+		},
+		{
+			name:    "observed deletion",
+			changes: []change{observeOnly, queueDeletion},
+			want: []value{
+				{partition, "state", "unknown"},
+				{ordersRow, "Online", ""},
+				{ordersRow, "deletion started", "unknown"},
+			},
+		},
+		{
+			name:    "standby",
+			changes: []change{resign},
+			want: []value{
+				{Controller, "epoch", ""},
+				{ordersRow, "to be deleted", ""},
+			},
+		},
+		{
+			name:    "logs only",
+			changes: []change{logsOnly},
+			want: []value{
+				{Controller, "activeControllerId", "unknown"},
+				{Controller, "epoch", ""},
+				{broker1, "registered", "unknown"},
+				{broker1, "state", "unknown"},
+				{ordersRow, "replicas", "unknown"},
+				{ordersRow, "to be deleted", "unknown"},
+				{partition, "state", "unknown"},
+				{partition, "leader", "unknown"},
+				{partition, "assignment", "1"},
+			},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			tree := newTree(tt.changes...)
+			for _, want := range tt.want {
+				if got := formatValue(tree.Details(want.row), want.label); got != want.text {
+					t.Errorf("%q of %s: got %q, want %q", want.label, want.row, got, want.text)
+				}
+			}
+		})
 	}
 }
 
-func TestDetailsOfAListAgreeWithInspect(t *testing.T) {
-	for want, markers := range map[string]change{"no": put(model.DeleteTopicsPath, ""), "unknown": forbid(model.DeleteTopicsPath)} {
-		w := newWorld().after(observed, markers)
-		present := w.frozen()
-		present.Znodes = struct{ model.Znodes }{w.znodes} // not masked
-		history := model.NewHistory(1 << 20)
-		history.Append(model.Record{Step: &model.Call{}, Before: MomentOf(present)})
-		past := &model.Frame{Mode: model.ObserveMode, View: present.View, Past: &model.Past{}, History: history.Snapshot()}
-		for name, tree := range map[string]*Tree{"Inspect": w.tree(), "a list": New(present, nil), "a list of the past": New(past, nil)} {
-			if got := valueText(tree.Details(orders+"/0"), "to be deleted"); got != want {
-				t.Errorf("%s says %q, want %q", name, got, want)
+func TestDetailsNotesAndErrors(t *testing.T) {
+	runStartup := func(f *fixture) { f.frame.Event = &model.QueuedEvent{Event: &model.Startup{}} }
+	removeTopic := func(f *fixture) { f.RemoveTopic("orders") }
+	breakBroker := setZnode("/brokers/ids/1", `{"version":1,"host":"a","port":1}`)
+
+	tests := []struct {
+		name       string
+		changes    []change
+		row        ID
+		wantSuffix string // of the last note or error; empty if there should be none
+	}{
+		{"healthy topic", nil, ordersRow, ""},
+		{"unrecorded watches", nil, watches, "it was not recorded for this moment."},
+		{"empty queue", nil, eventQueue, "eventManager.queue."},
+		{"long queue", []change{makeBusy}, eventQueue, "Showing the first 2 of 5."},
+		{"running event", []change{runStartup}, eventQueue, "Running: Startup"},
+		{"config entry", []change{makeBusy}, config + "/0", "delete.topic.enable  true"},
+		{"removed topic", []change{removeTopic}, ordersRow, "controller's memory, as they do in Kafka."},
+
+		{"observed queue", []change{observeOnly}, eventQueue, "only the real controller knows this."},
+		{"observed deletion", []change{observeOnly, queueDeletion}, ordersRow, "kstate didn't see this deletion's steps."},
+		{"malformed broker", []change{observeOnly, breakBroker}, liveBrokers + "/1", "jmx_port is missing (missing_field)"},
+
+		{"brokers from logs", []change{logsOnly}, liveBrokers, "the records mention no members."},
+		{"topic from logs", []change{logsOnly}, ordersRow, "mentioned so far."},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			details := newTree(tt.changes...).Details(tt.row)
+
+			got := strings.Join(slices.Concat(details.Notes, details.Errors), " ")
+			if tt.wantSuffix == "" && got != "" {
+				t.Errorf("%s: got %q, want no notes or errors", tt.row, got)
 			}
-		}
-		if New(present, nil).IsKnown(ZooKeeper) {
-			t.Error("znodes that are not masked are shown")
-		}
+			if !strings.HasSuffix(got, tt.wantSuffix) {
+				t.Errorf("%s: got %q, want it to end in %q", tt.row, got, tt.wantSuffix)
+			}
+		})
+	}
+}
+
+// The dashboard's lists show details too, from a tree that has no Inspection. They must agree with
+// the Inspect view about whether a topic is to be deleted.
+func TestDetailsAreSameWithoutInspection(t *testing.T) {
+	tests := []struct {
+		name    string
+		markers change
+		want    string
+	}{
+		{"no deletion markers", setZnode(model.DeleteTopicsPath, ""), "no"},
+		{"unreadable deletion markers", denyRead(model.DeleteTopicsPath), "unknown"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			f := newFixture(observeOnly, tt.markers)
+
+			// A list's frame has plain model.Znodes, in which secrets aren't masked.
+			present := f.frozenFrame()
+			present.Znodes = struct{ model.Znodes }{f.znodes}
+
+			// A frame of the past gets its znodes from the history.
+			history := model.NewHistory(1 << 20)
+			history.Append(model.Record{Step: &model.Call{}, Before: MomentOf(present)})
+			past := &model.Frame{Mode: model.ObserveMode, View: present.View, Past: &model.Past{}, History: history.Snapshot()}
+
+			trees := map[string]*Tree{
+				"Inspect view":     f.tree(),
+				"list":             New(present, nil),
+				"list of the past": New(past, nil),
+			}
+			for name, tree := range trees {
+				if got := formatValue(tree.Details(ordersRow+"/0"), "to be deleted"); got != tt.want {
+					t.Errorf("%s: got %q, want %q", name, got, tt.want)
+				}
+			}
+			if trees["list"].IsKnown(ZooKeeper) {
+				t.Error("the list's tree shows znodes that aren't masked")
+			}
+		})
 	}
 }
