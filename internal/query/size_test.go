@@ -1,6 +1,7 @@
 package query
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -8,61 +9,74 @@ import (
 )
 
 type sizedRow struct {
-	name    string
-	size    model.TopicSize
-	unknown string
+	name       string
+	size       model.TopicSize
+	whyUnknown string
 }
 
 var sizedFields = Fields[sizedRow]{
 	{Name: "name", Text: func(r sizedRow) string { return r.name }},
-	{Name: "size", Size: func(r sizedRow) model.TopicSize { return r.size }, Unknown: func(r sizedRow) string { return r.unknown }},
+	{
+		Name:    "size",
+		Size:    func(r sizedRow) model.TopicSize { return r.size },
+		Unknown: func(r sizedRow) string { return r.whyUnknown },
+	},
 }
 
+// A size that isn't exact is a lower bound. A query matches such a row only if the bound settles the
+// question. If the true size could go either way, the result is unknown.
 func TestSizeFiltersUseOnlyWhatIsKnown(t *testing.T) {
 	rows := []sizedRow{
 		{name: "empty", size: model.TopicSize{Exact: true}},
 		{name: "exact", size: model.TopicSize{Bytes: 1.05e9, Exact: true}},
 		{name: "partial", size: model.TopicSize{Bytes: 2e9}},
-		{name: "new", unknown: "not reported"},
+		{name: "new", whyUnknown: "not reported"},
 	}
-	for query, want := range map[string]string{ // a question mark follows the rows for which the answer is unknown
-		"size=0":                           "empty new?",
-		"size!=0B":                         "exact partial new?",
-		"size>1GB":                         "exact partial new?",
-		"SIZE > 1g":                        "exact partial new?",
-		"size>1GiB":                        "partial new?",
-		"size:1.05GB":                      "exact new?",
-		"size<1500MB":                      "empty exact new?",
-		"size<=3GB":                        "empty exact partial? new?",
-		"size>=3GB":                        "partial? new?",
-		"size>3GB size<1TB":                "partial? new?",
-		"size>1GB exact":                   "exact",
-		strings.Repeat("size>1000kB ", 70): "exact partial new?",
-	} {
-		matches, err := sizedFields.Compile(query)
-		if err != nil {
-			t.Fatalf("%s: %v", query, err)
-		}
-		unknown := sizedFields.Unknown(query)
-		var got []string
-		for _, r := range rows {
-			if matches(r) {
-				got = append(got, r.name)
+	tests := []struct {
+		query                    string
+		wantMatches, wantUnknown string // names of rows, separated by spaces
+	}{
+		{query: "size=0", wantMatches: "empty", wantUnknown: "new"},
+		{query: "size!=0B", wantMatches: "exact partial", wantUnknown: "new"},
+		{query: "size>1GB", wantMatches: "exact partial", wantUnknown: "new"},
+		{query: "SIZE > 1g", wantMatches: "exact partial", wantUnknown: "new"},
+		{query: "size>1GiB", wantMatches: "partial", wantUnknown: "new"},
+		{query: "size:1.05GB", wantMatches: "exact", wantUnknown: "new"},
+		{query: "size<1500MB", wantMatches: "empty exact", wantUnknown: "new"},
+		{query: "size<=3GB", wantMatches: "empty exact", wantUnknown: "partial new"},
+		{query: "size>=3GB", wantUnknown: "partial new"},
+		{query: "size>3GB size<1TB", wantUnknown: "partial new"},
+		{query: "size>1GB exact", wantMatches: "exact"},
+		{query: strings.Repeat("size>1000kB ", 70), wantMatches: "exact partial", wantUnknown: "new"},
+	}
+	for _, tt := range tests {
+		matches := mustCompile(t, sizedFields, tt.query)
+		whyUnknown := sizedFields.Unknown(tt.query)
+
+		var gotMatches, gotUnknown []string
+		for _, row := range rows {
+			if matches(row) {
+				gotMatches = append(gotMatches, row.name)
 			}
-			if unknown(r) != "" {
-				got = append(got, r.name+"?")
+			if whyUnknown(row) != "" {
+				gotUnknown = append(gotUnknown, row.name)
 			}
 		}
-		if strings.Join(got, " ") != want {
-			t.Errorf("%s matches %q, want %q", query, got, want)
+
+		if !slices.Equal(gotMatches, strings.Fields(tt.wantMatches)) {
+			t.Errorf("%s: got matches %v, want [%s]", tt.query, gotMatches, tt.wantMatches)
+		}
+		if !slices.Equal(gotUnknown, strings.Fields(tt.wantUnknown)) {
+			t.Errorf("%s: got unknown rows %v, want [%s]", tt.query, gotUnknown, tt.wantUnknown)
 		}
 	}
 }
 
 func TestSizeFiltersRejectBadAmounts(t *testing.T) {
+	const wantHint = "as in size>1GB"
 	for _, query := range []string{"size>GB", "size>1XB", "size>1.2.3", "size>-1", "size>1iB", "size~1"} {
-		if _, err := sizedFields.Compile(query); err == nil || !strings.Contains(err.Error(), "as in size>1GB") {
-			t.Errorf("%s: %v", query, err)
+		if _, err := sizedFields.Compile(query); err == nil || !strings.Contains(err.Error(), wantHint) {
+			t.Errorf("Compile(%q): got error %v, want one that contains %q", query, err, wantHint)
 		}
 	}
 }
