@@ -10,21 +10,25 @@ import (
 	"log"
 	"os"
 	"os/exec"
+	"regexp"
 	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
 )
 
-// The guard redirects the output of a whole process, so the tests run themselves again as that
-// process.
+// GuardOutput keeps stray output off the dashboard's screen by redirecting the output of the whole
+// process. Each test therefore runs the test binary again, with guardedEnv naming the scenario for
+// TestMain to run in place of the tests.
 const guardedEnv = "KSTATE_TERM_TEST_GUARDED"
 
 func TestMain(m *testing.M) {
-	what := os.Getenv(guardedEnv)
-	if what == "" {
+	scenario := os.Getenv(guardedEnv)
+	if scenario == "" {
 		os.Exit(m.Run())
 	}
+
+	// As in kstate itself, this process starts a child to do the work, and ends when the child has.
 	code, ended, err := RunInChild()
 	switch {
 	case err != nil:
@@ -32,39 +36,45 @@ func TestMain(m *testing.M) {
 		os.Exit(1)
 	case ended:
 		os.Exit(code)
-	case what == "write":
-		guardedWrites()
-	case what == "crash":
-		guardedCrash()
+	case scenario == "write":
+		writeWhileGuarded()
+	case scenario == "crash":
+		crashWhileGuarded()
 	}
 }
 
-func guardedWrites() {
+func writeWhileGuarded() {
 	lines := make(chan string, CapturedLines)
-	g, err := GuardOutput(lines)
+	guard, err := GuardOutput(lines)
 	if err != nil {
 		panic(err)
 	}
+
 	fmt.Println("stray line")
 	log.Print("logged line")
-	g.Terminal().WriteString("screen:" + <-lines + "," + <-lines)
-	g.Release()
+	guard.Terminal().WriteString("screen:" + <-lines + "," + <-lines)
+
+	guard.Release()
 	fmt.Println(";restored")
 }
 
-func guardedCrash() {
+// crashGoroutines is so large that their stacks overflow the buffer of a pipe or socket.
+const crashGoroutines = 3000
+
+func crashWhileGuarded() {
 	if _, err := GuardOutput(make(chan string, CapturedLines)); err != nil {
 		panic(err)
 	}
+
 	debug.SetTraceback("all")
-	for range 3000 { // their stacks don't fit into the buffers of a pipe or socket
+	for range crashGoroutines {
 		go time.Sleep(time.Hour)
 	}
 	go func() { panic("boom") }()
 	time.Sleep(time.Hour)
 }
 
-func guarded(t *testing.T, what string) (stdout, stderr string, err error) {
+func runScenario(t *testing.T, scenario string) (stdout, stderr string, err error) {
 	t.Helper()
 	exe, err := os.Executable()
 	if err != nil {
@@ -72,40 +82,53 @@ func guarded(t *testing.T, what string) (stdout, stderr string, err error) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	c := exec.CommandContext(ctx, exe)
-	c.Env = append(os.Environ(), guardedEnv+"="+what, "TMPDIR="+t.TempDir())
-	var out, errs bytes.Buffer
-	c.Stdout, c.Stderr = &out, &errs
-	err = c.Run()
-	return out.String(), errs.String(), err
+
+	var out, errOut bytes.Buffer
+	cmd := exec.CommandContext(ctx, exe)
+	cmd.Env = append(os.Environ(), guardedEnv+"="+scenario, "TMPDIR="+t.TempDir())
+	cmd.Stdout = &out
+	cmd.Stderr = &errOut
+	err = cmd.Run()
+	return out.String(), errOut.String(), err
 }
 
 func TestStrayOutputStaysOffTheScreen(t *testing.T) {
-	stdout, stderr, err := guarded(t, "write")
+	stdout, stderr, err := runScenario(t, "write")
 	if err != nil {
 		t.Fatalf("%v\n%s", err, stderr)
 	}
-	if !strings.HasPrefix(stdout, "screen:stray line,") || !strings.HasSuffix(stdout, "logged line;restored\n") || strings.Count(stdout, "\n") != 1 {
-		t.Errorf("the standard output is %q", stdout)
+
+	// The screen has only what was written to it on purpose. The ".*" matches the log's timestamp.
+	wantStdout := regexp.MustCompile(`^screen:stray line,.*logged line;restored\n$`)
+	if !wantStdout.MatchString(stdout) {
+		t.Errorf("got stdout %q, want a match for %s", stdout, wantStdout)
 	}
-	if !strings.HasPrefix(stderr, "stray line\n") || !strings.HasSuffix(stderr, "logged line\n") {
-		t.Errorf("the standard error at the end is %q", stderr)
+	// The captured lines go to stderr at the end.
+	wantStderr := regexp.MustCompile(`(?s)^stray line\n.*logged line\n$`)
+	if !wantStderr.MatchString(stderr) {
+		t.Errorf("got stderr %q, want a match for %s", stderr, wantStderr)
 	}
 }
 
-// A crash ends the process and is reported in full, although the process has stopped to read
-// its own output.
+// A crash must end the process and be reported in full, although the crashed process no longer
+// drains its own redirected output.
 func TestCrashIsStillReported(t *testing.T) {
-	_, stderr, err := guarded(t, "crash")
+	_, stderr, err := runScenario(t, "crash")
 	if exit, ok := errors.AsType[*exec.ExitError](err); !ok || exit.ExitCode() != 1 {
-		t.Errorf("ended with %v", err)
+		t.Errorf("got error %v, want exit status 1", err)
 	}
-	before, name, ok := strings.Cut(strings.TrimSpace(stderr), "The full report is in ")
-	if !ok || before != "crashed: panic: boom\n" {
-		t.Fatalf("the standard error is %q", stderr)
+
+	const wantSummary = "crashed: panic: boom\n"
+	summary, reportPath, ok := strings.Cut(strings.TrimSpace(stderr), "The full report is in ")
+	if !ok || summary != wantSummary {
+		t.Fatalf("got stderr %q, want %q and the path of a report", stderr, wantSummary)
 	}
-	report, err := os.ReadFile(name)
-	if n := strings.Count(string(report), "\ngoroutine "); err != nil || n < 3000 {
-		t.Errorf("the report has %d goroutines: %v", n, err)
+
+	report, err := os.ReadFile(reportPath)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := strings.Count(string(report), "\ngoroutine "); got < crashGoroutines {
+		t.Errorf("the report has %d goroutines, want at least %d", got, crashGoroutines)
 	}
 }

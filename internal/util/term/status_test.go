@@ -11,45 +11,53 @@ import (
 	"kstate/internal/util/progress"
 )
 
-func TestTheStatusLineGivesWayToOutput(t *testing.T) {
+const eraseLine = "\r\x1b[K"
+
+// The status line shows progress only while nothing else is being written to the terminal.
+func TestStatusLineYieldsToOutput(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var screen strings.Builder
 		terminal := &Terminal{Writer: &screen, ASCII: true}
 		line := NewStatusLine(terminal, terminal)
-		out, status := line.Share(terminal), progress.Status{What: "reading", Unit: progress.Znodes, Done: 5, Total: 10}
-		const erase = "\r\x1b[K"
-		shows := func(when, want string) {
+		out := line.Share(terminal)
+		status := progress.Status{What: "reading", Unit: progress.Znodes, Done: 5, Total: 10}
+
+		// showAndCheck updates the line, and checks all that was written since the previous check.
+		showAndCheck := func(when, want string) {
 			t.Helper()
+			line.Show(status, true)
 			if got := screen.String(); got != want {
 				t.Errorf("%s: got %q, want %q", when, got, want)
 			}
 			screen.Reset()
 		}
-		line.Show(status, true)
-		shows("at first", "")
+
+		// The line appears after a quiet period.
+		showAndCheck("at first", "")
 		time.Sleep(2 * time.Second)
-		line.Show(status, true)
-		shows("after two seconds", erase+"##########.......... reading: 5 of 10 znodes (2 s; Ctrl-C quits)")
+		showAndCheck("after two seconds", eraseLine+"##########.......... reading: 5 of 10 znodes (2 s; Ctrl-C quits)")
+
+		// Other output erases it.
 		fmt.Fprintln(out, "a warning")
-		line.Show(status, true)
-		shows("with output", erase+"a warning\n")
+		showAndCheck("with output", eraseLine+"a warning\n")
+
+		// It stays hidden while a prompt waits for an answer.
 		fmt.Fprint(out, "Go on? ")
 		time.Sleep(time.Minute)
-		line.Show(status, true)
-		shows("with a question", "Go on? ")
+		showAndCheck("with a question", "Go on? ")
 		line.Answered()
 		time.Sleep(time.Second)
-		line.Show(status, true)
-		shows("after the answer", erase+"##########.......... reading: 5 of 10 znodes (1 s; Ctrl-C quits)")
+		showAndCheck("after the answer", eraseLine+"##########.......... reading: 5 of 10 znodes (1 s; Ctrl-C quits)")
+
+		// After Close, it never returns.
 		fmt.Fprintln(out)
 		line.Close()
 		time.Sleep(time.Minute)
-		line.Show(status, true)
-		shows("closed", erase+"\n")
+		showAndCheck("closed", eraseLine+"\n")
 	})
 }
 
-func TestNoStatusLineInAPipe(t *testing.T) {
+func TestStatusLineNeedsTwoTerminals(t *testing.T) {
 	r, w, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)
@@ -57,29 +65,37 @@ func TestNoStatusLineInAPipe(t *testing.T) {
 	defer r.Close()
 	defer w.Close()
 	terminal := &Terminal{Writer: &strings.Builder{}}
-	if NewStatusLine(w, terminal) != nil || NewStatusLine(terminal, w) != nil {
-		t.Error("there is a line")
+
+	if NewStatusLine(w, terminal) != nil {
+		t.Error("NewStatusLine(pipe, terminal) returned a line, want nil")
+	}
+	if NewStatusLine(terminal, w) != nil {
+		t.Error("NewStatusLine(terminal, pipe) returned a line, want nil")
 	}
 }
 
-func TestTheCountIsTheLastToGiveWay(t *testing.T) {
-	for _, c := range []struct {
+func TestNarrowStatusLineKeepsCount(t *testing.T) {
+	tests := []struct {
 		width, total int
 		want         string
 	}{
-		{120, 0, "reading the cluster: 100000 znodes (2 s; Ctrl-C quits)"},
-		{80, 200000, "#####..... reading the cluster: 100000 of 200000 znodes (2 s; Ctrl-C quits)"},
-		{60, 200000, "#####..... reading the cluster: 100000 of 200000 znodes"},
-		{40, 200000, "reading the...: 100000 of 200000 znodes"},
-	} {
+		{width: 120, total: 0, want: "reading the cluster: 100000 znodes (2 s; Ctrl-C quits)"},
+		{width: 80, total: 200000, want: "#####..... reading the cluster: 100000 of 200000 znodes (2 s; Ctrl-C quits)"},
+		{width: 60, total: 200000, want: "#####..... reading the cluster: 100000 of 200000 znodes"},
+		{width: 40, total: 200000, want: "reading the...: 100000 of 200000 znodes"},
+	}
+	for _, tt := range tests {
 		var screen strings.Builder
-		line := StatusLine{terminal: &Terminal{Writer: &screen, ASCII: true, Width: c.width}}
-		synctest.Test(t, func(*testing.T) {
+		line := StatusLine{terminal: &Terminal{Writer: &screen, ASCII: true, Width: tt.width}}
+		status := progress.Status{What: "reading the cluster", Unit: progress.Znodes, Done: 100000, Total: tt.total}
+
+		synctest.Test(t, func(*testing.T) { // for an exact elapsed time
 			line.quietSince = time.Now().Add(-2 * time.Second)
-			line.Show(progress.Status{What: "reading the cluster", Unit: progress.Znodes, Done: 100000, Total: c.total}, true)
+			line.Show(status, true)
 		})
-		if got := strings.TrimPrefix(screen.String(), "\r\x1b[K"); got != c.want {
-			t.Errorf("%d columns: got %q, want %q", c.width, got, c.want)
+
+		if got := strings.TrimPrefix(screen.String(), eraseLine); got != tt.want {
+			t.Errorf("%d columns: got %q, want %q", tt.width, got, tt.want)
 		}
 	}
 }
