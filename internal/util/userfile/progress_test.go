@@ -10,33 +10,51 @@ import (
 	"kstate/internal/util/progress"
 )
 
-func TestALargeFileShowsHowFarItIsRead(t *testing.T) {
-	data, dir := bytes.Repeat([]byte("a line\n"), smallFile/2), t.TempDir()
-	name := filepath.Join(dir, "large.log")
-	if err := os.WriteFile(name, data, 0o600); err != nil {
+func TestReadingLargeFileReportsProgress(t *testing.T) {
+	data := bytes.Repeat([]byte("a line\n"), smallFile/2)
+	dir := t.TempDir()
+	path := filepath.Join(dir, "large.log")
+	if err := os.WriteFile(path, data, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	board := &progress.Board{}
 	ctx := progress.With(t.Context(), board)
-	halfway := func(r io.Reader, total int) error {
-		_, err := io.CopyN(io.Discard, r, 2*smallFile)
-		if s, _ := board.Current(); s.What != "reading "+name || s.Done < 2*smallFile || s.Total != total {
-			t.Errorf("%+v", s)
+
+	// readAndCheck reads about half of the file and checks what the board shows.
+	readAndCheck := func(r io.Reader, wantTotal int) error {
+		const size = 2 * smallFile
+		_, err := io.CopyN(io.Discard, r, size)
+
+		got, _ := board.Current()
+		if got.What != "reading "+path || got.Done < size || got.Total != wantTotal {
+			t.Errorf("got status %+v, want reading %s with at least %d of %d done", got, path, size, wantTotal)
 		}
 		return err
 	}
-	for total, source := range map[int]Source{len(data): Path(dir), 0: Stream(name, bytes.NewReader(data))} {
-		if err := Walk(source.Counted(ctx), func(f *File) error { return halfway(f, total) }); err != nil {
-			t.Fatal(err)
-		}
+
+	// A file in a directory has a known size.
+	if err := Walk(Path(dir).Counted(ctx), func(f *File) error { return readAndCheck(f, len(data)) }); err != nil {
+		t.Fatal(err)
 	}
-	beside, _ := Path(dir).Counted(ctx).Beside(name)
+
+	// A stream doesn't.
+	stream := Stream(path, bytes.NewReader(data))
+	if err := Walk(stream.Counted(ctx), func(f *File) error { return readAndCheck(f, 0) }); err != nil {
+		t.Fatal(err)
+	}
+
+	// A source from Beside reports to the same board.
+	beside, _ := Path(dir).Counted(ctx).Beside(path)
 	content, err := beside.Unpack()
-	if err == nil {
-		err = halfway(content, len(data))
-		content.Close()
+	if err != nil {
+		t.Fatal(err)
 	}
-	if s, busy := board.Current(); busy || err != nil {
-		t.Errorf("afterwards: %+v, %v", s, err)
+	if err := readAndCheck(content, len(data)); err != nil {
+		t.Error(err)
+	}
+	content.Close()
+
+	if status, busy := board.Current(); busy {
+		t.Errorf("after closing: the board still shows %+v", status)
 	}
 }

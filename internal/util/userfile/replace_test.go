@@ -11,73 +11,105 @@ import (
 	"testing"
 )
 
-func noError(t *testing.T, errs ...error) {
+func must(t *testing.T, err error) {
 	t.Helper()
-	if err := errors.Join(errs...); err != nil {
+	if err != nil {
 		t.Fatal(err)
 	}
 }
 
+// replaceWith does as a command does: it checks that path can be created, and then writes it.
 func replaceWith(path, text string) error {
 	return errors.Join(CheckCreatable(path), WriteFile(path, []byte(text)))
 }
 
-func wantContent(t *testing.T, path, want string) {
+func checkContent(t *testing.T, path, want string) {
 	t.Helper()
 	if got, err := os.ReadFile(path); err != nil || string(got) != want {
-		t.Errorf("%s has %q, want %q: %v", path, got, want, err)
+		t.Errorf("reading %s: got %q, %v; want %q", path, got, err, want)
 	}
 }
 
 func TestReplaceFollowsLinks(t *testing.T) {
+	// Three links lead from out to a/file, which doesn't exist yet.
 	t.Chdir(t.TempDir())
-	noError(t, os.MkdirAll("a/b", 0o700), os.Symlink("a/b", "dir"), os.Symlink("../file", "a/b/link"), os.Symlink("dir/link", "out"))
+	must(t, os.MkdirAll("a/b", 0o700))
+	must(t, os.Symlink("a/b", "dir"))
+	must(t, os.Symlink("../file", "a/b/link"))
+	must(t, os.Symlink("dir/link", "out"))
+
 	for _, text := range []string{"created", "replaced"} {
-		noError(t, replaceWith("out", text))
-		wantContent(t, "a/file", text)
-	}
-	noError(t, os.Symlink("loop", "loop"))
-	if replaceWith("loop", "text") == nil {
-		t.Error("a loop of links was replaced")
+		must(t, replaceWith("out", text))
+		checkContent(t, "a/file", text)
 	}
 }
 
-func TestReplaceWritesIntoPipesAndDescriptors(t *testing.T) {
+func TestReplaceRejectsLinkLoop(t *testing.T) {
 	t.Chdir(t.TempDir())
-	noError(t, syscall.Mkfifo("pipe", 0o600), os.WriteFile("file", []byte("old "), 0o600))
+	must(t, os.Symlink("loop", "loop"))
+
+	if err := replaceWith("loop", "text"); err == nil {
+		t.Error("got no error for a link to itself, want one")
+	}
+}
+
+func TestReplaceWritesIntoPipe(t *testing.T) {
+	t.Chdir(t.TempDir())
+	must(t, syscall.Mkfifo("pipe", 0o600))
+
 	done := make(chan error)
 	go func() { done <- replaceWith("pipe", "text") }()
-	wantContent(t, "pipe", "text")
-	noError(t, <-done)
+
+	checkContent(t, "pipe", "text")
+	must(t, <-done)
 	if !IsSpecial("pipe") {
-		t.Error("the pipe was replaced")
+		t.Error("the pipe was replaced by a regular file")
 	}
-
-	file, err := os.OpenFile("file", os.O_WRONLY|os.O_APPEND, 0)
-	noError(t, err, replaceWith(fmt.Sprint("/dev/fd/", file.Fd()), "new"), file.Close())
-	wantContent(t, "file", "old new")
 }
 
-func TestOnlyAbandonedPartialFilesAreRemoved(t *testing.T) {
+func TestReplaceWritesIntoDescriptor(t *testing.T) {
 	t.Chdir(t.TempDir())
-	noError(t, os.WriteFile(partialPrefix+"1", []byte("half"), 0o600))
-	noError(t, Replace("slow", func(io.Writer) error { return replaceWith("quick", "text") }))
-	if err := Replace("quick", func(io.Writer) error { return syscall.ENOSPC }); !errors.Is(err, syscall.ENOSPC) {
-		t.Errorf("a full disk gives %v", err)
+	must(t, os.WriteFile("file", []byte("old "), 0o600))
+	file, err := os.OpenFile("file", os.O_WRONLY|os.O_APPEND, 0)
+	must(t, err)
+
+	must(t, replaceWith(fmt.Sprint("/dev/fd/", file.Fd()), "new"))
+	must(t, file.Close())
+
+	checkContent(t, "file", "old new")
+}
+
+// Replace writes to a partial file and renames it. It also cleans up partial files from earlier runs.
+func TestReplaceRemovesOnlyAbandonedPartialFiles(t *testing.T) {
+	t.Chdir(t.TempDir())
+	must(t, os.WriteFile(partialPrefix+"1", []byte("half"), 0o600))
+
+	// Writing quick must not remove the partial file of slow, which is still in use.
+	must(t, Replace("slow", func(io.Writer) error { return replaceWith("quick", "text") }))
+
+	// A failed write keeps the old content.
+	err := Replace("quick", func(io.Writer) error { return syscall.ENOSPC })
+	if !errors.Is(err, syscall.ENOSPC) {
+		t.Errorf("full disk: got error %v, want ENOSPC", err)
 	}
-	wantContent(t, "quick", "text")
-	if left, _ := os.ReadDir("."); len(left) != 2 {
-		t.Errorf("the directory has %v", left)
+	checkContent(t, "quick", "text")
+
+	if files, _ := os.ReadDir("."); len(files) != 2 {
+		t.Errorf("got files %v, want only quick and slow", files)
 	}
 }
 
-func TestALogBeginsANewLineAfterHalfALine(t *testing.T) {
+// A log ends another writer's unfinished line before it appends, but doesn't break its own lines.
+func TestLogStartsNewLineAfterPartialLine(t *testing.T) {
 	t.Chdir(t.TempDir())
 	log, err := OpenLog("log")
-	noError(t, err, os.WriteFile("log", []byte("half"), 0o600))
+	must(t, err)
+	must(t, os.WriteFile("log", []byte("half"), 0o600))
+
 	for _, text := range []string{"o", "ne\n", "two\n"} {
 		fmt.Fprint(log, text)
 	}
-	noError(t, log.Close())
-	wantContent(t, "log", "half\none\ntwo\n")
+	must(t, log.Close())
+
+	checkContent(t, "log", "half\none\ntwo\n")
 }

@@ -7,11 +7,14 @@ import (
 	"testing"
 )
 
-func TestAMissingPermissionNamesTheUser(t *testing.T) {
-	if err := withUser(fs.ErrPermission); !errors.Is(err, fs.ErrPermission) || !strings.Contains(err.Error(), "permission denied for the user ") {
-		t.Error(err)
+func TestOnlyPermissionErrorsNameUser(t *testing.T) {
+	const want = "permission denied for the user "
+	err := withUser(fs.ErrPermission)
+	if !errors.Is(err, fs.ErrPermission) || !strings.Contains(err.Error(), want) {
+		t.Errorf("withUser(ErrPermission) = %v, want an ErrPermission that contains %q", err, want)
 	}
+
 	if err := withUser(fs.ErrNotExist); err != fs.ErrNotExist {
-		t.Error(err)
+		t.Errorf("withUser(ErrNotExist) = %v, want it unchanged", err)
 	}
 }

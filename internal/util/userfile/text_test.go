@@ -9,7 +9,7 @@ import (
 	"kstate/internal/util/limit"
 )
 
-func inUTF16(order binary.AppendByteOrder, text string) string {
+func encodeUTF16(order binary.AppendByteOrder, text string) string {
 	var data []byte
 	for _, unit := range utf16.Encode([]rune(text)) {
 		data = order.AppendUint16(data, unit)
@@ -17,48 +17,62 @@ func inUTF16(order binary.AppendByteOrder, text string) string {
 	return string(data)
 }
 
-func TestAFileIsReadHoweverItWasSaved(t *testing.T) {
+// Editors, terminals and transfers change how a text is stored. Decode must undo those changes.
+func TestDecodeNormalizesText(t *testing.T) {
 	const want = "a=päss\nb=2\n"
 	windows := strings.ReplaceAll(want, "\n", "\r\n")
-	for name, saved := range map[string]string{
-		"clean":                 want,
-		"CRLF":                  windows,
-		"CR":                    strings.ReplaceAll(want, "\n", "\r"),
-		"a mark":                "\ufeff" + windows,
-		"two files with marks":  "\ufeffa=päss\n\ufeffb=2\n",
-		"ISO 8859-1":            "a=p\xe4ss\nb=2\n",
-		"UTF-16":                inUTF16(binary.LittleEndian, "\ufeff"+windows),
-		"UTF-16, big-endian":    inUTF16(binary.BigEndian, "\ufeff"+want),
-		"UTF-16 without a mark": inUTF16(binary.LittleEndian, want),
-		"converted twice":       strings.ReplaceAll(want, "\n", "\r\r\n"),
-		"colours":               "\x1b]0;title\a\x1b[01;31m\x1b[Ka\x1b(B\x1b[m=päss\nb=2\x1b[0m\n",
-		"Ctrl-Z":                want + "\x1a",
-	} {
-		if got, err := Decode([]byte(saved)); err != nil || got != want {
-			t.Errorf("%s: %q, %v", name, got, err)
-		}
+	tests := map[string]string{
+		"clean":                want,
+		"CRLF":                 windows,
+		"CR":                   strings.ReplaceAll(want, "\n", "\r"),
+		"byte order mark":      "\ufeff" + windows,
+		"two files with BOMs":  "\ufeffa=päss\n\ufeffb=2\n",
+		"ISO 8859-1":           "a=p\xe4ss\nb=2\n",
+		"UTF-16":               encodeUTF16(binary.LittleEndian, "\ufeff"+windows),
+		"UTF-16, big-endian":   encodeUTF16(binary.BigEndian, "\ufeff"+want),
+		"UTF-16 without a BOM": encodeUTF16(binary.LittleEndian, want),
+		"converted twice":      strings.ReplaceAll(want, "\n", "\r\r\n"),
+		"terminal escapes":     "\x1b]0;title\a\x1b[01;31m\x1b[Ka\x1b(B\x1b[m=päss\nb=2\x1b[0m\n",
+		"Ctrl-Z":               want + "\x1a",
 	}
-	for why, saved := range map[string]string{
-		"not a text file": "a\x00\x00hush",
-		"cut off":         inUTF16(binary.LittleEndian, "\ufeffhush") + "x",
-		"too large":       strings.Repeat("hush", int(limit.SmallFile.Max)/4+1),
-	} {
-		if _, err := Decode([]byte(saved)); err == nil || !strings.Contains(err.Error(), why) || strings.Contains(err.Error(), "hush") {
-			t.Errorf("%s: %v", why, err)
+	for name, saved := range tests {
+		if got, err := Decode([]byte(saved)); err != nil || got != want {
+			t.Errorf("%s: got %q, %v; want %q", name, got, err, want)
 		}
 	}
 }
 
-func TestARunOfPlainCharactersEndsAtTheFirstOther(t *testing.T) {
-	for b := range 256 {
-		for at := range 40 {
+// The file may hold a password, so the error must not quote it.
+func TestDecodeRejectsBadDataWithoutQuotingIt(t *testing.T) {
+	const secret = "hush"
+	tests := []struct{ data, wantErr string }{
+		{"a\x00\x00" + secret, "not a text file"},
+		{encodeUTF16(binary.LittleEndian, "\ufeff"+secret) + "x", "cut off"},
+		{strings.Repeat(secret, int(limit.SmallFile.Max)/len(secret)+1), "too large"},
+	}
+	for _, tt := range tests {
+		_, err := Decode([]byte(tt.data))
+		if err == nil || !strings.Contains(err.Error(), tt.wantErr) {
+			t.Errorf("Decode(%.40q): got error %v, want one that contains %q", tt.data, err, tt.wantErr)
+		} else if strings.Contains(err.Error(), secret) {
+			t.Errorf("the error quotes the data: %v", err)
+		}
+	}
+}
+
+// plainRun must agree with isPlain for every byte value, at many positions in a plain text.
+func TestPlainRunEndsAtFirstOtherByte(t *testing.T) {
+	for value := range 256 {
+		for position := range 40 {
 			text := []byte("some words\tand\nmore of them, in two lines, to the end")
+			text[position] = byte(value)
+
 			want := len(text)
-			if text[at] = byte(b); !isPlain(byte(b)) {
-				want = at
+			if !isPlain(byte(value)) {
+				want = position
 			}
 			if got := plainRun(text); got != want {
-				t.Fatalf("%q: %d, want %d", text, got, want)
+				t.Fatalf("plainRun(%q) = %d, want %d", text, got, want)
 			}
 		}
 	}

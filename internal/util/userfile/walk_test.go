@@ -1,5 +1,8 @@
 package userfile
 
+// Read and Walk look inside compressed files and archives, which may be nested or concatenated. The
+// tests build such data with helpers: gzipped(tarred("x", "a")) is a .tar.gz whose file x holds "a".
+
 import (
 	"archive/tar"
 	"archive/zip"
@@ -25,13 +28,14 @@ func gzipped(text string) string {
 	return b.String()
 }
 
-// tarred takes names and contents in turn.
+// tarred returns a tar archive. Its arguments alternate between file names and contents.
 func tarred(files ...string) string {
 	var b bytes.Buffer
 	w := tar.NewWriter(&b)
-	for f := range slices.Chunk(files, 2) {
-		w.WriteHeader(&tar.Header{Name: f[0], Size: int64(len(f[1]))})
-		io.WriteString(w, f[1])
+	for pair := range slices.Chunk(files, 2) {
+		name, text := pair[0], pair[1]
+		w.WriteHeader(&tar.Header{Name: name, Size: int64(len(text))})
+		io.WriteString(w, text)
 	}
 	w.Close()
 	return b.String()
@@ -46,130 +50,194 @@ func zipped(name, text string) string {
 	return b.String()
 }
 
-func stream(data string) Source { return Stream("in", strings.NewReader(data)) }
+func tarredSymlink(name, target string) string {
+	var b bytes.Buffer
+	w := tar.NewWriter(&b)
+	w.WriteHeader(&tar.Header{Name: name, Typeflag: tar.TypeSymlink, Linkname: target})
+	w.Close()
+	return b.String()
+}
 
-func TestOneTextInAnyPacking(t *testing.T) {
-	for name, data := range map[string]string{
-		"gzip":          gzipped("a"),
-		"zstd":          "\x28\xb5\x2f\xfd\x20\x01\x09\x00\x00a",
-		"nested":        gzipped(tarred("x.zip", zipped("y.gz", gzipped("\ufeffa")))),
-		"made on macOS": tarred("._x", "\x00\x05\x16\x07more", "x", "a"),
-	} {
-		if got, err := Read(stream(data), limit.SmallFile); got != "a" || err != nil {
-			t.Errorf("%s: %q, %v", name, got, err)
-		}
+func zippedWithMode(name, text string, mode fs.FileMode) string {
+	header := &zip.FileHeader{Name: name}
+	header.SetMode(mode)
+
+	var b bytes.Buffer
+	w := zip.NewWriter(&b)
+	f, _ := w.CreateHeader(header)
+	io.WriteString(f, text)
+	w.Close()
+	return b.String()
+}
+
+// zstdPrefix, followed by one more byte, is a zstd frame that holds that byte.
+const zstdPrefix = "\x28\xb5\x2f\xfd\x20\x01\x09\x00\x00"
+
+// streamOf returns a source named "in".
+func streamOf(data string) Source { return Stream("in", strings.NewReader(data)) }
+
+func TestReadUnpacksSingleText(t *testing.T) {
+	tests := map[string]string{
+		"gzip":                    gzipped("a"),
+		"zstd":                    zstdPrefix + "a",
+		"nested":                  gzipped(tarred("x.zip", zipped("y.gz", gzipped("\ufeffa")))),
+		"tar with macOS metadata": tarred("._x", "\x00\x05\x16\x07more", "x", "a"),
 	}
-	deep, long := "a", gzipped(strings.Repeat("abcdefg\n", 1000))
-	for range limit.Nesting.Max + 1 {
-		deep = gzipped(deep)
-	}
-	for why, data := range map[string]string{
-		"several files (x, y)": tarred("x", "a", "y", "b"),
-		"8 levels":             deep,
-		"gzip data is cut off": long[:len(long)-10],
-		"zip data is cut off":  zipped("x", "a")[:40],
-		"compressed with xz":   "\xfd7zXZ\x00\x00",
-		"--zookeeper-data":     tarred("myid", "1", "snapshot.0", "ZKSN\x00\x00\x00\x02"),
-	} {
-		if _, err := Read(stream(data), limit.SmallFile); err == nil || !strings.Contains(err.Error(), why) {
-			t.Errorf("%s: %v", why, err)
+	for name, data := range tests {
+		if got, err := Read(streamOf(data), limit.SmallFile); got != "a" || err != nil {
+			t.Errorf(`%s: got %q, %v; want "a"`, name, got, err)
 		}
 	}
 }
 
-func TestAWalkLeavesNothingOnDisk(t *testing.T) {
-	dir, temp := t.TempDir(), t.TempDir()
+func TestReadExplainsWhatItCannotUnpack(t *testing.T) {
+	tooDeep := "a"
+	for range limit.Nesting.Max + 1 {
+		tooDeep = gzipped(tooDeep)
+	}
+	longGzip := gzipped(strings.Repeat("abcdefg\n", 1000))
+
+	tests := []struct{ name, data, wantErr string }{
+		{"two files", tarred("x", "a", "y", "b"), "several files (x, y)"},
+		{"nested too deeply", tooDeep, "8 levels"},
+		{"truncated gzip", longGzip[:len(longGzip)-10], "gzip data is cut off"},
+		{"truncated zip", zipped("x", "a")[:40], "zip data is cut off"},
+		{"xz", "\xfd7zXZ\x00\x00", "compressed with xz"},
+		{"ZooKeeper's data directory", tarred("myid", "1", "snapshot.0", "ZKSN\x00\x00\x00\x02"), "--zookeeper-data"},
+	}
+	for _, tt := range tests {
+		if _, err := Read(streamOf(tt.data), limit.SmallFile); err == nil || !strings.Contains(err.Error(), tt.wantErr) {
+			t.Errorf("%s: got error %v, want one that contains %q", tt.name, err, tt.wantErr)
+		}
+	}
+}
+
+func TestWalkLeavesNoTempFiles(t *testing.T) {
+	temp := t.TempDir()
 	t.Setenv("TMPDIR", temp)
 	t.Setenv("TMP", temp) // for Windows
-	os.WriteFile(filepath.Join(dir, "a.tgz"), []byte(gzipped(tarred("../../b.zip", zipped("/c", "text\x00\x00")))), 0o600)
+
+	// The archived names point outside their archives, and the link forms a loop. Walk must follow neither.
+	dir := t.TempDir()
+	archive := filepath.Join(dir, "a.tgz")
+	os.WriteFile(archive, []byte(gzipped(tarred("../../b.zip", zipped("/c", "text\x00\x00")))), 0o600)
 	os.Symlink(dir, filepath.Join(dir, "loop"))
+
 	var kept []Source
 	err := Walk(Path(dir), func(f *File) error {
-		s, err := f.Keep()
-		kept = append(kept, s)
+		source, err := f.Keep()
+		kept = append(kept, source)
 		return err
 	})
-	if err != nil || len(kept) != 1 || kept[0].Name != filepath.Join(dir, "a.tgz")+"/b.zip/c" {
-		t.Fatalf("%v, %v", kept, err)
+	if err != nil {
+		t.Fatal(err)
 	}
+	if want := archive + "/b.zip/c"; len(kept) != 1 || kept[0].Name != want {
+		t.Fatalf("got files %v, want only %s", kept, want)
+	}
+
+	// A kept file can be read repeatedly after the walk.
 	for range 2 {
-		if text, err := Read(kept[0], limit.SmallFile); text != "text" {
-			t.Errorf("%q, %v", text, err)
+		if got, err := Read(kept[0], limit.SmallFile); got != "text" {
+			t.Errorf(`Read = %q, %v; want "text"`, got, err)
 		}
 	}
+
 	RemoveTempFiles()
 	if left, _ := os.ReadDir(temp); len(left) > 0 {
-		t.Errorf("left: %v", left)
+		t.Errorf("got temporary files %v, want none", left)
 	}
 }
 
-func TestABombIsRefusedBeforeItIsUnpacked(t *testing.T) {
+// The archive only claims to hold 3 GiB, so the limit must apply before any unpacking.
+func TestReadRejectsZipBomb(t *testing.T) {
 	var b bytes.Buffer
 	w := zip.NewWriter(&b)
 	w.CreateRaw(&zip.FileHeader{Name: "x", Method: zip.Deflate, UncompressedSize64: 3 << 30})
 	w.Close()
-	if _, err := Read(stream(b.String()), limit.Tree); !limit.Exceeded(err) {
-		t.Error(err)
-	}
-	if err := NewJSONDecoder(strings.NewReader(strings.Repeat(`{"[":`, 1001))).Decode(new(any)); !limit.Exceeded(err) {
-		t.Error(err)
+
+	if _, err := Read(streamOf(b.String()), limit.Tree); !limit.Exceeded(err) {
+		t.Errorf("got error %v, want an exceeded limit", err)
 	}
 }
 
-func TestAPackingThatCannotBeUndoneIsNotUnpacked(t *testing.T) {
-	if c, err := stream(xzMagic + "more").Unpack(); c != nil || !errors.Is(err, ErrUnpackFirst) {
-		t.Error(c, err)
+func TestJSONDecoderRejectsDeepNesting(t *testing.T) {
+	decoder := NewJSONDecoder(strings.NewReader(strings.Repeat(`{"[":`, 1001)))
+
+	if err := decoder.Decode(new(any)); !limit.Exceeded(err) {
+		t.Errorf("got error %v, want an exceeded limit", err)
 	}
 }
 
-func TestNoPartOfAFileIsPassedOver(t *testing.T) {
-	withMode := func(mode fs.FileMode) string {
-		var b bytes.Buffer
-		w, h := zip.NewWriter(&b), &zip.FileHeader{Name: "x"}
-		h.SetMode(mode)
-		f, _ := w.CreateHeader(h)
-		io.WriteString(f, "a")
-		w.Close()
-		return b.String()
+func TestUnpackRejectsUnsupportedCompression(t *testing.T) {
+	content, err := streamOf(xzMagic + "more").Unpack()
+
+	if content != nil || !errors.Is(err, ErrUnpackFirst) {
+		t.Errorf("got %v, %v; want nil, ErrUnpackFirst", content, err)
 	}
-	var linked bytes.Buffer
-	w := tar.NewWriter(&linked)
-	w.WriteHeader(&tar.Header{Name: "x", Typeflag: tar.TypeSymlink, Linkname: "/y"})
-	w.Close()
-	const zstdOfB = "\x28\xb5\x2f\xfd\x20\x01\x09\x00\x00b"
-	x, y, long := tarred("x", "a"), tarred("y", "b"), strings.Repeat("a", 32<<10-1)
-	for name, c := range map[string]struct{ data, want string }{
-		"text, gzip, text":    {"a" + gzipped("b") + gzipped("c") + "d", "in=a in (part 2)=bc in (part 3)=d"},
-		"at a buffer's end":   {long + gzipped("b"), "in=" + long + " in (part 2)=b"},
-		"text, zstd":          {"a" + zstdOfB, "in=a in (part 2)=b"},
-		"text, xz":            {"a" + xzMagic, "in=a in (part 2)=it is compressed with xz"},
-		"padded gzip":         {gzipped("a") + "\x00\x00", "in=a"},
-		"a damaged member":    {gzipped("a") + "\x1e" + gzipped("b")[1:], "in=aits gzip data is damaged"},
-		"zstd --long":         {"\x28\xb5\x2f\xfd\x00\xa8\x09\x00\x00b", "in=it takes more than 128 MB of memory to decompress"},
-		"two tars":            {x + y, "in/x=a in/y=b"},
-		"two packed tars":     {gzipped(x) + gzipped(y), "in/x=a in/y=b"},
-		"tar, text":           {x + "b", "in/x=a in (part 2)=b"},
-		"tar without its end": {x[:1024], "in/x=a in=its tar data is cut off"},
-		"a link in a tar":     {linked.String(), "in/x=it is a link whose target is not stored with it"},
-		"a link in a zip":     {withMode(fs.ModeSymlink), "in/x=it is a link whose target is not stored with it"},
-		"zip from a pipe":     {withMode(fs.ModeNamedPipe), "in/x=a"},
-		"two zips":            {zipped("x", "a") + zipped("y", "b"), "in=it is several zip files that were concatenated"},
-	} {
-		var found []string
-		err := Walk(stream(c.data), func(f *File) error {
-			var text []byte
-			err := f.NotText()
-			if err == nil {
-				text, err = io.ReadAll(f)
+}
+
+// Walk must either deliver each part of its input or report why it can't.
+func TestWalkSkipsNothingSilently(t *testing.T) {
+	tarX := tarred("x", "a")
+	tarY := tarred("y", "b")
+	long := strings.Repeat("a", 32<<10-1)
+	const zstdWithHugeWindow = "\x28\xb5\x2f\xfd\x00\xa8\x09\x00\x00b"
+	const linkError = "in/x=<it is a link whose target is not stored with it>"
+
+	tests := []struct {
+		name string
+		data string
+		want string // describeFile of each file, separated by "; "
+	}{
+		// Compressed data.
+		{"text, gzip, text", "a" + gzipped("b") + gzipped("c") + "d", "in=a; in (part 2)=bc; in (part 3)=d"},
+		{"gzip header spans two buffers", long + gzipped("b"), "in=" + long + "; in (part 2)=b"},
+		{"text, zstd", "a" + zstdPrefix + "b", "in=a; in (part 2)=b"},
+		{"text, xz", "a" + xzMagic, "in=a; in (part 2)=<it is compressed with xz>"},
+		{"padded gzip", gzipped("a") + "\x00\x00", "in=a"},
+		{"damaged second gzip member", gzipped("a") + "\x1e" + gzipped("b")[1:], "in=a<its gzip data is damaged>"},
+		{"zstd --long", zstdWithHugeWindow, "in=<it takes more than 128 MB of memory to decompress>"},
+
+		// Tar archives.
+		{"two tars", tarX + tarY, "in/x=a; in/y=b"},
+		{"two gzipped tars", gzipped(tarX) + gzipped(tarY), "in/x=a; in/y=b"},
+		{"tar, text", tarX + "b", "in/x=a; in (part 2)=b"},
+		{"tar without its end", tarX[:1024], "in/x=a; in=<its tar data is cut off>"},
+		{"link in a tar", tarredSymlink("x", "/y"), linkError},
+
+		// Zip archives.
+		{"link in a zip", zippedWithMode("x", "a", fs.ModeSymlink), linkError},
+		{"zip made from a pipe", zippedWithMode("x", "a", fs.ModeNamedPipe), "in/x=a"},
+		{"two zips", zipped("x", "a") + zipped("y", "b"), "in=<it is several zip files that were concatenated>"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			var files []string
+			err := Walk(streamOf(tt.data), func(f *File) error {
+				files = append(files, describeFile(f))
+				return nil
+			})
+
+			if got := strings.Join(files, "; "); err != nil || got != tt.want {
+				t.Errorf("got %.200q, %v; want %.200q", got, err, tt.want)
 			}
-			if err != nil {
-				text = append(text, strings.FieldsFunc(err.Error(), func(r rune) bool { return r == ',' || r == ':' })[0]...)
-			}
-			found = append(found, f.Name+"="+string(text))
-			return nil
 		})
-		if got := strings.Join(found, " "); err != nil || got != c.want {
-			t.Errorf("%s: %.200q, %v", name, got, err)
-		}
 	}
+}
+
+// describeFile reads f and returns "name=text". It appends the first clause of any error, in <>.
+func describeFile(f *File) string {
+	var text []byte
+	err := f.NotText()
+	if err == nil {
+		text, err = io.ReadAll(f)
+	}
+
+	description := f.Name + "=" + string(text)
+	if err != nil {
+		clauses := strings.FieldsFunc(err.Error(), func(r rune) bool { return r == ',' || r == ':' })
+		description += "<" + clauses[0] + ">"
+	}
+	return description
 }
