@@ -1,5 +1,8 @@
 package clock
 
+// A Clock follows wall time, except that it almost stops during work (see Clock.Work). These tests
+// run under synctest, whose fake time serves as wall time. A time.Sleep stands for slow work.
+
 import (
 	"context"
 	"errors"
@@ -11,110 +14,142 @@ import (
 	"time"
 )
 
-// onMadeUpWall runs a test in which the wall clock is that of synctest, and sleeping stands for working.
-func onMadeUpWall(t *testing.T, test func(*testing.T, *Clock)) {
-	synctest.Test(t, func(t *testing.T) {
-		c := New()
-		c.othersRunning = func() bool { return true }
-		test(t, c)
-	})
+// newTestClock returns a clock that assumes that work is making progress, although it only sleeps.
+func newTestClock() *Clock {
+	c := New()
+	c.othersRunning = func() bool { return true }
+	return c
 }
 
-// takes checks how long a sleep on the clock takes on the wall.
-func takes(t *testing.T, c *Clock, d, least, most time.Duration) {
+// checkSleep checks that sleeping for d on the clock takes from least to most of wall time.
+func checkSleep(t *testing.T, c *Clock, d, least, most time.Duration) {
 	t.Helper()
-	began := time.Now()
+	start := time.Now()
 	c.Sleep(t.Context(), d)
-	if took := time.Since(began); took < least || took > most {
-		t.Errorf("%v took %v, want %v to %v", d, took, least, most)
+	if took := time.Since(start); took < least || took > most {
+		t.Errorf("Sleep(%v) took %v, want %v to %v", d, took, least, most)
 	}
 }
 
-func TestAnIdleClockKeepsUpWithTheWall(t *testing.T) {
-	onMadeUpWall(t, func(t *testing.T, c *Clock) {
-		for _, c := range []*Clock{c, nil} {
-			takes(t, c, 3*time.Millisecond, 3*time.Millisecond, 3*time.Millisecond)
+func TestIdleClockFollowsWallTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for _, c := range []*Clock{newTestClock(), nil} {
+			checkSleep(t, c, 3*time.Millisecond, 3*time.Millisecond, 3*time.Millisecond)
 			time.Sleep(time.Hour)
-			takes(t, c, time.Second, time.Second, time.Second)
-			if c.Behind() != 0 {
-				t.Errorf("%v behind", c.Behind())
+			checkSleep(t, c, time.Second, time.Second, time.Second)
+
+			if got := c.Behind(); got != 0 {
+				t.Errorf("Behind() = %v, want 0", got)
 			}
 		}
 	})
 }
 
-func TestWorkTakesItsAllowanceHoweverLongItLasts(t *testing.T) {
-	onMadeUpWall(t, func(t *testing.T, c *Clock) {
-		for range 30 { // side by side
-			time.AfterFunc(time.Minute, c.Work())
+// However long concurrent pieces of work take, they advance the clock by at most one Allowance.
+func TestWorkPausesClock(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestClock()
+		startWork := func(duration time.Duration) {
+			done := c.Work()
+			time.AfterFunc(duration, done)
 		}
-		time.AfterFunc(time.Second, c.Work())
-		takes(t, c, time.Second, time.Minute+time.Second-Allowance, time.Minute+time.Second)
+
+		for range 30 {
+			startWork(time.Minute)
+		}
+		startWork(time.Second)
+
+		checkSleep(t, c, time.Second, time.Minute+time.Second-Allowance, time.Minute+time.Second)
 	})
 }
 
-func TestEndlessWorkRunsIntoATimeout(t *testing.T) {
-	onMadeUpWall(t, func(t *testing.T, c *Clock) {
+// Each piece of work advances the clock by its Allowance, so an endless series still times out.
+func TestEndlessWorkTimesOut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestClock()
 		ctx, cancel := c.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		derived, cancel := context.WithCancel(ctx)
-		defer cancel()
+		derived, cancelDerived := context.WithCancel(ctx)
+		defer cancelDerived()
+
 		pieces := 0
-		for ; ctx.Err() == nil; pieces++ {
+		for ctx.Err() == nil {
 			done := c.Work()
 			time.Sleep(time.Second)
 			done()
+			pieces++
 		}
-		if <-derived.Done(); pieces != int(time.Second/Allowance) || !errors.Is(derived.Err(), context.DeadlineExceeded) {
-			t.Errorf("%v after %d pieces", derived.Err(), pieces)
+
+		if want := int(time.Second / Allowance); pieces != want {
+			t.Errorf("timed out after %d pieces of work, want %d", pieces, want)
+		}
+		<-derived.Done()
+		if err := derived.Err(); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("derived context: got %v, want DeadlineExceeded", err)
 		}
 	})
 }
 
-func TestStuckWorkRunsIntoATimeout(t *testing.T) {
-	onMadeUpWall(t, func(t *testing.T, c *Clock) {
+// If no goroutine is running, unfinished work is stuck and the clock resumes.
+func TestStuckWorkDoesNotPauseClock(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := New()
 		c.othersRunning = func() bool { return false }
 		done := c.Work()
-		takes(t, c, time.Second, time.Second, time.Second+stuckAfter*tick)
-		done()
+		defer done()
+
+		checkSleep(t, c, time.Second, time.Second, time.Second+stuckAfter*tick)
 	})
 }
 
-func TestAStoppedProcessLosesNoTime(t *testing.T) {
-	onMadeUpWall(t, func(t *testing.T, c *Clock) {
-		stop := c.AfterFunc(time.Second, func() { t.Error("it rang") })
-		began := c.Now()
-		c.timer.Stop() // as by a signal, a debugger or a closed laptop
+func TestSuspendedProcessPausesClock(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestClock()
+		stop := c.AfterFunc(time.Second, func() { t.Error("the timer fired") })
+		start := c.Now()
+
+		// Simulate a suspension, such as by a signal, a debugger or a closed laptop.
+		c.timer.Stop()
 		time.Sleep(time.Hour)
 		c.wake()
-		if passed := c.Now().Sub(began); passed != longestStep || !stop() {
-			t.Errorf("%v have passed", passed)
+
+		if got := c.Now().Sub(start); got != longestStep {
+			t.Errorf("the clock advanced by %v, want %v", got, longestStep)
+		}
+		if !stop() {
+			t.Error("the timer is no longer pending")
 		}
 	})
 }
 
-func TestDeadlinesOfAConnectionWaitForWork(t *testing.T) {
-	onMadeUpWall(t, func(t *testing.T, c *Clock) {
-		near, far := net.Pipe()
-		conn := c.Conn(near)
+func TestConnDeadlineWaitsForWork(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestClock()
+		client, server := net.Pipe()
+		conn := c.Conn(client)
 		defer conn.Close()
 		_ = conn.SetDeadline(time.Now().Add(time.Second))
+
+		// The server works for three minutes to echo two bytes.
 		done := c.Work()
-		go func() { // echoes two bytes, slowly
+		go func() {
 			defer done()
-			b := make([]byte, 2)
-			for i := range b {
+			buf := make([]byte, 2)
+			for i := range buf {
 				time.Sleep(time.Minute)
-				_, _ = far.Read(b[i : i+1])
+				_, _ = server.Read(buf[i : i+1])
 			}
 			time.Sleep(time.Minute)
-			_, _ = far.Write(b)
+			_, _ = server.Write(buf)
 		}()
+
 		if n, err := conn.Write([]byte("ab")); n != 2 || err != nil {
-			t.Fatalf("wrote %d: %v", n, err)
+			t.Fatalf("Write = %d, %v; want 2, nil", n, err)
 		}
-		if got, err := io.ReadAll(conn); string(got) != "ab" || !errors.Is(err, os.ErrDeadlineExceeded) {
-			t.Errorf("read %q, then %v", got, err)
+		// The deadline passes only after the work has ended.
+		got, err := io.ReadAll(conn)
+		if string(got) != "ab" || !errors.Is(err, os.ErrDeadlineExceeded) {
+			t.Errorf(`ReadAll = %q, %v; want "ab", ErrDeadlineExceeded`, got, err)
 		}
 	})
 }

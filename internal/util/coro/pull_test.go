@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// These tests hold for iter.Pull. The race stage runs them on its replacement.
+// Pull is normally iter.Pull. Builds with the race detector use a replacement, which must behave alike.
 
 func TestPullTakesTurnsWithTheCaller(t *testing.T) {
 	var order []string
@@ -39,8 +39,11 @@ func TestStopEndsTheSequence(t *testing.T) {
 	next()
 	stop()
 
-	if _, ok := next(); ok || !hasEnded {
-		t.Errorf("after stop, next gives a value: %t, and the sequence has ended: %t; want false and true", ok, hasEnded)
+	if value, ok := next(); ok {
+		t.Errorf("next returned %d after stop, want no value", value)
+	}
+	if !hasEnded {
+		t.Error("the sequence is still running after stop")
 	}
 }
 

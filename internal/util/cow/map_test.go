@@ -11,99 +11,140 @@ import (
 	"kstate/internal/testkit/property"
 )
 
-// side is a copy of a map, with an ordinary map that has had the same changes.
-type side struct {
+// A mapCopy is one copy of a copy-on-write Map, with an ordinary map that has had the same changes.
+type mapCopy struct {
 	Map[int]
-	twin map[string]int
-	gen  uint64
+	gen  uint64 // the generation to pass when writing
+	want map[string]int
 }
 
-// However often a map is copied, and whichever copy is changed, each has its own content.
+// Copies of a Map share their chunks. The test changes and copies them at random, and checks after
+// each action that every copy still equals its ordinary map.
 func TestCopiesAreIndependent(t *testing.T) {
+	const maxCopies = 6
 	property.Check(t, func(t *rapid.T) {
-		sides := []*side{{twin: map[string]int{}}}
-		any := func(t *rapid.T) *side { return sides[rapid.IntRange(0, len(sides)-1).Draw(t, "side")] }
-		// More keys than a chunk holds, in runs so that chunks split.
-		run := func(t *rapid.T, change func(name string, n int)) {
-			first, n := rapid.IntRange(0, 4*chunkMax).Draw(t, "first"), rapid.IntRange(1, chunkMax).Draw(t, "n")
-			for k := range n {
-				change(fmt.Sprintf("%04d", first+k), n)
-			}
-		}
+		copies := []*mapCopy{{want: map[string]int{}}}
+		drawCopy := func(t *rapid.T) *mapCopy { return copies[rapid.IntRange(0, len(copies)-1).Draw(t, "copy")] }
+
 		t.Repeat(map[string]func(*rapid.T){
-			"put": func(t *rapid.T) {
-				s := any(t)
-				run(t, func(name string, n int) {
-					Put(&s.Map, s.gen, name, n)
-					s.twin[name] = n
-				})
-			},
-			"remove": func(t *rapid.T) {
-				s := any(t)
-				run(t, func(name string, _ int) {
-					Remove(&s.Map, s.gen, name)
-					delete(s.twin, name)
-				})
-			},
-			"swap": func(t *rapid.T) {
-				s := any(t)
-				run(t, func(name string, n int) {
-					want, exists := s.twin[name]
-					if old, ok := Swap(&s.Map, s.gen, name, n); old != want || ok != exists {
-						t.Fatalf("%s was %d, want %d", name, old, want)
-					}
-					if exists {
-						s.twin[name] = n
-					}
-				})
-			},
-			"compare": func(t *rapid.T) {
-				old, now := any(t), any(t)
-				want := maps.Clone(now.twin)
-				maps.DeleteFunc(want, func(name string, n int) bool { return old.twin[name] == n })
-				if got := maps.Collect(Changed(&old.Map, &now.Map)); !maps.Equal(got, want) {
-					t.Fatalf("changed %v, want %v", got, want)
-				}
-			},
+			"put":     func(t *rapid.T) { drawCopy(t).putKeys(t) },
+			"remove":  func(t *rapid.T) { drawCopy(t).removeKeys(t) },
+			"swap":    func(t *rapid.T) { drawCopy(t).swapKeys(t) },
+			"compare": func(t *rapid.T) { checkChanged(t, drawCopy(t), drawCopy(t)) },
 			"copy": func(t *rapid.T) {
-				if s := any(t); len(sides) < 6 {
-					s.gen++
-					sides = append(sides, &side{s.Map, maps.Clone(s.twin), s.gen})
+				original := drawCopy(t)
+				if len(copies) < maxCopies {
+					original.gen++ // neither copy may write to the shared chunks from now on
+					copies = append(copies, &mapCopy{Map: original.Map, gen: original.gen, want: maps.Clone(original.want)})
 				}
 			},
-			"": func(t *rapid.T) {
-				for _, s := range sides {
-					s.check(t)
+			"": func(t *rapid.T) { // runs after each action
+				for _, c := range copies {
+					c.checkContents(t)
+					c.checkNavigation(t)
+					c.checkChunkSizes(t)
 				}
 			},
 		})
 	})
 }
 
-func (s *side) check(t *rapid.T) {
-	want := slices.Sorted(maps.Keys(s.twin))
-	if got := Keys(&s.Map); !slices.Equal(got, want) || Len(&s.Map) != len(want) {
-		t.Fatalf("%d keys %v, want %v", Len(&s.Map), got, want)
+// drawKeys returns a run of consecutive keys, so that chunks fill up and split, and a nonzero value.
+func drawKeys(t *rapid.T) (keys []string, value int) {
+	first := rapid.IntRange(0, 4*chunkMax).Draw(t, "first")
+	n := rapid.IntRange(1, chunkMax).Draw(t, "n")
+	for i := range n {
+		keys = append(keys, fmt.Sprintf("%04d", first+i))
 	}
+	return keys, n
+}
+
+func (c *mapCopy) putKeys(t *rapid.T) {
+	keys, value := drawKeys(t)
+	for _, key := range keys {
+		Put(&c.Map, c.gen, key, value)
+		c.want[key] = value
+	}
+}
+
+func (c *mapCopy) removeKeys(t *rapid.T) {
+	keys, _ := drawKeys(t)
+	for _, key := range keys {
+		Remove(&c.Map, c.gen, key)
+		delete(c.want, key)
+	}
+}
+
+func (c *mapCopy) swapKeys(t *rapid.T) {
+	keys, value := drawKeys(t)
+	for _, key := range keys {
+		old, ok := Swap(&c.Map, c.gen, key, value)
+
+		wantOld, exists := c.want[key]
+		if old != wantOld || ok != exists {
+			t.Fatalf("Swap(%q) = %d, %t; want %d, %t", key, old, ok, wantOld, exists)
+		}
+		if exists {
+			c.want[key] = value
+		}
+	}
+}
+
+func checkChanged(t *rapid.T, old, now *mapCopy) {
+	want := maps.Clone(now.want)
+	maps.DeleteFunc(want, func(key string, value int) bool { return old.want[key] == value })
+
+	if got := maps.Collect(Changed(&old.Map, &now.Map)); !maps.Equal(got, want) {
+		t.Fatalf("Changed = %v, want %v", got, want)
+	}
+}
+
+func (c *mapCopy) checkContents(t *rapid.T) {
+	wantKeys := slices.Sorted(maps.Keys(c.want))
+	if got := Keys(&c.Map); !slices.Equal(got, wantKeys) {
+		t.Fatalf("Keys = %v, want %v", got, wantKeys)
+	}
+	if got := Len(&c.Map); got != len(wantKeys) {
+		t.Fatalf("Len = %d, want %d", got, len(wantKeys))
+	}
+
+	for key, value := range All(&c.Map) {
+		if want := c.want[key]; value != want {
+			t.Fatalf("All yields %d for %q, want %d", value, key, want)
+		}
+		if got, ok := Get(&c.Map, key); !ok || got != value {
+			t.Fatalf("Get(%q) = %d, %t; want %d, true", key, got, ok, value)
+		}
+		if !Has(&c.Map, key) {
+			t.Fatalf("Has(%q) = false, want true", key)
+		}
+	}
+	if Has(&c.Map, "none") {
+		t.Fatal(`Has("none") = true, want false`)
+	}
+}
+
+func (c *mapCopy) checkNavigation(t *rapid.T) {
 	previous := ""
-	for k, v := range All(&s.Map) {
-		if got, ok := Get(&s.Map, k); v != s.twin[k] || got != v || !ok || !Has(&s.Map, k) {
-			t.Fatalf("%s is %d when walking and %d %t when asked for, want %d", k, v, got, ok, s.twin[k])
+	for key := range All(&c.Map) {
+		if got, _, ok := After(&c.Map, previous); !ok || got != key {
+			t.Fatalf("After(%q) = %q, %t; want %q, true", previous, got, ok, key)
 		}
-		if next, _, ok := After(&s.Map, previous); !ok || next != k {
-			t.Fatalf("after %q comes %q, want %q", previous, next, k)
+		hasPrevious := previous != ""
+		if got, _, ok := Before(&c.Map, key); ok != hasPrevious || got != previous {
+			t.Fatalf("Before(%q) = %q, %t; want %q, %t", key, got, ok, previous, hasPrevious)
 		}
-		if before, _, ok := Before(&s.Map, k); ok != (previous != "") || before != previous {
-			t.Fatalf("before %q comes %q, want %q", k, before, previous)
-		}
-		previous = k
+		previous = key
 	}
-	if last, _, _ := Last(&s.Map); last != previous || Has(&s.Map, "none") {
-		t.Fatalf("the last key is %q, want %q", last, previous)
+	if got, _, _ := Last(&c.Map); got != previous {
+		t.Fatalf("Last = %q, want %q", got, previous)
 	}
-	for _, ch := range s.chunks {
-		if len(ch.keys) == 0 || len(ch.keys) > chunkMax {
-			t.Fatalf("a chunk of %d keys", len(ch.keys))
+}
+
+func (c *mapCopy) checkChunkSizes(t *rapid.T) {
+	for _, chunk := range c.chunks {
+		if n := len(chunk.keys); n == 0 || n > chunkMax {
+			t.Fatalf("a chunk has %d keys, want 1 to %d", n, chunkMax)
 		}
 	}
 }

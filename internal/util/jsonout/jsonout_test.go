@@ -5,15 +5,23 @@ import (
 	"testing"
 )
 
+// Every style escapes the right-to-left override, which would garble a terminal. Only EscapeHTML escapes "<".
 func TestStyles(t *testing.T) {
-	for style, want := range map[Style]string{
-		Compact:               `["<\u202e"]` + "\n",
-		Indented:              "[\n " + `"<\u202e"` + "\n]\n",
-		Indented | EscapeHTML: "[\n " + `"\u003c\u202e"` + "\n]\n",
-	} {
-		var b strings.Builder
-		if err := NewEncoder(&b, style).Encode([]string{"<\u202e"}); err != nil || b.String() != want {
-			t.Errorf("style %d: have %q (%v), want %q", style, b.String(), err, want)
+	value := []string{"<\u202e"}
+	tests := []struct {
+		name  string
+		style Style
+		want  string
+	}{
+		{"compact", Compact, `["<\u202e"]` + "\n"},
+		{"indented", Indented, "[\n " + `"<\u202e"` + "\n]\n"},
+		{"HTML escaped", Indented | EscapeHTML, "[\n " + `"\u003c\u202e"` + "\n]\n"},
+	}
+	for _, tt := range tests {
+		var out strings.Builder
+		err := NewEncoder(&out, tt.style).Encode(value)
+		if got := out.String(); err != nil || got != tt.want {
+			t.Errorf("%s: got %q, %v; want %q", tt.name, got, err, tt.want)
 		}
 	}
 }

@@ -17,9 +17,15 @@ func TestRefusedConnection(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer client.Close()
-	_, err = net.Dial("tcp", client.LocalAddr().String()) // this port is ours, and does not listen
-	if !IsRefused(err) || IsBrokenPipe(err) {
-		t.Errorf("%#v is not recognized", err)
+
+	// No other process can take the client's port, and nothing listens on it.
+	_, err = net.Dial("tcp", client.LocalAddr().String())
+
+	if !IsRefused(err) {
+		t.Errorf("IsRefused(%#v) = false, want true", err)
+	}
+	if IsBrokenPipe(err) {
+		t.Errorf("IsBrokenPipe(%#v) = true, want false", err)
 	}
 }
 
@@ -30,8 +36,13 @@ func TestBrokenPipe(t *testing.T) {
 	}
 	defer writer.Close()
 	reader.Close()
+
 	_, err = writer.WriteString("x")
-	if !IsBrokenPipe(err) || IsRefused(err) {
-		t.Errorf("%#v is not recognized", err)
+
+	if !IsBrokenPipe(err) {
+		t.Errorf("IsBrokenPipe(%#v) = false, want true", err)
+	}
+	if IsRefused(err) {
+		t.Errorf("IsRefused(%#v) = true, want false", err)
 	}
 }

@@ -7,61 +7,73 @@ import (
 	"testing"
 )
 
+// Run passes values in batches of a fixed size in bytes. If each value claims textBytes of text,
+// then batchSize values fill a batch.
 const (
 	batchSize = 8
 	textBytes = batchBytes/batchSize - valueBytes
 )
 
-// counting produces the numbers below n, and then ends with an error, which may be nil.
-func counting(n int, end error) func(Put[int]) error {
+// countTo returns a producer that puts the numbers below n and then returns finalErr, which may be nil.
+func countTo(n int, finalErr error) func(Put[int]) error {
 	return func(put Put[int]) error {
 		for i := range n {
 			if err := put(i, textBytes); err != nil {
 				return err
 			}
 		}
-		return end
+		return finalErr
 	}
 }
 
+// The values before a producer's error must still reach the consumer.
 func TestEveryValueArrivesInOrder(t *testing.T) {
-	for _, end := range []error{nil, errors.New("the log is damaged")} {
+	for _, wantErr := range []error{nil, errors.New("the log is damaged")} {
 		for _, n := range []int{0, 1, batchSize - 1, batchSize, batchSize + 1, 20 * batchSize} {
-			next := 0
-			err := Run(counting(n, end), func(value int) error {
-				if value != next {
-					t.Errorf("%d arrives in place of %d", value, next)
+			consumed := 0
+			err := Run(countTo(n, wantErr), func(value int) error {
+				if value != consumed {
+					t.Errorf("%d values: got value %d, want %d", n, value, consumed)
 				}
-				next++
+				consumed++
 				return nil
 			})
-			if err != end || next != n {
-				t.Errorf("%d of %d values have arrived, with the error %v, want %v", next, n, err, end)
+
+			if err != wantErr {
+				t.Errorf("%d values: got error %v, want %v", n, err, wantErr)
+			}
+			if consumed != n {
+				t.Errorf("consumed %d values, want %d", consumed, n)
 			}
 		}
 	}
 }
 
-func TestAnErrorOfTheConsumerEndsTheProducer(t *testing.T) {
-	closed := errors.New("broken pipe")
+func TestConsumerErrorStopsProducer(t *testing.T) {
+	wantErr := errors.New("broken pipe")
 	for _, n := range []int{3, math.MaxInt} {
 		calls := 0
-		err := Run(counting(n, nil), func(int) error {
+		err := Run(countTo(n, nil), func(int) error {
 			calls++
-			return closed
+			return wantErr
 		})
-		if err != closed || calls != 1 {
-			t.Errorf("of %d values, %d were consumed, with the error %v", n, calls, err)
+
+		if err != wantErr {
+			t.Errorf("%d values: got error %v, want %v", n, err, wantErr)
+		}
+		if calls != 1 {
+			t.Errorf("%d values: the consumer was called %d times, want once", n, calls)
 		}
 	}
 }
 
-func TestTheProducerIsNeverFarAhead(t *testing.T) {
+// Memory use must stay bounded. Here each value fills a whole batch.
+func TestProducerStaysCloseToConsumer(t *testing.T) {
 	var consumed atomic.Int64
 	produce := func(put Put[int]) error {
 		for i := range int64(100) {
 			if ahead := i - consumed.Load(); ahead > batches {
-				t.Errorf("%d large values wait", ahead)
+				t.Errorf("the producer is %d batches ahead, want at most %d", ahead, batches)
 			}
 			if err := put(0, batchBytes); err != nil {
 				return err
@@ -69,11 +81,12 @@ func TestTheProducerIsNeverFarAhead(t *testing.T) {
 		}
 		return nil
 	}
-	err := Run(produce, func(int) error {
+	consume := func(int) error {
 		consumed.Add(1)
 		return nil
-	})
-	if err != nil {
+	}
+
+	if err := Run(produce, consume); err != nil {
 		t.Error(err)
 	}
 }
