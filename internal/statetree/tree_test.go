@@ -25,7 +25,7 @@ func TestTreeGroupsEachPartitionAndReplicaOnce(t *testing.T) {
 
 		var got []ID
 		for _, id := range checkSubtree(t, f.tree(), Controller) {
-			if isAlias := id != id.Original(); isAlias && id.inGroupedField() {
+			if id.inGroupedField() && id != id.Original() { // an alias, and not the group itself
 				got = append(got, id)
 			}
 		}
