@@ -36,7 +36,7 @@ func greeting(timeout int32, session int64, password int) []byte {
 	return e.frame()
 }
 
-func replyFrame(xid int32, zxid int64, code model.Code, body func(*encoder)) []byte {
+func rawReply(xid int32, zxid int64, code model.Code, body func(*encoder)) []byte {
 	e := &encoder{b: make([]byte, 4)}
 	e.int32(xid)
 	e.int64(zxid)
@@ -50,7 +50,7 @@ func replyFrame(xid int32, zxid int64, code model.Code, body func(*encoder)) []b
 func soundStat(e *encoder) { e.b = append(e.b, make([]byte, statSize)...) }
 
 func soundReply(xid, op int32) []byte {
-	return replyFrame(xid, 5, model.CodeOK, func(e *encoder) {
+	return rawReply(xid, 5, model.CodeOK, func(e *encoder) {
 		switch op {
 		case opGetData:
 			e.bytes([]byte("sound"))
@@ -127,13 +127,13 @@ func raw(n uint32, rest ...byte) []byte {
 
 // Without our checks, each of these answers would crash go-zookeeper or make it hang.
 func TestHostileAnswers(t *testing.T) {
-	header := func(xid int32) []byte { return replyFrame(xid, 1, 0, nil)[4:] }
+	header := func(xid int32) []byte { return rawReply(xid, 1, 0, nil)[4:] }
 	withBody := func(op int32, body func(*encoder)) func(xid, op int32) []byte {
 		return func(xid, got int32) []byte {
 			if got != op {
 				return nil
 			}
-			return replyFrame(xid, 1, 0, body)
+			return rawReply(xid, 1, 0, body)
 		}
 	}
 	event := func(body func(*encoder)) func(xid, op int32) []byte {
@@ -141,7 +141,7 @@ func TestHostileAnswers(t *testing.T) {
 			if op != opGetData {
 				return nil
 			}
-			return append(replyFrame(xidEvent, -1, 0, body), soundReply(xid, op)...)
+			return append(rawReply(xidEvent, -1, 0, body), soundReply(xid, op)...)
 		}
 	}
 	all := call(get("/a"))
@@ -169,7 +169,7 @@ func TestHostileAnswers(t *testing.T) {
 		"multi cut in a header":   {fenced, withBody(opMulti, func(e *encoder) { e.int32(opCheck) }), "a boolean of 1 bytes, but only 0 are left"},
 		"multi without an end":    {fenced, withBody(opMulti, func(e *encoder) { e.int32(opCheck); e.bool(false); e.int32(0) }), "an int of 4 bytes, but only 0 are left"},
 		"multi with a foreign op": {fenced, withBody(opMulti, func(e *encoder) { e.int32(99); e.bool(false); e.int32(0) }), "an entry of type 99"},
-		"unknown xid":             {all, func(xid, op int32) []byte { return replyFrame(xid+77, 1, 0, nil) }, "a request that was never sent"},
+		"unknown xid":             {all, func(xid, op int32) []byte { return rawReply(xid+77, 1, 0, nil) }, "a request that was never sent"},
 		"event without a path":    {all, event(func(e *encoder) { e.int32(1); e.int32(3); e.int32(-1) }), "a watch event has a null string"},
 		"event cut short":         {all, event(func(e *encoder) { e.int32(1) }), "a watch event has"},
 		"multiRead of nonsense":   {all, withBody(opMultiRead, func(e *encoder) { e.int32(opGetData); e.bool(false); e.int32(0); e.int32(1 << 30) }), ""},
@@ -289,7 +289,7 @@ func TestSessionIsNotSwapped(t *testing.T) {
 func TestRefusedCredentials(t *testing.T) {
 	h := &hostile{reply: func(xid, op int32) []byte {
 		if op == opAuth {
-			return replyFrame(xid, 0, model.CodeAuthFailed, nil)
+			return rawReply(xid, 0, model.CodeAuthFailed, nil)
 		}
 		return nil
 	}}
@@ -305,7 +305,7 @@ func TestRefusedCredentials(t *testing.T) {
 func TestALinkWithRefusedCredentialsIsNotUsed(t *testing.T) {
 	refuseLogin := func(xid, op int32) []byte {
 		if op == opAuth {
-			return replyFrame(xid, 0, model.CodeAuthFailed, nil)
+			return rawReply(xid, 0, model.CodeAuthFailed, nil)
 		}
 		return nil
 	}

@@ -23,7 +23,7 @@ var treeReaders = map[string]func(*testing.T, *Conn) map[string]string{
 		return got
 	},
 	"Mirror": func(t *testing.T, c *Conn) map[string]string {
-		p := startMirror(t, c, MirrorOptions{Paths: []string{model.TopicsPath}})
+		p := startPicture(t, c, MirrorOptions{Paths: []string{model.TopicsPath}})
 		p.untilSynced()
 		return p.znodes
 	},

@@ -103,12 +103,12 @@ func (d *door) guard(client, back net.Conn, address string) {
 		}
 		switch {
 		case op == opSASL && (in || token == "knock"):
-			client.Write(replyFrame(xid, 0, model.CodeOK, func(e *encoder) { e.str("go on") }))
+			client.Write(rawReply(xid, 0, model.CodeOK, func(e *encoder) { e.str("go on") }))
 			continue
 		case d.required:
-			client.Write(replyFrame(xid, 0, codeSASLRequired, nil))
+			client.Write(rawReply(xid, 0, codeSASLRequired, nil))
 		case !d.silent:
-			client.Write(replyFrame(xid, 0, model.CodeAuthFailed, nil))
+			client.Write(rawReply(xid, 0, model.CodeAuthFailed, nil))
 		}
 		return
 	}

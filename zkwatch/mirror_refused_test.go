@@ -23,7 +23,7 @@ func TestMirrorReadsAndFollowsWhatIsOpenedLater(t *testing.T) {
 			ways(t, func(t *testing.T, l *lab) {
 				seedCluster(l, "")
 				setACL(t, l, closed, ownerOnly)
-				p := startMirror(t, l.connect(Options{Servers: "lab"}), MirrorOptions{retryPeriod: time.Millisecond})
+				p := startPicture(t, l.connect(Options{Servers: "lab"}), MirrorOptions{retryPeriod: time.Millisecond})
 				p.untilSynced()
 				setACL(t, l, closed, server.OpenACL)
 				p.untilSame(l.store, "", DefaultPaths())
@@ -46,7 +46,7 @@ func TestEachRefusedZnodeHasItsTurn(t *testing.T) {
 				t.Fatal(r.Code)
 			}
 		}
-		p := startMirror(t, l.connect(Options{Servers: "lab"}), MirrorOptions{retryPeriod: time.Millisecond})
+		p := startPicture(t, l.connect(Options{Servers: "lab"}), MirrorOptions{retryPeriod: time.Millisecond})
 		p.untilSynced()
 		refused := p.znodes[last]
 		setACL(t, l, last, server.OpenACL)

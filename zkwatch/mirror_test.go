@@ -150,7 +150,7 @@ func seedCluster(l *lab, chroot string) {
 	}
 }
 
-func startMirror(t testing.TB, c *Conn, opt MirrorOptions) *picture {
+func startPicture(t testing.TB, c *Conn, opt MirrorOptions) *picture {
 	t.Helper()
 	m, err := c.Mirror(opt)
 	if err != nil {
@@ -163,7 +163,7 @@ func startMirror(t testing.TB, c *Conn, opt MirrorOptions) *picture {
 func TestMirrorFollows(t *testing.T) {
 	ways(t, func(t *testing.T, l *lab) {
 		seedCluster(l, "/k")
-		p := startMirror(t, l.connect(Options{Servers: "lab/k"}), MirrorOptions{})
+		p := startPicture(t, l.connect(Options{Servers: "lab/k"}), MirrorOptions{})
 		p.untilSynced()
 		if !p.equals(l.store, "/k", DefaultPaths()) {
 			t.Fatalf("picture\n%v, want\n%v", p.znodes, treeOf(l.store, "/k", DefaultPaths()))
@@ -221,7 +221,7 @@ func TestMirrorEndsWithTheSameTree(t *testing.T) {
 			}
 		}
 		c := l.connect(Options{})
-		p := startMirror(t, c, MirrorOptions{})
+		p := startPicture(t, c, MirrorOptions{})
 		for round := range 12 {
 			for range 200 {
 				change()
@@ -251,7 +251,7 @@ func TestMirrorResyncs(t *testing.T) {
 				chroot := "/" + strings.ReplaceAll(name, " ", "_")
 				seedCluster(l, chroot)
 				c := l.connect(Options{Servers: "lab" + chroot, SessionTimeout: 2 * time.Second})
-				p := startMirror(t, c, MirrorOptions{})
+				p := startPicture(t, c, MirrorOptions{})
 				p.untilSynced()
 				p.log = nil
 				id := c.State().SessionID
@@ -286,7 +286,7 @@ func TestMirrorShowsWhatItMayNotRead(t *testing.T) {
 				t.Fatal(r.Code)
 			}
 		}
-		p := startMirror(t, l.connect(Options{Servers: "lab"}), MirrorOptions{})
+		p := startPicture(t, l.connect(Options{Servers: "lab"}), MirrorOptions{})
 		p.untilSynced()
 		for _, path := range []string{"/brokers/topics/hidden", "/brokers/topics/b/partitions/9"} {
 			if p.znodes[path] != "ZooKeeper get "+path+": NOAUTH" {
@@ -346,7 +346,7 @@ func TestMirrorNeedsItsOwnConnection(t *testing.T) {
 		t.Errorf("error %v", err)
 	}
 	o := l.connect(Options{})
-	startMirror(t, o, MirrorOptions{Paths: []string{"/controller"}}).untilSynced()
+	startPicture(t, o, MirrorOptions{Paths: []string{"/controller"}}).untilSynced()
 	if _, err := o.Mirror(MirrorOptions{}); err == nil {
 		t.Error("a second mirror")
 	}
@@ -373,7 +373,7 @@ func TestMirrorReadsFewTimes(t *testing.T) {
 	c := l.connect(Options{})
 	l.asked()
 	var last Progress
-	p := startMirror(t, c, MirrorOptions{OnProgress: func(pr Progress) {
+	p := startPicture(t, c, MirrorOptions{OnProgress: func(pr Progress) {
 		if pr.Read > pr.Found || pr.Read < last.Read {
 			t.Errorf("progress %+v after %+v", pr, last)
 		}
@@ -415,7 +415,7 @@ func TestReadRateBounds(t *testing.T) {
 	seedCluster(l, "")
 	c := l.connect(Options{ReadRate: 200})
 	began := time.Now()
-	startMirror(t, c, MirrorOptions{}).untilSynced()
+	startPicture(t, c, MirrorOptions{}).untilSynced()
 	if n := c.readLimiter.nextFree.Sub(began); n < 150*time.Millisecond {
 		t.Errorf("the picture was paid with %v", n)
 	}

@@ -139,7 +139,7 @@ func TestRealMirror(t *testing.T) {
 			t.Errorf("multiRead %v", c.State().MultiRead)
 		}
 		reader := dialTest(t, Options{Servers: z.Addr + "/k", SessionTimeout: 6 * time.Second})
-		p := startMirror(t, c, MirrorOptions{Paths: roots})
+		p := startPicture(t, c, MirrorOptions{Paths: roots})
 		p.untilSynced()
 		same := func() bool {
 			znodes, err := reader.ReadTree(context.Background(), roots, nil)

@@ -12,8 +12,8 @@ import (
 	"kstate/model"
 )
 
-// loadTopics creates topics in a lab.
-func loadTopics(l *lab, topics, partitions int) (znodes int) {
+// loadLabTopics creates topics in a lab.
+func loadLabTopics(l *lab, topics, partitions int) (znodes int) {
 	list := []server.Znode{{Path: "/brokers"}, {Path: "/brokers/topics"}, {Path: "/controller_epoch", Data: []byte("1")}}
 	for i := range topics {
 		topic := fmt.Sprintf("/brokers/topics/topic-%04d", i)
@@ -40,11 +40,11 @@ func heap() int64 {
 // A mirror must not keep the data of the znodes.
 func TestMirrorHoldsLittle(t *testing.T) {
 	l := newLab(t)
-	znodes := loadTopics(l, 100, 100)
+	znodes := loadLabTopics(l, 100, 100)
 	c := l.connect(Options{})
 	l.onRequest(nil)
 	before := heap()
-	p := startMirror(t, c, MirrorOptions{Paths: []string{model.TopicsPath}})
+	p := startPicture(t, c, MirrorOptions{Paths: []string{model.TopicsPath}})
 	for synced, n := false, 0; !synced; {
 		for _, ch := range <-p.m.Changes() {
 			n++
@@ -71,7 +71,7 @@ func TestObserverWritesNothing(t *testing.T) {
 		l.txns = nil
 		l.mu.Unlock()
 		c := l.connect(Options{})
-		startMirror(t, c, MirrorOptions{}).untilSynced()
+		startPicture(t, c, MirrorOptions{}).untilSynced()
 		if _, err := c.ReadTree(context.Background(), nil, nil); err != nil {
 			t.Fatal(err)
 		}
@@ -92,7 +92,7 @@ func TestObserverWritesNothing(t *testing.T) {
 
 func BenchmarkDo(b *testing.B) {
 	l := newLab(b)
-	loadTopics(l, 1, 1000)
+	loadLabTopics(l, 1, 1000)
 	c := l.connect(Options{Gate: Controller()})
 	l.onRequest(nil)
 	path := func(i int) string { return fmt.Sprintf("/brokers/topics/topic-0000/partitions/%d/state", i%1000) }
@@ -118,7 +118,7 @@ func BenchmarkDo(b *testing.B) {
 
 func BenchmarkMirror100k(b *testing.B) {
 	l := newLab(b)
-	znodes := loadTopics(l, 1000, 100)
+	znodes := loadLabTopics(l, 1000, 100)
 	c := l.connect(Options{})
 	for b.Loop() {
 		measureScale(b, c, znodes)
