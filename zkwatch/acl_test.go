@@ -1,25 +1,28 @@
 package zkwatch
 
 import (
-	"context"
 	"slices"
 	"testing"
 
 	"kstate/internal/zk/server"
 )
 
+// Identities lists each user once, without the password hash. It skips world:anyone and missing znodes.
 func TestIdentities(t *testing.T) {
-	l := newLab(t)
-	l.seed("/k/open")
-	ann, everybody := server.ACL{Perms: server.PermAll, Scheme: "digest", ID: "ann:x"}, server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"}
-	for path, acl := range map[string][]server.ACL{"/k/a": {ann, everybody}, "/k/b": {ann, everybody}} {
-		if r, _ := l.store.Apply(0, server.Op{Kind: server.OpCreate, Path: path, ACL: acl}); r.Code != 0 {
-			t.Fatal(r)
-		}
+	acl := []server.ACL{
+		{Perms: server.PermAll, Scheme: "digest", ID: "ann:x"},
+		{Perms: server.PermRead, Scheme: "world", ID: "anyone"},
 	}
-	c := l.connect(Options{Servers: "lab:2181/k"})
-	got, err := c.Identities(context.Background(), "/a", "/b", "/open", "/missing")
-	if err != nil || !slices.Equal(got, []string{"digest:ann"}) {
-		t.Errorf("%v %v", got, err)
+	srv := newTestServer(t)
+	srv.seed("/k/open")
+	srv.createWithACL("/k/a", nil, acl)
+	srv.createWithACL("/k/b", nil, acl)
+	conn := srv.connect(Options{Servers: "zk:2181/k"})
+
+	got, err := conn.Identities(t.Context(), "/a", "/b", "/open", "/missing")
+
+	must(t, err)
+	if want := []string{"digest:ann"}; !slices.Equal(got, want) {
+		t.Errorf("got identities %q, want %q", got, want)
 	}
 }

@@ -5,26 +5,35 @@ import (
 	"time"
 )
 
-func TestTheWindowGrowsOnlyOnALongLine(t *testing.T) {
+// More batches in flight help only if the time goes into network latency, not into a queue.
+func TestWindowGrowsOnlyForDistantServer(t *testing.T) {
 	const ms = time.Millisecond
-	for name, c := range map[string]struct {
-		roundTrip, perBatch time.Duration
-		least, most         int
+	tests := []struct {
+		name             string
+		latency          time.Duration // the round trip with no queue
+		perBatch         time.Duration // the delay that each batch in flight adds
+		wantMin, wantMax int           // the final size of the window
 	}{
-		"near":                        {ms / 2, 3 * ms, minWindowBatches, minWindowBatches},
-		"far":                         {400 * ms, 3 * ms, maxWindowBatches, maxWindowBatches},
-		"far and narrow":              {100 * ms, time.Second, minWindowBatches, minWindowBatches},
-		"far, and the server is busy": {400 * ms, 50 * ms, minWindowBatches, 12},
-	} {
-		var w window
-		w.recordRoundTrip(c.roundTrip) // the first reads are tiny
-		for range 200 {
-			flying := w.size()
-			w.tryAdmit(flying)
-			w.recordRoundTrip(c.roundTrip + time.Duration(flying)*c.perBatch)
-		}
-		if got := w.size(); got < c.least || got > c.most {
-			t.Errorf("%s: %d batches in flight, want %d to %d", name, got, c.least, c.most)
-		}
+		{"nearby server", ms / 2, 3 * ms, minWindowBatches, minWindowBatches},
+		{"distant server", 400 * ms, 3 * ms, maxWindowBatches, maxWindowBatches},
+		{"distant server, low bandwidth", 100 * ms, time.Second, minWindowBatches, minWindowBatches},
+		{"distant and busy server", 400 * ms, 50 * ms, minWindowBatches, 12},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			var w window
+			w.recordRoundTrip(tt.latency) // the first reads are tiny
+
+			// Keep the window full for 200 round trips.
+			for range 200 {
+				inFlight := w.size()
+				w.tryAdmit(inFlight)
+				w.recordRoundTrip(tt.latency + time.Duration(inFlight)*tt.perBatch)
+			}
+
+			if got := w.size(); got < tt.wantMin || got > tt.wantMax {
+				t.Errorf("got a window of %d batches, want %d to %d", got, tt.wantMin, tt.wantMax)
+			}
+		})
 	}
 }

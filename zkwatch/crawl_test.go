@@ -11,94 +11,123 @@ import (
 	"kstate/model"
 )
 
+// These tests cover the functions that read a whole tree once. See helpers_server_test.go for testServer.
+
+// ReadTree returns every znode in path order, even if one is unreadable and the connection breaks.
 func TestReadTree(t *testing.T) {
-	ways(t, func(t *testing.T, l *lab) {
-		seedCluster(l, "/k")
-		if r, _ := l.store.Apply(0, server.Op{Kind: server.OpCreate, Path: "/k/hidden", ACL: []server.ACL{{Perms: server.PermAll, Scheme: "digest", ID: server.Digest("a:b")}}}); r.Code != 0 {
-			t.Fatal(r.Code)
-		}
-		c := l.connect(Options{Servers: "lab/k"})
-		n := 0
-		l.onRequest(func(r server.Request) server.Verdict {
-			if n++; n == 5 { // the caller must not notice that the connection broke
+	forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
+		srv.seedCluster("/k")
+		srv.createWithACL("/k/hidden", nil, unreadableACL)
+		conn := srv.connect(Options{Servers: "zk/k"})
+
+		// Break the connection at the fifth request. This hook replaces that of the old server.
+		requests := 0
+		srv.onRequest(func(req server.Request) server.Verdict {
+			requests++
+			switch {
+			case requests == 5:
 				return server.Verdict{Cut: server.CutAfter}
+			case !conn.State().MultiRead:
+				return actAsOldServer(req)
 			}
-			if c.State().MultiRead {
-				return server.Verdict{}
-			}
-			return oldServer(r)
+			return server.Verdict{}
 		})
-		znodes, err := c.ReadTree(context.Background(), nil, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
+
+		znodes, err := conn.ReadTree(t.Context(), nil, nil)
+		must(t, err)
+
 		got := map[string]string{}
-		for i, z := range znodes {
-			if i > 0 && znodes[i-1].Path >= z.Path {
-				t.Errorf("%s after %s", z.Path, znodes[i-1].Path)
+		for i, znode := range znodes {
+			if i > 0 && znodes[i-1].Path >= znode.Path {
+				t.Errorf("got %s after %s, want ascending paths", znode.Path, znodes[i-1].Path)
 			}
-			if z.Path == "/hidden" {
-				var pe *PathError
-				if !errors.As(z.Err, &pe) || pe.Code != model.CodeNoAuth || pe.Path != "/k/hidden" {
-					t.Errorf("hidden: %+v", z)
-				}
+			if znode.Path == "/hidden" {
+				wantNoAuth(t, znode.Err, "/k/hidden")
 				continue
 			}
-			got[z.Path] = shown(z.Data, z.Stat.Version, z.Stat.Czxid)
+			got[znode.Path] = describeZnode(znode.Data, znode.Stat.Version, znode.Stat.Czxid)
 		}
-		want := map[string]string{}
-		for path, v := range treeOf(l.store, "/k", []string{""}) {
-			if path == "" {
-				path = "/"
-			}
-			if path != "/hidden" {
-				want[path] = v
-			}
-		}
+		want := srv.tree("/k", "")
+		want["/"] = want[""] // ReadTree calls the chroot itself "/"
+		delete(want, "")
+		delete(want, "/hidden")
 		if !maps.Equal(got, want) {
-			t.Errorf("got %v\nwant %v", got, want)
+			t.Errorf("whole tree:\n got %v\nwant %v", got, want)
 		}
-		some, err := c.ReadTree(context.Background(), []string{"/brokers/ids", "/nothing", "/controller"}, nil)
-		if err != nil || len(some) != 4 || some[3].Path != "/controller" {
-			t.Errorf("%v, %v", some, err)
+
+		// Given roots, it reads only their subtrees and skips a root that doesn't exist.
+		subtrees, err := conn.ReadTree(t.Context(), []string{"/brokers/ids", "/nothing", "/controller"}, nil)
+		must(t, err)
+		var gotPaths []string
+		for _, znode := range subtrees {
+			gotPaths = append(gotPaths, znode.Path)
+		}
+		wantPaths := []string{"/brokers/ids", "/brokers/ids/1", "/brokers/ids/2", "/controller"}
+		if !slices.Equal(gotPaths, wantPaths) {
+			t.Errorf("subtrees: got %q, want %q", gotPaths, wantPaths)
 		}
 	})
+}
+
+func wantNoAuth(t *testing.T, err error, path string) {
+	t.Helper()
+	got, ok := errors.AsType[*PathError](err)
+	if !ok || got.Code != model.CodeNoAuth || got.Path != path {
+		t.Errorf("got error %v, want a PathError with NOAUTH for %s", err, path)
+	}
 }
 
 func TestReadTreeEndsWithItsContext(t *testing.T) {
-	l := newLab(t)
-	l.seed("/a")
-	c := l.connect(Options{})
+	srv := newTestServer(t)
+	srv.seed("/a")
+	conn := srv.connect(Options{})
 	release := make(chan struct{})
 	defer close(release)
-	l.onRequest(func(server.Request) server.Verdict { return server.Verdict{Hold: release} })
-	ctx, cancel := context.WithCancel(context.Background())
+	srv.applyToAllRequests(server.Verdict{Hold: release})
+	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	within(t, "ReadTree", func() {
-		if _, err := c.ReadTree(ctx, nil, nil); !errors.Is(err, context.Canceled) {
-			t.Errorf("error %v", err)
-		}
-	})
+
+	var err error
+	mustFinish(t, "ReadTree", func() { _, err = conn.ReadTree(ctx, nil, nil) })
+
+	if !errors.Is(err, context.Canceled) {
+		t.Errorf("got error %v, want context.Canceled", err)
+	}
 }
 
 func TestFindChroots(t *testing.T) {
-	ways(t, func(t *testing.T, l *lab) {
-		l.seed("/kafka/prod/brokers/ids", "/kafka/test/brokers/ids", "/other/brokers/no", "/a/b/c/d/e/f/g/brokers/ids")
-		c := l.connect(Options{Servers: "lab/kafka"})
-		var none *NoKafkaError
-		err := c.RequireKafka(context.Background())
-		if !errors.As(err, &none) || !slices.Equal(none.Candidates, []string{"/kafka/prod", "/kafka/test"}) {
-			t.Fatalf("error %v", err)
+	forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
+		srv.seed(
+			"/kafka/prod/brokers/ids",
+			"/kafka/test/brokers/ids",
+			"/other/brokers/no",          // not a cluster
+			"/a/b/c/d/e/f/g/brokers/ids", // deeper than the search goes
+		)
+		conn := srv.connect(Options{Servers: "zk/kafka"})
+
+		// If the chroot holds no cluster, RequireKafka suggests the chroots that do.
+		err := conn.RequireKafka(t.Context())
+		noKafka, ok := errors.AsType[*NoKafkaError](err)
+		if !ok {
+			t.Fatalf("RequireKafka: got %v, want a NoKafkaError", err)
 		}
-		if want := "ZooKeeper lab:2181/kafka: no Kafka cluster under the chroot /kafka: /kafka/brokers/ids does not exist; there is one under /kafka/prod, /kafka/test"; err.Error() != want {
-			t.Errorf("error %v", err)
+		if want := []string{"/kafka/prod", "/kafka/test"}; !slices.Equal(noKafka.Candidates, want) {
+			t.Errorf("RequireKafka: got candidates %q, want %q", noKafka.Candidates, want)
 		}
-		l.seed("/brokers/ids")
-		if err := l.connect(Options{}).RequireKafka(context.Background()); err != nil {
-			t.Error(err)
+		const wantMessage = "ZooKeeper zk:2181/kafka: no Kafka cluster under the chroot /kafka: /kafka/brokers/ids does not exist; there is one under /kafka/prod, /kafka/test"
+		if err.Error() != wantMessage {
+			t.Errorf("RequireKafka:\n got %s\nwant %s", err, wantMessage)
 		}
-		if found, err := c.FindChroots(context.Background()); err != nil || !slices.Equal(found, []string{"/", "/kafka/prod", "/kafka/test"}) {
-			t.Errorf("%v, %v", found, err)
+
+		// A cluster at the root is found too, even from a connection with a chroot.
+		srv.seed("/brokers/ids")
+		if err := srv.connect(Options{}).RequireKafka(t.Context()); err != nil {
+			t.Errorf("RequireKafka at the root: got %v, want no error", err)
+		}
+		got, err := conn.FindChroots(t.Context())
+		must(t, err)
+		if want := []string{"/", "/kafka/prod", "/kafka/test"}; !slices.Equal(got, want) {
+			t.Errorf("FindChroots: got %q, want %q", got, want)
 		}
 	})
 }
