@@ -9,52 +9,92 @@ import (
 	"kstate/model"
 )
 
-// Close must not hang if calls are being written at that moment.
+// Neither Close nor the calls may hang if requests are being written to the socket at that moment.
 func TestCloseWhileCallsAreWritten(t *testing.T) {
-	l := newLab(t)
+	const callerCount = 4
+	srv := newTestServer(t)
 	for range 40 {
-		c := l.connect(Options{Gate: ReadOnly()})
+		conn := srv.connect(Options{Gate: ReadOnly()})
 		var callers sync.WaitGroup
-		started := make(chan struct{}, 4)
-		for range 4 {
-			callers.Go(func() {
-				for n := 0; ; n++ {
-					r := c.Do(&model.Call{Ops: []model.Op{{Kind: model.OpGet, Path: "/zookeeper"}}})
-					if n == 3 {
-						started <- struct{}{}
-					}
-					if r.Code != model.CodeOK || r.Ops[0].Code != model.CodeOK {
-						return
-					}
-				}
-			})
+		running := make(chan struct{}, callerCount)
+		for range callerCount {
+			callers.Go(func() { readUntilFailure(conn, running) })
 		}
-		for range 4 {
-			<-started
+		for range callerCount {
+			<-running
 		}
-		closed := make(chan struct{})
-		go func() {
-			c.Close()
+
+		mustFinish(t, "Close and the calls", func() {
+			conn.Close()
 			callers.Wait()
-			close(closed)
-		}()
-		select {
-		case <-closed:
-		case <-time.After(limit):
-			buf := make([]byte, 1<<18)
-			t.Fatalf("Close does not end:\n%s", buf[:runtime.Stack(buf, true)])
+		})
+	}
+}
+
+// readUntilFailure reads a znode until a read fails. It signals running after the first few reads.
+func readUntilFailure(conn *Conn, running chan<- struct{}) {
+	for reads := 1; ; reads++ {
+		result := conn.Do(newCall(getOp("/zookeeper")))
+		if reads == 4 {
+			running <- struct{}{}
+		}
+		if result.Code != model.CodeOK || result.Ops[0].Code != model.CodeOK {
+			return
 		}
 	}
 }
 
 func TestSyncIsNotRetriedAfterClose(t *testing.T) {
 	runSimulated(t, "closed", func(t *testing.T) {
-		c := newLab(t).connect(Options{})
-		c.Close()
-		began := time.Now()
-		err := c.Sync(t.Context())
-		if took := time.Since(began); err == nil || took != 0 {
-			t.Errorf("after %v: %v", took, err)
+		conn := newTestServer(t).connect(Options{})
+		conn.Close()
+
+		start := time.Now()
+		err := conn.Sync(t.Context())
+
+		if err == nil {
+			t.Error("Sync succeeded, want an error")
+		}
+		if took := time.Since(start); took != 0 {
+			t.Errorf("Sync took %v of simulated time, want it to fail at once", took)
 		}
 	})
+}
+
+func TestCloseLeaksNoGoroutinesOrSessions(t *testing.T) {
+	const rounds = 3
+	srv := newTestServer(t)
+	srv.seed("/a")
+	goroutinesBefore := runtime.NumGoroutine()
+
+	for range rounds {
+		// Close a controller's connection twice, while it has a watch and is reconnecting.
+		controller, _ := srv.connectController(Options{})
+		controller.Do(newCall(watched(getOp("/a"))))
+		srv.Cut(controller.State().SessionID)
+		controller.Close()
+		controller.Close()
+		wantCodes(t, controller.Do(newCall(getOp("/a"))), "SESSIONEXPIRED")
+
+		// Close an observer's connection, which must also end its mirror.
+		observer := srv.connect(Options{})
+		mirror, err := observer.Mirror(MirrorOptions{Paths: []string{"/a"}})
+		must(t, err)
+		observer.Close()
+		for range mirror.Changes() {
+		}
+	}
+
+	deadline := time.Now().Add(waitLimit)
+	for runtime.NumGoroutine() > goroutinesBefore && time.Now().Before(deadline) {
+		runtime.Gosched()
+	}
+	if got := runtime.NumGoroutine(); got > goroutinesBefore {
+		t.Errorf("got %d goroutines, want at most %d as before:\n%s", got, goroutinesBefore, allStacks())
+	}
+
+	// A controller that was cut off may have had no connection on which to close its session.
+	if got := len(srv.store.Sessions()); got > rounds {
+		t.Errorf("got %d open sessions, want at most %d", got, rounds)
+	}
 }

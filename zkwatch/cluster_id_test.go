@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"reflect"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -11,72 +12,108 @@ import (
 	"kstate/model"
 )
 
-func TestAnotherClusterIsRefused(t *testing.T) {
+// If Options.ClusterID is set, a Conn must not work with a ZooKeeper that holds another Kafka cluster.
+
+func clusterIDData(id string) string { return string(model.EncodeClusterID(id)) }
+
+func TestDialRejectsWrongCluster(t *testing.T) {
 	t.Parallel()
-	l := newLab(t)
-	l.seed("/a/cluster/id="+string(model.EncodeClusterID("A")), "/empty", "/damaged/cluster/id={")
-	l.connect(Options{Servers: "lab:2181/a", ClusterID: "A"})
-	for chroot, want := range map[string]*WrongClusterError{
-		"/a":       {Server: "lab:2181/a", Want: "B", Found: "A"},
-		"/empty":   {Server: "lab:2181/empty", Want: "B"},
-		"/damaged": nil,
-	} {
-		_, err := Dial(context.Background(), Options{Servers: "lab:2181" + chroot, Dialer: l.dial, ClusterID: "B", SessionTimeout: limit})
-		if wrong, ok := errors.AsType[*WrongClusterError](err); err == nil || ok != (want != nil) || ok && *wrong != *want {
-			t.Errorf("%s: %v, want %v", chroot, err, want)
-		}
+	srv := newTestServer(t)
+	srv.seed("/a/cluster/id="+clusterIDData("A"), "/empty", "/damaged/cluster/id={")
+	srv.connect(Options{Servers: "zk:2181/a", ClusterID: "A"}) // the right ID is accepted
+
+	tests := []struct {
+		name    string
+		servers string
+		want    *WrongClusterError // nil for an error of another type
+	}{
+		{"another ID", "zk:2181/a", &WrongClusterError{Server: "zk:2181/a", Want: "B", Found: "A"}},
+		{"no ID", "zk:2181/empty", &WrongClusterError{Server: "zk:2181/empty", Want: "B"}},
+		{"malformed ID", "zk:2181/damaged", nil},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			opt := Options{Servers: tt.servers, Dialer: srv.dialContext, ClusterID: "B", SessionTimeout: waitLimit}
+
+			_, err := Dial(t.Context(), opt)
+
+			if err == nil {
+				t.Fatal("Dial succeeded, want an error")
+			}
+			got, _ := errors.AsType[*WrongClusterError](err)
+			if !reflect.DeepEqual(got, tt.want) {
+				t.Errorf("Dial failed with %q: got WrongClusterError %#v, want %#v", err, got, tt.want)
+			}
+		})
 	}
 }
 
-func TestAnotherClusterIsRefusedAfterAReconnection(t *testing.T) {
+func TestNewSessionRejectsWrongCluster(t *testing.T) {
 	t.Parallel()
-	l := newLab(t)
-	l.seed("/cluster/id=" + string(model.EncodeClusterID("A")))
-	states := newStream[State]()
-	c := l.connect(Options{ClusterID: "A", OnState: states.put})
-	awaitPhase(t, states, Connected)
-	l.set("/cluster/id", string(model.EncodeClusterID("B")))
-	must(t, c.EndSession())
+	srv := newTestServer(t)
+	srv.seed("/cluster/id=" + clusterIDData("A"))
+	states := newRecorder[State]()
+	conn := srv.connect(Options{ClusterID: "A", OnState: states.add})
+	waitForPhase(t, states, Connected)
+
+	// The next session finds another cluster.
+	srv.set("/cluster/id", clusterIDData("B"))
+	must(t, conn.EndSession())
 	for {
-		st := states.next(t, "the refusal")
-		if st.Phase == Connected {
-			t.Fatal("connected to another cluster")
+		state := states.next(t, "a WrongClusterError")
+		if state.Phase == Connected {
+			t.Fatal("connected to cluster B, want a WrongClusterError")
 		}
-		if _, refused := errors.AsType[*WrongClusterError](st.Err); refused {
+		if _, ok := errors.AsType[*WrongClusterError](state.Err); ok {
 			break
 		}
 	}
-	l.set("/cluster/id", string(model.EncodeClusterID("A")))
-	awaitPhase(t, states, Connected)
+
+	// The Conn keeps trying, and connects once the right cluster is back.
+	srv.set("/cluster/id", clusterIDData("A"))
+	waitForPhase(t, states, Connected)
 }
 
-// An ensemble with lower zxids turns the session away, and the session is given up only after twice its timeout.
-func TestAnEnsembleThatIsBehindIsNamedAtOnce(t *testing.T) {
+// A server whose zxids are behind the client's refuses to resume the session, which is given up only
+// after twice its timeout. If that server holds another cluster, the user must not have to wait so
+// long to find out.
+func TestWrongClusterIsReportedBeforeSessionExpires(t *testing.T) {
 	t.Parallel()
-	second, first := newLab(t), newLab(t) // zxids begin with the time
-	first.seed("/cluster/id="+string(model.EncodeClusterID("A")), "/more/transactions/than/the/other")
-	second.seed("/cluster/id=" + string(model.EncodeClusterID("B")))
-	var socket atomic.Pointer[net.Conn]
-	states := newStream[State]()
-	c, err := Dial(t.Context(), Options{Servers: "lab:2181", ClusterID: "A", Gate: Controller(), SessionTimeout: limit, OnState: states.put, maxRetryPause: 20 * time.Millisecond,
-		Dialer: func(ctx context.Context, network, address string) (net.Conn, error) {
-			if socket.Load() != nil {
-				return second.dial(ctx, network, address)
-			}
-			conn, err := first.dial(ctx, network, address)
-			socket.Store(&conn)
-			return conn, err
-		}})
-	must(t, err)
-	defer c.Close()
-	wantCodes(t, c.Do(call(create(model.ControllerEpochPath, "1"))), "OK") // go-zookeeper sees only the zxids of its own requests
-	(*socket.Load()).Close()
-	for {
-		st := states.next(t, "the other cluster")
-		if st.Phase == Expired {
-			t.Fatalf("the session was given up first: %v", st.Err)
+	original := newTestServer(t)
+	original.seed("/cluster/id="+clusterIDData("A"), "/more/transactions/than/the/other")
+	replacement := newTestServer(t)
+	replacement.seed("/cluster/id=" + clusterIDData("B"))
+
+	// The first dial reaches the original server, and later ones reach its replacement.
+	var firstSocket atomic.Pointer[net.Conn]
+	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
+		if firstSocket.Load() != nil {
+			return replacement.dialContext(ctx, network, address)
 		}
-		if wrong, ok := errors.AsType[*WrongClusterError](st.Err); ok && wrong.Found == "B" {
+		socket, err := original.dialContext(ctx, network, address)
+		firstSocket.Store(&socket)
+		return socket, err
+	}
+	states := newRecorder[State]()
+	conn := original.connect(Options{
+		Dialer:         dial,
+		ClusterID:      "A",
+		Gate:           Controller(),
+		SessionTimeout: waitLimit,
+		OnState:        states.add,
+		maxRetryPause:  20 * time.Millisecond,
+	})
+	// go-zookeeper learns the server's zxid only from its own requests, so send one.
+	wantCodes(t, conn.Do(newCall(createOp(model.ControllerEpochPath, "1"))), "OK")
+
+	(*firstSocket.Load()).Close()
+
+	for {
+		state := states.next(t, "a WrongClusterError")
+		if state.Phase == Expired {
+			t.Fatalf("the session expired with %v, want a WrongClusterError first", state.Err)
+		}
+		if wrong, ok := errors.AsType[*WrongClusterError](state.Err); ok && wrong.Found == "B" {
 			return
 		}
 	}

@@ -1,7 +1,6 @@
 package zkwatch
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -9,43 +8,60 @@ import (
 )
 
 // A server that invents znodes must not keep kstate reading until its memory is full.
-func TestATreeWithoutEnd(t *testing.T) {
-	for name, x := range map[string]struct {
-		opt  Options
-		make func(l *lab)
-		want string
+func TestEndlessTreeIsAnError(t *testing.T) {
+	var manyChildren []string
+	for i := range 200 {
+		manyChildren = append(manyChildren, fmt.Sprintf("/admin/%d", i))
+	}
+	tests := []struct {
+		name    string
+		znodes  []string
+		opt     Options
+		wantErr string
 	}{
-		"deep": {want: "more than 64 names in one path, at \"/admin/more/more", make: func(l *lab) { l.seed("/admin" + strings.Repeat("/more", 100)) }},
-		"wide": {opt: Options{znodeLimit: 100}, want: "more than 100 znodes, at \"/admin/", make: func(l *lab) {
-			for i := range 200 {
-				l.seed(fmt.Sprintf("/admin/%d", i))
+		{
+			name:    "deep",
+			znodes:  []string{"/admin" + strings.Repeat("/more", 100)},
+			wantErr: `more than 64 names in one path, at "/admin/more/more`,
+		},
+		{
+			name:    "wide",
+			znodes:  manyChildren,
+			opt:     Options{znodeLimit: 100},
+			wantErr: `more than 100 znodes, at "/admin/`,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			srv := newTestServer(t)
+			srv.seed(tt.znodes...)
+			conn := srv.connect(tt.opt)
+			roots := []string{"/admin"}
+
+			// ReadTree returns the error.
+			var err error
+			mustFinish(t, "ReadTree", func() { _, err = conn.ReadTree(t.Context(), roots, nil) })
+			if !errors.Is(err, ErrEndless) {
+				t.Errorf("ReadTree: got error %v, want ErrEndless", err)
 			}
-		}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			l := newLab(t)
-			l.seed("/admin")
-			x.make(l)
-			c := l.connect(x.opt)
-			within(t, "an end of the reading", func() {
-				if _, err := c.ReadTree(context.Background(), []string{"/admin"}, nil); !errors.Is(err, ErrEndless) || !strings.Contains(err.Error(), x.want) {
-					t.Errorf("%v", err)
-				}
-			})
-			m, err := c.Mirror(MirrorOptions{Paths: []string{"/admin"}})
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer m.Close()
-			within(t, "an end of the mirror", func() {
-				for changes := range m.Changes() {
-					for _, change := range changes {
-						if change.Mark == Lost && errors.Is(change.Err, ErrEndless) {
-							return
-						}
-					}
-				}
-			})
+			wantError(t, "ReadTree", err, tt.wantErr)
+
+			// A Mirror delivers it with a Lost mark.
+			mirror, err := conn.Mirror(MirrorOptions{Paths: roots})
+			must(t, err)
+			defer mirror.Close()
+			mustFinish(t, "the wait for ErrEndless", func() { receiveUntilEndless(mirror) })
 		})
+	}
+}
+
+// receiveUntilEndless discards changes until the mirror reports ErrEndless or ends.
+func receiveUntilEndless(mirror *Mirror) {
+	for changes := range mirror.Changes() {
+		for _, change := range changes {
+			if change.Mark == Lost && errors.Is(change.Err, ErrEndless) {
+				return
+			}
+		}
 	}
 }

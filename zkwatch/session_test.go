@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"runtime"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -378,39 +377,6 @@ func TestRestrictedACLs(t *testing.T) {
 	wantCodes(t, c.Do(call(create("/brokers/topics/t", "x"))), "OK")
 	stranger := l.connect(Options{Gate: Controller()})
 	wantCodes(t, stranger.Do(call(get("/brokers/topics/t"), set("/brokers/topics/t", "y", -1))), "OK NOAUTH")
-}
-
-func TestCloseLeavesNothing(t *testing.T) {
-	l := newLab(t)
-	l.seed("/a")
-	before := runtime.NumGoroutine()
-	for range 3 {
-		c, _ := controllerConn(l, Options{})
-		c.Do(call(watched(get("/a"))))
-		l.server.Cut(c.State().SessionID)
-		c.Close()
-		c.Close()
-		wantCodes(t, c.Do(call(get("/a"))), "SESSIONEXPIRED")
-		o := l.connect(Options{})
-		m, err := o.Mirror(MirrorOptions{Paths: []string{"/a"}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		o.Close()
-		for range m.Changes() {
-		}
-	}
-	deadline := time.Now().Add(limit)
-	for runtime.NumGoroutine() > before && time.Now().Before(deadline) {
-		runtime.Gosched()
-	}
-	if n := runtime.NumGoroutine(); n > before {
-		buf := make([]byte, 1<<20)
-		t.Errorf("%d goroutines became %d\n%s", before, n, buf[:runtime.Stack(buf, true)])
-	}
-	if n := len(l.store.Sessions()); n > 3 {
-		t.Errorf("%d sessions are left", n)
-	}
 }
 
 // If something else listens on the port, it may accept the connection and never answer.
