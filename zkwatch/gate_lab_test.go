@@ -1,58 +1,82 @@
 package zkwatch
 
 import (
-	"encoding/binary"
 	"net"
 	"testing"
 )
 
-// sink counts what is written to it.
-type sink struct {
+// A lab is a throwaway cluster in a chroot of its own. Gate.Guard wraps the socket of another
+// ZooKeeper client, and with the Lab gate it must keep that client's writes inside the lab's chroot.
+
+const labChroot = "/kstate-lab-abc"
+
+// A countingConn counts and discards the writes that reach it.
+type countingConn struct {
 	net.Conn
 	writes int
 	closed bool
 }
 
-func (s *sink) Write(p []byte) (int, error) {
-	s.writes++
+func (c *countingConn) Write(p []byte) (int, error) {
+	c.writes++
 	return len(p), nil
 }
 
-func (s *sink) Close() error {
-	s.closed = true
+func (c *countingConn) Close() error {
+	c.closed = true
 	return nil
 }
 
+func requestFrame(op int32, path string) []byte {
+	e := newFrame(0, op)
+	e.b = append(e.b, requestBody(op, path)...)
+	return e.frame()
+}
+
 func TestLabGateGuardsAnotherClient(t *testing.T) {
-	const own = "/kstate-lab-abc"
-	frame := func(op int32, path string) []byte {
-		body := frameBody(op, path)
-		head := binary.BigEndian.AppendUint32(nil, uint32(8+len(body)))
-		return append(binary.BigEndian.AppendUint64(head, uint64(op)), body...)
-	}
-	for _, c := range []struct {
+	tests := []struct {
+		name         string
 		chroot, path string
-		allowed      bool
+		wantAllowed  bool
 	}{
-		{own, own, true},
-		{own, own + "/admin/delete_topics/orders", true},
-		{own, "/admin/delete_topics/orders", false},
-		{own, own + "d/controller", false},
-		{own, own + "/../controller", false},
-		{"/kafka", "/kafka/controller", false},
-		{"", "/controller", false},
-	} {
+		{"the chroot itself", labChroot, labChroot, true},
+		{"inside the chroot", labChroot, labChroot + "/admin/delete_topics/orders", true},
+		{"outside the chroot", labChroot, "/admin/delete_topics/orders", false},
+		{"sibling with the same prefix", labChroot, labChroot + "d/controller", false},
+		{"escape with dots", labChroot, labChroot + "/../controller", false},
+		{"chroot that is not a lab", "/kafka", "/kafka/controller", false},
+		{"no chroot", "", "/controller", false},
+	}
+	for _, tt := range tests {
 		for _, op := range []int32{opCreate, opSetData, opDelete} {
-			server := &sink{}
-			conn := Lab().Guard(server, c.chroot)
-			conn.Write(frame(opPing, "")) // in place of the request for a session
-			_, err := conn.Write(frame(op, c.path))
-			if (err == nil) != c.allowed || (server.writes == 2) != c.allowed || server.closed == c.allowed {
-				t.Errorf("%s %s in %q: %v, %+v", opName(op), c.path, c.chroot, err, server)
-			}
+			t.Run(tt.name+"/"+opName(op), func(t *testing.T) {
+				socket := &countingConn{}
+				guarded := Lab().Guard(socket, tt.chroot)
+				guarded.Write(requestFrame(opPing, "")) // stands for the connect request
+
+				_, err := guarded.Write(requestFrame(op, tt.path))
+
+				if allowed := err == nil; allowed != tt.wantAllowed {
+					t.Errorf("write to %s: got error %v, want allowed = %v", tt.path, err, tt.wantAllowed)
+				}
+				want := countingConn{writes: 2}
+				if !tt.wantAllowed {
+					want = countingConn{writes: 1, closed: true}
+				}
+				if *socket != want {
+					t.Errorf("got socket %+v, want %+v", *socket, want)
+				}
+			})
 		}
 	}
-	if _, err := Lab().Guard(&sink{}, own).Write(append(frame(opPing, ""), frame(opDelete, "/controller")...)); err == nil {
-		t.Error("a second frame has passed unchecked")
+}
+
+// A second frame in the same Write would reach the server unchecked.
+func TestLabGateRejectsTwoFramesInOneWrite(t *testing.T) {
+	guarded := Lab().Guard(&countingConn{}, labChroot)
+	twoFrames := append(requestFrame(opPing, ""), requestFrame(opDelete, "/controller")...)
+
+	if _, err := guarded.Write(twoFrames); err == nil {
+		t.Error("Write succeeded, want an error")
 	}
 }
