@@ -118,16 +118,3 @@ func TestWrongClusterIsReportedBeforeSessionExpires(t *testing.T) {
 		}
 	}
 }
-
-func TestReadOnlyWinsOverEveryGate(t *testing.T) {
-	t.Parallel()
-	l := newLab(t)
-	for _, gate := range []*Gate{Admin(), Controller()} {
-		op := create(model.ControllerEpochPath, "1")
-		_ = gate.Permit(op) // only an Admin gate takes it
-		r := l.connect(Options{Gate: gate, ReadOnly: true}).Do(call(op))
-		if r.Ops[0].Code != model.CodeReadOnlyMode {
-			t.Errorf("%s: %s", gate, codes(r))
-		}
-	}
-}

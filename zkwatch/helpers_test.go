@@ -354,19 +354,3 @@ func codes(r model.Result) string {
 	}
 	return strings.Join(parts, " ")
 }
-
-// cutOnce closes the connection at the next request of one kind, before or after the server
-// carries it out.
-func cutOnce(l *lab, op string, after bool) {
-	done := false
-	l.onRequest(func(r server.Request) server.Verdict {
-		if done || r.Op.String() != op {
-			return server.Verdict{}
-		}
-		done = true
-		if after {
-			return server.Verdict{Cut: server.CutAfter}
-		}
-		return server.Verdict{Cut: server.CutBefore}
-	})
-}

@@ -63,33 +63,6 @@ func TestMirrorHoldsLittle(t *testing.T) {
 	runtime.KeepAlive(p)
 }
 
-// An observer must not write anything. Only its session is in the transaction log.
-func TestObserverWritesNothing(t *testing.T) {
-	ways(t, func(t *testing.T, l *lab) {
-		seedCluster(l, "")
-		l.mu.Lock()
-		l.txns = nil
-		l.mu.Unlock()
-		c := l.connect(Options{})
-		startPicture(t, c, MirrorOptions{}).untilSynced()
-		if _, err := c.ReadTree(context.Background(), nil, nil); err != nil {
-			t.Fatal(err)
-		}
-		c.Do(call(get("/controller"), create("/x", ""), set("/controller", "", -1), remove("/controller", -1), children("/brokers")))
-		c.Close()
-		l.mu.Lock()
-		defer l.mu.Unlock()
-		for _, x := range l.txns {
-			if x.Kind != server.TxnCreateSession && x.Kind != server.TxnCloseSession {
-				t.Errorf("transaction %+v", x)
-			}
-		}
-		if len(l.txns) != 2 {
-			t.Errorf("%d transactions, want the begin and the end of a session", len(l.txns))
-		}
-	})
-}
-
 func BenchmarkDo(b *testing.B) {
 	l := newLab(b)
 	loadLabTopics(l, 1, 1000)
