@@ -10,81 +10,108 @@ import (
 	"kstate/model"
 )
 
-// treeReaders read all topics, in the form of treeOf.
-var treeReaders = map[string]func(*testing.T, *Conn) map[string]string{
-	"Walk": func(t *testing.T, c *Conn) map[string]string {
-		got := map[string]string{}
-		err := c.Walk(t.Context(), WalkOptions{Paths: []string{model.TopicsPath}}, func(z Znode) {
-			got[z.Path] = shown(z.Data, z.Stat.Version, z.Stat.Czxid)
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		return got
-	},
-	"Mirror": func(t *testing.T, c *Conn) map[string]string {
-		p := startPicture(t, c, MirrorOptions{Paths: []string{model.TopicsPath}})
-		p.untilSynced()
-		return p.znodes
-	},
+// To save round trips, Walk and Mirror guess that a small topic's partitions are named 0, 1 and so
+// on, instead of listing them (see guess.go). These tests check that a wrong guess loses no znode.
+
+const partitionsOfTopicA = "/brokers/topics/a/partitions"
+
+// Each of the guessingReaders reads all topics, and returns them in the form of testServer.tree.
+var guessingReaders = map[string]func(*testing.T, *Conn) map[string]string{
+	"Walk":   walkTopics,
+	"Mirror": mirrorTopics,
 }
 
-func TestAFewPartitionsAreListedOnlyIfTheirNamesAreUnusual(t *testing.T) {
-	const parent = "/brokers/topics/a/partitions"
-	for name, c := range map[string]struct {
-		children []string
-		listed   bool
+func walkTopics(t *testing.T, conn *Conn) map[string]string {
+	znodes := map[string]string{}
+	err := conn.Walk(t.Context(), WalkOptions{Paths: []string{model.TopicsPath}}, func(znode Znode) {
+		znodes[znode.Path] = describeZnode(znode.Data, znode.Stat.Version, znode.Stat.Czxid)
+	})
+	must(t, err)
+	return znodes
+}
+
+func mirrorTopics(t *testing.T, conn *Conn) map[string]string {
+	copied := startMirror(t, conn, MirrorOptions{Paths: []string{model.TopicsPath}})
+	copied.waitForSync()
+	return copied.znodes
+}
+
+func TestSmallTopicIsListedOnlyIfPartitionNamesAreUnusual(t *testing.T) {
+	tests := []struct {
+		name       string
+		znodes     []string // below the partitions znode, as path or path=data
+		wantListed bool
 	}{
-		"as Kafka names them":   {[]string{"0/state=s", "1/state=s", "2/state=s"}, false},
-		"one without its state": {[]string{"0", "1/state=s"}, false},
-		"more below one":        {[]string{"0/state=s", "0/other=x"}, false},
-		"a gap":                 {[]string{"0/state=s", "2/state=s"}, true},
-		"no numbers":            {[]string{"x/state=s", "01/state=s", "-1"}, true},
-	} {
-		for way, read := range treeReaders {
-			t.Run(name+"/"+way, func(t *testing.T) {
-				l := newLab(t)
-				for _, child := range c.children {
-					l.seed(parent + "/" + child)
+		{"usual names", []string{"0/state=s", "1/state=s", "2/state=s"}, false},
+		{"partition without a state", []string{"0", "1/state=s"}, false},
+		{"partition with an extra child", []string{"0/state=s", "0/other=x"}, false},
+		{"gap in the numbers", []string{"0/state=s", "2/state=s"}, true},
+		{"invalid numbers", []string{"x/state=s", "01/state=s", "-1"}, true},
+	}
+	for _, tt := range tests {
+		for readerName, readTopics := range guessingReaders {
+			t.Run(tt.name+"/"+readerName, func(t *testing.T) {
+				srv := newTestServer(t)
+				for _, znode := range tt.znodes {
+					srv.seed(partitionsOfTopicA + "/" + znode)
 				}
-				got := read(t, l.connect(Options{}))
-				if want := treeOf(l.store, "", []string{model.TopicsPath}); !maps.Equal(got, want) {
-					t.Errorf("got %v\nwant %v", got, want)
+
+				got := readTopics(t, srv.connect(Options{}))
+
+				if want := srv.tree(noChroot, model.TopicsPath); !maps.Equal(got, want) {
+					t.Errorf("znodes:\n got %v\nwant %v", got, want)
 				}
-				reads := slices.DeleteFunc(strings.Fields(strings.Join(l.asked(), " ")), func(path string) bool { return path != parent })
-				if listed := len(reads) > 1; listed != c.listed {
-					t.Errorf("%s was read %d times", parent, len(reads))
+				// The first read gets the znode's data, so a second one lists its children.
+				reads := countReads(srv.takeRequests(), partitionsOfTopicA)
+				if listed := reads > 1; listed != tt.wantListed {
+					t.Errorf("got %d reads of the partitions znode, want listed = %v", reads, tt.wantListed)
 				}
 			})
 		}
 	}
 }
 
-func TestANewPartitionDoesNotHideAnotherChild(t *testing.T) {
-	const parent = "/brokers/topics/a/partitions"
-	for way, read := range treeReaders {
-		t.Run(way, func(t *testing.T) {
-			l := newLab(t)
-			l.seed(parent+"/0/state=s", parent+"/7/state=s")
-			guessed, created := make(chan struct{}), make(chan struct{})
-			go func() {
-				defer close(created)
-				<-guessed
-				l.seed(parent + "/1/state=s")
-			}()
-			once := true
-			l.onRequest(func(r server.Request) server.Verdict {
-				if once && slices.Contains(r.Paths, parent+"/1") {
-					once = false
-					close(guessed)
-					return server.Verdict{Hold: created}
+// countReads returns how often path occurs in the lines of testServer.takeRequests.
+func countReads(requests []string, path string) int {
+	count := 0
+	for _, request := range requests {
+		for _, field := range strings.Fields(request) {
+			if field == path {
+				count++
+			}
+		}
+	}
+	return count
+}
+
+// The topic has partitions 0 and 7, so the reader guesses 0 and 1. Partition 1 is created just before
+// it is read, which makes the guess look right. The reader must still find partition 7.
+func TestNewPartitionDoesNotHideWrongGuess(t *testing.T) {
+	for readerName, readTopics := range guessingReaders {
+		t.Run(readerName, func(t *testing.T) {
+			srv := newTestServer(t)
+			srv.seed(partitionsOfTopicA+"/0/state=s", partitionsOfTopicA+"/7/state=s")
+
+			// Hold the first read of partition 1 until that partition exists.
+			created := make(chan struct{})
+			held := false
+			srv.onRequest(func(req server.Request) server.Verdict {
+				if held || !slices.Contains(req.Paths, partitionsOfTopicA+"/1") {
+					return server.Verdict{}
 				}
-				return server.Verdict{}
+				held = true
+				go func() { // the hook runs under a lock that seed needs
+					defer close(created)
+					srv.seed(partitionsOfTopicA + "/1/state=s")
+				}()
+				return server.Verdict{Hold: created}
 			})
-			got := read(t, l.connect(Options{}))
+
+			got := readTopics(t, srv.connect(Options{}))
 			<-created
-			if _, there := got[parent+"/7/state"]; !there {
-				t.Errorf("partition 7 is missing from %v", got)
+
+			if _, ok := got[partitionsOfTopicA+"/7/state"]; !ok {
+				t.Errorf("got %v, want the state of partition 7 too", got)
 			}
 		})
 	}
