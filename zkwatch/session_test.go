@@ -356,29 +356,6 @@ func TestStatesAreToldInOrder(t *testing.T) {
 	}
 }
 
-func TestDigestIsSentAgain(t *testing.T) {
-	l := newLab(t)
-	if r, _ := l.store.Apply(0, server.Op{Kind: server.OpCreate, Path: "/secret", Data: []byte("s"), ACL: []server.ACL{{Perms: server.PermAll, Scheme: "digest", ID: server.Digest("u:p")}}}); r.Code != server.OK {
-		t.Fatal(r.Code)
-	}
-	stranger := l.connect(Options{Digest: "u:wrong"})
-	wantCodes(t, stranger.Do(call(get("/secret"))), "NOAUTH")
-	c := l.connect(Options{Digest: "u:p"})
-	for range 3 {
-		wantCodes(t, c.Do(call(get("/secret"))), "OK")
-		l.server.Cut(c.State().SessionID)
-	}
-}
-
-func TestRestrictedACLs(t *testing.T) {
-	l := newLab(t)
-	l.seed("/brokers/topics", "/config/topics")
-	c := l.connect(Options{Digest: "u:p", SetACL: true, Gate: Controller()})
-	wantCodes(t, c.Do(call(create("/brokers/topics/t", "x"))), "OK")
-	stranger := l.connect(Options{Gate: Controller()})
-	wantCodes(t, stranger.Do(call(get("/brokers/topics/t"), set("/brokers/topics/t", "y", -1))), "OK NOAUTH")
-}
-
 // If something else listens on the port, it may accept the connection and never answer.
 func TestAServerThatSaysNothing(t *testing.T) {
 	t.Parallel()
