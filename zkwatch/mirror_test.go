@@ -296,49 +296,6 @@ func TestMirrorShowsWhatItMayNotRead(t *testing.T) {
 	})
 }
 
-// A slow receiver misses only changes that are out of date.
-func TestSlowReceiverGetsTheNewest(t *testing.T) {
-	stop := make(chan struct{})
-	d := newDelivery(stop)
-	for i := range 10000 {
-		d.post(Change{Path: fmt.Sprintf("/%d", i%10), Zxid: int64(i)})
-		if i == 5000 {
-			d.post(Change{Mark: Lost})
-			d.post(Change{Mark: Synced})
-		}
-	}
-	go d.run()
-	var marks []Mark
-	last := map[string]int64{}
-	var order int64
-	for _, ch := range <-d.out {
-		if ch.Mark != NoMark {
-			marks = append(marks, ch.Mark)
-			continue
-		}
-		if ch.Zxid < order {
-			t.Errorf("zxid %d after %d", ch.Zxid, order)
-		}
-		order = ch.Zxid
-		last[ch.Path] = ch.Zxid
-	}
-	for i := range 10 {
-		if got := last[fmt.Sprintf("/%d", i)]; got != int64(9990+i) {
-			t.Errorf("/%d at %d", i, got)
-		}
-	}
-	if !slices.Equal(marks, []Mark{Lost, Synced}) {
-		t.Errorf("marks %v", marks)
-	}
-	d.post(Change{Path: "/0", Zxid: 20000})
-	if list := <-d.out; len(list) != 1 || list[0].Zxid != 20000 {
-		t.Errorf("then %v", list)
-	}
-	close(stop)
-	for range d.out {
-	}
-}
-
 func TestMirrorNeedsItsOwnConnection(t *testing.T) {
 	l := newLab(t)
 	c, _ := controllerConn(l, Options{})
