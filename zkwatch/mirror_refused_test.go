@@ -8,48 +8,67 @@ import (
 	"kstate/internal/zk/server"
 )
 
-func setACL(t *testing.T, l *lab, path string, acl []server.ACL) {
-	t.Helper()
-	if r, _ := l.store.Apply(0, server.Op{Kind: server.OpSetACL, Path: path, ACL: acl, Version: server.AnyVersion}); r.Code != server.OK {
-		t.Fatal(path, r.Code)
-	}
+// These tests cover znodes that a Mirror is not allowed to read. A change of ACL fires no watch, so
+// the mirror has to retry such reads periodically. startMirror is in helpers_mirror_test.go.
+
+func TestMirrorReportsUnreadableZnodes(t *testing.T) {
+	unreadable := []string{"/brokers/topics/hidden", "/brokers/topics/b/partitions/9"}
+	forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
+		srv.seedCluster(noChroot)
+		for _, path := range unreadable {
+			srv.createWithACL(path, []byte("x"), unreadableACL)
+		}
+
+		copied := startMirror(t, srv.connect(Options{}), MirrorOptions{})
+		copied.waitForSync()
+
+		for _, path := range unreadable {
+			want := "ZooKeeper get " + path + ": NOAUTH"
+			if got := copied.znodes[path]; got != want {
+				t.Errorf("%s: got %q, want %q", path, got, want)
+			}
+		}
+	})
 }
 
-var ownerOnly = []server.ACL{{Perms: server.PermAll, Scheme: "digest", ID: server.Digest("a:b")}}
+func TestMirrorFollowsZnodeOnceItIsReadable(t *testing.T) {
+	const statePath = "/brokers/topics/b/partitions/0/state"
+	for _, unreadable := range []string{"/brokers", "/brokers/topics/b", "/brokers/topics/b/partitions", statePath} {
+		t.Run(unreadable, func(t *testing.T) {
+			forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
+				srv.seedCluster(noChroot)
+				srv.setACL(unreadable, unreadableACL)
+				copied := startMirror(t, srv.connect(Options{}), MirrorOptions{retryPeriod: time.Millisecond})
+				copied.waitForSync()
 
-func TestMirrorReadsAndFollowsWhatIsOpenedLater(t *testing.T) {
-	for _, closed := range []string{"/brokers", "/brokers/topics/b", "/brokers/topics/b/partitions", "/brokers/topics/b/partitions/0/state"} {
-		t.Run(closed, func(t *testing.T) {
-			ways(t, func(t *testing.T, l *lab) {
-				seedCluster(l, "")
-				setACL(t, l, closed, ownerOnly)
-				p := startPicture(t, l.connect(Options{Servers: "lab"}), MirrorOptions{retryPeriod: time.Millisecond})
-				p.untilSynced()
-				setACL(t, l, closed, server.OpenACL)
-				p.untilSame(l.store, "", DefaultPaths())
-				if r, _ := l.store.Apply(0, server.Set("/brokers/topics/b/partitions/0/state", []byte("new"), server.AnyVersion)); r.Code != server.OK {
-					t.Fatal(r.Code)
-				}
-				p.untilSame(l.store, "", DefaultPaths())
+				// The mirror reads the znode and everything below it.
+				srv.setACL(unreadable, server.OpenACL)
+				copied.waitForSameTree(srv, noChroot)
+
+				// It also watches them from now on.
+				srv.set(statePath, "new")
+				copied.waitForSameTree(srv, noChroot)
 			})
 		})
 	}
 }
 
-func TestEachRefusedZnodeHasItsTurn(t *testing.T) {
-	ways(t, func(t *testing.T, l *lab) {
-		seedCluster(l, "")
-		var last string
+// One round of retries covers at most deniedRetryReads znodes. Those that stay unreadable must not
+// starve the rest.
+func TestMirrorRetriesEveryUnreadableZnode(t *testing.T) {
+	forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
+		srv.seedCluster(noChroot)
+		var lastPath string
 		for i := range 2*deniedRetryReads + 1 {
-			last = fmt.Sprintf("/brokers/topics/z%03dz", i)
-			if r, _ := l.store.Apply(0, server.Op{Kind: server.OpCreate, Path: last, Data: []byte("x"), ACL: ownerOnly}); r.Code != server.OK {
-				t.Fatal(r.Code)
-			}
+			lastPath = fmt.Sprintf("/brokers/topics/z%03dz", i)
+			srv.createWithACL(lastPath, []byte("x"), unreadableACL)
 		}
-		p := startPicture(t, l.connect(Options{Servers: "lab"}), MirrorOptions{retryPeriod: time.Millisecond})
-		p.untilSynced()
-		refused := p.znodes[last]
-		setACL(t, l, last, server.OpenACL)
-		p.until("the last is read", func() bool { return p.znodes[last] != refused })
+		copied := startMirror(t, srv.connect(Options{}), MirrorOptions{retryPeriod: time.Millisecond})
+		copied.waitForSync()
+		readError := copied.znodes[lastPath]
+
+		srv.setACL(lastPath, server.OpenACL)
+
+		copied.waitFor("the data of "+lastPath, func() bool { return copied.znodes[lastPath] != readError })
 	})
 }

@@ -277,25 +277,6 @@ func TestMirrorResyncs(t *testing.T) {
 	})
 }
 
-func TestMirrorShowsWhatItMayNotRead(t *testing.T) {
-	ways(t, func(t *testing.T, l *lab) {
-		seedCluster(l, "")
-		owner := []server.ACL{{Perms: server.PermAll, Scheme: "digest", ID: server.Digest("a:b")}}
-		for _, path := range []string{"/brokers/topics/hidden", "/brokers/topics/b/partitions/9"} {
-			if r, _ := l.store.Apply(0, server.Op{Kind: server.OpCreate, Path: path, Data: []byte("x"), ACL: owner}); r.Code != 0 {
-				t.Fatal(r.Code)
-			}
-		}
-		p := startPicture(t, l.connect(Options{Servers: "lab"}), MirrorOptions{})
-		p.untilSynced()
-		for _, path := range []string{"/brokers/topics/hidden", "/brokers/topics/b/partitions/9"} {
-			if p.znodes[path] != "ZooKeeper get "+path+": NOAUTH" {
-				t.Errorf("%s: %q", path, p.znodes[path])
-			}
-		}
-	})
-}
-
 func TestMirrorNeedsItsOwnConnection(t *testing.T) {
 	l := newLab(t)
 	c, _ := controllerConn(l, Options{})
