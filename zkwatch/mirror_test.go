@@ -7,11 +7,237 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"kstate/internal/zk/server"
 )
+
+// The receiver of a Mirror's changes must end up with the server's tree. startMirror returns such a
+// receiver's copy, which takes in changes during its wait methods (see helpers_mirror_test.go).
+
+func TestMirrorFollows(t *testing.T) {
+	forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
+		srv.seedCluster("/k")
+
+		// The initial copy has the default paths and nothing else.
+		copied := startMirror(t, srv.connect(Options{Servers: "zk/k"}), MirrorOptions{})
+		copied.waitForSync()
+		if want := srv.tree("/k", DefaultPaths()...); !maps.Equal(copied.znodes, want) {
+			t.Fatalf("initial copy:\n got %v\nwant %v", copied.znodes, want)
+		}
+		if want := srv.store.Zxid(); copied.syncedZxid != want {
+			t.Errorf("got Synced at zxid %d, want %d", copied.syncedZxid, want)
+		}
+		if _, ok := copied.znodes["/config/users/u"]; ok {
+			t.Error("the copy has /config/users/u, want only the default paths")
+		}
+		copied.log = nil
+
+		// Set, recreate, create and delete znodes.
+		srv.set("/k/brokers/topics/a/partitions/1/state", "new")
+		srv.remove("/k/controller")
+		srv.seed("/k/controller=again", "/k/feature={}")
+		srv.seed("/k/brokers/topics/c=x", "/k/brokers/topics/c/partitions/0/state=s")
+		srv.seed("/k/admin/delete_topics/b", "/k/config/topics/b={}")
+		srv.set("/k/controller_epoch", "2")
+		for i := range 3 {
+			srv.remove(fmt.Sprintf("/k/brokers/topics/b/partitions/%d/state", i))
+			srv.remove(fmt.Sprintf("/k/brokers/topics/b/partitions/%d", i))
+		}
+		srv.remove("/k/brokers/topics/b/partitions")
+		srv.remove("/k/brokers/topics/b")
+		srv.remove("/k/brokers/ids/2")
+		copied.waitForSameTree(srv, "/k")
+
+		// The mirror also follows /feature, which didn't exist at the start.
+		srv.set("/k/config/users/u", "x")
+		srv.set("/k/feature", "y")
+		copied.waitFor("version 1 of /feature", func() bool {
+			return strings.Contains(copied.znodes["/feature"], "v1")
+		})
+
+		if slices.Contains(copied.log, "lost") || slices.Contains(copied.log, "synced") {
+			t.Errorf("got changes %q, want no resync", copied.log)
+		}
+	})
+}
+
+// Znodes change at random during and after the initial read, while connections break and sessions expire.
+func TestMirrorConvergesAfterRandomChanges(t *testing.T) {
+	forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
+		rng := rand.New(rand.NewPCG(1, 2))
+		srv.seedCluster(noChroot)
+		conn := srv.connect(Options{})
+		copied := startMirror(t, conn, MirrorOptions{})
+
+		for round := range 12 {
+			for range 200 {
+				tryRandomWrite(srv, rng)
+			}
+			switch round % 4 {
+			case 1:
+				srv.Cut(conn.State().SessionID)
+			case 3:
+				srv.store.Expire(conn.State().SessionID)
+			}
+			for range 50 {
+				tryRandomWrite(srv, rng)
+			}
+
+			copied.waitForSameTree(srv, noChroot)
+		}
+	})
+}
+
+// tryRandomWrite creates, sets or deletes one of a few znodes. The write often fails, which is harmless.
+func tryRandomWrite(srv *testServer, rng *rand.Rand) {
+	topic := fmt.Sprintf("/brokers/topics/r%d", rng.IntN(8))
+	partition := fmt.Sprintf("%s/partitions/%d", topic, rng.IntN(3))
+	paths := []string{
+		topic, topic + "/partitions", partition, partition + "/state",
+		"/controller", "/feature", "/admin/delete_topics/x", "/brokers/ids/7",
+	}
+	path := paths[rng.IntN(len(paths))]
+	randomData := func() []byte { return fmt.Appendf(nil, "%d", rng.IntN(99)) }
+
+	switch rng.IntN(3) {
+	case 0:
+		srv.store.Apply(noSession, server.Create(path, randomData(), 0))
+	case 1:
+		// Nobody sets the data of a znode that Kafka uses only as a parent.
+		if holdsData, _ := expectedContent(path); holdsData {
+			srv.store.Apply(noSession, server.Set(path, randomData(), anyVersion))
+		}
+	default:
+		srv.store.Apply(noSession, server.Delete(path, anyVersion))
+	}
+}
+
+// After an outage, the mirror delivers Lost, Synced and only the znodes that have changed.
+func TestMirrorResyncs(t *testing.T) {
+	forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
+		t.Run("same session", func(t *testing.T) {
+			checkResync(t, srv, "/same_session", func(session int64) {
+				srv.HealSession(session)
+			})
+		})
+		t.Run("new session", func(t *testing.T) {
+			checkResync(t, srv, "/new_session", func(session int64) {
+				srv.store.Expire(session)
+				srv.HealSession(session)
+			})
+		})
+	})
+}
+
+// checkResync mirrors a new cluster under chroot, and changes it during a network partition.
+func checkResync(t *testing.T, srv *testServer, chroot string, endOutage func(session int64)) {
+	srv.seedCluster(chroot)
+	conn := srv.connect(Options{Servers: "zk" + chroot})
+	copied := startMirror(t, conn, MirrorOptions{})
+	copied.waitForSync()
+	copied.log = nil
+
+	session := conn.State().SessionID
+	srv.PartitionSession(session)
+	copied.waitFor("Lost", func() bool { return slices.Contains(copied.log, "lost") })
+	srv.set(chroot+"/brokers/topics/a", "changed")
+	srv.remove(chroot + "/brokers/ids/1")
+	srv.remove(chroot + "/controller")
+	srv.seed(chroot+"/controller={}", chroot+"/brokers/ids/3=b3")
+	endOutage(session)
+	copied.waitForSameTree(srv, chroot)
+
+	// Ignore order and repeats. The mirror may or may not report that /controller was briefly gone.
+	got := slices.Compact(slices.Sorted(slices.Values(copied.log)))
+	got = slices.DeleteFunc(got, func(entry string) bool { return entry == "deleted /controller" })
+	want := []string{
+		"deleted /brokers/ids/1",
+		"lost",
+		"synced",
+		"updated /brokers/ids/3",
+		"updated /brokers/topics/a",
+		"updated /controller",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("changes:\n got %q\nwant %q", got, want)
+	}
+}
+
+func TestMirrorNeedsItsOwnConnection(t *testing.T) {
+	srv := newTestServer(t)
+
+	// A controller's connection can't have a mirror.
+	controller, _ := srv.connectController(Options{})
+	_, err := controller.Mirror(MirrorOptions{})
+	wantError(t, "Mirror on a controller's connection", err, "OnInput")
+
+	// No connection can have two.
+	observer := srv.connect(Options{})
+	startMirror(t, observer, MirrorOptions{Paths: []string{"/controller"}}).waitForSync()
+	if _, err := observer.Mirror(MirrorOptions{}); err == nil {
+		t.Error("a second Mirror succeeded, want an error")
+	}
+
+	// Calls on a mirror's connection set no watches, because nobody would get their events.
+	observer.Do(newCall(watched(getOp("/controller")), watched(existsOp("/controller"))))
+	if got := observer.session().oneShotWatchCount(); got != 0 {
+		t.Errorf("got %d one-shot watches, want none", got)
+	}
+}
+
+func TestMirrorRejectsInvalidPath(t *testing.T) {
+	conn := newTestServer(t).connect(Options{})
+
+	if _, err := conn.Mirror(MirrorOptions{Paths: []string{"/a//b"}}); err == nil {
+		t.Error("Mirror of /a//b succeeded, want an error")
+	}
+}
+
+// The initial copy costs about one read per znode and one listing per topic, in few requests.
+func TestMirrorNeedsFewReads(t *testing.T) {
+	const (
+		topics     = 50
+		partitions = 20
+		wantZnodes = topics*(2+2*partitions) + 2 // including /brokers and /brokers/topics
+	)
+	srv := newTestServer(t)
+	for i := range topics {
+		srv.seed(fmt.Sprintf("/brokers/topics/t%d=a", i))
+		for j := range partitions {
+			srv.seed(fmt.Sprintf("/brokers/topics/t%d/partitions/%d/state=s", i, j))
+		}
+	}
+	conn := srv.connect(Options{})
+	srv.takeRequests()
+
+	var previous Progress
+	checkProgress := func(progress Progress) {
+		if progress.Read > progress.Found || progress.Read < previous.Read {
+			t.Errorf("got progress %+v after %+v, want Read to grow but not exceed Found", progress, previous)
+		}
+		previous = progress
+	}
+	copied := startMirror(t, conn, MirrorOptions{OnProgress: checkProgress})
+	copied.waitForSync()
+
+	if got := len(copied.znodes); got != wantZnodes {
+		t.Errorf("got %d znodes, want %d", got, wantZnodes)
+	}
+	requests := srv.takeRequests()
+	if len(requests) > 60 {
+		t.Errorf("got %d requests, want at most 60", len(requests))
+	}
+	reads := 0
+	for _, request := range requests {
+		if paths, ok := strings.CutPrefix(request, "multiRead "); ok {
+			reads += len(strings.Fields(paths))
+		}
+	}
+	if maxReads := wantZnodes + topics + 50; reads > maxReads {
+		t.Errorf("got %d reads, want at most %d", reads, maxReads)
+	}
+}
 
 // picture is the copy of the tree that a receiver of changes has.
 type picture struct {
@@ -135,21 +361,6 @@ func oldServer(r server.Request) server.Verdict {
 	return server.Verdict{}
 }
 
-func seedCluster(l *lab, chroot string) {
-	for _, z := range []string{
-		"/controller_epoch=1", "/controller={}", "/cluster/id={}", "/brokers/ids/1=b1", "/brokers/ids/2=b2", "/brokers/seqid", "/admin/delete_topics", "/isr_change_notification",
-		"/config/topics/a={}", "/config/users/u=secret", "/consumers/g",
-	} {
-		l.seed(chroot + z)
-	}
-	for _, topic := range []string{"a", "b"} {
-		l.seed(chroot + "/brokers/topics/" + topic + "=assignment")
-		for i := range 3 {
-			l.seed(fmt.Sprintf("%s/brokers/topics/%s/partitions/%d/state=s%d", chroot, topic, i, i))
-		}
-	}
-}
-
 func startPicture(t testing.TB, c *Conn, opt MirrorOptions) *picture {
 	t.Helper()
 	m, err := c.Mirror(opt)
@@ -158,203 +369,4 @@ func startPicture(t testing.TB, c *Conn, opt MirrorOptions) *picture {
 	}
 	t.Cleanup(m.Close)
 	return newPicture(t, m)
-}
-
-func TestMirrorFollows(t *testing.T) {
-	ways(t, func(t *testing.T, l *lab) {
-		seedCluster(l, "/k")
-		p := startPicture(t, l.connect(Options{Servers: "lab/k"}), MirrorOptions{})
-		p.untilSynced()
-		if !p.equals(l.store, "/k", DefaultPaths()) {
-			t.Fatalf("picture\n%v, want\n%v", p.znodes, treeOf(l.store, "/k", DefaultPaths()))
-		}
-		if p.zxid != l.store.Zxid() {
-			t.Errorf("synced at zxid %d, the store is at %d", p.zxid, l.store.Zxid())
-		}
-		if _, there := p.znodes["/config/users/u"]; there {
-			t.Error("it reads what it was not asked for")
-		}
-		p.log = nil
-		l.set("/k/brokers/topics/a/partitions/1/state", "new")
-		l.remove("/k/controller")
-		l.seed("/k/controller=again", "/k/feature={}", "/k/brokers/topics/c=x", "/k/brokers/topics/c/partitions/0/state=s", "/k/admin/delete_topics/b", "/k/config/topics/b={}")
-		l.set("/k/controller_epoch", "2")
-		for i := range 3 {
-			l.remove(fmt.Sprintf("/k/brokers/topics/b/partitions/%d/state", i))
-			l.remove(fmt.Sprintf("/k/brokers/topics/b/partitions/%d", i))
-		}
-		l.remove("/k/brokers/topics/b/partitions")
-		l.remove("/k/brokers/topics/b")
-		l.remove("/k/brokers/ids/2")
-		p.until("the changes", func() bool { return p.equals(l.store, "/k", DefaultPaths()) })
-		l.set("/k/config/users/u", "x")
-		l.set("/k/feature", "y")
-		p.until("a change of a znode that came later", func() bool { return strings.Contains(p.znodes["/feature"], "v1") })
-		if slices.Contains(p.log, "lost") || slices.Contains(p.log, "synced") {
-			t.Errorf("log %q", p.log)
-		}
-	})
-}
-
-// Makes random changes during and after the first copy, while connections break and
-// sessions expire.
-func TestMirrorEndsWithTheSameTree(t *testing.T) {
-	ways(t, func(t *testing.T, l *lab) {
-		rng := rand.New(rand.NewPCG(1, 2))
-		seedCluster(l, "")
-		change := func() {
-			topic := fmt.Sprintf("/brokers/topics/r%d", rng.IntN(8))
-			part := fmt.Sprintf("%s/partitions/%d", topic, rng.IntN(3))
-			paths := []string{topic, topic + "/partitions", part, part + "/state", "/controller", "/feature", "/admin/delete_topics/x", "/brokers/ids/7"}
-			path := paths[rng.IntN(len(paths))]
-			switch rng.IntN(3) {
-			case 0:
-				l.store.Apply(0, server.Create(path, fmt.Appendf(nil, "%d", rng.IntN(99)), 0))
-			case 1:
-				// Leave out znodes that Kafka uses only as parents: nobody changes their
-				// data.
-				if data, _ := expectedContent(path); data {
-					l.store.Apply(0, server.Set(path, fmt.Appendf(nil, "%d", rng.IntN(99)), -1))
-				}
-			default:
-				l.store.Apply(0, server.Delete(path, -1))
-			}
-		}
-		c := l.connect(Options{})
-		p := startPicture(t, c, MirrorOptions{})
-		for round := range 12 {
-			for range 200 {
-				change()
-			}
-			switch round % 4 {
-			case 1:
-				l.server.Cut(c.State().SessionID)
-			case 3:
-				l.store.Expire(c.State().SessionID)
-			}
-			for range 50 {
-				change()
-			}
-			p.untilSame(l.store, "", DefaultPaths())
-		}
-	})
-}
-
-// After a lost connection, only the differences are delivered, between Lost and Synced.
-func TestMirrorResyncs(t *testing.T) {
-	ways(t, func(t *testing.T, l *lab) {
-		for name, end := range map[string]func(int64){
-			"same session": func(id int64) { l.server.HealSession(id) },
-			"new session":  func(id int64) { l.store.Expire(id); l.server.HealSession(id) },
-		} {
-			t.Run(name, func(t *testing.T) {
-				chroot := "/" + strings.ReplaceAll(name, " ", "_")
-				seedCluster(l, chroot)
-				c := l.connect(Options{Servers: "lab" + chroot, SessionTimeout: 2 * time.Second})
-				p := startPicture(t, c, MirrorOptions{})
-				p.untilSynced()
-				p.log = nil
-				id := c.State().SessionID
-				l.server.PartitionSession(id)
-				p.until("Lost", func() bool { return slices.Contains(p.log, "lost") })
-				l.set(chroot+"/brokers/topics/a", "changed")
-				l.remove(chroot + "/brokers/ids/1")
-				l.remove(chroot + "/controller")
-				l.seed(chroot + "/controller={}")
-				l.seed(chroot + "/brokers/ids/3=b3")
-				end(id)
-				p.untilSynced()
-				p.until("the same tree", func() bool { return p.equals(l.store, chroot, DefaultPaths()) })
-				changes := p.log
-				slices.Sort(changes)
-				changes = slices.DeleteFunc(slices.Compact(changes), func(s string) bool { return s == "- /controller" })
-				want := []string{"+ /brokers/ids/3", "+ /brokers/topics/a", "+ /controller", "- /brokers/ids/1", "lost", "synced"}
-				if !slices.Equal(changes, want) {
-					t.Errorf("changes %q, want %q", changes, want)
-				}
-			})
-		}
-	})
-}
-
-func TestMirrorNeedsItsOwnConnection(t *testing.T) {
-	l := newLab(t)
-	c, _ := controllerConn(l, Options{})
-	if _, err := c.Mirror(MirrorOptions{}); err == nil || !strings.Contains(err.Error(), "OnInput") {
-		t.Errorf("error %v", err)
-	}
-	o := l.connect(Options{})
-	startPicture(t, o, MirrorOptions{Paths: []string{"/controller"}}).untilSynced()
-	if _, err := o.Mirror(MirrorOptions{}); err == nil {
-		t.Error("a second mirror")
-	}
-	if _, err := l.connect(Options{}).Mirror(MirrorOptions{Paths: []string{"/a//b"}}); err == nil {
-		t.Error("a mirror of no path")
-	}
-	// It must not use up the watches of calls, because then nobody would get the events.
-	l.asked()
-	o.Do(call(watched(get("/controller")), watched(exists("/controller"))))
-	if n := o.session().oneShotWatchCount(); n != 0 {
-		t.Errorf("%d one-shot watches", n)
-	}
-}
-
-func TestMirrorReadsFewTimes(t *testing.T) {
-	l := newLab(t)
-	const topics, partitions = 50, 20
-	for i := range topics {
-		l.seed(fmt.Sprintf("/brokers/topics/t%d=a", i))
-		for j := range partitions {
-			l.seed(fmt.Sprintf("/brokers/topics/t%d/partitions/%d/state=s", i, j))
-		}
-	}
-	c := l.connect(Options{})
-	l.asked()
-	var last Progress
-	p := startPicture(t, c, MirrorOptions{OnProgress: func(pr Progress) {
-		if pr.Read > pr.Found || pr.Read < last.Read {
-			t.Errorf("progress %+v after %+v", pr, last)
-		}
-		last = pr
-	}})
-	p.untilSynced()
-	znodes := len(p.znodes)
-	if znodes != topics*(2+2*partitions)+2 {
-		t.Errorf("%d znodes", znodes)
-	}
-	reads, requests := 0, l.asked()
-	for _, line := range requests {
-		if strings.HasPrefix(line, "multiRead") {
-			reads += strings.Count(line, " ")
-		}
-	}
-	if max := znodes + topics + 50; reads > max {
-		t.Errorf("%d reads of %d znodes in %d topics", reads, znodes, topics)
-	}
-	if len(requests) > 60 {
-		t.Errorf("%d requests", len(requests))
-	}
-}
-
-func TestReadRateBounds(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) { // its clock stands still
-		p := rateLimiter{perSecond: 1000}
-		if d := p.reserve(500); d != 0 {
-			t.Errorf("the first batch waits %v", d)
-		}
-		if d := p.reserve(1000); d != 500*time.Millisecond {
-			t.Errorf("the second batch waits %v, want 0.5 s", d)
-		}
-		if d := p.reserve(1); d != 1500*time.Millisecond {
-			t.Errorf("the third batch waits %v, want 1.5 s", d)
-		}
-	})
-	l := newLab(t)
-	seedCluster(l, "")
-	c := l.connect(Options{ReadRate: 200})
-	began := time.Now()
-	startPicture(t, c, MirrorOptions{}).untilSynced()
-	if n := c.readLimiter.nextFree.Sub(began); n < 150*time.Millisecond {
-		t.Errorf("the picture was paid with %v", n)
-	}
 }

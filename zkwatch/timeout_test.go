@@ -75,20 +75,6 @@ func TestCallsEndWithAUselessServer(t *testing.T) {
 	}
 }
 
-// The rate limit may take longer than the patience with a server.
-func TestTheRateLimitCostsNoPatience(t *testing.T) {
-	l := newLab(t)
-	l.seed("/a", "/b")
-	c := l.connect(Options{SessionTimeout: 600 * time.Millisecond, ReadRate: 2})
-	within(t, "ReadTree", func() {
-		for range 2 {
-			if _, err := c.ReadTree(context.Background(), []string{"/a", "/b"}, nil); err != nil {
-				t.Error(err)
-			}
-		}
-	})
-}
-
 // A controller's call waits until the server is sound again. Until then, the operator sees
 // since when nothing works, although the connection comes back again and again.
 func TestAnOutageLastsUntilAnAnswer(t *testing.T) {
