@@ -12,90 +12,159 @@ import (
 	"kstate/model"
 )
 
-// loadLabTopics creates topics in a lab.
-func loadLabTopics(l *lab, topics, partitions int) (znodes int) {
-	list := []server.Znode{{Path: "/brokers"}, {Path: "/brokers/topics"}, {Path: "/controller_epoch", Data: []byte("1")}}
+// This file measures the memory and time that a Conn needs for a large cluster.
+
+const typicalPartitionState = `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":[1,2,3]}`
+
+// loadTopics fills an empty server with topics of a realistic size. It returns the number of znodes
+// at and below /brokers/topics.
+func loadTopics(srv *testServer, topics, partitions int) int {
+	znodes := []server.Znode{
+		{Path: "/brokers"},
+		{Path: "/brokers/topics"},
+		{Path: "/controller_epoch", Data: []byte("1")},
+	}
 	for i := range topics {
 		topic := fmt.Sprintf("/brokers/topics/topic-%04d", i)
-		list = append(list, server.Znode{Path: topic, Data: []byte(strings.Repeat("x", 30*partitions))}, server.Znode{Path: topic + "/partitions"})
+		znodes = append(znodes,
+			server.Znode{Path: topic, Data: []byte(strings.Repeat("x", 30*partitions))},
+			server.Znode{Path: topic + "/partitions"})
 		for j := range partitions {
-			p := fmt.Sprintf("%s/partitions/%d", topic, j)
-			list = append(list, server.Znode{Path: p}, server.Znode{Path: p + "/state", Data: []byte(`{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":[1,2,3]}`)})
+			partition := fmt.Sprintf("%s/partitions/%d", topic, j)
+			znodes = append(znodes,
+				server.Znode{Path: partition},
+				server.Znode{Path: partition + "/state", Data: []byte(typicalPartitionState)})
 		}
 	}
-	if err := l.store.Load(list); err != nil {
-		l.t.Fatal(err)
-	}
-	return len(list) - 2 // those at and below /brokers/topics
+	must(srv.t, srv.store.Load(znodes))
+	return len(znodes) - 2 // without /brokers and /controller_epoch
 }
 
-func heap() int64 {
+// countInitialChanges discards a mirror's changes up to Synced, and returns their number.
+func countInitialChanges(mirror *Mirror) int {
+	count := 0
+	for changes := range mirror.Changes() {
+		for _, change := range changes {
+			if change.Mark == Synced {
+				return count
+			}
+			count++
+		}
+	}
+	return count
+}
+
+func liveHeapBytes() int64 {
 	runtime.GC()
-	runtime.GC()
-	var ms runtime.MemStats
-	runtime.ReadMemStats(&ms)
-	return int64(ms.HeapAlloc)
+	runtime.GC() // a sync.Pool keeps its contents for one more cycle
+	var stats runtime.MemStats
+	runtime.ReadMemStats(&stats)
+	return int64(stats.HeapAlloc)
 }
 
-// A mirror must not keep the data of the znodes.
-func TestMirrorHoldsLittle(t *testing.T) {
-	l := newLab(t)
-	znodes := loadLabTopics(l, 100, 100)
-	c := l.connect(Options{})
-	l.onRequest(nil)
-	before := heap()
-	p := startPicture(t, c, MirrorOptions{Paths: []string{model.TopicsPath}})
-	for synced, n := false, 0; !synced; {
-		for _, ch := range <-p.m.Changes() {
-			n++
-			synced = synced || ch.Mark == Synced
-		}
-		if synced && n != znodes+1 {
-			t.Errorf("%d changes for %d znodes", n, znodes)
-		}
+func TestMirrorDoesNotRetainZnodeData(t *testing.T) {
+	srv := newTestServer(t)
+	znodes := loadTopics(srv, 100, 100)
+	conn := srv.connect(Options{})
+	heapBefore := liveHeapBytes()
+
+	mirror := startMirror(t, conn, MirrorOptions{Paths: []string{model.TopicsPath}}).mirror
+	if got := countInitialChanges(mirror); got != znodes {
+		t.Errorf("got %d changes, want one for each of the %d znodes", got, znodes)
 	}
-	l.asked()
-	per := (heap() - before) / int64(znodes)
-	t.Logf("%d bytes of heap per znode", per)
-	if per > 300 {
-		t.Errorf("%d bytes of heap per znode", per)
+
+	srv.takeRequests() // the recorded requests are on the same heap
+	bytesPerZnode := (liveHeapBytes() - heapBefore) / int64(znodes)
+	runtime.KeepAlive(mirror)
+	t.Logf("%d bytes of heap per znode", bytesPerZnode)
+	if bytesPerZnode > 300 {
+		t.Errorf("got %d bytes of heap per znode, want at most 300", bytesPerZnode)
 	}
-	runtime.KeepAlive(p)
 }
 
+// BenchmarkDo measures the time per operation, first with a call for each, then with all in one call.
 func BenchmarkDo(b *testing.B) {
-	l := newLab(b)
-	loadLabTopics(l, 1, 1000)
-	c := l.connect(Options{Gate: Controller()})
-	l.onRequest(nil)
-	path := func(i int) string { return fmt.Sprintf("/brokers/topics/topic-0000/partitions/%d/state", i%1000) }
+	const partitions = 1000
+	srv := newTestServer(b)
+	loadTopics(srv, 1, partitions)
+	conn := srv.connect(Options{Gate: Controller()})
+	statePath := func(i int) string {
+		return fmt.Sprintf("/brokers/topics/topic-0000/partitions/%d/state", i%partitions)
+	}
+
 	b.Run("one get", func(b *testing.B) {
 		for i := range b.N {
-			c.Do(call(get(path(i))))
+			conn.Do(newCall(getOp(statePath(i))))
 		}
 	})
-	for name, op := range map[string]func(int) model.Op{
-		"gets": func(i int) model.Op { return get(path(i)) }, "exists": func(i int) model.Op { return exists(path(i)) },
-		"fenced sets": func(i int) model.Op { return set(path(i), "x", -1) },
-	} {
-		b.Run(name, func(b *testing.B) {
-			k := &model.Call{Fenced: true}
+
+	batches := []struct {
+		name  string
+		newOp func(path string) model.Op
+	}{
+		{"gets", getOp},
+		{"exists", existsOp},
+		{"fenced sets", func(path string) model.Op { return setOp(path, "x", anyVersion) }},
+	}
+	for _, batch := range batches {
+		b.Run(batch.name, func(b *testing.B) {
+			call := fencedCall(0)
 			for i := range b.N {
-				k.Ops = append(k.Ops, op(i))
+				call.Ops = append(call.Ops, batch.newOp(statePath(i)))
 			}
 			b.ResetTimer()
-			c.Do(k)
+			conn.Do(call)
 		})
 	}
 }
 
+// Mirrors 100,000 partitions from the in-process server.
 func BenchmarkMirror100k(b *testing.B) {
-	l := newLab(b)
-	znodes := loadLabTopics(l, 1000, 100)
-	c := l.connect(Options{})
+	srv := newTestServer(b)
+	znodes := loadTopics(srv, 1000, 100)
+	conn := srv.connect(Options{})
 	for b.Loop() {
-		measureScale(b, c, znodes)
+		compareMirrorWithMultiRead(b, conn, znodes)
 	}
+}
+
+// compareMirrorWithMultiRead logs how long a mirror's initial copy of all topics takes, and how long
+// it takes to get the same znodes if their paths are known. Each time is the best of three.
+func compareMirrorWithMultiRead(b *testing.B, conn *Conn, wantZnodes int) {
+	b.Helper()
+	roots := []string{model.TopicsPath}
+
+	// Read once before measuring, to warm up the server and to get the paths.
+	znodes, err := conn.ReadTree(b.Context(), roots, nil)
+	must(b, err)
+	if len(znodes) != wantZnodes {
+		b.Fatalf("ReadTree: got %d znodes, want %d", len(znodes), wantZnodes)
+	}
+	getAll := newCall()
+	for _, znode := range znodes {
+		getAll.Ops = append(getAll.Ops, getOp(znode.Path))
+	}
+
+	bestMultiRead := time.Hour
+	bestMirror := time.Hour
+	for range 3 {
+		start := time.Now()
+		conn.Do(getAll)
+		bestMultiRead = min(bestMultiRead, time.Since(start))
+
+		mirror, err := conn.Mirror(MirrorOptions{Paths: roots})
+		must(b, err)
+		start = time.Now()
+		changes := countInitialChanges(mirror)
+		bestMirror = min(bestMirror, time.Since(start))
+		mirror.Close()
+		if changes != wantZnodes {
+			b.Fatalf("Mirror: got %d changes, want %d", changes, wantZnodes)
+		}
+	}
+
+	b.Logf("%d znodes: plain multiRead %v, mirror %v (%.1f times as long; the aim is 5)",
+		wantZnodes, bestMultiRead, bestMirror, float64(bestMirror)/float64(bestMultiRead))
 }
 
 // measureScale compares the first copy of a mirror with a plain multiRead.
