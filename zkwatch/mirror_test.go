@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"kstate/internal/zk/server"
 )
@@ -239,110 +238,6 @@ func TestMirrorNeedsFewReads(t *testing.T) {
 	}
 }
 
-// picture is the copy of the tree that a receiver of changes has.
-type picture struct {
-	t      testing.TB
-	m      *Mirror
-	znodes map[string]string // by path: data, version and czxid, or the error
-	log    []string          // changes since the last check, without those of the first copy
-	synced bool
-	zxid   int64
-}
-
-func newPicture(t testing.TB, m *Mirror) *picture {
-	return &picture{t: t, m: m, znodes: map[string]string{}}
-}
-
-func (p *picture) apply(ch Change) {
-	switch {
-	case ch.Mark == Synced:
-		p.synced, p.zxid = true, ch.Zxid
-		p.log = append(p.log, "synced")
-	case ch.Mark == Lost:
-		p.synced = false
-		p.log = append(p.log, "lost")
-	case ch.Deleted:
-		delete(p.znodes, ch.Path)
-		p.log = append(p.log, "- "+ch.Path)
-	case ch.Err != nil:
-		p.znodes[ch.Path] = ch.Err.Error()
-		p.log = append(p.log, "! "+ch.Path)
-	default:
-		p.znodes[ch.Path] = shown(ch.Data, ch.Stat.Version, ch.Stat.Czxid)
-		p.log = append(p.log, "+ "+ch.Path)
-	}
-}
-
-func shown(data []byte, version int32, czxid int64) string {
-	if data == nil {
-		return fmt.Sprintf("null v%d c%d", version, czxid)
-	}
-	return fmt.Sprintf("%q v%d c%d", data, version, czxid)
-}
-
-// until receives changes until the condition is true.
-func (p *picture) until(what string, holds func() bool) {
-	p.t.Helper()
-	deadline := time.After(limit)
-	for !holds() {
-		select {
-		case list, ok := <-p.m.Changes():
-			if !ok {
-				p.t.Fatalf("the channel was closed while waiting for %s", what)
-			}
-			for _, ch := range list {
-				p.apply(ch)
-			}
-		case <-deadline:
-			p.t.Fatalf("waited %v for %s; last changes %q", limit, what, p.log[max(0, len(p.log)-20):])
-		}
-	}
-}
-
-func (p *picture) untilSynced() {
-	p.t.Helper()
-	p.until("Synced", func() bool { return p.synced })
-}
-
-// untilSame receives changes until the copy is synced and equal to the store's tree.
-func (p *picture) untilSame(store *server.Store, chroot string, roots []string) {
-	p.t.Helper()
-	defer func() {
-		p.t.Helper()
-		if !p.t.Failed() {
-			return
-		}
-		want := treeOf(store, chroot, roots)
-		for path, v := range want {
-			if p.znodes[path] != v {
-				p.t.Logf("%s is %q, want %q; known %+v, generation %d", path, p.znodes[path], v, p.m.known.get(path), p.m.pass)
-			}
-		}
-		for path, v := range p.znodes {
-			if want[path] == "" {
-				p.t.Logf("%s is %q and should be gone", path, v)
-			}
-		}
-	}()
-	p.until("the same tree", func() bool { return p.synced && p.equals(store, chroot, roots) })
-}
-
-// equals reports whether the copy equals the store's tree below the roots.
-func (p *picture) equals(store *server.Store, chroot string, roots []string) bool {
-	return maps.Equal(p.znodes, treeOf(store, chroot, roots))
-}
-
-func treeOf(store *server.Store, chroot string, roots []string) map[string]string {
-	want := map[string]string{}
-	for _, root := range roots {
-		store.Walk(chroot+root, func(path string, data []byte, st server.Stat) bool {
-			want[strings.TrimPrefix(path, chroot)] = shown(data, st.Version, st.Czxid)
-			return true
-		})
-	}
-	return want
-}
-
 // ways runs a test twice: with a server that has multiRead and addWatch, and with one that
 // doesn't.
 func ways(t *testing.T, f func(t *testing.T, l *lab)) {
@@ -359,14 +254,4 @@ func oldServer(r server.Request) server.Verdict {
 		return server.Verdict{Code: server.Unimplemented}
 	}
 	return server.Verdict{}
-}
-
-func startPicture(t testing.TB, c *Conn, opt MirrorOptions) *picture {
-	t.Helper()
-	m, err := c.Mirror(opt)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(m.Close)
-	return newPicture(t, m)
 }

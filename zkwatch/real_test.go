@@ -3,9 +3,10 @@
 package zkwatch
 
 import (
-	"context"
+	"errors"
 	"fmt"
 	"maps"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -17,198 +18,253 @@ import (
 	"kstate/model"
 )
 
-// realServers are Kafka releases, chosen for the ZooKeeper that comes with them: one has
-// recursive watches and multiRead, the other doesn't.
-var realServers = []struct{ name, release string }{{"ZooKeeper 3.8.4", "3.9.2"}, {"ZooKeeper 3.5", "2.4.1"}}
+// These tests repeat the main scenarios of this package against real ZooKeeper servers.
+// helpers_call_test.go explains the notation for calls and their result codes.
 
-func onReal(t *testing.T, f func(t *testing.T, z *realkafka.ZooKeeper, other *zk.Conn)) {
-	for _, r := range realServers {
-		t.Run(r.name, func(t *testing.T) {
-			z := realkafka.StartZooKeeper(t, realkafka.Require(t, r.release))
-			f(t, z, realkafka.Dial(t, z.Addr))
+// A realServer is a running ZooKeeper, and a plain client with which a test changes its znodes.
+type realServer struct {
+	address   string
+	client    *zk.Conn
+	multiRead bool // it supports multiRead and recursive watches
+}
+
+func forEachRealServer(t *testing.T, test func(t *testing.T, srv realServer)) {
+	versions := []struct {
+		name         string
+		kafkaRelease string // a release that comes with this ZooKeeper
+		multiRead    bool
+	}{
+		{"ZooKeeper 3.8.4", "3.9.2", true},
+		{"ZooKeeper 3.5", "2.4.1", false},
+	}
+	for _, version := range versions {
+		t.Run(version.name, func(t *testing.T) {
+			address := realkafka.StartZooKeeper(t, realkafka.Require(t, version.kafkaRelease)).Addr
+			test(t, realServer{address: address, client: realkafka.Dial(t, address), multiRead: version.multiRead})
 		})
 	}
 }
 
-// plant creates znodes and their parents. Each is given as path or path=data.
-func plant(t testing.TB, conn *zk.Conn, znodes ...string) {
+// seed creates znodes and their missing parents. Each znode is "path=data", or just "path" for null data.
+func (s realServer) seed(t testing.TB, znodes ...string) {
 	t.Helper()
-	for _, z := range znodes {
-		path, data, hasData := strings.Cut(z, "=")
-		for i := 1; i < len(path); i++ {
-			if path[i] == '/' {
-				if _, err := conn.Create(path[:i], nil, 0, zk.WorldACL(zk.PermAll)); err != nil && err != zk.ErrNodeExists {
-					t.Fatal(err)
-				}
+	for _, znode := range znodes {
+		path, data := parseSeed(znode)
+		for _, parent := range ancestorsOf(path) {
+			_, err := s.client.Create(parent, nil, 0, zk.WorldACL(zk.PermAll))
+			if !errors.Is(err, zk.ErrNodeExists) {
+				must(t, err)
 			}
 		}
-		var payload []byte
-		if hasData {
-			payload = []byte(data)
-		}
-		_, err := conn.Create(path, payload, 0, zk.WorldACL(zk.PermAll))
+		_, err := s.client.Create(path, data, 0, zk.WorldACL(zk.PermAll))
 		must(t, err)
 	}
 }
 
+func (s realServer) set(t testing.TB, path, data string) {
+	t.Helper()
+	_, err := s.client.Set(path, []byte(data), anyVersion)
+	must(t, err)
+}
+
 func TestRealCalls(t *testing.T) {
-	onReal(t, func(t *testing.T, z *realkafka.ZooKeeper, other *zk.Conn) {
-		plant(t, other, "/k/controller_epoch=0", "/k/brokers/topics/t=a", "/k/brokers/topics/e=", "/k/brokers/topics/n")
-		in := newStream[string]()
-		states := newStream[State]()
-		c := dialTest(t, Options{Servers: z.Addr + "/k", SessionTimeout: 6 * time.Second, Gate: Controller(), OnState: states.put,
-			OnInput: func(s model.Input) { in.put(s.String()) }})
-		r := c.Do(call(watched(get("/brokers/topics/t")), watched(exists("/controller")), watched(children("/brokers/topics")), get("/brokers/topics/e"), get("/brokers/topics/n"), get("/none")))
-		wantCodes(t, r, "OK NONODE OK OK OK NONODE")
-		if r.Ops[3].Data == nil || r.Ops[4].Data != nil {
-			t.Errorf("empty %#v, null %#v", r.Ops[3].Data, r.Ops[4].Data)
+	const topic, emptyTopic, nullTopic = "/brokers/topics/t", "/brokers/topics/e", "/brokers/topics/n"
+	forEachRealServer(t, func(t *testing.T, srv realServer) {
+		srv.seed(t, "/k/controller_epoch=0", "/k/brokers/topics/t=a", "/k/brokers/topics/e=", "/k/brokers/topics/n")
+		inputs := newRecorder[string]()
+		states := newRecorder[State]()
+		conn := mustDial(t, Options{
+			Servers:        srv.address + "/k",
+			SessionTimeout: 6 * time.Second,
+			Gate:           Controller(),
+			OnState:        states.add,
+			OnInput:        func(input model.Input) { inputs.add(input.String()) },
+		})
+
+		// Set three watches, and read empty and null data.
+		result := conn.Do(newCall(
+			watched(getOp(topic)),
+			watched(existsOp("/controller")),
+			watched(childrenOp("/brokers/topics")),
+			getOp(emptyTopic),
+			getOp(nullTopic),
+			getOp("/none"),
+		))
+		wantCodes(t, result, "OK NONODE OK OK OK NONODE")
+		if result.Ops[3].Data == nil {
+			t.Errorf("%s: got null data, want empty data", emptyTopic)
 		}
-		controller := create("/controller", "me")
-		controller.Ephemeral = true
-		elect := call(controller, set("/controller_epoch", "1", 0))
-		elect.Atomic = true
-		r = c.Do(elect)
-		wantCodes(t, r, "OK OK")
-		if r.Ops[0].Stat.Czxid != r.Ops[1].Stat.Mzxid {
-			t.Errorf("stats %+v", r.Ops)
+		if got := result.Ops[4].Data; got != nil {
+			t.Errorf("%s: got %#v, want null data", nullTopic, got)
 		}
-		fenced := call(set("/brokers/topics/t", "b", 0), set("/brokers/topics/e", "b", 9), create("/brokers/topics/new", "x"), remove("/brokers/topics/n", -1))
-		fenced.Fenced, fenced.Epoch = true, 1
-		wantCodes(t, c.Do(fenced), "OK BADVERSION OK OK")
-		fenced.Epoch = 0
-		wantCodes(t, c.Do(fenced), "BADVERSION/RUNTIMEINCONSISTENCY BADVERSION/RUNTIMEINCONSISTENCY BADVERSION/RUNTIMEINCONSISTENCY BADVERSION/RUNTIMEINCONSISTENCY")
-		for _, want := range []string{"NodeCreated /controller", "NodeDataChanged /brokers/topics/t", "NodeChildrenChanged /brokers/topics"} {
-			if got := in.next(t, want); got != "watch fired: "+want {
-				t.Errorf("input %q, want %s", got, want)
-			}
+
+		// Become the controller in one transaction.
+		result = conn.Do(atomicCall(ephemeral(createOp("/controller", "me")), setOp("/controller_epoch", "1", 0)))
+		wantCodes(t, result, "OK OK")
+		if created, modified := result.Ops[0].Stat.Czxid, result.Ops[1].Stat.Mzxid; created != modified {
+			t.Errorf("got zxid %d for /controller and %d for its epoch, want the same", created, modified)
 		}
-		// The server is silent for a while. The session and its watches must survive that.
-		wantCodes(t, c.Do(call(watched(get("/brokers/topics/t")))), "OK")
-		session := c.State().SessionID
-		c.session().currentLink().Close()
-		awaitPhase(t, states, Disconnected)
-		wantCodes(t, c.Do(call(exists("/controller"))), "OK")
-		if c.State().SessionID != session {
-			t.Error("another session")
+
+		// Fenced writes work with the epoch's new znode version, and all fail with the old one.
+		writes := []model.Op{
+			setOp(topic, "b", 0),
+			setOp(emptyTopic, "b", 9),
+			createOp("/brokers/topics/new", "x"),
+			deleteOp(nullTopic, anyVersion),
 		}
-		_, err := other.Set("/k/brokers/topics/t", []byte("c"), -1)
-		must(t, err)
-		if got := in.next(t, "an event"); got != "watch fired: NodeDataChanged /brokers/topics/t" {
-			t.Errorf("input %q", got)
+		wantCodes(t, conn.Do(fencedCall(1, writes...)), "OK BADVERSION OK OK")
+		const fencedOff = "BADVERSION/RUNTIMEINCONSISTENCY"
+		wantCodes(t, conn.Do(fencedCall(0, writes...)), fencedOff+" "+fencedOff+" "+fencedOff+" "+fencedOff)
+
+		// The writes so far have fired the three watches.
+		wantNextInput(t, inputs, "watch fired: NodeCreated /controller")
+		wantNextInput(t, inputs, "watch fired: NodeDataChanged /brokers/topics/t")
+		wantNextInput(t, inputs, "watch fired: NodeChildrenChanged /brokers/topics")
+
+		// The session and a new watch survive a lost connection.
+		wantCodes(t, conn.Do(newCall(watched(getOp(topic)))), "OK")
+		session := conn.State().SessionID
+		conn.session().currentLink().Close()
+		waitForPhase(t, states, Disconnected)
+		wantCodes(t, conn.Do(newCall(existsOp("/controller"))), "OK")
+		if got := conn.State().SessionID; got != session {
+			t.Errorf("got session 0x%x after reconnecting, want 0x%x", got, session)
 		}
-		if r := c.Do(call(get("/brokers/topics/t"))); string(r.Ops[0].Data) != "c" {
-			t.Errorf("%+v", r.Ops[0])
+		srv.set(t, "/k"+topic, "c")
+		wantNextInput(t, inputs, "watch fired: NodeDataChanged /brokers/topics/t")
+		if got := conn.Do(newCall(getOp(topic))).Ops[0]; string(got.Data) != "c" {
+			t.Errorf("%s: got %+v, want the data c", topic, got)
 		}
 	})
 }
 
 func TestRealExpiry(t *testing.T) {
-	onReal(t, func(t *testing.T, z *realkafka.ZooKeeper, other *zk.Conn) {
-		plant(t, other, "/controller_epoch=0")
-		in := newStream[string]()
-		tape := &tape{}
-		c := dialTest(t, Options{Servers: z.Addr, Dialer: tape.dial, SessionTimeout: 3 * time.Second, Gate: Controller(), OnInput: func(s model.Input) { in.put(s.String()) }})
-		controller := create("/controller", "me")
-		controller.Ephemeral = true
-		wantCodes(t, c.Do(call(controller)), "OK")
-		// Take over the session on another connection and end it.
-		tape.end(t, z.Addr)
-		if got := in.next(t, "the expiry"); got != "ZooKeeper session expired" {
-			t.Fatalf("input %q", got)
-		}
-		wantCodes(t, c.Do(call(get("/controller_epoch"))), "SESSIONEXPIRED")
-		c.Proceed()
-		wantCodes(t, c.Do(call(exists("/controller"))), "NONODE")
-		if got := in.next(t, "the renewal"); got != "new ZooKeeper session" {
-			t.Fatalf("input %q", got)
-		}
+	forEachRealServer(t, func(t *testing.T, srv realServer) {
+		srv.seed(t, "/controller_epoch=0")
+		inputs := newRecorder[string]()
+		killer := &sessionKiller{}
+		conn := mustDial(t, Options{
+			Servers:        srv.address,
+			Dialer:         killer.dialContext,
+			SessionTimeout: 3 * time.Second,
+			Gate:           Controller(),
+			OnInput:        func(input model.Input) { inputs.add(input.String()) },
+		})
+		wantCodes(t, conn.Do(newCall(ephemeral(createOp("/controller", "me")))), "OK")
+
+		// After the expiry, calls fail until Proceed.
+		killer.endSession(t, srv.address)
+		wantNextInput(t, inputs, "ZooKeeper session expired")
+		wantCodes(t, conn.Do(newCall(getOp("/controller_epoch"))), "SESSIONEXPIRED")
+
+		// The new session finds the ephemeral znode gone.
+		conn.Proceed()
+		wantCodes(t, conn.Do(newCall(existsOp("/controller"))), "NONODE")
+		wantNextInput(t, inputs, "new ZooKeeper session")
 	})
 }
 
+// A mirror's copy must match what ReadTree returns on another connection, also after a lost connection
+// and after an expired session.
 func TestRealMirror(t *testing.T) {
-	onReal(t, func(t *testing.T, z *realkafka.ZooKeeper, other *zk.Conn) {
-		roots := []string{"/brokers", "/admin", "/controller", "/feature"}
-		plant(t, other, "/k/brokers/ids/1=x", "/k/admin/delete_topics", "/k/brokers/topics/a=1", "/k/brokers/topics/b=2")
+	roots := []string{"/brokers", "/admin", "/controller", "/feature"}
+	forEachRealServer(t, func(t *testing.T, srv realServer) {
+		srv.seed(t, "/k/brokers/ids/1=x", "/k/admin/delete_topics", "/k/brokers/topics/a=1", "/k/brokers/topics/b=2")
 		for i := range 30 {
-			plant(t, other, fmt.Sprintf("/k/brokers/topics/a/partitions/%d/state=%d", i, i))
+			srv.seed(t, fmt.Sprintf("/k/brokers/topics/a/partitions/%d/state=%d", i, i))
 		}
-		states := newStream[State]()
-		tape := &tape{}
-		c := dialTest(t, Options{Servers: z.Addr + "/k", Dialer: tape.dial, SessionTimeout: 6 * time.Second, OnState: states.put})
-		if want := strings.HasPrefix(t.Name(), "TestRealMirror/ZooKeeper_3.8"); c.State().MultiRead != want {
-			t.Errorf("multiRead %v", c.State().MultiRead)
+		killer := &sessionKiller{}
+		servers := srv.address + "/k"
+		conn := mustDial(t, Options{Servers: servers, Dialer: killer.dialContext, SessionTimeout: 6 * time.Second})
+		if got := conn.State().MultiRead; got != srv.multiRead {
+			t.Errorf("got MultiRead %v, want %v", got, srv.multiRead)
 		}
-		reader := dialTest(t, Options{Servers: z.Addr + "/k", SessionTimeout: 6 * time.Second})
-		p := startPicture(t, c, MirrorOptions{Paths: roots})
-		p.untilSynced()
-		same := func() bool {
-			znodes, err := reader.ReadTree(context.Background(), roots, nil)
-			must(t, err)
-			want := map[string]string{}
-			for _, n := range znodes {
-				want[n.Path] = shown(n.Data, n.Stat.Version, n.Stat.Czxid)
-			}
-			return maps.Equal(p.znodes, want)
+		reader := mustDial(t, Options{Servers: servers, SessionTimeout: 6 * time.Second})
+
+		copied := startMirror(t, conn, MirrorOptions{Paths: roots})
+		copied.waitForSync()
+		if want := readTreeAsCopy(t, reader, roots); !maps.Equal(copied.znodes, want) {
+			t.Fatalf("initial copy:\n got %v\nwant %v", copied.znodes, want)
 		}
-		if !same() {
-			t.Fatalf("picture %v", p.znodes)
-		}
+
+		upToDate := func() bool { return copied.synced && maps.Equal(copied.znodes, readTreeAsCopy(t, reader, roots)) }
 		for round := range 4 {
-			plant(t, other, "/k/feature=f", "/k/controller=c", "/k/admin/delete_topics/b", fmt.Sprintf("/k/brokers/topics/r%d=1", round), fmt.Sprintf("/k/brokers/topics/r%d/partitions/0/state=1", round))
-			_, err := other.Set("/k/brokers/topics/a/partitions/7/state", []byte(fmt.Sprint(round)), -1)
-			must(t, err)
-			if round == 1 {
-				c.session().currentLink().Close()
+			newTopic := fmt.Sprintf("/k/brokers/topics/r%d", round)
+			srv.seed(t, "/k/feature=f", "/k/controller=c", "/k/admin/delete_topics/b")
+			srv.seed(t, newTopic+"=1", newTopic+"/partitions/0/state=1")
+			srv.set(t, "/k/brokers/topics/a/partitions/7/state", strconv.Itoa(round))
+			switch round {
+			case 1:
+				conn.session().currentLink().Close()
+			case 2:
+				killer.endSession(t, srv.address)
+				copied.waitFor("Lost", func() bool { return !copied.synced })
 			}
-			if round == 2 {
-				tape.end(t, z.Addr)
-				p.until("the expiry", func() bool { return !p.synced })
-			}
-			p.until("the same tree", func() bool { return p.synced && same() })
+			copied.waitFor("the new znodes", upToDate)
+
 			for _, path := range []string{"/k/feature", "/k/controller", "/k/admin/delete_topics/b"} {
-				must(t, other.Delete(path, -1))
+				must(t, srv.client.Delete(path, anyVersion))
 			}
-			p.until("the same tree", func() bool { return p.synced && same() })
+			copied.waitFor("the deletions", upToDate)
 		}
 	})
 }
 
-// Mirrors 100,000 partitions and compares the time with that of a plain multiRead of the
-// same znodes.
+// readTreeAsCopy reads the subtrees at roots, and returns them in the form of mirrorCopy.znodes.
+func readTreeAsCopy(t *testing.T, conn *Conn, roots []string) map[string]string {
+	t.Helper()
+	znodes, err := conn.ReadTree(t.Context(), roots, nil)
+	must(t, err)
+
+	byPath := map[string]string{}
+	for _, znode := range znodes {
+		byPath[znode.Path] = describeZnode(znode.Data, znode.Stat.Version, znode.Stat.Czxid)
+	}
+	return byPath
+}
+
+// Mirrors 100,000 partitions, and compares the time with that of a plain multiRead of the same znodes.
 func BenchmarkRealMirror100k(b *testing.B) {
-	z := realkafka.StartZooKeeper(b, realkafka.Require(b, "3.9.2"))
-	other := realkafka.Dial(b, z.Addr)
 	const topics, partitions = 1000, 100
-	plant(b, other, "/brokers/topics")
-	var wg sync.WaitGroup
+	address := realkafka.StartZooKeeper(b, realkafka.Require(b, "3.9.2")).Addr
+	srv := realServer{address: address, client: realkafka.Dial(b, address)}
+	srv.seed(b, "/brokers/topics")
+
+	// Create up to 16 topics at a time.
+	var creators sync.WaitGroup
 	slots := make(chan struct{}, 16)
 	for i := range topics {
-		wg.Add(1)
 		slots <- struct{}{}
-		go func() {
-			defer wg.Done()
-			defer func() { <-slots }()
-			topic := fmt.Sprintf("/brokers/topics/topic-%04d", i)
-			add := func(ops []any, path, data string) []any {
-				var payload []byte
-				if data != "" {
-					payload = []byte(data)
-				}
-				return append(ops, &zk.CreateRequest{Path: path, Data: payload, Acl: zk.WorldACL(zk.PermAll)})
-			}
-			ops := add(add(nil, topic, strings.Repeat("x", 3000)), topic+"/partitions", "")
-			for j := range partitions {
-				p := fmt.Sprintf("%s/partitions/%d", topic, j)
-				ops = add(add(ops, p, ""), p+"/state", `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":[1,2,3]}`)
-			}
-			if _, err := other.Multi(ops...); err != nil {
+		creators.Go(func() {
+			if err := srv.createTopic(fmt.Sprintf("/brokers/topics/topic-%04d", i), partitions); err != nil {
 				b.Error(err)
 			}
-		}()
+			<-slots
+		})
 	}
-	wg.Wait()
-	c := dialTest(b, Options{Servers: z.Addr, SessionTimeout: 18 * time.Second})
+	creators.Wait()
+
+	conn := mustDial(b, Options{Servers: address, SessionTimeout: 18 * time.Second})
 	for b.Loop() {
-		measureScale(b, c, topics*(2+2*partitions)+1)
+		compareMirrorWithMultiRead(b, conn, topics*(2+2*partitions)+1)
 	}
+}
+
+// createTopic creates the znodes of a topic in one transaction.
+func (s realServer) createTopic(path string, partitions int) error {
+	var ops []any
+	create := func(path string, data []byte) {
+		ops = append(ops, &zk.CreateRequest{Path: path, Data: data, Acl: zk.WorldACL(zk.PermAll)})
+	}
+
+	create(path, []byte(strings.Repeat("x", 3000)))
+	create(path+"/partitions", nil)
+	for i := range partitions {
+		partition := fmt.Sprintf("%s/partitions/%d", path, i)
+		create(partition, nil)
+		create(partition+"/state", []byte(typicalPartitionState))
+	}
+
+	_, err := s.client.Multi(ops...)
+	return err
 }

@@ -1,7 +1,6 @@
 package zkwatch
 
 import (
-	"context"
 	"fmt"
 	"runtime"
 	"strings"
@@ -165,44 +164,4 @@ func compareMirrorWithMultiRead(b *testing.B, conn *Conn, wantZnodes int) {
 
 	b.Logf("%d znodes: plain multiRead %v, mirror %v (%.1f times as long; the aim is 5)",
 		wantZnodes, bestMultiRead, bestMirror, float64(bestMirror)/float64(bestMultiRead))
-}
-
-// measureScale compares the first copy of a mirror with a plain multiRead.
-func measureScale(t testing.TB, c *Conn, znodes int) {
-	t.Helper()
-	// Read once before measuring, to warm up the server and to get the paths.
-	tree, err := c.ReadTree(context.Background(), []string{model.TopicsPath}, nil)
-	must(t, err)
-	if len(tree) != znodes {
-		t.Fatalf("%d znodes, want %d", len(tree), znodes)
-	}
-	k := &model.Call{Purpose: "bare multiRead"}
-	for _, n := range tree {
-		k.Ops = append(k.Ops, get(n.Path))
-	}
-	bare, whole := time.Hour, time.Hour
-	for range 3 {
-		began := time.Now()
-		c.Do(k)
-		bare = min(bare, time.Since(began))
-		m, err := c.Mirror(MirrorOptions{Paths: []string{model.TopicsPath}})
-		must(t, err)
-		began = time.Now()
-		n := 0
-	receive:
-		for list := range m.Changes() {
-			for _, ch := range list {
-				if ch.Mark == Synced {
-					break receive
-				}
-				n++
-			}
-		}
-		whole = min(whole, time.Since(began))
-		m.Close()
-		if n != znodes {
-			t.Fatalf("%d changes, want %d", n, znodes)
-		}
-	}
-	t.Logf("%d znodes: bare multiRead %v, whole picture %v (%.1f times; aim 5)", znodes, bare, whole, float64(whole)/float64(bare))
 }
