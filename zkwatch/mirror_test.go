@@ -237,21 +237,3 @@ func TestMirrorNeedsFewReads(t *testing.T) {
 		t.Errorf("got %d reads, want at most %d", reads, maxReads)
 	}
 }
-
-// ways runs a test twice: with a server that has multiRead and addWatch, and with one that
-// doesn't.
-func ways(t *testing.T, f func(t *testing.T, l *lab)) {
-	t.Run("recursive", func(t *testing.T) { f(t, newLab(t)) })
-	t.Run("one-shot", func(t *testing.T) {
-		l := newLab(t)
-		l.onRequest(oldServer)
-		f(t, l)
-	})
-}
-
-func oldServer(r server.Request) server.Verdict {
-	if r.Op == server.OpMultiRead || r.Op == server.OpAddWatch {
-		return server.Verdict{Code: server.Unimplemented}
-	}
-	return server.Verdict{}
-}

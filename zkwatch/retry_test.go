@@ -3,6 +3,8 @@ package zkwatch
 import (
 	"context"
 	"errors"
+	"fmt"
+	"maps"
 	"slices"
 	"testing"
 
@@ -10,83 +12,131 @@ import (
 	"kstate/model"
 )
 
-// failReads answers the next reads of a path with a code, after it has let some pass. Other
-// requests go to the hook that was there before.
-func failReads(l *lab, path string, code model.Code, skip, times int) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	before := l.intercept
-	l.intercept = func(r server.Request) (v server.Verdict) {
-		if before != nil {
-			v = before(r)
+// A server can fail a read with a code such as THROTTLEDOP. Such a read must be retried, and if it
+// keeps failing, the caller must get an error rather than a result that silently lacks the znode.
+
+// A readFault makes a testServer fail some reads of one path.
+type readFault struct {
+	path  string
+	code  model.Code
+	skip  int // the number of reads that succeed first
+	times int // the number of reads that fail after those, or forever
+}
+
+const forever = -1
+
+// injectFault adds a fault to the server's current request hook.
+func (s *testServer) injectFault(fault readFault) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	previousHook := s.hook
+	s.hook = func(req server.Request) server.Verdict {
+		var verdict server.Verdict
+		if previousHook != nil {
+			verdict = previousHook(req)
 		}
-		if v.Code != server.OK || times == 0 || r.Op == server.OpAddWatch || !slices.Contains(r.Paths, path) {
-			return v
+		readsPath := req.Op != server.OpAddWatch && slices.Contains(req.Paths, fault.path)
+		if verdict.Code == server.OK && readsPath {
+			verdict.Code = fault.nextCode()
 		}
-		if skip--; skip < 0 {
-			times--
-			v.Code = code
-		}
-		return v
+		return verdict
 	}
 }
 
-// readers read the topics of a cluster in each way, and return an error unless they saw topic a.
-var readers = map[string]func(*Conn) error{
-	"ReadTree": func(c *Conn) error {
-		znodes, err := c.ReadTree(context.Background(), []string{model.TopicsPath}, nil)
-		if err == nil && (len(znodes) != 2 || znodes[0].Err != nil) {
-			return errIncomplete
-		}
-		return err
-	},
-	"Mirror": func(c *Conn) error {
-		m, err := c.Mirror(MirrorOptions{Paths: []string{model.TopicsPath}})
-		if err != nil {
-			return err
-		}
-		defer m.Close()
-		result := errIncomplete
-		for changes := range m.Changes() {
-			if slices.ContainsFunc(changes, func(ch Change) bool { return ch.Path == model.TopicPath("a") }) {
-				result = nil
-			}
-			if slices.ContainsFunc(changes, func(ch Change) bool { return ch.Mark == Synced }) {
-				return result
-			}
-		}
-		return m.Err()
-	},
-	"Do":      func(c *Conn) error { return errorOf(c.Do(call(children(model.TopicsPath)))) },
-	"Do many": func(c *Conn) error { return errorOf(c.Do(call(get(model.TopicsPath), get(model.TopicPath("a"))))) },
-	"Grants": func(c *Conn) error {
-		grants, err := c.Grants(context.Background(), model.TopicsPath)
-		if err == nil && len(grants) == 0 {
-			return errIncomplete
-		}
-		return err
+// nextCode counts a read and returns the code for it.
+func (f *readFault) nextCode() model.Code {
+	switch {
+	case f.skip > 0:
+		f.skip--
+		return model.CodeOK
+	case f.times == forever:
+		return f.code
+	case f.times > 0:
+		f.times--
+		return f.code
+	}
+	return model.CodeOK
+}
+
+// topicReaders has a function for each way to read /brokers/topics, which must hold just topic a.
+// Each returns the error of its read, or errIncomplete.
+var topicReaders = map[string]func(*Conn) error{
+	"ReadTree":  readTopicsWithReadTree,
+	"Mirror":    readTopicsWithMirror,
+	"Grants":    readGrantsOfTopics,
+	"Do single": func(conn *Conn) error { return errorOfFirst(conn, childrenOp(model.TopicsPath)) },
+	"Do batched": func(conn *Conn) error {
+		return errorOfFirst(conn, getOp(model.TopicsPath), getOp(model.TopicPath("a")))
 	},
 }
 
 var errIncomplete = errors.New("the result is incomplete, and there is no error")
 
-func errorOf(r model.Result) error {
-	if code := r.Ops[0].Code; code != model.CodeOK {
+func readTopicsWithReadTree(conn *Conn) error {
+	znodes, err := conn.ReadTree(context.Background(), []string{model.TopicsPath}, nil)
+	if err != nil {
+		return err
+	}
+	if len(znodes) != 2 || znodes[0].Err != nil {
+		return errIncomplete
+	}
+	return nil
+}
+
+func readTopicsWithMirror(conn *Conn) error {
+	mirror, err := conn.Mirror(MirrorOptions{Paths: []string{model.TopicsPath}})
+	if err != nil {
+		return err
+	}
+	defer mirror.Close()
+
+	result := errIncomplete
+	for changes := range mirror.Changes() {
+		for _, change := range changes {
+			if change.Path == model.TopicPath("a") {
+				result = nil
+			}
+			if change.Mark == Synced {
+				return result
+			}
+		}
+	}
+	return mirror.Err()
+}
+
+func readGrantsOfTopics(conn *Conn) error {
+	grants, err := conn.Grants(context.Background(), model.TopicsPath)
+	if err == nil && len(grants) == 0 {
+		return errIncomplete
+	}
+	return err
+}
+
+// errorOfFirst executes ops in one call, and returns the code of the first as an error.
+func errorOfFirst(conn *Conn, ops ...model.Op) error {
+	code := conn.Do(newCall(ops...)).Ops[0].Code
+	if code != model.CodeOK {
 		return &PathError{Code: code}
 	}
 	return nil
 }
 
-func TestFailedReadsAreRepeated(t *testing.T) {
-	for name, read := range readers {
-		for skip := range 2 { // the second read of a parent lists its children
-			t.Run(name, func(t *testing.T) {
+func TestFailedReadsAreRetried(t *testing.T) {
+	for name, readTopics := range topicReaders {
+		// In a tree, the first read of a parent gets its data and the second lists its children.
+		for skip := range 2 {
+			t.Run(fmt.Sprintf("%s/read %d fails", name, skip+1), func(t *testing.T) {
 				t.Parallel()
-				ways(t, func(t *testing.T, l *lab) {
-					l.seed("/brokers/topics/a=1")
-					failReads(l, model.TopicsPath, model.CodeThrottledOp, skip, 3)
-					if err := read(l.connect(Options{SessionTimeout: limit})); err != nil {
-						t.Error(err)
+				forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
+					srv.seed("/brokers/topics/a=1")
+					fault := readFault{path: model.TopicsPath, code: model.CodeThrottledOp, skip: skip, times: 3}
+					srv.injectFault(fault)
+
+					err := readTopics(srv.connect(Options{SessionTimeout: waitLimit}))
+
+					if err != nil {
+						t.Errorf("got %v, want no error", err)
 					}
 				})
 			})
@@ -94,21 +144,18 @@ func TestFailedReadsAreRepeated(t *testing.T) {
 	}
 }
 
-// hurried has short pauses between its tries, and no timeout that a slow machine could reach.
-func hurried(l *lab) *Conn {
-	return l.connect(Options{SessionTimeout: limit, maxRetryPause: 1})
-}
-
-func TestAReadThatKeepsFailingIsAnError(t *testing.T) {
-	for name, read := range readers {
+func TestReadThatKeepsFailingIsAnError(t *testing.T) {
+	for name, readTopics := range topicReaders {
 		for _, code := range []model.Code{model.CodeThrottledOp, model.CodeSystemError} {
-			t.Run(name, func(t *testing.T) {
-				ways(t, func(t *testing.T, l *lab) {
-					l.seed("/brokers/topics/a=1")
-					failReads(l, model.TopicsPath, code, 0, -1)
-					err := read(hurried(l))
-					if e, ok := errors.AsType[*PathError](err); !ok || e.Code != code {
-						t.Errorf("error %v, want %s", err, code)
+			t.Run(name+"/"+code.String(), func(t *testing.T) {
+				forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
+					srv.seed("/brokers/topics/a=1")
+					srv.injectFault(readFault{path: model.TopicsPath, code: code, times: forever})
+
+					err := readTopics(srv.connectWithFastRetries())
+
+					if got, ok := errors.AsType[*PathError](err); !ok || got.Code != code {
+						t.Errorf("got error %v, want a PathError with %s", err, code)
 					}
 				})
 			})
@@ -116,100 +163,73 @@ func TestAReadThatKeepsFailingIsAnError(t *testing.T) {
 	}
 }
 
-func TestAListWithoutPermissionIsNotEmpty(t *testing.T) {
-	ways(t, func(t *testing.T, l *lab) {
-		l.seed("/brokers/topics/a=1")
-		failReads(l, model.TopicsPath, model.CodeNoAuth, 1, -1)
-		znodes, err := hurried(l).ReadTree(context.Background(), []string{model.TopicsPath}, nil)
-		if err != nil || len(znodes) != 1 || znodes[0].Model().Err != "NOAUTH" {
-			t.Errorf("%+v, %v", znodes, err)
+// If a parent's data is readable but its listing is denied, it must not appear to have no children.
+func TestDeniedListingIsReportedOnParent(t *testing.T) {
+	forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
+		srv.seed("/brokers/topics/a=1")
+		srv.injectFault(readFault{path: model.TopicsPath, code: model.CodeNoAuth, skip: 1, times: forever})
+
+		znodes, err := srv.connectWithFastRetries().ReadTree(t.Context(), []string{model.TopicsPath}, nil)
+
+		must(t, err)
+		if len(znodes) != 1 || znodes[0].Model().Err != "NOAUTH" {
+			t.Errorf("got %+v, want only the parent, with NOAUTH", znodes)
 		}
 	})
 }
 
-func TestMirrorSaysThatItIsBehindWhileAReadFails(t *testing.T) {
-	ways(t, func(t *testing.T, l *lab) {
-		l.seed("/controller=1")
-		m, err := hurried(l).Mirror(MirrorOptions{Paths: []string{model.ControllerPath}})
-		if err != nil {
-			t.Fatal(err)
+func TestMirrorReportsLostWhileReadFails(t *testing.T) {
+	forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
+		srv.seed("/controller=old")
+		copied := startMirror(t, srv.connectWithFastRetries(), MirrorOptions{Paths: []string{model.ControllerPath}})
+		copied.waitForSync()
+		before := srv.tree(noChroot, model.ControllerPath)
+
+		// The mirror learns of a change that it can't read.
+		srv.injectFault(readFault{path: model.ControllerPath, code: model.CodeThrottledOp, times: forever})
+		srv.set(model.ControllerPath, "new")
+		copied.waitFor("Lost", func() bool { return slices.Contains(copied.log, "lost") })
+		if !maps.Equal(copied.znodes, before) {
+			t.Errorf("while the read fails: got %v, want %v", copied.znodes, before)
 		}
-		var data string
-		until := func(mark Mark) {
-			within(t, "the wait for a mark", func() {
-				for changes := range m.Changes() {
-					for _, ch := range changes {
-						if ch.Mark == NoMark {
-							data = string(ch.Data)
-						}
-					}
-					if slices.ContainsFunc(changes, func(ch Change) bool { return ch.Mark == mark }) {
-						return
-					}
-				}
-			})
-		}
-		until(Synced)
-		failReads(l, model.ControllerPath, model.CodeThrottledOp, 0, -1)
-		l.set(model.ControllerPath, "2")
-		if until(Lost); data != "1" {
-			t.Errorf("data %q while it can't be read", data)
-		}
-		l.onRequest(nil)
-		if until(Synced); data != "2" {
-			t.Errorf("data %q afterwards", data)
+
+		// Once reads work again, it catches up.
+		srv.onRequest(nil)
+		copied.waitForSync()
+		if want := srv.tree(noChroot, model.ControllerPath); !maps.Equal(copied.znodes, want) {
+			t.Errorf("after the read succeeds: got %v, want %v", copied.znodes, want)
 		}
 	})
 }
 
-func TestRepeatedReadAnswersItsOwnZnode(t *testing.T) {
-	ways(t, func(t *testing.T, l *lab) {
-		l.seed("/brokers/topics/a=a", "/brokers/topics/b=b", "/brokers/topics/c=c", "/brokers/topics/d=d")
-		failReads(l, model.TopicPath("b"), model.CodeThrottledOp, 0, 2)
-		failReads(l, model.TopicPath("d"), model.CodeThrottledOp, 0, 3)
-		znodes, err := hurried(l).ReadTree(t.Context(), []string{model.TopicsPath}, nil)
-		if err != nil || len(znodes) != 5 {
-			t.Fatalf("%+v, %v", znodes, err)
+// When only some reads of a batch are retried, their results must not get mixed up.
+func TestRetriedReadsKeepTheirOwnData(t *testing.T) {
+	forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
+		srv.seed("/brokers/topics/a=a", "/brokers/topics/b=b", "/brokers/topics/c=c", "/brokers/topics/d=d")
+		srv.injectFault(readFault{path: model.TopicPath("b"), code: model.CodeThrottledOp, times: 2})
+		srv.injectFault(readFault{path: model.TopicPath("d"), code: model.CodeThrottledOp, times: 3})
+
+		znodes, err := srv.connectWithFastRetries().ReadTree(t.Context(), []string{model.TopicsPath}, nil)
+
+		must(t, err)
+		if len(znodes) != 5 {
+			t.Fatalf("got %+v, want the parent and four topics", znodes)
 		}
-		for _, z := range znodes[1:] {
-			if string(z.Data) != model.ChildName(z.Path) {
-				t.Errorf("%s has the data %q", z.Path, z.Data)
+		for _, topic := range znodes[1:] {
+			if want := model.ChildName(topic.Path); string(topic.Data) != want {
+				t.Errorf("%s: got data %q, want %q", topic.Path, topic.Data, want)
 			}
 		}
 	})
 }
 
-// Its caller reads again on the next connection.
-func TestLostReadIsNoFailure(t *testing.T) {
-	r := read{kind: readData, path: model.ControllerPath}
-	if err := r.failure(&readResult{lost: true, code: model.CodeConnectionLoss}); err != nil {
-		t.Error(err)
-	}
-}
+// A read whose response was lost is repeated on the next connection instead.
+func TestLostReadIsNotAFailure(t *testing.T) {
+	request := read{kind: readData, path: model.ControllerPath}
 
-func TestReadsShareARequestIfTheServerCan(t *testing.T) {
-	l := newLab(t)
-	l.seed("/brokers/topics/a=a", "/brokers/topics/b=b")
-	c := hurried(l)
-	l.asked()
-	_, err := c.ReadTree(t.Context(), []string{model.TopicsPath}, nil)
-	must(t, err)
-	if asked := l.asked(); slices.Contains(asked, "getData "+model.TopicPath("b")) {
-		t.Errorf("the server was asked: %q", asked)
-	}
-}
+	err := request.failure(&readResult{lost: true, code: model.CodeConnectionLoss})
 
-// A multiRead sets no watch, so a mirror without recursive watches would miss every change.
-func TestReadsAreSingleIfEachMustSetAWatch(t *testing.T) {
-	l := newLab(t)
-	l.seed("/brokers/topics/a=a")
-	c := hurried(l)
-	b := newBulkReader(c, c.session())
-	b.noMultiRead = true
-	answers := newStream[[]readResult]()
-	b.fetch(&link{multiRead: true}, []read{{kind: readData, path: model.TopicPath("a")}}, 1, answers.put)
-	answers.next(t, "the answer")
-	if asked := l.asked(); !slices.Contains(asked, "getData "+model.TopicPath("a")) {
-		t.Errorf("the server was asked: %q", asked)
+	if err != nil {
+		t.Errorf("got failure %v, want none", err)
 	}
 }
