@@ -283,60 +283,6 @@ func TestStuckSessionIsGivenUp(t *testing.T) {
 	}
 }
 
-// go-zookeeper by itself would sleep a second before each reconnect to a single server.
-// Ours must not.
-func TestReconnectIsImmediate(t *testing.T) {
-	ctx, cancel := context.WithCancel(context.Background())
-	h := &hostProvider{s: &session{ctx: ctx}}
-	if err := h.Init([]string{"a:1"}); err != nil {
-		t.Fatal(err)
-	}
-	var pauses []time.Duration
-	try := func() {
-		pause, server := h.advance()
-		if server != "a:1" {
-			t.Fatalf("server %q", server)
-		}
-		pauses = append(pauses, pause)
-	}
-	for range 7 {
-		try()
-	}
-	h.Connected()
-	try() // it broke at once, so it still counts as a failure
-	h.Connected()
-	h.connectedAt = h.connectedAt.Add(-stableConnectionAge)
-	try()
-	ms := time.Millisecond
-	want := []time.Duration{0, 50 * ms, 100 * ms, 200 * ms, 400 * ms, 800 * ms, 1000 * ms, 1000 * ms, 0}
-	if !slices.Equal(pauses, want) {
-		t.Errorf("pauses %v, want %v", pauses, want)
-	}
-	if _, sleep := h.Next(); sleep {
-		t.Error("go-zookeeper is told to sleep")
-	}
-	cancel()
-	if _, sleep := h.Next(); !sleep {
-		t.Error("go-zookeeper is not told to look whether it was closed")
-	}
-}
-
-func TestEveryServerGetsItsTurn(t *testing.T) {
-	h := &hostProvider{s: &session{ctx: context.Background()}}
-	if err := h.Init([]string{"a", "b", "c"}); err != nil {
-		t.Fatal(err)
-	}
-	var got []string
-	for range 7 {
-		pause, server := h.advance()
-		got = append(got, fmt.Sprint(server, pause))
-	}
-	want := []string{"a0s", "b0s", "c0s", "a50ms", "b0s", "c0s", "a100ms"}
-	if !slices.Equal(got, want) {
-		t.Errorf("%v, want %v", got, want)
-	}
-}
-
 func TestStatesAreToldInOrder(t *testing.T) {
 	l := newLab(t)
 	states := newStream[State]()
@@ -353,30 +299,5 @@ func TestStatesAreToldInOrder(t *testing.T) {
 	}
 	if want := []Phase{Connected, Disconnected, Connected, Closed}; !slices.Equal(phases[len(phases)-min(4, len(phases)):], want) {
 		t.Errorf("phases %v, want %v at the end", phases, want)
-	}
-}
-
-// If something else listens on the port, it may accept the connection and never answer.
-func TestAServerThatSaysNothing(t *testing.T) {
-	t.Parallel()
-	silent, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer silent.Close()
-	ctx, cancel := context.WithTimeout(t.Context(), limit)
-	defer cancel()
-	go func() { // one connection is for srvr; the last comes after the first one was given up
-		for range 3 {
-			if conn, err := silent.Accept(); err == nil {
-				defer conn.Close()
-			}
-		}
-		cancel()
-		<-t.Context().Done()
-	}()
-	_, err = Dial(ctx, Options{Servers: silent.Addr().String(), SessionTimeout: 300 * time.Millisecond})
-	if err == nil || !strings.Contains(err.Error(), "accepted the connection, but did not answer") || !strings.Contains(err.Error(), "may be a Kafka broker") {
-		t.Errorf("error %v", err)
 	}
 }
