@@ -330,9 +330,6 @@ func call(ops ...model.Op) *model.Call { return &model.Call{Purpose: "test", Ops
 
 func get(path string) model.Op    { return model.Op{Kind: model.OpGet, Path: path} }
 func exists(path string) model.Op { return model.Op{Kind: model.OpExists, Path: path} }
-func children(path string) model.Op {
-	return model.Op{Kind: model.OpChildren, Path: path}
-}
 func create(path, data string) model.Op {
 	return model.Op{Kind: model.OpCreate, Path: path, Data: []byte(data)}
 }

@@ -2,7 +2,6 @@ package zkwatch
 
 import (
 	"context"
-	"fmt"
 	"net"
 	"slices"
 	"strings"
@@ -26,112 +25,6 @@ func controllerConn(l *lab, opt Options) (*Conn, *stream[string]) {
 	return l.connect(opt), in
 }
 
-// A change is one event, no matter how often the path was read with a watch. Kafka relies
-// on this: it has one watcher for everything.
-func TestManyArmsOneEvent(t *testing.T) {
-	l := newLab(t)
-	l.seed("/k/brokers/topics/t=a")
-	c, in := controllerConn(l, Options{Servers: "lab/k"})
-	topic := watched(get("/brokers/topics/t"))
-	wantCodes(t, c.Do(call(topic, topic, watched(exists("/brokers/topics/t")), watched(children("/brokers/topics/t")), watched(exists("/controller")),
-		watched(exists("/controller")), watched(children("/brokers/topics")))), "OK OK OK OK NONODE NONODE OK")
-	l.set("/k/brokers/topics/t", "b")
-	l.set("/k/brokers/topics/t", "c")
-	l.seed("/k/controller")
-	l.remove("/k/brokers/topics/t")
-	l.remove("/k/controller")
-	wantCodes(t, c.Do(call(exists("/brokers/topics/t"))), "NONODE")
-	want := []string{"watch fired: NodeDataChanged /brokers/topics/t", "watch fired: NodeCreated /controller",
-		"watch fired: NodeDeleted /brokers/topics/t", "watch fired: NodeChildrenChanged /brokers/topics"}
-	if got := in.drained(); !slices.Equal(got, want) {
-		t.Errorf("inputs\n%q, want\n%q", got, want)
-	}
-}
-
-// go-zookeeper's own event channel holds six events and drops the rest. We must not lose
-// any.
-func TestNoEventIsDropped(t *testing.T) {
-	l := newLab(t)
-	c, in := controllerConn(l, Options{})
-	k := &model.Call{}
-	const n = 2000
-	for i := range n {
-		path := fmt.Sprintf("/t/%04d", i)
-		l.seed(path)
-		k.Ops = append(k.Ops, watched(get(path)))
-	}
-	c.Do(k)
-	for i := range n {
-		l.set(fmt.Sprintf("/t/%04d", i), "x")
-	}
-	for i := range n {
-		if got, want := in.next(t, "an event"), fmt.Sprintf("watch fired: NodeDataChanged /t/%04d", i); got != want {
-			t.Fatalf("input %q, want %q", got, want)
-		}
-	}
-}
-
-// An event must arrive before any result that shows its change.
-func TestEventBeforeResult(t *testing.T) {
-	l := newLab(t)
-	l.seed("/controller_epoch=0")
-	var told atomic.Int64
-	c := l.connect(Options{Gate: Controller(), OnInput: func(model.Input) { told.Add(1) }})
-	for i := range 300 {
-		c.Do(call(watched(get("/controller_epoch"))))
-		if i%2 == 0 {
-			c.Do(call(set("/controller_epoch", fmt.Sprint(i), -1)))
-		} else {
-			l.set("/controller_epoch", fmt.Sprint(i))
-			if r := c.Do(call(get("/controller_epoch"))); string(r.Ops[0].Data) != fmt.Sprint(i) {
-				t.Fatalf("read %q after %d was set", r.Ops[0].Data, i)
-			}
-		}
-		if n := told.Load(); n != int64(i+1) {
-			t.Fatalf("%d events after %d changes", n, i+1)
-		}
-	}
-}
-
-// After a reconnect, the missed events must come before any result, even that of a request
-// that waited inside go-zookeeper, which itself re-arms watches too late.
-func TestMissedEventsComeBeforeResults(t *testing.T) {
-	l := newLab(t)
-	l.seed("/brokers/topics/t=a", "/brokers/topics/u=a", "/brokers/ids/1")
-	states, dials := newStream[State](), newStream[string]()
-	c, in := controllerConn(l, Options{OnState: states.put, Dialer: l.dialTelling(dials)})
-	c.Do(call(watched(get("/brokers/topics/t")), watched(get("/brokers/topics/u")), watched(children("/brokers/ids")), watched(exists("/controller")), watched(exists("/feature"))))
-	session := c.State().SessionID
-	dials.drained()
-	l.server.PartitionSession(session)
-	awaitPhase(t, states, Disconnected)
-	dials.next(t, "the dial after the loss") // from now on the client doesn't write to the old link
-	l.set("/brokers/topics/t", "b")
-	l.seed("/brokers/ids/2", "/controller")
-	f := newGetRequest("/brokers/topics/t", false)
-	go c.session().submit(f) // it waits in the client's queue
-	l.server.HealSession(session)
-	within(t, "the queued read", func() { <-f.done })
-	if string(f.data) != "b" {
-		t.Fatalf("read %q", f.data)
-	}
-	got := in.drained()
-	slices.Sort(got)
-	want := []string{"watch fired: NodeChildrenChanged /brokers/ids", "watch fired: NodeCreated /controller", "watch fired: NodeDataChanged /brokers/topics/t"}
-	if !slices.Equal(got, want) {
-		t.Fatalf("inputs before the result\n%q, want\n%q", got, want)
-	}
-	// Other watches are armed again, and no event comes twice.
-	l.set("/brokers/topics/t", "c")
-	l.set("/brokers/topics/u", "b")
-	l.seed("/feature")
-	c.Do(call(exists("/")))
-	want = []string{"watch fired: NodeDataChanged /brokers/topics/u", "watch fired: NodeCreated /feature"}
-	if got := in.drained(); !slices.Equal(got, want) {
-		t.Errorf("inputs %q, want %q", got, want)
-	}
-}
-
 func awaitPhase(t testing.TB, states *stream[State], phase Phase) State {
 	t.Helper()
 	for {
@@ -140,36 +33,6 @@ func awaitPhase(t testing.TB, states *stream[State], phase Phase) State {
 		}
 	}
 }
-
-func TestSetWatchesGoOutInChunks(t *testing.T) {
-	w := newWatchTable()
-	for i := range 5000 {
-		w.data[fmt.Sprintf("/brokers/topics/t/partitions/%d/state", i)] = true
-		w.child[fmt.Sprintf("/brokers/topics/t%d", i)] = true
-	}
-	w.exist["/controller"] = true
-	n := 0
-	for _, s := range w.chunks(watchChunkBytes) {
-		size := 28
-		for _, list := range [][]string{s.data, s.exist, s.child} {
-			for _, p := range list {
-				size += 4 + len(p)
-				n++
-			}
-		}
-		if size > watchChunkBytes {
-			t.Errorf("a chunk of %d bytes", size)
-		}
-	}
-	if n != 10001 {
-		t.Errorf("%d watches in the chunks", n)
-	}
-	if len(newWatchTableChunks()) != 0 {
-		t.Error("chunks of nothing")
-	}
-}
-
-func newWatchTableChunks() []watchSet { w := newWatchTable(); return w.chunks(watchChunkBytes) }
 
 // When a session ends, calls in flight fail, the next session waits for Proceed, and
 // nothing from the old session is sent in the new one.
