@@ -286,8 +286,6 @@ func dialTest(t testing.TB, opt Options) *Conn {
 // stream collects values from callbacks, so that a test can wait for them.
 type stream[T any] struct{ ch chan T }
 
-func newStream[T any]() *stream[T] { return &stream[T]{ch: make(chan T, 10000)} }
-
 func (s *stream[T]) put(v T) { s.ch <- v }
 
 func (s *stream[T]) next(t testing.TB, what string) T {
@@ -338,16 +336,4 @@ func set(path, data string, version int32) model.Op {
 }
 func remove(path string, version int32) model.Op {
 	return model.Op{Kind: model.OpDelete, Path: path, Version: version}
-}
-
-func codes(r model.Result) string {
-	var parts []string
-	for _, o := range r.Ops {
-		part := o.Code.String()
-		if o.Check != model.CodeOK {
-			part = o.Check.String() + "/" + part
-		}
-		parts = append(parts, part)
-	}
-	return strings.Join(parts, " ")
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"net"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -15,152 +14,143 @@ import (
 	"kstate/model"
 )
 
-// controllerConn is a Conn whose inputs a test can read.
-func controllerConn(l *lab, opt Options) (*Conn, *stream[string]) {
-	in := newStream[string]()
-	opt.OnInput = func(s model.Input) { in.put(s.String()) }
-	if opt.Gate == nil {
-		opt.Gate = Controller()
-	}
-	return l.connect(opt), in
-}
+// These tests cover how sessions end and are replaced. A controller's connection has Options.OnInput,
+// and opens a new session only after Proceed. An observer's does so by itself. The in-process server
+// and its faults are in helpers_server_test.go.
 
-func awaitPhase(t testing.TB, states *stream[State], phase Phase) State {
-	t.Helper()
-	for {
-		if st := states.next(t, phase.String()); st.Phase == phase {
-			return st
-		}
-	}
-}
+// When a controller's session ends, calls in flight fail, the next session waits for Proceed, and
+// no write or watch from the old session carries over to the new one.
+func TestExpiredSessionLeavesNothingToNextSession(t *testing.T) {
+	const topic = "/brokers/topics/t"
+	srv := newTestServer(t)
+	srv.seed("/controller_epoch=1", topic+"=a")
+	network := newFlakyNetwork(srv)
+	conn, inputs := srv.connectController(network.options())
+	conn.Do(newCall(watched(getOp(topic))))
+	oldSession := conn.State().SessionID
 
-// When a session ends, calls in flight fail, the next session waits for Proceed, and
-// nothing from the old session is sent in the new one.
-func TestExpiryHandsOver(t *testing.T) {
-	l := newLab(t)
-	l.seed("/controller_epoch=1", "/brokers/topics/t=a")
-	states, dials := newStream[State](), newStream[string]()
-	c, in := controllerConn(l, Options{OnState: states.put, Dialer: l.dialTelling(dials)})
-	c.Do(call(watched(get("/brokers/topics/t"))))
-	old := c.State().SessionID
-	dials.drained()
-	l.server.PartitionSession(old)
-	awaitPhase(t, states, Disconnected)
-	dials.next(t, "the dial after the loss") // from now on the client doesn't write to the old link
-
-	results := make(chan model.Result, 1)
-	fenced := call(set("/brokers/topics/t", "stale", 0), get("/brokers/topics/t"))
-	fenced.Fenced = true
-	go func() { results <- c.Do(fenced) }()
-	stale := newClientRequest(opSetData, "/brokers/topics/t", false, func(conn *zk.Conn, _ *clientRequest) error {
-		_, err := conn.Set("/brokers/topics/t", []byte("stale"), -1)
+	// Start two writes during an outage: one through Do, and one that waits inside go-zookeeper.
+	network.partition(t, oldSession)
+	results := newRecorder[model.Result]()
+	go func() { results.add(conn.Do(fencedCall(0, setOp(topic, "stale", 0), getOp(topic)))) }()
+	queuedWrite := newClientRequest(opSetData, topic, false, func(client *zk.Conn, _ *clientRequest) error {
+		_, err := client.Set(topic, []byte("stale"), anyVersion)
 		return err
 	})
-	s := c.session()
-	go s.submit(stale) // it waits in the client's queue
+	go conn.session().submit(queuedWrite)
 
-	l.store.Expire(old)
-	l.server.HealSession(old)
-	if got := in.next(t, "the expiry"); got != "ZooKeeper session expired" {
-		t.Fatalf("input %q", got)
+	// The session expires, which ends both writes.
+	srv.store.Expire(oldSession)
+	srv.HealSession(oldSession)
+	wantNextInput(t, inputs, "ZooKeeper session expired")
+	wantCodes(t, results.next(t, "the call's result"), "SESSIONEXPIRED/SESSIONEXPIRED SESSIONEXPIRED")
+	mustFinish(t, "the queued write", func() { <-queuedWrite.done })
+
+	// Until Proceed, there is no session.
+	wantCodes(t, conn.Do(newCall(getOp(topic))), "SESSIONEXPIRED")
+	if got := len(srv.store.Sessions()); got != 0 {
+		t.Fatalf("got %d sessions before Proceed, want none", got)
 	}
-	within(t, "the outstanding call", func() {
-		wantCodes(t, <-results, "SESSIONEXPIRED/SESSIONEXPIRED SESSIONEXPIRED")
-		<-stale.done
-	})
-	wantCodes(t, c.Do(call(get("/brokers/topics/t"))), "SESSIONEXPIRED")
-	if n := len(l.store.Sessions()); n != 0 {
-		t.Fatalf("%d sessions before Proceed", n)
-	}
-	if st := c.State(); st.Phase != Expired || st.SessionID != 0 {
-		t.Errorf("state %+v", st)
+	if got := conn.State(); got.Phase != Expired || got.SessionID != 0 {
+		t.Errorf("got state %+v before Proceed, want Expired without a session", got)
 	}
 
-	c.Proceed()
-	c.Proceed() // no effect
-	wantCodes(t, c.Do(call(get("/brokers/topics/t"))), "OK")
-	if got := in.next(t, "the renewal"); got != "new ZooKeeper session" {
-		t.Fatalf("input %q", got)
+	// Proceed opens a new one, and calling it again has no effect.
+	conn.Proceed()
+	conn.Proceed()
+	wantCodes(t, conn.Do(newCall(getOp(topic))), "OK")
+	wantNextInput(t, inputs, "new ZooKeeper session")
+	if got := conn.State(); got.Phase != Connected || got.SessionID == oldSession {
+		t.Errorf("got state %+v after Proceed, want Connected with a new session", got)
 	}
-	if st := c.State(); st.Phase != Connected || st.SessionID == old {
-		t.Errorf("state %+v", st)
+
+	// This is the topic's first change, and the old watch doesn't fire for it.
+	srv.set(topic, "b")
+	if got := conn.Do(newCall(getOp(topic))).Ops[0]; string(got.Data) != "b" || got.Stat.Version != 1 {
+		t.Errorf("got data %q at version %d, want b at version 1", got.Data, got.Stat.Version)
 	}
-	l.set("/brokers/topics/t", "b") // the old watch is gone
-	if r := c.Do(call(get("/brokers/topics/t"))); string(r.Ops[0].Data) != "b" || r.Ops[0].Stat.Version != 1 {
-		t.Errorf("%+v: something stale was written", r.Ops[0])
-	}
-	if got := in.drained(); len(got) != 0 {
-		t.Errorf("more inputs: %q", got)
+	if got := inputs.takeAll(); len(got) != 0 {
+		t.Errorf("got further inputs %q, want none", got)
 	}
 }
 
-// An observer gets a new session at once.
-func TestObserverRenewsByItself(t *testing.T) {
-	l := newLab(t)
-	l.seed("/a=1")
-	states := newStream[State]()
-	c := l.connect(Options{OnState: states.put})
-	awaitPhase(t, states, Connected)
+func TestObserverRenewsExpiredSession(t *testing.T) {
+	srv := newTestServer(t)
+	srv.seed("/a=1")
+	states := newRecorder[State]()
+	conn := srv.connect(Options{OnState: states.add})
+	waitForPhase(t, states, Connected)
+
 	for range 3 {
-		l.store.Expire(c.State().SessionID)
-		awaitPhase(t, states, Expired)
-		awaitPhase(t, states, Connected)
-		wantCodes(t, c.Do(call(get("/a"))), "OK")
+		srv.store.Expire(conn.State().SessionID)
+
+		waitForPhase(t, states, Expired)
+		waitForPhase(t, states, Connected)
+		wantCodes(t, conn.Do(newCall(getOp("/a"))), "OK")
 	}
 }
 
-// A server that is behind the client closes the connection every time. So does one that has
-// lost its quorum, but that one may recover. So the session is given up only after twice
+// A server whose zxid is behind the client's closes the connection every time. So does one that has
+// lost its quorum, but that one may recover. The session is therefore given up, but only after twice
 // its timeout.
 func TestStuckSessionIsGivenUp(t *testing.T) {
 	t.Parallel()
-	stores := [2]*server.Store{server.NewStore(server.Options{FirstZxid: 1 << 40}), server.NewStore(server.Options{FirstZxid: 1})}
-	var servers [2]*server.Server
-	for i, s := range stores {
-		servers[i] = server.NewServer(s, server.ServerOptions{TickTime: 50 * time.Millisecond})
-		defer servers[i].Close()
+	const sessionTimeout = time.Second
+	startServer := func(firstZxid int64) *server.Server {
+		store := server.NewStore(server.Options{FirstZxid: firstZxid})
+		srv := server.NewServer(store, server.ServerOptions{TickTime: 50 * time.Millisecond})
+		t.Cleanup(func() { srv.Close() })
+		return srv
 	}
-	var at atomic.Int32
-	in := newStream[string]()
-	log := newStream[string]()
-	c := dialTest(t, Options{Servers: "lab", SessionTimeout: time.Second, Log: log.put,
-		Dialer:  func(context.Context, string, string) (net.Conn, error) { return servers[at.Load()].Dial("") },
-		OnInput: func(s model.Input) { in.put(s.String()) }})
-	wantCodes(t, c.Do(call(exists("/"))), "OK")
-	began := time.Now()
-	at.Store(1)
-	servers[0].Cut(c.State().SessionID)
-	if got := in.next(t, "the expiry"); got != "ZooKeeper session expired" {
-		t.Fatalf("input %q", got)
+	ahead := startServer(1 << 40)
+	behind := startServer(1)
+
+	var dialTarget atomic.Pointer[server.Server]
+	dialTarget.Store(ahead)
+	inputs := newRecorder[string]()
+	conn := mustDial(t, Options{
+		Servers:        "zk",
+		SessionTimeout: sessionTimeout,
+		Dialer:         func(context.Context, string, string) (net.Conn, error) { return dialTarget.Load().Dial("") },
+		OnInput:        func(input model.Input) { inputs.add(input.String()) },
+	})
+	wantCodes(t, conn.Do(newCall(existsOp("/"))), "OK")
+
+	// Move the client to the server that is behind.
+	start := time.Now()
+	dialTarget.Store(behind)
+	ahead.Cut(conn.State().SessionID)
+
+	wantNextInput(t, inputs, "ZooKeeper session expired")
+	if took := time.Since(start); took < 2*sessionTimeout {
+		t.Errorf("the session was given up after %v, want at least %v", took, 2*sessionTimeout)
 	}
-	if d := time.Since(began); d < 2*time.Second {
-		t.Errorf("given up after %v already", d)
-	}
-	if err := c.State().Err; err == nil || !strings.Contains(err.Error(), "opens a new session") {
-		t.Errorf("error %v", err)
-	}
-	c.Proceed()
-	wantCodes(t, c.Do(call(exists("/"))), "OK")
-	if got := in.next(t, "the renewal"); got != "new ZooKeeper session" {
-		t.Fatalf("input %q", got)
-	}
+	wantError(t, "State", conn.State().Err, "opens a new session")
+
+	// That server does accept a new session.
+	conn.Proceed()
+	wantCodes(t, conn.Do(newCall(existsOp("/"))), "OK")
+	wantNextInput(t, inputs, "new ZooKeeper session")
 }
 
-func TestStatesAreToldInOrder(t *testing.T) {
-	l := newLab(t)
-	states := newStream[State]()
-	c := l.connect(Options{OnState: states.put})
-	l.server.Cut(c.State().SessionID)
-	within(t, "a call after the cut", func() { c.Do(call(exists("/"))) })
-	go c.Close()
+func TestStatesAreReportedInOrder(t *testing.T) {
+	srv := newTestServer(t)
+	states := newRecorder[State]()
+	conn := srv.connect(Options{OnState: states.add})
+
+	srv.Cut(conn.State().SessionID)
+	mustFinish(t, "a call after the cut", func() { conn.Do(newCall(existsOp("/"))) })
+	go conn.Close()
+
 	var phases []Phase
-	for len(phases) == 0 || phases[len(phases)-1] != Closed {
-		st := states.next(t, "a state")
-		if len(phases) == 0 || phases[len(phases)-1] != st.Phase {
-			phases = append(phases, st.Phase)
-		}
+	for !slices.Contains(phases, Closed) {
+		phases = append(phases, states.next(t, "a state").Phase)
 	}
-	if want := []Phase{Connected, Disconnected, Connected, Closed}; !slices.Equal(phases[len(phases)-min(4, len(phases)):], want) {
-		t.Errorf("phases %v, want %v at the end", phases, want)
+	phases = slices.Compact(phases) // a state can change within a phase
+
+	want := []Phase{Connected, Disconnected, Connected, Closed}
+	last := phases[max(0, len(phases)-len(want)):]
+	if !slices.Equal(last, want) {
+		t.Errorf("got phases %v, want them to end with %v", phases, want)
 	}
 }

@@ -1,99 +1,110 @@
 package zkwatch
 
 import (
-	"context"
 	"strings"
 	"testing"
 	"time"
 
 	"kstate/internal/zk/server"
+	"kstate/model"
 )
 
-// useless lists what a server may do that opens sessions and yet answers no request.
-var useless = []struct {
+// A server can grant sessions and yet respond to no request. Dial and an observer's reads must then
+// fail instead of hanging, whereas a controller's calls wait for the server to recover.
+
+var unresponsiveServers = []struct {
 	name    string
-	verdict server.Verdict
+	verdict server.Verdict // for every request
 }{
-	{"it closes the connection at every request", server.Verdict{Cut: server.CutBefore}},
-	{"it answers only pings", server.Verdict{DropReply: true}},
+	{"server closes the connection at every request", server.Verdict{Cut: server.CutBefore}},
+	{"server responds only to pings", server.Verdict{DropReply: true}},
+}
+
+func TestDialFailsIfServerIsUnresponsive(t *testing.T) {
+	for _, tt := range unresponsiveServers {
+		runSimulated(t, tt.name, func(t *testing.T) {
+			srv := newTestServer(t)
+			srv.applyToAllRequests(tt.verdict)
+			opt := Options{Servers: "zk:2181", Dialer: srv.dialContext, SessionTimeout: time.Second}
+
+			mustFinish(t, "Dial", func() {
+				conn, err := Dial(t.Context(), opt)
+				if err == nil {
+					conn.Close()
+					t.Error("Dial succeeded, want an error")
+				}
+			})
+
+			if len(srv.takeRequests()) == 0 {
+				t.Error("the server got no request, want Dial to fail only after sending one")
+			}
+		})
+	}
+}
+
+func TestObserverReadsFailIfServerIsUnresponsive(t *testing.T) {
+	const wantReason = "no usable answer within 1s"
+	for _, tt := range unresponsiveServers {
+		runSimulated(t, tt.name, func(t *testing.T) {
+			srv := newTestServer(t)
+			srv.seed("/brokers/ids", "/brokers/topics/t=x")
+			conn := srv.connect(Options{SessionTimeout: time.Second})
+			srv.applyToAllRequests(tt.verdict)
+
+			// ReadTree returns the reason. It names the server at the start, and once more in the cause.
+			var err error
+			mustFinish(t, "ReadTree", func() { _, err = conn.ReadTree(t.Context(), nil, nil) })
+			wantError(t, "ReadTree", err, wantReason)
+			if err != nil && strings.Count(err.Error(), "zk:2181") != 2 {
+				t.Errorf("ReadTree: got error %q, want the server's address twice", err)
+			}
+
+			// Do returns only codes, so GaveUp has the reason.
+			var result model.Result
+			mustFinish(t, "Do", func() {
+				result = conn.Do(newCall(getOp("/brokers/ids"), getOp("/brokers/topics/t"), existsOp("/brokers")))
+			})
+			wantCodes(t, result, "SESSIONEXPIRED SESSIONEXPIRED SESSIONEXPIRED")
+			wantError(t, "GaveUp", conn.GaveUp(), wantReason)
+
+			// A Mirror that can't make its initial copy closes its channel.
+			mirror, err := conn.Mirror(MirrorOptions{})
+			must(t, err)
+			mustFinish(t, "the mirror", func() {
+				for range mirror.Changes() {
+				}
+			})
+			wantError(t, "Mirror", mirror.Err(), wantReason)
+		})
+	}
+}
+
+// While a controller's call waits, the connection comes back again and again. State.Since must keep
+// showing when the outage began, because no request has succeeded since.
+func TestOutageLastsUntilServerResponds(t *testing.T) {
+	srv := newTestServer(t)
+	srv.seed("/a")
+	states := newRecorder[State]()
+	conn, _ := srv.connectController(Options{OnState: states.add})
+
+	srv.applyToAllRequests(server.Verdict{Cut: server.CutBefore})
+	results := newRecorder[model.Result]()
+	go func() { results.add(conn.Do(newCall(getOp("/a")))) }()
+
+	outageStart := waitForPhase(t, states, Disconnected).Since
+	for range 3 {
+		waitForPhase(t, states, Connected)
+		got := waitForPhase(t, states, Disconnected).Since
+		if !got.Equal(outageStart) {
+			t.Errorf("got disconnected since %v, want %v", got, outageStart)
+		}
+	}
+
+	// The call succeeds once the server recovers.
+	srv.onRequest(nil)
+	wantCodes(t, results.next(t, "the call's result"), "OK")
 }
 
 func (l *lab) becomes(v server.Verdict) {
 	l.onRequest(func(server.Request) server.Verdict { return v })
-}
-
-func TestNoSessionWithAUselessServer(t *testing.T) {
-	for _, u := range useless {
-		runSimulated(t, u.name, func(t *testing.T) {
-			l := newLab(t)
-			l.becomes(u.verdict)
-			within(t, "Dial", func() {
-				c, err := Dial(t.Context(), Options{Servers: "lab:2181", Dialer: l.dial, SessionTimeout: time.Second})
-				if err == nil {
-					c.Close()
-					t.Error("there is a session")
-				}
-			})
-			if len(l.asked()) == 0 {
-				t.Error("Dial failed before its first request")
-			}
-		})
-	}
-}
-
-func TestCallsEndWithAUselessServer(t *testing.T) {
-	for _, u := range useless {
-		runSimulated(t, u.name, func(t *testing.T) {
-			l := newLab(t)
-			l.seed("/brokers/ids", "/brokers/topics/t=x")
-			c := l.connect(Options{SessionTimeout: time.Second})
-			l.becomes(u.verdict)
-			within(t, "ReadTree", func() {
-				_, err := c.ReadTree(context.Background(), nil, nil)
-				if err == nil || !strings.Contains(err.Error(), "no usable answer within 1s") || strings.Count(err.Error(), "lab:2181") != 2 {
-					t.Errorf("ReadTree doesn't say what is wrong with the server: %v", err)
-				}
-			})
-			within(t, "Do", func() {
-				wantCodes(t, c.Do(call(get("/brokers/ids"), get("/brokers/topics/t"), exists("/brokers"))), "SESSIONEXPIRED SESSIONEXPIRED SESSIONEXPIRED")
-				if err := c.GaveUp(); err == nil || !strings.Contains(err.Error(), "no usable answer within 1s") {
-					t.Errorf("it gave up because of %v", err)
-				}
-			})
-			m, err := c.Mirror(MirrorOptions{})
-			if err != nil {
-				t.Fatal(err)
-			}
-			within(t, "the first copy", func() {
-				for range m.Changes() {
-				}
-			})
-			if err := m.Err(); !strings.Contains(err.Error(), "no usable answer within 1s") {
-				t.Errorf("Mirror: %v", err)
-			}
-		})
-	}
-}
-
-// A controller's call waits until the server is sound again. Until then, the operator sees
-// since when nothing works, although the connection comes back again and again.
-func TestAnOutageLastsUntilAnAnswer(t *testing.T) {
-	l := newLab(t)
-	l.seed("/a")
-	states := newStream[State]()
-	c, _ := controllerConn(l, Options{OnState: states.put})
-	l.becomes(useless[0].verdict)
-	done := make(chan string, 1)
-	go func() { done <- codes(c.Do(call(get("/a")))) }()
-	first := awaitPhase(t, states, Disconnected)
-	for range 3 {
-		awaitPhase(t, states, Connected)
-		if again := awaitPhase(t, states, Disconnected); !again.Since.Equal(first.Since) {
-			t.Errorf("disconnected since %v, then since %v", first.Since, again.Since)
-		}
-	}
-	l.onRequest(nil)
-	if got := <-done; got != "OK" {
-		t.Errorf("the call ended with %s", got)
-	}
 }
