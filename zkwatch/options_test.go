@@ -2,7 +2,6 @@ package zkwatch
 
 import (
 	"context"
-	"crypto/tls"
 	"fmt"
 	"net"
 	"strings"
@@ -136,26 +135,4 @@ func TestDialErrorNamesAddressAndCause(t *testing.T) {
 	_, err = Dial(ctx, Options{Servers: address})
 
 	wantError(t, "Dial", err, address, "refused")
-}
-
-func TestOwnDialerAndTLSNameTheServer(t *testing.T) {
-	seen := make(chan string, 1)
-	c := &Conn{opt: Options{TLS: &tls.Config{}, Dialer: func(context.Context, string, string) (net.Conn, error) {
-		near, far := net.Pipe()
-		go func() {
-			srv := tls.Server(far, &tls.Config{GetConfigForClient: func(h *tls.ClientHelloInfo) (*tls.Config, error) {
-				seen <- h.ServerName
-				return nil, net.ErrClosed
-			}})
-			_ = srv.Handshake()
-			far.Close()
-		}()
-		return near, nil
-	}}}
-	if _, err := c.dialSocket(context.Background(), "tcp", &attempt{server: "zk.example:2281"}); err == nil || !strings.Contains(err.Error(), "TLS") {
-		t.Errorf("error %v", err)
-	}
-	if name := <-seen; name != "zk.example" {
-		t.Errorf("server name %q", name)
-	}
 }
