@@ -104,7 +104,3 @@ func TestOutageLastsUntilServerResponds(t *testing.T) {
 	srv.onRequest(nil)
 	wantCodes(t, results.next(t, "the call's result"), "OK")
 }
-
-func (l *lab) becomes(v server.Verdict) {
-	l.onRequest(func(server.Request) server.Verdict { return v })
-}

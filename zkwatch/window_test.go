@@ -12,139 +12,162 @@ import (
 	"kstate/model"
 )
 
-// meter counts the requests of a connection that have no answer yet.
-type meter struct {
-	window int
-	full   chan struct{} // closed when the window is full
-
-	mu            sync.Mutex
-	unanswered    map[int32]bool
-	most, written int
-}
-
-type metered struct {
-	net.Conn
-	m       *meter
-	out, in frames
-}
-
-// frames splits a stream into frames. The first one in each direction is the handshake.
-type frames struct {
-	buf   []byte
-	shook bool
-}
-
-// take calls each with the xid of each complete frame.
-func (f *frames) take(b []byte, each func(xid int32)) {
-	f.buf = append(f.buf, b...)
-	for len(f.buf) >= 4 {
-		n := 4 + int(binary.BigEndian.Uint32(f.buf))
-		if len(f.buf) < n {
-			return
-		}
-		if f.shook {
-			each(int32(binary.BigEndian.Uint32(f.buf[4:])))
-		}
-		f.shook = true
-		f.buf = f.buf[n:]
-	}
-}
-
-func (c *metered) Write(b []byte) (int, error) {
-	c.out.take(b, c.m.sent)
-	return c.Conn.Write(b)
-}
-
-func (c *metered) Read(b []byte) (int, error) {
-	n, err := c.Conn.Read(b)
-	c.in.take(b[:n], c.m.answered)
-	return n, err
-}
-
-// sent counts only go-zookeeper's requests. The link's own have negative xids.
-func (m *meter) sent(xid int32) {
-	if xid <= 0 {
-		return
-	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.unanswered[xid] = true
-	m.written++
-	m.most = max(m.most, len(m.unanswered))
-	if len(m.unanswered) == m.window && m.full != nil {
-		close(m.full)
-		m.full = nil
-	}
-}
-
-func (m *meter) answered(xid int32) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	delete(m.unanswered, xid)
-}
-
-// A call sends its requests without waiting for answers, but never has more than
-// the window in flight.
+// A call sends its requests without waiting for responses, but keeps at most Options.Window of them in
+// flight. The test makes the server hold back all responses, and counts the requests on the socket.
 // Kafka: zookeeper.max.in.flight.requests.
-func TestAsManyRequestsAreInFlightAsTheWindowHas(t *testing.T) {
-	for _, tc := range []struct {
-		name string
-		op   func(i int) model.Op
+func TestWindowLimitsRequestsInFlight(t *testing.T) {
+	const window, requests = 3, 40
+	tests := []struct {
+		name  string
+		newOp func(path string) model.Op
 	}{
-		{"fenced writes", func(i int) model.Op { return create(fmt.Sprintf("/brokers/topics/t%02d", i), "x") }},
-		{"reads that arm watches", func(i int) model.Op { return watched(get(fmt.Sprintf("/brokers/topics/t%02d", i))) }},
-	} {
-		t.Run(tc.name, func(t *testing.T) {
-			const window, requests = 3, 40
-			l := newLab(t)
-			l.seed("/controller_epoch=1", "/brokers/topics")
-			// This server has long ticks: while requests are held back, pings can't pass
-			// either.
-			srv := server.NewServer(l.store, server.ServerOptions{TickTime: limit})
-			t.Cleanup(func() { srv.Close() })
-			address, err := srv.Listen("127.0.0.1:0")
-			if err != nil {
-				t.Fatal(err)
+		{"fenced writes", func(path string) model.Op { return createOp(path, "x") }},
+		{"reads that set watches", func(path string) model.Op { return watched(getOp(path)) }},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			srv := newTestServer(t)
+			srv.seed("/controller_epoch=1", "/brokers/topics")
+			meter := newRequestMeter(window)
+			conn := connectMetered(t, srv, meter)
+			otherConn := srv.connect(Options{})
+			call := fencedCall(0)
+			for i := range requests {
+				call.Ops = append(call.Ops, tt.newOp(fmt.Sprintf("/brokers/topics/t%02d", i)))
 			}
-			full, goOn := make(chan struct{}), make(chan struct{})
-			m := &meter{window: window, full: full, unanswered: map[int32]bool{}}
-			c := l.connect(Options{Gate: Controller(), Window: window, SessionTimeout: 3 * limit, OnInput: func(model.Input) {},
-				Dialer: func(ctx context.Context, network, _ string) (net.Conn, error) {
-					conn, err := (&net.Dialer{}).DialContext(ctx, network, address.String())
-					return &metered{Conn: conn, m: m}, err
-				}})
-			other := l.connect(Options{})
-			holder := c.State().SessionID
-			l.onRequest(func(r server.Request) server.Verdict {
-				if r.Session == holder {
-					return server.Verdict{Hold: goOn} // and so do the requests behind it
+
+			// Start the call while the server holds back that session's requests.
+			release := make(chan struct{})
+			heldSession := conn.State().SessionID
+			srv.onRequest(func(req server.Request) server.Verdict {
+				if req.Session == heldSession {
+					return server.Verdict{Hold: release}
 				}
 				return server.Verdict{}
 			})
-			k := &model.Call{Purpose: "test", Fenced: true}
-			for i := range requests {
-				k.Ops = append(k.Ops, tc.op(i))
+			results := newRecorder[model.Result]()
+			go func() { results.add(conn.Do(call)) }()
+			meter.windowFull.next(t, "a full window")
+
+			// These round trips take long enough for one more request to be sent, if that were possible.
+			for range 50 {
+				otherConn.Do(newCall(existsOp("/brokers/topics")))
 			}
-			done := make(chan model.Result, 1)
-			go func() { done <- c.Do(k) }()
-			within(t, "filling the window", func() { <-full })
-			for range 50 { // enough time for one more request to be sent, if that were possible
-				other.Do(call(exists("/brokers/topics")))
+			if sent, _ := meter.counts(); sent != window {
+				t.Errorf("got %d requests before the first response, want %d", sent, window)
 			}
-			m.mu.Lock()
-			written := m.written
-			m.mu.Unlock()
-			close(goOn)
-			within(t, "the call", func() {
-				if r := <-done; len(r.Ops) != requests {
-					t.Errorf("%d results", len(r.Ops))
-				}
-			})
-			m.mu.Lock()
-			defer m.mu.Unlock()
-			if written != window || m.most != window || m.written != requests {
-				t.Errorf("unanswered %d, at most %d, in all %d: want %d, %d and %d", written, m.most, m.written, window, window, requests)
+
+			// The limit also holds for the rest of the call.
+			close(release)
+			if got := len(results.next(t, "the call's result").Ops); got != requests {
+				t.Errorf("got %d results, want %d", got, requests)
+			}
+			sent, maxInFlight := meter.counts()
+			if sent != requests {
+				t.Errorf("got %d requests in total, want %d", sent, requests)
+			}
+			if maxInFlight != window {
+				t.Errorf("got up to %d requests in flight, want %d", maxInFlight, window)
 			}
 		})
+	}
+}
+
+// connectMetered returns a controller's connection to srv's store, over a TCP socket that reports to meter.
+func connectMetered(t *testing.T, srv *testServer, meter *requestMeter) *Conn {
+	t.Helper()
+	// Held requests block pings too, so this needs a server whose long ticks allow a long session timeout.
+	patientServer := server.NewServer(srv.store, server.ServerOptions{TickTime: waitLimit})
+	t.Cleanup(func() { patientServer.Close() })
+	address, err := patientServer.Listen("127.0.0.1:0")
+	must(t, err)
+
+	dial := func(ctx context.Context, network, _ string) (net.Conn, error) {
+		socket, err := (&net.Dialer{}).DialContext(ctx, network, address.String())
+		return &meteredConn{Conn: socket, meter: meter}, err
+	}
+	conn, _ := srv.connectController(Options{Dialer: dial, Window: meter.window, SessionTimeout: 3 * waitLimit})
+	return conn
+}
+
+// A requestMeter counts the requests on a connection, and those that await a response.
+type requestMeter struct {
+	window     int
+	windowFull *recorder[struct{}] // gets a value whenever window requests are in flight
+
+	mu          sync.Mutex
+	inFlight    map[int32]bool // by xid
+	sent        int
+	maxInFlight int
+}
+
+func newRequestMeter(window int) *requestMeter {
+	return &requestMeter{window: window, windowFull: newRecorder[struct{}](), inFlight: map[int32]bool{}}
+}
+
+func (m *requestMeter) recordRequest(xid int32) {
+	if xid <= 0 {
+		return // pings and the link's own requests are not part of the call
+	}
+
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.inFlight[xid] = true
+	m.sent++
+	m.maxInFlight = max(m.maxInFlight, len(m.inFlight))
+	if len(m.inFlight) == m.window {
+		m.windowFull.add(struct{}{})
+	}
+}
+
+func (m *requestMeter) recordResponse(xid int32) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	delete(m.inFlight, xid)
+}
+
+func (m *requestMeter) counts() (sent, maxInFlight int) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.sent, m.maxInFlight
+}
+
+// A meteredConn reports the frames that pass through it to a requestMeter.
+type meteredConn struct {
+	net.Conn
+	meter               *requestMeter
+	requests, responses xidScanner
+}
+
+func (c *meteredConn) Write(buf []byte) (int, error) {
+	c.requests.scan(buf, c.meter.recordRequest)
+	return c.Conn.Write(buf)
+}
+
+func (c *meteredConn) Read(buf []byte) (int, error) {
+	n, err := c.Conn.Read(buf)
+	c.responses.scan(buf[:n], c.meter.recordResponse)
+	return n, err
+}
+
+// An xidScanner finds the xids in one direction of a ZooKeeper connection.
+type xidScanner struct {
+	pending       []byte // an incomplete frame
+	pastHandshake bool   // the first frame has no xid
+}
+
+// scan consumes the next bytes of the stream, and calls found for each frame that they complete.
+func (s *xidScanner) scan(data []byte, found func(xid int32)) {
+	s.pending = append(s.pending, data...)
+	for len(s.pending) >= lengthSize {
+		frameSize := lengthSize + int(binary.BigEndian.Uint32(s.pending))
+		if len(s.pending) < frameSize {
+			return
+		}
+		if s.pastHandshake {
+			found(int32(binary.BigEndian.Uint32(s.pending[lengthSize:])))
+		}
+		s.pastHandshake = true
+		s.pending = s.pending[frameSize:]
 	}
 }
