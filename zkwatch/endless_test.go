@@ -50,18 +50,23 @@ func TestEndlessTreeIsAnError(t *testing.T) {
 			mirror, err := conn.Mirror(MirrorOptions{Paths: roots})
 			must(t, err)
 			defer mirror.Close()
-			mustFinish(t, "the wait for ErrEndless", func() { receiveUntilEndless(mirror) })
+			mustFinish(t, "the wait for ErrEndless", func() {
+				if !reportsEndless(mirror) {
+					t.Errorf("the mirror ended with %v, want a Lost mark with ErrEndless", mirror.Err())
+				}
+			})
 		})
 	}
 }
 
-// receiveUntilEndless discards changes until the mirror reports ErrEndless or ends.
-func receiveUntilEndless(mirror *Mirror) {
+// reportsEndless reports whether the mirror delivers a Lost mark with ErrEndless before it ends.
+func reportsEndless(mirror *Mirror) bool {
 	for changes := range mirror.Changes() {
 		for _, change := range changes {
 			if change.Mark == Lost && errors.Is(change.Err, ErrEndless) {
-				return
+				return true
 			}
 		}
 	}
+	return false
 }
