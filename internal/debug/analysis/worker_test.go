@@ -190,7 +190,9 @@ func TestFindingsDoNotWaitForTrials(t *testing.T) {
 		w.requestDeletionOfT()
 		w.analyze(analysis.Subjects{Explain: topicT})
 		answers, complete := w.Answers()
-		checkEqual(t, "after a change: complete", complete, false)
+		if complete {
+			t.Fatal("after a change: got complete answers, want a trial still waiting to run")
+		}
 		checkEqual(t, "after a change: waiting deletions", answers.Attention.DeletionsWaiting, 1)
 		checkEqual(t, "after a change: explained subject", answers.Explanation.Subject, topicT)
 

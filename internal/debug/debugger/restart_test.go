@@ -66,7 +66,9 @@ func TestFailedResetCanBeRetried(t *testing.T) {
 
 	session.Do(model.ResetLab{})
 	notice := session.waitForNotice(0)
-	checkNotice(t, notice, model.Error, "the port is taken")
+	if want := "the port is taken"; notice.Level != model.Error || !strings.Contains(notice.Text, want) {
+		t.Fatalf("got %s notice %q, want an error that contains %q", notice.Level, notice.Text, want)
+	}
 
 	// Until a reset succeeds, commands are rejected and inputs are ignored.
 	commands := []model.Command{
