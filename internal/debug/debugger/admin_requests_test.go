@@ -64,6 +64,7 @@ func wantLateListed(r *rig) {
 }
 
 func wantLateListedAtEachStep(r *rig) {
+	wantPausedAtStep(r)
 	for r.frame().At != nil {
 		r.do(wantLateListed, stepBy(model.IOGrain))
 	}

@@ -52,6 +52,7 @@ func TestWhereControllerPauses(t *testing.T) {
 // wantStopBeforeEachEffect steps until the controller is idle. An effect is a step that changes something.
 // From every other step, a step by effect must take none.
 func wantStopBeforeEachEffect(r *rig) {
+	wantPausedAtStep(r)
 	for before := r.frame(); before.At != nil; before = r.frame() {
 		pending := model.Record{Step: before.At}
 		if pending.IsEffect() {

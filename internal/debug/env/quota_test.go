@@ -1,6 +1,9 @@
 package env
 
-import "testing"
+import (
+	"slices"
+	"testing"
+)
 
 // The levels must be in Kafka's order of precedence. Each has the znode that configures the quota, and a
 // name for the clients that share it.
@@ -16,10 +19,8 @@ func TestQuotaLevels(t *testing.T) {
 		{"/config/clients/<default>", "client c"},
 	}
 
-	for i, got := range quotaLevels("u", "c") {
-		if got != want[i] {
-			t.Errorf("level %d: got %v, want %v", i, got, want[i])
-		}
+	if got := quotaLevels("u", "c"); !slices.Equal(got, want) {
+		t.Errorf("got  %v\nwant %v", got, want)
 	}
 }
 

@@ -69,7 +69,7 @@ func TestBundleHasNoSecrets(t *testing.T) {
 				Versions: replay.Versions{Masked: tt.masked},
 			})
 
-			if found := regexp.MustCompile(".{30}(" + tt.forbidden + ")").FindString(text); found != "" {
+			if found := regexp.MustCompile(".{0,30}(" + tt.forbidden + ")").FindString(text); found != "" {
 				t.Errorf("the bundle has %q, want no match for %s", found, tt.forbidden)
 			}
 			end := lastMoment(bundle)

@@ -80,7 +80,7 @@ func TestJournalOfHangingDeletion(t *testing.T) {
 	t.Run("masked bundle hides only the names", func(t *testing.T) {
 		bundle, text := maskedBundleOf(t, path, "hosts", "topics")
 
-		if found := regexp.MustCompile(`.{20}(orders|clicks|127\.0)`).FindString(text); found != "" {
+		if found := regexp.MustCompile(`.{0,20}(orders|clicks|127\.0)`).FindString(text); found != "" {
 			t.Errorf("the bundle has %q, want no host or topic name", found)
 		}
 		if got := sortedTransitions(t, bundle); len(got) != len(transitions) {
@@ -148,7 +148,7 @@ func TestJournalOfAbandonedDeletion(t *testing.T) {
 	t.Run("masked bundle does not name the topic", func(t *testing.T) {
 		_, text := maskedBundleOf(t, path, "topics")
 
-		if found := regexp.MustCompile(`.{20}orders`).FindString(text); found != "" {
+		if found := regexp.MustCompile(`.{0,20}orders`).FindString(text); found != "" {
 			t.Errorf("the bundle has %q, want no topic name", found)
 		}
 	})

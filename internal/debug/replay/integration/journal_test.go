@@ -68,6 +68,9 @@ func TestJournalShowsSameHistoryIfEngineDiverges(t *testing.T) {
 
 			got := loadAll(diverging).Frame.History
 			want := loadAll(original).Frame.History
+			if got.N != want.N {
+				t.Errorf("got %d records, want %d", got.N, want.N)
+			}
 			for n := range min(got.N, want.N) {
 				checkSameRecord(t, n, got, want)
 			}
