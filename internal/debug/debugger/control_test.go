@@ -71,7 +71,7 @@ func TestPauseTimesOutWithoutKeypress(t *testing.T) {
 	checkEqual(t, "ContinuesAt after resuming", frame.ContinuesAt, 0)
 }
 
-// A pause is urgent if the cluster needs the controller now. Just any keypress no longer restarts the timer.
+// A pause is urgent if the cluster needs the controller now. Only a step then restarts its timer.
 func TestOnlyStepExtendsUrgentPause(t *testing.T) {
 	t.Parallel()
 	tests := []struct {

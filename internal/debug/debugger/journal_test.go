@@ -26,6 +26,9 @@ import (
 // password is used in both a broker config and a topic config. It must not appear in the journal.
 const password = "hunter2"
 
+// allFiles makes journal.Open read the rotated files too.
+const allFiles = false
+
 // A new engine that is fed from a journal takes exactly the steps that the recorded one took. The recorded
 // controller talks to a simulated ZooKeeper and brokers over real sockets.
 func TestJournalReplaysSameSteps(t *testing.T) {
@@ -70,7 +73,7 @@ func TestReplayRejectsJournalWithoutController(t *testing.T) {
 			if err := writer.Close(); err != nil {
 				t.Fatal(err)
 			}
-			reader, err := journal.Open(path, false)
+			reader, err := journal.Open(path, allFiles)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -188,7 +191,7 @@ func mustCreateJournal(t *testing.T, path string, header journal.Header) *journa
 // replayJournal feeds a new engine from a journal, and returns the transcript of its steps.
 func replayJournal(t *testing.T, path string) []string {
 	t.Helper()
-	reader, err := journal.Open(path, false)
+	reader, err := journal.Open(path, allFiles)
 	if err != nil {
 		t.Fatal(err)
 	}

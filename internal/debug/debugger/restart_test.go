@@ -70,7 +70,7 @@ func TestFailedResetCanBeRetried(t *testing.T) {
 		t.Fatalf("got %s notice %q, want an error that contains %q", notice.Level, notice.Text, want)
 	}
 
-	// Until a reset succeeds, commands are rejected and inputs are ignored.
+	// Until a reset succeeds, commands are rejected.
 	commands := []model.Command{
 		model.Pause{},
 		model.StepBy{Grain: model.IOGrain, Position: 1},
@@ -84,8 +84,9 @@ func TestFailedResetCanBeRetried(t *testing.T) {
 			t.Errorf("%T: got %s notice %q, want an error that advises a reset", c, notice.Level, notice.Text)
 		}
 	}
-	oldCluster.createTopics("late")
 
+	// An input from the old cluster must not affect the second attempt.
+	oldCluster.createTopics("late")
 	session.Do(model.ResetLab{})
 	session.waitFor("a controller of the new cluster", controlsTwoTopics)
 }

@@ -9,8 +9,8 @@ import (
 )
 
 // These tests cover the commands Pause, Continue, StepBy and RunUntil. A frame's At is the step that the
-// controller will take next, and its Position counts the steps. A grain is a step size, from whole events
-// down to single I/O operations. See testSession in helpers_test.go.
+// controller will take next, and its Position is that step's number among all inputs and steps. A grain is
+// a step size, from whole events down to single I/O operations. See testSession in helpers_test.go.
 
 func TestPauseHoldsEventUntilContinue(t *testing.T) {
 	cluster := newFakeCluster(2)

@@ -24,8 +24,8 @@ type clientCall struct {
 	onResponse func(model.Response) // called with the final response; may be nil
 }
 
-// sendAdminRequest sends a request as the Java admin client does. It is sent again after NOT_CONTROLLER,
-// after a change of controller, and if the first attempt times out.
+// sendAdminRequest sends a request as the Java admin client does. It is sent again after a change of
+// controller, if the first attempt times out, and after NOT_CONTROLLER unless it is an election.
 func (c *twinCluster) sendAdminRequest(request model.Request) *clientCall {
 	if election, ok := request.(*model.ElectLeaders); ok && election.Type == model.UncleanElection {
 		c.uncleanRequested = true

@@ -10,7 +10,8 @@ import (
 )
 
 // This file has the ways in which the pause of the twin test can end (see twin_test.go). Each seed is run
-// with all of them.
+// with all of them. To drop a step is to start a new controller epoch instead of taking it. To abandon a
+// request is to drop its pending step and also undo what it has done so far.
 
 type ending struct {
 	name string
@@ -27,7 +28,7 @@ var endings = []ending{
 	{"the timer", (*twin).leaveToTimer},
 	{"quitting", (*twin).quit},
 	{"quitting in slow motion", (*twin).quitInSlowMotion},
-	{"a move of the controller", func(tw *twin) { tw.loseRole(znodeDeletion(model.ControllerPath)) }},
+	{"deletion of /controller", func(tw *twin) { tw.loseRole(znodeDeletion(model.ControllerPath)) }},
 	{"a rival", func(tw *twin) { tw.loseRole(rivalTakeover) }},
 	{"an expired session", func(tw *twin) { tw.loseRole(controllerSessionExpiry) }},
 }

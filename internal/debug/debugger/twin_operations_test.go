@@ -7,7 +7,9 @@ import (
 )
 
 // This file has the operations of the twin test (see twin_test.go): the work in which the controller is
-// paused. Most of them are about one partition, twin.partition, or about its topic.
+// paused. Most of them are about one partition, twin.partition, or about its topic. In their names, a move is
+// a reassignment, a stepped deletion is one that the operator requests during the pause, and a marker is a
+// topic's znode under /admin/delete_topics.
 
 type operation struct {
 	name           string

@@ -47,7 +47,7 @@ func showsLogErasure(f *model.Frame) bool {
 	return f.View.ReplicaCounts[model.ReplicaDeletionStarted] > 0
 }
 
-// tryStep takes a step if the controller is paused at one that isn't outdated, and reports whether it was.
+// tryStep takes a step if the controller is paused at one that isn't outdated, and reports whether it tried.
 func (tw *twin) tryStep(grain model.Grain) bool {
 	screen := tw.frame()
 	if !isPausedAtStep(screen) || screen.Outdated != nil {

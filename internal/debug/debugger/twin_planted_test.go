@@ -12,7 +12,7 @@ import (
 )
 
 // An oracle that can't fail protects nothing. For each oracle of the twin test (see twin_test.go), this test
-// plants a bug in kstate, and tries seeds until the oracle reports it.
+// plants a bug by tampering with kstate's options or output, and tries seeds until the oracle reports it.
 func TestEachOracleOfTheTwinsCanFail(t *testing.T) {
 	const seedLimit = 1000
 	tests := []struct {

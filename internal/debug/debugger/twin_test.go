@@ -25,6 +25,9 @@ import (
 // oracles, make sure that a request that the operator has abandoned is not carried out, that no logs are
 // erased without the operator's consent, and that what kstate tells the operator is true.
 //
+// Two terms recur. To drop a step is to start a new controller epoch instead of taking it. A stepped deletion
+// is a topic deletion that the operator requests during a pause.
+//
 // The parts are in the files named twin_*_test.go:
 //
 //	driver                  the course of a round

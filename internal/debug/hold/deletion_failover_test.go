@@ -8,7 +8,10 @@ import (
 )
 
 // These tests cover topic deletions that continue in a new controller epoch, after a failover or a drop.
-// They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
+// A drop starts a new epoch instead of taking the pending step. A deletion is "offered" if it is the held
+// request, which the operator may abandon, and "inherited" if an earlier controller may have begun it.
+//
+// The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
 // holdAt pauses the controller just before the first step whose text starts with the given prefix.
 
 // A new controller can't know how far an earlier one got, so the Hold goes by the partition states.

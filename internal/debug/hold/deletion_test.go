@@ -8,7 +8,10 @@ import (
 )
 
 // These tests check when the Hold offers a topic deletion for abandoning, and how it describes that.
-// They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
+// "Offered" means that it is the held request, whose fields tell the operator what abandoning would restore
+// (Returns), what is already gone (Lost), or why it is no longer possible (TooLate).
+//
+// The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
 // holdAt pauses the controller just before the first step whose text starts with the given prefix.
 
 func TestDeletionCanBeAbandonedUntilFirstLogIsDeleted(t *testing.T) {

@@ -135,7 +135,7 @@ func TestLosingRoleWarnsOfRestartedBroker(t *testing.T) {
 	r.held = true
 	r.restart(1)
 
-	r.put(model.ControllerPath, model.EncodeController(1, 2, 1, -1)) // broker 2 takes over
+	r.put(model.ControllerPath, controllerZnodeOf(2))
 	r.endHold(hold.ByLosingRole)
 
 	r.wantLeaderAndISR(1, []int32{1, 2, 3})

@@ -10,7 +10,10 @@ import (
 )
 
 // These tests check whether the pending step is taken or dropped when a pause ends (see the table in doc.go).
-// They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
+// Dropping a step means starting a new controller epoch instead of taking it. A step is outdated if the cluster
+// has changed so that it would do harm. A stepped deletion is one that the operator requests during a pause.
+//
+// The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
 // holdAt pauses the controller just before the first step whose text starts with the given prefix.
 
 func TestTimerDropsOnlyRequestsThatCanLoseRecords(t *testing.T) {
@@ -50,7 +53,7 @@ func TestTimerDropsOnlyRequestsThatCanLoseRecords(t *testing.T) {
 			r.endHold(hold.Unattended)
 
 			wantEqual(t, "a step was dropped", r.outcome != nil, tt.wantDrop)
-			wantEqual(t, "leader", r.storedState().Leader, tt.wantLeader)
+			wantEqual(t, "leader of t-0 in ZooKeeper", r.storedState().Leader, tt.wantLeader)
 		})
 	}
 }

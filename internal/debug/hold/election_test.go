@@ -8,7 +8,10 @@ import (
 )
 
 // These tests check how the Hold describes a leader election that the operator could abandon.
-// They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
+// In that description, Own means that the operator asked for it, InMemory that its request is not in ZooKeeper,
+// and Repeats says why the election would happen again. Withdrawal lists the changes that would cancel it.
+//
+// The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
 // holdAt pauses the controller just before the first step whose text starts with the given prefix.
 
 func TestElectionIsDescribedUntilItIsWritten(t *testing.T) {

@@ -8,7 +8,10 @@ import (
 )
 
 // These tests check how the Hold describes a reassignment, and whether it can still be abandoned.
-// They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
+// The description is the held request: Done says how far it has got, Returns what abandoning would restore,
+// and TooLate why that is no longer possible. Withdrawal lists the changes that would undo it.
+//
+// The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
 // holdAt pauses the controller just before the first step whose text starts with the given prefix.
 
 func TestReassignmentIsDescribedAtEachStage(t *testing.T) {

@@ -7,7 +7,9 @@ import (
 )
 
 // A reassignment takes several events. These tests check how long the Hold keeps offering it for abandoning.
-// They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
+// "Offered" means that it is the held request: the one that the operator sees, and could undo.
+//
+// The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
 // holdAt pauses the controller just before the first step whose text starts with the given prefix.
 
 // wantRevertsTo checks that abandoning the held request would put t-0 back on the given brokers.

@@ -10,7 +10,9 @@ import (
 )
 
 // An Outcome is the message that the operator gets after a step is dropped. These tests check what it claims.
-// They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
+// Dropping a step means starting a new controller epoch instead of taking it.
+//
+// The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
 // holdAt pauses the controller just before the first step whose text starts with the given prefix.
 
 // Each of these phrases stands for one claim that an outcome can make.

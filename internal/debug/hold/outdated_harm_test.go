@@ -8,7 +8,9 @@ import (
 )
 
 // This test pairs the controller's kinds of work with changes in the cluster, harmful and harmless.
-// It runs on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
+// A harmful change outdates the pending step, which a keypress must then not take. Otherwise it stays current.
+//
+// The test uses the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
 // holdAt pauses the controller just before the first step whose text starts with the given prefix.
 
 // Changes during the pause.

@@ -35,9 +35,11 @@ func (r *rig) remove(path string) { r.store.Apply(0, server.Delete(path, server.
 // Brokers and the controller.
 
 func (r *rig) start(brokers ...int32) {
+	const version, noJMXPort, timestamp = 5, -1, 1
 	for _, id := range brokers {
 		endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + id}
-		registration := model.EncodeBroker(&model.Broker{ID: id, Endpoints: []model.Endpoint{endpoint}}, 5, -1, 1)
+		broker := &model.Broker{ID: id, Endpoints: []model.Endpoint{endpoint}}
+		registration := model.EncodeBroker(broker, version, noJMXPort, timestamp)
 		r.sessions[id], _ = r.store.CreateSession(time.Hour)
 		r.store.Multi(r.sessions[id], []server.Op{server.Create(model.BrokerIDPath(id), registration, server.Ephemeral)})
 	}
@@ -57,10 +59,16 @@ func (r *rig) restart(broker int32) {
 // triggerFailover makes the rig's controller resign and win the next election.
 func (r *rig) triggerFailover() { r.remove(model.ControllerPath) }
 
-// makeBroker2Controller takes the role away from the rig's controller.
+// makeBroker2Controller takes the role away from the rig's controller, and fences its writes with a later epoch.
 func (r *rig) makeBroker2Controller() {
-	r.put(model.ControllerPath, model.EncodeController(1, 2, 1, -1))
+	r.put(model.ControllerPath, controllerZnodeOf(2))
 	r.put(model.ControllerEpochPath, model.EncodeControllerEpoch(9))
+}
+
+// controllerZnodeOf returns the data of a /controller znode that names broker.
+func controllerZnodeOf(broker int32) []byte {
+	const version, timestamp, noKRaftEpoch = 1, 1, -1
+	return model.EncodeController(version, broker, timestamp, noKRaftEpoch)
 }
 
 // Topics.
@@ -141,7 +149,8 @@ func (r *rig) markForDeletion(topics ...string) {
 
 // requestSteppedDeletion creates that znode as the operator during a pause.
 func (r *rig) requestSteppedDeletion(topic string) {
-	r.OperatorWrites([]string{model.DeleteTopicPath(topic)}, true)
+	const isPaused = true
+	r.OperatorWrites([]string{model.DeleteTopicPath(topic)}, isPaused)
 	r.markForDeletion(topic)
 }
 

@@ -146,6 +146,7 @@ func TestReassignmentDeletesOldReplicaWithoutKeypress(t *testing.T) {
 	wantEqual(t, "NeedsKeypress", r.NeedsKeypress(stepByStep), false)
 }
 
+// The permission lasts for the whole phase, which covers every replica.
 func TestOneKeypressErasesAllLogs(t *testing.T) {
 	r := steppedDeletionAt(t, "move replica")
 	wantEqual(t, "NeedsKeypress to stop a replica", r.NeedsKeypress(stepByStep), false)
