@@ -149,16 +149,10 @@ func TestLayouts(t *testing.T) {
 		},
 		{
 			name: "containerd splits the line",
-			layout: isoStamp +
-				" stderr P [" +
-				stamp +
-				"] WARN \n" +
-				isoStamp +
-				" stdout P other\n" +
-				isoStamp +
-				" stderr P %s (kafka.con\n" +
-				isoStamp +
-				" stderr F troller.KafkaController)",
+			layout: isoStamp + " stderr P [" + stamp + "] WARN \n" +
+				isoStamp + " stdout P other\n" +
+				isoStamp + " stderr P %s (kafka.con\n" +
+				isoStamp + " stderr F troller.KafkaController)",
 		},
 		{
 			name:   "Docker splits the line",
@@ -166,10 +160,7 @@ func TestLayouts(t *testing.T) {
 		},
 		{
 			name: "collector has dropped the line ends",
-			layout: `{"log":"[` +
-				stamp +
-				`] WARN %s","stream":"stdout"}` +
-				"\n" +
+			layout: `{"log":"[` + stamp + `] WARN %s","stream":"stdout"}` + "\n" +
 				`{"log":"\tat x","stream":"stdout"}`,
 		},
 		{

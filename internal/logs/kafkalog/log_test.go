@@ -92,8 +92,7 @@ func TestPlaySortsLinesAndDropsDuplicates(t *testing.T) {
 		},
 		{
 			name: "every line is duplicated",
-			logs: []string{logOf(
-				day,
+			logs: []string{logOf(day,
 				"10:00:00,001 "+aToA,
 				"10:00:00,001 "+aToA,
 				"10:00:00,002 "+aToB,
@@ -118,8 +117,7 @@ func TestPlaySortsLinesAndDropsDuplicates(t *testing.T) {
 		},
 		{
 			name: "threads log slightly out of order",
-			logs: []string{logOf(
-				day,
+			logs: []string{logOf(day,
 				"10:00:00,003 4",
 				"10:00:00,002 2",
 				"10:00:00,001 1",
@@ -135,8 +133,7 @@ func TestPlaySortsLinesAndDropsDuplicates(t *testing.T) {
 		},
 		{
 			name: "no order at all",
-			logs: []string{logOf(
-				day,
+			logs: []string{logOf(day,
 				"10:00:00,005 a",
 				"10:00:00,001 b",
 				"10:00:00,004 c",

@@ -85,7 +85,11 @@ func TestNewIncidentInheritsNothingFromEarlierOne(t *testing.T) {
 			alone := summaryOf(lineAt(0, brokerStarted) + tt.later)
 			both := summaryOf(lineAt(0, brokerStarted) + tt.earlier + tt.later)
 
-			if got, want := nowSection(both), nowSection(alone); got != want {
+			want := nowSection(alone)
+			if want == "" {
+				t.Fatalf("the summary of the later incident says nothing about the present:%s", alone)
+			}
+			if got := nowSection(both); got != want {
 				t.Errorf("got this present:\n%s\nwant the same as without the earlier incident:\n%s", got, want)
 			}
 			checkInOrder(t, both, "Earlier:")

@@ -34,7 +34,7 @@ func KindCases() []KindCase {
 			NextStep:      kind.next,
 			Line:          sampleLineFor(kind),
 			EndLine:       sampleEnds[kind.end.line] + samplePartitionEnds[kind.end.perPartition],
-			EndsBySilence: kind.isRepeated(),
+			EndsBySilence: kind.repeatsWithin > 0,
 			EndsAtOnce:    endsAtOnce(kind),
 		})
 	}
@@ -42,7 +42,7 @@ func KindCases() []KindCase {
 }
 
 func endsAtOnce(kind *problemKind) bool {
-	return kind.course == transient && !kind.isRepeated() && kind.end.check == nil
+	return kind.course == transient && kind.repeatsWithin == 0 && kind.end.check == nil
 }
 
 // sampleLineFor returns a line that reports a problem of this kind. For most kinds, it builds one

@@ -55,7 +55,8 @@ func TestWordingOfEachReleaseIsRecognized(t *testing.T) {
 		},
 		{
 			name: "UpdateMetadata from an old controller",
-			line: "WARN [Broker id=3] Received update metadata request with correlation id 4 from an old controller 1 with epoch 5. " + "Latest known controller epoch is 6",
+			line: "WARN [Broker id=3] Received update metadata request with correlation id 4 from an old controller 1 with epoch 5. " +
+				"Latest known controller epoch is 6",
 			want: []string{"acted as the controller after another had taken over"},
 		},
 		{
@@ -65,15 +66,14 @@ func TestWordingOfEachReleaseIsRecognized(t *testing.T) {
 		},
 		{
 			name: "inconsistent topic ID in a fetch session in 3.9",
-			line: "WARN " +
-				fetcherPrefix +
-				"Error in response for fetch request (type=FetchRequest, replicaId=3)\n" +
+			line: "WARN " + fetcherPrefix + "Error in response for fetch request (type=FetchRequest, replicaId=3)\n" +
 				"org.apache.kafka.common.errors.FetchSessionTopicIdException: The fetch session encountered inconsistent topic ID usage.",
 			want: []string{"the same topic id"},
 		},
 		{
 			name: "failed ISR update in 2.7",
-			line: "WARN [Partition a-1 broker=3] Controller failed to update ISR to PendingExpandIsr(isr=Set(3), newInSyncReplicaId=2) " + "due to unexpected UNKNOWN_SERVER_ERROR. Retrying.",
+			line: "WARN [Partition a-1 broker=3] Controller failed to update ISR to PendingExpandIsr(isr=Set(3), newInSyncReplicaId=2) " +
+				"due to unexpected UNKNOWN_SERVER_ERROR. Retrying.",
 			want: []string{"did not accept a change of the ISR of a-1"},
 		},
 		{
@@ -242,8 +242,9 @@ func TestProblemNamesRightSubject(t *testing.T) {
 			want: []string{"cannot explain"},
 		},
 		{
-			name:       "broker's own keystore is at fault",
-			line:       "ERROR Fatal error during KafkaServer startup\norg.apache.kafka.common.config.ConfigException: Invalid value " + "javax.net.ssl.SSLHandshakeException: PKIX path building failed for configuration A client SSLEngine created with the provided settings can't connect",
+			name: "broker's own keystore is at fault",
+			line: "ERROR Fatal error during KafkaServer startup\norg.apache.kafka.common.config.ConfigException: Invalid value " +
+				"javax.net.ssl.SSLHandshakeException: PKIX path building failed for configuration A client SSLEngine created with the provided settings can't connect",
 			want:       []string{"failed its own test"},
 			wantAbsent: []string{"another broker"},
 		},

@@ -68,12 +68,8 @@ func TestProblemsAcrossRestarts(t *testing.T) {
 		},
 		{
 			name: "out of heap before each stop",
-			log: lineAt(600, outOfHeap) +
-				stopAt(601) +
-				startAt(610) +
-				lineAt(1200, outOfHeap) +
-				stopAt(1201) +
-				startAt(1210),
+			log: lineAt(600, outOfHeap) + stopAt(601) + startAt(610) +
+				lineAt(1200, outOfHeap) + stopAt(1201) + startAt(1210),
 			want: []string{needsAction, "heap (2 times", "run after run"},
 		},
 		{

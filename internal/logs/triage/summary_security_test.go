@@ -8,7 +8,7 @@ import (
 // These tests check that a summary names the cause of failed logins, handshakes and authorizations.
 // See helpers_test.go for summaryCase and the functions that build logs.
 
-// Each log in testdata comes from a real follower, after the fault in its name.
+// Each case reads the log of a real follower from testdata. The log is named after its fault.
 func TestRefusedFollowerNamesCause(t *testing.T) {
 	tests := []struct {
 		log  string

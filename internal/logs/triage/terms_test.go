@@ -50,12 +50,14 @@ func TestReassignmentMayHaveEndedUnderNewerController(t *testing.T) {
 	}
 }
 
-// A newer epoch must end each kind of problem that an election ends.
+// A newer epoch must end the problems that an election ends. Those that silence also ends are skipped.
 func TestNewerEpochEndsControllerProblem(t *testing.T) {
+	tested := 0
 	for _, kind := range triage.KindCases() {
 		if !strings.Contains(kind.EndLine, "elected as the controller") || kind.EndsBySilence {
 			continue
 		}
+		tested++
 		t.Run(kind.Title, func(t *testing.T) {
 			log := lineAt(0, brokerStarted) + lineAt(1, requestFromEpoch(8)) + lineAt(10, kind.Line)
 
@@ -65,5 +67,8 @@ func TestNewerEpochEndsControllerProblem(t *testing.T) {
 			newerEpoch := log + lineAt(20, requestFromEpoch(9)) + lineAt(200, idleLine)
 			checkInOrder(t, summaryOf(newerEpoch), "a new controller took over")
 		})
+	}
+	if tested == 0 {
+		t.Error("found no kind of problem that an election ends")
 	}
 }

@@ -87,7 +87,8 @@ func TestUnfinishedDeletions(t *testing.T) {
 			log: logOf(
 				liveBrokers("3"),
 				topicsToDelete+"a",
-				"DEBUG Started replica state machine with initial state -> Map("+"[Topic=a,Partition=0,Replica=2] -> OfflineReplica, [Topic=b,Partition=0,Replica=1] -> OfflineReplica)",
+				"DEBUG Started replica state machine with initial state -> Map("+
+					"[Topic=a,Partition=0,Replica=2] -> OfflineReplica, [Topic=b,Partition=0,Replica=1] -> OfflineReplica)",
 			),
 			want: []string{"of a is waiting for broker 2 ("},
 		},
@@ -200,7 +201,8 @@ func TestUnfinishedReassignments(t *testing.T) {
 			name: "partition has no leader",
 			log: logOf(
 				reassignmentBegins,
-				"INFO [Controller id=3 epoch=1] Sent LeaderAndIsr request (Leader:-1,ISR:5,LeaderEpoch:8) "+"to leader -1 for partition being reassigned a-1",
+				"INFO [Controller id=3 epoch=1] Sent LeaderAndIsr request (Leader:-1,ISR:5,LeaderEpoch:8) "+
+					"to leader -1 for partition being reassigned a-1",
 			),
 			want: []string{"To act on:", "a-1 went offline", "is waiting for a leader"},
 		},
