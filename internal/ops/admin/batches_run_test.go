@@ -106,7 +106,10 @@ func TestRefusedStepSendsNoRequest(t *testing.T) {
 	run.batches.via = byRequest
 	op.apply(setOp("/controller", kraftInCharge["/controller"]))
 
-	err := run.sendStep(run.newStep(), func() (string, error) { return "sent", nil })
+	err := run.sendStep(run.newStep(), func() (string, error) {
+		t.Error("the request was sent")
+		return "sent", nil
+	})
 
 	checkError(t, err, "KRaft controller 3000")
 }

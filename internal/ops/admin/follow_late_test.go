@@ -9,7 +9,7 @@ import (
 // The controller may finish a change before kstate first polls its follower, so that the follower never
 // sees the request. In each case, a change to testCluster (see cluster_test.go) is planned, and its
 // follower is polled every 30 seconds. The change must end at the last poll, and not before.
-// topicT and markerOfT are the paths of topic t and of its deletion request.
+// topicT and markerOfT are the paths of topic t and of its deletion request. Writing absent deletes a znode.
 func TestFollowerHandlesChangeThatEndsBeforeFirstPoll(t *testing.T) {
 	// A topic with another ID than t's, whose only partition is on broker 1.
 	const otherTopic = `{"partitions":{"0":[1]},"topic_id":"AAAAAAAAAAAAAAAAAAAACQ",` +
@@ -29,27 +29,34 @@ func TestFollowerHandlesChangeThatEndsBeforeFirstPoll(t *testing.T) {
 		{
 			name:   "deletion finished",
 			change: planDeletion("t"),
-			polls:  []poll{{[]write{{topicT, absent}}, "done: the topic is gone"}},
+			polls: []poll{
+				{writes: []write{{topicT, absent}}, want: "done: the topic is gone"},
+			},
 		},
 		{
 			name:   "deletion finished except for the marker",
 			change: planDeletion("t"),
 			polls: []poll{
-				{[]write{{topicT, absent}, {markerOfT, ""}}, "running: the topic is gone; "},
-				{[]write{{markerOfT, absent}}, "done: the topic is gone"},
+				{writes: []write{{topicT, absent}, {markerOfT, ""}}, want: "running: the topic is gone; "},
+				{writes: []write{{markerOfT, absent}}, want: "done: the topic is gone"},
 			},
 		},
 		{
 			name:   "deleted topic recreated",
 			change: planDeletion("t"),
-			polls:  []poll{{[]write{{topicT, absent}, {topicT, otherTopic}}, "done: "}},
+			polls: []poll{
+				{writes: []write{{topicT, absent}, {topicT, otherTopic}}, want: "done: "},
+			},
 		},
 		{
 			name:   "deleted topic recreated while the marker exists",
 			change: planDeletion("t"),
 			polls: []poll{
-				{[]write{{topicT, absent}, {topicT, otherTopic}, {markerOfT, ""}}, "running: the topic is gone; "},
-				{[]write{{markerOfT, absent}}, "done: "},
+				{
+					writes: []write{{topicT, absent}, {topicT, otherTopic}, {markerOfT, ""}},
+					want:   "running: the topic is gone; ",
+				},
+				{writes: []write{{markerOfT, absent}}, want: "done: "},
 			},
 		},
 		{
@@ -63,10 +70,12 @@ func TestFollowerHandlesChangeThatEndsBeforeFirstPoll(t *testing.T) {
 		{
 			name:   "creation finished",
 			change: planSmallTopic("new"),
-			polls: []poll{{
-				[]write{{"/brokers/topics/new", otherTopic}, {"/brokers/topics/new/partitions/0/state", ledByBroker1}},
-				"done: 1 of 1",
-			}},
+			polls: []poll{
+				{
+					writes: []write{{"/brokers/topics/new", otherTopic}, {"/brokers/topics/new/partitions/0/state", ledByBroker1}},
+					want:   "done: 1 of 1",
+				},
+			},
 		},
 		{
 			name:   "created topic deleted",
@@ -79,17 +88,26 @@ func TestFollowerHandlesChangeThatEndsBeforeFirstPoll(t *testing.T) {
 		{
 			name:   "expanded topic deleted",
 			change: planAddPartitions("t", 3),
-			polls:  []poll{{[]write{{topicT, absent}}, "withdrawn: topic t is gone: someone deleted it"}},
+			polls: []poll{
+				{writes: []write{{topicT, absent}}, want: "withdrawn: topic t is gone: someone deleted it"},
+			},
 		},
 		{
 			name:   "expanded topic deleted and recreated",
 			change: planAddPartitions("t", 3),
-			polls:  []poll{{[]write{{topicT, absent}, {topicT, otherTopic}}, "withdrawn: topic t is gone: someone deleted it"}},
+			polls: []poll{
+				{
+					writes: []write{{topicT, absent}, {topicT, otherTopic}},
+					want:   "withdrawn: topic t is gone: someone deleted it",
+				},
+			},
 		},
 		{
 			name:   "reassignment finished",
 			change: planReassignment(moveTo("t-0", 1)),
-			polls:  []poll{{[]write{{topicT, otherTopic}}, "done: 1 of 1"}},
+			polls: []poll{
+				{writes: []write{{topicT, otherTopic}}, want: "done: 1 of 1"},
+			},
 		},
 		{
 			name:   "reassignment dropped",
@@ -103,24 +121,29 @@ func TestFollowerHandlesChangeThatEndsBeforeFirstPoll(t *testing.T) {
 			name:   "reassigned topic deleted",
 			change: planReassignment(moveTo("t-0", 1)),
 			polls: []poll{
-				{[]write{{topicT, absent}}, "queued: "},
+				{writes: []write{{topicT, absent}}, want: "queued: "},
 				{want: "refused: the controller dropped the request and moved nothing: t-0 is gone: someone deleted its topic"},
 			},
 		},
 		{
 			name:   "controller moved",
 			change: planControllerMove,
-			polls: []poll{{
-				[]write{{"/controller", absent}, {"/controller", controllerZnode(3)}, {"/controller_epoch", "8"}},
-				"done: broker 3 is the controller, epoch 8",
-			}},
+			polls: []poll{
+				{
+					writes: []write{{"/controller", absent}, {"/controller", controllerZnode(3)}, {"/controller_epoch", "8"}},
+					want:   "done: broker 3 is the controller, epoch 8",
+				},
+			},
 		},
 		{
 			name:   "new epoch visible before the new controller",
 			change: planControllerMove,
 			polls: []poll{
-				{[]write{{"/controller_epoch", "8"}}, "running: "},
-				{[]write{{"/controller", controllerZnode(3)}}, "done: broker 3 is the controller, epoch 8"},
+				{writes: []write{{"/controller_epoch", "8"}}, want: "running: "},
+				{
+					writes: []write{{"/controller", controllerZnode(3)}},
+					want:   "done: broker 3 is the controller, epoch 8",
+				},
 			},
 		},
 	}

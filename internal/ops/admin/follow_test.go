@@ -82,16 +82,20 @@ func TestReassignmentFollower(t *testing.T) {
 	moving := fmt.Sprintf(topicFormat, "1,2,3", "3", "1")
 	moved := fmt.Sprintf(topicFormat, "2,3", "", "")
 	follow := func(moves ...model.PartitionReassignment) Follower { return &reassignmentFollower{list: moves} }
-	requestDropped := []followerStep{{0, request, "{}"}, {time.Millisecond, request, absent}, {at: 2 * time.Second}}
+	requestDropped := []followerStep{
+		{path: request, data: "{}"},
+		{at: time.Millisecond, path: request, data: absent},
+		{at: 2 * time.Second},
+	}
 
 	runFollowerCases(t, []followerCase{
 		{
 			name:     "replicating for a long time",
 			follower: follow(moveTo("t-0", 2, 3)),
 			steps: []followerStep{
-				{0, request, "{}"},
-				{time.Millisecond, topicT, moving},
-				{time.Millisecond, request, absent},
+				{path: request, data: "{}"},
+				{at: time.Millisecond, path: topicT, data: moving},
+				{at: time.Millisecond, path: request, data: absent},
 				{at: 99 * time.Second},
 			},
 			wantState:  "running",
@@ -101,18 +105,21 @@ func TestReassignmentFollower(t *testing.T) {
 			name:     "finished",
 			follower: follow(moveTo("t-0", 2, 3)),
 			steps: []followerStep{
-				{0, request, "{}"},
-				{time.Millisecond, topicT, moving},
-				{time.Millisecond, topicT, moved},
-				{2 * time.Millisecond, request, absent},
+				{path: request, data: "{}"},
+				{at: time.Millisecond, path: topicT, data: moving},
+				{at: time.Millisecond, path: topicT, data: moved},
+				{at: 2 * time.Millisecond, path: request, data: absent},
 			},
 			wantState:  "done",
 			wantResult: Done,
 		},
 		{
-			name:       "finished while another request exists",
-			follower:   follow(moveTo("t-0", 2, 3)),
-			steps:      []followerStep{{0, request, otherRequest}, {time.Millisecond, topicT, moved}},
+			name:     "finished while another request exists",
+			follower: follow(moveTo("t-0", 2, 3)),
+			steps: []followerStep{
+				{path: request, data: otherRequest},
+				{at: time.Millisecond, path: topicT, data: moved},
+			},
 			wantState:  "done",
 			wantResult: Done,
 		},
@@ -172,7 +179,7 @@ func TestNewPartitionsFollower(t *testing.T) {
 		{
 			name:       "topic deleted",
 			follower:   &newPartitionsFollower{topic: "t", to: 3},
-			steps:      []followerStep{{at: 0}, {time.Millisecond, topicT, absent}},
+			steps:      []followerStep{{at: 0}, {at: time.Millisecond, path: topicT, data: absent}},
 			wantState:  "withdrawn",
 			wantResult: Refused,
 		},
@@ -190,7 +197,7 @@ func TestControllerMoveFollower(t *testing.T) {
 		{
 			name:       "no controller yet",
 			follower:   &controllerMoveFollower{from: 1, epoch: 7},
-			steps:      []followerStep{{0, "/controller", absent}},
+			steps:      []followerStep{{path: "/controller", data: absent}},
 			wantState:  "running",
 			wantResult: Open,
 		},
@@ -198,9 +205,9 @@ func TestControllerMoveFollower(t *testing.T) {
 			name:     "new controller",
 			follower: &controllerMoveFollower{from: 1, epoch: 7},
 			steps: []followerStep{
-				{0, "/controller", absent},
-				{time.Millisecond, "/controller_epoch", "8"},
-				{time.Millisecond, "/controller", controllerZnode(3)},
+				{path: "/controller", data: absent},
+				{at: time.Millisecond, path: "/controller_epoch", data: "8"},
+				{at: time.Millisecond, path: "/controller", data: controllerZnode(3)},
 			},
 			wantState:  "done",
 			wantResult: Done,
@@ -221,9 +228,9 @@ func TestDeletionFollower(t *testing.T) {
 			name:     "finished",
 			follower: newFollower(),
 			steps: []followerStep{
-				{0, markerOfT, ""},
-				{time.Millisecond, topicT, absent},
-				{2 * time.Millisecond, markerOfT, absent},
+				{path: markerOfT, data: ""},
+				{at: time.Millisecond, path: topicT, data: absent},
+				{at: 2 * time.Millisecond, path: markerOfT, data: absent},
 			},
 			wantState:  "done",
 			wantResult: Done,
@@ -231,21 +238,27 @@ func TestDeletionFollower(t *testing.T) {
 		{
 			name:       "finished before the marker was seen",
 			follower:   newFollower(),
-			steps:      []followerStep{{time.Millisecond, topicT, absent}},
+			steps:      []followerStep{{at: time.Millisecond, path: topicT, data: absent}},
 			wantState:  "done",
 			wantResult: Done,
 		},
 		{
-			name:       "blocked by a dead broker",
-			follower:   newFollower(),
-			steps:      []followerStep{{0, markerOfT, ""}, {time.Millisecond, "/brokers/ids/1", absent}},
+			name:     "blocked by a dead broker",
+			follower: newFollower(),
+			steps: []followerStep{
+				{path: markerOfT, data: ""},
+				{at: time.Millisecond, path: "/brokers/ids/1", data: absent},
+			},
 			wantState:  "waiting",
 			wantResult: Open,
 		},
 		{
-			name:       "marker dropped",
-			follower:   newFollower(),
-			steps:      []followerStep{{0, markerOfT, ""}, {time.Millisecond, markerOfT, absent}},
+			name:     "marker dropped",
+			follower: newFollower(),
+			steps: []followerStep{
+				{path: markerOfT, data: ""},
+				{at: time.Millisecond, path: markerOfT, data: absent},
+			},
 			wantState:  "refused",
 			wantResult: Refused,
 		},

@@ -218,4 +218,6 @@ func TestDrainWritesNothingIfOrderCannotBeSaved(t *testing.T) {
 	_, err := op.operation.newRun(t.Context(), op.options).run()
 
 	checkError(t, err, "nothing was written because the previous order could not be saved")
+	op.checkExists(model.ReassignPartitionsPath, false)
+	op.checkExists(model.PreferredReplicaElectionPath, false)
 }

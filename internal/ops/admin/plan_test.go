@@ -10,7 +10,7 @@ import (
 	"kstate/model"
 )
 
-// These tests check what each kind of plan writes and says. They plan changes (see helpers_test.go) to
+// These tests check what the basic kinds of plan write and say. They plan changes (see helpers_test.go) to
 // testCluster (see cluster_test.go), which has the partitions t-0 on brokers 1,2, t-1 on 2,3 and u-0 on
 // 3. Only t-0 isn't led by its preferred replica. Every znode has version 4, shown as "v4".
 

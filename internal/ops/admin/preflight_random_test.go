@@ -12,7 +12,7 @@ import (
 	"kstate/model"
 )
 
-// A plan must never look safer because kstate knows less. This test plans each kind of change for the
+// A plan must never look safer because kstate knows less. This test plans several kinds of change for the
 // saved clusters of package state. It then compares each plan with one made with unclean elections
 // enabled, and with plans made while a random znode is unreadable.
 func TestPlanWithLessKnowledgePromisesNoMore(t *testing.T) {
@@ -86,8 +86,8 @@ func checkNoSaferWithUnreadableZnode(t *testing.T, snap *state.Snapshot, path st
 	}
 }
 
-// randomChanges returns one change of each kind, for a random topic and broker. It returns nil if the
-// cluster is empty or large.
+// randomChanges returns several kinds of change, for a random topic and broker. It returns nil if the
+// cluster is large, or has no topic or no live broker.
 func randomChanges(view *model.View, random *rand.Rand) []PlanFunc {
 	var topics []string
 	for topic := range view.Topics() {

@@ -64,6 +64,6 @@ func TestDeletionSizeMayChangeBeforeConfirmation(t *testing.T) {
 	}
 
 	if rechecked := operation.Plan().Outcome; rechecked == shown {
-		t.Errorf("the outcome is still %q, want a larger size", shown)
+		t.Errorf("the outcome is still %q, want it to show the new size", shown)
 	}
 }
