@@ -53,12 +53,14 @@ func TestBackAtRecordedSteps(t *testing.T) {
 // Broker 2 has a replica but isn't registered. Only the brokers can tell whether it is down or runs
 // in KRaft mode.
 func TestBackNeedsBrokerResponsesIfBrokerIsUnregistered(t *testing.T) {
-	seen := observationOf(map[string][2]any{
-		"/controller":       {`{"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":4}`, false},
-		"/controller_epoch": {"7", false},
-		"/brokers/ids/1":    {`{"version":5,"endpoints":["PLAINTEXT://a:1"],"jmx_port":-1,"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}`, true},
-		"/brokers/topics/t": {`{"version":3,"partitions":{"0":[1,2]},"topic_id":"fkLVZOomBwqA2buCC5ZTsA"}`, false},
-	})
+	znodes := map[string]string{
+		"/controller":       `{"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":4}`,
+		"/controller_epoch": "7",
+		"/brokers/ids/1":    `{"version":5,"endpoints":["PLAINTEXT://a:1"],"jmx_port":-1,"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}`,
+		"/brokers/topics/t": `{"version":3,"partitions":{"0":[1,2]},"topic_id":"fkLVZOomBwqA2buCC5ZTsA"}`,
+	}
+	ephemeralPath := "/brokers/ids/1"
+	seen := observationOf(znodes, ephemeralPath)
 
 	checkInOrder(t, Back(seen).Obstacle, "broker 2. Pass --bootstrap-server")
 }

@@ -188,7 +188,7 @@ func TestCheckFindsConnectionProblems(t *testing.T) {
 		},
 		{
 			name:        "Netty may be set by a system property",
-			both:        zooKeeperTLS[:1],
+			both:        []string{zooKeeperTLSSetting + "=true"},
 			wantOutcome: GoesThrough,
 			want:        []string{"goes through"},
 			wantAbsent:  []string{"error"},

@@ -2,7 +2,6 @@ package migrate
 
 import (
 	"slices"
-	"strings"
 	"testing"
 )
 
@@ -40,7 +39,10 @@ func runZnodeCases(t *testing.T, tests []znodeCase) {
 }
 
 func TestCheckZnodesNeededForTakeover(t *testing.T) {
-	const kraftEpoch5 = `/controller {"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":5}`
+	const (
+		kraftEpoch0 = `/controller {"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":0}`
+		kraftEpoch5 = `/controller {"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":5}`
+	)
 	runZnodeCases(t, []znodeCase{
 		{
 			name:        "healthy cluster",
@@ -71,7 +73,7 @@ func TestCheckZnodesNeededForTakeover(t *testing.T) {
 		},
 		{
 			name:        "/controller has KRaft epoch 0",
-			changes:     []string{strings.Replace(kraftEpoch5, "5}", "0}", 1)},
+			changes:     []string{kraftEpoch0},
 			wantOutcome: GoesThrough,
 		},
 		{

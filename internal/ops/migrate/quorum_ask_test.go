@@ -63,6 +63,9 @@ func TestAskQuorumMatchesScenario(t *testing.T) {
 			if got.isFinalized() != scenario.isFinalized() {
 				t.Errorf("isFinalized() = %t, want %t", got.isFinalized(), scenario.isFinalized())
 			}
+			if len(got.Controllers) != len(want.Controllers) {
+				t.Fatalf("got %d controllers, want %d", len(got.Controllers), len(want.Controllers))
+			}
 			for i, controller := range got.Controllers {
 				checkQueriedController(t, controller, want.Controllers[i])
 			}

@@ -142,10 +142,10 @@ func (s quorumScenario) observation() Observation {
 		brokerOffset += 50 // the metadata log has moved on without ZooKeeper
 	}
 
-	seen := observationOf(map[string][2]any{
-		"/controller":       {fmt.Sprintf(controllerFormat, lastWriter, claimedEpoch), false},
-		"/controller_epoch": {"7", false},
-		"/migration":        {fmt.Sprintf(migrationFormat, lastWriter, claimedEpoch, writtenOffset), false},
+	seen := observationOf(map[string]string{
+		"/controller":       fmt.Sprintf(controllerFormat, lastWriter, claimedEpoch),
+		"/controller_epoch": "7",
+		"/migration":        fmt.Sprintf(migrationFormat, lastWriter, claimedEpoch, writtenOffset),
 	})
 	seen.Cluster.SetDualWrite(s.isInDualWrite())
 	seen.Nodes = map[int32]*Node{1: {ID: 1, Mode: s.brokerMode, Offset: brokerOffset}}

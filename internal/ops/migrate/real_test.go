@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -52,7 +53,7 @@ func TestRealMigrationClasses(t *testing.T) {
 			t.Errorf("Kafka's line %q names no snapshot", line)
 			continue
 		}
-		if hasKind(report.Findings, "duplicate-topic-id") {
+		if slices.ContainsFunc(report.Findings, func(f Finding) bool { return f.Kind == "duplicate-topic-id" }) {
 			continue // unpredictable: KRaft keeps the topic that comes last in a hash table
 		}
 		if want, _, _ := strings.Cut(kafkaResult, " "); string(report.Outcome) != want {

@@ -78,10 +78,13 @@ func (s *recordedStep) znode(path string) model.Znode {
 	return znode
 }
 
-// observationOf returns an observation of nothing but these znodes, each with its data and whether it
-// is ephemeral.
-func observationOf(znodes map[string][2]any) Observation {
-	step := recordedStep{Znodes: znodes}
+// observationOf returns an observation of nothing but these znodes, given as data by path. Those with
+// one of the ephemeralPaths are ephemeral.
+func observationOf(znodes map[string]string, ephemeralPaths ...string) Observation {
+	step := recordedStep{Znodes: map[string][2]any{}}
+	for path, data := range znodes {
+		step.Znodes[path] = [2]any{data, slices.Contains(ephemeralPaths, path)}
+	}
 	return step.observation()
 }
 

@@ -312,6 +312,8 @@ func TestRollbackNeedsZooKeeperLogin(t *testing.T) {
 	checkAbsent(t, reason, "stop")
 }
 
+// A danger counts as suspected only since the start of its current, unbroken series of checks. Here the
+// second check doesn't suspect MetadataUndelivered, so its series starts again with the third.
 func TestSuspicionRestartsAfterCheckWithoutIt(t *testing.T) {
 	start := time.Unix(0, 0)
 	s := suspicions{}

@@ -67,10 +67,10 @@ func checkVerdict(t *testing.T, name string, got Verdict, wantSafe *bool) {
 // None of the recorded migrations ran into these dangers.
 func TestStatusReportsDangers(t *testing.T) {
 	// A KRaft controller with epoch 2 has taken over, and /migration has reached offset 178.
-	znodes := map[string][2]any{
-		"/controller":       {`{"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":2}`, false},
-		"/controller_epoch": {"7", false},
-		"/migration":        {`{"version":0,"kraft_controller_id":3000,"kraft_controller_epoch":2,"kraft_metadata_offset":178,"kraft_metadata_epoch":2}`, false},
+	znodes := map[string]string{
+		"/controller":       `{"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":2}`,
+		"/controller_epoch": "7",
+		"/migration":        `{"version":0,"kraft_controller_id":3000,"kraft_controller_epoch":2,"kraft_metadata_offset":178,"kraft_metadata_epoch":2}`,
 	}
 	tests := []struct {
 		name          string
@@ -133,12 +133,14 @@ func TestStatusReportsDangers(t *testing.T) {
 
 func TestStatusListsNodesThatMigrationWaitsFor(t *testing.T) {
 	// Topic t has replicas on brokers 1, 2 and 4, and is being reassigned to broker 7.
-	seen := observationOf(map[string][2]any{
-		"/controller":       {`{"version":2,"brokerid":1,"timestamp":"1","kraftControllerEpoch":-1}`, true},
-		"/controller_epoch": {"7", false},
-		"/migration":        {`{"version":0,"kraft_controller_id":-1,"kraft_controller_epoch":-1,"kraft_metadata_offset":-1,"kraft_metadata_epoch":-1}`, false},
-		"/brokers/topics/t": {`{"version":3,"partitions":{"0":[1,4],"1":[2,7]},"adding_replicas":{"1":[7]},"removing_replicas":{},"topic_id":"fkLVZOomBwqA2buCC5ZTsA"}`, false},
-	})
+	znodes := map[string]string{
+		"/controller":       `{"version":2,"brokerid":1,"timestamp":"1","kraftControllerEpoch":-1}`,
+		"/controller_epoch": "7",
+		"/migration":        `{"version":0,"kraft_controller_id":-1,"kraft_controller_epoch":-1,"kraft_metadata_offset":-1,"kraft_metadata_epoch":-1}`,
+		"/brokers/topics/t": `{"version":3,"partitions":{"0":[1,4],"1":[2,7]},"adding_replicas":{"1":[7]},"removing_replicas":{},"topic_id":"fkLVZOomBwqA2buCC5ZTsA"}`,
+	}
+	ephemeralPath := "/controller"
+	seen := observationOf(znodes, ephemeralPath)
 	seen.Nodes = map[int32]*Node{1: {Mode: HybridMode}, 2: {Mode: HybridMode}, 3: {Mode: ZooKeeperMode}}
 	seen.Quorum = Quorum{
 		Controllers: Controllers{{ID: 3001, Contact: Answered, Flag: new(false)}},
