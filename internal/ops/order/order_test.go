@@ -136,13 +136,16 @@ func TestForReusesOnlyFileOfUnfinishedRun(t *testing.T) {
 		Partitions: []model.SavedPartition{{TopicPartition: model.TP("t", 0), Replicas: []int32{1, 2}, Reordered: [][]int32{{2, 1}}}},
 	}
 
-	paths := map[string]string{"default path": "", "given path": filepath.Join(t.TempDir(), "order.json")}
-	for name, path := range paths {
-		t.Run(name, func(t *testing.T) {
-			first := mustFor(t, path, clusterID, drain, original)
+	tests := []struct{ name, path string }{
+		{"default path", ""},
+		{"given path", filepath.Join(t.TempDir(), "order.json")},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			first := mustFor(t, tt.path, clusterID, drain, original)
 			rival := mustFor(t, first.Path, clusterID, drain, original)
 			reusesFirst := func(clusterID, what string) bool {
-				file, err := For(path, clusterID, what, drained)
+				file, err := For(tt.path, clusterID, what, drained)
 				return err == nil && file.Path == first.Path && file.Order != nil
 			}
 
@@ -163,7 +166,7 @@ func TestForReusesOnlyFileOfUnfinishedRun(t *testing.T) {
 			if reusesFirst(clusterID, "drain broker 10") {
 				t.Error("a drain of another broker reuses the file")
 			}
-			if file := mustFor(t, path, clusterID, drain, original); file.Order != nil {
+			if file := mustFor(t, tt.path, clusterID, drain, original); file.Order != nil {
 				t.Error("the file is reused although the original order has been restored")
 			}
 
