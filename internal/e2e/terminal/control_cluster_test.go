@@ -69,8 +69,12 @@ func (c *controlledCluster) createZnode(path string, data []byte) {
 }
 
 func (c *controlledCluster) exists(path string) bool {
+	c.t.Helper()
 	_, code := c.zooKeeper.Store().Exists(controlChroot + path)
-	return code != server.NoNode
+	if code != server.OK && code != server.NoNode {
+		c.t.Fatalf("look up %s: %v", path, code)
+	}
+	return code == server.OK
 }
 
 // waitUntilOnline waits until ZooKeeper shows exactly this many partitions and replicas online.
