@@ -5,7 +5,7 @@ import "testing"
 // In place of a server.properties, an operator may pass the definition of a container. Its
 // KAFKA_* environment variables then become the broker's settings.
 
-// readBroker returns the one broker whose settings represent a file.
+// readBroker parses text and returns the settings of its broker, or of the first if several agree.
 func readBroker(t *testing.T, text string) (Process, error) {
 	t.Helper()
 	processes, err := mustParseProperties(t, text).Processes()
@@ -53,8 +53,12 @@ func TestContainerVariablesBecomeSettings(t *testing.T) {
 
 // Kafka ignores such a line in a server.properties, so kstate must too.
 func TestContainerVariableInPropertiesFileIsIgnored(t *testing.T) {
-	broker, _ := readBroker(t, "broker.id=1\nKAFKA_MIN_INSYNC_REPLICAS=2")
+	broker, err := readBroker(t, "broker.id=1\nKAFKA_MIN_INSYNC_REPLICAS=2")
+	if err != nil {
+		t.Fatal(err)
+	}
 
+	checkEqual(t, "broker.id", broker.Values["broker.id"], "1")
 	checkEqual(t, MinISR, broker.Values[MinISR], "")
 }
 

@@ -268,16 +268,17 @@ type stateJSON struct {
 	}
 	Counts     struct{ Partitions, Replicas map[string]int }
 	Partitions []struct {
-		Topic                    string
-		Partition                int
-		State                    string
-		Leader                   *int
-		LeaderEpoch              *int  `json:"leader_epoch"`
-		ISR                      []int `json:"isr"`
-		Replicas, Adding         []int
-		Removing                 []int
-		ControllerEpoch, Version *int
-		Why                      []string
+		Topic            string
+		Partition        int
+		State            string
+		Leader           *int
+		LeaderEpoch      *int  `json:"leader_epoch"`
+		ISR              []int `json:"isr"`
+		Replicas, Adding []int
+		Removing         []int
+		ControllerEpoch  *int `json:"controller_epoch"`
+		Version          *int
+		Why              []string
 	}
 	Replicas []struct {
 		Topic     string

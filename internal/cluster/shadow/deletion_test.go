@@ -38,8 +38,8 @@ func TestAssumedConfirmationIsRetractedIfTopicRemains(t *testing.T) {
 	rig.requestDeletion("t")
 	rig.elapse(10_000)
 	checkEqual(t, "notices after 10 s", len(rig.output.Notices), 0)
-	checkEqual(t, "confirmation reported as inferred after 10 s",
-		rig.inferred["t-0@2 ReplicaDeletionStarted>ReplicaDeletionSuccessful"], false)
+	const confirmation = "t-0@2 ReplicaDeletionStarted>ReplicaDeletionSuccessful"
+	checkEqual(t, "confirmation reported after 10 s", slices.Contains(rig.reported, confirmation), false)
 
 	// After 20 seconds it has been retracted. The tracker can't tell which broker is at fault.
 	rig.elapse(10_000)
@@ -51,6 +51,7 @@ func TestAssumedConfirmationIsRetractedIfTopicRemains(t *testing.T) {
 	checkEqual(t, "replicas in ReplicaDeletionStarted", replicasByState[model.ReplicaDeletionStarted], 2)
 
 	// Broker 2 responds at last, and the deletion finishes.
+	rig.resetResults()
 	rig.ignoresStopReplica[2] = false
 	deleteReplica := model.StopReplicaEntry{TopicPartition: tp, Delete: true}
 	rig.world.Push(&model.Responded{
@@ -104,7 +105,7 @@ func TestDeletionIsReportedBeforeUnrelatedBrokerReturns(t *testing.T) {
 
 	deletion := slices.Index(rig.reported, "t-0@2 OfflineReplica>ReplicaDeletionStarted")
 	broker3Returns := slices.Index(rig.reported, "other-0@3 OfflineReplica>OnlineReplica")
-	if broker3Returns < deletion {
+	if deletion < 0 || broker3Returns < deletion {
 		t.Errorf("got transitions %q, want the deletion before broker 3's return", rig.reported)
 	}
 }
