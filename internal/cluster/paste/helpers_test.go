@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-// Three tools' output for the same cluster. Its topic jobs has two partitions, of which jobs-1 has no
+// One cluster in three output formats. Its topic jobs has two partitions, of which jobs-1 has no
 // leader. Broker 11 is the controller, and broker 13 is down.
 const (
 	// kafka-topics --describe, from Kafka 3.9.

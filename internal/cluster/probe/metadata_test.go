@@ -52,8 +52,8 @@ func TestMetadataMismatchAllowsForOldReleases(t *testing.T) {
 	}{
 		{name: "2.3 after a reassignment", version: kafka23, reported: olderEpoch},
 		{name: "2.4 missed an update", version: kafka24, reported: olderEpoch, wantMismatch: true},
-		{name: "2.2 with a raised znode", version: kafka22, reported: olderEpoch, leaderIsBehind: true, wantMismatch: true},
-		{name: "2.2 with a restored znode", version: kafka22, reported: newerEpoch, wantMismatch: true},
+		{name: "2.2 leader is behind too", version: kafka22, reported: olderEpoch, leaderIsBehind: true, wantMismatch: true},
+		{name: "2.2 is ahead of ZooKeeper", version: kafka22, reported: newerEpoch, wantMismatch: true},
 
 		{name: "2.2 with an edited znode", version: kafka22, reported: noListener, listener: "CLIENT", wantMismatch: true},
 		{name: "2.2 offline", version: kafka22, reported: noListener, listener: "CLIENT", offline: true},

@@ -15,8 +15,12 @@ import (
 func TestRollingRestartIsDistinguishedFromDataLoss(t *testing.T) {
 	const (
 		restartMillis = 10_000 // when broker 0 registered
-		restartZxid   = 50
 		laterMillis   = 30_000
+
+		// Changes to the children of /brokers/ids, in order. The latest one sets its Pzxid.
+		restartZxid = 50 // broker 0 registers
+		laterZxid   = 60 // broker 1 leaves, unless the case says otherwise
+		returnZxid  = 70 // broker 1 returns
 	)
 	tp := model.TP("t0", 0)
 
@@ -35,7 +39,7 @@ func TestRollingRestartIsDistinguishedFromDataLoss(t *testing.T) {
 		{
 			name:         "follower stopped after the restart",
 			isrChangedAt: laterMillis,
-			brokerList:   model.Stat{Pzxid: 60, NumChildren: 1},
+			brokerList:   model.Stat{Pzxid: laterZxid, NumChildren: 1},
 			want:         true,
 		},
 		{
@@ -44,39 +48,39 @@ func TestRollingRestartIsDistinguishedFromDataLoss(t *testing.T) {
 			brokerList:   model.Stat{Pzxid: restartZxid, NumChildren: 1},
 		},
 		{
-			name:         "ISR has not changed since the restart",
+			name:         "state was last written at the restart",
 			isrChangedAt: restartMillis + 200,
-			brokerList:   model.Stat{Pzxid: 60, NumChildren: 1},
+			brokerList:   model.Stat{Pzxid: laterZxid, NumChildren: 1},
 		},
 		{
 			name:         "another broker has registered meanwhile",
 			isrChangedAt: laterMillis,
-			brokerList:   model.Stat{Pzxid: 60, NumChildren: 2},
+			brokerList:   model.Stat{Pzxid: laterZxid, NumChildren: 2},
 		},
 		{
 			name:         "another replica is down too",
 			isrChangedAt: laterMillis,
 			thirdReplica: true,
-			brokerList:   model.Stat{Pzxid: 60, NumChildren: 1},
+			brokerList:   model.Stat{Pzxid: laterZxid, NumChildren: 1},
 		},
 		{
 			name:         "kstate registered earlier",
 			isrChangedAt: laterMillis,
-			brokerList:   model.Stat{Pzxid: 60, NumChildren: 2},
-			kstateZxid:   40,
+			brokerList:   model.Stat{Pzxid: laterZxid, NumChildren: 2},
+			kstateZxid:   restartZxid - 10,
 			want:         true,
 		},
 		{
 			name:         "kstate registered last",
 			isrChangedAt: laterMillis,
-			brokerList:   model.Stat{Pzxid: 60, NumChildren: 2},
-			kstateZxid:   60,
+			brokerList:   model.Stat{Pzxid: laterZxid, NumChildren: 2},
+			kstateZxid:   laterZxid,
 		},
 		{
 			name:          "follower stopped last and has just returned",
 			isrChangedAt:  laterMillis,
-			brokerList:    model.Stat{Pzxid: 70, NumChildren: 2},
-			snapshotPzxid: 60,
+			brokerList:    model.Stat{Pzxid: returnZxid, NumChildren: 2},
+			snapshotPzxid: laterZxid,
 			want:          true,
 		},
 

@@ -44,7 +44,7 @@ func TestDeletionIsFollowedIfRequestIsReadLate(t *testing.T) {
 				if tt.requestIsRead {
 					rig.feed(Update{Znode: request})
 				}
-				rig.unreadPaths = []string{requestPath}
+				rig.unreadPaths = []string{requestPath} // delivered while checkFollows lets the cluster settle
 			})
 		})
 	}

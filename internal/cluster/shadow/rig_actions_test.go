@@ -1,8 +1,8 @@
 package shadow
 
 // This file holds what brokers, tools and operators can do to the cluster of a testRig (see
-// rig_test.go). An action only changes znodes or queues a request. The controller and the tracker
-// react when they next run.
+// rig_test.go). Except for electBroker3ByHand, an action only changes znodes or queues a request.
+// The controller and the tracker react when they next run.
 
 import (
 	"fmt"
@@ -135,7 +135,7 @@ func (r *testRig) writeState(topic string, state model.LeaderAndIsr) {
 const oldControllerZnode = `{"version":1,"brokerid":3,"timestamp":"1"}`
 
 // electBroker3ByHand makes broker 3 the controller, with two separate writes as before Kafka 2.1. No
-// controller actually runs there.
+// controller actually runs there. It then lets 200 ms pass.
 func (r *testRig) electBroker3ByHand() {
 	r.remove(model.ControllerPath)
 	r.deliverChanges()

@@ -1,7 +1,7 @@
 package shadow
 
 // This file holds the checks of a testRig (see rig_test.go). They cover what has happened since the
-// last checkFollows began, or else since the tracker was attached.
+// last resetResults. checkFollows begins with such a reset.
 
 import (
 	"fmt"

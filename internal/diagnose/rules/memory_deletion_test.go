@@ -29,7 +29,11 @@ func checkBlockedDeletion(rig *controllerRig, want blockedDeletion) *model.Expla
 	for _, reason := range e.IneligibleReasons {
 		reasons = append(reasons, string(reason))
 	}
-	got := blockedDeletion{e.State, strings.Join(reasons, " "), strings.Join(e.BlockedBy, " ")}
+	got := blockedDeletion{
+		state:     e.State,
+		reasons:   strings.Join(reasons, " "),
+		blockedBy: strings.Join(e.BlockedBy, " "),
+	}
 	if got != want {
 		rig.t.Errorf("deletion of t:\n got %+v\nwant %+v\ncauses: %+v", got, want, e.Causes)
 	}
@@ -61,13 +65,21 @@ func TestDeletionWaitsForDeadBroker(t *testing.T) {
 	checkEqual(t, "deletion has started", view.TopicsWithDeletionStarted.Has("t"), true)
 	checkEqual(t, "state of t-0@1", view.ReplicaState(replica1), model.ReplicaDeletionStarted)
 
-	e := checkBlockedDeletion(rig, blockedDeletion{deletionRunning, "offline-replica", "broker:3"})
+	e := checkBlockedDeletion(rig, blockedDeletion{
+		state:     deletionRunning,
+		reasons:   "offline-replica",
+		blockedBy: "broker:3",
+	})
 	checkFact(t, e, "✓ queued; ✗ no replica in ReplicaDeletionStarted (now 2); ✗ not in topicsIneligibleForDeletion")
 	checkFact(t, e, "1 replica in ReplicaDeletionIneligible, back to OfflineReplica when")
 
 	// Once they have responded, only broker 3 is left.
 	rig.releaseResponses()
-	e = checkBlockedDeletion(rig, blockedDeletion{deletionWaiting, "offline-replica", "broker:3"})
+	e = checkBlockedDeletion(rig, blockedDeletion{
+		state:     deletionWaiting,
+		reasons:   "offline-replica",
+		blockedBy: "broker:3",
+	})
 	checkFact(t, e, "✓ queued; ✓ no replica in ReplicaDeletionStarted (now 0); ✗ not in topicsIneligibleForDeletion")
 
 	// The explanations of the broker and of its replica agree.
@@ -94,18 +106,30 @@ func TestDeletionWaitsForFailedLogDir(t *testing.T) {
 	rig.holdsResponse[1] = true
 	rig.holdsResponse[3] = true
 	rig.deleteTopic("t")
-	e := checkBlockedDeletion(rig, blockedDeletion{deletionRunning, "replica-deletion-failed", "log-dir:2"})
+	e := checkBlockedDeletion(rig, blockedDeletion{
+		state:     deletionRunning,
+		reasons:   "replica-deletion-failed",
+		blockedBy: "log-dir:2",
+	})
 	checkContains(t, "cause", e.Causes[0].Subject, "broker 2 failed to delete replica t-0@2: KAFKA_STORAGE_ERROR")
 	checkContains(t, "evidence", e.Causes[0].Evidence[0].Says, "ReplicaDeletionIneligible")
 
 	// Once all have responded, the controller resets the failed replica for a retry.
 	rig.releaseResponses()
-	e = checkBlockedDeletion(rig, blockedDeletion{deletionWaiting, "replica-deletion-failed", "log-dir:2"})
+	e = checkBlockedDeletion(rig, blockedDeletion{
+		state:     deletionWaiting,
+		reasons:   "replica-deletion-failed",
+		blockedBy: "log-dir:2",
+	})
 	checkContains(t, "evidence", e.Causes[0].Evidence[0].Says, "OfflineReplica")
 
 	// Broker 2 is restarted with a working disk.
 	rig.killBroker(2)
-	checkBlockedDeletion(rig, blockedDeletion{deletionWaiting, "offline-replica replica-deletion-failed", "broker:2 log-dir:2"})
+	checkBlockedDeletion(rig, blockedDeletion{
+		state:     deletionWaiting,
+		reasons:   "offline-replica replica-deletion-failed",
+		blockedBy: "broker:2 log-dir:2",
+	})
 	delete(rig.deletionError, 2)
 	rig.startBroker(2)
 	checkEqual(t, "t exists after the restart", rig.engine.View().KnowsTopic("t"), false)
@@ -131,11 +155,15 @@ func TestDeletionWithOtherErrorWaitsForBrokerRestart(t *testing.T) {
 
 	rig.deleteTopic("t")
 
-	e := checkBlockedDeletion(rig, blockedDeletion{deletionWaiting, "replica-deletion-failed", "broker:2"})
+	e := checkBlockedDeletion(rig, blockedDeletion{
+		state:     deletionWaiting,
+		reasons:   "replica-deletion-failed",
+		blockedBy: "broker:2",
+	})
 	checkContains(t, "advice", e.Causes[0].Resumes[0].Do, "restart a broker that hosts one of its replicas: 1,2")
 }
 
-// The replica's deletion then counts as failed, and the replica is offline too.
+// If a broker dies before it responds, its replica counts both as offline and as a failed deletion.
 func TestBrokerDiesDuringDeletion(t *testing.T) {
 	rig := newControllerRig(t, 1, 2)
 	rig.createTopic("t", 1, 2)
@@ -144,7 +172,11 @@ func TestBrokerDiesDuringDeletion(t *testing.T) {
 
 	rig.killBroker(2)
 
-	checkBlockedDeletion(rig, blockedDeletion{deletionWaiting, "offline-replica replica-deletion-failed", "broker:2"})
+	checkBlockedDeletion(rig, blockedDeletion{
+		state:     deletionWaiting,
+		reasons:   "offline-replica replica-deletion-failed",
+		blockedBy: "broker:2",
+	})
 }
 
 // If a broker responds to a deletion with STALE_BROKER_EPOCH, nothing happens. The response names no
@@ -291,7 +323,11 @@ func TestLeftoverMark(t *testing.T) {
 	rig.createTopic("t", 1, 2)
 	rig.deletionError[2] = model.ErrUnknownServerError
 	rig.deleteTopic("t")
-	checkBlockedDeletion(rig, blockedDeletion{deletionWaiting, "replica-deletion-failed", "broker:2"})
+	checkBlockedDeletion(rig, blockedDeletion{
+		state:     deletionWaiting,
+		reasons:   "replica-deletion-failed",
+		blockedBy: "broker:2",
+	})
 	delete(rig.deletionError, 2)
 	rig.removeTopicByHand("t")
 	rig.removeZnodes(model.DeleteTopicPath("t"))

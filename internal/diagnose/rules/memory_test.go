@@ -204,7 +204,8 @@ func TestControllerZnodesAreQuotedIfMemoryIsOutdated(t *testing.T) {
 	}
 }
 
-// The two need different remedies, so they must be told apart for the partition and for each replica.
+// A failed log directory and a dead broker need different remedies, so the explanations of the
+// partition and of each replica must tell them apart.
 func TestFailedLogDirIsDistinguishedFromDeadBroker(t *testing.T) {
 	// Broker 1 leads t-0. Broker 2 has its replica in a failed log directory, and broker 3 is down.
 	tp := model.TP("t", 0)

@@ -39,12 +39,48 @@ func TestFailingBrokerMayNotLead(t *testing.T) {
 		wantVerdict state.Verdict
 		wantDefect  state.Defect
 	}{
-		{"healthy", 2, always(forward), state.Yes, state.NoDefect},
-		{"address leads to another broker", 1, always(forward), state.No, state.NotConnecting},
-		{"disconnects at once", 2, always(disconnect), state.No, state.NotConnecting},
-		{"disconnects after ApiVersions", 2, afterAPIVersions(disconnect), state.No, state.NotConnecting},
-		{"hangs after ApiVersions", 2, afterAPIVersions(ignore), state.No, state.NotAnswering},
-		{"hangs only on its disk", 2, ignoreLogDirs, state.Undecided, state.TimingOut},
+		{
+			name:        "healthy",
+			target:      2,
+			rule:        always(forward),
+			wantVerdict: state.Yes,
+			wantDefect:  state.NoDefect,
+		},
+		{
+			name:        "address leads to another broker",
+			target:      1,
+			rule:        always(forward),
+			wantVerdict: state.No,
+			wantDefect:  state.NotConnecting,
+		},
+		{
+			name:        "disconnects at once",
+			target:      2,
+			rule:        always(disconnect),
+			wantVerdict: state.No,
+			wantDefect:  state.NotConnecting,
+		},
+		{
+			name:        "disconnects after ApiVersions",
+			target:      2,
+			rule:        afterAPIVersions(disconnect),
+			wantVerdict: state.No,
+			wantDefect:  state.NotConnecting,
+		},
+		{
+			name:        "hangs after ApiVersions",
+			target:      2,
+			rule:        afterAPIVersions(ignore),
+			wantVerdict: state.No,
+			wantDefect:  state.NotAnswering,
+		},
+		{
+			name:        "hangs only on its disk",
+			target:      2,
+			rule:        ignoreLogDirs,
+			wantVerdict: state.Undecided,
+			wantDefect:  state.TimingOut,
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

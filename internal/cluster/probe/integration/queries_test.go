@@ -35,7 +35,8 @@ func askAndCount(t *testing.T, probed *probedLab, matches func(kmsg.Key) bool) (
 	return cluster, count.Load()
 }
 
-// The five are for its configs, its log directories and its metadata, and two ListOffsets.
+// A round costs a healthy broker one DescribeConfigs, one DescribeLogDirs, one Metadata request and
+// two ListOffsets.
 func TestHealthyBrokerGetsFiveRequests(t *testing.T) {
 	_, got := askAndCount(t, startProbedLab(t), func(key kmsg.Key) bool { return key != kmsg.ApiVersions })
 
