@@ -99,6 +99,21 @@ func TestStateZnodeDecidesElectionOutcome(t *testing.T) {
 	}
 }
 
+// Kafka reports a failed unclean election with another error than a failed preferred election.
+func TestFailedUncleanElectionHasNoEligibleLeaders(t *testing.T) {
+	t0 := model.TP("t", 0)
+	view := clusterOf(testCluster(brokerDown(1), brokerDown(2))).View()
+	replicas := view.Assignment(t0).Replicas
+	election := &model.LeaderChange{TopicPartition: t0, From: replicas, To: replicas, Election: model.OfflineUncleanStrategy}
+	run := &batchRun{rollout: leaders.NewRollout("", nil)}
+
+	got := run.outcomeOf(view, election)
+
+	if want := "ELIGIBLE_LEADERS_NOT_AVAILABLE"; got.Error != want {
+		t.Errorf("got error %q, want %q", got.Error, want)
+	}
+}
+
 // Execute won't write a refused step. A request bypasses Execute, so it needs a check of its own.
 func TestRefusedStepSendsNoRequest(t *testing.T) {
 	op := prepareOperation(t, testCluster(), planElection("t"))
