@@ -7,14 +7,18 @@ import (
 	"kstate/ui/internal/sample"
 )
 
-func TestCopyOfAStandbyHasNoOtherControllerThanItsOriginal(t *testing.T) {
+// When kstate stands by for another controller, a simulated copy of the cluster has to run a
+// controller of its own. That is expected, so it must not be listed as a difference.
+func TestFramesIgnoresNewControllerInCopyOfStandby(t *testing.T) {
 	original := sample.LabFrame()
-	copied := sample.LabFrame()
 	original.Mode = model.ControlMode
 	original.Controller = model.ControllerStatus{Status: model.ControllerActive, ID: 1, Epoch: -1}
+
+	copied := sample.LabFrame() // kstate is its controller
 	copied.Original = original
 	copied.Event = nil
-	if rows := Frames(original, copied).Rows[rankCluster]; rows != nil {
-		t.Error(rows)
+
+	if got := Frames(original, copied).Rows[rankCluster]; got != nil {
+		t.Errorf("got cluster-wide differences %q, want none", got)
 	}
 }

@@ -1,45 +1,66 @@
 package graph
 
 import (
+	"fmt"
 	"testing"
 
 	"kstate/model"
 )
 
-// A drawing has every legal edge between the states that it has, and no other. None runs along a border.
-func TestDrawingsHaveTheLegalEdges(t *testing.T) {
-	for need, pairs := range pairsByNeed {
-		for size, pair := range pairs {
-			for m, p := range map[model.Machine]*Picture{model.PartitionStateMachine: pair().Partitions, model.ReplicaStateMachine: pair().Replicas} {
-				g, legal := Of(m), 0
-				for _, e := range g.Edges {
-					if p.Node(e.From) == nil || p.Node(e.To) == nil {
-						continue
+// The state diagrams are parsed from hand-made drawings, of which each Need has several sizes. This
+// test checks each drawing against its state machine.
+func TestDrawingsMatchStateMachines(t *testing.T) {
+	for need, layouts := range pairsByNeed {
+		for size, layout := range layouts {
+			pictures := map[model.Machine]*Picture{
+				model.PartitionStateMachine: layout().Partitions,
+				model.ReplicaStateMachine:   layout().Replicas,
+			}
+			for machine, picture := range pictures {
+				t.Run(fmt.Sprintf("need %d, size %d, %v", need, size, machine), func(t *testing.T) {
+					legal := Of(machine).Edges
+					checkEdges(t, picture, legal)
+					checkNoEdgeMeetsCorner(t, picture)
+
+					if Need(need) == AllStates && len(picture.Edges) != len(legal) {
+						t.Errorf("got %d edges, want all %d legal ones", len(picture.Edges), len(legal))
 					}
-					legal++
-					if p.Edges[e] == nil {
-						t.Errorf("need %d, size %d: %v is not drawn", need, size, e)
-					}
-				}
-				if len(p.Edges) != legal || (Need(need) == AllStates && legal != len(g.Edges)) {
-					t.Errorf("need %d, size %d: %d edges are drawn, and %d of %d are legal", need, size, len(p.Edges), legal, len(g.Edges))
-				}
-				checkBorders(t, p)
+				})
 			}
 		}
 	}
 }
 
-// checkBorders checks that an edge meets a box at a right angle.
-func checkBorders(t *testing.T, p *Picture) {
+// checkEdges checks that the picture has every legal edge between the states that it shows, and no
+// other edge.
+func checkEdges(t *testing.T, picture *Picture, legal []Edge) {
 	t.Helper()
-	for e, path := range p.Edges {
-		for _, at := range []Point{path[0], path[len(path)-1]} {
-			for _, n := range p.Nodes {
-				inTopOrBottom := at.Y == n.Y || at.Y == n.Y+n.H-1
-				atASide := at.X == n.X || at.X == n.X+n.W-1
-				if n.contains(at) && inTopOrBottom && atASide {
-					t.Errorf("%v meets a corner of %v", e, n.State)
+	wantCount := 0
+	for _, edge := range legal {
+		if picture.Node(edge.From) == nil || picture.Node(edge.To) == nil {
+			continue
+		}
+		wantCount++
+		if picture.Edges[edge] == nil {
+			t.Errorf("legal edge %v is not drawn", edge)
+		}
+	}
+
+	if got := len(picture.Edges); got != wantCount {
+		t.Errorf("got %d edges, want %d", got, wantCount)
+	}
+}
+
+// checkNoEdgeMeetsCorner checks that no edge starts or ends at a corner of a state's box.
+func checkNoEdgeMeetsCorner(t *testing.T, picture *Picture) {
+	t.Helper()
+	for edge, path := range picture.Edges {
+		for _, end := range []Point{path[0], path[len(path)-1]} {
+			for _, node := range picture.Nodes {
+				onTopOrBottom := end.Y == node.Y || end.Y == node.Y+node.H-1
+				onSide := end.X == node.X || end.X == node.X+node.W-1
+				if node.contains(end) && onTopOrBottom && onSide {
+					t.Errorf("edge %v meets a corner of %v", edge, node.State)
 				}
 			}
 		}
