@@ -6,12 +6,44 @@ import (
 	"kstate/model"
 )
 
-func TestClusterFlagsOfACopyNeverNameTheLiveCluster(t *testing.T) {
-	const live ClusterFlags = " --zookeeper zk:2281 --properties server.properties"
-	texts{
-		{live.Of(&model.Frame{Mode: model.AdminMode}), string(live)},
-		{live.Of(&model.Frame{Mode: model.LabMode, Source: "copy", Address: "127.0.0.1:4281"}), " --zookeeper 127.0.0.1:4281"},
-		{live.Of(&model.Frame{Mode: model.ReplayMode}), " --zookeeper ..."},
-		{ClusterFlags("").Of(&model.Frame{Mode: model.ObserveMode, Source: "zk:2181"}), " --zookeeper zk:2181"},
-	}.check(t)
+// A command that is suggested for a simulated copy or a replay must not connect to the live cluster.
+func TestClusterFlagsMatchDisplayedCluster(t *testing.T) {
+	const liveFlags = " --zookeeper zk:2281 --properties server.properties"
+	tests := []struct {
+		name  string
+		flags ClusterFlags
+		frame *model.Frame
+		want  string
+	}{
+		{
+			name:  "live cluster",
+			flags: liveFlags,
+			frame: &model.Frame{Mode: model.AdminMode},
+			want:  liveFlags,
+		},
+		{
+			name:  "simulated copy",
+			flags: liveFlags,
+			frame: &model.Frame{Mode: model.LabMode, Source: "copy", Address: "127.0.0.1:4281"},
+			want:  " --zookeeper 127.0.0.1:4281",
+		},
+		{
+			name:  "replay",
+			flags: liveFlags,
+			frame: &model.Frame{Mode: model.ReplayMode},
+			want:  " --zookeeper ...",
+		},
+		{
+			name:  "live cluster without flags",
+			frame: &model.Frame{Mode: model.ObserveMode, Source: "zk:2181"},
+			want:  " --zookeeper zk:2181",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := tt.flags.Of(tt.frame); got != tt.want {
+				t.Errorf("got %q, want %q", got, tt.want)
+			}
+		})
+	}
 }

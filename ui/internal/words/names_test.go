@@ -9,70 +9,109 @@ import (
 
 const longTopic = "prod.eu-west-1.checkout.cart-abandoned.v1"
 
-func viewOf(topics ...string) *model.View {
-	c := model.NewCluster()
+func newViewWithTopics(topics ...string) *model.View {
+	cluster := model.NewCluster()
 	for _, name := range topics {
-		c.AddTopic(name)
+		cluster.AddTopic(name)
 	}
-	return c.Freeze()
+	return cluster.Freeze()
 }
 
-func TestShortNameTellsSimilarTopicsApart(t *testing.T) {
-	names := []string{longTopic,
+func TestShortNameKeepsSimilarTopicsDistinct(t *testing.T) {
+	names := []string{
+		longTopic,
 		"prod.eu-west-2.checkout.cart-abandoned.v1",
 		"prod.us-east-1.checkout.cart-abandoned.v1",
 		"prod.eu-west-1.checkout.cart-abandoned.v2",
 	}
-	v := viewOf(names...)
-	for w := 20; w < 45; w++ {
+	view := newViewWithTopics(names...)
+
+	for width := 20; width < 45; width++ {
 		seen := map[string]bool{}
 		for _, name := range names {
-			short := ShortName(v, name, w)
-			if seen[short] || canvas.Width(short) != min(w, len(name)) {
-				t.Errorf("in %d columns, %s is %s", w, name, short)
+			short := ShortName(view, name, width)
+			if seen[short] {
+				t.Errorf("ShortName(%q, %d) = %q, the same as for another topic", name, width, short)
 			}
 			seen[short] = true
+
+			if got, want := canvas.Width(short), min(width, len(name)); got != want {
+				t.Errorf("ShortName(%q, %d) = %q with %d columns, want %d", name, width, short, got, want)
+			}
 		}
 	}
 }
 
 func TestFitNamesCutsOnlyTopics(t *testing.T) {
-	fit := func(text string, w int) string {
-		return FitNames(viewOf(longTopic), canvas.Line{{Text: text}}, w).Text()
+	view := newViewWithTopics(longTopic)
+	tests := []struct {
+		name  string
+		text  string
+		width int
+		want  string
+	}{
+		{"topic that fits", "Take " + longTopic, 80, "Take " + longTopic},
+		{"long partition name", "Take " + longTopic + "-12", 27, "Take prod.e" + canvas.Ellipsis + "abandoned.v1-12"},
+		{"znode path", "/brokers/topics/" + longTopic, 20, "/brokers/topics/" + longTopic},
+		{"config name", "unclean.leader.election.enable", 20, "unclean.leader.election.enable"},
+		{"event name", "AutoPreferredReplicaLeaderElection", 20, "AutoPreferredReplicaLeaderElection"},
 	}
-	texts{
-		{fit("Take "+longTopic, 80), "Take " + longTopic},
-		{fit("Take "+longTopic+"-12", 27), "Take prod.e" + canvas.Ellipsis + "abandoned.v1-12"},
-		{fit("/brokers/topics/"+longTopic, 20), "/brokers/topics/" + longTopic},
-		{fit("unclean.leader.election.enable", 20), "unclean.leader.election.enable"},
-		{fit("AutoPreferredReplicaLeaderElection", 20), "AutoPreferredReplicaLeaderElection"},
-	}.check(t)
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := FitNames(view, canvas.Line{{Text: tt.text}}, tt.width).Text(); got != tt.want {
+				t.Errorf("FitNames(%q, %d) = %q, want %q", tt.text, tt.width, got, tt.want)
+			}
+		})
+	}
 }
 
-func TestFitNamesKeepsOneWholeNameOfAList(t *testing.T) {
-	fit := func(text string, w int) string {
-		return FitNames(viewOf(longTopic, "orders"), canvas.Line{{Text: text}}, w).Text()
+func TestFitNamesShortensListsByWholeNames(t *testing.T) {
+	const (
+		longPartitions  = longTopic + "-0, " + longTopic + "-1, " + longTopic + "-2"
+		shortPartitions = "orders-0, orders-1, orders-2"
+		configs         = "min.insync.replicas, unclean.leader.election.enable"
+	)
+	view := newViewWithTopics(longTopic, "orders")
+	tests := []struct {
+		name  string
+		text  string
+		width int
+		want  string
+	}{
+		{"all names fit", longPartitions + ".", 140, longPartitions + "."},
+		{"two names fit", longPartitions + ".", 100, longTopic + "-0, " + longTopic + "-1 and 1 more."},
+		{"count grows", longPartitions + " and 5 more are offline", 70, longTopic + "-0 and 7 more are offline"},
+		{"short names are kept", shortPartitions, 20, shortPartitions},
+		{"config names are kept", configs, 20, configs},
 	}
-	three := longTopic + "-0, " + longTopic + "-1, " + longTopic + "-2"
-	texts{
-		{fit(three+".", 140), three + "."},
-		{fit(three+".", 100), longTopic + "-0, " + longTopic + "-1 and 1 more."},
-		{fit(three+" and 5 more are offline", 70), longTopic + "-0 and 7 more are offline"},
-		{fit("orders-0, orders-1, orders-2", 20), "orders-0, orders-1, orders-2"},
-		{fit("min.insync.replicas, unclean.leader.election.enable", 20), "min.insync.replicas, unclean.leader.election.enable"},
-	}.check(t)
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := FitNames(view, canvas.Line{{Text: tt.text}}, tt.width).Text(); got != tt.want {
+				t.Errorf("FitNames(%q, %d) = %q, want %q", tt.text, tt.width, got, tt.want)
+			}
+		})
+	}
 }
 
 func TestWithoutTopic(t *testing.T) {
-	fit := func(text, topic string, w int) string {
-		return WithoutTopic(canvas.Line{{Text: text}}, topic, w).Text()
+	tests := []struct {
+		name        string
+		text, topic string
+		width       int
+		want        string
+	}{
+		{"topic name", "Queue " + longTopic + ".", longTopic, 20, "Queue the topic."},
+		{"after the word topic", "delete topic " + longTopic, longTopic, 20, "delete the topic"},
+		{"partition name", "Take " + longTopic + "-3 offline", longTopic, 20, "Take partition 3 offline"},
+		{"another topic", "delete topic " + longTopic + ".dlq", longTopic, 20, "delete topic " + longTopic + ".dlq"},
+		{"line that fits", "Queue " + longTopic, longTopic, 80, "Queue " + longTopic},
+		{"short topic name", "Queue orders", "orders", 5, "Queue orders"},
 	}
-	texts{
-		{fit("Queue "+longTopic+".", longTopic, 20), "Queue the topic."},
-		{fit("delete topic "+longTopic, longTopic, 20), "delete the topic"},
-		{fit("Take "+longTopic+"-3 offline", longTopic, 20), "Take partition 3 offline"},
-		{fit("delete topic "+longTopic+".dlq", longTopic, 20), "delete topic " + longTopic + ".dlq"},
-		{fit("Queue "+longTopic, longTopic, 80), "Queue " + longTopic},
-		{fit("Queue orders", "orders", 5), "Queue orders"},
-	}.check(t)
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := WithoutTopic(canvas.Line{{Text: tt.text}}, tt.topic, tt.width).Text(); got != tt.want {
+				t.Errorf("WithoutTopic(%q, %d) = %q, want %q", tt.text, tt.width, got, tt.want)
+			}
+		})
+	}
 }

@@ -7,33 +7,47 @@ import (
 	"kstate/model"
 )
 
-// planOfLeaders moves the leaders of all partitions of orders but the first.
-func planOfLeaders(partitions int32) *model.Plan {
-	p := &model.Plan{Leaders: &model.LeaderPlan{}}
-	p.Expect = []string{"no data is copied", "orders-1: leader 1 -> 2", model.ExpectRest + "more"}
+// newLeaderPlan returns a plan for the given number of partitions of the topic orders. Broker 1
+// remains the leader of partition 0, and hands the others over to broker 2.
+func newLeaderPlan(partitions int32) *model.Plan {
+	plan := &model.Plan{Leaders: &model.LeaderPlan{}}
+	plan.Expect = []string{"no data is copied", "orders-1: leader 1 -> 2", model.ExpectRest + "more"}
 	for n := range partitions {
 		change := model.LeaderChange{TopicPartition: model.TP("orders", n), OldLeader: 1, Leader: 2}
-		p.Leaders.Changes = append(p.Leaders.Changes, change)
+		plan.Leaders.Changes = append(plan.Leaders.Changes, change)
 	}
-	p.Leaders.Changes[0].Leader = 1
-	return p
+	plan.Leaders.Changes[0].Leader = 1
+	return plan
 }
 
-func TestExpectedByTopicSumsUpManyPartitions(t *testing.T) {
+func TestExpectedByTopicSummarizesManyPartitions(t *testing.T) {
 	want := []string{"no data is copied", "orders: 10 new leaders, 1 unchanged"}
-	if got := ExpectedByTopic(planOfLeaders(11)); !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+	if got := ExpectedByTopic(newLeaderPlan(11)); !slices.Equal(got, want) {
+		t.Errorf("ExpectedByTopic() = %q, want %q", got, want)
 	}
 }
 
-func TestExpectedByTopicHidesNoLossAndNoShortList(t *testing.T) {
-	risky := planOfLeaders(11)
+// A summary would hide which partitions may lose records, and a short list needs none.
+func TestExpectedByTopicSkipsRiskyAndShortPlans(t *testing.T) {
+	risky := newLeaderPlan(11)
 	risky.Risk = model.MayLoseData
-	unclean := planOfLeaders(11)
+	unclean := newLeaderPlan(11)
 	unclean.Leaders.Changes[10].Unclean = true
-	for name, p := range map[string]*model.Plan{"risky": risky, "unclean": unclean, "short": planOfLeaders(10), "no leaders": {}} {
-		if got := ExpectedByTopic(p); got != nil {
-			t.Errorf("%s: %q", name, got)
-		}
+
+	tests := []struct {
+		name string
+		plan *model.Plan
+	}{
+		{"risky", risky},
+		{"unclean", unclean},
+		{"short", newLeaderPlan(10)},
+		{"no leaders", &model.Plan{}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := ExpectedByTopic(tt.plan); got != nil {
+				t.Errorf("ExpectedByTopic() = %q, want nil", got)
+			}
+		})
 	}
 }

@@ -6,77 +6,99 @@ import (
 	"kstate/model"
 )
 
-// texts are pairs of a result and what it should be.
-type texts []struct{ got, want string }
-
-func (all texts) check(t *testing.T) {
+func checkText(t *testing.T, got, want string) {
 	t.Helper()
-	for _, c := range all {
-		if c.got != c.want {
-			t.Errorf("got %q, want %q", c.got, c.want)
+	if got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestDurationAndAgeChooseUnit(t *testing.T) {
+	// Both functions take milliseconds. A value can be negative, because clocks can go back.
+	const (
+		minute = 60_000
+		hour   = 60 * minute
+	)
+
+	checkText(t, Duration(-5), "0ms")
+	checkText(t, Duration(999), "999ms")
+	checkText(t, Duration(3400), "3.4s")
+	checkText(t, Duration(minute), "1m")
+	checkText(t, Duration(hour), "1h")
+
+	checkText(t, AgeText(-5000), "0s")
+	checkText(t, AgeText(minute-1), "59s")
+	checkText(t, AgeText(minute), "1m")
+	checkText(t, AgeText(47*hour+3*minute), "47h03m")
+	checkText(t, AgeText(48*hour), "2d")
+}
+
+func TestRoundedCount(t *testing.T) {
+	checkText(t, RoundedCount(9999), "9999")
+	checkText(t, RoundedCount(999_999), "999k")
+	checkText(t, RoundedCount(1_000_000), "1M")
+}
+
+func TestNumberIfDistinguishesZeroFromUnknown(t *testing.T) {
+	checkText(t, NumberIf(true, int32(0)), "0")
+	checkText(t, NumberIf(false, int32(0)), "-")
+}
+
+func TestBar(t *testing.T) {
+	const width = 4
+	tests := []struct {
+		value, maximum int
+		want           string
+	}{
+		{0, 0, ""},
+		{1, 1000, "#"}, // rounded up, so that it is visible
+		{1000, 1000, "####"},
+	}
+	for _, tt := range tests {
+		if got := Bar("#", tt.value, tt.maximum, width); got != tt.want {
+			t.Errorf("bar for %d of %d = %q, want %q", tt.value, tt.maximum, got, tt.want)
 		}
 	}
 }
 
-func TestTimesChangeTheirUnit(t *testing.T) {
-	const minute = 60_000
-	const hour = 60 * minute
-	texts{
-		{Duration(-5), "0ms"}, // clocks can go back
-		{Duration(999), "999ms"},
-		{Duration(3400), "3.4s"},
-		{Duration(minute), "1m"},
-		{Duration(hour), "1h"},
-		{AgeText(-5000), "0s"},
-		{AgeText(minute - 1), "59s"},
-		{AgeText(minute), "1m"},
-		{AgeText(47*hour + 3*minute), "47h03m"},
-		{AgeText(48 * hour), "2d"},
-	}.check(t)
-}
+func TestRefusingText(t *testing.T) {
+	onePartition := model.ServiceCounts{model.ServiceRefused: 1}
+	checkText(t, RefusingText(onePartition), "rejects all writes")
 
-func TestCounts(t *testing.T) {
-	texts{
-		{RoundedCount(9999), "9999"},
-		{RoundedCount(999_999), "999k"},
-		{RoundedCount(1_000_000), "1M"},
-		{NumberIf(true, int32(0)), "0"},
-		{NumberIf(false, int32(0)), "-"},
-		{Bar("#", 0, 0, 4), ""},
-		{Bar("#", 1, 1000, 4), "#"},
-		{Bar("#", 1000, 1000, 4), "####"},
-		{RefusingText(model.ServiceCounts{model.ServiceRefused: 1}), "rejects all writes"},
-		{RefusingText(model.ServiceCounts{model.ServiceRefused: 1, model.ServiceNoAcksAll: 1}), "reject acks=all"},
-	}.check(t)
+	mixed := model.ServiceCounts{model.ServiceRefused: 1, model.ServiceNoAcksAll: 1}
+	checkText(t, RefusingText(mixed), "reject acks=all")
 }
 
 func TestBrokersAreNamedOrCounted(t *testing.T) {
-	texts{
-		{BrokersText([]int32{0}), "broker 0"},
-		{BrokersText([]int32{1, 2, 3}), "brokers 1, 2 and 3"},
-		{BrokersText([]int32{1, 2, 3, 4, 5, 6, 7}), "7 brokers"},
-		{BlockersText(nil), ""},
-		{BlockersText(&model.Blockers{Other: "a reassignment"}), "a reassignment"},
-		{BlockersText(&model.Blockers{Brokers: []int32{3}, Other: "a reassignment"}), "broker 3 and a reassignment"},
-	}.check(t)
+	checkText(t, BrokersText([]int32{0}), "broker 0")
+	checkText(t, BrokersText([]int32{1, 2, 3}), "brokers 1, 2 and 3")
+	checkText(t, BrokersText([]int32{1, 2, 3, 4, 5, 6, 7}), "7 brokers")
+}
+
+func TestBlockersText(t *testing.T) {
+	checkText(t, BlockersText(nil), "")
+	checkText(t, BlockersText(&model.Blockers{Other: "a reassignment"}), "a reassignment")
+
+	both := &model.Blockers{Brokers: []int32{3}, Other: "a reassignment"}
+	checkText(t, BlockersText(both), "broker 3 and a reassignment")
 }
 
 func TestPartitionValues(t *testing.T) {
-	record := &model.LeaderIsrAndControllerEpoch{ControllerEpoch: 2}
-	record.LeaderAndIsr = model.LeaderAndIsr{Leader: model.NoLeader, ISR: []int32{3}, LeaderEpoch: 5, PartitionEpoch: 7}
-	moving := model.ReplicaAssignment{Replicas: []int32{4, 2, 1}, Adding: []int32{4}, Removing: []int32{1}}
-	texts{
-		{LeaderAndISRText(record), "leader none, ISR 3, leader epoch 5, partition epoch 7, controller epoch 2"},
-		{AssignmentText(moving), "4,2,1 +4 -1"},
-		{AssignmentText(model.ReplicaAssignment{}), "none"},
-		{IDText(model.Uuid{}), "none"},
-	}.check(t)
+	leaderless := &model.LeaderIsrAndControllerEpoch{
+		LeaderAndIsr:    model.LeaderAndIsr{Leader: model.NoLeader, ISR: []int32{3}, LeaderEpoch: 5, PartitionEpoch: 7},
+		ControllerEpoch: 2,
+	}
+	checkText(t, LeaderAndISRText(leaderless), "leader none, ISR 3, leader epoch 5, partition epoch 7, controller epoch 2")
+
+	reassigning := model.ReplicaAssignment{Replicas: []int32{4, 2, 1}, Adding: []int32{4}, Removing: []int32{1}}
+	checkText(t, AssignmentText(reassigning), "4,2,1 +4 -1")
+
+	checkText(t, AssignmentText(model.ReplicaAssignment{}), "none")
+	checkText(t, IDText(model.Uuid{}), "none")
 }
 
-func TestSentenceHasACapitalAndOneFullStop(t *testing.T) {
-	texts{
-		{Sentence(""), ""},
-		{Sentence("broker 1 is down"), "Broker 1 is down."},
-		{Sentence("élan is gone."), "Élan is gone."},
-	}.check(t)
+func TestSentenceHasCapitalAndOneFullStop(t *testing.T) {
+	checkText(t, Sentence(""), "")
+	checkText(t, Sentence("broker 1 is down"), "Broker 1 is down.")
+	checkText(t, Sentence("élan is gone."), "Élan is gone.")
 }
