@@ -7,33 +7,46 @@ import (
 	"kstate/ui/internal/words"
 )
 
-func TestFixesForASubjectAreItsOwnOrThoseOfItsCause(t *testing.T) {
-	fix := func(do string, helps model.Subject) []model.Fix {
-		return []model.Fix{{Remedy: model.Remedy{Do: do}, Helps: []model.Subject{helps}}}
+func TestFixesForFallsBackToFixOfCause(t *testing.T) {
+	broker3 := words.BrokerSubject(3)
+	orders0 := model.Subject{Kind: model.PartitionSubject, Topic: "orders", Partition: 0}
+	orders1 := model.Subject{Kind: model.PartitionSubject, Topic: "orders", Partition: 1}
+
+	// Broker 3 is down, which takes both partitions offline. An election would help only orders-0.
+	partitionsOffline := model.Concern{
+		Key:        "offline",
+		Partitions: []model.TopicPartition{model.TP("orders", 0), model.TP("orders", 1)},
+		Fix:        []model.Fix{{Remedy: model.Remedy{Do: "elect"}, Helps: []model.Subject{orders0}}},
 	}
-	broker := words.BrokerSubject(3)
-	first := model.Subject{Kind: model.PartitionSubject, Topic: "orders"}
-	effect := model.Concern{Key: "offline", Fix: fix("elect", first),
-		Partitions: []model.TopicPartition{model.TP("orders", 0), model.TP("orders", 1)}}
-	cause := model.Concern{Key: "down", About: broker, Fix: fix("start", broker), Effects: []model.Concern{effect}}
-	found := &model.Attention{Concerns: []model.Concern{cause}}
-	for _, c := range []struct {
+	brokerDown := model.Concern{
+		Key:     "down",
+		About:   broker3,
+		Fix:     []model.Fix{{Remedy: model.Remedy{Do: "start"}, Helps: []model.Subject{broker3}}},
+		Effects: []model.Concern{partitionsOffline},
+	}
+	attention := &model.Attention{Concerns: []model.Concern{brokerDown}}
+
+	tests := []struct {
+		name    string
 		subject model.Subject
-		want    string
+		wantFix string
 	}{
-		{broker, "start"},
-		{first, "elect"},
-		{words.TopicSubject("orders"), "elect"},
-		{model.Subject{Kind: model.ReplicaSubject, Topic: "orders", Broker: 3}, "elect"},
-		{model.Subject{Kind: model.PartitionSubject, Topic: "orders", Partition: 1}, "start"},
-		{words.TopicSubject("clicks"), ""},
-	} {
-		got := ""
-		if own := FixesFor(found, c.subject); own != nil {
-			got = own.Fix[0].Do
-		}
-		if got != c.want {
-			t.Errorf("%v: got %q, want %q", c.subject, got, c.want)
-		}
+		{"broker", broker3, "start"},
+		{"partition with its own fix", orders0, "elect"},
+		{"topic of that partition", words.TopicSubject("orders"), "elect"},
+		{"replica of that partition", model.Subject{Kind: model.ReplicaSubject, Topic: "orders", Broker: 3}, "elect"},
+		{"partition without its own fix", orders1, "start"},
+		{"unaffected topic", words.TopicSubject("clicks"), ""},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got := ""
+			if concern := FixesFor(attention, tt.subject); concern != nil {
+				got = concern.Fix[0].Do
+			}
+			if got != tt.wantFix {
+				t.Errorf("first fix for %v = %q, want %q", tt.subject, got, tt.wantFix)
+			}
+		})
 	}
 }

@@ -6,24 +6,44 @@ import (
 	"kstate/model"
 )
 
-func TestIsStaleWithoutAConnectionToARealCluster(t *testing.T) {
-	for mode, want := range map[model.Mode]bool{model.AdminMode: true, model.ControlMode: true, model.LabMode: false} {
-		f := &model.Frame{Mode: mode}
-		if got := IsStale(f); got != want {
-			t.Errorf("%s, disconnected: %v", mode, got)
+func TestIsStaleOnlyWhenDisconnectedFromRealCluster(t *testing.T) {
+	tests := []struct {
+		mode                 model.Mode
+		wantWhenDisconnected bool
+	}{
+		{model.AdminMode, true},
+		{model.ControlMode, true},
+		{model.LabMode, false},
+	}
+	for _, tt := range tests {
+		frame := &model.Frame{Mode: tt.mode}
+		if got := IsStale(frame); got != tt.wantWhenDisconnected {
+			t.Errorf("%s, disconnected: IsStale() = %t, want %t", tt.mode, got, tt.wantWhenDisconnected)
 		}
-		f.Connection.Connected = true
-		if IsStale(f) {
-			t.Errorf("%s is stale while it is connected", mode)
+
+		frame.Connection.Connected = true
+		if IsStale(frame) {
+			t.Errorf("%s, connected: IsStale() = true, want false", tt.mode)
 		}
 	}
 }
 
-func TestOutcomeOfAnEarlierPlanIsIgnored(t *testing.T) {
-	f := &model.Frame{Outcome: &model.PlanProgress{Number: 1}}
-	for plan, want := range map[*model.Plan]*model.PlanProgress{{Number: 1}: f.Outcome, {Number: 2}: nil, nil: nil} {
-		if got := OutcomeOf(f, plan); got != want {
-			t.Errorf("plan %v: got %v, want %v", plan, got, want)
-		}
+func TestOutcomeOfIgnoresEarlierPlan(t *testing.T) {
+	frame := &model.Frame{Outcome: &model.PlanProgress{Number: 1}}
+	tests := []struct {
+		name string
+		plan *model.Plan
+		want *model.PlanProgress
+	}{
+		{"same plan", &model.Plan{Number: 1}, frame.Outcome},
+		{"later plan", &model.Plan{Number: 2}, nil},
+		{"no plan", nil, nil},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := OutcomeOf(frame, tt.plan); got != tt.want {
+				t.Errorf("OutcomeOf() = %v, want %v", got, tt.want)
+			}
+		})
 	}
 }
