@@ -5,50 +5,80 @@ import (
 	"testing"
 )
 
+// joinLines returns the text of the lines, without styles.
+func joinLines(lines []line) string {
+	var rows []string
+	for _, l := range lines {
+		rows = append(rows, l.Text())
+	}
+	return strings.Join(rows, "\n")
+}
+
 func TestPayloads(t *testing.T) {
-	for _, c := range []struct{ data, want string }{
-		{`{"version":1,"isr":[1, 2],"partitions":{"0":[1,2],"1":[]},"s":"a\"]{,:"}`, "{\n  \"version\": 1,\n  \"isr\": [1, 2],\n  \"partitions\": {\n    \"0\": [1, 2],\n    \"1\": []\n  },\n  \"s\": \"a\\\"]{,:\"\n}"},
-		{`{}`, "{}"},
-		{` [ {"a" : 1 } , [ ] ] `, "[\n  {\"a\": 1},\n  []\n]"},
-		{`12`, "12"},
-		{`not json`, "not json"},
-		{``, "empty"},
-		{"\x00\xff", "00000000  00 ff                                             |..|"},
-	} {
-		var p Payloads
-		var rows []string
-		for _, l := range p.Lines([]byte(c.data)) {
-			rows = append(rows, l.Text())
-		}
-		if got := strings.Join(rows, "\n"); got != c.want {
-			t.Errorf("%q is shown as\n%s\nwant\n%s", c.data, got, c.want)
-		}
+	tests := []struct {
+		name string
+		data []byte
+		want string
+	}{
+		{
+			name: "nested JSON",
+			data: []byte(`{"version":1,"isr":[1, 2],"partitions":{"0":[1,2],"1":[]},"s":"a\"]{,:"}`),
+			want: `{
+  "version": 1,
+  "isr": [1, 2],
+  "partitions": {
+    "0": [1, 2],
+    "1": []
+  },
+  "s": "a\"]{,:"
+}`,
+		},
+		{"empty object", []byte(`{}`), "{}"},
+		{"extra spaces", []byte(` [ {"a" : 1 } , [ ] ] `), "[\n  {\"a\": 1},\n  []\n]"},
+		{"number", []byte(`12`), "12"},
+		{"plain text", []byte(`not json`), "not json"},
+		{"empty data", []byte{}, "empty"},
+		{"null data", nil, "null"},
+		{"binary data", []byte("\x00\xff"), "00000000  00 ff                                             |..|"},
 	}
-	var p Payloads
-	if got := p.Lines(nil)[0].Text(); got != "null" {
-		t.Errorf("null data is shown as %q", got)
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			var payloads Payloads
+			if got := joinLines(payloads.Lines(tt.data)); got != tt.want {
+				t.Errorf("Lines(%q): got\n%s\nwant\n%s", tt.data, got, tt.want)
+			}
+		})
 	}
-	if st := p.Lines([]byte(`{"a":1}`))[1][1]; st.Style != jsonName || st.Text != `"a"` {
-		t.Errorf("a name is not coloured: %+v", st)
+}
+
+func TestPayloadColoursFieldNames(t *testing.T) {
+	var payloads Payloads
+	fieldLine := payloads.Lines([]byte(`{"a":1}`))[1]
+
+	got := fieldLine[1] // the span after the indentation
+	if want := (span{jsonName, `"a"`}); got != want {
+		t.Errorf("got span %+v, want %+v", got, want)
 	}
 }
 
 // A payload that is too large for colours is still shown.
 func TestLargePayload(t *testing.T) {
-	var p Payloads
-	data := []byte(`{"partitions":{"0":[1]` + strings.Repeat(`,"1":[1,2,3]`, HighlightLimit/10) + `}}`)
-	if n := len(p.Lines(data)); n < HighlightLimit/10 {
-		t.Errorf("%d lines", n)
+	const fields = HighlightLimit / 10 // each takes more than 10 bytes
+	data := []byte(`{"partitions":{"0":[1]` + strings.Repeat(`,"1":[1,2,3]`, fields) + `}}`)
+
+	var payloads Payloads
+	if got := len(payloads.Lines(data)); got < fields {
+		t.Errorf("got %d lines, want at least %d", got, fields)
 	}
 }
 
-// Malformed JSON is shown as it is, without a panic.
+// FuzzPayload checks that malformed JSON causes no panic.
 func FuzzPayload(f *testing.F) {
-	for _, s := range []string{`{"a":[1,{"b":"\\"}]}`, `[`, `"`, `{"a":"\u00`, "\x1b[31m", `[[[[]]]]`, `"\"`} {
-		f.Add([]byte(s))
+	for _, seed := range []string{`{"a":[1,{"b":"\\"}]}`, `[`, `"`, `{"a":"\u00`, "\x1b[31m", `[[[[]]]]`, `"\"`} {
+		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		var p Payloads
-		p.Lines(data)
+		var payloads Payloads
+		payloads.Lines(data)
 	})
 }

@@ -7,43 +7,59 @@ import (
 	"kstate/model"
 )
 
-// A long list is cut, and the rest is counted.
-func TestRecordDetailIsBounded(t *testing.T) {
-	r := &model.StopReplicaRequest{}
+func TestFieldLinesCutLongListAndCountRest(t *testing.T) {
+	request := &model.StopReplicaRequest{}
 	for i := range 2 * maxListEntries {
-		r.Entries = append(r.Entries, model.StopReplicaEntry{TopicPartition: model.TP("orders", int32(i))})
+		request.Entries = append(request.Entries, model.StopReplicaEntry{TopicPartition: model.TP("orders", int32(i))})
 	}
-	lines := FieldLines(r)
-	if n := len(lines); n > maxListEntries+20 {
-		t.Errorf("%d lines", n)
+
+	lines := FieldLines(request)
+
+	const maxLines = maxListEntries + 20 // leaves room for the request's other fields
+	if len(lines) > maxLines {
+		t.Errorf("got %d lines, want at most %d", len(lines), maxLines)
 	}
-	found := false
-	for _, l := range lines {
-		found = found || strings.Contains(l.Text(), "and 500 more")
-	}
-	if !found {
-		t.Error("nothing says that entries are left out")
+	if want := "and 500 more"; !strings.Contains(joinLines(lines), want) {
+		t.Errorf("no line contains %q", want)
 	}
 }
 
-// The entries of a list within a list can be told apart.
-func TestListsWithinAnEntry(t *testing.T) {
-	r := &model.UpdateMetadataRequest{LiveBrokers: []model.Broker{{ID: 2, Epoch: 71, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Host: "b", Port: 9092}, {Listener: "SSL", Host: "::1", Port: 9093}}}, {ID: 3}}}
-	var b strings.Builder
-	for _, l := range FieldLines(r) {
-		b.WriteString(l.Text() + "\n")
+// A broker's endpoints are a list within the list of brokers. The entries of both must be distinguishable.
+func TestFieldLinesShowNestedLists(t *testing.T) {
+	endpoints := []model.Endpoint{
+		{Listener: "PLAINTEXT", Host: "b", Port: 9092},
+		{Listener: "SSL", Host: "::1", Port: 9093},
 	}
-	for _, want := range []string{"  ID 2  epoch 71  endpoints PLAINTEXT://b:9092, SSL://[::1]:9093  rack none", "  ID 3  epoch 0  endpoints none  rack none"} {
-		if !strings.Contains(b.String(), want) {
-			t.Errorf("no %q in\n%s", want, b.String())
+	request := &model.UpdateMetadataRequest{
+		LiveBrokers: []model.Broker{{ID: 2, Epoch: 71, Endpoints: endpoints}, {ID: 3}},
+	}
+
+	got := joinLines(FieldLines(request))
+
+	wantLines := []string{
+		"  ID 2  epoch 71  endpoints PLAINTEXT://b:9092, SSL://[::1]:9093  rack none",
+		"  ID 3  epoch 0  endpoints none  rack none",
+	}
+	for _, want := range wantLines {
+		if !strings.Contains(got, want) {
+			t.Errorf("got\n%s\nwant it to contain %q", got, want)
 		}
 	}
 }
 
-func TestFieldName(t *testing.T) {
-	for in, want := range map[string]string{"LeaderEpoch": "leader epoch", "ISR": "ISR", "TopicID": "topic ID", "IsNew": "is new", "RequestID": "request ID", "On": "on", "LeaderAndIsr": "LeaderAndIsr"} {
-		if got := fieldLabel(in); got != want {
-			t.Errorf("%s: %q, want %q", in, got, want)
+func TestFieldLabel(t *testing.T) {
+	tests := []struct{ field, want string }{
+		{"LeaderEpoch", "leader epoch"},
+		{"ISR", "ISR"},
+		{"TopicID", "topic ID"},
+		{"IsNew", "is new"},
+		{"RequestID", "request ID"},
+		{"On", "on"},
+		{"LeaderAndIsr", "LeaderAndIsr"},
+	}
+	for _, tt := range tests {
+		if got := fieldLabel(tt.field); got != tt.want {
+			t.Errorf("fieldLabel(%q) = %q, want %q", tt.field, got, tt.want)
 		}
 	}
 }

@@ -7,18 +7,23 @@ import (
 	"kstate/model"
 )
 
-// Secret settings are not in a record of the log.
-func TestSecretsAreNotShown(t *testing.T) {
+func TestCallLinesMaskSecrets(t *testing.T) {
+	// The config appears twice: as the data of a write, and as the result of a read.
 	path := model.TopicConfigPath("orders")
-	data := []byte(`{"version":1,"config":{"ssl.keystore.password":"hunter2","retention.ms":"1"}}`)
-	var texts []string
-	var p Payloads
-	for _, l := range CallLines(&model.Call{Ops: []model.Op{{Kind: model.OpSet, Path: path, Data: data}, {Kind: model.OpGet, Path: path}}},
-		&model.Result{Ops: []model.OpResult{{}, {Data: data}}}, &p) {
-		texts = append(texts, l.Text())
+	config := []byte(`{"version":1,"config":{"ssl.keystore.password":"hunter2","retention.ms":"1"}}`)
+	call := &model.Call{Ops: []model.Op{{Kind: model.OpSet, Path: path, Data: config}, {Kind: model.OpGet, Path: path}}}
+	result := &model.Result{Ops: []model.OpResult{{}, {Data: config}}}
+
+	text := joinLines(CallLines(call, result, &Payloads{}))
+
+	wantCounts := map[string]int{
+		"hunter2":             0,
+		`"***"`:               2,
+		`"retention.ms": "1"`: 2,
 	}
-	text := strings.Join(texts, "\n")
-	if strings.Contains(text, "hunter2") || strings.Count(text, `"***"`) != 2 || strings.Count(text, `"retention.ms": "1"`) != 2 {
-		t.Errorf("shown:\n%s", text)
+	for part, want := range wantCounts {
+		if got := strings.Count(text, part); got != want {
+			t.Errorf("%s appears %d times, want %d, in:\n%s", part, got, want, text)
+		}
 	}
 }
