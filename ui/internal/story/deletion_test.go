@@ -7,15 +7,22 @@ import (
 	"kstate/model"
 )
 
-func TestARequestThatWasLeftBehindIsNotCalledDeleted(t *testing.T) {
-	var w Following
-	w.deletions.byTopic = map[string]*deletionMilestones{"t": {}}
-	f := &model.Frame{
+// The topic is absent, as it would be after a deletion, but its deletion request is still in ZooKeeper.
+func TestLeftBehindDeletionRequestIsNotReportedAsDeleted(t *testing.T) {
+	var following Following
+	following.deletions.byTopic = map[string]*deletionMilestones{"t": {}}
+	frame := &model.Frame{
 		Mode:      model.ObserveMode,
 		View:      state.NewCluster(state.DefaultConfig()).View(),
 		Attention: &model.Attention{Deletions: map[string]model.Deletion{"t": {LeftBehind: true}}},
 	}
-	if x, ok := w.Deletion(f, "t"); !ok || x.Stage != LeftBehind {
-		t.Errorf("the stage is %v", x.Stage)
+
+	deletion, ok := following.Deletion(frame, "t")
+
+	if !ok {
+		t.Fatal("got no deletion for the topic, want one")
+	}
+	if deletion.Stage != LeftBehind {
+		t.Errorf("Stage = %v, want %v (LeftBehind)", deletion.Stage, LeftBehind)
 	}
 }

@@ -6,18 +6,26 @@ import (
 	"kstate/model"
 )
 
-// A step passes the start of an ISR report, a pause interrupts it, and the next key takes the rest.
-func TestTheRestOfAPassedReportIsItsOwnPhase(t *testing.T) {
-	write := &model.Call{Ops: []model.Op{{Kind: model.OpSet, Path: model.TopicPartitionStatePath(model.TP("orders", 0))}}}
+// The debugger doesn't stop for the work that a leader's ISR update causes, and marks it as Passed.
+// If a pause interrupts that work, the next step takes the rest of it, which must then be a phase
+// of its own.
+func TestRestOfInterruptedISRUpdateIsOwnPhase(t *testing.T) {
+	statePath := model.TopicPartitionStatePath(model.TP("orders", 0))
+	write := &model.Call{Ops: []model.Op{{Kind: model.OpSet, Path: statePath}}}
 	send := &model.Send{Broker: 1, Request: &model.UpdateMetadataRequest{}}
-	h := model.NewHistory(1 << 20)
-	h.Append(model.Record{Step: &model.MoveReplica{From: model.OfflineReplica, To: model.OnlineReplica}})
-	h.Append(model.Record{Step: write, Passed: true})
-	h.Append(model.Record{Step: send, Stop: true})
 
-	var s Story
-	s.update(h.Snapshot(), &electionLog{})
-	if len(s.Phases) != 2 || s.Phases[1].Effect != send {
-		t.Errorf("want one phase for the transition and one for the request, got %+v", s.Phases)
+	history := model.NewHistory(1 << 20)
+	history.Append(model.Record{Step: &model.MoveReplica{From: model.OfflineReplica, To: model.OnlineReplica}})
+	history.Append(model.Record{Step: write, Passed: true})
+	history.Append(model.Record{Step: send, Stop: true})
+
+	var story Story
+	story.update(history.Snapshot(), &electionLog{})
+
+	if len(story.Phases) != 2 {
+		t.Fatalf("got phases %+v, want one for the transition and one for the request", story.Phases)
+	}
+	if got := story.Phases[1].Effect; got != send {
+		t.Errorf("effect of the second phase = %v, want %v", got, send)
 	}
 }

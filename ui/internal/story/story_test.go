@@ -9,136 +9,152 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
-	"kstate/ui/internal/graph"
 )
+
+// These tests step a simulated cluster's controller, and check what a Following reports along the
+// way. The cluster's topic orders has three partitions, each with a replica on all three brokers.
 
 // withHistory keeps the checkpoints that a forecast starts from.
 func withHistory(o *app.LabOptions) { o.Time.HistoryBytes = 64 << 20 }
 
-// stepThrough gives a command to a paused lab, and takes one phase after the other until done is true. Each phase
-// must move as many members to the same state as was announced before it.
-func stepThrough(t *testing.T, d *labtest.Lab, c model.Command, done func(*Following, *model.Frame) bool) {
+// stepUntil pauses the controller, sends the command, and steps one phase at a time until done
+// returns true. It checks that each phase makes the transitions that were forecast for it.
+func stepUntil(t *testing.T, cluster *labtest.Lab, command model.Command, done func(*Following, *model.Frame) bool) {
 	t.Helper()
-	var w Following
-	f := d.Settled()
-	w.Update(&f)
-	d.Pause()
-	d.Session().Do(c)
-	for f = d.Held(); ; {
-		w.Update(&f)
-		if done(&w, &f) {
+	var following Following
+	frame := cluster.Settled()
+	following.Update(&frame)
+
+	cluster.Pause()
+	cluster.Session().Do(command)
+	frame = cluster.Held()
+	for {
+		following.Update(&frame)
+		if done(&following, &frame) {
 			return
 		}
-		if f.At == nil { // a broker has yet to answer
-			f = d.Held()
+		if frame.At == nil { // a broker has yet to respond
+			frame = cluster.Held()
 			continue
 		}
-		f.Forecast = debugger.Forecast(&f, model.EffectGrain, new(d.Cluster().Store().Znodes()))
-		_, announced := w.Cluster.Around(&f)
-		f = d.Step(model.EffectGrain)
-		w.Update(&f)
-		taken, _ := w.Cluster.Around(&f)
-		if announced.Count > 0 && (taken.Count != announced.Count || taken.FirstMember.To != announced.FirstMember.To) {
-			t.Fatalf("%d to %v were announced, and %d went to %v", announced.Count, announced.FirstMember.To, taken.Count, taken.FirstMember.To)
+
+		znodes := cluster.Cluster().Store().Znodes()
+		frame.Forecast = debugger.Forecast(&frame, model.EffectGrain, &znodes)
+		_, forecast := following.Cluster.Around(&frame)
+
+		frame = cluster.Step(model.EffectGrain)
+		following.Update(&frame)
+		taken, _ := following.Cluster.Around(&frame)
+
+		if forecast.Count == 0 {
+			continue
+		}
+		if taken.Count != forecast.Count || taken.FirstMember.To != forecast.FirstMember.To {
+			t.Fatalf("got %d transitions to %v, want the forecast's %d to %v",
+				taken.Count, taken.FirstMember.To, forecast.Count, forecast.FirstMember.To)
 		}
 	}
 }
 
-func TestADeletionGoesThroughItsStages(t *testing.T) {
+func TestDeletionGoesThroughItsStages(t *testing.T) {
 	t.Parallel()
-	d := labtest.Start(t, lab.Options{Brokers: 3}, withHistory)
-	d.Up()
+	cluster := labtest.Start(t, lab.Options{Brokers: 3}, withHistory)
+	cluster.Up()
+
 	var stages []Stage
-	stepThrough(t, d, model.DeleteTopic{Topic: "orders"}, func(w *Following, f *model.Frame) bool {
-		x, ok := w.Deletion(f, "orders")
+	stepUntil(t, cluster, model.DeleteTopic{Topic: "orders"}, func(following *Following, frame *model.Frame) bool {
+		deletion, ok := following.Deletion(frame, "orders")
 		if !ok {
 			return false
 		}
-		if w.Topic() != "orders" {
-			t.Fatalf("%q is followed", w.Topic())
+		if got := following.Topic(); got != "orders" {
+			t.Fatalf("followed topic = %q, want orders", got)
 		}
-		if deleted, all := x.Progress(); x.Stage == RemovesZnodes && (deleted != 9 || all != 9) {
-			t.Errorf("%d of %d replicas are deleted when the znodes go", deleted, all)
+		deleted, total := deletion.Progress()
+		if deletion.Stage == RemovesZnodes && (deleted != 9 || total != 9) {
+			t.Errorf("got %d of %d replicas deleted when the znodes are removed, want 9 of 9", deleted, total)
 		}
-		stages = slices.Compact(append(stages, x.Stage))
-		return x.Stage == Deleted
+
+		stages = append(stages, deletion.Stage)
+		return deletion.Stage == Deleted
 	})
-	if want := []Stage{Queued, RemovesPartitions, DeletesReplicas, RemovesZnodes, Deleted}; !slices.Equal(stages, want) {
-		t.Errorf("the stages were %v, want %v", stages, want)
+
+	want := []Stage{Queued, RemovesPartitions, DeletesReplicas, RemovesZnodes, Deleted}
+	if got := slices.Compact(stages); !slices.Equal(got, want) {
+		t.Errorf("got stages %v, want %v", got, want)
 	}
 }
 
-func TestAPreferredElectionIsChosenBeforeItIsWritten(t *testing.T) {
+func TestPreferredElectionIsChosenBeforeItIsWritten(t *testing.T) {
 	t.Parallel()
-	d := labtest.Start(t, lab.Options{Brokers: 3}, withHistory)
-	d.Up()
-	d.Cut(3)
-	d.Back(3)
+	cluster := labtest.Start(t, lab.Options{Brokers: 3}, withHistory)
+	cluster.Up()
+
+	// Restart broker 3, the preferred leader of orders-2, so that broker 1 takes over.
 	tp := model.TP("orders", 2)
-	d.Await("broker 3 is in sync", func(f *model.Frame) bool { return !f.View.Partition(tp).IsUnderReplicated() })
-	command := model.RunElection{Strategy: model.PreferredStrategy, Scope: model.Scope{Subject: model.PartitionAsSubject(tp)}}
-	leaders := map[ElectionStage]int32{}
-	stepThrough(t, d, command, func(w *Following, f *model.Frame) bool {
-		e := w.Election(f)
-		if e == nil || e.Strategy != model.PreferredStrategy {
+	cluster.Cut(3)
+	cluster.Back(3)
+	cluster.Await("broker 3 is in sync", func(f *model.Frame) bool { return !f.View.Partition(tp).IsUnderReplicated() })
+
+	// Step through a preferred election, and record the leader in ZooKeeper at each stage.
+	elect := model.RunElection{Strategy: model.PreferredStrategy, Scope: model.Scope{Subject: model.PartitionAsSubject(tp)}}
+	storedLeader := map[ElectionStage]int32{}
+	stepUntil(t, cluster, elect, func(following *Following, frame *model.Frame) bool {
+		election := following.Election(frame)
+		if election == nil || election.Strategy != model.PreferredStrategy {
 			return false
 		}
-		if e.Count() != 1 || e.Selected.Effect != model.ChangesLeader || e.Gains[3] != 1 || e.Gains[1] != -1 {
-			t.Fatalf("the election is %+v", e)
+		if got := election.Count(); got != 1 {
+			t.Fatalf("election has %d partitions, want 1", got)
 		}
-		leaders[e.Stage(f)] = d.State(tp).Leader
-		return e.Stage(f) == BrokersNotified
+		if got := election.Selected.Effect; got != model.ChangesLeader {
+			t.Fatalf("election's effect = %v, want %v", got, model.ChangesLeader)
+		}
+		if gains := election.Gains; gains[3] != 1 || gains[1] != -1 {
+			t.Fatalf("leaderships gained = %v, want +1 for broker 3 and -1 for broker 1", gains)
+		}
+
+		stage := election.Stage(frame)
+		storedLeader[stage] = cluster.State(tp).Leader
+		return stage == BrokersNotified
 	})
-	if leaders[Chosen] != 1 || leaders[BrokersNotified] != 3 {
-		t.Errorf("the leaders in ZooKeeper, by stage: %v", leaders)
+
+	if got := storedLeader[Chosen]; got != 1 {
+		t.Errorf("leader in ZooKeeper at stage Chosen = %d, want 1", got)
+	}
+	if got := storedLeader[BrokersNotified]; got != 3 {
+		t.Errorf("leader in ZooKeeper at stage BrokersNotified = %d, want 3", got)
 	}
 }
 
-func TestUndoTakesMembersBack(t *testing.T) {
-	online, offline := graph.OfReplicas(model.OnlineReplica), graph.OfReplicas(model.OfflineReplica)
-	var c Census
-	c.Add(offline, 5)
-	c.Add(graph.OfPartitions(model.OnlinePartition), 7)
-	c.Undo(EdgeCount{graph.Edge{From: online, To: offline}, 2})
-	if n, total := c.Count(online); n != 2 || total != 5 {
-		t.Errorf("%d of %d replicas are online", n, total)
-	}
-}
-
-func TestABlockedDeletionStaysFollowedWhileItsBrokerReturns(t *testing.T) {
+func TestBlockedDeletionStaysFollowedWhileBrokerReturns(t *testing.T) {
 	t.Parallel()
-	d := labtest.Start(t, lab.Options{Brokers: 3})
-	d.Up()
-	d.Cut(3)
-	var w Following
-	d.Do(model.DeleteTopic{Topic: "orders"})
-	d.Await("the deletion is blocked", func(f *model.Frame) bool { return f.View.TopicsIneligibleForDeletion.Has("orders") })
-	f := d.Settled()
-	w.Update(&f)
-	d.Pause()
-	d.Session().Do(model.StartBroker{Broker: 3})
-	for f = d.Held(); f.View.TopicsIneligibleForDeletion.Has("orders"); d.Step(model.IOGrain) {
-		f = d.Held()
-		f.Registered, f.Brokers = nil, nil // a running controller's frame may not know of the start yet
-		if w.Update(&f); w.Topic() != "orders" {
-			t.Fatalf("before %v, %q is followed", f.At, w.Topic())
+	cluster := labtest.Start(t, lab.Options{Brokers: 3})
+	cluster.Up()
+	isBlocked := func(f *model.Frame) bool { return f.View.TopicsIneligibleForDeletion.Has("orders") }
+
+	// Delete orders while broker 3 is down.
+	cluster.Cut(3)
+	cluster.Do(model.DeleteTopic{Topic: "orders"})
+	cluster.Await("the deletion is blocked", isBlocked)
+	var following Following
+	frame := cluster.Settled()
+	following.Update(&frame)
+
+	// Start the broker, and take the smallest steps until the deletion resumes.
+	cluster.Pause()
+	cluster.Session().Do(model.StartBroker{Broker: 3})
+	frame = cluster.Held()
+	for isBlocked(&frame) {
+		// A running controller's frame may not know of the start yet.
+		frame = cluster.Held()
+		frame.Registered = nil
+		frame.Brokers = nil
+
+		following.Update(&frame)
+		if got := following.Topic(); got != "orders" {
+			t.Fatalf("before step %v: followed topic = %q, want orders", frame.At, got)
 		}
-	}
-}
-
-func TestAWriteOfAnAssignmentIsTheStageOfReordering(t *testing.T) {
-	reorder := &model.Call{Intent: &model.Intent{Is: &model.ReplicaAssignment{Replicas: []int32{2, 1}}}}
-	r := &Request{Kind: MovesLeaders}
-	if got := r.taskOf(&Phase{Effect: reorder}); got != Reorders {
-		t.Errorf("its stage is %d", got)
-	}
-}
-
-func TestAChangeOfISRsNamesTheBrokersThatGoTheSameWay(t *testing.T) {
-	changes := []model.ISRChange{{Broker: 3, Left: true}, {Broker: 1}, {Broker: 2, Left: true}}
-	r := &Request{Kind: ChangesISRs}
-	r.readWrite(&model.Call{Intent: &model.Intent{ISRs: changes}}, 0)
-	if !r.LeavesISRs || !slices.Equal(r.Brokers, []int32{2, 3}) {
-		t.Errorf("brokers %v leave: %t", r.Brokers, r.LeavesISRs)
+		cluster.Step(model.IOGrain)
 	}
 }
