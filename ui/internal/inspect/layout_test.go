@@ -1,7 +1,7 @@
 package inspect
 
 import (
-	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -10,91 +10,111 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
+// These tests check what the inspector shows of an outage, at various screen sizes. They use the
+// fixture in fixture_test.go, whose mustShow method matches the screen against regular expressions.
+
 const longTopic = "prod.us-east-1.telemetry.trace-span.v1"
 
-// afterOutage has a step that took partition 4 of longTopic offline, and began to delete a replica of orders.
-func afterOutage() *world {
-	w := newWorld()
-	w.addTopic(longTopic)
-	deleted := model.Replica{TopicPartition: model.TP("orders", 0), Broker: 1}
-	w.PutReplicaState(deleted, model.ReplicaDeletionStarted)
-	w.beginStep()
-	w.PutReplicaState(deleted, model.ReplicaDeletionIneligible)
-	offline := model.TP(longTopic, 4)
-	w.PutPartitionState(offline, model.OfflinePartition)
-	w.PutLeadership(offline, nil)
-	w.QueueTopicDeletion("orders")
-	return w
+// newOutageFixture returns a fixture whose last step took partition 4 of longTopic offline, queued
+// orders for deletion, and made the replica of orders-0 ineligible for deletion.
+func newOutageFixture() *fixture {
+	replica := model.Replica{TopicPartition: model.TP("orders", 0), Broker: 1}
+	partition := model.TP(longTopic, 4)
+
+	f := newFixture()
+	f.addTopic(longTopic)
+	f.cluster.PutReplicaState(replica, model.ReplicaDeletionStarted)
+
+	f.beginStep()
+	f.cluster.PutReplicaState(replica, model.ReplicaDeletionIneligible)
+	f.cluster.PutPartitionState(partition, model.OfflinePartition)
+	f.cluster.PutLeadership(partition, nil)
+	f.cluster.QueueTopicDeletion("orders")
+	return f
 }
 
-func (w *world) mustShow(t *testing.T, patterns ...string) {
-	t.Helper()
-	text := w.show()
-	for _, pattern := range patterns {
-		if !regexp.MustCompile(pattern).MatchString(text) {
-			t.Fatalf("no %s in\n%s", pattern, text)
-		}
-	}
+func TestOpeningPartitionStatesRevealsOfflinePartitions(t *testing.T) {
+	f := newOutageFixture()
+	f.draw()
+
+	// Select partitionStates, which is the third row.
+	f.inspector.Move(canvas.MoveDown)
+	f.inspector.Move(canvas.MoveDown)
+	f.mustShow(t, `▸ partitionStates +1 Offline, 35 Online`, longTopic+`-4  no leader`)
+
+	// Opening it also opens the group of offline partitions, but not that of online ones.
+	f.inspector.Move(canvas.MoveRight)
+	f.mustShow(t, `▾ OfflinePartition +0 → 1.*\n│\* +`+longTopic+`-4 +no leader.*\n.*▸ OnlinePartition`)
 }
 
-func TestOpeningPartitionStatesLeadsToTheOfflinePartitions(t *testing.T) {
-	w := afterOutage()
-	w.show()
-	w.in.Move(canvas.MoveDown)
-	w.in.Move(canvas.MoveDown)
-	w.mustShow(t, `▸ partitionStates +1 Offline, 35 Online`, longTopic+`-4  no leader`)
-	w.in.Move(canvas.MoveRight)
-	w.mustShow(t, `▾ OfflinePartition +0 → 1.*\n│\* +`+longTopic+`-4 +no leader.*\n.*▸ OnlinePartition`)
+func TestDeletionQueueListsPendingReplicas(t *testing.T) {
+	f := newOutageFixture()
+	f.beginStep()
+
+	f.inspector.Reveal("Controller/topicsToBeDeleted")
+
+	f.mustShow(t,
+		`orders  waiting for 12 replicas`,
+		`orders-0 on broker 1  ReplicaDeletionIneligible`,
+		`and 6 more in the tree`)
 }
 
-func TestDeletionQueueListsWhatItWaitsFor(t *testing.T) {
-	w := afterOutage()
-	w.beginStep()
-	w.in.Reveal("Controller/topicsToBeDeleted")
-	w.mustShow(t, `orders  waiting for 12 replicas`, `orders-0 on broker 1  ReplicaDeletionIneligible`, `and 6 more in the tree`)
-}
-
+// On a narrow screen, the long topic name is shortened so that the values next to it stay whole.
 func TestNamesAreCutBeforeValues(t *testing.T) {
-	w := afterOutage()
-	for w.width = 80; w.width <= 200; w.width++ {
-		for id, want := range map[statetree.ID]string{
-			"Controller/allTopics/" + longTopic + "/4":                        `▾ prod\S+v1 +1 partition offline(?s:.*) 4 +Online → Offline`,
-			"Controller/partitionStates/OfflinePartition/" + longTopic + "-4": `prod\S+v1-4 +no leader`,
-			"Controller/allTopics/orders/0/1":                                 `broker 1 +Started → Ineligible`,
-		} {
-			w.in.Reveal(id)
-			w.mustShow(t, want, `1 partition +Online\w* → Offline`)
+	const wantSummary = `1 partition +Online\w* → Offline`
+	tests := []struct {
+		row  statetree.ID
+		want string
+	}{
+		{"Controller/allTopics/" + longTopic + "/4", `▾ prod\S+v1 +1 partition offline(?s:.*) 4 +Online → Offline`},
+		{"Controller/partitionStates/OfflinePartition/" + longTopic + "-4", `prod\S+v1-4 +no leader`},
+		{"Controller/allTopics/orders/0/1", `broker 1 +Started → Ineligible`},
+	}
+
+	f := newOutageFixture()
+	for width := 80; width <= 200; width++ {
+		f.width = width
+		for _, tt := range tests {
+			f.inspector.Reveal(tt.row)
+			f.mustShow(t, tt.want, wantSummary)
 		}
 	}
 }
 
 func TestChangesThatDoNotFitAreCounted(t *testing.T) {
-	w := afterOutage()
-	w.height = 12
-	w.mustShow(t, `Changed since the last stop ─ 3 more; z zooms`)
-	w.zoomed = true
-	w.mustShow(t, `Changed since the last stop ──`, `orders +added to topicsToBeDeleted`)
+	f := newOutageFixture()
+	f.height = 12
+	f.mustShow(t, `Changed since the last stop ─ 3 more; z zooms`)
+
+	f.zoomed = true
+	f.mustShow(t, `Changed since the last stop ──`, `orders +added to topicsToBeDeleted`)
 }
 
+// A changed in-memory value is shown with its former value, which must not spill into the next column.
 func TestFormerValuesStayInTheirColumn(t *testing.T) {
-	w := afterOutage()
-	w.show()
+	f := newOutageFixture()
+	f.draw()
+	values := f.inspector.tree.Details("Controller/allTopics/orders/0/1").Values
+	zooKeeperValues := []string{"", "yes", "no", "1"}
+
 	for width := 50; width <= 100; width++ {
-		lines := valueLines(w.in.tree.Details("Controller/allTopics/orders/0/1").Values, width)
-		column := strings.Index(lines[0].Text(), "ZooKeeper")
-		for _, l := range lines[1:] {
-			stored := canvas.CutLeft(l.Text(), column)
-			if !regexp.MustCompile(`^(|yes|no|1)$`).MatchString(stored) {
-				t.Fatalf("at width %d, the column of ZooKeeper has %q", width, stored)
+		table := valueLines(values, width)
+		column := strings.Index(table[0].Text(), "ZooKeeper")
+		for _, row := range table[1:] {
+			if got := canvas.CutLeft(row.Text(), column); !slices.Contains(zooKeeperValues, got) {
+				t.Fatalf("width %d: ZooKeeper column has %q, want one of %q", width, got, zooKeeperValues)
 			}
 		}
 	}
 }
 
-func TestAliasIsNotSaidToLeaveAGroupThatItHadLeft(t *testing.T) {
-	w := afterOutage()
-	w.beginStep()
-	w.RemoveTopic("orders")
-	w.in.Reveal("Controller/replicaStates/OnlineReplica/orders-0@1")
-	w.mustShow(t, `Not in OnlineReplica`)
+// The replica left the OnlineReplica group before the last step, so that step didn't remove it from there.
+func TestEarlierDepartureFromGroupIsNotShownAsChange(t *testing.T) {
+	f := newOutageFixture()
+	f.beginStep()
+	f.cluster.RemoveTopic("orders")
+
+	f.inspector.Reveal("Controller/replicaStates/OnlineReplica/orders-0@1")
+
+	f.mustShow(t, `Not in OnlineReplica`)
 }
