@@ -1,0 +1,227 @@
+package inspect
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+	"unicode"
+
+	"kstate/internal/debug/analysis"
+	"kstate/internal/statetree"
+	"kstate/model"
+	"kstate/ui/internal/canvas"
+)
+
+// These tests check the details of the selected row, using the fixture in fixture_test.go. A row's ID
+// is a znode path, or a path into the controller's in-memory state that starts with "Controller".
+// The details show in-memory values next to ZooKeeper's, and mark a difference with ≠.
+
+func TestDetails(t *testing.T) {
+	const (
+		partitionRow = "Controller/allTopics/orders/0"
+		statePath    = "/brokers/topics/orders/partitions/0/state"
+	)
+	observeDeletion := func(f *fixture) {
+		f.mode = model.ObserveMode
+		f.cluster.QueueTopicDeletion("orders")
+	}
+	tests := []struct {
+		name           string
+		change         func(*fixture)
+		row            statetree.ID
+		want, unwanted string // regular expressions for the screen
+	}{
+		{
+			name:     "equal values",
+			change:   func(f *fixture) { f.putZnode("/x", "") }, // unrelated to the row
+			row:      partitionRow,
+			want:     `leader +1 +1 `,
+			unwanted: `≠`,
+		},
+		{
+			name: "different ISR in ZooKeeper",
+			change: func(f *fixture) {
+				f.putZnode(statePath, `{"controller_epoch":0,"leader":1,"version":1,"leader_epoch":0,"isr":[1,2]}`)
+			},
+			row:      partitionRow,
+			want:     `ISR +1 +≠ 1,2 `,
+			unwanted: `leader [^│]*≠`,
+		},
+		{
+			name:     "malformed state znode",
+			change:   func(f *fixture) { f.putZnode(statePath, `{"leader":"one"}`) },
+			row:      partitionRow,
+			want:     `state: `,
+			unwanted: `≠`,
+		},
+		{
+			name:     "unreadable state znode",
+			change:   func(f *fixture) { f.znodes.Apply(&model.Znode{Path: statePath, Err: "NOAUTH"}) },
+			row:      partitionRow,
+			want:     `cannot be read: NOAUTH`,
+			unwanted: `≠`,
+		},
+		{
+			name:     "missing state znode",
+			change:   func(f *fixture) { f.znodes.Remove(statePath) },
+			row:      partitionRow,
+			want:     `leader +1 +≠ none`,
+			unwanted: `cannot`,
+		},
+		{
+			name:     "replica on a dead broker",
+			change:   func(f *fixture) { f.znodes.Remove("/brokers/ids/1") },
+			row:      partitionRow + "/1",
+			want:     `state +OnlineReplica +│`,
+			unwanted: `leads .*≠`,
+		},
+		{
+			name:     "stat of a znode",
+			change:   func(f *fixture) { f.putZnode("/controller", "{}") },
+			row:      "/controller",
+			want:     `(?s)cZxid = 0x5d .*ctime = Thu Jan 01 00:00:01 UTC 1970.*mZxid = 0x100000002.*ControllerChange`,
+			unwanted: `mtime|pZxid|cversion`,
+		},
+		{
+			name:     "parent znode that was not read",
+			change:   func(f *fixture) { f.putZnode("/config/topics", "") },
+			row:      "/config",
+			want:     `unknown`,
+			unwanted: `dataVersion|null`,
+		},
+		{
+			name:     "observer cannot know the partition state during a deletion",
+			change:   observeDeletion,
+			row:      partitionRow,
+			want:     `state +unknown`,
+			unwanted: `OnlinePartition|≠`,
+		},
+		{
+			name:     "observer cannot know a set that is only in memory",
+			change:   observeDeletion,
+			row:      "Controller/topicsWithDeletionStarted",
+			want:     `topicsWithDeletionStarted +~unknown`,
+			unwanted: `Started +~none`,
+		},
+		{
+			name: "observer cannot read the deletion markers",
+			change: func(f *fixture) {
+				f.mode = model.ObserveMode
+				f.znodes.Apply(&model.Znode{Path: model.DeleteTopicsPath, Err: "NOAUTH"})
+			},
+			row:      "Controller/topicsToBeDeleted",
+			want:     `Unknown: /admin/delete_topics cannot be read`,
+			unwanted: `ToBeDeleted +~none`,
+		},
+		{
+			name:     "observer has only some of the znodes",
+			change:   observeDeletion,
+			row:      "/",
+			want:     `only the znodes`,
+			unwanted: `every znode`,
+		},
+		{
+			name:     "znodes were not recorded",
+			change:   func(f *fixture) { f.znodesErr = analysis.ErrNoZnodes },
+			row:      "/brokers",
+			want:     `Unknown: the znodes of this moment were not recorded`,
+			unwanted: `removed|exist`,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			f := newFixture()
+			f.beginStep()
+			tt.change(f)
+
+			f.inspector.Reveal(tt.row)
+			screen := f.draw()
+
+			if !regexp.MustCompile(tt.want).MatchString(screen) {
+				t.Errorf("got screen\n%s\nwant a match for %#q", screen, tt.want)
+			}
+			if regexp.MustCompile(tt.unwanted).MatchString(screen) {
+				t.Errorf("got screen\n%s\nwant no match for %#q", screen, tt.unwanted)
+			}
+		})
+	}
+}
+
+// Whatever a znode holds, it can be read to its end, and no control character from its path or
+// data reaches the terminal or the clipboard.
+func TestAnyDataIsShownSafely(t *testing.T) {
+	const (
+		path     = "/consumers/odd\x1b[31m"
+		megabyte = 1 << 20
+	)
+	isControl := func(r rune) bool { return r != '\n' && unicode.In(r, unicode.Cc, unicode.Cf) }
+	tests := []struct{ name, data, want string }{
+		{"binary", "\x00\x01binary\xff", "00 01 62 69"},
+		{"truncated JSON", `{"a":[1,`, `{"a":[1,`},
+		{"escape sequences", "\x1b]52;c;eA==\x07\x1b[2J", "1b 5d 35 32"},
+		{"Unicode control characters", "\"\u009b2J\u202e\"", "2J"},
+		{"huge text", strings.Repeat("x", megabyte) + " the end", "the end"},
+		{"huge binary", strings.Repeat("\xff", megabyte), "000ffff0"},
+		{"deeply nested JSON", strings.Repeat("[", 9000) + strings.Repeat("]", 9000), "]]]]"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			f := newFixture()
+			f.putZnode(path, "\x1b[0m")
+			f.beginStep()
+			f.putZnode(path, tt.data)
+
+			// Look at the start of the details, then scroll to their end.
+			f.inspector.Reveal(path)
+			screens := f.draw()
+			f.inspector.Enter()
+			f.inspector.Move(canvas.MoveEnd)
+			screens += f.draw()
+
+			if !strings.Contains(screens, tt.want) {
+				t.Errorf("got screens\n%s\nwant them to contain %q", screens, tt.want)
+			}
+			if strings.ContainsFunc(screens, isControl) {
+				t.Errorf("got screens %q, want no control characters", screens)
+			}
+			if text := f.copyableText(); strings.ContainsFunc(text, isControl) {
+				t.Errorf("got copyable text %.200q, want no control characters", text)
+			}
+		})
+	}
+}
+
+func TestNoSecretIsShownOrCopied(t *testing.T) {
+	const configPath = "/config/topics/orders"
+	for _, row := range []statetree.ID{configPath, "Controller/allTopics/orders"} {
+		f := newFixture()
+		f.putZnode(configPath, `{"version":1,"config":{"a.password":"hunter1","retention.ms":"1"}}`)
+		f.beginStep()
+		f.putZnode(configPath, `{"version":1,"config":{"a.password":"hunter2","retention.ms":"2"}}`)
+
+		f.inspector.Reveal(row)
+		text := f.draw() + f.copyableText()
+
+		if strings.Contains(text, "hunter") || !strings.Contains(text, "***") {
+			t.Errorf("row %s: got\n%s\nwant *** in place of each password", row, text)
+		}
+	}
+}
+
+// An inspection may hold only the znodes of the selected row, without the whole tree.
+func TestInspectionWithoutTreeShowsSelectedRow(t *testing.T) {
+	f := newFixture()
+	frame := &model.Frame{Mode: model.ObserveMode, View: f.cluster.Freeze()}
+	f.inspector.Reveal("Controller/allTopics/orders")
+	f.inspector.SetFrame(frame)
+
+	config := model.Znode{
+		Path: "/config/topics/orders",
+		Data: []byte(`{"version":1,"config":{"a.password":"hunter1"}}`),
+	}
+	frame.Inspection = &model.Inspection{Subject: f.inspector.Request(0).Subject, Znodes: []model.Znode{config}}
+
+	if got, want := f.copyableText(), `"a.password": "***"`; !strings.Contains(got, want) {
+		t.Errorf("got details\n%s\nwant them to contain %s", got, want)
+	}
+}
