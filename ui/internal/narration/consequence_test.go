@@ -7,47 +7,124 @@ import (
 	"kstate/model"
 )
 
-func TestConsequenceOfARefusedWrite(t *testing.T) {
-	for code, want := range map[model.Code]string{model.CodeOK: "Writes to ZooKeeper", model.CodeBadVersion: "Fails to write"} {
-		n := pausedBefore(model.EffectGrain, nil, []model.Step{write, &model.Log{}})
-		n.Frame.Forecast.Records[0].Result = &model.Result{Ops: []model.OpResult{{Code: code}}}
-		if text := n.Consequence(); !strings.HasPrefix(text, want) {
-			t.Errorf("after %s: %s", code, text)
+// These tests check the sentence that says what the next step will write and send. Each pauses a
+// made-up controller between the steps taken and the steps ahead; see steps_test.go.
+
+func TestConsequence(t *testing.T) {
+	deleteZnode := zkCall(model.OpDelete, model.TopicPath("orders"))
+	dequeueTopic := &model.Mark{Topic: "orders", Set: model.ToBeDeleted}
+	tests := []struct {
+		name         string
+		taken, ahead steps
+		want         string
+	}{
+		{
+			name:  "no forecast",
+			ahead: steps{writeState},
+			want:  "Unknown: still calculating",
+		},
+		{
+			name:  "only a transition",
+			ahead: steps{partitionOffline, logLine},
+			want:  "In-memory change only; nothing is written or sent",
+		},
+		{
+			name:  "only a request",
+			ahead: steps{sendStop("clicks"), logLine},
+			want:  "Sends StopReplica delete=false; nothing is written",
+		},
+		{
+			name:  "replica goes offline",
+			ahead: steps{writeState, replicaOffline, sendStop("clicks")},
+			want:  "Writes to ZooKeeper and stops replicas",
+		},
+		{
+			name:  "partition is removed",
+			ahead: steps{removePartition, sendMetadata},
+			want:  "Once brokers are notified, clients won't be able to read or write",
+		},
+		{
+			name:  "end of a deletion",
+			ahead: steps{deleteZnode, dequeueTopic},
+			want:  "Completes the deletion",
+		},
+		{
+			name:  "election",
+			taken: steps{cleanElection},
+			ahead: steps{writeState, partitionOnline, sendMetadata},
+			want:  "Writes to ZooKeeper and notifies broker 1",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			narrator := newPausedNarrator(model.EffectGrain, tt.taken, tt.ahead)
+			checkText(t, narrator.Consequence(), tt.want)
+		})
+	}
+}
+
+func TestConsequenceDependsOnResultOfWrite(t *testing.T) {
+	tests := []struct {
+		result     model.Code
+		wantPrefix string
+	}{
+		{model.CodeOK, "Writes to ZooKeeper"},
+		{model.CodeBadVersion, "Fails to write"},
+	}
+	for _, tt := range tests {
+		narrator := newPausedNarrator(model.EffectGrain, nil, steps{writeState, &model.Log{}})
+		narrator.Frame.Forecast.Records[0].Result = &model.Result{Ops: []model.OpResult{{Code: tt.result}}}
+
+		if got := narrator.Consequence(); !strings.HasPrefix(got, tt.wantPrefix) {
+			t.Errorf("result %s: got %q, want prefix %q", tt.result, got, tt.wantPrefix)
 		}
 	}
 }
 
-func TestConsequence(t *testing.T) {
-	deleteZnode := call(model.OpDelete, model.TopicPath("orders"))
-	dequeue := &model.Mark{Topic: "orders", Set: model.ToBeDeleted}
-	for _, c := range []struct {
-		taken, ahead steps
-		want         string
+// When a replica goes offline, its broker doesn't always leave the ISR. The sentence must describe
+// what really changes in the state znode.
+func TestConsequenceDescribesChangeOfPartitionState(t *testing.T) {
+	tests := []struct {
+		name          string
+		before, after model.LeaderAndIsr
+		want          string
 	}{
-		{nil, steps{write}, "Unknown: still calculating"},
-		{nil, steps{goOffline, logLine}, "In-memory change only; nothing is written or sent"},
-		{nil, steps{stop("clicks", false), logLine}, "Sends StopReplica delete=false; nothing is written"},
-		{nil, steps{write, stopReplica, stop("clicks", false)}, "Writes to ZooKeeper and stops replicas"},
-		{nil, steps{removePartition, tell}, "Once brokers are notified, clients won't be able to read or write"},
-		{nil, steps{deleteZnode, dequeue}, "Completes the deletion"},
-		{steps{clean}, steps{write, goOnline, tell}, "Writes to ZooKeeper and notifies broker 1"},
-	} {
-		expect(t, pausedBefore(model.EffectGrain, c.taken, c.ahead).Consequence(), c.want)
+		{
+			name:   "follower",
+			before: model.LeaderAndIsr{Leader: 2, ISR: []int32{1, 2}},
+			after:  model.LeaderAndIsr{Leader: 2, ISR: []int32{2}},
+			want:   "Drops broker 1 from 1 ISR in ZooKeeper",
+		},
+		{
+			name:   "leader",
+			before: model.LeaderAndIsr{Leader: 1, ISR: []int32{1, 2}},
+			after:  model.LeaderAndIsr{Leader: model.NoLeader, ISR: []int32{2}},
+			want:   "Updates leader and ISR in ZooKeeper",
+		},
+		{
+			name:   "leader that is alone in the ISR",
+			before: model.LeaderAndIsr{Leader: 1, ISR: []int32{1}},
+			after:  model.LeaderAndIsr{Leader: model.NoLeader, ISR: []int32{1}},
+			want:   "Updates the leader in ZooKeeper",
+		},
+		{
+			name:   "last ISR member of an offline partition",
+			before: model.LeaderAndIsr{Leader: model.NoLeader, ISR: []int32{1}},
+			after:  model.LeaderAndIsr{Leader: model.NoLeader, ISR: []int32{1}},
+			want:   "Bumps the leader epoch in ZooKeeper",
+		},
 	}
-}
+	encode := func(state model.LeaderAndIsr) []byte {
+		return model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: state})
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			narrator := newPausedNarrator(model.EffectGrain, nil, steps{writeState, replicaOffline})
+			before := model.Znode{Data: encode(tt.before)}
+			after := model.Znode{Path: writeState.Ops[0].Path, Data: encode(tt.after)}
+			narrator.Frame.Forecast.Records[0].Keep(before, after)
 
-func TestABrokerLeavesOnlyTheISRsThatShrink(t *testing.T) {
-	state := func(leader int32, isr ...int32) []byte {
-		return model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: leader, ISR: isr}})
-	}
-	for want, c := range map[string]struct{ before, after []byte }{
-		"Drops broker 1 from 1 ISR in ZooKeeper": {state(2, 1, 2), state(2, 2)},
-		"Updates leader and ISR in ZooKeeper":    {state(1, 1, 2), state(model.NoLeader, 2)},
-		"Updates the leader in ZooKeeper":        {state(1, 1), state(model.NoLeader, 1)},
-		"Bumps the leader epoch in ZooKeeper":    {state(model.NoLeader, 1), state(model.NoLeader, 1)},
-	} {
-		n := pausedBefore(model.EffectGrain, nil, steps{write, stopReplica})
-		n.Frame.Forecast.Records[0].Keep(model.Znode{Data: c.before}, model.Znode{Path: write.Ops[0].Path, Data: c.after})
-		expect(t, n.Consequence(), want)
+			checkText(t, narrator.Consequence(), tt.want)
+		})
 	}
 }

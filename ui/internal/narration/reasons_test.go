@@ -3,6 +3,7 @@ package narration
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -14,42 +15,49 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// A reasonChecker requires a reason for every event of a scenario, and for every step that is part of a phase.
+// A reason is the sentence that explains why the controller takes a step. These tests check that
+// the tables of reasons are complete and up to date.
+
+// A reasonChecker is an app.ScenarioReport that requires a reason for every controller event, and
+// for every step that is part of a phase.
 type reasonChecker struct {
 	t *testing.T
 
-	mu    sync.Mutex
-	event model.Event
-	given map[string]bool // the reasons, and the steps that lacked one
+	mu      sync.Mutex
+	event   model.Event     // the event that the controller is handling
+	checked int             // the number of events and steps so far
+	missing map[string]bool // those that have no reason; each is reported once
 }
 
 func (*reasonChecker) Begin(script.Line)  {}
 func (*reasonChecker) End(script.Outcome) {}
 
-func (c *reasonChecker) Record(r model.Record) {
+func (c *reasonChecker) Record(record model.Record) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	begin, begins := r.Step.(*model.Begin)
-	switch {
-	case begins:
+	if begin, ok := record.Step.(*model.Begin); ok {
 		c.event = begin.Event.Event
-		c.require(eventReason(c.event), fmt.Sprintf("the event %T", c.event))
-	case story.InPhase(&r) && r.Aside == 0:
-		c.require(reasonFor(&r, c.event), fmt.Sprintf("%T at %v", r.Step, r.Origin))
+		c.check(eventReason(c.event), fmt.Sprintf("the event %T", c.event))
+		return
+	}
+
+	inEventQueue := record.Aside == 0 // some admin requests run outside it
+	if story.InPhase(&record) && inEventQueue {
+		c.check(reasonFor(&record, c.event), fmt.Sprintf("%T at %v", record.Step, record.Origin))
 	}
 }
 
-func (c *reasonChecker) require(reason, step string) {
-	if reason == "" && !c.given[step] {
-		c.given[step] = true
-		c.t.Errorf("there is no reason for %s", step)
+func (c *reasonChecker) check(reason, subject string) {
+	c.checked++
+	if reason == "" && !c.missing[subject] {
+		c.missing[subject] = true
+		c.t.Errorf("there is no reason for %s", subject)
 	}
-	c.given[reason] = true
 }
 
-// strategiesLab has the elections that no shipped scenario runs.
-const strategiesLab = `brokers 3
+// strategiesScenario runs the elections that no built-in scenario does.
+const strategiesScenario = `brokers 3
 topic orders assignment 1,2,3
 start:
  wait idle
@@ -61,9 +69,9 @@ start:
  wait idle
 `
 
-func TestEveryStepOfTheScenariosHasItsOwnReason(t *testing.T) {
+func TestEveryScenarioStepHasReason(t *testing.T) {
 	t.Parallel()
-	sources := map[string]string{"strategies": strategiesLab}
+	sources := map[string]string{"strategies": strategiesScenario}
 	for _, name := range script.Names() {
 		sources[name], _ = script.Text(name)
 	}
@@ -76,35 +84,45 @@ func TestEveryStepOfTheScenariosHasItsOwnReason(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			options := app.LabOptions{
+				Scenario: scenario,
+				Cluster:  lab.Options{Seed: 1},
+				Time:     app.TimeOptions{HistoryBytes: 1 << 20},
+			}
+			checker := &reasonChecker{t: t, missing: map[string]bool{}}
 
-			checker := &reasonChecker{t: t, given: map[string]bool{}}
-			options := app.LabOptions{Scenario: scenario, Cluster: lab.Options{Seed: 1}, Time: app.TimeOptions{HistoryBytes: 1 << 20}}
-			failed, err := app.PlayScenario(t.Context(), options, true, checker)
-			if err != nil || failed > 0 || len(checker.given) == 0 {
-				t.Errorf("%d expectations failed, with %d reasons and the error %v", failed, len(checker.given), err)
+			const withSolution = true
+			failed, err := app.PlayScenario(t.Context(), options, withSolution, checker)
+
+			if err != nil {
+				t.Fatalf("PlayScenario: %v", err)
+			}
+			if failed > 0 {
+				t.Errorf("got %d failed expectations, want 0", failed)
+			}
+			if checker.checked == 0 {
+				t.Error("the scenario produced no events or steps to check")
 			}
 		})
 	}
 }
 
-func TestReasonsNameMethodsOfTheEngine(t *testing.T) {
-	methods, err := os.ReadFile("../../../engine/methods.txt")
+// Reasons are looked up by the Kafka method that takes the step, so a misspelled method would never match.
+func TestReasonsNameEngineMethods(t *testing.T) {
+	data, err := os.ReadFile("../../../engine/methods.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
+	engineMethods := strings.Fields(string(data))
 
-	known := map[string]bool{}
-	for _, word := range strings.Fields(string(methods)) {
-		known[word] = true
-	}
 	for method := range reasons {
-		if !known[method] {
-			t.Errorf("no step has %s in its origin", method)
+		if !slices.Contains(engineMethods, method) {
+			t.Errorf("there is a reason for %s, which engine/methods.txt doesn't list", method)
 		}
 	}
 }
 
-func TestEveryStrategyHasAReason(t *testing.T) {
+func TestEveryStrategyHasReason(t *testing.T) {
 	for _, strategy := range model.Strategies {
 		if strategyReasons[strategy] == "" {
 			t.Errorf("there is no reason for the strategy %s", strategy)

@@ -7,34 +7,66 @@ import (
 	"kstate/ui/internal/story"
 )
 
+// This file lets tests describe a paused controller without running one. A test lists the steps
+// that the controller has taken and those that lie ahead:
+//
+//	taken := steps{cleanElection}
+//	ahead := steps{writeState, partitionOnline}
+//	narrator := newPausedNarrator(model.EffectGrain, taken, ahead)
+//
+// The steps involve broker 1 and two topics: orders, which is queued for deletion, and clicks,
+// which is not.
+
 type steps = []model.Step
 
 var (
-	orders0 = model.TP("orders", 0) // its topic is being deleted
+	orders0 = model.TP("orders", 0)
 	clicks0 = model.TP("clicks", 0)
 	clicks1 = model.TP("clicks", 1)
-
-	beginBrokerChange = begin(&model.BrokerChange{})
-	startDeletion     = moveReplica(orders0, model.OfflineReplica, model.ReplicaDeletionStarted)
-	stopReplica       = moveReplica(clicks0, model.OnlineReplica, model.OfflineReplica)
-	goOffline         = movePartition(clicks0, model.OnlinePartition, model.OfflinePartition)
-	goOnline          = movePartition(clicks0, model.OfflinePartition, model.OnlinePartition)
-	removePartition   = movePartition(orders0, model.OfflinePartition, model.NonExistentPartition)
-	clean             = elect(clicks0, 1)
-	unclean           = electUncleanly(clicks0)
-	write             = call(model.OpSet, model.TopicPartitionStatePath(clicks0))
-	tell              = &model.Send{Broker: 1, Request: &model.UpdateMetadataRequest{}}
-	logLine           = &model.Log{Text: "done"}
 )
 
-func begin(e model.Event) model.Step { return &model.Begin{Event: model.QueuedEvent{Event: e}} }
+// Steps that delete orders-0.
+var (
+	removePartition = movePartition(orders0, model.OfflinePartition, model.NonExistentPartition)
+	startDeletion   = moveReplica(orders0, model.OfflineReplica, model.ReplicaDeletionStarted)
+)
 
-func call(kind model.OpKind, path string) *model.Call {
+// Steps that act on clicks-0.
+var (
+	replicaOffline   = moveReplica(clicks0, model.OnlineReplica, model.OfflineReplica)
+	partitionOffline = movePartition(clicks0, model.OnlinePartition, model.OfflinePartition)
+	partitionOnline  = movePartition(clicks0, model.OfflinePartition, model.OnlinePartition)
+	cleanElection    = elect(clicks0, 1)
+	uncleanElection  = electUncleanly(clicks0)
+	writeState       = zkCall(model.OpSet, model.TopicPartitionStatePath(clicks0))
+)
+
+// Steps that involve no partition.
+var (
+	beginBrokerChange = beginEvent(&model.BrokerChange{})
+	sendMetadata      = &model.Send{Broker: 1, Request: &model.UpdateMetadataRequest{}}
+	logLine           = &model.Log{Text: "done"} // has no effect, so it serves as a filler
+)
+
+func beginEvent(event model.Event) model.Step {
+	return &model.Begin{Event: model.QueuedEvent{Event: event}}
+}
+
+func zkCall(kind model.OpKind, path string) *model.Call {
 	return &model.Call{Ops: []model.Op{{Kind: kind, Path: path}}}
 }
 
-func stop(topic string, deletes bool) model.Step {
-	entry := model.StopReplicaEntry{TopicPartition: model.TP(topic, 0), Delete: deletes}
+// sendStop sends StopReplica with delete=false for partition 0 of the topic.
+func sendStop(topic string) model.Step {
+	return sendStopReplica(model.StopReplicaEntry{TopicPartition: model.TP(topic, 0)})
+}
+
+// sendDelete sends StopReplica with delete=true for partition 0 of the topic.
+func sendDelete(topic string) model.Step {
+	return sendStopReplica(model.StopReplicaEntry{TopicPartition: model.TP(topic, 0), Delete: true})
+}
+
+func sendStopReplica(entry model.StopReplicaEntry) model.Step {
 	return &model.Send{Broker: 1, Request: &model.StopReplicaRequest{Entries: []model.StopReplicaEntry{entry}}}
 }
 
@@ -46,49 +78,78 @@ func moveReplica(tp model.TopicPartition, from, to model.ReplicaState) model.Ste
 	return &model.MoveReplica{Replica: model.Replica{TopicPartition: tp, Broker: 1}, From: from, To: to}
 }
 
+// elect returns the decision of an election for an offline partition. The leader may be model.NoLeader.
 func elect(tp model.TopicPartition, leader int32) *model.Elect {
-	e := &model.Elect{TopicPartition: tp, Verdict: model.Verdict{Strategy: model.OfflineStrategy, Leader: leader}}
+	step := &model.Elect{TopicPartition: tp, Verdict: model.Verdict{Strategy: model.OfflineStrategy, Leader: leader}}
 	if leader != model.NoLeader {
-		e.Verdict.New = &model.LeaderAndIsr{Leader: leader, ISR: []int32{leader}, LeaderEpoch: 5}
+		step.Verdict.New = &model.LeaderAndIsr{Leader: leader, ISR: []int32{leader}, LeaderEpoch: 5}
 	}
-	return e
+	return step
 }
 
 func electUncleanly(tp model.TopicPartition) *model.Elect {
-	e := elect(tp, 1)
-	e.Verdict.Unclean = true
-	return e
+	step := elect(tp, 1)
+	step.Verdict.Unclean = true
+	return step
 }
 
-// pausedBefore returns the narrator of a lab that deletes the topic orders, and has taken some steps. The frame has a
-// forecast if the held step is followed by others.
-func pausedBefore(size model.Grain, taken, ahead steps) *Narrator {
+// newPausedNarrator returns the narrator of a simulated controller that is paused before ahead[0].
+// If ahead has more than one step, it also serves as the forecast. Otherwise there is no forecast.
+func newPausedNarrator(stepSize model.Grain, taken, ahead steps) *Narrator {
 	cluster := model.NewCluster()
 	cluster.QueueTopicDeletion("orders")
+
 	history := model.NewHistory(0)
-	history.Append(model.Record{EventSeq: 1, Step: logLine}) // no history begins with an effect
+	history.Append(model.Record{EventSeq: 1, Step: logLine}) // no real history begins with an effect
 	for _, step := range taken {
 		history.Append(model.Record{EventSeq: 1, Step: step})
 	}
-	f := &model.Frame{Mode: model.LabMode, Run: model.Paused, View: cluster.Freeze(), History: history.Snapshot(), At: ahead[0]}
-	f.Edges = f.History.Edges(f.Moment())
+
+	frame := &model.Frame{
+		Mode:    model.LabMode,
+		Run:     model.Paused,
+		View:    cluster.Freeze(),
+		History: history.Snapshot(),
+		At:      ahead[0],
+	}
+	frame.Edges = frame.History.Edges(frame.Moment())
 	if len(ahead) > 1 {
-		f.Forecast = &model.Forecast{}
-		beginsPhase := f.History.PhaseTracker()
+		frame.Forecast = &model.Forecast{}
+		beginsPhase := frame.History.PhaseTracker()
 		for _, step := range ahead {
-			r := model.Record{EventSeq: 1, Step: step}
-			r.BeginsPhase = beginsPhase(&r)
-			f.Forecast.Records = append(f.Forecast.Records, r)
+			record := model.Record{EventSeq: 1, Step: step}
+			record.BeginsPhase = beginsPhase(&record)
+			frame.Forecast.Records = append(frame.Forecast.Records, record)
 		}
 	}
-	n := &Narrator{Frame: f, Following: &story.Following{}, Pace: &Pace{Held: true}, StepSize: size, Cache: &StepCache{}}
-	n.Following.Update(f)
-	return n
+
+	following := &story.Following{}
+	following.Update(frame)
+	return &Narrator{Frame: frame, Following: following, Pace: &Pace{Held: true}, StepSize: stepSize, Cache: &StepCache{}}
 }
 
-func expect(t *testing.T, got, want string) {
+func checkText(t *testing.T, got, want string) {
 	t.Helper()
 	if got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
+}
+
+// Former names, for the test files that still use them.
+var (
+	stopReplica  = replicaOffline
+	goOffline    = partitionOffline
+	goOnline     = partitionOnline
+	clean        = cleanElection
+	unclean      = uncleanElection
+	write        = writeState
+	tell         = sendMetadata
+	begin        = beginEvent
+	call         = zkCall
+	pausedBefore = newPausedNarrator
+	expect       = checkText
+)
+
+func stop(topic string, deletes bool) model.Step {
+	return sendStopReplica(model.StopReplicaEntry{TopicPartition: model.TP(topic, 0), Delete: deletes})
 }
