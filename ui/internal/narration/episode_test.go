@@ -1,135 +1,253 @@
 package narration
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
 	"kstate/model"
 )
 
-func TestOldReplicasAreCountedOnceAtTheEndOfAMove(t *testing.T) {
-	e := &model.Episode{
+// An episode is the history's summary of one controller event. These tests check its title, which
+// says what happened, and its outcomes, which say what the controller did about it. Steps such as
+// partitionOffline and cleanElection act on clicks-0, and are defined in steps_test.go.
+
+// newEpisode returns the episode that the history makes of an event and its steps.
+func newEpisode(event model.Event, taken steps) *model.Episode {
+	return appendEpisode(model.NewHistory(0), event, taken)
+}
+
+// appendEpisode records an event and its steps, and returns the history's first episode.
+func appendEpisode(history *model.History, event model.Event, taken steps) *model.Episode {
+	queued := model.QueuedEvent{Seq: 1, Event: event}
+	history.Append(model.Record{EventSeq: 1, Step: &model.Begin{Event: queued}})
+	for _, step := range taken {
+		history.Append(model.Record{EventSeq: 1, Step: step})
+	}
+	history.Append(model.Record{EventSeq: 1, Step: &model.End{Event: queued}})
+	return history.Snapshot().Episodes.At(0)
+}
+
+func outcomesText(episode *model.Episode) string {
+	var texts []string
+	for _, outcome := range OutcomesOf(episode) {
+		texts = append(texts, outcome.Text)
+	}
+	return strings.Join(texts, "; ")
+}
+
+// At the end of a reassignment, the old replicas on broker 1 leave ISRs because they are being
+// deleted. The title must not report that as well.
+func TestEpisodeTitleOmitsISRChangesOfDeletedReplicas(t *testing.T) {
+	deleteReplica := &model.MoveReplica{To: model.ReplicaDeletionStarted}
+	episode := &model.Episode{
 		Event:   &model.AlterPartitionReceived{},
-		Effects: []model.Effect{{Step: &model.MoveReplica{To: model.ReplicaDeletionStarted}, Count: 26, Brokers: []int32{1}}},
+		Effects: []model.Effect{{Step: deleteReplica, Count: 26, Brokers: []int32{1}}},
 		ISRChanges: []model.ISRChange{
 			{Broker: 3, Adding: true, Count: 26},
 			{Broker: 1, Left: true, Count: 15},
 			{Broker: 2, Left: true, Count: 1},
 		},
 	}
-	if got, want := EpisodeTitle(e), "broker 3 joined 26 ISRs, broker 2 left 1 ISR"; got != want {
-		t.Errorf("%q, want %q", got, want)
-	}
+
+	checkText(t, EpisodeTitle(episode), "broker 3 joined 26 ISRs, broker 2 left 1 ISR")
 }
 
-func TestANewAddressOfABrokerIsNamed(t *testing.T) {
-	b := model.Broker{ID: 1, Endpoints: []model.Endpoint{{Host: "spare", Port: 9092}}}
-	e := &model.Episode{
+func TestEpisodeTitleNamesNewAddressOfBroker(t *testing.T) {
+	broker := model.Broker{ID: 1, Endpoints: []model.Endpoint{{Host: "spare", Port: 9092}}}
+	episode := &model.Episode{
 		Event:     &model.BrokerChange{},
-		Effects:   []model.Effect{{Step: &model.Link{Broker: b, Up: true}, Count: 1, Brokers: []int32{1}}},
-		Relocated: []model.Broker{b},
+		Effects:   []model.Effect{{Step: &model.Link{Broker: broker, Up: true}, Count: 1, Brokers: []int32{1}}},
+		Relocated: []model.Broker{broker},
 	}
-	if got, want := EpisodeTitle(e), "broker 1 came up; broker 1 has a new address, spare:9092"; got != want {
-		t.Errorf("%q, want %q", got, want)
-	}
+
+	checkText(t, EpisodeTitle(episode), "broker 1 came up; broker 1 has a new address, spare:9092")
 }
 
-func TestEventsNameTheControllersBroker(t *testing.T) {
-	h := model.NewHistory(0)
+func TestEpisodeTitleOfFailoverNamesLostBroker(t *testing.T) {
+	// The controller's znode and broker 2's registration disappear together.
+	history := model.NewHistory(0)
 	for _, path := range []string{model.ControllerPath, model.BrokerIDPath(2)} {
-		r := model.Record{Input: &model.ZnodeSeen{Path: path}}
-		r.Keep(model.Znode{Path: path}, model.Znode{Path: path, Missing: true})
-		h.Append(r)
+		record := model.Record{Input: &model.ZnodeSeen{Path: path}}
+		record.Keep(model.Znode{Path: path}, model.Znode{Path: path, Missing: true})
+		history.Append(record)
 	}
-	event := model.QueuedEvent{Seq: 1, Event: &model.Startup{}}
-	for _, step := range []model.Step{&model.Begin{Event: event}, &model.Link{Broker: model.Broker{ID: 1}, Up: true}, &model.End{Event: event}} {
-		h.Append(model.Record{EventSeq: 1, Step: step})
-	}
-	if title := EpisodeTitle(h.Snapshot().Episodes.At(0)); title != "broker 2 went down; controller elected" {
-		t.Error(title)
-	}
+
+	connectToBroker1 := &model.Link{Broker: model.Broker{ID: 1}, Up: true}
+	episode := appendEpisode(history, &model.Startup{}, steps{connectToBroker1})
+
+	checkText(t, EpisodeTitle(episode), "broker 2 went down; controller elected")
 }
 
-// episodeWith is the episode that the history makes of an event and its steps.
-func episodeWith(event model.Event, taken steps) *model.Episode {
-	h := model.NewHistory(0)
-	queued := model.QueuedEvent{Seq: 1, Event: event}
-	for _, step := range slices.Concat(steps{&model.Begin{Event: queued}}, taken, steps{&model.End{Event: queued}}) {
-		h.Append(model.Record{EventSeq: 1, Step: step})
+func TestEpisodeOfBrokerFailure(t *testing.T) {
+	brokerDown := &model.Link{Broker: model.Broker{ID: 3}}
+	failedPreferredElection := &model.Elect{
+		TopicPartition: clicks0,
+		Verdict:        model.Verdict{Strategy: model.PreferredStrategy, Leader: model.NoLeader},
 	}
-	return h.Snapshot().Episodes.At(0)
+	tests := []struct {
+		name         string
+		taken        steps
+		wantOutcomes string
+	}{
+		{
+			name:         "clean election",
+			taken:        steps{brokerDown, partitionOffline, cleanElection, partitionOnline},
+			wantOutcomes: "broker 1 now leads clicks-0",
+		},
+		{
+			name:         "unclean election",
+			taken:        steps{brokerDown, partitionOffline, uncleanElection, partitionOnline},
+			wantOutcomes: "1 UNCLEAN election; broker 1 now leads clicks-0",
+		},
+		{
+			name:         "leader is chosen but not written",
+			taken:        steps{brokerDown, partitionOffline, uncleanElection},
+			wantOutcomes: "1 partition offline",
+		},
+		{
+			name:         "only a follower is lost",
+			taken:        steps{brokerDown, replicaOffline},
+			wantOutcomes: "1 replica went offline",
+		},
+		{
+			name:         "no eligible leader",
+			taken:        steps{brokerDown, elect(clicks0, model.NoLeader)},
+			wantOutcomes: "1 election found no leader",
+		},
+		{
+			name:         "preferred replica is not eligible",
+			taken:        steps{brokerDown, failedPreferredElection},
+			wantOutcomes: "1 leader unchanged: the preferred replica is down or out of sync",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			episode := newEpisode(&model.BrokerChange{}, tt.taken)
+			checkText(t, EpisodeTitle(episode), "broker 3 went down")
+			checkText(t, outcomesText(episode), tt.wantOutcomes)
+		})
+	}
 }
 
 func TestEpisodeTitlesAndOutcomes(t *testing.T) {
 	var (
-		down   = &model.Link{Broker: model.Broker{ID: 3}}
-		queue  = &model.Mark{Topic: "orders", Set: model.ToBeDeleted, On: true}
-		block  = &model.Mark{Topic: "orders", Set: model.IneligibleForDeletion, On: true}
-		create = movePartition(clicks0, model.NonExistentPartition, model.NewPartition)
-		lead   = movePartition(clicks0, model.NewPartition, model.OnlinePartition)
-		refuse = &model.Elect{TopicPartition: clicks0, Verdict: model.Verdict{Strategy: model.PreferredStrategy, Leader: model.NoLeader}}
+		createPartition = movePartition(clicks0, model.NonExistentPartition, model.NewPartition)
+		firstLeader     = movePartition(clicks0, model.NewPartition, model.OnlinePartition)
+		queueTopic      = &model.Mark{Topic: "orders", Set: model.ToBeDeleted, On: true}
+		markIneligible  = &model.Mark{Topic: "orders", Set: model.IneligibleForDeletion, On: true}
 	)
-	for _, c := range []struct {
-		event           model.Event
-		taken           steps
-		title, outcomes string
+	tests := []struct {
+		name                    string
+		episode                 *model.Episode
+		wantTitle, wantOutcomes string
 	}{
-		{&model.BrokerChange{}, steps{down, goOffline, clean, goOnline}, "broker 3 went down", "broker 1 now leads clicks-0"},
-		{&model.BrokerChange{}, steps{down, goOffline, unclean, goOnline}, "broker 3 went down", "1 UNCLEAN election; broker 1 now leads clicks-0"},
-		{&model.BrokerChange{}, steps{down, goOffline, unclean}, "broker 3 went down", "1 partition offline"}, // the choice was not written
-		{&model.BrokerChange{}, steps{down, stopReplica}, "broker 3 went down", "1 replica went offline"},
-		{&model.BrokerChange{}, steps{down, elect(clicks0, model.NoLeader)}, "broker 3 went down", "1 election found no leader"},
-		{&model.BrokerChange{}, steps{down, refuse}, "broker 3 went down", "1 leader unchanged: the preferred replica is down or out of sync"},
-		{&model.TopicChange{}, steps{create, lead}, "new topic clicks", "1 new partition online"},
-		{&model.TopicDeletion{}, steps{queue, block}, "deletion of orders requested", "blocked"},
-		{&model.TopicDeletion{}, steps{queue, startDeletion}, "deletion of orders requested", "1 replica on broker 1 to be deleted"},
-		{&model.OperatorTakeover{From: 2}, steps{&model.Link{Up: true}}, "kstate took over from broker 2", ""},
-	} {
-		e := episodeWith(c.event, c.taken)
-		expect(t, EpisodeTitle(e), c.title)
-		var outcomes []string
-		for _, o := range OutcomesOf(e) {
-			outcomes = append(outcomes, o.Text)
-		}
-		expect(t, strings.Join(outcomes, "; "), c.outcomes)
+		{
+			name:         "new topic",
+			episode:      newEpisode(&model.TopicChange{}, steps{createPartition, firstLeader}),
+			wantTitle:    "new topic clicks",
+			wantOutcomes: "1 new partition online",
+		},
+		{
+			name:         "blocked deletion",
+			episode:      newEpisode(&model.TopicDeletion{}, steps{queueTopic, markIneligible}),
+			wantTitle:    "deletion of orders requested",
+			wantOutcomes: "blocked",
+		},
+		{
+			name:         "started deletion",
+			episode:      newEpisode(&model.TopicDeletion{}, steps{queueTopic, startDeletion}),
+			wantTitle:    "deletion of orders requested",
+			wantOutcomes: "1 replica on broker 1 to be deleted",
+		},
+		{
+			name:      "takeover",
+			episode:   newEpisode(&model.OperatorTakeover{From: 2}, steps{&model.Link{Up: true}}),
+			wantTitle: "kstate took over from broker 2",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			checkText(t, EpisodeTitle(tt.episode), tt.wantTitle)
+			checkText(t, outcomesText(tt.episode), tt.wantOutcomes)
+		})
 	}
 }
 
-func TestEpisodeTitleSaysWhatIsUnusual(t *testing.T) {
-	for want, e := range map[string]*model.Episode{
-		"~ the topic list changed":                             {Event: &model.TopicChange{}, Assumed: true},
-		"the topic list changed (dropped)":                     {Event: &model.TopicChange{}, Dropped: true},
-		"the topic list changed, then the controller resigned": {Event: &model.TopicChange{}, Resigned: true},
-		"controller resigned":                                  {Event: &model.Reelect{}, Resigned: true},
-		"leader 1 → 2 (by broker 3), and 2 more changes":       {Input: &model.Written{What: "leader 1 -> 2", Who: "broker 3"}, Seen: 3},
-	} {
-		expect(t, EpisodeTitle(e), want)
+func TestEpisodeTitleMentionsUnusualCircumstances(t *testing.T) {
+	tests := []struct {
+		name    string
+		episode *model.Episode
+		want    string
+	}{
+		{
+			name:    "inferred event",
+			episode: &model.Episode{Event: &model.TopicChange{}, Assumed: true},
+			want:    "~ the topic list changed",
+		},
+		{
+			name:    "dropped event",
+			episode: &model.Episode{Event: &model.TopicChange{}, Dropped: true},
+			want:    "the topic list changed (dropped)",
+		},
+		{
+			name:    "resignation during another event",
+			episode: &model.Episode{Event: &model.TopicChange{}, Resigned: true},
+			want:    "the topic list changed, then the controller resigned",
+		},
+		{
+			name:    "resignation in a re-election",
+			episode: &model.Episode{Event: &model.Reelect{}, Resigned: true},
+			want:    "controller resigned",
+		},
+		{
+			name:    "writes from outside the controller",
+			episode: &model.Episode{Input: &model.Written{What: "leader 1 -> 2", Who: "broker 3"}, Seen: 3},
+			want:    "leader 1 → 2 (by broker 3), and 2 more changes",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			checkText(t, EpisodeTitle(tt.episode), tt.want)
+		})
 	}
 }
 
 func TestOutcomesOfRefusedTransitions(t *testing.T) {
-	const rejection = "set /brokers/topics/clicks/partitions/0/state: ZooKeeper answered NOAUTH"
+	const noAuth = "set /brokers/topics/clicks/partitions/0/state: ZooKeeper answered NOAUTH"
 	online := model.OnlinePartition
-	rejected := &model.RefusePartition{TopicPartition: clicks0, From: online, To: online, Reason: rejection}
-	noLeader := &model.RefusePartition{TopicPartition: clicks0, From: online, To: online, Reason: "nobody", NoLeader: "nobody"}
-	illegal := &model.RefusePartition{TopicPartition: clicks0, From: online, To: model.NewPartition, Invalid: true, Reason: "it is online"}
-	replica := &model.RefuseReplica{From: model.OnlineReplica, To: model.OfflineReplica, Reason: rejection}
+	writeRejected := &model.RefusePartition{TopicPartition: clicks0, From: online, To: online, Reason: noAuth}
+	noLeader := &model.RefusePartition{
+		TopicPartition: clicks0, From: online, To: online, Reason: "nobody", NoLeader: "nobody",
+	}
+	illegal := &model.RefusePartition{
+		TopicPartition: clicks0, From: online, To: model.NewPartition, Reason: "it is online", Invalid: true,
+	}
+	replicaRejected := &model.RefuseReplica{From: model.OnlineReplica, To: model.OfflineReplica, Reason: noAuth}
 
-	for want, taken := range map[string]steps{
-		"2 elections failed (ZooKeeper answered NOAUTH)":                  {rejected, rejected},
-		"1 election failed (ZooKeeper answered NOAUTH)":                   {noLeader, rejected},
-		"1 partition can't transition Online → New":                       {illegal},
-		"could not move 1 replica to Offline (ZooKeeper answered NOAUTH)": {replica},
-	} {
-		expect(t, line(OutcomesOf(episodeWith(&model.BrokerChange{}, taken))).Text(), want)
+	tests := []struct {
+		name  string
+		taken steps
+		want  string
+	}{
+		{"rejected writes", steps{writeRejected, writeRejected}, "2 elections failed (ZooKeeper answered NOAUTH)"},
+		{"no leader is not a failure", steps{noLeader, writeRejected}, "1 election failed (ZooKeeper answered NOAUTH)"},
+		{"illegal transition", steps{illegal}, "1 partition can't transition Online → New"},
+		{"replica", steps{replicaRejected}, "could not move 1 replica to Offline (ZooKeeper answered NOAUTH)"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			checkText(t, outcomesText(newEpisode(&model.BrokerChange{}, tt.taken)), tt.want)
+		})
 	}
 }
 
 func TestOutcomeOfDeletionDoesNotRepeatItsTopic(t *testing.T) {
-	queued := &model.Mark{Topic: "orders", Set: model.ToBeDeleted, On: true}
-	gone := &model.Mark{Topic: "orders", Set: model.ToBeDeleted}
+	queueTopic := &model.Mark{Topic: "orders", Set: model.ToBeDeleted, On: true}
+	dequeueTopic := &model.Mark{Topic: "orders", Set: model.ToBeDeleted}
 
-	expect(t, line(OutcomesOf(episodeWith(&model.TopicDeletion{}, steps{queued, gone}))).Text(), "topic gone")
-	expect(t, line(OutcomesOf(episodeWith(&model.BrokerChange{}, steps{gone}))).Text(), "orders gone")
+	titleNamesTopic := newEpisode(&model.TopicDeletion{}, steps{queueTopic, dequeueTopic})
+	checkText(t, outcomesText(titleNamesTopic), "topic gone")
+
+	titleLacksTopic := newEpisode(&model.BrokerChange{}, steps{dequeueTopic})
+	checkText(t, outcomesText(titleLacksTopic), "orders gone")
 }
