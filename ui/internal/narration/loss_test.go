@@ -7,205 +7,269 @@ import (
 	"kstate/model"
 )
 
+// These tests check the warning before a step that loses records, by deleting a topic's logs or by
+// electing an unclean leader. The steps are defined in steps_test.go. The topic orders is queued for
+// deletion; clicks is not, so deleting one of its replicas is just the end of a reassignment.
+//
+// The step size is a single action (IOGrain), a transition, a phase (EffectGrain) or a whole event.
+
 const (
-	logsLost  = "All records will be lost: brokers will delete the logs"
-	tailsLost = "Records missing from the new leaders will be lost"
+	deletionWarning = "All records will be lost: brokers will delete the logs"
+	uncleanWarning  = "Records missing from the new leaders will be lost"
 )
 
-func askOperatorElection(s model.Strategy) model.Step {
-	return begin(&model.OperatorElection{Strategy: s})
+func beginOperatorElection(strategy model.Strategy) model.Step {
+	return beginEvent(&model.OperatorElection{Strategy: strategy})
 }
 
-func TestLossInTheForecast(t *testing.T) {
+func beginElectLeaders(kind model.ElectionType) model.Step {
+	return beginEvent(&model.ReplicaLeaderElection{Request: &model.ElectLeaders{Type: kind}})
+}
+
+func TestLossWarningFromForecast(t *testing.T) {
 	queueClicks := &model.Mark{Topic: "clicks", Set: model.ToBeDeleted, On: true}
-	askUnclean := askOperatorElection(model.OfflineUncleanStrategy)
-	for _, c := range []struct {
+	tests := []struct {
 		name         string
-		size         model.Grain
+		stepSize     model.Grain
 		taken, ahead steps
-		want         string
+		want         string // empty if there should be no warning
 	}{
-		{"a resumed deletion", model.EventGrain, nil, steps{beginBrokerChange, stop("orders", true)}, logsLost},
-		{"a deletion that a failover finds", model.EventGrain, nil, steps{begin(&model.Startup{}), queueClicks, stop("clicks", true)}, logsLost},
-		{"the old replica of a reassignment", model.EventGrain, nil, steps{beginBrokerChange, stop("clicks", true)}, ""},
-		{"a replica that is only stopped", model.EventGrain, nil, steps{beginBrokerChange, stop("orders", false)}, ""},
-		{"an unclean election in an event", model.EventGrain, nil, steps{beginBrokerChange, unclean, write}, tailsLost},
-		{"a clean election", model.EventGrain, nil, steps{beginBrokerChange, clean, write}, ""},
-		{"a decision without its write", model.EffectGrain, nil, steps{beginBrokerChange, unclean}, ""},
-		{"an earlier unclean decision", model.TransitionGrain, steps{unclean}, steps{clean, write}, tailsLost},
-		{"one of two is unclean", model.EffectGrain, steps{unclean, elect(clicks1, 2)}, steps{write, tell}, "Records can be lost in 1 partition; notifies broker 1"},
-		{"the unclean leader is written already", model.EffectGrain, steps{unclean, write}, steps{goOnline, tell}, ""},
-		{"a forecast takes no warning away", model.EventGrain, nil, steps{askUnclean, clean, write}, tailsLost},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			loss := pausedBefore(c.size, c.taken, c.ahead).LossWarning()
-			expect(t, loss, c.want)
+		{
+			name:     "deletion resumes",
+			stepSize: model.EventGrain,
+			ahead:    steps{beginBrokerChange, sendDelete("orders")},
+			want:     deletionWarning,
+		},
+		{
+			name:     "failover finds a deletion",
+			stepSize: model.EventGrain,
+			ahead:    steps{beginEvent(&model.Startup{}), queueClicks, sendDelete("clicks")},
+			want:     deletionWarning,
+		},
+		{
+			name:     "reassignment deletes an old replica",
+			stepSize: model.EventGrain,
+			ahead:    steps{beginBrokerChange, sendDelete("clicks")},
+		},
+		{
+			name:     "replica is only stopped",
+			stepSize: model.EventGrain,
+			ahead:    steps{beginBrokerChange, sendStop("orders")},
+		},
+		{
+			name:     "unclean election within the event",
+			stepSize: model.EventGrain,
+			ahead:    steps{beginBrokerChange, uncleanElection, writeState},
+			want:     uncleanWarning,
+		},
+		{
+			name:     "clean election",
+			stepSize: model.EventGrain,
+			ahead:    steps{beginBrokerChange, cleanElection, writeState},
+		},
+		{
+			name:     "unclean decision without its write",
+			stepSize: model.EffectGrain,
+			ahead:    steps{beginBrokerChange, uncleanElection},
+		},
+		{
+			name:     "write of an earlier unclean decision",
+			stepSize: model.TransitionGrain,
+			taken:    steps{uncleanElection},
+			ahead:    steps{cleanElection, writeState},
+			want:     uncleanWarning,
+		},
+		{
+			name:     "one of two decisions is unclean",
+			stepSize: model.EffectGrain,
+			taken:    steps{uncleanElection, elect(clicks1, 2)},
+			ahead:    steps{writeState, sendMetadata},
+			want:     "Records can be lost in 1 partition; notifies broker 1",
+		},
+		{
+			name:     "unclean leader is already written",
+			stepSize: model.EffectGrain,
+			taken:    steps{uncleanElection, writeState},
+			ahead:    steps{partitionOnline, sendMetadata},
+		},
+		{
+			name:     "clean forecast of a requested unclean election",
+			stepSize: model.EventGrain,
+			ahead:    steps{beginOperatorElection(model.OfflineUncleanStrategy), cleanElection, writeState},
+			want:     uncleanWarning,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			warning := newPausedNarrator(tt.stepSize, tt.taken, tt.ahead).LossWarning()
+			checkText(t, warning, tt.want)
+
 			// A narrow screen shows only the first clause, so that clause has to fit.
-			firstClause := loss[:strings.IndexAny(loss+":", ":;")]
+			firstClause := warning
+			if end := strings.IndexAny(warning, ":;"); end >= 0 {
+				firstClause = warning[:end]
+			}
 			if row := " Effect  " + NoWayBackBadge + " " + firstClause + "."; len(row) > 80 {
-				t.Errorf("cut off at 80 columns: %s", row)
+				t.Errorf("row %q has %d columns, want at most 80", row, len(row))
 			}
 		})
 	}
 }
 
-func TestLossWithoutAForecast(t *testing.T) {
-	electLeaders := func(kind model.ElectionType) model.Step {
-		return begin(&model.ReplicaLeaderElection{Request: &model.ElectLeaders{Type: kind}})
-	}
-	removeOld := moveReplica(clicks0, model.OfflineReplica, model.ReplicaDeletionStarted)
-	stopOrders := moveReplica(orders0, model.OnlineReplica, model.OfflineReplica)
-	started := steps{startDeletion}
-	for _, c := range []struct {
-		name  string
-		size  model.Grain
-		taken steps
-		held  model.Step
-		want  string
+// warningWithoutForecast returns the loss warning when only the pending step is known. The
+// controller has an open batch of requests.
+func warningWithoutForecast(stepSize model.Grain, taken steps, pending model.Step) string {
+	narrator := newPausedNarrator(stepSize, taken, steps{pending})
+	narrator.Frame.Open = &model.OpenRequests{}
+	return narrator.LossWarning()
+}
+
+func TestDeletionWarningWithoutForecast(t *testing.T) {
+	var (
+		deleteOldReplica = moveReplica(clicks0, model.OfflineReplica, model.ReplicaDeletionStarted)
+		ordersOffline    = moveReplica(orders0, model.OnlineReplica, model.OfflineReplica)
+		endOfBatch       = &model.CloseBatch{}
+		deletionStarted  = steps{startDeletion}
+	)
+	tests := []struct {
+		name     string
+		stepSize model.Grain
+		taken    steps
+		pending  model.Step
+		want     string
 	}{
-		{"the start of a deletion", model.EffectGrain, nil, startDeletion, logsLost},
-		{"its transition alone", model.IOGrain, nil, startDeletion, ""},
-		{"the request that deletes", model.IOGrain, nil, stop("orders", true), logsLost},
-		{"a request that only stops", model.IOGrain, nil, stop("orders", false), ""},
-		{"a reassignment removes a replica", model.EffectGrain, nil, removeOld, ""},
-		{"a reassignment deletes its log", model.EffectGrain, steps{removeOld}, stop("clicks", true), ""},
+		{"phase that starts a deletion", model.EffectGrain, nil, startDeletion, deletionWarning},
+		{"only the transition of that phase", model.IOGrain, nil, startDeletion, ""},
+		{"request that deletes", model.IOGrain, nil, sendDelete("orders"), deletionWarning},
+		{"request that only stops", model.IOGrain, nil, sendStop("orders"), ""},
+		{"reassignment removes a replica", model.EffectGrain, nil, deleteOldReplica, ""},
+		{"reassignment deletes its log", model.EffectGrain, steps{deleteOldReplica}, sendDelete("clicks"), ""},
 
-		{"unsent deletions: the end of the batch", model.EffectGrain, started, &model.CloseBatch{}, logsLost},
-		{"unsent deletions: another request first", model.EffectGrain, started, stop("clicks", false), logsLost},
-		{"unsent deletions: another replica first", model.EffectGrain, started, removeOld, logsLost},
-		{"unsent deletions: a step too small to send", model.IOGrain, started, &model.CloseBatch{}, ""},
-		{"a batch that only stops", model.EffectGrain, steps{stopOrders}, &model.CloseBatch{}, ""},
-		{"a later batch: a write", model.EffectGrain, started, write, ""},
-		{"a later batch: a transition", model.EffectGrain, started, stopOrders, ""},
-		{"a later batch: metadata", model.EffectGrain, started, tell, ""},
-		{"the end of the event", model.EventGrain, started, &model.End{}, ""},
+		// The request that deletes is in the open batch, and has yet to be sent.
+		{"end of the batch", model.EffectGrain, deletionStarted, endOfBatch, deletionWarning},
+		{"another request comes first", model.EffectGrain, deletionStarted, sendStop("clicks"), deletionWarning},
+		{"another replica comes first", model.EffectGrain, deletionStarted, deleteOldReplica, deletionWarning},
+		{"step is too small to send it", model.IOGrain, deletionStarted, endOfBatch, ""},
 
-		{"the write of an unclean election", model.EffectGrain, steps{unclean}, write, "Records can be lost"},
-		{"the write of a clean election", model.EffectGrain, steps{clean}, write, ""},
-		{"the operator's unclean election", model.EventGrain, nil, askOperatorElection(model.OfflineUncleanStrategy), tailsLost},
-		{"the operator's offline election", model.EventGrain, nil, askOperatorElection(model.OfflineStrategy), ""},
-		{"an unclean ElectLeaders", model.EventGrain, nil, electLeaders(model.UncleanElection), tailsLost},
-		{"only the beginning of that", model.EffectGrain, nil, electLeaders(model.UncleanElection), ""},
-		{"a preferred ElectLeaders", model.EventGrain, nil, electLeaders(model.PreferredElection), ""},
-		{"a preferred election by znode", model.EventGrain, nil, begin(&model.ReplicaLeaderElection{}), ""},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			n := pausedBefore(c.size, c.taken, steps{c.held})
-			n.Frame.Open = &model.OpenRequests{}
-			expect(t, n.LossWarning(), c.want)
+		// The open batch can't be one that deletes.
+		{"batch that only stops", model.EffectGrain, steps{ordersOffline}, endOfBatch, ""},
+		{"later write", model.EffectGrain, deletionStarted, writeState, ""},
+		{"later transition", model.EffectGrain, deletionStarted, ordersOffline, ""},
+		{"later UpdateMetadata", model.EffectGrain, deletionStarted, sendMetadata, ""},
+		{"end of the event", model.EventGrain, deletionStarted, &model.End{}, ""},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			checkText(t, warningWithoutForecast(tt.stepSize, tt.taken, tt.pending), tt.want)
 		})
 	}
 }
 
-// The request that deletes is a loss also while the controller runs, when there is no next step to read.
-func TestLossWithoutAPause(t *testing.T) {
-	n := pausedBefore(model.IOGrain, nil, steps{stop("orders", true)})
-	n.Pace.Held = false
-	expect(t, n.LossWarning(), logsLost)
+func TestElectionWarningWithoutForecast(t *testing.T) {
+	var (
+		operatorUnclean  = beginOperatorElection(model.OfflineUncleanStrategy)
+		operatorOffline  = beginOperatorElection(model.OfflineStrategy)
+		clientUnclean    = beginElectLeaders(model.UncleanElection)
+		clientPreferred  = beginElectLeaders(model.PreferredElection)
+		preferredByZnode = beginEvent(&model.ReplicaLeaderElection{})
+	)
+	tests := []struct {
+		name     string
+		stepSize model.Grain
+		taken    steps
+		pending  model.Step
+		want     string
+	}{
+		{"write of an unclean election", model.EffectGrain, steps{uncleanElection}, writeState, "Records can be lost"},
+		{"write of a clean election", model.EffectGrain, steps{cleanElection}, writeState, ""},
+		{"operator's unclean election", model.EventGrain, nil, operatorUnclean, uncleanWarning},
+		{"operator's offline election", model.EventGrain, nil, operatorOffline, ""},
+		{"unclean ElectLeaders", model.EventGrain, nil, clientUnclean, uncleanWarning},
+		{"only the start of an unclean ElectLeaders", model.EffectGrain, nil, clientUnclean, ""},
+		{"preferred ElectLeaders", model.EventGrain, nil, clientPreferred, ""},
+		{"preferred election by znode", model.EventGrain, nil, preferredByZnode, ""},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			checkText(t, warningWithoutForecast(tt.stepSize, tt.taken, tt.pending), tt.want)
+		})
+	}
 }
 
-// onlyParent is a tree of znodes in which one path has children.
-type onlyParent struct {
+// A running controller has no next step to describe, but a request that deletes logs still gets a warning.
+func TestLossWarningWhileRunning(t *testing.T) {
+	narrator := newPausedNarrator(model.IOGrain, nil, steps{sendDelete("orders")})
+	narrator.Pace.Held = false
+
+	checkText(t, narrator.LossWarning(), deletionWarning)
+}
+
+// fakeZnodes is a tree of znodes in which at most one path has children.
+type fakeZnodes struct {
 	model.Znodes
-	path string
+	parent string
 }
 
-func (z onlyParent) HasChildren(path string) bool { return path == z.path }
+func (z fakeZnodes) HasChildren(path string) bool { return path == z.parent }
 
-func TestLossOfAWholeDeletionEvent(t *testing.T) {
-	for _, c := range []struct {
+// Each case starts just before a TopicDeletion event, with a request in /admin/delete_topics and a
+// step size that runs the whole event.
+func TestLossWarningForWholeDeletionEvent(t *testing.T) {
+	tests := []struct {
 		name   string
 		change func(*Narrator)
 		want   string
 	}{
-		{"at its beginning", func(*Narrator) {}, logsLost},
-		{"in its middle", func(n *Narrator) {
-			n.Frame.Event = &model.QueuedEvent{Event: &model.TopicDeletion{}}
-			n.Frame.At = logLine
-		}, logsLost},
+		{"at its beginning", func(*Narrator) {}, deletionWarning},
+		{
+			name: "in its middle",
+			change: func(n *Narrator) {
+				n.Frame.Event = &model.QueuedEvent{Event: &model.TopicDeletion{}}
+				n.Frame.At = logLine
+			},
+			want: deletionWarning,
+		},
 		{"no event", func(n *Narrator) { n.Frame.At = logLine }, ""},
 		{"another event", func(n *Narrator) { n.Frame.At = beginBrokerChange }, ""},
 		{"a smaller step", func(n *Narrator) { n.StepSize = model.EffectGrain }, ""},
-		{"no request is left", func(n *Narrator) { n.Frame.Znodes = onlyParent{} }, ""},
+		{"no request is left", func(n *Narrator) { n.Frame.Znodes = fakeZnodes{} }, ""},
 		{"control mode stops before it erases", func(n *Narrator) { n.Frame.Mode = model.ControlMode }, ""},
-		{"deletion is disabled", func(n *Narrator) {
-			n.Frame.Settings = []model.SettingValue{{Name: "delete.topic.enable", Value: "false"}}
-		}, ""},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			n := pausedBefore(model.EventGrain, nil, steps{begin(&model.TopicDeletion{})})
-			n.Frame.Znodes = onlyParent{path: model.DeleteTopicsPath}
-			c.change(n)
-			expect(t, n.LossWarning(), c.want)
+		{
+			name: "deletion is disabled",
+			change: func(n *Narrator) {
+				n.Frame.Settings = []model.SettingValue{{Name: "delete.topic.enable", Value: "false"}}
+			},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			narrator := newPausedNarrator(model.EventGrain, nil, steps{beginEvent(&model.TopicDeletion{})})
+			narrator.Frame.Znodes = fakeZnodes{parent: model.DeleteTopicsPath}
+			tt.change(narrator)
+
+			checkText(t, narrator.LossWarning(), tt.want)
 		})
 	}
 }
 
-func TestLossOnRealBrokers(t *testing.T) {
-	for _, c := range []struct {
-		name              string
-		size              model.Grain
-		erases, logs      bool
-		outdated          *model.Outdated
-		loss              string
-		risksTransactions bool
+// A confirmed plan may estimate the loss, but the estimate holds only for the leader that it planned.
+func TestLossEstimateAppliesOnlyToPlannedLeader(t *testing.T) {
+	tests := []struct {
+		name          string
+		plannedLeader int32 // the election chooses broker 1
+		want          string
 	}{
-		{name: "nothing", size: model.EffectGrain},
-		{name: "offsets", size: model.EffectGrain, erases: true, risksTransactions: true},
-		{name: "offsets, but the step is dropped", size: model.EffectGrain, erases: true, outdated: &model.Outdated{}},
-		{name: "logs", size: model.EffectGrain, erases: true, logs: true, loss: logsLost},
-		{name: "logs, but the step is dropped", size: model.EffectGrain, erases: true, logs: true, outdated: &model.Outdated{}},
-		{name: "logs, but the step sends nothing", size: model.IOGrain, erases: true, logs: true},
-	} {
-		n := pausedBefore(c.size, nil, steps{logLine})
-		n.Frame.Mode = model.ControlMode
-		n.Frame.Erases = c.erases
-		n.Frame.ErasesLogs = c.logs
-		n.Frame.Outdated = c.outdated
-		if n.LossWarning() != c.loss || n.RisksTransactions() != c.risksTransactions {
-			t.Errorf("%s: the loss is %q; risks transactions: %v", c.name, n.LossWarning(), n.RisksTransactions())
-		}
+		{"same leader", 1, "About 40 records are lost"},
+		{"different leader", 2, "Records can be lost"},
 	}
-}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			narrator := newPausedNarrator(model.EffectGrain, steps{uncleanElection}, steps{writeState})
+			change := model.LeaderChange{TopicPartition: clicks0, Leader: tt.plannedLeader, Loss: "about 40 records are lost"}
+			narrator.Frame.Plan = &model.Plan{Leaders: &model.LeaderPlan{Changes: []model.LeaderChange{change}}}
+			narrator.Frame.Outcome = &model.PlanProgress{}
 
-func TestLossOfOffsets(t *testing.T) {
-	cluster := model.NewCluster()
-	for tp, state := range map[model.TopicPartition]model.PartitionState{orders0: model.NonExistentPartition, clicks0: model.OfflinePartition} {
-		cluster.AddTopic(tp.Topic)
-		cluster.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: []int32{1}})
-		cluster.PutPartitionState(tp, state)
-	}
-	deleting := func(topic, lost string) *model.HeldRequest {
-		return &model.HeldRequest{Lost: lost, Withdrawal: model.Withdrawal{Deletions: []string{topic}}}
-	}
-	for _, c := range []struct {
-		name  string
-		frame model.Frame
-		want  bool
-	}{
-		{"the frame says so", model.Frame{Erases: true}, true},
-		{"it erases logs", model.Frame{Erases: true, ErasesLogs: true}, false},
-		{"a partition is removed", model.Frame{At: removePartition}, true},
-		{"a partition goes offline", model.Frame{At: goOffline}, false},
-		{"the brokers are yet to be told", model.Frame{At: tell, Request: deleting("orders", "")}, true},
-		{"they have been told", model.Frame{At: tell, Request: deleting("orders", "the offsets")}, false},
-		{"no partition is removed yet", model.Frame{At: tell, Request: deleting("clicks", "")}, false},
-		{"the topic is gone", model.Frame{At: tell, Request: deleting("gone", "")}, false},
-		{"another request", model.Frame{At: tell, Request: &model.HeldRequest{}}, false},
-	} {
-		c.frame.View = cluster.Freeze()
-		if got := erasesOffsets(&c.frame); got != c.want {
-			t.Errorf("%s: %v", c.name, got)
-		}
-	}
-}
-
-func TestLossFromAPlanIsOnlyForItsLeader(t *testing.T) {
-	for leader, want := range map[int32]string{1: "About 40 records are lost", 2: "Records can be lost"} {
-		n := pausedBefore(model.EffectGrain, steps{unclean}, steps{write})
-		change := model.LeaderChange{TopicPartition: clicks0, Leader: leader, Loss: "about 40 records are lost"}
-		n.Frame.Plan = &model.Plan{Leaders: &model.LeaderPlan{Changes: []model.LeaderChange{change}}}
-		n.Frame.Outcome = &model.PlanProgress{}
-		expect(t, n.LossWarning(), want)
+			checkText(t, narrator.LossWarning(), tt.want)
+		})
 	}
 }

@@ -134,22 +134,3 @@ func checkText(t *testing.T, got, want string) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
-
-// Former names, for the test files that still use them.
-var (
-	stopReplica  = replicaOffline
-	goOffline    = partitionOffline
-	goOnline     = partitionOnline
-	clean        = cleanElection
-	unclean      = uncleanElection
-	write        = writeState
-	tell         = sendMetadata
-	begin        = beginEvent
-	call         = zkCall
-	pausedBefore = newPausedNarrator
-	expect       = checkText
-)
-
-func stop(topic string, deletes bool) model.Step {
-	return sendStopReplica(model.StopReplicaEntry{TopicPartition: model.TP(topic, 0), Delete: deletes})
-}
