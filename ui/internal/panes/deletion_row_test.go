@@ -9,82 +9,151 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// blockedDeletion has deleted six of nine replicas, and waits for broker 3.
-func blockedDeletion() *story.Deletion {
-	x := &story.Deletion{
-		Topic: "orders", Stage: story.DeletesReplicas, Since: sample.Now - 8000, Retries: 1,
+// These tests check how a topic's deletion is drawn. render and checkScreen are in drawing_test.go.
+
+// newBlockedDeletion returns a deletion that began eight seconds ago. It has deleted six of nine
+// replicas, and is waiting for broker 3.
+func newBlockedDeletion() *story.Deletion {
+	deletion := &story.Deletion{
+		Topic:     "orders",
+		Stage:     story.DeletesReplicas,
+		Since:     sample.Now - 8000,
+		Retries:   1,
 		BlockedBy: &model.Blockers{Brokers: []int32{3}},
 		Sets:      []model.DeletionSet{model.ToBeDeleted, model.IneligibleForDeletion},
 	}
-	x.Census.Known = true
-	x.Census.Add(graph.OfReplicas(model.ReplicaDeletionSuccessful), 6)
-	x.Census.Add(graph.OfReplicas(model.ReplicaDeletionIneligible), 3)
-	return x
+	deletion.Census.Known = true
+	deletion.Census.Add(graph.OfReplicas(model.ReplicaDeletionSuccessful), 6)
+	deletion.Census.Add(graph.OfReplicas(model.ReplicaDeletionIneligible), 3)
+	return deletion
 }
 
 func TestDeletionRow(t *testing.T) {
-	f := sample.LabFrame()
-	for _, c := range []struct {
-		what   string
-		w      int
-		change func(*story.Deletion)
+	const followed = true // marks the row with ►
+	frame := sample.LabFrame()
+	tests := []struct {
+		name   string
+		width  int
+		change func(*story.Deletion) // may be nil
 		want   string
 	}{
-		{"wide", 120, func(*story.Deletion) {}, " ► orders  ▰▰▰▰▰▰▱▱▱▱ 6 of 9  deleting replicas  waiting for broker 3  8s   1 retry"},
-		{"narrow", 60, func(*story.Deletion) {}, " ► orders  6 of 9  waiting for broker 3  8s   1 retry"},
-		{"not blocked", 60, func(x *story.Deletion) { x.BlockedBy = nil }, " ► orders  6 of 9  deleting replicas  8s   1 retry"},
-		{"inferred", 60, func(x *story.Deletion) { x.Inferred = true }, " ► orders  ~ 6 of 9  waiting for broker 3  8s   1 retry"},
-		{"replicas unknown", 120, func(x *story.Deletion) { x.Census.Known = false }, " ► orders  ▱▱▱▱▱▱▱▱▱▱ ? of 9  deleting replicas  waiting for broker 3  8s   1 retry"},
-		{"a long name", 62, func(x *story.Deletion) { x.Topic = "prod.checkout.cart-abandoned" }, " ► prod.checkout.cart-abandoned  6 of 9  waiting for broker 3"},
-	} {
-		x := blockedDeletion()
-		c.change(x)
-		columns := FitDeletions(f, []story.Deletion{*x}, c.w)
-		checkPicture(t, c.what, pictureOf(c.w, 1, func(a area) { columns.Draw(a, f, x, true) }), c.want)
+		{
+			name:  "wide",
+			width: 120,
+			want:  " ► orders  ▰▰▰▰▰▰▱▱▱▱ 6 of 9  deleting replicas  waiting for broker 3  8s   1 retry",
+		},
+		{
+			name:  "narrow",
+			width: 60,
+			want:  " ► orders  6 of 9  waiting for broker 3  8s   1 retry",
+		},
+		{
+			name:   "not blocked",
+			width:  60,
+			change: func(d *story.Deletion) { d.BlockedBy = nil },
+			want:   " ► orders  6 of 9  deleting replicas  8s   1 retry",
+		},
+		{
+			name:   "inferred",
+			width:  60,
+			change: func(d *story.Deletion) { d.Inferred = true },
+			want:   " ► orders  ~ 6 of 9  waiting for broker 3  8s   1 retry",
+		},
+		{
+			name:   "replica states unknown",
+			width:  120,
+			change: func(d *story.Deletion) { d.Census.Known = false },
+			want:   " ► orders  ▱▱▱▱▱▱▱▱▱▱ ? of 9  deleting replicas  waiting for broker 3  8s   1 retry",
+		},
+		{
+			name:   "long topic name",
+			width:  62,
+			change: func(d *story.Deletion) { d.Topic = "prod.checkout.cart-abandoned" },
+			want:   " ► prod.checkout.cart-abandoned  6 of 9  waiting for broker 3",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			deletion := newBlockedDeletion()
+			if tt.change != nil {
+				tt.change(deletion)
+			}
+
+			columns := FitDeletions(frame, []story.Deletion{*deletion}, tt.width)
+			got := render(tt.width, 1, func(a area) { columns.Draw(a, frame, deletion, followed) })
+
+			checkScreen(t, got, tt.want)
+		})
 	}
 }
 
-func TestDeletionInTwoRows(t *testing.T) {
-	draw := func(a area) { DrawNarrowDeletion(a, a.Below(1), sample.LabFrame(), blockedDeletion(), true) }
-	checkPicture(t, "with a bar", pictureOf(34, 2, draw), `
+func TestNarrowDeletionHasBarIfItFits(t *testing.T) {
+	const followed = true
+	draw := func(a area) { DrawNarrowDeletion(a, a.Below(1), sample.LabFrame(), newBlockedDeletion(), followed) }
+
+	checkScreen(t, render(34, 2, draw), `
  ► orders                   6 of 9
    ▰▰▰▰▰▰▱▱▱▱ waiting for broker 3`)
-	checkPicture(t, "no room for it", pictureOf(24, 2, draw), `
+
+	checkScreen(t, render(24, 2, draw), `
  ► orders         6 of 9
    waiting for broker 3`)
 }
 
 func TestDeletionStages(t *testing.T) {
-	for stage, want := range map[story.Stage]string{
-		story.Requested:       "   ○ queued ─ ○ partitions gone ─ ○ replicas deleted ─ ○ znodes removed",
-		story.DeletesReplicas: "   ✓ queued ─ ✓ partitions gone ─ ● deleting replicas ─ ○ znodes removed",
-		story.Deleted:         "   ✓ queued ─ ✓ partitions gone ─ ✓ replicas deleted ─ ✓ znodes removed",
-		story.Inherited:       "   Logs may already be gone. A new controller can't tell, so it starts over.",
-		story.StageUnknown:    "   Progress unknown: kstate missed some steps, and ZooKeeper doesn't show them",
-	} {
-		checkPicture(t, deletionStageLabels[stage].active, pictureOfLines(DeletionLines(sample.LabFrame(), &story.Deletion{Stage: stage})), want)
+	tests := []struct {
+		stage story.Stage
+		want  string
+	}{
+		{story.Requested, "   ○ queued ─ ○ partitions gone ─ ○ replicas deleted ─ ○ znodes removed"},
+		{story.DeletesReplicas, "   ✓ queued ─ ✓ partitions gone ─ ● deleting replicas ─ ○ znodes removed"},
+		{story.Deleted, "   ✓ queued ─ ✓ partitions gone ─ ✓ replicas deleted ─ ✓ znodes removed"},
+		{story.Inherited, "   Logs may already be gone. A new controller can't tell, so it starts over."},
+		{story.StageUnknown, "   Progress unknown: kstate missed some steps, and ZooKeeper doesn't show them"},
+	}
+	for _, tt := range tests {
+		lines := DeletionLines(sample.LabFrame(), &story.Deletion{Stage: tt.stage})
+		checkScreen(t, renderLines(lines), tt.want)
 	}
 }
 
-func TestDeletionSetsGiveWayFromTheFirst(t *testing.T) {
-	for w, want := range map[int]string{
+func TestDeletionSetsTitleOmitsFirstSetsToFit(t *testing.T) {
+	const fallback = "1 topic"
+	wantByWidth := map[int]string{
 		70: "in topicsToBeDeleted, topicsIneligibleForDeletion",
 		40: "…, topicsIneligibleForDeletion",
-		20: "1 topic",
-	} {
-		checkPicture(t, itoa(w)+" columns", DeletionSetsTitle("1 topic", blockedDeletion(), w), want)
+		20: fallback,
 	}
-	checkPicture(t, "a row of their own", pictureOfLines([]line{DeletionSetsLine(blockedDeletion())}), "   in topicsToBeDeleted, topicsIneligibleForDeletion")
+	for width, want := range wantByWidth {
+		if got := DeletionSetsTitle(fallback, newBlockedDeletion(), width); got != want {
+			t.Errorf("in %d columns: got %q, want %q", width, got, want)
+		}
+	}
+}
+
+func TestDeletionSetsLineListsAllSets(t *testing.T) {
+	got := renderLines([]line{DeletionSetsLine(newBlockedDeletion())})
+	checkScreen(t, got, "   in topicsToBeDeleted, topicsIneligibleForDeletion")
 }
 
 func TestQueueTitleCountsIneligibleTopics(t *testing.T) {
-	blocked := *blockedDeletion()
-	for want, all := range map[string][]story.Deletion{
-		"topics":                  {{}, {}},
-		"topics, 1 ineligible":    {blocked, {}},
-		"topics, both ineligible": {blocked, blocked},
-		"topics, all ineligible":  {blocked, blocked, blocked},
-	} {
-		checkPicture(t, want, WithIneligibleCount("topics", sample.LabFrame(), all), want)
+	eligible := story.Deletion{}
+	ineligible := *newBlockedDeletion()
+	tests := []struct {
+		name  string
+		queue []story.Deletion
+		want  string
+	}{
+		{"none", []story.Deletion{eligible, eligible}, "topics"},
+		{"one of two", []story.Deletion{ineligible, eligible}, "topics, 1 ineligible"},
+		{"two of two", []story.Deletion{ineligible, ineligible}, "topics, both ineligible"},
+		{"three of three", []story.Deletion{ineligible, ineligible, ineligible}, "topics, all ineligible"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := WithIneligibleCount("topics", sample.LabFrame(), tt.queue); got != tt.want {
+				t.Errorf("got %q, want %q", got, tt.want)
+			}
+		})
 	}
 }

@@ -7,17 +7,23 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// The tests of this package draw one pane on a small canvas, and compare its text.
+// Most tests of this package draw one pane on a small canvas, and compare the text with a picture:
+//
+//	got := render(24, 2, func(a area) { DrawWrites(a, step) })
+//	checkScreen(t, got, `
+//	─ Writes ───────────────
+//	 only for 1 ISR report`)
 
-// pictureOf returns what draw puts on w by h cells.
-func pictureOf(w, h int, draw func(area)) string {
+// render returns the text that draw puts on a canvas of the given size.
+func render(width, height int, draw func(area)) string {
 	var c canvas.Canvas
-	c.Reset(w, h)
+	c.Reset(width, height)
 	draw(c.All())
 	return c.Text()
 }
 
-func pictureOfLines(lines []line) string {
+// renderLines returns the text of the lines, without trailing blanks.
+func renderLines(lines []line) string {
 	var b strings.Builder
 	for _, l := range lines {
 		b.WriteString(strings.TrimRight(l.Text(), " ") + "\n")
@@ -25,12 +31,24 @@ func pictureOfLines(lines []line) string {
 	return b.String()
 }
 
-// checkPicture ignores blank rows at the end. want may begin with a line break, so that its rows are aligned.
-func checkPicture(t *testing.T, what, got, want string) {
+// checkScreen compares rendered text with want, ignoring blank rows at the end of got. want may
+// begin with a line break, so that its rows are aligned in the source.
+func checkScreen(t *testing.T, got, want string) {
 	t.Helper()
 	got = strings.TrimRight(got, "\n")
 	want = strings.TrimPrefix(want, "\n")
 	if got != want {
-		t.Errorf("%s: got\n%s\nwant\n%s", what, got, want)
+		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
+}
+
+// Former names, for the test files that still use them.
+var (
+	pictureOf      = render
+	pictureOfLines = renderLines
+)
+
+func checkPicture(t *testing.T, _, got, want string) {
+	t.Helper()
+	checkScreen(t, got, want)
 }

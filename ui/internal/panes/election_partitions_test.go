@@ -8,38 +8,68 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// failoverOf elects broker 2 for n partitions.
-func failoverOf(n int) *story.Election {
-	e := &story.Election{Strategy: model.OfflineStrategy}
-	verdict := model.Verdict{Strategy: e.Strategy, Leader: 2, New: &model.LeaderAndIsr{Leader: 2, LeaderEpoch: 1},
-		Candidates: []model.Candidate{{Broker: 1}, {Broker: 2, Registered: true, InISR: true}, {Broker: 3, Registered: true}}}
-	for i := range int32(n) {
-		e.Worst = append(e.Worst, story.Choice{Elect: &model.Elect{TopicPartition: model.TP("orders", i), Verdict: verdict}, Effect: model.ChangesLeader})
+// newFailoverElection returns an election that chooses broker 2 for the given number of partitions,
+// because broker 1 is down and broker 3 is out of sync.
+func newFailoverElection(partitions int) *story.Election {
+	verdict := model.Verdict{
+		Strategy: model.OfflineStrategy,
+		Leader:   2,
+		New:      &model.LeaderAndIsr{Leader: 2, LeaderEpoch: 1},
+		Candidates: []model.Candidate{
+			{Broker: 1},
+			{Broker: 2, Registered: true, InISR: true},
+			{Broker: 3, Registered: true},
+		},
 	}
-	e.Tally[model.ChangesLeader] = n
-	e.Selected = e.Worst[0]
-	return e
+
+	election := &story.Election{Strategy: model.OfflineStrategy}
+	for n := range int32(partitions) {
+		decision := &model.Elect{TopicPartition: model.TP("orders", n), Verdict: verdict}
+		election.Worst = append(election.Worst, story.Choice{Elect: decision, Effect: model.ChangesLeader})
+	}
+	election.Tally[model.ChangesLeader] = partitions
+	election.Selected = election.Worst[0]
+	return election
 }
 
-func TestElectionShowsThePartitionsThatFitAndCountsTheRest(t *testing.T) {
-	for _, c := range []struct {
-		partitions, rows, shown int
-		last                    string
+func TestElectionShowsPartitionsThatFitAndCountsRest(t *testing.T) {
+	tests := []struct {
+		name               string
+		partitions, height int
+		wantShown          int
+		wantEnding         string
 	}{
-		{3, 12, 3, "broker 3 up but not in sync"},
-		{3, 8, 3, "broker 1 down ► broker 2 wins broker 3 not in sync"},
-		{3, 7, 2, "and 1 more: 1 gets a new leader"},
-		{40, 12, 4, "and 36 more: 36 get a new leader"},
-		{40, 4, 1, "broker 3 up but not in sync"},
-	} {
-		lines := electionLines(&model.Frame{Mode: model.ObserveMode}, failoverOf(c.partitions), 80, c.rows)
-		text := ""
-		for _, l := range lines {
-			text += "\n" + strings.Join(strings.Fields(l.Text()), " ")
-		}
-		showsEach := strings.Count(text, "orders-") == c.shown && strings.Count(text, "► broker 2") == c.shown
-		if len(lines) > c.rows || !showsEach || !strings.HasSuffix(text, c.last) {
-			t.Errorf("%+v:%s", c, text)
-		}
+		{name: "all in full", partitions: 3, height: 12, wantShown: 3, wantEnding: "broker 3 up but not in sync"},
+		{
+			name: "all in brief", partitions: 3, height: 8, wantShown: 3,
+			wantEnding: "broker 1 down ► broker 2 wins broker 3 not in sync",
+		},
+		{name: "one left out", partitions: 3, height: 7, wantShown: 2, wantEnding: "and 1 more: 1 gets a new leader"},
+		{name: "many left out", partitions: 40, height: 12, wantShown: 4, wantEnding: "and 36 more: 36 get a new leader"},
+		{name: "no room for the count", partitions: 40, height: 4, wantShown: 1, wantEnding: "broker 3 up but not in sync"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			frame := &model.Frame{Mode: model.ObserveMode}
+
+			lines := electionLines(frame, newFailoverElection(tt.partitions), 80, tt.height)
+
+			text := "" // with runs of spaces collapsed
+			for _, l := range lines {
+				text += "\n" + strings.Join(strings.Fields(l.Text()), " ")
+			}
+			if len(lines) > tt.height {
+				t.Errorf("got %d lines, want at most %d:%s", len(lines), tt.height, text)
+			}
+			if got := strings.Count(text, "orders-"); got != tt.wantShown {
+				t.Errorf("got %d partitions, want %d:%s", got, tt.wantShown, text)
+			}
+			if got := strings.Count(text, "► broker 2"); got != tt.wantShown {
+				t.Errorf("got %d winners, want %d:%s", got, tt.wantShown, text)
+			}
+			if !strings.HasSuffix(text, tt.wantEnding) {
+				t.Errorf("got%s\nwant it to end with %q", text, tt.wantEnding)
+			}
+		})
 	}
 }

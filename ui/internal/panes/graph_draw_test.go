@@ -10,42 +10,54 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// Whichever edge is taken, in drawings of any size, the graphs say by how many.
+// ignoreItems is a callback for Scene.Draw that discards the positions of states and edges.
+func ignoreItems(GraphItem, []area) {}
+
+// renderTraffic draws the state diagrams just after n partitions or replicas have taken the edge.
+func renderTraffic(diagrams *graph.Pair, edge graph.Edge, n int) string {
+	scene := &Scene{Traffic: []Traffic{{Edge: edge, N: n, Style: lastEdge}}}
+	return render(diagrams.Width(), diagrams.Height(), func(a area) { scene.Draw(a, diagrams, ignoreItems) })
+}
+
 func TestEveryEdgeHasRoomForItsNumber(t *testing.T) {
-	for _, pair := range []*graph.Pair{graph.Boxed(), graph.Flat()} {
-		for _, edge := range slices.Concat(graph.Of(model.PartitionStateMachine).Edges, graph.Of(model.ReplicaStateMachine).Edges) {
-			for n, want := range map[int]string{7: "7", 4321: "4321", 200_000: "200k"} {
-				c := canvas.Canvas{}
-				c.Reset(pair.Width(), pair.Height())
-				(&Scene{Traffic: []Traffic{{edge, n, lastEdge}}}).Draw(c.All(), pair, func(GraphItem, []area) {})
-				if text := c.Text(); strings.Count(text, want) != 1 || strings.Count(text, "Offline") != 2 {
-					t.Errorf("%d take %v:\n%s", n, edge, text)
+	edges := slices.Concat(graph.Of(model.PartitionStateMachine).Edges, graph.Of(model.ReplicaStateMachine).Edges)
+	labelByCount := map[int]string{7: "7", 4321: "4321", 200_000: "200k"}
+
+	for _, diagrams := range []*graph.Pair{graph.Boxed(), graph.Flat()} {
+		for _, edge := range edges {
+			for count, label := range labelByCount {
+				text := renderTraffic(diagrams, edge, count)
+
+				if got := strings.Count(text, label); got != 1 {
+					t.Errorf("edge %v: label %s appears %d times, want once:\n%s", edge, label, got, text)
+				}
+				// Each diagram has an Offline state, whose name the label must not overwrite.
+				if got := strings.Count(text, "Offline"); got != 2 {
+					t.Errorf("edge %v with label %s: Offline appears %d times, want twice:\n%s", edge, label, got, text)
 				}
 			}
 		}
 	}
 }
 
-// The smallest drawings have no state New. What comes from there has not been online before.
-func TestAnEdgeThatIsNotDrawnHasNoNumber(t *testing.T) {
-	pair := graph.NoDeletion.Smallest()
+// The smallest diagrams have no state New. Its count must not appear on another edge into Online.
+func TestOmittedEdgeHasNoNumber(t *testing.T) {
 	edge := graph.Edge{From: graph.OfPartitions(model.NewPartition), To: graph.OfPartitions(model.OnlinePartition)}
-	c := canvas.Canvas{}
-	c.Reset(pair.Width(), pair.Height())
-	(&Scene{Traffic: []Traffic{{edge, 7, lastEdge}}}).Draw(c.All(), pair, func(GraphItem, []area) {})
-	if text := c.Text(); strings.Contains(text, "7") {
-		t.Errorf("another edge has its number:\n%s", text)
+
+	got := renderTraffic(graph.NoDeletion.Smallest(), edge, 7)
+
+	if strings.Contains(got, "7") {
+		t.Errorf("got\n%s\nwant no 7", got)
 	}
 }
 
-func TestTitleStaysInsideANarrowArea(t *testing.T) {
+func TestTitleStaysInsideNarrowArea(t *testing.T) {
 	const width = 4
-	c := canvas.Canvas{}
-	c.Reset(40, 1)
+	var scene Scene
 
-	(&Scene{}).Draw(c.All().Sub(0, 0, width, 1), graph.Boxed(), func(GraphItem, []area) {})
+	screen := render(40, 1, func(a area) { scene.Draw(a.Sub(0, 0, width, 1), graph.Boxed(), ignoreItems) })
 
-	if got := strings.TrimSpace(c.Text()); canvas.Width(got) > width {
+	if got := strings.TrimSpace(screen); canvas.Width(got) > width {
 		t.Errorf("got %q, want at most %d columns", got, width)
 	}
 }

@@ -9,31 +9,48 @@ import (
 	"kstate/ui/internal/words"
 )
 
-func TestMembersAreDotsOrABar(t *testing.T) {
+// The members of a state are the partitions or replicas that are in it. A Census counts them.
+
+func TestMembersLabel(t *testing.T) {
 	online := graph.OfPartitions(model.OnlinePartition)
-	for _, c := range []struct {
-		online, offline, w int
-		want               string
+	tests := []struct {
+		name            string
+		online, offline int
+		width           int
+		want            string // the label of the Online state
 	}{
-		{0, 3, 10, ""},
-		{3, 1, 10, "3 ●●●"},
-		{50, 50, 11, "50 ▇▇▇▇"},
-		{4321, 0, 4, "4321"},
-		{200_000, 0, 4, "200k"},
-	} {
-		census := story.Census{Known: true}
-		census.Add(online, c.online)
-		census.Add(graph.OfPartitions(model.OfflinePartition), c.offline)
-		checkPicture(t, itoa(c.online)+" online", membersLabel(&census, online, c.w, c.w).Text, c.want)
+		{name: "none", online: 0, offline: 3, width: 10, want: ""},
+		{name: "few are dots", online: 3, offline: 1, width: 10, want: "3 ●●●"},
+		{name: "many are a bar", online: 50, offline: 50, width: 11, want: "50 ▇▇▇▇"},
+		{name: "room only for the count", online: 4321, width: 4, want: "4321"},
+		{name: "count is rounded", online: 200_000, width: 4, want: "200k"},
 	}
-	checkPicture(t, "unknown", membersLabel(&story.Census{}, online, 10, 10).Text, words.NotKnown)
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			census := story.Census{Known: true}
+			census.Add(online, tt.online)
+			census.Add(graph.OfPartitions(model.OfflinePartition), tt.offline)
+
+			if got := membersLabel(&census, online, tt.width, tt.width).Text; got != tt.want {
+				t.Errorf("got %q, want %q", got, tt.want)
+			}
+		})
+	}
+
+	t.Run("unknown", func(t *testing.T) {
+		if got := membersLabel(&story.Census{}, online, 10, 10).Text; got != words.NotKnown {
+			t.Errorf("got %q, want %q", got, words.NotKnown)
+		}
+	})
 }
 
-func TestMembersAreCountedWhereNoGraphFits(t *testing.T) {
-	s := Scene{Census: blockedDeletion().Census, Remark: "1 unreadable"}
-	s.Add(graph.OfPartitions(model.OfflinePartition), 3)
-	got := pictureOf(60, CountsHeight, func(a area) { s.Draw(a, nil, func(GraphItem, []area) {}) })
-	checkPicture(t, "a deletion", got, `
+func TestSceneWithoutDiagramsListsCounts(t *testing.T) {
+	scene := Scene{Census: newBlockedDeletion().Census, Remark: "1 unreadable"}
+	scene.Add(graph.OfPartitions(model.OfflinePartition), 3)
+
+	got := render(60, CountsHeight, func(a area) { scene.Draw(a, nil, ignoreItems) })
+
+	checkScreen(t, got, `
 Partitions 3 Offline  1 unreadable
 Replicas   6 DeletionSuccessful  3 DeletionIneligible`)
 }

@@ -1,7 +1,6 @@
 package panes
 
 import (
-	"fmt"
 	"testing"
 
 	"kstate/model"
@@ -9,15 +8,25 @@ import (
 	"kstate/ui/internal/graph"
 )
 
+// In the state diagrams, the arrow keys visit both states and edges, and the page keys only states.
 func TestGraphItemMoves(t *testing.T) {
-	from := GraphItem{From: graph.OfPartitions(model.NewPartition)}
-	for move, want := range map[canvas.Movement]string{
-		canvas.MoveDown:     "from=NewPartition state=OnlinePartition",
-		canvas.MoveUp:       "from=NonExistentPartition state=NewPartition",
-		canvas.MovePageDown: "state=OnlinePartition",
-		canvas.MovePageUp:   "state=NonExistentPartition",
-		canvas.MoveHome:     "state=NonExistentPartition",
-	} {
-		checkPicture(t, fmt.Sprint("movement ", move), from.Moved(move).Condition(), want)
+	start := GraphItem{From: graph.OfPartitions(model.NewPartition)}
+	tests := []struct {
+		name string
+		move canvas.Movement
+		want string // the selected item, as a breakpoint condition
+	}{
+		{"down", canvas.MoveDown, "from=NewPartition state=OnlinePartition"},
+		{"up", canvas.MoveUp, "from=NonExistentPartition state=NewPartition"},
+		{"page down", canvas.MovePageDown, "state=OnlinePartition"},
+		{"page up", canvas.MovePageUp, "state=NonExistentPartition"},
+		{"home", canvas.MoveHome, "state=NonExistentPartition"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := start.Moved(tt.move).Condition(); got != tt.want {
+				t.Errorf("got %q, want %q", got, tt.want)
+			}
+		})
 	}
 }

@@ -8,35 +8,72 @@ import (
 	"kstate/ui/internal/story"
 )
 
+// A story.Request is all the controller's work that results from one trigger, such as a broker failure.
+
 func TestRequestTitle(t *testing.T) {
+	broker1 := []int32{1}
 	moved := []*story.Partition{{TopicPartition: model.TP("orders", 0), Target: []int32{3}}}
-	for want, r := range map[string]story.Request{
-		"drain broker 1":               {Kind: story.MovesLeaders, IsLeaderChange: true, What: "drain broker 1"},
-		"broker 1 was killed":          {Kind: story.BrokerKilled, Brokers: []int32{1}},
-		"broker 1 went down":           {Kind: story.BrokerFails, Brokers: []int32{1}},
-		"brokers 1 and 2 shut down":    {Kind: story.BrokerShutsDown, Brokers: []int32{1, 2}},
-		"broker 1 came up":             {Kind: story.BrokerStarts, Brokers: []int32{1}},
-		"broker 1 catching up":         {Kind: story.ChangesISRs, Brokers: []int32{1}},
-		"broker 1 falling out of sync": {Kind: story.ChangesISRs, Brokers: []int32{1}, LeavesISRs: true},
-		"reassignment of 2 partitions": {Kind: story.Reassigns, PartitionList: story.PartitionList{Count: 2, Partitions: moved}},
-		"move orders-0 to broker 3":    {Kind: story.Reassigns, PartitionList: story.PartitionList{Count: 1, Partitions: moved}},
-		"manual preferred election":    {Kind: story.Elects, Cause: &model.OperatorElection{Strategy: model.PreferredStrategy}},
-	} {
-		checkPicture(t, "the title", requestTitle(sample.LabFrame(), &r, nil), want)
+	tests := []struct {
+		request story.Request
+		want    string
+	}{
+		{story.Request{Kind: story.MovesLeaders, IsLeaderChange: true, What: "drain broker 1"}, "drain broker 1"},
+		{story.Request{Kind: story.BrokerKilled, Brokers: broker1}, "broker 1 was killed"},
+		{story.Request{Kind: story.BrokerFails, Brokers: broker1}, "broker 1 went down"},
+		{story.Request{Kind: story.BrokerShutsDown, Brokers: []int32{1, 2}}, "brokers 1 and 2 shut down"},
+		{story.Request{Kind: story.BrokerStarts, Brokers: broker1}, "broker 1 came up"},
+		{story.Request{Kind: story.ChangesISRs, Brokers: broker1}, "broker 1 catching up"},
+		{story.Request{Kind: story.ChangesISRs, Brokers: broker1, LeavesISRs: true}, "broker 1 falling out of sync"},
+		{
+			story.Request{Kind: story.Reassigns, PartitionList: story.PartitionList{Count: 2, Partitions: moved}},
+			"reassignment of 2 partitions",
+		},
+		{
+			story.Request{Kind: story.Reassigns, PartitionList: story.PartitionList{Count: 1, Partitions: moved}},
+			"move orders-0 to broker 3",
+		},
+		{
+			story.Request{Kind: story.Elects, Cause: &model.OperatorElection{Strategy: model.PreferredStrategy}},
+			"manual preferred election",
+		},
+	}
+	for _, tt := range tests {
+		if got := requestTitle(sample.LabFrame(), &tt.request, nil); got != tt.want {
+			t.Errorf("requestTitle() = %q, want %q", got, tt.want)
+		}
 	}
 }
 
 func TestRequestStages(t *testing.T) {
-	for _, c := range []struct {
-		kind story.RequestKind
-		at   int
-		want string
+	tests := []struct {
+		name    string
+		kind    story.RequestKind
+		current int // the index of the stage in progress
+		want    string
 	}{
-		{story.BrokerFails, 1, "   ✓ partitions offline ─ ● electing leaders ─ ○ replicas offline"},
-		{story.BrokerFails, 2, "   ✓ partitions offline ─ ✓ no leader change ─ ● taking replicas offline"},
-		{story.Reassigns, 1, "   ✓ replicas added ─ ● copying logs ─ ○ switched over ─ ○ old replicas removed"},
-	} {
-		got := requestStages(sample.LabFrame(), &story.Request{Kind: c.kind}, c.at, nil)
-		checkPicture(t, "stage "+itoa(c.at), got.Text(), c.want)
+		{
+			name:    "broker failure during its election",
+			kind:    story.BrokerFails,
+			current: 1,
+			want:    "   ✓ partitions offline ─ ● electing leaders ─ ○ replicas offline",
+		},
+		{
+			name:    "broker failure that needed no election",
+			kind:    story.BrokerFails,
+			current: 2,
+			want:    "   ✓ partitions offline ─ ✓ no leader change ─ ● taking replicas offline",
+		},
+		{
+			name:    "reassignment",
+			kind:    story.Reassigns,
+			current: 1,
+			want:    "   ✓ replicas added ─ ● copying logs ─ ○ switched over ─ ○ old replicas removed",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got := requestStages(sample.LabFrame(), &story.Request{Kind: tt.kind}, tt.current, nil)
+			checkScreen(t, got.Text(), tt.want)
+		})
 	}
 }
