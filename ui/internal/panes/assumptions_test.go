@@ -7,44 +7,72 @@ import (
 	"kstate/ui/internal/sample"
 )
 
+// Below a list of problems, AssumptionLines says what the diagnosis assumed or couldn't find out.
 func TestAssumptionLines(t *testing.T) {
-	wrong := []model.Concern{{}}
-	for _, c := range []struct {
-		what   string
-		asking *model.Asking
-		found  model.Attention
-		want   string
+	oneProblem := []model.Concern{{}}
+	tests := []struct {
+		name      string
+		polling   *model.Asking // nil if the brokers can't be queried
+		attention model.Attention
+		want      string
 	}{
-		{"nothing is wrong", nil, model.Attention{Assumed: "x is 1"}, ""},
-		{"nothing is assumed", nil, model.Attention{Concerns: wrong}, ""},
-		{"no key asks", nil, model.Attention{Concerns: wrong, Assumed: "x is 1 (--flag)"}, " Assuming x is 1 (--flag)"},
-		{"a key asks", &model.Asking{}, model.Attention{Concerns: wrong, Assumed: "x is 1 (--flag)"},
-			" Assuming x is 1; brokers not queried (press a to query)"},
-		{"asking fails", &model.Asking{On: true, Problem: "no listener fits"}, model.Attention{Concerns: wrong}, " No listener fits"},
-		{"a gap", &model.Asking{On: true}, model.Attention{Concerns: wrong, Gaps: []string{"disks"}}, " Unknown: disks"},
-	} {
-		f := &model.Frame{Mode: model.ObserveMode, Asking: c.asking, Attention: &c.found}
-		checkPicture(t, c.what, pictureOfLines(AssumptionLines(f, 80)), c.want)
+		{name: "nothing is wrong", attention: model.Attention{Assumed: "x is 1"}},
+		{name: "nothing is assumed", attention: model.Attention{Concerns: oneProblem}},
+		{
+			name:      "brokers cannot be queried",
+			attention: model.Attention{Concerns: oneProblem, Assumed: "x is 1 (--flag)"},
+			want:      " Assuming x is 1 (--flag)",
+		},
+		{
+			name:      "polling is off",
+			polling:   &model.Asking{},
+			attention: model.Attention{Concerns: oneProblem, Assumed: "x is 1 (--flag)"},
+			want:      " Assuming x is 1; brokers not queried (press a to query)",
+		},
+		{
+			name:      "polling fails",
+			polling:   &model.Asking{On: true, Problem: "no listener fits"},
+			attention: model.Attention{Concerns: oneProblem},
+			want:      " No listener fits",
+		},
+		{
+			name:      "polling leaves a gap",
+			polling:   &model.Asking{On: true},
+			attention: model.Attention{Concerns: oneProblem, Gaps: []string{"disks"}},
+			want:      " Unknown: disks",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			frame := &model.Frame{Mode: model.ObserveMode, Asking: tt.polling, Attention: &tt.attention}
+			checkScreen(t, renderLines(AssumptionLines(frame, 80)), tt.want)
+		})
 	}
 }
 
-func TestNoKafkaLinesOfferALabOnlyOnAnEmptyServer(t *testing.T) {
-	f := &model.Frame{Mode: model.ObserveMode, Source: "zk:2181/kafka", Attention: &model.Attention{View: model.NewCluster().Freeze()}}
-	checkPicture(t, "empty", pictureOfLines(NoKafkaLines(f, 80)), `
+func TestNoKafkaLinesOfferLabOnlyOnEmptyServer(t *testing.T) {
+	frame := &model.Frame{Mode: model.ObserveMode, Source: "zk:2181/kafka", Attention: &model.Attention{}}
+
+	frame.Attention.View = model.NewCluster().Freeze()
+	checkScreen(t, renderLines(NoKafkaLines(frame, 80)), `
  If you had a cluster here, restore ZooKeeper's data before any broker restarts.
  No brokers or topics found. To simulate a cluster on this server, run:
  kstate lab --zookeeper zk:2181`)
-	f.Attention.View = sample.Cluster().Freeze()
-	checkPicture(t, "with a cluster", pictureOfLines(NoKafkaLines(f, 80)), "")
+
+	frame.Attention.View = sample.Cluster().Freeze()
+	checkScreen(t, renderLines(NoKafkaLines(frame, 80)), "")
 }
 
-func TestWithAskKeyLeavesCommandsAlone(t *testing.T) {
-	f := &model.Frame{Asking: &model.Asking{}}
-	for text, want := range map[string]string{
-		"not queried (--ask-brokers)":  "not queried (press a to query them)",
-		"Pass --ask-brokers or a file": "Press a, or pass a file",
-		"kstate audit --ask-brokers":   "kstate audit --ask-brokers",
-	} {
-		checkPicture(t, text, WithAskKey(f, text, "press a"), want)
+func TestWithAskKeyReplacesFlagExceptInCommands(t *testing.T) {
+	frame := &model.Frame{Asking: &model.Asking{}}
+	tests := []struct{ text, want string }{
+		{"not queried (--ask-brokers)", "not queried (press a to query them)"},
+		{"Pass --ask-brokers or a file", "Press a, or pass a file"},
+		{"kstate audit --ask-brokers", "kstate audit --ask-brokers"},
+	}
+	for _, tt := range tests {
+		if got := WithAskKey(frame, tt.text, "press a"); got != tt.want {
+			t.Errorf("WithAskKey(%q) = %q, want %q", tt.text, got, tt.want)
+		}
 	}
 }

@@ -7,13 +7,17 @@ import (
 	"kstate/model"
 )
 
-func TestFixCostIsNotGreenIfLogsMustBeSaved(t *testing.T) {
-	fix := &model.Fix{Tried: true, Remedy: model.Remedy{Tested: true, Order: []model.Action{{Kind: model.ActionStart}}}}
-	if cost := FixCostLabel(fix, &model.Concern{}); !strings.Contains(cost.Text, "no data loss") {
-		t.Errorf("a plain start: %s", cost.Text)
+func TestFixCostDoesNotPromiseSafetyIfLogsMustBeSaved(t *testing.T) {
+	const promise = "no data loss"
+	startBroker := model.Action{Kind: model.ActionStart}
+	fix := &model.Fix{Tried: true, Remedy: model.Remedy{Tested: true, Order: []model.Action{startBroker}}}
+	if got := FixCostLabel(fix, &model.Concern{}).Text; !strings.Contains(got, promise) {
+		t.Errorf("plain start: got %q, want it to contain %q", got, promise)
 	}
+
+	// Logs have to be saved if starting the broker would truncate the last copy of some records.
 	fix.Order = append(fix.Order, model.Action{Kind: model.ActionSaveLogs})
-	if cost := FixCostLabel(fix, &model.Concern{}); strings.Contains(cost.Text, "no data loss") {
-		t.Errorf("a start that truncates the last copy: %s", cost.Text)
+	if got := FixCostLabel(fix, &model.Concern{}).Text; strings.Contains(got, promise) {
+		t.Errorf("start with logs to save: got %q, want it not to contain %q", got, promise)
 	}
 }

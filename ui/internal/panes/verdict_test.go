@@ -7,42 +7,113 @@ import (
 	"kstate/ui/internal/sample"
 )
 
-func TestAllClearSaysWhatWasLookedAt(t *testing.T) {
-	all := map[int32]model.BrokerReport{1: {}, 2: {}, 3: {}}
-	on := &model.Asking{On: true}
-	for _, c := range []struct {
-		asking *model.Asking
-		found  model.Attention
-		style  style
-		want   string
+// When there are no findings, the message must distinguish a healthy cluster from one that hasn't
+// been fully checked.
+func TestAllClearSaysWhatWasChecked(t *testing.T) {
+	allResponded := map[int32]model.BrokerReport{1: {}, 2: {}, 3: {}}
+	pollingOn := &model.Asking{On: true}
+	tests := []struct {
+		name      string
+		polling   *model.Asking
+		attention model.Attention
+		wantStyle style
+		wantText  string
 	}{
-		{on, model.Attention{Brokers: all}, good, "✓ No problems found."},
-		{on, model.Attention{Brokers: all, Assumed: "x is 1"}, good, "✓ No problems found. Assuming x is 1."},
-		{on, model.Attention{Brokers: all, Gaps: []string{"disks", "ACLs"}}, warn, "No problems found. Unknown: disks; ACLs."},
-		{on, model.Attention{Brokers: map[int32]model.BrokerReport{1: {}}}, faint, "ZooKeeper shows no problems; querying brokers …"},
-		{on, model.Attention{Unknown: "no znodes"}, warn, "Unknown: no znodes."},
-		{&model.Asking{On: true, Problem: "no listener fits"}, model.Attention{}, warn, "ZooKeeper shows no problems, but no listener fits."},
-		{&model.Asking{}, model.Attention{}, good, "✓ ZooKeeper shows no problems; brokers were not queried (press a to query)."},
-		{nil, model.Attention{}, good, "✓ ZooKeeper shows no problems; brokers were not queried."},
-	} {
-		f := sample.LabFrame()
-		f.Asking = c.asking
-		f.Attention = &c.found
-		f.Attention.View = f.View
-		if st, got := AllClear(f); got != c.want || st != c.style {
-			t.Errorf("got %q in style %d, want %q in %d", got, st, c.want, c.style)
-		}
+		{
+			name:      "everything checked",
+			polling:   pollingOn,
+			attention: model.Attention{Brokers: allResponded},
+			wantStyle: good,
+			wantText:  "✓ No problems found.",
+		},
+		{
+			name:      "something assumed",
+			polling:   pollingOn,
+			attention: model.Attention{Brokers: allResponded, Assumed: "x is 1"},
+			wantStyle: good,
+			wantText:  "✓ No problems found. Assuming x is 1.",
+		},
+		{
+			name:      "some checks failed",
+			polling:   pollingOn,
+			attention: model.Attention{Brokers: allResponded, Gaps: []string{"disks", "ACLs"}},
+			wantStyle: warn,
+			wantText:  "No problems found. Unknown: disks; ACLs.",
+		},
+		{
+			name:      "only one broker has responded",
+			polling:   pollingOn,
+			attention: model.Attention{Brokers: map[int32]model.BrokerReport{1: {}}},
+			wantStyle: faint,
+			wantText:  "ZooKeeper shows no problems; querying brokers …",
+		},
+		{
+			name:      "nothing could be checked",
+			polling:   pollingOn,
+			attention: model.Attention{Unknown: "no znodes"},
+			wantStyle: warn,
+			wantText:  "Unknown: no znodes.",
+		},
+		{
+			name:      "polling fails",
+			polling:   &model.Asking{On: true, Problem: "no listener fits"},
+			wantStyle: warn,
+			wantText:  "ZooKeeper shows no problems, but no listener fits.",
+		},
+		{
+			name:      "polling is off",
+			polling:   &model.Asking{},
+			wantStyle: good,
+			wantText:  "✓ ZooKeeper shows no problems; brokers were not queried (press a to query).",
+		},
+		{
+			name:      "polling is unavailable",
+			wantStyle: good,
+			wantText:  "✓ ZooKeeper shows no problems; brokers were not queried.",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			frame := sample.LabFrame()
+			frame.Asking = tt.polling
+			frame.Attention = &tt.attention
+			frame.Attention.View = frame.View
+
+			gotStyle, gotText := AllClear(frame)
+
+			if gotText != tt.wantText {
+				t.Errorf("got %q, want %q", gotText, tt.wantText)
+			}
+			if gotStyle != tt.wantStyle {
+				t.Errorf("got style %d, want %d", gotStyle, tt.wantStyle)
+			}
+		})
 	}
 }
 
-func TestAllClearOfAnotherTime(t *testing.T) {
-	connected := model.Connection{Connected: true}
-	for want, f := range map[string]*model.Frame{
-		"No problems had been found when the connection was lost.": {Mode: model.ObserveMode},
-		"✓ ZooKeeper shows no problems; brokers were not queried.": {Mode: model.ReplayMode, Connection: connected},
-	} {
-		f.Attention = &model.Attention{}
-		_, got := AllClear(f)
-		checkPicture(t, "the verdict", got, want)
+func TestAllClearWithoutLiveCluster(t *testing.T) {
+	tests := []struct {
+		name  string
+		frame *model.Frame
+		want  string
+	}{
+		{
+			name:  "disconnected",
+			frame: &model.Frame{Mode: model.ObserveMode},
+			want:  "No problems had been found when the connection was lost.",
+		},
+		{
+			name:  "replay",
+			frame: &model.Frame{Mode: model.ReplayMode, Connection: model.Connection{Connected: true}},
+			want:  "✓ ZooKeeper shows no problems; brokers were not queried.",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			tt.frame.Attention = &model.Attention{}
+			if _, got := AllClear(tt.frame); got != tt.want {
+				t.Errorf("got %q, want %q", got, tt.want)
+			}
+		})
 	}
 }

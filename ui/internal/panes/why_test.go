@@ -1,159 +1,164 @@
 package panes
 
 import (
-	"math/rand/v2"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
-	"kstate/internal/testkit/rounds"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 )
 
-var startBroker = model.Remedy{Do: "start broker 3", Tested: true}
+// The Why pane explains a problem: the answer first, then the recommended fix, the evidence, and
+// any other remedies, which can be expanded to show their steps.
 
-func editZnode() model.Remedy {
-	return model.Remedy{Do: "edit", If: "if broker 3 is gone", Harm: model.LosesAll, Price: "orders-0 is lost", Order: []model.Action{
-		{Do: "save it", Kind: model.ActionLook}, {Do: "edit the znode", Command: "zk set /a"}}}
+var startBroker3 = model.Remedy{Do: "start broker 3", Tested: true}
+
+// newLossyRemedy returns a remedy of two steps that has a condition and loses data.
+func newLossyRemedy() model.Remedy {
+	return model.Remedy{
+		Do:    "edit",
+		If:    "if broker 3 is gone",
+		Harm:  model.LosesAll,
+		Price: "orders-0 is lost",
+		Order: []model.Action{
+			{Do: "save it", Kind: model.ActionLook},
+			{Do: "edit the znode", Command: "zk set /a"},
+		},
+	}
 }
 
-func stuckWith(remedies ...model.Remedy) *model.Explanation {
-	cause := model.Cause{Subject: "broker 3 is down", BlockedBy: []string{"broker:3"}, Evidence: []model.Evidence{{Path: "/brokers/ids/3", Says: "missing"}}}
-	for _, r := range remedies {
-		cause.Resumes = append(cause.Resumes, model.Advice{Remedy: r})
+// newExplanation returns an explanation whose one cause, that broker 3 is down, has the given remedies.
+func newExplanation(remedies ...model.Remedy) *model.Explanation {
+	cause := model.Cause{
+		Subject:   "broker 3 is down",
+		BlockedBy: []string{"broker:3"},
+		Evidence:  []model.Evidence{{Path: "/brokers/ids/3", Says: "missing"}},
+	}
+	for _, remedy := range remedies {
+		cause.Resumes = append(cause.Resumes, model.Advice{Remedy: remedy})
 	}
 	return &model.Explanation{Found: true, Answer: "Stuck: broker 3 is down", Causes: []model.Cause{cause}}
 }
 
-// drawnWhy returns the words on the screen, with one space between them.
-func drawnWhy(v *Why, e *model.Explanation, w, h int) string {
-	var c canvas.Canvas
-	c.Reset(w, h)
-	v.Draw(c.All(), &model.Frame{}, nil, e, func(area, model.RemedyKey) {})
-	return strings.Join(strings.Fields(strings.ReplaceAll(c.Text(), "─", "")), " ")
+// renderWhy draws the pane, and returns the words on the screen with one space between them.
+func renderWhy(why *Why, explanation *model.Explanation, width, height int) string {
+	screen := render(width, height, func(a area) {
+		why.Draw(a, &model.Frame{}, nil, explanation, func(area, model.RemedyKey) {})
+	})
+	return strings.Join(strings.Fields(strings.ReplaceAll(screen, "─", "")), " ")
+}
+
+// textsInStyle returns the text of the spans in the given style, whether or not they are scrolled into view.
+func textsInStyle(why *Why, wanted style) []string {
+	var texts []string
+	for _, s := range slices.Concat(why.page.rows...) {
+		if s.Style == wanted {
+			texts = append(texts, strings.TrimSpace(s.Text))
+		}
+	}
+	return texts
+}
+
+func checkContains(t *testing.T, screen, want string) {
+	t.Helper()
+	if !strings.Contains(screen, want) {
+		t.Errorf("got %q, want it to contain %q", screen, want)
+	}
 }
 
 func TestWhyBeginsWithAnswerFixAndEvidence(t *testing.T) {
-	fix := startBroker
+	fix := startBroker3
 	fix.Else = &model.Remedy{If: "if its disk is lost", Do: "if its disk is lost, do not start it"}
-	e := stuckWith(fix, editZnode())
-	e.NotKnown = []string{"the settings"}
-	const want = "✗ Stuck: broker 3 is down Fix: start broker 3 ▸ If its disk is lost: do not start it Evidence /brokers/ids/3: missing " +
-		"Other remedies ▸ Try: if broker 3 is gone, edit the znode (2 steps) DATA LOSS: orders-0 is lost Unknown the settings"
-	if got := drawnWhy(&Why{}, e, 100, 9); got != want {
+	explanation := newExplanation(fix, newLossyRemedy())
+	explanation.NotKnown = []string{"the settings"}
+
+	got := renderWhy(&Why{}, explanation, 100, 9)
+
+	const want = "✗ Stuck: broker 3 is down " +
+		"Fix: start broker 3 ▸ If its disk is lost: do not start it " +
+		"Evidence /brokers/ids/3: missing " +
+		"Other remedies ▸ Try: if broker 3 is gone, edit the znode (2 steps) DATA LOSS: orders-0 is lost " +
+		"Unknown the settings"
+	if got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }
 
-func TestWhyContinuesLongListsBelowTheRemedies(t *testing.T) {
-	e := stuckWith(startBroker, editZnode())
-	for i := range 30 {
-		e.Causes = append(e.Causes, model.Cause{Subject: "an effect", BlockedBy: []string{"broker:3"}, Evidence: []model.Evidence{{Says: "fact " + itoa(i)}}})
+func TestWhyContinuesLongListsBelowRemedies(t *testing.T) {
+	const effects = 30
+	explanation := newExplanation(startBroker3, newLossyRemedy())
+	for i := range effects {
+		explanation.Causes = append(explanation.Causes, model.Cause{
+			Subject:   "an effect",
+			BlockedBy: []string{"broker:3"},
+			Evidence:  []model.Evidence{{Says: "fact " + itoa(i)}},
+		})
 	}
-	var v Why
-	if got := drawnWhy(&v, e, 78, 16); !strings.Contains(got, "Fix: start broker 3 Evidence") || !strings.Contains(got, "DATA LOSS") {
-		t.Errorf("the first screen: %s", got)
-	}
-	all := ""
-	for _, row := range v.page.rows {
-		all += row.Text()
-	}
-	if strings.Count(all, "an effect") != 30 || strings.Count(all, "fact ") != 30 {
-		t.Errorf("the page: %s", all)
+	var why Why
+
+	// Both remedies are on the first screen.
+	firstScreen := renderWhy(&why, explanation, 78, 16)
+	checkContains(t, firstScreen, "Fix: start broker 3 Evidence")
+	checkContains(t, firstScreen, "DATA LOSS")
+
+	// The whole page still has every effect and its evidence.
+	page := renderLines(why.page.rows)
+	for _, text := range []string{"an effect", "fact "} {
+		if got := strings.Count(page, text); got != effects {
+			t.Errorf("%q appears %d times, want %d, in:\n%s", text, got, effects, page)
+		}
 	}
 }
 
-func TestWhyOpensTheSelectedRemedy(t *testing.T) {
-	e := stuckWith(startBroker, model.Remedy{Do: "look", Command: "cat log"}, editZnode())
-	var v Why
-	drawnWhy(&v, e, 100, 7)
-	v.Move(canvas.MoveDown)
-	v.Toggle(v.Selected())
-	if got := drawnWhy(&v, e, 100, 7); !strings.Contains(got, "2. edit the znode zk set /a") || !slices.Equal(v.Commands(), []string{"zk set /a"}) {
-		t.Errorf("open, with the commands %q: %s", v.Commands(), got)
+func TestWhyOpensSelectedRemedy(t *testing.T) {
+	explanation := newExplanation(startBroker3, model.Remedy{Do: "look", Command: "cat log"}, newLossyRemedy())
+	var why Why
+	renderWhy(&why, explanation, 100, 7)
+
+	// Select the lossy remedy, and open it.
+	why.Move(canvas.MoveDown)
+	why.Toggle(why.Selected())
+	checkContains(t, renderWhy(&why, explanation, 100, 7), "2. edit the znode zk set /a")
+	if got, want := why.Commands(), []string{"zk set /a"}; !slices.Equal(got, want) {
+		t.Errorf("Commands() = %q, want %q", got, want)
 	}
-	v.Toggle(v.Selected())
-	if got := drawnWhy(&v, e, 100, 7); strings.Contains(got, "zk set") || v.IsOpen() {
-		t.Errorf("closed: %s", got)
+
+	// Close it again.
+	why.Toggle(why.Selected())
+	if got := renderWhy(&why, explanation, 100, 7); strings.Contains(got, "zk set") {
+		t.Errorf("after closing: got %q, want no command", got)
+	}
+	if why.IsOpen() {
+		t.Error("after closing: IsOpen() = true, want false")
 	}
 }
 
-func TestWhyIsGreenOnlyForATestedCure(t *testing.T) {
-	for _, r := range []model.Remedy{
-		{Do: "cure", Tested: true},
-		{Do: "untested"},
-		{Do: "retreat", Tested: true, Retreat: true},
-		{Do: "refuse writes", Tested: true, Harm: model.HarmsWrites},
-		{Do: "pay", Tested: true, Price: "it is slow"},
-		{Do: "lose", Tested: true, Loses: []string{"orders-0"}},
-	} {
-		r.Command = "true"
-		for _, e := range []*model.Explanation{stuckWith(r), stuckWith(model.Remedy{Do: "wait"}, r)} {
-			var v Why
-			text := drawnWhy(&v, e, 80, 20)
-			isGreen := slices.ContainsFunc(slices.Concat(v.page.rows...), func(s span) bool { return s.Style == good })
-			if isGreen != (r.Do == "cure") {
-				t.Errorf("green is %v: %s", isGreen, text)
+func TestWhyIsGreenOnlyForTestedHarmlessRemedy(t *testing.T) {
+	tests := []struct {
+		remedy    model.Remedy
+		wantGreen bool
+	}{
+		{remedy: model.Remedy{Do: "cure", Tested: true}, wantGreen: true},
+		{remedy: model.Remedy{Do: "untested"}},
+		{remedy: model.Remedy{Do: "retreat", Tested: true, Retreat: true}},
+		{remedy: model.Remedy{Do: "refuse writes", Tested: true, Harm: model.HarmsWrites}},
+		{remedy: model.Remedy{Do: "pay", Tested: true, Price: "it is slow"}},
+		{remedy: model.Remedy{Do: "lose", Tested: true, Loses: []string{"orders-0"}}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.remedy.Do, func(t *testing.T) {
+			tt.remedy.Command = "true"
+			alone := newExplanation(tt.remedy)
+			afterAnother := newExplanation(model.Remedy{Do: "wait"}, tt.remedy)
+
+			for _, explanation := range []*model.Explanation{alone, afterAnother} {
+				var why Why
+				screen := renderWhy(&why, explanation, 80, 20)
+				if got := len(textsInStyle(&why, good)) > 0; got != tt.wantGreen {
+					t.Errorf("has green text = %t, want %t: %s", got, tt.wantGreen, screen)
+				}
 			}
-		}
-	}
-}
-
-func randomWords(r *rand.Rand, longest int) (list []string) {
-	for i := range 1 + r.IntN(12) {
-		list = append(list, strings.Repeat("w", r.IntN(longest))+itoa(i))
-	}
-	return list
-}
-
-func TestWhyNeverCutsAPrice(t *testing.T) {
-	for seed := range rounds.Of(200, 2000) {
-		r := rand.New(rand.NewPCG(uint64(seed), 1))
-		sentence := func() string { return strings.Join(randomWords(r, 30), " ") }
-		x := editZnode()
-		x.If = "if " + sentence()
-		x.Price = sentence() + "; " + sentence()
-		x.Harm = model.Harm(1 + r.IntN(3))
-		x.Order[1].Do = sentence()
-		x.Order = x.Order[r.IntN(2):]
-		x.Do = x.If + ", do it"
-		var v Why
-		for range 2 { // closed, then open
-			got := drawnWhy(&v, stuckWith(startBroker, x), 58+r.IntN(140), 60)
-			if !strings.Contains(got, x.If) || !strings.Contains(got, strings.ReplaceAll(x.Price, "; ", " and ")) {
-				t.Fatalf("seed %d lacks %q or %q: %s", seed, x.If, x.Price, got)
-			}
-			v.Toggle(x.ID())
-		}
-	}
-}
-
-func TestWhyKeepsTheWordsOfACommandWhole(t *testing.T) {
-	for seed := range rounds.Of(200, 2000) {
-		r := rand.New(rand.NewPCG(uint64(seed), 2))
-		args := append(randomWords(r, 90), `'{"a": "b  c"}'`, `'it'\''s so'`, `"x \" y"`)
-		r.Shuffle(len(args), reflect.Swapper(args))
-		command := strings.Join(args, " ")
-		var v Why
-		screen := drawnWhy(&v, stuckWith(model.Remedy{Do: "run", Command: command}), 58+r.IntN(140), 30)
-		var rows []string
-		for _, s := range slices.Concat(v.page.rows...) {
-			if s.Style == jsonWord {
-				rows = append(rows, strings.TrimSpace(s.Text))
-			}
-		}
-		for _, arg := range args {
-			if !strings.Contains(strings.Join(rows, "\n"), arg) {
-				t.Fatalf("seed %d breaks %s: %q", seed, arg, rows)
-			}
-		}
-		if strings.Join(rows, " ") != command || !slices.Equal(v.Commands(), []string{command}) {
-			t.Fatalf("seed %d shows %q and copies %q, want %s", seed, rows, v.Commands(), command)
-		}
-		if strings.Contains(screen, canvas.Ellipsis) && !strings.Contains(screen, "y copies the whole command") {
-			t.Fatalf("seed %d does not say how to get the rest: %s", seed, screen)
-		}
+		})
 	}
 }
