@@ -8,76 +8,105 @@ import (
 	"kstate/ui/internal/sample"
 )
 
-// stoppingStep tells brokers 1 and 2 to delete their replicas of three partitions.
-func stoppingStep() *narration.ShownStep {
-	origin := &model.Origin{
-		"ControllerBrokerRequestBatch.sendRequestsToBrokers", "ZkReplicaStateMachine.handleStateChanges",
-		"TopicDeletionManager.onTopicDeletion", "KafkaController.processTopicDeletion", "KafkaController.process",
+// newStopReplicaStep returns a step that tells brokers 1 and 2 to delete their replicas of three partitions.
+func newStopReplicaStep() *narration.ShownStep {
+	callStack := &model.Origin{ // innermost first
+		"ControllerBrokerRequestBatch.sendRequestsToBrokers",
+		"ZkReplicaStateMachine.handleStateChanges",
+		"TopicDeletionManager.onTopicDeletion",
+		"KafkaController.processTopicDeletion",
+		"KafkaController.process",
 	}
 	request := &model.StopReplicaRequest{}
 	for n := range int32(3) {
 		request.Entries = append(request.Entries, model.StopReplicaEntry{TopicPartition: model.TP("orders", n), Delete: true})
 	}
-	s := &narration.ShownStep{Source: narration.StepSource{Tense: narration.Imperative}}
+
+	step := &narration.ShownStep{Source: narration.StepSource{Tense: narration.Imperative}}
 	for _, broker := range []int32{1, 2} {
-		s.Add(&model.Record{Step: &model.Send{Broker: broker, Request: request}, Origin: origin})
+		step.Add(&model.Record{Step: &model.Send{Broker: broker, Request: request}, Origin: callStack})
 	}
-	return s
+	return step
 }
 
-func TestSendsCountWhatDoesNotFit(t *testing.T) {
-	step := stoppingStep()
+func TestSendsPane(t *testing.T) {
+	step := newStopReplicaStep()
 	draw := func(a area) { DrawSends(a, sample.LabFrame(), step) }
-	checkPicture(t, "a sender that is on the stack", pictureOf(52, 8, draw), `
+
+	// The sending method isn't named if the step's call stack already shows it.
+	checkScreen(t, render(52, 8, draw), `
 ─ Sends ────────────────────────────────────────────
  StopReplica delete=true to 1,2
    orders-0
    orders-1
    orders-2`)
+
+	// Otherwise it is.
 	step.Origin = &model.Origin{"TopicDeletionManager.onTopicDeletion"}
-	checkPicture(t, "with room", pictureOf(52, 8, draw), `
+	checkScreen(t, render(52, 8, draw), `
 ─ Sends ────────────────────────────────────────────
  StopReplica delete=true to 1,2
    orders-0
    orders-1
    orders-2
  sent by ZkReplicaStateMachine.handleStateChanges`)
-	checkPicture(t, "four rows", pictureOf(52, 4, draw), `
+
+	// Partitions that don't fit are counted.
+	checkScreen(t, render(52, 4, draw), `
 ─ Sends ────────────────────────────────────────────
  StopReplica delete=true to 1,2
    3 partitions each
  sent by ZkReplicaStateMachine.handleStateChanges`)
 }
 
-func TestEngineLineGetsShorter(t *testing.T) {
-	for w, want := range map[int]string{
+func TestStepSummaryShortensToFit(t *testing.T) {
+	wantByWidth := map[int]string{
 		80: "TopicDeletionManager.onTopicDeletion: no writes; StopReplica delete=true to 1,2",
 		60: "onTopicDeletion: no writes; StopReplica delete=true to 1,2",
 		50: "onTopicDeletion: no writes; StopReplica delete=true",
-	} {
-		checkPicture(t, itoa(w)+" columns", StepSummaryLine(sample.LabFrame(), stoppingStep(), w).Text(), want)
+	}
+	for width, want := range wantByWidth {
+		if got := StepSummaryLine(sample.LabFrame(), newStopReplicaStep(), width).Text(); got != want {
+			t.Errorf("in %d columns: got %q, want %q", width, got, want)
+		}
 	}
 }
 
 func TestEventQueue(t *testing.T) {
-	for _, c := range []struct {
-		what  string
+	tests := []struct {
+		name  string
 		frame *model.Frame
 		want  string
 	}{
-		{"idle", sample.LabFrame(), `
+		{
+			name:  "idle",
+			frame: sample.LabFrame(),
+			want: `
 ─ Event queue ─ 0 waiting ──────────────
-   no event is running`},
-		{"busy", sample.DeletionFrame(), `
+   no event is running`,
+		},
+		{
+			name:  "busy",
+			frame: sample.DeletionFrame(),
+			want: `
 ─ Event queue ─ 5 waiting ──────────────
  ► TopicDeletionStopReplicaResponse
      Received(broker 2, 1 partition)
    BrokerChange
-   TopicDeletion`},
-		{"observed", &model.Frame{Mode: model.ObserveMode}, `
+   TopicDeletion`,
+		},
+		{
+			name:  "observed",
+			frame: &model.Frame{Mode: model.ObserveMode},
+			want: `
 ─ Event queue ──────────────────────────
- only the controller can see it`},
-	} {
-		checkPicture(t, c.what, pictureOf(40, 6, func(a area) { DrawEventQueue(a, c.frame) }), c.want)
+ only the controller can see it`,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got := render(40, 6, func(a area) { DrawEventQueue(a, tt.frame) })
+			checkScreen(t, got, tt.want)
+		})
 	}
 }

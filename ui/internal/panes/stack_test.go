@@ -9,7 +9,8 @@ import (
 	"kstate/ui/internal/narration"
 )
 
-func TestBreakpointsKnowTheMethodOfEachStrategy(t *testing.T) {
+// A breakpoint on an election's method can fire only if the engine has that method.
+func TestElectionMethodsExistInEngine(t *testing.T) {
 	for _, strategy := range model.Strategies {
 		if !slices.Contains(engine.Methods(), ElectionMethods[strategy]) {
 			t.Errorf("%s: the engine has no method %q", strategy, ElectionMethods[strategy])
@@ -17,9 +18,12 @@ func TestBreakpointsKnowTheMethodOfEachStrategy(t *testing.T) {
 	}
 }
 
-func TestStackKeepsTheDecidingMethod(t *testing.T) {
-	draw := func(a area) { DrawStack(a, stoppingStep()) }
-	checkPicture(t, "with room", pictureOf(40, 10, draw), `
+// The deciding method, marked ►, is the innermost one that explains why a step is taken. It stays
+// visible as the pane shrinks.
+func TestStackKeepsDecidingMethod(t *testing.T) {
+	draw := func(a area) { DrawStack(a, newStopReplicaStep()) }
+
+	checkScreen(t, render(40, 10, draw), `
 ─ Call stack ─ next step ───────────────
  KafkaController
    processTopicDeletion
@@ -29,34 +33,56 @@ func TestStackKeepsTheDecidingMethod(t *testing.T) {
    handleStateChanges
  ControllerBrokerRequestBatch
    sendRequestsToBrokers`)
-	checkPicture(t, "five rows", pictureOf(40, 5, draw), `
+
+	checkScreen(t, render(40, 5, draw), `
 ─ Call stack ─ next step ───────────────
  TopicDeletionManager (+2 calls)
  ► onTopicDeletion
  ZkReplicaStateMachine
    handleStateChanges`)
-	checkPicture(t, "three rows", pictureOf(40, 3, draw), `
+
+	checkScreen(t, render(40, 3, draw), `
 ─ Call stack ─ next step ───────────────
  TopicDeletionManager (+3 calls)
  ► onTopicDeletion`)
 }
 
 func TestDecidingMethod(t *testing.T) {
-	for want, stack := range map[string]model.Origin{
-		"Election.leaderForOffline":       {"Election.leaderForOffline", "KafkaController.onBrokerFailure"},
-		"KafkaController.onBrokerFailure": {"KafkaController.sendUpdateMetadataRequest", "KafkaController.onBrokerFailure"},
-		"ZkPartitionStateMachine.elect":   {"KafkaZkClient.updateLeaderAndIsr", "ZkPartitionStateMachine.elect", "KafkaController.process"},
-	} {
-		if got := DecidingMethod(stack); got != want {
-			t.Errorf("of %v: got %s, want %s", stack, got, want)
-		}
+	tests := []struct {
+		name  string
+		stack model.Origin // innermost first
+		want  string
+	}{
+		{
+			name:  "innermost method decides",
+			stack: model.Origin{"Election.leaderForOffline", "KafkaController.onBrokerFailure"},
+			want:  "Election.leaderForOffline",
+		},
+		{
+			name:  "innermost method only sends",
+			stack: model.Origin{"KafkaController.sendUpdateMetadataRequest", "KafkaController.onBrokerFailure"},
+			want:  "KafkaController.onBrokerFailure",
+		},
+		{
+			name:  "innermost method only writes",
+			stack: model.Origin{"KafkaZkClient.updateLeaderAndIsr", "ZkPartitionStateMachine.elect", "KafkaController.process"},
+			want:  "ZkPartitionStateMachine.elect",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := DecidingMethod(tt.stack); got != tt.want {
+				t.Errorf("DecidingMethod(%v) = %s, want %s", tt.stack, got, tt.want)
+			}
+		})
 	}
 }
 
-func TestAnEmptyStackHasNoRows(t *testing.T) {
-	s := &narration.ShownStep{}
-	s.Origin = &model.Origin{}
-	if lines := StackLines(*s.Origin, s, 40); lines != nil {
-		t.Errorf("got %v", lines)
+func TestEmptyStackHasNoLines(t *testing.T) {
+	step := &narration.ShownStep{}
+	step.Origin = &model.Origin{}
+
+	if got := StackLines(*step.Origin, step, 40); got != nil {
+		t.Errorf("got lines %v, want none", got)
 	}
 }

@@ -8,26 +8,36 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// setting is a write that replaces the content of a znode.
-func setting(path, before, after string) story.Write {
+// These tests check the pane that lists a step's ZooKeeper writes. The step's tense says whether it
+// is the next step (Imperative) or the last one (PastTense).
+
+// newSetWrite returns a write that replaces the content of a znode.
+func newSetWrite(path, before, after string) story.Write {
 	op := model.Op{Kind: model.OpSet, Path: path, Data: []byte(after)}
-	return story.Write{Times: 1, ZnodeChange: model.ZnodeChange{Op: op, Before: model.Znode{Path: path, Data: []byte(before)}}}
+	old := model.Znode{Path: path, Data: []byte(before)}
+	return story.Write{Times: 1, ZnodeChange: model.ZnodeChange{Op: op, Before: old}}
 }
 
-func TestWritesShowTheMostDetailThatFits(t *testing.T) {
-	s := &narration.ShownStep{Source: narration.StepSource{Tense: narration.Imperative}}
+func TestWritesShowMostDetailThatFits(t *testing.T) {
+	const (
+		before = `{"leader":1,"isr":[1,2],"version":1}`
+		after  = `{"leader":2,"isr":[2],"version":1}`
+	)
+	step := &narration.ShownStep{Source: narration.StepSource{Tense: narration.Imperative}}
 	for n := range int32(2) {
 		path := model.TopicPartitionStatePath(model.TP("orders", n))
-		s.Writes = append(s.Writes, setting(path, `{"leader":1,"isr":[1,2],"version":1}`, `{"leader":2,"isr":[2],"version":1}`))
+		step.Writes = append(step.Writes, newSetWrite(path, before, after))
 	}
-	draw := func(a area) { DrawWrites(a, s) }
-	checkPicture(t, "with room", pictureOf(50, 9, draw), `
+	draw := func(a area) { DrawWrites(a, step) }
+
+	checkScreen(t, render(50, 9, draw), `
 ─ Writes ─ 2 znodes ──────────────────────────────
  set /brokers/topics/orders/partitions/0/state
    isr [1,2] → [2]  leader 1 → 2
  set /brokers/topics/orders/partitions/1/state
    isr [1,2] → [2]  leader 1 → 2`)
-	checkPicture(t, "a small pane", pictureOf(36, 4, draw), `
+
+	checkScreen(t, render(36, 4, draw), `
 ─ Writes ─ 2 znodes ────────────────
  set …/orders/partitions/0/state
    isr [1,2] → [2]  leader 1 → 2
@@ -35,43 +45,64 @@ func TestWritesShowTheMostDetailThatFits(t *testing.T) {
 }
 
 func TestWriteLines(t *testing.T) {
-	refused := setting("/a", `{"x":1}`, `{"x":2}`)
+	refused := newSetWrite("/a", `{"x":1}`, `{"x":2}`)
 	refused.Failure = model.CodeBadVersion
-	for _, c := range []struct {
-		what  string
+	tests := []struct {
+		name  string
 		write story.Write
 		want  string
 	}{
-		{"refused", refused, `
+		{
+			name:  "refused",
+			write: refused,
+			want: `
  set /a
-   refused: BADVERSION`},
-		{"a field comes, and one goes", setting("/a", `{"old":1}`, `{"new":{"x":2}}`), `
+   refused: BADVERSION`,
+		},
+		{
+			name:  "one field added and one removed",
+			write: newSetWrite("/a", `{"old":1}`, `{"new":{"x":2}}`),
+			want: `
  set /a
-   new.x none → 2  old 1 → none`},
-		{"a secret", setting("/config/brokers/1", `{"version":1,"config":{}}`, `{"version":1,"config":{"ssl.key.password":"hunter2"}}`), `
+   new.x none → 2  old 1 → none`,
+		},
+		{
+			name: "secret is masked",
+			write: newSetWrite("/config/brokers/1",
+				`{"version":1,"config":{}}`, `{"version":1,"config":{"ssl.key.password":"hunter2"}}`),
+			want: `
  set /config/brokers/1
-   config.ssl.key.password none → "***"`},
-	} {
-		rows, _ := WriteLines(&story.Effects{Writes: []story.Write{c.write}}, false, 60, 10)
-		checkPicture(t, c.what, pictureOfLines(rows), c.want)
+   config.ssl.key.password none → "***"`,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			const foldTopics, width, height = false, 60, 10
+			lines, _ := WriteLines(&story.Effects{Writes: []story.Write{tt.write}}, foldTopics, width, height)
+			checkScreen(t, renderLines(lines), tt.want)
+		})
 	}
 }
 
-func TestARefusedWriteIsNotCalledWritten(t *testing.T) {
-	s := &narration.ShownStep{Source: narration.StepSource{Tense: narration.PastTense}}
-	s.Writes = []story.Write{setting("/a", `{"x":1}`, `{"x":2}`)}
-	s.Writes[0].Failure = model.CodeBadVersion
-	checkPicture(t, "refused", pictureOf(36, 3, func(a area) { DrawWrites(a, s) }), `
+func TestRefusedWriteIsNotCountedAsWritten(t *testing.T) {
+	step := &narration.ShownStep{Source: narration.StepSource{Tense: narration.PastTense}}
+	step.Writes = []story.Write{newSetWrite("/a", `{"x":1}`, `{"x":2}`)}
+	step.Writes[0].Failure = model.CodeBadVersion
+
+	checkScreen(t, render(36, 3, func(a area) { DrawWrites(a, step) }), `
 ─ Wrote ─ 0 of 1 znode ─────────────
  set /a
    refused: BADVERSION`)
 }
 
-func TestWritesOfISRReportsAreNotCalledNothing(t *testing.T) {
-	s := &narration.ShownStep{Source: narration.StepSource{Tense: narration.Imperative}}
-	s.Add(&model.Record{Step: &model.Log{}})
-	s.Add(&model.Record{Step: &model.Call{Ops: []model.Op{{Kind: model.OpSet}}}, Passed: true, EventSeq: 2})
-	checkPicture(t, "reports", pictureOf(24, 2, func(a area) { DrawWrites(a, s) }), `
+// A step may pass over the writes that leaders' ISR updates cause. The pane doesn't list those, but
+// it must not claim that nothing is written.
+func TestWritesMentionPassedISRUpdates(t *testing.T) {
+	step := &narration.ShownStep{Source: narration.StepSource{Tense: narration.Imperative}}
+	step.Add(&model.Record{Step: &model.Log{}})
+	step.Add(&model.Record{Step: &model.Call{Ops: []model.Op{{Kind: model.OpSet}}}, Passed: true, EventSeq: 2})
+
+	checkScreen(t, render(24, 2, func(a area) { DrawWrites(a, step) }), `
 ─ Writes ───────────────
  only for 1 ISR report`)
 }
