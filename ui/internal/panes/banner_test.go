@@ -6,37 +6,66 @@ import (
 	"kstate/model"
 )
 
+// The banner shows the goal or setup status of a scenario, which is an exercise on a simulated cluster.
 func TestBanner(t *testing.T) {
-	for _, c := range []struct {
-		what     string
+	tests := []struct {
+		name     string
 		scenario model.Scenario
 		want     string
 	}{
-		{"a goal", model.Scenario{Goal: "Delete orders"}, `
+		{
+			name:     "a goal",
+			scenario: model.Scenario{Goal: "Delete orders"},
+			want: `
 Goal: Delete orders                  H hints
-(the view)`},
-		{"a long goal", model.Scenario{Goal: "Delete orders, although one of its brokers is down"}, `
+(the view)`,
+		},
+		{
+			name:     "a long goal",
+			scenario: model.Scenario{Goal: "Delete orders, although one of its brokers is down"},
+			want: `
 Goal: Delete orders, although one of H hints
   its brokers is down
-(the view)`},
-		{"reached", model.Scenario{Goal: "Delete orders", Reached: true}, `
+(the view)`,
+		},
+		{
+			name:     "reached",
+			scenario: model.Scenario{Goal: "Delete orders", Reached: true},
+			want: `
 ✓ Goal reached: Delete orders        H hints
-(the view)`},
-		{"not ready", model.Scenario{Doing: "kill broker 3"}, `
+(the view)`,
+		},
+		{
+			name:     "not ready",
+			scenario: model.Scenario{Doing: "kill broker 3"},
+			want: `
 Setting up: kill broker 3            H hints
-(the view)`},
-		{"failed", model.Scenario{Failed: "line 3: kill broker 9: there is no broker 9"}, `
+(the view)`,
+		},
+		{
+			name:     "failed",
+			scenario: model.Scenario{Failed: "line 3: kill broker 9: there is no broker 9"},
+			want: `
 Setup failed: line 3: kill broker 9: H hints
   there is no broker 9
-(the view)`},
-		{"no goal", model.Scenario{Name: "mine"}, `
+(the view)`,
+		},
+		{
+			name:     "no goal",
+			scenario: model.Scenario{Name: "mine"},
+			want: `
 Scenario: mine                       H hints
-(the view)`},
-	} {
-		got := pictureOf(44, 4, func(a area) {
-			DrawBanner(&a, &model.Frame{Scenario: &c.scenario})
-			a.Put(0, 0, plain, "(the view)")
+(the view)`,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			// DrawBanner shrinks the area, so whatever is drawn next appears below the banner.
+			got := render(44, 4, func(a area) {
+				DrawBanner(&a, &model.Frame{Scenario: &tt.scenario})
+				a.Put(0, 0, plain, "(the view)")
+			})
+			checkScreen(t, got, tt.want)
 		})
-		checkPicture(t, c.what, got, c.want)
 	}
 }

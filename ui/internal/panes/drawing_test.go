@@ -41,14 +41,3 @@ func checkScreen(t *testing.T, got, want string) {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
-
-// Former names, for the test files that still use them.
-var (
-	pictureOf      = render
-	pictureOfLines = renderLines
-)
-
-func checkPicture(t *testing.T, _, got, want string) {
-	t.Helper()
-	checkScreen(t, got, want)
-}

@@ -8,17 +8,26 @@ import (
 	"kstate/model"
 )
 
+// DrawEnsemble puts the table of ZooKeeper servers at the bottom, and returns the area above it.
 func TestEnsemble(t *testing.T) {
-	e := &model.Ensemble{Servers: []model.EnsembleServer{
-		{Address: "zk1:2181", State: model.ServerServing, Role: "leader", Latency: time.Millisecond / 2, MaxLatency: time.Second},
+	ensemble := &model.Ensemble{Servers: []model.EnsembleServer{
+		{
+			Address:    "zk1:2181",
+			State:      model.ServerServing,
+			Role:       "leader",
+			Latency:    time.Millisecond / 2,
+			MaxLatency: time.Second,
+		},
 		{Address: "zk2:2181", State: model.ServerServing},
 		{Address: "zk3:2181", State: model.ServerNotServing},
 	}}
-	got := pictureOf(60, 10, func(a area) {
-		rest := DrawEnsemble(a, e)
+
+	got := render(60, 10, func(a area) {
+		rest := DrawEnsemble(a, ensemble)
 		rest.Put(0, rest.H-1, plain, "(the last row of the rest)")
 	})
-	checkPicture(t, "three servers", strings.TrimLeft(got, "\n"), `
+
+	checkScreen(t, strings.TrimLeft(got, "\n"), `
 (the last row of the rest)
 ─ ZooKeeper ─ 2 of 3 known to be serving ───────────────────
  SERVER    ROLE                       LATENCY AVG / MAX

@@ -6,34 +6,56 @@ import (
 	"kstate/model"
 )
 
-func TestHealthChartSkipsNewPartitionsOnlyAtTheStartOfALab(t *testing.T) {
+// The partitions of a new lab have no leaders until its controller has started. That isn't an outage.
+func TestHealthChartSkipsNewPartitionsOnlyAtLabStart(t *testing.T) {
+	// The chart gets these frames in order, one in each interval.
+	sequence := []struct {
+		state        model.PartitionState // of the cluster's only partition
+		wantRecorded bool
+	}{
+		{model.NewPartition, false},
+		{model.OnlinePartition, true},
+		{model.NewPartition, true},
+	}
 	var chart HealthChart
-	for i, state := range []model.PartitionState{model.NewPartition, model.OnlinePartition, model.NewPartition} {
-		f := &model.Frame{Mode: model.LabMode, Connection: model.Connection{Connected: true}}
-		f.Now = int64(i+1) * IntervalMillis
-		f.Attention = &model.Attention{View: &model.View{}}
-		f.Attention.View.PartitionCounts[state] = 1
-		chart.Record(f)
-		if noted := chart.intervals[f.Now/IntervalMillis%ChartIntervals].number != 0; noted != (i > 0) {
-			t.Errorf("frame %d is in the chart: %t", i, noted)
+	for i, step := range sequence {
+		interval := int64(i + 1)
+		frame := &model.Frame{
+			Mode:       model.LabMode,
+			Now:        interval * IntervalMillis,
+			Connection: model.Connection{Connected: true},
+			Attention:  &model.Attention{View: &model.View{}},
+		}
+		frame.Attention.View.PartitionCounts[step.state] = 1
+
+		chart.Record(frame)
+
+		if got := chart.intervals[interval].number != 0; got != step.wantRecorded {
+			t.Errorf("frame %d (%v): recorded = %t, want %t", i, step.state, got, step.wantRecorded)
 		}
 	}
 }
 
 func TestHealthChartScalesEachSeriesAndLeavesGaps(t *testing.T) {
 	const disconnected = -1
+	offlineByInterval := []int{0, 0, 100, 75, disconnected, disconnected, 25, 0}
+
 	var chart HealthChart
-	f := &model.Frame{Mode: model.ObserveMode, Now: 1000 * IntervalMillis, Attention: &model.Attention{}}
-	f.Attention.UnderReplicated = 3
-	for _, offline := range []int{0, 0, 100, 75, disconnected, disconnected, 25, 0} {
-		f.Now += IntervalMillis
-		f.Attention.Offline = offline
-		f.Connection.Connected = offline != disconnected
-		chart.Record(f)
-		f.Attention.Offline = 0 // an interval keeps its worst count
-		chart.Record(f)
+	frame := &model.Frame{Mode: model.ObserveMode, Now: 1000 * IntervalMillis, Attention: &model.Attention{}}
+	frame.Attention.UnderReplicated = 3
+	for _, offline := range offlineByInterval {
+		frame.Now += IntervalMillis
+		frame.Attention.Offline = offline
+		frame.Connection.Connected = offline != disconnected
+		chart.Record(frame)
+
+		// A recovery within the same interval must not lower its peak.
+		frame.Attention.Offline = 0
+		chart.Record(frame)
 	}
-	checkPicture(t, "after an outage", pictureOf(38, ChartHeight, func(a area) { chart.Draw(a, f) }), `
+
+	// Dots are intervals before the recording began, and blanks are those without a connection.
+	checkScreen(t, render(38, ChartHeight, func(a area) { chart.Draw(a, frame) }), `
 ─ Health ─ partitions, last 6 min ────
  0 offline                    max 100
                                █▄
