@@ -14,11 +14,11 @@ import (
 // and the exit code, so both must be well formed even if the check fails.
 
 func TestNagiosAlwaysGetsOneStatusLine(t *testing.T) {
-	const ok, warning, critical, unknown = nagiosOK, nagiosWarning, nagiosCritical, nagiosUnknown
+	const ok, warning, critical, unknown = 0, 1, 2, 3 // the exit codes that Nagios defines
 	tests := []struct {
 		tree       string
 		args       []string
-		wantState  nagiosState
+		wantExit   int
 		wantPrefix string
 	}{
 		{healthyTree, nil, ok, "KSTATE OK - healthy"},
@@ -40,7 +40,7 @@ func TestNagiosAlwaysGetsOneStatusLine(t *testing.T) {
 		formatLast := runKstate(t, "check", append(args, "--format=nagios")...)
 
 		for _, got := range []commandResult{formatFirst, formatLast} {
-			got.wantExit(int(tt.wantState))
+			got.wantExit(tt.wantExit)
 			if !strings.HasPrefix(got.stdout, tt.wantPrefix) || strings.Count(got.stdout, "\n") != 1 {
 				got.errorf("want a single line that begins with %q", tt.wantPrefix)
 			}

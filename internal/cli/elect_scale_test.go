@@ -114,4 +114,7 @@ func (c *commandTimer) run(b *testing.B, line, lastArg, wantStdout string) {
 	runKstate(b, line, lastArg).wantExit(exitOK).wantInStdout(wantStdout)
 	c.wall += time.Since(start)
 	c.cpu += cpuTime() - cpuBefore
+	if b.Failed() {
+		b.FailNow() // the time of a failed command means nothing
+	}
 }

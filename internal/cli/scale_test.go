@@ -61,7 +61,7 @@ func withoutBroker(znodes []server.Znode, id int32) []server.Znode {
 func TestAuditAllocationsGrowLinearly(t *testing.T) {
 	allocationsFor := func(topics int) int {
 		tree := writeTree(t, treeOf(withoutBroker(clusterOfSize(topics, scalePartitions), 2)))
-		objects, _ := cost.Allocations(func() { runKstate(t, "audit --tree", tree).wantInStdout("artition") })
+		objects, _ := cost.Allocations(func() { mustRunOnTree(t, tree, "audit", "partition") })
 		return objects
 	}
 
