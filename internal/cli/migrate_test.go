@@ -26,8 +26,12 @@ func TestMigrateStatusUntil(t *testing.T) {
 			wantMilestones: "dual-write", wantExit: exitOK, wantExitAfterWait: exitOK,
 		},
 		{
-			name: "minor danger", phase: migrate.DualWrite, safeToFinalize: &yes, danger: migrate.EpochAbove,
+			name: "harmless danger", phase: migrate.DualWrite, safeToFinalize: &yes, danger: migrate.EpochAbove,
 			wantMilestones: "dual-write finalizable", wantExit: exitOK, wantExitAfterWait: exitOK,
+		},
+		{
+			name: "problem that is not urgent", phase: migrate.Waiting, safeToFinalize: &no, danger: migrate.LeftBehind,
+			wantExit: exitFound, wantExitAfterWait: exitOK,
 		},
 		{
 			name: "quorum lost", phase: migrate.Waiting, safeToFinalize: &no, danger: migrate.QuorumLost,
@@ -62,10 +66,11 @@ func TestMigrateStatusUntil(t *testing.T) {
 					t.Errorf("reached %s: got %t, want %t", step, got, want)
 				}
 			}
-			for waited, want := range map[bool]int{false: tt.wantExit, true: tt.wantExitAfterWait} {
-				if got := statusCode(status, waited); got != want {
-					t.Errorf("statusCode(waited=%t) = %d, want %d", waited, got, want)
-				}
+			if got := statusCode(status, false); got != tt.wantExit {
+				t.Errorf("without --until: got exit code %d, want %d", got, tt.wantExit)
+			}
+			if got := statusCode(status, true); got != tt.wantExitAfterWait {
+				t.Errorf("after waiting: got exit code %d, want %d", got, tt.wantExitAfterWait)
 			}
 		})
 	}

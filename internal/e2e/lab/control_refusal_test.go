@@ -150,7 +150,10 @@ func TestControlRejectsBadFlags(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(strings.ReplaceAll(tt.flags, badProperties, "FILE"), func(t *testing.T) {
-			checkStderr(t, tryControl(t, zooKeeper.Addr()+"/x", tt.flags), clitest.ExitUsage, tt.wantStderr)
+			out := tryControl(t, zooKeeper.Addr()+"/x", tt.flags)
+
+			checkStderr(t, out, clitest.ExitUsage, tt.wantStderr)
+			checkOmits(t, "the output", out.Out+out.Err, "hush") // the password in some of the flags
 		})
 	}
 

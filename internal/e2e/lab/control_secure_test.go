@@ -43,6 +43,7 @@ listener.name.out.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.
 	secureAddr := control.Says(`OUT://(\S+)`)[1]
 	control.Says(`anyone who can connect to listener PLAINTEXT can create, change and delete topics`)
 	control.Says(`is the controller`)
+	checkOmits(t, "stderr", control.Errs.String(), "anyone who can connect to listener OUT")
 
 	createScramUser(t, zooKeeper.Store(), "ann", "hush")
 	startBrokers(t, newBrokers(t, zooKeeper.Addr(), "", 1, broker.Settings{}))
