@@ -25,7 +25,7 @@ import (
 // Before it changes a cluster, kstate prints a plan and asks for confirmation. These tests check that
 // whatever the operator needs for that decision is still visible on an 80x24 terminal at the prompt.
 
-// The steps share one simulated cluster, and the later ones change it.
+// Most steps share one simulated cluster, and the later ones change it.
 func TestEveryPromptShowsDecisionOnLastScreen(t *testing.T) {
 	t.Parallel()
 	const topic = "prod.eu-central-1.inventory.reservation-expired.v1"

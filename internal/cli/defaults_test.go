@@ -177,7 +177,7 @@ func TestConnectionFlagPrecedence(t *testing.T) {
 			want: "lab fork=p1,p2 read-rate=1 in prod/P read-only",
 		},
 
-		// Nothing turns read-only mode off.
+		// Either the variable or the context in use is enough for read-only mode.
 		{
 			name: "read-only without a context", line: "READ_ONLY=true kstate state --zookeeper f --context none",
 			want: "state zookeeper=f read-only",

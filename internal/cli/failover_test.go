@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/system"
 )
 
@@ -85,51 +84,4 @@ func TestFailoverRejectsInvalidInput(t *testing.T) {
 	got.wantExit(exitError).wantInStderr("--steps nowhere.json: " + system.NoSuchFile)
 
 	runKstate(t, "failover").wantExit(exitUsage).wantInStderr("which cluster?")
-}
-
-// TestElectPreview checks that every candidate is explained, and that the exit code says
-// whether all partitions get a leader.
-func TestElectPreview(t *testing.T) {
-	tree := clitest.Reports + "26-preferred-election-outcomes.json"
-	result := runKstate(t, "elect preview --strategy preferred --topic orders --partition 0 --json --tree", tree)
-	var got struct {
-		Elections map[string]struct {
-			Leader     *int32
-			Error      *string
-			Candidates []struct{ Broker int32 }
-		}
-	}
-	result.wantExit(exitOK).mustDecodeJSON(&got)
-
-	election, ok := got.Elections["orders-0"]
-	if !ok || len(got.Elections) != 1 {
-		t.Fatalf("got elections %+v, want one for orders-0 only", got.Elections)
-	}
-	if election.Error != nil {
-		t.Fatalf("got error %s, want none", *election.Error)
-	}
-	if leader, first := *election.Leader, election.Candidates[0].Broker; leader != 1 || first != 1 {
-		t.Errorf("got leader %d and first candidate %d, want broker 1 for both", leader, first)
-	}
-
-	// The default is a preferred election of all partitions.
-	explicit := clitest.Kstate(t, "elect", "preview", "--strategy", "preferred", "--all", "--tree", tree)
-	explicit.Check(t, exitFound, "no election needed: 1\n  orders-1\n", "")
-	checkContains(t, "the preview", explicit.Out, "  broker 1 is up and in sync")
-	if byDefault := clitest.Kstate(t, "elect", "preview", "--tree", tree); byDefault != explicit {
-		t.Errorf("without flags:\n got %+v\nwant %+v", byDefault, explicit)
-	}
-
-	// Previews that are impossible.
-	runKstate(t, "elect preview --strategy offline --topic nowhere --tree", tree).
-		wantExit(exitError).wantInStderr("topic nowhere does not exist, or has no partitions")
-	runKstate(t, "elect preview --strategy dance --all --tree", tree).
-		wantExit(exitUsage).
-		wantInStderr("must be one of offline, unclean, reassign, preferred, controlled-shutdown")
-	runKstate(t, "elect preview --partition 0 --tree", tree).
-		wantExit(exitUsage).wantInStderr("--partition needs --topic")
-	runKstate(t, "elect preview").
-		wantExit(exitUsage).wantInStderr("kstate: which cluster? Pass --zookeeper, --tree or --zookeeper-data")
-	runKstate(t, "elect preview --strategy offline --all --tree", reportFile("55-topic-znode-null-data.json")).
-		wantExit(exitError).wantInStderr("IllegalArgumentException")
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"encoding/json"
 	"io"
 	"os"
 	"path/filepath"
@@ -147,4 +148,24 @@ func writeThreeTopicTree(t *testing.T) string {
 		snap.Znodes.Make(path)
 	}
 	return writeTree(t, snap.File())
+}
+
+// A rawTree builds a tree file from literal znode data.
+type rawTree []rawZnode
+
+type rawZnode struct {
+	Path      string `json:"path"`
+	Data      string `json:"data"`
+	Ephemeral bool   `json:"ephemeral,omitempty"`
+}
+
+func (r *rawTree) add(path, data string) { *r = append(*r, rawZnode{Path: path, Data: data}) }
+
+func (r *rawTree) addEphemeral(path, data string) {
+	*r = append(*r, rawZnode{Path: path, Data: data, Ephemeral: true})
+}
+
+func (r *rawTree) encode() string {
+	text, _ := json.Marshal(map[string]any{"format": 1, "znodes": *r}) // strings and booleans can't fail
+	return string(text)
 }

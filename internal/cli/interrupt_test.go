@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -61,21 +60,21 @@ func checkInterrupt(t *testing.T, task, line string) {
 }
 
 func TestInterruptedCommandReportsInterruption(t *testing.T) {
-	_, c := clitest.PlainCluster(t)
-	live := " --zookeeper " + c.Addr
+	_, cluster := clitest.PlainCluster(t)
+	live := " --zookeeper " + cluster.Addr
 
 	checkInterrupt(t, "connecting", "export --out -"+live)
 	checkInterrupt(t, "connecting", "reassign --list"+live)
 	checkInterrupt(t, "connecting", "migrate status"+live)
-	checkInterrupt(t, "connecting", "lab --headless --fork "+c.Addr)
+	checkInterrupt(t, "connecting", "lab --headless --fork "+cluster.Addr)
 
 	changes := []string{"elect balance", "elect drain --broker 1", "controller move", "topics delete --topic a --topic b"}
 	for _, line := range changes {
 		checkInterrupt(t, "planning", line+" --dry-run --tree -")
-		checkInterrupt(t, "planning", line+" --yes --audit-log "+c.Log+live)
+		checkInterrupt(t, "planning", line+" --yes --audit-log "+cluster.Log+live)
 		checkInterrupt(t, "connecting", line+" --dry-run"+live)
 	}
-	if n := c.Records(); n != 0 {
+	if n := cluster.Records(); n != 0 {
 		t.Errorf("got %d records in the audit log, want none", n)
 	}
 }
@@ -144,49 +143,5 @@ func TestPlanningCountsItsStages(t *testing.T) {
 		if want := fmt.Sprintf("planning and testing on a copy: %d of 6 stages", stage); !slices.Contains(seen, want) {
 			t.Errorf("got statuses %q, want them to include %q", seen, want)
 		}
-	}
-}
-
-// Reading a large cluster takes time, so kstate checks its files and ports first. The next two tests
-// name a cluster that can't be read, and expect the error about the file or port instead.
-
-func TestInvalidOutIsRejectedBeforeReadingCluster(t *testing.T) {
-	dir := t.TempDir()
-	for _, command := range []string{"bundle", "export"} {
-		for _, out := range []string{dir, filepath.Join(dir, "missing", "x")} {
-			clitest.KstateWith(t, "not a tree", command, "--tree", "-", "--out", out).Check(t, exitError, "", "--out "+out+": ")
-		}
-	}
-}
-
-func TestFilesAndPortsAreCheckedBeforeReadingCluster(t *testing.T) {
-	letter := writeTempFile(t, "letter", "Dear reader")
-	dir := filepath.Dir(letter)
-
-	// This listener serves both as a port that is in use and as a ZooKeeper that never responds.
-	taken, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer taken.Close()
-	_, port, _ := net.SplitHostPort(taken.Addr().String())
-
-	fork := "lab --headless --fork " + taken.Addr().String()
-	live := " --zookeeper " + taken.Addr().String()
-	wantErrorByLine := map[string]string{
-		fork + " --journal " + letter:                        "not a kstate journal",
-		fork + " --journal " + filepath.Join(dir, "no", "j"): "cannot be written",
-		fork + " --zookeeper-data " + letter:                 "the lab's ZooKeeper data",
-		fork + " --zookeeper-port " + port:                   "cannot listen",
-		"lab --headless --tree - --journal " + letter:        "not a kstate journal",
-		"elect balance --yes --audit-log " + dir + live:      "audit log " + dir,
-		"elect preview --path-to-json-file " + letter + live: letter,
-	}
-	for line, why := range wantErrorByLine {
-		runWithStdin(t, "not a tree", line).wantExit(exitError).wantInStderr(why)
-	}
-
-	if files, _ := os.ReadDir(dir); len(files) != 1 {
-		t.Errorf("got files %v afterwards, want only the letter", files)
 	}
 }

@@ -35,7 +35,7 @@ func TestOutputAdaptsToTerminalAndPipe(t *testing.T) {
 	tests := []struct {
 		line                       string
 		wantOnTerminal, wantInPipe []string // phrases, in this order
-		wantInNeither              string   // "%!" stands for a broken format string
+		wantInNeither              string   // a phrase; "%!" is what a broken format string prints
 	}{
 		{
 			line: "audit",
@@ -104,8 +104,16 @@ func TestOutputAdaptsToTerminalAndPipe(t *testing.T) {
 		},
 		{
 			line: "elect preview",
-			wantOnTerminal: []string{"! 13 leaders will change. 30 blocked, 36 unchanged. No data loss.", "leaders by broker", "+13", "events-6 ", "2 → 1", "events-12", "... and 3 more: --limit 0 shows all",
-				"12 partitions: broker 4 is down"},
+			wantOnTerminal: []string{
+				"! 13 leaders will change. 30 blocked, 36 unchanged. No data loss.",
+				"leaders by broker",
+				"+13",
+				"events-6 ",
+				"2 → 1",
+				"events-12",
+				"... and 3 more: --limit 0 shows all",
+				"12 partitions: broker 4 is down",
+			},
 			wantInPipe: []string{
 				"13 leaders will change.",
 				"2 -> 1",

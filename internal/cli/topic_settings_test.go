@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -121,7 +120,10 @@ func TestTopicsCreateValidatesConfigs(t *testing.T) {
 }
 
 func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
-	const stops, may = "topic-setting-stops-brokers", "topic-setting-may-stop-brokers"
+	const (
+		stopsBrokers   = "topic-setting-stops-brokers"
+		mayStopBrokers = "topic-setting-may-stop-brokers"
+	)
 	const tiered = "--override inter.broker.protocol.version=3.9 --override remote.log.storage.system.enable="
 	tests := []struct {
 		name                  string
@@ -138,7 +140,7 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 			topic:        "orders",
 			config:       "remote.storage.enable=true",
 			flags:        tiered + "false",
-			wantKind:     stops,
+			wantKind:     stopsBrokers,
 			wantSeverity: model.SeverityError,
 			wantRemedy:   "correct remote.storage.enable in /config/topics/orders",
 		},
@@ -147,13 +149,13 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 			broker2Down:  true,
 			topic:        "orders",
 			config:       "remote.storage.enable=true",
-			wantKind:     may,
+			wantKind:     mayStopBrokers,
 			wantSeverity: model.SeverityWarning,
 			wantRemedy:   "correct remote.storage.enable in /config/topics/orders",
 		},
 		{
 			name: "tiered storage is unknown", topic: "orders", config: "remote.storage.enable=true",
-			wantKind: may, wantSeverity: model.SeverityInfo, wantRemedy: "correct remote.storage.enable",
+			wantKind: mayStopBrokers, wantSeverity: model.SeverityInfo, wantRemedy: "correct remote.storage.enable",
 		},
 		{
 			name:        "tiered storage is on",
@@ -174,7 +176,7 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 			broker2Down: true,
 			topic:       "orders",
 			config:      "compression.type=zstd",
-			wantKind:    may, wantSeverity: model.SeverityWarning, wantRemedy: "correct compression.type",
+			wantKind:    mayStopBrokers, wantSeverity: model.SeverityWarning, wantRemedy: "correct compression.type",
 		},
 		{name: "zstd on new brokers", topic: "orders", config: "compression.type=zstd"},
 		{
@@ -182,14 +184,14 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 			oldKafka: true,
 			topic:    "orders",
 			config:   "message.format.version=3.0",
-			wantKind: stops, wantSeverity: model.SeverityError, wantRemedy: "correct message.format.version",
+			wantKind: stopsBrokers, wantSeverity: model.SeverityError, wantRemedy: "correct message.format.version",
 		},
 		{
 			name:     "invalid config of a deleted topic",
 			topic:    "gone",
 			config:   "retention.ms=soon",
 			flags:    tiered + "true",
-			wantKind: stops, wantSeverity: model.SeverityError, wantRemedy: "delete /config/topics/gone",
+			wantKind: stopsBrokers, wantSeverity: model.SeverityError, wantRemedy: "delete /config/topics/gone",
 		},
 		{name: "old brokers ignore a deleted topic", oldKafka: true, topic: "gone", config: "retention.ms=soon"},
 	}
@@ -204,7 +206,9 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 			var report struct{ Problems []model.Finding }
 			runKstate(t, "audit --json "+tt.flags+" --tree", tree).mustDecodeJSON(&report)
 			var got model.Finding
-			i := slices.IndexFunc(report.Problems, func(f model.Finding) bool { return f.Kind == stops || f.Kind == may })
+			i := slices.IndexFunc(report.Problems, func(f model.Finding) bool {
+				return f.Kind == stopsBrokers || f.Kind == mayStopBrokers
+			})
 			if i >= 0 {
 				got = report.Problems[i]
 			}
@@ -215,24 +219,4 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 			runKstate(t, "audit "+tt.flags+" --tree", tree).wantInStdout(tt.wantRemedy)
 		})
 	}
-}
-
-// A rawTree builds a tree file from literal znode data.
-type rawTree []rawZnode
-
-type rawZnode struct {
-	Path      string `json:"path"`
-	Data      string `json:"data"`
-	Ephemeral bool   `json:"ephemeral,omitempty"`
-}
-
-func (r *rawTree) add(path, data string) { *r = append(*r, rawZnode{Path: path, Data: data}) }
-
-func (r *rawTree) addEphemeral(path, data string) {
-	*r = append(*r, rawZnode{Path: path, Data: data, Ephemeral: true})
-}
-
-func (r *rawTree) encode() string {
-	text, _ := json.Marshal(map[string]any{"format": 1, "znodes": *r}) // strings and booleans can't fail
-	return string(text)
 }

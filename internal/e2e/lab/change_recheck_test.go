@@ -86,13 +86,14 @@ func TestCommandWritesConfirmedPlanOrNothing(t *testing.T) {
 			}
 
 			for i := range rounds.Of(2, len(disturbances)) {
+				// The stride is coprime to the number of disturbances, so a thorough run tries each.
 				event := disturbances[(seed+4*i)%len(disturbances)]
 				t.Run(event.name, func(t *testing.T) {
 					got, written := runDisturbed(t, seed, line, event.cause)
 
 					backedOut := !written && len(got) == 0
 					if backedOut && !event.harmless {
-						return
+						return // the plan may have become invalid, so writing nothing is correct
 					}
 					if !maps.Equal(got, want) {
 						t.Errorf("%s made the changes\n%v\nwant the confirmed ones\n%v", line, got, want)

@@ -15,7 +15,7 @@ import (
 )
 
 // An operator who interrupts a command may run it again while the cluster is still working on the
-// first request. The second run must neither report success nor write the change again.
+// first request. The second run must neither report the change as done nor write it again.
 //
 // Unclean elections and cancelled reassignments aren't covered: the controller responds to those
 // requests only when it is done, so they leave no unfinished work.

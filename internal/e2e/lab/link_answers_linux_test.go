@@ -36,10 +36,11 @@ func TestBadNetworkCausesNoFalseAlarms(t *testing.T) {
 	degraded := startLab(t)
 	degraded.killBroker(3)
 	degraded.Settled()
-	clusters := []struct {
+	clusters := []*struct {
 		name       string
 		lab        labCluster
 		wantAlarms bool
+		baselines  [len(healthReporters)]healthReport // the reports over a good network
 	}{
 		{name: "healthy", lab: healthy},
 		{name: "degraded", lab: degraded, wantAlarms: true},
@@ -47,9 +48,8 @@ func TestBadNetworkCausesNoFalseAlarms(t *testing.T) {
 
 	// Get a baseline from each reporter for each cluster.
 	var running sync.WaitGroup
-	var baselines [2][len(healthReporters)]healthReport
-	for i, cluster := range clusters {
-		for j, reporter := range healthReporters {
+	for _, cluster := range clusters {
+		for i, reporter := range healthReporters {
 			startSubtest(t, &running, reporter.name+" of "+cluster.name+" cluster", func(t *testing.T) {
 				got := reporter.run(t, startProxies(t, cluster.lab, networkFault{kind: noFault}))
 				if hasAlarms := len(got.alarms) > 0; hasAlarms != cluster.wantAlarms {
@@ -58,7 +58,7 @@ func TestBadNetworkCausesNoFalseAlarms(t *testing.T) {
 				if !cluster.wantAlarms && !got.complete {
 					t.Errorf("the report is incomplete over a good network:\n%s", got.output)
 				}
-				baselines[i][j] = got
+				cluster.baselines[i] = got
 			})
 		}
 	}
@@ -74,16 +74,17 @@ func TestBadNetworkCausesNoFalseAlarms(t *testing.T) {
 			toBrokers:    seed/16%2 == 1,
 			afterPackets: random.IntN(2) * random.IntN(70), // 0 in half of the rounds
 		}
-		i := random.IntN(len(clusters))
-		j := seed % len(healthReporters)
-		name := fmt.Sprintf("%d %s of %s cluster %+v", seed, healthReporters[j].name, clusters[i].name, fault)
+		cluster := clusters[random.IntN(len(clusters))]
+		reporterIndex := seed % len(healthReporters)
+		reporter := healthReporters[reporterIndex]
+		name := fmt.Sprintf("%d %s of %s cluster %+v", seed, reporter.name, cluster.name, fault)
 
 		slots <- struct{}{}
 		running.Go(func() {
 			defer func() { <-slots }()
 			t.Run(name, func(t *testing.T) {
-				got := healthReporters[j].run(t, startProxies(t, clusters[i].lab, fault))
-				compareWithBaseline(t, got, baselines[i][j])
+				got := reporter.run(t, startProxies(t, cluster.lab, fault))
+				compareWithBaseline(t, got, cluster.baselines[reporterIndex])
 			})
 		})
 	}
