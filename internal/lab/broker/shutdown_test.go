@@ -155,11 +155,17 @@ func TestOldReleaseCannotFindUnregisteredController(t *testing.T) {
 		InterBrokerProtocol:       model.IBP_2_8_IV1,
 		ControlledShutdownRetries: 1,
 	}})
-	metadata := clusterMetadata{controller: controllerID, live: []int32{controllerID}}
-	lab.mustCall(1, withoutBrokerEpoch.updateMetadataInVersion(7, metadata))
+	req := withoutBrokerEpoch.updateMetadataInVersion(7, clusterMetadata{controller: controllerID})
+	req.LiveBrokers = append(req.LiveBrokers, newLiveBroker(controllerID, "127.0.0.1", lab.controller.port()))
+	mustEqual(t, "UpdateMetadata error", codesOf(lab.mustCall(1, req)).top, codeNone)
 	lab.createZnode("/controller", controllerZnode)
 
-	checkShutdownFailed(t, <-lab.stopInBackground(), 1)
+	select {
+	case result := <-lab.stopInBackground():
+		checkShutdownFailed(t, result, 1)
+	case call := <-lab.controller.calls:
+		t.Errorf("the controller got a %T, want no request", call.request)
+	}
 }
 
 func TestKillInterruptsControlledShutdown(t *testing.T) {
