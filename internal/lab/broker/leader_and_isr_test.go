@@ -92,12 +92,14 @@ func TestLeaderAndISRUpdatesExistingReplica(t *testing.T) {
 			wantError: codeInconsistentTopicID,
 		},
 		{
-			name: "lower partition epoch as leader",
-			send: partitionState{tp: tp0, id: topicID, leader: 1, leaderEpoch: 6, partitionEpoch: 6},
+			name:      "lower partition epoch is skipped as leader",
+			send:      partitionState{tp: tp0, id: topicID, leader: 1, leaderEpoch: 6, partitionEpoch: 6},
+			wantError: codeNone,
 		},
 		{
-			name: "lower partition epoch as follower",
-			send: partitionState{tp: tp0, id: topicID, leader: 2, leaderEpoch: 6, partitionEpoch: 6},
+			name:      "lower partition epoch is skipped as follower",
+			send:      partitionState{tp: tp0, id: topicID, leader: 2, leaderEpoch: 6, partitionEpoch: 6},
+			wantError: codeNone,
 		},
 		{
 			name:        "same partition epoch",
@@ -105,8 +107,9 @@ func TestLeaderAndISRUpdatesExistingReplica(t *testing.T) {
 			wantApplied: true,
 		},
 		{
-			name: "no leader",
-			send: partitionState{tp: tp0, id: topicID, leader: model.NoLeader, leaderEpoch: 6, partitionEpoch: 9},
+			name:      "state without a leader is skipped",
+			send:      partitionState{tp: tp0, id: topicID, leader: model.NoLeader, leaderEpoch: 6, partitionEpoch: 9},
+			wantError: codeNone,
 		},
 	}
 	for _, tt := range tests {
@@ -125,7 +128,8 @@ func TestLeaderAndISRUpdatesExistingReplica(t *testing.T) {
 			checkEqual(t, "leader", p.leader, want.leader)
 			checkEqual(t, "leader epoch", p.leaderEpoch, want.leaderEpoch)
 			checkEqual(t, "partition epoch", p.partitionEpoch, want.partitionEpoch)
-			checkEqual(t, "fetching", p.fetching, want.leader != 1)
+			isFollower := want.leader != 1
+			checkEqual(t, "fetching", p.fetching, isFollower)
 		})
 	}
 }
