@@ -67,6 +67,15 @@ func TestGoldenHandshakes(t *testing.T) {
 	})
 }
 
+// The other tests build their requests from these constants, so they wouldn't notice a wrong value.
+func TestGoldenWatchConstants(t *testing.T) {
+	checkEqual(t, "modePersistent", modePersistent, 0)
+	checkEqual(t, "modeRecursive", modeRecursive, 1)
+	checkEqual(t, "watcherTypeChildren", watcherTypeChildren, 1)
+	checkEqual(t, "watcherTypeData", watcherTypeData, 2)
+	checkEqual(t, "watcherTypeAny", watcherTypeAny, 3)
+}
+
 // The reply to a ping (opcode 0xb) has the xid -2, whatever xid the ping had.
 func TestGoldenPing(t *testing.T) {
 	_, addr := startServer(t)
