@@ -84,7 +84,7 @@ func TestCreateInMultiWithInvalidFlags(t *testing.T) {
 	checkHex(t, "reply to createTTL", reply.body, hexBadArgumentsEntry+hexMultiEnd)
 }
 
-func TestOnlyExistsRejectsNULInPath(t *testing.T) {
+func TestExistsRejectsNULInPathButOtherReadsDoNot(t *testing.T) {
 	_, addr := startServer(t)
 	client := newClient(t, addr)
 

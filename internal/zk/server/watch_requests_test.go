@@ -38,7 +38,7 @@ func TestEventPrecedesReplyThatShowsChange(t *testing.T) {
 	}
 }
 
-func TestOnlyExistsSetsWatchOnMissingZnode(t *testing.T) {
+func TestExistsWatchesMissingZnodeButOtherReadsDoNot(t *testing.T) {
 	_, addr := startServer(t)
 	client := newClient(t, addr)
 

@@ -58,6 +58,7 @@ func TestReplyBodyOfEachOperation(t *testing.T) {
 	client.mustCall(OpSetData, setDataBody("/a/b", []byte{}, 0))
 	reply = client.mustCall(OpGetData, readBody("/a/b", noWatch))
 	checkHex(t, "getData of empty data", reply.body[:lengthBytes], "00000000")
+	client.mustCall(OpCheck, versionBody("/a/b", 1))
 
 	// A leaf has an empty list of children, not a null one.
 	reply = client.mustCall(OpGetChildren, readBody("/a", noWatch))
@@ -95,9 +96,16 @@ func TestReplyBodyOfEachOperation(t *testing.T) {
 	// Four znodes were created, and three are built in.
 	reply = client.mustCall(OpCountChildren, pathBody("/"))
 	checkHex(t, "getAllChildrenNumber", reply.body, "00000007")
+}
 
-	// A multiRead continues after an error.
-	reply = client.mustCall(OpMultiRead, multiBody(
+func TestMultiReadContinuesAfterErrorAndSetsNoWatches(t *testing.T) {
+	_, addr := startServer(t)
+	client := newClient(t, addr)
+	client.mustCall(OpCreate, createBody("/a", []byte("xy"), Persistent))
+	client.mustCall(OpCreate, createBody("/a/b", nil, Ephemeral))
+	client.mustCall(OpSetACL, setACLBody("/a", OpenACL, 0)) // raises the aversion to 1
+
+	reply := client.mustCall(OpMultiRead, multiBody(
 		rawRequest{OpGetData, readBody("/a", withWatch)},
 		rawRequest{OpGetChildren, readBody("/none", noWatch)},
 		rawRequest{OpGetChildren, readBody("/a", withWatch)},
@@ -109,8 +117,8 @@ func TestReplyBodyOfEachOperation(t *testing.T) {
 	const hexChildrenEntry = "00000008 00 00000000 00000001 00000001 62" // getChildren, OK, ["b"]
 	checkHex(t, "multiRead: other entries", d.Rest(), hexNoNodeEntry+hexChildrenEntry+hexMultiEnd)
 
-	// It ignores the watch flags.
-	client.mustCall(OpDelete, versionBody("/a/b", 1))
+	// A child watch on /a would fire now.
+	client.mustCall(OpDelete, versionBody("/a/b", 0))
 	client.wantNoEvents()
 }
 
@@ -127,7 +135,8 @@ func TestRepliesToRequestsWithoutPath(t *testing.T) {
 	checkHex(t, "whoAmI", reply.body, "00000001 00000002 6970 00000009 3132372e302e302e31") // [ip 127.0.0.1]
 }
 
-// A write consumes a zxid even if it fails. Other replies carry the latest zxid, except that of auth.
+// A write consumes a zxid even if it fails. The reply to a read carries the latest zxid, and the
+// reply to auth carries 0. quirks_test.go has the exceptions.
 func TestZxidsOfReplies(t *testing.T) {
 	_, addr := startServer(t)
 	client := newClient(t, addr) // zxid 1
