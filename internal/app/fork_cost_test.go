@@ -13,7 +13,7 @@ import (
 // These tests measure the cost of copying a cluster into a lab and running it there. The clusters
 // and helpers are in fork_cluster_test.go.
 
-// A broker without replicas still receives every partition's metadata. That must cost less than one
+// A broker without replicas still receives every partition's metadata. That may cost at most one
 // allocation per partition, or a copy of a large cluster would be too slow.
 func TestBrokersWithoutReplicasAllocateNothingPerPartition(t *testing.T) {
 	const (

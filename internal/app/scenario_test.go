@@ -90,7 +90,8 @@ func TestGoalsAreNotReachedAtStart(t *testing.T) {
 	}
 }
 
-// A goal must accept any solution that does what the goal's text asks for, and no shortcut.
+// A goal must accept any solution that does what the goal's text asks for, and no shortcut. The
+// comment beside a scenario's name gives the requirement that the shortcut violates.
 func TestGoalsAcceptOnlyValidAlternativeSolutions(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
@@ -114,18 +115,21 @@ func TestGoalsAcceptOnlyValidAlternativeSolutions(t *testing.T) {
 				expect eventually topic orders absent
 				restart controller
 				expect eventually epoch 2`,
+			wantReached: false,
 		},
 		{
 			scenario: "offline-restart", // no record may be lost
 			solution: `
 				elect unclean all
 				expect eventually leader orders-0 2`,
+			wantReached: false,
 		},
 		{
 			scenario: "offline-unclean-election", // broker 1 must stay down
 			solution: `
 				start broker 1
 				expect eventually leader orders-0 1`,
+			wantReached: false,
 		},
 		{
 			scenario: "offline-unclean-setting", // only the topic may allow unclean elections
@@ -134,18 +138,21 @@ func TestGoalsAcceptOnlyValidAlternativeSolutions(t *testing.T) {
 				expect eventually leader orders-0 2
 				set unclean.leader.election.enable true of topic orders
 				expect eventually event TopicUncleanLeaderElectionEnable`,
+			wantReached: false,
 		},
 		{
 			scenario: "balancer", // the automatic rebalance must move the leader
 			solution: `
 				elect preferred all
 				expect eventually leader orders-0 1`,
+			wantReached: false,
 		},
 		{
 			scenario: "migration-back-by-hand", // broker 1 must stay down
 			solution: `
 				start broker 1
 				expect eventually broker 1 live`,
+			wantReached: false,
 		},
 	}
 	for _, tt := range tests {
