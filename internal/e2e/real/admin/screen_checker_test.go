@@ -21,7 +21,8 @@ import (
 // A screenChecker checks in the background that kstate keeps up with a changing cluster. It polls
 // ZooKeeper with a client of its own, and reduces the znodes to a realtest.Picture: the counts of
 // partitions and replicas by state, the live brokers and the topics queued for deletion. Each new
-// picture must appear within clitest.Timeout, both in the watcher's frames and in the terminal.
+// picture must appear within clitest.Timeout, both in the watcher's frames and in the terminal,
+// unless a newer one replaces it first.
 type screenChecker struct {
 	t         *testing.T
 	conn      *zk.Conn

@@ -62,6 +62,7 @@ func (c *incidentCluster) checkSummarySince(start logPosition, wantPattern strin
 
 // runIncident runs an incident, and then summarizes what each broker logged during it. The problems
 // that remain to act on must be those that match wantProblems, which are regular expressions.
+// Transient problems are tolerated too.
 func (c *incidentCluster) runIncident(incident func(*incidentCluster), wantProblems ...string) {
 	c.t.Helper()
 	var starts []logPosition

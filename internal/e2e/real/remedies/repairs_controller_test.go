@@ -8,7 +8,8 @@ import (
 	"kstate/model"
 )
 
-// This file has the cases of TestRealRemediesSurviveRestarts for faults that disable the controller.
+// This file has the cases of TestRealRemediesSurviveRestarts for damaged broker and controller znodes,
+// and for ACLs that lock the controller out.
 // r.applyRemedy(phrase, values...) waits until kstate audit offers a remedy that contains the phrase,
 // fills its placeholders with the values, and carries it out. repairs_test.go explains the fields.
 

@@ -11,8 +11,8 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-// If --zookeeper has the wrong chroot, every command must fail and suggest the right one, rather than
-// show an empty cluster. In this test's ZooKeeper, the cluster is under /kafka.
+// If --zookeeper has the wrong chroot, the commands that read the cluster must fail and suggest the
+// right one, rather than show an empty cluster. In this test's ZooKeeper, the cluster is under /kafka.
 func TestRealWrongChrootIsReported(t *testing.T) {
 	c := startRecordedCluster(t, "3.9.2", stepHealthy)
 	address := c.server.Addr
