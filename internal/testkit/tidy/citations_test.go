@@ -38,7 +38,7 @@ func TestCitedTestsExist(t *testing.T) {
 	}
 }
 
-// testFuncNames returns the names of all functions in test files.
+// testFuncNames returns the names of all functions in test files, without methods.
 func testFuncNames(t *testing.T) []string {
 	var names []string
 	for _, file := range goFiles(t) {
@@ -46,7 +46,9 @@ func testFuncNames(t *testing.T) []string {
 			continue
 		}
 		for _, fn := range file.funcs() {
-			names = append(names, fn.Name.Name)
+			if fn.Recv == nil {
+				names = append(names, fn.Name.Name)
+			}
 		}
 	}
 	return names

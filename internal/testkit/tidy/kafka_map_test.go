@@ -16,15 +16,16 @@ import (
 const kafkaMap = "docs/dev/kafka-map.md"
 
 var (
-	// caseReference matches `TestCases/case`. Its group is the case.
-	caseReference = regexp.MustCompile("`TestCases/([^`]+)`")
+	// caseReference matches a test with a case, such as `TestCases/case`. Its group is the case.
+	caseReference = regexp.MustCompile("`Test\\w+/([^`]+)`")
 
 	// fileReference matches `dir/file.go`, optionally followed by functions such as "(first, second)".
 	// Its groups are the file and the list of functions.
 	fileReference = regexp.MustCompile("`([A-Za-z0-9_/.-]+\\.(?:go|md))`(?: \\(([A-Za-z0-9_, ]+)\\))?")
 )
 
-// Every file, function and case that the document mentions must exist.
+// Every file, function and case that the document mentions must exist. TestCitedTestsExist checks the
+// names of the tests.
 func TestKafkaMapReferencesExist(t *testing.T) {
 	funcsByFile := declaredFuncs(t)
 	cases := caseNames(t)
@@ -56,10 +57,13 @@ func TestKafkaMapReferencesExist(t *testing.T) {
 	}
 }
 
-// declaredFuncs returns the names of the functions and methods in each file.
+// declaredFuncs returns the names of the functions and methods in each file, except test files.
 func declaredFuncs(t *testing.T) map[string][]string {
 	funcsByFile := map[string][]string{}
 	for _, file := range goFiles(t) {
+		if file.isTest() {
+			continue
+		}
 		for _, fn := range file.funcs() {
 			funcsByFile[file.path] = append(funcsByFile[file.path], fn.Name.Name)
 		}
