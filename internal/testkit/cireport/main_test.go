@@ -118,8 +118,8 @@ Failed:
 	}
 }
 
-// flakyPackage has tests that fail only on their first run. Each recognizes its second run by a file
-// that it has left behind.
+// Most tests in flakyPackage fail only on their first run. They recognize the second run by a file that
+// they have left behind.
 const flakyPackage = `package busy
 
 	import ("fmt"; "os"; "testing")

@@ -196,8 +196,8 @@ func TestCrashBetweenTestsIsPrinted(t *testing.T) {
 	}
 }
 
-// If a test panics, only that test fails. The others get no result, so that they are run later. If a
-// package exits without a panic, as after a timeout, all running tests fail.
+// If a test panics, it fails along with its parent. The others get no result, so that they are run
+// later. If no single test is to blame, as after a timeout, all running tests fail unless they are paused.
 func TestEarlyExitFailsResponsibleTests(t *testing.T) {
 	// Each case begins with TestA, TestB and TestB/x running, and TestC waiting for its turn.
 	start := []event{
