@@ -27,12 +27,15 @@ func TestProduceGetsNotLeaderError(t *testing.T) {
 	server := startServer(t)
 	for version := int16(3); version <= 9; version++ {
 		t.Run(fmt.Sprint("v", version), func(t *testing.T) {
-			response := roundTrip[*kmsg.ProduceResponse](server.connect(t), newProduceRequest("a", 3, acksAll), version)
+			client := server.connect(t)
+
+			response := roundTrip[*kmsg.ProduceResponse](client, newProduceRequest("a", 3, acksAll), version)
 
 			topic := mustBeSingle(t, response.Topics)
 			checkEqual(t, "topic", topic.Topic, "a")
 			checkEqual(t, "partition", topic.Partitions[0].Partition, 3)
 			checkCode(t, "partition", topic.Partitions[0].ErrorCode, model.ErrNotLeaderOrFollower)
+			client.expectOpen()
 		})
 	}
 }
@@ -56,7 +59,9 @@ func TestFetchGetsNotLeaderError(t *testing.T) {
 
 	for _, version := range []int16{4, 11, 12, 13, 16} {
 		t.Run(fmt.Sprint("v", version), func(t *testing.T) {
-			response := roundTrip[*kmsg.FetchResponse](server.connect(t), request, version)
+			client := server.connect(t)
+
+			response := roundTrip[*kmsg.FetchResponse](client, request, version)
 
 			topic := mustBeSingle(t, response.Topics)
 			if version < 13 {
@@ -65,6 +70,7 @@ func TestFetchGetsNotLeaderError(t *testing.T) {
 				checkEqual(t, "topic ID", topic.TopicID, topicIDA)
 			}
 			checkCode(t, "partition", topic.Partitions[0].ErrorCode, model.ErrNotLeaderOrFollower)
+			client.expectOpen()
 		})
 	}
 }

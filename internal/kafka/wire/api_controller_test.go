@@ -20,13 +20,16 @@ func translateRequest[R model.Request](t *testing.T, server *testServer, request
 }
 
 // translateReply sends request, has the controller reply, and returns what the client gets.
+// The connection must stay open, even if the reply is an error.
 func translateReply[R kmsg.Response](t *testing.T, request kmsg.Request, version int16, reply model.Response) R {
 	t.Helper()
 	server := startServer(t)
 	client := server.connect(t)
 	sent := client.send(request, version)
 	server.replyToNext(t, reply)
-	return receive[R](client, sent)
+	response := receive[R](client, sent)
+	client.expectOpen()
+	return response
 }
 
 func TestElectLeadersPartitionList(t *testing.T) {

@@ -66,6 +66,7 @@ func TestApiVersionsRejectsInvalidSoftwareName(t *testing.T) {
 	response := roundTrip[*kmsg.ApiVersionsResponse](client, request, 3)
 
 	checkCode(t, "ApiVersions", response.ErrorCode, model.ErrInvalidRequest)
+	client.expectOpen()
 }
 
 // A client that is too new gets a response in version 0, which names the versions to retry with.

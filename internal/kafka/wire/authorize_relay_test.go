@@ -14,13 +14,16 @@ import (
 // fake_upstream_test.go). The number that follows a request is its version.
 
 // connectToAuthorizingRelay returns a client that may only configure topic "open" and read group "g".
+// A denial must not close the connection, so it must still be open at the end of the test.
 func connectToAuthorizingRelay(t *testing.T, upstream *fakeUpstream) *testClient {
 	t.Helper()
 	acls := withACLs(t, `
 --allow-principal User:ANONYMOUS --operation AlterConfigs --topic open
 --allow-principal User:ANONYMOUS --operation Read --group g`)
 	relay := &Relay{Versions: relayedVersionsUpTo(20), Dial: upstream.dial}
-	return startServer(t, acls, func(o *ServerOptions) { o.Relay = relay }).connect(t)
+	client := startServer(t, acls, func(o *ServerOptions) { o.Relay = relay }).connect(t)
+	t.Cleanup(client.expectOpen)
+	return client
 }
 
 func TestDeniedRequestIsNotForwarded(t *testing.T) {

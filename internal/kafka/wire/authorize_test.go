@@ -94,6 +94,7 @@ func TestMetadataHidesTopicsWithoutPermission(t *testing.T) {
 
 	// A request by name doesn't reveal whether the topic exists.
 	byName := roundTrip[*kmsg.MetadataResponse](client, newMetadataRequestByName("a", "none"), 12)
+	checkEqual(t, "number of topics by name", len(byName.Topics), 2)
 	for _, topic := range byName.Topics {
 		checkCode(t, "topic by name", topic.ErrorCode, topicDenied)
 		checkEqual(t, "ID of topic by name", topic.TopicID, [16]byte{})

@@ -208,6 +208,12 @@ func (c *testClient) expectClosed() {
 	}
 }
 
+// expectOpen checks that the server still serves the connection.
+func (c *testClient) expectOpen() {
+	c.t.Helper()
+	roundTrip[*kmsg.ApiVersionsResponse](c, kmsg.NewPtrApiVersionsRequest(), 0)
+}
+
 // A sentRequest has what receive needs to read the response to a request.
 type sentRequest struct {
 	correlationID int32
