@@ -27,9 +27,9 @@ func TestAcceptor(t *testing.T) {
 	// The ticket names another key version than the keytab. That must not matter if the key fits.
 	validTicket := issueTicket(serviceKeys, now, now.Add(time.Hour))
 	validTicket.EncPart.KVNO = 3
-	client := must(newInitiator(validTicket))
 
 	t.Run("accepts valid ticket", func(t *testing.T) {
+		client := must(newInitiator(validTicket))
 		server := service.Accept()
 		offer, done, err := server.Next(client.First)
 		if err != nil || done {
@@ -44,8 +44,12 @@ func TestAcceptor(t *testing.T) {
 		finishHandshake(t, client, server, offer)
 	})
 
-	// This subtest replays the first message of the previous one.
 	t.Run("rejects invalid tickets", func(t *testing.T) {
+		client := must(newInitiator(validTicket))
+		if _, _, err := service.Accept().Next(client.First); err != nil {
+			t.Fatalf("first use of the message to be replayed: %v", err)
+		}
+
 		wrongKeyTicket := issueTicket(newKeytab("kafka/h", "two"), now, now.Add(time.Hour))
 		expiredTicket := issueTicket(serviceKeys, now, now.Add(-time.Hour))
 		firstMessages := map[string][]byte{

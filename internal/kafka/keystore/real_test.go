@@ -69,7 +69,7 @@ func TestRealStoresOfOtherTools(t *testing.T) {
 	s := newSample(t)
 	dir := newToolDir(t, s)
 
-	// Later steps convert the output of earlier ones.
+	// Later steps convert the output of earlier ones, so they can't run as separate subtests.
 	steps := []struct{ name, command, outputFile, wantErr string }{
 		{
 			name:       "PKCS12 from openssl",
@@ -111,21 +111,20 @@ func TestRealStoresOfOtherTools(t *testing.T) {
 		},
 	}
 	for _, step := range steps {
-		t.Run(step.name, func(t *testing.T) {
-			store := runTool(t, dir, step.command, step.outputFile)
+		t.Log(step.name)
+		store := runTool(t, dir, step.command, step.outputFile)
 
-			identities, err := Identities(store, toolPassword, toolPassword)
-			if step.wantErr != "" {
-				if err == nil || !strings.Contains(err.Error(), step.wantErr) {
-					t.Errorf("got error %v, want one containing %q", err, step.wantErr)
-				}
-				return
+		identities, err := Identities(store, toolPassword, toolPassword)
+		if step.wantErr != "" {
+			if err == nil || !strings.Contains(err.Error(), step.wantErr) {
+				t.Errorf("got error %v, want one containing %q", err, step.wantErr)
 			}
-			if err != nil {
-				t.Fatal(err)
-			}
-			s.checkIdentity(t, identities)
-		})
+			continue
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.checkIdentity(t, identities)
 	}
 }
 
