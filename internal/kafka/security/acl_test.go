@@ -118,7 +118,8 @@ func TestAllowsSome(t *testing.T) {
 		{name: "matching rule", allow: "--allow-principal User:a --operation Write --topic x", want: true},
 		{name: "other operation", allow: "--allow-principal User:a --operation Read --topic x", want: false},
 		{name: "other user", allow: "--allow-principal User:b --operation Write --topic x", want: false},
-		{name: "other resource type", allow: "--allow-principal User:a --operation Read --group x", want: false},
+		{name: "other resource type", allow: "--allow-principal User:a --operation All --group x", want: false},
+		{name: "other operation and type", allow: "--allow-principal User:a --operation Read --group x", want: false},
 		{
 			name:  "only allowed topic is denied",
 			allow: "--allow-principal User:a --topic x",
