@@ -148,6 +148,8 @@ func TestLeaderChangeEpisodeKeepsItsEffects(t *testing.T) {
 	second := mustHaveEpisodes(t, h.History, 3)[1]
 	checkEqual(t, "Event", second.Event, nil)
 	checkEqual(t, "znode changes", second.Seen, 1)
-	checkEqual(t, "number of effects", len(second.Effects), 1)
+	if len(second.Effects) != 1 {
+		t.Fatalf("got effects %+v, want one", second.Effects)
+	}
 	checkEqual(t, "moved partitions", second.Effects[0].Count, 1)
 }

@@ -78,7 +78,9 @@ func TestEpisodesOutliveTheirRecords(t *testing.T) {
 	event := episodes[0]
 	checkEqual(t, "first record", event.First, 3)
 	checkEqual(t, "last record", event.Last, 1005)
-	checkEqual(t, "number of effects", len(event.Effects), 1)
+	if len(event.Effects) != 1 {
+		t.Fatalf("got effects %+v, want one", event.Effects)
+	}
 	checkEqual(t, "moved replicas", event.Effects[0].Count, 1000)
 	checkEqual(t, "brokers", event.Effects[0].Brokers, []int32{2, 3})
 	checkEqual(t, "second episode", episodes[1].Input.String(), "meanwhile")

@@ -44,6 +44,7 @@ func TestWalksMatchIterators(t *testing.T) {
 		for topic := view.LastTopic(); topic != nil; topic = view.TopicBefore(topic.Name) {
 			backward = append(backward, topic.Name)
 		}
+		checkEqual(t, "number of topics from the iterator", len(want), view.TopicCount)
 		checkWalks(t, "topics", forward, backward, want)
 	})
 
@@ -72,6 +73,7 @@ func TestWalksMatchIterators(t *testing.T) {
 		for name, ok := set.Last(); ok; name, ok = set.Before(name) {
 			backward = append(backward, name)
 		}
+		checkEqual(t, "length of Slice", len(set.Slice()), set.Len())
 		checkWalks(t, "TopicsToBeDeleted", forward, backward, set.Slice())
 	})
 }
