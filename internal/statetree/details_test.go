@@ -244,8 +244,8 @@ func TestDetailsCompareMemoryAndZooKeeper(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			tree := newTree(tt.changes...)
 			for _, want := range tt.want {
+				tree := newTree(tt.changes...)
 				if got := formatValue(tree.Details(want.row), want.label); got != want.text {
 					t.Errorf("%q of %s: got %q, want %q", want.label, want.row, got, want.text)
 				}

@@ -184,8 +184,8 @@ func TestSummary(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			tree := newTree(tt.changes...)
 			for row, want := range tt.want {
+				tree := newTree(tt.changes...)
 				if got := formatPhrases(tree.Summary(row)...); got != want {
 					t.Errorf("Summary(%s) = %q, want %q", row, got, want)
 				}
@@ -276,8 +276,8 @@ func TestChildren(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			tree := newTree(tt.changes...)
 			for row, want := range tt.want {
+				tree := newTree(tt.changes...)
 				var got []string
 				for child := range tree.Children(row) {
 					got = append(got, strings.TrimSpace(tree.Name(child)+" "+formatPhrases(tree.Summary(child)...)))
