@@ -267,7 +267,12 @@ func TestReconnectRejectsDifferentSession(t *testing.T) {
 	// The first connection opens session 0x63 and breaks at the first getData. Later ones offer 0x1234.
 	srv := &scriptedServer{
 		handshake: handshakeFrame(validTimeoutMillis, 0x63, validPasswordLength),
-		reply:     onceAfterConnecting(respondWithFrame(rawFrame(0, nil))),
+		reply: func(xid, op int32) []byte {
+			if op != opGetData {
+				return nil
+			}
+			return rawFrame(0, nil)
+		},
 	}
 	conn := mustDial(t, Options{Servers: "bad", Dialer: srv.dialContext})
 

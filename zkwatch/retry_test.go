@@ -125,8 +125,9 @@ func errorOfFirst(conn *Conn, ops ...model.Op) error {
 func TestFailedReadsAreRetried(t *testing.T) {
 	for name, readTopics := range topicReaders {
 		// In a tree, the first read of a parent gets its data and the second lists its children.
+		// A reader that reads the parent only once meets no fault if that read is skipped.
 		for skip := range 2 {
-			t.Run(fmt.Sprintf("%s/read %d fails", name, skip+1), func(t *testing.T) {
+			t.Run(fmt.Sprintf("%s/skip %d", name, skip), func(t *testing.T) {
 				t.Parallel()
 				forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
 					srv.seed("/brokers/topics/a=1")
