@@ -40,10 +40,10 @@ func (c *candidate) run() bool {
 
 // renew opens the session after an expired one, when the Expire event has ended.
 func (c *candidate) renew() bool {
-	if !c.expired || c.engine.At() != nil {
+	if !c.sessionExpired || c.engine.At() != nil {
 		return false
 	}
-	c.expired = false
+	c.sessionExpired = false
 	c.world.Renew()
 	c.lab.broker(c.id).session = c.world.Session
 	return true
@@ -53,8 +53,8 @@ func (c *candidate) renew() bool {
 func (c *candidate) Perform(s model.Step) model.Result {
 	switch s := s.(type) {
 	case *model.Call:
-		if c.lab.onCall != nil {
-			if r := c.lab.onCall(c, s); r != nil {
+		if c.lab.intercept != nil {
+			if r := c.lab.intercept(c, s); r != nil {
 				return *r
 			}
 		}
@@ -79,10 +79,10 @@ func (c *candidate) Perform(s model.Step) model.Result {
 	case *model.Link:
 		delete(c.channels, s.Broker.ID)
 		if s.Up {
-			c.channels[s.Broker.ID] = &channel{}
+			c.channels[s.Broker.ID] = &brokerChannel{}
 		}
 	case *model.Elect:
-		c.lab.unclean += engine.CountUncleanElections([]model.Step{s})
+		c.lab.uncleanElections += engine.CountUncleanElections([]model.Step{s})
 	case *model.End:
 		if s.Err != nil {
 			c.lastEventError = s.Err
@@ -99,8 +99,8 @@ func (c *candidate) Perform(s model.Step) model.Result {
 // injectFaults makes a call fail, or lets a leader write before it.
 func (c *candidate) injectFaults(call *model.Call) *model.Result {
 	for _, f := range c.faults {
-		if r := engine.FaultResult(call, f.op, f.error); r != nil && f.times > 0 {
-			f.times--
+		if r := engine.FaultResult(call, f.zkOp, f.errorName); r != nil && f.remaining > 0 {
+			f.remaining--
 			r.At = c.world.Now
 			return r
 		}
@@ -109,18 +109,18 @@ func (c *candidate) injectFaults(call *model.Call) *model.Result {
 		return nil
 	}
 
-	for _, w := range c.writes {
+	for _, w := range c.concurrentWrites {
 		path := model.TopicPartitionStatePath(w.tp)
-		if w.times > 0 && slices.ContainsFunc(call.Ops, func(o model.Op) bool { return o.Path == path }) {
-			w.times--
-			c.lab.writeState(w.tp, w.isr)
+		if w.remaining > 0 && slices.ContainsFunc(call.Ops, func(o model.Op) bool { return o.Path == path }) {
+			w.remaining--
+			c.lab.writeStateAsLeader(w.tp, w.isr)
 		}
 	}
 	return nil
 }
 
-// writeState lets a leader write its state znode, with a new ISR if isr is not nil.
-func (l *lab) writeState(tp model.TopicPartition, isr []int32) {
+// writeStateAsLeader lets a leader write its state znode, with a new ISR if isr is not nil.
+func (l *lab) writeStateAsLeader(tp model.TopicPartition, isr []int32) {
 	path := model.TopicPartitionStatePath(tp)
 	data, _, _ := l.store.Get(path)
 	state, ok, err := model.DecodePartitionState(path, data)
@@ -136,26 +136,26 @@ func (l *lab) writeState(tp model.TopicPartition, isr []int32) {
 // deliver sends the next requests to a broker, unless it is down or delays an answer.
 func (c *candidate) deliver(broker int32) {
 	ch, s := c.channels[broker], c.lab.broker(broker)
-	for ch != nil && ch.held == nil && s.up && len(ch.queue) > 0 {
+	for ch != nil && ch.heldResponse == nil && s.up && len(ch.queue) > 0 {
 		request := ch.queue[0]
 		ch.queue = ch.queue[1:]
-		c.lab.received[broker] = append(c.lab.received[broker], received{request, c.lab.epochs[broker]})
-		answer := &model.Responded{Broker: broker, Request: request, Response: s.answer(request)}
-		if s.hold[apiName(request)] {
-			ch.held = answer
+		c.lab.received[broker] = append(c.lab.received[broker], receivedRequest{request, c.lab.brokerEpochs[broker]})
+		answer := &model.Responded{Broker: broker, Request: request, Response: s.respond(request)}
+		if s.heldAPIs[apiName(request)] {
+			ch.heldResponse = answer
 			return
 		}
 		c.world.Push(answer)
 	}
 }
 
-// release sends the answers that a broker has delayed.
-func (l *lab) release(broker int32) {
-	clear(l.broker(broker).hold)
+// releaseResponses sends the answers that a broker has delayed.
+func (l *lab) releaseResponses(broker int32) {
+	clear(l.broker(broker).heldAPIs)
 	for _, c := range l.candidates {
-		if ch := c.channels[broker]; ch != nil && ch.held != nil {
-			c.world.Push(ch.held)
-			ch.held = nil
+		if ch := c.channels[broker]; ch != nil && ch.heldResponse != nil {
+			c.world.Push(ch.heldResponse)
+			ch.heldResponse = nil
 			c.deliver(broker)
 		}
 	}
@@ -173,8 +173,8 @@ func apiName(request model.ControlRequest) string {
 	}
 }
 
-// answer is a success, unless the case has set an error.
-func (s *fakeBroker) answer(r model.ControlRequest) model.ControlResponse {
+// respond is a success, unless the case has set an error.
+func (s *fakeBroker) respond(r model.ControlRequest) model.ControlResponse {
 	api := apiName(r)
 	out := model.ControlResponse{Error: s.errors[api]}
 	add := func(tp model.TopicPartition) {

@@ -25,89 +25,89 @@ import (
 // several processes that can become the controller, each with its own session, and
 // brokers that answer every request.
 type lab struct {
-	t             tester
-	maxSteps      int                                                // how many steps a controller may take before it counts as stuck
-	onCall        func(c *candidate, call *model.Call) *model.Result // may answer a call instead of ZooKeeper; can be nil
-	store         *server.Store
-	config        map[string]string // of controllers that start later
-	candidates    []*candidate      // in the order of their start
-	brokers       map[int32]*fakeBroker
-	epochs        map[int32]int64 // of each broker's registration, as last read between two steps
-	received      map[int32][]received
-	unclean       int // unclean elections, with failed attempts, as Kafka's meter counts them
-	lastTopicID   uint64
-	lastRequestID uint64
-	pending       []pendingCall // requests whose answers a later step wants to see
+	t                labReporter
+	maxSteps         int                                                // how many steps a controller may take before it counts as stuck
+	intercept        func(c *candidate, call *model.Call) *model.Result // may answer a call instead of ZooKeeper; can be nil
+	store            *server.Store
+	config           map[string]string // of controllers that start later
+	candidates       []*candidate      // in the order of their start
+	brokers          map[int32]*fakeBroker
+	brokerEpochs     map[int32]int64 // of each broker's registration, as last read between two steps
+	received         map[int32][]receivedRequest
+	uncleanElections int // unclean elections, with failed attempts, as Kafka's meter counts them
+	lastTopicID      uint64
+	lastRequestID    uint64
+	pending          []sentRequest // requests whose answers a later step wants to see
 }
 
-// received is a request that a broker has got.
-type received struct {
+// receivedRequest is a request that a broker has got.
+type receivedRequest struct {
 	request model.ControlRequest
 	epoch   int64 // of the broker's registration at that time
 }
 
 // fakeBroker is a broker: its session, and how it answers.
 type fakeBroker struct {
-	id      int32
-	session int64 // 0: down
-	port    int32
-	rack    string
-	up      bool
-	hold    map[string]bool             // by api: whether the broker delays its answers
-	errors  map[string]model.KafkaError // by api, or api and partition
+	id       int32
+	session  int64 // 0: down
+	port     int32
+	rack     string
+	up       bool
+	heldAPIs map[string]bool             // by api: whether the broker delays its answers
+	errors   map[string]model.KafkaError // by api, or api and partition
 }
 
 // candidate is a process that can become the controller. It is also the environment of
 // its engine.
 type candidate struct {
-	lab            *lab
-	id             int32
-	engine         *engine.Engine
-	world          *world.World
-	channels       map[int32]*channel
-	responses      map[uint64]model.Response
-	paused         bool
-	lastEventError error // of the last event that failed
-	expired        bool  // the next session begins when the Expire event has ended
-	faults         []*fault
-	writes         []*concurrentWrite
+	lab              *lab
+	id               int32
+	engine           *engine.Engine
+	world            *world.World
+	channels         map[int32]*brokerChannel
+	responses        map[uint64]model.Response
+	paused           bool
+	lastEventError   error // of the last event that failed
+	sessionExpired   bool  // the next session begins when the Expire event has ended
+	faults           []*zkFault
+	concurrentWrites []*concurrentWrite
 }
 
-// channel is the queue of requests for one broker. Only one request is sent at a time.
-type channel struct {
-	queue []model.ControlRequest
-	held  *model.Responded // the answer that the broker delays
+// brokerChannel is the queue of requests for one broker. Only one request is sent at a time.
+type brokerChannel struct {
+	queue        []model.ControlRequest
+	heldResponse *model.Responded // the answer that the broker delays
 }
 
-// fault makes the next calls of one kind fail.
-type fault struct {
-	op, error string
-	times     int
+// zkFault makes the next calls of one kind fail.
+type zkFault struct {
+	zkOp, errorName string
+	remaining       int
 }
 
 // concurrentWrite lets a leader write its state just before the controller does.
 type concurrentWrite struct {
-	tp    model.TopicPartition
-	isr   []int32 // nil: unchanged
-	times int
+	tp        model.TopicPartition
+	isr       []int32 // nil: unchanged
+	remaining int
 }
 
-// tester has the methods of a test that a lab needs.
-type tester interface {
+// labReporter has the methods of a test that a lab needs.
+type labReporter interface {
 	Helper()
 	Cleanup(func())
 	Errorf(format string, args ...any)
 	Fatalf(format string, args ...any)
 }
 
-func newLab(t tester) *lab {
+func newLab(t labReporter) *lab {
 	l := &lab{
-		t:        t,
-		maxSteps: 1_000_000,
-		config:   map[string]string{},
-		brokers:  map[int32]*fakeBroker{},
-		epochs:   map[int32]int64{},
-		received: map[int32][]received{},
+		t:            t,
+		maxSteps:     1_000_000,
+		config:       map[string]string{},
+		brokers:      map[int32]*fakeBroker{},
+		brokerEpochs: map[int32]int64{},
+		received:     map[int32][]receivedRequest{},
 	}
 	l.store = server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(1) }})
 	for _, p := range model.PersistentPaths() {
@@ -197,7 +197,7 @@ func (l *lab) newTopicID() (id model.Uuid) {
 func (l *lab) broker(id int32) *fakeBroker {
 	s := l.brokers[id]
 	if s == nil {
-		s = &fakeBroker{id: id, port: 9092 + id, hold: map[string]bool{}, errors: map[string]model.KafkaError{}}
+		s = &fakeBroker{id: id, port: 9092 + id, heldAPIs: map[string]bool{}, errors: map[string]model.KafkaError{}}
 		l.brokers[id] = s
 	}
 	return s
@@ -219,15 +219,15 @@ func (l *lab) register(s *fakeBroker, session int64) {
 	}
 	s.session = session
 	s.up = true
-	l.refreshEpoch(s.id)
+	l.refreshBrokerEpoch(s.id)
 }
 
-// refreshEpoch saves the epoch of a broker's registration, if there is one.
-func (l *lab) refreshEpoch(id int32) int64 {
+// refreshBrokerEpoch saves the epoch of a broker's registration, if there is one.
+func (l *lab) refreshBrokerEpoch(id int32) int64 {
 	if stat, code := l.store.Exists(model.BrokerIDPath(id)); code == server.OK {
-		l.epochs[id] = stat.Czxid
+		l.brokerEpochs[id] = stat.Czxid
 	}
-	return l.epochs[id]
+	return l.brokerEpochs[id]
 }
 
 func (l *lab) startBroker(id int32) {
@@ -251,7 +251,7 @@ func (l *lab) startCandidate(id int32) error {
 	s := l.broker(id)
 	cfg.Registration = s.registration()
 	c := &candidate{lab: l, id: id, engine: engine.New(cfg), world: world.New(world.Options{Store: l.store}),
-		channels: map[int32]*channel{}, responses: map[uint64]model.Response{}}
+		channels: map[int32]*brokerChannel{}, responses: map[uint64]model.Response{}}
 	l.register(s, c.world.Session)
 	l.candidates = append(l.candidates, c)
 	c.world.Push(&model.Started{})
@@ -260,15 +260,15 @@ func (l *lab) startCandidate(id int32) error {
 
 // stopCandidate lets the controller resign, and then ends its session.
 func (l *lab) stopCandidate(c *candidate) {
-	l.shutDown(c)
+	l.stopEngine(c)
 	broker := l.broker(c.id)
 	broker.up = false
 	broker.session = 0
 	l.store.CloseSession(c.world.Session)
 }
 
-// shutDown stops a controller, but not the session of its broker.
-func (l *lab) shutDown(c *candidate) {
+// stopEngine stops a controller, but not the session of its broker.
+func (l *lab) stopEngine(c *candidate) {
 	c.paused = false
 	c.world.Push(&model.Stopping{})
 	for c.run() {

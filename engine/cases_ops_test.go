@@ -103,7 +103,7 @@ var clusterOps = map[string]func(*lab, *traceStep) error{
 	}),
 	"hold_responses": holdResponses,
 	"release_responses": func(l *lab, s *traceStep) error {
-		l.release(s.Broker)
+		l.releaseResponses(s.Broker)
 		return nil
 	},
 	"set_response_error":         setResponseError,
@@ -114,7 +114,7 @@ var clusterOps = map[string]func(*lab, *traceStep) error{
 	},
 	"expire_session":         expireSession,
 	"concurrent_state_write": onActive(concurrentStateWrite),
-	"zk_fault":               onActive(zkFault),
+	"zk_fault":               onActive(opZooKeeperFault),
 	"set_config":             setConfig,
 	"check":                  func(*lab, *traceStep) error { return nil },
 }
@@ -179,7 +179,7 @@ func expireSession(l *lab, s *traceStep) error {
 		return nil
 	}
 	c.world.Expire()
-	c.expired = true
+	c.sessionExpired = true
 	return nil
 }
 
@@ -290,7 +290,7 @@ func isrChange(l *lab, s *traceStep) error {
 
 	var tps []model.TopicPartition
 	for _, t := range targets {
-		l.writeState(t.TopicPartition, t.Target)
+		l.writeStateAsLeader(t.TopicPartition, t.Target)
 		tps = append(tps, t.TopicPartition)
 	}
 	if s.Notify == nil || *s.Notify {
@@ -315,7 +315,7 @@ func setTopicConfig(l *lab, s *traceStep) error {
 
 func holdResponses(l *lab, s *traceStep) error {
 	for _, api := range s.APIs {
-		l.broker(s.Broker).hold[api] = true
+		l.broker(s.Broker).heldAPIs[api] = true
 	}
 	return nil
 }
@@ -355,15 +355,15 @@ func concurrentStateWrite(c *candidate, s *traceStep) error {
 	if err != nil {
 		return err
 	}
-	c.writes = append(c.writes, &concurrentWrite{tp, s.ISR, s.times()})
+	c.concurrentWrites = append(c.concurrentWrites, &concurrentWrite{tp, s.ISR, s.times()})
 	return nil
 }
 
-func zkFault(c *candidate, s *traceStep) error {
+func opZooKeeperFault(c *candidate, s *traceStep) error {
 	if err := engine.ValidateFault(s.ZkOp, s.Error); err != nil {
 		return err
 	}
-	c.faults = append(c.faults, &fault{s.ZkOp, s.Error, s.times()})
+	c.faults = append(c.faults, &zkFault{s.ZkOp, s.Error, s.times()})
 	return nil
 }
 

@@ -35,7 +35,7 @@ var caseFailures = []struct {
 	}},
 	{"SESSIONEXPIRED", anyCall, func(c *candidate, _ *model.Call) *model.Result {
 		c.world.Expire()
-		c.expired = true
+		c.sessionExpired = true
 		return &model.Result{At: c.world.Now, Code: model.CodeSessionExpired}
 	}},
 }
@@ -104,8 +104,8 @@ func playTrace(l *lab, c *traceCase) {
 			if _, err := l.performStep(&c.Steps[i]); err != nil {
 				return
 			}
-			for id := range l.epochs {
-				l.refreshEpoch(id)
+			for id := range l.brokerEpochs {
+				l.refreshBrokerEpoch(id)
 			}
 			l.runUntilIdle()
 		}
@@ -146,7 +146,7 @@ func TestEveryCallOfEveryCaseFails(t *testing.T) {
 func failCalls(t *testing.T, id string, c *traceCase) int {
 	calls := 0
 	l := newLenientLab(t, id)
-	l.onCall = func(*candidate, *model.Call) *model.Result {
+	l.intercept = func(*candidate, *model.Call) *model.Result {
 		calls++
 		return nil
 	}
@@ -162,7 +162,7 @@ func failCalls(t *testing.T, id string, c *traceCase) int {
 			runs++
 			n := 0
 			l := newLenientLab(t, name)
-			l.onCall = func(who *candidate, call *model.Call) *model.Result {
+			l.intercept = func(who *candidate, call *model.Call) *model.Result {
 				n++
 				if n != at || !failure.when(call) {
 					return nil

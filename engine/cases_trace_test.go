@@ -43,8 +43,8 @@ func runTrace(t *testing.T, c *traceCase) {
 		if err != nil {
 			t.Fatalf("step %d (%s): %v", i, s.Op, err)
 		}
-		for id := range l.epochs {
-			l.refreshEpoch(id)
+		for id := range l.brokerEpochs {
+			l.refreshBrokerEpoch(id)
 		}
 		after := l.snapshot()
 		where := fmt.Sprintf("step %d (%s)", i, s.Op)
@@ -80,23 +80,23 @@ func (l *lab) startCluster(c *traceCase) {
 // performStep runs one op and waits until the cluster is at rest. It returns the answer to a
 // request.
 func (l *lab) performStep(s *traceStep) (any, error) {
-	var asked pendingCall
+	var asked sentRequest
 	switch {
 	case clusterOps[s.Op] != nil:
 		if err := clusterOps[s.Op](l, s); err != nil {
 			return nil, err
 		}
-	case callOps[s.Op] != nil:
+	case requestOps[s.Op] != nil:
 		var err error
-		if asked, err = l.call(s); err != nil {
+		if asked, err = l.sendRequest(s); err != nil {
 			return nil, err
 		}
 	case s.Op == "shutdown_with_pending":
-		response, err := l.shutdownWithPending(s)
+		response, err := l.shutDownWithPendingRequests(s)
 		l.runUntilIdle()
 		return response, err
 	case s.Op == "illegal_state":
-		return l.illegalState(s)
+		return l.causeIllegalState(s)
 	case s.Op == "await_response":
 		l.runUntilIdle()
 		if len(l.pending) == 0 {

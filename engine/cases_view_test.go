@@ -26,7 +26,7 @@ type labSnapshot struct {
 }
 
 func (l *lab) snapshot() *labSnapshot {
-	p := &labSnapshot{tree: map[string]server.Value{}, controller: engine.Object{"id": nil, "epoch": nil}, unclean: l.unclean}
+	p := &labSnapshot{tree: map[string]server.Value{}, controller: engine.Object{"id": nil, "epoch": nil}, unclean: l.uncleanElections}
 	l.store.Walk("/", func(path string, data []byte, stat server.Stat) bool {
 		if !strings.HasPrefix(path, "/zookeeper") && path != "/" {
 			p.tree[path] = server.Value{Data: slices.Clone(data), Stat: stat}

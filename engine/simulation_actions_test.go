@@ -115,8 +115,8 @@ func (s *simulation) send(request model.Request) uint64 {
 
 // notify creates a notification with a sequence number.
 func (s *simulation) notify(parent, prefix string, data []byte) {
-	s.seq++
-	s.putZnode(fmt.Sprintf("%s/%s%010d", parent, prefix, s.seq), data)
+	s.lastNotification++
+	s.putZnode(fmt.Sprintf("%s/%s%010d", parent, prefix, s.lastNotification), data)
 }
 
 // proposeISR lets the leader of a partition propose an ISR. The leader knows the current
@@ -202,7 +202,7 @@ func partition0(topic string) model.TopicPartition { return model.TP(topic, 0) }
 
 // brokerEpoch is the epoch that the broker sends.
 func (l *lab) brokerEpoch(s *traceStep) (int64, error) {
-	current := l.refreshEpoch(s.Broker)
+	current := l.refreshBrokerEpoch(s.Broker)
 	switch s.BrokerEpoch {
 	case "", "current":
 		return current, nil

@@ -31,11 +31,11 @@ type reporter interface {
 //	s.wantLeader(orders0, 1)
 type simulation struct {
 	testbed
-	initialConfig engine.Config
-	checker       *invariants.Checker
-	session       map[int32]int64 // the ZooKeeper session of each broker that is up
-	lastRequestID uint64
-	seq           int // the sequence number of the latest notification znode
+	initialConfig    engine.Config
+	checker          *invariants.Checker
+	session          map[int32]int64 // the ZooKeeper session of each broker that is up
+	lastRequestID    uint64
+	lastNotification int // the sequence number of the latest notification znode
 
 	// How the brokers respond.
 	holdResponses  bool                       // whether requests wait in heldRequests
