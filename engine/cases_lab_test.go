@@ -40,23 +40,6 @@ type lab struct {
 	pending          []sentRequest // requests whose answers a later step wants to see
 }
 
-// receivedRequest is a request that a broker has got.
-type receivedRequest struct {
-	request model.ControlRequest
-	epoch   int64 // of the broker's registration at that time
-}
-
-// fakeBroker is a broker: its session, and how it answers.
-type fakeBroker struct {
-	id       int32
-	session  int64 // 0: down
-	port     int32
-	rack     string
-	up       bool
-	heldAPIs map[string]bool             // by api: whether the broker delays its answers
-	errors   map[string]model.KafkaError // by api, or api and partition
-}
-
 // candidate is a process that can become the controller. It is also the environment of
 // its engine.
 type candidate struct {
@@ -192,54 +175,6 @@ func (l *lab) newTopicID() (id model.Uuid) {
 	id[0] = 1
 	binary.BigEndian.PutUint64(id[8:], l.lastTopicID)
 	return id
-}
-
-func (l *lab) broker(id int32) *fakeBroker {
-	s := l.brokers[id]
-	if s == nil {
-		s = &fakeBroker{id: id, port: 9092 + id, heldAPIs: map[string]bool{}, errors: map[string]model.KafkaError{}}
-		l.brokers[id] = s
-	}
-	return s
-}
-
-func (s *fakeBroker) registration() []byte {
-	return model.EncodeBroker(&model.Broker{ID: s.id, Rack: s.rack, Endpoints: engine.LocalEndpoints(s.port)}, 5, -1, 1)
-}
-
-// register creates and sets the broker's znode in one transaction, as Kafka does.
-func (l *lab) register(s *fakeBroker, session int64) {
-	path := model.BrokerIDPath(s.id)
-	rs, _ := l.store.Multi(session, []server.Op{
-		server.Create(path, nil, server.Ephemeral),
-		server.Set(path, s.registration(), server.AnyVersion),
-	})
-	if rs[0].Code != server.OK {
-		l.t.Fatalf("register broker %d: %v", s.id, rs[0].Code)
-	}
-	s.session = session
-	s.up = true
-	l.refreshBrokerEpoch(s.id)
-}
-
-// refreshBrokerEpoch saves the epoch of a broker's registration, if there is one.
-func (l *lab) refreshBrokerEpoch(id int32) int64 {
-	if stat, code := l.store.Exists(model.BrokerIDPath(id)); code == server.OK {
-		l.brokerEpochs[id] = stat.Czxid
-	}
-	return l.brokerEpochs[id]
-}
-
-func (l *lab) startBroker(id int32) {
-	session, _ := l.store.CreateSession(time.Hour)
-	l.register(l.broker(id), session)
-}
-
-func (l *lab) stopBroker(id int32) {
-	s := l.broker(id)
-	l.store.CloseSession(s.session)
-	s.session = 0
-	s.up = false
 }
 
 func (l *lab) startCandidate(id int32) error {

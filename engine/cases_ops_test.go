@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"strings"
 	"time"
 
 	"kstate/engine"
@@ -325,7 +324,7 @@ func setResponseError(l *lab, s *traceStep) error {
 	if err != nil {
 		return err
 	}
-	l.broker(s.Broker).errors[strings.TrimSpace(s.API+" "+s.Partition)] = code
+	l.broker(s.Broker).errors[errorScope{api: s.API, partition: s.Partition}] = code
 	return nil
 }
 
