@@ -4,159 +4,201 @@ import (
 	"slices"
 
 	"kstate/engine"
-	"kstate/internal/zk/server"
+	"kstate/internal/diagnose/whatif/world"
 	"kstate/model"
 )
 
-// A lab (see cases_lab_test.go) is the cluster on which the cases of level "controller" in testdata/scenarios run.
-// This file runs the engine of one candidate for controller: it performs the steps, injects the case's faults,
-// and carries requests to the fake brokers.
+// This file runs the engines of a lab, the simulated cluster of cases_lab_test.go. An engine does no
+// I/O: At returns its next step, such as a ZooKeeper call, and Settle gives it the step's result.
 
-// run takes inputs and steps until there are none. If the controller is paused, it ends
-// the current event and begins no other. run tells whether anything happened.
-func (c *candidate) run() bool {
-	progressed := false
-	for n := 0; ; n++ {
-		if n > c.lab.maxSteps {
-			c.lab.t.Fatalf("controller %d does not come to rest; at %v", c.id, c.engine.At())
+// A candidate is a broker that can become the controller. It performs its engine's steps, injects
+// the faults that a case asks for, and carries requests to the lab's brokers.
+type candidate struct {
+	lab      *lab
+	id       int32
+	engine   *engine.Engine
+	world    *world.World             // holds the ZooKeeper session, and queues the engine's inputs
+	channels map[int32]*brokerChannel // by broker
+
+	// What the case has done to it.
+	paused           bool // the engine finishes its current event, but begins no other
+	sessionExpired   bool // it needs a new session once the engine has handled the expiry
+	faults           []*zkFault
+	concurrentWrites []*concurrentWrite
+
+	// What the engine has produced.
+	responses      map[uint64]model.Response // to clients, by request ID
+	lastEventError error                     // the error of the last event that failed
+}
+
+// A brokerChannel queues the requests for one broker. As in Kafka, only one is in flight at a time.
+type brokerChannel struct {
+	queue        []model.ControlRequest
+	heldResponse *model.Responded // set while the broker holds back a response
+}
+
+// A zkFault makes the next ZooKeeper calls of one kind fail. engine.FaultResult interprets the names.
+type zkFault struct {
+	zkOp      string // such as "update_state"
+	errorName string // such as "BADVERSION"
+	remaining int    // how many more calls fail
+}
+
+// A concurrentWrite makes a leader write its partition's state znode just before the controller does.
+type concurrentWrite struct {
+	tp        model.TopicPartition
+	isr       []int32 // nil keeps the ISR
+	remaining int     // how many more times it happens
+}
+
+// run performs the engine's steps until it is idle or paused. It reports whether anything happened.
+func (c *candidate) run() (progressed bool) {
+	for taken := 0; ; taken++ {
+		if taken > c.lab.maxSteps {
+			c.lab.t.Fatalf(neverIdle+": candidate %d is at %v after %d steps", c.id, c.engine.At(), taken)
 		}
-		for {
-			in, ok := c.world.Next()
-			if !ok {
-				break
-			}
-			c.engine.Accept(in)
+		if c.deliverInputs() {
 			progressed = true
 		}
-		s := c.engine.At()
-		_, beginsEvent := s.(*model.Begin)
-		if s == nil || (beginsEvent && c.paused) {
-			return c.renew() || progressed
+
+		step := c.engine.At()
+		if step == nil && c.sessionExpired {
+			c.renewSession()
+			return true
 		}
-		c.engine.Settle(c.Perform(s))
+		_, beginsEvent := step.(*model.Begin)
+		if step == nil || (beginsEvent && c.paused) {
+			return progressed
+		}
+
+		c.engine.Settle(c.perform(step))
 		progressed = true
 	}
 }
 
-// renew opens the session after an expired one, when the Expire event has ended.
-func (c *candidate) renew() bool {
-	if !c.sessionExpired || c.engine.At() != nil {
-		return false
+// deliverInputs passes the queued inputs to the engine, and reports whether there were any.
+func (c *candidate) deliverInputs() (delivered bool) {
+	for input, ok := c.world.Next(); ok; input, ok = c.world.Next() {
+		c.engine.Accept(input)
+		delivered = true
 	}
+	return delivered
+}
+
+// expireSession expires the ZooKeeper session. run opens a new one when the engine is idle again.
+func (c *candidate) expireSession() {
+	c.world.Expire()
+	c.sessionExpired = true
+}
+
+func (c *candidate) renewSession() {
 	c.sessionExpired = false
 	c.world.Renew()
 	c.lab.broker(c.id).session = c.world.Session
-	return true
 }
 
-// Perform carries out a step.
-func (c *candidate) Perform(s model.Step) model.Result {
-	switch s := s.(type) {
-	case *model.Call:
-		if c.lab.intercept != nil {
-			if r := c.lab.intercept(c, s); r != nil {
-				return *r
-			}
+// perform carries out a step and returns its result.
+func (c *candidate) perform(step model.Step) model.Result {
+	if call, ok := step.(*model.Call); ok {
+		if failure := c.injectFaults(call); failure != nil {
+			return *failure
 		}
-		if r := c.injectFaults(s); r != nil {
-			return *r
-		}
-	case *model.Draw:
-		r := c.world.Perform(s)
-		r.ID = c.lab.newTopicID()
-		return r
 	}
 
-	r := c.world.Perform(s)
-	switch s := s.(type) {
+	result := c.world.Perform(step)
+	switch step := step.(type) {
+	case *model.Draw: // the engine asks for a random topic ID
+		result.ID = c.lab.newTopicID()
+	case *model.Link: // it opens or closes the channel to a broker
+		delete(c.channels, step.Broker.ID)
+		if step.Up {
+			c.channels[step.Broker.ID] = &brokerChannel{}
+		}
 	case *model.Send:
-		ch := c.channels[s.Broker]
-		if ch == nil {
-			c.lab.t.Fatalf("a request for broker %d without a channel", s.Broker)
+		channel := c.channels[step.Broker]
+		if channel == nil {
+			c.lab.t.Fatalf("got a request for broker %d, which has no open channel", step.Broker)
 		}
-		ch.queue = append(ch.queue, s.Request)
-		c.deliver(s.Broker)
-	case *model.Link:
-		delete(c.channels, s.Broker.ID)
-		if s.Up {
-			c.channels[s.Broker.ID] = &brokerChannel{}
-		}
+		channel.queue = append(channel.queue, step.Request)
+		c.deliverRequests(step.Broker)
 	case *model.Elect:
-		c.lab.uncleanElections += engine.CountUncleanElections([]model.Step{s})
+		c.lab.uncleanElections += engine.CountUncleanElections([]model.Step{step})
 	case *model.End:
-		if s.Err != nil {
-			c.lastEventError = s.Err
+		if step.Err != nil {
+			c.lastEventError = step.Err
 		}
 	case *model.Reply:
-		if _, twice := c.responses[s.RequestID]; twice {
-			c.lab.t.Errorf("ask #%d is answered twice", s.RequestID)
+		if _, exists := c.responses[step.RequestID]; exists {
+			c.lab.t.Errorf("request %d got a second response", step.RequestID)
 		}
-		c.responses[s.RequestID] = s.Response
+		c.responses[step.RequestID] = step.Response
 	}
-	return r
+	return result
 }
 
-// injectFaults makes a call fail, or lets a leader write before it.
+// injectFaults runs before each ZooKeeper call. It returns a result to use instead of ZooKeeper's,
+// or nil to let the call proceed.
 func (c *candidate) injectFaults(call *model.Call) *model.Result {
-	for _, f := range c.faults {
-		if r := engine.FaultResult(call, f.zkOp, f.errorName); r != nil && f.remaining > 0 {
-			f.remaining--
-			r.At = c.world.Now
-			return r
+	if c.lab.intercept != nil {
+		if result := c.lab.intercept(c, call); result != nil {
+			return result
 		}
-	}
-	if call.Purpose != "update_state" {
-		return nil
 	}
 
-	for _, w := range c.concurrentWrites {
-		path := model.TopicPartitionStatePath(w.tp)
-		if w.remaining > 0 && slices.ContainsFunc(call.Ops, func(o model.Op) bool { return o.Path == path }) {
-			w.remaining--
-			c.lab.writeStateAsLeader(w.tp, w.isr)
+	for _, fault := range c.faults {
+		result := engine.FaultResult(call, fault.zkOp, fault.errorName)
+		if result != nil && fault.remaining > 0 {
+			fault.remaining--
+			result.At = c.world.Now
+			return result
 		}
+	}
+
+	if call.Purpose == "update_state" {
+		c.applyConcurrentWrites(call)
 	}
 	return nil
 }
 
-// writeStateAsLeader lets a leader write its state znode, with a new ISR if isr is not nil.
-func (l *lab) writeStateAsLeader(tp model.TopicPartition, isr []int32) {
-	path := model.TopicPartitionStatePath(tp)
-	data, _, _ := l.store.Get(path)
-	state, ok, err := model.DecodePartitionState(path, data)
-	if !ok || err != nil {
-		l.t.Fatalf("state of %s: %v", tp, err)
+// applyConcurrentWrites lets leaders write the state znodes that call is about to update.
+func (c *candidate) applyConcurrentWrites(call *model.Call) {
+	for _, write := range c.concurrentWrites {
+		path := model.TopicPartitionStatePath(write.tp)
+		conflicts := slices.ContainsFunc(call.Ops, func(op model.Op) bool { return op.Path == path })
+		if conflicts && write.remaining > 0 {
+			write.remaining--
+			c.lab.writeStateAsLeader(write.tp, write.isr)
+		}
 	}
-	if isr != nil {
-		state.ISR = isr
-	}
-	l.store.Apply(0, server.Set(path, model.EncodePartitionState(state), server.AnyVersion))
 }
 
-// deliver sends the next requests to a broker, unless it is down or delays an answer.
-func (c *candidate) deliver(broker int32) {
-	ch, s := c.channels[broker], c.lab.broker(broker)
-	for ch != nil && ch.heldResponse == nil && s.up && len(ch.queue) > 0 {
-		request := ch.queue[0]
-		ch.queue = ch.queue[1:]
-		c.lab.received[broker] = append(c.lab.received[broker], receivedRequest{request, c.lab.brokerEpochs[broker]})
-		answer := &model.Responded{Broker: broker, Request: request, Response: s.respond(request)}
-		if s.heldAPIs[apiName(request)] {
-			ch.heldResponse = answer
+// deliverRequests passes the queued requests to a broker, unless it is down or holds back a response.
+func (c *candidate) deliverRequests(id int32) {
+	channel := c.channels[id]
+	broker := c.lab.broker(id)
+	for broker.up && channel.heldResponse == nil && len(channel.queue) > 0 {
+		request := channel.queue[0]
+		channel.queue = channel.queue[1:]
+		c.lab.received[id] = append(c.lab.received[id], receivedRequest{request, c.lab.brokerEpochs[id]})
+
+		response := &model.Responded{Broker: id, Request: request, Response: broker.respond(request)}
+		if broker.heldAPIs[apiName(request)] {
+			channel.heldResponse = response
 			return
 		}
-		c.world.Push(answer)
+		c.world.Push(response)
 	}
 }
 
-// releaseResponses sends the answers that a broker has delayed.
+// releaseResponses makes a broker send the responses that it has held back, and hold no more.
 func (l *lab) releaseResponses(broker int32) {
 	clear(l.broker(broker).heldAPIs)
 	for _, c := range l.candidates {
-		if ch := c.channels[broker]; ch != nil && ch.heldResponse != nil {
-			c.world.Push(ch.heldResponse)
-			ch.heldResponse = nil
-			c.deliver(broker)
+		channel := c.channels[broker]
+		if channel != nil && channel.heldResponse != nil {
+			c.world.Push(channel.heldResponse)
+			channel.heldResponse = nil
+			c.deliverRequests(broker)
 		}
 	}
 }

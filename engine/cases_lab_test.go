@@ -14,95 +14,97 @@ import (
 	"kstate/model"
 )
 
-// This file defines the lab, the cluster on which the cases of level "controller" in testdata/scenarios run. It
-// has an in-memory ZooKeeper and two kinds of nodes:
-//   - a fakeBroker registers in ZooKeeper and responds to the controller's requests.
-//   - a candidate is a broker that also runs an engine, and so can become the controller.
+// A lab is a simulated cluster on which TestCases replays scenarios that were recorded with Kafka's
+// own controller (see cases_trace_test.go). It has an in-memory ZooKeeper and two kinds of nodes:
+//   - A fakeBroker registers in ZooKeeper and responds to the controller (cases_broker_test.go).
+//   - A candidate is a broker that also runs an engine, so it can become the controller
+//     (cases_candidate_test.go).
 //
-// cases_trace_test.go applies a case's steps to a lab, and cases_candidate_test.go runs the engines.
-
-// lab is a cluster for the traces of testdata/scenarios. It has a ZooKeeper in memory,
-// several processes that can become the controller, each with its own session, and
-// brokers that answer every request.
+// Nothing runs in the background. The caller changes the cluster, and then lets the engines react:
+//
+//	l := newLab(t)
+//	l.startCandidate(0)
+//	l.startBroker(1)
+//	l.runUntilIdle()
+//	view := l.active().engine.View()
 type lab struct {
-	t                labReporter
-	maxSteps         int                                                // how many steps a controller may take before it counts as stuck
-	intercept        func(c *candidate, call *model.Call) *model.Result // may answer a call instead of ZooKeeper; can be nil
-	store            *server.Store
-	config           map[string]string // of controllers that start later
-	candidates       []*candidate      // in the order of their start
-	brokers          map[int32]*fakeBroker
-	brokerEpochs     map[int32]int64 // of each broker's registration, as last read between two steps
-	received         map[int32][]receivedRequest
-	uncleanElections int // unclean elections, with failed attempts, as Kafka's meter counts them
+	t          labReporter
+	store      *server.Store     // the znodes
+	config     map[string]string // server.properties, for the candidates that start from now on
+	candidates []*candidate      // in the order in which they started
+	brokers    map[int32]*fakeBroker
+
+	maxSteps  int             // how many steps an engine may take before it counts as stuck
+	intercept callInterceptor // if set, sees each ZooKeeper call first
+
+	// What has happened.
+	brokerEpochs     map[int32]int64             // by broker, as last read from ZooKeeper
+	received         map[int32][]receivedRequest // by broker, during the current step of the case
+	pending          []sentRequest               // requests whose responses a later step checks
+	uncleanElections int                         // includes failed attempts, like Kafka's meter
 	lastTopicID      uint64
 	lastRequestID    uint64
-	pending          []sentRequest // requests whose answers a later step wants to see
 }
 
-// candidate is a process that can become the controller. It is also the environment of
-// its engine.
-type candidate struct {
-	lab              *lab
-	id               int32
-	engine           *engine.Engine
-	world            *world.World
-	channels         map[int32]*brokerChannel
-	responses        map[uint64]model.Response
-	paused           bool
-	lastEventError   error // of the last event that failed
-	sessionExpired   bool  // the next session begins when the Expire event has ended
-	faults           []*zkFault
-	concurrentWrites []*concurrentWrite
-}
+// A callInterceptor returns a result to use instead of ZooKeeper's, or nil to let the call proceed.
+type callInterceptor func(*candidate, *model.Call) *model.Result
 
-// brokerChannel is the queue of requests for one broker. Only one request is sent at a time.
-type brokerChannel struct {
-	queue        []model.ControlRequest
-	heldResponse *model.Responded // the answer that the broker delays
-}
-
-// zkFault makes the next calls of one kind fail.
-type zkFault struct {
-	zkOp, errorName string
-	remaining       int
-}
-
-// concurrentWrite lets a leader write its state just before the controller does.
-type concurrentWrite struct {
-	tp        model.TopicPartition
-	isr       []int32 // nil: unchanged
-	remaining int
-}
-
-// labReporter has the methods of a test that a lab needs.
+// A labReporter is the part of *testing.T that a lab needs.
 type labReporter interface {
-	Helper()
+	reporter
 	Cleanup(func())
-	Errorf(format string, args ...any)
-	Fatalf(format string, args ...any)
 }
 
+// neverIdle starts the message with which a lab reports an endless loop.
+const neverIdle = "the cluster never becomes idle"
+
+// newLab returns a lab without brokers, whose ZooKeeper has only Kafka's root znodes.
 func newLab(t labReporter) *lab {
+	fixedClock := func() time.Time { return time.UnixMilli(1) }
 	l := &lab{
 		t:            t,
-		maxSteps:     1_000_000,
+		store:        server.NewStore(server.Options{FirstZxid: 1, Now: fixedClock}),
 		config:       map[string]string{},
 		brokers:      map[int32]*fakeBroker{},
+		maxSteps:     1_000_000,
 		brokerEpochs: map[int32]int64{},
 		received:     map[int32][]receivedRequest{},
 	}
-	l.store = server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(1) }})
-	for _, p := range model.PersistentPaths() {
-		l.putZnode(p, nil)
+	t.Cleanup(l.close)
+
+	for _, path := range model.PersistentPaths() {
+		l.putZnode(path, nil)
 	}
-	t.Cleanup(func() {
-		for _, c := range l.candidates {
-			c.engine.Close()
-		}
-	})
 	return l
 }
+
+// close frees the engines. It may be called more than once.
+func (l *lab) close() {
+	for _, c := range l.candidates {
+		c.engine.Close()
+	}
+	l.candidates = nil
+}
+
+// runUntilIdle runs the candidates in turn until none has anything left to do.
+func (l *lab) runUntilIdle() {
+	l.t.Helper()
+	const maxRounds = 1000
+	for range maxRounds {
+		progressed := false
+		for _, c := range slices.Clone(l.candidates) {
+			if c.run() {
+				progressed = true
+			}
+		}
+		if !progressed {
+			return
+		}
+	}
+	l.t.Fatalf(neverIdle+": the candidates are still busy after %d rounds", maxRounds)
+}
+
+// Znodes.
 
 // putZnode creates a znode and its missing parents, or sets its data if it exists.
 func (l *lab) putZnode(path string, data []byte) {
@@ -113,54 +115,74 @@ func (l *lab) putZnode(path string, data []byte) {
 		}
 	}
 
-	r, _ := l.store.Apply(0, server.Create(path, data, server.Persistent))
-	if r.Code == server.NodeExists {
-		r, _ = l.store.Apply(0, server.Set(path, data, server.AnyVersion))
+	result, _ := l.store.Apply(0, server.Create(path, data, server.Persistent))
+	if result.Code == server.NodeExists {
+		result, _ = l.store.Apply(0, server.Set(path, data, server.AnyVersion))
 	}
-	if r.Code != server.OK {
-		l.t.Fatalf("write %s: %v", path, r.Code)
+	if result.Code != server.OK {
+		l.t.Fatalf("writing %s: %v", path, result.Code)
 	}
 }
 
-// runUntilIdle runs everything until there is nothing left to do.
-func (l *lab) runUntilIdle() {
-	l.t.Helper()
-	for range 1000 {
-		progressed := false
-		for _, c := range slices.Clone(l.candidates) {
-			progressed = c.run() || progressed
-		}
-		if !progressed {
-			return
-		}
+// deleteTree deletes a znode and everything below it.
+func (l *lab) deleteTree(path string) {
+	children, _, _ := l.store.Children(path)
+	for _, child := range children {
+		l.deleteTree(path + "/" + child)
 	}
-	l.t.Fatalf("the cluster does not come to rest")
+	l.store.Apply(0, server.Delete(path, server.AnyVersion))
 }
 
-// active is the active controller: the one that /controller names, or else one that still
-// believes it is active, or nil.
+// writeStateAsLeader rewrites a partition's state znode, as its leader would. A nil isr keeps the
+// ISR, so that only the znode's version changes.
+func (l *lab) writeStateAsLeader(tp model.TopicPartition, isr []int32) {
+	path := model.TopicPartitionStatePath(tp)
+	data, _, _ := l.store.Get(path)
+	state, ok, err := model.DecodePartitionState(path, data)
+	if !ok || err != nil {
+		l.t.Fatalf("decoding the state of %s from %q: %v", tp, data, err)
+	}
+
+	if isr != nil {
+		state.ISR = isr
+	}
+	l.store.Apply(0, server.Set(path, model.EncodePartitionState(state), server.AnyVersion))
+}
+
+// controllerInZnode returns the broker ID in /controller, or false if there is none.
+func (l *lab) controllerInZnode() (int32, bool) {
+	data, _, code := l.store.Get(model.ControllerPath)
+	if code != server.OK {
+		return 0, false
+	}
+	id, ok, err := model.DecodeController(model.ControllerPath, data)
+	return id, ok && err == nil
+}
+
+// newTopicID returns a topic ID that is unique in this lab, and the same in each run.
+func (l *lab) newTopicID() model.Uuid {
+	l.lastTopicID++
+	id := model.Uuid{1}
+	binary.BigEndian.PutUint64(id[8:], l.lastTopicID)
+	return id
+}
+
+// Candidates.
+
+// active returns the candidate that believes it is the controller, or nil. If several do, it
+// prefers the one that /controller names.
 func (l *lab) active() *candidate {
 	var found *candidate
-	holder, _ := l.controllerInZnode()
+	elected, _ := l.controllerInZnode()
 	for _, c := range l.candidates {
-		if c.engine.IsActive() && (found == nil || c.id == holder) {
+		if c.engine.IsActive() && (found == nil || c.id == elected) {
 			found = c
 		}
 	}
 	return found
 }
 
-// controllerInZnode is the id in /controller.
-func (l *lab) controllerInZnode() (int32, bool) {
-	data, _, code := l.store.Get(model.ControllerPath)
-	if code != server.OK {
-		return 0, false
-	}
-
-	id, ok, err := model.DecodeController(model.ControllerPath, data)
-	return id, ok && err == nil
-}
-
+// candidate returns the running candidate with the given broker ID, or nil.
 func (l *lab) candidate(id int32) *candidate {
 	for _, c := range l.candidates {
 		if c.id == id {
@@ -170,61 +192,65 @@ func (l *lab) candidate(id int32) *candidate {
 	return nil
 }
 
-func (l *lab) newTopicID() (id model.Uuid) {
-	l.lastTopicID++
-	id[0] = 1
-	binary.BigEndian.PutUint64(id[8:], l.lastTopicID)
-	return id
-}
-
+// startCandidate registers a broker and starts an engine in the same ZooKeeper session.
 func (l *lab) startCandidate(id int32) error {
 	cfg, err := l.engineConfig(id)
 	if err != nil {
 		return err
 	}
+	broker := l.broker(id)
+	cfg.Registration = broker.registration()
 
-	s := l.broker(id)
-	cfg.Registration = s.registration()
-	c := &candidate{lab: l, id: id, engine: engine.New(cfg), world: world.New(world.Options{Store: l.store}),
-		channels: map[int32]*brokerChannel{}, responses: map[uint64]model.Response{}}
-	l.register(s, c.world.Session)
+	c := &candidate{
+		lab:       l,
+		id:        id,
+		engine:    engine.New(cfg),
+		world:     world.New(world.Options{Store: l.store}),
+		channels:  map[int32]*brokerChannel{},
+		responses: map[uint64]model.Response{},
+	}
+	l.register(broker, c.world.Session)
 	l.candidates = append(l.candidates, c)
 	c.world.Push(&model.Started{})
 	return nil
 }
 
-// stopCandidate lets the controller resign, and then ends its session.
+// stopCandidate shuts down a candidate's engine, and then its broker.
 func (l *lab) stopCandidate(c *candidate) {
 	l.stopEngine(c)
+
 	broker := l.broker(c.id)
 	broker.up = false
 	broker.session = 0
 	l.store.CloseSession(c.world.Session)
 }
 
-// stopEngine stops a controller, but not the session of its broker.
+// stopEngine shuts down a candidate's engine. Its broker stays registered.
 func (l *lab) stopEngine(c *candidate) {
 	c.paused = false
 	c.world.Push(&model.Stopping{})
 	for c.run() {
+		// Let the engine finish shutting down.
 	}
-	l.candidates = slices.DeleteFunc(l.candidates, func(x *candidate) bool { return x == c })
+
+	l.candidates = slices.DeleteFunc(l.candidates, func(other *candidate) bool { return other == c })
 	c.engine.Close()
 	l.store.Unwatch(c.world)
 }
 
-// engineConfig reads the settings of a controller, which have the names of
-// server.properties.
+// engineConfig converts l.config to the configuration of a candidate's engine.
 func (l *lab) engineConfig(id int32) (engine.Config, error) {
 	cfg := engine.DefaultConfig(id)
 	cfg.AutoRebalance = false
 	cfg.BrokerConfig = maps.Clone(l.config)
+
 	for key, value := range l.config {
 		var err error
 		switch key {
 		case "inter.broker.protocol.version":
 			cfg.IBP, err = model.ParseInterBrokerProtocol(value)
 		case "unclean.leader.election.enable":
+			// The engine reads it from BrokerConfig.
 		case "delete.topic.enable":
 			cfg.DeleteTopicEnable = value == "true"
 		case "auto.leader.rebalance.enable":
@@ -232,8 +258,9 @@ func (l *lab) engineConfig(id int32) (engine.Config, error) {
 		case "leader.imbalance.per.broker.percentage":
 			_, err = fmt.Sscan(value, &cfg.ImbalancePercentage)
 		default:
-			if !strings.Contains(key, ".") { // all broker settings have a dot; those that a controller does not use are ignored
-				err = fmt.Errorf("no setting %s", key)
+			// Accept any other broker setting, but a name without a dot can't be one.
+			if !strings.Contains(key, ".") {
+				err = fmt.Errorf("unknown setting %q", key)
 			}
 		}
 		if err != nil {

@@ -248,14 +248,6 @@ func deleteZnode(l *lab, s *traceStep) error {
 	return nil
 }
 
-func (l *lab) deleteTree(path string) {
-	names, _, _ := l.store.Children(path)
-	for _, n := range names {
-		l.deleteTree(path + "/" + n)
-	}
-	l.store.Apply(0, server.Delete(path, server.AnyVersion))
-}
-
 func zkPreferred(l *lab, s *traceStep) error {
 	tps, err := partitionList(s.Partitions)
 	if err != nil {

@@ -71,7 +71,7 @@ func (o *lenientTester) Fatalf(format string, args ...any) {
 			panic(runAborted{})
 		}
 	}
-	if strings.Contains(format, "come to rest") {
+	if strings.Contains(format, neverIdle) {
 		o.T.Fatalf(o.name+": "+format, args...)
 	}
 	panic(runAborted{})
