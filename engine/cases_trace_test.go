@@ -1,70 +1,76 @@
 package engine_test
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
-	"sort"
 	"testing"
 
 	"kstate/engine"
 )
 
-// This file runs the cases of level "controller" in testdata/scenarios on a lab (see cases_lab_test.go). A case
-// starts some brokers and controllers, and then takes steps such as this one:
+// This file replays the scenarios in testdata/scenarios that were recorded with a whole Kafka
+// controller. A case starts some brokers in a lab (the simulated cluster of cases_lab_test.go), and
+// then takes steps such as this one:
 //
-//   {"op": "create_topic", "topic": "t", "assignment": {"0": [0, 1]}, "assert": {...}, "trace": {...}}
+//	{"op": "create_topic", "topic": "t", "assignment": {"0": [0, 1]}, "assert": {...}, "trace": {...}}
 //
-// "assert" is what the case claims (see cases_asserts_test.go), and "trace" is all that Kafka did in that step.
+// "op" is the action (see traceStep). "assert" has the effects that the scenario is about, and "trace"
+// has everything that Kafka did in that step. engine.Object is a decoded JSON object.
 
-// traceCase is a case with the level "controller".
+// A traceCase is a scenario with "level": "controller".
 type traceCase struct {
 	Cluster struct {
 		Brokers     []int32           `json:"brokers"`
-		Controllers []int32           `json:"controllers"`
+		Controllers []int32           `json:"controllers"` // the brokers that can become the controller
 		Config      map[string]string `json:"config"`
 	} `json:"cluster"`
 	Steps       []traceStep `json:"steps"`
-	TraceVaries bool        `json:"trace_varies"`
+	TraceVaries bool        `json:"trace_varies"` // Kafka's own runs differ, so only "assert" is checked
 }
 
-// runTrace runs the steps of a case. It checks each one against the assertions (assert)
-// and against what a real controller did (trace).
+// runTrace performs the steps of a case, and checks each against its "assert" and its "trace".
 func runTrace(t *testing.T, c *traceCase) {
 	l := newLab(t)
 	l.startCluster(c)
-	var match engine.JSONMatcher
+
+	var matcher engine.JSONMatcher
 	before := l.snapshot()
-	waited := true // false if the last step did not wait for its effects
 	for i := range c.Steps {
-		s := &c.Steps[i]
-		clear(l.received)
-		response, err := l.performStep(s)
+		step := &c.Steps[i]
+		response, err := l.performStep(step)
 		if err != nil {
-			t.Fatalf("step %d (%s): %v", i, s.Op, err)
-		}
-		for id := range l.brokerEpochs {
-			l.refreshBrokerEpoch(id)
+			t.Fatalf("step %d (%s): %v", i, step.Op, err)
 		}
 		after := l.snapshot()
-		where := fmt.Sprintf("step %d (%s)", i, s.Op)
-		failures := l.checkAssert(&match, s.Assert, before, after, response)
-		if !c.TraceVaries && s.Trace != nil {
-			failures = append(failures, compareTrace(&match, s.Trace, l.observedTrace(before, after, response, i == 0), waited)...)
+
+		checker := assertChecker{matcher: &matcher, before: before, after: after, response: response}
+		checker.requests = engine.ToJSONValue(l.requests()).(engine.Object)
+		failures := checker.check(step.Assert)
+
+		if step.Trace != nil && !c.TraceVaries {
+			isFirst := i == 0
+			overlapsPrevious := !isFirst && c.Steps[i-1].DoNotWait
+			got := normalizeTrace(l.observedTrace(before, after, response, isFirst), overlapsPrevious)
+			want := normalizeTrace(step.Trace, overlapsPrevious)
+			failures = append(failures, matcher.Diff("trace", got, want)...)
 		}
-		for _, f := range failures {
-			t.Errorf("%s: %s", where, f)
+
+		for _, failure := range failures {
+			t.Errorf("step %d (%s): %s", i, step.Op, failure)
 		}
-		waited = !s.DoNotWait
 		before = after
 	}
 }
 
+// startCluster starts the case's brokers one by one, the candidates for controller first.
 func (l *lab) startCluster(c *traceCase) {
 	maps.Copy(l.config, c.Cluster.Config)
 	for _, id := range c.Cluster.Controllers {
 		if err := l.startCandidate(id); err != nil {
-			l.t.Fatalf("%v", err)
+			l.t.Fatalf("starting candidate %d: %v", id, err)
 		}
 		l.runUntilIdle()
 	}
@@ -77,87 +83,126 @@ func (l *lab) startCluster(c *traceCase) {
 	}
 }
 
-// performStep runs one op and waits until the cluster is at rest. It returns the answer to a
-// request.
-func (l *lab) performStep(s *traceStep) (any, error) {
-	var asked sentRequest
+// performStep performs one step of a case. It returns the controller's response as decoded JSON, or
+// nil if there is none.
+func (l *lab) performStep(s *traceStep) (response any, err error) {
+	clear(l.received)
+
 	switch {
 	case clusterOps[s.Op] != nil:
-		if err := clusterOps[s.Op](l, s); err != nil {
-			return nil, err
-		}
+		err = l.changeCluster(s)
 	case requestOps[s.Op] != nil:
-		var err error
-		if asked, err = l.sendRequest(s); err != nil {
-			return nil, err
-		}
-	case s.Op == "shutdown_with_pending":
-		response, err := l.shutDownWithPendingRequests(s)
-		l.runUntilIdle()
-		return response, err
-	case s.Op == "illegal_state":
-		return l.causeIllegalState(s)
+		response, err = l.callController(s)
 	case s.Op == "await_response":
+		response, err = l.awaitResponse()
+	case s.Op == "shutdown_with_pending":
+		response, err = l.shutDownWithPendingRequests(s)
 		l.runUntilIdle()
-		if len(l.pending) == 0 {
-			return nil, fmt.Errorf("nothing to await")
-		}
-		asked = l.pending[0]
-		l.pending = l.pending[1:]
-		return asked.response(), nil
+	case s.Op == "illegal_state":
+		response, err = l.causeIllegalState(s)
 	default:
-		return nil, fmt.Errorf("no such op")
+		err = errors.New("unknown op")
+	}
+
+	l.refreshBrokerEpochs()
+	return response, err
+}
+
+func (l *lab) changeCluster(s *traceStep) error {
+	if err := clusterOps[s.Op](l, s); err != nil {
+		return err
 	}
 	if !s.DoNotWait {
 		l.runUntilIdle()
 	}
-	if s.AnswerLater {
-		if r := asked.response(); r != nil {
-			return nil, fmt.Errorf("the answer came at once: %s", engine.ToJSON(r))
-		}
-		l.pending = append(l.pending, asked)
-		return nil, nil
-	}
-	return asked.response(), nil
+	return nil
 }
 
-// compareTrace compares what happened with a recorded trace. The order in which one event
-// handles several things is not specified. So if the requests to a broker are about more
-// than one partition, their order does not matter.
-func compareTrace(m *engine.JSONMatcher, want, got engine.Object, waited bool) []string {
-	want = maps.Clone(want)
-	got = maps.Clone(got)
-	for _, side := range []engine.Object{want, got} {
-		if requests, ok := side["requests"].(engine.Object); ok {
-			side["requests"] = normalizeRequests(requests, waited)
-		}
-		if znodes, ok := side["znodes"].([]any); ok {
-			sort.SliceStable(znodes, func(i, j int) bool {
-				return znodes[i].(engine.Object)["path"].(string) < znodes[j].(engine.Object)["path"].(string)
-			})
-		}
+// callController sends the step's request and returns the response. If the step expects the response
+// later, it saves the request for awaitResponse instead.
+func (l *lab) callController(s *traceStep) (any, error) {
+	request, err := l.sendRequest(s)
+	if err != nil {
+		return nil, err
 	}
-	return m.Diff("trace", got, want)
+	if !s.DoNotWait {
+		l.runUntilIdle()
+	}
+
+	response := request.response()
+	if !s.AnswerLater {
+		return response, nil
+	}
+	if response != nil {
+		return nil, fmt.Errorf("got the response %s, want none yet", engine.ToJSON(response))
+	}
+	l.pending = append(l.pending, request)
+	return nil, nil
 }
 
-func normalizeRequests(requests engine.Object, waited bool) engine.Object {
-	out := engine.Object{}
-	for broker, list := range requests {
-		rs := slices.Clone(list.([]any))
-		partitions := map[string]bool{}
-		for _, r := range rs {
-			ps := r.(engine.Object)["partitions"].([]any)
-			sort.SliceStable(ps, func(i, j int) bool {
-				return ps[i].(engine.Object)["tp"].(string) < ps[j].(engine.Object)["tp"].(string)
-			})
-			for _, p := range ps {
-				partitions[p.(engine.Object)["tp"].(string)] = true
-			}
-		}
-		if len(partitions) > 1 || !waited {
-			sort.SliceStable(rs, func(i, j int) bool { return engine.ToJSON(rs[i]) < engine.ToJSON(rs[j]) })
-		}
-		out[broker] = rs
+// awaitResponse returns the response to the oldest request that callController has saved.
+func (l *lab) awaitResponse() (any, error) {
+	l.runUntilIdle()
+	if len(l.pending) == 0 {
+		return nil, errors.New("no request is waiting for its response")
 	}
-	return out
+
+	request := l.pending[0]
+	l.pending = l.pending[1:]
+	return request.response(), nil
 }
+
+// normalizeTrace sorts the lists of a trace whose order Kafka leaves open. overlapsPrevious says that
+// the previous step didn't wait for the controller, so the trace mixes the effects of both steps.
+func normalizeTrace(trace engine.Object, overlapsPrevious bool) engine.Object {
+	trace = maps.Clone(trace)
+	if znodes, ok := trace["znodes"].([]any); ok {
+		trace["znodes"] = sortedByField(znodes, "path")
+	}
+	if byBroker, ok := trace["requests"].(engine.Object); ok {
+		normalized := engine.Object{}
+		for broker, requests := range byBroker {
+			normalized[broker] = normalizeRequests(requests.([]any), overlapsPrevious)
+		}
+		trace["requests"] = normalized
+	}
+	return trace
+}
+
+// normalizeRequests sorts the partitions within each request to one broker. The order of the requests
+// themselves counts only if they come from one step and concern at most one partition, because an
+// event may handle partitions in any order.
+func normalizeRequests(requests []any, overlapsPrevious bool) []any {
+	var normalized []any
+	partitionNames := map[string]bool{}
+	for _, element := range requests {
+		request := maps.Clone(element.(engine.Object))
+		partitions := request["partitions"].([]any)
+		for _, partition := range partitions {
+			partitionNames[stringField(partition, "tp")] = true
+		}
+		request["partitions"] = sortedByField(partitions, "tp")
+		normalized = append(normalized, request)
+	}
+
+	if len(partitionNames) > 1 || overlapsPrevious {
+		return sortedByJSON(normalized)
+	}
+	return normalized
+}
+
+// sortedByField returns a copy of a list of JSON objects, sorted by a string field.
+func sortedByField(objects []any, field string) []any {
+	return sortedBy(objects, func(object any) string { return stringField(object, field) })
+}
+
+// sortedByJSON returns a copy of a list of JSON values, sorted by their text.
+func sortedByJSON(values []any) []any { return sortedBy(values, engine.ToJSON) }
+
+func sortedBy(values []any, key func(any) string) []any {
+	sorted := slices.Clone(values)
+	slices.SortStableFunc(sorted, func(a, b any) int { return cmp.Compare(key(a), key(b)) })
+	return sorted
+}
+
+func stringField(object any, field string) string { return object.(engine.Object)[field].(string) }
