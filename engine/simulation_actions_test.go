@@ -200,22 +200,6 @@ func runningAsOutsider(c *engine.Config) {
 
 func partition0(topic string) model.TopicPartition { return model.TP(topic, 0) }
 
-// brokerEpoch is the epoch that the broker sends.
-func (l *lab) brokerEpoch(s *traceStep) (int64, error) {
-	current := l.refreshBrokerEpoch(s.Broker)
-	switch s.BrokerEpoch {
-	case "", "current":
-		return current, nil
-	case "older":
-		return current - 1, nil
-	case "newer":
-		return current + 1, nil
-	case "unknown":
-		return -1, nil
-	}
-	return 0, fmt.Errorf("no broker_epoch %q", s.BrokerEpoch)
-}
-
 // electRival makes another process the controller.
 func (s *simulation) electRival() {
 	s.rivalSession, _ = s.store.CreateSession(time.Hour)
