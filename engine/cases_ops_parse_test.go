@@ -6,10 +6,63 @@ import (
 	"maps"
 	"slices"
 
+	"kstate/engine"
 	"kstate/model"
 )
 
-// This file parses the fields of a traceStep (see cases_ops_test.go) whose JSON form depends on the op.
+// This file defines the JSON form of a step in a recorded scenario (see cases_trace_test.go), and
+// parses the fields whose form depends on the op.
+
+// A traceStep is one step of a case. Op determines which of the arguments apply.
+type traceStep struct {
+	Op     string        `json:"op"` // see lab.performStep
+	Note   string        `json:"note"`
+	Assert engine.Object `json:"assert"` // see cases_asserts_test.go
+	Trace  engine.Object `json:"trace"`  // see lab.observedTrace
+
+	DoNotWait   bool `json:"do_not_wait"`  // go on to the next step without running the controller
+	AnswerLater bool `json:"answer_later"` // a later "await_response" step checks the response
+
+	// Arguments about brokers and partitions.
+	Broker     int32           `json:"broker"`
+	Port       *int32          `json:"port"`
+	Rack       *string         `json:"rack"`
+	Partition  string          `json:"partition"`
+	Partitions json.RawMessage `json:"partitions"`
+	ISR        []int32         `json:"isr"`
+
+	// Arguments about topics and other znodes.
+	Topic       string          `json:"topic"`
+	TopicID     bool            `json:"topic_id"` // whether a new topic's znode has an ID
+	DropTopicID bool            `json:"drop_topic_id"`
+	Assignment  json.RawMessage `json:"assignment"`
+	Config      json.RawMessage `json:"config"`
+	Path        string          `json:"path"`
+	Data        json.RawMessage `json:"data"`
+	Recursive   bool            `json:"recursive"`
+	Notify      *bool           `json:"notify"` // whether an ISR change has a notification; true by default
+
+	// Arguments of requests to the controller.
+	Via         *int32 `json:"via"`          // the recipient; the active controller by default
+	BrokerEpoch string `json:"broker_epoch"` // "current", "older", "newer" or "unknown"
+	Type        string `json:"type"`         // the election type
+	Version     *int16 `json:"version"`
+
+	// Arguments of faults.
+	API   string   `json:"api"`
+	APIs  []string `json:"apis"`
+	ZkOp  string   `json:"zk_op"`
+	Error string   `json:"error"`
+	Times *int     `json:"times"`
+}
+
+// times returns how often the step's fault occurs.
+func (s *traceStep) times() int {
+	if s.Times == nil {
+		return 1
+	}
+	return *s.Times
+}
 
 // parseAssignment reads an object whose keys are partition numbers. The values are lists of
 // replicas, or objects with replicas, adding and removing.

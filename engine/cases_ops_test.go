@@ -1,7 +1,7 @@
 package engine_test
 
 import (
-	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"time"
@@ -11,307 +11,117 @@ import (
 	"kstate/model"
 )
 
-// A lab (see cases_lab_test.go) is the cluster on which the cases of level "controller" in testdata/scenarios run.
-// This file implements the ops with which their steps change the cluster, such as
-// {"op": "stop_broker", "broker": 1}. The ops that send a request are in cases_calls_test.go.
+// The steps of a recorded scenario (see cases_trace_test.go) act on a lab, which is a simulated
+// cluster. Each step names an op and its arguments, as in {"op": "stop_broker", "broker": 1}. This
+// file lists the ops that change the cluster, and implements those about brokers and controllers.
+// A candidate is a broker that can become the controller.
 
-// A traceStep is one step of a case. Op determines which other fields apply.
-type traceStep struct {
-	Op          string          `json:"op"`
-	DoNotWait   bool            `json:"do_not_wait"`
-	AnswerLater bool            `json:"answer_later"`
-	Via         *int32          `json:"via"`
-	Broker      int32           `json:"broker"`
-	BrokerEpoch string          `json:"broker_epoch"`
-	Port        *int32          `json:"port"`
-	Rack        *string         `json:"rack"`
-	Topic       string          `json:"topic"`
-	TopicID     bool            `json:"topic_id"`
-	DropTopicID bool            `json:"drop_topic_id"`
-	Assignment  json.RawMessage `json:"assignment"`
-	Config      json.RawMessage `json:"config"`
-	Path        string          `json:"path"`
-	Data        json.RawMessage `json:"data"`
-	Recursive   bool            `json:"recursive"`
-	Partitions  json.RawMessage `json:"partitions"`
-	Type        string          `json:"type"`
-	Version     *int16          `json:"version"`
-	Notify      *bool           `json:"notify"`
-	APIs        []string        `json:"apis"`
-	API         string          `json:"api"`
-	Partition   string          `json:"partition"`
-	Error       string          `json:"error"`
-	ISR         []int32         `json:"isr"`
-	Times       *int            `json:"times"`
-	ZkOp        string          `json:"zk_op"`
-	Note        string          `json:"note"`
-	Assert      engine.Object   `json:"assert"`
-	Trace       engine.Object   `json:"trace"`
+// A clusterOp changes the cluster as a step says. The caller then lets the controller react.
+type clusterOp func(*lab, *traceStep) error
+
+var clusterOps = map[string]clusterOp{
+	// Brokers.
+	"start_broker":       opStartBroker,
+	"stop_broker":        opStopBroker,
+	"re_register":        opReregister,
+	"expire_session":     opExpireSession,
+	"update_broker_info": opUpdateBrokerInfo,
+	"hold_responses":     opHoldResponses,
+	"release_responses":  opReleaseResponses,
+	"set_response_error": opSetResponseError,
+
+	// Candidates, and the election of the controller.
+	"set_config":                 opSetConfig,
+	"start_candidate":            opStartCandidate,
+	"stop_candidate":             opStopCandidate,
+	"controller_moves_elsewhere": opMoveController,
+	"delete_controller_znode":    opDeleteControllerZnode,
+
+	// The running controller.
+	"pause_controller":        onController(opPause),
+	"resume_controller":       opResumeAll,
+	"auto_rebalance":          onController(opAutoRebalance),
+	"unclean_topic_enabled":   onController(opEnableUncleanForTopic),
+	"unclean_default_enabled": onController(opEnableUncleanByDefault),
+	"concurrent_state_write":  onController(opConcurrentStateWrite),
+	"zk_fault":                onController(opZooKeeperFault),
+
+	// Znodes, in cases_ops_znodes_test.go.
+	"create_topic":     opCreateTopic,
+	"set_topic_znode":  opSetTopicZnode,
+	"set_topic_config": opSetTopicConfig,
+	"delete_topic":     opDeleteTopic,
+	"write_znode":      opWriteZnode,
+	"delete_znode":     opDeleteZnode,
+	"zk_preferred":     opWriteElectionZnode,
+	"zk_reassign":      opWriteReassignmentZnode,
+	"isr_change":       opChangeISR,
+	"log_dir_event":    opLogDirEvent,
+
+	// A step that only has assertions.
+	"check": func(*lab, *traceStep) error { return nil },
 }
 
-func (s *traceStep) times() int {
-	if s.Times == nil {
-		return 1
-	}
-	return *s.Times
-}
-
-// clusterOps are the ops that change the cluster. They have no answer.
-var clusterOps = map[string]func(*lab, *traceStep) error{
-	"start_broker": func(l *lab, s *traceStep) error {
-		l.startBroker(s.Broker)
-		return nil
-	},
-	"stop_broker": func(l *lab, s *traceStep) error {
-		l.stopBroker(s.Broker)
-		return nil
-	},
-	"start_candidate":    func(l *lab, s *traceStep) error { return l.startCandidate(s.Broker) },
-	"stop_candidate":     onCandidate((*lab).stopCandidate),
-	"re_register":        reRegister,
-	"update_broker_info": updateBrokerInfo,
-	"pause_controller": onActive(func(c *candidate, _ *traceStep) error {
-		c.paused = true
-		return nil
-	}),
-	"resume_controller": resumeControllers,
-	"create_topic":      createTopic,
-	"set_topic_znode":   setTopicZnode,
-	"write_znode":       writeZnode,
-	"delete_znode":      deleteZnode,
-	"delete_topic": func(l *lab, s *traceStep) error {
-		l.putZnode(model.DeleteTopicPath(s.Topic), nil)
-		return nil
-	},
-	"zk_preferred": zkPreferred,
-	"zk_reassign":  zkReassign,
-	"auto_rebalance": onActive(func(c *candidate, _ *traceStep) error {
-		c.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
-		return nil
-	}),
-	"isr_change":       isrChange,
-	"log_dir_event":    logDirEvent,
-	"set_topic_config": setTopicConfig,
-	"unclean_topic_enabled": onActive(func(c *candidate, s *traceStep) error {
-		c.world.Push(&model.UncleanEnabled{Topic: s.Topic})
-		return nil
-	}),
-	"unclean_default_enabled": onActive(func(c *candidate, s *traceStep) error {
-		c.world.Push(&model.UncleanEnabled{})
-		return nil
-	}),
-	"hold_responses": holdResponses,
-	"release_responses": func(l *lab, s *traceStep) error {
-		l.releaseResponses(s.Broker)
-		return nil
-	},
-	"set_response_error":         setResponseError,
-	"controller_moves_elsewhere": controllerMovesElsewhere,
-	"delete_controller_znode": func(l *lab, s *traceStep) error {
-		l.deleteTree(model.ControllerPath)
-		return nil
-	},
-	"expire_session":         expireSession,
-	"concurrent_state_write": onActive(concurrentStateWrite),
-	"zk_fault":               onActive(opZooKeeperFault),
-	"set_config":             setConfig,
-	"check":                  func(*lab, *traceStep) error { return nil },
-}
-
-func onActive(do func(*candidate, *traceStep) error) func(*lab, *traceStep) error {
-	return func(l *lab, s *traceStep) error {
-		c := l.active()
-		if c == nil {
-			return fmt.Errorf("op %s: there is no active controller", s.Op)
-		}
-		return do(c, s)
-	}
-}
-
-func onCandidate(do func(*lab, *candidate)) func(*lab, *traceStep) error {
-	return func(l *lab, s *traceStep) error {
-		c := l.candidate(s.Broker)
-		if c == nil {
-			return fmt.Errorf("op %s: broker %d runs no controller", s.Op, s.Broker)
-		}
-		do(l, c)
-		return nil
-	}
-}
-
-func resumeControllers(l *lab, _ *traceStep) error {
-	for _, c := range l.candidates {
-		c.paused = false
-	}
+func opStartBroker(l *lab, s *traceStep) error {
+	l.startBroker(s.Broker)
 	return nil
 }
 
-// reRegister ends the session of a broker and begins the next one at once.
-func reRegister(l *lab, s *traceStep) error {
+func opStopBroker(l *lab, s *traceStep) error {
+	l.stopBroker(s.Broker)
+	return nil
+}
+
+// opReregister makes a broker register again in a new session.
+func opReregister(l *lab, s *traceStep) error {
 	if c := l.candidate(s.Broker); c != nil {
-		return expireSession(l, s)
+		c.expireSession()
+		return nil
 	}
 	l.stopBroker(s.Broker)
 	l.startBroker(s.Broker)
 	return nil
 }
 
-func updateBrokerInfo(l *lab, s *traceStep) error {
-	b := l.broker(s.Broker)
+// opExpireSession expires a broker's session. A candidate opens a new one, but any other broker
+// stays down.
+func opExpireSession(l *lab, s *traceStep) error {
+	if c := l.candidate(s.Broker); c != nil {
+		c.expireSession()
+		return nil
+	}
+	broker := l.broker(s.Broker)
+	l.store.Expire(broker.session)
+	broker.up = false
+	return nil
+}
+
+// opUpdateBrokerInfo changes a broker's port or rack in its existing registration.
+func opUpdateBrokerInfo(l *lab, s *traceStep) error {
+	broker := l.broker(s.Broker)
 	if s.Port != nil {
-		b.port = *s.Port
+		broker.port = *s.Port
 	}
 	if s.Rack != nil {
-		b.rack = *s.Rack
+		broker.rack = *s.Rack
 	}
-	l.store.Apply(b.session, server.Set(model.BrokerIDPath(s.Broker), b.registration(), server.AnyVersion))
+	l.store.Apply(broker.session, server.Set(model.BrokerIDPath(s.Broker), broker.registration(), server.AnyVersion))
 	return nil
 }
 
-// expireSession ends a session. A process that can become the controller opens another
-// one; any other broker is gone.
-func expireSession(l *lab, s *traceStep) error {
-	c := l.candidate(s.Broker)
-	if c == nil {
-		l.store.Expire(l.broker(s.Broker).session)
-		l.broker(s.Broker).up = false
-		return nil
-	}
-	c.world.Expire()
-	c.sessionExpired = true
-	return nil
-}
-
-func createTopic(l *lab, s *traceStep) error {
-	partitions, err := parseAssignment(s.Assignment)
-	if err != nil {
-		return err
-	}
-
-	settings, err := parseConfig(s.Config)
-	if err != nil {
-		return err
-	}
-	if settings != nil {
-		l.putZnode(model.TopicConfigPath(s.Topic), model.EncodeConfig(settings))
-	}
-
-	a := model.TopicAssignment{Version: 3, Partitions: partitions}
-	if s.TopicID {
-		a.ID = l.newTopicID()
-	}
-	l.putZnode(model.TopicPath(s.Topic), model.EncodeTopic(a))
-	return nil
-}
-
-func setTopicZnode(l *lab, s *traceStep) error {
-	partitions, err := parseAssignment(s.Assignment)
-	if err != nil {
-		return err
-	}
-
-	path := model.TopicPath(s.Topic)
-	data, _, _ := l.store.Get(path)
-	old, _, err := model.DecodeTopic(path, data)
-	if err != nil {
-		return err
-	}
-	if s.DropTopicID {
-		old.ID = model.Uuid{}
-	}
-	l.putZnode(path, model.EncodeTopic(model.TopicAssignment{Version: 3, ID: old.ID, Partitions: partitions}))
-	return nil
-}
-
-func writeZnode(l *lab, s *traceStep) error {
-	var text string
-	switch {
-	case s.Data == nil:
-		l.putZnode(s.Path, nil)
-	case json.Unmarshal(s.Data, &text) == nil:
-		l.putZnode(s.Path, []byte(text))
-	default:
-		l.putZnode(s.Path, s.Data)
-	}
-	return nil
-}
-
-func deleteZnode(l *lab, s *traceStep) error {
-	if s.Recursive {
-		l.deleteTree(s.Path)
-		return nil
-	}
-
-	if r, _ := l.store.Apply(0, server.Delete(s.Path, server.AnyVersion)); r.Code != server.OK {
-		return fmt.Errorf("delete %s: %v", s.Path, r.Code)
-	}
-	return nil
-}
-
-func zkPreferred(l *lab, s *traceStep) error {
-	tps, err := partitionList(s.Partitions)
-	if err != nil {
-		return err
-	}
-	l.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(tps))
-	return nil
-}
-
-func zkReassign(l *lab, s *traceStep) error {
-	targets, err := reassignTargets(s.Partitions)
-	if err != nil {
-		return err
-	}
-
-	var list []model.PartitionReassignment
-	for _, t := range targets {
-		list = append(list, model.PartitionReassignment{TopicPartition: t.TopicPartition, Replicas: t.Target})
-	}
-	l.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions(list))
-	return nil
-}
-
-// isrChange is what a leader does without AlterPartition: it writes its state and creates
-// a notification.
-func isrChange(l *lab, s *traceStep) error {
-	targets, err := reassignTargets(s.Partitions)
-	if err != nil {
-		return err
-	}
-
-	var tps []model.TopicPartition
-	for _, t := range targets {
-		l.writeStateAsLeader(t.TopicPartition, t.Target)
-		tps = append(tps, t.TopicPartition)
-	}
-	if s.Notify == nil || *s.Notify {
-		l.store.Apply(0, server.Create(model.IsrChangePath(""), model.EncodeIsrChange(tps), server.Sequential))
-	}
-	return nil
-}
-
-func logDirEvent(l *lab, s *traceStep) error {
-	l.store.Apply(0, server.Create(model.LogDirEventPath(""), model.EncodeLogDirEvent(s.Broker), server.Sequential))
-	return nil
-}
-
-func setTopicConfig(l *lab, s *traceStep) error {
-	settings, err := parseConfig(s.Config)
-	if err != nil {
-		return err
-	}
-	l.putZnode(model.TopicConfigPath(s.Topic), model.EncodeConfig(settings))
-	return nil
-}
-
-func holdResponses(l *lab, s *traceStep) error {
+func opHoldResponses(l *lab, s *traceStep) error {
 	for _, api := range s.APIs {
 		l.broker(s.Broker).heldAPIs[api] = true
 	}
 	return nil
 }
 
-func setResponseError(l *lab, s *traceStep) error {
+func opReleaseResponses(l *lab, s *traceStep) error {
+	l.releaseResponses(s.Broker)
+	return nil
+}
+
+func opSetResponseError(l *lab, s *traceStep) error {
 	code, err := model.ParseKafkaError(s.Error)
 	if err != nil {
 		return err
@@ -320,8 +130,28 @@ func setResponseError(l *lab, s *traceStep) error {
 	return nil
 }
 
-// controllerMovesElsewhere makes another process the controller.
-func controllerMovesElsewhere(l *lab, s *traceStep) error {
+// opSetConfig changes server.properties for the candidates that start later.
+func opSetConfig(l *lab, s *traceStep) error {
+	settings, err := parseConfig(s.Config)
+	maps.Copy(l.config, settings)
+	return err
+}
+
+func opStartCandidate(l *lab, s *traceStep) error {
+	return l.startCandidate(s.Broker)
+}
+
+func opStopCandidate(l *lab, s *traceStep) error {
+	c := l.candidate(s.Broker)
+	if c == nil {
+		return fmt.Errorf("broker %d is not a running candidate", s.Broker)
+	}
+	l.stopCandidate(c)
+	return nil
+}
+
+// opMoveController writes the znodes of a newly elected controller, without running an engine for it.
+func opMoveController(l *lab, s *traceStep) error {
 	session, _ := l.store.CreateSession(time.Hour)
 	data, _, _ := l.store.Get(model.ControllerEpochPath)
 	epoch, err := model.DecodeControllerEpoch(model.ControllerEpochPath, data)
@@ -329,37 +159,78 @@ func controllerMovesElsewhere(l *lab, s *traceStep) error {
 		return err
 	}
 
-	rs, _ := l.store.Multi(session, []server.Op{
+	results, _ := l.store.Multi(session, []server.Op{
 		server.Delete(model.ControllerPath, server.AnyVersion),
 		server.Create(model.ControllerPath, engine.ControllerZnode(s.Broker), server.Ephemeral),
-		server.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(epoch+1), server.AnyVersion)})
-	for _, r := range rs {
-		if r.Code != server.OK {
-			return fmt.Errorf("move the controller to %d: %v", s.Broker, r.Code)
+		server.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(epoch+1), server.AnyVersion),
+	})
+	for _, result := range results {
+		if result.Code != server.OK {
+			return fmt.Errorf("moving the controller to broker %d: %v", s.Broker, result.Code)
 		}
 	}
 	return nil
 }
 
-func concurrentStateWrite(c *candidate, s *traceStep) error {
+func opDeleteControllerZnode(l *lab, _ *traceStep) error {
+	l.deleteTree(model.ControllerPath)
+	return nil
+}
+
+// onController returns a clusterOp that applies op to the active controller.
+func onController(op func(*candidate, *traceStep) error) clusterOp {
+	return func(l *lab, s *traceStep) error {
+		c := l.active()
+		if c == nil {
+			return errors.New("there is no active controller")
+		}
+		return op(c, s)
+	}
+}
+
+func opPause(c *candidate, _ *traceStep) error {
+	c.paused = true
+	return nil
+}
+
+func opResumeAll(l *lab, _ *traceStep) error {
+	for _, c := range l.candidates {
+		c.paused = false
+	}
+	return nil
+}
+
+// opAutoRebalance fires the timer that checks for leader imbalance.
+func opAutoRebalance(c *candidate, _ *traceStep) error {
+	c.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
+	return nil
+}
+
+func opEnableUncleanForTopic(c *candidate, s *traceStep) error {
+	c.world.Push(&model.UncleanEnabled{Topic: s.Topic})
+	return nil
+}
+
+func opEnableUncleanByDefault(c *candidate, _ *traceStep) error {
+	c.world.Push(&model.UncleanEnabled{})
+	return nil
+}
+
+// opConcurrentStateWrite makes the controller's next updates of a state znode meet a version conflict.
+func opConcurrentStateWrite(c *candidate, s *traceStep) error {
 	tp, err := model.ParseTopicPartition(s.Partition)
 	if err != nil {
 		return err
 	}
-	c.concurrentWrites = append(c.concurrentWrites, &concurrentWrite{tp, s.ISR, s.times()})
+	c.concurrentWrites = append(c.concurrentWrites, &concurrentWrite{tp: tp, isr: s.ISR, remaining: s.times()})
 	return nil
 }
 
+// opZooKeeperFault makes the controller's next ZooKeeper calls of one kind fail.
 func opZooKeeperFault(c *candidate, s *traceStep) error {
 	if err := engine.ValidateFault(s.ZkOp, s.Error); err != nil {
 		return err
 	}
-	c.faults = append(c.faults, &zkFault{s.ZkOp, s.Error, s.times()})
+	c.faults = append(c.faults, &zkFault{zkOp: s.ZkOp, errorName: s.Error, remaining: s.times()})
 	return nil
-}
-
-func setConfig(l *lab, s *traceStep) error {
-	settings, err := parseConfig(s.Config)
-	maps.Copy(l.config, settings)
-	return err
 }
