@@ -17,36 +17,51 @@ import (
 // This file converts the "value" objects of testdata/scenarios/zk_layout.json, which describe the content of a
 // znode, to the types of package model. cases_layout_test.go runs the cases.
 
-// layoutValue has the fields of all kinds of values in the table.
+// A layoutValue has the fields of the values for all types of znodes. A case sets those of one type.
 type layoutValue struct {
-	BrokerID        int32                      `json:"brokerid"`
-	KRaftEpoch      *int32                     `json:"kraft_controller_epoch"`
-	Epoch           int32                      `json:"epoch"`
-	Version         int32                      `json:"version"`
-	Endpoints       []json.RawMessage          `json:"endpoints"`
-	Host            string                     `json:"host"`
-	Port            int32                      `json:"port"`
-	Protocols       map[string]string          `json:"protocols"` // by listener; if it is missing, it has the listener's name
-	JMXPort         *int32                     `json:"jmx_port"`
-	Rack            *string                    `json:"rack"`
-	Features        map[string]json.RawMessage `json:"features"`
-	TopicID         *string                    `json:"topic_id"`
-	Partitions      map[string]layoutReplicas  `json:"partitions"`
-	Leader          int32                      `json:"leader"`
-	LeaderEpoch     int32                      `json:"leader_epoch"`
-	ISR             []int32                    `json:"isr"`
-	ControllerEpoch int32                      `json:"controller_epoch"`
-	Recovery        string                     `json:"recovery"`
-	Broker          int32                      `json:"broker"`
-	EntityPath      string                     `json:"entity_path"`
-	ID              string                     `json:"id"`
-	First           int64                      `json:"first"`
-	Last            int64                      `json:"last"`
-	Size            int32                      `json:"size"`
-	Status          string                     `json:"status"`
-	Type            string                     `json:"type"`
-	Name            string                     `json:"name"`
-	Pattern         string                     `json:"pattern"`
+	// controller and controller_epoch
+	BrokerID   int32  `json:"brokerid"`
+	KRaftEpoch *int32 `json:"kraft_controller_epoch"`
+	Epoch      int32  `json:"epoch"`
+
+	// broker
+	Endpoints []json.RawMessage `json:"endpoints"` // see layoutValue.endpoint
+	Protocols map[string]string `json:"protocols"` // by listener; the listener's own name by default
+	Host      string            `json:"host"`
+	Port      int32             `json:"port"`
+	JMXPort   *int32            `json:"jmx_port"`
+	Rack      string            `json:"rack"`
+
+	// broker and feature
+	Version  int32                      `json:"version"`
+	Features map[string]json.RawMessage `json:"features"` // a broker's [min, max], or the finalized level
+	Status   string                     `json:"status"`
+
+	// topic
+	TopicID    *string                  `json:"topic_id"`
+	Partitions map[int32]layoutReplicas `json:"partitions"`
+
+	// state
+	Leader          int32   `json:"leader"`
+	LeaderEpoch     int32   `json:"leader_epoch"`
+	ISR             []int32 `json:"isr"`
+	ControllerEpoch int32   `json:"controller_epoch"`
+	Recovery        string  `json:"recovery"`
+
+	// producer_id_block and log_dir_event
+	Broker int32 `json:"broker"`
+	First  int64 `json:"first"`
+	Last   int64 `json:"last"`
+	Size   int32 `json:"size"`
+
+	// acl_change
+	Type    string `json:"type"`
+	Name    string `json:"name"`
+	Pattern string `json:"pattern"`
+
+	// config_change and cluster_id
+	EntityPath string `json:"entity_path"`
+	ID         string `json:"id"`
 }
 
 type layoutReplicas struct {
@@ -55,81 +70,85 @@ type layoutReplicas struct {
 	Removing []int32 `json:"removing"`
 }
 
-func (value *layoutValue) state() model.LeaderIsrAndControllerEpoch {
-	l := model.LeaderIsrAndControllerEpoch{ControllerEpoch: value.ControllerEpoch}
-	l.Leader = value.Leader
-	l.LeaderEpoch = value.LeaderEpoch
-	l.ISR = engine.NonNil(value.ISR)
-	if value.Recovery == "RECOVERING" {
-		l.Recovery = model.Recovering
+// parseLayoutValue parses the value for a type of znode. It returns the zero value for lists, and for
+// objects with arbitrary keys. partitionNames, reassignments and configSettings parse those.
+func parseLayoutValue(t *testing.T, znodeType string, raw json.RawMessage) layoutValue {
+	var value layoutValue
+	hasArbitraryKeys := znodeType == "config" || znodeType == "reassign_partitions"
+	if raw[0] == '{' && !hasArbitraryKeys {
+		unmarshal(t, raw, &value)
 	}
-	return l
+	return value
+}
+
+func (value *layoutValue) state() model.LeaderIsrAndControllerEpoch {
+	state := model.LeaderIsrAndControllerEpoch{ControllerEpoch: value.ControllerEpoch}
+	state.Leader = value.Leader
+	state.LeaderEpoch = value.LeaderEpoch
+	state.ISR = engine.NonNil(value.ISR)
+	if value.Recovery == "RECOVERING" {
+		state.Recovery = model.Recovering
+	}
+	return state
 }
 
 func (value *layoutValue) topic(t *testing.T) model.TopicAssignment {
-	var out model.TopicAssignment
+	var topic model.TopicAssignment
 	if value.TopicID != nil {
 		id, err := model.ParseUuid(*value.TopicID)
 		if err != nil {
 			t.Fatal(err)
 		}
-		out.ID = id
+		topic.ID = id
 	}
 
-	for key, p := range value.Partitions {
-		n, err := strconv.Atoi(key)
-		if err != nil {
-			t.Fatal(err)
-		}
-		out.Partitions = append(out.Partitions, model.PartitionAssignment{
-			Partition:         int32(n),
-			ReplicaAssignment: model.ReplicaAssignment(p),
+	for _, number := range slices.Sorted(maps.Keys(value.Partitions)) {
+		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+			Partition:         number,
+			ReplicaAssignment: model.ReplicaAssignment(value.Partitions[number]),
 		})
 	}
-	slices.SortFunc(out.Partitions, func(a, b model.PartitionAssignment) int { return int(a.Partition - b.Partition) })
-	return out
+	return topic
 }
 
 func (value *layoutValue) broker(t *testing.T) *model.Broker {
-	b := &model.Broker{ID: 1}
+	broker := &model.Broker{ID: 1, Rack: value.Rack}
 	for _, raw := range value.Endpoints {
-		var text string
-		if json.Unmarshal(raw, &text) == nil { // LISTENER://host:port
-			listener, address, _ := strings.Cut(text, "://")
-			host, port, err := net.SplitHostPort(address)
-			if err != nil {
-				t.Fatal(err)
-			}
-			n, err := strconv.Atoi(port)
-			if err != nil {
-				t.Fatal(err)
-			}
-			protocol := cmp.Or(value.Protocols[listener], listener)
-			b.Endpoints = append(b.Endpoints, model.Endpoint{
-				Listener: listener,
-				Protocol: protocol,
-				Host:     host,
-				Port:     int32(n),
-			})
-			continue
-		}
-		var e model.Endpoint
-		unmarshal(t, raw, &e)
-		b.Endpoints = append(b.Endpoints, e)
-	}
-	if value.Rack != nil {
-		b.Rack = *value.Rack
+		broker.Endpoints = append(broker.Endpoints, value.endpoint(t, raw))
 	}
 
 	for name, raw := range value.Features {
-		var r [2]int16
-		unmarshal(t, raw, &r)
-		if b.Features == nil {
-			b.Features = map[string]model.VersionRange{}
+		var minAndMax [2]int16
+		unmarshal(t, raw, &minAndMax)
+		if broker.Features == nil {
+			broker.Features = map[string]model.VersionRange{}
 		}
-		b.Features[name] = model.VersionRange{Min: r[0], Max: r[1]}
+		broker.Features[name] = model.VersionRange{Min: minAndMax[0], Max: minAndMax[1]}
 	}
-	return b
+	return broker
+}
+
+// endpoint parses either a string such as "PLAINTEXT://host:9092", or a model.Endpoint as an object.
+func (value *layoutValue) endpoint(t *testing.T, raw json.RawMessage) model.Endpoint {
+	if raw[0] == '{' {
+		var endpoint model.Endpoint
+		unmarshal(t, raw, &endpoint)
+		return endpoint
+	}
+
+	var text string
+	unmarshal(t, raw, &text)
+	listener, address, _ := strings.Cut(text, "://")
+	host, portText, err := net.SplitHostPort(address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	port, err := strconv.Atoi(portText)
+	if err != nil {
+		t.Fatal(err)
+	}
+	protocol := cmp.Or(value.Protocols[listener], listener)
+	return model.Endpoint{Listener: listener, Protocol: protocol, Host: host, Port: int32(port)}
 }
 
 func (value *layoutValue) finalized(t *testing.T) model.FinalizedFeatures {
@@ -161,6 +180,7 @@ func reassignments(t *testing.T, raw json.RawMessage) []model.PartitionReassignm
 	return out
 }
 
+// partitionNames reads a list such as ["t-0", "t-1"].
 func partitionNames(t *testing.T, raw json.RawMessage) []model.TopicPartition {
 	var names []string
 	unmarshal(t, raw, &names)
@@ -173,6 +193,12 @@ func partitionNames(t *testing.T, raw json.RawMessage) []model.TopicPartition {
 		out = append(out, tp)
 	}
 	return out
+}
+
+func configSettings(t *testing.T, raw json.RawMessage) map[string]string {
+	settings := map[string]string{}
+	unmarshal(t, raw, &settings)
+	return settings
 }
 
 func unmarshal(t *testing.T, raw json.RawMessage, v any) {
