@@ -61,16 +61,6 @@ type simulation struct {
 	cannotStart    bool                      // whether every new controller fails, so that run has given up
 }
 
-// A callFault intercepts one ZooKeeper call: the first since setFault that has this number or purpose. act runs
-// before the call, and a non-nil result replaces ZooKeeper's.
-type callFault struct {
-	callNumber int
-	purpose    string
-	sim        *simulation
-	act        func(c *model.Call) *model.Result
-	hitCall    string // the call that it hit
-}
-
 // fixedRandom replaces the random source, so that the results are always the same.
 type fixedRandom struct{}
 
@@ -143,63 +133,6 @@ func (s *simulation) allZnodes() []server.Znode {
 func (s *simulation) readZnode(path string) ([]byte, model.Stat, bool) {
 	data, stat, code := s.store.Get(path)
 	return data, stat.Stat, code == server.OK
-}
-
-func (s *simulation) interceptCall(call *model.Call) *model.Result {
-	s.calls = append(s.calls, call)
-	if s.fault == nil {
-		return nil
-	}
-	matchesPurpose := s.fault.purpose != "" && s.fault.purpose == call.Purpose
-	if !matchesPurpose && len(s.calls) != s.fault.callNumber {
-		return nil
-	}
-
-	fault := s.fault
-	s.fault = nil
-	fault.hitCall = call.Purpose + ": " + call.String()
-	return fault.act(call)
-}
-
-// setFault prepares a fault. It counts the calls from now on.
-func (s *simulation) setFault(f *callFault) {
-	s.calls = nil
-	s.fault = f
-}
-
-func (s *simulation) respond(broker int32, request model.ControlRequest) (model.ControlResponse, bool) {
-	if s.holdResponses {
-		s.heldRequests = append(s.heldRequests, world.Sent{Broker: broker, Request: request})
-		return model.ControlResponse{}, false
-	}
-	return s.brokerResponse(broker, request), true
-}
-
-// brokerResponse is the answer of a broker: success, or the error that the test has set.
-func (s *simulation) brokerResponse(broker int32, request model.ControlRequest) model.ControlResponse {
-	out := model.ControlResponse{Error: s.requestError}
-	switch request := request.(type) {
-	case *model.LeaderAndIsrRequest:
-		for _, entry := range request.Entries {
-			p := model.PartitionError{TopicPartition: entry.TopicPartition}
-			if s.offlineDirs[model.Replica{TopicPartition: entry.TopicPartition, Broker: broker}] {
-				p.Error = model.ErrKafkaStorageError
-			}
-			out.Partitions = append(out.Partitions, p)
-		}
-	case *model.StopReplicaRequest:
-		for _, entry := range request.Entries {
-			p := model.PartitionError{TopicPartition: entry.TopicPartition}
-			if entry.Delete {
-				p.Error = s.deletionErrors[broker]
-			}
-			if s.requestError != model.ErrNone {
-				p.Error = s.requestError
-			}
-			out.Partitions = append(out.Partitions, p)
-		}
-	}
-	return out
 }
 
 // release answers the n-th pending request. If the same broker has an older one, it
@@ -346,12 +279,5 @@ func (s *simulation) checkInvariants(doing string) {
 		if n > 1 {
 			s.t.Fatalf("%s: request %d was answered %d times", doing, id, n)
 		}
-	}
-}
-
-func (s *simulation) releaseAllResponses() {
-	s.holdResponses = false
-	for len(s.heldRequests) > 0 {
-		s.release(0)
 	}
 }

@@ -1,0 +1,186 @@
+package engine_test
+
+import (
+	"slices"
+	"time"
+
+	"kstate/engine"
+	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// This file makes things go wrong in a simulation (see simulation_test.go): ZooKeeper calls fail,
+// brokers respond late or with errors, and the controller loses its role. It also checks how the
+// controller copes. For example, to fail the next update of state znodes:
+//
+//	s.setFault(&callFault{purpose: "update_state", act: failWith(model.CodeNoAuth)})
+
+// Failing ZooKeeper calls.
+
+// A callFault intercepts one ZooKeeper call: the first since setFault that has the given number or purpose.
+type callFault struct {
+	callNumber int    // counting from 1
+	purpose    string // a Call.Purpose
+
+	// act runs before the call. A non-nil result replaces ZooKeeper's.
+	act func(*model.Call) *model.Result
+
+	sim     *simulation // set by runScript, for an act that is written before its simulation exists
+	hitCall string      // describes the intercepted call, for failure messages
+}
+
+// setFault replaces the pending fault, and restarts the numbering of calls.
+func (s *simulation) setFault(fault *callFault) {
+	s.calls = nil
+	s.fault = fault
+}
+
+// interceptCall records each ZooKeeper call, and applies the pending fault if it matches.
+func (s *simulation) interceptCall(call *model.Call) *model.Result {
+	s.calls = append(s.calls, call)
+	fault := s.fault
+	if fault == nil {
+		return nil
+	}
+	matchesPurpose := fault.purpose != "" && fault.purpose == call.Purpose
+	matchesNumber := fault.callNumber == len(s.calls)
+	if !matchesPurpose && !matchesNumber {
+		return nil
+	}
+
+	s.fault = nil
+	fault.hitCall = call.Purpose + ": " + call.String()
+	return fault.act(call)
+}
+
+// failWith returns a callFault.act that makes each operation of the call fail with code.
+func failWith(code model.Code) func(*model.Call) *model.Result {
+	return func(call *model.Call) *model.Result {
+		return &model.Result{Ops: slices.Repeat([]model.OpResult{{Code: code}}, len(call.Ops))}
+	}
+}
+
+// Slow and failing brokers.
+
+// respond returns a broker's response to a request. While holdResponses is set, it saves the request
+// and returns false.
+func (s *simulation) respond(broker int32, request model.ControlRequest) (model.ControlResponse, bool) {
+	if s.holdResponses {
+		s.heldRequests = append(s.heldRequests, world.Sent{Broker: broker, Request: request})
+		return model.ControlResponse{}, false
+	}
+	return s.brokerResponse(broker, request), true
+}
+
+// brokerResponse returns a response with the errors that the test has set, if any.
+func (s *simulation) brokerResponse(broker int32, request model.ControlRequest) model.ControlResponse {
+	response := model.ControlResponse{Error: s.requestError}
+	switch request := request.(type) {
+	case *model.LeaderAndIsrRequest:
+		for _, entry := range request.Entries {
+			partition := model.PartitionError{TopicPartition: entry.TopicPartition}
+			if s.offlineDirs[model.Replica{TopicPartition: entry.TopicPartition, Broker: broker}] {
+				partition.Error = model.ErrKafkaStorageError
+			}
+			response.Partitions = append(response.Partitions, partition)
+		}
+	case *model.StopReplicaRequest:
+		for _, entry := range request.Entries {
+			partition := model.PartitionError{TopicPartition: entry.TopicPartition, Error: s.requestError}
+			if entry.Delete && partition.Error == model.ErrNone {
+				partition.Error = s.deletionErrors[broker]
+			}
+			response.Partitions = append(response.Partitions, partition)
+		}
+	}
+	return response
+}
+
+// releaseOldestResponse makes a broker respond to the oldest of its held requests. It must have one.
+func (s *simulation) releaseOldestResponse(broker int32) {
+	i := slices.IndexFunc(s.heldRequests, func(held world.Sent) bool { return held.Broker == broker })
+	request := s.heldRequests[i].Request
+	s.heldRequests = slices.Delete(s.heldRequests, i, i+1)
+	s.world.Push(&model.Responded{Broker: broker, Request: request, Response: s.brokerResponse(broker, request)})
+}
+
+// releaseAllResponses makes the brokers respond to all held requests, and to new ones at once.
+func (s *simulation) releaseAllResponses() {
+	s.holdResponses = false
+	for len(s.heldRequests) > 0 {
+		s.releaseOldestResponse(s.heldRequests[0].Broker)
+	}
+}
+
+func (s *simulation) dropHeldRequests(broker int32) {
+	s.heldRequests = slices.DeleteFunc(s.heldRequests, func(held world.Sent) bool { return held.Broker == broker })
+}
+
+// Losing the role of controller.
+
+// failOver expires the controller's session and runs it: it resigns, and then tries to get elected
+// in a new session.
+func (s *simulation) failOver() {
+	s.world.Expire()
+	s.run()
+	s.world.Renew()
+	s.run()
+}
+
+// electRival writes the znodes that another process writes when it becomes the controller.
+func (s *simulation) electRival() {
+	const rivalID = 77
+	s.rivalSession, _ = s.store.CreateSession(time.Hour)
+	s.apply(server.Delete(model.ControllerPath, server.AnyVersion))
+	s.store.Apply(s.rivalSession, server.Create(model.ControllerPath, engine.ControllerZnode(rivalID), server.Ephemeral))
+
+	if data, _, ok := s.readZnode(model.ControllerEpochPath); ok {
+		epoch, _ := model.DecodeControllerEpoch(model.ControllerEpochPath, data)
+		s.apply(server.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(epoch+1), server.AnyVersion))
+	}
+}
+
+// Checks.
+
+// wantFailoverLoop runs a controller that is starting, and checks that it keeps failing and says so.
+func (s *simulation) wantFailoverLoop() {
+	s.t.Helper()
+	if idle := s.runAtMost(2000); idle {
+		s.t.Fatalf("the controller became idle, want it to fail again and again")
+	}
+	s.wantSteps("no controller can start")
+}
+
+// checkRecovers checks that the controller still works after a fault: in a new session, it must be
+// elected and bring a new topic online.
+func (s *simulation) checkRecovers() {
+	s.t.Helper()
+	s.fault = nil
+	if s.rivalSession != 0 {
+		s.store.Expire(s.rivalSession)
+		s.run()
+	}
+
+	// If a failed event has left unsent requests in a batch, the state machines reject every
+	// transition until the process restarts (KAFKA-12315).
+	hasUnsentRequests := s.engine.OpenRequests(1) != nil
+	s.failOver()
+	s.checkInvariants("in a new session")
+	if s.cannotStart || hasUnsentRequests {
+		return
+	}
+	if !s.engine.IsActive() {
+		s.t.Fatalf("the engine isn't the controller in a new session (/controller exists: %t)", s.exists(model.ControllerPath))
+	}
+
+	if !s.isUp(2) {
+		s.startBroker(2)
+	}
+	s.putTopic("probe", []int32{2, 3})
+	s.run()
+	s.checkInvariants("a new topic")
+	if got := s.engine.View().PartitionState(partition0("probe")); got != model.OnlinePartition {
+		s.t.Fatalf("state of a new partition: got %q, want %q", got, model.OnlinePartition)
+	}
+}
