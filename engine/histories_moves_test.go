@@ -150,14 +150,15 @@ var moves = map[string]func(*simulation, move){
 	},
 	"disk fails": func(s *simulation, m move) {
 		s.offlineDirs[model.Replica{TopicPartition: m.tp(), Broker: m.broker()}] = true
-		s.notify(model.LogDirEventNotificationPath, "log_dir_event_", model.EncodeLogDirEvent(m.broker()))
+		s.notifyLogDirFailure(m.broker())
 	},
 	"errors on deletion":    func(s *simulation, m move) { s.deletionErrors[m.broker()] = model.ErrKafkaStorageError },
 	"no errors on deletion": func(s *simulation, m move) { delete(s.deletionErrors, m.broker()) },
 	"hold responses":        func(s *simulation, m move) { s.holdResponses = true },
 	"release a response": func(s *simulation, m move) {
 		if len(s.heldRequests) > 0 {
-			s.release(m.x % len(s.heldRequests))
+			held := s.heldRequests[m.x%len(s.heldRequests)]
+			s.releaseOldestResponse(held.Broker)
 		}
 	},
 	"release all responses": func(s *simulation, m move) { s.releaseAllResponses() },

@@ -3,6 +3,7 @@ package engine_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"kstate/engine"
@@ -10,48 +11,87 @@ import (
 	"kstate/model"
 )
 
-// This file holds what brokers, clients and operators do to a simulation (see simulation_test.go), and common
-// starting points. Unless an action says so, it doesn't run the controller.
+// This file holds what brokers, clients and operators do to a simulation, the in-memory cluster of
+// simulation_test.go. The actions only write znodes or queue requests. The controller reacts when
+// the test calls run.
 
+// Znodes.
+
+// apply performs a ZooKeeper operation outside any session.
 func (s *simulation) apply(op server.Op) server.Code {
-	r, _ := s.store.Apply(0, op)
-	return r.Code
+	result, _ := s.store.Apply(0, op)
+	return result.Code
 }
 
+// putZnode creates a znode and its missing parents. If the znode exists, non-nil data replaces its own.
 func (s *simulation) putZnode(path string, data []byte) {
 	for i := 1; i < len(path); i++ {
 		if path[i] == '/' {
 			s.apply(server.Create(path[:i], nil, server.Persistent))
 		}
 	}
-	if s.apply(server.Create(path, data, server.Persistent)) == server.NodeExists && data != nil {
+
+	code := s.apply(server.Create(path, data, server.Persistent))
+	if code == server.NodeExists && data != nil {
 		s.apply(server.Set(path, data, server.AnyVersion))
 	}
 }
 
+// deleteZnode deletes a znode and everything below it.
 func (s *simulation) deleteZnode(path string) {
 	children, _, _ := s.store.Children(path)
-	for _, k := range children {
-		s.deleteZnode(path + "/" + k)
+	for _, child := range children {
+		s.deleteZnode(path + "/" + child)
 	}
 	s.apply(server.Delete(path, server.AnyVersion))
 }
 
+func (s *simulation) readZnode(path string) (data []byte, stat model.Stat, exists bool) {
+	data, stored, code := s.store.Get(path)
+	return data, stored.Stat, code == server.OK
+}
+
+// allZnodes returns a copy of Kafka's znodes, which another simulation can load.
+func (s *simulation) allZnodes() []server.Znode {
+	var znodes []server.Znode
+	s.store.Walk("/", func(path string, data []byte, stat server.Stat) bool {
+		if path != "/" && !strings.HasPrefix(path, "/zookeeper") {
+			znodes = append(znodes, server.Znode{
+				Path:    path,
+				Data:    slices.Clone(data),
+				Owner:   stat.EphemeralOwner,
+				Version: stat.Version,
+				Czxid:   stat.Czxid,
+			})
+		}
+		return true
+	})
+	return znodes
+}
+
+// createRootZnodes creates the znodes that the first broker of a cluster creates.
+func (s *simulation) createRootZnodes() {
+	for _, path := range model.PersistentPaths() {
+		s.putZnode(path, nil)
+	}
+}
+
+// Brokers.
+
 func (s *simulation) isUp(broker int32) bool { return s.session[broker] != 0 }
 
+// startBroker registers a broker in a new session. Like Kafka, it creates and sets the znode in one
+// transaction.
 func (s *simulation) startBroker(broker int32) {
-	id, _ := s.store.CreateSession(time.Hour)
-	s.session[broker] = id
-	s.store.Multi(id, []server.Op{
+	session, _ := s.store.CreateSession(time.Hour)
+	s.session[broker] = session
+	s.store.Multi(session, []server.Op{
 		server.Create(model.BrokerIDPath(broker), nil, server.Ephemeral),
 		server.Set(model.BrokerIDPath(broker), brokerData(broker, 9092), 0),
 	})
 }
 
-func brokerData(broker, port int32) []byte {
-	return engine.BrokerZnode(model.Broker{ID: broker, Endpoints: engine.LocalEndpoints(port + broker)})
-}
-
+// killBroker expires a broker's session, without a controlled shutdown.
 func (s *simulation) killBroker(broker int32) {
 	s.store.Expire(s.session[broker])
 	delete(s.session, broker)
@@ -63,98 +103,124 @@ func (s *simulation) bounceBroker(broker int32) {
 	s.startBroker(broker)
 }
 
-// topicAssignment returns a topic with one partition for each list of replicas, and an ID made from its name.
-func topicAssignment(topic string, replicas ...[]int32) model.TopicAssignment {
-	assignment := model.TopicAssignment{Version: 3}
-	copy(assignment.ID[:], topic)
-	for i, r := range replicas {
-		assignment.Partitions = append(assignment.Partitions, model.PartitionAssignment{
-			Partition:         int32(i),
-			ReplicaAssignment: model.ReplicaAssignment{Replicas: r},
-		})
+// brokerData returns the registration of a broker that listens on basePort plus its ID.
+func brokerData(broker, basePort int32) []byte {
+	return engine.BrokerZnode(model.Broker{ID: broker, Endpoints: engine.LocalEndpoints(basePort + broker)})
+}
+
+// notifyLogDirFailure makes a broker tell the controller that one of its log directories has failed.
+func (s *simulation) notifyLogDirFailure(broker int32) {
+	s.putZnode(model.LogDirEventPath(s.nextNotificationSuffix()), model.EncodeLogDirEvent(broker))
+}
+
+// notifyISRChange tells the controller that a leader has written a new ISR to its state znode.
+func (s *simulation) notifyISRChange(tp model.TopicPartition) {
+	s.putZnode(model.IsrChangePath(s.nextNotificationSuffix()), model.EncodeIsrChange([]model.TopicPartition{tp}))
+}
+
+func (s *simulation) nextNotificationSuffix() string {
+	s.lastNotification++
+	return fmt.Sprintf("%010d", s.lastNotification)
+}
+
+// proposeISR makes a partition's leader send an AlterPartition request with the current epochs. It
+// does nothing if the partition has no live leader, or if isr is empty.
+func (s *simulation) proposeISR(tp model.TopicPartition, isr []int32) {
+	view := s.engine.View()
+	topic := view.Topic(tp.Topic)
+	current := view.Leadership(tp)
+	if topic == nil || current == nil || len(isr) == 0 {
+		return
 	}
-	return assignment
-}
-
-func (s *simulation) putTopic(topic string, replicas ...[]int32) {
-	s.putZnode(model.TopicPath(topic), model.EncodeTopic(topicAssignment(topic, replicas...)))
-}
-
-// addPartitions adds partitions to the topic's znode.
-func (s *simulation) addPartitions(topic string, replicas ...[]int32) {
-	data, _, ok := s.readZnode(model.TopicPath(topic))
-	if !ok {
+	leader := view.Broker(current.Leader)
+	if leader == nil {
 		return
 	}
 
-	assignment, _, err := model.DecodeTopic(model.TopicPath(topic), data)
-	if err != nil {
-		s.t.Fatalf("%v", err)
-	}
-
-	for _, r := range replicas {
-		assignment.Partitions = append(assignment.Partitions, model.PartitionAssignment{
-			Partition:         int32(len(assignment.Partitions)),
-			ReplicaAssignment: model.ReplicaAssignment{Replicas: r},
-		})
-	}
-	s.apply(server.Set(model.TopicPath(topic), model.EncodeTopic(assignment), server.AnyVersion))
+	s.send(&model.AlterPartition{
+		Version:     2,
+		BrokerID:    current.Leader,
+		BrokerEpoch: leader.Epoch,
+		Partitions: []model.AlterPartitionEntry{{
+			TopicPartition: tp,
+			TopicID:        topic.ID,
+			ISR:            isr,
+			LeaderEpoch:    current.LeaderEpoch,
+			PartitionEpoch: current.PartitionEpoch,
+		}},
+	})
 }
 
-func (s *simulation) markForDeletion(topic string) { s.putZnode(model.DeleteTopicPath(topic), nil) }
+// writeISRAsLeader writes an ISR and a notification, as leaders did before AlterPartition. It does
+// nothing unless the partition has a valid state znode whose leader is in isr.
+func (s *simulation) writeISRAsLeader(tp model.TopicPartition, isr []int32) {
+	path := model.TopicPartitionStatePath(tp)
+	data, stat, exists := s.readZnode(path)
+	if !exists {
+		return
+	}
+	state, present, err := model.DecodePartitionState(path, data)
+	if err != nil || !present || !slices.Contains(isr, state.Leader) {
+		return
+	}
 
-func (s *simulation) setTopicConfig(topic, key, value string) {
-	s.putZnode(model.TopicConfigPath(topic), model.EncodeConfig(map[string]string{key: value}))
+	state.ISR = isr
+	s.apply(server.Set(path, model.EncodePartitionState(state), stat.Version))
+	s.notifyISRChange(tp)
 }
 
+// Clients and operators.
+
+// send queues a request for the controller, and returns its ID.
 func (s *simulation) send(request model.Request) uint64 {
 	s.lastRequestID++
 	s.world.Push(&model.Asked{ID: s.lastRequestID, Request: request})
 	return s.lastRequestID
 }
 
-// notify creates a notification with a sequence number.
-func (s *simulation) notify(parent, prefix string, data []byte) {
-	s.lastNotification++
-	s.putZnode(fmt.Sprintf("%s/%s%010d", parent, prefix, s.lastNotification), data)
+// topicAssignment returns a topic with one partition for each list of replicas, and an ID made from its name.
+func topicAssignment(topic string, replicaLists ...[]int32) model.TopicAssignment {
+	assignment := model.TopicAssignment{Version: 3}
+	copy(assignment.ID[:], topic)
+	appendPartitions(&assignment, replicaLists)
+	return assignment
 }
 
-// proposeISR lets the leader of a partition propose an ISR. The leader knows the current
-// state.
-func (s *simulation) proposeISR(tp model.TopicPartition, isr []int32) {
-	view := s.engine.View()
-	l, t := view.Leadership(tp), view.Topic(tp.Topic)
-	if l == nil || t == nil || view.Broker(l.Leader) == nil || len(isr) == 0 {
+func appendPartitions(assignment *model.TopicAssignment, replicaLists [][]int32) {
+	for _, replicas := range replicaLists {
+		number := int32(len(assignment.Partitions))
+		assignment.Partitions = append(assignment.Partitions, engine.AssignPartition(number, replicas...))
+	}
+}
+
+// putTopic writes a topic's znode, with one partition for each list of replicas.
+func (s *simulation) putTopic(topic string, replicaLists ...[]int32) {
+	s.putZnode(model.TopicPath(topic), model.EncodeTopic(topicAssignment(topic, replicaLists...)))
+}
+
+// addPartitions adds one partition for each list of replicas to the topic's znode, if that exists.
+func (s *simulation) addPartitions(topic string, replicaLists ...[]int32) {
+	path := model.TopicPath(topic)
+	data, _, exists := s.readZnode(path)
+	if !exists {
 		return
 	}
-	s.send(&model.AlterPartition{Version: 2, BrokerID: l.Leader, BrokerEpoch: view.Broker(l.Leader).Epoch, Partitions: []model.AlterPartitionEntry{{
-		TopicPartition: tp, TopicID: t.ID, ISR: isr, LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch}}})
+	assignment, _, err := model.DecodeTopic(path, data)
+	if err != nil {
+		s.t.Fatalf("decoding %s: %v", path, err)
+	}
+
+	appendPartitions(&assignment, replicaLists)
+	s.apply(server.Set(path, model.EncodeTopic(assignment), server.AnyVersion))
 }
 
-// writeISRAsLeader writes an ISR and a notification, as leaders with an old inter-broker protocol
-// do.
-func (s *simulation) writeISRAsLeader(tp model.TopicPartition, isr []int32) {
-	path := model.TopicPartitionStatePath(tp)
-	data, stat, ok := s.readZnode(path)
-	if !ok {
-		return
-	}
-
-	if stored, present, err := model.DecodePartitionState(path, data); err == nil && present && slices.Contains(isr, stored.Leader) {
-		stored.ISR = isr
-		s.apply(server.Set(path, model.EncodePartitionState(stored), stat.Version))
-		s.notify(model.IsrChangeNotificationPath, "isr_change_", model.EncodeIsrChange([]model.TopicPartition{tp}))
-	}
+func (s *simulation) markForDeletion(topic string) {
+	s.putZnode(model.DeleteTopicPath(topic), nil)
 }
 
-// engineID is the node ID of the engine under test. Brokers have small IDs.
-const engineID = 1000
-
-// createRootZnodes creates the znodes that the first broker of a cluster creates.
-func (s *simulation) createRootZnodes() {
-	for _, path := range model.PersistentPaths() {
-		s.putZnode(path, nil)
-	}
+// setTopicConfig replaces a topic's config with a single setting.
+func (s *simulation) setTopicConfig(topic, key, value string) {
+	s.putZnode(model.TopicConfigPath(topic), model.EncodeConfig(map[string]string{key: value}))
 }
 
 func (s *simulation) putReassignmentZnode(tp model.TopicPartition, target []int32) {

@@ -13,22 +13,18 @@ import (
 	"kstate/model"
 )
 
-// A reporter is the part of *testing.T and *rapid.T that a testbed needs.
-type reporter interface {
-	Helper()
-	Errorf(format string, args ...any)
-	Fatalf(format string, args ...any)
-}
-
-// A simulation is a deterministic cluster in which a test can make things go wrong: ZooKeeper calls can
-// fail, and brokers can delay or reject requests. Each step of an event goes to a checker of the
-// controller's invariants. A test acts as brokers and operators do (see simulation_actions_test.go), runs
-// the controller until it is idle, and uses the checks of testbed:
+// A simulation is a deterministic cluster in which a test can make things go wrong: ZooKeeper calls
+// can fail, and brokers can delay or reject requests. It checks the controller's invariants at each
+// step of an event. A test acts as brokers and operators do, runs the controller until it is idle,
+// and uses the checks of testbed:
 //
 //	s := newSimulation(t, nil, 1, 2, 3)
 //	s.putTopic("orders", []int32{1, 2})
 //	s.run()
 //	s.wantLeader(orders0, 1)
+//
+// This file creates and runs a simulation. The actions are in simulation_actions_test.go, the faults
+// in simulation_faults_test.go, and common starting points in simulation_setups_test.go.
 type simulation struct {
 	testbed
 	initialConfig    engine.Config
@@ -61,7 +57,52 @@ type simulation struct {
 	cannotStart    bool                      // whether every new controller fails, so that run has given up
 }
 
-// fixedRandom replaces the random source, so that the results are always the same.
+// A reporter is the part of *testing.T and *rapid.T that a testbed needs.
+type reporter interface {
+	Helper()
+	Errorf(format string, args ...any)
+	Fatalf(format string, args ...any)
+}
+
+// engineID is the node ID of the engine under test. Brokers have small IDs.
+const engineID = 1000
+
+// newSimulation returns a cluster with the given brokers and an active controller. configure may be nil.
+func newSimulation(t reporter, configure func(*engine.Config), brokers ...int32) *simulation {
+	s := newEmptySimulation(t, configure)
+	s.createRootZnodes()
+	for _, id := range brokers {
+		s.startBroker(id)
+	}
+	s.startController()
+	return s
+}
+
+// newEmptySimulation returns a cluster with an empty ZooKeeper and a controller that hasn't started.
+func newEmptySimulation(t reporter, configure func(*engine.Config)) *simulation {
+	cfg := engine.DefaultConfig(engineID)
+	cfg.AutoRebalance = false
+	if configure != nil {
+		configure(&cfg)
+	}
+	fixedClock := func() time.Time { return time.Date(2024, 10, 25, 0, 0, 0, 0, time.UTC) }
+	store := server.NewStore(server.Options{FirstZxid: 1, Now: fixedClock, Random: fixedRandom{}})
+
+	s := &simulation{
+		testbed:        testbed{t: t, store: store, engine: engine.New(cfg)},
+		initialConfig:  cfg,
+		session:        map[int32]int64{},
+		deletionErrors: map[int32]model.KafkaError{},
+		offlineDirs:    map[model.Replica]bool{},
+		responseCounts: map[uint64]int{},
+		responses:      map[uint64]model.Response{},
+	}
+	s.world = world.New(world.Options{Store: store, Respond: s.respond, Fault: s.interceptCall})
+	s.checker = invariants.New(s.engine, s.readZnode)
+	return s
+}
+
+// fixedRandom replaces ZooKeeper's source of randomness, so that every run is the same.
 type fixedRandom struct{}
 
 func (fixedRandom) Read(p []byte) (int, error) {
@@ -71,213 +112,164 @@ func (fixedRandom) Read(p []byte) (int, error) {
 	return len(p), nil
 }
 
-var stageClock = time.Date(2024, 10, 25, 0, 0, 0, 0, time.UTC)
-
-// newSimulation returns a cluster with the given brokers and an active controller. change may be nil.
-func newSimulation(t reporter, change func(*engine.Config), brokers ...int32) *simulation {
-	s := newEmptySimulation(t, change)
-	s.createRootZnodes()
-	for _, b := range brokers {
-		s.startBroker(b)
-	}
-	s.startController()
-	return s
-}
-
-// newEmptySimulation has an empty ZooKeeper and a controller that has not started.
-func newEmptySimulation(t reporter, change func(*engine.Config)) *simulation {
-	s := &simulation{
-		testbed:        testbed{t: t},
-		session:        map[int32]int64{},
-		deletionErrors: map[int32]model.KafkaError{},
-		offlineDirs:    map[model.Replica]bool{},
-		responseCounts: map[uint64]int{},
-		responses:      map[uint64]model.Response{},
-	}
-	s.store = server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return stageClock }, Random: fixedRandom{}})
-	s.world = world.New(world.Options{Store: s.store, Respond: s.respond, Fault: s.interceptCall})
-	cfg := engine.DefaultConfig(engineID)
-	cfg.AutoRebalance = false
-	if change != nil {
-		change(&cfg)
-	}
-	s.engine = engine.New(cfg)
-	s.initialConfig = cfg
-	s.checker = invariants.New(s.engine, s.readZnode)
-	return s
-}
-
+// startController starts the engine and runs it.
 func (s *simulation) startController() {
 	s.world.Push(&model.Started{Session: s.world.Session})
 	s.run()
 }
 
-// allZnodes is everything that is in ZooKeeper now.
-func (s *simulation) allZnodes() []server.Znode {
-	var out []server.Znode
-	s.store.Walk("/", func(path string, data []byte, stat server.Stat) bool {
-		if path != "/" && !strings.HasPrefix(path, "/zookeeper") {
-			out = append(out, server.Znode{
-				Path:    path,
-				Data:    slices.Clone(data),
-				Owner:   stat.EphemeralOwner,
-				Version: stat.Version,
-				Czxid:   stat.Czxid,
-			})
-		}
-		return true
-	})
-	return out
-}
-
-func (s *simulation) readZnode(path string) ([]byte, model.Stat, bool) {
-	data, stat, code := s.store.Get(path)
-	return data, stat.Stat, code == server.OK
-}
-
-// release answers the n-th pending request. If the same broker has an older one, it
-// answers that instead.
-func (s *simulation) release(n int) {
-	broker := s.heldRequests[n].Broker
-	n = slices.IndexFunc(s.heldRequests, func(x world.Sent) bool { return x.Broker == broker })
-	x := s.heldRequests[n]
-	s.heldRequests = slices.Delete(s.heldRequests, n, n+1)
-	s.world.Push(&model.Responded{Broker: x.Broker, Request: x.Request, Response: s.brokerResponse(x.Broker, x.Request)})
-}
-
-// stepLimit is more than any history here needs until the controller is at rest.
+// stepLimit is more steps than the controller needs to become idle in any of these tests.
 const stepLimit = 20_000
 
+// run runs the controller until it is idle, and ends the test if that never happens.
+//
+// One endless loop is tolerated, because Kafka has it too: if a partition is reassigned before it has
+// ever had a leader, every new controller fails to start. run then sets cannotStart, and does nothing
+// from then on.
 func (s *simulation) run() {
 	s.t.Helper()
-	if s.cannotStart || s.runAtMost(stepLimit) {
+	if s.cannotStart {
+		return
+	}
+	if idle := s.runAtMost(stepLimit); idle {
 		return
 	}
 
-	// In some situations, as in Kafka, every new controller fails on the same znode.
-	why := s.lastLoggedErrors()
-	s.cannotStart = slices.ContainsFunc(why, func(l *model.Log) bool {
-		_, ok := engine.NeverLed(l.Err)
-		return ok
-	})
-	if !s.cannotStart {
-		s.t.Fatalf("the controller does not come to rest; at %v; the last errors: %v", s.engine.At(), why)
-	}
-}
-
-// lastLoggedErrors are the last errors in the controller's log.
-func (s *simulation) lastLoggedErrors() []*model.Log {
-	var out []*model.Log
-	for _, x := range slices.Backward(s.steps) {
-		if l, ok := x.(*model.Log); ok && l.Level == model.Error {
-			out = append(out, l)
-			if len(out) == 5 {
-				break
-			}
+	logged := s.lastLoggedErrors(5)
+	for _, line := range logged {
+		if _, neverLed := engine.NeverLed(line.Err); neverLed {
+			s.cannotStart = true
+			return
 		}
 	}
-	return out
+	s.t.Fatalf("the controller is still busy after %d steps, at %v; its last errors: %v", stepLimit, s.engine.At(), logged)
+}
+
+// lastLoggedErrors returns up to limit errors from the controller's log, newest first.
+func (s *simulation) lastLoggedErrors(limit int) []*model.Log {
+	var found []*model.Log
+	for _, line := range slices.Backward(engine.OfType[*model.Log](s.steps)) {
+		if line.Level == model.Error && len(found) < limit {
+			found = append(found, line)
+		}
+	}
+	return found
 }
 
 // runAtMost takes up to limit steps, and reports whether the controller became idle.
 func (s *simulation) runAtMost(limit int) bool {
 	s.t.Helper()
 	for range limit {
-		for {
-			in, ok := s.world.Next()
-			if !ok {
-				break
-			}
-			s.engine.Accept(in)
-			s.transcribe("input", in.Of, model.Result{})
-			s.tape = append(s.tape, tapeEntry{input: in})
-		}
-		if asides := s.engine.Asides(); len(asides) > 0 {
-			r := s.world.Perform(asides[0].Step)
-			s.transcribe("aside", asides[0].Step, r)
-			s.recordStep(asides[0].Step)
-			s.engine.SettleAside(asides[0].ID, r)
-			s.tape = append(s.tape, tapeEntry{aside: asides[0].ID, step: asides[0].Step, result: r})
+		s.deliverInputs()
+		if s.takeAdminStep() || s.takeEventStep() {
 			continue
 		}
-		step := s.engine.At()
-		if step == nil && s.renewWhenIdle {
-			s.renewWhenIdle = false
-			s.world.Renew()
-			continue
-		}
-		if step == nil {
+		if !s.renewWhenIdle {
 			return true
 		}
-		r := s.world.Perform(step)
-		s.engine.Settle(r)
-		s.transcribe("step", step, r)
-		s.tape = append(s.tape, tapeEntry{step: step, result: r})
-		s.recordStep(step)
-		if l, ok := step.(*model.Link); ok && !l.Up {
-			s.heldRequests = slices.DeleteFunc(s.heldRequests, func(x world.Sent) bool { return x.Broker == l.Broker.ID })
-		}
-		s.countStep(step, r)
-		s.checker.CheckStep(step, r)
+		s.renewWhenIdle = false
+		s.world.Renew()
 	}
 	return false
 }
 
-func (s *simulation) countStep(step model.Step, r model.Result) {
-	switch x := step.(type) {
+// deliverInputs passes the queued inputs, such as fired watches, to the engine.
+func (s *simulation) deliverInputs() {
+	for input, ok := s.world.Next(); ok; input, ok = s.world.Next() {
+		s.engine.Accept(input)
+		s.transcribe("input", input.Of, model.Result{})
+		s.tape = append(s.tape, tapeEntry{input: input})
+	}
+}
+
+// takeAdminStep performs one step of an "aside", which is an admin request that runs outside the
+// event queue. It returns false if there is none.
+func (s *simulation) takeAdminStep() bool {
+	asides := s.engine.Asides()
+	if len(asides) == 0 {
+		return false
+	}
+	aside := asides[0]
+	result := s.world.Perform(aside.Step)
+	s.engine.SettleAside(aside.ID, result)
+
+	s.transcribe("aside", aside.Step, result)
+	s.tape = append(s.tape, tapeEntry{aside: aside.ID, step: aside.Step, result: result})
+	s.recordStep(aside.Step)
+	return true
+}
+
+// takeEventStep performs the next step of the event loop. It returns false if there is none.
+func (s *simulation) takeEventStep() bool {
+	step := s.engine.At()
+	if step == nil {
+		return false
+	}
+	result := s.world.Perform(step)
+	s.engine.Settle(result)
+
+	s.transcribe("step", step, result)
+	s.tape = append(s.tape, tapeEntry{step: step, result: result})
+	s.recordStep(step)
+	switch step := step.(type) {
+	case *model.Link:
+		if !step.Up { // the controller has closed its channel to the broker
+			s.dropHeldRequests(step.Broker.ID)
+		}
 	case *model.End:
 		s.events++
-		if x.Err != nil {
-			s.eventErrors = append(s.eventErrors, x.Err)
+		if step.Err != nil {
+			s.eventErrors = append(s.eventErrors, step.Err)
 		}
 	case *model.Call:
-		for i := range r.Ops {
-			if x.Purpose == "update_state" && r.Ops[i].Code == model.CodeOK {
+		for _, op := range result.Ops {
+			if step.Purpose == "update_state" && op.Code == model.CodeOK {
 				s.stateUpdates++
 			}
 		}
 	}
+
+	s.checker.CheckStep(step, result)
+	return true
 }
 
 func (s *simulation) recordStep(step model.Step) {
 	s.steps = append(s.steps, step)
-	if r, ok := step.(*model.Reply); ok {
-		s.responseCounts[r.RequestID]++
-		s.responses[r.RequestID] = r.Response
+	if reply, ok := step.(*model.Reply); ok {
+		s.responseCounts[reply.RequestID]++
+		s.responses[reply.RequestID] = reply.Response
 	}
 }
 
-func (s *simulation) transcribe(kind string, what fmt.Stringer, r model.Result) {
+// transcribe adds a line for an input or a step to the transcript, if the test keeps one.
+func (s *simulation) transcribe(kind string, inputOrStep fmt.Stringer, result model.Result) {
 	if s.transcript != nil {
-		fmt.Fprintf(s.transcript, "%s %s %d %v\n", kind, describeFully(what), r.At, r.Ops)
+		fmt.Fprintf(s.transcript, "%s %s %d %v\n", kind, describeFully(inputOrStep), result.At, result.Ops)
 	}
 }
 
-// describeFully is an input or a step, with the data that a call writes.
-func describeFully(what fmt.Stringer) string {
-	c, ok := what.(*model.Call)
-	if !ok {
-		return what.String()
+// describeFully is like String, but adds the data that a ZooKeeper call writes.
+func describeFully(inputOrStep fmt.Stringer) string {
+	var text strings.Builder
+	text.WriteString(inputOrStep.String())
+	if call, ok := inputOrStep.(*model.Call); ok {
+		for _, op := range call.Ops {
+			fmt.Fprintf(&text, " %q", op.Data)
+		}
 	}
-
-	var b strings.Builder
-	b.WriteString(c.String())
-	for i := range c.Ops {
-		fmt.Fprintf(&b, " %q", c.Ops[i].Data)
-	}
-	return b.String()
+	return text.String()
 }
 
-// checkInvariants checks the invariants so far.
-func (s *simulation) checkInvariants(doing string) {
+// checkInvariants ends the test if the controller has violated an invariant so far, or has responded
+// to a request more than once. The message starts with context.
+func (s *simulation) checkInvariants(context string) {
 	s.t.Helper()
-	if b := s.checker.Violations(); len(b) > 0 {
-		s.t.Fatalf("%s:\n%s", doing, strings.Join(b, "\n"))
+	if violations := s.checker.Violations(); len(violations) > 0 {
+		s.t.Fatalf("%s:\n%s", context, strings.Join(violations, "\n"))
 	}
-
-	for id, n := range s.responseCounts {
-		if n > 1 {
-			s.t.Fatalf("%s: request %d was answered %d times", doing, id, n)
+	for id, count := range s.responseCounts {
+		if count > 1 {
+			s.t.Fatalf("%s: request %d got %d responses, want at most one", context, id, count)
 		}
 	}
 }

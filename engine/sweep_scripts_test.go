@@ -10,10 +10,12 @@ import (
 
 // This file holds the scripts that sweep_test.go runs, with and without ZooKeeper failures. Together they take
 // the controller through its main jobs. Each runs on a simulation (see simulation_test.go) with brokers 1 to 4.
+// putTopic and addPartitions take one list of replicas for each partition, and run lets the controller react.
+// createOrders creates the topic "orders" on brokers 1 to 3, and orders0 is its first partition.
 
 // A script is a situation, and an action whose ZooKeeper calls the sweep makes fail.
 type script struct {
-	name      string
+	name      string               // also determines which runs the sweep samples
 	configure func(*engine.Config) // may be nil
 	znodes    []server.Znode       // if set, the simulation has only these znodes, and the action starts the controller
 	setUp     func(*simulation)    // runs without failures; may be nil
@@ -21,6 +23,7 @@ type script struct {
 }
 
 var scripts = []script{
+	// Becoming the controller.
 	{
 		name:   "failover over everything pending",
 		znodes: everythingPending(nil),
@@ -34,14 +37,14 @@ var scripts = []script{
 	},
 	{
 		name:   "the first controller ever",
-		znodes: emptyTree(),
+		znodes: rootZnodesOnly(),
 		action: (*simulation).startController,
 	},
 	{
 		name:      "a new session of a broker",
 		configure: runningInBroker,
 		setUp:     createOrders,
-		action:    func(s *simulation) { s.failOver() },
+		action:    (*simulation).failOver,
 	},
 	{
 		name: "another controller goes",
@@ -60,12 +63,14 @@ var scripts = []script{
 		name:      "a topic on a controller that is no broker",
 		configure: runningAsOutsider,
 		action: func(s *simulation) {
-			s.putTopic("orders", []int32{1000, 1, 2}, []int32{1000})
+			s.putTopic("orders", []int32{engineID, 1, 2}, []int32{engineID})
 			s.run()
-			s.addPartitions("orders", []int32{2, 1000})
+			s.addPartitions("orders", []int32{2, engineID})
 			s.run()
 		},
 	},
+
+	// Topics.
 	{
 		name:   "topic creation",
 		action: createOrders,
@@ -74,9 +79,9 @@ var scripts = []script{
 		name: "topic creation with a dead broker and no id",
 		action: func(s *simulation) {
 			s.killBroker(1)
-			a := topicAssignment("orders", []int32{1, 2}, []int32{1})
-			a.ID = model.Uuid{}
-			s.putZnode(model.TopicPath("orders"), model.EncodeTopic(a))
+			topic := topicAssignment("orders", []int32{1, 2}, []int32{1})
+			topic.ID = model.Uuid{}
+			s.putZnode(model.TopicPath("orders"), model.EncodeTopic(topic))
 			s.run()
 			s.startBroker(1)
 			s.run()
@@ -147,6 +152,8 @@ var scripts = []script{
 			s.run()
 		},
 	},
+
+	// Brokers.
 	{
 		name:  "broker death and return",
 		setUp: createOrders,
@@ -186,6 +193,8 @@ var scripts = []script{
 			s.run()
 		},
 	},
+
+	// Reassignments.
 	{
 		name:  "reassignment by request",
 		setUp: createOrders,
@@ -201,10 +210,9 @@ var scripts = []script{
 		setUp: createOrders,
 		action: func(s *simulation) {
 			s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{
-				{TopicPartition: orders0, Replicas: []int32{2, 4}}, {
-					TopicPartition: partition0("nowhere"),
-					Replicas:       []int32{1},
-				}}))
+				{TopicPartition: orders0, Replicas: []int32{2, 4}},
+				{TopicPartition: partition0("nowhere"), Replicas: []int32{1}},
+			}))
 			s.run()
 			catchUpAllReplicas(s)
 		},
@@ -232,6 +240,8 @@ var scripts = []script{
 			s.run()
 		},
 	},
+
+	// Leader elections.
 	{
 		name:  "preferred election by znode",
 		setUp: createOrdersLedByBroker3,
@@ -266,6 +276,8 @@ var scripts = []script{
 			s.run()
 		},
 	},
+
+	// Notifications, other requests, and changes by hand.
 	{
 		name:  "ISR notification",
 		setUp: createOrders,
@@ -280,7 +292,7 @@ var scripts = []script{
 		setUp: createOrders,
 		action: func(s *simulation) {
 			s.offlineDirs[model.Replica{TopicPartition: orders0, Broker: 1}] = true
-			s.notify(model.LogDirEventNotificationPath, "log_dir_event_", model.EncodeLogDirEvent(1))
+			s.notifyLogDirFailure(1)
 			s.run()
 		},
 	},
@@ -300,26 +312,23 @@ var scripts = []script{
 				s.send(&model.AllocateProducerIDs{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
 				s.run()
 			}
-			s.send(&model.UpdateFeatures{Updates: []model.FeatureUpdate{{
-				Feature:  "nothing",
-				MaxLevel: 1,
-				Type:     model.Upgrade,
-			}}})
+			update := model.FeatureUpdate{Feature: "nothing", MaxLevel: 1, Type: model.Upgrade}
+			s.send(&model.UpdateFeatures{Updates: []model.FeatureUpdate{update}})
 			s.run()
 		},
 	},
 	{
 		name: "requests for topics",
 		action: func(s *simulation) {
-			m := model.Mutation{From: "client", TimeoutMillis: 1000}
+			mutation := model.Mutation{From: "client", TimeoutMillis: 1000}
 			s.send(&model.CreateTopics{
-				Mutation: m,
+				Mutation: mutation,
 				Topics:   []model.NewTopic{{Topic: "orders.a", Partitions: 2, ReplicationFactor: 2}},
 			})
 			s.run()
-			s.send(&model.CreatePartitions{Mutation: m, Topics: []model.GrownTopic{{Topic: "orders.a", Count: 3}}})
+			s.send(&model.CreatePartitions{Mutation: mutation, Topics: []model.GrownTopic{{Topic: "orders.a", Count: 3}}})
 			s.run()
-			s.send(&model.DeleteTopics{Mutation: m, Version: 6, Topics: []model.TopicOrID{{Topic: "orders.a"}}})
+			s.send(&model.DeleteTopics{Mutation: mutation, Version: 6, Topics: []model.TopicOrID{{Topic: "orders.a"}}})
 			s.run()
 		},
 	},
@@ -334,21 +343,23 @@ var scripts = []script{
 	},
 }
 
-// emptyTree has the znodes that the first broker creates.
-func emptyTree() []server.Znode {
+// rootZnodesOnly returns the znodes that the first broker creates.
+func rootZnodesOnly() []server.Znode {
 	s := newEmptySimulation(panicReporter{}, nil)
 	s.createRootZnodes()
 	return s.allZnodes()
 }
 
-// everythingPending is a tree with all kinds of unfinished work for a new controller.
-func everythingPending(change func(*engine.Config)) []server.Znode {
-	s := newSimulation(panicReporter{}, change, 1, 2, 3, 4)
+// everythingPending returns the znodes of a cluster with many kinds of unfinished work for a new controller.
+func everythingPending(configure func(*engine.Config)) []server.Znode {
+	s := newSimulation(panicReporter{}, configure, 1, 2, 3, 4)
 	createOrdersLedByBroker3(s)
 	s.putTopic("doomed", []int32{1, 2}, []int32{4})
 	s.putTopic("moving", []int32{1, 2})
-	s.putTopic("unled", []int32{9})
+	s.putTopic("unled", []int32{absentBroker})
 	s.run()
+
+	// The old controller starts a reassignment and a deletion, which broker 4's death keeps from finishing.
 	s.send(reassignRequest(partition0("moving"), []int32{3, 4}))
 	s.run()
 	s.killBroker(4)
@@ -357,14 +368,16 @@ func everythingPending(change func(*engine.Config)) []server.Znode {
 	s.markForDeletion("nowhere")
 	s.run()
 	s.checkInvariants("everything pending")
-	s.world.Expire() // from here on nobody watches
+
+	// It stops, and more work arrives while there is no controller.
+	s.world.Expire()
 	s.run()
 	s.engine.Close()
 	s.putTopic("fresh", []int32{2, 1})
 	s.putReassignmentZnode(model.TP("orders", 1), []int32{2, 3})
 	s.putElectionZnode(orders0)
-	s.notify(model.LogDirEventNotificationPath, "log_dir_event_", model.EncodeLogDirEvent(1))
-	s.notify(model.IsrChangeNotificationPath, "isr_change_", model.EncodeIsrChange([]model.TopicPartition{orders0}))
+	s.notifyLogDirFailure(1)
+	s.notifyISRChange(orders0)
 	s.markForDeletion("orders")
 	return s.allZnodes()
 }
