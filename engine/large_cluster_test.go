@@ -2,6 +2,7 @@ package engine_test
 
 import (
 	"fmt"
+	"iter"
 	"testing"
 
 	"kstate/engine"
@@ -51,18 +52,33 @@ func newLargeStore(t testing.TB, topics int, partitions int32) *server.Store {
 	return store
 }
 
-// takeOver runs a controller on this tree until it is at rest.
-func takeOver(t testing.TB, store *server.Store) (*engine.Engine, int) {
-	world := world.New(world.Options{Store: store})
-	cfg := engine.DefaultConfig(1000)
-	e := engine.New(cfg)
-	steps := 0
-	world.Push(&model.Started{})
-	for s, _ := world.TakeStep(e); s != nil; s, _ = world.TakeStep(e) {
+// stepsUntilIdle runs an engine until it is idle, and yields each step after performing it.
+func stepsUntilIdle(w *world.World, e *engine.Engine) iter.Seq[model.Step] {
+	return func(yield func(model.Step) bool) {
+		for {
+			step, _ := w.TakeStep(e)
+			if step == nil || !yield(step) {
+				return
+			}
+		}
+	}
+}
+
+// takeoverSteps is like stepsUntilIdle for a new engine, which it starts on the given znodes.
+func takeoverSteps(e *engine.Engine, store *server.Store) iter.Seq[model.Step] {
+	w := world.New(world.Options{Store: store})
+	w.Push(&model.Started{})
+	return stepsUntilIdle(w, e)
+}
+
+// takeOver starts a controller on the given znodes, and runs it until it is idle.
+func takeOver(t testing.TB, store *server.Store) (e *engine.Engine, steps int) {
+	e = engine.New(engine.DefaultConfig(engineID))
+	for range takeoverSteps(e, store) {
 		steps++
 	}
 	if !e.IsActive() {
-		t.Fatalf("no take-over: at %v", e.At())
+		t.Fatalf("the engine did not become the controller; it is at %v", e.At())
 	}
 	return e, steps
 }
@@ -92,7 +108,7 @@ func newLargeCluster(t *testing.T, partitions int32) *largeCluster {
 }
 
 func (w *largeCluster) run() {
-	for s, _ := w.world.TakeStep(w.engine); s != nil; s, _ = w.world.TakeStep(w.engine) {
+	for range stepsUntilIdle(w.world, w.engine) {
 		w.steps++
 	}
 	w.world.Sent = nil

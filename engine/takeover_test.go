@@ -7,135 +7,208 @@ import (
 	"testing"
 
 	"kstate/engine"
-	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-// These tests and benchmarks measure a takeover: a new controller's failover in an existing cluster. The znodes
-// come from large_cluster_test.go. storeWithTopics makes topics of 100 partitions, with three replicas each.
+// These tests and benchmarks cover the cost of a takeover, in which a new controller loads an existing
+// cluster from ZooKeeper. The helpers are in large_cluster_test.go. storeWithTopics returns the znodes
+// of a healthy cluster whose topics have 100 partitions, with three replicas each.
 
-// A takeover reads each partition's state once, in round trips whose number does not grow
-// with the cluster, and allocates a few objects for each partition.
+func TestTakeoverOfLargeCluster(t *testing.T) {
+	topics := 300
+	if testing.Short() {
+		topics = 20
+	}
+
+	e, _ := takeOver(t, storeWithTopics(t, topics))
+	defer e.Close()
+
+	view := e.View()
+	wantEqual(t, "online partitions", view.PartitionCounts[model.OnlinePartition], 100*topics)
+	wantEqual(t, "online replicas", view.ReplicaCounts[model.OnlineReplica], 300*topics)
+	wantEqual(t, "imbalanced partitions", view.PreferredReplicaImbalanceCount, 0)
+}
+
+// A takeover reads each partition's state once, in a number of round trips that doesn't grow with
+// the cluster, and allocates a few objects for each partition.
 func TestTakeoverCostIsBounded(t *testing.T) {
-	measure := func(topics int) (roundTrips, operations, objects int) {
-		w := world.New(world.Options{Store: storeWithTopics(t, topics)})
-		e := engine.New(engine.DefaultConfig(1000))
-		defer e.Close()
-		w.Push(&model.Started{})
-		objects, _ = cost.Allocations(func() {
-			for s, _ := w.TakeStep(e); s != nil; s, _ = w.TakeStep(e) {
-				if call, ok := s.(*model.Call); ok {
-					roundTrips++
-					operations += len(call.Ops)
-				}
-			}
-		})
-		if n := e.View().PartitionCounts[model.OnlinePartition]; n != 100*topics {
-			t.Fatalf("%d partitions online", n)
-		}
-
-		t.Logf("%d partitions: %d round trips, %d operations, %d allocations", 100*topics, roundTrips, operations, objects)
-		return roundTrips, operations, objects
-	}
-
 	const partitions = 10_000
-	fewTrips, _, _ := measure(10)
-	roundTrips, operations, objects := measure(partitions / 100)
-	if roundTrips > fewTrips {
-		t.Errorf("%d round trips to ZooKeeper, want no more than the %d of a tenth of the cluster", roundTrips, fewTrips)
-	}
+	small := measureTakeover(t, partitions/10)
+	large := measureTakeover(t, partitions)
 
-	if operations > partitions*11/10 {
-		t.Errorf("%d operations in ZooKeeper for %d partitions, want at most 1.1 each", operations, partitions)
+	if large.roundTrips > small.roundTrips {
+		t.Errorf("got %d round trips, want at most the %d for a tenth of the cluster", large.roundTrips, small.roundTrips)
 	}
-
-	if objects > 20*partitions {
-		t.Errorf("%d allocations for %d partitions, want at most 20 each", objects, partitions)
+	if large.operations > partitions*11/10 {
+		t.Errorf("got %d ZooKeeper operations for %d partitions, want at most 1.1 each", large.operations, partitions)
+	}
+	if large.allocations > 20*partitions {
+		t.Errorf("got %d allocations for %d partitions, want at most 20 each", large.allocations, partitions)
 	}
 }
 
-// With ShareWith, a takeover reuses the records of a view that are still current, and takes the same steps.
-func TestTakeoverSharesOnlyEqualLeaderships(t *testing.T) {
-	alone, steps := takeOver(t, storeWithTopics(t, 2))
-	defer alone.Close()
-	want := alone.View()
+type takeoverCost struct {
+	roundTrips  int // calls to ZooKeeper
+	operations  int // in all of those calls
+	allocations int
+}
 
-	// Make four records of the view out of date.
-	stale := alone.View().Thaw()
-	changes := []func(*model.LeaderIsrAndControllerEpoch){
-		func(l *model.LeaderIsrAndControllerEpoch) { l.ControllerEpoch++ },
-		func(l *model.LeaderIsrAndControllerEpoch) { l.PartitionEpoch++ },
-		func(l *model.LeaderIsrAndControllerEpoch) { l.ISR = l.ISR[:1] },
+func measureTakeover(t *testing.T, partitions int) takeoverCost {
+	e := engine.New(engine.DefaultConfig(engineID))
+	defer e.Close()
+	steps := takeoverSteps(e, storeWithTopics(t, partitions/100))
+
+	var measured takeoverCost
+	measured.allocations, _ = cost.Allocations(func() {
+		for step := range steps {
+			if call, ok := step.(*model.Call); ok {
+				measured.roundTrips++
+				measured.operations += len(call.Ops)
+			}
+		}
+	})
+
+	requireOnlinePartitions(t, e, partitions)
+	t.Logf("%d partitions: %+v", partitions, measured)
+	return measured
+}
+
+func requireOnlinePartitions(tb testing.TB, e *engine.Engine, want int) {
+	tb.Helper()
+	if got := e.View().PartitionCounts[model.OnlinePartition]; got != want {
+		tb.Fatalf("got %d online partitions, want %d", got, want)
 	}
+}
 
-	for n, change := range changes {
-		tp := model.TP("topic-00000", int32(n))
-		l := *want.Leadership(tp)
-		change(&l)
-		stale.PutLeadership(tp, &l)
+// To save memory, ShareWith lets a takeover reuse the leader and ISR records of an existing view. It
+// must reuse exactly those that are still current, and take the same steps as otherwise.
+func TestTakeoverSharesOnlyEqualLeaderships(t *testing.T) {
+	reference, wantSteps := takeOver(t, storeWithTopics(t, 2))
+	defer reference.Close()
+	current := reference.View()
+
+	// Copy the view. Make three of its 200 records out of date, and drop a fourth.
+	stale := current.Thaw()
+	changes := []func(*model.LeaderIsrAndControllerEpoch){
+		func(record *model.LeaderIsrAndControllerEpoch) { record.ControllerEpoch++ },
+		func(record *model.LeaderIsrAndControllerEpoch) { record.PartitionEpoch++ },
+		func(record *model.LeaderIsrAndControllerEpoch) { record.ISR = record.ISR[:1] },
+	}
+	for i, change := range changes {
+		tp := model.TP("topic-00000", int32(i))
+		record := *current.Leadership(tp)
+		change(&record)
+		stale.PutLeadership(tp, &record)
 	}
 	stale.DropPartition(model.TP("topic-00001", 0))
 
-	w := world.New(world.Options{Store: storeWithTopics(t, 2)})
-	e := engine.New(engine.DefaultConfig(1000))
+	e := engine.New(engine.DefaultConfig(engineID))
 	defer e.Close()
 	e.ShareWith(stale.Freeze())
-	sharingSteps := 0
-	w.Push(&model.Started{})
-	for s, _ := w.TakeStep(e); s != nil; s, _ = w.TakeStep(e) {
-		sharingSteps++
+	steps := 0
+	for range takeoverSteps(e, storeWithTopics(t, 2)) {
+		steps++
 	}
 
 	shared := 0
 	for topic := range e.View().Topics() {
-		for n, p := range topic.Partitions() {
-			l := want.Leadership(model.TP(topic.Name, n))
-			if p.Leadership.String() != l.String() {
-				t.Errorf("%s-%d has %s, want %s", topic.Name, n, p.Leadership, l)
-			}
-
-			if p.Leadership == l {
+		for number, partition := range topic.Partitions() {
+			tp := model.TP(topic.Name, number)
+			want := current.Leadership(tp)
+			wantEqual(t, "leadership of "+tp.String(), partition.Leadership.String(), want.String())
+			if partition.Leadership == want { // the same pointer
 				shared++
 			}
 		}
 	}
-	wantEqual(t, "shared records, of 200", shared, 196)
-	wantEqual(t, "steps", sharingSteps, steps)
+	wantEqual(t, "shared records", shared, 200-4)
+	wantEqual(t, "steps", steps, wantSteps)
 }
 
-// The aim for 1,000 topics of 100 partitions is 0.6 s and 250 MB.
-func BenchmarkTakeover(b *testing.B) {
-	peak := 0
-	for b.Loop() {
-		b.StopTimer()
-		store := storeWithTopics(b, 1000)
-		runtime.GC()
-		b.StartTimer()
-		e, _ := takeOver(b, store)
-		if n := e.View().PartitionCounts[model.OnlinePartition]; n != 100_000 {
-			b.Fatalf("%d partitions online", n)
-		}
-		if peak == 0 { // only in the first run is the peak that of one cluster
-			peak = residentMB(b)
-		}
-		e.Close()
+// OmitStateRequests drops a takeover's LeaderAndIsr and UpdateMetadata requests, but none of its
+// state transitions.
+func TestOmitStateRequestsKeepsTransitions(t *testing.T) {
+	normal := engine.New(engine.DefaultConfig(engineID))
+	defer normal.Close()
+	omitting := engine.New(engine.DefaultConfig(engineID))
+	defer omitting.Close()
+	omitting.OmitStateRequests()
+
+	wantTransitions, normalRequests := takeOverWithDeadBroker(t, normal)
+	transitions, requests := takeOverWithDeadBroker(t, omitting)
+
+	if normalRequests[model.LeaderAndIsrKind] == 0 {
+		t.Error("a normal takeover sent no LeaderAndIsr requests, want some")
 	}
-	b.ReportMetric(float64(peak), "peak-MB")
+	wantEqual(t, "transitions", transitions, wantTransitions)
+	wantEqual(t, "LeaderAndIsr requests", requests[model.LeaderAndIsrKind], 0)
+	wantEqual(t, "UpdateMetadata requests", requests[model.UpdateMetadataKind], 0)
+}
+
+// takeOverWithDeadBroker starts e in a small cluster whose broker 2 is down. It returns the state
+// transitions, and how many requests of each kind e sent.
+func takeOverWithDeadBroker(t *testing.T, e *engine.Engine) (transitions []string, requests map[model.RequestKind]int) {
+	const topics, partitionsPerTopic = 2, 6
+	store := newLargeStore(t, topics, partitionsPerTopic)
+	store.Apply(0, server.Delete(model.BrokerIDPath(2), server.AnyVersion))
+
+	requests = map[model.RequestKind]int{}
+	for step := range takeoverSteps(e, store) {
+		switch step := step.(type) {
+		case *model.Send:
+			requests[step.Request.Kind()]++
+		case *model.MovePartition, *model.MoveReplica:
+			transitions = append(transitions, step.String())
+		}
+	}
+	return transitions, requests
 }
 
 func TestForkCostIsIndependentOfClusterSize(t *testing.T) {
-	allocations := func(topics int) float64 {
+	allocationsPerFork := func(topics int) float64 {
 		e, _ := takeOver(t, storeWithTopics(t, topics))
 		defer e.Close()
 		return testing.AllocsPerRun(100, func() { e.Fork() })
 	}
 
-	if small, large := allocations(1), allocations(rounds.Of(50, 2000)); large > small {
-		t.Errorf("%v allocations in the large cluster, %v in the small one", large, small)
+	small := allocationsPerFork(1)
+	large := allocationsPerFork(rounds.Of(50, 2000))
+	if large > small {
+		t.Errorf("got %v allocations in the large cluster, want at most the %v in the small one", large, small)
 	}
+}
+
+// The aim for 1,000 topics of 100 partitions is 0.6 s and 250 MB.
+func BenchmarkTakeover(b *testing.B) {
+	peakMB := 0
+	for b.Loop() {
+		b.StopTimer()
+		store := storeWithTopics(b, 1000)
+		runtime.GC()
+		b.StartTimer()
+
+		e, _ := takeOver(b, store)
+		requireOnlinePartitions(b, e, 100_000)
+
+		// Later iterations would add to the peak, so measure only the first.
+		if peakMB == 0 {
+			peakMB = peakResidentMB(b)
+		}
+		e.Close()
+	}
+	b.ReportMetric(float64(peakMB), "peak-MB")
+}
+
+// peakResidentMB returns the highest memory use of this process so far.
+func peakResidentMB(b *testing.B) int {
+	peak, err := cost.Peak(os.Getpid())
+	if err != nil {
+		b.Fatal(err)
+	}
+	return peak
 }
 
 func BenchmarkFork(b *testing.B) {
@@ -149,59 +222,4 @@ func BenchmarkFork(b *testing.B) {
 			}
 		})
 	}
-}
-
-// residentMB is the highest memory use of this process so far.
-func residentMB(t testing.TB) int {
-	peak, err := cost.Peak(os.Getpid())
-	if err != nil {
-		t.Fatal(err)
-	}
-	return peak
-}
-
-// A controller takes over a large cluster in which everything is in order.
-func TestTakeoverOfLargeCluster(t *testing.T) {
-	topics := 300
-	if testing.Short() {
-		topics = 20
-	}
-
-	e, _ := takeOver(t, storeWithTopics(t, topics))
-	defer e.Close()
-	v := e.View()
-	wantEqual(t, "online partitions", v.PartitionCounts[model.OnlinePartition], 100*topics)
-	wantEqual(t, "online replicas", v.ReplicaCounts[model.OnlineReplica], 300*topics)
-	wantEqual(t, "imbalanced partitions", v.PreferredReplicaImbalanceCount, 0)
-}
-
-func TestOmitStateRequestsKeepsTransitions(t *testing.T) {
-	run := func(omit bool) (moves []string, sent map[model.RequestKind]int) {
-		store := newLargeStore(t, 2, 6)
-		store.Apply(0, server.Delete(model.BrokerIDPath(2), server.AnyVersion))
-		w := world.New(world.Options{Store: store})
-		e := engine.New(engine.DefaultConfig(1000))
-		defer e.Close()
-		sent = map[model.RequestKind]int{}
-		if omit {
-			e.OmitStateRequests()
-		}
-		w.Push(&model.Started{})
-		for s, _ := w.TakeStep(e); s != nil; s, _ = w.TakeStep(e) {
-			switch s := s.(type) {
-			case *model.Send:
-				sent[s.Request.Kind()]++
-			case *model.MovePartition, *model.MoveReplica:
-				moves = append(moves, s.String())
-			}
-		}
-		return moves, sent
-	}
-
-	want, all := run(false)
-	got, few := run(true)
-	wantEqual(t, "transitions", got, want)
-	wantEqual(t, "a normal takeover sends LeaderAndIsr", all[model.LeaderAndIsrKind] > 0, true)
-	wantEqual(t, "LeaderAndIsr requests", few[model.LeaderAndIsrKind], 0)
-	wantEqual(t, "UpdateMetadata requests", few[model.UpdateMetadataKind], 0)
 }
