@@ -11,8 +11,10 @@ import (
 	"kstate/model"
 )
 
-// These tests cover the requests that create, grow and delete topics. They use a cluster (see cluster_test.go).
-// newTopic takes a name, a partition count and a replication factor. sendAndRun and response take a request ID.
+// These tests cover the requests that create, grow and delete topics. newCluster takes broker IDs, and
+// returns a controller with an in-memory ZooKeeper (see cluster_test.go). c.call sends a request and
+// returns its response. c.sendAndRun and c.response do the same in two parts, with a request ID.
+// newTopic takes a name, a partition count and a replication factor.
 
 func TestCreateTopicsRespondsOnceLeadersAreElected(t *testing.T) {
 	c := newCluster(t, 1, 2, 3)
@@ -23,19 +25,18 @@ func TestCreateTopicsRespondsOnceLeadersAreElected(t *testing.T) {
 	wantEqual(t, "partitions", created.Partitions, 6)
 	wantEqual(t, "replication factor", created.ReplicationFactor, 2)
 	wantEqual(t, "the ID is missing", created.ID.IsZero(), false)
-
 	c.wantOnlinePartitions(6)
-
 	wantEqual(t, "running timers", len(c.world.Alarms), 0)
 
 	leads := map[int32]int{}
-	for p := range int32(6) {
-		leads[c.engine.View().Leadership(model.TP("orders", p)).Leader]++
+	for partition := range int32(6) {
+		leader := c.engine.View().Leadership(model.TP("orders", partition)).Leader
+		leads[leader]++
 	}
 	wantEqual(t, "partitions led by each broker", leads, map[int32]int{1: 2, 2: 2, 3: 2})
 }
 
-func TestCreateTopicsRefusals(t *testing.T) {
+func TestCreateTopicsRejectsInvalidTopics(t *testing.T) {
 	c := newCluster(t, 1, 2, 3)
 	c.putTopic("here", []int32{1})
 	c.putTopic("dot.ted", []int32{1})
@@ -52,33 +53,34 @@ func TestCreateTopicsRefusals(t *testing.T) {
 		return topic
 	}
 
+	countAndAssignment := assigned("both", map[int32][]int32{0: {1}})
+	countAndAssignment.Partitions = 1
+	nullConfig := model.NewTopic{Topic: "null", Partitions: 1, ReplicationFactor: 1, NullConfig: true}
+
 	tests := []struct {
+		name  string
 		topic model.NewTopic
 		want  model.KafkaError
 	}{
-		{smallTopic("here"), model.ErrTopicAlreadyExists},
-		{smallTopic("bad name"), model.ErrInvalidTopicException},
-		{smallTopic("dot_ted"), model.ErrInvalidTopicException},
-		{newTopic("zero", 0, 1), model.ErrInvalidPartitions},
-		{newTopic("wide", 1, 4), model.ErrInvalidReplicationFactor},
-		{newTopic("none", 1, 0), model.ErrInvalidReplicationFactor},
-		{
-			model.NewTopic{Topic: "both", Partitions: 1, ReplicationFactor: -1, Assignment: map[int32][]int32{0: {1}}},
-			model.ErrInvalidRequest,
-		},
-		{assigned("dup", map[int32][]int32{0: {1, 1}}), model.ErrInvalidReplicaAssignment},
-		{assigned("uneven", map[int32][]int32{0: {1}, 1: {1, 2}}), model.ErrInvalidReplicaAssignment},
-		{assigned("gap", map[int32][]int32{0: {1}, 2: {1}}), model.ErrInvalidReplicaAssignment},
-		{configured("conf", "no.such", "1"), model.ErrInvalidConfig},
-		{configured("conf2", "retention.ms", "soon"), model.ErrInvalidConfig},
-		{configured("tiered", "remote.storage.enable", "true"), model.ErrInvalidConfig},
-		{model.NewTopic{Topic: "null", Partitions: 1, ReplicationFactor: 1, NullConfig: true}, model.ErrInvalidRequest},
+		{"existing topic", smallTopic("here"), model.ErrTopicAlreadyExists},
+		{"space in the name", smallTopic("bad name"), model.ErrInvalidTopicException},
+		{"name collides with dot.ted", smallTopic("dot_ted"), model.ErrInvalidTopicException},
+		{"no partitions", newTopic("zero", 0, 1), model.ErrInvalidPartitions},
+		{"more replicas than brokers", newTopic("wide", 1, 4), model.ErrInvalidReplicationFactor},
+		{"no replicas", newTopic("none", 1, 0), model.ErrInvalidReplicationFactor},
+		{"both a count and an assignment", countAndAssignment, model.ErrInvalidRequest},
+		{"duplicate replica", assigned("dup", map[int32][]int32{0: {1, 1}}), model.ErrInvalidReplicaAssignment},
+		{"uneven replicas", assigned("uneven", map[int32][]int32{0: {1}, 1: {1, 2}}), model.ErrInvalidReplicaAssignment},
+		{"missing partition", assigned("gap", map[int32][]int32{0: {1}, 2: {1}}), model.ErrInvalidReplicaAssignment},
+		{"unknown config", configured("conf", "no.such", "1"), model.ErrInvalidConfig},
+		{"malformed config", configured("conf2", "retention.ms", "soon"), model.ErrInvalidConfig},
+		{"tiered storage", configured("tiered", "remote.storage.enable", "true"), model.ErrInvalidConfig},
+		{"null config value", nullConfig, model.ErrInvalidRequest},
 	}
-
 	for _, tt := range tests {
 		response := c.call(createRequest(tt.topic)).(*model.CreateTopicsResponse)
-		wantEqual(t, "error for topic "+tt.topic.Topic, response.Topics[0].Error, tt.want)
 
+		wantEqual(t, tt.name, response.Topics[0].Error, tt.want)
 		if tt.want != model.ErrTopicAlreadyExists {
 			c.wantNoZnode(model.TopicPath(tt.topic.Topic))
 		}
@@ -95,7 +97,6 @@ func TestValidateOnlyWritesNothing(t *testing.T) {
 	wantTopicErrors(t, c.response(1), model.ErrNone)
 	c.wantNoZnode(model.TopicPath("a"))
 	c.wantNoZnode(model.TopicConfigPath("a"))
-
 }
 
 func TestCreateTopicsWithZeroTimeoutTimesOutButCreates(t *testing.T) {
@@ -104,18 +105,17 @@ func TestCreateTopicsWithZeroTimeoutTimesOutButCreates(t *testing.T) {
 	wantTopicErrors(t, c.response(1), model.ErrRequestTimedOut)
 
 	if !c.engine.View().KnowsTopic("a") {
-		t.Fatal("the topic is not there")
+		t.Fatal("the controller doesn't know the topic, want it created despite the timeout")
 	}
 }
 
-// If no broker of a topic is up, it gets no leader. The client then gets a timeout when
-// the time is up.
+// A topic whose only broker is down gets no leader, so the request waits until its timer fires.
 func TestCreateTopicsTimesOutWithoutLeaders(t *testing.T) {
 	c := newCluster(t, 1)
-	c.sendAndRun(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 500},
-		Topics: []model.NewTopic{{Topic: "a", Partitions: -1, ReplicationFactor: -1, Assignment: map[int32][]int32{0: {7}}}}})
-	wantEqual(t, "response before the timeout", c.response(1), nil)
+	topic := model.NewTopic{Topic: "a", Partitions: -1, ReplicationFactor: -1, Assignment: map[int32][]int32{0: {7}}}
 
+	c.sendAndRun(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 500}, Topics: []model.NewTopic{topic}})
+	wantEqual(t, "response before the timeout", c.response(1), nil)
 	wantEqual(t, "running timers", len(c.world.Alarms), 1)
 
 	for name := range c.world.Alarms {
@@ -129,11 +129,12 @@ func TestCreateTopicsTimesOutWithoutLeaders(t *testing.T) {
 func TestDeleteTopicsRespondsOnceMetadataIsGone(t *testing.T) {
 	c := newCluster(t, 1, 2)
 	c.sendAndRun(1, createRequest(newTopic("a", 2, 2), newTopic("b", 1, 2)))
-	id := c.response(1).(*model.CreateTopicsResponse).Topics[1].ID
+	idOfB := c.response(1).(*model.CreateTopicsResponse).Topics[1].ID
 	c.killBroker(2)
 	c.run()
-	c.sendAndRun(2, &model.DeleteTopics{Version: 6, Mutation: oneSecond,
-		Topics: []model.TopicOrID{{Topic: "a"}, {ID: id}, {Topic: "none"}, {ID: model.Uuid{9}}}})
+
+	topics := []model.TopicOrID{{Topic: "a"}, {ID: idOfB}, {Topic: "none"}, {ID: model.Uuid{9}}}
+	c.sendAndRun(2, &model.DeleteTopics{Version: 6, Mutation: oneSecond, Topics: topics})
 
 	wantTopicErrors(t, c.response(2), model.ErrNone, model.ErrNone, model.ErrUnknownTopicOrPartition, model.ErrUnknownTopicID)
 	c.wantZnode(model.DeleteTopicPath("a"))
@@ -151,13 +152,14 @@ func TestFailoverForgetsTopicsThatAnotherControllerDeleted(t *testing.T) {
 		paths = append(paths, path)
 		return true
 	})
-	for _, path := range slices.Backward(paths[1:]) {
+	for _, path := range slices.Backward(paths[1:]) { // children first, and not /brokers/topics itself
 		c.store.Apply(0, server.Delete(path, server.AnyVersion))
 	}
 	c.putZnode(model.TopicPath("smaller"), []byte(`{"version":1,"partitions":{"0":[1]}}`))
 	c.world.Renew()
 	c.run()
 
+	// Neither request is misled by what the engine knew in its previous session.
 	c.sendAndRun(2, createRequest(smallTopic("gone")))
 	wantTopicErrors(t, c.response(2), model.ErrNone)
 
@@ -171,29 +173,30 @@ func TestCreatePartitions(t *testing.T) {
 
 	// The requests run in order. Only the last two change the topic.
 	tests := []struct {
+		name        string
 		topic       string
-		count       int32
+		count       int32 // the new total
 		newReplicas [][]int32
 		want        model.KafkaError
 	}{
-		{"none", 2, nil, model.ErrUnknownTopicOrPartition},
-		{"a", 1, nil, model.ErrInvalidPartitions},
-		{"a", 0, nil, model.ErrInvalidPartitions},
-		{"a", 2, [][]int32{{1, 9}}, model.ErrInvalidReplicaAssignment},
-		{"a", 2, [][]int32{{1, 2}, {2, 3}}, model.ErrInvalidReplicaAssignment},
-		{"a", 2, [][]int32{{1}}, model.ErrInvalidReplicaAssignment},
-		{"a", 2, [][]int32{{1, 1}}, model.ErrInvalidReplicaAssignment},
-		{"a", 2, [][]int32{{3, 1}}, model.ErrNone},
-		{"a", 4, nil, model.ErrNone},
+		{"unknown topic", "none", 2, nil, model.ErrUnknownTopicOrPartition},
+		{"same count", "a", 1, nil, model.ErrInvalidPartitions},
+		{"lower count", "a", 0, nil, model.ErrInvalidPartitions},
+		{"unknown broker", "a", 2, [][]int32{{1, 9}}, model.ErrInvalidReplicaAssignment},
+		{"too many assignments", "a", 2, [][]int32{{1, 2}, {2, 3}}, model.ErrInvalidReplicaAssignment},
+		{"too few replicas", "a", 2, [][]int32{{1}}, model.ErrInvalidReplicaAssignment},
+		{"duplicate replica", "a", 2, [][]int32{{1, 1}}, model.ErrInvalidReplicaAssignment},
+		{"valid assignment", "a", 2, [][]int32{{3, 1}}, model.ErrNone},
+		{"automatic placement", "a", 4, nil, model.ErrNone},
 	}
 
 	for _, tt := range tests {
 		request := model.GrownTopic{Topic: tt.topic, Count: tt.count, Assignment: tt.newReplicas}
 		response := c.call(&model.CreatePartitions{Mutation: oneSecond, Topics: []model.GrownTopic{request}})
-		wantEqual(t, fmt.Sprintf("error for %+v", request), response.(*model.CreatePartitionsResponse).Topics[0].Error, tt.want)
+		wantEqual(t, tt.name, response.(*model.CreatePartitionsResponse).Topics[0].Error, tt.want)
 	}
-	c.wantReplicas(model.TP("a", 1), []int32{3, 1})
 
+	c.wantReplicas(model.TP("a", 1), []int32{3, 1})
 	c.wantOnlinePartitions(4)
 }
 
@@ -213,96 +216,81 @@ func TestInactiveEngineRespondsNotController(t *testing.T) {
 	wantTopicErrors(t, response, model.ErrNotController)
 }
 
-// When a client has used up its quota, strict requests are refused and others are only
-// slowed down.
+// Once a client has used up its quota, a strict request is rejected and any other is only throttled.
 func TestMutationQuota(t *testing.T) {
-	const strict, permissive = true, false
 	c := newCluster(t, 1)
-	create := func(id uint64, partitions int32, strict bool) (model.KafkaError, int32) {
-		m := model.Mutation{From: "u", Rate: 1, Strict: strict, TimeoutMillis: 1000}
-		c.sendAndRun(id, &model.CreateTopics{
-			Mutation: m,
-			Topics:   []model.NewTopic{newTopic(fmt.Sprintf("t%d", id), partitions, 1)},
-		})
-		a := c.response(id).(*model.CreateTopicsResponse)
-		return a.Topics[0].Error, a.ThrottleMillis
+	strict := model.Mutation{From: "u", Rate: 1, Strict: true, TimeoutMillis: 1000}
+	permissive := strict
+	permissive.Strict = false
+	create := func(mutation model.Mutation, topic model.NewTopic) *model.CreateTopicsResponse {
+		return c.call(&model.CreateTopics{Mutation: mutation, Topics: []model.NewTopic{topic}}).(*model.CreateTopicsResponse)
 	}
 
-	code, _ := create(1, 20, strict)
-	wantEqual(t, "error of the burst that uses up the quota", code, model.ErrNone)
+	// A burst of 20 partitions succeeds, and uses up the quota.
+	wantTopicErrors(t, create(strict, newTopic("t1", 20, 1)), model.ErrNone)
 
-	code, throttleMillis := create(2, 1, strict)
-	wantEqual(t, "error of a strict request", code, model.ErrThrottlingQuotaExceeded)
-	wantEqual(t, "the strict request is throttled", throttleMillis > 0, true)
+	response := create(strict, newTopic("t2", 1, 1))
+	wantTopicErrors(t, response, model.ErrThrottlingQuotaExceeded)
+	wantEqual(t, "the strict request is throttled", response.ThrottleMillis > 0, true)
 
-	code, throttleMillis = create(3, 1, permissive)
-	wantEqual(t, "error of a permissive request", code, model.ErrNone)
-	wantEqual(t, "the permissive request is throttled", throttleMillis > 0, true)
+	response = create(permissive, newTopic("t3", 1, 1))
+	wantTopicErrors(t, response, model.ErrNone)
+	wantEqual(t, "the permissive request is throttled", response.ThrottleMillis > 0, true)
 }
 
-// Requests for topics go on while the controller is held in the middle of an event.
+// Requests for topics are handled even while the controller's event loop is paused.
 func TestTopicRequestsDoNotWaitForTheEventThread(t *testing.T) {
 	c := newCluster(t, 1)
+
+	// Queue an event, but don't take its first step.
 	c.store.Apply(0, server.Create(model.IsrChangeNotificationPath+"/isr_change_0000000000", nil, server.Persistent))
-	for { // take the input, and hold at the event's first step
-		in, ok := c.world.Next()
-		if !ok {
-			break
-		}
-		c.engine.Accept(in)
+	for input, ok := c.world.Next(); ok; input, ok = c.world.Next() {
+		c.engine.Accept(input)
+	}
+	pausedAt := c.engine.At()
+	if pausedAt == nil {
+		t.Fatal("the notification queued no event")
 	}
 
-	held := c.engine.At()
-	if held == nil {
-		t.Fatal("no event")
+	// Take only the request's steps. The engine calls such a request an "aside".
+	request := &model.CreateTopics{Topics: []model.NewTopic{smallTopic("a")}}
+	c.engine.Accept(model.TimedInput{At: c.world.Now, Of: &model.Asked{ID: 1, From: "client", Request: request}})
+	for len(c.engine.Asides()) > 0 {
+		aside := c.engine.Asides()[0]
+		c.engine.SettleAside(aside.ID, c.world.Perform(aside.Step))
 	}
 
-	c.engine.Accept(model.TimedInput{At: c.world.Now, Of: &model.Asked{ID: 1, From: "client",
-		Request: &model.CreateTopics{Topics: []model.NewTopic{smallTopic("a")}}}})
-	for asides := c.engine.Asides(); len(asides) > 0; asides = c.engine.Asides() {
-		c.engine.SettleAside(asides[0].ID, c.world.Perform(asides[0].Step))
-	}
-	wantEqual(t, "next step of the paused event", c.engine.At(), held)
-
+	wantEqual(t, "next step of the paused event", c.engine.At(), pausedAt)
 	wantEqual(t, "the request got a response", c.response(1) != nil, true)
-
 	c.wantZnode(model.TopicPath("a"))
 }
 
-// With racks, the replicas of a partition are on as many racks as possible.
+// Each partition's replicas are spread over all racks, and the preferred leaders over all brokers.
 func TestPlacementByRack(t *testing.T) {
 	c := newCluster(t)
-	for b, rack := range map[int32]string{1: "a", 2: "a", 3: "b", 4: "b", 5: "c", 6: "c"} {
-		s, _ := c.store.CreateSession(time.Hour)
-		data := engine.BrokerZnode(model.Broker{
-			ID:        b,
-			Rack:      rack,
-			Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "h", Port: b}},
-		})
-		c.store.Multi(s, []server.Op{
-			server.Create(model.BrokerIDPath(b), nil, server.Ephemeral),
-			server.Set(model.BrokerIDPath(b), data, 0),
+	rackOf := map[int32]string{1: "a", 2: "a", 3: "b", 4: "b", 5: "c", 6: "c"}
+	for id, rack := range rackOf {
+		session, _ := c.store.CreateSession(time.Hour)
+		c.store.Multi(session, []server.Op{
+			server.Create(model.BrokerIDPath(id), nil, server.Ephemeral),
+			server.Set(model.BrokerIDPath(id), brokerRegistration(id, localEndpoint(id), rack, nil), 0),
 		})
 	}
 	c.run()
-	c.sendAndRun(1, createRequest(newTopic("a", 12, 3)))
-	v := c.engine.View()
-	leads := map[int32]int{}
-	for p := range int32(12) {
-		racks := map[string]bool{}
-		a := v.Assignment(model.TP("a", p))
-		for _, b := range a.Replicas {
-			racks[v.Broker(b).Rack] = true
-		}
-		if len(a.Replicas) != 3 || len(racks) != 3 {
-			t.Errorf("partition %d on %v lies on %d racks", p, a.Replicas, len(racks))
-		}
-		leads[a.Replicas[0]]++
-	}
 
-	for b := int32(1); b <= 6; b++ {
-		if leads[b] != 2 {
-			t.Errorf("broker %d is preferred by %d partitions", b, leads[b])
+	c.call(createRequest(newTopic("a", 12, 3)))
+
+	view := c.engine.View()
+	preferredCounts := map[int32]int{}
+	for partition := range int32(12) {
+		replicas := view.Assignment(model.TP("a", partition)).Replicas
+		var racks []string
+		for _, id := range replicas {
+			racks = append(racks, view.Broker(id).Rack)
 		}
+		slices.Sort(racks)
+		wantEqual(t, fmt.Sprintf("racks of partition %d on %v", partition, replicas), racks, []string{"a", "b", "c"})
+		preferredCounts[replicas[0]]++
 	}
+	wantEqual(t, "partitions that prefer each broker", preferredCounts, map[int32]int{1: 2, 2: 2, 3: 2, 4: 2, 5: 2, 6: 2})
 }

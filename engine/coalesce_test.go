@@ -4,122 +4,156 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"reflect"
+	"slices"
 	"testing"
 
+	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-// Engine.CoalesceWrites skips intermediate writes during reassignments. This test applies the same random
-// actions to two clusters (see large_cluster_test.go), one of which coalesces, and compares them after each.
+// The random actions use the first two topics of a cluster (see large_cluster_test.go), which has
+// brokers 1 to 6.
+const (
+	coalescedTopics     = 2
+	coalescedPartitions = 8 // in each topic
+)
 
-const coalescedTopics, coalescedPartitions = 2, 8
+// Engine.CoalesceWrites skips intermediate znode writes during reassignments. This test applies the
+// same random actions to two clusters, one of which coalesces. After each action they must have the
+// same znode data and in-memory state, and must have sent the same requests.
+func TestCoalescedWritesGiveTheSameResult(t *testing.T) {
+	savedSteps := 0
+	for seed := range uint64(rounds.Of(60, 1000)) {
+		plain := newLargeCluster(t, coalescedPartitions)
+		coalesced := newLargeCluster(t, coalescedPartitions)
+		coalesced.engine.CoalesceWrites()
 
-func randomPartitions(r *rand.Rand) (list []model.TopicPartition) {
-	for topic := range coalescedTopics {
-		for _, n := range r.Perm(coalescedPartitions)[:1+r.IntN(coalescedPartitions)] {
-			list = append(list, model.TP(fmt.Sprintf("topic-%05d", topic), int32(n)))
+		for action := range uint64(12) {
+			wantRequests := runRandomAction(plain, rand.New(rand.NewPCG(seed, action)))
+			gotRequests := runRandomAction(coalesced, rand.New(rand.NewPCG(seed, action)))
+
+			if got, want := coalescableZnodes(coalesced), coalescableZnodes(plain); !slices.Equal(got, want) {
+				t.Fatalf("seed %d, action %d: got the znodes\n%s\nwant\n%s", seed, action, got, want)
+			}
+			if coalesced.engine.Digest() != plain.engine.Digest() {
+				t.Fatalf("seed %d, action %d: the controllers' in-memory states differ", seed, action)
+			}
+			if !reflect.DeepEqual(gotRequests, wantRequests) {
+				t.Fatalf("seed %d, action %d: got the requests\n%v\nwant\n%v", seed, action, gotRequests, wantRequests)
+			}
 		}
+		savedSteps += plain.steps - coalesced.steps
 	}
-	return list
+
+	if savedSteps <= 0 {
+		t.Errorf("coalescing saved %d steps, want some", savedSteps)
+	}
 }
 
-// randomTarget returns target replicas for tp. Half the time they come from its current replicas, so that the
-// reassignment can complete at once.
-func (w *largeCluster) randomTarget(r *rand.Rand, tp model.TopicPartition) (target []int32) {
-	from := w.engine.View().Assignment(tp).Replicas
-	if len(from) == 0 || r.IntN(2) == 0 {
-		from = []int32{1, 2, 3, 4, 5, 6}
+// coalescableZnodes returns the data of the znodes whose writes may be coalesced.
+func coalescableZnodes(c *largeCluster) []string {
+	paths := []string{model.ReassignPartitionsPath, model.TopicPath("topic-00000"), model.TopicPath("topic-00001")}
+	var contents []string
+	for _, path := range paths {
+		data, _, _ := c.store.Get(path)
+		contents = append(contents, string(data))
 	}
-
-	for _, i := range r.Perm(len(from))[:min(len(from), 2+r.IntN(2))] {
-		target = append(target, from[i])
-	}
-	return target
+	return contents
 }
 
-// randomReassignmentActions start reassignments by request or by znode, let replicas catch up, or break
-// something. An action that is impossible does nothing.
-var randomReassignmentActions = []func(w *largeCluster, r *rand.Rand){
-	func(w *largeCluster, r *rand.Rand) {
-		request := &model.AlterPartitionReassignments{}
-		for _, tp := range randomPartitions(r) {
-			request.Partitions = append(request.Partitions, model.ReassignmentTarget{
+// runRandomAction performs one action, runs the controller, and returns its requests to brokers. An
+// action that is impossible does nothing.
+func runRandomAction(c *largeCluster, r *rand.Rand) []world.Sent {
+	actions := []func(*largeCluster, *rand.Rand){reassignByRequest, reassignByZnode, catchUpSomeReplicas, disruptCluster}
+	action := actions[r.IntN(len(actions))]
+	action(c, r)
+
+	c.world.Sent = nil
+	for range stepsUntilIdle(c.world, c.engine) {
+		c.steps++
+	}
+	return c.world.Sent
+}
+
+// reassignByRequest starts some reassignments and cancels others.
+func reassignByRequest(c *largeCluster, r *rand.Rand) {
+	request := &model.AlterPartitionReassignments{}
+	for _, tp := range randomPartitions(r) {
+		request.Partitions = append(request.Partitions, model.ReassignmentTarget{
+			TopicPartition: tp,
+			Target:         randomTarget(c, r, tp),
+			Cancel:         r.IntN(5) == 0,
+		})
+	}
+	c.send(request)
+}
+
+func reassignByZnode(c *largeCluster, r *rand.Rand) {
+	var request []model.PartitionReassignment
+	for _, tp := range randomPartitions(r) {
+		request = append(request, model.PartitionReassignment{TopicPartition: tp, Replicas: randomTarget(c, r, tp)})
+	}
+	data := model.EncodeReassignPartitions(request)
+	c.store.Apply(0, server.Create(model.ReassignPartitionsPath, data, server.Persistent))
+}
+
+// catchUpSomeReplicas proposes a full ISR for some partitions, which lets their reassignments complete.
+func catchUpSomeReplicas(c *largeCluster, r *rand.Rand) {
+	view := c.engine.View()
+	request := &model.AlterPartition{Version: 1, BrokerID: 1, BrokerEpoch: 1}
+	for _, tp := range randomPartitions(r) {
+		if current := view.Leadership(tp); current != nil {
+			request.Partitions = append(request.Partitions, model.AlterPartitionEntry{
 				TopicPartition: tp,
-				Target:         w.randomTarget(r, tp),
-				Cancel:         r.IntN(5) == 0,
+				ISR:            view.Assignment(tp).Replicas,
+				LeaderEpoch:    current.LeaderEpoch,
+				PartitionEpoch: current.PartitionEpoch,
 			})
 		}
-		w.send(request)
-	},
-	func(w *largeCluster, r *rand.Rand) {
-		var moves []model.PartitionReassignment
-		for _, tp := range randomPartitions(r) {
-			moves = append(moves, model.PartitionReassignment{TopicPartition: tp, Replicas: w.randomTarget(r, tp)})
-		}
-		w.store.Apply(0, server.Create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(moves), server.Persistent))
-	},
-	func(w *largeCluster, r *rand.Rand) { // the new replicas catch up
-		v := w.engine.View()
-		request := &model.AlterPartition{Version: 1, BrokerID: 1, BrokerEpoch: 1}
-		for _, tp := range randomPartitions(r) {
-			if l := v.Leadership(tp); l != nil {
-				request.Partitions = append(request.Partitions, model.AlterPartitionEntry{TopicPartition: tp, ISR: v.Assignment(tp).Replicas,
-					LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch})
-			}
-		}
-		w.send(request)
-	},
-	func(w *largeCluster, r *rand.Rand) {
-		tp := randomPartitions(r)[0]
-		faults := []server.Op{
-			server.Delete(model.TopicPartitionStatePath(tp), server.AnyVersion),
-			server.Delete(model.BrokerIDPath(2+r.Int32N(5)), server.AnyVersion),
-			server.Create(model.DeleteTopicPath(tp.Topic), nil, server.Persistent),
-		}
-		w.store.Apply(0, faults[r.IntN(len(faults))])
-	},
+	}
+	c.send(request)
 }
 
-// reassignedZnodes has the data of those whose writes may be coalesced.
-func (w *largeCluster) reassignedZnodes() (list []string) {
-	for _, path := range []string{model.ReassignPartitionsPath, model.TopicPath("topic-00000"), model.TopicPath("topic-00001")} {
-		data, _, _ := w.store.Get(path)
-		list = append(list, string(data))
+// disruptCluster deletes a state znode, kills a broker other than 1, or marks a topic for deletion.
+func disruptCluster(c *largeCluster, r *rand.Rand) {
+	tp := randomPartitions(r)[0]
+	broker := 2 + r.Int32N(5)
+	disruptions := []server.Op{
+		server.Delete(model.TopicPartitionStatePath(tp), server.AnyVersion),
+		server.Delete(model.BrokerIDPath(broker), server.AnyVersion),
+		server.Create(model.DeleteTopicPath(tp.Topic), nil, server.Persistent),
 	}
-	return list
+	c.store.Apply(0, disruptions[r.IntN(len(disruptions))])
 }
 
-func TestCoalescedWritesGiveTheSameResult(t *testing.T) {
-	saved := 0
-	for seed := range uint64(rounds.Of(60, 1000)) {
-		plain, coalesced := newLargeCluster(t, coalescedPartitions), newLargeCluster(t, coalescedPartitions)
-		coalesced.engine.CoalesceWrites()
-		for step := range uint64(12) {
-			// Both clusters get the same action, from equally seeded generators.
-			for _, w := range []*largeCluster{plain, coalesced} {
-				r := rand.New(rand.NewPCG(seed, step))
-				randomReassignmentActions[r.IntN(len(randomReassignmentActions))](w, r)
-				w.world.Sent = nil
-				for s, _ := w.world.TakeStep(w.engine); s != nil; s, _ = w.world.TakeStep(w.engine) {
-					w.steps++
-				}
-			}
-			if want, got := plain.reassignedZnodes(), coalesced.reassignedZnodes(); !reflect.DeepEqual(want, got) {
-				t.Fatalf("seed %d, step %d: the znodes are\n%s\nwant\n%s", seed, step, got, want)
-			}
-
-			if plain.engine.Digest() != coalesced.engine.Digest() {
-				t.Fatalf("seed %d, step %d: the controllers' memories differ", seed, step)
-			}
-			if !reflect.DeepEqual(plain.world.Sent, coalesced.world.Sent) {
-				t.Fatalf("seed %d, step %d: the requests to brokers differ", seed, step)
-			}
+// randomPartitions returns at least one partition of each topic.
+func randomPartitions(r *rand.Rand) []model.TopicPartition {
+	var tps []model.TopicPartition
+	for topic := range coalescedTopics {
+		shuffled := r.Perm(coalescedPartitions)
+		count := 1 + r.IntN(coalescedPartitions)
+		for _, number := range shuffled[:count] {
+			tps = append(tps, model.TP(fmt.Sprintf("topic-%05d", topic), int32(number)))
 		}
-		saved += plain.steps - coalesced.steps
 	}
-	if saved <= 0 {
-		t.Errorf("coalescing saved %d steps, want some", saved)
+	return tps
+}
+
+// randomTarget returns up to three target replicas for tp. Half the time they come from its current
+// replicas, so that the reassignment can complete at once.
+func randomTarget(c *largeCluster, r *rand.Rand, tp model.TopicPartition) []int32 {
+	brokers := c.engine.View().Assignment(tp).Replicas
+	if len(brokers) == 0 || r.IntN(2) == 0 {
+		brokers = []int32{1, 2, 3, 4, 5, 6}
 	}
+
+	shuffled := r.Perm(len(brokers))
+	count := min(len(brokers), 2+r.IntN(2))
+	var target []int32
+	for _, i := range shuffled[:count] {
+		target = append(target, brokers[i])
+	}
+	return target
 }

@@ -2,96 +2,106 @@ package engine_test
 
 import (
 	"fmt"
-	"slices"
+	"math"
 	"testing"
 
+	"kstate/engine"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-// This test checks that an event for one topic or partition costs the same in a small and in a large cluster.
-// For largeCluster, see large_cluster_test.go.
+// An event that concerns one topic or partition must take the same steps in a small and in a large
+// cluster, and allocate about as much. Both clusters have ten topics, named topic-00000 and so on
+// (see large_cluster_test.go). They differ in the number of partitions.
+func TestEventsDoNotGrowWithTheCluster(t *testing.T) {
+	small := newLargeCluster(t, 100)
+	defer small.engine.Close()
+	large := newLargeCluster(t, int32(rounds.Of(1000, 10_000)))
+	defer large.engine.Close()
 
-// localEvents are events whose cost in Kafka doesn't depend on the size of the cluster. Each runs in several
-// rounds, and n is the number of the round.
-var localEvents = []struct {
-	name string
-	do   func(w *largeCluster, n int)
-}{
-	{"creation of a topic", func(w *largeCluster, n int) {
-		a := model.TopicAssignment{
-			Version:    3,
-			ID:         model.Uuid{2, byte(n)},
-			Partitions: []model.PartitionAssignment{{ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{1, 2, 3}}}},
+	for _, event := range localEvents {
+		inSmall := measureEvent(small, event.trigger)
+		inLarge := measureEvent(large, event.trigger)
+		t.Logf("%s: %+v in the small cluster, %+v in the large one", event.name, inSmall, inLarge)
+
+		if inSmall.steps == 0 {
+			t.Errorf("%s: the controller took no steps", event.name)
 		}
-		w.write(server.Create(model.TopicPath(fmt.Sprintf("small-%d", n)), model.EncodeTopic(a), server.Persistent))
+		wantEqual(t, event.name+": steps in the large cluster", inLarge.steps, inSmall.steps)
+		limit := inSmall.allocations + inSmall.allocations/4 + 40
+		if inLarge.allocations > limit {
+			t.Errorf("%s: got %d allocations in the large cluster, want at most %d", event.name, inLarge.allocations, limit)
+		}
+	}
+}
+
+type eventCost struct{ steps, allocations int }
+
+// measureEvent triggers an event five times, and returns the lowest costs of handling it.
+func measureEvent(c *largeCluster, trigger func(c *largeCluster, round int32)) eventCost {
+	lowest := eventCost{steps: math.MaxInt, allocations: math.MaxInt}
+	for round := range int32(5) {
+		trigger(c, round)
+		c.steps = 0
+		allocations, _ := cost.Allocations(c.run)
+		lowest.steps = min(lowest.steps, c.steps)
+		lowest.allocations = min(lowest.allocations, allocations)
+	}
+	return lowest
+}
+
+// localEvents are events whose cost in Kafka doesn't depend on the size of the cluster. Where it
+// matters, a trigger uses a different topic or partition in each round. The order matters too: the
+// first event creates the small topics that later ones use.
+var localEvents = []struct {
+	name    string
+	trigger func(c *largeCluster, round int32)
+}{
+	{"creation of a topic", func(c *largeCluster, round int32) {
+		topic := model.TopicAssignment{
+			Version:    3,
+			ID:         model.Uuid{2, byte(round)},
+			Partitions: []model.PartitionAssignment{engine.AssignPartition(0, 1, 2, 3)},
+		}
+		c.write(server.Create(model.TopicPath(topicOfRound(round)), model.EncodeTopic(topic), server.Persistent))
 	}},
-	{"AlterPartition", func(w *largeCluster, n int) { w.proposeISR(model.TP(fmt.Sprintf("small-%d", n), 0), []int32{1, 2}) }},
-	{"AlterPartition of a wide topic", func(w *largeCluster, n int) {
-		tp := model.TP("topic-00000", int32(n))
-		w.proposeISR(tp, w.engine.View().Leadership(tp).ISR[:2])
+	{"AlterPartition in a small topic", func(c *largeCluster, round int32) {
+		c.proposeISR(model.TP(topicOfRound(round), 0), []int32{1, 2})
 	}},
-	{"notice of an ISR", func(w *largeCluster, n int) {
-		w.write(server.Create(model.IsrChangePath(""), model.EncodeIsrChange([]model.TopicPartition{model.TP("topic-00001", int32(n))}), server.Sequential))
+	{"AlterPartition in a topic with many partitions", func(c *largeCluster, round int32) {
+		tp := model.TP("topic-00000", round)
+		c.proposeISR(tp, c.engine.View().Leadership(tp).ISR[:2])
 	}},
-	{"preferred election of one partition", func(w *largeCluster, n int) {
-		w.send(&model.ElectLeaders{Partitions: []model.TopicPartition{model.TP("topic-00002", int32(n))}})
+	{"ISR change notification", func(c *largeCluster, round int32) {
+		changed := []model.TopicPartition{model.TP("topic-00001", round)}
+		c.write(server.Create(model.IsrChangePath(""), model.EncodeIsrChange(changed), server.Sequential))
 	}},
-	{"election of one partition", func(w *largeCluster, n int) {
-		w.world.Push(&model.OperatorElects{
+	{"preferred election of one partition", func(c *largeCluster, round int32) {
+		c.send(&model.ElectLeaders{Partitions: []model.TopicPartition{model.TP("topic-00002", round)}})
+	}},
+	{"operator's election of one partition", func(c *largeCluster, round int32) {
+		c.world.Push(&model.OperatorElects{
 			Strategy:   model.ReassignStrategy,
-			Partitions: []model.TopicPartition{model.TP("topic-00004", int32(n))},
+			Partitions: []model.TopicPartition{model.TP("topic-00004", round)},
 		})
 	}},
-	{"cancelling what is not moved", func(w *largeCluster, n int) {
-		w.send(cancelReassignmentRequest(model.TP("topic-00003", int32(n))))
+	{"cancellation of a reassignment that doesn't exist", func(c *largeCluster, round int32) {
+		c.send(cancelReassignmentRequest(model.TP("topic-00003", round)))
 	}},
-	{"list of reassignments", func(w *largeCluster, _ int) { w.send(&model.ListPartitionReassignments{All: true}) }},
-	{"producer ids", func(w *largeCluster, _ int) { w.send(&model.AllocateProducerIDs{BrokerID: 1, BrokerEpoch: 1}) }},
-	{"answer of a broker", func(w *largeCluster, _ int) {
-		w.world.Push(&model.Responded{Broker: 1, Request: &model.UpdateMetadataRequest{}})
+	{"ListPartitionReassignments", func(c *largeCluster, _ int32) {
+		c.send(&model.ListPartitionReassignments{All: true})
 	}},
-	{"deletion of a topic", func(w *largeCluster, n int) {
-		w.write(server.Create(model.DeleteTopicPath(fmt.Sprintf("small-%d", n)), nil, server.Persistent))
+	{"AllocateProducerIds", func(c *largeCluster, _ int32) {
+		c.send(&model.AllocateProducerIDs{BrokerID: 1, BrokerEpoch: 1})
+	}},
+	{"response from a broker", func(c *largeCluster, _ int32) {
+		c.world.Push(&model.Responded{Broker: 1, Request: &model.UpdateMetadataRequest{}})
+	}},
+	{"deletion of a topic", func(c *largeCluster, round int32) {
+		c.write(server.Create(model.DeleteTopicPath(topicOfRound(round)), nil, server.Persistent))
 	}},
 }
 
-// measure measures the allocations and steps of an event, and returns the lowest numbers of
-// several rounds.
-func (w *largeCluster) measure(do func(w *largeCluster, n int)) (allocations, steps int) {
-	var a, s []int
-	for n := range 5 {
-		do(w, n)
-		w.steps = 0
-		objects, _ := cost.Allocations(w.run)
-		a = append(a, objects)
-		s = append(s, w.steps)
-	}
-	return slices.Min(a), slices.Min(s)
-}
-
-func TestEventsDoNotGrowWithTheCluster(t *testing.T) {
-	checkGrowth(t, int32(rounds.Of(1000, 10_000)))
-}
-
-// checkGrowth compares ten topics of 100 partitions with ten larger ones. An event for
-// one partition must take the same steps in both clusters, and about the same
-// allocations.
-func checkGrowth(t *testing.T, partitions int32) {
-	small, large := newLargeCluster(t, 100), newLargeCluster(t, partitions)
-	defer small.engine.Close()
-	defer large.engine.Close()
-	for _, event := range localEvents {
-		smallAllocs, steps := small.measure(event.do)
-		largeAllocs, largeSteps := large.measure(event.do)
-		t.Logf("%s: %d steps, %d allocations; in the large cluster %d and %d", event.name, steps, smallAllocs, largeSteps, largeAllocs)
-		if steps == 0 || largeSteps != steps {
-			t.Errorf("%s: %d steps, in the large cluster %d", event.name, steps, largeSteps)
-		}
-		if largeAllocs > smallAllocs+smallAllocs/4+40 {
-			t.Errorf("%s: %d allocations, in the large cluster %d", event.name, smallAllocs, largeAllocs)
-		}
-	}
-}
+func topicOfRound(round int32) string { return fmt.Sprintf("small-%d", round) }
