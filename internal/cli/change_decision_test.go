@@ -59,24 +59,24 @@ func TestEveryPromptShowsDecisionOnLastScreen(t *testing.T) {
 
 	// Restoring the replica order after a drain.
 	order := filepath.Join(t.TempDir(), "order.json")
-	changer.JSON(exitOK, "elect drain --broker 2 --topic "+topic+" --save "+order)
+	changer.RunJSON(exitOK, "elect drain --broker 2 --topic "+topic+" --save "+order)
 	checkPrompt(changer, "elect restore "+order, "1 reordered partition")
 
 	// Canceling a reassignment that waits for a lagging broker.
 	cluster.Cluster().Cluster().Broker(1).SetBehavior(clitest.Lagging)
-	changer.JSON(exitOK, "reassign --timeout 0 --topic "+topic+" --partition 0 --replicas 2,3,1")
+	changer.RunJSON(exitOK, "reassign --timeout 0 --topic "+topic+" --partition 0 --replicas 2,3,1")
 	cluster.Await("the move runs", func(f *model.Frame) bool { return f.View.IsBeingReassigned(model.TP(topic, 0)) })
 	checkPrompt(changer, "reassign --cancel --topic "+topic+" --partition 0"+byRequest, "remove 1 replica from broker 1")
 
 	// Canceling a deletion that is stuck.
 	const doomed = "prod.eu-west-1.checkout.order-placed.v2"
-	changer.JSON(exitOK, "topics delete --timeout 0 "+doomed)
+	changer.RunJSON(exitOK, "topics delete --timeout 0 "+doomed)
 	cluster.Await("the deletion waits", func(f *model.Frame) bool { return f.View.IsQueued(doomed) && labtest.Idle(f) })
 	checkPrompt(changer, "topics delete --cancel "+doomed, "This will keep 6 partitions")
 
 	// An election prompts only if it can elect a leader, so create such a partition.
-	changer.JSON(exitOK, "topics create skewed --replica-assignment 2:3")
-	changer.JSON(exitOK, "reassign --topic skewed --partition 0 --replicas 3,2"+byRequest)
+	changer.RunJSON(exitOK, "topics create skewed --replica-assignment 2:3")
+	changer.RunJSON(exitOK, "reassign --topic skewed --partition 0 --replicas 3,2"+byRequest)
 	checkPrompt(changer, "elect run --all", "no new leader can be elected")
 
 	// An unclean election, on another cluster. Expand replaces VIA with a --bootstrap-server flag.
@@ -91,7 +91,7 @@ func TestEveryPromptShowsDecisionOnLastScreen(t *testing.T) {
 	// --take-over is its own confirmation, so there is no prompt. The plan must still end in the same way.
 	control := clitest.StartControl(t,
 		"--take-over", "--zookeeper", changer.Addr, "--listener", "127.0.0.1:0", "--id", "2000")
-	plan := control.Says(`(?s)^(.*?\n)[^\n]*is the controller, epoch`)[1]
+	plan := control.AwaitStderr(`(?s)^(.*?\n)[^\n]*is the controller, epoch`)[1]
 	checkLastScreen(t, plan, nil, "as the controller", changer.Addr, "will resume 1 deletion and 1 reassignment")
 }
 
@@ -121,14 +121,14 @@ func checkPrompt(changer *clitest.Changer, line, wantEffect string) {
 	}
 	plan := output.Plan
 
-	recordsBefore := changer.Records()
+	recordsBefore := changer.AuditRecordCount()
 	terminal := &term.Terminal{Writer: &stdout, Width: screenColumns}
 	clitest.Execute(t.Context(), args, strings.NewReader("\n"), terminal, &stderr)
 
 	if !strings.HasSuffix(stdout.String(), "Anything else cancels: ") {
 		t.Fatalf("%s: want a prompt at the end, got:\n%s%s", line, &stdout, &stderr)
 	}
-	if got := changer.Records(); got != recordsBefore {
+	if got := changer.AuditRecordCount(); got != recordsBefore {
 		t.Fatalf("%s: got %d audit log records after canceling, want %d", line, got, recordsBefore)
 	}
 	checkLastScreen(t, stdout.String(), plan.Warnings, plan.What, plan.ClusterID, plan.Source, wantEffect, riskText(plan))

@@ -43,7 +43,7 @@ func TestLargeElectionResumesAfterKill(t *testing.T) {
 	runAndKillAt(t, fmt.Sprintf(" %d of %d batches", rounds.Of(0, 20), rounds.Of(10, 50)), args)
 
 	start := time.Now()
-	resumed := changer.JSON(exitOK, line+" --pause 0")
+	resumed := changer.RunJSON(exitOK, line+" --pause 0")
 	t.Logf("after the kill: %s in %v", resumed.Outcome.Text, time.Since(start).Round(100*time.Millisecond))
 
 	if got := len(resumed.Elections); got == 0 || got == total {

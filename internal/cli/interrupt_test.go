@@ -74,7 +74,7 @@ func TestInterruptedCommandReportsInterruption(t *testing.T) {
 		checkInterrupt(t, "planning", line+" --yes --audit-log "+cluster.Log+live)
 		checkInterrupt(t, "connecting", line+" --dry-run"+live)
 	}
-	if n := cluster.Records(); n != 0 {
+	if n := cluster.AuditRecordCount(); n != 0 {
 		t.Errorf("got %d records in the audit log, want none", n)
 	}
 }

@@ -21,18 +21,18 @@ func TestControlRecordsReplayableJournal(t *testing.T) {
 	addr := clitest.Keeper(t).Addr() + "/kafka" // an empty ZooKeeper
 
 	control := clitest.StartControl(t, "--zookeeper", addr, "--listener", "127.0.0.1:0")
-	path := control.Says(`recording to (\S+)`)[1]
+	path := control.AwaitStderr(`recording to (\S+)`)[1]
 	if filepath.Dir(path) != filepath.Join(home, "kstate") || !strings.HasSuffix(path, "_kafka-1000.journal") {
 		t.Errorf("got journal %s, want %s/kstate/*_kafka-1000.journal", path, home)
 	}
-	control.Says(`is the controller, epoch 1`)
+	control.AwaitStderr(`is the controller, epoch 1`)
 
 	// A second controller with the same ID can't use the same journal.
 	second := runKstate(t, "control --headless --listener 127.0.0.1:0 --id 1000 --zookeeper", addr)
 	second.wantExit(exitError).wantInStderr("another kstate is writing to this file")
 
 	control.Cancel()
-	if code := control.End(); code != exitOK {
+	if code := control.Wait(); code != exitOK {
 		t.Fatalf("got exit code %d, want %d", code, exitOK)
 	}
 

@@ -206,10 +206,10 @@ func runHeadlessFork(t *testing.T, source *sourceCluster, flags ...string) strin
 	clitest.AwaitState(t, process.Addr, "the copied partitions are online", func(st *clitest.ClusterState) bool {
 		return clitest.OnlineIn(st, partitions, liveReplicas)
 	})
-	if err := process.End(syscall.SIGTERM); err != nil {
+	if err := process.Stop(syscall.SIGTERM); err != nil {
 		t.Fatalf("stopping the lab: %v", err)
 	}
-	return process.Said()
+	return process.CombinedOutput()
 }
 
 func TestForkStartsHeadless(t *testing.T) {

@@ -163,7 +163,7 @@ func liveClusterFields(t *testing.T) []string {
 	change := runKstate(t, "topics create --topic new --replica-assignment 1:2 --yes --json",
 		"--zookeeper", addr, "--audit-log", log)
 	wait.For(t, "that watch shows the topic", func() bool { return strings.Contains(watched(), "OnlineReplica") })
-	watcher.End()
+	watcher.Stop()
 
 	// Keep only the events that don't depend on timing.
 	var events string

@@ -80,5 +80,5 @@ func TestControlMustLogInAsBrokersUser(t *testing.T) {
 	checkStderr(t, out, clitest.ExitError, "ZooKeeper knows them as digest:kafka, and kstate as ")
 
 	control := startControl(t, addr, "--override", "zookeeper.set.acl=true", "--zookeeper-digest", "kafka:secret")
-	control.Says("listening on") // waits for this line on stderr
+	control.AwaitStderr("listening on") // waits for this line on stderr
 }

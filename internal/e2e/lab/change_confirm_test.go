@@ -97,7 +97,7 @@ func TestInterruptAfterWriteReportsUnfinishedChange(t *testing.T) {
 
 	command.Cancel()
 
-	if code := command.End(); code != clitest.ExitUnknown {
+	if code := command.Wait(); code != clitest.ExitUnknown {
 		t.Errorf("got exit code %d, want %d", code, clitest.ExitUnknown)
 	}
 	checkContains(t, "stderr", command.Errs.String(), "kstate was stopped before it finished")

@@ -48,8 +48,8 @@ func startRandomCluster(t *testing.T, seed uint64) *randomCluster {
 	protocol := protocols[c.rand.IntN(len(protocols))]
 	control := startControl(t, c.op.Addr,
 		"--inter-broker-protocol", protocol.String(), "--override", "auto.leader.rebalance.enable=false")
-	c.controllerAddr = control.Says(`listening on PLAINTEXT://(\S+)`)[1]
-	control.Says(`is the controller, epoch 1`)
+	c.controllerAddr = control.AwaitStderr(`listening on PLAINTEXT://(\S+)`)[1]
+	control.AwaitStderr(`is the controller, epoch 1`)
 
 	brokerCount := 3 + c.rand.Int32N(2)
 	settings := broker.Settings{InterBrokerProtocol: protocol, FetchInterval: 20 * time.Millisecond}

@@ -126,11 +126,11 @@ func runDisturbed(t *testing.T, seed int, line string, disturb func(*clitest.Bus
 	code, output := op.ConfirmAfter(busy.Expand(line), func() {
 		disturb(busy)
 		atConfirmation = readSettledCluster(busy)
-		recordsAtConfirmation = op.Records()
+		recordsAtConfirmation = op.AuditRecordCount()
 	})
 	t.Log(output)
 
-	written = op.Records() > recordsAtConfirmation
+	written = op.AuditRecordCount() > recordsAtConfirmation
 	if !written {
 		checkStdout(t, clitest.Output{Code: code, Out: output}, clitest.ExitError, "nothing was written because")
 	}

@@ -196,7 +196,7 @@ func interruptAfterWrite(t *testing.T, op operator, line string) {
 // there is nothing to do, or write anything.
 func mustFindUnfinished(t *testing.T, op operator, line string, wantCode int) {
 	t.Helper()
-	records := op.Records()
+	records := op.AuditRecordCount()
 	for _, flags := range []string{" --dry-run", " --yes --timeout 200ms"} {
 		out := op.run(line + flags)
 		checkExit(t, out, wantCode)

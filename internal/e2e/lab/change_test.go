@@ -89,7 +89,7 @@ func TestChangesThroughZooKeeper(t *testing.T) {
 		checkContains(t, "the error of "+tt.line, result.Error, tt.wantError)
 	}
 
-	if n := op.Records(); n%3 != 0 || n < 15 {
+	if n := op.AuditRecordCount(); n%3 != 0 || n < 15 {
 		t.Errorf("the audit log has %d records, want three (intent, outcome, end) for each of at least five changes", n)
 	}
 }
@@ -152,8 +152,8 @@ func TestChangesThroughControllerRequests(t *testing.T) {
 	t.Parallel()
 	zooKeeper := clitest.Keeper(t)
 	control := startControl(t, zooKeeper.Addr()+"/kafka")
-	controllerAddr := control.Says(`id 1000, listening on PLAINTEXT://(\S+)`)[1]
-	control.Says(`is the controller, epoch 1`)
+	controllerAddr := control.AwaitStderr(`id 1000, listening on PLAINTEXT://(\S+)`)[1]
+	control.AwaitStderr(`is the controller, epoch 1`)
 	settings := broker.Settings{CatchUp: 50 * time.Millisecond, SessionTimeout: time.Second}
 	brokers := newBrokers(t, zooKeeper.Addr(), "/kafka", 3, settings)
 	startBrokers(t, brokers)

@@ -19,8 +19,8 @@ func TestControlTakesOverOnlyIfABrokerAcceptsIt(t *testing.T) {
 
 	// --take-over fails, and leaves the existing controller in place.
 	refused := startControl(t, cluster.addr(), "--inter-broker-protocol", "3.9", "--take-over")
-	refused.Says(`cannot take over: no broker accepts kstate`)
-	if code := refused.End(); code != clitest.ExitError {
+	refused.AwaitStderr(`cannot take over: no broker accepts kstate`)
+	if code := refused.Wait(); code != clitest.ExitError {
 		t.Fatalf("--take-over: got exit code %d, want %d", code, clitest.ExitError)
 	}
 	if got := currentController(cluster.store()); got != labControllerID {
@@ -29,12 +29,12 @@ func TestControlTakesOverOnlyIfABrokerAcceptsIt(t *testing.T) {
 
 	// A standby doesn't take the role even when it is vacant.
 	standby := startControl(t, cluster.addr(), "--inter-broker-protocol", "3.9")
-	standby.Says(`waiting: the controller is 1000`)
+	standby.AwaitStderr(`waiting: the controller is 1000`)
 	cluster.Pause() // keeps the lab's controller from electing itself again
 	deleteZnode(cluster.store(), model.ControllerPath)
-	standby.Says(`staying out of the election`)
+	standby.AwaitStderr(`staying out of the election`)
 	standby.Cancel()
-	if code := standby.End(); code != clitest.ExitOK {
+	if code := standby.Wait(); code != clitest.ExitOK {
 		t.Fatalf("standby: got exit code %d, want %d", code, clitest.ExitOK)
 	}
 	checkOmits(t, "the standby's stderr", standby.Errs.String(), "is the controller, epoch")
@@ -42,5 +42,5 @@ func TestControlTakesOverOnlyIfABrokerAcceptsIt(t *testing.T) {
 	// One broker that accepts connections is enough, even if it denies client requests.
 	cluster.broker(1).SetBehavior(broker.Behavior{Mode: model.Denying})
 	accepted := startControl(t, cluster.addr(), "--inter-broker-protocol", "3.9", "--take-over")
-	accepted.Says(`(?s)some brokers do not accept kstate.*may have an authorizer.*is the controller, epoch 2`)
+	accepted.AwaitStderr(`(?s)some brokers do not accept kstate.*may have an authorizer.*is the controller, epoch 2`)
 }

@@ -19,8 +19,8 @@ func TestControlHeedsQuotas(t *testing.T) {
 	t.Parallel()
 	zooKeeper := clitest.Keeper(t)
 	control := startControl(t, zooKeeper.Addr())
-	controllerAddr := control.Says(`listening on PLAINTEXT://(\S+)`)[1]
-	control.Says(`is the controller`)
+	controllerAddr := control.AwaitStderr(`listening on PLAINTEXT://(\S+)`)[1]
+	control.AwaitStderr(`is the controller`)
 	startBrokers(t, newBrokers(t, zooKeeper.Addr(), "", 1, broker.Settings{}))
 
 	quota := model.EncodeConfig(map[string]string{"controller_mutation_rate": "1.0"})

@@ -21,19 +21,19 @@ func TestControlWaitsAndTakesOver(t *testing.T) {
 
 	// A second instance waits, and names the controller.
 	first := startControl(t, addr)
-	first.Says(`is the controller, epoch 1`)
+	first.AwaitStderr(`is the controller, epoch 1`)
 	second := startControl(t, addr, "--id", "1001")
-	second.Says(`waiting: the controller is 1000`)
+	second.AwaitStderr(`waiting: the controller is 1000`)
 
 	// With --take-over, a third one takes the role.
 	third := startControl(t, addr, "--id", "1002", "--take-over")
-	third.Says(`is the controller, epoch 2`)
-	first.Says(`no longer the controller: the controller is 1002`)
-	second.Says(`waiting: the controller is 1002`)
+	third.AwaitStderr(`is the controller, epoch 2`)
+	first.AwaitStderr(`no longer the controller: the controller is 1002`)
+	second.AwaitStderr(`waiting: the controller is 1002`)
 
 	// When it exits, one of the others succeeds it.
 	third.Cancel()
-	third.End()
+	third.Wait()
 	wait.For(t, "a successor", func() bool {
 		return strings.Contains(first.Errs.String()+second.Errs.String(), "is the controller, epoch 3")
 	})
@@ -44,16 +44,16 @@ func TestControlInstancesGetDifferentIDsAndJournals(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
 
 	first := startControl(t, addr)
-	first.Says(`recording to \S+-1000\.journal`)
-	first.Says(`is the controller, epoch 1`)
+	first.AwaitStderr(`recording to \S+-1000\.journal`)
+	first.AwaitStderr(`is the controller, epoch 1`)
 
 	second := startControl(t, addr)
-	second.Says(`recording to \S+-1001\.journal`)
-	second.Says(`waiting: the controller is 1000\n`)
+	second.AwaitStderr(`recording to \S+-1001\.journal`)
+	second.AwaitStderr(`waiting: the controller is 1000\n`)
 
 	// An instance that is given the controller's ID points out the clash.
 	third := startControl(t, addr, "--id", "1000", "--journal", tempPath(t, "third.journal"))
-	third.Says(`waiting: the controller is 1000: another kstate with this id`)
+	third.AwaitStderr(`waiting: the controller is 1000: another kstate with this id`)
 }
 
 // IDs start at 1000.
@@ -62,13 +62,13 @@ func TestControlSkipsIDsThatHaveReplicas(t *testing.T) {
 	topic := model.TopicAssignment{Version: 3, Partitions: assignmentOf([]int32{1000, 1}, []int32{1001})}
 	mustCreateZnodeWithParents(t, zooKeeper.Store(), model.TopicPath("t"), model.EncodeTopic(topic))
 
-	startControl(t, zooKeeper.Addr()).Says(`id 1002, listening`)
+	startControl(t, zooKeeper.Addr()).AwaitStderr(`id 1002, listening`)
 }
 
 func TestControlResignsIfBrokerRegistersWithItsID(t *testing.T) {
 	zooKeeper := clitest.Keeper(t)
 	control := startControl(t, zooKeeper.Addr(), "--id", "7")
-	control.Says(`is the controller`)
+	control.AwaitStderr(`is the controller`)
 
 	session, _ := zooKeeper.Store().CreateSession(time.Minute)
 	register := server.Create(model.BrokerIDPath(7), dummyRegistration(), server.Ephemeral)
@@ -76,10 +76,10 @@ func TestControlResignsIfBrokerRegistersWithItsID(t *testing.T) {
 		t.Fatalf("registering broker 7: %v", result.Code)
 	}
 
-	if code := control.End(); code != clitest.ExitError {
+	if code := control.Wait(); code != clitest.ExitError {
 		t.Errorf("got exit code %d, want %d", code, clitest.ExitError)
 	}
-	control.Says(`a broker with id 7 has registered`)
+	control.AwaitStderr(`a broker with id 7 has registered`)
 	checkNoZnode(t, zooKeeper.Store(), model.ControllerPath)
 }
 
@@ -103,13 +103,13 @@ func TestControlExitsIfZooKeeperHangs(t *testing.T) {
 		return server.Verdict{DropReply: hanging.Load() && isEpochRequest}
 	}})
 	control := startControl(t, clitest.ServeStore(t, store)+"/kafka")
-	control.Says("is the controller, epoch 1")
+	control.AwaitStderr("is the controller, epoch 1")
 
 	hanging.Store(true)
 	control.Cancel()
 
-	if code := control.End(); code != clitest.ExitOK {
+	if code := control.Wait(); code != clitest.ExitOK {
 		t.Errorf("got exit code %d, want %d", code, clitest.ExitOK)
 	}
-	control.Says("was not deleted: ZooKeeper did not answer")
+	control.AwaitStderr("was not deleted: ZooKeeper did not answer")
 }

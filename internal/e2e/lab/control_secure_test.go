@@ -40,9 +40,9 @@ listener.name.out.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.
 
 	// Of the two listeners, only the unauthenticated one gets a warning.
 	control := startControl(t, zooKeeper.Addr(), "--listener", "OUT://localhost:0", "--properties", properties)
-	secureAddr := control.Says(`OUT://(\S+)`)[1]
-	control.Says(`anyone who can connect to listener PLAINTEXT can create, change and delete topics`)
-	control.Says(`is the controller`)
+	secureAddr := control.AwaitStderr(`OUT://(\S+)`)[1]
+	control.AwaitStderr(`anyone who can connect to listener PLAINTEXT can create, change and delete topics`)
+	control.AwaitStderr(`is the controller`)
 	checkOmits(t, "stderr", control.Errs.String(), "anyone who can connect to listener OUT")
 
 	createScramUser(t, zooKeeper.Store(), "ann", "hush")
@@ -69,7 +69,7 @@ listener.name.out.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.
 	}
 	_, err = logInAsAnn("wrong").Metadata(clitest.Soon(t))
 	checkErrorIs(t, "logging in with a wrong password", err, kerr.SaslAuthenticationFailed)
-	control.Says(`connection of \S+: authentication with SCRAM-SHA-512 failed`)
+	control.AwaitStderr(`connection of \S+: authentication with SCRAM-SHA-512 failed`)
 
 	checkCommandsOverSaslSsl(t, newOperator(t, zooKeeper.Addr()), secureAddr, clitest.PEMFile(t, ca.PEM))
 	checkOmits(t, "the controller's output", control.Errs.String()+control.Out.String(), "hush")
@@ -155,8 +155,8 @@ func TestControlAuthorizesWithACLsInZooKeeper(t *testing.T) {
 func startAuthorizingControl(t *testing.T, zooKeeperAddr string, flags ...string) string {
 	t.Helper()
 	control := startControl(t, zooKeeperAddr, flags...)
-	addr := control.Says(`listening on PLAINTEXT://(\S+)`)[1]
-	control.Says(`is the controller`)
+	addr := control.AwaitStderr(`listening on PLAINTEXT://(\S+)`)[1]
+	control.AwaitStderr(`is the controller`)
 	checkOmits(t, "stderr", control.Errs.String(), "anyone who can connect")
 	return addr
 }

@@ -38,8 +38,8 @@ func testControlLifecycle(t *testing.T, release model.InterBrokerProtocol) {
 
 	// kstate creates Kafka's persistent paths, but leaves the cluster ID to the brokers.
 	control := startControl(t, zooKeeper.Addr()+"/kafka", "--state-change-log", logFile)
-	controllerAddr := control.Says(`id 1000, listening on PLAINTEXT://(\S+)`)[1]
-	control.Says(`is the controller, epoch 1`)
+	controllerAddr := control.AwaitStderr(`id 1000, listening on PLAINTEXT://(\S+)`)[1]
+	control.AwaitStderr(`is the controller, epoch 1`)
 	for _, path := range model.PersistentPaths() {
 		checkZnodeExists(t, store, "/kafka"+path)
 	}
@@ -66,10 +66,10 @@ func testControlLifecycle(t *testing.T, release model.InterBrokerProtocol) {
 
 	// It resigns when it is interrupted.
 	control.Cancel()
-	if code := control.End(); code != clitest.ExitOK {
+	if code := control.Wait(); code != clitest.ExitOK {
 		t.Errorf("got exit code %d, want %d", code, clitest.ExitOK)
 	}
-	control.Says("kstate is not the controller")
+	control.AwaitStderr("kstate is not the controller")
 	checkNoZnode(t, store, "/kafka"+model.ControllerPath)
 
 	// Its state-change log has Kafka's format, and is private.
@@ -150,7 +150,7 @@ func TestControlFollowsSettings(t *testing.T) {
 	zooKeeper := clitest.Keeper(t)
 	addr := zooKeeper.Addr()
 	store := zooKeeper.Store()
-	startControl(t, addr).Says(`is the controller`)
+	startControl(t, addr).AwaitStderr(`is the controller`)
 	brokers := newBrokers(t, addr, "", 2, broker.Settings{AwaitOldRegistration: true})
 	startBrokers(t, brokers)
 	for i, name := range []string{"one", "two"} {
@@ -216,9 +216,9 @@ func TestControlAdoptsSettingsOfFirstBroker(t *testing.T) {
 	mustCreateZnodeWithParents(t, store, "/admin/delete_topics/t", nil)
 
 	control := startControl(t, zooKeeper.Addr())
-	control.Says(`WARNING: some settings are unknown \(no broker is registered yet\).* delete.topic.enable=true.* --override`)
-	control.Says(`resume 1 deletion`)
-	control.Says(`is the controller, epoch 1`)
+	control.AwaitStderr(`WARNING: some settings are unknown \(no broker is registered yet\).* delete.topic.enable=true.* --override`)
+	control.AwaitStderr(`resume 1 deletion`)
+	control.AwaitStderr(`is the controller, epoch 1`)
 
 	brokers := newBrokers(t, zooKeeper.Addr(), "", 1, broker.Settings{})
 	brokers.SetProperties(map[string]string{
@@ -227,8 +227,8 @@ func TestControlAdoptsSettingsOfFirstBroker(t *testing.T) {
 	})
 	startBrokers(t, brokers)
 
-	control.Says(`settings from broker 1: .*delete.topic.enable=false`)
-	control.Says(`WARNING: the brokers have an authorizer`)
+	control.AwaitStderr(`settings from broker 1: .*delete.topic.enable=false`)
+	control.AwaitStderr(`WARNING: the brokers have an authorizer`)
 	waitForOnline(t, zooKeeper.Addr(), 1, 1)
 	checkNoZnode(t, store, model.DeleteTopicPath("t"))
 }

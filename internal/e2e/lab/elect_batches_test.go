@@ -120,7 +120,7 @@ func TestElectReportsUnfinishedWork(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	go func() {
 		defer interrupt()
-		wait.Within(clitest.Timeout, func() bool { return op.Records() > 0 })
+		wait.Within(clitest.Timeout, func() bool { return op.AuditRecordCount() > 0 })
 	}()
 	out := runKstateContext(ctx, "elect run --leader 2 --topic t --batch-size 1 --pause 1h --json --yes",
 		"--zookeeper", op.Addr, "--audit-log", op.Log)

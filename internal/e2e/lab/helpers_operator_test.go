@@ -45,20 +45,20 @@ func (op operator) args(line string) []string {
 // run runs a command line with nothing on standard input.
 func (op operator) run(line string) clitest.Output {
 	op.T.Helper()
-	return op.With("", line)
+	return op.RunWithInput("", line)
 }
 
 // runAndType runs a command line, and types input at its confirmation prompt.
 func (op operator) runAndType(line, input string) clitest.Output {
 	op.T.Helper()
-	return op.With(input, line)
+	return op.RunWithInput(input, line)
 }
 
 // apply runs a command line with --yes and --json, and returns its result. Any exit code other than
 // wantCode ends the test.
 func (op operator) apply(wantCode int, line string) clitest.ChangeOutput {
 	op.T.Helper()
-	return op.JSON(wantCode, line)
+	return op.RunJSON(wantCode, line)
 }
 
 // runWithHook runs a command line with --yes, and calls hook when the command first prints trigger.
@@ -81,7 +81,7 @@ func (op operator) export(flags ...string) (path string, snap *state.Snapshot) {
 // checkAuditRecords checks the number of records in the audit log.
 func (op operator) checkAuditRecords(want int) {
 	op.T.Helper()
-	if got := op.Records(); got != want {
+	if got := op.AuditRecordCount(); got != want {
 		op.T.Errorf("the audit log has %d records, want %d", got, want)
 	}
 }

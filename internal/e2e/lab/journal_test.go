@@ -49,7 +49,7 @@ func TestLabWithoutControllerRejectsJournal(t *testing.T) {
 func TestObserveRecordsZnodeChanges(t *testing.T) {
 	zooKeeper := clitest.Keeper(t)
 	addr := zooKeeper.Addr() + "/kafka"
-	startControl(t, addr).Says(`is the controller, epoch 1`)
+	startControl(t, addr).AwaitStderr(`is the controller, epoch 1`)
 	journalFile := tempPath(t, "observer.journal")
 	observer := clitest.StartCommand(t, "observe", "--headless", "--zookeeper", addr, "--journal", journalFile)
 
@@ -61,7 +61,7 @@ func TestObserveRecordsZnodeChanges(t *testing.T) {
 		return journalHasZnode(journalFile, marker)
 	})
 	observer.Cancel()
-	if code := observer.End(); code != clitest.ExitOK {
+	if code := observer.Wait(); code != clitest.ExitOK {
 		t.Errorf("got exit code %d, want %d", code, clitest.ExitOK)
 	}
 

@@ -69,9 +69,9 @@ func TestLabResumesFromDataDirectory(t *testing.T) {
 		if code := rival.Cmd.ProcessState.ExitCode(); code != clitest.ExitError {
 			t.Errorf("a second lab in the same directory: got exit code %d, want %d", code, clitest.ExitError)
 		}
-		checkContains(t, "the second lab's output", rival.Said(), dir)
+		checkContains(t, "the second lab's output", rival.CombinedOutput(), dir)
 
-		first.End(syscall.SIGKILL)
+		first.Stop(syscall.SIGKILL)
 		restarted := clitest.Launch(t, "lab", "--headless", "--zookeeper-data", dir)
 		clitest.AwaitState(t, restarted.Addr, "that all partitions are online", func(st *clitest.ClusterState) bool {
 			return clitest.OnlineIn(st, partitions, replicas) && len(st.Brokers) == 3
@@ -121,7 +121,7 @@ func killDuringWrites(process *clitest.Process, client *zk.Conn, round int) []st
 	}()
 
 	<-enough
-	process.End(syscall.SIGKILL)
+	process.Stop(syscall.SIGKILL)
 	client.Close()
 	<-done
 	return acknowledged

@@ -105,7 +105,7 @@ func TestHostedLabIsNotChosenByEnvironment(t *testing.T) {
 		t.Setenv(variable, value)
 		for _, line := range []string{"--headless", "lab --headless"} {
 			running := clitest.StartCommand(t, strings.Fields(line)...)
-			labAddr := running.Says(`ZooKeeper is at (\S+)`)[1]
+			labAddr := running.AwaitStderr(`ZooKeeper is at (\S+)`)[1]
 			if strings.HasPrefix(labAddr, addr) {
 				t.Errorf("with %s set, kstate %s put its lab on the production server: %s", variable, line, labAddr)
 			}
@@ -126,7 +126,7 @@ func TestHostedLabIsNotMistakenForRealCluster(t *testing.T) {
 	t.Parallel()
 	hostAddr := clitest.Keeper(t).Addr()
 	running := clitest.StartCommand(t, "lab", "--headless", "--yes", "--zookeeper", hostAddr)
-	labAddr := running.Says(`ZooKeeper is at (\S+)`)[1]
+	labAddr := running.AwaitStderr(`ZooKeeper is at (\S+)`)[1]
 
 	// Given its chroot, commands see the lab.
 	checkStdout(t, runKstate(t, "topics list --zookeeper", labAddr), clitest.ExitOK, "orders")
@@ -138,7 +138,7 @@ func TestHostedLabIsNotMistakenForRealCluster(t *testing.T) {
 
 	// The lab removes its znodes when it exits.
 	running.Cancel()
-	if code := running.End(); code != clitest.ExitOK {
+	if code := running.Wait(); code != clitest.ExitOK {
 		t.Errorf("got exit code %d, want %d", code, clitest.ExitOK)
 	}
 	if left := clitest.LabsAt(t, hostAddr); len(left) > 0 {

@@ -73,7 +73,7 @@ func TestLabWritesStateChangeLogToStdout(t *testing.T) {
 	process := clitest.Launch(t, "lab", "--headless", "--state-change-log", "-")
 	waitForOnline(t, process.Addr, defaultPartitions, defaultReplicas)
 
-	process.End(syscall.SIGTERM)
+	process.Stop(syscall.SIGTERM)
 
 	checkContains(t, "stdout", process.Out.String(),
 		"Changed partition orders-0 from NewPartition to OnlinePartition with state LeaderAndIsr(")

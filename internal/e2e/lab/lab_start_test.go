@@ -38,8 +38,8 @@ func BenchmarkStartingALab(b *testing.B) {
 // mustTerminate sends SIGTERM, and requires a clean exit.
 func mustTerminate(t testing.TB, process *clitest.Process) {
 	t.Helper()
-	if err := process.End(syscall.SIGTERM); err != nil {
-		t.Fatalf("after SIGTERM: %v; output:\n%s", err, process.Said())
+	if err := process.Stop(syscall.SIGTERM); err != nil {
+		t.Fatalf("after SIGTERM: %v; output:\n%s", err, process.CombinedOutput())
 	}
 }
 
@@ -58,11 +58,11 @@ func TestLabExitsOnSignal(t *testing.T) {
 		t.Run(sig.String(), func(t *testing.T) {
 			process := clitest.Launch(t, "lab", "--headless")
 
-			err := process.End(sig)
+			err := process.Stop(sig)
 
 			// kstate doesn't handle SIGHUP, so that exit isn't a clean one.
 			if err != nil && sig != syscall.SIGHUP {
-				t.Errorf("got %v, want a clean exit; output:\n%s", err, process.Said())
+				t.Errorf("got %v, want a clean exit; output:\n%s", err, process.CombinedOutput())
 			}
 			if conn, err := net.DialTimeout("tcp", process.Addr, time.Second); err == nil {
 				conn.Close()
@@ -121,7 +121,7 @@ func TestLabReportsZnodesMissingFromTreeFile(t *testing.T) {
 	process := clitest.Launch(t, "lab", "--brokers", "0", "--tree", treeFile)
 	mustTerminate(t, process)
 
-	checkContains(t, "the output", process.Said(), "/brokers/topics/a is not in the copy: NoAuth")
+	checkContains(t, "the output", process.CombinedOutput(), "/brokers/topics/a is not in the copy: NoAuth")
 }
 
 func TestLabWithTwentyBrokers(t *testing.T) {

@@ -133,7 +133,7 @@ func runSampleCommand(t *testing.T, args []string, wantLines int) string {
 	}
 
 	control := clitest.RunBeside(t, append(args, "--headless")...)
-	defer control.End()
+	defer control.Stop()
 	stderr := func() string { return string(clitest.Contents(t, control.Err)) }
 	if !wait.Within(clitest.Timeout, func() bool { return strings.Count(stderr(), "\n") >= wantLines }) {
 		t.Fatalf("%v printed fewer than %d lines:\n%s", args, wantLines, stderr())

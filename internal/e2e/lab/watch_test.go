@@ -23,7 +23,7 @@ import (
 func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 	cluster := startLab(t)
 	observer := clitest.RunBeside(t, "observe", "--headless", "--zookeeper", cluster.addr(), "--state-change-log", "-")
-	observer.AwaitSaid(clitest.Timeout, "kstate is following the controller")
+	observer.AwaitStderr(clitest.Timeout, "kstate is following the controller")
 	watch := clitest.RunBeside(t, "watch", "--zookeeper", cluster.addr())
 	watch.Await(clitest.Timeout, "the initial sync", func(e observe.Event) bool {
 		return e.Type == observe.ConnectionEvent && e.What == "synced"
@@ -56,7 +56,7 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 	})
 
 	// Transitions that follow a broker's response leave no trace in ZooKeeper, so they are marked as inferred.
-	for _, line := range observer.Unmarked() {
+	for _, line := range observer.UnmarkedInferences() {
 		t.Errorf("not marked as inferred: %s", line)
 	}
 	watch.Await(clitest.Timeout, "the last transition", func(e observe.Event) bool {
@@ -64,8 +64,8 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 			e.To == "NonExistentReplica" && e.Evidence == "inferred"
 	})
 
-	observer.End()
-	watch.End()
+	observer.Stop()
+	watch.Stop()
 	checkEventsHaveCommonFields(t, string(clitest.Contents(t, watch.Out)))
 }
 

@@ -29,7 +29,7 @@ func TestAdminDashboardMakesChanges(t *testing.T) {
 	}
 
 	pane := clitest.OpenPane(t, 80, 24, "admin", "--zookeeper", addr, "--audit-log", auditLog, "--journal", journal)
-	pane.Home()
+	pane.AwaitHome()
 	waitForScreen(pane, "a dashboard that can write", func(screen string) bool {
 		canWrite := clitest.Holding("ADMIN", "connected")(screen) && !strings.Contains(screen, "READ-ONLY")
 		return canWrite && clitest.GraphCounts(screen)["OnlinePartition"] == labPartitions
@@ -38,7 +38,7 @@ func TestAdminDashboardMakesChanges(t *testing.T) {
 	// Plan to delete clicks. Tab shows the exact writes.
 	pane.Keys("2")
 	waitForText(pane, "clicks", "orders")
-	pane.Asked("D", "Delete a topic", "Enter")
+	pane.AnswerDialog("D", "Delete a topic", "Enter")
 	waitForText(pane, "Confirm", "all records in the topic will be lost", "on cluster "+lab.ClusterID, "type clicks")
 	pane.Keys("Tab")
 	waitForText(pane, "create /admin/delete_topics/clicks", "only if /brokers/topics/clicks has version 0")
@@ -56,7 +56,7 @@ func TestAdminDashboardMakesChanges(t *testing.T) {
 	}
 
 	// Delete clicks.
-	pane.Asked("D", "Delete a topic", "Enter")
+	pane.AnswerDialog("D", "Delete a topic", "Enter")
 	waitForText(pane, "Confirm", "type clicks")
 	pane.Keys("clicks", "Enter")
 	waitForText(pane, "[4 Step]", "clicks was deleted", "Removed znodes for clicks")
@@ -64,7 +64,7 @@ func TestAdminDashboardMakesChanges(t *testing.T) {
 	pane.LeaveDialogs()
 
 	// Create a topic with 2 partitions of 3 replicas.
-	pane.Asked("C", "Create a topic", "new", "Tab", "2", "Tab", "3", "Enter")
+	pane.AnswerDialog("C", "Create a topic", "new", "Tab", "2", "Tab", "3", "Enter")
 	waitForText(pane, "Confirm", "Tested on a copy: no data loss.", "y create", "To step through it")
 	pane.Keys("y")
 	waitForText(pane, "done: 2 of 2 partitions with a leader")
@@ -72,10 +72,10 @@ func TestAdminDashboardMakesChanges(t *testing.T) {
 	pane.LeaveDialogs()
 
 	// The election dialog's second tab is a what-if. A preferred election has nothing to do.
-	pane.Asked("V", "Elect leaders", "2")
+	pane.AnswerDialog("V", "Elect leaders", "2")
 	waitForText(pane, "what if broker 1 fails?", "now → after", "L try on a copy")
 	pane.LeaveDialogs()
-	pane.Asked("V", "No leaders would change.", "y")
+	pane.AnswerDialog("V", "No leaders would change.", "y")
 	waitForText(pane, "There is nothing to do.")
 	pane.LeaveDialogs()
 
@@ -90,7 +90,7 @@ func TestAdminDashboardMakesChanges(t *testing.T) {
 
 	// Each of the three changes has left three records: its intent, its outcome and its end.
 	pane.Keys("q")
-	pane.Ended()
+	pane.AwaitExit()
 	recorded := readAuditLog()
 	if got := strings.Count(recorded, "\n"); got != 9 {
 		t.Errorf("got %d audit records, want 9:\n%s", got, recorded)
@@ -117,7 +117,7 @@ func TestAdminDashboardDrainsAndRestoresBroker(t *testing.T) {
 	waitForText(pane, "ZooKeeper shows no problems")
 
 	// Drain broker 1 from the list of brokers, to which the dashboard then returns.
-	pane.Follow([][]string{
+	pane.PressAndAwait([][]string{
 		{"3", "ENDPOINTS"},
 		{"V", "6 balance   7 drain"},
 		{"7", "y show the plan"},
@@ -126,7 +126,7 @@ func TestAdminDashboardDrainsAndRestoresBroker(t *testing.T) {
 	pane.ConfirmPlan("y", "changed as planned", "ENDPOINTS")
 
 	// Other views show the drain, and so does a kstate that only observes.
-	pane.Follow([][]string{
+	pane.PressAndAwait([][]string{
 		{"1", "broker 1 has been drained since", "f restore"},
 		{"4", "Broker 1 drained: 2 leaders moved"},
 	})
@@ -134,17 +134,17 @@ func TestAdminDashboardDrainsAndRestoresBroker(t *testing.T) {
 
 	// Restore the broker's leaderships from the first screen.
 	showsBothEvents := []string{"5", "broker 1 restored: 2 leaders moved", "broker 1 drained: 2 leaders moved"}
-	pane.Follow([][]string{
+	pane.PressAndAwait([][]string{
 		{"1", "f restore"},
 		{"f", "y move"},
 		{"y", "changed as planned"},
 		showsBothEvents,
 	})
 	pane.Keys("q")
-	pane.Ended()
+	pane.AwaitExit()
 
 	// A replay of the session's journal shows the same events.
 	replay := clitest.OpenPane(t, 80, 24, "replay", journal)
-	replay.Home()
-	replay.Follow([][]string{showsBothEvents})
+	replay.AwaitHome()
+	replay.PressAndAwait([][]string{showsBothEvents})
 }

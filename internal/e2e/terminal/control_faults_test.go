@@ -25,14 +25,14 @@ func TestControlInjectsFaults(t *testing.T) {
 	cluster.waitUntilOnline(1, 1)
 
 	// End the session just before the next write. The topic comes online anyway, in the next epoch.
-	pane.Asked("F", "Faults", "Down", "Down", "Down", "y")
+	pane.AnswerDialog("F", "Faults", "Down", "Down", "Down", "y")
 	waitForText(pane, "faults: 1")
 	cluster.createTopic("a", 1, onBroker1)
 	waitForText(pane, "controller kstate epoch 2")
 	cluster.waitUntilOnline(2, 2)
 
 	// Hold back the broker's next response. A late response to an earlier request may trigger this at once.
-	pane.Asked("F", "Faults", "Down", "Down", "Down", "Down", "y")
+	pane.AnswerDialog("F", "Faults", "Down", "Down", "Down", "Down", "y")
 	waitForScreen(pane, "that the fault is armed or triggered", func(screen string) bool {
 		return strings.Contains(screen, "faults: 1") || strings.Contains(screen, "held responses: 1")
 	})
@@ -40,7 +40,7 @@ func TestControlInjectsFaults(t *testing.T) {
 	waitForText(pane, "held responses: 1")
 
 	// Release the response. That entry comes just before the last two, which clear the faults.
-	pane.Asked("F", "release broker 1's responses", "End", "Up", "Up", "y")
+	pane.AnswerDialog("F", "release broker 1's responses", "End", "Up", "Up", "y")
 	waitForText(pane, "released 1 answer")
 	pane.Keys("q")
 }

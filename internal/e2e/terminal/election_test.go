@@ -27,10 +27,10 @@ func TestUncleanElectionUsesQueriedBrokers(t *testing.T) {
 	cluster.Back(2)
 	auditLog := filepath.Join(t.TempDir(), "audit.log")
 	pane := clitest.OpenPane(t, 100, 30, "admin", "--zookeeper", addr, "--audit-log", auditLog)
-	pane.Home()
+	pane.AwaitHome()
 
 	// Select clicks-0. As long as kstate isn't querying the brokers, there is no plan.
-	pane.Follow([][]string{
+	pane.PressAndAwait([][]string{
 		{"2", "clicks"},
 		{"2", "clicks-0"},
 		{"Home"},
@@ -41,7 +41,7 @@ func TestUncleanElectionUsesQueriedBrokers(t *testing.T) {
 	pane.LeaveDialogs()
 
 	// Start querying, and plan the election again.
-	pane.Follow([][]string{
+	pane.PressAndAwait([][]string{
 		{"a", "querying brokers"},
 		{"V", "Elect leaders"},
 		{"3", "clicks-0 will lose records", "p plan"},

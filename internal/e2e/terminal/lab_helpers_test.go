@@ -25,7 +25,7 @@ func openLab(t *testing.T, size terminalSize, flags ...string) (pane *clitest.Pa
 	t.Helper()
 	args := append([]string{"lab", "--zookeeper-tick", "1000"}, flags...)
 	pane = clitest.OpenPane(t, size.width, size.height, args...)
-	pane.Home()
+	pane.AwaitHome()
 	waitForCounts(pane, stateCounts{"OnlinePartition": labPartitions, "OnlineReplica": labReplicas})
 
 	screen, _ := pane.Capture()
@@ -38,12 +38,12 @@ func openLab(t *testing.T, size terminalSize, flags ...string) (pane *clitest.Pa
 
 func killBroker(pane *clitest.Pane, id string) {
 	pane.T.Helper()
-	pane.Asked("K", "Kill a broker", clitest.ClearLine, id, "y")
+	pane.AnswerDialog("K", "Kill a broker", clitest.ClearLine, id, "y")
 }
 
 func startBroker(pane *clitest.Pane, id string) {
 	pane.T.Helper()
-	pane.Asked("S", "Start a broker", clitest.ClearLine, id, "y")
+	pane.AnswerDialog("S", "Start a broker", clitest.ClearLine, id, "y")
 }
 
 // A clusterCondition is a condition on the cluster as ZooKeeper shows it.
@@ -119,7 +119,7 @@ func waitForGraphsToMatch(pane *clitest.Pane, addr, action string, isDone cluste
 func checkScreenIsIntact(pane *clitest.Pane, size terminalSize) {
 	t := pane.T
 	t.Helper()
-	screen := pane.Idle()
+	screen := pane.AwaitIdle()
 	lines := linesOf(screen)
 
 	if len(lines) != size.height {

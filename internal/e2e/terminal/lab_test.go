@@ -39,31 +39,31 @@ func TestLabGraphsMatchZooKeeperAfterEachAction(t *testing.T) {
 				return clitest.OnlineIn(state, 6, 15) && len(isrOf(state, "orders", 2)) == 3
 			})
 
-			pane.Asked("C", "Create a topic", "fresh", "Tab", erase, "4", "Tab", erase, "2", "Enter", "y")
+			pane.AnswerDialog("C", "Create a topic", "fresh", "Tab", erase, "4", "Tab", erase, "2", "Enter", "y")
 			checkAfter("create 4 partitions of 2 replicas", online(10, 23))
 
-			pane.Asked("A", "Add partitions", erase, "fresh", "Tab", erase, "6", "Enter", "y")
+			pane.AnswerDialog("A", "Add partitions", erase, "fresh", "Tab", erase, "6", "Enter", "y")
 			checkAfter("add 2 partitions", online(12, 27))
 
-			pane.Asked("V", "Elect leaders")
+			pane.AnswerDialog("V", "Elect leaders")
 			waitForText(pane, "preferred]", "will change")
 			pane.Keys("y")
 			waitForText(pane, "1 leader changed: broker 3 now leads orders-2")
 			pane.LeaveDialogs()
 			checkAfter("elect preferred leaders", online(12, 27))
 
-			pane.Asked("R", "Reassign a partition", erase, "visits-0", "Tab", erase, "1,2,3", "Enter", "y")
+			pane.AnswerDialog("R", "Reassign a partition", erase, "visits-0", "Tab", erase, "1,2,3", "Enter", "y")
 			checkAfter("add a replica to visits-0", func(state *clitest.ClusterState) bool {
 				return clitest.OnlineIn(state, 12, 28) && len(isrOf(state, "visits", 0)) == 3
 			})
 
-			pane.Asked("d", "Shut down a broker", erase, "2", "y")
+			pane.AnswerDialog("d", "Shut down a broker", erase, "2", "y")
 			checkAfter("shut down broker 2", func(state *clitest.ClusterState) bool {
 				counts := countsOf(state)
 				return len(isrOf(state, "visits", 0)) == 2 && counts["OnlinePartition"] == 12 && counts["OfflineReplica"] > 0
 			})
 
-			pane.Asked("X", "Reset the lab", "y")
+			pane.AnswerDialog("X", "Reset the lab", "y")
 			checkAfter("reset the lab", func(state *clitest.ClusterState) bool {
 				return clitest.OnlineIn(state, 6, 15) && len(state.Brokers) == 3
 			})
@@ -80,7 +80,7 @@ func TestLabShowsInMemoryStateOfStuckDeletion(t *testing.T) {
 			pane, addr := openLab(t, size)
 			killBroker(pane, "3")
 			waitForGraphsToMatch(pane, addr, "kill broker 3", online(6, 11))
-			pane.Asked("D", "Delete a topic", "orders", "Enter", "y", "1")
+			pane.AnswerDialog("D", "Delete a topic", "orders", "Enter", "y", "1")
 			clitest.AwaitState(t, addr, "orders is queued", func(state *clitest.ClusterState) bool {
 				return slices.Equal(state.Deletion.Queued, []string{"orders"})
 			})
@@ -142,7 +142,7 @@ func TestLabStepsThroughDeletion(t *testing.T) {
 	t.Parallel()
 	pane, addr := openLab(t, smallTerminal, "--no-motion") // so that the graphs show each step's counts at once
 	waitForText(pane, "► Step through a deletion")
-	pane.Follow([][]string{
+	pane.PressAndAwait([][]string{
 		{"Enter", "s step  y delete"},
 		{"s", "[4 Step]", "0 of 9", "Next ═  Take 3 partitions", "PAUSED"},
 	})
@@ -227,7 +227,7 @@ func TestLabRunsUncleanElection(t *testing.T) {
 	pane.Keys("2", "2")
 	waitForText(pane, "clicks-0")
 	pane.Keys("Home")
-	pane.Asked("V", "Elect leaders", "3")
+	pane.AnswerDialog("V", "Elect leaders", "3")
 	waitForText(pane, "[3 unclean]", "none → 2", "clicks-0 will lose records")
 	pane.Keys("y")
 

@@ -45,7 +45,7 @@ func TestDemosWithoutAKeyboard(t *testing.T) {
 func TestSelectedRowShowsWithoutTERM(t *testing.T) {
 	t.Parallel()
 	pane := openWrapped(t, "env", "-u", "TERM")
-	pane.Home()
+	pane.AwaitHome()
 
 	pane.Keys("2") // the list of topics, which starts with clicks
 

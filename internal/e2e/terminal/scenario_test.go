@@ -18,19 +18,19 @@ func TestScenarioCanBePlayedToItsGoal(t *testing.T) {
 	for _, size := range testSizes() {
 		t.Run(size.String(), func(t *testing.T) {
 			pane := clitest.OpenPane(t, size.width, size.height, "lab", "badversion-race")
-			pane.Home()
+			pane.AwaitHome()
 			showsTask := clitest.Holding("Goal: ", "next: Elect broker 2 for orders-0")
 			waitForScreen(pane, "the finished setup", func(screen string) bool {
 				return showsTask(screen) && !strings.Contains(screen, "Setting up")
 			})
 
 			// Ask for a hint.
-			pane.Asked("H", "Scenario badversion-race", "h")
+			pane.AnswerDialog("H", "Scenario badversion-race", "h")
 			waitForText(pane, "Hint: Inject a fault")
 			pane.LeaveDialogs()
 
 			// Arm the first fault in the list, which is BADVERSION for the next write, and continue.
-			pane.Asked("F", "Faults", "y")
+			pane.AnswerDialog("F", "Faults", "y")
 			waitForText(pane, "faults: 1")
 			pane.Keys("Space")
 
@@ -54,7 +54,7 @@ func TestScenarioShowsDisksAndAppliesConfigChange(t *testing.T) {
 	waitForText(pane, "Log directories", "/lab/broker-1/0", "orders-0")
 
 	// Turn off delete.topic.enable, which restarts the controller.
-	pane.Asked("O", "Configuration", "Down", "y")
+	pane.AnswerDialog("O", "Configuration", "Down", "y")
 	waitForText(pane, "the controller was restarted because Kafka")
 	waitForText(pane, "kstate epoch 2")
 
@@ -63,7 +63,7 @@ func TestScenarioShowsDisksAndAppliesConfigChange(t *testing.T) {
 	waitForText(pane, "Topic clicks")
 
 	// The log shows that the controller now drops a deletion request.
-	pane.Asked("D", "delete topic clicks", "y")
+	pane.AnswerDialog("D", "delete topic clicks", "y")
 	pane.Keys("v")
 	waitForText(pane, "removing topics [clicks] since delete topic is disab")
 	pane.Keys("q")

@@ -48,7 +48,7 @@ func openShell(t *testing.T, env ...string) *clitest.Pane {
 
 func waitForLab(pane *clitest.Pane) {
 	pane.T.Helper()
-	pane.Home()
+	pane.AwaitHome()
 	waitForCounts(pane, stateCounts{"OnlineReplica": labReplicas})
 }
 

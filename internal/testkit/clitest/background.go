@@ -65,8 +65,8 @@ func StartCommand(t testing.TB, args ...string) *Controlled {
 	return c
 }
 
-// Says waits until standard error matches a regular expression, and returns the match and its groups.
-func (c *Controlled) Says(pattern string) []string {
+// AwaitStderr waits until standard error matches a regular expression, and returns the match and its groups.
+func (c *Controlled) AwaitStderr(pattern string) []string {
 	c.t.Helper()
 	re := regexp.MustCompile(pattern)
 	wait.Within(Timeout, func() bool {
@@ -81,8 +81,8 @@ func (c *Controlled) Says(pattern string) []string {
 	return groups
 }
 
-// End waits until the command has ended, and returns its exit code.
-func (c *Controlled) End() int {
+// Wait waits until the command has ended, and returns its exit code.
+func (c *Controlled) Wait() int {
 	c.t.Helper()
 	select {
 	case code := <-c.exitCode:

@@ -58,8 +58,8 @@ func RunBeside(t *testing.T, args ...string) *Beside {
 	return b
 }
 
-// End interrupts the command, like Ctrl-C, and checks that it exits successfully.
-func (b *Beside) End() {
+// Stop interrupts the command, like Ctrl-C, and checks that it exits successfully.
+func (b *Beside) Stop() {
 	b.t.Helper()
 	b.cancel()
 	if code := <-b.exitCode; code != ExitOK {
@@ -68,8 +68,8 @@ func (b *Beside) End() {
 	}
 }
 
-// AwaitSaid waits until text appears on standard error.
-func (b *Beside) AwaitSaid(limit time.Duration, text string) {
+// AwaitStderr waits until text appears on standard error.
+func (b *Beside) AwaitStderr(limit time.Duration, text string) {
 	b.t.Helper()
 	var stderr string
 	found := wait.Within(limit, func() bool {
@@ -109,9 +109,9 @@ func containsAll(list, wanted []realkafka.Transition) bool {
 	return true
 }
 
-// Unmarked returns the printed transitions to ReplicaDeletionSuccessful that lack the mark "(inferred)".
+// UnmarkedInferences returns the printed transitions to ReplicaDeletionSuccessful that lack the mark "(inferred)".
 // There should be none, because an observer can't see the broker's response that causes them.
-func (b *Beside) Unmarked() []string {
+func (b *Beside) UnmarkedInferences() []string {
 	b.t.Helper()
 	var unmarked []string
 	for line := range strings.Lines(string(Contents(b.t, b.Out))) {

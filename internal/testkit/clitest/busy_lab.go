@@ -61,7 +61,7 @@ func StartBusyLab(t *testing.T, seed uint64) *BusyLab {
 	b.Do(model.SetBehavior{Broker: 4, Behavior: model.Lagging})
 
 	b.Do(model.DeleteTopic{Topic: "doomed"})
-	b.Changer.JSON(ExitOK, "reassign --topic skewed --partition 0 --replicas 3,2")
+	b.Changer.RunJSON(ExitOK, "reassign --topic skewed --partition 0 --replicas 3,2")
 	moving := model.TP("moving", 0)
 	b.Do(model.Reassign{TopicPartition: moving, Target: []int32{2, 4}})
 	b.Await("broker 2 has caught up", func(f *model.Frame) bool { return len(f.View.Partition(moving).ISR()) == 2 })

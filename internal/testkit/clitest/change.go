@@ -24,16 +24,16 @@ func (c *Changer) args(line string) []string {
 	return append(strings.Fields(line), "--zookeeper", c.Addr, "--audit-log", c.Log)
 }
 
-// With runs a command line with the given standard input.
-func (c *Changer) With(stdin, line string) Output {
+// RunWithInput runs a command line with the given standard input.
+func (c *Changer) RunWithInput(stdin, line string) Output {
 	c.T.Helper()
 	return KstateWith(c.T, stdin, c.args(line)...)
 }
 
-// JSON runs a command line with --json --yes, checks its exit code, and decodes its output.
-func (c *Changer) JSON(wantCode int, line string) ChangeOutput {
+// RunJSON runs a command line with --json --yes, checks its exit code, and decodes its output.
+func (c *Changer) RunJSON(wantCode int, line string) ChangeOutput {
 	c.T.Helper()
-	output := c.With("", line+" --json --yes")
+	output := c.RunWithInput("", line+" --json --yes")
 	if output.Code != wantCode {
 		c.T.Fatalf("%s: exit code %d, want %d\n%s%s", line, output.Code, wantCode, output.Out, output.Err)
 	}
@@ -45,8 +45,8 @@ func (c *Changer) JSON(wantCode int, line string) ChangeOutput {
 	return result
 }
 
-// Records returns the number of records in the audit log, which need not exist.
-func (c *Changer) Records() int {
+// AuditRecordCount returns the number of records in the audit log, which need not exist.
+func (c *Changer) AuditRecordCount() int {
 	data, err := os.ReadFile(c.Log)
 	if err != nil {
 		return 0

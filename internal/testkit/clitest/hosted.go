@@ -141,6 +141,6 @@ func PlayDemosAt(t *testing.T, servers string) {
 	p.press("y", "That was the last demo")
 
 	p.press("q")
-	p.Ended()
+	p.AwaitExit()
 	checkNoLabsLeft(t, servers)
 }

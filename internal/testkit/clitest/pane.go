@@ -109,15 +109,15 @@ func (p *Pane) Await(limit time.Duration, what string, shows func(text string) b
 	}
 }
 
-// Home waits for the first screen, which has the graphs of the whole cluster.
-func (p *Pane) Home() {
+// AwaitHome waits for the first screen, which has the graphs of the whole cluster.
+func (p *Pane) AwaitHome() {
 	p.T.Helper()
 	p.Await(Timeout, "the first screen", Holding("[1 Home]"))
 }
 
-// Ended waits until kstate has exited. The screen can't show that, because kstate leaves it before it
+// AwaitExit waits until kstate has exited. The screen can't show that, because kstate leaves it before it
 // closes its files.
-func (p *Pane) Ended() {
+func (p *Pane) AwaitExit() {
 	p.T.Helper()
 	p.Await(Timeout, "that kstate has exited", func(string) bool {
 		return p.Tmux("display-message", "-p", "#{pane_dead}") == "1\n"
@@ -139,18 +139,18 @@ func Holding(words ...string) func(string) bool {
 // ClearLine is the key that empties a field.
 const ClearLine = "C-u"
 
-// Asked opens a dialog with key, waits for its title, and then presses keys.
-func (p *Pane) Asked(key, title string, keys ...string) {
+// AnswerDialog opens a dialog with key, waits for its title, and then presses keys.
+func (p *Pane) AnswerDialog(key, title string, keys ...string) {
 	p.T.Helper()
 	p.Keys(key)
 	p.Await(Timeout, "the dialog "+title, Holding(title))
 	p.Keys(keys...)
 }
 
-// Follow goes through steps, each of which is a key to press, followed by texts that must then appear:
+// PressAndAwait goes through steps, each of which is a key to press, followed by texts that must then appear:
 //
-//	p.Follow([][]string{{"f", "y apply"}, {"y", "That was the last demo"}})
-func (p *Pane) Follow(steps [][]string) {
+//	p.PressAndAwait([][]string{{"f", "y apply"}, {"y", "That was the last demo"}})
+func (p *Pane) PressAndAwait(steps [][]string) {
 	p.T.Helper()
 	for _, step := range steps {
 		p.press(step[0], step[1:]...)

@@ -39,9 +39,9 @@ func (p *Pane) awaitKeysHandled() dashboardStatus {
 	return p.awaitStatus("the keys are handled", func(dashboardStatus) bool { return true })
 }
 
-// Idle waits until the screen contains the wanted texts, all keys are handled, and the controller is
+// AwaitIdle waits until the screen contains the wanted texts, all keys are handled, and the controller is
 // paused or has no work. It returns the screen. It needs a mode in which kstate is the controller.
-func (p *Pane) Idle(want ...string) (screen string) {
+func (p *Pane) AwaitIdle(want ...string) (screen string) {
 	p.T.Helper()
 	p.Await(Timeout, fmt.Sprintf("%q", want), Holding(want...))
 	p.awaitStatus("kstate is idle", func(status dashboardStatus) bool { return status.idle })

@@ -67,7 +67,7 @@ func Launch(t testing.TB, args ...string) *Process {
 	select {
 	case p.Addr = <-addresses:
 	case <-time.After(Timeout):
-		t.Fatalf("kstate %q printed no address within %v: %s", args, Timeout, p.Said())
+		t.Fatalf("kstate %q printed no address within %v: %s", args, Timeout, p.CombinedOutput())
 	}
 	return p
 }
@@ -106,16 +106,16 @@ func (p *Process) copyLines(dst io.StringWriter, src io.Reader, addresses chan<-
 	}
 }
 
-// Said returns the standard output so far, followed by the standard error.
-func (p *Process) Said() string {
+// CombinedOutput returns the standard output so far, followed by the standard error.
+func (p *Process) CombinedOutput() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.Out.String() + p.stderr.String()
 }
 
-// End sends a signal and waits until the process has exited. On Windows, it closes standard input in
+// Stop sends a signal and waits until the process has exited. On Windows, it closes standard input in
 // place of any signal but SIGKILL.
-func (p *Process) End(s syscall.Signal) error {
+func (p *Process) Stop(s syscall.Signal) error {
 	p.t.Helper()
 	if p.stdin != nil && s != syscall.SIGKILL {
 		p.stdin.Close()
@@ -132,7 +132,7 @@ func (p *Process) Wait() error {
 	case err := <-p.done:
 		return err
 	case <-time.After(Timeout):
-		p.t.Fatalf("kstate did not exit within %v: %s", Timeout, p.Said())
+		p.t.Fatalf("kstate did not exit within %v: %s", Timeout, p.CombinedOutput())
 		return nil
 	}
 }

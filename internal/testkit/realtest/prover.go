@@ -25,7 +25,7 @@ import (
 //
 //	writer := p.Topic("orders", nil, 1, 2) // starts writing records
 //	...                                    // break something
-//	remedy := p.Follow(remedyKind, findingKind, "topic orders")
+//	remedy := p.PressAndAwait(remedyKind, findingKind, "topic orders")
 //	p.Holds(writer, remedy) // the topic works, and lost no more than the remedy warned of
 type Prover struct {
 	T       *testing.T

@@ -62,7 +62,7 @@ func AsksAsKafka(t *testing.T, zooKeeper, release string, protocol model.InterBr
 	stagehand.Brokers = StartAnswerers(t, stagehand.Heard, 101, 102, 103)
 	controller := clitest.StartControl(t, "--zookeeper", zooKeeper+chroot, "--listener", "127.0.0.1:0",
 		"--id", "1", "--inter-broker-protocol", protocol.Release())
-	controller.Says(`is the controller, epoch 1`)
+	controller.AwaitStderr(`is the controller, epoch 1`)
 
 	r := &replay{Stagehand: stagehand, recording: recording}
 	r.runScript()
@@ -71,7 +71,7 @@ func AsksAsKafka(t *testing.T, zooKeeper, release string, protocol model.InterBr
 	}
 
 	controller.Cancel()
-	if code := controller.End(); code != clitest.ExitOK {
+	if code := controller.Wait(); code != clitest.ExitOK {
 		t.Errorf("exit code = %d, want %d", code, clitest.ExitOK)
 	}
 }

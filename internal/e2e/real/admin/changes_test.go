@@ -77,7 +77,7 @@ func (s *adminSession) checkChangesViaBroker() {
 	s.checkRejected("reassign --topic changed --partition 1 --cancel"+s.viaBroker,
 		clitest.ExitError, "is not being reassigned")
 
-	needless := s.kstate.JSON(clitest.ExitOK, "elect run --strategy unclean --topic changed"+s.viaBroker)
+	needless := s.kstate.RunJSON(clitest.ExitOK, "elect run --strategy unclean --topic changed"+s.viaBroker)
 	if needless.Written {
 		s.t.Errorf("unclean election of a healthy topic: got %+v, want nothing written", needless)
 	}
@@ -104,7 +104,7 @@ func (s *adminSession) checkDeletionWithoutPermission() {
 
 // checkDeletionWithDeadReplica leaves the deletion of "unclean" waiting for broker 3.
 func (s *adminSession) checkDeletionWithDeadReplica() {
-	deletion := s.kstate.JSON(clitest.ExitFound, "topics delete --topic unclean --timeout 4000")
+	deletion := s.kstate.RunJSON(clitest.ExitFound, "topics delete --topic unclean --timeout 4000")
 	if !deletion.Written {
 		s.t.Errorf("deletion with a dead replica: got %+v, want it written", deletion)
 	} else {
@@ -119,7 +119,7 @@ func (s *adminSession) checkDeletionWithDeadReplica() {
 
 func (s *adminSession) checkChangesFromDashboard() {
 	// Reordering the replicas keeps the leader, so a preferred election has something to do.
-	s.kstate.JSON(clitest.ExitOK, "reassign --topic changed --partition 2 --replicas 2,1")
+	s.kstate.RunJSON(clitest.ExitOK, "reassign --topic changed --partition 2 --replicas 2,1")
 	pane := clitest.OpenPane(s.t, 80, 24, "admin", "--zookeeper", s.cluster.Connect(), "--audit-log", s.kstate.Log)
 	waitFor := func(what string, texts ...string) {
 		s.t.Helper()
@@ -143,7 +143,7 @@ func (s *adminSession) checkChangesFromDashboard() {
 	pane.LeaveDialogs()
 
 	// Delete it.
-	pane.Asked("D", "Delete a topic", "Enter")
+	pane.AnswerDialog("D", "Delete a topic", "Enter")
 	waitFor("the plan", "Confirm", "all records in the topic will be lost", "type changed")
 	pane.Keys("changed", "Enter")
 	waitFor("the end of the deletion", "[4 Step]", "changed was deleted")
@@ -175,7 +175,7 @@ func (s *adminSession) checkControllerMove() {
 // checkUncleanElection elects an out-of-sync replica, because the only one in the ISR is dead.
 func (s *adminSession) checkUncleanElection() {
 	partition := model.TP("torn", 0)
-	s.kstate.JSON(clitest.ExitOK, "topics create --topic torn --replica-assignment 1:2")
+	s.kstate.RunJSON(clitest.ExitOK, "topics create --topic torn --replica-assignment 1:2")
 	s.cluster.TermBroker(2)
 	s.waitForLeaderAndISR(partition, 1, []int32{1})
 
@@ -191,7 +191,7 @@ func (s *adminSession) checkUncleanElection() {
 	s.waitForLeaderAndISR(partition, model.NoLeader, []int32{1})
 
 	// No znode can request an unclean election.
-	viaZnodes := s.kstate.With("", "elect run --strategy unclean --topic torn --yes")
+	viaZnodes := s.kstate.RunWithInput("", "elect run --strategy unclean --topic torn --yes")
 	if viaZnodes.Code == clitest.ExitOK {
 		s.t.Errorf("unclean election via znodes: got %+v, want a failure", viaZnodes)
 	}
@@ -205,7 +205,7 @@ func (s *adminSession) checkUncleanElection() {
 // checkDone runs a command, checks that its change was written and completed, and returns its report.
 func (s *adminSession) checkDone(command string) clitest.ChangeOutput {
 	s.t.Helper()
-	report := s.kstate.JSON(clitest.ExitOK, command)
+	report := s.kstate.RunJSON(clitest.ExitOK, command)
 	if !report.Written {
 		s.t.Errorf("%s: got %+v, want it written", command, report)
 	}
@@ -218,7 +218,7 @@ func (s *adminSession) checkDone(command string) clitest.ChangeOutput {
 // checkRejected runs a command, and checks that it fails without writing anything.
 func (s *adminSession) checkRejected(command string, wantCode int, wantErr string) {
 	s.t.Helper()
-	report := s.kstate.JSON(wantCode, command)
+	report := s.kstate.RunJSON(wantCode, command)
 	if report.Written {
 		s.t.Errorf("%s: got %+v, want nothing written", command, report)
 	}

@@ -80,7 +80,7 @@ func (d *operatorsDay) deleteTopicWhileBrokerIsDown() {
 	d.brokers.AwaitISR("spare", 2)
 
 	// The deletion has to wait, and "kstate why" names the remedy.
-	d.kstate.JSON(clitest.ExitFound, "topics delete clicks --timeout 10s")
+	d.kstate.RunJSON(clitest.ExitFound, "topics delete clicks --timeout 10s")
 	why := d.brokers.Why("topic clicks", "--ask-brokers")
 	if want := "start broker 3"; !strings.Contains(why.Out, want) {
 		d.t.Fatalf("why topic clicks: got %+v, want %q in the output", why, want)
@@ -161,7 +161,7 @@ func (d *operatorsDay) recoverFromLostBroker() {
 
 func (d *operatorsDay) mustRun(command string) {
 	d.t.Helper()
-	d.kstate.JSON(clitest.ExitOK, command)
+	d.kstate.RunJSON(clitest.ExitOK, command)
 }
 
 // retryUntilOK repeats a command until it succeeds, because the leaders of old releases report ISR
@@ -191,7 +191,7 @@ func (d *operatorsDay) runViaBroker(command, wantAlternative string) {
 		return
 	}
 
-	report := d.kstate.JSON(clitest.ExitError, command+" --dry-run")
+	report := d.kstate.RunJSON(clitest.ExitError, command+" --dry-run")
 	if got := report.Plan.Verdict; got != "refused" {
 		d.t.Fatalf("%s: got verdict %q, want refused", command, got)
 	}

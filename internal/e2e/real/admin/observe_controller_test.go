@@ -38,7 +38,7 @@ func checkUnresponsiveController(t *testing.T, cluster *realkafka.Cluster, dashb
 		return e.Type == observe.NotAnsweringEvent && e.What == "on"
 	})
 	t.Logf("the alarm was shown after %v", elapsed(suspendedAt))
-	observer.AwaitSaid(clitest.Timeout, "is not answering")
+	observer.AwaitStderr(clitest.Timeout, "is not answering")
 
 	// Once the controller resumes, the alarm ends and the deletion completes.
 	resumeController()
@@ -58,8 +58,8 @@ func checkUnresponsiveController(t *testing.T, cluster *realkafka.Cluster, dashb
 	watch.Await(clitest.Timeout, "removal of a replica", func(e observe.Event) bool {
 		return e.Type == observe.TransitionEvent && e.Topic == "still" && e.To == model.NonExistentReplica.String()
 	})
-	observer.AwaitSaid(clitest.Timeout, "is responding again")
-	watch.End()
+	observer.AwaitStderr(clitest.Timeout, "is responding again")
+	watch.Stop()
 }
 
 // checkControllerShutdown shuts down the controller's broker. The observer must report the same
@@ -77,7 +77,7 @@ func checkControllerShutdown(t *testing.T, cluster *realkafka.Cluster, observer 
 
 	oldController := cluster.ControllerID()
 	cluster.TermBroker(oldController)
-	observer.AwaitSaid(60*time.Second, "kstate is following the controller (epoch 2)")
+	observer.AwaitStderr(60*time.Second, "kstate is following the controller (epoch 2)")
 
 	var got, want []realkafka.Transition
 	deadline := time.Now().Add(clitest.Timeout)

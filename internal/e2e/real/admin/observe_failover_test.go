@@ -27,7 +27,7 @@ func testObserveThroughFailovers(t *testing.T, version string) {
 	zooKeeper := realkafka.StartZooKeeper(t, realkafka.Require(t, realkafka.Versions[0]))
 	cluster := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{ZooKeeper: zooKeeper.Addr})
 	observer := clitest.RunBeside(t, "observe", "--headless", "--zookeeper", cluster.Connect(), "--state-change-log", "-")
-	observer.AwaitSaid(clitest.Timeout, "kstate is following the controller")
+	observer.AwaitStderr(clitest.Timeout, "kstate is following the controller")
 	kafkaLog := realkafka.FollowLogs(cluster.LogPath(1), cluster.LogPath(2), cluster.LogPath(3))
 
 	// Controllers before 2.4 take other steps than kstate shows (see docs/fidelity.md).
@@ -48,7 +48,7 @@ func testObserveThroughFailovers(t *testing.T, version string) {
 		}
 	}
 	realkafka.Run(t, cluster, failoverScript(t), realkafka.RunOptions{After: afterStep})
-	observer.End()
+	observer.Stop()
 
 	output := string(clitest.Contents(t, observer.Err)) + string(clitest.Contents(t, observer.Out))
 	for line := range strings.Lines(output) {

@@ -32,11 +32,11 @@ func TestRealObserveAndStateBesideKafka(t *testing.T) {
 	watcher := realtest.Watch(t, cluster.Connect(), sessionTimeout)
 	dashboard := clitest.OpenPane(t, 160, 50, "observe", "--zookeeper", cluster.Connect())
 	watcher.Await(clitest.Timeout, "the whole tree was read", realtest.Synced)
-	dashboard.Home()
+	dashboard.AwaitHome()
 	dashboard.Await(clitest.Timeout, "the dashboard",
 		clitest.Holding("OBSERVE", "READ-ONLY", "connected", "State machines", "Deletion queue"))
 	observer := clitest.RunBeside(t, "observe", "--headless", "--zookeeper", cluster.Connect(), "--state-change-log", "-")
-	observer.AwaitSaid(clitest.Timeout, "kstate is following the controller")
+	observer.AwaitStderr(clitest.Timeout, "kstate is following the controller")
 
 	// Run the tour, and record what each command reports after each step.
 	checker := startScreenChecker(t, cluster, watcher, dashboard)
@@ -67,7 +67,7 @@ func TestRealObserveAndStateBesideKafka(t *testing.T) {
 	if len(observeDiffs) > 1 {
 		t.Errorf("kstate observe differs in %d of %d steps, want at most 1", len(observeDiffs), len(golden))
 	}
-	for _, line := range observer.Unmarked() {
+	for _, line := range observer.UnmarkedInferences() {
 		t.Errorf("not marked as inferred: %s", line)
 	}
 	t.Logf("kstate observe: %d of %d steps as recorded", len(golden)-len(observeDiffs), len(golden))
@@ -80,7 +80,7 @@ func TestRealObserveAndStateBesideKafka(t *testing.T) {
 
 	checkUnresponsiveController(t, cluster, dashboard, observer)
 	checkControllerShutdown(t, cluster, observer)
-	observer.End()
+	observer.Stop()
 	checkAdminChanges(t, cluster)
 }
 

@@ -46,10 +46,10 @@ func testRecreatedTopic(t *testing.T, version string) {
 
 	// The plans say who reads each topic.
 	kstate := clitest.NewChanger(t, cluster.Connect())
-	dryRun := kstate.With("", "topics delete --topic unread --ask-brokers --dry-run")
+	dryRun := kstate.RunWithInput("", "topics delete --topic unread --ask-brokers --dry-run")
 	dryRun.Check(t, clitest.ExitOK, "no consumer group is reading the topic", "")
 
-	deletion := kstate.With("", "topics delete --topic orders --ask-brokers --yes")
+	deletion := kstate.RunWithInput("", "topics delete --topic orders --ask-brokers --yes")
 	deletion.Check(t, clitest.ExitOK, "auto.create.topics.enable is true (from the brokers)", "")
 	deletion.Check(t, clitest.ExitOK, "still reading the topic: billing\n", "")
 	deletion.Check(t, clitest.ExitOK, "but no subscribed members: archive.", "")

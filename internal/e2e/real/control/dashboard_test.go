@@ -40,7 +40,7 @@ func openDashboard(t *testing.T, width, height int, args ...string) dashboard {
 // press presses a key or types a text. It returns d, so that waitFor can follow.
 func (d dashboard) press(key string) dashboard {
 	d.T.Helper()
-	d.Follow([][]string{{key}})
+	d.PressAndAwait([][]string{{key}})
 	return d
 }
 
@@ -60,7 +60,7 @@ func (d dashboard) waitUpTo(limit time.Duration, texts ...string) {
 // controller is paused or has no work. It returns the screen.
 func (d dashboard) waitUntilIdle(texts ...string) string {
 	d.T.Helper()
-	return d.Idle(texts...)
+	return d.AwaitIdle(texts...)
 }
 
 // stayActiveUntil is like waitUpTo, but keeps pressing the harmless redraw key, so that a pause
@@ -85,7 +85,7 @@ func (d dashboard) quit() {
 	d.T.Helper()
 	d.press("q").waitFor("y quit")
 	d.press("y")
-	d.Ended()
+	d.AwaitExit()
 }
 
 // terminate sends SIGTERM to kstate, and waits until it has exited.
@@ -96,7 +96,7 @@ func (d dashboard) terminate() {
 		d.T.Fatal(err)
 	}
 	mustSendSIGTERM(d.T, pid)
-	d.Ended()
+	d.AwaitExit()
 }
 
 // resumeAndQuit resumes the controller until it stays running, and quits. On the way, it passes

@@ -33,7 +33,7 @@ func TestRealHostedLabsBesideKafka(t *testing.T) {
 
 	// One lab quits, and the other gets SIGTERM.
 	first.press("q")
-	first.Ended()
+	first.AwaitExit()
 	second.terminate()
 
 	checkLabsWroteOnlyInChroots(t, server, kafkaSessions, []string{firstChroot, secondChroot})

@@ -60,7 +60,7 @@ func startLockstep(t *testing.T, jars *realkafka.Jars) *lockstep {
 	kstateLog := filepath.Join(t.TempDir(), "state-change.log")
 	controller := clitest.StartControl(t, "--zookeeper", cluster.ZKAddr+"/twin", "--listener", "127.0.0.1:0",
 		"--id", "1", "--inter-broker-protocol", "3.9", "--state-change-log", kstateLog)
-	controller.Says(`is the controller, epoch 1`)
+	controller.AwaitStderr(`is the controller, epoch 1`)
 	cluster.StartAll()
 
 	return &lockstep{
@@ -75,7 +75,7 @@ func startLockstep(t *testing.T, jars *realkafka.Jars) *lockstep {
 func startObserver(t *testing.T, zookeeper string) *transitionRecorder {
 	log := filepath.Join(t.TempDir(), "observed.log")
 	observer := clitest.StartCommand(t, "observe", "--headless", "--zookeeper", zookeeper, "--state-change-log", log)
-	observer.Says("is following the controller")
+	observer.AwaitStderr("is following the controller")
 	return newTransitionRecorder(t, log)
 }
 

@@ -22,11 +22,11 @@ func brokerCutOffFromController(c *incidentCluster) {
 	c.waitForAudit("alarms broker-metadata-stale", "broker-metadata-stale broker=3 partitions=[deaf-0]")
 	c.checkKstate("elect preview --strategy preferred --topic deaf", clitest.ExitFound,
 		"NOT ADVISED: broker 3 is not hearing from the controller")
-	c.changer.JSON(clitest.ExitError, "elect run --strategy preferred --all --ask-brokers")
+	c.changer.RunJSON(clitest.ExitError, "elect run --strategy preferred --all --ask-brokers")
 
 	// Make broker 2 the preferred leader of deaf-1. kstate elects it, and skips deaf-0.
 	c.mustChange("reassign --topic deaf --partition 1 --replicas 2,1,3")
-	result := c.changer.JSON(clitest.ExitFound, "elect run --strategy preferred --all --ask-brokers")
+	result := c.changer.RunJSON(clitest.ExitFound, "elect run --strategy preferred --all --ask-brokers")
 	if len(result.Elections) != 1 {
 		c.t.Errorf("got elections %+v, want only deaf-1", result.Elections)
 	}

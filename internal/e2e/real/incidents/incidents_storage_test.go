@@ -122,7 +122,7 @@ func strayReplica(c *incidentCluster) {
 	// The deletion can't finish while broker 3 is down.
 	c.createAndWrite("old", []int32{3, 1})
 	c.TermBroker(3)
-	c.changer.JSON(clitest.ExitFound, "topics delete --topic old --timeout 2000")
+	c.changer.RunJSON(clitest.ExitFound, "topics delete --topic old --timeout 2000")
 	c.checkKstate("why topic old", clitest.ExitFound, "queried broker 2: no logs for old")
 
 	// Force it by removing the znodes by hand. Broker 3 returns with its log.

@@ -62,7 +62,7 @@ func TestRealRollingRestartRaisesNoFalseAlarm(t *testing.T) {
 			realtest.WholeISRs(t, c, topic) // waits until all replicas are in sync
 		}
 		checker.waitForFreshChecks()
-		changer.JSON(clitest.ExitOK, "elect run --strategy preferred --all")
+		changer.RunJSON(clitest.ExitOK, "elect run --strategy preferred --all")
 	}
 	checker.waitForFreshChecks()
 }

@@ -124,7 +124,7 @@ func (c *incidentCluster) rotateLeader(_ context.Context, round int) error {
 	var result clitest.Output
 	if c.version < "2.4" {
 		// These brokers have no reassignment API, so kstate has to write to ZooKeeper.
-		result = c.changer.With("", command+" --ask-brokers")
+		result = c.changer.RunWithInput("", command+" --ask-brokers")
 	} else {
 		result = c.kstate(command)
 	}

@@ -40,13 +40,13 @@ func TestRealRemediesHelp(t *testing.T) {
 	c.waitUntilCleared("under-replicated")
 	notPreferred := c.waitForFinding("leader-not-preferred")
 	c.checkFirstRemedy(notPreferred, "elect the preferred leaders", func() {
-		c.changer.JSON(clitest.ExitOK, strings.TrimPrefix(notPreferred.Fix[0].Command, "kstate "))
+		c.changer.RunJSON(clitest.ExitOK, strings.TrimPrefix(notPreferred.Fix[0].Command, "kstate "))
 	})
 
 	// A dead broker blocks a topic deletion.
 	c.KillBroker(3)
 	c.waitForFinding("broker-down")
-	c.changer.JSON(clitest.ExitFound, "topics delete --topic clicks --timeout 2000")
+	c.changer.RunJSON(clitest.ExitFound, "topics delete --topic clicks --timeout 2000")
 	c.checkFirstRemedy(c.waitForFinding("deletion-blocked"), "start broker 3", startBroker3)
 	c.WaitBrokers(1, 2, 3)
 
@@ -73,7 +73,7 @@ func checkThrottledReassignment(c *auditedCluster) {
 
 	c.alterConfig(kmsg.ConfigResourceTypeTopic, "metrics", "follower.replication.throttled.replicas", new("*"))
 	c.alterConfig(kmsg.ConfigResourceTypeBroker, "3", throttledRate, new("1000"))
-	c.changer.JSON(clitest.ExitUnknown, "reassign --topic metrics --partition 0 --replicas 3,1 --timeout 1000")
+	c.changer.RunJSON(clitest.ExitUnknown, "reassign --topic metrics --partition 0 --replicas 3,1 --timeout 1000")
 
 	remedies := c.waitForFinding("reassignment-throttled").Fix
 	if len(remedies) < 2 {

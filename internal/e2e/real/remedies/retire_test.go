@@ -89,7 +89,7 @@ func TestRealBrokersAreRetiredWithAThrottle(t *testing.T) {
 	// The topic is fine, but another topic's reassignment is waiting for broker 3.
 	stallBroker3(p)
 	changer := clitest.NewChanger(t, c.Connect())
-	changer.JSON(clitest.ExitOK, "reassign --topic moving --partition 0 --replicas 2,3 --timeout 0")
+	changer.RunJSON(clitest.ExitOK, "reassign --topic moving --partition 0 --replicas 2,3 --timeout 0")
 	p.AwaitReplicas("moving", 2, 3, 4)
 	checkThrottledReplacement(p, "plain", 2)
 

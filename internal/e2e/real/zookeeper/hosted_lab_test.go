@@ -49,7 +49,7 @@ func TestRealHostedLabSurvivesZooKeeperOutage(t *testing.T) {
 	// and then the texts to wait for.
 	server.Stop()
 	lab.Await(clitest.Timeout, "the outage", clitest.Holding("no connection", "health unknown"))
-	lab.Follow([][]string{
+	lab.PressAndAwait([][]string{
 		{"X", "y reset"},
 		{"y", "does not answer"},
 	})
@@ -58,7 +58,7 @@ func TestRealHostedLabSurvivesZooKeeperOutage(t *testing.T) {
 	// broker that connects while the server starts may get no response and lose its session.
 	server.Start()
 	lab.Await(clitest.Timeout, "the recovery", clitest.Holding("0 offline  0 under-replicated", "controller kstate"))
-	lab.Follow([][]string{
+	lab.PressAndAwait([][]string{
 		{"D", "Type to filter"},
 		{"orders"},
 		{"Enter", "y delete"},

@@ -108,7 +108,7 @@ func checkControl(c *securedCluster) {
 
 	// kstate logs in to the broker.
 	controller := clitest.StartControl(t, args...)
-	controller.Says("is the controller")
+	controller.AwaitStderr("is the controller")
 	c.AwaitBrokerLog("from controller 1000")
 
 	// Kafka's tool logs in to kstate.
@@ -120,7 +120,7 @@ func checkControl(c *securedCluster) {
 	c.AwaitBrokerLog("Controlled shutdown request returned successfully")
 
 	controller.Cancel()
-	if code := controller.End(); code != clitest.ExitOK {
+	if code := controller.Wait(); code != clitest.ExitOK {
 		t.Errorf("kstate control: exit code %d, want 0\n%s", code, controller.Errs.String())
 	}
 	checkNoPassword(t, "the output of kstate control", controller.Errs.String())

@@ -78,7 +78,7 @@ func pressPrintableKeys(dashboard *clitest.Pane) {
 func createTopicInLabCopy(dashboard *clitest.Pane) {
 	dashboard.Keys("1", "L")
 	dashboard.Await(clitest.Timeout, "the copy", clitest.Holding(" LAB ", "COPY of"))
-	dashboard.Asked("C", "Create a topic", "rehearsed", "Enter", "y")
+	dashboard.AnswerDialog("C", "Create a topic", "rehearsed", "Enter", "y")
 	dashboard.Await(clitest.Timeout, "the topic in the copy", clitest.Holding("topic rehearsed created"))
 	dashboard.Keys("L")
 	dashboard.Await(clitest.Timeout, "the cluster again", clitest.Holding("OBSERVE"))
