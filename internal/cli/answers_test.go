@@ -38,7 +38,7 @@ func TestIncidentsAreExplained(t *testing.T) {
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".expect.json"), func(t *testing.T) {
 			var want incident
-			if err := json.Unmarshal(clitest.Contents(t, file), &want); err != nil {
+			if err := json.Unmarshal(clitest.MustReadFile(t, file), &want); err != nil {
 				t.Fatal(err)
 			}
 			checkIncidentOutput(t, want)

@@ -35,7 +35,7 @@ func TestAuditMatchesEveryReportTree(t *testing.T) {
 	for _, tree := range allReportTrees(t) {
 		t.Run(filepath.Base(tree), func(t *testing.T) {
 			var file struct{ Expect auditExpectation }
-			if err := json.Unmarshal(clitest.Contents(t, tree), &file); err != nil {
+			if err := json.Unmarshal(clitest.MustReadFile(t, tree), &file); err != nil {
 				t.Fatal(err)
 			}
 			want := file.Expect

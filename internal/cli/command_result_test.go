@@ -28,7 +28,7 @@ func runKstate(t testing.TB, line string, extraArgs ...string) commandResult {
 func runWithStdin(t testing.TB, stdin, line string, extraArgs ...string) commandResult {
 	t.Helper()
 	args := append(strings.Fields(line), extraArgs...)
-	output := clitest.KstateWith(t, stdin, args...)
+	output := clitest.KstateWithInput(t, stdin, args...)
 	return commandResult{t: t, args: args, code: output.Code, stdout: output.Out, stderr: output.Err}
 }
 

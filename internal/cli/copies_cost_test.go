@@ -132,7 +132,7 @@ func writeSettledTree(t testing.TB, topics, partitions int) string {
 		}
 	}
 
-	znodes = append(znodes, server.Znode{Path: model.ControllerPath, Data: clitest.RoleHolder()})
+	znodes = append(znodes, server.Znode{Path: model.ControllerPath, Data: clitest.ControllerData()})
 	return writeTree(t, treeOf(withoutBroker(znodes, dead)))
 }
 

@@ -102,7 +102,7 @@ func unbalancedTree() *state.File {
 		slices.Sort(replicas)
 		return replicas, replicas[0]
 	})
-	return treeOf(append(znodes, server.Znode{Path: model.ControllerPath, Data: clitest.RoleHolder()}))
+	return treeOf(append(znodes, server.Znode{Path: model.ControllerPath, Data: clitest.ControllerData()}))
 }
 
 // A commandTimer adds up the time that commands take.

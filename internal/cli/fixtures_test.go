@@ -65,7 +65,7 @@ func allReportTrees(t *testing.T) []string {
 
 func mustReadFile(t *testing.T, path string) string {
 	t.Helper()
-	return string(clitest.Contents(t, path))
+	return string(clitest.MustReadFile(t, path))
 }
 
 func mustWriteFile(t testing.TB, path, contents string) {

@@ -77,7 +77,7 @@ func newFlappingCluster() *flappingCluster {
 		{Path: model.LogDirEventNotificationPath},
 	}
 	for id := int32(1); id <= 3; id++ {
-		znodes = append(znodes, server.Znode{Path: model.BrokerIDPath(id), Owner: session, Data: clitest.Registration(id)})
+		znodes = append(znodes, server.Znode{Path: model.BrokerIDPath(id), Owner: session, Data: clitest.BrokerRegistration(id)})
 	}
 	for i := range 4 {
 		var topic model.TopicAssignment
@@ -103,7 +103,7 @@ func (c *flappingCluster) toggleBroker3() []model.Input {
 
 	op := server.Delete(model.BrokerIDPath(3), -1) // any version
 	if !c.broker3Up {
-		op = server.Create(model.BrokerIDPath(3), clitest.Registration(3), server.Ephemeral)
+		op = server.Create(model.BrokerIDPath(3), clitest.BrokerRegistration(3), server.Ephemeral)
 	}
 	c.world.Store.Apply(c.session, op)
 	c.broker3Up = !c.broker3Up

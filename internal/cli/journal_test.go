@@ -18,7 +18,7 @@ import (
 func TestControlRecordsReplayableJournal(t *testing.T) {
 	home := t.TempDir()
 	t.Setenv("XDG_STATE_HOME", home)
-	addr := clitest.Keeper(t).Addr() + "/kafka" // an empty ZooKeeper
+	addr := clitest.StartEmptyZooKeeper(t).Addr() + "/kafka" // an empty ZooKeeper
 
 	control := clitest.StartControl(t, "--zookeeper", addr, "--listener", "127.0.0.1:0")
 	path := control.AwaitStderr(`recording to (\S+)`)[1]

@@ -132,7 +132,7 @@ func largeLabTree(withStates bool) *state.File {
 	tree := &state.File{Config: state.DefaultConfig()}
 	put := func(path string, data []byte) { tree.Znodes = append(tree.Znodes, state.Znode{Path: path, Data: data}) }
 	for id := int32(1); id <= labBrokers; id++ {
-		put(model.BrokerIDPath(id), clitest.Registration(id))
+		put(model.BrokerIDPath(id), clitest.BrokerRegistration(id))
 	}
 	put(model.ControllerEpochPath, []byte("1"))
 

@@ -204,7 +204,7 @@ func runHeadlessFork(t *testing.T, source *sourceCluster, flags ...string) strin
 	const partitions, liveReplicas = 2, 3
 	process := clitest.Launch(t, append([]string{"lab", "--headless", "--fork", source.addr}, flags...)...)
 	clitest.AwaitState(t, process.Addr, "the copied partitions are online", func(st *clitest.ClusterState) bool {
-		return clitest.OnlineIn(st, partitions, liveReplicas)
+		return clitest.HasOnline(st, partitions, liveReplicas)
 	})
 	if err := process.Stop(syscall.SIGTERM); err != nil {
 		t.Fatalf("stopping the lab: %v", err)

@@ -156,7 +156,7 @@ func liveClusterFields(t *testing.T) []string {
 	cluster.Up()
 	addr := cluster.Cluster().Addr()
 	log := filepath.Join(t.TempDir(), "audit")
-	watcher := clitest.RunBeside(t, "watch", "--zookeeper", addr)
+	watcher := clitest.StartRedirected(t, "watch", "--zookeeper", addr)
 	watched := func() string { return mustReadFile(t, watcher.Out) }
 	wait.For(t, "that watch follows", func() bool { return strings.Contains(watched(), `"following"`) })
 

@@ -19,7 +19,7 @@ import (
 
 // BenchmarkRealObservingALargeCluster measures what it costs to load and follow a large cluster.
 func BenchmarkRealObservingALargeCluster(b *testing.B) {
-	addr := startRealZooKeeper(b, largeCluster(), clitest.RoleHolder())
+	addr := startRealZooKeeper(b, largeCluster(), clitest.ControllerData())
 	for b.Loop() {
 		observeLarge(b, addr)
 	}

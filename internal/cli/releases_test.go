@@ -157,7 +157,7 @@ func TestStoredBundles(t *testing.T) {
 			got = got[max(i, 0):]
 		}
 
-		loaded := clitest.LoadPast(t, path)
+		loaded := clitest.LoadHistory(t, path)
 		end, _ := loaded.Frame.History.Moment(loaded.Last)
 		checkPartitionZnodes(t, end.Znodes, filepath.Dir(path))
 	})

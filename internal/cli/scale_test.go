@@ -186,7 +186,7 @@ func serverChild(topics, partitions int) error {
 		return err
 	}
 	session, _ := store.CreateSession(time.Hour)
-	result, _ := store.Apply(session, server.Create(model.ControllerPath, clitest.RoleHolder(), server.Ephemeral))
+	result, _ := store.Apply(session, server.Create(model.ControllerPath, clitest.ControllerData(), server.Ephemeral))
 	if result.Code != server.OK {
 		return fmt.Errorf("create %s: %s", model.ControllerPath, result.Code)
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // These tests check that errors and suggested commands never repeat clitest.Password.
-// clitest.KeepsTheSecret fails the test if a text does.
+// clitest.CheckNoPassword fails the test if a text does.
 
 // valuesWithPassword are values into which a missing line break or a bad paste has put a password.
 var valuesWithPassword = []string{
@@ -44,7 +44,7 @@ func TestErrorsAboutClientSettingsKeepSecrets(t *testing.T) {
 			if err == nil || !strings.HasPrefix(err.Error(), name) {
 				t.Fatalf("%s=%q: got error %v, want one about that setting", name, value, err)
 			}
-			clitest.KeepsTheSecret(t, name, err.Error())
+			clitest.CheckNoPassword(t, name, err.Error())
 		}
 	}
 }
@@ -53,7 +53,7 @@ func TestErrorsAboutBrokerSettingsKeepSecrets(t *testing.T) {
 	for _, name := range config.Names() {
 		for _, value := range valuesWithPassword {
 			if _, err := config.Read(map[string]string{name: value}); err != nil {
-				clitest.KeepsTheSecret(t, name, err.Error())
+				clitest.CheckNoPassword(t, name, err.Error())
 			}
 		}
 	}
@@ -69,7 +69,7 @@ func TestErrorsAboutOverridesKeepSecrets(t *testing.T) {
 	for _, override := range malformedOverrides {
 		got := runKstate(t, "check", append([]string{"--tree", healthyTree, "--override"}, override...)...)
 		got.wantExit(exitUsage).wantInStderr("KEY=VALUE")
-		clitest.KeepsTheSecret(t, "--override", got.stdout+got.stderr)
+		clitest.CheckNoPassword(t, "--override", got.stdout+got.stderr)
 	}
 }
 
@@ -82,7 +82,7 @@ func TestCommandConfigMayHaveCRLineEndings(t *testing.T) {
 		"--tree", offlinePartitionsTree, "--command-config", file)
 
 	got.wantExit(exitOK).wantInStdout("SASL_PLAINTEXT, PLAIN as ann")
-	clitest.KeepsTheSecret(t, "--command-config", got.stdout+got.stderr)
+	clitest.CheckNoPassword(t, "--command-config", got.stdout+got.stderr)
 }
 
 func TestSuggestedCommandsRepeatLoginButNoPassword(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 func TestStoredSettings(t *testing.T) {
 	runKstate(t, "audit --tree testdata/format2/tree.json").wantExit(exitFound).wantInStdout(clitest.RefusesProducers)
 
-	bundle := clitest.LoadPast(t, "testdata/format2/bundle.zip")
+	bundle := clitest.LoadHistory(t, "testdata/format2/bundle.zip")
 	end := timeline.FrameAt(&bundle.Frame, bundle.Frame.History, bundle.Last)
 	snap := bundle.Snapshot(end, timeline.Znodes(end), nil)
 	if got := state.ClusterOf(snap).Health().UnderMinISR; got != 1 {
@@ -31,7 +31,7 @@ func TestStoredAnswers(t *testing.T) {
 	runKstate(t, "audit --tree testdata/format3/tree.json").
 		wantExit(exitFound).wantInStdout("orders-0 is not being served by its leader, broker 3")
 
-	answer := clitest.LoadPast(t, "testdata/format3/bundle.zip").Answers().Brokers[3]
+	answer := clitest.LoadHistory(t, "testdata/format3/bundle.zip").Answers().Brokers[3]
 	if answer == nil {
 		t.Fatal("the bundle has lost the response of broker 3")
 	}

@@ -21,7 +21,7 @@ import (
 func TestStoredJournals(t *testing.T) {
 	forEachStoredFile(t, "*.journal", 39, func(t *testing.T, path string) {
 		runKstate(t, "replay", path).wantExit(exitOK).wantInStdout("move replica")
-		loaded := clitest.LoadPast(t, path)
+		loaded := clitest.LoadHistory(t, path)
 		steps := recordedSteps(t, path)
 		checkRecordCount(t, &loaded.Frame, len(steps))
 
@@ -43,7 +43,7 @@ func TestStoredJournals(t *testing.T) {
 
 func TestStoredLabJournalsEndInRecordedState(t *testing.T) {
 	forEachStoredFile(t, "lab.journal", 13, func(t *testing.T, path string) {
-		loaded := clitest.LoadPast(t, path)
+		loaded := clitest.LoadHistory(t, path)
 		end, _ := loaded.Frame.History.Moment(loaded.Last)
 		checkPartitionZnodes(t, end.Znodes, filepath.Dir(path))
 
@@ -65,7 +65,7 @@ func TestStoredLabJournalsEndInRecordedState(t *testing.T) {
 
 func TestStoredScenarioJournalsEndInStuckDeletion(t *testing.T) {
 	forEachStoredFile(t, "scenario.journal", 13, func(t *testing.T, path string) {
-		loaded := clitest.LoadPast(t, path)
+		loaded := clitest.LoadHistory(t, path)
 		end, _ := loaded.Frame.History.Moment(loaded.Last)
 		if got := end.View.IneligibleReason("orders"); got != model.OfflineReplicas {
 			t.Errorf("the deletion of orders: got reason %v, want %v", got, model.OfflineReplicas)
@@ -100,7 +100,7 @@ func TestJournalFormat5Replays(t *testing.T) {
 func checkReplaysWhole(t *testing.T, path, text string) {
 	runKstate(t, "replay", path).wantExit(exitOK).wantInStdout(text)
 
-	loaded := clitest.LoadPast(t, path)
+	loaded := clitest.LoadHistory(t, path)
 	checkRecordCount(t, &loaded.Frame, len(recordedSteps(t, path)))
 	if got := loaded.Frame.Mode; got != model.ReplayMode {
 		t.Errorf("got mode %s, want %s", got, model.ReplayMode)
@@ -144,7 +144,7 @@ func recordedSteps(t *testing.T, path string) (texts []string) {
 }
 
 func readGzipFile(t *testing.T, path string) string {
-	z, err := gzip.NewReader(bytes.NewReader(clitest.Contents(t, path)))
+	z, err := gzip.NewReader(bytes.NewReader(clitest.MustReadFile(t, path)))
 	if err != nil {
 		t.Fatal(err)
 	}

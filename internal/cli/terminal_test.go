@@ -155,7 +155,7 @@ func TestOutputAdaptsToTerminalAndPipe(t *testing.T) {
 		t.Run(tt.line, func(t *testing.T) {
 			args := strings.Fields(tt.line + " --tree -")
 			terminal := runOnTerminal(tree, args...)
-			pipe := clitest.KstateWith(t, tree, args...)
+			pipe := clitest.KstateWithInput(t, tree, args...)
 
 			unstyled := styleSequence.ReplaceAllString(terminal.Out, "")
 			if unstyled == terminal.Out {
@@ -201,7 +201,7 @@ func TestPromisedFormatsAreUnchangedOnTerminal(t *testing.T) {
 	for _, line := range lines {
 		args := strings.Fields(line + " --tree -")
 		terminal := runOnTerminal(tree, args...)
-		pipe := clitest.KstateWith(t, tree, args...)
+		pipe := clitest.KstateWithInput(t, tree, args...)
 
 		if line == "topics describe" { // the only one that gets colors
 			terminal.Out = styleSequence.ReplaceAllString(terminal.Out, "")

@@ -16,7 +16,7 @@ import (
 
 func TestDeletionNeedsConfirmationAndAuditLog(t *testing.T) {
 	store, op := servePlainCluster(t)
-	topic, marker := clitest.TopicOf(t)
+	topic, marker := clitest.PlainClusterTopic(t)
 	deleteTopic := "topics delete --topic " + topic
 
 	// A dry run writes nothing.
@@ -54,7 +54,7 @@ func TestDeletionNeedsConfirmationAndAuditLog(t *testing.T) {
 
 func TestDeletionNeedsWritePermission(t *testing.T) {
 	store, op := servePlainCluster(t, worldReadable)
-	topic, marker := clitest.TopicOf(t)
+	topic, marker := clitest.PlainClusterTopic(t)
 
 	out := op.run("topics delete --topic " + topic + " --yes")
 	checkStderr(t, out, clitest.ExitUnknown, "NOAUTH: permission denied; nothing was written")
@@ -67,7 +67,7 @@ func TestDeletionNeedsWritePermission(t *testing.T) {
 
 func TestInterruptAtPromptWritesNothing(t *testing.T) {
 	store, op := servePlainCluster(t)
-	topic, marker := clitest.TopicOf(t)
+	topic, marker := clitest.PlainClusterTopic(t)
 	ctx, interrupt := context.WithCancel(context.Background())
 	defer interrupt()
 	stdin, keyboard := io.Pipe()

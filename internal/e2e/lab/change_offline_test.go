@@ -12,7 +12,7 @@ import (
 var imbalancedTreeFile = clitest.Reports + "35-auto-rebalance-imbalance.json"
 
 func TestDeletionPlanOnTreeFile(t *testing.T) {
-	topic, _ := clitest.TopicOf(t)
+	topic, _ := clitest.PlainClusterTopic(t)
 	deleteTopic := "topics delete --topic " + topic
 
 	t.Run("dry run", func(t *testing.T) {
@@ -40,7 +40,7 @@ func TestElectionPlanOnTreeFile(t *testing.T) {
 }
 
 func TestReassignOnTreeFile(t *testing.T) {
-	topic, _ := clitest.TopicOf(t)
+	topic, _ := clitest.PlainClusterTopic(t)
 	moves := writeTempFile(t, "moves.json",
 		`{"version":1,"partitions":[{"topic":"`+topic+`","partition":0,"replicas":[1],"log_dirs":["any"]}]}`)
 

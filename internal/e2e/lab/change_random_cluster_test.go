@@ -36,7 +36,7 @@ type randomCluster struct {
 // an even seed, that broker has recovered. With an odd seed, it is still down, and has the only
 // replica of a partition that has never had a leader.
 func startRandomCluster(t *testing.T, seed uint64) *randomCluster {
-	zooKeeper := clitest.Keeper(t)
+	zooKeeper := clitest.StartEmptyZooKeeper(t)
 	c := &randomCluster{
 		t:       t,
 		rand:    rand.New(rand.NewPCG(seed, 1)),

@@ -150,7 +150,7 @@ func TestUnknownOutcomeSuggestsCommandToCheck(t *testing.T) {
 // With --bootstrap-server, changes are sent as requests to the controller, here "kstate control".
 func TestChangesThroughControllerRequests(t *testing.T) {
 	t.Parallel()
-	zooKeeper := clitest.Keeper(t)
+	zooKeeper := clitest.StartEmptyZooKeeper(t)
 	control := startControl(t, zooKeeper.Addr()+"/kafka")
 	controllerAddr := control.AwaitStderr(`id 1000, listening on PLAINTEXT://(\S+)`)[1]
 	control.AwaitStderr(`is the controller, epoch 1`)
@@ -195,7 +195,7 @@ func TestChangesThroughControllerRequests(t *testing.T) {
 
 	// --bootstrap-server and --zookeeper must name the same cluster.
 	otherStore, otherOp := servePlainCluster(t)
-	otherTopic, _ := clitest.TopicOf(t)
+	otherTopic, _ := clitest.PlainClusterTopic(t)
 	zxidBefore := otherStore.Zxid()
 	out = otherOp.run("elect run --strategy preferred --topic " + otherTopic + " --yes" + viaController)
 	checkStderr(t, out, clitest.ExitError, "belongs to cluster")

@@ -21,7 +21,7 @@ func newRackedTree() *state.File {
 	znodes := clitest.ClusterWith(int32(len(racks)), 1, len(replicas), func(_, partition int) ([]int32, int32) {
 		return replicas[partition], replicas[partition][0]
 	})
-	znodes = append(znodes, server.Znode{Path: model.ControllerPath, Data: clitest.RoleHolder()})
+	znodes = append(znodes, server.Znode{Path: model.ControllerPath, Data: clitest.ControllerData()})
 
 	tree := &state.File{Config: state.DefaultConfig()}
 	for _, znode := range znodes {

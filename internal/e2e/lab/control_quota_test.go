@@ -17,7 +17,7 @@ import (
 // request that exceeds this is throttled, and later ones are rejected. Other clients are unaffected.
 func TestControlHeedsQuotas(t *testing.T) {
 	t.Parallel()
-	zooKeeper := clitest.Keeper(t)
+	zooKeeper := clitest.StartEmptyZooKeeper(t)
 	control := startControl(t, zooKeeper.Addr())
 	controllerAddr := control.AwaitStderr(`listening on PLAINTEXT://(\S+)`)[1]
 	control.AwaitStderr(`is the controller`)
@@ -77,7 +77,7 @@ func sendCreateTopic(t *testing.T, client *kgo.Client, name string, partitions i
 	request.TimeoutMillis = 20_000
 	request.Topics = append(request.Topics, topic)
 
-	response, err := request.RequestWith(clitest.Soon(t), client.SeedBrokers()[0])
+	response, err := request.RequestWith(clitest.TimeoutContext(t), client.SeedBrokers()[0])
 	if err != nil {
 		t.Fatalf("creating %s: %v", name, err)
 	}

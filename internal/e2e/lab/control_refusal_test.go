@@ -21,7 +21,7 @@ func tryControl(t *testing.T, zooKeeperAddr, flags string) clitest.Output {
 
 func TestControlRefusesUnsuitableCluster(t *testing.T) {
 	// Each chroot holds a different cluster. The chroot /x doesn't exist.
-	zooKeeper := clitest.Keeper(t)
+	zooKeeper := clitest.StartEmptyZooKeeper(t)
 	topic := model.TopicAssignment{Version: 3, Partitions: assignmentOf([]int32{4, 1000})}
 	const migration = `{"version":0,"kraft_metadata_offset":0,"kraft_controller_id":3001,` +
 		`"kraft_metadata_epoch":0,"kraft_controller_epoch":0}`
@@ -98,7 +98,7 @@ func TestControlRefusesUnsuitableCluster(t *testing.T) {
 }
 
 func TestControlRejectsBadFlags(t *testing.T) {
-	zooKeeper := clitest.Keeper(t)
+	zooKeeper := clitest.StartEmptyZooKeeper(t)
 	badProperties := writeTempFile(t, "server.properties", "delete.topic.enable=maybe\n")
 	const saslListener = "--override listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT"
 
@@ -162,7 +162,7 @@ func TestControlRejectsBadFlags(t *testing.T) {
 }
 
 func TestControlRequiresListenerAndZooKeeper(t *testing.T) {
-	out := runKstate(t, "control --headless --zookeeper", clitest.Keeper(t).Addr())
+	out := runKstate(t, "control --headless --zookeeper", clitest.StartEmptyZooKeeper(t).Addr())
 	checkStderr(t, out, clitest.ExitUsage, "Pass --listener")
 
 	out = runKstate(t, "control --headless --listener 127.0.0.1:0")

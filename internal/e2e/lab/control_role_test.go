@@ -17,7 +17,7 @@ import (
 // role. Says waits for a line on its standard error, Cancel interrupts it, and End returns its exit code.
 
 func TestControlWaitsAndTakesOver(t *testing.T) {
-	addr := clitest.Keeper(t).Addr()
+	addr := clitest.StartEmptyZooKeeper(t).Addr()
 
 	// A second instance waits, and names the controller.
 	first := startControl(t, addr)
@@ -40,7 +40,7 @@ func TestControlWaitsAndTakesOver(t *testing.T) {
 }
 
 func TestControlInstancesGetDifferentIDsAndJournals(t *testing.T) {
-	addr := clitest.Keeper(t).Addr()
+	addr := clitest.StartEmptyZooKeeper(t).Addr()
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
 
 	first := startControl(t, addr)
@@ -58,7 +58,7 @@ func TestControlInstancesGetDifferentIDsAndJournals(t *testing.T) {
 
 // IDs start at 1000.
 func TestControlSkipsIDsThatHaveReplicas(t *testing.T) {
-	zooKeeper := clitest.Keeper(t)
+	zooKeeper := clitest.StartEmptyZooKeeper(t)
 	topic := model.TopicAssignment{Version: 3, Partitions: assignmentOf([]int32{1000, 1}, []int32{1001})}
 	mustCreateZnodeWithParents(t, zooKeeper.Store(), model.TopicPath("t"), model.EncodeTopic(topic))
 
@@ -66,7 +66,7 @@ func TestControlSkipsIDsThatHaveReplicas(t *testing.T) {
 }
 
 func TestControlResignsIfBrokerRegistersWithItsID(t *testing.T) {
-	zooKeeper := clitest.Keeper(t)
+	zooKeeper := clitest.StartEmptyZooKeeper(t)
 	control := startControl(t, zooKeeper.Addr(), "--id", "7")
 	control.AwaitStderr(`is the controller`)
 

@@ -27,7 +27,7 @@ import (
 // here contains "hush", which kstate must not print.
 func TestControlOverSaslSsl(t *testing.T) {
 	t.Parallel()
-	zooKeeper := clitest.Keeper(t)
+	zooKeeper := clitest.StartEmptyZooKeeper(t)
 	ca := testcert.NewAuthority(t)
 	cert, key := ca.Issue(t, pkix.Name{CommonName: "controller"}, "localhost")
 	properties := writeTempFile(t, "server.properties", `listener.security.protocol.map=PLAINTEXT:PLAINTEXT,OUT:SASL_SSL
@@ -58,16 +58,16 @@ listener.name.out.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.
 	waitForTopicCreation(t, ann, "over-tls", 2)
 	waitForOnline(t, zooKeeper.Addr(), 2, 2)
 	newPassword := kadm.UpsertSCRAM{User: "ann", Mechanism: kadm.ScramSha512, Iterations: 8192, Password: "hush hush"}
-	altered, err := ann.AlterUserSCRAMs(clitest.Soon(t), nil, []kadm.UpsertSCRAM{newPassword})
+	altered, err := ann.AlterUserSCRAMs(clitest.TimeoutContext(t), nil, []kadm.UpsertSCRAM{newPassword})
 	if err := errors.Join(err, altered["ann"].Err); err != nil {
 		t.Errorf("changing the password: %v", err)
 	}
 
 	// The new password works, and a wrong one doesn't.
-	if _, err := logInAsAnn("hush hush").Metadata(clitest.Soon(t)); err != nil {
+	if _, err := logInAsAnn("hush hush").Metadata(clitest.TimeoutContext(t)); err != nil {
 		t.Errorf("logging in with the new password: %v", err)
 	}
-	_, err = logInAsAnn("wrong").Metadata(clitest.Soon(t))
+	_, err = logInAsAnn("wrong").Metadata(clitest.TimeoutContext(t))
 	checkErrorIs(t, "logging in with a wrong password", err, kerr.SaslAuthenticationFailed)
 	control.AwaitStderr(`connection of \S+: authentication with SCRAM-SHA-512 failed`)
 
@@ -109,7 +109,7 @@ func TestControlAuthorizesWithRuleFile(t *testing.T) {
 	rules := writeTempFile(t, "rules", `--allow-principal User:ANONYMOUS --operation Create --cluster
 --allow-principal User:ANONYMOUS --operation Describe --topic *
 `)
-	zooKeeper := clitest.Keeper(t)
+	zooKeeper := clitest.StartEmptyZooKeeper(t)
 	controllerAddr := startAuthorizingControl(t, zooKeeper.Addr(), "--authorization", rules)
 	startBrokers(t, newBrokers(t, zooKeeper.Addr(), "", 1, broker.Settings{}))
 	waitForBrokerCount(t, zooKeeper.Addr(), 1)
@@ -120,7 +120,7 @@ func TestControlAuthorizesWithRuleFile(t *testing.T) {
 
 func TestControlAuthorizesWithACLsInZooKeeper(t *testing.T) {
 	t.Parallel()
-	zooKeeper := clitest.Keeper(t)
+	zooKeeper := clitest.StartEmptyZooKeeper(t)
 	controllerAddr := startAuthorizingControl(t, zooKeeper.Addr(),
 		"--override", "authorizer.class.name=kafka.security.authorizer.AclAuthorizer",
 		"--override", "super.users=User:root;User:admin")
@@ -145,7 +145,7 @@ func TestControlAuthorizesWithACLsInZooKeeper(t *testing.T) {
 		`{"principal":"User:ANONYMOUS","permissionType":"Allow","operation":"Delete","host":"*"}]}`)
 	put("/kafka-acl-changes/acl_changes_0000000001", "Topic:kept")
 	wait.For(t, "permission to delete the topic", func() bool {
-		deleted, err := admin.DeleteTopic(clitest.Soon(t), "kept")
+		deleted, err := admin.DeleteTopic(clitest.TimeoutContext(t), "kept")
 		return err == nil && deleted.Err == nil
 	})
 }
@@ -166,16 +166,16 @@ func startAuthorizingControl(t *testing.T, zooKeeperAddr string, flags ...string
 func checkMayOnlyCreateTopics(t *testing.T, admin *kadm.Client, store *server.Store) {
 	waitForTopicCreation(t, admin, "kept", 1)
 
-	deleted, _ := admin.DeleteTopic(clitest.Soon(t), "kept")
+	deleted, _ := admin.DeleteTopic(clitest.TimeoutContext(t), "kept")
 	checkErrorIs(t, "DeleteTopic", deleted.Err, kerr.TopicAuthorizationFailed)
 
-	added, err := admin.CreatePartitions(clitest.Soon(t), 1, "kept")
+	added, err := admin.CreatePartitions(clitest.TimeoutContext(t), 1, "kept")
 	if err != nil {
 		t.Errorf("CreatePartitions: %v", err)
 	}
 	checkErrorIs(t, "CreatePartitions", added["kept"].Err, kerr.TopicAuthorizationFailed)
 
-	_, err = admin.ElectLeaders(clitest.Soon(t), kadm.ElectPreferredReplica, nil)
+	_, err = admin.ElectLeaders(clitest.TimeoutContext(t), kadm.ElectPreferredReplica, nil)
 	checkErrorIs(t, "ElectLeaders", err, kerr.ClusterAuthorizationFailed)
 
 	checkNoZnode(t, store, model.DeleteTopicPath("kept"))
@@ -185,7 +185,7 @@ func checkMayOnlyCreateTopics(t *testing.T, admin *kadm.Client, store *server.St
 func waitForTopicCreation(t *testing.T, admin *kadm.Client, topic string, partitions int32) {
 	t.Helper()
 	wait.For(t, "the creation of "+topic, func() bool {
-		created, err := admin.CreateTopic(clitest.Soon(t), partitions, 1, nil, topic)
+		created, err := admin.CreateTopic(clitest.TimeoutContext(t), partitions, 1, nil, topic)
 		return errors.Join(err, created.Err) == nil || errors.Is(created.Err, kerr.TopicAlreadyExists)
 	})
 }

@@ -88,12 +88,12 @@ func runPausedDeletion(t *testing.T, cluster labCluster, operate func(dashboard)
 		t.Fatal(err)
 	}
 
-	replayed := clitest.LoadPast(t, options.Journal.Path).Frame
+	replayed := clitest.LoadHistory(t, options.Journal.Path).Frame
 	if replayed.Mode != model.ReplayMode {
 		t.Errorf("the journal was loaded in mode %s, want %s", replayed.Mode, model.ReplayMode)
 	}
 	if replayed.Doubts > 0 {
 		t.Errorf("the journal's replay has %d caveats, want none", replayed.Doubts)
 	}
-	return string(clitest.Contents(t, options.AuditLog)), printed.String()
+	return string(clitest.MustReadFile(t, options.AuditLog)), printed.String()
 }

@@ -19,7 +19,7 @@ import (
 )
 
 // These tests run "kstate control" as the controller of simulated brokers, starting with an empty
-// ZooKeeper (clitest.Keeper). control.Says waits for a line on kstate's standard error, and returns
+// ZooKeeper (clitest.StartEmptyZooKeeper). control.Says waits for a line on kstate's standard error, and returns
 // the pattern's submatches.
 
 // This covers the newest Kafka version, and an old one whose brokers look up the controller's address
@@ -32,7 +32,7 @@ func TestControlRunsClusterFromStartToResignation(t *testing.T) {
 }
 
 func testControlLifecycle(t *testing.T, release model.InterBrokerProtocol) {
-	zooKeeper := clitest.Keeper(t)
+	zooKeeper := clitest.StartEmptyZooKeeper(t)
 	store := zooKeeper.Store()
 	logFile := tempPath(t, "state-change.log")
 
@@ -53,7 +53,7 @@ func testControlLifecycle(t *testing.T, release model.InterBrokerProtocol) {
 	})
 	startBrokers(t, brokers)
 	checkAdminRequests(t, controllerAddr, release)
-	shutdown, err := brokers.Broker(3).Stop(clitest.Soon(t))
+	shutdown, err := brokers.Broker(3).Stop(clitest.TimeoutContext(t))
 	if err != nil || !shutdown.Controlled {
 		t.Errorf("stopping broker 3: got %+v, %v, want a controlled shutdown", shutdown, err)
 	}
@@ -73,7 +73,7 @@ func testControlLifecycle(t *testing.T, release model.InterBrokerProtocol) {
 	checkNoZnode(t, store, "/kafka"+model.ControllerPath)
 
 	// Its state-change log has Kafka's format, and is private.
-	checkContains(t, "the state-change log", string(clitest.Contents(t, logFile)),
+	checkContains(t, "the state-change log", string(clitest.MustReadFile(t, logFile)),
 		"[Controller id=1000 epoch=1] Changed partition t-0 from NewPartition to OnlinePartition with state LeaderAndIsr(leader=")
 	info, err := os.Stat(logFile)
 	if err != nil {
@@ -89,7 +89,7 @@ func checkAdminRequests(t *testing.T, controllerAddr string, release model.Inter
 	client := newKafkaClient(t, controllerAddr)
 	defer client.Close()
 	admin := kadm.NewClient(client)
-	ctx := clitest.Soon(t)
+	ctx := clitest.TimeoutContext(t)
 	wait.For(t, "metadata with all brokers and the controller", func() bool {
 		metadata := fetchMetadata(t, client)
 		var ids []int32
@@ -147,7 +147,7 @@ func checkAdminRequests(t *testing.T, controllerAddr string, release model.Inter
 // elect leaders for the partitions that had none.
 func TestControlFollowsSettings(t *testing.T) {
 	t.Parallel()
-	zooKeeper := clitest.Keeper(t)
+	zooKeeper := clitest.StartEmptyZooKeeper(t)
 	addr := zooKeeper.Addr()
 	store := zooKeeper.Store()
 	startControl(t, addr).AwaitStderr(`is the controller`)
@@ -208,7 +208,7 @@ func hasLeader(st *clitest.ClusterState, topic string, leader int32) bool {
 // first broker turns out to forbid deletions, so the topic must survive.
 func TestControlAdoptsSettingsOfFirstBroker(t *testing.T) {
 	t.Parallel()
-	zooKeeper := clitest.Keeper(t)
+	zooKeeper := clitest.StartEmptyZooKeeper(t)
 	store := zooKeeper.Store()
 	mustCreateZnodeWithParents(t, store, "/brokers/topics/t", []byte(`{"version":1,"partitions":{"0":[1]}}`))
 	mustCreateZnodeWithParents(t, store, "/brokers/topics/t/partitions/0/state",

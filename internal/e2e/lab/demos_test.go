@@ -37,7 +37,7 @@ func TestDemosWithoutATerminal(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if got != string(clitest.Contents(t, golden)) {
+	if got != string(clitest.MustReadFile(t, golden)) {
 		t.Errorf("the output differs from %s (use -update):\n%s", golden, got)
 	}
 }

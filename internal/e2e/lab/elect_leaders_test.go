@@ -125,5 +125,5 @@ func TestElectingOutOfSyncLeaderNeedsUncleanElection(t *testing.T) {
 	// With --yes it goes ahead, and the audit log records both replica orders.
 	op.apply(clitest.ExitOK, line)
 	cluster.waitForLeaders(perBroker{0, 0, 1})
-	checkContains(t, "the audit log", string(clitest.Contents(t, op.Log)), `t-0: replicas 1,2,3 -\u003e 3,1,2`)
+	checkContains(t, "the audit log", string(clitest.MustReadFile(t, op.Log)), `t-0: replicas 1,2,3 -\u003e 3,1,2`)
 }

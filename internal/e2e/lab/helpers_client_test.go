@@ -28,7 +28,7 @@ func fetchMetadata(t *testing.T, client *kgo.Client) *kmsg.MetadataResponse {
 	var metadata *kmsg.MetadataResponse
 	wait.For(t, "a metadata response", func() bool {
 		var err error
-		metadata, err = kmsg.NewPtrMetadataRequest().RequestWith(clitest.Soon(t), client.SeedBrokers()[0])
+		metadata, err = kmsg.NewPtrMetadataRequest().RequestWith(clitest.TimeoutContext(t), client.SeedBrokers()[0])
 		return err == nil
 	})
 	return metadata

@@ -20,7 +20,7 @@ import (
 //   - A lab (startLab) is a complete simulated cluster: ZooKeeper, brokers and a controller.
 //   - A served tree (serveTree) is a ZooKeeper loaded with the znodes of a tree file, which is what
 //     "kstate export" writes. No controller or broker runs, so nothing reacts to a write.
-//   - An empty ZooKeeper (clitest.Keeper), to which a test adds "kstate control" as the controller
+//   - An empty ZooKeeper (clitest.StartEmptyZooKeeper), to which a test adds "kstate control" as the controller
 //     (startControl) and simulated brokers (startBrokers).
 
 // A labCluster is a running lab. Tests send it commands with Do, and use Await to wait for a
@@ -127,7 +127,7 @@ var worldReadable = server.ACL{Perms: server.PermRead, Scheme: "world", ID: "any
 
 // startControl runs "kstate control" in the background, with a listener on a free port. The result's
 // Says method waits for a line on standard error that matches a pattern, and returns its submatches.
-func startControl(t *testing.T, zooKeeperAddr string, flags ...string) *clitest.Controlled {
+func startControl(t *testing.T, zooKeeperAddr string, flags ...string) *clitest.BackgroundCommand {
 	t.Helper()
 	args := []string{"--zookeeper", zooKeeperAddr, "--listener", "127.0.0.1:0"}
 	return clitest.StartControl(t, append(args, flags...)...)
@@ -149,7 +149,7 @@ func newBrokers(t *testing.T, zooKeeperAddr, chroot string, count int32, setting
 // startBrokers starts the brokers with the given IDs, or all stopped brokers if there are no IDs.
 func startBrokers(t *testing.T, brokers *broker.Cluster, ids ...int32) {
 	t.Helper()
-	if err := brokers.Start(clitest.Soon(t), ids...); err != nil {
+	if err := brokers.Start(clitest.TimeoutContext(t), ids...); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -173,7 +173,7 @@ func waitForBrokerCount(t *testing.T, addr string, count int) {
 func waitForOnline(t *testing.T, addr string, partitions, replicas int) {
 	t.Helper()
 	clitest.AwaitState(t, addr, "that all partitions are online", func(st *clitest.ClusterState) bool {
-		return clitest.OnlineIn(st, partitions, replicas)
+		return clitest.HasOnline(st, partitions, replicas)
 	})
 }
 

@@ -29,7 +29,7 @@ func newOperator(t *testing.T, zooKeeperAddr string) operator {
 	return operator{clitest.NewChanger(t, zooKeeperAddr)}
 }
 
-// servePlainCluster serves a tree without a running controller. clitest.TopicOf names one of its
+// servePlainCluster serves a tree without a running controller. clitest.PlainClusterTopic names one of its
 // topics. If no ACL is given, anyone may write to it.
 func servePlainCluster(t *testing.T, acl ...server.ACL) (*server.Store, operator) {
 	t.Helper()

@@ -30,7 +30,7 @@ func runKstate(t *testing.T, line string, extraArgs ...string) clitest.Output {
 // runKstateWithInput is like runKstate, but supplies standard input.
 func runKstateWithInput(t *testing.T, stdin, line string, extraArgs ...string) clitest.Output {
 	t.Helper()
-	return clitest.KstateWith(t, stdin, append(strings.Fields(line), extraArgs...)...)
+	return clitest.KstateWithInput(t, stdin, append(strings.Fields(line), extraArgs...)...)
 }
 
 // runKstateContext is like runKstate, but interrupts the command, as Ctrl-C would, when ctx ends.

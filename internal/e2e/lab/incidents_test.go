@@ -69,7 +69,7 @@ func TestBusyClusterHasNoIncident(t *testing.T) {
 	}
 
 	// Transient alarms, such as a pending reassignment, are legitimate.
-	alarms := slices.DeleteFunc(<-audited, clitest.PassesByItself)
+	alarms := slices.DeleteFunc(<-audited, clitest.IsTransientFinding)
 	if len(alarms) > 0 {
 		t.Errorf("got the alarms %v on a healthy cluster, want none", alarms)
 	}

@@ -20,7 +20,7 @@ import (
 
 // A controller that can't record must neither start nor change ZooKeeper.
 func TestControlDoesNotStartWithoutJournal(t *testing.T) {
-	zooKeeper := clitest.Keeper(t)
+	zooKeeper := clitest.StartEmptyZooKeeper(t)
 	control := "control --headless --listener 127.0.0.1:0 --zookeeper " + zooKeeper.Addr()
 
 	t.Run("another kind of file", func(t *testing.T) {
@@ -47,7 +47,7 @@ func TestLabWithoutControllerRejectsJournal(t *testing.T) {
 
 // An observer can record too, but its journal can't be replayed as a controller's.
 func TestObserveRecordsZnodeChanges(t *testing.T) {
-	zooKeeper := clitest.Keeper(t)
+	zooKeeper := clitest.StartEmptyZooKeeper(t)
 	addr := zooKeeper.Addr() + "/kafka"
 	startControl(t, addr).AwaitStderr(`is the controller, epoch 1`)
 	journalFile := tempPath(t, "observer.journal")
@@ -97,7 +97,7 @@ func journalHasZnode(journalFile, path string) bool {
 
 // A running controller flushes its journal, so that the journal can be replayed even after kill -9.
 func TestKilledControllerLeavesReplayableJournal(t *testing.T) {
-	addr := clitest.Keeper(t).Addr()
+	addr := clitest.StartEmptyZooKeeper(t).Addr()
 	journalFile := tempPath(t, "killed.journal")
 	cmd := exec.Command(testBinary(t),
 		"control", "--headless", "--zookeeper", addr, "--listener", "127.0.0.1:0", "--journal", journalFile)

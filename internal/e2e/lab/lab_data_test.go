@@ -74,7 +74,7 @@ func TestLabResumesFromDataDirectory(t *testing.T) {
 		first.Stop(syscall.SIGKILL)
 		restarted := clitest.Launch(t, "lab", "--headless", "--zookeeper-data", dir)
 		clitest.AwaitState(t, restarted.Addr, "that all partitions are online", func(st *clitest.ClusterState) bool {
-			return clitest.OnlineIn(st, partitions, replicas) && len(st.Brokers) == 3
+			return clitest.HasOnline(st, partitions, replicas) && len(st.Brokers) == 3
 		})
 	})
 }

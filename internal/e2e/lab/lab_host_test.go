@@ -12,10 +12,10 @@ import (
 
 // "kstate lab --zookeeper" runs a hosted lab: a simulated cluster that keeps its znodes on the user's
 // ZooKeeper, under a chroot of its own. It must write there only when it is explicitly asked to.
-// In these tests, clitest.Keeper, an empty ZooKeeper, plays the user's server.
+// In these tests, clitest.StartEmptyZooKeeper, an empty ZooKeeper, plays the user's server.
 
 func TestHostedLabRefusesWithoutWriting(t *testing.T) {
-	host := clitest.Keeper(t)
+	host := clitest.StartEmptyZooKeeper(t)
 	addr := host.Addr()
 
 	// ADDR stands for the host's address.
@@ -75,7 +75,7 @@ func checkRootUntouched(t *testing.T, store *server.Store) {
 }
 
 func TestEmptyZooKeeperSuggestsHostedLabOnlyToPeople(t *testing.T) {
-	host := clitest.Keeper(t)
+	host := clitest.StartEmptyZooKeeper(t)
 
 	for _, line := range []string{"observe --headless", "audit"} {
 		out := runKstate(t, line, "--zookeeper", host.Addr())
@@ -124,7 +124,7 @@ func TestHostedLabIsNotChosenByEnvironment(t *testing.T) {
 
 func TestHostedLabIsNotMistakenForRealCluster(t *testing.T) {
 	t.Parallel()
-	hostAddr := clitest.Keeper(t).Addr()
+	hostAddr := clitest.StartEmptyZooKeeper(t).Addr()
 	running := clitest.StartCommand(t, "lab", "--headless", "--yes", "--zookeeper", hostAddr)
 	labAddr := running.AwaitStderr(`ZooKeeper is at (\S+)`)[1]
 
@@ -149,5 +149,5 @@ func TestHostedLabIsNotMistakenForRealCluster(t *testing.T) {
 func TestHostedLabPlaysScenarios(t *testing.T) {
 	t.Parallel()
 	scenarios := rounds.Sample(script.Names(), 4) // every fourth, or all in a thorough run
-	clitest.PlayScenariosAt(t, clitest.Keeper(t).Addr(), scenarios)
+	clitest.PlayScenariosAt(t, clitest.StartEmptyZooKeeper(t).Addr(), scenarios)
 }

@@ -33,13 +33,13 @@ func TestLabWritesStateChangeLogInKafkasFormat(t *testing.T) {
 	}
 	labtest.CreateMarker(t, client, "unclean")
 	clitest.AwaitState(t, process.Addr, "that the topic is gone", func(st *clitest.ClusterState) bool {
-		return clitest.OnlineIn(st, defaultPartitions-1, defaultReplicas-2) && len(st.Deletion.Queued) == 0
+		return clitest.HasOnline(st, defaultPartitions-1, defaultReplicas-2) && len(st.Deletion.Queued) == 0
 	})
 	mustTerminate(t, process)
 
 	// Every line has Kafka's format.
 	var messages []string
-	log := strings.TrimSuffix(string(clitest.Contents(t, logFile)), "\n")
+	log := strings.TrimSuffix(string(clitest.MustReadFile(t, logFile)), "\n")
 	for line := range strings.SplitSeq(log, "\n") {
 		match := stateChangeLine.FindStringSubmatch(line)
 		if match == nil {

@@ -26,7 +26,7 @@ func BenchmarkStartingALab(b *testing.B) {
 	for b.Loop() {
 		process := clitest.Launch(b, "lab", "--headless")
 		clitest.AwaitState(b, process.Addr, "that all partitions are online", func(st *clitest.ClusterState) bool {
-			return clitest.OnlineIn(st, defaultPartitions, defaultReplicas) && len(st.Brokers) == 3
+			return clitest.HasOnline(st, defaultPartitions, defaultReplicas) && len(st.Brokers) == 3
 		})
 
 		b.StopTimer()
@@ -148,7 +148,7 @@ func TestLabWithTwentyBrokers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !clitest.OnlineIn(&st, wantPartitions, wantReplicas) {
+	if !clitest.HasOnline(&st, wantPartitions, wantReplicas) {
 		t.Errorf("kstate state counts %v, want %d partitions and %d replicas online", st.Counts, wantPartitions, wantReplicas)
 	}
 	if got := len(st.Brokers); got != brokers {

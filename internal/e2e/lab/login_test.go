@@ -136,12 +136,12 @@ func TestUnusableJAASFile(t *testing.T) {
 		out := runKstate(t, check)
 		checkStdout(t, out, clitest.ExitOK, "healthy")
 		checkContains(t, "stderr", out.Err, malformed+": line 2: the semicolon")
-		clitest.KeepsTheSecret(t, "KAFKA_OPTS", out.Err)
+		clitest.CheckNoPassword(t, "KAFKA_OPTS", out.Err)
 	})
 	t.Run("malformed, from --jaas", func(t *testing.T) {
 		out := runKstate(t, check, "--jaas", malformed)
 		checkStderr(t, out, clitest.ExitError, malformed+": line 2: the semicolon")
-		clitest.KeepsTheSecret(t, "--jaas", out.Err)
+		clitest.CheckNoPassword(t, "--jaas", out.Err)
 	})
 	t.Run("server without SASL", func(t *testing.T) {
 		login := clitest.ByPassword(clitest.DigestModule, "ann", clitest.Password)

@@ -40,7 +40,7 @@ func TestManualSamples(t *testing.T) {
 
 	samples := 0
 	for _, page := range pages {
-		for _, match := range sampleBlock.FindAllStringSubmatch(string(clitest.Contents(t, page)), -1) {
+		for _, match := range sampleBlock.FindAllStringSubmatch(string(clitest.MustReadFile(t, page)), -1) {
 			samples++
 			block, scenario, documented := match[0], match[1], match[2]
 			t.Run(filepath.Base(page)+"/"+scenario, func(t *testing.T) {
@@ -62,7 +62,7 @@ func TestManualSamples(t *testing.T) {
 
 func replaceInFile(t *testing.T, path, old, replacement string) {
 	t.Helper()
-	text := strings.Replace(string(clitest.Contents(t, path)), old, replacement, 1)
+	text := strings.Replace(string(clitest.MustReadFile(t, path)), old, replacement, 1)
 	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
@@ -116,7 +116,7 @@ func runSample(t *testing.T, scenario, documented string) string {
 func startSampleLab(t *testing.T, scenario string) string {
 	text := builtInScenario(scenario)
 	if text == "" {
-		text = string(clitest.Contents(t, clitest.ProjectRoot+scenario))
+		text = string(clitest.MustReadFile(t, clitest.ProjectRoot+scenario))
 	}
 	return startScenarioLab(t, lab.Options{Seed: 1}, scenario, text).addr()
 }
@@ -132,9 +132,9 @@ func runSampleCommand(t *testing.T, args []string, wantLines int) string {
 		return out.Out + out.Err
 	}
 
-	control := clitest.RunBeside(t, append(args, "--headless")...)
+	control := clitest.StartRedirected(t, append(args, "--headless")...)
 	defer control.Stop()
-	stderr := func() string { return string(clitest.Contents(t, control.Err)) }
+	stderr := func() string { return string(clitest.MustReadFile(t, control.Err)) }
 	if !wait.Within(clitest.Timeout, func() bool { return strings.Count(stderr(), "\n") >= wantLines }) {
 		t.Fatalf("%v printed fewer than %d lines:\n%s", args, wantLines, stderr())
 	}

@@ -13,7 +13,7 @@ func TestControlSendsSameRequestsAsKafka(t *testing.T) {
 	t.Parallel()
 	for _, recording := range requesttest.RecordedRequests {
 		t.Run(recording.Release, func(t *testing.T) {
-			zooKeeper := clitest.Keeper(t)
+			zooKeeper := clitest.StartEmptyZooKeeper(t)
 			requesttest.AsksAsKafka(t, zooKeeper.Addr(), recording.Release, recording.Protocol)
 		})
 	}

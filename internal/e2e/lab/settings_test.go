@@ -19,7 +19,7 @@ func TestWatchUsesGivenSettings(t *testing.T) {
 	clitest.EachWayToGive(t, "delete.topic.enable=false", func(t *testing.T, flags ...string) {
 		addr := clitest.Serve(t, labtest.LoadTree(t, clitest.Testdata+"promised/stuck.json"))
 
-		watch := clitest.RunBeside(t, append([]string{"watch", "--zookeeper", addr}, flags...)...)
+		watch := clitest.StartRedirected(t, append([]string{"watch", "--zookeeper", addr}, flags...)...)
 
 		watch.Await(clitest.Timeout, "that the setting blocks the deletion", func(e observe.Event) bool {
 			return e.Type == observe.DeletionEvent && slices.Equal(e.BlockedBy, []string{"config:delete.topic.enable"})

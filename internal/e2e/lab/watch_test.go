@@ -18,13 +18,13 @@ import (
 )
 
 // "kstate observe" and "kstate watch" see only a cluster's znodes, from which they must infer the same
-// partition and replica transitions that the controller makes. clitest.RunBeside runs them in the
+// partition and replica transitions that the controller makes. clitest.StartRedirected runs them in the
 // background.
 func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 	cluster := startLab(t)
-	observer := clitest.RunBeside(t, "observe", "--headless", "--zookeeper", cluster.addr(), "--state-change-log", "-")
+	observer := clitest.StartRedirected(t, "observe", "--headless", "--zookeeper", cluster.addr(), "--state-change-log", "-")
 	observer.AwaitStderr(clitest.Timeout, "kstate is following the controller")
-	watch := clitest.RunBeside(t, "watch", "--zookeeper", cluster.addr())
+	watch := clitest.StartRedirected(t, "watch", "--zookeeper", cluster.addr())
 	watch.Await(clitest.Timeout, "the initial sync", func(e observe.Event) bool {
 		return e.Type == observe.ConnectionEvent && e.What == "synced"
 	})
@@ -66,12 +66,12 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 
 	observer.Stop()
 	watch.Stop()
-	checkEventsHaveCommonFields(t, string(clitest.Contents(t, watch.Out)))
+	checkEventsHaveCommonFields(t, string(clitest.MustReadFile(t, watch.Out)))
 }
 
 // mustObserveSameTransitions waits until the observer has printed the transitions that the controller
 // made after a position in its history. It returns the new position.
-func mustObserveSameTransitions(t *testing.T, cluster labCluster, observer *clitest.Beside, position uint64) uint64 {
+func mustObserveSameTransitions(t *testing.T, cluster labCluster, observer *clitest.RedirectedCommand, position uint64) uint64 {
 	t.Helper()
 	frame := cluster.Settled()
 	want := transitionsAfter(&frame, position)

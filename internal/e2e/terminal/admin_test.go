@@ -31,7 +31,7 @@ func TestAdminDashboardMakesChanges(t *testing.T) {
 	pane := clitest.OpenPane(t, 80, 24, "admin", "--zookeeper", addr, "--audit-log", auditLog, "--journal", journal)
 	pane.AwaitHome()
 	waitForScreen(pane, "a dashboard that can write", func(screen string) bool {
-		canWrite := clitest.Holding("ADMIN", "connected")(screen) && !strings.Contains(screen, "READ-ONLY")
+		canWrite := clitest.ContainsAll("ADMIN", "connected")(screen) && !strings.Contains(screen, "READ-ONLY")
 		return canWrite && clitest.GraphCounts(screen)["OnlinePartition"] == labPartitions
 	})
 

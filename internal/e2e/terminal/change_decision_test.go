@@ -13,7 +13,7 @@ import (
 func TestDeleteCommandPromptsInTerminal(t *testing.T) {
 	t.Parallel()
 	_, cluster := clitest.PlainCluster(t)
-	topic, _ := clitest.TopicOf(t)
+	topic, _ := clitest.PlainClusterTopic(t)
 
 	pane := clitest.OpenPane(t, 80, 24, "topics", "delete", topic, "--zookeeper", cluster.Addr, "--audit-log", cluster.Log)
 

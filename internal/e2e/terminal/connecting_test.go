@@ -22,7 +22,7 @@ func TestDashboardSaysThatItIsConnecting(t *testing.T) {
 
 	pane := clitest.OpenPane(t, 120, 24, "observe", "--zookeeper", addr)
 
-	pane.Await(time.Minute, "that it is connecting", clitest.Holding("connecting to ZooKeeper at "+addr))
+	pane.Await(time.Minute, "that it is connecting", clitest.ContainsAll("connecting to ZooKeeper at "+addr))
 }
 
 func TestQEndsTheWaitForZooKeeper(t *testing.T) {

@@ -27,7 +27,7 @@ type controlledCluster struct {
 // startControl runs kstate control with the given flags, and waits until it is the controller.
 func startControl(t *testing.T, flags ...string) *controlledCluster {
 	t.Helper()
-	zooKeeper := clitest.Keeper(t)
+	zooKeeper := clitest.StartEmptyZooKeeper(t)
 	args := []string{"control", "--zookeeper", zooKeeper.Addr() + controlChroot, "--listener", "127.0.0.1:" + clitest.FreePort(t)}
 	pane := clitest.OpenPane(t, 120, 40, slices.Concat(args, flags)...)
 	waitForText(pane, "CONTROL", "controller kstate")
@@ -44,7 +44,7 @@ func (c *controlledCluster) startBrokers(ids ...int32) {
 		}
 	}
 
-	if err := brokers.Start(clitest.Soon(c.t)); err != nil {
+	if err := brokers.Start(clitest.TimeoutContext(c.t)); err != nil {
 		c.t.Fatal(err)
 	}
 }

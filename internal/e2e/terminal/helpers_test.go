@@ -35,7 +35,7 @@ const (
 // waitForText waits until the screen contains all the given texts.
 func waitForText(pane *clitest.Pane, want ...string) {
 	pane.T.Helper()
-	pane.Await(clitest.Timeout, fmt.Sprintf("%q", want), clitest.Holding(want...))
+	pane.Await(clitest.Timeout, fmt.Sprintf("%q", want), clitest.ContainsAll(want...))
 }
 
 // waitForScreen waits until the screen meets a condition, which what describes.
@@ -58,7 +58,7 @@ func waitForCounts(pane *clitest.Pane, want stateCounts, texts ...string) {
 				return false
 			}
 		}
-		return clitest.Holding(texts...)(screen)
+		return clitest.ContainsAll(texts...)(screen)
 	})
 }
 

@@ -51,12 +51,12 @@ type clusterCondition = func(*clitest.ClusterState) bool
 
 // online returns the condition that exactly this many partitions and replicas are online.
 func online(partitions, replicas int) clusterCondition {
-	return func(state *clitest.ClusterState) bool { return clitest.OnlineIn(state, partitions, replicas) }
+	return func(state *clitest.ClusterState) bool { return clitest.HasOnline(state, partitions, replicas) }
 }
 
 // ordersDeleted reports whether the default lab has finished deleting its topic orders.
 func ordersDeleted(state *clitest.ClusterState) bool {
-	return clitest.OnlineIn(state, 3, 6) && len(state.Deletion.Queued) == 0
+	return clitest.HasOnline(state, 3, 6) && len(state.Deletion.Queued) == 0
 }
 
 func isrOf(state *clitest.ClusterState, topic string, partition int32) []int32 {

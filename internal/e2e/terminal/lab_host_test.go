@@ -11,11 +11,11 @@ import (
 )
 
 // A hosted lab (kstate lab --zookeeper) keeps its simulated cluster in a chroot of the operator's own
-// ZooKeeper. In these tests, clitest.Keeper starts that ZooKeeper, which is empty.
+// ZooKeeper. In these tests, clitest.StartEmptyZooKeeper starts that ZooKeeper, which is empty.
 
 func TestCommandsSuggestHostedLabForEmptyZooKeeper(t *testing.T) {
 	t.Parallel()
-	addr := clitest.Keeper(t).Addr()
+	addr := clitest.StartEmptyZooKeeper(t).Addr()
 	suggestion := "kstate lab --zookeeper " + addr
 
 	pane := clitest.OpenPane(t, 80, 24, "control", "--zookeeper", addr, "--listener", "127.0.0.1:0")
@@ -28,12 +28,12 @@ func TestCommandsSuggestHostedLabForEmptyZooKeeper(t *testing.T) {
 
 func TestHostedLabPlaysTheDemos(t *testing.T) {
 	t.Parallel()
-	clitest.PlayDemosAt(t, clitest.Keeper(t).Addr())
+	clitest.PlayDemosAt(t, clitest.StartEmptyZooKeeper(t).Addr())
 }
 
 func TestHostedLabRemovesItsChrootWhenTerminalCloses(t *testing.T) {
 	t.Parallel()
-	zooKeeper := clitest.Keeper(t)
+	zooKeeper := clitest.StartEmptyZooKeeper(t)
 	pane, chroot := clitest.OpenHostedLab(t, zooKeeper.Addr())
 
 	pane.Tmux("kill-server")

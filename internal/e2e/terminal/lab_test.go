@@ -36,7 +36,7 @@ func TestLabGraphsMatchZooKeeperAfterEachAction(t *testing.T) {
 
 			startBroker(pane, "3")
 			checkAfter("start broker 3", func(state *clitest.ClusterState) bool {
-				return clitest.OnlineIn(state, 6, 15) && len(isrOf(state, "orders", 2)) == 3
+				return clitest.HasOnline(state, 6, 15) && len(isrOf(state, "orders", 2)) == 3
 			})
 
 			pane.AnswerDialog("C", "Create a topic", "fresh", "Tab", erase, "4", "Tab", erase, "2", "Enter", "y")
@@ -54,7 +54,7 @@ func TestLabGraphsMatchZooKeeperAfterEachAction(t *testing.T) {
 
 			pane.AnswerDialog("R", "Reassign a partition", erase, "visits-0", "Tab", erase, "1,2,3", "Enter", "y")
 			checkAfter("add a replica to visits-0", func(state *clitest.ClusterState) bool {
-				return clitest.OnlineIn(state, 12, 28) && len(isrOf(state, "visits", 0)) == 3
+				return clitest.HasOnline(state, 12, 28) && len(isrOf(state, "visits", 0)) == 3
 			})
 
 			pane.AnswerDialog("d", "Shut down a broker", erase, "2", "y")
@@ -65,7 +65,7 @@ func TestLabGraphsMatchZooKeeperAfterEachAction(t *testing.T) {
 
 			pane.AnswerDialog("X", "Reset the lab", "y")
 			checkAfter("reset the lab", func(state *clitest.ClusterState) bool {
-				return clitest.OnlineIn(state, 6, 15) && len(state.Brokers) == 3
+				return clitest.HasOnline(state, 6, 15) && len(state.Brokers) == 3
 			})
 		})
 	}
@@ -104,7 +104,7 @@ func TestLabShowsInMemoryStateOfStuckDeletion(t *testing.T) {
 			pane.Keys("Home", "Down", "Right") // open the partitions of orders
 			waitForText(pane, "orders-0")
 			pane.Keys("Enter")
-			showsPartition := clitest.Holding("[6 Inspect]", "Partition orders-0", "NonExistent", "ZooKeeper")
+			showsPartition := clitest.ContainsAll("[6 Inspect]", "Partition orders-0", "NonExistent", "ZooKeeper")
 			waitForScreen(pane, "orders-0 without a ≠", func(screen string) bool {
 				return showsPartition(screen) && !strings.Contains(screen, "≠")
 			})

@@ -55,7 +55,7 @@ func newExampleReplacer(t *testing.T, addr string) *strings.Replacer {
 
 	return strings.NewReplacer(
 		"zk1:2181/kafka", addr,
-		"localhost:2181", clitest.Keeper(t).Addr(), // an empty ZooKeeper
+		"localhost:2181", clitest.StartEmptyZooKeeper(t).Addr(), // an empty ZooKeeper
 		"/etc/kafka/server.properties", properties,
 		"/etc/kafka/kafka_server_jaas.conf", clitest.PEMFile(t, jaas),
 		"server.log", clitest.AbsolutePath(t, brokerLog),
@@ -67,7 +67,7 @@ func newExampleReplacer(t *testing.T, addr string) *strings.Replacer {
 func checkRunnerExists(t *testing.T, runner string) {
 	t.Helper()
 	if !strings.HasPrefix(runner, "Test") {
-		if script := string(clitest.Contents(t, clitest.ProjectRoot+runner)); !strings.Contains(script, "README.md") {
+		if script := string(clitest.MustReadFile(t, clitest.ProjectRoot+runner)); !strings.Contains(script, "README.md") {
 			t.Errorf("the script %s does not read README.md", runner)
 		}
 		return
@@ -75,7 +75,7 @@ func checkRunnerExists(t *testing.T, runner string) {
 
 	files, _ := filepath.Glob(clitest.ProjectRoot + "internal/e2e/real/*/*_test.go") // the pattern is valid
 	for _, file := range files {
-		if strings.Contains(string(clitest.Contents(t, file)), "func "+runner+"(") {
+		if strings.Contains(string(clitest.MustReadFile(t, file)), "func "+runner+"(") {
 			return
 		}
 	}
@@ -90,7 +90,7 @@ func checkCommandWorks(t *testing.T, args []string) {
 		return
 	}
 
-	output := clitest.KstateWith(t, "y\n", args...)
+	output := clitest.KstateWithInput(t, "y\n", args...)
 	if output.Code != clitest.ExitOK && output.Code != clitest.ExitFound {
 		t.Errorf("got exit code %d, want success or findings:\n%s%s", output.Code, output.Out, output.Err)
 	}

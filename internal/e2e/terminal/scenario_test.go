@@ -19,7 +19,7 @@ func TestScenarioCanBePlayedToItsGoal(t *testing.T) {
 		t.Run(size.String(), func(t *testing.T) {
 			pane := clitest.OpenPane(t, size.width, size.height, "lab", "badversion-race")
 			pane.AwaitHome()
-			showsTask := clitest.Holding("Goal: ", "next: Elect broker 2 for orders-0")
+			showsTask := clitest.ContainsAll("Goal: ", "next: Elect broker 2 for orders-0")
 			waitForScreen(pane, "the finished setup", func(screen string) bool {
 				return showsTask(screen) && !strings.Contains(screen, "Setting up")
 			})

@@ -69,8 +69,8 @@ func (a *AuditReport) Has(statement string) bool {
 	return true
 }
 
-// PassesByItself reports whether findings of this kind are expected to appear briefly while leaders move.
-func PassesByItself(kind string) bool {
+// IsTransientFinding reports whether findings of this kind are expected to appear briefly while leaders move.
+func IsTransientFinding(kind string) bool {
 	return strings.HasPrefix(kind, "reassignment-") ||
 		strings.HasPrefix(kind, "isr-notifications-") ||
 		kind == "under-replicated"

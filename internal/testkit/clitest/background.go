@@ -30,8 +30,8 @@ func (t *SharedText) String() string {
 	return t.buf.String()
 }
 
-// Controlled is a kstate command, usually kstate control, that runs in the background of this process.
-type Controlled struct {
+// BackgroundCommand is a kstate command, usually kstate control, that runs in the background of this process.
+type BackgroundCommand struct {
 	Cancel    context.CancelFunc // interrupts the command, like Ctrl-C
 	Out, Errs SharedText         // its standard output and standard error
 
@@ -41,16 +41,16 @@ type Controlled struct {
 
 // StartControl runs kstate control in the background, without a terminal and without automatic leader
 // rebalancing.
-func StartControl(t testing.TB, args ...string) *Controlled {
+func StartControl(t testing.TB, args ...string) *BackgroundCommand {
 	t.Helper()
 	control := []string{"control", "--headless", "--override", "auto.leader.rebalance.enable=false"}
 	return StartCommand(t, append(control, args...)...)
 }
 
 // StartCommand runs a command line in the background, until the test ends.
-func StartCommand(t testing.TB, args ...string) *Controlled {
+func StartCommand(t testing.TB, args ...string) *BackgroundCommand {
 	ctx, cancel := context.WithCancel(context.Background())
-	c := &Controlled{t: t, Cancel: cancel, exitCode: make(chan int, 1)}
+	c := &BackgroundCommand{t: t, Cancel: cancel, exitCode: make(chan int, 1)}
 	go func() {
 		c.exitCode <- Execute(ctx, args, strings.NewReader(""), &c.Out, &c.Errs)
 	}()
@@ -66,7 +66,7 @@ func StartCommand(t testing.TB, args ...string) *Controlled {
 }
 
 // AwaitStderr waits until standard error matches a regular expression, and returns the match and its groups.
-func (c *Controlled) AwaitStderr(pattern string) []string {
+func (c *BackgroundCommand) AwaitStderr(pattern string) []string {
 	c.t.Helper()
 	re := regexp.MustCompile(pattern)
 	wait.Within(Timeout, func() bool {
@@ -82,7 +82,7 @@ func (c *Controlled) AwaitStderr(pattern string) []string {
 }
 
 // Wait waits until the command has ended, and returns its exit code.
-func (c *Controlled) Wait() int {
+func (c *BackgroundCommand) Wait() int {
 	c.t.Helper()
 	select {
 	case code := <-c.exitCode:

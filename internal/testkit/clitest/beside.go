@@ -16,9 +16,9 @@ import (
 	"kstate/internal/testkit/wait"
 )
 
-// Beside is a long-running kstate command, such as watch, that runs in the background of this process
+// RedirectedCommand is a long-running kstate command, such as watch, that runs in the background of this process
 // with its output redirected to files.
-type Beside struct {
+type RedirectedCommand struct {
 	Out, Err string                   // paths of its standard output and standard error
 	Log      *realkafka.TransitionLog // follows the state changes in Out
 
@@ -27,8 +27,8 @@ type Beside struct {
 	exitCode chan int
 }
 
-// RunBeside starts a command, which runs until End is called or the test ends.
-func RunBeside(t *testing.T, args ...string) *Beside {
+// StartRedirected starts a command, which runs until End is called or the test ends.
+func StartRedirected(t *testing.T, args ...string) *RedirectedCommand {
 	t.Helper()
 	dir := t.TempDir()
 	stdout, err := os.Create(filepath.Join(dir, "out"))
@@ -42,7 +42,7 @@ func RunBeside(t *testing.T, args ...string) *Beside {
 
 	ctx, cancel := context.WithCancel(context.Background())
 	t.Cleanup(cancel)
-	b := &Beside{
+	b := &RedirectedCommand{
 		Out:      stdout.Name(),
 		Err:      stderr.Name(),
 		Log:      realkafka.FollowLogs(stdout.Name()),
@@ -59,7 +59,7 @@ func RunBeside(t *testing.T, args ...string) *Beside {
 }
 
 // Stop interrupts the command, like Ctrl-C, and checks that it exits successfully.
-func (b *Beside) Stop() {
+func (b *RedirectedCommand) Stop() {
 	b.t.Helper()
 	b.cancel()
 	if code := <-b.exitCode; code != ExitOK {
@@ -69,11 +69,11 @@ func (b *Beside) Stop() {
 }
 
 // AwaitStderr waits until text appears on standard error.
-func (b *Beside) AwaitStderr(limit time.Duration, text string) {
+func (b *RedirectedCommand) AwaitStderr(limit time.Duration, text string) {
 	b.t.Helper()
 	var stderr string
 	found := wait.Within(limit, func() bool {
-		stderr = string(Contents(b.t, b.Err))
+		stderr = string(MustReadFile(b.t, b.Err))
 		return strings.Contains(stderr, text)
 	})
 	if !found {
@@ -83,7 +83,7 @@ func (b *Beside) AwaitStderr(limit time.Duration, text string) {
 
 // Transitions returns the transitions that were printed since the last call. It waits until
 // they are the wanted ones, in any order. If want is nil, it doesn't wait.
-func (b *Beside) Transitions(want []realkafka.Transition) []realkafka.Transition {
+func (b *RedirectedCommand) Transitions(want []realkafka.Transition) []realkafka.Transition {
 	b.t.Helper()
 	var got []realkafka.Transition
 	wait.Within(Timeout, func() bool { // the caller reports a difference
@@ -111,10 +111,10 @@ func containsAll(list, wanted []realkafka.Transition) bool {
 
 // UnmarkedInferences returns the printed transitions to ReplicaDeletionSuccessful that lack the mark "(inferred)".
 // There should be none, because an observer can't see the broker's response that causes them.
-func (b *Beside) UnmarkedInferences() []string {
+func (b *RedirectedCommand) UnmarkedInferences() []string {
 	b.t.Helper()
 	var unmarked []string
-	for line := range strings.Lines(string(Contents(b.t, b.Out))) {
+	for line := range strings.Lines(string(MustReadFile(b.t, b.Out))) {
 		if strings.Contains(line, "to ReplicaDeletionSuccessful") && !strings.Contains(line, " (inferred)") {
 			unmarked = append(unmarked, line)
 		}
@@ -123,7 +123,7 @@ func (b *Beside) UnmarkedInferences() []string {
 }
 
 // events returns the events that kstate watch has printed so far.
-func (b *Beside) events() []observe.Event {
+func (b *RedirectedCommand) events() []observe.Event {
 	b.t.Helper()
 	file, err := os.Open(b.Out)
 	if err != nil {
@@ -143,7 +143,7 @@ func (b *Beside) events() []observe.Event {
 }
 
 // Await waits for an event that meets a condition.
-func (b *Beside) Await(limit time.Duration, what string, holds func(observe.Event) bool) {
+func (b *RedirectedCommand) Await(limit time.Duration, what string, holds func(observe.Event) bool) {
 	b.t.Helper()
 	if !wait.Within(limit, func() bool { return slices.ContainsFunc(b.events(), holds) }) {
 		events := b.events()

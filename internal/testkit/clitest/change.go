@@ -27,7 +27,7 @@ func (c *Changer) args(line string) []string {
 // RunWithInput runs a command line with the given standard input.
 func (c *Changer) RunWithInput(stdin, line string) Output {
 	c.T.Helper()
-	return KstateWith(c.T, stdin, c.args(line)...)
+	return KstateWithInput(c.T, stdin, c.args(line)...)
 }
 
 // RunJSON runs a command line with --json --yes, checks its exit code, and decodes its output.
@@ -95,7 +95,7 @@ func (d delayedConfirmation) Read(p []byte) (int, error) {
 func AuditedStages(t *testing.T, path string) []string {
 	type record struct{ Stage, What string }
 	var stages []string
-	for _, r := range JSONValues[record](t, string(Contents(t, path))) {
+	for _, r := range JSONValues[record](t, string(MustReadFile(t, path))) {
 		stages = append(stages, r.Stage+" "+r.What)
 	}
 	return stages

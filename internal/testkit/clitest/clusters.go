@@ -50,8 +50,8 @@ func PlainCluster(t *testing.T, publicACL ...server.ACL) (*server.Store, *Change
 	return store, NewChanger(t, addr+tree.Chroot)
 }
 
-// TopicOf returns a topic of PlainCluster, and the full path of the znode that would mark it for deletion.
-func TopicOf(t *testing.T) (name, markerPath string) {
+// PlainClusterTopic returns a topic of PlainCluster, and the full path of the znode that would mark it for deletion.
+func PlainClusterTopic(t *testing.T) (name, markerPath string) {
 	t.Helper()
 	tree := LoadReport(t, plainReport)
 	for topic := range state.ClusterOf(tree.Snapshot()).Topics() {
@@ -115,8 +115,8 @@ func ServeStore(t testing.TB, store *server.Store) string {
 	return address.String()
 }
 
-// Keeper starts an empty embedded ZooKeeper, as a lab without brokers or a controller.
-func Keeper(t testing.TB) *lab.Lab {
+// StartEmptyZooKeeper starts an empty embedded ZooKeeper, as a lab without brokers or a controller.
+func StartEmptyZooKeeper(t testing.TB) *lab.Lab {
 	t.Helper()
 	empty, err := lab.Start(context.Background(), lab.Options{TickTime: time.Second})
 	if err != nil {

@@ -24,11 +24,11 @@ type Output struct {
 // Kstate runs a command line in the test's own process.
 func Kstate(t testing.TB, args ...string) Output {
 	t.Helper()
-	return KstateWith(t, "", args...)
+	return KstateWithInput(t, "", args...)
 }
 
-// KstateWith is like Kstate, but with the given standard input.
-func KstateWith(t testing.TB, stdin string, args ...string) Output {
+// KstateWithInput is like Kstate, but with the given standard input.
+func KstateWithInput(t testing.TB, stdin string, args ...string) Output {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), commandTimeout)
 	defer cancel()
@@ -75,8 +75,8 @@ func JSONValues[T any](t *testing.T, text string) []T {
 	}
 }
 
-// RunIn is like Kstate, but takes the arguments as one space-separated line.
-func RunIn(t *testing.T, line string) (stdout, stderr string, code int) {
+// RunLine is like Kstate, but takes the arguments as one space-separated line.
+func RunLine(t *testing.T, line string) (stdout, stderr string, code int) {
 	t.Helper()
 	o := Kstate(t, strings.Fields(line)...)
 	return o.Out, o.Err, o.Code

@@ -93,12 +93,12 @@ var labChroot = regexp.MustCompile(`/kstate-lab-\w+`)
 // returns the lab's chroot, as shown in the header.
 func OpenHostedLab(t *testing.T, servers string) (p *Pane, chroot string) {
 	p = OpenPane(t, 200, 50, "lab", "--zookeeper", servers)
-	p.Await(Timeout, "the prompt", Holding("Type yes to write"))
+	p.Await(Timeout, "the prompt", ContainsAll("Type yes to write"))
 	p.Keys("yes", "Enter")
 
 	p.Await(Timeout, "the first screen", func(text string) bool {
 		chroot = labChroot.FindString(text)
-		return Holding("enter start", "No problems found", "LAB  "+servers+chroot)(text)
+		return ContainsAll("enter start", "No problems found", "LAB  "+servers+chroot)(text)
 	})
 	return p, chroot
 }
@@ -127,13 +127,13 @@ func PlayDemosAt(t *testing.T, servers string) {
 	for _, step := range deletionSteps {
 		p.StepAsAnnounced(step, readZnode)
 	}
-	p.Await(Timeout, "the end of the first demo", Holding("orders was deleted", "enter next demo"))
+	p.Await(Timeout, "the end of the first demo", ContainsAll("orders was deleted", "enter next demo"))
 
 	// The second demo elects leaders.
 	p.press("Enter", "3 leaders will change", "s step")
 	p.press("s")
 	p.StepAsAnnounced("Elect leaders for 3", readZnode)
-	p.Await(Timeout, "the end of the second demo", Holding("enter next demo"))
+	p.Await(Timeout, "the end of the second demo", ContainsAll("enter next demo"))
 
 	// The last demo applies a remedy.
 	p.press("Enter", "press w", "f start broker 5  tested")

@@ -34,8 +34,8 @@ func PEMFile(t testing.TB, content string) string {
 // Password is a secret that tests give to kstate, which must never print it.
 const Password = "hunter2"
 
-// KeepsTheSecret checks that text doesn't contain Password, in any case. what describes the text.
-func KeepsTheSecret(t *testing.T, what, text string) {
+// CheckNoPassword checks that text doesn't contain Password, in any case. what describes the text.
+func CheckNoPassword(t *testing.T, what, text string) {
 	t.Helper()
 	if strings.Contains(strings.ToLower(text), Password) {
 		t.Errorf("%s: the password is in %q", what, text)

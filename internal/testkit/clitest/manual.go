@@ -28,7 +28,7 @@ func CommandsOf(t *testing.T, page string) []ManualCommand {
 	var commands []ManualCommand
 	var fence string // the line that opened the current code block; empty outside of one
 	var runner string
-	for line := range strings.Lines(string(Contents(t, ProjectRoot+page))) {
+	for line := range strings.Lines(string(MustReadFile(t, ProjectRoot+page))) {
 		line = strings.TrimSpace(line)
 		inBlock := fence != ""
 		switch {

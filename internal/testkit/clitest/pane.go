@@ -19,7 +19,7 @@ import (
 //
 //	p := clitest.OpenPane(t, 120, 40, "lab")
 //	p.Keys("Enter")
-//	p.Await(clitest.Timeout, "the first demo", clitest.Holding("press s"))
+//	p.Await(clitest.Timeout, "the first demo", clitest.ContainsAll("press s"))
 type Pane struct {
 	T              testing.TB
 	Socket         string // the name of its own tmux server's socket
@@ -112,7 +112,7 @@ func (p *Pane) Await(limit time.Duration, what string, shows func(text string) b
 // AwaitHome waits for the first screen, which has the graphs of the whole cluster.
 func (p *Pane) AwaitHome() {
 	p.T.Helper()
-	p.Await(Timeout, "the first screen", Holding("[1 Home]"))
+	p.Await(Timeout, "the first screen", ContainsAll("[1 Home]"))
 }
 
 // AwaitExit waits until kstate has exited. The screen can't show that, because kstate leaves it before it
@@ -124,8 +124,8 @@ func (p *Pane) AwaitExit() {
 	})
 }
 
-// Holding returns a condition for Await: that the screen contains all the given texts.
-func Holding(words ...string) func(string) bool {
+// ContainsAll returns a condition for Await: that the screen contains all the given texts.
+func ContainsAll(words ...string) func(string) bool {
 	return func(text string) bool {
 		for _, w := range words {
 			if !strings.Contains(text, w) {
@@ -143,7 +143,7 @@ const ClearLine = "C-u"
 func (p *Pane) AnswerDialog(key, title string, keys ...string) {
 	p.T.Helper()
 	p.Keys(key)
-	p.Await(Timeout, "the dialog "+title, Holding(title))
+	p.Await(Timeout, "the dialog "+title, ContainsAll(title))
 	p.Keys(keys...)
 }
 
@@ -161,5 +161,5 @@ func (p *Pane) PressAndAwait(steps [][]string) {
 func (p *Pane) press(key string, want ...string) {
 	p.T.Helper()
 	p.Keys(key)
-	p.Await(Timeout, fmt.Sprintf("%q after the key %s", want, key), Holding(want...))
+	p.Await(Timeout, fmt.Sprintf("%q after the key %s", want, key), ContainsAll(want...))
 }

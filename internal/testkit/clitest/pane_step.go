@@ -32,7 +32,7 @@ var AnnouncedSend = regexp.MustCompile(`│ (LeaderAndIsr|UpdateMetadata|StopRep
 // readZnode must return "" for a znode that does not exist.
 func (p *Pane) StepAsAnnounced(next string, readZnode func(path string) string) (screen string) {
 	p.T.Helper()
-	isAnnounced := Holding("Next ═  "+next, "PAUSED", "─ Writes")
+	isAnnounced := ContainsAll("Next ═  "+next, "PAUSED", "─ Writes")
 	p.Await(Timeout, next, func(text string) bool {
 		screen = text
 		return isAnnounced(text) && !strings.Contains(text, "still calculating")

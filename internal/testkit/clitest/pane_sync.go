@@ -43,7 +43,7 @@ func (p *Pane) awaitKeysHandled() dashboardStatus {
 // paused or has no work. It returns the screen. It needs a mode in which kstate is the controller.
 func (p *Pane) AwaitIdle(want ...string) (screen string) {
 	p.T.Helper()
-	p.Await(Timeout, fmt.Sprintf("%q", want), Holding(want...))
+	p.Await(Timeout, fmt.Sprintf("%q", want), ContainsAll(want...))
 	p.awaitStatus("kstate is idle", func(status dashboardStatus) bool { return status.idle })
 
 	// A title may be written before its own screen, but not before the previous title's screen. So after
@@ -52,7 +52,7 @@ func (p *Pane) AwaitIdle(want ...string) (screen string) {
 
 	p.Await(Timeout, fmt.Sprintf("%q when idle", want), func(text string) bool {
 		screen = text
-		return Holding(want...)(text)
+		return ContainsAll(want...)(text)
 	})
 	return screen
 }

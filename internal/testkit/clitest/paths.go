@@ -39,8 +39,8 @@ func AbsolutePath(t testing.TB, path string) string {
 	return path
 }
 
-// Contents is like os.ReadFile, but fails the test on an error.
-func Contents(t *testing.T, path string) []byte {
+// MustReadFile is like os.ReadFile, but fails the test on an error.
+func MustReadFile(t *testing.T, path string) []byte {
 	t.Helper()
 	data, err := os.ReadFile(path)
 	if err != nil {

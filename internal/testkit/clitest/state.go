@@ -68,8 +68,8 @@ func AwaitState(t testing.TB, addr, what string, holds func(*ClusterState) bool)
 	}
 }
 
-// OnlineIn reports whether exactly this many partitions and replicas are online.
-func OnlineIn(st *ClusterState, partitions, replicas int) bool {
+// HasOnline reports whether exactly this many partitions and replicas are online.
+func HasOnline(st *ClusterState, partitions, replicas int) bool {
 	return st.Counts.Partitions["OnlinePartition"] == partitions && st.Counts.Replicas["OnlineReplica"] == replicas
 }
 

@@ -31,8 +31,8 @@ func TreeFile(t *testing.T, name string) string {
 	return files[0]
 }
 
-// LoadPast loads the entire recorded history at path.
-func LoadPast(t *testing.T, path string) *replay.Loaded {
+// LoadHistory loads the entire recorded history at path.
+func LoadHistory(t *testing.T, path string) *replay.Loaded {
 	source, err := replay.Open(path)
 	if err != nil {
 		t.Fatal(err)

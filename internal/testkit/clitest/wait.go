@@ -7,8 +7,8 @@ import (
 	"kstate/internal/testkit/wait"
 )
 
-// Soon returns a context that expires after Timeout, or at the end of the test.
-func Soon(t testing.TB) context.Context {
+// TimeoutContext returns a context that expires after Timeout, or at the end of the test.
+func TimeoutContext(t testing.TB) context.Context {
 	ctx, cancel := context.WithTimeout(context.Background(), Timeout)
 	t.Cleanup(cancel)
 	return ctx

@@ -21,7 +21,7 @@ func ClusterWith(
 		{Path: model.ControllerEpochPath, Data: []byte("1")},
 	}
 	for id := int32(1); id <= brokers; id++ {
-		znodes = append(znodes, server.Znode{Path: model.BrokerIDPath(id), Data: Registration(id)})
+		znodes = append(znodes, server.Znode{Path: model.BrokerIDPath(id), Data: BrokerRegistration(id)})
 	}
 
 	for i := range topics {
@@ -54,15 +54,15 @@ func partitionZnodes(tp model.TopicPartition, leader int32, isr []int32) []serve
 	}
 }
 
-// Registration returns the data of /brokers/ids/ID for a broker on loopback port 9090+id.
-func Registration(id int32) []byte {
+// BrokerRegistration returns the data of /brokers/ids/ID for a broker on loopback port 9090+id.
+func BrokerRegistration(id int32) []byte {
 	const version, noJMXPort, timestamp = 5, -1, 0
 	endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9090 + id}
 	return model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, version, noJMXPort, timestamp)
 }
 
-// RoleHolder returns the data of /controller when broker 1 is the controller.
-func RoleHolder() []byte {
+// ControllerData returns the data of /controller when broker 1 is the controller.
+func ControllerData() []byte {
 	const version, broker, timestamp, noKRaftEpoch = 2, 1, 1, -1
 	return model.EncodeController(version, broker, timestamp, noKRaftEpoch)
 }

@@ -139,7 +139,7 @@ func ProduceMegabytes(t *testing.T, c *realkafka.Cluster, topic string, partitio
 		record := &kgo.Record{Topic: topic, Partition: partition, Key: fmt.Append(nil, i), Value: make([]byte, 900_000)}
 		records = append(records, record)
 	}
-	if err := client.ProduceSync(clitest.Soon(t), records...).FirstErr(); err != nil {
+	if err := client.ProduceSync(clitest.TimeoutContext(t), records...).FirstErr(); err != nil {
 		t.Fatalf("produce to %s-%d: %v", topic, partition, err)
 	}
 }

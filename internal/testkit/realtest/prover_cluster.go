@@ -114,7 +114,7 @@ func (p *Prover) Reassign(topic string, target ...int32) {
 	var request kadm.AlterPartitionAssignmentsReq
 	request.Assign(topic, 0, target)
 	wait.For(p.T, "the reassignment of "+topic+" is accepted", func() bool {
-		response, err := p.Admin.AlterPartitionAssignments(clitest.Soon(p.T), request)
+		response, err := p.Admin.AlterPartitionAssignments(clitest.TimeoutContext(p.T), request)
 		return err == nil && response.Error() == nil
 	})
 }
@@ -138,7 +138,7 @@ func (p *Prover) ChangeLeader(topic string) {
 
 	wait.For(p.T, topic+" has a new leader", func() bool {
 		// Ignore the response: ZooKeeper shows whether the election worked.
-		_, _ = p.Admin.ElectLeaders(clitest.Soon(p.T), kadm.ElectPreferredReplica, kadm.TopicsSet{topic: {0: {}}})
+		_, _ = p.Admin.ElectLeaders(clitest.TimeoutContext(p.T), kadm.ElectPreferredReplica, kadm.TopicsSet{topic: {0: {}}})
 		leader, _, _ := p.Partition0(topic)
 		return leader == target[0]
 	})

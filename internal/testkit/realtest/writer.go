@@ -121,7 +121,7 @@ func (w *Writer) CheckLosses(remedy *model.Remedy) {
 	}
 	defer consumer.Close()
 	lastValue := w.acked[len(w.acked)-1]
-	seen := Consume(clitest.Soon(w.t), w.t, consumer, func(seen map[string]int) bool { return seen[lastValue] > 0 })
+	seen := Consume(clitest.TimeoutContext(w.t), w.t, consumer, func(seen map[string]int) bool { return seen[lastValue] > 0 })
 
 	lost := 0
 	for i, value := range w.acked {

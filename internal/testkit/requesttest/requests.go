@@ -47,7 +47,7 @@ type replay struct {
 func AsksAsKafka(t *testing.T, zooKeeper, release string, protocol model.InterBrokerProtocol) {
 	const chroot = "/kafka"
 	var recording []recordedStep
-	data := clitest.Contents(t, clitest.Testdata+"kafka-"+release+"-requests.json")
+	data := clitest.MustReadFile(t, clitest.Testdata+"kafka-"+release+"-requests.json")
 	if err := json.Unmarshal(data, &recording); err != nil {
 		t.Fatal(err)
 	}

@@ -123,7 +123,7 @@ func (s *adminSession) checkChangesFromDashboard() {
 	pane := clitest.OpenPane(s.t, 80, 24, "admin", "--zookeeper", s.cluster.Connect(), "--audit-log", s.kstate.Log)
 	waitFor := func(what string, texts ...string) {
 		s.t.Helper()
-		pane.Await(clitest.Timeout, what, clitest.Holding(texts...))
+		pane.Await(clitest.Timeout, what, clitest.ContainsAll(texts...))
 	}
 	waitFor("the dashboard", "ADMIN", "connected")
 
@@ -164,7 +164,7 @@ func (s *adminSession) checkChangesFromDashboard() {
 	checkZnodeAbsent(s.t, s.cluster, model.TopicPath("changed"))
 	checkZnodeAbsent(s.t, s.cluster, model.TopicConfigPath("changed"))
 	checkZnodeAbsent(s.t, s.cluster, model.DeleteTopicPath("changed"))
-	checkContains(s.t, "audit log", string(clitest.Contents(s.t, s.kstate.Log)), `"what":"delete topic changed"`)
+	checkContains(s.t, "audit log", string(clitest.MustReadFile(s.t, s.kstate.Log)), `"what":"delete topic changed"`)
 }
 
 func (s *adminSession) checkControllerMove() {

@@ -38,7 +38,7 @@ func testInterruptedDeletion(t *testing.T, version string) {
 	t.Cleanup(func() { t.Log("the controller has logged", logged.states) })
 
 	dashboard := clitest.OpenPane(t, 120, 36, "admin", "--zookeeper", cluster.Connect())
-	dashboard.Await(clitest.Timeout, "the controller", clitest.Holding("is following the controller"))
+	dashboard.Await(clitest.Timeout, "the controller", clitest.ContainsAll("is following the controller"))
 	dashboard.Keys("4") // the Step view, which has the state graphs
 
 	waitForStage := func(stage deletionStage) {
@@ -94,7 +94,7 @@ type deletionStage struct {
 }
 
 func (s deletionStage) matches(screen string) bool {
-	return clitest.Holding(s.want...)(screen) && !strings.Contains(screen, s.wantAbsent)
+	return clitest.ContainsAll(s.want...)(screen) && !strings.Contains(screen, s.wantAbsent)
 }
 
 // The size of the topic "orders".

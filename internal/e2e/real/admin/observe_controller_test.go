@@ -20,9 +20,9 @@ import (
 // checkUnresponsiveController suspends the controller's event thread, and requests a deletion. The
 // dashboard, "kstate watch" and the observer must each report that the controller has stopped
 // responding, and later that it has recovered.
-func checkUnresponsiveController(t *testing.T, cluster *realkafka.Cluster, dashboard *clitest.Pane, observer *clitest.Beside) {
+func checkUnresponsiveController(t *testing.T, cluster *realkafka.Cluster, dashboard *clitest.Pane, observer *clitest.RedirectedCommand) {
 	const alarm = "NOT ANSWERING"
-	watch := clitest.RunBeside(t, "watch", "--zookeeper", cluster.Connect())
+	watch := clitest.StartRedirected(t, "watch", "--zookeeper", cluster.Connect())
 	watch.Await(clitest.Timeout, "connection event", func(e observe.Event) bool {
 		return e.Type == observe.ConnectionEvent
 	})
@@ -33,7 +33,7 @@ func checkUnresponsiveController(t *testing.T, cluster *realkafka.Cluster, dashb
 	suspendedAt := time.Now()
 	cluster.Put("/admin/delete_topics/still", "")
 
-	dashboard.Await(state.DefaultTimeouts.StuckAfter+clitest.Timeout, "the alarm", clitest.Holding(alarm))
+	dashboard.Await(state.DefaultTimeouts.StuckAfter+clitest.Timeout, "the alarm", clitest.ContainsAll(alarm))
 	watch.Await(clitest.Timeout, "alarm", func(e observe.Event) bool {
 		return e.Type == observe.NotAnsweringEvent && e.What == "on"
 	})
@@ -64,7 +64,7 @@ func checkUnresponsiveController(t *testing.T, cluster *realkafka.Cluster, dashb
 
 // checkControllerShutdown shuts down the controller's broker. The observer must report the same
 // transitions as Kafka logs, both during the shutdown and while the next controller takes over.
-func checkControllerShutdown(t *testing.T, cluster *realkafka.Cluster, observer *clitest.Beside) {
+func checkControllerShutdown(t *testing.T, cluster *realkafka.Cluster, observer *clitest.RedirectedCommand) {
 	var logFiles []string
 	for _, id := range cluster.IDs() {
 		logFiles = append(logFiles, cluster.LogPath(id))

@@ -26,7 +26,7 @@ func TestRealObserveThroughFailovers(t *testing.T) {
 func testObserveThroughFailovers(t *testing.T, version string) {
 	zooKeeper := realkafka.StartZooKeeper(t, realkafka.Require(t, realkafka.Versions[0]))
 	cluster := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{ZooKeeper: zooKeeper.Addr})
-	observer := clitest.RunBeside(t, "observe", "--headless", "--zookeeper", cluster.Connect(), "--state-change-log", "-")
+	observer := clitest.StartRedirected(t, "observe", "--headless", "--zookeeper", cluster.Connect(), "--state-change-log", "-")
 	observer.AwaitStderr(clitest.Timeout, "kstate is following the controller")
 	kafkaLog := realkafka.FollowLogs(cluster.LogPath(1), cluster.LogPath(2), cluster.LogPath(3))
 
@@ -50,7 +50,7 @@ func testObserveThroughFailovers(t *testing.T, version string) {
 	realkafka.Run(t, cluster, failoverScript(t), realkafka.RunOptions{After: afterStep})
 	observer.Stop()
 
-	output := string(clitest.Contents(t, observer.Err)) + string(clitest.Contents(t, observer.Out))
+	output := string(clitest.MustReadFile(t, observer.Err)) + string(clitest.MustReadFile(t, observer.Out))
 	for line := range strings.Lines(output) {
 		if strings.Contains(line, "cannot follow") || strings.Contains(line, "NOAUTH") {
 			t.Errorf("observe printed an unexpected warning: %s", line)

@@ -34,8 +34,8 @@ func TestRealObserveAndStateBesideKafka(t *testing.T) {
 	watcher.Await(clitest.Timeout, "the whole tree was read", realtest.Synced)
 	dashboard.AwaitHome()
 	dashboard.Await(clitest.Timeout, "the dashboard",
-		clitest.Holding("OBSERVE", "READ-ONLY", "connected", "State machines", "Deletion queue"))
-	observer := clitest.RunBeside(t, "observe", "--headless", "--zookeeper", cluster.Connect(), "--state-change-log", "-")
+		clitest.ContainsAll("OBSERVE", "READ-ONLY", "connected", "State machines", "Deletion queue"))
+	observer := clitest.StartRedirected(t, "observe", "--headless", "--zookeeper", cluster.Connect(), "--state-change-log", "-")
 	observer.AwaitStderr(clitest.Timeout, "kstate is following the controller")
 
 	// Run the tour, and record what each command reports after each step.

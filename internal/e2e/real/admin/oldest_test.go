@@ -34,7 +34,7 @@ func TestRealOldestSupportedRelease(t *testing.T) {
 	cluster.CreateTopic("orders", [][]int32{{2, 1}}, nil)
 	watcher.Await(clitest.Timeout, "the new topic", ordersState{leader: 2}.matches)
 	dashboard := clitest.OpenPane(t, 120, 40, "observe", "--zookeeper", cluster.Connect())
-	dashboard.Await(clitest.Timeout, "the dashboard", clitest.Holding("OBSERVE", "epoch"))
+	dashboard.Await(clitest.Timeout, "the dashboard", clitest.ContainsAll("OBSERVE", "epoch"))
 	kstate("audit").Check(t, clitest.ExitOK, "", "")
 
 	// Delete a topic.

@@ -29,7 +29,7 @@ func TestRealBrokerStopsElectPreviewedLeaders(t *testing.T) {
 	watcher := realtest.Watch(t, cluster.Connect(), sessionTimeout)
 	watcher.Await(clitest.Timeout, "the cluster", realtest.Synced)
 	dashboard := clitest.OpenPane(t, 120, 36, "observe", "--zookeeper", cluster.Connect())
-	dashboard.Await(clitest.Timeout, "the controller", clitest.Holding("is following the controller"))
+	dashboard.Await(clitest.Timeout, "the controller", clitest.ContainsAll("is following the controller"))
 	dashboard.Keys("V") // the election dialog
 
 	// Preview the failure of the controller's broker, and then kill it.
@@ -41,7 +41,7 @@ func TestRealBrokerStopsElectPreviewedLeaders(t *testing.T) {
 	want := readPreview(t, dashboard, watcher.Frame().View, controller, "fails")
 	cluster.KillBroker(controller)
 	waitForLeadersAfterStop(watcher, controller, want)
-	dashboard.Await(clitest.Timeout, "the failure", clitest.Holding(fmt.Sprint("broker ", controller, "  down")))
+	dashboard.Await(clitest.Timeout, "the failure", clitest.ContainsAll(fmt.Sprint("broker ", controller, "  down")))
 
 	// Preview the controlled shutdown of the first live broker, and then shut it down.
 	survivor := model.Without(cluster.IDs(), []int32{controller})[0]

@@ -153,7 +153,7 @@ func (c *toolComparison) checkEveryCommandWasRun() {
 // commandsWithFlag looks up a flag in clitest.CommandList, whose lines read "kstate COMMAND FLAG".
 func commandsWithFlag(t *testing.T, flag string) []string {
 	var names []string
-	for line := range strings.Lines(string(clitest.Contents(t, clitest.CommandList))) {
+	for line := range strings.Lines(string(clitest.MustReadFile(t, clitest.CommandList))) {
 		if name, ok := strings.CutSuffix(line, " "+flag+"\n"); ok {
 			names = append(names, strings.TrimPrefix(name, "kstate "))
 		}

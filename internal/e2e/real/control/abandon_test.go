@@ -67,7 +67,7 @@ func checkAbandonedDeletion(op *operator, topic string, steps int) (wasLastStop 
 	admin := kadm.NewClient(op.cluster.Client())
 	var offsets kadm.Offsets
 	offsets.Add(kadm.Offset{Topic: topic, Partition: 0, At: committedOffset, LeaderEpoch: -1})
-	wait.For(op.t, "a commit", func() bool { return admin.CommitAllOffsets(clitest.Soon(op.t), group, offsets) == nil })
+	wait.For(op.t, "a commit", func() bool { return admin.CommitAllOffsets(clitest.TimeoutContext(op.t), group, offsets) == nil })
 
 	// Request the deletion while the controller is paused.
 	op.waitUntilIdle("RUNNING")
@@ -104,7 +104,7 @@ func checkAbandonedDeletion(op *operator, topic string, steps int) (wasLastStop 
 	writes.checkNothingLost()
 	op.waitForISR(topic, 1, 2, 3)
 
-	fetched, err := admin.FetchOffsets(clitest.Soon(op.t), group)
+	fetched, err := admin.FetchOffsets(clitest.TimeoutContext(op.t), group)
 	if err != nil {
 		op.t.Errorf("FetchOffsets after %d steps: %v", steps, err)
 	}
@@ -202,7 +202,7 @@ func TestRealControlReportsAFailedAbandonment(t *testing.T) {
 	screen := op.screen()
 	op.terminate()
 
-	auditLog := string(clitest.Contents(t, op.auditLog))
+	auditLog := string(clitest.MustReadFile(t, op.auditLog))
 	checkLacks(t, "the screen", screen, "is abandoned")
 	checkLacks(t, "the audit log", auditLog, "is abandoned")
 	checkContains(t, "the audit log", auditLog, "doomed may be deleted")

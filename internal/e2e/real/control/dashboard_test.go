@@ -53,7 +53,7 @@ func (d dashboard) waitFor(texts ...string) {
 // waitUpTo is waitFor with another time limit.
 func (d dashboard) waitUpTo(limit time.Duration, texts ...string) {
 	d.T.Helper()
-	d.Await(limit, fmt.Sprintf("%q", texts), clitest.Holding(texts...))
+	d.Await(limit, fmt.Sprintf("%q", texts), clitest.ContainsAll(texts...))
 }
 
 // waitUntilIdle is like waitFor, but also waits until kstate has handled all keys, and its
@@ -70,7 +70,7 @@ func (d dashboard) stayActiveUntil(limit time.Duration, texts ...string) {
 	d.Await(limit, fmt.Sprintf("%q", texts), func(screen string) bool {
 		d.Keys("C-l")
 		time.Sleep(300 * time.Millisecond)
-		return clitest.Holding(texts...)(screen)
+		return clitest.ContainsAll(texts...)(screen)
 	})
 }
 

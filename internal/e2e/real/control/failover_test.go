@@ -102,10 +102,10 @@ func TestRealControlCreatesATopicThatAnotherControllerDeleted(t *testing.T) {
 
 	const partitions, replicationFactor = 1, 2
 	admin := kadm.NewClient(cluster.Client())
-	if _, err := admin.CreateTopic(clitest.Soon(t), partitions, replicationFactor, nil, "gone"); err != nil {
+	if _, err := admin.CreateTopic(clitest.TimeoutContext(t), partitions, replicationFactor, nil, "gone"); err != nil {
 		t.Errorf("create the deleted topic: %v", err)
 	}
-	if _, err := admin.DeleteTopic(clitest.Soon(t), "smaller"); err != nil {
+	if _, err := admin.DeleteTopic(clitest.TimeoutContext(t), "smaller"); err != nil {
 		t.Errorf("delete the topic that came back: %v", err)
 	}
 }

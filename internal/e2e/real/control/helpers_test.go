@@ -139,7 +139,7 @@ func reassignmentJSON(tp model.TopicPartition, replicas []int32) string {
 // mustCreateACLs creates ACLs as the cluster's default client.
 func mustCreateACLs(t *testing.T, cluster *realkafka.Cluster, acls *kadm.ACLBuilder) {
 	t.Helper()
-	results, err := kadm.NewClient(cluster.Client()).CreateACLs(clitest.Soon(t), acls)
+	results, err := kadm.NewClient(cluster.Client()).CreateACLs(clitest.TimeoutContext(t), acls)
 	if err != nil || results[0].Err != nil {
 		t.Fatalf("CreateACLs: %+v, %v", results, err)
 	}

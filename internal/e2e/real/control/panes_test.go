@@ -82,7 +82,7 @@ func stepAsAnnounced(op *operator, topic, next string) string {
 	op.t.Helper()
 	logOffsets := map[int32]int{}
 	for _, id := range op.cluster.IDs() {
-		logOffsets[id] = len(clitest.Contents(op.t, op.cluster.LogPath(id)))
+		logOffsets[id] = len(clitest.MustReadFile(op.t, op.cluster.LogPath(id)))
 	}
 
 	// This takes the step, and checks the writes.
@@ -115,7 +115,7 @@ func stepAsAnnounced(op *operator, topic, next string) string {
 func brokersThatLogged(op *operator, pattern *regexp.Regexp, offsets map[int32]int) []int32 {
 	var ids []int32
 	for _, id := range op.cluster.IDs() {
-		log := clitest.Contents(op.t, op.cluster.LogPath(id))
+		log := clitest.MustReadFile(op.t, op.cluster.LogPath(id))
 		if pattern.Match(log[offsets[id]:]) {
 			ids = append(ids, id)
 		}

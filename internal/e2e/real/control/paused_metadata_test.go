@@ -57,7 +57,7 @@ func fetchMetadata(t *testing.T, cluster *realkafka.Cluster, broker int32) clust
 		brokers: map[int32]kmsg.MetadataResponseBroker{},
 		topics:  map[string]kmsg.MetadataResponseTopic{},
 	}
-	response, err := kmsg.NewPtrMetadataRequest().RequestWith(clitest.Soon(t), cluster.Client().SeedBrokers()[broker-1])
+	response, err := kmsg.NewPtrMetadataRequest().RequestWith(clitest.TimeoutContext(t), cluster.Client().SeedBrokers()[broker-1])
 	if err != nil {
 		return metadata
 	}

@@ -50,7 +50,7 @@ func TestRealControlRecipeFromHelp(t *testing.T) {
 	op.press("Escape").waitFor(fmt.Sprintf("kstate took over from broker %d", oldController))
 	wait.For(t, "a topic with the brokers' default replication factor", func() bool {
 		const useDefault = -1
-		created, _ := kadm.NewClient(cluster.Client()).ValidateCreateTopics(clitest.Soon(t), useDefault, useDefault, nil, "plain")
+		created, _ := kadm.NewClient(cluster.Client()).ValidateCreateTopics(clitest.TimeoutContext(t), useDefault, useDefault, nil, "plain")
 		return created["plain"].ReplicationFactor == 2
 	})
 

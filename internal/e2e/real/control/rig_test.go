@@ -56,7 +56,7 @@ func (op *operator) startTakeover(flags ...string) {
 	op.t.Helper()
 	properties := op.cluster.PropertiesPath(1)
 	protocol := "PLAINTEXT"
-	if strings.Contains(string(clitest.Contents(op.t, properties)), "SASL_PLAINTEXT") {
+	if strings.Contains(string(clitest.MustReadFile(op.t, properties)), "SASL_PLAINTEXT") {
 		protocol = "SASL_PLAINTEXT"
 	}
 	op.auditLog = filepath.Join(op.t.TempDir(), "audit.log")
@@ -184,7 +184,7 @@ func (op *operator) cutPowerOfBroker1(topic string) {
 	op.t.Helper()
 	op.cluster.KillBroker(1)
 	segment := filepath.Join(op.cluster.DataDir(1), topic+"-0", "00000000000000000000.log")
-	size := len(clitest.Contents(op.t, segment))
+	size := len(clitest.MustReadFile(op.t, segment))
 	if err := os.Truncate(segment, int64(size/3)); err != nil {
 		op.t.Fatal(err)
 	}

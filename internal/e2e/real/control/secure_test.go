@@ -164,7 +164,7 @@ func checkAnnMayAlterOnlyHerTopic(t *testing.T, kstate *kgo.Broker) {
 		{ResourceType: kmsg.ConfigResourceTypeBroker},
 	}
 	wait.For(t, "that ann may alter the topic, but not the brokers", func() bool {
-		response, err := alterConfigs.RequestWith(clitest.Soon(t), kstate)
+		response, err := alterConfigs.RequestWith(clitest.TimeoutContext(t), kstate)
 		if err != nil || len(response.Resources) != 2 {
 			t.Fatalf("IncrementalAlterConfigs: got %+v, %v; want two results", response, err)
 		}
@@ -176,7 +176,7 @@ func checkAnnMayAlterOnlyHerTopic(t *testing.T, kstate *kgo.Broker) {
 	alterQuotas.Entries = []kmsg.AlterClientQuotasRequestEntry{
 		{Entity: []kmsg.AlterClientQuotasRequestEntryEntity{{Type: "user"}}},
 	}
-	response, err := alterQuotas.RequestWith(clitest.Soon(t), kstate)
+	response, err := alterQuotas.RequestWith(clitest.TimeoutContext(t), kstate)
 	if err != nil || response.Entries[0].ErrorCode != denied {
 		t.Errorf("AlterClientQuotas: got %+v, %v; want CLUSTER_AUTHORIZATION_FAILED", response, err)
 	}

@@ -32,7 +32,7 @@ func (c *incidentCluster) writeWithAcks1(topic string, count int) {
 
 func (c *incidentCluster) mustProduce(topic string, count, recordBytes int, acks kgo.Acks) {
 	c.t.Helper()
-	if err := c.produce(clitest.Soon(c.t), topic, count, recordBytes, acks); err != nil {
+	if err := c.produce(clitest.TimeoutContext(c.t), topic, count, recordBytes, acks); err != nil {
 		c.t.Fatalf("producing to %s: %v", topic, err)
 	}
 }

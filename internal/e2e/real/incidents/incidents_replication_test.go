@@ -38,7 +38,7 @@ func leaderChangesUnderLoad(c *incidentCluster) {
 	go func() { alarms <- collectAlarms(ctx, c) }()
 	defer func() {
 		stop()
-		if got := slices.DeleteFunc(<-alarms, clitest.PassesByItself); len(got) > 0 {
+		if got := slices.DeleteFunc(<-alarms, clitest.IsTransientFinding); len(got) > 0 {
 			c.t.Errorf("got alarms %q while leaders moved, want none", got)
 		}
 		c.cleanUpTopic("busy")
@@ -101,7 +101,7 @@ func throttledReassignment(c *incidentCluster) {
 			Name:  "follower.replication.throttled.rate",
 			Value: new(fmt.Sprint(bytesPerSecond)),
 		}
-		_, err := admin.AlterBrokerConfigs(clitest.Soon(c.t), []kadm.AlterConfig{rate}, 3)
+		_, err := admin.AlterBrokerConfigs(clitest.TimeoutContext(c.t), []kadm.AlterConfig{rate}, 3)
 		c.must(err)
 	}
 
@@ -109,7 +109,7 @@ func throttledReassignment(c *incidentCluster) {
 	alterThrottleOfBroker3(kadm.SetConfig)
 	c.CreateTopic("big", [][]int32{{1}}, nil)
 	allReplicas := kadm.AlterConfig{Name: "follower.replication.throttled.replicas", Value: new("*")}
-	_, err := admin.AlterTopicConfigs(clitest.Soon(c.t), []kadm.AlterConfig{allReplicas}, "big")
+	_, err := admin.AlterTopicConfigs(clitest.TimeoutContext(c.t), []kadm.AlterConfig{allReplicas}, "big")
 	c.must(err)
 	c.mustProduce("big", records, recordBytes, kgo.AllISRAcks())
 

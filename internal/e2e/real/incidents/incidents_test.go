@@ -72,7 +72,7 @@ func missingPermissions(c *incidentCluster) {
 	}
 	admin := kadm.NewClient(c.Client())
 	for _, acl := range acls {
-		_, err := admin.CreateACLs(clitest.Soon(c.t), acl.ResourcePatternType(kadm.ACLPatternLiteral))
+		_, err := admin.CreateACLs(clitest.TimeoutContext(c.t), acl.ResourcePatternType(kadm.ACLPatternLiteral))
 		c.must(err)
 	}
 

@@ -204,7 +204,7 @@ func (h *randomHistory) reassignTopic() string {
 
 	request := kmsg.NewPtrAlterPartitionAssignmentsRequest()
 	request.Topics = append(request.Topics, topic)
-	_, _ = request.RequestWith(clitest.Soon(h.t), h.Client())
+	_, _ = request.RequestWith(clitest.TimeoutContext(h.t), h.Client())
 	return fmt.Sprint("move ", topic.Topic, " to ", targets)
 }
 
@@ -221,7 +221,7 @@ func (h *randomHistory) electLeaders() string {
 	request := kmsg.NewPtrElectLeadersRequest()
 	request.ElectionType = int8(h.random.IntN(len(electionTypes)))
 	request.TimeoutMillis = 2000
-	_, _ = request.RequestWith(clitest.Soon(h.t), h.Client())
+	_, _ = request.RequestWith(clitest.TimeoutContext(h.t), h.Client())
 	return electionTypes[request.ElectionType] + " election"
 }
 

@@ -88,7 +88,7 @@ func waitForHighWatermark(c *incidentCluster, topic string, want int64) {
 	c.t.Helper()
 	admin := kadm.NewClient(c.Client())
 	wait.For(c.t, fmt.Sprintf("a high watermark of %d in %s-0", want, topic), func() bool {
-		ends, err := admin.ListEndOffsets(clitest.Soon(c.t), topic)
+		ends, err := admin.ListEndOffsets(clitest.TimeoutContext(c.t), topic)
 		return err == nil && ends[topic][0].Offset == want
 	})
 }

@@ -56,13 +56,13 @@ func transactionHiddenByACL(c *incidentCluster) {
 	defer producer.Close()
 	c.must(producer.BeginTransaction())
 	oldRecord := &kgo.Record{Topic: "behind", Timestamp: time.Now().Add(-time.Hour)}
-	c.must(producer.ProduceSync(clitest.Soon(c.t), oldRecord).FirstErr())
+	c.must(producer.ProduceSync(clitest.TimeoutContext(c.t), oldRecord).FirstErr())
 
 	// Reserve all transactional IDs for another user.
 	admin := kadm.NewClient(c.Client())
 	acl := kadm.NewACLs().TransactionalIDs("*").ResourcePatternType(kadm.ACLPatternLiteral).
 		Allow("User:other").AllowHosts("*").Operations(kadm.OpAll)
-	_, err = admin.CreateACLs(clitest.Soon(c.t), acl)
+	_, err = admin.CreateACLs(clitest.TimeoutContext(c.t), acl)
 	c.must(err)
 
 	reportsMissingPermission := func() bool {
@@ -71,10 +71,10 @@ func transactionHiddenByACL(c *incidentCluster) {
 	wait.For(c.t, "audit to report the missing permission", reportsMissingPermission)
 	c.waitForNoAlarms()
 
-	_, err = admin.DeleteACLs(clitest.Soon(c.t), acl)
+	_, err = admin.DeleteACLs(clitest.TimeoutContext(c.t), acl)
 	c.must(err)
 	wait.For(c.t, "audit to see the transaction again", func() bool { return !reportsMissingPermission() })
-	c.must(producer.EndTransaction(clitest.Soon(c.t), kgo.TryCommit))
+	c.must(producer.EndTransaction(clitest.TimeoutContext(c.t), kgo.TryCommit))
 }
 
 // hangingTransaction writes a transactional record that no coordinator knows about, and then aborts
@@ -90,7 +90,7 @@ func hangingTransaction(c *incidentCluster) {
 	}}
 	client, err := c.newClient()
 	c.must(err)
-	_, err = request.RequestWith(clitest.Soon(c.t), client.Broker(2))
+	_, err = request.RequestWith(clitest.TimeoutContext(c.t), client.Broker(2))
 	client.Close()
 	c.must(err)
 	c.waitForAudit("alarms hanging-transaction", "hanging-transaction partition=hung-0")
@@ -143,11 +143,11 @@ func offsetBeyondLogEnd(c *incidentCluster) {
 	var offsets kadm.Offsets
 	offsets.Add(kadm.Offset{Topic: "mirrored", Partition: 0, At: 5000, LeaderEpoch: -1})
 	wait.For(c.t, "the offset commit to succeed", func() bool {
-		return admin.CommitAllOffsets(clitest.Soon(c.t), group, offsets) == nil
+		return admin.CommitAllOffsets(clitest.TimeoutContext(c.t), group, offsets) == nil
 	})
 	c.waitForAudit("committed-offset-beyond-log-end partition=mirrored-0 severity=warning")
 
-	_, err := admin.DeleteGroup(clitest.Soon(c.t), group)
+	_, err := admin.DeleteGroup(clitest.TimeoutContext(c.t), group)
 	c.must(err)
 	c.waitForNoAlarms()
 }
@@ -188,7 +188,7 @@ func corruptLastByte(c *incidentCluster, path string) {
 func leaderRestartedEmpty(c *incidentCluster) {
 	c.createAndWrite("ledger", []int32{3, 2})
 	c.write("ledger", 99)
-	c.must(c.consumeAndCommit(clitest.Soon(c.t), "billing", "ledger"))
+	c.must(c.consumeAndCommit(clitest.TimeoutContext(c.t), "billing", "ledger"))
 
 	c.TermBroker(2)
 	c.TermBroker(3)

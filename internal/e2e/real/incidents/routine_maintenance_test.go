@@ -69,7 +69,7 @@ func checkNoAlarms(c *incidentCluster, when string) {
 	c.t.Helper()
 	c.t.Log(when)
 	for range 3 {
-		alarms := slices.DeleteFunc(c.audit().Alarms(), clitest.PassesByItself)
+		alarms := slices.DeleteFunc(c.audit().Alarms(), clitest.IsTransientFinding)
 		if len(alarms) > 0 {
 			c.t.Errorf("%s: got alarms %v, want none\n%s", when, alarms, c.kstate("audit").Out)
 		}

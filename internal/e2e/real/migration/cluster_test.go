@@ -170,7 +170,7 @@ func (m *migration) createProbeTopic(output clitest.Output) (asked bool) {
 	replicationFactor, _ := strconv.Atoi(match[2])
 
 	admin := kadm.NewClient(m.cluster.Client())
-	_, err := admin.CreateTopic(clitest.Soon(m.t), 1, int16(replicationFactor), nil, topic)
+	_, err := admin.CreateTopic(clitest.TimeoutContext(m.t), 1, int16(replicationFactor), nil, topic)
 	m.t.Logf("creating %s: %v", topic, err) // it may exist already
 	return true
 }

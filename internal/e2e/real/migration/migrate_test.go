@@ -44,7 +44,7 @@ func loseAndRestoreQuorum(m *migration) {
 
 	toStart := m.waitForKstate(asBroker, "migrate status", clitest.ExitFound,
 		`(?s)^The KRaft controllers have lost their quorum.*Next: start controllers ([\d, ]+), which`)
-	m.dashboard.Await(migrationTimeout, "the lost quorum", clitest.Holding("Next: start controllers"))
+	m.dashboard.Await(migrationTimeout, "the lost quorum", clitest.ContainsAll("Next: start controllers"))
 	m.checkRefused(asOperator, "migrate back --yes", "a KRaft controller is running")
 	m.checkKstate(asOperator, "check --if-down 1", clitest.ExitUnknown, "")
 

@@ -91,7 +91,7 @@ func useUserThatBrokersReject(m *securedMigration, stranger map[string]string) {
 
 	m.waitForAlarm(`(?s)brokers 1, 2, 3 do not hear.*super\.users.*server\.log`)
 	m.checkStopNotApproved()
-	m.dashboard.Await(migrationTimeout, "the warning", clitest.Holding("Next: stop no broker"))
+	m.dashboard.Await(migrationTimeout, "the warning", clitest.ContainsAll("Next: stop no broker"))
 }
 
 // omitKeyStoreForBrokers gives the controllers a key store only for their own listener, so that they
@@ -134,7 +134,7 @@ func failOverToUserThatBrokersReject(m *securedMigration, stranger map[string]st
 
 // dropTLSFromKRaftBrokerFile checks a broker's future config, in which a listener has lost its TLS.
 func dropTLSFromKRaftBrokerFile(m *securedMigration) {
-	kraftConf := string(clitest.Contents(m.t, m.cluster.FileFor(1, realkafka.KRaftMode)))
+	kraftConf := string(clitest.MustReadFile(m.t, m.cluster.FileFor(1, realkafka.KRaftMode)))
 	withoutTLS := strings.Replace(kraftConf, "=SSL:SSL", "=SSL:PLAINTEXT", 1)
 	currentFile := m.cluster.FileFor(1, realkafka.HybridMode)
 	futureFile := realkafka.WriteFile(m.t, m.dir, "plain.properties", withoutTLS)
@@ -163,11 +163,11 @@ func checkNewZnodesAreProtected(m *securedMigration) {
 	admin := kadm.NewClient(m.cluster.Client())
 	acl := kadm.NewACLs().Topics("fresh").ResourcePatternType(kadm.ACLPatternLiteral).
 		Allow("User:CN=app").AllowHosts().Operations(kadm.OpRead)
-	if _, err := admin.CreateACLs(clitest.Soon(t), acl); err != nil {
+	if _, err := admin.CreateACLs(clitest.TimeoutContext(t), acl); err != nil {
 		t.Fatal(err)
 	}
 	user := kadm.UpsertSCRAM{User: "app", Mechanism: kadm.ScramSha256, Iterations: 4096, Password: realtest.LoginSecret}
-	if _, err := admin.AlterUserSCRAMs(clitest.Soon(t), nil, []kadm.UpsertSCRAM{user}); err != nil {
+	if _, err := admin.AlterUserSCRAMs(clitest.TimeoutContext(t), nil, []kadm.UpsertSCRAM{user}); err != nil {
 		t.Fatal(err)
 	}
 	m.cluster.CreateTopic("fresh", [][]int32{{1, 2, 3}}, nil)

@@ -29,7 +29,7 @@ func TestRealRemediesHelp(t *testing.T) {
 		changer:   clitest.NewChanger(t, cluster.Connect()),
 		dashboard: clitest.OpenPane(t, 160, 50, "observe", "--zookeeper", cluster.Connect()),
 	}
-	c.dashboard.Await(clitest.Timeout, "a healthy cluster", clitest.Holding("ZooKeeper shows no problems"))
+	c.dashboard.Await(clitest.Timeout, "a healthy cluster", clitest.ContainsAll("ZooKeeper shows no problems"))
 	startBroker3 := func() { c.StartBroker(3) }
 
 	// A broker dies.
@@ -68,7 +68,7 @@ func checkThrottledReassignment(c *auditedCluster) {
 	defer producer.Close()
 	for range 8 {
 		record := &kgo.Record{Topic: "metrics", Value: make([]byte, 900_000)}
-		must(t, producer.ProduceSync(clitest.Soon(t), record).FirstErr())
+		must(t, producer.ProduceSync(clitest.TimeoutContext(t), record).FirstErr())
 	}
 
 	c.alterConfig(kmsg.ConfigResourceTypeTopic, "metrics", "follower.replication.throttled.replicas", new("*"))
@@ -122,7 +122,7 @@ func (c *auditedCluster) checkFirstRemedy(finding model.Finding, want string, ca
 	c.dashboard.Keys("/", clitest.ClearLine, "kind="+finding.Kind, "Enter")
 	filterTitle := fmt.Sprintf("filter kind=%.8s", finding.Kind) // the pane is too narrow for the rest
 	offer := "f " + want
-	c.dashboard.Await(clitest.Timeout, "the remedy on the dashboard", clitest.Holding(filterTitle, offer))
+	c.dashboard.Await(clitest.Timeout, "the remedy on the dashboard", clitest.ContainsAll(filterTitle, offer))
 
 	carryOut()
 	c.waitUntilCleared(finding.Kind)
@@ -148,6 +148,6 @@ func (c *auditedCluster) alterConfig(resourceType kmsg.ConfigResourceType, resou
 
 	request := kmsg.NewPtrIncrementalAlterConfigsRequest()
 	request.Resources = append(request.Resources, resource)
-	_, err := request.RequestWith(clitest.Soon(c.t), c.Client())
+	_, err := request.RequestWith(clitest.TimeoutContext(c.t), c.Client())
 	must(c.t, err)
 }

@@ -103,7 +103,7 @@ func proveOffsetsMarked(p *realtest.Prover) {
 	var offsets kadm.Offsets
 	offsets.Add(kadm.Offset{Topic: "read", Partition: 0, At: committedOffset, LeaderEpoch: -1})
 	wait.For(p.T, "the offset commit to succeed", func() bool {
-		return p.Admin.CommitAllOffsets(clitest.Soon(p.T), group, offsets) == nil
+		return p.Admin.CommitAllOffsets(clitest.TimeoutContext(p.T), group, offsets) == nil
 	})
 	p.Stop(3)
 
@@ -125,7 +125,7 @@ func proveOffsetsMarked(p *realtest.Prover) {
 	// A new coordinator has to load the offset from its log.
 	p.ChangeLeader(offsetsTopic)
 	wait.For(p.T, "the committed offset", func() bool {
-		fetched, err := p.Admin.FetchOffsets(clitest.Soon(p.T), group)
+		fetched, err := p.Admin.FetchOffsets(clitest.TimeoutContext(p.T), group)
 		offset, _ := fetched.Lookup("read", 0)
 		return err == nil && offset.At == committedOffset
 	})
@@ -178,7 +178,7 @@ func removeMarkerAndRecover(p *realtest.Prover, producer *realtest.Writer) {
 // waitForLogCount waits until the live brokers together have the given number of logs for a topic.
 func waitForLogCount(p *realtest.Prover, topic string, want int) {
 	wait.For(p.T, fmt.Sprint(want, " logs on the live brokers"), func() bool {
-		dirs, err := p.Admin.DescribeAllLogDirs(clitest.Soon(p.T), nil)
+		dirs, err := p.Admin.DescribeAllLogDirs(clitest.TimeoutContext(p.T), nil)
 		count := 0
 		dirs.Each(func(dir kadm.DescribedLogDir) { count += len(dir.Topics[topic]) })
 		return err == nil && count == want

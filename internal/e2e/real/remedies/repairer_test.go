@@ -44,7 +44,7 @@ type auditReport struct {
 // audit runs kstate audit and returns its standard output.
 func (r *repairer) audit(extraFlags ...string) string {
 	// Without a short timeout, kstate would take a fresh fault for work in progress.
-	ctx := state.WithTimeouts(clitest.Soon(r.T), state.Timeouts{StuckAfter: time.Millisecond})
+	ctx := state.WithTimeouts(clitest.TimeoutContext(r.T), state.Timeouts{StuckAfter: time.Millisecond})
 	args := []string{"audit", "--ask-brokers", "--limit", "0", "--zookeeper", r.Cluster.Connect()}
 
 	var stdout strings.Builder

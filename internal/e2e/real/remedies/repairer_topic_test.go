@@ -81,7 +81,7 @@ func (r *repairer) checkRecordsKept() {
 		}
 		return true
 	}
-	realtest.Consume(clitest.Soon(r.T), r.T, consumer, sawAll)
+	realtest.Consume(clitest.TimeoutContext(r.T), r.T, consumer, sawAll)
 }
 
 // newClient returns a fresh client, which has no cached topic IDs or leader epochs.

@@ -79,7 +79,7 @@ var configRepairs = []repairCase{
 		run: func(r *repairer) {
 			fillPartition0(r.Prover, r.topic)
 			throttle := []kadm.AlterConfig{{Name: "follower.replication.throttled.rate", Value: new("1000")}}
-			_, err := r.Admin.AlterBrokerConfigs(clitest.Soon(r.T), throttle, 3)
+			_, err := r.Admin.AlterBrokerConfigs(clitest.TimeoutContext(r.T), throttle, 3)
 			must(r.T, err)
 			r.writeRecords()
 			r.Reassign(r.topic, 3, 1)
@@ -94,7 +94,7 @@ var configRepairs = []repairCase{
 		covers: "lowerMinISR",
 		run: func(r *repairer) {
 			minISR := []kadm.AlterConfig{{Name: "min.insync.replicas", Value: new("4")}}
-			_, err := r.Admin.AlterTopicConfigs(clitest.Soon(r.T), minISR, r.topic)
+			_, err := r.Admin.AlterTopicConfigs(clitest.TimeoutContext(r.T), minISR, r.topic)
 			must(r.T, err)
 			r.applyRemedy("set min.insync.replicas=3")
 		},

@@ -96,7 +96,7 @@ func restartAndApplyRetention(p *realtest.Prover) {
 	}
 
 	wait.For(p.T, "each broker to delete expired records", func() bool {
-		offsets, err := p.Admin.ListStartOffsets(clitest.Soon(p.T), canary.topic)
+		offsets, err := p.Admin.ListStartOffsets(clitest.TimeoutContext(p.T), canary.topic)
 		starts := offsets[canary.topic]
 		return err == nil && min(starts[0].Offset, starts[1].Offset, starts[2].Offset) > 0
 	})

@@ -254,8 +254,8 @@ func (w *wideTopic) writeAndReadBack() {
 		records = append(records, &kgo.Record{Topic: "wide", Partition: partition, Value: fmt.Append(nil, w.written)})
 		w.written++
 	}
-	must(t, client.ProduceSync(clitest.Soon(t), records...).FirstErr())
+	must(t, client.ProduceSync(clitest.TimeoutContext(t), records...).FirstErr())
 
-	realtest.Consume(clitest.Soon(t), t, client, func(seen map[string]int) bool { return len(seen) == w.written })
+	realtest.Consume(clitest.TimeoutContext(t), t, client, func(seen map[string]int) bool { return len(seen) == w.written })
 	waitUntilCheckPasses(w.prover)
 }

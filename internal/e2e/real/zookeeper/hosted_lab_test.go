@@ -48,7 +48,7 @@ func TestRealHostedLabSurvivesZooKeeperOutage(t *testing.T) {
 	// Without its server, the lab reports the outage and can't be reset. Each step of Follow is a key,
 	// and then the texts to wait for.
 	server.Stop()
-	lab.Await(clitest.Timeout, "the outage", clitest.Holding("no connection", "health unknown"))
+	lab.Await(clitest.Timeout, "the outage", clitest.ContainsAll("no connection", "health unknown"))
 	lab.PressAndAwait([][]string{
 		{"X", "y reset"},
 		{"y", "does not answer"},
@@ -57,7 +57,7 @@ func TestRealHostedLabSurvivesZooKeeperOutage(t *testing.T) {
 	// When the server returns, the lab recovers and can delete a topic. Leaders may have moved, because a
 	// broker that connects while the server starts may get no response and lose its session.
 	server.Start()
-	lab.Await(clitest.Timeout, "the recovery", clitest.Holding("0 offline  0 under-replicated", "controller kstate"))
+	lab.Await(clitest.Timeout, "the recovery", clitest.ContainsAll("0 offline  0 under-replicated", "controller kstate"))
 	lab.PressAndAwait([][]string{
 		{"D", "Type to filter"},
 		{"orders"},
@@ -68,5 +68,5 @@ func TestRealHostedLabSurvivesZooKeeperOutage(t *testing.T) {
 	// If the lab can't remove its chroot on exit, it prints the command that does.
 	server.Stop()
 	lab.Keys("q")
-	lab.Await(clitest.Timeout, "the cleanup command", clitest.Holding("deleteall", chroot))
+	lab.Await(clitest.Timeout, "the cleanup command", clitest.ContainsAll("deleteall", chroot))
 }

@@ -121,7 +121,7 @@ func TestRealDashboardsOutliveKerberosTickets(t *testing.T) {
 
 	dashboards := []*clitest.Pane{withKeytab, withCache}
 	for _, dashboard := range dashboards {
-		dashboard.Await(time.Minute, "the cluster", clitest.Holding("OBSERVE", "1 broker"))
+		dashboard.Await(time.Minute, "the cluster", clitest.ContainsAll("OBSERVE", "1 broker"))
 	}
 	time.Sleep(time.Until(expiry))
 
@@ -134,7 +134,7 @@ func TestRealDashboardsOutliveKerberosTickets(t *testing.T) {
 			"--yes", "--timeout", "0", "--properties", c.Properties, "--jaas", setup.BrokerJAAS)
 		created.Check(t, clitest.ExitOK, "written", "")
 		for _, dashboard := range dashboards {
-			dashboard.Await(2*time.Minute, topic, clitest.Holding(topic))
+			dashboard.Await(2*time.Minute, topic, clitest.ContainsAll(topic))
 		}
 	}
 

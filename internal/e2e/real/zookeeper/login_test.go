@@ -86,7 +86,7 @@ func checkWriteCommands(c *securedCluster) {
 	c.checkKstate("", "bundle", "--out", bundle)
 
 	for _, file := range []string{auditLog, export, bundle} {
-		checkNoPassword(c.t, file, string(clitest.Contents(c.t, file)))
+		checkNoPassword(c.t, file, string(clitest.MustReadFile(c.t, file)))
 	}
 	checkNoPassword(c.t, "the files in "+bundle, unzipAll(c.t, bundle))
 }

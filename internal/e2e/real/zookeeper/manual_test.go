@@ -33,9 +33,9 @@ func TestRealReadmeOnKerberos(t *testing.T) {
 		found = true
 
 		dashboard := clitest.OpenPane(t, 120, 30, command.Arguments(t, examplePaths)...)
-		dashboard.Await(clitest.Timeout, "a healthy cluster", clitest.Holding("OBSERVE", "1 broker", "no problems"))
+		dashboard.Await(clitest.Timeout, "a healthy cluster", clitest.ContainsAll("OBSERVE", "1 broker", "no problems"))
 		dashboard.Keys("a") // queries the brokers
-		dashboard.Await(clitest.Timeout, "the broker's response", clitest.Holding("No problems found"))
+		dashboard.Await(clitest.Timeout, "the broker's response", clitest.ContainsAll("No problems found"))
 	}
 	if !found {
 		t.Error("README.md has no block for this test")

@@ -140,7 +140,7 @@ func checkReportsMalformedZnodes(c *recordedCluster, observer *realtest.Watcher)
 
 // waitForNotice waits until the observer's notices contain all the given texts.
 func waitForNotice(observer *realtest.Watcher, texts ...string) {
-	containsAll := clitest.Holding(texts...)
+	containsAll := clitest.ContainsAll(texts...)
 	observer.Await(clitest.Timeout, fmt.Sprintf("the notices contain %q", texts), func(*model.Frame) bool {
 		return containsAll(observer.Said())
 	})
@@ -185,11 +185,11 @@ func checkSurvivesOutages(c *recordedCluster) {
 	// Leave the dashboard inspecting a topic's znodes, which must not make it hang later.
 	dashboard := clitest.OpenPane(c.t, 80, 24,
 		"observe", "--zookeeper", c.connect, "--zookeeper-digest", "kafka:secret", "--zookeeper-timeout", "4000")
-	dashboard.Await(clitest.Timeout, "the dashboard", clitest.Holding("OBSERVE", "READ-ONLY", "connected"))
+	dashboard.Await(clitest.Timeout, "the dashboard", clitest.ContainsAll("OBSERVE", "READ-ONLY", "connected"))
 	dashboard.Keys("2")
-	dashboard.Await(clitest.Timeout, "the topics", clitest.Holding("orders"))
+	dashboard.Await(clitest.Timeout, "the topics", clitest.ContainsAll("orders"))
 	dashboard.Keys("Enter", "Enter", "/", "/0/state", "Enter")
-	dashboard.Await(clitest.Timeout, "the topic's znodes", clitest.Holding("/brokers/topics/", "cZxid"))
+	dashboard.Await(clitest.Timeout, "the topic's znodes", clitest.ContainsAll("/brokers/topics/", "cZxid"))
 
 	checkSurvivesHang(c, observer, dashboard)
 	checkSurvivesRestart(c, observer, dashboard)
@@ -210,9 +210,9 @@ func checkSurvivesHang(c *recordedCluster, observer *realtest.Watcher, dashboard
 	}
 
 	// The dashboard must still respond to keys.
-	dashboard.Await(clitest.Timeout, "the stale warning", clitest.Holding("STALE", "connection"))
+	dashboard.Await(clitest.Timeout, "the stale warning", clitest.ContainsAll("STALE", "connection"))
 	dashboard.Keys("3", "Enter")
-	dashboard.Await(clitest.Timeout, "a broker's details", clitest.Holding("[6 Inspect]", "Broker "))
+	dashboard.Await(clitest.Timeout, "a broker's details", clitest.ContainsAll("[6 Inspect]", "Broker "))
 
 	c.server.Resume()
 	observer.Await(clitest.Timeout, "the observer is up to date again", realtest.Synced)

@@ -20,11 +20,11 @@ func TestRealReadOnlyCommandsWriteNothing(t *testing.T) {
 	startZxid := c.set("/controller_epoch", "1") // any write tells the current zxid
 
 	dashboard := clitest.OpenPane(t, 160, 50, "observe", "--zookeeper", c.connect)
-	dashboard.Await(clitest.Timeout, "the dashboard", clitest.Holding("OBSERVE", "connected", "orders"))
+	dashboard.Await(clitest.Timeout, "the dashboard", clitest.ContainsAll("OBSERVE", "connected", "orders"))
 	pressPrintableKeys(dashboard)
 	createTopicInLabCopy(dashboard)
 	dashboard.Keys("Space", "Tab", "Up", "Down", "Left", "Right", "Home", "End", "PPage", "NPage", "BSpace", "Delete")
-	dashboard.Await(clitest.Timeout, "the dashboard, still running", clitest.Holding("OBSERVE", "connected"))
+	dashboard.Await(clitest.Timeout, "the dashboard, still running", clitest.ContainsAll("OBSERVE", "connected"))
 
 	for _, command := range []string{"state --json", "state", "topics list", "topics describe", "export --out -"} {
 		c.kstate(command).Check(t, clitest.ExitOK, "", "")
@@ -77,11 +77,11 @@ func pressPrintableKeys(dashboard *clitest.Pane) {
 // createTopicInLabCopy opens a simulated copy of the cluster, changes that copy, and returns to the cluster.
 func createTopicInLabCopy(dashboard *clitest.Pane) {
 	dashboard.Keys("1", "L")
-	dashboard.Await(clitest.Timeout, "the copy", clitest.Holding(" LAB ", "COPY of"))
+	dashboard.Await(clitest.Timeout, "the copy", clitest.ContainsAll(" LAB ", "COPY of"))
 	dashboard.AnswerDialog("C", "Create a topic", "rehearsed", "Enter", "y")
-	dashboard.Await(clitest.Timeout, "the topic in the copy", clitest.Holding("topic rehearsed created"))
+	dashboard.Await(clitest.Timeout, "the topic in the copy", clitest.ContainsAll("topic rehearsed created"))
 	dashboard.Keys("L")
-	dashboard.Await(clitest.Timeout, "the cluster again", clitest.Holding("OBSERVE"))
+	dashboard.Await(clitest.Timeout, "the cluster again", clitest.ContainsAll("OBSERVE"))
 }
 
 // observeHeadless runs kstate observe --headless for the given time.

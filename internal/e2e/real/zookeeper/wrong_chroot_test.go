@@ -51,9 +51,9 @@ func TestRealWrongChrootIsReported(t *testing.T) {
 
 	// The dashboard also says why it can't start.
 	dashboard := clitest.OpenPane(t, 80, 24, "observe", "--zookeeper", address+"/empty")
-	dashboard.Await(clitest.Timeout, "the error", clitest.Holding("/empty/brokers/ids does not exist", "/kafka"))
+	dashboard.Await(clitest.Timeout, "the error", clitest.ContainsAll("/empty/brokers/ids does not exist", "/kafka"))
 
 	// With the right chroot, it goes on to complain about a tiny terminal.
 	tiny := clitest.OpenPane(t, 40, 10, "observe", "--zookeeper", address+"/kafka")
-	tiny.Await(clitest.Timeout, "the size warning", clitest.Holding("too small", "40x10"))
+	tiny.Await(clitest.Timeout, "the size warning", clitest.ContainsAll("too small", "40x10"))
 }
