@@ -126,7 +126,7 @@ func costOfCommand(b *testing.B, wantExit int, args []string) (fastest commandCo
 func degradedCluster(b *testing.B, topics, partitions int) []server.Znode {
 	const brokers = 30
 	dead := []int32{1, 2, 3}
-	znodes := clitest.ClusterWith(brokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
+	znodes := clitest.ClusterZnodes(brokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
 		// Like Kafka, shift the followers after each round of the brokers. The leader is set below.
 		first := int32(topic + partition)
 		shift := int32(topic/brokers+partition/brokers) % (brokers - 2)

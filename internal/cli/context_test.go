@@ -15,10 +15,10 @@ import (
 )
 
 // A context is a named set of connection flags that kstate saves in the user's config directory.
-// clitest.OwnContexts gives a test its own such directory. The password in these tests is "hush".
+// clitest.UseTempContexts gives a test its own such directory. The password in these tests is "hush".
 
 func TestContextStoresPathsButNoPasswords(t *testing.T) {
-	path := clitest.OwnContexts(t)
+	path := clitest.UseTempContexts(t)
 	login := writeTempFile(t, "login", "u:hush\n")
 	t.Chdir(filepath.Dir(login))
 	const save = "context save a --offline "
@@ -62,7 +62,7 @@ func TestContextStoresPathsButNoPasswords(t *testing.T) {
 }
 
 func TestContextWarnsIfAddressInPropertiesChanges(t *testing.T) {
-	clitest.OwnContexts(t)
+	clitest.UseTempContexts(t)
 	properties := writeTempFile(t, "server.properties", "zookeeper.connect=e\n")
 	warningsFor := func(flags string) string {
 		summary, message := flagsAfterDefaults(t, "kstate state "+flags)

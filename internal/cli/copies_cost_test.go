@@ -118,7 +118,7 @@ func measureStopPreviews(b *testing.B, file string) {
 // broker 2, and returns the file's path.
 func writeSettledTree(t testing.TB, topics, partitions int) string {
 	const brokers, dead = 30, 2
-	znodes := clitest.ClusterWith(brokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
+	znodes := clitest.ClusterZnodes(brokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
 		return threeConsecutiveBrokers(int32(topic+partition), brokers), 0 // removeFromISRs sets the leader
 	})
 	removeFromISRs(znodes, []int32{dead})

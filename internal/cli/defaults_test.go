@@ -26,7 +26,7 @@ const savedContexts = `{"version": 1, "contexts": {
 		"secret": {"flags": {"zookeeper": "t", "zookeeper-digest": "u:hush"}}}}`
 
 func TestConnectionFlagPrecedence(t *testing.T) {
-	contextsFile := clitest.OwnContexts(t)
+	contextsFile := clitest.UseTempContexts(t)
 	if err := os.MkdirAll(filepath.Dir(contextsFile), 0o700); err != nil {
 		t.Fatal(err)
 	}

@@ -17,7 +17,7 @@ func TestCommandsAnswerOnlyDuringDualWrite(t *testing.T) {
 	finalized.Config.DualWrite = false
 	finalizedTree := writeTree(t, finalized)
 
-	for _, tt := range clitest.DuringMigration {
+	for _, tt := range clitest.DualWriteCommands {
 		line := strings.Join(tt.Args, " ") + " --tree"
 		runKstate(t, line, clitest.DualWrite).wantExit(tt.Code).wantInStdout(tt.Out)
 

@@ -31,7 +31,7 @@ func TestLargeElectionResumesAfterKill(t *testing.T) {
 
 	// Broker 2 leads every partition, although broker 1 is preferred.
 	options := patientLabOptions(2)
-	options.Znodes = clitest.ClusterWith(2, topics, perTopic, func(int, int) (replicas []int32, leader int32) {
+	options.Znodes = clitest.ClusterZnodes(2, topics, perTopic, func(int, int) (replicas []int32, leader int32) {
 		return []int32{1, 2}, 2
 	})
 	cluster := labtest.Start(t, options)
@@ -56,7 +56,7 @@ func TestLargeElectionResumesAfterKill(t *testing.T) {
 func runAndKillAt(t *testing.T, phrase string, args []string) {
 	self, _ := os.Executable()
 	cmd := exec.Command(self, args...)
-	cmd.Env = append(os.Environ(), clitest.AsCommand+"=1")
+	cmd.Env = append(os.Environ(), clitest.RunAsKstateEnv+"=1")
 	stdout, _ := cmd.StdoutPipe()
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
@@ -95,7 +95,7 @@ func BenchmarkBalance(b *testing.B) {
 // partition, so many leaders must change.
 func unbalancedTree() *state.File {
 	r := rand.New(rand.NewPCG(1, 1))
-	znodes := clitest.ClusterWith(askBrokers, scaleTopics, scalePartitions, func(int, int) (replicas []int32, leader int32) {
+	znodes := clitest.ClusterZnodes(askBrokers, scaleTopics, scalePartitions, func(int, int) (replicas []int32, leader int32) {
 		for _, i := range r.Perm(askBrokers)[:3] {
 			replicas = append(replicas, int32(i+1))
 		}

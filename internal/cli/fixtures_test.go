@@ -130,9 +130,9 @@ func denyAccess(t *testing.T, treeFile, path string) string {
 // Partition 0 of each topic is not led by its preferred leader.
 func writeThreeTopicTree(t *testing.T) string {
 	t.Helper()
-	description := clitest.PastedHead + clitest.PastedWell +
-		strings.ReplaceAll(clitest.PastedWell, "jobs", "-x") +
-		strings.ReplaceAll(clitest.PastedWell, "jobs", "rest") +
+	description := clitest.PastedTopicLine + clitest.PastedHealthyLine +
+		strings.ReplaceAll(clitest.PastedHealthyLine, "jobs", "-x") +
+		strings.ReplaceAll(clitest.PastedHealthyLine, "jobs", "rest") +
 		"Topic: jobs Partition: 1 Leader: 1 Replicas: 1,2 Isr: 1"
 	parsed, err := paste.Read(strings.NewReader(description))
 	if err != nil {

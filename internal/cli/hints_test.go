@@ -17,7 +17,7 @@ func chdirToSampleFiles(t *testing.T) {
 	t.Helper()
 	t.Chdir(writeTempDir(t, map[string]string{
 		"tree.json":         mustReadFile(t, writeThreeTopicTree(t)),
-		"describe.txt":      clitest.PastedHead + clitest.PastedWell, // output of kafka-topics --describe
+		"describe.txt":      clitest.PastedTopicLine + clitest.PastedHealthyLine, // output of kafka-topics --describe
 		"plan.json":         `{"version":1,"partitions":[]}`,
 		"server.properties": "broker.id=1\n",
 	}))

@@ -100,7 +100,7 @@ func TestExportIsReadBack(t *testing.T) {
 
 	original := clitest.Kstate(t, "state", "--json", "--tree", file)
 	exported := clitest.Kstate(t, "state", "--json", "--tree", out)
-	clitest.SameState(t, original, exported)
+	clitest.CheckSameState(t, original, exported)
 
 	// Even data that kstate can't parse survives.
 	runKstate(t, "export --tree", out, "--out", "-").wantExit(exitOK).wantInStdout(`"data":"\u0000\u0000lost"`)

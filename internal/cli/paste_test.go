@@ -11,14 +11,14 @@ import (
 // A paste is the output of kafka-topics --describe, which --tree accepts in place of znodes. It shows
 // nothing about the controller, and doesn't say whether a broker is up.
 //
-// clitest.Pasted describes the topic jobs. Partition 0 (clitest.PastedWell) is fine, and partition 1
+// clitest.PastedDescription describes the topic jobs. Partition 0 (clitest.PastedHealthyLine) is fine, and partition 1
 // is offline with only broker 3 in its ISR.
 
 func TestPasteClaimsOnlyWhatItShows(t *testing.T) {
 	// Exporting a paste must not turn what is unknown into facts, now or in a stored file of format 4.
 	inputs := map[string]string{
-		"paste":         clitest.Pasted,
-		"fresh export":  runOnTreeText(t, clitest.Pasted, "export --out -").stdout,
+		"paste":         clitest.PastedDescription,
+		"fresh export":  runOnTreeText(t, clitest.PastedDescription, "export --out -").stdout,
 		"stored export": mustReadFile(t, "testdata/format4/tree.json"),
 	}
 	unfoundedClaims := []string{
@@ -59,24 +59,24 @@ func TestPasteClaimsOnlyWhatItShows(t *testing.T) {
 }
 
 func TestPasteWithoutFaultsIsNotHealthy(t *testing.T) {
-	runOnTreeText(t, clitest.PastedWell, "check").
+	runOnTreeText(t, clitest.PastedHealthyLine, "check").
 		wantExit(exitUnknown).wantInStderr("a paste does not show whether the controller and brokers are working")
-	runOnTreeText(t, clitest.PastedWell, "audit").
+	runOnTreeText(t, clitest.PastedHealthyLine, "audit").
 		wantExit(exitOK).wantInStdout("Unknown: the other partitions in these topics.")
-	runOnTreeText(t, clitest.PastedWell, "topics describe --json").
+	runOnTreeText(t, clitest.PastedHealthyLine, "topics describe --json").
 		wantExit(exitOK).
 		wantInStdout(`"partition_count": null, "replication_factor": 2, "internal": false, "configs": null`)
 }
 
 func TestAuditFindsDeletionInPaste(t *testing.T) {
-	marked := strings.Replace(clitest.Pasted, "\n", "\tMarkedForDeletion: true\n", 1)
+	marked := strings.Replace(clitest.PastedDescription, "\n", "\tMarkedForDeletion: true\n", 1)
 	runOnTreeText(t, marked, "audit").wantExit(exitFound).wantInStdout("jobs is marked for deletion")
 }
 
 func TestTopicsDescribeOutputCanBePasted(t *testing.T) {
-	want := runOnTreeText(t, clitest.Pasted, "state --json").stdout
+	want := runOnTreeText(t, clitest.PastedDescription, "state --json").stdout
 	for _, line := range []string{"topics describe", "topics describe --json"} {
-		description := runOnTreeText(t, clitest.Pasted, line).stdout
+		description := runOnTreeText(t, clitest.PastedDescription, line).stdout
 		got := runOnTreeText(t, description, "state --json").stdout
 
 		// Only the name of the tool that printed the paste may differ.

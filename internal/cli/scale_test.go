@@ -33,7 +33,7 @@ const (
 func largeCluster() []server.Znode { return clusterOfSize(scaleTopics, scalePartitions) }
 
 func clusterOfSize(topics, partitions int) []server.Znode {
-	return clitest.ClusterWith(scaleBrokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
+	return clitest.ClusterZnodes(scaleBrokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
 		replicas := threeConsecutiveBrokers(int32(topic+partition), scaleBrokers)
 		return replicas, replicas[0] // the preferred replica leads
 	})

@@ -18,7 +18,7 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-// These tests cover the connection to ZooKeeper. clitest.ProxyTo serves a healthy cluster behind a proxy,
+// These tests cover the connection to ZooKeeper. clitest.StartZooKeeperProxy serves a healthy cluster behind a proxy,
 // and lets a test handle the start of each connection.
 
 // readFrame reads a packet, including its length. It returns nil on an error, and for the "srvr" command
@@ -37,7 +37,7 @@ func readFrame(c net.Conn) []byte {
 
 func TestDataWithoutQuorumIsNeverHealthy(t *testing.T) {
 	// Act like a server in read-only mode. The last byte of the connect request and response is that flag.
-	address := clitest.ProxyTo(t, func(conn, upstream net.Conn) net.Conn {
+	address := clitest.StartZooKeeperProxy(t, func(conn, upstream net.Conn) net.Conn {
 		hello := readFrame(conn)
 		if hello == nil || hello[len(hello)-1] != 1 { // the client does not accept a read-only session
 			return nil
@@ -82,7 +82,7 @@ func newSelfSignedCert(t *testing.T, dnsNames ...string) (tls.Certificate, strin
 func TestZooKeeperCertificateNameIsVerified(t *testing.T) {
 	// It is enough if one of several expected names matches.
 	cert, ca := newSelfSignedCert(t)
-	address := clitest.ProxyTo(t, func(conn, _ net.Conn) net.Conn {
+	address := clitest.StartZooKeeperProxy(t, func(conn, _ net.Conn) net.Conn {
 		return tls.Server(conn, &tls.Config{Certificates: []tls.Certificate{cert}})
 	})
 	got := runKstate(t, "check --zookeeper-tls-server-name zk0 --zookeeper-tls-server-name zk1",

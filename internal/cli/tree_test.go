@@ -35,7 +35,7 @@ func TestTreeFlagAcceptsExtractedBundle(t *testing.T) {
 func TestReplayOfTreeFileSuggestsAudit(t *testing.T) {
 	files := map[string]string{
 		"tree.json":    mustReadFile(t, writeThreeTopicTree(t)),
-		"describe.txt": clitest.PastedHead + clitest.PastedWell,
+		"describe.txt": clitest.PastedTopicLine + clitest.PastedHealthyLine,
 	}
 	t.Chdir(writeTempDir(t, files))
 

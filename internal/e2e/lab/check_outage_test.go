@@ -18,7 +18,7 @@ import (
 func newRackedTree() *state.File {
 	racks := map[int32]string{1: "a", 2: "a", 3: "b", 4: "c"}
 	replicas := [][]int32{{1, 2, 3}, {2, 4, 3}, {4}}
-	znodes := clitest.ClusterWith(int32(len(racks)), 1, len(replicas), func(_, partition int) ([]int32, int32) {
+	znodes := clitest.ClusterZnodes(int32(len(racks)), 1, len(replicas), func(_, partition int) ([]int32, int32) {
 		return replicas[partition], replicas[partition][0]
 	})
 	znodes = append(znodes, server.Znode{Path: model.ControllerPath, Data: clitest.ControllerData()})

@@ -8,7 +8,7 @@ import (
 
 // A saved context remembers its cluster, so it can't be used with another cluster's address.
 func TestContextRejectsAnotherCluster(t *testing.T) {
-	clitest.OwnContexts(t)
+	clitest.UseTempContexts(t)
 	saved := clitest.Launch(t, "lab", "--headless", "--brokers", "1")
 	other := clitest.Launch(t, "lab", "--headless", "--brokers", "1")
 	checkStdout(t, runKstate(t, "context save a --zookeeper", saved.Addr), clitest.ExitOK, "Saved")

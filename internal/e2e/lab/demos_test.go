@@ -52,7 +52,7 @@ func TestDemosExitQuietlyOnClosedPipe(t *testing.T) {
 
 	var stderr strings.Builder
 	cmd := exec.CommandContext(t.Context(), testBinary(t))
-	cmd.Env = append(os.Environ(), clitest.AsCommand+"=1")
+	cmd.Env = append(os.Environ(), clitest.RunAsKstateEnv+"=1")
 	cmd.Stdout = writer
 	cmd.Stderr = &stderr
 

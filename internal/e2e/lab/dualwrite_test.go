@@ -22,7 +22,7 @@ func TestZooKeeperIsTrustedOnlyWhileKRaftControllerWrites(t *testing.T) {
 
 	// With writes, it gives definite answers. Five of the shared examples are enough.
 	startKRaftWrites(t, store)
-	for _, example := range clitest.DuringMigration[:5] {
+	for _, example := range clitest.DualWriteCommands[:5] {
 		out := clitest.Kstate(t, append(example.Args, "--zookeeper", addr)...)
 		checkStdout(t, out, example.Code, example.Out)
 	}

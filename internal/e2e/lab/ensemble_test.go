@@ -18,7 +18,7 @@ func TestZooKeeperServerOutOfQuorumIsOnlyAWarning(t *testing.T) {
 			io.WriteString(client, "This ZooKeeper instance is not currently serving requests\n")
 		}
 	})
-	working := clitest.ProxyTo(t, func(client, _ net.Conn) net.Conn { return client })
+	working := clitest.StartZooKeeperProxy(t, func(client, _ net.Conn) net.Conn { return client })
 	both := notServing + "," + working
 
 	// The bad server is reported, but doesn't affect whether a broker may be stopped.

@@ -110,7 +110,7 @@ func writeTempFile(t *testing.T, name, content string) string {
 const uncreatablePath = "doc.go/x"
 
 // testBinary returns the path of the running test binary, which acts as kstate if the environment
-// variable clitest.AsCommand is set.
+// variable clitest.RunAsKstateEnv is set.
 func testBinary(t *testing.T) string {
 	t.Helper()
 	path, err := os.Executable()

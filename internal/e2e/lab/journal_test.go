@@ -101,7 +101,7 @@ func TestKilledControllerLeavesReplayableJournal(t *testing.T) {
 	journalFile := tempPath(t, "killed.journal")
 	cmd := exec.Command(testBinary(t),
 		"control", "--headless", "--zookeeper", addr, "--listener", "127.0.0.1:0", "--journal", journalFile)
-	cmd.Env = append(os.Environ(), clitest.AsCommand+"=1")
+	cmd.Env = append(os.Environ(), clitest.RunAsKstateEnv+"=1")
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}

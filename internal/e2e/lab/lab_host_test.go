@@ -141,7 +141,7 @@ func TestHostedLabIsNotMistakenForRealCluster(t *testing.T) {
 	if code := running.Wait(); code != clitest.ExitOK {
 		t.Errorf("got exit code %d, want %d", code, clitest.ExitOK)
 	}
-	if left := clitest.LabsAt(t, hostAddr); len(left) > 0 {
+	if left := clitest.LabChroots(t, hostAddr); len(left) > 0 {
 		t.Errorf("the lab left %v behind, want nothing", left)
 	}
 }

@@ -39,7 +39,7 @@ func startLaggingZooKeeper(t *testing.T) (addr string) {
 		return server.Verdict{}
 	}})
 
-	znodes := clitest.ClusterWith(3, 1, 1, func(_, _ int) (replicas []int32, leader int32) { return []int32{1, 2}, 0 })
+	znodes := clitest.ClusterZnodes(3, 1, 1, func(_, _ int) (replicas []int32, leader int32) { return []int32{1, 2}, 0 })
 	session, _ := store.CreateSession(time.Hour)
 	broker3AsController := model.EncodeController(2, 3, 1, -1)
 	znodes = append(znodes, server.Znode{Path: model.ControllerPath, Data: broker3AsController, Owner: session})

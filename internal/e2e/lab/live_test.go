@@ -21,11 +21,11 @@ func TestLiveStateMatchesTreeFileAndExport(t *testing.T) {
 
 			live := runKstate(t, "state --json --zookeeper", addr)
 			checkStdout(t, live, clitest.ExitOK, `{"mode": "observe", "source": "`+addr+`"`)
-			clitest.SameState(t, runKstate(t, "state --json --tree", clitest.Reports+name), live)
+			clitest.CheckSameState(t, runKstate(t, "state --json --tree", clitest.Reports+name), live)
 
 			exportFile := tempPath(t, "tree.json")
 			checkStderr(t, runKstate(t, "export", "--zookeeper", addr, "--out", exportFile), clitest.ExitOK, "znodes written")
-			clitest.SameState(t, live, runKstate(t, "state --json --tree", exportFile))
+			clitest.CheckSameState(t, live, runKstate(t, "state --json --tree", exportFile))
 		})
 	}
 }

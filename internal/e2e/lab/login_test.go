@@ -115,7 +115,7 @@ func startMutualTLSZooKeeper(t *testing.T, ca *testcert.Authority, cert, key str
 	if err != nil {
 		t.Fatal(err)
 	}
-	addr = clitest.ProxyTo(t, func(client, _ net.Conn) net.Conn {
+	addr = clitest.StartZooKeeperProxy(t, func(client, _ net.Conn) net.Conn {
 		return tls.Server(client, &tls.Config{
 			Certificates: []tls.Certificate{serverCert},
 			ClientAuth:   tls.RequireAndVerifyClientCert,
@@ -144,7 +144,7 @@ func TestUnusableJAASFile(t *testing.T) {
 		clitest.CheckNoPassword(t, "--jaas", out.Err)
 	})
 	t.Run("server without SASL", func(t *testing.T) {
-		login := clitest.ByPassword(clitest.DigestModule, "ann", clitest.Password)
+		login := clitest.PasswordLogin(clitest.DigestModule, "ann", clitest.Password)
 		out := runKstate(t, check, "--jaas", writeTempFile(t, "jaas.conf", "Client { "+login+"; };"))
 		checkStdout(t, out, clitest.ExitOK, "healthy")
 		checkContains(t, "stderr", out.Err, "it has no SASL")

@@ -70,7 +70,7 @@ func replaceInFile(t *testing.T, path, old, replacement string) {
 
 // runSample runs the commands of a documented session, and returns the session as it really went.
 func runSample(t *testing.T, scenario, documented string) string {
-	clitest.OwnContexts(t)
+	clitest.UseTempContexts(t)
 	addr := "no-lab"
 	if scenario != "none" {
 		addr = startSampleLab(t, scenario)

@@ -10,10 +10,10 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-// clitest.Pasted is output of "kafka-topics --describe" in which jobs-1 is offline, with broker 3 as its
+// clitest.PastedDescription is output of "kafka-topics --describe" in which jobs-1 is offline, with broker 3 as its
 // only ISR member. A lab that is built from that text must have the same problem.
 func TestLabStartsFromPastedTopicDescription(t *testing.T) {
-	pasted, err := paste.Read(strings.NewReader(clitest.Pasted))
+	pasted, err := paste.Read(strings.NewReader(clitest.PastedDescription))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -259,6 +259,6 @@ func newRestartScriptOnLab(t *testing.T, env ...string) (labCluster, restartScri
 	return cluster, restartScript{
 		kstate:  `exec "$TEST_BINARY" "$@"`,
 		restart: restart,
-		env:     append(env, "TEST_BINARY="+testBinary(t), clitest.AsCommand+"=1", "KSTATE_ZOOKEEPER="+cluster.addr()),
+		env:     append(env, "TEST_BINARY="+testBinary(t), clitest.RunAsKstateEnv+"=1", "KSTATE_ZOOKEEPER="+cluster.addr()),
 	}
 }

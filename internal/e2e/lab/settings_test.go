@@ -16,7 +16,7 @@ import (
 // With Kafka's default setting, the deletion in this tree would be waiting for a broker instead.
 func TestWatchUsesGivenSettings(t *testing.T) {
 	t.Parallel()
-	clitest.EachWayToGive(t, "delete.topic.enable=false", func(t *testing.T, flags ...string) {
+	clitest.RunWithConfigFlags(t, "delete.topic.enable=false", func(t *testing.T, flags ...string) {
 		addr := clitest.Serve(t, labtest.LoadTree(t, clitest.Testdata+"promised/stuck.json"))
 
 		watch := clitest.StartRedirected(t, append([]string{"watch", "--zookeeper", addr}, flags...)...)

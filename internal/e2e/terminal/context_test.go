@@ -33,7 +33,7 @@ func setClusterID(cluster *labtest.Lab, id string) {
 // respect both. The steps build on one another, and use the contexts prod (read-only) and rw.
 func TestContextGuardsItsCluster(t *testing.T) {
 	const createTopic = "topics create --topic new --replica-assignment 1 --yes "
-	clitest.OwnContexts(t)
+	clitest.UseTempContexts(t)
 	cluster, addr := startCluster(t)
 	clusterID := cluster.Cluster().ClusterID()
 

@@ -80,7 +80,7 @@ func mustParsePID(t testing.TB, text string) int {
 	return pid
 }
 
-// testBinary returns the path of the test binary, which acts as kstate if clitest.AsCommand is set.
+// testBinary returns the path of the test binary, which acts as kstate if clitest.RunAsKstateEnv is set.
 func testBinary(t *testing.T) string {
 	t.Helper()
 	path, err := os.Executable()

@@ -17,7 +17,7 @@ import (
 func TestManualCommandsWork(t *testing.T) {
 	for _, page := range []string{"README.md", "docs/tour.md", "docs/examples/README.md"} {
 		t.Run(page, func(t *testing.T) {
-			clitest.OwnContexts(t)
+			clitest.UseTempContexts(t)
 			_, addr := startCluster(t)
 			t.Setenv("KSTATE_ZOOKEEPER", addr) // for a sentence that names only the command
 			examples := newExampleReplacer(t, addr)
@@ -49,7 +49,7 @@ func newExampleReplacer(t *testing.T, addr string) *strings.Replacer {
 	if err := os.WriteFile(properties, []byte("broker.id=1\nzookeeper.connect="+addr+"\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	jaas := "Client { " + clitest.ByPassword(clitest.DigestModule, "ann", clitest.Password) + "; };"
+	jaas := "Client { " + clitest.PasswordLogin(clitest.DigestModule, "ann", clitest.Password) + "; };"
 	brokerLog := clitest.Testdata + "answers/412-broker-stops-with-a-failed-directory.log"
 	zooKeeperData := clitest.ProjectRoot + "internal/debug/replay/testdata/kafka-3.9.2/zookeeper"
 

@@ -17,7 +17,7 @@ import (
 // openWrapped runs kstate through a command such as env, which gets the program as its last argument.
 func openWrapped(t *testing.T, wrapper ...string) *clitest.Pane {
 	pane := clitest.OpenPane(t, 120, 150, "version") // only to get a pane, whose command is then replaced
-	respawn := []string{"respawn-pane", "-k", "env", clitest.AsCommand + "=1"}
+	respawn := []string{"respawn-pane", "-k", "env", clitest.RunAsKstateEnv + "=1"}
 	pane.Tmux(slices.Concat(respawn, wrapper, []string{testBinary(t)})...)
 	return pane
 }

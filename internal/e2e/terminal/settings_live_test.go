@@ -25,7 +25,7 @@ func TestDashboardsUseGivenSettings(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.mode, func(t *testing.T) {
 			t.Parallel()
-			clitest.EachWayToGive(t, "min.insync.replicas=3", func(t *testing.T, settingFlags ...string) {
+			clitest.RunWithConfigFlags(t, "min.insync.replicas=3", func(t *testing.T, settingFlags ...string) {
 				addr := clitest.Serve(t, labtest.LoadTree(t, clitest.TreeFile(t, "two-of-three-in-sync")))
 				args := slices.Concat([]string{tt.mode, "--zookeeper", addr}, tt.modeFlags(t), settingFlags)
 

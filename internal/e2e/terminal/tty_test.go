@@ -32,7 +32,7 @@ func openShell(t *testing.T, env ...string) *clitest.Pane {
 	clitest.NeedTmux(t)
 	pane := &clitest.Pane{T: t, Socket: fmt.Sprintf("kstate-shell-%d-%d", os.Getpid(), time.Now().UnixNano())}
 	newSession := []string{"-f", os.DevNull, "new-session", "-d", "-x", "80", "-y", "24"}
-	baseEnv := []string{"env", clitest.AsCommand + "=1", "TERM=xterm-256color", "PS1=$ ", "KSTATE=" + testBinary(t)}
+	baseEnv := []string{"env", clitest.RunAsKstateEnv + "=1", "TERM=xterm-256color", "PS1=$ ", "KSTATE=" + testBinary(t)}
 	pane.Tmux(slices.Concat(newSession, baseEnv, env, []string{"sh"})...)
 	t.Cleanup(func() {
 		if t.Failed() {

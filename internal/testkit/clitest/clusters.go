@@ -61,10 +61,10 @@ func PlainClusterTopic(t *testing.T) (name, markerPath string) {
 	return "", ""
 }
 
-// ProxyTo serves a healthy cluster's znodes behind a proxy, and returns the proxy's address with the
+// StartZooKeeperProxy serves a healthy cluster's znodes behind a proxy, and returns the proxy's address with the
 // chroot. For each client, intercept gets both connections before anything is relayed. It returns the
 // client connection to use, which it may wrap, or nil to hang up.
-func ProxyTo(t *testing.T, intercept func(client, server net.Conn) net.Conn) string {
+func StartZooKeeperProxy(t *testing.T, intercept func(client, server net.Conn) net.Conn) string {
 	tree := labtest.LoadTree(t, TreeFile(t, "52"))
 	zooKeeperAddr := Serve(t, tree)
 

@@ -4,9 +4,9 @@ package clitest
 // brokers are in KRaft mode, and two of them have died.
 var DualWrite = Testdata + "trees/dual-write.json"
 
-// DuringMigration lists commands to run on DualWrite, with their expected results. kstate can trust
+// DualWriteCommands lists commands to run on DualWrite, with their expected results. kstate can trust
 // ZooKeeper only while the KRaft controller writes to it. Otherwise it must report the state as unknown.
-var DuringMigration = []struct {
+var DualWriteCommands = []struct {
 	Args    []string
 	Code    int    // the exit code during dual write
 	Out     string // part of the output during dual write

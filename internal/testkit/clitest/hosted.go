@@ -19,8 +19,8 @@ import (
 // A hosted lab is a simulated cluster that keeps its znodes on an external ZooKeeper, in a chroot of its
 // own, instead of on the embedded one. These helpers run hosted labs on the given servers.
 
-// LabsAt returns the names of the chroots that labs have created on a ZooKeeper.
-func LabsAt(t *testing.T, servers string) []string {
+// LabChroots returns the names of the chroots that labs have created on a ZooKeeper.
+func LabChroots(t *testing.T, servers string) []string {
 	client := dialFirst(t, servers)
 	client.Sync("/")
 	names, _, err := client.Children("/")
@@ -38,7 +38,7 @@ func dialFirst(t *testing.T, servers string) *zk.Conn {
 
 func checkNoLabsLeft(t *testing.T, servers string) {
 	t.Helper()
-	if left := LabsAt(t, servers); len(left) > 0 {
+	if left := LabChroots(t, servers); len(left) > 0 {
 		t.Errorf("labs left their chroots behind: %v", left)
 	}
 }

@@ -16,8 +16,8 @@ const (
 	JaasOption     = "-Djava.security.auth.login.config="
 )
 
-// ByPassword returns a JAAS login module that logs in with a user name and password.
-func ByPassword(module, user, password string) string {
+// PasswordLogin returns a JAAS login module that logs in with a user name and password.
+func PasswordLogin(module, user, password string) string {
 	return fmt.Sprintf(`%s username="%s" password="%s"`, module, user, password)
 }
 

@@ -61,7 +61,7 @@ func OpenPane(t testing.TB, width, height int, args ...string) *Pane {
 		t.Fatal(err)
 	}
 	newSession := []string{"-f", config, "new-session", "-d", "-x", strconv.Itoa(width), "-y", strconv.Itoa(height)}
-	kstate := []string{"env", AsCommand + "=1", "TERM=xterm-256color", testBinary}
+	kstate := []string{"env", RunAsKstateEnv + "=1", "TERM=xterm-256color", testBinary}
 	p.Tmux(slices.Concat(newSession, kstate, args)...)
 	t.Cleanup(func() {
 		if t.Failed() {

@@ -49,9 +49,9 @@ func MustReadFile(t *testing.T, path string) []byte {
 	return data
 }
 
-// OwnContexts gives the test its own file of kstate contexts, and returns its path. It sets an
+// UseTempContexts gives the test its own file of kstate contexts, and returns its path. It sets an
 // environment variable, so the test can't be parallel.
-func OwnContexts(t *testing.T) (path string) {
+func UseTempContexts(t *testing.T) (path string) {
 	dir := t.TempDir()
 	t.Setenv("XDG_CONFIG_HOME", dir)
 	return filepath.Join(dir, "kstate", "contexts.json")

@@ -81,9 +81,9 @@ func newProcess(t testing.TB, args []string) *Process {
 	}
 
 	p := &Process{t: t, Cmd: exec.Command(testBinary, args...), done: make(chan error, 1)}
-	p.Cmd.Env = append(os.Environ(), AsCommand+"=1")
+	p.Cmd.Env = append(os.Environ(), RunAsKstateEnv+"=1")
 	if system.IsWindows {
-		p.Cmd.Env = append(p.Cmd.Env, AsCommand+"="+untilEndOfInput)
+		p.Cmd.Env = append(p.Cmd.Env, RunAsKstateEnv+"="+untilEndOfInput)
 		p.stdin, err = p.Cmd.StdinPipe()
 		if err != nil {
 			t.Fatal(err)

@@ -22,23 +22,23 @@ type RunFunc func(ctx context.Context, args []string, in io.Reader, out, errs io
 // Execute is cli.Run. RunTests sets it.
 var Execute RunFunc
 
-// AsCommand names an environment variable. If it is 1, the test binary runs as kstate instead of running
+// RunAsKstateEnv names an environment variable. If it is 1, the test binary runs as kstate instead of running
 // tests. That is how tests start kstate in a process of its own.
-const AsCommand = "KSTATE_TEST_AS_COMMAND"
+const RunAsKstateEnv = "KSTATE_TEST_AS_COMMAND"
 
-// untilEndOfInput is a value of AsCommand for Windows, where a test cannot send SIGTERM. The end of
+// untilEndOfInput is a value of RunAsKstateEnv for Windows, where a test cannot send SIGTERM. The end of
 // standard input then interrupts kstate instead.
 const untilEndOfInput = "until-end-of-input"
 
-// PeakTo names an environment variable that holds a path. When a test binary that runs as kstate exits,
+// PeakMemoryFileEnv names an environment variable that holds a path. When a test binary that runs as kstate exits,
 // it writes its peak memory use in MB to that file.
-const PeakTo = "KSTATE_TEST_PEAK_TO"
+const PeakMemoryFileEnv = "KSTATE_TEST_PEAK_TO"
 
-// RunTests is the body of a TestMain. It runs either the tests, or kstate itself (see AsCommand). The
+// RunTests is the body of a TestMain. It runs either the tests, or kstate itself (see RunAsKstateEnv). The
 // caller passes cli.Main and cli.Run, because package cli's own tests could not use this package if it
 // imported cli.
 func RunTests(m *testing.M, main func(commit string) int, run RunFunc) {
-	switch os.Getenv(AsCommand) {
+	switch os.Getenv(RunAsKstateEnv) {
 	case "1":
 		term.Scripted = true
 		go crashOnDemand()
@@ -78,7 +78,7 @@ func runIsolated(m *testing.M) int {
 }
 
 func reportPeak() {
-	file := os.Getenv(PeakTo)
+	file := os.Getenv(PeakMemoryFileEnv)
 	if file == "" {
 		return
 	}

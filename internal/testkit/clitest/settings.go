@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// EachWayToGive runs test in two parallel subtests, with the flags that give kstate a broker config:
+// RunWithConfigFlags runs test in two parallel subtests, with the flags that give kstate a broker config:
 // once in a --properties file, and once with --override. setting is "name=value".
-func EachWayToGive(t *testing.T, setting string, test func(t *testing.T, flags ...string)) {
+func RunWithConfigFlags(t *testing.T, setting string, test func(t *testing.T, flags ...string)) {
 	file := filepath.Join(t.TempDir(), "server.properties")
 	if err := os.WriteFile(file, []byte("broker.id=1000\n"+setting+"\n"), 0o600); err != nil {
 		t.Fatal(err)

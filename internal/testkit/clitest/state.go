@@ -73,9 +73,9 @@ func HasOnline(st *ClusterState, partitions, replicas int) bool {
 	return st.Counts.Partitions["OnlinePartition"] == partitions && st.Counts.Replicas["OnlineReplica"] == replicas
 }
 
-// SameState checks that two outputs of kstate state --json describe the same cluster, such as a live
+// CheckSameState checks that two outputs of kstate state --json describe the same cluster, such as a live
 // cluster and its tree file.
-func SameState(t *testing.T, a, b Output) {
+func CheckSameState(t *testing.T, a, b Output) {
 	t.Helper()
 	first := normalizeState(t, a)
 	second := normalizeState(t, b)

@@ -56,8 +56,8 @@ func LoadReport(t *testing.T, name string) *state.File {
 // Output of kafka-topics.sh --describe, as an operator would paste it. The topic jobs has one healthy
 // partition and one offline partition.
 const (
-	PastedHead    = "Topic: jobs\tPartitionCount: 2\tReplicationFactor: 2\tConfigs: min.insync.replicas=2\n"
-	PastedWell    = "\tTopic: jobs\tPartition: 0\tLeader: 1\tReplicas: 2,1\tIsr: 1,2\n"
-	pastedOffline = "\tTopic: jobs\tPartition: 1\tLeader: none\tReplicas: 3,1\tIsr: 3\n"
-	Pasted        = PastedHead + PastedWell + pastedOffline
+	PastedTopicLine   = "Topic: jobs\tPartitionCount: 2\tReplicationFactor: 2\tConfigs: min.insync.replicas=2\n"
+	PastedHealthyLine = "\tTopic: jobs\tPartition: 0\tLeader: 1\tReplicas: 2,1\tIsr: 1,2\n"
+	pastedOffline     = "\tTopic: jobs\tPartition: 1\tLeader: none\tReplicas: 3,1\tIsr: 3\n"
+	PastedDescription = PastedTopicLine + PastedHealthyLine + pastedOffline
 )

@@ -7,9 +7,9 @@ import (
 	"kstate/model"
 )
 
-// ClusterWith returns the znodes of a cluster without /controller, parents first. place chooses each
+// ClusterZnodes returns the znodes of a cluster without /controller, parents first. place chooses each
 // partition's replicas and leader. All replicas are in sync.
-func ClusterWith(
+func ClusterZnodes(
 	brokers int32, topics, partitions int, place func(topic, partition int) (replicas []int32, leader int32),
 ) []server.Znode {
 	znodes := []server.Znode{

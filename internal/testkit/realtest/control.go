@@ -47,7 +47,7 @@ func TakeControl(t testing.TB, cluster *realkafka.Cluster, args ...string) *Cont
 		"--state-change-log", c.Log,
 	}
 	c.cmd = exec.Command(testBinary, append(baseArgs, args...)...)
-	c.cmd.Env = append(os.Environ(), clitest.AsCommand+"=1")
+	c.cmd.Env = append(os.Environ(), clitest.RunAsKstateEnv+"=1")
 	c.cmd.Stderr = &c.Errs
 	c.cmd.Stdout = &bytes.Buffer{}
 	if err := c.cmd.Start(); err != nil {

@@ -42,7 +42,7 @@ func (s *SecuredSetup) Digest(brokerSections ...string) {
 	s.ZooKeeper["authProvider.sasl"] = clitest.SaslProvider
 	s.ZooKeeperOptions = []string{clitest.JaasOption + s.JAAS("zk.jaas", "Server", users)}
 
-	login := clitest.ByPassword(clitest.DigestModule, "kafka", LoginSecret)
+	login := clitest.PasswordLogin(clitest.DigestModule, "kafka", LoginSecret)
 	s.Broker["zookeeper.set.acl"] = "true"
 	s.BrokerJAAS = s.JAAS("kafka.jaas", append(brokerSections, "Client", login)...)
 	s.BrokerOptions = []string{clitest.JaasOption + s.BrokerJAAS}
@@ -54,7 +54,7 @@ func (s *SecuredSetup) Digest(brokerSections ...string) {
 // Required makes ZooKeeper reject clients that don't log in with DIGEST-MD5, and secures the broker
 // with SASL/PLAIN. The operator passes both logins with --jaas.
 func (s *SecuredSetup) Required() {
-	login := clitest.ByPassword(plainModule, "kafka", LoginSecret)
+	login := clitest.PasswordLogin(plainModule, "kafka", LoginSecret)
 	serverLogin := fmt.Sprintf(`%s user_kafka="%s"`, login, LoginSecret)
 	s.Digest("KafkaServer", serverLogin, "KafkaClient", login)
 	s.ZooKeeper["sessionRequireClientSASLAuth"] = "true"
@@ -70,7 +70,7 @@ func (s *SecuredSetup) Required() {
 
 // Scram secures the broker with SCRAM-SHA-512 over TLS, and leaves ZooKeeper open.
 func (s *SecuredSetup) Scram() {
-	login := clitest.ByPassword(scramModule, "kafka", LoginSecret) + ";"
+	login := clitest.PasswordLogin(scramModule, "kafka", LoginSecret) + ";"
 
 	s.Protocol = "SASL_SSL"
 	s.Broker = s.makeStores("PKCS12", false)

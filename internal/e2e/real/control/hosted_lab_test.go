@@ -37,7 +37,7 @@ func TestRealHostedLabsBesideKafka(t *testing.T) {
 	second.terminate()
 
 	checkLabsWroteOnlyInChroots(t, server, kafkaSessions, []string{firstChroot, secondChroot})
-	if left := clitest.LabsAt(t, server.Addr); len(left) > 0 {
+	if left := clitest.LabChroots(t, server.Addr); len(left) > 0 {
 		t.Errorf("got chroots %v after the labs exited, want none", left)
 	}
 	orders.waitForNewAcks()

@@ -168,7 +168,7 @@ func logCostOfReadingCommands(b *testing.B, sim *simulatedCluster) {
 	for _, name := range []string{"state", "audit", "check"} {
 		peakFile := filepath.Join(b.TempDir(), "peak")
 		cmd := kstateCommand(b, name, "--json", "--zookeeper", sim.connect())
-		cmd.Env = append(cmd.Env, clitest.PeakTo+"="+peakFile)
+		cmd.Env = append(cmd.Env, clitest.PeakMemoryFileEnv+"="+peakFile)
 
 		start := time.Now()
 		output, err := cmd.Output()
@@ -197,6 +197,6 @@ func kstateCommand(b *testing.B, args ...string) *exec.Cmd {
 		b.Fatal(err)
 	}
 	cmd := exec.Command(self, args...)
-	cmd.Env = append(os.Environ(), clitest.AsCommand+"=1")
+	cmd.Env = append(os.Environ(), clitest.RunAsKstateEnv+"=1")
 	return cmd
 }

@@ -36,7 +36,7 @@ func startSecuredMigration(t *testing.T) *securedMigration {
 
 	// ZooKeeper accepts a DIGEST-MD5 login.
 	serverJAAS := setup.JAAS("zookeeper.jaas", "Server", clitest.DigestModule+` user_kafka="`+realtest.LoginSecret+`"`)
-	clientLogin := clitest.ByPassword(clitest.DigestModule, "kafka", realtest.LoginSecret)
+	clientLogin := clitest.PasswordLogin(clitest.DigestModule, "kafka", realtest.LoginSecret)
 	clientJAAS := setup.JAAS("kafka.jaas", "Client", clientLogin)
 	zooKeeper := realkafka.StartZooKeeper(t, setup.Jars.With(clitest.JaasOption+serverJAAS),
 		map[string]string{"authProvider.1": clitest.SaslProvider})

@@ -31,10 +31,10 @@ func TestRealDigestLoginFailuresAreExplained(t *testing.T) {
 			setup.ZooKeeperOptions = append(setup.ZooKeeperOptions, "-Dfile.encoding=UTF-8")
 			c := startZooKeeperWithTopic(t, setup)
 
-			nonASCII := clitest.ByPassword(clitest.DigestModule, "ann", "päss")
+			nonASCII := clitest.PasswordLogin(clitest.DigestModule, "ann", "päss")
 			checkLoginWorks(setup, "non-ASCII password", c.Connect, nonASCII)
 
-			wrongPassword := clitest.ByPassword(clitest.DigestModule, "kafka", realtest.LoginSecret+"x")
+			wrongPassword := clitest.PasswordLogin(clitest.DigestModule, "kafka", realtest.LoginSecret+"x")
 			checkLoginFails(setup, c.Connect, wrongPassword, "as kafka with DIGEST-MD5", "the password is wrong")
 
 			// A valid Kerberos login is the wrong mechanism for this server.
@@ -58,7 +58,7 @@ func TestRealKerberosLoginFailuresAreExplained(t *testing.T) {
 	checkLoginWorks(setup, "empty ticket cache and a keytab", c.Connect, brokerLogin+" useTicketCache=true")
 
 	// A password is the wrong mechanism for this server.
-	digestLogin := clitest.ByPassword(clitest.DigestModule, "kafka", realtest.LoginSecret)
+	digestLogin := clitest.PasswordLogin(clitest.DigestModule, "kafka", realtest.LoginSecret)
 	checkLoginFails(setup, c.Connect, digestLogin, "probably wants Kerberos")
 
 	// A password change invalidates a keytab, until the new key is added to it.
