@@ -46,7 +46,7 @@ func runOnStandby(t *testing.T, l *labtest.Lab, operate func(*app.Control)) {
 func TestQuittingOnStandbyLeavesControllerInPlace(t *testing.T) {
 	t.Parallel()
 	l := labtest.Start(t, lab.Options{Brokers: 3})
-	l.Up()
+	l.AwaitDefaultTopics()
 	store := l.Cluster().Store()
 	before, _ := store.Exists(model.ControllerPath)
 	if before.Czxid == 0 {
@@ -63,7 +63,7 @@ func TestSteppingDownInterruptsBatches(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
 	topic := model.CreateTopic{Topic: "t", Assignment: [][]int32{{1, 2}, {1, 2}}}
 	l := labtest.Start(t, lab.Options{Brokers: 2, Topics: []model.CreateTopic{topic}})
-	l.Online(2, 4)
+	l.AwaitOnline(2, 4)
 
 	runOnStandby(t, l, func(control *app.Control) {
 		// Start to move two leaders off broker 1, with a long pause after the first.

@@ -69,7 +69,7 @@ func TestSteppingThroughDeletionShowsEveryState(t *testing.T) {
 	t.Parallel()
 	const maxSteps = 2000
 	l := labtest.Start(t, lab.Options{Brokers: 3})
-	l.Up()
+	l.AwaitDefaultTopics()
 	deletions := watchOrdersDeletions(l)
 	l.Pause()
 	l.Do(model.DeleteTopic{Topic: "orders"})
@@ -86,7 +86,7 @@ func TestSteppingThroughDeletionShowsEveryState(t *testing.T) {
 		if steps > maxSteps {
 			t.Fatalf("the deletion has not ended after %d steps", maxSteps)
 		}
-		frame := l.Held()
+		frame := l.AwaitPendingStep()
 		states.record(frame.View)
 		if mark, ok := frame.At.(*model.Mark); ok {
 			setChanges = append(setChanges, mark.String())
@@ -123,16 +123,16 @@ func TestSteppingThroughDeletionShowsEveryState(t *testing.T) {
 
 	// The other topics stay online.
 	l.Continue()
-	l.Online(3, 6)
+	l.AwaitOnline(3, 6)
 }
 
 func TestDeletionWaitsForDeadBroker(t *testing.T) {
 	t.Parallel()
 	l := labtest.Start(t, lab.Options{Brokers: 3})
-	l.Up()
+	l.AwaitDefaultTopics()
 
 	// The six replicas on the live brokers are deleted, but the three on broker 3 hold up the topic.
-	l.Cut(3)
+	l.KillAndExpire(3)
 	l.Do(model.DeleteTopic{Topic: "orders"})
 	frame := l.Await("the deletion is blocked", func(f *model.Frame) bool {
 		blocked := f.View.TopicsIneligibleForDeletion.Has("orders") && labtest.Idle(f)
@@ -148,7 +148,7 @@ func TestDeletionWaitsForDeadBroker(t *testing.T) {
 	checkEqual(t, "deletion marker exists", znodeExists(l, model.DeleteTopicPath("orders")), true)
 
 	// The deletion finishes when the broker returns.
-	l.Back(3)
+	l.RestartBroker(3)
 	frame = awaitDeletion(l, "orders")
 
 	for _, path := range ordersZnodes() {
@@ -156,20 +156,20 @@ func TestDeletionWaitsForDeadBroker(t *testing.T) {
 	}
 	checkEqual(t, "topics to be deleted", frame.View.TopicsToBeDeleted.Len(), 0)
 	checkEqual(t, "topics ineligible for deletion", frame.View.TopicsIneligibleForDeletion.Len(), 0)
-	l.Online(3, 6) // the other topics
+	l.AwaitOnline(3, 6) // the other topics
 }
 
 func TestReturningBrokerDeletesItsReplica(t *testing.T) {
 	t.Parallel()
 	l := labtest.Start(t, lab.Options{Brokers: 3})
-	l.Up()
-	l.Cut(2)
+	l.AwaitDefaultTopics()
+	l.KillAndExpire(2)
 	l.Do(model.DeleteTopic{Topic: "clicks"}) // it is on brokers 1 and 2
 	l.Await("the deletion is blocked", func(f *model.Frame) bool {
 		return f.View.TopicsIneligibleForDeletion.Has("clicks") && labtest.Idle(f)
 	})
 
-	l.Back(2)
+	l.RestartBroker(2)
 	awaitDeletion(l, "clicks")
 
 	for _, id := range []int32{1, 2} {
@@ -181,7 +181,7 @@ func TestReturningBrokerDeletesItsReplica(t *testing.T) {
 
 func TestMarkerFromZooKeeperClientDeletesTopic(t *testing.T) {
 	l := labtest.Start(t, lab.Options{Brokers: 3})
-	l.Up()
+	l.AwaitDefaultTopics()
 	client := labtest.Client(t, l.Cluster().Addr())
 	deletions := watchOrdersDeletions(l)
 

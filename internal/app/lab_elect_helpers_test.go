@@ -20,7 +20,7 @@ type electionLab struct{ *labtest.Lab }
 // startElectionLab starts a lab and waits until its default topics are online.
 func startElectionLab(t *testing.T, brokers int) electionLab {
 	l := electionLab{labtest.StartWithScreen(t, lab.Options{Brokers: brokers})}
-	l.Up()
+	l.AwaitDefaultTopics()
 	return l
 }
 
@@ -31,8 +31,8 @@ func partitionScope(tp model.TopicPartition) model.Scope {
 // restartBroker crashes and restarts a broker, so that it loses its leaderships.
 func (l electionLab) restartBroker(id int32) {
 	l.T.Helper()
-	l.Cut(id)
-	l.Back(id)
+	l.KillAndExpire(id)
+	l.RestartBroker(id)
 }
 
 // awaitISR waits until the ISR of tp has the given sorted members, and the controller has settled.
@@ -42,7 +42,7 @@ func (l electionLab) awaitISR(tp model.TopicPartition, want []int32) {
 		current := f.View.Leadership(tp)
 		return current != nil && slices.Equal(slices.Sorted(slices.Values(current.ISR)), want) && labtest.Idle(f)
 	})
-	l.Settled()
+	l.AwaitSettled()
 }
 
 // preview returns the predicted result of an election, without running it.
@@ -176,8 +176,8 @@ func (l electionLab) checkElects(strategy model.Strategy, tp model.TopicPartitio
 			return found && replica.Leader == want.leader && replica.LeaderEpoch >= leaderEpoch
 		})
 	}
-	l.Settled()
-	checkEqual(t, "brokers that received LeaderAndIsr", l.ToldOf(earlierEvents, tp, leaderEpoch), want.sentTo)
+	l.AwaitSettled()
+	checkEqual(t, "brokers that received LeaderAndIsr", l.LeaderAndISRRecipients(earlierEvents, tp, leaderEpoch), want.sentTo)
 }
 
 // checkSkips previews and runs an election that must leave tp unchanged, for the given reason.
@@ -189,7 +189,7 @@ func (l electionLab) checkSkips(strategy model.Strategy, tp model.TopicPartition
 	l.Await("no replica is about to join the ISR", func(f *model.Frame) bool {
 		return labtest.Idle(f) && !isrWillExpand(f.View, tp)
 	})
-	l.Settled()
+	l.AwaitSettled()
 	before := l.State(tp)
 
 	predicted := l.preview(strategy, partitionScope(tp)).Results[0]

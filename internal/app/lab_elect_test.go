@@ -24,10 +24,10 @@ func TestPreferredElection(t *testing.T) {
 	t.Parallel()
 	l := startElectionLab(t, 3)
 
-	l.Cut(1)
+	l.KillAndExpire(1)
 	l.checkSkips(model.PreferredStrategy, orders0, model.ErrPreferredLeaderNotAvailable)
 
-	l.Back(1)
+	l.RestartBroker(1)
 	l.awaitISR(orders0, allThreeBrokers)
 	isr := l.State(orders0).ISR
 	l.checkElects(model.PreferredStrategy, orders0, wantElection{leader: 1, isr: isr, sentTo: allThreeBrokers})
@@ -41,9 +41,9 @@ func TestPreferredElection(t *testing.T) {
 func (l electionLab) takeClicksOffline() {
 	l.T.Helper()
 	l.awaitISR(clicks0, []int32{1, 2})
-	l.Cut(2)
-	l.Cut(1)
-	view := l.Back(2).View
+	l.KillAndExpire(2)
+	l.KillAndExpire(1)
+	view := l.RestartBroker(2).View
 
 	mustEqual(l.T, "state of clicks-0", view.PartitionState(clicks0), model.OfflinePartition)
 	mustEqual(l.T, "leader of clicks-0", view.Leadership(clicks0).Leader, model.NoLeader)
@@ -98,7 +98,7 @@ func TestReassignElection(t *testing.T) {
 	l.Await("the reassignment is under way", func(f *model.Frame) bool {
 		return f.View.IsBeingReassigned(unclean0) && labtest.Idle(f)
 	})
-	l.Settled()
+	l.AwaitSettled()
 
 	// The first target replica that is in sync wins. Broker 2 is being removed, so it gets no request.
 	l.checkElects(model.ReassignStrategy, unclean0, wantElection{leader: 3, isr: []int32{2, 3}, sentTo: []int32{3, 4}})
@@ -153,7 +153,7 @@ func TestControlledShutdownElection(t *testing.T) {
 
 	// When no broker is shutting down, the first replica wins and the ISR stays the same.
 	l.Await("broker 1 is gone", func(f *model.Frame) bool { return f.View.Broker(1) == nil && labtest.Idle(f) })
-	l.Back(1)
+	l.RestartBroker(1)
 	l.awaitISR(orders0, allThreeBrokers)
 	l.checkElects(strategy, orders0, wantElection{leader: 1, isr: l.State(orders0).ISR, sentTo: allThreeBrokers})
 }
@@ -189,7 +189,7 @@ func TestElectionScopes(t *testing.T) {
 	l.Do(model.DeleteTopic{Topic: "unclean"})
 	awaitDeletion(l.Lab, "unclean")
 	unknownScope := partitionScope(model.TP("nosuch", 7))
-	if notice := l.Ask(model.RunElection{Strategy: strategy, Scope: unknownScope}); notice.Level != model.Info {
+	if notice := l.Try(model.RunElection{Strategy: strategy, Scope: unknownScope}); notice.Level != model.Info {
 		t.Errorf("election of an unknown partition: got %s %q, want level %s", notice.Level, notice.Text, model.Info)
 	}
 	wantErrors = []model.KafkaError{model.ErrUnknownTopicOrPartition}
@@ -210,7 +210,7 @@ func TestPreferredElectionUsesElectLeadersExceptInScenarios(t *testing.T) {
 	t.Parallel()
 	const wantNotice = "1 leader changed: broker 1 now leads orders-0"
 	l := labtest.Start(t, lab.Options{Brokers: 3})
-	l.Up()
+	l.AwaitDefaultTopics()
 
 	tests := []struct {
 		stage     script.Stage
@@ -220,8 +220,8 @@ func TestPreferredElectionUsesElectLeadersExceptInScenarios(t *testing.T) {
 		{debugger.ScenarioStage{Session: l.Session()}, "OperatorElection"},
 	}
 	for _, tt := range tests {
-		l.Cut(1)
-		l.Back(1)
+		l.KillAndExpire(1)
+		l.RestartBroker(1)
 		before := l.Await("broker 1 is in sync", func(f *model.Frame) bool {
 			return slices.Contains(f.View.Partition(orders0).ISR(), 1)
 		})
@@ -234,7 +234,7 @@ func TestPreferredElectionUsesElectLeadersExceptInScenarios(t *testing.T) {
 			return slices.ContainsFunc(f.Notices, isResult)
 		})
 
-		events := labtest.Steps[*model.Begin](&after, labtest.Records(&before))
+		events := labtest.Steps[*model.Begin](&after, labtest.LastPosition(&before))
 		isWanted := func(begin *model.Begin) bool { return strings.HasPrefix(begin.Event.Event.String(), tt.wantEvent) }
 		if !slices.ContainsFunc(events, isWanted) {
 			t.Errorf("got events %v, want %s among them", events, tt.wantEvent)

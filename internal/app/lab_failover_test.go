@@ -24,8 +24,8 @@ func awaitReelection(l *labtest.Lab, oldEpoch int32) model.Frame {
 
 func TestDeletingControllerZnodeCausesFailover(t *testing.T) {
 	l := labtest.Start(t, lab.Options{Brokers: 3})
-	before := l.Up()
-	from := labtest.Records(&before)
+	before := l.AwaitDefaultTopics()
+	from := labtest.LastPosition(&before)
 
 	client := labtest.Client(t, l.Cluster().Addr())
 	must(t, client.Delete(model.ControllerPath, server.AnyVersion))
@@ -50,17 +50,17 @@ func TestDeletingControllerZnodeCausesFailover(t *testing.T) {
 			t.Errorf("the history of the failover lacks %q:\n%s", want, &history)
 		}
 	}
-	l.Online(defaultPartitions, defaultReplicas)
+	l.AwaitOnline(defaultPartitions, defaultReplicas)
 }
 
 func TestControllerRecoversFromRepeatedSessionExpiry(t *testing.T) {
 	t.Parallel()
 	l := labtest.Start(t, lab.Options{Brokers: 3})
-	l.Up()
+	l.AwaitDefaultTopics()
 	store := l.Cluster().Store()
 
 	for range 2 {
-		before := l.Settled()
+		before := l.AwaitSettled()
 		stat, code := store.Exists(model.ControllerPath)
 		mustEqual(t, "result of looking up /controller", code, server.OK)
 		if !store.Expire(stat.EphemeralOwner) {
@@ -69,24 +69,24 @@ func TestControllerRecoversFromRepeatedSessionExpiry(t *testing.T) {
 		after := awaitReelection(l, before.Controller.Epoch)
 
 		var events []string
-		for _, end := range labtest.Steps[*model.End](&after, labtest.Records(&before)) {
+		for _, end := range labtest.Steps[*model.End](&after, labtest.LastPosition(&before)) {
 			events = append(events, end.Event.Event.String())
 		}
 		i := slices.Index(events, "Expire")
 		if i < 0 || i+1 == len(events) || events[i+1] != "RegisterBrokerAndReelect" {
 			t.Errorf("got events %q, want Expire followed by RegisterBrokerAndReelect", events)
 		}
-		l.Online(defaultPartitions, defaultReplicas)
+		l.AwaitOnline(defaultPartitions, defaultReplicas)
 	}
 
 	// The controller still notices new topics.
 	l.Do(model.CreateTopic{Topic: "after", Partitions: 2, ReplicationFactor: 3})
-	l.Online(defaultPartitions+2, defaultReplicas+6)
+	l.AwaitOnline(defaultPartitions+2, defaultReplicas+6)
 }
 
 func TestControllerThatLosesElectionDoesNotReportWinning(t *testing.T) {
 	l := labtest.Start(t, lab.Options{Brokers: 1})
-	l.Settled()
+	l.AwaitSettled()
 
 	// The next attempt to create /controller fails as if a broker had been faster.
 	l.Do(model.InjectFault{Fault: model.Fault{

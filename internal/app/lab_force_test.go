@@ -14,7 +14,7 @@ import (
 func TestForcedTransitionsAreRejected(t *testing.T) {
 	t.Parallel()
 	l := labtest.Start(t, lab.Options{Brokers: 3})
-	initial := l.Up()
+	initial := l.AwaitDefaultTopics()
 	mustEqual(t, "initial state of orders-0", initial.View.PartitionState(orders0), model.OnlinePartition)
 
 	// Try every target state, for an online partition and for its replica on broker 2.
@@ -33,9 +33,9 @@ func TestForcedTransitionsAreRejected(t *testing.T) {
 	for _, transition := range transitions {
 		name := transition.String()
 		before := l.Frame()
-		from := labtest.Records(&before)
+		from := labtest.LastPosition(&before)
 
-		notice := l.Ask(model.ForceMove{Transition: transition})
+		notice := l.Try(model.ForceMove{Transition: transition})
 		if !transition.Illegal(before.View) {
 			checkContains(t, "notice for "+name, notice.Text, "you can try only illegal transitions")
 			continue

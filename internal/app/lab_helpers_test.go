@@ -67,7 +67,7 @@ func checkContains(t testing.TB, what, got, want string) {
 // checkRejected sends a command and checks that it results in an error notice that contains want.
 func checkRejected(l *labtest.Lab, command model.Command, want string) {
 	l.T.Helper()
-	notice := l.Ask(command)
+	notice := l.Try(command)
 	if notice.Level != model.Error || !strings.Contains(notice.Text, want) {
 		l.T.Errorf("%#v: got %s %q, want an error that contains %q", command, notice.Level, notice.Text, want)
 	}
@@ -81,7 +81,7 @@ func znodeExists(l *labtest.Lab, path string) bool {
 // historyPosition returns the position of the newest record in the controller's history.
 func historyPosition(l *labtest.Lab) uint64 {
 	frame := l.Frame()
-	return labtest.Records(&frame)
+	return labtest.LastPosition(&frame)
 }
 
 // stepsContaining returns the text of each step of type S in the history that contains part.

@@ -21,8 +21,8 @@ func TestLeadersAreMovedAsPreviewed(t *testing.T) {
 	t.Parallel()
 	const partitions = 6
 	l := labtest.StartWithScreen(t, lab.Options{Brokers: 3, Topics: uniformTopic(partitions, []int32{1, 2, 3})})
-	l.Online(partitions, 3*partitions)
-	l.Settled() // a broker that is not connected yet would be rejected as a leader
+	l.AwaitOnline(partitions, 3*partitions)
+	l.AwaitSettled() // a broker that is not connected yet would be rejected as a leader
 
 	// Each step starts from the result of the previous one.
 	type leaderCounts [3]int // of brokers 1, 2 and 3
@@ -63,8 +63,8 @@ func TestLargeElectionCanBeStoppedBetweenBatches(t *testing.T) {
 	t.Parallel()
 	const partitions = leaders.ElectionBatch + 1 // two batches
 	l := labtest.Start(t, lab.Options{Brokers: 2, Topics: uniformTopic(partitions, []int32{1, 2})})
-	l.Online(partitions, 2*partitions)
-	l.Cut(1) // kill the preferred leader, so that each partition needs an election
+	l.AwaitOnline(partitions, 2*partitions)
+	l.KillAndExpire(1) // kill the preferred leader, so that each partition needs an election
 
 	// With the controller paused, the first batch can't finish before the stop.
 	l.Pause()

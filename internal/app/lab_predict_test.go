@@ -27,10 +27,10 @@ func TestPredictionsComeTrue(t *testing.T) {
 			t.Parallel()
 			r := rand.New(rand.NewPCG(seed, 0))
 			l := labtest.Start(t, lab.Options{Brokers: predictionBrokers})
-			l.Up()
+			l.AwaitDefaultTopics()
 
 			for range changesPerSeed {
-				l.Settled()
+				l.AwaitSettled()
 				before := snapshotOf(l)
 				change := randomChange(l, r)
 				t.Log(change.name)
@@ -141,7 +141,7 @@ func killBroker(l *labtest.Lab, id int32) labChange {
 	return labChange{
 		name:       fmt.Sprint("kill broker ", id),
 		forWhatIf:  model.Change{Do: "broker_down", Broker: id},
-		applyToLab: func() { l.Cut(id) },
+		applyToLab: func() { l.KillAndExpire(id) },
 	}
 }
 
@@ -149,7 +149,7 @@ func startBroker(l *labtest.Lab, id int32) labChange {
 	return labChange{
 		name:       fmt.Sprint("start broker ", id),
 		forWhatIf:  model.Change{Do: "broker_up", Broker: id},
-		applyToLab: func() { l.Back(id) },
+		applyToLab: func() { l.RestartBroker(id) },
 	}
 }
 
@@ -165,7 +165,7 @@ func electPreferred(l *labtest.Lab, tp model.TopicPartition) labChange {
 	return labChange{
 		name:       "elect " + tp.String(),
 		forWhatIf:  model.Change{Do: "elect", Strategy: "preferred", Partition: tp.String()},
-		applyToLab: func() { l.Ask(model.RunElection{Strategy: model.PreferredStrategy, Scope: partitionScope(tp)}) },
+		applyToLab: func() { l.Try(model.RunElection{Strategy: model.PreferredStrategy, Scope: partitionScope(tp)}) },
 	}
 }
 
@@ -174,7 +174,7 @@ func reassign(l *labtest.Lab, tp model.TopicPartition, target []int32) labChange
 	return labChange{
 		name:       fmt.Sprintf("reassign %s to %v", tp, target),
 		forWhatIf:  model.Change{Do: "reassign", Partitions: partitions},
-		applyToLab: func() { l.Ask(model.Reassign{TopicPartition: tp, Target: target}) },
+		applyToLab: func() { l.Try(model.Reassign{TopicPartition: tp, Target: target}) },
 	}
 }
 

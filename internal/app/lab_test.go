@@ -19,7 +19,7 @@ import (
 func TestLabUsesGivenBrokerConfig(t *testing.T) {
 	given := config.OfFile("a file", map[string]string{config.MinISR: "3", model.UncleanSetting: "true"})
 	l := labtest.Start(t, lab.Options{Brokers: 3}, func(opt *app.LabOptions) { opt.Given = given })
-	l.Up()
+	l.AwaitDefaultTopics()
 
 	settings := l.Lab.SnapshotNow(t).Config.Settings
 
@@ -34,12 +34,12 @@ func TestLabUsesGivenBrokerConfig(t *testing.T) {
 func TestFlushWaitsForEarlierChanges(t *testing.T) {
 	t.Parallel()
 	l := labtest.Start(t, lab.Options{Brokers: 3})
-	l.Up()
+	l.AwaitDefaultTopics()
 	client := labtest.Client(t, l.Cluster().Addr())
 
 	for _, topic := range []string{"orders", "clicks"} {
 		labtest.CreateMarker(t, client, topic)
-		if l.Settled().View.KnowsTopic(topic) {
+		if l.AwaitSettled().View.KnowsTopic(topic) {
 			t.Errorf("Settled returned before %s was deleted", topic)
 		}
 	}
@@ -53,7 +53,7 @@ func TestFlushWaitsForEarlierChanges(t *testing.T) {
 func TestKilledBrokerStaysRegisteredUntilSessionExpires(t *testing.T) {
 	t.Parallel()
 	l := labtest.Start(t, lab.Options{Brokers: 3, TickTime: 500 * time.Millisecond})
-	l.Up()
+	l.AwaitDefaultTopics()
 
 	l.Do(model.KillBroker{Broker: 3})
 	checkEqual(t, "registered right after the kill", znodeExists(l, model.BrokerIDPath(3)), true)
@@ -66,14 +66,14 @@ func TestKilledBrokerStaysRegisteredUntilSessionExpires(t *testing.T) {
 		}
 	}
 
-	l.Back(3)
-	l.Online(defaultPartitions, defaultReplicas)
+	l.RestartBroker(3)
+	l.AwaitOnline(defaultPartitions, defaultReplicas)
 }
 
 func TestImpossibleCommandsAreRejected(t *testing.T) {
 	t.Parallel()
 	l := labtest.Start(t, lab.Options{Brokers: 3})
-	l.Up()
+	l.AwaitDefaultTopics()
 
 	tests := []struct {
 		command   model.Command
@@ -96,7 +96,7 @@ func TestImpossibleCommandsAreRejected(t *testing.T) {
 		checkRejected(l, tt.command, tt.wantError)
 	}
 
-	l.Online(defaultPartitions, defaultReplicas)
+	l.AwaitOnline(defaultPartitions, defaultReplicas)
 }
 
 // reportsReset reports whether the frame's last notice announces a reset.
@@ -107,10 +107,10 @@ func reportsReset(f *model.Frame) bool {
 func TestResetRestoresInitialClusterAtSameAddress(t *testing.T) {
 	t.Parallel()
 	l := labtest.Start(t, lab.Options{Brokers: 3, DataDir: t.TempDir()})
-	l.Up()
+	l.AwaitDefaultTopics()
 	addr := l.Cluster().Addr()
 	l.Do(model.CreateTopic{Topic: "extra", Partitions: 4, ReplicationFactor: 2})
-	l.Online(defaultPartitions+4, defaultReplicas+8)
+	l.AwaitOnline(defaultPartitions+4, defaultReplicas+8)
 
 	// The second reset arrives while the first is still running.
 	l.Session().Do(model.ResetLab{})
@@ -119,15 +119,15 @@ func TestResetRestoresInitialClusterAtSameAddress(t *testing.T) {
 		active := f.Controller.Self && labtest.Idle(f)
 		return active && reportsReset(f) && !f.View.KnowsTopic("extra")
 	})
-	l.Up()
+	l.AwaitDefaultTopics()
 
 	checkEqual(t, "address", l.Cluster().Addr(), addr)
 	checkEqual(t, "address in the frame", frame.Source, addr)
 
 	// The new lab can still stop and start a broker.
-	l.Cut(1)
-	l.Back(1)
-	l.Online(defaultPartitions, defaultReplicas)
+	l.KillAndExpire(1)
+	l.RestartBroker(1)
+	l.AwaitOnline(defaultPartitions, defaultReplicas)
 }
 
 func TestClosedLabLeavesNoGoroutines(t *testing.T) {
@@ -136,11 +136,11 @@ func TestClosedLabLeavesNoGoroutines(t *testing.T) {
 	// The lab closes at the end of the subtest, after a reset in the middle of a deletion.
 	t.Run("lab", func(t *testing.T) {
 		l := labtest.Start(t, lab.Options{Brokers: 3})
-		l.Up()
+		l.AwaitDefaultTopics()
 		l.Do(model.KillBroker{Broker: 2})
 		l.Pause()
 		l.Do(model.DeleteTopic{Topic: "orders"})
-		l.Held()
+		l.AwaitPendingStep()
 		l.Step(model.TransitionGrain)
 		l.Session().Do(model.ResetLab{})
 		l.Await("the lab is reset", reportsReset)

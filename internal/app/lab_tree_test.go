@@ -53,7 +53,7 @@ func TestLabStartsFromEachReport(t *testing.T) {
 			}
 
 			// The lab accepts commands.
-			notice := l.Ask(startNewBroker)
+			notice := l.Try(startNewBroker)
 			nextIDIsFree := len(ids) > 0 && slices.Max(ids) < math.MaxInt32
 			if nextIDIsFree && notice.Level != model.Info {
 				t.Errorf("starting a new broker: got %s %q, want success", notice.Level, notice.Text)
@@ -96,7 +96,7 @@ func TestLabAcceptsUnusualBrokerIDs(t *testing.T) {
 	checkRejected(l, startNewBroker, "beyond 2147483647")
 
 	// Broker 7 was never registered, but it has a replica and can be started.
-	l.Back(7)
+	l.RestartBroker(7)
 	l.Await("all replicas are online", func(f *model.Frame) bool {
 		return f.View.ReplicaCounts[model.OnlineReplica] == 4
 	})

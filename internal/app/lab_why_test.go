@@ -48,13 +48,13 @@ func hasCause(e *model.Explanation, what string) bool {
 func TestExplanationFollowsDeletionBlockedByDeadBroker(t *testing.T) {
 	t.Parallel()
 	l := labtest.StartWithScreen(t, lab.Options{Brokers: 3})
-	l.Up()
+	l.AwaitDefaultTopics()
 	l.Press(model.Explain{Subject: ordersSubject})
 	awaitExplanation(l, "orders is not being deleted", func(e *model.Explanation) bool {
 		return e.Subject == ordersSubject && e.State == "not-deleting"
 	})
 
-	l.Cut(3) // kill it and expire its session
+	l.KillAndExpire(3) // kill it and expire its session
 	l.Do(model.DeleteTopic{Topic: "orders"})
 	got := awaitExplanation(l, "the deletion waits for broker 3", func(e *model.Explanation) bool {
 		return e.State == "waiting" && slices.Equal(e.BlockedBy, []string{"broker:3"})
@@ -76,7 +76,7 @@ func TestExplanationFollowsDeletionBlockedByDeadBroker(t *testing.T) {
 		}
 	}
 
-	l.Back(3)
+	l.RestartBroker(3)
 	awaitExplanation(l, "the topic is gone", func(e *model.Explanation) bool {
 		return strings.HasPrefix(e.Answer, "there is no topic orders")
 	})
@@ -85,7 +85,7 @@ func TestExplanationFollowsDeletionBlockedByDeadBroker(t *testing.T) {
 func TestDeadBrokerThatDeletedItsReplicasIsNotBlamed(t *testing.T) {
 	t.Parallel()
 	l := labtest.StartWithScreen(t, lab.Options{Brokers: 3})
-	l.Up()
+	l.AwaitDefaultTopics()
 
 	// Broker 2 is cut off from the controller, so the deletion is still running when broker 3 dies.
 	l.Do(model.CutBroker{Broker: 2, From: model.ControllerSide})
@@ -119,7 +119,7 @@ func TestDeadBrokerThatDeletedItsReplicasIsNotBlamed(t *testing.T) {
 func TestDeletionBlockedByFailedLogDirAdvisesRepair(t *testing.T) {
 	t.Parallel()
 	l := labtest.StartWithScreen(t, lab.Options{Brokers: 3, Setup: withTwoLogDirs})
-	l.Up()
+	l.AwaitDefaultTopics()
 	l.Do(model.FailLogDir{Broker: 2})
 	l.Await("the controller knows of the failure", func(f *model.Frame) bool { return f.View.OnOfflineDirs(2) > 0 })
 
@@ -156,9 +156,9 @@ func TestWhyListsWhatTheScreenFinds(t *testing.T) {
 		t.Run(string(tt.kind), func(t *testing.T) {
 			t.Parallel()
 			l := labtest.StartWithScreen(t, lab.Options{Brokers: 3, Setup: withTwoLogDirs})
-			l.Up()
+			l.AwaitDefaultTopics()
 			if tt.deadBroker != 0 {
-				l.Cut(tt.deadBroker)
+				l.KillAndExpire(tt.deadBroker)
 			}
 			l.Do(tt.command)
 

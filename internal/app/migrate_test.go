@@ -26,7 +26,7 @@ func writeMigration(metadataOffset int) model.Command {
 func TestWatchReportsMigrationProgress(t *testing.T) {
 	t.Parallel()
 	l := labtest.Start(t, lab.Options{Brokers: 3})
-	l.Up()
+	l.AwaitDefaultTopics()
 	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: l.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	must(t, err)
 	defer conn.Close()

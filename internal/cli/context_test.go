@@ -94,7 +94,7 @@ func TestContextWarnsIfAddressInPropertiesChanges(t *testing.T) {
 // themselves must be unable to write.
 func TestReadOnlyContextMakesConnectionsReadOnly(t *testing.T) {
 	cluster := labtest.Start(t, lab.Options{Brokers: 3})
-	cluster.Up()
+	cluster.AwaitDefaultTopics()
 	broker, _ := cluster.Cluster().Cluster().Broker(1).Address()
 	inv := newInvocation(adminCommand(), nil)
 	inv.flagValues["zookeeper"] = []string{"z"}

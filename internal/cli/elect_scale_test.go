@@ -35,7 +35,7 @@ func TestLargeElectionResumesAfterKill(t *testing.T) {
 		return []int32{1, 2}, 2
 	})
 	cluster := labtest.Start(t, options)
-	cluster.Online(total, 2*total)
+	cluster.AwaitOnline(total, 2*total)
 	changer := clitest.NewChanger(t, cluster.Cluster().Addr())
 	line := fmt.Sprintf("elect run --strategy preferred --all --batch-size %d", rounds.Of(2, 1000))
 

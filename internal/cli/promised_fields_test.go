@@ -142,7 +142,7 @@ func contextFields(t *testing.T) []string {
 func journalFields(t *testing.T) []string {
 	path := filepath.Join(t.TempDir(), "journal")
 	t.Run("record", func(t *testing.T) { // the end of the subtest stops the lab and closes the journal
-		labtest.Start(t, lab.Options{Brokers: 3}, func(o *app.LabOptions) { o.Journal.Path = path }).Up()
+		labtest.Start(t, lab.Options{Brokers: 3}, func(o *app.LabOptions) { o.Journal.Path = path }).AwaitDefaultTopics()
 	})
 
 	lines := regexp.MustCompile(`(?m)^.*"(kstate_journal|engine|step)":.*$`).FindAllString(readGzipFile(t, path), -1)
@@ -153,7 +153,7 @@ func journalFields(t *testing.T) []string {
 // liveClusterFields creates a topic, and covers the output of that command, the audit log and kstate watch.
 func liveClusterFields(t *testing.T) []string {
 	cluster := labtest.Start(t, lab.Options{Brokers: 3})
-	cluster.Up()
+	cluster.AwaitDefaultTopics()
 	addr := cluster.Cluster().Addr()
 	log := filepath.Join(t.TempDir(), "audit")
 	watcher := clitest.StartRedirected(t, "watch", "--zookeeper", addr)

@@ -139,7 +139,7 @@ func runDisturbed(t *testing.T, seed int, line string, disturb func(*clitest.Bus
 
 // readSettledCluster waits until the controller is idle, and reads the cluster from ZooKeeper.
 func readSettledCluster(busy *clitest.BusyLab) *state.Cluster {
-	busy.Settled()
+	busy.AwaitSettled()
 	live := source.Live{ZooKeeper: zkwatch.Options{Servers: busy.Changer.Addr}}
 	snap, err := live.Snapshot(busy.T.Context(), source.ControllerZnodes)
 	if err != nil {

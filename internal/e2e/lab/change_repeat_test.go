@@ -107,13 +107,13 @@ func testRepeatedChange(t *testing.T, tt repeatCase) {
 	line := withOrderFile.Replace(tt.line)
 
 	op.apply(clitest.ExitOK, "topics create t --replica-assignment 1:2,1:2")
-	cluster.Settled()
+	cluster.AwaitSettled()
 	if strings.Contains(line, "--cancel") {
 		cluster.killBroker(2) // keeps the deletion pending, so that there is something to cancel
 	}
 	if tt.setup != "" {
 		op.apply(clitest.ExitOK, withOrderFile.Replace(tt.setup))
-		cluster.Settled()
+		cluster.AwaitSettled()
 	}
 
 	// The first run writes the change, which can't complete.

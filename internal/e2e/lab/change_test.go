@@ -34,13 +34,13 @@ func TestChangesThroughZooKeeper(t *testing.T) {
 
 	// Create a topic and add a partition.
 	mustComplete("topics create --topic new --replica-assignment 1:2,2:3 --config retention.ms=5000")
-	cluster.Online(defaultPartitions+2, defaultReplicas+4)
+	cluster.AwaitOnline(defaultPartitions+2, defaultReplicas+4)
 	mustComplete("topics alter --topic new --partitions 3")
-	cluster.Online(defaultPartitions+3, defaultReplicas+6)
+	cluster.AwaitOnline(defaultPartitions+3, defaultReplicas+6)
 
 	// Reassign a partition.
 	mustComplete("reassign --topic new --partition 0 --replicas 3,2")
-	assignment := cluster.Settled().View.Assignment(new0)
+	assignment := cluster.AwaitSettled().View.Assignment(new0)
 	if !slices.Equal(assignment.Replicas, []int32{3, 2}) || assignment.IsBeingReassigned() {
 		t.Errorf("new-0 has the assignment %+v, want a completed move to 3,2", assignment)
 	}
@@ -50,7 +50,7 @@ func TestChangesThroughZooKeeper(t *testing.T) {
 	})
 
 	// Make its follower the preferred replica, which doesn't move the leader, and then elect it.
-	leader := cluster.Settled().View.Leadership(new0).Leader
+	leader := cluster.AwaitSettled().View.Leadership(new0).Leader
 	follower := model.Without([]int32{2, 3}, []int32{leader})[0]
 	mustComplete(fmt.Sprintf("reassign --topic new --partition 0 --replicas %d,%d", follower, leader))
 	result := mustComplete("elect run --strategy preferred --topic new --partition 0")

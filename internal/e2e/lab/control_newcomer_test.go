@@ -30,7 +30,7 @@ func testRestartDuringDeletion(t *testing.T, random *rand.Rand) {
 		{Topic: "orders", Partitions: 1, ReplicationFactor: 2},
 		{Topic: "unrelated", Partitions: 1, ReplicationFactor: brokers},
 	}})
-	cluster.Online(2, 2+brokers) // partitions and replicas
+	cluster.AwaitOnline(2, 2+brokers) // partitions and replicas
 
 	id := 1 + random.Int32N(brokers)
 	restarted := cluster.broker(id)

@@ -37,7 +37,7 @@ const (
 func startLab(t *testing.T) labCluster {
 	t.Helper()
 	cluster := startLabWith(t, lab.Options{Brokers: 3})
-	cluster.Up()
+	cluster.AwaitDefaultTopics()
 	return cluster
 }
 
@@ -84,13 +84,13 @@ func (c labCluster) broker(id int32) *broker.Broker { return c.Cluster().Cluster
 // killBroker kills a broker, expires its session and waits until the controller has noticed.
 func (c labCluster) killBroker(id int32) {
 	c.T.Helper()
-	c.Cut(id)
+	c.KillAndExpire(id)
 }
 
 // startBroker starts a stopped broker and waits until the controller has noticed.
 func (c labCluster) startBroker(id int32) {
 	c.T.Helper()
-	c.Back(id)
+	c.RestartBroker(id)
 }
 
 // Tree files that several tests use, by the number that clitest.TreeFile takes.

@@ -114,7 +114,7 @@ func startSkewedLab(t *testing.T, partitions int) (labCluster, operator) {
 	t.Helper()
 	topic := model.CreateTopic{Topic: "t", Assignment: slices.Repeat([][]int32{{1, 2, 3}}, partitions)}
 	cluster := startLabWith(t, lab.Options{Brokers: 3, Topics: []model.CreateTopic{topic}})
-	cluster.Online(partitions, 3*partitions)
+	cluster.AwaitOnline(partitions, 3*partitions)
 	return cluster, newOperator(t, cluster.addr())
 }
 

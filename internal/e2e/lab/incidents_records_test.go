@@ -44,7 +44,7 @@ expect eventually leader orders-0 none`)
 			incident.waitForAudit(clitest.ExitFound, tt.wantFinding)
 
 			// New records must not change the diagnosis.
-			incident.Settled()
+			incident.AwaitSettled()
 			incident.Do(model.Produce{TopicPartition: orders0, Records: 500, Size: 100})
 			report := incident.waitForAudit(clitest.ExitFound, tt.wantFinding)
 			if got := strings.Contains(report.Output.Out, "save-logs"); got != tt.eraseDisk {
@@ -85,7 +85,7 @@ start:
   start broker 2
   wait idle`)
 	incident.waitForAudit(clitest.ExitFound, "broker-down broker=3")
-	incident.Settled()
+	incident.AwaitSettled()
 
 	got := incident.previewElection("unclean")
 	if got.Leader != 2 || got.LongestLog != 2 || got.RecordsLost != 200 {

@@ -64,7 +64,7 @@ func TestBusyClusterHasNoIncident(t *testing.T) {
 		incident.Await("the leader has moved", func(f *model.Frame) bool {
 			return f.View.Leadership(orders0).Leader == rotated[0]
 		})
-		incident.Settled()
+		incident.AwaitSettled()
 		incident.Do(model.Produce{TopicPartition: orders0, Records: 2000, Size: 100})
 	}
 

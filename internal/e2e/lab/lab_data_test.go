@@ -32,18 +32,18 @@ func TestLabResumesFromDataDirectory(t *testing.T) {
 
 	t.Run("first run", func(t *testing.T) {
 		cluster := startLabWith(t, lab.Options{Brokers: 3, DataDir: dir, SessionTimeout: sessionTimeout})
-		cluster.Up()
+		cluster.AwaitDefaultTopics()
 		cluster.Do(model.CreateTopic{Topic: "kept", Partitions: 4, ReplicationFactor: 3})
 		cluster.Do(model.DeleteTopic{Topic: "unclean"})
-		cluster.Online(partitions, replicas)
+		cluster.AwaitOnline(partitions, replicas)
 		cluster.killBroker(3)
-		cluster.Settled()
+		cluster.AwaitSettled()
 	})
 
 	t.Run("after a clean stop", func(t *testing.T) {
 		start := time.Now()
 		cluster := startLabWith(t, lab.Options{Brokers: 3, DataDir: dir})
-		frame := cluster.Online(partitions, replicas)
+		frame := cluster.AwaitOnline(partitions, replicas)
 
 		if took := time.Since(start); took > sessionTimeout*3/4 {
 			t.Errorf("the start took %v, want it not to wait for the old sessions to expire", took)

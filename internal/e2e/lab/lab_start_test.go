@@ -131,10 +131,10 @@ func TestLabWithTwentyBrokers(t *testing.T) {
 		wantReplicas   = defaultReplicas + 40*5
 	)
 	cluster := startLabWith(t, lab.Options{Brokers: brokers})
-	cluster.Up() // waits for the default topics
+	cluster.AwaitDefaultTopics() // waits for the default topics
 
 	cluster.Do(model.CreateTopic{Topic: "wide", Partitions: 40, ReplicationFactor: 5})
-	frame := cluster.Online(wantPartitions, wantReplicas)
+	frame := cluster.AwaitOnline(wantPartitions, wantReplicas)
 
 	if got := len(frame.View.Live()); got != brokers {
 		t.Errorf("the controller knows %d live brokers, want %d", got, brokers)

@@ -35,7 +35,7 @@ func TestBadNetworkCausesNoFalseAlarms(t *testing.T) {
 	healthy := startLab(t)
 	degraded := startLab(t)
 	degraded.killBroker(3)
-	degraded.Settled()
+	degraded.AwaitSettled()
 	clusters := []*struct {
 		name       string
 		lab        labCluster

@@ -65,5 +65,5 @@ func waitForReplicas(cluster labCluster, tp model.TopicPartition, want string) {
 	cluster.Await(tp.String()+" is on "+want, func(f *model.Frame) bool {
 		return model.JoinIDs(f.View.Assignment(tp).Replicas) == want
 	})
-	cluster.Settled()
+	cluster.AwaitSettled()
 }

@@ -237,8 +237,8 @@ func newRestartScriptOnLab(t *testing.T, env ...string) (labCluster, restartScri
 		{Topic: "t", Assignment: [][]int32{{1, 2, 3}, {2, 3, 1}}},
 		{Topic: "scratch", Assignment: [][]int32{{3}}},
 	}})
-	cluster.Online(3, 7) // partitions and replicas
-	cluster.Settled()
+	cluster.AwaitOnline(3, 7) // partitions and replicas
+	cluster.AwaitSettled()
 	t0 := model.TP("t", 0)
 	t1 := model.TP("t", 1)
 
@@ -253,7 +253,7 @@ func newRestartScriptOnLab(t *testing.T, env ...string) (labCluster, restartScri
 		cluster.Await("all replicas are in sync", func(f *model.Frame) bool {
 			return len(f.View.Partition(t0).ISR()) == 3 && len(f.View.Partition(t1).ISR()) == 3
 		})
-		cluster.Settled()
+		cluster.AwaitSettled()
 		return 0
 	}
 	return cluster, restartScript{

@@ -22,7 +22,7 @@ func TestRefusedShutdownIsVisibleInExport(t *testing.T) {
 		// A refused broker keeps waiting to retry for the rest of the test.
 		Setup: func(_ int32, s *broker.Settings) { s.ControlledShutdownBackoff = time.Hour },
 	})
-	cluster.Settled()
+	cluster.AwaitSettled()
 	topic := model.CreateTopic{Topic: "t", Assignment: [][]int32{{2, 3}, {1, 2}}}
 	if _, err := cluster.Cluster().Operate(t.Context(), topic); err != nil {
 		t.Fatal(err)
@@ -48,5 +48,5 @@ func waitForISRSize(cluster labCluster, tp model.TopicPartition, size int) {
 		leadership := f.View.Leadership(tp)
 		return leadership != nil && len(leadership.ISR) == size
 	})
-	cluster.Settled()
+	cluster.AwaitSettled()
 }

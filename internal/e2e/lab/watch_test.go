@@ -31,7 +31,7 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 
 	// An observer misses states that end before it reads them, so compare after each action.
 	frame := cluster.Frame()
-	position := labtest.Records(&frame) // in the controller's history
+	position := labtest.LastPosition(&frame) // in the controller's history
 
 	// A broker dies.
 	cluster.killBroker(2)
@@ -73,7 +73,7 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 // made after a position in its history. It returns the new position.
 func mustObserveSameTransitions(t *testing.T, cluster labCluster, observer *clitest.RedirectedCommand, position uint64) uint64 {
 	t.Helper()
-	frame := cluster.Settled()
+	frame := cluster.AwaitSettled()
 	want := transitionsAfter(&frame, position)
 	if len(want) == 0 {
 		t.Fatal("the controller made no transitions, so there is nothing to compare")
@@ -81,7 +81,7 @@ func mustObserveSameTransitions(t *testing.T, cluster labCluster, observer *clit
 	if got := observer.Transitions(want); !clitest.SameSet(got, want) {
 		t.Fatalf("observe printed\n%v\nwant the controller's transitions\n%v", got, want)
 	}
-	return labtest.Records(&frame)
+	return labtest.LastPosition(&frame)
 }
 
 // transitionsAfter returns the transitions in a frame's history that follow a position.

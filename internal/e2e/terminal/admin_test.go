@@ -68,7 +68,7 @@ func TestAdminDashboardMakesChanges(t *testing.T) {
 	waitForText(pane, "Confirm", "Tested on a copy: no data loss.", "y create", "To step through it")
 	pane.Keys("y")
 	waitForText(pane, "done: 2 of 2 partitions with a leader")
-	cluster.Online(6, 17) // partitions, replicas
+	cluster.AwaitOnline(6, 17) // partitions, replicas
 	pane.LeaveDialogs()
 
 	// The election dialog's second tab is a what-if. A preferred election has nothing to do.
@@ -106,7 +106,7 @@ func TestAdminDashboardDrainsAndRestoresBroker(t *testing.T) {
 	t.Parallel()
 	clitest.NeedTmux(t)
 	cluster := labtest.Start(t, lab.Options{Brokers: 3, ClusterID: "drained-on-the-screen1"})
-	cluster.Up()
+	cluster.AwaitDefaultTopics()
 	addr := cluster.Cluster().Addr()
 	auditLog := filepath.Join(t.TempDir(), "audit.log")
 	journal := filepath.Join(t.TempDir(), "session.journal")

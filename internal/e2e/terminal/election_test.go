@@ -22,9 +22,9 @@ func TestUncleanElectionUsesQueriedBrokers(t *testing.T) {
 	clicks0 := model.TP("clicks", 0)
 
 	// Take clicks-0 offline: broker 1 dies as the last member of its ISR, and broker 2 returns out of sync.
-	cluster.Cut(2)
-	cluster.Cut(1)
-	cluster.Back(2)
+	cluster.KillAndExpire(2)
+	cluster.KillAndExpire(1)
+	cluster.RestartBroker(2)
 	auditLog := filepath.Join(t.TempDir(), "audit.log")
 	pane := clitest.OpenPane(t, 100, 30, "admin", "--zookeeper", addr, "--audit-log", auditLog)
 	pane.AwaitHome()

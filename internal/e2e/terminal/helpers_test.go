@@ -95,7 +95,7 @@ func testBinary(t *testing.T) string {
 func startCluster(t *testing.T) (cluster *labtest.Lab, addr string) {
 	t.Helper()
 	cluster = labtest.Start(t, lab.Options{Brokers: 3})
-	cluster.Up()
+	cluster.AwaitDefaultTopics()
 	return cluster, cluster.Cluster().Addr()
 }
 

@@ -55,9 +55,9 @@ func StartBusyLab(t *testing.T, seed uint64) *BusyLab {
 	})
 
 	// Broker 4 leaves the ISR of dark before broker 5 dies.
-	b.Cut(4)
-	b.Cut(5)
-	b.Back(4)
+	b.KillAndExpire(4)
+	b.KillAndExpire(5)
+	b.RestartBroker(4)
 	b.Do(model.SetBehavior{Broker: 4, Behavior: model.Lagging})
 
 	b.Do(model.DeleteTopic{Topic: "doomed"})

@@ -47,7 +47,7 @@ func startLab(t testing.TB, brokers []int32) cluster {
 		t:            t,
 		lab:          started,
 		conn:         labtest.Client(t, started.Cluster().Addr()),
-		controllerID: started.Settled().Controller.ID,
+		controllerID: started.AwaitSettled().Controller.ID,
 	}
 }
 
@@ -145,7 +145,7 @@ func (c *labCluster) holdController(steps int, request func()) (release func()) 
 	}
 
 	request()
-	frame := c.lab.Held()
+	frame := c.lab.AwaitPendingStep()
 	for range steps {
 		if frame.At == nil { // the controller has no next step
 			break

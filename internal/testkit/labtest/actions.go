@@ -14,9 +14,9 @@ import (
 // Idle reports whether the controller has nothing to do.
 func Idle(f *model.Frame) bool { return f.At == nil && f.QueueLen == 0 && f.Run != model.Waiting }
 
-// Settled waits until the controller has handled everything that happened before the call, is active
+// AwaitSettled waits until the controller has handled everything that happened before the call, is active
 // and idle, and has a response to each of its requests.
-func (l *Lab) Settled() model.Frame {
+func (l *Lab) AwaitSettled() model.Frame {
 	l.T.Helper()
 	var position uint64
 	wait.For(l.T, "the controller has settled", func() bool {
@@ -37,8 +37,8 @@ func isSettled(f *model.Frame) bool {
 	return Idle(f) && f.Controller.Self && !unanswered
 }
 
-// Online waits until this many partitions and replicas are online.
-func (l *Lab) Online(partitions, replicas int) model.Frame {
+// AwaitOnline waits until this many partitions and replicas are online.
+func (l *Lab) AwaitOnline(partitions, replicas int) model.Frame {
 	l.T.Helper()
 	what := fmt.Sprintf("%d partitions and %d replicas are online", partitions, replicas)
 	return l.Await(what, func(f *model.Frame) bool {
@@ -48,16 +48,16 @@ func (l *Lab) Online(partitions, replicas int) model.Frame {
 	})
 }
 
-// Up waits until the default topics, with 6 partitions and 15 replicas, are online and the controller
+// AwaitDefaultTopics waits until the default topics, with 6 partitions and 15 replicas, are online and the controller
 // has settled.
-func (l *Lab) Up() model.Frame {
+func (l *Lab) AwaitDefaultTopics() model.Frame {
 	l.T.Helper()
-	l.Online(6, 15)
-	return l.Settled()
+	l.AwaitOnline(6, 15)
+	return l.AwaitSettled()
 }
 
-// Cut kills a broker, expires its session at once, and waits until the controller has handled that.
-func (l *Lab) Cut(id int32) model.Frame {
+// KillAndExpire kills a broker, expires its session at once, and waits until the controller has handled that.
+func (l *Lab) KillAndExpire(id int32) model.Frame {
 	l.T.Helper()
 	session := l.Cluster().Cluster().Broker(id).SessionID()
 	l.Do(model.KillBroker{Broker: id})
@@ -67,14 +67,14 @@ func (l *Lab) Cut(id int32) model.Frame {
 	})
 }
 
-// Back starts a broker, and waits until the controller has noticed it and settled.
-func (l *Lab) Back(id int32) model.Frame {
+// RestartBroker starts a broker, and waits until the controller has noticed it and settled.
+func (l *Lab) RestartBroker(id int32) model.Frame {
 	l.T.Helper()
 	l.Do(model.StartBroker{Broker: id})
 	l.Await(fmt.Sprintf("broker %d is back", id), func(f *model.Frame) bool {
 		return f.View.Broker(id) != nil && Idle(f)
 	})
-	return l.Settled()
+	return l.AwaitSettled()
 }
 
 // Step lets the controller take a step of the given size, and waits until it is paused again.
@@ -85,8 +85,8 @@ func (l *Lab) Step(grain model.Grain) model.Frame {
 	return l.Await("the step is taken", func(f *model.Frame) bool { return f.Run == model.Paused && f.Position > from })
 }
 
-// Held waits until the controller is paused before a step.
-func (l *Lab) Held() model.Frame {
+// AwaitPendingStep waits until the controller is paused before a step.
+func (l *Lab) AwaitPendingStep() model.Frame {
 	l.T.Helper()
 	return l.Await("a step is pending", func(f *model.Frame) bool { return f.Run == model.Paused && f.At != nil })
 }

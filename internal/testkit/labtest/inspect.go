@@ -35,9 +35,9 @@ func (l *Lab) EventCount() int {
 	return len(l.events)
 }
 
-// ToldOf returns the brokers that have received a LeaderAndIsr request for tp with the given leader
+// LeaderAndISRRecipients returns the brokers that have received a LeaderAndIsr request for tp with the given leader
 // epoch, other than as a new replica. It ignores the first skipEvents events (see EventCount).
-func (l *Lab) ToldOf(skipEvents int, tp model.TopicPartition, epoch int32) []int32 {
+func (l *Lab) LeaderAndISRRecipients(skipEvents int, tp model.TopicPartition, epoch int32) []int32 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
@@ -92,8 +92,8 @@ func Steps[S model.Step](f *model.Frame, from uint64) []S {
 	return steps
 }
 
-// Records returns the position of the newest record in the history, or 0.
-func Records(f *model.Frame) uint64 {
+// LastPosition returns the position of the newest record in the history, or 0.
+func LastPosition(f *model.Frame) uint64 {
 	if f.History.N == 0 {
 		return 0
 	}

@@ -155,15 +155,15 @@ func (l *Lab) Await(what string, holds func(f *model.Frame) bool) model.Frame {
 // error, the test fails.
 func (l *Lab) Do(command model.Command) string {
 	l.T.Helper()
-	notice := l.Ask(command)
+	notice := l.Try(command)
 	if notice.Level > model.Info {
 		l.T.Fatalf("%T: %s", command, notice.Text)
 	}
 	return notice.Text
 }
 
-// Ask sends a command and returns the resulting notice, whatever its level.
-func (l *Lab) Ask(command model.Command) model.Notice {
+// Try sends a command and returns the resulting notice, whatever its level.
+func (l *Lab) Try(command model.Command) model.Notice {
 	l.T.Helper()
 	frame := l.Frame()
 	previousSeq := lastNoticeSeq(&frame)

@@ -22,19 +22,19 @@ func withHistory(o *app.LabOptions) { o.Time.HistoryBytes = 64 << 20 }
 func stepUntil(t *testing.T, cluster *labtest.Lab, command model.Command, done func(*Following, *model.Frame) bool) {
 	t.Helper()
 	var following Following
-	frame := cluster.Settled()
+	frame := cluster.AwaitSettled()
 	following.Update(&frame)
 
 	cluster.Pause()
 	cluster.Session().Do(command)
-	frame = cluster.Held()
+	frame = cluster.AwaitPendingStep()
 	for {
 		following.Update(&frame)
 		if done(&following, &frame) {
 			return
 		}
 		if frame.At == nil { // a broker has yet to respond
-			frame = cluster.Held()
+			frame = cluster.AwaitPendingStep()
 			continue
 		}
 
@@ -59,7 +59,7 @@ func stepUntil(t *testing.T, cluster *labtest.Lab, command model.Command, done f
 func TestDeletionGoesThroughItsStages(t *testing.T) {
 	t.Parallel()
 	cluster := labtest.Start(t, lab.Options{Brokers: 3}, withHistory)
-	cluster.Up()
+	cluster.AwaitDefaultTopics()
 
 	var stages []Stage
 	stepUntil(t, cluster, model.DeleteTopic{Topic: "orders"}, func(following *Following, frame *model.Frame) bool {
@@ -88,12 +88,12 @@ func TestDeletionGoesThroughItsStages(t *testing.T) {
 func TestPreferredElectionIsChosenBeforeItIsWritten(t *testing.T) {
 	t.Parallel()
 	cluster := labtest.Start(t, lab.Options{Brokers: 3}, withHistory)
-	cluster.Up()
+	cluster.AwaitDefaultTopics()
 
 	// Restart broker 3, the preferred leader of orders-2, so that broker 1 takes over.
 	tp := model.TP("orders", 2)
-	cluster.Cut(3)
-	cluster.Back(3)
+	cluster.KillAndExpire(3)
+	cluster.RestartBroker(3)
 	cluster.Await("broker 3 is in sync", func(f *model.Frame) bool { return !f.View.Partition(tp).IsUnderReplicated() })
 
 	// Step through a preferred election, and record the leader in ZooKeeper at each stage.
@@ -130,24 +130,24 @@ func TestPreferredElectionIsChosenBeforeItIsWritten(t *testing.T) {
 func TestBlockedDeletionStaysFollowedWhileBrokerReturns(t *testing.T) {
 	t.Parallel()
 	cluster := labtest.Start(t, lab.Options{Brokers: 3})
-	cluster.Up()
+	cluster.AwaitDefaultTopics()
 	isBlocked := func(f *model.Frame) bool { return f.View.TopicsIneligibleForDeletion.Has("orders") }
 
 	// Delete orders while broker 3 is down.
-	cluster.Cut(3)
+	cluster.KillAndExpire(3)
 	cluster.Do(model.DeleteTopic{Topic: "orders"})
 	cluster.Await("the deletion is blocked", isBlocked)
 	var following Following
-	frame := cluster.Settled()
+	frame := cluster.AwaitSettled()
 	following.Update(&frame)
 
 	// Start the broker, and take the smallest steps until the deletion resumes.
 	cluster.Pause()
 	cluster.Session().Do(model.StartBroker{Broker: 3})
-	frame = cluster.Held()
+	frame = cluster.AwaitPendingStep()
 	for isBlocked(&frame) {
 		// A running controller's frame may not know of the start yet.
-		frame = cluster.Held()
+		frame = cluster.AwaitPendingStep()
 		frame.Registered = nil
 		frame.Brokers = nil
 

@@ -41,8 +41,8 @@ func startProbedLab(t *testing.T) *probedLab {
 	t.Parallel()
 	topic := model.CreateTopic{Topic: "t", Assignment: [][]int32{{1, 2}}}
 	running := labtest.Start(t, lab.Options{Brokers: 2, Topics: []model.CreateTopic{topic}})
-	running.Online(1, 2)
-	running.Settled()
+	running.AwaitOnline(1, 2)
+	running.AwaitSettled()
 
 	return &probedLab{Lab: running, prober: probe.Prober{
 		Channel:        security.Channel{Protocol: security.Plaintext},

@@ -51,12 +51,12 @@ func TestLogIsSearchedByTimeOncePerRestart(t *testing.T) {
 	probed := startProbedLab(t)
 	probed.prober.RequestTimeout = time.Minute
 	probed.produce()
-	probed.Cut(2) // with its follower down, the prober checks whether a restarted leader lost its data
+	probed.KillAndExpire(2) // with its follower down, the prober checks whether a restarted leader lost its data
 
 	for restart := range 2 {
-		probed.Cut(1)
-		probed.Back(1)
-		probed.Settled()
+		probed.KillAndExpire(1)
+		probed.RestartBroker(1)
+		probed.AwaitSettled()
 
 		var counts [3]int32
 		for round := range counts {
@@ -109,13 +109,13 @@ func TestNotFetchingDetectsStoppedFollower(t *testing.T) {
 // empty. With Prober.StandIns, that must not be reported as lost data.
 func TestStandInBrokersAreNotSuspectedOfDataLoss(t *testing.T) {
 	original := startProbedLab(t)
-	original.Cut(2)
-	original.Settled()
+	original.KillAndExpire(2)
+	original.AwaitSettled()
 
 	znodes := app.LabZnodes(state.SnapshotOf(original.Cluster().Store().Znodes(), nil))
 	clone := &probedLab{Lab: labtest.Start(t, lab.Options{Brokers: 1, Znodes: znodes}), prober: original.prober}
-	clone.Online(1, 1)
-	clone.Settled()
+	clone.AwaitOnline(1, 1)
+	clone.AwaitSettled()
 
 	if got := clone.ask().BrokerAnswers().Symptoms.EmptyStarts; len(got) != 1 {
 		t.Errorf("without StandIns: got empty starts %v, want one", got)

@@ -27,7 +27,7 @@ func recordLab(t *testing.T, scenario func(*labtest.Lab)) string {
 	// The lab stops and closes its journal when the subtest ends.
 	t.Run("record", func(t *testing.T) {
 		cluster := labtest.Start(t, lab.Options{Brokers: 3}, func(opt *app.LabOptions) { opt.Journal.Path = path })
-		cluster.Up()
+		cluster.AwaitDefaultTopics()
 		scenario(cluster)
 	})
 	return path
@@ -36,7 +36,7 @@ func recordLab(t *testing.T, scenario func(*labtest.Lab)) string {
 // recordHangingDeletion returns a journal in which the deletion of orders waits for broker 3.
 func recordHangingDeletion(t *testing.T) string {
 	return recordLab(t, func(cluster *labtest.Lab) {
-		cluster.Cut(3)
+		cluster.KillAndExpire(3)
 		cluster.Do(model.DeleteTopic{Topic: "orders"})
 		cluster.Await("it hangs", func(f *model.Frame) bool {
 			return f.View.ReplicaCounts[model.ReplicaDeletionSuccessful] == 6 && labtest.Idle(f)
@@ -112,7 +112,7 @@ func TestJournalOfAbandonedDeletion(t *testing.T) {
 	path := recordLab(t, func(cluster *labtest.Lab) {
 		cluster.Pause()
 		cluster.Do(model.DeleteTopic{Topic: "orders"})
-		frame := cluster.Held()
+		frame := cluster.AwaitPendingStep()
 		for frame.View.ReplicaCounts[model.OfflineReplica] == 0 {
 			frame = cluster.Step(model.EffectGrain)
 		}

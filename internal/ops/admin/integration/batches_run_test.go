@@ -68,7 +68,7 @@ func TestDrainStopsBeforeNextBatchIfClusterChanges(t *testing.T) {
 		{
 			name:         "another broker goes down",
 			afterBatches: 1,
-			event:        func(cluster *labtest.Lab) { cluster.Cut(3) },
+			event:        func(cluster *labtest.Lab) { cluster.KillAndExpire(3) },
 			wantErr:      "broker 3 has gone down",
 		},
 		{
@@ -101,7 +101,7 @@ func TestDrainStopsBeforeNextBatchIfClusterChanges(t *testing.T) {
 			afterBatches: 1,
 			event: func(cluster *labtest.Lab) {
 				cluster.Do(model.Reassign{TopicPartition: t1, Target: []int32{1}})
-				cluster.Online(2, 3) // partitions, replicas
+				cluster.AwaitOnline(2, 3) // partitions, replicas
 			},
 			wantErr: "t-1",
 		},
@@ -240,7 +240,7 @@ func TestDrainRefusesBootstrapServerOfAnotherCluster(t *testing.T) {
 	_, administrator := startCluster(t)
 
 	other := labtest.Start(t, lab.Options{Brokers: 3, ClusterID: "another-cluster-000000"})
-	endpoint := other.Up().View.Broker(1).Endpoints[0]
+	endpoint := other.AwaitDefaultTopics().View.Broker(1).Endpoints[0]
 	otherBrokers, err := client.New([]string{fmt.Sprintf("%s:%d", endpoint.Host, endpoint.Port)}, plaintext)
 	if err != nil {
 		t.Fatal(err)

@@ -22,7 +22,7 @@ func TestBackgroundDrainCanBeStoppedResumedAndRestored(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
 	topic := model.CreateTopic{Topic: "t", Assignment: slices.Repeat([][]int32{{1, 2}}, 4)}
 	cluster := labtest.Start(t, lab.Options{Brokers: 2, Topics: []model.CreateTopic{topic}})
-	cluster.Online(4, 8) // partitions, replicas
+	cluster.AwaitOnline(4, 8) // partitions, replicas
 
 	administrator := connect(t, zkwatch.Options{Servers: cluster.Cluster().Addr()})
 	audit, err := admin.OpenAudit(filepath.Join(t.TempDir(), "audit.log"))

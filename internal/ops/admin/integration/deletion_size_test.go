@@ -14,7 +14,7 @@ import (
 
 func TestDeletionSizeCostsNoExtraRequest(t *testing.T) {
 	cluster, administrator := startCluster(t)
-	cluster.Settled()
+	cluster.AwaitSettled()
 
 	// plan returns the predicted outcome of a command, and how many DescribeLogDirs requests that took.
 	plan := func(command model.Command) (outcome string, requests int) {
@@ -48,7 +48,7 @@ func TestDeletionSizeCostsNoExtraRequest(t *testing.T) {
 // A topic that is in use grows all the time. That must not make the recheck stop its deletion.
 func TestDeletionSizeMayChangeBeforeConfirmation(t *testing.T) {
 	cluster, administrator := startCluster(t)
-	cluster.Settled()
+	cluster.AwaitSettled()
 	administrator.Probe = newProber()
 	operation := mustPrepare(t, administrator, planDeletion("t"))
 	shown := operation.Plan().Outcome

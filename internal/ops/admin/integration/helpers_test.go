@@ -36,7 +36,7 @@ func startCluster(t *testing.T) (*labtest.Lab, *admin.Administrator) {
 		SessionTimeout: labtest.Timeout,
 		Topics:         []model.CreateTopic{{Topic: "t", Assignment: [][]int32{{1, 2}, {1, 2}}}},
 	})
-	cluster.Online(2, 4) // partitions, replicas
+	cluster.AwaitOnline(2, 4) // partitions, replicas
 
 	administrator := connect(t, zkwatch.Options{Servers: cluster.Cluster().Addr()})
 	administrator.Planner.Pace = leaders.Pace{BatchSize: 1}

@@ -91,11 +91,11 @@ func startUnbalancedLab(t *testing.T) *labtest.Lab {
 		ClusterID:      fmt.Sprint("lab-", labsStarted.Add(1)),
 		Topics:         []model.CreateTopic{{Topic: "t", Assignment: [][]int32{{1, 2}, {1, 2}}}},
 	})
-	cluster.Online(2, 4) // partitions, replicas
+	cluster.AwaitOnline(2, 4) // partitions, replicas
 
 	// Restart broker 1, so that it loses its leaderships.
-	cluster.Cut(1)
-	cluster.Back(1)
+	cluster.KillAndExpire(1)
+	cluster.RestartBroker(1)
 	cluster.Await("broker 1 is in sync", func(*model.Frame) bool {
 		return len(cluster.State(t0).ISR) == 2 && len(cluster.State(t1).ISR) == 2
 	})

@@ -11,7 +11,7 @@ import (
 func TestReassignmentPlanNamesTheLeader(t *testing.T) {
 	cluster, administrator := startCluster(t)
 	cluster.Do(model.CreateTopic{Topic: "moved", Assignment: [][]int32{{1, 2}}})
-	cluster.Settled()
+	cluster.AwaitSettled()
 
 	tests := []struct {
 		name       string

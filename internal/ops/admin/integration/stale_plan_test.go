@@ -16,7 +16,7 @@ import (
 
 func TestPreflightRefusesPlanWhoseZnodeHasAppeared(t *testing.T) {
 	cluster := labtest.Start(t, lab.Options{Brokers: 1, Topics: []model.CreateTopic{{Topic: "t", Assignment: [][]int32{{1}}}}})
-	cluster.Online(1, 1) // partitions, replicas
+	cluster.AwaitOnline(1, 1) // partitions, replicas
 	administrator := connect(t, zkwatch.Options{Servers: cluster.Cluster().Addr()})
 	creation := model.CreateTopic{Topic: "new", Assignment: [][]int32{{1}}}
 	stalePlan, err := administrator.Planner.CreateTopic(creation)
@@ -25,7 +25,7 @@ func TestPreflightRefusesPlanWhoseZnodeHasAppeared(t *testing.T) {
 	}
 
 	cluster.Do(creation)
-	cluster.Online(2, 2)
+	cluster.AwaitOnline(2, 2)
 	operation := mustPrepare(t, administrator, func(*admin.Planner) (*admin.Plan, error) { return stalePlan, nil })
 
 	const want = "/topics/new changed during planning; try again"
@@ -42,7 +42,7 @@ func TestDashboardRechecksPlanBeforeWriting(t *testing.T) {
 	for _, command := range commands {
 		t.Run(fmt.Sprintf("%T", command), func(t *testing.T) {
 			cluster := labtest.Start(t, lab.Options{Brokers: 3, Topics: []model.CreateTopic{topic}})
-			cluster.Online(1, 2) // partitions, replicas
+			cluster.AwaitOnline(1, 2) // partitions, replicas
 			operation := mustPlan(t, connect(t, zkwatch.Options{Servers: cluster.Cluster().Addr()}), command)
 
 			cluster.Do(model.Reassign{TopicPartition: t0, Target: []int32{1, 2, 3}})
