@@ -73,12 +73,12 @@ func startKafka(t testing.TB, jars *realkafka.Jars, brokers []int32) cluster {
 	}
 
 	c.kafka = realkafka.StartCluster(t, jars, realkafka.Options{
-		Brokers:    len(brokers),
-		ZooKeeper:  zkServer.Addr,
-		Chroot:     chroot,
-		Links:      true, // for setCut
-		Debuggable: true, // for holdController
-		OfBroker:   brokerConfigs,
+		Brokers:       len(brokers),
+		ZooKeeper:     zkServer.Addr,
+		Chroot:        chroot,
+		Links:         true, // for setCut
+		Debuggable:    true, // for holdController
+		PerBrokerConf: brokerConfigs,
 	})
 	return c
 }
@@ -124,7 +124,7 @@ func (c *kafkaCluster) runTool(argv []string) error {
 	return err
 }
 
-func (c *kafkaCluster) isRunning(id int32) bool { return c.kafka.Runs(id) }
+func (c *kafkaCluster) isRunning(id int32) bool { return c.kafka.IsRunning(id) }
 func (c *kafkaCluster) start(id int32)          { c.kafka.StartBroker(id) }
 func (c *kafkaCluster) stop(id int32)           { c.kafka.StopBroker(id, 20*time.Second) }
 func (c *kafkaCluster) kill(id int32)           { c.kafka.KillBroker(id) }

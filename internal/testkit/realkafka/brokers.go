@@ -94,8 +94,8 @@ func (c *Cluster) StopBroker(id int32, grace time.Duration) {
 	proc.stop(c.t, sigTerm)
 }
 
-// Runs reports whether a broker's process exists, even if it is paused.
-func (c *Cluster) Runs(id int32) bool { return c.procs[id].running() }
+// IsRunning reports whether a broker's process exists, even if it is paused.
+func (c *Cluster) IsRunning(id int32) bool { return c.procs[id].running() }
 
 // WaitBrokerExit waits until a broker ends by itself, as one does that fails to start.
 func (c *Cluster) WaitBrokerExit(id int32) {

@@ -18,13 +18,13 @@ import (
 // Options describe the cluster to start. The zero value is three brokers under /kafka, with their
 // own ZooKeeper.
 type Options struct {
-	Brokers    int                         // number of brokers, with IDs from 1; 0 means 3
-	Chroot     string                      // "" means /kafka, and "/" means no chroot
-	BrokerConf map[string]string           // overrides the default broker configs
-	OfBroker   map[int32]map[string]string // overrides BrokerConf for single brokers
-	Heap       string                      // each broker's heap, as for Java's -Xmx; "" means 400m
-	ZooKeeper  string                      // comma-separated addresses of a running ZooKeeper; "" starts one
-	Hold       bool                        // don't start the brokers; the test calls StartBroker
+	Brokers       int                         // number of brokers, with IDs from 1; 0 means 3
+	Chroot        string                      // "" means /kafka, and "/" means no chroot
+	BrokerConf    map[string]string           // overrides the default broker configs
+	PerBrokerConf map[int32]map[string]string // overrides BrokerConf for single brokers
+	Heap          string                      // each broker's heap, as for Java's -Xmx; "" means 400m
+	ZooKeeper     string                      // comma-separated addresses of a running ZooKeeper; "" starts one
+	NoAutoStart   bool                        // don't start the brokers; the test calls StartBroker
 
 	// Listener adds a second listener, as NAME://HOST:PORT. It works only with a single broker.
 	Listener string
@@ -98,7 +98,7 @@ func StartCluster(t testing.TB, jars *Jars, opts Options) *Cluster {
 	}
 	c.Conn = Dial(t, c.ZKAddr)
 
-	if !opts.Hold {
+	if !opts.NoAutoStart {
 		c.StartAll()
 	}
 	return c
@@ -171,7 +171,7 @@ func (c *Cluster) settings(id int32) map[string]string {
 	}
 
 	maps.Copy(conf, c.opts.BrokerConf)
-	maps.Copy(conf, c.opts.OfBroker[id])
+	maps.Copy(conf, c.opts.PerBrokerConf[id])
 	c.addModeSettings(id, conf)
 	c.addLogin(conf)
 	return conf

@@ -100,7 +100,7 @@ func pom(version string) string {
 	if version >= "2.0" && version < "2.4" { // its own ZooKeeper client cannot resolve an address on Java 17
 		artifacts = append(artifacts, artifact{"org.apache.zookeeper", "zookeeper", "3.4.10"})
 	}
-	if version == Oldest { // it uses JAXB, which Java 11 removed
+	if version == OldestVersion { // it uses JAXB, which Java 11 removed
 		artifacts = append(artifacts, artifact{"javax.xml.bind", "jaxb-api", "2.3.1"})
 	}
 

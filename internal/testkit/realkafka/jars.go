@@ -15,20 +15,20 @@ import (
 // first. All run in ZooKeeper mode on Java 17.
 var Versions = []string{"3.9.2", "3.4.1", "2.8.2", "2.4.1"}
 
-// Oldest is the oldest release that the README lists as supported.
-const Oldest = "0.11.0.3"
+// OldestVersion is the oldest release that the README lists as supported.
+const OldestVersion = "0.11.0.3"
 
-// Unrecorded lists further releases, which have no recording. Those before 2.4 need the ZooKeeper of
+// UnrecordedVersions lists further releases, which have no recording. Those before 2.4 need the ZooKeeper of
 // a newer release (see Options.ZooKeeper).
-var Unrecorded = []string{"2.7.2", "2.2.2", "1.1.1", Oldest}
+var UnrecordedVersions = []string{"2.7.2", "2.2.2", "1.1.1", OldestVersion}
 
-// Routine lists the releases on which tests watch routine operations. 2.1 is the first and 2.3 the
+// RoutineVersions lists the releases on which tests watch routine operations. 2.1 is the first and 2.3 the
 // last release whose metadata can have an outdated leader epoch.
-var Routine = []string{"3.9.2", "2.7.2", "2.3.1", "2.1.1", "1.1.1", Oldest}
+var RoutineVersions = []string{"3.9.2", "2.7.2", "2.3.1", "2.1.1", "1.1.1", OldestVersion}
 
-// Failovers lists the releases on which tests observe controller failovers. 2.2 is the last whose new
+// FailoverVersions lists the releases on which tests observe controller failovers. 2.2 is the last whose new
 // controller only elects, 2.6 the last without /feature, and 2.7 the last without topic IDs.
-var Failovers = []string{"3.9.2", "2.7.2", "2.6.3", "2.2.2", "1.1.1"}
+var FailoverVersions = []string{"3.9.2", "2.7.2", "2.6.3", "2.2.2", "1.1.1"}
 
 // requireKafkaEnv names an environment variable. If it is 1, a test that lacks a program such as
 // Java or Maven fails instead of being skipped.
@@ -63,7 +63,7 @@ func Require(t testing.TB, version string) *Jars {
 
 // loadJars returns a release's jars from the user's cache directory, which it fills if necessary.
 func loadJars(version string) (*Jars, error) {
-	if known := slices.Concat(Versions, Unrecorded, Routine, Failovers); !slices.Contains(known, version) {
+	if known := slices.Concat(Versions, UnrecordedVersions, RoutineVersions, FailoverVersions); !slices.Contains(known, version) {
 		return nil, fmt.Errorf("version %s is not one of %s", version, strings.Join(known, ", "))
 	}
 	if !hasProcessGroups {

@@ -185,8 +185,8 @@ func (q *Quorum) Start(migrationEnabled bool, ids ...int32) {
 	}
 }
 
-// Runs reports whether a controller's process exists.
-func (q *Quorum) Runs(id int32) bool { return q.procs[id].running() }
+// IsRunning reports whether a controller's process exists.
+func (q *Quorum) IsRunning(id int32) bool { return q.procs[id].running() }
 
 // Kill kills controllers (SIGKILL).
 func (q *Quorum) Kill(ids ...int32) {

@@ -19,9 +19,9 @@ var (
 // Kafka: ReplicaManager.describeLogDirs.
 const failedDirWarning = "Unable to describe replica dirs"
 
-// TracesOfReading returns the first two lines of each warning or error in a broker's log that was
+// ReadRequestErrors returns the first two lines of each warning or error in a broker's log that was
 // caused by a read-only request. It ignores failedDirWarning.
-func TracesOfReading(log string) (traces []string) {
+func ReadRequestErrors(log string) (traces []string) {
 	for _, entry := range logEntryStart.Split(log, -1) {
 		level, _, _ := strings.Cut(entry, " ")
 		isWarningOrWorse := level == "WARN" || level == "ERROR" || level == "FATAL"

@@ -47,7 +47,7 @@ func TestReadRequestErrorsAreFoundInBrokerLog(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			log := timestamp + "WARN before\n" + timestamp + tt.entry + "\n" + timestamp + "INFO after\n"
-			if got := TracesOfReading(log); len(got) != tt.wantCount {
+			if got := ReadRequestErrors(log); len(got) != tt.wantCount {
 				t.Errorf("found %d entries, want %d: %q", len(got), tt.wantCount, got)
 			}
 		})

@@ -21,7 +21,7 @@ import (
 // writes to the topic "orders". ZooKeeper must show each change, and no record may be lost.
 func TestRealOperatorsDayOnReleases(t *testing.T) {
 	newest := realkafka.Require(t, realkafka.Versions[0])
-	for _, version := range append([]string{newest.Version}, realkafka.Unrecorded...) {
+	for _, version := range append([]string{newest.Version}, realkafka.UnrecordedVersions...) {
 		t.Run(version, func(t *testing.T) {
 			cluster := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{
 				ZooKeeper: realkafka.StartZooKeeper(t, newest).Addr,

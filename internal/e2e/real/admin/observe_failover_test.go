@@ -18,7 +18,7 @@ import (
 // "kstate observe" infers state transitions from ZooKeeper alone. Across controller failovers, it
 // must report the same transitions as Kafka's controllers log, and each one equally often.
 func TestRealObserveThroughFailovers(t *testing.T) {
-	for _, version := range realkafka.Failovers {
+	for _, version := range realkafka.FailoverVersions {
 		t.Run(version, func(t *testing.T) { testObserveThroughFailovers(t, version) })
 	}
 }

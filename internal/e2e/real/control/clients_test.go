@@ -26,7 +26,7 @@ import (
 func TestRealControlServesClients(t *testing.T) {
 	jars := realkafka.Require(t, realkafka.Versions[0])
 	cluster := realkafka.StartCluster(t, jars, realkafka.Options{
-		Hold: true, // the brokers start after kstate
+		NoAutoStart: true, // the brokers start after kstate
 		BrokerConf: map[string]string{
 			"offsets.topic.replication.factor": "3",
 			"offsets.topic.num.partitions":     "8",

@@ -28,10 +28,10 @@ func TestRealAdviceUnblocksDeletionDuringReassignment(t *testing.T) {
 
 	// The only real broker has no replicas, and serves as the controller.
 	cluster := realkafka.StartCluster(t, jars, realkafka.Options{
-		Brokers:   1,
-		ZooKeeper: sim.server.Addr,
-		Chroot:    sim.chroot,
-		Hold:      true,
+		Brokers:     1,
+		ZooKeeper:   sim.server.Addr,
+		Chroot:      sim.chroot,
+		NoAutoStart: true,
 	})
 	cluster.StartBroker(1)
 	topicSurvivesNextController := func() bool {

@@ -18,8 +18,8 @@ import (
 // writes. ZooKeeper must keep the old leader until the step that announces the new one.
 func TestRealControlStepsThroughElections(t *testing.T) {
 	cluster := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{
-		Hold:       true, // the brokers start after kstate
-		BrokerConf: map[string]string{"zookeeper.session.timeout.ms": "18000"},
+		NoAutoStart: true, // the brokers start after kstate
+		BrokerConf:  map[string]string{"zookeeper.session.timeout.ms": "18000"},
 	})
 	op := newOperator(t, cluster)
 	op.startKstate(80, 24, "--dead-man", "120", "--audit-log", filepath.Join(t.TempDir(), "audit.log"),

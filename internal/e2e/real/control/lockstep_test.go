@@ -53,9 +53,9 @@ type lockstep struct {
 func startLockstep(t *testing.T, jars *realkafka.Jars) *lockstep {
 	// The only real broker has no replicas, and serves as Kafka's controller.
 	cluster := realkafka.StartCluster(t, jars, realkafka.Options{
-		Brokers:    1,
-		Hold:       true,
-		BrokerConf: map[string]string{"zookeeper.session.timeout.ms": "30000"},
+		Brokers:     1,
+		NoAutoStart: true,
+		BrokerConf:  map[string]string{"zookeeper.session.timeout.ms": "30000"},
 	})
 	kstateLog := filepath.Join(t.TempDir(), "state-change.log")
 	controller := clitest.StartControl(t, "--zookeeper", cluster.ZKAddr+"/twin", "--listener", "127.0.0.1:0",

@@ -23,7 +23,7 @@ import (
 func TestRealControlRoleMovesDuringDeletions(t *testing.T) {
 	system.NeedUnix(t, "SIGSTOP")
 	cluster := realkafka.StartCluster(t, realkafka.Require(t, realkafka.Versions[0]), realkafka.Options{
-		Hold: true, // the brokers start after kstate
+		NoAutoStart: true, // the brokers start after kstate
 	})
 	first := realtest.TakeControl(t, cluster)
 	first.Says(time.Minute, "is the controller, epoch 1")

@@ -58,10 +58,10 @@ func TestRealControlOverSaslSsl(t *testing.T) {
 
 	// Start kstate, and then the broker, with the same config.
 	cluster := realkafka.StartCluster(t, jars, realkafka.Options{
-		Hold:       true,
-		Brokers:    1,
-		BrokerConf: config,
-		Listener:   "SECURE://localhost:" + clitest.FreePort(t),
+		NoAutoStart: true,
+		Brokers:     1,
+		BrokerConf:  config,
+		Listener:    "SECURE://localhost:" + clitest.FreePort(t),
 	})
 	properties := writeProperties(t, "server.properties", config)
 	kstate := realtest.TakeControl(t, cluster, "--listener", "SECURE://localhost:0", "--properties", properties)

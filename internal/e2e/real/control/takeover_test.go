@@ -120,7 +120,7 @@ func measureKafka(b *testing.B, sim *simulatedCluster, jars *realkafka.Jars, tak
 		Chroot:         sim.chroot,
 		Heap:           "1g",
 		AsInProduction: true,
-		Hold:           true,
+		NoAutoStart:    true,
 	})
 	cluster.StartBroker(1)
 	result := measureTakeovers(b, sim, cluster.PID(1), takeovers)

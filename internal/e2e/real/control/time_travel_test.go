@@ -49,7 +49,7 @@ func TestRealHangIsReplayedAndForked(t *testing.T) {
 // It returns the path of the journal.
 func recordHangingDeletion(t *testing.T) string {
 	cluster := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{
-		Hold: true, // the brokers start after kstate
+		NoAutoStart: true, // the brokers start after kstate
 	})
 	journal := filepath.Join(t.TempDir(), "journal")
 	kstate := realtest.TakeControl(t, cluster, "--journal", journal)
@@ -81,7 +81,7 @@ func recordHangingDeletion(t *testing.T) string {
 // motion.
 func TestRealDeletionIsSteppedOnTheScreen(t *testing.T) {
 	cluster := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{
-		Hold: true, // the brokers start after kstate
+		NoAutoStart: true, // the brokers start after kstate
 	})
 	op := newOperator(t, cluster)
 	op.startKstate(160, 50, "--dead-man", "120", "--break", "state=NonExistentPartition partition=orders-0")

@@ -26,7 +26,7 @@ func TestRealControlTourOnOlderReleases(t *testing.T) {
 
 func testTour(t *testing.T, version string) {
 	// kstate becomes the controller before the brokers start.
-	cluster := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{Hold: true})
+	cluster := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{NoAutoStart: true})
 	kstate := realtest.TakeControl(t, cluster)
 	kstate.Says(time.Minute, "is the controller, epoch 1")
 	cluster.StartAll()

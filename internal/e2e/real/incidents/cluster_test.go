@@ -55,9 +55,9 @@ func startIncidentCluster(t *testing.T, version string, extraConf map[string]str
 	logDirs := []string{filepath.Join(t.TempDir(), "a"), filepath.Join(t.TempDir(), "b")}
 
 	options := realkafka.Options{
-		Links:      true,
-		BrokerConf: brokerConf,
-		OfBroker:   map[int32]map[string]string{2: {"log.dirs": strings.Join(logDirs, ",")}},
+		Links:         true,
+		BrokerConf:    brokerConf,
+		PerBrokerConf: map[int32]map[string]string{2: {"log.dirs": strings.Join(logDirs, ",")}},
 	}
 	if version < "2.4" {
 		newest := realkafka.Require(t, realkafka.Versions[0])
@@ -108,7 +108,7 @@ func (c *incidentCluster) pollBrokersInBackground() {
 			c.t.Error("the brokers never responded to kstate, so their logs prove nothing")
 		}
 		for _, id := range c.IDs() {
-			if warnings := realkafka.TracesOfReading(c.serverLog(id)); warnings != nil {
+			if warnings := realkafka.ReadRequestErrors(c.serverLog(id)); warnings != nil {
 				c.t.Errorf("kstate made broker %d log %d warnings or errors, want none. The first:\n%s",
 					id, len(warnings), warnings[0])
 			}

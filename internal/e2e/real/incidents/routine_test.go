@@ -34,7 +34,7 @@ var neverInRoutine = []rules.Kind{
 }
 
 func TestRealRoutineRaisesNoAlarm(t *testing.T) {
-	for _, version := range realkafka.Routine {
+	for _, version := range realkafka.RoutineVersions {
 		t.Run(version, func(t *testing.T) { testRoutine(t, version) })
 	}
 }

@@ -142,7 +142,7 @@ func (m *securedMigration) restartQuorumWith(mistake map[string]string) {
 // current config.
 func (m *securedMigration) restartControllers(ids ...int32) {
 	for _, id := range ids {
-		if m.quorum.Runs(id) {
+		if m.quorum.IsRunning(id) {
 			m.quorum.Kill(id)
 		}
 	}

@@ -131,7 +131,7 @@ func checkThrottledReplacement(p *realtest.Prover, topic string, wantFactor int)
 func liveReplicas(p *realtest.Prover, topic string) []int32 {
 	_, _, replicas := p.Partition0(topic)
 	slices.Sort(replicas)
-	return slices.DeleteFunc(replicas, func(id int32) bool { return !p.Cluster.Runs(id) })
+	return slices.DeleteFunc(replicas, func(id int32) bool { return !p.Cluster.IsRunning(id) })
 }
 
 // throttledZnodes returns the paths of the broker and topic configs that have a throttle.
