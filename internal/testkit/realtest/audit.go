@@ -15,9 +15,9 @@ import (
 	"kstate/model"
 )
 
-// Audits runs kstate audit until a finding of the given kind is present, or absent if wantPresent is
+// AwaitFinding runs kstate audit until a finding of the given kind is present, or absent if wantPresent is
 // false. It returns the last such finding that it saw. A finding that is wanted must have a remedy.
-func Audits(t *testing.T, c *realkafka.Cluster, kind string, wantPresent bool) model.Finding {
+func AwaitFinding(t *testing.T, c *realkafka.Cluster, kind string, wantPresent bool) model.Finding {
 	t.Helper()
 	var finding model.Finding
 	var auditTime time.Duration

@@ -30,8 +30,8 @@ func DialKafka(t *testing.T, address string, opts ...kgo.Opt) *kgo.Client {
 	return cl
 }
 
-// Minutes returns a context that expires after n minutes, or at the end of the test.
-func Minutes(t *testing.T, n time.Duration) context.Context {
+// MinutesContext returns a context that expires after n minutes, or at the end of the test.
+func MinutesContext(t *testing.T, n time.Duration) context.Context {
 	ctx, cancel := context.WithTimeout(context.Background(), n*time.Minute)
 	t.Cleanup(cancel)
 	return ctx
@@ -53,8 +53,8 @@ func Consume(ctx context.Context, t *testing.T, consumer *kgo.Client, enough fun
 	return seen
 }
 
-// WholeISRs waits until a topic exists and all its replicas are in sync.
-func WholeISRs(t *testing.T, c *realkafka.Cluster, topic string) {
+// AwaitFullISRs waits until a topic exists and all its replicas are in sync.
+func AwaitFullISRs(t *testing.T, c *realkafka.Cluster, topic string) {
 	t.Helper()
 	wait.For(t, "all replicas of "+topic+" are in sync", func() bool {
 		snapshot, err := realkafka.Snapshot(c.Conn, c.Chroot)

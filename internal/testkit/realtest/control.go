@@ -64,8 +64,8 @@ func TakeControl(t testing.TB, cluster *realkafka.Cluster, args ...string) *Cont
 	return c
 }
 
-// Says waits until text appears on standard error.
-func (c *Control) Says(limit time.Duration, text string) {
+// AwaitStderr waits until text appears on standard error.
+func (c *Control) AwaitStderr(limit time.Duration, text string) {
 	c.T.Helper()
 	deadline := time.Now().Add(limit)
 	for !strings.Contains(c.Errs.String(), text) {
@@ -84,8 +84,8 @@ func (c *Control) Signal(s syscall.Signal) {
 	}
 }
 
-// Ends waits until the process has exited, and returns the result of exec.Cmd.Wait.
-func (c *Control) Ends() error {
+// Wait waits until the process has exited, and returns the result of exec.Cmd.Wait.
+func (c *Control) Wait() error {
 	c.T.Helper()
 	select {
 	case err := <-c.done:
@@ -119,5 +119,5 @@ func AwaitController(t testing.TB, cluster *realkafka.Cluster, accept func(id in
 	t.Fatalf("the wanted controller did not appear within a minute; last seen: %s", lastSeen)
 }
 
-// Lasting matches problems that end by themselves, but may last long enough on a slow machine to be reported.
-var Lasting = regexp.MustCompile(`could not (?:reach|fetch from|connect to) |after an unclean shutdown`)
+// TransientProblem matches problems that end by themselves, but may last long enough on a slow machine to be reported.
+var TransientProblem = regexp.MustCompile(`could not (?:reach|fetch from|connect to) |after an unclean shutdown`)

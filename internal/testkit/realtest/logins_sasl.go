@@ -29,8 +29,8 @@ func (s *SecuredSetup) JAAS(name string, sections ...string) string {
 	return realkafka.WriteFile(s.T, s.Dir, name, text.String())
 }
 
-// ByKeytab returns a JAAS login module that logs in with a keytab.
-func ByKeytab(principal, keytab string) string {
+// KeytabLogin returns a JAAS login module that logs in with a keytab.
+func KeytabLogin(principal, keytab string) string {
 	return fmt.Sprintf(`%s useKeyTab=true storeKey=true keyTab="%s" principal="%s@%s"`,
 		clitest.KerberosModule, keytab, principal, realkafka.Realm)
 }
@@ -51,9 +51,9 @@ func (s *SecuredSetup) Digest(brokerSections ...string) {
 	s.T.Setenv("KAFKA_OPTS", "-Xss1m "+clitest.JaasOption+s.BrokerJAAS)
 }
 
-// Required makes ZooKeeper reject clients that don't log in with DIGEST-MD5, and secures the broker
+// RequireSASL makes ZooKeeper reject clients that don't log in with DIGEST-MD5, and secures the broker
 // with SASL/PLAIN. The operator passes both logins with --jaas.
-func (s *SecuredSetup) Required() {
+func (s *SecuredSetup) RequireSASL() {
 	login := clitest.PasswordLogin(plainModule, "kafka", LoginSecret)
 	serverLogin := fmt.Sprintf(`%s user_kafka="%s"`, login, LoginSecret)
 	s.Digest("KafkaServer", serverLogin, "KafkaClient", login)
@@ -93,8 +93,8 @@ func (s *SecuredSetup) Scram() {
 func (s *SecuredSetup) Kerberos() {
 	s.KDC = realkafka.StartKDC(s.T)
 	s.Keytab = s.KDC.AddPrincipal("kafka/localhost")
-	login := ByKeytab("kafka/localhost", s.Keytab)
-	zooKeeperLogin := ByKeytab("zookeeper/localhost", s.KDC.AddPrincipal("zookeeper/localhost"))
+	login := KeytabLogin("kafka/localhost", s.Keytab)
+	zooKeeperLogin := KeytabLogin("zookeeper/localhost", s.KDC.AddPrincipal("zookeeper/localhost"))
 
 	maps.Copy(s.ZooKeeper, map[string]string{
 		"authProvider.sasl":                 clitest.SaslProvider,
@@ -120,9 +120,9 @@ func (s *SecuredSetup) Kerberos() {
 
 func (s *SecuredSetup) krb5Option() string { return "-Djava.security.krb5.conf=" + s.KDC.Config }
 
-// UseCache changes a Kerberos setup so that the operator logs in with a ticket cache instead of the
+// UseTicketCache changes a Kerberos setup so that the operator logs in with a ticket cache instead of the
 // broker's keytab. It returns the name of the cache, which is still empty.
-func (s *SecuredSetup) UseCache() (cache string) {
+func (s *SecuredSetup) UseTicketCache() (cache string) {
 	login := clitest.KerberosModule + " useTicketCache=true"
 	jaasOption := clitest.JaasOption + s.JAAS("operator.jaas", "KafkaClient", login, "Client", login)
 	s.toolOptions = []string{s.krb5Option(), jaasOption}
@@ -135,9 +135,9 @@ func (s *SecuredSetup) UseCache() (cache string) {
 	return cache
 }
 
-// Ticket sets up Kerberos for an operator who has run kinit.
-func (s *SecuredSetup) Ticket() {
+// KerberosWithTicket sets up Kerberos for an operator who has run kinit.
+func (s *SecuredSetup) KerberosWithTicket() {
 	s.Kerberos()
-	cache := s.UseCache()
+	cache := s.UseTicketCache()
 	s.KDC.Run("kinit", "-c", cache, "-k", "-t", s.Keytab, "kafka/localhost")
 }

@@ -50,9 +50,9 @@ func (s *SecuredSetup) Certificates(storeType string, legacy bool) {
 	})
 }
 
-// Providers is like Certificates, but the passwords come from config providers: those of key stores
+// ConfigProviders is like Certificates, but the passwords come from config providers: those of key stores
 // from a file, and the others from the environment.
-func (s *SecuredSetup) Providers() {
+func (s *SecuredSetup) ConfigProviders() {
 	s.Certificates("PKCS12", false)
 	s.T.Setenv("STORE_PASSWORD", LoginSecret)
 	secretsFile := realkafka.WriteFile(s.T, s.Dir, "secrets", "store="+LoginSecret)

@@ -14,20 +14,20 @@ import (
 	"kstate/model"
 )
 
-// A Picture summarizes a cluster, so that what the dashboard shows can be compared with what
+// A Summary summarizes a cluster, so that what the dashboard shows can be compared with what
 // ZooKeeper holds.
-type Picture struct {
+type Summary struct {
 	Partitions struct{ Online, Offline, New int }
 	Replicas   struct{ Online, Offline int }
 	Brokers    string // IDs of the live brokers, separated by spaces
 	Queued     string // topics marked for deletion, separated by spaces
 }
 
-func (p *Picture) String() string { return fmt.Sprintf("%+v", *p) }
+func (p *Summary) String() string { return fmt.Sprintf("%+v", *p) }
 
-// PictureOf summarizes what a frame shows.
-func PictureOf(frame *model.Frame) *Picture {
-	p := &Picture{}
+// SummaryOfFrame summarizes what a frame shows.
+func SummaryOfFrame(frame *model.Frame) *Summary {
+	p := &Summary{}
 	view := frame.View
 	if view == nil {
 		return p
@@ -54,9 +54,9 @@ func PictureOf(frame *model.Frame) *Picture {
 	return p
 }
 
-// PictureOfTree returns the picture that the dashboard must show for a snapshot of ZooKeeper.
-func PictureOfTree(snapshot *realkafka.Step) Picture {
-	p := Picture{
+// SummaryOfTree returns the picture that the dashboard must show for a snapshot of ZooKeeper.
+func SummaryOfTree(snapshot *realkafka.Step) Summary {
+	p := Summary{
 		Brokers: strings.Join(slices.Sorted(slices.Values(snapshot.Brokers)), " "),
 		Queued:  strings.Join(snapshot.DeleteTopics, " "),
 	}

@@ -20,26 +20,26 @@ import (
 	"kstate/model"
 )
 
-// A Prover proves that kstate's remedies work. It acts as an operator who does exactly what kstate
+// A Operator proves that kstate's remedies work. It acts as an operator who does exactly what kstate
 // prints to a real cluster. A typical test:
 //
-//	writer := p.Topic("orders", nil, 1, 2) // starts writing records
+//	writer := p.CreateTopicWithWriter("orders", nil, 1, 2) // starts writing records
 //	...                                    // break something
 //	remedy := p.PressAndAwait(remedyKind, findingKind, "topic orders")
-//	p.Holds(writer, remedy) // the topic works, and lost no more than the remedy warned of
-type Prover struct {
+//	p.CheckRecovered(writer, remedy) // the topic works, and lost no more than the remedy warned of
+type Operator struct {
 	T       *testing.T
 	Cluster *realkafka.Cluster
 	Jars    *realkafka.Jars
 	Tools   *realkafka.Toolbox
 	Admin   *kadm.Client
 
-	Flags   []string // extra flags for kstate why
-	Waiting func()   // called when a remedy says to wait; must bring about what it waits for
+	Flags  []string // extra flags for kstate why
+	OnWait func()   // called when a remedy says to wait; must bring about what it waits for
 
-	Down     map[int32]bool     // brokers that are stopped
-	Followed []model.RemedyKind // the remedies carried out so far, in order
-	writers  []*Writer
+	Down            map[int32]bool     // brokers that are stopped
+	AppliedRemedies []model.RemedyKind // the remedies carried out so far, in order
+	writers         []*Writer
 }
 
 // whyReport is the part of the output of kstate why --json that a Prover reads.
@@ -65,14 +65,14 @@ func (r *whyReport) findRemedy(kind model.RemedyKind) *model.Remedy {
 }
 
 // Why runs kstate why on a subject such as "topic orders".
-func (p *Prover) Why(subject string, flags ...string) clitest.Output {
+func (p *Operator) Why(subject string, flags ...string) clitest.Output {
 	args := slices.Concat([]string{"why"}, strings.Fields(subject), flags, p.Flags)
 	return clitest.Kstate(p.T, append(args, "--zookeeper", p.Cluster.Connect())...)
 }
 
 // awaitWhy runs kstate why until accept returns true for its report, and returns that report. A subject
 // that doesn't exist has an empty report.
-func (p *Prover) awaitWhy(what, subject string, accept func(*whyReport) bool) *whyReport {
+func (p *Operator) awaitWhy(what, subject string, accept func(*whyReport) bool) *whyReport {
 	p.T.Helper()
 	deadline := time.Now().Add(clitest.Timeout)
 	for {
@@ -94,9 +94,9 @@ func (p *Prover) awaitWhy(what, subject string, accept func(*whyReport) bool) *w
 	}
 }
 
-// Follow waits until kstate why reports a finding and a remedy of the given kinds for subject. It
+// ApplyRemedy waits until kstate why reports a finding and a remedy of the given kinds for subject. It
 // carries out the remedy, waits until the finding is gone, and returns the remedy.
-func (p *Prover) Follow(kind model.RemedyKind, finding rules.Kind, subject string) model.Remedy {
+func (p *Operator) ApplyRemedy(kind model.RemedyKind, finding rules.Kind, subject string) model.Remedy {
 	p.T.Helper()
 	report := p.awaitWhy("the remedy "+string(kind)+" is offered", subject, func(r *whyReport) bool {
 		return r.findRemedy(kind) != nil && r.hasFinding(finding)
@@ -119,13 +119,13 @@ func (p *Prover) Follow(kind model.RemedyKind, finding rules.Kind, subject strin
 	p.awaitWhy("the finding "+string(finding)+" is gone", subject, func(r *whyReport) bool {
 		return !r.hasFinding(finding)
 	})
-	p.Followed = append(p.Followed, kind)
+	p.AppliedRemedies = append(p.AppliedRemedies, kind)
 	return remedy
 }
 
-// FollowAdvice carries out the advice of kstate audit that starts with prefix, ignoring a leading
+// ApplyAdvice carries out the advice of kstate audit that starts with prefix, ignoring a leading
 // condition ("if ..., ").
-func (p *Prover) FollowAdvice(prefix string, flags ...string) {
+func (p *Operator) ApplyAdvice(prefix string, flags ...string) {
 	p.T.Helper()
 	args := slices.Concat([]string{"audit", "--limit", "0", "--zookeeper", p.Cluster.Connect()}, flags)
 	asJSON := clitest.Kstate(p.T, append(args, "--json")...).Out
@@ -150,10 +150,10 @@ func (p *Prover) FollowAdvice(prefix string, flags ...string) {
 
 // carryOut performs an action from kstate's JSON output, after checking that the text output, printed,
 // has the same action. To a kstate command it adds only --yes and an audit log.
-func (p *Prover) carryOut(action model.Action, printed string) {
+func (p *Operator) carryOut(action model.Action, printed string) {
 	p.T.Helper()
 	if action.Kind != model.ActionRun {
-		p.ByHand(action, printed)
+		p.DoManualAction(action, printed)
 		return
 	}
 
@@ -187,9 +187,9 @@ func (p *Prover) carryOut(action model.Action, printed string) {
 
 var removeLogInstruction = regexp.MustCompile(`stop the broker, remove (\S+) from its log.dirs and start it again`)
 
-// ByHand performs an action that has no command, such as restarting a broker. The action must appear
+// DoManualAction performs an action that has no command, such as restarting a broker. The action must appear
 // in kstate's text output, printed.
-func (p *Prover) ByHand(action model.Action, printed string) {
+func (p *Operator) DoManualAction(action model.Action, printed string) {
 	p.T.Helper()
 	if !strings.Contains(printed, action.Do) {
 		p.T.Fatalf("the text output lacks the action %q:\n%s", action.Do, printed)
@@ -197,7 +197,7 @@ func (p *Prover) ByHand(action model.Action, printed string) {
 
 	switch action.Kind {
 	case model.ActionWait:
-		p.Waiting()
+		p.OnWait()
 		return
 	case model.ActionLook, model.ActionSaveLogs:
 		return // these don't change the cluster
@@ -223,13 +223,13 @@ func (p *Prover) ByHand(action model.Action, printed string) {
 	}
 }
 
-// Holds checks that the writer's topic works after a remedy: it accepts writes before and after a
+// CheckRecovered checks that the writer's topic works after a remedy: it accepts writes before and after a
 // leader change, has lost no more than the remedy allows, and can be deleted.
-func (p *Prover) Holds(writer *Writer, remedy model.Remedy) {
+func (p *Operator) CheckRecovered(writer *Writer, remedy model.Remedy) {
 	p.T.Helper()
-	writer.Succeeds()
+	writer.AwaitWrites()
 	p.ChangeLeader(writer.Topic)
-	writer.Succeeds()
+	writer.AwaitWrites()
 	writer.CheckLosses(&remedy)
 
 	marker := model.DeleteTopicPath(writer.Topic)

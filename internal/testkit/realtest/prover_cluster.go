@@ -22,13 +22,13 @@ import (
 // that take a topic look only at its partition 0.
 
 // Stop shuts a broker down in a controlled way.
-func (p *Prover) Stop(id int32) {
+func (p *Operator) Stop(id int32) {
 	p.Cluster.TermBroker(id)
 	p.Down[id] = true
 }
 
 // Start starts brokers, and waits until all brokers that are not down know each other.
-func (p *Prover) Start(ids ...int32) {
+func (p *Operator) Start(ids ...int32) {
 	for _, id := range ids {
 		p.Cluster.StartBroker(id)
 		delete(p.Down, id)
@@ -38,14 +38,14 @@ func (p *Prover) Start(ids ...int32) {
 }
 
 // RemoveData removes a directory from the log.dirs of a stopped broker, or all its data if dir is "".
-func (p *Prover) RemoveData(id int32, dir string) {
+func (p *Operator) RemoveData(id int32, dir string) {
 	if err := os.RemoveAll(filepath.Join(p.Cluster.DataDir(id), dir)); err != nil {
 		p.T.Fatal(err)
 	}
 }
 
 // RemoveTree deletes a znode and its descendants.
-func (p *Prover) RemoveTree(path string) {
+func (p *Operator) RemoveTree(path string) {
 	children, _, err := p.Cluster.Conn.Children(p.Cluster.Chroot + path)
 	for _, name := range children {
 		p.RemoveTree(path + "/" + name)
@@ -59,7 +59,7 @@ func (p *Prover) RemoveTree(path string) {
 }
 
 // Configs runs kafka-configs.sh with space-separated arguments. It must succeed.
-func (p *Prover) Configs(args string) {
+func (p *Operator) Configs(args string) {
 	p.T.Helper()
 	if code, out := p.Tools.Run("kafka.admin.ConfigCommand", strings.Fields(args)...); code != 0 {
 		p.T.Fatalf("kafka-configs.sh %s: exit code %d\n%s", args, code, out)
@@ -67,14 +67,14 @@ func (p *Prover) Configs(args string) {
 }
 
 // Partition0 reads partition 0 of a topic from ZooKeeper. The ISR is sorted.
-func (p *Prover) Partition0(topic string) (leader int32, isr, replicas []int32) {
+func (p *Operator) Partition0(topic string) (leader int32, isr, replicas []int32) {
 	snapshot, _ := realkafka.Snapshot(p.Cluster.Conn, p.Cluster.Chroot)
 	partition := snapshot.Partitions[topic+"-0"]
 	return partition.Leader, slices.Sorted(slices.Values(partition.ISR)), snapshot.Topics[topic].Partitions["0"]
 }
 
 // InSyncEverywhere reports whether a broker is in the ISR of each topic of which it has a replica.
-func (p *Prover) InSyncEverywhere(id int32, exceptTopics ...string) bool {
+func (p *Operator) InSyncEverywhere(id int32, exceptTopics ...string) bool {
 	snapshot, err := realkafka.Snapshot(p.Cluster.Conn, p.Cluster.Chroot)
 	if err != nil {
 		return false
@@ -91,7 +91,7 @@ func (p *Prover) InSyncEverywhere(id int32, exceptTopics ...string) bool {
 }
 
 // AwaitISR waits until a topic has the wanted ISR, which must be given in ascending order.
-func (p *Prover) AwaitISR(topic string, want ...int32) {
+func (p *Operator) AwaitISR(topic string, want ...int32) {
 	p.T.Helper()
 	wait.For(p.T, fmt.Sprintf("%s has the ISR %v", topic, want), func() bool {
 		_, isr, _ := p.Partition0(topic)
@@ -100,7 +100,7 @@ func (p *Prover) AwaitISR(topic string, want ...int32) {
 }
 
 // AwaitReplicas waits until a topic has the wanted replicas, in that order.
-func (p *Prover) AwaitReplicas(topic string, want ...int32) {
+func (p *Operator) AwaitReplicas(topic string, want ...int32) {
 	p.T.Helper()
 	wait.For(p.T, fmt.Sprintf("%s has the replicas %v", topic, want), func() bool {
 		_, _, replicas := p.Partition0(topic)
@@ -109,7 +109,7 @@ func (p *Prover) AwaitReplicas(topic string, want ...int32) {
 }
 
 // Reassign requests a reassignment, and retries until the controller accepts it.
-func (p *Prover) Reassign(topic string, target ...int32) {
+func (p *Operator) Reassign(topic string, target ...int32) {
 	p.T.Helper()
 	var request kadm.AlterPartitionAssignmentsReq
 	request.Assign(topic, 0, target)
@@ -121,7 +121,7 @@ func (p *Prover) Reassign(topic string, target ...int32) {
 
 // ChangeLeader waits until all replicas are in sync, and then makes another one the leader. If the
 // topic has only one replica, it adds a second.
-func (p *Prover) ChangeLeader(topic string) {
+func (p *Operator) ChangeLeader(topic string) {
 	p.T.Helper()
 	_, _, replicas := p.Partition0(topic)
 	p.AwaitISR(topic, slices.Sorted(slices.Values(replicas))...)
@@ -145,7 +145,7 @@ func (p *Prover) ChangeLeader(topic string) {
 }
 
 // AwaitForgotten waits until the controller has logged that a topic's znode is gone.
-func (p *Prover) AwaitForgotten(topic string) {
+func (p *Operator) AwaitForgotten(topic string) {
 	deletedLine := regexp.MustCompile(`deleted topics: \[\w*Set\(` + topic + `\)`)
 	wait.For(p.T, "the controller notices that "+topic+" is gone", func() bool {
 		log, _ := os.ReadFile(p.Cluster.LogPath(p.Cluster.ControllerID()))
@@ -155,12 +155,12 @@ func (p *Prover) AwaitForgotten(topic string) {
 
 // AwaitController waits until the controller has started and handled all earlier events. It requests
 // a preferred election of no partitions, which the controller removes only after that.
-func (p *Prover) AwaitController() {
+func (p *Operator) AwaitController() {
 	p.Cluster.Put(model.PreferredReplicaElectionPath, string(model.EncodePreferredReplicaElection(nil)))
 	p.awaitZnodeGone("the controller has caught up", model.PreferredReplicaElectionPath)
 }
 
-func (p *Prover) awaitZnodeGone(what, path string) {
+func (p *Operator) awaitZnodeGone(what, path string) {
 	p.T.Helper()
 	wait.For(p.T, what, func() bool {
 		exists, _, err := p.Cluster.Conn.Exists(p.Cluster.Chroot + path)

@@ -93,8 +93,8 @@ func (w *Watcher) Frame() model.Frame {
 	return w.latest
 }
 
-// Said returns all notices so far, one per line.
-func (w *Watcher) Said() string {
+// Notices returns all notices so far, one per line.
+func (w *Watcher) Notices() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return strings.Join(w.notices, "\n")
@@ -117,7 +117,7 @@ func (w *Watcher) Await(limit time.Duration, what string, holds func(f *model.Fr
 		case <-updated:
 		case <-deadline:
 			w.t.Fatalf("no frame within %v in which %s; the last: %s, %+v, notices:\n%s",
-				limit, what, PictureOf(&frame), frame.Connection, w.Said())
+				limit, what, SummaryOfFrame(&frame), frame.Connection, w.Notices())
 		}
 	}
 }

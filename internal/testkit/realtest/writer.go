@@ -32,9 +32,9 @@ type Writer struct {
 	riskStart, riskEnd int
 }
 
-// Topic creates a single-partition topic and starts a Writer on it. It returns once the first records
+// CreateTopicWithWriter creates a single-partition topic and starts a Writer on it. It returns once the first records
 // are acknowledged.
-func (p *Prover) Topic(name string, settings map[string]string, replicas ...int32) *Writer {
+func (p *Operator) CreateTopicWithWriter(name string, settings map[string]string, replicas ...int32) *Writer {
 	p.T.Helper()
 	p.Cluster.CreateTopic(name, [][]int32{replicas}, settings)
 	w := &Writer{t: p.T, Topic: name, clientOptions: p.Cluster.ClientOptions()}
@@ -52,7 +52,7 @@ func (p *Prover) Topic(name string, settings map[string]string, replicas ...int3
 	}
 	p.T.Cleanup(w.stop)
 
-	w.Succeeds()
+	w.AwaitWrites()
 	p.writers = append(p.writers, w)
 	return w
 }
@@ -94,16 +94,16 @@ func (w *Writer) Count() int {
 	return len(w.acked)
 }
 
-// Succeeds waits until five more records are acknowledged.
-func (w *Writer) Succeeds() {
+// AwaitWrites waits until five more records are acknowledged.
+func (w *Writer) AwaitWrites() {
 	w.t.Helper()
 	want := w.Count() + 5
 	wait.For(w.t, "writes to "+w.Topic, func() bool { return w.Count() >= want })
 }
 
-// AtRisk marks the point from which records may be lost. Call it just before a replica that has all
+// MarkAtRisk marks the point from which records may be lost. Call it just before a replica that has all
 // records so far falls behind.
-func (w *Writer) AtRisk() { w.riskStart = w.Count() }
+func (w *Writer) MarkAtRisk() { w.riskStart = w.Count() }
 
 // mayLoseRecords reports whether a remedy warns of data loss in the writer's topic.
 func (w *Writer) mayLoseRecords(remedy *model.Remedy) bool {

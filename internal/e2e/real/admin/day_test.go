@@ -33,11 +33,11 @@ func TestRealOperatorsDayOnReleases(t *testing.T) {
 			})
 			day := &operatorsDay{
 				t:                t,
-				brokers:          &realtest.Prover{T: t, Cluster: cluster, Down: map[int32]bool{}},
+				brokers:          &realtest.Operator{T: t, Cluster: cluster, Down: map[int32]bool{}},
 				kstate:           clitest.NewChanger(t, cluster.Connect()),
 				hasAdminRequests: version >= "2.4",
 			}
-			producer := day.brokers.Topic("orders", nil, 1, 2) // replicas on brokers 1 and 2
+			producer := day.brokers.CreateTopicWithWriter("orders", nil, 1, 2) // replicas on brokers 1 and 2
 
 			// Each task starts from the state that the previous one left.
 			day.drainAndRestoreBroker()
@@ -46,7 +46,7 @@ func TestRealOperatorsDayOnReleases(t *testing.T) {
 			day.runKstateAsController(producer)
 			day.recoverFromLostBroker()
 
-			producer.Succeeds()
+			producer.AwaitWrites()
 			producer.CheckLosses(&model.Remedy{}) // an empty remedy permits no loss
 		})
 	}
@@ -54,7 +54,7 @@ func TestRealOperatorsDayOnReleases(t *testing.T) {
 
 type operatorsDay struct {
 	t       *testing.T
-	brokers *realtest.Prover // starts and stops brokers, and reads partition 0 of a topic from ZooKeeper
+	brokers *realtest.Operator // starts and stops brokers, and reads partition 0 of a topic from ZooKeeper
 	kstate  *clitest.Changer
 
 	// hasAdminRequests is whether the release has the election and reassignment requests of Kafka 2.4.
@@ -112,7 +112,7 @@ func (d *operatorsDay) electAndReassign() {
 func (d *operatorsDay) runKstateAsController(producer *realtest.Writer) {
 	cluster := d.brokers.Cluster
 	controller := realtest.TakeControl(d.t, cluster, "--take-over", "--override", "zookeeper.session.timeout.ms=12000")
-	controller.Says(time.Minute, "is the controller, epoch")
+	controller.AwaitStderr(time.Minute, "is the controller, epoch")
 
 	d.mustRun("topics create visits --replica-assignment 1:2:3,2:3:1")
 	d.mustRun("topics delete visits")
@@ -120,7 +120,7 @@ func (d *operatorsDay) runKstateAsController(producer *realtest.Writer) {
 	// Restart the leader of "orders", and elect it again.
 	d.brokers.Stop(1)
 	d.brokers.AwaitISR("orders", 2)
-	producer.Succeeds()
+	producer.AwaitWrites()
 	d.brokers.Start(1)
 	d.brokers.AwaitISR("orders", 1, 2)
 	d.retryUntilOK("elect run --all --yes --audit-log " + d.kstate.Log)
@@ -128,7 +128,7 @@ func (d *operatorsDay) runKstateAsController(producer *realtest.Writer) {
 
 	// Hand the role back to a broker.
 	controller.Signal(syscall.SIGTERM)
-	if err := controller.Ends(); err != nil {
+	if err := controller.Wait(); err != nil {
 		d.t.Fatal(err)
 	}
 	realtest.AwaitController(d.t, cluster, func(id int32) bool { return slices.Contains(cluster.IDs(), id) })

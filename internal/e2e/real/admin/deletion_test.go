@@ -25,7 +25,7 @@ func TestRealAdminFollowsAnInterruptedDeletion(t *testing.T) {
 func testInterruptedDeletion(t *testing.T, version string) {
 	cluster := startProductionCluster(t, version)
 	cluster.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
-	realtest.WholeISRs(t, cluster, "orders")
+	realtest.AwaitFullISRs(t, cluster, "orders")
 	produceUntilTestEnds(t, cluster, "orders")
 	cluster.TermBroker(3)
 	cluster.WaitBrokers(1, 2)

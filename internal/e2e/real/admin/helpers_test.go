@@ -94,7 +94,7 @@ func checkNoRecordLost(t *testing.T, cluster *realkafka.Cluster, acknowledged ma
 	servers := strings.Split(cluster.Bootstrap(), ",")
 	consumer := realtest.DialKafka(t, servers[0], kgo.SeedBrokers(servers...),
 		kgo.ConsumeTopics("kept"), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
-	consumed := realtest.Consume(realtest.Minutes(t, 2), t, consumer, func(consumed map[string]int) bool {
+	consumed := realtest.Consume(realtest.MinutesContext(t, 2), t, consumer, func(consumed map[string]int) bool {
 		return countMissing(consumed) == 0
 	})
 

@@ -62,7 +62,7 @@ func testMaintenance(t *testing.T, version string, viaBroker bool) {
 	m.waitForAllReplicas()
 	originalAssignment := mustSnapshot(t, cluster).Topics["kept"].Partitions
 	originalLogDirs := m.logDirs()
-	stopProducing, acknowledged := realtest.KeepProducing(realtest.Minutes(t, 20), t, m.newProducer())
+	stopProducing, acknowledged := realtest.KeepProducing(realtest.MinutesContext(t, 20), t, m.newProducer())
 
 	orderFile := filepath.Join(t.TempDir(), "order.json")
 	m.moveLeaders("elect drain --broker 1 --save "+orderFile+route, leaderCounts{0, 500, 500})
@@ -167,7 +167,7 @@ func (m *maintenance) mustRun(command string) clitest.ChangeOutput {
 
 	start := time.Now()
 	var stdout, stderr bytes.Buffer
-	code := clitest.Execute(realtest.Minutes(m.t, 10), args, strings.NewReader(""), &stdout, &stderr)
+	code := clitest.Execute(realtest.MinutesContext(m.t, 10), args, strings.NewReader(""), &stdout, &stderr)
 	if code != clitest.ExitOK {
 		m.t.Fatalf("%s: got exit code %d, want 0\n%s", command, code, &stderr)
 	}

@@ -63,7 +63,7 @@ func testRecreatedTopic(t *testing.T, version string) {
 
 	want := "its id was " + oldID.String() + ", and is now " + newID.String()
 	watcher.Await(clitest.Timeout, "a notice has both ids", func(*model.Frame) bool {
-		return strings.Contains(watcher.Said(), want)
+		return strings.Contains(watcher.Notices(), want)
 	})
 	why := clitest.Kstate(t, "why", "topic", "orders", "--zookeeper-data", cluster.ZooKeeper.DataDir)
 	if !strings.Contains(why.Out, want) {
@@ -82,7 +82,7 @@ func topicID(view *model.View, topic string) model.Uuid {
 // startConsumerGroups gives a topic two groups. "billing" keeps polling until the test ends, and may
 // auto-create topics, as Java's consumer does. "archive" has only a committed offset.
 func startConsumerGroups(t *testing.T, cluster *realkafka.Cluster, topic string) {
-	ctx, cancel := context.WithCancel(realtest.Minutes(t, 5))
+	ctx, cancel := context.WithCancel(realtest.MinutesContext(t, 5))
 	consumer := realtest.DialKafka(t, cluster.Bootstrap(),
 		kgo.ConsumerGroup("billing"),
 		kgo.ConsumeTopics(topic),

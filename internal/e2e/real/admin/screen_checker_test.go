@@ -19,7 +19,7 @@ import (
 )
 
 // A screenChecker checks in the background that kstate keeps up with a changing cluster. It polls
-// ZooKeeper with a client of its own, and reduces the znodes to a realtest.Picture: the counts of
+// ZooKeeper with a client of its own, and reduces the znodes to a realtest.Summary: the counts of
 // partitions and replicas by state, the live brokers and the topics queued for deletion. Each new
 // picture must appear within clitest.Timeout, both in the watcher's frames and in the terminal,
 // unless a newer one replaces it first.
@@ -83,7 +83,7 @@ func (c *screenChecker) stopAndReport() {
 
 func (c *screenChecker) poll() {
 	var (
-		want                    realtest.Picture
+		want                    realtest.Summary
 		changedAt               time.Time // when want appeared in ZooKeeper
 		frameDone, terminalDone bool      // whether the comparison with want is over
 	)
@@ -99,7 +99,7 @@ func (c *screenChecker) poll() {
 			c.failures = append(c.failures, err.Error())
 			return
 		}
-		if current := realtest.PictureOfTree(&snapshot); current != want {
+		if current := realtest.SummaryOfTree(&snapshot); current != want {
 			want = current
 			changedAt = time.Now()
 			frameDone = false
@@ -108,7 +108,7 @@ func (c *screenChecker) poll() {
 
 		if !frameDone {
 			frame := c.watcher.Frame()
-			frameDone = c.compare("the frame", *realtest.PictureOf(&frame), want, changedAt)
+			frameDone = c.compare("the frame", *realtest.SummaryOfFrame(&frame), want, changedAt)
 		}
 		if !terminalDone {
 			screen, err := c.dashboard.Capture()
@@ -129,7 +129,7 @@ func (c *screenChecker) poll() {
 
 // compare records a match, or a failure if the time is up. It returns false if got may still
 // catch up.
-func (c *screenChecker) compare(source string, got, want realtest.Picture, changedAt time.Time) (done bool) {
+func (c *screenChecker) compare(source string, got, want realtest.Summary, changedAt time.Time) (done bool) {
 	delay := time.Since(changedAt)
 	switch {
 	case got == want:
@@ -147,14 +147,14 @@ func (c *screenChecker) compare(source string, got, want realtest.Picture, chang
 // wantOnScreen returns the picture that the dashboard's state graphs must show. They show the
 // controller's states, so a topic that is being deleted counts only with its replicas on dead
 // brokers, which stay offline.
-func wantOnScreen(snapshot realkafka.Step) realtest.Picture {
-	allTopics := realtest.PictureOfTree(&snapshot)
+func wantOnScreen(snapshot realkafka.Step) realtest.Summary {
+	allTopics := realtest.SummaryOfTree(&snapshot)
 
 	snapshot.Topics = maps.Clone(snapshot.Topics)
 	for _, topic := range snapshot.DeleteTopics {
 		delete(snapshot.Topics, topic)
 	}
-	want := realtest.PictureOfTree(&snapshot)
+	want := realtest.SummaryOfTree(&snapshot)
 	want.Replicas.Offline = allTopics.Replicas.Offline
 	want.Brokers = "" // another view shows them
 	return want
@@ -165,8 +165,8 @@ func wantOnScreen(snapshot realkafka.Step) realtest.Picture {
 var queueRow = regexp.MustCompile(`[► ] (\S+)  [▰▱~ ]*[\d?]+ of \d+  +(\w+)`)
 
 // parseScreen reads the state graphs and the deletion queue from the dashboard.
-func parseScreen(screen string) realtest.Picture {
-	var picture realtest.Picture
+func parseScreen(screen string) realtest.Summary {
+	var picture realtest.Summary
 	counts := clitest.GraphCounts(screen)
 	picture.Partitions.Online = counts["OnlinePartition"]
 	picture.Partitions.Offline = counts["OfflinePartition"]

@@ -23,7 +23,7 @@ func TestRealBrokerStopsElectPreviewedLeaders(t *testing.T) {
 	const sessionTimeout = 18 * time.Second
 	cluster := startProductionCluster(t, realkafka.Versions[0])
 	cluster.CreateTopic("orders", [][]int32{{1, 2, 3}, {1, 3, 2}, {2, 3, 1}, {2, 1, 3}, {3, 1, 2}, {3, 2, 1}}, nil)
-	realtest.WholeISRs(t, cluster, "orders")
+	realtest.AwaitFullISRs(t, cluster, "orders")
 	produceUntilTestEnds(t, cluster, "orders")
 
 	watcher := realtest.Watch(t, cluster.Connect(), sessionTimeout)

@@ -142,7 +142,7 @@ func (c *toolComparison) checkReorderWithDeadReplica() {
 		}
 
 		admin := kadm.NewClient(c.cluster.Client())
-		pending, err := admin.ListPartitionReassignments(realtest.Minutes(c.t, 1), kadm.TopicsSet{"dead-replica": {0: {}}})
+		pending, err := admin.ListPartitionReassignments(realtest.MinutesContext(c.t, 1), kadm.TopicsSet{"dead-replica": {0: {}}})
 		if err != nil || len(pending) > 0 {
 			c.t.Errorf("via %s: got pending reassignments %v, %v; want none", via.name, pending, err)
 		}

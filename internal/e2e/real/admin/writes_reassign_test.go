@@ -131,7 +131,7 @@ func (c *toolComparison) startSlowReassignments() {
 func (c *toolComparison) throttleLeader(topic string) {
 	c.t.Helper()
 	configs := []kadm.AlterConfig{{Name: "leader.replication.throttled.replicas", Value: kadm.StringPtr("*")}}
-	responses, err := kadm.NewClient(c.cluster.Client()).AlterTopicConfigs(realtest.Minutes(c.t, 1), configs, topic)
+	responses, err := kadm.NewClient(c.cluster.Client()).AlterTopicConfigs(realtest.MinutesContext(c.t, 1), configs, topic)
 	if err != nil || responses[0].Err != nil {
 		c.t.Fatalf("throttle %s: %+v, %v", topic, responses, err)
 	}

@@ -45,7 +45,7 @@ func testWritesBesideKafkasTools(t *testing.T, version string) {
 		auditLog: filepath.Join(t.TempDir(), "audit.log"),
 	}
 
-	ctx := realtest.Minutes(t, 15)
+	ctx := realtest.MinutesContext(t, 15)
 	cluster.CreateTopic("kept", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
 	producer := realtest.DialKafka(t, c.bootstrapServer(), kgo.RequiredAcks(kgo.AllISRAcks()))
 	stopProducing, acknowledged := realtest.KeepProducing(ctx, t, producer)
@@ -86,7 +86,7 @@ func testWritesBesideKafkasTools(t *testing.T, version string) {
 	cluster.StartBroker(3)
 	cluster.WaitBrokers(1, 2, 3)
 	for _, topic := range []string{"kept", "never-led", "spared"} {
-		realtest.WholeISRs(t, cluster, topic)
+		realtest.AwaitFullISRs(t, cluster, topic)
 	}
 	controller := cluster.ControllerID()
 	c.checkCausesOneFailover("after-stop", func() { cluster.TermBroker(controller) })
@@ -179,7 +179,7 @@ func (c *toolComparison) checkConfigThatBreaksStartup(stoppedBroker int32) {
 		kstate:  fmt.Sprintf("topics create --topic $TOPIC --replica-assignment 1 --config %s=%s", name, value),
 		wantErr: "No broker would be able to restart",
 	})
-	realtest.Audits(c.t, c.cluster, finding, absent)
+	realtest.AwaitFinding(c.t, c.cluster, finding, absent)
 
 	// Store the config anyway, and confirm that the broker can't start because of it.
 	config := model.EncodeConfig(map[string]string{name: value})
@@ -193,6 +193,6 @@ func (c *toolComparison) checkConfigThatBreaksStartup(stoppedBroker int32) {
 		c.t.Errorf("broker %d exited for another reason: want %q in its log", stoppedBroker, want)
 	}
 
-	found := realtest.Audits(c.t, c.cluster, finding, present)
+	found := realtest.AwaitFinding(c.t, c.cluster, finding, present)
 	checkContains(c.t, "remedy of "+finding, found.Fix[0].Do, name)
 }

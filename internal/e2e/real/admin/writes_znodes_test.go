@@ -31,7 +31,7 @@ func (c *toolComparison) startReassignment(topic string, replicas []int32) {
 	c.t.Helper()
 	var request kadm.AlterPartitionAssignmentsReq
 	request.Assign(topic, 0, replicas)
-	response, err := kadm.NewClient(c.cluster.Client()).AlterPartitionAssignments(realtest.Minutes(c.t, 1), request)
+	response, err := kadm.NewClient(c.cluster.Client()).AlterPartitionAssignments(realtest.MinutesContext(c.t, 1), request)
 	if err != nil || response.Error() != nil {
 		c.t.Fatalf("move %s to %v: %+v, %v", topic, replicas, response, err)
 	}

@@ -23,7 +23,7 @@ func TestRealControlResignsWhenEveryBrokerDeniesIt(t *testing.T) {
 	})
 	kstate := realtest.TakeControl(t, cluster, "--take-over",
 		"--override", "authorizer.class.name="+authorizer, "--override", "allow.everyone.if.no.acl.found=true")
-	kstate.Says(time.Minute, "is the controller, epoch 2")
+	kstate.AwaitStderr(time.Minute, "is the controller, epoch 2")
 
 	// Once the cluster resource has an ACL, all other operations on it are denied.
 	allowOnlyDescribe := kadm.NewACLs().Clusters().Allow("User:ANONYMOUS").
@@ -34,12 +34,12 @@ func TestRealControlResignsWhenEveryBrokerDeniesIt(t *testing.T) {
 	const topicID = 9
 	cluster.Put("/brokers/topics/t", string(requesttest.TopicZnode(topicID, []int32{1})))
 
-	kstate.Says(time.Minute, "resigned as the controller: no broker accepts kstate")
-	if err := kstate.Ends(); err == nil {
+	kstate.AwaitStderr(time.Minute, "resigned as the controller: no broker accepts kstate")
+	if err := kstate.Wait(); err == nil {
 		t.Error("kstate exited successfully, want an error")
 	}
 	realtest.AwaitController(t, cluster, func(id int32) bool { return id == 1 })
 
 	retry := realtest.TakeControl(t, cluster, "--take-over")
-	retry.Says(time.Minute, "cannot take over: no broker accepts kstate (broker 1: kstate's principal lacks")
+	retry.AwaitStderr(time.Minute, "cannot take over: no broker accepts kstate (broker 1: kstate's principal lacks")
 }

@@ -34,7 +34,7 @@ func TestRealControlServesClients(t *testing.T) {
 		},
 	})
 	kstate := realtest.TakeControl(t, cluster)
-	kstate.Says(time.Minute, "is the controller")
+	kstate.AwaitStderr(time.Minute, "is the controller")
 	address := regexp.MustCompile(`listening on PLAINTEXT://(\S+)`).FindStringSubmatch(kstate.Errs.String())[1]
 	cluster.StartAll()
 
@@ -48,7 +48,7 @@ func TestRealControlServesClients(t *testing.T) {
 // testConsumerGroups checks that consumer groups in Go and in Java each read all records.
 func testConsumerGroups(t *testing.T, cluster *realkafka.Cluster, jars *realkafka.Jars, address string) {
 	const records, partitions, replicationFactor = 300, 3, 3
-	ctx := realtest.Minutes(t, 2)
+	ctx := realtest.MinutesContext(t, 2)
 	client := realtest.DialKafka(t, address)
 	created, err := kadm.NewClient(client).CreateTopic(ctx, partitions, replicationFactor, nil, "data")
 	if err != nil || created.Err != nil {
@@ -101,7 +101,7 @@ func testConsumerGroups(t *testing.T, cluster *realkafka.Cluster, jars *realkafk
 // brokers and partitions change in the meantime.
 func testProducerDuringChanges(t *testing.T, cluster *realkafka.Cluster, address string) {
 	const partitions, replicationFactor = 3, 3
-	ctx := realtest.Minutes(t, 5)
+	ctx := realtest.MinutesContext(t, 5)
 	client := realtest.DialKafka(t, address)
 	admin := kadm.NewClient(client)
 	configs := map[string]*string{"min.insync.replicas": kadm.StringPtr("2")}
@@ -121,7 +121,7 @@ func testProducerDuringChanges(t *testing.T, cluster *realkafka.Cluster, address
 		cluster.TermBroker(id)
 		cluster.StartBroker(id)
 		cluster.WaitBrokers(cluster.IDs()...)
-		realtest.WholeISRs(t, cluster, "kept")
+		realtest.AwaitFullISRs(t, cluster, "kept")
 	}
 	election := kmsg.NewPtrElectLeadersRequest()
 	election.TimeoutMillis = 30_000

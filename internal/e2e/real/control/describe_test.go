@@ -127,7 +127,7 @@ func startEndlessReassignment(t *testing.T, cluster *realkafka.Cluster, topic st
 // test's own client.
 func isListingDenied(t *testing.T, cluster *realkafka.Cluster) bool {
 	controller := cluster.Client().Broker(int(cluster.ControllerID()))
-	response, err := kmsg.NewPtrListPartitionReassignmentsRequest().RequestWith(realtest.Minutes(t, 1), controller)
+	response, err := kmsg.NewPtrListPartitionReassignmentsRequest().RequestWith(realtest.MinutesContext(t, 1), controller)
 	if err != nil {
 		t.Fatal(err)
 	}

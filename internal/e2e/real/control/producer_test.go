@@ -29,15 +29,15 @@ type producer struct {
 // its first records.
 func (op *operator) createTopicWithProducer(topic string, replicas []int32) *producer {
 	op.t.Helper()
-	prover := &realtest.Prover{T: op.t, Cluster: op.cluster}
-	return &producer{t: op.t, writer: prover.Topic(topic, nil, replicas...)}
+	prover := &realtest.Operator{T: op.t, Cluster: op.cluster}
+	return &producer{t: op.t, writer: prover.CreateTopicWithWriter(topic, nil, replicas...)}
 }
 
 // waitForNewAcks waits until a few more records are acknowledged, which shows that the partition is
 // available.
 func (p *producer) waitForNewAcks() {
 	p.t.Helper()
-	p.writer.Succeeds()
+	p.writer.AwaitWrites()
 }
 
 // waitForTotalAcks waits until at least n records have been acknowledged in all.

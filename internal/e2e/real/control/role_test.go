@@ -26,7 +26,7 @@ func TestRealControlRoleMovesDuringDeletions(t *testing.T) {
 		NoAutoStart: true, // the brokers start after kstate
 	})
 	first := realtest.TakeControl(t, cluster)
-	first.Says(time.Minute, "is the controller, epoch 1")
+	first.AwaitStderr(time.Minute, "is the controller, epoch 1")
 	cluster.StartAll()
 	for _, topic := range []string{"one", "two", "three", "kept"} {
 		createSlowToDeleteTopic(cluster, topic)
@@ -36,13 +36,13 @@ func TestRealControlRoleMovesDuringDeletions(t *testing.T) {
 	// kstate is killed. A broker must finish the deletion.
 	startDeletion(t, cluster, "one", first.Log)
 	first.Signal(syscall.SIGKILL)
-	first.Ends()
+	first.Wait()
 	realtest.AwaitController(t, cluster, isBroker)
 	waitForTopicRemoval(t, cluster, "one")
 
 	// That broker is killed, while a second kstate stands by. The deletion waits until the broker is back.
 	second := realtest.TakeControl(t, cluster)
-	second.Says(time.Minute, "waiting: ")
+	second.AwaitStderr(time.Minute, "waiting: ")
 	killed := cluster.ControllerID()
 	startDeletion(t, cluster, "two", cluster.LogPath(killed))
 	cluster.KillBroker(killed)
@@ -56,10 +56,10 @@ func TestRealControlRoleMovesDuringDeletions(t *testing.T) {
 	// If a broker has won that election, take the role from it.
 	if cluster.ControllerID() != kstateBrokerID {
 		second.Signal(syscall.SIGTERM)
-		second.Ends()
+		second.Wait()
 		second = realtest.TakeControl(t, cluster, "--take-over")
 	}
-	second.Says(time.Minute, "is the controller")
+	second.AwaitStderr(time.Minute, "is the controller")
 
 	// kstate is suspended until its session has expired. When it wakes up, it must write nothing more.
 	startDeletion(t, cluster, "three", second.Log)
@@ -67,7 +67,7 @@ func TestRealControlRoleMovesDuringDeletions(t *testing.T) {
 	realtest.AwaitController(t, cluster, isBroker)
 	waitForTopicRemoval(t, cluster, "three")
 	second.Signal(system.Resume)
-	second.Says(time.Minute, "no longer the controller")
+	second.AwaitStderr(time.Minute, "no longer the controller")
 	checkNoWritesFromOldEpochs(t, cluster)
 }
 

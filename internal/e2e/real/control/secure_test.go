@@ -65,7 +65,7 @@ func TestRealControlOverSaslSsl(t *testing.T) {
 	})
 	properties := writeProperties(t, "server.properties", config)
 	kstate := realtest.TakeControl(t, cluster, "--listener", "SECURE://localhost:0", "--properties", properties)
-	kstate.Says(time.Minute, "is the controller")
+	kstate.AwaitStderr(time.Minute, "is the controller")
 	storeScramCredential(t, cluster, "admin")
 	cluster.StartAll()
 
@@ -107,7 +107,7 @@ func storeScramCredential(t *testing.T, cluster *realkafka.Cluster, user string)
 // checkRoundTrip creates the topic "secure", writes a record, and reads it back.
 func checkRoundTrip(t *testing.T, client *kgo.Client) {
 	const partitions, replicationFactor = 2, 1
-	ctx := realtest.Minutes(t, 2)
+	ctx := realtest.MinutesContext(t, 2)
 	created, err := kadm.NewClient(client).CreateTopic(ctx, partitions, replicationFactor, nil, "secure")
 	if err != nil || created.Err != nil {
 		t.Fatalf("CreateTopic: %+v, %v", created, err)

@@ -53,7 +53,7 @@ func recordHangingDeletion(t *testing.T) string {
 	})
 	journal := filepath.Join(t.TempDir(), "journal")
 	kstate := realtest.TakeControl(t, cluster, "--journal", journal)
-	kstate.Says(time.Minute, "is the controller, epoch 1")
+	kstate.AwaitStderr(time.Minute, "is the controller, epoch 1")
 	cluster.StartAll()
 
 	waitForTransitions := func(count int, transition string) {
@@ -71,7 +71,7 @@ func recordHangingDeletion(t *testing.T) string {
 	waitForTransitions(3, "from ReplicaDeletionIneligible to OfflineReplica")
 
 	kstate.Signal(syscall.SIGTERM)
-	if err := kstate.Ends(); err != nil {
+	if err := kstate.Wait(); err != nil {
 		t.Fatal(err)
 	}
 	return journal

@@ -28,7 +28,7 @@ func testTour(t *testing.T, version string) {
 	// kstate becomes the controller before the brokers start.
 	cluster := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{NoAutoStart: true})
 	kstate := realtest.TakeControl(t, cluster)
-	kstate.Says(time.Minute, "is the controller, epoch 1")
+	kstate.AwaitStderr(time.Minute, "is the controller, epoch 1")
 	cluster.StartAll()
 
 	want := realkafka.Golden(t, version)
@@ -49,7 +49,7 @@ func testTour(t *testing.T, version string) {
 	// When kstate exits, one of the live brokers must take over. The tour has left broker 3 down.
 	start := time.Now()
 	kstate.Signal(syscall.SIGTERM)
-	if err := kstate.Ends(); err != nil {
+	if err := kstate.Wait(); err != nil {
 		t.Errorf("kstate control ended with %v, want success", err)
 	}
 	realtest.AwaitController(t, cluster, func(id int32) bool { return id == 1 || id == 2 })

@@ -85,7 +85,7 @@ func (c *incidentCluster) runIncident(incident func(*incidentCluster), wantProbl
 	}
 
 	// On a slow machine, transient problems can last long enough to be reported.
-	problems = slices.DeleteFunc(problems, realtest.Lasting.MatchString)
+	problems = slices.DeleteFunc(problems, realtest.TransientProblem.MatchString)
 	if len(problems) > 0 {
 		c.t.Errorf("log summaries report unexpected problems: %q", problems)
 	}

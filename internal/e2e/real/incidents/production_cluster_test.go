@@ -23,7 +23,7 @@ import (
 type productionCluster struct {
 	*realkafka.Cluster
 	t      *testing.T
-	prover *realtest.Prover // starts the producer and reads the ISR
+	prover *realtest.Operator // starts the producer and reads the ISR
 
 	producer *realtest.Writer
 	consumed atomic.Int64 // records read by the group
@@ -40,10 +40,10 @@ func startProductionCluster(t *testing.T, version string) *productionCluster {
 			"group.initial.rebalance.delay.ms": "0",
 		},
 	})
-	c := &productionCluster{Cluster: cluster, t: t, prover: &realtest.Prover{T: t, Cluster: cluster}}
+	c := &productionCluster{Cluster: cluster, t: t, prover: &realtest.Operator{T: t, Cluster: cluster}}
 
 	replicas := []int32{3, 2, 1}
-	c.producer = c.prover.Topic("orders", nil, replicas...)
+	c.producer = c.prover.CreateTopicWithWriter("orders", nil, replicas...)
 	c.startConsumer()
 	c.waitForRecovery()
 	return c
@@ -97,7 +97,7 @@ func (c *productionCluster) waitForRecovery() {
 	c.t.Helper()
 	c.WaitBrokers(1, 2, 3)
 	c.prover.AwaitISR("orders", 1, 2, 3)
-	c.producer.Succeeds()
+	c.producer.AwaitWrites()
 
 	before := c.consumed.Load()
 	wait.For(c.t, "the group to consume more records", func() bool { return c.consumed.Load() > before })

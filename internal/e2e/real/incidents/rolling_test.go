@@ -59,7 +59,7 @@ func TestRealRollingRestartRaisesNoFalseAlarm(t *testing.T) {
 		c.StartBroker(id)
 		c.WaitBrokers(c.IDs()...)
 		for _, topic := range topics {
-			realtest.WholeISRs(t, c, topic) // waits until all replicas are in sync
+			realtest.AwaitFullISRs(t, c, topic) // waits until all replicas are in sync
 		}
 		checker.waitForFreshChecks()
 		changer.RunJSON(clitest.ExitOK, "elect run --strategy preferred --all")

@@ -53,7 +53,7 @@ func rollingRestart(c *incidentCluster) {
 		c.TermBroker(id)
 		c.startAndWait(id)
 		for _, topic := range topics {
-			realtest.WholeISRs(c.t, c.Cluster, topic) // waits until all replicas are in sync
+			realtest.AwaitFullISRs(c.t, c.Cluster, topic) // waits until all replicas are in sync
 		}
 
 		// An ISR change within a second of a registration looks like that broker's return, so kstate

@@ -258,7 +258,7 @@ func (m *migration) checkRecordsAndLogs(expectedProblems ...string) {
 			isExpected := slices.ContainsFunc(expectedProblems, func(text string) bool {
 				return strings.Contains(problem, text)
 			})
-			if !isExpected && !realtest.Lasting.MatchString(problem) {
+			if !isExpected && !realtest.TransientProblem.MatchString(problem) {
 				m.t.Errorf("unexpected problem in the log of broker %d: %s", id, problem)
 			}
 		}

@@ -101,13 +101,13 @@ type auditedCluster struct {
 // waitForFinding repeats kstate audit until it reports a finding of this kind, with at least one remedy.
 func (c *auditedCluster) waitForFinding(kind string) model.Finding {
 	c.t.Helper()
-	return realtest.Audits(c.t, c.Cluster, kind, true)
+	return realtest.AwaitFinding(c.t, c.Cluster, kind, true)
 }
 
 // waitUntilCleared repeats kstate audit until it reports no finding of this kind.
 func (c *auditedCluster) waitUntilCleared(kind string) {
 	c.t.Helper()
-	realtest.Audits(c.t, c.Cluster, kind, false)
+	realtest.AwaitFinding(c.t, c.Cluster, kind, false)
 }
 
 // checkFirstRemedy checks that a finding's first remedy begins with want, in audit and on the dashboard.

@@ -10,35 +10,35 @@ import (
 )
 
 // This file has the proofs of TestRealRemediesHold for brokers that are down or have lost their disk.
-// p.Topic(name, config, replicas...) creates a topic and starts a producer, p.Follow carries out a
+// p.CreateTopicWithWriter(name, config, replicas...) creates a topic and starts a producer, p.Follow carries out a
 // remedy, and p.Holds checks that the topic takes writes and lost no records unannounced.
 // remedies_test.go has the details.
 
 // proveBrokerDown starts a stopped broker, and then gives it back its leadership.
-func proveBrokerDown(p *realtest.Prover) {
-	single := p.Topic("single", nil, 3)
-	preferred := p.Topic("preferred", nil, 3, 1)
+func proveBrokerDown(p *realtest.Operator) {
+	single := p.CreateTopicWithWriter("single", nil, 3)
+	preferred := p.CreateTopicWithWriter("preferred", nil, 3, 1)
 	p.Stop(3)
 
-	start := p.Follow(rules.StartBroker, rules.OfflinePartition, "partition single-0")
-	p.Holds(single, start)
+	start := p.ApplyRemedy(rules.StartBroker, rules.OfflinePartition, "partition single-0")
+	p.CheckRecovered(single, start)
 
 	p.AwaitISR("preferred", 1, 3)
-	elect := p.Follow(rules.ElectPreferred, rules.LeaderNotPreferred, "partition preferred-0")
-	p.Holds(preferred, elect)
+	elect := p.ApplyRemedy(rules.ElectPreferred, rules.LeaderNotPreferred, "partition preferred-0")
+	p.CheckRecovered(preferred, elect)
 }
 
 // proveNoSafeOrder stops brokers 2 and 3. Each is the last in-sync replica of a partition that allows
 // unclean elections, so starting either of them could trigger one.
-func proveNoSafeOrder(p *realtest.Prover) {
-	first := p.Topic("first", nil, 2, 3)
-	second := p.Topic("second", nil, 3, 1)
+func proveNoSafeOrder(p *realtest.Operator) {
+	first := p.CreateTopicWithWriter("first", nil, 2, 3)
+	second := p.CreateTopicWithWriter("second", nil, 3, 1)
 
 	// Broker 1 misses records of "second", and broker 3 misses records of "first".
 	p.Stop(1)
-	second.Succeeds()
+	second.AwaitWrites()
 	p.Stop(3)
-	first.Succeeds()
+	first.AwaitWrites()
 	p.Start(1)
 	p.Stop(2)
 	p.AwaitController()
@@ -54,56 +54,56 @@ func proveNoSafeOrder(p *realtest.Prover) {
 		must(p.T, err)
 	}
 
-	remedy := p.Follow(disableThenStart, rules.BrokerDown, "broker 2")
-	p.Holds(first, remedy)
-	p.Holds(second, remedy)
+	remedy := p.ApplyRemedy(disableThenStart, rules.BrokerDown, "broker 2")
+	p.CheckRecovered(first, remedy)
+	p.CheckRecovered(second, remedy)
 }
 
 // proveLostDisk unblocks a topic deletion by starting broker 3 with an empty disk. The other topic on
 // that broker must keep its records.
-func proveLostDisk(p *realtest.Prover) {
-	producer := p.Topic("copied", nil, 3, 1)
+func proveLostDisk(p *realtest.Operator) {
+	producer := p.CreateTopicWithWriter("copied", nil, 3, 1)
 	p.Cluster.CreateTopic("scratch", [][]int32{{1, 3}}, nil)
 	stopAndWipe(p, 3)
 	p.Cluster.Put(model.DeleteTopicPath("scratch"), "")
 
-	remedy := p.Follow(rules.StartEmptyBroker, rules.DeletionBlocked, "topic scratch")
-	p.Holds(producer, remedy)
+	remedy := p.ApplyRemedy(rules.StartEmptyBroker, rules.DeletionBlocked, "topic scratch")
+	p.CheckRecovered(producer, remedy)
 }
 
 // proveLastCopy wipes broker 3 while it is the last in-sync replica of three partitions, and recovers
 // each with a different remedy.
-func proveLastCopy(p *realtest.Prover) {
-	unclean := p.Topic("unclean", nil, 3, 2)
-	furthest := p.Topic("furthest", nil, 3, 2, 1)
-	ledger := p.Topic("ledger", nil, 3, 2)
+func proveLastCopy(p *realtest.Operator) {
+	unclean := p.CreateTopicWithWriter("unclean", nil, 3, 2)
+	furthest := p.CreateTopicWithWriter("furthest", nil, 3, 2, 1)
+	ledger := p.CreateTopicWithWriter("ledger", nil, 3, 2)
 
 	// Stop broker 2 before broker 1, so that broker 1 has more records of "furthest". AtRisk marks the
 	// point after which a topic's records may be lost.
-	unclean.AtRisk()
-	ledger.AtRisk()
+	unclean.MarkAtRisk()
+	ledger.MarkAtRisk()
 	p.Stop(2)
-	furthest.Succeeds()
-	furthest.AtRisk()
+	furthest.AwaitWrites()
+	furthest.MarkAtRisk()
 	p.Stop(1)
-	furthest.Succeeds()
+	furthest.AwaitWrites()
 	stopAndWipe(p, 3)
 	p.Start(1, 2)
 
-	elect := p.Follow(rules.ElectUnclean, rules.OfflinePartition, "partition unclean-0")
-	unclean.Succeeds()
+	elect := p.ApplyRemedy(rules.ElectUnclean, rules.OfflinePartition, "partition unclean-0")
+	unclean.AwaitWrites()
 
 	// Only the brokers can tell kstate which log is the longest.
-	electLongestLog := p.Follow(reorderThenElect, rules.OfflinePartition, "partition furthest-0 --ask-brokers")
-	furthest.Succeeds()
+	electLongestLog := p.ApplyRemedy(reorderThenElect, rules.OfflinePartition, "partition furthest-0 --ask-brokers")
+	furthest.AwaitWrites()
 
-	electAndStart := p.Follow(electThenEmpty, rules.OfflinePartition, "partition ledger-0")
-	p.Holds(ledger, electAndStart)
-	p.Holds(unclean, elect)
-	p.Holds(furthest, electLongestLog)
+	electAndStart := p.ApplyRemedy(electThenEmpty, rules.OfflinePartition, "partition ledger-0")
+	p.CheckRecovered(ledger, electAndStart)
+	p.CheckRecovered(unclean, elect)
+	p.CheckRecovered(furthest, electLongestLog)
 }
 
-func stopAndWipe(p *realtest.Prover, id int32) {
+func stopAndWipe(p *realtest.Operator, id int32) {
 	p.Stop(id)
 	p.RemoveData(id, "")
 }

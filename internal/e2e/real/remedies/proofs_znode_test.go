@@ -18,25 +18,25 @@ import (
 )
 
 // This file has the proofs of TestRealRemediesHold for znodes that were changed by hand.
-// p.Topic(name, config, replicas...) creates a topic and starts a producer, p.Follow carries out a
+// p.CreateTopicWithWriter(name, config, replicas...) creates a topic and starts a producer, p.Follow carries out a
 // remedy, and p.Holds checks that the topic takes writes and lost no records unannounced.
 // remedies_test.go has the details.
 
 // proveLostWatch recreates /admin/delete_topics, which costs the controller its watch on that znode.
-func proveLostWatch(p *realtest.Prover) {
-	producer := p.Topic("watched", nil, 1, 2)
+func proveLostWatch(p *realtest.Operator) {
+	producer := p.CreateTopicWithWriter("watched", nil, 1, 2)
 	p.RemoveTree(model.DeleteTopicsPath)
 	p.Cluster.Put(model.DeleteTopicsPath, "")
 
-	remedy := p.Follow(rules.MoveController, rules.ControllerWatchLost, "controller")
-	p.Holds(producer, remedy)
+	remedy := p.ApplyRemedy(rules.MoveController, rules.ControllerWatchLost, "controller")
+	p.CheckRecovered(producer, remedy)
 }
 
 // proveRemovedState removes a partition's state znode. The remedy restores writes, but leaves the
 // follower out of sync, which is why it isn't in rules.TestedKinds. It must announce that side effect,
 // and the next audit must offer a cure.
-func proveRemovedState(p *realtest.Prover) {
-	producer := p.Topic("meters", nil, 2, 3)
+func proveRemovedState(p *realtest.Operator) {
+	producer := p.CreateTopicWithWriter("meters", nil, 2, 3)
 
 	// Raise the leader epoch above what the remedy's restarts will reach. Also let the topic age, because
 	// a state znode that is recreated too soon looks like the original.
@@ -47,9 +47,9 @@ func proveRemovedState(p *realtest.Prover) {
 	<-oldEnough
 	p.RemoveTree(model.TopicPartitionPath(model.TP("meters", 0)))
 
-	remedy := p.Follow(moveThenRestart, rules.PartitionNotInitialized, "partition meters-0")
+	remedy := p.ApplyRemedy(moveThenRestart, rules.PartitionNotInitialized, "partition meters-0")
 	for range 10 { // long enough for a healthy follower to catch up
-		producer.Succeeds()
+		producer.AwaitWrites()
 	}
 	if _, isr, _ := p.Partition0("meters"); len(isr) != 1 {
 		p.T.Fatalf("ISR = %v, want only the leader", isr)
@@ -58,19 +58,19 @@ func proveRemovedState(p *realtest.Prover) {
 		p.T.Fatalf("announced side effects = %q, want them to contain %q", remedy.Price, want)
 	}
 
-	p.FollowAdvice("raise the leader epoch")
-	p.Holds(producer, remedy)
+	p.ApplyAdvice("raise the leader epoch")
+	p.CheckRecovered(producer, remedy)
 }
 
 // proveEarlierTopic recreates a topic's znode with another topic ID, while the brokers still have the
 // old logs. It tries both remedies for that, and each must keep the topic's config.
-func proveEarlierTopic(p *realtest.Prover) {
+func proveEarlierTopic(p *realtest.Operator) {
 	const retentionMs = "7200000"
 	p.Flags = []string{"--ask-brokers"} // in ZooKeeper it looks like any new topic
 
 	for i, kind := range []model.RemedyKind{moveThenRecreate, removeThenMove} {
 		topic := fmt.Sprint("carts", i)
-		producer := p.Topic(topic, map[string]string{"retention.ms": retentionMs}, 2, 3)
+		producer := p.CreateTopicWithWriter(topic, map[string]string{"retention.ms": retentionMs}, 2, 3)
 		p.RemoveTree(model.TopicPath(topic))
 		p.AwaitForgotten(topic)
 		sameReplicas := model.ReplicaAssignment{Replicas: []int32{2, 3}}
@@ -81,25 +81,25 @@ func proveEarlierTopic(p *realtest.Prover) {
 		}
 		p.Cluster.Put(model.TopicPath(topic), string(model.EncodeTopic(recreated)))
 
-		remedy := p.Follow(kind, rules.PartitionNotInitialized, "partition "+topic+"-0")
+		remedy := p.ApplyRemedy(kind, rules.PartitionNotInitialized, "partition "+topic+"-0")
 
 		config, _, _ := p.Cluster.Conn.Get(p.Cluster.Chroot + model.TopicConfigPath(topic))
 		if !strings.Contains(string(config), retentionMs) {
 			p.T.Errorf("config of %s = %s, want retention.ms=%s", topic, config, retentionMs)
 		}
-		p.Holds(producer, remedy)
+		p.CheckRecovered(producer, remedy)
 	}
 }
 
 // proveOffsetsMarked marks __consumer_offsets for deletion while broker 3 is down. It tries both
 // remedies for that, and a committed offset must survive.
-func proveOffsetsMarked(p *realtest.Prover) {
+func proveOffsetsMarked(p *realtest.Operator) {
 	const (
 		group           = "readers"
 		committedOffset = 3
 		offsetsTopic    = model.GroupMetadataTopic
 	)
-	producer := p.Topic("read", nil, 1, 2, 3)
+	producer := p.CreateTopicWithWriter("read", nil, 1, 2, 3)
 	var offsets kadm.Offsets
 	offsets.Add(kadm.Offset{Topic: "read", Partition: 0, At: committedOffset, LeaderEpoch: -1})
 	wait.For(p.T, "the offset commit to succeed", func() bool {
@@ -118,8 +118,8 @@ func proveOffsetsMarked(p *realtest.Prover) {
 		)
 		must(p.T, err)
 
-		remedy = p.Follow(kind, rules.InternalTopicDeleting, "topic "+offsetsTopic)
-		producer.Succeeds()
+		remedy = p.ApplyRemedy(kind, rules.InternalTopicDeleting, "topic "+offsetsTopic)
+		producer.AwaitWrites()
 	}
 
 	// A new coordinator has to load the offset from its log.
@@ -129,19 +129,19 @@ func proveOffsetsMarked(p *realtest.Prover) {
 		offset, _ := fetched.Lookup("read", 0)
 		return err == nil && offset.At == committedOffset
 	})
-	p.Holds(producer, remedy)
+	p.CheckRecovered(producer, remedy)
 }
 
 // proveMarkerRemoved removes the marker of a deletion that is waiting for broker 3, which has the last
 // copy of the records.
-func proveMarkerRemoved(p *realtest.Prover) {
+func proveMarkerRemoved(p *realtest.Operator) {
 	producer := startBlockedDeletion(p)
 	removeMarkerAndRecover(p, producer)
 }
 
 // proveMarkerRemovedAfterFailover is like proveMarkerRemoved, but a controller failover first makes
 // brokers 1 and 2 recreate their logs, empty.
-func proveMarkerRemovedAfterFailover(p *realtest.Prover) {
+func proveMarkerRemovedAfterFailover(p *realtest.Operator) {
 	producer := startBlockedDeletion(p)
 	p.RemoveTree(model.ControllerPath)
 	waitForLogCount(p, producer.Topic, 2)
@@ -150,16 +150,16 @@ func proveMarkerRemovedAfterFailover(p *realtest.Prover) {
 
 // startBlockedDeletion deletes a new topic while broker 3 is down, and waits until the other brokers
 // have deleted their logs.
-func startBlockedDeletion(p *realtest.Prover) *realtest.Writer {
+func startBlockedDeletion(p *realtest.Operator) *realtest.Writer {
 	// With min.insync.replicas=3, broker 3 has every acknowledged record.
-	producer := p.Topic("unmarked", map[string]string{"min.insync.replicas": "3"}, 1, 2, 3)
+	producer := p.CreateTopicWithWriter("unmarked", map[string]string{"min.insync.replicas": "3"}, 1, 2, 3)
 	p.Stop(3)
 	p.Cluster.Put(model.DeleteTopicPath(producer.Topic), "")
 	waitForLogCount(p, producer.Topic, 0)
 	return producer
 }
 
-func removeMarkerAndRecover(p *realtest.Prover, producer *realtest.Writer) {
+func removeMarkerAndRecover(p *realtest.Operator, producer *realtest.Writer) {
 	p.RemoveTree(model.DeleteTopicPath(producer.Topic))
 	subject := "topic " + producer.Topic
 
@@ -171,12 +171,12 @@ func removeMarkerAndRecover(p *realtest.Prover, producer *realtest.Writer) {
 	// ZooKeeper alone doesn't show the cause, so kstate must suggest querying the brokers.
 	p.Why(subject).Check(p.T, clitest.ExitFound, "kstate audit --ask-brokers", "")
 	p.Flags = []string{"--ask-brokers"}
-	remedy := p.Follow(cancelThenStart, rules.OfflinePartition, subject)
-	p.Holds(producer, remedy)
+	remedy := p.ApplyRemedy(cancelThenStart, rules.OfflinePartition, subject)
+	p.CheckRecovered(producer, remedy)
 }
 
 // waitForLogCount waits until the live brokers together have the given number of logs for a topic.
-func waitForLogCount(p *realtest.Prover, topic string, want int) {
+func waitForLogCount(p *realtest.Operator, topic string, want int) {
 	wait.For(p.T, fmt.Sprint(want, " logs on the live brokers"), func() bool {
 		dirs, err := p.Admin.DescribeAllLogDirs(clitest.TimeoutContext(p.T), nil)
 		count := 0
@@ -186,8 +186,8 @@ func waitForLogCount(p *realtest.Prover, topic string, want int) {
 }
 
 // proveRestored rolls a topic's znodes back to before a reassignment, as restoring a backup would.
-func proveRestored(p *realtest.Prover) {
-	producer := p.Topic("restored", nil, 1, 2)
+func proveRestored(p *realtest.Operator) {
+	producer := p.CreateTopicWithWriter("restored", nil, 1, 2)
 	conn := p.Cluster.Conn
 	topicPath := p.Cluster.Chroot + model.TopicPath("restored")
 	statePath := p.Cluster.Chroot + model.TopicPartitionStatePath(model.TP("restored", 0))
@@ -198,7 +198,7 @@ func proveRestored(p *realtest.Prover) {
 
 	p.Reassign("restored", 3, 2)
 	p.AwaitReplicas("restored", 3, 2)
-	producer.Succeeds()
+	producer.AwaitWrites()
 
 	// Recreating the state znode also rolls back its version.
 	_, err = conn.Multi(
@@ -208,7 +208,7 @@ func proveRestored(p *realtest.Prover) {
 	)
 	must(p.T, err)
 
-	p.FollowAdvice("leave all brokers and the controller running", "--ask-brokers")
-	p.FollowAdvice("move the controller to another broker, then restart", "--ask-brokers")
-	p.Holds(producer, model.Remedy{}) // no loss was announced
+	p.ApplyAdvice("leave all brokers and the controller running", "--ask-brokers")
+	p.ApplyAdvice("move the controller to another broker, then restart", "--ask-brokers")
+	p.CheckRecovered(producer, model.Remedy{}) // no loss was announced
 }

@@ -17,16 +17,16 @@ import (
 // producer runs, and leaves the cluster healthy. The proofs are in proofs_*_test.go. A typical one:
 //
 //	// Create a topic with default configs on brokers 3 and 1, and keep producing to it.
-//	producer := p.Topic("orders", nil, 3, 1)
+//	producer := p.CreateTopicWithWriter("orders", nil, 3, 1)
 //	p.Stop(3)
 //
 //	// Wait until "kstate why broker 3" has this remedy and this finding, carry out the remedy, and
 //	// wait until the finding is gone.
-//	remedy := p.Follow(rules.StartBroker, rules.BrokerDown, "broker 3")
+//	remedy := p.ApplyRemedy(rules.StartBroker, rules.BrokerDown, "broker 3")
 //
 //	// Check that writes succeed, also after a leader change, and that no record was lost unless the
 //	// remedy announced it. Then delete the topic.
-//	p.Holds(producer, remedy)
+//	p.CheckRecovered(producer, remedy)
 
 // These kinds of remedies consist of two steps.
 var (
@@ -45,7 +45,7 @@ type remedyKinds = []model.RemedyKind
 // proofs run in this order, on one cluster.
 var proofs = []struct {
 	name      string
-	run       func(p *realtest.Prover)
+	run       func(p *realtest.Operator)
 	wantKinds remedyKinds // the remedies that run passes to p.Follow, in order
 }{
 	{"lost-watch", proveLostWatch, remedyKinds{rules.MoveController}},
@@ -96,8 +96,8 @@ func TestRealRemediesHold(t *testing.T) {
 			p := newProver(t, c, jars)
 			p.Tools = tools
 			proof.run(p)
-			if !slices.Equal(p.Followed, proof.wantKinds) {
-				t.Errorf("followed remedies %q, want %q", p.Followed, proof.wantKinds)
+			if !slices.Equal(p.AppliedRemedies, proof.wantKinds) {
+				t.Errorf("followed remedies %q, want %q", p.AppliedRemedies, proof.wantKinds)
 			}
 		})
 		if !passed {

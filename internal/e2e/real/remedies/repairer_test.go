@@ -28,7 +28,7 @@ import (
 // bash parse the command, and runs it. The methods that set up faults and write records are in
 // repairer_topic_test.go. The embedded Prover stops and starts brokers.
 type repairer struct {
-	*realtest.Prover
+	*realtest.Operator
 	topic       string
 	partitions  int32
 	acked       []string // the values of the topic's acknowledged records
@@ -162,7 +162,7 @@ func (r *repairer) doManualStep(action model.Action) {
 			r.Stop(id)
 		}
 	default:
-		r.ByHand(action, action.Do)
+		r.DoManualAction(action, action.Do)
 	}
 }
 

@@ -77,7 +77,7 @@ var configRepairs = []repairCase{
 		assignment: [][]int32{{1, 2}},
 		config:     map[string]string{"retention.ms": "-1", "follower.replication.throttled.replicas": "*"},
 		run: func(r *repairer) {
-			fillPartition0(r.Prover, r.topic)
+			fillPartition0(r.Operator, r.topic)
 			throttle := []kadm.AlterConfig{{Name: "follower.replication.throttled.rate", Value: new("1000")}}
 			_, err := r.Admin.AlterBrokerConfigs(clitest.TimeoutContext(r.T), throttle, 3)
 			must(r.T, err)

@@ -88,7 +88,7 @@ func advanceControllerEpoch(r *repairer) {
 // checkBrokersObeyController creates another topic and writes to it. That works only if the brokers
 // accept the controller's epoch.
 func checkBrokersObeyController(r *repairer) {
-	other := &repairer{Prover: r.Prover, topic: "after-" + r.topic}
+	other := &repairer{Operator: r.Operator, topic: "after-" + r.topic}
 	other.createTopic(nil, nil)
 }
 

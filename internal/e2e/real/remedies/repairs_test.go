@@ -55,7 +55,7 @@ func testRepairs(t *testing.T, jars *realkafka.Jars) {
 		}
 		passed := t.Run(tt.name, func(t *testing.T) {
 			prover.T = t
-			r := &repairer{Prover: prover, topic: tt.name}
+			r := &repairer{Operator: prover, topic: tt.name}
 			r.createTopic(tt.assignment, tt.config)
 
 			tt.run(r)
@@ -83,8 +83,8 @@ func testRepairs(t *testing.T, jars *realkafka.Jars) {
 
 // restartAndApplyRetention moves the controller, restarts each broker, and waits until all of them have
 // deleted expired records. It tells that from a topic whose retention.ms it removes on purpose.
-func restartAndApplyRetention(p *realtest.Prover) {
-	canary := &repairer{Prover: p, topic: "unprotected"}
+func restartAndApplyRetention(p *realtest.Operator) {
+	canary := &repairer{Operator: p, topic: "unprotected"}
 	canary.createTopic([][]int32{{1}, {2}, {3}}, nil)
 	canary.overwriteConfig("")
 

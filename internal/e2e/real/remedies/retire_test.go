@@ -19,7 +19,7 @@ import (
 )
 
 // These tests retire dead brokers from a real cluster, using only the commands that kstate prints.
-// p.Topic(name, config, replicas...) creates a topic of one partition, and keeps producing to it.
+// p.CreateTopicWithWriter(name, config, replicas...) creates a topic of one partition, and keeps producing to it.
 
 // Retiring a broker must make the cluster healthy, and lose no records from partitions that have
 // another replica.
@@ -28,7 +28,7 @@ func TestRealBrokersAreRetired(t *testing.T) {
 	c := realkafka.StartCluster(t, jars, realkafka.Options{Brokers: 4})
 	p := newProver(t, c, jars)
 	p.Tools = jars.StartToolbox(t)
-	producers := []*realtest.Writer{p.Topic("led", nil, 4, 1, 2), p.Topic("throttled", nil, 1, 4)}
+	producers := []*realtest.Writer{p.CreateTopicWithWriter("led", nil, 4, 1, 2), p.CreateTopicWithWriter("throttled", nil, 1, 4)}
 	wide := createWideTopic(p)
 	wide.writeAndReadBack()
 
@@ -37,7 +37,7 @@ func TestRealBrokersAreRetired(t *testing.T) {
 	waitForRetirementAdvice(p, 4)
 	verifyCommand := startReplacingBroker4(p, "throttled")
 	waitUntilVerified(p, verifyCommand)
-	p.FollowAdvice("if broker 4 is gone for good")
+	p.ApplyAdvice("if broker 4 is gone for good")
 	waitUntilCheckPasses(p)
 	wide.writeAndReadBack()
 
@@ -48,16 +48,16 @@ func TestRealBrokersAreRetired(t *testing.T) {
 	p.AwaitISR("doomed", 1)
 	c.Put(model.DeleteTopicPath("doomed"), "")
 	waitForRetirementAdvice(p, 1000)
-	p.FollowAdvice("if broker 1000 is gone for good, or was kstate")
+	p.ApplyAdvice("if broker 1000 is gone for good, or was kstate")
 	waitUntilCheckPasses(p)
 
 	// Broker 3 dies. Too few brokers remain for three replicas, and one partition has no other replica.
-	lone := p.Topic("lone", nil, 3)
+	lone := p.CreateTopicWithWriter("lone", nil, 3)
 	c.KillBroker(3)
 	waitForRetirementAdvice(p, 3)
-	p.FollowAdvice("if broker 3 is gone for good")
+	p.ApplyAdvice("if broker 3 is gone for good")
 	waitUntilCheckPasses(p)
-	lone.Succeeds()
+	lone.AwaitWrites()
 
 	wide.writeAndReadBack()
 	checkNoRecordsLost(producers)
@@ -75,9 +75,9 @@ func TestRealBrokersAreRetiredWithAThrottle(t *testing.T) {
 	p := newProver(t, c, jars)
 	p.Tools = jars.StartToolbox(t)
 	producers := []*realtest.Writer{
-		p.Topic("lagging", nil, 2, 3, 4),
-		p.Topic("moving", nil, 2, 4),
-		p.Topic("plain", nil, 1, 4),
+		p.CreateTopicWithWriter("lagging", nil, 2, 3, 4),
+		p.CreateTopicWithWriter("moving", nil, 2, 4),
+		p.CreateTopicWithWriter("plain", nil, 1, 4),
 	}
 	c.KillBroker(4)
 	waitForRetirementAdvice(p, 4)
@@ -98,7 +98,7 @@ func TestRealBrokersAreRetiredWithAThrottle(t *testing.T) {
 }
 
 // stallBroker3 stops broker 3 from fetching from broker 2, and waits until it has left the ISR of "lagging".
-func stallBroker3(p *realtest.Prover) {
+func stallBroker3(p *realtest.Operator) {
 	p.Cluster.Link(2).CutFollower(3)
 	others := model.Without(liveReplicas(p, "lagging"), []int32{3})
 	p.AwaitISR("lagging", others...)
@@ -106,7 +106,7 @@ func stallBroker3(p *realtest.Prover) {
 
 // checkThrottledReplacement starts to replace broker 4 in a topic while broker 3 is stalled. It then
 // lets broker 3 fetch again, and checks the result.
-func checkThrottledReplacement(p *realtest.Prover, topic string, wantFactor int) {
+func checkThrottledReplacement(p *realtest.Operator, topic string, wantFactor int) {
 	t := p.T
 	verifyCommand := startReplacingBroker4(p, topic)
 	if got := throttledZnodes(p); len(got) < 3 {
@@ -128,14 +128,14 @@ func checkThrottledReplacement(p *realtest.Prover, topic string, wantFactor int)
 }
 
 // liveReplicas returns the sorted replicas of a topic's partition 0 whose brokers are running.
-func liveReplicas(p *realtest.Prover, topic string) []int32 {
+func liveReplicas(p *realtest.Operator, topic string) []int32 {
 	_, _, replicas := p.Partition0(topic)
 	slices.Sort(replicas)
 	return slices.DeleteFunc(replicas, func(id int32) bool { return !p.Cluster.IsRunning(id) })
 }
 
 // throttledZnodes returns the paths of the broker and topic configs that have a throttle.
-func throttledZnodes(p *realtest.Prover) (paths []string) {
+func throttledZnodes(p *realtest.Operator) (paths []string) {
 	tree, err := realkafka.ReadTree(p.Cluster.Conn, p.Cluster.Chroot)
 	must(p.T, err)
 	for path, znode := range tree {
@@ -148,7 +148,7 @@ func throttledZnodes(p *realtest.Prover) (paths []string) {
 
 // waitForRetirementAdvice waits until kstate explains what to do if a broker is gone for good, and the
 // controller has caught up.
-func waitForRetirementAdvice(p *realtest.Prover, id int32) {
+func waitForRetirementAdvice(p *realtest.Operator, id int32) {
 	broker := fmt.Sprint("broker ", id)
 	wait.For(p.T, "the advice to retire "+broker, func() bool {
 		return strings.Contains(p.Why(broker).Out, "gone for good")
@@ -156,7 +156,7 @@ func waitForRetirementAdvice(p *realtest.Prover, id int32) {
 	p.AwaitController()
 }
 
-func waitUntilCheckPasses(p *realtest.Prover) {
+func waitUntilCheckPasses(p *realtest.Operator) {
 	var last clitest.Output
 	defer func() { p.T.Log(last.Out, last.Err) }() // also after a timeout
 	wait.For(p.T, "a healthy cluster", func() bool {
@@ -167,7 +167,7 @@ func waitUntilCheckPasses(p *realtest.Prover) {
 
 func checkNoRecordsLost(producers []*realtest.Writer) {
 	for _, producer := range producers {
-		producer.Succeeds()
+		producer.AwaitWrites()
 		producer.CheckLosses(&model.Remedy{}) // a remedy that announces no loss
 	}
 }
@@ -180,7 +180,7 @@ var toolClasses = map[string]string{
 
 // startReplacingBroker4 has kstate save a reassignment plan for Kafka's own tools. It runs the printed
 // commands up to the one with --verify, which it returns.
-func startReplacingBroker4(p *realtest.Prover, topic string) (verifyCommand []string) {
+func startReplacingBroker4(p *realtest.Operator, topic string) (verifyCommand []string) {
 	planFile := filepath.Join(p.T.TempDir(), "plan.json")
 	result := clitest.Kstate(p.T, "reassign", "--replace-broker", "4", "--topic", topic,
 		"--out", planFile, "--zookeeper", p.Cluster.Connect())
@@ -201,13 +201,13 @@ func startReplacingBroker4(p *realtest.Prover, topic string) (verifyCommand []st
 }
 
 // waitUntilVerified repeats the --verify command until it removes the throttles.
-func waitUntilVerified(p *realtest.Prover, verifyCommand []string) {
+func waitUntilVerified(p *realtest.Operator, verifyCommand []string) {
 	wait.For(p.T, "--verify to clear the throttles", func() bool {
 		return strings.Contains(runKafkaTool(p, verifyCommand), "Clearing")
 	})
 }
 
-func runKafkaTool(p *realtest.Prover, argv []string) (output string) {
+func runKafkaTool(p *realtest.Operator, argv []string) (output string) {
 	code, output := p.Tools.Run(toolClasses[argv[0]], argv[1:]...)
 	if code != 0 {
 		p.T.Fatalf("%s: exit code %d, want 0\n%s", argv, code, output)
@@ -219,11 +219,11 @@ const widePartitions = 100
 
 // A wideTopic has many partitions, each with one replica on broker 4 and one on another broker.
 type wideTopic struct {
-	prover  *realtest.Prover
+	prover  *realtest.Operator
 	written int // records so far
 }
 
-func createWideTopic(p *realtest.Prover) *wideTopic {
+func createWideTopic(p *realtest.Operator) *wideTopic {
 	var assignment [][]int32
 	for partition := range int32(widePartitions) {
 		replicas := []int32{4, 1 + partition%3}

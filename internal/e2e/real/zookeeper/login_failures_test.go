@@ -41,7 +41,7 @@ func TestRealDigestLoginFailuresAreExplained(t *testing.T) {
 			kdc := realkafka.StartKDC(t)
 			kdc.AddPrincipal("zookeeper/localhost")
 			t.Setenv("KRB5_CONFIG", kdc.Config)
-			kerberos := realtest.ByKeytab("ann", kdc.AddPrincipal("ann"))
+			kerberos := realtest.KeytabLogin("ann", kdc.AddPrincipal("ann"))
 			checkLoginFails(setup, c.Connect, kerberos, "the server wants DIGEST-MD5")
 		})
 	}
@@ -50,10 +50,10 @@ func TestRealDigestLoginFailuresAreExplained(t *testing.T) {
 func TestRealKerberosLoginFailuresAreExplained(t *testing.T) {
 	setup := realtest.NewSecuredSetup(t, realkafka.Versions[0])
 	setup.Kerberos()
-	ticketCache := setup.UseCache()
+	ticketCache := setup.UseTicketCache()
 	c := startZooKeeperWithTopic(t, setup)
 
-	brokerLogin := realtest.ByKeytab("kafka/localhost", setup.Keytab)
+	brokerLogin := realtest.KeytabLogin("kafka/localhost", setup.Keytab)
 	checkLoginWorks(setup, "server given by IP address", c.ZooKeepers[0].Addr+"/kafka", brokerLogin)
 	checkLoginWorks(setup, "empty ticket cache and a keytab", c.Connect, brokerLogin+" useTicketCache=true")
 
@@ -63,7 +63,7 @@ func TestRealKerberosLoginFailuresAreExplained(t *testing.T) {
 
 	// A password change invalidates a keytab, until the new key is added to it.
 	keytab := setup.KDC.AddPrincipal("ann")
-	keytabLogin := realtest.ByKeytab("ann", keytab)
+	keytabLogin := realtest.KeytabLogin("ann", keytab)
 	setup.KDC.Run("kadmin.local", "change_password", "-pw", realtest.LoginSecret, "ann")
 	checkLoginFails(setup, c.Connect, keytabLogin,
 		"as ann@KSTATE.TEST with the keytab "+keytab, "the keytab is out of date")
@@ -111,10 +111,10 @@ func TestRealDashboardsOutliveKerberosTickets(t *testing.T) {
 	c := setup.Start()
 
 	keytab := setup.KDC.AddPrincipal("ann", "-maxlife", ticketLifetime.String())
-	keytabJAAS := setup.JAAS("ann.jaas", "Client", realtest.ByKeytab("ann", keytab))
+	keytabJAAS := setup.JAAS("ann.jaas", "Client", realtest.KeytabLogin("ann", keytab))
 	withKeytab := clitest.OpenPane(t, 120, 40, "observe", "--properties", c.Properties, "--jaas", keytabJAAS)
 
-	ticketCache := setup.UseCache()
+	ticketCache := setup.UseTicketCache()
 	setup.KDC.Run("kinit", "-c", ticketCache, "-r", "1h", "-k", "-t", keytab, "ann")
 	expiry := time.Now().Add(ticketLifetime + time.Second)
 	withCache := clitest.OpenPane(t, 120, 40, "observe", "--properties", c.Properties)

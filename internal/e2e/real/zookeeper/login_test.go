@@ -31,12 +31,12 @@ func TestRealLogins(t *testing.T) {
 		configure func(*setup)
 	}{
 		{"digest", func(s *setup) { s.Digest() }},
-		{"required", (*setup).Required}, // ZooKeeper rejects anonymous sessions
+		{"required", (*setup).RequireSASL}, // ZooKeeper rejects anonymous sessions
 		{"keytab", (*setup).Kerberos},
-		{"ticket", (*setup).Ticket}, // Kerberos with a ticket cache
+		{"ticket", (*setup).KerberosWithTicket}, // Kerberos with a ticket cache
 		{"jks", func(s *setup) { s.Certificates("JKS", currentAlgorithms) }},
 		{"old-pkcs12", func(s *setup) { s.Certificates("PKCS12", legacyAlgorithms) }},
-		{"providers", (*setup).Providers}, // passwords come from config providers
+		{"providers", (*setup).ConfigProviders}, // passwords come from config providers
 		{"scram", (*setup).Scram},
 		{"pem", (*setup).EncryptedPEM},
 	}

@@ -60,8 +60,8 @@ func waitUntilUpToDate(c *recordedCluster, observer *realtest.Watcher) {
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	want := realtest.PictureOfTree(&snap)
-	observer.Await(clitest.Timeout, want.String(), func(f *model.Frame) bool { return *realtest.PictureOf(f) == want })
+	want := realtest.SummaryOfTree(&snap)
+	observer.Await(clitest.Timeout, want.String(), func(f *model.Frame) bool { return *realtest.SummaryOfFrame(f) == want })
 }
 
 // checkFollowsChanges takes a topic from its creation to its deletion.
@@ -103,7 +103,7 @@ func checkStateCommandAgrees(c *recordedCluster, observer *realtest.Watcher) {
 	result := c.kstate("state --json")
 
 	frame := observer.Frame()
-	counts := realtest.PictureOf(&frame).Partitions
+	counts := realtest.SummaryOfFrame(&frame).Partitions
 	want := fmt.Sprintf(`"OnlinePartition":%d,"OfflinePartition":%d,"NewPartition":%d`,
 		counts.Online, counts.Offline, counts.New)
 	result.Check(c.t, clitest.ExitOK, want, "")
@@ -142,7 +142,7 @@ func checkReportsMalformedZnodes(c *recordedCluster, observer *realtest.Watcher)
 func waitForNotice(observer *realtest.Watcher, texts ...string) {
 	containsAll := clitest.ContainsAll(texts...)
 	observer.Await(clitest.Timeout, fmt.Sprintf("the notices contain %q", texts), func(*model.Frame) bool {
-		return containsAll(observer.Said())
+		return containsAll(observer.Notices())
 	})
 }
 
