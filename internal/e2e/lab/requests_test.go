@@ -14,7 +14,7 @@ func TestControlSendsSameRequestsAsKafka(t *testing.T) {
 	for _, recording := range requesttest.RecordedRequests {
 		t.Run(recording.Release, func(t *testing.T) {
 			zooKeeper := clitest.StartEmptyZooKeeper(t)
-			requesttest.AsksAsKafka(t, zooKeeper.Addr(), recording.Release, recording.Protocol)
+			requesttest.CheckRequestsMatchKafka(t, zooKeeper.Addr(), recording.Release, recording.Protocol)
 		})
 	}
 }

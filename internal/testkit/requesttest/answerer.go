@@ -16,12 +16,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// Answerers are stub brokers that respond to every request from a controller with success, and do
+// StubBrokers are stub brokers that respond to every request from a controller with success, and do
 // nothing else. They either pass each request to a callback, or measure when LeaderAndIsr requests
 // arrive (see Last).
-type Answerers struct {
+type StubBrokers struct {
 	t         testing.TB
-	Ids       []int32
+	IDs       []int32
 	Ports     map[int32]int32                          // by broker ID
 	onRequest func(broker int32, request kmsg.Request) // nil when measuring
 
@@ -35,11 +35,11 @@ type arrivals struct {
 	complete chan struct{}       // closed once every broker has received one
 }
 
-// StartAnswerers starts a stub broker on loopback for each ID. onRequest is called before each
+// StartStubBrokers starts a stub broker on loopback for each ID. onRequest is called before each
 // response. If it is nil, the brokers measure arrival times instead.
-func StartAnswerers(t testing.TB, onRequest func(broker int32, request kmsg.Request), ids ...int32) *Answerers {
+func StartStubBrokers(t testing.TB, onRequest func(broker int32, request kmsg.Request), ids ...int32) *StubBrokers {
 	t.Helper()
-	a := &Answerers{t: t, Ids: ids, Ports: map[int32]int32{}, onRequest: onRequest, arrivalsByEpoch: map[int32]*arrivals{}}
+	a := &StubBrokers{t: t, IDs: ids, Ports: map[int32]int32{}, onRequest: onRequest, arrivalsByEpoch: map[int32]*arrivals{}}
 	for _, id := range ids {
 		listener, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
@@ -52,7 +52,7 @@ func StartAnswerers(t testing.TB, onRequest func(broker int32, request kmsg.Requ
 	return a
 }
 
-func (a *Answerers) accept(broker int32, listener net.Listener) {
+func (a *StubBrokers) accept(broker int32, listener net.Listener) {
 	for {
 		conn, err := listener.Accept()
 		if err != nil {
@@ -63,7 +63,7 @@ func (a *Answerers) accept(broker int32, listener net.Listener) {
 }
 
 // serve responds to requests until the controller closes the connection or sends an invalid request.
-func (a *Answerers) serve(broker int32, conn net.Conn) {
+func (a *StubBrokers) serve(broker int32, conn net.Conn) {
 	defer conn.Close()
 	in := bufio.NewReaderSize(conn, 64<<10)
 	var size [4]byte
@@ -88,7 +88,7 @@ func (a *Answerers) serve(broker int32, conn net.Conn) {
 }
 
 // handle decodes one request and returns the encoded response.
-func (a *Answerers) handle(broker int32, frame []byte, arrivedAt time.Time) ([]byte, error) {
+func (a *StubBrokers) handle(broker int32, frame []byte, arrivedAt time.Time) ([]byte, error) {
 	reader := kbin.Reader{Src: frame}
 	key := reader.Int16()
 	version := reader.Int16()
@@ -132,20 +132,20 @@ func controllerEpochOf(body []byte, version int16) int32 {
 
 // recordArrival records a LeaderAndIsr request. It returns a channel that is closed once every broker
 // has received one of this epoch.
-func (a *Answerers) recordArrival(broker, epoch int32, at time.Time) <-chan struct{} {
+func (a *StubBrokers) recordArrival(broker, epoch int32, at time.Time) <-chan struct{} {
 	arrived := a.arrivalsOf(epoch)
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
 	_, repeated := arrived.latest[broker]
 	arrived.latest[broker] = at
-	if !repeated && len(arrived.latest) == len(a.Ids) {
+	if !repeated && len(arrived.latest) == len(a.IDs) {
 		close(arrived.complete)
 	}
 	return arrived.complete
 }
 
-func (a *Answerers) arrivalsOf(epoch int32) *arrivals {
+func (a *StubBrokers) arrivalsOf(epoch int32) *arrivals {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.arrivalsByEpoch[epoch] == nil {
@@ -154,9 +154,9 @@ func (a *Answerers) arrivalsOf(epoch int32) *arrivals {
 	return a.arrivalsByEpoch[epoch]
 }
 
-// Last waits until every broker has received a LeaderAndIsr request of the given controller epoch, and
+// AwaitLeaderAndISR waits until every broker has received a LeaderAndIsr request of the given controller epoch, and
 // returns the time at which the last one arrived.
-func (a *Answerers) Last(epoch int32, limit time.Duration) time.Time {
+func (a *StubBrokers) AwaitLeaderAndISR(epoch int32, limit time.Duration) time.Time {
 	a.t.Helper()
 	arrived := a.arrivalsOf(epoch)
 	select {

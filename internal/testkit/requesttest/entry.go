@@ -102,8 +102,8 @@ func formatEntries(entries []requestEntry) []string {
 	return slices.Compact(lines)
 }
 
-// Standing returns the important fields of the state znodes as sorted text, one line per partition.
-func Standing(partitions map[string]realkafka.Partition) []string {
+// FormatStates returns the important fields of the state znodes as sorted text, one line per partition.
+func FormatStates(partitions map[string]realkafka.Partition) []string {
 	var lines []string
 	for tp, p := range partitions {
 		lines = append(lines, fmt.Sprintf("%s leader %d epoch %d isr %v recovery %d version %d",
@@ -113,8 +113,8 @@ func Standing(partitions map[string]realkafka.Partition) []string {
 	return lines
 }
 
-// Only returns the lines of a that are not in b, which must be sorted.
-func Only(a, b []string) []string {
+// Difference returns the lines of a that are not in b, which must be sorted.
+func Difference(a, b []string) []string {
 	return slices.DeleteFunc(slices.Clone(a), func(line string) bool {
 		_, found := slices.BinarySearch(b, line)
 		return found

@@ -38,13 +38,13 @@ type recordedStep struct {
 
 // A replay is one run of the script.
 type replay struct {
-	*Stagehand
+	*StubCluster
 	recording []recordedStep
 	stepsDone int
 }
 
-// AsksAsKafka checks that kstate, as the controller, sends the same requests as the given release.
-func AsksAsKafka(t *testing.T, zooKeeper, release string, protocol model.InterBrokerProtocol) {
+// CheckRequestsMatchKafka checks that kstate, as the controller, sends the same requests as the given release.
+func CheckRequestsMatchKafka(t *testing.T, zooKeeper, release string, protocol model.InterBrokerProtocol) {
 	const chroot = "/kafka"
 	var recording []recordedStep
 	data := clitest.MustReadFile(t, clitest.Testdata+"kafka-"+release+"-requests.json")
@@ -52,19 +52,19 @@ func AsksAsKafka(t *testing.T, zooKeeper, release string, protocol model.InterBr
 		t.Fatal(err)
 	}
 
-	stagehand := &Stagehand{
+	stagehand := &StubCluster{
 		T:        t,
-		Zk:       zooKeeper,
+		ZKAddr:   zooKeeper,
 		Chroot:   chroot,
 		Conn:     realkafka.Dial(t, zooKeeper),
 		Sessions: map[int32]*zk.Conn{},
 	}
-	stagehand.Brokers = StartAnswerers(t, stagehand.Heard, 101, 102, 103)
+	stagehand.Brokers = StartStubBrokers(t, stagehand.RecordRequest, 101, 102, 103)
 	controller := clitest.StartControl(t, "--zookeeper", zooKeeper+chroot, "--listener", "127.0.0.1:0",
 		"--id", "1", "--inter-broker-protocol", protocol.Release())
 	controller.AwaitStderr(`is the controller, epoch 1`)
 
-	r := &replay{Stagehand: stagehand, recording: recording}
+	r := &replay{StubCluster: stagehand, recording: recording}
 	r.runScript()
 	if r.stepsDone != len(recording) {
 		t.Errorf("the script has %d steps, want the recording's %d", r.stepsDone, len(recording))
@@ -80,17 +80,17 @@ func (r *replay) runScript() {
 	const topicIDOfT, topicIDOfU = 1, 2
 	request := func(path, data string) { r.Create(path, data, zk.FlagPersistent) }
 
-	for _, id := range r.Brokers.Ids {
-		r.Up(id)
+	for _, id := range r.Brokers.IDs {
+		r.RegisterBroker(id)
 	}
 	r.checkStep("brokers up")
 	r.createTopic("t", topicIDOfT, []int32{101, 102, 103}, []int32{102, 103, 101})
 	r.checkStep("topic t created")
 
 	// Restart a broker, and give it its leadership back.
-	r.Down(102)
+	r.DeregisterBroker(102)
 	r.checkStep("102 down")
-	r.Up(102)
+	r.RegisterBroker(102)
 	r.checkStep("102 up")
 	r.restoreISRs("t", []int32{101, 102, 103}, []int32{102, 103, 101})
 	r.checkStep("102 back in the ISR")
@@ -105,17 +105,17 @@ func (r *replay) runScript() {
 	// Restart the only replica of a partition.
 	r.createTopic("u", topicIDOfU, []int32{102}, []int32{103, 101})
 	r.checkStep("topic u created")
-	r.Down(102)
+	r.DeregisterBroker(102)
 	r.checkStep("102 down, u-0 leaderless")
-	r.Up(102)
+	r.RegisterBroker(102)
 	r.checkStep("102 up, u-0 back")
 
 	// Delete a topic while one of its replicas is down.
-	r.Down(103)
+	r.DeregisterBroker(103)
 	r.checkStep("103 down")
 	request("/admin/delete_topics/t", "")
 	r.checkStep("t deleted while 103 is down")
-	r.Up(103)
+	r.RegisterBroker(103)
 	r.checkStep("103 up, t goes")
 
 	// Add a partition, and delete the topic during a reassignment of that partition.
@@ -137,21 +137,21 @@ func (r *replay) checkStep(name string) {
 	step := r.recording[r.stepsDone]
 	r.stepsDone++
 	wantRequests := formatEntries(step.Entries)
-	wantStates := Standing(step.Partitions)
+	wantStates := FormatStates(step.Partitions)
 
 	// Wait for everything that is expected, and then for any extra requests. If the first wait times
 	// out, the checks below report why.
 	wait.Within(wait.Timeout, func() bool {
-		missing := Only(wantRequests, r.Lines())
+		missing := Difference(wantRequests, r.RequestLines())
 		return len(missing) == 0 && slices.Equal(r.readStates(), wantStates)
 	})
 	r.awaitBarrier()
 
-	gotRequests := r.Lines()
-	for _, line := range Only(wantRequests, gotRequests) {
+	gotRequests := r.RequestLines()
+	for _, line := range Difference(wantRequests, gotRequests) {
 		r.T.Errorf("%s: only Kafka sends\n%s", name, line)
 	}
-	for _, line := range Only(gotRequests, wantRequests) {
+	for _, line := range Difference(gotRequests, wantRequests) {
 		r.T.Errorf("%s: only kstate sends\n%s", name, line)
 	}
 	if got := r.readStates(); !slices.Equal(got, wantStates) {
@@ -198,5 +198,5 @@ func (r *replay) readStates() []string {
 	maps.DeleteFunc(snapshot.Partitions, func(tp string, _ realkafka.Partition) bool {
 		return strings.HasPrefix(tp, barrierPrefix)
 	})
-	return Standing(snapshot.Partitions)
+	return FormatStates(snapshot.Partitions)
 }

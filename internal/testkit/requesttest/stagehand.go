@@ -14,44 +14,44 @@ import (
 	"kstate/model"
 )
 
-// A Stagehand plays everyone but the controller: it registers stub brokers, writes znodes as an
+// A StubCluster plays everyone but the controller: it registers stub brokers, writes znodes as an
 // operator would, and collects the requests that the controller sends in return.
 //
 // Its methods take paths without the chroot.
-type Stagehand struct {
+type StubCluster struct {
 	T        *testing.T
-	Zk       string // ZooKeeper's host:port
+	ZKAddr   string // ZooKeeper's host:port
 	Chroot   string
 	Conn     *zk.Conn           // the operator's session
-	Brokers  *Answerers         // must be started with s.Heard as their callback
+	Brokers  *StubBrokers       // must be started with s.Heard as their callback
 	Sessions map[int32]*zk.Conn // the session of each live broker
 
 	Mu   sync.Mutex     // guards Seen
 	Seen []requestEntry // received since the caller last cleared it
 }
 
-// Heard records a request that a broker has received.
-func (s *Stagehand) Heard(broker int32, request kmsg.Request) {
+// RecordRequest records a request that a broker has received.
+func (s *StubCluster) RecordRequest(broker int32, request kmsg.Request) {
 	s.Mu.Lock()
 	defer s.Mu.Unlock()
 	s.Seen = append(s.Seen, splitRequest(broker, request)...)
 }
 
-// Lines returns the recorded requests as sorted text, one line per partition, without duplicates.
-func (s *Stagehand) Lines() []string {
+// RequestLines returns the recorded requests as sorted text, one line per partition, without duplicates.
+func (s *StubCluster) RequestLines() []string {
 	s.Mu.Lock()
 	defer s.Mu.Unlock()
 	return formatEntries(s.Seen)
 }
 
-// Up registers a broker with a session of its own.
-func (s *Stagehand) Up(id int32) {
+// RegisterBroker registers a broker with a session of its own.
+func (s *StubCluster) RegisterBroker(id int32) {
 	s.T.Helper()
 	const version, noJMXPort, timestamp = 5, -1, 1
 	endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: s.Brokers.Ports[id]}
 	data := model.EncodeBroker(&model.Broker{ID: id, Endpoints: []model.Endpoint{endpoint}}, version, noJMXPort, timestamp)
 
-	session := realkafka.Dial(s.T, s.Zk)
+	session := realkafka.Dial(s.T, s.ZKAddr)
 	path := s.Chroot + model.BrokerIDPath(id)
 	if _, err := session.Create(path, data, zk.FlagEphemeral, zk.WorldACL(zk.PermAll)); err != nil {
 		s.T.Fatalf("register broker %d: %v", id, err)
@@ -59,14 +59,14 @@ func (s *Stagehand) Up(id int32) {
 	s.Sessions[id] = session
 }
 
-// Down ends a broker's session.
-func (s *Stagehand) Down(id int32) {
+// DeregisterBroker ends a broker's session.
+func (s *StubCluster) DeregisterBroker(id int32) {
 	s.Sessions[id].Close()
 	delete(s.Sessions, id)
 }
 
 // Create creates a znode. flags are those of zk.Conn.Create.
-func (s *Stagehand) Create(path, data string, flags int32) {
+func (s *StubCluster) Create(path, data string, flags int32) {
 	s.T.Helper()
 	if _, err := s.Conn.Create(s.Chroot+path, []byte(data), flags, zk.WorldACL(zk.PermAll)); err != nil {
 		s.T.Fatalf("create %s: %v", path, err)
@@ -74,7 +74,7 @@ func (s *Stagehand) Create(path, data string, flags int32) {
 }
 
 // Get returns a znode's data.
-func (s *Stagehand) Get(path string) []byte {
+func (s *StubCluster) Get(path string) []byte {
 	s.T.Helper()
 	data, _, err := s.Conn.Get(s.Chroot + path)
 	if err != nil {
@@ -84,7 +84,7 @@ func (s *Stagehand) Get(path string) []byte {
 }
 
 // Set overwrites a znode's data.
-func (s *Stagehand) Set(path string, data []byte) {
+func (s *StubCluster) Set(path string, data []byte) {
 	s.T.Helper()
 	if _, err := s.Conn.Set(s.Chroot+path, data, -1); err != nil {
 		s.T.Fatalf("set %s: %v", path, err)
@@ -92,7 +92,7 @@ func (s *Stagehand) Set(path string, data []byte) {
 }
 
 // createTopic creates a topic's znodes in the same order as Kafka: its configs first.
-func (s *Stagehand) createTopic(name string, id byte, assignment ...[]int32) {
+func (s *StubCluster) createTopic(name string, id byte, assignment ...[]int32) {
 	s.T.Helper()
 	s.Create(model.TopicConfigPath(name), `{"version":1,"config":{}}`, zk.FlagPersistent)
 	s.Create(model.TopicPath(name), string(TopicZnode(id, assignment...)), zk.FlagPersistent)
@@ -113,7 +113,7 @@ func TopicZnode(id byte, assignment ...[]int32) []byte {
 
 // restoreISRs puts all of a topic's replicas back into the ISRs. Like a leader before Kafka 2.7, it
 // writes the state znodes and then an ISR change notification.
-func (s *Stagehand) restoreISRs(topic string, assignment ...[]int32) {
+func (s *StubCluster) restoreISRs(topic string, assignment ...[]int32) {
 	s.T.Helper()
 	var changed []string
 	for p, replicas := range assignment {

@@ -25,7 +25,7 @@ var fakeBrokers = []int32{101, 102, 103, 104}
 // each cluster through its Stagehand, which writes znodes and plays the fake brokers.
 type clusterOperation struct {
 	name  string
-	apply func(*requesttest.Stagehand)
+	apply func(*requesttest.StubCluster)
 }
 
 // operationKinds lists each kind of operation as often as it should be drawn. Each function returns
@@ -107,7 +107,7 @@ func createTopic(a operationArgs) *clusterOperation {
 	}
 	return &clusterOperation{
 		name: fmt.Sprint("create ", a.tp.Topic, a.assignment, " unclean ", a.unclean),
-		apply: func(s *requesttest.Stagehand) {
+		apply: func(s *requesttest.StubCluster) {
 			config := model.EncodeConfig(map[string]string{model.UncleanSetting: strconv.FormatBool(a.unclean)})
 			s.Create(model.TopicConfigPath(a.tp.Topic), string(config), zk.FlagPersistent)
 			s.Create(model.TopicPath(a.tp.Topic), string(requesttest.TopicZnode(a.topicID, a.assignment...)), zk.FlagPersistent)
@@ -121,7 +121,7 @@ func addPartition(a operationArgs) *clusterOperation {
 	}
 	return &clusterOperation{
 		name: fmt.Sprint("grow ", a.tp.Topic, a.assignment[0]),
-		apply: func(s *requesttest.Stagehand) {
+		apply: func(s *requesttest.StubCluster) {
 			path := model.TopicPath(a.tp.Topic)
 			topic, _, err := model.DecodeTopic(path, s.Get(path))
 			if err != nil {
@@ -142,7 +142,7 @@ func deleteTopic(a operationArgs) *clusterOperation {
 	}
 	return &clusterOperation{
 		name:  "delete " + a.tp.Topic,
-		apply: func(s *requesttest.Stagehand) { s.Create(model.DeleteTopicPath(a.tp.Topic), "", zk.FlagPersistent) },
+		apply: func(s *requesttest.StubCluster) { s.Create(model.DeleteTopicPath(a.tp.Topic), "", zk.FlagPersistent) },
 	}
 }
 
@@ -152,7 +152,7 @@ func stopBroker(a operationArgs) *clusterOperation {
 	}
 	return &clusterOperation{
 		name:  fmt.Sprint("stop ", a.broker),
-		apply: func(s *requesttest.Stagehand) { s.Down(a.broker) },
+		apply: func(s *requesttest.StubCluster) { s.DeregisterBroker(a.broker) },
 	}
 }
 
@@ -162,7 +162,7 @@ func startBroker(a operationArgs) *clusterOperation {
 	}
 	return &clusterOperation{
 		name:  fmt.Sprint("start ", a.broker),
-		apply: func(s *requesttest.Stagehand) { s.Up(a.broker) },
+		apply: func(s *requesttest.StubCluster) { s.RegisterBroker(a.broker) },
 	}
 }
 
@@ -184,7 +184,7 @@ func electPreferredLeaders(a operationArgs) *clusterOperation {
 	request := `{"version":1,"partitions":[` + strings.Join(entries, ",") + `]}`
 	return &clusterOperation{
 		name: "preferred election",
-		apply: func(s *requesttest.Stagehand) {
+		apply: func(s *requesttest.StubCluster) {
 			s.Create(model.PreferredReplicaElectionPath, request, zk.FlagPersistent)
 		},
 	}
@@ -197,7 +197,7 @@ func reassignPartition(a operationArgs) *clusterOperation {
 	request := reassignmentJSON(a.tp, a.assignment[0])
 	return &clusterOperation{
 		name:  "reassign " + request,
-		apply: func(s *requesttest.Stagehand) { s.Create(model.ReassignPartitionsPath, request, zk.FlagPersistent) },
+		apply: func(s *requesttest.StubCluster) { s.Create(model.ReassignPartitionsPath, request, zk.FlagPersistent) },
 	}
 }
 
@@ -217,7 +217,7 @@ func expandISR(a operationArgs) *clusterOperation {
 
 	return &clusterOperation{
 		name: fmt.Sprint(joining, " join the ISR of ", a.tp),
-		apply: func(s *requesttest.Stagehand) {
+		apply: func(s *requesttest.StubCluster) {
 			path := model.TopicPartitionStatePath(a.tp)
 			state, _, err := model.DecodePartitionState(path, s.Get(path))
 			if err != nil {
@@ -235,7 +235,7 @@ func expandISR(a operationArgs) *clusterOperation {
 func forceControllerElection(operationArgs) *clusterOperation {
 	return &clusterOperation{
 		name: "failover",
-		apply: func(s *requesttest.Stagehand) {
+		apply: func(s *requesttest.StubCluster) {
 			if err := s.Conn.Delete(s.Chroot+model.ControllerPath, -1); err != nil {
 				s.T.Fatal(err)
 			}

@@ -85,7 +85,7 @@ func (l *lockstep) apply(operation *clusterOperation) {
 	l.unobservable = l.kafka.onlineReplicasOnDeadBrokers()
 	for _, cluster := range []*lockstepCluster{l.kafka, l.kstate} {
 		cluster.startStep()
-		operation.apply(cluster.Stagehand)
+		operation.apply(cluster.StubCluster)
 	}
 }
 
@@ -112,14 +112,14 @@ func (l *lockstep) waitForAgreement() {
 		}
 		if time.Since(start) > clitest.Timeout {
 			l.t.Fatalf("Kafka, not kstate: %q\nkstate, not Kafka: %q\nKafka, not the observer: %q\nthe observer, not Kafka: %q",
-				requesttest.Only(want, got), requesttest.Only(got, want),
-				requesttest.Only(logged, inferred), requesttest.Only(inferred, logged))
+				requesttest.Difference(want, got), requesttest.Difference(got, want),
+				requesttest.Difference(logged, inferred), requesttest.Difference(inferred, logged))
 		}
 		previous = want
 	}
 
 	// Even an unobservable replica must not be reported as removed unless Kafka has removed it.
-	invented := requesttest.Only(l.observer.inStep(isReplicaRemoval), l.kafka.transitions.inStep(isStateChange))
+	invented := requesttest.Difference(l.observer.inStep(isReplicaRemoval), l.kafka.transitions.inStep(isStateChange))
 	if len(invented) > 0 {
 		l.t.Errorf("the observer reports removals that Kafka has not logged: %q", invented)
 	}
@@ -134,17 +134,17 @@ func isReplicaRemoval(transition realkafka.Transition) bool {
 // A lockstepCluster is one of the two clusters. Its Stagehand writes znodes, plays the fake brokers,
 // and records the requests that they receive.
 type lockstepCluster struct {
-	*requesttest.Stagehand
+	*requesttest.StubCluster
 	transitions *transitionRecorder
 }
 
 func newLockstepCluster(t *testing.T, cluster *realkafka.Cluster, chroot, controllerLog string) *lockstepCluster {
-	s := &requesttest.Stagehand{T: t, Zk: cluster.ZKAddr, Chroot: chroot, Conn: cluster.Conn, Sessions: map[int32]*zk.Conn{}}
-	s.Brokers = requesttest.StartAnswerers(t, s.Heard, fakeBrokers...)
+	s := &requesttest.StubCluster{T: t, ZKAddr: cluster.ZKAddr, Chroot: chroot, Conn: cluster.Conn, Sessions: map[int32]*zk.Conn{}}
+	s.Brokers = requesttest.StartStubBrokers(t, s.RecordRequest, fakeBrokers...)
 	for _, id := range fakeBrokers {
-		s.Up(id)
+		s.RegisterBroker(id)
 	}
-	return &lockstepCluster{Stagehand: s, transitions: newTransitionRecorder(t, controllerLog)}
+	return &lockstepCluster{StubCluster: s, transitions: newTransitionRecorder(t, controllerLog)}
 }
 
 // startStep forgets the requests and transitions of the previous step.
@@ -174,8 +174,8 @@ func (c *lockstepCluster) describeStep() []string {
 		fmt.Sprint("reassignment ", snapshot.Reassign),
 		fmt.Sprint("epoch ", snapshot.ControllerEpoch),
 	}
-	partitionStates := requesttest.Standing(snapshot.Partitions)
-	requests := c.Lines()
+	partitionStates := requesttest.FormatStates(snapshot.Partitions)
+	requests := c.RequestLines()
 	transitions := c.transitions.inStep(func(realkafka.Transition) bool { return true })
 
 	lines := slices.Concat(znodes, partitionStates, requests, transitions)

@@ -16,7 +16,7 @@ func TestRealControlSendsSameRequestsAsKafka(t *testing.T) {
 	for _, recording := range requesttest.RecordedRequests {
 		t.Run(recording.Release, func(t *testing.T) {
 			zooKeeper := realkafka.StartZooKeeper(t, jars)
-			requesttest.AsksAsKafka(t, zooKeeper.Addr, recording.Release, recording.Protocol)
+			requesttest.CheckRequestsMatchKafka(t, zooKeeper.Addr, recording.Release, recording.Protocol)
 		})
 	}
 }

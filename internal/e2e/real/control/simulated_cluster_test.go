@@ -28,7 +28,7 @@ type simulatedCluster struct {
 	server  *realkafka.ZooKeeper
 	conn    *zk.Conn
 	chroot  string
-	brokers *requesttest.Answerers
+	brokers *requesttest.StubBrokers
 	epoch   int32 // of the controller that waitForNewController saw last
 }
 
@@ -40,7 +40,7 @@ func newSimulatedCluster(t testing.TB, server *realkafka.ZooKeeper, topics, part
 		server:  server,
 		conn:    realkafka.Dial(t, server.Addr),
 		chroot:  fmt.Sprintf("/of-%d", topics*partitionsPerTopic),
-		brokers: requesttest.StartAnswerers(t, nil, 101, 102, 103),
+		brokers: requesttest.StartStubBrokers(t, nil, 101, 102, 103),
 	}
 	s.createAll(t, s.baseZnodes())
 
@@ -60,7 +60,7 @@ func newSimulatedCluster(t testing.TB, server *realkafka.ZooKeeper, topics, part
 	close(topicNumbers)
 	writing.Wait()
 
-	for _, id := range s.brokers.Ids {
+	for _, id := range s.brokers.IDs {
 		s.createAll(t, []any{s.brokerZnode(id)})
 	}
 	if t.Failed() {

@@ -99,7 +99,7 @@ func measureTakeovers(b *testing.B, sim *simulatedCluster, pid, count int) measu
 			sim.mustDeleteControllerZnode(b)
 		}
 		electedAt := sim.waitForNewController(b)
-		lastRequestAt := sim.brokers.Last(sim.epoch, slowTakeoverLimit)
+		lastRequestAt := sim.brokers.AwaitLeaderAndISR(sim.epoch, slowTakeoverLimit)
 		durations = append(durations, lastRequestAt.Sub(electedAt))
 		waitUntilProcessIdle(b, pid)
 	}
