@@ -83,8 +83,8 @@ func TestEachOracleOfTheDrillCanFail(t *testing.T) {
 		usedRounds[tt.round] = true
 		startSubtest(t, &running, string(tt.wantViolated), func(t *testing.T) {
 			result := drill.Play(t, drill.OnLab(), tt.buggyKstate, drilltest.DrillPlan(t, tt.round))
-			if result.Wrong[tt.wantViolated] == "" {
-				t.Errorf("%s: got the violations %v, want %s\n%s", tt.round, result.Wrong, tt.wantViolated, result.Diary)
+			if result.Violations[tt.wantViolated] == "" {
+				t.Errorf("%s: got the violations %v, want %s\n%s", tt.round, result.Violations, tt.wantViolated, result.Diary)
 			}
 		})
 	}
@@ -93,8 +93,8 @@ func TestEachOracleOfTheDrillCanFail(t *testing.T) {
 	for round := range usedRounds {
 		startSubtest(t, &running, "nothing planted", func(t *testing.T) {
 			result := drill.Play(t, drill.OnLab(), drilltest.DrilledKstate, drilltest.DrillPlan(t, round))
-			if len(result.Wrong) > 0 {
-				t.Errorf("%s: got the violations %v, want none\n%s", round, result.Wrong, result.Diary)
+			if len(result.Violations) > 0 {
+				t.Errorf("%s: got the violations %v, want none\n%s", round, result.Violations, result.Diary)
 			}
 		})
 	}
@@ -105,7 +105,7 @@ func TestDrillShrinksFailingRound(t *testing.T) {
 	parallelUnlessHeavy(t)
 	driller := newDriller(stubCommand("check", clitest.ExitOK, ""))
 	withUnrelatedTopic := drilltest.DrillPlan(t, "m1=ac m1=b | kill:b")
-	failure := drill.Result{Wrong: map[drill.Oracle]string{drill.CheckSees: "planted"}}
+	failure := drill.Result{Violations: map[drill.Oracle]string{drill.CheckSees: "planted"}}
 
 	got := driller.Shrink(t, withUnrelatedTopic, failure).String()
 

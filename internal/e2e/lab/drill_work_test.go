@@ -24,7 +24,7 @@ func TestDrillDuringWork(t *testing.T) {
 	workForSeed := func(seed int) drill.Work {
 		return drill.Work{
 			Jobs:       []drill.Job{jobs[seed%len(jobs)], jobs[(seed+3)%len(jobs)]},
-			Held:       []drill.Job{drill.Requests[seed%len(drill.Requests)]},
+			HeldJobs:   []drill.Job{drill.RequestJobs[seed%len(drill.RequestJobs)]},
 			LeaderDies: seed%2 == 1,
 		}
 	}
@@ -36,7 +36,7 @@ func TestDrillDuringWork(t *testing.T) {
 func TestEachOracleOfWorkCanFail(t *testing.T) {
 	parallelUnlessHeavy(t)
 	normalDeletion := drill.Work{Seed: 1, Jobs: []drill.Job{drill.Deletion}}
-	stuckDeletion := drill.Work{Seed: 1, Held: []drill.Job{drill.Deletion}}
+	stuckDeletion := drill.Work{Seed: 1, HeldJobs: []drill.Job{drill.Deletion}}
 	tests := []struct {
 		name         string
 		work         drill.Work
@@ -85,8 +85,8 @@ func TestEachOracleOfWorkCanFail(t *testing.T) {
 	for _, tt := range tests {
 		startSubtest(t, &running, tt.name, func(t *testing.T) {
 			result := drilltest.PlayWork(t, drill.OnLab(), tt.buggyKstate, tt.work)
-			if result.Wrong[tt.wantViolated] == "" {
-				t.Errorf("got the violations %v, want %s\n%s", result.Wrong, tt.wantViolated, result.Diary)
+			if result.Violations[tt.wantViolated] == "" {
+				t.Errorf("got the violations %v, want %s\n%s", result.Violations, tt.wantViolated, result.Diary)
 			}
 		})
 	}

@@ -8,10 +8,10 @@ import (
 // This file generates random plans. A seed's plan depends on the order of the random draws, so
 // adding, removing or reordering a draw changes the plans of existing seeds.
 
-// Draw returns the plan for a seed. The plan has two or three topics and begins with an incident,
+// RandomPlan returns the plan for a seed. The plan has two or three topics and begins with an incident,
 // mixed with further faults and routine work. It ends with actions that test kstate's claims that
 // something is safe.
-func Draw(seed uint64) Plan {
+func RandomPlan(seed uint64) Plan {
 	g := generator{Rand: rand.New(rand.NewPCG(seed, 0))}
 	g.brokers = 3 + g.IntN(2)
 	for range 2 + g.IntN(2) {

@@ -9,13 +9,13 @@ import (
 // This file checks that kstate replay, given a broker's log, reports only problems that the round's
 // actions can have caused (LogsFit).
 
-// Claims returns the headlines under "To act on" in the output of kstate replay, in order. That
+// ProblemsToActOn returns the headlines under "To act on" in the output of kstate replay, in order. That
 // section looks like this:
 //
 //	To act on:
 //	  - the ZooKeeper session of broker 2 expired
 //	      Cause: ...
-func Claims(output string) []string {
+func ProblemsToActOn(output string) []string {
 	_, section, _ := strings.Cut(output, "\nTo act on:\n")
 
 	var headlines []string
@@ -108,7 +108,7 @@ func (r *round) checkLogs(plan Plan) {
 		hasSummary := strings.Contains(result.stdout, "\nSummary")
 		r.expect(LogsFit, hasSummary, "the log of broker %d has no summary: %s", id, result.stderr)
 
-		for _, headline := range Claims(result.stdout) {
+		for _, headline := range ProblemsToActOn(result.stdout) {
 			r.logf("the log of broker %d: %s", id, headline)
 			r.expect(LogsFit, hasCause(headline, plan.actions), "no action of the plan explains: %s", headline)
 		}

@@ -24,7 +24,7 @@ Over:
   - more
 `
 	want := []string{sessionExpired, recordsDropped}
-	if got := Claims(summary); !slices.Equal(got, want) {
+	if got := ProblemsToActOn(summary); !slices.Equal(got, want) {
 		t.Errorf("got headlines %q, want %q", got, want)
 	}
 }

@@ -143,7 +143,7 @@ func (r *workRound) holdDuring(job Job) {
 // withImpatientKstate calls do while the round uses the kstate with shortened timeouts.
 func (r *workRound) withImpatientKstate(do func()) {
 	usual := r.kstate
-	r.kstate = r.Impatient
+	r.kstate = r.ImpatientKstate
 	defer func() { r.kstate = usual }()
 	do()
 }

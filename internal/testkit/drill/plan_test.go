@@ -13,7 +13,7 @@ import (
 // A failed round is reported as a line, so the line must preserve the whole plan, shrunk or not.
 func TestPlanSurvivesFormattingAndParsing(t *testing.T) {
 	for seed := range uint64(200) {
-		drawn := Draw(seed)
+		drawn := RandomPlan(seed)
 		for _, want := range append(drawn.smallerPlans(), drawn) {
 			got, err := Parse(want.String())
 			if err != nil {
@@ -29,7 +29,7 @@ func TestPlanSurvivesFormattingAndParsing(t *testing.T) {
 func TestRandomPlansUseEveryVerb(t *testing.T) {
 	used := set[*verb]{}
 	for seed := range uint64(200) {
-		for _, a := range Draw(seed).actions {
+		for _, a := range RandomPlan(seed).actions {
 			used.add(a.verb)
 		}
 	}

@@ -51,10 +51,10 @@ const (
 
 // A Result is the outcome of a round.
 type Result struct {
-	Wrong  map[Oracle]string // the first violation of each violated oracle
-	AtRisk bool              // whether bad advice could have lost acknowledged records
-	Claims int               // how many actions were performed because kstate called them safe
-	Diary  string            // a log of what was done and what kstate reported
+	Violations   map[Oracle]string // the first violation of each violated oracle
+	AtRisk       bool              // whether bad advice could have lost acknowledged records
+	ClaimsTested int               // how many actions were performed because kstate called them safe
+	Diary        string            // a log of what was done and what kstate reported
 }
 
 // A round runs kstate against the cluster of a harness and collects the violations of oracles.
@@ -110,7 +110,7 @@ func Play(t testing.TB, site Site, kstate Kstate, plan Plan) Result {
 
 	r.checkWatchers(watchers)
 	r.checkLogs(plan)
-	return Result{Wrong: r.violations, AtRisk: atRisk, Claims: r.claimsTested, Diary: r.diary.String()}
+	return Result{Violations: r.violations, AtRisk: atRisk, ClaimsTested: r.claimsTested, Diary: r.diary.String()}
 }
 
 // perform waits for the cluster to settle and performs an action, with writes before and after it.

@@ -23,8 +23,8 @@ const (
 	RollingRestart Job = "rolling restart"
 )
 
-// Requests are the jobs that consist of writing a request to ZooKeeper for the controller.
-var Requests = []Job{Creation, Deletion, Reassignment, Election}
+// RequestJobs are the jobs that consist of writing a request to ZooKeeper for the controller.
+var RequestJobs = []Job{Creation, Deletion, Reassignment, Election}
 
 // Work describes a round that runs kstate in the middle of routine work. kstate must not mistake
 // the work for a fault, but it must notice if the work is stuck because the controller is held, that
@@ -32,12 +32,12 @@ var Requests = []Job{Creation, Deletion, Reassignment, Election}
 type Work struct {
 	Seed       uint64
 	Jobs       []Job // jobs that run normally, in random order
-	Held       []Job // jobs during which the controller is held; each must be a request to the controller
+	HeldJobs   []Job // jobs during which the controller is held; each must be a request to the controller
 	LeaderDies bool  // whether the round begins by killing a leader while the controller is held
 
 	// Impatient is a kstate with shortened timeouts, which considers work stuck after StuckAfter.
-	Impatient  Kstate
-	StuckAfter time.Duration
+	ImpatientKstate Kstate
+	StuckAfter      time.Duration
 }
 
 // A workRound is a round that plays a Work instead of a Plan. Its checks are in oracles_work.go.
@@ -79,10 +79,10 @@ func PlayWork(t testing.TB, site Site, kstate Kstate, work Work) Result {
 	for _, i := range r.gen.Perm(len(work.Jobs)) {
 		r.auditDuring(work.Jobs[i])
 	}
-	for _, job := range work.Held {
+	for _, job := range work.HeldJobs {
 		r.holdDuring(job)
 	}
-	return Result{Wrong: r.violations, Diary: r.diary.String()}
+	return Result{Violations: r.violations, Diary: r.diary.String()}
 }
 
 // begin starts a job. For a request to the controller, it returns as soon as the request is written.

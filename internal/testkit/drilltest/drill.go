@@ -48,8 +48,8 @@ func (d Driller) Hold(t *testing.T, first, last int) {
 		if showDiary {
 			t.Logf("the diary of %v\n%s", plans[i], result.Diary)
 		}
-		for _, oracle := range slices.Sorted(maps.Keys(result.Wrong)) {
-			t.Errorf("'%v' violates %s: %s", plans[i], oracle, result.Wrong[oracle])
+		for _, oracle := range slices.Sorted(maps.Keys(result.Violations)) {
+			t.Errorf("'%v' violates %s: %s", plans[i], oracle, result.Violations[oracle])
 		}
 	}
 	checkStatistics(t, results)
@@ -63,7 +63,7 @@ func (d Driller) Hold(t *testing.T, first, last int) {
 	}
 }
 
-func hasViolations(result drill.Result) bool { return len(result.Wrong) > 0 }
+func hasViolations(result drill.Result) bool { return len(result.Violations) > 0 }
 
 // checkStatistics logs the totals, and checks that the rounds were hard enough to prove something.
 func checkStatistics(t *testing.T, results []drill.Result) {
@@ -75,7 +75,7 @@ func checkStatistics(t *testing.T, results []drill.Result) {
 		if result.AtRisk {
 			atRisk++
 		}
-		if result.Claims > 0 {
+		if result.ClaimsTested > 0 {
 			withClaims++
 		}
 	}
@@ -105,7 +105,7 @@ func selectPlans(t *testing.T, firstSeed, lastSeed int) []drill.Plan {
 
 	firstSeed, lastSeed = selectSeeds(t, firstSeed, lastSeed)
 	for seed := firstSeed; seed <= lastSeed; seed++ {
-		plans = append(plans, drill.Draw(uint64(seed)))
+		plans = append(plans, drill.RandomPlan(uint64(seed)))
 	}
 	return plans
 }
@@ -151,14 +151,14 @@ func (d Driller) play(t *testing.T, plans []drill.Plan) []drill.Result {
 // Shrink reduces a plan that has failed with the given result. The smaller plan must violate the same
 // oracle, so that shrinking doesn't end at an unrelated bug.
 func (d Driller) Shrink(t *testing.T, plan drill.Plan, failed drill.Result) drill.Plan {
-	oracle := slices.Min(slices.Collect(maps.Keys(failed.Wrong)))
+	oracle := slices.Min(slices.Collect(maps.Keys(failed.Violations)))
 
 	// Play the candidates in batches, and stop at the first batch with a failure.
 	return drill.Shrink(plan, func(candidates []drill.Plan) int {
 		for start := 0; start < len(candidates); start += d.AtOnce {
 			batch := candidates[start:min(start+d.AtOnce, len(candidates))]
 			for i, result := range d.play(t, batch) {
-				if result.Wrong[oracle] != "" {
+				if result.Violations[oracle] != "" {
 					return start + i
 				}
 			}

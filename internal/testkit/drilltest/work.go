@@ -13,7 +13,7 @@ import (
 )
 
 // AllJobs lists every kind of routine work.
-var AllJobs = append([]drill.Job{drill.Drain, drill.RollingRestart}, drill.Requests...)
+var AllJobs = append([]drill.Job{drill.Drain, drill.RollingRestart}, drill.RequestJobs...)
 
 // HoldWork plays a round of routine work for each seed from 1 to seeds, unless -drill.seeds selects
 // others, and fails the test for each violated oracle. At most atOnce rounds run at the same time.
@@ -38,7 +38,7 @@ func HoldWork(t *testing.T, site drill.Site, atOnce, seeds int, workForSeed func
 func checkWorkRound(t *testing.T, site drill.Site, work drill.Work) {
 	result := PlayWork(t, site, DrilledKstate, work)
 	t.Log(result.Diary)
-	for oracle := range result.Wrong {
+	for oracle := range result.Violations {
 		t.Errorf("the round violates %s; to play it again, use -drill.seeds %d-%d", oracle, work.Seed, work.Seed)
 	}
 }
@@ -48,7 +48,7 @@ func checkWorkRound(t *testing.T, site drill.Site, work drill.Work) {
 func PlayWork(t *testing.T, site drill.Site, kstate drill.Kstate, work drill.Work) drill.Result {
 	shortTimeouts := state.Timeouts{StuckAfter: time.Second, RecheckAfter: 200 * time.Millisecond}
 	work.StuckAfter = shortTimeouts.StuckAfter
-	work.Impatient = func(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+	work.ImpatientKstate = func(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		return kstate(state.WithTimeouts(ctx, shortTimeouts), args, stdout, stderr)
 	}
 	return drill.PlayWork(t, site, kstate, work)

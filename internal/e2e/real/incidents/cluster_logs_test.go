@@ -74,7 +74,7 @@ func (c *incidentCluster) runIncident(incident func(*incidentCluster), wantProbl
 
 	var problems []string
 	for _, start := range starts {
-		problems = append(problems, drill.Claims(c.replaySince(start).Out)...)
+		problems = append(problems, drill.ProblemsToActOn(c.replaySince(start).Out)...)
 	}
 	for _, pattern := range wantProblems {
 		matches := regexp.MustCompile(pattern).MatchString

@@ -38,7 +38,7 @@ func TestRealDrillDuringWork(t *testing.T) {
 	const roundsAtOnce, seeds = 1, 2
 	site := drill.OnKafka(realkafka.Require(t, "3.9.2"))
 	drilltest.HoldWork(t, site, roundsAtOnce, seeds, func(int) drill.Work {
-		return drill.Work{Jobs: drilltest.AllJobs, Held: drill.Requests, LeaderDies: true}
+		return drill.Work{Jobs: drilltest.AllJobs, HeldJobs: drill.RequestJobs, LeaderDies: true}
 	})
 }
 
@@ -74,8 +74,8 @@ func TestRealDrillWithUnfinishedDeletions(t *testing.T) {
 				site := drill.OnKafka(realkafka.Require(t, version))
 				result := drill.Play(t, site, drilltest.DrilledKstate, drilltest.DrillPlan(t, tt.plan))
 				t.Logf("%s\n%s", tt.plan, result.Diary)
-				if len(result.Wrong) > 0 {
-					t.Errorf("plan %q violates %v", tt.plan, result.Wrong)
+				if len(result.Violations) > 0 {
+					t.Errorf("plan %q violates %v", tt.plan, result.Violations)
 				}
 			})
 		}

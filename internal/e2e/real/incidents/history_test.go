@@ -112,7 +112,7 @@ func summarizeLogs(c *productionCluster, ids ...int32) string {
 func checkFirstProblem(c *productionCluster, id int32, wantPrefix string) {
 	c.t.Helper()
 	for _, ids := range [][]int32{{id}, c.IDs()} {
-		problems := drill.Claims(summarizeLogs(c, ids...))
+		problems := drill.ProblemsToActOn(summarizeLogs(c, ids...))
 		if len(problems) == 0 || !strings.HasPrefix(problems[0], wantPrefix) {
 			c.t.Errorf("brokers %v: got problems %q, want %q first", ids, problems, wantPrefix)
 		}
@@ -122,7 +122,7 @@ func checkFirstProblem(c *productionCluster, id int32, wantPrefix string) {
 func checkNothingToActOn(c *productionCluster, ids ...int32) {
 	c.t.Helper()
 	summary := summarizeLogs(c, ids...)
-	if problems := drill.Claims(summary); len(problems) > 0 {
+	if problems := drill.ProblemsToActOn(summary); len(problems) > 0 {
 		c.t.Errorf("brokers %v: got problems %q, want none", ids, problems)
 	}
 	if strings.Contains(summary, "cannot explain") {

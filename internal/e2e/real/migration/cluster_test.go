@@ -254,7 +254,7 @@ func (m *migration) checkRecordsAndLogs(expectedProblems ...string) {
 	expectedProblems = append(expectedProblems, "started again and again")
 	for _, id := range m.cluster.IDs() {
 		summary := clitest.Kstate(m.t, "replay", m.cluster.LogPath(id)).Out
-		for _, problem := range drill.Claims(summary) {
+		for _, problem := range drill.ProblemsToActOn(summary) {
 			isExpected := slices.ContainsFunc(expectedProblems, func(text string) bool {
 				return strings.Contains(problem, text)
 			})
