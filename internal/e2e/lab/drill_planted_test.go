@@ -30,7 +30,7 @@ const (
 func stubCommand(prefix string, exitCode int, output string) drill.Kstate {
 	return func(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		if !strings.HasPrefix(strings.Join(args, " "), prefix) {
-			return drilltest.DrilledKstate(ctx, args, stdout, stderr)
+			return drilltest.RunKstate(ctx, args, stdout, stderr)
 		}
 		fmt.Fprintln(stdout, output)
 		return exitCode
@@ -41,10 +41,10 @@ func stubCommand(prefix string, exitCode int, output string) drill.Kstate {
 func replaceInAudit(right, wrong string) drill.Kstate {
 	return func(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		if args[0] != "audit" {
-			return drilltest.DrilledKstate(ctx, args, stdout, stderr)
+			return drilltest.RunKstate(ctx, args, stdout, stderr)
 		}
 		var report strings.Builder
-		code := drilltest.DrilledKstate(ctx, args, &report, stderr)
+		code := drilltest.RunKstate(ctx, args, &report, stderr)
 		fmt.Fprint(stdout, strings.ReplaceAll(report.String(), right, wrong))
 		return code
 	}
@@ -82,7 +82,7 @@ func TestEachOracleOfTheDrillCanFail(t *testing.T) {
 	for _, tt := range tests {
 		usedRounds[tt.round] = true
 		startSubtest(t, &running, string(tt.wantViolated), func(t *testing.T) {
-			result := drill.Play(t, drill.OnLab(), tt.buggyKstate, drilltest.DrillPlan(t, tt.round))
+			result := drill.Play(t, drill.OnLab(), tt.buggyKstate, drilltest.MustParsePlan(t, tt.round))
 			if result.Violations[tt.wantViolated] == "" {
 				t.Errorf("%s: got the violations %v, want %s\n%s", tt.round, result.Violations, tt.wantViolated, result.Diary)
 			}
@@ -92,7 +92,7 @@ func TestEachOracleOfTheDrillCanFail(t *testing.T) {
 	// Without a planted bug, the same rounds must pass.
 	for round := range usedRounds {
 		startSubtest(t, &running, "nothing planted", func(t *testing.T) {
-			result := drill.Play(t, drill.OnLab(), drilltest.DrilledKstate, drilltest.DrillPlan(t, round))
+			result := drill.Play(t, drill.OnLab(), drilltest.RunKstate, drilltest.MustParsePlan(t, round))
 			if len(result.Violations) > 0 {
 				t.Errorf("%s: got the violations %v, want none\n%s", round, result.Violations, result.Diary)
 			}
@@ -104,7 +104,7 @@ func TestEachOracleOfTheDrillCanFail(t *testing.T) {
 func TestDrillShrinksFailingRound(t *testing.T) {
 	parallelUnlessHeavy(t)
 	driller := newDriller(stubCommand("check", clitest.ExitOK, ""))
-	withUnrelatedTopic := drilltest.DrillPlan(t, "m1=ac m1=b | kill:b")
+	withUnrelatedTopic := drilltest.MustParsePlan(t, "m1=ac m1=b | kill:b")
 	failure := drill.Result{Violations: map[drill.Oracle]string{drill.CheckSees: "planted"}}
 
 	got := driller.Shrink(t, withUnrelatedTopic, failure).String()

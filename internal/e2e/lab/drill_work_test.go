@@ -29,7 +29,7 @@ func TestDrillDuringWork(t *testing.T) {
 		}
 	}
 	seeds := rounds.Tiered(2, 12, 120)
-	drilltest.HoldWork(t, drill.OnLab(), concurrentDrillRounds/2, seeds, workForSeed)
+	drilltest.CheckWork(t, drill.OnLab(), concurrentDrillRounds/2, seeds, workForSeed)
 }
 
 // Each of the drill's checks (oracles) must catch a kstate with a planted bug.
@@ -97,6 +97,6 @@ func TestEachOracleOfWorkCanFail(t *testing.T) {
 func withStuckTimeout(timeout time.Duration) drill.Kstate {
 	return func(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		ctx = state.WithTimeouts(ctx, state.Timeouts{StuckAfter: timeout})
-		return drilltest.DrilledKstate(ctx, args, stdout, stderr)
+		return drilltest.RunKstate(ctx, args, stdout, stderr)
 	}
 }

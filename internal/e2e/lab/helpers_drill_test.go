@@ -14,12 +14,12 @@ import (
 const concurrentDrillRounds = 30
 
 // newDriller returns a driller that tests the given kstate on simulated clusters.
-func newDriller(kstate drill.Kstate) drilltest.Driller {
-	return drilltest.Driller{
-		Kstate:  kstate,
-		Site:    drill.OnLab(),
-		AtOnce:  concurrentDrillRounds,
-		Package: "./internal/e2e/lab",
+func newDriller(kstate drill.Kstate) drilltest.Runner {
+	return drilltest.Runner{
+		Kstate:      kstate,
+		Site:        drill.OnLab(),
+		Parallelism: concurrentDrillRounds,
+		Package:     "./internal/e2e/lab",
 	}
 }
 

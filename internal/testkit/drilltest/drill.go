@@ -21,24 +21,24 @@ var (
 	shrinkFlag = flag.Bool("drill.shrink", true, "shrink the first round that fails")
 )
 
-// DrilledKstate runs the real kstate in this process, with empty standard input. It is a drill.Kstate.
-func DrilledKstate(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+// RunKstate runs the real kstate in this process, with empty standard input. It is a drill.Kstate.
+func RunKstate(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	return clitest.Execute(ctx, args, strings.NewReader(""), stdout, stderr)
 }
 
-// A Driller plays rounds of the drill as subtests.
-type Driller struct {
-	Kstate drill.Kstate
-	Site   drill.Site
-	AtOnce int // how many rounds may run at the same time
+// A Runner plays rounds of the drill as subtests.
+type Runner struct {
+	Kstate      drill.Kstate
+	Site        drill.Site
+	Parallelism int // how many rounds may run at the same time
 
 	// Package is the test's package and build tags, for printing a command that replays a round.
 	Package string
 }
 
-// Hold plays the rounds of the seeds first to last, unless the flags select others, and fails the test
+// CheckSeeds plays the rounds of the seeds first to last, unless the flags select others, and fails the test
 // for each violated oracle. It shrinks the first failed round and logs a command that replays it.
-func (d Driller) Hold(t *testing.T, first, last int) {
+func (d Runner) CheckSeeds(t *testing.T, first, last int) {
 	plans := selectPlans(t, first, last)
 	results := d.play(t, plans)
 
@@ -98,7 +98,7 @@ func selectPlans(t *testing.T, firstSeed, lastSeed int) []drill.Plan {
 	var plans []drill.Plan
 	if *linesFlag != "" {
 		for line := range strings.SplitSeq(*linesFlag, ";") {
-			plans = append(plans, DrillPlan(t, line))
+			plans = append(plans, MustParsePlan(t, line))
 		}
 		return plans
 	}
@@ -121,8 +121,8 @@ func selectSeeds(t *testing.T, defaultFirst, defaultLast int) (first, last int) 
 	return first, last
 }
 
-// DrillPlan parses a plan such as "m1=ab | kill:b", and fails the test if it is invalid.
-func DrillPlan(t *testing.T, line string) drill.Plan {
+// MustParsePlan parses a plan such as "m1=ab | kill:b", and fails the test if it is invalid.
+func MustParsePlan(t *testing.T, line string) drill.Plan {
 	t.Helper()
 	plan, err := drill.Parse(line)
 	if err != nil {
@@ -133,9 +133,9 @@ func DrillPlan(t *testing.T, line string) drill.Plan {
 
 // play plays each plan in a subtest and returns the results in the same order. It doesn't use
 // t.Parallel, whose limit would be too low and is shared with other tests.
-func (d Driller) play(t *testing.T, plans []drill.Plan) []drill.Result {
+func (d Runner) play(t *testing.T, plans []drill.Plan) []drill.Result {
 	results := make([]drill.Result, len(plans))
-	slots := make(chan struct{}, d.AtOnce)
+	slots := make(chan struct{}, d.Parallelism)
 	var wg sync.WaitGroup
 	for i, plan := range plans {
 		slots <- struct{}{}
@@ -150,13 +150,13 @@ func (d Driller) play(t *testing.T, plans []drill.Plan) []drill.Result {
 
 // Shrink reduces a plan that has failed with the given result. The smaller plan must violate the same
 // oracle, so that shrinking doesn't end at an unrelated bug.
-func (d Driller) Shrink(t *testing.T, plan drill.Plan, failed drill.Result) drill.Plan {
+func (d Runner) Shrink(t *testing.T, plan drill.Plan, failed drill.Result) drill.Plan {
 	oracle := slices.Min(slices.Collect(maps.Keys(failed.Violations)))
 
 	// Play the candidates in batches, and stop at the first batch with a failure.
 	return drill.Shrink(plan, func(candidates []drill.Plan) int {
-		for start := 0; start < len(candidates); start += d.AtOnce {
-			batch := candidates[start:min(start+d.AtOnce, len(candidates))]
+		for start := 0; start < len(candidates); start += d.Parallelism {
+			batch := candidates[start:min(start+d.Parallelism, len(candidates))]
 			for i, result := range d.play(t, batch) {
 				if result.Violations[oracle] != "" {
 					return start + i

@@ -15,9 +15,9 @@ import (
 // AllJobs lists every kind of routine work.
 var AllJobs = append([]drill.Job{drill.Drain, drill.RollingRestart}, drill.RequestJobs...)
 
-// HoldWork plays a round of routine work for each seed from 1 to seeds, unless -drill.seeds selects
+// CheckWork plays a round of routine work for each seed from 1 to seeds, unless -drill.seeds selects
 // others, and fails the test for each violated oracle. At most atOnce rounds run at the same time.
-func HoldWork(t *testing.T, site drill.Site, atOnce, seeds int, workForSeed func(seed int) drill.Work) {
+func CheckWork(t *testing.T, site drill.Site, atOnce, seeds int, workForSeed func(seed int) drill.Work) {
 	first, last := selectSeeds(t, 1, seeds)
 
 	slots := make(chan struct{}, atOnce)
@@ -36,7 +36,7 @@ func HoldWork(t *testing.T, site drill.Site, atOnce, seeds int, workForSeed func
 }
 
 func checkWorkRound(t *testing.T, site drill.Site, work drill.Work) {
-	result := PlayWork(t, site, DrilledKstate, work)
+	result := PlayWork(t, site, RunKstate, work)
 	t.Log(result.Diary)
 	for oracle := range result.Violations {
 		t.Errorf("the round violates %s; to play it again, use -drill.seeds %d-%d", oracle, work.Seed, work.Seed)

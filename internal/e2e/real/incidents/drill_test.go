@@ -16,20 +16,20 @@ import (
 
 func TestRealDrill(t *testing.T) {
 	const firstSeed, lastSeed = 1, 3
-	newDriller(t, "3.9.2").Hold(t, firstSeed, lastSeed)
+	newDriller(t, "3.9.2").CheckSeeds(t, firstSeed, lastSeed)
 }
 
 func TestRealDrillOnOlderReleases(t *testing.T) {
 	const firstSeed, lastSeed = 4, 6
-	newDriller(t, "2.4.1").Hold(t, firstSeed, lastSeed)
+	newDriller(t, "2.4.1").CheckSeeds(t, firstSeed, lastSeed)
 }
 
-func newDriller(t *testing.T, version string) drilltest.Driller {
-	return drilltest.Driller{
-		Kstate:  drilltest.DrilledKstate,
-		Site:    drill.OnKafka(realkafka.Require(t, version)),
-		AtOnce:  1,
-		Package: "-tags real ./internal/e2e/real/incidents",
+func newDriller(t *testing.T, version string) drilltest.Runner {
+	return drilltest.Runner{
+		Kstate:      drilltest.RunKstate,
+		Site:        drill.OnKafka(realkafka.Require(t, version)),
+		Parallelism: 1,
+		Package:     "-tags real ./internal/e2e/real/incidents",
 	}
 }
 
@@ -37,7 +37,7 @@ func newDriller(t *testing.T, version string) drilltest.Driller {
 func TestRealDrillDuringWork(t *testing.T) {
 	const roundsAtOnce, seeds = 1, 2
 	site := drill.OnKafka(realkafka.Require(t, "3.9.2"))
-	drilltest.HoldWork(t, site, roundsAtOnce, seeds, func(int) drill.Work {
+	drilltest.CheckWork(t, site, roundsAtOnce, seeds, func(int) drill.Work {
 		return drill.Work{Jobs: drilltest.AllJobs, HeldJobs: drill.RequestJobs, LeaderDies: true}
 	})
 }
@@ -72,7 +72,7 @@ func TestRealDrillWithUnfinishedDeletions(t *testing.T) {
 		for _, tt := range tests {
 			t.Run(version+" "+tt.name, func(t *testing.T) {
 				site := drill.OnKafka(realkafka.Require(t, version))
-				result := drill.Play(t, site, drilltest.DrilledKstate, drilltest.DrillPlan(t, tt.plan))
+				result := drill.Play(t, site, drilltest.RunKstate, drilltest.MustParsePlan(t, tt.plan))
 				t.Logf("%s\n%s", tt.plan, result.Diary)
 				if len(result.Violations) > 0 {
 					t.Errorf("plan %q violates %v", tt.plan, result.Violations)
