@@ -40,7 +40,7 @@ func TestPromisedGoNames(t *testing.T) {
 	}
 
 	for _, name := range publicPackages {
-		list := List{Path: "testdata/" + name + ".txt", Update: *update, Today: describer.equivalents}
+		list := List{Path: "testdata/" + name + ".txt", Update: *update, Equivalents: describer.equivalents}
 		if err := list.Check(api[name]); err != nil {
 			t.Error(err)
 		}
@@ -143,6 +143,6 @@ func checkAndUpdate(t *testing.T, source, listPath string) error {
 	}
 
 	describer := newAPIDescriber()
-	list := List{Path: listPath, Update: true, Today: describer.equivalents}
+	list := List{Path: listPath, Update: true, Equivalents: describer.equivalents}
 	return list.Check(describer.describe(pkg))
 }

@@ -21,7 +21,7 @@ type List struct {
 
 	// Today returns other items that would also keep a promise, such as the same declaration after
 	// its type was renamed behind an alias. It may be nil.
-	Today func(promise string) []string
+	Equivalents func(promise string) []string
 }
 
 // Check compares the list with the items that currently exist. It returns an error that names the
@@ -50,8 +50,8 @@ func (l List) checkPromisesAreKept(promised, current []string) error {
 	var broken []string
 	for _, promise := range promised {
 		kept := exists[promise]
-		if !kept && l.Today != nil {
-			kept = slices.ContainsFunc(l.Today(promise), func(item string) bool { return exists[item] })
+		if !kept && l.Equivalents != nil {
+			kept = slices.ContainsFunc(l.Equivalents(promise), func(item string) bool { return exists[item] })
 		}
 		if !kept {
 			broken = append(broken, promise)
