@@ -12,7 +12,7 @@ import (
 )
 
 // These tests delete a topic in a labtest.Lab. The topic orders has three partitions, each on brokers
-// 1 to 3. The lab's Cut kills a broker and Back restarts it.
+// 1 to 3. The lab's KillAndExpire kills a broker and RestartBroker restarts it.
 
 const ordersPartitions = 3
 

@@ -15,8 +15,8 @@ import (
 )
 
 // These tests run each leader election strategy in an electionLab (lab_elect_helpers_test.go).
-// orders-0 is on brokers 1, 2, 3, clicks-0 on 1, 2, and unclean-0 on 2, 3. The lab's Cut kills a
-// broker and Back restarts it.
+// orders-0 is on brokers 1, 2, 3, clicks-0 on 1, 2, and unclean-0 on 2, 3. The lab's KillAndExpire kills a
+// broker and RestartBroker restarts it.
 
 var allThreeBrokers = []int32{1, 2, 3}
 

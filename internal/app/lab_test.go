@@ -14,7 +14,7 @@ import (
 )
 
 // These tests cover the lab as a whole: its settings, its commands, resetting and closing it. They
-// drive it through labtest.Lab, whose Up waits for the default topics (see lab_helpers_test.go).
+// drive it through labtest.Lab, whose AwaitDefaultTopics waits for the default topics (see lab_helpers_test.go).
 
 func TestLabUsesGivenBrokerConfig(t *testing.T) {
 	given := config.OfFile("a file", map[string]string{config.MinISR: "3", model.UncleanSetting: "true"})

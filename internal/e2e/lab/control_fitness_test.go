@@ -8,8 +8,8 @@ import (
 	"kstate/model"
 )
 
-// A controller that every broker rejects would leave the cluster without a working one. Here, Says
-// waits for a line on kstate's standard error, and End waits for its exit code.
+// A controller that every broker rejects would leave the cluster without a working one. Here, AwaitStderr
+// waits for a line on kstate's standard error, and Wait waits for its exit code.
 func TestControlTakesOverOnlyIfABrokerAcceptsIt(t *testing.T) {
 	t.Parallel()
 	cluster := startLab(t)

@@ -14,7 +14,7 @@ import (
 )
 
 // These tests cover how "kstate control" chooses its ID, and how it gains and gives up the controller
-// role. Says waits for a line on its standard error, Cancel interrupts it, and End returns its exit code.
+// role. AwaitStderr waits for a line on its standard error, Cancel interrupts it, and Wait returns its exit code.
 
 func TestControlWaitsAndTakesOver(t *testing.T) {
 	addr := clitest.StartEmptyZooKeeper(t).Addr()

@@ -21,7 +21,7 @@ import (
 )
 
 // These tests cover authentication and authorization on the listeners of "kstate control".
-// control.Says waits for a line on its standard error, and returns the pattern's submatches.
+// control.AwaitStderr waits for a line on its standard error, and returns the pattern's submatches.
 
 // Clients log in to a SASL_SSL listener with SCRAM credentials from ZooKeeper. Every valid password
 // here contains "hush", which kstate must not print.

@@ -19,7 +19,7 @@ import (
 )
 
 // These tests run "kstate control" as the controller of simulated brokers, starting with an empty
-// ZooKeeper (clitest.StartEmptyZooKeeper). control.Says waits for a line on kstate's standard error, and returns
+// ZooKeeper (clitest.StartEmptyZooKeeper). control.AwaitStderr waits for a line on kstate's standard error, and returns
 // the pattern's submatches.
 
 // This covers the newest Kafka version, and an old one whose brokers look up the controller's address

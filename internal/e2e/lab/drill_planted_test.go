@@ -103,11 +103,11 @@ func TestEachOracleOfTheDrillCanFail(t *testing.T) {
 
 func TestDrillShrinksFailingRound(t *testing.T) {
 	parallelUnlessHeavy(t)
-	driller := newDriller(stubCommand("check", clitest.ExitOK, ""))
+	runner := newDrillRunner(stubCommand("check", clitest.ExitOK, ""))
 	withUnrelatedTopic := drilltest.MustParsePlan(t, "m1=ac m1=b | kill:b")
 	failure := drill.Result{Violations: map[drill.Oracle]string{drill.CheckSees: "planted"}}
 
-	got := driller.Shrink(t, withUnrelatedTopic, failure).String()
+	got := runner.Shrink(t, withUnrelatedTopic, failure).String()
 
 	if got != outageRound {
 		t.Errorf("the round was shrunk to %q, want %q", got, outageRound)

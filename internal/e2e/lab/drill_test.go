@@ -12,5 +12,5 @@ import (
 func TestDrill(t *testing.T) {
 	parallelUnlessHeavy(t)
 	lastSeed := rounds.Tiered(6, 15, 500)
-	newDriller(drilltest.RunKstate).CheckSeeds(t, 1, lastSeed) // fails if any of these rounds goes wrong
+	newDrillRunner(drilltest.RunKstate).CheckSeeds(t, 1, lastSeed) // fails if any of these rounds goes wrong
 }

@@ -15,7 +15,7 @@ import (
 )
 
 // In this variant of the drill (docs/dev/drill.md), the cluster does routine work, such as deletions
-// and reassignments. kstate must raise no alarm during a drill.Work's Jobs. During its Held jobs the
+// and reassignments. kstate must raise no alarm during a drill.Work's Jobs. During its HeldJobs the
 // controller is paused, and kstate must blame the controller once the work is stuck.
 
 func TestDrillDuringWork(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 // waiting for kstate to query the brokers a second time.
 const concurrentDrillRounds = 30
 
-// newDriller returns a driller that tests the given kstate on simulated clusters.
-func newDriller(kstate drill.Kstate) drilltest.Runner {
+// newDrillRunner returns a runner that tests the given kstate on simulated clusters.
+func newDrillRunner(kstate drill.Kstate) drilltest.Runner {
 	return drilltest.Runner{
 		Kstate:      kstate,
 		Site:        drill.OnLab(),

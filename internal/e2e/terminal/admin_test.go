@@ -15,7 +15,7 @@ import (
 )
 
 // These tests change a running cluster from the dashboard of kstate admin. Each change has a plan, a
-// confirmation and an outcome. For Asked, Follow and the lab's topics, see helpers_test.go.
+// confirmation and an outcome. For AnswerDialog, PressAndAwait and the lab's topics, see helpers_test.go.
 
 func TestAdminDashboardMakesChanges(t *testing.T) {
 	t.Parallel()

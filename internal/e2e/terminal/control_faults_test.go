@@ -8,7 +8,7 @@ import (
 )
 
 // With --allow-faults, the F key of kstate control injects faults into a live cluster. For startControl,
-// see control_cluster_test.go. For Asked, see helpers_test.go.
+// see control_cluster_test.go. For AnswerDialog, see helpers_test.go.
 
 func TestControlInjectsFaults(t *testing.T) {
 	t.Parallel()

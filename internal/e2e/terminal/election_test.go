@@ -13,7 +13,7 @@ import (
 )
 
 // An unclean election can't be requested through ZooKeeper. Without --bootstrap-server, the dashboard
-// sends the request through the brokers that it is querying. Each row that is passed to Follow has a key
+// sends the request through the brokers that it is querying. Each row that is passed to PressAndAwait has a key
 // to press, and texts that must then appear.
 func TestUncleanElectionUsesQueriedBrokers(t *testing.T) {
 	t.Parallel()

@@ -16,7 +16,7 @@ import (
 
 // These tests operate kstate lab by its keys, and check that the screen agrees with the lab's ZooKeeper.
 // The lab starts with 6 partitions and 15 replicas, and online(6, 15) is the condition that this many
-// are online (see lab_helpers_test.go). For Asked and Follow, see helpers_test.go.
+// are online (see lab_helpers_test.go). For AnswerDialog and PressAndAwait, see helpers_test.go.
 
 func TestLabGraphsMatchZooKeeperAfterEachAction(t *testing.T) {
 	t.Parallel()

@@ -9,7 +9,7 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-// These tests open the lab's built-in scenarios in a terminal. Asked presses a key, waits for the dialog
+// These tests open the lab's built-in scenarios in a terminal. AnswerDialog presses a key, waits for the dialog
 // with the given title, and presses the remaining keys.
 
 // The scenario pauses before an election. Its goal is to make the election's write fail with BADVERSION.

@@ -19,7 +19,7 @@ type List struct {
 	// Update makes Check add new items to the file, and create it if necessary. Nothing is removed.
 	Update bool
 
-	// Today returns other items that would also keep a promise, such as the same declaration after
+	// Equivalents returns other items that would also keep a promise, such as the same declaration after
 	// its type was renamed behind an alias. It may be nil.
 	Equivalents func(promise string) []string
 }

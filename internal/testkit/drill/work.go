@@ -35,7 +35,7 @@ type Work struct {
 	HeldJobs   []Job // jobs during which the controller is held; each must be a request to the controller
 	LeaderDies bool  // whether the round begins by killing a leader while the controller is held
 
-	// Impatient is a kstate with shortened timeouts, which considers work stuck after StuckAfter.
+	// ImpatientKstate is a kstate with shortened timeouts, which considers work stuck after StuckAfter.
 	ImpatientKstate Kstate
 	StuckAfter      time.Duration
 }

@@ -52,19 +52,19 @@ func CheckRequestsMatchKafka(t *testing.T, zooKeeper, release string, protocol m
 		t.Fatal(err)
 	}
 
-	stagehand := &StubCluster{
+	cluster := &StubCluster{
 		T:        t,
 		ZKAddr:   zooKeeper,
 		Chroot:   chroot,
 		Conn:     realkafka.Dial(t, zooKeeper),
 		Sessions: map[int32]*zk.Conn{},
 	}
-	stagehand.Brokers = StartStubBrokers(t, stagehand.RecordRequest, 101, 102, 103)
+	cluster.Brokers = StartStubBrokers(t, cluster.RecordRequest, 101, 102, 103)
 	controller := clitest.StartControl(t, "--zookeeper", zooKeeper+chroot, "--listener", "127.0.0.1:0",
 		"--id", "1", "--inter-broker-protocol", protocol.Release())
 	controller.AwaitStderr(`is the controller, epoch 1`)
 
-	r := &replay{StubCluster: stagehand, recording: recording}
+	r := &replay{StubCluster: cluster, recording: recording}
 	r.runScript()
 	if r.stepsDone != len(recording) {
 		t.Errorf("the script has %d steps, want the recording's %d", r.stepsDone, len(recording))

@@ -22,7 +22,7 @@ import (
 var fakeBrokers = []int32{101, 102, 103, 104}
 
 // A clusterOperation is something that an operator or a broker does in ZooKeeper. It is applied to
-// each cluster through its Stagehand, which writes znodes and plays the fake brokers.
+// each cluster through its StubCluster, which writes znodes and plays the fake brokers.
 type clusterOperation struct {
 	name  string
 	apply func(*requesttest.StubCluster)

@@ -131,7 +131,7 @@ func isReplicaRemoval(transition realkafka.Transition) bool {
 	return transition.To == model.NonExistentReplica.String()
 }
 
-// A lockstepCluster is one of the two clusters. Its Stagehand writes znodes, plays the fake brokers,
+// A lockstepCluster is one of the two clusters. Its StubCluster writes znodes, plays the fake brokers,
 // and records the requests that they receive.
 type lockstepCluster struct {
 	*requesttest.StubCluster

@@ -29,8 +29,8 @@ type producer struct {
 // its first records.
 func (op *operator) createTopicWithProducer(topic string, replicas []int32) *producer {
 	op.t.Helper()
-	prover := &realtest.Operator{T: op.t, Cluster: op.cluster}
-	return &producer{t: op.t, writer: prover.CreateTopicWithWriter(topic, nil, replicas...)}
+	tester := &realtest.Operator{T: op.t, Cluster: op.cluster}
+	return &producer{t: op.t, writer: tester.CreateTopicWithWriter(topic, nil, replicas...)}
 }
 
 // waitForNewAcks waits until a few more records are acknowledged, which shows that the partition is

@@ -16,15 +16,15 @@ import (
 
 func TestRealDrill(t *testing.T) {
 	const firstSeed, lastSeed = 1, 3
-	newDriller(t, "3.9.2").CheckSeeds(t, firstSeed, lastSeed)
+	newDrillRunner(t, "3.9.2").CheckSeeds(t, firstSeed, lastSeed)
 }
 
 func TestRealDrillOnOlderReleases(t *testing.T) {
 	const firstSeed, lastSeed = 4, 6
-	newDriller(t, "2.4.1").CheckSeeds(t, firstSeed, lastSeed)
+	newDrillRunner(t, "2.4.1").CheckSeeds(t, firstSeed, lastSeed)
 }
 
-func newDriller(t *testing.T, version string) drilltest.Runner {
+func newDrillRunner(t *testing.T, version string) drilltest.Runner {
 	return drilltest.Runner{
 		Kstate:      drilltest.RunKstate,
 		Site:        drill.OnKafka(realkafka.Require(t, version)),

@@ -68,7 +68,7 @@ func fillDiskOfBroker2(c *productionCluster) {
 // expireSessionOfBroker3 suspends the broker's process until ZooKeeper expires its session.
 func expireSessionOfBroker3(c *productionCluster) {
 	c.PauseBroker(3)
-	c.prover.AwaitISR("orders", 1, 2)
+	c.operator.AwaitISR("orders", 1, 2)
 	c.waitForDeregistration(3)
 	c.ResumeBroker(3)
 	c.waitForRecovery()
@@ -80,7 +80,7 @@ func expireSessionOfBroker3(c *productionCluster) {
 func killBroker1(c *productionCluster) {
 	c.KillBroker(1)
 	c.waitForDeregistration(1)
-	c.prover.AwaitISR("orders", 2, 3)
+	c.operator.AwaitISR("orders", 2, 3)
 
 	checkNothingToActOn(c, 1)
 	wantAlone := regexp.MustCompile(`Now:\n  - broker 1 started .* without a shutdown\n.* it was killed`)

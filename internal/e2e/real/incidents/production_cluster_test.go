@@ -22,8 +22,8 @@ import (
 // using the topic "orders".
 type productionCluster struct {
 	*realkafka.Cluster
-	t      *testing.T
-	prover *realtest.Operator // starts the producer and reads the ISR
+	t        *testing.T
+	operator *realtest.Operator // starts the producer and reads the ISR
 
 	producer *realtest.Writer
 	consumed atomic.Int64 // records read by the group
@@ -40,10 +40,10 @@ func startProductionCluster(t *testing.T, version string) *productionCluster {
 			"group.initial.rebalance.delay.ms": "0",
 		},
 	})
-	c := &productionCluster{Cluster: cluster, t: t, prover: &realtest.Operator{T: t, Cluster: cluster}}
+	c := &productionCluster{Cluster: cluster, t: t, operator: &realtest.Operator{T: t, Cluster: cluster}}
 
 	replicas := []int32{3, 2, 1}
-	c.producer = c.prover.CreateTopicWithWriter("orders", nil, replicas...)
+	c.producer = c.operator.CreateTopicWithWriter("orders", nil, replicas...)
 	c.startConsumer()
 	c.waitForRecovery()
 	return c
@@ -96,7 +96,7 @@ func (c *productionCluster) consumeOnce(ctx context.Context) {
 func (c *productionCluster) waitForRecovery() {
 	c.t.Helper()
 	c.WaitBrokers(1, 2, 3)
-	c.prover.AwaitISR("orders", 1, 2, 3)
+	c.operator.AwaitISR("orders", 1, 2, 3)
 	c.producer.AwaitWrites()
 
 	before := c.consumed.Load()

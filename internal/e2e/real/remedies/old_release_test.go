@@ -23,7 +23,7 @@ func TestRealLostDiskRemedyBeforeKafka24(t *testing.T) {
 		ZooKeeper:  zooKeeper.Addr,
 		BrokerConf: map[string]string{"controlled.shutdown.retry.backoff.ms": "500"},
 	})
-	r := &repairer{Operator: newProver(t, c, jars), topic: "orders"}
+	r := &repairer{Operator: newOperator(t, c, jars), topic: "orders"}
 
 	// Broker 1 misses records. It precedes broker 2 in two replica lists, so a plain unclean election
 	// would choose it there.

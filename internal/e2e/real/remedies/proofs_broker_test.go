@@ -10,8 +10,8 @@ import (
 )
 
 // This file has the proofs of TestRealRemediesHold for brokers that are down or have lost their disk.
-// p.CreateTopicWithWriter(name, config, replicas...) creates a topic and starts a producer, p.Follow carries out a
-// remedy, and p.Holds checks that the topic takes writes and lost no records unannounced.
+// p.CreateTopicWithWriter(name, config, replicas...) creates a topic and starts a producer, p.ApplyRemedy carries out a
+// remedy, and p.CheckRecovered checks that the topic takes writes and lost no records unannounced.
 // remedies_test.go has the details.
 
 // proveBrokerDown starts a stopped broker, and then gives it back its leadership.

@@ -15,8 +15,8 @@ import (
 )
 
 // This file has the proofs of TestRealRemediesHold for reassignments and replica placement.
-// p.CreateTopicWithWriter(name, config, replicas...) creates a topic and starts a producer, p.Follow carries out a
-// remedy, and p.Holds checks that the topic takes writes and lost no records unannounced.
+// p.CreateTopicWithWriter(name, config, replicas...) creates a topic and starts a producer, p.ApplyRemedy carries out a
+// remedy, and p.CheckRecovered checks that the topic takes writes and lost no records unannounced.
 // remedies_test.go has the details.
 
 // proveThrottle removes a throttle that keeps a reassignment from finishing.
@@ -49,7 +49,7 @@ func proveSlowMove(p *realtest.Operator) {
 	})
 
 	// Erase the throttle from ZooKeeper without notifying the broker. kstate then sees an ordinary
-	// reassignment, which lasts until the remedy says to wait and p.Waiting raises the rate.
+	// reassignment, which lasts until the remedy says to wait and p.OnWait raises the rate.
 	_, err := p.Cluster.Conn.Set(p.Cluster.Chroot+model.BrokerConfigPath(3), model.EncodeConfig(nil), -1)
 	must(p.T, err)
 	p.OnWait = func() { throttleBroker3(p, "1000000000") }

@@ -18,8 +18,8 @@ import (
 )
 
 // This file has the proofs of TestRealRemediesHold for znodes that were changed by hand.
-// p.CreateTopicWithWriter(name, config, replicas...) creates a topic and starts a producer, p.Follow carries out a
-// remedy, and p.Holds checks that the topic takes writes and lost no records unannounced.
+// p.CreateTopicWithWriter(name, config, replicas...) creates a topic and starts a producer, p.ApplyRemedy carries out a
+// remedy, and p.CheckRecovered checks that the topic takes writes and lost no records unannounced.
 // remedies_test.go has the details.
 
 // proveLostWatch recreates /admin/delete_topics, which costs the controller its watch on that znode.

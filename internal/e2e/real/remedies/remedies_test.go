@@ -46,7 +46,7 @@ type remedyKinds = []model.RemedyKind
 var proofs = []struct {
 	name      string
 	run       func(p *realtest.Operator)
-	wantKinds remedyKinds // the remedies that run passes to p.Follow, in order
+	wantKinds remedyKinds // the remedies that run passes to p.ApplyRemedy, in order
 }{
 	{"lost-watch", proveLostWatch, remedyKinds{rules.MoveController}},
 	{"throttle", proveThrottle, remedyKinds{rules.RemoveThrottle}},
@@ -93,7 +93,7 @@ func TestRealRemediesHold(t *testing.T) {
 
 	for _, proof := range proofs {
 		passed := t.Run(proof.name, func(t *testing.T) {
-			p := newProver(t, c, jars)
+			p := newOperator(t, c, jars)
 			p.Tools = tools
 			proof.run(p)
 			if !slices.Equal(p.AppliedRemedies, proof.wantKinds) {

@@ -26,7 +26,7 @@ import (
 //
 // This waits for a remedy that mentions retention.ms, fills the placeholder in its command with -1, has
 // bash parse the command, and runs it. The methods that set up faults and write records are in
-// repairer_topic_test.go. The embedded Prover stops and starts brokers.
+// repairer_topic_test.go. The embedded Operator stops and starts brokers.
 type repairer struct {
 	*realtest.Operator
 	topic       string

@@ -46,7 +46,7 @@ func testRepairs(t *testing.T, jars *realkafka.Jars) {
 		"replica.fetch.backoff.ms":             "200",
 		"controlled.shutdown.retry.backoff.ms": "500",
 	}})
-	prover := newProver(t, c, jars) // shared by all repairers; prover.T is set to the running subtest
+	operator := newOperator(t, c, jars) // shared by all repairers; operator.T is set to the running subtest
 
 	var repaired []*repairer
 	for _, tt := range repairs {
@@ -54,8 +54,8 @@ func testRepairs(t *testing.T, jars *realkafka.Jars) {
 			continue
 		}
 		passed := t.Run(tt.name, func(t *testing.T) {
-			prover.T = t
-			r := &repairer{Operator: prover, topic: tt.name}
+			operator.T = t
+			r := &repairer{Operator: operator, topic: tt.name}
 			r.createTopic(tt.assignment, tt.config)
 
 			tt.run(r)
@@ -69,12 +69,12 @@ func testRepairs(t *testing.T, jars *realkafka.Jars) {
 		}
 	}
 
-	prover.T = t
-	restartAndApplyRetention(prover)
+	operator.T = t
+	restartAndApplyRetention(operator)
 
 	for _, r := range repaired {
 		t.Run(r.topic+"-after-restarts", func(t *testing.T) {
-			prover.T = t
+			operator.T = t
 			r.writeRecords()
 			r.checkRecordsKept()
 		})

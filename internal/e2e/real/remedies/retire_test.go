@@ -26,7 +26,7 @@ import (
 func TestRealBrokersAreRetired(t *testing.T) {
 	jars := realkafka.Require(t, "3.9.2")
 	c := realkafka.StartCluster(t, jars, realkafka.Options{Brokers: 4})
-	p := newProver(t, c, jars)
+	p := newOperator(t, c, jars)
 	p.Tools = jars.StartToolbox(t)
 	producers := []*realtest.Writer{p.CreateTopicWithWriter("led", nil, 4, 1, 2), p.CreateTopicWithWriter("throttled", nil, 1, 4)}
 	wide := createWideTopic(p)
@@ -72,7 +72,7 @@ func TestRealBrokersAreRetiredWithAThrottle(t *testing.T) {
 		Links:      true,
 		BrokerConf: map[string]string{"zookeeper.session.timeout.ms": "12000"},
 	})
-	p := newProver(t, c, jars)
+	p := newOperator(t, c, jars)
 	p.Tools = jars.StartToolbox(t)
 	producers := []*realtest.Writer{
 		p.CreateTopicWithWriter("lagging", nil, 2, 3, 4),
@@ -219,8 +219,8 @@ const widePartitions = 100
 
 // A wideTopic has many partitions, each with one replica on broker 4 and one on another broker.
 type wideTopic struct {
-	prover  *realtest.Operator
-	written int // records so far
+	operator *realtest.Operator
+	written  int // records so far
 }
 
 func createWideTopic(p *realtest.Operator) *wideTopic {
@@ -233,14 +233,14 @@ func createWideTopic(p *realtest.Operator) *wideTopic {
 		assignment = append(assignment, replicas)
 	}
 	p.Cluster.CreateTopic("wide", assignment, nil)
-	return &wideTopic{prover: p}
+	return &wideTopic{operator: p}
 }
 
 // writeAndReadBack adds a record to each partition, reads all records ever written, and waits until the
 // cluster is healthy.
 func (w *wideTopic) writeAndReadBack() {
-	t := w.prover.T
-	broker1, _, _ := strings.Cut(w.prover.Cluster.Bootstrap(), ",")
+	t := w.operator.T
+	broker1, _, _ := strings.Cut(w.operator.Cluster.Bootstrap(), ",")
 	client, err := kgo.NewClient(
 		kgo.SeedBrokers(broker1),
 		kgo.ConsumeTopics("wide"),
@@ -257,5 +257,5 @@ func (w *wideTopic) writeAndReadBack() {
 	must(t, client.ProduceSync(clitest.TimeoutContext(t), records...).FirstErr())
 
 	realtest.Consume(clitest.TimeoutContext(t), t, client, func(seen map[string]int) bool { return len(seen) == w.written })
-	waitUntilCheckPasses(w.prover)
+	waitUntilCheckPasses(w.operator)
 }

@@ -45,7 +45,7 @@ func TestRealHostedLabSurvivesZooKeeperOutage(t *testing.T) {
 	server := realkafka.StartZooKeeper(t, realkafka.Require(t, "3.9.2"))
 	lab, chroot := clitest.OpenHostedLab(t, server.Addr)
 
-	// Without its server, the lab reports the outage and can't be reset. Each step of Follow is a key,
+	// Without its server, the lab reports the outage and can't be reset. Each step of PressAndAwait is a key,
 	// and then the texts to wait for.
 	server.Stop()
 	lab.Await(clitest.Timeout, "the outage", clitest.ContainsAll("no connection", "health unknown"))

@@ -27,7 +27,7 @@ type RedirectedCommand struct {
 	exitCode chan int
 }
 
-// StartRedirected starts a command, which runs until End is called or the test ends.
+// StartRedirected starts a command, which runs until Stop is called or the test ends.
 func StartRedirected(t *testing.T, args ...string) *RedirectedCommand {
 	t.Helper()
 	dir := t.TempDir()

@@ -18,7 +18,7 @@ import (
 
 // StubBrokers are stub brokers that respond to every request from a controller with success, and do
 // nothing else. They either pass each request to a callback, or measure when LeaderAndIsr requests
-// arrive (see Last).
+// arrive (see AwaitLeaderAndISR).
 type StubBrokers struct {
 	t         testing.TB
 	IDs       []int32

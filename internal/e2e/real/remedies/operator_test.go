@@ -11,9 +11,9 @@ import (
 	"kstate/internal/testkit/realtest"
 )
 
-// newProver returns a stand-in for an operator who does to the cluster exactly what kstate prints.
+// newOperator returns a stand-in for an operator who does to the cluster exactly what kstate prints.
 // To run Kafka's command-line tools, it also needs its Tools field.
-func newProver(t *testing.T, c *realkafka.Cluster, jars *realkafka.Jars) *realtest.Operator {
+func newOperator(t *testing.T, c *realkafka.Cluster, jars *realkafka.Jars) *realtest.Operator {
 	return &realtest.Operator{
 		T:       t,
 		Cluster: c,

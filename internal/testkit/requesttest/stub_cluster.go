@@ -23,7 +23,7 @@ type StubCluster struct {
 	ZKAddr   string // ZooKeeper's host:port
 	Chroot   string
 	Conn     *zk.Conn           // the operator's session
-	Brokers  *StubBrokers       // must be started with s.Heard as their callback
+	Brokers  *StubBrokers       // must be started with s.RecordRequest as their callback
 	Sessions map[int32]*zk.Conn // the session of each live broker
 
 	Mu   sync.Mutex     // guards Seen

@@ -18,7 +18,7 @@ import (
 	"kstate/model"
 )
 
-// These methods of Prover (see prover.go) change and inspect the cluster without using kstate. Those
+// These methods of Operator (see operator.go) change and inspect the cluster without using kstate. Those
 // that take a topic look only at its partition 0.
 
 // Stop shuts a broker down in a controlled way.

@@ -20,7 +20,7 @@ import (
 	"kstate/model"
 )
 
-// A Operator proves that kstate's remedies work. It acts as an operator who does exactly what kstate
+// An Operator proves that kstate's remedies work. It acts as an operator who does exactly what kstate
 // prints to a real cluster. A typical test:
 //
 //	writer := p.CreateTopicWithWriter("orders", nil, 1, 2) // starts writing records
@@ -42,7 +42,7 @@ type Operator struct {
 	writers         []*Writer
 }
 
-// whyReport is the part of the output of kstate why --json that a Prover reads.
+// whyReport is the part of the output of kstate why --json that an Operator reads.
 type whyReport struct {
 	Problems []model.Finding
 	Causes   []struct{ Fix []model.Remedy }
