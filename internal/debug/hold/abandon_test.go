@@ -9,7 +9,7 @@ import (
 
 // These tests check that abandoning a request undoes it, and what its client and the operator are told.
 // They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
-// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
 
 // wantReassignmentRejected checks that the client got POLICY_VIOLATION, with the reason in its message.
 func (r *rig) wantReassignmentRejected(requestID uint64, reason string) {
@@ -27,7 +27,7 @@ func TestAbandonedReassignmentIsRejectedAtAnyStep(t *testing.T) {
 		t.Run(step, func(t *testing.T) {
 			r := newRig(t)
 			request := r.reassignTo(4, 2)
-			r.holdAt(step)
+			r.pauseAt(step)
 
 			r.abandon()
 
@@ -43,11 +43,11 @@ func TestAbandoningRetryUndoesFirstAttempt(t *testing.T) {
 		t.Run(stepOfRetry, func(t *testing.T) {
 			r := newRig(t)
 			firstAttempt := r.reassignTo(4, 2)
-			r.holdAt(stateWrite)
+			r.pauseAt(stateWrite)
 			r.world.Push(&model.ClientLeft{ID: firstAttempt})
 			retry := r.reassignTo(4, 2)
-			r.holdAt("end ApiPartitionReassignment")
-			r.holdAt(stepOfRetry)
+			r.pauseAt("end ApiPartitionReassignment")
+			r.pauseAt(stepOfRetry)
 
 			r.abandon()
 
@@ -63,10 +63,10 @@ func TestAbandoningWarnsIfClientGotSuccess(t *testing.T) {
 	t.Run("reassignment", func(t *testing.T) {
 		r := newRig(t)
 		r.reassignTo(4, 2)
-		r.holdAt("reply")
+		r.pauseAt("reply")
 		wantNoPhrase(t, "Done before the response", r.Request().Done, warning)
 
-		r.holdAt("end ApiPartitionReassignment")
+		r.pauseAt("end ApiPartitionReassignment")
 		r.abandon()
 		r.wantOutcome("the reassignment of t-0 is abandoned", "t-0 reverts to replicas 1,2,3", warning)
 	})
@@ -74,7 +74,7 @@ func TestAbandoningWarnsIfClientGotSuccess(t *testing.T) {
 	t.Run("deletion", func(t *testing.T) {
 		r := newRig(t)
 		r.sendDeleteTopics()
-		r.holdAt(startOfLogDeletion)
+		r.pauseAt(startOfLogDeletion)
 
 		r.abandon()
 
@@ -86,9 +86,9 @@ func TestAbandoningWarnsIfClientGotSuccess(t *testing.T) {
 func TestTimerRejectsReassignmentThatNeedsConfirmation(t *testing.T) {
 	r := newOfflineUncleanRig(t)
 	request := r.reassignTo(4)
-	r.holdAt("begin ApiPartitionReassignment")
+	r.pauseAt("begin ApiPartitionReassignment")
 
-	r.endHold(hold.Unattended)
+	r.endPause(hold.Unattended)
 
 	r.wantReassignmentRejected(request, "needs your confirmation")
 }
@@ -96,7 +96,7 @@ func TestTimerRejectsReassignmentThatNeedsConfirmation(t *testing.T) {
 func TestAbandonedReassignmentDoesNotElectItsEmptyReplica(t *testing.T) {
 	r := newOfflineUncleanRig(t)
 	r.reassignTo(4)
-	r.holdAt("reply")
+	r.pauseAt("reply")
 
 	r.abandon()
 
@@ -107,7 +107,7 @@ func TestReassignmentOfUnknownPartitionHasNothingToAbandon(t *testing.T) {
 	r := newRig(t)
 	r.send(reassignment(moveTo(model.TP("typo", 0), 1)))
 
-	r.holdAt("begin ApiPartitionReassignment")
+	r.pauseAt("begin ApiPartitionReassignment")
 
 	wantEqual(t, "held request", r.Request(), nil)
 	wantEqual(t, "DropsUnattended", r.DropsUnattended(), false)
@@ -117,9 +117,9 @@ func TestReassignmentOfUnknownPartitionHasNothingToAbandon(t *testing.T) {
 func TestAbandonedDeletionRestoresISRThatZooKeeperHad(t *testing.T) {
 	r := newRig(t)
 	r.markForDeletion("t")
-	r.holdAt("begin TopicDeletion")
+	r.pauseAt("begin TopicDeletion")
 	r.leaderWritesISR(1, 3)
-	r.holdAt(startOfLogDeletion)
+	r.pauseAt(startOfLogDeletion)
 
 	r.abandon()
 
@@ -133,10 +133,10 @@ func TestAbandonedDeletionNamesWhatItCannotRestore(t *testing.T) {
 			r.configure("remote.storage.enable", tiered)
 			r.markForDeletion("t")
 
-			r.holdAt("send to broker 1 UpdateMetadata")
+			r.pauseAt("send to broker 1 UpdateMetadata")
 			wantEqual(t, "Lost before any broker is told", r.Request().Lost, "")
 
-			r.holdAt(startOfLogDeletion)
+			r.pauseAt(startOfLogDeletion)
 			wantPhraseIf(t, "Lost", r.Request().Lost, "tiered storage", tiered == "true")
 
 			r.abandon()
@@ -156,7 +156,7 @@ func TestTieredStorageWarningWaitsUntilReplicasStop(t *testing.T) {
 	r.markForDeletion("t")
 
 	// The brokers have been told to forget the topic, but not to stop its replicas.
-	r.holdAt("move replica")
+	r.pauseAt("move replica")
 
 	lost := r.Request().Lost
 	wantPhrase(t, "Lost", lost, "committed offsets")
@@ -169,7 +169,7 @@ func TestAbandoningElectionSparesQueuedCancellation(t *testing.T) {
 	r.run()
 	election := r.requestElection(model.PreferredElection)
 	r.send(reassignment(model.ReassignmentTarget{TopicPartition: t0, Cancel: true}))
-	r.holdAt("begin ReplicaLeaderElection")
+	r.pauseAt("begin ReplicaLeaderElection")
 
 	r.abandon()
 

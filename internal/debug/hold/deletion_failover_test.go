@@ -12,7 +12,7 @@ import (
 // request, which the operator may abandon, and "inherited" if an earlier controller may have begun it.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
 
 // A new controller can't know how far an earlier one got, so the Hold goes by the partition states.
 func TestInheritedDeletionIsTooLateIfItsStatesHaveChanged(t *testing.T) {
@@ -24,7 +24,7 @@ func TestInheritedDeletionIsTooLateIfItsStatesHaveChanged(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
 			r.markForDeletion("t")
-			r.holdAt(tt.roleLostAt)
+			r.pauseAt(tt.roleLostAt)
 
 			r.loseRoleAndResumeDeletion()
 
@@ -36,7 +36,7 @@ func TestInheritedDeletionIsTooLateIfItsStatesHaveChanged(t *testing.T) {
 func TestInheritedDeletionIsTooLateIfItsStatesAreGone(t *testing.T) {
 	r := newRig(t)
 	r.markForDeletion("t")
-	r.holdAt("call delete /brokers/topics/t/partitions/0/state")
+	r.pauseAt("call delete /brokers/topics/t/partitions/0/state")
 	r.remove(model.TopicPartitionStatePath(t0))
 
 	r.loseRoleAndResumeDeletion()
@@ -49,10 +49,10 @@ func TestInheritedDeletionIsTooLateIfItsStatesAreGone(t *testing.T) {
 func (r *rig) loseRoleAndResumeDeletion() {
 	r.t.Helper()
 	r.triggerFailover()
-	r.deliverInputs()
+	r.deliverAndPoll()
 	r.Release(hold.ByLosingRole)
-	r.holdAt("begin Reelect")
-	r.holdAt("move replica")
+	r.pauseAt("begin Reelect")
+	r.pauseAt("move replica")
 }
 
 func TestInheritedDeletionMayHaveErasedOffsets(t *testing.T) {
@@ -60,7 +60,7 @@ func TestInheritedDeletionMayHaveErasedOffsets(t *testing.T) {
 	r.triggerFailover()
 	r.markForDeletion("t")
 
-	r.holdAt("move replica")
+	r.pauseAt("move replica")
 
 	wantPhrase(t, "Lost", r.heldRequest().Lost, "offsets for t may have been deleted")
 	wantEqual(t, "Returns", r.heldRequest().Returns, "Abandoning removes the request, and the logs stay intact.")
@@ -69,10 +69,10 @@ func TestInheritedDeletionMayHaveErasedOffsets(t *testing.T) {
 func TestDeletionRequestedDuringFailoverIsNotInherited(t *testing.T) {
 	r := newRig(t)
 	r.triggerFailover()
-	r.holdAt("call children /brokers/topics")
+	r.pauseAt("call children /brokers/topics")
 
 	r.requestSteppedDeletion("t")
-	r.holdAt("move replica")
+	r.pauseAt("move replica")
 
 	wantEqual(t, "Lost", r.heldRequest().Lost, "")
 }
@@ -84,12 +84,12 @@ func TestFailoverOffersItsElectionBeforeItsDeletion(t *testing.T) {
 	r.markForDeletion("u")
 	r.kill(1)
 
-	r.holdAt("elect t-0")
-	r.holdAt(stateWrite)
+	r.pauseAt("elect t-0")
+	r.pauseAt(stateWrite)
 	r.wantUnwritten("the offline election of t-0")
 
 	// Abandoning the deletion of u must not undo that election.
-	r.holdAt("move partition u-0")
+	r.pauseAt("move partition u-0")
 	wantEqual(t, "states to restore", r.heldRequest().Withdrawal.Leaders, nil)
 }
 
@@ -100,7 +100,7 @@ func TestAbandoningDeletionKeepsElectionOfSameEvent(t *testing.T) {
 	r.triggerFailover()
 	r.markForDeletion("u")
 	r.kill(1)
-	r.holdAt("move partition u-0")
+	r.pauseAt("move partition u-0")
 
 	r.requestSteppedDeletion("t")
 
@@ -110,7 +110,7 @@ func TestAbandoningDeletionKeepsElectionOfSameEvent(t *testing.T) {
 func TestDeletionThatFailoverHasNotQueuedIsNotOffered(t *testing.T) {
 	r := newBlockedDeletionRig(t)
 	r.triggerFailover()
-	r.holdAt("mark") // the new controller has already read the pending deletions
+	r.pauseAt("mark") // the new controller has already read the pending deletions
 
 	r.markForDeletion("u")
 
@@ -123,7 +123,7 @@ func TestDeletionOffersOnlyIntactTopics(t *testing.T) {
 	r.triggerFailover()
 	r.markForDeletion("u")
 
-	r.holdAt("move replica")
+	r.pauseAt("move replica")
 
 	held := r.heldRequest()
 	wantEqual(t, "TooLate", held.TooLate, "")
@@ -134,12 +134,12 @@ func TestDeletionOffersOnlyIntactTopics(t *testing.T) {
 func TestDeletionHaltedByDropCanStillBeAbandoned(t *testing.T) {
 	r := newRig(t)
 	r.markForDeletion("t")
-	r.holdAt(startOfLogDeletion)
+	r.pauseAt(startOfLogDeletion)
 	r.kill(3)
-	r.endHold(hold.Unattended)
+	r.endPause(hold.Unattended)
 
 	r.start(3)
-	r.holdAt(startOfLogDeletion)
+	r.pauseAt(startOfLogDeletion)
 
 	wantEqual(t, "TooLate", r.heldRequest().TooLate, "")
 }
@@ -149,12 +149,12 @@ func TestDeletionResumedByDropIsNotOffered(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", 4)
 	r.markForDeletion("t")
-	r.holdAt("begin")
+	r.pauseAt("begin")
 	r.requestSteppedDeletion("u")
-	r.deliverInputs()
+	r.deliverAndPoll()
 	r.Release(hold.Unattended)
 
-	r.holdAt("move partition t-0")
+	r.pauseAt("move partition t-0")
 
 	r.wantNoRequest()
 }

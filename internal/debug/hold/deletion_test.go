@@ -12,14 +12,14 @@ import (
 // (Returns), what is already gone (Lost), or why it is no longer possible (TooLate).
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
 
 func TestDeletionCanBeAbandonedUntilFirstLogIsDeleted(t *testing.T) {
 	r := newRig(t)
 	r.markForDeletion("t")
 
 	for _, step := range []string{"begin", "move partition", startOfLogDeletion, "send to broker 1 StopReplica"} {
-		r.holdAt(step)
+		r.pauseAt(step)
 		held := r.heldRequest()
 		wantEqual(t, "Deletions at "+step, held.Withdrawal.Deletions, []string{"t"})
 		wantPhrase(t, "Returns at "+step, held.Returns, "Abandoning removes the request")
@@ -27,7 +27,7 @@ func TestDeletionCanBeAbandonedUntilFirstLogIsDeleted(t *testing.T) {
 	}
 
 	for _, step := range []string{"send to broker 2 StopReplica", "begin TopicDeletionStopReplica"} {
-		r.holdAt(step)
+		r.pauseAt(step)
 		wantPhrase(t, "TooLate at "+step, r.heldRequest().TooLate, "brokers have been told to delete the logs")
 	}
 }
@@ -38,12 +38,12 @@ func TestDeletionOfManyTopicsNamesThem(t *testing.T) {
 	r.createTopic("v", 1)
 	r.markForDeletion("t", "typo", "u", "v")
 
-	r.holdAt(startOfLogDeletion)
+	r.pauseAt(startOfLogDeletion)
 	wantEqual(t, "What", r.heldRequest().What, "the deletion of 3 topics")
 	wantPhrase(t, "Returns", r.heldRequest().Returns, "t, u, v")
 
 	r.kill(1)
-	r.deliverInputs()
+	r.deliverAndPoll()
 	wantPhrase(t, "Cost", r.Outdated().Cost, "some of the logs for 3 topics")
 }
 
@@ -52,7 +52,7 @@ func TestDeletionOfOfflineTopicCanBeAbandoned(t *testing.T) {
 	r.takeOffline()
 	r.markForDeletion("t")
 
-	r.holdAt("move partition")
+	r.pauseAt("move partition")
 
 	wantEqual(t, "TooLate", r.heldRequest().TooLate, "")
 }
@@ -71,7 +71,7 @@ func TestAbandoningPromisesPreviousLeadersUnlessBrokerWentDown(t *testing.T) {
 func TestAbandoningRestoresStateBeforeFirstSuccessfulWrite(t *testing.T) {
 	r := steppedDeletionAt(t, stateWrite)
 	r.leaderWritesISR(1, 3) // makes the pending write fail
-	r.holdAt(startOfLogDeletion)
+	r.pauseAt(startOfLogDeletion)
 
 	r.abandon()
 
@@ -86,7 +86,7 @@ func TestResumedDeletionComesBeforeQueuedRequests(t *testing.T) {
 	r.markForDeletion("t")
 	r.run()
 	r.start(3)
-	r.holdAt("move replica t-0@3 OfflineReplica -> ReplicaDeletionStarted")
+	r.pauseAt("move replica t-0@3 OfflineReplica -> ReplicaDeletionStarted")
 
 	r.send(reassignment(moveTo(u0, 2)))
 	wantEqual(t, "What", r.heldRequest().What, "the deletion of t")
@@ -101,7 +101,7 @@ func TestDeletionAfterAbandonedOneStartsAfresh(t *testing.T) {
 	r.abandon()
 
 	r.markForDeletion("t")
-	r.holdAt("move partition")
+	r.pauseAt("move partition")
 
 	wantEqual(t, "Lost", r.heldRequest().Lost, "")
 }
@@ -109,7 +109,7 @@ func TestDeletionAfterAbandonedOneStartsAfresh(t *testing.T) {
 func TestDeletionIgnoresErrorsAndResponsesForOtherTopics(t *testing.T) {
 	r := newRig(t)
 	r.markForDeletion("t")
-	r.holdAt("move partition")
+	r.pauseAt("move partition")
 
 	r.Replied(&model.Reply{Response: &model.DeleteTopicsResponse{Topics: []model.DeletedTopic{
 		{TopicOrID: model.TopicOrID{Topic: "t"}, Error: model.ErrRequestTimedOut},
@@ -139,7 +139,7 @@ func TestDeletionInThisEpochHasCertainlyErasedOffsets(t *testing.T) {
 func TestDeletionIsNeitherOfferedNorOutdatedOnceItsTopicIsGone(t *testing.T) {
 	r := newRig(t)
 	r.markForDeletion("t")
-	r.holdAt("call delete /admin/delete_topics/t")
+	r.pauseAt("call delete /admin/delete_topics/t")
 	r.kill(1)
 
 	// Check before each remaining step of the event.
@@ -156,7 +156,7 @@ func TestDeletionIsNotOutdatedByLeaderRestart(t *testing.T) {
 	r := newRig(t)
 	r.preferBroker2()
 	r.markForDeletion("t")
-	r.holdAt(stateWrite)
+	r.pauseAt(stateWrite)
 
 	r.restart(1)
 
@@ -185,11 +185,11 @@ func TestDeletionAfterCancelledOneStartsAfresh(t *testing.T) {
 	r.run()
 
 	r.requestSteppedDeletion("t")
-	r.holdAt("move partition")
+	r.pauseAt("move partition")
 	wantEqual(t, "HasStepped", r.HasStepped(), true)
 	wantEqual(t, "Lost", r.heldRequest().Lost, "")
 
-	r.holdAt("begin TopicDeletionStopReplica")
+	r.pauseAt("begin TopicDeletionStopReplica")
 	wantEqual(t, "HasStepped after the logs are deleted", r.HasStepped(), false)
 	wantPhrase(t, "TooLate", r.heldRequest().TooLate, "told to delete the logs")
 }

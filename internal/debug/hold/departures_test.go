@@ -11,20 +11,20 @@ import (
 // because a new controller epoch would not notice a restart, and would keep the broker in the ISRs.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
 
 func TestDeparturesStayInOrderUntilHandled(t *testing.T) {
 	r := newRig(t)
 	r.kill(4) // before the pause
-	r.holdAt("end BrokerChange")
+	r.pauseAt("end BrokerChange")
 	r.restart(3)
 	r.kill(1, 3)
 	r.wantDeparted(4, 3, 1)
 
-	r.holdAt("begin BrokerChange")
+	r.pauseAt("begin BrokerChange")
 	r.wantDeparted(3, 1)
 
-	r.endHold(hold.Unattended)
+	r.endPause(hold.Unattended)
 	r.wantDeparted()
 }
 
@@ -34,7 +34,7 @@ func TestDepartureIsFoundWithoutWatch(t *testing.T) {
 	r.kill(3)
 	r.run()
 	r.start(3)
-	r.holdAt("move replica")
+	r.pauseAt("move replica")
 
 	r.restart(3)
 
@@ -77,7 +77,7 @@ func TestResignationIsNotDeparture(t *testing.T) {
 	r := newRig(t)
 
 	r.makeBroker2Controller()
-	r.holdAt("end ControllerChange")
+	r.pauseAt("end ControllerChange")
 
 	r.wantDeparted()
 }
@@ -86,7 +86,7 @@ func TestBrokerThatDepartsTwiceIsListedOnce(t *testing.T) {
 	r := newRig(t)
 	r.held = true
 	r.restart(3)
-	r.holdAt("move replica t-0@3 OfflineReplica -> OnlineReplica")
+	r.pauseAt("move replica t-0@3 OfflineReplica -> OnlineReplica")
 	wantEqual(t, "DeadBroker after its return", r.DeadBroker(), model.NoBroker)
 
 	r.kill(3)
@@ -97,7 +97,7 @@ func TestBrokerThatDepartsTwiceIsListedOnce(t *testing.T) {
 func TestDepartureOutlivesDroppedEvent(t *testing.T) {
 	r := newRig(t)
 	r.kill(1)
-	r.holdAt(stateWrite)
+	r.pauseAt(stateWrite)
 
 	r.mustRequestDrop(model.DropStep{Abandon: true})
 	r.runTo("begin NewTerm")
@@ -108,7 +108,7 @@ func TestDepartureOutlivesDroppedEvent(t *testing.T) {
 func TestDropRemovesRestartedLeaderFromISR(t *testing.T) {
 	r := newRig(t)
 	r.reassignTo(1, 2, 4)
-	r.holdAt("begin ApiPartitionReassignment")
+	r.pauseAt("begin ApiPartitionReassignment")
 	r.restart(1)
 
 	r.abandon()
@@ -120,10 +120,10 @@ func TestDropRemovesRestartedLeaderFromISR(t *testing.T) {
 func TestQuittingRemovesRestartedLeaderFromISR(t *testing.T) {
 	r := newRig(t)
 	r.kill(1)
-	r.holdAt(stateWrite)
+	r.pauseAt(stateWrite)
 	r.start(1)
 
-	r.endHold(hold.ByResigning)
+	r.endPause(hold.ByResigning)
 
 	r.wantLeaderAndISR(model.NoLeader, []int32{2, 3})
 	wantEqual(t, "the drop's error", r.outcome.Err, nil)
@@ -136,7 +136,7 @@ func TestLosingRoleWarnsOfRestartedBroker(t *testing.T) {
 	r.restart(1)
 
 	r.put(model.ControllerPath, controllerZnodeOf(2))
-	r.endHold(hold.ByLosingRole)
+	r.endPause(hold.ByLosingRole)
 
 	r.wantLeaderAndISR(1, []int32{1, 2, 3})
 	r.wantOutcome("can't detect a restart of broker 1", "records can be lost in t-0")
@@ -145,13 +145,13 @@ func TestLosingRoleWarnsOfRestartedBroker(t *testing.T) {
 func TestDeadBrokerIgnoresDeathBeforePause(t *testing.T) {
 	r := newRig(t)
 	r.kill(1)
-	r.deliverInputs()
+	r.deliverAndPoll()
 	r.held = true
 	wantEqual(t, "after a death before the pause", r.DeadBroker(), model.NoBroker)
 
-	r.holdAt("end BrokerChange")
+	r.pauseAt("end BrokerChange")
 	r.kill(2)
-	r.deliverInputs()
+	r.deliverAndPoll()
 	wantEqual(t, "after a death during the pause", r.DeadBroker(), 2)
 }
 
@@ -159,7 +159,7 @@ func TestDeadBrokerIgnoresDeathDuringEarlierPause(t *testing.T) {
 	r := newRig(t)
 	r.held = true
 	r.kill(3)
-	r.deliverInputs()
+	r.deliverAndPoll()
 	wantEqual(t, "during the pause", r.DeadBroker(), 3)
 
 	r.held = false
@@ -175,7 +175,7 @@ func TestDeadBrokerReportsFollowerButNotEmptyBroker(t *testing.T) {
 	r.held = true
 
 	r.kill(emptyBroker, follower)
-	r.deliverInputs()
+	r.deliverAndPoll()
 
 	wantEqual(t, "DeadBroker", r.DeadBroker(), follower)
 }
@@ -186,10 +186,10 @@ func TestFailoverMustNotPauseBeforeConnectingToBrokers(t *testing.T) {
 	r.triggerFailover()
 
 	for _, step := range []string{"call children /brokers/ids", "link up broker 1", "link up broker 4"} {
-		r.holdAt(step)
+		r.pauseAt(step)
 		wantEqual(t, "MustNotHold at "+step, r.MustNotHold(), true)
 	}
 
-	r.holdAt("call children /admin/delete_topics")
+	r.pauseAt("call children /admin/delete_topics")
 	wantEqual(t, "MustNotHold with all brokers connected", r.MustNotHold(), false)
 }

@@ -14,43 +14,43 @@ import (
 // has changed so that it would do harm. A stepped deletion is one that the operator requests during a pause.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
 
 func TestTimerDropsOnlyRequestsThatCanLoseRecords(t *testing.T) {
 	killLastInSyncThenAskPreferred := func(r *rig) {
 		killLastInSync(r)
-		r.deliverInputs()
+		r.deliverAndPoll()
 		r.requestElection(model.PreferredElection, t0)
 	}
 	tests := []struct {
 		name       string
 		cause      func(*rig)
-		holdAt     string
+		pauseAt     string
 		wantDrop   bool
 		wantLeader int32
 	}{
-		{name: "unclean, queued", cause: askUnclean, holdAt: "begin", wantDrop: true, wantLeader: model.NoLeader},
-		{name: "unclean, chosen", cause: askUnclean, holdAt: stateWrite, wantDrop: true, wantLeader: model.NoLeader},
-		{name: "unclean, written", cause: askUnclean, holdAt: "send", wantLeader: 2},
-		{name: "preferred, queued", cause: askPreferred, holdAt: "begin", wantLeader: 2},
-		{name: "preferred, chosen", cause: askPreferred, holdAt: stateWrite, wantLeader: 2},
-		{name: "unclean by config", cause: killLastInSync, holdAt: stateWrite, wantLeader: 2},
+		{name: "unclean, queued", cause: askUnclean, pauseAt: "begin", wantDrop: true, wantLeader: model.NoLeader},
+		{name: "unclean, chosen", cause: askUnclean, pauseAt: stateWrite, wantDrop: true, wantLeader: model.NoLeader},
+		{name: "unclean, written", cause: askUnclean, pauseAt: "send", wantLeader: 2},
+		{name: "preferred, queued", cause: askPreferred, pauseAt: "begin", wantLeader: 2},
+		{name: "preferred, chosen", cause: askPreferred, pauseAt: stateWrite, wantLeader: 2},
+		{name: "unclean by config", cause: killLastInSync, pauseAt: stateWrite, wantLeader: 2},
 		{
 			name:       "unclean by config, with a request queued",
 			cause:      killLastInSyncThenAskPreferred,
-			holdAt:     stateWrite,
+			pauseAt:     stateWrite,
 			wantLeader: 2,
 		},
-		{name: "reassignment", cause: askReassignment, holdAt: "begin", wantLeader: 1},
+		{name: "reassignment", cause: askReassignment, pauseAt: "begin", wantLeader: 1},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
 			tt.cause(r)
-			r.holdAt(tt.holdAt)
+			r.pauseAt(tt.pauseAt)
 			wantEqual(t, "DropsUnattended", r.DropsUnattended(), tt.wantDrop)
 
-			r.endHold(hold.Unattended)
+			r.endPause(hold.Unattended)
 
 			wantEqual(t, "a step was dropped", r.outcome != nil, tt.wantDrop)
 			wantEqual(t, "leader of t-0 in ZooKeeper", r.storedState().Leader, tt.wantLeader)
@@ -65,7 +65,7 @@ func TestTimerDropsChangeThatWillElectUncleanly(t *testing.T) {
 				opt.ElectsUncleanly = func() bool { return electsUncleanly }
 			})
 			askReassignment(r)
-			r.holdAt("begin")
+			r.pauseAt("begin")
 
 			r.Release(hold.Unattended)
 
@@ -78,9 +78,9 @@ func TestKeypressTakesStepThatTimerWouldDrop(t *testing.T) {
 	t.Run("unclean election", func(t *testing.T) {
 		r := newRig(t)
 		askUnclean(r)
-		r.holdAt(stateWrite)
+		r.pauseAt(stateWrite)
 
-		r.endHold(hold.ByKeypress)
+		r.endPause(hold.ByKeypress)
 
 		r.wantLeaderAndISR(2, []int32{2})
 	})
@@ -88,7 +88,7 @@ func TestKeypressTakesStepThatTimerWouldDrop(t *testing.T) {
 	t.Run("stepped deletion", func(t *testing.T) {
 		r := steppedDeletionAt(t, startOfLogDeletion)
 
-		r.endHold(hold.ByKeypress)
+		r.endPause(hold.ByKeypress)
 
 		wantEqual(t, "t exists", r.engine.View().KnowsTopic("t"), false)
 	})
@@ -97,7 +97,7 @@ func TestKeypressTakesStepThatTimerWouldDrop(t *testing.T) {
 // The verdict Wait means that a drop is due.
 func TestQuittingDropsOnlyHeldStep(t *testing.T) {
 	verdictAfterQuitting := func(r *rig) hold.Verdict {
-		r.deliverInputs()
+		r.deliverAndPoll()
 		r.Release(hold.ByResigning)
 		return r.Judge()
 	}
@@ -122,9 +122,9 @@ func TestQuittingDropsOnlyHeldStep(t *testing.T) {
 // holdAtOutdatedElection pauses the controller before it makes broker 2 the leader, and kills that broker.
 func (r *rig) holdAtOutdatedElection() {
 	r.kill(1)
-	r.holdAt(stateWrite)
+	r.pauseAt(stateWrite)
 	r.kill(2)
-	r.deliverInputs()
+	r.deliverAndPoll()
 }
 
 func TestLabShowsOutdatedStepButTakesIt(t *testing.T) {
@@ -138,12 +138,12 @@ func TestLabShowsOutdatedStepButTakesIt(t *testing.T) {
 
 func TestOutdatedStepStopsWhileOperatorIsPresent(t *testing.T) {
 	r := newRig(t)
-	r.endHold(hold.Unattended) // the operator's absence from an earlier pause must not count
+	r.endPause(hold.Unattended) // the operator's absence from an earlier pause must not count
 
 	r.holdAtOutdatedElection()
 	wantEqual(t, "verdict during the pause", r.Judge(), hold.Stop)
 
-	r.endHold(hold.ByKeypress)
+	r.endPause(hold.ByKeypress)
 	wantEqual(t, "verdict after a keypress", r.Judge(), hold.Stop)
 	r.wantLeaderAndISR(1, []int32{1, 2, 3})
 }
@@ -151,11 +151,11 @@ func TestOutdatedStepStopsWhileOperatorIsPresent(t *testing.T) {
 func TestRequestDropNeedsReason(t *testing.T) {
 	unwrittenElection := func(r *rig) {
 		askPreferred(r)
-		r.holdAt(stateWrite)
+		r.pauseAt(stateWrite)
 	}
 	writtenElection := func(r *rig) {
 		askPreferred(r)
-		r.holdAt("send")
+		r.pauseAt("send")
 	}
 	steppedDeletion := func(r *rig) {
 		writtenElection(r)
@@ -164,7 +164,7 @@ func TestRequestDropNeedsReason(t *testing.T) {
 	outdatedISRChange := func(r *rig) {
 		r.shrinkISRToLeader()
 		r.proposeISR(1, 2)
-		r.holdAt(stateWrite)
+		r.pauseAt(stateWrite)
 		r.restart(2)
 	}
 	tests := []struct {
@@ -183,7 +183,7 @@ func TestRequestDropNeedsReason(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
 			tt.prepare(r)
-			r.deliverInputs()
+			r.deliverAndPoll()
 
 			err := r.RequestDrop(model.DropStep{Abandon: tt.abandon})
 
@@ -238,7 +238,7 @@ func TestDropSparesUnrelatedClientRequests(t *testing.T) {
 	election := r.requestElection(model.UncleanElection, t0)
 	r.sendAsOperator(reassignment(moveTo(u0, 3)))
 	r.proposeISR(1, 2)
-	r.holdAt("begin")
+	r.pauseAt("begin")
 
 	r.mustRequestDrop(model.DropStep{Abandon: true})
 
@@ -249,10 +249,10 @@ func TestDropWithdrawsOperatorsDeletionButNotClients(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", 4)
 	r.markForDeletion("t")
-	r.holdAt(stateWrite)
+	r.pauseAt(stateWrite)
 	r.requestSteppedDeletion("u")
 
-	r.endHold(hold.Unattended)
+	r.endPause(hold.Unattended)
 
 	wantEqual(t, "the client's topic exists", r.engine.View().KnowsTopic("t"), false)
 	wantEqual(t, "the operator's topic exists", r.engine.View().KnowsTopic("u"), true)
@@ -272,7 +272,7 @@ func TestQuittingDuringDropSchedulesNoSecondDrop(t *testing.T) {
 func TestDropWithdrawsDeletionOnce(t *testing.T) {
 	r := steppedDeletionAt(t, startOfLogDeletion)
 	r.remove(model.DeleteTopicPath("t"))
-	r.deliverInputs()
+	r.deliverAndPoll()
 
 	r.Release(hold.Unattended)
 
@@ -283,9 +283,9 @@ func TestJudgeChecksOnlyWritesOnceAllWorkWasFoundSafe(t *testing.T) {
 	// An unrelated broker dies during the pause. The election is still safe, and goes ahead.
 	r := newRig(t)
 	askPreferred(r)
-	r.holdAt("begin")
+	r.pauseAt("begin")
 	r.kill(4)
-	r.deliverInputs()
+	r.deliverAndPoll()
 	r.Release(hold.ByKeypress)
 	r.held = false
 	r.runTo("elect")

@@ -12,7 +12,7 @@ import (
 // and Repeats says why the election would happen again. Withdrawal lists the changes that would cancel it.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
 
 func TestElectionIsDescribedUntilItIsWritten(t *testing.T) {
 	operatorElects := func(r *rig, strategy model.Strategy) {
@@ -92,21 +92,21 @@ func TestElectionIsDescribedUntilItIsWritten(t *testing.T) {
 				wantPhrase(t, "Repeats", held.Repeats, tt.wantRepeats)
 			}
 
-			r.holdAt("begin")
+			r.pauseAt("begin")
 			if tt.isReaction {
 				r.wantNoRequest()
 			} else {
 				checkDescription()
 			}
 
-			r.holdAt(stateWrite)
+			r.pauseAt(stateWrite)
 			checkDescription()
 
-			r.holdAt("send")
+			r.pauseAt("send")
 			wantPhrase(t, "TooLate", r.heldRequest().TooLate, "leaders are already in")
 
 			// Removing the request's znode causes one more event, which must not count as an election.
-			r.holdAt("end")
+			r.pauseAt("end")
 			r.runTo("begin ReplicaLeaderElection")
 			r.wantNoRequest()
 		})
@@ -119,7 +119,7 @@ func TestElectionOfAllPartitionsCountsThem(t *testing.T) {
 	r.createTopic("v", 1)
 
 	r.requestElection(model.PreferredElection)
-	r.holdAt("begin")
+	r.pauseAt("begin")
 
 	r.wantUnwritten("the preferred election of 3 partitions")
 }
@@ -138,7 +138,7 @@ func TestAbandoningStopsBalancerOnlyForPreferredElection(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t, withBalancer)
 			tt.cause(r)
-			r.holdAt(stateWrite)
+			r.pauseAt(stateWrite)
 
 			r.abandon()
 

@@ -48,7 +48,7 @@ func wantPhraseIf(t *testing.T, what, text, phrase string, wanted bool) {
 // heldRequest returns the request that the controller is working on. It ends the test if there is none.
 func (r *rig) heldRequest() *model.HeldRequest {
 	r.t.Helper()
-	r.deliverInputs()
+	r.deliverAndPoll()
 	if r.Request() == nil {
 		r.t.Fatalf("got no held request at the step %v, want one", r.engine.At())
 	}
@@ -57,7 +57,7 @@ func (r *rig) heldRequest() *model.HeldRequest {
 
 func (r *rig) wantNoRequest() {
 	r.t.Helper()
-	r.deliverInputs()
+	r.deliverAndPoll()
 	wantEqual(r.t, "held request", r.Request(), nil)
 }
 
@@ -74,7 +74,7 @@ func (r *rig) wantUnwritten(what string) {
 // wantOutdated checks that the pending step is outdated for the given reason, and that the Hold stops it.
 func (r *rig) wantOutdated(reason string) {
 	r.t.Helper()
-	r.deliverInputs()
+	r.deliverAndPoll()
 	outdated := r.Outdated()
 	if outdated == nil {
 		r.t.Errorf("the step %v is current, want it outdated because %s", r.engine.At(), reason)
@@ -87,7 +87,7 @@ func (r *rig) wantOutdated(reason string) {
 // wantCurrent checks that the pending step is not outdated.
 func (r *rig) wantCurrent() {
 	r.t.Helper()
-	r.deliverInputs()
+	r.deliverAndPoll()
 	if outdated := r.Outdated(); outdated != nil {
 		r.t.Errorf("the step %v is outdated by %+v, want it current", r.engine.At(), outdated)
 	}
@@ -95,7 +95,7 @@ func (r *rig) wantCurrent() {
 
 func (r *rig) wantDeparted(brokers ...int32) {
 	r.t.Helper()
-	r.deliverInputs()
+	r.deliverAndPoll()
 	if got := r.DepartedBrokers(); !slices.Equal(got, brokers) {
 		r.t.Errorf("departed brokers: got %v, want %v", got, brokers)
 	}

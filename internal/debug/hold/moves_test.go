@@ -12,7 +12,7 @@ import (
 // and TooLate why that is no longer possible. Withdrawal lists the changes that would undo it.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
 
 func TestReassignmentIsDescribedAtEachStage(t *testing.T) {
 	const (
@@ -27,20 +27,20 @@ func TestReassignmentIsDescribedAtEachStage(t *testing.T) {
 	tests := []struct {
 		name         string
 		cause        func(*rig)
-		holdAt       string
+		pauseAt       string
 		wantDone     string
 		wantInMemory bool // otherwise there is something to withdraw from ZooKeeper
 	}{
-		{name: "queued", cause: askReassignment, holdAt: "begin", wantDone: unwritten, wantInMemory: true},
-		{name: "written", cause: askReassignment, holdAt: stateWrite, wantDone: written},
-		{name: "between its events", cause: askReassignment, holdAt: "begin LeaderAndIsrResponse", wantDone: written},
-		{name: "by znode, queued", cause: askReassignmentByZnode, holdAt: "begin", wantDone: unwritten},
-		{name: "by znode, written", cause: askReassignmentByZnode, holdAt: stateWrite, wantDone: written},
-		{name: "replacing another", cause: replaceRunning, holdAt: "begin", wantDone: unwritten, wantInMemory: true},
+		{name: "queued", cause: askReassignment, pauseAt: "begin", wantDone: unwritten, wantInMemory: true},
+		{name: "written", cause: askReassignment, pauseAt: stateWrite, wantDone: written},
+		{name: "between its events", cause: askReassignment, pauseAt: "begin LeaderAndIsrResponse", wantDone: written},
+		{name: "by znode, queued", cause: askReassignmentByZnode, pauseAt: "begin", wantDone: unwritten},
+		{name: "by znode, written", cause: askReassignmentByZnode, pauseAt: stateWrite, wantDone: written},
+		{name: "replacing another", cause: replaceRunning, pauseAt: "begin", wantDone: unwritten, wantInMemory: true},
 		{
 			name:     "about to complete",
 			cause:    completeReassignment,
-			holdAt:   "move replica t-0@2 OnlineReplica -> OfflineReplica",
+			pauseAt:   "move replica t-0@2 OnlineReplica -> OfflineReplica",
 			wantDone: written,
 		},
 	}
@@ -51,7 +51,7 @@ func TestReassignmentIsDescribedAtEachStage(t *testing.T) {
 			r.run()
 			tt.cause(r)
 
-			r.holdAt(tt.holdAt)
+			r.pauseAt(tt.pauseAt)
 
 			held := r.heldRequest()
 			wantEqual(t, "What", held.What, "the reassignment of t-0")
@@ -68,7 +68,7 @@ func TestReassignmentIsTooLateOnceOldReplicasCannotReturn(t *testing.T) {
 		r := newRig(t)
 		completeReassignment(r)
 
-		r.holdAt("end AlterPartition")
+		r.pauseAt("end AlterPartition")
 
 		wantPhrase(t, "TooLate", r.heldRequest().TooLate, "told to delete the old replicas")
 	})
@@ -79,7 +79,7 @@ func TestReassignmentIsTooLateOnceOldReplicasCannotReturn(t *testing.T) {
 		r.run()
 		r.proposeISR(1, 2, 3, 4)
 
-		r.holdAt("move replica t-0@1 OfflineReplica -> ReplicaDeletionStarted")
+		r.pauseAt("move replica t-0@1 OfflineReplica -> ReplicaDeletionStarted")
 
 		wantPhrase(t, "TooLate", r.heldRequest().TooLate, "none of the original replicas is in sync")
 	})
@@ -98,7 +98,7 @@ func TestUnwrittenReassignmentIsNotTooLate(t *testing.T) {
 	r.run()
 
 	r.reassignTo(4)
-	r.holdAt("begin")
+	r.pauseAt("begin")
 
 	r.wantUnwritten("the reassignment of t-0")
 }
@@ -111,7 +111,7 @@ func TestReassignmentOfSeveralPartitionsIsAbandonedAsFarAsPossible(t *testing.T)
 
 	// u-0 and v-0 only lose a replica, so they finish at once.
 	r.send(reassignment(moveTo(t0, 4), moveTo(t1, 4), moveTo(u0, 1), moveTo(model.TP("v", 0), 1)))
-	r.holdAt("reply")
+	r.pauseAt("reply")
 
 	held := r.heldRequest()
 	wantPhrase(t, "Done", held.Done, "too late for u-0 and v-0")
@@ -125,7 +125,7 @@ func TestReassignmentOfHealthyPartitionLeavesUncleanElectionOn(t *testing.T) {
 	r.configure(model.UncleanSetting, "true")
 	askReassignment(r)
 
-	r.holdAt("reply")
+	r.pauseAt("reply")
 
 	wantEqual(t, "ForbidUnclean", r.heldRequest().Withdrawal.ForbidUnclean, nil)
 }
@@ -134,7 +134,7 @@ func TestReassignmentThatOnlyRemovesReplicasLeavesUncleanElectionOn(t *testing.T
 	r := newOfflineUncleanRig(t)
 	r.reassignTo(2, 3)
 
-	r.holdAt("reply")
+	r.pauseAt("reply")
 
 	wantEqual(t, "ForbidUnclean", r.heldRequest().Withdrawal.ForbidUnclean, nil)
 }
@@ -142,7 +142,7 @@ func TestReassignmentThatOnlyRemovesReplicasLeavesUncleanElectionOn(t *testing.T
 func TestReassignmentByZnodeCanBeAbandonedWithoutMirror(t *testing.T) {
 	r := newRig(t, withoutZnodes)
 	askReassignmentByZnode(r)
-	r.holdAt(stateWrite)
+	r.pauseAt(stateWrite)
 
 	r.abandon()
 
@@ -161,22 +161,22 @@ func TestAdoptRecoversReassignmentInProgress(t *testing.T) {
 	wantEqual(t, "while idle", adoptedRequest(nil), nil)
 
 	r.kill(3)
-	r.holdAt("call")
+	r.pauseAt("call")
 	wantEqual(t, "in another event", adoptedRequest(r.ViewAtEventStart()), nil)
 
 	r.run()
 	askReassignment(r)
-	r.holdAt("call")
+	r.pauseAt("call")
 	wantEqual(t, "before the write, without the earlier state", adoptedRequest(nil), r.heldRequest())
 
-	r.holdAt(stateWrite)
+	r.pauseAt(stateWrite)
 	wantEqual(t, "after the write", adoptedRequest(r.ViewAtEventStart()), r.heldRequest())
 }
 
 func TestReassignmentIgnoresErrorsAndResponsesToOtherRequests(t *testing.T) {
 	r := newRig(t)
 	request := r.reassignTo(4, 2)
-	r.holdAt("reply")
+	r.pauseAt("reply")
 	respond := func(requestID uint64, code model.KafkaError) {
 		results := []model.PartitionError{{TopicPartition: t0, Error: code}}
 		response := &model.AlterPartitionReassignmentsResponse{Partitions: results}
@@ -196,7 +196,7 @@ func TestChangeOfTargetIsNotOutdatedByFollowerDeath(t *testing.T) {
 	r.reassignTo(1, 2, 4)
 	r.run()
 	r.reassignTo(1, 2, 5)
-	r.holdAt(stateWrite)
+	r.pauseAt(stateWrite)
 
 	r.kill(3)
 

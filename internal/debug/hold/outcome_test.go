@@ -13,7 +13,7 @@ import (
 // Dropping a step means starting a new controller epoch instead of taking it.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
 
 // Each of these phrases stands for one claim that an outcome can make.
 const (
@@ -41,12 +41,12 @@ var allClaims = []string{
 
 // These functions end a pause with a drop.
 
-func endByTimer(r *rig)    { r.endHold(hold.Unattended) }
-func endByQuitting(r *rig) { r.endHold(hold.ByResigning) }
+func endByTimer(r *rig)    { r.endPause(hold.Unattended) }
+func endByQuitting(r *rig) { r.endPause(hold.ByResigning) }
 
 func loseRole(r *rig) {
 	r.makeBroker2Controller()
-	r.endHold(hold.ByLosingRole)
+	r.endPause(hold.ByLosingRole)
 }
 
 func loseRoleAfterRestartOf(broker int32) func(*rig) {
@@ -59,14 +59,14 @@ func loseRoleAfterRestartOf(broker int32) func(*rig) {
 // loseRoleDuringDrop loses the role just before a drop restores the state of t-0.
 func loseRoleDuringDrop(r *rig) {
 	r.Release(hold.Unattended)
-	r.holdAt(stateWrite)
+	r.pauseAt(stateWrite)
 	r.makeBroker2Controller()
 	r.run()
 }
 
 func killBroker2AndDrop(r *rig) {
 	r.kill(2)
-	r.deliverInputs()
+	r.deliverAndPoll()
 	r.mustRequestDrop(model.DropStep{})
 	r.run()
 }
@@ -77,7 +77,7 @@ func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
 	askReassignmentThenDeletion := func(r *rig) {
 		r.createTopic("u", 1)
 		askReassignment(r)
-		r.deliverInputs()
+		r.deliverAndPoll()
 		r.requestSteppedDeletion("u")
 	}
 	askReassignmentWithISROfOne := func(r *rig) {
@@ -87,89 +87,89 @@ func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
 	tests := []struct {
 		name       string
 		cause      func(*rig) // gives the controller work
-		holdAt     string
+		pauseAt     string
 		end        func(*rig) // ends the pause
 		wantLevel  model.Level
 		wantClaims []string
 	}{
 		{
 			name:  "abandoned election",
-			cause: askPreferred, holdAt: stateWrite, end: abandon,
+			cause: askPreferred, pauseAt: stateWrite, end: abandon,
 			wantLevel: model.Info, wantClaims: []string{saysAbandoned},
 		},
 		{
 			name:  "abandoned unclean election after a death",
-			cause: killLastInSync, holdAt: stateWrite, end: abandon,
+			cause: killLastInSync, pauseAt: stateWrite, end: abandon,
 			wantLevel: model.Info, wantClaims: []string{saysAbandoned, saysUncleanOff, saysLeftISR},
 		},
 		{
 			name:  "deletion abandoned before it begins",
-			cause: askSteppedDeletion, holdAt: "begin", end: abandon,
+			cause: askSteppedDeletion, pauseAt: "begin", end: abandon,
 			wantLevel: model.Info, wantClaims: []string{saysAbandoned},
 		},
 		{
 			name:  "deletion abandoned after offsets are erased",
-			cause: askSteppedDeletion, holdAt: startOfLogDeletion, end: abandon,
+			cause: askSteppedDeletion, pauseAt: startOfLogDeletion, end: abandon,
 			wantLevel: model.Warn, wantClaims: []string{saysAbandoned, saysNotRestored},
 		},
 		{
 			name:  "reassignment abandoned after the response",
-			cause: askReassignment, holdAt: "end", end: abandon,
+			cause: askReassignment, pauseAt: "end", end: abandon,
 			wantLevel: model.Warn, wantClaims: []string{saysAbandoned, saysClientGotSuccess},
 		},
 		{
 			name:  "outdated election",
-			cause: askPreferred, holdAt: stateWrite, end: killBroker2AndDrop,
+			cause: askPreferred, pauseAt: stateWrite, end: killBroker2AndDrop,
 			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost, saysLeftISR},
 		},
 		{
 			name:  "timer drops an unclean election",
-			cause: askUnclean, holdAt: stateWrite, end: endByTimer,
+			cause: askUnclean, pauseAt: stateWrite, end: endByTimer,
 			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost},
 		},
 		{
 			name:  "timer spares a client's request",
-			cause: askReassignmentThenDeletion, holdAt: "begin", end: endByTimer,
+			cause: askReassignmentThenDeletion, pauseAt: "begin", end: endByTimer,
 			wantLevel: model.Warn, wantClaims: []string{saysAbandoned, saysWhyAbandoned},
 		},
 		{
 			name:  "quitting discards a client's request",
-			cause: askReassignmentThenDeletion, holdAt: "begin", end: endByQuitting,
+			cause: askReassignmentThenDeletion, pauseAt: "begin", end: endByQuitting,
 			wantLevel: model.Warn, wantClaims: []string{saysAbandoned, saysWhyAbandoned, saysRequestLost},
 		},
 		{
 			name:  "quitting keeps a request in a znode",
-			cause: askPreferredByZnode, holdAt: stateWrite, end: endByQuitting,
+			cause: askPreferredByZnode, pauseAt: stateWrite, end: endByQuitting,
 			wantLevel: model.Warn, wantClaims: []string{saysDropped},
 		},
 		{
 			name:  "role lost",
-			cause: askReassignment, holdAt: "begin", end: loseRole,
+			cause: askReassignment, pauseAt: "begin", end: loseRole,
 			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost},
 		},
 		{
 			name:  "role lost after the leader restarts",
-			cause: askReassignment, holdAt: "begin", end: loseRoleAfterRestartOf(1),
+			cause: askReassignment, pauseAt: "begin", end: loseRoleAfterRestartOf(1),
 			wantLevel: model.Error, wantClaims: []string{saysDropped, saysRequestLost, saysRestartUndetected},
 		},
 		{
 			name:  "role lost after an empty broker restarts",
-			cause: askReassignment, holdAt: "begin", end: loseRoleAfterRestartOf(4),
+			cause: askReassignment, pauseAt: "begin", end: loseRoleAfterRestartOf(4),
 			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost},
 		},
 		{
 			name:  "role lost after the last in-sync replica restarts",
-			cause: askReassignmentWithISROfOne, holdAt: "begin", end: loseRoleAfterRestartOf(1),
+			cause: askReassignmentWithISROfOne, pauseAt: "begin", end: loseRoleAfterRestartOf(1),
 			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost},
 		},
 		{
 			name:  "role lost before a deletion is withdrawn",
-			cause: askSteppedDeletion, holdAt: startOfLogDeletion, end: loseRole,
+			cause: askSteppedDeletion, pauseAt: startOfLogDeletion, end: loseRole,
 			wantLevel: model.Error, wantClaims: []string{saysUnconfirmed, saysMayBeDeleted},
 		},
 		{
 			name:  "role lost before a deletion's ISR is restored",
-			cause: askSteppedDeletion, holdAt: startOfLogDeletion, end: loseRoleDuringDrop,
+			cause: askSteppedDeletion, pauseAt: startOfLogDeletion, end: loseRoleDuringDrop,
 			wantLevel: model.Error, wantClaims: []string{saysAbandoned, saysISRMayLackReplicas, saysNotRestored},
 		},
 	}
@@ -177,7 +177,7 @@ func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
 			tt.cause(r)
-			r.holdAt(tt.holdAt)
+			r.pauseAt(tt.pauseAt)
 
 			tt.end(r)
 
@@ -217,7 +217,7 @@ func TestOutcomeSaysOnlyWhatZooKeeperHasConfirmed(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			r := steppedDeletionAt(t, startOfLogDeletion)
 			r.Release(hold.Unattended)
-			r.holdAt(tt.roleLostAt)
+			r.pauseAt(tt.roleLostAt)
 
 			r.makeBroker2Controller()
 			r.run()
@@ -264,7 +264,7 @@ func TestOutcomeIgnoresISRsOfTopicThatClientDeletes(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", 4)
 	r.markForDeletion("t")
-	r.holdAt(startOfLogDeletion)
+	r.pauseAt(startOfLogDeletion)
 	r.requestSteppedDeletion("u")
 	r.Release(hold.ByResigning)
 

@@ -11,7 +11,7 @@ import (
 // A harmful change outdates the pending step, which a keypress must then not take. Otherwise it stays current.
 //
 // The test uses the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
 
 // Changes during the pause.
 
@@ -49,7 +49,7 @@ func askReassignmentWithUncleanRisk(r *rig) {
 
 func killBroker4ThenAskReassignment(r *rig) {
 	r.kill(4)
-	r.deliverInputs()
+	r.deliverAndPoll()
 	askReassignment(r)
 }
 
@@ -68,137 +68,137 @@ func TestStepIsOutdatedOnlyByHarmfulChange(t *testing.T) {
 	tests := []struct {
 		name     string
 		cause    func(*rig) // gives the controller work
-		holdAt   string
+		pauseAt   string
 		change   func(*rig) // happens during the pause
 		wantCost string     // part of the harm that the step would do; empty if it stays current
 	}{
 		// Requested elections. Broker 2 is their candidate, unless they are needless.
 		{
 			name:  "preferred election, candidate dies",
-			cause: askPreferred, holdAt: "begin", change: brokerDies(2),
+			cause: askPreferred, pauseAt: "begin", change: brokerDies(2),
 			wantCost: "without a working leader",
 		},
 		{
 			name:  "preferred election, follower dies",
-			cause: askPreferred, holdAt: "begin", change: brokerDies(3),
+			cause: askPreferred, pauseAt: "begin", change: brokerDies(3),
 		},
 		{
 			name:  "needless election, follower dies",
-			cause: askNeedlessElection, holdAt: "begin", change: brokerDies(2),
+			cause: askNeedlessElection, pauseAt: "begin", change: brokerDies(2),
 		},
 		{
 			name:  "preferred election is withdrawn",
-			cause: askPreferredByZnode, holdAt: stateWrite, change: znodeIsRemoved(model.PreferredReplicaElectionPath),
+			cause: askPreferredByZnode, pauseAt: stateWrite, change: znodeIsRemoved(model.PreferredReplicaElectionPath),
 			wantCost: "carry out the election",
 		},
 		{
 			name:  "preferred election is withdrawn too late",
-			cause: askPreferredByZnode, holdAt: "send", change: znodeIsRemoved(model.PreferredReplicaElectionPath),
+			cause: askPreferredByZnode, pauseAt: "send", change: znodeIsRemoved(model.PreferredReplicaElectionPath),
 		},
 		{
 			name:  "unclean election, in-sync replica returns",
-			cause: askUnclean, holdAt: "begin", change: brokerStarts(1),
+			cause: askUnclean, pauseAt: "begin", change: brokerStarts(1),
 			wantCost: "lose records",
 		},
 		{
 			name:  "unclean election, candidate dies",
-			cause: askUnclean, holdAt: stateWrite, change: brokerDies(2),
+			cause: askUnclean, pauseAt: stateWrite, change: brokerDies(2),
 			wantCost: "without a working leader",
 		},
 
 		// Reactions to brokers, ISRs and topics.
 		{
 			name:  "two elections, candidate of the first dies",
-			cause: killLeaderOfTwoTopics, holdAt: "elect u-0", change: brokerDies(2),
+			cause: killLeaderOfTwoTopics, pauseAt: "elect u-0", change: brokerDies(2),
 			wantCost: "without a working leader",
 		},
 		{
 			name:  "two elections without a candidate, replica dies",
-			cause: killLastInSyncOfTwoTopics, holdAt: "elect u-0", change: brokerDies(2),
+			cause: killLastInSyncOfTwoTopics, pauseAt: "elect u-0", change: brokerDies(2),
 		},
 		{
 			name:  "dead follower leaves the ISR, leader dies",
-			cause: brokerDies(3), holdAt: stateWrite, change: brokerDies(1),
+			cause: brokerDies(3), pauseAt: stateWrite, change: brokerDies(1),
 		},
 		{
 			name:  "live follower leaves the ISR, leader dies",
-			cause: dropBroker3FromISR, holdAt: stateWrite, change: brokerDies(1),
+			cause: dropBroker3FromISR, pauseAt: stateWrite, change: brokerDies(1),
 			wantCost: "without a working leader",
 		},
 		{
 			name:  "new partition, leader dies",
-			cause: addPartition, holdAt: createStateOfT1, change: brokerDies(4),
+			cause: addPartition, pauseAt: createStateOfT1, change: brokerDies(4),
 			wantCost: "without a working leader",
 		},
 		{
 			name:  "new partition, follower dies",
-			cause: addPartition, holdAt: createStateOfT1, change: brokerDies(2),
+			cause: addPartition, pauseAt: createStateOfT1, change: brokerDies(2),
 		},
 
 		// Reassignments. Broker 4 gets the new replica.
 		{
 			name:  "reassignment, new replica dies",
-			cause: askReassignment, holdAt: "begin", change: brokerDies(4),
+			cause: askReassignment, pauseAt: "begin", change: brokerDies(4),
 			wantCost: "to a broker that is down",
 		},
 		{
 			name:  "reassignment, old replica dies",
-			cause: askReassignment, holdAt: "begin", change: brokerDies(3),
+			cause: askReassignment, pauseAt: "begin", change: brokerDies(3),
 		},
 		{
 			name:  "written reassignment, old replica dies",
-			cause: askReassignment, holdAt: stateWrite, change: brokerDies(3),
+			cause: askReassignment, pauseAt: stateWrite, change: brokerDies(3),
 		},
 		{
 			name:  "reassignment, last in-sync replica dies",
-			cause: askReassignmentWithUncleanRisk, holdAt: "begin", change: brokerDies(1),
+			cause: askReassignmentWithUncleanRisk, pauseAt: "begin", change: brokerDies(1),
 			wantCost: "lose records",
 		},
 		{
 			name:  "reassignment is queued behind the death of its new replica",
-			cause: killBroker4ThenAskReassignment, holdAt: "begin", change: brokerDies(3),
+			cause: killBroker4ThenAskReassignment, pauseAt: "begin", change: brokerDies(3),
 		},
 		{
 			name:  "end of a reassignment, new replica restarts",
-			cause: completeReassignment, holdAt: newReplicaOnline, change: brokerRestarts(4),
+			cause: completeReassignment, pauseAt: newReplicaOnline, change: brokerRestarts(4),
 			wantCost: "remove the old replicas",
 		},
 		{
 			name:  "end of a reassignment that removes nothing, new replica restarts",
-			cause: completeAdditionOfReplica, holdAt: newReplicaOnline, change: brokerRestarts(4),
+			cause: completeAdditionOfReplica, pauseAt: newReplicaOnline, change: brokerRestarts(4),
 		},
 
 		// Deletions. At the "end" of the event, the brokers have been told to delete the logs.
 		{
 			name:  "deletion, replica dies",
-			cause: askDeletion, holdAt: stateWrite, change: brokerDies(3),
+			cause: askDeletion, pauseAt: stateWrite, change: brokerDies(3),
 			wantCost: "delete only some of the logs",
 		},
 		{
 			name:  "deletion, unrelated broker dies",
-			cause: askDeletion, holdAt: stateWrite, change: brokerDies(4),
+			cause: askDeletion, pauseAt: stateWrite, change: brokerDies(4),
 		},
 		{
 			name:  "deletion, replica restarts",
-			cause: askDeletion, holdAt: stateWrite, change: brokerRestarts(2),
+			cause: askDeletion, pauseAt: stateWrite, change: brokerRestarts(2),
 		},
 		{
 			name:  "logs are deleted, replica dies",
-			cause: askDeletion, holdAt: "end", change: brokerDies(3),
+			cause: askDeletion, pauseAt: "end", change: brokerDies(3),
 		},
 		{
 			name:  "logs are deleted, deletion is withdrawn",
-			cause: askDeletion, holdAt: "end", change: znodeIsRemoved(model.DeleteTopicPath("t")),
+			cause: askDeletion, pauseAt: "end", change: znodeIsRemoved(model.DeleteTopicPath("t")),
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
 			tt.cause(r)
-			r.holdAt(tt.holdAt)
+			r.pauseAt(tt.pauseAt)
 
 			tt.change(r)
-			r.deliverInputs()
+			r.deliverAndPoll()
 			r.Judge() // reviews only the next step, which must not hide the harm of later ones
 
 			cost := ""
@@ -208,7 +208,7 @@ func TestStepIsOutdatedOnlyByHarmfulChange(t *testing.T) {
 			wantPhrase(t, "Cost", cost, tt.wantCost)
 
 			r.Release(hold.ByKeypress)
-			r.deliverInputs()
+			r.deliverAndPoll()
 			wantEqual(t, "a keypress takes the step", r.Judge() == hold.Proceed, tt.wantCost == "")
 		})
 	}

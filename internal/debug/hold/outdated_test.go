@@ -12,14 +12,14 @@ import (
 // the reason that the Hold gives, and what happens when such a step is dropped.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
 
 // newPendingElectionRig returns a rig whose controller is about to replace the dead broker 1 with broker 2
 // as the leader of t-0.
 func newPendingElectionRig(t *testing.T) *rig {
 	r := newRig(t)
 	r.kill(1)
-	r.holdAt(stateWrite)
+	r.pauseAt(stateWrite)
 	return r
 }
 
@@ -29,7 +29,7 @@ func TestElectionStaysCurrentWhenOldLeaderReturns(t *testing.T) {
 	r.start(1)
 	r.wantCurrent()
 
-	r.endHold(hold.Unattended)
+	r.endPause(hold.Unattended)
 	r.wantLeaderAndISR(2, []int32{2, 3})
 	wantEqual(t, "outcome of a drop", r.outcome, nil)
 }
@@ -41,7 +41,7 @@ func TestElectionIsOutdatedWhenNewLeaderRestarts(t *testing.T) {
 	r.restart(2)
 	r.wantOutdated("broker 2 has restarted, and taking the step would give t-0 a different leader than the controller would choose")
 
-	r.endHold(hold.Unattended)
+	r.endPause(hold.Unattended)
 	r.wantLeaderAndISR(3, []int32{3})
 }
 
@@ -58,7 +58,7 @@ func TestStepIsOutdatedByChangeThatOnlyPollFinds(t *testing.T) {
 	r.start(5) // uses up the watch on the list of brokers
 
 	r.kill(2)
-	r.deliverInputs()
+	r.deliverAndPoll()
 	wantEqual(t, "Change", r.Outdated().Change, "broker 2 is down")
 
 	r.start(2)
@@ -69,7 +69,7 @@ func TestISRExpansionIsOutdatedWhenFollowerRestarts(t *testing.T) {
 	r := newRig(t)
 	r.shrinkISRToLeader()
 	r.proposeISR(1, 2)
-	r.holdAt(stateWrite)
+	r.pauseAt(stateWrite)
 
 	r.restart(2)
 
@@ -79,8 +79,8 @@ func TestISRExpansionIsOutdatedWhenFollowerRestarts(t *testing.T) {
 func TestEndOfReassignmentIsOutdatedWhenNewReplicaDies(t *testing.T) {
 	r := newRig(t)
 	completeReassignment(r)
-	r.holdAt("move replica t-0@4 NewReplica -> OnlineReplica")
-	r.holdAt(stateWrite)
+	r.pauseAt("move replica t-0@4 NewReplica -> OnlineReplica")
+	r.pauseAt(stateWrite)
 
 	r.kill(4)
 
@@ -96,7 +96,7 @@ func TestLastBrokerToDieStaysInISR(t *testing.T) {
 			r.held = true
 			r.kill(order...)
 
-			r.endHold(hold.Unattended)
+			r.endPause(hold.Unattended)
 
 			last := order[2]
 			r.wantLeaderAndISR(model.NoLeader, []int32{last})
@@ -111,7 +111,7 @@ func TestWriteIsJudgedByStateReadFromZooKeeper(t *testing.T) {
 	r.shrinkISRToLeader()
 	r.leaderWritesISR(1, 2)
 	r.kill(1)
-	r.holdAt(stateWrite)
+	r.pauseAt(stateWrite)
 
 	r.start(1)
 
@@ -123,7 +123,7 @@ func TestWriteIsJudgedByStateReadFromZooKeeper(t *testing.T) {
 func newPendingUncleanElectionRig(t *testing.T) *rig {
 	r := newRig(t)
 	killLastInSync(r)
-	r.holdAt(stateWrite)
+	r.pauseAt(stateWrite)
 	r.wantCurrent()
 	return r
 }
@@ -134,7 +134,7 @@ func TestUncleanElectionIsOutdatedOnceDisabled(t *testing.T) {
 	r.configure(model.UncleanSetting, "false")
 	r.wantOutdated("unclean election has been disabled, and taking the step would lose records from t-0")
 
-	r.endHold(hold.Unattended)
+	r.endPause(hold.Unattended)
 	r.wantLeaderAndISR(model.NoLeader, []int32{1})
 }
 
@@ -153,7 +153,7 @@ func TestDisablingUncleanElectionOutdatesOnlyThatTopicsUncleanElections(t *testi
 	r.createTopic("u", 1, 2)
 	r.put(model.TopicConfigPath("u"), model.EncodeConfig(map[string]string{model.UncleanSetting: "true"}))
 	killLastInSync(r)
-	r.holdAt("call set")
+	r.pauseAt("call set")
 
 	r.configure(model.UncleanSetting, "false") // for t only
 
@@ -165,23 +165,23 @@ func TestStepWaitsWhileZooKeeperIsUnreachable(t *testing.T) {
 
 	r.world.Fault = func(*model.Call) *model.Result { return &model.Result{Code: model.CodeConnectionLoss} }
 	r.Release(hold.ByKeypress)
-	r.deliverInputs()
+	r.deliverAndPoll()
 	wantEqual(t, "verdict without ZooKeeper", r.Judge(), hold.Wait)
 
 	r.world.Fault = nil
-	r.deliverInputs()
+	r.deliverAndPoll()
 	wantEqual(t, "verdict after ZooKeeper's return", r.Judge(), hold.Proceed)
 }
 
 func TestDeletionIsOutdatedOnceItsMarkerIsRemoved(t *testing.T) {
 	r := newRig(t)
 	r.markForDeletion("t")
-	r.holdAt(startOfLogDeletion)
+	r.pauseAt(startOfLogDeletion)
 
 	r.remove(model.DeleteTopicPath("t"))
 	r.wantOutdated("the request was withdrawn, and taking the step would delete t anyway")
 
-	r.endHold(hold.Unattended)
+	r.endPause(hold.Unattended)
 	r.wantLeaderAndISR(1, []int32{1, 2, 3})
 	r.wantOutcome("All records in t were kept", "Not restored")
 	wantEqual(t, "held request", r.Request(), nil)
@@ -190,10 +190,10 @@ func TestDeletionIsOutdatedOnceItsMarkerIsRemoved(t *testing.T) {
 func TestClientOfWithdrawnDeletionGetsError(t *testing.T) {
 	r := newRig(t)
 	request := r.sendDeleteTopics()
-	r.holdAt("move partition")
+	r.pauseAt("move partition")
 
 	r.remove(model.DeleteTopicPath("t"))
-	r.endHold(hold.Unattended)
+	r.endPause(hold.Unattended)
 
 	response, _ := r.lastResponse(request).(*model.DeleteTopicsResponse)
 	if response == nil {
@@ -207,7 +207,7 @@ func TestDeletionIsOutdatedByDeathInAnyPartition(t *testing.T) {
 	r.assign([]int32{1, 2, 3}, []int32{4}) // adds t-1 on broker 4
 	r.run()
 	r.markForDeletion("t")
-	r.holdAt(startOfLogDeletion)
+	r.pauseAt(startOfLogDeletion)
 
 	r.kill(4)
 	r.Release(hold.ByKeypress)
@@ -219,7 +219,7 @@ func TestRemovingReassignmentZnodeMattersUntilAssignmentIsWritten(t *testing.T) 
 	withdrawAt := func(t *testing.T, step string) *rig {
 		r := newRig(t)
 		r.reassignByZnode(4)
-		r.holdAt(step)
+		r.pauseAt(step)
 		r.remove(model.ReassignPartitionsPath)
 		return r
 	}
@@ -237,10 +237,10 @@ func TestRemovingReassignmentZnodeMattersUntilAssignmentIsWritten(t *testing.T) 
 func TestReassignmentDoesNotOverwriteNewPartitions(t *testing.T) {
 	r := newRig(t)
 	r.reassignTo(4)
-	r.holdAt("begin ApiPartitionReassignment")
+	r.pauseAt("begin ApiPartitionReassignment")
 
 	r.assign([]int32{1, 2, 3}, []int32{2}) // adds t-1
-	r.endHold(hold.Unattended)
+	r.endPause(hold.Unattended)
 
 	wantEqual(t, "partitions of t", r.engine.View().Topic("t").PartitionCount(), 2)
 	const want = "partitions were added to the topic, and taking the step would remove the new partitions from t"
@@ -258,7 +258,7 @@ func TestOutdatedStepCountsTopicsOrPartitions(t *testing.T) {
 	t.Run("partitions of an election", func(t *testing.T) {
 		r := newThreeTopicRig(t)
 		r.kill(1)
-		r.holdAt("call set")
+		r.pauseAt("call set")
 
 		r.kill(2)
 
@@ -268,7 +268,7 @@ func TestOutdatedStepCountsTopicsOrPartitions(t *testing.T) {
 	t.Run("topics of a deletion", func(t *testing.T) {
 		r := newThreeTopicRig(t)
 		r.markForDeletion("t", "u", "v")
-		r.holdAt(startOfLogDeletion)
+		r.pauseAt(startOfLogDeletion)
 
 		for _, topic := range []string{"t", "u", "v"} {
 			r.remove(model.DeleteTopicPath(topic))

@@ -12,7 +12,7 @@ import (
 // These tests check what it reports from those polls.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
 
 // Each change in this test is more urgent than those before it.
 func TestDescribeBrokerChangeNamesMostUrgent(t *testing.T) {
@@ -23,7 +23,7 @@ func TestDescribeBrokerChangeNamesMostUrgent(t *testing.T) {
 	r.held = true
 	wantDescription := func(phrase string) {
 		t.Helper()
-		r.deliverInputs()
+		r.deliverAndPoll()
 		wantPhrase(t, "DescribeBrokerChange", r.DescribeBrokerChange(), phrase)
 	}
 	wantDescription(generic)
@@ -53,7 +53,7 @@ func TestCorrectBrokersFollowsPolledRegistrations(t *testing.T) {
 
 	r.held = true
 	r.kill(unregistered)
-	r.deliverInputs()
+	r.deliverAndPoll()
 
 	tests := []struct{ state, wantIfRegistered, wantOtherwise model.BrokerState }{
 		{state: model.BrokerLive, wantIfRegistered: model.BrokerLive, wantOtherwise: model.BrokerDead},
@@ -72,7 +72,7 @@ func TestBrokersArePolledUntilDelayedChangeIsHandled(t *testing.T) {
 	r := newRig(t)
 	// polledBrokers returns nil unless the Hold is polling the brokers.
 	polledBrokers := func() []int32 {
-		r.deliverInputs()
+		r.deliverAndPoll()
 		return slices.Sorted(maps.Keys(r.RegisteredEpochs()))
 	}
 
@@ -83,7 +83,7 @@ func TestBrokersArePolledUntilDelayedChangeIsHandled(t *testing.T) {
 	wantEqual(t, "during the pause", polledBrokers(), []int32{1, 2, 3})
 
 	// The pause ends, but a second broker dies before the controller has caught up.
-	r.holdAt("end BrokerChange")
+	r.pauseAt("end BrokerChange")
 	r.held = false
 	r.kill(3)
 	wantEqual(t, "at the end of the first change", polledBrokers(), []int32{1, 2})
@@ -95,16 +95,16 @@ func TestBrokersArePolledUntilDelayedChangeIsHandled(t *testing.T) {
 	wantEqual(t, "after both changes", polledBrokers(), nil)
 
 	r.markForDeletion("t")
-	r.holdAt("move partition")
+	r.pauseAt("move partition")
 	wantEqual(t, "during a pause without a broker change", polledBrokers(), nil)
 }
 
 func TestBrokersAreNotPolledOnStandby(t *testing.T) {
 	r := newRig(t)
 	r.makeBroker2Controller()
-	r.holdAt("begin ControllerChange")
+	r.pauseAt("begin ControllerChange")
 	r.kill(3)
-	r.deliverInputs()
+	r.deliverAndPoll()
 
 	r.held = false
 	r.runTo("begin BrokerChange") // the controller has resigned by then

@@ -13,15 +13,15 @@ import (
 // While the controller is paused, the Hold polls ZooKeeper itself. These tests check when it does so, and
 // that a step waits (the verdict Wait) until a fresh poll has succeeded.
 //
-// The tests use the rig in rig_test.go, which starts with brokers 1 to 4. Its deliverInputs method runs any
-// poll that is due, and holdAt pauses the controller just before the named step.
+// The tests use the rig in rig_test.go, which starts with brokers 1 to 4. Its deliverAndPoll method runs any
+// poll that is due, and pauseAt pauses the controller just before the named step.
 
 // newPollingRig returns a paused rig whose Hold has just polled the brokers, because broker 4 has died.
 func newPollingRig(t *testing.T) *rig {
 	r := newRig(t)
 	r.held = true
 	r.kill(4)
-	r.deliverInputs()
+	r.deliverAndPoll()
 	return r
 }
 
@@ -70,7 +70,7 @@ func TestPollThatBeganBeforeChangeIsIgnored(t *testing.T) {
 	poll.Read(r.world.Perform)
 
 	r.kill(3)
-	r.deliverInputs()
+	r.deliverAndPoll()
 	r.FinishPoll(poll, r.now)
 
 	wantEqual(t, "verdict", r.Judge(), hold.Wait)
@@ -117,7 +117,7 @@ func TestPollSkipsChildrenWithoutRegistration(t *testing.T) {
 		return nil
 	}
 
-	r.deliverInputs()
+	r.deliverAndPoll()
 
 	wantEqual(t, "registered brokers", slices.Sorted(maps.Keys(r.RegisteredEpochs())), []int32{1, 2, 3})
 }
@@ -125,7 +125,7 @@ func TestPollSkipsChildrenWithoutRegistration(t *testing.T) {
 func TestPollIsAwaitedFromFirstSignOfDeath(t *testing.T) {
 	r := newRig(t)
 	askPreferred(r)
-	r.holdAt(stateWrite)
+	r.pauseAt(stateWrite)
 
 	r.inject(&model.WatchFired{Kind: model.NodeDeleted, Path: model.BrokerIDPath(2)})
 
@@ -135,7 +135,7 @@ func TestPollIsAwaitedFromFirstSignOfDeath(t *testing.T) {
 func TestPollIsRepeatedOnceControllerHasListedBrokers(t *testing.T) {
 	r := newPollingRig(t)
 	takeNextCall := func() {
-		r.holdAt("call")
+		r.pauseAt("call")
 		step := r.engine.At()
 		r.Take(step, r.perform(step))
 	}
@@ -151,7 +151,7 @@ func TestPollIsRepeatedOnceControllerHasListedBrokers(t *testing.T) {
 func TestPollIsStillAwaitedAfterUnrelatedEvent(t *testing.T) {
 	r := newRig(t)
 	askPreferred(r)
-	r.holdAt("end")
+	r.pauseAt("end")
 	r.inject(&model.WatchFired{Kind: model.NodeDeleted, Path: model.BrokerIDPath(2)})
 
 	end := r.engine.At()

@@ -9,12 +9,12 @@ import (
 
 // These tests check which request the Hold finds the controller working on, and when it forgets one.
 // They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
-// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
 
 func TestRequestIsFoundWhileItsPartitionIsBeingCreated(t *testing.T) {
 	r := newRig(t)
 	r.assign([]int32{1, 2, 3}, []int32{1}) // adds t-1
-	r.holdAt("move replica")
+	r.pauseAt("move replica")
 
 	r.send(reassignment(moveTo(t1, 3)))
 
@@ -31,7 +31,7 @@ func TestRequestToMoveBackIsNewRequest(t *testing.T) {
 	r.wantUnwritten("the reassignment of t-0")
 
 	// Abandoning it undoes only the second reassignment.
-	r.holdAt("reply")
+	r.pauseAt("reply")
 	r.abandon()
 	r.wantReplicas(3, 2)
 }
@@ -53,11 +53,11 @@ func TestRequestBehindOtherWorkIsFound(t *testing.T) {
 		r := newRig(t)
 		r.createTopic("u", 1)
 		r.proposeISR(1, 2)
-		r.holdAt("end AlterPartition") // has written a state, but elected nobody
+		r.pauseAt("end AlterPartition") // has written a state, but elected nobody
 		r.wantNoRequest()
 
 		askReassignment(r)
-		r.deliverInputs()
+		r.deliverAndPoll()
 		r.requestSteppedDeletion("u") // is queued after the reassignment
 		r.wantUnwritten("the reassignment of t-0")
 	})
@@ -65,7 +65,7 @@ func TestRequestBehindOtherWorkIsFound(t *testing.T) {
 	t.Run("behind the deletion of an unknown topic", func(t *testing.T) {
 		r := newRig(t)
 		r.markForDeletion("typo")
-		r.deliverInputs()
+		r.deliverAndPoll()
 
 		askReassignment(r)
 
@@ -86,7 +86,7 @@ func TestRequestZnodeMayBeRemovedIfReadingItFailed(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
 			askPreferredByZnode(r)
-			r.holdAt("call get " + model.PreferredReplicaElectionPath)
+			r.pauseAt("call get " + model.PreferredReplicaElectionPath)
 
 			r.remove(model.PreferredReplicaElectionPath)
 			r.Take(r.engine.At(), tt.readResult)
@@ -99,7 +99,7 @@ func TestRequestZnodeMayBeRemovedIfReadingItFailed(t *testing.T) {
 func TestRequestZnodeMayBeRemovedOnceItIsCarriedOut(t *testing.T) {
 	r := newRig(t)
 	r.reassignByZnode(2, 1, 3)
-	r.holdAt("call delete " + model.ReassignPartitionsPath)
+	r.pauseAt("call delete " + model.ReassignPartitionsPath)
 
 	r.remove(model.ReassignPartitionsPath)
 
@@ -109,12 +109,12 @@ func TestRequestZnodeMayBeRemovedOnceItIsCarriedOut(t *testing.T) {
 func TestWithdrawnRequestDoesNotOutdateLaterEvents(t *testing.T) {
 	r := newRig(t)
 	askPreferredByZnode(r)
-	r.holdAt(stateWrite)
+	r.pauseAt(stateWrite)
 	r.remove(model.PreferredReplicaElectionPath)
-	r.endHold(hold.Unattended)
+	r.endPause(hold.Unattended)
 
 	askReassignment(r)
-	r.holdAt("begin")
+	r.pauseAt("begin")
 
 	r.wantCurrent()
 }

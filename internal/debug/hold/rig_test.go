@@ -21,7 +21,7 @@ import (
 //
 //	r := newRig(t)
 //	r.kill(1)            // the controller will elect broker 2
-//	r.holdAt(stateWrite) // pause just before it writes the new leader
+//	r.pauseAt(stateWrite) // pause just before it writes the new leader
 //	r.kill(2)
 //	r.wantOutdated("broker 2 is down, and taking the step would leave t-0 without a working leader")
 //
@@ -103,10 +103,10 @@ func (r *rig) inject(in model.Input) {
 	r.engine.Accept(model.TimedInput{Of: in})
 }
 
-// deliverInputs lets the Hold and the engine learn what has happened, without taking a step of an event.
+// deliverAndPoll lets the Hold and the engine learn what has happened, without taking a step of an event.
 // It passes on the queued inputs, runs the admin requests that bypass the event queue, advances the
 // clock by a second, and polls ZooKeeper if a poll is due.
-func (r *rig) deliverInputs() {
+func (r *rig) deliverAndPoll() {
 	for {
 		for in, ok := r.world.Next(); ok; in, ok = r.world.Next() {
 			r.inject(in.Of)
@@ -137,7 +137,7 @@ func (r *rig) perform(step model.Step) model.Result {
 // It stops early if the controller is idle or the Hold forbids a step. It carries out any drop that is due.
 func (r *rig) runTo(prefix string) bool {
 	for {
-		r.deliverInputs()
+		r.deliverAndPoll()
 		step := r.engine.At()
 		if step == nil {
 			return false
@@ -163,8 +163,8 @@ func (r *rig) runTo(prefix string) bool {
 // run takes steps until the controller is idle or the Hold forbids a step.
 func (r *rig) run() { r.runTo("") }
 
-// holdAt pauses the controller and steps it until the text of its next step starts with prefix.
-func (r *rig) holdAt(prefix string) {
+// pauseAt pauses the controller and steps it until the text of its next step starts with prefix.
+func (r *rig) pauseAt(prefix string) {
 	r.t.Helper()
 	r.held = true
 	if !r.runTo(prefix) {
@@ -172,9 +172,9 @@ func (r *rig) holdAt(prefix string) {
 	}
 }
 
-// endHold ends the pause in the given way and lets the controller run.
-func (r *rig) endHold(by hold.Exit) {
-	r.deliverInputs()
+// endPause ends the pause in the given way and lets the controller run.
+func (r *rig) endPause(by hold.Exit) {
+	r.deliverAndPoll()
 	r.Release(by)
 	r.held = false
 	if by == hold.ByResigning {
@@ -195,7 +195,7 @@ func (r *rig) mustRequestDrop(command model.DropStep) {
 // abandon drops the pending step, withdraws the request that it belongs to, and lets the controller run.
 func (r *rig) abandon() {
 	r.t.Helper()
-	r.deliverInputs()
+	r.deliverAndPoll()
 	r.mustRequestDrop(model.DropStep{Abandon: true, Prevent: true})
 	r.held = false
 	r.run()

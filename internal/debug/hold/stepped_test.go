@@ -11,7 +11,7 @@ import (
 // erases nothing without a keypress. A deletion has two erasures: first committed offsets, then logs.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
 
 // The argument of NeedsKeypress says how the controller is running.
 const (
@@ -26,7 +26,7 @@ func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 			t.Run(name+" at "+step, func(t *testing.T) {
 				r := steppedDeletionAt(t, step)
 
-				r.endHold(exit)
+				r.endPause(exit)
 
 				r.wantLeaderAndISR(1, []int32{1, 2, 3})
 				r.wantOutcome("the deletion of t is abandoned because", "the logs stay")
@@ -41,7 +41,7 @@ func TestSteppedDeletionNeedsKeypressForEachErasure(t *testing.T) {
 	r.PermitErasure() // too early to count
 
 	for _, step := range []string{startOfOffsetDeletion, startOfLogDeletion} {
-		r.holdAt(step)
+		r.pauseAt(step)
 		wantEqual(t, "NeedsKeypress at "+step, r.NeedsKeypress(atFullSpeed), true)
 		wantEqual(t, "ErasesLogs at "+step, r.ErasesLogs(), step == startOfLogDeletion)
 
@@ -66,7 +66,7 @@ func TestSecondLogErasureInOneEventNeedsItsOwnKeypress(t *testing.T) {
 	r.runTo("begin BrokerChange")
 
 	for _, replica := range []string{"t-0@3", "u-0@4"} {
-		r.holdAt("move replica " + replica + " OfflineReplica -> ReplicaDeletionStarted")
+		r.pauseAt("move replica " + replica + " OfflineReplica -> ReplicaDeletionStarted")
 		wantEqual(t, "NeedsKeypress for "+replica, r.NeedsKeypress(stepByStep), true)
 		r.PermitErasure()
 	}
@@ -125,15 +125,15 @@ func TestClientsDeletionNeedsKeypressOnlyWhenStepping(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", 4)
 	r.markForDeletion("t")
-	r.holdAt(stateWrite)
+	r.pauseAt(stateWrite)
 	wantEqual(t, "between the erasures", r.NeedsKeypress(stepByStep), false)
 
 	r.requestSteppedDeletion("u") // must make no difference to t
-	r.holdAt(startOfLogDeletion)
+	r.pauseAt(startOfLogDeletion)
 	wantEqual(t, "at full speed", r.NeedsKeypress(atFullSpeed), false)
 	wantEqual(t, "step by step", r.NeedsKeypress(stepByStep), true)
 
-	r.holdAt("end")
+	r.pauseAt("end")
 	wantEqual(t, "after the erasures", r.NeedsKeypress(stepByStep), false)
 }
 
@@ -141,7 +141,7 @@ func TestReassignmentDeletesOldReplicaWithoutKeypress(t *testing.T) {
 	r := newRig(t)
 	completeReassignment(r)
 
-	r.holdAt("move replica t-0@2 OfflineReplica -> ReplicaDeletionStarted")
+	r.pauseAt("move replica t-0@2 OfflineReplica -> ReplicaDeletionStarted")
 
 	wantEqual(t, "NeedsKeypress", r.NeedsKeypress(stepByStep), false)
 }
@@ -151,8 +151,8 @@ func TestOneKeypressErasesAllLogs(t *testing.T) {
 	r := steppedDeletionAt(t, "move replica")
 	wantEqual(t, "NeedsKeypress to stop a replica", r.NeedsKeypress(stepByStep), false)
 
-	r.holdAt(startOfLogDeletion)
+	r.pauseAt(startOfLogDeletion)
 	r.PermitErasure()
-	r.holdAt("send")
+	r.pauseAt("send")
 	wantEqual(t, "NeedsKeypress after the first keypress", r.NeedsKeypress(stepByStep), false)
 }

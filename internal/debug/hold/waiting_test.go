@@ -10,7 +10,7 @@ import (
 // These tests check what the Hold knows about who is waiting for a paused controller: a client, the operator
 // or a partition leader. That decides how long the pause may last.
 //
-// The tests use the rig in rig_test.go. holdAt pauses the controller just before the named step.
+// The tests use the rig in rig_test.go. pauseAt pauses the controller just before the named step.
 
 func TestDelayedRequestIsNamed(t *testing.T) {
 	waits := model.Mutation{TimeoutMillis: 30_000}
@@ -32,7 +32,7 @@ func TestDelayedRequestIsNamed(t *testing.T) {
 		r := newRig(t)
 		r.send(tt.request)
 
-		r.holdAt("begin")
+		r.pauseAt("begin")
 
 		if got := r.DelayedRequest(); got != tt.want {
 			t.Errorf("%T: got %q, want %q", tt.request, got, tt.want)
@@ -45,7 +45,7 @@ func TestDelayedRequestIgnoresOperatorsRequests(t *testing.T) {
 	r.sendAsOperator(reassignment(moveTo(t0, 4)))
 	r.requestSteppedDeletion("t")
 
-	r.holdAt("begin")
+	r.pauseAt("begin")
 
 	wantEqual(t, "DelayedRequest", r.DelayedRequest(), "")
 }
@@ -54,7 +54,7 @@ func TestDelayedDeletionIsNamedDuringItsEvent(t *testing.T) {
 	r := newRig(t)
 	r.markForDeletion("t")
 
-	r.holdAt(stateWrite)
+	r.pauseAt(stateWrite)
 
 	wantPhrase(t, "DelayedRequest", r.DelayedRequest(), "to delete t")
 }
@@ -63,7 +63,7 @@ func TestDelayedReassignmentByZnodeIsNamedWithoutMirror(t *testing.T) {
 	r := newRig(t, withoutZnodes)
 	askReassignmentByZnode(r)
 
-	r.holdAt("call set")
+	r.pauseAt("call set")
 
 	wantPhrase(t, "DelayedRequest", r.DelayedRequest(), "to reassign t-0")
 }
@@ -71,13 +71,13 @@ func TestDelayedReassignmentByZnodeIsNamedWithoutMirror(t *testing.T) {
 func TestHoldIsForOperatorUntilControllerRunsFreely(t *testing.T) {
 	r := newRig(t)
 	r.sendAsOperator(reassignment(moveTo(t0, 4)))
-	r.holdAt("begin")
+	r.pauseAt("begin")
 
 	r.abandon()
 	wantEqual(t, "IsForOperator after abandoning", r.IsForOperator(), true)
 
 	r.reassignTo(4) // as a client
-	r.endHold(hold.ByKeypress)
+	r.endPause(hold.ByKeypress)
 	wantEqual(t, "IsForOperator after the pause", r.IsForOperator(), false)
 }
 
@@ -85,7 +85,7 @@ func TestHoldIsNotForOperatorIfOnlyClientHasAsked(t *testing.T) {
 	r := newRig(t)
 	askReassignment(r)
 
-	r.holdAt("begin")
+	r.pauseAt("begin")
 
 	wantEqual(t, "IsForOperator", r.IsForOperator(), false)
 }
@@ -106,7 +106,7 @@ func TestChangesLiveISRIgnoresTopicsBeingDeleted(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", 1)
 	r.markForDeletion("t")
-	r.holdAt(stateWrite)
+	r.pauseAt(stateWrite)
 	alterPartition := func(entry model.AlterPartitionEntry) model.Event {
 		request := &model.AlterPartition{Partitions: []model.AlterPartitionEntry{entry}}
 		return &model.AlterPartitionReceived{Request: request}
