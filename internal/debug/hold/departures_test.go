@@ -19,12 +19,15 @@ func TestDeparturesStayInOrderUntilHandled(t *testing.T) {
 	r.pauseAt("end BrokerChange")
 	r.restart(3)
 	r.kill(1, 3)
+	r.deliverAndPoll()
 	r.wantDeparted(4, 3, 1)
 
 	r.pauseAt("begin BrokerChange")
+	r.deliverAndPoll()
 	r.wantDeparted(3, 1)
 
 	r.endPause(hold.Unattended)
+	r.deliverAndPoll()
 	r.wantDeparted()
 }
 
@@ -37,6 +40,7 @@ func TestDepartureIsFoundWithoutWatch(t *testing.T) {
 	r.pauseAt("move replica")
 
 	r.restart(3)
+	r.deliverAndPoll()
 
 	r.wantDeparted(3)
 }
@@ -49,25 +53,28 @@ func TestDepartureThatOnlyControllerFindsIsKept(t *testing.T) {
 	r.kill(5)
 	r.runTo("begin BrokerChange")
 	r.runTo("send")
+	r.deliverAndPoll()
 
 	r.wantDeparted(5)
 }
 
 func TestDepartureOfUnknownBrokerIsIgnored(t *testing.T) {
 	r := newRig(t)
-	r.held = true
+	r.pause()
 
 	r.inject(&model.WatchFired{Kind: model.NodeDeleted, Path: model.BrokerIDPath(5)})
+	r.deliverAndPoll()
 
 	r.wantDeparted()
 }
 
 func TestRewrittenRegistrationIsNotDeparture(t *testing.T) {
 	r := newRig(t)
-	r.held = true
+	r.pause()
 
 	registration, _, _ := r.store.Get(model.BrokerIDPath(1))
 	r.put(model.BrokerIDPath(1), registration)
+	r.deliverAndPoll()
 
 	r.wantDeparted()
 }
@@ -78,18 +85,20 @@ func TestResignationIsNotDeparture(t *testing.T) {
 
 	r.makeBroker2Controller()
 	r.pauseAt("end ControllerChange")
+	r.deliverAndPoll()
 
 	r.wantDeparted()
 }
 
 func TestBrokerThatDepartsTwiceIsListedOnce(t *testing.T) {
 	r := newRig(t)
-	r.held = true
+	r.pause()
 	r.restart(3)
 	r.pauseAt("move replica t-0@3 OfflineReplica -> OnlineReplica")
 	wantEqual(t, "DeadBroker after its return", r.DeadBroker(), model.NoBroker)
 
 	r.kill(3)
+	r.deliverAndPoll()
 	r.wantDeparted(3)
 	wantEqual(t, "DeadBroker", r.DeadBroker(), 3)
 }
@@ -101,6 +110,7 @@ func TestDepartureOutlivesDroppedEvent(t *testing.T) {
 
 	r.mustRequestDrop(model.DropStep{Abandon: true})
 	r.runTo("begin NewTerm")
+	r.deliverAndPoll()
 
 	r.wantDeparted(1)
 }
@@ -132,7 +142,7 @@ func TestQuittingRemovesRestartedLeaderFromISR(t *testing.T) {
 // A controller that has lost its role can't change the ISR, so all that is left is to warn the operator.
 func TestLosingRoleWarnsOfRestartedBroker(t *testing.T) {
 	r := newRig(t)
-	r.held = true
+	r.pause()
 	r.restart(1)
 
 	r.put(model.ControllerPath, controllerZnodeOf(2))
@@ -146,7 +156,7 @@ func TestDeadBrokerIgnoresDeathBeforePause(t *testing.T) {
 	r := newRig(t)
 	r.kill(1)
 	r.deliverAndPoll()
-	r.held = true
+	r.pause()
 	wantEqual(t, "after a death before the pause", r.DeadBroker(), model.NoBroker)
 
 	r.pauseAt("end BrokerChange")
@@ -157,22 +167,22 @@ func TestDeadBrokerIgnoresDeathBeforePause(t *testing.T) {
 
 func TestDeadBrokerIgnoresDeathDuringEarlierPause(t *testing.T) {
 	r := newRig(t)
-	r.held = true
+	r.pause()
 	r.kill(3)
 	r.deliverAndPoll()
 	wantEqual(t, "during the pause", r.DeadBroker(), 3)
 
-	r.held = false
+	r.unpause()
 	wantEqual(t, "after the pause", r.DeadBroker(), model.NoBroker)
 
-	r.held = true
+	r.pause()
 	wantEqual(t, "during the next pause", r.DeadBroker(), model.NoBroker)
 }
 
 func TestDeadBrokerReportsFollowerButNotEmptyBroker(t *testing.T) {
 	const follower, emptyBroker = 3, 4
 	r := newRig(t)
-	r.held = true
+	r.pause()
 
 	r.kill(emptyBroker, follower)
 	r.deliverAndPoll()

@@ -25,20 +25,20 @@ func TestTimerDropsOnlyRequestsThatCanLoseRecords(t *testing.T) {
 	tests := []struct {
 		name       string
 		cause      func(*rig)
-		pauseAt     string
+		pauseAt    string
 		wantDrop   bool
 		wantLeader int32
 	}{
 		{name: "unclean, queued", cause: askUnclean, pauseAt: "begin", wantDrop: true, wantLeader: model.NoLeader},
 		{name: "unclean, chosen", cause: askUnclean, pauseAt: stateWrite, wantDrop: true, wantLeader: model.NoLeader},
 		{name: "unclean, written", cause: askUnclean, pauseAt: "send", wantLeader: 2},
-		{name: "preferred, queued", cause: askPreferred, pauseAt: "begin", wantLeader: 2},
-		{name: "preferred, chosen", cause: askPreferred, pauseAt: stateWrite, wantLeader: 2},
+		{name: "preferred, queued", cause: requestPreferredElection, pauseAt: "begin", wantLeader: 2},
+		{name: "preferred, chosen", cause: requestPreferredElection, pauseAt: stateWrite, wantLeader: 2},
 		{name: "unclean by config", cause: killLastInSync, pauseAt: stateWrite, wantLeader: 2},
 		{
 			name:       "unclean by config, with a request queued",
 			cause:      killLastInSyncThenAskPreferred,
-			pauseAt:     stateWrite,
+			pauseAt:    stateWrite,
 			wantLeader: 2,
 		},
 		{name: "reassignment", cause: askReassignment, pauseAt: "begin", wantLeader: 1},
@@ -103,19 +103,19 @@ func TestQuittingDropsOnlyHeldStep(t *testing.T) {
 	}
 
 	r := newRig(t)
-	r.held = true
+	r.pause()
 	wantEqual(t, "paused without work", verdictAfterQuitting(r), hold.Proceed)
 
-	r.held = false
+	r.unpause()
 	askReassignment(r)
 	wantEqual(t, "running with work", verdictAfterQuitting(r), hold.Proceed)
 
-	r.held = true
+	r.pause()
 	wantEqual(t, "paused with work", verdictAfterQuitting(r), hold.Wait)
 
 	lab := newRig(t, inLab)
 	askReassignment(lab)
-	lab.held = true
+	lab.pause()
 	wantEqual(t, "paused with work in the lab", verdictAfterQuitting(lab), hold.Proceed)
 }
 
@@ -150,11 +150,11 @@ func TestOutdatedStepStopsWhileOperatorIsPresent(t *testing.T) {
 
 func TestRequestDropNeedsReason(t *testing.T) {
 	unwrittenElection := func(r *rig) {
-		askPreferred(r)
+		requestPreferredElection(r)
 		r.pauseAt(stateWrite)
 	}
 	writtenElection := func(r *rig) {
-		askPreferred(r)
+		requestPreferredElection(r)
 		r.pauseAt("send")
 	}
 	steppedDeletion := func(r *rig) {
@@ -282,12 +282,12 @@ func TestDropWithdrawsDeletionOnce(t *testing.T) {
 func TestJudgeChecksOnlyWritesOnceAllWorkWasFoundSafe(t *testing.T) {
 	// An unrelated broker dies during the pause. The election is still safe, and goes ahead.
 	r := newRig(t)
-	askPreferred(r)
+	requestPreferredElection(r)
 	r.pauseAt("begin")
 	r.kill(4)
 	r.deliverAndPoll()
 	r.Release(hold.ByKeypress)
-	r.held = false
+	r.unpause()
 	r.runTo("elect")
 
 	r.kill(2) // the preferred replica

@@ -28,7 +28,7 @@ func TestElectionIsDescribedUntilItIsWritten(t *testing.T) {
 		wantRepeats           string
 		wantWithdrawal        model.Withdrawal
 	}{
-		{name: "preferred, by a client", cause: askPreferred, strategy: model.PreferredStrategy, wantInMemory: true},
+		{name: "preferred, by a client", cause: requestPreferredElection, strategy: model.PreferredStrategy, wantInMemory: true},
 		{
 			name: "preferred, by the operator",
 			cause: func(r *rig) {
@@ -131,7 +131,7 @@ func TestAbandoningStopsBalancerOnlyForPreferredElection(t *testing.T) {
 		cause       func(*rig)
 		wantStopped bool
 	}{
-		{name: "preferred", cause: askPreferred, wantStopped: true},
+		{name: "preferred", cause: requestPreferredElection, wantStopped: true},
 		{name: "unclean", cause: askUnclean},
 	}
 	for _, tt := range tests {

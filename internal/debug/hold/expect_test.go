@@ -10,8 +10,8 @@ import (
 	"kstate/model"
 )
 
-// This file has the checks that tests make on a rig (see rig_test.go). Those that examine the Hold first
-// deliver the pending inputs, so that it knows of the test's latest changes.
+// This file has the checks that tests make on a rig (see rig_test.go). Those that examine the held request
+// or whether a step is outdated first let the Hold learn of the test's latest changes.
 
 func wantEqual[T any](t *testing.T, what string, got, want T) {
 	t.Helper()
@@ -95,7 +95,6 @@ func (r *rig) wantCurrent() {
 
 func (r *rig) wantDeparted(brokers ...int32) {
 	r.t.Helper()
-	r.deliverAndPoll()
 	if got := r.DepartedBrokers(); !slices.Equal(got, brokers) {
 		r.t.Errorf("departed brokers: got %v, want %v", got, brokers)
 	}

@@ -38,7 +38,7 @@ func TestListingWaitsIfItMightOmitReassignment(t *testing.T) {
 		name    string
 		prepare func(*rig)
 	}{
-		{"no pause", func(r *rig) { r.held = false }},
+		{"no pause", func(r *rig) { r.unpause() }},
 		{"queued request", func(r *rig) { r.reassignTo(4) }},
 		{"request in progress", func(r *rig) {
 			r.reassignTo(4)
@@ -61,7 +61,7 @@ func TestListingWaitsIfItMightOmitReassignment(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
-			r.held = true
+			r.pause()
 
 			tt.prepare(r)
 			r.deliverAndPoll()
@@ -74,7 +74,7 @@ func TestListingWaitsIfItMightOmitReassignment(t *testing.T) {
 // A change of settings reports the same controller state as a failover, but loads no reassignments.
 func TestListingDoesNotWaitForSettingsChange(t *testing.T) {
 	r := newRig(t)
-	r.held = true
+	r.pause()
 
 	r.inject(&model.SettingsLearned{})
 

@@ -27,7 +27,7 @@ func TestReassignmentIsDescribedAtEachStage(t *testing.T) {
 	tests := []struct {
 		name         string
 		cause        func(*rig)
-		pauseAt       string
+		pauseAt      string
 		wantDone     string
 		wantInMemory bool // otherwise there is something to withdraw from ZooKeeper
 	}{
@@ -40,7 +40,7 @@ func TestReassignmentIsDescribedAtEachStage(t *testing.T) {
 		{
 			name:     "about to complete",
 			cause:    completeReassignment,
-			pauseAt:   "move replica t-0@2 OnlineReplica -> OfflineReplica",
+			pauseAt:  "move replica t-0@2 OnlineReplica -> OfflineReplica",
 			wantDone: written,
 		},
 	}

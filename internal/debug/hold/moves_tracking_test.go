@@ -27,14 +27,14 @@ func TestReassignmentIsNotOfferedOnceItIsOver(t *testing.T) {
 		{"completed at once", func(r *rig) { r.reassignTo(1, 2) }},
 		{"rejected for an unknown broker", func(r *rig) { r.reassignTo(7) }},
 		{"started without a pause", func(r *rig) {
-			r.held = false
+			r.unpause()
 			askReassignment(r)
 		}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
-			r.held = true
+			r.pause()
 
 			tt.cause(r)
 			r.run()
@@ -58,7 +58,7 @@ func TestRunningReassignmentIsNotOfferedDuringItsCancellation(t *testing.T) {
 func TestReassignmentOfAnotherPartitionIsNewRequest(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", 1)
-	r.held = true
+	r.pause()
 	askReassignment(r)
 	r.run()
 
@@ -79,7 +79,7 @@ func TestReassignmentStaysOfferedAfterRequestThatChangesNothing(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
-			r.held = true
+			r.pause()
 			askReassignment(r)
 			r.run()
 
@@ -93,7 +93,7 @@ func TestReassignmentStaysOfferedAfterRequestThatChangesNothing(t *testing.T) {
 
 func TestRetryOfCompletedReassignmentIsTooLate(t *testing.T) {
 	r := newRig(t)
-	r.held = true
+	r.pause()
 	r.reassignTo(1, 2)
 	r.run()
 
@@ -130,7 +130,7 @@ func TestReassignmentStaysOfferedAfterUnrelatedDrop(t *testing.T) {
 
 func TestReassignmentIsForgottenWithItsTopic(t *testing.T) {
 	r := newRig(t)
-	r.held = true
+	r.pause()
 	askReassignment(r)
 	r.run()
 

@@ -87,14 +87,14 @@ func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
 	tests := []struct {
 		name       string
 		cause      func(*rig) // gives the controller work
-		pauseAt     string
+		pauseAt    string
 		end        func(*rig) // ends the pause
 		wantLevel  model.Level
 		wantClaims []string
 	}{
 		{
 			name:  "abandoned election",
-			cause: askPreferred, pauseAt: stateWrite, end: abandon,
+			cause: requestPreferredElection, pauseAt: stateWrite, end: abandon,
 			wantLevel: model.Info, wantClaims: []string{saysAbandoned},
 		},
 		{
@@ -119,7 +119,7 @@ func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
 		},
 		{
 			name:  "outdated election",
-			cause: askPreferred, pauseAt: stateWrite, end: killBroker2AndDrop,
+			cause: requestPreferredElection, pauseAt: stateWrite, end: killBroker2AndDrop,
 			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost, saysLeftISR},
 		},
 		{

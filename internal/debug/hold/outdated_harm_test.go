@@ -68,19 +68,19 @@ func TestStepIsOutdatedOnlyByHarmfulChange(t *testing.T) {
 	tests := []struct {
 		name     string
 		cause    func(*rig) // gives the controller work
-		pauseAt   string
+		pauseAt  string
 		change   func(*rig) // happens during the pause
 		wantCost string     // part of the harm that the step would do; empty if it stays current
 	}{
 		// Requested elections. Broker 2 is their candidate, unless they are needless.
 		{
 			name:  "preferred election, candidate dies",
-			cause: askPreferred, pauseAt: "begin", change: brokerDies(2),
+			cause: requestPreferredElection, pauseAt: "begin", change: brokerDies(2),
 			wantCost: "without a working leader",
 		},
 		{
 			name:  "preferred election, follower dies",
-			cause: askPreferred, pauseAt: "begin", change: brokerDies(3),
+			cause: requestPreferredElection, pauseAt: "begin", change: brokerDies(3),
 		},
 		{
 			name:  "needless election, follower dies",

@@ -93,7 +93,7 @@ func TestLastBrokerToDieStaysInISR(t *testing.T) {
 	for _, order := range [][]int32{{1, 2, 3}, {3, 2, 1}, {1, 3, 2}} {
 		t.Run(fmt.Sprint(order), func(t *testing.T) {
 			r := newRig(t)
-			r.held = true
+			r.pause()
 			r.kill(order...)
 
 			r.endPause(hold.Unattended)

@@ -20,7 +20,7 @@ func TestDescribeBrokerChangeNamesMostUrgent(t *testing.T) {
 	r := newRig(t)
 	r.kill(1)
 	r.run()
-	r.held = true
+	r.pause()
 	wantDescription := func(phrase string) {
 		t.Helper()
 		r.deliverAndPoll()
@@ -51,7 +51,7 @@ func TestCorrectBrokersFollowsPolledRegistrations(t *testing.T) {
 	}
 	wantEqual(t, "before any poll", corrected(registered, model.BrokerLive), model.BrokerLive)
 
-	r.held = true
+	r.pause()
 	r.kill(unregistered)
 	r.deliverAndPoll()
 
@@ -79,12 +79,12 @@ func TestBrokersArePolledUntilDelayedChangeIsHandled(t *testing.T) {
 	r.kill(4)
 	wantEqual(t, "without a pause", polledBrokers(), nil)
 
-	r.held = true
+	r.pause()
 	wantEqual(t, "during the pause", polledBrokers(), []int32{1, 2, 3})
 
 	// The pause ends, but a second broker dies before the controller has caught up.
 	r.pauseAt("end BrokerChange")
-	r.held = false
+	r.unpause()
 	r.kill(3)
 	wantEqual(t, "at the end of the first change", polledBrokers(), []int32{1, 2})
 
@@ -106,7 +106,7 @@ func TestBrokersAreNotPolledOnStandby(t *testing.T) {
 	r.kill(3)
 	r.deliverAndPoll()
 
-	r.held = false
+	r.unpause()
 	r.runTo("begin BrokerChange") // the controller has resigned by then
 
 	wantEqual(t, "RegisteredEpochs", r.RegisteredEpochs(), nil)

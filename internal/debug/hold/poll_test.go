@@ -11,15 +11,13 @@ import (
 )
 
 // While the controller is paused, the Hold polls ZooKeeper itself. These tests check when it does so, and
-// that a step waits (the verdict Wait) until a fresh poll has succeeded.
-//
-// The tests use the rig in rig_test.go, which starts with brokers 1 to 4. Its deliverAndPoll method runs any
-// poll that is due, and pauseAt pauses the controller just before the named step.
+// that the controller's next step waits until a fresh poll has succeeded. The rig (see rig_test.go) is a Hold
+// with a controller and brokers 1 to 4.
 
 // newPollingRig returns a paused rig whose Hold has just polled the brokers, because broker 4 has died.
 func newPollingRig(t *testing.T) *rig {
 	r := newRig(t)
-	r.held = true
+	r.pause()
 	r.kill(4)
 	r.deliverAndPoll()
 	return r
@@ -28,52 +26,45 @@ func newPollingRig(t *testing.T) *rig {
 func TestPollsArePaced(t *testing.T) {
 	r := newPollingRig(t)
 	poll, wait := r.NextPoll(r.now)
-	if poll != nil || wait <= 0 {
-		t.Fatalf("right after a poll: got %+v and a wait of %v, want no poll and a positive wait", poll, wait)
+	wantEqual(t, "poll right after another", poll, nil)
+	if wait <= 0 {
+		t.Fatalf("got a wait of %v until the next poll, want a positive one", wait)
 	}
 
+	// After that wait, exactly one poll starts.
 	r.now = r.now.Add(wait)
-	poll, _ = r.NextPoll(r.now)
-	if poll == nil {
-		t.Fatalf("after waiting %v: got no poll, want one", wait)
-	}
-	second, _ := r.NextPoll(r.now)
-	wantEqual(t, "poll while another is running", second, nil)
+	poll = r.mustStartPoll(r.now)
+	r.wantNoPollDue(r.now)
 	poll.Read(r.world.Perform)
 	r.FinishPoll(poll, r.now)
 
-	r.held = false
-	poll, _ = r.NextPoll(r.now.Add(time.Hour))
-	wantEqual(t, "poll without a pause", poll, nil)
+	// A running controller needs no polls.
+	r.unpause()
+	r.wantNoPollDue(r.now.Add(time.Hour))
 
-	// A step that waits for a poll gets one at once.
+	// But a step that waits for a poll gets one at once.
 	r.Release(hold.ByKeypress)
-	poll, _ = r.NextPoll(r.now)
-	if poll == nil {
-		t.Error("after a keypress: got no poll, want one")
-	}
+	r.mustStartPoll(r.now)
 }
 
 func TestPollIsNotNeededWhileNothingIsWatched(t *testing.T) {
 	r := newRig(t)
-	r.held = true
+	r.pause()
 
-	poll, _ := r.NextPoll(r.now.Add(time.Hour))
-
-	wantEqual(t, "poll", poll, nil)
+	r.wantNoPollDue(r.now.Add(time.Hour))
 }
 
 func TestPollThatBeganBeforeChangeIsIgnored(t *testing.T) {
 	r := newPollingRig(t)
 	r.start(5)
-	poll, _ := r.NextPoll(r.now.Add(time.Second))
+	poll := r.mustStartPoll(r.now.Add(time.Second))
 	poll.Read(r.world.Perform)
 
 	r.kill(3)
 	r.deliverAndPoll()
 	r.FinishPoll(poll, r.now)
 
-	wantEqual(t, "verdict", r.Judge(), hold.Wait)
+	r.wantNextStepToWait()
 	wantEqual(t, "last known brokers", model.BrokerIDs(r.Registrations()), []int32{1, 2, 3})
 }
 
@@ -99,8 +90,10 @@ func TestFailedPollCountsNoBrokerAsDeparted(t *testing.T) {
 				return nil
 			}
 
-			r.wantDeparted(4) // polls first
-			wantEqual(t, "verdict", r.Judge(), hold.Wait)
+			r.deliverAndPoll()
+
+			r.wantDeparted(4) // it was dead before the failed poll
+			r.wantNextStepToWait()
 			wantEqual(t, "last known brokers", model.BrokerIDs(r.Registrations()), []int32{1, 2, 3})
 		})
 	}
@@ -124,38 +117,65 @@ func TestPollSkipsChildrenWithoutRegistration(t *testing.T) {
 
 func TestPollIsAwaitedFromFirstSignOfDeath(t *testing.T) {
 	r := newRig(t)
-	askPreferred(r)
+	requestPreferredElection(r)
 	r.pauseAt(stateWrite)
 
-	r.inject(&model.WatchFired{Kind: model.NodeDeleted, Path: model.BrokerIDPath(2)})
+	r.fireRegistrationWatch(2)
 
-	wantEqual(t, "verdict", r.Judge(), hold.Wait)
+	r.wantNextStepToWait()
 }
 
 func TestPollIsRepeatedOnceControllerHasListedBrokers(t *testing.T) {
 	r := newPollingRig(t)
-	takeNextCall := func() {
-		r.pauseAt("call")
-		step := r.engine.At()
-		r.Take(step, r.perform(step))
-	}
 
-	takeNextCall()
-	wantEqual(t, "verdict after listing the brokers", r.Judge(), hold.Wait)
+	r.pauseAt("call children /brokers/ids")
+	r.takeStep()
+	r.wantNextStepToWait()
 
-	takeNextCall()
-	wantEqual(t, "verdict after reading their registrations", r.Judge(), hold.Proceed)
+	// Reading the registrations calls for no further poll.
+	r.pauseAt("call get /brokers/ids/")
+	r.takeStep()
+	r.wantNextStepAllowed()
 }
 
 // The watch on a broker's registration can fire before the one that queues the BrokerChange event.
 func TestPollIsStillAwaitedAfterUnrelatedEvent(t *testing.T) {
 	r := newRig(t)
-	askPreferred(r)
+	requestPreferredElection(r)
 	r.pauseAt("end")
-	r.inject(&model.WatchFired{Kind: model.NodeDeleted, Path: model.BrokerIDPath(2)})
+	r.fireRegistrationWatch(2)
 
-	end := r.engine.At()
-	r.Take(end, r.perform(end))
+	r.takeStep() // ends the election event
 
-	wantEqual(t, "verdict", r.Judge(), hold.Wait)
+	r.wantNextStepToWait()
+}
+
+// fireRegistrationWatch reports that a broker's registration was deleted, but queues no BrokerChange event.
+func (r *rig) fireRegistrationWatch(broker int32) {
+	r.inject(&model.WatchFired{Kind: model.NodeDeleted, Path: model.BrokerIDPath(broker)})
+}
+
+func (r *rig) mustStartPoll(now time.Time) *hold.Poll {
+	r.t.Helper()
+	poll, wait := r.NextPoll(now)
+	if poll == nil {
+		r.t.Fatalf("got no poll and a wait of %v, want a poll", wait)
+	}
+	return poll
+}
+
+func (r *rig) wantNoPollDue(now time.Time) {
+	r.t.Helper()
+	poll, _ := r.NextPoll(now)
+	wantEqual(r.t, "due poll", poll, nil)
+}
+
+func (r *rig) wantNextStepToWait() {
+	r.t.Helper()
+	wantEqual(r.t, "verdict on the next step", r.Judge(), hold.Wait)
+}
+
+func (r *rig) wantNextStepAllowed() {
+	r.t.Helper()
+	wantEqual(r.t, "verdict on the next step", r.Judge(), hold.Proceed)
 }

@@ -23,7 +23,7 @@ func TestRequestIsFoundWhileItsPartitionIsBeingCreated(t *testing.T) {
 
 func TestRequestToMoveBackIsNewRequest(t *testing.T) {
 	r := newRig(t)
-	r.held = true
+	r.pause()
 	r.reassignTo(3, 2)
 	r.run()
 
@@ -38,7 +38,7 @@ func TestRequestToMoveBackIsNewRequest(t *testing.T) {
 
 func TestFinishedDeletionIsForgottenEvenIfTopicIsRecreated(t *testing.T) {
 	r := newRig(t)
-	r.held = true
+	r.pause()
 	r.markForDeletion("t")
 	r.run()
 

@@ -48,7 +48,7 @@ type rig struct {
 	world    *world.World    // performs the engine's steps and queues its inputs
 	sessions map[int32]int64 // each broker's ZooKeeper session
 
-	held          bool // the operator has paused the controller; tests may set it directly
+	paused        bool // by the operator
 	now           time.Time
 	lastRequestID uint64
 	outcome       *hold.Outcome // of the last drop, or nil if no drop has finished
@@ -70,7 +70,7 @@ func newRig(t *testing.T, options ...func(*engine.Config, *hold.Options)) *rig {
 	cfg.AutoRebalance = false
 	opt := hold.Options{
 		HasRealBrokers: true,
-		IsHeld:         func() bool { return r.held && !r.IsDropping() },
+		IsHeld:         func() bool { return r.paused && !r.IsDropping() },
 		Znodes:         func() model.Znodes { return new(r.store.Znodes()) },
 	}
 	for _, option := range options {
@@ -103,10 +103,19 @@ func (r *rig) inject(in model.Input) {
 	r.engine.Accept(model.TimedInput{Of: in})
 }
 
+// pause and unpause change only whether the controller counts as paused. They take no step.
+func (r *rig) pause()   { r.paused = true }
+func (r *rig) unpause() { r.paused = false }
+
 // deliverAndPoll lets the Hold and the engine learn what has happened, without taking a step of an event.
-// It passes on the queued inputs, runs the admin requests that bypass the event queue, advances the
-// clock by a second, and polls ZooKeeper if a poll is due.
 func (r *rig) deliverAndPoll() {
+	r.deliverInputs()
+	r.now = r.now.Add(time.Second)
+	r.pollIfDue()
+}
+
+// deliverInputs passes on the queued inputs, and runs the admin requests that bypass the event queue.
+func (r *rig) deliverInputs() {
 	for {
 		for in, ok := r.world.Next(); ok; in, ok = r.world.Next() {
 			r.inject(in.Of)
@@ -117,8 +126,9 @@ func (r *rig) deliverAndPoll() {
 		}
 		r.engine.SettleAside(asides[0].ID, r.perform(asides[0].Step))
 	}
+}
 
-	r.now = r.now.Add(time.Second)
+func (r *rig) pollIfDue() {
 	if poll, _ := r.NextPoll(r.now); poll != nil {
 		poll.Read(r.world.Perform)
 		r.FinishPoll(poll, r.now)
@@ -133,16 +143,33 @@ func (r *rig) perform(step model.Step) model.Result {
 	return r.world.Perform(step)
 }
 
-// runTo takes steps until the text of the next one starts with prefix, and reports whether it got there.
-// It stops early if the controller is idle or the Hold forbids a step. It carries out any drop that is due.
+// takeStep takes the pending step, whether or not the Hold allows it.
+func (r *rig) takeStep() {
+	step := r.engine.At()
+	if outcome := r.Take(step, r.perform(step)); outcome != nil {
+		r.outcome = outcome
+	}
+}
+
+// run takes steps until the controller is idle or the Hold forbids a step.
+func (r *rig) run() {
+	r.runUntil(func(model.Step) bool { return false })
+}
+
+// runTo is like run, but also stops before a step whose text starts with prefix. It reports whether it got there.
 func (r *rig) runTo(prefix string) bool {
+	return r.runUntil(func(step model.Step) bool { return strings.HasPrefix(step.String(), prefix) })
+}
+
+// runUntil implements run and runTo. It carries out any drop that falls due on the way.
+func (r *rig) runUntil(isTarget func(model.Step) bool) (reached bool) {
 	for {
 		r.deliverAndPoll()
 		step := r.engine.At()
 		if step == nil {
 			return false
 		}
-		if prefix != "" && strings.HasPrefix(step.String(), prefix) {
+		if isTarget(step) {
 			return true
 		}
 
@@ -150,23 +177,18 @@ func (r *rig) runTo(prefix string) bool {
 		switch {
 		case r.IsDropDue():
 			r.inject(&r.BeginDrop().Input)
-		case verdict != hold.Proceed:
-			return false
+		case verdict == hold.Proceed:
+			r.takeStep()
 		default:
-			if outcome := r.Take(step, r.perform(step)); outcome != nil {
-				r.outcome = outcome
-			}
+			return false
 		}
 	}
 }
 
-// run takes steps until the controller is idle or the Hold forbids a step.
-func (r *rig) run() { r.runTo("") }
-
 // pauseAt pauses the controller and steps it until the text of its next step starts with prefix.
 func (r *rig) pauseAt(prefix string) {
 	r.t.Helper()
-	r.held = true
+	r.pause()
 	if !r.runTo(prefix) {
 		r.t.Fatalf("the controller stopped at %v (outdated: %v), want it to reach %q", r.engine.At(), r.Outdated(), prefix)
 	}
@@ -176,7 +198,7 @@ func (r *rig) pauseAt(prefix string) {
 func (r *rig) endPause(by hold.Exit) {
 	r.deliverAndPoll()
 	r.Release(by)
-	r.held = false
+	r.unpause()
 	if by == hold.ByResigning {
 		r.inject(&r.BeginDrop().Input)
 		r.inject(&model.Stopping{})
@@ -197,6 +219,6 @@ func (r *rig) abandon() {
 	r.t.Helper()
 	r.deliverAndPoll()
 	r.mustRequestDrop(model.DropStep{Abandon: true, Prevent: true})
-	r.held = false
+	r.unpause()
 	r.run()
 }

@@ -219,7 +219,7 @@ func newOfflineUncleanRig(t *testing.T) *rig {
 
 // Work for the controller. Each of these functions leaves it with an event to handle.
 
-func askPreferred(r *rig) {
+func requestPreferredElection(r *rig) {
 	r.preferBroker2()
 	r.requestElection(model.PreferredElection, t0)
 }
