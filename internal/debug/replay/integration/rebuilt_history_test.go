@@ -1,0 +1,141 @@
+package integration_test
+
+import (
+	"fmt"
+	"reflect"
+	"testing"
+
+	"kstate/model"
+)
+
+// This file compares a history that a replay has rebuilt from a journal's records alone (got) with the one
+// that the engine reproduces from the same journal (want). journal_test.go uses it.
+
+func checkRebuiltHistory(t *testing.T, got, want model.HistoryView) {
+	if got.N != want.N {
+		t.Errorf("got %d records, want %d", got.N, want.N)
+	}
+	for n := range min(got.N, want.N) {
+		gotRecord, wantRecord := got.Record(n), want.Record(n)
+		if kindOfRecord(gotRecord) != kindOfRecord(wantRecord) {
+			t.Fatalf("record %d: got %+v, want %+v", n, gotRecord, wantRecord)
+		}
+
+		gotState, warning := got.Moment(n)
+		if warning != "" {
+			t.Fatalf("record %d: got the warning %q, want an exact state", n, warning)
+		}
+		wantState := wantRecord.Before
+		checkRebuiltQueue(t, n, gotState, wantState)
+
+		if _, endsEvent := gotRecord.Step.(*model.End); endsEvent {
+			where := fmt.Sprintf("record %d, %s", n, gotRecord.Step)
+			checkRebuiltLeaders(t, where, gotState, wantState)
+			checkSameLines(t, where, describeState(gotState), describeState(wantState))
+		}
+	}
+}
+
+type recordKind struct {
+	stepType, inputType reflect.Type
+	hasResult           bool
+}
+
+func kindOfRecord(r *model.Record) recordKind {
+	return recordKind{reflect.TypeOf(r.Step), reflect.TypeOf(r.Input), r.Result != nil}
+}
+
+// checkRebuiltQueue checks that the event queue, which may be incomplete, is no longer or older than the real one.
+func checkRebuiltQueue(t *testing.T, record int, got, want *model.Moment) {
+	if got.QueueLen == 0 || want == nil {
+		return
+	}
+	if got.QueueLen > want.QueueLen {
+		t.Fatalf("record %d: got the queue %v, want none longer than %v", record, got.Queue, want.Queue)
+	}
+	if got.Queue[0].EnqueuedAt < want.Queue[0].EnqueuedAt {
+		t.Fatalf("record %d: got the queue %v, want none older than %v", record, got.Queue, want.Queue)
+	}
+}
+
+// checkRebuiltLeaders checks that each leader and ISR is the controller's or ZooKeeper's. The records don't
+// tell the two apart, because a controller sometimes reads a partition's state without keeping it.
+func checkRebuiltLeaders(t *testing.T, where string, got, want *model.Moment) {
+	t.Helper()
+	for topic := range want.View.Entries() {
+		for n, partition := range topic.Partitions() {
+			tp := model.TP(topic.Name, n)
+			rebuilt, original := got.View.Leadership(tp), partition.Leadership
+			if rebuilt == nil || original == nil {
+				continue // describeState shows whether it is known
+			}
+
+			matchesController := fmt.Sprint(rebuilt.LeaderAndIsr) == fmt.Sprint(original.LeaderAndIsr)
+			if !matchesController && !hasVersionInZooKeeper(got, tp) {
+				t.Fatalf("%s: %s has %v, want %v", where, tp, rebuilt, original)
+			}
+		}
+	}
+}
+
+func hasVersionInZooKeeper(m *model.Moment, tp model.TopicPartition) bool {
+	if m.Znodes == nil {
+		return false
+	}
+	stored := m.Znodes.Znode(model.TopicPartitionStatePath(tp))
+	return m.View.Leadership(tp).PartitionEpoch == stored.Stat.Version
+}
+
+// describeState returns the parts of a state that don't depend on having an engine, as lines to compare.
+func describeState(m *model.Moment) (lines []string) {
+	addf := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
+	view := m.View
+
+	addf("controller %+v, epoch %d", m.Controller, view.Epoch)
+	addf("event %v, controller state %v", m.Event.Event, m.Event.Event.State())
+	addf("brokers %+v", m.Brokers)
+	addf("settings %v", m.Settings)
+	addf("%v topics, %v offline partitions", view.TopicCount, view.OfflinePartitionCount)
+	addf("partitions by state %v", view.PartitionCounts)
+	addf("existing replicas by state %v", view.ReplicaCounts[:model.NonExistentReplica])
+	addf("has znodes: %t", m.Znodes != nil)
+
+	for _, c := range m.Channels {
+		addf("channel to broker %v: depth %v, head %v since %v", c.Broker, c.Depth, c.Head, c.HeadSince)
+	}
+
+	for topic := range view.Entries() {
+		name := topic.Name
+		if topic.Known {
+			addf("topic %s: ID %v", name, topic.ID)
+			addf("deletion of %s: queued %v, started %v, ineligible because %v",
+				name, view.IsQueued(name), view.TopicsWithDeletionStarted.Has(name), view.IneligibleReason(name))
+		}
+		for n, partition := range topic.Partitions() {
+			tp := model.TP(name, n)
+			replicas := partition.Assignment.Replicas
+			addf("%v: state %v, replicas %v, leader known %t", tp, partition.State, replicas, partition.Leadership != nil)
+			for _, broker := range replicas {
+				state := view.ReplicaState(model.Replica{TopicPartition: tp, Broker: broker})
+				addf("%v on broker %d: state %v, log dir offline %v", tp, broker, state, view.OnOfflineDir(broker, tp))
+			}
+			if m.Znodes != nil {
+				addf("%v: state znode %+v", tp, m.Znodes.Znode(model.TopicPartitionStatePath(tp)))
+			}
+		}
+	}
+	return lines
+}
+
+// checkSameLines ends the test at the first difference.
+func checkSameLines(t *testing.T, where string, got, want []string) {
+	t.Helper()
+	for i := range min(len(got), len(want)) {
+		if got[i] != want[i] {
+			t.Fatalf("%s, line %d:\n got %s\nwant %s", where, i, got[i], want[i])
+		}
+	}
+	if len(got) != len(want) {
+		t.Fatalf("%s: got %d lines, want %d", where, len(got), len(want))
+	}
+}
