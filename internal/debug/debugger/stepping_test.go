@@ -1,7 +1,7 @@
 package debugger_test
 
 import (
-	"maps"
+	"slices"
 	"strings"
 	"testing"
 
@@ -13,9 +13,8 @@ import (
 // a step size, from whole events down to single I/O operations. See testSession in helpers_test.go.
 
 func TestPauseHoldsEventUntilContinue(t *testing.T) {
-	cluster := newFakeCluster(2)
-	session := startSession(t, cluster, cluster.sessionOptions())
-	session.waitUntilActive()
+	const existingTopics = 2 // of one partition each
+	cluster, session := startActiveController(t, existingTopics)
 
 	frame := session.pause()
 	if frame.StopReason == "" {
@@ -33,84 +32,112 @@ func TestPauseHoldsEventUntilContinue(t *testing.T) {
 	}
 
 	session.Do(model.Continue{})
-	frame = session.waitFor("three online partitions", func(f *model.Frame) bool {
-		return isIdle(f) && onlinePartitions(f) == 3
+	frame = session.waitFor("the new partition to be online", func(f *model.Frame) bool {
+		return isIdle(f) && onlinePartitions(f) == existingTopics+1
 	})
 	checkEqual(t, "run state after Continue", frame.Run, model.Running)
 	checkEqual(t, "stop reason after Continue", frame.StopReason, "")
 }
 
-// StepBy stops at every step of its grain or a coarser one, and nowhere else. The exception is
-// TransitionGrain, which stops only at transitions.
 func TestStepByStopsAtItsGrain(t *testing.T) {
 	t.Parallel()
-	for _, grain := range []model.Grain{model.EventGrain, model.BatchGrain, model.TransitionGrain, model.IOGrain} {
-		t.Run(grain.String(), func(t *testing.T) {
-			stops, last := stepThroughStartup(t, grain)
+	tests := []struct {
+		stepBy      model.Grain
+		wantStopsAt []model.Grain // every step of these grains, and no other
+	}{
+		{model.EventGrain, []model.Grain{model.EventGrain}},
+		{model.BatchGrain, []model.Grain{model.EventGrain, model.BatchGrain}},
+		{model.TransitionGrain, []model.Grain{model.TransitionGrain}},
+		{model.IOGrain, []model.Grain{
+			model.EventGrain, model.BatchGrain, model.TransitionGrain, model.NoteGrain, model.IOGrain,
+		}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.stepBy.String(), func(t *testing.T) {
+			pauses := stepThroughStartup(t, tt.stepBy)
 
-			for stopGrain, count := range stops {
-				if stopGrain > grain {
-					t.Errorf("got %d stops at the finer grain %s, want none", count, stopGrain)
+			// Leave out the initial pause, which no command caused, and the last, whose step is yet to be taken.
+			var got []model.Grain
+			for _, pause := range pauses[1 : len(pauses)-1] {
+				got = append(got, pause.At.Grain())
+			}
+			var want []model.Grain
+			stepsTaken := stepsInHistory[model.Step](&pauses[len(pauses)-1])
+			for _, step := range stepsTaken[1:] {
+				if slices.Contains(tt.wantStopsAt, step.Grain()) {
+					want = append(want, step.Grain())
 				}
 			}
-			if stops[grain] == 0 {
-				t.Errorf("got stops %v, want some at %s", stops, grain)
-			}
 
-			wantStops := map[model.Grain]int{}
-			for _, step := range stepsInHistory[model.Step](&last) {
-				if step.Grain() == grain || (step.Grain() < grain && grain != model.TransitionGrain) {
-					wantStops[step.Grain()]++
-				}
+			if !slices.Equal(got, want) {
+				t.Errorf("got stops at %v, want %v", got, want)
 			}
-			if !maps.Equal(stops, wantStops) {
-				t.Errorf("got stops %v, want %v", stops, wantStops)
-			}
-
-			// Only the steps by event are large enough to be sure to finish the startup.
-			if grain == model.EventGrain && !(isPaused(&last) && isActiveAndIdle(&last)) {
-				t.Errorf("got %s at %v after the last event, want a paused, idle controller", last.Run, last.At)
+			if !slices.Contains(got, tt.stepBy) {
+				t.Errorf("got stops at %v, want some at %s", got, tt.stepBy)
 			}
 		})
 	}
 }
 
-// stepThroughStartup steps a new controller by grain, up to 30 times. It returns the number of stops at
-// steps of each grain, and the last frame.
-func stepThroughStartup(t *testing.T, grain model.Grain) (map[model.Grain]int, model.Frame) {
+func TestStepByEventStaysPausedAfterLastEvent(t *testing.T) {
+	t.Parallel()
+	pauses := stepThroughStartup(t, model.EventGrain)
+
+	last := &pauses[len(pauses)-1]
+	checkEqual(t, "is paused", isPaused(last), true)
+	checkEqual(t, "is active and idle", isActiveAndIdle(last), true)
+}
+
+func TestStepByIOAdvancesOnePosition(t *testing.T) {
+	t.Parallel()
+	pauses := stepThroughStartup(t, model.IOGrain)
+
+	for i := 1; i < len(pauses); i++ {
+		checkEqual(t, "position after a step", pauses[i].Position, pauses[i-1].Position+1)
+	}
+}
+
+// stepThroughStartup steps a new controller until it is idle, but at most 30 times. It returns the frame of
+// each pause, starting with the one before the first step.
+func stepThroughStartup(t *testing.T, grain model.Grain) []model.Frame {
+	const maxSteps = 30
+	session, frame := startPausedAtFirstStep(t)
+
+	pauses := []model.Frame{frame}
+	for i := 0; i < maxSteps && frame.At != nil; i++ {
+		from := frame.Position
+		session.Do(model.StepBy{Grain: grain, Position: from})
+		frame = session.waitFor("the next pause", func(f *model.Frame) bool { return isPaused(f) && f.Position > from })
+		pauses = append(pauses, frame)
+	}
+	return pauses
+}
+
+func startPausedAtFirstStep(t *testing.T) (*testSession, model.Frame) {
+	t.Helper()
 	cluster := newFakeCluster(1)
 	options := cluster.sessionOptions()
 	options.Paused = true
 	session := startSession(t, cluster, options)
+
 	frame := session.waitFor("a pause at the first step", isPausedAtStep)
 	if _, ok := frame.At.(*model.Begin); !ok || frame.Position != 1 {
 		t.Fatalf("paused at %v, position %d; want the beginning of an event, position 1", frame.At, frame.Position)
 	}
+	return session, frame
+}
 
-	stops := map[model.Grain]int{}
-	for i := 0; i < 30 && frame.At != nil; i++ {
-		// The initial pause is at an event, where TransitionGrain would not have stopped.
-		if i > 0 || grain != model.TransitionGrain {
-			stops[frame.At.Grain()]++
-		}
-
-		from := frame.Position
-		session.Do(model.StepBy{Grain: grain, Position: from})
-		frame = session.waitFor("the next pause", func(f *model.Frame) bool { return isPaused(f) && f.Position > from })
-		if grain == model.IOGrain && frame.Position != from+1 {
-			t.Fatalf("a step by I/O went from position %d to %d, want %d", from, frame.Position, from+1)
-		}
-	}
-	return stops, frame
+func startActiveController(t *testing.T, topics int) (*fakeCluster, *testSession) {
+	t.Helper()
+	cluster := newFakeCluster(topics)
+	session := startSession(t, cluster, cluster.sessionOptions())
+	session.waitUntilActive()
+	return cluster, session
 }
 
 // A step command names the position that the operator saw, so that it can't take a step unseen.
 func TestStepFromWrongPositionIsRejected(t *testing.T) {
-	cluster := newFakeCluster(1)
-	options := cluster.sessionOptions()
-	options.Paused = true
-	session := startSession(t, cluster, options)
-	first := session.waitFor("a pause at the first step", isPausedAtStep)
+	session, first := startPausedAtFirstStep(t)
 
 	// Pressing the key twice on the same screen takes only one step.
 	session.Do(model.StepBy{Grain: model.IOGrain, Position: first.Position})
@@ -127,9 +154,7 @@ func TestStepFromWrongPositionIsRejected(t *testing.T) {
 }
 
 func TestRunUntil(t *testing.T) {
-	cluster := newFakeCluster(0)
-	session := startSession(t, cluster, cluster.sessionOptions())
-	session.waitUntilActive()
+	cluster, session := startActiveController(t, 0)
 
 	// The controller pauses before the first step that matches.
 	session.mustExecute(model.RunUntil{Step: "move partition b-0*OnlinePartition"})
@@ -147,6 +172,7 @@ func TestRunUntil(t *testing.T) {
 		t.Errorf("paused at %v, want a replica transition", frame.At)
 	}
 
+	// A search needs a pattern.
 	if err := session.tryExecute(model.RunUntil{}); err == nil {
 		t.Error("RunUntil without a pattern succeeded, want an error")
 	}
@@ -162,8 +188,7 @@ func TestRunUntil(t *testing.T) {
 // An event that arrives during an idle pause races with the operator's RunUntil. The search must find its
 // first step whichever of them came first.
 func TestRunUntilFindsStepThatArrivedDuringPause(t *testing.T) {
-	cluster := newFakeCluster(0)
-	session := startSession(t, cluster, cluster.sessionOptions())
+	cluster, session := startActiveController(t, 0)
 	session.waitFor("an empty event queue", func(f *model.Frame) bool {
 		return isActiveAndIdle(f) && len(f.Queue) == 0
 	})
