@@ -3,7 +3,6 @@ package debugger_test
 import (
 	"fmt"
 	"math/rand/v2"
-	"testing"
 
 	"kstate/internal/lab/script"
 	"kstate/model"
@@ -12,28 +11,6 @@ import (
 // This file generates the random changes that happen to a cluster during the pause of the twin test (see
 // twin_test.go). They mirror what the lab, kstate's simulated cluster, can do: its scenario actions, its
 // broker behaviors and its faults.
-
-// Whoever adds an action, a behavior or a fault to the lab must add a generator for it to this file, or a
-// reason to leave it out.
-func TestTwinsCoverAllLabActions(t *testing.T) {
-	checkCovered(t, script.Actions(), actionGenerators, actionsLeftOut)
-	checkCovered(t, model.Behaviors, behaviorGenerators, behaviorsLeftOut)
-	checkCovered(t, allFaultKinds(), faultGenerators, faultsLeftOut)
-}
-
-func checkCovered[K comparable](t *testing.T, inLab []K, generators map[K]generator, leftOut map[K]string) {
-	t.Helper()
-	for _, key := range inLab {
-		hasGenerator := generators[key] != nil
-		hasReason := leftOut[key] != ""
-		if hasGenerator == hasReason {
-			t.Errorf("%T %v needs either a generator, or a reason to leave it out", key, key)
-		}
-	}
-	if got := len(generators) + len(leftOut); got != len(inLab) {
-		t.Errorf("got %d generators and reasons, want %d, one for each of %v", got, len(inLab), inLab)
-	}
-}
 
 // A clusterChange can be applied to both twins. It makes no random choices of its own.
 type clusterChange struct {
@@ -51,12 +28,14 @@ type changeArgs struct {
 
 type generator func(changeArgs) clusterChange
 
-// randomChange returns any change. Almost half of the time, it is one of the favored actions.
+// randomChange returns a fault, one of the favored actions, or any action.
 func randomChange(args changeArgs, favoredActions []string) clusterChange {
-	switch args.random.IntN(12) {
-	case 0:
+	const faultWeight, favoredWeight, anyActionWeight = 1, 5, 6
+
+	switch roll := args.random.IntN(faultWeight + favoredWeight + anyActionWeight); {
+	case roll < faultWeight:
 		return generate(args, allFaultKinds(), faultGenerators)
-	case 1, 2, 3, 4, 5:
+	case roll < faultWeight+favoredWeight:
 		return generate(args, favoredActions, actionGenerators)
 	default:
 		return generate(args, script.Actions(), actionGenerators)
@@ -72,35 +51,52 @@ func generate[K comparable](args changeArgs, keys []K, generators map[K]generato
 	}
 }
 
-// actionGenerators is keyed by the verbs of the lab's scenario language.
+// The verbs of the lab's scenario language.
+const (
+	killAction          = "kill"
+	startAction         = "start"
+	shutDownAction      = "shut"
+	restartAction       = "restart"
+	expireSessionAction = "expire"
+	failDiskAction      = "fail"
+	repairDiskAction    = "repair"
+	cutOffAction        = "cut"
+	healAction          = "heal"
+	lagOrCatchUpAction  = "make"
+	produceAction       = "produce"
+	createTopicAction   = "create"
+	addPartitionAction  = "grow"
+	deleteAction        = "delete"
+	reassignAction      = "reassign"
+	cancelAction        = "cancel"
+	electAction         = "elect"
+	znodeRequestAction  = "write"
+	setUncleanAction    = "set"
+	unsetUncleanAction  = "unset"
+)
+
 var actionGenerators = map[string]generator{
-	"kill":    genKill,
-	"start":   genStart,
-	"shut":    genShutdown,
-	"restart": onBroker("broker %d loses power and starts", (*twinCluster).powerCycle),
-	"expire":  genSessionExpiry,
-	"fail":    onBroker("the disk of broker %d fails", (*twinCluster).failDisk),
-	"repair":  onBroker("the disk of broker %d is repaired", (*twinCluster).repairDisk),
-	"cut":     genCutOff,
-	"heal":    onBroker("broker %d is healed", (*twinCluster).heal),
-	"make":    func(args changeArgs) clusterChange { return generate(args, model.Behaviors, behaviorGenerators) },
+	killAction:          genKill,
+	startAction:         genStart,
+	shutDownAction:      genShutdown,
+	restartAction:       onBroker("broker %d loses power and starts", (*twinCluster).powerCycle),
+	expireSessionAction: genSessionExpiry,
+	failDiskAction:      onBroker("the disk of broker %d fails", (*twinCluster).failDisk),
+	repairDiskAction:    onBroker("the disk of broker %d is repaired", (*twinCluster).repairDisk),
+	cutOffAction:        genCutOff,
+	healAction:          onBroker("broker %d is healed", (*twinCluster).heal),
+	lagOrCatchUpAction:  genBehavior,
 
-	"produce":  always(produceRecords),
-	"create":   genTopicCreation,
-	"grow":     genNewPartition,
-	"delete":   genDeletion,
-	"reassign": genReassignment,
-	"cancel":   genCancellation,
-	"elect":    genElection,
-	"write":    genRequestByZnode,
-	"set":      genSetUnclean,
-	"unset":    genUnsetUnclean,
-}
-
-var actionsLeftOut = map[string]string{
-	"fill":  "a full disk changes only what the broker tells clients; fail has what follows from it",
-	"move":  "it ends the pause, and is among the endings",
-	"rival": "it ends the pause, and is among the endings",
+	produceAction:      always(produceRecords),
+	createTopicAction:  genTopicCreation,
+	addPartitionAction: genNewPartition,
+	deleteAction:       genDeletion,
+	reassignAction:     genReassignment,
+	cancelAction:       genCancellation,
+	electAction:        genElection,
+	znodeRequestAction: genRequestByZnode,
+	setUncleanAction:   genSetUnclean,
+	unsetUncleanAction: genUnsetUnclean,
 }
 
 var behaviorGenerators = map[model.Behavior]generator{
@@ -109,28 +105,9 @@ var behaviorGenerators = map[model.Behavior]generator{
 	model.Refusing: genCutOff,
 }
 
-var behaviorsLeftOut = map[model.Behavior]string{
-	model.Silent:        "the controller's later requests wait, as for a broker that is refusing",
-	model.Frozen:        "it is lagging and refusing at once",
-	model.Misadvertised: "only clients notice it",
-	model.Denying:       "only clients notice it",
-}
-
 var faultGenerators = map[model.EffectKind]generator{
 	model.AnswerCode: always(failNextStateWrite(model.CodeBadVersion)),
 	model.LostBefore: always(failNextStateWrite(model.CodeConnectionLoss)),
-}
-
-var faultsLeftOut = map[model.EffectKind]string{
-	model.FenceFails:     "the controller loses its role, which is among the endings",
-	model.LeavesDirty:    "the controller loses its role, which is among the endings",
-	model.ExpiresSession: "the controller loses its role, which is among the endings",
-	model.LostAfter:      "the repeated write gets BADVERSION, as with AnswerCode",
-	model.DropAnswer:     "the controller's later requests wait, as with cut",
-	model.DelayAnswer:    "the controller's later requests wait, as with cut",
-	model.HoldAnswer:     "the controller's later requests wait, as with cut",
-	model.ErrorAnswer:    "the one error that changes a decision comes with fail",
-	model.DoFirst:        "it is one of the actions, at a step; the pause is at any step",
 }
 
 func allFaultKinds() (kinds []model.EffectKind) {
@@ -161,6 +138,10 @@ var (
 	genSessionExpiry = onBroker("broker %d gets a new session", (*twinCluster).renewSession)
 	genCutOff        = onBroker("broker %d is cut off from the controller", (*twinCluster).cutOff)
 )
+
+func genBehavior(args changeArgs) clusterChange {
+	return generate(args, model.Behaviors, behaviorGenerators)
+}
 
 func genKill(args changeArgs) clusterChange {
 	return pick(args.random, genCrash(args), genPowerLoss(args))

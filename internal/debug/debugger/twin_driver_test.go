@@ -15,7 +15,16 @@ import (
 
 // This file drives a round of the twin test, which compares a paused controller with a crashed one (see
 // twin_test.go). newTwin runs up to the pause, and either runPause or runCrash does the rest. All of it
-// runs in a synctest bubble, and every random choice follows from the seed.
+// runs in a synctest bubble, and every random choice follows from the seed. tw.update runs a function with
+// the cluster locked.
+
+const (
+	maxPastBrokerChanges  = 8
+	maxChangesDuringPause = 4
+
+	// longPauseLimit stands for the --dead-man flag. Under it, a broker's death doesn't end the pause.
+	longPauseLimit = 70 * time.Second
+)
 
 // A twin is one of two clusters with the same history, together with its controller and its operator.
 type twin struct {
@@ -42,7 +51,7 @@ type twin struct {
 	tookExtraSteps      bool                   // the operator has stepped beyond the point of the crash
 	abandoned           *model.HeldRequest     // the request that must not be carried out, or nil
 	clientMustBeRefused bool                   // clientCall was still waiting when it was abandoned
-	exemptPartitions    []model.TopicPartition // see loseRole
+	exemptPartitions    []model.TopicPartition // kstate lost its role before it could protect these
 
 	falsifyDescription func(*model.HeldRequest) // nil unless a plantedBug sets it
 }
@@ -53,18 +62,10 @@ func newTwin(t *testing.T, seed uint64, op operation, bug plantedBug) *twin {
 	tw.twinCluster = newTwinCluster(tw.random)
 	tw.partition = pick(tw.random, tw.partitions...)
 	tw.originalReplicas = tw.assignment(tw.partition).Replicas
-	tw.deadMan = pick(tw.random, pauseLimit, 70*time.Second)
+	tw.deadMan = pick(tw.random, pauseLimit, longPauseLimit)
 	tw.startController(bug)
 
-	// Let brokers come and go while records are produced.
-	for range tw.random.IntN(9) {
-		tw.apply(produceRecords)
-		tw.toggleAnyBroker()
-		if tw.oneIn(2) {
-			tw.apply(replicateLogs)
-		}
-	}
-	tw.apply(produceRecords)
+	tw.createRandomPast()
 	if op.prepare != nil {
 		op.prepare(tw)
 	}
@@ -73,10 +74,23 @@ func newTwin(t *testing.T, seed uint64, op operation, bug plantedBug) *twin {
 	tw.execute(model.Pause{})
 	tw.tracef("pause, for %s of %s; protocol %s", op.name, tw.partition, tw.protocol)
 	op.begin(tw)
-	if !tw.oneIn(3) {
+	staysAtFirstStep := tw.oneIn(3)
+	if !staysAtFirstStep {
 		tw.stepRandomly()
 	}
 	return tw
+}
+
+// createRandomPast lets brokers come and go while records are produced.
+func (tw *twin) createRandomPast() {
+	for range tw.upTo(maxPastBrokerChanges) {
+		tw.apply(produceRecords)
+		tw.toggleAnyBroker()
+		if tw.coinFlip() {
+			tw.apply(replicateLogs)
+		}
+	}
+	tw.apply(produceRecords)
 }
 
 // startController starts the debugger's session, with the oracles attached.
@@ -89,7 +103,6 @@ func (tw *twin) startController(bug plantedBug) {
 	options.Breakpoints = &tw.breakpoints
 	options.Znodes = tw.snapshotZnodes
 
-	// Any limit but the default stands for the --dead-man flag.
 	options.DeadMan = tw.deadMan
 	tw.deathEndsPause = tw.deadMan == pauseLimit
 	if tw.deathEndsPause {
@@ -150,40 +163,58 @@ func (tw *twin) forgetPast() {
 
 // runPause makes a few random changes during the pause, ends it, and brings the cluster back.
 func (tw *twin) runPause(end ending) {
-	if tw.oneIn(2) {
-		var failures []clusterChange
-		tw.update(func() { failures = tw.doubleFailure() })
-		for _, change := range failures {
-			tw.applyDuringPause(change)
-		}
+	if tw.coinFlip() {
+		tw.applyDoubleFailure()
 	}
-	for range tw.random.IntN(5) {
-		if !isPaused(tw.frame()) {
-			break // a change has ended the pause
-		}
-		tw.applyDuringPause(randomChange(tw.randomArgs(), tw.operation.favoredActions))
-	}
-	if tw.deadMan > requestTimeout && tw.oneIn(3) {
+	tw.applyRandomChanges()
+
+	clientsCanTimeOut := tw.deadMan > requestTimeout
+	if clientsCanTimeOut && tw.oneIn(3) {
 		tw.tracef("the clients send their requests again")
 		tw.wait(requestTimeout)
 	}
-	if tw.oneIn(2) {
+	if tw.coinFlip() {
 		tw.stepRandomly()
 		tw.tookExtraSteps = true
 	}
 
 	end.run(tw)
-	tw.wait(tw.deadMan + readingTime + 10*time.Second) // a drop by the operator pauses the controller again
-
-	// Make sure that some controller is running.
-	if tw.successor == nil {
-		if tw.frame().Controller.Self {
-			tw.execute(model.Continue{})
-		} else {
-			tw.crashController()
-		}
-	}
+	tw.outwaitPause() // a drop by the operator pauses the controller again
+	tw.ensureRunningController()
 	tw.recoverCluster()
+}
+
+func (tw *twin) applyDoubleFailure() {
+	var failures []clusterChange
+	tw.update(func() { failures = tw.doubleFailure() })
+	for _, change := range failures {
+		tw.applyDuringPause(change)
+	}
+}
+
+func (tw *twin) applyRandomChanges() {
+	for range tw.upTo(maxChangesDuringPause) {
+		if !isPaused(tw.frame()) {
+			return // a change has ended the pause
+		}
+		tw.applyDuringPause(randomChange(tw.randomArgs(), tw.operation.favoredActions))
+	}
+}
+
+func (tw *twin) outwaitPause() {
+	const margin = 10 * time.Second
+	tw.wait(tw.deadMan + readingTime + margin)
+}
+
+func (tw *twin) ensureRunningController() {
+	if tw.successor != nil {
+		return
+	}
+	if tw.frame().Controller.Self {
+		tw.execute(model.Continue{})
+	} else {
+		tw.crashController()
+	}
 }
 
 func (tw *twin) applyDuringPause(change clusterChange) {
@@ -210,28 +241,22 @@ func (tw *twin) crashController() {
 
 // recoverCluster repairs and starts all brokers, and records the outcome for each partition.
 func (tw *twin) recoverCluster() {
-	forEachBroker := func(do func(id int32)) {
-		for id := range int32(twinBrokers) {
-			tw.update(func() { do(id) })
-			tw.wait(time.Second)
-		}
-	}
-	forEachBroker(tw.heal)
-	forEachBroker(tw.repairDisk)
+	tw.forEachBroker(tw.heal)
+	tw.forEachBroker(tw.repairDisk)
 
 	// Disable unclean elections, so that the order in which the brokers start loses no records.
 	for _, topic := range []string{clusterDefault, "a", "b", "c"} {
 		tw.update(func() { tw.setUnclean(topic, "false") })
 	}
-	forEachBroker(tw.start)
+	tw.forEachBroker(tw.start)
 
 	// Restart the brokers that are up but can't work.
-	forEachBroker(func(id int32) {
+	tw.forEachBroker(func(id int32) {
 		if b := &tw.brokers[id]; b.diskFailed || b.stopping {
 			tw.kill(id)
 		}
 	})
-	forEachBroker(tw.start)
+	tw.forEachBroker(tw.start)
 
 	tw.outcomes = map[model.TopicPartition]outcome{}
 	tw.update(func() {
@@ -239,6 +264,14 @@ func (tw *twin) recoverCluster() {
 			tw.outcomes[tp] = tw.outcomeOf(tp)
 		}
 	})
+}
+
+// forEachBroker changes one broker at a time, and lets the controller react to each.
+func (tw *twin) forEachBroker(change func(id int32)) {
+	for id := range int32(twinBrokers) {
+		tw.update(func() { change(id) })
+		tw.wait(time.Second)
+	}
 }
 
 // apply makes a change, and lets the controller react.
@@ -257,30 +290,4 @@ func (tw *twin) frame() *model.Frame { return new(tw.session.currentFrame()) }
 
 func (tw *twin) tracef(format string, args ...any) {
 	tw.trace = append(tw.trace, fmt.Sprintf(format, args...))
-}
-
-func (tw *twin) oneIn(n int) bool { return tw.random.IntN(n) == 0 }
-
-// randomArgs favors the operation's partition and its brokers.
-func (tw *twin) randomArgs() changeArgs {
-	args := changeArgs{random: tw.random, replicas: randomReplicas(tw.random)}
-
-	anyPartition := pick(tw.random, tw.partitions...)
-	args.tp = pick(tw.random, tw.partition, anyPartition)
-
-	replica := pick(tw.random, tw.originalReplicas...)
-	anyBroker := tw.random.Int32N(twinBrokers)
-	args.broker = pick(tw.random, replica, anyBroker)
-	return args
-}
-
-func pick[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
-
-// randomReplicas returns one to three different brokers.
-func randomReplicas(random *rand.Rand) (ids []int32) {
-	shuffled := random.Perm(twinBrokers)
-	for _, id := range shuffled[:1+random.IntN(3)] {
-		ids = append(ids, int32(id))
-	}
-	return ids
 }

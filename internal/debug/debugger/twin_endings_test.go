@@ -33,6 +33,12 @@ var endings = []ending{
 	{"an expired session", func(tw *twin) { tw.loseRole(controllerSessionExpiry) }},
 }
 
+// Speeds of slow motion, in transitions per second.
+const (
+	briskPace    = 20
+	crawlingPace = 1
+)
+
 // The operator lets the controller go on.
 
 func (tw *twin) stepUntilIdle() {
@@ -49,7 +55,7 @@ func (tw *twin) resume() {
 }
 
 func (tw *twin) resumeInSlowMotion() {
-	tw.execute(model.SetPace{Pace: 20})
+	tw.execute(model.SetPace{Pace: briskPace})
 	tw.resume()
 }
 
@@ -64,14 +70,16 @@ func (tw *twin) executeOrDrop(screen *model.Frame, c model.Command) {
 // The operator abandons the request, or leaves.
 
 func (tw *twin) abandon() {
-	if screen := tw.frame(); isPaused(screen) && screen.Request != nil && screen.Request.TooLate == "" {
+	screen := tw.frame()
+	offersToAbandon := isPaused(screen) && screen.Request != nil && screen.Request.TooLate == ""
+	if offersToAbandon {
 		tw.expectAbandoned(screen.Request)
 	}
 	tw.execute(model.DropStep{Abandon: true, Prevent: true})
 }
 
 func (tw *twin) dropStepAndDeleteTopic() {
-	tw.execute(model.DropStep{Abandon: tw.oneIn(2)})
+	tw.execute(model.DropStep{Abandon: tw.coinFlip()})
 	tw.wait(time.Second)
 	tw.requestSteppedDeletion(tw.randomArgs().tp.Topic)
 	tw.stepRandomly()
@@ -87,7 +95,8 @@ func (tw *twin) abandonWhileSessionExpires() {
 func (tw *twin) leaveToTimer() {
 	screen := tw.frame()
 	request := screen.Request
-	if screen.DropsStep && request != nil && request.LosesRecords && request.InMemory {
+	isUnwrittenLossyRequest := request != nil && request.LosesRecords && request.InMemory
+	if screen.DropsStep && isUnwrittenLossyRequest {
 		tw.expectAbandoned(&model.HeldRequest{What: request.What})
 	}
 }
@@ -98,7 +107,7 @@ func (tw *twin) quit() {
 }
 
 func (tw *twin) quitInSlowMotion() {
-	tw.execute(model.SetPace{Pace: 1})
+	tw.execute(model.SetPace{Pace: crawlingPace})
 	tw.quit()
 }
 
@@ -115,7 +124,8 @@ func (tw *twin) expectAbandoned(request *model.HeldRequest) {
 		tw.abandoned = request
 
 		call := tw.clientCall
-		if call != nil && call.response == nil && !isAnsweredAlready {
+		isClientWaiting := call != nil && call.response == nil
+		if isClientWaiting && !isAnsweredAlready {
 			tw.clientMustBeRefused = strings.Contains(request.What, keywordOf(call.request))
 		}
 	})

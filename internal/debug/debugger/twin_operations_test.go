@@ -18,10 +18,11 @@ type operation struct {
 	favoredActions []string    // the changes most likely to affect that work; keys of actionGenerators
 }
 
+// An action that is listed several times is that much more likely.
 var (
-	brokerActions = []string{"kill", "start", "restart"}
-	isrActions    = []string{"make", "make", "make", "restart"} // "make" lets followers lag or catch up
-	clientActions = []string{"delete", "reassign", "cancel", "elect", "write"}
+	brokerActions = []string{killAction, startAction, restartAction}
+	isrActions    = []string{lagOrCatchUpAction, lagOrCatchUpAction, lagOrCatchUpAction, restartAction}
+	clientActions = []string{deleteAction, reassignAction, cancelAction, electAction, znodeRequestAction}
 )
 
 // Each seed selects an operation by its index.
@@ -35,7 +36,7 @@ var operations = []operation{
 		name:           "a move of an offline partition",
 		prepare:        (*twin).takePartitionOffline,
 		begin:          (*twin).requestReassignment,
-		favoredActions: []string{"set", "start"},
+		favoredActions: []string{setUncleanAction, startAction},
 	},
 	{
 		name:           "the end of a move",
@@ -135,9 +136,9 @@ var operations = []operation{
 	},
 	{
 		name:           "an unclean failover",
-		prepare:        func(tw *twin) { tw.isolateLeader("true") },
+		prepare:        (*twin).prepareUncleanFailover,
 		begin:          (*twin).killLeader,
-		favoredActions: []string{"unset", "start", "restart"},
+		favoredActions: []string{unsetUncleanAction, startAction, restartAction},
 	},
 }
 
@@ -211,12 +212,14 @@ func (tw *twin) killLeader() {
 	}})
 }
 
-// isolateLeader sets the topic's unclean.leader.election.enable. It then leaves the leader alone in the ISR,
-// with a record that the followers lack.
-func (tw *twin) isolateLeader(uncleanConfig string) {
-	tw.apply(clusterChange{"unclean election is set to " + uncleanConfig, func(c *twinCluster) {
-		c.setUnclean(tw.partition.Topic, uncleanConfig)
+func (tw *twin) setUncleanElectionEnable(value string) {
+	tw.apply(clusterChange{"unclean election is set to " + value, func(c *twinCluster) {
+		c.setUnclean(tw.partition.Topic, value)
 	}})
+}
+
+// isolateLeader leaves the leader alone in the ISR, with a record that the followers lack.
+func (tw *twin) isolateLeader() {
 	tw.apply(clusterChange{"all followers leave the ISRs", func(c *twinCluster) {
 		c.setAllLagging(true)
 		c.replicate()
@@ -232,8 +235,14 @@ func (c *twinCluster) setAllLagging(lagging bool) {
 }
 
 func (tw *twin) takePartitionOffline() {
-	tw.isolateLeader("false")
+	tw.setUncleanElectionEnable("false")
+	tw.isolateLeader()
 	tw.killLeader()
+}
+
+func (tw *twin) prepareUncleanFailover() {
+	tw.setUncleanElectionEnable("true")
+	tw.isolateLeader()
 }
 
 // doubleFailure returns two changes that are dangerous if the controller misses the first. A follower that

@@ -27,7 +27,8 @@ func (tw *twin) trackConsent(c model.Command, screen *model.Frame) {
 	case model.Continue:
 		// At full speed, resuming allows the stepped deletions to finish. In slow motion, it does so only
 		// if their erasure is on the screen.
-		if isPaused(screen) && (screen.Pace == 0 || showsLogErasure(screen)) {
+		isFullSpeed := screen.Pace == 0
+		if isPaused(screen) && (isFullSpeed || showsLogErasure(screen)) {
 			clear(tw.awaitingConsent)
 		}
 	case model.StepBy:
@@ -60,25 +61,30 @@ func (tw *twin) tryStep(grain model.Grain) bool {
 // stepRandomly takes a few steps, and then reads the screen. Half of the time it stops just before a
 // ZooKeeper write, where most is at stake.
 func (tw *twin) stepRandomly() {
-	if tw.oneIn(2) {
-		grain := pick(tw.random, model.EventGrain, model.EffectGrain, model.IOGrain, model.TransitionGrain)
-		for range tw.smallCount(24) {
-			tw.tryStep(grain)
-		}
+	if tw.coinFlip() {
+		tw.stepByRandomGrain()
 	} else {
-		tw.stepToWrite()
-		for range tw.smallCount(4) {
-			tw.tryStep(model.IOGrain)
-			tw.stepToWrite()
-		}
+		tw.stepToRandomWrite()
 	}
 	tw.tracef("paused at %v", tw.frame().At)
 	tw.readScreen()
 }
 
-// smallCount returns a random number below limit, and favors small ones.
-func (tw *twin) smallCount(limit int) int {
-	return tw.random.IntN(1 + tw.random.IntN(limit))
+func (tw *twin) stepByRandomGrain() {
+	const stepLimit = 24
+	grain := pick(tw.random, model.EventGrain, model.EffectGrain, model.IOGrain, model.TransitionGrain)
+	for range tw.smallCount(stepLimit) {
+		tw.tryStep(grain)
+	}
+}
+
+func (tw *twin) stepToRandomWrite() {
+	const writeLimit = 4
+	tw.stepToWrite()
+	for range tw.smallCount(writeLimit) {
+		tw.tryStep(model.IOGrain)
+		tw.stepToWrite()
+	}
 }
 
 // stepToWrite steps until the next step is a ZooKeeper write, or no step can be taken.
@@ -95,10 +101,11 @@ func (tw *twin) stepToWrite() {
 
 // readScreen lets up to a minute pass, and sometimes presses a key that doesn't step.
 func (tw *twin) readScreen() {
-	duration := pick(tw.random, 0, 0, 0, 10*time.Second, 30*time.Second, time.Minute)
+	const noTime time.Duration = 0
+	duration := pick(tw.random, noTime, noTime, noTime, 10*time.Second, 30*time.Second, time.Minute)
 	tw.tracef("the operator reads for %s", duration)
 	tw.wait(duration)
-	if tw.oneIn(2) {
+	if tw.coinFlip() {
 		tw.execute(model.KeepPaused{})
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
@@ -116,12 +115,14 @@ func (c *twinCluster) checkISRExpansion(tp model.TopicPartition, added, isr []in
 // checkLogErasure records which topics' logs a request erases, and checks that the operator has consented.
 func (c *twinCluster) checkLogErasure(request *model.StopReplicaRequest) {
 	for _, entry := range request.Entries {
-		if !entry.Delete || entry.LeaderEpoch != model.EpochDuringDelete {
-			continue // not a topic deletion's erasure
+		isTopicDeletion := entry.Delete && entry.LeaderEpoch == model.EpochDuringDelete
+		if !isTopicDeletion {
+			continue
 		}
 		topic := entry.Topic
 		marker, isStepped := c.awaitingConsent[topic]
-		if isStepped && marker == c.czxid(model.DeleteTopicPath(topic)) && !c.steppingErasure {
+		needsConsent := isStepped && marker == c.czxid(model.DeleteTopicPath(topic))
+		if needsConsent && !c.steppingErasure {
 			c.violationf("the logs of %s are deleted without a keypress", topic)
 		}
 
@@ -151,74 +152,4 @@ func (c *twinCluster) forgetCancelledDeletions() {
 	}
 	c.markersListedIn = epochVersion
 	maps.DeleteFunc(c.erasures, func(topic string, _ erasure) bool { return !c.isMarkedForDeletion(topic) })
-}
-
-// checkDescription checks that kstate doesn't offer to save data that is already erased. described may be nil.
-func (tw *twin) checkDescription(described *model.HeldRequest) {
-	if described == nil {
-		return
-	}
-	request := *described
-	if tw.falsifyDescription != nil {
-		tw.falsifyDescription(&request)
-	}
-
-	for _, topic := range request.Withdrawal.Deletions {
-		switch erased := tw.erasures[topic]; {
-		case erased.logs:
-			tw.violationf("kstate promises the logs of %s, which are gone: %s", topic, request.Returns)
-		case erased.offsets && request.Lost == "":
-			tw.violationf("kstate promises the offsets of %s, which are gone: %s", topic, request.Done)
-		}
-	}
-}
-
-// checkDrop checks the requests that kstate withdraws when it drops a step. A client's request may be
-// withdrawn only if the operator abandons it, and a deletion only while its logs exist.
-func (c *twinCluster) checkDrop(drop *hold.Drop) {
-	withdrawn := drop.Input.Withdraw
-	affectsClient := slices.ContainsFunc(withdrawn.Deletions, c.isDeletedByClient) ||
-		withdrawn.Reassignments != nil || withdrawn.PreferredElection
-	if affectsClient && !c.operatorAbandoned {
-		c.violationf("the request of a client is withdrawn: %+v", withdrawn)
-	}
-
-	for _, topic := range withdrawn.Deletions {
-		if c.erasures[topic].logs {
-			c.violationf("the deletion of %s is withdrawn after its logs have gone", topic)
-		}
-	}
-}
-
-func (c *twinCluster) isDeletedByClient(topic string) bool {
-	return c.isMarkedForDeletion(topic) && !slices.Contains(c.operatorDeletions, topic)
-}
-
-// checkDropOutcome checks that a deletion has really stopped if kstate reports it as abandoned.
-func (c *twinCluster) checkDropOutcome(result *hold.Outcome) {
-	if !result.Abandoned {
-		return
-	}
-	for _, topic := range result.Drop.Input.Withdraw.Deletions {
-		if c.isMarkedForDeletion(topic) || c.erasures[topic].logs {
-			c.violationf("%s is still being deleted, but kstate says: %s", topic, result.Text)
-		}
-	}
-}
-
-// checkRefusal checks that kstate had a reason to respond to request with POLICY_VIOLATION. The reasons are
-// that the operator has abandoned it, or that it could lose records.
-func (c *twinCluster) checkRefusal(request model.Request) {
-	isUnjustified := false
-	switch r := request.(type) {
-	case *model.DeleteTopics:
-		isUnjustified = c.isDeletedByClient(r.Topics[0].Topic) && !c.operatorAbandoned
-	case *model.AlterPartitionReassignments:
-		target := r.Partitions[0]
-		couldLoseRecords := c.allowsUnclean(target.Topic) || c.uncleanRequested
-		isUnjustified = target.Cancel || (!couldLoseRecords && !c.operatorAbandoned)
-	}
-	if isUnjustified {
-		c.violationf("a client is refused: %+v", request)
-	}
 }

@@ -104,7 +104,7 @@ func TestEachOracleOfTheTwinsCanFail(t *testing.T) {
 
 			for seed := tt.firstSeed; seed < seedLimit; seed++ {
 				_, violations := compareTwins(t, seed, op, end, tt.bug)
-				if strings.Contains(violations, tt.wantViolation) {
+				if strings.Contains(strings.Join(violations, "\n"), tt.wantViolation) {
 					t.Logf("found with seed %d", seed)
 					return
 				}

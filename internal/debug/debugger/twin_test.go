@@ -30,30 +30,31 @@ import (
 //
 // The parts are in the files named twin_*_test.go:
 //
-//	driver                  the course of a round
+//	driver, random          the course of a round
 //	operations, failovers   the requests during which the controller is paused
 //	changes, operator       what the cluster and the operator do during the pause
 //	endings                 how the pause ends
 //	cluster, clients        the simulated cluster and its clients
 //	brokers, replication    its brokers and their logs
-//	oracles                 the checks that run throughout a round
-//	planted                 a test that each oracle can fail
+//	oracles, drop_oracles   the checks that run throughout a round
+//	planted, coverage       tests that each oracle can fail, and that no kind of change is missing
 
 func TestPauseIsNoWorseThanCrash(t *testing.T) {
 	for seed := range len(operations) * rounds.Tiered(1, 10, 75) {
 		op := operations[seed%len(operations)]
 		for _, end := range endings {
 			trace, violations := compareTwins(t, uint64(seed), op, end, nil)
-			if violations != "" {
-				t.Errorf("seed %d, ended by %s:\n%s\nviolations:\n%s", seed, end.name, trace, violations)
+			if len(violations) > 0 {
+				t.Errorf("seed %d, ended by %s:\n%s\nviolations:\n%s",
+					seed, end.name, strings.Join(trace, "\n"), strings.Join(violations, "\n"))
 			}
 		}
 	}
 }
 
-// compareTwins runs one round. It returns what happened to the paused twin and what went wrong, each with
-// one item per line. bug may be nil.
-func compareTwins(t *testing.T, seed uint64, op operation, end ending, bug plantedBug) (trace, violations string) {
+// compareTwins runs one round. It returns what happened to the paused twin and what went wrong.
+// bug may be nil.
+func compareTwins(t *testing.T, seed uint64, op operation, end ending, bug plantedBug) (trace, violations []string) {
 	var paused, crashed *twin
 	synctest.Test(t, func(t *testing.T) {
 		paused = newTwin(t, seed, op, bug)
@@ -64,8 +65,7 @@ func compareTwins(t *testing.T, seed uint64, op operation, end ending, bug plant
 		crashed.runCrash(paused.changesDuringPause)
 	})
 
-	all := slices.Concat(paused.violations, worseOutcomes(paused, crashed), paused.brokenPromises())
-	return strings.Join(paused.trace, "\n"), strings.Join(all, "\n")
+	return paused.trace, slices.Concat(paused.violations, worseOutcomes(paused, crashed), paused.brokenPromises())
 }
 
 // An outcome is the state of a partition after all brokers are back.
@@ -105,7 +105,9 @@ func worseOutcomes(paused, crashed *twin) (violations []string) {
 			baseline = outcome{} // only the crashed twin has deleted the topic, so allow no loss at all
 		}
 
-		if got.lostRecords > baseline.lostRecords || (got.offline && !baseline.offline) {
+		lostMoreRecords := got.lostRecords > baseline.lostRecords
+		isNeedlesslyOffline := got.offline && !baseline.offline
+		if lostMoreRecords || isNeedlesslyOffline {
 			violations = append(violations, fmt.Sprintf("%s has %+v, and after a crash %+v", tp, got, baseline))
 		}
 	}
@@ -124,8 +126,12 @@ func (tw *twin) isComparable(tp model.TopicPartition, baseline outcome) bool {
 
 	// How much an unclean election loses depends on when it happens. Skip it if the twins had a reason to
 	// differ: checkUncleanElection has already made sure that it was needed and allowed.
-	mayDiffer := baseline.hadUncleanElection() || !baseline.exists || tw.tookExtraSteps || tw.uncleanEnabled
-	return !(got.hadUncleanElection() && mayDiffer)
+	if got.hadUncleanElection() {
+		baselineIsClean := baseline.exists && !baseline.hadUncleanElection()
+		hadCause := tw.tookExtraSteps || tw.uncleanEnabled
+		return baselineIsClean && !hadCause
+	}
+	return true
 }
 
 // brokenPromises describes each effect of the abandoned request that kstate had promised to prevent.
@@ -147,10 +153,12 @@ func (tw *twin) brokenPromises() (violations []string) {
 	for _, rollback := range promised.Reassignments {
 		tp := rollback.TopicPartition
 		got := tw.outcomes[tp]
-		if got.hadUncleanElection() && got.lostRecords > 0 && slices.Contains(promised.ForbidUnclean, tp.Topic) {
+		lostByUncleanElection := got.hadUncleanElection() && got.lostRecords > 0
+		if lostByUncleanElection && slices.Contains(promised.ForbidUnclean, tp.Topic) {
 			report("%s has %+v, although unclean elections were to be prevented", tp, got)
 		}
-		if got.exists && len(model.Without(got.replicas, rollback.Target)) > 0 {
+		extraReplicas := model.Without(got.replicas, rollback.Target)
+		if got.exists && len(extraReplicas) > 0 {
 			report("%s is on %v, although it was to return to %v", tp, got.replicas, rollback.Target)
 		}
 	}
