@@ -17,7 +17,7 @@ import (
 // pauseAt pauses the controller just before the first step whose text starts with the given prefix.
 
 func TestTimerDropsOnlyRequestsThatCanLoseRecords(t *testing.T) {
-	killLastInSyncThenAskPreferred := func(r *rig) {
+	killLastInSyncThenRequestPreferred := func(r *rig) {
 		killLastInSync(r)
 		r.deliverAndPoll()
 		r.requestElection(model.PreferredElection, t0)
@@ -29,19 +29,46 @@ func TestTimerDropsOnlyRequestsThatCanLoseRecords(t *testing.T) {
 		wantDrop   bool
 		wantLeader int32
 	}{
-		{name: "unclean, queued", cause: askUnclean, pauseAt: "begin", wantDrop: true, wantLeader: model.NoLeader},
-		{name: "unclean, chosen", cause: askUnclean, pauseAt: stateWrite, wantDrop: true, wantLeader: model.NoLeader},
-		{name: "unclean, written", cause: askUnclean, pauseAt: "send", wantLeader: 2},
-		{name: "preferred, queued", cause: requestPreferredElection, pauseAt: "begin", wantLeader: 2},
-		{name: "preferred, chosen", cause: requestPreferredElection, pauseAt: stateWrite, wantLeader: 2},
-		{name: "unclean by config", cause: killLastInSync, pauseAt: stateWrite, wantLeader: 2},
 		{
-			name:       "unclean by config, with a request queued",
-			cause:      killLastInSyncThenAskPreferred,
-			pauseAt:    stateWrite,
+			name:  "requested unclean election is queued",
+			cause: requestUncleanElection, pauseAt: "begin",
+			wantDrop: true, wantLeader: model.NoLeader,
+		},
+		{
+			name:  "requested unclean election has chosen a leader",
+			cause: requestUncleanElection, pauseAt: stateWrite,
+			wantDrop: true, wantLeader: model.NoLeader,
+		},
+		{
+			name:  "requested unclean election is already written",
+			cause: requestUncleanElection, pauseAt: "send",
 			wantLeader: 2,
 		},
-		{name: "reassignment", cause: askReassignment, pauseAt: "begin", wantLeader: 1},
+		{
+			name:  "preferred election is queued",
+			cause: requestPreferredElection, pauseAt: "begin",
+			wantLeader: 2,
+		},
+		{
+			name:  "preferred election has chosen a leader",
+			cause: requestPreferredElection, pauseAt: stateWrite,
+			wantLeader: 2,
+		},
+		{
+			name:  "unclean election by config",
+			cause: killLastInSync, pauseAt: stateWrite,
+			wantLeader: 2,
+		},
+		{
+			name:  "unclean election by config, with a request queued",
+			cause: killLastInSyncThenRequestPreferred, pauseAt: stateWrite,
+			wantLeader: 2,
+		},
+		{
+			name:  "reassignment is queued",
+			cause: requestReassignment, pauseAt: "begin",
+			wantLeader: 1,
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -64,7 +91,7 @@ func TestTimerDropsChangeThatWillElectUncleanly(t *testing.T) {
 			r := newRig(t, func(_ *engine.Config, opt *hold.Options) {
 				opt.ElectsUncleanly = func() bool { return electsUncleanly }
 			})
-			askReassignment(r)
+			requestReassignment(r)
 			r.pauseAt("begin")
 
 			r.Release(hold.Unattended)
@@ -77,7 +104,7 @@ func TestTimerDropsChangeThatWillElectUncleanly(t *testing.T) {
 func TestKeypressTakesStepThatTimerWouldDrop(t *testing.T) {
 	t.Run("unclean election", func(t *testing.T) {
 		r := newRig(t)
-		askUnclean(r)
+		requestUncleanElection(r)
 		r.pauseAt(stateWrite)
 
 		r.endPause(hold.ByKeypress)
@@ -94,8 +121,8 @@ func TestKeypressTakesStepThatTimerWouldDrop(t *testing.T) {
 	})
 }
 
-// The verdict Wait means that a drop is due.
 func TestQuittingDropsOnlyHeldStep(t *testing.T) {
+	const noDrop, dropIsDue = hold.Proceed, hold.Wait
 	verdictAfterQuitting := func(r *rig) hold.Verdict {
 		r.deliverAndPoll()
 		r.Release(hold.ByResigning)
@@ -104,23 +131,23 @@ func TestQuittingDropsOnlyHeldStep(t *testing.T) {
 
 	r := newRig(t)
 	r.pause()
-	wantEqual(t, "paused without work", verdictAfterQuitting(r), hold.Proceed)
+	wantEqual(t, "paused without work", verdictAfterQuitting(r), noDrop)
 
 	r.unpause()
-	askReassignment(r)
-	wantEqual(t, "running with work", verdictAfterQuitting(r), hold.Proceed)
+	requestReassignment(r)
+	wantEqual(t, "running with work", verdictAfterQuitting(r), noDrop)
 
 	r.pause()
-	wantEqual(t, "paused with work", verdictAfterQuitting(r), hold.Wait)
+	wantEqual(t, "paused with work", verdictAfterQuitting(r), dropIsDue)
 
 	lab := newRig(t, inLab)
-	askReassignment(lab)
+	requestReassignment(lab)
 	lab.pause()
-	wantEqual(t, "paused with work in the lab", verdictAfterQuitting(lab), hold.Proceed)
+	wantEqual(t, "paused with work in the lab", verdictAfterQuitting(lab), noDrop)
 }
 
-// holdAtOutdatedElection pauses the controller before it makes broker 2 the leader, and kills that broker.
-func (r *rig) holdAtOutdatedElection() {
+// pauseAtOutdatedElection pauses the controller before it makes broker 2 the leader, and kills that broker.
+func (r *rig) pauseAtOutdatedElection() {
 	r.kill(1)
 	r.pauseAt(stateWrite)
 	r.kill(2)
@@ -130,7 +157,7 @@ func (r *rig) holdAtOutdatedElection() {
 func TestLabShowsOutdatedStepButTakesIt(t *testing.T) {
 	r := newRig(t, inLab)
 
-	r.holdAtOutdatedElection()
+	r.pauseAtOutdatedElection()
 
 	wantEqual(t, "the step is outdated", r.Outdated() != nil, true)
 	wantEqual(t, "verdict", r.Judge(), hold.Proceed)
@@ -140,7 +167,7 @@ func TestOutdatedStepStopsWhileOperatorIsPresent(t *testing.T) {
 	r := newRig(t)
 	r.endPause(hold.Unattended) // the operator's absence from an earlier pause must not count
 
-	r.holdAtOutdatedElection()
+	r.pauseAtOutdatedElection()
 	wantEqual(t, "verdict during the pause", r.Judge(), hold.Stop)
 
 	r.endPause(hold.ByKeypress)
@@ -199,13 +226,17 @@ func TestRequestDropNeedsReason(t *testing.T) {
 
 func TestDropOfSteppedDeletionDependsOnExit(t *testing.T) {
 	tests := []struct {
-		name          string
-		exit          hold.Exit
-		wantWhy       string
-		wantPause     bool // in the new epoch
-		wantRejection bool // of clients that wait for the deletion
+		name             string
+		exit             hold.Exit
+		operatorAbandons bool
+		wantWhy          string
+		wantPause        bool // in the new epoch
+		wantRejection    bool // of clients that wait for the deletion
 	}{
-		{name: "keypress", exit: hold.ByKeypress, wantWhy: "you asked", wantPause: true, wantRejection: true},
+		{
+			name: "keypress", exit: hold.ByKeypress, operatorAbandons: true,
+			wantWhy: "you asked", wantPause: true, wantRejection: true,
+		},
 		{name: "timer", exit: hold.Unattended, wantWhy: "ended automatically", wantRejection: true},
 		{name: "quitting", exit: hold.ByResigning, wantWhy: "is resigning", wantRejection: true},
 		// The next controller completes the deletion, so a rejection would be false.
@@ -215,7 +246,7 @@ func TestDropOfSteppedDeletionDependsOnExit(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			r := steppedDeletionAt(t, stateWrite)
 			r.Release(tt.exit)
-			if tt.exit == hold.ByKeypress {
+			if tt.operatorAbandons {
 				r.mustRequestDrop(model.DropStep{Abandon: true})
 			}
 

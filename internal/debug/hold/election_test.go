@@ -48,11 +48,11 @@ func TestElectionIsDescribedUntilItIsWritten(t *testing.T) {
 		},
 		{
 			name:           "preferred, by znode",
-			cause:          askPreferredByZnode,
+			cause:          requestPreferredElectionByZnode,
 			strategy:       model.PreferredStrategy,
 			wantWithdrawal: model.Withdrawal{PreferredElection: true},
 		},
-		{name: "unclean, by a client", cause: askUnclean, strategy: model.OfflineUncleanStrategy, wantInMemory: true},
+		{name: "unclean, by a client", cause: requestUncleanElection, strategy: model.OfflineUncleanStrategy, wantInMemory: true},
 		{
 			name:        "leader shuts down",
 			cause:       func(r *rig) { r.send(&model.ControlledShutdown{BrokerID: 1, BrokerEpoch: -1}) },
@@ -132,7 +132,7 @@ func TestAbandoningStopsBalancerOnlyForPreferredElection(t *testing.T) {
 		wantStopped bool
 	}{
 		{name: "preferred", cause: requestPreferredElection, wantStopped: true},
-		{name: "unclean", cause: askUnclean},
+		{name: "unclean", cause: requestUncleanElection},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

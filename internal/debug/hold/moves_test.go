@@ -22,7 +22,7 @@ func TestReassignmentIsDescribedAtEachStage(t *testing.T) {
 	replaceRunning := func(r *rig) {
 		r.reassignTo(1, 2, 3, 4)
 		r.run()
-		askReassignment(r)
+		requestReassignment(r)
 	}
 	tests := []struct {
 		name         string
@@ -31,11 +31,11 @@ func TestReassignmentIsDescribedAtEachStage(t *testing.T) {
 		wantDone     string
 		wantInMemory bool // otherwise there is something to withdraw from ZooKeeper
 	}{
-		{name: "queued", cause: askReassignment, pauseAt: "begin", wantDone: unwritten, wantInMemory: true},
-		{name: "written", cause: askReassignment, pauseAt: stateWrite, wantDone: written},
-		{name: "between its events", cause: askReassignment, pauseAt: "begin LeaderAndIsrResponse", wantDone: written},
-		{name: "by znode, queued", cause: askReassignmentByZnode, pauseAt: "begin", wantDone: unwritten},
-		{name: "by znode, written", cause: askReassignmentByZnode, pauseAt: stateWrite, wantDone: written},
+		{name: "queued", cause: requestReassignment, pauseAt: "begin", wantDone: unwritten, wantInMemory: true},
+		{name: "written", cause: requestReassignment, pauseAt: stateWrite, wantDone: written},
+		{name: "between its events", cause: requestReassignment, pauseAt: "begin LeaderAndIsrResponse", wantDone: written},
+		{name: "by znode, queued", cause: requestReassignmentByZnode, pauseAt: "begin", wantDone: unwritten},
+		{name: "by znode, written", cause: requestReassignmentByZnode, pauseAt: stateWrite, wantDone: written},
 		{name: "replacing another", cause: replaceRunning, pauseAt: "begin", wantDone: unwritten, wantInMemory: true},
 		{
 			name:     "about to complete",
@@ -123,7 +123,7 @@ func TestReassignmentOfSeveralPartitionsIsAbandonedAsFarAsPossible(t *testing.T)
 func TestReassignmentOfHealthyPartitionLeavesUncleanElectionOn(t *testing.T) {
 	r := newRig(t)
 	r.configure(model.UncleanSetting, "true")
-	askReassignment(r)
+	requestReassignment(r)
 
 	r.pauseAt("reply")
 
@@ -141,7 +141,7 @@ func TestReassignmentThatOnlyRemovesReplicasLeavesUncleanElectionOn(t *testing.T
 
 func TestReassignmentByZnodeCanBeAbandonedWithoutMirror(t *testing.T) {
 	r := newRig(t, withoutZnodes)
-	askReassignmentByZnode(r)
+	requestReassignmentByZnode(r)
 	r.pauseAt(stateWrite)
 
 	r.abandon()
@@ -165,7 +165,7 @@ func TestAdoptRecoversReassignmentInProgress(t *testing.T) {
 	wantEqual(t, "in another event", adoptedRequest(r.ViewAtEventStart()), nil)
 
 	r.run()
-	askReassignment(r)
+	requestReassignment(r)
 	r.pauseAt("call")
 	wantEqual(t, "before the write, without the earlier state", adoptedRequest(nil), r.heldRequest())
 

@@ -28,7 +28,7 @@ func TestReassignmentIsNotOfferedOnceItIsOver(t *testing.T) {
 		{"rejected for an unknown broker", func(r *rig) { r.reassignTo(7) }},
 		{"started without a pause", func(r *rig) {
 			r.unpause()
-			askReassignment(r)
+			requestReassignment(r)
 		}},
 	}
 	for _, tt := range tests {
@@ -46,7 +46,7 @@ func TestReassignmentIsNotOfferedOnceItIsOver(t *testing.T) {
 
 func TestRunningReassignmentIsNotOfferedDuringItsCancellation(t *testing.T) {
 	r := newRig(t)
-	askReassignment(r)
+	requestReassignment(r)
 	r.run()
 
 	r.send(reassignment(model.ReassignmentTarget{TopicPartition: t0, Cancel: true}))
@@ -59,7 +59,7 @@ func TestReassignmentOfAnotherPartitionIsNewRequest(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", 1)
 	r.pause()
-	askReassignment(r)
+	requestReassignment(r)
 	r.run()
 
 	r.send(reassignment(moveTo(u0, 4, 2)))
@@ -80,7 +80,7 @@ func TestReassignmentStaysOfferedAfterRequestThatChangesNothing(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
 			r.pause()
-			askReassignment(r)
+			requestReassignment(r)
 			r.run()
 
 			tt.ask(r)
@@ -118,7 +118,7 @@ func TestReassignmentAfterAbandonedOneStartsAfresh(t *testing.T) {
 func TestReassignmentStaysOfferedAfterUnrelatedDrop(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", 1)
-	askReassignment(r)
+	requestReassignment(r)
 	r.pauseAt("end")
 
 	r.requestSteppedDeletion("u")
@@ -131,7 +131,7 @@ func TestReassignmentStaysOfferedAfterUnrelatedDrop(t *testing.T) {
 func TestReassignmentIsForgottenWithItsTopic(t *testing.T) {
 	r := newRig(t)
 	r.pause()
-	askReassignment(r)
+	requestReassignment(r)
 	r.run()
 
 	r.makeBroker2Controller() // a controller that resigns forgets all topics
@@ -145,7 +145,7 @@ func TestAbandonedReassignmentIsNotOfferedAgain(t *testing.T) {
 	r := newRig(t)
 	r.kill(3)
 	r.run()
-	askReassignment(r)
+	requestReassignment(r)
 	r.pauseAt("reply")
 
 	r.abandon()
@@ -155,7 +155,7 @@ func TestAbandonedReassignmentIsNotOfferedAgain(t *testing.T) {
 
 func TestReassignmentIsOfferedAgainIfAbandoningFails(t *testing.T) {
 	r := newRig(t)
-	askReassignment(r)
+	requestReassignment(r)
 	r.pauseAt("reply")
 
 	// ZooKeeper refuses to restore the assignment.

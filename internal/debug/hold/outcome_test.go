@@ -73,16 +73,16 @@ func killBroker2AndDrop(r *rig) {
 
 func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
 	abandon := (*rig).abandon
-	askSteppedDeletion := func(r *rig) { r.requestSteppedDeletion("t") }
-	askReassignmentThenDeletion := func(r *rig) {
+	requestSteppedDeletion := func(r *rig) { r.requestSteppedDeletion("t") }
+	requestReassignmentThenDeletion := func(r *rig) {
 		r.createTopic("u", 1)
-		askReassignment(r)
+		requestReassignment(r)
 		r.deliverAndPoll()
 		r.requestSteppedDeletion("u")
 	}
-	askReassignmentWithISROfOne := func(r *rig) {
+	requestReassignmentWithISROfOne := func(r *rig) {
 		r.shrinkISRToLeader()
-		askReassignment(r)
+		requestReassignment(r)
 	}
 	tests := []struct {
 		name       string
@@ -104,17 +104,17 @@ func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
 		},
 		{
 			name:  "deletion abandoned before it begins",
-			cause: askSteppedDeletion, pauseAt: "begin", end: abandon,
+			cause: requestSteppedDeletion, pauseAt: "begin", end: abandon,
 			wantLevel: model.Info, wantClaims: []string{saysAbandoned},
 		},
 		{
 			name:  "deletion abandoned after offsets are erased",
-			cause: askSteppedDeletion, pauseAt: startOfLogDeletion, end: abandon,
+			cause: requestSteppedDeletion, pauseAt: startOfLogDeletion, end: abandon,
 			wantLevel: model.Warn, wantClaims: []string{saysAbandoned, saysNotRestored},
 		},
 		{
 			name:  "reassignment abandoned after the response",
-			cause: askReassignment, pauseAt: "end", end: abandon,
+			cause: requestReassignment, pauseAt: "end", end: abandon,
 			wantLevel: model.Warn, wantClaims: []string{saysAbandoned, saysClientGotSuccess},
 		},
 		{
@@ -124,52 +124,52 @@ func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
 		},
 		{
 			name:  "timer drops an unclean election",
-			cause: askUnclean, pauseAt: stateWrite, end: endByTimer,
+			cause: requestUncleanElection, pauseAt: stateWrite, end: endByTimer,
 			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost},
 		},
 		{
 			name:  "timer spares a client's request",
-			cause: askReassignmentThenDeletion, pauseAt: "begin", end: endByTimer,
+			cause: requestReassignmentThenDeletion, pauseAt: "begin", end: endByTimer,
 			wantLevel: model.Warn, wantClaims: []string{saysAbandoned, saysWhyAbandoned},
 		},
 		{
 			name:  "quitting discards a client's request",
-			cause: askReassignmentThenDeletion, pauseAt: "begin", end: endByQuitting,
+			cause: requestReassignmentThenDeletion, pauseAt: "begin", end: endByQuitting,
 			wantLevel: model.Warn, wantClaims: []string{saysAbandoned, saysWhyAbandoned, saysRequestLost},
 		},
 		{
 			name:  "quitting keeps a request in a znode",
-			cause: askPreferredByZnode, pauseAt: stateWrite, end: endByQuitting,
+			cause: requestPreferredElectionByZnode, pauseAt: stateWrite, end: endByQuitting,
 			wantLevel: model.Warn, wantClaims: []string{saysDropped},
 		},
 		{
 			name:  "role lost",
-			cause: askReassignment, pauseAt: "begin", end: loseRole,
+			cause: requestReassignment, pauseAt: "begin", end: loseRole,
 			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost},
 		},
 		{
 			name:  "role lost after the leader restarts",
-			cause: askReassignment, pauseAt: "begin", end: loseRoleAfterRestartOf(1),
+			cause: requestReassignment, pauseAt: "begin", end: loseRoleAfterRestartOf(1),
 			wantLevel: model.Error, wantClaims: []string{saysDropped, saysRequestLost, saysRestartUndetected},
 		},
 		{
 			name:  "role lost after an empty broker restarts",
-			cause: askReassignment, pauseAt: "begin", end: loseRoleAfterRestartOf(4),
+			cause: requestReassignment, pauseAt: "begin", end: loseRoleAfterRestartOf(4),
 			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost},
 		},
 		{
 			name:  "role lost after the last in-sync replica restarts",
-			cause: askReassignmentWithISROfOne, pauseAt: "begin", end: loseRoleAfterRestartOf(1),
+			cause: requestReassignmentWithISROfOne, pauseAt: "begin", end: loseRoleAfterRestartOf(1),
 			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost},
 		},
 		{
 			name:  "role lost before a deletion is withdrawn",
-			cause: askSteppedDeletion, pauseAt: startOfLogDeletion, end: loseRole,
+			cause: requestSteppedDeletion, pauseAt: startOfLogDeletion, end: loseRole,
 			wantLevel: model.Error, wantClaims: []string{saysUnconfirmed, saysMayBeDeleted},
 		},
 		{
 			name:  "role lost before a deletion's ISR is restored",
-			cause: askSteppedDeletion, pauseAt: startOfLogDeletion, end: loseRoleDuringDrop,
+			cause: requestSteppedDeletion, pauseAt: startOfLogDeletion, end: loseRoleDuringDrop,
 			wantLevel: model.Error, wantClaims: []string{saysAbandoned, saysISRMayLackReplicas, saysNotRestored},
 		},
 	}

@@ -22,8 +22,8 @@ func znodeIsRemoved(path string) func(*rig) { return func(r *rig) { r.remove(pat
 
 // Work for the controller, in addition to that in situations_test.go.
 
-func askNeedlessElection(r *rig) { r.requestElection(model.PreferredElection, t0) }
-func dropBroker3FromISR(r *rig)  { r.proposeISR(1, 2) }
+func requestNeedlessElection(r *rig) { r.requestElection(model.PreferredElection, t0) }
+func dropBroker3FromISR(r *rig)      { r.proposeISR(1, 2) }
 
 // addPartition adds t-1 on brokers 4 and 2.
 func addPartition(r *rig) { r.assign([]int32{1, 2, 3}, []int32{4, 2}) }
@@ -41,16 +41,16 @@ func killLastInSyncOfTwoTopics(r *rig) {
 	r.kill(1)
 }
 
-func askReassignmentWithUncleanRisk(r *rig) {
+func requestReassignmentWithUncleanRisk(r *rig) {
 	r.configure(model.UncleanSetting, "true")
 	r.shrinkISRToLeader()
-	askReassignment(r)
+	requestReassignment(r)
 }
 
-func killBroker4ThenAskReassignment(r *rig) {
+func killBroker4ThenRequestReassignment(r *rig) {
 	r.kill(4)
 	r.deliverAndPoll()
-	askReassignment(r)
+	requestReassignment(r)
 }
 
 // completeAdditionOfReplica is like completeReassignment, but keeps all the old replicas.
@@ -59,6 +59,17 @@ func completeAdditionOfReplica(r *rig) {
 	r.run()
 	r.proposeISR(1, 2, 3, 4)
 }
+
+// The harm that an outdated step would do, as a phrase in its Cost.
+const (
+	harmless           = "" // the step stays current
+	leavesNoLeader     = "without a working leader"
+	electsAnyway       = "carry out the election"
+	losesRecords       = "lose records"
+	movesToDeadBroker  = "to a broker that is down"
+	removesOldReplicas = "remove the old replicas"
+	deletesSomeLogs    = "delete only some of the logs"
+)
 
 func TestStepIsOutdatedOnlyByHarmfulChange(t *testing.T) {
 	const (
@@ -70,125 +81,139 @@ func TestStepIsOutdatedOnlyByHarmfulChange(t *testing.T) {
 		cause    func(*rig) // gives the controller work
 		pauseAt  string
 		change   func(*rig) // happens during the pause
-		wantCost string     // part of the harm that the step would do; empty if it stays current
+		wantHarm string     // what the step would do
 	}{
 		// Requested elections. Broker 2 is their candidate, unless they are needless.
 		{
 			name:  "preferred election, candidate dies",
 			cause: requestPreferredElection, pauseAt: "begin", change: brokerDies(2),
-			wantCost: "without a working leader",
+			wantHarm: leavesNoLeader,
 		},
 		{
 			name:  "preferred election, follower dies",
 			cause: requestPreferredElection, pauseAt: "begin", change: brokerDies(3),
+			wantHarm: harmless,
 		},
 		{
 			name:  "needless election, follower dies",
-			cause: askNeedlessElection, pauseAt: "begin", change: brokerDies(2),
+			cause: requestNeedlessElection, pauseAt: "begin", change: brokerDies(2),
+			wantHarm: harmless,
 		},
 		{
 			name:  "preferred election is withdrawn",
-			cause: askPreferredByZnode, pauseAt: stateWrite, change: znodeIsRemoved(model.PreferredReplicaElectionPath),
-			wantCost: "carry out the election",
+			cause: requestPreferredElectionByZnode, pauseAt: stateWrite, change: znodeIsRemoved(model.PreferredReplicaElectionPath),
+			wantHarm: electsAnyway,
 		},
 		{
 			name:  "preferred election is withdrawn too late",
-			cause: askPreferredByZnode, pauseAt: "send", change: znodeIsRemoved(model.PreferredReplicaElectionPath),
+			cause: requestPreferredElectionByZnode, pauseAt: "send", change: znodeIsRemoved(model.PreferredReplicaElectionPath),
+			wantHarm: harmless,
 		},
 		{
 			name:  "unclean election, in-sync replica returns",
-			cause: askUnclean, pauseAt: "begin", change: brokerStarts(1),
-			wantCost: "lose records",
+			cause: requestUncleanElection, pauseAt: "begin", change: brokerStarts(1),
+			wantHarm: losesRecords,
 		},
 		{
 			name:  "unclean election, candidate dies",
-			cause: askUnclean, pauseAt: stateWrite, change: brokerDies(2),
-			wantCost: "without a working leader",
+			cause: requestUncleanElection, pauseAt: stateWrite, change: brokerDies(2),
+			wantHarm: leavesNoLeader,
 		},
 
 		// Reactions to brokers, ISRs and topics.
 		{
 			name:  "two elections, candidate of the first dies",
 			cause: killLeaderOfTwoTopics, pauseAt: "elect u-0", change: brokerDies(2),
-			wantCost: "without a working leader",
+			wantHarm: leavesNoLeader,
 		},
 		{
 			name:  "two elections without a candidate, replica dies",
 			cause: killLastInSyncOfTwoTopics, pauseAt: "elect u-0", change: brokerDies(2),
+			wantHarm: harmless,
 		},
 		{
 			name:  "dead follower leaves the ISR, leader dies",
 			cause: brokerDies(3), pauseAt: stateWrite, change: brokerDies(1),
+			wantHarm: harmless,
 		},
 		{
 			name:  "live follower leaves the ISR, leader dies",
 			cause: dropBroker3FromISR, pauseAt: stateWrite, change: brokerDies(1),
-			wantCost: "without a working leader",
+			wantHarm: leavesNoLeader,
 		},
 		{
 			name:  "new partition, leader dies",
 			cause: addPartition, pauseAt: createStateOfT1, change: brokerDies(4),
-			wantCost: "without a working leader",
+			wantHarm: leavesNoLeader,
 		},
 		{
 			name:  "new partition, follower dies",
 			cause: addPartition, pauseAt: createStateOfT1, change: brokerDies(2),
+			wantHarm: harmless,
 		},
 
 		// Reassignments. Broker 4 gets the new replica.
 		{
 			name:  "reassignment, new replica dies",
-			cause: askReassignment, pauseAt: "begin", change: brokerDies(4),
-			wantCost: "to a broker that is down",
+			cause: requestReassignment, pauseAt: "begin", change: brokerDies(4),
+			wantHarm: movesToDeadBroker,
 		},
 		{
 			name:  "reassignment, old replica dies",
-			cause: askReassignment, pauseAt: "begin", change: brokerDies(3),
+			cause: requestReassignment, pauseAt: "begin", change: brokerDies(3),
+			wantHarm: harmless,
 		},
 		{
 			name:  "written reassignment, old replica dies",
-			cause: askReassignment, pauseAt: stateWrite, change: brokerDies(3),
+			cause: requestReassignment, pauseAt: stateWrite, change: brokerDies(3),
+			wantHarm: harmless,
 		},
 		{
 			name:  "reassignment, last in-sync replica dies",
-			cause: askReassignmentWithUncleanRisk, pauseAt: "begin", change: brokerDies(1),
-			wantCost: "lose records",
+			cause: requestReassignmentWithUncleanRisk, pauseAt: "begin", change: brokerDies(1),
+			wantHarm: losesRecords,
 		},
 		{
 			name:  "reassignment is queued behind the death of its new replica",
-			cause: killBroker4ThenAskReassignment, pauseAt: "begin", change: brokerDies(3),
+			cause: killBroker4ThenRequestReassignment, pauseAt: "begin", change: brokerDies(3),
+			wantHarm: harmless,
 		},
 		{
 			name:  "end of a reassignment, new replica restarts",
 			cause: completeReassignment, pauseAt: newReplicaOnline, change: brokerRestarts(4),
-			wantCost: "remove the old replicas",
+			wantHarm: removesOldReplicas,
 		},
 		{
 			name:  "end of a reassignment that removes nothing, new replica restarts",
 			cause: completeAdditionOfReplica, pauseAt: newReplicaOnline, change: brokerRestarts(4),
+			wantHarm: harmless,
 		},
 
 		// Deletions. At the "end" of the event, the brokers have been told to delete the logs.
 		{
 			name:  "deletion, replica dies",
-			cause: askDeletion, pauseAt: stateWrite, change: brokerDies(3),
-			wantCost: "delete only some of the logs",
+			cause: requestDeletion, pauseAt: stateWrite, change: brokerDies(3),
+			wantHarm: deletesSomeLogs,
 		},
 		{
 			name:  "deletion, unrelated broker dies",
-			cause: askDeletion, pauseAt: stateWrite, change: brokerDies(4),
+			cause: requestDeletion, pauseAt: stateWrite, change: brokerDies(4),
+			wantHarm: harmless,
 		},
 		{
 			name:  "deletion, replica restarts",
-			cause: askDeletion, pauseAt: stateWrite, change: brokerRestarts(2),
+			cause: requestDeletion, pauseAt: stateWrite, change: brokerRestarts(2),
+			wantHarm: harmless,
 		},
 		{
 			name:  "logs are deleted, replica dies",
-			cause: askDeletion, pauseAt: "end", change: brokerDies(3),
+			cause: requestDeletion, pauseAt: "end", change: brokerDies(3),
+			wantHarm: harmless,
 		},
 		{
 			name:  "logs are deleted, deletion is withdrawn",
-			cause: askDeletion, pauseAt: "end", change: znodeIsRemoved(model.DeleteTopicPath("t")),
+			cause: requestDeletion, pauseAt: "end", change: znodeIsRemoved(model.DeleteTopicPath("t")),
+			wantHarm: harmless,
 		},
 	}
 	for _, tt := range tests {
@@ -201,15 +226,15 @@ func TestStepIsOutdatedOnlyByHarmfulChange(t *testing.T) {
 			r.deliverAndPoll()
 			r.Judge() // reviews only the next step, which must not hide the harm of later ones
 
-			cost := ""
+			cost := harmless
 			if outdated := r.Outdated(); outdated != nil {
 				cost = outdated.Cost
 			}
-			wantPhrase(t, "Cost", cost, tt.wantCost)
+			wantPhrase(t, "Cost", cost, tt.wantHarm)
 
 			r.Release(hold.ByKeypress)
 			r.deliverAndPoll()
-			wantEqual(t, "a keypress takes the step", r.Judge() == hold.Proceed, tt.wantCost == "")
+			wantEqual(t, "a keypress takes the step", r.Judge() == hold.Proceed, tt.wantHarm == harmless)
 		})
 	}
 }

@@ -56,7 +56,7 @@ func TestRequestBehindOtherWorkIsFound(t *testing.T) {
 		r.pauseAt("end AlterPartition") // has written a state, but elected nobody
 		r.wantNoRequest()
 
-		askReassignment(r)
+		requestReassignment(r)
 		r.deliverAndPoll()
 		r.requestSteppedDeletion("u") // is queued after the reassignment
 		r.wantUnwritten("the reassignment of t-0")
@@ -67,7 +67,7 @@ func TestRequestBehindOtherWorkIsFound(t *testing.T) {
 		r.markForDeletion("typo")
 		r.deliverAndPoll()
 
-		askReassignment(r)
+		requestReassignment(r)
 
 		r.wantUnwritten("the reassignment of t-0")
 	})
@@ -85,7 +85,7 @@ func TestRequestZnodeMayBeRemovedIfReadingItFailed(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
-			askPreferredByZnode(r)
+			requestPreferredElectionByZnode(r)
 			r.pauseAt("call get " + model.PreferredReplicaElectionPath)
 
 			r.remove(model.PreferredReplicaElectionPath)
@@ -108,12 +108,12 @@ func TestRequestZnodeMayBeRemovedOnceItIsCarriedOut(t *testing.T) {
 
 func TestWithdrawnRequestDoesNotOutdateLaterEvents(t *testing.T) {
 	r := newRig(t)
-	askPreferredByZnode(r)
+	requestPreferredElectionByZnode(r)
 	r.pauseAt(stateWrite)
 	r.remove(model.PreferredReplicaElectionPath)
 	r.endPause(hold.Unattended)
 
-	askReassignment(r)
+	requestReassignment(r)
 	r.pauseAt("begin")
 
 	r.wantCurrent()

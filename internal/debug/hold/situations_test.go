@@ -224,20 +224,20 @@ func requestPreferredElection(r *rig) {
 	r.requestElection(model.PreferredElection, t0)
 }
 
-func askPreferredByZnode(r *rig) {
+func requestPreferredElectionByZnode(r *rig) {
 	r.preferBroker2()
 	r.put(model.PreferredReplicaElectionPath, []byte(`{"version":1,"partitions":[{"topic":"t","partition":0}]}`))
 }
 
-func askUnclean(r *rig) {
+func requestUncleanElection(r *rig) {
 	r.takeOffline()
 	r.requestElection(model.UncleanElection, t0)
 }
 
-func askReassignment(r *rig)        { r.reassignTo(4, 2) }
-func askReassignmentByZnode(r *rig) { r.reassignByZnode(4, 2) }
-func askDeletion(r *rig)            { r.markForDeletion("t") }
-func killLeader(r *rig)             { r.kill(1) }
+func requestReassignment(r *rig)        { r.reassignTo(4, 2) }
+func requestReassignmentByZnode(r *rig) { r.reassignByZnode(4, 2) }
+func requestDeletion(r *rig)            { r.markForDeletion("t") }
+func killLeader(r *rig)                 { r.kill(1) }
 
 // killLastInSync causes an unclean election, which the topic's config allows.
 func killLastInSync(r *rig) {

@@ -116,7 +116,7 @@ func TestSteppedDeletionIsCarriedOutUnlessDropIsDue(t *testing.T) {
 func TestSteppedDeletionComesBeforeLaterRequests(t *testing.T) {
 	r := steppedDeletionAt(t, "begin")
 
-	askReassignment(r)
+	requestReassignment(r)
 
 	wantEqual(t, "What", r.heldRequest().What, "the deletion of t")
 }

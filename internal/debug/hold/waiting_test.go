@@ -61,7 +61,7 @@ func TestDelayedDeletionIsNamedDuringItsEvent(t *testing.T) {
 
 func TestDelayedReassignmentByZnodeIsNamedWithoutMirror(t *testing.T) {
 	r := newRig(t, withoutZnodes)
-	askReassignmentByZnode(r)
+	requestReassignmentByZnode(r)
 
 	r.pauseAt("call set")
 
@@ -83,7 +83,7 @@ func TestHoldIsForOperatorUntilControllerRunsFreely(t *testing.T) {
 
 func TestHoldIsNotForOperatorIfOnlyClientHasAsked(t *testing.T) {
 	r := newRig(t)
-	askReassignment(r)
+	requestReassignment(r)
 
 	r.pauseAt("begin")
 
