@@ -22,6 +22,7 @@ import (
 // Logs reach kstate in many forms: out of order, with a prefix on each line, in another encoding, or packed
 // into archives. This test puts a real log into a random form, and expects the same replay as from the original.
 func TestFormOfLogDoesNotChangeReplay(t *testing.T) {
+	const archiveLayers = 2
 	groups := linesByMillisecond(
 		"../testdata/kafka-3.9.2/broker-1/controller.log.gz",
 		"../testdata/kafka-3.9.2/broker-1/state-change.log.gz",
@@ -33,10 +34,11 @@ func TestFormOfLogDoesNotChangeReplay(t *testing.T) {
 
 	for seed := range rounds.Of(18, 1000) {
 		r := rand.New(rand.NewPCG(uint64(seed), 0))
-		log := strings.Join(reorder(r, seed, groups), "")
+		reorder := wrongOrders[seed%len(wrongOrders)]
+		log := strings.Join(reorder(r, groups), "")
 		log = pickOne(r, unchanged, fromKubectl, fromSyslog, fromDockerCompose, asJSONLines, asCSV)(log)
 		log = pickOne(r, unchanged, withBOMAndCRLF, withCR, inUTF16)(log)
-		for range 2 {
+		for range archiveLayers {
 			log = pickOne(r, unchanged, inGzip, inZip, inTar)(log)
 		}
 
@@ -60,8 +62,7 @@ func linesByMillisecond(paths ...string) (groups [][]string) {
 	timestamp := func(line string) string { return line[:len("[2026-12-17 14:24:16,440]")] }
 	for _, path := range paths {
 		for line := range strings.Lines(must(userfile.Read(userfile.Path(path), limit.Tree))) {
-			// For speed, leave out continuation lines, responses, and the broker's own lines.
-			if !strings.HasPrefix(line, "[20") || strings.Contains(line, "esponse") || strings.Contains(line, "[Broker id=") {
+			if !isWorthReplaying(line) {
 				continue
 			}
 			if last := len(groups) - 1; last >= 0 && timestamp(groups[last][0]) == timestamp(line) {
@@ -76,21 +77,32 @@ func linesByMillisecond(paths ...string) (groups [][]string) {
 	return groups
 }
 
-// reorder returns the lines in one of three wrong orders, depending on the seed.
-func reorder(r *rand.Rand, seed int, groups [][]string) []string {
-	switch seed % 3 {
-	case 0: // shuffled
-		shuffled := slices.Clone(groups)
-		r.Shuffle(len(shuffled), func(i, j int) { shuffled[i], shuffled[j] = shuffled[j], shuffled[i] })
-		return slices.Concat(shuffled...)
-	case 1: // newest line first
-		lines := slices.Concat(groups...)
-		slices.Reverse(lines)
-		return lines
-	default: // two exports that overlap: the end of the log, and then all of it
-		end := groups[r.IntN(len(groups)):]
-		return append(slices.Concat(end...), slices.Concat(groups...)...)
-	}
+// isWorthReplaying keeps the log short, for speed.
+func isWorthReplaying(line string) bool {
+	hasTimestamp := strings.HasPrefix(line, "[20")
+	isResponse := strings.Contains(line, "response") || strings.Contains(line, "Response")
+	isFromBroker := strings.Contains(line, "[Broker id=")
+	return hasTimestamp && !isResponse && !isFromBroker
+}
+
+var wrongOrders = []func(r *rand.Rand, groups [][]string) (lines []string){shuffled, newestFirst, overlappingExports}
+
+func shuffled(r *rand.Rand, groups [][]string) []string {
+	groups = slices.Clone(groups)
+	r.Shuffle(len(groups), func(i, j int) { groups[i], groups[j] = groups[j], groups[i] })
+	return slices.Concat(groups...)
+}
+
+func newestFirst(_ *rand.Rand, groups [][]string) []string {
+	lines := slices.Concat(groups...)
+	slices.Reverse(lines)
+	return lines
+}
+
+// overlappingExports returns the end of the log, and then all of it.
+func overlappingExports(r *rand.Rand, groups [][]string) []string {
+	end := groups[r.IntN(len(groups)):]
+	return append(slices.Concat(end...), slices.Concat(groups...)...)
 }
 
 func unchanged(log string) string { return log }
