@@ -22,12 +22,14 @@ import (
 
 // An operator drives the dashboard of a running cluster, usually a lab with simulated brokers and a
 // ZooKeeper server. Unlike on a plain screen, commands take effect. Their results arrive later, as
-// frames, so a test alternates between pressing keys and waiting (see play for the notation):
+// frames, so a test alternates between pressing keys and waiting:
 //
 //	o, _ := startScenario(t, "example", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n")
-//	o.play("D|'orders|enter|y|~orders was deleted")
+//	o.pressKeys("D").typeText("orders").pressKeys("enter", "y")
+//	o.waitForText("orders was deleted")
 //
-// The screen receives frames only while the operator waits.
+// The screen receives frames only while the operator waits. A wait that times out fails the test, so
+// waits are also assertions.
 type operator struct {
 	*screen
 	t       *testing.T
@@ -91,7 +93,7 @@ func startDefaultLab(t *testing.T) *operator {
 	o := newOperator(t, l.Screen(t.Context()))
 	o.waitFor("the first findings", func() bool { return o.frame.Attention != nil })
 	checkContains(t, "the first screen", o.text(), "► Step through a deletion")
-	o.play("~kstate.*No problems found.*Step through a deletion.*kstate observe --zookeeper.*6 ●●●●●●.*15 ▇")
+	o.waitForMatch("kstate.*No problems found.*Step through a deletion.*kstate observe --zookeeper.*6 ●●●●●●.*15 ▇")
 	return o
 }
 
@@ -130,39 +132,37 @@ func observeLab(t *testing.T, l *app.Lab, use func(*operator)) {
 	}
 }
 
-// play performs the steps of a script, which are separated by "|". A step is one of:
-//
-//	~REGEXP               wait until the screen matches; "." also matches a line break
-//	idle                  wait until the controller is idle and responsive brokers have responded
-//	in sync               wait until no partition of the topic orders is under-replicated
-//	before BADGE REGEXP   wait for a badge such as PAUSED or PAST, and for the next record to match
-//	anything else         a key, 'text, :command or >page, as for screen.pressKeys
-//
-// A wait that times out fails the test, so waits are also assertions. play returns the number of
-// steps that were not waits.
-func (o *operator) play(steps string) (keyCount int) {
+// pressSpace pauses or continues the controller. It first waits for the end of any step, because space
+// would pause during a step, and continue after it.
+func (o *operator) pressSpace() {
 	o.t.Helper()
-	for step := range strings.SplitSeq(steps, "|") {
-		switch {
-		case strings.HasPrefix(step, "~"):
-			pattern := regexp.MustCompile("(?s)" + step[1:])
-			o.waitFor(step, func() bool { return pattern.MatchString(o.text()) })
-		case step == "idle":
-			o.waitFor(step, func() bool { return labtest.Idle(o.frame) && !awaitsBrokerResponse(o.frame) })
-		case step == "in sync":
-			o.waitFor(step, o.ordersIsInSync)
-		case strings.HasPrefix(step, "before "):
-			badge, pattern, _ := strings.Cut(strings.TrimPrefix(step, "before "), " ")
-			o.waitForNextRecord(badge, regexp.MustCompile(pattern))
-		default:
-			if step == "space" { // it would pause during a step, and continue after it
-				o.waitFor("the end of the step", func() bool { return !o.steps.hasInFlight() })
-			}
-			o.pressKeys(step)
-			keyCount++
-		}
-	}
-	return keyCount
+	o.waitFor("the end of the step", func() bool { return !o.steps.hasInFlight() })
+	o.pressKeys("space")
+}
+
+// waitForText waits until the screen contains text.
+func (o *operator) waitForText(text string) {
+	o.t.Helper()
+	o.waitFor(fmt.Sprintf("the text %q", text), func() bool { return strings.Contains(o.text(), text) })
+}
+
+// waitForMatch waits until the screen matches a regular expression, in which "." also matches a line break.
+func (o *operator) waitForMatch(pattern string) {
+	o.t.Helper()
+	re := regexp.MustCompile("(?s)" + pattern)
+	o.waitFor("a match of "+pattern, func() bool { return re.MatchString(o.text()) })
+}
+
+// waitUntilIdle waits until the controller is idle, and responsive brokers have responded.
+func (o *operator) waitUntilIdle() {
+	o.t.Helper()
+	o.waitFor("an idle controller", func() bool { return labtest.Idle(o.frame) && !awaitsBrokerResponse(o.frame) })
+}
+
+// waitForOrdersInSync waits until no partition of the topic orders is under-replicated.
+func (o *operator) waitForOrdersInSync() {
+	o.t.Helper()
+	o.waitFor("orders to be in sync", o.ordersIsInSync)
 }
 
 func (o *operator) ordersIsInSync() bool {
@@ -174,14 +174,16 @@ func (o *operator) ordersIsInSync() bool {
 	return true
 }
 
-func (o *operator) waitForNextRecord(badge string, pattern *regexp.Regexp) {
+// waitForNextRecord waits for a badge such as PAUSED or PAST, and for the next record to match pattern.
+func (o *operator) waitForNextRecord(badge, pattern string) {
 	o.t.Helper()
+	re := regexp.MustCompile(pattern)
 	o.waitFor(fmt.Sprintf("%s before %s", badge, pattern), func() bool {
 		if !strings.Contains(o.text(), "\n "+badge) {
 			return false
 		}
 		next := dump.RecordLine(narration.NextRecord(o.frame))
-		return pattern.MatchString(next.Text)
+		return re.MatchString(next.Text)
 	})
 }
 
@@ -211,4 +213,39 @@ func (o *operator) waitFor(what string, done func() bool) {
 func awaitsForecast(f *model.Frame) bool {
 	isPausedBeforeStep := f.Run == model.Paused && f.At != nil && f.Past == nil
 	return isPausedBeforeStep && !f.Mode.Beside() && f.Forecast == nil
+}
+
+// play performs the steps of a script, which are separated by "|". A step is one of:
+//
+//	~REGEXP               wait until the screen matches; "." also matches a line break
+//	idle                  wait until the controller is idle and responsive brokers have responded
+//	in sync               wait until no partition of the topic orders is under-replicated
+//	before BADGE REGEXP   wait for a badge such as PAUSED or PAST, and for the next record to match
+//	anything else         a key, 'text, :command or >page, as for screen.pressKeys
+//
+// A wait that times out fails the test, so waits are also assertions. play returns the number of
+// steps that were not waits.
+func (o *operator) play(steps string) (keyCount int) {
+	o.t.Helper()
+	for step := range strings.SplitSeq(steps, "|") {
+		switch {
+		case strings.HasPrefix(step, "~"):
+			pattern := regexp.MustCompile("(?s)" + step[1:])
+			o.waitFor(step, func() bool { return pattern.MatchString(o.text()) })
+		case step == "idle":
+			o.waitFor(step, func() bool { return labtest.Idle(o.frame) && !awaitsBrokerResponse(o.frame) })
+		case step == "in sync":
+			o.waitFor(step, o.ordersIsInSync)
+		case strings.HasPrefix(step, "before "):
+			badge, pattern, _ := strings.Cut(strings.TrimPrefix(step, "before "), " ")
+			o.waitForNextRecord(badge, pattern)
+		default:
+			if step == "space" { // it would pause during a step, and continue after it
+				o.waitFor("the end of the step", func() bool { return !o.steps.hasInFlight() })
+			}
+			o.pressKeys(step)
+			keyCount++
+		}
+	}
+	return keyCount
 }

@@ -16,14 +16,15 @@ import (
 // keys, and then looks at the text that it draws or the commands that it has sent:
 //
 //	s := newScreen(labFrame(), 80, 24)
-//	s.pressKeys("D", "'orders", "enter") // press D, type "orders", press Enter
+//	s.pressKeys("D").typeText("orders").pressKeys("enter")
 //	checkContains(t, "the confirmation", s.text(), "orders")
 //	got := s.pressKeys("y").lastCommand()
 //
 // Nothing executes the commands. To show their result, the test calls setFrame with another frame.
 type screen struct {
 	*dashboard
-	commands []model.Command // oldest first
+	commands   []model.Command // oldest first
+	inputCount int             // keys pressed, texts typed and pages opened
 }
 
 // newScreen returns a screen of w columns and h rows that shows the Home view. The frame may be nil.
@@ -61,6 +62,58 @@ func (s *screen) pressKeys(keys ...string) *screen {
 			s.turnToPage(key[1:])
 		default:
 			s.press(keyPress(key))
+			s.inputCount++
+		}
+	}
+	return s
+}
+
+// typeText types each character of text, and returns s.
+func (s *screen) typeText(text string) *screen {
+	s.draw()
+	for _, r := range text {
+		s.press(tea.KeyPressMsg{Code: r, Text: string(r)})
+	}
+	s.inputCount++
+	return s
+}
+
+// runCommand runs a command from the palette, and returns s.
+func (s *screen) runCommand(name string) *screen {
+	return s.pressKeys(":").typeText(name).pressKeys("enter")
+}
+
+// openPage goes to a page, such as "Partitions", by pressing its tab's key. It returns s.
+func (s *screen) openPage(name string) *screen {
+	s.draw()
+	s.turnToPage(name)
+	s.inputCount++
+	return s
+}
+
+// keystrokes is the input of a case in a table. A plain string is a key:
+//
+//	keystrokes{toPage("Topics"), "C", typing("orders"), "enter"}
+type keystrokes []any
+
+type (
+	typing      string // see typeText
+	fromPalette string // see runCommand
+	toPage      string // see openPage
+)
+
+// perform enters the elements of a keystrokes value, and returns s.
+func (s *screen) perform(inputs ...any) *screen {
+	for _, input := range inputs {
+		switch input := input.(type) {
+		case typing:
+			s.typeText(string(input))
+		case fromPalette:
+			s.runCommand(string(input))
+		case toPage:
+			s.openPage(string(input))
+		default:
+			s.pressKeys(input.(string))
 		}
 	}
 	return s
@@ -214,7 +267,11 @@ func keyPress(name string) tea.KeyPressMsg {
 		}
 		return k
 	}
-	k.Code = []rune(name)[0]
+	chars := []rune(name)
+	if len(chars) != 1 {
+		panic("no key is called " + name)
+	}
+	k.Code = chars[0]
 	if k.Mod == 0 {
 		k.Text = name
 	}

@@ -56,8 +56,13 @@ func startStepper(t *testing.T, name, scenario string, random *rand.Rand) *rando
 // stepperRandom returns the source of a stepper's choices for a seed.
 func stepperRandom(seed uint64) *rand.Rand { return rand.New(rand.NewPCG(seed, 57)) }
 
-// pauseInStepView is a script for operator.play.
-const pauseInStepView = "4|space|~PAUSED"
+// pauseInStepView opens the Step view, and pauses the controller.
+func (o *operator) pauseInStepView() {
+	o.t.Helper()
+	o.pressKeys("4")
+	o.pressSpace()
+	o.waitForText("PAUSED")
+}
 
 // violationf reports what an oracle has found.
 func (s *randomStepper) violationf(format string, args ...any) {
@@ -229,3 +234,6 @@ func (s *randomStepper) store() *server.Store { return s.lab.Cluster().Store() }
 func (s *randomStepper) labBroker(id int32) *broker.Broker {
 	return s.lab.Cluster().Cluster().Broker(id)
 }
+
+// pauseInStepView is a script for operator.play.
+const pauseInStepView = "4|space|~PAUSED"
