@@ -6,39 +6,38 @@ import (
 	"kstate/model"
 )
 
-// In admin mode, a key that changes the cluster sends a command, which only requests a plan. In a list of
-// keys, "'" starts text to type, and ">" goes to a page (see screen.pressKeys).
+// In admin mode, a key that changes the cluster sends a command, which only requests a plan.
 
 func TestAdminKeysRequestPlanThatEscWithdraws(t *testing.T) {
 	tests := []struct {
 		name string
-		keys []string
+		keys keystrokes
 		want model.Command
 	}{
 		{
 			name: "create a topic",
-			keys: []string{"C", "'new", "tab", "'2", "enter"},
+			keys: keystrokes{"C", typing("new"), "tab", typing("2"), "enter"},
 			want: model.CreateTopic{Topic: "new", Partitions: 2, ReplicationFactor: 3},
 		},
 		{
 			name: "add partitions",
-			keys: []string{">Topics", "down", "A", "enter"},
+			keys: keystrokes{toPage("Topics"), "down", "A", "enter"},
 			want: model.AddPartitions{Topic: "orders", Total: 4},
 		},
 		{
 			name: "reassign",
-			keys: []string{">Partitions", "R", "'3,1", "enter"},
+			keys: keystrokes{toPage("Partitions"), "R", typing("3,1"), "enter"},
 			want: model.Reassign{TopicPartition: model.TP("clicks", 0), Target: []int32{3, 1}},
 		},
 		{
 			name: "move the controller",
-			keys: []string{"M"},
+			keys: keystrokes{"M"},
 			want: model.MoveController{},
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := newScreen(adminFrame(), 80, 24).pressKeys(tt.keys...)
+			s := newScreen(adminFrame(), 80, 24).perform(tt.keys...)
 			checkSentExactly(t, s.commands, tt.want)
 			checkDialogsOpen(t, s, 1)
 

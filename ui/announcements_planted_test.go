@@ -16,7 +16,7 @@ import (
 func TestEachOracleOfAnnouncementsCanFail(t *testing.T) {
 	t.Parallel()
 	s := startStepper(t, "planted", plantedScenario, stepperRandom(1))
-	s.play(pauseInStepView)
+	s.pauseInStepView()
 
 	// The oracles forbid these phrases at some steps, so they must appear at others.
 	unseenPhrases := []*regexp.Regexp{announcesISRChange, claimsNoEffect, announcesBareZnode}

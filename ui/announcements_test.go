@@ -28,7 +28,7 @@ func TestStepDoesOnlyWhatWasAnnounced(t *testing.T) {
 			t.Parallel()
 			random := stepperRandom(seed)
 			s := startStepper(t, "announced", randomScenario(random), random)
-			s.play(pauseInStepView)
+			s.pauseInStepView()
 
 			for _, command := range s.riskyCommands(seed) {
 				s.startOperation(command)

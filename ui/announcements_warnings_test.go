@@ -21,7 +21,7 @@ import (
 func TestReassignmentInOneEventIsNotLoss(t *testing.T) {
 	t.Parallel()
 	s := startStepper(t, "moved", "brokers 3\ntopic orders assignment 1,2\nstart:\n wait idle\n", stepperRandom(1))
-	s.play(pauseInStepView)
+	s.pauseInStepView()
 	tp := model.TP("orders", 0)
 	target := []int32{3, 2}
 

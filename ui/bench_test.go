@@ -205,17 +205,17 @@ func BenchmarkFramesAndKeys(b *testing.B) {
 // A latency is how long the dashboard takes to handle and draw a key and a frame.
 type latency struct{ key, frame time.Duration }
 
-// latencyKeys has sequences for screen.pressKeys that open, scroll, sort and filter the long lists.
-var latencyKeys = [][]string{
+// latencyKeys has sequences for screen.perform that open, scroll, sort and filter the long lists.
+var latencyKeys = []keystrokes{
 	{"1"},
 	{"2", "n"},
 	{"2", "G"},
 	{"D", "9", "9"},
-	{">Partitions", "G"},
-	{">Partitions", "n"},
-	{">Partitions", "s", "j", "enter"},
-	{">Partitions", "/", "7", "7"},
-	{">Map", "pgdown"},
+	{toPage("Partitions"), "G"},
+	{toPage("Partitions"), "n"},
+	{toPage("Partitions"), "s", "j", "enter"},
+	{toPage("Partitions"), "/", "7", "7"},
+	{toPage("Map"), "pgdown"},
 	{"!"},
 	{"5"},
 	{":", "t", "1"},
@@ -240,14 +240,14 @@ func slowestLatency() latency {
 }
 
 // measureLatency times the slowest of keys on a new screen, and then one more frame.
-func measureLatency(f *model.Frame, keys []string) latency {
+func measureLatency(f *model.Frame, keys keystrokes) latency {
 	s := newAsyncScreen(new(*f))
 	defer s.partitions.collectSearch()
 
 	var result latency
 	for _, key := range keys {
 		began := time.Now()
-		s.pressKeys(key).draw()
+		s.perform(key).draw()
 		result.key = max(result.key, time.Since(began))
 	}
 	began := time.Now()

@@ -12,9 +12,6 @@ import (
 	"kstate/model"
 )
 
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, ">" goes to a page, and other steps are keys.
-
 // An observer reads only ZooKeeper, until the operator presses a. It then also queries the brokers, and
 // finds faults that ZooKeeper doesn't show.
 func TestObserverQueriesBrokersOnRequest(t *testing.T) {
@@ -32,28 +29,34 @@ start:
 	brokers := lab.Cluster().Cluster()
 
 	observeWithPoller(t, lab, func(o *operator) {
-		o.play("~ZooKeeper shows no problems; brokers were not queried .press a")
-		o.play("a|~✓ No problems found")
+		o.waitForMatch("ZooKeeper shows no problems; brokers were not queried .press a")
+		o.pressKeys("a")
+		o.waitForText("✓ No problems found")
 
 		brokers.Broker(2).SetBehavior(broker.Behavior{DiskFilled: 60})
 		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Frozen})
-		o.play("~broker 3 accepts connections but is not responding")
+		o.waitForText("broker 3 accepts connections but is not responding")
 
 		// Ask why (w) in the list of brokers. On a busy machine, another broker may be silent for a
 		// moment, and come first on Home.
-		o.play(">Brokers|~3 +up.* silent +-.*1 +up.*2 +up.* yes +60%")
-		o.play("w|~queried broker 3: no answer")
+		o.openPage("Brokers")
+		o.waitForMatch("3 +up.* silent +-.*1 +up.*2 +up.* yes +60%")
+		o.pressKeys("w")
+		o.waitForText("queried broker 3: no answer")
 
 		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Refusing})
-		o.play(">Home|~connections to broker 3 fail")
+		o.openPage("Home")
+		o.waitForText("connections to broker 3 fail")
 
 		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Denying})
-		o.play(">Home|~No problems found. Unknown: .*broker 3")
+		o.openPage("Home")
+		o.waitForMatch("No problems found. Unknown: .*broker 3")
 
 		brokers.Broker(3).Kill()
-		o.play("~broker 3 has stopped responding and is probably dead")
+		o.waitForText("broker 3 has stopped responding and is probably dead")
 
-		o.play("a|~brokers were not queried")
+		o.pressKeys("a")
+		o.waitForText("brokers were not queried")
 	})
 }
 

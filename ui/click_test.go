@@ -59,7 +59,7 @@ func TestClickActsOnTextUnderPointer(t *testing.T) {
 }
 
 func TestMouseWheelScrollsAndDialogBlocksClicks(t *testing.T) {
-	s := newScreen(brokerDownFrame(), 80, 24).pressKeys(">Partitions")
+	s := newScreen(brokerDownFrame(), 80, 24).openPage("Partitions")
 	s.draw()
 
 	// One notch of the wheel moves three rows.

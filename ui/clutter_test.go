@@ -8,9 +8,6 @@ import (
 )
 
 // These tests check that the screen says each thing once, and uses its rows for what matters.
-//
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, "'" starts text to type, ">" goes to a page, and other steps are keys (see docs/keys.md).
 
 // checkMentionedOnce checks that text has the lower-case phrase exactly once, ignoring case.
 func checkMentionedOnce(t *testing.T, text, phrase string) {
@@ -25,11 +22,15 @@ func TestDemoMenuLeavesHomeAfterFirstChange(t *testing.T) {
 
 	// The findings take the menu's place, and x still offers the demos.
 	o.sendCommand(model.DeleteTopic{Topic: "clicks"})
-	o.play(">Home|~Needs attention.*No problems found.*x demos")
-	o.play("x|~Demos and scenarios|esc")
+	o.openPage("Home")
+	o.waitForMatch("Needs attention.*No problems found.*x demos")
+	o.pressKeys("x")
+	o.waitForText("Demos and scenarios")
+	o.pressKeys("esc")
 
 	// Resetting the lab brings the menu back.
-	o.play("X|y|~Step through a deletion")
+	o.pressKeys("X", "y")
+	o.waitForText("Step through a deletion")
 }
 
 func TestLabActionIsOneRecentEvent(t *testing.T) {
@@ -37,9 +38,12 @@ func TestLabActionIsOneRecentEvent(t *testing.T) {
 	o := startDefaultLab(t)
 
 	// Delete a topic, and expire the controller's session.
-	o.play("D|'clicks|enter|y|~4 of 4 +deleted|>Events")
+	o.pressKeys("D").typeText("clicks").pressKeys("enter", "y")
+	o.waitForMatch("4 of 4 +deleted")
+	o.openPage("Events")
 	o.sendCommand(model.ExpireSession{Broker: model.NoBroker})
-	o.play("~session expired.*controller elected|idle")
+	o.waitForMatch("session expired.*controller elected")
+	o.waitUntilIdle()
 
 	var summaries []string
 	history := &o.frame.History
@@ -59,8 +63,14 @@ func TestAbandonedDeletionIsReportedOnce(t *testing.T) {
 	o := startDefaultLab(t)
 
 	// Take the first step of a deletion, and abandon the rest.
-	o.play("D|'orders|enter|s|~Next ═ +Take 3|right|~Last ━ +Took 3")
-	o.play("Q|~y abandon|y|~is abandoned.*PAUSED")
+	o.pressKeys("D").typeText("orders").pressKeys("enter", "s")
+	o.waitForMatch("Next ═ +Take 3")
+	o.pressKeys("right")
+	o.waitForMatch("Last ━ +Took 3")
+	o.pressKeys("Q")
+	o.waitForText("y abandon")
+	o.pressKeys("y")
+	o.waitForMatch("is abandoned.*PAUSED")
 
 	checkMentionedOnce(t, o.text(), "is abandoned")
 }
@@ -69,7 +79,8 @@ func TestElectionDemoGivesItsInstructionOnce(t *testing.T) {
 	t.Parallel()
 	o := startDefaultLab(t)
 
-	o.play("down|enter|~Press s to step through the election") // start the second demo
+	o.pressKeys("down", "enter") // start the second demo
+	o.waitForText("Press s to step through the election")
 
 	checkMentionedOnce(t, o.text(), "demo 2 of 3")
 }

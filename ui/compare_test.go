@@ -11,8 +11,7 @@ import (
 // The key L makes a lab copy of the cluster, and = compares the two. Each row of the comparison has a
 // subject, then its value in the original, then its value in the copy.
 //
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, "'" starts text to type, and other steps are keys. K kills a broker, and space pauses or continues.
+// K kills a broker, and space pauses or continues.
 
 // copyDuringUncleanElection starts an unclean election of u-0 and u-1, pauses it before the given step, and
 // copies the cluster. The operator then controls the copy, and sendToOriginal controls the original.
@@ -20,7 +19,9 @@ func copyDuringUncleanElection(t *testing.T, step model.Pattern) (o *operator, s
 	o, lab := startScenario(t, "unclean", twoOfflineScenario)
 	o.onCommand(model.RunUntil{Step: step})
 	o.onCommand(model.RunElection{Strategy: model.OfflineUncleanStrategy})
-	o.play("~PAUSED|L|~COPY.*paused before the same step")
+	o.waitForText("PAUSED")
+	o.pressKeys("L")
+	o.waitForMatch("COPY.*paused before the same step")
 	return o, lab.Session().Do
 }
 
@@ -51,16 +52,17 @@ func TestComparisonFindsNoDifferenceAfterSameElection(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			o, sendToOriginal := copyDuringUncleanElection(t, tt.copyBefore)
-			o.play("=|~are the same.*The original is in the middle of.*This copy is in the middle of")
+			o.pressKeys("=")
+			o.waitForMatch("are the same.*The original is in the middle of.*This copy is in the middle of")
 
 			sendToOriginal(model.Continue{})
-			o.play("~" + tt.wantDifference)
+			o.waitForMatch(tt.wantDifference)
 
 			o.onCommand(model.Continue{})
 			o.waitFor("both controllers to finish", func() bool {
 				return o.frame.At == nil && o.frame.Original.At == nil
 			})
-			o.play("~are the same")
+			o.waitForText("are the same")
 		})
 	}
 }
@@ -71,9 +73,10 @@ func TestComparisonCountsNoLossForRejectedWrite(t *testing.T) {
 	sendToOriginal(model.Continue{})
 
 	o.onCommand(faultInWriteOfU1(model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeNoAuth}))
-	o.play("space|=")
+	o.pressSpace()
+	o.pressKeys("=")
 
-	o.play("~lost records +in 2 partitions +in 1 partition" +
+	o.waitForMatch("lost records +in 2 partitions +in 1 partition" +
 		".*offline +0 partitions +1 partition" +
 		".*u-1 +leader 2, ISR 2 +offline, ISR 1" +
 		".*u-1 +has LOST records +no loss seen")
@@ -87,23 +90,28 @@ func TestComparisonCountsLossForWriteWithLostResponse(t *testing.T) {
 
 	o.onCommand(faultInWriteOfU1(model.FaultEffect{Kind: model.LostAfter}))
 
-	o.play("space|=|~lost records +none seen +in 2 partitions")
+	o.pressSpace()
+	o.pressKeys("=")
+	o.waitForMatch("lost records +none seen +in 2 partitions")
 }
 
 // In a replay, the controller's steps are inferred from its writes, so they come after them. A copy made
 // just before an unclean election's step therefore already has the loss.
 func TestComparisonIgnoresLossFromBeforeCopy(t *testing.T) {
 	o := startReplay(t, "")
-	o.play("~REPLAY")
+	o.waitForText("REPLAY")
 	history := o.frame.History
 	lastUnclean := history.End() - 1
 	for !strings.Contains(fmt.Sprint(history.Record(lastUnclean).Step), "UNCLEAN") {
 		lastUnclean--
 	}
 	o.onCommand(model.LookAt{Record: lastUnclean})
-	o.play("before PAST elect unclean-0") // wait until the screen shows that moment
+	o.waitForNextRecord("PAST", "elect unclean-0")
 
-	o.play("L|~COPY|=|~at the end of its recording")
+	o.pressKeys("L")
+	o.waitForText("COPY")
+	o.pressKeys("=")
+	o.waitForText("at the end of its recording")
 
 	original, copied := o.frame.Losses()
 	if len(original.Records) > 0 {
@@ -117,45 +125,56 @@ func TestComparisonIgnoresLossFromBeforeCopy(t *testing.T) {
 func TestComparisonUsesEndOfReplay(t *testing.T) {
 	// Two partitions are offline at this time, and none at the end of the recording.
 	o := startReplay(t, "2026-12-17T14:25:25Z")
-	o.play("~2 offline|L|~COPY")
+	o.waitForText("2 offline")
+	o.pressKeys("L")
+	o.waitForText("COPY")
 
-	o.play("=|~offline +0 partitions +2 partitions")
+	o.pressKeys("=")
+	o.waitForMatch("offline +0 partitions +2 partitions")
 }
 
 func TestComparisonNamesController(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "rival", deadBrokerScenario)
-	o.play("L|~COPY|=")
+	o.pressKeys("L")
+	o.waitForText("COPY")
+	o.pressKeys("=")
 
 	o.onCommand(model.MoveController{})
-	o.play("~controller +active, epoch 1 +active, epoch 2")
+	o.waitForMatch("controller +active, epoch 1 +active, epoch 2")
 
 	o.onCommand(model.RivalTakesOver{})
-	o.play(`~controller +active, epoch 1 +broker \d+`)
+	o.waitForMatch(`controller +active, epoch 1 +broker \d+`)
 }
 
 func TestComparisonListsOfflinePartitionsFirst(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "many", "brokers 3\ntopic orders 1200x3\ntopic single assignment 3\nstart:\n wait idle\n")
 
-	o.play("L|~COPY|K|'3|y|=")
+	o.pressKeys("L")
+	o.waitForText("COPY")
+	o.pressKeys("K").typeText("3").pressKeys("y", "=")
 
-	o.play("~offline +0 partitions +1 partition" +
+	o.waitForMatch("offline +0 partitions +1 partition" +
 		".*under-replicated +0 partitions +1200 partitions" +
 		".*single-0 +leader 3, ISR 3 +offline" +
 		".*orders-0 ")
-	o.play("G|~and 200 more like these") // G goes to the last row
+	o.pressKeys("G") // G goes to the last row
+	o.waitForText("and 200 more like these")
 }
 
 // The comparison is about the clusters, even where a paused controller doesn't know of a change yet.
 func TestComparisonShowsChangesThatPausedControllerHasNotSeen(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "paused", "brokers 2\ntopic orders assignment 1\nstart:\n wait idle\n")
-	o.play("L|~COPY|space|~PAUSED")
+	o.pressKeys("L")
+	o.waitForText("COPY")
+	o.pressSpace()
+	o.waitForText("PAUSED")
 
-	o.play("K|'1|y|=")
+	o.pressKeys("K").typeText("1").pressKeys("y", "=")
 
-	o.play("~offline +0 partitions +1 partition" +
+	o.waitForMatch("offline +0 partitions +1 partition" +
 		".*broker 1 +up +down" +
 		".*orders-0 +leader 1, ISR 1 +offline" +
 		".*This copy is ")
@@ -166,15 +185,17 @@ func TestComparisonWrapsLongValuesWithinColumns(t *testing.T) {
 	const topic = "payments.eu.orders.settled.and.reconciled.v1"
 	const scenario = "brokers 12\ntopic " + topic + " assignment 1,2,3,4,5,6,7,8,9,10,11,12\nstart:\n wait idle\n"
 	o, _ := startScenario(t, "long", scenario)
-	o.play("L|~COPY|K|'2|y|=")
+	o.pressKeys("L")
+	o.waitForText("COPY")
+	o.pressKeys("K").typeText("2").pressKeys("y", "=")
 
 	// At 80 columns, each cell continues in a second row.
 	const (
 		firstRow  = `│ payments.eu.orders.set\S* +leader 1, ISR +leader 1, ISR +│`
 		secondRow = `│ \S*v1-0 +1,2,3,4,\S+ +1,3,4,5,\S+ +│`
 	)
-	o.play("~" + firstRow + `\s+` + secondRow)
+	o.waitForMatch(firstRow + `\s+` + secondRow)
 
 	o.resize(160, 50)
-	o.play("~" + topic + "-0 +leader 1, ISR 1,2,3,4,5,6,7,8,9,10,11,12 +leader 1, ISR 1,3,4,5,6,7,8,9,10,11,12")
+	o.waitForMatch(topic + "-0 +leader 1, ISR 1,2,3,4,5,6,7,8,9,10,11,12 +leader 1, ISR 1,3,4,5,6,7,8,9,10,11,12")
 }

@@ -17,7 +17,7 @@ func TestQuestionIsNotAnsweredAfterScreenChanges(t *testing.T) {
 	}
 	for name, change := range changes {
 		t.Run(name, func(t *testing.T) {
-			s := newScreen(labFrame(), 80, 24).pressKeys(">Topics", "D") // delete the selected topic
+			s := newScreen(labFrame(), 80, 24).openPage("Topics").pressKeys("D") // delete the selected topic
 			checkContains(t, "the question", s.text(), "y delete")
 
 			change(s)
@@ -31,7 +31,7 @@ func TestQuestionIsNotAnsweredAfterScreenChanges(t *testing.T) {
 func TestClickOnTabIsIgnoredWhileInputHasFocus(t *testing.T) {
 	for name, key := range map[string]string{"filter": "/", "question": "D"} {
 		t.Run(name, func(t *testing.T) {
-			s := newScreen(labFrame(), 80, 24).pressKeys(">Topics")
+			s := newScreen(labFrame(), 80, 24).openPage("Topics")
 			homeTabColumn := strings.Index(s.text(), "1 Home")
 			s.pressKeys(key)
 

@@ -27,7 +27,7 @@ func TestBreakMenuListsEachActionOnce(t *testing.T) {
 	s := newScreen(labFrame(), 120, 60).pressKeys("Z")
 	checkPhraseCount(t, s.text(), "like kill -9", 1)
 
-	s.pressKeys("end", "enter", "'3", "y")
+	s.pressKeys("end", "enter").typeText("3").pressKeys("y")
 	checkLastSent(t, s, model.RepairLogDirs{Broker: 3})
 }
 
@@ -51,38 +51,38 @@ func TestControllerFailuresKeepTheirPlaces(t *testing.T) {
 func TestBreakMenuSendsChosenCommand(t *testing.T) {
 	tests := []struct {
 		name string
-		keys []string
+		keys keystrokes
 		want model.Command
 	}{
 		{
 			name: "heal the selected broker",
-			keys: []string{">Brokers", "down", "Z", "enter", "y"},
+			keys: keystrokes{toPage("Brokers"), "down", "Z", "enter", "y"},
 			want: model.HealBroker{Broker: 2},
 		},
 		{
 			name: "expire the controller's session",
-			keys: []string{">Home", "Z", "right", "y"},
+			keys: keystrokes{toPage("Home"), "Z", "right", "y"},
 			want: model.ExpireSession{Broker: model.NoBroker},
 		},
 		{
 			name: "clear the armed fault",
-			keys: []string{"F", "end", "y"},
+			keys: keystrokes{"F", "end", "y"},
 			want: model.ClearFault{ID: 4},
 		},
 		{
 			name: "release the held response",
-			keys: []string{"F", "end", "up", "y"},
+			keys: keystrokes{"F", "end", "up", "y"},
 			want: model.ReleaseAnswers{Broker: 2},
 		},
 		{
 			name: "toggle a broker config",
-			keys: []string{"O", "enter", "y"},
+			keys: keystrokes{"O", "enter", "y"},
 			want: model.ChangeSetting{Name: "unclean.leader.election.enable", Value: "true"},
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := newScreen(scenarioFrame(), 80, 24).pressKeys(tt.keys...)
+			s := newScreen(scenarioFrame(), 80, 24).perform(tt.keys...)
 			checkLastSent(t, s, tt.want)
 		})
 	}
@@ -137,7 +137,7 @@ func TestFaultsAreLimitedInControlMode(t *testing.T) {
 func TestWriteZnodeFormChecksPath(t *testing.T) {
 	s := newScreen(scenarioFrame(), 80, 24).pressKeys("Z", "left", "enter")
 
-	s.pressKeys("ctrl+u", "'/a/", "tab", "'{}", "enter")
+	s.pressKeys("ctrl+u").typeText("/a/").pressKeys("tab").typeText("{}").pressKeys("enter")
 	checkContains(t, "the form", s.text(), "it ends in a slash")
 	checkDialogsOpen(t, s, 1)
 	checkNothingSent(t, s.commands)
@@ -149,19 +149,19 @@ func TestWriteZnodeFormChecksPath(t *testing.T) {
 func TestDeleteZnodeFormSendsPath(t *testing.T) {
 	s := newScreen(scenarioFrame(), 80, 24).pressKeys("Z", "left", "end", "enter")
 
-	s.pressKeys("ctrl+u", "'/a", "enter", "y")
+	s.pressKeys("ctrl+u").typeText("/a").pressKeys("enter", "y")
 
 	checkLastSent(t, s, model.WriteZnode{Path: "/a", Delete: true})
 }
 
 func TestConfigFormChangesSelectedTopic(t *testing.T) {
-	s := newScreen(scenarioFrame(), 80, 24).pressKeys(">Topics", "down") // select orders
+	s := newScreen(scenarioFrame(), 80, 24).openPage("Topics").pressKeys("down") // select orders
 
 	s.pressKeys("O", "down", "down", "down", "enter") // "another config for this topic"
 	checkDialogsOpen(t, s, 1)
 	checkContains(t, "the form", s.text(), "orders")
 
-	s.pressKeys("'ret", "tab", "'5", "enter", "y")
+	s.typeText("ret").pressKeys("tab").typeText("5").pressKeys("enter", "y")
 	checkLastSent(t, s, model.ChangeSetting{Topic: "orders", Name: "ret", Value: "5"})
 }
 
@@ -169,7 +169,7 @@ func TestConfigFormChangesSelectedTopic(t *testing.T) {
 // The selected partition is online, so going offline would be legal.
 func TestBreakMenuForcesOnlyIllegalTransitions(t *testing.T) {
 	t.Run("partition", func(t *testing.T) {
-		s := newScreen(scenarioFrame(), 160, 50).pressKeys(">Partitions", "Z")
+		s := newScreen(scenarioFrame(), 160, 50).openPage("Partitions").pressKeys("Z")
 		checkContains(t, "the menu", s.text(), "to NonExistentPartition")
 		checkOmits(t, "the menu", s.text(), "to OfflinePartition", "to NonExistentReplica")
 
@@ -180,7 +180,7 @@ func TestBreakMenuForcesOnlyIllegalTransitions(t *testing.T) {
 	})
 
 	t.Run("replica", func(t *testing.T) {
-		s := newScreen(scenarioFrame(), 160, 50).pressKeys(">Partitions", "right", "Z")
+		s := newScreen(scenarioFrame(), 160, 50).openPage("Partitions").pressKeys("right", "Z")
 		checkContains(t, "the menu", s.text(), "to NonExistentPartition", "to NonExistentReplica")
 		checkOmits(t, "the menu", s.text(), "to OfflinePartition")
 	})

@@ -12,9 +12,6 @@ import (
 
 // These tests cover breakpoints, above all those at a method of Kafka's controller ("method=NAME").
 // The key U opens the form for a breakpoint, and * opens the list of breakpoints.
-//
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, "'" starts text to type, ">" goes to a page, and other steps are keys.
 
 // methodBreakpointFrame returns a lab frame that lists the methods at which the controller can stop.
 func methodBreakpointFrame() *model.Frame {
@@ -44,17 +41,17 @@ func TestBreakpointFormAcceptsBareMethodName(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := newScreen(f, 80, 24).pressKeys("U", "'"+tt.typed, "enter")
+			s := newScreen(f, 80, 24).pressKeys("U").typeText(tt.typed).pressKeys("enter")
 			checkBreakpointSet(t, s, tt.want)
 		})
 	}
 }
 
 func TestBreakpointFormExplainsRejectedMethod(t *testing.T) {
-	s := newScreen(methodBreakpointFrame(), 80, 24).pressKeys("U", "'leaderForOfline", "enter")
+	s := newScreen(methodBreakpointFrame(), 80, 24).pressKeys("U").typeText("leaderForOfline").pressKeys("enter")
 	checkContains(t, "a typo", s.text(), "try leaderForOffline")
 
-	s = newScreen(labFrame(), 80, 24).pressKeys("U", "'leaderForOffline", "enter")
+	s = newScreen(labFrame(), 80, 24).pressKeys("U").typeText("leaderForOffline").pressKeys("enter")
 	checkContains(t, "a frame without methods", s.text(), "no call stacks")
 }
 
@@ -67,7 +64,7 @@ func TestBreakpointFormShowsWholeRejection(t *testing.T) {
 	}
 	for _, name := range unknownMethods {
 		for _, size := range []terminalSize{{80, 24}, {minWidth, minHeight}} {
-			s := newScreen(f, size.w, size.h).pressKeys("U", "'"+name, "enter")
+			s := newScreen(f, size.w, size.h).pressKeys("U").typeText(name).pressKeys("enter")
 			checkContains(t, name, s.text(), " quotes ")
 		}
 	}
@@ -82,7 +79,7 @@ func TestBreakpointFormListsMethods(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.typed, func(t *testing.T) {
-			s := newScreen(f, 80, 24).pressKeys("U", "'"+tt.typed)
+			s := newScreen(f, 80, 24).pressKeys("U").typeText(tt.typed)
 			checkContains(t, "the form", s.text(), "Kafka's methods", tt.wantListed)
 
 			s.pressKeys("down", "enter")
@@ -111,7 +108,7 @@ func TestBreakpointListPassesTypingToForm(t *testing.T) {
 			f := methodBreakpointFrame()
 			f.Breakpoints = existing
 
-			s := newScreen(f, 80, 24).pressKeys("*", "'onPartitionDel", "enter")
+			s := newScreen(f, 80, 24).pressKeys("*").typeText("onPartitionDel").pressKeys("enter")
 
 			checkBreakpointSet(t, s, "method=onPartitionDeletion")
 		})
@@ -125,12 +122,12 @@ func TestBreakpointHitIsReportedOnceAndPointsToCallStack(t *testing.T) {
 	f.StopReason = f.Breakpoints[0].String()
 
 	for _, width := range []int{80, 200} {
-		s := newScreen(f, width, 24).pressKeys(">Home")
+		s := newScreen(f, width, 24).openPage("Home")
 		s.notify(model.Info, "stopped at "+f.StopReason)
 
 		checkPhraseCount(t, s.text(), f.StopReason, 1)
 		checkContains(t, "Home", s.text(), "4 call stack")
-		checkOmits(t, "Step, which has the call stack", s.pressKeys(">Step").text(), "4 call stack")
+		checkOmits(t, "Step, which has the call stack", s.openPage("Step").text(), "4 call stack")
 	}
 }
 
@@ -138,31 +135,37 @@ func TestBreakpointStopsInElectionMethod(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "methods", threeByThreeScenario)
 	o.resize(120, 36)
-	o.play(`>Step|U|'leaderForOffline|enter|~\*1`) // "*1" counts the breakpoints
+	o.openPage("Step").pressKeys("U").typeText("leaderForOffline").pressKeys("enter") // "*1" counts the breakpoints
+	o.waitForText("*1")
 
 	// In the call stack, ► marks the current method.
 	o.onCommand(killBrokerAndExpireSession(3))
-	o.play("~► leaderForOffline.*PAUSED")
-	o.play("right")
-	o.play(`~► onReplicasBecomeOffline.*triggerOnlinePartitionStateChange.*\(OnlinePartition\).*after leaderForOffline`)
+	o.waitForMatch("► leaderForOffline.*PAUSED")
+	o.pressKeys("right")
+	o.waitForMatch(`► onReplicasBecomeOffline.*triggerOnlinePartitionStateChange.*\(OnlinePartition\).*after leaderForOffline`)
 
 	// The list suggests a calling method, and counts the hit.
-	o.play("*|~stop at method=KafkaController.onBrokerFailure.*stop at method=Election.leaderForOffline.*1 hit|esc")
+	o.pressKeys("*")
+	o.waitForMatch("stop at method=KafkaController.onBrokerFailure.*stop at method=Election.leaderForOffline.*1 hit")
+	o.pressKeys("esc")
 
 	// Looking back returns to the hit.
-	o.play("[|~► leaderForOffline.*PAST")
+	o.pressKeys("[")
+	o.waitForMatch("► leaderForOffline.*PAST")
 }
 
 func TestCallStackMarksMethodOfBreakpoint(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "stops", "brokers 3\ntopic orders assignment 3,1,2\nstart:\n wait idle\n")
 	o.resize(120, 36)
-	o.play(`>Step|*|'electLeaderForPartitions|enter|~\*1`)
+	o.openPage("Step").pressKeys("*").typeText("electLeaderForPartitions").pressKeys("enter")
+	o.waitForText("*1")
 
 	o.onCommand(killBrokerAndExpireSession(3))
 
-	o.play("~► electLeaderForPartitions.*PAUSED")
-	o.play(">Brokers|~down.*Broker 3 ─ controller's memory.*registered")
+	o.waitForMatch("► electLeaderForPartitions.*PAUSED")
+	o.openPage("Brokers")
+	o.waitForMatch("down.*Broker 3 ─ controller's memory.*registered")
 }
 
 // A breakpoint from the command line doesn't pass through the form, so a bare method name remains text.
@@ -182,17 +185,22 @@ func TestBreakpointFlagWithBareMethodGetsHint(t *testing.T) {
 	defer l.Close()
 
 	o := newOperator(t, l.Screen(t.Context()))
-	o.play("~did you mean method=onPartitionDeletion")
+	o.waitForText("did you mean method=onPartitionDeletion")
 }
 
 func TestRunUntilSetsLastingBreakpoint(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "until", "brokers 1\ntopic orders 1x1\nstart:\n wait idle\n")
-	o.play(`U|'ReplicaDeletionStarted|enter|~\*1`)
+	o.pressKeys("U").typeText("ReplicaDeletionStarted").pressKeys("enter")
+	o.waitForText("*1")
 
 	// The breakpoint outlasts a pause, and stops a later deletion.
-	o.play(`space|~PAUSED|space|~RUNNING.*\*1`)
-	o.play("D|'orders|enter|y|~PAUSED.*ReplicaDeletionStarted")
+	o.pressSpace()
+	o.waitForText("PAUSED")
+	o.pressSpace()
+	o.waitForMatch(`RUNNING.*\*1`)
+	o.pressKeys("D").typeText("orders").pressKeys("enter", "y")
+	o.waitForMatch("PAUSED.*ReplicaDeletionStarted")
 
 	if got, want := o.frame.StopReason, "breakpoint 1: ReplicaDeletionStarted"; got != want {
 		t.Errorf("got the stop reason %q, want %q", got, want)

@@ -7,32 +7,31 @@ import (
 	"kstate/model"
 )
 
-// These tests check that only y confirms a change. In a list of keys, "'" starts text to type (see
-// screen.pressKeys).
+// These tests check that only y confirms a change.
 
 // In forms, menus, questions and the palette alike, enter changes nothing, however often it is pressed.
 func TestOnlyYConfirmsChange(t *testing.T) {
 	tests := []struct {
 		name     string
-		keys     []string
+		keys     keystrokes
 		wantType model.Command
 	}{
-		{"create a topic", []string{"C", "'yearly"}, model.CreateTopic{}},
-		{"add partitions", []string{">Topics", "A"}, model.AddPartitions{}},
-		{"reassign", []string{"R", "'orders-0", "tab", "'3,1"}, model.Reassign{}},
-		{"kill the proposed broker", []string{"K"}, model.KillBroker{}},
-		{"kill a typed broker", []string{"K", "'1"}, model.KillBroker{}},
-		{"start a new broker", []string{"S", "'new"}, model.StartBroker{}},
-		{"inject a fault", []string{"F"}, model.InjectFault{}},
-		{"expire the controller's session", []string{"Z", "right"}, model.ExpireSession{}},
-		{"write a znode", []string{"Z", "left", "y", "ctrl+u", "'/a"}, model.WriteZnode{}},
-		{"reset the lab", []string{"X"}, model.ResetLab{}},
-		{"restart the controller by palette", []string{":", "'restart c"}, model.RestartController{}},
-		{"restart a broker by palette", []string{">Brokers", ":", "'restart"}, model.RestartBroker{}},
+		{"create a topic", keystrokes{"C", typing("yearly")}, model.CreateTopic{}},
+		{"add partitions", keystrokes{toPage("Topics"), "A"}, model.AddPartitions{}},
+		{"reassign", keystrokes{"R", typing("orders-0"), "tab", typing("3,1")}, model.Reassign{}},
+		{"kill the proposed broker", keystrokes{"K"}, model.KillBroker{}},
+		{"kill a typed broker", keystrokes{"K", typing("1")}, model.KillBroker{}},
+		{"start a new broker", keystrokes{"S", typing("new")}, model.StartBroker{}},
+		{"inject a fault", keystrokes{"F"}, model.InjectFault{}},
+		{"expire the controller's session", keystrokes{"Z", "right"}, model.ExpireSession{}},
+		{"write a znode", keystrokes{"Z", "left", "y", "ctrl+u", typing("/a")}, model.WriteZnode{}},
+		{"reset the lab", keystrokes{"X"}, model.ResetLab{}},
+		{"restart the controller by palette", keystrokes{":", typing("restart c")}, model.RestartController{}},
+		{"restart a broker by palette", keystrokes{toPage("Brokers"), ":", typing("restart")}, model.RestartBroker{}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := newScreen(labFrame(), 80, 24).pressKeys(tt.keys...)
+			s := newScreen(labFrame(), 80, 24).perform(tt.keys...)
 
 			s.pressKeys("enter", "enter", "enter")
 			checkNothingSent(t, s.commandsWithoutPreviews())
@@ -65,7 +64,7 @@ func TestEnterNeitherFixesNorQuits(t *testing.T) {
 }
 
 func TestDecliningKeepsWhatWasTyped(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).pressKeys("C", "'yearly", "enter")
+	s := newScreen(labFrame(), 80, 24).pressKeys("C").typeText("yearly").pressKeys("enter")
 	checkContains(t, "the question", s.text(), "create topic yearly: 1 partition, replication factor 1")
 
 	s.pressKeys("esc")

@@ -16,12 +16,12 @@ import (
 
 // pressSlowly presses keys like an operator who reads an up-to-date screen for a second before each.
 // It returns the text of the screen after the last one.
-func (r *controlRig) pressSlowly(keys ...string) string {
+func (r *controlRig) pressSlowly(keys ...any) string {
 	for _, key := range keys {
 		r.showNewestFrame()
 		r.draw()
 		r.advance(time.Second)
-		r.pressKeys(key)
+		r.perform(key)
 		r.advance(time.Second)
 	}
 	r.showNewestFrame()
@@ -47,14 +47,14 @@ func withRequestedDeletion(t *testing.T, test func(*testing.T, *controlRig)) {
 }
 
 func TestContinueAsksInEveryView(t *testing.T) {
-	waysToContinue := map[string][]string{
-		"space in Home":             {">Home", "space"},
-		"c in Topics":               {">Topics", "c"},
-		"space in Step":             {">Step", "space"},
-		"space in a step's details": {">Step", "enter", "space"},
-		"palette in the log":        {">Events", ":continue"},
-		"space in Inspect":          {">Inspect", "space"},
-		"fix menu in Home":          {">Home", "f", "down", "y"},
+	waysToContinue := map[string]keystrokes{
+		"space in Home":             {toPage("Home"), "space"},
+		"c in Topics":               {toPage("Topics"), "c"},
+		"space in Step":             {toPage("Step"), "space"},
+		"space in a step's details": {toPage("Step"), "enter", "space"},
+		"palette in the log":        {toPage("Events"), fromPalette("continue")},
+		"space in Inspect":          {toPage("Inspect"), "space"},
+		"fix menu in Home":          {toPage("Home"), "f", "down", "y"},
 	}
 	for name, keys := range waysToContinue {
 		t.Run(name, func(t *testing.T) {
@@ -75,9 +75,9 @@ func TestContinueAsksInEveryView(t *testing.T) {
 
 // At a slow pace or with a breakpoint, the controller pauses again before each phase that erases data.
 func TestContinueAsksForEachPhaseOfWatchedRun(t *testing.T) {
-	waysToContinue := map[string][]string{
-		"slower pace":        {">Inspect", "-", "space"},
-		"until a breakpoint": {">Inspect", "U", "'nowhere", "enter"},
+	waysToContinue := map[string]keystrokes{
+		"slower pace":        {toPage("Inspect"), "-", "space"},
+		"until a breakpoint": {toPage("Inspect"), "U", typing("nowhere"), "enter"},
 	}
 	for name, keys := range waysToContinue {
 		t.Run(name, func(t *testing.T) {
@@ -145,17 +145,17 @@ func TestContinueQuestionOffersToAbandon(t *testing.T) {
 func TestErasingStepNeedsRightArrowInStepView(t *testing.T) {
 	withRequestedDeletion(t, func(t *testing.T, r *controlRig) {
 		// Other views refuse the third step, which erases the offsets.
-		checkContains(t, "s in Inspect", r.pressSlowly(">Inspect", "s", "s", "s"),
+		checkContains(t, "s in Inspect", r.pressSlowly(toPage("Inspect"), "s", "s", "s"),
 			"[6 Inspect]", "go to Step (4)", "transactions may wrongly commit or abort")
-		checkContains(t, "→ in Home", r.pressSlowly(">Home", "right"), "[1 Home]", "go to Step (4)")
+		checkContains(t, "→ in Home", r.pressSlowly(toPage("Home"), "right"), "[1 Home]", "go to Step (4)")
 
 		// Stepping through another request doesn't switch to the Step view either.
 		r.stepThrough(nil)
 		checkContains(t, "after another request", r.pressSlowly(), "[1 Home]")
 
 		// The Step view refuses it while zoomed, and from any key but →.
-		checkContains(t, "→ while zoomed", r.pressSlowly(">Step", "z", "right"), "zoom out (z) first")
-		checkContains(t, "the palette", r.pressSlowly("z", "n", ":next phase"), "erases data: press →")
+		checkContains(t, "→ while zoomed", r.pressSlowly(toPage("Step"), "z", "right"), "zoom out (z) first")
+		checkContains(t, "the palette", r.pressSlowly("z", "n", fromPalette("next phase")), "erases data: press →")
 		checkContains(t, "s in Step", r.pressSlowly("s"), "erases data: press →")
 		checkContains(t, "l in Step", r.pressSlowly("l"), "erases data: press →")
 		r.mustHaveErased(erasedData{})
@@ -174,7 +174,7 @@ func TestErasingStepIgnoresKeyRightAfterReturn(t *testing.T) {
 		{"the help", "?", "esc"},
 	}
 	withRequestedDeletion(t, func(t *testing.T, r *controlRig) {
-		r.pressSlowly(">Step", "right", "right") // the next step erases the offsets
+		r.pressSlowly(toPage("Step"), "right", "right") // the next step erases the offsets
 
 		for _, detour := range detours {
 			r.pressSlowly(detour.leaveKey)
@@ -214,7 +214,7 @@ func TestSpaceInPastDoesNotReachController(t *testing.T) {
 func TestKeysForCopyDoNotReachOriginal(t *testing.T) {
 	copied := pausedFrame()
 	copied.Original = noWayBackFrame()
-	s := newScreen(copied, 80, 24).pressKeys(">Step")
+	s := newScreen(copied, 80, 24).openPage("Step")
 
 	// L discards the copy, but the screen still shows it when the next keys arrive.
 	s.pressKeys("L", "right", "space")

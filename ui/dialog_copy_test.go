@@ -25,18 +25,18 @@ func TestCopyMenuCopiesChosenText(t *testing.T) {
 
 	tests := []struct {
 		name string
-		keys []string
+		keys keystrokes
 		want string
 	}{
-		{"name", []string{">Partitions", "y"}, "audit-0"},
-		{"row", []string{">Partitions", "y", "j"}, "audit-0  Offline  no  -1  1  3  3"},
-		{"cell", []string{">Partitions", "y", "j", "j"}, "Offline"},
-		{"command of a remedy", []string{"y", "j", "j"}, "kstate controller move --zookeeper 127.0.0.1:42811"},
-		{"explanation with a control character", []string{"w", "y"}, "It is ␛down"},
+		{"name", keystrokes{toPage("Partitions"), "y"}, "audit-0"},
+		{"row", keystrokes{toPage("Partitions"), "y", "j"}, "audit-0  Offline  no  -1  1  3  3"},
+		{"cell", keystrokes{toPage("Partitions"), "y", "j", "j"}, "Offline"},
+		{"command of a remedy", keystrokes{"y", "j", "j"}, "kstate controller move --zookeeper 127.0.0.1:42811"},
+		{"explanation with a control character", keystrokes{"w", "y"}, "It is ␛down"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := newScreen(f, 80, 24).pressKeys(tt.keys...)
+			s := newScreen(f, 80, 24).perform(tt.keys...)
 
 			if got := copyChosenRow(s); got != tt.want {
 				t.Errorf("copied %q, want %q", got, tt.want)

@@ -8,9 +8,6 @@ import (
 
 // These tests check that the election dialog (key V) advises against leaders that Kafka would accept,
 // but that are unlikely to work.
-//
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, "'" starts text to type, and other steps are keys.
 
 func TestElectionAdvisesAgainstBrokerCutOffFromController(t *testing.T) {
 	t.Parallel()
@@ -28,34 +25,40 @@ start:
   create topic news assignment 1
 `
 	o, _ := startScenario(t, "stale", scenario)
-	o.play("~broker 3 is not hearing")
+	o.waitForText("broker 3 is not hearing")
 
-	o.play(">Topics|/|'orders|enter|V")
+	o.openPage("Topics").pressKeys("/").typeText("orders").pressKeys("enter", "V")
 
-	o.play("~Not advised.*in sync, but broker 3 is not hearing from the controller")
-	o.play(`~writes\s+to\s+1\s+partition\s+would\s+fail`)
+	o.waitForMatch("Not advised.*in sync, but broker 3 is not hearing from the controller")
+	o.waitForMatch(`writes\s+to\s+1\s+partition\s+would\s+fail`)
 }
 
 func TestElectionAdvisesAgainstFlappingBroker(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "flapping", "brokers 2\ntopic orders assignment 1,2;1,2\nstart:\n wait idle\n")
-	o.play("~No problems found")
+	o.waitForText("No problems found")
 
 	// Kill (K) and start (S) broker 1 three times.
 	for range 3 {
-		o.play("K|ctrl+u|'1|y|~1 broker down")
+		o.pressKeys("K", "ctrl+u").typeText("1").pressKeys("y")
+		o.waitForText("1 broker down")
 		o.waitFor("broker 1 to be down", func() bool { return !facts.IsUp(facts.BrokerOf(o.frame, 1)) })
-		o.play("S|ctrl+u|'1|y|~0 under-replicated")
+		o.pressKeys("S", "ctrl+u").typeText("1").pressKeys("y")
+		o.waitForText("0 under-replicated")
 		o.waitFor("broker 1 to be up", func() bool { return facts.IsUp(facts.BrokerOf(o.frame, 1)) })
 	}
-	o.play("~broker 1 is flapping")
+	o.waitForText("broker 1 is flapping")
 
 	// Both the preferred election and naming broker 1 as the leader (tab 9) get the warning.
-	o.play(`V|~Elect leaders.*Not advised for 2 partitions,\s+such\s+as\s+orders-0:\s+broker\s+1\s+is\s+flapping`)
-	o.play("9|~Make broker 1 the leader.*Not advised for 2 partitions.*broker 1 is flapping|esc")
+	o.pressKeys("V")
+	o.waitForMatch(`Elect leaders.*Not advised for 2 partitions,\s+such\s+as\s+orders-0:\s+broker\s+1\s+is\s+flapping`)
+	o.pressKeys("9")
+	o.waitForMatch("Make broker 1 the leader.*Not advised for 2 partitions.*broker 1 is flapping")
+	o.pressKeys("esc")
 
 	// Kafka's automatic balancer has no such objection, so its forecast (W) must not have one either.
-	o.play("W|~should lead 2 more")
+	o.pressKeys("W")
+	o.waitForText("should lead 2 more")
 	o.waitFor("the balancer's forecast to have two elections", func() bool {
 		return len(o.frame.Explanation.Balance[0].Elects) == 2
 	})

@@ -115,7 +115,7 @@ func TestBrokerListNeedsSeparateConfirmationOfPlan(t *testing.T) {
 func TestDrainFormOverridesListUntilCursorMoves(t *testing.T) {
 	s := openElectionTab(model.LabMode, drainTab)
 
-	s.pressKeys("b", "'2,3", "enter").answerLeaderPreview() // b opens the form
+	s.pressKeys("b").typeText("2,3").pressKeys("enter").answerLeaderPreview() // b opens the form
 	checkContains(t, "after the form", s.text(), "► broker 2", "► broker 3")
 
 	s.pressKeys("up")

@@ -10,20 +10,44 @@ import (
 
 // Kafka uses some election strategies only in reaction to an event, such as a broker's shutdown. In their
 // tabs of the election dialog (key V), enter offers to cause that event.
-//
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, "'" starts text to type, and other steps are keys.
 
 func TestStrategyTabLeadsToItsElection(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
 		strategy string // the start of the name of Kafka's class
 		tab      string
-		script   string // causes the election, and presses s to step through it
+		cause    func(*operator) // causes the election, and presses s to step through it
 	}{
-		{"OfflinePartition", offlineTab, "~what if broker 1 fails|enter|~kill broker 1|s"},
-		{"ReassignPartition", reassignTab, "enter|~Reassign a partition|'orders-0|tab|'2,3|enter|~s step|s"},
-		{"ControlledShutdownPartition", shutdownTab, "enter|~shut down broker 1|s"},
+		{
+			strategy: "OfflinePartition",
+			tab:      offlineTab,
+			cause: func(o *operator) {
+				o.waitForText("what if broker 1 fails")
+				o.pressKeys("enter")
+				o.waitForText("kill broker 1")
+				o.pressKeys("s")
+			},
+		},
+		{
+			strategy: "ReassignPartition",
+			tab:      reassignTab,
+			cause: func(o *operator) {
+				o.pressKeys("enter")
+				o.waitForText("Reassign a partition")
+				o.typeText("orders-0").pressKeys("tab").typeText("2,3").pressKeys("enter")
+				o.waitForText("s step")
+				o.pressKeys("s")
+			},
+		},
+		{
+			strategy: "ControlledShutdownPartition",
+			tab:      shutdownTab,
+			cause: func(o *operator) {
+				o.pressKeys("enter")
+				o.waitForText("shut down broker 1")
+				o.pressKeys("s")
+			},
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.strategy, func(t *testing.T) {
@@ -34,7 +58,7 @@ func TestStrategyTabLeadsToItsElection(t *testing.T) {
 				return state.Leader
 			}
 			o.pressKeys("V", tt.tab)
-			o.play(tt.script)
+			tt.cause(o)
 
 			// Step until the screen announces the strategy.
 			o.waitForStop()
@@ -46,7 +70,8 @@ func TestStrategyTabLeadsToItsElection(t *testing.T) {
 				t.Errorf("before the election's step, got leader %d, want 1", got)
 			}
 
-			o.play("right|~Last ━  Elected broker 2")
+			o.pressKeys("right")
+			o.waitForText("Last ━  Elected broker 2")
 			if got := leaderInZooKeeper(); got != 2 {
 				t.Errorf("after the election's step, got leader %d, want 2", got)
 			}

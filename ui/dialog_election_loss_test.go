@@ -9,28 +9,30 @@ import (
 )
 
 // These tests cover how the election dialog (key V) warns of data loss, and steers the operator away from it.
-//
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, and other steps are keys.
 
 // Broker 3 was the last in-sync replica, and is down. Kafka would elect broker 1, but broker 2 has more records.
 func TestElectionOpensOnReplicaThatLosesLeast(t *testing.T) {
 	t.Parallel()
 	o, _ := startShippedScenario(t, "unclean-choice")
 
-	o.play(`V|~Make broker 2 the leader.*To avoid data loss, start broker 3.*will change.*\(press 3\) would pick broker 1`)
+	o.pressKeys("V")
+	o.waitForMatch(`Make broker 2 the leader.*To avoid data loss, start broker 3.*will change.*\(press 3\) would pick broker 1`)
 
 	// The tab of Kafka's unclean election leads back to the better replica.
-	o.play("3|~Another replica would lose less.*goes to broker 1.*b best replica")
-	o.play("b|~goes to broker 2")
+	o.pressKeys("3")
+	o.waitForMatch("Another replica would lose less.*goes to broker 1.*b best replica")
+	o.pressKeys("b")
+	o.waitForText("goes to broker 2")
 }
 
 func TestElectionOffersLosslessFixFirst(t *testing.T) {
 	t.Parallel()
 	o, _ := startShippedScenario(t, "offline-restart")
 
-	o.play("V|~To avoid data loss, start broker 1 if it still has its data.*will lose records.*f fix without data loss")
-	o.play("f|y|~Goal reached")
+	o.pressKeys("V")
+	o.waitForMatch("To avoid data loss, start broker 1 if it still has its data.*will lose records.*f fix without data loss")
+	o.pressKeys("f", "y")
+	o.waitForText("Goal reached")
 }
 
 func TestElectionSaysWhenLogLengthsAreUnknown(t *testing.T) {
@@ -58,10 +60,10 @@ func TestLossOfOnePartitionIsConfirmedByItsName(t *testing.T) {
 	s.pressKeys("y")
 	checkContains(t, "after y", s.text(), "To confirm, type orders-0", "enter elect")
 
-	s.pressKeys("'all", "enter")
+	s.typeText("all").pressKeys("enter")
 	checkLastSentIsNot[model.Consent](t, s)
 
-	s.pressKeys("ctrl+u", "'orders-0", "enter")
+	s.pressKeys("ctrl+u").typeText("orders-0").pressKeys("enter")
 	checkLastSent(t, s, model.Consent{Number: 1, Typed: "orders"})
 }
 

@@ -127,7 +127,7 @@ func TestSConfirmsElectionAndPauses(t *testing.T) {
 		checkContains(t, "after s", s.text(), "To confirm, type all")
 		checkNothingSent(t, sentAfterPlanRequest(s))
 
-		s.pressKeys("'all", "enter")
+		s.typeText("all").pressKeys("enter")
 		checkSentExactly(t, sentAfterPlanRequest(s), pause, model.Consent{Number: 1, Typed: "all"})
 		checkStepViewIsOpen(t, s)
 	})

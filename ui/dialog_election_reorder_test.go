@@ -11,9 +11,6 @@ import (
 
 // These tests cover the tabs of the election dialog (key V) that move leaders by reordering replicas:
 // 6 balance, 7 drain, 8 restore and 9 named leader.
-//
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, ">" goes to a page, ":" runs a command from the palette, and other steps are keys.
 
 func TestReorderDialogPictures(t *testing.T) {
 	outage := electionFrame()
@@ -28,7 +25,7 @@ func TestReorderDialogPictures(t *testing.T) {
 		s.pressKeys("right").answerLeaderPreview()
 		addPicture("drain, from the list")
 
-		s.pressKeys("b", "'1,2", "enter").answerLeaderPreview()
+		s.pressKeys("b").typeText("1,2").pressKeys("enter").answerLeaderPreview()
 		addPicture("drain")
 
 		s.pressKeys("y")
@@ -58,19 +55,27 @@ func TestBalanceDrainAndRestoreByKeys(t *testing.T) {
 	}
 
 	// The dialog proposes a balance.
-	o.play(`V|~\[6 balance\].*8 leaders will change.*No data loss.*broker 1 +12 → +4|y`)
+	o.pressKeys("V")
+	o.waitForMatch(`\[6 balance\].*8 leaders will change.*No data loss.*broker 1 +12 → +4`)
+	o.pressKeys("y")
 	waitForLeaderCounts(4, 4, 4)
 
 	// The palette drains the selected broker.
-	o.play("esc|>Brokers|down|:drain|~Drain broker 2.*4 leaders will change|y")
+	o.pressKeys("esc").openPage("Brokers").pressKeys("down").runCommand("drain")
+	o.waitForMatch("Drain broker 2.*4 leaders will change")
+	o.pressKeys("y")
 	waitForLeaderCounts(6, 0, 6)
 
 	// The dialog now proposes to undo the drain.
-	o.play(`esc|V|~from before: drain broker 2.*\[8 restore\].*4 leaders will change|y`)
+	o.pressKeys("esc", "V")
+	o.waitForMatch(`from before: drain broker 2.*\[8 restore\].*4 leaders will change`)
+	o.pressKeys("y")
 	waitForLeaderCounts(4, 4, 4)
 
 	// On Home, a named leader applies to all partitions.
-	o.play("esc|>Home|V|9|down|down|~Make broker 3 the leader of all partitions.*8 leaders will change|y")
+	o.pressKeys("esc").openPage("Home").pressKeys("V", "9", "down", "down")
+	o.waitForMatch("Make broker 3 the leader of all partitions.*8 leaders will change")
+	o.pressKeys("y")
 	waitForLeaderCounts(0, 0, 12)
 	o.pressKeys("esc")
 }
@@ -80,15 +85,22 @@ func TestADrainIsRememberedAndIsOneEvent(t *testing.T) {
 	o, _ := startScenario(t, "drain", "brokers 3\ntopic orders 6x3\ntopic audit assignment 3\nstart:\n wait idle\n")
 
 	// Drain broker 3, which is the last in the list.
-	o.play(">Brokers|G|V|7|~2 leaders will change")
-	o.play("y|~up, drained.*changed as planned")
+	o.openPage("Brokers").pressKeys("G", "V", "7")
+	o.waitForText("2 leaders will change")
+	o.pressKeys("y")
+	o.waitForMatch("up, drained.*changed as planned")
 
 	// Home reports the drain, and its fix (f) restores the leaders.
-	o.play(">Home|~broker 3 has been drained since .*stopping it will take 1.*partition.*f restore")
-	o.play("f|~2 leaders will change|y|~changed as planned")
+	o.openPage("Home")
+	o.waitForMatch("broker 3 has been drained since .*stopping it will take 1.*partition.*f restore")
+	o.pressKeys("f")
+	o.waitForText("2 leaders will change")
+	o.pressKeys("y")
+	o.waitForText("changed as planned")
 
 	// The log has one row for each change, and none for the operations of which they consist.
-	o.play(">Events|~broker 3 drained: 2 leaders moved.*broker 3 restored: 2 leaders moved")
+	o.openPage("Events")
+	o.waitForMatch("broker 3 drained: 2 leaders moved.*broker 3 restored: 2 leaders moved")
 	checkOmits(t, "the log", o.text(), "reassignment", "election")
 }
 
@@ -102,25 +114,37 @@ start:
 `
 	o, _ := startScenario(t, "drains", scenario)
 	o.resize(160, 50)
-	const confirmChange = "~1 leader will change|y|~changed as planned"
+	confirmChange := func() {
+		o.waitForText("1 leader will change")
+		o.pressKeys("y")
+		o.waitForText("changed as planned")
+	}
 
 	// Drain broker 1, and then broker 2.
-	o.play(">Brokers|V|7")
-	o.play(confirmChange)
-	o.play(">Home|~broker 1 has been drained")
-	o.play(">Brokers|down|V|7")
-	o.play(confirmChange)
-	o.play(">Home|~broker 2 has been drained|~broker 1 has been drained|~undo the later change first")
+	o.openPage("Brokers").pressKeys("V", "7")
+	confirmChange()
+	o.openPage("Home")
+	o.waitForText("broker 1 has been drained")
+	o.openPage("Brokers").pressKeys("down", "V", "7")
+	confirmChange()
+	o.openPage("Home")
+	o.waitForText("broker 2 has been drained")
+	o.waitForText("broker 1 has been drained")
+	o.waitForText("undo the later change first")
 
 	// The restore tab undoes the later drain.
-	o.play("V|8")
-	o.play(confirmChange)
-	o.play(">Events|~broker 2 restored")
+	o.pressKeys("V", "8")
+	confirmChange()
+	o.openPage("Events")
+	o.waitForText("broker 2 restored")
 
 	// Now Home offers to undo the earlier one.
-	o.play(">Home|~restore broker 1's leaders|f")
-	o.play(confirmChange)
-	o.play(">Events|~broker 1 restored")
+	o.openPage("Home")
+	o.waitForText("restore broker 1's leaders")
+	o.pressKeys("f")
+	confirmChange()
+	o.openPage("Events")
+	o.waitForText("broker 1 restored")
 }
 
 // A named leader may lose records only after the preview has said so.

@@ -54,7 +54,7 @@ func TestDrainShowsOnlyRequestedPreview(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := newScreen(labFrame(), 80, 24).pressKeys(">Brokers", "V", drainTab)
+			s := newScreen(labFrame(), 80, 24).openPage("Brokers").pressKeys("V", drainTab)
 			answered := request(mustHaveSent[model.PreviewLeaders](t, s))
 			tt.change(&answered)
 			f := *s.frame

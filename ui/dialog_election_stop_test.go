@@ -12,9 +12,6 @@ import (
 
 // Two tabs of the election dialog (key V) simulate stopping a broker: offlineTab a crash, and shutdownTab
 // a controlled shutdown. The code calls such a preview a what-if. In the lab, enter then stops the broker.
-//
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, and other steps are keys.
 
 // Each seed stops two brokers in turn, so that the second what-if starts from a damaged cluster.
 func TestWhatIfPredictsLeadersAfterBrokerStops(t *testing.T) {
@@ -44,7 +41,9 @@ func checkWhatIfComesTrue(t *testing.T, o *operator, tab string, broker int32) {
 		want[result.TopicPartition] = result.Verdict.Leader
 	}
 
-	o.play("enter|~s step|y")
+	o.pressKeys("enter")
+	o.waitForText("s step")
+	o.pressKeys("y")
 	o.waitFor("the controller to handle the stop", func() bool {
 		return o.frame.View.Broker(broker) == nil && o.frame.Event == nil && o.frame.QueueLen == 0
 	})
@@ -62,7 +61,7 @@ func checkWhatIfComesTrue(t *testing.T, o *operator, tab string, broker int32) {
 // openWhatIf selects a broker in the given tab, and waits for its preview.
 func openWhatIf(o *operator, tab string, broker int32) *model.ElectionPreview {
 	o.waitFor("the findings", func() bool { return o.frame.Attention != nil && o.frame.View.PartitionCount() > 0 })
-	o.pressKeys(">Home", "V", tab)
+	o.openPage("Home").pressKeys("V", tab)
 	dialog := electionDialogOf(o.screen)
 
 	// Go to the top of the list, and then down to the broker.
@@ -73,7 +72,7 @@ func openWhatIf(o *operator, tab string, broker int32) *model.ElectionPreview {
 		}
 	}
 
-	o.play(fmt.Sprintf(`~what if broker %d .*would\s.*move`, broker))
+	o.waitForMatch(fmt.Sprintf(`what if broker %d .*would\s.*move`, broker))
 	return dialog.forecast.preview
 }
 
@@ -154,8 +153,11 @@ func TestWhatIfWarnsOfStallOnlyForCrash(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "crash", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n")
 
-	o.play("idle|V|" + offlineTab + "|~would move.*A crash stalls acks=all writes")
+	o.waitUntilIdle()
+	o.pressKeys("V", offlineTab)
+	o.waitForMatch("would move.*A crash stalls acks=all writes")
 
-	o.play(shutdownTab + "|~shuts down.*would move")
+	o.pressKeys(shutdownTab)
+	o.waitForMatch("shuts down.*would move")
 	checkOmits(t, "a controlled shutdown", o.text(), "stalls")
 }

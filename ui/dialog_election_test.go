@@ -76,22 +76,22 @@ func TestElectionScope(t *testing.T) {
 	f := frameWithCluster(c)
 
 	t.Run("selected topic needs no election", func(t *testing.T) {
-		s := newScreen(f, 80, 24).pressKeys(">Topics", "V").answerElectionPreview()
+		s := newScreen(f, 80, 24).openPage("Topics").pressKeys("V").answerElectionPreview()
 		checkContains(t, "the dialog", s.text(), "for all 6 partitions", "No election is needed for topic clicks")
 	})
 
 	t.Run("selected topic needs an election", func(t *testing.T) {
-		s := newScreen(f, 80, 24).pressKeys(">Topics", "down", "V").answerElectionPreview().pressKeys("y")
+		s := newScreen(f, 80, 24).openPage("Topics").pressKeys("down", "V").answerElectionPreview().pressKeys("y")
 
 		orders := model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}
 		checkLastSent(t, s, model.RunElection{Strategy: model.PreferredStrategy, Scope: orders})
 	})
 
 	t.Run("typed scope", func(t *testing.T) {
-		s := openElectionDialog(f).pressKeys("/", "'nope", "enter")
+		s := openElectionDialog(f).pressKeys("/").typeText("nope").pressKeys("enter")
 		checkContains(t, "an unknown name", s.text(), "there is no topic, partition or broker nope")
 
-		s.pressKeys("ctrl+u", "'broker 3", "enter").answerElectionPreview()
+		s.pressKeys("ctrl+u").typeText("broker 3").pressKeys("enter").answerElectionPreview()
 		checkContains(t, "a broker", s.text(), "for the partitions on broker 3", "1 leader will change. 3 unchanged.")
 
 		s.pressKeys("tab").answerElectionPreview()
@@ -209,11 +209,11 @@ start:
 `
 	o, _ := startScenario(t, "return", scenario)
 	o.pressKeys("V", preferredTab)
-	o.play("~prefers broker 1") // wait for this text
+	o.waitForText("prefers broker 1")
 	electionDialogOf(o.screen).message = span{plain, "There is nothing to do."}
 
 	o.sendCommand(model.StartBroker{Broker: 1})
-	o.play("~1 leader will change")
+	o.waitForText("1 leader will change")
 
 	checkOmits(t, "the new preview", o.text(), "nothing to do")
 }

@@ -40,9 +40,9 @@ func TestMergeWarningsRecognizesBetterReplica(t *testing.T) {
 	// Preview Kafka's unclean election, which picks broker 1 although broker 2 has more records.
 	o, lab := startShippedScenario(t, "unclean-choice")
 	o.pressKeys("V")
-	o.play("~Make broker 2 the leader") // wait for this text
+	o.waitForText("Make broker 2 the leader")
 	o.pressKeys(uncleanTab)
-	o.play("~Another replica would lose less")
+	o.waitForText("Another replica would lose less")
 	fc := electionDialogOf(o.screen).forecast
 
 	// Plan the same election as kstate would on a real cluster.

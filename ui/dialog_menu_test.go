@@ -9,12 +9,9 @@ import (
 )
 
 // These tests cover the help (key ?) and the command palette (key :).
-//
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, "'" starts text to type, ">" goes to a page, and other steps are keys.
 
 func TestHelpNamesOnlyExistingKeys(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).pressKeys(">Step")
+	s := newScreen(labFrame(), 80, 24).openPage("Step")
 	var boundKeys []string
 	for _, b := range s.keys {
 		boundKeys = append(boundKeys, strings.Fields(b.Help().Key)...)
@@ -35,11 +32,11 @@ func TestHelpNamesOnlyExistingKeys(t *testing.T) {
 }
 
 func TestHelpFitsScreenAndHasFiltersPage(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).pressKeys(">Step", "?")
+	s := newScreen(labFrame(), 80, 24).openPage("Step").pressKeys("?")
 	checkContains(t, "the help", s.text(), "The command palette (:) lists all other commands")
 	checkOmits(t, "the help", s.text(), "more lines")
 
-	s.pressKeys("esc", ">Topics", "?", "right")
+	s.pressKeys("esc").openPage("Topics").pressKeys("?", "right")
 	checkContains(t, "the second page", s.text(), "[Filters]", "field:value")
 }
 
@@ -56,7 +53,7 @@ func TestPaletteListsBestMatchFirst(t *testing.T) {
 		{"orders", "topic orders"},
 	}
 	for _, tt := range tests {
-		s := newScreen(brokerDownFrame(), 80, 24).pressKeys(":", "'"+tt.typed)
+		s := newScreen(brokerDownFrame(), 80, 24).pressKeys(":").typeText(tt.typed)
 
 		items := s.dialogs.top().(*palette).items
 		if len(items) == 0 {
@@ -68,13 +65,13 @@ func TestPaletteListsBestMatchFirst(t *testing.T) {
 }
 
 func TestPaletteOpensElectionOnNamedStrategy(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).pressKeys(":", "'unclean le", "enter")
+	s := newScreen(labFrame(), 80, 24).pressKeys(":").typeText("unclean le").pressKeys("enter")
 
 	checkLastSent(t, s, model.PreviewElection{Strategy: model.OfflineUncleanStrategy})
 }
 
 func TestPaletteRefusesCommandOfAnotherMode(t *testing.T) {
-	s := newScreen(observedDeletionFrame(), 80, 24).pressKeys(":", "'delete")
+	s := newScreen(observedDeletionFrame(), 80, 24).pressKeys(":").typeText("delete")
 	checkContains(t, "the palette", s.text(), "unavailable: observe")
 
 	s.pressKeys("enter")
@@ -86,9 +83,10 @@ func TestPaletteRefusesCommandOfAnotherMode(t *testing.T) {
 func TestWriteZnodeFormStartsWithSelectedZnode(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "write", "brokers 1\ntopic orders 1x1\nstart:\n wait idle\n")
-	o.play(">Topics|~orders")
+	o.openPage("Topics")
+	o.waitForText("orders")
 
-	o.play(":|'write|enter")
+	o.pressKeys(":").typeText("write").pressKeys("enter")
 
-	o.play(`~path +/brokers/topics/orders .*data +\{.*"partitions"`)
+	o.waitForMatch(`path +/brokers/topics/orders .*data +\{.*"partitions"`)
 }

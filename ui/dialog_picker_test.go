@@ -23,7 +23,7 @@ func TestPickerOpenedDuringFailoverFillsOnce(t *testing.T) {
 				failover.View = model.NewCluster().Freeze()
 				s := newScreen(failover, 80, 24)
 				openForm(s.dashboard)
-				s.pressKeys("'" + typed)
+				s.typeText(typed)
 				checkContains(t, "before the topics are read", s.text(), "no matches")
 
 				s.setFrame(labFrame())
@@ -46,9 +46,9 @@ func TestBrokerPickerShowsRunningBrokersOnStandby(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "standby", "brokers 2\nstart:\n wait idle\n")
 	o.onCommand(model.RivalTakesOver{})
-	o.play("~on standby") // wait until the screen matches
+	o.waitForText("on standby")
 
 	o.pressKeys("K") // the form for killing a broker
 
-	o.play("~1  running.*2  running")
+	o.waitForMatch("1  running.*2  running")
 }

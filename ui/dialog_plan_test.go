@@ -13,11 +13,11 @@ import (
 // sends a Consent when the operator confirms it: with y, or by typing a name if data may be lost.
 //
 // The tests supply the plan in a later frame, with withPlan. samplePlan(n) is plan number n, which deletes
-// orders and is confirmed by that name. In a list of keys, "'" starts text to type.
+// orders and is confirmed by that name.
 
 // requestDeletionPlan returns an 80x24 screen that has requested a plan for deleting orders.
 func requestDeletionPlan(f *model.Frame) *screen {
-	return newScreen(f, 80, 24).pressKeys(">Topics", "down", "D", "enter")
+	return newScreen(f, 80, 24).openPage("Topics").pressKeys("down", "D", "enter")
 }
 
 // requestControllerMovePlan returns an 80x24 screen that has requested a plan for moving the controller.
@@ -35,7 +35,7 @@ func TestRiskyPlanIsConfirmedByTypedName(t *testing.T) {
 	checkSentExactly(t, s.commands, request)
 	checkContains(t, "before the plan", s.text(), "planning …")
 	checkOmits(t, "before the plan", s.text(), "To confirm")
-	s.pressKeys("'orders", "enter")
+	s.typeText("orders").pressKeys("enter")
 
 	// The right plan arrives, and tab shows its details.
 	s.setFrame(withPlan(f, samplePlan(2), nil))
@@ -45,19 +45,19 @@ func TestRiskyPlanIsConfirmedByTypedName(t *testing.T) {
 
 	// Neither y nor a part of the name confirms it.
 	s.pressKeys("y", "enter", "backspace")
-	s.pressKeys("'order", "enter")
+	s.typeText("order").pressKeys("enter")
 	checkContains(t, "after a wrong name", s.text(), "Type orders to confirm.")
 	checkSentExactly(t, s.commands, request)
 
 	// The whole name confirms it, once.
-	s.pressKeys("'s", "enter", "enter")
+	s.typeText("s").pressKeys("enter", "enter")
 	checkSentExactly(t, s.commands, request, model.Consent{Number: 2, Typed: "orders"})
 }
 
 func TestPlanDialogShowsProgress(t *testing.T) {
 	f := adminFrame()
 	plan := samplePlan(2)
-	s := newScreen(f, 160, 50).pressKeys(">Topics", "down", "A", "enter")
+	s := newScreen(f, 160, 50).openPage("Topics").pressKeys("down", "A", "enter")
 	s.setFrame(withPlan(f, plan, nil))
 	showProgress := func(progress model.PlanProgress, lines ...string) {
 		for _, text := range lines {
@@ -66,7 +66,7 @@ func TestPlanDialogShowsProgress(t *testing.T) {
 		s.setFrame(withPlan(f, plan, &progress))
 	}
 
-	s.pressKeys("'orders", "enter")
+	s.typeText("orders").pressKeys("enter")
 	checkContains(t, "after the consent", s.text(), "writing …")
 
 	showProgress(model.PlanProgress{Number: 1}, "of another")
@@ -105,7 +105,7 @@ func TestImpossibleOrNeedlessPlanCannotBeConfirmed(t *testing.T) {
 			s.setFrame(withPlan(s.frame, tt.plan, nil))
 			checkContains(t, "the plan", s.text(), tt.wantReason)
 
-			s.pressKeys("'orders", "enter")
+			s.typeText("orders").pressKeys("enter")
 
 			checkSentExactly(t, s.commands, model.DeleteTopic{Topic: "orders"})
 			checkDialogsOpen(t, s, 0)
@@ -167,13 +167,13 @@ func TestStrayInputSendsNoConsent(t *testing.T) {
 		{
 			name:  "a name in place of y",
 			risk:  model.NoDataLoss,
-			input: func(s *screen) { s.pressKeys("'orders", "enter") },
+			input: func(s *screen) { s.typeText("orders").pressKeys("enter") },
 		},
 		{
 			name: "a name typed for an older plan",
 			risk: model.MayLoseData,
 			input: func(s *screen) {
-				s.pressKeys("'orders")
+				s.typeText("orders")
 				replacePlan(s)
 				s.pressKeys("enter")
 			},
@@ -238,7 +238,7 @@ func TestPlanDialogSaysWhyPlanningFailed(t *testing.T) {
 func TestPlanDialogKeepsShowingConfirmedPlan(t *testing.T) {
 	s := requestControllerMovePlan()
 	s.setFrame(withPlan(s.frame, samplePlan(2), nil))
-	s.pressKeys("'orders", "enter")
+	s.typeText("orders").pressKeys("enter")
 
 	later := samplePlan(3)
 	later.What = "delete topic clicks"

@@ -6,18 +6,22 @@ import (
 	"kstate/model"
 )
 
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, "'" starts text to type, and other steps are keys.
-
 func TestReassignmentConfirmationNamesLeader(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "move", "brokers 4\ntopic orders assignment 1,2\nstart:\n wait idle\n")
 
 	// Open the form from the election dialog's reassign tab, and choose orders-0.
-	o.play("idle|V|4|enter|enter|~orders-0 +on 1,2|enter")
+	o.waitUntilIdle()
+	o.pressKeys("V", "4", "enter", "enter")
+	o.waitForMatch("orders-0 +on 1,2")
+	o.pressKeys("enter")
 
-	o.play("'2,1|enter|~Broker 1 will remain the leader|esc")
-	o.play("ctrl+u|'3,2|enter|~The leader will change from broker 1 to broker 3|y")
+	o.typeText("2,1").pressKeys("enter")
+	o.waitForText("Broker 1 will remain the leader")
+	o.pressKeys("esc")
+	o.pressKeys("ctrl+u").typeText("3,2").pressKeys("enter")
+	o.waitForText("The leader will change from broker 1 to broker 3")
+	o.pressKeys("y")
 
 	o.waitFor("broker 3 to lead", func() bool { return o.frame.View.Partition(model.TP("orders", 0)).Leader() == 3 })
 }
@@ -35,13 +39,15 @@ start:
 	o.waitFor("the reassignment", func() bool { return o.frame.View.ReassigningCount() == 1 })
 
 	// In the form (key R), an empty list of replicas cancels the reassignment.
-	o.play("R|'orders-0|enter|enter|~Broker 1 will remain the leader")
-	o.play("y|~request to cancel the reassignment of orders-0 was accepted")
+	o.pressKeys("R").typeText("orders-0").pressKeys("enter", "enter")
+	o.waitForText("Broker 1 will remain the leader")
+	o.pressKeys("y")
+	o.waitForText("request to cancel the reassignment of orders-0 was accepted")
 }
 
 func TestEnterMovesToEmptyFieldOfForm(t *testing.T) {
 	// The first enter moves from the partition to the replicas, and the second submits the form.
-	s := newScreen(labFrame(), 80, 24).pressKeys("R", "'orders-0", "enter", "'2,3", "enter")
+	s := newScreen(labFrame(), 80, 24).pressKeys("R").typeText("orders-0").pressKeys("enter").typeText("2,3").pressKeys("enter")
 	checkContains(t, "the question", s.text(), "Confirm")
 	checkPhraseCount(t, s.text(), "esc cancel", 1) // the form doesn't show behind the question
 

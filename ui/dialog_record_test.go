@@ -35,7 +35,7 @@ func TestRecordDetail(t *testing.T) {
 
 func TestStepDetailFollowsController(t *testing.T) {
 	const firstStepReason = "broker 2 has deleted it"
-	s := newScreen(pausedFrame(), 80, 24).pressKeys(">Step", "enter")
+	s := newScreen(pausedFrame(), 80, 24).openPage("Step").pressKeys("enter")
 	checkContains(t, "the first step", s.text(), "Not taken yet.", firstStepReason)
 
 	// The dialog stays open while frames arrive, and → takes the step that it shows.
@@ -64,7 +64,7 @@ func TestStepDetailFollowsController(t *testing.T) {
 }
 
 func TestStepDetailShowsZnodesBeforeAndAfterWrite(t *testing.T) {
-	s := newScreen(inspectedFrame(), 120, 60).pressKeys(">Step", "enter")
+	s := newScreen(inspectedFrame(), 120, 60).openPage("Step").pressKeys("enter")
 
 	checkContains(t, "the details", s.text(), `-  "leader": 2,`, `+  "leader": 3,`, "delete /")
 }
@@ -81,7 +81,7 @@ func TestStepDetailListsCandidatesOfElection(t *testing.T) {
 		Verdict:        model.Verdict{Strategy: model.OfflineStrategy, Leader: 3, Candidates: candidates},
 	}
 
-	s := newScreen(f, 100, 50).pressKeys(">Step", "enter")
+	s := newScreen(f, 100, 50).openPage("Step").pressKeys("enter")
 
 	checkContains(t, "the details", s.text(),
 		"broker 3 is elected",
@@ -91,7 +91,7 @@ func TestStepDetailListsCandidatesOfElection(t *testing.T) {
 }
 
 func TestStepDetailDoesNotOpenWithoutStep(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).pressKeys(">Step", "enter")
+	s := newScreen(labFrame(), 80, 24).openPage("Step").pressKeys("enter")
 
 	checkDialogsOpen(t, s, 0)
 	checkContains(t, "the screen", s.text(), "there is no next step")

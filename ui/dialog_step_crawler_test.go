@@ -57,7 +57,7 @@ func TestEveryQuestionOffersToStep(t *testing.T) {
 				for _, b := range newDashboard(nil, nil, nil).commonKeys {
 					c.visit(keyTrail{b.Keys()[0]})
 				}
-				c.visit(keyTrail{":", "'kill broker 1", "enter"})
+				c.visit(keyTrail{":", typing("kill broker 1"), "enter"})
 			}
 
 			for _, change := range tt.wantFound {
@@ -84,14 +84,14 @@ var reasonsNotToStep = map[string]string{
 
 // keysToFillForm has the input for each form that asks for more than a broker, by the form's name.
 // A new form fails the test until it has an entry.
-var keysToFillForm = map[string][]string{
-	"Create a topic":       {"'fresh"},
-	"Delete a topic":       {"'orders"},
-	"Add partitions":       {"'orders", "tab", "'9"},
-	"Reassign a partition": {"'orders-0", "tab", "'2,1"},
-	"Change a config":      {"'retention.ms", "tab", "'5"},
-	"Write a znode":        {"'/note"},
-	"Delete a znode":       {"'/note"},
+var keysToFillForm = map[string]keystrokes{
+	"Create a topic":       {typing("fresh")},
+	"Delete a topic":       {typing("orders")},
+	"Add partitions":       {typing("orders"), "tab", typing("9")},
+	"Reassign a partition": {typing("orders-0"), "tab", typing("2,1")},
+	"Change a config":      {typing("retention.ms"), "tab", typing("5")},
+	"Write a znode":        {typing("/note")},
+	"Delete a znode":       {typing("/note")},
 
 	// These forms don't change the cluster.
 	"Breakpoint":   nil,
@@ -99,11 +99,11 @@ var keysToFillForm = map[string][]string{
 	"Go to a time": nil,
 }
 
-// A keyTrail is the keys that lead from a new screen to a dialog, in the notation of screen.pressKeys.
-type keyTrail []string
+// A keyTrail is the keys that lead from a new screen to a dialog.
+type keyTrail keystrokes
 
 // then returns a longer trail, without changing k.
-func (k keyTrail) then(more ...string) keyTrail { return slices.Concat(k, more) }
+func (k keyTrail) then(more ...any) keyTrail { return slices.Concat(k, more) }
 
 type questionCrawler struct {
 	t        *testing.T
@@ -116,7 +116,7 @@ type questionCrawler struct {
 func (c *questionCrawler) replay(keys keyTrail) *screen {
 	s := newScreen(c.frame, 100, 30)
 	for _, k := range keys {
-		s.pressKeys(k)
+		s.perform(k)
 
 		if _, wantsPreview := s.lastCommand().(model.PreviewElection); wantsPreview {
 			s.answerElectionPreview()
@@ -185,7 +185,7 @@ func (c *questionCrawler) visitMenu(keys keyTrail, m *menu) {
 func (c *questionCrawler) visitForm(keys keyTrail, f *form) {
 	input, known := keysToFillForm[f.name]
 	if f.kind == oneBrokerForm {
-		input = []string{"ctrl+u", "down"} // clear the field, and choose from the list
+		input = keystrokes{"ctrl+u", "down"} // clear the field, and choose from the list
 	} else if !known {
 		c.t.Errorf("%v: the form %q has no entry in keysToFillForm", keys, f.name)
 	}
@@ -205,7 +205,7 @@ func (c *questionCrawler) visitPlan(keys keyTrail, plan *planDialog, s *screen) 
 		return
 	}
 
-	named := keys.then("'name", "enter")
+	named := keys.then(typing("name"), "enter")
 	afterName := c.replay(named).dialogs.top()
 	if afterName == nil || afterName.(*planDialog).stage == planConfirmed {
 		c.checkReasonNotToStep(keys, plan.command, s) // there was no choice
