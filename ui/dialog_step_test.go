@@ -13,20 +13,17 @@ import (
 
 // A question about a change offers two keys: y runs the change, and s pauses the controller to step
 // through it.
-//
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, "'" starts text to type, "idle" waits for the controller, and other steps are keys.
 
 // s and y may be letters of the name, so neither acts before enter. Nothing is paused until the operator has chosen.
 func TestStepOrRunIsChosenAfterTypedName(t *testing.T) {
 	f := labFrame()
 	f.Mode = model.ControlMode
 	f.PauseLimit = 20_000
-	s := newScreen(f, 120, 24).pressKeys("D", "'orders", "enter")
+	s := newScreen(f, 120, 24).pressKeys("D").typeText("orders").pressKeys("enter")
 	s.setFrame(withPlan(f, samplePlan(1), nil))
 	request := model.DeleteTopic{Topic: "orders"}
 
-	s.pressKeys("'orderss", "backspace", "y", "backspace", "enter", "enter")
+	s.typeText("orderss").pressKeys("backspace", "y", "backspace", "enter", "enter")
 	checkContains(t, "after the name", s.text(),
 		"s step  y delete",
 		"(20 s at most without a keypress) or you",
@@ -44,7 +41,7 @@ func TestSTypedAheadDoesNotConfirmPlan(t *testing.T) {
 	f.Mode = model.ControlMode
 	plan := samplePlan(1)
 	plan.Risk = model.NoDataLoss
-	s := newScreen(f, 80, 24).pressKeys("C", "'fresh", "enter")
+	s := newScreen(f, 80, 24).pressKeys("C").typeText("fresh").pressKeys("enter")
 
 	// Press s before the plan has arrived, and again before it is drawn.
 	s.pressKeys("s")
@@ -58,21 +55,27 @@ func TestSTypedAheadDoesNotConfirmPlan(t *testing.T) {
 // Each kind of work stops before its first effect, although the operator has not paused the controller.
 func TestSStopsBeforeFirstEffect(t *testing.T) {
 	const scenario = "brokers 4\ntopic orders assignment 1,2,3;2,3,1;3,1,2\nstart:\n wait idle\n"
-	tests := []struct{ name, openQuestion, wantNextStep string }{
-		{"delete a topic", "D|'orders|enter", "Take 3 partitions offline"},
-		{"create a topic", "C|'fresh|enter", "Create fresh-0"},
-		{"reassign", "R|'orders-0|tab|'2,3,4|enter", "Add broker 4 to orders-0"},
-		{"kill a broker", "K|'1", "Take orders-0 offline"},
-		{"shut down a broker", "d|'1", "Elect broker 2 for orders-0"},
-		{"start a broker", "S|enter", "Tell 4 brokers"},
+	tests := []struct {
+		name         string
+		openQuestion keystrokes
+		wantNextStep string
+	}{
+		{"delete a topic", keystrokes{"D", typing("orders"), "enter"}, "Take 3 partitions offline"},
+		{"create a topic", keystrokes{"C", typing("fresh"), "enter"}, "Create fresh-0"},
+		{"reassign", keystrokes{"R", typing("orders-0"), "tab", typing("2,3,4"), "enter"}, "Add broker 4 to orders-0"},
+		{"kill a broker", keystrokes{"K", typing("1")}, "Take orders-0 offline"},
+		{"shut down a broker", keystrokes{"d", typing("1")}, "Elect broker 2 for orders-0"},
+		{"start a broker", keystrokes{"S", "enter"}, "Tell 4 brokers"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			o, _ := startScenario(t, "step", scenario)
-			o.play("idle|" + tt.openQuestion)
+			o.waitUntilIdle()
+			o.perform(tt.openQuestion...)
 
-			o.play("s|~Next ═  " + tt.wantNextStep + ".*\n PAUSED")
+			o.pressKeys("s")
+			o.waitForMatch("Next ═  " + tt.wantNextStep + ".*\n PAUSED")
 
 			view := o.frame.View
 			if view.TopicCount < 1 {
@@ -92,8 +95,12 @@ func TestSStopsBeforeFirstEffect(t *testing.T) {
 func stepDeletionToEnd(o *operator, topic string) {
 	o.t.Helper()
 	const moreThanEnoughSteps = 12
-	o.play("idle|D|'" + topic + "|enter|s")
-	o.play(strings.Repeat("right|", moreThanEnoughSteps) + "~" + topic + " was deleted.*PAUSED")
+	o.waitUntilIdle()
+	o.pressKeys("D").typeText(topic).pressKeys("enter", "s")
+	for range moreThanEnoughSteps {
+		o.pressKeys("right")
+	}
+	o.waitForMatch(topic + " was deleted.*PAUSED")
 	o.waitFor("the last step", func() bool { return o.frame.At == nil && len(o.steps.queued) == 0 })
 }
 
@@ -103,7 +110,8 @@ func TestYRunsDeletionAfterSteppedChange(t *testing.T) {
 	o, _ := startScenario(t, "two", "brokers 3\ntopic orders 1x1\ntopic other 1x1\nstart:\n wait idle\n")
 	stepDeletionToEnd(o, "orders")
 
-	o.play("D|'other|enter|y|~other was deleted.*RUNNING")
+	o.pressKeys("D").typeText("other").pressKeys("enter", "y")
+	o.waitForMatch("other was deleted.*RUNNING")
 }
 
 func TestYMovesLeadersAfterSteppedChange(t *testing.T) {
@@ -112,7 +120,9 @@ func TestYMovesLeadersAfterSteppedChange(t *testing.T) {
 	stepDeletionToEnd(o, "other")
 
 	o.pressKeys("V", balanceTab)
-	o.play("~1 leader will change|y|~RUNNING.*changed as planned")
+	o.waitForText("1 leader will change")
+	o.pressKeys("y")
+	o.waitForMatch("RUNNING.*changed as planned")
 }
 
 func TestYResumesOnlyIdleLabAfterStepping(t *testing.T) {
@@ -134,7 +144,7 @@ func TestYResumesOnlyIdleLabAfterStepping(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			for _, command := range commandsWithWork {
 				// The controller is paused because the operator chose to step through a deletion.
-				s := newScreen(labFrame(), 80, 24).pressKeys(">Topics", "D", "s")
+				s := newScreen(labFrame(), 80, 24).openPage("Topics").pressKeys("D", "s")
 				paused := *s.frame
 				paused.Mode = tt.mode
 				paused.Run = model.Paused

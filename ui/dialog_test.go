@@ -16,9 +16,9 @@ func TestDialogs(t *testing.T) {
 
 	// These functions return a screen that is ready for a dialog's key.
 	onReplica := func(w, h int) *screen {
-		return newScreen(offlineFrame(), w, h).pressKeys(">Partitions", "down", "down", "right")
+		return newScreen(offlineFrame(), w, h).openPage("Partitions").pressKeys("down", "down", "right")
 	}
-	onOfflinePartition := func(w, h int) *screen { return newScreen(outage, w, h).pressKeys(">Partitions") }
+	onOfflinePartition := func(w, h int) *screen { return newScreen(outage, w, h).openPage("Partitions") }
 	inControlMode := func(w, h int) *screen { return newScreen(control, w, h) }
 
 	groups := []struct {

@@ -48,7 +48,7 @@ func TestCreateTopicSaysWhyNameIsTaken(t *testing.T) {
 				f := deletionFrame()
 				f.Mode = mode
 
-				s := newScreen(f, 80, 24).pressKeys("C", "'"+tt.topic, "enter")
+				s := newScreen(f, 80, 24).pressKeys("C").typeText(tt.topic).pressKeys("enter")
 
 				checkContains(t, "the form", s.text(), "Create a topic", tt.wantReason)
 				checkNothingSent(t, s.commands)
@@ -68,6 +68,6 @@ func TestDeletionQuestionNamesBrokersThatBlockIt(t *testing.T) {
 	}
 
 	f = cluster.killBroker(3).frameWhenIdle()
-	s := newScreen(f, 80, 24).pressKeys(">Topics", "D")
+	s := newScreen(f, 80, 24).openPage("Topics").pressKeys("D")
 	checkContains(t, "with broker 3 down", s.text(), "can't finish without broker 3", "immediately")
 }

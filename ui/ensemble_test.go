@@ -21,7 +21,7 @@ func TestZooKeeperEnsembleIsShown(t *testing.T) {
 		f := labFrame()
 		f.Connection.Ensemble = &model.Ensemble{Servers: []model.EnsembleServer{follower, notServing}}
 
-		s := newScreen(f, 80, 24).pressKeys(">Brokers")
+		s := newScreen(f, 80, 24).openPage("Brokers")
 
 		checkContains(t, "the Brokers view", s.text(),
 			"zk1:2181", "follower", "0.5 / 1000 ms", "is not serving requests")

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,9 +13,9 @@ import (
 
 // These tests cover the ways to find something: filtering, sorting, following a row, and going back.
 //
-// Most use brokerDownFrame, in which broker 3 is down. As a result, audit-0 is offline, the three partitions
-// of orders are under-replicated, and the deletion of clicks is blocked. In a string of keys, "|" is the
-// separator, "'" starts text to type, and ">" goes to a page. docs/keys.md lists the keys.
+// Most use brokerDownFrame, in which broker 3 is down. As a result, audit-0 is offline, the three
+// partitions of orders are under-replicated, and the deletion of clicks is blocked. docs/keys.md lists the
+// keys.
 
 func TestFilterNarrowsEachView(t *testing.T) {
 	f := brokerDownFrame()
@@ -92,7 +93,7 @@ func TestFilterNarrowsEachView(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.page+"/"+tt.filter, func(t *testing.T) {
-			s := newScreen(f, 80, 24).pressKeys(">"+tt.page, "/", "'"+tt.filter, "enter")
+			s := newScreen(f, 80, 24).openPage(tt.page).pressKeys("/").typeText(tt.filter).pressKeys("enter")
 
 			checkContains(t, "the view", s.text(), tt.want...)
 			checkOmits(t, "the view", s.text(), tt.unwanted...)
@@ -102,35 +103,51 @@ func TestFilterNarrowsEachView(t *testing.T) {
 
 func TestKeysLeadToViewAndBack(t *testing.T) {
 	f := brokerDownFrame()
-	tests := []struct{ name, keys, want string }{
+	tests := []struct {
+		name string
+		keys keystrokes
+		want string
+	}{
 		// The key ! lists one kind of problem after another.
-		{"first kind of problem", "!", "1 of 6 partitions: offline"},
-		{"second kind of problem", "!|!", "3 of 6 partitions: under-replicated"},
-		{"back to the first kind", "!|!|esc", "partitions: offline"},
-		{"back to Home", "!|!|esc|esc", "Needs attention"},
-		{"page key shows all rows again", "!|>Partitions", "─ 6 partitions, worst first ─"},
-		{"going back restores the filter", ">Partitions|/|'clicks|enter|!|esc", "filter clicks"},
+		{"first kind of problem", keystrokes{"!"}, "1 of 6 partitions: offline"},
+		{"second kind of problem", keystrokes{"!", "!"}, "3 of 6 partitions: under-replicated"},
+		{"back to the first kind", keystrokes{"!", "!", "esc"}, "partitions: offline"},
+		{"back to Home", keystrokes{"!", "!", "esc", "esc"}, "Needs attention"},
+		{"page key shows all rows again", keystrokes{"!", toPage("Partitions")}, "─ 6 partitions, worst first ─"},
+		{
+			name: "going back restores the filter",
+			keys: keystrokes{toPage("Partitions"), "/", typing("clicks"), "enter", "!", "esc"},
+			want: "filter clicks",
+		},
 
 		// On Home, j selects the next finding, and enter opens it.
-		{"finding of several partitions", "j|j|enter", "3 of 6 partitions: under-replicated, caused by broker 3"},
-		{"finding of one partition", "j|enter", "Why ─ partition audit-0"},
-		{"back to an earlier explanation", "j|enter|>Brokers|w|esc|esc", "Why ─ partition audit-0"},
+		{
+			name: "finding of several partitions",
+			keys: keystrokes{"j", "j", "enter"},
+			want: "3 of 6 partitions: under-replicated, caused by broker 3",
+		},
+		{"finding of one partition", keystrokes{"j", "enter"}, "Why ─ partition audit-0"},
+		{
+			name: "back to an earlier explanation",
+			keys: keystrokes{"j", "enter", toPage("Brokers"), "w", "esc", "esc"},
+			want: "Why ─ partition audit-0",
+		},
 
-		{"next event with a problem", ">Events|g|n|enter", "lines: broker 3 went down"},
-		{"palette command", ":|'kill|enter", "Kill a broker"},
-		{"palette without a match", ":|'zzzz|enter", "no matches"},
-		{"restart key", "r", "Restart a broker"},
-		{"mouse key", "m", "mouse clicks"},
+		{"next event with a problem", keystrokes{toPage("Events"), "g", "n", "enter"}, "lines: broker 3 went down"},
+		{"palette command", keystrokes{":", typing("kill"), "enter"}, "Kill a broker"},
+		{"palette without a match", keystrokes{":", typing("zzzz"), "enter"}, "no matches"},
+		{"restart key", keystrokes{"r"}, "Restart a broker"},
+		{"mouse key", keystrokes{"m"}, "mouse clicks"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := newScreen(f, 80, 24).pressKeys(strings.Split(tt.keys, "|")...)
-			checkContains(t, "after "+tt.keys, s.text(), tt.want)
+			s := newScreen(f, 80, 24).perform(tt.keys...)
+			checkContains(t, "the screen", s.text(), tt.want)
 		})
 	}
 
 	t.Run("entries of an event", func(t *testing.T) {
-		s := newScreen(f, 80, 24).pressKeys(">Events", "g", "j", "enter")
+		s := newScreen(f, 80, 24).openPage("Events").pressKeys("g", "j", "enter")
 		checkContains(t, "the entries", s.text(), "lines: broker 3 went down", "begin BrokerChange")
 	})
 
@@ -146,7 +163,7 @@ func TestGraphItemListsItsPartitions(t *testing.T) {
 	f := brokerDownFrame()
 	selectOnlinePartition := func() *screen {
 		// The view follows the deletion of clicks, until esc makes it show the whole cluster.
-		return newScreen(f, 80, 24).pressKeys(">Step", "esc", "z", "pgdown", "pgdown", "pgdown")
+		return newScreen(f, 80, 24).openPage("Step").pressKeys("esc", "z", "pgdown", "pgdown", "pgdown")
 	}
 
 	t.Run("partition state", func(t *testing.T) {
@@ -161,7 +178,7 @@ func TestGraphItemListsItsPartitions(t *testing.T) {
 	})
 
 	t.Run("replica state in the followed topic", func(t *testing.T) {
-		s := newScreen(f, 80, 24).pressKeys(">Step", "z", "pgup", "pgup", "enter")
+		s := newScreen(f, 80, 24).openPage("Step").pressKeys("z", "pgup", "pgup", "enter")
 		checkContains(t, "the list", s.text(), "2 of 6 partitions: with ReplicaDeletionSuccessful in clicks")
 	})
 }
@@ -170,37 +187,48 @@ func TestKeysSelectRow(t *testing.T) {
 	f := brokerDownFrame()
 
 	// The key s opens a menu of the columns. Sorting by the same column again reverses the order.
-	const (
-		sortByName   = "|s|enter"
-		sortByLeader = "|s|j|j|j|enter"
-	)
-	tests := []struct{ name, keys, want string }{
-		{"next partition with a problem", ">Partitions|n", "orders-0"},
-		{"next problem wraps around", ">Partitions|G|n", "audit-0"},
-		{"next broker with a problem", ">Brokers|n", "3"},
-		{"next topic with a problem", ">Topics|n", "clicks"},
+	sortByName := keystrokes{"s", "enter"}
+	sortByLeader := keystrokes{"s", "j", "j", "j", "enter"}
+	partitions := keystrokes{toPage("Partitions")}
+	tests := []struct {
+		name string
+		keys keystrokes
+		want string
+	}{
+		{"next partition with a problem", keystrokes{toPage("Partitions"), "n"}, "orders-0"},
+		{"next problem wraps around", keystrokes{toPage("Partitions"), "G", "n"}, "audit-0"},
+		{"next broker with a problem", keystrokes{toPage("Brokers"), "n"}, "3"},
+		{"next topic with a problem", keystrokes{toPage("Topics"), "n"}, "clicks"},
 
-		{"sorted by name", ">Partitions" + sortByName, "audit-0"},
-		{"reversed by name", ">Partitions" + sortByName + sortByName, "orders-2"},
-		{"reversed by leader", ">Partitions" + sortByLeader + sortByLeader, "orders-1"},
-		{"next problem in a reversed list", ">Partitions" + sortByName + sortByName + "|n|n|n", "audit-0"},
-		{"last topic by partition count", ">Topics|s|j|enter|G", "orders"},
+		{"sorted by name", slices.Concat(partitions, sortByName), "audit-0"},
+		{"reversed by name", slices.Concat(partitions, sortByName, sortByName), "orders-2"},
+		{"reversed by leader", slices.Concat(partitions, sortByLeader, sortByLeader), "orders-1"},
+		{
+			name: "next problem in a reversed list",
+			keys: slices.Concat(partitions, sortByName, sortByName, keystrokes{"n", "n", "n"}),
+			want: "audit-0",
+		},
+		{"last topic by partition count", keystrokes{toPage("Topics"), "s", "j", "enter", "G"}, "orders"},
 
-		{"clearing a filter keeps the row", ">Partitions|/|'orders-1|enter|esc", "orders-1"},
+		{
+			name: "clearing a filter keeps the row",
+			keys: keystrokes{toPage("Partitions"), "/", typing("orders-1"), "enter", "esc"},
+			want: "orders-1",
+		},
 
-		{"misspelled topic in the palette", ":|'topic ordrs|enter", "orders"},
-		{"broker in the palette", ":|'broker 2|enter", "2"},
-		{"replica in the palette", ":|'orders-1@3|enter", "orders-1@3"},
+		{"misspelled topic in the palette", keystrokes{":", typing("topic ordrs"), "enter"}, "orders"},
+		{"broker in the palette", keystrokes{":", typing("broker 2"), "enter"}, "2"},
+		{"replica in the palette", keystrokes{":", typing("orders-1@3"), "enter"}, "orders-1@3"},
 
-		{"name in the first finding", "o|enter", "3"},
-		{"name in the second finding", "j|o|enter", "audit-0"},
+		{"name in the first finding", keystrokes{"o", "enter"}, "3"},
+		{"name in the second finding", keystrokes{"j", "o", "enter"}, "audit-0"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := newScreen(f, 80, 24).pressKeys(strings.Split(tt.keys, "|")...)
+			s := newScreen(f, 80, 24).perform(tt.keys...)
 
 			if got := s.chosen().Name(); got != tt.want {
-				t.Errorf("%s selected %q, want %q:\n%s", tt.keys, got, tt.want, s.text())
+				t.Errorf("%v selected %q, want %q:\n%s", tt.keys, got, tt.want, s.text())
 			}
 		})
 	}
@@ -211,7 +239,7 @@ func TestKeyWaitsForBackgroundSearch(t *testing.T) {
 	s := newScreen(hugeFrame(), 80, 24) // each topic's number is also its leader epoch
 	s.partitions.requestRedraw = func() {}
 
-	s.pressKeys(">Partitions", "/", "'epoch>1500", "' partition:7", "enter")
+	s.openPage("Partitions").pressKeys("/").typeText("epoch>1500").typeText(" partition:7").pressKeys("enter")
 	s.pressKeys("down", "enter") // inspect the second match
 
 	if !s.showsInspect() {
@@ -228,7 +256,7 @@ func TestSortingRequestQueuesKeepsBatchBelowThem(t *testing.T) {
 	f := labFrame()
 	f.Open = nil
 	f.Channels = []model.Channel{{Broker: 1, Depth: 7, Head: "longer"}, {Broker: 2, Depth: 3, Head: "shorter"}}
-	s := newScreen(f, 80, 24).pressKeys(">Requests")
+	s := newScreen(f, 80, 24).openPage("Requests")
 
 	s.pressKeys("s", "down", "enter", "g") // sort by the number of queued requests
 

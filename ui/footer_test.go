@@ -22,13 +22,13 @@ func statusAndFooter(s *screen) (status, footer string) {
 func TestFooterByView(t *testing.T) {
 	tests := []struct {
 		view    string
-		pressed []string
+		pressed keystrokes
 		want    []string
 	}{
 		{view: "Home", want: []string{"w why", "← → step", "space continue"}},
 		{view: "Step", want: []string{"← → step  space continue  enter details  w why"}},
 		{view: "Topics", want: []string{"enter partitions", "w why", "/ filter"}},
-		{view: "Topics", pressed: []string{"/", "'ord", "enter"}, want: []string{"enter partitions", "esc show all"}},
+		{view: "Topics", pressed: keystrokes{"/", typing("ord"), "enter"}, want: []string{"enter partitions", "esc show all"}},
 		{view: "Partitions", want: []string{"enter inspect", "/ filter"}},
 		{view: "Brokers", want: []string{"enter inspect", "w why"}},
 		{view: "Queue", want: []string{"← → step", "enter step through"}},
@@ -39,7 +39,7 @@ func TestFooterByView(t *testing.T) {
 		{view: "Why", want: []string{"esc back", "→ scroll right"}},
 	}
 	for _, tt := range tests {
-		s := newScreen(pausedFrame(), 80, 24).showView(tt.view).pressKeys(tt.pressed...)
+		s := newScreen(pausedFrame(), 80, 24).showView(tt.view).perform(tt.pressed...)
 
 		_, footer := statusAndFooter(s)
 		checkContains(t, tt.view, footer, tt.want...)

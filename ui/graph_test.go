@@ -20,7 +20,7 @@ import (
 // drawStateGraphs returns the two graphs for the whole cluster.
 func drawStateGraphs(f *model.Frame, size terminalSize) (partitions, replicas runeGrid) {
 	const allTopics = ""
-	s := newScreen(f, size.w, size.h).pressKeys(">Step")
+	s := newScreen(f, size.w, size.h).openPage("Step")
 	s.following.Follow(f, allTopics, story.ByOperator)
 	if size.h == 24 {
 		s.pressKeys("z") // a small screen has room for every edge only when zoomed
@@ -138,7 +138,7 @@ func TestGraphsKeepEdgeCountsOfLastEvent(t *testing.T) {
 			_, replicasOnHome, _ := strings.Cut(newScreen(f, 120, 36).text(), "│Replicas")
 			checkContains(t, "Home", replicasOnHome, edgeTakenTwice)
 
-			stepView := newScreen(f, 120, 36).pressKeys(">Step").text()
+			stepView := newScreen(f, 120, 36).openPage("Step").text()
 			checkContains(t, "the Step view", stepView, edgeTakenTwice, "Last ━  Took 2 replicas")
 		})
 	}
@@ -189,14 +189,14 @@ func TestIllegalTransitionIsDescribedInWords(t *testing.T) {
 		Reason:         "it is online",
 	})
 
-	s := newScreen(f, 80, 24).pressKeys(">Step")
+	s := newScreen(f, 80, 24).openPage("Step")
 
 	checkContains(t, "the Step view", s.text(), "Could not move orders-0 to New: it is online.")
 }
 
 // Each state and edge can be selected, and has a meaning that fits into one row of 80 columns.
 func TestEveryGraphItemShowsItsMeaning(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).pressKeys(">Step", "z")
+	s := newScreen(labFrame(), 80, 24).openPage("Step").pressKeys("z")
 
 	for _, item := range panes.GraphItems[1:] { // the first item stands for no selection
 		s.pressKeys("down")
@@ -218,12 +218,16 @@ func TestEveryGraphItemShowsItsMeaning(t *testing.T) {
 func TestGraphCursorVisitsOnlyWhatIsInUse(t *testing.T) {
 	t.Parallel()
 
-	// Step through a deletion until the replicas are offline. A "~" waits for text (see operator.play).
+	// Step through a deletion until the replicas are offline.
 	o := startDefaultLab(t)
-	o.play("D|'orders|enter|s|~Next ═ +Take 3")
-	o.play("right|~Last ━ +Took 3")
-	o.play("right|~Next ═ +Take 9")
-	o.play("right|~Last ━ +Took 9")
+	o.pressKeys("D").typeText("orders").pressKeys("enter", "s")
+	o.waitForMatch("Next ═ +Take 3")
+	o.pressKeys("right")
+	o.waitForMatch("Last ━ +Took 3")
+	o.pressKeys("right")
+	o.waitForMatch("Next ═ +Take 9")
+	o.pressKeys("right")
+	o.waitForMatch("Last ━ +Took 9")
 
 	want := []string{
 		"from=OnlineReplica state=OfflineReplica", // the last step's edge

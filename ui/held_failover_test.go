@@ -4,18 +4,23 @@ import "testing"
 
 // A controller that is paused during a failover knows no brokers or topics yet. The screen must not
 // conclude that the cluster has none.
-//
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, "'" starts text to type, and other steps are keys or waits (see operator_rig_test.go).
 
 // startPausedFailover returns a lab whose controller has resigned, and is paused before it takes over again.
 func startPausedFailover(t *testing.T) *operator {
 	o, _ := startScenario(t, "failover", "brokers 3\ntopic orders assignment 1,2,3\n")
-	o.play("in sync|idle|space|~PAUSED")
+	o.waitForOrdersInSync()
+	o.waitUntilIdle()
+	o.pressSpace()
+	o.waitForText("PAUSED")
 
-	o.play(":move controller|y|~there is no controller")
-	o.play("w|~kstate has lost the controller role|esc")
-	o.play("right|~Become the controller|>Home")
+	o.runCommand("move controller").pressKeys("y")
+	o.waitForText("there is no controller")
+	o.pressKeys("w")
+	o.waitForText("kstate has lost the controller role")
+	o.pressKeys("esc")
+	o.pressKeys("right")
+	o.waitForText("Become the controller")
+	o.openPage("Home")
 	return o
 }
 
@@ -24,14 +29,16 @@ func TestPausedFailoverIsBlamedOnPause(t *testing.T) {
 	wrongAdvice := []string{"start a broker", "no brokers or topics", "--take-over"}
 	o := startPausedFailover(t)
 
-	o.play("~let the controller continue")
+	o.waitForText("let the controller continue")
 	checkOmits(t, "Home", o.text(), wrongAdvice...)
 
-	o.play("w|~Evidence")
+	o.pressKeys("w")
+	o.waitForText("Evidence")
 	checkOmits(t, "the explanation", o.text(), wrongAdvice...)
 
 	// The proposed fix (f) completes the failover.
-	o.play("esc|f|y|~epoch 2.*RUNNING")
+	o.pressKeys("esc", "f", "y")
+	o.waitForMatch("epoch 2.*RUNNING")
 }
 
 func TestFormsTellUnreadTopicFromMissingOne(t *testing.T) {
@@ -39,7 +46,12 @@ func TestFormsTellUnreadTopicFromMissingOne(t *testing.T) {
 	o := startPausedFailover(t)
 
 	// D deletes a topic, and R reassigns a partition.
-	o.play("D|'orders|enter|~orders is in ZooKeeper, but the controller hasn't read it yet|esc")
-	o.play("R|'orders-0|enter|~orders-0 is in ZooKeeper, but the controller hasn't read it yet|esc")
-	o.play("D|'ordrs|enter|~there is no topic ordrs")
+	o.pressKeys("D").typeText("orders").pressKeys("enter")
+	o.waitForText("orders is in ZooKeeper, but the controller hasn't read it yet")
+	o.pressKeys("esc")
+	o.pressKeys("R").typeText("orders-0").pressKeys("enter")
+	o.waitForText("orders-0 is in ZooKeeper, but the controller hasn't read it yet")
+	o.pressKeys("esc")
+	o.pressKeys("D").typeText("ordrs").pressKeys("enter")
+	o.waitForText("there is no topic ordrs")
 }

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -13,19 +14,19 @@ import (
 // While the controller is paused before a step, the cluster may change so that the step becomes outdated.
 // These tests cover what the screen says of such a step, and how the operator abandons (key Q) or drops it.
 //
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, "'" starts text to type, ">" goes to a page, and other steps are keys. The key "right" takes
-// a step, and "space" pauses or continues. On the screen, "Next ═" introduces the next step.
+// The key "right" takes a step, and "space" pauses or continues. On the screen, "Next ═" introduces the
+// next step.
 
 // pauseBeforeUncleanElection returns a lab that is paused before it elects broker 1 for orders-0. Broker 3
 // has the most records, but is down.
 func pauseBeforeUncleanElection(t *testing.T) *operator {
 	o, _ := startShippedScenario(t, "unclean-choice")
-	o.play("~broker 3 is down")
+	o.waitForText("broker 3 is down")
 
 	o.pressKeys("V", uncleanTab)
-	o.play("~at least 300 offsets lost.*s step")
-	o.play("s|~Next ═  Elect broker 1.*NO WAY BACK  At least 300 offsets lost.*Q abandon")
+	o.waitForMatch("at least 300 offsets lost.*s step")
+	o.pressKeys("s")
+	o.waitForMatch("Next ═  Elect broker 1.*NO WAY BACK  At least 300 offsets lost.*Q abandon")
 	return o
 }
 
@@ -41,8 +42,10 @@ func TestLossWarningEndsOnceLeaderIsWritten(t *testing.T) {
 	o := pauseBeforeUncleanElection(t)
 
 	// Change the step size (u) to take only the write, and then change it back to whole phases.
-	o.play("u|u|right|~already written.*PAUSED")
-	o.play("u|u|~Next")
+	o.pressKeys("u", "u", "right")
+	o.waitForMatch("already written.*PAUSED")
+	o.pressKeys("u", "u")
+	o.waitForText("Next")
 
 	if !o.narrator().NextPhase().IsRemainder {
 		t.Errorf("want the next step to be the rest of the election, got:\n%s", o.text())
@@ -53,11 +56,14 @@ func TestLossWarningEndsOnceLeaderIsWritten(t *testing.T) {
 func TestRemedyAbandonsPausedElectionFirst(t *testing.T) {
 	t.Parallel()
 	o := pauseBeforeUncleanElection(t)
-	o.play(`>Home|~abandon the unclean election of orders-0,\s+then start broker 3  tested on a copy: no data loss`)
+	o.openPage("Home")
+	o.waitForMatch(`abandon the unclean election of orders-0,\s+then start broker 3  tested on a copy: no data loss`)
 
-	o.play("f|y|~is abandoned") // apply that fix
+	o.pressKeys("f", "y") // apply that fix
+	o.waitForText("is abandoned")
 	o.waitFor("broker 3 to register", func() bool { return o.frame.IsRegistered(3) && o.frame.Run == model.Paused })
-	o.play("space|in sync")
+	o.pressSpace()
+	o.waitForOrdersInSync()
 
 	checkLeaderOfOrders0(t, o, 3)
 }
@@ -67,11 +73,12 @@ func TestReturnedBrokerIsNotShownAsDown(t *testing.T) {
 	t.Parallel()
 	o := pauseBeforeUncleanElection(t)
 
-	o.play("S|y") // start broker 3
-	o.play("~broker 3  in the ISR; came back.*OUTDATED  broker 3 is back: the step would now lose records from orders-0")
+	o.pressKeys("S", "y") // start broker 3
+	o.waitForMatch("broker 3  in the ISR; came back.*OUTDATED  broker 3 is back: the step would now lose records from orders-0")
 
 	// The explanation blames the pause, not a stuck controller or broker.
-	o.play("w|~Cause: the controller is paused at an outdated step")
+	o.pressKeys("w")
+	o.waitForText("Cause: the controller is paused at an outdated step")
 	checkOmits(t, "the explanation", o.text(), "move the controller", "restart broker")
 
 	saysDown := regexp.MustCompile(`3 +(is |\()?down|orders-0 .*✗ down`)
@@ -82,49 +89,62 @@ func TestReturnedBrokerIsNotShownAsDown(t *testing.T) {
 	}
 
 	// Abandoning the election makes broker 3 the leader.
-	o.play(">Step|Q|~abandon the unclean election of orders-0.*leader none → 3.*y abandon")
-	o.play("y|~is abandoned")
-	o.play(`>Events|~unclean election \(dropped\)`)
+	o.openPage("Step").pressKeys("Q")
+	o.waitForMatch("abandon the unclean election of orders-0.*leader none → 3.*y abandon")
+	o.pressKeys("y")
+	o.waitForText("is abandoned")
+	o.openPage("Events")
+	o.waitForMatch(`unclean election \(dropped\)`)
 }
 
 func TestQSaysWhyItCannotAbandon(t *testing.T) {
 	t.Parallel()
 	o := pauseBeforeUncleanElection(t)
 
-	o.play("right|~✓ written|Q|~too late to abandon the election")
-	o.play("space|~RUNNING|Q|~the controller is not paused")
+	o.pressKeys("right")
+	o.waitForText("✓ written")
+	o.pressKeys("Q")
+	o.waitForText("too late to abandon the election")
+	o.pressSpace()
+	o.waitForText("RUNNING")
+	o.pressKeys("Q")
+	o.waitForText("the controller is not paused")
 }
 
 func TestQAbandonsElectionOfEachStrategy(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
 		strategy   string
-		trigger    string // kills or shuts down broker 1, or moves orders-0 away from it
+		trigger    keystrokes // kills or shuts down broker 1, or moves orders-0 away from it
 		wantLeader int32
 	}{
-		{"offline", "K|'1|enter|y", 2}, // the next controller also replaces a dead leader
-		{"controlled-shutdown", "d|'1|enter|y", 1},
-		{"reassignment", ">Partitions|R|'2,3|enter|y|>Step", 1},
+		{"offline", keystrokes{"K", typing("1"), "enter", "y"}, 2}, // the next controller also replaces a dead leader
+		{"controlled-shutdown", keystrokes{"d", typing("1"), "enter", "y"}, 1},
+		{"reassignment", keystrokes{toPage("Partitions"), "R", typing("2,3"), "enter", "y", toPage("Step")}, 1},
 	}
 	for _, tt := range tests {
 		t.Run(tt.strategy, func(t *testing.T) {
 			t.Parallel()
 			o, _ := startScenario(t, "abandoned", "topic orders assignment 1,2,3\nstart:\n wait idle\n")
-			o.play(">Step|space|~PAUSED")
-			o.play(tt.trigger)
+			o.openPage("Step")
+			o.pressSpace()
+			o.waitForText("PAUSED")
+			o.perform(tt.trigger...)
 
 			// Step up to the election.
-			o.play("~Next ═  Handle")
+			o.waitForText("Next ═  Handle")
 			for !strings.Contains(o.text(), "Next ═  Elect broker 2") {
 				position := o.frame.Position
-				o.play("right")
+				o.pressKeys("right")
 				o.waitFor("the next step", func() bool {
 					return o.frame.Position > position && o.frame.Run == model.Paused && o.frame.At != nil
 				})
 			}
 
-			o.play("Q|~abandon the " + tt.strategy + ".*y abandon")
-			o.play("y|~is abandoned.*PAUSED")
+			o.pressKeys("Q")
+			o.waitForMatch("abandon the " + tt.strategy + ".*y abandon")
+			o.pressKeys("y")
+			o.waitForMatch("is abandoned.*PAUSED")
 
 			checkLeaderOfOrders0(t, o, tt.wantLeader)
 		})
@@ -138,28 +158,39 @@ func TestAbandonedDeletionLeavesNoFinding(t *testing.T) {
 	o, _ := startScenario(t, "kept", "topic orders 3x3\nstart:\n wait idle\n")
 
 	// Step through a deletion, up to the step that would erase the logs.
-	o.play(">Step|space|~PAUSED")
-	o.play("D|'orders|enter|y|~Next ═  Handle")
-	o.play("right|~Next ═  Take 3 partitions")
-	o.play("right|~erases the consumers' committed offsets")
-	o.play("right|~Next ═  Take 9")
-	o.play("right|~NO WAY BACK")
+	o.openPage("Step")
+	o.pressSpace()
+	o.waitForText("PAUSED")
+	o.pressKeys("D").typeText("orders").pressKeys("enter", "y")
+	o.waitForText("Next ═  Handle")
+	o.pressKeys("right")
+	o.waitForText("Next ═  Take 3 partitions")
+	o.pressKeys("right")
+	o.waitForText("erases the consumers' committed offsets")
+	o.pressKeys("right")
+	o.waitForText("Next ═  Take 9")
+	o.pressKeys("right")
+	o.waitForText("NO WAY BACK")
 	o.waitFor("the findings to know that orders-0 has no leader", func() bool {
 		return o.frame.Attention.View.Partition(model.TP("orders", 0)).Leader() == model.NoLeader
 	})
 
-	o.play("Q|~WARNING: The consumers' committed offsets.*y abandon")
-	o.play("y|~is abandoned.*PAUSED")
+	o.pressKeys("Q")
+	o.waitForMatch("WARNING: The consumers' committed offsets.*y abandon")
+	o.pressKeys("y")
+	o.waitForMatch("is abandoned.*PAUSED")
 
-	o.play("space|>Home|~No problems found")
+	o.pressSpace()
+	o.openPage("Home")
+	o.waitForText("No problems found")
 }
 
 // On a real cluster, an outdated step must not run. Each key that would take it drops it instead.
 func TestStepKeysDropOutdatedStepOnRealCluster(t *testing.T) {
-	for _, key := range []string{"right", "space", "c", "s", ":next event"} {
-		t.Run(key+"/no data loss", func(t *testing.T) {
+	for _, key := range (keystrokes{"right", "space", "c", "s", fromPalette("next event")}) {
+		t.Run(fmt.Sprint(key)+"/no data loss", func(t *testing.T) {
 			f := outdatedFrame(model.NoDataLoss)
-			s := newScreen(f, 80, 24).pressKeys(">Step")
+			s := newScreen(f, 80, 24).openPage("Step")
 			checkContains(t, "the Step view", s.text(),
 				"OUTDATED  broker 1 is down",
 				"Then orders-0: leader 3 → 2",
@@ -167,19 +198,19 @@ func TestStepKeysDropOutdatedStepOnRealCluster(t *testing.T) {
 				"Next ═  Drop the outdated step",
 				"dropping the step in 20 s")
 
-			s.skipReadingTime().pressKeys(key)
+			s.skipReadingTime().perform(key)
 
 			checkSentExactly(t, commandsEndingPause(s), model.DropStep{Position: f.Position})
 		})
 
-		t.Run(key+"/data loss needs a typed word", func(t *testing.T) {
+		t.Run(fmt.Sprint(key)+"/data loss needs a typed word", func(t *testing.T) {
 			f := outdatedFrame(model.MayLoseData)
-			s := newScreen(f, 80, 24).pressKeys(">Step").skipReadingTime()
+			s := newScreen(f, 80, 24).openPage("Step").skipReadingTime()
 
-			s.pressKeys(key, "y", "backspace")
+			s.perform(key, "y", "backspace")
 			checkNothingSent(t, commandsEndingPause(s))
 
-			s.pressKeys("'drop", "enter")
+			s.typeText("drop").pressKeys("enter")
 			checkSentExactly(t, commandsEndingPause(s), model.DropStep{Position: f.Position})
 		})
 	}
@@ -224,7 +255,7 @@ func TestRepeatedShutdownAnnouncesNoWrite(t *testing.T) {
 		return movesReplica
 	})
 
-	s := newScreen(cluster.frame(), 80, 24).pressKeys(">Step")
+	s := newScreen(cluster.frame(), 80, 24).openPage("Step")
 	checkContains(t, "the Step view", s.text(), "Next ═  Take")
 	checkOmits(t, "the Step view", s.text(), "in ZooKeeper;")
 }

@@ -10,46 +10,46 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// These tests cover input, the text field of forms and filters. In a list of keys, a leading "'" marks
-// text to enter. The key C opens the form that creates a topic.
+// These tests cover input, the text field of forms and filters. The key C opens the form that creates a
+// topic.
 
 func TestInputEditing(t *testing.T) {
 	tests := []struct {
 		name       string
 		text       string // the cursor starts at its end
-		keys       string // separated by spaces
+		keys       keystrokes
 		want       string
 		wantCursor int
 	}{
-		{"insert in the middle", "abc", "left 'X", "abXc", 3},
-		{"replace the first character", "abc", "home delete 'Z", "Zbc", 1},
-		{"delete to the end", "abc", "ctrl+a right ctrl+k", "a", 1},
-		{"delete to the start", "abc", "ctrl+b ctrl+u", "c", 0},
-		{"delete backwards", "abc", "home ctrl+e backspace ctrl+h", "a", 1},
-		{"delete the previous word", "one two  ", "ctrl+w", "one ", 4},
-		{"delete in an empty field", "", "backspace delete left ctrl+w ctrl+d", "", 0},
-		{"type a space", "a", "ctrl+x space ctrl+f", "a ", 2},
-		{"delete the next word", "one two", "home alt+f alt+d", "one", 3},
-		{"delete a last word of one character", "ab c", "left alt+d", "ab ", 3},
-		{"suggestion and clipboard keys do nothing", "a", "up down tab ctrl+n ctrl+p ctrl+v", "a", 1},
+		{"insert in the middle", "abc", keystrokes{"left", typing("X")}, "abXc", 3},
+		{"replace the first character", "abc", keystrokes{"home", "delete", typing("Z")}, "Zbc", 1},
+		{"delete to the end", "abc", keystrokes{"ctrl+a", "right", "ctrl+k"}, "a", 1},
+		{"delete to the start", "abc", keystrokes{"ctrl+b", "ctrl+u"}, "c", 0},
+		{"delete backwards", "abc", keystrokes{"home", "ctrl+e", "backspace", "ctrl+h"}, "a", 1},
+		{"delete the previous word", "one two  ", keystrokes{"ctrl+w"}, "one ", 4},
+		{"delete in an empty field", "", keystrokes{"backspace", "delete", "left", "ctrl+w", "ctrl+d"}, "", 0},
+		{"type a space", "a", keystrokes{"ctrl+x", "space", "ctrl+f"}, "a ", 2},
+		{"delete the next word", "one two", keystrokes{"home", "alt+f", "alt+d"}, "one", 3},
+		{"delete a last word of one character", "ab c", keystrokes{"left", "alt+d"}, "ab ", 3},
+		{"suggestion and clipboard keys do nothing", "a", keystrokes{"up", "down", "tab", "ctrl+n", "ctrl+p", "ctrl+v"}, "a", 1},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			in := newInput(tt.text)
 
-			for key := range strings.FieldsSeq(tt.keys) {
-				if text, isText := strings.CutPrefix(key, "'"); isText {
-					in.insert(text)
+			for _, key := range tt.keys {
+				if text, isText := key.(typing); isText {
+					in.insert(string(text))
 				} else {
-					in.press(keyPress(key))
+					in.press(keyPress(key.(string)))
 				}
 			}
 
 			if got := in.value(); got != tt.want {
-				t.Errorf("%s on %q: got %q, want %q", tt.keys, tt.text, got, tt.want)
+				t.Errorf("%v on %q: got %q, want %q", tt.keys, tt.text, got, tt.want)
 			}
 			if got := in.field.Position(); got != tt.wantCursor {
-				t.Errorf("%s on %q: got cursor %d, want %d", tt.keys, tt.text, got, tt.wantCursor)
+				t.Errorf("%v on %q: got cursor %d, want %d", tt.keys, tt.text, got, tt.wantCursor)
 			}
 		})
 	}
@@ -70,17 +70,17 @@ func TestProposalIsReplacedUnlessCursorMovesFirst(t *testing.T) {
 	const proposal = "12"
 	tests := []struct {
 		name string
-		keys []string
+		keys keystrokes
 		want string
 	}{
 		{"no key", nil, "12"},
-		{"type one digit", []string{"'3"}, "3"},
-		{"type two digits", []string{"'34"}, "34"},
-		{"backspace", []string{"backspace"}, ""},
-		{"delete and type", []string{"delete", "'5"}, "5"},
-		{"move left and type", []string{"left", "'3"}, "132"},
-		{"move to the end and type", []string{"end", "'3"}, "123"},
-		{"move to the end and backspace", []string{"end", "backspace"}, "1"},
+		{"type one digit", keystrokes{typing("3")}, "3"},
+		{"type two digits", keystrokes{typing("34")}, "34"},
+		{"backspace", keystrokes{"backspace"}, ""},
+		{"delete and type", keystrokes{"delete", typing("5")}, "5"},
+		{"move left and type", keystrokes{"left", typing("3")}, "132"},
+		{"move to the end and type", keystrokes{"end", typing("3")}, "123"},
+		{"move to the end and backspace", keystrokes{"end", "backspace"}, "1"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -88,7 +88,7 @@ func TestProposalIsReplacedUnlessCursorMovesFirst(t *testing.T) {
 			partitions := &s.dialogs.top().(*form).fields[1].input
 			*partitions = newProposal(proposal)
 
-			s.pressKeys(tt.keys...)
+			s.perform(tt.keys...)
 
 			if got := partitions.value(); got != tt.want {
 				t.Errorf("after %v: got %q, want %q", tt.keys, got, tt.want)

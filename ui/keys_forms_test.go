@@ -8,42 +8,110 @@ import (
 )
 
 // These tests cover the forms that change a cluster: C creates a topic, A adds partitions, D deletes a
-// topic, R reassigns a partition, and K, S and d kill, start and shut down a broker. Among the keys, "'"
-// starts text to type, ctrl+u clears a field, and y confirms.
+// topic, R reassigns a partition, and K, S and d kill, start and shut down a broker. In a form, ctrl+u
+// clears a field, and y confirms.
 
 func TestFormsRejectInvalidInput(t *testing.T) {
 	tests := []struct {
 		name string
-		keys string // separated by "|"
+		keys keystrokes
 		want string // on the screen
 	}{
-		{"create with illegal name", "C|'sp ace|enter", "sp ace"},
-		{"create existing topic", "C|'orders|enter", "topic orders already exists"},
-		{"create without partitions", "C|'a|tab|ctrl+u|'0|enter", "partitions must be a number of at least 1"},
-		{"create with bad factor", "C|'a|tab|tab|ctrl+u|'x|enter", "replication factor must be a number"},
-		{"create with repeated replica", "C|'a|tab|tab|tab|'1,1|enter", "broker 1 appears twice in 1,1"},
-		{"create with uneven replicas", "C|'a|tab|tab|tab|'1,2;3|enter", "all need the same"},
-		{"create with bad config", "C|'a|up|'novalue|enter", "is not key=value"},
+		{
+			name: "create with illegal name",
+			keys: keystrokes{"C", typing("sp ace"), "enter"},
+			want: "sp ace",
+		},
+		{
+			name: "create existing topic",
+			keys: keystrokes{"C", typing("orders"), "enter"},
+			want: "topic orders already exists",
+		},
+		{
+			name: "create without partitions",
+			keys: keystrokes{"C", typing("a"), "tab", "ctrl+u", typing("0"), "enter"},
+			want: "partitions must be a number of at least 1",
+		},
+		{
+			name: "create with bad factor",
+			keys: keystrokes{"C", typing("a"), "tab", "tab", "ctrl+u", typing("x"), "enter"},
+			want: "replication factor must be a number",
+		},
+		{
+			name: "create with repeated replica",
+			keys: keystrokes{"C", typing("a"), "tab", "tab", "tab", typing("1,1"), "enter"},
+			want: "broker 1 appears twice in 1,1",
+		},
+		{
+			name: "create with uneven replicas",
+			keys: keystrokes{"C", typing("a"), "tab", "tab", "tab", typing("1,2;3"), "enter"},
+			want: "all need the same",
+		},
+		{
+			name: "create with bad config",
+			keys: keystrokes{"C", typing("a"), "up", typing("novalue"), "enter"},
+			want: "is not key=value",
+		},
 
-		{"add to unknown topic", "A|'nope|enter", "there is no topic nope"},
-		{"add no partitions", "2|down|A|ctrl+u|'3|enter", "number of at least 4"},
+		{
+			name: "add to unknown topic",
+			keys: keystrokes{"A", typing("nope"), "enter"},
+			want: "there is no topic nope",
+		},
+		{
+			name: "add no partitions",
+			keys: keystrokes{"2", "down", "A", "ctrl+u", typing("3"), "enter"},
+			want: "number of at least 4",
+		},
 
-		{"delete with enter instead of y", "2|down|D|enter", "delete topic orders"},
+		{
+			name: "delete with enter instead of y",
+			keys: keystrokes{"2", "down", "D", "enter"},
+			want: "delete topic orders",
+		},
 
-		{"reassign bad name", "R|'nope|enter", "is not a partition"},
-		{"reassign unknown partition", "R|'orders-9|tab|'1|enter", "there is no partition orders-9"},
-		{"reassign to no brokers", "R|'orders-0|enter|enter", "enter the brokers"},
-		{"reassign to bad ID", "R|'orders-0|tab|'1,x|enter", "is not a broker id"},
+		{
+			name: "reassign bad name",
+			keys: keystrokes{"R", typing("nope"), "enter"},
+			want: "is not a partition",
+		},
+		{
+			name: "reassign unknown partition",
+			keys: keystrokes{"R", typing("orders-9"), "tab", typing("1"), "enter"},
+			want: "there is no partition orders-9",
+		},
+		{
+			name: "reassign to no brokers",
+			keys: keystrokes{"R", typing("orders-0"), "enter", "enter"},
+			want: "enter the brokers",
+		},
+		{
+			name: "reassign to bad ID",
+			keys: keystrokes{"R", typing("orders-0"), "tab", typing("1,x"), "enter"},
+			want: "is not a broker id",
+		},
 
-		{"kill unknown broker", "K|'9|enter", "there is no broker 9"},
-		{"kill bad ID", "K|'x|enter", "is not a broker id"},
-		{"start running broker", "S|ctrl+u|'1|enter", "broker 1 is up"},
+		{
+			name: "kill unknown broker",
+			keys: keystrokes{"K", typing("9"), "enter"},
+			want: "there is no broker 9",
+		},
+		{
+			name: "kill bad ID",
+			keys: keystrokes{"K", typing("x"), "enter"},
+			want: "is not a broker id",
+		},
+		{
+			name: "start running broker",
+			keys: keystrokes{"S", "ctrl+u", typing("1"), "enter"},
+			want: "broker 1 is up",
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := newScreen(labFrame(), 80, 24).pressKeys(strings.Split(tt.keys, "|")...)
-			checkContains(t, tt.keys, s.text(), tt.want)
-			checkScreenSentNothing(t, tt.keys, s)
+			s := newScreen(labFrame(), 80, 24).perform(tt.keys...)
+			checkContains(t, tt.name, s.text(), tt.want)
+			checkScreenSentNothing(t, tt.name, s)
 
 			s.pressKeys("esc")
 			checkScreenHasNoDialog(t, "after esc", s)
@@ -55,10 +123,10 @@ func TestFormsRejectUnknownBrokerInReplicas(t *testing.T) {
 	const want = "there is no broker 88 (brokers: 1,2,3"
 	s := newScreen(labFrame(), 80, 24)
 
-	s.pressKeys("C", "'new", "tab", "tab", "tab", "'1,88", "enter")
+	s.pressKeys("C").typeText("new").pressKeys("tab", "tab", "tab").typeText("1,88").pressKeys("enter")
 	checkContains(t, "create", dialogText(s), want)
 
-	s.pressKeys("esc", ">Partitions", "R", "ctrl+u", "'2,88", "enter")
+	s.pressKeys("esc").openPage("Partitions").pressKeys("R", "ctrl+u").typeText("2,88").pressKeys("enter")
 	checkContains(t, "reassign", dialogText(s), want)
 
 	checkScreenSentNothing(t, "after both forms", s)
@@ -92,7 +160,7 @@ func TestEnterInEmptyFormKeepsListOfChoices(t *testing.T) {
 }
 
 func TestYConfirmsTypedBrokerID(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).pressKeys("K", "'2", "y")
+	s := newScreen(labFrame(), 80, 24).pressKeys("K").typeText("2").pressKeys("y")
 
 	if got, want := s.lastCommand(), (model.KillBroker{Broker: 2}); got != want {
 		t.Errorf("got %#v, want %#v", got, want)
@@ -100,7 +168,7 @@ func TestYConfirmsTypedBrokerID(t *testing.T) {
 }
 
 func TestYIsPlainLetterInBrokerSearch(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).pressKeys("K", "'sydney")
+	s := newScreen(labFrame(), 80, 24).pressKeys("K").typeText("sydney")
 	checkContains(t, "the form", s.text(), "sydney", "enter continue")
 }
 
@@ -123,12 +191,12 @@ func topicCollisionNotice(level model.Level, delayMillis int64) *model.Frame {
 }
 
 func TestFormReopensWithItsTextWhenCommandIsRejected(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).pressKeys("C", "'new", "enter", "y")
+	s := newScreen(labFrame(), 80, 24).pressKeys("C").typeText("new").pressKeys("enter", "y")
 
 	s.setFrame(topicCollisionNotice(model.Error, 3))
 	checkContains(t, "the form", dialogText(s), "new", "topic new collides with topic n.w")
 
-	s.pressKeys("'er", "enter", "y")
+	s.typeText("er").pressKeys("enter", "y")
 	if len(s.commands) != 2 {
 		t.Fatalf("got commands %#v, want two attempts", s.commands)
 	}
@@ -151,7 +219,7 @@ func TestFormStaysClosedAfterOtherNotices(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := newScreen(labFrame(), 80, 24).pressKeys("C", "'new", "enter", "y")
+			s := newScreen(labFrame(), 80, 24).pressKeys("C").typeText("new").pressKeys("enter", "y")
 			s.pressKeys(tt.laterKeys...)
 
 			s.setFrame(topicCollisionNotice(tt.level, tt.delayMillis))
@@ -173,8 +241,8 @@ start:
  expect eventually isr orders-0 1
 `)
 
-	o.pressKeys("d", "'1", "y")
-	o.play("~broker 1 shut down, but") // waits for this text
+	o.pressKeys("d").typeText("1").pressKeys("y")
+	o.waitForText("broker 1 shut down, but")
 
 	checkScreenHasNoDialog(t, "after the shutdown", o.screen)
 }

@@ -5,63 +5,62 @@ import (
 	"testing"
 )
 
-// These tests cover the keys that change only what the screen shows. Keys are separated by spaces; "'"
-// starts text to type, and ">" the name of a page. The keys 1 to 6 open the tabs Home, Topics, Brokers,
-// Step, Log and Inspect, and v lists the log's entries.
+// These tests cover the keys that change only what the screen shows. The keys 1 to 6 open the tabs Home,
+// Topics, Brokers, Step, Log and Inspect, and v lists the log's entries.
 
 func TestKeysChangeScreen(t *testing.T) {
 	const firstLogEntry = "     1 »"
 	tests := []struct {
 		name string
-		keys string
+		keys keystrokes
 		want string // on the screen
 	}{
 		// Views.
-		{"step", "2 4", "DeletionSuccessful"},
-		{"topics", "2", "─ Topics ─"},
-		{"partitions", ">Partitions", "─ Partitions ─"},
-		{"brokers", "3", "─ Brokers ─"},
-		{"deletion queue", ">Queue", "? of 2"},
-		{"requests", ">Requests", "request batch for ReplicaStateMachine"},
-		{"log", "5", "1 replica on broker 1 went offline"},
-		{"log entries", "v", "─ Entries ─"},
-		{"controller", "8", "─ Controller ─"},
-		{"inspect", "6", "─ State ─"},
-		{"next tab", "tab", "─ Topics ─"},
-		{"previous tab", "3 shift+tab", "─ Topics ─"},
-		{"tabs wrap around", "shift+tab tab", "Needs attention"},
+		{"step", keystrokes{"2", "4"}, "DeletionSuccessful"},
+		{"topics", keystrokes{"2"}, "─ Topics ─"},
+		{"partitions", keystrokes{toPage("Partitions")}, "─ Partitions ─"},
+		{"brokers", keystrokes{"3"}, "─ Brokers ─"},
+		{"deletion queue", keystrokes{toPage("Queue")}, "? of 2"},
+		{"requests", keystrokes{toPage("Requests")}, "request batch for ReplicaStateMachine"},
+		{"log", keystrokes{"5"}, "1 replica on broker 1 went offline"},
+		{"log entries", keystrokes{"v"}, "─ Entries ─"},
+		{"controller", keystrokes{"8"}, "─ Controller ─"},
+		{"inspect", keystrokes{"6"}, "─ State ─"},
+		{"next tab", keystrokes{"tab"}, "─ Topics ─"},
+		{"previous tab", keystrokes{"3", "shift+tab"}, "─ Topics ─"},
+		{"tabs wrap around", keystrokes{"shift+tab", "tab"}, "Needs attention"},
 
 		// Dialogs and filters.
-		{"help", "?", "filter the list"},
-		{"unknown key", "Y", "does nothing here"},
-		{"earlier messages", "Y N", "Y does nothing here"},
-		{"filter", "2 /", "enter applies, esc clears"},
-		{"create needs a name", "C enter", "topic name is empty"},
+		{"help", keystrokes{"?"}, "filter the list"},
+		{"unknown key", keystrokes{"Y"}, "does nothing here"},
+		{"earlier messages", keystrokes{"Y", "N"}, "Y does nothing here"},
+		{"filter", keystrokes{"2", "/"}, "enter applies, esc clears"},
+		{"create needs a name", keystrokes{"C", "enter"}, "topic name is empty"},
 
 		// Going back.
-		{"back from help", "? esc", "Needs attention"},
-		{"back from a topic's partitions", "2 enter esc", "─ Topics ─"},
-		{"clear a filter", "2 / 'ord enter esc", "clicks"},
+		{"back from help", keystrokes{"?", "esc"}, "Needs attention"},
+		{"back from a topic's partitions", keystrokes{"2", "enter", "esc"}, "─ Topics ─"},
+		{"clear a filter", keystrokes{"2", "/", typing("ord"), "enter", "esc"}, "clicks"},
 
 		// Moving sideways.
-		{"right from a topic", "2 end right", "─ Partitions ─"},
-		{"right in partitions", ">Partitions right", "replica 1"},
-		{"l in partitions", ">Partitions right l", "replica 2"},
-		{"left in partitions", ">Partitions right right left", "replica 1"},
+		{"right from a topic", keystrokes{"2", "end", "right"}, "─ Partitions ─"},
+		{"right in partitions", keystrokes{toPage("Partitions"), "right"}, "replica 1"},
+		{"l in partitions", keystrokes{toPage("Partitions"), "right", "l"}, "replica 2"},
+		{"left in partitions", keystrokes{toPage("Partitions"), "right", "right", "left"}, "replica 1"},
 
 		// Scrolling the log.
-		{"h in the log", "v right right h", "┌ picDeletion"}, // "TopicDeletion", still scrolled sideways
-		{"home in the log", "v home", firstLogEntry},
-		{"g in the log", "v g", firstLogEntry},
-		{"up in the log", "v up", "scrolled back"},
-		{"k in the log", "v k", "scrolled back"},
-		{"pgup in the log", "v pgup", "scrolled back"},
-		{"ctrl+b in the log", "v ctrl+b", "scrolled back"},
+		{"h in the log", keystrokes{"v", "right", "right", "h"}, "┌ picDeletion"}, // "TopicDeletion", still scrolled sideways
+		{"home in the log", keystrokes{"v", "home"}, firstLogEntry},
+		{"g in the log", keystrokes{"v", "g"}, firstLogEntry},
+		{"up in the log", keystrokes{"v", "up"}, "scrolled back"},
+		{"k in the log", keystrokes{"v", "k"}, "scrolled back"},
+		{"pgup in the log", keystrokes{"v", "pgup"}, "scrolled back"},
+		{"ctrl+b in the log", keystrokes{"v", "ctrl+b"}, "scrolled back"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := newScreen(deletionFrame(), 80, 24).pressKeys(strings.Fields(tt.keys)...)
-			checkContains(t, "after "+tt.keys, s.text(), tt.want)
+			s := newScreen(deletionFrame(), 80, 24).perform(tt.keys...)
+			checkContains(t, "the screen", s.text(), tt.want)
 		})
 	}
 }

@@ -111,7 +111,7 @@ func pressDisabledKeys(t *testing.T, f *model.Frame, view string) (pressed []str
 
 func TestRightArrowIsDisabledInEmptyList(t *testing.T) {
 	for _, page := range []string{"Topics", "Partitions"} {
-		s := newScreen(emptyFrame(), 160, 50).pressKeys(">" + page)
+		s := newScreen(emptyFrame(), 160, 50).openPage(page)
 		checkOmits(t, page, s.text(), "→ ") // the footer doesn't offer it
 
 		s.pressKeys("right")
@@ -123,11 +123,13 @@ func TestKeysWithoutEffectSayWhy(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "keys", deadBrokerScenario)
 
-	// Scroll a map that already fits. In a script, "~" waits for the screen to show something.
-	o.play(">Map|right|~can't scroll any further")
+	// Scroll a map that already fits.
+	o.openPage("Map").pressKeys("right")
+	o.waitForText("can't scroll any further")
 
 	// Filter by Kafka's name for a state, where the filter takes the short one.
-	o.play(">Partitions|/|'state=OfflinePartition|~try Offline")
+	o.openPage("Partitions").pressKeys("/").typeText("state=OfflinePartition")
+	o.waitForText("try Offline")
 }
 
 func TestRemedyIsRefusedInWrongMode(t *testing.T) {
