@@ -8,7 +8,6 @@ import (
 )
 
 // These tests check the key table, and the commands that its keys send. docs/keys.md lists the keys.
-// For pressKeys, "'" starts text to type, ":" a command from the palette, and ">" the name of a page.
 
 // docs/keys.md must match the key table.
 func TestKeysDocument(t *testing.T) { checkGoldenFile(t, "../docs/keys.md", KeysMarkdown()) }
@@ -40,23 +39,23 @@ func TestRunKeysSendCommands(t *testing.T) {
 	tests := []struct {
 		name  string
 		frame *model.Frame
-		key   string
+		key   any
 		want  model.Command
 	}{
 		{"space pauses", labFrame(), "space", model.Pause{}},
 		{"space continues", pausedFrame(), "space", model.Continue{}},
 		{"c continues", pausedFrame(), "c", model.Continue{}},
-		{"step by event", pausedFrame(), ":next event", step(model.EventGrain)},
-		{"step by batch", pausedFrame(), ":next batch", step(model.BatchGrain)},
-		{"step by transition", pausedFrame(), ":next transition", step(model.TransitionGrain)},
-		{"step by call", pausedFrame(), ":next call", step(model.IOGrain)},
+		{"step by event", pausedFrame(), fromPalette("next event"), step(model.EventGrain)},
+		{"step by batch", pausedFrame(), fromPalette("next batch"), step(model.BatchGrain)},
+		{"step by transition", pausedFrame(), fromPalette("next transition"), step(model.TransitionGrain)},
+		{"step by call", pausedFrame(), fromPalette("next call"), step(model.IOGrain)},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := newScreen(tt.frame, 80, 24).pressKeys(tt.key)
+			s := newScreen(tt.frame, 80, 24).perform(tt.key)
 
-			checkScreenSent(t, tt.key, s, tt.want)
-			checkScreenHasNoDialog(t, tt.key, s)
+			checkScreenSent(t, tt.name, s, tt.want)
+			checkScreenHasNoDialog(t, tt.name, s)
 		})
 	}
 }
@@ -67,43 +66,48 @@ func TestClusterKeysSendCommands(t *testing.T) {
 	tests := []struct {
 		name  string
 		frame *model.Frame
-		keys  []string
+		keys  keystrokes
 		want  model.Command
 	}{
 		{
 			name:  "kill the selected broker",
 			frame: labFrame(),
-			keys:  []string{"3", "down", "K", "y"},
+			keys:  keystrokes{"3", "down", "K", "y"},
 			want:  model.KillBroker{Broker: 2},
 		},
 		{
 			name:  "kill a typed broker",
 			frame: labFrame(),
-			keys:  []string{"K", "'3", "enter", "y"},
+			keys:  keystrokes{"K", typing("3"), "enter", "y"},
 			want:  model.KillBroker{Broker: 3},
 		},
 		{
 			name:  "start the broker that is down",
 			frame: offlineFrame(),
-			keys:  []string{"S", "y"},
+			keys:  keystrokes{"S", "y"},
 			want:  model.StartBroker{Broker: 2},
 		},
 		{
 			name:  "start a new broker",
 			frame: labFrame(),
-			keys:  []string{"S", "enter", "y"},
+			keys:  keystrokes{"S", "enter", "y"},
 			want:  model.StartBroker{Broker: newBroker},
 		},
 		{
 			name:  "shut down the selected broker",
 			frame: labFrame(),
-			keys:  []string{"3", "end", "d", "y"},
+			keys:  keystrokes{"3", "end", "d", "y"},
 			want:  model.ShutDownBroker{Broker: 3},
 		},
 		{
 			name:  "create a topic",
 			frame: labFrame(),
-			keys:  []string{"C", "'pay.ments", "tab", "backspace", "'2", "tab", "backspace", "'3", "enter", "y"},
+			keys: keystrokes{
+				"C", typing("pay.ments"),
+				"tab", "backspace", typing("2"),
+				"tab", "backspace", typing("3"),
+				"enter", "y",
+			},
 			want: model.CreateTopic{
 				Topic:             "pay.ments",
 				Partitions:        2,
@@ -114,7 +118,7 @@ func TestClusterKeysSendCommands(t *testing.T) {
 		{
 			name:  "create a topic with a config and an assignment",
 			frame: labFrame(),
-			keys:  []string{"C", "'a", "up", "'k=v, x = y", "up", "'1,2;2,3", "enter", "y"},
+			keys:  keystrokes{"C", typing("a"), "up", typing("k=v, x = y"), "up", typing("1,2;2,3"), "enter", "y"},
 			want: model.CreateTopic{
 				Topic:             "a",
 				Partitions:        2,
@@ -126,49 +130,49 @@ func TestClusterKeysSendCommands(t *testing.T) {
 		{
 			name:  "add partitions",
 			frame: labFrame(),
-			keys:  []string{"2", "down", "A", "backspace", "'6", "enter", "y"},
+			keys:  keystrokes{"2", "down", "A", "backspace", typing("6"), "enter", "y"},
 			want:  model.AddPartitions{Topic: "orders", Total: 6},
 		},
 		{
 			name:  "delete the selected topic",
 			frame: labFrame(),
-			keys:  []string{"2", "down", "D", "y"},
+			keys:  keystrokes{"2", "down", "D", "y"},
 			want:  model.DeleteTopic{Topic: "orders"},
 		},
 		{
 			name:  "delete a typed topic",
 			frame: labFrame(),
-			keys:  []string{"D", "'clicks", "enter", "y"},
+			keys:  keystrokes{"D", typing("clicks"), "enter", "y"},
 			want:  model.DeleteTopic{Topic: "clicks"},
 		},
 		{
 			name:  "delete the topic of the selected partition",
 			frame: labFrame(),
-			keys:  []string{">Partitions", "D", "y"},
+			keys:  keystrokes{toPage("Partitions"), "D", "y"},
 			want:  model.DeleteTopic{Topic: "clicks"},
 		},
 		{
 			name:  "reassign the selected partition",
 			frame: labFrame(),
-			keys:  []string{">Partitions", "down", "R", "ctrl+u", "'3, 1", "enter", "y"},
+			keys:  keystrokes{toPage("Partitions"), "down", "R", "ctrl+u", typing("3, 1"), "enter", "y"},
 			want:  model.Reassign{TopicPartition: model.TP("clicks", 1), Target: []int32{3, 1}},
 		},
 		{
 			name:  "cancel a reassignment",
 			frame: offlineFrame(),
-			keys:  []string{"R", "'orders-0", "enter", "y"},
+			keys:  keystrokes{"R", typing("orders-0"), "enter", "y"},
 			want:  model.Reassign{TopicPartition: model.TP("orders", 0), Cancel: true},
 		},
 		{
 			name:  "reset the lab",
 			frame: labFrame(),
-			keys:  []string{"X", "y"},
+			keys:  keystrokes{"X", "y"},
 			want:  model.ResetLab{},
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := newScreen(tt.frame, 80, 24).pressKeys(tt.keys...)
+			s := newScreen(tt.frame, 80, 24).perform(tt.keys...)
 
 			if got := s.lastCommand(); !reflect.DeepEqual(got, tt.want) {
 				t.Errorf("after %v: got %#v, want %#v:\n%s", tt.keys, got, tt.want, s.text())
@@ -186,9 +190,9 @@ func TestStepCommandNamesPositionOnScreen(t *testing.T) {
 	second := pausedFrame()
 	second.Position++
 
-	s := newScreen(first, 80, 24).pressKeys(":next transition")
+	s := newScreen(first, 80, 24).runCommand("next transition")
 	s.setFrame(second)
-	s.pressKeys(":next transition")
+	s.runCommand("next transition")
 
 	checkScreenSent(t, "two steps", s,
 		model.StepBy{Grain: model.TransitionGrain, Position: first.Position},
@@ -198,7 +202,7 @@ func TestStepCommandNamesPositionOnScreen(t *testing.T) {
 func TestKeysSendNothingBeforeFirstFrame(t *testing.T) {
 	for _, binding := range newDashboard(nil, nil, nil).commonKeys {
 		for _, key := range binding.Keys() {
-			s := newScreen(nil, 80, 24).pressKeys(">Queue", key, "esc")
+			s := newScreen(nil, 80, 24).openPage("Queue").pressKeys(key, "esc")
 
 			checkScreenSentNothing(t, key, s)
 			s.draw() // must not panic

@@ -12,8 +12,7 @@ import (
 // screen then says COPY, "=" compares the copy with its original, and L discards it. A copy must behave
 // like its original, or a remedy that works there would prove nothing.
 //
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, "'" starts text to type, and other steps are keys. docs/scenarios.md describes the scenarios.
+// The scenarios are in the language of docs/scenarios.md.
 
 func TestCopyPausesBeforeSameStep(t *testing.T) {
 	t.Parallel()
@@ -67,11 +66,13 @@ func TestCopyPausesBeforeSameStep(t *testing.T) {
 			o, _ := startScenario(t, "copy", healthy+tt.setup+"wait idle\n")
 			o.onCommand(model.RunUntil{Step: tt.pauseBefore})
 			o.onCommand(tt.command)
-			o.play("~PAUSED")
+			o.waitForText("PAUSED")
 
-			o.play("L|~COPY.*paused before the same step")
+			o.pressKeys("L")
+			o.waitForMatch("COPY.*paused before the same step")
 
-			o.play("=|~are the same")
+			o.pressKeys("=")
+			o.waitForText("are the same")
 			if got := o.frame.At.String(); !tt.pauseBefore.In(got) {
 				t.Errorf("the copy is paused before %q, want %q", got, tt.pauseBefore)
 			}
@@ -126,7 +127,8 @@ func TestCopyHasSameReplicaStatesAsStuckOriginal(t *testing.T) {
 			t.Parallel()
 			o, _ := startScenario(t, "stuck", healthy+tt.setup+"\n")
 
-			o.play("L|~COPY.*" + tt.want)
+			o.pressKeys("L")
+			o.waitForMatch("COPY.*" + tt.want)
 
 			o.waitFor("the same replica states as in the original", func() bool {
 				return o.frame.View.ReplicaCounts == o.frame.Original.View.ReplicaCounts
@@ -164,10 +166,12 @@ func TestCopyKeepsBrokerFailures(t *testing.T) {
 
 			// The failure blocks the deletion of orders.
 			o.onCommand(tt.failure)
-			o.play("~" + tt.wantFinding + "|D|'orders|enter|y|1")
+			o.waitForMatch(tt.wantFinding)
+			o.pressKeys("D").typeText("orders").pressKeys("enter", "y", "1")
 			o.waitFor("the deletion to be blocked", waitsOnlyForBroker3)
 
-			o.play("L|~COPY.*" + tt.wantFinding)
+			o.pressKeys("L")
+			o.waitForMatch("COPY.*" + tt.wantFinding)
 			o.waitFor("the deletion to be blocked in the copy", waitsOnlyForBroker3)
 
 			// Repairing the broker finishes the deletion, but only in the copy.
@@ -176,7 +180,9 @@ func TestCopyKeepsBrokerFailures(t *testing.T) {
 				model.RepairLogDirs{Broker: 3},
 				model.RestartBroker{Broker: 3},
 			}})
-			o.play("~0 topics|=|~is being deleted +does not exist")
+			o.waitForText("0 topics")
+			o.pressKeys("=")
+			o.waitForMatch("is being deleted +does not exist")
 		})
 	}
 }
@@ -193,7 +199,8 @@ start:
 	o.waitFor("the held response", func() bool { return len(o.frame.Held) == 1 })
 
 	// The first fault holds up the deletion in the copy too.
-	o.play("L|~COPY")
+	o.pressKeys("L")
+	o.waitForText("COPY")
 	if got := o.frame.Held; len(got) != 1 {
 		t.Errorf("got held responses %v, want one", got)
 	}
@@ -216,17 +223,21 @@ func TestPastAndItsCopyKeepTheirOwnSettings(t *testing.T) {
 	beforeChanges := o.frame.History.End() - 1
 
 	o.onCommand(model.ChangeSetting{Name: model.UncleanSetting, Value: "true"})
-	o.play("~have lost records")
+	o.waitForText("have lost records")
 	o.onCommand(model.ChangeSetting{Name: "delete.topic.enable", Value: "false"})
-	o.play("~delete off")
+	o.waitForText("delete off")
 
 	// Go back, and ask why (w) a partition is offline.
 	o.onCommand(model.LookAt{Record: beforeChanges})
-	o.play("~ PAST |~2 offline|>Partitions|w|~Fix: start broker 1")
+	o.waitForText(" PAST ")
+	o.waitForText("2 offline")
+	o.openPage("Partitions").pressKeys("w")
+	o.waitForText("Fix: start broker 1")
 	checkOmits(t, "the past", o.text(), "delete off", "next election")
 
 	// In a copy of that moment, a new controller makes no unclean election.
-	o.play("L|~COPY")
+	o.pressKeys("L")
+	o.waitForText("COPY")
 	o.onCommand(model.Continue{})
 	o.onCommand(model.RestartController{})
 	o.waitFor("the new controller to be idle", func() bool { return o.frame.View.Epoch == 2 && o.frame.At == nil })
@@ -255,11 +266,18 @@ start:
 		lastWrite--
 	}
 	o.onCommand(model.LookAt{Record: lastWrite})
-	o.play("~ PAST |L|~COPY.*paused before the same step")
+	o.waitForText(" PAST ")
+	o.pressKeys("L")
+	o.waitForMatch("COPY.*paused before the same step")
 
 	// Inject a fault (F) that fails the write, and resume.
-	o.play("F|~BADVERSION|y|space|~RUNNING")
-	o.play("=|~orders-0")
+	o.pressKeys("F")
+	o.waitForText("BADVERSION")
+	o.pressKeys("y")
+	o.pressSpace()
+	o.waitForText("RUNNING")
+	o.pressKeys("=")
+	o.waitForText("orders-0")
 	o.waitFor("the write to fail", func() bool {
 		return o.frame.At == nil && len(o.frame.Faults) == 1 && o.frame.Faults[0].Hit == 1
 	})
@@ -275,17 +293,22 @@ func TestResetRestoresCopyWithItsProblem(t *testing.T) {
 	o, _ := startShippedScenario(t, "deletion-silent-broker")
 
 	// Apply the offered fix (f) in a copy, and set a breakpoint.
-	o.play("L|~COPY.*f get broker 2")
-	o.play("f|y|~0 topics")
+	o.pressKeys("L")
+	o.waitForMatch("COPY.*f get broker 2")
+	o.pressKeys("f", "y")
+	o.waitForText("0 topics")
 	o.onCommand(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "event=Reelect"}})
-	o.play(`~\*1`)
+	o.waitForText("*1")
 
 	// After a reset (X), the breakpoint is still set, and the same fix works again.
-	o.play("X|~the moment it was taken")
-	o.play(`y|~COPY.*epoch 1.*f get broker 2.*\*1`)
-	o.play("f|y|~0 topics")
+	o.pressKeys("X")
+	o.waitForText("the moment it was taken")
+	o.pressKeys("y")
+	o.waitForMatch(`COPY.*epoch 1.*f get broker 2.*\*1`)
+	o.pressKeys("f", "y")
+	o.waitForText("0 topics")
 
-	o.play("L")
+	o.pressKeys("L")
 	o.waitFor("the original", func() bool { return o.frame.Original == nil })
 	if !o.frame.View.IsQueued("orders") {
 		t.Error("orders is no longer queued for deletion in the original, want it unchanged")
@@ -296,10 +319,13 @@ func TestCopyOfSlowedLabStartsPaused(t *testing.T) {
 	o, _ := startScenario(t, "slow", "brokers 3\ntopic orders 60x3\nstart:\n wait idle\n")
 
 	// Slow down to one transition per second, and wait until the deletion of orders is under way.
-	o.play("-|-|-|-|~RUNNING 1/s")
-	o.play("D|'orders|enter|y|before RUNNING move partition")
+	o.pressKeys("-", "-", "-", "-")
+	o.waitForText("RUNNING 1/s")
+	o.pressKeys("D").typeText("orders").pressKeys("enter", "y")
+	o.waitForNextRecord("RUNNING", "move partition")
 
-	o.play("L|~COPY.*PAUSED")
+	o.pressKeys("L")
+	o.waitForMatch("COPY.*PAUSED")
 }
 
 // A malformed state znode stops a new controller, but not one that is already running.
@@ -312,11 +338,18 @@ start:
 `)
 
 	// A copy of the lab keeps the lab's controller. N lists the notices.
-	inLab.play("L|~COPY|N|~with simulated brokers; press =")
+	inLab.pressKeys("L")
+	inLab.waitForText("COPY")
+	inLab.pressKeys("N")
+	inLab.waitForText("with simulated brokers; press =")
 
 	// An observer's copy needs a new one.
 	observeLabWithOptions(t, l, app.ObserveOptions{}, func(observer *operator) {
-		observer.play("~1 topic|L|~COPY|N|~cannot take over")
+		observer.waitForText("1 topic")
+		observer.pressKeys("L")
+		observer.waitForText("COPY")
+		observer.pressKeys("N")
+		observer.waitForText("cannot take over")
 	})
 }
 

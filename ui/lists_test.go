@@ -11,7 +11,6 @@ import (
 )
 
 // These tests cover the order, scrolling and filtering of the lists of topics, partitions and brokers.
-// For pressKeys, "'" starts text to type, ">" names a page, "/" opens the filter and 3 lists the brokers.
 
 func TestPartitionsAreSortedWorstFirst(t *testing.T) {
 	cluster := newProductionCluster(t)
@@ -150,23 +149,23 @@ func TestListCursorMovesToNeighbourOfDeletedRow(t *testing.T) {
 func TestFilterNarrowsList(t *testing.T) {
 	s := newScreen(labFrame(), 80, 24)
 
-	s.pressKeys(">Partitions", "/", "'ord", "enter")
+	s.openPage("Partitions").pressKeys("/").typeText("ord").pressKeys("enter")
 	checkContains(t, "filtered partitions", s.text(), "orders-2", "filter ord")
 	checkOmits(t, "filtered partitions", s.text(), "clicks-0")
 
-	s.pressKeys("/", "'x")
+	s.pressKeys("/").typeText("x")
 	checkContains(t, "without a match", s.text(), "nothing matches ordx")
 
 	s.pressKeys("esc")
 	checkContains(t, "after esc", s.text(), "clicks-0")
 
-	s.pressKeys("3", "/", "'9092", "enter")
+	s.pressKeys("3", "/").typeText("9092").pressKeys("enter")
 	checkContains(t, "filtered brokers", s.text(), ":9092")
 	checkOmits(t, "filtered brokers", s.text(), ":9091")
 }
 
 func TestPasteFillsListFilter(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).pressKeys(">Topics", "/")
+	s := newScreen(labFrame(), 80, 24).openPage("Topics").pressKeys("/")
 
 	s.paste("ord")
 	s.draw()
@@ -200,7 +199,7 @@ func TestListsShowUnknownStateAfterKRaftMigration(t *testing.T) {
 
 	checkContains(t, "Home", newScreen(f, 160, 50).text(), "Partitions 1 unknown")
 	s := newScreen(f, 80, 24)
-	checkContains(t, "Partitions", s.pressKeys(">Partitions").text(), "orders-0", "unknown")
+	checkContains(t, "Partitions", s.openPage("Partitions").text(), "orders-0", "unknown")
 	checkContains(t, "Brokers", s.pressKeys("3").text(), "     1   unknown")
 }
 

@@ -119,13 +119,15 @@ start:
  expect eventually isr orders-0 1,2
  wait idle
 `)
-	// In a script, "~" waits for the screen to match, and other steps are keys.
-	o.play("4|space|~Last ━  Took replica.*PAUSED")
+	o.pressKeys("4")
+	o.pressSpace()
+	o.waitForMatch("Last ━  Took replica.*PAUSED")
 	o.motion = motion{enabled: true, now: time.UnixMilli(testNow)}
 	o.updateMotion()
 
 	// Go back to before the replica on broker 3 went offline.
-	o.play("left|~PAST")
+	o.pressKeys("left")
+	o.waitForText("PAST")
 
 	var columns []int
 	o.playAnimation(func() {

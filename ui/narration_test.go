@@ -16,8 +16,7 @@ import (
 //	Last ━  Took orders-0 offline.
 //	Next ═  Elect broker 1 for orders-0 (strategy: offline).
 //
-// These tests step through a running lab (see stepper_rig_test.go). In a script for operator.play, "|"
-// separates the steps, "~" starts a regular expression to wait for on the screen, and most others are keys.
+// These tests step through a running lab (see stepper_rig_test.go).
 
 func TestEachStepChangesNarration(t *testing.T) {
 	t.Parallel()
@@ -27,7 +26,7 @@ func TestEachStepChangesNarration(t *testing.T) {
 			t.Parallel()
 			o, l := startScenario(t, "narrated", threeTopicsScenario)
 			o.resize(200, 40)
-			o.play(pauseInStepView)
+			o.pauseInStepView()
 			s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(seed, 77))}
 
 			for round := range operations {
@@ -54,7 +53,10 @@ func TestReassignmentNarrationRepeatsNoSentence(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			o, l := startScenario(t, "requests", requestsScenario)
 			o.resize(200, 40)
-			o.play("4|idle|space|~PAUSED")
+			o.pressKeys("4")
+			o.waitUntilIdle()
+			o.pressSpace()
+			o.waitForText("PAUSED")
 			s := &randomStepper{operator: o, lab: l}
 
 			s.onCommand(model.Reassign{TopicPartition: model.TP("orders", 0), Target: tt.target})
@@ -77,7 +79,11 @@ func TestNoWayBackWarningNamesLossFirst(t *testing.T) {
 	o, _ := startShippedScenario(t, "offline-unclean-election")
 
 	// Open the election dialog, and choose to step through the unclean election.
-	o.play("~1 offline|V|~any records.*s step|s|~NO WAY BACK")
+	o.waitForText("1 offline")
+	o.pressKeys("V")
+	o.waitForMatch("any records.*s step")
+	o.pressKeys("s")
+	o.waitForText("NO WAY BACK")
 
 	checkContains(t, "at 80 columns", o.text(), "NO WAY BACK  Any records that broker 2 is missing will be lost.")
 	o.resize(120, 36)

@@ -17,8 +17,8 @@ import (
 func TestObserverShowsHowWellItFollowsController(t *testing.T) {
 	for _, size := range terminalSizes {
 		t.Run(fmt.Sprintf("%dx%d", size.w, size.h), func(t *testing.T) {
-			textAfter := func(f *model.Frame, keys ...string) string {
-				return newScreen(f, size.w, size.h).pressKeys(keys...).text()
+			textAfter := func(f *model.Frame, keys ...any) string {
+				return newScreen(f, size.w, size.h).perform(keys...).text()
 			}
 			const topic = "unclean" // it has two replicas, and waits in the deletion queue
 			f := observedDeletionFrame()
@@ -37,7 +37,7 @@ func TestObserverShowsHowWellItFollowsController(t *testing.T) {
 
 			f.Following = &model.Following{Why: "nobody holds the role"}
 			checkContains(t, "Home, not following", textAfter(f), "not following the controller: nobody")
-			checkContains(t, "the queue, not following", textAfter(f, ">Queue"), "? of 2")
+			checkContains(t, "the queue, not following", textAfter(f, toPage("Queue")), "? of 2")
 
 			// An alert takes the place of that message.
 			f.Alert = "NOT ANSWERING for 12 s: controller 1 has not begun to delete orders"
@@ -85,9 +85,10 @@ func TestObserverInfersProgressOfDeletion(t *testing.T) {
 			return o.frame.Following != nil && o.frame.Following.On
 		})
 
-		// In a script, a leading "~" waits for the rest to appear on the screen.
 		inLab.onCommand(model.DeleteTopic{Topic: "orders"})
-		o.play("4|~6 of 9|~~ 6 replicas → DeletionStarted")
+		o.pressKeys("4")
+		o.waitForText("6 of 9")
+		o.waitForText("~ 6 replicas → DeletionStarted")
 
 		// orders is the only topic, so Home and Step must count the same states.
 		wholeCluster := o.following.Census(o.frame, "")
@@ -97,7 +98,7 @@ func TestObserverInfersProgressOfDeletion(t *testing.T) {
 		}
 
 		inLab.onCommand(model.StartBroker{Broker: 3})
-		o.play("~Last ━  Removed znodes for orders")
+		o.waitForText("Last ━  Removed znodes for orders")
 	})
 }
 

@@ -36,9 +36,9 @@ func TestPauseAdvisesResumingOnceRequestHasEnded(t *testing.T) {
 			// Ask to delete orders, and confirm the plan by typing the topic's name again.
 			paused := pausedFrame()
 			paused.Mode = model.ControlMode
-			s := newScreen(paused, 80, 24).pressKeys("D", "'orders", "enter")
+			s := newScreen(paused, 80, 24).pressKeys("D").typeText("orders").pressKeys("enter")
 			s.setFrame(withPlan(paused, samplePlan(1), nil))
-			s.pressKeys("'orders", "enter", tt.confirmKey)
+			s.typeText("orders").pressKeys("enter", tt.confirmKey)
 
 			showProgress := func(progress model.PlanProgress, nextStep model.Step) {
 				progress.Number = 1

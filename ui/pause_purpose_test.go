@@ -17,10 +17,10 @@ func TestSteppingThroughPlanPausesOnlyForThatPlan(t *testing.T) {
 	running.At = nil
 
 	// Ask to delete orders, confirm the plan by typing the name again, and press s to step through it.
-	s := newScreen(running, 80, 24).pressKeys("D", "'orders", "enter")
+	s := newScreen(running, 80, 24).pressKeys("D").typeText("orders").pressKeys("enter")
 	s.setFrame(withPlan(running, samplePlan(1), nil))
 	s.commands = nil
-	s.pressKeys("'orders", "enter", "s")
+	s.typeText("orders").pressKeys("enter", "s")
 
 	var want model.Command = model.Pause{ForPlan: true}
 	if !slices.Contains(s.commands, want) {

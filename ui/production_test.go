@@ -13,7 +13,7 @@ import (
 
 // These tests check that the dashboard stays usable under production conditions: hundreds of topics with
 // long, similar names, and broker configs that it doesn't know. The keys 2, 3 and 4 open the tabs Topics,
-// Brokers and Step, and "'" starts text to type.
+// Brokers and Step.
 
 func TestTopicListIsNotResortedWhileInUse(t *testing.T) {
 	cluster := newProductionCluster(t)
@@ -80,7 +80,7 @@ func TestTopicPickedByWordsIsDeletedWithY(t *testing.T) {
 	s := newScreen(productionFrame(t), 80, 24)
 
 	// The first enter picks the matching topic. The second must not confirm its deletion.
-	s.pressKeys("D", "'prod eu-west abandoned", "enter", "enter")
+	s.pressKeys("D").typeText("prod eu-west abandoned").pressKeys("enter", "enter")
 	checkScreenSentNothing(t, "before y", s)
 
 	s.pressKeys("y")

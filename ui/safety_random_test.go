@@ -50,7 +50,7 @@ func isHarmlessForObserver(command model.Command) bool {
 type randomDashboardInputs struct {
 	frames    []*model.Frame
 	pastFrame *model.Frame // from a replay
-	keys      []string     // for screen.pressKeys
+	keys      keystrokes   // for screen.pressKeys
 }
 
 func newRandomDashboardInputs(t *testing.T) *randomDashboardInputs {
@@ -63,13 +63,18 @@ func newRandomDashboardInputs(t *testing.T) *randomDashboardInputs {
 	}
 
 	replay := startReplay(t, "0xa1")
-	replay.play("~tested on a copy") // waits until the findings have tested fixes
+	replay.waitForText("tested on a copy")
 
 	// Take a few keys of single views, some texts to type, and all common keys. Repeat enter and esc,
 	// so that dialogs often close.
-	keys := []string{"left", "right", "b", "6", "backspace", "'orders", "'offline", "'isr<3", "'(", "'字\u202e"}
+	keys := keystrokes{
+		"left", "right", "b", "6", "backspace",
+		typing("orders"), typing("offline"), typing("isr<3"), typing("("), typing("字\u202e"),
+	}
 	for i, binding := range newDashboard(nil, nil, nil).commonKeys {
-		keys = append(keys, binding.Keys()...)
+		for _, key := range binding.Keys() {
+			keys = append(keys, key)
+		}
 		if i%6 == 0 {
 			keys = append(keys, "enter", "esc")
 		}
@@ -94,7 +99,7 @@ func (in *randomDashboardInputs) applyOne(s *screen, mode model.Mode, random *ra
 		up := random.IntN(2) == 0
 		s.wheel(x, y, up)
 	default:
-		s.pressKeys(pickOne(random, in.keys))
+		s.perform(pickOne(random, in.keys))
 	}
 }
 

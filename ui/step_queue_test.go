@@ -148,16 +148,18 @@ func TestWaitingKeyOutlastsSlowBrokerButNotIdleController(t *testing.T) {
 	}
 }
 
-// Keys that come before the frames have caught up take the same steps as slow ones. In a script, "~"
-// waits for the screen to match, "'" types text, and other steps are keys.
+// Keys that come before the frames have caught up take the same steps as slow ones.
 func TestBurstOfArrowsLosesNoStep(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "burst", deadBrokerScenario)
-	o.play(pauseInStepView)
-	o.play("D|'orders|enter|y|~► orders.*○ queued.*Next ═  Handle") // delete orders
+	o.pauseInStepView()
+	o.pressKeys("D").typeText("orders").pressKeys("enter", "y") // delete orders
+	o.waitForMatch("► orders.*○ queued.*Next ═  Handle")
 
-	o.play("right|right|right|~Next ═  Mark")
-	o.play("left|left|right|right|right|~Last ━  Marked.*PAUSED")
+	o.pressKeys("right", "right", "right")
+	o.waitForText("Next ═  Mark")
+	o.pressKeys("left", "left", "right", "right", "right")
+	o.waitForMatch("Last ━  Marked.*PAUSED")
 }
 
 // When the operator steps through a request, the dashboard skips ahead to its first effect.

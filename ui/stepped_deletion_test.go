@@ -24,10 +24,10 @@ func TestOnlyRightArrowInStepViewPassesNoWayBack(t *testing.T) {
 	f := noWayBackFrame()
 	checkContains(t, "Step", newScreen(f, 80, 24).pressKeys("4").text(), "NO WAY BACK")
 
-	keysByPlace := map[string][]string{
+	keysByPlace := map[string]keystrokes{
 		"Step":           {"4"},
 		"step details":   {"4", "enter"},
-		"deletion queue": {">Queue"},
+		"deletion queue": {toPage("Queue")},
 		"Home":           {"1"},
 		"Topics":         {"2"},
 		"Brokers":        {"3"},
@@ -36,7 +36,7 @@ func TestOnlyRightArrowInStepViewPassesNoWayBack(t *testing.T) {
 	}
 	for place, openingKeys := range keysByPlace {
 		for _, key := range allKeyNames() {
-			s := newScreen(f, 80, 24).pressKeys(openingKeys...).skipReadingTime()
+			s := newScreen(f, 80, 24).perform(openingKeys...).skipReadingTime()
 			wantRun := s.showsSteps() && key == "right"
 
 			s.press(keyPress(key))
@@ -155,11 +155,11 @@ func TestHeldKeyDoesNotDropOutdatedStep(t *testing.T) {
 func TestDeletionPlanOffersSteppingDuringPause(t *testing.T) {
 	f := pausedFrame()
 	f.Mode = model.ControlMode
-	s := newScreen(f, 80, 24).pressKeys("D", "'orders", "enter")
+	s := newScreen(f, 80, 24).pressKeys("D").typeText("orders").pressKeys("enter")
 	s.setFrame(withPlan(f, samplePlan(1), nil))
 
 	// The choice comes after the operator has typed the topic's name again.
-	s.pressKeys("'orders", "enter")
+	s.typeText("orders").pressKeys("enter")
 	checkContains(t, "the plan", s.text(), "s step  y delete", "the controller stays paused")
 
 	s.pressKeys("s")

@@ -97,7 +97,8 @@ var respondingBrokerPattern = regexp.MustCompile(`that broker \d deleted`)
 // returns the sentence with which the Step view announced each step.
 func stepsAtPace(t *testing.T, scenario string, command model.Command, endText string, readingTime time.Duration) []string {
 	o, _ := startScenario(t, "pace", scenario)
-	o.play("idle|4") // wait for the controller, and open the Step view
+	o.waitUntilIdle()
+	o.pressKeys("4")
 	o.stepThrough(command)
 	o.waitForStop()
 
