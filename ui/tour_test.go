@@ -58,10 +58,11 @@ func pressTourKeys(o *operator, cell string) {
 		key := match[2]
 		switch {
 		case isText:
-			o.pressKeys("'" + key)
+			o.typeText(key)
 		case key == "space" && !o.pace.Held:
 			// A reader is slower than the brokers, and would pause a controller that is idle again.
-			o.play("idle|space")
+			o.waitUntilIdle()
+			o.pressSpace()
 		default:
 			o.pressKeys(tourArrowNames.Replace(key))
 		}

@@ -21,7 +21,7 @@ func standbyBehindBroker3Frame() *model.Frame {
 
 func TestStandbyDoesNotLookLikeEmptyCluster(t *testing.T) {
 	// Home, Topics, Partitions, Brokers, the deletion queue, Requests and the controller's details.
-	viewKeys := []string{"1", "2", ">Partitions", "3", ">Queue", ">Requests", "8"}
+	viewKeys := keystrokes{"1", "2", toPage("Partitions"), "3", toPage("Queue"), toPage("Requests"), "8"}
 	signsOfEmptyCluster := []string{
 		"idle", "no topics", "no partitions", "0 topics", "0 brokers", "nothing to delete",
 		"│ 0 ", "│0 ", "no epoch", "0 up",
@@ -33,9 +33,9 @@ func TestStandbyDoesNotLookLikeEmptyCluster(t *testing.T) {
 			s := newScreen(f, size.w, size.h)
 
 			for _, key := range viewKeys {
-				text := s.pressKeys(key).text()
-				checkContains(t, "view "+key, text, "STANDBY", "Broker 3 is the controller; press M to take over")
-				checkOmits(t, "view "+key, text, signsOfEmptyCluster...)
+				text := s.perform(key).text()
+				checkContains(t, fmt.Sprint("view ", key), text, "STANDBY", "Broker 3 is the controller; press M to take over")
+				checkOmits(t, fmt.Sprint("view ", key), text, signsOfEmptyCluster...)
 			}
 
 			s.pressKeys("D")

@@ -77,7 +77,8 @@ func TestObserverInfersKafkaSetsOfBlockedDeletion(t *testing.T) {
 	observeLab(t, l, func(o *operator) {
 		l.Session().Do(model.DeleteTopic{Topic: "orders"})
 
-		// The first "~" waits for the screen to match. The second is the screen's mark for "inferred".
-		o.play("4|~~ .*topicsWithDeletionStarted, topicsIneligibleForDeletion")
+		// "~" is the screen's mark for "inferred".
+		o.pressKeys("4")
+		o.waitForMatch("~ .*topicsWithDeletionStarted, topicsIneligibleForDeletion")
 	})
 }

@@ -77,10 +77,10 @@ func TestHomeFindingCoversManyTopics(t *testing.T) {
 	s.pressKeys("down")
 	checkContains(t, "the fix", s.text(), "31 partitions are offline", "tested on a copy for 21 of them")
 
-	s.pressKeys("/", "'t29", "enter")
+	s.pressKeys("/").typeText("t29").pressKeys("enter")
 	checkContains(t, "filtered by the last topic", s.text(), "1 of ", "31 partitions are offline")
 
-	s.pressKeys("esc", "/", "'t30", "enter")
+	s.pressKeys("esc", "/").typeText("t30").pressKeys("enter")
 	checkContains(t, "filtered by an unknown topic", s.text(), "nothing matches t30")
 }
 
@@ -93,12 +93,15 @@ func TestHomeShowsSummaryOnlyAtEndOfReplayedLog(t *testing.T) {
 	}
 	o := newOperator(t, backend)
 
-	// The replay opens at its end. In a script, "~" waits for text on the screen, and other steps are keys.
-	o.play("~nothing to act on")
-	o.play("enter|~no row is selected")
-	o.play("end|~Harmless")
+	// The replay opens at its end.
+	o.waitForText("nothing to act on")
+	o.pressKeys("enter")
+	o.waitForText("no row is selected")
+	o.pressKeys("end")
+	o.waitForText("Harmless")
 
 	// [ goes back in time.
-	o.play("[|~Needs attention")
+	o.pressKeys("[")
+	o.waitForText("Needs attention")
 	checkOmits(t, "an earlier moment", o.text(), "─ Summary ─")
 }

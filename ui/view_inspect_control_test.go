@@ -42,11 +42,7 @@ func checkInspectRefusesStep(t *testing.T, f *model.Frame) {
 		for _, key := range allKeyNames() {
 			s := newScreen(f, 80, 24).pressKeys("6")
 			for range 3 {
-				if len(key) == 1 {
-					s.press(keyPress(key)) // pressKeys gives some characters a special meaning
-				} else {
-					s.pressKeys(key)
-				}
+				s.pressKeys(key)
 			}
 
 			wantRun := f.Stepped == nil && (key == "space" || key == "c")
@@ -57,8 +53,8 @@ func checkInspectRefusesStep(t *testing.T, f *model.Frame) {
 
 		// Neither does a command from the palette.
 		for _, step := range namedSteps {
-			command := ":next " + stepSizeName(step.grain)
-			s := newScreen(f, 80, 24).pressKeys("6", command)
+			command := "next " + stepSizeName(step.grain)
+			s := newScreen(f, 80, 24).pressKeys("6").runCommand(command)
 			if s.hasLetControllerRun() {
 				t.Errorf("%s: got commands %#v, want no step", command, s.commands)
 			}

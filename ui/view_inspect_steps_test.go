@@ -31,7 +31,9 @@ func TestInspectMarksWhatEachStepChanged(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 98))
 			o, l := startScenario(t, "inspected", randomScenario(random))
 			o.resize(200, 40)
-			o.play("6|space|~PAUSED") // open Inspect, pause, and wait for the badge
+			o.pressKeys("6")
+			o.pressSpace()
+			o.waitForText("PAUSED")
 			s := &randomStepper{operator: o, lab: l, random: random}
 
 			for _, command := range s.riskyCommands(seed) {

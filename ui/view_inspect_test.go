@@ -47,17 +47,17 @@ func TestInspectAtEachSize(t *testing.T) {
 func TestEnterInspectsSelectedRowAndEscReturns(t *testing.T) {
 	tests := []struct {
 		name       string
-		selectKeys []string // 2 opens Topics, and 3 Brokers
+		selectKeys keystrokes // 2 opens Topics, and 3 Brokers
 		want       statetree.ID
 	}{
-		{"partition of a topic", []string{"2", "down", "enter", "home"}, "Controller/allTopics/orders/0"},
-		{"partition", []string{">Partitions", "j"}, "Controller/allTopics/clicks/1"},
-		{"replica", []string{">Partitions", "end", "right", "right"}, "Controller/allTopics/unclean/0/2"},
-		{"broker", []string{"3", "end"}, "Controller/liveBrokers/3"},
+		{"partition of a topic", keystrokes{"2", "down", "enter", "home"}, "Controller/allTopics/orders/0"},
+		{"partition", keystrokes{toPage("Partitions"), "j"}, "Controller/allTopics/clicks/1"},
+		{"replica", keystrokes{toPage("Partitions"), "end", "right", "right"}, "Controller/allTopics/unclean/0/2"},
+		{"broker", keystrokes{"3", "end"}, "Controller/liveBrokers/3"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := newScreen(labFrame(), 80, 24).pressKeys(tt.selectKeys...)
+			s := newScreen(labFrame(), 80, 24).perform(tt.selectKeys...)
 			listText := s.text()
 
 			s.pressKeys("enter")
@@ -136,31 +136,50 @@ func TestStepViewShowsChangesOnlyIfItHasRoom(t *testing.T) {
 	checkOmits(t, "a small Step view", s.text(), "Changed since")
 }
 
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, "'" starts text to type, and other steps are keys.
 func TestInspectExplainsBlockedDeletion(t *testing.T) {
 	t.Parallel()
 	o, _ := startShippedScenario(t, "deletion-dead-broker")
 	o.resize(120, 50)
 
 	// The tree shows the blocked topic, and f offers the fix.
-	o.play("6|~topicsIneligibleForDeletion +orders|~f to start it")
-	o.play("f|~[Ss]tart broker 3|esc")
+	o.pressKeys("6")
+	o.waitForMatch("topicsIneligibleForDeletion +orders")
+	o.waitForText("f to start it")
+	o.pressKeys("f")
+	o.waitForMatch("[Ss]tart broker 3")
+	o.pressKeys("esc")
 
 	// Below the topic are the replicas that block it, which w explains.
-	o.play("down|down|down|down|~orders-0 on broker 3 +[^│]*Offline")
-	o.play("w|~Fix: start broker 3|esc")
+	o.pressKeys("down", "down", "down", "down")
+	o.waitForMatch("orders-0 on broker 3 +[^│]*Offline")
+	o.pressKeys("w")
+	o.waitForText("Fix: start broker 3")
+	o.pressKeys("esc")
 
 	// "/" finds rows by the names of Kafka's variables, brokers and topics.
-	o.play("/|'isDeleteTopicEnabled|enter|~delete.topic.enable +true|esc")
-	o.play("/|'zkClient|enter|~children of /admin/delete_topics +TopicDeletion|esc")
-	o.play("/|'broker 1|enter|~Log directories.*/lab/broker-1/0|esc")
-	o.play("/|'orders|enter|~─ Topic orders.*ineligible [^│]*yes: ")
+	searches := []struct{ name, wantPattern string }{
+		{"isDeleteTopicEnabled", "delete.topic.enable +true"},
+		{"zkClient", "children of /admin/delete_topics +TopicDeletion"},
+		{"broker 1", "Log directories.*/lab/broker-1/0"},
+	}
+	for _, search := range searches {
+		o.pressKeys("/").typeText(search.name).pressKeys("enter")
+		o.waitForMatch(search.wantPattern)
+		o.pressKeys("esc")
+	}
+	o.pressKeys("/").typeText("orders").pressKeys("enter")
+	o.waitForMatch("─ Topic orders.*ineligible [^│]*yes: ")
 
 	// w switches between a row and its explanation.
-	o.play("w|~Fix: start broker 3")
-	o.play("w|~─ Topic orders|esc")
+	o.pressKeys("w")
+	o.waitForText("Fix: start broker 3")
+	o.pressKeys("w")
+	o.waitForText("─ Topic orders")
+	o.pressKeys("esc")
 
 	// The dead broker can be inspected from the list of brokers.
-	o.play("3|~─ Broker 3|enter|~Not in liveBrokers")
+	o.pressKeys("3")
+	o.waitForText("─ Broker 3")
+	o.pressKeys("enter")
+	o.waitForText("Not in liveBrokers")
 }

@@ -37,7 +37,11 @@ start:
 	o.resize(120, 36)
 
 	// Start broker 2, wait until it is back in the ISRs, and open the Step view.
-	o.play("~1 broker down|S|y|in sync|idle|4")
+	o.waitForText("1 broker down")
+	o.pressKeys("S", "y")
+	o.waitForOrdersInSync()
+	o.waitUntilIdle()
+	o.pressKeys("4")
 
 	checkContains(t, "after the ISR reports", o.text(),
 		"Broker 2 came up", "onBrokerStartup", "Last ━  Brought 3 replicas on broker 2 online")

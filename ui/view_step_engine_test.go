@@ -13,54 +13,104 @@ import (
 // znodes that it writes, and the requests that it sends. A large screen has panes for these, and a small
 // one a single row.
 
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, and other steps are keys. The arrows step forwards and back.
-func TestEnginePanesFollowDeletion(t *testing.T) {
-	t.Parallel()
+// These match the panes of the phase that stops the replicas: as a forecast, and from the history.
+const (
+	shrunkISRAndStopReplica = `.*isr \[1,2,3\] → \[3\].*StopReplica delete=false to 1,2,3`
+	forecastStopPanes       = `onPartitionDeletion.*Writes ─ 3 znodes, expected` + shrunkISRAndStopReplica
+	recordedStopPanes       = `onPartitionDeletion.*Writes ─ 3 znodes ─` + shrunkISRAndStopReplica
+)
 
-	// These wait for the panes of the phase that stops the replicas: as a forecast, and from the history.
-	const (
-		isrAndRequests = `.*isr \[1,2,3\] → \[3\].*StopReplica delete=false to 1,2,3`
-		forecastPanes  = `~onPartitionDeletion.*Writes ─ 3 znodes, expected` + isrAndRequests
-		recordedPanes  = `~onPartitionDeletion.*Writes ─ 3 znodes ─` + isrAndRequests
-	)
+// pauseBeforeStoppingReplicas steps through the deletion of orders, up to the phase that stops its
+// replicas. It checks the row of a small screen, and then enlarges the screen to show the panes.
+func pauseBeforeStoppingReplicas(t *testing.T) *operator {
+	t.Helper()
 	o, _ := startScenario(t, "engine", threeByThreeScenario)
 	o.stepThrough(model.DeleteTopic{Topic: "orders"})
 
-	// Step up to that phase, and enlarge the screen.
-	o.play("right|right|~onPartitionDeletion: writes 3 znodes; StopReplica delete=false to 1,2,3")
+	o.pressKeys("right") // take the partitions offline
+	o.pressKeys("right") // remove them
+	o.waitForText("onPartitionDeletion: writes 3 znodes; StopReplica delete=false to 1,2,3")
+
 	o.resize(120, 36)
-	o.play(forecastPanes)
+	o.waitForMatch(forecastStopPanes)
+	return o
+}
 
-	// The panes follow the step size, which u changes: to one call, a whole event, and a phase again.
-	o.play(`u|u|~Writes ─ 3 znodes ─.*isr \[1,2,3\] → \[2,3\]`)
-	o.play("u|~delete=false.*delete=true")
-	o.play("u|" + forecastPanes)
+// stopReplicas takes the step that stops the replicas, and waits for the forecast of their deletion.
+func stopReplicas(o *operator) {
+	o.t.Helper()
+	o.pressKeys("right")
+	o.waitForText("delete=true to 1,2,3")
+}
 
-	// L makes a lab copy, and then discards it. A step in the copy leaves the original alone.
-	o.play("L|~COPY|" + forecastPanes)
-	o.play("right|~delete=true to 1,2,3")
-	o.play("L|~LAB  127|" + forecastPanes)
+func TestEnginePanesFollowDeletion(t *testing.T) {
+	t.Parallel()
+	o := pauseBeforeStoppingReplicas(t)
+	stopReplicas(o)
 
-	// Take the step, look back at it, and return to the present.
-	o.play("right|~delete=true to 1,2,3")
-	o.play("left|~PAST|" + recordedPanes)
-	o.play(".|~PAUSED")
+	o.pressKeys("left") // look back at that step
+	o.waitForText("PAST")
+	o.waitForMatch(recordedStopPanes)
 
-	// The next step deletes the logs, and its details list them.
-	o.play("enter|~NO WAY BACK.*broker 3, 3 partitions:  orders-0  orders-1  orders-2|esc")
+	o.pressKeys(".") // return to the present
+	o.waitForText("PAUSED")
 
-	// The last step deletes the znodes. Both screen sizes name them, before and after.
-	o.play("right|right|right|right|right")
-	o.play("~Writes ─ 10 znodes.*delete /brokers/topics/orders .*delete /config/topics/orders" +
+	o.pressKeys("enter") // open the details of the next step, which deletes the logs
+	o.waitForMatch("NO WAY BACK.*broker 3, 3 partitions:  orders-0  orders-1  orders-2")
+}
+
+// The key u selects the next step size.
+func TestEnginePanesFollowStepSize(t *testing.T) {
+	t.Parallel()
+	o := pauseBeforeStoppingReplicas(t)
+
+	o.pressKeys("u", "u") // one call
+	o.waitForMatch(`Writes ─ 3 znodes ─.*isr \[1,2,3\] → \[2,3\]`)
+
+	o.pressKeys("u") // a whole event
+	o.waitForMatch("delete=false.*delete=true")
+
+	o.pressKeys("u") // a phase again
+	o.waitForMatch(forecastStopPanes)
+}
+
+func TestStepInLabCopyLeavesEnginePanesOfOriginalAlone(t *testing.T) {
+	t.Parallel()
+	const headerOfOriginal = "LAB  127.0.0.1" // the mode, and the address of its ZooKeeper
+	o := pauseBeforeStoppingReplicas(t)
+
+	o.pressKeys("L") // make a copy
+	o.waitForText("COPY")
+	o.waitForMatch(forecastStopPanes)
+	stopReplicas(o)
+
+	o.pressKeys("L") // discard it
+	o.waitForText(headerOfOriginal)
+	o.waitForMatch(forecastStopPanes)
+	stopReplicas(o)
+}
+
+// Both screen sizes name the znodes that the last step deletes, before and after it.
+func TestEnginePanesNameDeletedZnodes(t *testing.T) {
+	t.Parallel()
+	o := pauseBeforeStoppingReplicas(t)
+	stopReplicas(o)
+
+	o.pressKeys("right")                   // ask the brokers to delete the replicas
+	o.pressKeys("right", "right", "right") // record each broker's response
+	o.pressKeys("right")                   // remove the replicas from memory
+	o.waitForMatch("Writes ─ 10 znodes.*delete /brokers/topics/orders .*delete /config/topics/orders" +
 		".*delete /admin/delete_topics/orders")
 
 	const paths = "/brokers/topics/orders,.*/config/topics/orders, /admin/delete_topics/orders"
 	o.resize(80, 25) // a small screen, plus the row that the scenario takes
-	o.play("~The next step will delete " + paths)
-	o.play("right|~The last step deleted " + paths)
+	o.waitForMatch("The next step will delete " + paths)
+
+	o.pressKeys("right")
+	o.waitForMatch("The last step deleted " + paths)
+
 	o.resize(120, 36)
-	o.play("~Wrote ─ 10 znodes.*orders was deleted")
+	o.waitForMatch("Wrote ─ 10 znodes.*orders was deleted")
 }
 
 // The pane has no room for the znodes of 100 partitions, but it must name the topic's own.
