@@ -12,8 +12,7 @@ import (
 // An observer can't pause the controller, but it infers the controller's steps from the znodes. These
 // tests check that the Step view (the key 4) can go back through those steps with the left arrow.
 //
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, and other steps are keys. The rows "Last ━" and "Next ═" describe the last and the next step.
+// The rows "Last ━" and "Next ═" describe the last and the next step.
 
 // In ledByBroker3Scenario, killing broker 3 causes one election, which broker 1 wins.
 const ledByBroker3Scenario = `brokers 3
@@ -28,13 +27,16 @@ func TestObserverStepsBackToElection(t *testing.T) {
 
 	observeLab(t, l, func(o *operator) {
 		o.resize(80, 24)
-		o.play("~1 topic|4")
+		o.waitForText("1 topic")
+		o.pressKeys("4")
 
 		l.Session().Do(model.KillBroker{Broker: 3})
-		o.play("~Election for orders-0 ─ OfflinePartition.*► broker 1  first live")
+		o.waitForMatch("Election for orders-0 ─ OfflinePartition.*► broker 1  first live")
 
-		o.play("left|~Next ═  Take replica")
-		o.play(`left|~● electing leaders.*broker 3  down.*Next ═  Elect broker 1 for orders-0 \(strategy: offline\)`)
+		o.pressKeys("left")
+		o.waitForText("Next ═  Take replica")
+		o.pressKeys("left")
+		o.waitForMatch(`● electing leaders.*broker 3  down.*Next ═  Elect broker 1 for orders-0 \(strategy: offline\)`)
 	})
 }
 
@@ -57,14 +59,19 @@ func TestObserverShowsStateCountsOfEachPastStep(t *testing.T) {
 
 	observeLab(t, l, func(o *operator) {
 		o.resize(80, 24)
-		o.play(`~1 topic|4|~Not known yet\. Press 5 for past events`)
+		o.waitForText("1 topic")
+		o.pressKeys("4")
+		o.waitForMatch(`Not known yet\. Press 5 for past events`)
 
 		l.Session().Do(model.KillBroker{Broker: 3})
-		o.play("~Broker 3 went down.*✓ replicas offline.*" + atEnd + ".*← to step back")
+		o.waitForMatch("Broker 3 went down.*✓ replicas offline.*" + atEnd + ".*← to step back")
 
-		o.play("left|~● taking replicas offline.*" + newLeader)
-		o.play("left|~● electing leaders.*" + leaderless + ".*► next leader")
-		o.play("left|~● taking partitions offline.*" + beforeFailure + ".*orders-0 +○ in sync +○ in sync +◆ former")
+		o.pressKeys("left")
+		o.waitForMatch("● taking replicas offline.*" + newLeader)
+		o.pressKeys("left")
+		o.waitForMatch("● electing leaders.*" + leaderless + ".*► next leader")
+		o.pressKeys("left")
+		o.waitForMatch("● taking partitions offline.*" + beforeFailure + ".*orders-0 +○ in sync +○ in sync +◆ former")
 	})
 }
 
@@ -75,16 +82,19 @@ func TestObserverStepsBackThroughDeletion(t *testing.T) {
 
 	observeLab(t, l, func(o *operator) {
 		o.resize(80, 24)
-		o.play("~2 topics|4")
+		o.waitForText("2 topics")
+		o.pressKeys("4")
 
 		l.Session().Do(model.DeleteTopic{Topic: "orders"})
-		o.play("~9 of 9 +deleted.*orders was deleted")
+		o.waitForMatch("9 of 9 +deleted.*orders was deleted")
 
 		// Going back skips the later work for another topic.
 		l.Session().Do(model.CreateTopic{Topic: "later", Partitions: 1, ReplicationFactor: 1})
 		o.waitFor("the new topic", func() bool { return o.frame.View.KnowsTopic("later") })
-		o.play("left|~Next ═  .*Remove znodes for orders")
-		o.play("left|~9 ✓✓✓✓✓✓✓✓✓.*✓ deleted.*Remove 9 replicas from memory")
+		o.pressKeys("left")
+		o.waitForMatch("Next ═  .*Remove znodes for orders")
+		o.pressKeys("left")
+		o.waitForMatch("9 ✓✓✓✓✓✓✓✓✓.*✓ deleted.*Remove 9 replicas from memory")
 
 		// Go back past the three brokers' responses, and past the request to them.
 		for range 4 {
@@ -92,10 +102,11 @@ func TestObserverStepsBackThroughDeletion(t *testing.T) {
 			o.pressKeys("left").draw()
 			o.waitFor("an earlier moment", func() bool { return o.frame.Moment() < from })
 		}
-		o.play("~0 of 9.*Offline 9 ▇.*▾ stopped.*Ask brokers 1, 2 and 3 to delete 9 replicas")
+		o.waitForMatch("0 of 9.*Offline 9 ▇.*▾ stopped.*Ask brokers 1, 2 and 3 to delete 9 replicas")
 
 		// esc zooms out to the whole cluster. The queue marks its progress as inferred, with "~".
-		o.play(`esc|~Deletion queue[^\n]*\n +orders [^\n]*~ 0 of 9`)
+		o.pressKeys("esc")
+		o.waitForMatch(`Deletion queue[^\n]*\n +orders [^\n]*~ 0 of 9`)
 	})
 }
 
@@ -106,8 +117,9 @@ func TestObserverShowsInferredWrites(t *testing.T) {
 	observeLab(t, l, func(o *operator) {
 		inLab.onCommand(killBrokerAndExpireSession(3))
 
-		o.play(`4|~last step.*onReplicasBecomeOffline.*Wrote ─ 2 znodes.*isr \[1,2,3\] → \[1,2\]` +
-			`.*Only StopReplica is inferred`)
+		o.pressKeys("4")
+		o.waitForMatch(`last step.*onReplicasBecomeOffline.*Wrote ─ 2 znodes.*isr \[1,2,3\] → \[1,2\]` +
+			".*Only StopReplica is inferred")
 	})
 }
 
@@ -117,21 +129,27 @@ func TestObserverStepsThroughBlockedDeletionOnCopy(t *testing.T) {
 
 	observeLab(t, l, func(o *operator) {
 		// The finding in Home leads to the Step view, which suggests a lab copy (L).
-		o.play("~deletion of orders is waiting|end|~enter step through")
-		o.play(`enter|~4 Step\].*To keep stepping on a copy, press L, then f and s`)
+		o.waitForText("deletion of orders is waiting")
+		o.pressKeys("end")
+		o.waitForText("enter step through")
+		o.pressKeys("enter")
+		o.waitForMatch(`4 Step\].*To keep stepping on a copy, press L, then f and s`)
 
 		// The observer missed the start of the deletion, so the copy can't know which logs are left.
-		o.play(`L|~COPY.*\? of \d.*Logs may already be gone.*To keep stepping, press f, then s`)
+		o.pressKeys("L")
+		o.waitForMatch(`COPY.*\? of \d.*Logs may already be gone.*To keep stepping, press f, then s`)
 		checkOmits(t, "the copy", o.text(), "no data loss")
 
 		// Step through the fix, up to the deletion's last step, and take that too.
-		o.play("f|s")
+		o.pressKeys("f", "s")
 		o.waitForStop()
 		for !strings.Contains(o.text(), "Remove znodes") {
 			o.pressKeys("right")
 			o.waitForStop()
 		}
-		o.play("right|idle|~orders was deleted")
+		o.pressKeys("right")
+		o.waitUntilIdle()
+		o.waitForText("orders was deleted")
 	})
 }
 
@@ -142,11 +160,13 @@ func TestObserverLogCountsISRChanges(t *testing.T) {
 
 	observeLab(t, l, func(o *operator) {
 		o.resize(160, 50)
-		o.play("~1 topic|3|3|~ENDPOINTS") // an observer's Brokers tab has only this page
-		o.pressKeys("5")                  // Log
+		o.waitForText("1 topic") // an observer's Brokers tab has only this page
+		o.pressKeys("3", "3")
+		o.waitForText("ENDPOINTS")
+		o.pressKeys("5") // Log
 
 		l.Session().Do(model.KillBroker{Broker: 2})
-		o.play("~broker 2 went down.*2 leaders moved")
+		o.waitForMatch("broker 2 went down.*2 leaders moved")
 
 		l.Session().Do(model.StartBroker{Broker: 2})
 		o.waitFor("broker 2 to rejoin six ISRs, in one event or several", func() bool {

@@ -19,11 +19,16 @@ import (
 //	 Last ━  Took orders-0 offline.
 //	 Next ═  Elect broker 1 for orders-0 (strategy: offline).
 //
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, and other steps are keys. The arrows step forwards and back, and u changes the step size.
+// The arrows step forwards and back, and u changes the step size.
 
-// pauseIdleInStepView is a script that opens the Step view, and pauses the controller once it is idle.
-const pauseIdleInStepView = "4|idle|space|~PAUSED"
+// pauseIdleInStepView opens the Step view, and pauses the controller once it is idle.
+func pauseIdleInStepView(o *operator) {
+	o.t.Helper()
+	o.pressKeys("4")
+	o.waitUntilIdle()
+	o.pressSpace()
+	o.waitForText("PAUSED")
+}
 
 // killBrokerAndExpireSession returns a command that kills a broker, without the delay until ZooKeeper notices.
 func killBrokerAndExpireSession(id int32) model.Command {
@@ -103,11 +108,11 @@ func TestRequestKeepsItsTitleThroughItsStages(t *testing.T) {
 		t.Run(tt.wantTitle, func(t *testing.T) {
 			t.Parallel()
 			o, l := startScenario(t, "requests", requestsScenario)
-			o.play(pauseIdleInStepView)
+			pauseIdleInStepView(o)
 			s := &randomStepper{operator: o, lab: l, firstGraphs: map[string][]graphCapture{}}
 
 			s.onCommand(tt.command)
-			s.play("~─ " + tt.wantTitle + " ─")
+			s.waitForMatch("─ " + tt.wantTitle + " ─")
 			stages, screens := s.stepThroughStages(tt.wantTitle)
 
 			if !slices.Equal(stages, tt.wantStages) {
@@ -155,39 +160,52 @@ func (s *screen) requestHeading() stepViewHeading {
 func TestDrainIsSteppedByStages(t *testing.T) {
 	t.Parallel()
 	const (
-		beforeReorders = `~Next ═  Reorder replicas for 10 partitions\.`
-		beforeElection = `~Last ━  Reordered replicas for 10 partitions\..*Next ═  Elect leaders for 10 partitions`
+		beforeReorders = `Next ═  Reorder replicas for 10 partitions\.`
+		beforeElection = `Last ━  Reordered replicas for 10 partitions\..*Next ═  Elect leaders for 10 partitions`
 	)
 	o, _ := startScenario(t, "drain", "brokers 3\ntopic orders 30x3\nstart:\n wait idle\n")
-	o.play(pauseIdleInStepView)
+	pauseIdleInStepView(o)
 	o.onCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
 
-	o.play("~Next ═  Handle|right|" + beforeReorders)
-	o.play("right|" + beforeElection)
+	o.waitForText("Next ═  Handle")
+	o.pressKeys("right")
+	o.waitForMatch(beforeReorders)
+	o.pressKeys("right")
+	o.waitForMatch(beforeElection)
 
 	// The same in the past.
-	o.play("left|" + beforeReorders)
-	o.play("right|" + beforeElection)
+	o.pressKeys("left")
+	o.waitForMatch(beforeReorders)
+	o.pressKeys("right")
+	o.waitForMatch(beforeElection)
 
 	// A step of one call takes only one write.
-	o.play("left|" + beforeReorders)
-	o.play("u|u|right|~Last ━  Wrote the assignment for orders|u|u")
+	o.pressKeys("left")
+	o.waitForMatch(beforeReorders)
+	o.pressKeys("u", "u", "right")
+	o.waitForText("Last ━  Wrote the assignment for orders")
+	o.pressKeys("u", "u")
 }
 
 func TestStepFinishesReordersWithoutTakingLaterWork(t *testing.T) {
 	t.Parallel()
 	o, l := startScenario(t, "drain", "brokers 3\ntopic orders 30x3\ntopic clicks assignment 2,3\nstart:\n wait idle\n")
-	o.play(pauseIdleInStepView)
+	pauseIdleInStepView(o)
 	o.onCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
 
 	// Step into the reorders by one call, and return to the default step size.
-	o.play("~Next ═  Handle|right|~Next ═  Reorder")
-	o.play("u|u|right|~Last ━  Wrote the assignment")
-	o.play("u|u|right|~Next ═  Finish reordering replicas for 10 partitions")
+	o.waitForText("Next ═  Handle")
+	o.pressKeys("right")
+	o.waitForText("Next ═  Reorder")
+	o.pressKeys("u", "u", "right")
+	o.waitForText("Last ━  Wrote the assignment")
+	o.pressKeys("u", "u", "right")
+	o.waitForText("Next ═  Finish reordering replicas for 10 partitions")
 
 	// Another client's reorder gets a step of its own.
 	l.Session().Do(model.Reassign{TopicPartition: model.TP("clicks", 0), Target: []int32{3, 2}})
-	o.play("right|~Last ━  Reordered replicas for 10 partitions.*Next ═  Put broker 3 first for clicks-0")
+	o.pressKeys("right")
+	o.waitForMatch("Last ━  Reordered replicas for 10 partitions.*Next ═  Put broker 3 first for clicks-0")
 }
 
 // Reordering an offline partition makes Kafka try a clean election, which finds no leader. That is
@@ -206,7 +224,7 @@ start:
  start broker 2
  wait idle
 `)
-	o.play(pauseIdleInStepView)
+	pauseIdleInStepView(o)
 	o.onCommand(model.MoveLeaders{
 		Goal:    model.NamedLeader,
 		Leader:  2,
@@ -214,8 +232,11 @@ start:
 		Scope:   model.Scope{Subject: words.TopicSubject("orders")},
 	})
 
-	o.play("~Next ═  Handle|right|~Next ═  Put broker 2 first")
-	o.play("right|~Last ━  Put broker 2 first.*Next ═  Elect broker 2.*NO WAY BACK")
+	o.waitForText("Next ═  Handle")
+	o.pressKeys("right")
+	o.waitForText("Next ═  Put broker 2 first")
+	o.pressKeys("right")
+	o.waitForMatch("Last ━  Put broker 2 first.*Next ═  Elect broker 2.*NO WAY BACK")
 
 	checkOmits(t, "after the reorder", o.text(), "✗ no")
 	reorder := o.narrator().LastPhase(o.following.Story())
@@ -235,32 +256,38 @@ session 1m
 start:
  wait idle
 `)
-	o.play(pauseIdleInStepView)
+	pauseIdleInStepView(o)
 
-	o.pressKeys("K", "'2", "y") // kill broker 2
+	o.pressKeys("K").typeText("2").pressKeys("y") // kill broker 2
 
-	o.play("~Broker 2 was killed.*Next ═  Handle")
-	o.play("right|~Broker 2 was killed.*Next ═  Shrink [^:]*: broker 2 has fallen behind")
+	o.waitForMatch("Broker 2 was killed.*Next ═  Handle")
+	o.pressKeys("right")
+	o.waitForMatch("Broker 2 was killed.*Next ═  Shrink [^:]*: broker 2 has fallen behind")
 }
 
 func TestDrainResumesAfterBrokerFailure(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "disturbed", "brokers 4\ntopic orders assignment 1,2;4,1\nlag 1m\nstart:\n wait idle\n")
-	o.play(pauseIdleInStepView)
+	pauseIdleInStepView(o)
 	o.onCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
-	o.play("~Drain broker 1.*Next ═  Handle|right|~Next ═  Put broker 2 first")
+	o.waitForMatch("Drain broker 1.*Next ═  Handle")
+	o.pressKeys("right")
+	o.waitForText("Next ═  Put broker 2 first")
 
 	// Broker 4 dies, and the controller handles that between the drain's reorder and its election.
 	o.onCommand(killBrokerAndExpireSession(4))
 	o.waitFor("the failure to be in the event queue", func() bool {
 		return o.frame.Registered != nil && o.frame.QueueLen > 0
 	})
-	o.play("right|~Broker 4 went down.*Last ━  Put broker 2 first.*Next ═  Take orders-1 offline")
+	o.pressKeys("right")
+	o.waitForMatch("Broker 4 went down.*Last ━  Put broker 2 first.*Next ═  Take orders-1 offline")
 
-	o.play("right|right|right")
-	o.play("~Drain broker 1.*✓ replicas reordered ─ ● electing leaders.*► next leader")
+	o.pressKeys("right", "right", "right")
+	o.waitForMatch("Drain broker 1.*✓ replicas reordered ─ ● electing leaders.*► next leader")
 
 	// The failure has made broker 1 the leader of orders-1, which the notices (N) report.
-	o.play("space|~✗ not all as planned")
-	o.play("N|~broker 1 has.*gained 1 other")
+	o.pressSpace()
+	o.waitForText("✗ not all as planned")
+	o.pressKeys("N")
+	o.waitForMatch("broker 1 has.*gained 1 other")
 }

@@ -11,14 +11,14 @@ import (
 // These tests check how the Step view (the key 4) shows topic deletions. Its rows "Last ━" and "Next ═"
 // describe the controller's last and next step, and the same lines mark those edges in the state graphs.
 //
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, "'" starts text to type, and other steps are keys. D deletes a topic, and the arrows step.
+// D deletes a topic, and the arrows step.
 
 func TestBlockedDeletionIsNarratedForwardsAndBackwards(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "told", deadBrokerScenario)
-	o.play(pauseInStepView)
-	o.play("D|'orders|enter|y|~Next ═  Handle event")
+	o.pauseInStepView()
+	o.pressKeys("D").typeText("orders").pressKeys("enter", "y")
+	o.waitForText("Next ═  Handle event")
 
 	// Each of these matches the screen after one step, from top to bottom: the progress, the counts on
 	// the graphs' edges and boxes, the replicas by broker, and the two sentences.
@@ -33,28 +33,41 @@ func TestBlockedDeletionIsNarratedForwardsAndBackwards(t *testing.T) {
 		`6 of 9.*Next ═  Move 3 replicas on broker 3 to Offline for a retry.`,
 	}
 	for _, pattern := range screens {
-		o.play("right|~" + pattern)
+		o.pressKeys("right")
+		o.waitForMatch(pattern)
 	}
 
 	// After one more step, the deletion is blocked, and another arrow only says so.
-	o.play(`right|~6 of 9 +waiting for broker 3 +.*1 retry +fix: start broker 3` +
+	o.pressKeys("right")
+	o.waitForMatch("6 of 9 +waiting for broker 3 +.*1 retry +fix: start broker 3" +
 		`.*Now +orders is waiting for broker 3 \(f to start it\)`)
-	o.play(`right|~PAUSED  orders is waiting for broker 3 \(f to start it`)
+	o.pressKeys("right")
+	o.waitForMatch(`PAUSED  orders is waiting for broker 3 \(f to start it`)
 
 	// The way back shows the same screens.
 	for _, pattern := range slices.Backward(screens) {
-		o.play("left|~" + pattern + ".* PAST ")
+		o.pressKeys("left")
+		o.waitForMatch(pattern + ".* PAST ")
 	}
-	o.play("right|~Next ═  Remove 3 partitions")
+	o.pressKeys("right")
+	o.waitForText("Next ═  Remove 3 partitions")
 
 	// u changes the step size: to one transition, and then around to a phase again.
-	o.play(`u|~Last ━  Took orders-2 offline.\n Next ═  Remove orders-0.*\[transition\]`)
-	o.play(`right|~Removed orders-0.\n Next ═  Remove orders-1.`)
-	o.play(`u|u|u|~Removed orders-0.\n Next ═  Remove 2 partitions.*step size: phase`)
+	o.pressKeys("u")
+	o.waitForMatch(`Last ━  Took orders-2 offline.\n Next ═  Remove orders-0.*\[transition\]`)
+	o.pressKeys("right")
+	o.waitForMatch(`Removed orders-0.\n Next ═  Remove orders-1.`)
+	o.pressKeys("u", "u", "u")
+	o.waitForMatch(`Removed orders-0.\n Next ═  Remove 2 partitions.*step size: phase`)
 
 	// Return to the present, resume the controller, and apply the fix.
-	o.play(".|~PAUSED|space|~RUNNING")
-	o.play("~f to start it|f|y|~9 of 9 +deleted +2 retries.*orders was deleted")
+	o.pressKeys(".")
+	o.waitForText("PAUSED")
+	o.pressSpace()
+	o.waitForText("RUNNING")
+	o.waitForText("f to start it")
+	o.pressKeys("f", "y")
+	o.waitForMatch("9 of 9 +deleted +2 retries.*orders was deleted")
 }
 
 func TestStepViewFollowsChosenTopic(t *testing.T) {
@@ -151,13 +164,19 @@ func TestNextStepCountsAllReplicasOfLargeBatch(t *testing.T) {
 func TestNarrationKeepsTwoDeletionsApart(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "two", "brokers 1\ntopic clicks 2x1\ntopic orders 3x1\nstart:\n wait idle\n")
-	o.play(pauseInStepView)
-	o.play("D|'clicks|enter|y|~clicks marked")
-	o.play("D|'orders|enter|y|~orders marked|~Next ═  Handle")
+	o.pauseInStepView()
+	o.pressKeys("D").typeText("clicks").pressKeys("enter", "y")
+	o.waitForText("clicks marked")
+	o.pressKeys("D").typeText("orders").pressKeys("enter", "y")
+	o.waitForText("orders marked")
+	o.waitForText("Next ═  Handle")
 
-	o.play("right|~Next ═  Take 3 partitions offline")
-	o.play("right|~Last ━  Took 3 partitions offline")
-	o.play("right|right|right|right|~Next ═  Remove 2 replicas in clicks from memory")
+	o.pressKeys("right")
+	o.waitForText("Next ═  Take 3 partitions offline")
+	o.pressKeys("right")
+	o.waitForText("Last ━  Took 3 partitions offline")
+	o.pressKeys("right", "right", "right", "right")
+	o.waitForText("Next ═  Remove 2 replicas in clicks from memory")
 }
 
 func TestLongTopicNameLeavesRoomForWhatHappened(t *testing.T) {
@@ -166,14 +185,19 @@ func TestLongTopicNameLeavesRoomForWhatHappened(t *testing.T) {
 	o, _ := startScenario(t, "long", strings.Replace(deadBrokerScenario, "orders", longName, 1))
 
 	// The log wraps the sentence, and the Step view shortens the name.
-	o.play(`5|~now leads\s+\S+production-v2-2,\s+3\s+replicas\s+went\s+offline`)
-	o.play(pauseInStepView)
-	o.play(`u|~Took replica \S*…\S*v2-2 on broker 3 offline`)
+	o.pressKeys("5")
+	o.waitForMatch(`now leads\s+\S+production-v2-2,\s+3\s+replicas\s+went\s+offline`)
+	o.pauseInStepView()
+	o.pressKeys("u")
+	o.waitForMatch(`Took replica \S*…\S*v2-2 on broker 3 offline`)
 
 	// o still finds the name on the screen.
-	o.play("2|o|~Go to a name.*payments|enter")
+	o.pressKeys("2", "o")
+	o.waitForMatch("Go to a name.*payments")
+	o.pressKeys("enter")
 
 	// The title of an explanation (w) keeps the partition's number. The order of the rows depends on
 	// whether the findings have arrived, so a filter chooses one.
-	o.play(`>Partitions|/|'v2-0|enter|w|~Why[^\n]*v2-0`)
+	o.openPage("Partitions").pressKeys("/").typeText("v2-0").pressKeys("enter", "w")
+	o.waitForMatch(`Why[^\n]*v2-0`)
 }

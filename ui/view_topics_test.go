@@ -8,9 +8,6 @@ import (
 )
 
 // These tests cover the Topics and Brokers tabs, which the keys 2 and 3 open.
-//
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, "'" starts text to type, and other steps are keys.
 
 // A partition whose state can't be read doesn't count as leaderless, so its topic would look healthy.
 func TestTopicWithUnreadablePartitionHasNote(t *testing.T) {
@@ -40,11 +37,16 @@ func TestTopicIsCalledHealthyOnlyWhileAllReplicasAreUp(t *testing.T) {
 	o, _ := startScenario(t, "why", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n")
 
 	// w explains the selected topic, and K kills a broker.
-	o.play("2|w|~orders is healthy")
-	o.play("K|'3|y|~because broker 3 is down")
+	o.pressKeys("2", "w")
+	o.waitForText("orders is healthy")
+	o.pressKeys("K").typeText("3").pressKeys("y")
+	o.waitForText("because broker 3 is down")
 
 	// The explanation of a partition ends with a table of replicas, in which broker 3's log dir is unknown.
-	o.play(`2|enter|w|~Evidence|end|~log dir.*\n│ +3 +no +no +unknown `)
+	o.pressKeys("2", "enter", "w")
+	o.waitForText("Evidence")
+	o.pressKeys("end")
+	o.waitForMatch(`log dir.*\n│ +3 +no +no +unknown `)
 }
 
 func TestTopicWithoutPartitionsOpensItsZnodes(t *testing.T) {
@@ -56,9 +58,12 @@ start:
  wait idle
 `)
 
-	o.play("2|~TOPIC.*broken")
-	o.play("enter|~Topic broken")
-	o.play("enter|~/brokers/topics/broken.*topic_id")
+	o.pressKeys("2")
+	o.waitForMatch("TOPIC.*broken")
+	o.pressKeys("enter")
+	o.waitForText("Topic broken")
+	o.pressKeys("enter")
+	o.waitForMatch("/brokers/topics/broken.*topic_id")
 }
 
 func TestTopicColumnsSurviveLongNames(t *testing.T) {
@@ -68,7 +73,7 @@ func TestTopicColumnsSurviveLongNames(t *testing.T) {
 	for _, width := range []int{120, 160} {
 		o.resize(width, 36)
 		o.turnToPage("Topics")
-		o.play(`~PARTITIONS  RF  MIN ISR +SIZE  NOTES.*trace-span.v1 +6   1        1  +>=1.0 GB  1 offline`)
+		o.waitForMatch("PARTITIONS  RF  MIN ISR +SIZE  NOTES.*trace-span.v1 +6   1        1  +>=1.0 GB  1 offline")
 	}
 }
 
@@ -153,7 +158,7 @@ func TestSizeOrderIsReusedUntilTopicCountChanges(t *testing.T) {
 func TestSizeFilterCountsUnknownTopics(t *testing.T) {
 	s := newScreen(topicSizesFrame(sampleTopicSizes), 80, 24).showView("Topics")
 
-	s.pressKeys("/", "'size>1GB", "enter")
+	s.pressKeys("/").typeText("size>1GB").pressKeys("enter")
 	checkContains(t, "with sizes", s.text(), "1 of 4 topics", "unknown for 2", "12.0 GB")
 
 	s.setFrame(topicSizesFrame(nil))
@@ -173,22 +178,27 @@ start:
 `)
 
 	// The list and the dialog to delete the topic both show the size.
-	o.play("2|~orders .* 120.0 kB")
-	o.play("D|~It will erase 120.0 kB|esc")
+	o.pressKeys("2")
+	o.waitForMatch("orders .* 120.0 kB")
+	o.pressKeys("D")
+	o.waitForMatch("It will erase 120.0 kB")
+	o.pressKeys("esc")
 
 	// After broker 3 is killed, only a lower bound is known.
-	o.play("K|ctrl+u|'3|y|~>=80.0 kB")
+	o.pressKeys("K", "ctrl+u").typeText("3").pressKeys("y")
+	o.waitForMatch(">=80.0 kB")
 }
 
 func TestScenarioRecordsAreReplicated(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "records", "brokers 3\ntopic orders assignment 1,2\nrecords 400\nstart:\n wait idle\n")
 
-	o.play("2|~orders .* 80.0 kB")
+	o.pressKeys("2")
+	o.waitForMatch("orders .* 80.0 kB")
 	if got := o.frame.History.Episodes.Len(); got != 1 {
 		t.Errorf("got %d recent events, want only the controller's election", got)
 	}
 
 	o.sendCommand(model.Reassign{TopicPartition: model.TP("orders", 0), Target: []int32{1, 2, 3}})
-	o.play("~orders .* 120.0 kB")
+	o.waitForMatch("orders .* 120.0 kB")
 }

@@ -9,8 +9,7 @@ import (
 
 // In the Step view, the key w explains why the controller takes the step in the row "Next ═".
 //
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, and other steps are keys. The arrows step forwards and back, and esc closes the explanation.
+// The arrows step forwards and back, and esc closes the explanation.
 
 // stepIntoDeletion returns a dashboard that is paused before the first phase of the deletion of orders.
 func stepIntoDeletion(t *testing.T) *operator {
@@ -23,7 +22,11 @@ start:
 	o.resize(160, 48)
 
 	// Select orders in Topics, ask to delete it, and choose to step through that.
-	o.play("idle|2|down|D|~delete topic orders|s|~Next ═  Take orders-0 offline")
+	o.waitUntilIdle()
+	o.pressKeys("2", "down", "D")
+	o.waitForText("delete topic orders")
+	o.pressKeys("s")
+	o.waitForText("Next ═  Take orders-0 offline")
 	return o
 }
 
@@ -51,22 +54,26 @@ func TestWhyExplainsEachPhaseOfDeletion(t *testing.T) {
 	o := stepIntoDeletion(t)
 
 	for _, phase := range phases {
-		o.play("~Next ═  " + phase.step)
-		o.play("w|~Next: " + phase.step + ".*" + phase.wantReason + ".*Topic orders.*Evidence")
+		o.waitForMatch("Next ═  " + phase.step)
+		o.pressKeys("w")
+		o.waitForMatch("Next: " + phase.step + ".*" + phase.wantReason + ".*Topic orders.*Evidence")
 
 		// The operator has paused on purpose, so that is not a problem to report.
 		checkOmits(t, phase.step, o.text(), "Cause: the controller is paused")
-		o.play("esc|right")
+		o.pressKeys("esc", "right")
 	}
 }
 
 func TestWhyExplainsStepInPast(t *testing.T) {
 	t.Parallel()
 	o := stepIntoDeletion(t)
-	o.play("right|right|~Next ═  Take 3 replicas")
-	o.play("left|~Next ═  Remove orders-0")
+	o.pressKeys("right", "right")
+	o.waitForText("Next ═  Take 3 replicas")
+	o.pressKeys("left")
+	o.waitForText("Next ═  Remove orders-0")
 
-	o.play("w|~Next: Remove orders-0.*Clients must stop using a topic")
+	o.pressKeys("w")
+	o.waitForMatch("Next: Remove orders-0.*Clients must stop using a topic")
 }
 
 func TestWhyExplainsSingleRequest(t *testing.T) {
@@ -74,14 +81,17 @@ func TestWhyExplainsSingleRequest(t *testing.T) {
 	o := stepIntoDeletion(t)
 
 	// Change the step size to one call, and step up to the first request.
-	o.play("right|~Next ═  Remove orders-0|u|u")
+	o.pressKeys("right")
+	o.waitForText("Next ═  Remove orders-0")
+	o.pressKeys("u", "u")
 	for !strings.Contains(o.text(), "Next ═  Send UpdateMetadata") {
 		position := o.frame.Position
 		o.pressKeys("right")
 		o.waitFor("the next call", func() bool { return o.frame.Position > position && o.frame.Run == model.Paused })
 	}
 
-	o.play("w|~Next: Send UpdateMetadata.*with -2 as the leader")
+	o.pressKeys("w")
+	o.waitForMatch("Next: Send UpdateMetadata.*with -2 as the leader")
 }
 
 func TestWhyBeginsWithFailureOfLastStep(t *testing.T) {
@@ -89,16 +99,24 @@ func TestWhyBeginsWithFailureOfLastStep(t *testing.T) {
 	o := stepIntoDeletion(t)
 
 	// Inject a fault (F) that makes ZooKeeper reject the next write, and take that step.
-	o.play("right|right|~Next ═  Take 3 replicas")
-	o.play("F|~fails with NOAUTH|down|down|y|~faults: 1")
-	o.play("right|~Next ═  Fail to move orders-0@1")
+	o.pressKeys("right", "right")
+	o.waitForText("Next ═  Take 3 replicas")
+	o.pressKeys("F")
+	o.waitForText("fails with NOAUTH")
+	o.pressKeys("down", "down", "y")
+	o.waitForText("faults: 1")
+	o.pressKeys("right")
+	o.waitForText("Next ═  Fail to move orders-0@1")
 
-	o.play(`w|~Last step failed: ZooKeeper rejected the write to /brokers/topics/orders/partitions/0/state \(NOAUTH\)` +
+	o.pressKeys("w")
+	o.waitForMatch(`Last step failed: ZooKeeper rejected the write to /brokers/topics/orders/partitions/0/state \(NOAUTH\)` +
 		".*ACL does not let the controller write it.*Next: Fail to move")
 
 	// The transition that fails as a result has the same cause.
-	o.play("esc|right|~Last ━  Could not move")
-	o.play("w|~Last step failed: orders-0@1 did not reach OfflineReplica.*ACL does not let")
+	o.pressKeys("esc", "right")
+	o.waitForText("Last ━  Could not move")
+	o.pressKeys("w")
+	o.waitForMatch("Last step failed: orders-0@1 did not reach OfflineReplica.*ACL does not let")
 }
 
 func TestWhyExplainsWinnerOfElection(t *testing.T) {
@@ -113,12 +131,19 @@ start:
 	o.resize(160, 48)
 
 	// Open the Step view, where the controller is about to handle the broker's failure.
-	o.play("4|~PAUSED|~Next ═  Handle event")
-	o.play("w|~Next: Handle event.*as long as its ephemeral znode exists|esc")
+	o.pressKeys("4")
+	o.waitForText("PAUSED")
+	o.waitForText("Next ═  Handle event")
+	o.pressKeys("w")
+	o.waitForMatch("Next: Handle event.*as long as its ephemeral znode exists")
+	o.pressKeys("esc")
 
-	o.play("right|~Next ═  Take orders-0 offline")
-	o.play("right|~Next ═  Elect broker 2")
-	o.play("w|~Next: Elect broker 2.*The first assigned replica that is live and in the ISR wins" +
+	o.pressKeys("right")
+	o.waitForText("Next ═  Take orders-0 offline")
+	o.pressKeys("right")
+	o.waitForText("Next ═  Elect broker 2")
+	o.pressKeys("w")
+	o.waitForMatch("Next: Elect broker 2.*The first assigned replica that is live and in the ISR wins" +
 		".*For orders-0, broker 1 is down; broker 2 is up and in sync")
 }
 
@@ -127,7 +152,8 @@ func TestWhyOutsideStepViewBlamesPause(t *testing.T) {
 	t.Parallel()
 	o := stepIntoDeletion(t)
 
-	o.play("2|w|~Why ─ topic orders.*Cause: the controller is paused")
+	o.pressKeys("2", "w")
+	o.waitForMatch("Why ─ topic orders.*Cause: the controller is paused")
 
 	checkOmits(t, "the explanation", o.text(), "Next: ")
 }

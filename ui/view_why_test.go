@@ -151,17 +151,17 @@ func TestInspectingControllerEndsItsExplanation(t *testing.T) {
 }
 
 func TestEscEndsExplanation(t *testing.T) {
-	keysBySubject := map[string][]string{
+	keysBySubject := map[string]keystrokes{
 		"controller": {"w"},
 		"topic":      {"2", "w"},
-		"deletion":   {">Queue", "w"},
+		"deletion":   {toPage("Queue"), "w"},
 		"leadership": {"3", "W"},
 		"partition":  {"2", "enter", "w"},
 	}
 	for _, size := range terminalSizes {
 		for subject, keys := range keysBySubject {
 			t.Run(fmt.Sprintf("%s at %dx%d", subject, size.w, size.h), func(t *testing.T) {
-				s := newScreen(deletionFrame(), size.w, size.h).pressKeys(keys...)
+				s := newScreen(deletionFrame(), size.w, size.h).perform(keys...)
 
 				s.pressKeys("esc")
 				checkOmits(t, "after esc", s.text(), "─ Why ─")

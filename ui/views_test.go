@@ -119,7 +119,7 @@ func TestViews(t *testing.T) {
 
 	// A few whole screens show how the parts fit together.
 	outage := viewScene{"production down", 80, 24}
-	deleteForm := frames.open("Home", outage).pressKeys("D", "'west cart")
+	deleteForm := frames.open("Home", outage).pressKeys("D").typeText("west cart")
 	electionDialog := frames.open("Home", outage).pressKeys("V").answerElectionPreview()
 
 	var screens album

@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"strings"
 	"testing"
 
 	"kstate/model"
@@ -10,45 +9,69 @@ import (
 // A new lab offers three guided demos in Home: a deletion, a preferred election and an outage. These
 // tests play them as a newcomer would. The rows "Last ━" and "Next ═" describe the controller's steps.
 //
-// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
-// the screen, "'" starts text to type, and other steps are keys. The arrows step forwards and back.
+// The arrows step forwards and back.
 
 // waitForElectionDemo waits for the dialog that the second demo opens by itself.
-const waitForElectionDemo = `~3 leaders will change.*Demo 2 of 3: broker 2 has restarted.*s step`
+func waitForElectionDemo(o *operator) {
+	o.t.Helper()
+	o.waitForMatch("3 leaders will change.*Demo 2 of 3: broker 2 has restarted.*s step")
+}
 
 // stepThroughDeletionDemo takes all nine steps of the first demo, without waiting in between.
-var stepThroughDeletionDemo = strings.Repeat("right|", 8) + "right"
+func stepThroughDeletionDemo(o *operator) {
+	for range 9 {
+		o.pressKeys("right")
+	}
+}
 
 func TestDeletionDemoNeedsOnlyRightArrow(t *testing.T) {
 	t.Parallel()
 	o := startDefaultLab(t)
 
-	o.play("enter|~delete topic orders.*s step  y delete|s")
-	o.play(stepThroughDeletionDemo)
-	o.play(`~9 of 9 +deleted.*orders was deleted|~\n RUNNING`)
+	o.pressKeys("enter")
+	o.waitForMatch("delete topic orders.*s step  y delete")
+	o.pressKeys("s")
+	stepThroughDeletionDemo(o)
+	o.waitForMatch("9 of 9 +deleted.*orders was deleted")
+	o.waitForMatch(`\n RUNNING`)
 
 	// One arrow too many only repeats the outcome, and the left one goes back to the last step.
-	o.play("right|~→: orders was deleted")
-	o.play("left|~ PAST |~Next ═  Remove znodes for orders")
+	o.pressKeys("right")
+	o.waitForText("→: orders was deleted")
+	o.pressKeys("left")
+	o.waitForText(" PAST ")
+	o.waitForText("Next ═  Remove znodes for orders")
 
 	// Back in the present, Home still points to the demos.
-	o.play(".|~RUNNING|1|~No problems found.*x demos")
+	o.pressKeys(".")
+	o.waitForText("RUNNING")
+	o.pressKeys("1")
+	o.waitForMatch("No problems found.*x demos")
 }
 
 func TestDeletionDemoLeadsThroughInspect(t *testing.T) {
 	t.Parallel()
 	o := startDefaultLab(t)
-	o.play("~enter start|enter|~Demo 1 of 3: press s")
+	o.waitForText("enter start")
+	o.pressKeys("enter")
+	o.waitForText("Demo 1 of 3: press s")
 
-	o.play("s|~until the topic is deleted.*Next ═  Take 3 partitions offline")
-	o.play("right|~Last ━  Took 3 partitions")
-	o.play("right|~until the topic is deleted.*Next ═  Take 9 replicas")
+	o.pressKeys("s")
+	o.waitForMatch("until the topic is deleted.*Next ═  Take 3 partitions offline")
+	o.pressKeys("right")
+	o.waitForText("Last ━  Took 3 partitions")
+	o.pressKeys("right")
+	o.waitForMatch("until the topic is deleted.*Next ═  Take 9 replicas")
 
 	// The hint suggests Inspect, and goes on there.
-	o.play("right|~or 6 to inspect")
-	o.play("6|~press s for the next step.*9 replicas +OnlineReplica → OfflineReplica")
-	o.play("space|~press 4.*orders was deleted")
-	o.play("4|~press enter for the next demo")
+	o.pressKeys("right")
+	o.waitForText("or 6 to inspect")
+	o.pressKeys("6")
+	o.waitForMatch("press s for the next step.*9 replicas +OnlineReplica → OfflineReplica")
+	o.pressSpace()
+	o.waitForMatch("press 4.*orders was deleted")
+	o.pressKeys("4")
+	o.waitForText("press enter for the next demo")
 }
 
 // A controller forgets all topics when its session expires. The demo must not take that for the end of
@@ -56,7 +79,11 @@ func TestDeletionDemoLeadsThroughInspect(t *testing.T) {
 func TestDeletionDemoStaysPausedWhenSessionExpires(t *testing.T) {
 	t.Parallel()
 	o := startDefaultLab(t)
-	o.play("~enter start|enter|~press s|right|~Next ═  Take 3 partitions")
+	o.waitForText("enter start")
+	o.pressKeys("enter")
+	o.waitForText("press s")
+	o.pressKeys("right")
+	o.waitForText("Next ═  Take 3 partitions")
 
 	expired := *o.frame
 	expired.View = model.NewCluster().Freeze()
@@ -70,11 +97,16 @@ func TestDeletionDemoStaysPausedWhenSessionExpires(t *testing.T) {
 func TestElectionDemoRestoresPreferredLeaders(t *testing.T) {
 	t.Parallel()
 	o := startDefaultLab(t)
-	o.play("~Trigger a preferred election|down|enter|" + waitForElectionDemo)
+	o.waitForText("Trigger a preferred election")
+	o.pressKeys("down", "enter")
+	waitForElectionDemo(o)
 
 	// If the operator chooses another kind of election, the hint leads back.
-	o.play("2|~press 1 for the preferred election")
-	o.play("left|~leaders will change.*No data loss|y")
+	o.pressKeys("2")
+	o.waitForText("press 1 for the preferred election")
+	o.pressKeys("left")
+	o.waitForMatch("leaders will change.*No data loss")
+	o.pressKeys("y")
 
 	o.waitFor("the preferred leaders", func() bool { return o.frame.View.PreferredReplicaImbalanceCount == 0 })
 }
@@ -84,20 +116,34 @@ func TestDemosLeadFromOneToNext(t *testing.T) {
 	o := startDefaultLab(t)
 
 	// The deletion.
-	o.play("~enter start|enter|~Demo 1 of 3: press s")
-	o.play("s|~Demo 1 of 3: press →.*Next ═  Take 3 partitions offline.*PAUSED")
-	o.play(stepThroughDeletionDemo)
-	o.play("~orders was deleted|~press enter for the next demo")
+	o.waitForText("enter start")
+	o.pressKeys("enter")
+	o.waitForText("Demo 1 of 3: press s")
+	o.pressKeys("s")
+	o.waitForMatch("Demo 1 of 3: press →.*Next ═  Take 3 partitions offline.*PAUSED")
+	stepThroughDeletionDemo(o)
+	o.waitForText("orders was deleted")
+	o.waitForText("press enter for the next demo")
 
 	// The election.
-	o.play("enter|" + waitForElectionDemo)
-	o.play(`right|~Demo 2 of 3: press →.*Next ═  Elect leaders for \d+ partitions \(strategy: preferred\)`)
-	o.play("right|~press enter for the next demo.*and brokers notified")
+	o.pressKeys("enter")
+	waitForElectionDemo(o)
+	o.pressKeys("right")
+	o.waitForMatch(`Demo 2 of 3: press →.*Next ═  Elect leaders for \d+ partitions \(strategy: preferred\)`)
+	o.pressKeys("right")
+	o.waitForMatch("press enter for the next demo.*and brokers notified")
 
 	// The outage: find the offline topic, ask why, and apply the fix.
-	o.play("enter|~Demo 3 of 3: press w.*f start broker 5")
-	o.play("2|~1 offline|w|~Fix: start broker 5")
-	o.play("f|~y apply|y|~1 Home].*the last demo.*Goal reached")
+	o.pressKeys("enter")
+	o.waitForMatch("Demo 3 of 3: press w.*f start broker 5")
+	o.pressKeys("2")
+	o.waitForText("1 offline")
+	o.pressKeys("w")
+	o.waitForText("Fix: start broker 5")
+	o.pressKeys("f")
+	o.waitForText("y apply")
+	o.pressKeys("y")
+	o.waitForMatch("1 Home].*the last demo.*Goal reached")
 
 	// The health chart must not show the creation of the lab's 592 partitions as an outage.
 	o.resize(120, 36)
@@ -105,13 +151,20 @@ func TestDemosLeadFromOneToNext(t *testing.T) {
 	o.resize(80, 24)
 
 	// The log has the whole outage.
-	o.play("5|~broker 5 went down: 96 leaders moved, 2 partitions offline" +
+	o.pressKeys("5")
+	o.waitForMatch("broker 5 went down: 96 leaders moved, 2 partitions offline" +
 		".*2 partitions back online.*broker 5 rejoined 286 ISRs")
 
 	// Both the palette (:) and the menu (x) offer the first demo again, which starts in a new default lab.
-	o.play(":|'demo|~demo 1 +x +step through a deletion|esc")
-	o.play("x|~Demos.*Step through a deletion|y|~Demo 1 of 3: press s")
-	o.play("s|~► orders.*Next ═  Take")
+	o.pressKeys(":").typeText("demo")
+	o.waitForMatch("demo 1 +x +step through a deletion")
+	o.pressKeys("esc")
+	o.pressKeys("x")
+	o.waitForMatch("Demos.*Step through a deletion")
+	o.pressKeys("y")
+	o.waitForText("Demo 1 of 3: press s")
+	o.pressKeys("s")
+	o.waitForMatch("► orders.*Next ═  Take")
 	if o.frame.Scenario != nil {
 		t.Errorf("got the scenario %+v, want the default lab", o.frame.Scenario)
 	}
