@@ -214,38 +214,3 @@ func awaitsForecast(f *model.Frame) bool {
 	isPausedBeforeStep := f.Run == model.Paused && f.At != nil && f.Past == nil
 	return isPausedBeforeStep && !f.Mode.Beside() && f.Forecast == nil
 }
-
-// play performs the steps of a script, which are separated by "|". A step is one of:
-//
-//	~REGEXP               wait until the screen matches; "." also matches a line break
-//	idle                  wait until the controller is idle and responsive brokers have responded
-//	in sync               wait until no partition of the topic orders is under-replicated
-//	before BADGE REGEXP   wait for a badge such as PAUSED or PAST, and for the next record to match
-//	anything else         a key, 'text, :command or >page, as for screen.pressKeys
-//
-// A wait that times out fails the test, so waits are also assertions. play returns the number of
-// steps that were not waits.
-func (o *operator) play(steps string) (keyCount int) {
-	o.t.Helper()
-	for step := range strings.SplitSeq(steps, "|") {
-		switch {
-		case strings.HasPrefix(step, "~"):
-			pattern := regexp.MustCompile("(?s)" + step[1:])
-			o.waitFor(step, func() bool { return pattern.MatchString(o.text()) })
-		case step == "idle":
-			o.waitFor(step, func() bool { return labtest.Idle(o.frame) && !awaitsBrokerResponse(o.frame) })
-		case step == "in sync":
-			o.waitFor(step, o.ordersIsInSync)
-		case strings.HasPrefix(step, "before "):
-			badge, pattern, _ := strings.Cut(strings.TrimPrefix(step, "before "), " ")
-			o.waitForNextRecord(badge, pattern)
-		default:
-			if step == "space" { // it would pause during a step, and continue after it
-				o.waitFor("the end of the step", func() bool { return !o.steps.hasInFlight() })
-			}
-			o.pressKeys(step)
-			keyCount++
-		}
-	}
-	return keyCount
-}

@@ -39,31 +39,13 @@ func newScreen(f *model.Frame, w, h int) *screen {
 	return s
 }
 
-// pressKeys performs each of its arguments in turn, and returns s. An argument is one of:
-//
-//	"D", "enter", "ctrl+y"   press this key (see keyPress)
-//	"'orders"                type the text after the quote
-//	":next event"            run this command from the palette
-//	">Partitions"            go to the page with this name, by pressing its tab's key
-//
-// The keys 1 to 6 open the tabs Home, Topics, Brokers, Step, Log and Inspect. Like the real
-// program, pressKeys draws the screen before each key.
+// pressKeys presses keys such as "D", "enter" or "ctrl+y", and returns s. The keys 1 to 6 open the tabs
+// Home, Topics, Brokers, Step, Log and Inspect. Like the real program, it draws the screen before each key.
 func (s *screen) pressKeys(keys ...string) *screen {
 	for _, key := range keys {
 		s.draw()
-		switch {
-		case strings.HasPrefix(key, "'"):
-			for _, r := range key[1:] {
-				s.press(tea.KeyPressMsg{Code: r, Text: string(r)})
-			}
-		case strings.HasPrefix(key, ":") && key != ":":
-			s.pressKeys(":", "'"+key[1:], "enter")
-		case strings.HasPrefix(key, ">") && key != ">":
-			s.turnToPage(key[1:])
-		default:
-			s.press(keyPress(key))
-			s.inputCount++
-		}
+		s.press(keyPress(key))
+		s.inputCount++
 	}
 	return s
 }

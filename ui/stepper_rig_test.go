@@ -234,6 +234,3 @@ func (s *randomStepper) store() *server.Store { return s.lab.Cluster().Store() }
 func (s *randomStepper) labBroker(id int32) *broker.Broker {
 	return s.lab.Cluster().Cluster().Broker(id)
 }
-
-// pauseInStepView is a script for operator.play.
-const pauseInStepView = "4|space|~PAUSED"
