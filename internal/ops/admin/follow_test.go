@@ -2,90 +2,31 @@ package admin
 
 import (
 	"context"
-	"fmt"
 	"testing"
 	"time"
 
-	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
 // A Follower reports the progress of a change from successive states of the cluster. These tests play
 // the controller: they change the znodes of testCluster (see cluster_test.go), and poll the follower.
 // In that cluster, topic t has the partitions t-0 (replicas 1,2) and t-1 (replicas 2,3).
-
-const (
-	topicT    = "/brokers/topics/t"
-	markerOfT = "/admin/delete_topics/t"
-)
-
-var firstPoll = time.Unix(1_800_000_000, 0)
-
-// applyZnode gives a znode new data, or deletes it if the data is absent.
-func applyZnode(cluster *state.Cluster, path, data string, czxid int64) {
-	znode := model.Znode{Path: path, Missing: data == absent}
-	if !znode.Missing {
-		znode.Data = []byte(data)
-		znode.Stat = model.Stat{Czxid: czxid, EphemeralOwner: 1}
-	}
-	cluster.Apply(znode)
-}
-
-// A followerStep changes a znode, unless its path is empty, and then polls the follower.
-type followerStep struct {
-	at         time.Duration // since the first poll
-	path, data string
-}
-
-// A followerCase lists the steps after a follower's first poll, and the progress after the last one.
-type followerCase struct {
-	name       string
-	follower   Follower
-	steps      []followerStep
-	wantState  string
-	wantResult Result
-}
-
-func runFollowerCases(t *testing.T, tests []followerCase) {
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			cluster := clusterOf(testCluster())
-			czxid := int64(testCzxid)
-
-			got := tt.follower.Poll(cluster, firstPoll)
-			for _, step := range tt.steps {
-				if step.data == absent {
-					czxid++ // a znode that is created after a deletion is a new one
-				}
-				if step.path != "" {
-					applyZnode(cluster, step.path, step.data, czxid)
-				}
-				got = tt.follower.Poll(cluster, firstPoll.Add(step.at))
-			}
-
-			if got.State != tt.wantState || got.Result != tt.wantResult {
-				t.Errorf("got state %q with result %d, want %q with %d", got.State, got.Result, tt.wantState, tt.wantResult)
-			}
-			if got.Text == "" {
-				t.Error("the progress has no text")
-			}
-		})
-	}
-}
+// The follower is polled once at time 0, and again after each step (see follow_helpers_test.go).
 
 func TestReassignmentFollower(t *testing.T) {
 	const (
 		request      = model.ReassignPartitionsPath
 		otherRequest = `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[9]}]}`
-		topicFormat  = `{"partitions":{"0":[%s],"1":[2,3]},"adding_replicas":{"0":[%s]},"removing_replicas":{"0":[%s]},"version":3}`
+
+		// The topic's znode while and after t-0 moves to brokers 2 and 3.
+		moving = `{"partitions":{"0":[1,2,3],"1":[2,3]},"adding_replicas":{"0":[3]},"removing_replicas":{"0":[1]},"version":3}`
+		moved  = `{"partitions":{"0":[2,3],"1":[2,3]},"adding_replicas":{"0":[]},"removing_replicas":{"0":[]},"version":3}`
 	)
-	moving := fmt.Sprintf(topicFormat, "1,2,3", "3", "1")
-	moved := fmt.Sprintf(topicFormat, "2,3", "", "")
 	follow := func(moves ...model.PartitionReassignment) Follower { return &reassignmentFollower{list: moves} }
 	requestDropped := []followerStep{
-		{path: request, data: "{}"},
-		{at: time.Millisecond, path: request, data: absent},
-		{at: 2 * time.Second},
+		writeAt(0, request, "{}"),
+		deleteAt(time.Millisecond, request),
+		pollAt(2 * time.Second),
 	}
 
 	runFollowerCases(t, []followerCase{
@@ -93,10 +34,10 @@ func TestReassignmentFollower(t *testing.T) {
 			name:     "replicating for a long time",
 			follower: follow(moveTo("t-0", 2, 3)),
 			steps: []followerStep{
-				{path: request, data: "{}"},
-				{at: time.Millisecond, path: topicT, data: moving},
-				{at: time.Millisecond, path: request, data: absent},
-				{at: 99 * time.Second},
+				writeAt(0, request, "{}"),
+				writeAt(time.Millisecond, topicT, moving),
+				deleteAt(time.Millisecond, request),
+				pollAt(99 * time.Second),
 			},
 			wantState:  "running",
 			wantResult: Open,
@@ -105,10 +46,10 @@ func TestReassignmentFollower(t *testing.T) {
 			name:     "finished",
 			follower: follow(moveTo("t-0", 2, 3)),
 			steps: []followerStep{
-				{path: request, data: "{}"},
-				{at: time.Millisecond, path: topicT, data: moving},
-				{at: time.Millisecond, path: topicT, data: moved},
-				{at: 2 * time.Millisecond, path: request, data: absent},
+				writeAt(0, request, "{}"),
+				writeAt(time.Millisecond, topicT, moving),
+				writeAt(time.Millisecond, topicT, moved),
+				deleteAt(2*time.Millisecond, request),
 			},
 			wantState:  "done",
 			wantResult: Done,
@@ -117,8 +58,8 @@ func TestReassignmentFollower(t *testing.T) {
 			name:     "finished while another request exists",
 			follower: follow(moveTo("t-0", 2, 3)),
 			steps: []followerStep{
-				{path: request, data: otherRequest},
-				{at: time.Millisecond, path: topicT, data: moved},
+				writeAt(0, request, otherRequest),
+				writeAt(time.Millisecond, topicT, moved),
 			},
 			wantState:  "done",
 			wantResult: Done,
@@ -179,7 +120,7 @@ func TestNewPartitionsFollower(t *testing.T) {
 		{
 			name:       "topic deleted",
 			follower:   &newPartitionsFollower{topic: "t", to: 3},
-			steps:      []followerStep{{at: 0}, {at: time.Millisecond, path: topicT, data: absent}},
+			steps:      []followerStep{pollAt(0), deleteAt(time.Millisecond, topicT)},
 			wantState:  "withdrawn",
 			wantResult: Refused,
 		},
@@ -197,7 +138,7 @@ func TestControllerMoveFollower(t *testing.T) {
 		{
 			name:       "no controller yet",
 			follower:   &controllerMoveFollower{from: 1, epoch: 7},
-			steps:      []followerStep{{path: "/controller", data: absent}},
+			steps:      []followerStep{deleteAt(0, "/controller")},
 			wantState:  "running",
 			wantResult: Open,
 		},
@@ -205,9 +146,9 @@ func TestControllerMoveFollower(t *testing.T) {
 			name:     "new controller",
 			follower: &controllerMoveFollower{from: 1, epoch: 7},
 			steps: []followerStep{
-				{path: "/controller", data: absent},
-				{at: time.Millisecond, path: "/controller_epoch", data: "8"},
-				{at: time.Millisecond, path: "/controller", data: controllerZnode(3)},
+				deleteAt(0, "/controller"),
+				writeAt(time.Millisecond, "/controller_epoch", "8"),
+				writeAt(time.Millisecond, "/controller", controllerZnode(3)),
 			},
 			wantState:  "done",
 			wantResult: Done,
@@ -228,9 +169,9 @@ func TestDeletionFollower(t *testing.T) {
 			name:     "finished",
 			follower: newFollower(),
 			steps: []followerStep{
-				{path: markerOfT, data: ""},
-				{at: time.Millisecond, path: topicT, data: absent},
-				{at: 2 * time.Millisecond, path: markerOfT, data: absent},
+				writeAt(0, markerOfT, ""),
+				deleteAt(time.Millisecond, topicT),
+				deleteAt(2*time.Millisecond, markerOfT),
 			},
 			wantState:  "done",
 			wantResult: Done,
@@ -238,7 +179,7 @@ func TestDeletionFollower(t *testing.T) {
 		{
 			name:       "finished before the marker was seen",
 			follower:   newFollower(),
-			steps:      []followerStep{{at: time.Millisecond, path: topicT, data: absent}},
+			steps:      []followerStep{deleteAt(time.Millisecond, topicT)},
 			wantState:  "done",
 			wantResult: Done,
 		},
@@ -246,8 +187,8 @@ func TestDeletionFollower(t *testing.T) {
 			name:     "blocked by a dead broker",
 			follower: newFollower(),
 			steps: []followerStep{
-				{path: markerOfT, data: ""},
-				{at: time.Millisecond, path: "/brokers/ids/1", data: absent},
+				writeAt(0, markerOfT, ""),
+				deleteAt(time.Millisecond, "/brokers/ids/1"),
 			},
 			wantState:  "waiting",
 			wantResult: Open,
@@ -256,8 +197,8 @@ func TestDeletionFollower(t *testing.T) {
 			name:     "marker dropped",
 			follower: newFollower(),
 			steps: []followerStep{
-				{path: markerOfT, data: ""},
-				{at: time.Millisecond, path: markerOfT, data: absent},
+				writeAt(0, markerOfT, ""),
+				deleteAt(time.Millisecond, markerOfT),
 			},
 			wantState:  "refused",
 			wantResult: Refused,
@@ -265,7 +206,7 @@ func TestDeletionFollower(t *testing.T) {
 		{
 			name:       "marker dropped before it was seen",
 			follower:   newFollower(),
-			steps:      []followerStep{{at: 0}, {at: 4 * time.Second}},
+			steps:      []followerStep{pollAt(0), pollAt(4 * time.Second)},
 			wantState:  "refused",
 			wantResult: Refused,
 		},
