@@ -34,6 +34,8 @@ func reportPosition(tree *testTree, at int64, report leaderReport) {
 }
 
 func TestLossTrackerComparesLogEndWithEarlierHighWatermark(t *testing.T) {
+	type lostOffsets struct{ from, to int64 } // the former high watermark, and the log end
+
 	initial := leaderReport{highWatermark: 100, logEnd: 120}
 	removeState := func(tree *testTree) { tree.Znodes.Remove(t0StatePath) }
 	recreateTopic := func(tree *testTree) {
@@ -42,9 +44,9 @@ func TestLossTrackerComparesLogEndWithEarlierHighWatermark(t *testing.T) {
 	}
 
 	tests := []struct {
-		name             string
-		reports          []leaderReport
-		wantFrom, wantTo int64 // 0 if nothing is lost
+		name    string
+		reports []leaderReport
+		want    []lostOffsets
 	}{
 		{
 			name:    "log grows",
@@ -55,23 +57,23 @@ func TestLossTrackerComparesLogEndWithEarlierHighWatermark(t *testing.T) {
 			reports: []leaderReport{initial, {highWatermark: 100, logEnd: 100}},
 		},
 		{
-			name:     "committed records are gone",
-			reports:  []leaderReport{initial, {highWatermark: 80, logEnd: 80}},
-			wantFrom: 100, wantTo: 80,
+			name:    "committed records are gone",
+			reports: []leaderReport{initial, {highWatermark: 80, logEnd: 80}},
+			want:    []lostOffsets{{from: 100, to: 80}},
 		},
 		{
 			name:    "only the high watermark falls",
 			reports: []leaderReport{initial, {highWatermark: 50, logEnd: 120}},
 		},
 		{
-			name:     "log shrinks after the high watermark has fallen",
-			reports:  []leaderReport{initial, {highWatermark: 50, logEnd: 120}, {highWatermark: 50, logEnd: 90}},
-			wantFrom: 100, wantTo: 90,
+			name:    "log shrinks after the high watermark has fallen",
+			reports: []leaderReport{initial, {highWatermark: 50, logEnd: 120}, {highWatermark: 50, logEnd: 90}},
+			want:    []lostOffsets{{from: 100, to: 90}},
 		},
 		{
-			name:     "log grows after a loss",
-			reports:  []leaderReport{initial, {highWatermark: 80, logEnd: 80}, {highWatermark: 90, logEnd: 90}},
-			wantFrom: 100, wantTo: 80,
+			name:    "log grows after a loss",
+			reports: []leaderReport{initial, {highWatermark: 80, logEnd: 80}, {highWatermark: 90, logEnd: 90}},
+			want:    []lostOffsets{{from: 100, to: 80}},
 		},
 		{
 			name:    "topic is recreated",
@@ -88,22 +90,24 @@ func TestLossTrackerComparesLogEndWithEarlierHighWatermark(t *testing.T) {
 				{ofEarlierTopic: true, highWatermark: 5, logEnd: 5},
 				{highWatermark: 80, logEnd: 80},
 			},
-			wantFrom: 100, wantTo: 80,
+			want: []lostOffsets{{from: 100, to: 80}},
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			tree := newTestTree()
 			var tracker LossTracker
-			var got Loss
+			var losses []Loss
 			for i, report := range tt.reports {
 				reportPosition(tree, testNow+int64(i), report)
-				got = firstLoss(&tracker, tree.cluster())
+				losses = tracker.Losses(tree.cluster(), testNow)
 			}
 
-			if got.From != tt.wantFrom || got.To != tt.wantTo {
-				t.Errorf("got a loss from %d to %d, want from %d to %d", got.From, got.To, tt.wantFrom, tt.wantTo)
+			var got []lostOffsets
+			for _, loss := range losses {
+				got = append(got, lostOffsets{from: loss.From, to: loss.To})
 			}
+			checkEqual(t, "losses", got, tt.want)
 		})
 	}
 }
