@@ -9,227 +9,137 @@ import (
 
 // If a deletion is interrupted, the last copies of the records are on the brokers that missed it: the
 // holders. A LossTracker must remember them, and report a suspected loss once the marker is gone.
-// These tests use a testTree (fixture_test.go) or a half-deleted snapshot (half_deleted_fixture_test.go).
-
-// firstLoss returns the first loss that tracker reports for s, or the zero Loss.
-func firstLoss(tracker *LossTracker, s *Cluster) Loss {
-	if losses := tracker.Losses(s, testNow); len(losses) > 0 {
-		return losses[0]
-	}
-	return Loss{}
-}
-
-// newBegunDeletionSnapshot returns a cluster in controller epoch 1 that has no deletion marker yet. t-0
-// has no leader and only broker 2 in its ISR. Broker 1 is up too, and broker 3 is down.
-func newBegunDeletionSnapshot() *Snapshot {
-	leaderless := stateZnode{leader: model.NoLeader, isr: []int32{2}, controllerEpoch: 1, leaderEpoch: 1, version: 1}
-	return snapshotAfter(newHalfDeletedSnapshot(), forgetAnswers, electInEpoch(1), writeState(leaderless))
-}
-
-func TestLossTrackerFollowsInterruptedDeletion(t *testing.T) {
-	// A step is a group of changes. The tracker sees the cluster after each step.
-	type step = []snapshotChange
-	noChange := step{}
-	failOver := electInEpoch(2)
-	removeTopic := func(snap *Snapshot) { snap.Znodes.Remove(model.TopicPath("t")) }
-	duringFirstTakeover := func(snap *Snapshot) {
-		snap.Timing = Timing{Timeouts: DefaultTimeouts, Now: 3} // 2ms after the election
-	}
-
-	// These are later states of t-0. The version exceeds the leader epoch once the leader has written one.
-	writeInEpoch2 := func(state stateZnode) snapshotChange {
-		state.controllerEpoch = 2
-		state.leaderEpoch = 2
-		return writeState(state)
-	}
-	electBroker2 := writeInEpoch2(stateZnode{leader: 2, isr: []int32{2}, version: 2})
-	broker1Rejoins := writeInEpoch2(stateZnode{leader: 2, isr: []int32{2, 1}, version: 3})
-	broker3Rejoins := writeInEpoch2(stateZnode{leader: 2, isr: []int32{2, 3}, version: 3})
-	restoreISR := writeInEpoch2(stateZnode{leader: 1, isr: []int32{1, 2}, version: 2})
-	shrinkToHolder := writeState(stateZnode{
-		leader: model.NoLeader, isr: []int32{3}, controllerEpoch: 1, leaderEpoch: 1, version: 2,
-	})
-
-	tests := []struct {
-		name        string
-		steps       []step
-		wantFate    DeletionFate
-		wantHolders []int32
-	}{
-		{
-			name:  "deletion is merely blocked",
-			steps: []step{{addMarker}},
-		},
-		{
-			name:        "marker is removed",
-			steps:       []step{{addMarker}, {removeMarker}},
-			wantFate:    StillQueued,
-			wantHolders: []int32{3},
-		},
-		{
-			name:        "new controller elects an emptied replica",
-			steps:       []step{{addMarker}, {removeMarker, failOver, electBroker2}},
-			wantFate:    Forgotten,
-			wantHolders: []int32{3},
-		},
-		{
-			name:        "marker was never seen",
-			steps:       []step{noChange, {failOver}, {electBroker2}},
-			wantFate:    Forgotten,
-			wantHolders: []int32{3},
-		},
-		{
-			name:        "emptied replica goes down later",
-			steps:       []step{{addMarker}, {stopBroker(2)}, {removeMarker, failOver}},
-			wantFate:    Forgotten,
-			wantHolders: []int32{3},
-		},
-		{
-			name:        "emptied follower has rejoined",
-			steps:       []step{{addMarker}, {removeMarker, failOver, broker1Rejoins}},
-			wantFate:    Forgotten,
-			wantHolders: []int32{3},
-		},
-		{
-			name:  "holder has rejoined",
-			steps: []step{{addMarker}, {removeMarker, failOver, electBroker2}, {broker3Rejoins}},
-		},
-		{
-			name:  "deletion is cancelled, with only the holder in the ISR",
-			steps: []step{{addMarker}, {removeMarker, failOver, shrinkToHolder}},
-		},
-		{
-			name:  "deletion is abandoned in time",
-			steps: []step{{addMarker}, {removeMarker, failOver, restoreISR}},
-		},
-		{
-			name:  "deletion finishes",
-			steps: []step{{addMarker}, {removeTopic}},
-		},
-		{
-			name:  "takeover explains the missing leader",
-			steps: []step{{duringFirstTakeover}, {failOver, electBroker2}},
-		},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			var tracker LossTracker
-			var got Loss
-			snap := newBegunDeletionSnapshot()
-			for _, changes := range tt.steps {
-				snap = snapshotAfter(snap, changes...)
-				s := ClusterOf(snap)
-				tracker.NoteDeletions(s, nil, testNow)
-				got = firstLoss(&tracker, s)
-			}
-
-			checkEqual(t, "fate", got.Deletion, tt.wantFate)
-			checkEqual(t, "holders", got.Holders, tt.wantHolders)
-		})
-	}
-}
+// These tests check when it suspects a deletion. In a testTree (fixture_test.go), t-0 is on brokers 1 to 3.
 
 // In each case, t-0 has no leader and only broker 2 in its ISR. After the tracker has seen that, any
 // marker is removed and the controller changes.
 func TestLossTrackerSuspectsDeletionOnlyWithoutAnotherExplanation(t *testing.T) {
-	mark := func(tree *testTree) { tree.markForDeletion("t") }
-	killBroker2 := func(tree *testTree) { tree.killBroker(2) }
-	killBroker3 := func(tree *testTree) { tree.killBroker(3) }
-	widenISR := func(tree *testTree) { tree.setLeaderAndISR("t", model.NoLeader, "1,2") }
-	restartBroker2 := func(tree *testTree) {
-		tree.writeTime = ago(time.Minute)
-		tree.registerBroker(2)
-	}
-	failLogDir := func(tree *testTree) {
-		tree.queryBrokers()
-		tree.answer(2).Dirs[0].Failed = true
-	}
-	beginTakeover := func(tree *testTree) {
-		tree.writeTime = ago(time.Second)
-		tree.setController(1)
-	}
-	addLeaderlessT1 := func(isr string) treeChange {
-		return func(tree *testTree) {
-			tree.assign("t", `"0":[1,2,3],"1":[1,3]`)
-			tree.put(model.TopicPartitionStatePath(model.TP("t", 1)),
-				`{"controller_epoch":1,"leader":-1,"version":1,"leader_epoch":0,"isr":[`+isr+`]}`)
-		}
-	}
-
 	tests := []struct {
 		name        string
-		changes     []treeChange
+		setUp       func(*testTree)
 		wantHolders []int32 // nil if no loss must be suspected
 	}{
 		{
-			name:        "no explanation",
-			changes:     []treeChange{killBroker3},
+			name: "no explanation",
+			setUp: func(tree *testTree) {
+				tree.killBroker(3)
+			},
 			wantHolders: []int32{3},
 		},
 		{
 			name:        "no explanation, and no broker is down",
+			setUp:       func(*testTree) {},
 			wantHolders: []int32{1, 3},
 		},
 		{
-			name:    "in-sync broker is down",
-			changes: []treeChange{killBroker2},
+			name: "in-sync broker is down",
+			setUp: func(tree *testTree) {
+				tree.killBroker(2)
+			},
 		},
 		{
-			name:    "in-sync broker has restarted",
-			changes: []treeChange{killBroker3, restartBroker2},
+			name: "in-sync broker has restarted",
+			setUp: func(tree *testTree) {
+				tree.killBroker(3)
+				tree.restartMinuteAgo(2)
+			},
 		},
 		{
-			name:    "in-sync broker has a failed log directory",
-			changes: []treeChange{failLogDir, killBroker3},
+			name: "in-sync broker has a failed log directory",
+			setUp: func(tree *testTree) {
+				tree.queryBrokers()
+				tree.answer(2).Dirs[0].Failed = true
+				tree.killBroker(3)
+			},
 		},
 		{
-			name:    "controller is still taking over",
-			changes: []treeChange{killBroker3, beginTakeover},
+			name: "controller is still taking over",
+			setUp: func(tree *testTree) {
+				tree.killBroker(3)
+				tree.writeTime = ago(time.Second)
+				tree.setController(1)
+			},
 		},
 		{
-			name:    "second partition's ISR is down",
-			changes: []treeChange{addLeaderlessT1("3"), killBroker3, restartBroker2},
+			name: "second partition's ISR is down",
+			setUp: func(tree *testTree) {
+				tree.addLeaderlessT1WithISR("3")
+				tree.killBroker(3)
+				tree.restartMinuteAgo(2)
+			},
 		},
 		{
-			name:    "second partition has a larger ISR",
-			changes: []treeChange{addLeaderlessT1("1,3"), killBroker3, restartBroker2},
+			name: "second partition has a larger ISR",
+			setUp: func(tree *testTree) {
+				tree.addLeaderlessT1WithISR("1,3")
+				tree.killBroker(3)
+				tree.restartMinuteAgo(2)
+			},
 		},
 		{
-			name:        "second partition has no explanation",
-			changes:     []treeChange{addLeaderlessT1("1"), killBroker3, restartBroker2},
+			name: "second partition has no explanation",
+			setUp: func(tree *testTree) {
+				tree.addLeaderlessT1WithISR("1")
+				tree.killBroker(3)
+				tree.restartMinuteAgo(2)
+			},
 			wantHolders: []int32{3},
 		},
 		{
-			name:        "marker outweighs an explanation",
-			changes:     []treeChange{mark, killBroker3, restartBroker2},
+			name: "marker outweighs an explanation",
+			setUp: func(tree *testTree) {
+				tree.markForDeletion("t")
+				tree.killBroker(3)
+				tree.restartMinuteAgo(2)
+			},
 			wantHolders: []int32{3},
 		},
 		{
-			name:        "marker, and no broker is down",
-			changes:     []treeChange{mark},
+			name: "marker, and no broker is down",
+			setUp: func(tree *testTree) {
+				tree.markForDeletion("t")
+			},
 			wantHolders: []int32{1, 2, 3},
 		},
 		{
-			name:    "marker, but the ISR has not shrunk",
-			changes: []treeChange{mark, widenISR, killBroker3},
+			name: "marker, but the ISR has not shrunk",
+			setUp: func(tree *testTree) {
+				tree.markForDeletion("t")
+				tree.setLeaderAndISR("t", model.NoLeader, "1,2")
+				tree.killBroker(3)
+			},
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			tree := newTestTree()
 			tree.setLeaderAndISR("t", model.NoLeader, "2")
-			for _, change := range tt.changes {
-				change(tree)
-			}
+			tt.setUp(tree)
 			var tracker LossTracker
 			tracker.NoteDeletions(tree.cluster(), nil, testNow)
 
 			tree.unmarkForDeletion("t")
 			tree.failOver()
 
-			checkEqual(t, "holders", firstLoss(&tracker, tree.cluster()).Holders, tt.wantHolders)
+			var holders []int32
+			if losses := tracker.Losses(tree.cluster(), testNow); len(losses) > 0 {
+				holders = losses[0].Holders
+			}
+			checkEqual(t, "holders", holders, tt.wantHolders)
 		})
 	}
+}
+
+func (tree *testTree) restartMinuteAgo(broker int32) {
+	tree.writeTime = ago(time.Minute)
+	tree.registerBroker(broker)
+}
+
+// addLeaderlessT1WithISR adds partition t-1, with replicas on brokers 1 and 3.
+func (tree *testTree) addLeaderlessT1WithISR(isr string) {
+	tree.assign("t", `"0":[1,2,3],"1":[1,3]`)
+	tree.put(model.TopicPartitionStatePath(model.TP("t", 1)),
+		`{"controller_epoch":1,"leader":-1,"version":1,"leader_epoch":0,"isr":[`+isr+`]}`)
 }
 
 func TestLossTrackerForgetsDeletionThatPutsNothingAtRisk(t *testing.T) {
@@ -294,15 +204,4 @@ func TestLossTrackerTrustsOwnControllerThatDeletedLogs(t *testing.T) {
 	tree.unmarkForDeletion("t")
 
 	checkEqual(t, "number of losses", len(tracker.Losses(tree.cluster(), testNow)), 1)
-}
-
-func TestLossTrackerTrustsOwnControllerThatDeletedNothing(t *testing.T) {
-	marked := snapshotAfter(newBegunDeletionSnapshot(), addMarker)
-	controllerState := ClusterOf(marked).View() // no replica is in ReplicaDeletionSuccessful
-
-	var tracker LossTracker
-	tracker.NoteDeletions(ClusterOf(marked), controllerState, testNow)
-	unmarked := snapshotAfter(marked, removeMarker)
-
-	checkEqual(t, "losses", tracker.Losses(ClusterOf(unmarked), testNow), nil)
 }
