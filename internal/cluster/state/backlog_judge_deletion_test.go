@@ -5,29 +5,47 @@ import (
 	"time"
 )
 
-// These tests cover the status of a deletion that has begun or has outlived its topic. Each case has
-// one task and, under given, anything else that the controller has done. By default, kstate has been
-// watching an idle controller. A task is late after 90 seconds. See backlog_status_helpers_test.go.
+// These tests cover the status of a deletion that has begun or has outlived its topic.
+// Unless a case gives other circumstances, kstate has been watching an idle controller (see
+// backlog_status_helpers_test.go). A task is late after 90 seconds, and overdue after 10 minutes.
 
 // Without the brokers' responses, either they or the controller may be at fault for a delay.
 func TestStatusOfBegunDeletion(t *testing.T) {
 	late := begunDeletionTask(twoMinutesAgo, twoMinutesAgo)
 
 	runStatusTests(t, []statusTest{
-		{name: "requested recently", task: begunDeletionTask(minuteAgo, minuteAgo), want: InProgress},
-		{name: "requested long ago, begun recently", task: begunDeletionTask(longAgo, halfMinuteAgo), want: InProgress},
-		{name: "late, controller is idle", task: late, want: Overdue, wantDoubt: true},
-		{name: "late, controller wrote recently", task: late, given: controllerWroteRecently, want: Overdue},
+		{
+			name: "requested recently",
+			task: begunDeletionTask(minuteAgo, minuteAgo),
+			want: InProgress,
+		},
+		{
+			name: "requested long ago, begun recently",
+			task: begunDeletionTask(nineteenMinutesAgo, halfMinuteAgo),
+			want: InProgress,
+		},
+		{
+			name:                  "late, controller is idle",
+			task:                  late,
+			want:                  Overdue,
+			wantControllerInDoubt: true,
+		},
+		{
+			name:  "late, controller wrote recently",
+			task:  late,
+			given: circumstances{lastWriteAt: halfMinuteAgo},
+			want:  Overdue,
+		},
 		{
 			name:  "late, the next request in the queue was finished",
 			task:  late,
-			given: recentlyFinished(ago(2*time.Minute - time.Second)),
+			given: justFinishedTaskFrom(ago(2*time.Minute - time.Second)),
 			want:  InProgress,
 		},
 		{
 			name:  "late, another task is stuck",
 			task:  late,
-			given: alsoPending(requestedDeletionTask(twoMinutesAgo)),
+			given: circumstances{otherTasks: []Task{requestedDeletionTask(twoMinutesAgo)}},
 			want:  Stuck,
 		},
 	})
@@ -56,7 +74,7 @@ func TestStatusOfDeletionDependsOnRemainingLogs(t *testing.T) {
 		},
 		{
 			name: "one log left, begun recently",
-			task: oneLogLeft(begunDeletionTask(longAgo, halfMinuteAgo)),
+			task: oneLogLeft(begunDeletionTask(nineteenMinutesAgo, halfMinuteAgo)),
 			want: InProgress,
 		},
 		{
@@ -65,24 +83,22 @@ func TestStatusOfDeletionDependsOnRemainingLogs(t *testing.T) {
 			want: Stuck,
 		},
 		{
-			name:      "all logs left, controller is idle",
-			task:      allLogsLeft,
-			want:      Overdue,
-			wantDoubt: true,
+			name:                  "all logs left, controller is idle",
+			task:                  allLogsLeft,
+			want:                  Overdue,
+			wantControllerInDoubt: true,
 		},
 		{
-			name: "all logs left, controller is idle although the queue has advanced",
-			task: allLogsLeft,
-			given: func(_ *Backlog, timing *Timing) {
-				timing.Served = []Served{{At: halfMinuteAgo, Ready: twoMinutesAgo}}
-			},
-			want:      Overdue,
-			wantDoubt: true,
+			name:                  "all logs left, controller is idle although the queue has advanced",
+			task:                  allLogsLeft,
+			given:                 circumstances{finishedWork: []Served{{At: halfMinuteAgo, Ready: twoMinutesAgo}}},
+			want:                  Overdue,
+			wantControllerInDoubt: true,
 		},
 		{
 			name:  "all logs left, controller wrote recently",
 			task:  allLogsLeft,
-			given: controllerWroteRecently,
+			given: circumstances{lastWriteAt: halfMinuteAgo},
 			want:  Blocked,
 		},
 	})
@@ -94,15 +110,34 @@ func TestStatusOfObsoleteRequest(t *testing.T) {
 	late := Task{TaskID: deleteT, readyAt: twoMinutesAgo, obsolete: true}
 
 	runStatusTests(t, []statusTest{
-		{name: "recent", task: Task{TaskID: deleteT, readyAt: minuteAgo, obsolete: true}, want: InProgress},
-		{name: "late, controller is idle", task: late, want: LeftOver, wantDoubt: true},
-		{name: "late, controller wrote recently", task: late, given: controllerWroteRecently, want: LeftOver},
-		{name: "late, the queue advances", task: late, given: recentlyFinished(twoMinutesAgo), want: InProgress},
 		{
-			name:      "stranded marker is left over at any age",
-			task:      Task{TaskID: deleteT, readyAt: secondAgo, stranded: true},
-			want:      LeftOver,
-			wantDoubt: true,
+			name: "recent",
+			task: Task{TaskID: deleteT, readyAt: minuteAgo, obsolete: true},
+			want: InProgress,
+		},
+		{
+			name:                  "late, controller is idle",
+			task:                  late,
+			want:                  LeftOver,
+			wantControllerInDoubt: true,
+		},
+		{
+			name:  "late, controller wrote recently",
+			task:  late,
+			given: circumstances{lastWriteAt: halfMinuteAgo},
+			want:  LeftOver,
+		},
+		{
+			name:  "late, the queue advances",
+			task:  late,
+			given: justFinishedTaskFrom(twoMinutesAgo),
+			want:  InProgress,
+		},
+		{
+			name:                  "stranded marker is left over at any age",
+			task:                  Task{TaskID: deleteT, readyAt: secondAgo, stranded: true},
+			want:                  LeftOver,
+			wantControllerInDoubt: true,
 		},
 		{
 			name: "reassignment request casts no doubt",

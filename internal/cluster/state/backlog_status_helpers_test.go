@@ -1,50 +1,101 @@
 package state
 
 import (
+	"cmp"
 	"testing"
 	"time"
 )
 
-// This file runs the tables in backlog_judge_test.go and backlog_judge_deletion_test.go.
+// This file runs the tables in the backlog_judge*_test.go files.
 
 // Points in time for those tables. A task is late after Timeouts.StuckAfter (90 seconds), and
 // overdue after Timeouts.OverdueAfter (10 minutes).
 var (
-	secondAgo     = ago(time.Second)
-	halfMinuteAgo = ago(30 * time.Second)
-	minuteAgo     = ago(time.Minute)
-	twoMinutesAgo = ago(2 * time.Minute)
-	longAgo       = ago(19 * time.Minute)
-	inAnHour      = ago(-time.Hour)
+	secondAgo          = ago(time.Second)
+	halfMinuteAgo      = ago(30 * time.Second)
+	minuteAgo          = ago(time.Minute)
+	twoMinutesAgo      = ago(2 * time.Minute)
+	nineteenMinutesAgo = ago(19 * time.Minute)
+	inAnHour           = ago(-time.Hour)
 )
 
-// A statusTest has a backlog with one task, and the status that withStatuses must give it. By default,
-// kstate has been watching a controller that was elected a day ago and has worked on no other task.
+// A statusTest has a backlog with one task, and the status that withStatuses must give it.
 type statusTest struct {
-	name      string
-	task      Task
-	given     circumstance // changes that default; may be nil
-	want      TaskStatus
-	wantDoubt bool // whether ControllerInDoubt finds a task
+	name                  string
+	task                  Task
+	given                 circumstances
+	want                  TaskStatus
+	wantControllerInDoubt bool
+}
+
+// circumstances are what bears on a task's status besides the task itself. By default, kstate has been
+// watching a controller that was elected a day ago and has worked on no other task.
+type circumstances struct {
+	// The controller.
+	electedAt         int64
+	lastWriteAt       int64
+	takeoverAllowance time.Duration
+	otherTasks        []Task
+
+	// What kstate has seen.
+	queueAdvancedAt    int64
+	finishedWork       []Served
+	brokerDeaths       map[int32]int64
+	firstRead          bool
+	noTimestamps       bool
+	kstateIsController bool
+}
+
+// justFinishedTaskFrom means that kstate has just seen the controller finish work that was ready at readyAt.
+func justFinishedTaskFrom(readyAt int64) circumstances {
+	return circumstances{
+		queueAdvancedAt: halfMinuteAgo,
+		finishedWork:    []Served{{At: halfMinuteAgo, Ready: readyAt}},
+	}
+}
+
+func (c circumstances) backlogWith(task Task) Backlog {
+	dayAgo := ago(24 * time.Hour)
+	backlog := Backlog{
+		tasks:             []Task{task},
+		electedAt:         cmp.Or(c.electedAt, dayAgo),
+		lastWriteAt:       max(dayAgo, c.lastWriteAt, task.advancedAt),
+		takeoverAllowance: c.takeoverAllowance,
+	}
+	for _, other := range c.otherTasks {
+		other.Topic = "other"
+		backlog.tasks = append(backlog.tasks, other)
+		backlog.lastWriteAt = max(backlog.lastWriteAt, other.advancedAt)
+	}
+	return backlog
+}
+
+func (c circumstances) timing() *Timing {
+	if c.noTimestamps {
+		return &Timing{}
+	}
+	return &Timing{
+		Timeouts:   DefaultTimeouts,
+		Now:        testNow,
+		Watched:    !c.firstRead,
+		Supervised: c.kstateIsController,
+		Advanced:   c.queueAdvancedAt,
+		Served:     c.finishedWork,
+		Departed:   c.brokerDeaths,
+	}
 }
 
 func runStatusTests(t *testing.T, tests []statusTest) {
 	t.Helper()
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			electedAt := ago(24 * time.Hour)
-			lastWriteAt := max(electedAt, tt.task.advancedAt)
-			backlog := Backlog{tasks: []Task{tt.task}, electedAt: electedAt, lastWriteAt: lastWriteAt}
-			timing := Timing{Timeouts: DefaultTimeouts, Now: testNow, Watched: true}
-			if tt.given != nil {
-				tt.given(&backlog, &timing)
-			}
+			backlog := tt.given.backlogWith(tt.task)
 
-			backlog = backlog.withStatuses(&timing)
+			backlog = backlog.withStatuses(tt.given.timing())
 
 			checkEqual(t, "status", backlog.tasks[0].Status, tt.want)
 			_, inDoubt := backlog.ControllerInDoubt()
-			checkEqual(t, "ControllerInDoubt", inDoubt, tt.wantDoubt)
+			checkEqual(t, "ControllerInDoubt", inDoubt, tt.wantControllerInDoubt)
 			hasStuckTask := backlog.Tasks(Stuck) != nil
 			checkEqual(t, "ControllerStopped", backlog.ControllerStopped(), hasStuckTask)
 		})
@@ -59,30 +110,4 @@ func requestedDeletionTask(requestedAt int64) Task {
 // begunDeletionTask returns a deletion for which the controller awaits the brokers' responses.
 func begunDeletionTask(requestedAt, begunAt int64) Task {
 	return Task{TaskID: deleteT, readyAt: requestedAt, advancedAt: begunAt, AwaitsBrokers: true}
-}
-
-// A circumstance is something other than the task itself that bears on its status.
-type circumstance func(*Backlog, *Timing)
-
-func controllerWroteRecently(b *Backlog, _ *Timing) { b.lastWriteAt = halfMinuteAgo }
-
-func notWatchedYet(_ *Backlog, timing *Timing) { timing.Watched = false }
-
-func kstateIsController(_ *Backlog, timing *Timing) { timing.Supervised = true }
-
-// recentlyFinished means that kstate has just seen the controller finish work that was ready at readyAt.
-func recentlyFinished(readyAt int64) circumstance {
-	return func(_ *Backlog, timing *Timing) {
-		timing.Advanced = halfMinuteAgo
-		timing.Served = []Served{{At: halfMinuteAgo, Ready: readyAt}}
-	}
-}
-
-// alsoPending adds a second task, for another topic.
-func alsoPending(other Task) circumstance {
-	other.Topic = "other"
-	return func(b *Backlog, _ *Timing) {
-		b.tasks = append(b.tasks, other)
-		b.lastWriteAt = max(b.lastWriteAt, other.advancedAt)
-	}
 }
