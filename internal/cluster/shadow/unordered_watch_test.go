@@ -1,0 +1,82 @@
+package shadow
+
+import (
+	"math/rand/v2"
+	"slices"
+
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// This file lets the tests in deletion_order_test.go show changes to the tracker late and out of order.
+
+// An unorderedWatch collects updates for the tracker. It adds a removal at once, and any other change
+// when it gets around to reading the znode. A znode that is removed before then is never read.
+type unorderedWatch struct {
+	rig     *testRig
+	random  *rand.Rand
+	unread  []string
+	updates []Update
+}
+
+// startUnorderedWatch replaces the rig's watch with one that reads znodes at random, between the
+// controller's steps.
+func startUnorderedWatch(rig *testRig, random *rand.Rand) *unorderedWatch {
+	w := &unorderedWatch{rig: rig, random: random}
+	rig.watchPaused = true
+	rig.watch(w)
+
+	stepsPerRead := 1 << random.IntN(9) // on average: 1, 2, 4, ... or 256
+	rig.beforeEachStep(func() {
+		if len(w.unread) > 0 && oneIn(random, stepsPerRead) {
+			w.read(random.IntN(len(w.unread)))
+		}
+	})
+	return w
+}
+
+// Notify implements server.Watcher.
+func (w *unorderedWatch) Notify(e server.Event) {
+	w.unread = slices.DeleteFunc(w.unread, func(path string) bool { return path == e.Path })
+	if e.Type == model.NodeDeleted {
+		w.updates = append(w.updates, Update{Znode: model.Znode{Path: e.Path, Missing: true}})
+	} else {
+		w.unread = append(w.unread, e.Path)
+	}
+}
+
+// read turns w.unread[i] into an update.
+func (w *unorderedWatch) read(i int) {
+	w.updates = append(w.updates, Update{Znode: w.rig.read(w.unread[i])})
+	w.unread = slices.Delete(w.unread, i, i+1)
+}
+
+func (w *unorderedWatch) readAll() {
+	for len(w.unread) > 0 {
+		w.read(0)
+	}
+}
+
+// deliverWithPauses feeds all updates to the tracker, with random pauses, and lets it settle.
+func (w *unorderedWatch) deliverWithPauses() {
+	w.readAll()
+	updatesPerPause := 1 + w.random.IntN(12) // on average
+	for _, update := range w.updates {
+		w.rig.feed(update)
+		if oneIn(w.random, updatesPerPause) {
+			pauseMillis := pickOne[int64](w.random, 20, 140, 500, 6_000, 20_000)
+			w.rig.elapse(pauseMillis)
+		}
+	}
+	w.rig.elapse(20_000)
+}
+
+// beforeEachStep makes the rig call f before each of the controller's steps.
+func (r *testRig) beforeEachStep(f func()) {
+	r.pauseControllerIf = func() bool {
+		f()
+		return false
+	}
+}
+
+func oneIn(random *rand.Rand, n int) bool { return random.IntN(n) == 0 }
