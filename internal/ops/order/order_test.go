@@ -125,16 +125,25 @@ func mustFor(t *testing.T, path, clusterID, what string, view *model.View) *File
 	return file
 }
 
+// reuses reports whether For, with the other arguments, returns the saved file and its order.
+func reuses(saved *File, path, clusterID, what string, view *model.View) bool {
+	file, err := For(path, clusterID, what, view)
+	return err == nil && file.Path == saved.Path && file.Order != nil
+}
+
 // For reuses a file only for the same change to the same cluster, and only while that change is
 // unfinished and still in effect.
 func TestForReusesOnlyFileOfUnfinishedRun(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
 	const clusterID, drain = "a", "drain broker 1"
-	original, drained := viewWithReplicas("1,2"), viewWithReplicas("2,1")
-	order := model.SavedOrder{
-		What:       drain,
-		Partitions: []model.SavedPartition{{TopicPartition: model.TP("t", 0), Replicas: []int32{1, 2}, Reordered: [][]int32{{2, 1}}}},
+	original := viewWithReplicas("1,2")
+	drained := viewWithReplicas("2,1")
+	partition := model.SavedPartition{
+		TopicPartition: model.TP("t", 0),
+		Replicas:       []int32{1, 2},
+		Reordered:      [][]int32{{2, 1}},
 	}
+	order := model.SavedOrder{What: drain, Partitions: []model.SavedPartition{partition}}
 
 	tests := []struct{ name, path string }{
 		{"default path", ""},
@@ -144,10 +153,6 @@ func TestForReusesOnlyFileOfUnfinishedRun(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			first := mustFor(t, tt.path, clusterID, drain, original)
 			rival := mustFor(t, first.Path, clusterID, drain, original)
-			reusesFirst := func(clusterID, what string) bool {
-				file, err := For(tt.path, clusterID, what, drained)
-				return err == nil && file.Path == first.Path && file.Order != nil
-			}
 
 			// Of two runs that have picked the same new file, only one may save.
 			if err := first.Save(order); err != nil {
@@ -157,13 +162,14 @@ func TestForReusesOnlyFileOfUnfinishedRun(t *testing.T) {
 				t.Error("Save overwrote a file that had appeared since For")
 			}
 
-			if !reusesFirst(clusterID, drain) {
+			// Only the same drain may reuse the file, and only while it is in effect.
+			if !reuses(first, tt.path, clusterID, drain, drained) {
 				t.Error("the same drain doesn't reuse its unfinished file")
 			}
-			if reusesFirst("b", drain) {
+			if reuses(first, tt.path, "b", drain, drained) {
 				t.Error("a drain of another cluster reuses the file")
 			}
-			if reusesFirst(clusterID, "drain broker 10") {
+			if reuses(first, tt.path, clusterID, "drain broker 10", drained) {
 				t.Error("a drain of another broker reuses the file")
 			}
 			if file := mustFor(t, tt.path, clusterID, drain, original); file.Order != nil {
@@ -173,7 +179,7 @@ func TestForReusesOnlyFileOfUnfinishedRun(t *testing.T) {
 			if err := first.Finish(); err != nil {
 				t.Fatal(err)
 			}
-			if reusesFirst(clusterID, drain) {
+			if reuses(first, tt.path, clusterID, drain, drained) {
 				t.Error("the file is reused although it is finished")
 			}
 		})
