@@ -41,7 +41,7 @@ func AwaitFinding(t *testing.T, c *realkafka.Cluster, kind string, wantPresent b
 	if wantPresent {
 		t.Logf("%s, in %v: %s; %+v", kind, auditTime.Round(time.Millisecond), finding.Text, finding.Fix)
 		if len(finding.Fix) == 0 {
-			t.Fatalf("no remedy for %+v", finding)
+			t.Fatalf("got no remedy for %s, want at least one", kind)
 		}
 	}
 	return finding
