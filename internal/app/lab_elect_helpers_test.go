@@ -10,11 +10,8 @@ import (
 	"kstate/model"
 )
 
-// An electionLab is a lab in which the operator previews and runs leader elections. Its two main
-// checks do both, and compare the results with ZooKeeper and the brokers:
-//
-//	l.checkElects(model.PreferredStrategy, orders0, wantElection{leader: 1, ...})
-//	l.checkSkips(model.PreferredStrategy, orders0, model.ErrElectionNotNeeded)
+// An electionLab is a lab in which the operator previews and runs leader elections. The checks of
+// their results are in lab_elect_checks_test.go.
 type electionLab struct{ *labtest.Lab }
 
 // startElectionLab starts a lab and waits until its default topics are online.
@@ -28,8 +25,8 @@ func partitionScope(tp model.TopicPartition) model.Scope {
 	return model.Scope{Subject: model.Subject{Kind: model.PartitionSubject, Topic: tp.Topic, Partition: tp.Partition}}
 }
 
-// restartBroker crashes and restarts a broker, so that it loses its leaderships.
-func (l electionLab) restartBroker(id int32) {
+// crashAndRestart crashes and restarts a broker, so that it loses its leaderships.
+func (l electionLab) crashAndRestart(id int32) {
 	l.T.Helper()
 	l.KillAndExpire(id)
 	l.RestartBroker(id)
@@ -40,9 +37,34 @@ func (l electionLab) awaitISR(tp model.TopicPartition, want []int32) {
 	l.T.Helper()
 	l.Await(fmt.Sprintf("the ISR of %s is %v", tp, want), func(f *model.Frame) bool {
 		current := f.View.Leadership(tp)
-		return current != nil && slices.Equal(slices.Sorted(slices.Values(current.ISR)), want) && labtest.Idle(f)
+		if current == nil {
+			return false
+		}
+		members := slices.Sorted(slices.Values(current.ISR))
+		return slices.Equal(members, want) && labtest.Idle(f)
 	})
 	l.AwaitSettled()
+}
+
+// awaitStableISR waits until no replica is about to join the ISR of tp, so that its leader won't
+// change the state znode during a check.
+func (l electionLab) awaitStableISR(tp model.TopicPartition) {
+	l.T.Helper()
+	l.Await("no replica is about to join the ISR", func(f *model.Frame) bool {
+		return labtest.Idle(f) && !isrWillExpand(f.View, tp)
+	})
+	l.AwaitSettled()
+}
+
+// isrWillExpand reports whether tp has a leader and a live replica outside the ISR.
+func isrWillExpand(view *model.View, tp model.TopicPartition) bool {
+	current := view.Leadership(tp)
+	if current.Leader == model.NoLeader {
+		return false
+	}
+	return slices.ContainsFunc(view.Assignment(tp).Replicas, func(id int32) bool {
+		return view.Broker(id) != nil && !slices.Contains(current.ISR, id)
+	})
 }
 
 // preview returns the predicted result of an election, without running it.
@@ -59,8 +81,8 @@ func (l electionLab) preview(strategy model.Strategy, scope model.Scope) *model.
 	return frame.Preview
 }
 
-// isSamePreview reports whether preview is previous, or one of the shallow copies of it that are
-// made when brokers respond. previous may be nil.
+// isSamePreview reports whether preview is previous, which may be nil, or a copy of it. The session
+// copies a preview when brokers respond, and the copies share their results.
 func isSamePreview(preview, previous *model.ElectionPreview) bool {
 	if previous == nil || len(preview.Results) == 0 || len(previous.Results) == 0 {
 		return preview == previous
@@ -117,100 +139,5 @@ func announcesLeader(send *model.Send, tp model.TopicPartition, leaderEpoch int3
 	req, ok := send.Request.(*model.LeaderAndIsrRequest)
 	return ok && slices.ContainsFunc(req.Entries, func(entry model.LeaderAndIsrEntry) bool {
 		return entry.TopicPartition == tp && entry.Leadership.LeaderEpoch == leaderEpoch && !entry.IsNew
-	})
-}
-
-// wantElection is the expected result of a successful election.
-type wantElection struct {
-	leader   int32
-	isr      []int32
-	recovery model.RecoveryState
-	unclean  bool
-	sentTo   []int32 // the live brokers that get a LeaderAndIsr request
-}
-
-// checkElects previews and runs an election that must succeed for tp.
-func (l electionLab) checkElects(strategy model.Strategy, tp model.TopicPartition, want wantElection) {
-	t := l.T
-	t.Helper()
-	before := l.State(tp)
-	earlierEvents := l.EventCount()
-
-	preview := l.preview(strategy, partitionScope(tp))
-	mustEqual(t, "partitions in the preview", preview.Total, 1)
-	mustEqual(t, "results in the preview", len(preview.Results), 1)
-	predicted := preview.Results[0]
-	if predicted.Error != model.ErrNone || predicted.Verdict.New == nil {
-		t.Fatalf("preview: got %s (%s), want a new leader", predicted.Error, predicted.Why)
-	}
-	mustEqual(t, "old leader in the preview", predicted.OldLeader, before.Leader)
-
-	// The controller writes and sends the wanted state, with new epochs.
-	got := l.elect(strategy, partitionScope(tp), tp)
-	mustEqual(t, "the election included the partition", got.included, true)
-	checkEqual(t, "leader", got.written.Leader, want.leader)
-	checkEqual(t, "ISR", got.written.ISR, want.isr)
-	checkEqual(t, "recovery state", got.written.Recovery, want.recovery)
-	checkEqual(t, "unclean", got.verdict.Unclean, want.unclean)
-	checkEqual(t, "leader epoch", got.written.LeaderEpoch, before.LeaderEpoch+1)
-	checkEqual(t, "partition epoch", got.written.PartitionEpoch, before.PartitionEpoch+1)
-	checkEqual(t, "controller epoch", got.written.ControllerEpoch, l.Frame().View.Epoch)
-	checkEqual(t, "brokers that were sent LeaderAndIsr", got.sentTo, want.sentTo)
-
-	// The preview predicted that.
-	checkEqual(t, "previewed leader", predicted.Verdict.New.Leader, got.written.Leader)
-	checkEqual(t, "previewed ISR", predicted.Verdict.New.ISR, got.written.ISR)
-	checkEqual(t, "previewed leader epoch", predicted.Verdict.New.LeaderEpoch, got.written.LeaderEpoch)
-	checkEqual(t, "previewed recovery state", predicted.Verdict.New.Recovery, got.written.Recovery)
-	checkEqual(t, "previewed as unclean", predicted.Verdict.Unclean, got.verdict.Unclean)
-	checkEqual(t, "previewed recipients", predicted.Verdict.Recipients, got.verdict.Recipients)
-
-	// ZooKeeper and the brokers really have it.
-	leaderEpoch := got.written.LeaderEpoch
-	stored := l.State(tp)
-	checkEqual(t, "leader in ZooKeeper", stored.Leader, want.leader)
-	checkEqual(t, "leader epoch in ZooKeeper", stored.LeaderEpoch, leaderEpoch)
-	for _, id := range want.sentTo {
-		l.Await(fmt.Sprintf("broker %d knows the new leader", id), func(*model.Frame) bool {
-			replica, found := l.Cluster().Cluster().Broker(id).Snapshot().Find(tp)
-			return found && replica.Leader == want.leader && replica.LeaderEpoch >= leaderEpoch
-		})
-	}
-	l.AwaitSettled()
-	checkEqual(t, "brokers that received LeaderAndIsr", l.LeaderAndISRRecipients(earlierEvents, tp, leaderEpoch), want.sentTo)
-}
-
-// checkSkips previews and runs an election that must leave tp unchanged, for the given reason.
-func (l electionLab) checkSkips(strategy model.Strategy, tp model.TopicPartition, wantError model.KafkaError) {
-	t := l.T
-	t.Helper()
-
-	// Otherwise the leader could change the state znode during the check.
-	l.Await("no replica is about to join the ISR", func(f *model.Frame) bool {
-		return labtest.Idle(f) && !isrWillExpand(f.View, tp)
-	})
-	l.AwaitSettled()
-	before := l.State(tp)
-
-	predicted := l.preview(strategy, partitionScope(tp)).Results[0]
-	checkEqual(t, "previewed error", predicted.Error, wantError)
-	checkEqual(t, "previewed new state", predicted.Verdict.New, nil)
-	if predicted.Why == "" {
-		t.Errorf("the preview of the %s election of %s gives no reason", strategy, tp)
-	}
-
-	got := l.elect(strategy, partitionScope(tp), tp)
-	checkEqual(t, "new state", got.verdict.New, nil)
-	checkEqual(t, "version of the state znode", l.State(tp).PartitionEpoch, before.PartitionEpoch)
-}
-
-// isrWillExpand reports whether tp has a leader and a live replica outside the ISR.
-func isrWillExpand(view *model.View, tp model.TopicPartition) bool {
-	current := view.Leadership(tp)
-	if current.Leader == model.NoLeader {
-		return false
-	}
-	return slices.ContainsFunc(view.Assignment(tp).Replicas, func(id int32) bool {
-		return view.Broker(id) != nil && !slices.Contains(current.ISR, id)
 	})
 }
