@@ -1,19 +1,8 @@
 package app
 
-import (
-	"cmp"
-	"fmt"
-	"slices"
-	"strings"
-	"testing"
-
-	"kstate/internal/debug/journal"
-	"kstate/internal/lab/script"
-	"kstate/model"
-)
-
 // An incident is something that happens to an idle lab, which the tests in fork_test.go then fork.
-// It is written in the language of docs/scenarios.md, and its parts fill in scenarioFormat.
+// It is written in the language of docs/scenarios.md. The lab has brokers 1 to 4, with orders-0 on
+// 1, 2, 3 and orders-1 on 2, 3, 1. fork_play_test.go plays the incidents.
 type incident struct {
 	name    string
 	header  string // more header lines; default: "lag 25s"
@@ -24,21 +13,6 @@ type incident struct {
 	wantEvent   string // a controller event that the action must cause
 	skipJournal bool   // the outcome depends on lab state that a journal doesn't record
 }
-
-const scenarioFormat = `goal x
-brokers 4
-%s
-topic orders assignment 1,2,3;2,3,1
-start:
-wait idle
-%s
-wait idle
-reached:
-%s
-solution:
-%s
-wait idle
-`
 
 // Set-ups that several incidents share.
 const (
@@ -199,69 +173,4 @@ var incidents = []incident{
 		outcome:   "epoch 2",
 		wantEvent: "Expire",
 	},
-}
-
-// A playedIncident is a lab in which an incident has run to its end.
-type playedIncident struct {
-	lab         *Lab        // the caller must close it
-	finalFrame  model.Frame // includes the whole history
-	firstRecord int         // where the first event after the action begins
-}
-
-// play runs the incident in a new lab, which writes a journal unless journalPath is empty.
-func (in incident) play(t *testing.T, journalPath string) playedIncident {
-	scenario := in.scenario(t)
-	l, err := startLab(t.Context(), LabOptions{
-		Scenario: scenario,
-		Time:     TimeOptions{HistoryBytes: 64 << 20},
-		Journal:  journal.Options{Path: journalPath},
-	}, nil)
-	must(t, err)
-
-	first := playLines(t, l, scenario.Start).History.End()
-
-	// Wait for the outcome between the action and the final "wait idle".
-	last := len(scenario.Solution) - 1
-	solution := slices.Concat(scenario.Solution[:last], eventually(scenario.Reached), scenario.Solution[last:])
-	final := playLines(t, l, solution)
-
-	for beginAt(final.History, first) == nil {
-		first++
-	}
-	return playedIncident{lab: l, finalFrame: final, firstRecord: first}
-}
-
-func (in incident) scenario(t *testing.T) *script.Scenario {
-	var expectations strings.Builder
-	for condition := range strings.Lines(strings.TrimSpace(in.outcome)) {
-		expectations.WriteString("expect " + condition)
-	}
-
-	text := fmt.Sprintf(scenarioFormat, cmp.Or(in.header, "lag 25s"), in.setUp, expectations.String(), in.action)
-	scenario, err := script.Parse(in.name, text)
-	must(t, err)
-	return scenario
-}
-
-// playLines runs scenario lines in a lab, and returns the frame after the last one.
-func playLines(t *testing.T, l *Lab, lines []script.Line) model.Frame {
-	runner := l.scenario.Load()
-	failed, err := runner.play(t.Context(), lines)
-	must(t, err)
-	if failed > 0 {
-		t.Fatalf("expectations failed: %v", runner.progress.Failed)
-	}
-	return currentFrame(t, l)
-}
-
-func currentFrame(t *testing.T, l *Lab) model.Frame {
-	frame, err := l.Session().Frame(t.Context())
-	must(t, err)
-	return frame
-}
-
-// beginAt returns the step of record n if it begins a controller event, or nil.
-func beginAt(history model.HistoryView, n int) *model.Begin {
-	begin, _ := history.Record(n).Step.(*model.Begin)
-	return begin
 }
