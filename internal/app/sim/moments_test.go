@@ -23,26 +23,39 @@ func TestHistoryRebuildsEveryMoment(t *testing.T) {
 		seed := i + 1
 		history, wantViews := replayIntoHistory(t, recordSimulation(t, seed))
 
-		for n := range history.N {
-			record := history.At(n)
-			if record.Before == nil {
-				rebuilt++
-			}
-
-			moment, mismatch := history.Moment(n)
-			if mismatch != "" {
-				t.Fatalf("seed %d, before %v: %s", seed, record.Step, mismatch)
-			}
-			if got := viewAsJSON(moment.View); got != wantViews[n] {
-				t.Fatalf("seed %d, before %v:\n got %s\nwant %s", seed, record.Step, got, wantViews[n])
-			}
-		}
+		checkMoments(t, seed, history, wantViews)
+		rebuilt += countOmittedMoments(history)
 	}
 
 	t.Logf("%d moments were rebuilt", rebuilt)
 	if rebuilt < 100 {
 		t.Errorf("got %d rebuilt moments, want at least 100 for a meaningful test", rebuilt)
 	}
+}
+
+// checkMoments checks that the view in the moment before record n is wantViews[n].
+func checkMoments(t *testing.T, seed uint64, history model.HistoryView, wantViews []string) {
+	for n := range history.N {
+		step := history.At(n).Step
+		moment, mismatch := history.Moment(n)
+		if mismatch != "" {
+			t.Fatalf("seed %d, before %v: %s", seed, step, mismatch)
+		}
+		if got := viewAsJSON(moment.View); got != wantViews[n] {
+			t.Fatalf("seed %d, before %v:\n got %s\nwant %s", seed, step, got, wantViews[n])
+		}
+	}
+}
+
+// countOmittedMoments counts the records whose moment the history has to rebuild.
+func countOmittedMoments(history model.HistoryView) int {
+	count := 0
+	for n := range history.N {
+		if history.At(n).Before == nil {
+			count++
+		}
+	}
+	return count
 }
 
 // recordSimulation plays a seed and returns the path of its first controller's journal.
@@ -75,7 +88,8 @@ func replayIntoHistory(t *testing.T, path string) (model.HistoryView, []string) 
 	}
 	defer replay.Close()
 
-	history := model.NewHistory(1 << 30)
+	const enoughBytes = 1 << 30 // the history must drop no record
+	history := model.NewHistory(enoughBytes)
 	sampler := momentSampler{stretched: model.NewHistory(0)}
 	var views []string
 	replay.Before = func(record model.Record) {
@@ -117,18 +131,25 @@ func (s momentSampler) needsMoment(record model.Record) bool {
 
 // viewAsJSON formats the whole content of a view, for comparison.
 func viewAsJSON(v *model.View) string {
-	parts := []any{
-		v,
-		v.Brokers(),
-		v.ShuttingDown(),
-		v.BrokerStatuses(),
-		v.TopicsToBeDeleted.Slice(),
-		v.TopicsWithDeletionStarted.Slice(),
-		v.TopicsIneligibleForDeletion.Slice(),
+	parts := map[string]any{
+		"view":                  v,
+		"brokers":               v.Brokers(),
+		"shuttingDown":          v.ShuttingDown(),
+		"brokerStatuses":        v.BrokerStatuses(),
+		"toBeDeleted":           v.TopicsToBeDeleted.Slice(),
+		"deletionStarted":       v.TopicsWithDeletionStarted.Slice(),
+		"ineligibleForDeletion": v.TopicsIneligibleForDeletion.Slice(),
 	}
+	var topics []map[string]any
 	for topic := range v.Entries() {
-		parts = append(parts, topic, v.IneligibleReason(topic.Name), maps.Collect(topic.Entries()))
+		topics = append(topics, map[string]any{
+			"topic":            topic,
+			"ineligibleReason": v.IneligibleReason(topic.Name),
+			"partitions":       maps.Collect(topic.Entries()),
+		})
 	}
+	parts["topics"] = topics
+
 	text, _ := json.Marshal(parts)
 	return string(text)
 }
