@@ -1,7 +1,6 @@
 package wire
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -13,6 +12,22 @@ import (
 // independent decoder, franz-go's kmsg, finds the same values in them. Each version check marks
 // where Kafka added a field.
 
+// Values in the sample requests.
+const (
+	wantControllerID    = 1001
+	wantControllerEpoch = 5
+	wantBrokerEpoch     = 71
+)
+
+// Special values in Kafka's protocol.
+const (
+	noLeader           = -1
+	leaderDuringDelete = -2
+	noLeaderEpoch      = -1
+	epochDuringDelete  = -2
+	leaderRecovering   = 1
+)
+
 var sampleTopicIDs = map[string][16]byte{"a": topicIDA, "b": topicIDB}
 
 func TestKmsgReadsLeaderAndIsr(t *testing.T) {
@@ -20,12 +35,12 @@ func TestKmsgReadsLeaderAndIsr(t *testing.T) {
 		got := kmsg.NewPtrLeaderAndISRRequest()
 		encodeAndReadBack(t, leaderAndIsrRequest(version), got)
 
-		checkEqual(t, "ControllerID", got.ControllerID, 1001)
-		checkEqual(t, "ControllerEpoch", got.ControllerEpoch, 5)
+		checkEqual(t, "ControllerID", got.ControllerID, wantControllerID)
+		checkEqual(t, "ControllerEpoch", got.ControllerEpoch, wantControllerEpoch)
 		checkEqual(t, "IsKRaftController", got.IsKRaftController, false)
 		checkEqual(t, "Type", got.Type, 0)
 		if version >= 2 {
-			checkEqual(t, "BrokerEpoch", got.BrokerEpoch, 71)
+			checkEqual(t, "BrokerEpoch", got.BrokerEpoch, wantBrokerEpoch)
 		}
 		if version >= 5 {
 			for _, topic := range got.TopicStates {
@@ -37,32 +52,36 @@ func TestKmsgReadsLeaderAndIsr(t *testing.T) {
 			{BrokerID: 2, Host: "two", Port: 9092},
 		})
 
-		want := []kmsg.LeaderAndISRRequestTopicPartition{
-			{
-				Topic: "a", Partition: 0, Replicas: []int32{3, 1, 2},
-				Leader: 1, LeaderEpoch: 3, ISR: []int32{1, 2}, ZKVersion: 5, ControllerEpoch: 4,
-			},
-			{
-				Topic: "a", Partition: 1, Replicas: []int32{2, 1},
-				Leader: 2, LeaderEpoch: 0, ISR: []int32{2}, ZKVersion: 0, ControllerEpoch: 4,
-			},
-			{
-				Topic: "b", Partition: 7, Replicas: []int32{2},
-				Leader: -1, LeaderEpoch: 9, ISR: []int32{2}, ZKVersion: 12, ControllerEpoch: 4,
-			},
-		}
-		if version >= 1 {
-			want[0].IsNew = true
-		}
-		if version >= 3 {
-			want[0].AddingReplicas = []int32{3}
-			want[0].RemovingReplicas = []int32{1}
-		}
-		if version >= 6 {
-			want[1].LeaderRecoveryState = 1 // RECOVERING
-		}
-		checkEqual(t, "partitions", leaderAndIsrPartitions(got), want)
+		checkEqual(t, "partitions", leaderAndIsrPartitions(got), wantLeaderAndIsrPartitions(version))
 	})
+}
+
+func wantLeaderAndIsrPartitions(version int16) []kmsg.LeaderAndISRRequestTopicPartition {
+	want := []kmsg.LeaderAndISRRequestTopicPartition{
+		{
+			Topic: "a", Partition: 0, Replicas: []int32{3, 1, 2},
+			Leader: 1, LeaderEpoch: 3, ISR: []int32{1, 2}, ZKVersion: 5, ControllerEpoch: 4,
+		},
+		{
+			Topic: "a", Partition: 1, Replicas: []int32{2, 1},
+			Leader: 2, LeaderEpoch: 0, ISR: []int32{2}, ZKVersion: 0, ControllerEpoch: 4,
+		},
+		{
+			Topic: "b", Partition: 7, Replicas: []int32{2},
+			Leader: noLeader, LeaderEpoch: 9, ISR: []int32{2}, ZKVersion: 12, ControllerEpoch: 4,
+		},
+	}
+	if version >= 1 {
+		want[0].IsNew = true
+	}
+	if version >= 3 {
+		want[0].AddingReplicas = []int32{3}
+		want[0].RemovingReplicas = []int32{1}
+	}
+	if version >= 6 {
+		want[1].LeaderRecoveryState = leaderRecovering
+	}
+	return want
 }
 
 func TestKmsgReadsUpdateMetadata(t *testing.T) {
@@ -70,12 +89,12 @@ func TestKmsgReadsUpdateMetadata(t *testing.T) {
 		got := kmsg.NewPtrUpdateMetadataRequest()
 		encodeAndReadBack(t, updateMetadataRequest(version), got)
 
-		checkEqual(t, "ControllerID", got.ControllerID, 1001)
-		checkEqual(t, "ControllerEpoch", got.ControllerEpoch, 5)
+		checkEqual(t, "ControllerID", got.ControllerID, wantControllerID)
+		checkEqual(t, "ControllerEpoch", got.ControllerEpoch, wantControllerEpoch)
 		checkEqual(t, "IsKRaftController", got.IsKRaftController, false)
 		checkEqual(t, "unknown tags", got.UnknownTags.Len(), 0)
 		if version >= 5 {
-			checkEqual(t, "BrokerEpoch", got.BrokerEpoch, 71)
+			checkEqual(t, "BrokerEpoch", got.BrokerEpoch, wantBrokerEpoch)
 		}
 		if version >= 7 {
 			for _, topic := range got.TopicStates {
@@ -87,7 +106,6 @@ func TestKmsgReadsUpdateMetadata(t *testing.T) {
 		if len(partitions) != 3 {
 			t.Fatalf("got %d partitions, want 3", len(partitions))
 		}
-		const leaderDuringDelete = -2
 		want := kmsg.UpdateMetadataRequestTopicPartition{
 			Topic: "b", Partition: 7, Replicas: []int32{2},
 			Leader: leaderDuringDelete, LeaderEpoch: 0, ISR: []int32{2}, ZKVersion: 0, ControllerEpoch: 4,
@@ -136,12 +154,13 @@ func TestKmsgReadsStopReplica(t *testing.T) {
 		got := kmsg.NewPtrStopReplicaRequest()
 		encodeAndReadBack(t, stopReplicaRequest(version), got)
 
-		checkEqual(t, "ControllerID", got.ControllerID, 1001)
-		checkEqual(t, "ControllerEpoch", got.ControllerEpoch, 5)
+		checkEqual(t, "ControllerID", got.ControllerID, wantControllerID)
+		checkEqual(t, "ControllerEpoch", got.ControllerEpoch, wantControllerEpoch)
 		checkEqual(t, "IsKRaftController", got.IsKRaftController, false)
-		checkEqual(t, "DeletePartitions", got.DeletePartitions, version < 3)
+		hasRequestWideDeleteFlag := version < 3 // later, each partition has its own
+		checkEqual(t, "DeletePartitions", got.DeletePartitions, hasRequestWideDeleteFlag)
 		if version >= 1 {
-			checkEqual(t, "BrokerEpoch", got.BrokerEpoch, 71)
+			checkEqual(t, "BrokerEpoch", got.BrokerEpoch, wantBrokerEpoch)
 		}
 
 		want := []model.StopReplicaEntry{
@@ -151,93 +170,11 @@ func TestKmsgReadsStopReplica(t *testing.T) {
 		}
 		if version >= 3 {
 			want = []model.StopReplicaEntry{
-				{TopicPartition: model.TP("a", 0), LeaderEpoch: -2, Delete: true},
+				{TopicPartition: model.TP("a", 0), LeaderEpoch: epochDuringDelete, Delete: true},
 				{TopicPartition: model.TP("a", 1), LeaderEpoch: 3, Delete: false},
-				{TopicPartition: model.TP("b", 7), LeaderEpoch: -1, Delete: false},
+				{TopicPartition: model.TP("b", 7), LeaderEpoch: noLeaderEpoch, Delete: false},
 			}
 		}
 		checkEqual(t, "partitions", stopReplicaPartitions(got), want)
 	})
-}
-
-// encodeAndReadBack encodes request with this package, and decodes its body into result with kmsg.
-func encodeAndReadBack(t *testing.T, request model.ControlRequest, result kmsg.Request) {
-	t.Helper()
-	frame, err := EncodeRequest(request, 1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	header, _ := headerOf(request)
-	result.SetVersion(header.Version)
-
-	const clientID = "1001" // the controller's ID
-	body := frame[lengthSize+minRequestFrame+stringLengthSize+len(clientID):]
-	if result.IsFlexible() {
-		body = body[emptyTagsSize:]
-	}
-	if result.Key() == kmsg.StopReplica.Int16() && header.Version >= 4 {
-		body = reorderStopReplicaForKmsg(body)
-	}
-	if err := result.ReadFrom(body); err != nil {
-		t.Fatalf("kmsg cannot read %T version %d: %v", result, header.Version, err)
-	}
-}
-
-// reorderStopReplicaForKmsg swaps two fields of StopReplica version 4, which kmsg 1.15 expects in
-// the wrong order.
-func reorderStopReplicaForKmsg(body []byte) []byte {
-	controllerID := body[0:4]
-	isKRaftController := body[4:5]
-	controllerEpoch := body[5:9]
-	return slices.Concat(controllerID, controllerEpoch, isKRaftController, body[9:])
-}
-
-// The next three functions list a request's partitions, whether or not its version groups them by
-// topic.
-
-func leaderAndIsrPartitions(request *kmsg.LeaderAndISRRequest) []kmsg.LeaderAndISRRequestTopicPartition {
-	partitions := request.PartitionStates
-	for _, topic := range request.TopicStates {
-		for _, partition := range topic.PartitionStates {
-			partition.Topic = topic.Topic
-			partitions = append(partitions, partition)
-		}
-	}
-	return partitions
-}
-
-func updateMetadataPartitions(request *kmsg.UpdateMetadataRequest) []kmsg.UpdateMetadataRequestTopicPartition {
-	partitions := request.PartitionStates
-	for _, topic := range request.TopicStates {
-		for _, partition := range topic.PartitionStates {
-			partition.Topic = topic.Topic
-			partitions = append(partitions, partition)
-		}
-	}
-	return partitions
-}
-
-func stopReplicaPartitions(request *kmsg.StopReplicaRequest) []model.StopReplicaEntry {
-	var entries []model.StopReplicaEntry
-	for _, topic := range request.Topics {
-		numbers := topic.Partitions // versions 1 and 2
-		if request.Version == 0 {
-			numbers = []int32{topic.Partition}
-		}
-		for _, number := range numbers {
-			entries = append(entries, model.StopReplicaEntry{
-				TopicPartition: model.TP(topic.Topic, number),
-				Delete:         request.DeletePartitions,
-			})
-		}
-
-		for _, state := range topic.PartitionStates { // from version 3
-			entries = append(entries, model.StopReplicaEntry{
-				TopicPartition: model.TP(topic.Topic, state.Partition),
-				LeaderEpoch:    state.LeaderEpoch,
-				Delete:         state.Delete,
-			})
-		}
-	}
-	return entries
 }
