@@ -1,19 +1,14 @@
 package broker
 
 import (
-	"bufio"
 	"context"
 	"fmt"
-	"net"
 	"sync"
 	"testing"
-	"time"
 
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
-
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // This file defines testLab, which runs simulated brokers and a ZooKeeper server on loopback
@@ -23,8 +18,8 @@ import (
 //	lab := startLab(t, labOptions{})     // start brokers 1 to 3
 //	lab.sendMetadata(1, 2, 3)            // tell them where the controller is
 //	lab.sendLeaderAndISR(state, 1, 2, 3) // give them a partition
-//	lab.nextAlterPartition().accept()    // grant the leader's request to change the ISR
-//	lab.waitForISR(tp0, []int32{1, 2, 3})
+//
+// The methods that send requests are in lab_requests_test.go.
 
 // labClusterID is the cluster ID that the first broker writes to ZooKeeper.
 const labClusterID = "a3N0YXRlLWxhYi1jbHVzdA"
@@ -177,111 +172,4 @@ func (l *testLab) children(path string) []string {
 func (l *testLab) isRegistered(id int32) bool {
 	_, _, code := l.store.Get(model.BrokerIDPath(id))
 	return code == server.OK
-}
-
-// Requests to brokers.
-
-// A testConn is a connection from the test to a broker.
-type testConn struct {
-	net.Conn
-	reader      *bufio.Reader
-	correlation int32 // of the last request
-}
-
-func (l *testLab) dial(id int32) (*testConn, error) {
-	endpoint, _ := l.broker(id).Address()
-	conn, err := net.Dial("tcp", hostPort(endpoint))
-	if err != nil {
-		return nil, err
-	}
-	l.t.Cleanup(func() { conn.Close() })
-
-	if err := conn.SetDeadline(time.Now().Add(wait.Timeout)); err != nil {
-		return nil, err
-	}
-	return &testConn{Conn: conn, reader: bufio.NewReader(conn)}, nil
-}
-
-func (l *testLab) mustDial(id int32) *testConn {
-	l.t.Helper()
-	conn, err := l.dial(id)
-	must(l.t, err)
-	return conn
-}
-
-func hostPort(e model.Endpoint) string { return net.JoinHostPort(e.Host, fmt.Sprint(e.Port)) }
-
-func (c *testConn) send(req kmsg.Request) error {
-	c.correlation++
-	_, err := c.Write(appendRequest(nil, req, c.correlation, "9"))
-	return err
-}
-
-// receive reads the response to req, which must have the given correlation ID.
-func (c *testConn) receive(req kmsg.Request, correlation int32) (kmsg.Response, error) {
-	frame, err := readFrame(c.reader, maxRequestBytes)
-	if err != nil {
-		return nil, err
-	}
-	return parseResponse(frame, req, correlation)
-}
-
-// call sends req and waits for the response.
-func (c *testConn) call(req kmsg.Request) (kmsg.Response, error) {
-	if err := c.send(req); err != nil {
-		return nil, err
-	}
-	return c.receive(req, c.correlation)
-}
-
-// call sends req to a broker on a new connection and waits for the response.
-func (l *testLab) call(id int32, req kmsg.Request) (kmsg.Response, error) {
-	conn, err := l.dial(id)
-	if err != nil {
-		return nil, err
-	}
-	defer conn.Close()
-	return conn.call(req)
-}
-
-func (l *testLab) mustCall(id int32, req kmsg.Request) kmsg.Response {
-	l.t.Helper()
-	resp, err := l.call(id, req)
-	if err != nil {
-		l.t.Fatalf("%T to broker %d: %v", req, id, err)
-	}
-	return resp
-}
-
-// epochsFor returns the epochs of an up-to-date request to a broker.
-func (l *testLab) epochsFor(id int32) epochs {
-	return epochs{controller: controllerEpoch, broker: l.broker(id).Snapshot().Epoch}
-}
-
-// sendMetadata tells the given brokers the addresses of the controller and of the running brokers.
-func (l *testLab) sendMetadata(ids ...int32) {
-	l.t.Helper()
-	var live []kmsg.UpdateMetadataRequestLiveBroker
-	for _, broker := range l.cluster.snapshots() {
-		if broker.Up {
-			live = append(live, newLiveBroker(broker.ID, "127.0.0.1", broker.Port))
-		}
-	}
-	live = append(live, newLiveBroker(controllerID, "127.0.0.1", l.controller.port()))
-
-	for _, id := range ids {
-		req := l.epochsFor(id).updateMetadata(clusterMetadata{controller: controllerID})
-		req.LiveBrokers = live
-		got := codesOf(l.mustCall(id, req))
-		mustEqual(l.t, fmt.Sprint("UpdateMetadata error of broker ", id), got.top, codeNone)
-	}
-}
-
-// sendLeaderAndISR sends a partition's state to the given brokers, which must accept it.
-func (l *testLab) sendLeaderAndISR(state partitionState, ids ...int32) {
-	l.t.Helper()
-	for _, id := range ids {
-		got := codesOf(l.mustCall(id, l.epochsFor(id).leaderAndISR(state)))
-		mustEqual(l.t, fmt.Sprint("LeaderAndIsr errors of broker ", id), got, partitionCodes(codeNone))
-	}
 }
