@@ -8,55 +8,54 @@ import (
 )
 
 // These are the known differences from ZooKeeper 3.8.4 that a client can see. checkDeviations
-// provokes each one, which keeps the list true. The random sequences of TestRealDifferential run
-// into the first three, which it tolerates, and avoid the others. Differences that need an expired
-// session, a limit or a race are listed only in docs/dev/kafka-map.md.
+// provokes each one, which keeps the list true. Differences that need an expired session, a limit
+// or a race are listed only in docs/dev/kafka-map.md.
 //
-// Each constant describes our server, and its comment describes ZooKeeper.
+// The random sequences of TestRealDifferential run into these three, and tolerate them.
 const (
-	// ZooKeeper doesn't reply.
-	silentCheck = "a successful check outside a multi gets a reply"
-	// ZooKeeper closes a session's old connection before it checks the password on the new one.
-	wrongPasswordDisconnects = "a wrong password does not cost the session its connection"
-	// ZooKeeper treats the empty path as the root.
-	emptyPath = "the empty path is not the root"
+	silentCheck              = "ZooKeeper doesn't reply to a successful check outside a multi"
+	wrongPasswordDisconnects = "ZooKeeper closes a session's connection when another gives a wrong password"
+	emptyPath                = "ZooKeeper treats the empty path as the root"
+)
 
-	// ZooKeeper replaces either with the other if the connection and path are the same (ZOOKEEPER-4466).
-	oneShotOnPersistent = "a one-shot watch and a persistent one do not replace each other"
-	// ZooKeeper throws a NullPointerException. It replies with an error and a body, and consumes no zxid.
-	nullACLInMulti = "a null ACL in a multi is an invalid ACL"
-	// ZooKeeper encodes each half of a surrogate pair as three bytes.
-	surrogates = "text beyond U+FFFF comes back as it was sent"
-	// ZooKeeper replaces it with U+FFFD.
-	brokenText = "invalid UTF-8 comes back as it was sent"
+// The random sequences avoid these.
+const (
+	oneShotOnPersistent = "ZooKeeper lets one-shot and persistent watches replace each other (ZOOKEEPER-4466)"
+	nullACLInMulti      = "ZooKeeper throws a NullPointerException for a null ACL in a multi"
+	surrogates          = "ZooKeeper encodes each half of a surrogate pair as three bytes"
+	brokenText          = "ZooKeeper replaces invalid UTF-8 with U+FFFD"
 )
 
 // toleratedDeviation returns the deviation that explains why the servers' first lines of output for
-// a step differ, or "" if there is none. See diff_format_test.go for the format of the lines.
-func toleratedDeviation(s step, ours, real []string) string {
-	if len(ours) == 0 || len(real) == 0 {
-		return ""
+// a step differ, if there is one. See diff_format_test.go for the format of the lines.
+func toleratedDeviation(s step, ours, real []string) (deviation string, found bool) {
+	switch {
+	case len(ours) == 0 || len(real) == 0:
+		return "", false
+	case isSilentCheck(s, ours[0], real[0]):
+		return silentCheck, true
+	case isEmptyPathAsRoot(s, ours[0], real[0]):
+		return emptyPath, true
 	}
-	ourReply := ours[0]
-	realReply := real[0]
-	prefix := clientName(s.client) + ": "
-
-	ourCheckSucceeded := strings.HasPrefix(ourReply, prefix+"check at") && !strings.Contains(ourReply, "code")
-	if s.op == OpCheck && ourCheckSucceeded && realReply == prefix+"no reply to check" {
-		return silentCheck
-	}
-
-	hasEmptyPath := s.path == "" && s.op != OpMulti && s.op != OpMultiRead
-	oursFoundNothing := strings.HasSuffix(ourReply, fmt.Sprintf("code %d", NoNode))
-	realSucceeded := !strings.Contains(realReply, "code")
-	if hasEmptyPath && oursFoundNothing && realSucceeded {
-		return emptyPath
-	}
-	return ""
+	return "", false
 }
 
+func isSilentCheck(s step, ourReply, realReply string) bool {
+	prefix := clientName(s.client) + ": "
+	oursSucceeded := strings.HasPrefix(ourReply, prefix+"check at") && !hasErrorCode(ourReply)
+	return s.op == OpCheck && oursSucceeded && realReply == prefix+"no reply to check"
+}
+
+func isEmptyPathAsRoot(s step, ourReply, realReply string) bool {
+	hasEmptyPath := s.path == "" && s.op != OpMulti && s.op != OpMultiRead
+	oursFoundNothing := strings.HasSuffix(ourReply, fmt.Sprintf("code %d", NoNode))
+	return hasEmptyPath && oursFoundNothing && !hasErrorCode(realReply)
+}
+
+func hasErrorCode(reply string) bool { return strings.Contains(reply, "code") }
+
 // A deviationCase provokes a deviation in its last step. Each server's outcome (see provoke) must
-// contain its own text, and not the other's. In paths, "@" is the root znode of the sequence.
+// contain its own text, and not the other's.
 type deviationCase struct {
 	name     string
 	steps    []step
@@ -64,10 +63,13 @@ type deviationCase struct {
 	wantReal string
 }
 
+// emptyMultiHex is the body of a reply to a multi that has only the end marker.
+const emptyMultiHex = "ffffffff01ffffffff"
+
 var deviationCases = []deviationCase{
 	{
 		name:     silentCheck,
-		steps:    []step{{op: OpCheck, path: "@", version: AnyVersion}},
+		steps:    []step{{op: OpCheck, path: sequenceRoot, version: AnyVersion}},
 		wantOurs: "check at",
 		wantReal: "no reply to check",
 	},
@@ -86,29 +88,29 @@ var deviationCases = []deviationCase{
 	{
 		name: oneShotOnPersistent,
 		steps: []step{
-			{op: OpAddWatch, path: "@", mode: modePersistent},
-			{op: OpGetData, path: "@", watch: true},
-			{op: OpSetData, path: "@", version: AnyVersion},
-			{op: OpSetData, path: "@", version: AnyVersion},
+			{op: OpAddWatch, path: sequenceRoot, mode: modePersistent},
+			{op: OpGetData, path: sequenceRoot, watch: true},
+			{op: OpSetData, path: sequenceRoot, version: AnyVersion},
+			{op: OpSetData, path: sequenceRoot, version: AnyVersion},
 		},
 		wantOurs: "event NodeDataChanged",
 		wantReal: "client 0: setData", // no event precedes the reply
 	},
 	{
 		name:     nullACLInMulti,
-		steps:    []step{{op: OpMulti, parts: []step{{op: OpCreate, path: "@/n", nullACL: true}}}},
-		wantOurs: "[-114 -114; end -1 -1]",         // an entry with InvalidACL
-		wantReal: "code -5 and ffffffff01ffffffff", // MarshallingError, with an empty multi as its body
+		steps:    []step{{op: OpMulti, parts: []step{{op: OpCreate, path: sequenceRoot + "/n", nullACL: true}}}},
+		wantOurs: fmt.Sprintf("[%d %d; end -1 -1]", InvalidACL, InvalidACL), // one failed entry
+		wantReal: fmt.Sprintf("code %d and %s", MarshallingError, emptyMultiHex),
 	},
 	{
 		name:     surrogates,
-		steps:    []step{{op: OpSync, path: "@/\U0001f600"}},
+		steps:    []step{{op: OpSync, path: sequenceRoot + "/\U0001f600"}},
 		wantOurs: "\U0001f600",
 		wantReal: `\xed\xa0\xbd\xed\xb8\x80`,
 	},
 	{
 		name:     brokenText,
-		steps:    []step{{op: OpSync, path: "@/\xff"}},
+		steps:    []step{{op: OpSync, path: sequenceRoot + "/\xff"}},
 		wantOurs: `\xff`,
 		wantReal: "\ufffd",
 	},
@@ -148,7 +150,7 @@ func (sp *serverPair) provoke(peer *diffPeer, tc deviationCase, root string) str
 			sp.t.Fatalf("%s: %s: step %d, %v: %v", tc.name, peer.name, i, s, err)
 		case s.kind != stepWrongPassword:
 			outcome = lines[0]
-		case peer.dropped:
+		case peer.ownerDisconnected:
 			outcome = "connection lost"
 		default:
 			outcome = "connection kept"

@@ -4,9 +4,7 @@ package server
 
 import (
 	"fmt"
-	"net"
 	"slices"
-	"time"
 
 	"kstate/internal/zk/jute"
 )
@@ -24,8 +22,8 @@ type diffPeer struct {
 	sessions map[int64]string // for each session ID, a name that is the same on both servers
 
 	// The current step.
-	lines   []string // what the clients have received
-	dropped bool     // a wrong password has cost the session's owner its connection
+	lines             []string // what the clients have received
+	ownerDisconnected bool     // a wrong password has cost the session's owner its connection
 }
 
 func (p *diffPeer) record(format string, args ...any) {
@@ -35,7 +33,7 @@ func (p *diffPeer) record(format string, args ...any) {
 // runStep executes a step in the sequence with the given root znode.
 func (p *diffPeer) runStep(s step, root string) (lines []string, err error) {
 	p.lines = nil
-	p.dropped = false
+	p.ownerDisconnected = false
 
 	switch s.kind {
 	case stepRequest:
@@ -85,40 +83,61 @@ func (p *diffPeer) collectEvents(unordered bool) error {
 // client reconnects.
 func (p *diffPeer) runRequest(s step, root string) error {
 	c := p.clients[s.client]
-	who := clientName(s.client)
-	if err := c.send(s.op, s.body(root, p.zxid)); err != nil {
+	if err := p.sendRequest(s, root); err != nil {
 		return err
 	}
 
-	// ZooKeeper doesn't reply to a successful check, so follow it with a ping to have something to wait for.
-	if s.op == OpCheck {
-		if err := c.sendPing(); err != nil {
-			return err
-		}
-	}
-	replied, err := p.recordUntilReply(c, who, s.op)
-	if err == nil {
-		if !replied {
-			p.record("%s: no reply to %v", who, s.op)
-		} else if s.op == OpCheck {
-			_, err = p.recordUntilReply(c, who, OpCheck) // consumes the reply to the ping
-		}
-	}
-
+	err := p.recordReply(s)
 	switch {
 	case isTimeout(err):
 		return fmt.Errorf("no reply to %v within %v", s, waitTimeout)
 	case isClosed(err):
-		p.record("%s: closed", who)
+		p.record("%s: closed", clientName(s.client))
 		c.conn.Close()
 		return p.resumeSession(s.client)
 	case err != nil:
 		return err
-	case !s.closesConnection():
+	case s.closesConnection():
+		return p.reconnectAfter(s)
+	}
+	return nil
+}
+
+// sendRequest sends a step's request. ZooKeeper doesn't reply to a successful check, so a check is
+// followed by a ping to have something to wait for.
+func (p *diffPeer) sendRequest(s step, root string) error {
+	c := p.clients[s.client]
+	if err := c.send(s.op, s.body(root, p.zxid)); err != nil {
+		return err
+	}
+	if s.op == OpCheck {
+		return c.sendPing()
+	}
+	return nil
+}
+
+// recordReply records the reply to what sendRequest sent, or that there was none.
+func (p *diffPeer) recordReply(s step) error {
+	c := p.clients[s.client]
+	who := clientName(s.client)
+	replied, err := p.recordUntilReply(c, who, s.op)
+	if err != nil {
+		return err
+	}
+	if !replied {
+		p.record("%s: no reply to %v", who, s.op)
 		return nil
 	}
 
-	if err := p.waitForClose(c, who); err != nil {
+	if s.op == OpCheck {
+		_, err = p.recordUntilReply(c, who, OpCheck) // consumes the reply to the ping
+	}
+	return err
+}
+
+// reconnectAfter gives the client a new connection after a request that ends the old one.
+func (p *diffPeer) reconnectAfter(s step) error {
+	if err := p.waitForClose(p.clients[s.client], clientName(s.client)); err != nil {
 		return err
 	}
 	if s.op == OpCloseSession {
@@ -156,119 +175,4 @@ func (p *diffPeer) recordUntilReply(c *diffConn, who string, op OpCode) (replied
 			return true, nil
 		}
 	}
-}
-
-// waitForClose waits until the server closes or resets the connection.
-func (p *diffPeer) waitForClose(c *diffConn, who string) error {
-	frame, err := c.readFrame()
-	if isTimeout(err) {
-		return fmt.Errorf("the connection of %s stays open", who)
-	}
-	if err == nil {
-		p.record("%s: %x instead of the end", who, frame)
-	}
-	c.conn.Close()
-	return nil
-}
-
-// dial connects, sends the handshake and records the response. It fills in the request's last zxid.
-func (p *diffPeer) dial(request connectRequest) (*diffConn, error) {
-	conn, err := net.Dial("tcp", p.addr)
-	if err != nil {
-		return nil, err
-	}
-	c := &diffConn{conn: conn}
-
-	request.lastZxid = p.zxid
-	if request.passwd == nil {
-		request.passwd = make([]byte, passwdLen)
-	}
-	if err := c.writeFrame(encodeConnect(request)); err != nil {
-		return nil, err
-	}
-	response, err := c.readFrame()
-	if err != nil {
-		return nil, err
-	}
-
-	d := jute.NewDecoder(response)
-	protocolVersion := d.Int32()
-	c.timeout = d.Int32()
-	c.session = d.Int64()
-	c.passwd = d.Buffer()
-	p.record("handshake: version %d timeout %d session %v password of %d, %d bytes, bad %v",
-		protocolVersion, c.timeout, c.session != noSession, len(c.passwd), len(response), d.Err() != nil)
-	return c, nil
-}
-
-// dialClient is like dial. Client 1 sends the optional read-only flag, as Java clients do.
-func (p *diffPeer) dialClient(client int, session int64, passwd []byte, timeoutMillis int32) (*diffConn, error) {
-	return p.dial(connectRequest{
-		timeout:     time.Duration(timeoutMillis) * time.Millisecond,
-		session:     session,
-		passwd:      passwd,
-		hasReadOnly: client == 1,
-	})
-}
-
-// openSession connects a client with a new session.
-func (p *diffPeer) openSession(client int, timeoutMillis int32) error {
-	c, err := p.dialClient(client, noSession, nil, timeoutMillis)
-	if err != nil {
-		return err
-	}
-	p.clients[client] = c
-	p.sessions[c.session] = fmt.Sprintf("session-%d", len(p.sessions))
-	return nil
-}
-
-// resumeSession gives a client a new connection in the same session.
-func (p *diffPeer) resumeSession(client int) error {
-	old := p.clients[client]
-	c, err := p.dialClient(client, old.session, old.passwd, old.timeout)
-	if err != nil {
-		return err
-	}
-	if c.session != old.session {
-		return fmt.Errorf("session 0x%x could not be resumed", old.session)
-	}
-	p.clients[client] = c
-	return nil
-}
-
-// moveSession resumes a client's session and expects the server to close the old connection.
-func (p *diffPeer) moveSession(client int) error {
-	old := p.clients[client]
-	if err := p.resumeSession(client); err != nil {
-		return err
-	}
-	return p.waitForClose(old, clientName(client))
-}
-
-// tryWrongPassword tries to resume a client's session with a wrong password, and sets p.dropped if
-// that costs the client its connection.
-func (p *diffPeer) tryWrongPassword(client int) error {
-	owner := p.clients[client]
-	wrongPasswd := slices.Clone(owner.passwd)
-	wrongPasswd[0]++
-	c, err := p.dialClient(client, owner.session, wrongPasswd, 10_000)
-	if err != nil {
-		return err
-	}
-	if err := p.waitForClose(c, "wrong password"); err != nil {
-		return err
-	}
-
-	err = owner.sendPing()
-	if err == nil {
-		_, err = owner.readFrame()
-	}
-	p.dropped = err != nil
-	if isTimeout(err) {
-		return err
-	}
-
-	// Reconnect in either case, so that both servers continue from the same state.
-	owner.conn.Close()
-	return p.resumeSession(client)
 }

@@ -192,16 +192,16 @@ func (sp *serverPair) compareStep(s step, root string) string {
 		return err.Error() + "\n" + formatBoth(ours, real)
 	}
 
-	if sp.real.dropped {
+	if sp.real.ownerDisconnected {
 		sp.deviationCounts[wrongPasswordDisconnects]++
 	}
-	if deviation := toleratedDeviation(s, ours, real); deviation != "" {
+	if deviation, found := toleratedDeviation(s, ours, real); found {
 		sp.deviationCounts[deviation]++
 		ours = ours[1:]
 		real = real[1:]
 	}
 
-	if sp.ours.dropped {
+	if sp.ours.ownerDisconnected {
 		return "our server closed the session's connection because of a wrong password"
 	}
 	if !slices.Equal(ours, real) {
