@@ -179,6 +179,10 @@ func (r *deletionRig) exists(path string) bool {
 	return code == server.OK
 }
 
+func (r *deletionRig) isMarkedForDeletion(topic string) bool {
+	return r.exists(model.DeleteTopicPath(topic))
+}
+
 // respond returns a broker's response to a request. A silent broker adds the request to its backlog instead.
 func (r *deletionRig) respond(broker int32, request model.ControlRequest) (model.ControlResponse, bool) {
 	pending := r.silent[broker]
