@@ -182,7 +182,7 @@ func TestEachOracleOfDeletionsCanFail(t *testing.T) {
 		},
 		{
 			falsify:       func(f *model.Frame) { f.Explanation.State = "not-deleting" },
-			wantViolation: "but Why says",
+			wantViolation: "is in the queue: true, but Why says",
 		},
 		{
 			falsify:       func(f *model.Frame) { f.Attention.Concerns = nil },

@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -15,9 +14,9 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// These are the oracles of deletionChecker (see deletion_agreement_test.go). They check two things about
-// each topic that is being deleted: that the views of one dashboard agree with each other, and that the
-// observer's dashboard agrees with the lab's, as far as an observer can know.
+// These oracles of TestAllViewsAgreeOnDeletion check that the views of one dashboard agree with each other
+// about a topic that is being deleted. deletion_observer_test.go compares the observer's dashboard with
+// the lab's, which belongs to the controller.
 
 // checkAllViews runs the oracles on a cluster that has settled.
 func (c *deletionChecker) checkAllViews() {
@@ -33,31 +32,6 @@ func (c *deletionChecker) checkAllViews() {
 		}
 	}
 	c.askWhy(model.Subject{})
-}
-
-// updateUnanswered records the replicas whose brokers owe a response to StopReplica, and forgets those
-// of finished deletions.
-func (c *deletionChecker) updateUnanswered() {
-	view := c.lab.frame.View
-	maps.DeleteFunc(c.unanswered, func(r model.Replica, _ bool) bool { return !view.IsQueued(r.Topic) })
-	for topic := range rigTopics {
-		for _, replica := range assignedReplicas(view, topic) {
-			if view.ReplicaState(replica) == model.ReplicaDeletionStarted {
-				c.unanswered[replica] = true
-				c.missedResponse = true
-			}
-		}
-	}
-}
-
-func assignedReplicas(view *model.View, topic string) []model.Replica {
-	var replicas []model.Replica
-	for n, p := range view.Topic(topic).Partitions() {
-		for _, broker := range p.Assignment.Replicas {
-			replicas = append(replicas, model.Replica{TopicPartition: model.TP(topic, n), Broker: broker})
-		}
-	}
-	return replicas
 }
 
 // askWhy makes the frames of both dashboards carry the Why view's explanation of subject.
@@ -84,7 +58,7 @@ func (c *deletionChecker) readDeletion(s *manualScreen, topic string) shownDelet
 	f := s.frame
 	deletion, found := s.following.Deletion(f, topic)
 	isQueued := found && deletion.Stage != story.Deleted
-	inspected := inspectTopic(f, topic)
+	inspected := inspectTopic(f, topic) // this must work for any topic
 	if !f.View.KnowsTopic(topic) {
 		return shownDeletion{}
 	}
@@ -112,13 +86,8 @@ func (c *deletionChecker) readDeletion(s *manualScreen, topic string) shownDelet
 		}
 	}
 
-	for label, counts := range graphCountsByLabel(census) {
-		if inspected[label] != counts {
-			c.violationf("%s: for %s in %q, the graphs show %q, but Inspect %q",
-				f.Mode, topic, label, counts, inspected[label])
-		}
-	}
-	isStartedInInspect := inspected["deletion started"] == "yes "
+	c.checkInspectCounts(f, topic, inspected, census)
+	isStartedInInspect := slices.Equal(inspected["deletion started"], []string{"yes"})
 	if isStartedInInspect != shown.isStarted {
 		c.violationf("%s: the queue has %s in %v, but Inspect has %v", f.Mode, topic, deletion.Sets, inspected)
 	}
@@ -126,27 +95,39 @@ func (c *deletionChecker) readDeletion(s *manualScreen, topic string) shownDelet
 	return shown
 }
 
-// inspectTopic returns the details that Inspect shows for a topic, by label. A label such as "  Online"
-// can occur twice, for partitions and for replicas, so each value is followed by a space.
-func inspectTopic(f *model.Frame, topic string) map[string]string {
-	values := map[string]string{}
+// checkInspectCounts compares Inspect's details of a topic with the state graphs.
+func (c *deletionChecker) checkInspectCounts(f *model.Frame, topic string, inspected topicDetails, census story.Census) {
+	for label, counts := range graphCountsByLabel(census) {
+		if !slices.Equal(inspected[label], counts) {
+			c.violationf("%s: for %s in %q, the graphs show %q, but Inspect %q",
+				f.Mode, topic, label, counts, inspected[label])
+		}
+	}
+}
+
+// topicDetails has the values that Inspect shows for a topic, by label. A label such as "  Online" can
+// have two values, for partitions and for replicas.
+type topicDetails map[string][]string
+
+func inspectTopic(f *model.Frame, topic string) topicDetails {
+	values := topicDetails{}
 	id := statetree.IDOf(words.TopicSubject(topic))
 	for _, v := range statetree.New(f, nil).Details(id).Values {
-		values[v.Label()] += v.Now.String() + " "
+		values[v.Label()] = append(values[v.Label()], v.Now.String())
 	}
 	return values
 }
 
-// graphCountsByLabel returns the counts on the state graphs, in the format of inspectTopic. A state
-// without a count has an empty value.
-func graphCountsByLabel(census story.Census) map[string]string {
-	counts := map[string]string{}
+// graphCountsByLabel returns the counts on the state graphs, under the labels that Inspect uses.
+func graphCountsByLabel(census story.Census) topicDetails {
+	counts := topicDetails{}
 	add := func(name string, state graph.State) {
-		text := ""
+		label := "  " + statetree.ShortState(name)
+		values := counts[label]
 		if n := drawnCount(census, state); n > 0 {
-			text = itoa(n) + " "
+			values = append(values, itoa(n))
 		}
-		counts["  "+statetree.ShortState(name)] += text
+		counts[label] = values // even if empty, because Inspect must then have none either
 	}
 
 	for _, state := range model.PartitionStates {
@@ -171,25 +152,35 @@ func drawnCount(census story.Census, state graph.State) int {
 
 // checkBlockers checks that the queue, Home and Why agree on whether a deletion is blocked, and by what.
 func (c *deletionChecker) checkBlockers(f *model.Frame, deletion *story.Deletion) {
-	why := f.Explanation
 	isBlocked := deletion.BlockedBy != nil
-	isBlockedInWhy := why.State == "waiting"
-	isBlockedOnHome := false
-	for concern := range f.Attention.All {
-		if concern.Kind == "deletion-blocked" && slices.Contains(concern.Topics, deletion.Topic) {
-			isBlockedOnHome = true
-		}
+	if onHome := isDeletionBlockedOnHome(f, deletion.Topic); onHome != isBlocked {
+		c.violationf("%s: %s waits for %v, but is blocked on Home: %t", f.Mode, deletion.Topic, deletion.BlockedBy, onHome)
 	}
-	isUncounted := isBlocked && f.Attention.DeletionsWaiting == 0
-	if isBlockedOnHome != isBlocked || isBlockedInWhy != isBlocked || isUncounted {
-		c.violationf("%s: the queue says that %s waits for %v; blocked on Home: %t; Why: %s, %s",
-			f.Mode, deletion.Topic, deletion.BlockedBy, isBlockedOnHome, why.State, why.Answer)
-		return
+	if inWhy := f.Explanation.State == "waiting"; inWhy != isBlocked {
+		c.violationf("%s: %s waits for %v, but Why says %s", f.Mode, deletion.Topic, deletion.BlockedBy, f.Explanation.Answer)
 	}
 	if !isBlocked {
 		return
 	}
+
+	if f.Attention.DeletionsWaiting == 0 {
+		c.violationf("%s: %s waits for %v, but no deletion is counted as waiting", f.Mode, deletion.Topic, deletion.BlockedBy)
+	}
 	c.checkFixesWarnOfLoss(f, deletion)
+	c.checkWhyNamesSameBlockers(f, deletion)
+}
+
+func isDeletionBlockedOnHome(f *model.Frame, topic string) bool {
+	for concern := range f.Attention.All {
+		if concern.Kind == "deletion-blocked" && slices.Contains(concern.Topics, topic) {
+			return true
+		}
+	}
+	return false
+}
+
+func (c *deletionChecker) checkWhyNamesSameBlockers(f *model.Frame, deletion *story.Deletion) {
+	why := f.Explanation
 
 	// Why lists its blockers as codes, such as "broker:3" and "reassignment:orders-0".
 	var brokersInWhy []int32
@@ -213,7 +204,7 @@ func (c *deletionChecker) checkBlockers(f *model.Frame, deletion *story.Deletion
 // checkFixesWarnOfLoss checks the fixes for a blocked deletion whose request has been removed. Starting
 // a broker that blocks it would still finish it, so that fix must not be offered as harmless.
 func (c *deletionChecker) checkFixesWarnOfLoss(f *model.Frame, deletion *story.Deletion) {
-	if c.exists(model.DeleteTopicPath(deletion.Topic)) {
+	if c.isMarkedForDeletion(deletion.Topic) {
 		return
 	}
 	for concern := range f.Attention.All {
@@ -224,88 +215,6 @@ func (c *deletionChecker) checkFixesWarnOfLoss(f *model.Frame, deletion *story.D
 					c.violationf("%s: starting broker %d deletes %s without a warning", f.Mode, id, deletion.Topic)
 				}
 			}
-		}
-	}
-}
-
-// compareDashboards checks that the observer shows the same as the lab, except where it has missed something.
-func (c *deletionChecker) compareDashboards(topic string, inLab, observed shownDeletion) {
-	if inLab.isQueued && observed.isKnown { // otherwise the observer has only the znodes to go by
-		c.compareBlockers(topic, inLab.blockers, observed.blockers)
-	}
-	inLab.blockers = nil
-	observed.blockers = nil
-
-	hasMissedSomething := c.missedWrite || c.missedResponse
-	queuesMatch := observed.isQueued == inLab.isQueued || !c.exists(model.DeleteTopicPath(topic))
-	hasUnanswered := slices.ContainsFunc(assignedReplicas(c.lab.frame.View, topic), func(r model.Replica) bool {
-		return c.unanswered[r]
-	})
-	switch {
-	case hasMissedSomething && !observed.isKnown && queuesMatch:
-		return // the observer admits that it doesn't know
-	case hasMissedSomething && observed.isDoubted:
-		// To an observer, a last write that fails looks like a missing response.
-		inLab.isDoubted = true
-		inLab.isIneligible = false
-	case inLab.isQueued && observed.isKnown:
-		c.compareReplicas(topic, hasUnanswered)
-	}
-	if hasUnanswered {
-		// An observer can't name the silent broker, and assumes a retry that waits for its response.
-		inLab.isIneligible = observed.isIneligible
-	}
-
-	if inLab != observed {
-		c.violationf("the lab and the observer differ on %s:\n  lab      %+v\n  observer %+v", topic, inLab, observed)
-	}
-}
-
-// compareBlockers checks that the observer names the controller's blockers. If it has missed something,
-// it may name fewer, or mark others as a guess.
-func (c *deletionChecker) compareBlockers(topic string, inLab, observed *model.Blockers) {
-	inLab = cmp.Or(inLab, &model.Blockers{})
-	observed = cmp.Or(observed, &model.Blockers{})
-
-	c.blockersCompared++
-	if slices.Equal(observed.Brokers, inLab.Brokers) && observed.Other == inLab.Other {
-		c.blockersEqual++
-		return
-	}
-
-	wrongBrokers := model.Without(observed.Brokers, inLab.Brokers)
-	isSubset := len(wrongBrokers) == 0 && (observed.Other == "" || observed.Other == inLab.Other)
-	isGuess := observed.Doubted || strings.Contains(observed.Other, "probably")
-	isExcused := (c.missedResponse || c.missedWrite) && (isSubset || isGuess)
-	if !isExcused {
-		c.violationf("%s is waiting for %+v, but the observer names %+v", topic, *inLab, *observed)
-	}
-}
-
-// compareReplicas checks the state that the observer has inferred for each replica of topic.
-func (c *deletionChecker) compareReplicas(topic string, hasUnanswered bool) {
-	view := c.lab.frame.View
-	awaitsRetry := func(s model.ReplicaState) bool {
-		return s == model.OfflineReplica || s == model.ReplicaDeletionIneligible
-	}
-
-	for _, replica := range assignedReplicas(view, topic) {
-		actual := view.ReplicaState(replica)
-		observed := c.observer.frame.View.ReplicaState(replica)
-		if observed == actual {
-			continue
-		}
-		switch {
-		case c.unanswered[replica] && observed == model.ReplicaDeletionSuccessful:
-			// The observer assumes that the broker has responded.
-		case c.missedResponse && awaitsRetry(actual) && awaitsRetry(observed):
-			// It also assumes the retry that this response would cause.
-		case hasUnanswered && actual == model.OnlineReplica && observed == model.ReplicaDeletionSuccessful:
-			// That retry would have deleted the replica of a broker that has come back.
-		case (actual == model.OnlineReplica || actual == model.NewReplica) && !view.IsLive(replica.Broker):
-			// The replica was assigned to a broker that was already down.
-		default:
-			c.violationf("%v is %v, but the observer shows %v", replica, actual, observed)
 		}
 	}
 }
