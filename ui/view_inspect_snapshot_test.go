@@ -11,15 +11,22 @@ import (
 )
 
 // An inspectSnapshot lists the rows that the Inspect view's tree should have, as a reference for
-// TestInspectMarksWhatEachStepChanged. A key is a row's path:
+// TestInspectMarksWhatEachStepChanged. A row's ID is its path:
 //
 //	Controller/allTopics/orders/0               a partition in the controller's memory
 //	Controller/partitionStates/OnlinePartition  a group of partitions
 //	/brokers/ids/1                              a znode
 //
-// A value is not the row's text on the screen, but any text that changes exactly when the row does. The
-// value of a group, and of the field above it, has a line "MEMBER GROUP DETAILS" for each member.
-type inspectSnapshot map[statetree.ID]string
+// Each row has a description. It is not the text on the screen, but changes exactly when the row does.
+type inspectSnapshot struct {
+	rows map[statetree.ID]string
+
+	// members has the partitions or replicas in each group, and in the field above it, with their groups' names.
+	members map[statetree.ID]map[string]string
+}
+
+// controllerRow returns the ID of the row at a path below Controller.
+func controllerRow(path string) statetree.ID { return statetree.ID("Controller/" + path) }
 
 // inspectGroupedFields are the controller's fields that the tree shows in groups, by state or by leader.
 var inspectGroupedFields = []string{"partitionStates", "replicaStates", "partitionLeadershipInfo"}
@@ -30,11 +37,10 @@ var inspectOmittedFields = []string{"request queues", "request batch", "config",
 
 func newInspectSnapshot(moment *model.Moment, tree *znodes.Tree) inspectSnapshot {
 	view := moment.View
-	s := inspectSnapshot{
-		"Controller":                       fmt.Sprint(view.Epoch, view.EpochZkVersion),
-		"Controller/replicasOnOfflineDirs": "", // the test fails no log directories
-	}
-	s.put("event queue", moment.QueueLen)
+	s := inspectSnapshot{rows: map[statetree.ID]string{}, members: map[statetree.ID]map[string]string{}}
+	s.rows[statetree.Controller] = fmt.Sprintf("epoch %d, zkVersion %d", view.Epoch, view.EpochZkVersion)
+	s.putName("replicasOnOfflineDirs") // the test fails no log directories
+	s.putf("event queue", "%d events", moment.QueueLen)
 	s.putBrokers(view)
 	s.putDeletions(view)
 	s.putReassignments(view)
@@ -43,23 +49,26 @@ func newInspectSnapshot(moment *model.Moment, tree *znodes.Tree) inspectSnapshot
 	return s
 }
 
-// put sets the row at a path below Controller.
-func (s inspectSnapshot) put(path string, values ...any) {
-	s[statetree.ID("Controller/"+path)] = fmt.Sprintln(values...)
+// putf adds the row at a path below Controller, with a formatted description.
+func (s inspectSnapshot) putf(path, format string, args ...any) {
+	s.rows[controllerRow(path)] = fmt.Sprintf(format, args...)
 }
 
+// putName adds a row that has nothing but its name.
+func (s inspectSnapshot) putName(path string) { s.rows[controllerRow(path)] = "" }
+
 func (s inspectSnapshot) putBrokers(view *model.View) {
-	s.put("liveBrokers", view.LiveOrShuttingDown())
+	s.putf("liveBrokers", "brokers %v", view.LiveOrShuttingDown())
 	for _, id := range view.LiveOrShuttingDown() {
-		s.put("liveBrokers/" + itoa(id))
+		s.putName("liveBrokers/" + itoa(id))
 	}
 	for _, broker := range view.Brokers() {
-		s.put("liveBrokers/"+itoa(broker.ID), broker)
+		s.putf("liveBrokers/"+itoa(broker.ID), "registration %v", broker)
 	}
 
-	s.put("shuttingDownBrokerIds", view.ShuttingDown())
+	s.putf("shuttingDownBrokerIds", "brokers %v", view.ShuttingDown())
 	for _, id := range view.ShuttingDown() {
-		s.put("shuttingDownBrokerIds/" + itoa(id))
+		s.putName("shuttingDownBrokerIds/" + itoa(id))
 	}
 }
 
@@ -70,39 +79,39 @@ func (s inspectSnapshot) putDeletions(view *model.View) {
 		"topicsIneligibleForDeletion": &view.TopicsIneligibleForDeletion,
 	}
 	for name, set := range sets {
-		s.put(name, set.Slice())
+		s.putf(name, "topics %v", set.Slice())
 		for topic := range set.All() {
-			s.put(name + "/" + topic)
+			s.putName(name + "/" + topic)
 		}
 	}
 
 	// The row of an ineligible topic also changes with the reason.
 	for topic := range view.TopicsIneligibleForDeletion.All() {
-		s.put("topicsIneligibleForDeletion/"+topic, view.IneligibleReason(topic))
+		s.putf("topicsIneligibleForDeletion/"+topic, "reason %v", view.IneligibleReason(topic))
 	}
 }
 
 func (s inspectSnapshot) putReassignments(view *model.View) {
-	s.put("partitionsBeingReassigned", view.ReassigningCount())
+	s.putf("partitionsBeingReassigned", "%d partitions", view.ReassigningCount())
 
 	// Unlike Topics and Partitions, Entries includes a deleted topic's partitions, which can stay in this set.
 	for topic := range view.Entries() {
 		for n, partition := range topic.Entries() {
 			if partition.Reassigning {
-				s.put("partitionsBeingReassigned/" + topic.Name + "-" + itoa(n))
+				s.putName("partitionsBeingReassigned/" + topic.Name + "-" + itoa(n))
 			}
 		}
 	}
 }
 
 func (s inspectSnapshot) putTopics(view *model.View) {
-	s.put("allTopics", view.TopicCount)
+	s.putf("allTopics", "%d topics", view.TopicCount)
 	for _, name := range inspectGroupedFields {
-		s.put(name) // the field has a row even without groups
+		s.putName(name) // the field has a row even without groups
 	}
 
 	for topic := range view.Topics() {
-		s.put("allTopics/"+topic.Name, topic.ID, topic.PartitionCount())
+		s.putf("allTopics/"+topic.Name, "id %v, %d partitions", topic.ID, topic.PartitionCount())
 		for n, partition := range topic.Partitions() {
 			s.putPartition(model.TP(topic.Name, n), partition)
 		}
@@ -118,50 +127,46 @@ func (s inspectSnapshot) putPartition(tp model.TopicPartition, p *model.Partitio
 	path := "allTopics/" + tp.Topic + "/" + itoa(tp.Partition)
 	name := tp.String()
 
-	s.put(path, p.State, p.Reassigning, p.Assignment.Replicas, p.Assignment.Adding, p.Assignment.Removing, leaderAndISR)
+	s.putf(path, "state %v, reassigning %t, replicas %v, adding %v, removing %v, %s",
+		p.State, p.Reassigning, p.Assignment.Replicas, p.Assignment.Adding, p.Assignment.Removing, leaderAndISR)
 	s.addToGroup("partitionStates", words.OrNone(p.State.String()), name, "")
 	s.addToGroup("partitionLeadershipInfo", model.LeaderName(p.Leader()), name, leaderAndISR)
 
 	for _, replica := range p.Replicas {
-		s.put(path+"/"+itoa(replica.Broker), replica)
+		s.putf(path+"/"+itoa(replica.Broker), "replica %+v", replica)
 		s.addToGroup("replicaStates", words.OrNone(replica.State.String()), name+"@"+itoa(replica.Broker), "")
 	}
 }
 
+// addToGroup adds a member to a group and to the field above it. Both rows change when its details do.
 func (s inspectSnapshot) addToGroup(fieldName, group, member, details string) {
-	line := fmt.Sprintln(member, group, details)
-	s[statetree.ID("Controller/"+fieldName)] += line
-	s[statetree.ID("Controller/"+fieldName+"/"+group)] += line
+	for _, id := range []statetree.ID{controllerRow(fieldName), controllerRow(fieldName + "/" + group)} {
+		s.rows[id] += fmt.Sprintf("%s in %s %s\n", member, group, details)
+		if s.members[id] == nil {
+			s.members[id] = map[string]string{}
+		}
+		s.members[id][member] = group
+	}
 }
 
 // putZnodes adds each znode that the tree shows. It hides delegation tokens.
 func (s inspectSnapshot) putZnodes(tree *znodes.Tree) {
 	tree.Walk("/", func(path string, node *znodes.Node) bool {
 		if !strings.HasPrefix(path, model.DelegationTokenPath+"/") {
-			s[statetree.ID(path)] = fmt.Sprint(node.Mzxid)
+			s.rows[statetree.ID(path)] = fmt.Sprint("mzxid ", node.Mzxid)
 		}
 		return true
 	})
 }
 
-// groupByMember returns the members of a group or of a grouped field, each with the name of its group.
-func (s inspectSnapshot) groupByMember(id statetree.ID) map[string]string {
-	groups := map[string]string{}
-	for line := range strings.Lines(strings.TrimSpace(s[id])) {
-		columns := strings.Fields(line)
-		groups[columns[0]] = columns[1]
-	}
-	return groups
-}
-
 // changesSince returns the change of each row that is in either snapshot.
 func (s inspectSnapshot) changesSince(before inspectSnapshot) map[statetree.ID]statetree.Change {
 	changes := map[statetree.ID]statetree.Change{}
-	for id := range before {
+	for id := range before.rows {
 		changes[id] = statetree.Removed // unless the next loop finds it
 	}
-	for id, value := range s {
-		oldValue, existed := before[id]
+	for id, value := range s.rows {
+		oldValue, existed := before.rows[id]
 		switch {
 		case !existed:
 			changes[id] = statetree.Added
