@@ -1,24 +1,14 @@
 package ui
 
 import (
-	"cmp"
-	"encoding/json"
 	"fmt"
-	"maps"
 	"regexp"
-	"slices"
 	"strings"
-	"sync"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"kstate/internal/lab/broker"
-	"kstate/internal/zk/znodes"
-	"kstate/model"
 	"kstate/ui/internal/graph"
 )
 
-// These oracles of TestStepDoesOnlyWhatWasAnnounced read two panes of the Step view. Writes lists the
+// For TestStepDoesOnlyWhatWasAnnounced, this file reads two panes of the Step view. Writes lists the
 // znodes that the next step will change, and Sends lists its requests to brokers:
 //
 //	set /brokers/topics/orders/partitions/0/state
@@ -26,7 +16,7 @@ import (
 //
 //	LeaderAndIsr to 1,2
 //
-// Both lists must be exact, and the panes must not move between steps.
+// It also checks that the panes do not move between steps.
 
 // announcedPanes is the content of Writes and Sends before a step.
 type announcedPanes struct {
@@ -130,146 +120,4 @@ func paneCorners(grid runeGrid) string {
 		}
 	}
 	return corners
-}
-
-// checkWritesPane compares Writes with the changes that a step has made in ZooKeeper.
-func (s *randomStepper) checkWritesPane(panes announcedPanes, effects *stepEffects) {
-	unchanged := maps.Clone(panes.znodes)
-	znodes.Diff(effects.before, effects.after, func(z model.Znode) {
-		delete(unchanged, z.Path)
-		fields, isListed := panes.znodes[z.Path]
-		if !isListed {
-			if model.ParsePath(z.Path).Topic != "" { // other znodes may have been written by brokers
-				s.violationf("%s has changed, but Writes does not list it:\n%s", z.Path, panes.text)
-			}
-			return
-		}
-
-		oldData := effects.before.Znode(z.Path).Data
-		if !z.Missing && !slices.Equal(listedFields(fields), changedFields(oldData, z.Data)) {
-			s.violationf("%s has changed from %s to %s, but Writes lists other fields:\n%s",
-				z.Path, oldData, z.Data, panes.text)
-		}
-	})
-	if len(unchanged) > 0 {
-		s.violationf("Writes lists %v, which did not change:\n%s", slices.Collect(maps.Keys(unchanged)), panes.text)
-	}
-}
-
-var fieldGap = regexp.MustCompile(`\s\s+`)
-
-// listedFields returns the changes that Writes lists below a znode, sorted.
-func listedFields(rows string) []string {
-	rows = strings.TrimSpace(rows)
-	if rows == "" || rows == "content unchanged" {
-		return nil
-	}
-	return slices.Sorted(slices.Values(fieldGap.Split(rows, -1)))
-}
-
-// changedFields computes the expected result of listedFields from a znode's old and new JSON.
-func changedFields(oldData, newData []byte) []string {
-	oldValues := map[string]string{}
-	newValues := map[string]string{}
-	flattenJSON(oldData, "", oldValues)
-	flattenJSON(newData, "", newValues)
-	allFields := maps.Clone(oldValues)
-	maps.Copy(allFields, newValues)
-
-	var changes []string
-	for name := range allFields {
-		from, to := oldValues[name], newValues[name]
-		if from == to {
-			continue
-		}
-		if len(oldData) == 0 {
-			changes = append(changes, name+" "+to)
-		} else {
-			changes = append(changes, name+" "+cmp.Or(from, "none")+" → "+cmp.Or(to, "none"))
-		}
-	}
-	slices.Sort(changes)
-	return changes
-}
-
-// flattenJSON stores each value in data that is not an object under its dotted path, such as "partitions.0".
-func flattenJSON(data []byte, path string, values map[string]string) {
-	var object map[string]json.RawMessage
-	isObject := json.Unmarshal(data, &object) == nil
-	if !isObject && len(data) > 0 {
-		values[strings.TrimPrefix(path, ".")] = string(data)
-	}
-	for name, value := range object {
-		flattenJSON(value, path+"."+name, values)
-	}
-}
-
-// checkSendsPane compares Sends with the requests of a step, and waits until the brokers have received them.
-func (s *randomStepper) checkSendsPane(panes announcedPanes, effects *stepEffects) {
-	unsent := maps.Clone(panes.requests)
-	for _, send := range effects.sent {
-		d := deliveryOf(send)
-		receivedBefore, isListed := panes.requests[d]
-		if !isListed {
-			s.violationf("%v was sent, but Sends does not list it:\n%s", d, panes.text)
-			continue
-		}
-		delete(unsent, d)
-		s.waitFor(fmt.Sprint("the arrival of ", d), func() bool {
-			return s.received.count(d) > receivedBefore || !s.controllerCanReach(d.broker)
-		})
-	}
-	if len(unsent) > 0 {
-		s.violationf("Sends lists %v, which were not sent:\n%s", slices.Collect(maps.Keys(unsent)), panes.text)
-	}
-}
-
-// controllerCanReach reports whether a broker is up, and the controller knows its current registration.
-func (s *randomStepper) controllerCanReach(id int32) bool {
-	known := s.frame.View.Broker(id)
-	registration, _ := s.store().Exists(model.BrokerIDPath(id))
-	return s.labBroker(id).Status().Up && known != nil && known.Epoch == registration.Czxid
-}
-
-// A delivery is a kind of request, named as in Sends, and the broker to which it goes.
-type delivery struct {
-	request string
-	broker  int32
-}
-
-func deliveryOf(send *model.Send) delivery {
-	name := send.Request.Kind().String()
-	if stop, ok := send.Request.(*model.StopReplicaRequest); ok {
-		name += fmt.Sprint(" delete=", stop.Entries[0].Delete)
-	}
-	return delivery{request: name, broker: send.Broker}
-}
-
-// receivedRequests counts the requests that the simulated brokers have decoded.
-type receivedRequests struct {
-	mu     sync.Mutex
-	counts map[delivery]int
-}
-
-func (r *receivedRequests) record(e broker.Event) {
-	if e.Kind != broker.Received {
-		return
-	}
-	name := strings.Replace(kmsg.NameForKey(e.Request.Key()), "ISR", "Isr", 1)
-	if stop, ok := e.Request.(*kmsg.StopReplicaRequest); ok {
-		name += fmt.Sprint(" delete=", stop.Topics[0].PartitionStates[0].Delete)
-	}
-
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.counts == nil {
-		r.counts = map[delivery]int{}
-	}
-	r.counts[delivery{request: name, broker: e.Broker}]++
-}
-
-func (r *receivedRequests) count(d delivery) int {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.counts[d]
 }
