@@ -20,7 +20,7 @@ var stepViewSizes = []terminalSize{{80, 24}, {120, 36}}
 // A graphCapture is what the graphs show at one terminal size.
 type graphCapture struct {
 	text       string               // the whole screen
-	boxCorners string               // the coordinates of each box's upper left corner
+	boxCorners []graph.Point        // each box's upper left corner
 	edges      map[graph.Edge]style // the style of each edge that is drawn
 }
 
@@ -40,28 +40,37 @@ func (s *screen) captureGraphs() graphCapture {
 	capture := graphCapture{text: s.text(), edges: map[graph.Edge]style{}}
 	cells := cellsOf(&s.canvas)
 
-	// The graphs' coordinates start at the heading of the partition graph, near the left edge.
-	origin := -1
 	for i, cell := range cells {
-		x, y := i%s.w, i/s.w
 		if cell.Text == "┌" {
-			capture.boxCorners += fmt.Sprintf("%d,%d ", x, y)
-		}
-		if origin < 0 && x <= 1 && cell == (canvas.Cell{Text: "P", Style: heading}) {
-			origin = i
+			capture.boxCorners = append(capture.boxCorners, graph.Point{X: i % s.w, Y: i / s.w})
 		}
 	}
 
 	// Take each edge's style from its arrowhead.
+	origin := s.graphsOrigin()
 	readEdges := func(picture *graph.Picture, offset graph.Point) {
 		for edge, path := range picture.Edges {
 			head := path[len(path)-1]
-			capture.edges[edge] = cells[origin+(offset.Y+head.Y)*s.w+offset.X+head.X].Style
+			x := origin.X + offset.X + head.X
+			y := origin.Y + offset.Y + head.Y
+			capture.edges[edge] = cells[y*s.w+x].Style
 		}
 	}
 	readEdges(s.graphs.pair.Partitions, graph.Point{})
 	readEdges(s.graphs.pair.Replicas, s.graphs.pair.ReplicasAt)
 	return capture
+}
+
+// graphsOrigin returns where the graphs' coordinates start: at the partition graph's heading, near the left edge.
+func (s *screen) graphsOrigin() graph.Point {
+	const lastColumn = 1
+	for i, cell := range cellsOf(&s.canvas) {
+		at := graph.Point{X: i % s.w, Y: i / s.w}
+		if at.X <= lastColumn && cell == (canvas.Cell{Text: "P", Style: heading}) {
+			return at
+		}
+	}
+	panic("the screen has no partition graph:\n" + s.text())
 }
 
 // checkLitEdges compares the edges that were lit before and after a step with the step's records.
@@ -162,7 +171,7 @@ func (s *randomStepper) checkBoxPositions(captures []graphCapture) {
 	}
 
 	for i, first := range s.firstGraphs[subject] {
-		if captures[i].boxCorners != first.boxCorners {
+		if !slices.Equal(captures[i].boxCorners, first.boxCorners) {
 			s.violationf("the boxes have moved from:\n%s\nto:\n%s", first.text, captures[i].text)
 		}
 	}

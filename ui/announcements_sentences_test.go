@@ -2,6 +2,7 @@ package ui
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -56,8 +57,8 @@ func (s *randomStepper) checkSentences(step takenStep) {
 
 	changed := step.changedPartitions()
 	mismatch := cmp.Or(step.writeMismatch(), step.leaderMismatch(changed), step.requestMismatch())
-	if mismatch != "" {
-		s.violationf("%s:\n%s", mismatch, screen)
+	if mismatch != nil {
+		s.violationf("%v:\n%s", mismatch, screen)
 	}
 }
 
@@ -72,9 +73,9 @@ func (e *stepEffects) changedPartitions() []model.TopicPartition {
 	return partitions
 }
 
-// writeMismatch describes a change in ZooKeeper that was not announced, or returns "".
-func (e *stepEffects) writeMismatch() string {
-	mismatch := ""
+// writeMismatch returns an error if a change in ZooKeeper was not announced.
+func (e *stepEffects) writeMismatch() error {
+	var mismatch error
 	znodes.Diff(e.before, e.after, func(z model.Znode) {
 		ref := model.ParsePath(z.Path)
 		if ref.Topic == "" && ref.Kind != model.ReassignPartitionsZnode {
@@ -83,18 +84,18 @@ func (e *stepEffects) writeMismatch() string {
 
 		removesTopic := z.Missing && ref.Kind == model.TopicZnode
 		if !announcesWrite.MatchString(e.announcement) {
-			mismatch = z.Path + " has changed, but no write was announced"
+			mismatch = fmt.Errorf("%s has changed, but no write was announced", z.Path)
 		} else if removesTopic && !strings.HasPrefix(e.announcement, "Remove znodes for "+ref.Topic) {
-			mismatch = z.Path + " is gone, but its removal was not announced"
+			mismatch = fmt.Errorf("%s is gone, but its removal was not announced", z.Path)
 		}
 	})
 	return mismatch
 }
 
-// leaderMismatch describes how the leaders of the changed partitions differ from the announcement, or returns "".
-func (e *stepEffects) leaderMismatch(changed []model.TopicPartition) string {
-	announcedElection := strings.HasPrefix(e.announcement, "Elect ")
-	announcedLoss := strings.Contains(e.announcement, "NO WAY BACK")
+// leaderMismatch returns an error if the leaders of the changed partitions differ from the announcement.
+func (e *stepEffects) leaderMismatch(changed []model.TopicPartition) error {
+	promisesElection := strings.HasPrefix(e.announcement, "Elect ")
+	warnsOfLoss := strings.Contains(e.announcement, "NO WAY BACK")
 
 	wasUnclean := false
 	for _, tp := range changed {
@@ -102,57 +103,71 @@ func (e *stepEffects) leaderMismatch(changed []model.TopicPartition) string {
 		after, _ := partitionStateIn(e.after, tp)
 		hasLeader := after.Leader != model.NoLeader
 		leaderChanged := after.Leader != before.Leader
+		hasNewLeader := hasLeader && (leaderChanged || !existed)
 
-		if hasLeader && (leaderChanged || !existed) && !announcedElection {
-			return tp.String() + " has a new leader, but no election was announced"
+		if hasNewLeader && !promisesElection {
+			return fmt.Errorf("%s has a new leader, but no election was announced", tp)
 		}
 		if leaderChanged && announcesISRChange.MatchString(e.announcement) {
-			return tp.String() + " has lost its leader, but only an ISR change was announced"
+			return fmt.Errorf("%s has lost its leader, but only an ISR change was announced", tp)
 		}
 		if existed && hasLeader && !slices.Contains(before.ISR, after.Leader) {
 			wasUnclean = true
 		}
 	}
-	if wasUnclean && !announcedLoss {
-		return "an election was unclean, but there was no warning"
+	if wasUnclean && !warnsOfLoss {
+		return errors.New("an election was unclean, but there was no warning")
 	}
 
 	if e.writeDisturbed {
-		return "" // the step may have done less than was announced
+		return nil // the step may have done less than was announced
 	}
-	if announcedElection && announcedLoss && !wasUnclean {
-		return "there was a warning, but no election was unclean"
+	if promisesElection && warnsOfLoss && !wasUnclean {
+		return errors.New("there was a warning, but no election was unclean")
 	}
 	return e.electionMismatch(changed)
 }
 
-// electionMismatch describes how the numbers in an announced election differ from ZooKeeper, or returns "".
-func (e *stepEffects) electionMismatch(changed []model.TopicPartition) string {
-	if match := announcesElections.FindStringSubmatch(e.announcement); match != nil && match[1] != itoa(len(changed)) {
-		return fmt.Sprintf("the election changed the states of %v, want %s partitions", changed, match[1])
+// electionMismatch returns an error if the numbers in an announced election differ from ZooKeeper.
+func (e *stepEffects) electionMismatch(changed []model.TopicPartition) error {
+	if match := announcesElections.FindStringSubmatch(e.announcement); match != nil {
+		if wantCount := match[1]; itoa(len(changed)) != wantCount {
+			return fmt.Errorf("the election changed the states of %v, want %s partitions", changed, wantCount)
+		}
 	}
 
 	match := announcesOneElection.FindStringSubmatch(e.announcement)
 	if match == nil {
-		return ""
+		return nil
 	}
-	tp, _ := model.ParseTopicPartition(match[2])
+	want := announcedElection{leader: match[1], partition: match[2], oldEpoch: match[3], newEpoch: match[4], isr: match[5]}
+
+	tp, _ := model.ParseTopicPartition(want.partition)
 	before, _ := partitionStateIn(e.before, tp)
 	after, _ := partitionStateIn(e.after, tp)
-	got := []string{
-		itoa(after.Leader), tp.String(),
-		itoa(before.LeaderEpoch), itoa(after.LeaderEpoch),
-		model.JoinIDs(after.ISR),
+	got := announcedElection{
+		leader:    itoa(after.Leader),
+		partition: tp.String(),
+		oldEpoch:  itoa(before.LeaderEpoch),
+		newEpoch:  itoa(after.LeaderEpoch),
+		isr:       model.JoinIDs(after.ISR),
 	}
-	want := match[1:]
-	if !slices.Equal(got, want) || len(changed) != 1 {
-		return fmt.Sprintf("the election wrote %v and changed %v, want %v and only that partition", got, changed, want)
+	if got != want {
+		return fmt.Errorf("the election wrote %+v, want %+v", got, want)
 	}
-	return ""
+	if len(changed) != 1 {
+		return fmt.Errorf("the election changed %v, want only %s", changed, tp)
+	}
+	return nil
 }
 
-// requestMismatch describes how the step's requests to brokers differ from the announcement, or returns "".
-func (e *stepEffects) requestMismatch() string {
+// An announcedElection has the details of one partition's election, as the screen words them.
+type announcedElection struct {
+	leader, partition, oldEpoch, newEpoch, isr string
+}
+
+// requestMismatch returns an error if the step's requests to brokers differ from the announcement.
+func (e *stepEffects) requestMismatch() error {
 	var recipients []int32
 	for _, send := range e.sent {
 		isAnnounced := announcesRequests.MatchString(e.announcement)
@@ -160,7 +175,7 @@ func (e *stepEffects) requestMismatch() string {
 			isAnnounced = strings.HasPrefix(e.announcement, "Ask ")
 		}
 		if !isAnnounced {
-			return "a request was not announced: " + send.String()
+			return fmt.Errorf("a request was not announced: %s", send)
 		}
 		recipients = append(recipients, send.Broker)
 	}
@@ -169,7 +184,7 @@ func (e *stepEffects) requestMismatch() string {
 
 	match := announcesRecipients.FindStringSubmatch(e.announcement)
 	if match == nil || e.writeDisturbed {
-		return ""
+		return nil
 	}
 	var want []int32
 	for _, digits := range digitsRegexp.FindAllString(match[1], -1) {
@@ -177,7 +192,7 @@ func (e *stepEffects) requestMismatch() string {
 		want = append(want, int32(id))
 	}
 	if !slices.Equal(recipients, want) {
-		return fmt.Sprintf("requests went to brokers %v, want %v", recipients, want)
+		return fmt.Errorf("requests went to brokers %v, want %v", recipients, want)
 	}
-	return ""
+	return nil
 }

@@ -35,30 +35,17 @@ func (s *randomStepper) stepAndCheckAtSize(size model.Grain) {
 	s.takeStep()
 	effects.after = new(s.store().Znodes())
 	effects.records = s.foreseeableRecords(frameBefore)
+	effects.sent = requestsIn(effects.records)
 
 	// Brokers start and stop in the background. No screen can announce one that does so just as the key is pressed.
 	if slices.ContainsFunc(effects.records, listsBrokers) && s.brokersChangedSince(frameBefore.Forecast) {
 		return
 	}
 
-	sent := map[delivery]bool{}
-	for _, r := range effects.records {
-		if send, ok := r.Step.(*model.Send); ok {
-			effects.sent = append(effects.sent, send)
-			sent[deliveryOf(send)] = true
-		}
-	}
-
 	s.checkWarnings(warnings, &effects)
-	mustNameElection := s.stepSize != model.EventGrain && writesElection(effects.records)
-	if mustNameElection && !nextNamesElection.MatchString(warnings.screen) {
-		s.violationf("Next does not name the election:\n%s", warnings.screen)
-	}
+	s.checkNextNamesElection(warnings.screen, effects.records)
 	s.checkEffectRow(warnings.screen, panes)
-	ignoreValues := func(bool, int) bool { return true }
-	if !maps.EqualFunc(sent, panes.requests, ignoreValues) {
-		s.violationf("the step sent %v, but Sends lists %v:\n%s", sent, panes.requests, warnings.screen)
-	}
+	s.checkListedRequests(warnings.screen, panes, effects.sent)
 	taken := edgesTaken(effects.records, topic)
 	for _, capture := range graphs {
 		s.checkNextEdges(capture, taken)
@@ -66,6 +53,31 @@ func (s *randomStepper) stepAndCheckAtSize(size model.Grain) {
 }
 
 var nextNamesElection = regexp.MustCompile(`Next ═  (Elect |.*then elect leaders)`)
+
+// checkNextNamesElection checks that a step smaller than an event does not write an election unannounced.
+func (s *randomStepper) checkNextNamesElection(screen string, records []*model.Record) {
+	if s.stepSize == model.EventGrain {
+		return
+	}
+	if writesElection(records) && !nextNamesElection.MatchString(screen) {
+		s.violationf("Next does not name the election:\n%s", screen)
+	}
+}
+
+// checkListedRequests checks that the pane Sends lists exactly the requests that were sent.
+func (s *randomStepper) checkListedRequests(screen string, panes announcedPanes, sends []*model.Send) {
+	sent := map[delivery]bool{}
+	for _, send := range sends {
+		sent[deliveryOf(send)] = true
+	}
+	listed := map[delivery]bool{}
+	for d := range panes.requests {
+		listed[d] = true
+	}
+	if !maps.Equal(sent, listed) {
+		s.violationf("the step sent %v, but Sends lists %v:\n%s", sent, listed, screen)
+	}
+}
 
 // foreseeableRecords returns the records of the step that was taken from frameBefore. It leaves out
 // events that its forecast did not include, and ISR changes by leaders.

@@ -16,10 +16,12 @@ import (
 // other announcements_*_test.go files:
 //
 //	sentences   the rows Next and Effect mention each change in ZooKeeper and each request
-//	panes       the panes Writes and Sends list exactly those changes and requests
+//	writes      the pane Writes lists exactly those changes
+//	sends       the pane Sends lists exactly those requests
 //	graphs      the state graphs light the edges that the step takes
 //	warnings    a step that loses records is marked NO WAY BACK
-//	failures    after a rejected write, the screen claims no success
+//	failures    after a rejected write, the graphs count the failure
+//	elections   the screen claims no leader that ZooKeeper lacks
 //	sizes       steps that are larger or smaller than the default are announced correctly too
 func TestStepDoesOnlyWhatWasAnnounced(t *testing.T) {
 	t.Parallel()
@@ -35,20 +37,26 @@ func TestStepDoesOnlyWhatWasAnnounced(t *testing.T) {
 				s.finishWithRandomSizes()
 			}
 
-			for round := range 7 {
-				s.resetBoxPositions()
-				s.startRandomOperation(round)
-				if random.IntN(4) == 0 {
-					s.finishWithRandomSizes()
-					continue
-				}
-				for s.waitForNextStep() {
-					s.stepAndCheck()
-				}
-				s.checkBoxPositionsInHistory()
+			const randomOperations = 7
+			for round := range randomOperations {
+				s.checkRandomOperation(round)
 			}
 		})
 	}
+}
+
+// checkRandomOperation starts an operation and checks each of its steps, which usually have the default size.
+func (s *randomStepper) checkRandomOperation(round int) {
+	s.resetBoxPositions()
+	s.startRandomOperation(round)
+	if onceIn(s.random, 4) {
+		s.finishWithRandomSizes()
+		return
+	}
+	for s.waitForNextStep() {
+		s.stepAndCheck()
+	}
+	s.checkBoxPositionsInHistory()
 }
 
 // A takenStep has what the screen showed around one step, and what the step did.
@@ -104,11 +112,7 @@ func (s *randomStepper) stepAndCheck() {
 	step.firstRecord = s.frame.History.End()
 	s.takeStep()
 	step.after = new(s.znodesAfterStep(step.firstRecord))
-	for _, r := range recordsFrom(s.frame.History, step.firstRecord) {
-		if send, ok := r.Step.(*model.Send); ok && !r.Passed {
-			step.sent = append(step.sent, send)
-		}
-	}
+	step.sent = requestsIn(recordsFrom(s.frame.History, step.firstRecord))
 	step.elections = s.readElections(rejectedPath)
 	step.graphsAfter = s.captureGraphsAtEachSize()
 
@@ -131,6 +135,17 @@ func (s *randomStepper) checkStep(step takenStep) {
 	}
 	s.checkFailures(step.graphsAfter)
 	s.checkLitEdges(step)
+}
+
+// requestsIn returns the requests to brokers in records, except those that a leader's ISR change has caused.
+func requestsIn(records []*model.Record) []*model.Send {
+	var sends []*model.Send
+	for _, r := range records {
+		if send, ok := r.Step.(*model.Send); ok && !r.Passed {
+			sends = append(sends, send)
+		}
+	}
+	return sends
 }
 
 // znodesAfterStep returns the znodes as the step that began at firstRecord has left them. It leaves out

@@ -1,14 +1,11 @@
 package ui
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
-	"kstate/internal/cluster/state"
-	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
@@ -48,8 +45,8 @@ type lossWarnings struct {
 func (s *randomStepper) readWarnings() lossWarnings {
 	f := s.frame
 	noForecast := *f
-	noForecast.Forecast = nil  // it is late
-	if s.random.IntN(2) == 0 { // or it has failed
+	noForecast.Forecast = nil // it is late
+	if hasFailed := onceIn(s.random, 2); hasFailed {
 		noForecast.Forecast = &model.Forecast{
 			Step:    f.Forecast.Step,
 			Records: f.Forecast.Records[:1],
@@ -98,88 +95,15 @@ func lossNeedsNoForecast(next model.Step, size model.Grain) bool {
 }
 
 func (s *randomStepper) checkWarnings(warnings lossWarnings, effects *stepEffects) {
-	loss := cmp.Or(effects.deletedLog(), effects.uncleanElection())
+	losses := slices.Concat(effects.deletedLogs(), effects.uncleanElections())
+	losesRecords := len(losses) > 0
+	loss := strings.Join(losses, "; ")
 	switch {
-	case loss != "" && !warnings.withForecast:
+	case losesRecords && !warnings.withForecast:
 		s.violationf("without NO WAY BACK, %s:\n%s", loss, warnings.screen)
-	case loss != "" && warnings.needsNoForecast && !warnings.withoutForecast:
+	case losesRecords && warnings.needsNoForecast && !warnings.withoutForecast:
 		s.violationf("only the forecast shows that %s:\n%s", loss, warnings.screen)
 	case warnings.withoutForecast && !warnings.withForecast:
 		s.violationf("the forecast has taken a warning away:\n%s", warnings.screen)
 	}
-}
-
-// deletedLog describes a log that the step has deleted as part of a topic's deletion, or returns "".
-func (e *stepEffects) deletedLog() string {
-	for _, send := range e.sent {
-		stop, ok := send.Request.(*model.StopReplicaRequest)
-		if !ok {
-			continue
-		}
-		for _, entry := range stop.Entries {
-			isMarkedForDeletion := !e.before.Znode(model.DeleteTopicPath(entry.Topic)).Missing
-			if entry.Delete && isMarkedForDeletion && !e.isReassignedAway(entry.TopicPartition, send.Broker) {
-				return "a log of " + entry.Topic + " is deleted"
-			}
-		}
-	}
-	return ""
-}
-
-// isReassignedAway reports whether a reassignment removes a replica. The new replicas have its records by then.
-func (e *stepEffects) isReassignedAway(tp model.TopicPartition, broker int32) bool {
-	assignmentIn := func(tree *znodes.Tree) model.ReplicaAssignment {
-		return state.ClusterOf(state.SnapshotOf(*tree, nil)).View().Assignment(tp)
-	}
-	before := assignmentIn(e.before)
-	after := assignmentIn(e.after)
-
-	// One event can be a whole reassignment.
-	wasRemoved := len(after.Replicas) > 0 && !slices.Contains(after.Replicas, broker)
-	return slices.Contains(before.Removing, broker) || wasRemoved
-}
-
-// uncleanElection describes an unclean election by the step, or returns "".
-func (e *stepEffects) uncleanElection() string {
-	description := ""
-	znodes.Diff(e.before, e.after, func(z model.Znode) {
-		tp := model.ParsePath(z.Path).TopicPartition()
-		states := e.statesOf(tp)
-		for i := 1; i < len(states); i++ {
-			leader := states[i].Leader
-			if leader != model.NoLeader && !slices.Contains(states[i-1].ISR, leader) {
-				description = tp.String() + " gets a leader from outside its ISR"
-			}
-		}
-	})
-	return description
-}
-
-// statesOf lists the states that a partition went through, in order. The first and the last are not
-// enough to recognize an unclean election, because one event can add a replica to the ISR and then elect it.
-func (e *stepEffects) statesOf(tp model.TopicPartition) []model.LeaderAndIsr {
-	var states []model.LeaderAndIsr
-	if first, ok := partitionStateIn(e.before, tp); ok {
-		states = append(states, first)
-	}
-
-	for _, r := range e.records {
-		if !isWrite(r.Step) || r.Result == nil {
-			continue
-		}
-		for i, result := range r.Result.Ops {
-			op := r.Step.(*model.Call).Ops[i]
-			if op.Path != model.TopicPartitionStatePath(tp) || result.Code != model.CodeOK {
-				continue
-			}
-			if written, ok, err := model.DecodePartitionState(op.Path, op.Data); ok && err == nil {
-				states = append(states, written.LeaderAndIsr)
-			}
-		}
-	}
-
-	if last, ok := partitionStateIn(e.after, tp); ok {
-		states = append(states, last)
-	}
-	return states
 }
