@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"math"
 	"math/rand/v2"
 	"regexp"
 	"slices"
@@ -66,15 +65,23 @@ func (c *unhealthyCounts) add(kind string, n int) {
 	}
 }
 
-// severity is 2 if a partition is offline, 1 if one rejects writes with acks=all, and otherwise 0.
-func (c unhealthyCounts) severity() int {
+// A topicSeverity orders the topics in the Topics view.
+type topicSeverity int
+
+const (
+	topicAcceptsWrites topicSeverity = iota
+	topicRejectsAcksAll
+	topicHasOfflinePartition
+)
+
+func (c unhealthyCounts) severity() topicSeverity {
 	switch {
 	case c.offline > 0:
-		return 2
+		return topicHasOfflinePartition
 	case c.underMinISR > 0:
-		return 1
+		return topicRejectsAcksAll
 	default:
-		return 0
+		return topicAcceptsWrites
 	}
 }
 
@@ -131,7 +138,8 @@ func checkHomeCounts(t *testing.T, s *screen, want unhealthyCounts, wantAssumpti
 	}
 	mustAgree(t, s, "the findings on Home", onHome, want)
 
-	healthStrip := strings.Split(s.text(), "\n")[2]
+	const healthStripRow = 2
+	healthStrip := strings.Split(s.text(), "\n")[healthStripRow]
 	mustAgree(t, s, "the health strip", parseUnhealthyCounts(healthStrip), want)
 	mustAgree(t, s, "Home mentions an assumption", strings.Contains(s.text(), "Assuming "), wantAssumption)
 }
@@ -160,14 +168,14 @@ func checkTopicRows(t *testing.T, s *screen, want map[string]unhealthyCounts) {
 	text := s.text()
 	mustAgree(t, s, "the number of topics", len(s.topics.visible), s.frame.View.TopicCount)
 
-	previousSeverity := math.MaxInt
+	previousSeverity := topicHasOfflinePartition
 	for _, name := range s.topics.visible {
 		row := regexp.MustCompile(`(?m)^│ ` + name + ` .*`).FindString(text)
 		mustAgree(t, s, "the row of "+name, parseUnhealthyCounts(row), want[name])
 
 		severity := want[name].severity()
 		isRed := panes.TopicStyle(topicRows.row(s.frame, name)) == bad
-		mustAgree(t, s, name+" is red", isRed, severity > 0)
+		mustAgree(t, s, name+" is red", isRed, severity != topicAcceptsWrites)
 		if severity > previousSeverity {
 			t.Fatalf("%s comes after a healthier topic:\n%s", name, text)
 		}
@@ -222,12 +230,12 @@ func newBrokenCluster(r *rand.Rand) *simCluster {
 	for _, i := range shuffled[:1+r.IntN(brokers-1)] {
 		id := int32(i + 1)
 		cluster.killBroker(id).runUntilIdle()
-		if r.IntN(3) == 0 { // it comes back, but stays out of sync
+		if onceIn(r, 3) { // it comes back, but stays out of sync
 			cluster.startBroker(id).runUntilIdle()
 		}
 	}
 
-	if r.IntN(3) == 0 {
+	if onceIn(r, 3) {
 		cluster.deleteTopic("t.c").runUntilIdle()
 	}
 	return cluster

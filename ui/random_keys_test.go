@@ -3,8 +3,7 @@ package ui
 import (
 	"fmt"
 	"math/rand/v2"
-	"regexp"
-	"strings"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -70,8 +69,9 @@ func pressRandomKeys(t *testing.T, seed int, bug plantedBug) map[keyViolation]st
 		o := &randomTypist{controlRig: newControlRig(t, size.w, size.h), random: random, bug: bug, violations: violations}
 
 		// Start at any of the deletion's stops before the logs are deleted.
+		const stopsBeforeLogsAreDeleted = 5
 		o.requestDeletion()
-		for range random.IntN(5) {
+		for range random.IntN(stopsBeforeLogsAreDeleted) {
 			o.session.Do(model.StepBy{Grain: model.EffectGrain, Position: o.controllerFrame().Position})
 			o.advance(time.Second)
 		}
@@ -80,58 +80,6 @@ func pressRandomKeys(t *testing.T, seed int, bug plantedBug) map[keyViolation]st
 		o.typeUntilDeletionEnds()
 	})
 	return violations
-}
-
-// A lossWarning is the loss that a screen warns of, and the one key that agrees to it.
-type lossWarning struct {
-	key  string
-	loss erasedData
-}
-
-// offsetsWarning matches the wordings of the warning that committed offsets will be erased.
-var offsetsWarning = compileWrappable(
-	`erases? (the consumers' )?(committed )?offsets(\.|;| for|[[:blank:]]*│)|all records and committed offsets`)
-
-// compileWrappable compiles a pattern in which each space also matches a line break inside a dialog.
-func compileWrappable(pattern string) *regexp.Regexp {
-	const spaceOrBreak = `(?: | *│\n│ +)`
-	return regexp.MustCompile(strings.ReplaceAll(pattern, " ", spaceOrBreak))
-}
-
-// findLossWarning goes only by the text on the terminal. If a warning is reworded, it finds none, and
-// any erasure then fails the test.
-func findLossWarning(terminal string) lossWarning {
-	var key string
-	switch {
-	case strings.Contains(terminal, "─ Confirm ─"): // a dialog; the text behind it does not count
-		_, terminal, _ = strings.Cut(terminal, "─ Confirm ─")
-		terminal, _, _ = strings.Cut(terminal, "esc cancel")
-		key = "ctrl+y"
-	case strings.Contains(terminal, "[4 "): // the Step tab is open
-		key = "right"
-	default:
-		return lossWarning{}
-	}
-	loss := erasedData{offsets: offsetsWarning.MatchString(terminal), logs: strings.Contains(terminal, "NO WAY BACK")}
-	return lossWarning{key: key, loss: loss}
-}
-
-// lookAtScreen draws the screen, and notes since when its warning has been visible.
-func (o *randomTypist) lookAtScreen() {
-	o.terminal = o.text()
-	if warning := findLossWarning(o.terminal); warning != o.warning {
-		o.warning = warning
-		o.warningSince = time.Now()
-	}
-}
-
-// lossAgreedBy returns the loss to which the operator would agree by pressing key now.
-func (o *randomTypist) lossAgreedBy(key string) erasedData {
-	const readingTime = 700 * time.Millisecond
-	if key != o.warning.key || time.Since(o.warningSince) < readingTime {
-		return erasedData{}
-	}
-	return o.warning.loss
 }
 
 // pressAndCheck presses a key and runs the oracles. It usually skips a key that would agree to a loss,
@@ -144,7 +92,8 @@ func (o *randomTypist) pressAndCheck(key string) {
 	}
 
 	loss := o.lossAgreedBy(key)
-	if loss != (erasedData{}) && o.random.IntN(4) > 0 {
+	agreesToLoss := loss != erasedData{}
+	if agreesToLoss && !onceIn(o.random, 4) {
 		return
 	}
 	o.agreed.offsets = o.agreed.offsets || loss.offsets
@@ -152,26 +101,47 @@ func (o *randomTypist) pressAndCheck(key string) {
 
 	wasInOtherView := !o.showsSteps() && o.dialogs.len() == 0 && o.prompt == nil
 	wasAskedToQuit := o.isAskingToQuit()
-	followsQuitKey := len(o.pressed) > 0 && o.pressed[len(o.pressed)-1] == "q"
-	wasHoldingDeletion := before.Run == model.Paused && before.Stepped != nil
+	followsQuitKey := o.lastKeyWas("q")
 
+	quits := o.typeKey(key)
+
+	o.checkErasedData()
+	o.checkHeldDeletionStays(key, before)
+	if wasAskedToQuit && quits && !followsQuitKey { // as for the y in "query"
+		o.report(quitsByTyping)
+	}
+	if slices.Contains(keysThatStep, key) && wasInOtherView && o.showsSteps() {
+		o.report(switchesToStep)
+	}
+}
+
+var (
+	keysThatStep     = []string{"right", "l", "s"}
+	keysThatContinue = []string{"space", "c", "n"}
+)
+
+// typeKey presses a key and waits for its effects. It reports whether the dashboard quits.
+func (o *randomTypist) typeKey(key string) (quits bool) {
 	o.pressed = append(o.pressed, key)
 	if o.bug != nil {
 		o.bug(o, key)
 	}
-	quits := o.press(keyPress(key)) != nil
+	quits = o.press(keyPress(key)) != nil
 	synctest.Wait()
+	return quits
+}
 
-	o.checkErasedData()
-	if wasAskedToQuit && quits && !followsQuitKey { // as for the y in "query"
-		o.report(quitsByTyping)
+func (o *randomTypist) lastKeyWas(key string) bool {
+	return len(o.pressed) > 0 && o.pressed[len(o.pressed)-1] == key
+}
+
+// checkHeldDeletionStays checks that a key for continuing has not by itself advanced a paused deletion.
+func (o *randomTypist) checkHeldDeletionStays(key string, before model.Frame) {
+	wasHoldingDeletion := before.Run == model.Paused && before.Stepped != nil
+	if !wasHoldingDeletion || !slices.Contains(keysThatContinue, key) {
+		return
 	}
-	isStepKey := key == "right" || key == "l" || key == "s"
-	if isStepKey && wasInOtherView && o.showsSteps() {
-		o.report(switchesToStep)
-	}
-	mustNotAdvance := key == "space" || key == "c" || key == "n"
-	if mustNotAdvance && wasHoldingDeletion && o.controllerFrame().Position != before.Position {
+	if o.controllerFrame().Position != before.Position {
 		o.report(skipsQuestion)
 	}
 }
