@@ -20,18 +20,43 @@ import (
 )
 
 // Benchmarks take their measurements in child processes, so that only the measured work counts. A
-// child is this test binary with a job in its environment. It prints its result as JSON. The jobs are:
-//
-//	screen WIDTH HEIGHT        draw the dashboard of a busy controller
-//	steps WIDTH HEIGHT         run that controller, but draw nothing
-//	bare WIDTH HEIGHT          draw a screen with Bubble Tea alone
-//	observe WIDTH HEIGHT ADDR  observe a cluster; a size of 0 0 means headless
-//	start WIDTH HEIGHT ADDR    the same, without measuring the idle load
-//	lab WIDTH HEIGHT [SOURCE]  start a lab
-//	command 0 0                run the child's arguments as a kstate command line
-//	serve TOPICS PARTITIONS    serve a cluster, and print its address instead of JSON
+// child is this test binary with a childJob in its environment. It prints its result as JSON.
 
 const childJobEnv = "KSTATE_TEST_COST_OF"
+
+// A childJob tells a child process what to do. Each kind uses only some of the fields.
+type childJob struct {
+	Kind jobKind
+
+	Screen             screenSize
+	ZooKeeper          string    // the address of a cluster to observe or fork
+	SkipIdle           bool      // don't measure an observer's load at rest
+	TreeFile           string    // a cluster to load into a lab
+	Launched           time.Time // when the parent started the child of a lab job
+	Args               []string  // a kstate command line
+	Topics, Partitions int       // the size of a cluster to serve
+}
+
+type jobKind string
+
+const (
+	dashboardJob     jobKind = "dashboard"       // draw the dashboard of a busy controller
+	controllerJob    jobKind = "controller"      // run that controller, but draw nothing
+	bubbleTeaJob     jobKind = "Bubble Tea"      // draw a screen with Bubble Tea alone
+	observeJob       jobKind = "observe"         // observe a cluster
+	labFirstFrameJob jobKind = "lab first frame" // start the default lab, until it is drawn
+	largeLabJob      jobKind = "large lab"       // start a lab from a large cluster, until it is served
+	commandJob       jobKind = "command"         // run a kstate command
+	serveJob         jobKind = "serve"           // serve a cluster, and print its address instead of JSON
+)
+
+type screenSize struct{ Width, Height int }
+
+var (
+	noScreen    = screenSize{} // headless
+	smallScreen = screenSize{Width: 80, Height: 24}
+	largeScreen = screenSize{Width: 160, Height: 50}
+)
 
 func init() {
 	job := os.Getenv(childJobEnv)
@@ -45,45 +70,49 @@ func init() {
 	os.Exit(0)
 }
 
-func childMain(job string) error {
-	var kind, source string
-	var width, height int
-	if _, err := fmt.Sscan(job+" .", &kind, &width, &height, &source); err != nil { // "." fills in for a missing source
+func childMain(encodedJob string) error {
+	var job childJob
+	if err := json.Unmarshal([]byte(encodedJob), &job); err != nil {
 		return err
 	}
 
-	switch kind {
-	case "serve":
-		topics, partitions := width, height
-		return serverChild(topics, partitions)
-	case "observe", "start":
-		return observerChild(source, width, height, kind == "start")
-	case "command":
-		return commandChild(os.Args[1:])
-	case "lab":
-		return labChild(width, height, source)
-	default:
-		return screenChild(kind, width, height)
+	switch job.Kind {
+	case dashboardJob, controllerJob, bubbleTeaJob:
+		return screenChild(job.Kind, job.Screen)
+	case observeJob:
+		return observerChild(job)
+	case labFirstFrameJob, largeLabJob:
+		return labChild(job)
+	case commandJob:
+		return commandChild(job.Args)
+	case serveJob:
+		return serverChild(job.Topics, job.Partitions)
 	}
+	return fmt.Errorf("unknown kind of job %q", job.Kind)
 }
 
 // childCommand prepares a child process. It draws in full color, as on a real terminal.
-func childCommand(t testing.TB, job string) *exec.Cmd {
+func childCommand(t testing.TB, job childJob) *exec.Cmd {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
+	encodedJob, err := json.Marshal(job)
+	if err != nil {
+		t.Fatal(err)
+	}
+
 	cmd := exec.Command(self)
-	cmd.Env = append(os.Environ(), childJobEnv+"="+job, "TTY_FORCE=1", "TERM=xterm-256color", "COLORTERM=truecolor")
+	cmd.Env = append(os.Environ(),
+		childJobEnv+"="+string(encodedJob), "TTY_FORCE=1", "TERM=xterm-256color", "COLORTERM=truecolor")
 	return cmd
 }
 
 // runChild runs a child process and decodes its output into result.
-func runChild(t testing.TB, job string, result any, args ...string) {
+func runChild(t testing.TB, job childJob, result any) {
 	t.Helper()
 	cmd := childCommand(t, job)
-	cmd.Args = append(cmd.Args, args...)
 	var stderr strings.Builder
 	cmd.Stderr = &stderr
 
@@ -92,7 +121,7 @@ func runChild(t testing.TB, job string, result any, args ...string) {
 		err = json.Unmarshal(stdout, result)
 	}
 	if err != nil {
-		t.Fatalf("child %q: %v\n%s%s", job, err, stdout, &stderr)
+		t.Fatalf("child %+v: %v\n%s%s", job, err, stdout, &stderr)
 	}
 }
 
@@ -107,11 +136,11 @@ func cpuTime() time.Duration {
 }
 
 // drawDashboard draws frames on out until ctx ends. No key is ever pressed.
-func drawDashboard(ctx context.Context, screen app.Screen, out io.Writer, width, height int) {
+func drawDashboard(ctx context.Context, screen app.Screen, out io.Writer, size screenSize) {
 	keyboard, _ := io.Pipe()
 	ui.Run(ctx, ui.Options{
 		Frames: screen.Frames, Do: screen.Do,
-		In: keyboard, Out: out, Width: width, Height: height, Zone: time.UTC,
+		In: keyboard, Out: out, Width: size.Width, Height: size.Height, Zone: time.UTC,
 	})
 }
 

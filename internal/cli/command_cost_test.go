@@ -9,6 +9,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -20,16 +21,18 @@ import (
 	"kstate/model"
 )
 
-// BenchmarkQuestions measures the commands that inspect a large cluster with dead brokers. Each command
-// runs in a child process (see child_process_test.go), so that the ZooKeeper server doesn't count.
+// BenchmarkQuestions measures the commands that inspect a large cluster with dead brokers (see
+// degraded_cluster_test.go). Each command runs in a child process, so that the ZooKeeper server doesn't count.
 func BenchmarkQuestions(b *testing.B) {
 	type command struct {
 		line     string
 		wantExit int
 	}
-	commands := []command{
+	basicCommands := []command{
 		{"state", exitOK},
 		{"audit", exitFound},
+	}
+	otherCommands := []command{
 		{"check --if-down 7", exitFound},
 		{"elect preview --all", exitFound},
 		{"topics list", exitOK},
@@ -39,8 +42,8 @@ func BenchmarkQuestions(b *testing.B) {
 		topics   int
 		commands []command
 	}{
-		{scaleTopics, commands},
-		{10 * scaleTopics, commands[:2]},
+		{scaleTopics, slices.Concat(basicCommands, otherCommands)},
+		{10 * scaleTopics, basicCommands},
 	}
 	for _, cluster := range clusters {
 		b.Run(fmt.Sprintf("%dx%d", cluster.topics, scalePartitions), func(b *testing.B) {
@@ -101,7 +104,7 @@ func commandChild(args []string) (err error) {
 // costOfOneRun runs a command in a child process.
 func costOfOneRun(b *testing.B, wantExit int, args ...string) commandCost {
 	var used commandCost
-	runChild(b, "command 0 0", &used, args...)
+	runChild(b, childJob{Kind: commandJob, Args: args}, &used)
 	if used.Code != wantExit {
 		b.Fatalf("%v: got exit code %d, want %d", args, used.Code, wantExit)
 	}
@@ -120,6 +123,8 @@ func costOfCommand(b *testing.B, wantExit int, args []string) (fastest commandCo
 	}
 	return fastest
 }
+
+// This file builds a large cluster with dead brokers, for benchmarks.
 
 // degradedCluster returns the znodes of a cluster of 30 brokers, without /controller. Brokers 1 to 3
 // are down, and the leaders and ISRs already reflect that.

@@ -44,22 +44,22 @@ func (c screenCost) String() string {
 
 func BenchmarkScreen(b *testing.B) {
 	screens := []struct {
-		width, height int
-		targetCPU     float64 // share of a core
+		size      screenSize
+		targetCPU float64 // share of a core
 	}{
-		{80, 24, 0.10},
-		{160, 50, 0.20},
+		{size: smallScreen, targetCPU: 0.10},
+		{size: largeScreen, targetCPU: 0.20},
 	}
 	for b.Loop() {
-		baseline := measureScreen(b, "steps", 80, 24)
+		baseline := measureScreen(b, controllerJob, smallScreen)
 		b.Logf("engine alone         %v", baseline)
 
 		for _, screen := range screens {
-			bare := measureScreen(b, "bare", screen.width, screen.height)
-			dashboard := measureScreen(b, "screen", screen.width, screen.height)
+			bare := measureScreen(b, bubbleTeaJob, screen.size)
+			dashboard := measureScreen(b, dashboardJob, screen.size)
 			dashboard.CPU -= baseline.CPU
 
-			size := fmt.Sprintf("%dx%d", screen.width, screen.height)
+			size := fmt.Sprintf("%dx%d", screen.size.Width, screen.size.Height)
 			b.Logf("Bubble Tea alone %6s  %v", size, bare)
 			b.Logf("the dashboard    %6s  %v; aim %.0f%%", size, dashboard, 100*screen.targetCPU)
 			if dashboard.Frames > frameRate+1 {
@@ -72,32 +72,32 @@ func BenchmarkScreen(b *testing.B) {
 	}
 }
 
-func measureScreen(t testing.TB, kind string, width, height int) screenCost {
+func measureScreen(t testing.TB, kind jobKind, size screenSize) screenCost {
 	t.Helper()
 	var result screenCost
-	runChild(t, fmt.Sprintf("%s %d %d", kind, width, height), &result)
+	runChild(t, childJob{Kind: kind, Screen: size}, &result)
 	return result
 }
 
 // screenChild starts one kind of load, measures it for costWindow and prints a screenCost.
-func screenChild(kind string, width, height int) error {
+func screenChild(kind jobKind, size screenSize) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	terminal := &meteredTerminal{}
 	var steps atomic.Int64
 
 	switch kind {
-	case "bare":
+	case bubbleTeaJob:
 		keyboard, _ := io.Pipe() // no key is ever pressed
-		program := tea.NewProgram(&bareScreen{width: width, height: height},
+		program := tea.NewProgram(&bareScreen{width: size.Width, height: size.Height},
 			tea.WithContext(ctx), tea.WithOutput(terminal), tea.WithInput(keyboard),
-			tea.WithFPS(frameRate), tea.WithWindowSize(width, height))
+			tea.WithFPS(frameRate), tea.WithWindowSize(size.Width, size.Height))
 		go program.Run()
-	case "steps":
+	case controllerJob:
 		go discardFrames(startBusyController(ctx, &steps).Frames())
-	case "screen":
+	case dashboardJob:
 		session := startBusyController(ctx, &steps)
-		go drawDashboard(ctx, app.Screen{Frames: session.Frames(), Do: session.Do}, terminal, width, height)
+		go drawDashboard(ctx, app.Screen{Frames: session.Frames(), Do: session.Do}, terminal, size)
 	}
 	time.Sleep(costWarmUp)
 

@@ -4,14 +4,14 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"runtime/pprof"
-	"strconv"
-	"strings"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -27,7 +27,7 @@ import (
 )
 
 // These benchmarks measure how fast a lab, a simulated cluster, starts. Each lab runs in a child
-// process (see child_process_test.go).
+// process (see lab_child_test.go).
 
 // The size of the large lab.
 const (
@@ -44,27 +44,12 @@ const (
 	labMemoryTargetMB = 300
 )
 
-const (
-	labStartEnv   = "KSTATE_TEST_COST_BEGAN" // when the child was started, in Unix nanoseconds
-	labProfileEnv = "KSTATE_COST_PROFILE"    // an optional file for the child's CPU profile
-
-	labStartTimeout = 2 * time.Minute
-)
-
-// labCost is the result of a process that runs a lab. All times are since its start.
-type labCost struct {
-	ScreenMillis int64 // until the screen showed the lab
-	OnlineMillis int64 // until a frame showed all partitions online
-	WholeMillis  int64 // until every broker had handled its LeaderAndIsr
-	CPUMillis    int64 // CPU time of the process until then, on all cores
-	PeakMB       int
-}
-
 // BenchmarkFirstFrameOfTheLab measures how soon the default lab appears on the screen.
 func BenchmarkFirstFrameOfTheLab(b *testing.B) {
 	var best labCost
 	for b.Loop() {
-		best = fastestLabRun(b, "lab 160 50", 3, func(c labCost) int64 { return c.ScreenMillis })
+		runs := runLabChildren(b, childJob{Kind: labFirstFrameJob, Screen: largeScreen}, 3)
+		best = slices.MinFunc(runs, func(x, y labCost) int { return cmp.Compare(x.ScreenMillis, y.ScreenMillis) })
 	}
 	b.Logf("first frame of the lab after %d ms (aim %v), %d ms of CPU, peak %d MB",
 		best.ScreenMillis, firstFrameTarget, best.CPUMillis, best.PeakMB)
@@ -84,7 +69,8 @@ func BenchmarkLargeLab(b *testing.B) {
 			tree := writeTree(b, largeLabTree(tt.withStates))
 			var best labCost
 			for b.Loop() {
-				best = fastestLabRun(b, "lab 0 0 "+tree, 2, func(c labCost) int64 { return c.WholeMillis })
+				runs := runLabChildren(b, childJob{Kind: largeLabJob, TreeFile: tree}, 2)
+				best = slices.MinFunc(runs, func(x, y labCost) int { return cmp.Compare(x.ServedMillis, y.ServedMillis) })
 			}
 			logLargeLabCost(b, "a lab", best)
 		})
@@ -96,32 +82,29 @@ func BenchmarkLargeFork(b *testing.B) {
 	addr := clitest.Serve(b, largeLabTree(true))
 	var result labCost
 	for b.Loop() {
-		result = runLabChild(b, "lab 0 0 fork:"+addr)
+		result = runLabChild(b, childJob{Kind: largeLabJob, ZooKeeper: addr})
 	}
 	logLargeLabCost(b, "a copy", result)
 }
 
 func logLargeLabCost(b *testing.B, name string, c labCost) {
 	b.Logf("%s of %d brokers and %d partitions: online after %d ms, served after %d ms (aim %v)",
-		name, labBrokers, labTopics*labPartitions, c.OnlineMillis, c.WholeMillis, largeLabTarget)
+		name, labBrokers, labTopics*labPartitions, c.OnlineMillis, c.ServedMillis, largeLabTarget)
 	b.Logf("%d ms of CPU, peak %d MB (aim %d)", c.CPUMillis, c.PeakMB, labMemoryTargetMB)
 }
 
-// fastestLabRun returns the best of several runs, because other programs may disturb some. The first
-// run also has to load the program from disk.
-func fastestLabRun(b *testing.B, job string, runs int, millis func(labCost) int64) labCost {
-	best := runLabChild(b, job)
-	for range runs - 1 {
-		if result := runLabChild(b, job); millis(result) < millis(best) {
-			best = result
-		}
+// runLabChildren repeats a job, so that the caller can pick the best run. Other programs may disturb
+// some runs, and the first also has to load the program from disk.
+func runLabChildren(b *testing.B, job childJob, count int) (runs []labCost) {
+	for range count {
+		runs = append(runs, runLabChild(b, job))
 	}
-	return best
+	return runs
 }
 
-func runLabChild(t testing.TB, job string) labCost {
+func runLabChild(t testing.TB, job childJob) labCost {
 	t.Helper()
-	t.Setenv(labStartEnv, strconv.FormatInt(time.Now().UnixNano(), 10))
+	job.Launched = time.Now()
 	var result labCost
 	runChild(t, job, &result)
 	return result
@@ -158,15 +141,25 @@ func largeLabTree(withStates bool) *state.File {
 	return tree
 }
 
-// labChild starts a lab as the command does, and prints a labCost. With a screen size, it starts the
-// default lab and waits for the first frame. Otherwise it loads source and waits until that is served.
-func labChild(width, height int, source string) error {
-	nanos, err := strconv.ParseInt(os.Getenv(labStartEnv), 10, 64)
-	if err != nil {
-		return fmt.Errorf("%s: %w", labStartEnv, err)
-	}
-	start := time.Unix(0, nanos)
+// This file is the child process (see child_process_test.go) that times the start of a lab, a simulated
+// cluster, for the benchmarks in lab_cost_test.go.
 
+const (
+	labProfileEnv   = "KSTATE_COST_PROFILE" // an optional file for the child's CPU profile
+	labStartTimeout = 2 * time.Minute
+)
+
+// labCost is the result of a process that runs a lab. All times are since its start.
+type labCost struct {
+	ScreenMillis int64 // until the screen showed the lab
+	OnlineMillis int64 // until a frame showed all partitions online
+	ServedMillis int64 // until every broker had handled its LeaderAndIsr
+	CPUMillis    int64 // CPU time of the process until then, on all cores
+	PeakMB       int
+}
+
+// labChild starts a lab as the command does, waits for the job's goal, and prints a labCost.
+func labChild(job childJob) (err error) {
 	if name := os.Getenv(labProfileEnv); name != "" {
 		out, err := os.Create(name)
 		if err != nil {
@@ -179,8 +172,8 @@ func labChild(width, height int, source string) error {
 	}
 
 	options := lab.Options{Brokers: 3, TickTime: 2 * time.Second}
-	if width == 0 {
-		options.Znodes, err = loadLabSource(source)
+	if job.Kind == largeLabJob {
+		options.Znodes, err = loadLabSource(job)
 		if err != nil {
 			return err
 		}
@@ -193,10 +186,10 @@ func labChild(width, height int, source string) error {
 	}
 
 	var result labCost
-	if width > 0 {
-		result, err = waitForFirstFrame(ctx, running, start, width, height)
+	if job.Kind == labFirstFrameJob {
+		result, err = waitForFirstFrame(ctx, running, job.Launched, job.Screen)
 	} else {
-		result, err = waitUntilServed(ctx, running, start)
+		result, err = waitUntilServed(ctx, running, job.Launched)
 	}
 	if err != nil {
 		return err
@@ -213,16 +206,16 @@ func labChild(width, height int, source string) error {
 	return json.NewEncoder(os.Stdout).Encode(result)
 }
 
-// loadLabSource returns the znodes of source, which is a tree file or "fork:ADDRESS".
-func loadLabSource(source string) ([]server.Znode, error) {
+// loadLabSource returns the znodes of the job's live cluster or tree file.
+func loadLabSource(job childJob) ([]server.Znode, error) {
 	inv := &invocation{ctx: context.Background(), command: labCommand(), console: console{err: os.Stderr}}
-	if addr, ok := strings.CutPrefix(source, "fork:"); ok {
-		inv.flagValues = map[string][]string{"fork": {addr}, "read-rate": {"0"}}
+	if job.ZooKeeper != "" {
+		inv.flagValues = map[string][]string{"fork": {job.ZooKeeper}, "read-rate": {"0"}}
 		znodes, _, err := forkCluster(inv)
 		return znodes, err
 	}
 
-	inv.flagValues = map[string][]string{"tree": {source}}
+	inv.flagValues = map[string][]string{"tree": {job.TreeFile}}
 	snap, err := loadTree(inv)
 	if err != nil {
 		return nil, err
@@ -230,11 +223,11 @@ func loadLabSource(source string) ([]server.Znode, error) {
 	return app.LabZnodes(snap), nil
 }
 
-func waitForFirstFrame(ctx context.Context, running *app.Lab, start time.Time, width, height int) (labCost, error) {
+func waitForFirstFrame(ctx context.Context, running *app.Lab, start time.Time, size screenSize) (labCost, error) {
 	drawn := make(chan time.Duration, 1)
 	terminal := &labTerminal{onLabDrawn: sync.OnceFunc(func() { drawn <- time.Since(start) })}
 	session := running.Session()
-	go drawDashboard(ctx, app.Screen{Frames: session.Frames(), Do: session.Do}, terminal, width, height)
+	go drawDashboard(ctx, app.Screen{Frames: session.Frames(), Do: session.Do}, terminal, size)
 
 	select {
 	case elapsed := <-drawn:
@@ -268,7 +261,7 @@ func waitUntilServed(ctx context.Context, running *app.Lab, start time.Time) (la
 			time.Sleep(5 * time.Millisecond)
 		}
 	}
-	result.WholeMillis = time.Since(start).Milliseconds()
+	result.ServedMillis = time.Since(start).Milliseconds()
 	return result, nil
 }
 

@@ -47,10 +47,11 @@ type observerCost struct {
 	Failover commandCost // of following a controller failover; only for a million partitions
 }
 
-// observerChild observes a cluster and prints an observerCost. A width of 0 means headless.
-func observerChild(addr string, width, height int, skipIdle bool) error {
+// observerChild observes a cluster and prints an observerCost.
+func observerChild(job childJob) error {
+	addr := job.ZooKeeper
 	meter := &observerMeter{
-		addr: addr, width: width, height: height, skipIdle: skipIdle,
+		job:       job,
 		start:     time.Now(),
 		loaded:    make(chan struct{}),
 		following: make(chan struct{}),
@@ -63,7 +64,7 @@ func observerChild(addr string, width, height int, skipIdle bool) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 
-	if width > 0 {
+	if meter.hasDashboard() {
 		options := app.ObserveOptions{Conn: conn, Source: addr}
 		return app.Observe(ctx, options, func(screen app.Screen) error { return meter.run(ctx, screen) })
 	}
@@ -74,10 +75,8 @@ func observerChild(addr string, width, height int, skipIdle bool) error {
 
 // An observerMeter watches an observer's frames for the milestones.
 type observerMeter struct {
-	addr          string
-	width, height int
-	skipIdle      bool
-	start         time.Time
+	job   childJob
+	start time.Time
 
 	loaded, following chan struct{} // closed at their milestones
 	sawFailover       atomic.Bool
@@ -86,12 +85,14 @@ type observerMeter struct {
 	result observerCost
 }
 
+func (m *observerMeter) hasDashboard() bool { return m.job.Screen != noScreen }
+
 func (m *observerMeter) run(ctx context.Context, screen app.Screen) error {
 	latest := make(chan model.Frame, 1)
 	go m.watchFrames(screen.Frames, latest)
-	if m.width > 0 {
+	if m.hasDashboard() {
 		terminal := &progressTerminal{onProgress: m.recordFirstProgress}
-		go drawDashboard(ctx, app.Screen{Frames: latest, Do: screen.Do}, terminal, m.width, m.height)
+		go drawDashboard(ctx, app.Screen{Frames: latest, Do: screen.Do}, terminal, m.job.Screen)
 	}
 
 	select {
@@ -111,6 +112,16 @@ func (m *observerMeter) run(ctx context.Context, screen app.Screen) error {
 	if err := m.measureResources(&result); err != nil {
 		return err
 	}
+	if result.Partitions >= 1_000_000 {
+		failover, err := measureFailover(m.job.ZooKeeper)
+		if err != nil {
+			return err
+		}
+		if !m.sawFailover.Load() {
+			return errors.New("the new controller was not followed")
+		}
+		result.Failover = failover
+	}
 	return json.NewEncoder(os.Stdout).Encode(result)
 }
 
@@ -118,7 +129,7 @@ func (m *observerMeter) run(ctx context.Context, screen app.Screen) error {
 func (m *observerMeter) watchFrames(frames <-chan model.Frame, latest chan model.Frame) {
 	for frame := range frames {
 		m.recordFrame(&frame)
-		if m.width == 0 {
+		if !m.hasDashboard() {
 			if frame.Progress != nil && frame.Progress.Done > 0 {
 				m.recordFirstProgress()
 			}
@@ -157,7 +168,7 @@ func (m *observerMeter) recordFrame(frame *model.Frame) {
 
 	isFollowing := frame.Following != nil && frame.Following.On
 	hasFindings := frame.Attention != nil && !frame.Attention.Trying
-	if m.result.FollowMillis == 0 && isFollowing && (m.width == 0 || hasFindings) {
+	if m.result.FollowMillis == 0 && isFollowing && (!m.hasDashboard() || hasFindings) {
 		m.result.FollowMillis = elapsed
 		close(m.following)
 	}
@@ -181,7 +192,7 @@ func (m *observerMeter) measureResources(result *observerCost) (err error) {
 	runtime.ReadMemStats(&stats)
 	result.LiveMB = stats.HeapAlloc >> 20
 
-	if !m.skipIdle {
+	if !m.job.SkipIdle {
 		time.Sleep(2 * costWarmUp)
 		cpuBefore := cpuTime()
 		start := time.Now()
@@ -189,14 +200,6 @@ func (m *observerMeter) measureResources(result *observerCost) (err error) {
 		result.Idle = (cpuTime() - cpuBefore).Seconds() / time.Since(start).Seconds()
 	}
 	result.PeakMB, err = cost.Peak(os.Getpid())
-	if err != nil || result.Partitions < 1_000_000 {
-		return err
-	}
-
-	result.Failover, err = measureFailover(m.addr)
-	if err == nil && !m.sawFailover.Load() {
-		return errors.New("the new controller was not followed")
-	}
 	return err
 }
 

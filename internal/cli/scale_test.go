@@ -3,60 +3,15 @@
 package cli
 
 import (
-	"bufio"
 	"fmt"
-	"io"
-	"os"
-	"slices"
-	"strings"
 	"testing"
 	"time"
 
-	"kstate/internal/cluster/state"
-	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/cost"
-	"kstate/internal/zk/server"
-	"kstate/model"
 )
 
-// These tests and benchmarks measure kstate on large clusters. The ZooKeeper server and the observer
-// each run in a child process (see child_process_test.go).
-
-// The size of a large cluster.
-const (
-	scaleTopics     = 1000
-	scalePartitions = 100 // per topic, with 3 replicas each
-	scaleBrokers    = 12
-)
-
-// largeCluster returns the znodes of a cluster of that size, parents first.
-func largeCluster() []server.Znode { return clusterOfSize(scaleTopics, scalePartitions) }
-
-func clusterOfSize(topics, partitions int) []server.Znode {
-	return clitest.ClusterZnodes(scaleBrokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
-		replicas := threeConsecutiveBrokers(int32(topic+partition), scaleBrokers)
-		return replicas, replicas[0] // the preferred replica leads
-	})
-}
-
-// threeConsecutiveBrokers assigns replicas round-robin to brokers that are numbered from 1.
-func threeConsecutiveBrokers(offset, brokers int32) []int32 {
-	return []int32{offset%brokers + 1, (offset+1)%brokers + 1, (offset+2)%brokers + 1}
-}
-
-// treeOf converts znodes to a tree file, in which /controller and the registrations are ephemeral.
-func treeOf(znodes []server.Znode) *state.File {
-	tree := &state.File{Config: state.DefaultConfig()}
-	for _, z := range znodes {
-		ephemeral := z.Path == model.ControllerPath || strings.HasPrefix(z.Path, model.BrokerIDsPath+"/")
-		tree.Znodes = append(tree.Znodes, state.Znode{Path: z.Path, Data: z.Data, Ephemeral: ephemeral})
-	}
-	return tree
-}
-
-func withoutBroker(znodes []server.Znode, id int32) []server.Znode {
-	return slices.DeleteFunc(znodes, func(z server.Znode) bool { return z.Path == model.BrokerIDPath(id) })
-}
+// These tests and benchmarks measure kstate on large clusters (see large_cluster_test.go). The
+// ZooKeeper server and the observer each run in a child process (see child_process_test.go).
 
 func TestAuditAllocationsGrowLinearly(t *testing.T) {
 	allocationsFor := func(topics int) int {
@@ -95,7 +50,7 @@ func BenchmarkObservingALargeCluster(b *testing.B) {
 			stop, addr := serveLarge(b, size.topics, size.partitions)
 			defer stop()
 			for b.Loop() {
-				got := observeOnce(b, "the dashboard at 160x50", 160, 50, addr)
+				got := observeOnce(b, "the dashboard at 160x50", largeScreen, addr)
 				if want := size.topics * size.partitions; got.Partitions != want {
 					b.Errorf("got %d partitions online, want %d", got.Partitions, want)
 				}
@@ -120,14 +75,14 @@ func observeLarge(t testing.TB, addr string) {
 	t.Logf("a bare multiRead of %d znodes takes %v", len(paths), bare.Round(time.Millisecond))
 
 	modes := []struct {
-		name          string
-		width, height int
+		name   string
+		screen screenSize
 	}{
-		{"the dashboard at 160x50", 160, 50},
-		{"--headless", 0, 0},
+		{"the dashboard at 160x50", largeScreen},
+		{"--headless", noScreen},
 	}
 	for _, mode := range modes {
-		got := observeOnce(t, mode.name, mode.width, mode.height, addr)
+		got := observeOnce(t, mode.name, mode.screen, addr)
 		ratio := float64(got.WholeMillis) / (1000 * bare.Seconds())
 		t.Logf("%s: the whole picture takes %.1f bare multiReads", mode.name, ratio)
 		if want := scaleTopics * scalePartitions; got.Partitions != want {
@@ -137,10 +92,10 @@ func observeLarge(t testing.TB, addr string) {
 }
 
 // observeOnce runs an observer in a child process and logs its figures.
-func observeOnce(t testing.TB, name string, width, height int, addr string) observerCost {
+func observeOnce(t testing.TB, name string, screen screenSize, addr string) observerCost {
 	t.Helper()
 	var got observerCost
-	runChild(t, fmt.Sprintf("observe %d %d %s", width, height, addr), &got)
+	runChild(t, childJob{Kind: observeJob, ZooKeeper: addr, Screen: screen}, &got)
 
 	t.Logf("%s: first screen after %d ms, whole picture after %d ms and %d frames, followed after %d ms, peak %d MB, idle %.1f%% of a core",
 		name, got.FirstMillis, got.WholeMillis, got.Frames, got.FollowMillis, got.PeakMB, 100*got.Idle)
@@ -150,52 +105,4 @@ func observeOnce(t testing.TB, name string, width, height int, addr string) obse
 		t.Logf("%s: a change of controller: %v", name, got.Failover)
 	}
 	return got
-}
-
-// serveLarge serves a cluster from a child process.
-func serveLarge(t testing.TB, topics, partitions int) (stop func(), addr string) {
-	t.Helper()
-	cmd := childCommand(t, fmt.Sprintf("serve %d %d", topics, partitions))
-	in, err := cmd.StdinPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-
-	line, err := bufio.NewReader(out).ReadString('\n')
-	if err != nil {
-		t.Fatalf("reading the server's address: %v", err)
-	}
-	stop = func() {
-		in.Close()
-		_ = cmd.Wait()
-	}
-	return stop, strings.TrimSpace(line)
-}
-
-// serverChild prints the address of a new ZooKeeper server, which it runs until standard input ends.
-func serverChild(topics, partitions int) error {
-	store := server.NewStore(server.Options{})
-	if err := store.Load(clusterOfSize(topics, partitions)); err != nil {
-		return err
-	}
-	session, _ := store.CreateSession(time.Hour)
-	result, _ := store.Apply(session, server.Create(model.ControllerPath, clitest.ControllerData(), server.Ephemeral))
-	if result.Code != server.OK {
-		return fmt.Errorf("create %s: %s", model.ControllerPath, result.Code)
-	}
-
-	addr, err := server.NewServer(store, server.ServerOptions{}).Listen("127.0.0.1:0")
-	if err != nil {
-		return err
-	}
-	fmt.Println(addr)
-	_, err = io.Copy(io.Discard, os.Stdin)
-	return err
 }

@@ -65,7 +65,7 @@ func median(values []float64) float64 { return slices.Sorted(slices.Values(value
 // startObserver returns what the dashboard costs until it has its remedies and follows the controller.
 func startObserver(b *testing.B, addr string) commandCost {
 	var used observerCost
-	runChild(b, "start 160 50 "+addr, &used)
+	runChild(b, childJob{Kind: observeJob, ZooKeeper: addr, Screen: largeScreen, SkipIdle: true}, &used)
 	if used.Partitions == 0 {
 		b.Fatal("no partition is online")
 	}
