@@ -1,0 +1,97 @@
+//go:build unix
+
+package cli
+
+import (
+	"math/rand/v2"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"kstate/internal/testkit/clitest"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// This file builds a large cluster with dead brokers, for benchmarks.
+
+// degradedCluster returns the znodes of a cluster of 30 brokers, without /controller. Brokers 1 to 3
+// are down, and the leaders and ISRs already reflect that.
+func degradedCluster(b *testing.B, topics, partitions int) []server.Znode {
+	const brokers = 30
+	dead := []int32{1, 2, 3}
+	znodes := clitest.ClusterZnodes(brokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
+		// Like Kafka, shift the followers after each round of the brokers. The leader is set below.
+		first := int32(topic + partition)
+		shift := int32(topic/brokers+partition/brokers) % (brokers - 2)
+		return []int32{first%brokers + 1, (first+shift+1)%brokers + 1, (first+shift+2)%brokers + 1}, 0
+	})
+	for _, id := range dead {
+		znodes = withoutBroker(znodes, id)
+	}
+	removeFromISRs(znodes, dead)
+	return withIDsAndConfigs(b, znodes)
+}
+
+// removeFromISRs takes dead brokers out of every ISR, and makes the first remaining member the leader.
+// A partition with no live member goes offline.
+func removeFromISRs(znodes []server.Znode, dead []int32) {
+	for i := range znodes {
+		z := &znodes[i]
+		if model.ParsePath(z.Path).Kind != model.PartitionStateZnode {
+			continue
+		}
+
+		partition, _, _ := model.DecodePartitionState(z.Path, z.Data)
+		if live := model.Without(partition.ISR, dead); len(live) > 0 {
+			partition.Leader = live[0]
+			partition.ISR = live
+		} else {
+			partition.Leader = model.NoLeader
+			partition.ISR = partition.ISR[:1]
+		}
+		z.Data = model.EncodePartitionState(partition)
+	}
+}
+
+// degradedController returns the data of /controller for a degradedCluster. It names broker 30.
+func degradedController() []byte { return model.EncodeController(2, 30, 1, -1) }
+
+// serveDegraded serves a degradedCluster, and counts the znodes that clients request.
+func serveDegraded(b *testing.B, topics, partitions int) (addr string, reads *atomic.Int64) {
+	reads = new(atomic.Int64)
+	store := server.NewStore(server.Options{Intercept: func(r server.Request) server.Verdict {
+		reads.Add(int64(len(r.Paths)))
+		return server.Verdict{}
+	}})
+
+	session, _ := store.CreateSession(time.Hour)
+	controller := server.Znode{Path: model.ControllerPath, Data: degradedController(), Owner: session}
+	if err := store.Load(append(degradedCluster(b, topics, partitions), controller)); err != nil {
+		b.Fatal(err)
+	}
+	return clitest.ServeStore(b, store), reads
+}
+
+// withIDsAndConfigs gives each topic an ID and a config znode, as Kafka has done since 2.8.
+func withIDsAndConfigs(b *testing.B, znodes []server.Znode) []server.Znode {
+	random := rand.NewChaCha8([32]byte{})
+	configs := []server.Znode{{Path: model.ConfigPath}, {Path: model.ConfigTopicsPath}}
+	for i := range znodes {
+		z := &znodes[i]
+		ref := model.ParsePath(z.Path)
+		if ref.Kind != model.TopicZnode {
+			continue
+		}
+
+		topic, _, err := model.DecodeTopic(z.Path, z.Data)
+		if err != nil {
+			b.Fatal(err)
+		}
+		topic.Version = 3
+		_, _ = random.Read(topic.ID[:]) // it never fails
+		z.Data = model.EncodeTopic(topic)
+		configs = append(configs, server.Znode{Path: model.TopicConfigPath(ref.Topic), Data: model.EncodeConfig(nil)})
+	}
+	return append(znodes, configs...)
+}
