@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"kstate/internal/kafka/client"
@@ -65,11 +66,13 @@ func TestContextWarnsIfAddressInPropertiesChanges(t *testing.T) {
 	clitest.UseTempContexts(t)
 	properties := writeTempFile(t, "server.properties", "zookeeper.connect=e\n")
 	warningsFor := func(flags string) string {
-		summary, message := flagsAfterDefaults(t, "kstate state "+flags)
-		if summary == "refused" {
-			t.Errorf("%s: got error %q, want none", flags, message)
+		inv := mustParseArgs(t, "state "+flags)
+		var warnings strings.Builder
+		inv.console.err = &warnings
+		if err := inv.addDefaults(); err != nil {
+			t.Errorf("%s: got error %q, want none", flags, err)
 		}
-		return message
+		return warnings.String()
 	}
 
 	// The context "file" uses the file's address, and "tunnel" reaches the cluster at another.
