@@ -24,7 +24,8 @@ import (
 // releasesDir has a directory for each release, with files that its binary wrote. They never change.
 const releasesDir = "testdata/releases/"
 
-// forEachStoredFile runs a subtest for each release's files that match pattern.
+// forEachStoredFile runs a subtest for each release's files that match pattern. There must be
+// atLeast files, so that a wrong pattern can't pass unnoticed.
 func forEachStoredFile(t *testing.T, pattern string, atLeast int, test func(t *testing.T, path string)) {
 	paths, _ := filepath.Glob(releasesDir + "*/" + pattern)
 	if len(paths) < atLeast {
@@ -72,15 +73,14 @@ func TestStoredTreeFiles(t *testing.T) {
 // checkPartitionZnodes compares assignments and states with the tree file of a release.
 func checkPartitionZnodes(t *testing.T, got model.Znodes, release string) {
 	t.Helper()
-	for _, z := range readStoredTree(t, mustReadFile(t, release+"/tree.json")).Znodes {
-		path := z["path"].(string)
+	for path, data := range dataByPath(t, mustReadFile(t, release+"/tree.json")) {
 		kind := model.ParsePath(path).Kind
 		if kind != model.TopicZnode && kind != model.PartitionStateZnode {
 			continue
 		}
 
 		gotData := clitest.JSONValues[any](t, string(got.Znode(path).Data))
-		wantData := clitest.JSONValues[any](t, z["data"].(string))
+		wantData := clitest.JSONValues[any](t, data.(string))
 		if !reflect.DeepEqual(gotData, wantData) {
 			t.Errorf("%s: got %v, want %v", path, gotData, wantData)
 		}
@@ -93,34 +93,55 @@ func TestStoredLabDataAndAuditLogs(t *testing.T) {
 		if err := os.CopyFS(dir, os.DirFS(filepath.Dir(path))); err != nil {
 			t.Fatal(err)
 		}
+
 		cluster := labtest.Start(t, lab.Options{Brokers: 3, DataDir: dir + "/lab-data"})
 		cluster.Await("all partitions are online", func(f *model.Frame) bool {
 			allOnline := f.View.PartitionCounts[model.OnlinePartition] == f.View.PartitionCount()
 			return f.View.TopicCount == 3 && allOnline && labtest.Idle(f)
 		})
-		addr := cluster.Cluster().Addr()
 
-		// The restarted lab still has its topics, configs and cluster ID.
-		current := readStoredTree(t, runKstate(t, "export --out - --zookeeper", addr).stdout)
-		for _, z := range readStoredTree(t, mustReadFile(t, dir+"/tree.json")).Znodes {
-			switch model.ParsePath(z["path"].(string)).Kind {
-			case model.TopicZnode, model.ConfigEntityZnode, model.ClusterIDZnode:
-				same := func(x map[string]any) bool { return x["path"] == z["path"] && x["data"] == z["data"] }
-				if !slices.ContainsFunc(current.Znodes, same) {
-					t.Errorf("the lab has lost %v", z)
-				}
+		addr := cluster.Cluster().Addr()
+		checkLabKeptZnodes(t, addr, dir+"/tree.json")
+		checkChangeAppendsToAuditLog(t, addr, dir+"/audit.jsonl")
+	})
+}
+
+// checkLabKeptZnodes checks that a restarted lab has the topics, configs and cluster ID of a tree file.
+func checkLabKeptZnodes(t *testing.T, addr, treeFile string) {
+	t.Helper()
+	current := dataByPath(t, runKstate(t, "export --out - --zookeeper", addr).stdout)
+	for path, want := range dataByPath(t, mustReadFile(t, treeFile)) {
+		switch model.ParsePath(path).Kind {
+		case model.TopicZnode, model.ConfigEntityZnode, model.ClusterIDZnode:
+			if got, exists := current[path]; !exists || got != want {
+				t.Errorf("%s: got %v (exists: %t), want %v", path, got, exists, want)
 			}
 		}
+	}
+}
 
-		// A change appends to the old audit log.
-		log := dir + "/audit.jsonl"
-		before := mustReadFile(t, log)
-		runKstate(t, "topics delete --topic kept --zookeeper", addr, "--yes", "--audit-log", log).wantExit(exitOK)
-		added, keptOld := strings.CutPrefix(mustReadFile(t, log), before)
-		if !keptOld || len(clitest.JSONValues[map[string]any](t, added)) == 0 {
-			t.Errorf("want the old audit log followed by new records, got:\n%s", added)
-		}
-	})
+// dataByPath returns the data of each znode in a tree file: a string, or nil if it has none.
+func dataByPath(t *testing.T, treeText string) map[string]any {
+	data := map[string]any{}
+	for _, znode := range readStoredTree(t, treeText).Znodes {
+		data[znode["path"].(string)] = znode["data"]
+	}
+	return data
+}
+
+func checkChangeAppendsToAuditLog(t *testing.T, addr, log string) {
+	t.Helper()
+	before := mustReadFile(t, log)
+
+	runKstate(t, "topics delete --topic kept --zookeeper", addr, "--yes", "--audit-log", log).wantExit(exitOK)
+
+	added, keptOld := strings.CutPrefix(mustReadFile(t, log), before)
+	if !keptOld {
+		t.Fatalf("the audit log no longer starts with its old records:\n%s", added)
+	}
+	if records := clitest.JSONValues[map[string]any](t, added); len(records) == 0 {
+		t.Error("got no new records in the audit log")
+	}
 }
 
 func TestStoredScenarios(t *testing.T) {
@@ -132,35 +153,49 @@ func TestStoredScenarios(t *testing.T) {
 
 func TestStoredBundles(t *testing.T) {
 	forEachStoredFile(t, "bundle.zip", 12, func(t *testing.T, path string) {
-		z, err := zip.OpenReader(path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer z.Close()
-		history, err := fs.ReadFile(z, "past.jsonl")
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		// The replay lists the bundle's events in order. The text after " with assigned" may differ.
-		type line struct {
-			At   int64
-			What string
-		}
-		got := clitest.JSONValues[line](t, runKstate(t, "replay --json", path).wantExit(exitOK).stdout)
-		for _, want := range clitest.JSONValues[line](t, string(history)) {
-			phrase, _, _ := strings.Cut(want.What, " with assigned")
-			i := slices.IndexFunc(got, func(l line) bool { return l.At == want.At && strings.Contains(l.What, phrase) })
-			if i < 0 && want.What != "" {
-				t.Fatalf("the replay lacks %+v", want)
-			}
-			got = got[max(i, 0):]
-		}
+		replay := runKstate(t, "replay --json", path).wantExit(exitOK)
+		checkReplayedInOrder(t, clitest.JSONValues[storedEvent](t, replay.stdout), readBundleEvents(t, path))
 
 		loaded := clitest.LoadHistory(t, path)
 		end, _ := loaded.Frame.History.Moment(loaded.Last)
 		checkPartitionZnodes(t, end.Znodes, filepath.Dir(path))
 	})
+}
+
+// A storedEvent is a line of a bundle's history, or of its replay.
+type storedEvent struct {
+	At   int64
+	What string
+}
+
+func readBundleEvents(t *testing.T, path string) []storedEvent {
+	t.Helper()
+	bundle, err := zip.OpenReader(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer bundle.Close()
+	history, err := fs.ReadFile(bundle, "past.jsonl")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return clitest.JSONValues[storedEvent](t, string(history))
+}
+
+// checkReplayedInOrder checks that the stored events appear among the replayed ones, in the same order.
+func checkReplayedInOrder(t *testing.T, replayed, stored []storedEvent) {
+	t.Helper()
+	for _, want := range stored {
+		phrase, _, _ := strings.Cut(want.What, " with assigned") // the rest of the text may differ
+		i := slices.IndexFunc(replayed, func(got storedEvent) bool {
+			return got.At == want.At && strings.Contains(got.What, phrase)
+		})
+		if i >= 0 {
+			replayed = replayed[i:]
+		} else if want.What != "" { // a line without text need not be replayed
+			t.Fatalf("the replay lacks %+v", want)
+		}
+	}
 }
 
 func TestStoredBreakpoints(t *testing.T) {
