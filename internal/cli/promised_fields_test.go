@@ -23,62 +23,68 @@ import (
 //
 // and compares the facts with the promised list in testdata/promised/fields.txt.
 
-// A jsonCommand is a command line whose output has promised fields. Only its name appears in the facts.
-type jsonCommand struct{ name, args string }
+// A jsonCommand is a command line whose output has promised fields.
+type jsonCommand struct {
+	name string // the command's name in the facts
+	line string
+}
 
 func (c jsonCommand) facts(t *testing.T, extraArgs ...string) []string {
-	// --json goes after the arguments, because name may end with a flag that takes one.
-	line, isJSON := strings.CutSuffix(c.name, " --json")
-	line += " " + c.args
-	if isJSON {
-		line += " --json"
-	}
-	return jsonFields(t, c.name, runKstate(t, line, extraArgs...).stdout)
+	return jsonFields(t, c.name, runKstate(t, c.line, extraArgs...).stdout)
 }
 
 // treeCommands run on each tree in testdata/promised.
 var treeCommands = []jsonCommand{
-	{"state --json", ""},
-	{"audit --json", ""},
-	{"check --json", ""},
-	{"check --json", "--if-down 2"},
-	{"export", "--out -"},
-	{"failover --json", ""},
-	{"failover --json", "--steps testdata/promised/steps.json"},
-	{"topics list --json", ""},
-	{"topics describe --json", ""},
-	{"why --json", "topic orders"},
-	{"why --json", "partition orders-0"},
-	{"why --json", "replica orders-0@3"},
-	{"why --json", "broker 3"},
-	{"why --json", "leadership"},
-	{"why --json", "controller"},
-	{"reassign --list --json", ""},
-	{"elect preview --json", "--strategy preferred --all"},
-	{"elect preview --json", "--strategy unclean --all"},
-	{"elect run --dry-run --json", "--strategy preferred --all"},
-	{"controller move --dry-run --json", ""},
-	{"elect balance --dry-run --json", ""},
-	{"elect drain --dry-run --json", "--broker 1"},
-	{"check --json", "--if-down 1,2"},
-	{"elect restore --dry-run --json", "../../internal/ops/order/testdata/format-1.json"},
-	{"topics create --dry-run --json", "--topic new --replica-assignment 1:2"},
-	{"topics delete --dry-run --json", "--topic orders"},
-	{"topics alter --dry-run --json", "--topic orders --partitions 3 --replica-assignment 1:2:3"},
-	{"reassign --dry-run --json", "--topic orders --partition 0 --replicas 2,1"},
-	{"migrate check --json", ""},
-	{"migrate status --json", ""},
-	{"migrate back --dry-run --json", ""},
+	{"state --json", "state --json"},
+	{"audit --json", "audit --json"},
+	{"check --json", "check --json"},
+	{"check --json", "check --if-down 2 --json"},
+	{"export", "export --out -"},
+	{"failover --json", "failover --json"},
+	{"failover --json", "failover --steps testdata/promised/steps.json --json"},
+	{"topics list --json", "topics list --json"},
+	{"topics describe --json", "topics describe --json"},
+	{"why --json", "why topic orders --json"},
+	{"why --json", "why partition orders-0 --json"},
+	{"why --json", "why replica orders-0@3 --json"},
+	{"why --json", "why broker 3 --json"},
+	{"why --json", "why leadership --json"},
+	{"why --json", "why controller --json"},
+	{"reassign --list --json", "reassign --list --json"},
+	{"elect preview --json", "elect preview --strategy preferred --all --json"},
+	{"elect preview --json", "elect preview --strategy unclean --all --json"},
+	{"elect run --dry-run --json", "elect run --dry-run --strategy preferred --all --json"},
+	{"controller move --dry-run --json", "controller move --dry-run --json"},
+	{"elect balance --dry-run --json", "elect balance --dry-run --json"},
+	{"elect drain --dry-run --json", "elect drain --dry-run --broker 1 --json"},
+	{"check --json", "check --if-down 1,2 --json"},
+	{
+		"elect restore --dry-run --json",
+		"elect restore --dry-run ../../internal/ops/order/testdata/format-1.json --json",
+	},
+	{"topics create --dry-run --json", "topics create --dry-run --topic new --replica-assignment 1:2 --json"},
+	{"topics delete --dry-run --json", "topics delete --dry-run --topic orders --json"},
+	{
+		"topics alter --dry-run --json",
+		"topics alter --dry-run --topic orders --partitions 3 --replica-assignment 1:2:3 --json",
+	},
+	{"reassign --dry-run --json", "reassign --dry-run --topic orders --partition 0 --replicas 2,1 --json"},
+	{"migrate check --json", "migrate check --json"},
+	{"migrate status --json", "migrate status --json"},
+	{"migrate back --dry-run --json", "migrate back --dry-run --json"},
 }
 
 // recordingCommands name their own inputs.
 var recordingCommands = []jsonCommand{
-	{"replay --json", releasesDir + "2847ee3/lab.journal"},
-	{"replay --json", releasesDir + "2847ee3/observe.journal"},
-	{"replay --zookeeper-data --json", "../../internal/debug/replay/testdata/kafka-3.9.2/zookeeper"},
-	{"history partition --json", "kept-0 " + releasesDir + "2847ee3/lab.journal"},
-	{"run --json", releasesDir + "2847ee3/scenario.kstate"},
-	{"version --json", ""},
+	{"replay --json", "replay " + releasesDir + "2847ee3/lab.journal --json"},
+	{"replay --json", "replay " + releasesDir + "2847ee3/observe.journal --json"},
+	{
+		"replay --zookeeper-data --json",
+		"replay --zookeeper-data ../../internal/debug/replay/testdata/kafka-3.9.2/zookeeper --json",
+	},
+	{"history partition --json", "history partition kept-0 " + releasesDir + "2847ee3/lab.journal --json"},
+	{"run --json", "run " + releasesDir + "2847ee3/scenario.kstate --json"},
+	{"version --json", "version --json"},
 }
 
 func TestPromisedFields(t *testing.T) {
@@ -93,20 +99,27 @@ func TestPromisedFields(t *testing.T) {
 		facts = append(facts, command.facts(t)...)
 	}
 
+	facts = slices.Concat(facts, metricNames(t), simulationFields(t), journalFields(t),
+		liveClusterFields(t), contextFields(t), migrationFields(t))
+	checkPromises(t, "fields.txt", facts)
+}
+
+func metricNames(t *testing.T) (facts []string) {
 	metricName := regexp.MustCompile(`(?m)^kstate_\w+`)
 	for _, tree := range []string{"healthy", "offline"} {
 		metrics := runKstate(t, "check --format prometheus --tree", promisedDir+tree+".json").stdout
-		for _, m := range metricName.FindAllString(metrics, -1) {
-			facts = append(facts, "check --format prometheus: "+m)
+		for _, name := range metricName.FindAllString(metrics, -1) {
+			facts = append(facts, "check --format prometheus: "+name)
 		}
 	}
+	return facts
+}
 
+// simulationFields runs a simulation that fails, so that the fields of a failure appear.
+func simulationFields(t *testing.T) []string {
 	simulated := runKstate(t, "sim --json --seed 1 --max-steps 50 --traces", t.TempDir())
 	simulated.wantExit(exitFound).wantInStdout(`"failures"`).wantInStderr("kstate-sim-1.journal")
-	facts = append(facts, jsonFields(t, "sim --json", simulated.stdout)...)
-
-	facts = slices.Concat(facts, journalFields(t), liveClusterFields(t), contextFields(t), migrationFields(t))
-	checkPromises(t, "fields.txt", facts)
+	return jsonFields(t, "sim --json", simulated.stdout)
 }
 
 // migrationFields covers the optional fields that need KRaft controllers or config files to appear.
@@ -133,8 +146,8 @@ func migrationFields(t *testing.T) []string {
 
 func contextFields(t *testing.T) []string {
 	runKstate(t, "context save promised --replace --offline --zookeeper z").wantExit(exitOK)
-	list := jsonCommand{"context list --json", ""}
-	show := jsonCommand{"context show --json", "promised"}
+	list := jsonCommand{"context list --json", "context list --json"}
+	show := jsonCommand{"context show --json", "context show promised --json"}
 	return slices.Concat(list.facts(t), show.facts(t))
 }
 
@@ -145,9 +158,15 @@ func journalFields(t *testing.T) []string {
 		labtest.Start(t, lab.Options{Brokers: 3}, func(o *app.LabOptions) { o.Journal.Path = path }).AwaitDefaultTopics()
 	})
 
-	lines := regexp.MustCompile(`(?m)^.*"(kstate_journal|engine|step)":.*$`).FindAllString(readGzipFile(t, path), -1)
-	lines = slices.DeleteFunc(lines, func(line string) bool { return strings.Contains(line, `"step":"Reply"`) })
-	return jsonFields(t, "a journal", strings.Join(lines, "\n"))
+	headerSettingsOrStep := regexp.MustCompile(`"(kstate_journal|engine|step)":`)
+	var stableLines string
+	for line := range strings.Lines(readGzipFile(t, path)) {
+		isReply := strings.Contains(line, `"step":"Reply"`)
+		if headerSettingsOrStep.MatchString(line) && !isReply {
+			stableLines += line
+		}
+	}
+	return jsonFields(t, "a journal", stableLines)
 }
 
 // liveClusterFields creates a topic, and covers the output of that command, the audit log and kstate watch.

@@ -50,71 +50,104 @@ func (s configScenario) writeTree(t *testing.T) string {
 }
 
 func TestTopicsCreateValidatesConfigs(t *testing.T) {
-	const tiered = " --override remote.log.storage.system.enable="
+	const (
+		tieredOn  = "--override remote.log.storage.system.enable=true"
+		tieredOff = "--override remote.log.storage.system.enable=false"
+	)
 	tests := []struct {
 		name       string
 		oldKafka   bool
-		config     string // and any further flags
+		config     string
+		flags      string
 		wantExit   int
 		wantOutput string
 	}{
 		{
-			name: "tiered storage is unknown", config: "remote.storage.enable=true",
-			wantExit: exitError, wantOutput: "no --properties or --override shows that",
+			name:       "tiered storage is unknown",
+			config:     "remote.storage.enable=true",
+			wantExit:   exitError,
+			wantOutput: "no --properties or --override shows that",
 		},
 		{
-			name: "tiered storage is off", config: "remote.storage.enable=true" + tiered + "false",
-			wantExit: exitError, wantOutput: "which the brokers do not have",
+			name:       "tiered storage is off",
+			config:     "remote.storage.enable=true",
+			flags:      tieredOff,
+			wantExit:   exitError,
+			wantOutput: "which the brokers do not have",
 		},
 		{
-			name: "tiered storage is on", config: "remote.storage.enable=true" + tiered + "true",
-			wantExit: exitOK, wantOutput: "nothing was written",
+			name:       "tiered storage is on",
+			config:     "remote.storage.enable=true",
+			flags:      tieredOn,
+			wantExit:   exitOK,
+			wantOutput: "nothing was written",
 		},
 		{
-			name:     "tiered storage with compaction",
-			config:   "remote.storage.enable=true --override log.cleanup.policy=compact" + tiered + "true",
-			wantExit: exitError, wantOutput: "cleanup.policy=compact",
+			name:       "tiered storage with compaction",
+			config:     "remote.storage.enable=true",
+			flags:      "--override log.cleanup.policy=compact " + tieredOn,
+			wantExit:   exitError,
+			wantOutput: "cleanup.policy=compact",
 		},
 		{
-			name:     "config would stop brokers",
-			config:   "remote.log.copy.disable=true --override inter.broker.protocol.version=3.9",
-			wantExit: exitError, wantOutput: "No broker would be able to restart",
+			name:       "config would stop brokers",
+			config:     "remote.log.copy.disable=true",
+			flags:      "--override inter.broker.protocol.version=3.9",
+			wantExit:   exitError,
+			wantOutput: "No broker would be able to restart",
 		},
 		{
-			name:     "compaction lags conflict",
-			config:   "min.compaction.lag.ms=5000 --config max.compaction.lag.ms=1000",
-			wantExit: exitError, wantOutput: "goes beyond",
+			name:       "compaction lags conflict",
+			config:     "min.compaction.lag.ms=5000",
+			flags:      "--config max.compaction.lag.ms=1000",
+			wantExit:   exitError,
+			wantOutput: "goes beyond",
 		},
 		{
-			name: "new config on unknown version", config: "compression.lz4.level=3",
-			wantExit: exitOK, wantOutput: "WARNING: brokers older than Kafka 3.8 do not know compression.lz4.level",
+			name:       "new config on unknown version",
+			config:     "compression.lz4.level=3",
+			wantExit:   exitOK,
+			wantOutput: "WARNING: brokers older than Kafka 3.8 do not know compression.lz4.level",
 		},
 		{
-			name: "new config on old brokers", oldKafka: true, config: "compression.lz4.level=3",
-			wantExit: exitError, wantOutput: "do not know compression.lz4.level",
+			name:       "new config on old brokers",
+			oldKafka:   true,
+			config:     "compression.lz4.level=3",
+			wantExit:   exitError,
+			wantOutput: "do not know compression.lz4.level",
 		},
 		{
-			name: "zstd on old brokers", oldKafka: true, config: "compression.type=zstd",
-			wantExit: exitError, wantOutput: "older brokers would fail to restart",
+			name:       "zstd on old brokers",
+			oldKafka:   true,
+			config:     "compression.type=zstd",
+			wantExit:   exitError,
+			wantOutput: "older brokers would fail to restart",
 		},
 		{
-			name:     "zstd with a new protocol",
-			oldKafka: true,
-			config:   "compression.type=zstd --override inter.broker.protocol.version=2.1",
-			wantExit: exitOK, wantOutput: "nothing was written",
+			name:       "zstd with a new protocol",
+			oldKafka:   true,
+			config:     "compression.type=zstd",
+			flags:      "--override inter.broker.protocol.version=2.1",
+			wantExit:   exitOK,
+			wantOutput: "nothing was written",
 		},
 		{
-			name:     "zstd with an old protocol",
-			oldKafka: true,
-			config:   "compression.type=zstd --override inter.broker.protocol.version=1.1",
-			wantExit: exitError, wantOutput: "2.1 or newer, not 1.1",
+			name:       "zstd with an old protocol",
+			oldKafka:   true,
+			config:     "compression.type=zstd",
+			flags:      "--override inter.broker.protocol.version=1.1",
+			wantExit:   exitError,
+			wantOutput: "2.1 or newer, not 1.1",
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			const create = "topics create --topic x --partitions 1 --replication-factor 1 --dry-run --config "
 			tree := configScenario{oldKafka: tt.oldKafka, configTopic: "orders"}.writeTree(t)
-			runKstate(t, create+tt.config+" --tree", tree).wantExit(tt.wantExit).wantInOutput(tt.wantOutput)
+
+			got := runKstate(t, create+tt.config+" "+tt.flags+" --tree", tree)
+
+			got.wantExit(tt.wantExit).wantInOutput(tt.wantOutput)
 		})
 	}
 }
@@ -124,7 +157,10 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 		stopsBrokers   = "topic-setting-stops-brokers"
 		mayStopBrokers = "topic-setting-may-stop-brokers"
 	)
-	const tiered = "--override inter.broker.protocol.version=3.9 --override remote.log.storage.system.enable="
+	const (
+		tieredOn  = "--override inter.broker.protocol.version=3.9 --override remote.log.storage.system.enable=true"
+		tieredOff = "--override inter.broker.protocol.version=3.9 --override remote.log.storage.system.enable=false"
+	)
 	tests := []struct {
 		name                  string
 		oldKafka, broker2Down bool
@@ -139,7 +175,7 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 			broker2Down:  true,
 			topic:        "orders",
 			config:       "remote.storage.enable=true",
-			flags:        tiered + "false",
+			flags:        tieredOff,
 			wantKind:     stopsBrokers,
 			wantSeverity: model.SeverityError,
 			wantRemedy:   "correct remote.storage.enable in /config/topics/orders",
@@ -154,15 +190,19 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 			wantRemedy:   "correct remote.storage.enable in /config/topics/orders",
 		},
 		{
-			name: "tiered storage is unknown", topic: "orders", config: "remote.storage.enable=true",
-			wantKind: mayStopBrokers, wantSeverity: model.SeverityInfo, wantRemedy: "correct remote.storage.enable",
+			name:         "tiered storage is unknown",
+			topic:        "orders",
+			config:       "remote.storage.enable=true",
+			wantKind:     mayStopBrokers,
+			wantSeverity: model.SeverityInfo,
+			wantRemedy:   "correct remote.storage.enable",
 		},
 		{
 			name:        "tiered storage is on",
 			broker2Down: true,
 			topic:       "orders",
 			config:      "remote.storage.enable=true",
-			flags:       tiered + "true",
+			flags:       tieredOn,
 		},
 		{
 			name:     "old brokers ignore tiered storage",
@@ -171,27 +211,33 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 			config:   "remote.storage.enable=true",
 		},
 		{
-			name:        "zstd on old brokers",
-			oldKafka:    true,
-			broker2Down: true,
-			topic:       "orders",
-			config:      "compression.type=zstd",
-			wantKind:    mayStopBrokers, wantSeverity: model.SeverityWarning, wantRemedy: "correct compression.type",
+			name:         "zstd on old brokers",
+			oldKafka:     true,
+			broker2Down:  true,
+			topic:        "orders",
+			config:       "compression.type=zstd",
+			wantKind:     mayStopBrokers,
+			wantSeverity: model.SeverityWarning,
+			wantRemedy:   "correct compression.type",
 		},
 		{name: "zstd on new brokers", topic: "orders", config: "compression.type=zstd"},
 		{
-			name:     "new message format on old brokers",
-			oldKafka: true,
-			topic:    "orders",
-			config:   "message.format.version=3.0",
-			wantKind: stopsBrokers, wantSeverity: model.SeverityError, wantRemedy: "correct message.format.version",
+			name:         "new message format on old brokers",
+			oldKafka:     true,
+			topic:        "orders",
+			config:       "message.format.version=3.0",
+			wantKind:     stopsBrokers,
+			wantSeverity: model.SeverityError,
+			wantRemedy:   "correct message.format.version",
 		},
 		{
-			name:     "invalid config of a deleted topic",
-			topic:    "gone",
-			config:   "retention.ms=soon",
-			flags:    tiered + "true",
-			wantKind: stopsBrokers, wantSeverity: model.SeverityError, wantRemedy: "delete /config/topics/gone",
+			name:         "invalid config of a deleted topic",
+			topic:        "gone",
+			config:       "retention.ms=soon",
+			flags:        tieredOn,
+			wantKind:     stopsBrokers,
+			wantSeverity: model.SeverityError,
+			wantRemedy:   "delete /config/topics/gone",
 		},
 		{name: "old brokers ignore a deleted topic", oldKafka: true, topic: "gone", config: "retention.ms=soon"},
 	}
