@@ -27,17 +27,15 @@ func TestPlansPredictLiveCluster(t *testing.T) {
 		t.Run(fmt.Sprint("seed", seed), func(t *testing.T) {
 			t.Parallel()
 			cluster := startRandomCluster(t, seed)
-			commands := cluster.randomCommands()
+			commands := cluster.shuffled(cluster.randomCommands())
+			commands = append(commands, controllerMove) // the final state must also survive a failover
 
 			written := 0
-			for _, i := range cluster.rand.Perm(len(commands)) {
-				if checkPlan(t, cluster, commands[i]).Written {
+			for _, command := range commands {
+				result := checkPlan(t, cluster, command)
+				if result.Written {
 					written++
 				}
-			}
-			// The final state must also survive a controller failover.
-			if checkPlan(t, cluster, changeCommand{line: "controller move"}).Written {
-				written++
 			}
 
 			if written < 6 {
@@ -47,12 +45,18 @@ func TestPlansPredictLiveCluster(t *testing.T) {
 	}
 }
 
-// sideEffectWarning matches the warnings that describe a command itself, and so apply to any cluster.
-var sideEffectWarning = regexp.MustCompile(`^(all records in the topic will be lost` +
-	`|keyed records will map` +
-	`|the data will be copied at full speed` +
-	`|no leaders can be elected and no topics` +
-	`|\S+ has \d replicas? and will have)`)
+// sideEffectWarnings match the warnings that describe a command itself, and so apply to any cluster.
+var sideEffectWarnings = []*regexp.Regexp{
+	regexp.MustCompile(`^all records in the topic will be lost`),
+	regexp.MustCompile(`^keyed records will map`),
+	regexp.MustCompile(`^the data will be copied at full speed`),
+	regexp.MustCompile(`^no leaders can be elected and no topics`),
+	regexp.MustCompile(`^\S+ has \d replicas? and will have`),
+}
+
+func isSideEffectWarning(warning string) bool {
+	return slices.ContainsFunc(sideEffectWarnings, func(re *regexp.Regexp) bool { return re.MatchString(warning) })
+}
 
 // checkPlan runs a command, checks the three properties above, and returns the command's result.
 func checkPlan(t *testing.T, cluster *randomCluster, command changeCommand) clitest.ChangeOutput {
@@ -76,7 +80,7 @@ func checkPlan(t *testing.T, cluster *randomCluster, command changeCommand) clit
 	}
 
 	for _, warning := range live.Plan.Warnings {
-		if cluster.healthy && !sideEffectWarning.MatchString(warning) {
+		if cluster.healthy && !isSideEffectWarning(warning) {
 			t.Errorf("%s: unexpected warning on a healthy cluster: %s", line, warning)
 		}
 	}
@@ -85,7 +89,7 @@ func checkPlan(t *testing.T, cluster *randomCluster, command changeCommand) clit
 	cluster.waitForExport(line+" has led to\n"+want, func(snap *state.Snapshot) bool {
 		return describeCluster(snap) == want
 	})
-	if command.line == "controller move" {
+	if command.causesFailover {
 		cluster.waitForFailover()
 	}
 	return live

@@ -128,11 +128,21 @@ func (c *randomCluster) anyAssignment(partitions, replicationFactor int) string 
 
 // A changeCommand is a command line that changes a cluster.
 type changeCommand struct {
-	line string
+	line           string
+	causesFailover bool
 
 	// If request is set, the command runs with --bootstrap-server, and must have the same effect as
 	// this request to the controller. Otherwise it writes znodes.
 	request func(*model.View) model.Request
+}
+
+var controllerMove = changeCommand{line: "controller move", causesFailover: true}
+
+func (c *randomCluster) shuffled(commands []changeCommand) (result []changeCommand) {
+	for _, i := range c.rand.Perm(len(commands)) {
+		result = append(result, commands[i])
+	}
+	return result
 }
 
 // randomCommands returns the commands to test, with random topics and brokers as their arguments.
@@ -148,7 +158,7 @@ func (c *randomCluster) randomCommands() []changeCommand {
 		{line: "elect run --strategy preferred --topic " + c.anyTopic()},
 		{line: "reassign --partition 0 --topic " + c.anyTopic() + " --replicas " + model.JoinIDs(c.anyBrokers(2))},
 		{line: "migrate back --clean"},
-		{line: "controller move"},
+		controllerMove,
 		{
 			line:    "elect run --strategy preferred --all",
 			request: electAllRequest(model.PreferredElection),

@@ -2,7 +2,8 @@ package lab_test
 
 import (
 	"fmt"
-	"maps"
+	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -18,25 +19,58 @@ import (
 // either do exactly what its plan said, or write nothing.
 //
 // The commands run on a clitest.BusyLab, a simulated cluster on which each of them has work to do.
-// In their command lines, VIA stands for a --bootstrap-server flag, and FILE for a temporary file.
 
-var confirmedCommands = []string{
-	"topics create --topic new --replica-assignment 1:2,2:3",
-	"topics alter --topic t --partitions 6",
-	"topics delete --topic t",
-	"topics delete --cancel --topic doomed",
-	"reassign --topic t --partition 0 --replicas 1,3",
-	"reassign --topic t --partition 0 --replicas 3,2 VIA",
-	"reassign --topic t --partition 0 --replicas 2,1",
-	"reassign --cancel --topic moving --partition 0 VIA",
-	"elect run --strategy preferred --topic skewed",
-	"elect run --strategy unclean --all VIA",
-	"elect run --leader 2 --topic t --partition 0",
-	"elect drain --broker 1 --topic t --batch-size 1 --pause 0 --save FILE",
-	"elect balance --topic t --save FILE",
-	"elect restore FILE",
-	"controller move",
-	"migrate back --clean",
+type confirmedCommand struct {
+	line          string
+	byRequest     bool                   // add --bootstrap-server, to send a request instead of writing znodes
+	withOrderFile bool                   // add a file for the replica order as the last argument
+	prepare       func(*clitest.BusyLab) // creates something for the command to undo
+}
+
+var confirmedCommands = []confirmedCommand{
+	{line: "topics create --topic new --replica-assignment 1:2,2:3"},
+	{line: "topics alter --topic t --partitions 6"},
+	{line: "topics delete --topic t"},
+	{line: "topics delete --cancel --topic doomed"},
+	{line: "reassign --topic t --partition 0 --replicas 1,3"},
+	{line: "reassign --topic t --partition 0 --replicas 3,2", byRequest: true},
+	{line: "reassign --topic t --partition 0 --replicas 2,1"},
+	{line: "reassign --cancel --topic moving --partition 0", byRequest: true},
+	{line: "elect run --strategy preferred --topic skewed"},
+	{line: "elect run --strategy unclean --all", byRequest: true},
+	{line: "elect run --leader 2 --topic t --partition 0"},
+	{line: "elect drain --broker 1 --topic t --batch-size 1 --pause 0 --save", withOrderFile: true},
+	{line: "elect balance --topic t --save", withOrderFile: true},
+	{line: "elect restore", withOrderFile: true, prepare: drainAndSaveOrder},
+	{line: "controller move"},
+	{line: "migrate back --clean", prepare: leaveMigrationZnode},
+}
+
+// lineFor returns the complete command line for a lab.
+func (c confirmedCommand) lineFor(busy *clitest.BusyLab) string {
+	line := c.line
+	if c.byRequest {
+		endpoint := busy.Frame().View.Broker(4).Endpoints[0] // no disturbance kills broker 4
+		line += fmt.Sprintf(" --bootstrap-server %s:%d", endpoint.Host, endpoint.Port)
+	}
+	if c.withOrderFile {
+		line += " " + busyOrderFile(busy)
+	}
+	return line
+}
+
+func busyOrderFile(busy *clitest.BusyLab) string {
+	return filepath.Join(filepath.Dir(busy.Changer.Log), "order.json")
+}
+
+func drainAndSaveOrder(busy *clitest.BusyLab) {
+	operator{busy.Changer}.apply(clitest.ExitOK, "elect drain --broker 1 --topic t --save "+busyOrderFile(busy))
+}
+
+func leaveMigrationZnode(busy *clitest.BusyLab) {
+	const leftover = `{"version":0,"kraft_metadata_offset":-1,"kraft_controller_id":-1,` +
+		`"kraft_metadata_epoch":-1,"kraft_controller_epoch":-1}`
+	busy.Do(model.WriteZnode{Path: model.MigrationPath, Data: []byte(leftover)})
 }
 
 // A disturbance is something that happens while the prompt is waiting.
@@ -72,31 +106,39 @@ var disturbances = []disturbance{
 	}},
 }
 
+// disturbancesFor returns two disturbances, or all of them in a thorough run. It starts at one that
+// depends on the seed, and goes backwards through the list.
+func disturbancesFor(seed int) (chosen []disturbance) {
+	n := len(disturbances)
+	for i := range rounds.Of(2, n) {
+		chosen = append(chosen, disturbances[(seed+n-i)%n])
+	}
+	return chosen
+}
+
 func TestCommandWritesConfirmedPlanOrNothing(t *testing.T) {
 	t.Parallel()
 	for seed := range rounds.Tiered(1, len(confirmedCommands), 3*len(confirmedCommands)) {
-		line := confirmedCommands[seed%len(confirmedCommands)]
+		command := confirmedCommands[seed%len(confirmedCommands)]
 		t.Run(fmt.Sprint("seed", seed), func(t *testing.T) {
 			t.Parallel()
 
 			// An undisturbed cluster with the same seed shows what the plan means.
-			want, _ := runDisturbed(t, seed, line, func(*clitest.BusyLab) {})
-			if len(want) == 0 {
-				t.Fatalf("%s changes nothing on an undisturbed cluster", line)
+			want, _ := runDisturbed(t, seed, command, func(*clitest.BusyLab) {})
+			if want.isEmpty() {
+				t.Fatalf("%s changes nothing on an undisturbed cluster", command.line)
 			}
 
-			for i := range rounds.Of(2, len(disturbances)) {
-				// The stride is coprime to the number of disturbances, so a thorough run tries each.
-				event := disturbances[(seed+4*i)%len(disturbances)]
+			for _, event := range disturbancesFor(seed) {
 				t.Run(event.name, func(t *testing.T) {
-					got, written := runDisturbed(t, seed, line, event.cause)
+					got, written := runDisturbed(t, seed, command, event.cause)
 
-					backedOut := !written && len(got) == 0
+					backedOut := !written && got.isEmpty()
 					if backedOut && !event.harmless {
 						return // the plan may have become invalid, so writing nothing is correct
 					}
-					if !maps.Equal(got, want) {
-						t.Errorf("%s made the changes\n%v\nwant the confirmed ones\n%v", line, got, want)
+					if !reflect.DeepEqual(got, want) {
+						t.Errorf("%s made the changes\n%+v\nwant the confirmed ones\n%+v", command.line, got, want)
 					}
 				})
 			}
@@ -106,24 +148,19 @@ func TestCommandWritesConfirmedPlanOrNothing(t *testing.T) {
 
 // runDisturbed runs a command on a new lab, calls disturb at the prompt, and then confirms. It returns
 // the changes that followed the confirmation, and whether the command logged a write.
-func runDisturbed(t *testing.T, seed int, line string, disturb func(*clitest.BusyLab)) (changes map[string]string, written bool) {
+func runDisturbed(
+	t *testing.T, seed int, command confirmedCommand, disturb func(*clitest.BusyLab),
+) (changes clusterDiff, written bool) {
 	busy := clitest.StartBusyLab(t, uint64(seed))
 	op := operator{busy.Changer}
-
-	// Two of the commands need something to undo.
-	switch {
-	case strings.HasPrefix(line, "elect restore"):
-		op.apply(clitest.ExitOK, busy.Expand("elect drain --broker 1 --topic t --save FILE"))
-	case strings.HasPrefix(line, "migrate"):
-		const leftover = `{"version":0,"kraft_metadata_offset":-1,"kraft_controller_id":-1,` +
-			`"kraft_metadata_epoch":-1,"kraft_controller_epoch":-1}`
-		busy.Do(model.WriteZnode{Path: model.MigrationPath, Data: []byte(leftover)})
+	if command.prepare != nil {
+		command.prepare(busy)
 	}
 
 	atPlan := readSettledCluster(busy)
 	var atConfirmation *state.Cluster
 	var recordsAtConfirmation int
-	code, output := op.ConfirmAfter(busy.Expand(line), func() {
+	code, output := op.ConfirmAfter(command.lineFor(busy), func() {
 		disturb(busy)
 		atConfirmation = readSettledCluster(busy)
 		recordsAtConfirmation = op.AuditRecordCount()
@@ -134,7 +171,7 @@ func runDisturbed(t *testing.T, seed int, line string, disturb func(*clitest.Bus
 	if !written {
 		checkStdout(t, clitest.Output{Code: code, Out: output}, clitest.ExitError, "nothing was written because")
 	}
-	return describeChanges(atPlan, atConfirmation, readSettledCluster(busy)), written
+	return diffClusters(atPlan, atConfirmation, readSettledCluster(busy)), written
 }
 
 // readSettledCluster waits until the controller is idle, and reads the cluster from ZooKeeper.
@@ -146,52 +183,6 @@ func readSettledCluster(busy *clitest.BusyLab) *state.Cluster {
 		busy.T.Fatal(err)
 	}
 	return state.ClusterOf(snap)
-}
-
-// describeChanges describes each difference between before and after. A change to a controller or
-// topic that has replaced the one in atPlan gets a different description than the planned change.
-func describeChanges(atPlan, before, after *state.Cluster) map[string]string {
-	changes := map[string]string{}
-	if before.Controller().Epoch != after.Controller().Epoch {
-		changes["controller"] = "moved"
-		if atPlan.Controller().Epoch != before.Controller().Epoch {
-			changes["controller"] = "moved, but not from the controller in the plan"
-		}
-	}
-	if before.Lookup(model.MigrationPath).Exists != after.Lookup(model.MigrationPath).Exists {
-		changes["migration"] = "removed"
-	}
-
-	oldStates := describePartitions(before)
-	newStates := describePartitions(after)
-	allPartitions := maps.Clone(oldStates)
-	maps.Copy(allPartitions, newStates)
-	for tp := range allPartitions {
-		if oldStates[tp] == newStates[tp] {
-			continue
-		}
-		change := "deleted"
-		if newStates[tp] != "" {
-			change = fmt.Sprint(before.View().Assignment(tp).Replicas, " -> ", newStates[tp])
-		}
-		if atPlan.TopicCzxid(tp.Topic) != before.TopicCzxid(tp.Topic) {
-			change += " in another topic of this name"
-		}
-		changes[tp.String()] = change
-	}
-	return changes
-}
-
-func describePartitions(cluster *state.Cluster) map[model.TopicPartition]string {
-	states := map[model.TopicPartition]string{}
-	for topic := range cluster.View().Topics() {
-		for n, partition := range topic.Partitions() {
-			leader := max(partition.Leader(), model.NoLeader) // treat all negative IDs as "no leader"
-			states[model.TP(topic.Name, n)] = fmt.Sprintf("%v, leader %d, being deleted: %v",
-				partition.Assignment.Replicas, leader, cluster.View().IsQueued(topic.Name))
-		}
-	}
-	return states
 }
 
 // A new topic's placement is random, and a drain's depends on the leaders of all topics. Planning

@@ -2,6 +2,7 @@ package lab_test
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 
@@ -21,67 +22,104 @@ import (
 // requests only when it is done, so they leave no unfinished work.
 
 // A repeatCase is a command on a lab with three brokers and a topic t, whose two partitions are on
-// brokers 1 and 2. In its command lines, ORDER stands for a temporary file.
+// brokers 1 and 2.
 type repeatCase struct {
 	line  string
 	setup string // a command to run first
 
+	broker2Down   bool // from before the setup command
+	withOrderFile bool // both commands take a file for the replica order as their last argument
+
 	// The change is held up by pausing the controller or, if this is set, by making broker 3 lag.
 	laggingFollower bool
 
-	// wantCode is the exit code of the second run: ExitUnknown if it follows the unfinished change, or
-	// ExitError if it refuses.
-	wantCode int
+	wantSecondRun int // follows or refuses
 
-	// If wantFinal is set, a third run must succeed once the change is no longer held up, and leave t-0
-	// with these replicas and this leader.
-	wantFinal string
+	// If wantFinal is set, a third run must succeed once the change is no longer held up, and leave t-0 so.
+	wantFinal *placement
+}
+
+// The exit codes of a second run.
+const (
+	follows = clitest.ExitUnknown // it waits for the unfinished change, and times out
+	refuses = clitest.ExitError
+)
+
+type placement struct {
+	replicas []int32
+	leader   int32
 }
 
 var repeatCases = []repeatCase{
 	{
 		line:            "reassign --replace-broker 1 --topic t",
 		laggingFollower: true,
-		wantCode:        clitest.ExitUnknown,
-		wantFinal:       "3,2 led by 3",
+		wantSecondRun:   follows,
+		wantFinal:       &placement{replicas: []int32{3, 2}, leader: 3},
 	},
 	{
 		line:            "reassign --replication-factor 3 --topic t",
 		laggingFollower: true,
-		wantCode:        clitest.ExitUnknown,
-		wantFinal:       "1,2,3 led by 1",
+		wantSecondRun:   follows,
+		wantFinal:       &placement{replicas: []int32{1, 2, 3}, leader: 1},
 	},
 }
 
 var thoroughRepeatCases = []repeatCase{
-	{line: "reassign --replace-broker 1 --topic t", wantCode: clitest.ExitUnknown, wantFinal: "3,2 led by 3"},
-	{line: "reassign --replication-factor 3 --topic t", wantCode: clitest.ExitUnknown, wantFinal: "1,2,3 led by 1"},
+	{
+		line:          "reassign --replace-broker 1 --topic t",
+		wantSecondRun: follows,
+		wantFinal:     &placement{replicas: []int32{3, 2}, leader: 3},
+	},
+	{
+		line:          "reassign --replication-factor 3 --topic t",
+		wantSecondRun: follows,
+		wantFinal:     &placement{replicas: []int32{1, 2, 3}, leader: 1},
+	},
 	{
 		line:            "reassign --topic t --partition 0 --replicas 1,3",
 		laggingFollower: true,
-		wantCode:        clitest.ExitUnknown,
-		wantFinal:       "1,3 led by 1",
+		wantSecondRun:   follows,
+		wantFinal:       &placement{replicas: []int32{1, 3}, leader: 1},
 	},
-	{line: "reassign --topic t --partition 0 --replicas 2,1", wantCode: clitest.ExitUnknown, wantFinal: "2,1 led by 1"},
-	{line: "topics create new --replica-assignment 1:2", wantCode: clitest.ExitError},
-	{line: "topics alter t --partitions 3", wantCode: clitest.ExitError},
-	{line: "topics delete t", wantCode: clitest.ExitError},
-	{line: "topics delete t --cancel", setup: "topics delete t --timeout 0", wantCode: clitest.ExitError},
-	{line: "controller move", wantCode: clitest.ExitError},
 	{
-		line:      "elect run --topic t",
-		setup:     "reassign --topic t --partition 0 --replicas 2,1",
-		wantCode:  clitest.ExitError,
-		wantFinal: "2,1 led by 2",
+		line:          "reassign --topic t --partition 0 --replicas 2,1",
+		wantSecondRun: follows,
+		wantFinal:     &placement{replicas: []int32{2, 1}, leader: 1},
 	},
-	{line: "elect run --topic t --leader 2", wantCode: clitest.ExitError, wantFinal: "2,1 led by 2"},
-	{line: "elect drain --topic t --broker 1", wantCode: clitest.ExitError, wantFinal: "2,1 led by 2"},
-	{line: "elect balance --topic t", wantCode: clitest.ExitError},
+	{line: "topics create new --replica-assignment 1:2", wantSecondRun: refuses},
+	{line: "topics alter t --partitions 3", wantSecondRun: refuses},
+	{line: "topics delete t", wantSecondRun: refuses},
 	{
-		line:      "elect restore ORDER",
-		setup:     "elect drain --topic t --broker 1 --save ORDER",
-		wantCode:  clitest.ExitError,
-		wantFinal: "1,2 led by 1",
+		line:          "topics delete t --cancel",
+		setup:         "topics delete t --timeout 0",
+		broker2Down:   true, // keeps the deletion pending, so that there is something to cancel
+		wantSecondRun: refuses,
+	},
+	{line: "controller move", wantSecondRun: refuses},
+	{
+		line:          "elect run --topic t",
+		setup:         "reassign --topic t --partition 0 --replicas 2,1",
+		wantSecondRun: refuses,
+		wantFinal:     &placement{replicas: []int32{2, 1}, leader: 2},
+	},
+	{
+		line:          "elect run --topic t --leader 2",
+		wantSecondRun: refuses,
+		wantFinal:     &placement{replicas: []int32{2, 1}, leader: 2},
+	},
+	{
+		line:          "elect drain --topic t --broker 1",
+		wantSecondRun: refuses,
+		wantFinal:     &placement{replicas: []int32{2, 1}, leader: 2},
+	},
+	{line: "elect balance --topic t", wantSecondRun: refuses},
+	{
+		line:          "elect restore",
+		setup:         "elect drain --topic t --broker 1 --save",
+		withOrderFile: true,
+		wantSecondRun: refuses,
+		wantFinal:     &placement{replicas: []int32{1, 2}, leader: 1},
 	},
 }
 
@@ -103,16 +141,19 @@ func testRepeatedChange(t *testing.T, tt repeatCase) {
 	cluster := startLab(t)
 	op := newOperator(t, cluster.addr())
 	t0 := model.TP("t", 0)
-	withOrderFile := strings.NewReplacer("ORDER", tempPath(t, "order.json"))
-	line := withOrderFile.Replace(tt.line)
+	var lastArg string
+	if tt.withOrderFile {
+		lastArg = " " + tempPath(t, "order.json")
+	}
+	line := tt.line + lastArg
 
 	op.apply(clitest.ExitOK, "topics create t --replica-assignment 1:2,1:2")
 	cluster.AwaitSettled()
-	if strings.Contains(line, "--cancel") {
-		cluster.killBroker(2) // keeps the deletion pending, so that there is something to cancel
+	if tt.broker2Down {
+		cluster.killBroker(2)
 	}
 	if tt.setup != "" {
-		op.apply(clitest.ExitOK, withOrderFile.Replace(tt.setup))
+		op.apply(clitest.ExitOK, tt.setup+lastArg)
 		cluster.AwaitSettled()
 	}
 
@@ -129,22 +170,22 @@ func testRepeatedChange(t *testing.T, tt repeatCase) {
 	}
 
 	// The second run finds it unfinished.
-	mustFindUnfinished(t, op, line, tt.wantCode)
-	if tt.wantCode == clitest.ExitUnknown {
+	mustFindUnfinished(t, op, line, tt.wantSecondRun)
+	if tt.wantSecondRun == follows {
 		result := op.apply(clitest.ExitOK, line+" --timeout 0")
 		checkNotWritten(t, result)
 		if got := result.Plan.Verdict; got != "in-progress" {
 			t.Errorf("with --timeout 0: got verdict %q, want in-progress", got)
 		}
 	}
-	if tt.wantFinal == "" {
+	if tt.wantFinal == nil {
 		return
 	}
 
 	// The third run succeeds once the cluster can make progress.
 	cluster.broker(3).SetBehavior(broker.Behavior{})
 	cluster.Continue()
-	if tt.wantCode == clitest.ExitError {
+	if tt.wantSecondRun == refuses {
 		wait.For(t, "the end of the first request", func() bool {
 			return op.run(line+" --dry-run").Code == clitest.ExitOK
 		})
@@ -153,9 +194,11 @@ func testRepeatedChange(t *testing.T, tt repeatCase) {
 
 	_, snap := op.export()
 	partition := state.ClusterOf(snap).View().Partition(t0)
-	got := model.JoinIDs(partition.Assignment.Replicas) + " led by " + model.LeaderName(partition.Leader())
-	if got != tt.wantFinal {
-		t.Errorf("after a successful run, t-0 is on %s, want %s", got, tt.wantFinal)
+	if got, want := partition.Assignment.Replicas, tt.wantFinal.replicas; !slices.Equal(got, want) {
+		t.Errorf("after a successful run, t-0 has replicas %v, want %v", got, want)
+	}
+	if got, want := partition.Leader(), tt.wantFinal.leader; got != want {
+		t.Errorf("after a successful run, t-0 has leader %d, want %d", got, want)
 	}
 }
 
@@ -166,7 +209,7 @@ func TestRepeatedMigrateBackIsNotReportedDone(t *testing.T) {
 	op := newOperator(t, clitest.Serve(t, tree)+tree.Chroot)
 
 	interruptAfterWrite(t, op, "migrate back")
-	mustFindUnfinished(t, op, "migrate back", clitest.ExitUnknown)
+	mustFindUnfinished(t, op, "migrate back", follows)
 }
 
 // interruptAfterWrite runs a command, and interrupts it as soon as it has written its change.
