@@ -3,7 +3,6 @@ package lab_test
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -22,7 +21,7 @@ import (
 // reports, and then undoes it:
 //
 //	incident := startIncident(t, ordersScenario+"make broker 3 frozen")
-//	incident.waitForAudit(clitest.ExitFound, "broker-not-answering broker=3")
+//	incident.waitForAudit(clitest.ExitFound, hasFinding("broker-not-answering", fields{"broker": 3}))
 //	incident.repair(model.HealBroker{Broker: 3})
 type incident struct {
 	labCluster
@@ -63,33 +62,64 @@ func (in *incident) runJSON(line string, result any) clitest.Output {
 	return out
 }
 
-// waitForAudit repeats "kstate audit" until it has the wanted exit code and findings. It retries because
-// the short pause can make a broker that is merely slow look faulty.
-//
-// A finding is written as its kind and some of its JSON fields, as in "stray-replica broker=3", and must
-// be the only one of that kind. Other findings may be present, unless exactAlarms rules them out.
-func (in *incident) waitForAudit(wantCode int, wantFindings ...string) *clitest.AuditReport {
+// waitForAudit repeats "kstate audit" until it has the wanted exit code and meets the conditions. It
+// retries because the short pause can make a broker that is merely slow look faulty.
+func (in *incident) waitForAudit(wantCode int, conditions ...auditCondition) *clitest.AuditReport {
 	in.t.Helper()
 	var report *clitest.AuditReport
-	var missing []string
+	var problems []error
 	matched := wait.Within(clitest.Timeout, func() bool {
 		report = &clitest.AuditReport{}
 		report.Output = in.runJSON("audit", report)
-		missing = slices.DeleteFunc(slices.Clone(wantFindings), report.Has)
-		return len(missing) == 0 && report.Output.Code == wantCode
+		problems = nil
+		for _, check := range conditions {
+			if err := check(report); err != nil {
+				problems = append(problems, err)
+			}
+		}
+		return len(problems) == 0 && report.Output.Code == wantCode
 	})
 	if !matched {
-		in.t.Fatalf("audit: got exit code %d, want %d; missing findings: %q\n%s%s",
-			report.Output.Code, wantCode, missing, report.Output.Out, report.Output.Err)
+		in.t.Fatalf("audit: got exit code %d, want %d; unmet conditions: %v\n%s%s",
+			report.Output.Code, wantCode, problems, report.Output.Out, report.Output.Err)
 	}
 	return report
 }
 
-// exactAlarms returns an argument for waitForAudit that requires the report's errors and warnings to
-// be of exactly these kinds, which must be sorted.
-func exactAlarms(kinds ...string) string {
-	return "alarms " + strings.Join(kinds, " ")
+// An auditCondition returns an error unless a report meets it.
+type auditCondition func(*clitest.AuditReport) error
+
+// fields are some of a finding's JSON fields, by name.
+type fields map[string]any
+
+// hasFinding requires exactly one finding of a kind, with the given fields.
+func hasFinding(kind string, want fields) auditCondition {
+	return func(report *clitest.AuditReport) error {
+		finding := report.Only(kind)
+		if finding == nil {
+			return fmt.Errorf("want exactly one finding of the kind %s", kind)
+		}
+		for name, value := range want {
+			// Compare the text, because decoded JSON has other Go types, such as float64 and []any.
+			if fmt.Sprint(finding[name]) != fmt.Sprint(value) {
+				return fmt.Errorf("%s: got %s %v, want %v", kind, name, finding[name], value)
+			}
+		}
+		return nil
+	}
 }
+
+// exactAlarms requires the errors and warnings to be of exactly these kinds, which must be sorted.
+func exactAlarms(kinds ...string) auditCondition {
+	return func(report *clitest.AuditReport) error {
+		if got := report.Alarms(); !slices.Equal(got, kinds) {
+			return fmt.Errorf("got the alarms %v, want %v", got, kinds)
+		}
+		return nil
+	}
+}
+
+func noAlarms() auditCondition { return exactAlarms() }
 
 // repair sends commands to the lab, and waits until the audit has no errors or warnings.
 func (in *incident) repair(commands ...model.Command) {
@@ -97,7 +127,7 @@ func (in *incident) repair(commands ...model.Command) {
 	for _, command := range commands {
 		in.Do(command)
 	}
-	in.waitForAudit(clitest.ExitOK, exactAlarms())
+	in.waitForAudit(clitest.ExitOK, noAlarms())
 }
 
 // An electionPreview is the output of "kstate elect preview --json" for one partition.

@@ -1,7 +1,6 @@
 package lab_test
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 
@@ -10,14 +9,16 @@ import (
 )
 
 // These tests cover problems on the brokers' disks. Each causes one with a scenario (docs/scenarios.md),
-// and waits until "kstate audit" reports it. A finding is written as its kind and some of its JSON
-// fields. The helpers are in helpers_incident_test.go.
+// and waits until "kstate audit" reports it.
+// The helpers are in helpers_incident_test.go.
 
 func TestIncidentFullDisk(t *testing.T) {
 	t.Parallel()
 	incident := startIncident(t, ordersScenario+"fill disk of broker 2 to 97%")
 
-	incident.waitForAudit(clitest.ExitFound, exactAlarms("disk-nearly-full"), "disk-nearly-full broker=2 dir=/lab/broker-2/0")
+	incident.waitForAudit(clitest.ExitFound,
+		exactAlarms("disk-nearly-full"),
+		hasFinding("disk-nearly-full", fields{"broker": 2, "dir": "/lab/broker-2/0"}))
 
 	incident.repair(model.HealBroker{Broker: 2})
 }
@@ -33,11 +34,13 @@ start:
   fail log dir of broker 2 /lab/broker-2/0
   expect eventually leader solo-0 none
   wait idle`)
-	lostPartitions := strings.ReplaceAll(fmt.Sprint(incident.broker(2).Status().Lost), " ", ",")
+	lostPartitions := incident.broker(2).Status().Lost
 
 	report := incident.waitForAudit(clitest.ExitFound,
-		"offline-log-dir broker=2 dir=/lab/broker-2/0 severity=error partitions="+lostPartitions,
-		"offline-partition partition=solo-0 because=log-dir:2")
+		hasFinding("offline-log-dir", fields{
+			"broker": 2, "dir": "/lab/broker-2/0", "severity": "error", "partitions": lostPartitions,
+		}),
+		hasFinding("offline-partition", fields{"partition": "solo-0", "because": "log-dir:2"}))
 
 	// Neither a new controller nor an election would help.
 	checkOmits(t, "the advice", report.Only("offline-partition").Commands(), "controller move", "elect run")
@@ -61,7 +64,8 @@ start:
   fail log dir of broker 2 /lab/broker-2/0
   expect eventually leader orders-0 none
   wait idle`)
-	incident.waitForAudit(clitest.ExitFound, "offline-partition partition=orders-0 because=log-dir:2")
+	incident.waitForAudit(clitest.ExitFound,
+		hasFinding("offline-partition", fields{"partition": "orders-0", "because": "log-dir:2"}))
 
 	// An unclean election would choose broker 3, although broker 2 is live and in the ISR.
 	preview := incident.previewElection("unclean")
@@ -105,7 +109,7 @@ start:
   expect eventually broker 3 down
   delete topic orders
   expect eventually deletion orders waiting`)
-	incident.waitForAudit(clitest.ExitFound, "deletion-blocked topic=orders")
+	incident.waitForAudit(clitest.ExitFound, hasFinding("deletion-blocked", fields{"topic": "orders"}))
 
 	// Removing the topic's znodes by hand leaves its log on broker 3.
 	topicZnodes := []string{
@@ -121,11 +125,13 @@ start:
 	}
 	incident.Do(model.RestartController{})
 	incident.startBroker(3)
-	incident.waitForAudit(clitest.ExitOK, "stray-replica partition=orders-0 broker=3 bytes=50000")
+	incident.waitForAudit(clitest.ExitOK,
+		hasFinding("stray-replica", fields{"partition": "orders-0", "broker": 3, "bytes": 50000}))
 
 	// That log keeps the broker from serving a new topic of the same name.
 	incident.Do(model.CreateTopic{Topic: "orders", Assignment: [][]int32{{3, 1, 2}}})
-	incident.waitForAudit(clitest.ExitFound, "leader-not-serving partition=orders-0 broker=3 severity=error")
+	incident.waitForAudit(clitest.ExitFound,
+		hasFinding("leader-not-serving", fields{"partition": "orders-0", "broker": 3, "severity": "error"}))
 
 	incident.repair(model.DeleteTopic{Topic: "orders"})
 }

@@ -12,27 +12,35 @@ import (
 )
 
 // These tests cover incidents in which records are lost or at risk. Each causes one with a scenario
-// (docs/scenarios.md), and waits until "kstate audit" reports it. A finding is written as its kind and
-// some of its JSON fields. The helpers are in helpers_incident_test.go.
+// (docs/scenarios.md), and waits until "kstate audit" reports it.
+// The helpers are in helpers_incident_test.go.
 
 // The last ISR member crashes and is restarted, with or without its data.
 func TestIncidentLeaderComesBackEmpty(t *testing.T) {
 	tests := []struct {
-		name        string
-		eraseDisk   bool
-		wantFinding string
+		name      string
+		eraseDisk bool
+		want      auditCondition
 	}{
-		{"disk erased", true, "leader-started-empty partition=orders-0"},
-		{"disk intact", false, exactAlarms("broker-down", "replica-on-missing-broker", "under-replicated")},
+		{
+			name:      "disk erased",
+			eraseDisk: true,
+			want:      hasFinding("leader-started-empty", fields{"partition": "orders-0"}),
+		},
+		{
+			name: "disk intact",
+			want: exactAlarms("broker-down", "replica-on-missing-broker", "under-replicated"),
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			incident := startIncident(t, twoReplicaScenario+`shut down broker 2
-expect eventually isr orders-0 1
-kill broker 1
-expire session of broker 1
-expect eventually leader orders-0 none`)
+			incident := startIncident(t, twoReplicaScenario+`
+		shut down broker 2
+		expect eventually isr orders-0 1
+		kill broker 1
+		expire session of broker 1
+		expect eventually leader orders-0 none`)
 			if tt.eraseDisk {
 				leader := incident.broker(1)
 				if err := leader.EraseLogDir(leader.Dirs()[0].Path); err != nil {
@@ -41,12 +49,12 @@ expect eventually leader orders-0 none`)
 			}
 
 			incident.Do(model.StartBroker{Broker: 1})
-			incident.waitForAudit(clitest.ExitFound, tt.wantFinding)
+			incident.waitForAudit(clitest.ExitFound, tt.want)
 
 			// New records must not change the diagnosis.
 			incident.AwaitSettled()
 			incident.Do(model.Produce{TopicPartition: orders0, Records: 500, Size: 100})
-			report := incident.waitForAudit(clitest.ExitFound, tt.wantFinding)
+			report := incident.waitForAudit(clitest.ExitFound, tt.want)
 			if got := strings.Contains(report.Output.Out, "save-logs"); got != tt.eraseDisk {
 				t.Errorf("the audit advises saving logs: got %v, want %v\n%s", got, tt.eraseDisk, report.Output.Out)
 			}
@@ -84,7 +92,7 @@ start:
   expect eventually leader orders-0 none
   start broker 2
   wait idle`)
-	incident.waitForAudit(clitest.ExitFound, "broker-down broker=3")
+	incident.waitForAudit(clitest.ExitFound, hasFinding("broker-down", fields{"broker": 3}))
 	incident.AwaitSettled()
 
 	got := incident.previewElection("unclean")
@@ -101,12 +109,14 @@ start:
 // The state znode reverts to an earlier leader epoch, as after restoring a ZooKeeper backup.
 func TestIncidentZooKeeperRolledBack(t *testing.T) {
 	t.Parallel()
-	incident := startIncident(t, twoReplicaScenario+`shut down broker 1
-expect eventually leader orders-0 2
-wait idle
-write znode /brokers/topics/orders/partitions/0/state "{\"controller_epoch\":1,\"leader\":1,\"version\":1,\"leader_epoch\":0,\"isr\":[1,2]}"`)
+	incident := startIncident(t, twoReplicaScenario+`
+		shut down broker 1
+		expect eventually leader orders-0 2
+		wait idle
+		write znode /brokers/topics/orders/partitions/0/state "{\"controller_epoch\":1,\"leader\":1,\"version\":1,\"leader_epoch\":0,\"isr\":[1,2]}"`)
 
-	report := incident.waitForAudit(clitest.ExitFound, "zookeeper-rolled-back partitions=[orders-0]")
+	report := incident.waitForAudit(clitest.ExitFound,
+		hasFinding("zookeeper-rolled-back", fields{"partitions": []string{"orders-0"}}))
 
 	// Broker 2 still leads, and a new controller would act on the old state.
 	if report.Has("offline-partition") {

@@ -8,8 +8,8 @@ import (
 )
 
 // These tests cover incidents that disturb replication. Each causes one with a scenario
-// (docs/scenarios.md), and waits until "kstate audit" reports it. A finding is written as its kind and
-// some of its JSON fields. The helpers are in helpers_incident_test.go.
+// (docs/scenarios.md), and waits until "kstate audit" reports it.
+// The helpers are in helpers_incident_test.go.
 
 // twoReplicaScenario begins a scenario in which broker 1 leads orders-0. "lag" sets
 // replica.lag.time.max.ms, so broker 2 soon leaves the ISR if it stops fetching.
@@ -26,23 +26,26 @@ func TestIncidentUnreachableLeader(t *testing.T) {
 
 	incident.broker(2).CutFromLeader(1, true)
 	incident.Do(model.Produce{TopicPartition: orders0, Records: 5, Size: 100})
-	incident.waitForAudit(clitest.ExitFound, "follower-not-fetching brokers=[2,1] partitions=[orders-0]")
+	incident.waitForAudit(clitest.ExitFound,
+		hasFinding("follower-not-fetching", fields{"brokers": []int{2, 1}, "partitions": []string{"orders-0"}}))
 
 	incident.broker(2).CutFromLeader(1, false)
-	incident.waitForAudit(clitest.ExitOK, exactAlarms())
+	incident.waitForAudit(clitest.ExitOK, noAlarms())
 }
 
 // The follower has caught up, but the leader can't ask the controller to add it to the ISR.
 func TestIncidentLeaderWithoutController(t *testing.T) {
 	t.Parallel()
-	incident := startIncident(t, twoReplicaScenario+`make broker 2 lagging
-produce 5 to orders-0
-expect eventually isr orders-0 1
-wait idle
-cut broker 1 from controller
-heal broker 2`)
+	incident := startIncident(t, twoReplicaScenario+`
+		make broker 2 lagging
+		produce 5 to orders-0
+		expect eventually isr orders-0 1
+		wait idle
+		cut broker 1 from controller
+		heal broker 2`)
 
-	incident.waitForAudit(clitest.ExitFound, "isr-not-expanding broker=1 partitions=[orders-0]")
+	incident.waitForAudit(clitest.ExitFound,
+		hasFinding("isr-not-expanding", fields{"broker": 1, "partitions": []string{"orders-0"}}))
 
 	incident.repair(model.HealBroker{Broker: 1})
 }
@@ -50,12 +53,14 @@ heal broker 2`)
 // A broker that has lost its ZooKeeper session is still running, so it must not be called down.
 func TestIncidentZombieBroker(t *testing.T) {
 	t.Parallel()
-	incident := startIncident(t, twoReplicaScenario+`wait idle
-cut broker 1 from zookeeper
-expire session of broker 1
-expect eventually leader orders-0 2`)
+	incident := startIncident(t, twoReplicaScenario+`
+		wait idle
+		cut broker 1 from zookeeper
+		expire session of broker 1
+		expect eventually leader orders-0 2`)
 
-	report := incident.waitForAudit(clitest.ExitFound, "zombie-broker broker=1 partitions=[orders-0]")
+	report := incident.waitForAudit(clitest.ExitFound,
+		hasFinding("zombie-broker", fields{"broker": 1, "partitions": []string{"orders-0"}}))
 	checkOmits(t, "the audit", report.Output.Out, "is down")
 
 	incident.repair(model.HealBroker{Broker: 1})
@@ -84,7 +89,7 @@ func TestIncidentBrokenLinkMakesOtherBrokerUnsafeToStop(t *testing.T) {
 	incident.Do(model.ChangeSetting{Topic: "payments", Name: "min.insync.replicas", Value: "2"})
 	incident.broker(2).CutFromLeader(1, true)
 	incident.Do(model.Produce{TopicPartition: orders0, Records: 5, Size: 100})
-	incident.waitForAudit(clitest.ExitFound, "follower-not-fetching brokers=[2,1]")
+	incident.waitForAudit(clitest.ExitFound, hasFinding("follower-not-fetching", fields{"brokers": []int{2, 1}}))
 
 	out := incident.runJSON("check --if-down 3", &struct{}{})
 

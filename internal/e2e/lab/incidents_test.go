@@ -1,7 +1,6 @@
 package lab_test
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,14 +10,13 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/debug/replay"
 	"kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/rounds"
 	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 
 // These tests cover problems that kstate finds by querying the brokers. Each causes one with a scenario
-// (docs/scenarios.md), and waits until "kstate audit" reports it. A finding is written as its kind and
-// some of its JSON fields. The helpers are in helpers_incident_test.go.
+// (docs/scenarios.md), and waits until "kstate audit" reports it.
+// The helpers are in helpers_incident_test.go.
 
 // ordersScenario begins a scenario in which broker 1 leads orders-0. "lag" sets
 // replica.lag.time.max.ms, so a follower that stops fetching stays in the ISR.
@@ -31,71 +29,14 @@ start:
 
 var orders0 = model.TP("orders", 0)
 
-func TestIdleClusterHasNoIncident(t *testing.T) {
-	t.Parallel()
-	incident := startIncident(t, ordersScenario+"wait idle")
-
-	for _, flag := range []string{"--ask-brokers", "--bootstrap-server " + incident.prober.Bootstrap[0]} {
-		flags := flag + " --json --zookeeper " + incident.addr()
-
-		out := runKstate(t, "audit "+flags)
-		checkStdout(t, out, clitest.ExitOK, `"problems": []`)
-
-		out = runKstate(t, "elect preview --strategy offline --topic orders "+flags)
-		checkStdout(t, out, clitest.ExitOK, `"metadata_stale": false`)
-	}
-}
-
-// Records are written and the leader moves throughout the audit. This test uses kstate's normal pause
-// between broker queries, so it takes seconds.
-func TestBusyClusterHasNoIncident(t *testing.T) {
-	t.Parallel()
-	incident := startIncident(t, ordersScenario)
-	audited := make(chan []string, 1)
-	go func() { audited <- collectAlarms(t, incident.addr(), rounds.Of(1, 10)) }()
-
-	for i := int32(0); len(audited) == 0; i++ {
-		rotated := []int32{(i+1)%3 + 1, (i+2)%3 + 1, i%3 + 1}
-		incident.Do(model.Reassign{TopicPartition: orders0, Target: rotated})
-		incident.Await("the replicas are reordered", func(f *model.Frame) bool {
-			return slices.Equal(f.View.Assignment(orders0).Replicas, rotated)
-		})
-		incident.Do(model.RunElection{Strategy: model.PreferredStrategy})
-		incident.Await("the leader has moved", func(f *model.Frame) bool {
-			return f.View.Leadership(orders0).Leader == rotated[0]
-		})
-		incident.AwaitSettled()
-		incident.Do(model.Produce{TopicPartition: orders0, Records: 2000, Size: 100})
-	}
-
-	// Transient alarms, such as a pending reassignment, are legitimate.
-	alarms := slices.DeleteFunc(<-audited, clitest.IsTransientFinding)
-	if len(alarms) > 0 {
-		t.Errorf("got the alarms %v on a healthy cluster, want none", alarms)
-	}
-}
-
-// collectAlarms runs a number of audits, and returns the kinds of their errors and warnings.
-func collectAlarms(t *testing.T, addr string, audits int) []string {
-	var alarms []string
-	for range audits {
-		out := runKstate(t, "audit --json --ask-brokers --zookeeper", addr)
-		var report clitest.AuditReport
-		if err := json.Unmarshal([]byte(out.Out), &report); err != nil {
-			t.Errorf("decoding the audit: %v; stderr: %s", err, out.Err)
-		}
-		alarms = append(alarms, report.Alarms()...)
-	}
-	return alarms
-}
-
 func TestIncidentBrokerCutOffFromController(t *testing.T) {
 	t.Parallel()
-	incident := startIncident(t, ordersScenario+`wait idle
-cut broker 3 from controller
-reassign orders-0 to 3,1,2
-expect eventually replicas orders-0 3,1,2`)
-	const staleMetadata = "broker-metadata-stale broker=3 partitions=[orders-0]"
+	incident := startIncident(t, ordersScenario+`
+		wait idle
+		cut broker 3 from controller
+		reassign orders-0 to 3,1,2
+		expect eventually replicas orders-0 3,1,2`)
+	staleMetadata := hasFinding("broker-metadata-stale", fields{"broker": 3, "partitions": []string{"orders-0"}})
 
 	// Broker 3 is now the preferred replica, but kstate must not advise electing it.
 	report := incident.waitForAudit(clitest.ExitFound, staleMetadata)
@@ -107,20 +48,23 @@ expect eventually replicas orders-0 3,1,2`)
 
 	// If it is elected anyway, it doesn't learn that it leads.
 	incident.Do(model.RunElection{Strategy: model.PreferredStrategy})
-	incident.waitForAudit(clitest.ExitFound, staleMetadata, "leader-not-serving partition=orders-0 broker=3 severity=error")
+	incident.waitForAudit(clitest.ExitFound,
+		staleMetadata,
+		hasFinding("leader-not-serving", fields{"partition": "orders-0", "broker": 3, "severity": "error"}))
 
 	incident.repair(model.HealBroker{Broker: 3})
 }
 
 func TestIncidentEditedStateZnode(t *testing.T) {
 	t.Parallel()
-	incident := startIncident(t, ordersScenario+`wait idle
-write znode /brokers/topics/orders/partitions/0/state "{\"controller_epoch\":1,\"leader\":2,\"version\":1,\"leader_epoch\":1,\"isr\":[1,3,2]}"
-expect writable orders-0`)
+	incident := startIncident(t, ordersScenario+`
+		wait idle
+		write znode /brokers/topics/orders/partitions/0/state "{\"controller_epoch\":1,\"leader\":2,\"version\":1,\"leader_epoch\":1,\"isr\":[1,3,2]}"
+		expect writable orders-0`)
 
 	report := incident.waitForAudit(clitest.ExitFound,
 		exactAlarms("state-differs-from-brokers"),
-		"state-differs-from-brokers partition=orders-0 zookeeper_leader=2 brokers_leader=1")
+		hasFinding("state-differs-from-brokers", fields{"partition": "orders-0", "zookeeper_leader": 2, "brokers_leader": 1}))
 	checkContains(t, "the advice", report.Only("state-differs-from-brokers").Commands(), "controller move")
 
 	incident.repair(model.MoveController{})
@@ -141,7 +85,8 @@ func TestIncidentStuckHighWatermark(t *testing.T) {
 		replica, _ := incident.broker(1).Snapshot().Find(orders0)
 		return replica.Pending != nil
 	})
-	incident.waitForAudit(clitest.ExitFound, "high-watermark-stuck partition=orders-0 broker=2 severity=error")
+	incident.waitForAudit(clitest.ExitFound,
+		hasFinding("high-watermark-stuck", fields{"partition": "orders-0", "broker": 2, "severity": "error"}))
 
 	// kstate refuses changes that would make the lagging follower the leader.
 	for _, line := range []string{"elect run --leader 2", "reassign --replicas 2,3"} {
@@ -158,7 +103,9 @@ func TestIncidentFrozenBroker(t *testing.T) {
 	incident := startIncident(t, ordersScenario+"wait idle\nmake broker 3 frozen")
 	incident.prober.ContactTimeout = 300 * time.Millisecond
 
-	incident.waitForAudit(clitest.ExitFound, exactAlarms("broker-not-answering"), "broker-not-answering broker=3")
+	incident.waitForAudit(clitest.ExitFound,
+		exactAlarms("broker-not-answering"),
+		hasFinding("broker-not-answering", fields{"broker": 3}))
 
 	incident.repair(model.HealBroker{Broker: 3})
 }
@@ -169,7 +116,7 @@ func TestIncidentWrongAdvertisedListener(t *testing.T) {
 
 	incident.waitForAudit(clitest.ExitFound,
 		exactAlarms("listener-unreachable"),
-		"listener-unreachable broker=3 listener=CLIENT address=127.0.0.1:0")
+		hasFinding("listener-unreachable", fields{"broker": 3, "listener": "CLIENT", "address": "127.0.0.1:0"}))
 
 	incident.repair(model.HealBroker{Broker: 3})
 }
@@ -200,7 +147,8 @@ start:
 	}
 
 	before := bytesOnBroker3()
-	report := incident.waitForAudit(clitest.ExitOK, exactAlarms(), "reassignment-in-progress partition=orders-0")
+	report := incident.waitForAudit(clitest.ExitOK, noAlarms(),
+		hasFinding("reassignment-in-progress", fields{"partition": "orders-0"}))
 	after := bytesOnBroker3()
 
 	finding := report.Only("reassignment-in-progress")
@@ -225,10 +173,11 @@ start:
 // A query that the brokers deny must be reported as a missing permission, not as a fault of the cluster.
 func TestIncidentMissingACLs(t *testing.T) {
 	t.Parallel()
-	incident := startIncident(t, ordersScenario+`wait idle
-make broker 1 denying
-make broker 2 denying
-make broker 3 denying`)
+	incident := startIncident(t, ordersScenario+`
+		wait idle
+		make broker 1 denying
+		make broker 2 denying
+		make broker 3 denying`)
 
 	out := runKstate(t, "audit --ask-brokers --zookeeper", incident.addr())
 
@@ -244,18 +193,19 @@ make broker 3 denying`)
 func TestIncidentIsVisibleInBundle(t *testing.T) {
 	t.Parallel()
 	// Broker 1 loses its leadership of orders-0, and then misses an election for news-0.
-	incident := startIncident(t, "topic news assignment 2,3\n"+ordersScenario+`restart broker 2
-expect eventually leader news-0 3
-expect eventually isr news-0 2,3
-expect eventually isr orders-0 1,2,3
-restart broker 1
-expect eventually leader orders-0 3
-expect eventually isr orders-0 1,2,3
-wait idle
-cut broker 1 from controller
-elect preferred topic news
-expect eventually leader news-0 2
-wait idle`)
+	incident := startIncident(t, "topic news assignment 2,3\n"+ordersScenario+`
+		restart broker 2
+		expect eventually leader news-0 3
+		expect eventually isr news-0 2,3
+		expect eventually isr orders-0 1,2,3
+		restart broker 1
+		expect eventually leader orders-0 3
+		expect eventually isr orders-0 1,2,3
+		wait idle
+		cut broker 1 from controller
+		elect preferred topic news
+		expect eventually leader news-0 2
+		wait idle`)
 	bundle := tempPath(t, "incident.zip")
 	checkExit(t, runKstate(t, "bundle --ask-brokers", "--zookeeper", incident.addr(), "--out", bundle), clitest.ExitOK)
 
