@@ -11,8 +11,8 @@ import (
 )
 
 // These tests check that kstate's advice is safe to follow after random accidents, in which brokers
-// go down and some lose their disks. accident_test.go generates the clusters. Its followRemedy
-// simulates a remedy, and fails the test if that loses records without a warning.
+// go down and some lose their disks. accident_test.go generates the clusters. followRemedy
+// (accident_operator_test.go) simulates a remedy, and fails if that loses records without a warning.
 
 func startOrderFor(seed uint64) startOrder {
 	if seed%2 == 0 {
