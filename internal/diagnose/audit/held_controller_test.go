@@ -49,7 +49,7 @@ func TestStoppedControllerIsBlamedUntilItMoves(t *testing.T) {
 		if !ok {
 			continue
 		}
-		leads, replaceable := w.leadership(broker)
+		leads, replaceable := w.isLeader(broker), w.isReplaceableLeader(broker)
 
 		// From here on, the controller does nothing. A broker dies, and ten seconds later the
 		// controller is blamed if it could have elected another leader.
@@ -100,7 +100,7 @@ func TestNewControllerThatDoesNothingIsBlamedAfter30Seconds(t *testing.T) {
 			continue
 		}
 		oldController := w.controllerID()
-		if _, replaceable := w.leadership(oldController); !replaceable {
+		if !w.isReplaceableLeader(oldController) {
 			continue
 		}
 		usefulSeeds++
@@ -211,7 +211,7 @@ func (r *commandRunner) advance() {
 	runs := append(r.waiting, commandRun{})
 	r.waiting = nil
 	for _, run := range runs {
-		if run.nextReadAt > r.w.now {
+		if run.nextReadAt > r.w.now.UnixMilli() {
 			r.waiting = append(r.waiting, run)
 		} else {
 			r.readCluster(run)
@@ -233,7 +233,7 @@ func (r *commandRunner) readCluster(run commandRun) {
 	needsSecondRead := run.reads == 1 && run.backlog.NeedsRecheck()
 	needsThirdRead := run.reads == 2 && run.backlog.HasNewSuspicion()
 	if needsSecondRead || needsThirdRead {
-		run.nextReadAt = r.w.now + snap.Timing.RecheckAfter.Milliseconds()
+		run.nextReadAt = r.w.now.UnixMilli() + snap.Timing.RecheckAfter.Milliseconds()
 		r.waiting = append(r.waiting, run)
 		return
 	}
@@ -273,7 +273,7 @@ func (w *watchedCluster) checkIfDownResult(result *Result, broker int32) {
 	}
 
 	for _, dead := range model.Without(watchedBrokers, result.Cluster.View().Live()) {
-		if _, replaceable := w.leadership(dead); replaceable {
+		if w.isReplaceableLeader(dead) {
 			w.t.Fatalf("%v: check --if-down %d is safe, although dead broker %d is still a leader", w.history, broker, dead)
 		}
 	}

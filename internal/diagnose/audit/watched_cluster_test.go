@@ -14,23 +14,14 @@ import (
 	"kstate/model"
 )
 
-// This file simulates a cluster whose controller always works, but takes its time. A test changes the
-// cluster, and the controller then spreads its writes at random over the time that it is allowed:
+// This file simulates a cluster with a clock, and a kstate dashboard that watches it:
 //
 //	w := newWatchedCluster(t, seed)
-//	w.afterRefresh = checkSomething // called around the writes, and every few seconds in between
 //	w.kill(2)
 //	w.wait(time.Minute)
+//	concerns := w.dashboard.Concerns
 //
-// watched_events_test.go has the things that can happen to the cluster, such as kill.
-
-// The longest times that the simulated controller takes.
-const (
-	longestVacancy  = time.Second      // until a broker creates /controller
-	longestTakeover = 25 * time.Second // from then until it has taken over
-	longestElection = 5 * time.Second  // to elect a broker that returns after its failure was handled
-	longestReaction = 2 * time.Second  // to react to anything else
-)
+// Its controller is in watched_controller_test.go, and events such as kill are in watched_events_test.go.
 
 var watchedBrokers = []int32{1, 2, 3, 4}
 
@@ -41,54 +32,59 @@ const watchedTopics = 4
 type watchedCluster struct {
 	t       *testing.T
 	random  *rand.Rand
-	history []string // the events so far, for failure messages
-	now     int64    // the simulated clock, in Unix milliseconds
+	history []string  // the events so far, for failure messages
+	now     time.Time // the simulated clock, in whole milliseconds
 
-	origin  *state.Snapshot // supplies the config
-	store   *server.Store   // ZooKeeper
-	session int64           // shared by all brokers
+	initial       *state.Snapshot // supplies the config
+	zooKeeper     *server.Store
+	brokerSession int64 // shared by all brokers
 
 	controller *engine.Engine // nil while no broker is up
 	world      *world.World   // carries out the controller's calls
-	deadline   int64          // when the controller must have finished its current work
+	deadline   time.Time      // when the controller must have finished its current work
 	starting   []int32        // brokers that may register in the middle of that work
 
 	monitor      Monitor
 	dashboard    *model.Attention // the monitor's latest result
-	afterRefresh func()
+	afterRefresh func()           // lets a test check each result
 }
 
-// newWatchedCluster returns a healthy cluster whose controller took over a minute ago. It has the topics
-// of healthyCluster, and watchedTopics more with random replicas.
+// newWatchedCluster returns a healthy cluster whose controller took over a minute ago.
 func newWatchedCluster(t *testing.T, seed int) *watchedCluster {
+	const stream = 126 // an arbitrary second half of the random seed
 	w := &watchedCluster{
 		t:            t,
-		random:       rand.New(rand.NewPCG(uint64(seed), 126)),
-		now:          writtenAt,
+		random:       rand.New(rand.NewPCG(uint64(seed), stream)),
+		now:          time.UnixMilli(writtenAt),
 		afterRefresh: func() {},
 	}
 	w.logEvent("seed %d", seed)
 
+	w.initial = w.clusterBeforeFirstController()
+	options := server.Options{FirstZxid: 1, Now: func() time.Time { return w.now }}
+	w.zooKeeper, w.brokerSession = server.NewStoreOf(w.initial.Znodes, options)
+	t.Cleanup(w.stopController)
+
+	w.electIdleController()
+	w.letControllerWork(noDelay)
+	w.wait(time.Minute)
+	return w
+}
+
+// clusterBeforeFirstController returns healthyCluster with a fourth broker and some random topics. It
+// has no partition states, because the first controller writes them.
+func (w *watchedCluster) clusterBeforeFirstController() *state.Snapshot {
 	c := healthyCluster()
 	c.Config.Inferred.Release = model.Release{}.Since(model.IBP_2_8_IV0)
 	c.Znodes.Remove(model.ControllerPath)
-	c.Znodes.Remove(model.TopicPartitionsPath("t")) // the first controller writes all states
+	c.Znodes.Remove(model.TopicPartitionsPath("t"))
 	c.Znodes.Remove(model.TopicPartitionsPath("u"))
 	c.addBroker(4)
 	c.setBrokerConfig("<default>", "min.insync.replicas", "1")
 	for i := range watchedTopics {
 		c.setReplicas(fmt.Sprint("topic", i), w.randomAssignment(), w.randomAssignment())
 	}
-
-	w.origin = c.snapshotAfter(0)
-	clock := func() time.Time { return time.UnixMilli(w.now) }
-	w.store, w.session = server.NewStoreOf(w.origin.Znodes, server.Options{FirstZxid: 1, Now: clock})
-	t.Cleanup(w.stopController)
-
-	w.electIdleController()
-	w.letControllerWork(0)
-	w.wait(time.Minute)
-	return w
+	return c.snapshotAfter(0)
 }
 
 func (w *watchedCluster) logEvent(format string, args ...any) {
@@ -96,55 +92,45 @@ func (w *watchedCluster) logEvent(format string, args ...any) {
 }
 
 func (w *watchedCluster) randomAssignment() []int32 {
-	return randomReplicas(w.random, len(watchedBrokers), 3)
-}
-
-// randomDelay returns a random duration. Half of its results are one of the two extremes.
-func (w *watchedCluster) randomDelay(longest time.Duration) time.Duration {
-	switch w.random.IntN(4) {
-	case 0:
-		return 0
-	case 1:
-		return longest
-	}
-	return time.Duration(w.random.Int64N(int64(longest) + 1))
+	const maxReplicas = 3
+	return randomReplicas(w.random, len(watchedBrokers), maxReplicas)
 }
 
 // snapshot returns the znodes as a command would read them now.
 func (w *watchedCluster) snapshot() *state.Snapshot {
-	snap := w.origin.Fork()
-	snap.Znodes = w.store.Znodes()
-	snap.Timing = state.Timing{Timeouts: state.DefaultTimeouts, Now: w.now}
+	snap := w.initial.Fork()
+	snap.Znodes = w.zooKeeper.Znodes()
+	snap.Timing = state.Timing{Timeouts: state.DefaultTimeouts, Now: w.now.UnixMilli()}
 
 	// A real controller uses its broker's session.
 	if snap.Znodes.Find(model.ControllerPath) != nil {
-		snap.Znodes.Edit(model.ControllerPath).Owner = w.session
+		snap.Znodes.Edit(model.ControllerPath).Owner = w.brokerSession
 	}
 	return snap
 }
 
 func (w *watchedCluster) view() *model.View { return state.ClusterOf(w.snapshot()).View() }
 
-func (w *watchedCluster) controllerID() int32 { return w.controller.Config().ID }
-
 // wait lets time pass without running the controller. It refreshes the dashboard at the start, at the
 // end and in between.
 func (w *watchedCluster) wait(d time.Duration) {
-	const interval = 3 * time.Second
+	const shortestStep = 3 * time.Second
+	d = d.Truncate(time.Millisecond)
 
-	start := w.now
-	end := start + d.Milliseconds()
 	w.refreshDashboard()
-	for w.now < end {
-		// Long waits would be slow at that interval, and little changes in their later parts.
-		step := max(interval.Milliseconds(), (w.now-start)/2)
-		w.now = min(w.now+step, end)
+	for elapsed := time.Duration(0); elapsed < d; {
+		// The steps grow, because little changes in the later part of a long wait.
+		step := max(shortestStep, elapsed/2).Truncate(time.Millisecond)
+		step = min(step, d-elapsed)
+
+		elapsed += step
+		w.now = w.now.Add(step)
 		w.refreshDashboard()
 	}
 }
 
 func (w *watchedCluster) refreshDashboard() {
-	frame := &model.Frame{Now: w.now, Mode: model.ObserveMode, Connection: model.Connection{Connected: true}}
+	frame := &model.Frame{Now: w.now.UnixMilli(), Mode: model.ObserveMode, Connection: model.Connection{Connected: true}}
 	if w.monitor.Check(w.snapshot(), frame) != nil {
 		w.dashboard = w.monitor.Try()
 	}
@@ -154,7 +140,8 @@ func (w *watchedCluster) refreshDashboard() {
 // write changes a znode, without giving the controller a chance to react.
 func (w *watchedCluster) write(op server.Op) {
 	w.t.Helper()
-	if result, _ := w.store.Apply(w.session, op); result.Code != server.OK {
+	result, _ := w.zooKeeper.Apply(w.brokerSession, op)
+	if result.Code != server.OK {
 		w.t.Fatalf("%v: writing %s gave %v", w.history, op.Path, result.Code)
 	}
 }
@@ -167,143 +154,32 @@ func (w *watchedCluster) register(id int32) {
 	w.write(server.Create(model.BrokerIDPath(id), []byte(registration(id)), server.Ephemeral))
 }
 
-// letControllerWork runs the controller until it is idle, which takes at most the given time. The live
-// replicas then catch up at once.
-func (w *watchedCluster) letControllerWork(longest time.Duration) {
-	w.deadline = w.now + longest.Milliseconds()
-	w.runController()
-	w.refreshDashboard()
-
-	w.deadline = w.now
-	for w.expandOneISR() {
-		w.runController()
-	}
-	w.refreshDashboard()
+// isLeader reports whether a broker leads a partition that is not being deleted.
+func (w *watchedCluster) isLeader(id int32) bool {
+	return len(isrsLedBy(w.view(), id)) > 0
 }
 
-func (w *watchedCluster) runController() {
-	for {
-		if step, _ := w.world.TakeStep(w.controller); step == nil {
-			return
-		}
-	}
-}
-
-// delayWrite uses up some of the controller's time before each write. It never makes a call fail.
-func (w *watchedCluster) delayWrite(call *model.Call) *model.Result {
-	writes := slices.ContainsFunc(call.Ops, func(op model.Op) bool { return op.Kind.Writes() })
-	if !writes || w.now >= w.deadline {
-		return nil
-	}
-
-	// During a cold start, the next broker may register in the middle of the controller's work.
-	if len(w.starting) > 0 && w.random.IntN(2) == 0 {
-		id := w.starting[0]
-		w.starting = w.starting[1:]
-		w.deadline = min(w.deadline, w.now+w.timeToHandleReturn(id, longestTakeover).Milliseconds())
-		w.logEvent("%d registers meanwhile", id)
-		w.register(id)
-	}
-
-	w.wait(w.randomDelay(time.Duration(w.deadline-w.now) * time.Millisecond))
-	return nil
-}
-
-// timeToHandleReturn returns how long the controller may take when a broker registers. That is less than
-// usual if the broker is still listed as a leader.
-func (w *watchedCluster) timeToHandleReturn(id int32, usual time.Duration) time.Duration {
-	if leads, _ := w.leadership(id); leads {
-		return longestReaction
-	}
-	return usual
-}
-
-// leadership reports whether a broker leads a partition that is not being deleted, and whether another
-// replica could take over such a partition.
-func (w *watchedCluster) leadership(id int32) (leads, replaceable bool) {
+// isReplaceableLeader reports whether a live follower could take over such a partition.
+func (w *watchedCluster) isReplaceableLeader(id int32) bool {
 	view := w.view()
-	for topic := range view.Topics() {
-		for _, p := range topic.Partitions() {
-			if p.Leader() == id && !view.IsQueued(topic.Name) {
-				leads = true
-				followers := model.Without(p.ISR(), []int32{id})
-				replaceable = replaceable || slices.ContainsFunc(followers, view.IsLive)
-			}
-		}
-	}
-	return leads, replaceable
-}
-
-func (w *watchedCluster) sendRequest(request model.Request) {
-	w.world.Push(&model.Asked{From: "test", Request: request})
-}
-
-// expandOneISR asks the controller to add the live replicas of one partition to its ISR. It returns false
-// if there is no such partition.
-func (w *watchedCluster) expandOneISR() bool {
-	view := w.controller.View()
-	for topic := range view.Topics() {
-		for n, p := range topic.Partitions() {
-			behind := model.Without(p.Assignment.Replicas, p.ISR())
-			behind = slices.DeleteFunc(behind, func(id int32) bool { return !view.IsLive(id) })
-			canCatchUp := p.IsOnline() && view.IsLive(p.Leader()) && !view.IsQueued(topic.Name)
-			if len(behind) > 0 && canCatchUp {
-				w.requestISRExpansion(model.TP(topic.Name, n), behind...)
-				return true
-			}
+	for _, inSync := range isrsLedBy(view, id) {
+		followers := model.Without(inSync, []int32{id})
+		if slices.ContainsFunc(followers, view.IsLive) {
+			return true
 		}
 	}
 	return false
 }
 
-// requestISRExpansion sends the request with which a leader adds followers to the ISR.
-func (w *watchedCluster) requestISRExpansion(tp model.TopicPartition, ids ...int32) {
-	view := w.controller.View()
-	current := view.Leadership(tp)
-	w.sendRequest(&model.AlterPartition{
-		Version:     1,
-		BrokerID:    current.Leader,
-		BrokerEpoch: view.Broker(current.Leader).Epoch,
-		Partitions: []model.AlterPartitionEntry{{
-			TopicPartition: tp,
-			ISR:            slices.Concat(current.ISR, ids),
-			LeaderEpoch:    current.LeaderEpoch,
-			PartitionEpoch: current.PartitionEpoch,
-		}},
-	})
-}
-
-// stopController stops the controller and removes /controller.
-func (w *watchedCluster) stopController() {
-	if w.controller != nil {
-		w.world.Expire()
-		w.controller.Close()
-		w.controller = nil
+// isrsLedBy returns the ISR of each partition that a broker leads, unless it is being deleted.
+func isrsLedBy(view *model.View, id int32) [][]int32 {
+	var isrs [][]int32
+	for topic := range view.Topics() {
+		for _, partition := range topic.Partitions() {
+			if partition.Leader() == id && !view.IsQueued(topic.Name) {
+				isrs = append(isrs, partition.ISR())
+			}
+		}
 	}
-}
-
-// electIdleController makes one of the live brokers the controller, and stops it before its takeover.
-func (w *watchedCluster) electIdleController() {
-	live := w.view().Live()
-	engineConfig := engine.DefaultConfig(live[w.random.IntN(len(live))])
-	engineConfig.AutoRebalance = false
-	w.logEvent("%d is elected", engineConfig.ID)
-
-	w.controller = engine.New(engineConfig)
-	w.world = world.New(world.Options{Store: w.store, Respond: world.Obey, Fault: w.delayWrite})
-	w.world.Push(&model.Started{Session: w.world.Session})
-
-	w.deadline = w.now
-	for w.snapshot().Znodes.Find(model.ControllerPath) == nil {
-		w.world.TakeStep(w.controller)
-	}
-}
-
-// electController lets one of the live brokers take over, if there is any.
-func (w *watchedCluster) electController() {
-	if len(w.view().Live()) > 0 {
-		w.wait(w.randomDelay(longestVacancy))
-		w.electIdleController()
-		w.letControllerWork(longestTakeover)
-	}
+	return isrs
 }

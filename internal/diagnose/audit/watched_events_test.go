@@ -17,20 +17,36 @@ func (w *watchedCluster) runRandomEvents(n int) {
 	pauses := []time.Duration{time.Second, 15 * time.Second, 2 * time.Minute}
 	for range n {
 		w.runRandomEvent()
-		w.wait(pauses[w.random.IntN(len(pauses))])
+		w.wait(randomElement(w.random, pauses))
 	}
+}
+
+// A watchedEvent is something that runRandomEvent can do.
+type watchedEvent string
+
+const (
+	eventKill           watchedEvent = "kill"
+	eventShutDown       watchedEvent = "shut down"
+	eventExpire         watchedEvent = "expire"
+	eventPause          watchedEvent = "pause"
+	eventDelete         watchedEvent = "delete"
+	eventReassign       watchedEvent = "reassign"
+	eventMoveController watchedEvent = "move the controller"
+	eventKillController watchedEvent = "kill the controller"
+	eventColdStart      watchedEvent = "cold start"
+)
+
+var watchedEvents = []watchedEvent{
+	eventKill, eventShutDown, eventExpire, eventPause, eventDelete, eventReassign,
+	eventMoveController, eventKillController, eventColdStart,
 }
 
 // runRandomEvent draws an event, a broker and a topic. If the event is impossible, it starts the broker
 // if that is down, and otherwise does nothing.
 func (w *watchedCluster) runRandomEvent() {
-	events := []string{
-		"kill", "shut down", "expire", "pause", "delete", "reassign",
-		"move the controller", "kill the controller", "cold start",
-	}
-	broker := watchedBrokers[w.random.IntN(len(watchedBrokers))]
+	broker := randomElement(w.random, watchedBrokers)
 	topic := fmt.Sprint("topic", w.random.IntN(watchedTopics))
-	event := events[w.random.IntN(len(events))]
+	event := randomElement(w.random, watchedEvents)
 	w.logEvent("%s %d %s", event, broker, topic)
 
 	view := w.view()
@@ -40,29 +56,29 @@ func (w *watchedCluster) runRandomEvent() {
 		w.start(broker)
 
 	// Events for the whole cluster
-	case event == "cold start":
+	case event == eventColdStart:
 		w.coldStart()
-	case event == "move the controller":
+	case event == eventMoveController:
 		w.moveController()
-	case event == "kill the controller":
+	case event == eventKillController:
 		w.kill(w.controllerID())
 
 	// Events for the topic
-	case event == "delete" && topicExists:
+	case event == eventDelete && topicExists:
 		w.deleteTopic(topic)
-	case event == "reassign" && topicExists:
+	case event == eventReassign && topicExists:
 		w.reassign(model.TP(topic, 0))
 
 	// Events for the broker
 	case !view.IsLive(broker):
 		w.start(broker)
-	case event == "kill":
+	case event == eventKill:
 		w.kill(broker)
-	case event == "shut down":
+	case event == eventShutDown:
 		w.shutDown(broker)
-	case event == "expire" && broker != w.controllerID():
+	case event == eventExpire && broker != w.controllerID():
 		w.expireSession(broker)
-	case event == "pause":
+	case event == eventPause:
 		w.pause(broker)
 	}
 }
@@ -119,7 +135,7 @@ func (w *watchedCluster) start(id int32) {
 
 // coldStart either shuts down or kills all brokers, and starts them again in a random order.
 func (w *watchedCluster) coldStart() {
-	isClean := w.random.IntN(2) == 0
+	isClean := flipCoin(w.random)
 	if !isClean {
 		w.stopController()
 	}
@@ -137,12 +153,17 @@ func (w *watchedCluster) coldStart() {
 		w.starting = append(w.starting, watchedBrokers[i])
 	}
 	for len(w.starting) > 0 {
-		id := w.starting[0]
-		w.starting = w.starting[1:]
+		id := w.nextStartingBroker()
 		w.logEvent("%d registers", id)
 		w.start(id)
 		w.wait(w.randomDelay(15 * time.Second))
 	}
+}
+
+func (w *watchedCluster) nextStartingBroker() int32 {
+	id := w.starting[0]
+	w.starting = w.starting[1:]
+	return id
 }
 
 // pause freezes a broker until its session expires. When it resumes, it rejoins the ISR of t-0 before it
@@ -156,7 +177,7 @@ func (w *watchedCluster) pause(id int32) {
 		outOfSync := model.Without(p.Assignment.Replicas, p.ISR())
 		if slices.Contains(outOfSync, id) {
 			w.requestISRExpansion(tp, id)
-			w.letControllerWork(0)
+			w.letControllerWork(noDelay)
 		}
 	}
 
