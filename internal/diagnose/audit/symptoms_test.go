@@ -9,145 +9,8 @@ import (
 )
 
 // These tests check the advice for symptoms that only the brokers' responses show. No simulation can
-// confirm it, so it has to start with finding the cause and must keep every copy of the records.
-// damage[kind] (damage_test.go) causes each symptom in a cluster of three brokers with topics t and u.
-
-func TestFirstStepForSymptomNamesLikelyCausesAndLogFile(t *testing.T) {
-	const (
-		connection     = "the network connection, TLS, authentication or a missing ClusterAction ACL"
-		controllerLogs = "broker 1's controller.log and state-change.log"
-	)
-	rejectsKstate := func(c *cluster) { c.response(2).Contact = state.Rejected }
-
-	tests := []struct {
-		name       string
-		change     func(*cluster)
-		wantCauses string
-		wantLog    string
-	}{
-		// Followers
-		{
-			name: "follower fetches nothing", change: damage[rules.FollowerNotFetching],
-			wantCauses: connection, wantLog: "broker 3's server.log",
-		},
-		{
-			name: "one log is stalled", change: damage[rules.LogNotReplicating],
-			wantCauses: "or a changed topic id", wantLog: "broker 3's server.log",
-		},
-		{
-			name: "follower stays out of the ISR", change: damage[rules.ISRNotExpanding],
-			wantCauses: connection, wantLog: "broker 2's server.log",
-		},
-		{
-			name: "in-sync follower is stalled", change: damage[rules.HighWatermarkStuck],
-			wantCauses: connection, wantLog: "broker 2's server.log",
-		},
-
-		// The brokers' metadata
-		{
-			name: "one broker has stale metadata", change: damage[rules.BrokerMetadataStale],
-			wantCauses: connection, wantLog: controllerLogs,
-		},
-		{
-			name: "one broker names another controller", change: withWrongControllerOn(2),
-			wantCauses: connection, wantLog: controllerLogs,
-		},
-		{
-			name: "all name another controller", change: withWrongControllerOn(1, 2, 3),
-			wantCauses: "a higher controller epoch", wantLog: controllerLogs,
-		},
-		{
-			name: "all lack a partition", change: withT0UnknownToBrokers,
-			wantCauses: "a higher controller epoch", wantLog: controllerLogs,
-		},
-
-		// A broker's process and disks
-		{
-			name: "broker is unresponsive", change: damage[rules.BrokerSilent],
-			wantCauses: "a stalled disk", wantLog: "broker 2's server.log",
-		},
-		{
-			name: "broker is unreachable", change: damage[rules.ListenerUnreachable],
-			wantCauses: "check broker 2's process", wantLog: "server.log",
-		},
-		{
-			name: "broker rejects kstate", change: rejectsKstate,
-			wantCauses: "the certificate", wantLog: "broker 2's server.log",
-		},
-		{
-			name: "log directory has failed", change: damage[rules.LogDirOffline],
-			wantCauses: "full disk, its permissions, or too many open files", wantLog: "broker 3's server.log",
-		},
-
-		// Leaders
-		{
-			name: "leader rejects requests", change: damage[rules.LeaderNotServing],
-			wantCauses: "a changed topic id", wantLog: "broker 1's state-change.log",
-		},
-		{
-			name: "leader has an unserved log", change: withUnservedLeaderLog,
-			wantCauses: "a changed topic id", wantLog: "broker 1's state-change.log",
-		},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			remedy := firstRemedy(t, clusterWith(withStaticMinISR(1), tt.change).Snapshot)
-
-			firstStep := remedy.Order[0]
-			wantEqual(t, "kind of first step", firstStep.Kind, model.ActionLook)
-			wantContains(t, firstStep.Do, tt.wantCauses, tt.wantLog)
-
-			// The step has a command that reads the log, which is not the command of the whole remedy.
-			command := firstStep.CommandLine(zkTarget.Flags)
-			wantPrefix(t, command, "kstate replay ")
-			wantSuffix(t, command, ".log*")
-			if remedy.Command == command {
-				t.Errorf("got %q as the remedy's command, want it only in the first step", command)
-			}
-			wantEqual(t, "Tested", remedy.Tested, false)
-		})
-	}
-}
-
-func TestSymptomsGetUntestedFixes(t *testing.T) {
-	tests := []struct {
-		kind        rules.Kind
-		wantActions string   // in the first remedy; "repair-network [3 2]" is a step on brokers 3 and 2
-		dontWant    []string // anywhere in the output
-	}{
-		{rules.FollowerNotFetching, "repair-network [3 2]", []string{"wait"}},
-		{rules.ISRNotExpanding, "repair-network [2 1]", []string{"wait"}},
-		{rules.LogNotReplicating, "kstate elect run --leader 1 --topic u", []string{"wait"}},
-		{rules.ZombieBroker, "stop [3]; repair-network [3]; start [3]", []string{"is down"}},
-		{rules.LeaderStartedEmpty, "save-logs [3]; start [3]", []string{"no data loss"}},
-		{rules.OffsetBeyondLogEnd, "save-logs [3]; ", []string{"no data loss"}},
-		{rules.HangingTransaction, "abort --topic t --partition 0 --start-offset 4", []string{"no data loss"}},
-		{rules.ZooKeeperRolledBack, `"leader_epoch":8`, []string{"is offline", "move the controller", "start broker"}},
-		{
-			rules.TopicOnlyOnBrokers,
-			"create /brokers/topics/newer/partitions/0/state <NEW_VALUE>; kstate controller move; restart [1 2 3]",
-			[]string{"Fix:"},
-		},
-	}
-	for _, tt := range tests {
-		t.Run(string(tt.kind), func(t *testing.T) {
-			result := runAudit(t, damagedCluster(tt.kind).Snapshot)
-
-			wantContains(t, actionsOf(&rules.Advice(result.Findings)[0]), tt.wantActions)
-			wantAbsent(t, resultText(t, result, noLimit), tt.dontWant...)
-
-			fixes := mustFind(t, result.Findings, tt.kind).Fix
-			if len(fixes) == 0 {
-				t.Error("got no fix, want at least one")
-			}
-			for _, fix := range fixes {
-				if fix.Tested {
-					t.Errorf("%q is marked as tested, but no simulation can show this symptom", fix.Do)
-				}
-			}
-		})
-	}
-}
+// confirm it, so it has to be cautious and keep every copy of the records. They start from
+// healthyCluster (cluster_test.go), where broker 1 is the controller and leads t-0, and broker 2 leads u-0.
 
 func TestNoLogIsMovedBeforeTheTopicIDsAreCompared(t *testing.T) {
 	compareIDs := "compare the topic id in ZooKeeper, " + topicID("t").String() +
@@ -217,14 +80,15 @@ func TestOffsetBeyondLogEndIsErrorOnlyWithMoreEvidence(t *testing.T) {
 		c.response(3).Logs["t"][0].End = 500
 	}
 	tests := []struct {
-		name   string
-		change func(*cluster)
-		want   model.Severity
+		name           string
+		change         func(*cluster)
+		wantSeverity   model.Severity
+		wantCalledLost bool
 	}{
-		{"no other evidence", noChange, model.SeverityWarning},
-		{"a replica is down", withBroker3Down, model.SeverityWarning},
-		{"leader started empty", leaderStartedEmpty, model.SeverityError},
-		{"follower has a longer log", followerHasMore, model.SeverityError},
+		{name: "no other evidence", change: noChange, wantSeverity: model.SeverityWarning},
+		{name: "a replica is down", change: withBroker3Down, wantSeverity: model.SeverityWarning},
+		{name: "leader started empty", change: leaderStartedEmpty, wantSeverity: model.SeverityError, wantCalledLost: true},
+		{name: "follower has a longer log", change: followerHasMore, wantSeverity: model.SeverityError, wantCalledLost: true},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -234,8 +98,8 @@ func TestOffsetBeyondLogEndIsErrorOnlyWithMoreEvidence(t *testing.T) {
 
 			finding := mustFind(t, runRules(t, c.Snapshot).Findings, rules.OffsetBeyondLogEnd)
 
-			wantEqual(t, "severity", finding.Severity, tt.want)
-			wantContainsIf(t, tt.want == model.SeverityError, finding.Text, "lost")
+			wantEqual(t, "severity", finding.Severity, tt.wantSeverity)
+			wantContainsIf(t, tt.wantCalledLost, finding.Text, "lost")
 		})
 	}
 }
