@@ -1,12 +1,11 @@
 package audit
 
 import (
+	"fmt"
 	"maps"
 	"math/rand/v2"
-	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
@@ -22,8 +21,8 @@ import (
 
 func TestNoRemedyLosesMoreOnTheWholeClusterThanItSays(t *testing.T) {
 	clusters := sampleOf(brokenClusters(t))
-	checkedCount := 0
 
+	checked := 0
 	for seed := range uint64(rounds.Of(1, 10)) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		for _, name := range slices.Sorted(maps.Keys(clusters)) {
@@ -32,27 +31,25 @@ func TestNoRemedyLosesMoreOnTheWholeClusterThanItSays(t *testing.T) {
 			}
 			snap := addTopicsAtRisk(clusters[name], random)
 
-			checked := map[string]bool{}
 			for _, advice := range collectAdvice(t, snap, random) {
-				key := advice.Do + advice.Price
-				if checked[key] || advice.Steps == nil {
-					continue
-				}
-				checked[key] = true
-				checkedCount++
-
-				for _, partition := range lossesOnWholeCluster(t, snap, &advice) {
-					if !slices.Contains(advice.AllLosses, partition) {
-						t.Errorf("%s, seed %d: %q loses records of %s, but warns only of %q",
-							name, seed, advice.Do, partition, advice.Price)
-					}
-				}
+				lost := lossesOnWholeCluster(t, snap, &advice)
+				wantWarningsFor(t, fmt.Sprintf("%s, seed %d", name, seed), &advice, lost)
+				checked++
 			}
 		}
 	}
 
-	if checkedCount < len(clusters) {
-		t.Errorf("checked %d remedies, want at least %d", checkedCount, len(clusters))
+	if checked < len(clusters) {
+		t.Errorf("checked %d remedies, want at least %d", checked, len(clusters))
+	}
+}
+
+func wantWarningsFor(t *testing.T, clusterName string, advice *model.Advice, lost []string) {
+	t.Helper()
+	for _, partition := range lost {
+		if !slices.Contains(advice.AllLosses, partition) {
+			t.Errorf("%s: %q loses records of %s, but warns only of %q", clusterName, advice.Do, partition, advice.Price)
+		}
 	}
 }
 
@@ -71,9 +68,10 @@ func addTopicsAtRisk(snap *state.Snapshot, random *rand.Rand) *state.Snapshot {
 
 	c := &cluster{snap.Fork()}
 	for _, topic := range []string{"a-at-risk", "z-at-risk"} {
-		outOfSync := brokers[random.IntN(len(brokers))].ID
+		outOfSync := randomElement(random, brokers).ID
+		allowsUnclean := !oneIn(random, 4)
 		c.setTopic(topic, replicas(deadBroker, outOfSync), noLeader, isr(deadBroker), controllerEpoch(0))
-		c.setTopicConfig(topic, model.UncleanSetting, strconv.FormatBool(random.IntN(4) > 0))
+		c.setTopicConfig(topic, model.UncleanSetting, strconv.FormatBool(allowsUnclean))
 	}
 	return c.Snapshot
 }
@@ -81,131 +79,34 @@ func addTopicsAtRisk(snap *state.Snapshot, random *rand.Rand) *state.Snapshot {
 // lossesOnWholeCluster applies the advice to a full copy, and returns the partitions that lose records.
 func lossesOnWholeCluster(t *testing.T, snap *state.Snapshot, advice *model.Advice) []string {
 	decoded := state.ClusterOf(snap)
-
-	if simulation, err := whatif.Adopt(snap, decoded); err == nil {
-		defer simulation.Close()
-		// The steps of unsimulated advice may fail, because changesFromSteps leaves out its repairs.
-		err := simulation.Change(advice.Steps...)
-		if err != nil && advice.Tried {
-			t.Errorf("applying %+v to the whole cluster: %v", advice.Steps, err)
-		}
-		return whatif.Names(simulation.Lost())
-	}
-
-	// There is no working controller, so nothing is lost unless a new one starts.
-	startsController := func(step model.Change) bool {
-		return step.EndsController(decoded.Controller().ID) || step.Do == "broker_up"
-	}
-	if !slices.ContainsFunc(advice.Steps, startsController) {
-		return nil
-	}
-	successor, err := whatif.Successor(snap, decoded, advice.Steps)
+	simulation, err := whatif.Adopt(snap, decoded)
 	if err != nil {
+		return lossesWithoutWorkingController(snap, decoded, advice.Steps)
+	}
+	defer simulation.Close()
+
+	// If kstate has not simulated the advice, its steps lack the repairs (see changesFromSteps) and may fail.
+	err = simulation.Change(advice.Steps...)
+	if err != nil && advice.Tried {
+		t.Errorf("applying %+v to the whole cluster: %v", advice.Steps, err)
+	}
+	return whatif.Names(simulation.Lost())
+}
+
+// lossesWithoutWorkingController returns the partitions that lose records if the steps bring about a new
+// controller. Until then there are no elections, so nothing is lost.
+func lossesWithoutWorkingController(snap *state.Snapshot, decoded *state.Cluster, steps []model.Change) []string {
+	bringsNewController := func(step model.Change) bool {
+		return step.EndsController(decoded.Controller().ID) || startsBroker(step)
+	}
+	if !slices.ContainsFunc(steps, bringsNewController) {
 		return nil
+	}
+
+	successor, err := whatif.Successor(snap, decoded, steps)
+	if err != nil {
+		return nil // the new controller can't start either
 	}
 	defer successor.Close()
 	return whatif.Names(successor.Lost())
-}
-
-// collectAdvice returns the advice of kstate audit, kstate why and the dashboard, and the advice for a
-// paste of the cluster. It limits the simulations to one partition.
-func collectAdvice(t *testing.T, snap *state.Snapshot, random *rand.Rand) []model.Advice {
-	a := mustAudit(t, snap)
-	a.maxPartitions = 1
-	result := findWithRemedies(a)
-
-	// Unsimulated advice has no steps, so derive them from what it prints.
-	all := unsimulatedAdvice(result)
-	if pasted := pasteOf(snap); pasted != nil {
-		all = append(all, unsimulatedAdvice(runAudit(t, pasted))...)
-	}
-	for i := range all {
-		all[i].Steps = changesFromSteps(&all[i].Remedy, a.Cluster)
-	}
-
-	// Simulated advice is expensive, so ask kstate why about only one finding.
-	findings := result.Findings
-	if explanation, err := a.Explain(findings[random.IntN(len(findings))].About()); err == nil {
-		findings = append(findings, explanation.Problems...)
-	}
-
-	var m Monitor
-	m.Check(snap, &model.Frame{})
-	m.audit.maxPartitions = 1
-	dashboardFindings := m.znodeFindings
-	m.Try() // adds advice to dashboardFindings
-
-	for _, finding := range slices.Concat(findings, dashboardFindings) {
-		all = append(all, filter(finding.Advice, func(advice model.Advice) bool { return advice.Tried })...)
-	}
-	return all
-}
-
-// unsimulatedAdvice returns the advice without a simulation, for all findings and all subjects.
-func unsimulatedAdvice(result *Result) []model.Advice {
-	var all []model.Advice
-	for _, finding := range result.Findings {
-		all = append(all, finding.Advice...)
-	}
-	for _, subject := range allSubjects(result.Cluster) {
-		explanation, err := result.checker.ExplainWith(subject, result.checker, nil, result.Target)
-		if err != nil {
-			continue // some snapshots name replicas that don't exist
-		}
-		for _, cause := range explanation.Causes {
-			all = append(all, cause.Resumes...)
-		}
-	}
-	return filter(all, func(advice model.Advice) bool { return !advice.Tried })
-}
-
-// disablesUnclean matches a command that disables unclean elections, and captures its topic.
-var disablesUnclean = regexp.MustCompile(`(?:--entity-name |/config/topics/)(\S+) .*unclean.leader.election.enable(?:=|":")false`)
-
-// changesFromSteps translates the steps of a remedy that affect elections into changes: disabling
-// unclean elections, moving the controller, and stopping or starting brokers.
-func changesFromSteps(remedy *model.Remedy, decoded *state.Cluster) []model.Change {
-	var steps []model.Action
-	for _, action := range remedy.Order {
-		steps = append(steps, action.Steps()...)
-	}
-
-	var changes []model.Change
-	isUp := setOf(decoded.View().Live())
-	for _, step := range steps {
-		if match := disablesUnclean.FindStringSubmatch(step.Command); match != nil {
-			changes = append(changes, disableUncleanChange(decoded, match[1]))
-		}
-		if step.Command == "kstate controller move" || strings.HasPrefix(step.Command, "kstate topics delete --cancel") {
-			changes = append(changes, model.Change{Do: "delete", Path: model.ControllerPath})
-		}
-		if step.Operands == nil {
-			continue
-		}
-
-		// Assume that manual work on a broker restarts it.
-		restarts := step.Kind == model.ActionRestart || step.Kind == model.ActionOther
-		stops := restarts || step.Kind == model.ActionStop
-		starts := restarts || step.Kind == model.ActionStart
-		for _, id := range step.Brokers {
-			if stops && isUp[id] {
-				isUp[id] = false
-				changes = append(changes, model.Change{Do: "broker_down", Broker: id})
-			}
-			if starts && !isUp[id] {
-				isUp[id] = true
-				changes = append(changes, model.Change{Do: "broker_up", Broker: id})
-			}
-		}
-	}
-	return changes
-}
-
-func disableUncleanChange(decoded *state.Cluster, topic string) model.Change {
-	data := string(model.EncodeConfig(map[string]string{model.UncleanSetting: "false"}))
-	change := model.Change{Do: "create", Path: model.TopicConfigPath(topic), Data: &data}
-	if decoded.SettingsData(topic) != nil {
-		change.Do = "set"
-	}
-	return change
 }
