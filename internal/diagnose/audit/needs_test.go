@@ -17,31 +17,40 @@ import (
 // diagnosis with the one for the fully readable cluster.
 
 func TestUnreadableZnodeCausesNoFalseClaims(t *testing.T) {
-	const maxZnodes = 120
 	for name, snap := range sampleOf(brokenClusters(t)) {
-		if snap.Znodes.Len() > maxZnodes || snap.Config.Pasted() || snap.OtherChroots() != nil {
+		if !isSmallDirectRead(snap) {
 			continue
 		}
-		askAbout := allSubjects(state.ClusterOf(snap))
-		full := diagnose(t, snap, askAbout)
+		subjects := allSubjects(state.ClusterOf(snap))
+		full := diagnose(t, snap, subjects)
 
-		for znode := range snap.All {
-			if znode.Path == "/" || znode.Err != "" {
-				continue
-			}
+		for _, path := range readablePaths(snap) {
 			c := &cluster{snap.Fork()}
-			withNoAuth(znode.Path)(c)
-			partial := diagnose(t, c.Snapshot, askAbout)
+			withNoAuth(path)(c)
+			partial := diagnose(t, c.Snapshot, subjects)
 
-			claims := slices.Concat(
-				falseVerdicts(full, partial, znode.Path),
-				falseFindings(full, partial, znode.Path),
-				falseExplanations(full, partial, znode.Path))
-			for _, claim := range claims {
-				t.Errorf("%s without access to %s: %s", name, znode.Path, claim)
-			}
+			hidden := hiddenZnode{cluster: name, path: path}
+			checkVerdictWithout(t, hidden, full, partial)
+			checkFindingsWithout(t, hidden, full, partial)
+			checkExplanationsWithout(t, hidden, full, partial)
 		}
 	}
+}
+
+// isSmallDirectRead reports whether a snapshot has few znodes, is not a paste, and names no other chroots.
+func isSmallDirectRead(snap *state.Snapshot) bool {
+	const maxZnodes = 120
+	return snap.Znodes.Len() <= maxZnodes && !snap.Config.Pasted() && snap.OtherChroots() == nil
+}
+
+func readablePaths(snap *state.Snapshot) []string {
+	var paths []string
+	for znode := range snap.All {
+		if znode.Path != "/" && znode.Err == "" {
+			paths = append(paths, znode.Path)
+		}
+	}
+	return paths
 }
 
 // A diagnosis holds what check, audit and why report about a cluster, without remedies.
@@ -51,7 +60,7 @@ type diagnosis struct {
 	explanations map[model.Subject]*model.Explanation
 }
 
-func diagnose(t *testing.T, snap *state.Snapshot, askAbout []model.Subject) diagnosis {
+func diagnose(t *testing.T, snap *state.Snapshot, subjects []model.Subject) diagnosis {
 	t.Helper()
 	result := runRules(t, snap)
 	d := diagnosis{
@@ -62,7 +71,7 @@ func diagnose(t *testing.T, snap *state.Snapshot, askAbout []model.Subject) diag
 	for _, finding := range result.Findings {
 		d.findings[finding.Kind+" of "+finding.About().Name()] = finding
 	}
-	for _, subject := range askAbout {
+	for _, subject := range subjects {
 		if explanation, err := result.checker.Explain(subject); err == nil {
 			d.explanations[subject] = explanation
 		}
@@ -70,55 +79,51 @@ func diagnose(t *testing.T, snap *state.Snapshot, askAbout []model.Subject) diag
 	return d
 }
 
-// falseVerdicts checks the overall verdict. A broken cluster must not become healthy, and a healthy
-// one must stay so if no rule needs the hidden znode.
-func falseVerdicts(full, partial diagnosis, hidden string) []string {
-	if full.healthy == state.No && partial.healthy == state.Yes && !isAssumed(hidden) {
-		return []string{"the cluster is called healthy"}
-	}
-	isNeeded := state.FactsAt(hidden)&state.AllFacts != 0
-	if full.healthy == state.Yes && partial.healthy != state.Yes && !isNeeded {
-		return []string{"the cluster is no longer called healthy"}
-	}
-	return nil
-}
-
-// falseFindings describes the findings that appear only because a znode is hidden.
-func falseFindings(full, partial diagnosis, hidden string) []string {
-	var claims []string
-	for key, finding := range partial.findings {
-		if _, isReal := full.findings[key]; !isReal && !mayAppear(rules.Kind(finding.Kind), hidden) {
-			claims = append(claims, fmt.Sprintf("new finding %s: %s", key, finding.Text))
+// A broken cluster must not become healthy, and a healthy one must stay so if no rule needs the znode.
+func checkVerdictWithout(t *testing.T, hidden hiddenZnode, full, partial diagnosis) {
+	switch full.healthy {
+	case state.No:
+		if partial.healthy == state.Yes && !hidden.isReplacedByAssumption() {
+			t.Errorf("%v: the cluster is called healthy", hidden)
+		}
+	case state.Yes:
+		if partial.healthy != state.Yes && !hidden.isNeededByRules() {
+			t.Errorf("%v: the cluster is no longer called healthy", hidden)
 		}
 	}
-	return claims
 }
 
-// falseExplanations describes the explanations that vanish, call a broken subject fine, or give a new
-// cause.
-func falseExplanations(full, partial diagnosis, hidden string) []string {
-	var claims []string
+// No finding may appear only because the znode is hidden.
+func checkFindingsWithout(t *testing.T, hidden hiddenZnode, full, partial diagnosis) {
+	for key, finding := range partial.findings {
+		_, isReal := full.findings[key]
+		if !isReal && !hidden.mayReveal(rules.Kind(finding.Kind)) {
+			t.Errorf("%v: new finding %s: %s", hidden, key, finding.Text)
+		}
+	}
+}
+
+// kstate why must still answer, must not call a broken subject fine, and must not give a new cause.
+func checkExplanationsWithout(t *testing.T, hidden hiddenZnode, full, partial diagnosis) {
 	for subject, want := range full.explanations {
-		got := partial.explanations[subject]
-		if got == nil {
-			claims = append(claims, fmt.Sprintf("why %s %s fails", subject.Kind, subject.Name()))
+		got, answered := partial.explanations[subject]
+		if !answered {
+			t.Errorf("%v: why %s %s fails", hidden, subject.Kind, subject.Name())
 			continue
 		}
 
-		missesProblem := want.Found && !got.Found && !got.Undecided
-		if missesProblem && !isAssumed(hidden) && !admitsGapInOtherTopic(got, subject, hidden) {
-			claims = append(claims, fmt.Sprintf("why %s %s finds no problem: %s", subject.Kind, subject.Name(), got.Answer))
+		callsItFine := !got.Found && !got.Undecided
+		if want.Found && callsItFine && !hidden.excusesMissedProblem(subject, got) {
+			t.Errorf("%v: why %s %s finds no problem: %s", hidden, subject.Kind, subject.Name(), got.Answer)
 		}
 
 		for _, cause := range got.Causes {
 			kind := rules.Kind(cause.What)
-			if !mentionsKind(want, kind) && !mayAppear(kind, hidden) {
-				claims = append(claims, fmt.Sprintf("why %s %s has the new cause %s: %s",
-					subject.Kind, subject.Name(), kind, cause.Subject))
+			if !mentionsKind(want, kind) && !hidden.mayReveal(kind) {
+				t.Errorf("%v: why %s %s has the new cause %s: %s", hidden, subject.Kind, subject.Name(), kind, cause.Subject)
 			}
 		}
 	}
-	return claims
 }
 
 func mentionsKind(explanation *model.Explanation, kind rules.Kind) bool {
@@ -126,27 +131,37 @@ func mentionsKind(explanation *model.Explanation, kind rules.Kind) bool {
 	return slices.ContainsFunc(explanation.Causes, hasKind) || rules.First(explanation.Problems, kind) != nil
 }
 
-// admitsGapInOtherTopic reports whether the hidden znode belongs to another topic than the subject,
-// and the explanation lists it as unknown.
-func admitsGapInOtherTopic(explanation *model.Explanation, subject model.Subject, hidden string) bool {
-	hiddenTopic := model.ParsePath(hidden).Topic
-	isOtherTopic := hiddenTopic != "" && subject.Topic != "" && hiddenTopic != subject.Topic
-	return isOtherTopic && strings.Contains(fmt.Sprint(explanation.NotKnown), hidden)
+// A hiddenZnode is the znode that kstate can't read. Its methods say what may change for that reason.
+type hiddenZnode struct{ cluster, path string }
+
+func (h hiddenZnode) String() string { return h.cluster + " without access to " + h.path }
+
+func (h hiddenZnode) holdsAnyOf(facts state.Facts) bool { return state.FactsAt(h.path)&facts != 0 }
+
+func (h hiddenZnode) isNeededByRules() bool { return h.holdsAnyOf(state.AllFacts) }
+
+// Broker configs are unreadable on every secured cluster, so kstate states an assumption instead.
+func (h hiddenZnode) isReplacedByAssumption() bool {
+	return state.FactsAt(h.path) == state.BrokerSettings
 }
 
-// isAssumed reports whether kstate replaces the hidden znode with a stated assumption. It does so for
-// broker configs, which are unreadable on every secured cluster.
-func isAssumed(hidden string) bool { return state.FactsAt(hidden) == state.BrokerSettings }
+// kstate why may miss a problem because of an assumption, or because of a znode in another topic that it
+// lists as unknown.
+func (h hiddenZnode) excusesMissedProblem(subject model.Subject, explanation *model.Explanation) bool {
+	topic := model.ParsePath(h.path).Topic
+	isInOtherTopic := topic != "" && subject.Topic != "" && topic != subject.Topic
+	isListedAsUnknown := strings.Contains(fmt.Sprint(explanation.NotKnown), h.path)
+	return h.isReplacedByAssumption() || (isInOtherTopic && isListedAsUnknown)
+}
 
-// mayAppear reports whether hiding the znode may legitimately add a finding or cause of this kind.
-func mayAppear(kind rules.Kind, hidden string) bool {
-	facts := state.FactsAt(hidden)
+// mayReveal reports whether hiding the znode may add a finding or cause of this kind that is true.
+func (h hiddenZnode) mayReveal(kind rules.Kind) bool {
 	switch {
 	case kind == rules.NoPermission:
 		return true
-	case kind == rules.UnderReplicated && facts == state.Registrations:
-		return true // still true, but it can no longer be attributed to a dead broker
-	case facts&state.Deletions != 0:
+	case kind == rules.UnderReplicated && state.FactsAt(h.path) == state.Registrations:
+		return true // it can no longer be attributed to a dead broker
+	case h.holdsAnyOf(state.Deletions):
 		return slices.Contains(suppressedByDeletion, kind)
 	}
 	return false

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"fmt"
 	"testing"
 
 	"kstate/internal/diagnose/rules"
@@ -12,117 +13,113 @@ import (
 // propose a plan that fails, so the tests take each plan from one cluster and try it on another. The
 // clusters derive from healthyCluster (cluster_test.go), where broker 1 is the controller and leads t-0.
 
-// withBlockingState gives the topic an empty state znode, which keeps a new controller from starting.
-func withBlockingState(topic string) func(*cluster) {
-	return withZnode(statePath(topic+"-0"), "")
-}
-
-// withLostStateOfT makes a controller start t-0 again from leader epoch 0, which broker 1 rejects.
-func withLostStateOfT(c *cluster) {
-	c.Znodes.Remove(statePath("t-0"))
-	c.response(1).Logs["t"][0].Epoch = 5
-}
-
-// simulatePlan tries a plan on healthyCluster after a change.
-func simulatePlan(t *testing.T, plan rules.Plan, change func(*cluster)) (*outcome, error) {
-	t.Helper()
-	result := resultAfter(t, change)
-	box := newSandbox(whatif.Part{Snapshot: result.Snapshot}, result.Cluster, result.startupBlockers)
-	defer box.close()
-	return box.try(plan)
-}
-
 func TestSandboxRejectsAPlanThatLeavesNoController(t *testing.T) {
-	moveController := firstPlan(t, rules.ControllerWatchLost, damage[rules.ControllerWatchLost])
-
-	// This plan repairs u's znode, and keeps its topic ID. In healthyCluster, that ID belongs to t, and
-	// a duplicate ID keeps a new controller from starting.
-	duplicateID := firstPlan(t, rules.ControllerCannotStart, func(c *cluster) {
-		c.putTopic("t", topicID("other"), `"0":[1,2,3]`)
-		c.put(model.TopicPath("u"),
-			`{"version":3,"topic_id":"`+topicID("t").String()+`","partitions":{"0":[]},"removing_replicas":{"0":[1,2]}}`)
-		withoutController(c)
-	})
-	duplicateIDThenRestart := mustAudit(t, healthyCluster().Snapshot).checker.RestartAfter(duplicateID, []int32{1})
-
 	const noSuccessor = "no other controller could take over afterwards"
-	tests := []struct {
-		name    string
-		plan    rules.Plan
-		change  func(*cluster)
-		wantErr string
-	}{
-		{"it moves the controller", moveController, noChange, ""},
-		{"there is no controller to move", moveController, withoutController, "there is no controller"},
-		{"it blocks the next controller", duplicateID, noChange, noSuccessor},
-		{"it blocks the first controller", duplicateID, withoutController, noSuccessor},
-		{"it also stops the controller", duplicateIDThenRestart, noChange, "there would be no controller"},
-		{"startup was already blocked", duplicateID, withBlockingState("t"), ""},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			_, err := simulatePlan(t, tt.plan, tt.change)
+	moveController := planToMoveController(t)
+	duplicateTopicID := planThatDuplicatesTopicID(t) // this keeps any new controller from starting
 
-			gotErr := ""
-			if err != nil {
-				gotErr = err.Error()
-			}
-			wantEqual(t, "error", gotErr, tt.wantErr)
-		})
-	}
+	t.Run("it moves the controller", func(t *testing.T) {
+		mustSimulatePlan(t, moveController, noChange)
+	})
+
+	t.Run("there is no controller to move", func(t *testing.T) {
+		_, err := simulatePlan(t, moveController, withoutController)
+		wantPlanRejected(t, err, "there is no controller")
+	})
+
+	t.Run("it blocks the next controller", func(t *testing.T) {
+		_, err := simulatePlan(t, duplicateTopicID, noChange)
+		wantPlanRejected(t, err, noSuccessor)
+	})
+
+	t.Run("it blocks the first controller", func(t *testing.T) {
+		_, err := simulatePlan(t, duplicateTopicID, withoutController)
+		wantPlanRejected(t, err, noSuccessor)
+	})
+
+	t.Run("it also stops the controller", func(t *testing.T) {
+		const controller = 1
+		checker := mustAudit(t, healthyCluster().Snapshot).checker
+		planWithRestart := checker.RestartAfter(duplicateTopicID, []int32{controller})
+
+		_, err := simulatePlan(t, planWithRestart, noChange)
+		wantPlanRejected(t, err, "there would be no controller")
+	})
+
+	t.Run("startup was already blocked", func(t *testing.T) {
+		mustSimulatePlan(t, duplicateTopicID, withStartupBlockedBy("t-0"))
+	})
 }
 
-// Rejected requests count as a plan's harm only if a new controller would send them right away.
-// Otherwise they just keep the partition from counting as fixed.
+// If a partition's state znode is lost, the controller starts it again from leader epoch 0, and brokers
+// that know a higher epoch reject its requests. That counts as a plan's harm only if a new controller
+// would send them right away. Otherwise it just keeps the partition from counting as fixed.
 func TestSandboxCountsRejectedRequestsOfANewController(t *testing.T) {
-	twoBlockers := allOf(withBlockingState("t"), withBlockingState("u"))
-	moveController := firstPlan(t, rules.ControllerWatchLost, damage[rules.ControllerWatchLost])
+	withTwoBlockers := allOf(withStartupBlockedBy("t-0"), withStartupBlockedBy("u-0"))
+	moveController := planToMoveController(t)
 	startBroker3 := planToStartBroker3(t, rules.StartBroker)
-	removeStateOfT := firstPlan(t, rules.ControllerCannotStart, twoBlockers)
+	removeStateOfT0 := firstPlan(t, rules.ControllerCannotStart, withTwoBlockers)
 
 	tests := []struct {
-		name                   string
-		plan                   rules.Plan
-		change                 func(*cluster)
-		wantRejected, wantHarm bool
+		name         string
+		plan         rules.Plan
+		cluster      func(*cluster)
+		wantRejected bool
+		wantHarm     bool
 	}{
 		{
-			name: "the controller stays", plan: startBroker3, change: allOf(withBroker3Down, withLostStateOfT),
-			wantRejected: true, wantHarm: false,
+			name:         "the controller stays",
+			plan:         startBroker3,
+			cluster:      allOf(withBroker3Down, withLostStateOfT0),
+			wantRejected: true,
+			wantHarm:     false,
 		},
 		{
-			name: "the controller moves", plan: moveController, change: withLostStateOfT,
-			wantRejected: true, wantHarm: true,
+			name:         "the controller moves",
+			plan:         moveController,
+			cluster:      withLostStateOfT0,
+			wantRejected: true,
+			wantHarm:     true,
 		},
 		{
-			name: "a broker starts and becomes the controller", plan: startBroker3,
-			change:       allOf(withBroker3Down, withLostStateOfT, withoutController),
-			wantRejected: true, wantHarm: true,
+			name:         "a broker starts and becomes the controller",
+			plan:         startBroker3,
+			cluster:      allOf(withBroker3Down, withLostStateOfT0, withoutController),
+			wantRejected: true,
+			wantHarm:     true,
 		},
 		{
-			name: "there is still no controller", plan: removeStateOfT,
-			change:       allOf(withState("t-0", leader(1), isr(1, 2), leaderEpoch(5)), withoutController),
-			wantRejected: true, wantHarm: false,
+			name:         "there is still no controller",
+			plan:         removeStateOfT0,
+			cluster:      allOf(withState("t-0", leader(1), isr(1, 2), leaderEpoch(5)), withoutController),
+			wantRejected: true,
+			wantHarm:     false,
 		},
 		{
-			name: "it repairs the only blocker", plan: removeStateOfT, change: withBlockingState("t"),
-			wantRejected: true, wantHarm: true,
+			name:         "it repairs the only blocker",
+			plan:         removeStateOfT0,
+			cluster:      withStartupBlockedBy("t-0"),
+			wantRejected: true,
+			wantHarm:     true,
 		},
 		{
-			name: "it repairs one of two blockers", plan: removeStateOfT, change: twoBlockers,
-			wantRejected: true, wantHarm: true,
+			name:         "it repairs one of two blockers",
+			plan:         removeStateOfT0,
+			cluster:      withTwoBlockers,
+			wantRejected: true,
+			wantHarm:     true,
 		},
 		{
-			name: "it repairs no blocker", plan: removeStateOfT, change: withBlockingState("u"),
-			wantRejected: false, wantHarm: false,
+			name:         "it repairs no blocker",
+			plan:         removeStateOfT0,
+			cluster:      withStartupBlockedBy("u-0"),
+			wantRejected: false,
+			wantHarm:     false,
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			got, err := simulatePlan(t, tt.plan, tt.change)
-			if err != nil {
-				t.Fatal(err)
-			}
+			got := mustSimulatePlan(t, tt.plan, tt.cluster)
 
 			wantEqual(t, "requests for t-0 are rejected", got.rejected[model.TP("t", 0)], tt.wantRejected)
 			wantEqual(t, "that counts as harm", len(got.harm.rejecting) > 0, tt.wantHarm)
@@ -146,5 +143,58 @@ func TestRejectedRequestsAffectOnlyPartitionAndItsTopic(t *testing.T) {
 		if got := t1Rejected.leavesRejected(parseSubject(t, tt.subject)); got != tt.want {
 			t.Errorf("leavesRejected(%s) = %t, want %t", tt.subject, got, tt.want)
 		}
+	}
+}
+
+// withStartupBlockedBy empties a partition's state znode, which keeps a new controller from starting.
+func withStartupBlockedBy(partition string) func(*cluster) {
+	return withZnode(statePath(partition), "")
+}
+
+// withLostStateOfT0 removes the state znode of t-0, while broker 1 remembers leader epoch 5.
+func withLostStateOfT0(c *cluster) {
+	c.Znodes.Remove(statePath("t-0"))
+	c.response(1).Logs["t"][0].Epoch = 5
+}
+
+func planToMoveController(t *testing.T) rules.Plan {
+	t.Helper()
+	return firstPlan(t, rules.ControllerWatchLost, damage[rules.ControllerWatchLost])
+}
+
+// planThatDuplicatesTopicID returns a plan that writes u's znode with the ID that t has in healthyCluster.
+// It is the repair for a cluster in which u really has that ID, and an invalid assignment.
+func planThatDuplicatesTopicID(t *testing.T) rules.Plan {
+	t.Helper()
+	const invalidAssignment = `"partitions":{"0":[]},"removing_replicas":{"0":[1,2]}`
+	return firstPlan(t, rules.ControllerCannotStart, func(c *cluster) {
+		c.putTopic("t", topicID("other"), `"0":[1,2,3]`)
+		c.put(model.TopicPath("u"), fmt.Sprintf(`{"version":3,"topic_id":"%s",%s}`, topicID("t"), invalidAssignment))
+		withoutController(c)
+	})
+}
+
+// simulatePlan tries a plan on healthyCluster after a change.
+func simulatePlan(t *testing.T, plan rules.Plan, change func(*cluster)) (*outcome, error) {
+	t.Helper()
+	result := resultAfter(t, change)
+	box := newSandbox(whatif.Part{Snapshot: result.Snapshot}, result.Cluster, result.startupBlockers)
+	defer box.close()
+	return box.try(plan)
+}
+
+func mustSimulatePlan(t *testing.T, plan rules.Plan, change func(*cluster)) *outcome {
+	t.Helper()
+	got, err := simulatePlan(t, plan, change)
+	if err != nil {
+		t.Fatalf("the sandbox rejects the plan: %v", err)
+	}
+	return got
+}
+
+func wantPlanRejected(t *testing.T, err error, wantReason string) {
+	t.Helper()
+	if err == nil || err.Error() != wantReason {
+		t.Errorf("got the error %v, want %q", err, wantReason)
 	}
 }
