@@ -17,6 +17,11 @@ const (
 	randomTopics  = 6
 )
 
+const (
+	currentControllerEpoch = 3
+	laterControllerEpoch   = 9
+)
+
 // anyCluster returns a random cluster whose controller is broker 1. It is mostly healthy, but has a
 // few of the conditions that make a controller act or fail.
 func anyCluster(r *rand.Rand) *state.Snapshot {
@@ -24,15 +29,17 @@ func anyCluster(r *rand.Rand) *state.Snapshot {
 	for _, path := range model.PersistentPaths() {
 		g.put(path, nil)
 	}
-	g.putEphemeral(model.ControllerPath, model.EncodeController(2, 1, 1, -1))
-	g.put(model.ControllerEpochPath, []byte("3"))
+	const version, controllerID, timestamp, noKRaftEpoch = 2, 1, 1, -1
+	g.putEphemeral(model.ControllerPath, model.EncodeController(version, controllerID, timestamp, noKRaftEpoch))
+	g.put(model.ControllerEpochPath, fmt.Append(nil, currentControllerEpoch))
 
 	g.addBrokers()
 	for i := range randomTopics {
 		g.addTopic(i)
 	}
 
-	if g.oneIn(3) {
+	broker1WasQueried := g.oneIn(3)
+	if broker1WasQueried {
 		answer := &state.BrokerAnswer{Epoch: 1, Contact: state.Answered, Offline: g.offline}
 		g.snap.Brokers = state.BrokerAnswers{At: 1, Brokers: map[int32]*state.BrokerAnswer{1: answer}}
 	}
@@ -70,15 +77,17 @@ func (g *clusterGenerator) addBrokers() {
 	}
 
 	for id := int32(1); id <= randomBrokers; id++ {
-		if id > 1 && g.oneIn(6) {
-			continue // the broker is down
+		isDown := id > 1 && g.oneIn(6)
+		if isDown {
+			continue
 		}
 		endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "a", Port: id}
 		broker := &model.Broker{Endpoints: []model.Endpoint{endpoint}}
 		if id < randomBrokers {
 			broker.Features = features
 		}
-		g.putEphemeral(model.BrokerIDPath(id), model.EncodeBroker(broker, 5, -1, 0))
+		const version, noJMXPort, timestamp = 5, -1, 0
+		g.putEphemeral(model.BrokerIDPath(id), model.EncodeBroker(broker, version, noJMXPort, timestamp))
 		g.live = append(g.live, id)
 	}
 }
@@ -90,30 +99,72 @@ func (g *clusterGenerator) addTopic(i int) {
 	for n := range int32(1 + g.rand.IntN(5)) {
 		topic.Partitions = append(topic.Partitions, g.addPartition(model.TP(name, n)))
 	}
-	if g.oneIn(15) {
-		topic.ID = model.Uuid{byte(g.rand.IntN(2))} // no ID, or the same ID as t0
+	hasBadID := g.oneIn(15)
+	if hasBadID {
+		noID, idOfT0 := model.Uuid{}, model.Uuid{1, 0}
+		topic.ID = pickOne(g.rand, noID, idOfT0)
 	}
 	g.put(model.TopicPath(name), model.EncodeTopic(topic))
 
-	// Give about a third of the topics something unusual.
-	configPath := model.TopicConfigPath(name)
-	statePath := model.TopicPartitionStatePath(model.TP(name, 0))
-	switch g.rand.IntN(60) {
-	case 0, 1, 2, 3, 4, 5:
-		g.put(configPath, model.EncodeConfig(map[string]string{model.UncleanSetting: "true"}))
-	case 6, 7, 8, 9, 10, 11:
-		g.put(configPath, model.EncodeConfig(map[string]string{"min.insync.replicas": "2"}))
-	case 12, 13: // an invalid config
-		g.put(configPath, model.EncodeConfig(map[string]string{"retention.ms": "soon"}))
-	case 14, 15, 16:
-		g.put(model.DeleteTopicPath(name), nil)
-	case 17: // a malformed znode
-		path := pickOne(g.rand, model.TopicPath(name), statePath)
-		g.put(path, []byte(pickOne(g.rand, "{", "{}")))
-	case 18: // an unreadable znode
-		path := pickOne(g.rand, configPath, statePath, model.TopicPartitionsPath(name))
-		g.snap.Apply(model.Znode{Path: path, Err: "NoAuth"})
+	g.addTopicOddity(name)
+}
+
+// An oddity is a named condition, and how often the generator draws it relative to the others in its list.
+type oddity struct {
+	name   string
+	weight int
+	add    func()
+}
+
+// addOneOf draws one of the oddities, and adds it.
+func (g *clusterGenerator) addOneOf(oddities []oddity) {
+	total := 0
+	for _, o := range oddities {
+		total += o.weight
 	}
+
+	roll := g.rand.IntN(total)
+	for _, o := range oddities {
+		if roll < o.weight {
+			o.add()
+			return
+		}
+		roll -= o.weight
+	}
+}
+
+// addTopicOddity gives about a third of the topics something unusual.
+func (g *clusterGenerator) addTopicOddity(topic string) {
+	configPath := model.TopicConfigPath(topic)
+	statePath := model.TopicPartitionStatePath(model.TP(topic, 0))
+
+	g.addOneOf([]oddity{
+		{name: "unclean elections", weight: 6, add: func() {
+			g.setTopicConfig(topic, model.UncleanSetting, "true")
+		}},
+		{name: "higher minimum ISR", weight: 6, add: func() {
+			g.setTopicConfig(topic, "min.insync.replicas", "2")
+		}},
+		{name: "invalid config", weight: 2, add: func() {
+			g.setTopicConfig(topic, "retention.ms", "soon")
+		}},
+		{name: "deletion request", weight: 3, add: func() {
+			g.put(model.DeleteTopicPath(topic), nil)
+		}},
+		{name: "malformed znode", weight: 1, add: func() {
+			path := pickOne(g.rand, model.TopicPath(topic), statePath)
+			g.put(path, []byte(pickOne(g.rand, "{", "{}")))
+		}},
+		{name: "unreadable znode", weight: 1, add: func() {
+			path := pickOne(g.rand, configPath, statePath, model.TopicPartitionsPath(topic))
+			g.snap.Apply(model.Znode{Path: path, Err: "NoAuth"})
+		}},
+		{name: "nothing", weight: 41, add: func() {}},
+	})
+}
+
+func (g *clusterGenerator) setTopicConfig(topic, key, value string) {
+	g.put(model.TopicConfigPath(topic), model.EncodeConfig(map[string]string{key: value}))
 }
 
 // addPartition chooses one to three replicas for tp, usually writes its state znode, and returns
@@ -127,27 +178,37 @@ func (g *clusterGenerator) addPartition(tp model.TopicPartition) model.Partition
 	leadership := g.anyLeadership(assignment.Replicas)
 
 	// Give about a tenth of the partitions something unusual.
-	switch g.rand.IntN(200) {
-	case 0, 1, 2:
-		assignment = assignment.ReassignTo([]int32{g.anyBroker()})
-	case 3, 4, 5: // the leader may not be a replica
-		leadership.Leader = g.anyBroker()
-	case 6, 7, 8: // an ISR member may not be a replica
-		leadership.ISR = model.Distinct(append(slices.Clone(leadership.ISR), g.anyBroker()))
-	case 9: // newer than the controller's own epoch
-		leadership.ControllerEpoch = 9
-	case 10:
-		assignment.Replicas = []int32{}
-	case 11, 12:
-		g.put(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{tp}))
-	case 13, 14:
-		const request = `{"version":1,"partitions":[{"topic":%q,"partition":%d,"replicas":[2,1]}]}`
-		g.put(model.ReassignPartitionsPath, fmt.Appendf(nil, request, tp.Topic, tp.Partition))
-	case 15, 16, 17, 18, 19, 20:
-		g.offline[tp.Topic] = append(g.offline[tp.Topic], tp.Partition)
-	}
+	g.addOneOf([]oddity{
+		{name: "reassignment under way", weight: 3, add: func() {
+			assignment = assignment.ReassignTo([]int32{g.anyBroker()})
+		}},
+		{name: "leader that may not be a replica", weight: 3, add: func() {
+			leadership.Leader = g.anyBroker()
+		}},
+		{name: "ISR member that may not be a replica", weight: 3, add: func() {
+			leadership.ISR = model.Distinct(append(slices.Clone(leadership.ISR), g.anyBroker()))
+		}},
+		{name: "state from a later controller", weight: 1, add: func() {
+			leadership.ControllerEpoch = laterControllerEpoch
+		}},
+		{name: "no replicas", weight: 1, add: func() {
+			assignment.Replicas = []int32{}
+		}},
+		{name: "election request", weight: 2, add: func() {
+			g.put(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{tp}))
+		}},
+		{name: "reassignment request", weight: 2, add: func() {
+			const request = `{"version":1,"partitions":[{"topic":%q,"partition":%d,"replicas":[2,1]}]}`
+			g.put(model.ReassignPartitionsPath, fmt.Appendf(nil, request, tp.Topic, tp.Partition))
+		}},
+		{name: "failed log directory", weight: 6, add: func() {
+			g.offline[tp.Topic] = append(g.offline[tp.Topic], tp.Partition)
+		}},
+		{name: "nothing", weight: 179, add: func() {}},
+	})
 
-	if !g.oneIn(40) {
+	lacksState := g.oneIn(40)
+	if !lacksState {
 		g.put(model.TopicPartitionStatePath(tp), model.EncodePartitionState(leadership))
 	}
 	return model.PartitionAssignment{Partition: tp.Partition, ReplicaAssignment: assignment}
@@ -172,7 +233,7 @@ func (g *clusterGenerator) anyLeadership(replicas []int32) model.LeaderIsrAndCon
 		current.Leader = pickOne(g.rand, isr...)
 		current.ISR = isr
 	}
-	return model.LeaderIsrAndControllerEpoch{LeaderAndIsr: current, ControllerEpoch: 3}
+	return model.LeaderIsrAndControllerEpoch{LeaderAndIsr: current, ControllerEpoch: currentControllerEpoch}
 }
 
 func pickOne[T any](r *rand.Rand, choices ...T) T { return choices[r.IntN(len(choices))] }
