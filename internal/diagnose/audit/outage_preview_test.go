@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 
@@ -61,43 +60,74 @@ func TestStopPreviewListsTheWorstFirst(t *testing.T) {
 	lastInSync := withTopic("t", replicas(2, 1), leader(2), isr(2))
 
 	tests := []struct {
-		name        string
-		change      func(*cluster)
-		how         model.Strategy
-		wantFirst   string // how "PARTITION to LEADER by STRATEGY" begins for the first election
-		wantHarm    model.StopHarm
-		wantUnknown string // in the caveats, or "" for none
+		name   string
+		change func(*cluster)
+		how    model.Strategy
+
+		// The election that is listed first
+		wantPartition string
+		wantLeader    int32
+		wantHarm      model.StopHarm
+
+		wantCaveats []string
 	}{
 		{
-			name: "crash", change: withStaticMinISR(1), how: crash,
-			wantFirst: "u-0 to 3 by offline", wantHarm: harmless,
+			name:          "crash",
+			change:        withStaticMinISR(1),
+			how:           crash,
+			wantPartition: "u-0",
+			wantLeader:    3,
+			wantHarm:      harmless,
 		},
 		{
-			name: "shutdown", change: withStaticMinISR(1), how: cleanShutdown,
-			wantFirst: "u-0 to 3 by " + cleanShutdown.String(), wantHarm: harmless,
+			name:          "shutdown",
+			change:        withStaticMinISR(1),
+			how:           cleanShutdown,
+			wantPartition: "u-0",
+			wantLeader:    3,
+			wantHarm:      harmless,
 		},
 		{
-			name: "too few stay in sync", how: crash,
-			change:    allOf(withStaticMinISR(2), withTopic("t", replicas(1, 2), leader(1), isr(1, 2))),
-			wantFirst: "t-0 to 1", wantHarm: model.StopRejectsWrites,
+			name:          "too few stay in sync",
+			change:        allOf(withStaticMinISR(2), withTopic("t", replicas(1, 2), leader(1), isr(1, 2))),
+			how:           crash,
+			wantPartition: "t-0",
+			wantLeader:    1,
+			wantHarm:      model.StopRejectsWrites,
 		},
 		{
-			name: "only replica", how: cleanShutdown,
-			change:    allOf(withStaticMinISR(1), withTopic("t", replicas(2), leader(2), isr(2))),
-			wantFirst: "t-0 to -1", wantHarm: model.StopTakesOffline,
+			name:          "only replica",
+			change:        allOf(withStaticMinISR(1), withTopic("t", replicas(2), leader(2), isr(2))),
+			how:           cleanShutdown,
+			wantPartition: "t-0",
+			wantLeader:    model.NoLeader,
+			wantHarm:      model.StopTakesOffline,
 		},
 		{
-			name: "last in-sync replica shuts down", change: lastInSync, how: cleanShutdown,
-			wantFirst: "t-0 to -1", wantHarm: model.StopIsHeldUp, wantUnknown: "would lose records unless",
+			name:          "last in-sync replica shuts down",
+			change:        lastInSync,
+			how:           cleanShutdown,
+			wantPartition: "t-0",
+			wantLeader:    model.NoLeader,
+			wantHarm:      model.StopIsHeldUp,
+			wantCaveats:   []string{"would lose records unless"},
 		},
 		{
-			name: "last in-sync replica crashes", change: lastInSync, how: crash,
-			wantFirst: "t-0 to -1", wantHarm: model.StopTakesOffline, wantUnknown: "min.insync.replicas is unknown",
+			name:          "last in-sync replica crashes",
+			change:        lastInSync,
+			how:           crash,
+			wantPartition: "t-0",
+			wantLeader:    model.NoLeader,
+			wantHarm:      model.StopTakesOffline,
+			wantCaveats:   []string{"min.insync.replicas is unknown"},
 		},
 		{
-			name: "unclean election", how: crash,
-			change:    allOf(withStaticMinISR(1), lastInSync, withUncleanElection("t")),
-			wantFirst: "t-0 to 1", wantHarm: model.StopLosesRecords,
+			name:          "unclean election",
+			change:        allOf(withStaticMinISR(1), lastInSync, withUncleanElection("t")),
+			how:           crash,
+			wantPartition: "t-0",
+			wantLeader:    1,
+			wantHarm:      model.StopLosesRecords,
 		},
 	}
 	for _, tt := range tests {
@@ -107,19 +137,26 @@ func TestStopPreviewListsTheWorstFirst(t *testing.T) {
 			preview := result.PreviewStop(t.Context(), stopRequest(tt.how, stoppedBroker))
 
 			first := preview.Results[preview.Groups[0].Shown[0]]
-			election := fmt.Sprintf("%s to %d by %s", first.TopicPartition, first.Verdict.Leader, first.Verdict.Strategy)
-			wantPrefix(t, election, tt.wantFirst)
+			wantEqual(t, "partition", first.TopicPartition.String(), tt.wantPartition)
+			wantEqual(t, "leader", first.Verdict.Leader, tt.wantLeader)
 			wantEqual(t, "harm", first.Harm, tt.wantHarm)
-			wantEqual(t, "called safe", preview.Stop.Safe != "", tt.wantHarm == harmless)
-
-			caveats := strings.Join(preview.Stop.Unknown, "; ")
-			if tt.wantUnknown == "" {
-				wantEqual(t, "caveats", caveats, "")
-			} else {
-				wantContains(t, caveats, tt.wantUnknown)
+			if tt.wantHarm == harmless {
+				wantEqual(t, "strategy", first.Verdict.Strategy, tt.how)
 			}
+
+			wantEqual(t, "called safe", preview.Stop.Safe != "", tt.wantHarm == harmless)
+			wantCaveats(t, preview.Stop.Unknown, tt.wantCaveats)
 		})
 	}
+}
+
+// wantCaveats checks that the caveats mention the phrases. Without phrases, there must be no caveats.
+func wantCaveats(t *testing.T, caveats, phrases []string) {
+	t.Helper()
+	if len(phrases) == 0 && len(caveats) > 0 {
+		t.Errorf("got the caveats %q, want none", caveats)
+	}
+	wantContains(t, strings.Join(caveats, "; "), phrases...)
 }
 
 func TestStopPreviewDoesNotRepeatWhatItsElectionsShow(t *testing.T) {
@@ -177,13 +214,14 @@ func TestStopPreviewIsNotSafeInUnsettledCluster(t *testing.T) {
 	tests := []struct {
 		name        string
 		change      func(*cluster, *model.Frame)
-		wantUnknown string // in the caveats, or "" if the stop is safe
+		wantSafe    bool
+		wantCaveats []string
 	}{
-		{name: "settled", change: func(*cluster, *model.Frame) {}},
+		{name: "settled", change: func(*cluster, *model.Frame) {}, wantSafe: true},
 		{
 			name:        "disconnected from ZooKeeper",
 			change:      func(_ *cluster, frame *model.Frame) { frame.Connection.Connected = false },
-			wantUnknown: "not connected",
+			wantCaveats: []string{"not connected"},
 		},
 		{
 			name: "controller is paused",
@@ -191,7 +229,7 @@ func TestStopPreviewIsNotSafeInUnsettledCluster(t *testing.T) {
 				frame.Run = model.Paused
 				frame.QueueLen = 1
 			},
-			wantUnknown: "unfinished work",
+			wantCaveats: []string{"unfinished work"},
 		},
 		{
 			name: "another broker is shutting down",
@@ -200,12 +238,12 @@ func TestStopPreviewIsNotSafeInUnsettledCluster(t *testing.T) {
 				memory.SetShuttingDown(3, true)
 				frame.View = memory.Freeze()
 			},
-			wantUnknown: "broker 3 is stopping too",
+			wantCaveats: []string{"broker 3 is stopping too"},
 		},
 		{
 			name:        "a dead broker still leads",
 			change:      func(c *cluster, _ *model.Frame) { c.setTopic("t", replicas(4, 1, 3), leader(4), isr(4, 1, 3)) },
-			wantUnknown: "broker 4 is down",
+			wantCaveats: []string{"broker 4 is down"},
 		},
 	}
 	for _, tt := range tests {
@@ -219,8 +257,8 @@ func TestStopPreviewIsNotSafeInUnsettledCluster(t *testing.T) {
 
 			verdict := m.PreviewStop(stopRequest(crash, stoppedBroker), frame).Stop
 
-			wantEqual(t, "called safe", verdict.Safe != "", tt.wantUnknown == "")
-			wantContains(t, strings.Join(verdict.Unknown, "; "), tt.wantUnknown)
+			wantEqual(t, "called safe", verdict.Safe != "", tt.wantSafe)
+			wantContains(t, strings.Join(verdict.Unknown, "; "), tt.wantCaveats...)
 		})
 	}
 }
