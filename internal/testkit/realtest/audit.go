@@ -16,12 +16,21 @@ import (
 )
 
 // AwaitFinding runs kstate audit until a finding of the given kind is present, or absent if wantPresent is
-// false. It returns the last such finding that it saw. A finding that is wanted must have a remedy.
+// false. It returns the last such finding that it saw.
+//
+// A finding that is wanted must also get a tested remedy. That can take a moment: while a young controller
+// has yet to replace a dead leader, kstate only advises waiting.
 func AwaitFinding(t *testing.T, c *realkafka.Cluster, kind string, wantPresent bool) model.Finding {
 	t.Helper()
 	var finding model.Finding
 	var auditTime time.Duration
-	wait.For(t, fmt.Sprintf("presence of the finding %s is %t", kind, wantPresent), func() bool {
+
+	goal := fmt.Sprintf("the finding %s is gone", kind)
+	if wantPresent {
+		goal = fmt.Sprintf("the finding %s is present, with a remedy", kind)
+	}
+
+	wait.For(t, goal, func() bool {
 		start := time.Now()
 		output := clitest.Kstate(t, "audit", "--json", "--zookeeper", c.Connect())
 		auditTime = time.Since(start)
@@ -35,14 +44,11 @@ func AwaitFinding(t *testing.T, c *realkafka.Cluster, kind string, wantPresent b
 			return !wantPresent
 		}
 		finding = report.Problems[i]
-		return wantPresent
+		return wantPresent && len(finding.Fix) > 0
 	})
 
 	if wantPresent {
 		t.Logf("%s, in %v: %s; %+v", kind, auditTime.Round(time.Millisecond), finding.Text, finding.Fix)
-		if len(finding.Fix) == 0 {
-			t.Fatalf("got no remedy for %s, want at least one", kind)
-		}
 	}
 	return finding
 }
