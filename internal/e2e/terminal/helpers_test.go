@@ -17,10 +17,10 @@ import (
 
 // The tests in this package run kstate in a tmux pane (see clitest.Pane), press keys, and wait for text:
 //
-//	pane := clitest.OpenPane(t, 80, 24, "lab")    // the width, the height, and kstate's arguments
-//	pane.AwaitHome()                                   // wait for the first screen
-//	pane.AnswerDialog("K", "Kill a broker", "3", "y")    // press K, wait for that dialog, and press 3 and y
-//	pane.PressAndAwait([][]string{{"2", "clicks"}})      // in each row, press a key and wait for the texts
+//	pane := clitest.OpenPane(t, 80, 24, "lab")        // the width, the height, and kstate's arguments
+//	pane.AwaitHome()                                  // wait for the first screen
+//	pane.AnswerDialog("K", "Kill a broker", "3", "y") // press K, wait for that dialog, and press 3 and y
+//	pane.PressAndAwait([][]string{{"2", "clicks"}})   // in each row, press a key and wait for the texts
 //	waitForText(pane, "orders")
 //
 // Outside a dialog, a digit opens the view with that number. The default lab has three brokers and the

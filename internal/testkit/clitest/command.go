@@ -74,10 +74,3 @@ func JSONValues[T any](t *testing.T, text string) []T {
 		values = append(values, value)
 	}
 }
-
-// RunLine is like Kstate, but takes the arguments as one space-separated line.
-func RunLine(t *testing.T, line string) (stdout, stderr string, code int) {
-	t.Helper()
-	o := Kstate(t, strings.Fields(line)...)
-	return o.Out, o.Err, o.Code
-}

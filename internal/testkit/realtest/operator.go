@@ -24,8 +24,8 @@ import (
 // prints to a real cluster. A typical test:
 //
 //	writer := p.CreateTopicWithWriter("orders", nil, 1, 2) // starts writing records
-//	...                                    // break something
-//	remedy := p.PressAndAwait(remedyKind, findingKind, "topic orders")
+//	... // break something
+//	remedy := p.ApplyRemedy(remedyKind, findingKind, "topic orders")
 //	p.CheckRecovered(writer, remedy) // the topic works, and lost no more than the remedy warned of
 type Operator struct {
 	T       *testing.T
