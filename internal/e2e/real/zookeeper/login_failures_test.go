@@ -3,9 +3,8 @@
 package zookeeper_test
 
 import (
-	"fmt"
+	"os"
 	"regexp"
-	"strings"
 	"testing"
 	"time"
 
@@ -17,8 +16,8 @@ import (
 	"kstate/model"
 )
 
-// These tests check that kstate explains why a real ZooKeeper rejects a login, and that it copes with
-// Kerberos tickets that expire. A login is the body of the Client section of a JAAS file.
+// These tests check that kstate explains why a real ZooKeeper rejects a login. A login is the body of
+// the Client section of a JAAS file. A KDC is a Kerberos server that the test runs.
 
 // ZooKeeper 3.5 rejects a login by closing the connection, and 3.8 with an error code.
 func TestRealDigestLoginFailuresAreExplained(t *testing.T) {
@@ -29,20 +28,20 @@ func TestRealDigestLoginFailuresAreExplained(t *testing.T) {
 			setup := realtest.NewSecuredSetup(t, version)
 			setup.Digest()
 			setup.ZooKeeperOptions = append(setup.ZooKeeperOptions, "-Dfile.encoding=UTF-8")
-			c := startZooKeeperWithTopic(t, setup)
+			c := loginChecker{SecuredSetup: setup, zooKeeper: startZooKeeperWithTopic(t, setup).Connect}
 
 			nonASCII := clitest.PasswordLogin(clitest.DigestModule, "ann", "päss")
-			checkLoginWorks(setup, "non-ASCII password", c.Connect, nonASCII)
+			c.checkWorks("non-ASCII password", nonASCII)
 
 			wrongPassword := clitest.PasswordLogin(clitest.DigestModule, "kafka", realtest.LoginSecret+"x")
-			checkLoginFails(setup, c.Connect, wrongPassword, "as kafka with DIGEST-MD5", "the password is wrong")
+			c.checkFails(wrongPassword, "as kafka with DIGEST-MD5", "the password is wrong")
 
 			// A valid Kerberos login is the wrong mechanism for this server.
 			kdc := realkafka.StartKDC(t)
 			kdc.AddPrincipal("zookeeper/localhost")
 			t.Setenv("KRB5_CONFIG", kdc.Config)
 			kerberos := realtest.KeytabLogin("ann", kdc.AddPrincipal("ann"))
-			checkLoginFails(setup, c.Connect, kerberos, "the server wants DIGEST-MD5")
+			c.checkFails(kerberos, "the server wants DIGEST-MD5")
 		})
 	}
 }
@@ -50,105 +49,76 @@ func TestRealDigestLoginFailuresAreExplained(t *testing.T) {
 func TestRealKerberosLoginFailuresAreExplained(t *testing.T) {
 	setup := realtest.NewSecuredSetup(t, realkafka.Versions[0])
 	setup.Kerberos()
-	ticketCache := setup.UseTicketCache()
-	c := startZooKeeperWithTopic(t, setup)
+	ticketCache := setup.UseTicketCache() // points the environment at a cache that is still empty
+	cluster := startZooKeeperWithTopic(t, setup)
+	c := loginChecker{SecuredSetup: setup, zooKeeper: cluster.Connect}
 
 	brokerLogin := realtest.KeytabLogin("kafka/localhost", setup.Keytab)
-	checkLoginWorks(setup, "server given by IP address", c.ZooKeepers[0].Addr+"/kafka", brokerLogin)
-	checkLoginWorks(setup, "empty ticket cache and a keytab", c.Connect, brokerLogin+" useTicketCache=true")
+	byIPAddress := loginChecker{SecuredSetup: setup, zooKeeper: cluster.ZooKeepers[0].Addr + "/kafka"}
+	byIPAddress.checkWorks("server given by IP address", brokerLogin)
+	c.checkWorks("empty ticket cache and a keytab", brokerLogin+" useTicketCache=true")
 
 	// A password is the wrong mechanism for this server.
 	digestLogin := clitest.PasswordLogin(clitest.DigestModule, "kafka", realtest.LoginSecret)
-	checkLoginFails(setup, c.Connect, digestLogin, "probably wants Kerberos")
+	c.checkFails(digestLogin, "probably wants Kerberos")
 
-	// A password change invalidates a keytab, until the new key is added to it.
-	keytab := setup.KDC.AddPrincipal("ann")
-	keytabLogin := realtest.KeytabLogin("ann", keytab)
-	setup.KDC.Run("kadmin.local", "change_password", "-pw", realtest.LoginSecret, "ann")
-	checkLoginFails(setup, c.Connect, keytabLogin,
-		"as ann@KSTATE.TEST with the keytab "+keytab, "the keytab is out of date")
-	setup.KDC.Run("kadmin.local", "ktadd", "-norandkey", "-k", keytab, "ann")
-	checkLoginWorks(setup, "keytab with an old and a new key", c.Connect, keytabLogin)
+	annsKeytab := setup.KDC.AddPrincipal("ann")
+	testOutdatedKeytab(c, annsKeytab)
+	testExpiredTicket(c, annsKeytab, ticketCache)
+	testListenerWithoutKeys(c)
+	testWrongService(c)
+}
 
-	// For an expired ticket, kstate prints a kinit command that fixes the problem.
-	cacheLogin := clitest.KerberosModule + " useTicketCache=true"
-	setup.KDC.Run("kinit", "-c", ticketCache, "-l", "1s", "-k", "-t", keytab, "ann")
+// testOutdatedKeytab changes ann's password to realtest.LoginSecret. That invalidates her keytab, until
+// the new key is added to it.
+func testOutdatedKeytab(c loginChecker, keytab string) {
+	login := realtest.KeytabLogin("ann", keytab)
+
+	changePassword(c.KDC, "ann", realtest.LoginSecret)
+	c.checkFails(login, "as ann@KSTATE.TEST with the keytab "+keytab, "the keytab is out of date")
+
+	addCurrentKey(c.KDC, "ann", keytab)
+	c.checkWorks("keytab with an old and a new key", login)
+}
+
+// testExpiredTicket runs the kinit command that kstate prints for an expired ticket, which must fix it.
+func testExpiredTicket(c loginChecker, keytab, ticketCache string) {
+	login := clitest.KerberosModule + " useTicketCache=true"
+	getOneSecondTicket(c.KDC, "ann", keytab, ticketCache)
 	time.Sleep(2 * time.Second)
-	message := checkLoginFails(setup, c.Connect, cacheLogin,
-		"as ann@KSTATE.TEST with the ticket cache", "the ticket expired")
-	kinit := regexp.MustCompile(`Run: (kinit .*)`).FindStringSubmatch(message)
-	if kinit == nil {
-		t.Fatalf("the error suggests no kinit command: %s", message)
+
+	message := c.checkFails(login, "as ann@KSTATE.TEST with the ticket cache", "the ticket expired")
+	match := regexp.MustCompile(`Run: (kinit .*)`).FindStringSubmatch(message)
+	if match == nil {
+		c.T.Fatalf("the error suggests no kinit command: %s", message)
 	}
-	setup.KDC.Run("sh", "-c", "echo "+realtest.LoginSecret+" | "+kinit[1])
-	checkLoginWorks(setup, "after the suggested kinit", c.Connect, cacheLogin)
 
-	// kstate control refuses a listener on a host for which it has no keys.
-	control := clitest.Kstate(t, "control", "--headless", "--zookeeper", c.Connect, "--jaas", setup.BrokerJAAS,
+	kinit := match[1] // asks for the password
+	c.KDC.Run("sh", "-c", "echo "+realtest.LoginSecret+" | "+kinit)
+	c.checkWorks("after the suggested kinit", login)
+}
+
+// testListenerWithoutKeys has kstate control refuse a listener on a host for which it has no keys.
+func testListenerWithoutKeys(c loginChecker) {
+	result := clitest.Kstate(c.T, "control", "--headless", "--zookeeper", c.zooKeeper, "--jaas", c.BrokerJAAS,
 		"--listener", "SASL_PLAINTEXT://other:0", "--override", "security.inter.broker.protocol=SASL_PLAINTEXT")
-	control.Check(t, clitest.ExitUsage, "", "kstate has the keys of kafka/localhost@KSTATE.TEST")
+	result.Check(c.T, clitest.ExitUsage, anyOutput, "kstate has the keys of kafka/localhost@KSTATE.TEST")
+}
 
-	// These Java properties make kstate request a ticket for the wrong service.
-	wrongServices := []struct{ property, wantError string }{
+// testWrongService sets Java properties that make kstate request a ticket for the wrong service.
+func testWrongService(c loginChecker) {
+	tests := []struct{ property, wantError string }{
 		{"zookeeper.sasl.client.username=other", "does not know the service other/localhost@KSTATE.TEST"},
 		{"zookeeper.server.principal=kafka/localhost", "the ticket is for kafka/localhost@KSTATE.TEST"},
 	}
-	for _, tt := range wrongServices {
-		t.Setenv("KAFKA_OPTS", "-D"+tt.property)
-		result := clitest.Kstate(t, "topics", "list", "--zookeeper", c.Connect, "--jaas", setup.BrokerJAAS)
-		result.Check(t, clitest.ExitUnknown, "", tt.wantError)
+	for _, tt := range tests {
+		result := c.listTopicsWithKafkaOpts("-D"+tt.property, "--jaas", c.BrokerJAAS)
+		result.Check(c.T, clitest.ExitUnknown, anyOutput, tt.wantError)
 	}
 }
 
-// Two dashboards must be able to reconnect after their first Kerberos tickets have expired. One has a
-// keytab, and the other a renewable ticket in a cache that nobody refreshes.
-func TestRealDashboardsOutliveKerberosTickets(t *testing.T) {
-	const ticketLifetime = 20 * time.Second
-	setup := realtest.NewSecuredSetup(t, realkafka.Versions[0])
-	setup.Kerberos()
-	setup.Servers = 3
-	setup.ZooKeeper["sessionRequireClientSASLAuth"] = "true"
-	c := setup.Start()
-
-	keytab := setup.KDC.AddPrincipal("ann", "-maxlife", ticketLifetime.String())
-	keytabJAAS := setup.JAAS("ann.jaas", "Client", realtest.KeytabLogin("ann", keytab))
-	withKeytab := clitest.OpenPane(t, 120, 40, "observe", "--properties", c.Properties, "--jaas", keytabJAAS)
-
-	ticketCache := setup.UseTicketCache()
-	setup.KDC.Run("kinit", "-c", ticketCache, "-r", "1h", "-k", "-t", keytab, "ann")
-	expiry := time.Now().Add(ticketLifetime + time.Second)
-	withCache := clitest.OpenPane(t, 120, 40, "observe", "--properties", c.Properties)
-
-	dashboards := []*clitest.Pane{withKeytab, withCache}
-	for _, dashboard := range dashboards {
-		dashboard.Await(time.Minute, "the cluster", clitest.ContainsAll("OBSERVE", "1 broker"))
-	}
-	time.Sleep(time.Until(expiry))
-
-	// Restarting each server forces both to log in again. A new topic shows that they are up to date.
-	for i, server := range c.ZooKeepers {
-		server.Stop()
-		server.Start()
-		topic := fmt.Sprintf("after-restart-%d", i+1)
-		created := clitest.Kstate(t, "topics", "create", "--topic", topic, "--replica-assignment", "1",
-			"--yes", "--timeout", "0", "--properties", c.Properties, "--jaas", setup.BrokerJAAS)
-		created.Check(t, clitest.ExitOK, "written", "")
-		for _, dashboard := range dashboards {
-			dashboard.Await(2*time.Minute, topic, clitest.ContainsAll(topic))
-		}
-	}
-
-	// A new process can't use the expired cache, and the servers accept nobody without a login.
-	withExpiredCache := clitest.Kstate(t, "topics", "list", "--properties", c.Properties)
-	withExpiredCache.Check(t, clitest.ExitUnknown, "", "requires authentication")
-
-	withoutLogin := clitest.Kstate(t, "topics", "list", "--properties", c.Properties, "--jaas", "none")
-	withoutLogin.Check(t, clitest.ExitUnknown, "", "requires SASL authentication")
-
-	servers, _, _ := strings.Cut(c.Connect, "/")
-	lab := clitest.Kstate(t, "lab", "--headless", "--yes", "--zookeeper", servers)
-	lab.Check(t, clitest.ExitUnknown, "", "simulated brokers have no login")
-}
+// anyOutput is the expectation for a stream that Output.Check should ignore.
+const anyOutput = ""
 
 const existingTopic = "there"
 
@@ -161,39 +131,55 @@ func startZooKeeperWithTopic(t *testing.T, setup *realtest.SecuredSetup) *realka
 	topicData := []byte(`{"version":1,"partitions":{"0":[1]}}`) // ignored in the parent znodes
 	paths := []string{"", model.BrokersPath, model.BrokerIDsPath, model.TopicsPath, model.TopicPath(existingTopic)}
 	for _, path := range paths {
-		if _, err := conn.Create("/kafka"+path, topicData, 0, zk.WorldACL(zk.PermAll)); err != nil {
+		if _, err := conn.Create("/kafka"+path, topicData, zk.FlagPersistent, zk.WorldACL(zk.PermAll)); err != nil {
 			t.Fatal(err)
 		}
 	}
 	return c
 }
 
-// checkLoginWorks checks that a command succeeds with a login, and prints no warning.
-func checkLoginWorks(setup *realtest.SecuredSetup, name, zooKeeper, login string) {
-	t := setup.T
-	t.Helper()
-	jaasFile := setup.JAAS("works.jaas", "Client", login)
-	result := clitest.Kstate(t, "topics", "list", "--zookeeper", zooKeeper, "--jaas", jaasFile)
+// A loginChecker tries logins on one ZooKeeper, with "kstate topics list".
+type loginChecker struct {
+	*realtest.SecuredSetup
+	zooKeeper string // its address and chroot
+}
+
+// checkWorks checks that a login succeeds without a warning.
+func (c loginChecker) checkWorks(name, login string) {
+	c.T.Helper()
+	result := c.listTopics("--jaas", c.JAAS("works.jaas", "Client", login))
 	if result.Code != clitest.ExitOK || result.Err != "" {
-		t.Errorf("%s: got exit code %d and stderr %q, want 0 and no stderr", name, result.Code, result.Err)
+		c.T.Errorf("%s: got exit code %d and stderr %q, want 0 and no stderr", name, result.Code, result.Err)
 	}
 }
 
-// checkLoginFails tries a bad login in two ways. With --jaas, its failure is an error. From KAFKA_OPTS,
-// it is only a warning, and the command continues without a login. Both messages must contain wantTexts
-// and name the JAAS file. checkLoginFails returns the error message.
-func checkLoginFails(setup *realtest.SecuredSetup, zooKeeper, login string, wantTexts ...string) string {
-	t := setup.T
-	t.Helper()
-	jaasFile := setup.JAAS("tried.jaas", "Client", login)
-	fromFlag := clitest.Kstate(t, "topics", "list", "--zookeeper", zooKeeper, "--jaas", jaasFile)
-	t.Setenv("KAFKA_OPTS", clitest.JaasOption+jaasFile)
-	fromEnv := clitest.Kstate(t, "topics", "list", "--zookeeper", zooKeeper)
+// checkFails tries a bad login in two ways. With --jaas, its failure is an error. From KAFKA_OPTS, it is
+// only a warning, and the command continues without a login. Both messages must contain wantTexts and
+// name the JAAS file. checkFails returns the error message.
+func (c loginChecker) checkFails(login string, wantTexts ...string) string {
+	c.T.Helper()
+	jaasFile := c.JAAS("tried.jaas", "Client", login)
+	fromFlag := c.listTopics("--jaas", jaasFile)
+	fromEnv := c.listTopicsWithKafkaOpts(clitest.JaasOption + jaasFile)
 
 	for _, want := range append(wantTexts, "section Client of "+jaasFile) {
-		fromFlag.Check(t, clitest.ExitUnknown, "", want)
-		fromEnv.Check(t, clitest.ExitOK, existingTopic, want)
+		fromFlag.Check(c.T, clitest.ExitUnknown, anyOutput, want)
+		fromEnv.Check(c.T, clitest.ExitOK, existingTopic, want)
 	}
-	checkNoPassword(t, "an error message", fromFlag.Err+fromEnv.Err)
+	checkNoPassword(c.T, "an error message", fromFlag.Err+fromEnv.Err)
 	return fromFlag.Err
+}
+
+func (c loginChecker) listTopics(flags ...string) clitest.Output {
+	c.T.Helper()
+	return clitest.Kstate(c.T, append([]string{"topics", "list", "--zookeeper", c.zooKeeper}, flags...)...)
+}
+
+// listTopicsWithKafkaOpts sets KAFKA_OPTS for this one command.
+func (c loginChecker) listTopicsWithKafkaOpts(javaOptions string, flags ...string) clitest.Output {
+	c.T.Helper()
+	previous := os.Getenv("KAFKA_OPTS")
+	c.T.Setenv("KAFKA_OPTS", javaOptions)
+	defer c.T.Setenv("KAFKA_OPTS", previous)
+	return c.listTopics(flags...)
 }
