@@ -166,10 +166,8 @@ func (c *incidentCluster) audit() *clitest.AuditReport {
 }
 
 // waitForAudit repeats kstate audit until one report meets all conditions, and returns that report.
-// A condition has one of two forms:
-//
-//	"KIND FIELD=VALUE..."  exactly one finding is of that kind, and it has these JSON fields
-//	"alarms KIND..."       the errors and warnings are of exactly these kinds
+// The condition "KIND FIELD=VALUE..." requires exactly one finding of that kind, with these JSON fields.
+// The other conditions are noAlarms and onlyAlarm.
 func (c *incidentCluster) waitForAudit(conditions ...string) *clitest.AuditReport {
 	c.t.Helper()
 	deadline := time.Now().Add(clitest.Timeout)
@@ -186,10 +184,16 @@ func (c *incidentCluster) waitForAudit(conditions ...string) *clitest.AuditRepor
 	}
 }
 
+// noAlarms is the condition that audit reports no errors or warnings.
+const noAlarms = "alarms"
+
+// onlyAlarm returns the condition that audit reports errors or warnings of this kind, and of no other.
+func onlyAlarm(kind string) string { return "alarms " + kind }
+
 // waitForNoAlarms waits until kstate audit reports no errors or warnings.
 func (c *incidentCluster) waitForNoAlarms() {
 	c.t.Helper()
-	c.waitForAudit("alarms")
+	c.waitForAudit(noAlarms)
 }
 
 // createAndWrite creates a topic with one partition for each replica list, and writes one record.

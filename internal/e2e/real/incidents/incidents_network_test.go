@@ -19,7 +19,7 @@ func brokerCutOffFromController(c *incidentCluster) {
 
 	// Make broker 3 the preferred leader of deaf-0. It never learns of that change.
 	c.mustChange("reassign --topic deaf --partition 0 --replicas 3,1,2")
-	c.waitForAudit("alarms broker-metadata-stale", "broker-metadata-stale broker=3 partitions=[deaf-0]")
+	c.waitForAudit(onlyAlarm("broker-metadata-stale"), "broker-metadata-stale broker=3 partitions=[deaf-0]")
 	c.checkKstate("elect preview --strategy preferred --topic deaf", clitest.ExitFound,
 		"NOT ADVISED: broker 3 is not hearing from the controller")
 	c.changer.RunJSON(clitest.ExitError, "elect run --strategy preferred --all --ask-brokers")
@@ -51,7 +51,7 @@ func brokerCutOffFromController(c *incidentCluster) {
 // frozenBroker suspends broker 3's process for less than its ZooKeeper session timeout.
 func frozenBroker(c *incidentCluster) {
 	c.PauseBroker(3)
-	c.waitForAudit("alarms broker-not-answering", "broker-not-answering broker=3")
+	c.waitForAudit(onlyAlarm("broker-not-answering"), "broker-not-answering broker=3")
 	c.checkKstate("check --if-down 2", clitest.ExitFound, "broker 3 accepts connections but is not responding")
 
 	c.ResumeBroker(3)
@@ -65,7 +65,7 @@ func wrongAdvertisedListener(c *incidentCluster) {
 	c.TermBroker(3)
 	c.startAndWait(3)
 
-	c.waitForAudit("alarms listener-unreachable", "listener-unreachable broker=3 listener=CLIENT address="+wrongAddress)
+	c.waitForAudit(onlyAlarm("listener-unreachable"), "listener-unreachable broker=3 listener=CLIENT address="+wrongAddress)
 	c.checkKstate("audit --listener-name internal", clitest.ExitOK, "3 brokers")
 
 	restoreAddress()

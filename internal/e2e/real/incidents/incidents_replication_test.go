@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -18,8 +19,9 @@ import (
 )
 
 // This file has the incidents of TestRealIncidents that concern leaders and followers.
-// c.Link(3).CutFollower(2) stops broker 2 from fetching from broker 3. cluster_test.go explains the
-// cluster and the conditions of waitForAudit.
+// c.Link(3).CutFollower(2) stops broker 2 from fetching from broker 3. c.waitForAudit("KIND FIELD=VALUE")
+// repeats kstate audit until it has such a finding. An alarm is a finding that is an error or a warning.
+// cluster_test.go describes the cluster.
 
 // leaderChangesUnderLoad moves the leadership of a busy partition around. That is normal operation,
 // so audit must raise no alarms other than transient ones.
@@ -27,22 +29,8 @@ func leaderChangesUnderLoad(c *incidentCluster) {
 	c.checkKstate("audit", clitest.ExitOK, "No problems found")
 	c.createAndWrite("busy", []int32{1, 2, 3})
 
-	// Produce and audit in the background.
-	ctx, stop := context.WithCancel(c.t.Context())
-	go func() {
-		for ctx.Err() == nil {
-			_ = c.produce(ctx, "busy", 5000, smallRecordBytes, kgo.AllISRAcks()) // fails when stopped
-		}
-	}()
-	alarms := make(chan []string)
-	go func() { alarms <- collectAlarms(ctx, c) }()
-	defer func() {
-		stop()
-		if got := slices.DeleteFunc(<-alarms, clitest.IsTransientFinding); len(got) > 0 {
-			c.t.Errorf("got alarms %q while leaders moved, want none", got)
-		}
-		c.cleanUpTopic("busy")
-	}()
+	stop := produceAndAuditInBackground(c, "busy")
+	defer stop()
 
 	for _, replicas := range []string{"2,3,1", "3,1,2", "1,2,3", "2,3,1"} {
 		c.mustChange("reassign --topic busy --partition 0 --replicas " + replicas)
@@ -51,6 +39,30 @@ func leaderChangesUnderLoad(c *incidentCluster) {
 			c.t.Errorf("election with replicas %s = %+v, want it verified", replicas, election)
 		}
 	}
+
+	alarms := stop()
+	if got := slices.DeleteFunc(alarms, clitest.IsTransientFinding); len(got) > 0 {
+		c.t.Errorf("got alarms %q while leaders moved, want none", got)
+	}
+	c.cleanUpTopic("busy")
+}
+
+// produceAndAuditInBackground runs until the first call of stop, which returns the alarms of all audits.
+func produceAndAuditInBackground(c *incidentCluster, topic string) (stop func() []string) {
+	const recordsPerCall = 5000
+	ctx, cancel := context.WithCancel(c.t.Context())
+	go func() {
+		for ctx.Err() == nil {
+			_ = c.produce(ctx, topic, recordsPerCall, smallRecordBytes, kgo.AllISRAcks()) // fails when stopped
+		}
+	}()
+	alarms := make(chan []string)
+	go func() { alarms <- collectAlarms(ctx, c) }()
+
+	return sync.OnceValue(func() []string {
+		cancel()
+		return <-alarms
+	})
 }
 
 // collectAlarms repeats kstate audit until ctx ends, and returns the kinds of all errors and warnings.
@@ -116,7 +128,7 @@ func throttledReassignment(c *incidentCluster) {
 	c.mustChange("reassign --topic big --partition 0 --replicas 3 --timeout 0")
 	var finding clitest.AuditFinding
 	wait.For(c.t, "2 MB to be replicated", func() bool {
-		report := c.waitForAudit("alarms", "reassignment-in-progress partition=big-0") // no alarms
+		report := c.waitForAudit(noAlarms, "reassignment-in-progress partition=big-0")
 		finding = report.Only("reassignment-in-progress")
 		return numberField(finding, "bytes_copied") > 2e6
 	})
@@ -178,7 +190,7 @@ func editedStateZnode(c *incidentCluster) {
 	})
 
 	conditions := []string{
-		"alarms state-differs-from-brokers",
+		onlyAlarm("state-differs-from-brokers"),
 		"state-differs-from-brokers partition=edited-0 zookeeper_leader=2 brokers_leader=1",
 	}
 	c.waitForAudit(conditions...)

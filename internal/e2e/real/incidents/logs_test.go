@@ -8,13 +8,10 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"os"
 	"reflect"
 	"slices"
 	"testing"
 	"time"
-
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/logoracle"
@@ -63,171 +60,130 @@ type randomHistory struct {
 }
 
 // playOutage makes admin requests while a broker goes down, while it is down, and while it returns.
+// Each request (see logs_requests_test.go) returns its description.
 func (h *randomHistory) playOutage(id int32) {
 	for len(h.topics) < 3 {
 		h.createTopic()
 	}
 
-	how := "stop"
-	if h.random.IntN(3) == 0 {
-		h.TermBroker(id)
-	} else {
-		how = "kill"
-		h.KillBroker(id)
-	}
-	firstAction := h.reassignTopic() // Kafka accepts a killed broker as a target until its session expires
+	outage := h.stopOrKill(id)
+	firstRequest := h.reassignTopic() // Kafka accepts a killed broker as a target until its session expires
 	h.waitForDeregistration(id)
-	h.checkLogs(fmt.Sprintf("%s broker %d, %s", how, id, firstAction))
+	h.checkLogs(outage + ", " + firstRequest)
 
 	// Make the requests in random order, but save one for the broker's return.
 	requests := []func() string{h.reassignTopic, h.deleteTopic, h.electLeaders, h.changeController}
-	order := h.random.Perm(len(requests))
-	savedRequest := requests[order[0]]
-	for _, i := range order[1:] {
-		action := requests[i]()
-		h.checkLogs(action)
+	h.random.Shuffle(len(requests), func(i, j int) { requests[i], requests[j] = requests[j], requests[i] })
+	requestOnReturn, requestsWhileDown := requests[0], requests[1:]
+	for _, request := range requestsWhileDown {
+		description := request()
+		h.checkLogs(description)
 	}
 
 	h.StartBroker(id)
 	h.WaitBrokers(1, 2, 3)
-	lastAction := savedRequest()
+	lastRequest := requestOnReturn()
 	h.waitForRecovery()
-	h.checkLogs(fmt.Sprintf("start broker %d, %s", id, lastAction))
+	h.checkLogs(fmt.Sprintf("start broker %d, %s", id, lastRequest))
 }
 
-// checkLogs waits until the cluster has settled after an action, and checks that the summary of the
+// stopOrKill shuts a broker down one time in three, and kills it otherwise. It returns a description.
+func (h *randomHistory) stopOrKill(id int32) string {
+	if h.random.IntN(3) == 0 {
+		h.TermBroker(id)
+		return fmt.Sprint("stop broker ", id)
+	}
+	h.KillBroker(id)
+	return fmt.Sprint("kill broker ", id)
+}
+
+// checkLogs waits until the cluster has settled after an action, and checks that kstate's summary of the
 // brokers' logs agrees with ZooKeeper.
 func (h *randomHistory) checkLogs(action string) {
-	snap, at := h.waitUntilSettled()
+	state, settledAt := h.waitUntilSettled()
+	reassigning, offline := reassigningAndOffline(state)
+	healthy := len(state.Brokers) == 3 && h.auditPasses()
+
+	h.seen.deletions += len(state.DeleteTopics)
+	h.seen.reassignments += len(reassigning)
+	h.seen.offlinePartitions += len(offline)
+	if healthy {
+		h.seen.healthyClusters++
+	}
+
 	want := logoracle.Moment{
 		After:     action,
-		Stamp:     at.Format(logoracle.StampLayout),
-		Deletions: snap.DeleteTopics,
-		Clean:     len(snap.Brokers) == 3 && h.auditPasses(),
-	}
-	want.Moves, want.Offline = reassigningAndOffline(&snap)
-
-	h.seen.deletions += len(want.Deletions)
-	h.seen.reassignments += len(want.Moves)
-	h.seen.offlinePartitions += len(want.Offline)
-	if want.Clean {
-		h.seen.healthyClusters++
+		Stamp:     settledAt.Format(logoracle.StampLayout), // later log lines are ignored
+		Deletions: state.DeleteTopics,
+		Moves:     reassigning,
+		Offline:   offline,
+		Clean:     healthy, // if so, the summary must raise no alarm
 	}
 
 	// The recordings in internal/logs/triage/testdata/history-* are made from this line.
 	line, _ := json.Marshal(want)
 	h.t.Logf("moment %s", line)
 
+	// Check splits each log into files at random points, as log4j's rolling would.
+	rollingPoints := rand.New(rand.NewPCG(h.random.Uint64(), 0))
+	want.Check(h.t, rollingPoints, h.readBrokerLogs())
+}
+
+func (h *randomHistory) readBrokerLogs() map[int32]string {
 	logs := map[int32]string{}
 	for _, id := range h.IDs() {
-		data, err := os.ReadFile(h.LogPath(id))
-		if err != nil {
-			h.t.Fatal(err)
-		}
-		logs[id] = string(data)
+		logs[id] = string(clitest.MustReadFile(h.t, h.LogPath(id)))
 	}
-	want.Check(h.t, rand.New(rand.NewPCG(h.random.Uint64(), 0)), logs)
+	return logs
 }
 
 func (h *randomHistory) auditPasses() bool {
 	return clitest.Kstate(h.t, "audit", "--zookeeper", h.Connect()).Code == clitest.ExitOK
 }
 
+// zooKeeperState holds the decoded znodes of a cluster: its brokers, topics, partitions and requests.
+type zooKeeperState = realkafka.Step
+
 // waitUntilSettled waits until there is a controller and ZooKeeper has stopped changing. It returns
 // the settled state, and a time at which that state had held for several seconds.
-func (h *randomHistory) waitUntilSettled() (settled realkafka.Step, at time.Time) {
+func (h *randomHistory) waitUntilSettled() (zooKeeperState, time.Time) {
 	const quietPeriod = 4 * time.Second
-	wait.For(h.t, "the cluster to settle", func() bool {
+	var previous zooKeeperState
+	stableSince := time.Now()
+	deadline := time.Now().Add(wait.Timeout)
+	for {
 		time.Sleep(300 * time.Millisecond)
 		readAt := time.Now()
 		current, err := realkafka.Snapshot(h.Conn, h.Chroot)
-		current.Tree = nil // compare only the decoded state, not the raw znodes
 
-		if err != nil || current.Controller == nil || !reflect.DeepEqual(settled, current) {
-			settled = current
-			at = time.Now().Add(quietPeriod)
+		stable := err == nil && current.Controller != nil && reflect.DeepEqual(current, previous)
+		if !stable {
+			previous = current
+			stableSince = time.Now()
+		} else if readAt.Sub(stableSince) > quietPeriod {
+			return current, stableSince.Add(quietPeriod)
 		}
-		return readAt.After(at)
-	})
-	return settled, at
+
+		if time.Now().After(deadline) {
+			h.t.Fatalf("the cluster did not settle within %v", wait.Timeout)
+		}
+	}
 }
 
 // reassigningAndOffline returns the partitions that are being reassigned, and those that lack a leader
 // although their topic isn't being deleted.
-func reassigningAndOffline(snap *realkafka.Step) (reassigning, offline []string) {
-	for _, name := range slices.Sorted(maps.Keys(snap.Topics)) {
-		topic := snap.Topics[name]
+func reassigningAndOffline(state zooKeeperState) (reassigning, offline []string) {
+	for _, name := range slices.Sorted(maps.Keys(state.Topics)) {
+		topic := state.Topics[name]
 		for _, number := range slices.Sorted(maps.Keys(topic.Partitions)) {
 			partition := name + "-" + number
 			if len(topic.Adding[number]) > 0 || len(topic.Removing[number]) > 0 {
 				reassigning = append(reassigning, partition)
 			}
-			if snap.Partitions[partition].Leader == model.NoLeader && !slices.Contains(snap.DeleteTopics, name) {
+			if state.Partitions[partition].Leader == model.NoLeader && !slices.Contains(state.DeleteTopics, name) {
 				offline = append(offline, partition)
 			}
 		}
 	}
 	return reassigning, offline
-}
-
-func (h *randomHistory) shuffledBrokers() []int32 {
-	var ids []int32
-	for _, index := range h.random.Perm(3) {
-		ids = append(ids, int32(index+1))
-	}
-	return ids
-}
-
-// randomAssignment returns the replica lists of two partitions, with a replication factor of 1 or 2.
-func (h *randomHistory) randomAssignment() [][]int32 {
-	factor := 1 + h.random.IntN(2)
-	return [][]int32{h.shuffledBrokers()[:factor], h.shuffledBrokers()[:factor]}
-}
-
-func (h *randomHistory) createTopic() {
-	h.topicsCreated++
-	topic := fmt.Sprint("t", h.topicsCreated)
-	h.CreateTopic(topic, h.randomAssignment(), nil)
-	h.topics = append(h.topics, topic)
-}
-
-// The following methods each make one admin request, and return its description. It doesn't matter if
-// Kafka rejects the request, because checkLogs reads the outcome from ZooKeeper.
-
-func (h *randomHistory) reassignTopic() string {
-	topic := kmsg.AlterPartitionAssignmentsRequestTopic{Topic: h.topics[h.random.IntN(len(h.topics))]}
-	targets := h.randomAssignment()
-	for n, replicas := range targets {
-		partition := kmsg.AlterPartitionAssignmentsRequestTopicPartition{Partition: int32(n), Replicas: replicas}
-		topic.Partitions = append(topic.Partitions, partition)
-	}
-
-	request := kmsg.NewPtrAlterPartitionAssignmentsRequest()
-	request.Topics = append(request.Topics, topic)
-	_, _ = request.RequestWith(clitest.TimeoutContext(h.t), h.Client())
-	return fmt.Sprint("move ", topic.Topic, " to ", targets)
-}
-
-func (h *randomHistory) deleteTopic() string {
-	i := h.random.IntN(len(h.topics))
-	topic := h.topics[i]
-	h.topics = slices.Delete(h.topics, i, i+1)
-	h.Put("/admin/delete_topics/"+topic, "")
-	return "delete " + topic
-}
-
-func (h *randomHistory) electLeaders() string {
-	electionTypes := []string{0: "preferred", 1: "unclean"}
-	request := kmsg.NewPtrElectLeadersRequest()
-	request.ElectionType = int8(h.random.IntN(len(electionTypes)))
-	request.TimeoutMillis = 2000
-	_, _ = request.RequestWith(clitest.TimeoutContext(h.t), h.Client())
-	return electionTypes[request.ElectionType] + " election"
-}
-
-func (h *randomHistory) changeController() string {
-	if err := h.Conn.Delete(h.Chroot+"/controller", -1); err != nil {
-		h.t.Fatal(err)
-	}
-	return "new controller"
 }

@@ -29,7 +29,7 @@ func TestRealRestoredStateIsDetectedOnKafka22(t *testing.T) {
 	c.editState("steady", func(state *model.LeaderIsrAndControllerEpoch) { state.LeaderEpoch = 9 })
 	_, err := c.Conn.Set(c.Chroot+model.ControllerEpochPath, []byte("100001"), -1)
 	c.must(err)
-	c.waitForAudit("alarms state-differs-from-brokers")
+	c.waitForAudit(onlyAlarm("state-differs-from-brokers"))
 	advice := c.kstate("audit").Out
 	if !strings.Contains(advice, "kstate controller move") {
 		t.Errorf("audit does not advise moving the controller:\n%s", advice)

@@ -93,7 +93,7 @@ func hangingTransaction(c *incidentCluster) {
 	_, err = request.RequestWith(clitest.TimeoutContext(c.t), client.Broker(2))
 	client.Close()
 	c.must(err)
-	c.waitForAudit("alarms hanging-transaction", "hanging-transaction partition=hung-0")
+	c.waitForAudit(onlyAlarm("hanging-transaction"), "hanging-transaction partition=hung-0")
 
 	for line := range strings.Lines(c.kstate("audit").Out) {
 		_, flags, found := strings.Cut(line, "kafka-transactions.sh --")
@@ -206,6 +206,6 @@ func leaderRestartedEmpty(c *incidentCluster) {
 
 	// Once it has started and truncated its log, only the loss remains to report.
 	c.startAndWait(2)
-	c.waitForAudit("alarms committed-offset-beyond-log-end")
+	c.waitForAudit(onlyAlarm("committed-offset-beyond-log-end"))
 	c.checkKstate("check", clitest.ExitFound, "lost records")
 }
