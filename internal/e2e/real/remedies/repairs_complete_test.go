@@ -40,7 +40,7 @@ func TestEveryRemedyThatEditsHasARow(t *testing.T) {
 	editing := findEditingRemedies(t)
 	listed := slices.Collect(maps.Keys(unstagedRepairs))
 	for _, repair := range repairs {
-		listed = append(listed, strings.Fields(repair.covers)...)
+		listed = append(listed, repair.proposedBy...)
 	}
 
 	for name := range editing {

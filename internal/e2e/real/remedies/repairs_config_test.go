@@ -15,25 +15,25 @@ import (
 
 var configRepairs = []repairCase{
 	{
-		name:   "invalid-retention",
-		covers: "correctSettings",
+		name:       "invalid-retention",
+		proposedBy: []string{"correctSettings"},
 		run: func(r *repairer) {
 			r.overwriteConfig(`"retention.ms":"365d"`)
 			r.applyRemedy("retention.ms", "-1")
 		},
 	},
 	{
-		name:   "invalid-policy",
-		covers: "correctSettings",
-		config: map[string]string{"cleanup.policy": "compact"},
+		name:       "invalid-policy",
+		proposedBy: []string{"correctSettings"},
+		config:     map[string]string{"cleanup.policy": "compact"},
 		run: func(r *repairer) {
 			r.overwriteConfig(`"cleanup.policy":"compacted"`)
 			r.applyRemedy("cleanup.policy", "compact")
 		},
 	},
 	{
-		name:   "invalid-others",
-		covers: "correctSettings",
+		name:       "invalid-others",
+		proposedBy: []string{"correctSettings"},
 		run: func(r *repairer) {
 			r.overwriteConfig(`"retention.ms":"-1","segment.ms":"1d","min.insync.replicas":"all",` +
 				`"delete.retention.ms":"1y","min.compaction.lag.ms":"1y"`)
@@ -44,8 +44,8 @@ var configRepairs = []repairCase{
 		},
 	},
 	{
-		name:   "broken-config",
-		covers: "ConfigUnparsable correctInvalidSettings",
+		name:       "broken-config",
+		proposedBy: []string{"ConfigUnparsable", "correctInvalidSettings"},
 		run: func(r *repairer) {
 			const unquotedValue = `{"version":1,"config":{"retention.ms":-1}}`
 			original := r.overwriteZnode(model.TopicConfigPath(r.topic), unquotedValue)
@@ -54,8 +54,8 @@ var configRepairs = []repairCase{
 	},
 	{
 		// The topic "gone" doesn't exist.
-		name:   "orphan-config",
-		covers: "OrphanTopicConfig",
+		name:       "orphan-config",
+		proposedBy: []string{"OrphanTopicConfig"},
 		run: func(r *repairer) {
 			r.Cluster.Put(model.TopicConfigPath("gone"), string(model.EncodeConfig(nil)))
 			r.applyRemedy("delete /config/topics/gone")
@@ -63,7 +63,7 @@ var configRepairs = []repairCase{
 	},
 	{
 		name:       "fatal-orphan-config",
-		covers:     "removeFatalSettings",
+		proposedBy: []string{"removeFatalSettings"},
 		minVersion: "3.6",
 		run: func(r *repairer) {
 			r.Cluster.Put(model.TopicConfigPath("gone"), `{"version":1,"config":{"retention.ms":"soon"}}`)
@@ -73,7 +73,7 @@ var configRepairs = []repairCase{
 	{
 		// A throttle on broker 3 stalls a reassignment.
 		name:       "throttle",
-		covers:     "removeRateLimits LeftoverThrottle",
+		proposedBy: []string{"removeRateLimits", "LeftoverThrottle"},
 		assignment: [][]int32{{1, 2}},
 		config:     map[string]string{"retention.ms": "-1", "follower.replication.throttled.replicas": "*"},
 		run: func(r *repairer) {
@@ -90,8 +90,8 @@ var configRepairs = []repairCase{
 	},
 	{
 		// min.insync.replicas exceeds the replication factor.
-		name:   "minimum-too-high",
-		covers: "lowerMinISR",
+		name:       "minimum-too-high",
+		proposedBy: []string{"lowerMinISR"},
 		run: func(r *repairer) {
 			minISR := []kadm.AlterConfig{{Name: "min.insync.replicas", Value: new("4")}}
 			_, err := r.Admin.AlterTopicConfigs(clitest.TimeoutContext(r.T), minISR, r.topic)
@@ -102,7 +102,7 @@ var configRepairs = []repairCase{
 	{
 		// The only live replica, broker 2, lacks records. The next controller would elect it.
 		name:       "unclean-imminent",
-		covers:     "disableUncleanOnAll",
+		proposedBy: []string{"disableUncleanOnAll"},
 		assignment: [][]int32{{3, 2}},
 		run: func(r *repairer) {
 			r.Stop(2)

@@ -15,13 +15,13 @@ import (
 
 var controllerRepairs = []repairCase{
 	{
-		name:   "no-broker-id",
-		covers: "BrokerIDNotInteger",
-		run:    createAndRemove(model.BrokerIDsPath+"/one", ""),
+		name:       "no-broker-id",
+		proposedBy: []string{"BrokerIDNotInteger"},
+		run:        createAndRemove(model.BrokerIDsPath+"/one", ""),
 	},
 	{
-		name:   "broken-registration",
-		covers: "BrokerZnodeUnparsable",
+		name:       "broken-registration",
+		proposedBy: []string{"BrokerZnodeUnparsable"},
 		run: func(r *repairer) {
 			path := model.BrokerIDPath(9)
 			acl := zk.WorldACL(zk.PermAll)
@@ -31,8 +31,8 @@ var controllerRepairs = []repairCase{
 		},
 	},
 	{
-		name:   "lasting-registration",
-		covers: "BrokerZnodePersistent",
+		name:       "lasting-registration",
+		proposedBy: []string{"BrokerZnodePersistent"},
 		run: func(r *repairer) {
 			path := model.BrokerIDPath(3)
 			r.recreateZnode(path, r.readZnode(path))
@@ -40,24 +40,24 @@ var controllerRepairs = []repairCase{
 		},
 	},
 	{
-		name:   "lasting-controller",
-		covers: "ControllerZnodePersistent",
+		name:       "lasting-controller",
+		proposedBy: []string{"ControllerZnodePersistent"},
 		run: func(r *repairer) {
 			r.recreateZnode(model.ControllerPath, `{"version":1,"brokerid":9,"timestamp":"1"}`)
 			r.applyRemedy("delete /controller")
 		},
 	},
 	{
-		name:   "broken-controller",
-		covers: "ControllerZnodeUnparsable",
+		name:       "broken-controller",
+		proposedBy: []string{"ControllerZnodeUnparsable"},
 		run: func(r *repairer) {
 			r.overwriteZnode(model.ControllerPath, "{}")
 			r.applyRemedy("delete /controller")
 		},
 	},
 	{
-		name:   "lost-epoch",
-		covers: "raiseEpoch",
+		name:       "lost-epoch",
+		proposedBy: []string{"raiseEpoch"},
 		run: func(r *repairer) {
 			advanceControllerEpoch(r)
 			r.RemoveTree(model.ControllerEpochPath)
@@ -66,8 +66,8 @@ var controllerRepairs = []repairCase{
 		},
 	},
 	{
-		name:   "earlier-epoch",
-		covers: "raiseEpoch",
+		name:       "earlier-epoch",
+		proposedBy: []string{"raiseEpoch"},
 		run: func(r *repairer) {
 			advanceControllerEpoch(r)
 			r.overwriteZnode(model.ControllerEpochPath, "0")
@@ -97,8 +97,8 @@ const openACL = "world:anyone:cdrwa"
 var aclRepairs = []repairCase{
 	{
 		// The controller may not remove deletion markers.
-		name:   "locked-markers",
-		covers: "openMarkers",
+		name:       "locked-markers",
+		proposedBy: []string{"openMarkers"},
 		run: func(r *repairer) {
 			r.putTopicZnode("doomed", "1")
 			makeReadOnlyForBrokers(r, model.DeleteTopicsPath)
@@ -108,8 +108,8 @@ var aclRepairs = []repairCase{
 	},
 	{
 		// The controller may not write a new leader when broker 3 stops.
-		name:   "locked-state",
-		covers: "openToBrokers",
+		name:       "locked-state",
+		proposedBy: []string{"openToBrokers"},
 		run: func(r *repairer) {
 			makeReadOnlyForBrokers(r, r.statePath(0))
 			r.Stop(3)

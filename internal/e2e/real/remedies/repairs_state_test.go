@@ -10,24 +10,29 @@ import (
 )
 
 // This file has the cases of TestRealRemediesSurviveRestarts for damaged or outdated state znodes.
+// They run in order on one cluster. Each has a topic of its own, r.topic, which already has records.
+// Unless assignment says otherwise, that has one partition on brokers 3, 2 and 1, so broker 3 leads.
+//
 // r.applyRemedy(phrase, values...) waits until kstate audit offers a remedy that contains the phrase,
-// fills its placeholders with the values, and carries it out. repairs_test.go explains the fields.
+// fills its placeholders with the values, and carries it out. proposedBy names the functions in package
+// rules that the case exercises. See repairs_test.go.
 
 const malformedState = `{"version":1}`
 
 var stateRepairs = []repairCase{
 	{
 		// ZooKeeper says that broker 1 leads, but the brokers know that broker 3 does.
-		name:   "edited-state",
-		covers: "writeReported",
+		name:       "edited-state",
+		proposedBy: []string{"writeReported"},
 		run: func(r *repairer) {
 			r.overwriteZnode(r.statePath(0), r.encodeState(model.LeaderAndIsr{Leader: 1, ISR: []int32{1}}))
 			r.applyRemedy("write the brokers' view of the leader and ISR")
 		},
 	},
 	{
-		name:   "empty-isr",
-		covers: "forceElection",
+		// With an empty ISR, a new controller has nobody to elect.
+		name:       "empty-isr",
+		proposedBy: []string{"forceElection"},
 		run: func(r *repairer) {
 			emptyISR := model.LeaderAndIsr{Leader: model.NoLeader, LeaderEpoch: 1}
 			r.overwriteZnode(r.statePath(0), r.encodeState(emptyISR))
@@ -39,7 +44,7 @@ var stateRepairs = []repairCase{
 	},
 	{
 		name:       "broken-states",
-		covers:     "correctBlockers writeLastState",
+		proposedBy: []string{"correctBlockers", "writeLastState"},
 		assignment: [][]int32{{3, 2, 1}, {3, 2, 1}},
 		run: func(r *repairer) {
 			r.overwriteZnode(r.statePath(0), malformedState)
@@ -54,7 +59,7 @@ var stateRepairs = []repairCase{
 	{
 		// The operator doesn't know the last state, and deletes the znode instead.
 		name:       "given-up-state",
-		covers:     "removeState",
+		proposedBy: []string{"removeState"},
 		assignment: [][]int32{{3, 2}},
 		run: func(r *repairer) {
 			r.overwriteZnode(r.statePath(0), malformedState)
@@ -64,44 +69,39 @@ var stateRepairs = []repairCase{
 	{
 		// A recreated state znode has a lower leader epoch than the brokers' logs.
 		name:       "low-leader-epoch",
-		covers:     "raiseLeaderEpochs",
+		proposedBy: []string{"raiseLeaderEpochs"},
 		minVersion: "2.8",
 		assignment: [][]int32{{3, 2}},
 		run: func(r *repairer) {
-			for range 4 { // raises the leader epoch above what the remedy's restarts will reach
-				r.ChangeLeader(r.topic)
-			}
+			raiseLeaderEpoch(r.Operator, r.topic)
 			r.writeRecords()
-			time.Sleep(11 * time.Second) // a state znode that is recreated sooner looks like the original
+			time.Sleep(minAgeForRecreatedState)
 			r.RemoveTree(model.ParentPath(r.statePath(0)))
-			r.applyRemedy("to clear the old leader epoch")
 
-			// The previous case recreated a state znode too. Until that partition is in sync, the next
-			// remedy would include it.
-			wait.For(r.T, "the other topics to be in sync", func() bool {
-				except := r.topic
-				return r.InSyncEverywhere(2, except) && r.InSyncEverywhere(3, except)
-			})
+			r.applyRemedy("to clear the old leader epoch")
+			waitUntilOtherTopicsAreInSync(r)
 			r.applyRemedy("raise the leader epoch")
 		},
 	},
 	{
 		// The brokers still serve a topic whose znodes are gone.
-		name:   "missing-topic",
-		covers: "createZnodesOf",
+		name:       "missing-topic",
+		proposedBy: []string{"createZnodesOf"},
 		run: func(r *repairer) {
 			configData := r.readZnode(model.TopicConfigPath(r.topic))
 			topicData := r.readZnode(model.TopicPath(r.topic))
 			r.RemoveTree(model.TopicPath(r.topic))
 			r.RemoveTree(model.TopicConfigPath(r.topic))
 
-			stateData := r.encodeState(model.LeaderAndIsr{Leader: 3, LeaderEpoch: 1_000_000, ISR: []int32{3, 2, 1}})
+			const advisedEpoch = 1_000_000 // as the remedy says, so that it is above any in the brokers' logs
+			stateData := r.encodeState(model.LeaderAndIsr{Leader: 3, LeaderEpoch: advisedEpoch, ISR: []int32{3, 2, 1}})
 			r.applyRemedy("create "+model.TopicPath(r.topic), configData, topicData, stateData)
 		},
 	},
 	{
+		// ZooKeeper is restored from a backup that predates a reassignment.
 		name:       "restored",
-		covers:     "fenceController writeMovedReplicas",
+		proposedBy: []string{"fenceController", "writeMovedReplicas"},
 		assignment: [][]int32{{1, 2}},
 		run: func(r *repairer) {
 			reassignAndRestoreZnodes(r)
@@ -112,12 +112,10 @@ var stateRepairs = []repairCase{
 	{
 		// A broker stops after the restore, so the controller acts on the outdated znodes.
 		name:       "restored-and-changed",
-		covers:     "writeLargestLog",
+		proposedBy: []string{"writeLargestLog"},
 		assignment: [][]int32{{1, 2}},
 		run: func(r *repairer) {
-			for r.Cluster.ControllerID() == 3 {
-				r.moveController()
-			}
+			moveControllerOffBroker3(r) // so that stopping it causes no failover
 			reassignAndRestoreZnodes(r)
 			r.Stop(3)
 
@@ -126,6 +124,22 @@ var stateRepairs = []repairCase{
 			r.applyRemedy("start broker 3")
 		},
 	},
+}
+
+// waitUntilOtherTopicsAreInSync keeps other topics out of the next remedy, which covers every recreated
+// state znode whose partition is out of sync. The case "given-up-state" leaves one, on brokers 2 and 3.
+func waitUntilOtherTopicsAreInSync(r *repairer) {
+	exceptTopic := r.topic
+	wait.For(r.T, "the other topics to be in sync", func() bool {
+		return r.InSyncEverywhere(2, exceptTopic) && r.InSyncEverywhere(3, exceptTopic)
+	})
+}
+
+// moveControllerOffBroker3 repeats the controller election until another broker wins it.
+func moveControllerOffBroker3(r *repairer) {
+	for r.Cluster.ControllerID() == 3 {
+		r.moveController()
+	}
 }
 
 // reassignAndRestoreZnodes moves the topic to brokers 3 and 2, and then rolls its znodes back, as

@@ -17,9 +17,9 @@ import (
 type repairCase struct {
 	name string // also the name of the topic
 
-	// covers names the functions or rule kinds in package rules that propose the edits, separated by
-	// spaces. TestEveryRemedyThatEditsHasARow checks that none is missing.
-	covers string
+	// proposedBy names the functions or rule kinds in package rules that propose the edits.
+	// TestEveryRemedyThatEditsHasARow checks that none is missing.
+	proposedBy []string
 
 	minVersion string            // the first Kafka release on which the fault can occur
 	assignment [][]int32         // the topic's replica lists; nil means {{3, 2, 1}}

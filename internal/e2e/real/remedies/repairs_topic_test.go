@@ -10,8 +10,8 @@ import "kstate/model"
 
 var topicRepairs = []repairCase{
 	{
-		name:   "broken-topic",
-		covers: "repairTopic",
+		name:       "broken-topic",
+		proposedBy: []string{"repairTopic"},
 		run: func(r *repairer) {
 			original := r.overwriteZnode(model.TopicPath(r.topic), "{")
 			r.applyRemedy("with each partition's replicas", original)
@@ -19,7 +19,7 @@ var topicRepairs = []repairCase{
 	},
 	{
 		name:       "lost-id",
-		covers:     "restoreTopicID",
+		proposedBy: []string{"restoreTopicID"},
 		minVersion: "2.8",
 		run: func(r *repairer) {
 			r.Cluster.CreateTopic("with-id", [][]int32{{1, 2, 3}}, nil) // shows that the cluster uses topic IDs
@@ -28,8 +28,8 @@ var topicRepairs = []repairCase{
 		},
 	},
 	{
-		name:   "no-replicas",
-		covers: "assignReplicas",
+		name:       "no-replicas",
+		proposedBy: []string{"assignReplicas"},
 		run: func(r *repairer) {
 			original := r.editTopic(func(topic *model.TopicAssignment) { topic.Partitions[0].Replicas = nil })
 			r.applyRemedy("write replicas", original)
@@ -37,8 +37,8 @@ var topicRepairs = []repairCase{
 	},
 	{
 		// A reassignment removes all replicas, and adds none.
-		name:   "move-to-nobody",
-		covers: "eraseChosenMoves",
+		name:       "move-to-nobody",
+		proposedBy: []string{"eraseChosenMoves"},
 		run: func(r *repairer) {
 			r.editTopic(func(topic *model.TopicAssignment) {
 				topic.Partitions[0].Removing = topic.Partitions[0].Replicas
@@ -49,7 +49,7 @@ var topicRepairs = []repairCase{
 	{
 		// An orphan is a partition that has a state znode, but is missing from its topic's znode.
 		name:       "orphan-in-use",
-		covers:     "addOrphansBack",
+		proposedBy: []string{"addOrphansBack"},
 		assignment: [][]int32{{3, 2, 1}, {3, 2, 1}},
 		run: func(r *repairer) {
 			r.editTopic(dropSecondPartition)
@@ -59,7 +59,7 @@ var topicRepairs = []repairCase{
 	{
 		// After a failover, the controller doesn't know the orphan either.
 		name:       "orphan-forgotten",
-		covers:     "addOrphansBack",
+		proposedBy: []string{"addOrphansBack"},
 		assignment: [][]int32{{3, 2, 1}, {3, 2, 1}},
 		run: func(r *repairer) {
 			r.editTopic(dropSecondPartition)
@@ -69,8 +69,8 @@ var topicRepairs = []repairCase{
 	},
 	{
 		// No broker has ever had this orphan.
-		name:   "orphan-unused",
-		covers: "settleOrphan",
+		name:       "orphan-unused",
+		proposedBy: []string{"settleOrphan"},
 		run: func(r *repairer) {
 			partitionPath := model.ParentPath(r.statePath(1))
 			r.Cluster.Put(partitionPath, "")
@@ -85,13 +85,13 @@ func dropSecondPartition(topic *model.TopicAssignment) { topic.Partitions = topi
 // In these cases, broker 9 doesn't exist.
 var requestRepairs = []repairCase{
 	{
-		name:   "broken-election",
-		covers: "withdrawRequest",
-		run:    createAndRemove(model.PreferredReplicaElectionPath, `{"version":1}`),
+		name:       "broken-election",
+		proposedBy: []string{"withdrawRequest"},
+		run:        createAndRemove(model.PreferredReplicaElectionPath, `{"version":1}`),
 	},
 	{
-		name:   "broken-reassignment",
-		covers: "withdrawRequest",
+		name:       "broken-reassignment",
+		proposedBy: []string{"withdrawRequest"},
 		run: func(r *repairer) {
 			r.Cluster.Put(model.ReassignPartitionsPath, "{")
 			r.applyRemedy("delete " + model.ReassignPartitionsPath)
@@ -103,13 +103,13 @@ var requestRepairs = []repairCase{
 		},
 	},
 	{
-		name:   "empty-migration",
-		covers: "continueMigration",
-		run:    createAndRemove(model.MigrationPath, ""),
+		name:       "empty-migration",
+		proposedBy: []string{"continueMigration"},
+		run:        createAndRemove(model.MigrationPath, ""),
 	},
 	{
-		name:   "impossible-election",
-		covers: "withdrawRequest",
+		name:       "impossible-election",
+		proposedBy: []string{"withdrawRequest"},
 		run: func(r *repairer) {
 			r.putTopicZnode("nowhere", "9")
 			r.Cluster.Put(model.PreferredReplicaElectionPath,
@@ -120,8 +120,8 @@ var requestRepairs = []repairCase{
 	},
 	{
 		// The controller can't remove a deletion marker that has a child.
-		name:   "marker-with-child",
-		covers: "DeleteMarkerNotRemovable",
+		name:       "marker-with-child",
+		proposedBy: []string{"DeleteMarkerNotRemovable"},
 		run: func(r *repairer) {
 			r.putTopicZnode("marked", "1")
 			marker := model.DeleteTopicPath("marked")
@@ -134,8 +134,8 @@ var requestRepairs = []repairCase{
 	},
 	{
 		// A deletion waits for broker 9.
-		name:   "retired-broker",
-		covers: "removeFromAssignments",
+		name:       "retired-broker",
+		proposedBy: []string{"removeFromAssignments"},
 		run: func(r *repairer) {
 			r.putTopicZnode("blocked", "1,9")
 			r.Cluster.Put(model.DeleteTopicPath("blocked"), "")
@@ -144,8 +144,8 @@ var requestRepairs = []repairCase{
 	},
 	{
 		// A deletion waits for broker 9, and the topic's znode is malformed too.
-		name:   "half-deleted",
-		covers: "unblockTopic",
+		name:       "half-deleted",
+		proposedBy: []string{"unblockTopic"},
 		run: func(r *repairer) {
 			r.putTopicZnode("half", "9")
 			r.Cluster.Put(model.DeleteTopicPath("half"), "")
