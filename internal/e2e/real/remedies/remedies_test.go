@@ -17,27 +17,27 @@ import (
 // producer runs, and leaves the cluster healthy. The proofs are in proofs_*_test.go. A typical one:
 //
 //	// Create a topic with default configs on brokers 3 and 1, and keep producing to it.
-//	producer := p.CreateTopicWithWriter("orders", nil, 3, 1)
-//	p.Stop(3)
+//	producer := createTopicWithProducer(op, "orders", onBrokers(3, 1))
+//	op.Stop(3)
 //
 //	// Wait until "kstate why broker 3" has this remedy and this finding, carry out the remedy, and
 //	// wait until the finding is gone.
-//	remedy := p.ApplyRemedy(rules.StartBroker, rules.BrokerDown, "broker 3")
+//	remedy := op.ApplyRemedy(rules.StartBroker, rules.BrokerDown, "broker 3")
 //
 //	// Check that writes succeed, also after a leader change, and that no record was lost unless the
 //	// remedy announced it. Then delete the topic.
-//	p.CheckRecovered(producer, remedy)
+//	op.CheckRecovered(producer, remedy)
 
 // These kinds of remedies consist of two steps.
 var (
-	cancelThenStart  = rules.InOrder(rules.CancelDeletion, rules.StartBroker)
-	disableThenStart = rules.InOrder(rules.DisableUnclean, rules.StartBroker)
-	startThenCancel  = rules.InOrder(rules.StartBroker, rules.CancelMove)
-	reorderThenElect = rules.InOrder(rules.ReorderReplicas, rules.ElectUnclean)
-	electThenEmpty   = rules.InOrder(rules.ElectUnclean, rules.StartEmptyBroker)
-	moveThenRestart  = rules.InOrder(rules.MoveController, rules.RestartBroker)
-	moveThenRecreate = rules.InOrder(rules.MoveController, rules.RecreateTopic)
-	removeThenMove   = rules.InOrder(rules.RemoveLogs, rules.MoveController)
+	cancelDeletionThenStartBroker    = rules.InOrder(rules.CancelDeletion, rules.StartBroker)
+	disableUncleanThenStartBroker    = rules.InOrder(rules.DisableUnclean, rules.StartBroker)
+	startBrokerThenCancelMove        = rules.InOrder(rules.StartBroker, rules.CancelMove)
+	reorderThenElectUnclean          = rules.InOrder(rules.ReorderReplicas, rules.ElectUnclean)
+	electUncleanThenStartEmptyBroker = rules.InOrder(rules.ElectUnclean, rules.StartEmptyBroker)
+	moveControllerThenRestartBroker  = rules.InOrder(rules.MoveController, rules.RestartBroker)
+	moveControllerThenRecreateTopic  = rules.InOrder(rules.MoveController, rules.RecreateTopic)
+	removeLogsThenMoveController     = rules.InOrder(rules.RemoveLogs, rules.MoveController)
 )
 
 type remedyKinds = []model.RemedyKind
@@ -45,26 +45,28 @@ type remedyKinds = []model.RemedyKind
 // proofs run in this order, on one cluster.
 var proofs = []struct {
 	name      string
-	run       func(p *realtest.Operator)
-	wantKinds remedyKinds // the remedies that run passes to p.ApplyRemedy, in order
+	run       func(op *realtest.Operator)
+	wantKinds remedyKinds // the remedies that run passes to op.ApplyRemedy, in order
 }{
 	{"lost-watch", proveLostWatch, remedyKinds{rules.MoveController}},
 	{"throttle", proveThrottle, remedyKinds{rules.RemoveThrottle}},
 	{"slow-move", proveSlowMove, remedyKinds{rules.AwaitMove, rules.RemoveThrottle}},
 	{"few-replicas", proveFewReplicas, remedyKinds{rules.AddReplicas}},
-	{"no-safe-order", proveNoSafeOrder, remedyKinds{disableThenStart}},
+	{"no-safe-order", proveNoSafeOrder, remedyKinds{disableUncleanThenStartBroker}},
 	{"stuck-moves", proveStuckMoves, remedyKinds{
-		rules.CancelMove, rules.ReplaceMove, rules.LowerMinISR, startThenCancel,
+		rules.CancelMove, rules.ReplaceMove, rules.LowerMinISR, startBrokerThenCancelMove,
 	}},
 	{"broker-down", proveBrokerDown, remedyKinds{rules.StartBroker, rules.ElectPreferred}},
 	{"uneven", proveUneven, remedyKinds{rules.BalanceLeaders}},
 	{"lost-disk", proveLostDisk, remedyKinds{rules.StartEmptyBroker}},
-	{"last-copy", proveLastCopy, remedyKinds{rules.ElectUnclean, reorderThenElect, electThenEmpty}},
-	{"removed-state", proveRemovedState, remedyKinds{moveThenRestart}},
-	{"earlier-topic", proveEarlierTopic, remedyKinds{moveThenRecreate, removeThenMove}},
-	{"offsets-marked", proveOffsetsMarked, remedyKinds{rules.CancelDeletion, cancelThenStart}},
-	{"marker-removed", proveMarkerRemoved, remedyKinds{cancelThenStart}},
-	{"marker-removed-after-a-failover", proveMarkerRemovedAfterFailover, remedyKinds{cancelThenStart}},
+	{"last-copy", proveLastCopy, remedyKinds{
+		rules.ElectUnclean, reorderThenElectUnclean, electUncleanThenStartEmptyBroker,
+	}},
+	{"removed-state", proveRemovedState, remedyKinds{moveControllerThenRestartBroker}},
+	{"earlier-topic", proveEarlierTopic, remedyKinds{moveControllerThenRecreateTopic, removeLogsThenMoveController}},
+	{"offsets-marked", proveOffsetsMarked, remedyKinds{rules.CancelDeletion, cancelDeletionThenStartBroker}},
+	{"marker-removed", proveMarkerRemoved, remedyKinds{cancelDeletionThenStartBroker}},
+	{"marker-removed-after-a-failover", proveMarkerRemovedAfterFailover, remedyKinds{cancelDeletionThenStartBroker}},
 	{"restored", proveRestored, nil},
 }
 
@@ -93,11 +95,11 @@ func TestRealRemediesHold(t *testing.T) {
 
 	for _, proof := range proofs {
 		passed := t.Run(proof.name, func(t *testing.T) {
-			p := newOperator(t, c, jars)
-			p.Tools = tools
-			proof.run(p)
-			if !slices.Equal(p.AppliedRemedies, proof.wantKinds) {
-				t.Errorf("followed remedies %q, want %q", p.AppliedRemedies, proof.wantKinds)
+			op := newOperator(t, c, jars)
+			op.Tools = tools
+			proof.run(op)
+			if !slices.Equal(op.AppliedRemedies, proof.wantKinds) {
+				t.Errorf("followed remedies %q, want %q", op.AppliedRemedies, proof.wantKinds)
 			}
 		})
 		if !passed {
