@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 )
@@ -45,6 +46,17 @@ func mustReadTransitions(t *testing.T, log *realkafka.TransitionLog) []realkafka
 		t.Fatal(err)
 	}
 	return transitions
+}
+
+// waitForScreen waits until a dashboard's screen meets a condition, and returns that screen.
+func waitForScreen(dashboard *clitest.Pane, what string, condition func(screen string) bool) string {
+	dashboard.T.Helper()
+	var last string
+	dashboard.Await(clitest.Timeout, what, func(screen string) bool {
+		last = screen
+		return condition(screen)
+	})
+	return last
 }
 
 // checkZnodeAbsent checks that there is no znode at path, which is relative to the chroot.

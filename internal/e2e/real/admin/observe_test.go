@@ -3,17 +3,13 @@
 package admin_test
 
 import (
-	"encoding/json"
-	"fmt"
 	"slices"
-	"strconv"
 	"testing"
 	"time"
 
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
-	"kstate/model"
 )
 
 // The "tour" (realkafka.Tour) is a script of broker failures, deletions, elections and a
@@ -22,158 +18,99 @@ import (
 
 // This test runs the tour under Kafka's controller while kstate watches. The dashboard must keep up
 // with ZooKeeper, and both "kstate state" and "kstate observe" must match the recording after each
-// step. The test then reuses the cluster for controller failures and for admin commands.
+// step.
 func TestRealObserveAndStateBesideKafka(t *testing.T) {
-	const sessionTimeout = 6 * time.Second
 	cluster := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{Debuggable: true})
 	golden := realkafka.Golden(t, "3.9.2")
+	observers := startObservers(t, cluster)
 
-	// Observe the cluster in three ways: through the Go API, in a terminal, and headless.
+	fromState, fromObserve := runObservedTour(t, cluster, observers)
+
+	checkObserveMatchesRecording(t, fromObserve, golden)
+	for _, line := range observers.headless.UnmarkedInferences() {
+		t.Errorf("not marked as inferred: %s", line)
+	}
+	checkStateMatchesRecording(t, fromState, golden)
+
+	// Starting a cluster is slow, so the tests in observe_controller_test.go and changes_test.go reuse it.
+	checkUnresponsiveController(t, cluster, observers.dashboard, observers.headless)
+	checkControllerShutdown(t, cluster, observers.headless)
+	observers.headless.Stop()
+	checkAdminChanges(t, cluster)
+}
+
+// tourObservers are the three ways in which kstate watches the cluster.
+type tourObservers struct {
+	watcher   *realtest.Watcher          // through the Go API
+	dashboard *clitest.Pane              // in a terminal
+	headless  *clitest.RedirectedCommand // prints the state transitions that it infers
+}
+
+func startObservers(t *testing.T, cluster *realkafka.Cluster) tourObservers {
+	const sessionTimeout = 6 * time.Second
 	watcher := realtest.Watch(t, cluster.Connect(), sessionTimeout)
 	dashboard := clitest.OpenPane(t, 160, 50, "observe", "--zookeeper", cluster.Connect())
 	watcher.Await(clitest.Timeout, "the whole tree was read", realtest.Synced)
 	dashboard.AwaitHome()
 	dashboard.Await(clitest.Timeout, "the dashboard",
 		clitest.ContainsAll("OBSERVE", "READ-ONLY", "connected", "State machines", "Deletion queue"))
-	observer := clitest.StartRedirected(t, "observe", "--headless", "--zookeeper", cluster.Connect(), "--state-change-log", "-")
-	observer.AwaitStderr(clitest.Timeout, "kstate is following the controller")
 
-	// Run the tour, and record what each command reports after each step.
-	checker := startScreenChecker(t, cluster, watcher, dashboard)
-	var fromState, fromObserve realkafka.Recording
-	afterStep := func(i int, step realkafka.Step) {
+	headless := clitest.StartRedirected(t, "observe", "--headless", "--zookeeper", cluster.Connect(),
+		"--state-change-log", "-")
+	headless.AwaitStderr(clitest.Timeout, "kstate is following the controller")
+	return tourObservers{watcher: watcher, dashboard: dashboard, headless: headless}
+}
+
+// runObservedTour runs the tour, and records what "kstate state" and "kstate observe" report after each
+// step. Meanwhile, a screenChecker compares the watcher and the dashboard with ZooKeeper.
+func runObservedTour(
+	t *testing.T, cluster *realkafka.Cluster, observers tourObservers,
+) (fromState, fromObserve realkafka.Recording) {
+	checker := startScreenChecker(t, cluster, observers.watcher, observers.dashboard)
+	record := func(_ int, actual realkafka.Step) {
 		checker.waitUntilCaughtUp()
 
 		reported := runKstateState(t, cluster)
-		reported.Name = step.Name
-		if i < len(golden) { // kstate state doesn't show these fields
-			reported.Transitions = golden[i].Transitions
-			reported.Reassign = golden[i].Reassign
-			reported.Preferred = golden[i].Preferred
-		}
+		reported.Name = actual.Name
 		fromState = append(fromState, reported)
 
-		step.Transitions = observer.Transitions(step.Transitions)
-		fromObserve = append(fromObserve, step)
+		// The observer contributes only the transitions. It gets some time to print those that Kafka logged.
+		observed := actual
+		observed.Transitions = observers.headless.Transitions(actual.Transitions)
+		fromObserve = append(fromObserve, observed)
 	}
-	realkafka.Run(t, cluster, realkafka.Tour(), realkafka.RunOptions{After: afterStep})
-	checker.stopAndReport()
 
-	// An observer can miss some transitions (see docs/fidelity.md), so one step may differ.
-	observeDiffs := realkafka.Compare(golden, fromObserve)
-	for _, diff := range observeDiffs {
+	realkafka.Run(t, cluster, realkafka.Tour(), realkafka.RunOptions{After: record})
+	checker.stopAndReport()
+	return fromState, fromObserve
+}
+
+// checkObserveMatchesRecording lets one step differ, because an observer can miss some transitions
+// (see docs/fidelity.md).
+func checkObserveMatchesRecording(t *testing.T, got, golden realkafka.Recording) {
+	diffs := realkafka.Compare(golden, got)
+	for _, diff := range diffs {
 		t.Logf("kstate observe differs from the recording: %v", diff)
 	}
-	if len(observeDiffs) > 1 {
-		t.Errorf("kstate observe differs in %d of %d steps, want at most 1", len(observeDiffs), len(golden))
+	if len(diffs) > 1 {
+		t.Errorf("kstate observe differs in %d of %d steps, want at most 1", len(diffs), len(golden))
 	}
-	for _, line := range observer.UnmarkedInferences() {
-		t.Errorf("not marked as inferred: %s", line)
-	}
-	t.Logf("kstate observe: %d of %d steps as recorded", len(golden)-len(observeDiffs), len(golden))
+	t.Logf("kstate observe: %d of %d steps as recorded", len(golden)-len(diffs), len(golden))
+}
 
-	stateDiffs := realkafka.Compare(golden, fromState)
-	for _, diff := range stateDiffs {
+// checkStateMatchesRecording ignores the transitions and the pending admin requests, which
+// "kstate state" doesn't show.
+func checkStateMatchesRecording(t *testing.T, got, golden realkafka.Recording) {
+	want := slices.Clone(golden)
+	for i := range want {
+		want[i].Transitions = nil
+		want[i].Reassign = nil
+		want[i].Preferred = nil
+	}
+
+	diffs := realkafka.Compare(want, got)
+	for _, diff := range diffs {
 		t.Errorf("kstate state differs from the recording: %v", diff)
 	}
-	t.Logf("kstate state: %d of %d steps as recorded", len(golden)-len(stateDiffs), len(golden))
-
-	checkUnresponsiveController(t, cluster, dashboard, observer)
-	checkControllerShutdown(t, cluster, observer)
-	observer.Stop()
-	checkAdminChanges(t, cluster)
-}
-
-// stateReport is the part of "kstate state --json" that is compared with the recording.
-type stateReport struct {
-	Controller struct {
-		ID     *int32
-		Epoch  int32
-		Status string
-	}
-	Brokers []struct {
-		ID    int32
-		State string
-	}
-	Partitions []struct {
-		Topic       string
-		Partition   int32
-		State       string
-		Leader      *int32
-		LeaderEpoch int32 `json:"leader_epoch"`
-		ISR         []int32
-		Replicas    []int32
-	}
-	Replicas []struct {
-		Topic             string
-		Partition, Broker int32
-	}
-	Deletion struct{ Queued []string }
-}
-
-// runKstateState runs "kstate state", checks that its report is consistent, and returns the report
-// in the format of the recording.
-func runKstateState(t *testing.T, cluster *realkafka.Cluster) realkafka.Step {
-	t.Helper()
-	output := clitest.Kstate(t, "state", "--json", "--zookeeper", cluster.Connect())
-	output.Check(t, clitest.ExitOK, `"mode": "observe"`, "")
-	var report stateReport
-	if err := json.Unmarshal([]byte(output.Out), &report); err != nil {
-		t.Fatalf("kstate state --json: %v in\n%s", err, output.Out)
-	}
-
-	if got := report.Controller.Status; got != "active" {
-		t.Errorf("got controller status %q, want active", got)
-	}
-	report.checkReplicaList(t)
-	return report.toStep()
-}
-
-// checkReplicaList checks that the list of all replicas agrees with each partition's own replicas.
-func (r *stateReport) checkReplicaList(t *testing.T) {
-	t.Helper()
-	listed := map[model.TopicPartition][]int32{}
-	for _, replica := range r.Replicas {
-		tp := model.TP(replica.Topic, replica.Partition)
-		listed[tp] = append(listed[tp], replica.Broker)
-	}
-
-	for _, partition := range r.Partitions {
-		tp := model.TP(partition.Topic, partition.Partition)
-		got := slices.Sorted(slices.Values(listed[tp]))
-		want := slices.Sorted(slices.Values(partition.Replicas))
-		if !slices.Equal(got, want) {
-			t.Errorf("%s: the list of replicas has brokers %v, want %v", tp, got, want)
-		}
-	}
-}
-
-func (r *stateReport) toStep() realkafka.Step {
-	step := realkafka.Step{
-		Controller:      r.Controller.ID,
-		ControllerEpoch: r.Controller.Epoch,
-		DeleteTopics:    r.Deletion.Queued,
-		Topics:          map[string]realkafka.Topic{},
-		Partitions:      map[string]realkafka.Partition{},
-	}
-	for _, broker := range r.Brokers {
-		if broker.State == "live" {
-			step.Brokers = append(step.Brokers, strconv.Itoa(int(broker.ID)))
-		}
-	}
-
-	for _, p := range r.Partitions {
-		if step.Topics[p.Topic].Partitions == nil {
-			step.Topics[p.Topic] = realkafka.Topic{Partitions: map[string][]int32{}}
-		}
-		step.Topics[p.Topic].Partitions[strconv.Itoa(int(p.Partition))] = p.Replicas
-
-		name := fmt.Sprintf("%s-%d", p.Topic, p.Partition)
-		if p.Leader == nil {
-			step.Partitions[name] = realkafka.Partition{Error: p.State}
-		} else {
-			step.Partitions[name] = realkafka.Partition{Leader: *p.Leader, LeaderEpoch: p.LeaderEpoch, ISR: p.ISR}
-		}
-	}
-	return step
+	t.Logf("kstate state: %d of %d steps as recorded", len(want)-len(diffs), len(want))
 }

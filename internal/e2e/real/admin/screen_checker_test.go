@@ -20,9 +20,11 @@ import (
 
 // A screenChecker checks in the background that kstate keeps up with a changing cluster. It polls
 // ZooKeeper with a client of its own, and reduces the znodes to a realtest.Summary: the counts of
-// partitions and replicas by state, the live brokers and the topics queued for deletion. Each new
-// picture must appear within clitest.Timeout, both in the watcher's frames and in the terminal,
-// unless a newer one replaces it first.
+// partitions and replicas by state, the live brokers and the topics queued for deletion.
+//
+// Whenever that summary changes, kstate must show the change within clitest.Timeout, unless a newer one
+// replaces it first. It must do so in two places: in the watcher's frame, which is the data from which
+// a dashboard is drawn, and in the terminal.
 type screenChecker struct {
 	t         *testing.T
 	conn      *zk.Conn
@@ -31,7 +33,7 @@ type screenChecker struct {
 	dashboard *clitest.Pane
 
 	stop     chan struct{}
-	caughtUp chan struct{} // offered a value after each poll that leaves nothing to compare
+	caughtUp chan struct{} // signals each poll that leaves nothing to compare, if someone is waiting
 	running  sync.WaitGroup
 
 	// The polling goroutine owns these fields until it has stopped.
@@ -52,22 +54,25 @@ func startScreenChecker(
 		stop:      make(chan struct{}),
 		caughtUp:  make(chan struct{}),
 	}
-	c.running.Go(c.poll)
+	c.running.Go(c.pollUntilStopped)
 	return c
 }
 
 // waitUntilCaughtUp waits until kstate has been compared with ZooKeeper's current state.
 func (c *screenChecker) waitUntilCaughtUp() {
-	for range 2 { // the first comparison may have begun before this call
-		select {
-		case <-c.caughtUp:
-		case <-time.After(2 * clitest.Timeout):
-			c.t.Fatal("timed out waiting for a comparison of the screen with ZooKeeper")
-		}
+	c.waitForCaughtUpPoll() // may have read ZooKeeper before this call
+	c.waitForCaughtUpPoll()
+}
+
+func (c *screenChecker) waitForCaughtUpPoll() {
+	select {
+	case <-c.caughtUp:
+	case <-time.After(2 * clitest.Timeout):
+		c.t.Fatal("timed out waiting for a comparison of the screen with ZooKeeper")
 	}
 }
 
-// stopAndReport stops polling, and fails the test for each picture that did not appear in time.
+// stopAndReport stops polling, and fails the test for each change that did not appear in time.
 func (c *screenChecker) stopAndReport() {
 	close(c.stop)
 	c.running.Wait()
@@ -75,18 +80,26 @@ func (c *screenChecker) stopAndReport() {
 	for _, failure := range c.failures {
 		c.t.Error(failure)
 	}
-	if want := len(realkafka.Tour()); c.matches < want {
-		c.t.Errorf("got %d matching pictures, want at least %d", c.matches, want)
+
+	// A checker that has hardly compared anything proves nothing.
+	tourSteps := len(realkafka.Tour())
+	if c.matches < tourSteps {
+		c.t.Errorf("got %d matching summaries, want at least as many as the tour's %d steps", c.matches, tourSteps)
 	}
-	c.t.Logf("%d pictures matched, the slowest after %v", c.matches, c.slowest.Round(time.Millisecond))
+	c.t.Logf("%d summaries matched, the slowest after %v", c.matches, c.slowest.Round(time.Millisecond))
 }
 
-func (c *screenChecker) poll() {
-	var (
-		want                    realtest.Summary
-		changedAt               time.Time // when want appeared in ZooKeeper
-		frameDone, terminalDone bool      // whether the comparison with want is over
-	)
+// A summaryChange is a new summary of ZooKeeper, and the progress of its comparison with kstate.
+type summaryChange struct {
+	summary realtest.Summary
+	at      time.Time
+
+	// A comparison is done once it has matched or timed out.
+	frameDone, terminalDone bool
+}
+
+func (c *screenChecker) pollUntilStopped() {
+	var latest summaryChange
 	for {
 		select {
 		case <-c.stop:
@@ -99,31 +112,26 @@ func (c *screenChecker) poll() {
 			c.failures = append(c.failures, err.Error())
 			return
 		}
-		if current := realtest.SummaryOfTree(&snapshot); current != want {
-			want = current
-			changedAt = time.Now()
-			frameDone = false
-			terminalDone = false
+		if summary := realtest.SummaryOfTree(&snapshot); summary != latest.summary {
+			latest = summaryChange{summary: summary, at: time.Now()}
 		}
 
-		if !frameDone {
-			frame := c.watcher.Frame()
-			frameDone = c.compare("the frame", *realtest.SummaryOfFrame(&frame), want, changedAt)
+		if !latest.frameDone {
+			latest.frameDone = c.compare("the frame", c.summaryOfFrame(), latest.summary, latest.at)
 		}
-		if !terminalDone {
-			screen, err := c.dashboard.Capture()
-			if err != nil {
-				screen = err.Error()
-			}
-			terminalDone = c.compare("the terminal", parseScreen(screen), wantOnScreen(snapshot), changedAt)
+		if !latest.terminalDone {
+			latest.terminalDone = c.compare("the terminal", c.summaryOfTerminal(), wantInTerminal(snapshot), latest.at)
 		}
+		if latest.frameDone && latest.terminalDone {
+			c.signalCaughtUp()
+		}
+	}
+}
 
-		if frameDone && terminalDone {
-			select {
-			case c.caughtUp <- struct{}{}:
-			default:
-			}
-		}
+func (c *screenChecker) signalCaughtUp() {
+	select {
+	case c.caughtUp <- struct{}{}:
+	default: // nobody is waiting
 	}
 }
 
@@ -144,10 +152,23 @@ func (c *screenChecker) compare(source string, got, want realtest.Summary, chang
 	return false
 }
 
-// wantOnScreen returns the picture that the dashboard's state graphs must show. They show the
+func (c *screenChecker) summaryOfFrame() realtest.Summary {
+	frame := c.watcher.Frame()
+	return *realtest.SummaryOfFrame(&frame)
+}
+
+func (c *screenChecker) summaryOfTerminal() realtest.Summary {
+	screen, err := c.dashboard.Capture()
+	if err != nil {
+		return realtest.Summary{} // like a blank screen
+	}
+	return parseScreen(screen)
+}
+
+// wantInTerminal returns the summary that the dashboard's state graphs must show. They show the
 // controller's states, so a topic that is being deleted counts only with its replicas on dead
 // brokers, which stay offline.
-func wantOnScreen(snapshot realkafka.Step) realtest.Summary {
+func wantInTerminal(snapshot realkafka.Step) realtest.Summary {
 	allTopics := realtest.SummaryOfTree(&snapshot)
 
 	snapshot.Topics = maps.Clone(snapshot.Topics)
@@ -160,19 +181,22 @@ func wantOnScreen(snapshot realkafka.Step) realtest.Summary {
 	return want
 }
 
-// queueRow matches a row of the deletion queue, and captures its topic and its status. A narrow
-// terminal has no progress bar.
+// queueRow captures the topic and the first word of the status in a row of the deletion queue:
+//
+//	► orders  ▰▰▱▱▱ 2 of 9  deleting replicas
+//
+// A narrow terminal has no progress bar.
 var queueRow = regexp.MustCompile(`[► ] (\S+)  [▰▱~ ]*[\d?]+ of \d+  +(\w+)`)
 
 // parseScreen reads the state graphs and the deletion queue from the dashboard.
 func parseScreen(screen string) realtest.Summary {
-	var picture realtest.Summary
+	var summary realtest.Summary
 	counts := clitest.GraphCounts(screen)
-	picture.Partitions.Online = counts["OnlinePartition"]
-	picture.Partitions.Offline = counts["OfflinePartition"]
-	picture.Partitions.New = counts["NewPartition"]
-	picture.Replicas.Online = counts["OnlineReplica"]
-	picture.Replicas.Offline = counts["OfflineReplica"]
+	summary.Partitions.Online = counts["OnlinePartition"]
+	summary.Partitions.Offline = counts["OfflinePartition"]
+	summary.Partitions.New = counts["NewPartition"]
+	summary.Replicas.Online = counts["OnlineReplica"]
+	summary.Replicas.Offline = counts["OfflineReplica"]
 
 	var queued []string
 	for _, row := range queueRow.FindAllStringSubmatch(screen, -1) {
@@ -181,6 +205,6 @@ func parseScreen(screen string) realtest.Summary {
 			queued = append(queued, topic)
 		}
 	}
-	picture.Queued = strings.Join(queued, " ")
-	return picture
+	summary.Queued = strings.Join(queued, " ")
+	return summary
 }

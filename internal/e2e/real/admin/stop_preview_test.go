@@ -30,14 +30,11 @@ func TestRealBrokerStopsElectPreviewedLeaders(t *testing.T) {
 	watcher.Await(clitest.Timeout, "the cluster", realtest.Synced)
 	dashboard := clitest.OpenPane(t, 120, 36, "observe", "--zookeeper", cluster.Connect())
 	dashboard.Await(clitest.Timeout, "the controller", clitest.ContainsAll("is following the controller"))
-	dashboard.Keys("V") // the election dialog
+	dashboard.Keys(electionDialogKey)
 
 	// Preview the failure of the controller's broker, and then kill it.
 	controller := cluster.ControllerID()
-	dashboard.Keys("2")
-	for range controller - 1 {
-		dashboard.Keys("Down")
-	}
+	previewFailureOf(dashboard, controller)
 	want := readPreview(t, dashboard, watcher.Frame().View, controller, "fails")
 	cluster.KillBroker(controller)
 	waitForLeadersAfterStop(watcher, controller, want)
@@ -45,10 +42,31 @@ func TestRealBrokerStopsElectPreviewedLeaders(t *testing.T) {
 
 	// Preview the controlled shutdown of the first live broker, and then shut it down.
 	survivor := model.Without(cluster.IDs(), []int32{controller})[0]
-	dashboard.Keys("5", "Up")
+	previewShutdownOfFirstSurvivor(dashboard)
 	want = readPreview(t, dashboard, watcher.Frame().View, survivor, "shuts down")
 	cluster.TermBroker(survivor)
 	waitForLeadersAfterStop(watcher, survivor, want)
+}
+
+// The election dialog has a tab for each of Kafka's strategies. Two of them list the live brokers, and
+// preview what would happen if the selected one stopped.
+const (
+	electionDialogKey        = "V"
+	offlineTabKey            = "2"
+	controlledShutdownTabKey = "5"
+)
+
+// previewFailureOf selects a broker while all are live. The selection starts at broker 1.
+func previewFailureOf(dashboard *clitest.Pane, broker int32) {
+	dashboard.Keys(offlineTabKey)
+	for selected := int32(1); selected < broker; selected++ {
+		dashboard.Keys("Down")
+	}
+}
+
+// previewShutdownOfFirstSurvivor selects the upper of the two remaining brokers.
+func previewShutdownOfFirstSurvivor(dashboard *clitest.Pane) {
+	dashboard.Keys(controlledShutdownTabKey, "Up")
 }
 
 // previewRow matches a row such as "orders-0  1 → 2", and captures the partition and its new leader.
@@ -59,9 +77,7 @@ var previewRow = regexp.MustCompile(`(orders-\d) +\d → (\d|none)`)
 func readPreview(t *testing.T, dashboard *clitest.Pane, current *model.View, broker int32, event string) map[string]string {
 	t.Helper()
 	title := fmt.Sprint("what if broker ", broker, " ", event)
-	var preview string
-	dashboard.Await(clitest.Timeout, "the preview", func(screen string) bool {
-		preview = screen
+	preview := waitForScreen(dashboard, "the preview", func(screen string) bool {
 		return strings.Contains(screen, title) && len(previewRow.FindAllString(screen, -1)) == current.Leads(broker)
 	})
 	t.Log(preview)
