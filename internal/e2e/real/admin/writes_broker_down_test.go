@@ -14,13 +14,28 @@ import (
 	"kstate/model"
 )
 
-// These parts of TestRealWritesBesideKafkasTools compare kstate with Kafka's tools while broker 3 is
-// down. checkSameResult runs both, each on a topic of its own, and compares the znodes.
-// checkRejected checks that neither changes anything. $TOPIC stands for the topic, and MOVE:0:1,3
-// for a JSON file that moves partition 0 to brokers 1 and 3. See writes_rig_test.go.
+// These parts of TestRealWritesBesideKafkasTools compare kstate with Kafka's tools while broker 3 is down.
+//
+// checkSameResult runs Kafka's tool on the topic kafka-SUFFIX and kstate on kstate-SUFFIX, and compares
+// their znodes. checkRejected checks that both reject a change, and checkWarned that kstate warns where
+// Kafka rejects. The topic "fixed" has the replicas [1 2] and [2 1], and no change to it succeeds.
+//
+// In a command, $TOPIC is the topic, and $MOVES a flag for a JSON file with the change's moves. kstate
+// writes znodes, unless $BOOTSTRAP gives it a broker to send a request to. A loop over routes tries
+// both ways. See writes_rig_test.go.
+
+// compareWithBroker3Down runs between stopBroker3 and restartBroker3.
+func (c *toolComparison) compareWithBroker3Down() {
+	for _, via := range routes {
+		c.checkChangesWithBrokerDown(via)
+	}
+	c.checkUncleanElections()
+	c.checkReorderWithDeadReplica()
+}
 
 // stopBroker3 leaves broker 3 down, and these topics behind:
-//   - the four "torn" topics have no leader, because broker 3 is their only in-sync replica;
+//   - those with the suffixes "torn" and "torn-all" have no leader, because broker 3 is their only
+//     in-sync replica;
 //   - "spared" and "dead-replica" are led by broker 1, and have a follower on broker 3;
 //   - "never-led" was created on broker 3 after that had stopped.
 func (c *toolComparison) stopBroker3() {
@@ -43,6 +58,15 @@ func (c *toolComparison) stopBroker3() {
 	wait.For(c.t, "broker 2 is in sync again", c.broker2HasCaughtUp)
 }
 
+// restartBroker3 starts broker 3 again, and waits until it has caught up.
+func (c *toolComparison) restartBroker3() {
+	c.cluster.StartBroker(3)
+	c.cluster.WaitBrokers(1, 2, 3)
+	for _, topic := range []string{"kept", "never-led", "spared"} {
+		realtest.AwaitFullISRs(c.t, c.cluster, topic)
+	}
+}
+
 // broker2HasCaughtUp reports whether broker 2 is in sync wherever it follows broker 1.
 func (c *toolComparison) broker2HasCaughtUp() bool {
 	snapshot := c.snapshot()
@@ -61,7 +85,7 @@ func (c *toolComparison) broker2HasCaughtUp() bool {
 func (c *toolComparison) checkChangesWithBrokerDown(via route) {
 	// An election of all partitions still elects where it can.
 	c.checkSameResult(validChange{
-		name:            "all-" + via.name,
+		topicSuffix:     "all-" + via.name,
 		prepare:         c.createTopicWithUnpreferredLeader,
 		kstate:          "elect run --strategy preferred --all" + via.flag,
 		kafka:           "elect --election-type preferred --all-topic-partitions",
@@ -72,16 +96,18 @@ func (c *toolComparison) checkChangesWithBrokerDown(via route) {
 	// The dead broker can neither get a new replica nor be elected.
 	c.checkRejected(invalidChange{
 		topic:   "fixed",
-		kstate:  "reassign MOVE:0:1,3" + via.flag,
-		kafka:   "reassign --execute MOVE:0:1,3",
+		kstate:  "reassign $MOVES" + via.flag,
+		kafka:   "reassign --execute $MOVES",
+		moves:   []move{{partition: 0, to: "1,3"}},
 		wantErr: "broker 3",
 	})
 	c.checkRejected(invalidChange{
 		topic:   "never-led",
 		kstate:  "elect run --strategy preferred --topic $TOPIC --partition 0" + via.flag,
+		kafka:   notRun,
 		wantErr: "never-led",
 	})
-	c.checkRejected(invalidChange{
+	c.checkWarned(riskyChange{
 		topic:       "kstate-torn",
 		kstate:      "elect run --strategy preferred --topic $TOPIC --partition 0" + via.flag,
 		kafka:       "elect --election-type preferred --topic $TOPIC --partition 0",
@@ -101,19 +127,21 @@ func (c *toolComparison) checkUncleanElections() {
 	c.checkRejected(invalidChange{
 		topic:   "kstate-torn",
 		kstate:  "elect run --strategy unclean --topic $TOPIC",
+		kafka:   notRun,
 		wantErr: "--bootstrap-server",
 	})
 
+	// Elect the leader of one topic, and then those of all remaining ones.
 	const kafkaElection = "elect --election-type unclean --topic $TOPIC --partition 0"
 	warnings := []string{"records", "no new leader can be elected"}
 	c.checkSameResult(validChange{
-		name:            "torn",
+		topicSuffix:     "torn",
 		kstate:          "elect run --strategy unclean --topic $TOPIC $BOOTSTRAP",
 		kafka:           kafkaElection,
 		allowedWarnings: warnings,
 	})
 	c.checkSameResult(validChange{
-		name:            "torn-all",
+		topicSuffix:     "torn-all",
 		kstate:          "elect run --strategy unclean --all $BOOTSTRAP",
 		kafka:           kafkaElection,
 		mayFailPartly:   true,
@@ -149,4 +177,13 @@ func (c *toolComparison) checkReorderWithDeadReplica() {
 
 		leader, follower = follower, leader
 	}
+}
+
+// checkDeletionCancellation deletes "spared", which has to wait for broker 3, and cancels that.
+func (c *toolComparison) checkDeletionCancellation() {
+	const stillWaiting = clitest.ExitFound
+	c.mustWrite("topics delete --topic spared --timeout 3000", stillWaiting)
+	c.checkCausesOneFailover("after-cancel", func() {
+		c.mustWrite("topics delete --cancel --topic spared", clitest.ExitOK)
+	})
 }

@@ -14,46 +14,80 @@ import (
 )
 
 // These parts of TestRealWritesBesideKafkasTools compare "kstate reassign" and "kstate elect" with
-// Kafka's tools. checkSameResult runs both, each on a topic of its own, and compares the znodes.
-// checkRejected checks that neither changes anything. $TOPIC stands for the topic, and MOVE:0:2,3
-// for a JSON file that moves partition 0 to brokers 2 and 3. See writes_rig_test.go.
+// Kafka's tools.
+//
+// checkSameResult runs Kafka's tool on the topic kafka-SUFFIX and kstate on kstate-SUFFIX, and compares
+// their znodes. checkRejected checks that both reject a change, and checkWarned that kstate warns where
+// Kafka rejects. The topic "fixed" has the replicas [1 2] and [2 1], and no change to it succeeds.
+//
+// In a command, $TOPIC is the topic, and $MOVES a flag for a JSON file with the change's moves. kstate
+// writes znodes, unless $BOOTSTRAP gives it a broker to send a request to. A loop over routes tries
+// both ways. See writes_rig_test.go.
 
+func (c *toolComparison) compareReassignmentsAndElections() {
+	for _, via := range routes {
+		c.checkReassignmentAndElection(via)
+		c.checkInvalidReassignments(via)
+		c.checkInvalidElections(via)
+	}
+	for _, via := range routes {
+		c.checkLeaderMoves(via)
+	}
+
+	c.compareDuringReassignment() // in writes_slow_reassign_test.go
+}
+
+// checkReassignmentAndElection makes three successive changes to the same pair of topics.
 func (c *toolComparison) checkReassignmentAndElection(via route) {
-	name := "moved-" + via.name
+	suffix := "moved-" + via.name
+
+	// Move both partitions.
 	c.checkSameResult(validChange{
-		name:            name,
+		topicSuffix:     suffix,
 		prepare:         c.createsTopic([][]int32{{1, 2}, {2, 1}}),
-		kstate:          "reassign MOVE:0:2,3+1:2,1,3" + via.flag,
-		kafka:           "reassign --execute MOVE:0:2,3+1:2,1,3",
+		kstate:          "reassign $MOVES" + via.flag,
+		kafka:           "reassign --execute $MOVES",
+		moves:           []move{{partition: 0, to: "2,3"}, {partition: 1, to: "2,1,3"}},
 		allowedWarnings: []string{"full speed"},
 	})
+
+	// Make broker 3 the preferred replica of partition 0, and elect it.
 	c.checkSameResult(validChange{
-		name:            name,
+		topicSuffix:     suffix,
 		kstate:          "reassign --topic $TOPIC --partition 0 --replicas 3,2" + via.flag,
-		kafka:           "reassign --execute MOVE:0:3,2",
+		kafka:           "reassign --execute $MOVES",
+		moves:           []move{{partition: 0, to: "3,2"}},
 		allowedWarnings: []string{"full speed"},
 	})
 	c.checkSameResult(validChange{
-		name:   name,
-		kstate: "elect run --strategy preferred --topic $TOPIC --partition 0" + via.flag,
-		kafka:  "elect --election-type preferred --topic $TOPIC --partition 0",
+		topicSuffix: suffix,
+		kstate:      "elect run --strategy preferred --topic $TOPIC --partition 0" + via.flag,
+		kafka:       "elect --election-type preferred --topic $TOPIC --partition 0",
 	})
 }
 
+// kstate's errors must name this broker and this partition, which don't exist.
+const unknownBroker, unknownPartition = "9", "7"
+
 func (c *toolComparison) checkInvalidReassignments(via route) {
-	tests := []struct{ topic, move, wantErr string }{
-		{"fixed", "MOVE:0:1,1", "twice"},       // the same broker twice
-		{"fixed", "MOVE:0:1,9", "9"},           // an unknown broker
-		{"fixed", "MOVE:0:", "replica"},        // no replicas
-		{"fixed", "MOVE:7:1,2", "fixed-7"},     // an unknown partition
-		{"fixed", "MOVE:0:2,3+0:3,1", "twice"}, // the same partition twice
-		{"nosuch", "MOVE:0:1", "nosuch"},       // an unknown topic
+	tests := []struct {
+		topic   string
+		moves   []move
+		wantErr string
+	}{
+		{"fixed", []move{{partition: 0, to: "1,1"}}, "twice"},
+		{"fixed", []move{{partition: 0, to: "1," + unknownBroker}}, unknownBroker},
+		{"fixed", []move{{partition: 0, to: ""}}, "replica"},
+		{"fixed", []move{{partition: 7, to: "1,2"}}, "fixed-7"},
+		{"fixed", []move{{partition: 0, to: "2,3"}, {partition: 0, to: "3,1"}}, "twice"},
+		{"nosuch", []move{{partition: 0, to: "1"}}, "nosuch"},
 	}
 	for _, tt := range tests {
 		c.checkRejected(invalidChange{
 			topic:   tt.topic,
-			kstate:  "reassign " + tt.move + via.flag,
-			kafka:   "reassign --execute " + tt.move,
+			kstate:  "reassign $MOVES" + via.flag,
+			kafka:   "reassign --execute $MOVES",
+			moves:   tt.moves,
 			wantErr: tt.wantErr,
 		})
 	}
@@ -61,8 +95,8 @@ func (c *toolComparison) checkInvalidReassignments(via route) {
 
 func (c *toolComparison) checkInvalidElections(via route) {
 	tests := []struct{ topic, strategy, partition, wantErr string }{
-		{"nosuch", "preferred", "7", "there is no topic"},
-		{"fixed", "preferred", "7", "7"},
+		{"nosuch", "preferred", unknownPartition, "there is no topic"},
+		{"fixed", "preferred", unknownPartition, unknownPartition},
 		// Only the controller itself can start elections with these strategies.
 		{"fixed", "offline", "0", "election"},
 		{"fixed", "reassign", "0", "election"},
@@ -82,43 +116,74 @@ func (c *toolComparison) checkInvalidElections(via route) {
 // checkLeaderMoves compares each kstate command that moves leaders with what Kafka's tools need two
 // steps for: reordering the replicas, and a preferred election.
 func (c *toolComparison) checkLeaderMoves(via route) {
-	const electPartition1 = "elect --election-type preferred --topic $TOPIC --partition 1"
-	name := "led-" + via.name
-	orderFile := filepath.Join(c.t.TempDir(), "order.json")
+	const (
+		reorder         = "reassign --execute $MOVES"
+		electPartition1 = "elect --election-type preferred --topic $TOPIC --partition 1"
+	)
+	dir := c.t.TempDir()
+	orderBeforeDrain := filepath.Join(dir, "drain.json")
+	orderBeforeBalance := filepath.Join(dir, "balance.json")
 
+	// In one pair of topics, move the leader of partition 1 to broker 2, back, and to broker 2 again.
+	suffix := "led-" + via.name
 	c.checkSameResult(validChange{
-		name:       name,
-		prepare:    c.createsTopic([][]int32{{2, 1}, {1, 2}}),
-		kstate:     "elect drain --broker 1 --topic $TOPIC --save " + orderFile + via.flag,
-		kafkaFirst: "reassign --execute MOVE:1:2,1",
-		kafka:      electPartition1,
+		topicSuffix: suffix,
+		prepare:     c.createsTopic([][]int32{{2, 1}, {1, 2}}),
+		kstate:      "elect drain --broker 1 --topic $TOPIC --save " + orderBeforeDrain + via.flag,
+		kafkaFirst:  reorder,
+		kafka:       electPartition1,
+		moves:       []move{{partition: 1, to: "2,1"}},
 	})
 	c.checkSameResult(validChange{
-		name:       name,
-		kstate:     "elect restore " + orderFile + via.flag,
-		kafkaFirst: "reassign --execute MOVE:1:1,2",
-		kafka:      electPartition1,
+		topicSuffix: suffix,
+		kstate:      "elect restore " + orderBeforeDrain + via.flag,
+		kafkaFirst:  reorder,
+		kafka:       electPartition1,
+		moves:       []move{{partition: 1, to: "1,2"}},
 	})
 	c.checkSameResult(validChange{
-		name:       name,
-		kstate:     "elect run --leader 2 --topic $TOPIC" + via.flag,
-		kafkaFirst: "reassign --execute MOVE:1:2,1",
-		kafka:      electPartition1,
+		topicSuffix: suffix,
+		kstate:      "elect run --leader 2 --topic $TOPIC" + via.flag,
+		kafkaFirst:  reorder,
+		kafka:       electPartition1,
+		moves:       []move{{partition: 1, to: "2,1"}},
 	})
+
+	// In another pair, broker 1 leads both partitions.
 	c.checkSameResult(validChange{
-		name:       "even-" + via.name,
-		prepare:    c.createsTopic([][]int32{{1, 3}, {1, 3}}),
-		kstate:     "elect balance --topic $TOPIC --save " + orderFile + "2" + via.flag,
-		kafkaFirst: "reassign --execute MOVE:1:3,1",
-		kafka:      electPartition1,
+		topicSuffix: "even-" + via.name,
+		prepare:     c.createsTopic([][]int32{{1, 3}, {1, 3}}),
+		kstate:      "elect balance --topic $TOPIC --save " + orderBeforeBalance + via.flag,
+		kafkaFirst:  reorder,
+		kafka:       electPartition1,
+		moves:       []move{{partition: 1, to: "3,1"}},
 	})
+}
+
+// These parts of TestRealWritesBesideKafkasTools compare kstate with Kafka's tools while a reassignment
+// is running.
+//
+// checkSameResult runs Kafka's tool on the topic kafka-SUFFIX and kstate on kstate-SUFFIX, and compares
+// their znodes. checkRejected checks that both reject a change, and checkWarned that kstate warns where
+// Kafka rejects. The topic "fixed" has the replicas [1 2] and [2 1], and no change to it succeeds.
+//
+// In a command, $TOPIC is the topic, and $MOVES a flag for a JSON file with the change's moves. kstate
+// writes znodes, unless $BOOTSTRAP gives it a broker to send a request to. A loop over routes tries
+// both ways. See writes_rig_test.go.
+
+func (c *toolComparison) compareDuringReassignment() {
+	c.startSlowReassignments()
+	c.checkChangesDuringReassignment()
+	c.checkReassignmentCancellation()
 }
 
 // startSlowReassignments moves "kafka-slow" and "kstate-slow" from broker 1 to broker 2, throttled
 // so that the moves don't finish.
 func (c *toolComparison) startSlowReassignments() {
 	const partition, megabytes = 0, 8
-	c.mustRunKafkaTool("configs --alter --entity-type brokers --entity-name 1 --add-config leader.replication.throttled.rate=1", "")
+	const throttleBroker1 = "configs --alter --entity-type brokers --entity-name 1" +
+		" --add-config leader.replication.throttled.rate=1"
+	c.mustRunKafkaTool(throttleBroker1, noTopic)
 	for _, topic := range []string{"kafka-slow", "kstate-slow"} {
 		c.cluster.CreateTopic(topic, [][]int32{{1}}, nil)
 		realtest.ProduceMegabytes(c.t, c.cluster, topic, partition, megabytes)
@@ -142,6 +207,7 @@ func (c *toolComparison) throttleLeader(topic string) {
 	})
 }
 
+// checkChangesDuringReassignment runs Kafka's tools only on 3.9.2.
 func (c *toolComparison) checkChangesDuringReassignment() {
 	c.checkRejected(invalidChange{
 		topic:   "kstate-slow",
@@ -150,26 +216,30 @@ func (c *toolComparison) checkChangesDuringReassignment() {
 		wantErr: "being reassigned",
 	})
 
-	// Kafka's new tool rejects any further move without --additional. kstate rejects a new target for
-	// the moving partition if it would write znodes, and otherwise only warns.
-	kafkaMove := c.onlyOn("3.9.2", "reassign --execute MOVE:0:3,1")
+	// Kafka's tool rejects any further move without --additional. kstate rejects a new target for the
+	// moving partition if it would write znodes, and otherwise only warns.
+	kafkaMove := c.onlyOn("3.9.2", "reassign --execute $MOVES")
+	furtherMove := []move{{partition: 0, to: "3,1"}}
 	c.checkRejected(invalidChange{
 		topic:   "kstate-slow",
-		kstate:  "reassign MOVE:0:3,1",
+		kstate:  "reassign $MOVES",
 		kafka:   kafkaMove,
+		moves:   furtherMove,
 		wantErr: "being reassigned",
 	})
-	c.checkRejected(invalidChange{
+	c.checkWarned(riskyChange{
 		topic:       "kstate-slow",
-		kstate:      "reassign MOVE:0:3,1 $BOOTSTRAP",
+		kstate:      "reassign $MOVES $BOOTSTRAP",
 		kafka:       kafkaMove,
+		moves:       furtherMove,
 		wantWarning: "being reassigned",
 	})
 	for _, via := range routes {
-		c.checkRejected(invalidChange{
+		c.checkWarned(riskyChange{
 			topic:       "fixed",
-			kstate:      "reassign MOVE:0:3,1" + via.flag,
+			kstate:      "reassign $MOVES" + via.flag,
 			kafka:       kafkaMove,
+			moves:       furtherMove,
 			wantWarning: "being reassigned",
 		})
 	}
@@ -180,22 +250,31 @@ func (c *toolComparison) checkReassignmentCancellation() {
 	c.checkRejected(invalidChange{
 		topic:   "kstate-slow",
 		kstate:  "reassign --cancel --topic $TOPIC --partition 0",
+		kafka:   notRun,
 		wantErr: "--bootstrap-server",
 	})
 
 	cancel := validChange{
-		name:            "slow",
-		kstate:          "reassign --cancel MOVE:0:2 $BOOTSTRAP",
-		kafka:           "reassign --cancel --preserve-throttles MOVE:0:2",
+		topicSuffix:     "slow",
+		kstate:          "reassign --cancel $MOVES $BOOTSTRAP",
+		kafka:           "reassign --cancel --preserve-throttles $MOVES",
+		moves:           []move{{partition: 0, to: "2"}},
 		allowedWarnings: []string{"is throttled"},
 	}
 	if c.hasOldTools() {
-		// The tool of 2.4 can't cancel yet, so send Kafka's half as a request.
+		// The tool of 2.4 can't cancel yet, so send Kafka's half as a request, in which nil means "cancel".
 		c.startReassignment("kafka-slow", nil)
 		c.checkKstateMatchesKafka(cancel)
 	} else {
 		c.checkSameResult(cancel)
 	}
 
-	c.checkRejected(invalidChange{topic: "kstate-slow", kstate: cancel.kstate, wantErr: "not being reassigned"})
+	// A second time, there is nothing left to cancel.
+	c.checkRejected(invalidChange{
+		topic:   "kstate-slow",
+		kstate:  cancel.kstate,
+		kafka:   notRun,
+		moves:   cancel.moves,
+		wantErr: "not being reassigned",
+	})
 }

@@ -17,12 +17,12 @@ import (
 )
 
 // A toolComparison makes each change twice on one cluster: with Kafka's own tool to the topic
-// kafka-NAME, and with kstate to the topic kstate-NAME. Both must end up with the same znodes:
+// kafka-SUFFIX, and with kstate to the topic kstate-SUFFIX. Both must end up with the same znodes:
 //
 //	c.checkSameResult(validChange{
-//		name:   "grown",
-//		kstate: "topics alter --topic $TOPIC --partitions 7",
-//		kafka:  "topics --alter --topic $TOPIC --partitions 7",
+//		topicSuffix: "grown",
+//		kstate:      "topics alter --topic $TOPIC --partitions 7",
+//		kafka:       "topics --alter --topic $TOPIC --partitions 7",
 //	})
 //
 // A command for Kafka starts with its tool: topics, elect, reassign or configs. The commands for
@@ -30,8 +30,7 @@ import (
 //
 //	$TOPIC      the topic
 //	$BOOTSTRAP  --bootstrap-server and a broker's address, so that kstate sends a request
-//	MOVE:0:1,2  --reassignment-json-file and a file that moves partition 0 to brokers 1 and 2;
-//	            "+" joins several moves, as in MOVE:0:1,2+1:2,3
+//	$MOVES      --reassignment-json-file and a file with the change's moves
 type toolComparison struct {
 	t           *testing.T
 	cluster     *realkafka.Cluster
@@ -50,14 +49,21 @@ var routes = []route{
 	{name: "wire", flag: " $BOOTSTRAP"},
 }
 
+// A move reassigns a partition of the change's topic.
+type move struct {
+	partition int
+	to        string // the new replicas, such as "2,3"
+}
+
 // A validChange is one that both kstate and Kafka's tool must accept.
 type validChange struct {
-	name    string             // of the two topics, without "kafka-" and "kstate-"
-	prepare func(topic string) // if set, runs for each topic right before its change
+	topicSuffix string             // follows "kafka-" and "kstate-" in the names of the two topics
+	prepare     func(topic string) // if set, runs for each topic right before its change
 
 	kstate     string
 	kafkaFirst string // runs before kafka, if Kafka's tools need two steps
 	kafka      string
+	moves      []move // for $MOVES
 
 	allowedWarnings []string // a substring of each warning that kstate may give
 	mayFailPartly   bool     // other partitions can't be changed, because a broker is down
@@ -67,17 +73,17 @@ type validChange struct {
 // checkSameResult makes a change with Kafka's tool and then with kstate, and compares the znodes.
 func (c *toolComparison) checkSameResult(change validChange) {
 	c.t.Helper()
-	topic := "kafka-" + change.name
+	topic := "kafka-" + change.topicSuffix
 	if change.prepare != nil {
 		change.prepare(topic)
 	}
 	if change.kafkaFirst != "" {
-		c.mustRunKafkaTool(change.kafkaFirst, topic)
+		c.mustRunKafkaTool(change.kafkaFirst, topic, change.moves...)
 		c.waitForAdminZnodesToClear()
 	}
 
 	// The tool of 2.4 can time out although the election was held. The znodes show whether it was.
-	output, ok := c.runKafkaTool(change.kafka, topic)
+	output, ok := c.runKafkaTool(change.kafka, topic, change.moves...)
 	timedOut := strings.Contains(output, "Timeout waiting for election")
 	if !ok && !timedOut && !change.mayFailPartly {
 		c.t.Errorf("Kafka rejects %s:\n%s", change.kafka, output)
@@ -91,13 +97,13 @@ func (c *toolComparison) checkSameResult(change validChange) {
 // checkKstateMatchesKafka makes kstate's half of a change, after Kafka's half has been made.
 func (c *toolComparison) checkKstateMatchesKafka(change validChange) {
 	c.t.Helper()
-	topic := "kstate-" + change.name
+	topic := "kstate-" + change.topicSuffix
 	if change.prepare != nil {
 		change.prepare(topic)
 	}
 	before := c.describeZnodes(topic, exactBrokers)
 
-	output, report := c.runKstate(change.kstate, topic)
+	output, report := c.runKstate(change.kstate, topic, change.moves...)
 	succeeded := output.Code == clitest.ExitOK || (change.mayFailPartly && output.Code == clitest.ExitFound)
 	if !succeeded || !report.Written {
 		c.t.Errorf("%s: got exit code %d, want a written change\n%s%s", change.kstate, output.Code, output.Out, output.Err)
@@ -120,7 +126,7 @@ func (c *toolComparison) checkKstateMatchesKafka(change validChange) {
 	var got, want string
 	for end := time.Now().Add(clitest.Timeout); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
 		got = c.describeZnodes(topic, detail)
-		want = c.describeZnodes("kafka-"+change.name, detail)
+		want = c.describeZnodes("kafka-"+change.topicSuffix, detail)
 		if got == want {
 			return
 		}
@@ -130,7 +136,7 @@ func (c *toolComparison) checkKstateMatchesKafka(change validChange) {
 
 func (change validChange) allowsWarning(warning string) bool {
 	// Kafka's tools don't wait, so their reassignment may still be running.
-	if strings.Contains(warning, "will add to the load: kafka-"+change.name) {
+	if strings.Contains(warning, "will add to the load: kafka-"+change.topicSuffix) {
 		return true
 	}
 	return slices.ContainsFunc(change.allowedWarnings, func(allowed string) bool {
@@ -138,53 +144,27 @@ func (change validChange) allowsWarning(warning string) bool {
 	})
 }
 
-// An invalidChange is one that Kafka's tool rejects, or that would do harm. Exactly one of wantErr
-// and wantWarning is set.
+// An invalidChange is one that kstate must reject.
 type invalidChange struct {
 	topic  string
 	kstate string
-	kafka  string // empty if Kafka's tool must not be run, because it would do the harm
+	kafka  string // a command that Kafka's tool must reject too, or notRun
+	moves  []move // for $MOVES
 
-	wantErr     string // a substring of kstate's error
-	wantWarning string // a substring of a warning, if kstate only warns; it then gets --dry-run
+	wantErr string // a substring of kstate's error
 }
 
-// checkRejected checks that kstate rejects a change or warns of it, that Kafka's tool rejects it,
-// and that the topic's znodes stay the same.
+// notRun replaces the command for Kafka's tool if that has no such command, or might do the harm.
+const notRun = ""
+
+// checkRejected checks that kstate and Kafka's tool reject a change, and that the topic's znodes stay
+// the same.
 func (c *toolComparison) checkRejected(change invalidChange) {
 	c.t.Helper()
+	what := fmt.Sprintf("%s on %s with moves %v", change.kstate, change.topic, change.moves)
 	before := c.describeZnodes(change.topic, exactBrokers)
 
-	if change.wantWarning != "" {
-		c.checkKstateWarns(change)
-	} else {
-		c.checkKstateRejects(change)
-	}
-	if change.kafka != "" {
-		output, ok := c.runKafkaTool(change.kafka, change.topic)
-		if ok {
-			c.t.Errorf("Kafka accepts %s on %s, want a rejection:\n%s", change.kafka, change.topic, output)
-		}
-	}
-
-	if after := c.describeZnodes(change.topic, exactBrokers); after != before {
-		c.t.Errorf("%s or %s has changed\n%s\nto\n%s", change.kstate, change.kafka, before, after)
-	}
-}
-
-func (c *toolComparison) checkKstateWarns(change invalidChange) {
-	c.t.Helper()
-	output, report := c.runKstate(change.kstate+" --dry-run", change.topic)
-	if report.Plan == nil || !strings.Contains(strings.Join(report.Plan.Warnings, "\n"), change.wantWarning) {
-		c.t.Errorf("%s on %s: want a warning with %q, got:\n%s%s",
-			change.kstate, change.topic, change.wantWarning, output.Out, output.Err)
-	}
-}
-
-func (c *toolComparison) checkKstateRejects(change invalidChange) {
-	c.t.Helper()
-	what := change.kstate + " on " + change.topic
-	output, report := c.runKstate(change.kstate, change.topic)
+	output, report := c.runKstate(change.kstate, change.topic, change.moves...)
 	if report.Written {
 		c.t.Errorf("%s: the change was written, want it rejected", what)
 	}
@@ -192,13 +172,66 @@ func (c *toolComparison) checkKstateRejects(change invalidChange) {
 		c.t.Errorf("%s: got exit code %d, want %d or %d", what, output.Code, clitest.ExitError, clitest.ExitUsage)
 	}
 	checkContains(c.t, what, output.Err, change.wantErr)
+
+	c.checkKafkaRejects(change.kafka, change.topic, change.moves)
+	c.checkZnodesUnchanged(what, change.topic, before)
 }
 
+// A riskyChange is one that Kafka's tool rejects, but of which kstate only warns.
+type riskyChange struct {
+	topic  string
+	kstate string // runs with --dry-run
+	kafka  string // or notRun
+	moves  []move // for $MOVES
+
+	wantWarning string // a substring of one of kstate's warnings
+}
+
+// checkWarned checks that kstate warns of a change, that Kafka's tool rejects it, and that the topic's
+// znodes stay the same.
+func (c *toolComparison) checkWarned(change riskyChange) {
+	c.t.Helper()
+	what := fmt.Sprintf("%s on %s with moves %v", change.kstate, change.topic, change.moves)
+	before := c.describeZnodes(change.topic, exactBrokers)
+
+	output, report := c.runKstate(change.kstate+" --dry-run", change.topic, change.moves...)
+	if report.Plan == nil || !strings.Contains(strings.Join(report.Plan.Warnings, "\n"), change.wantWarning) {
+		c.t.Errorf("%s: want a warning with %q, got:\n%s%s", what, change.wantWarning, output.Out, output.Err)
+	}
+
+	c.checkKafkaRejects(change.kafka, change.topic, change.moves)
+	c.checkZnodesUnchanged(what, change.topic, before)
+}
+
+func (c *toolComparison) checkKafkaRejects(command, topic string, moves []move) {
+	c.t.Helper()
+	if command == notRun {
+		return
+	}
+	output, ok := c.runKafkaTool(command, topic, moves...)
+	if ok {
+		c.t.Errorf("Kafka accepts %s on %s with moves %v, want a rejection:\n%s", command, topic, moves, output)
+	}
+}
+
+func (c *toolComparison) checkZnodesUnchanged(what, topic, before string) {
+	c.t.Helper()
+	if after := c.describeZnodes(topic, exactBrokers); after != before {
+		c.t.Errorf("%s, or Kafka's counterpart, has changed\n%s\nto\n%s", what, before, after)
+	}
+}
+
+// These methods of toolComparison run the commands of kstate and of Kafka's tools. writes_rig_test.go
+// explains their placeholders.
+
+// noTopic is the topic for a command without $TOPIC.
+const noTopic = ""
+
 // runKstate runs a command that writes. The report is empty if the command line was invalid.
-func (c *toolComparison) runKstate(command, topic string) (clitest.Output, clitest.ChangeOutput) {
+func (c *toolComparison) runKstate(command, topic string, moves ...move) (clitest.Output, clitest.ChangeOutput) {
 	c.t.Helper()
 	c.commandsRun = append(c.commandsRun, command)
-	args := append(c.expand(command, topic), "--zookeeper", c.cluster.Connect(), "--audit-log", c.auditLog, "--json", "--yes")
+	args := append(c.expand(command, topic, moves), "--zookeeper", c.cluster.Connect(), "--audit-log", c.auditLog, "--json", "--yes")
 	output := clitest.Kstate(c.t, args...)
 
 	var report clitest.ChangeOutput
@@ -213,7 +246,7 @@ func (c *toolComparison) runKstate(command, topic string) (clitest.Output, clite
 // mustWrite runs a kstate command that has no counterpart in Kafka's tools.
 func (c *toolComparison) mustWrite(command string, wantCode int) {
 	c.t.Helper()
-	output, report := c.runKstate(command, "")
+	output, report := c.runKstate(command, noTopic)
 	if output.Code != wantCode {
 		c.t.Fatalf("%s: exit code %d, want %d\n%s%s", command, output.Code, wantCode, output.Out, output.Err)
 	}
@@ -225,10 +258,10 @@ func (c *toolComparison) mustWrite(command string, wantCode int) {
 // hasOldTools reports whether the tools are those of Kafka 2.4, some of which write znodes themselves.
 func (c *toolComparison) hasOldTools() bool { return c.version == "2.4.1" }
 
-// onlyOn returns command if the cluster runs the given release, and "" otherwise.
+// onlyOn returns command if the cluster runs the given release, and notRun otherwise.
 func (c *toolComparison) onlyOn(version, command string) string {
 	if c.version != version {
-		return ""
+		return notRun
 	}
 	return command
 }
@@ -242,9 +275,9 @@ var kafkaTools = map[string]struct{ oldClass, newClass string }{
 }
 
 // runKafkaTool runs one of Kafka's tools, and reports whether it succeeded.
-func (c *toolComparison) runKafkaTool(command, topic string) (output string, ok bool) {
+func (c *toolComparison) runKafkaTool(command, topic string, moves ...move) (output string, ok bool) {
 	c.t.Helper()
-	words := c.expand(command, topic)
+	words := c.expand(command, topic, moves)
 	tool, args := words[0], words[1:]
 
 	class := kafkaTools[tool].newClass
@@ -262,9 +295,9 @@ func (c *toolComparison) runKafkaTool(command, topic string) (output string, ok 
 	return output, code == 0 && !failed
 }
 
-func (c *toolComparison) mustRunKafkaTool(command, topic string) {
+func (c *toolComparison) mustRunKafkaTool(command, topic string, moves ...move) {
 	c.t.Helper()
-	output, ok := c.runKafkaTool(command, topic)
+	output, ok := c.runKafkaTool(command, topic, moves...)
 	if !ok {
 		c.t.Fatalf("Kafka rejects %s:\n%s", command, output)
 	}
@@ -274,11 +307,11 @@ func (c *toolComparison) mustRunKafkaTool(command, topic string) {
 func (c *toolComparison) bootstrapServer() string { return brokerAddress(c.cluster, 1) }
 
 // expand replaces the placeholders in a command, and splits it into arguments.
-func (c *toolComparison) expand(command, topic string) []string {
+func (c *toolComparison) expand(command, topic string, moves []move) []string {
 	command = strings.NewReplacer("$TOPIC", topic, "$BOOTSTRAP", "--bootstrap-server "+c.bootstrapServer()).Replace(command)
 	var args []string
 	for word := range strings.SplitSeq(command, " ") {
-		if moves, ok := strings.CutPrefix(word, "MOVE:"); ok {
+		if word == "$MOVES" {
 			args = append(args, "--reassignment-json-file", c.writeReassignmentFile(topic, moves))
 		} else {
 			args = append(args, word)
@@ -287,12 +320,11 @@ func (c *toolComparison) expand(command, topic string) []string {
 	return args
 }
 
-// writeReassignmentFile writes moves such as "0:1,2+1:2,3" as JSON, and returns the file's path.
-func (c *toolComparison) writeReassignmentFile(topic, moves string) string {
+// writeReassignmentFile writes moves as JSON, and returns the file's path.
+func (c *toolComparison) writeReassignmentFile(topic string, moves []move) string {
 	var entries []string
-	for move := range strings.SplitSeq(moves, "+") {
-		partition, replicas, _ := strings.Cut(move, ":")
-		entries = append(entries, fmt.Sprintf(`{"topic":%q,"partition":%s,"replicas":[%s]}`, topic, partition, replicas))
+	for _, m := range moves {
+		entries = append(entries, fmt.Sprintf(`{"topic":%q,"partition":%d,"replicas":[%s]}`, topic, m.partition, m.to))
 	}
 	content := `{"version":1,"partitions":[` + strings.Join(entries, ",") + `]}`
 

@@ -45,71 +45,40 @@ func testWritesBesideKafkasTools(t *testing.T, version string) {
 		auditLog: filepath.Join(t.TempDir(), "audit.log"),
 	}
 
+	// Produce to the topic "kept" throughout.
 	ctx := realtest.MinutesContext(t, 15)
 	cluster.CreateTopic("kept", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
 	producer := realtest.DialKafka(t, c.bootstrapServer(), kgo.RequiredAcks(kgo.AllISRAcks()))
 	stopProducing, acknowledged := realtest.KeepProducing(ctx, t, producer)
 
-	// These checks are in writes_topics_test.go.
-	c.checkTopicCreation()
-	c.checkInvalidTopics()
-	c.checkInvalidConfigs()
-	c.checkGrowthAndDeletion()
-	cluster.CreateTopic("fixed", [][]int32{{1, 2}, {2, 1}}, nil) // the target of most invalid changes
-	c.checkInvalidGrowthAndDeletion()
-
-	// These are in writes_reassign_test.go.
-	for _, via := range routes {
-		c.checkReassignmentAndElection(via)
-		c.checkInvalidReassignments(via)
-		c.checkInvalidElections(via)
-	}
-	for _, via := range routes {
-		c.checkLeaderMoves(via)
-	}
-	c.startSlowReassignments()
-	c.checkChangesDuringReassignment()
-	c.checkReassignmentCancellation()
-
-	// These are in writes_broker_down_test.go.
-	c.stopBroker3()
-	for _, via := range routes {
-		c.checkChangesWithBrokerDown(via)
-	}
-	c.checkUncleanElections()
-	c.checkReorderWithDeadReplica()
-
+	// Each phase starts from the cluster that the previous one has left.
+	c.compareTopicCommands()             // writes_topics_test.go
+	c.compareReassignmentsAndElections() // writes_reassign_test.go
+	c.stopBroker3()                      // writes_broker_down_test.go
+	c.compareWithBroker3Down()
 	c.checkCommandsWithoutKafkaTool()
 	c.checkEveryCommandWasRun()
 
 	// After all these changes, the cluster must still recover and fail over.
-	cluster.StartBroker(3)
-	cluster.WaitBrokers(1, 2, 3)
-	for _, topic := range []string{"kept", "never-led", "spared"} {
-		realtest.AwaitFullISRs(t, cluster, topic)
-	}
+	c.restartBroker3()
 	controller := cluster.ControllerID()
 	c.checkCausesOneFailover("after-stop", func() { cluster.TermBroker(controller) })
 
 	stopProducing()
 	checkNoRecordLost(t, cluster, *acknowledged)
 
-	c.checkConfigThatBreaksStartup(controller)
+	c.checkConfigThatBreaksStartup(controller) // writes_fatal_config_test.go
 }
 
-// checkCommandsWithoutKafkaTool expects that "spared" has a replica on a dead broker, so that its
-// deletion waits.
+// checkCommandsWithoutKafkaTool runs the commands for which Kafka has no tool to compare with.
 func (c *toolComparison) checkCommandsWithoutKafkaTool() {
-	c.mustWrite("topics delete --topic spared --timeout 3000", clitest.ExitFound)
-	c.checkCausesOneFailover("after-cancel", func() {
-		c.mustWrite("topics delete --cancel --topic spared", clitest.ExitOK)
-	})
+	c.checkDeletionCancellation()
 	c.checkCausesOneFailover("after-move", func() {
 		c.mustWrite("controller move", clitest.ExitOK)
 	})
 
 	// There is no migration to roll back here. TestRealMigration has one.
-	output, report := c.runKstate("migrate back", "")
+	output, report := c.runKstate("migrate back", noTopic)
 	if report.Written || report.Plan == nil {
 		c.t.Errorf("migrate back without a migration: got %+v, want a plan that writes nothing", output)
 	}
@@ -164,6 +133,8 @@ func commandsWithFlag(t *testing.T, flag string) []string {
 	return names
 }
 
+// This is the last part of TestRealWritesBesideKafkasTools, because it leaves a broker that can't start.
+
 // checkConfigThatBreaksStartup uses a topic config that Kafka's tools accept, but with which no
 // broker can start. kstate must reject it, and "kstate audit" must find it once it is stored.
 func (c *toolComparison) checkConfigThatBreaksStartup(stoppedBroker int32) {
@@ -177,13 +148,15 @@ func (c *toolComparison) checkConfigThatBreaksStartup(stoppedBroker int32) {
 	c.checkRejected(invalidChange{
 		topic:   "new",
 		kstate:  fmt.Sprintf("topics create --topic $TOPIC --replica-assignment 1 --config %s=%s", name, value),
+		kafka:   notRun,
 		wantErr: "No broker would be able to restart",
 	})
 	realtest.AwaitFinding(c.t, c.cluster, finding, absent)
 
-	// Store the config anyway, and confirm that the broker can't start because of it.
+	// Store the config anyway, for an existing topic, and confirm that the broker can't start because of it.
+	const anyVersion = -1
 	config := model.EncodeConfig(map[string]string{name: value})
-	if _, err := c.cluster.Conn.Set(c.cluster.Chroot+model.TopicConfigPath("fixed"), config, -1); err != nil {
+	if _, err := c.cluster.Conn.Set(c.cluster.Chroot+model.TopicConfigPath("fixed"), config, anyVersion); err != nil {
 		c.t.Fatal(err)
 	}
 	c.cluster.StartBroker(stoppedBroker)

@@ -56,6 +56,17 @@ var validNewConfigs = []string{
 	"remote.log.copy.disable=false",
 }
 
+// compareTopicCommands leaves the topic "fixed" behind, on which later parts also try invalid changes.
+func (c *toolComparison) compareTopicCommands() {
+	c.checkTopicCreation()
+	c.checkInvalidTopics()
+	c.checkInvalidConfigs()
+	c.checkGrowthAndDeletion()
+
+	c.cluster.CreateTopic("fixed", [][]int32{{1, 2}, {2, 1}}, nil)
+	c.checkInvalidGrowthAndDeletion()
+}
+
 func (c *toolComparison) checkTopicCreation() {
 	configs := validConfigs
 	if !c.hasOldTools() {
@@ -78,7 +89,7 @@ func (c *toolComparison) checkTopicCreation() {
 	}
 	for _, tt := range tests {
 		c.checkSameResult(validChange{
-			name:            tt.name,
+			topicSuffix:     tt.name,
 			kstate:          "topics create --topic $TOPIC " + tt.flags + tt.kstateFlags,
 			kafka:           "topics --create --topic $TOPIC " + tt.flags,
 			randomBrokers:   tt.randomBrokers,
@@ -164,20 +175,20 @@ func (c *toolComparison) checkInvalidConfigs() {
 func (c *toolComparison) checkGrowthAndDeletion() {
 	// kstate takes the assignment of the new partitions, and Kafka's tool that of all partitions.
 	c.checkSameResult(validChange{
-		name:            "grown",
+		topicSuffix:     "grown",
 		prepare:         c.createsTopic([][]int32{{1, 2}}),
 		kstate:          "topics alter --topic $TOPIC --partitions 3 --replica-assignment 2:3,3:1",
 		kafka:           "topics --alter --topic $TOPIC --partitions 3 --replica-assignment 1:2,2:3,3:1",
 		allowedWarnings: []string{"keyed records"},
 	})
 	c.checkSameResult(validChange{
-		name:            "grown",
+		topicSuffix:     "grown",
 		kstate:          "topics alter --topic $TOPIC --partitions 7",
 		kafka:           "topics --alter --topic $TOPIC --partitions 7",
 		allowedWarnings: []string{"keyed records"},
 	})
 	c.checkSameResult(validChange{
-		name:            "grown",
+		topicSuffix:     "grown",
 		kstate:          "topics delete --topic $TOPIC",
 		kafka:           "topics --delete --topic $TOPIC",
 		allowedWarnings: []string{"all records", "delete.topic.enable", "auto.create.topics.enable"},
