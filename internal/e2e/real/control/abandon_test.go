@@ -30,8 +30,8 @@ func TestRealControlAbandonsElectionDeletionAndReassignment(t *testing.T) {
 	checkAbandonedElection(op, "ledger")
 
 	// Abandon a deletion at each of its stops, up to the last one at which the logs still exist.
-	op.takeOver("--dead-man", "2m")
-	op.press("4").waitFor("[4 Step]")
+	op.takeOver(pauseTimeoutFlag, "2m")
+	op.showStepView()
 	for steps := 0; ; steps++ {
 		wasLastStop := checkAbandonedDeletion(op, fmt.Sprint("doomed", steps), steps)
 		if wasLastStop {
@@ -45,12 +45,12 @@ func TestRealControlAbandonsElectionDeletionAndReassignment(t *testing.T) {
 // checkAbandonedElection follows the advice that the Home view gives before an unclean election:
 // abandon it, and start the in-sync replica instead.
 func checkAbandonedElection(op *operator, topic string) {
-	writes := op.pauseBeforeUncleanElection(topic)
+	writes := op.takeOverAndPauseBeforeUncleanElection(topic)
 
 	op.press("1").waitFor("abandon the unclean election of "+topic, "start broker 2")
-	op.press("Q").waitFor("no data loss", "y abandon")
-	op.press("y").waitFor("is abandoned", "PAUSED")
-	op.press("Space").waitFor("RUNNING")
+	op.press(keyAbandon).waitFor("no data loss", "y abandon")
+	op.press(keyYes).waitFor("is abandoned", "PAUSED")
+	op.resume()
 	op.cluster.StartBroker(2)
 
 	op.waitForISR(topic, 1, 2)
@@ -71,14 +71,14 @@ func checkAbandonedDeletion(op *operator, topic string, steps int) (wasLastStop 
 
 	// Request the deletion while the controller is paused.
 	op.waitUntilIdle("RUNNING")
-	op.press("Space").waitFor("PAUSED")
-	op.press("D").waitFor("Delete a topic")
+	op.pause()
+	op.press(keyDeleteTopic).waitFor("Delete a topic")
 	op.press(clitest.ClearLine)
 	op.press(topic)
 	op.press("Enter").waitFor("To confirm, type " + topic)
 	op.press(topic)
 	op.press("Enter").waitFor("stays paused")
-	op.press("y").waitFor("Handle event", "Q abandon")
+	op.press(keyYes).waitFor("Handle event", "Q abandon")
 
 	offsetsErased := false
 	for range steps {
@@ -86,19 +86,18 @@ func checkAbandonedDeletion(op *operator, topic string, steps int) (wasLastStop 
 		if strings.Contains(op.screen(), "erases the consumers' committed offsets") {
 			offsetsErased = true
 		}
-		op.StepDeliberately()
+		op.takeStep()
 	}
 	op.waitUntilIdle("PAUSED")
 	wasLastStop = strings.Contains(op.screen(), "NO WAY BACK")
 
-	op.press("Q").waitFor("abandon the deletion of "+topic, "the logs stay")
+	op.press(keyAbandon).waitFor("abandon the deletion of "+topic, "the logs stay")
 	prompt := op.screen()
 	if got := strings.Contains(prompt, "WARNING: The consumers' committed offsets"); got != offsetsErased {
 		op.t.Errorf("after %d steps, the prompt warns of lost offsets: got %v, want %v\n%s", steps, got, offsetsErased, prompt)
 	}
-	op.confirmPrompt(prompt)
-	op.waitFor("is abandoned", "PAUSED")
-	op.press("Space").waitFor("RUNNING")
+	op.confirmAbandon()
+	op.resume()
 
 	writes.waitForNewAcks()
 	writes.checkNothingLost()
@@ -121,17 +120,16 @@ func checkAbandonedDeletion(op *operator, topic string, steps int) (wasLastStop 
 func checkAbandonedReassignment(op *operator, topic string) {
 	writes := op.createTopicWithProducer(topic, []int32{1, 2})
 	op.waitUntilIdle("RUNNING")
-	op.press("Space").waitFor("PAUSED")
+	op.pause()
 	op.cluster.Put(model.ReassignPartitionsPath, reassignmentJSON(model.TP(topic, 0), []int32{3, 2}))
 	op.stepUntilNext("Elect broker 3 for " + topic)
 	if isr := op.stateOf(topic).ISR; !slices.Contains(isr, 3) {
 		op.t.Fatalf("got ISR %v before the election, want broker 3 in it", isr)
 	}
 
-	op.press("Q").waitFor("abandon the reassignment of "+topic, "reverts to replicas 1,2")
-	op.confirmPrompt(op.screen())
-	op.waitFor("is abandoned", "PAUSED")
-	op.press("Space").waitFor("RUNNING")
+	op.press(keyAbandon).waitFor("abandon the reassignment of "+topic, "reverts to replicas 1,2")
+	op.confirmAbandon()
+	op.resume()
 
 	op.waitForISR(topic, 1, 2)
 	op.waitForLogsOnDisk(topic, 2)
@@ -152,9 +150,9 @@ func TestRealControlKeepsShrunkISRWhenAbandoning(t *testing.T) {
 	})
 	op := newOperator(t, cluster)
 	ledger := op.createTopicWithProducer("ledger", []int32{1, 2, 3})
-	op.takeOver("--dead-man", "2m")
-	op.press("4").waitFor("[4 Step]")
-	op.press("Space").waitFor("PAUSED")
+	op.takeOver(pauseTimeoutFlag, "2m")
+	op.showStepView()
+	op.pause()
 	op.markForDeletion("ledger")
 
 	// Broker 2 falls behind while the controller is paused.
@@ -163,7 +161,7 @@ func TestRealControlKeepsShrunkISRWhenAbandoning(t *testing.T) {
 	ledger.waitForNewAcks()
 
 	op.stepUntilNext("Ask brokers")
-	op.press("Q").waitFor("This rescue")
+	op.press(keyAbandon).waitFor("This rescue")
 	op.confirmAbandon()
 	if got := op.stateOf("ledger"); got.Leader != 1 || !slices.Equal(got.ISR, []int32{1, 3}) {
 		t.Fatalf("got state %+v after abandoning, want leader 1 and ISR [1 3]", got)
@@ -173,7 +171,7 @@ func TestRealControlKeepsShrunkISRWhenAbandoning(t *testing.T) {
 	}
 
 	// When the leader dies, its successor must have all records.
-	op.press("Space").waitFor("RUNNING")
+	op.resume()
 	cluster.KillBroker(1)
 	cluster.ResumeBroker(2)
 	wait.For(t, "a new leader", func() bool { return op.stateOf("ledger").Leader > 1 })
@@ -189,13 +187,13 @@ func TestRealControlReportsAFailedAbandonment(t *testing.T) {
 	op.createTopicWithProducer("doomed", []int32{1, 2, 3})
 	zooKeeperProxy := realkafka.StartSessionLink(t, cluster.ZKAddr)
 	op.takeOverAndStepDeletion("doomed", "--zookeeper", zooKeeperProxy.Addr+cluster.Chroot)
-	op.stepToNoWayBack()
-	op.press("Q").waitFor("the logs stay")
+	op.stepUpToLogErasure()
+	op.press(keyAbandon).waitFor("the logs stay")
 
 	if err := zooKeeperProxy.Cut(); err != nil {
 		t.Fatal(err)
 	}
-	op.press("y").waitFor("has not confirmed")
+	op.press(keyYes).waitFor("has not confirmed")
 	op.waitUntilUnmarked("doomed")
 	zooKeeperProxy.Repair()
 	op.waitFor("STANDBY")

@@ -22,8 +22,8 @@ func TestRealControlRejectsAbandonedToolRequests(t *testing.T) {
 	cluster := realkafka.StartCluster(t, jars, realkafka.Options{})
 	op := newOperator(t, cluster)
 	writes := op.createTopicWithProducer("tooled", []int32{1, 2})
-	op.takeOver("--dead-man", "2m")
-	op.press("4").waitFor("[4 Step]")
+	op.takeOver(pauseTimeoutFlag, "2m")
+	op.showStepView()
 
 	plan := mustWriteFile(t, "plan.json", reassignmentJSON(model.TP("tooled", 0), []int32{3}))
 	reassignArgs := []string{"--execute", "--reassignment-json-file", plan}
@@ -37,7 +37,7 @@ func TestRealControlRejectsAbandonedToolRequests(t *testing.T) {
 	// Abandon it after its first write, and after the tool has timed out and sent its request again.
 	tool = startToolDuringPause(op, jars, reassignTool, reassignArgs...)
 	op.stepUntilNext("Add broker 3")
-	op.press("Right")
+	op.press(keyStep)
 	time.Sleep(35 * time.Second) // longer than the tool's request.timeout.ms
 	abandonToolRequest(op, tool, "the reassignment of tooled-0")
 	writes.waitForNewAcks()
@@ -71,7 +71,7 @@ type toolResult struct {
 func startToolDuringPause(op *operator, jars *realkafka.Jars, tool string, args ...string) <-chan toolResult {
 	op.t.Helper()
 	op.waitUntilIdle("RUNNING")
-	op.press("Space").waitFor("PAUSED")
+	op.pause()
 
 	result := make(chan toolResult, 1)
 	go func() {
@@ -84,7 +84,7 @@ func startToolDuringPause(op *operator, jars *realkafka.Jars, tool string, args 
 			return true
 		}
 		if strings.Contains(screen, "resuming in") {
-			op.Keys("Right")
+			op.Keys(keyStep)
 			time.Sleep(500 * time.Millisecond)
 		}
 		return false
@@ -95,7 +95,7 @@ func startToolDuringPause(op *operator, jars *realkafka.Jars, tool string, args 
 // abandonToolRequest abandons a request, checks that its tool reports that, and resumes the controller.
 func abandonToolRequest(op *operator, tool <-chan toolResult, request string) {
 	op.t.Helper()
-	op.press("Q").waitFor("abandon " + request)
+	op.press(keyAbandon).waitFor("abandon " + request)
 	op.confirmAbandon()
 
 	result := <-tool
@@ -104,5 +104,5 @@ func abandonToolRequest(op *operator, tool <-chan toolResult, request string) {
 	}
 	checkContains(op.t, "the tool's output", result.output, "has abandoned "+request)
 
-	op.press("Space").waitFor("RUNNING")
+	op.resume()
 }

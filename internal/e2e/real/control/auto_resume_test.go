@@ -26,26 +26,24 @@ func TestRealControlResumesWhenSteppedRequestEnds(t *testing.T) {
 
 	// A key that is held down must not take the step that erases the logs.
 	op.takeOverAndStepDeletion("doomed")
-	op.stepToNoWayBack()
-	op.holdRightFor(2 * time.Second)
+	op.stepUpToLogErasure()
+	op.holdStepKeyFor(2 * time.Second)
 	if got := op.countLogsOnDisk("doomed"); got != 3 {
 		t.Fatalf("got %d logs after holding the key down, want 3", got)
 	}
 
 	// Nor may it start a new pause when the deletion has ended. Looking at the past doesn't either.
-	op.StepDeliberately()
-	op.holdRightUntilRequestEnds()
-	op.holdRightFor(time.Second)
+	op.takeStep()
+	op.holdStepKeyUntilRequestEnds()
+	op.holdStepKeyFor(time.Second)
 	op.press("Space").waitFor("key ignored", "RUNNING", "doomed was deleted")
-	op.press("Left").waitFor("PAST")
-	op.press(".").waitFor("RUNNING")
+	op.press(keyLookBack).waitFor("PAST")
+	op.press(keyPresent).waitFor("RUNNING")
 	checkCreatesTopicWithoutDelay(op, "after-deletion")
 
 	// The controller also resumes after a stepped election.
-	op.press("V").waitFor("Elect leaders")
-	op.press("1").waitFor("1 leader will change", "p plan")
-	op.press("s").waitFor("Elect broker 3 for kept")
-	op.holdRightUntilRequestEnds()
+	op.requestSteppedPreferredElection().waitFor("Elect broker 3 for kept")
+	op.holdStepKeyUntilRequestEnds()
 	checkCreatesTopicWithoutDelay(op, "after-election")
 
 	checkStaysPausedForSecondDeletion(op)
@@ -72,20 +70,16 @@ func checkCreatesTopicWithoutDelay(op *operator, topic string) {
 func checkStaysPausedForSecondDeletion(op *operator) {
 	// Step the first deletion past the erasure of its logs.
 	op.press("1") // the Home view
-	op.openDeletionPlan("first")
-	op.press("Enter").waitFor("s step  y delete")
-	op.press("s").waitFor("no client impact yet")
-	op.stepToNoWayBack()
-	op.StepDeliberately()
+	op.requestSteppedDeletion("first").waitFor("no client impact yet")
+	op.stepUpToLogErasure()
+	op.takeStep()
 	op.waitFor("Record that")
 
 	// Request the second, and step until the first is complete.
-	op.openDeletionPlan("second")
-	op.press("Enter").waitFor("s step  y delete")
-	op.press("s")
+	op.requestSteppedDeletion("second")
 	wait.For(op.t, "the second request", func() bool { return op.isMarkedForDeletion("second") })
 	op.Await(clitest.Timeout, "the end of the first deletion", func(string) bool {
-		op.Keys("Right")
+		op.Keys(keyStep)
 		return !op.isMarkedForDeletion("first")
 	})
 

@@ -193,7 +193,7 @@ func testPauseTimesOut(t *testing.T, cluster *realkafka.Cluster) {
 		"--override", "auto.leader.rebalance.enable=false", "--override", "zookeeper.session.timeout.ms=6000")
 	op.waitFor("CONTROL", "kstate epoch", "RUNNING")
 	op.waitUntilIdle()
-	op.press("Space").waitFor("PAUSED")
+	op.pause()
 	op.markForDeletion("held")
 
 	// Step through what may remain of the takeover, and then into the deletion.
@@ -204,11 +204,11 @@ func testPauseTimesOut(t *testing.T, cluster *realkafka.Cluster) {
 		}
 		if strings.Contains(screen, "next: ") && screen != lastStepped {
 			lastStepped = screen
-			op.Keys("Right")
+			op.Keys(keyStep)
 		}
 		return false
 	})
-	op.press("Right")
+	op.press(keyStep)
 
 	countdown := regexp.MustCompile(`resuming in (20|1?[0-9]) s`)
 	op.Await(clitest.Timeout, "the countdown", countdown.MatchString)

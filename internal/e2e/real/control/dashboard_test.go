@@ -4,7 +4,6 @@ package control_test
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -15,18 +14,12 @@ import (
 
 // A dashboard drives kstate in a tmux terminal, as a user would. For example,
 //
-//	d.press("Space").waitFor("PAUSED")
+//	d.press(keyPause).waitFor("PAUSED")
 //
 // presses the space bar, and waits until the screen contains "PAUSED". Keys have tmux's names, such
-// as "Enter", "Right" and "C-y"; any other text is typed. The most common keys are:
+// as "Enter"; any other text is typed. keys_test.go names the keys of kstate's commands.
 //
-//	Space  pause or resume the controller
-//	Right  take one step
-//	D      delete a topic
-//	V      elect leaders
-//	s      in a plan: carry it out step by step
-//	Q      abandon the request that is being stepped
-//	4      switch to the Step view
+// A paused controller does its work one step at a time. A "stop" is the point between two steps.
 type dashboard struct {
 	*clitest.Pane
 }
@@ -42,6 +35,14 @@ func (d dashboard) press(key string) dashboard {
 	d.T.Helper()
 	d.PressAndAwait([][]string{{key}})
 	return d
+}
+
+// pressSlowly waits a second before it presses a key. kstate ignores a hurried key where that could
+// erase data.
+func (d dashboard) pressSlowly(key string) dashboard {
+	d.T.Helper()
+	time.Sleep(time.Second)
+	return d.press(key)
 }
 
 // waitFor waits until the screen shows all the texts at once.
@@ -63,14 +64,23 @@ func (d dashboard) waitUntilIdle(texts ...string) string {
 	return d.AwaitIdle(texts...)
 }
 
-// stayActiveUntil is like waitUpTo, but keeps pressing the harmless redraw key, so that a pause
-// can't time out.
-func (d dashboard) stayActiveUntil(limit time.Duration, texts ...string) {
+// waitWithoutPauseTimeout is like waitUpTo, but keeps pressing the harmless redraw key, so that a
+// pause can't time out.
+func (d dashboard) waitWithoutPauseTimeout(limit time.Duration, texts ...string) {
 	d.T.Helper()
 	d.Await(limit, fmt.Sprintf("%q", texts), func(screen string) bool {
-		d.Keys("C-l")
+		d.Keys(keyRedraw)
 		time.Sleep(300 * time.Millisecond)
 		return clitest.ContainsAll(texts...)(screen)
+	})
+}
+
+// pressUntil presses a key again and again, until the screen meets a condition.
+func (d dashboard) pressUntil(key, what string, condition func(screen string) bool) {
+	d.T.Helper()
+	d.Await(clitest.Timeout, what, func(screen string) bool {
+		d.Keys(key)
+		return condition(screen)
 	})
 }
 
@@ -80,11 +90,33 @@ func (d dashboard) screen() string {
 	return text
 }
 
+func (d dashboard) resize(width, height int) {
+	d.T.Helper()
+	d.Tmux("resize-window", "-x", strconv.Itoa(width), "-y", strconv.Itoa(height))
+}
+
+// pause pauses the controller.
+func (d dashboard) pause() {
+	d.T.Helper()
+	d.press(keyPause).waitFor("PAUSED")
+}
+
+// resume resumes the controller.
+func (d dashboard) resume() {
+	d.T.Helper()
+	d.press(keyResume).waitFor("RUNNING")
+}
+
+func (d dashboard) showStepView() {
+	d.T.Helper()
+	d.press(keyStepView).waitFor("[4 Step]")
+}
+
 // quit quits kstate, confirms that, and waits until it has exited.
 func (d dashboard) quit() {
 	d.T.Helper()
-	d.press("q").waitFor("y quit")
-	d.press("y")
+	d.press(keyQuit).waitFor("y quit")
+	d.press(keyYes)
 	d.AwaitExit()
 }
 
@@ -105,9 +137,9 @@ func (d dashboard) resumeAndQuit() {
 	d.T.Helper()
 	d.Await(clitest.Timeout, "a running controller", func(screen string) bool {
 		if strings.Contains(screen, "ctrl+y delete topic") {
-			d.Keys("C-y")
+			d.Keys(keyFinishDeletion)
 		} else if strings.Contains(screen, "PAUSED") {
-			d.Keys("Space")
+			d.Keys(keyResume)
 		}
 		time.Sleep(time.Second)
 		return strings.Contains(screen, "RUNNING")
@@ -119,99 +151,26 @@ func (d dashboard) resumeAndQuit() {
 // It does not press Enter yet.
 func (d dashboard) openDeletionPlan(topic string) {
 	d.T.Helper()
-	d.press("D").waitFor("Delete a topic")
+	d.press(keyDeleteTopic).waitFor("Delete a topic")
 	d.press(topic)
 	d.press("Enter").waitFor("To confirm, type " + topic)
 	d.press(topic)
 }
 
-// stepToNoWayBack steps the deletion of a topic with three replicas from its first stop up to the
-// step that would erase the logs.
-func (d dashboard) stepToNoWayBack() {
+// requestSteppedDeletion deletes a topic, and has the controller pause before the first step. It
+// returns d, so that waitFor can follow.
+func (d dashboard) requestSteppedDeletion(topic string) dashboard {
 	d.T.Helper()
-	for _, next := range []string{"may wrongly commit or abort", "Take 3 replicas", "NO WAY BACK"} {
-		d.StepDeliberately()
-		d.waitFor(next)
-	}
+	d.openDeletionPlan(topic)
+	d.press("Enter").waitFor("s step  y delete")
+	return d.press(keyStartStepping)
 }
 
-// confirmPrompt answers yes to the prompt of Q. A risky abandonment needs a typed word.
-func (d dashboard) confirmPrompt(prompt string) {
+// requestSteppedPreferredElection is like requestSteppedDeletion, for a preferred election that
+// changes one leader.
+func (d dashboard) requestSteppedPreferredElection() dashboard {
 	d.T.Helper()
-	if strings.Contains(prompt, "To confirm, type") {
-		d.Keys("abandon", "Enter")
-	} else {
-		d.Keys("y")
-	}
-}
-
-// confirmAbandon waits for the prompt of Q, confirms it, and waits until the request is abandoned.
-func (d dashboard) confirmAbandon() {
-	d.T.Helper()
-	d.waitFor("─ Confirm ─", "esc cancel")
-	d.confirmPrompt(d.screen())
-	d.waitFor("is abandoned", "PAUSED")
-}
-
-// holdRightFor imitates a right arrow key that is held down.
-func (d dashboard) holdRightFor(duration time.Duration) {
-	const keyRepeat = 30 * time.Millisecond
-	for range duration / keyRepeat {
-		d.Keys("Right")
-		time.Sleep(keyRepeat)
-	}
-}
-
-// holdRightUntilRequestEnds keeps stepping until the operator's own request is complete.
-func (d dashboard) holdRightUntilRequestEnds() {
-	d.T.Helper()
-	d.Await(clitest.Timeout, "the end of the request", func(screen string) bool {
-		if strings.Contains(screen, "your request has ended") {
-			return true
-		}
-		d.Keys("Right")
-		return false
-	})
-}
-
-// stepUntilNext steps until the description of the next step begins with next.
-func (d dashboard) stepUntilNext(next string) {
-	d.T.Helper()
-	d.stepUntilNextChecking(next, func() {})
-}
-
-// stepUntilNextChecking is like stepUntilNext, and calls check at each stop.
-func (d dashboard) stepUntilNextChecking(next string, check func()) {
-	d.T.Helper()
-	stop := ""
-	for {
-		stop = d.waitForStopAfter(stop, next)
-		check()
-		if strings.Contains(stop, "Next ═  "+next) {
-			return
-		}
-		if strings.Contains(stop, "erases") { // kstate ignores a hurried key there
-			time.Sleep(time.Second)
-		}
-		d.Keys("Right")
-	}
-}
-
-// stopRows matches the two rows of the Step view that describe the last and the next step.
-var stopRows = regexp.MustCompile(`Last ━ .*\n Next ═ .*`)
-
-// waitForStopAfter waits until the controller is paused at another stop than previous, and returns
-// its stopRows. goal is only for the failure message.
-func (d dashboard) waitForStopAfter(previous, goal string) string {
-	d.T.Helper()
-	var stop string
-	d.Await(2*time.Minute, "another step, on the way to "+goal, func(screen string) bool {
-		if clitest.AwaitsForecast(screen) { // the rows will still change
-			return false
-		}
-		stop = stopRows.FindString(screen)
-		hasWork := stop != "" && !strings.Contains(stop, "the controller is idle")
-		return hasWork && stop != previous && strings.Contains(screen, "PAUSED")
-	})
-	return stop
+	d.press(keyElect).waitFor("Elect leaders")
+	d.press(keyPreferredTab).waitFor("1 leader will change", "p plan")
+	return d.press(keyStartStepping)
 }

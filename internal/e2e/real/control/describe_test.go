@@ -67,20 +67,18 @@ func TestRealControlAnswersDescribeDuringAPause(t *testing.T) {
 		}
 		mustBeUndisturbedPause(t, stop, op.screen())
 
-		op.StepDeliberately()
+		op.takeStep()
 		op.waitUntilIdle()
 	}
 	op.waitFor("your request has ended", "RUNNING")
 	mustDescribeTopics()
 
 	// In contrast, someone else's deletion does have to wait, and kstate shows that.
-	op.openDeletionPlan("kept")
-	op.press("Enter").waitFor("s step")
-	op.press("s").waitFor("no client impact yet", "abandoning your deletion in")
+	op.requestSteppedDeletion("kept").waitFor("no client impact yet", "abandoning your deletion in")
 	op.markForDeletion("other")
 	op.waitFor("client waiting to delete other")
-	op.press("Q").waitFor("A pending request will delete other", "y abandon")
-	op.press("y").waitFor("kept is abandoned")
+	op.press(keyAbandon).waitFor("A pending request will delete other", "y abandon")
+	op.press(keyYes).waitFor("kept is abandoned")
 }
 
 // pauseCountdown captures the seconds until a pause times out.

@@ -22,7 +22,7 @@ func TestRealControlStepsThroughElections(t *testing.T) {
 		BrokerConf:  map[string]string{"zookeeper.session.timeout.ms": "18000"},
 	})
 	op := newOperator(t, cluster)
-	op.startKstate(80, 24, "--dead-man", "120", "--audit-log", filepath.Join(t.TempDir(), "audit.log"),
+	op.startKstate(80, 24, pauseTimeoutFlag, "120", "--audit-log", filepath.Join(t.TempDir(), "audit.log"),
 		"--override", "auto.leader.rebalance.enable=false")
 	op.waitFor("kstate epoch")
 	cluster.StartAll()
@@ -30,8 +30,8 @@ func TestRealControlStepsThroughElections(t *testing.T) {
 	stopProducing := produceWithoutErrors(t, cluster, "orders")
 
 	// The leader dies.
-	op.press("4").waitFor("[4 Step]")
-	op.press("Space").waitFor("PAUSED")
+	op.showStepView()
+	op.pause()
 	cluster.KillBroker(1)
 	stepThroughElection(op, wantElection{strategy: "offline", from: 1, to: 2, reason: "broker 1  down"})
 
@@ -39,20 +39,18 @@ func TestRealControlStepsThroughElections(t *testing.T) {
 	cluster.StartBroker(1)
 	cluster.WaitBrokers(1, 2, 3)
 	op.waitForISR("orders", 1, 2, 3)
-	op.press("V").waitFor("Elect leaders")
-	op.press("1").waitFor("1 leader will change", "p plan")
-	op.press("s").waitFor("Next ═  Elect")
+	op.requestSteppedPreferredElection().waitFor("Next ═  Elect")
 	stepThroughElection(op, wantElection{strategy: "preferred", from: 2, to: 1, reason: "broker 2  incumbent leader"})
 
 	// It shuts down. TermBroker would block here, because the shutdown waits for the paused controller.
-	op.press("Space").waitFor("PAUSED")
+	op.pause()
 	mustSendSIGTERM(t, cluster.PID(1))
 	stepThroughElection(op,
 		wantElection{strategy: "controlled shutdown", from: 1, to: 2, reason: "broker 1  shutting down"})
 	cluster.WaitBrokerExit(1)
 
 	// The partition is moved away from its leader.
-	op.press("Space").waitFor("PAUSED")
+	op.pause()
 	cluster.Put(model.ReassignPartitionsPath, reassignmentJSON(model.TP("orders", 0), []int32{3}))
 	stepThroughElection(op, wantElection{strategy: "reassignment", from: 2, to: 3, reason: "not a reassignment target"})
 
@@ -78,9 +76,9 @@ func stepThroughElection(op *operator, want wantElection) {
 	op.waitFor("Election for orders-0", want.reason)
 	op.t.Logf("%s:\n%s", want.strategy, op.screen())
 
-	op.press("Right").waitFor("Last ━  Elected")
+	op.press(keyStep).waitFor("Last ━  Elected")
 	if got := op.stateOf("orders").Leader; got != want.to {
 		op.t.Fatalf("%s: got leader %d after the step, want %d", want.strategy, got, want.to)
 	}
-	op.press("Space").waitFor("RUNNING")
+	op.resume()
 }

@@ -32,14 +32,14 @@ func TestRealControlOffersNoRescueOfErasedLogs(t *testing.T) {
 	op.waitForLogsOnDisk("doomed", 1)
 
 	// kstate inherits that deletion. While it is paused in its takeover, Q has nothing to abandon.
-	op.startTakeover("--break", "method=TopicDeletionManager.init", "--dead-man", "2m")
+	op.startTakeover("--break", "method=TopicDeletionManager.init", pauseTimeoutFlag, "2m")
 	op.waitFor("PAUSED")
 	op.markForDeletion("second")
-	op.stayActiveUntil(2*time.Minute, "second is being deleted")
-	op.press("Q")
-	op.press("N").waitFor("no election, deletion or reassignment") // N lists the messages
+	op.waitWithoutPauseTimeout(2*time.Minute, "second is being deleted")
+	op.press(keyAbandon)
+	op.press(keyMessages).waitFor("no election, deletion or reassignment") // N lists the messages
 	op.press(clitest.EscapeKey)
-	op.press("Space").waitFor("RUNNING")
+	op.resume()
 	op.waitUntilUnmarked("second")
 	op.quit()
 
@@ -57,19 +57,17 @@ func TestRealControlOffersNoRescueOfErasedLogs(t *testing.T) {
 
 	// Delete the topic again, and step past the erasure of its logs.
 	op.waitUntilIdle("RUNNING")
-	op.openDeletionPlan("doomed")
-	op.press("Enter").waitFor("s step  y delete")
-	op.press("s").waitFor("no client impact yet")
-	op.stepToNoWayBack()
-	op.StepDeliberately()
+	op.requestSteppedDeletion("doomed").waitFor("no client impact yet")
+	op.stepUpToLogErasure()
+	op.takeStep()
 	op.waitForLogsOnDisk("doomed", 0)
 	op.waitUntilIdle("PAUSED")
 
 	// Neither Q nor quitting offers a rescue now.
-	op.press("Q")
-	op.press("N").waitFor("too late to abandon")
+	op.press(keyAbandon)
+	op.press(keyMessages).waitFor("too late to abandon")
 	op.press(clitest.EscapeKey)
-	op.press("q").waitFor("y quit")
+	op.press(keyQuit).waitFor("y quit")
 	checkLacks(t, "the prompt to quit", op.screen(), "abandon")
 }
 
@@ -96,8 +94,8 @@ func TestRealControlCreatesATopicThatAnotherControllerDeleted(t *testing.T) {
 	// kstate reconnects, and takes over again.
 	zooKeeperProxy.Repair()
 	op.waitFor("STANDBY", "M take over")
-	op.press("M").waitFor("y apply")
-	op.press("y").waitFor("kstate epoch")
+	op.press(keyTakeOver).waitFor("y apply")
+	op.press(keyYes).waitFor("kstate epoch")
 	op.waitUntilIdle("RUNNING")
 
 	const partitions, replicationFactor = 1, 2

@@ -50,9 +50,7 @@ func TestRealInspectAgreesWithZkCli(t *testing.T) {
 		time.Sleep(time.Second) // a hurried key would be ignored
 		return op.press(key)
 	}
-	op.openDeletionPlan("doomed")
-	op.press("Enter").waitFor("s step")
-	op.press("s").waitFor("[6 Inspect]", "no client impact yet")
+	op.requestSteppedDeletion("doomed").waitFor("[6 Inspect]", "no client impact yet")
 	pressSlowly("s").waitFor("[6 Inspect]", "* changed", "committed offsets")
 	pressSlowly("s").waitFor("[6 Inspect]", "go to Step (4)")
 	pressSlowly("4").waitFor("[4 Step]", "committed offsets")

@@ -44,7 +44,7 @@ func endPauseByStepping(op *operator) {
 		stillTesting := strings.Contains(screen, "Testing that on a copy")
 		return strings.Contains(screen, "starts a new controller epoch.") && !stillTesting
 	})
-	op.StepDeliberately()
+	op.takeStep()
 	op.waitFor("The step was dropped", "PAUSED")
 	op.quit()
 }
@@ -63,10 +63,10 @@ func endPauseByMovingController(op *operator) {
 // checkInSyncBrokerReturns pauses before an unclean election, and then starts the in-sync replica.
 // Going ahead with the election would lose records.
 func checkInSyncBrokerReturns(op *operator, topic string, endPause func(*operator)) {
-	writes := op.pauseBeforeUncleanElection(topic)
+	writes := op.takeOverAndPauseBeforeUncleanElection(topic)
 
 	op.cluster.StartBroker(2)
-	op.stayActiveUntil(2*time.Minute, "OUTDATED", "broker 2 is back")
+	op.waitWithoutPauseTimeout(2*time.Minute, "OUTDATED", "broker 2 is back")
 	endPause(op)
 
 	wait.For(op.t, "a leader", func() bool { return op.stateOf(topic).Leader != model.NoLeader })
@@ -83,13 +83,11 @@ func checkChosenBrokerDies(op *operator, topic string, endPause func(*operator))
 	writes := op.createTopicWithProducer(topic, []int32{1, 2, 3})
 	op.reorderReplicas(topic, "3,1,2")
 	before := op.stateOf(topic)
-	op.takeOver("--dead-man", "8s")
-	op.press("V").waitFor("Elect leaders")
-	op.press("1").waitFor("1 leader will change", "p plan")
-	op.press("s").waitFor("Elect broker 3 for " + topic)
+	op.takeOver(pauseTimeoutFlag, "8s")
+	op.requestSteppedPreferredElection().waitFor("Elect broker 3 for " + topic)
 
 	op.cluster.KillBroker(3)
-	op.stayActiveUntil(2*time.Minute, "OUTDATED", "broker 3 is down")
+	op.waitWithoutPauseTimeout(2*time.Minute, "OUTDATED", "broker 3 is down")
 	endPause(op)
 
 	// The only change is that the ISR has shrunk, which takes one leader epoch.

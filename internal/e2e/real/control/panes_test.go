@@ -39,17 +39,15 @@ func TestRealControlStepsWriteAndSendAsAnnounced(t *testing.T) {
 	op.Tmux("resize-window", "-x", "200", "-y", "50")
 
 	// Step a preferred election.
-	op.press("V").waitFor("1 leader will change", "p plan")
+	op.press(keyElect).waitFor("1 leader will change", "p plan")
 	op.press("s")
 	screen := stepAsAnnounced(op, "kept", "Elect broker")
 	checkContains(t, "the election's screen", screen,
 		"PreferredReplicaPartitionLeaderElectionStrategy", "Writes ─ 1 znode", "LeaderAndIsr to 1,2,3")
-	op.press("Space").waitFor("RUNNING")
+	op.resume()
 
 	// Step a deletion.
-	op.openDeletionPlan("doomed")
-	op.press("Enter").waitFor("s step  y delete")
-	op.press("s")
+	op.requestSteppedDeletion("doomed")
 	steps := []string{
 		"Take doomed-0", "Remove doomed-0", "Take 3 replicas", "Ask",
 		"Record", "Record", "Record", // one response from each broker

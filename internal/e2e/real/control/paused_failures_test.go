@@ -28,21 +28,19 @@ func TestRealControlPausedDuringFailures(t *testing.T) {
 	op := newOperator(t, cluster)
 	op.startKstate(140, 40, "--take-over", "--paused")
 	op.waitFor("kstate epoch", "PAUSED")
-	op.press("4")
-	op.openDeletionPlan("doomed")
-	op.press("Enter").waitFor("s step")
-	op.press("s").waitFor("no client impact yet", "abandoning your deletion in")
-	op.stepToNoWayBack()
+	op.press(keyStepView)
+	op.requestSteppedDeletion("doomed").waitFor("no client impact yet", "abandoning your deletion in")
+	op.stepUpToLogErasure()
 
 	// The death of a leader ends the pause, and abandons the deletion.
 	cluster.KillBroker(3)
-	op.stayActiveUntil(clitest.Timeout, "broker 3 died", "RUNNING")
+	op.waitWithoutPauseTimeout(clitest.Timeout, "broker 3 died", "RUNNING")
 	wait.For(t, "the failover", func() bool { return op.stateOf("orders").Leader == 1 })
 
 	// ZooKeeper goes away during a second pause.
-	op.press("Space").waitFor("PAUSED")
+	op.pause()
 	cluster.ZooKeeper.Stop()
-	op.stayActiveUntil(clitest.Timeout, "URGENT: ZooKeeper is unreachable")
+	op.waitWithoutPauseTimeout(clitest.Timeout, "URGENT: ZooKeeper is unreachable")
 
 	// With no further key, broker 3 must rejoin the ISR of the rescued topic.
 	cluster.ZooKeeper.Start()
@@ -62,7 +60,7 @@ func TestRealControlSurvivesFollowerThenLeaderFailure(t *testing.T) {
 	op.takeOverAndStepDeletion("doomed")
 
 	cluster.PauseBroker(2)
-	op.stayActiveUntil(2*time.Minute, "is abandoned", "RUNNING", "broker 2 died")
+	op.waitWithoutPauseTimeout(2*time.Minute, "is abandoned", "RUNNING", "broker 2 died")
 	op.waitForISR("ledger", 1)
 	cluster.ResumeBroker(2)
 	op.waitForISR("ledger", 1, 2)
@@ -78,7 +76,7 @@ func TestRealControlSurvivesFollowerThenLeaderFailure(t *testing.T) {
 // A leader loses power during a pause, and restarts without the end of its log. However the pause
 // ends, kstate must not overlook the restart, or acknowledged records would be lost.
 func TestRealControlHandlesLeaderRestartDuringPause(t *testing.T) {
-	longPause := []string{"--dead-man", "2m"}
+	longPause := []string{pauseTimeoutFlag, "2m"}
 	tests := []struct {
 		name     string
 		flags    []string
@@ -116,7 +114,7 @@ func restartDuringOwnFailover(op *operator, topic string, flags []string) {
 	op.takeOver(append(flags, "--break", "event=BrokerChange")...)
 	op.cutPowerOfBroker1(topic)
 	op.waitFor("PAUSED")
-	op.press("4")
+	op.press(keyStepView)
 	op.stepUntilNext("Elect ")
 
 	op.restartKilledBroker(1)
@@ -130,8 +128,8 @@ func restartDuringOtherElection(op *operator, topic string, flags []string) {
 	op.reorderReplicas(other, "3,2")
 
 	op.takeOver(flags...)
-	op.press("4").waitFor("[4 Step]")
-	op.press("Space").waitFor("PAUSED")
+	op.showStepView()
+	op.pause()
 	request := model.EncodePreferredReplicaElection([]model.TopicPartition{model.TP(other, 0)})
 	op.cluster.Put(model.PreferredReplicaElectionPath, string(request))
 	op.stepUntilNext("Elect broker 3 for " + other)
@@ -147,7 +145,7 @@ func waitForTimerAndQuit(op *operator) {
 }
 
 func abandonStepAndQuit(op *operator) {
-	op.press("Q").waitFor("kstate will take broker 1 out of the ISRs")
+	op.press(keyAbandon).waitFor("kstate will take broker 1 out of the ISRs")
 	op.confirmAbandon()
 	op.quit()
 }

@@ -21,7 +21,7 @@ func TestRealControlServesABrokerThatStartsDuringAPause(t *testing.T) {
 	op := newOperator(t, cluster)
 	unrelated := op.createTopicWithProducer("unrelated", []int32{3, 1, 2})
 	op.createTopicWithProducer("doomed", []int32{1, 2})
-	op.takeOverAndStepDeletion("doomed", "--dead-man", "1h")
+	op.takeOverAndStepDeletion("doomed", pauseTimeoutFlag, "1h")
 
 	waitForSameMetadata := func(wantTopics int) {
 		t.Helper()

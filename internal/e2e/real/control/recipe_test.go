@@ -45,8 +45,8 @@ func TestRealControlRecipeFromHelp(t *testing.T) {
 	op.startKstate(140, 40, "--audit-log", auditLog)
 	op.waitFor("STANDBY", fmt.Sprintf("Broker %d is the controller", oldController), "M take over")
 	adoptedSettings := fmt.Sprintf("settings from broker %d: auto.leader.rebalance.enable=false", oldController)
-	op.press("M").waitFor("won't change any leaders", adoptedSettings, "y apply")
-	op.press("y").waitFor("done: kstate is the controller")
+	op.press(keyTakeOver).waitFor("won't change any leaders", adoptedSettings, "y apply")
+	op.press(keyYes).waitFor("done: kstate is the controller")
 	op.press("Escape").waitFor(fmt.Sprintf("kstate took over from broker %d", oldController))
 	wait.For(t, "a topic with the brokers' default replication factor", func() bool {
 		const useDefault = -1
@@ -58,25 +58,25 @@ func TestRealControlRecipeFromHelp(t *testing.T) {
 	op.waitUntilIdle("RUNNING")
 	op.openDeletionPlan("doomed")
 	op.press("Enter").waitFor("s step  y delete", "120 s at most without a keypress")
-	op.press("s").waitFor("[4 Step]", "no client impact yet", "abandoning your deletion in")
-	op.stepToNoWayBack()
+	op.press(keyStartStepping).waitFor("[4 Step]", "no client impact yet", "abandoning your deletion in")
+	op.stepUpToLogErasure()
 	op.checkLogsOnDisk("doomed", 3)
-	op.StepDeliberately()
+	op.takeStep()
 	op.waitForLogsOnDisk("doomed", 0)
 	op.Await(clitest.Timeout, "the end of the deletion", func(screen string) bool {
-		op.Keys("Right")
+		op.Keys(keyStep)
 		return strings.Contains(screen, "doomed was deleted")
 	})
 
 	// Elect the preferred leaders. The old leader stays until the operator confirms.
 	op.waitUntilIdle("RUNNING")
-	op.press("V").waitFor("orders-0", "no data loss", "y elect")
+	op.press(keyElect).waitFor("orders-0", "no data loss", "y elect")
 	op.checkLeader("orders", 1)
-	op.press("y").waitFor("RUNNING", "1 of 1 partition elected")
+	op.press(keyYes).waitFor("RUNNING", "1 of 1 partition elected")
 
 	// Hand the role back.
-	op.press("q").waitFor("a broker will take over")
-	op.press("y").waitFor("is the controller now")
+	op.press(keyQuit).waitFor("a broker will take over")
+	op.press(keyYes).waitFor("is the controller now")
 	op.waitFor(fmt.Sprintf("broker %d is the controller now", cluster.ControllerID()))
 	stopProducing()
 

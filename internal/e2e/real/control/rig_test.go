@@ -22,15 +22,12 @@ import (
 //	op := newOperator(t, cluster)
 //	orders := op.createTopicWithProducer("orders", []int32{1, 2, 3})
 //	op.takeOver()
-//	op.press("Space").waitFor("PAUSED")
+//	op.pause()
 //	...
 //	orders.checkNothingLost()
 //
-// The methods for keys and the screen are in dashboard_test.go. Methods that take only a topic's
-// name refer to its partition 0.
-//
-// A pause normally times out: after 20 s without a key, or after 2 minutes if the operator is
-// stepping their own request. The flag --dead-man sets another limit.
+// The methods for keys and the screen are in dashboard_test.go and dashboard_steps_test.go. Methods
+// that take only a topic's name refer to its partition 0.
 type operator struct {
 	dashboard // of the kstate that was started last
 
@@ -38,6 +35,10 @@ type operator struct {
 	cluster  *realkafka.Cluster
 	auditLog string // set by startTakeover
 }
+
+// A pause normally times out: after 20 s without a key, or after 2 minutes if the operator is
+// stepping their own request. pauseTimeoutFlag sets another limit.
+const pauseTimeoutFlag = "--dead-man"
 
 func newOperator(t *testing.T, cluster *realkafka.Cluster) *operator {
 	return &operator{t: t, cluster: cluster}
@@ -78,9 +79,7 @@ func (op *operator) takeOverAndStepDeletion(topic string, flags ...string) {
 	op.t.Helper()
 	op.takeOver(flags...)
 	op.waitUntilIdle("RUNNING")
-	op.openDeletionPlan(topic)
-	op.press("Enter").waitFor("s step  y delete")
-	op.press("s").waitFor("no client impact yet", "abandoning your deletion in")
+	op.requestSteppedDeletion(topic).waitFor("no client impact yet", "abandoning your deletion in")
 }
 
 // runCommand runs another kstate command on the cluster, and checks that it succeeds.
@@ -204,9 +203,9 @@ func (op *operator) restartKilledBroker(broker int32) {
 	wait.For(op.t, "the broker's registration", func() bool { return op.isRegistered(broker) })
 }
 
-// pauseBeforeUncleanElection creates a topic, takes over, and pauses just before an unclean election
-// of broker 1. Broker 2 has more records, but is down. The pause times out after 8 s.
-func (op *operator) pauseBeforeUncleanElection(topic string) *producer {
+// takeOverAndPauseBeforeUncleanElection creates a topic, takes over, and pauses just before an unclean
+// election of broker 1. Broker 2 has more records, but is down. The pause times out after 8 s.
+func (op *operator) takeOverAndPauseBeforeUncleanElection(topic string) *producer {
 	op.t.Helper()
 	writes := op.createTopicWithProducer(topic, []int32{2, 1})
 	op.cluster.TermBroker(1)
@@ -218,10 +217,10 @@ func (op *operator) pauseBeforeUncleanElection(topic string) *producer {
 	op.cluster.WaitBrokers(1, 3)
 	wait.For(op.t, "an offline partition", func() bool { return op.stateOf(topic).Leader == model.NoLeader })
 
-	op.takeOver("--dead-man", "8s")
-	op.press("V").waitFor("Elect leaders")
-	op.press("3").waitFor("will lose records", "p plan")
-	op.press("s").waitFor("To confirm, type " + topic)
+	op.takeOver(pauseTimeoutFlag, "8s")
+	op.press(keyElect).waitFor("Elect leaders")
+	op.press(keyUncleanTab).waitFor("will lose records", "p plan")
+	op.press(keyStartStepping).waitFor("To confirm, type " + topic)
 	op.press(topic + "-0")
 	op.press("Enter").waitFor("Elect broker 1 for "+topic, "NO WAY BACK", "Q abandon", "dropping the step in")
 	return writes

@@ -36,21 +36,21 @@ func TestRealControlStepsFromPlanPrompts(t *testing.T) {
 // stepDrainOfBroker1 moves the leaders of "orders" and "payments" away from broker 1.
 func stepDrainOfBroker1(op *operator) {
 	op.waitUntilIdle("RUNNING")
-	op.press("V").waitFor("7 drain")
+	op.press(keyElect).waitFor("7 drain")
 	op.press("7").waitFor("Drain broker 1", "s step")
 	op.press("s").waitFor("Confirm", "drain broker 1")
 	op.ConfirmPlan("s", "Next ═  Reorder replicas for 2 partitions", "PAUSED")
 
 	// The first step only reorders the replicas.
-	op.press("Right").waitFor("Next ═  Elect leaders for 2 partitions", "PAUSED")
+	op.press(keyStep).waitFor("Next ═  Elect leaders for 2 partitions", "PAUSED")
 	op.checkLeader("orders", 1)
 
 	// The second one elects.
-	op.press("Right")
+	op.press(keyStep)
 	wait.For(op.t, "the new leaders", func() bool {
 		return op.stateOf("orders").Leader != 1 && op.stateOf("payments").Leader != 1
 	})
-	op.holdRightUntilRequestEnds()
+	op.holdStepKeyUntilRequestEnds()
 }
 
 func stepDeletionWithBrokerFailure(op *operator) {
@@ -68,13 +68,13 @@ func stepDeletionWithBrokerFailure(op *operator) {
 	if isr := op.stateOf("doomed").ISR; len(isr) != 3 {
 		op.t.Errorf("doomed-0 has ISR %v before the first step, want all 3 replicas", isr)
 	}
-	op.stepToNoWayBack()
+	op.stepUpToLogErasure()
 	op.checkLogsOnDisk("doomed", 3)
 
 	// Kill a broker, and take the step before its session expires. The deletion must wait for it.
 	time.Sleep(time.Second) // a hurried key would be ignored
 	op.cluster.KillBroker(3)
-	op.press("Right").waitUpTo(2*time.Minute, "RUNNING", "waiting for broker 3", "deleted automatically")
+	op.press(keyStep).waitUpTo(2*time.Minute, "RUNNING", "waiting for broker 3", "deleted automatically")
 	op.cluster.StartBroker(3)
 	op.waitUpTo(2*time.Minute, "doomed was deleted")
 	op.waitForISR("orders", 1, 2, 3)

@@ -41,7 +41,7 @@ func TestRealHangIsReplayedAndForked(t *testing.T) {
 	replay.press("L").waitFor("COPY", "paused before the same step")
 	replay.press("Space").waitFor("RUNNING", "f start broker 3")
 	replay.press("f").waitFor("Fix")
-	replay.press("y").waitFor("0 topics")
+	replay.press(keyYes).waitFor("0 topics")
 	replay.press("=").waitFor("is being deleted", "does not exist")
 }
 
@@ -84,7 +84,7 @@ func TestRealDeletionIsSteppedOnTheScreen(t *testing.T) {
 		NoAutoStart: true, // the brokers start after kstate
 	})
 	op := newOperator(t, cluster)
-	op.startKstate(160, 50, "--dead-man", "120", "--break", "state=NonExistentPartition partition=orders-0")
+	op.startKstate(160, 50, pauseTimeoutFlag, "120", "--break", "state=NonExistentPartition partition=orders-0")
 	op.waitFor("kstate epoch")
 	cluster.StartAll()
 	cluster.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
@@ -92,22 +92,22 @@ func TestRealDeletionIsSteppedOnTheScreen(t *testing.T) {
 
 	op.markForDeletion("orders")
 	op.waitFor("PAUSED", "stopped at breakpoint 1")
-	op.press("4").waitFor("0 of 9", "Remove 3 partitions")
+	op.press(keyStepView).waitFor("0 of 9", "Remove 3 partitions")
 
 	// Take a step, and look back at it.
 	time.Sleep(time.Second) // a hurried key would be ignored
-	op.press("Right").waitFor("PAUSED", "Take 9 replicas on brokers 1, 2 and 3 offline")
-	op.press("Left").waitFor("PAST", "Remove 3 partitions")
+	op.press(keyStep).waitFor("PAUSED", "Take 9 replicas on brokers 1, 2 and 3 offline")
+	op.press(keyLookBack).waitFor("PAST", "Remove 3 partitions")
 
 	// Fork the past, let the copy finish the deletion, and return to the present.
 	op.press("L").waitFor("COPY", "paused before the same step; press F", "the real controller is paused")
 	op.press("Space").waitFor("COPY", "0 topics")
 	op.press("L").waitFor("PAST")
-	op.press(".").waitFor("PAUSED")
+	op.press(keyPresent).waitFor("PAUSED")
 
 	// Finish the real deletion at 20 steps per second, and look back with another step size.
 	op.press("-").waitFor("PAUSED 20/s")
 	op.press("Space").waitFor("RUNNING 20/s", "orders was deleted")
 	op.press("u")
-	op.press("Left").waitFor("PAST", "Remove replica orders-")
+	op.press(keyLookBack).waitFor("PAST", "Remove replica orders-")
 }

@@ -30,7 +30,7 @@ func TestRealControlAbandonsUnconfirmedDeletion(t *testing.T) {
 		endPause func() // also ends kstate
 	}{
 		{"reads-help", func() {
-			op.press("?").waitFor("─ Help ─", "abandoning your deletion in")
+			op.press(keyHelp).waitFor("─ Help ─", "abandoning your deletion in")
 			op.Await(untilTimeout, "the end of the countdown", func(screen string) bool {
 				return !strings.Contains(screen, "abandoning your")
 			})
@@ -38,7 +38,7 @@ func TestRealControlAbandonsUnconfirmedDeletion(t *testing.T) {
 			op.quit()
 		}},
 		{"reads-dialog", func() {
-			op.press("Q").waitFor("the logs stay", "abandoning your deletion in")
+			op.press(keyAbandon).waitFor("the logs stay", "abandoning your deletion in")
 			op.waitUpTo(untilTimeout, "is abandoned", "RUNNING")
 			op.quit()
 		}},
@@ -46,7 +46,7 @@ func TestRealControlAbandonsUnconfirmedDeletion(t *testing.T) {
 			op.press("Space").waitFor("y will delete answers-late", "abandoning your deletion in")
 			op.waitUpTo(untilTimeout, "is abandoned", "RUNNING")
 			op.Await(clitest.Timeout, "that ctrl+y is ignored", func(screen string) bool {
-				op.Keys("C-y") // repeatedly, because a message about the deletion can replace the response
+				op.Keys(keyFinishDeletion) // repeatedly, because a message about the deletion can replace the response
 				return strings.Contains(screen, "the prompt has closed")
 			})
 			op.press(clitest.EscapeKey)
@@ -58,7 +58,7 @@ func TestRealControlAbandonsUnconfirmedDeletion(t *testing.T) {
 		}},
 		{"presses-p", func() {
 			op.press("p")
-			op.press("N").waitFor("p does nothing here") // N lists the messages
+			op.press(keyMessages).waitFor("p does nothing here") // N lists the messages
 			op.press("Escape").waitFor("NO WAY BACK", "Q abandon")
 			op.quit()
 		}},
@@ -68,7 +68,7 @@ func TestRealControlAbandonsUnconfirmedDeletion(t *testing.T) {
 		}},
 		{"leader-dies", func() {
 			cluster.KillBroker(4) // the leader of "unrelated"
-			op.stayActiveUntil(2*time.Minute, "is abandoned", "RUNNING", "broker 4 died")
+			op.waitWithoutPauseTimeout(2*time.Minute, "is abandoned", "RUNNING", "broker 4 died")
 			unrelated.waitForNewAcks()
 			op.quit()
 		}},
@@ -79,7 +79,7 @@ func TestRealControlAbandonsUnconfirmedDeletion(t *testing.T) {
 		t.Log(tt.topic)
 		writes := op.createTopicWithProducer(tt.topic, []int32{1, 2, 3})
 		op.takeOverAndStepDeletion(tt.topic)
-		op.stepToNoWayBack()
+		op.stepUpToLogErasure()
 
 		tt.endPause()
 
@@ -107,7 +107,7 @@ func TestRealControlWaitsForSlowReader(t *testing.T) {
 		if steps > maxSteps {
 			t.Fatalf("the deletion takes more than %d steps:\n%s", maxSteps, screen)
 		}
-		op.press("Right")
+		op.press(keyStep)
 		op.waitUntilIdle()
 	}
 
