@@ -3,12 +3,8 @@
 package control_test
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 	"testing"
-
-	"github.com/twmb/franz-go/pkg/kadm"
 
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
@@ -16,108 +12,45 @@ import (
 	"kstate/model"
 )
 
-// With the key Q, the operator abandons the request at which the controller is paused. These tests
-// check that the partition then works as before, and has lost no records.
+// The operator can abandon the request at which the controller is paused. These tests check that the
+// partition then works as before, and has lost no records.
 //
-// op is the operator rig of rig_test.go. op.press(key).waitFor(texts...) presses a key in
-// kstate's dashboard, and waits until the screen shows the texts.
+// An operator (see rig_test.go) runs "kstate control" in a terminal, as the controller of a real
+// cluster. op.press(key).waitFor(texts...) presses a key, and waits until the screen shows the texts.
 
 func TestRealControlAbandonsElectionDeletionAndReassignment(t *testing.T) {
 	cluster := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{
 		BrokerConf: map[string]string{"offsets.topic.num.partitions": "1"},
 	})
 	op := newOperator(t, cluster)
-	checkAbandonedElection(op, "ledger")
 
-	// Abandon a deletion at each of its stops, up to the last one at which the logs still exist.
+	ledger := op.takeOverAndPauseBeforeUncleanElection("ledger")
+	testAbandonedElection(op, "ledger", ledger)
+	op.quit()
+
 	op.takeOver(pauseTimeoutFlag, "2m")
 	op.showStepView()
-	for steps := 0; ; steps++ {
-		wasLastStop := checkAbandonedDeletion(op, fmt.Sprint("doomed", steps), steps)
-		if wasLastStop {
-			break
-		}
-	}
-
-	checkAbandonedReassignment(op, "moved")
+	testAbandonedDeletions(op) // in abandon_deletion_test.go
+	testAbandonedReassignment(op, "moved")
 }
 
-// checkAbandonedElection follows the advice that the Home view gives before an unclean election:
-// abandon it, and start the in-sync replica instead.
-func checkAbandonedElection(op *operator, topic string) {
-	writes := op.takeOverAndPauseBeforeUncleanElection(topic)
-
-	op.press("1").waitFor("abandon the unclean election of "+topic, "start broker 2")
+// testAbandonedElection follows the advice that the Home view gives before an unclean election of
+// broker 1: abandon it, and start broker 2, the in-sync replica, instead.
+func testAbandonedElection(op *operator, topic string, writes *producer) {
+	op.press(keyHomeView).waitFor("abandon the unclean election of "+topic, "start broker 2")
 	op.press(keyAbandon).waitFor("no data loss", "y abandon")
-	op.press(keyYes).waitFor("is abandoned", "PAUSED")
+	op.confirmAbandon()
 	op.resume()
 	op.cluster.StartBroker(2)
 
 	op.waitForISR(topic, 1, 2)
 	writes.waitForNewAcks()
 	writes.checkNothingLost()
-	op.quit()
 }
 
-// checkAbandonedDeletion abandons a deletion after the given number of steps. The records must
-// survive. So must a group's committed offset, unless a step has announced that it erases it.
-func checkAbandonedDeletion(op *operator, topic string, steps int) (wasLastStop bool) {
-	const group, committedOffset = "readers", 3
-	writes := op.createTopicWithProducer(topic, []int32{1, 2, 3})
-	admin := kadm.NewClient(op.cluster.Client())
-	var offsets kadm.Offsets
-	offsets.Add(kadm.Offset{Topic: topic, Partition: 0, At: committedOffset, LeaderEpoch: -1})
-	wait.For(op.t, "a commit", func() bool { return admin.CommitAllOffsets(clitest.TimeoutContext(op.t), group, offsets) == nil })
-
-	// Request the deletion while the controller is paused.
-	op.waitUntilIdle("RUNNING")
-	op.pause()
-	op.press(keyDeleteTopic).waitFor("Delete a topic")
-	op.press(clitest.ClearLine)
-	op.press(topic)
-	op.press("Enter").waitFor("To confirm, type " + topic)
-	op.press(topic)
-	op.press("Enter").waitFor("stays paused")
-	op.press(keyYes).waitFor("Handle event", "Q abandon")
-
-	offsetsErased := false
-	for range steps {
-		op.waitUntilIdle("PAUSED")
-		if strings.Contains(op.screen(), "erases the consumers' committed offsets") {
-			offsetsErased = true
-		}
-		op.takeStep()
-	}
-	op.waitUntilIdle("PAUSED")
-	wasLastStop = strings.Contains(op.screen(), "NO WAY BACK")
-
-	op.press(keyAbandon).waitFor("abandon the deletion of "+topic, "the logs stay")
-	prompt := op.screen()
-	if got := strings.Contains(prompt, "WARNING: The consumers' committed offsets"); got != offsetsErased {
-		op.t.Errorf("after %d steps, the prompt warns of lost offsets: got %v, want %v\n%s", steps, got, offsetsErased, prompt)
-	}
-	op.confirmAbandon()
-	op.resume()
-
-	writes.waitForNewAcks()
-	writes.checkNothingLost()
-	op.waitForISR(topic, 1, 2, 3)
-
-	fetched, err := admin.FetchOffsets(clitest.TimeoutContext(op.t), group)
-	if err != nil {
-		op.t.Errorf("FetchOffsets after %d steps: %v", steps, err)
-	}
-	offset, found := fetched.Lookup(topic, 0)
-	offsetKept := found && offset.At == committedOffset
-	if want := !offsetsErased; offsetKept != want {
-		op.t.Errorf("after %d steps, the offset is kept: got %v, want %v; offsets: %+v", steps, offsetKept, want, fetched)
-	}
-	return wasLastStop
-}
-
-// checkAbandonedReassignment abandons a move from broker 1 to broker 3 late: when broker 3 is in sync
+// testAbandonedReassignment abandons a move from broker 1 to broker 3 late: when broker 3 is in sync
 // and about to be elected.
-func checkAbandonedReassignment(op *operator, topic string) {
+func testAbandonedReassignment(op *operator, topic string) {
 	writes := op.createTopicWithProducer(topic, []int32{1, 2})
 	op.waitUntilIdle("RUNNING")
 	op.pause()
@@ -132,7 +65,7 @@ func checkAbandonedReassignment(op *operator, topic string) {
 	op.resume()
 
 	op.waitForISR(topic, 1, 2)
-	op.waitForLogsOnDisk(topic, 2)
+	op.waitForLogsOnDisk(topic, 2) // broker 3 has deleted its copy
 	assignment, _, err := op.cluster.Conn.Get(op.cluster.Chroot + model.TopicPath(topic))
 	if err != nil {
 		op.t.Errorf("read the assignment: %v", err)
@@ -160,8 +93,9 @@ func TestRealControlKeepsShrunkISRWhenAbandoning(t *testing.T) {
 	op.waitForISR("ledger", 1, 3)
 	ledger.waitForNewAcks()
 
+	// Abandon the deletion just before the brokers are asked to erase their logs.
 	op.stepUntilNext("Ask brokers")
-	op.press(keyAbandon).waitFor("This rescue")
+	op.press(keyAbandon).waitFor("This rescue") // "... saves the logs but can't restore everything."
 	op.confirmAbandon()
 	if got := op.stateOf("ledger"); got.Leader != 1 || !slices.Equal(got.ISR, []int32{1, 3}) {
 		t.Fatalf("got state %+v after abandoning, want leader 1 and ISR [1 3]", got)
@@ -174,7 +108,10 @@ func TestRealControlKeepsShrunkISRWhenAbandoning(t *testing.T) {
 	op.resume()
 	cluster.KillBroker(1)
 	cluster.ResumeBroker(2)
-	wait.For(t, "a new leader", func() bool { return op.stateOf("ledger").Leader > 1 })
+	wait.For(t, "a new leader", func() bool {
+		leader := op.stateOf("ledger").Leader
+		return leader == 2 || leader == 3
+	})
 	ledger.waitForNewAcks()
 	ledger.checkNothingLost()
 }
@@ -196,7 +133,7 @@ func TestRealControlReportsAFailedAbandonment(t *testing.T) {
 	op.press(keyYes).waitFor("has not confirmed")
 	op.waitUntilUnmarked("doomed")
 	zooKeeperProxy.Repair()
-	op.waitFor("STANDBY")
+	op.waitFor("STANDBY") // kstate has reconnected, and is no longer the controller
 	screen := op.screen()
 	op.terminate()
 

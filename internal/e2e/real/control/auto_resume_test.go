@@ -6,12 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/wait"
 )
 
-// op is the operator rig of rig_test.go. op.press(key).waitFor(texts...) presses a key in
-// kstate's dashboard, and waits until the screen shows the texts.
+// An operator (see rig_test.go) runs "kstate control" in a terminal, as the controller of a real
+// cluster. op.press(key).waitFor(texts...) presses a key, and waits until the screen shows the texts.
 
 // When a request that the operator is stepping is complete, the controller must resume by itself,
 // so that clients don't have to wait for the pause to time out.
@@ -22,37 +21,81 @@ func TestRealControlResumesWhenSteppedRequestEnds(t *testing.T) {
 	for _, topic := range []string{"doomed", "first", "second"} {
 		cluster.CreateTopic(topic, [][]int32{{1, 2, 3}}, nil)
 	}
-	op.reorderReplicas("kept", "3,1,2")
-
-	// A key that is held down must not take the step that erases the logs.
+	op.reorderReplicas("kept", "3,1,2") // broker 1 still leads, but broker 3 is preferred
 	op.takeOverAndStepDeletion("doomed")
-	op.stepUpToLogErasure()
-	op.holdStepKeyFor(2 * time.Second)
-	if got := op.countLogsOnDisk("doomed"); got != 3 {
-		t.Fatalf("got %d logs after holding the key down, want 3", got)
-	}
 
-	// Nor may it start a new pause when the deletion has ended. Looking at the past doesn't either.
-	op.takeStep()
-	op.holdStepKeyUntilRequestEnds()
-	op.holdStepKeyFor(time.Second)
-	op.press("Space").waitFor("key ignored", "RUNNING", "doomed was deleted")
-	op.press(keyLookBack).waitFor("PAST")
-	op.press(keyPresent).waitFor("RUNNING")
-	checkCreatesTopicWithoutDelay(op, "after-deletion")
+	testHeldKeyDoesNotEraseLogs(op, "doomed")
+	testResumesAfterDeletion(op, "doomed")
+	testResumesAfterElection(op, "kept")
+	testStaysPausedForSecondDeletion(op, "first", "second")
 
-	// The controller also resumes after a stepped election.
-	op.requestSteppedPreferredElection().waitFor("Elect broker 3 for kept")
-	op.holdStepKeyUntilRequestEnds()
-	checkCreatesTopicWithoutDelay(op, "after-election")
-
-	checkStaysPausedForSecondDeletion(op)
 	kept.checkNothingLost()
 }
 
-// checkCreatesTopicWithoutDelay checks that a client can create a topic without a pause having to
-// time out first.
-func checkCreatesTopicWithoutDelay(op *operator, topic string) {
+// testHeldKeyDoesNotEraseLogs leaves a stepped deletion just before the step that erases the logs.
+func testHeldKeyDoesNotEraseLogs(op *operator, topic string) {
+	op.stepUpToLogErasure()
+	op.holdStepKeyFor(2 * time.Second)
+
+	if got := op.countLogsOnDisk(topic); got != 3 {
+		op.t.Fatalf("got %d logs after holding the key down, want 3", got)
+	}
+}
+
+// testResumesAfterDeletion steps that deletion to its end.
+func testResumesAfterDeletion(op *operator, topic string) {
+	op.takeStep() // erases the logs
+	op.holdStepKeyUntilRequestEnds()
+
+	// Keys that were still meant for the deletion must not start a new pause.
+	op.holdStepKeyFor(time.Second)
+	op.press(keyResume).waitFor("key ignored", "RUNNING", topic+" was deleted")
+
+	// Nor may a look at the past.
+	op.press(keyLookBack).waitFor("PAST")
+	op.press(keyPresent).waitFor("RUNNING")
+
+	createTopicWithoutDelay(op, "after-deletion")
+}
+
+func testResumesAfterElection(op *operator, topic string) {
+	op.requestSteppedPreferredElection().waitFor("Elect broker 3 for " + topic)
+	op.holdStepKeyUntilRequestEnds()
+
+	createTopicWithoutDelay(op, "after-election")
+}
+
+// testStaysPausedForSecondDeletion steps two overlapping deletions. The end of the first must not
+// resume the controller, which would run the second unattended.
+func testStaysPausedForSecondDeletion(op *operator, first, second string) {
+	// Step the first deletion past the erasure of its logs.
+	op.press(keyHomeView)
+	op.requestSteppedDeletion(first).waitFor("no client impact yet")
+	op.stepUpToLogErasure()
+	op.takeStep()
+	op.waitFor("Record that") // the next step: "Record that broker N deleted ..."
+
+	op.requestSteppedDeletion(second)
+	wait.For(op.t, "the second request", func() bool { return op.isMarkedForDeletion(second) })
+	holdStepKeyUntilDeleted(op, first)
+
+	op.waitUntilIdle("PAUSED")
+	if !op.isMarkedForDeletion(second) {
+		op.t.Error("the second deletion has ended, want it still pending")
+	}
+	op.checkLogsOnDisk(second, 3)
+}
+
+func holdStepKeyUntilDeleted(op *operator, topic string) {
+	op.t.Helper()
+	op.pressUntil(keyStep, "the end of the deletion of "+topic, func(string) bool {
+		return !op.isMarkedForDeletion(topic)
+	})
+}
+
+// createTopicWithoutDelay creates a topic as a client. It fails the test if a pause had to time out
+// first.
+func createTopicWithoutDelay(op *operator, topic string) {
 	op.t.Helper()
 	op.waitUntilIdle("RUNNING")
 
@@ -61,31 +104,7 @@ func checkCreatesTopicWithoutDelay(op *operator, topic string) {
 	op.t.Logf("creating %s took %v", topic, time.Since(start))
 
 	screen := op.waitUntilIdle("RUNNING")
-	checkLacks(op.t, "the screen after creating "+topic, screen, "timed out")
-	checkLacks(op.t, "the screen after creating "+topic, screen, "without a")
-}
-
-// checkStaysPausedForSecondDeletion steps two overlapping deletions. The end of the first must not
-// resume the controller, which would run the second unattended.
-func checkStaysPausedForSecondDeletion(op *operator) {
-	// Step the first deletion past the erasure of its logs.
-	op.press("1") // the Home view
-	op.requestSteppedDeletion("first").waitFor("no client impact yet")
-	op.stepUpToLogErasure()
-	op.takeStep()
-	op.waitFor("Record that")
-
-	// Request the second, and step until the first is complete.
-	op.requestSteppedDeletion("second")
-	wait.For(op.t, "the second request", func() bool { return op.isMarkedForDeletion("second") })
-	op.Await(clitest.Timeout, "the end of the first deletion", func(string) bool {
-		op.Keys(keyStep)
-		return !op.isMarkedForDeletion("first")
-	})
-
-	op.waitUntilIdle("PAUSED")
-	if !op.isMarkedForDeletion("second") {
-		op.t.Error("the second deletion has ended, want it still pending")
-	}
-	op.checkLogsOnDisk("second", 3)
+	what := "the screen after creating " + topic
+	checkLacks(op.t, what, screen, "timed out") // as in "the pause timed out at 12:00:00"
+	checkLacks(op.t, what, screen, "without a") // as in "paused for 20s without a command"
 }

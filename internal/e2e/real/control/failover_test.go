@@ -14,8 +14,8 @@ import (
 
 // These tests cover deletions that span more than one controller.
 //
-// op is the operator rig of rig_test.go. op.press(key).waitFor(texts...) presses a key in
-// kstate's dashboard, and waits until the screen shows the texts.
+// An operator (see rig_test.go) runs "kstate control" in a terminal, as the controller of a real
+// cluster. op.press(key).waitFor(texts...) presses a key, and waits until the screen shows the texts.
 
 // kstate must not offer to abandon a deletion once logs have been erased, whether by an earlier
 // controller or by itself.
@@ -25,50 +25,78 @@ func TestRealControlOffersNoRescueOfErasedLogs(t *testing.T) {
 	doomed := op.createTopicWithProducer("doomed", []int32{1, 2, 3})
 	cluster.CreateTopic("second", [][]int32{{1, 2}}, nil)
 
-	// Kafka's controller erases two logs, and then waits for broker 3.
-	cluster.TermBroker(3)
-	cluster.WaitBrokers(1, 2)
-	op.markForDeletion("doomed")
-	op.waitForLogsOnDisk("doomed", 1)
+	testLogsErasedByEarlierController(op)
 
-	// kstate inherits that deletion. While it is paused in its takeover, Q has nothing to abandon.
+	// Bring "doomed" back, so that kstate can delete it itself.
+	op.takeOver()
+	cancelDeletionAndStartBroker3(op)
+	doomed.waitForNewAcks()
+
+	testLogsErasedByKstate(op)
+}
+
+// testLogsErasedByEarlierController leaves the deletion of "doomed" waiting for broker 3, which is down.
+func testLogsErasedByEarlierController(op *operator) {
+	// Kafka's controller erases the logs on brokers 1 and 2.
+	const onlyOnBroker3 = 1
+	op.cluster.TermBroker(3)
+	op.cluster.WaitBrokers(1, 2)
+	op.markForDeletion("doomed")
+	op.waitForLogsOnDisk("doomed", onlyOnBroker3)
+
+	// kstate takes over, and pauses at a breakpoint as it inherits that deletion. Meanwhile, someone
+	// requests another one.
 	op.startTakeover("--break", "method=TopicDeletionManager.init", pauseTimeoutFlag, "2m")
 	op.waitFor("PAUSED")
 	op.markForDeletion("second")
 	op.waitWithoutPauseTimeout(2*time.Minute, "second is being deleted")
-	op.press(keyAbandon)
-	op.press(keyMessages).waitFor("no election, deletion or reassignment") // N lists the messages
-	op.press(clitest.EscapeKey)
+
+	// Neither can be abandoned.
+	tryToAbandon(op, "no election, deletion or reassignment")
+
 	op.resume()
 	op.waitUntilUnmarked("second")
 	op.quit()
+}
 
-	// Cancelling the blocked deletion elects a new controller. Suspend the brokers, so that kstate wins.
-	op.takeOver()
-	cluster.PauseBroker(1)
-	cluster.PauseBroker(2)
+// cancelDeletionAndStartBroker3 makes "doomed" a healthy topic again, with kstate as the controller.
+func cancelDeletionAndStartBroker3(op *operator) {
+	// Cancelling elects a new controller. Suspend the brokers, so that kstate wins.
+	op.cluster.PauseBroker(1)
+	op.cluster.PauseBroker(2)
 	cancellation := op.runCommand("topics", "delete", "doomed", "--cancel")
-	checkContains(t, "topics delete --cancel", cancellation.Out, "broker 1000 is the controller")
-	cluster.ResumeBroker(1)
-	cluster.ResumeBroker(2)
-	cluster.StartBroker(3)
-	op.waitForISR("doomed", 1, 2, 3)
-	doomed.waitForNewAcks()
+	checkContains(op.t, "topics delete --cancel", cancellation.Out, "broker 1000 is the controller") // kstate's ID
+	op.cluster.ResumeBroker(1)
+	op.cluster.ResumeBroker(2)
 
-	// Delete the topic again, and step past the erasure of its logs.
+	op.cluster.StartBroker(3)
+	op.waitForISR("doomed", 1, 2, 3)
+}
+
+func testLogsErasedByKstate(op *operator) {
+	// Step the deletion past the erasure of the logs.
+	const none = 0
 	op.waitUntilIdle("RUNNING")
 	op.requestSteppedDeletion("doomed").waitFor("no client impact yet")
 	op.stepUpToLogErasure()
 	op.takeStep()
-	op.waitForLogsOnDisk("doomed", 0)
+	op.waitForLogsOnDisk("doomed", none)
 	op.waitUntilIdle("PAUSED")
 
-	// Neither Q nor quitting offers a rescue now.
-	op.press(keyAbandon)
-	op.press(keyMessages).waitFor("too late to abandon")
-	op.press(clitest.EscapeKey)
+	tryToAbandon(op, "too late to abandon")
+
+	// Quitting doesn't offer to abandon it either.
 	op.press(keyQuit).waitFor("y quit")
-	checkLacks(t, "the prompt to quit", op.screen(), "abandon")
+	checkLacks(op.t, "the prompt to quit", op.screen(), "abandon")
+}
+
+// tryToAbandon presses the key that abandons a request, and waits for its refusal in the list of
+// status messages.
+func tryToAbandon(op *operator, wantRefusal string) {
+	op.t.Helper()
+	op.press(keyAbandon)
+	op.press(keyMessages).waitFor(wantRefusal)
+	op.press(clitest.EscapeKey)
 }
 
 // When kstate regains the role, it must not remember topics as they were in its previous term.
