@@ -7,28 +7,28 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 )
 
-// op is the operator rig of rig_test.go. op.press(key).waitFor(texts...) presses a key in
-// kstate's dashboard, and waits until the screen shows the texts.
+// An operator (see rig_test.go) runs "kstate control" in a terminal, as the controller of a real
+// cluster. op.press(key).waitFor(texts...) presses a key, and waits until the screen shows the texts.
 
 // The Inspect view must show the same data and stat of a znode as ZooKeeper's own client, zkCli.
 // That holds in observe and in control mode, and before, during and after a stepped deletion.
 func TestRealInspectAgreesWithZkCli(t *testing.T) {
 	const doomedState = "/brokers/topics/doomed/partitions/0/state"
+	const width, height = 150, 50
 	cluster := startProductionCluster(t, 3)
 	op := newOperator(t, cluster)
 	op.createTopicWithProducer("orders", []int32{3, 1, 2})
-	observer := openDashboard(t, 150, 50, "observe", "--zookeeper", cluster.Connect())
+	observer := openDashboard(t, width, height, "observe", "--zookeeper", cluster.Connect())
 	observer.waitFor("3 brokers")
 	op.takeOver()
-	op.Tmux("resize-window", "-x", "150", "-y", "50")
+	op.resize(width, height)
 
-	checkZnodes := func(paths ...string) {
+	compareZnodes := func(paths ...string) {
 		t.Helper()
 		for _, path := range paths {
 			want := readWithZkCli(t, cluster, path)
@@ -42,29 +42,39 @@ func TestRealInspectAgreesWithZkCli(t *testing.T) {
 	cluster.KillBroker(3)
 	op.waitForISR("orders", 1, 2)
 	op.waitUntilIdle("RUNNING", "1 broker down")
-	checkZnodes("/controller", "/controller_epoch", "/brokers/ids", "/brokers/ids/1", "/brokers/topics/orders",
+	compareZnodes("/controller", "/controller_epoch", "/brokers/ids", "/brokers/ids/1", "/brokers/topics/orders",
 		"/config/topics/orders", "/brokers/topics/orders/partitions/0/state", doomedState)
 
-	// Step a deletion with s from within Inspect, which refers to the Step view for steps that erase data.
-	pressSlowly := func(key string) dashboard {
-		time.Sleep(time.Second) // a hurried key would be ignored
-		return op.press(key)
-	}
-	op.requestSteppedDeletion("doomed").waitFor("[6 Inspect]", "no client impact yet")
-	pressSlowly("s").waitFor("[6 Inspect]", "* changed", "committed offsets")
-	pressSlowly("s").waitFor("[6 Inspect]", "go to Step (4)")
-	pressSlowly("4").waitFor("[4 Step]", "committed offsets")
-	pressSlowly("s").waitFor("erases data: press")
-	pressSlowly("Right").waitFor("Take 2 replicas")
-	pressSlowly("6").waitFor("[6 Inspect]")
-	pressSlowly("s").waitFor("[6 Inspect]", `+  "leader": -1`, "NO WAY BACK")
-	pressSlowly("s").waitFor("[6 Inspect]", "go to Step (4)", "NO WAY BACK")
-	checkZnodes(doomedState, "/admin/delete_topics")
+	stepDeletionFromInspect(op, "doomed")
+	compareZnodes(doomedState, "/admin/delete_topics")
 
-	// Finish the deletion.
-	op.press("Space").waitFor("y will delete doomed")
-	pressSlowly("C-y").waitFor("doomed was deleted", "RUNNING")
-	checkZnodes("/brokers/topics", "/admin/delete_topics")
+	op.press(keyResume).waitFor("y will delete doomed")
+	op.pressSlowly(keyFinishDeletion).waitFor("doomed was deleted", "RUNNING")
+	compareZnodes("/brokers/topics", "/admin/delete_topics")
+}
+
+// stepDeletionFromInspect steps a deletion up to the erasure of the logs. Inspect must refuse the steps
+// that erase data, and refer to the Step view for them.
+func stepDeletionFromInspect(op *operator, topic string) {
+	const inspectView, stepView = "[6 Inspect]", "[4 Step]" // as the tab bar marks the current view
+	op.requestSteppedDeletion(topic).waitFor(inspectView, "no client impact yet")
+
+	// Step 1 takes the partition offline. Inspect marks what has changed, and warns of the next step.
+	op.pressSlowly(keyStepInInspect).waitFor(inspectView, "* changed", "committed offsets")
+
+	// Step 2 removes the partition, which erases its committed offsets. That takes the Step view, and
+	// that view's own key.
+	op.pressSlowly(keyStepInInspect).waitFor(inspectView, "go to Step (4)")
+	op.pressSlowly(keyStepView).waitFor(stepView, "committed offsets")
+	op.pressSlowly(keyStepInInspect).waitFor("erases data: press")
+	op.pressSlowly(keyStep).waitFor("Take 2 replicas")
+
+	// Step 3 takes the replicas offline. Inspect shows the new state znode as a diff.
+	op.pressSlowly(keyInspectView).waitFor(inspectView)
+	op.pressSlowly(keyStepInInspect).waitFor(inspectView, `+  "leader": -1`, "NO WAY BACK")
+
+	// Step 4 would erase the logs.
+	op.pressSlowly(keyStepInInspect).waitFor(inspectView, "go to Step (4)", "NO WAY BACK")
 }
 
 // A zkCliZnode is a znode as zkCli prints it.
@@ -74,6 +84,9 @@ type zkCliZnode struct {
 	stat []string // lines such as "dataVersion = 3"
 }
 
+// firstStatField follows the data, both in zkCli and in Inspect.
+const firstStatField = "cZxid"
+
 // statLine matches six fields of a stat. It omits the times, because Java and Go name some time
 // zones differently.
 var statLine = regexp.MustCompile(`(?m)^(cZxid|mZxid|dataVersion|ephemeralOwner|dataLength|numChildren) = \S+$`)
@@ -81,7 +94,8 @@ var statLine = regexp.MustCompile(`(?m)^(cZxid|mZxid|dataVersion|ephemeralOwner|
 func readWithZkCli(t *testing.T, cluster *realkafka.Cluster, path string) zkCliZnode {
 	t.Helper()
 	jars := realkafka.Require(t, "3.9.2")
-	output, err := jars.Tool(t, "", "org.apache.zookeeper.ZooKeeperMain", "-server", cluster.Connect(), "get", "-s", path)
+	const noInput, zkCli = "", "org.apache.zookeeper.ZooKeeperMain"
+	output, err := jars.Tool(t, noInput, zkCli, "-server", cluster.Connect(), "get", "-s", path)
 	if err != nil {
 		t.Fatalf("zkCli get %s: %v\n%s", path, err, output)
 	}
@@ -92,46 +106,58 @@ func readWithZkCli(t *testing.T, cluster *realkafka.Cluster, path string) zkCliZ
 	}
 
 	// The data is the last line before the stat.
-	beforeStat, _, _ := strings.Cut(output, "\ncZxid")
+	beforeStat, _, _ := strings.Cut(output, "\n"+firstStatField)
 	data := beforeStat[strings.LastIndex(beforeStat, "\n")+1:]
 	return zkCliZnode{path: path, data: data, stat: stat}
 }
 
-// searchTitle matches the title of a finished search. Until then, the details may still be those of
-// the same znode in the tree.
+// searchTitle matches the title of a finished search, such as "3 rows matching /controller". Until
+// then, the details may still be those of the same znode in the tree.
 var searchTitle = regexp.MustCompile(`[1-9]\d* rows? matching /`)
 
 // inspectZnode searches for a znode in the Inspect view, and waits until its details match want.
 func inspectZnode(d dashboard, want zkCliZnode) {
 	d.T.Helper()
-	withoutSpace := strings.NewReplacer(" ", "", "\n", "").Replace
-
-	d.Keys("6", "/", want.path, "Enter")
+	d.Keys(keyInspectView, keySearch, want.path, "Enter")
 	d.Await(clitest.Timeout, fmt.Sprintf("%+v", want), func(screen string) bool {
-		details := currentDetails(screen)
-		for _, line := range want.stat {
-			if !strings.Contains(details, line+" ") {
-				return false
-			}
-		}
-		// Inspect indents the data, and shows the stat right after it.
-		hasData := strings.Contains(withoutSpace(details), withoutSpace(want.data)+"cZxid")
-		return hasData && searchTitle.MatchString(screen)
+		return searchTitle.MatchString(screen) && want.isShownIn(currentDetails(screen))
 	})
-	d.press("Enter").waitFor("▾") // back in the tree
+
+	const expandedNode = "▾"
+	d.press("Enter").waitFor(expandedNode) // back in the tree
+}
+
+// isShownIn reports whether the details have the znode's stat, and its data right before that.
+func (z zkCliZnode) isShownIn(details string) bool {
+	for _, line := range z.stat {
+		if !strings.Contains(details, line+" ") { // the space rules out a longer value
+			return false
+		}
+	}
+	withoutSpace := strings.NewReplacer(" ", "", "\n", "").Replace // Inspect indents JSON, and zkCli doesn't
+	return strings.Contains(withoutSpace(details), withoutSpace(z.data)+firstStatField)
 }
 
 // oldStatValue matches the "= 3 → " of a changed field such as "dataVersion = 3 → 4".
 var oldStatValue = regexp.MustCompile(`= .* → `)
 
 // currentDetails returns the right pane of the Inspect view. That shows the last step's changes as
-// a diff, of which only the new side is returned.
+// a diff, of which only the new side is returned:
+//
+//	│ ▾ brokers    ││ -  "leader": 1,       │
+//	│   ▸ ids      ││ +  "leader": -1,      │
+//	│   ▾ topics   ││  }                    │
+//	│     ▸ orders ││ cZxid = 0x1c          │
+//	│              ││ mZxid = 0x1c → 0x27   │
 func currentDetails(screen string) string {
+	const betweenPanes, rightBorder = "││ ", "│\n"
+	const removed, added = "-", "+"
+
 	var details strings.Builder
 	for row := range strings.Lines(screen) {
-		_, rightPane, found := strings.Cut(row, "││ ")
-		if found && !strings.HasPrefix(rightPane, "-") {
-			details.WriteString(strings.Trim(rightPane, "+│\n") + "\n")
+		_, line, found := strings.Cut(row, betweenPanes)
+		if found && !strings.HasPrefix(line, removed) {
+			details.WriteString(strings.Trim(line, added+rightBorder) + "\n")
 		}
 	}
 	return oldStatValue.ReplaceAllString(details.String(), "= ")

@@ -13,8 +13,8 @@ import (
 	"kstate/model"
 )
 
-// op is the operator rig of rig_test.go. op.press(key).waitFor(texts...) presses a key in
-// kstate's dashboard, and waits until the screen shows the texts.
+// An operator (see rig_test.go) runs "kstate control" in a terminal, as the controller of a real
+// cluster. op.press(key).waitFor(texts...) presses a key, and waits until the screen shows the texts.
 
 // Before each step, the Step view announces the znodes that it will write (the pane "Writes") and
 // the requests that it will send (the pane "Sends"). For an election and a deletion, these must
@@ -22,46 +22,91 @@ import (
 func TestRealControlStepsWriteAndSendAsAnnounced(t *testing.T) {
 	cluster := startProductionCluster(t, 3)
 	op := newOperator(t, cluster)
-	controller := cluster.ControllerID()
-	nextBroker := func(id int32) int32 { return id%3 + 1 }
-	kept := op.createTopicWithProducer("kept", []int32{controller, nextBroker(controller), nextBroker(controller + 1)})
-
-	// Restart the controller, so that "kept" loses its preferred leader. An observer reports that.
-	observer := openDashboard(t, 200, 50, "observe", "--zookeeper", cluster.Connect())
-	observer.waitFor("ZooKeeper shows no problems")
-	cluster.KillBroker(controller)
-	observer.waitUpTo(2*time.Minute, fmt.Sprintf("broker %d went down; ", controller), "controller elected")
-	cluster.StartBroker(controller)
-	op.waitForISR("kept", 1, 2, 3)
-
+	kept := createTopicWithUnpreferredLeader(op, "kept")
 	op.createTopicWithProducer("doomed", []int32{1, 2, 3})
 	op.takeOver()
-	op.Tmux("resize-window", "-x", "200", "-y", "50")
+	op.resize(200, 50) // large enough for both panes
 
-	// Step a preferred election.
-	op.press(keyElect).waitFor("1 leader will change", "p plan")
-	op.press("s")
-	screen := stepAsAnnounced(op, "kept", "Elect broker")
-	checkContains(t, "the election's screen", screen,
-		"PreferredReplicaPartitionLeaderElectionStrategy", "Writes ─ 1 znode", "LeaderAndIsr to 1,2,3")
-	op.resume()
-
-	// Step a deletion.
-	op.requestSteppedDeletion("doomed")
-	steps := []string{
-		"Take doomed-0", "Remove doomed-0", "Take 3 replicas", "Ask",
-		"Record", "Record", "Record", // one response from each broker
-		"Remove 3 replicas", "Remove znodes",
-	}
-	var screens string
-	for _, next := range steps {
-		screens += stepAsAnnounced(op, "doomed", next)
-	}
-	checkContains(t, "the deletion's screens", screens, "delete=false to 1,2,3", "delete=true to 1,2,3", "Writes ─ 6 znodes")
-	op.checkLogsOnDisk("doomed", 0)
-	op.waitFor("doomed was deleted")
+	testElectionAsAnnounced(op)
+	testDeletionAsAnnounced(op)
 
 	kept.checkNothingLost()
+}
+
+// createTopicWithUnpreferredLeader creates a topic that prefers the controller's broker, and then
+// kills and restarts that broker. It follows the failover in "kstate observe".
+func createTopicWithUnpreferredLeader(op *operator, topic string) *producer {
+	replicasLedBy := map[int32][]int32{1: {1, 2, 3}, 2: {2, 3, 1}, 3: {3, 1, 2}}
+	controller := op.cluster.ControllerID()
+	writes := op.createTopicWithProducer(topic, replicasLedBy[controller])
+	observer := openDashboard(op.t, 200, 50, "observe", "--zookeeper", op.cluster.Connect())
+	observer.waitFor("ZooKeeper shows no problems")
+
+	op.cluster.KillBroker(controller)
+	observer.waitUpTo(2*time.Minute, fmt.Sprintf("broker %d went down; ", controller), "controller elected")
+
+	op.cluster.StartBroker(controller)
+	op.waitForISR(topic, 1, 2, 3)
+	return writes
+}
+
+// testElectionAsAnnounced steps the preferred election of "kept".
+func testElectionAsAnnounced(op *operator) {
+	op.press(keyElect).waitFor("1 leader will change", "p plan")
+	op.press(keyStartStepping)
+
+	screen := takeVerifiedStep(op, "kept", "Elect broker")
+
+	checkContains(op.t, "the election's screen", screen,
+		"PreferredReplicaPartitionLeaderElectionStrategy", "Writes ─ 1 znode", "LeaderAndIsr to 1,2,3")
+	op.resume()
+}
+
+// testDeletionAsAnnounced steps the deletion of "doomed".
+func testDeletionAsAnnounced(op *operator) {
+	steps := []string{
+		"Take doomed-0", // offline
+		"Remove doomed-0",
+		"Take 3 replicas",            // offline
+		"Ask",                        // the brokers to delete their replicas
+		"Record", "Record", "Record", // the response of each broker
+		"Remove 3 replicas",
+		"Remove znodes",
+	}
+	op.requestSteppedDeletion("doomed")
+
+	var screens string
+	for _, next := range steps {
+		screens += takeVerifiedStep(op, "doomed", next)
+	}
+
+	checkContains(op.t, "the deletion's screens", screens,
+		"delete=false to 1,2,3", "delete=true to 1,2,3", "Writes ─ 6 znodes")
+	op.checkLogsOnDisk("doomed", 0)
+	op.waitFor("doomed was deleted")
+}
+
+// takeVerifiedStep takes the step whose description begins with next, and checks that it writes and
+// sends what it has announced. It returns the screen from before the step.
+func takeVerifiedStep(op *operator, topic, next string) string {
+	op.t.Helper()
+	logSizes := brokerLogSizes(op)
+	screen := takeStepAndVerifyWrites(op, next)
+	waitForAnnouncedSends(op, topic, screen, logSizes)
+	return screen
+}
+
+// takeStepAndVerifyWrites has clitest take the step, and compare the pane "Writes" with ZooKeeper.
+func takeStepAndVerifyWrites(op *operator, next string) (screenBefore string) {
+	op.t.Helper()
+	readZnode := func(path string) string {
+		data, _, err := op.cluster.Conn.Get(op.cluster.Chroot + path)
+		if err == nil && len(data) == 0 {
+			return "empty" // clitest would take "" for a znode that doesn't exist
+		}
+		return string(data)
+	}
+	return op.StepAsAnnounced(next, readZnode)
 }
 
 // requestLogPatterns match what a broker logs when it receives a request about partition 0 of the
@@ -73,40 +118,41 @@ var requestLogPatterns = map[string]string{
 	"StopReplica delete=true":  `Received StopReplica request .*deletePartition=true.* %s-0`,
 }
 
-// stepAsAnnounced takes the step whose description begins with next. It checks the announced writes
-// against ZooKeeper, and the announced requests against the brokers' logs. It returns the screen
-// from before the step.
-func stepAsAnnounced(op *operator, topic, next string) string {
+// waitForAnnouncedSends waits until each kind of request has been logged by exactly the brokers that
+// the screen has announced. It ignores what the logs had before they exceeded logSizes.
+func waitForAnnouncedSends(op *operator, topic, screen string, logSizes map[int32]int) {
 	op.t.Helper()
-	logOffsets := map[int32]int{}
-	for _, id := range op.cluster.IDs() {
-		logOffsets[id] = len(clitest.MustReadFile(op.t, op.cluster.LogPath(id)))
-	}
-
-	// This takes the step, and checks the writes.
-	screen := op.StepAsAnnounced(next, func(path string) string {
-		data, _, err := op.cluster.Conn.Get(op.cluster.Chroot + path)
-		if err == nil && len(data) == 0 {
-			return "empty" // "" means that the znode doesn't exist
-		}
-		return string(data)
-	})
-
-	recipients := map[string]string{} // such as "1,2,3", by request
-	for _, match := range clitest.AnnouncedSend.FindAllStringSubmatch(screen, -1) {
-		recipients[match[1]] = match[2]
-	}
+	recipients := announcedRecipients(screen)
 	for request, format := range requestLogPatterns {
-		want := recipients[request]
-		if request == "UpdateMetadata" && want == "" {
+		want, announced := recipients[request]
+		if request == "UpdateMetadata" && !announced {
 			continue // an ISR change can cause one at any time
 		}
 		pattern := regexp.MustCompile(fmt.Sprintf(format, topic))
 		wait.For(op.t, request+" at the brokers "+want, func() bool {
-			return model.JoinIDs(brokersThatLogged(op, pattern, logOffsets)) == want
+			return model.JoinIDs(brokersThatLogged(op, pattern, logSizes)) == want
 		})
 	}
-	return screen
+}
+
+// announcedRecipients reads the pane "Sends". For the row "LeaderAndIsr to 1,2,3", it maps
+// "LeaderAndIsr" to "1,2,3".
+func announcedRecipients(screen string) map[string]string {
+	recipients := map[string]string{}
+	for _, row := range clitest.AnnouncedSend.FindAllStringSubmatch(screen, -1) {
+		request, brokers := row[1], row[2]
+		recipients[request] = brokers
+	}
+	return recipients
+}
+
+// brokerLogSizes returns how many bytes each broker has logged so far.
+func brokerLogSizes(op *operator) map[int32]int {
+	sizes := map[int32]int{}
+	for _, id := range op.cluster.IDs() {
+		sizes[id] = len(clitest.MustReadFile(op.t, op.cluster.LogPath(id)))
+	}
+	return sizes
 }
 
 // brokersThatLogged returns the brokers whose logs match pattern after the given offsets.
