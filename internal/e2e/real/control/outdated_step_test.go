@@ -12,11 +12,14 @@ import (
 	"kstate/model"
 )
 
-// op is the operator rig of rig_test.go. op.press(key).waitFor(texts...) presses a key in
-// kstate's dashboard, and waits until the screen shows the texts.
+// An operator (see rig_test.go) runs "kstate control" in a terminal, as the controller of a real
+// cluster. op.press(key).waitFor(texts...) presses a key, and waits until the screen shows the texts.
 
 // If the cluster changes while kstate is paused before an election, that step is outdated. However
 // the pause then ends, kstate must drop the step instead of electing the wrong broker.
+//
+// The pauses in this test time out after 8 s without a key. waitWithoutPauseTimeout prevents that by
+// pressing a harmless one.
 func TestRealControlDropsOutdatedElections(t *testing.T) {
 	tests := []struct {
 		name     string
@@ -24,8 +27,8 @@ func TestRealControlDropsOutdatedElections(t *testing.T) {
 	}{
 		{"key", endPauseByStepping},
 		{"timer", endPauseByTimeout},
-		{"quit", (*operator).quit},
-		{"signal", (*operator).terminate},
+		{"quit", endPauseByQuitting},
+		{"signal", endPauseBySIGTERM},
 		{"move", endPauseByMovingController},
 	}
 
@@ -34,25 +37,32 @@ func TestRealControlDropsOutdatedElections(t *testing.T) {
 	for _, tt := range tests {
 		t.Log("ending the pause by ", tt.name)
 		op := newOperator(t, cluster)
-		checkInSyncBrokerReturns(op, "ledger-"+tt.name, tt.endPause)
-		checkChosenBrokerDies(op, "orders-"+tt.name, tt.endPause)
+		testInSyncBrokerReturns(op, "ledger-"+tt.name, tt.endPause)
+		testChosenBrokerDies(op, "orders-"+tt.name, tt.endPause)
 	}
 }
 
+// endPauseByStepping tries to take the outdated step, once kstate has finished simulating what that
+// will do instead: start a new controller epoch.
 func endPauseByStepping(op *operator) {
 	op.Await(clitest.Timeout, "the forecast for the new epoch", func(screen string) bool {
-		stillTesting := strings.Contains(screen, "Testing that on a copy")
-		return strings.Contains(screen, "starts a new controller epoch.") && !stillTesting
+		stillSimulating := strings.Contains(screen, "Testing that on a copy")
+		return strings.Contains(screen, "starts a new controller epoch.") && !stillSimulating
 	})
 	op.takeStep()
 	op.waitFor("The step was dropped", "PAUSED")
 	op.quit()
 }
 
+// endPauseByTimeout presses no key until the pause has timed out.
 func endPauseByTimeout(op *operator) {
 	op.waitFor("The step was dropped", "RUNNING")
 	op.quit()
 }
+
+func endPauseByQuitting(op *operator) { op.quit() }
+
+func endPauseBySIGTERM(op *operator) { op.terminate() }
 
 func endPauseByMovingController(op *operator) {
 	op.runCommand("controller", "move")
@@ -60,9 +70,9 @@ func endPauseByMovingController(op *operator) {
 	op.quit()
 }
 
-// checkInSyncBrokerReturns pauses before an unclean election, and then starts the in-sync replica.
-// Going ahead with the election would lose records.
-func checkInSyncBrokerReturns(op *operator, topic string, endPause func(*operator)) {
+// testInSyncBrokerReturns pauses before the unclean election of broker 1, and then starts broker 2, the
+// in-sync replica. Going ahead with the election would lose records.
+func testInSyncBrokerReturns(op *operator, topic string, endPause func(*operator)) {
 	writes := op.takeOverAndPauseBeforeUncleanElection(topic)
 
 	op.cluster.StartBroker(2)
@@ -77,11 +87,11 @@ func checkInSyncBrokerReturns(op *operator, topic string, endPause func(*operato
 	mustDeleteTopic(op, topic)
 }
 
-// checkChosenBrokerDies pauses before the preferred election of broker 3, and then kills that broker.
+// testChosenBrokerDies pauses before the preferred election of broker 3, and then kills that broker.
 // Going ahead with the election would make a dead broker the leader.
-func checkChosenBrokerDies(op *operator, topic string, endPause func(*operator)) {
+func testChosenBrokerDies(op *operator, topic string, endPause func(*operator)) {
 	writes := op.createTopicWithProducer(topic, []int32{1, 2, 3})
-	op.reorderReplicas(topic, "3,1,2")
+	op.reorderReplicas(topic, "3,1,2") // broker 1 still leads, but broker 3 is preferred
 	before := op.stateOf(topic)
 	op.takeOver(pauseTimeoutFlag, "8s")
 	op.requestSteppedPreferredElection().waitFor("Elect broker 3 for " + topic)

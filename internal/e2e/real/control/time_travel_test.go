@@ -18,7 +18,10 @@ import (
 
 // These tests move through a controller's past in the dashboard, and fork it into a simulated copy.
 // press(key).waitFor(texts...) presses a key, and waits until the screen shows the texts (see
-// dashboard_test.go).
+// dashboard_test.go). The screen's header has its mode: RUNNING, PAUSED, PAST, REPLAY or COPY.
+
+// The size of the terminal in these tests.
+const timeTravelWidth, timeTravelHeight = 160, 50
 
 // A deletion hangs on a dead broker. The replay of its journal must lead back to the cause, and a
 // fork must show that starting the broker would complete the deletion.
@@ -26,23 +29,26 @@ func TestRealHangIsReplayedAndForked(t *testing.T) {
 	journal := recordHangingDeletion(t)
 
 	history := clitest.Kstate(t, "history", "partition", "orders-2", journal)
-	history.Check(t, clitest.ExitOK, "the controller  leader 3 -> 1", "")
+	if history.Code != clitest.ExitOK {
+		t.Errorf("kstate history: got exit code %d, want 0\n%s", history.Code, history.Err)
+	}
+	checkContains(t, "the history of orders-2", history.Out, "the controller  leader 3 -> 1")
 
-	replay := openDashboard(t, 160, 50, "replay", journal,
+	replay := openDashboard(t, timeTravelWidth, timeTravelHeight, "replay", journal,
 		"--break", "state=ReplicaDeletionIneligible partition=orders-0", "--break", `"link down broker 3"`)
 	replay.waitFor("REPLAY", "the deletion of orders is waiting for broker 3")
 
 	// Jump back and forth between the breakpoints.
-	replay.press("[").waitFor("next: Mark 3 replicas on broker 3 ineligible")
-	replay.press("[").waitFor("next: Link down broker 3")
-	replay.press("]").waitFor("next: Mark 3 replicas on broker 3 ineligible")
+	replay.press(keyPreviousStop).waitFor("next: Mark 3 replicas on broker 3 ineligible")
+	replay.press(keyPreviousStop).waitFor("next: Link down broker 3")
+	replay.press(keyNextStop).waitFor("next: Mark 3 replicas on broker 3 ineligible")
 
 	// Fork there, apply the suggested fix, and compare the copy with the original.
-	replay.press("L").waitFor("COPY", "paused before the same step")
-	replay.press("Space").waitFor("RUNNING", "f start broker 3")
-	replay.press("f").waitFor("Fix")
+	replay.press(keyFork).waitFor("COPY", "paused before the same step")
+	replay.press(keyResume).waitFor("RUNNING", "f start broker 3")
+	replay.press(keyFix).waitFor("Fix")
 	replay.press(keyYes).waitFor("0 topics")
-	replay.press("=").waitFor("is being deleted", "does not exist")
+	replay.press(keyCompareFork).waitFor("is being deleted", "does not exist") // in the original, in the copy
 }
 
 // recordHangingDeletion runs kstate as the controller while "orders" is deleted with broker 3 dead.
@@ -56,6 +62,7 @@ func recordHangingDeletion(t *testing.T) string {
 	kstate.AwaitStderr(time.Minute, "is the controller, epoch 1")
 	cluster.StartAll()
 
+	const allReplicas, replicasOnBroker3 = 9, 3
 	waitForTransitions := func(count int, transition string) {
 		t.Helper()
 		wait.For(t, transition, func() bool {
@@ -64,11 +71,11 @@ func recordHangingDeletion(t *testing.T) string {
 		})
 	}
 	cluster.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
-	waitForTransitions(9, "to OnlineReplica")
+	waitForTransitions(allReplicas, "to OnlineReplica")
 	cluster.KillBroker(3)
-	waitForTransitions(3, "to OfflineReplica")
+	waitForTransitions(replicasOnBroker3, "to OfflineReplica")
 	cluster.Put("/admin/delete_topics/orders", "")
-	waitForTransitions(3, "from ReplicaDeletionIneligible to OfflineReplica")
+	waitForTransitions(replicasOnBroker3, "from ReplicaDeletionIneligible to OfflineReplica")
 
 	kstate.Signal(syscall.SIGTERM)
 	if err := kstate.Wait(); err != nil {
@@ -84,7 +91,8 @@ func TestRealDeletionIsSteppedOnTheScreen(t *testing.T) {
 		NoAutoStart: true, // the brokers start after kstate
 	})
 	op := newOperator(t, cluster)
-	op.startKstate(160, 50, pauseTimeoutFlag, "120", "--break", "state=NonExistentPartition partition=orders-0")
+	op.startKstate(timeTravelWidth, timeTravelHeight,
+		pauseTimeoutFlag, "120", "--break", "state=NonExistentPartition partition=orders-0")
 	op.waitFor("kstate epoch")
 	cluster.StartAll()
 	cluster.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
@@ -92,22 +100,23 @@ func TestRealDeletionIsSteppedOnTheScreen(t *testing.T) {
 
 	op.markForDeletion("orders")
 	op.waitFor("PAUSED", "stopped at breakpoint 1")
-	op.press(keyStepView).waitFor("0 of 9", "Remove 3 partitions")
+	op.press(keyStepView).waitFor("0 of 9", "Remove 3 partitions") // the replicas deleted so far, and the next step
 
 	// Take a step, and look back at it.
-	time.Sleep(time.Second) // a hurried key would be ignored
-	op.press(keyStep).waitFor("PAUSED", "Take 9 replicas on brokers 1, 2 and 3 offline")
+	op.pressSlowly(keyStep).waitFor("PAUSED", "Take 9 replicas on brokers 1, 2 and 3 offline")
 	op.press(keyLookBack).waitFor("PAST", "Remove 3 partitions")
 
 	// Fork the past, let the copy finish the deletion, and return to the present.
-	op.press("L").waitFor("COPY", "paused before the same step; press F", "the real controller is paused")
-	op.press("Space").waitFor("COPY", "0 topics")
-	op.press("L").waitFor("PAST")
+	op.press(keyFork).waitFor("COPY", "paused before the same step; press F", "the real controller is paused")
+	op.press(keyResume).waitFor("COPY", "0 topics")
+	op.press(keyDiscardFork).waitFor("PAST")
 	op.press(keyPresent).waitFor("PAUSED")
 
-	// Finish the real deletion at 20 steps per second, and look back with another step size.
-	op.press("-").waitFor("PAUSED 20/s")
-	op.press("Space").waitFor("RUNNING 20/s", "orders was deleted")
-	op.press("u")
+	// Finish the real deletion at 20 steps per second.
+	op.press(keySlower).waitFor("PAUSED 20/s")
+	op.press(keyResume).waitFor("RUNNING 20/s", "orders was deleted")
+
+	// With a smaller step size, looking back shows a single replica's transition.
+	op.press(keyStepSize)
 	op.press(keyLookBack).waitFor("PAST", "Remove replica orders-")
 }
