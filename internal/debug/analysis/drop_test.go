@@ -9,61 +9,110 @@ import (
 	"kstate/model"
 )
 
-// Dropping a paused controller's step starts a new epoch, and may also abandon the step's request. The plan
-// that the operator is shown must include whatever that new epoch will do. The cluster is described at
-// workerFixture, in fixture_test.go; it has no broker 3.
+// The operator can drop a paused controller's pending step: the controller starts a new epoch instead of
+// taking it. Beforehand, the operator is shown a plan, whose risk must cover whatever the new epoch will do.
+// A drop has two options:
+//
+//   - Abandon also cancels the request that the step belongs to. The request's Withdrawal lists what that undoes.
+//   - Prevent also changes a config, so that the new epoch won't do the same work of its own accord.
+//
+// The cluster has brokers 1 and 2, and the partition t-0 (see workerFixture). Broker 3 stands for a dead one.
 
 const (
-	pausedPosition = 5 // of the step that would be dropped
+	pausedPosition = 5 // the number of the step that would be dropped
 	uncleanConfig  = `{"version":1,"config":{"unclean.leader.election.enable":"true"}}`
 )
 
-// pausedFrame returns a frame that is paused in the given request, which may be nil.
-func (w *workerFixture) pausedFrame(request *model.HeldRequest) *model.Frame {
+var (
+	abandon           = model.PreviewDrop{Position: pausedPosition, Abandon: true}
+	abandonAndPrevent = model.PreviewDrop{Position: pausedPosition, Abandon: true, Prevent: true}
+)
+
+// planForOutdatedStep returns the plan for dropping a step that a change in the cluster has made harmful.
+// The worker prepares that plan without being asked.
+func (w *workerFixture) planForOutdatedStep(t *testing.T) *model.Plan {
+	t.Helper()
+	frame := w.pausedFrame()
+	frame.Outdated = &model.Outdated{Change: "broker 3 is down"}
+	w.Submit(frame, analysis.Subjects{})
+	return w.waitForPlan(t, frame)
+}
+
+// planForRequest returns the plan for a drop, while the controller is paused in request.
+func (w *workerFixture) planForRequest(t *testing.T, request *model.HeldRequest, drop model.PreviewDrop) *model.Plan {
+	t.Helper()
+	frame := w.pausedFrame()
+	frame.Request = request
+	w.Submit(frame, analysis.Subjects{})
+	w.PreviewDrop(drop)
+	return w.waitForPlan(t, frame)
+}
+
+func (w *workerFixture) pausedFrame() *model.Frame {
 	frame := w.presentFrame()
 	frame.Position = pausedPosition
-	frame.Request = request
 	return frame
 }
 
-// dropPlanFor submits a frame, and returns the plan that gets attached to it, or an empty one.
-func (w *workerFixture) dropPlanFor(frame *model.Frame) *model.Plan {
-	w.Submit(frame, analysis.Subjects{})
-	w.waitForAnswers().Attach(frame)
-	if frame.Drop == nil {
-		return &model.Plan{}
+// waitForPlan returns the plan that the dashboard would show with frame.
+func (w *workerFixture) waitForPlan(t *testing.T, frame *model.Frame) *model.Plan {
+	t.Helper()
+	shown := *frame
+	w.waitForAnswers().Attach(&shown)
+	if shown.Drop == nil {
+		t.Fatal("got no plan for the drop, want one")
 	}
-	return frame.Drop.Plan
+	return shown.Drop.Plan
 }
 
 func TestDropPlanIncludesDeletionThatNewEpochResumes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorkerFixture(t, model.ControlMode)
-		outdatedFrame := func() *model.Frame {
-			frame := w.pausedFrame(nil)
-			frame.Outdated = &model.Outdated{}
-			return frame
-		}
-
-		plan := w.dropPlanFor(outdatedFrame())
-		checkEqual(t, "risk without a deletion", plan.Risk, model.NoDataLoss)
+		checkEqual(t, "risk without a deletion", w.planForOutdatedStep(t).Risk, model.NoDataLoss)
 
 		w.requestDeletionOfT()
-		plan = w.dropPlanFor(outdatedFrame())
-		checkEqual(t, "risk with a pending deletion", plan.Risk, model.MayLoseData)
-		checkEqual(t, "expected effects with a pending deletion", len(plan.Expect), 1)
+		plan := w.planForOutdatedStep(t)
 
+		checkEqual(t, "risk with a pending deletion", plan.Risk, model.MayLoseData)
+		if len(plan.Expect) != 1 {
+			t.Errorf("got the expected effects %+v, want one, for the deletion", plan.Expect)
+		}
+	})
+}
+
+func TestDropPlanForAbandonedDeletionWarnsOfWhatIsAlreadyLost(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const alreadyLost = "The offsets are gone."
+		w := newWorkerFixture(t, model.ControlMode)
+		w.requestDeletionOfT()
+		checkEqual(t, "risk if only the step is dropped", w.planForOutdatedStep(t).Risk, model.MayLoseData)
 		deletion := &model.HeldRequest{
 			What:       "the deletion of t",
-			Lost:       "The offsets are gone.",
+			Lost:       alreadyLost,
 			Withdrawal: model.Withdrawal{Deletions: []string{"t"}},
 		}
-		w.PreviewDrop(model.PreviewDrop{Position: pausedPosition, Abandon: true})
-		plan = w.dropPlanFor(w.pausedFrame(deletion))
+
+		plan := w.planForRequest(t, deletion, abandon)
+
 		checkEqual(t, "risk if the deletion is abandoned", plan.Risk, model.NoDataLoss)
-		if !slices.Contains(plan.Warnings, deletion.Lost) {
-			t.Errorf("got warnings %q, want them to include %q", plan.Warnings, deletion.Lost)
+		if !slices.Contains(plan.Warnings, alreadyLost) {
+			t.Errorf("got warnings %q, want them to include %q", plan.Warnings, alreadyLost)
 		}
+	})
+}
+
+func TestDropPreviewAppliesToLaterFrameOfSameStep(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorkerFixture(t, model.ControlMode)
+		w.requestDeletionOfT()
+		w.Submit(w.pausedFrame(), analysis.Subjects{})
+		w.PreviewDrop(abandon)
+
+		later := w.pausedFrame()
+		later.Request = &model.HeldRequest{Withdrawal: model.Withdrawal{Deletions: []string{"t"}}}
+		w.Submit(later, analysis.Subjects{})
+
+		checkEqual(t, "risk if the deletion is abandoned", w.waitForPlan(t, later).Risk, model.NoDataLoss)
 	})
 }
 
@@ -73,13 +122,13 @@ func TestDropPlanHonorsPrevention(t *testing.T) {
 		w := newWorkerFixture(t, model.ControlMode)
 		w.setZnode("/config/topics/t", uncleanConfig)
 		w.setZnode(statePath, `{"controller_epoch":1,"leader":-1,"version":1,"leader_epoch":0,"isr":[3]}`)
-		request := &model.HeldRequest{Withdrawal: model.Withdrawal{ForbidUnclean: []string{"t"}}}
-		w.Submit(w.pausedFrame(request), analysis.Subjects{})
+		election := &model.HeldRequest{Withdrawal: model.Withdrawal{ForbidUnclean: []string{"t"}}}
 
-		w.PreviewDrop(model.PreviewDrop{Position: pausedPosition, Abandon: true, Prevent: true})
-		checkEqual(t, "risk with prevention", w.waitForAnswers().Drop.Plan.Risk, model.NoDataLoss)
+		plan := w.planForRequest(t, election, abandonAndPrevent)
+		checkEqual(t, "risk with prevention", plan.Risk, model.NoDataLoss)
 
-		w.PreviewDrop(model.PreviewDrop{Position: pausedPosition, Abandon: true, Prevent: false})
+		// The operator turns prevention off, while the frame stays the same.
+		w.PreviewDrop(abandon)
 		checkEqual(t, "risk without prevention", w.waitForAnswers().Drop.Plan.Risk, model.MayLoseData)
 	})
 }
@@ -109,11 +158,10 @@ func TestDropPlanSimulatesTopicOfAbandonedDeletion(t *testing.T) {
 						{TopicPartition: model.TP("t", 0), Leader: tt.formerLeader, ISR: []int32{tt.formerLeader}},
 					},
 				}}
-				w.Submit(w.pausedFrame(deletion), analysis.Subjects{})
 
-				w.PreviewDrop(model.PreviewDrop{Position: pausedPosition, Abandon: true})
+				plan := w.planForRequest(t, deletion, abandon)
 
-				checkEqual(t, "risk", w.waitForAnswers().Drop.Plan.Risk, tt.wantRisk)
+				checkEqual(t, "risk", plan.Risk, tt.wantRisk)
 			})
 		})
 	}

@@ -20,34 +20,48 @@ import (
 // In the middle of an event, the controller's in-memory state is only half updated. The operator can ask for
 // an explanation even then, so this test replays random simulations and asks about everything at each step.
 func TestExplainAnswersBeforeEveryStep(t *testing.T) {
-	for round := range uint64(rounds.Of(2, 40)) {
-		seed := round + 1
+	seeds := rounds.Of(2, 40) // 2 normally, and 40 in a sweep
+	for seed := 1; seed <= seeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			replay := replaySimulation(t, seed)
-
-			// Mirror the znodes that the controller reads and writes.
-			tree := znodes.New()
-			replay.Settled = func(step model.Step, result model.Result) {
-				if call, ok := step.(*model.Call); ok {
-					tree.Learn(call, &result, 1)
-				}
-			}
+			replay := replaySimulation(t, uint64(seed))
+			tree := mirrorZnodes(replay)
 
 			// Skip the steps before which the in-memory state hasn't changed.
 			var lastDigest uint32
-			replay.Before = func(record model.Record) {
+			playToEnd(t, replay, func(nextStep model.Step) {
 				if digest := replay.Engine.Digest(); digest != lastDigest {
 					lastDigest = digest
-					checkAllExplained(t, replay.Engine, tree, record.Step)
+					checkAllExplained(t, replay.Engine, *tree, nextStep)
 				}
-			}
-
-			for _, err := replay.Next(); err != io.EOF; _, err = replay.Next() {
-				if err != nil {
-					t.Fatal(err)
-				}
-			}
+			})
 		})
+	}
+}
+
+// mirrorZnodes returns a tree that follows the znodes that the replayed controller reads and writes.
+func mirrorZnodes(replay *debugger.Replay) *znodes.Tree {
+	const zkSession = 1 // the owner of ephemeral znodes; any ID will do
+	tree := znodes.New()
+	replay.Settled = func(step model.Step, result model.Result) {
+		if call, ok := step.(*model.Call); ok {
+			tree.Learn(call, &result, zkSession)
+		}
+	}
+	return &tree
+}
+
+// playToEnd replays the whole journal, and calls beforeStep before each of the controller's steps.
+func playToEnd(t *testing.T, replay *debugger.Replay, beforeStep func(model.Step)) {
+	t.Helper()
+	replay.Before = func(record model.Record) { beforeStep(record.Step) }
+	for {
+		_, err := replay.Next()
+		if err == io.EOF {
+			return
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
 	}
 }
 
@@ -59,12 +73,14 @@ func replaySimulation(t *testing.T, seed uint64) *debugger.Replay {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sim.Play(sim.Options{Seed: seed, Journal: writer, Of: 1000})
+	const recordedController = 1000 // the ID of the simulation's first controller
+	sim.Play(sim.Options{Seed: seed, Journal: writer, Of: recordedController})
 	if err := writer.Close(); err != nil {
 		t.Fatal(err)
 	}
 
-	reader, err := journal.Open(path, false)
+	const newestFileOnly = false
+	reader, err := journal.Open(path, newestFileOnly)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -80,7 +96,12 @@ func replaySimulation(t *testing.T, seed uint64) *debugger.Replay {
 func checkAllExplained(t *testing.T, controller *engine.Engine, tree znodes.Tree, nextStep model.Step) {
 	moment := debugger.MomentOf(controller)
 	for _, subject := range allSubjects(moment.View) {
-		frame := &model.Frame{Mode: model.LabMode, View: moment.View, Controller: moment.Controller, QueueLen: 1}
+		frame := &model.Frame{
+			Mode:       model.LabMode,
+			View:       moment.View,
+			Controller: moment.Controller,
+			QueueLen:   1, // the controller is busy with an event
+		}
 		snap := analysis.Snapshot{Snapshot: state.Snapshot{Znodes: tree}, Controller: controller.Config()}
 		if analysis.Explain(frame, snap, subject).Answer == "" {
 			t.Fatalf("before %v: got an empty explanation of %v", nextStep, subject)

@@ -40,6 +40,12 @@ type workerFixture struct {
 }
 
 func newWorkerFixture(t *testing.T, mode model.Mode) *workerFixture {
+	w := newFixtureWithoutWorker(mode)
+	w.Worker = analysis.Start(t.Context(), w.snapshot)
+	return w
+}
+
+func newFixtureWithoutWorker(mode model.Mode) *workerFixture {
 	w := &workerFixture{mode: mode, tree: znodes.New(), cluster: state.NewCluster(state.DefaultConfig())}
 	for _, id := range []string{"1", "2"} {
 		w.setZnode("/brokers/ids/"+id, `{"version":4,"jmx_port":-1,"endpoints":["PLAINTEXT://b`+id+`:9092"],`+
@@ -49,8 +55,6 @@ func newWorkerFixture(t *testing.T, mode model.Mode) *workerFixture {
 	w.setZnode("/controller_epoch", "1")
 	w.setZnode("/brokers/topics/t", `{"version":1,"partitions":{"0":[1,2]}}`)
 	w.setZnode(statePath, `{"controller_epoch":1,"leader":2,"version":1,"leader_epoch":0,"isr":[1,2]}`)
-
-	w.Worker = analysis.Start(t.Context(), w.snapshot)
 	return w
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"kstate/internal/debug/analysis"
 	"kstate/model"
@@ -13,7 +14,11 @@ import (
 
 // A Worker computes answers for the dashboard in the background: the findings (Attention), and an explanation
 // and an inspection of the selected subject. These tests check that its answers belong to the latest
-// submission. The cluster is described at workerFixture, in fixture_test.go.
+// submission.
+//
+// The cluster has brokers 1 and 2, and the partition t-0, which broker 2 leads (see workerFixture). A job begins
+// by taking a snapshot of it, so blocking the snapshots keeps the worker busy. w.analyze submits the cluster's
+// present state, and waits for the answers.
 
 // explainAndInspect asks for both kinds of answer about a subject.
 func explainAndInspect(subject model.Subject) analysis.Subjects {
@@ -61,10 +66,10 @@ func TestWorkerIsQuietWhileNothingChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorkerFixture(t, model.ObserveMode)
 		first := w.analyze(explainAndInspect(topicT))
-		<-w.Changed()
-
+		<-w.Changed() // consume the notification for the first answers
 		snapshots := w.snapshotCount.Load()
-		w.waitForAnswers()
+
+		time.Sleep(time.Minute)
 		checkEqual(t, "snapshots after a minute without a submission", w.snapshotCount.Load(), snapshots)
 
 		checkEqual(t, "answers for the same cluster", w.analyze(explainAndInspect(topicT)), first)
@@ -72,7 +77,18 @@ func TestWorkerIsQuietWhileNothingChanges(t *testing.T) {
 	})
 }
 
-// The worker is still busy with topic t at record 1 when the dashboard moves on.
+// submitSlowJob submits a job that can't get its snapshot of the cluster until finish is called.
+func (w *workerFixture) submitSlowJob(frame *model.Frame, subjects analysis.Subjects) (finish func()) {
+	release := w.blockSnapshots()
+	w.Submit(frame, subjects)
+	synctest.Wait()
+	return func() {
+		release()
+		synctest.Wait()
+	}
+}
+
+// The worker is still busy with topic t, as of record 1 of the history, when the dashboard moves on.
 func TestAnswersForSupersededSubmissionAreDiscarded(t *testing.T) {
 	tests := []struct {
 		name        string
@@ -86,21 +102,16 @@ func TestAnswersForSupersededSubmissionAreDiscarded(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				w := newWorkerFixture(t, model.ObserveMode)
-				finishFirst := w.blockSnapshots()
-				w.Submit(w.pastFrame(1), explainAndInspect(topicT))
-				synctest.Wait()
-				finishSecond := w.blockSnapshots()
-				w.Submit(w.pastFrame(tt.nextRecord), explainAndInspect(tt.nextSubject))
+				finishFirst := w.submitSlowJob(w.pastFrame(1), explainAndInspect(topicT))
+				finishSecond := w.submitSlowJob(w.pastFrame(tt.nextRecord), explainAndInspect(tt.nextSubject))
 
 				finishFirst()
-				synctest.Wait()
 				answers, complete := w.Answers()
 				checkEqual(t, "inspection after the first job", answers.Inspection, nil)
 				checkEqual(t, "explanation after the first job", answers.Explanation, nil)
 				checkEqual(t, "complete after the first job", complete, false)
 
 				finishSecond()
-				synctest.Wait()
 				answers, complete = w.Answers()
 				if answers.Inspection == nil || answers.Explanation == nil || answers.Attention == nil {
 					t.Errorf("got %+v after the second job, want an inspection, an explanation and findings", answers)
@@ -150,12 +161,9 @@ func TestLeadershipExplanationPromisesNoElectionIfBalancerIsOff(t *testing.T) {
 
 		answers := w.analyze(analysis.Subjects{Explain: model.Subject{Kind: model.LeadershipSubject}})
 
-		var words []string
-		for _, line := range answers.Explanation.Lines(0) {
-			words = append(words, strings.Fields(line.Text)...)
-		}
-		text := strings.Join(words, " ")
-		if want := "100.0% is off"; !strings.Contains(text, want) {
+		text := singleSpaced(answers.Explanation)
+		const imbalance, balancer = "100.0%", "is off" // neighbors in broker 1's row of the table
+		if want := imbalance + " " + balancer; !strings.Contains(text, want) {
 			t.Errorf("got explanation %q, want it to contain %q", text, want)
 		}
 		if strings.Contains(text, "elects") {
@@ -164,56 +172,14 @@ func TestLeadershipExplanationPromisesNoElectionIfBalancerIsOff(t *testing.T) {
 	})
 }
 
-// A trial simulates a finding's remedies, which can be slow. Newer findings must not wait for it.
-func TestFindingsDoNotWaitForTrials(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		w := newWorkerFixture(t, model.ObserveMode)
-		runTrial := make(chan struct{})
-		w.Worker = analysis.StartWith(t.Context(), w.snapshot, func(trial func()) {
-			go func() {
-				<-runTrial
-				trial()
-			}()
-		})
-		hasRemedy := func(a analysis.Answers) bool { return len(a.Attention.Find("broker-down 2").Fix) > 0 }
-
-		// A finding appears before its remedy has been tried.
-		w.killBroker2()
-		answers := w.analyze(analysis.Subjects{})
-		if !answers.Attention.Trying {
-			t.Fatalf("got findings %+v, want a trial in progress", answers.Attention)
-		}
-		checkEqual(t, "during the first trial: has a remedy", hasRemedy(answers), false)
-
-		// So do a later finding and a new explanation.
-		w.analyze(analysis.Subjects{Explain: brokerOne})
-		w.requestDeletionOfT()
-		w.analyze(analysis.Subjects{Explain: topicT})
-		answers, complete := w.Answers()
-		if complete {
-			t.Fatal("after a change: got complete answers, want a trial still waiting to run")
-		}
-		checkEqual(t, "after a change: waiting deletions", answers.Attention.DeletionsWaiting, 1)
-		checkEqual(t, "after a change: explained subject", answers.Explanation.Subject, topicT)
-
-		// The first trial, now outdated, adds its remedy without removing the later finding.
-		runTrial <- struct{}{}
-		answers = w.waitForAnswers()
-		checkEqual(t, "after the first trial: Trying", answers.Attention.Trying, true)
-		checkEqual(t, "after the first trial: has a remedy", hasRemedy(answers), true)
-		checkEqual(t, "after the first trial: waiting deletions", answers.Attention.DeletionsWaiting, 1)
-
-		// The remaining trials complete the answers.
-		close(runTrial)
-		w.waitForAnswers()
-		answers, complete = w.Answers()
-		checkEqual(t, "after all trials: complete", complete, true)
-		checkEqual(t, "after all trials: Trying", answers.Attention.Trying, false)
-		checkEqual(t, "after all trials: has a remedy", hasRemedy(answers), true)
-		if len(answers.Explanation.Causes[0].Fix) == 0 {
-			t.Errorf("after all trials: got explanation %+v, want a remedy for its first cause", answers.Explanation)
-		}
-	})
+// singleSpaced returns an explanation's text on one line, with a single space between words.
+func singleSpaced(explanation *model.Explanation) string {
+	const noLimit = 0
+	var words []string
+	for _, line := range explanation.Lines(noLimit) {
+		words = append(words, strings.Fields(line.Text)...)
+	}
+	return strings.Join(words, " ")
 }
 
 // On a large cluster, new findings take a long time. Until they are ready, those from before a lost
@@ -221,21 +187,25 @@ func TestFindingsDoNotWaitForTrials(t *testing.T) {
 func TestFindingsAreClearedOnReconnect(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorkerFixture(t, model.ObserveMode)
+		// Since is the time at which the connection to ZooKeeper entered that state.
+		connected := model.Connection{Connected: true, Since: 1}
+		disconnected := model.Connection{Connected: false, Since: 2}
+		reconnected := model.Connection{Connected: true, Since: 3}
 		findingsWith := func(connection model.Connection) *model.Attention {
 			frame := w.presentFrame()
 			frame.Connection = connection
 			w.Submit(frame, analysis.Subjects{})
 			return w.waitForAnswers().Attention
 		}
-		findingsWith(model.Connection{Connected: true, Since: 1})
+		findingsWith(connected)
 
-		if findingsWith(model.Connection{Connected: false, Since: 2}) == nil {
+		if findingsWith(disconnected) == nil {
 			t.Error("got no findings while disconnected, want the last ones")
 		}
 
 		finishAnalysis := w.blockSnapshots()
 		w.killBroker2()
-		findings := findingsWith(model.Connection{Connected: true, Since: 3})
+		findings := findingsWith(reconnected)
 		checkEqual(t, "findings just after reconnecting", findings, nil)
 
 		// The broker died during the outage, so the time of its death is unknown.
@@ -243,6 +213,7 @@ func TestFindingsAreClearedOnReconnect(t *testing.T) {
 		findings = w.waitForAnswers().Attention
 		checkEqual(t, "brokers down", findings.BrokersDown, 1)
 		checkEqual(t, "brokers seen going down", len(findings.Departed), 0)
-		checkEqual(t, "problem began at an unknown earlier time", findings.Concerns[0].Earlier, true)
+		deadBroker := findings.Concerns[0]
+		checkEqual(t, "the broker died earlier than it was noticed", deadBroker.Earlier, true)
 	})
 }

@@ -1,0 +1,95 @@
+package analysis_test
+
+import (
+	"testing"
+	"testing/synctest"
+
+	"kstate/internal/debug/analysis"
+	"kstate/model"
+)
+
+// Before a Worker offers a remedy for a finding, it simulates that remedy. Such a trial can be slow, and newer
+// findings must not wait for it. The findings are in Answers.Attention, whose Trying field says that a trial
+// is outstanding. See workerFixture in fixture_test.go for the cluster.
+
+// A trialFixture is a workerFixture whose trials wait until the test lets them run.
+type trialFixture struct {
+	*workerFixture
+	mayRun chan struct{}
+}
+
+func newTrialFixture(t *testing.T) *trialFixture {
+	w := &trialFixture{workerFixture: newFixtureWithoutWorker(model.ObserveMode), mayRun: make(chan struct{})}
+	w.Worker = analysis.StartWith(t.Context(), w.snapshot, func(trial func()) {
+		go func() {
+			<-w.mayRun
+			trial()
+		}()
+	})
+	return w
+}
+
+func (w *trialFixture) runOneTrial()  { w.mayRun <- struct{}{} }
+func (w *trialFixture) runAllTrials() { close(w.mayRun) }
+
+func hasRemedyForBroker2(answers analysis.Answers) bool {
+	return len(answers.Attention.Find("broker-down 2").Fix) > 0
+}
+
+func TestFindingsDoNotWaitForTrials(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTrialFixture(t)
+
+		// Each stage continues from the one before.
+		findingAppearsBeforeItsTrial(t, w)
+		laterAnswersOvertakeTrial(t, w)
+		outdatedTrialKeepsLaterFinding(t, w)
+		remainingTrialsCompleteAnswers(t, w)
+	})
+}
+
+func findingAppearsBeforeItsTrial(t *testing.T, w *trialFixture) {
+	w.killBroker2()
+	answers := w.analyze(analysis.Subjects{})
+
+	if !answers.Attention.Trying {
+		t.Fatalf("got findings %+v, want a trial in progress", answers.Attention)
+	}
+	checkEqual(t, "during the first trial: has a remedy", hasRemedyForBroker2(answers), false)
+}
+
+func laterAnswersOvertakeTrial(t *testing.T, w *trialFixture) {
+	w.analyze(analysis.Subjects{Explain: brokerOne})
+	w.requestDeletionOfT()
+	w.analyze(analysis.Subjects{Explain: topicT})
+
+	answers, complete := w.Answers()
+	if complete {
+		t.Fatal("after a change: got complete answers, want a trial still waiting to run")
+	}
+	checkEqual(t, "after a change: waiting deletions", answers.Attention.DeletionsWaiting, 1)
+	checkEqual(t, "after a change: explained subject", answers.Explanation.Subject, topicT)
+}
+
+// The first trial began before the deletion was requested.
+func outdatedTrialKeepsLaterFinding(t *testing.T, w *trialFixture) {
+	w.runOneTrial()
+	answers := w.waitForAnswers()
+
+	checkEqual(t, "after the first trial: Trying", answers.Attention.Trying, true)
+	checkEqual(t, "after the first trial: has a remedy", hasRemedyForBroker2(answers), true)
+	checkEqual(t, "after the first trial: waiting deletions", answers.Attention.DeletionsWaiting, 1)
+}
+
+func remainingTrialsCompleteAnswers(t *testing.T, w *trialFixture) {
+	w.runAllTrials()
+	w.waitForAnswers()
+
+	answers, complete := w.Answers()
+	checkEqual(t, "after all trials: complete", complete, true)
+	checkEqual(t, "after all trials: Trying", answers.Attention.Trying, false)
+	checkEqual(t, "after all trials: has a remedy", hasRemedyForBroker2(answers), true)
+	if len(answers.Explanation.Causes[0].Fix) == 0 {
+		t.Errorf("after all trials: got explanation %+v, want a remedy for its first cause", answers.Explanation)
+	}
+}
