@@ -39,7 +39,7 @@ func TestAbandonRequest(t *testing.T) {
 			wantNotice("too late to abandon"), wantEpoch(1),
 		},
 		"event that is not a request": {
-			pause, createLateTopic, abandonRequest,
+			pause, createExtraTopic, abandonRequest,
 			wantNotice("is not working on an election"), wantEpoch(1),
 		},
 		"controller that is not paused": {
@@ -110,23 +110,23 @@ func TestReassignmentCannotBeAbandonedWithoutOriginalReplicaInSync(t *testing.T)
 // in that time. Here the operator abandons a deletion, and the other request is to elect broker 2.
 func TestOtherRequestsStayPausedAfterAbandoning(t *testing.T) {
 	pauseInDeletion := inOrder(
-		reassign(t0Partition, 2, 0, 1), createLateTopic,
+		reassign(t0Partition, 2, 0, 1), createExtraTopic,
 		pause, createLateMarker, stepBy(model.IOGrain),
 	)
-	wantPausedBeforeElection := inOrder(wantAtStep("begin ReplicaLeaderElection"), wantPausedAtStep, wantLeader(0))
+	wantPausedBeforeElection := inOrder(wantNextStep("begin ReplicaLeaderElection"), wantPausedWithPendingStep, wantLeader(0))
 	wantWaiting := wantFrame("a waiting controller", func(f *model.Frame) bool { return f.Run == model.Waiting })
 
 	scripts{
 		"request that is stored in ZooKeeper": {
-			pauseInDeletion, stepTo("move partition"), requestElectionByZnode, abandonRequest,
+			pauseInDeletion, stepTo("move partition"), clientRequestsElectionByZnode, abandonRequest,
 			wantPausedBeforeElection,
 		},
 		"request that arrives before the brokers have responded": {
-			pauseInDeletion, leaveRequestUnanswered, abandonRequest, requestPreferredElection,
+			pauseInDeletion, makeBrokerSlowToRespond, abandonRequest, clientRequestsElection,
 			wantPausedBeforeElection,
 		},
 		"controller is shown as waiting until it pauses again": {
-			pauseInDeletion, leaveRequestUnanswered, abandonRequest, wantWaiting,
+			pauseInDeletion, makeBrokerSlowToRespond, abandonRequest, wantWaiting,
 			sleep(4 * time.Second), wantPauseReason("paused again"),
 		},
 	}.run(t, model.ControlMode)

@@ -12,16 +12,16 @@ import (
 func TestListReassignmentsDuringPause(t *testing.T) {
 	scripts{
 		"responds at each step of a deletion": {
-			createLateTopic, startBroker(7), reassign(latePartition, 7),
+			createExtraTopic, startBroker(7), reassign(extraPartition, 7),
 			startSteppedDeletion, wantLateListedAtEachStep,
 			wantDeleted("t0"), wantLateListed,
 		},
 		"waits behind a queued reassignment": {
-			createLateTopic, startSteppedDeletion, reassignLate,
+			createExtraTopic, startSteppedDeletion, clientReassignsExtra,
 			wantNoListResponse,
 		},
 		"waits while a request is being abandoned": {
-			pauseBeforeLogErasure, blockCalls, abandonRequest,
+			operatorStepsIntoDeletion, stallZooKeeper, abandonRequest,
 			wantNoListResponse,
 		},
 		"waits while ZooKeeper is unreachable": {
@@ -47,14 +47,14 @@ func (r *rig) listReassignments() (response *model.ListPartitionReassignmentsRes
 	return response
 }
 
-// wantLateListed checks that the reassignment of late-0 is listed, and that asking doesn't affect the pause.
+// wantLateListed checks that the reassignment of extra-0 is listed, and that asking doesn't affect the pause.
 func wantLateListed(r *rig) {
 	before := r.frame()
 	waitASecond(r) // so that a restart of the pause's timer would show
 
 	response := r.listReassignments()
-	if response == nil || len(response.Partitions) != 1 || response.Partitions[0].TopicPartition != latePartition {
-		r.t.Fatalf("at %v: got response %+v, want only late-0", before.At, response)
+	if response == nil || len(response.Partitions) != 1 || response.Partitions[0].TopicPartition != extraPartition {
+		r.t.Fatalf("at %v: got response %+v, want only extra-0", before.At, response)
 	}
 
 	after := r.frame()
@@ -64,7 +64,7 @@ func wantLateListed(r *rig) {
 }
 
 func wantLateListedAtEachStep(r *rig) {
-	wantPausedAtStep(r)
+	wantPausedWithPendingStep(r)
 	for r.frame().At != nil {
 		r.do(wantLateListed, stepBy(model.IOGrain))
 	}

@@ -50,7 +50,7 @@ func TestPauseTimesOutWithoutKeypress(t *testing.T) {
 	// The timer starts only when there is work waiting.
 	session.pause()
 	clock.advance(time.Minute)
-	cluster.createTopics("late")
+	cluster.createTopics("extra")
 	frame := session.waitFor("the timer to start", func(f *model.Frame) bool {
 		return isPausedAtStep(f) && f.ContinuesAt > 0
 	})
@@ -65,7 +65,7 @@ func TestPauseTimesOutWithoutKeypress(t *testing.T) {
 	// When it runs out, the controller resumes.
 	clock.advance(20 * time.Second)
 	frame = session.waitFor("the event to be processed", func(f *model.Frame) bool {
-		return f.Run == model.Running && isIdle(f) && f.View.KnowsTopic("late")
+		return f.Run == model.Running && isIdle(f) && f.View.KnowsTopic("extra")
 	})
 	checkContains(t, "last notice", lastNotice(&frame).Text, "paused for 20s without a command")
 	checkEqual(t, "ContinuesAt after resuming", frame.ContinuesAt, 0)
@@ -129,10 +129,10 @@ func TestStepEndsWhenQueueIsEmpty(t *testing.T) {
 
 	session.Do(model.StepBy{Grain: model.PhaseGrain, Position: start.Position})
 	session.waitFor("an empty queue", func(f *model.Frame) bool { return f.Position > start.Position && f.At == nil })
-	cluster.createTopics("late")
+	cluster.createTopics("extra")
 
 	frame := session.waitFor("a pause at the next event", isPausedAtStep)
-	if frame.Event != nil || frame.View.KnowsTopic("late") {
+	if frame.Event != nil || frame.View.KnowsTopic("extra") {
 		t.Errorf("the controller ran on to %v, want a pause before the event begins", frame.At)
 	}
 }

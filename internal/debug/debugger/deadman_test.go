@@ -168,7 +168,7 @@ func pauseWhileIdle(_ *fakeCluster, session *testSession) { session.pause() }
 
 // stopBeforeTopicChange creates a topic, and waits until a pause or a breakpoint stops its event.
 func stopBeforeTopicChange(cluster *fakeCluster, session *testSession) {
-	cluster.createTopics("late")
+	cluster.createTopics("extra")
 	session.waitFor("a pause before the event", isPausedAtStep)
 }
 

@@ -23,7 +23,7 @@ var (
 	// pauseBeforePreferredElection pauses before the write that makes broker 2 the leader, in place of 0.
 	pauseBeforePreferredElection = inOrder(
 		reassign(t0Partition, 2, 0, 1),
-		pause, requestPreferredElection, stepTo(t0StateWrite),
+		pause, clientRequestsElection, stepTo(t0StateWrite),
 	)
 
 	// In outdatedUncleanElection, the in-sync replica returns during the pause.
@@ -93,7 +93,7 @@ func TestPauseEndsAtOutdatedStep(t *testing.T) {
 			outdatedUncleanElection,
 			stepBy(model.EffectGrain), waitASecond,
 			resume, waitASecond,
-			wantLeader(model.NoLeader), wantPausedAtStep,
+			wantLeader(model.NoLeader), wantPausedWithPendingStep,
 		},
 		"operator's drop pauses the new epoch": {
 			outdatedUncleanElection, dropStep, waitASecond,
@@ -105,8 +105,8 @@ func TestPauseEndsAtOutdatedStep(t *testing.T) {
 		},
 		"change just before resuming is detected": {
 			pauseBeforePreferredElection,
-			blockCalls, killBroker(2), resume, unblockCalls, waitASecond,
-			wantLeader(0), wantPausedAtStep,
+			stallZooKeeper, killBroker(2), resume, releaseZooKeeper, waitASecond,
+			wantLeader(0), wantPausedWithPendingStep,
 		},
 		"step is up to date again once the change is undone": {
 			outdatedUncleanElection, killBroker(0), waitASecond,

@@ -19,11 +19,11 @@ func forceTransition(to model.PartitionState) action {
 func TestCommandsRejectedOnRealCluster(t *testing.T) {
 	scripts{
 		"step while a ZooKeeper call is in flight": {
-			blockCalls, createLateTopic, stepBy(model.IOGrain),
+			stallZooKeeper, createExtraTopic, stepBy(model.IOGrain),
 			wantError("still waiting for ZooKeeper"),
 		},
 		"pause during the shutdown": {
-			blockCalls, createLateTopic, startResigning, pause,
+			stallZooKeeper, createExtraTopic, startResigning, pause,
 			wantError("shutting down"),
 		},
 		"force a transition":     {forceTransition(model.NewPartition), wantError("only in the lab")},

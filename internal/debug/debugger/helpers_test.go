@@ -22,7 +22,7 @@ const waitTimeout = time.Minute
 //	session := startSession(t, cluster, cluster.sessionOptions())
 //	session.waitUntilActive()
 //	session.pause()
-//	cluster.createTopics("late")
+//	cluster.createTopics("extra")
 //	frame := session.waitFor("a pause before the event", isPausedAtStep)
 type testSession struct {
 	*debugger.Session

@@ -24,15 +24,15 @@ func TestSteppingSkipsISRChangeNotifications(t *testing.T) {
 		},
 		"notification before other work is skipped": {
 			pause, stepBy(model.EffectGrain), reportISRChange, createT0Marker,
-			wantAtStep("OnlinePartition -> OfflinePartition"),
+			wantNextStep("OnlinePartition -> OfflinePartition"),
 		},
 		"notification at which stepping begins is not skipped": {
 			pause, reportISRChange, stepBy(model.EffectGrain),
-			wantAtStep("send to broker 0 UpdateMetadata"),
+			wantNextStep("send to broker 0 UpdateMetadata"),
 		},
 		"step by I/O doesn't skip it": {
 			pause, stepBy(model.IOGrain), reportISRChange,
-			wantAtStep("begin IsrChangeNotification"),
+			wantNextStep("begin IsrChangeNotification"),
 		},
 	}.run(t, model.LabMode)
 

@@ -13,7 +13,7 @@ import (
 
 func TestMoveLeadersStopConditions(t *testing.T) {
 	// This move can't begin until the controller is resumed and has processed an earlier event.
-	queueMoveToBroker1 := inOrder(pause, createLateTopic, moveLeadersTo(1))
+	queueMoveToBroker1 := inOrder(pause, createExtraTopic, moveLeadersTo(1))
 	wantNoResultNotice := wantFrame("two notices, and no third with the move's result", func(f *model.Frame) bool {
 		return len(f.Notices) == 2
 	})

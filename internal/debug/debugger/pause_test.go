@@ -9,8 +9,8 @@ import (
 )
 
 // These tests check where a controller pauses, and what makes it resume by itself. The cases are scripts:
-// lists of actions and checks, as explained in rig_test.go. createLateTopic gives the controller an event to
-// process, and blockCalls keeps it waiting for ZooKeeper.
+// lists of actions and checks, as explained in rig_test.go. createExtraTopic gives the controller an event to
+// process, and stallZooKeeper keeps it waiting for ZooKeeper.
 
 // The pause at the end of a step has no reason, unlike one that was requested or caused by a breakpoint.
 var wantPausedAfterStep = wantPauseReason("")
@@ -23,27 +23,27 @@ func TestWhereControllerPauses(t *testing.T) {
 			wantPausedAfterStep,
 		},
 		"step by effect finishes the current phase": {
-			breakAt("state=NewReplica broker=0"), createLateTopic, stepBy(model.EffectGrain),
-			wantAtStep("call create"),
+			breakAt("state=NewReplica broker=0"), createExtraTopic, stepBy(model.EffectGrain),
+			wantNextStep("call create"),
 		},
 		"step by effect from a read or a log line stops before the next effect": {
-			pause, createLateTopic,
+			pause, createExtraTopic,
 			wantStopBeforeEachEffect,
 		},
 		"slow motion doesn't delay a step": {
-			startSlowMotion, pause, createLateTopic, stepBy(model.EventGrain),
-			wantPausedAtStep,
+			startSlowMotion, pause, createExtraTopic, stepBy(model.EventGrain),
+			wantPausedWithPendingStep,
 		},
 		"slow motion delays only transitions": {
-			startSlowMotion, createLateTopic,
-			wantAtStep("move partition"),
+			startSlowMotion, createExtraTopic,
+			wantNextStep("move partition"),
 		},
 		"breakpoint doesn't change the reason of an earlier pause": {
-			pause, breakAt("begin"), createLateTopic,
+			pause, breakAt("begin"), createExtraTopic,
 			wantPauseReason("paused on request"),
 		},
 		"breakpoint stops only once at the same step": {
-			breakAt("event=TopicChange begin"), createLateTopic, wantPausedAtStep,
+			breakAt("event=TopicChange begin"), createExtraTopic, wantPausedWithPendingStep,
 			resume, wantRunning,
 		},
 	}.run(t, model.ControlMode)
@@ -52,7 +52,7 @@ func TestWhereControllerPauses(t *testing.T) {
 // wantStopBeforeEachEffect steps until the controller is idle. An effect is a step that changes something.
 // From every other step, a step by effect must take none.
 func wantStopBeforeEachEffect(r *rig) {
-	wantPausedAtStep(r)
+	wantPausedWithPendingStep(r)
 	for before := r.frame(); before.At != nil; before = r.frame() {
 		pending := model.Record{Step: before.At}
 		if pending.IsEffect() {
@@ -81,25 +81,25 @@ func TestPauseTimeLimit(t *testing.T) {
 			wantPauseReason("paused on request"),
 		},
 		"doesn't apply while waiting for ZooKeeper": {
-			blockCalls, createLateTopic, pause,
+			stallZooKeeper, createExtraTopic, pause,
 			wantNoTimeLimit,
 		},
 		"is cleared on resuming": {
-			pause, createLateTopic, resume,
+			pause, createExtraTopic, resume,
 			wantNoTimeLimit,
 		},
 		"is not extended by another Pause": {
-			pause, createLateTopic, almostReachLimit,
+			pause, createExtraTopic, almostReachLimit,
 			pause, sleep(2 * time.Second),
 			wantRunning,
 		},
 		"disables breakpoints when it is reached": {
-			breakAt("topic=late"), createLateTopic,
-			almostReachLimit, wantPausedAtStep,
+			breakAt("topic=extra"), createExtraTopic,
+			almostReachLimit, wantPausedWithPendingStep,
 			sleep(2 * time.Second), wantRunning,
 		},
 		"ends slow motion when it is reached": {
-			startSlowMotion, pause, createLateTopic, exceedPauseLimit,
+			startSlowMotion, pause, createExtraTopic, exceedPauseLimit,
 			wantRunning,
 		},
 	}.run(t, model.ControlMode)
@@ -109,7 +109,7 @@ func TestResumeOnLeaderDeath(t *testing.T) {
 	scripts{
 		"changed registration is not a death": {
 			pause, input(&model.WatchFired{Kind: model.NodeDataChanged, Path: model.BrokerIDPath(0)}),
-			wantPausedAtStep,
+			wantPausedWithPendingStep,
 		},
 		"death ends an unfinished step": {
 			pause, stepBy(model.EventGrain), killLeader,
@@ -130,7 +130,7 @@ func TestUrgentReason(t *testing.T) {
 
 	scripts{
 		"new topic during a pause": {
-			pause, createLateTopic,
+			pause, createExtraTopic,
 			wantUrgent("a new topic is waiting for its first leader"),
 		},
 		"lost connection during a pause": {
@@ -144,7 +144,7 @@ func TestUrgentReason(t *testing.T) {
 	}.run(t, model.ControlMode)
 
 	scripts{
-		"nothing is urgent in the lab": {pause, createLateTopic, wantUrgent("")},
+		"nothing is urgent in the lab": {pause, createExtraTopic, wantUrgent("")},
 	}.run(t, model.LabMode)
 }
 
@@ -167,7 +167,7 @@ func TestStandbyIsNeverPaused(t *testing.T) {
 		},
 		"creation of /controller doesn't end a pause": {
 			pause, input(&model.WatchFired{Kind: model.NodeCreated, Path: model.ControllerPath}),
-			wantPausedAtStep,
+			wantPausedWithPendingStep,
 		},
 		"pause on standby is postponed": {
 			loseRole, pause, wantRunning,
@@ -186,13 +186,13 @@ func TestStandbyIsNeverPaused(t *testing.T) {
 			wantFrame("no pause yet", func(f *model.Frame) bool { return !isPaused(f) }),
 		},
 		"postponed pause waits three seconds for the brokers at each takeover": {
-			leaveRequestUnanswered, loseRole, pause, regainRole,
+			makeBrokerSlowToRespond, loseRole, pause, regainRole,
 			sleep(2 * time.Second), wantRunning,
 			sleep(2 * time.Second), wantPausedAfterTakeover,
 			loseRole, pause, regainRole, wantRunning,
 		},
 		"slow motion doesn't delay a standby": {
-			loseRole, startSlowMotion, createLateTopic,
+			loseRole, startSlowMotion, createExtraTopic,
 			wantRunning,
 		},
 		"losing the role ends slow motion": {
@@ -200,11 +200,11 @@ func TestStandbyIsNeverPaused(t *testing.T) {
 			wantFrame("full speed", func(f *model.Frame) bool { return f.Pace == 0 }),
 		},
 		"deposed controller has no time limit": {
-			blockCalls, loseRole, startSlowMotion,
+			stallZooKeeper, loseRole, startSlowMotion,
 			wantNoTimeLimit,
 		},
 		"deposed controller ignores a leader's death": {
-			blockCalls, loseRole, startSlowMotion, killLeader,
+			stallZooKeeper, loseRole, startSlowMotion, killLeader,
 			wantFrame("slow motion", func(f *model.Frame) bool { return f.Pace == 1 }),
 		},
 	}.run(t, model.ControlMode)

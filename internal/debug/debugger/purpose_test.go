@@ -57,7 +57,7 @@ func TestPauseForPlanEndsWithPlan(t *testing.T) {
 			plans.finish(1), wantPaused,
 		},
 		"stays paused if a breakpoint is set": {
-			pauseForPlan1, breakAt("topic=late"),
+			pauseForPlan1, breakAt("topic=extra"),
 			plans.finish(1), wantPaused,
 		},
 		"stays paused if the operator has announced a deletion": {
@@ -66,7 +66,7 @@ func TestPauseForPlanEndsWithPlan(t *testing.T) {
 		},
 		"stays paused if a client's request is pending": {
 			pauseForPlan1, createT0Marker,
-			plans.finish(1), wantPausedAtStep,
+			plans.finish(1), wantPausedWithPendingStep,
 		},
 		"stays paused if the operator abandoned the request": {
 			pauseForPlan1, operatorDeletesT0, stepToLogErasure, abandonRequest,
@@ -79,8 +79,8 @@ func TestPauseForPlanEndsWithPlan(t *testing.T) {
 		},
 		"step in a later pause works": {
 			pauseForPlan1, plans.finish(1),
-			pause, createLateTopic, stepBy(model.EffectGrain),
-			wantAtStep("NewPartition"),
+			pause, createExtraTopic, stepBy(model.EffectGrain),
+			wantNextStep("NewPartition"),
 		},
 		"deletion that was planned during the ended pause is rejected": {
 			pauseForPlan1, plans.finish(1), announceWrite(t0Marker, readingTime),

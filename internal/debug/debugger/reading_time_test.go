@@ -8,60 +8,60 @@ import (
 )
 
 // A pause normally ends after pauseLimit. While it delays only the operator's own request, here usually the
-// deletion of t0, the longer readingTime applies instead. Clients work on the topic "late".
+// deletion of t0, the longer readingTime applies instead. Clients work on the topic "extra".
 // The cases are scripts: lists of actions and checks, as explained in rig_test.go.
 
 func TestReadingTimeAppliesToOperatorsRequest(t *testing.T) {
 	scripts{
 		"any key restarts it": {
-			pauseBeforeLogErasure, wantTimeLeft(readingTime),
+			operatorStepsIntoDeletion, wantTimeLeft(readingTime),
 			sleep(time.Minute), pressAnyKey, wantTimeLeft(readingTime),
 		},
 		"operator's election gets it": {
-			pause, announceWrite(model.PreferredReplicaElectionPath, 0), requestElectionByZnode,
+			pause, announceWrite(model.PreferredReplicaElectionPath, 0), clientRequestsElectionByZnode,
 			wantTimeLeft(readingTime),
 		},
 		"client's election doesn't get it": {
-			pause, requestElectionByZnode, wantTimeLeft(pauseLimit),
+			pause, clientRequestsElectionByZnode, wantTimeLeft(pauseLimit),
 			waitASecond, pressAnyKey, wantTimeLeft(pauseLimit),
 		},
 		"next pause doesn't inherit it": {
-			createLateTopic, startSteppedDeletion, resume, waitASecond,
+			createExtraTopic, startSteppedDeletion, resume, waitASecond,
 			pause, input(&model.UncleanEnabled{}),
 			wantTimeLeft(pauseLimit),
 		},
 	}.run(t, model.ControlMode)
 
 	scripts{
-		"--dead-man disables it": {pauseBeforeLogErasure, wantTimeLeft(pauseLimit)},
+		"--dead-man disables it": {operatorStepsIntoDeletion, wantTimeLeft(pauseLimit)},
 	}.run(t, model.ControlMode, withDeadManFlag)
 }
 
 func TestWaitingClientShortensReadingTime(t *testing.T) {
 	scripts{
 		"reassignment shortens it, and a key doesn't restart it": {
-			createLateTopic, pauseBeforeLogErasure, sleep(time.Minute),
-			reassignLate, waitASecond, pressAnyKey,
+			createExtraTopic, operatorStepsIntoDeletion, sleep(time.Minute),
+			clientReassignsExtra, waitASecond, pressAnyKey,
 			wantTimeLeft(pauseLimit - time.Second),
 		},
 		"deletion shortens it": {
-			createLateTopic, pauseBeforeLogErasure, sleep(time.Minute),
+			createExtraTopic, operatorStepsIntoDeletion, sleep(time.Minute),
 			createLateMarker,
 			wantTimeLeft(pauseLimit),
 		},
 		"frame names the client's request": {
-			createLateTopic, pauseBeforeLogErasure,
+			createExtraTopic, operatorStepsIntoDeletion,
 			createLateMarker,
-			wantFrame("the client's request", func(f *model.Frame) bool { return f.ClientRequest == "to delete late" }),
+			wantFrame("the client's request", func(f *model.Frame) bool { return f.ClientRequest == "to delete extra" }),
 		},
 		"step restarts the shorter limit": {
-			createLateTopic, startSteppedDeletion,
-			reassignLate, waitASecond, stepBy(model.EffectGrain),
+			createExtraTopic, startSteppedDeletion,
+			clientReassignsExtra, waitASecond, stepBy(model.EffectGrain),
 			wantTimeLeft(pauseLimit),
 		},
 		"client doesn't prolong a pause that is about to end": {
-			createLateTopic, pauseBeforeLogErasure, sleep(readingTime - time.Second),
-			reassignLate,
+			createExtraTopic, operatorStepsIntoDeletion, sleep(readingTime - time.Second),
+			clientReassignsExtra,
 			wantTimeLeft(time.Second),
 		},
 	}.run(t, model.ControlMode)
@@ -75,15 +75,15 @@ func TestISRChangeOfOtherTopicShortensReadingTime(t *testing.T) {
 
 	scripts{
 		"change to the topic being deleted doesn't count": {
-			pauseBeforeLogErasure, requestISRShrink(t0Partition), notifyISRChange(t0Partition),
+			operatorStepsIntoDeletion, requestISRShrink(t0Partition), notifyISRChange(t0Partition),
 			wantTimeLeft(readingTime),
 		},
 		"AlterPartition request": {
-			createLateTopic, pauseBeforeLogErasure, requestISRShrink(latePartition),
+			createExtraTopic, operatorStepsIntoDeletion, requestISRShrink(extraPartition),
 			wantTimeLeft(pauseLimit),
 		},
 		"notification in ZooKeeper": {
-			createLateTopic, pauseBeforeLogErasure, notifyISRChange(latePartition),
+			createExtraTopic, operatorStepsIntoDeletion, notifyISRChange(extraPartition),
 			wantTimeLeft(pauseLimit),
 		},
 	}.run(t, model.ControlMode)

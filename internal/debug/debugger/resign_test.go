@@ -13,7 +13,7 @@ import (
 func TestResignWorksDuringPause(t *testing.T) {
 	cluster, session, _ := startControlSession(t, noPauseLimit)
 	session.pause()
-	cluster.createTopics("late")
+	cluster.createTopics("extra")
 	session.waitFor("a pause before the event", isPausedAtStep)
 
 	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
@@ -36,11 +36,11 @@ func TestControllerShutdown(t *testing.T) {
 			wantShutDown,
 		},
 		"current event finishes first": {
-			blockCalls, createLateTopic, startResigning, wantNotShutDown,
-			unblockCalls, wantShutDown,
+			stallZooKeeper, createExtraTopic, startResigning, wantNotShutDown,
+			releaseZooKeeper, wantShutDown,
 		},
 		"session expiry doesn't cancel it": {
-			blockCalls, createLateTopic, startResigning, expireSession, unblockCalls,
+			stallZooKeeper, createExtraTopic, startResigning, expireSession, releaseZooKeeper,
 			wantShutDown,
 		},
 		"later input is ignored": {
@@ -52,8 +52,8 @@ func TestControllerShutdown(t *testing.T) {
 			wantNotShutDown,
 		},
 		"event queued behind it never runs": {
-			startSlowMotion, blockCalls, createLateTopic,
-			startResigning, renewSession, unblockCalls, waitASecond,
+			startSlowMotion, stallZooKeeper, createExtraTopic,
+			startResigning, renewSession, releaseZooKeeper, waitASecond,
 			wantEventLeftPending,
 		},
 	}.run(t, model.ControlMode)

@@ -29,26 +29,26 @@ func TestRestartDuringUnfinishedWork(t *testing.T) {
 	scripts{
 		"restart turns an unfinished step into a pause": {
 			pause, stepBy(model.PhaseGrain), restart,
-			wantAtStep("begin Startup"),
+			wantNextStep("begin Startup"),
 		},
 		"late result of an event's call is discarded": {
-			blockCalls, createLateTopic, pause,
+			stallZooKeeper, createExtraTopic, pause,
 			beforeBlockedWorkFinishes(restart),
-			wantAtStep("begin Startup"),
+			wantNextStep("begin Startup"),
 		},
 		"late result of an admin request's call is discarded": {
-			blockCalls, requestTopic,
+			stallZooKeeper, requestTopic,
 			beforeBlockedWorkFinishes(reset, blockCallsOfNewCluster, requestTopic, saveHistoryLength),
 			wantSameHistoryLength,
 		},
 		"slow call of an admin request is not repeated": {
-			blockCalls, requestTopic, saveHistoryLength, waitASecond,
+			stallZooKeeper, requestTopic, saveHistoryLength, waitASecond,
 			wantSameHistoryLength,
 		},
 		"step that a fault has delayed is discarded": {
-			killBrokerBeforeEvent, blockCalls, createLateTopic,
+			killBrokerBeforeEvent, stallZooKeeper, createExtraTopic,
 			beforeBlockedWorkFinishes(reset),
-			wantFrame("a controller of the new cluster", controlsTwoTopics),
+			wantFrame("a controller of the new cluster", controlsNewCluster),
 		},
 		"command queued behind a reset reaches the new controller": {
 			queueTogether(model.ResetLab{}, model.Pause{}),
@@ -57,7 +57,7 @@ func TestRestartDuringUnfinishedWork(t *testing.T) {
 	}.run(t, model.LabMode)
 }
 
-// beforeBlockedWorkFinishes runs actions, which blockCalls doesn't affect, and only then releases the work
+// beforeBlockedWorkFinishes runs actions, which stallZooKeeper doesn't affect, and only then releases the work
 // that was already blocked.
 func beforeBlockedWorkFinishes(actions ...action) action {
 	return func(r *rig) {
@@ -72,8 +72,8 @@ func beforeBlockedWorkFinishes(actions ...action) action {
 }
 
 func blockCallsOfNewCluster(r *rig) {
-	blockCalls(r.successor)
-	r.t.Cleanup(func() { unblockCalls(r.successor) })
+	stallZooKeeper(r.successor)
+	r.t.Cleanup(func() { releaseZooKeeper(r.successor) })
 }
 
 // queueTogether makes the session's loop find several commands in its queue at once. To that end, it has

@@ -36,7 +36,7 @@ func TestResetDiscardsLateResultOfOldEngine(t *testing.T) {
 	})
 	close(oldCluster.callGate)
 
-	frame := session.waitFor("a controller of the new cluster", controlsTwoTopics)
+	frame := session.waitFor("a controller of the new cluster", controlsNewCluster)
 	for i := range frame.History.N {
 		if got, want := frame.History.At(i).Position, uint64(i)+1; got != want {
 			t.Fatalf("record %d of the new history has position %d, want %d", i, got, want)
@@ -44,8 +44,8 @@ func TestResetDiscardsLateResultOfOldEngine(t *testing.T) {
 	}
 }
 
-// controlsTwoTopics recognizes the cluster after a reset. The one before it has a single topic.
-func controlsTwoTopics(f *model.Frame) bool { return isActiveAndIdle(f) && f.View.TopicCount == 2 }
+// controlsNewCluster recognizes the cluster after a reset. The one before it has a single topic.
+func controlsNewCluster(f *model.Frame) bool { return isActiveAndIdle(f) && f.View.TopicCount == 2 }
 
 func TestFailedResetCanBeRetried(t *testing.T) {
 	oldCluster := newFakeCluster(1)
@@ -86,9 +86,9 @@ func TestFailedResetCanBeRetried(t *testing.T) {
 	}
 
 	// An input from the old cluster must not affect the second attempt.
-	oldCluster.createTopics("late")
+	oldCluster.createTopics("extra")
 	session.Do(model.ResetLab{})
-	session.waitFor("a controller of the new cluster", controlsTwoTopics)
+	session.waitFor("a controller of the new cluster", controlsNewCluster)
 }
 
 func TestRestartKeepsHistoryAndPause(t *testing.T) {

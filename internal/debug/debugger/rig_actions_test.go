@@ -10,12 +10,12 @@ import (
 // This file has the actions that scripts share. An action is a func(*rig); see rig_test.go.
 
 var (
-	t0Partition   = model.TP("t0", 0)   // exists from the start
-	latePartition = model.TP("late", 0) // exists after createLateTopic
+	t0Partition    = model.TP("t0", 0)    // exists from the start
+	extraPartition = model.TP("extra", 0) // exists after createExtraTopic
 
 	// A deletion marker is the znode under /admin/delete_topics that requests a topic's deletion.
 	t0Marker   = model.DeleteTopicPath("t0")
-	lateMarker = model.DeleteTopicPath("late")
+	lateMarker = model.DeleteTopicPath("extra")
 )
 
 // t0StateWrite matches the step that writes the leader and ISR of t0-0.
@@ -50,7 +50,7 @@ func stepBy(grain model.Grain) action {
 func stepTo(step model.Pattern) action {
 	return func(r *rig) {
 		for !isAtStep(r.frame(), step) {
-			r.do(wantPausedAtStep, stepBy(model.IOGrain))
+			r.do(wantPausedWithPendingStep, stepBy(model.IOGrain))
 		}
 	}
 }
@@ -77,9 +77,9 @@ func announceWrite(path string, planAge time.Duration) action {
 // A stepped deletion is a topic deletion that the operator requests during a pause. It stops twice: before
 // the brokers erase the topic's committed offsets, and before they erase its logs.
 var (
-	operatorDeletesT0     = inOrder(announceWrite(t0Marker, 0), createT0Marker)
-	startSteppedDeletion  = inOrder(pause, operatorDeletesT0)
-	pauseBeforeLogErasure = inOrder(startSteppedDeletion, stepToLogErasure)
+	operatorDeletesT0         = inOrder(announceWrite(t0Marker, 0), createT0Marker)
+	startSteppedDeletion      = inOrder(pause, operatorDeletesT0)
+	operatorStepsIntoDeletion = inOrder(startSteppedDeletion, stepToLogErasure)
 
 	stepToLogErasure = inOrder(
 		stepBy(model.EventGrain), wantPausedBeforeOffsetErasure,
@@ -102,17 +102,17 @@ func sleep(d time.Duration) action {
 // The actions of clients. Unless announceWrite precedes it, a write counts as a client's.
 
 var (
-	createT0Marker   = write(server.Create(t0Marker, nil, 0))
-	createLateMarker = write(server.Create(lateMarker, nil, 0))
-	reassignLate     = reassign(latePartition, 1)
+	createT0Marker       = write(server.Create(t0Marker, nil, 0))
+	createLateMarker     = write(server.Create(lateMarker, nil, 0))
+	clientReassignsExtra = reassign(extraPartition, 1)
 
-	requestPreferredElection = request(&model.ElectLeaders{Type: model.PreferredElection})
-	requestElectionByZnode   = write(server.Create(model.PreferredReplicaElectionPath,
+	clientRequestsElection        = request(&model.ElectLeaders{Type: model.PreferredElection})
+	clientRequestsElectionByZnode = write(server.Create(model.PreferredReplicaElectionPath,
 		model.EncodePreferredReplicaElection([]model.TopicPartition{t0Partition}), 0))
 )
 
-// createLateTopic creates the topic "late", which gives the controller an event to process.
-func createLateTopic(r *rig) { r.createTopics("late") }
+// createExtraTopic creates the topic "extra", which gives the controller an event to process.
+func createExtraTopic(r *rig) { r.createTopics("extra") }
 
 func input(in model.Input) action {
 	return func(r *rig) { r.session.Input(in) }
@@ -141,8 +141,8 @@ var (
 	killLeader     = killBroker(0)
 	killAllBrokers = inOrder(killBroker(0), killBroker(1), killBroker(2))
 
-	// leaveRequestUnanswered makes broker 1's channel show a request that awaits its response.
-	leaveRequestUnanswered = setChannels(model.Channel{Broker: 1, Connected: true, Depth: 1})
+	// makeBrokerSlowToRespond makes broker 1's channel show a request that awaits its response.
+	makeBrokerSlowToRespond = setChannels(model.Channel{Broker: 1, Connected: true, Depth: 1})
 )
 
 func killBroker(id int32) action {
@@ -185,12 +185,12 @@ func disconnect(r *rig) {
 	r.change(func() { r.disconnected = true })
 }
 
-// blockCalls makes ZooKeeper calls and lab commands wait until unblockCalls.
-func blockCalls(r *rig) {
+// stallZooKeeper makes ZooKeeper calls and lab commands wait until releaseZooKeeper.
+func stallZooKeeper(r *rig) {
 	r.change(func() { r.gate = make(chan struct{}) })
 }
 
-func unblockCalls(r *rig) {
+func releaseZooKeeper(r *rig) {
 	r.change(func() {
 		if r.gate != nil {
 			close(r.gate)

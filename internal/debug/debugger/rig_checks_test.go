@@ -22,16 +22,16 @@ func wantFrame(what string, condition func(*model.Frame) bool) action {
 }
 
 var (
-	wantPaused       = wantFrame("a pause", isPaused)
-	wantPausedAtStep = wantFrame("a pause before a step", isPausedAtStep)
+	wantPaused                = wantFrame("a pause", isPaused)
+	wantPausedWithPendingStep = wantFrame("a pause before a step", isPausedAtStep)
 
 	wantRunning = wantFrame("a running, idle controller", func(f *model.Frame) bool {
 		return f.Run == model.Running && isIdle(f)
 	})
 
 	// Brokers erase a topic's committed offsets, and then its logs, as a result of these transitions.
-	wantPausedBeforeOffsetErasure = inOrder(wantPausedAtStep, wantAtStep("OfflinePartition -> NonExistentPartition"))
-	wantPausedBeforeLogErasure    = inOrder(wantPausedAtStep, wantAtStep("OfflineReplica -> ReplicaDeletionStarted"))
+	wantPausedBeforeOffsetErasure = inOrder(wantPausedWithPendingStep, wantNextStep("OfflinePartition -> NonExistentPartition"))
+	wantPausedBeforeLogErasure    = inOrder(wantPausedWithPendingStep, wantNextStep("OfflineReplica -> ReplicaDeletionStarted"))
 )
 
 // wantPauseReason checks that the controller is paused for the given reason.
@@ -41,8 +41,8 @@ func wantPauseReason(reason string) action {
 	})
 }
 
-// wantAtStep checks that the pending step matches a pattern.
-func wantAtStep(step model.Pattern) action {
+// wantNextStep checks that the pending step matches a pattern.
+func wantNextStep(step model.Pattern) action {
 	return wantFrame("the step "+string(step), func(f *model.Frame) bool { return isAtStep(f, step) })
 }
 

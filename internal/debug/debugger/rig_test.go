@@ -15,7 +15,7 @@ import (
 //
 //	scripts{
 //		"pause ends at its time limit": {
-//			pause, createLateTopic, wantPausedAtStep,
+//			pause, createExtraTopic, wantPausedWithPendingStep,
 //			exceedPauseLimit, wantRunning,
 //		},
 //	}.run(t, model.ControlMode)
@@ -51,7 +51,7 @@ func (s scripts) run(t *testing.T, mode model.Mode, configure ...func(*debugger.
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				r := newRig(t, mode, configure...)
-				defer unblockCalls(r)
+				defer releaseZooKeeper(r)
 				r.do(script...)
 			})
 		})

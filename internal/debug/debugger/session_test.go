@@ -132,7 +132,7 @@ func TestSessionLeaksNoGoroutines(t *testing.T) {
 		session := startSession(t, cluster, cluster.sessionOptions())
 		session.waitUntilActive()
 		session.pause()
-		cluster.createTopics("late")
+		cluster.createTopics("extra")
 		frame := session.waitFor("a pause before the event", isPausedAtStep)
 		session.Do(model.StepBy{Grain: model.TransitionGrain, Position: frame.Position})
 		session.waitForPauseAfter(frame.Position)

@@ -13,14 +13,14 @@ import (
 // way, the deletion is abandoned.
 //
 // The cases are scripts: lists of actions and checks, as explained in rig_test.go. The operator deletes the
-// topic t0, and clients work on the topic "late".
+// topic t0, and clients work on the topic "extra".
 
 var wantAbandonedNotice = wantNotice("the deletion of t0 is abandoned")
 
 func TestSteppedDeletionFinishesAfterKeypress(t *testing.T) {
 	scripts{
 		"resuming before the logs are erased": {
-			pauseBeforeLogErasure, resume, waitASecond,
+			operatorStepsIntoDeletion, resume, waitASecond,
 			wantDeleted("t0"),
 		},
 		"resuming before the first step": {
@@ -28,7 +28,7 @@ func TestSteppedDeletionFinishesAfterKeypress(t *testing.T) {
 			wantDeleted("t0"),
 		},
 		"timeout after the step that erases the logs": {
-			pauseBeforeLogErasure, stepBy(model.EffectGrain), exceedReadingTime,
+			operatorStepsIntoDeletion, stepBy(model.EffectGrain), exceedReadingTime,
 			wantDeleted("t0"), wantEpoch(1),
 		},
 	}.run(t, model.ControlMode)
@@ -41,7 +41,7 @@ func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 
 	scripts{
 		"timeout before the logs are erased": {
-			pauseBeforeLogErasure, exceedReadingTime,
+			operatorStepsIntoDeletion, exceedReadingTime,
 			wantT0Intact, wantRunning, wantAbandonedNotice,
 		},
 		"timeout before the first step": {
@@ -49,7 +49,7 @@ func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 			wantT0Intact, wantRunning,
 		},
 		"timeout just before StopReplica is sent": {
-			pauseBeforeLogErasure, stepTo("send to broker 0 StopReplica"), exceedReadingTime,
+			operatorStepsIntoDeletion, stepTo("send to broker 0 StopReplica"), exceedReadingTime,
 			wantT0Intact,
 		},
 		"timeout while the deletion waits for dead brokers": {
@@ -58,39 +58,39 @@ func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 			exceedReadingTime, wantT0NotQueued,
 		},
 		"follower's death": {
-			pauseBeforeLogErasure, killBroker(2), waitASecond,
+			operatorStepsIntoDeletion, killBroker(2), waitASecond,
 			wantT0NotQueued, wantLeader(0), wantAbandonedNotice,
 		},
 		"quitting": {
-			pauseBeforeLogErasure, startResigning, waitASecond,
+			operatorStepsIntoDeletion, startResigning, waitASecond,
 			wantT0Intact,
 		},
 		"quitting while a timeout is already abandoning it": {
-			pauseBeforeLogErasure, blockCalls, exceedReadingTime,
-			startResigning, unblockCalls, waitASecond,
+			operatorStepsIntoDeletion, stallZooKeeper, exceedReadingTime,
+			startResigning, releaseZooKeeper, waitASecond,
 			wantT0Intact,
 		},
 		"quitting during a write in slow motion": {
 			startSteppedDeletion, stepTo(t0StateWrite), command(model.SetPace{Pace: 20}), waitASecond,
-			blockCalls, resume,
-			startResigning, unblockCalls, waitASecond,
+			stallZooKeeper, resume,
+			startResigning, releaseZooKeeper, waitASecond,
 			wantT0Intact,
 		},
 		"losing the role allows only a warning": {
-			pauseBeforeLogErasure, loseRole, waitASecond,
+			operatorStepsIntoDeletion, loseRole, waitASecond,
 			wantNotice("so t0 may be deleted"),
 		},
 	}.run(t, model.ControlMode)
 
 	scripts{
-		"timeout with --dead-man": {pauseBeforeLogErasure, exceedPauseLimit, wantT0Intact},
+		"timeout with --dead-man": {operatorStepsIntoDeletion, exceedPauseLimit, wantT0Intact},
 	}.run(t, model.ControlMode, withDeadManFlag)
 }
 
 func TestSteppedDeletionAlongsideClientRequest(t *testing.T) {
-	queueBehindReassignment := inOrder(createLateTopic, pause, reassignLate, operatorDeletesT0)
-	wantLateReassigned := wantFrame("a single replica for late-0", func(f *model.Frame) bool {
-		return len(f.View.Assignment(latePartition).Replicas) == 1
+	queueBehindReassignment := inOrder(createExtraTopic, pause, clientReassignsExtra, operatorDeletesT0)
+	wantLateReassigned := wantFrame("a single replica for extra-0", func(f *model.Frame) bool {
+		return len(f.View.Assignment(extraPartition).Replicas) == 1
 	})
 
 	scripts{
@@ -99,16 +99,16 @@ func TestSteppedDeletionAlongsideClientRequest(t *testing.T) {
 			wantT0Intact, wantLateReassigned,
 		},
 		"timeout keeps a client's deletion": {
-			createLateTopic, pause, createLateMarker, operatorDeletesT0, stepToLogErasure, exceedPauseLimit,
-			wantT0Intact, wantDeleted("late"),
+			createExtraTopic, pause, createLateMarker, operatorDeletesT0, stepToLogErasure, exceedPauseLimit,
+			wantT0Intact, wantDeleted("extra"),
 		},
 		"dropping the step keeps a client's reassignment": {
 			queueBehindReassignment, dropStep, waitASecond,
-			wantT0Intact, wantAtStep("begin ApiPartitionReassignment"),
+			wantT0Intact, wantNextStep("begin ApiPartitionReassignment"),
 		},
 		"abandoning the reassignment abandons the deletion too": {
 			queueBehindReassignment, abandonRequest, exceedPauseLimit,
-			wantT0Intact, wantNotice("late-0 along with the deletion of t0"),
+			wantT0Intact, wantNotice("extra-0 along with the deletion of t0"),
 		},
 	}.run(t, model.ControlMode)
 }
@@ -139,7 +139,7 @@ func TestAnnounceWriteRejectsDeletionThatWouldRunUnattended(t *testing.T) {
 			wantError("the pause ended"),
 		},
 		"failover is in progress": {
-			pauseBeforeLogErasure, blockCalls, abandonRequest, announceWrite(t0Marker, 0),
+			operatorStepsIntoDeletion, stallZooKeeper, abandonRequest, announceWrite(t0Marker, 0),
 			wantError("during a failover"),
 		},
 	}.run(t, model.ControlMode)
@@ -177,7 +177,7 @@ func TestSteppedDeletionStopsBeforeEachErasure(t *testing.T) {
 	scripts{
 		"deletion in the lab doesn't stop": {
 			pause, createT0Marker, stepBy(model.EventGrain),
-			wantAtStep("end TopicDeletion"),
+			wantNextStep("end TopicDeletion"),
 		},
 	}.run(t, model.LabMode)
 }
@@ -191,24 +191,24 @@ func TestContinueErasesOnlyWhatOperatorSaw(t *testing.T) {
 
 	scripts{
 		"screen is up to date": {
-			pauseBeforeLogErasure, drawScreen, resumeFromScreen, waitASecond,
+			operatorStepsIntoDeletion, drawScreen, resumeFromScreen, waitASecond,
 			wantDeleted("t0"),
 		},
 		"screen predates the deletion": {
 			pause, drawScreen, operatorDeletesT0, resumeFromScreen,
-			wantRejected, wantPausedAtStep,
+			wantRejected, wantPausedWithPendingStep,
 		},
 		"screen predates a second deletion": {
-			createLateTopic, startSteppedDeletion, drawScreen,
+			createExtraTopic, startSteppedDeletion, drawScreen,
 			announceWrite(lateMarker, 0), createLateMarker, resumeFromScreen,
-			wantRejected, wantPausedAtStep,
+			wantRejected, wantPausedWithPendingStep,
 		},
 		"screen predates a step": {
 			startSteppedDeletion, drawScreen, stepToLogErasure, resumeFromScreen,
-			wantRejected, wantPausedAtStep,
+			wantRejected, wantPausedWithPendingStep,
 		},
 		"screen predates the timeout": {
-			pauseBeforeLogErasure, drawScreen, exceedReadingTime, resumeFromScreen,
+			operatorStepsIntoDeletion, drawScreen, exceedReadingTime, resumeFromScreen,
 			wantRejected,
 		},
 		"screen still shows slow motion": {
@@ -241,12 +241,12 @@ func TestUnconfirmedAbandonmentWarnsOperator(t *testing.T) {
 
 	scripts{
 		"Resign gives up waiting": {
-			pauseBeforeLogErasure, blockCalls, resignWithDeadline,
+			operatorStepsIntoDeletion, stallZooKeeper, resignWithDeadline,
 			wantError("deadline"), wantNotice(warning),
 		},
 		"connection is lost": {
-			pauseBeforeLogErasure, blockCalls, abandonRequest, disconnect, wantWarningInFrame,
-			unblockCalls, wantAbandonedNotice,
+			operatorStepsIntoDeletion, stallZooKeeper, abandonRequest, disconnect, wantWarningInFrame,
+			releaseZooKeeper, wantAbandonedNotice,
 		},
 	}.run(t, model.ControlMode)
 }

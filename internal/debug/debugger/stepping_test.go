@@ -22,12 +22,12 @@ func TestPauseHoldsEventUntilContinue(t *testing.T) {
 	}
 	checkEqual(t, "pending step of an idle controller", frame.At, nil)
 
-	cluster.createTopics("late")
+	cluster.createTopics("extra")
 	frame = session.waitFor("a pause before the event", isPausedAtStep)
 	if begin, ok := frame.At.(*model.Begin); !ok || begin.Event.Event.String() != "TopicChange" {
 		t.Fatalf("paused at %v, want the beginning of TopicChange", frame.At)
 	}
-	if frame.View.KnowsTopic("late") {
+	if frame.View.KnowsTopic("extra") {
 		t.Error("the paused controller already knows the new topic")
 	}
 

@@ -47,15 +47,15 @@ func TestBreakpointStopsBeforeMatchingStep(t *testing.T) {
 		count    int // the first hit that stops
 		wantStep model.Pattern
 	}{
-		{when: "state=OnlinePartition", wantStep: "move partition late-0 NewPartition"},
-		{when: "from=NewReplica broker=1", wantStep: "move replica late-0@1 NewReplica"},
-		{when: "partition=late-0", count: 2, wantStep: "move replica late-0@0 NonExistentReplica"},
-		{when: "topic=late read", wantStep: "call get /brokers/topics/late"},
+		{when: "state=OnlinePartition", wantStep: "move partition extra-0 NewPartition"},
+		{when: "from=NewReplica broker=1", wantStep: "move replica extra-0@1 NewReplica"},
+		{when: "partition=extra-0", count: 2, wantStep: "move replica extra-0@0 NonExistentReplica"},
+		{when: "topic=extra read", wantStep: "call get /brokers/topics/extra"},
 		{when: "znode~state$ write", wantStep: "call create */state"},
 		{when: "request=LeaderAndIsr", wantStep: "send to broker 0 LeaderAndIsr"},
 		{when: "event=TopicChange", wantStep: "begin TopicChange"},
 		{when: "method=onNewPartitionCreation", wantStep: "new partition creation callback"},
-		{when: "method=ZkReplicaStateMachine.doHandleStateChanges", count: 2, wantStep: "move replica late-0@0 NewReplica"},
+		{when: "method=ZkReplicaStateMachine.doHandleStateChanges", count: 2, wantStep: "move replica extra-0@0 NewReplica"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.when, func(t *testing.T) {
@@ -66,7 +66,7 @@ func TestBreakpointStopsBeforeMatchingStep(t *testing.T) {
 				model.Breakpoint{When: tt.when, Count: tt.count},
 			)
 
-			fx.cluster.createTopics("late")
+			fx.cluster.createTopics("extra")
 
 			frame := fx.session.waitFor("a stop at the breakpoint", isPausedAtStep)
 			if !isAtStep(&frame, tt.wantStep) {
@@ -89,7 +89,7 @@ func TestTimeoutEndsSlowMotionAndDisablesBreakpoints(t *testing.T) {
 	fx.clock.advance(time.Second)
 
 	// The new topic's transitions each wait for the clock, until one hits the breakpoint.
-	fx.cluster.createTopics("late")
+	fx.cluster.createTopics("extra")
 	transitions := []model.Pattern{"@0 NonExistent", "@1 NonExistent", "@2 NonExistent", "-> OnlinePartition"}
 	for _, transition := range transitions {
 		fx.session.waitFor("a delay before "+string(transition), func(f *model.Frame) bool {
@@ -193,7 +193,7 @@ func TestBreakpointEarlyInFailoverIsDelayed(t *testing.T) {
 	scripts{
 		"until the brokers have been read": {
 			breakAt(`"registering handlers"`), expireSession,
-			wantPausedAtStep, wantAtStep("currently active brokers"),
+			wantPausedWithPendingStep, wantNextStep("currently active brokers"),
 		},
 	}.run(t, model.ControlMode)
 }
