@@ -13,6 +13,9 @@ import (
 	"kstate/model"
 )
 
+// noZKSession is the ZooKeeper session ID for a write that creates no ephemeral znode.
+const noZKSession = 0
+
 // A fakeCluster is a debugger.Environment with an in-memory ZooKeeper and three brokers, 0 to 2, that
 // accept every request. startSession runs a controller on it.
 type fakeCluster struct {
@@ -22,17 +25,11 @@ type fakeCluster struct {
 	store    *server.Store // ZooKeeper's data
 	world    *world.World  // performs the controller's steps on store
 	renewals int           // how often the controller was given a new ZooKeeper session
-
-	callGate    chan struct{} // if not nil, ZooKeeper calls wait until it is closed
-	callBlocked chan struct{} // closed when the first call reaches callGate
 }
 
 // newFakeCluster returns a cluster with the given number of topics, named t0, t1 and so on.
 func newFakeCluster(topics int) *fakeCluster {
-	c := &fakeCluster{
-		store:       server.NewStore(server.Options{FirstZxid: 1}),
-		callBlocked: make(chan struct{}),
-	}
+	c := &fakeCluster{store: server.NewStore(server.Options{FirstZxid: 1})}
 	c.world = world.New(world.Options{Store: c.store, Respond: world.Obey})
 	for _, path := range model.PersistentPaths() {
 		c.createZnode(path, nil)
@@ -112,15 +109,15 @@ func (c *fakeCluster) createTopicLocked(name string) {
 func (c *fakeCluster) createZnode(path string, data []byte) {
 	for i := 1; i < len(path); i++ {
 		if path[i] == '/' {
-			c.store.Apply(0, server.Create(path[:i], nil, 0))
+			c.store.Apply(noZKSession, server.Create(path[:i], nil, 0))
 		}
 	}
-	c.store.Apply(0, server.Create(path, data, 0))
+	c.store.Apply(noZKSession, server.Create(path, data, 0))
 }
 
 // killBroker deletes a broker's registration.
 func (c *fakeCluster) killBroker(id int32) {
-	c.change(func() { c.store.Apply(0, server.Delete(model.BrokerIDPath(id), server.AnyVersion)) })
+	c.change(func() { c.store.Apply(noZKSession, server.Delete(model.BrokerIDPath(id), server.AnyVersion)) })
 }
 
 // readZnode returns the current state of a znode.
@@ -141,16 +138,6 @@ func (c *fakeCluster) snapshotZnodes() model.Znodes {
 // The following methods implement debugger.Environment.
 
 func (c *fakeCluster) Perform(step model.Step) model.Result {
-	if _, isCall := step.(*model.Call); isCall {
-		c.mu.Lock()
-		gate := c.callGate
-		c.mu.Unlock()
-		if gate != nil {
-			close(c.callBlocked)
-			<-gate
-		}
-	}
-
 	var result model.Result
 	c.change(func() { result = c.world.Perform(step) })
 	return result

@@ -23,20 +23,20 @@ const (
 func TestForecastStopsBeforeErasureInControlMode(t *testing.T) {
 	withHistory := func(options *debugger.Options) { options.HistoryBytes = 1 << 24 }
 
-	scripts{
+	runScripts(t, controlMode(withHistory), scripts{
 		"real cluster has one stage per step": {
 			startSteppedDeletion, wantForecast(takeOffline),
 			stepBy(model.EventGrain), wantPausedBeforeOffsetErasure, wantForecast(eraseOffsets),
 			stepBy(model.EventGrain), wantPausedBeforeLogErasure, wantForecast(eraseLogs),
 		},
-	}.run(t, model.ControlMode, withHistory)
+	})
 
-	scripts{
+	runScripts(t, labMode(withHistory), scripts{
 		"lab has all stages in one step": {
-			pause, createT0Marker,
+			pause, clientDeletes("t0"),
 			wantForecast(takeOffline, eraseOffsets, eraseLogs),
 		},
-	}.run(t, model.LabMode, withHistory)
+	})
 }
 
 // wantForecast checks which stages of a deletion are in the forecast for a step by event.

@@ -17,7 +17,7 @@ func forceTransition(to model.PartitionState) action {
 }
 
 func TestCommandsRejectedOnRealCluster(t *testing.T) {
-	scripts{
+	runScripts(t, controlMode(), scripts{
 		"step while a ZooKeeper call is in flight": {
 			stallZooKeeper, createExtraTopic, stepBy(model.IOGrain),
 			wantError("still waiting for ZooKeeper"),
@@ -30,11 +30,11 @@ func TestCommandsRejectedOnRealCluster(t *testing.T) {
 		"kill a broker":          {command(model.KillBroker{}), wantError("only in the lab")},
 		"reset the cluster":      {command(model.ResetLab{}), wantError("only the lab")},
 		"restart the controller": {command(model.RestartController{}), wantError("only the lab")},
-	}.run(t, model.ControlMode)
+	})
 }
 
 func TestCommandsRejectedInLab(t *testing.T) {
-	scripts{
+	runScripts(t, labMode(), scripts{
 		"force a transition that is legal anyway": {
 			forceTransition(model.OfflinePartition),
 			wantError("is legal"),
@@ -47,7 +47,7 @@ func TestCommandsRejectedInLab(t *testing.T) {
 			command(model.ChangeSetting{Name: "colour", Value: "red"}),
 			wantError("colour"),
 		},
-	}.run(t, model.LabMode)
+	})
 }
 
 // A real cluster may be changed only through a plan that the operator has confirmed.

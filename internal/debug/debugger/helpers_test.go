@@ -142,10 +142,16 @@ func (s *testSession) waitForPauseAfter(position uint64) model.Frame {
 	})
 }
 
-// waitForNotice waits for a notice whose sequence number exceeds afterSeq, and returns the newest one.
-func (s *testSession) waitForNotice(afterSeq uint64) model.Notice {
+// waitForFirstNotice waits until the operator has been shown a message, and returns the newest one.
+func (s *testSession) waitForFirstNotice() model.Notice {
 	s.t.Helper()
-	frame := s.waitFor("a new notice", func(f *model.Frame) bool { return lastNotice(f).Seq > afterSeq })
+	return s.waitForNoticeAfter(model.Notice{})
+}
+
+// waitForNoticeAfter waits for a notice that is newer than previous, and returns the newest one.
+func (s *testSession) waitForNoticeAfter(previous model.Notice) model.Notice {
+	s.t.Helper()
+	frame := s.waitFor("a new notice", func(f *model.Frame) bool { return lastNotice(f).Seq > previous.Seq })
 	return lastNotice(&frame)
 }
 

@@ -17,13 +17,13 @@ func TestSteppingSkipsISRChangeNotifications(t *testing.T) {
 		return isPaused(f) && f.At == nil
 	})
 
-	scripts{
+	runScripts(t, labMode(), scripts{
 		"notification after the last step is skipped": {
 			pause, stepBy(model.EffectGrain), reportISRChange, waitASecond,
 			wantPausedAndIdle,
 		},
 		"notification before other work is skipped": {
-			pause, stepBy(model.EffectGrain), reportISRChange, createT0Marker,
+			pause, stepBy(model.EffectGrain), reportISRChange, clientDeletes("t0"),
 			wantNextStep("OnlinePartition -> OfflinePartition"),
 		},
 		"notification at which stepping begins is not skipped": {
@@ -34,17 +34,17 @@ func TestSteppingSkipsISRChangeNotifications(t *testing.T) {
 			pause, stepBy(model.IOGrain), reportISRChange,
 			wantNextStep("begin IsrChangeNotification"),
 		},
-	}.run(t, model.LabMode)
+	})
 
 	// The deletion waits for the dead brokers, which keeps the pause's timer running.
 	pauseInBlockedDeletion := inOrder(
 		killAllBrokers, startSteppedDeletion, stepTo("end TopicDeletion"), stepBy(model.EffectGrain),
 		wantPausedAndIdle,
 	)
-	scripts{
+	runScripts(t, controlMode(), scripts{
 		"skipped notification doesn't restart the timer": {
 			pauseInBlockedDeletion, sleep(time.Minute), reportISRChange,
 			wantPausedAndIdle, wantTimeLeft(readingTime - time.Minute),
 		},
-	}.run(t, model.ControlMode)
+	})
 }

@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"kstate/internal/debug/debugger"
-	"kstate/model"
 )
 
 // A blockedWriter blocks each write until the channel is closed, like a terminal after Ctrl-S.
@@ -27,7 +26,7 @@ func TestBlockedStateChangeLogDoesNotDelayFailover(t *testing.T) {
 		checkErrorContains(r.t, r.session.FlushLog(), "lines missing")
 	}
 
-	scripts{
+	runScripts(t, controlMode(withBlockedLog), scripts{
 		"leader dies": {killLeader, wantLeader(1), wantMissingLinesReported},
-	}.run(t, model.ControlMode, withBlockedLog)
+	})
 }

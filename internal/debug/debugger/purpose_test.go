@@ -20,7 +20,7 @@ func TestPauseForPlanEndsWithPlan(t *testing.T) {
 		return f.Run == model.Running && isIdle(f) && f.ContinuedBecause == model.RequestEnded
 	})
 
-	scripts{
+	runScripts(t, controlMode(plans.attach), scripts{
 		"resumes when the plan finishes": {
 			pauseForPlan1, wantPaused,
 			plans.finish(1), wantAutoResumed,
@@ -61,15 +61,15 @@ func TestPauseForPlanEndsWithPlan(t *testing.T) {
 			plans.finish(1), wantPaused,
 		},
 		"stays paused if the operator has announced a deletion": {
-			pauseForPlan1, announceWrite(t0Marker, 0),
+			pauseForPlan1, announceDeletion("t0"),
 			plans.finish(1), wantPaused,
 		},
 		"stays paused if a client's request is pending": {
-			pauseForPlan1, createT0Marker,
+			pauseForPlan1, clientDeletes("t0"),
 			plans.finish(1), wantPausedWithPendingStep,
 		},
 		"stays paused if the operator abandoned the request": {
-			pauseForPlan1, operatorDeletesT0, stepToLogErasure, abandonRequest,
+			pauseForPlan1, operatorDeletes("t0"), stepToLogErasure, abandonRequest,
 			plans.finish(1), waitASecond, wantPaused,
 		},
 
@@ -83,10 +83,10 @@ func TestPauseForPlanEndsWithPlan(t *testing.T) {
 			wantNextStep("NewPartition"),
 		},
 		"deletion that was planned during the ended pause is rejected": {
-			pauseForPlan1, plans.finish(1), announceWrite(t0Marker, readingTime),
+			pauseForPlan1, plans.finish(1), announceDeletionPlannedAgo("t0", readingTime),
 			wantError("the pause ended after the plan was made"),
 		},
-	}.run(t, model.ControlMode, plans.attach)
+	})
 }
 
 // A planTracker stands in for the part of kstate that carries out plans, which are identified by number.

@@ -11,31 +11,80 @@ import (
 	"kstate/model"
 )
 
-// In the lab, the operator can restart the controller, or reset the whole cluster. Both replace the
-// session's engine, by way of the Lab's Restart method, which these tests supply through a fakeLab.
+// In the lab, a simulated cluster, the operator can restart the controller or reset the whole cluster. Either
+// way, the debugger asks the lab for a new engine (the controller's state machine) and for the cluster to run
+// it on. These tests answer that request through the restart function of a fakeLab.
+
+// The clusters before and after a reset can be told apart by their number of topics.
+const (
+	topicsBeforeReset = 1
+	topicsAfterReset  = 2
+)
+
+func controlsNewCluster(f *model.Frame) bool {
+	return isActiveAndIdle(f) && f.View.TopicCount == topicsAfterReset
+}
+
+// startLabSession runs a controller on lab. The watch events of cluster, and of any clusters that will
+// replace it, go to the returned session.
+func startLabSession(t *testing.T, lab *fakeLab, cluster *fakeCluster, replacements ...*fakeCluster) *testSession {
+	options := cluster.sessionOptions()
+	options.Env = lab
+	session := startSession(t, cluster, options)
+	for _, replacement := range replacements {
+		replacement.controller = session.Session
+	}
+	return session
+}
+
+// newRestartableLab returns a lab in which a restart puts a new controller on the same cluster.
+func newRestartableLab(cluster *fakeCluster, onRestart func()) *fakeLab {
+	lab := &fakeLab{Environment: cluster}
+	lab.restart = func(model.Command) (*engine.Engine, debugger.Environment, error) {
+		onRestart()
+		return newEngine(), lab, nil
+	}
+	return lab
+}
+
+// A slowCallCluster holds up the controller's first ZooKeeper call.
+type slowCallCluster struct {
+	*fakeCluster
+	callStarted   chan struct{} // closed when the call arrives
+	callMayReturn chan struct{} // the test closes it
+}
+
+func (c slowCallCluster) Perform(step model.Step) model.Result {
+	if _, isZooKeeperCall := step.(*model.Call); isZooKeeperCall {
+		close(c.callStarted)
+		<-c.callMayReturn
+	}
+	return c.fakeCluster.Perform(step)
+}
 
 func TestResetDiscardsLateResultOfOldEngine(t *testing.T) {
-	oldCluster := newFakeCluster(1)
-	oldCluster.callGate = make(chan struct{})
-	newCluster := newFakeCluster(2)
-	options := oldCluster.sessionOptions()
-	options.Env = &fakeLab{
-		Environment: oldCluster,
-		restart: func(model.Command) (*engine.Engine, debugger.Environment, error) {
-			return newEngine(), newCluster, nil
-		},
+	oldCluster := slowCallCluster{
+		fakeCluster:   newFakeCluster(topicsBeforeReset),
+		callStarted:   make(chan struct{}),
+		callMayReturn: make(chan struct{}),
 	}
-	session := startSession(t, oldCluster, options)
-	newCluster.controller = session.Session
+	newCluster := newFakeCluster(topicsAfterReset)
+	reset := func(model.Command) (*engine.Engine, debugger.Environment, error) {
+		return newEngine(), newCluster, nil
+	}
+	lab := &fakeLab{Environment: oldCluster, restart: reset}
+	session := startLabSession(t, lab, oldCluster.fakeCluster, newCluster)
 
 	// Reset the lab while the old engine's first ZooKeeper call is in flight, then let the call return.
-	<-oldCluster.callBlocked
+	<-oldCluster.callStarted
 	session.Do(model.ResetLab{})
 	session.waitFor("the reset", func(f *model.Frame) bool {
 		return len(f.Notices) > 0 && strings.Contains(f.Notices[0].Text, "the lab was reset")
 	})
-	close(oldCluster.callGate)
+	close(oldCluster.callMayReturn)
 
+	// The late result must neither derail the new controller's startup nor disturb its history, whose records
+	// are numbered from 1 without gaps.
 	frame := session.waitFor("a controller of the new cluster", controlsNewCluster)
 	for i := range frame.History.N {
 		if got, want := frame.History.At(i).Position, uint64(i)+1; got != want {
@@ -44,12 +93,9 @@ func TestResetDiscardsLateResultOfOldEngine(t *testing.T) {
 	}
 }
 
-// controlsNewCluster recognizes the cluster after a reset. The one before it has a single topic.
-func controlsNewCluster(f *model.Frame) bool { return isActiveAndIdle(f) && f.View.TopicCount == 2 }
-
 func TestFailedResetCanBeRetried(t *testing.T) {
-	oldCluster := newFakeCluster(1)
-	newCluster := newFakeCluster(2)
+	oldCluster := newFakeCluster(topicsBeforeReset)
+	newCluster := newFakeCluster(topicsAfterReset)
 	attempts := 0
 	failOnce := func(model.Command) (*engine.Engine, debugger.Environment, error) {
 		attempts++
@@ -58,14 +104,11 @@ func TestFailedResetCanBeRetried(t *testing.T) {
 		}
 		return newEngine(), newCluster, nil
 	}
-	options := oldCluster.sessionOptions()
-	options.Env = &fakeLab{Environment: oldCluster, restart: failOnce}
-	session := startSession(t, oldCluster, options)
-	newCluster.controller = session.Session
+	session := startLabSession(t, &fakeLab{Environment: oldCluster, restart: failOnce}, oldCluster, newCluster)
 	session.waitUntilActive()
 
 	session.Do(model.ResetLab{})
-	notice := session.waitForNotice(0)
+	notice := session.waitForFirstNotice()
 	if want := "the port is taken"; notice.Level != model.Error || !strings.Contains(notice.Text, want) {
 		t.Fatalf("got %s notice %q, want an error that contains %q", notice.Level, notice.Text, want)
 	}
@@ -79,7 +122,7 @@ func TestFailedResetCanBeRetried(t *testing.T) {
 	}
 	for _, c := range commands {
 		session.Do(c)
-		notice = session.waitForNotice(notice.Seq)
+		notice = session.waitForNoticeAfter(notice)
 		if notice.Level != model.Error || !strings.Contains(notice.Text, "reset it") {
 			t.Errorf("%T: got %s notice %q, want an error that advises a reset", c, notice.Level, notice.Text)
 		}
@@ -92,17 +135,13 @@ func TestFailedResetCanBeRetried(t *testing.T) {
 }
 
 func TestRestartKeepsHistoryAndPause(t *testing.T) {
-	cluster := newFakeCluster(1)
+	cluster := newFakeCluster(topicsBeforeReset)
 	restarts := 0
-	lab := &fakeLab{Environment: cluster}
-	lab.restart = func(model.Command) (*engine.Engine, debugger.Environment, error) {
+	lab := newRestartableLab(cluster, func() {
 		restarts++
 		replaceZooKeeperSession(cluster)
-		return newEngine(), lab, nil
-	}
-	options := cluster.sessionOptions()
-	options.Env = lab
-	session := startSession(t, cluster, options)
+	})
+	session := startLabSession(t, lab, cluster)
 	before := session.waitUntilActive()
 
 	// The new controller continues the history.
@@ -145,22 +184,18 @@ func replaceZooKeeperSession(cluster *fakeCluster) {
 	}
 }
 
+// A lab command that is still running when the controller is restarted must return its result all the same.
 func TestSlowCommandReturnsAfterRestart(t *testing.T) {
-	cluster := newFakeCluster(1)
+	cluster := newFakeCluster(topicsBeforeReset)
 	commandStarted := make(chan struct{})
 	restarted := make(chan struct{})
-	lab := &fakeLab{Environment: cluster}
+	lab := newRestartableLab(cluster, func() {})
 	lab.operate = func(context.Context, model.Command) (string, error) {
 		close(commandStarted)
 		<-restarted
 		return "broker 2 has shut down", nil
 	}
-	lab.restart = func(model.Command) (*engine.Engine, debugger.Environment, error) {
-		return newEngine(), lab, nil
-	}
-	options := cluster.sessionOptions()
-	options.Env = lab
-	session := startSession(t, cluster, options)
+	session := startLabSession(t, lab, cluster)
 	session.waitUntilActive()
 
 	result := make(chan error, 1)

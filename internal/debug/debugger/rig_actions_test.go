@@ -12,21 +12,24 @@ import (
 var (
 	t0Partition    = model.TP("t0", 0)    // exists from the start
 	extraPartition = model.TP("extra", 0) // exists after createExtraTopic
-
-	// A deletion marker is the znode under /admin/delete_topics that requests a topic's deletion.
-	t0Marker   = model.DeleteTopicPath("t0")
-	lateMarker = model.DeleteTopicPath("extra")
 )
 
 // t0StateWrite matches the step that writes the leader and ISR of t0-0.
 const t0StateWrite model.Pattern = "call set /brokers/topics/t0/partitions/0/state"
+
+// A pace limits the controller to that many state transitions per second.
+const (
+	slowMotionPace model.Pace = 1
+	briskPace      model.Pace = 20
+	fullSpeedPace  model.Pace = 0 // no limit
+)
 
 // The operator's actions.
 
 var (
 	pause           = command(model.Pause{})
 	resume          = command(model.Continue{})
-	startSlowMotion = command(model.SetPace{Pace: 1})
+	startSlowMotion = command(model.SetPace{Pace: slowMotionPace})
 	pressAnyKey     = command(model.KeepPaused{})
 
 	// dropStep discards the pending step by starting a new controller epoch. abandonRequest also
@@ -40,6 +43,17 @@ func command(c model.Command) action {
 	return func(r *rig) { r.lastErr = r.session.tryExecute(c) }
 }
 
+// A step is a single action of the controller, such as a state transition or a ZooKeeper call.
+var (
+	takeOneStep = stepBy(model.IOGrain)
+
+	// stepToEventBoundary runs to the next beginning or end of a controller event.
+	stepToEventBoundary = stepBy(model.EventGrain)
+
+	// stepByEffect runs until the next phase of the controller's work is about to change something.
+	stepByEffect = stepBy(model.EffectGrain)
+)
+
 func stepBy(grain model.Grain) action {
 	return func(r *rig) {
 		r.lastErr = r.session.tryExecute(model.StepBy{Grain: grain, Position: r.frame().Position})
@@ -50,7 +64,7 @@ func stepBy(grain model.Grain) action {
 func stepTo(step model.Pattern) action {
 	return func(r *rig) {
 		for !isAtStep(r.frame(), step) {
-			r.do(wantPausedWithPendingStep, stepBy(model.IOGrain))
+			r.do(wantPausedWithPendingStep, takeOneStep)
 		}
 	}
 }
@@ -66,24 +80,34 @@ func breakAt(condition string) action {
 // startResigning begins the controller's shutdown, and doesn't wait for it to finish.
 func startResigning(r *rig) { go r.session.Resign(r.t.Context()) }
 
-// announceWrite tells the session that the operator is about to create a znode, following a plan that
-// was made planAge ago. It keeps the error for wantError.
+// announceWrite tells the debugger that a znode's coming creation is the operator's doing, not a client's.
+// The operator planned it planAge ago. The error is kept for wantError.
 func announceWrite(path string, planAge time.Duration) action {
 	return func(r *rig) {
 		r.lastErr = r.session.AnnounceWrite(r.t.Context(), []string{path}, time.Now().Add(-planAge))
 	}
 }
 
+func announceDeletion(topic string) action { return announceDeletionPlannedAgo(topic, 0) }
+
+func announceDeletionPlannedAgo(topic string, planAge time.Duration) action {
+	return announceWrite(model.DeleteTopicPath(topic), planAge)
+}
+
+// operatorDeletes announces a deletion, and then requests it as a client would.
+func operatorDeletes(topic string) action {
+	return inOrder(announceDeletion(topic), clientDeletes(topic))
+}
+
 // A stepped deletion is a topic deletion that the operator requests during a pause. It stops twice: before
 // the brokers erase the topic's committed offsets, and before they erase its logs.
 var (
-	operatorDeletesT0         = inOrder(announceWrite(t0Marker, 0), createT0Marker)
-	startSteppedDeletion      = inOrder(pause, operatorDeletesT0)
+	startSteppedDeletion      = inOrder(pause, operatorDeletes("t0"))
 	operatorStepsIntoDeletion = inOrder(startSteppedDeletion, stepToLogErasure)
 
 	stepToLogErasure = inOrder(
-		stepBy(model.EventGrain), wantPausedBeforeOffsetErasure,
-		stepBy(model.EventGrain), wantPausedBeforeLogErasure,
+		stepToEventBoundary, wantPausedBeforeOffsetErasure,
+		stepToEventBoundary, wantPausedBeforeLogErasure,
 	)
 )
 
@@ -99,17 +123,21 @@ func sleep(d time.Duration) action {
 	return func(*rig) { time.Sleep(d) }
 }
 
-// The actions of clients. Unless announceWrite precedes it, a write counts as a client's.
+// The actions of clients.
 
 var (
-	createT0Marker       = write(server.Create(t0Marker, nil, 0))
-	createLateMarker     = write(server.Create(lateMarker, nil, 0))
-	clientReassignsExtra = reassign(extraPartition, 1)
+	clientReassignsExtra = clientReassigns(extraPartition, toBrokers(1))
 
+	// These request a preferred election, through the admin API or through ZooKeeper.
 	clientRequestsElection        = request(&model.ElectLeaders{Type: model.PreferredElection})
 	clientRequestsElectionByZnode = write(server.Create(model.PreferredReplicaElectionPath,
 		model.EncodePreferredReplicaElection([]model.TopicPartition{t0Partition}), 0))
 )
+
+// clientDeletes creates the topic's znode under /admin/delete_topics.
+func clientDeletes(topic string) action {
+	return write(server.Create(model.DeleteTopicPath(topic), nil, 0))
+}
 
 // createExtraTopic creates the topic "extra", which gives the controller an event to process.
 func createExtraTopic(r *rig) { r.createTopics("extra") }
@@ -120,7 +148,9 @@ func input(in model.Input) action {
 
 func request(req model.Request) action { return input(&model.Asked{ID: 1, Request: req}) }
 
-func reassign(tp model.TopicPartition, replicas ...int32) action {
+func toBrokers(ids ...int32) []int32 { return ids }
+
+func clientReassigns(tp model.TopicPartition, replicas []int32) action {
 	return request(reassignmentRequest(model.ReassignmentTarget{TopicPartition: tp, Target: replicas}))
 }
 
@@ -131,7 +161,7 @@ func reassignmentRequest(to model.ReassignmentTarget) model.Request {
 // write applies ZooKeeper operations in one transaction.
 func write(ops ...server.Op) action {
 	return func(r *rig) {
-		r.change(func() { r.store.Multi(0, ops) })
+		r.change(func() { r.store.Multi(noZKSession, ops) })
 	}
 }
 
@@ -185,16 +215,6 @@ func disconnect(r *rig) {
 	r.change(func() { r.disconnected = true })
 }
 
-// stallZooKeeper makes ZooKeeper calls and lab commands wait until releaseZooKeeper.
-func stallZooKeeper(r *rig) {
-	r.change(func() { r.gate = make(chan struct{}) })
-}
-
-func releaseZooKeeper(r *rig) {
-	r.change(func() {
-		if r.gate != nil {
-			close(r.gate)
-			r.gate = nil
-		}
-	})
-}
+// stallZooKeeper makes ZooKeeper calls, and lab commands, wait until releaseZooKeeper.
+func stallZooKeeper(r *rig)   { r.stall() }
+func releaseZooKeeper(r *rig) { r.release() }

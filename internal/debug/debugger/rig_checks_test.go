@@ -63,6 +63,12 @@ func wantTimeLeft(want time.Duration) action {
 	}
 }
 
+// kstate starts a new controller epoch in order to drop a step or to abandon a request.
+var (
+	wantSameEpoch = wantEpoch(1)
+	wantNewEpoch  = wantEpoch(2)
+)
+
 // wantEpoch checks that kstate is the active controller, in the given controller epoch.
 func wantEpoch(epoch int32) action {
 	return func(r *rig) {
@@ -80,6 +86,8 @@ func wantError(text model.Pattern) action {
 		}
 	}
 }
+
+var wantLeaderUnchanged = wantLeader(0)
 
 // wantLeader checks which leader ZooKeeper has for t0-0.
 func wantLeader(id int32) action {
@@ -103,7 +111,7 @@ func wantT0Intact(r *rig) {
 	if r.readZnode(model.TopicPath("t0")).Missing {
 		r.t.Fatal("t0 was deleted, want it kept")
 	}
-	if !r.readZnode(t0Marker).Missing {
+	if !r.readZnode(model.DeleteTopicPath("t0")).Missing {
 		r.t.Fatal("t0 is still marked for deletion, want the marker removed")
 	}
 	if got, want := r.t0State().ISR, []int32{0, 1, 2}; !slices.Equal(got, want) {

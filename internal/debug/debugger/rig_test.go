@@ -13,16 +13,15 @@ import (
 
 // Many tests in this package are scripts: lists of actions that drive a controller and check its state.
 //
-//	scripts{
+//	runScripts(t, controlMode(), scripts{
 //		"pause ends at its time limit": {
 //			pause, createExtraTopic, wantPausedWithPendingStep,
 //			exceedPauseLimit, wantRunning,
 //		},
-//	}.run(t, model.ControlMode)
+//	})
 //
 // Each script gets a new rig, with an active, idle controller in epoch 1. The cluster has brokers 0, 1
-// and 2, and one partition, t0-0, which broker 0 leads. model.ControlMode applies the rules for a real
-// cluster, and model.LabMode those for a simulated one.
+// and 2, and one partition, t0-0, which broker 0 leads.
 //
 // A script runs in a synctest bubble. Time passes only when it sleeps, and the controller does all that
 // it can after each action, so a script can also check that something has not happened.
@@ -45,17 +44,36 @@ func inOrder(actions ...action) action {
 // scripts holds test cases by name.
 type scripts map[string][]action
 
-// run runs each script as a subtest. The configure functions adjust the session's options.
-func (s scripts) run(t *testing.T, mode model.Mode, configure ...func(*debugger.Options)) {
-	for name, script := range s {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				r := newRig(t, mode, configure...)
-				defer releaseZooKeeper(r)
-				r.do(script...)
-			})
-		})
+// runScripts runs each script as a subtest.
+func runScripts(t *testing.T, setup rigSetup, cases scripts) {
+	for name, script := range cases {
+		t.Run(name, func(t *testing.T) { runScript(t, setup, script...) })
 	}
+}
+
+// runScript runs actions on a new rig.
+func runScript(t *testing.T, setup rigSetup, script ...action) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(t, setup)
+		defer r.release() // a goroutine that the script left stalled would deadlock the bubble
+		r.do(script...)
+	})
+}
+
+// A rigSetup selects the debugger's mode, and adjusts its options.
+type rigSetup struct {
+	mode      model.Mode
+	configure []func(*debugger.Options)
+}
+
+// controlMode applies the safety rules for a real cluster.
+func controlMode(configure ...func(*debugger.Options)) rigSetup {
+	return rigSetup{mode: model.ControlMode, configure: configure}
+}
+
+// labMode applies the rules for the lab, a simulated cluster that the operator may break or reset.
+func labMode(configure ...func(*debugger.Options)) rigSetup {
+	return rigSetup{mode: model.LabMode, configure: configure}
 }
 
 // withDeadManFlag has the effect of --dead-man: pauseLimit applies to every pause, and a broker's death
@@ -65,39 +83,34 @@ func withDeadManFlag(options *debugger.Options) {
 	options.ReadingTime = 0
 }
 
-// A rig is the state of one script. It is also the session's debugger.Environment.
+// A rig is the state of one script: a cluster, and the debugger that runs its controller.
 type rig struct {
-	*fakeCluster
+	*scriptCluster
 	t           *testing.T
 	session     *testSession
 	breakpoints debugger.Breakpoints
 
-	lastErr   error       // the result of the last command
-	successor *rig        // the environment after a restart or a reset
-	onRemark  chan func() // the session's loop runs a function from here when it records a remark
-
-	// These are guarded by fakeCluster.mu.
-	channels     []model.Channel
-	disconnected bool
-	gate         chan struct{} // if not nil, ZooKeeper calls and lab commands wait until it is closed
+	lastErr           error          // the result of the last command
+	screen            model.Frame    // what the operator last saw; see drawScreen
+	clusterAfterReset *scriptCluster // set when the lab is reset, or its controller restarted
 }
 
-func newRig(t *testing.T, mode model.Mode, configure ...func(*debugger.Options)) *rig {
-	r := &rig{fakeCluster: newFakeCluster(1), t: t, onRemark: make(chan func(), 1)}
+func newRig(t *testing.T, setup rigSetup) *rig {
+	const topics = 1
+	r := &rig{scriptCluster: newScriptCluster(topics), t: t}
 
 	options := r.sessionOptions()
-	options.Mode = mode
-	options.Env = r
-	if mode == model.LabMode {
-		options.Env = &fakeLab{Environment: r, restart: r.restart, operate: r.operate}
+	options.Mode = setup.mode
+	options.Env = r.scriptCluster
+	if setup.mode == model.LabMode {
+		options.Env = &fakeLab{Environment: r.scriptCluster, restart: r.replaceCluster, operate: r.ignoreLabCommand}
 	}
 	options.Breakpoints = &r.breakpoints
 	options.DeadMan = pauseLimit
 	options.ReadingTime = readingTime
 	options.ResumeOnBrokerDeath = true
 	options.Znodes = r.snapshotZnodes
-	options.Recorded = append(options.Recorded, r.runRemarkHook)
-	for _, adjust := range configure {
+	for _, adjust := range setup.configure {
 		adjust(&options)
 	}
 
@@ -114,53 +127,20 @@ func (r *rig) do(actions ...action) {
 	}
 }
 
+// frame returns a snapshot of the controller's current state, as the dashboard would get it.
 func (r *rig) frame() *model.Frame { return new(r.session.currentFrame()) }
 
-func (r *rig) runRemarkHook(record model.Record) {
-	if _, isRemark := record.Input.(*model.Remarked); isRemark && len(r.onRemark) > 0 {
-		hook := <-r.onRemark
-		hook()
-	}
-}
-
-// operate accepts any lab command, and does nothing.
-func (r *rig) operate(context.Context, model.Command) (string, error) {
-	r.waitAtGate()
+// ignoreLabCommand accepts a lab command, such as killing a broker, without carrying it out.
+func (r *rig) ignoreLabCommand(context.Context, model.Command) (string, error) {
+	r.waitWhileStalled()
 	return "", nil
 }
 
-// restart returns a new controller on a new cluster, which has two topics.
-func (r *rig) restart(model.Command) (*engine.Engine, debugger.Environment, error) {
-	r.waitAtGate()
-	r.successor = &rig{fakeCluster: newFakeCluster(2)}
-	r.successor.controller = r.controller
-	return newEngine(), r.successor, nil
-}
-
-func (r *rig) waitAtGate() {
-	r.mu.Lock()
-	gate := r.gate
-	r.mu.Unlock()
-	if gate != nil {
-		<-gate
-	}
-}
-
-func (r *rig) Perform(step model.Step) model.Result {
-	if _, isCall := step.(*model.Call); isCall {
-		r.waitAtGate()
-	}
-	return r.fakeCluster.Perform(step)
-}
-
-func (r *rig) Channels() []model.Channel {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.channels
-}
-
-func (r *rig) Connection() model.Connection {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return model.Connection{Connected: !r.disconnected}
+// replaceCluster handles a reset or a restart of the lab. It returns a new controller on a new cluster,
+// which a script can recognize by its number of topics.
+func (r *rig) replaceCluster(model.Command) (*engine.Engine, debugger.Environment, error) {
+	r.waitWhileStalled()
+	r.clusterAfterReset = newScriptCluster(topicsAfterReset)
+	r.clusterAfterReset.controller = r.controller // its watch events go to the same debugger
+	return newEngine(), r.clusterAfterReset, nil
 }

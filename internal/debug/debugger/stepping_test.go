@@ -142,14 +142,14 @@ func TestStepFromWrongPositionIsRejected(t *testing.T) {
 	// Pressing the key twice on the same screen takes only one step.
 	session.Do(model.StepBy{Grain: model.IOGrain, Position: first.Position})
 	session.Do(model.StepBy{Grain: model.IOGrain, Position: first.Position})
-	notice := session.waitForNotice(0)
+	notice := session.waitForFirstNotice()
 	checkNotice(t, notice, model.Warn, "can't step")
 	second := session.waitForPauseAfter(first.Position)
 	checkEqual(t, "position after two keypresses", second.Position, first.Position+1)
 
 	// A position that is ahead of the controller is rejected too.
 	session.Do(model.StepBy{Grain: model.IOGrain, Position: second.Position + 5})
-	checkContains(t, "notice", session.waitForNotice(notice.Seq).Text, "moved on")
+	checkContains(t, "notice", session.waitForNoticeAfter(notice).Text, "moved on")
 	checkEqual(t, "position after the rejected step", session.lastPublished().Position, second.Position)
 }
 

@@ -15,9 +15,9 @@ func TestRepeatedTakeoverFailureIsReportedOnce(t *testing.T) {
 	cluster.createZnode(badZnode, []byte("{}"))
 
 	session := startSession(t, cluster, cluster.sessionOptions())
-	checkNotice(t, session.waitForNotice(0), model.Error, badZnode)
+	checkNotice(t, session.waitForFirstNotice(), model.Error, badZnode)
 
-	cluster.change(func() { cluster.store.Apply(0, server.Delete(badZnode, server.AnyVersion)) })
+	cluster.change(func() { cluster.store.Apply(noZKSession, server.Delete(badZnode, server.AnyVersion)) })
 	if notices := session.waitUntilActive().Notices; len(notices) != 1 {
 		t.Errorf("got notices %v, want exactly one", notices)
 	}

@@ -35,7 +35,6 @@ var endings = []ending{
 
 // Speeds of slow motion, in transitions per second.
 const (
-	briskPace    = 20
 	crawlingPace = 1
 )
 

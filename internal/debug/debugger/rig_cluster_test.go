@@ -1,0 +1,73 @@
+package debugger_test
+
+import "kstate/model"
+
+// A scriptCluster is the debugger.Environment of a script (see rig_test.go). It is a fakeCluster whose
+// ZooKeeper can be stalled, and whose connections can be reported as faulty.
+type scriptCluster struct {
+	*fakeCluster
+
+	// These are guarded by fakeCluster.mu.
+	channels     []model.Channel // the state of the controller's request queues to the brokers
+	disconnected bool            // whether ZooKeeper is reported as unreachable
+	stallEnded   chan struct{}   // closed at the end of the current stall; nil if there is none
+}
+
+func newScriptCluster(topics int) *scriptCluster {
+	return &scriptCluster{fakeCluster: newFakeCluster(topics)}
+}
+
+// stall makes ZooKeeper calls and lab commands wait until release is called.
+func (c *scriptCluster) stall() {
+	c.change(func() { c.stallEnded = make(chan struct{}) })
+}
+
+// release ends the stall, if there is one.
+func (c *scriptCluster) release() {
+	c.change(func() {
+		if c.stallEnded != nil {
+			close(c.stallEnded)
+			c.stallEnded = nil
+		}
+	})
+}
+
+// admitNewCalls ends the stall for new calls only. Those that are already waiting go on when
+// releaseOldCalls is called.
+func (c *scriptCluster) admitNewCalls() (releaseOldCalls func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	stallEnded := c.stallEnded
+	c.stallEnded = nil
+	return func() { close(stallEnded) }
+}
+
+func (c *scriptCluster) waitWhileStalled() {
+	c.mu.Lock()
+	stallEnded := c.stallEnded
+	c.mu.Unlock()
+	if stallEnded != nil {
+		<-stallEnded
+	}
+}
+
+// The following methods override fakeCluster's implementation of debugger.Environment.
+
+func (c *scriptCluster) Perform(step model.Step) model.Result {
+	if _, isZooKeeperCall := step.(*model.Call); isZooKeeperCall {
+		c.waitWhileStalled()
+	}
+	return c.fakeCluster.Perform(step)
+}
+
+func (c *scriptCluster) Channels() []model.Channel {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.channels
+}
+
+func (c *scriptCluster) Connection() model.Connection {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return model.Connection{Connected: !c.disconnected}
+}
