@@ -13,14 +13,18 @@ import (
 )
 
 // The operator can abandon the request that a paused controller is working on. The controller then undoes
-// what it can, starts epoch 2 and pauses again. If it is too late for that, it stays in epoch 1.
+// what it can, starts a new epoch and pauses again. If it is too late for that, it stays in the same epoch.
+// A script that ends that second pause with exceedPauseLimit shows that the request doesn't come back.
 //
-// The cases are scripts: lists of actions and checks, as explained in rig_test.go.
+// Each case is a script: a list of actions and checks (see rig_test.go). At its start, kstate is the
+// controller of brokers 0, 1 and 2, and broker 0 leads the only partition, t0-0.
+// pauseBeforePreferredElection stops just before the write that would make broker 2 its leader.
 
 func TestAbandonRequest(t *testing.T) {
 	wantOriginalReplicas := wantFrame("the replicas 0, 1 and 2", func(f *model.Frame) bool {
 		return slices.Equal(f.View.Assignment(t0Partition).Replicas, []int32{0, 1, 2})
 	})
+	// Request.Lost tells the operator what abandoning can no longer save.
 	wantNothingLost := wantFrame("a request that has lost nothing", func(f *model.Frame) bool {
 		return f.Request != nil && f.Request.Lost == ""
 	})
@@ -28,44 +32,46 @@ func TestAbandonRequest(t *testing.T) {
 		return f.Request != nil && strings.Contains(f.Request.Lost, "committed offsets")
 	})
 
-	scripts{
+	runScripts(t, controlMode(), scripts{
 		"election before its write": {
 			pauseBeforePreferredElection, abandonRequest, waitASecond,
 			wantNotice("the preferred election of t0-0 is abandoned"),
-			exceedPauseLimit, wantLeader(0),
+			exceedPauseLimit, wantLeaderUnchanged,
 		},
 		"election after its write": {
-			pauseBeforePreferredElection, stepBy(model.IOGrain), abandonRequest,
-			wantNotice("too late to abandon"), wantEpoch(1),
+			pauseBeforePreferredElection, takeOneStep, // the step writes the new leader
+			abandonRequest,
+			wantNotice("too late to abandon"), wantSameEpoch,
 		},
 		"event that is not a request": {
 			pause, createExtraTopic, abandonRequest,
-			wantNotice("is not working on an election"), wantEpoch(1),
+			wantNotice("is not working on an election"), wantSameEpoch,
 		},
 		"controller that is not paused": {
 			abandonRequest,
 			wantNotice("the controller is not paused"),
 		},
 		"reassignment that has already begun": {
-			startBroker(7), pause, reassign(t0Partition, 2, 7), stepBy(model.EventGrain),
+			startBroker(7), pause, clientReassigns(t0Partition, toBrokers(2, 7)),
+			stepToEventBoundary, // runs to the end of the reassignment's event
 			abandonRequest, exceedPauseLimit,
-			wantLeader(0), wantOriginalReplicas,
+			wantLeaderUnchanged, wantOriginalReplicas,
 		},
 		"deletion before its first step": {
-			pause, createT0Marker, wantNothingLost,
+			pause, clientDeletes("t0"), wantNothingLost,
 			abandonRequest, exceedPauseLimit,
 			wantT0Intact,
 		},
 		"deletion after the offsets are erased": {
-			pause, createT0Marker, stepTo("send to broker 0 StopReplica"), wantOffsetsLost,
+			pause, clientDeletes("t0"), stepTo("send to broker 0 StopReplica"), wantOffsetsLost,
 			abandonRequest, exceedPauseLimit,
-			wantT0Intact, wantLeader(0),
+			wantT0Intact, wantLeaderUnchanged,
 		},
 		"deletion after the logs are erased": {
-			pause, createT0Marker, stepTo("end TopicDeletion"), abandonRequest,
-			wantNotice("have been told to delete the logs"), wantEpoch(1),
+			pause, clientDeletes("t0"), stepTo("end TopicDeletion"), abandonRequest,
+			wantNotice("have been told to delete the logs"), wantSameEpoch,
 		},
-	}.run(t, model.ControlMode)
+	})
 }
 
 // Automatic leader rebalancing would repeat an abandoned preferred election, so kstate offers to stop it.
@@ -76,16 +82,19 @@ func TestAbandoningPreferredElectionCanStopBalancer(t *testing.T) {
 	wantNoOffer := wantFrame("no offer to stop the balancer", func(f *model.Frame) bool {
 		return f.Request != nil && !f.Request.Withdrawal.StopBalancer
 	})
-	withBalancer := func(options *debugger.Options) { options.Engine = engine.New(engine.DefaultConfig(1000)) }
+	withBalancer := func(options *debugger.Options) {
+		const controllerID = 1000
+		options.Engine = engine.New(engine.DefaultConfig(controllerID)) // rebalancing is on by default
+	}
 
-	scripts{
+	runScripts(t, controlMode(), scripts{
 		"preferred election, balancer off": {pauseBeforePreferredElection, wantNoOffer},
-	}.run(t, model.ControlMode)
+	})
 
-	scripts{
+	runScripts(t, controlMode(withBalancer), scripts{
 		"preferred election, balancer on": {pauseBeforePreferredElection, wantOffer},
 		"unclean election, balancer on":   {pauseBeforeUncleanElection, wantNoOffer},
-	}.run(t, model.ControlMode, withBalancer)
+	})
 }
 
 // Going back to the original replicas would lose records if none of them is in sync.
@@ -96,27 +105,32 @@ func TestReassignmentCannotBeAbandonedWithoutOriginalReplicaInSync(t *testing.T)
 		notifyISRChange(t0Partition),
 	)
 
-	scripts{
-		"only a new replica is in sync": {
-			startBroker(7), startBroker(8), reassign(t0Partition, 7, 8), leaveOnlyBroker7InSync,
-			pause, reassign(t0Partition, 7), stepTo("move replica"),
-			abandonRequest,
-			wantNotice("none of the original replicas is in sync"), wantEpoch(1),
-		},
-	}.run(t, model.ControlMode)
+	runScript(t, controlMode(),
+		// A first reassignment gets as far as having broker 7 alone in the ISR.
+		startBroker(7), startBroker(8), clientReassigns(t0Partition, toBrokers(7, 8)), leaveOnlyBroker7InSync,
+
+		// The operator steps into a second one, and tries to abandon it.
+		pause, clientReassigns(t0Partition, toBrokers(7)), stepTo("move replica"),
+		abandonRequest,
+
+		wantNotice("none of the original replicas is in sync"), wantSameEpoch,
+	)
 }
 
 // The new epoch runs freely until the brokers have responded to it, but must not carry out another request
 // in that time. Here the operator abandons a deletion, and the other request is to elect broker 2.
 func TestOtherRequestsStayPausedAfterAbandoning(t *testing.T) {
 	pauseInDeletion := inOrder(
-		reassign(t0Partition, 2, 0, 1), createExtraTopic,
-		pause, createLateMarker, stepBy(model.IOGrain),
+		makeBroker2Preferred,
+		createExtraTopic, pause, clientDeletes("extra"), takeOneStep,
 	)
-	wantPausedBeforeElection := inOrder(wantNextStep("begin ReplicaLeaderElection"), wantPausedWithPendingStep, wantLeader(0))
+	wantPausedBeforeElection := inOrder(
+		wantNextStep("begin ReplicaLeaderElection"), wantPausedWithPendingStep, wantLeaderUnchanged,
+	)
+	stopWaitingForBrokers := sleep(4 * time.Second) // the new epoch waits for three seconds
 	wantWaiting := wantFrame("a waiting controller", func(f *model.Frame) bool { return f.Run == model.Waiting })
 
-	scripts{
+	runScripts(t, controlMode(), scripts{
 		"request that is stored in ZooKeeper": {
 			pauseInDeletion, stepTo("move partition"), clientRequestsElectionByZnode, abandonRequest,
 			wantPausedBeforeElection,
@@ -127,7 +141,7 @@ func TestOtherRequestsStayPausedAfterAbandoning(t *testing.T) {
 		},
 		"controller is shown as waiting until it pauses again": {
 			pauseInDeletion, makeBrokerSlowToRespond, abandonRequest, wantWaiting,
-			sleep(4 * time.Second), wantPauseReason("paused again"),
+			stopWaitingForBrokers, wantPauseReason("paused again"),
 		},
-	}.run(t, model.ControlMode)
+	})
 }

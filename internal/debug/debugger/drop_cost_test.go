@@ -10,11 +10,13 @@ import (
 )
 
 // These benchmarks pause a controller before the preferred election of all partitions, and kill the broker
-// that it has chosen. The pending step is then outdated, and must be dropped by starting a new epoch.
+// that it has chosen. Its pending step, which would write the new leaders, is then outdated. The operator
+// must drop it, which means starting a new controller epoch instead of taking the step.
 
 const preferredBroker = 2
 
-// A frame should cost the same for 100,000 partitions as for 1,000: about 20 µs.
+// A frame is the snapshot of the controller that the dashboard draws. It should cost the same for 100,000
+// partitions as for 1,000: about 20 µs.
 func BenchmarkFrameOfAnOutdatedStep(b *testing.B) {
 	for _, partitions := range []int{1000, 100_000} {
 		b.Run(fmt.Sprint(partitions), func(b *testing.B) {
@@ -39,14 +41,10 @@ func BenchmarkDrop(b *testing.B) {
 	var takeoverTime time.Duration
 	for b.Loop() {
 		b.StopTimer()
-		cluster := newImbalancedCluster(partitions)
-		cluster.store.Apply(0, server.Delete(model.BrokerIDPath(preferredBroker), server.AnyVersion))
-		start := time.Now()
-		takeOver(b, cluster).stop()
-		takeoverTime += time.Since(start)
-
+		takeoverTime += timeTakeover(b, partitions)
 		session := pauseAtOutdatedElection(b, partitions)
 		b.StartTimer()
+
 		session.Do(model.DropStep{})
 		session.waitFor("epoch 2", func(f *model.Frame) bool { return f.Controller.Epoch == 2 && isActiveAndIdle(f) })
 		session.stop()
@@ -54,12 +52,22 @@ func BenchmarkDrop(b *testing.B) {
 	b.ReportMetric(takeoverTime.Seconds()/float64(b.N), "takeover-s")
 }
 
+// timeTakeover returns how long a new controller takes to start once preferredBroker has died.
+func timeTakeover(b *testing.B, partitions int) time.Duration {
+	cluster := newImbalancedCluster(partitions)
+	cluster.store.Apply(noZKSession, server.Delete(model.BrokerIDPath(preferredBroker), server.AnyVersion))
+
+	start := time.Now()
+	takeOver(b, cluster).stop()
+	return time.Since(start)
+}
+
 func pauseAtOutdatedElection(b *testing.B, partitions int) *testSession {
 	cluster := newImbalancedCluster(partitions)
 	session := takeOver(b, cluster)
 	session.pause()
 
-	// Step until the controller has chosen the new leaders, but has not yet written them.
+	// A step by EffectGrain stops before the first change: the new leaders are chosen, but not yet written.
 	session.Input(&model.Asked{ID: 1, Request: &model.ElectLeaders{Type: model.PreferredElection}})
 	frame := session.waitFor("a pause before the request", isPausedAtStep)
 	session.Do(model.StepBy{Grain: model.EffectGrain, Position: frame.Position})
@@ -79,26 +87,34 @@ func takeOver(b *testing.B, cluster *fakeCluster) *testSession {
 	return session
 }
 
+const partitionsPerTopic = 100
+
 // newImbalancedCluster returns a cluster in which broker 0 leads all partitions, instead of preferredBroker.
 func newImbalancedCluster(partitions int) *fakeCluster {
-	const perTopic = 100
+	const noTopicsYet = 0
+	cluster := newFakeCluster(noTopicsYet)
+	for number := range partitions / partitionsPerTopic {
+		createImbalancedTopic(cluster, number)
+	}
+	return cluster
+}
+
+func createImbalancedTopic(cluster *fakeCluster, number int) {
+	name := fmt.Sprint("t", number)
+	uniqueID := model.Uuid{1, byte(number >> 8), byte(number)} // the 1 keeps it from being the zero ID
 	assignment := model.ReplicaAssignment{Replicas: []int32{preferredBroker, 0, 1}}
+
+	topic := model.TopicAssignment{Version: 3, ID: uniqueID}
+	for n := range int32(partitionsPerTopic) {
+		partition := model.PartitionAssignment{Partition: n, ReplicaAssignment: assignment}
+		topic.Partitions = append(topic.Partitions, partition)
+	}
+	cluster.createZnode(model.TopicPath(name), model.EncodeTopic(topic))
+
 	state := model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
 		LeaderAndIsr: model.LeaderAndIsr{Leader: 0, ISR: assignment.Replicas},
 	})
-
-	cluster := newFakeCluster(0)
-	for i := range partitions / perTopic {
-		name := fmt.Sprint("t", i)
-		topic := model.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(i >> 8), byte(i)}}
-		for n := range int32(perTopic) {
-			partition := model.PartitionAssignment{Partition: n, ReplicaAssignment: assignment}
-			topic.Partitions = append(topic.Partitions, partition)
-		}
-		cluster.createZnode(model.TopicPath(name), model.EncodeTopic(topic))
-		for n := range int32(perTopic) {
-			cluster.createZnode(model.TopicPartitionStatePath(model.TP(name, n)), state)
-		}
+	for n := range int32(partitionsPerTopic) {
+		cluster.createZnode(model.TopicPartitionStatePath(model.TP(name, n)), state)
 	}
-	return cluster
 }

@@ -8,11 +8,16 @@ import (
 
 // A paused controller's pending step becomes outdated if the cluster changes so that the step would do
 // harm. On a real cluster, such a step is dropped: the controller starts a new epoch instead of taking it.
-// So epoch 2 means that a step was dropped, and wantLeader shows whether the election of t0-0 was written.
 //
-// The cases are scripts: lists of actions and checks, as explained in rig_test.go.
+// By default, a broker's death ends a pause at once. Most of these tests run withDeadManFlag, under which
+// it doesn't, so that the controller stays paused at the outdated step.
+//
+// Each case is a script: a list of actions and checks (see rig_test.go). At its start, kstate is the
+// controller of brokers 0, 1 and 2, and broker 0 leads the only partition, t0-0.
 
 var (
+	makeBroker2Preferred = clientReassigns(t0Partition, toBrokers(2, 0, 1))
+
 	// pauseBeforeUncleanElection pauses before the write that makes broker 1 the leader. Broker 0 is
 	// down, and alone in the ISR.
 	pauseBeforeUncleanElection = inOrder(
@@ -22,7 +27,7 @@ var (
 
 	// pauseBeforePreferredElection pauses before the write that makes broker 2 the leader, in place of 0.
 	pauseBeforePreferredElection = inOrder(
-		reassign(t0Partition, 2, 0, 1),
+		makeBroker2Preferred,
 		pause, clientRequestsElection, stepTo(t0StateWrite),
 	)
 
@@ -38,6 +43,9 @@ var (
 		wantOutdated(model.Outdated{Change: "broker 2 is down", Cost: "leave t0-0 without a working leader"}),
 	)
 
+	// Once an outdated unclean election is dropped, the new epoch elects the in-sync replica that is back.
+	wantCleanElectionInstead = wantLeader(0)
+
 	wantNotOutdated = wantFrame("a pause at a step that isn't outdated", func(f *model.Frame) bool {
 		return isPausedAtStep(f) && f.Outdated == nil
 	})
@@ -52,100 +60,104 @@ func wantOutdated(want model.Outdated) action {
 }
 
 func TestPauseEndsAtUpToDateStep(t *testing.T) {
-	scripts{
+	runScripts(t, controlMode(withDeadManFlag), scripts{
 		"resuming takes the step": {
 			pauseBeforeUncleanElection, wantNotOutdated,
 			resume, waitASecond,
-			wantLeader(1), wantEpoch(1),
+			wantLeader(1), wantSameEpoch,
 		},
 		"timeout takes a preferred election": {
 			pauseBeforePreferredElection, exceedPauseLimit,
-			wantLeader(2), wantEpoch(1),
+			wantLeader(2), wantSameEpoch,
 		},
 		"timeout drops an unclean election": {
 			pauseBeforeUncleanElection, exceedPauseLimit,
-			wantLeader(model.NoLeader), wantEpoch(2),
+			wantLeader(model.NoLeader), wantNewEpoch,
 			wantNotice("The request for the unclean election of t0-0 was discarded"),
 		},
 		"quitting drops the step": {
 			pauseBeforePreferredElection, startResigning, waitASecond,
-			wantLeader(0),
+			wantLeaderUnchanged,
 		},
 		"quitting in slow motion drops the step": {
 			pauseBeforePreferredElection, startSlowMotion, startResigning, waitASecond,
-			wantLeader(0),
+			wantLeaderUnchanged,
 		},
 		"losing the controller role drops the step": {
 			pauseBeforePreferredElection, loseRole, waitASecond,
-			wantLeader(0),
+			wantLeaderUnchanged,
 		},
 		"unrelated change is no reason to drop the step": {
 			pauseBeforePreferredElection, startBroker(7), waitASecond, wantNotOutdated,
 			dropStep, wantNotice("the step is not outdated"),
-			exceedPauseLimit, wantLeader(2), wantEpoch(1),
+			exceedPauseLimit, wantLeader(2), wantSameEpoch,
 		},
-	}.run(t, model.ControlMode, withDeadManFlag)
+	})
 }
 
 func TestPauseEndsAtOutdatedStep(t *testing.T) {
-	scripts{
+	dropEarlierStep := command(model.DropStep{Position: 1}) // the controller's very first step
+
+	runScripts(t, controlMode(withDeadManFlag), scripts{
 		"neither stepping nor resuming takes it": {
 			outdatedUncleanElection,
-			stepBy(model.EffectGrain), waitASecond,
+			stepByEffect, waitASecond,
 			resume, waitASecond,
 			wantLeader(model.NoLeader), wantPausedWithPendingStep,
 		},
 		"operator's drop pauses the new epoch": {
 			outdatedUncleanElection, dropStep, waitASecond,
-			wantLeader(0), wantEpoch(2), wantPaused,
+			wantCleanElectionInstead, wantNewEpoch, wantPaused,
 		},
 		"timeout drops it and resumes": {
 			outdatedPreferredElection, exceedPauseLimit,
-			wantLeader(0), wantEpoch(2), wantRunning,
+			wantLeaderUnchanged, wantNewEpoch, wantRunning,
 		},
 		"change just before resuming is detected": {
 			pauseBeforePreferredElection,
-			stallZooKeeper, killBroker(2), resume, releaseZooKeeper, waitASecond,
-			wantLeader(0), wantPausedWithPendingStep,
+			stallZooKeeper, killBroker(2), // kstate can't yet read which broker has died
+			resume, releaseZooKeeper, waitASecond,
+			wantLeaderUnchanged, wantPausedWithPendingStep,
 		},
 		"step is up to date again once the change is undone": {
 			outdatedUncleanElection, killBroker(0), waitASecond,
 			wantNotOutdated,
 		},
 		"drop for another position is rejected": {
-			outdatedPreferredElection, command(model.DropStep{Position: 1}),
-			wantNotice("the controller has moved on"), wantEpoch(1),
+			outdatedPreferredElection, dropEarlierStep,
+			wantNotice("the controller has moved on"), wantSameEpoch,
 		},
-	}.run(t, model.ControlMode, withDeadManFlag)
+	})
 }
 
+// Without --dead-man, the death of a broker that has replicas ends the pause.
 func TestBrokerDiesDuringPausedElection(t *testing.T) {
-	scripts{
+	runScripts(t, controlMode(), scripts{
 		"chosen leader's death drops the step and resumes": {
 			pauseBeforePreferredElection, killBroker(2), waitASecond,
-			wantLeader(0), wantEpoch(2), wantRunning,
+			wantLeaderUnchanged, wantNewEpoch, wantRunning,
 		},
 		"death of a broker without replicas changes nothing": {
 			startBroker(7), pauseBeforePreferredElection, killBroker(7), waitASecond,
 			wantNotOutdated,
 		},
-	}.run(t, model.ControlMode)
+	})
 }
 
-// The lab shows what Kafka would do, however harmful.
+// The lab, a simulated cluster, shows what Kafka would do, however harmful.
 func TestLabTakesOutdatedStep(t *testing.T) {
-	scripts{
+	runScripts(t, labMode(withDeadManFlag), scripts{
 		"needless unclean election": {
-			outdatedUncleanElection, stepBy(model.EffectGrain),
-			wantLeader(1), wantEpoch(1),
+			outdatedUncleanElection, stepByEffect,
+			wantLeader(1), wantSameEpoch,
 		},
 		"election of a dead broker": {
-			outdatedPreferredElection, stepBy(model.EffectGrain),
-			wantLeader(2), wantEpoch(1),
+			outdatedPreferredElection, stepByEffect,
+			wantLeader(2), wantSameEpoch,
 		},
 		"not if the operator abandons it": {
 			outdatedUncleanElection, abandonRequest, waitASecond,
-			wantLeader(0), wantEpoch(2),
+			wantCleanElectionInstead, wantNewEpoch,
 		},
-	}.run(t, model.LabMode, withDeadManFlag)
+	})
 }

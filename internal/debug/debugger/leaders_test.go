@@ -9,19 +9,18 @@ import (
 )
 
 // The MoveLeaders command moves leaders in batches, and must stop when that is no longer safe or wanted.
-// The cases are scripts (see rig_test.go). At the start, broker 0 leads the only partition.
+//
+// Each case is a script: a list of actions and checks (see rig_test.go). At its start, kstate is the
+// controller of brokers 0, 1 and 2, and broker 0 leads the only partition, t0-0.
 
 func TestMoveLeadersStopConditions(t *testing.T) {
-	// This move can't begin until the controller is resumed and has processed an earlier event.
+	// This move can't begin until the controller is resumed and has processed the creation of a topic.
 	queueMoveToBroker1 := inOrder(pause, createExtraTopic, moveLeadersTo(1))
-	wantNoResultNotice := wantFrame("two notices, and no third with the move's result", func(f *model.Frame) bool {
-		return len(f.Notices) == 2
-	})
 
-	scripts{
+	runScripts(t, labMode(), scripts{
 		"second move is rejected": {
 			queueMoveToBroker1, moveLeadersTo(2), wantError("already being moved"),
-			resume, wantLedByBroker1(1),
+			resume, wantPartitionsMoved(1),
 		},
 		"move on standby is rejected": {
 			loseRole, moveLeadersTo(1),
@@ -37,7 +36,7 @@ func TestMoveLeadersStopConditions(t *testing.T) {
 		},
 		"operator stops the move": {
 			queueMoveToBroker1, command(model.StopBatches{}), resume,
-			wantLedByBroker1(0),
+			wantNothingMoved,
 		},
 		"losing the controller role stops the move": {
 			queueMoveToBroker1, loseRole, resume,
@@ -45,36 +44,57 @@ func TestMoveLeadersStopConditions(t *testing.T) {
 		},
 		"broker's death stops the move": {
 			queueMoveToBroker1, killBroker(2), resume,
-			wantNotice("gone down"), wantLedByBroker1(0),
+			wantNotice("gone down"), wantNothingMoved,
 		},
 		"reset discards the move": {
 			queueMoveToBroker1, command(model.ResetLab{}),
-			wantLedByBroker1(0), wantNoResultNotice,
+			wantNothingMoved, wantNoNoticeOfResult,
 		},
 		"disconnected target gets no leaders": {
-			setChannels(model.Channel{Broker: 1, Depth: 1}), moveLeadersTo(1),
-			wantLedByBroker1(0),
+			disconnectBroker(1), moveLeadersTo(1),
+			wantNothingMoved,
 		},
 		"unresponsive target gets no leaders": {
-			setChannels(model.Channel{Broker: 1, Connected: true, Depth: 1, HeadSince: 1}), moveLeadersTo(1),
-			wantLedByBroker1(0),
+			makeUnresponsive(1), moveLeadersTo(1),
+			wantNothingMoved,
 		},
 		"another broker's disconnection doesn't matter": {
-			setChannels(model.Channel{Broker: 2, Depth: 1}), moveLeadersTo(1),
-			wantLedByBroker1(1),
+			disconnectBroker(2), moveLeadersTo(1),
+			wantPartitionsMoved(1),
 		},
 		"second batch follows after a delay": {
-			createBatchOfTopics, moveLeadersTo(1), wantLedByBroker1(leaders.ReorderBatch),
-			sleep(leaders.DefaultPause), wantLedByBroker1(leaders.ReorderBatch + 1),
+			createBatchOfTopics, moveLeadersTo(1), wantPartitionsMoved(leaders.ReorderBatch),
+			sleep(leaders.DefaultPause), wantPartitionsMoved(leaders.ReorderBatch + 1),
 		},
-	}.run(t, model.LabMode)
+	})
 }
 
 func moveLeadersTo(broker int32) action {
 	return command(model.MoveLeaders{Goal: model.NamedLeader, Leader: broker})
 }
 
-func wantLedByBroker1(partitions int) action {
+// disconnectBroker shows a request in the broker's queue that the controller has no connection to send.
+func disconnectBroker(id int32) action {
+	return setChannels(model.Channel{Broker: id, Connected: false, Depth: 1})
+}
+
+// makeUnresponsive shows a request in the broker's queue that has long been waiting for its response.
+func makeUnresponsive(id int32) action {
+	const longAgo = 1 // in Unix milliseconds
+	return setChannels(model.Channel{Broker: id, Connected: true, Depth: 1, HeadSince: longAgo})
+}
+
+// wantNoNoticeOfResult checks that the operator was told only of the move's start and of the reset.
+func wantNoNoticeOfResult(r *rig) {
+	if notices := r.frame().Notices; len(notices) != 2 {
+		r.t.Fatalf("got notices %v, want one for the start of the move and one for the reset", notices)
+	}
+}
+
+var wantNothingMoved = wantPartitionsMoved(0)
+
+// wantPartitionsMoved checks how many partitions are led by broker 1, which leads none at the start.
+func wantPartitionsMoved(partitions int) action {
 	return func(r *rig) {
 		if got := r.frame().View.Leads(1); got != partitions {
 			r.t.Fatalf("broker 1 leads %d partitions, want %d", got, partitions)
@@ -82,7 +102,8 @@ func wantLedByBroker1(partitions int) action {
 	}
 }
 
-// createBatchOfTopics creates as many single-partition topics as fit in one batch.
+// createBatchOfTopics creates as many single-partition topics as fit in one batch. With t0-0, that is one
+// partition too many for it.
 func createBatchOfTopics(r *rig) {
 	var names []string
 	for i := range leaders.ReorderBatch {

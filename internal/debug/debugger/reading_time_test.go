@@ -7,56 +7,77 @@ import (
 	"kstate/model"
 )
 
-// A pause normally ends after pauseLimit. While it delays only the operator's own request, here usually the
-// deletion of t0, the longer readingTime applies instead. Clients work on the topic "extra".
-// The cases are scripts: lists of actions and checks, as explained in rig_test.go.
+// A pause normally ends after pauseLimit (20 s). While it delays only the operator's own request, the longer
+// readingTime (2 min) applies instead.
+//
+// Each case is a script: a list of actions and checks (see rig_test.go). In most, the operator pauses the
+// controller and deletes the topic t0, while clients work on a second topic, "extra".
+// operatorStepsIntoDeletion does both, and then steps until the logs of t0 are about to be erased.
 
 func TestReadingTimeAppliesToOperatorsRequest(t *testing.T) {
-	scripts{
-		"any key restarts it": {
-			operatorStepsIntoDeletion, wantTimeLeft(readingTime),
-			sleep(time.Minute), pressAnyKey, wantTimeLeft(readingTime),
-		},
-		"operator's election gets it": {
-			pause, announceWrite(model.PreferredReplicaElectionPath, 0), clientRequestsElectionByZnode,
+	// The same write as a client's counts as the operator's if it is announced first.
+	const justPlanned = 0
+	operatorRequestsElection := inOrder(
+		announceWrite(model.PreferredReplicaElectionPath, justPlanned),
+		clientRequestsElectionByZnode,
+	)
+	clientEnablesUncleanElection := input(&model.UncleanEnabled{})
+
+	runScripts(t, controlMode(), scripts{
+		"any key restarts the reading time": {
+			operatorStepsIntoDeletion,
+			wantTimeLeft(readingTime),
+			sleep(time.Minute), pressAnyKey,
 			wantTimeLeft(readingTime),
 		},
-		"client's election doesn't get it": {
-			pause, clientRequestsElectionByZnode, wantTimeLeft(pauseLimit),
-			waitASecond, pressAnyKey, wantTimeLeft(pauseLimit),
+		"operator's election gets the reading time": {
+			pause, operatorRequestsElection,
+			wantTimeLeft(readingTime),
 		},
-		"next pause doesn't inherit it": {
-			createExtraTopic, startSteppedDeletion, resume, waitASecond,
-			pause, input(&model.UncleanEnabled{}),
+		"client's election gets the normal limit": {
+			pause, clientRequestsElectionByZnode,
+			wantTimeLeft(pauseLimit),
+			waitASecond, pressAnyKey,
 			wantTimeLeft(pauseLimit),
 		},
-	}.run(t, model.ControlMode)
+		"pause after the operator's deletion gets the normal limit": {
+			createExtraTopic,
+			pause, operatorDeletes("t0"), resume, waitASecond,
+			pause, clientEnablesUncleanElection,
+			wantTimeLeft(pauseLimit),
+		},
+	})
 
-	scripts{
-		"--dead-man disables it": {operatorStepsIntoDeletion, wantTimeLeft(pauseLimit)},
-	}.run(t, model.ControlMode, withDeadManFlag)
+	runScripts(t, controlMode(withDeadManFlag), scripts{
+		"--dead-man disables the reading time": {
+			operatorStepsIntoDeletion,
+			wantTimeLeft(pauseLimit),
+		},
+	})
 }
 
 func TestWaitingClientShortensReadingTime(t *testing.T) {
-	scripts{
-		"reassignment shortens it, and a key doesn't restart it": {
+	runScripts(t, controlMode(), scripts{
+		"client's reassignment starts the normal limit, which a key doesn't restart": {
 			createExtraTopic, operatorStepsIntoDeletion, sleep(time.Minute),
-			clientReassignsExtra, waitASecond, pressAnyKey,
+			clientReassignsExtra,
+			waitASecond, pressAnyKey,
 			wantTimeLeft(pauseLimit - time.Second),
 		},
-		"deletion shortens it": {
+		"client's deletion starts the normal limit": {
 			createExtraTopic, operatorStepsIntoDeletion, sleep(time.Minute),
-			createLateMarker,
+			clientDeletes("extra"),
 			wantTimeLeft(pauseLimit),
 		},
-		"frame names the client's request": {
+		"operator is told what the client is waiting for": {
 			createExtraTopic, operatorStepsIntoDeletion,
-			createLateMarker,
+			clientDeletes("extra"),
 			wantFrame("the client's request", func(f *model.Frame) bool { return f.ClientRequest == "to delete extra" }),
 		},
-		"step restarts the shorter limit": {
-			createExtraTopic, startSteppedDeletion,
-			clientReassignsExtra, waitASecond, stepBy(model.EffectGrain),
+		"stepping restarts the normal limit": {
+			createExtraTopic, pause, operatorDeletes("t0"),
+			clientReassignsExtra,
+			waitASecond, stepByEffect,
 			wantTimeLeft(pauseLimit),
 		},
 		"client doesn't prolong a pause that is about to end": {
@@ -64,27 +85,31 @@ func TestWaitingClientShortensReadingTime(t *testing.T) {
 			clientReassignsExtra,
 			wantTimeLeft(time.Second),
 		},
-	}.run(t, model.ControlMode)
+	})
 }
 
+// A leader reports an ISR change with an AlterPartition request, or with a notification in ZooKeeper.
 func TestISRChangeOfOtherTopicShortensReadingTime(t *testing.T) {
-	requestISRShrink := func(tp model.TopicPartition) action {
+	leaderAsksToShrinkISR := func(tp model.TopicPartition) action {
 		entry := model.AlterPartitionEntry{TopicPartition: tp, ISR: []int32{0}}
 		return request(&model.AlterPartition{Partitions: []model.AlterPartitionEntry{entry}})
 	}
 
-	scripts{
+	runScripts(t, controlMode(), scripts{
 		"change to the topic being deleted doesn't count": {
-			operatorStepsIntoDeletion, requestISRShrink(t0Partition), notifyISRChange(t0Partition),
+			operatorStepsIntoDeletion,
+			leaderAsksToShrinkISR(t0Partition), notifyISRChange(t0Partition),
 			wantTimeLeft(readingTime),
 		},
 		"AlterPartition request": {
-			createExtraTopic, operatorStepsIntoDeletion, requestISRShrink(extraPartition),
+			createExtraTopic, operatorStepsIntoDeletion,
+			leaderAsksToShrinkISR(extraPartition),
 			wantTimeLeft(pauseLimit),
 		},
 		"notification in ZooKeeper": {
-			createExtraTopic, operatorStepsIntoDeletion, notifyISRChange(extraPartition),
+			createExtraTopic, operatorStepsIntoDeletion,
+			notifyISRChange(extraPartition),
 			wantTimeLeft(pauseLimit),
 		},
-	}.run(t, model.ControlMode)
+	})
 }

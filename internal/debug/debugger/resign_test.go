@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// These tests cover Session.Resign, which shuts the controller down when kstate quits. Most cases are
-// scripts: lists of actions and checks, as explained in rig_test.go.
+// These tests cover Session.Resign, which shuts the controller down when kstate quits. It queues a Stopping
+// input, whose event clears the controller's in-memory state. A frame is a snapshot of that state.
 
 func TestResignWorksDuringPause(t *testing.T) {
 	cluster, session, _ := startControlSession(t, noPauseLimit)
@@ -27,52 +27,64 @@ func TestResignWorksDuringPause(t *testing.T) {
 	})
 }
 
+// Each case is a script: a list of actions and checks (see rig_test.go). startResigning calls Resign, and
+// doesn't wait for it to return.
 func TestControllerShutdown(t *testing.T) {
-	renewSession := input(&model.SessionRenewed{Session: 9})
+	// The controller begins to handle a new topic, and has to wait for ZooKeeper.
+	getStuckInEvent := inOrder(stallZooKeeper, createExtraTopic)
 
-	scripts{
-		"breakpoint doesn't delay it": {
-			breakAt("begin"), startResigning,
-			wantShutDown,
+	// A new ZooKeeper session queues an event that would make kstate the controller again.
+	renewZKSession := input(&model.SessionRenewed{Session: 9})
+
+	wantCleanShutdown := inOrder(wantSessionEnded, waitASecond, wantLastFrameCleared)
+
+	runScripts(t, controlMode(), scripts{
+		"breakpoint doesn't delay the shutdown": {
+			breakAt("begin"), // matches the first step of every event
+			startResigning,
+			wantCleanShutdown,
 		},
 		"current event finishes first": {
-			stallZooKeeper, createExtraTopic, startResigning, wantNotShutDown,
-			releaseZooKeeper, wantShutDown,
+			getStuckInEvent, startResigning, wantSessionAlive,
+			releaseZooKeeper, wantCleanShutdown,
 		},
-		"session expiry doesn't cancel it": {
-			stallZooKeeper, createExtraTopic, startResigning, expireSession, releaseZooKeeper,
-			wantShutDown,
+		"ZooKeeper session expiry doesn't cancel the shutdown": {
+			getStuckInEvent, startResigning,
+			expireSession, // empties the event queue
+			releaseZooKeeper, wantCleanShutdown,
 		},
-		"later input is ignored": {
-			startResigning, renewSession,
-			wantShutDown,
+		"input after the shutdown is ignored": {
+			startResigning, renewZKSession,
+			wantCleanShutdown,
 		},
 		"Stopping input without Resign doesn't end the session": {
 			input(&model.Stopping{}),
-			wantNotShutDown,
+			wantSessionAlive,
 		},
-		"event queued behind it never runs": {
-			startSlowMotion, stallZooKeeper, createExtraTopic,
-			startResigning, renewSession, releaseZooKeeper, waitASecond,
-			wantEventLeftPending,
+		// Slow motion has a time limit, after which waiting work would normally be resumed.
+		"event queued behind the shutdown never runs": {
+			startSlowMotion, getStuckInEvent,
+			startResigning, renewZKSession,
+			releaseZooKeeper, waitASecond,
+			wantEventPendingForGood,
 		},
-	}.run(t, model.ControlMode)
+	})
 }
 
-// Session.Frame fails once the controller has shut down, so the checks below use the last published frame.
-
-func wantNotShutDown(r *rig) {
+func wantSessionAlive(r *rig) {
 	if _, err := r.session.Frame(r.t.Context()); err != nil {
 		r.t.Fatalf("Frame failed with %v, want a controller that is still running", err)
 	}
 }
 
-func wantShutDown(r *rig) {
+func wantSessionEnded(r *rig) {
 	if _, err := r.session.Frame(r.t.Context()); err == nil {
 		r.t.Fatal("Frame succeeded, want an error after the shutdown")
 	}
+}
 
-	r.do(waitASecond)
+// wantLastFrameCleared checks that the last published frame shows an idle controller that knows no brokers.
+func wantLastFrameCleared(r *rig) {
 	frame := r.session.lastPublished()
 	if !isIdle(&frame) {
 		r.t.Fatalf("got %s at %v after the shutdown, want an idle controller", frame.Run, frame.At)
@@ -82,10 +94,12 @@ func wantShutDown(r *rig) {
 	}
 }
 
-func wantEventLeftPending(r *rig) {
+// wantEventPendingForGood checks that the last published frame has a pending step, and no time set to take it.
+func wantEventPendingForGood(r *rig) {
+	const never = 0
 	frame := r.session.lastPublished()
 	if frame.At == nil {
 		r.t.Fatal("got no pending step, want the queued event")
 	}
-	checkEqual(r.t, "time at which the controller resumes", frame.ContinuesAt, 0)
+	checkEqual(r.t, "time at which the controller resumes", frame.ContinuesAt, never)
 }
