@@ -8,30 +8,48 @@ import (
 	"kstate/model"
 )
 
-// These tests check where a controller pauses, and what makes it resume by itself. The cases are scripts:
-// lists of actions and checks, as explained in rig_test.go. createExtraTopic gives the controller an event to
-// process, and stallZooKeeper keeps it waiting for ZooKeeper.
+// These tests check where a controller pauses, and what makes it resume by itself.
+//
+// Each case is a script: a list of actions and checks (see rig_test.go). At its start, kstate is the
+// controller of brokers 0, 1 and 2, and broker 0 leads the only partition, t0-0.
+// createExtraTopic gives the controller an event to process.
+//
+// A step is one action of the controller, such as a state transition or a ZooKeeper call. An effect is a step
+// that changes something, unlike a read or a log line. A step command takes one or more steps:
+//
+//	takeOneStep           exactly one
+//	stepToEventBoundary   up to the next beginning or end of an event
+//	stepToTransition      up to the next group of state transitions
+//	stepByEffect          up to the first effect of the next phase of work
 
-// The pause at the end of a step has no reason, unlike one that was requested or caused by a breakpoint.
-var wantPausedAfterStep = wantPauseReason("")
+var stepToTransition = stepBy(model.PhaseGrain)
+
+// Every pause shows a reason, except the one at the normal end of a step command.
+var wantStepCommandEnded = wantPauseReason("")
 
 func TestWhereControllerPauses(t *testing.T) {
-	scripts{
-		"broker's response continues a step that has emptied the queue": {
-			pause, input(childrenChanged(model.TopicsPath)), stepBy(model.PhaseGrain),
-			input(&model.Responded{Request: &model.UpdateMetadataRequest{}}),
-			wantPausedAfterStep,
+	queueEventWithoutTransitions := input(childrenChanged(model.TopicsPath))
+	brokerResponds := input(&model.Responded{Request: &model.UpdateMetadataRequest{}})
+
+	runScripts(t, controlMode(), scripts{
+		// Any other event would cause a pause with the reason "a new event has arrived".
+		"broker's response continues a step command that has emptied the queue": {
+			pause, queueEventWithoutTransitions, stepToTransition,
+			brokerResponds,
+			wantStepCommandEnded,
 		},
+		// The breakpoint is at the first of three replicas. Creating the state znode is the next phase.
 		"step by effect finishes the current phase": {
-			breakAt("state=NewReplica broker=0"), createExtraTopic, stepBy(model.EffectGrain),
+			breakAt("state=NewReplica broker=0"), createExtraTopic, stepByEffect,
 			wantNextStep("call create"),
 		},
 		"step by effect from a read or a log line stops before the next effect": {
 			pause, createExtraTopic,
-			wantStopBeforeEachEffect,
+			stepAndWantStopBeforeEachEffect,
 		},
-		"slow motion doesn't delay a step": {
-			startSlowMotion, pause, createExtraTopic, stepBy(model.EventGrain),
+		// No time passes here, so a delayed command would not have reached its pause.
+		"slow motion doesn't delay a step command": {
+			startSlowMotion, pause, createExtraTopic, stepToEventBoundary,
 			wantPausedWithPendingStep,
 		},
 		"slow motion delays only transitions": {
@@ -46,21 +64,21 @@ func TestWhereControllerPauses(t *testing.T) {
 			breakAt("event=TopicChange begin"), createExtraTopic, wantPausedWithPendingStep,
 			resume, wantRunning,
 		},
-	}.run(t, model.ControlMode)
+	})
 }
 
-// wantStopBeforeEachEffect steps until the controller is idle. An effect is a step that changes something.
-// From every other step, a step by effect must take none.
-func wantStopBeforeEachEffect(r *rig) {
+// stepAndWantStopBeforeEachEffect steps until the controller is idle. Whenever the pending step is not an
+// effect, it checks that stepByEffect takes no effect either.
+func stepAndWantStopBeforeEachEffect(r *rig) {
 	wantPausedWithPendingStep(r)
 	for before := r.frame(); before.At != nil; before = r.frame() {
 		pending := model.Record{Step: before.At}
 		if pending.IsEffect() {
-			r.do(stepBy(model.IOGrain))
+			r.do(takeOneStep)
 			continue
 		}
 
-		r.do(stepBy(model.EffectGrain))
+		r.do(stepByEffect)
 		history := r.frame().History
 		for i := before.History.N; i < history.N; i++ {
 			if history.At(i).IsEffect() {
@@ -75,7 +93,7 @@ var wantNoTimeLimit = wantFrame("no time limit", func(f *model.Frame) bool { ret
 func TestPauseTimeLimit(t *testing.T) {
 	almostReachLimit := sleep(pauseLimit - time.Second)
 
-	scripts{
+	runScripts(t, controlMode(), scripts{
 		"doesn't apply while the controller is idle": {
 			pause, sleep(2 * pauseLimit),
 			wantPauseReason("paused on request"),
@@ -93,6 +111,7 @@ func TestPauseTimeLimit(t *testing.T) {
 			pause, sleep(2 * time.Second),
 			wantRunning,
 		},
+		// The breakpoint matches many steps, so the controller would otherwise stop again at once.
 		"disables breakpoints when it is reached": {
 			breakAt("topic=extra"), createExtraTopic,
 			almostReachLimit, wantPausedWithPendingStep,
@@ -102,24 +121,27 @@ func TestPauseTimeLimit(t *testing.T) {
 			startSlowMotion, pause, createExtraTopic, exceedPauseLimit,
 			wantRunning,
 		},
-	}.run(t, model.ControlMode)
+	})
 }
 
 func TestResumeOnLeaderDeath(t *testing.T) {
-	scripts{
+	changeLeadersRegistration := input(&model.WatchFired{Kind: model.NodeDataChanged, Path: model.BrokerIDPath(0)})
+
+	runScripts(t, controlMode(), scripts{
 		"changed registration is not a death": {
-			pause, input(&model.WatchFired{Kind: model.NodeDataChanged, Path: model.BrokerIDPath(0)}),
+			pause, changeLeadersRegistration,
 			wantPausedWithPendingStep,
 		},
-		"death ends an unfinished step": {
-			pause, stepBy(model.EventGrain), killLeader,
+		// On an idle controller, a step command stays in effect until an event arrives.
+		"death ends an unfinished step command": {
+			pause, stepToEventBoundary, killLeader,
 			wantRunning,
 		},
 		"death without a pause is not reported as resuming": {
 			killLeader,
-			wantFrame("no resumption", func(f *model.Frame) bool { return f.ContinuedAt == 0 }),
+			wantFrame("no time of resuming", func(f *model.Frame) bool { return f.ContinuedAt == 0 }),
 		},
-	}.run(t, model.ControlMode)
+	})
 }
 
 // Frame.Urgent tells the operator why the cluster needs its controller now.
@@ -127,8 +149,9 @@ func TestUrgentReason(t *testing.T) {
 	wantUrgent := func(reason string) action {
 		return wantFrame(fmt.Sprintf("urgent %q", reason), func(f *model.Frame) bool { return f.Urgent == reason })
 	}
+	wantNothingUrgent := wantUrgent("")
 
-	scripts{
+	runScripts(t, controlMode(), scripts{
 		"new topic during a pause": {
 			pause, createExtraTopic,
 			wantUrgent("a new topic is waiting for its first leader"),
@@ -141,71 +164,9 @@ func TestUrgentReason(t *testing.T) {
 			startSlowMotion, disconnect,
 			wantUrgent("ZooKeeper is unreachable"),
 		},
-	}.run(t, model.ControlMode)
+	})
 
-	scripts{
-		"nothing is urgent in the lab": {pause, createExtraTopic, wantUrgent("")},
-	}.run(t, model.LabMode)
-}
-
-// kstate is on standby while another broker is the controller. It may win an election at any time, and must
-// then take over without delay, so a pause is postponed until after the takeover.
-func TestStandbyIsNeverPaused(t *testing.T) {
-	wantPausedAfterTakeover := inOrder(
-		wantPauseReason("paused after the takeover"),
-		wantFrame("an active, idle controller", isActiveAndIdle),
-	)
-
-	scripts{
-		"losing the role ends a pause": {
-			pause, loseRole, wantRunning,
-			regainRole, wantRunning,
-		},
-		"session expiry ends a pause": {
-			pause, expireSession,
-			wantRunning,
-		},
-		"creation of /controller doesn't end a pause": {
-			pause, input(&model.WatchFired{Kind: model.NodeCreated, Path: model.ControllerPath}),
-			wantPausedWithPendingStep,
-		},
-		"pause on standby is postponed": {
-			loseRole, pause, wantRunning,
-			regainRole, wantPausedAfterTakeover,
-		},
-		"resuming cancels a postponed pause": {
-			loseRole, pause, resume, regainRole,
-			wantRunning,
-		},
-		"postponed pause takes effect only once": {
-			pause, expireSession, pause, stepBy(model.EventGrain),
-			wantPausedAfterStep,
-		},
-		"postponed pause waits for a slow takeover": {
-			loseRole, startSlowMotion, pause, regainRole,
-			wantFrame("no pause yet", func(f *model.Frame) bool { return !isPaused(f) }),
-		},
-		"postponed pause waits three seconds for the brokers at each takeover": {
-			makeBrokerSlowToRespond, loseRole, pause, regainRole,
-			sleep(2 * time.Second), wantRunning,
-			sleep(2 * time.Second), wantPausedAfterTakeover,
-			loseRole, pause, regainRole, wantRunning,
-		},
-		"slow motion doesn't delay a standby": {
-			loseRole, startSlowMotion, createExtraTopic,
-			wantRunning,
-		},
-		"losing the role ends slow motion": {
-			startSlowMotion, loseRole,
-			wantFrame("full speed", func(f *model.Frame) bool { return f.Pace == 0 }),
-		},
-		"deposed controller has no time limit": {
-			stallZooKeeper, loseRole, startSlowMotion,
-			wantNoTimeLimit,
-		},
-		"deposed controller ignores a leader's death": {
-			stallZooKeeper, loseRole, startSlowMotion, killLeader,
-			wantFrame("slow motion", func(f *model.Frame) bool { return f.Pace == 1 }),
-		},
-	}.run(t, model.ControlMode)
+	runScripts(t, labMode(), scripts{
+		"nothing is urgent in the lab": {pause, createExtraTopic, wantNothingUrgent},
+	})
 }

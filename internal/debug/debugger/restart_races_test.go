@@ -131,5 +131,3 @@ func (r *rig) overtakeStalledWork(act action) {
 	}()
 	r.do(act)
 }
-
-var stepToTransition = stepBy(model.PhaseGrain)

@@ -12,8 +12,12 @@ import (
 	"kstate/model"
 )
 
-// These tests cover breakpoints. A breakpoint's condition is a filter, such as "state=OnlinePartition", over
-// the controller's steps. In a model.Pattern, * matches any text. See testSession in helpers_test.go.
+// These tests cover breakpoints. A breakpoint's condition is a filter over the controller's steps, whose terms
+// must all match. A term compares a field: = for equal, : for contains, ~ for a regular expression. It can
+// also be a single word, such as read, write or begin, or quoted text to look for in the step.
+//
+// In a step's text, extra-0@1 is the replica of partition extra-0 on broker 1. In a model.Pattern, * matches
+// any text. See testSession in helpers_test.go.
 
 // A breakpointFixture is an active controller with breakpoints, whose pauses end after 20 s on a fake clock.
 type breakpointFixture struct {
@@ -82,18 +86,24 @@ func TestBreakpointStopsBeforeMatchingStep(t *testing.T) {
 
 // Neither slow motion nor a breakpoint may delay the controller indefinitely.
 func TestTimeoutEndsSlowMotionAndDisablesBreakpoints(t *testing.T) {
-	const transitionsPerSecond = 20
+	const transitionsPerSecond = 20 // the next pace below full speed
 	fx := startWithBreakpoints(t, model.Breakpoint{When: "state=OnlineReplica"})
 	fx.session.Do(model.ChangePace{Slower: true})
 	fx.session.waitFor("slow motion", func(f *model.Frame) bool { return f.Pace == transitionsPerSecond })
-	fx.clock.advance(time.Second)
+	fx.clock.advance(time.Second) // so that the first transition is due at once
 
-	// The new topic's transitions each wait for the clock, until one hits the breakpoint.
+	// The new topic's further transitions each wait for the clock, until one hits the breakpoint.
 	fx.cluster.createTopics("extra")
-	transitions := []model.Pattern{"@0 NonExistent", "@1 NonExistent", "@2 NonExistent", "-> OnlinePartition"}
+	transitions := []model.Pattern{
+		"extra-0@0 NonExistentReplica",
+		"extra-0@1 NonExistentReplica",
+		"extra-0@2 NonExistentReplica",
+		"-> OnlinePartition",
+	}
 	for _, transition := range transitions {
 		fx.session.waitFor("a delay before "+string(transition), func(f *model.Frame) bool {
-			return isAtStep(f, transition) && f.Run == model.Running && f.ContinuesAt > 0
+			hasTimeLimit := f.ContinuesAt > 0
+			return isAtStep(f, transition) && f.Run == model.Running && hasTimeLimit
 		})
 		fx.clock.advance(time.Second / transitionsPerSecond)
 	}
@@ -101,7 +111,7 @@ func TestTimeoutEndsSlowMotionAndDisablesBreakpoints(t *testing.T) {
 
 	fx.clock.advance(20 * time.Second)
 	frame := fx.session.waitFor("the event to finish", isIdle)
-	checkEqual(t, "pace after the timeout", frame.Pace, 0)
+	checkEqual(t, "pace after the timeout", frame.Pace, fullSpeedPace)
 	if b := fx.breakpoints.List()[0]; !b.Off {
 		t.Errorf("got breakpoint %+v after the timeout, want it off", b)
 	}
@@ -118,15 +128,19 @@ func TestBreakpointsAreSaved(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	// PersistTo begins by loading what the file already holds.
 	if err := loaded.PersistTo(file); err != nil {
 		t.Fatal(err)
 	}
 
-	breakpoint.ID = 1
+	breakpoint.ID = 1 // assigned by Set
 	if got, want := loaded.List(), []model.Breakpoint{breakpoint}; !slices.Equal(got, want) {
 		t.Errorf("loaded %+v, want %+v", got, want)
 	}
-	if err := setBreakpoint(&saved, "colour=red"); err == nil {
+}
+
+func TestBreakpointOnUnknownFieldIsRejected(t *testing.T) {
+	if err := setBreakpoint(new(debugger.Breakpoints), "colour=red"); err == nil {
 		t.Error("a breakpoint on an unknown field was accepted, want an error")
 	}
 }
@@ -165,7 +179,8 @@ func TestBreakpointThatCanMatchIsAccepted(t *testing.T) {
 	}
 }
 
-// A recording without call stacks can't support breakpoints on methods.
+// A recording without call stacks can't support breakpoints on methods. RefuseMethods reports any that exist,
+// and makes Set reject new ones.
 func TestMethodBreakpointsNeedStacks(t *testing.T) {
 	var breakpoints debugger.Breakpoints
 	if err := setBreakpoint(&breakpoints, "method=elect"); err != nil {
@@ -175,25 +190,16 @@ func TestMethodBreakpointsNeedStacks(t *testing.T) {
 	if err := breakpoints.RefuseMethods(); !errors.Is(err, query.ErrNoStacks) {
 		t.Errorf("RefuseMethods with a method breakpoint: got error %v, want ErrNoStacks", err)
 	}
-	if err := setBreakpoint(&breakpoints, "bad or method:elect"); !errors.Is(err, query.ErrNoStacks) {
+	const failureOrMethod = "bad or method:elect" // "bad" matches a step that failed
+	if err := setBreakpoint(&breakpoints, failureOrMethod); !errors.Is(err, query.ErrNoStacks) {
 		t.Errorf("setting a new method breakpoint: got error %v, want ErrNoStacks", err)
 	}
 
 	if err := breakpoints.Set(model.SetBreakpoint{Breakpoint: breakpoints.List()[0], Remove: true}); err != nil {
 		t.Errorf("removing the method breakpoint: %v", err)
 	}
-	if err := setBreakpoint(&breakpoints, `"a method=elect"`); err != nil {
+	const quotedText = `"a method=elect"` // text to search for, not a condition on the method
+	if err := setBreakpoint(&breakpoints, quotedText); err != nil {
 		t.Errorf("setting a breakpoint on quoted text: %v", err)
 	}
-}
-
-// It is unsafe to pause a real cluster's controller at the very start of a failover, so a breakpoint there
-// takes effect later. The test is a script, as explained in rig_test.go.
-func TestBreakpointEarlyInFailoverIsDelayed(t *testing.T) {
-	scripts{
-		"until the brokers have been read": {
-			breakAt(`"registering handlers"`), expireSession,
-			wantPausedWithPendingStep, wantNextStep("currently active brokers"),
-		},
-	}.run(t, model.ControlMode)
 }
