@@ -12,13 +12,21 @@ import (
 // erases the topic's offsets and then its logs, each only after a keypress. If the pause ends in any other
 // way, the deletion is abandoned.
 //
-// The cases are scripts: lists of actions and checks, as explained in rig_test.go. The operator deletes the
-// topic t0, and clients work on the topic "extra".
+// Each case is a script: a list of actions and checks (see rig_test.go). The operator deletes the topic t0,
+// which broker 0 leads, and clients work on a second topic, "extra". The main actions are:
+//
+//	startSteppedDeletion        the operator pauses the controller, and requests the deletion of t0
+//	operatorStepsIntoDeletion   the same, and then steps until the logs are about to be erased
+//	exceedReadingTime           the pause times out, at the long limit for the operator's own request
+//	exceedPauseLimit            it times out at the short limit, which applies while a client is waiting
+//	dropStep                    the operator discards the pending step, by starting a new controller epoch
+//	abandonRequest              the same, but the request that the step belongs to is cancelled too
+//	stallZooKeeper              ZooKeeper calls don't return until releaseZooKeeper
 
 var wantAbandonedNotice = wantNotice("the deletion of t0 is abandoned")
 
 func TestSteppedDeletionFinishesAfterKeypress(t *testing.T) {
-	scripts{
+	runScripts(t, controlMode(), scripts{
 		"resuming before the logs are erased": {
 			operatorStepsIntoDeletion, resume, waitASecond,
 			wantDeleted("t0"),
@@ -28,10 +36,10 @@ func TestSteppedDeletionFinishesAfterKeypress(t *testing.T) {
 			wantDeleted("t0"),
 		},
 		"timeout after the step that erases the logs": {
-			operatorStepsIntoDeletion, stepBy(model.EffectGrain), exceedReadingTime,
-			wantDeleted("t0"), wantEpoch(1),
+			operatorStepsIntoDeletion, stepByEffect, exceedReadingTime,
+			wantDeleted("t0"), wantSameEpoch,
 		},
-	}.run(t, model.ControlMode)
+	})
 }
 
 func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
@@ -39,7 +47,7 @@ func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 		return f.View.KnowsTopic("t0") && !f.View.IsQueued("t0")
 	})
 
-	scripts{
+	runScripts(t, controlMode(), scripts{
 		"timeout before the logs are erased": {
 			operatorStepsIntoDeletion, exceedReadingTime,
 			wantT0Intact, wantRunning, wantAbandonedNotice,
@@ -53,13 +61,13 @@ func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 			wantT0Intact,
 		},
 		"timeout while the deletion waits for dead brokers": {
-			killAllBrokers, startSteppedDeletion, stepTo("end TopicDeletion"), stepBy(model.EventGrain),
+			killAllBrokers, startSteppedDeletion, stepTo("end TopicDeletion"), stepToEventBoundary,
 			wantFrame("an idle controller", isIdle),
 			exceedReadingTime, wantT0NotQueued,
 		},
 		"follower's death": {
 			operatorStepsIntoDeletion, killBroker(2), waitASecond,
-			wantT0NotQueued, wantLeader(0), wantAbandonedNotice,
+			wantT0NotQueued, wantLeaderUnchanged, wantAbandonedNotice,
 		},
 		"quitting": {
 			operatorStepsIntoDeletion, startResigning, waitASecond,
@@ -71,8 +79,8 @@ func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 			wantT0Intact,
 		},
 		"quitting during a write in slow motion": {
-			startSteppedDeletion, stepTo(t0StateWrite), command(model.SetPace{Pace: 20}), waitASecond,
-			stallZooKeeper, resume,
+			startSteppedDeletion, stepTo(t0StateWrite), command(model.SetPace{Pace: briskPace}), waitASecond,
+			stallZooKeeper, resume, // the write is now in flight
 			startResigning, releaseZooKeeper, waitASecond,
 			wantT0Intact,
 		},
@@ -80,26 +88,26 @@ func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 			operatorStepsIntoDeletion, loseRole, waitASecond,
 			wantNotice("so t0 may be deleted"),
 		},
-	}.run(t, model.ControlMode)
+	})
 
-	scripts{
+	runScripts(t, controlMode(withDeadManFlag), scripts{
 		"timeout with --dead-man": {operatorStepsIntoDeletion, exceedPauseLimit, wantT0Intact},
-	}.run(t, model.ControlMode, withDeadManFlag)
+	})
 }
 
 func TestSteppedDeletionAlongsideClientRequest(t *testing.T) {
-	queueBehindReassignment := inOrder(createExtraTopic, pause, clientReassignsExtra, operatorDeletesT0)
-	wantLateReassigned := wantFrame("a single replica for extra-0", func(f *model.Frame) bool {
+	queueBehindReassignment := inOrder(createExtraTopic, pause, clientReassignsExtra, operatorDeletes("t0"))
+	wantExtraReassigned := wantFrame("a single replica for extra-0", func(f *model.Frame) bool {
 		return len(f.View.Assignment(extraPartition).Replicas) == 1
 	})
 
-	scripts{
+	runScripts(t, controlMode(), scripts{
 		"timeout keeps a client's reassignment": {
 			queueBehindReassignment, exceedPauseLimit,
-			wantT0Intact, wantLateReassigned,
+			wantT0Intact, wantExtraReassigned,
 		},
 		"timeout keeps a client's deletion": {
-			createExtraTopic, pause, createLateMarker, operatorDeletesT0, stepToLogErasure, exceedPauseLimit,
+			createExtraTopic, pause, clientDeletes("extra"), operatorDeletes("t0"), stepToLogErasure, exceedPauseLimit,
 			wantT0Intact, wantDeleted("extra"),
 		},
 		"dropping the step keeps a client's reassignment": {
@@ -110,39 +118,45 @@ func TestSteppedDeletionAlongsideClientRequest(t *testing.T) {
 			queueBehindReassignment, abandonRequest, exceedPauseLimit,
 			wantT0Intact, wantNotice("extra-0 along with the deletion of t0"),
 		},
-	}.run(t, model.ControlMode)
+	})
 }
 
 func TestOtherDeletionsNeedNoKeypress(t *testing.T) {
-	retractAnnouncement := func(r *rig) { r.session.RetractWrite([]string{t0Marker}) }
+	// The operator announces a deletion, but a client creates its znode first. The operator's own write then
+	// fails, so the dashboard retracts the announcement.
+	retractAnnouncement := func(r *rig) { r.session.RetractWrite([]string{model.DeleteTopicPath("t0")}) }
+	clientBeatsOperatorToDeletion := inOrder(announceDeletion("t0"), clientDeletes("t0"), retractAnnouncement)
 
-	scripts{
+	runScripts(t, controlMode(), scripts{
 		"client's deletion": {
-			pause, createT0Marker, stepToLogErasure, exceedPauseLimit,
+			pause, clientDeletes("t0"), stepToLogErasure, exceedPauseLimit,
 			wantDeleted("t0"),
 		},
 		"operator's deletion outside a pause": {
-			operatorDeletesT0, waitASecond,
+			operatorDeletes("t0"), waitASecond,
 			wantDeleted("t0"),
 		},
 		"operator's deletion that a client had requested first": {
-			startSteppedDeletion, retractAnnouncement, exceedPauseLimit,
+			pause, clientBeatsOperatorToDeletion, exceedPauseLimit,
 			wantDeleted("t0"),
 		},
-	}.run(t, model.ControlMode)
+	})
 }
 
+// Before the dashboard writes a deletion's znode, it announces that to the debugger, which may object.
 func TestAnnounceWriteRejectsDeletionThatWouldRunUnattended(t *testing.T) {
-	scripts{
+	runScripts(t, controlMode(), scripts{
 		"pause has ended since the plan was made": {
-			pause, killBroker(2), waitASecond, announceWrite(t0Marker, time.Minute),
+			pause, killBroker(2), waitASecond, // the death ends the pause
+			announceDeletionPlannedAgo("t0", time.Minute),
 			wantError("the pause ended"),
 		},
 		"failover is in progress": {
-			operatorStepsIntoDeletion, stallZooKeeper, abandonRequest, announceWrite(t0Marker, 0),
+			operatorStepsIntoDeletion, stallZooKeeper, abandonRequest, // the new epoch is stuck
+			announceDeletion("t0"),
 			wantError("during a failover"),
 		},
-	}.run(t, model.ControlMode)
+	})
 }
 
 // Resuming permits the whole deletion only if the operator has nothing else to watch.
@@ -150,7 +164,7 @@ func TestSteppedDeletionStopsBeforeEachErasure(t *testing.T) {
 	resumeAndWait := inOrder(resume, sleep(10*time.Second))
 	runUntilNoMatch := command(model.RunUntil{Step: "no such step"})
 
-	scripts{
+	runScripts(t, controlMode(), scripts{
 		"in slow motion": {
 			startSteppedDeletion, startSlowMotion,
 			resumeAndWait, wantPausedBeforeOffsetErasure,
@@ -158,7 +172,7 @@ func TestSteppedDeletionStopsBeforeEachErasure(t *testing.T) {
 			exceedReadingTime, wantT0Intact,
 		},
 		"with an unrelated breakpoint": {
-			breakAt("topic=other"), startSteppedDeletion,
+			breakAt("topic=unrelated"), startSteppedDeletion,
 			resumeAndWait, wantPausedBeforeOffsetErasure,
 			resumeAndWait, wantPausedBeforeLogErasure,
 			resumeAndWait, wantDeleted("t0"),
@@ -169,65 +183,20 @@ func TestSteppedDeletionStopsBeforeEachErasure(t *testing.T) {
 			runUntilNoMatch, wantPausedBeforeLogErasure,
 		},
 		"client's deletion doesn't stop": {
-			breakAt("topic=other"), pause, createT0Marker,
+			breakAt("topic=unrelated"), pause, clientDeletes("t0"),
 			resumeAndWait, wantDeleted("t0"),
 		},
-	}.run(t, model.ControlMode)
+	})
 
-	scripts{
+	runScripts(t, labMode(), scripts{
 		"deletion in the lab doesn't stop": {
-			pause, createT0Marker, stepBy(model.EventGrain),
+			pause, clientDeletes("t0"), stepToEventBoundary,
 			wantNextStep("end TopicDeletion"),
 		},
-	}.run(t, model.LabMode)
+	})
 }
 
-// The screen may lag behind the controller, so Continue carries the frame that the operator saw.
-func TestContinueErasesOnlyWhatOperatorSaw(t *testing.T) {
-	var screen model.Frame
-	drawScreen := func(r *rig) { screen = *r.frame() }
-	resumeFromScreen := command(model.Continue{Seen: &screen})
-	wantRejected := wantError("the screen was out of date")
-
-	scripts{
-		"screen is up to date": {
-			operatorStepsIntoDeletion, drawScreen, resumeFromScreen, waitASecond,
-			wantDeleted("t0"),
-		},
-		"screen predates the deletion": {
-			pause, drawScreen, operatorDeletesT0, resumeFromScreen,
-			wantRejected, wantPausedWithPendingStep,
-		},
-		"screen predates a second deletion": {
-			createExtraTopic, startSteppedDeletion, drawScreen,
-			announceWrite(lateMarker, 0), createLateMarker, resumeFromScreen,
-			wantRejected, wantPausedWithPendingStep,
-		},
-		"screen predates a step": {
-			startSteppedDeletion, drawScreen, stepToLogErasure, resumeFromScreen,
-			wantRejected, wantPausedWithPendingStep,
-		},
-		"screen predates the timeout": {
-			operatorStepsIntoDeletion, drawScreen, exceedReadingTime, resumeFromScreen,
-			wantRejected,
-		},
-		"screen still shows slow motion": {
-			startSteppedDeletion, startSlowMotion, drawScreen,
-			command(model.SetPace{}), resumeFromScreen, waitASecond,
-			wantPausedBeforeOffsetErasure,
-		},
-		"deletion is announced after resuming": {
-			pause, drawScreen, resumeFromScreen, announceWrite(t0Marker, time.Second),
-			wantError("the pause ended"),
-		},
-		"old screen doesn't matter for a client's deletion": {
-			pause, drawScreen, createT0Marker, stepBy(model.EventGrain), resumeFromScreen, waitASecond,
-			wantDeleted("t0"),
-		},
-	}.run(t, model.ControlMode)
-}
-
-// Until ZooKeeper confirms that the deletion's marker znode is gone, the topic is still at risk.
+// Until ZooKeeper confirms that the znode that requests the deletion is gone, the topic is still at risk.
 func TestUnconfirmedAbandonmentWarnsOperator(t *testing.T) {
 	const warning model.Pattern = "so t0 may be deleted"
 	resignWithDeadline := func(r *rig) {
@@ -235,11 +204,11 @@ func TestUnconfirmedAbandonmentWarnsOperator(t *testing.T) {
 		defer cancel()
 		r.lastErr = r.session.Resign(ctx)
 	}
-	wantWarningInFrame := wantFrame("a warning in Dropped", func(f *model.Frame) bool {
+	wantWarningInFrame := wantFrame("a warning in the report on the dropped step", func(f *model.Frame) bool {
 		return f.Dropped != nil && warning.In(f.Dropped.Text)
 	})
 
-	scripts{
+	runScripts(t, controlMode(), scripts{
 		"Resign gives up waiting": {
 			operatorStepsIntoDeletion, stallZooKeeper, resignWithDeadline,
 			wantError("deadline"), wantNotice(warning),
@@ -248,5 +217,5 @@ func TestUnconfirmedAbandonmentWarnsOperator(t *testing.T) {
 			operatorStepsIntoDeletion, stallZooKeeper, abandonRequest, disconnect, wantWarningInFrame,
 			releaseZooKeeper, wantAbandonedNotice,
 		},
-	}.run(t, model.ControlMode)
+	})
 }

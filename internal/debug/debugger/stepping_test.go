@@ -2,15 +2,14 @@ package debugger_test
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"kstate/model"
 )
 
-// These tests cover the commands Pause, Continue, StepBy and RunUntil. A frame's At is the step that the
-// controller will take next, and its Position is that step's number among all inputs and steps. A grain is
-// a step size, from whole events down to single I/O operations. See testSession in helpers_test.go.
+// These tests cover the commands Pause, Continue and StepBy. A step is one action of the controller. A frame
+// is a snapshot of it: At is the step that it will take next, and Position is that step's number.
+// See testSession in helpers_test.go.
 
 func TestPauseHoldsEventUntilContinue(t *testing.T) {
 	const existingTopics = 2 // of one partition each
@@ -39,6 +38,16 @@ func TestPauseHoldsEventUntilContinue(t *testing.T) {
 	checkEqual(t, "stop reason after Continue", frame.StopReason, "")
 }
 
+// Each step has a grain, and so does a StepBy command. From coarse to fine, they are:
+//
+//	EventGrain        the beginning or end of an event
+//	BatchGrain        the opening or closing of a batch of requests to brokers
+//	TransitionGrain   a state transition of a partition or a replica
+//	NoteGrain         a log line, or the result of an election
+//	IOGrain           a ZooKeeper call, or a request to a broker
+//
+// StepBy stops at steps of its own grain and of coarser ones, except that TransitionGrain stops only at
+// transitions.
 func TestStepByStopsAtItsGrain(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
@@ -56,19 +65,8 @@ func TestStepByStopsAtItsGrain(t *testing.T) {
 		t.Run(tt.stepBy.String(), func(t *testing.T) {
 			pauses := stepThroughStartup(t, tt.stepBy)
 
-			// Leave out the initial pause, which no command caused, and the last, whose step is yet to be taken.
-			var got []model.Grain
-			for _, pause := range pauses[1 : len(pauses)-1] {
-				got = append(got, pause.At.Grain())
-			}
-			var want []model.Grain
-			stepsTaken := stepsInHistory[model.Step](&pauses[len(pauses)-1])
-			for _, step := range stepsTaken[1:] {
-				if slices.Contains(tt.wantStopsAt, step.Grain()) {
-					want = append(want, step.Grain())
-				}
-			}
-
+			got := grainsStoppedAt(pauses)
+			want := keepGrains(grainsTaken(pauses), tt.wantStopsAt)
 			if !slices.Equal(got, want) {
 				t.Errorf("got stops at %v, want %v", got, want)
 			}
@@ -77,6 +75,29 @@ func TestStepByStopsAtItsGrain(t *testing.T) {
 			}
 		})
 	}
+}
+
+// grainsStoppedAt returns the grain of the pending step at each pause. It leaves out the first pause, which
+// no command caused, and the last, whose step has not been taken.
+func grainsStoppedAt(pauses []model.Frame) (grains []model.Grain) {
+	for _, pause := range pauses[1 : len(pauses)-1] {
+		grains = append(grains, pause.At.Grain())
+	}
+	return grains
+}
+
+// grainsTaken returns the grains of the steps between the first pause's step and the last one's. These are
+// all the places at which a command could have stopped.
+func grainsTaken(pauses []model.Frame) (grains []model.Grain) {
+	lastPause := &pauses[len(pauses)-1]
+	for _, step := range stepsInHistory[model.Step](lastPause)[1:] {
+		grains = append(grains, step.Grain())
+	}
+	return grains
+}
+
+func keepGrains(grains, keep []model.Grain) []model.Grain {
+	return slices.DeleteFunc(grains, func(g model.Grain) bool { return !slices.Contains(keep, g) })
 }
 
 func TestStepByEventStaysPausedAfterLastEvent(t *testing.T) {
@@ -151,61 +172,4 @@ func TestStepFromWrongPositionIsRejected(t *testing.T) {
 	session.Do(model.StepBy{Grain: model.IOGrain, Position: second.Position + 5})
 	checkContains(t, "notice", session.waitForNoticeAfter(notice).Text, "moved on")
 	checkEqual(t, "position after the rejected step", session.lastPublished().Position, second.Position)
-}
-
-func TestRunUntil(t *testing.T) {
-	cluster, session := startActiveController(t, 0)
-
-	// The controller pauses before the first step that matches.
-	session.mustExecute(model.RunUntil{Step: "move partition b-0*OnlinePartition"})
-	cluster.createTopics("a", "b")
-	frame := session.waitFor("a pause at the matching step", isPausedAtStep)
-	if move, ok := frame.At.(*model.MovePartition); !ok || move.Topic != "b" || move.To != model.OnlinePartition {
-		t.Fatalf("paused at %v, want the move of b-0 to OnlinePartition", frame.At)
-	}
-	checkContains(t, "stop reason", frame.StopReason, "until")
-
-	// The next search skips that step, although it matches.
-	session.mustExecute(model.RunUntil{Step: "move"})
-	frame = session.waitForPauseAfter(frame.Position)
-	if _, ok := frame.At.(*model.MoveReplica); !ok {
-		t.Errorf("paused at %v, want a replica transition", frame.At)
-	}
-
-	// A search needs a pattern.
-	if err := session.tryExecute(model.RunUntil{}); err == nil {
-		t.Error("RunUntil without a pattern succeeded, want an error")
-	}
-
-	// A pause ends the search, with a notice.
-	session.mustExecute(model.RunUntil{Step: "never"})
-	session.mustExecute(model.Pause{})
-	session.waitFor("a notice that the search has ended", func(f *model.Frame) bool {
-		return isPaused(f) && strings.Contains(lastNotice(f).Text, "no longer running until a step contains: never")
-	})
-}
-
-// An event that arrives during an idle pause races with the operator's RunUntil. The search must find its
-// first step whichever of them came first.
-func TestRunUntilFindsStepThatArrivedDuringPause(t *testing.T) {
-	cluster, session := startActiveController(t, 0)
-	session.waitFor("an empty event queue", func(f *model.Frame) bool {
-		return isActiveAndIdle(f) && len(f.Queue) == 0
-	})
-	session.mustExecute(model.Pause{})
-	cluster.createTopics("a")
-	session.waitFor("a pause before the event", isPausedAtStep)
-
-	for _, step := range []model.Pattern{"begin TopicChange", "open batch"} {
-		session.mustExecute(model.RunUntil{Step: step})
-		session.waitFor("a pause at "+string(step), func(f *model.Frame) bool {
-			return isPaused(f) && isAtStep(f, step) && strings.HasPrefix(f.StopReason, "ran until")
-		})
-	}
-
-	// A step that one search has found is skipped by the next.
-	firstBatch := session.currentFrame().Position
-	session.mustExecute(model.RunUntil{Step: "open batch"})
-	frame := session.waitForPauseAfter(firstBatch)
-	checkContains(t, "pending step", frame.At.String(), "open batch")
 }

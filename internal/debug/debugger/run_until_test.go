@@ -1,0 +1,93 @@
+package debugger_test
+
+import (
+	"strings"
+	"testing"
+
+	"kstate/model"
+)
+
+// The RunUntil command searches for a step: it lets the controller run, and pauses it before the next step
+// whose text matches a pattern. In a pattern, * matches any text. A frame's At is the pending step.
+// See testSession in helpers_test.go.
+
+const noTopics = 0
+
+// runUntilTopicBGoesOnline creates the topics a and b during a search for the step that puts b-0 online.
+// It returns the frame of the resulting pause.
+func runUntilTopicBGoesOnline(t *testing.T) (*testSession, model.Frame) {
+	t.Helper()
+	cluster, session := startActiveController(t, noTopics)
+	session.mustExecute(model.RunUntil{Step: "move partition b-0*OnlinePartition"})
+	cluster.createTopics("a", "b")
+	return session, session.waitFor("a pause at the matching step", isPausedAtStep)
+}
+
+func TestRunUntil(t *testing.T) {
+	_, frame := runUntilTopicBGoesOnline(t)
+
+	move, ok := frame.At.(*model.MovePartition)
+	if !ok {
+		t.Fatalf("paused at %v, want a partition's transition", frame.At)
+	}
+	checkEqual(t, "topic of the transition", move.Topic, "b")
+	checkEqual(t, "target state", move.To, model.OnlinePartition)
+	checkContains(t, "stop reason", frame.StopReason, "until")
+}
+
+func TestRunUntilSkipsPendingStep(t *testing.T) {
+	session, frame := runUntilTopicBGoesOnline(t)
+
+	session.mustExecute(model.RunUntil{Step: "move"}) // the pending step matches this too
+
+	frame = session.waitForPauseAfter(frame.Position)
+	if _, ok := frame.At.(*model.MoveReplica); !ok {
+		t.Errorf("paused at %v, want a replica transition", frame.At)
+	}
+}
+
+func TestRunUntilNeedsPattern(t *testing.T) {
+	session, _ := runUntilTopicBGoesOnline(t)
+
+	err := session.tryExecute(model.RunUntil{})
+
+	if err == nil {
+		t.Error("RunUntil without a pattern succeeded, want an error")
+	}
+}
+
+func TestPauseEndsRunUntilWithNotice(t *testing.T) {
+	session, _ := runUntilTopicBGoesOnline(t)
+	session.mustExecute(model.RunUntil{Step: "never"})
+
+	session.mustExecute(model.Pause{})
+
+	session.waitFor("a notice that the search has ended", func(f *model.Frame) bool {
+		return isPaused(f) && strings.Contains(lastNotice(f).Text, "no longer running until a step contains: never")
+	})
+}
+
+// An event that arrives during an idle pause races with the operator's RunUntil. The search must find its
+// first step whichever of them came first.
+func TestRunUntilFindsStepThatArrivedDuringPause(t *testing.T) {
+	cluster, session := startActiveController(t, noTopics)
+	session.waitFor("an empty event queue", func(f *model.Frame) bool {
+		return isActiveAndIdle(f) && len(f.Queue) == 0
+	})
+	session.mustExecute(model.Pause{})
+	cluster.createTopics("a")
+	session.waitFor("a pause before the event", isPausedAtStep)
+
+	for _, step := range []model.Pattern{"begin TopicChange", "open batch"} {
+		session.mustExecute(model.RunUntil{Step: step})
+		session.waitFor("a pause at "+string(step), func(f *model.Frame) bool {
+			return isPaused(f) && isAtStep(f, step) && strings.HasPrefix(f.StopReason, "ran until")
+		})
+	}
+
+	// A step that one search has found is skipped by the next.
+	firstBatch := session.currentFrame().Position
+	session.mustExecute(model.RunUntil{Step: "open batch"})
+	frame := session.waitForPauseAfter(firstBatch)
+	checkContains(t, "pending step", frame.At.String(), "open batch")
+}
