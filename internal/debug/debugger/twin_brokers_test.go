@@ -133,7 +133,7 @@ func (c *twinCluster) hasOtherReplicaInSync(tp model.TopicPartition, id int32) b
 		// With --dead-man, the operator accepts the risk of a second failure during a pause. So a broker
 		// that has already failed once isn't expected to save the records.
 		isDependable := !c.brokers[other].lostSession || c.deathEndsPause
-		return other != id && c.isHealthy(other) && isDependable && len(c.missingOn(other, tp)) == 0
+		return other != id && c.isHealthy(other) && isDependable && len(c.recordsMissingOn(other, tp)) == 0
 	})
 }
 

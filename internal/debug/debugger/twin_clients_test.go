@@ -56,7 +56,7 @@ func (c *twinCluster) addPending(call *clientCall) (id uint64) {
 // ifStillPendingAfter gives up an attempt after a delay and calls resend, unless the attempt has ended by then.
 func (c *twinCluster) ifStillPendingAfter(delay time.Duration, id uint64, resend func()) {
 	time.AfterFunc(delay, func() {
-		c.update(func() {
+		c.withLock(func() {
 			if c.pendingCalls[id] != nil {
 				delete(c.pendingCalls, id)
 				resend()

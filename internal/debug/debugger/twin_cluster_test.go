@@ -91,7 +91,7 @@ func (c *twinCluster) electSuccessor() {
 
 // update calls f with the cluster locked. A successor reacts before update returns, whereas the session
 // reacts on its own goroutine.
-func (c *twinCluster) update(f func()) {
+func (c *twinCluster) withLock(f func()) {
 	c.change(func() {
 		f()
 		if c.successor != nil {

@@ -22,18 +22,19 @@ const (
 	maxPastBrokerChanges  = 8
 	maxChangesDuringPause = 4
 
-	// longPauseLimit stands for the --dead-man flag. Under it, a broker's death doesn't end the pause.
-	longPauseLimit = 70 * time.Second
+	// deadManLimit stands for the --dead-man flag. Under it, a broker's death doesn't end the pause.
+	deadManLimit = 70 * time.Second
 )
 
 // A twin is one of two clusters with the same history, together with its controller and its operator.
 type twin struct {
 	*twinCluster
+	cluster     *twinCluster // the same as the embedded one
 	t           *testing.T
 	random      *rand.Rand
 	session     *testSession
 	breakpoints debugger.Breakpoints
-	deadMan     time.Duration // the time limit of a pause
+	timeLimit   time.Duration // the time limit of a pause
 
 	// The operation during which the controller is paused.
 	operation        operation
@@ -47,29 +48,30 @@ type twin struct {
 	outcomes           map[model.TopicPartition]outcome
 
 	// Facts that decide which checks apply at the end.
-	hasOtherRequests    bool                   // the operation includes several requests
-	tookExtraSteps      bool                   // the operator has stepped beyond the point of the crash
-	abandoned           *model.HeldRequest     // the request that must not be carried out, or nil
-	clientMustBeRefused bool                   // clientCall was still waiting when it was abandoned
-	exemptPartitions    []model.TopicPartition // kstate lost its role before it could protect these
+	hasOtherRequests      bool                   // the operation includes several requests
+	ranPastCrashPoint     bool                   // the operator has stepped beyond the point of the crash
+	abandoned             *model.HeldRequest     // the request that must not be carried out, or nil
+	clientMustBeRefused   bool                   // clientCall was still waiting when it was abandoned
+	unprotectedPartitions []model.TopicPartition // kstate lost its role before it could protect these
 
-	falsifyDescription func(*model.HeldRequest) // nil unless a plantedBug sets it
+	alterOffer func(*model.HeldRequest) // nil unless a plantedBug sets it
 }
 
 // newTwin creates a cluster with a random past, and pauses its controller somewhere in op. bug may be nil.
 func newTwin(t *testing.T, seed uint64, op operation, bug plantedBug) *twin {
 	tw := &twin{t: t, operation: op, random: rand.New(rand.NewPCG(seed, 1))}
-	tw.twinCluster = newTwinCluster(tw.random)
+	tw.cluster = newTwinCluster(tw.random)
+	tw.twinCluster = tw.cluster
 	tw.partition = pick(tw.random, tw.partitions...)
 	tw.originalReplicas = tw.assignment(tw.partition).Replicas
-	tw.deadMan = pick(tw.random, pauseLimit, longPauseLimit)
+	tw.timeLimit = pick(tw.random, pauseLimit, deadManLimit)
 	tw.startController(bug)
 
 	tw.createRandomPast()
 	if op.prepare != nil {
 		op.prepare(tw)
 	}
-	tw.update(tw.forgetPast)
+	tw.withLock(tw.forgetPast)
 
 	tw.execute(model.Pause{})
 	tw.tracef("pause, for %s of %s; protocol %s", op.name, tw.partition, tw.protocol)
@@ -103,18 +105,18 @@ func (tw *twin) startController(bug plantedBug) {
 	options.Breakpoints = &tw.breakpoints
 	options.Znodes = tw.snapshotZnodes
 
-	options.DeadMan = tw.deadMan
-	tw.deathEndsPause = tw.deadMan == pauseLimit
+	options.DeadMan = tw.timeLimit
+	tw.deathEndsPause = tw.timeLimit == pauseLimit
 	if tw.deathEndsPause {
 		options.ResumeOnBrokerDeath = true
 		options.ReadingTime = readingTime
 	}
 
 	options.Dropping = func(drop *hold.Drop) {
-		tw.update(func() { tw.checkDrop(drop) })
+		tw.withLock(func() { tw.checkDrop(drop) })
 	}
 	options.Dropped = func(result *hold.Outcome) {
-		tw.update(func() { tw.checkDropOutcome(result) })
+		tw.withLock(func() { tw.checkDropOutcome(result) })
 	}
 	options.Recorded = append(options.Recorded, tw.onRecord)
 	if bug != nil {
@@ -132,11 +134,11 @@ func (tw *twin) onRecord(record model.Record) {
 	}
 	// An election has no external effect, so Perform doesn't see it.
 	if _, isElection := record.Step.(*model.Elect); isElection {
-		tw.update(func() { tw.observe(record.Step) })
+		tw.withLock(func() { tw.observe(record.Step) })
 	}
 
 	current, steppedDeletions := tw.controller.HeldRequests()
-	tw.update(func() {
+	tw.withLock(func() {
 		tw.checkDescription(current)
 		tw.checkDescription(steppedDeletions)
 	})
@@ -154,7 +156,7 @@ func (tw *twin) forgetPast() {
 
 	for _, tp := range tw.partitions {
 		if state := tw.state(tp); state != nil {
-			lost := tw.missingOn(state.ISR[0], tp)
+			lost := tw.recordsMissingOn(state.ISR[0], tp)
 			isLost := func(record int) bool { return slices.Contains(lost, record) }
 			tw.acked[tp] = slices.DeleteFunc(tw.acked[tp], isLost)
 		}
@@ -168,14 +170,14 @@ func (tw *twin) runPause(end ending) {
 	}
 	tw.applyRandomChanges()
 
-	clientsCanTimeOut := tw.deadMan > requestTimeout
+	clientsCanTimeOut := tw.timeLimit > requestTimeout
 	if clientsCanTimeOut && tw.oneIn(3) {
 		tw.tracef("the clients send their requests again")
 		tw.wait(requestTimeout)
 	}
 	if tw.coinFlip() {
 		tw.stepRandomly()
-		tw.tookExtraSteps = true
+		tw.ranPastCrashPoint = true
 	}
 
 	end.run(tw)
@@ -186,7 +188,7 @@ func (tw *twin) runPause(end ending) {
 
 func (tw *twin) applyDoubleFailure() {
 	var failures []clusterChange
-	tw.update(func() { failures = tw.doubleFailure() })
+	tw.withLock(func() { failures = tw.doubleFailure() })
 	for _, change := range failures {
 		tw.applyDuringPause(change)
 	}
@@ -203,7 +205,7 @@ func (tw *twin) applyRandomChanges() {
 
 func (tw *twin) outwaitPause() {
 	const margin = 10 * time.Second
-	tw.wait(tw.deadMan + readingTime + margin)
+	tw.wait(tw.timeLimit + readingTime + margin)
 }
 
 func (tw *twin) ensureRunningController() {
@@ -236,7 +238,7 @@ func (tw *twin) runCrash(changes []clusterChange) {
 // crashController stops the debugger's session, and lets a plain controller take over.
 func (tw *twin) crashController() {
 	tw.session.stop()
-	tw.update(tw.electSuccessor)
+	tw.withLock(tw.electSuccessor)
 }
 
 // recoverCluster repairs and starts all brokers, and records the outcome for each partition.
@@ -246,7 +248,7 @@ func (tw *twin) recoverCluster() {
 
 	// Disable unclean elections, so that the order in which the brokers start loses no records.
 	for _, topic := range []string{clusterDefault, "a", "b", "c"} {
-		tw.update(func() { tw.setUnclean(topic, "false") })
+		tw.withLock(func() { tw.setUnclean(topic, "false") })
 	}
 	tw.forEachBroker(tw.start)
 
@@ -259,7 +261,7 @@ func (tw *twin) recoverCluster() {
 	tw.forEachBroker(tw.start)
 
 	tw.outcomes = map[model.TopicPartition]outcome{}
-	tw.update(func() {
+	tw.withLock(func() {
 		for _, tp := range tw.partitions {
 			tw.outcomes[tp] = tw.outcomeOf(tp)
 		}
@@ -269,7 +271,7 @@ func (tw *twin) recoverCluster() {
 // forEachBroker changes one broker at a time, and lets the controller react to each.
 func (tw *twin) forEachBroker(change func(id int32)) {
 	for id := range int32(twinBrokers) {
-		tw.update(func() { change(id) })
+		tw.withLock(func() { change(id) })
 		tw.wait(time.Second)
 	}
 }
@@ -277,7 +279,7 @@ func (tw *twin) forEachBroker(change func(id int32)) {
 // apply makes a change, and lets the controller react.
 func (tw *twin) apply(change clusterChange) {
 	tw.trace = append(tw.trace, change.text)
-	tw.update(func() { change.do(tw.twinCluster) })
+	tw.withLock(func() { change.do(tw.twinCluster) })
 	synctest.Wait()
 }
 

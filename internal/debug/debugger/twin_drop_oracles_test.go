@@ -17,8 +17,8 @@ func (tw *twin) checkDescription(described *model.HeldRequest) {
 		return
 	}
 	request := *described
-	if tw.falsifyDescription != nil {
-		tw.falsifyDescription(&request)
+	if tw.alterOffer != nil {
+		tw.alterOffer(&request)
 	}
 
 	for _, topic := range request.Withdrawal.Deletions {

@@ -25,7 +25,7 @@ var endings = []ending{
 	{"abandoning, and a second request", (*twin).dropStepAndDeleteTopic},
 	{"abandoning, while the session expires", (*twin).abandonWhileSessionExpires},
 	{"slow motion", (*twin).resumeInSlowMotion},
-	{"the timer", (*twin).leaveToTimer},
+	{"the timer", (*twin).walkAway},
 	{"quitting", (*twin).quit},
 	{"quitting in slow motion", (*twin).quitInSlowMotion},
 	{"deletion of /controller", func(tw *twin) { tw.loseRole(znodeDeletion(model.ControllerPath)) }},
@@ -41,7 +41,7 @@ const (
 // The operator lets the controller go on.
 
 func (tw *twin) stepUntilIdle() {
-	tw.tookExtraSteps = true
+	tw.ranPastCrashPoint = true
 	for screen := tw.frame(); isPausedAtStep(screen); screen = tw.frame() {
 		tw.executeOrDrop(screen, model.StepBy{Grain: model.EffectGrain, Position: screen.Position})
 		tw.wait(time.Second)
@@ -49,7 +49,7 @@ func (tw *twin) stepUntilIdle() {
 }
 
 func (tw *twin) resume() {
-	tw.tookExtraSteps = true
+	tw.ranPastCrashPoint = true
 	tw.executeOrDrop(tw.frame(), model.Continue{})
 }
 
@@ -80,9 +80,9 @@ func (tw *twin) abandon() {
 func (tw *twin) dropStepAndDeleteTopic() {
 	tw.execute(model.DropStep{Abandon: tw.coinFlip()})
 	tw.wait(time.Second)
-	tw.requestSteppedDeletion(tw.randomArgs().tp.Topic)
+	tw.deleteTopicAsOperator(tw.randomArgs().tp.Topic)
 	tw.stepRandomly()
-	tw.tookExtraSteps = true
+	tw.ranPastCrashPoint = true
 }
 
 func (tw *twin) abandonWhileSessionExpires() {
@@ -90,8 +90,8 @@ func (tw *twin) abandonWhileSessionExpires() {
 	tw.execute(model.DropStep{Abandon: true})
 }
 
-// leaveToTimer gives no command. The timer must then discard an election that could lose records.
-func (tw *twin) leaveToTimer() {
+// walkAway gives no command. The timer must then discard an election that could lose records.
+func (tw *twin) walkAway() {
 	screen := tw.frame()
 	request := screen.Request
 	isUnwrittenLossyRequest := request != nil && request.LosesRecords && request.InMemory
@@ -115,7 +115,7 @@ func (tw *twin) expectAbandoned(request *model.HeldRequest) {
 	tw.tracef("abandoned: %s", request.What)
 	isAnsweredAlready := rejectsReassignment(tw.frame().At)
 
-	tw.update(func() {
+	tw.withLock(func() {
 		// Another request could legitimately have the same effect as the abandoned one.
 		if tw.hasOtherRequests || slices.ContainsFunc(tw.changesDuringPause, touchesRequests) {
 			return
@@ -163,7 +163,7 @@ func keywordOf(request model.Request) string {
 
 // loseRole applies a change that ends kstate's epoch, and relaxes the checks that it can then no longer meet.
 func (tw *twin) loseRole(cause clusterChange) {
-	tw.update(func() {
+	tw.withLock(func() {
 		// The next controller finishes any stepped deletion without asking.
 		clear(tw.awaitingConsent)
 
@@ -171,7 +171,7 @@ func (tw *twin) loseRole(cause clusterChange) {
 		hasLostRecords := func(id int32) bool { return tw.brokers[id].lostSession && tw.brokers[id].lostRecords }
 		for _, tp := range tw.partitions {
 			if slices.ContainsFunc(tw.assignment(tp).Replicas, hasLostRecords) {
-				tw.exemptPartitions = append(tw.exemptPartitions, tp)
+				tw.unprotectedPartitions = append(tw.unprotectedPartitions, tp)
 			}
 		}
 	})

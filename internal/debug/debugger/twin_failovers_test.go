@@ -11,7 +11,7 @@ import (
 // startBlockedDeletion deletes the topic while one of its brokers is down. The other brokers erase their logs.
 func (tw *twin) startBlockedDeletion() {
 	tw.startAllBrokers()
-	tw.catchUp()
+	tw.letFollowersCatchUp()
 	replica := pick(tw.random, tw.originalReplicas...)
 	tw.apply(genKill(changeArgs{random: tw.random, broker: replica}))
 	tw.deleteByZnode()
@@ -22,7 +22,7 @@ func (tw *twin) cancelBlockedDeletion() {
 	tw.startBlockedDeletion()
 	tw.apply(clusterChange{"the deletion is cancelled", func(c *twinCluster) { c.cancelDeletion(tw.partition.Topic) }})
 	tw.startAllBrokers()
-	tw.catchUp()
+	tw.letFollowersCatchUp()
 }
 
 // cancelDeletion does what "kstate topics delete --cancel" does.
@@ -56,19 +56,19 @@ func (tw *twin) unmarkBlockedDeletion() {
 	tw.apply(znodeDeletion(model.DeleteTopicPath(tw.partition.Topic)))
 }
 
-// stepUntilLogsErased steps through the topic's deletion until the first broker is told to erase a log.
-func (tw *twin) stepUntilLogsErased() {
+// deleteUntilLogsErased steps through the topic's deletion until the first broker is told to erase a log.
+func (tw *twin) deleteUntilLogsErased() {
 	tw.deleteAsOperator()
 	erased := false
 	for !erased && tw.tryStep(model.IOGrain) {
-		tw.update(func() { erased = tw.erasures[tw.partition.Topic].logs })
+		tw.withLock(func() { erased = tw.erasures[tw.partition.Topic].logs })
 	}
 }
 
-// inheritDeletion ends an epoch at a random phase of the topic's deletion, and pauses the next one.
-func (tw *twin) inheritDeletion() {
+// failOverDuringDeletion ends an epoch at a random phase of the topic's deletion, and pauses the next one.
+func (tw *twin) failOverDuringDeletion() {
 	tw.startAllBrokers()
-	tw.catchUp()
+	tw.letFollowersCatchUp()
 	tw.execute(model.Pause{})
 	tw.deleteByZnode()
 	for range tw.random.IntN(7) {
@@ -77,7 +77,7 @@ func (tw *twin) inheritDeletion() {
 	tw.pauseInFailover()
 }
 
-func (tw *twin) inheritBlockedDeletion() {
+func (tw *twin) failOverDuringBlockedDeletion() {
 	tw.startBlockedDeletion()
 	tw.pauseInFailover()
 }
@@ -101,7 +101,7 @@ func (tw *twin) pauseInFailover() {
 	tw.tracef("the failover stops in %s", method)
 
 	// Like --dead-man, a breakpoint means that the operator accepts the risk of a second failure.
-	tw.update(func() { tw.deathEndsPause = false })
+	tw.withLock(func() { tw.deathEndsPause = false })
 	if err := tw.breakpoints.Set(model.SetBreakpoint{Breakpoint: breakpoint, Remove: true}); err != nil {
 		tw.t.Fatal(err)
 	}
@@ -115,7 +115,7 @@ func (tw *twin) deleteAnotherTopic() {
 	}
 
 	if tw.oneIn(3) {
-		tw.requestSteppedDeletion(topic)
+		tw.deleteTopicAsOperator(topic)
 	} else {
 		tw.apply(znodeCreation(model.DeleteTopicPath(topic), nil))
 	}

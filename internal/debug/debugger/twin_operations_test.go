@@ -41,12 +41,12 @@ var operations = []operation{
 	{
 		name:           "the end of a move",
 		prepare:        (*twin).requestReassignment,
-		begin:          (*twin).catchUp,
+		begin:          (*twin).letFollowersCatchUp,
 		favoredActions: brokerActions,
 	},
 	{
 		name:           "a preferred election",
-		prepare:        (*twin).catchUp,
+		prepare:        (*twin).letFollowersCatchUp,
 		begin:          func(tw *twin) { tw.sendRequest(&model.ElectLeaders{Type: model.PreferredElection}) },
 		favoredActions: brokerActions,
 	},
@@ -58,7 +58,7 @@ var operations = []operation{
 	},
 	{
 		name:           "a deletion",
-		prepare:        (*twin).catchUp,
+		prepare:        (*twin).letFollowersCatchUp,
 		begin:          func(tw *twin) { tw.sendRequest(deleteTopicRequest(tw.partition.Topic)) },
 		favoredActions: isrActions,
 	},
@@ -69,7 +69,7 @@ var operations = []operation{
 	},
 	{
 		name:           "a stepped deletion",
-		prepare:        (*twin).catchUp,
+		prepare:        (*twin).letFollowersCatchUp,
 		begin:          (*twin).deleteAsOperator,
 		favoredActions: isrActions,
 	},
@@ -80,7 +80,7 @@ var operations = []operation{
 	},
 	{
 		name:           "a stepped deletion among clients",
-		prepare:        (*twin).catchUp,
+		prepare:        (*twin).letFollowersCatchUp,
 		begin:          (*twin).deleteBetweenClientRequests,
 		favoredActions: clientActions,
 	},
@@ -93,7 +93,7 @@ var operations = []operation{
 	{
 		name:           "a deletion after a cancelled one",
 		prepare:        (*twin).cancelBlockedDeletion,
-		begin:          (*twin).stepUntilLogsErased,
+		begin:          (*twin).deleteUntilLogsErased,
 		favoredActions: isrActions,
 	},
 	{
@@ -104,13 +104,13 @@ var operations = []operation{
 	},
 	{
 		name:           "an inherited deletion",
-		prepare:        (*twin).inheritDeletion,
+		prepare:        (*twin).failOverDuringDeletion,
 		begin:          (*twin).deleteAnotherTopic,
 		favoredActions: brokerActions,
 	},
 	{
 		name:           "an inherited, blocked deletion",
-		prepare:        (*twin).inheritBlockedDeletion,
+		prepare:        (*twin).failOverDuringBlockedDeletion,
 		begin:          (*twin).deleteAnotherTopic,
 		favoredActions: clientActions,
 	},
@@ -167,7 +167,7 @@ func (tw *twin) deleteByZnode() {
 	tw.apply(znodeCreation(model.DeleteTopicPath(tw.partition.Topic), nil))
 }
 
-func (tw *twin) deleteAsOperator() { tw.requestSteppedDeletion(tw.partition.Topic) }
+func (tw *twin) deleteAsOperator() { tw.deleteTopicAsOperator(tw.partition.Topic) }
 
 func (tw *twin) deleteBetweenClientRequests() {
 	tw.hasOtherRequests = true
@@ -186,7 +186,7 @@ func (tw *twin) deleteAndRecreate() {
 
 // Changes to the brokers.
 
-func (tw *twin) catchUp() { tw.apply(replicateLogs) }
+func (tw *twin) letFollowersCatchUp() { tw.apply(replicateLogs) }
 
 func (tw *twin) startAllBrokers() {
 	for id := range int32(twinBrokers) {
@@ -225,7 +225,7 @@ func (tw *twin) isolateLeader() {
 		c.replicate()
 	}})
 	tw.apply(produceRecords)
-	tw.update(func() { tw.setAllLagging(false) })
+	tw.withLock(func() { tw.setAllLagging(false) })
 }
 
 func (c *twinCluster) setAllLagging(lagging bool) {

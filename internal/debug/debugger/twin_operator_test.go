@@ -13,12 +13,12 @@ import (
 // execute gives a command as the operator.
 func (tw *twin) execute(c model.Command) {
 	screen := tw.frame()
-	tw.update(func() { tw.trackConsent(c, screen) })
+	tw.withLock(func() { tw.trackConsent(c, screen) })
 
 	_ = tw.session.tryExecute(c) // a rejected command leaves the pause as it is, which must be safe too
 	synctest.Wait()
 
-	tw.update(func() { tw.steppingErasure = false })
+	tw.withLock(func() { tw.steppingErasure = false })
 }
 
 // trackConsent tells the oracles what the operator allows by giving c while looking at screen.
@@ -73,7 +73,7 @@ func (tw *twin) stepRandomly() {
 func (tw *twin) stepByRandomGrain() {
 	const stepLimit = 24
 	grain := pick(tw.random, model.EventGrain, model.EffectGrain, model.IOGrain, model.TransitionGrain)
-	for range tw.smallCount(stepLimit) {
+	for range tw.fewBelow(stepLimit) {
 		tw.tryStep(grain)
 	}
 }
@@ -81,7 +81,7 @@ func (tw *twin) stepByRandomGrain() {
 func (tw *twin) stepToRandomWrite() {
 	const writeLimit = 4
 	tw.stepToWrite()
-	for range tw.smallCount(writeLimit) {
+	for range tw.fewBelow(writeLimit) {
 		tw.tryStep(model.IOGrain)
 		tw.stepToWrite()
 	}
@@ -110,11 +110,11 @@ func (tw *twin) readScreen() {
 	}
 }
 
-// requestSteppedDeletion deletes a topic as the dashboard does when the operator chooses to step through the
+// deleteTopicAsOperator deletes a topic as the dashboard does when the operator chooses to step through the
 // deletion. It does nothing unless the controller is paused and the topic can be deleted.
-func (tw *twin) requestSteppedDeletion(topic string) {
+func (tw *twin) deleteTopicAsOperator(topic string) {
 	var canDelete bool
-	tw.update(func() { canDelete = tw.topicExists(topic) && !tw.isMarkedForDeletion(topic) })
+	tw.withLock(func() { canDelete = tw.topicExists(topic) && !tw.isMarkedForDeletion(topic) })
 	if !canDelete || !isPaused(tw.frame()) {
 		return
 	}

@@ -104,8 +104,8 @@ func (c *twinCluster) checkISRExpansion(tp model.TopicPartition, added, isr []in
 		if c.brokers[id].lostSession {
 			continue // the controller has yet to remove it again, which comparing the twins will verify
 		}
-		missing := len(c.missingOn(id, tp))
-		hasMoreRecords := func(member int32) bool { return len(c.missingOn(member, tp)) < missing }
+		missing := len(c.recordsMissingOn(id, tp))
+		hasMoreRecords := func(member int32) bool { return len(c.recordsMissingOn(member, tp)) < missing }
 		if slices.ContainsFunc(isr, hasMoreRecords) {
 			c.violationf("broker %d enters the ISR of %s, although it lacks records", id, tp)
 		}

@@ -120,14 +120,14 @@ type plantedBug func(*twin, *debugger.Options)
 // Bugs in what kstate tells the operator about the paused request.
 
 func hideErasedLogs(tw *twin, _ *debugger.Options) {
-	tw.falsifyDescription = func(request *model.HeldRequest) {
+	tw.alterOffer = func(request *model.HeldRequest) {
 		request.TooLate = ""
 		request.Withdrawal.Deletions = []string{tw.partition.Topic}
 	}
 }
 
 func hideErasedOffsets(tw *twin, _ *debugger.Options) {
-	tw.falsifyDescription = func(request *model.HeldRequest) { request.Lost = "" }
+	tw.alterOffer = func(request *model.HeldRequest) { request.Lost = "" }
 }
 
 // Bugs in what kstate undoes when it drops a step, that is, starts a new epoch instead of taking the step.
@@ -154,7 +154,7 @@ func alterDrop(alter func(*twin, *model.StepDropped)) plantedBug {
 	return func(tw *twin, options *debugger.Options) {
 		checkDrop := options.Dropping
 		options.Dropping = func(drop *hold.Drop) {
-			tw.update(func() { alter(tw, &drop.Input) })
+			tw.withLock(func() { alter(tw, &drop.Input) })
 			checkDrop(drop)
 		}
 	}
@@ -181,7 +181,7 @@ func (c markerRestorer) Perform(step model.Step) model.Result {
 	}
 
 	path := call.Ops[0].Path
-	c.update(func() {
+	c.withLock(func() {
 		if ref := model.ParsePath(path); ref.Kind == model.DeleteTopicZnode && c.topicExists(ref.Topic) {
 			c.store.Apply(0, server.Create(path, nil, 0))
 		}

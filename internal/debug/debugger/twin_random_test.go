@@ -9,8 +9,8 @@ func (tw *twin) coinFlip() bool { return tw.oneIn(2) }
 // upTo returns a number from 0 to most, inclusive.
 func (tw *twin) upTo(most int) int { return tw.random.IntN(most + 1) }
 
-// smallCount returns a random number below limit, and favors small ones.
-func (tw *twin) smallCount(limit int) int {
+// fewBelow returns a random number below limit, and favors small ones.
+func (tw *twin) fewBelow(limit int) int {
 	return tw.random.IntN(1 + tw.random.IntN(limit))
 }
 
@@ -20,7 +20,7 @@ func (tw *twin) oneIn(n int) bool { return tw.random.IntN(n) == 0 }
 func (tw *twin) randomArgs() changeArgs {
 	args := changeArgs{random: tw.random, replicas: randomReplicas(tw.random)}
 
-	anyPartition := pick(tw.random, tw.partitions...)
+	anyPartition := pick(tw.random, tw.cluster.partitions...)
 	args.tp = pick(tw.random, tw.partition, anyPartition)
 
 	replica := pick(tw.random, tw.originalReplicas...)

@@ -43,8 +43,8 @@ func (c *twinCluster) forEachLeader(do func(tp model.TopicPartition, leader *act
 	}
 }
 
-// missingOn returns the acknowledged records of tp that a broker lacks.
-func (c *twinCluster) missingOn(id int32, tp model.TopicPartition) []int {
+// recordsMissingOn returns the acknowledged records of tp that a broker lacks.
+func (c *twinCluster) recordsMissingOn(id int32, tp model.TopicPartition) []int {
 	isStored := func(record int) bool { return slices.Contains(c.brokers[id].logs[tp], record) }
 	return slices.DeleteFunc(slices.Clone(c.acked[tp]), isStored)
 }

@@ -88,7 +88,7 @@ func (c *twinCluster) outcomeOf(tp model.TopicPartition) outcome {
 	}
 	if state := c.state(tp); state != nil && c.actsAsLeader(state.Leader, tp) {
 		o.offline = false
-		o.lostRecords = len(c.missingOn(state.Leader, tp))
+		o.lostRecords = len(c.recordsMissingOn(state.Leader, tp))
 	}
 	return o
 }
@@ -120,7 +120,7 @@ func (tw *twin) isComparable(tp model.TopicPartition, baseline outcome) bool {
 
 	// A topic may exist without its logs, if its deletion was cancelled too late.
 	logsErased := tw.erasedTopicCzxids[tp.Topic] == tw.czxid(model.TopicPath(tp.Topic))
-	if !got.exists || logsErased || slices.Contains(tw.exemptPartitions, tp) {
+	if !got.exists || logsErased || slices.Contains(tw.unprotectedPartitions, tp) {
 		return false
 	}
 
@@ -128,7 +128,7 @@ func (tw *twin) isComparable(tp model.TopicPartition, baseline outcome) bool {
 	// differ: checkUncleanElection has already made sure that it was needed and allowed.
 	if got.hadUncleanElection() {
 		baselineIsClean := baseline.exists && !baseline.hadUncleanElection()
-		hadCause := tw.tookExtraSteps || tw.uncleanEnabled
+		hadCause := tw.ranPastCrashPoint || tw.uncleanEnabled
 		return baselineIsClean && !hadCause
 	}
 	return true
