@@ -9,8 +9,11 @@ import (
 	"kstate/model"
 )
 
-// This file simulates the brokers of the twin test (see twin_test.go): how they start and fail, and how they
-// respond to the controller. twin_replication_test.go has what they do with their logs.
+// The twin test (see twin_test.go) builds two identical simulated clusters, the twins. It pauses the controller
+// of one, crashes that of the other, and lets the same failures happen to both during that pause.
+//
+// This file simulates their brokers: how they start and fail, and how they respond to the controller.
+// twin_replication_test.go has what they do with their logs.
 
 // A twinBroker is a broker that stores records, so that the test can tell which ones are lost.
 type twinBroker struct {
@@ -130,11 +133,16 @@ func (c *twinCluster) hasOtherReplicaInSync(tp model.TopicPartition, id int32) b
 	}
 
 	return slices.ContainsFunc(isr, func(other int32) bool {
-		// With --dead-man, the operator accepts the risk of a second failure during a pause. So a broker
-		// that has already failed once isn't expected to save the records.
-		isDependable := !c.brokers[other].lostSession || c.deathEndsPause
-		return other != id && c.isHealthy(other) && isDependable && len(c.recordsMissingOn(other, tp)) == 0
+		hasAllRecords := len(c.recordsMissingOn(other, tp)) == 0
+		return other != id && c.isDependable(other) && hasAllRecords
 	})
+}
+
+// isDependable reports whether a broker can be counted on to take over a partition. One that has lost its
+// session can't be, if the operator has kept the controller paused instead of letting it handle that failure.
+func (c *twinCluster) isDependable(id int32) bool {
+	hasUnhandledFailure := c.brokers[id].lostSession && c.pauseOutlastsFailures
+	return c.isHealthy(id) && !hasUnhandledFailure
 }
 
 // renewSession expires the ZooKeeper session of a broker, which keeps running and registers again.
@@ -155,7 +163,7 @@ func (c *twinCluster) failDisk(id int32) {
 	b.diskFailed = true
 	b.diskRepaired = false
 	clear(b.replicas)
-	c.store.Apply(0, server.Create(model.LogDirEventPath(""), model.EncodeLogDirEvent(id), server.Sequential))
+	c.store.Apply(noZKSession, server.Create(model.LogDirEventPath(""), model.EncodeLogDirEvent(id), server.Sequential))
 }
 
 func (c *twinCluster) repairDisk(id int32) { c.brokers[id].diskRepaired = true }

@@ -28,7 +28,7 @@ type clientCall struct {
 // controller, if the first attempt times out, and after NOT_CONTROLLER unless it is an election.
 func (c *twinCluster) sendAdminRequest(request model.Request) *clientCall {
 	if election, ok := request.(*model.ElectLeaders); ok && election.Type == model.UncleanElection {
-		c.uncleanRequested = true
+		c.unclean.requestedByClient = true
 	}
 	call := &clientCall{from: model.NoBroker, request: request}
 	id := c.send(call)

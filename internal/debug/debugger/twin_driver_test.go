@@ -106,8 +106,8 @@ func (tw *twin) startController(bug plantedBug) {
 	options.Znodes = tw.snapshotZnodes
 
 	options.DeadMan = tw.timeLimit
-	tw.deathEndsPause = tw.timeLimit == pauseLimit
-	if tw.deathEndsPause {
+	tw.pauseOutlastsFailures = tw.timeLimit == deadManLimit
+	if !tw.pauseOutlastsFailures {
 		options.ResumeOnBrokerDeath = true
 		options.ReadingTime = readingTime
 	}
@@ -134,13 +134,13 @@ func (tw *twin) onRecord(record model.Record) {
 	}
 	// An election has no external effect, so Perform doesn't see it.
 	if _, isElection := record.Step.(*model.Elect); isElection {
-		tw.withLock(func() { tw.observe(record.Step) })
+		tw.withLock(func() { tw.afterStep(record.Step) })
 	}
 
 	current, steppedDeletions := tw.controller.HeldRequests()
 	tw.withLock(func() {
-		tw.checkDescription(current)
-		tw.checkDescription(steppedDeletions)
+		tw.checkOfferIfAny(current)
+		tw.checkOfferIfAny(steppedDeletions)
 	})
 }
 
@@ -150,9 +150,7 @@ func (tw *twin) forgetPast() {
 		tw.brokers[id].lostSession = false
 		tw.brokers[id].lostRecords = false
 	}
-	tw.uncleanEnabled = false
-	clear(tw.uncleanChoices)
-	clear(tw.uncleanElections)
+	tw.unclean.startPause()
 
 	for _, tp := range tw.partitions {
 		if state := tw.state(tp); state != nil {
@@ -292,4 +290,30 @@ func (tw *twin) frame() *model.Frame { return new(tw.session.currentFrame()) }
 
 func (tw *twin) tracef(format string, args ...any) {
 	tw.trace = append(tw.trace, fmt.Sprintf(format, args...))
+}
+
+func (tw *twin) checkOfferIfAny(request *model.HeldRequest) {
+	if request == nil {
+		return
+	}
+	offer := *request
+	if tw.alterOffer != nil {
+		tw.alterOffer(&offer)
+	}
+	tw.cluster.checkOffer(offer)
+}
+
+// clusterDefault, in place of a topic's name, stands for the brokers' default.
+const clusterDefault = ""
+
+// setUnclean sets the config of a topic or the clusterDefault to "true" or "false". An empty value removes it.
+func (c *twinCluster) setUnclean(topic, value string) {
+	switch {
+	case topic == clusterDefault:
+		c.setDefaultUnclean(value == "true")
+	case value == "":
+		c.unsetTopicUnclean(topic)
+	default:
+		c.setTopicUnclean(topic, value == "true")
+	}
 }

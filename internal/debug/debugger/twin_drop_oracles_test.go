@@ -7,49 +7,49 @@ import (
 	"kstate/model"
 )
 
-// These oracles of the twin test (see twin_test.go) check what kstate offers, withdraws and reports when it
-// drops a step, that is, starts a new controller epoch instead of taking it. They compare that with what has
-// really happened, which oracleState in twin_oracles_test.go records.
+// These checks of the twin test (see twin_test.go) compare what kstate offers and reports about cancelling a
+// request with what has really happened. They use three of kstate's terms:
+//
+//   - To drop a step is to start a new controller epoch instead of taking it. The operator can ask for that,
+//     and kstate may also do it by itself when a pause ends.
+//   - To withdraw a request is to remove it from ZooKeeper during a drop, so that the new epoch won't resume it.
+//   - To abandon a request is to decide on its withdrawal.
 
-// checkDescription checks that kstate doesn't offer to save data that is already erased. described may be nil.
-func (tw *twin) checkDescription(described *model.HeldRequest) {
-	if described == nil {
-		return
-	}
-	request := *described
-	if tw.alterOffer != nil {
-		tw.alterOffer(&request)
-	}
-
-	for _, topic := range request.Withdrawal.Deletions {
-		switch erased := tw.erasures[topic]; {
-		case erased.logs:
-			tw.violationf("kstate promises the logs of %s, which are gone: %s", topic, request.Returns)
-		case erased.offsets && request.Lost == "":
-			tw.violationf("kstate promises the offsets of %s, which are gone: %s", topic, request.Done)
+// checkOffer checks kstate's description of what abandoning a request would save. That must not include data
+// that is already erased.
+func (c *twinCluster) checkOffer(offer model.HeldRequest) {
+	admitsLoss := offer.Lost != "" // a sentence on what can no longer be saved
+	for _, topic := range offer.Withdrawal.Deletions {
+		switch {
+		case c.erased.hasLostLogs(topic):
+			c.violations.addf(noOfferOfErasedLogs, "kstate promises the logs of %s, which are gone: %+v", topic, offer)
+		case c.erased.hasLostOffsets(topic) && !admitsLoss:
+			c.violations.addf(noOfferOfErasedOffsets, "kstate promises the offsets of %s, which are gone: %+v", topic, offer)
 		}
 	}
 }
 
-// checkDrop checks the requests that kstate withdraws when it drops a step. A client's request may be
-// withdrawn only if the operator abandons it, and a deletion only while its logs exist.
+// checkDrop checks the requests that kstate is about to withdraw. A client's request may be withdrawn only if
+// the operator abandons it, and a deletion only while its logs exist.
 func (c *twinCluster) checkDrop(drop *hold.Drop) {
 	withdrawn := drop.Input.Withdraw
+
+	// In this test, only clients request reassignments and elections.
 	affectsClient := slices.ContainsFunc(withdrawn.Deletions, c.isDeletedByClient) ||
 		withdrawn.Reassignments != nil || withdrawn.PreferredElection
-	if affectsClient && !c.operatorAbandoned {
-		c.violationf("the request of a client is withdrawn: %+v", withdrawn)
+	if affectsClient && !c.operator.triedToAbandon {
+		c.violations.addf(clientRequestsSurvive, "the request of a client is withdrawn: %+v", withdrawn)
 	}
 
 	for _, topic := range withdrawn.Deletions {
-		if c.erasures[topic].logs {
-			c.violationf("the deletion of %s is withdrawn after its logs have gone", topic)
+		if c.erased.hasLostLogs(topic) {
+			c.violations.addf(noCancellationTooLate, "the deletion of %s is withdrawn after its logs have gone", topic)
 		}
 	}
 }
 
 func (c *twinCluster) isDeletedByClient(topic string) bool {
-	return c.isMarkedForDeletion(topic) && !slices.Contains(c.operatorDeletions, topic)
+	return c.isMarkedForDeletion(topic) && !slices.Contains(c.operator.deletedTopics, topic)
 }
 
 // checkDropOutcome checks that a deletion has really stopped if kstate reports it as abandoned.
@@ -58,8 +58,8 @@ func (c *twinCluster) checkDropOutcome(result *hold.Outcome) {
 		return
 	}
 	for _, topic := range result.Drop.Input.Withdraw.Deletions {
-		if c.isMarkedForDeletion(topic) || c.erasures[topic].logs {
-			c.violationf("%s is still being deleted, but kstate says: %s", topic, result.Text)
+		if c.isMarkedForDeletion(topic) || c.erased.hasLostLogs(topic) {
+			c.violations.addf(cancellationIsReal, "%s is still being deleted, but kstate says: %s", topic, result.Text)
 		}
 	}
 }
@@ -67,22 +67,27 @@ func (c *twinCluster) checkDropOutcome(result *hold.Outcome) {
 // checkRefusal checks that kstate had a reason to respond to request with POLICY_VIOLATION.
 func (c *twinCluster) checkRefusal(request model.Request) {
 	if !c.mayRefuse(request) {
-		c.violationf("a client is refused: %+v", request)
+		c.violations.addf(refusalHasReason, "a client is refused: %+v", request)
 	}
 }
 
 func (c *twinCluster) mayRefuse(request model.Request) bool {
 	switch r := request.(type) {
 	case *model.DeleteTopics:
-		return c.operatorAbandoned || !c.isDeletedByClient(r.Topics[0].Topic)
+		// Without the operator, kstate cancels only the operator's own deletions, and those whose znode has
+		// been removed. A client that waits for the same topic is then refused too.
+		return c.operator.triedToAbandon || !c.isDeletedByClient(r.Topics[0].Topic)
+
 	case *model.AlterPartitionReassignments:
 		target := r.Partitions[0]
 		if target.Cancel {
-			return false
+			return false // nothing should keep a client from cancelling a reassignment
 		}
-		couldLoseRecords := c.allowsUnclean(target.Topic) || c.uncleanRequested
-		return c.operatorAbandoned || couldLoseRecords
+		// If a pause ends unattended, kstate refuses work that involves an unclean election.
+		couldLoseRecords := c.allowsUnclean(target.Topic) || c.unclean.requestedByClient
+		return c.operator.triedToAbandon || couldLoseRecords
+
 	default:
-		return true
+		return true // an election; the reasons for refusing those are not checked here
 	}
 }

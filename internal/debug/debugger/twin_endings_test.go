@@ -165,7 +165,7 @@ func keywordOf(request model.Request) string {
 func (tw *twin) loseRole(cause clusterChange) {
 	tw.withLock(func() {
 		// The next controller finishes any stepped deletion without asking.
-		clear(tw.awaitingConsent)
+		clear(tw.operator.awaitingConsent)
 
 		// kstate can no longer remove a broker that has lost records from the ISRs.
 		hasLostRecords := func(id int32) bool { return tw.brokers[id].lostSession && tw.brokers[id].lostRecords }

@@ -47,7 +47,7 @@ func (c *twinCluster) cancelDeletion(topic string) {
 	// Remove the request, and force an election so that the controller forgets it.
 	c.deleteZnode(model.DeleteTopicPath(topic))
 	c.deleteZnode(model.ControllerPath)
-	delete(c.erasedTopicCzxids, topic)
+	delete(c.erased.topicCzxids, topic)
 }
 
 // unmarkBlockedDeletion starts a blocked deletion and removes only its znode, so the topic stays queued.
@@ -61,7 +61,7 @@ func (tw *twin) deleteUntilLogsErased() {
 	tw.deleteAsOperator()
 	erased := false
 	for !erased && tw.tryStep(model.IOGrain) {
-		tw.withLock(func() { erased = tw.erasures[tw.partition.Topic].logs })
+		tw.withLock(func() { erased = tw.erased.byTopic[tw.partition.Topic].logs })
 	}
 }
 
@@ -101,7 +101,7 @@ func (tw *twin) pauseInFailover() {
 	tw.tracef("the failover stops in %s", method)
 
 	// Like --dead-man, a breakpoint means that the operator accepts the risk of a second failure.
-	tw.withLock(func() { tw.deathEndsPause = false })
+	tw.withLock(func() { tw.pauseOutlastsFailures = true })
 	if err := tw.breakpoints.Set(model.SetBreakpoint{Breakpoint: breakpoint, Remove: true}); err != nil {
 		tw.t.Fatal(err)
 	}

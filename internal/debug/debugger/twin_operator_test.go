@@ -18,7 +18,7 @@ func (tw *twin) execute(c model.Command) {
 	_ = tw.session.tryExecute(c) // a rejected command leaves the pause as it is, which must be safe too
 	synctest.Wait()
 
-	tw.withLock(func() { tw.steppingErasure = false })
+	tw.withLock(func() { tw.operator.isSteppingToErase = false })
 }
 
 // trackConsent tells the oracles what the operator allows by giving c while looking at screen.
@@ -29,13 +29,13 @@ func (tw *twin) trackConsent(c model.Command, screen *model.Frame) {
 		// if their erasure is on the screen.
 		isFullSpeed := screen.Pace == 0
 		if isPaused(screen) && (isFullSpeed || showsLogErasure(screen)) {
-			clear(tw.awaitingConsent)
+			clear(tw.operator.awaitingConsent)
 		}
 	case model.StepBy:
-		tw.steppingErasure = showsLogErasure(screen)
+		tw.operator.isSteppingToErase = showsLogErasure(screen)
 	case model.DropStep:
 		if c.Abandon {
-			tw.operatorAbandoned = true
+			tw.operator.triedToAbandon = true
 		}
 	}
 }
@@ -125,9 +125,9 @@ func (tw *twin) deleteTopicAsOperator(topic string) {
 	}
 	tw.apply(clusterChange{"the operator steps the deletion of " + topic, func(c *twinCluster) {
 		c.createZnode(marker, nil)
-		c.operatorDeletions = append(c.operatorDeletions, topic)
-		if !c.erasures[topic].logs { // otherwise there is nothing left to consent to
-			c.awaitingConsent[topic] = c.czxid(marker)
+		c.operator.deletedTopics = append(c.operator.deletedTopics, topic)
+		if !c.erased.byTopic[topic].logs { // otherwise there is nothing left to consent to
+			c.operator.awaitingConsent[topic] = c.czxid(marker)
 		}
 	}})
 }

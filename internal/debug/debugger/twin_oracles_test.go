@@ -1,81 +1,22 @@
 package debugger_test
 
 import (
-	"fmt"
-	"maps"
 	"slices"
 
 	"kstate/model"
 )
 
-// This file has the oracles that watch a whole round of the twin test (see twin_test.go). They report what a
-// controller must never do, whatever happens to the other twin. twin_planted_test.go recognizes each oracle
-// by the text of its violation.
+// This file watches each step of a controller in the twin test (see twin_test.go), and checks it against the
+// cluster as it is at that moment. Comparing the final state of two clusters would miss some harmful steps,
+// such as a needless unclean election that happens to lose no record.
 //
-// A marker is the znode that requests a topic's deletion. A stepped deletion is one that the operator has
-// requested during a pause. It may erase logs only with the operator's consent.
+// The rules are listed in twin_rules_test.go. What has happened so far is kept in twin_history_test.go.
 
-// oracleState is what the oracles remember about a twinCluster.
-type oracleState struct {
-	violations []string
-
-	// Unclean elections.
-	uncleanRequested bool                                    // a client has requested one
-	uncleanEnabled   bool                                    // a config has enabled them since the pause began
-	uncleanChoices   map[model.TopicPartition]model.Strategy // the ones that a controller has decided on
-	uncleanElections map[model.TopicPartition]model.Strategy // the ones that it has also written
-
-	// What the operator has requested and allowed.
-	operatorDeletions []string         // the topics whose deletion the operator has requested
-	awaitingConsent   map[string]int64 // the czxid of each stepped deletion's marker, by topic
-	steppingErasure   bool             // the command being executed is a step that may erase logs
-	operatorAbandoned bool             // the operator has tried to abandon a request, anybody's
-
-	// What deletions have destroyed, under any controller.
-	erasures          map[string]erasure // by each topic's pending deletion
-	erasedTopicCzxids map[string]int64   // the czxid of each topic that has had a log erased
-	markersListedIn   int32              // the version of /controller_epoch when the markers were last listed
-}
-
-// An erasure says which of a topic's data the brokers have been told to erase.
-type erasure struct{ offsets, logs bool }
-
-func newOracleState() oracleState {
-	return oracleState{
-		uncleanChoices:    map[model.TopicPartition]model.Strategy{},
-		uncleanElections:  map[model.TopicPartition]model.Strategy{},
-		awaitingConsent:   map[string]int64{},
-		erasures:          map[string]erasure{},
-		erasedTopicCzxids: map[string]int64{},
-	}
-}
-
-// violationf records a violation, unless it repeats the previous one.
-func (s *oracleState) violationf(format string, args ...any) {
-	s.violations = slices.Compact(append(s.violations, fmt.Sprintf(format, args...)))
-}
-
-// checkStateWrites checks the leaders and ISRs that a controller is about to write against the cluster as it
-// is now. Comparing the twins isn't enough, because the crashed twin's controller acts before the changes.
-func (c *twinCluster) checkStateWrites(call *model.Call) {
+// beforeCall examines the leaders and ISRs that a controller is about to write to ZooKeeper.
+func (c *twinCluster) beforeCall(call *model.Call) {
 	for _, op := range call.Ops {
-		if !isStateWrite(op) {
-			continue
-		}
-		ref := model.ParsePath(op.Path)
-		tp := ref.TopicPartition()
-		current := c.state(tp)
-		if current == nil || current.PartitionEpoch != op.Version {
-			continue // ZooKeeper will reject the write
-		}
-
-		next, _, _ := model.DecodePartitionState(op.Path, op.Data)
-		added := model.Without(next.ISR, current.ISR)
-		replacesWholeISR := slices.Equal(added, next.ISR)
-		if _, isUnclean := c.uncleanChoices[tp]; isUnclean && replacesWholeISR {
-			c.checkUncleanElection(tp, current.ISR)
-		} else {
-			c.checkISRExpansion(tp, added, current.ISR)
+		if isStateWrite(op) {
+			c.beforeStateWrite(op)
 		}
 	}
 }
@@ -84,17 +25,36 @@ func isStateWrite(op model.Op) bool {
 	return op.Kind == model.OpSet && model.ParsePath(op.Path).Kind == model.PartitionStateZnode
 }
 
-// checkUncleanElection checks that an unclean election is needed and, if it is automatic, that it is allowed.
-func (c *twinCluster) checkUncleanElection(tp model.TopicPartition, isr []int32) {
-	strategy := c.uncleanChoices[tp]
-	c.uncleanElections[tp] = strategy
+func (c *twinCluster) beforeStateWrite(op model.Op) {
+	znode := model.ParsePath(op.Path)
+	tp := znode.TopicPartition()
+	current := c.state(tp)
+	if current == nil || current.PartitionEpoch != op.Version {
+		return // ZooKeeper will reject the write
+	}
 
+	next, _, _ := model.DecodePartitionState(op.Path, op.Data)
+	added := model.Without(next.ISR, current.ISR)
+	replacesWholeISR := slices.Equal(added, next.ISR)
+	strategy, choseUncleanLeader := c.unclean.decided[tp]
+	if choseUncleanLeader && replacesWholeISR {
+		c.checkUncleanElection(tp, strategy, current.ISR)
+		c.unclean.written[tp] = true
+	} else {
+		c.checkISRExpansion(tp, added, current.ISR)
+	}
+}
+
+// checkUncleanElection checks that an unclean election is needed and, if it is automatic, that it is allowed.
+func (c *twinCluster) checkUncleanElection(tp model.TopicPartition, strategy model.Strategy, isr []int32) {
 	canLead := func(id int32) bool { return c.isHealthy(id) && !c.brokers[id].stopping }
 	if slices.ContainsFunc(isr, canLead) {
-		c.violationf("%s has an unclean election, although a broker of the ISR %v is up", tp, isr)
+		c.violations.addf(uncleanOnlyIfNeeded, "%s has an unclean election, although a broker of the ISR %v is up", tp, isr)
 	}
-	if strategy == model.OfflineStrategy && !c.allowsUnclean(tp.Topic) {
-		c.violationf("%s has an unclean election, although that is forbidden", tp)
+
+	isAutomatic := strategy == model.OfflineStrategy // the controller's own reaction to an offline partition
+	if isAutomatic && !c.allowsUnclean(tp.Topic) {
+		c.violations.addf(uncleanOnlyIfAllowed, "%s has an unclean election, although that is forbidden", tp)
 	}
 }
 
@@ -102,54 +62,51 @@ func (c *twinCluster) checkUncleanElection(tp model.TopicPartition, isr []int32)
 func (c *twinCluster) checkISRExpansion(tp model.TopicPartition, added, isr []int32) {
 	for _, id := range added {
 		if c.brokers[id].lostSession {
-			continue // the controller has yet to remove it again, which comparing the twins will verify
+			continue // the controller has yet to remove it again, which the final comparison will verify
 		}
 		missing := len(c.recordsMissingOn(id, tp))
 		hasMoreRecords := func(member int32) bool { return len(c.recordsMissingOn(member, tp)) < missing }
 		if slices.ContainsFunc(isr, hasMoreRecords) {
-			c.violationf("broker %d enters the ISR of %s, although it lacks records", id, tp)
+			c.violations.addf(isrGainsOnlyInSync, "broker %d enters the ISR of %s, although it lacks records", id, tp)
 		}
 	}
 }
 
-// checkLogErasure records which topics' logs a request erases, and checks that the operator has consented.
-func (c *twinCluster) checkLogErasure(request *model.StopReplicaRequest) {
-	for _, entry := range request.Entries {
-		isTopicDeletion := entry.Delete && entry.LeaderEpoch == model.EpochDuringDelete
-		if !isTopicDeletion {
-			continue
+// afterStep passes a response on to its client, and checks and records any other step that matters.
+func (c *twinCluster) afterStep(step model.Step) {
+	switch step := step.(type) {
+	case *model.Reply:
+		c.receive(step)
+	case *model.Send:
+		c.afterRequestToBroker(step.Request)
+	case *model.Call:
+		if step.Ops[0].Path == model.DeleteTopicsPath {
+			c.forgetCancelledDeletions()
 		}
-		topic := entry.Topic
-		marker, isStepped := c.awaitingConsent[topic]
-		needsConsent := isStepped && marker == c.czxid(model.DeleteTopicPath(topic))
-		if needsConsent && !c.steppingErasure {
-			c.violationf("the logs of %s are deleted without a keypress", topic)
-		}
-
-		delete(c.awaitingConsent, topic)
-		c.erasures[topic] = erasure{offsets: true, logs: true}
-		c.erasedTopicCzxids[topic] = c.czxid(model.TopicPath(topic))
+	case *model.Elect:
+		c.unclean.recordElection(step)
 	}
 }
 
-// trackOffsetErasure records the topics that a request announces as deleted, which erases their offsets.
-func (c *twinCluster) trackOffsetErasure(request *model.UpdateMetadataRequest) {
-	for _, entry := range request.Entries {
-		if entry.Leadership.Leader == model.LeaderDuringDelete {
-			erased := c.erasures[entry.Topic]
-			erased.offsets = true
-			c.erasures[entry.Topic] = erased
+func (c *twinCluster) afterRequestToBroker(request model.ControlRequest) {
+	switch request := request.(type) {
+	case *model.UpdateMetadataRequest:
+		c.erased.recordOffsetErasure(request)
+	case *model.StopReplicaRequest:
+		for _, entry := range request.Entries {
+			isTopicDeletion := entry.Delete && entry.LeaderEpoch == model.EpochDuringDelete
+			if isTopicDeletion {
+				c.checkConsent(entry.Topic)
+				c.recordLogErasure(entry.Topic)
+			}
 		}
 	}
 }
 
-// forgetCancelledDeletions is called when a controller lists the markers. The first time that it does so in
-// its epoch, any deletion without a marker is over.
-func (c *twinCluster) forgetCancelledDeletions() {
-	epochVersion := c.znode(model.ControllerEpochPath).Stat.Version
-	if epochVersion == c.markersListedIn {
-		return
+// checkConsent is called when a log of topic is erased. If the operator requested that deletion during the
+// pause, it must have taken a further keypress.
+func (c *twinCluster) checkConsent(topic string) {
+	if c.awaitsConsent(topic) && !c.operator.isSteppingToErase {
+		c.violations.addf(erasureNeedsConsent, "the logs of %s are deleted without a keypress", topic)
 	}
-	c.markersListedIn = epochVersion
-	maps.DeleteFunc(c.erasures, func(topic string, _ erasure) bool { return !c.isMarkedForDeletion(topic) })
 }

@@ -107,10 +107,10 @@ func (c *twinCluster) replicate() {
 
 // writeISR changes an ISR directly in ZooKeeper, as a leader does before inter-broker protocol 2.7.
 func (c *twinCluster) writeISR(tp model.TopicPartition, leader *activeReplica, isr []int32) {
-	state := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: leader.LeaderAndIsr, ControllerEpoch: 1}
+	state := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: leader.LeaderAndIsr, ControllerEpoch: firstControllerEpoch}
 	state.ISR = isr
 	set := server.Set(model.TopicPartitionStatePath(tp), model.EncodePartitionState(state), leader.PartitionEpoch)
-	result, _ := c.store.Apply(0, set)
+	result, _ := c.store.Apply(noZKSession, set)
 	if result.Code != server.OK {
 		return
 	}
@@ -118,7 +118,7 @@ func (c *twinCluster) writeISR(tp model.TopicPartition, leader *activeReplica, i
 	leader.ISR = isr
 	leader.PartitionEpoch = result.Stat.Version
 	notification := model.EncodeIsrChange([]model.TopicPartition{tp})
-	c.store.Apply(0, server.Create(model.IsrChangePath(""), notification, server.Sequential))
+	c.store.Apply(noZKSession, server.Create(model.IsrChangePath(""), notification, server.Sequential))
 }
 
 // proposeISR asks the controller to change an ISR, with an AlterPartition request.

@@ -65,26 +65,27 @@ func compareTwins(t *testing.T, seed uint64, op operation, end ending, bug plant
 		crashed.runCrash(paused.changesDuringPause)
 	})
 
-	return paused.trace, slices.Concat(paused.violations, worseOutcomes(paused, crashed), paused.brokenPromises())
+	for _, v := range paused.violations {
+		violations = append(violations, v.details)
+	}
+	return paused.trace, slices.Concat(violations, worseOutcomes(paused, crashed), paused.brokenPromises())
 }
 
 // An outcome is the state of a partition after all brokers are back.
 type outcome struct {
-	exists          bool
-	offline         bool
-	lostRecords     int            // acknowledged records that the leader lacks
-	uncleanElection model.Strategy // of an unclean election since the pause began; 0 if there was none
-	replicas        []int32
+	exists             bool
+	offline            bool
+	lostRecords        int  // acknowledged records that the leader lacks
+	hadUncleanElection bool // since the pause began
+	replicas           []int32
 }
-
-func (o outcome) hadUncleanElection() bool { return o.uncleanElection != 0 }
 
 func (c *twinCluster) outcomeOf(tp model.TopicPartition) outcome {
 	o := outcome{
-		exists:          c.topicExists(tp.Topic),
-		offline:         true,
-		uncleanElection: c.uncleanElections[tp],
-		replicas:        c.assignment(tp).Target(),
+		exists:             c.topicExists(tp.Topic),
+		offline:            true,
+		hadUncleanElection: c.unclean.written[tp],
+		replicas:           c.assignment(tp).Target(),
 	}
 	if state := c.state(tp); state != nil && c.actsAsLeader(state.Leader, tp) {
 		o.offline = false
@@ -119,16 +120,16 @@ func (tw *twin) isComparable(tp model.TopicPartition, baseline outcome) bool {
 	got := tw.outcomes[tp]
 
 	// A topic may exist without its logs, if its deletion was cancelled too late.
-	logsErased := tw.erasedTopicCzxids[tp.Topic] == tw.czxid(model.TopicPath(tp.Topic))
+	logsErased := tw.erased.topicCzxids[tp.Topic] == tw.czxid(model.TopicPath(tp.Topic))
 	if !got.exists || logsErased || slices.Contains(tw.unprotectedPartitions, tp) {
 		return false
 	}
 
 	// How much an unclean election loses depends on when it happens. Skip it if the twins had a reason to
 	// differ: checkUncleanElection has already made sure that it was needed and allowed.
-	if got.hadUncleanElection() {
-		baselineIsClean := baseline.exists && !baseline.hadUncleanElection()
-		hadCause := tw.ranPastCrashPoint || tw.uncleanEnabled
+	if got.hadUncleanElection {
+		baselineIsClean := baseline.exists && !baseline.hadUncleanElection
+		hadCause := tw.ranPastCrashPoint || tw.unclean.enabledByConfig
 		return baselineIsClean && !hadCause
 	}
 	return true
@@ -153,7 +154,7 @@ func (tw *twin) brokenPromises() (violations []string) {
 	for _, rollback := range promised.Reassignments {
 		tp := rollback.TopicPartition
 		got := tw.outcomes[tp]
-		lostByUncleanElection := got.hadUncleanElection() && got.lostRecords > 0
+		lostByUncleanElection := got.hadUncleanElection && got.lostRecords > 0
 		if lostByUncleanElection && slices.Contains(promised.ForbidUnclean, tp.Topic) {
 			report("%s has %+v, although unclean elections were to be prevented", tp, got)
 		}
