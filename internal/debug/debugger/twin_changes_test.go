@@ -8,15 +8,10 @@ import (
 	"kstate/model"
 )
 
-// This file generates the random changes that happen to a cluster during the pause of the twin test (see
-// twin_test.go). They mirror what the lab, kstate's simulated cluster, can do: its scenario actions, its
-// broker behaviors and its faults.
-
-// A clusterChange can be applied to both twins. It makes no random choices of its own.
-type clusterChange struct {
-	text string // describes it in the trace
-	do   func(*twinCluster)
-}
+// The twin test (see twin_test.go) pauses a controller, and lets random changes happen to its cluster. This
+// file draws those changes. They mirror what an operator can do in the lab, kstate's simulated cluster: the
+// verbs of its scenario language, its broker behaviors and its injected faults. twin_coverage_test.go gives a
+// reason for each one that has no generator here.
 
 // changeArgs holds random arguments for a change. Each generator uses the ones that it needs.
 type changeArgs struct {
@@ -26,134 +21,138 @@ type changeArgs struct {
 	replicas []int32
 }
 
+// newTopic is the name of a topic that doesn't exist at the start.
+const newTopic = "d"
+
 type generator func(changeArgs) clusterChange
 
-// randomChange returns a fault, one of the favored actions, or any action.
-func randomChange(args changeArgs, favoredActions []string) clusterChange {
-	const faultWeight, favoredWeight, anyActionWeight = 1, 5, 6
-
-	switch roll := args.random.IntN(faultWeight + favoredWeight + anyActionWeight); {
-	case roll < faultWeight:
-		return generate(args, allFaultKinds(), faultGenerators)
-	case roll < faultWeight+favoredWeight:
-		return generate(args, favoredActions, actionGenerators)
-	default:
-		return generate(args, script.Actions(), actionGenerators)
-	}
-}
-
-// generate picks one of the keys that has a generator, and runs that generator.
-func generate[K comparable](args changeArgs, keys []K, generators map[K]generator) clusterChange {
-	for {
-		if gen := generators[pick(args.random, keys...)]; gen != nil {
-			return gen(args)
-		}
-	}
-}
-
-// The verbs of the lab's scenario language.
-const (
-	killAction          = "kill"
-	startAction         = "start"
-	shutDownAction      = "shut"
-	restartAction       = "restart"
-	expireSessionAction = "expire"
-	failDiskAction      = "fail"
-	repairDiskAction    = "repair"
-	cutOffAction        = "cut"
-	healAction          = "heal"
-	lagOrCatchUpAction  = "make"
-	produceAction       = "produce"
-	createTopicAction   = "create"
-	addPartitionAction  = "grow"
-	deleteAction        = "delete"
-	reassignAction      = "reassign"
-	cancelAction        = "cancel"
-	electAction         = "elect"
-	znodeRequestAction  = "write"
-	setUncleanAction    = "set"
-	unsetUncleanAction  = "unset"
-)
-
+// actionGenerators has the generator for each verb of the scenario language.
 var actionGenerators = map[string]generator{
-	killAction:          genKill,
-	startAction:         genStart,
-	shutDownAction:      genShutdown,
-	restartAction:       onBroker("broker %d loses power and starts", (*twinCluster).powerCycle),
-	expireSessionAction: genSessionExpiry,
-	failDiskAction:      onBroker("the disk of broker %d fails", (*twinCluster).failDisk),
-	repairDiskAction:    onBroker("the disk of broker %d is repaired", (*twinCluster).repairDisk),
-	cutOffAction:        genCutOff,
-	healAction:          onBroker("broker %d is healed", (*twinCluster).heal),
-	lagOrCatchUpAction:  genBehavior,
+	"kill":    genKill,
+	"start":   genStart,
+	"shut":    genShutdown,
+	"restart": genPowerCycle,
+	"expire":  genSessionExpiry,
+	"fail":    genDiskFailure,
+	"repair":  genDiskRepair,
+	"cut":     genCutOff,
+	"heal":    genHealing,
+	"make":    genBehavior,
 
-	produceAction:      always(produceRecords),
-	createTopicAction:  genTopicCreation,
-	addPartitionAction: genNewPartition,
-	deleteAction:       genDeletion,
-	reassignAction:     genReassignment,
-	cancelAction:       genCancellation,
-	electAction:        genElection,
-	znodeRequestAction: genRequestByZnode,
-	setUncleanAction:   genSetUnclean,
-	unsetUncleanAction: genUnsetUnclean,
+	"produce":  always(produceRecords),
+	"create":   genTopicCreation,
+	"grow":     genNewPartition,
+	"delete":   genDeletion,
+	"reassign": genReassignment,
+	"cancel":   genCancellation,
+	"elect":    genElection,
+	"write":    genRequestByZnode,
+	"set":      genSetUnclean,
+	"unset":    genUnsetUnclean,
 }
 
 var behaviorGenerators = map[model.Behavior]generator{
 	model.Well:     always(replicateLogs),
-	model.Lagging:  onBroker("broker %d stops fetching, and leaves the ISRs", (*twinCluster).fallBehind),
+	model.Lagging:  genLag,
 	model.Refusing: genCutOff,
 }
 
 var faultGenerators = map[model.EffectKind]generator{
-	model.AnswerCode: always(failNextStateWrite(model.CodeBadVersion)),
-	model.LostBefore: always(failNextStateWrite(model.CodeConnectionLoss)),
+	model.AnswerCode: always(failNextStateWrite(model.CodeBadVersion)),     // ZooKeeper responds with an error
+	model.LostBefore: always(failNextStateWrite(model.CodeConnectionLoss)), // the write never arrives
 }
 
 func allFaultKinds() (kinds []model.EffectKind) {
-	for kind := model.AnswerCode; kind <= model.DoFirst; kind++ {
+	const first, last = model.AnswerCode, model.DoFirst
+	for kind := first; kind <= last; kind++ {
 		kinds = append(kinds, kind)
 	}
 	return kinds
 }
 
-// Generators.
+// randomChange returns a fault, one of the favored changes, or any action.
+func randomChange(args changeArgs, favored []generator) clusterChange {
+	const faultWeight, favoredWeight, anyActionWeight = 1, 5, 6
+
+	var gen generator
+	switch roll := args.random.IntN(faultWeight + favoredWeight + anyActionWeight); {
+	case roll < faultWeight:
+		gen = pickGenerator(args.random, allFaultKinds(), faultGenerators)
+	case roll < faultWeight+favoredWeight:
+		gen = pick(args.random, favored...)
+	default:
+		gen = pickGenerator(args.random, script.Actions(), actionGenerators)
+	}
+	return gen(args)
+}
+
+// pickGenerator draws from what the lab offers, and draws again until it hits something that has a generator.
+func pickGenerator[K comparable](random *rand.Rand, inLab []K, generators map[K]generator) generator {
+	for {
+		if gen, ok := generators[pick(random, inLab...)]; ok {
+			return gen
+		}
+	}
+}
 
 func always(change clusterChange) generator {
 	return func(changeArgs) clusterChange { return change }
 }
 
-// onBroker returns a generator for a change that calls do with the broker's ID, which also fills in format.
-func onBroker(format string, do func(*twinCluster, int32)) generator {
-	return func(args changeArgs) clusterChange {
-		return clusterChange{fmt.Sprintf(format, args.broker), func(c *twinCluster) { do(c, args.broker) }}
-	}
-}
+// Changes to a broker.
 
-var (
-	genStart         = onBroker("broker %d starts", (*twinCluster).start)
-	genShutdown      = onBroker("broker %d shuts down", (*twinCluster).shutDown)
-	genCrash         = onBroker("broker %d is killed", (*twinCluster).kill)
-	genPowerLoss     = onBroker("broker %d loses power", (*twinCluster).cutPower)
-	genSessionExpiry = onBroker("broker %d gets a new session", (*twinCluster).renewSession)
-	genCutOff        = onBroker("broker %d is cut off from the controller", (*twinCluster).cutOff)
-)
+func genStart(args changeArgs) clusterChange         { return brokerStart(args.broker) }
+func genSessionExpiry(args changeArgs) clusterChange { return brokerSessionExpiry(args.broker) }
 
-func genBehavior(args changeArgs) clusterChange {
-	return generate(args, model.Behaviors, behaviorGenerators)
-}
-
+// genKill stops a broker abruptly, with or without the loss of its latest records.
 func genKill(args changeArgs) clusterChange {
-	return pick(args.random, genCrash(args), genPowerLoss(args))
+	return pick(args.random, brokerKill(args.broker), brokerPowerLoss(args.broker))
 }
 
+func genShutdown(args changeArgs) clusterChange {
+	return brokerChange(args.broker, "shuts down", (*twinCluster).shutDown)
+}
+
+func genPowerCycle(args changeArgs) clusterChange {
+	return brokerChange(args.broker, "loses power and starts", (*twinCluster).powerCycle)
+}
+
+func genDiskFailure(args changeArgs) clusterChange {
+	return brokerChange(args.broker, "has a disk failure", (*twinCluster).failDisk)
+}
+
+func genDiskRepair(args changeArgs) clusterChange {
+	return brokerChange(args.broker, "has its disk repaired", (*twinCluster).repairDisk)
+}
+
+func genCutOff(args changeArgs) clusterChange {
+	return brokerChange(args.broker, "is cut off from the controller", (*twinCluster).cutOff)
+}
+
+func genHealing(args changeArgs) clusterChange {
+	return brokerChange(args.broker, "is healed", (*twinCluster).heal)
+}
+
+func genLag(args changeArgs) clusterChange {
+	return brokerChange(args.broker, "stops fetching, and leaves the ISRs", (*twinCluster).fallBehind)
+}
+
+// genBehavior lets the followers catch up, makes a broker lag, or cuts it off from the controller.
+func genBehavior(args changeArgs) clusterChange {
+	gen := pickGenerator(args.random, model.Behaviors, behaviorGenerators)
+	return gen(args)
+}
+
+// Requests of clients.
+
+// genTopicCreation creates a new topic, or brings back one that may have been deleted.
 func genTopicCreation(args changeArgs) clusterChange {
-	return topicCreation(pick(args.random, "d", args.tp.Topic), args.replicas)
+	return topicCreation(pick(args.random, newTopic, args.tp.Topic), args.replicas)
 }
 
 func genNewPartition(args changeArgs) clusterChange {
 	text := fmt.Sprint(args.tp.Topic, " gets a partition on ", args.replicas)
-	return clusterChange{text, func(c *twinCluster) { c.addPartition(args.tp.Topic, args.replicas) }}
+	return newChange(text, func(c *twinCluster) { c.addPartition(args.tp.Topic, args.replicas) })
 }
 
 // genDeletion deletes a topic, or one of the znodes that hold a request.
@@ -190,74 +189,33 @@ func genRequestByZnode(args changeArgs) clusterChange {
 		znodeCreation(model.ReassignPartitionsPath, model.EncodeReassignPartitions(moves)),
 		znodeCreation(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(partitions)),
 	)
-	return clusterChange{creation.text, func(c *twinCluster) {
-		// As in Kafka, a request for a partition that never had a leader would keep any controller from starting.
+
+	// Kafka's controller can't start with a request for a partition that never had a leader, so skip those.
+	createIfHasState := func(c *twinCluster) {
 		if c.state(args.tp) != nil {
 			creation.do(c)
 		}
-	}}
+	}
+	return clusterChange{text: creation.text, do: createIfHasState, affectsRequests: true}
 }
+
+// Changes to unclean.leader.election.enable.
 
 func genSetUnclean(args changeArgs) clusterChange {
-	return genUncleanConfig(args, pick(args.random, "true", "false"))
-}
-
-func genUnsetUnclean(args changeArgs) clusterChange { return genUncleanConfig(args, "") }
-
-// genUncleanConfig sets unclean.leader.election.enable, usually for the topic and otherwise as the default.
-func genUncleanConfig(args changeArgs, value string) clusterChange {
-	topic := pick(args.random, args.tp.Topic, args.tp.Topic, clusterDefault)
-	text := fmt.Sprintf("unclean election of %q is set to %q", topic, value)
-	return clusterChange{text, func(c *twinCluster) { c.setUnclean(topic, value) }}
-}
-
-// Changes that involve no random choice.
-
-var (
-	replicateLogs  = clusterChange{"the followers fetch, and the leaders change their ISRs", (*twinCluster).replicate}
-	produceRecords = clusterChange{"a record is written", (*twinCluster).produce}
-)
-
-func clientRequest(what string, request model.Request) clusterChange {
-	return clusterChange{"a client asks for " + what, func(c *twinCluster) { c.sendAdminRequest(request) }}
-}
-
-func deleteTopicRequest(topic string) model.Request {
-	return &model.DeleteTopics{
-		Version:  5,
-		Mutation: model.Mutation{TimeoutMillis: 60_000},
-		Topics:   []model.TopicOrID{{Topic: topic}},
+	enabled := pick(args.random, true, false)
+	if changesDefault(args.random) {
+		return defaultUncleanSetting(enabled)
 	}
+	return topicUncleanSetting(args.tp.Topic, enabled)
 }
 
-func topicCreation(topic string, replicas []int32) clusterChange {
-	text := fmt.Sprint(topic, " is created if it is missing, on ", replicas)
-	return clusterChange{text, func(c *twinCluster) { c.createTopic(topic, replicas) }}
+func genUnsetUnclean(args changeArgs) clusterChange {
+	if changesDefault(args.random) {
+		return defaultUncleanSetting(false)
+	}
+	topic := args.tp.Topic
+	return newChange("unclean election is unset for "+topic, func(c *twinCluster) { c.unsetTopicUnclean(topic) })
 }
 
-func znodeCreation(path string, data []byte) clusterChange {
-	text := fmt.Sprintf("%s is created with %s", path, data)
-	return clusterChange{text, func(c *twinCluster) { c.createZnode(path, data) }}
-}
-
-func znodeDeletion(path string) clusterChange {
-	return clusterChange{path + " is deleted", func(c *twinCluster) { c.deleteZnode(path) }}
-}
-
-// failNextStateWrite makes the controller's next write to a partition state znode fail with code.
-func failNextStateWrite(code model.Code) clusterChange {
-	return clusterChange{fmt.Sprint("the next write of a state gets ", code), func(c *twinCluster) {
-		c.world.Fault = func(call *model.Call) *model.Result {
-			if !call.Writes() || !isStateWrite(call.Ops[0]) {
-				return nil
-			}
-			c.world.Fault = nil
-
-			failed := &model.Result{Ops: make([]model.OpResult, len(call.Ops))}
-			for i := range failed.Ops {
-				failed.Ops[i].Code = code
-			}
-			return failed
-		}
-	}}
-}
+// changesDefault decides whether a config changes for the whole cluster, as it does one time in three.
+func changesDefault(random *rand.Rand) bool { return pick(random, false, false, true) }

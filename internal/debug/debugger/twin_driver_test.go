@@ -197,7 +197,7 @@ func (tw *twin) applyRandomChanges() {
 		if !isPaused(tw.frame()) {
 			return // a change has ended the pause
 		}
-		tw.applyDuringPause(randomChange(tw.randomArgs(), tw.operation.favoredActions))
+		tw.applyDuringPause(randomChange(tw.randomArgs(), tw.operation.favoredChanges))
 	}
 }
 

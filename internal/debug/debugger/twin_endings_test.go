@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -177,20 +176,3 @@ func (tw *twin) loseRole(cause clusterChange) {
 	})
 	tw.apply(cause)
 }
-
-var rivalTakeover = clusterChange{"a rival takes over", func(c *twinCluster) {
-	c.store.Apply(0, server.Set(model.ControllerPath, rivalRegistration(), server.AnyVersion))
-}}
-
-var controllerSessionExpiry = clusterChange{"the session expires", func(c *twinCluster) { c.world.Expire() }}
-
-var sessionExpiryAtNextTakeover = clusterChange{"the session expires at the next takeover", func(c *twinCluster) {
-	c.world.Fault = func(call *model.Call) *model.Result {
-		if call.Purpose != "take_over" {
-			return nil
-		}
-		c.world.Fault = nil
-		c.world.Expire()
-		return &model.Result{Code: model.CodeSessionExpired}
-	}
-}}

@@ -5,22 +5,22 @@ import (
 	"kstate/model"
 )
 
-// This file has the operations of the twin test (see twin_test.go) in which a topic's deletion began before
-// the pause, often in an earlier controller epoch. The topic is that of twin.partition.
+// The twin test (see twin_test.go) pauses a controller in the middle of some work. These methods set up the
+// cases in which a topic's deletion began before that pause, often in an earlier controller epoch. The topic is
+// that of tw.partition. tw.apply makes a change to the cluster, and tw.execute gives a command as the operator.
 
 // startBlockedDeletion deletes the topic while one of its brokers is down. The other brokers erase their logs.
 func (tw *twin) startBlockedDeletion() {
 	tw.startAllBrokers()
 	tw.letFollowersCatchUp()
-	replica := pick(tw.random, tw.originalReplicas...)
-	tw.apply(genKill(changeArgs{random: tw.random, broker: replica}))
+	tw.killBroker(pick(tw.random, tw.originalReplicas...))
 	tw.deleteByZnode()
 }
 
 // cancelBlockedDeletion starts a blocked deletion and cancels it. kstate then wins the next election.
 func (tw *twin) cancelBlockedDeletion() {
 	tw.startBlockedDeletion()
-	tw.apply(clusterChange{"the deletion is cancelled", func(c *twinCluster) { c.cancelDeletion(tw.partition.Topic) }})
+	tw.apply(newChange("the deletion is cancelled", func(c *twinCluster) { c.cancelDeletion(tw.partition.Topic) }))
 	tw.startAllBrokers()
 	tw.letFollowersCatchUp()
 }
@@ -37,7 +37,7 @@ func (c *twinCluster) cancelDeletion(topic string) {
 	// Repair the ISRs, which the deletion has shrunk.
 	for _, partition := range c.topic(topic).Partitions {
 		tp := model.TP(topic, partition.Partition)
-		repaired := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: *c.state(tp), ControllerEpoch: 1}
+		repaired := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: *c.state(tp), ControllerEpoch: firstControllerEpoch}
 		repaired.ISR, _ = state.KeptISR(&repaired.LeaderAndIsr, partition.Replicas, live)
 		if len(repaired.ISR) > 0 {
 			c.setZnode(model.TopicPartitionStatePath(tp), model.EncodePartitionState(repaired))
@@ -47,6 +47,9 @@ func (c *twinCluster) cancelDeletion(topic string) {
 	// Remove the request, and force an election so that the controller forgets it.
 	c.deleteZnode(model.DeleteTopicPath(topic))
 	c.deleteZnode(model.ControllerPath)
+
+	// A topic with erased logs is normally exempt from the check for lost records. This one counts again,
+	// since the erasure happened before the pause.
 	delete(c.erased.topicCzxids, topic)
 }
 
@@ -56,23 +59,24 @@ func (tw *twin) unmarkBlockedDeletion() {
 	tw.apply(znodeDeletion(model.DeleteTopicPath(tw.partition.Topic)))
 }
 
-// deleteUntilLogsErased steps through the topic's deletion until the first broker is told to erase a log.
+// deleteUntilLogsErased has the operator delete the topic, and step until a broker is told to erase a log.
 func (tw *twin) deleteUntilLogsErased() {
 	tw.deleteAsOperator()
 	erased := false
-	for !erased && tw.tryStep(model.IOGrain) {
-		tw.withLock(func() { erased = tw.erased.byTopic[tw.partition.Topic].logs })
+	for !erased && tw.tryOneStep() {
+		tw.cluster.withLock(func() { erased = tw.cluster.erased.hasLostLogs(tw.partition.Topic) })
 	}
 }
 
 // failOverDuringDeletion ends an epoch at a random phase of the topic's deletion, and pauses the next one.
 func (tw *twin) failOverDuringDeletion() {
+	const maxPhases = 6
 	tw.startAllBrokers()
 	tw.letFollowersCatchUp()
 	tw.execute(model.Pause{})
 	tw.deleteByZnode()
-	for range tw.random.IntN(7) {
-		tw.tryStep(model.EffectGrain)
+	for range tw.upTo(maxPhases) {
+		tw.tryStepOverPhase()
 	}
 	tw.pauseInFailover()
 }
@@ -84,6 +88,7 @@ func (tw *twin) failOverDuringBlockedDeletion() {
 
 // pauseInFailover expires kstate's ZooKeeper session, and stops the following failover at a breakpoint.
 func (tw *twin) pauseInFailover() {
+	// These are methods of Kafka's controller that run during a failover.
 	method := pick(tw.random,
 		"TopicDeletionManager.init", "TopicDeletionManager.init", // twice as likely
 		"ZkReplicaStateMachine.handleStateChanges",
@@ -100,8 +105,9 @@ func (tw *twin) pauseInFailover() {
 	}
 	tw.tracef("the failover stops in %s", method)
 
-	// Like --dead-man, a breakpoint means that the operator accepts the risk of a second failure.
-	tw.withLock(func() { tw.pauseOutlastsFailures = true })
+	// A broker's death doesn't end a pause at a breakpoint, so the simulated failures must allow for that.
+	tw.cluster.withLock(func() { tw.cluster.pauseOutlastsFailures = true })
+
 	if err := tw.breakpoints.Set(model.SetBreakpoint{Breakpoint: breakpoint, Remove: true}); err != nil {
 		tw.t.Fatal(err)
 	}

@@ -15,14 +15,14 @@ type operation struct {
 	name           string
 	prepare        func(*twin) // runs before the pause; may be nil
 	begin          func(*twin) // gives the paused controller its work
-	favoredActions []string    // the changes most likely to affect that work; keys of actionGenerators
+	favoredChanges []generator // the changes most likely to affect that work
 }
 
 // An action that is listed several times is that much more likely.
 var (
-	brokerActions = []string{killAction, startAction, restartAction}
-	isrActions    = []string{lagOrCatchUpAction, lagOrCatchUpAction, lagOrCatchUpAction, restartAction}
-	clientActions = []string{deleteAction, reassignAction, cancelAction, electAction, znodeRequestAction}
+	brokerActions  = []generator{genKill, genStart, genPowerCycle}
+	isrActions     = []generator{genBehavior, genBehavior, genBehavior, genPowerCycle}
+	clientRequests = []generator{genDeletion, genReassignment, genCancellation, genElection, genRequestByZnode}
 )
 
 // Each seed selects an operation by its index.
@@ -30,115 +30,115 @@ var operations = []operation{
 	{
 		name:           "a move",
 		begin:          (*twin).requestReassignment,
-		favoredActions: brokerActions,
+		favoredChanges: brokerActions,
 	},
 	{
 		name:           "a move of an offline partition",
 		prepare:        (*twin).takePartitionOffline,
 		begin:          (*twin).requestReassignment,
-		favoredActions: []string{setUncleanAction, startAction},
+		favoredChanges: []generator{genSetUnclean, genStart},
 	},
 	{
 		name:           "the end of a move",
 		prepare:        (*twin).requestReassignment,
 		begin:          (*twin).letFollowersCatchUp,
-		favoredActions: brokerActions,
+		favoredChanges: brokerActions,
 	},
 	{
 		name:           "a preferred election",
 		prepare:        (*twin).letFollowersCatchUp,
 		begin:          func(tw *twin) { tw.sendRequest(&model.ElectLeaders{Type: model.PreferredElection}) },
-		favoredActions: brokerActions,
+		favoredChanges: brokerActions,
 	},
 	{
 		name:           "an unclean election",
 		prepare:        (*twin).takePartitionOffline,
 		begin:          func(tw *twin) { tw.sendRequest(&model.ElectLeaders{Type: model.UncleanElection}) },
-		favoredActions: brokerActions,
+		favoredChanges: brokerActions,
 	},
 	{
 		name:           "a deletion",
 		prepare:        (*twin).letFollowersCatchUp,
 		begin:          func(tw *twin) { tw.sendRequest(deleteTopicRequest(tw.partition.Topic)) },
-		favoredActions: isrActions,
+		favoredChanges: isrActions,
 	},
 	{
 		name:           "a deletion by znode",
 		begin:          (*twin).deleteByZnode,
-		favoredActions: isrActions,
+		favoredChanges: isrActions,
 	},
 	{
 		name:           "a stepped deletion",
 		prepare:        (*twin).letFollowersCatchUp,
 		begin:          (*twin).deleteAsOperator,
-		favoredActions: isrActions,
+		favoredChanges: isrActions,
 	},
 	{
 		name:           "a stepped deletion in an outage",
 		begin:          (*twin).deleteAsOperator,
-		favoredActions: brokerActions,
+		favoredChanges: brokerActions,
 	},
 	{
 		name:           "a stepped deletion among clients",
 		prepare:        (*twin).letFollowersCatchUp,
 		begin:          (*twin).deleteBetweenClientRequests,
-		favoredActions: clientActions,
+		favoredChanges: clientRequests,
 	},
 	{
 		name:           "a deletion of a topic that comes back",
 		prepare:        (*twin).startAllBrokers,
 		begin:          (*twin).deleteAndRecreate,
-		favoredActions: clientActions,
+		favoredChanges: clientRequests,
 	},
 	{
 		name:           "a deletion after a cancelled one",
 		prepare:        (*twin).cancelBlockedDeletion,
 		begin:          (*twin).deleteUntilLogsErased,
-		favoredActions: isrActions,
+		favoredChanges: isrActions,
 	},
 	{
 		name:           "a deletion whose marker was removed",
 		prepare:        (*twin).unmarkBlockedDeletion,
 		begin:          (*twin).deleteAsOperator,
-		favoredActions: brokerActions,
+		favoredChanges: brokerActions,
 	},
 	{
 		name:           "an inherited deletion",
 		prepare:        (*twin).failOverDuringDeletion,
 		begin:          (*twin).deleteAnotherTopic,
-		favoredActions: brokerActions,
+		favoredChanges: brokerActions,
 	},
 	{
 		name:           "an inherited, blocked deletion",
 		prepare:        (*twin).failOverDuringBlockedDeletion,
 		begin:          (*twin).deleteAnotherTopic,
-		favoredActions: clientActions,
+		favoredChanges: clientRequests,
 	},
 	{
 		name:           "a move of a new topic",
 		begin:          (*twin).createAndReassign,
-		favoredActions: clientActions,
+		favoredChanges: clientRequests,
 	},
 	{
 		name:           "a request by znode",
 		begin:          func(tw *twin) { tw.apply(genRequestByZnode(tw.randomArgs())) },
-		favoredActions: brokerActions,
+		favoredChanges: brokerActions,
 	},
 	{
 		name:           "a shutdown",
 		begin:          func(tw *twin) { tw.apply(genShutdown(tw.randomArgs())) },
-		favoredActions: brokerActions,
+		favoredChanges: brokerActions,
 	},
 	{
 		name:           "a failover",
 		begin:          (*twin).toggleAnyBroker,
-		favoredActions: brokerActions,
+		favoredChanges: brokerActions,
 	},
 	{
 		name:           "an unclean failover",
 		prepare:        (*twin).prepareUncleanFailover,
 		begin:          (*twin).killLeader,
-		favoredActions: []string{unsetUncleanAction, startAction, restartAction},
+		favoredChanges: []generator{genUnsetUnclean, genStart, genPowerCycle},
 	},
 }
 
@@ -147,7 +147,7 @@ var operations = []operation{
 // sendRequest has an admin client send the operation's request.
 func (tw *twin) sendRequest(request model.Request) {
 	text := fmt.Sprintf("a client asks for %+v", request)
-	tw.apply(clusterChange{text, func(c *twinCluster) { tw.clientCall = c.sendAdminRequest(request) }})
+	tw.apply(clusterChange{text: text, do: func(c *twinCluster) { tw.clientCall = c.sendAdminRequest(request) }})
 }
 
 func (tw *twin) requestReassignment() {
@@ -171,9 +171,9 @@ func (tw *twin) deleteAsOperator() { tw.deleteTopicAsOperator(tw.partition.Topic
 
 func (tw *twin) deleteBetweenClientRequests() {
 	tw.hasOtherRequests = true
-	tw.apply(generate(tw.randomArgs(), clientActions, actionGenerators))
+	tw.apply(genClientRequest(tw.randomArgs()))
 	tw.deleteAsOperator()
-	tw.apply(generate(tw.randomArgs(), clientActions, actionGenerators))
+	tw.apply(genClientRequest(tw.randomArgs()))
 }
 
 func (tw *twin) deleteAndRecreate() {
@@ -190,7 +190,7 @@ func (tw *twin) letFollowersCatchUp() { tw.apply(replicateLogs) }
 
 func (tw *twin) startAllBrokers() {
 	for id := range int32(twinBrokers) {
-		tw.apply(genStart(changeArgs{broker: id}))
+		tw.apply(brokerStart(id))
 	}
 }
 
@@ -205,7 +205,7 @@ func (tw *twin) toggleAnyBroker() {
 }
 
 func (tw *twin) killLeader() {
-	tw.apply(clusterChange{"the leader is killed", func(c *twinCluster) {
+	tw.apply(clusterChange{text: "the leader is killed", do: func(c *twinCluster) {
 		if state := c.state(tw.partition); state != nil && state.Leader != model.NoLeader {
 			c.kill(state.Leader)
 		}
@@ -213,14 +213,14 @@ func (tw *twin) killLeader() {
 }
 
 func (tw *twin) setUncleanElectionEnable(value string) {
-	tw.apply(clusterChange{"unclean election is set to " + value, func(c *twinCluster) {
+	tw.apply(clusterChange{text: "unclean election is set to " + value, do: func(c *twinCluster) {
 		c.setUnclean(tw.partition.Topic, value)
 	}})
 }
 
 // isolateLeader leaves the leader alone in the ISR, with a record that the followers lack.
 func (tw *twin) isolateLeader() {
-	tw.apply(clusterChange{"all followers leave the ISRs", func(c *twinCluster) {
+	tw.apply(clusterChange{text: "all followers leave the ISRs", do: func(c *twinCluster) {
 		c.setAllLagging(true)
 		c.replicate()
 	}})
@@ -260,10 +260,20 @@ func (c *twinCluster) doubleFailure() []clusterChange {
 		follower := model.Without(state.ISR, []int32{state.Leader})[0]
 		if !isLeader[follower] {
 			return []clusterChange{
-				genSessionExpiry(changeArgs{broker: follower}),
-				genPowerLoss(changeArgs{broker: state.Leader}),
+				brokerSessionExpiry(follower),
+				brokerPowerLoss(state.Leader),
 			}
 		}
 	}
 	return nil
+}
+
+func genClientRequest(args changeArgs) clusterChange {
+	gen := pick(args.random, clientRequests...)
+	return gen(args)
+}
+
+// killBroker stops a broker abruptly, with or without the loss of its latest records.
+func (tw *twin) killBroker(id int32) {
+	tw.apply(pick(tw.random, brokerKill(id), brokerPowerLoss(id)))
 }

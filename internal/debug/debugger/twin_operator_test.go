@@ -9,36 +9,44 @@ import (
 
 // This file simulates the operator of the twin test (see twin_test.go), who steps through a paused
 // controller, takes time to read the screen, and requests topic deletions.
+//
+// A deletion that the operator requests during a pause may erase the topic's logs only with consent, which the
+// operator gives by a keypress. So each command is also recorded in the cluster's operatorHistory, against
+// which the erasures are checked.
 
 // execute gives a command as the operator.
 func (tw *twin) execute(c model.Command) {
 	screen := tw.frame()
-	tw.withLock(func() { tw.trackConsent(c, screen) })
+	history := &tw.cluster.operator
+	tw.cluster.withLock(func() { history.beginCommand(c, screen) })
 
 	_ = tw.session.tryExecute(c) // a rejected command leaves the pause as it is, which must be safe too
 	synctest.Wait()
 
-	tw.withLock(func() { tw.operator.isSteppingToErase = false })
+	tw.cluster.withLock(history.endCommand)
 }
 
-// trackConsent tells the oracles what the operator allows by giving c while looking at screen.
-func (tw *twin) trackConsent(c model.Command, screen *model.Frame) {
+// beginCommand records what the operator allows by giving c while looking at screen.
+func (h *operatorHistory) beginCommand(c model.Command, screen *model.Frame) {
 	switch c := c.(type) {
 	case model.Continue:
-		// At full speed, resuming allows the stepped deletions to finish. In slow motion, it does so only
+		// At full speed, resuming allows the operator's deletions to finish. In slow motion, it does so only
 		// if their erasure is on the screen.
-		isFullSpeed := screen.Pace == 0
+		isFullSpeed := screen.Pace == fullSpeedPace
 		if isPaused(screen) && (isFullSpeed || showsLogErasure(screen)) {
-			clear(tw.operator.awaitingConsent)
+			h.waiveConsent()
 		}
 	case model.StepBy:
-		tw.operator.isSteppingToErase = showsLogErasure(screen)
+		// A step allows only the erasure that is on the screen, and only until endCommand.
+		h.isSteppingToErase = showsLogErasure(screen)
 	case model.DropStep:
 		if c.Abandon {
-			tw.operator.triedToAbandon = true
+			h.triedToAbandon = true
 		}
 	}
 }
+
+func (h *operatorHistory) endCommand() { h.isSteppingToErase = false }
 
 // showsLogErasure reports whether the controller is about to have logs erased, or has begun to.
 func showsLogErasure(f *model.Frame) bool {
@@ -48,7 +56,8 @@ func showsLogErasure(f *model.Frame) bool {
 	return f.View.ReplicaCounts[model.ReplicaDeletionStarted] > 0
 }
 
-// tryStep takes a step if the controller is paused at one that isn't outdated, and reports whether it tried.
+// tryStep steps as far as grain says, and reports whether it tried. It doesn't try unless the controller is
+// paused at a step, nor if a change in the cluster has made that step harmful.
 func (tw *twin) tryStep(grain model.Grain) bool {
 	screen := tw.frame()
 	if !isPausedAtStep(screen) || screen.Outdated != nil {
@@ -57,6 +66,12 @@ func (tw *twin) tryStep(grain model.Grain) bool {
 	tw.execute(model.StepBy{Grain: grain, Position: screen.Position})
 	return true
 }
+
+// tryOneStep takes a single action of the controller, such as a ZooKeeper call.
+func (tw *twin) tryOneStep() bool { return tw.tryStep(model.IOGrain) }
+
+// tryStepOverPhase takes a whole phase of its work, such as putting a topic's replicas offline.
+func (tw *twin) tryStepOverPhase() bool { return tw.tryStep(model.EffectGrain) }
 
 // stepRandomly takes a few steps, and then reads the screen. Half of the time it stops just before a
 // ZooKeeper write, where most is at stake.
@@ -82,7 +97,7 @@ func (tw *twin) stepToRandomWrite() {
 	const writeLimit = 4
 	tw.stepToWrite()
 	for range tw.fewBelow(writeLimit) {
-		tw.tryStep(model.IOGrain)
+		tw.tryOneStep()
 		tw.stepToWrite()
 	}
 }
@@ -93,7 +108,7 @@ func (tw *twin) stepToWrite() {
 		if call, ok := tw.frame().At.(*model.Call); ok && call.Writes() {
 			return
 		}
-		if !tw.tryStep(model.IOGrain) {
+		if !tw.tryOneStep() {
 			return
 		}
 	}
@@ -114,20 +129,18 @@ func (tw *twin) readScreen() {
 // deletion. It does nothing unless the controller is paused and the topic can be deleted.
 func (tw *twin) deleteTopicAsOperator(topic string) {
 	var canDelete bool
-	tw.withLock(func() { canDelete = tw.topicExists(topic) && !tw.isMarkedForDeletion(topic) })
+	tw.cluster.withLock(func() { canDelete = tw.cluster.topicExists(topic) && !tw.cluster.isMarkedForDeletion(topic) })
 	if !canDelete || !isPaused(tw.frame()) {
 		return
 	}
 
-	marker := model.DeleteTopicPath(topic)
-	if err := tw.session.AnnounceWrite(tw.t.Context(), []string{marker}, time.Now()); err != nil {
-		tw.t.Fatalf("AnnounceWrite(%s): %v", marker, err)
+	// Announcing the znode tells the debugger that it is the operator's, not a client's.
+	path := model.DeleteTopicPath(topic)
+	if err := tw.session.AnnounceWrite(tw.t.Context(), []string{path}, time.Now()); err != nil {
+		tw.t.Fatalf("AnnounceWrite(%s): %v", path, err)
 	}
-	tw.apply(clusterChange{"the operator steps the deletion of " + topic, func(c *twinCluster) {
-		c.createZnode(marker, nil)
-		c.operator.deletedTopics = append(c.operator.deletedTopics, topic)
-		if !c.erased.byTopic[topic].logs { // otherwise there is nothing left to consent to
-			c.operator.awaitingConsent[topic] = c.czxid(marker)
-		}
-	}})
+	tw.apply(newChange("the operator steps the deletion of "+topic, func(c *twinCluster) {
+		c.createZnode(path, nil)
+		c.recordOperatorDeletion(topic)
+	}))
 }
