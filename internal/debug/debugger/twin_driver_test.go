@@ -48,7 +48,6 @@ type twin struct {
 	outcomes           map[model.TopicPartition]outcome
 
 	// Facts that decide which checks apply at the end.
-	hasOtherRequests      bool                   // the operation includes several requests
 	ranPastCrashPoint     bool                   // the operator has stepped beyond the point of the crash
 	abandoned             *model.HeldRequest     // the request that must not be carried out, or nil
 	clientMustBeRefused   bool                   // clientCall was still waiting when it was abandoned
@@ -316,4 +315,27 @@ func (c *twinCluster) setUnclean(topic, value string) {
 	default:
 		c.setTopicUnclean(topic, value == "true")
 	}
+}
+
+// doubleFailure returns two changes that are dangerous if the controller misses the first. A follower that
+// leads no partition loses its session, and then its leader, the only other ISR member, loses power.
+// It returns nil if no ISR consists of two such brokers.
+func (c *twinCluster) doubleFailure() []clusterChange {
+	isLeader := map[int32]bool{}
+	c.forEachLeader(func(_ model.TopicPartition, replica *activeReplica) { isLeader[replica.Leader] = true })
+
+	for _, tp := range c.partitions {
+		state := c.state(tp)
+		if state == nil || state.Leader == model.NoLeader || len(state.ISR) != 2 {
+			continue
+		}
+		follower := model.Without(state.ISR, []int32{state.Leader})[0]
+		if !isLeader[follower] {
+			return []clusterChange{
+				brokerSessionExpiry(follower),
+				brokerPowerLoss(state.Leader),
+			}
+		}
+	}
+	return nil
 }

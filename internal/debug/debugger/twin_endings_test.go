@@ -116,7 +116,7 @@ func (tw *twin) expectAbandoned(request *model.HeldRequest) {
 
 	tw.withLock(func() {
 		// Another request could legitimately have the same effect as the abandoned one.
-		if tw.hasOtherRequests || slices.ContainsFunc(tw.changesDuringPause, touchesRequests) {
+		if tw.operation.hasSeveralRequests || slices.ContainsFunc(tw.changesDuringPause, touchesRequests) {
 			return
 		}
 		tw.abandoned = request

@@ -1,279 +1,187 @@
 package debugger_test
 
-import (
-	"fmt"
-
-	"kstate/model"
-)
-
-// This file has the operations of the twin test (see twin_test.go): the work in which the controller is
-// paused. Most of them are about one partition, twin.partition, or about its topic. In their names, a move is
-// a reassignment, a stepped deletion is one that the operator requests during the pause, and a marker is a
-// topic's znode under /admin/delete_topics.
+// The twin test (see twin_test.go) pauses a controller in the middle of some work, called an operation. This
+// file lists the operations. Most are about one random partition, twin.partition, or about its topic. The
+// methods that they name are in twin_requests_test.go and twin_failovers_test.go.
 
 type operation struct {
 	name           string
 	prepare        func(*twin) // runs before the pause; may be nil
 	begin          func(*twin) // gives the paused controller its work
-	favoredChanges []generator // the changes most likely to affect that work
-}
+	favoredChanges []generator // the changes during the pause that are most likely to affect that work
 
-// An action that is listed several times is that much more likely.
-var (
-	brokerActions  = []generator{genKill, genStart, genPowerCycle}
-	isrActions     = []generator{genBehavior, genBehavior, genBehavior, genPowerCycle}
-	clientRequests = []generator{genDeletion, genReassignment, genCancellation, genElection, genRequestByZnode}
-)
+	// With several requests, an effect at the end of the round can't be attributed to an abandoned one.
+	hasSeveralRequests bool
+}
 
 // Each seed selects an operation by its index.
 var operations = []operation{
-	{
-		name:           "a move",
-		begin:          (*twin).requestReassignment,
-		favoredChanges: brokerActions,
-	},
-	{
-		name:           "a move of an offline partition",
-		prepare:        (*twin).takePartitionOffline,
-		begin:          (*twin).requestReassignment,
-		favoredChanges: []generator{genSetUnclean, genStart},
-	},
-	{
-		name:           "the end of a move",
-		prepare:        (*twin).requestReassignment,
-		begin:          (*twin).letFollowersCatchUp,
-		favoredChanges: brokerActions,
-	},
-	{
-		name:           "a preferred election",
-		prepare:        (*twin).letFollowersCatchUp,
-		begin:          func(tw *twin) { tw.sendRequest(&model.ElectLeaders{Type: model.PreferredElection}) },
-		favoredChanges: brokerActions,
-	},
-	{
-		name:           "an unclean election",
-		prepare:        (*twin).takePartitionOffline,
-		begin:          func(tw *twin) { tw.sendRequest(&model.ElectLeaders{Type: model.UncleanElection}) },
-		favoredChanges: brokerActions,
-	},
-	{
-		name:           "a deletion",
-		prepare:        (*twin).letFollowersCatchUp,
-		begin:          func(tw *twin) { tw.sendRequest(deleteTopicRequest(tw.partition.Topic)) },
-		favoredChanges: isrActions,
-	},
-	{
-		name:           "a deletion by znode",
-		begin:          (*twin).deleteByZnode,
-		favoredChanges: isrActions,
-	},
-	{
-		name:           "a stepped deletion",
-		prepare:        (*twin).letFollowersCatchUp,
-		begin:          (*twin).deleteAsOperator,
-		favoredChanges: isrActions,
-	},
-	{
-		name:           "a stepped deletion in an outage",
-		begin:          (*twin).deleteAsOperator,
-		favoredChanges: brokerActions,
-	},
-	{
-		name:           "a stepped deletion among clients",
-		prepare:        (*twin).letFollowersCatchUp,
-		begin:          (*twin).deleteBetweenClientRequests,
-		favoredChanges: clientRequests,
-	},
-	{
-		name:           "a deletion of a topic that comes back",
-		prepare:        (*twin).startAllBrokers,
-		begin:          (*twin).deleteAndRecreate,
-		favoredChanges: clientRequests,
-	},
-	{
-		name:           "a deletion after a cancelled one",
-		prepare:        (*twin).cancelBlockedDeletion,
-		begin:          (*twin).deleteUntilLogsErased,
-		favoredChanges: isrActions,
-	},
-	{
-		name:           "a deletion whose marker was removed",
-		prepare:        (*twin).unmarkBlockedDeletion,
-		begin:          (*twin).deleteAsOperator,
-		favoredChanges: brokerActions,
-	},
-	{
-		name:           "an inherited deletion",
-		prepare:        (*twin).failOverDuringDeletion,
-		begin:          (*twin).deleteAnotherTopic,
-		favoredChanges: brokerActions,
-	},
-	{
-		name:           "an inherited, blocked deletion",
-		prepare:        (*twin).failOverDuringBlockedDeletion,
-		begin:          (*twin).deleteAnotherTopic,
-		favoredChanges: clientRequests,
-	},
-	{
-		name:           "a move of a new topic",
-		begin:          (*twin).createAndReassign,
-		favoredChanges: clientRequests,
-	},
-	{
-		name:           "a request by znode",
-		begin:          func(tw *twin) { tw.apply(genRequestByZnode(tw.randomArgs())) },
-		favoredChanges: brokerActions,
-	},
-	{
-		name:           "a shutdown",
-		begin:          func(tw *twin) { tw.apply(genShutdown(tw.randomArgs())) },
-		favoredChanges: brokerActions,
-	},
-	{
-		name:           "a failover",
-		begin:          (*twin).toggleAnyBroker,
-		favoredChanges: brokerActions,
-	},
-	{
-		name:           "an unclean failover",
-		prepare:        (*twin).prepareUncleanFailover,
-		begin:          (*twin).killLeader,
-		favoredChanges: []generator{genUnsetUnclean, genStart, genPowerCycle},
-	},
+	opReassignment,
+	opOfflineReassignment,
+	opEndOfReassignment,
+	opPreferredElection,
+	opUncleanElection,
+	opDeletion,
+	opDeletionByZnode,
+	opOperatorDeletion,
+	opOperatorDeletionAmidFailures,
+	opOperatorDeletionAmongClients,
+	opRecreation,
+	opSecondDeletion,
+	opUnmarkedDeletion,
+	opInheritedDeletion,
+	opInheritedBlockedDeletion,
+	opNewTopicReassignment,
+	opRequestByZnode,
+	opShutdown,
+	opBrokerChange,
+	opUncleanFailover,
 }
 
-// Requests.
+// A change that is listed several times is that much more likely.
+var (
+	brokerChanges  = []generator{genKill, genStart, genPowerCycle}
+	isrChanges     = []generator{genBehavior, genBehavior, genBehavior, genPowerCycle}
+	clientRequests = []generator{genDeletion, genReassignment, genCancellation, genElection, genRequestByZnode}
+)
 
-// sendRequest has an admin client send the operation's request.
-func (tw *twin) sendRequest(request model.Request) {
-	text := fmt.Sprintf("a client asks for %+v", request)
-	tw.apply(clusterChange{text: text, do: func(c *twinCluster) { tw.clientCall = c.sendAdminRequest(request) }})
+var opReassignment = operation{
+	name:           "a reassignment",
+	begin:          (*twin).requestReassignment,
+	favoredChanges: brokerChanges,
 }
 
-func (tw *twin) requestReassignment() {
-	target := model.ReassignmentTarget{TopicPartition: tw.partition, Target: randomReplicas(tw.random)}
-	tw.sendRequest(reassignmentRequest(target))
+var opOfflineReassignment = operation{
+	name:           "a reassignment of an offline partition",
+	prepare:        (*twin).takePartitionOffline,
+	begin:          (*twin).requestReassignment,
+	favoredChanges: []generator{genSetUnclean, genStart},
 }
 
-// createAndReassign reassigns a new partition, which may not have had a leader yet.
-func (tw *twin) createAndReassign() {
-	tw.partition = model.TP("d", 0)
-	tw.apply(topicCreation("d", tw.originalReplicas))
-	tw.stepRandomly()
-	tw.requestReassignment()
+// The new replicas catch up, so the controller can finish a reassignment that began earlier.
+var opEndOfReassignment = operation{
+	name:           "the end of a reassignment",
+	prepare:        (*twin).requestReassignment,
+	begin:          (*twin).letFollowersCatchUp,
+	favoredChanges: brokerChanges,
 }
 
-func (tw *twin) deleteByZnode() {
-	tw.apply(znodeCreation(model.DeleteTopicPath(tw.partition.Topic), nil))
+var opPreferredElection = operation{
+	name:           "a preferred election",
+	prepare:        (*twin).letFollowersCatchUp,
+	begin:          (*twin).requestPreferredElection,
+	favoredChanges: brokerChanges,
 }
 
-func (tw *twin) deleteAsOperator() { tw.deleteTopicAsOperator(tw.partition.Topic) }
-
-func (tw *twin) deleteBetweenClientRequests() {
-	tw.hasOtherRequests = true
-	tw.apply(genClientRequest(tw.randomArgs()))
-	tw.deleteAsOperator()
-	tw.apply(genClientRequest(tw.randomArgs()))
+var opUncleanElection = operation{
+	name:           "an unclean election",
+	prepare:        (*twin).takePartitionOffline,
+	begin:          (*twin).requestUncleanElection,
+	favoredChanges: brokerChanges,
 }
 
-func (tw *twin) deleteAndRecreate() {
-	tw.deleteAsOperator()
-	for tw.tryStep(model.EffectGrain) {
-		// Step to the end of the deletion.
-	}
-	tw.apply(topicCreation(tw.partition.Topic, tw.originalReplicas))
+var opDeletion = operation{
+	name:           "a deletion through the admin API",
+	prepare:        (*twin).letFollowersCatchUp,
+	begin:          (*twin).requestDeletion,
+	favoredChanges: isrChanges,
 }
 
-// Changes to the brokers.
-
-func (tw *twin) letFollowersCatchUp() { tw.apply(replicateLogs) }
-
-func (tw *twin) startAllBrokers() {
-	for id := range int32(twinBrokers) {
-		tw.apply(brokerStart(id))
-	}
+var opDeletionByZnode = operation{
+	name:           "a deletion by znode",
+	begin:          (*twin).deleteByZnode,
+	favoredChanges: isrChanges,
 }
 
-// toggleAnyBroker kills a random broker, or starts it if it is down.
-func (tw *twin) toggleAnyBroker() {
-	args := tw.randomArgs()
-	if tw.isUp(args.broker) {
-		tw.apply(genKill(args))
-	} else {
-		tw.apply(genStart(args))
-	}
+var opOperatorDeletion = operation{
+	name:           "the operator's deletion",
+	prepare:        (*twin).letFollowersCatchUp,
+	begin:          (*twin).deleteAsOperator,
+	favoredChanges: isrChanges,
 }
 
-func (tw *twin) killLeader() {
-	tw.apply(clusterChange{text: "the leader is killed", do: func(c *twinCluster) {
-		if state := c.state(tw.partition); state != nil && state.Leader != model.NoLeader {
-			c.kill(state.Leader)
-		}
-	}})
+// The ISRs stay as the random past has left them, and brokers tend to die and start during the pause.
+var opOperatorDeletionAmidFailures = operation{
+	name:           "the operator's deletion amid broker failures",
+	begin:          (*twin).deleteAsOperator,
+	favoredChanges: brokerChanges,
 }
 
-func (tw *twin) setUncleanElectionEnable(value string) {
-	tw.apply(clusterChange{text: "unclean election is set to " + value, do: func(c *twinCluster) {
-		c.setUnclean(tw.partition.Topic, value)
-	}})
+var opOperatorDeletionAmongClients = operation{
+	name:               "the operator's deletion between two client requests",
+	prepare:            (*twin).letFollowersCatchUp,
+	begin:              (*twin).deleteBetweenClientRequests,
+	favoredChanges:     clientRequests,
+	hasSeveralRequests: true,
 }
 
-// isolateLeader leaves the leader alone in the ISR, with a record that the followers lack.
-func (tw *twin) isolateLeader() {
-	tw.apply(clusterChange{text: "all followers leave the ISRs", do: func(c *twinCluster) {
-		c.setAllLagging(true)
-		c.replicate()
-	}})
-	tw.apply(produceRecords)
-	tw.withLock(func() { tw.setAllLagging(false) })
+var opRecreation = operation{
+	name:           "the creation of a topic that was just deleted",
+	prepare:        (*twin).startAllBrokers,
+	begin:          (*twin).deleteAndRecreate,
+	favoredChanges: clientRequests,
 }
 
-func (c *twinCluster) setAllLagging(lagging bool) {
-	for id := range c.brokers {
-		c.brokers[id].lagging = lagging
-	}
+// An earlier deletion of the topic erased some of its logs before it was cancelled.
+var opSecondDeletion = operation{
+	name:           "a deletion after a cancelled one",
+	prepare:        (*twin).cancelBlockedDeletion,
+	begin:          (*twin).deleteUntilLogsErased,
+	favoredChanges: isrChanges,
 }
 
-func (tw *twin) takePartitionOffline() {
-	tw.setUncleanElectionEnable("false")
-	tw.isolateLeader()
-	tw.killLeader()
+// An earlier deletion of the topic has lost its znode, but is still queued in the controller's memory.
+var opUnmarkedDeletion = operation{
+	name:           "a deletion whose znode was removed",
+	prepare:        (*twin).unmarkBlockedDeletion,
+	begin:          (*twin).deleteAsOperator,
+	favoredChanges: brokerChanges,
 }
 
-func (tw *twin) prepareUncleanFailover() {
-	tw.setUncleanElectionEnable("true")
-	tw.isolateLeader()
+// The pause is in a failover. The new epoch inherits a deletion, and gets the request for another.
+var opInheritedDeletion = operation{
+	name:           "a failover during a deletion",
+	prepare:        (*twin).failOverDuringDeletion,
+	begin:          (*twin).deleteAnotherTopic,
+	favoredChanges: brokerChanges,
 }
 
-// doubleFailure returns two changes that are dangerous if the controller misses the first. A follower that
-// leads no partition loses its session, and then its leader, the only other ISR member, loses power.
-// It returns nil if no ISR consists of two such brokers.
-func (c *twinCluster) doubleFailure() []clusterChange {
-	isLeader := map[int32]bool{}
-	c.forEachLeader(func(_ model.TopicPartition, replica *activeReplica) { isLeader[replica.Leader] = true })
-
-	for _, tp := range c.partitions {
-		state := c.state(tp)
-		if state == nil || state.Leader == model.NoLeader || len(state.ISR) != 2 {
-			continue
-		}
-		follower := model.Without(state.ISR, []int32{state.Leader})[0]
-		if !isLeader[follower] {
-			return []clusterChange{
-				brokerSessionExpiry(follower),
-				brokerPowerLoss(state.Leader),
-			}
-		}
-	}
-	return nil
+// The same, but the inherited deletion has erased some logs, and is waiting for a dead broker.
+var opInheritedBlockedDeletion = operation{
+	name:           "a failover during a blocked deletion",
+	prepare:        (*twin).failOverDuringBlockedDeletion,
+	begin:          (*twin).deleteAnotherTopic,
+	favoredChanges: clientRequests,
 }
 
-func genClientRequest(args changeArgs) clusterChange {
-	gen := pick(args.random, clientRequests...)
-	return gen(args)
+var opNewTopicReassignment = operation{
+	name:           "a reassignment of a new topic",
+	begin:          (*twin).createAndReassign,
+	favoredChanges: clientRequests,
 }
 
-// killBroker stops a broker abruptly, with or without the loss of its latest records.
-func (tw *twin) killBroker(id int32) {
-	tw.apply(pick(tw.random, brokerKill(id), brokerPowerLoss(id)))
+var opRequestByZnode = operation{
+	name:           "a reassignment or election by znode",
+	begin:          (*twin).requestByZnode,
+	favoredChanges: brokerChanges,
+}
+
+var opShutdown = operation{
+	name:           "a controlled shutdown",
+	begin:          (*twin).shutDownAnyBroker,
+	favoredChanges: brokerChanges,
+}
+
+var opBrokerChange = operation{
+	name:           "a broker's death or start",
+	begin:          (*twin).toggleAnyBroker,
+	favoredChanges: brokerChanges,
+}
+
+// The leader dies while it is alone in the ISR, and the topic allows unclean elections.
+var opUncleanFailover = operation{
+	name:           "an automatic unclean election",
+	prepare:        (*twin).prepareUncleanFailover,
+	begin:          (*twin).killLeader,
+	favoredChanges: []generator{genUnsetUnclean, genStart, genPowerCycle},
 }

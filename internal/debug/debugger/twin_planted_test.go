@@ -17,93 +17,92 @@ func TestEachOracleOfTheTwinsCanFail(t *testing.T) {
 	const seedLimit = 1000
 	tests := []struct {
 		bug           plantedBug
-		operation     string // a name in operations
+		operation     operation
 		ending        string // a name in endings
 		wantViolation string // a part of the oracle's message
 		firstSeed     uint64 // shortens a long search
 	}{
 		{
-			bug: hideErasedLogs, operation: "a stepped deletion", ending: "resuming",
+			bug: hideErasedLogs, operation: opOperatorDeletion, ending: "resuming",
 			wantViolation: "promises the logs",
 		},
 		{
-			bug: hideErasedOffsets, operation: "a stepped deletion", ending: "resuming",
+			bug: hideErasedOffsets, operation: opOperatorDeletion, ending: "resuming",
 			wantViolation: "promises the offsets",
 		},
 		{
-			bug: withdrawAnyDeletion, operation: "an inherited, blocked deletion", ending: "quitting",
+			bug: withdrawAnyDeletion, operation: opInheritedBlockedDeletion, ending: "quitting",
 			wantViolation: "is withdrawn after its logs",
 		},
 		{
-			bug: withdrawAnyDeletion, operation: "a deletion by znode", ending: "quitting",
+			bug: withdrawAnyDeletion, operation: opDeletionByZnode, ending: "quitting",
 			wantViolation: "the request of a client is withdrawn",
 		},
 		{
-			bug: keepDeletions, operation: "a stepped deletion", ending: "the timer",
+			bug: keepDeletions, operation: opOperatorDeletion, ending: "the timer",
 			wantViolation: "deleted without a keypress",
 		},
 		{
-			bug: keepDeletions, operation: "a deletion by znode", ending: "abandoning",
+			bug: keepDeletions, operation: opDeletionByZnode, ending: "abandoning",
 			wantViolation: "although its deletion was abandoned",
 		},
 		{
-			bug: restoreMarkers, operation: "a stepped deletion", ending: "abandoning",
+			bug: restoreMarkers, operation: opOperatorDeletion, ending: "abandoning",
 			wantViolation: "is still being deleted",
 		},
 		{
-			bug: keepReassignments, operation: "a move", ending: "abandoning",
+			bug: keepReassignments, operation: opReassignment, ending: "abandoning",
 			wantViolation: "although it was to return",
 		},
 		{
-			bug: keepUncleanEnabled, operation: "a move of an offline partition", ending: "abandoning",
+			bug: keepUncleanEnabled, operation: opOfflineReassignment, ending: "abandoning",
 			wantViolation: "were to be prevented",
 			firstSeed:     267,
 		},
 		{
-			bug: refuseNobody, operation: "a deletion", ending: "abandoning",
+			bug: refuseNobody, operation: opDeletion, ending: "abandoning",
 			wantViolation: "but its client was told",
 		},
 		{
-			bug: refuseNobody, operation: "a move", ending: "abandoning",
+			bug: refuseNobody, operation: opReassignment, ending: "abandoning",
 			wantViolation: "but its client was told",
 		},
 		{
-			bug: refuseNobody, operation: "a preferred election", ending: "abandoning",
+			bug: refuseNobody, operation: opPreferredElection, ending: "abandoning",
 			wantViolation: "but its client was told",
 		},
 		{
-			bug: refuseNobody, operation: "an unclean election", ending: "the timer",
+			bug: refuseNobody, operation: opUncleanElection, ending: "the timer",
 			wantViolation: "but its client was told",
 		},
 		{
-			bug: refuseEverybody, operation: "a deletion", ending: "quitting",
+			bug: refuseEverybody, operation: opDeletion, ending: "quitting",
 			wantViolation: "a client is refused",
 		},
 		{
-			bug: ignoreFailedBrokers, operation: "a stepped deletion", ending: "quitting",
+			bug: ignoreFailedBrokers, operation: opOperatorDeletion, ending: "quitting",
 			wantViolation: "and after a crash",
 		},
 		{
-			bug: restoreFullISR, operation: "an unclean election", ending: "quitting",
+			bug: restoreFullISR, operation: opUncleanElection, ending: "quitting",
 			wantViolation: "although it lacks records",
 		},
 		{
-			bug: takeOutdatedSteps, operation: "an unclean failover", ending: "the timer",
+			bug: takeOutdatedSteps, operation: opUncleanFailover, ending: "the timer",
 			wantViolation: "although a broker of the ISR",
 		},
 		{
-			bug: takeOutdatedSteps, operation: "an unclean failover", ending: "the timer",
+			bug: takeOutdatedSteps, operation: opUncleanFailover, ending: "the timer",
 			wantViolation: "although that is forbidden",
 			firstSeed:     66,
 		},
 	}
 	for _, tt := range tests {
-		t.Run(tt.operation+": "+tt.wantViolation, func(t *testing.T) {
-			op := operations[slices.IndexFunc(operations, func(o operation) bool { return o.name == tt.operation })]
+		t.Run(tt.operation.name+": "+tt.wantViolation, func(t *testing.T) {
 			end := endings[slices.IndexFunc(endings, func(e ending) bool { return e.name == tt.ending })]
 
 			for seed := tt.firstSeed; seed < seedLimit; seed++ {
-				_, violations := compareTwins(t, seed, op, end, tt.bug)
+				_, violations := compareTwins(t, seed, tt.operation, end, tt.bug)
 				if strings.Contains(strings.Join(violations, "\n"), tt.wantViolation) {
 					t.Logf("found with seed %d", seed)
 					return
