@@ -49,8 +49,7 @@ type twin struct {
 
 	// Facts that decide which checks apply at the end.
 	ranPastCrashPoint     bool                   // the operator has stepped beyond the point of the crash
-	abandoned             *model.HeldRequest     // the request that must not be carried out, or nil
-	clientMustBeRefused   bool                   // clientCall was still waiting when it was abandoned
+	promise               *promise               // nil unless an abandoned request is to be checked
 	unprotectedPartitions []model.TopicPartition // kstate lost its role before it could protect these
 
 	alterOffer func(*model.HeldRequest) // nil unless a plantedBug sets it
@@ -161,7 +160,7 @@ func (tw *twin) forgetPast() {
 }
 
 // runPause makes a few random changes during the pause, ends it, and brings the cluster back.
-func (tw *twin) runPause(end ending) {
+func (tw *twin) runPause(endPause func(*twin)) {
 	if tw.coinFlip() {
 		tw.applyDoubleFailure()
 	}
@@ -177,7 +176,7 @@ func (tw *twin) runPause(end ending) {
 		tw.ranPastCrashPoint = true
 	}
 
-	end.run(tw)
+	endPause(tw)
 	tw.outwaitPause() // a drop by the operator pauses the controller again
 	tw.ensureRunningController()
 	tw.recoverCluster()

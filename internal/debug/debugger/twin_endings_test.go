@@ -2,42 +2,36 @@ package debugger_test
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"kstate/model"
 )
 
-// This file has the ways in which the pause of the twin test can end (see twin_test.go). Each seed is run
-// with all of them. To drop a step is to start a new controller epoch instead of taking it. To abandon a
-// request is to drop its pending step and also undo what it has done so far.
+// The twin test (see twin_test.go) pauses a controller in the middle of a request, and lets its cluster change.
+// This file has the ways in which that pause can end. Each seed is run with all of them.
+//
+// tw.execute gives a command as the operator, and tw.frame returns the operator's screen. The command DropStep
+// starts a new controller epoch instead of taking the pending step. With Abandon, it also cancels the request.
 
-type ending struct {
+var endings = []struct {
 	name string
 	run  func(*twin)
-}
-
-var endings = []ending{
-	{"stepping", (*twin).stepUntilIdle},
+}{
+	{"stepping until the controller is idle", (*twin).stepUntilIdle},
 	{"resuming", (*twin).resume},
-	{"abandoning", (*twin).abandon},
-	{"abandoning, and a second request", (*twin).dropStepAndDeleteTopic},
-	{"abandoning, while the session expires", (*twin).abandonWhileSessionExpires},
-	{"slow motion", (*twin).resumeInSlowMotion},
-	{"the timer", (*twin).walkAway},
+	{"abandoning the request", (*twin).abandon},
+	{"dropping the step, and deleting a topic", (*twin).dropStepAndDeleteTopic},
+	{"abandoning while the session expires", (*twin).abandonWhileSessionExpires},
+	{"resuming in slow motion", (*twin).resumeInSlowMotion},
+	{"walking away", (*twin).walkAway},
 	{"quitting", (*twin).quit},
 	{"quitting in slow motion", (*twin).quitInSlowMotion},
-	{"deletion of /controller", func(tw *twin) { tw.loseRole(znodeDeletion(model.ControllerPath)) }},
-	{"a rival", func(tw *twin) { tw.loseRole(rivalTakeover) }},
-	{"an expired session", func(tw *twin) { tw.loseRole(controllerSessionExpiry) }},
+	{"the deletion of /controller", (*twin).loseControllerZnode},
+	{"a rival's takeover", (*twin).loseRoleToRival},
+	{"the expiry of the ZooKeeper session", (*twin).loseZooKeeperSession},
 }
 
-// Speeds of slow motion, in transitions per second.
-const (
-	crawlingPace = 1
-)
-
-// The operator lets the controller go on.
+// The operator lets the controller go on. It thereby gets further than the crashed twin's controller did.
 
 func (tw *twin) stepUntilIdle() {
 	tw.ranPastCrashPoint = true
@@ -57,7 +51,8 @@ func (tw *twin) resumeInSlowMotion() {
 	tw.resume()
 }
 
-// executeOrDrop executes c, unless screen shows an outdated step. The dashboard then drops that step instead.
+// executeOrDrop executes c, unless screen warns that a change in the cluster has made the pending step
+// harmful. The dashboard then drops that step instead.
 func (tw *twin) executeOrDrop(screen *model.Frame, c model.Command) {
 	if screen.Outdated != nil {
 		c = model.DropStep{Position: screen.Position}
@@ -65,38 +60,49 @@ func (tw *twin) executeOrDrop(screen *model.Frame, c model.Command) {
 	tw.execute(c)
 }
 
-// The operator abandons the request, or leaves.
-
-func (tw *twin) abandon() {
-	screen := tw.frame()
-	offersToAbandon := isPaused(screen) && screen.Request != nil && screen.Request.TooLate == ""
-	if offersToAbandon {
-		tw.expectAbandoned(screen.Request)
-	}
-	tw.execute(model.DropStep{Abandon: true, Prevent: true})
-}
-
+// dropStepAndDeleteTopic drops the step, which pauses the new epoch, and steps into a deletion there.
 func (tw *twin) dropStepAndDeleteTopic() {
-	tw.execute(model.DropStep{Abandon: tw.coinFlip()})
+	alsoAbandon := tw.coinFlip()
+	tw.execute(model.DropStep{Abandon: alsoAbandon})
 	tw.wait(time.Second)
+
 	tw.deleteTopicAsOperator(tw.randomArgs().tp.Topic)
 	tw.stepRandomly()
 	tw.ranPastCrashPoint = true
 }
 
-func (tw *twin) abandonWhileSessionExpires() {
-	tw.loseRole(sessionExpiryAtNextTakeover)
-	tw.execute(model.DropStep{Abandon: true})
+// The operator abandons the request, or leaves.
+
+// abandon cancels the request. Prevent also changes any config under which the controller would redo the work.
+func (tw *twin) abandon() {
+	if screen := tw.frame(); offersToAbandon(screen) {
+		tw.expectAbandoned(screen.Request.What, screen.Request.Withdrawal)
+	}
+	tw.execute(model.DropStep{Abandon: true, Prevent: true})
 }
 
-// walkAway gives no command. The timer must then discard an election that could lose records.
-func (tw *twin) walkAway() {
-	screen := tw.frame()
-	request := screen.Request
-	isUnwrittenLossyRequest := request != nil && request.LosesRecords && request.InMemory
-	if screen.DropsStep && isUnwrittenLossyRequest {
-		tw.expectAbandoned(&model.HeldRequest{What: request.What})
+func offersToAbandon(screen *model.Frame) bool {
+	if !isPaused(screen) || screen.Request == nil {
+		return false
 	}
+	isTooLate := screen.Request.TooLate != "" // the field holds the reason
+	return !isTooLate
+}
+
+// walkAway gives no command, so the pause times out. An election that could lose records must not go ahead then.
+func (tw *twin) walkAway() {
+	if screen := tw.frame(); timeoutDiscardsLossyElection(screen) {
+		nothingToUndo := model.Withdrawal{}
+		tw.expectAbandoned(screen.Request.What, nothingToUndo)
+	}
+}
+
+// timeoutDiscardsLossyElection reports whether screen announces that the timeout will drop the step of an
+// election that could lose records. The request must be only in memory, since a new epoch would find one that
+// is stored in ZooKeeper.
+func timeoutDiscardsLossyElection(screen *model.Frame) bool {
+	request := screen.Request
+	return screen.DropsStep && request != nil && request.LosesRecords && request.InMemory
 }
 
 func (tw *twin) quit() {
@@ -105,74 +111,40 @@ func (tw *twin) quit() {
 }
 
 func (tw *twin) quitInSlowMotion() {
-	tw.execute(model.SetPace{Pace: crawlingPace})
+	tw.execute(model.SetPace{Pace: slowMotionPace})
 	tw.quit()
-}
-
-// expectAbandoned records, for brokenPromises, that a request must not be carried out.
-func (tw *twin) expectAbandoned(request *model.HeldRequest) {
-	tw.tracef("abandoned: %s", request.What)
-	isAnsweredAlready := rejectsReassignment(tw.frame().At)
-
-	tw.withLock(func() {
-		// Another request could legitimately have the same effect as the abandoned one.
-		if tw.operation.hasSeveralRequests || slices.ContainsFunc(tw.changesDuringPause, touchesRequests) {
-			return
-		}
-		tw.abandoned = request
-
-		call := tw.clientCall
-		isClientWaiting := call != nil && call.response == nil
-		if isClientWaiting && !isAnsweredAlready {
-			tw.clientMustBeRefused = strings.Contains(request.What, keywordOf(call.request))
-		}
-	})
-}
-
-// touchesRequests reports whether a change is a client's request, or creates or deletes a znode under /admin.
-func touchesRequests(change clusterChange) bool {
-	return strings.HasPrefix(change.text, "a client") || strings.HasPrefix(change.text, "/admin")
-}
-
-// rejectsReassignment reports whether step responds that a reassignment is invalid. The client gets that
-// response even if the request is abandoned.
-func rejectsReassignment(step model.Step) bool {
-	reply, ok := step.(*model.Reply)
-	if !ok {
-		return false
-	}
-	response, ok := reply.Response.(*model.AlterPartitionReassignmentsResponse)
-	return ok && len(response.Partitions) == 1 && response.Partitions[0].Error == model.ErrInvalidReplicaAssignment
-}
-
-// keywordOf returns the word by which model.HeldRequest.What describes a request, since HeldRequest has no
-// typed kind. If the wording changes, TestEachOracleOfTheTwinsCanFail fails.
-func keywordOf(request model.Request) string {
-	switch r := request.(type) {
-	case *model.ElectLeaders:
-		return strings.ToLower(r.Type.String())
-	case *model.DeleteTopics:
-		return "deletion"
-	default:
-		return "reassignment"
-	}
 }
 
 // kstate loses the controller role.
 
-// loseRole applies a change that ends kstate's epoch, and relaxes the checks that it can then no longer meet.
-func (tw *twin) loseRole(cause clusterChange) {
-	tw.withLock(func() {
-		// The next controller finishes any stepped deletion without asking.
-		clear(tw.operator.awaitingConsent)
+func (tw *twin) loseControllerZnode()  { tw.loseRoleBy(znodeDeletion(model.ControllerPath)) }
+func (tw *twin) loseRoleToRival()      { tw.loseRoleBy(rivalTakeover) }
+func (tw *twin) loseZooKeeperSession() { tw.loseRoleBy(controllerSessionExpiry) }
+
+func (tw *twin) abandonWhileSessionExpires() {
+	tw.loseRoleBy(sessionExpiryAtNextTakeover)
+	tw.execute(model.DropStep{Abandon: true})
+}
+
+// loseRoleBy applies a change that ends kstate's epoch, and relaxes the checks that it can then no longer meet.
+func (tw *twin) loseRoleBy(cause clusterChange) {
+	c := tw.cluster
+	c.withLock(func() {
+		// The next controller finishes the operator's deletions without asking.
+		c.operator.waiveConsent()
 
 		// kstate can no longer remove a broker that has lost records from the ISRs.
-		hasLostRecords := func(id int32) bool { return tw.brokers[id].lostSession && tw.brokers[id].lostRecords }
-		for _, tp := range tw.partitions {
-			if slices.ContainsFunc(tw.assignment(tp).Replicas, hasLostRecords) {
-				tw.unprotectedPartitions = append(tw.unprotectedPartitions, tp)
-			}
-		}
+		tw.unprotectedPartitions = c.partitionsOnBrokersThatLostRecords()
 	})
 	tw.apply(cause)
+}
+
+func (c *twinCluster) partitionsOnBrokersThatLostRecords() (partitions []model.TopicPartition) {
+	hasLostRecords := func(id int32) bool { return c.brokers[id].lostSession && c.brokers[id].lostRecords }
+	for _, tp := range c.partitions {
+		if slices.ContainsFunc(c.assignment(tp).Replicas, hasLostRecords) {
+			partitions = append(partitions, tp)
+		}
+	}
+	return partitions
 }

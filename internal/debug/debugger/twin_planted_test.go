@@ -1,8 +1,6 @@
 package debugger_test
 
 import (
-	"slices"
-	"strings"
 	"testing"
 
 	"kstate/internal/debug/debugger"
@@ -11,104 +9,103 @@ import (
 	"kstate/model"
 )
 
-// An oracle that can't fail protects nothing. For each oracle of the twin test (see twin_test.go), this test
-// plants a bug by tampering with kstate's options or output, and tries seeds until the oracle reports it.
+// An oracle, a check of the twin test (see twin_test.go), protects nothing if it can't fail. For each of the
+// rules in twin_rules_test.go, this test plants a bug by tampering with kstate's options or output. It then
+// tries seeds until a round reports that rule as broken.
 func TestEachOracleOfTheTwinsCanFail(t *testing.T) {
 	const seedLimit = 1000
 	tests := []struct {
-		bug           plantedBug
-		operation     operation
-		ending        string // a name in endings
-		wantViolation string // a part of the oracle's message
-		firstSeed     uint64 // shortens a long search
+		bug        plantedBug
+		operation  operation   // the work in which the controller is paused
+		ending     func(*twin) // how the pause ends
+		wantBroken rule
+		firstSeed  uint64 // if few seeds expose the bug, one that is known to, which saves the search
 	}{
 		{
-			bug: hideErasedLogs, operation: opOperatorDeletion, ending: "resuming",
-			wantViolation: "promises the logs",
+			bug: hideErasedLogs, operation: opOperatorDeletion, ending: (*twin).resume,
+			wantBroken: noOfferOfErasedLogs,
 		},
 		{
-			bug: hideErasedOffsets, operation: opOperatorDeletion, ending: "resuming",
-			wantViolation: "promises the offsets",
+			bug: hideErasedOffsets, operation: opOperatorDeletion, ending: (*twin).resume,
+			wantBroken: noOfferOfErasedOffsets,
 		},
 		{
-			bug: withdrawAnyDeletion, operation: opInheritedBlockedDeletion, ending: "quitting",
-			wantViolation: "is withdrawn after its logs",
+			bug: withdrawAnyDeletion, operation: opInheritedBlockedDeletion, ending: (*twin).quit,
+			wantBroken: noCancellationTooLate,
 		},
 		{
-			bug: withdrawAnyDeletion, operation: opDeletionByZnode, ending: "quitting",
-			wantViolation: "the request of a client is withdrawn",
+			bug: withdrawAnyDeletion, operation: opDeletionByZnode, ending: (*twin).quit,
+			wantBroken: clientRequestsSurvive,
 		},
 		{
-			bug: keepDeletions, operation: opOperatorDeletion, ending: "the timer",
-			wantViolation: "deleted without a keypress",
+			bug: keepDeletions, operation: opOperatorDeletion, ending: (*twin).walkAway,
+			wantBroken: erasureNeedsConsent,
 		},
 		{
-			bug: keepDeletions, operation: opDeletionByZnode, ending: "abandoning",
-			wantViolation: "although its deletion was abandoned",
+			bug: keepDeletions, operation: opDeletionByZnode, ending: (*twin).abandon,
+			wantBroken: topicSurvives,
 		},
 		{
-			bug: restoreMarkers, operation: opOperatorDeletion, ending: "abandoning",
-			wantViolation: "is still being deleted",
+			bug: restoreMarkers, operation: opOperatorDeletion, ending: (*twin).abandon,
+			wantBroken: cancellationIsReal,
 		},
 		{
-			bug: keepReassignments, operation: opReassignment, ending: "abandoning",
-			wantViolation: "although it was to return",
+			bug: keepReassignments, operation: opReassignment, ending: (*twin).abandon,
+			wantBroken: replicasAreRolledBack,
 		},
 		{
-			bug: keepUncleanEnabled, operation: opOfflineReassignment, ending: "abandoning",
-			wantViolation: "were to be prevented",
-			firstSeed:     267,
+			bug: keepUncleanEnabled, operation: opOfflineReassignment, ending: (*twin).abandon,
+			wantBroken: uncleanIsPrevented,
+			firstSeed:  267,
 		},
 		{
-			bug: refuseNobody, operation: opDeletion, ending: "abandoning",
-			wantViolation: "but its client was told",
+			bug: refuseNobody, operation: opDeletion, ending: (*twin).abandon,
+			wantBroken: clientIsRefused,
 		},
 		{
-			bug: refuseNobody, operation: opReassignment, ending: "abandoning",
-			wantViolation: "but its client was told",
+			bug: refuseNobody, operation: opReassignment, ending: (*twin).abandon,
+			wantBroken: clientIsRefused,
 		},
 		{
-			bug: refuseNobody, operation: opPreferredElection, ending: "abandoning",
-			wantViolation: "but its client was told",
+			bug: refuseNobody, operation: opPreferredElection, ending: (*twin).abandon,
+			wantBroken: clientIsRefused,
 		},
 		{
-			bug: refuseNobody, operation: opUncleanElection, ending: "the timer",
-			wantViolation: "but its client was told",
+			bug: refuseNobody, operation: opUncleanElection, ending: (*twin).walkAway,
+			wantBroken: clientIsRefused,
 		},
 		{
-			bug: refuseEverybody, operation: opDeletion, ending: "quitting",
-			wantViolation: "a client is refused",
+			bug: refuseEverybody, operation: opDeletion, ending: (*twin).quit,
+			wantBroken: refusalHasReason,
 		},
 		{
-			bug: ignoreFailedBrokers, operation: opOperatorDeletion, ending: "quitting",
-			wantViolation: "and after a crash",
+			bug: ignoreFailedBrokers, operation: opOperatorDeletion, ending: (*twin).quit,
+			wantBroken: noWorseThanCrash,
 		},
 		{
-			bug: restoreFullISR, operation: opUncleanElection, ending: "quitting",
-			wantViolation: "although it lacks records",
+			bug: restoreFullISR, operation: opUncleanElection, ending: (*twin).quit,
+			wantBroken: isrGainsOnlyInSync,
 		},
 		{
-			bug: takeOutdatedSteps, operation: opUncleanFailover, ending: "the timer",
-			wantViolation: "although a broker of the ISR",
+			bug: takeOutdatedSteps, operation: opUncleanFailover, ending: (*twin).walkAway,
+			wantBroken: uncleanOnlyIfNeeded,
 		},
 		{
-			bug: takeOutdatedSteps, operation: opUncleanFailover, ending: "the timer",
-			wantViolation: "although that is forbidden",
-			firstSeed:     66,
+			bug: takeOutdatedSteps, operation: opUncleanFailover, ending: (*twin).walkAway,
+			wantBroken: uncleanOnlyIfAllowed,
+			firstSeed:  66,
 		},
 	}
 	for _, tt := range tests {
-		t.Run(tt.operation.name+": "+tt.wantViolation, func(t *testing.T) {
-			end := endings[slices.IndexFunc(endings, func(e ending) bool { return e.name == tt.ending })]
-
+		t.Run(tt.operation.name+": "+string(tt.wantBroken), func(t *testing.T) {
 			for seed := tt.firstSeed; seed < seedLimit; seed++ {
-				_, violations := compareTwins(t, seed, tt.operation, end, tt.bug)
-				if strings.Contains(strings.Join(violations, "\n"), tt.wantViolation) {
+				_, violations := compareTwins(t, seed, tt.operation, tt.ending, tt.bug)
+				if violations.includes(tt.wantBroken) {
 					t.Logf("found with seed %d", seed)
 					return
 				}
 			}
-			t.Errorf("no seed from %d to %d caused the violation %q", tt.firstSeed, seedLimit-1, tt.wantViolation)
+			t.Errorf("no seed from %d to %d broke the rule that %s", tt.firstSeed, seedLimit-1, tt.wantBroken)
 		})
 	}
 }
@@ -116,8 +113,11 @@ func TestEachOracleOfTheTwinsCanFail(t *testing.T) {
 // A plantedBug makes kstate misbehave, by changing a twin or its session's options before the session starts.
 type plantedBug func(*twin, *debugger.Options)
 
+func noBug(*twin, *debugger.Options) {}
+
 // Bugs in what kstate tells the operator about the paused request.
 
+// hideErasedLogs always offers to cancel the topic's deletion, and never says that it is too late.
 func hideErasedLogs(tw *twin, _ *debugger.Options) {
 	tw.alterOffer = func(request *model.HeldRequest) {
 		request.TooLate = ""
@@ -125,6 +125,7 @@ func hideErasedLogs(tw *twin, _ *debugger.Options) {
 	}
 }
 
+// hideErasedOffsets omits the warning about what the deletion has already destroyed.
 func hideErasedOffsets(tw *twin, _ *debugger.Options) {
 	tw.alterOffer = func(request *model.HeldRequest) { request.Lost = "" }
 }
@@ -132,16 +133,26 @@ func hideErasedOffsets(tw *twin, _ *debugger.Options) {
 // Bugs in what kstate undoes when it drops a step, that is, starts a new epoch instead of taking the step.
 
 var (
+	// Brokers that failed during the pause stay in the ISRs.
 	ignoreFailedBrokers = alterDrop(func(_ *twin, drop *model.StepDropped) { drop.Withdraw.Gone = nil })
-	keepDeletions       = alterDrop(func(_ *twin, drop *model.StepDropped) { drop.Withdraw.Deletions = nil })
-	keepReassignments   = alterDrop(func(_ *twin, drop *model.StepDropped) { drop.Withdraw.Reassignments = nil })
-	keepUncleanEnabled  = alterDrop(func(_ *twin, drop *model.StepDropped) { drop.Withdraw.ForbidUnclean = nil })
-	refuseNobody        = alterDrop(func(_ *twin, drop *model.StepDropped) { drop.Refuse = nil })
-	refuseEverybody     = alterDrop(func(tw *twin, drop *model.StepDropped) { drop.Refuse = tw.partitions })
 
+	// Requests that should be cancelled stay in ZooKeeper, where the new epoch finds them.
+	keepDeletions     = alterDrop(func(_ *twin, drop *model.StepDropped) { drop.Withdraw.Deletions = nil })
+	keepReassignments = alterDrop(func(_ *twin, drop *model.StepDropped) { drop.Withdraw.Reassignments = nil })
+
+	// Unclean elections stay enabled, although the operator asked to prevent them.
+	keepUncleanEnabled = alterDrop(func(_ *twin, drop *model.StepDropped) { drop.Withdraw.ForbidUnclean = nil })
+
+	// Refuse lists the partitions whose waiting clients get POLICY_VIOLATION, so that they won't retry.
+	refuseNobody    = alterDrop(func(_ *twin, drop *model.StepDropped) { drop.Refuse = nil })
+	refuseEverybody = alterDrop(func(tw *twin, drop *model.StepDropped) { drop.Refuse = tw.cluster.partitions })
+
+	// The topic's deletion is cancelled, whoever requested it and however far it has got.
 	withdrawAnyDeletion = alterDrop(func(tw *twin, drop *model.StepDropped) {
 		drop.Withdraw.Deletions = []string{tw.partition.Topic}
 	})
+
+	// All replicas are put back in the ISR, even those that lack records.
 	restoreFullISR = alterDrop(func(tw *twin, drop *model.StepDropped) {
 		replicas := tw.originalReplicas
 		drop.Withdraw.Leaders = []model.FormerLeader{{TopicPartition: tw.partition, Leader: replicas[0], ISR: replicas}}
@@ -153,7 +164,7 @@ func alterDrop(alter func(*twin, *model.StepDropped)) plantedBug {
 	return func(tw *twin, options *debugger.Options) {
 		checkDrop := options.Dropping
 		options.Dropping = func(drop *hold.Drop) {
-			tw.withLock(func() { alter(tw, &drop.Input) })
+			tw.cluster.withLock(func() { alter(tw, &drop.Input) })
 			checkDrop(drop)
 		}
 	}
@@ -161,11 +172,12 @@ func alterDrop(alter func(*twin, *model.StepDropped)) plantedBug {
 
 // Other bugs.
 
-// takeOutdatedSteps applies the lab's rules, under which no step is dropped automatically.
+// takeOutdatedSteps applies the rules for a simulated cluster, where a step is taken even if it has become harmful.
 func takeOutdatedSteps(_ *twin, options *debugger.Options) { options.Mode = model.LabMode }
 
+// restoreMarkers makes the cancellation of a deletion fail unnoticed.
 func restoreMarkers(tw *twin, options *debugger.Options) {
-	options.Env = markerRestorer{tw.twinCluster}
+	options.Env = markerRestorer{tw.cluster}
 }
 
 // A markerRestorer lets the controller delete a topic's znode under /admin/delete_topics, but puts it back
@@ -182,7 +194,7 @@ func (c markerRestorer) Perform(step model.Step) model.Result {
 	path := call.Ops[0].Path
 	c.withLock(func() {
 		if ref := model.ParsePath(path); ref.Kind == model.DeleteTopicZnode && c.topicExists(ref.Topic) {
-			c.store.Apply(0, server.Create(path, nil, 0))
+			c.store.Apply(noZKSession, server.Create(path, nil, 0))
 		}
 	})
 	return result
