@@ -96,7 +96,7 @@ func TestPauseEndsAtUpToDateStep(t *testing.T) {
 }
 
 func TestPauseEndsAtOutdatedStep(t *testing.T) {
-	dropEarlierStep := command(model.DropStep{Position: 1}) // the controller's very first step
+	dropEarlierStep := command(model.DropStep{Position: 1}) // the first record of the history, long past
 
 	runScripts(t, controlMode(withDeadManFlag), scripts{
 		"neither stepping nor resuming takes it": {

@@ -190,7 +190,7 @@ func TestMethodBreakpointsNeedStacks(t *testing.T) {
 	if err := breakpoints.RefuseMethods(); !errors.Is(err, query.ErrNoStacks) {
 		t.Errorf("RefuseMethods with a method breakpoint: got error %v, want ErrNoStacks", err)
 	}
-	const failureOrMethod = "bad or method:elect" // "bad" matches a step that failed
+	const failureOrMethod = "bad or method:elect" // "bad": something failed or went offline
 	if err := setBreakpoint(&breakpoints, failureOrMethod); !errors.Is(err, query.ErrNoStacks) {
 		t.Errorf("setting a new method breakpoint: got error %v, want ErrNoStacks", err)
 	}
