@@ -14,7 +14,17 @@ import (
 
 // These tests check the details of the selected row, using the fixture in fixture_test.go. A row's ID
 // is a znode path, or a path into the controller's in-memory state that starts with "Controller".
-// The details show in-memory values next to ZooKeeper's, and mark a difference with ≠.
+//
+// In the fixture, each partition has one replica, on broker 1. The details show in-memory values next to
+// ZooKeeper's, and mark a difference with ≠:
+//
+//	├─ Partition orders-0 ─────────────────┤
+//	│          memory            ZooKeeper │
+//	│ state    OnlinePartition             │
+//	│ leader   1                 1         │
+//	│ ISR      1               ≠ 1,2       │
+//
+// An observer, which watches another controller through ZooKeeper, marks each inferred value with ~.
 
 func TestDetails(t *testing.T) {
 	const (
@@ -35,7 +45,7 @@ func TestDetails(t *testing.T) {
 			name:     "equal values",
 			change:   func(f *fixture) { f.putZnode("/x", "") }, // unrelated to the row
 			row:      partitionRow,
-			want:     `leader +1 +1 `,
+			want:     cells("leader", "1", "1 "),
 			unwanted: `≠`,
 		},
 		{
@@ -44,14 +54,14 @@ func TestDetails(t *testing.T) {
 				f.putZnode(statePath, `{"controller_epoch":0,"leader":1,"version":1,"leader_epoch":0,"isr":[1,2]}`)
 			},
 			row:      partitionRow,
-			want:     `ISR +1 +≠ 1,2 `,
-			unwanted: `leader [^│]*≠`,
+			want:     cells("ISR", "1", "≠ 1,2 "),
+			unwanted: `leader [^│]*≠`, // the leader is the same
 		},
 		{
 			name:     "malformed state znode",
 			change:   func(f *fixture) { f.putZnode(statePath, `{"leader":"one"}`) },
 			row:      partitionRow,
-			want:     `state: `,
+			want:     statePath + `: field leader is "one"`,
 			unwanted: `≠`,
 		},
 		{
@@ -65,22 +75,15 @@ func TestDetails(t *testing.T) {
 			name:     "missing state znode",
 			change:   func(f *fixture) { f.znodes.Remove(statePath) },
 			row:      partitionRow,
-			want:     `leader +1 +≠ none`,
+			want:     cells("leader", "1", "≠ none"),
 			unwanted: `cannot`,
 		},
 		{
 			name:     "replica on a dead broker",
 			change:   func(f *fixture) { f.znodes.Remove("/brokers/ids/1") },
-			row:      partitionRow + "/1",
-			want:     `state +OnlineReplica +│`,
-			unwanted: `leads .*≠`,
-		},
-		{
-			name:     "stat of a znode",
-			change:   func(f *fixture) { f.putZnode("/controller", "{}") },
-			row:      "/controller",
-			want:     `(?s)cZxid = 0x5d .*ctime = Thu Jan 01 00:00:01 UTC 1970.*mZxid = 0x100000002.*ControllerChange`,
-			unwanted: `mtime|pZxid|cversion`,
+			row:      partitionRow + "/1",                  // the replica on broker 1
+			want:     cells("state", "OnlineReplica", "│"), // the column for ZooKeeper is empty
+			unwanted: `leads .*≠`,                          // it is still the leader in both
 		},
 		{
 			name:     "parent znode that was not read",
@@ -93,15 +96,15 @@ func TestDetails(t *testing.T) {
 			name:     "observer cannot know the partition state during a deletion",
 			change:   observeDeletion,
 			row:      partitionRow,
-			want:     `state +unknown`,
+			want:     cells("state", "unknown"),
 			unwanted: `OnlinePartition|≠`,
 		},
 		{
 			name:     "observer cannot know a set that is only in memory",
 			change:   observeDeletion,
 			row:      "Controller/topicsWithDeletionStarted",
-			want:     `topicsWithDeletionStarted +~unknown`,
-			unwanted: `Started +~none`,
+			want:     cells("topicsWithDeletionStarted", "~unknown"),
+			unwanted: cells("topicsWithDeletionStarted", "~none"),
 		},
 		{
 			name: "observer cannot read the deletion markers",
@@ -111,7 +114,7 @@ func TestDetails(t *testing.T) {
 			},
 			row:      "Controller/topicsToBeDeleted",
 			want:     `Unknown: /admin/delete_topics cannot be read`,
-			unwanted: `ToBeDeleted +~none`,
+			unwanted: cells("topicsToBeDeleted", "~none"),
 		},
 		{
 			name:     "observer has only some of the znodes",
@@ -131,7 +134,7 @@ func TestDetails(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			f := newFixture()
-			f.beginStep()
+			f.beginStep() // later edits are shown as changes by the controller's last step
 			tt.change(f)
 
 			f.inspector.Reveal(tt.row)
@@ -147,6 +150,30 @@ func TestDetails(t *testing.T) {
 	}
 }
 
+// The details of a znode have its stat, as zkCli prints it, and the event that its watch triggers.
+func TestDetailsShowStatOfZnode(t *testing.T) {
+	f := newFixture()
+	f.beginStep()
+	stat := model.Stat{Czxid: 0x5d, Mzxid: 0x100000002, Ctime: 1000}
+	f.znodes.Apply(&model.Znode{Path: "/controller", Data: []byte("{}"), Stat: stat})
+
+	f.inspector.Reveal("/controller")
+
+	wantInOrder := []string{
+		"cZxid = 0x5d ",
+		"ctime = Thu Jan 01 00:00:01 UTC 1970",
+		"mZxid = 0x100000002",
+		"ControllerChange",
+	}
+	f.mustShow(t, "(?s)"+strings.Join(wantInOrder, ".*"))
+	screen := f.draw()
+	for _, field := range []string{"mtime", "pZxid", "cversion"} {
+		if strings.Contains(screen, field) {
+			t.Errorf("got screen\n%s\nwant no %s", screen, field)
+		}
+	}
+}
+
 // Whatever a znode holds, it can be read to its end, and no control character from its path or
 // data reaches the terminal or the clipboard.
 func TestAnyDataIsShownSafely(t *testing.T) {
@@ -155,13 +182,14 @@ func TestAnyDataIsShownSafely(t *testing.T) {
 		megabyte = 1 << 20
 	)
 	isControl := func(r rune) bool { return r != '\n' && unicode.In(r, unicode.Cc, unicode.Cf) }
+	// Data that is not text is shown as a hex dump.
 	tests := []struct{ name, data, want string }{
 		{"binary", "\x00\x01binary\xff", "00 01 62 69"},
 		{"truncated JSON", `{"a":[1,`, `{"a":[1,`},
 		{"escape sequences", "\x1b]52;c;eA==\x07\x1b[2J", "1b 5d 35 32"},
 		{"Unicode control characters", "\"\u009b2J\u202e\"", "2J"},
 		{"huge text", strings.Repeat("x", megabyte) + " the end", "the end"},
-		{"huge binary", strings.Repeat("\xff", megabyte), "000ffff0"},
+		{"huge binary", strings.Repeat("\xff", megabyte), "000ffff0"}, // the offset of the hex dump's last line
 		{"deeply nested JSON", strings.Repeat("[", 9000) + strings.Repeat("]", 9000), "]]]]"},
 	}
 	for _, tt := range tests {
@@ -208,7 +236,8 @@ func TestNoSecretIsShownOrCopied(t *testing.T) {
 	}
 }
 
-// An inspection may hold only the znodes of the selected row, without the whole tree.
+// An inspection, which is the data that the inspector has requested, may hold only the znodes of the
+// selected row, without the whole tree.
 func TestInspectionWithoutTreeShowsSelectedRow(t *testing.T) {
 	f := newFixture()
 	frame := &model.Frame{Mode: model.ObserveMode, View: f.cluster.Freeze()}
@@ -219,7 +248,8 @@ func TestInspectionWithoutTreeShowsSelectedRow(t *testing.T) {
 		Path: "/config/topics/orders",
 		Data: []byte(`{"version":1,"config":{"a.password":"hunter1"}}`),
 	}
-	frame.Inspection = &model.Inspection{Subject: f.inspector.Request(0).Subject, Znodes: []model.Znode{config}}
+	request := f.inspector.Request(anyStepSize)
+	frame.Inspection = &model.Inspection{Subject: request.Subject, Znodes: []model.Znode{config}}
 
 	if got, want := f.copyableText(), `"a.password": "***"`; !strings.Contains(got, want) {
 		t.Errorf("got details\n%s\nwant them to contain %s", got, want)

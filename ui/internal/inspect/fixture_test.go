@@ -2,6 +2,7 @@ package inspect
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -86,6 +87,12 @@ func (f *fixture) beginStep() {
 	f.beforeStep = &model.Moment{View: f.cluster.Freeze(), Znodes: new(f.znodes.Fork()), Controller: activeController}
 }
 
+// anyStepSize is for requests in which the size of the controller's steps doesn't matter.
+const anyStepSize model.Grain = 0
+
+// load gives the inspector the current state, which it needs before its cursor can move.
+func (f *fixture) load() { f.draw() }
+
 // draw draws the inspector for the current state, and returns the text on the screen.
 func (f *fixture) draw() string {
 	history := model.NewHistory(1 << 30)
@@ -101,7 +108,7 @@ func (f *fixture) draw() string {
 
 	// The inspector requests its data, and gets it with the next frame.
 	snapshot := &analysis.Snapshot{Snapshot: *state.SnapshotOf(f.znodes.Fork(), nil), Err: f.znodesErr}
-	frame.Inspection = analysis.Inspect(frame, snapshot, f.inspector.Request(0), nil)
+	frame.Inspection = analysis.Inspect(frame, snapshot, f.inspector.Request(anyStepSize), nil)
 	f.inspector.SetFrame(frame)
 
 	framed := f.width >= 120
@@ -119,6 +126,16 @@ func (f *fixture) mustShow(t *testing.T, patterns ...string) {
 			t.Fatalf("got screen\n%s\nwant a match for %#q", screen, pattern)
 		}
 	}
+}
+
+// cells returns a pattern for texts that follow each other on one line, with only spaces between them.
+// For example, cells("leader", "1") matches "leader     1".
+func cells(texts ...string) string {
+	var quoted []string
+	for _, text := range texts {
+		quoted = append(quoted, regexp.QuoteMeta(text))
+	}
+	return strings.Join(quoted, " +")
 }
 
 // copyableText returns everything that the inspector offers to copy to the clipboard.

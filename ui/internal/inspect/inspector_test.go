@@ -1,7 +1,6 @@
 package inspect
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,6 +14,9 @@ import (
 // These tests check how the cursor moves through the tree, using the fixture in fixture_test.go. A
 // row's ID is a znode path, or a path into the in-memory state such as
 // Controller/allTopics/TOPIC/PARTITION/BROKER. On the screen, ▾ marks an open row and ▸ a closed one.
+//
+// The fixture has the topics a and orders, with twelve partitions each. What a test edits after
+// beginStep is shown as changed by the controller's last step.
 
 // findLine returns the index of the screen's first line that matches the regular expression, or -1.
 func findLine(screen, pattern string) int {
@@ -32,21 +34,22 @@ func TestCursorKeepsItsRowAndLine(t *testing.T) {
 	f := newFixture()
 	f.inspector.Reveal("Controller/allTopics/a/0")
 	f.inspector.Reveal("Controller/allTopics/orders/0")
-	cursorLine := findLine(f.draw(), "▾ orders") + 1
+	topicLine := findLine(f.draw(), "▾ orders")
+	cursorLine := topicLine + 1 // partition 0 is the first row below its topic
 
 	// A new topic above the cursor doesn't push its row down.
 	f.beginStep()
 	f.addTopic("b")
-	checkLine(t, f.draw(), cursorLine, "▸ 0 +leader 1")
+	checkLine(t, f.draw(), cursorLine, cells("▸ 0", "leader 1"))
 
-	// When the cursor's own topic is removed, its row stays in place.
+	// When the cursor's own topic is removed, its row stays in place, with a minus in the margin.
 	f.beginStep()
 	f.cluster.RemoveTopic("orders")
-	checkLine(t, f.draw(), cursorLine, "- +▸ 0 +removed")
+	checkLine(t, f.draw(), cursorLine, cells("-", "▸ 0", "removed"))
 
 	// A step later, the row is still there, but is marked as absent.
 	f.beginStep()
-	f.mustShow(t, " 0 +absent")
+	f.mustShow(t, cells(" 0", "absent"))
 	if f.inspector.CursorExists() {
 		t.Error("CursorExists() = true for a removed partition, want false")
 	}
@@ -77,7 +80,7 @@ func TestCursorVisitsSameRowsInBothDirections(t *testing.T) {
 	f.addTopic("z")
 	f.cluster.SetReassigning(model.TP("orders", 2), true)
 	f.cluster.SetReassigning(model.TP("orders", 11), true)
-	f.draw()
+	f.load()
 
 	down := walkTree(f.inspector, canvas.MoveDown)
 	up := walkTree(f.inspector, canvas.MoveUp)
@@ -88,9 +91,30 @@ func TestCursorVisitsSameRowsInBothDirections(t *testing.T) {
 	}
 
 	// The removed rows keep their places, and partitions are sorted by number rather than as text.
-	const wantOrder = `Reassigned/a-10 \S+orders-2 \S+orders-11 .*allTopics/a/9/1 \S+a/10 .*/topics/a .*/z/partitions/9/state]`
-	if !regexp.MustCompile(wantOrder).MatchString(fmt.Sprint(down)) {
-		t.Errorf("got rows %v, want a match for %#q", down, wantOrder)
+	wantRuns := [][]statetree.ID{
+		{
+			"Controller/partitionsBeingReassigned/a-10",
+			"Controller/partitionsBeingReassigned/orders-2",
+			"Controller/partitionsBeingReassigned/orders-11",
+		},
+		{"Controller/allTopics/a/9/1", "Controller/allTopics/a/10"},
+		{"/brokers/topics/a"},
+	}
+	remaining := down
+	for _, want := range wantRuns {
+		start := slices.Index(remaining, want[0])
+		if start < 0 {
+			t.Fatalf("got rows %v, want %s among them", remaining, want[0])
+		}
+		if got := remaining[start:][:len(want)]; !slices.Equal(got, want) {
+			t.Errorf("got consecutive rows %v, want %v", got, want)
+		}
+		remaining = remaining[start+len(want):]
+	}
+
+	// Znodes are sorted as text, so partition 9 comes after 11.
+	if got, want := down[len(down)-1], statetree.ID("/brokers/topics/z/partitions/9/state"); got != want {
+		t.Errorf("got the last row %s, want %s", got, want)
 	}
 }
 
@@ -99,7 +123,7 @@ func TestNextChangeWrapsAround(t *testing.T) {
 	f.beginStep()
 	f.cluster.PutPartitionState(model.TP("orders", 10), model.OfflinePartition)
 	f.addTopic("b")
-	f.draw()
+	f.load()
 
 	wantRows := []statetree.ID{
 		"Controller/allTopics",
@@ -160,10 +184,16 @@ func (f *fixture) click(t *testing.T, text string) {
 func TestMouseSelectsAndOpens(t *testing.T) {
 	f := newFixture()
 
-	f.click(t, "▸ brokers") // a click on the marker opens the row
-	f.click(t, "ids  ")     // a click on the name selects the row
-	f.click(t, "ids  ")     // and a second one opens it
-	f.click(t, "47 bytes")  // the size of broker 1's znode
+	// A click on the marker opens a row.
+	f.click(t, "▸ brokers")
+
+	// A click on the name selects a row, and a second one opens it.
+	const idsRow = "ids  " // the spaces tell it from a path that contains ids
+	f.click(t, idsRow)
+	f.click(t, idsRow)
+
+	// A click on the value, here the size of broker 1's znode, selects a row too.
+	f.click(t, "47 bytes")
 
 	if got, want := f.inspector.Cursor(), statetree.ID("/brokers/ids/1"); got != want {
 		t.Errorf("cursor = %s, want %s, on the screen\n%s", got, want, f.draw())

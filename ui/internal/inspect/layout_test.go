@@ -12,6 +12,13 @@ import (
 
 // These tests check what the inspector shows of an outage, at various screen sizes. They use the
 // fixture in fixture_test.go, whose mustShow method matches the screen against regular expressions.
+// The cluster has three topics, each with twelve partitions of one replica, so 36 in all. Its tree starts:
+//
+//	│ ▾ Controller
+//	│   ▸ liveBrokers       1
+//	│*  ▸ partitionStates   1 Offline, 35 Online
+//
+// ▾ marks an open row, ▸ a closed one, and * one that the controller's last step has changed.
 
 const longTopic = "prod.us-east-1.telemetry.trace-span.v1"
 
@@ -33,26 +40,33 @@ func newOutageFixture() *fixture {
 	return f
 }
 
+// consecutiveLines returns a pattern in which each of the given ones is on the line after the previous one.
+func consecutiveLines(patterns ...string) string { return strings.Join(patterns, `.*\n.*`) }
+
 func TestOpeningPartitionStatesRevealsOfflinePartitions(t *testing.T) {
 	f := newOutageFixture()
-	f.draw()
+	f.load()
 
 	// Select partitionStates, which is the third row.
 	f.inspector.Move(canvas.MoveDown)
 	f.inspector.Move(canvas.MoveDown)
-	f.mustShow(t, `▸ partitionStates +1 Offline, 35 Online`, longTopic+`-4  no leader`)
+	f.mustShow(t, cells("▸ partitionStates", "1 Offline, 35 Online"), longTopic+"-4  no leader")
 
 	// Opening it also opens the group of offline partitions, but not that of online ones.
 	f.inspector.Move(canvas.MoveRight)
-	f.mustShow(t, `▾ OfflinePartition +0 → 1.*\n│\* +`+longTopic+`-4 +no leader.*\n.*▸ OnlinePartition`)
+	f.mustShow(t, consecutiveLines(
+		cells("▾ OfflinePartition", "0 → 1"),
+		cells("│*", longTopic+"-4", "no leader"),
+		cells("▸ OnlinePartition")))
 }
 
 func TestDeletionQueueListsPendingReplicas(t *testing.T) {
 	f := newOutageFixture()
-	f.beginStep()
+	f.beginStep() // a step later, the outage is no longer marked as a change
 
 	f.inspector.Reveal("Controller/topicsToBeDeleted")
 
+	// The details list the first six replicas.
 	f.mustShow(t,
 		`orders  waiting for 12 replicas`,
 		`orders-0 on broker 1  ReplicaDeletionIneligible`,
@@ -61,14 +75,26 @@ func TestDeletionQueueListsPendingReplicas(t *testing.T) {
 
 // On a narrow screen, the long topic name is shortened so that the values next to it stay whole.
 func TestNamesAreCutBeforeValues(t *testing.T) {
-	const wantSummary = `1 partition +Online\w* → Offline`
+	const (
+		shortenedTopic = `prod\S+v1`                        // such as prod.…ce-span.v1
+		wantChange     = `1 partition +Online\w* → Offline` // the state may be Online or OnlinePartition
+	)
 	tests := []struct {
 		row  statetree.ID
-		want string
+		want []string
 	}{
-		{"Controller/allTopics/" + longTopic + "/4", `▾ prod\S+v1 +1 partition offline(?s:.*) 4 +Online → Offline`},
-		{"Controller/partitionStates/OfflinePartition/" + longTopic + "-4", `prod\S+v1-4 +no leader`},
-		{"Controller/allTopics/orders/0/1", `broker 1 +Started → Ineligible`},
+		{
+			row:  "Controller/allTopics/" + longTopic + "/4",
+			want: []string{"▾ " + shortenedTopic + " +1 partition offline", cells(" 4", "Online → Offline")},
+		},
+		{
+			row:  "Controller/partitionStates/OfflinePartition/" + longTopic + "-4",
+			want: []string{shortenedTopic + cells("-4", "no leader")},
+		},
+		{
+			row:  "Controller/allTopics/orders/0/1",
+			want: []string{cells("broker 1", "Started → Ineligible")},
+		},
 	}
 
 	f := newOutageFixture()
@@ -76,31 +102,40 @@ func TestNamesAreCutBeforeValues(t *testing.T) {
 		f.width = width
 		for _, tt := range tests {
 			f.inspector.Reveal(tt.row)
-			f.mustShow(t, tt.want, wantSummary)
+
+			wantInOrder := strings.Join(tt.want, `(?s:.*)`)
+			f.mustShow(t, wantInOrder, wantChange)
 		}
 	}
 }
 
 func TestChangesThatDoNotFitAreCounted(t *testing.T) {
 	f := newOutageFixture()
-	f.height = 12
+	f.height = 12 // too low for the whole list of changes
 	f.mustShow(t, `Changed since the last stop ─ 3 more; z zooms`)
 
 	f.zoomed = true
-	f.mustShow(t, `Changed since the last stop ──`, `orders +added to topicsToBeDeleted`)
+	f.mustShow(t, `Changed since the last stop ──`, cells("orders", "added to topicsToBeDeleted"))
 }
 
-// A changed in-memory value is shown with its former value, which must not spill into the next column.
+// A changed in-memory value is shown with its former value, which must not spill into the next column:
+//
+//	             memory               ZooKeeper
+//	state       *DeletionStarted →
+//	             DeletionIneligible
+//	in the ISR   yes                  yes
+//	assignment   1                    1
 func TestFormerValuesStayInTheirColumn(t *testing.T) {
 	f := newOutageFixture()
-	f.draw()
-	values := f.inspector.tree.Details("Controller/allTopics/orders/0/1").Values
-	zooKeeperValues := []string{"", "yes", "no", "1"}
+	f.load()
+	replicaValues := f.inspector.tree.Details("Controller/allTopics/orders/0/1").Values
+	zooKeeperValues := []string{"", "yes", "no", "1"} // anything else in that column has spilled over
 
 	for width := 50; width <= 100; width++ {
-		table := valueLines(values, width)
-		column := strings.Index(table[0].Text(), "ZooKeeper")
-		for _, row := range table[1:] {
+		table := valueLines(replicaValues, width)
+		header, rows := table[0], table[1:]
+		column := strings.Index(header.Text(), "ZooKeeper")
+		for _, row := range rows {
 			if got := canvas.CutLeft(row.Text(), column); !slices.Contains(zooKeeperValues, got) {
 				t.Fatalf("width %d: ZooKeeper column has %q, want one of %q", width, got, zooKeeperValues)
 			}
@@ -111,7 +146,7 @@ func TestFormerValuesStayInTheirColumn(t *testing.T) {
 // The replica left the OnlineReplica group before the last step, so that step didn't remove it from there.
 func TestEarlierDepartureFromGroupIsNotShownAsChange(t *testing.T) {
 	f := newOutageFixture()
-	f.beginStep()
+	f.beginStep() // one more step, after the outage
 	f.cluster.RemoveTopic("orders")
 
 	f.inspector.Reveal("Controller/replicaStates/OnlineReplica/orders-0@1")
