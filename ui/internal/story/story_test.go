@@ -11,49 +11,67 @@ import (
 	"kstate/model"
 )
 
-// These tests step a simulated cluster's controller, and check what a Following reports along the
-// way. The cluster's topic orders has three partitions, each with a replica on all three brokers.
+// A Following reads the frames of a controller, and tells the dashboard how far a deletion or an election
+// has got. These tests step a simulated cluster's controller, and check what it reports along the way.
+// The cluster's topic orders has three partitions, each with a replica on all three brokers.
 
 // withHistory keeps the checkpoints that a forecast starts from.
 func withHistory(o *app.LabOptions) { o.Time.HistoryBytes = 64 << 20 }
 
-// stepUntil pauses the controller, sends the command, and steps one phase at a time until done
-// returns true. It checks that each phase makes the transitions that were forecast for it.
-func stepUntil(t *testing.T, cluster *labtest.Lab, command model.Command, done func(*Following, *model.Frame) bool) {
-	t.Helper()
-	var following Following
-	frame := cluster.AwaitSettled()
-	following.Update(&frame)
+// A phaseStepper takes a paused controller through its work one phase at a time. A phase is a group of
+// state transitions, with their writes and requests.
+type phaseStepper struct {
+	cluster   *labtest.Lab
+	following Following
+	frame     model.Frame // the latest
+}
+
+// startStepping pauses the controller, sends the command, and waits until there is a step to take.
+func startStepping(cluster *labtest.Lab, command model.Command) *phaseStepper {
+	s := &phaseStepper{cluster: cluster}
+	s.show(cluster.AwaitSettled())
 
 	cluster.Pause()
 	cluster.Session().Do(command)
-	frame = cluster.AwaitPendingStep()
-	for {
-		following.Update(&frame)
-		if done(&following, &frame) {
-			return
-		}
-		if frame.At == nil { // a broker has yet to respond
-			frame = cluster.AwaitPendingStep()
-			continue
-		}
+	s.show(cluster.AwaitPendingStep())
+	return s
+}
 
-		znodes := cluster.Cluster().Store().Znodes()
-		frame.Forecast = debugger.Forecast(&frame, model.EffectGrain, &znodes)
-		_, forecast := following.Cluster.Around(&frame)
+func (s *phaseStepper) show(frame model.Frame) {
+	s.frame = frame
+	s.following.Update(&s.frame)
+}
 
-		frame = cluster.Step(model.EffectGrain)
-		following.Update(&frame)
-		taken, _ := following.Cluster.Around(&frame)
-
-		if forecast.Count == 0 {
-			continue
-		}
-		if taken.Count != forecast.Count || taken.FirstMember.To != forecast.FirstMember.To {
-			t.Fatalf("got %d transitions to %v, want the forecast's %d to %v",
-				taken.Count, taken.FirstMember.To, forecast.Count, forecast.FirstMember.To)
-		}
+// advance takes the next phase, and stops the test unless it makes the transitions that were forecast.
+// If the controller is waiting for a broker's response, it only waits for that.
+func (s *phaseStepper) advance(t *testing.T) {
+	t.Helper()
+	if s.frame.At == nil {
+		s.show(s.cluster.AwaitPendingStep())
+		return
 	}
+
+	want := s.forecastPhase()
+	s.show(s.cluster.Step(model.EffectGrain))
+	got := s.lastPhase()
+
+	// All transitions of a phase lead to the same state.
+	gotState, wantState := got.FirstMember.To, want.FirstMember.To
+	if want.Count > 0 && (got.Count != want.Count || gotState != wantState) {
+		t.Fatalf("got %d transitions to %v, want the forecast's %d to %v", got.Count, gotState, want.Count, wantState)
+	}
+}
+
+func (s *phaseStepper) forecastPhase() Phase {
+	znodes := s.cluster.Cluster().Store().Znodes()
+	s.frame.Forecast = debugger.Forecast(&s.frame, model.EffectGrain, &znodes)
+	_, next := s.following.Cluster.Around(&s.frame)
+	return next
+}
+
+func (s *phaseStepper) lastPhase() Phase {
+	last, _ := s.following.Cluster.Around(&s.frame)
+	return last
 }
 
 func TestDeletionGoesThroughItsStages(t *testing.T) {
@@ -61,23 +79,26 @@ func TestDeletionGoesThroughItsStages(t *testing.T) {
 	cluster := labtest.Start(t, lab.Options{Brokers: 3}, withHistory)
 	cluster.AwaitDefaultTopics()
 
+	s := startStepping(cluster, model.DeleteTopic{Topic: "orders"})
 	var stages []Stage
-	stepUntil(t, cluster, model.DeleteTopic{Topic: "orders"}, func(following *Following, frame *model.Frame) bool {
-		deletion, ok := following.Deletion(frame, "orders")
-		if !ok {
-			return false
+	for ; ; s.advance(t) {
+		deletion, hasBegun := s.following.Deletion(&s.frame, "orders")
+		if !hasBegun {
+			continue
 		}
-		if got := following.Topic(); got != "orders" {
+		stages = append(stages, deletion.Stage)
+
+		if got := s.following.Topic(); got != "orders" {
 			t.Fatalf("followed topic = %q, want orders", got)
 		}
 		deleted, total := deletion.Progress()
 		if deletion.Stage == RemovesZnodes && (deleted != 9 || total != 9) {
 			t.Errorf("got %d of %d replicas deleted when the znodes are removed, want 9 of 9", deleted, total)
 		}
-
-		stages = append(stages, deletion.Stage)
-		return deletion.Stage == Deleted
-	})
+		if deletion.Stage == Deleted {
+			break
+		}
+	}
 
 	want := []Stage{Queued, RemovesPartitions, DeletesReplicas, RemovesZnodes, Deleted}
 	if got := slices.Compact(stages); !slices.Equal(got, want) {
@@ -99,10 +120,10 @@ func TestPreferredElectionIsChosenBeforeItIsWritten(t *testing.T) {
 	// Step through a preferred election, and record the leader in ZooKeeper at each stage.
 	elect := model.RunElection{Strategy: model.PreferredStrategy, Scope: model.Scope{Subject: model.PartitionAsSubject(tp)}}
 	storedLeader := map[ElectionStage]int32{}
-	stepUntil(t, cluster, elect, func(following *Following, frame *model.Frame) bool {
-		election := following.Election(frame)
+	for s := startStepping(cluster, elect); ; s.advance(t) {
+		election := s.following.Election(&s.frame)
 		if election == nil || election.Strategy != model.PreferredStrategy {
-			return false
+			continue // it has not begun
 		}
 		if got := election.Count(); got != 1 {
 			t.Fatalf("election has %d partitions, want 1", got)
@@ -114,10 +135,12 @@ func TestPreferredElectionIsChosenBeforeItIsWritten(t *testing.T) {
 			t.Fatalf("leaderships gained = %v, want +1 for broker 3 and -1 for broker 1", gains)
 		}
 
-		stage := election.Stage(frame)
+		stage := election.Stage(&s.frame)
 		storedLeader[stage] = cluster.State(tp).Leader
-		return stage == BrokersNotified
-	})
+		if stage == BrokersNotified {
+			break
+		}
+	}
 
 	if got := storedLeader[Chosen]; got != 1 {
 		t.Errorf("leader in ZooKeeper at stage Chosen = %d, want 1", got)
@@ -144,17 +167,23 @@ func TestBlockedDeletionStaysFollowedWhileBrokerReturns(t *testing.T) {
 	// Start the broker, and take the smallest steps until the deletion resumes.
 	cluster.Pause()
 	cluster.Session().Do(model.StartBroker{Broker: 3})
-	frame = cluster.AwaitPendingStep()
-	for isBlocked(&frame) {
-		// A running controller's frame may not know of the start yet.
-		frame = cluster.AwaitPendingStep()
-		frame.Registered = nil
-		frame.Brokers = nil
-
+	for {
+		frame = withoutBrokerList(cluster.AwaitPendingStep())
 		following.Update(&frame)
 		if got := following.Topic(); got != "orders" {
 			t.Fatalf("before step %v: followed topic = %q, want orders", frame.At, got)
 		}
+		if !isBlocked(&frame) {
+			break
+		}
 		cluster.Step(model.IOGrain)
 	}
+}
+
+// withoutBrokerList removes from a frame which brokers are registered, so that it doesn't reveal the start
+// of a broker before the controller has read that. The frames of a running controller can lag in this way.
+func withoutBrokerList(frame model.Frame) model.Frame {
+	frame.Registered = nil
+	frame.Brokers = nil
+	return frame
 }
