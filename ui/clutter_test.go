@@ -7,7 +7,9 @@ import (
 	"kstate/model"
 )
 
-// These tests check that the screen says each thing once, and uses its rows for what matters.
+// These tests check that the screen says each thing once, and uses its rows for what matters. Most run
+// the lab that kstate opens without arguments. It has the topics orders (three partitions) and clicks (four
+// replicas), and its Home view starts with a menu of three demos.
 
 // checkMentionedOnce checks that text has the lower-case phrase exactly once, ignoring case.
 func checkMentionedOnce(t *testing.T, text, phrase string) {
@@ -15,61 +17,82 @@ func checkMentionedOnce(t *testing.T, text, phrase string) {
 	checkPhraseCount(t, strings.ToLower(text), phrase, 1)
 }
 
+// openDeletionDialog asks to delete a topic, up to the question whether to go ahead.
+func (o *operator) openDeletionDialog(topic string) {
+	o.pressKeys("D").typeText(topic).pressKeys("enter")
+}
+
+// recentEventsText returns the lines of the Events view, including any that don't fit on the screen.
+func (o *operator) recentEventsText() string {
+	var lines []string
+	history := &o.frame.History
+	for i := range history.Episodes.Len() {
+		row := episodeRow{history.Episodes.At(i), history}
+		lines = append(lines, row.summary().Text())
+	}
+	return strings.Join(lines, "\n")
+}
+
+// Once the operator has changed the lab, Home shows the findings in place of the menu of demos.
 func TestDemoMenuLeavesHomeAfterFirstChange(t *testing.T) {
 	t.Parallel()
+	const openDemos, resetLab, confirm = "x", "X", "y"
 	o := startDefaultLab(t)
 	o.resize(120, 36)
 
-	// The findings take the menu's place, and x still offers the demos.
 	o.sendCommand(model.DeleteTopic{Topic: "clicks"})
 	o.openPage("Home")
 	o.waitForMatch("Needs attention.*No problems found.*x demos")
-	o.pressKeys("x")
+
+	// The demos are still on offer in a dialog.
+	o.pressKeys(openDemos)
 	o.waitForText("Demos and scenarios")
 	o.pressKeys("esc")
 
 	// Resetting the lab brings the menu back.
-	o.pressKeys("X", "y")
+	o.pressKeys(resetLab, confirm)
 	o.waitForText("Step through a deletion")
 }
 
+// A deletion or a session's expiry causes several controller events, but gets one line in the Events view.
 func TestLabActionIsOneRecentEvent(t *testing.T) {
 	t.Parallel()
+	const confirm = "y"
 	o := startDefaultLab(t)
 
-	// Delete a topic, and expire the controller's session.
-	o.pressKeys("D").typeText("clicks").pressKeys("enter", "y")
-	o.waitForMatch("4 of 4 +deleted")
+	o.openDeletionDialog("clicks")
+	o.pressKeys(confirm)
+	o.waitForMatch("4 of 4 +deleted") // the replicas of clicks
+
 	o.openPage("Events")
-	o.sendCommand(model.ExpireSession{Broker: model.NoBroker})
+	expireControllerSession := model.ExpireSession{Broker: model.NoBroker}
+	o.sendCommand(expireControllerSession)
 	o.waitForMatch("session expired.*controller elected")
 	o.waitUntilIdle()
 
-	var summaries []string
-	history := &o.frame.History
-	for i := range history.Episodes.Len() {
-		row := episodeRow{history.Episodes.At(i), history}
-		summaries = append(summaries, row.summary().Text())
-	}
-	events := strings.Join(summaries, "\n")
+	// The expiry may make the deletion's last event fail. That error rightly has a line of its own, so
+	// don't count its code as a mention of the session.
+	events := strings.ReplaceAll(o.recentEventsText(), "SESSIONEXPIRED", "")
 	checkMentionedOnce(t, events, "clicks")
-
-	// The expiry may interrupt the deletion's last event, whose error is rightly an entry of its own.
-	checkMentionedOnce(t, strings.ReplaceAll(events, "SESSIONEXPIRED", ""), "session")
+	checkMentionedOnce(t, events, "session")
 }
 
 func TestAbandonedDeletionIsReportedOnce(t *testing.T) {
 	t.Parallel()
+	const stepThrough, step, abandon, confirm = "s", "right", "Q", "y"
 	o := startDefaultLab(t)
 
-	// Take the first step of a deletion, and abandon the rest.
-	o.pressKeys("D").typeText("orders").pressKeys("enter", "s")
-	o.waitForMatch("Next ═ +Take 3")
-	o.pressKeys("right")
-	o.waitForMatch("Last ━ +Took 3")
-	o.pressKeys("Q")
+	// Take the first step of a deletion.
+	o.openDeletionDialog("orders")
+	o.pressKeys(stepThrough)
+	o.waitForMatch("Next ═ +Take 3 partitions offline")
+	o.pressKeys(step)
+	o.waitForMatch("Last ━ +Took 3 partitions offline")
+
+	// Abandon the rest.
+	o.pressKeys(abandon)
 	o.waitForText("y abandon")
-	o.pressKeys("y")
+	o.pressKeys(confirm)
 	o.waitForMatch("is abandoned.*PAUSED")
 
 	checkMentionedOnce(t, o.text(), "is abandoned")
@@ -77,12 +100,13 @@ func TestAbandonedDeletionIsReportedOnce(t *testing.T) {
 
 func TestElectionDemoGivesItsInstructionOnce(t *testing.T) {
 	t.Parallel()
+	const instructionLabel = "demo 2 of 3"
 	o := startDefaultLab(t)
 
-	o.pressKeys("down", "enter") // start the second demo
+	o.pressKeys("down", "enter") // the election is the second demo in the menu
 	o.waitForText("Press s to step through the election")
 
-	checkMentionedOnce(t, o.text(), "demo 2 of 3")
+	checkMentionedOnce(t, o.text(), instructionLabel)
 }
 
 func TestHomeListsAsManyDeletionsAsFit(t *testing.T) {

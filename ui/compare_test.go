@@ -1,26 +1,50 @@
 package ui
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 
 	"kstate/model"
 )
 
-// The key L makes a lab copy of the cluster, and = compares the two. Each row of the comparison has a
-// subject, then its value in the original, then its value in the copy.
+// An operator can make a simulated copy of a cluster, and then controls that copy. These tests check the
+// dialog that compares the two:
 //
-// K kills a broker, and space pauses or continues.
+//	│                the original, 18:30:00  this copy, 18:30:00 │
+//	│ offline        0 partitions            1 partition         │
+//	│ orders-0       leader 1, ISR 1         offline             │
+//	│ This copy is paused with 1 event in its queue.             │
 
-// copyDuringUncleanElection starts an unclean election of u-0 and u-1, pauses it before the given step, and
-// copies the cluster. The operator then controls the copy, and sendToOriginal controls the original.
+// The operator's keys and o.backend.Do go to the cluster on the screen, which is the copy once there is one.
+
+// comparisonRow returns a pattern for a row of the dialog.
+func comparisonRow(subject, inOriginal, inCopy string) string {
+	return subject + " +" + inOriginal + " +" + inCopy
+}
+
+// waitForComparison waits until the screen matches the patterns in order.
+func (o *operator) waitForComparison(patterns ...string) {
+	o.t.Helper()
+	o.waitForMatch(strings.Join(patterns, ".*"))
+}
+
+func (o *operator) switchToNewCopy() {
+	o.t.Helper()
+	o.pressKeys("L")
+	o.waitForText("COPY")
+}
+
+func (o *operator) killBrokerInCopy(id int) { o.pressKeys("K").typeText(itoa(id)).pressKeys("y") }
+func (o *operator) openComparison()         { o.pressKeys("=") }
+
+// copyDuringUncleanElection starts an unclean election of u-0 and u-1, in which broker 2 replaces the dead
+// broker 1. It pauses before the given step, and switches to a copy.
 func copyDuringUncleanElection(t *testing.T, step model.Pattern) (o *operator, sendToOriginal func(model.Command)) {
 	o, lab := startScenario(t, "unclean", twoOfflineScenario)
-	o.onCommand(model.RunUntil{Step: step})
-	o.onCommand(model.RunElection{Strategy: model.OfflineUncleanStrategy})
+	o.backend.Do(model.RunUntil{Step: step})
+	o.backend.Do(model.RunElection{Strategy: model.OfflineUncleanStrategy})
 	o.waitForText("PAUSED")
-	o.pressKeys("L")
+	o.switchToNewCopy()
 	o.waitForMatch("COPY.*paused before the same step")
 	return o, lab.Session().Do
 }
@@ -34,16 +58,18 @@ func faultInWriteOfU1(effect model.FaultEffect) model.InjectFault {
 // Wherever in an election the copy is made, both clusters finish it with the same losses.
 func TestComparisonFindsNoDifferenceAfterSameElection(t *testing.T) {
 	t.Parallel()
-	const (
-		onlyOriginalLostRecords = "lost records +in 2 partitions +none seen.*u-1 +has LOST records +no loss seen"
+	onlyOriginalLostRecords := []string{
+		comparisonRow("lost records", "in 2 partitions", "none seen"),
+		comparisonRow("u-1", "has LOST records", "no loss seen"),
+	}
+	// A row about lost records would come first, right below the headings.
+	const headings = `this copy, \S+ +│[^\n]*\n`
+	onlyStatesDiffer := []string{headings + `[^\n]*│ ` + comparisonRow("OnlinePartition", "2", "1 ")}
 
-		// The first row after the headings is a count of states, so there is no row about lost records.
-		onlyStatesDiffer = `this copy, \S+ +│[^\n]*\n[^\n]*│ OnlinePartition +2 +1 `
-	)
 	tests := []struct {
 		name           string
 		copyBefore     model.Pattern
-		wantDifference string // when the original has finished, and the copy is still paused
+		wantDifference []string // when the original has finished, and the copy is still paused
 	}{
 		{"before the first choice of a leader", "elect u-0", onlyOriginalLostRecords},
 		{"before the second choice of a leader", "elect u-1", onlyOriginalLostRecords},
@@ -52,13 +78,13 @@ func TestComparisonFindsNoDifferenceAfterSameElection(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			o, sendToOriginal := copyDuringUncleanElection(t, tt.copyBefore)
-			o.pressKeys("=")
-			o.waitForMatch("are the same.*The original is in the middle of.*This copy is in the middle of")
+			o.openComparison()
+			o.waitForComparison("are the same", "The original is in the middle of", "This copy is in the middle of")
 
 			sendToOriginal(model.Continue{})
-			o.waitForMatch(tt.wantDifference)
+			o.waitForComparison(tt.wantDifference...)
 
-			o.onCommand(model.Continue{})
+			o.backend.Do(model.Continue{})
 			o.waitFor("both controllers to finish", func() bool {
 				return o.frame.At == nil && o.frame.Original.At == nil
 			})
@@ -72,14 +98,15 @@ func TestComparisonCountsNoLossForRejectedWrite(t *testing.T) {
 	o, sendToOriginal := copyDuringUncleanElection(t, "elect u-1")
 	sendToOriginal(model.Continue{})
 
-	o.onCommand(faultInWriteOfU1(model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeNoAuth}))
+	o.backend.Do(faultInWriteOfU1(model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeNoAuth}))
 	o.pressSpace()
-	o.pressKeys("=")
+	o.openComparison()
 
-	o.waitForMatch("lost records +in 2 partitions +in 1 partition" +
-		".*offline +0 partitions +1 partition" +
-		".*u-1 +leader 2, ISR 2 +offline, ISR 1" +
-		".*u-1 +has LOST records +no loss seen")
+	o.waitForComparison(
+		comparisonRow("lost records", "in 2 partitions", "in 1 partition"),
+		comparisonRow("offline", "0 partitions", "1 partition"),
+		comparisonRow("u-1", "leader 2, ISR 2", "offline, ISR 1"),
+		comparisonRow("u-1", "has LOST records", "no loss seen"))
 }
 
 // If only the response is lost, the controller finds its own write and elects again, this time cleanly.
@@ -88,29 +115,24 @@ func TestComparisonCountsLossForWriteWithLostResponse(t *testing.T) {
 	t.Parallel()
 	o, _ := copyDuringUncleanElection(t, "elect u-1")
 
-	o.onCommand(faultInWriteOfU1(model.FaultEffect{Kind: model.LostAfter}))
+	o.backend.Do(faultInWriteOfU1(model.FaultEffect{Kind: model.LostAfter}))
 
 	o.pressSpace()
-	o.pressKeys("=")
-	o.waitForMatch("lost records +none seen +in 2 partitions")
+	o.openComparison()
+	o.waitForComparison(comparisonRow("lost records", "none seen", "in 2 partitions"))
 }
 
 // In a replay, the controller's steps are inferred from its writes, so they come after them. A copy made
 // just before an unclean election's step therefore already has the loss.
 func TestComparisonIgnoresLossFromBeforeCopy(t *testing.T) {
-	o := startReplay(t, "")
+	const defaultTime = ""
+	o := startReplay(t, defaultTime)
 	o.waitForText("REPLAY")
-	history := o.frame.History
-	lastUnclean := history.End() - 1
-	for !strings.Contains(fmt.Sprint(history.Record(lastUnclean).Step), "UNCLEAN") {
-		lastUnclean--
-	}
-	o.onCommand(model.LookAt{Record: lastUnclean})
+	o.backend.Do(model.LookAt{Record: lastUncleanElection(t, o.frame.History)})
 	o.waitForNextRecord("PAST", "elect unclean-0")
 
-	o.pressKeys("L")
-	o.waitForText("COPY")
-	o.pressKeys("=")
+	o.switchToNewCopy()
+	o.openComparison()
 	o.waitForText("at the end of its recording")
 
 	original, copied := o.frame.Losses()
@@ -122,44 +144,57 @@ func TestComparisonIgnoresLossFromBeforeCopy(t *testing.T) {
 	}
 }
 
+// lastUncleanElection returns the index of the history's last record that chooses a leader from outside the ISR.
+func lastUncleanElection(t *testing.T, history model.HistoryView) int {
+	t.Helper()
+	for n := history.End() - 1; n >= history.First; n-- {
+		if election, ok := history.Record(n).Step.(*model.Elect); ok && election.Verdict.Unclean {
+			return n
+		}
+	}
+	t.Fatal("the history has no unclean election")
+	return 0
+}
+
 func TestComparisonUsesEndOfReplay(t *testing.T) {
 	// Two partitions are offline at this time, and none at the end of the recording.
 	o := startReplay(t, "2026-12-17T14:25:25Z")
 	o.waitForText("2 offline")
-	o.pressKeys("L")
-	o.waitForText("COPY")
+	o.switchToNewCopy()
 
-	o.pressKeys("=")
-	o.waitForMatch("offline +0 partitions +2 partitions")
+	o.openComparison()
+	o.waitForComparison(comparisonRow("offline", "0 partitions", "2 partitions"))
 }
 
 func TestComparisonNamesController(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "rival", deadBrokerScenario)
-	o.pressKeys("L")
-	o.waitForText("COPY")
-	o.pressKeys("=")
+	o.switchToNewCopy()
+	o.openComparison()
 
-	o.onCommand(model.MoveController{})
-	o.waitForMatch("controller +active, epoch 1 +active, epoch 2")
+	o.backend.Do(model.MoveController{})
+	o.waitForComparison(comparisonRow("controller", "active, epoch 1", "active, epoch 2"))
 
-	o.onCommand(model.RivalTakesOver{})
-	o.waitForMatch(`controller +active, epoch 1 +broker \d+`)
+	o.backend.Do(model.RivalTakesOver{})
+	o.waitForComparison(comparisonRow("controller", "active, epoch 1", `broker \d+`))
 }
 
 func TestComparisonListsOfflinePartitionsFirst(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "many", "brokers 3\ntopic orders 1200x3\ntopic single assignment 3\nstart:\n wait idle\n")
 
-	o.pressKeys("L")
-	o.waitForText("COPY")
-	o.pressKeys("K").typeText("3").pressKeys("y", "=")
+	o.switchToNewCopy()
+	o.killBrokerInCopy(3)
+	o.openComparison()
 
-	o.waitForMatch("offline +0 partitions +1 partition" +
-		".*under-replicated +0 partitions +1200 partitions" +
-		".*single-0 +leader 3, ISR 3 +offline" +
-		".*orders-0 ")
-	o.pressKeys("G") // G goes to the last row
+	o.waitForComparison(
+		comparisonRow("offline", "0 partitions", "1 partition"),
+		comparisonRow("under-replicated", "0 partitions", "1200 partitions"),
+		comparisonRow("single-0", "leader 3, ISR 3", "offline"),
+		"orders-0 ")
+
+	// Only the first 1,000 of the 1,200 partitions of orders are listed.
+	o.pressKeys("end")
 	o.waitForText("and 200 more like these")
 }
 
@@ -167,17 +202,18 @@ func TestComparisonListsOfflinePartitionsFirst(t *testing.T) {
 func TestComparisonShowsChangesThatPausedControllerHasNotSeen(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "paused", "brokers 2\ntopic orders assignment 1\nstart:\n wait idle\n")
-	o.pressKeys("L")
-	o.waitForText("COPY")
+	o.switchToNewCopy()
 	o.pressSpace()
 	o.waitForText("PAUSED")
 
-	o.pressKeys("K").typeText("1").pressKeys("y", "=")
+	o.killBrokerInCopy(1)
+	o.openComparison()
 
-	o.waitForMatch("offline +0 partitions +1 partition" +
-		".*broker 1 +up +down" +
-		".*orders-0 +leader 1, ISR 1 +offline" +
-		".*This copy is ")
+	o.waitForComparison(
+		comparisonRow("offline", "0 partitions", "1 partition"),
+		comparisonRow("broker 1", "up", "down"),
+		comparisonRow("orders-0", "leader 1, ISR 1", "offline"),
+		"This copy is ") // the note that it is paused, or in the middle of an event
 }
 
 func TestComparisonWrapsLongValuesWithinColumns(t *testing.T) {
@@ -185,17 +221,16 @@ func TestComparisonWrapsLongValuesWithinColumns(t *testing.T) {
 	const topic = "payments.eu.orders.settled.and.reconciled.v1"
 	const scenario = "brokers 12\ntopic " + topic + " assignment 1,2,3,4,5,6,7,8,9,10,11,12\nstart:\n wait idle\n"
 	o, _ := startScenario(t, "long", scenario)
-	o.pressKeys("L")
-	o.waitForText("COPY")
-	o.pressKeys("K").typeText("2").pressKeys("y", "=")
+	o.switchToNewCopy()
+	o.killBrokerInCopy(2)
+	o.openComparison()
 
-	// At 80 columns, each cell continues in a second row.
-	const (
-		firstRow  = `│ payments.eu.orders.set\S* +leader 1, ISR +leader 1, ISR +│`
-		secondRow = `│ \S*v1-0 +1,2,3,4,\S+ +1,3,4,5,\S+ +│`
-	)
-	o.waitForMatch(firstRow + `\s+` + secondRow)
+	// At 80 columns, each cell continues in a second line. \S* stands for the rest of a cell.
+	firstLine := comparisonRow(`payments.eu.orders.set\S*`, "leader 1, ISR", "leader 1, ISR")
+	secondLine := comparisonRow(`\S*v1-0`, `1,2,3,4,\S+`, `1,3,4,5,\S+`)
+	o.waitForMatch(`│ ` + firstLine + ` +│\s+│ ` + secondLine + ` +│`)
 
 	o.resize(160, 50)
-	o.waitForMatch(topic + "-0 +leader 1, ISR 1,2,3,4,5,6,7,8,9,10,11,12 +leader 1, ISR 1,3,4,5,6,7,8,9,10,11,12")
+	o.waitForComparison(
+		comparisonRow(topic+"-0", "leader 1, ISR 1,2,3,4,5,6,7,8,9,10,11,12", "leader 1, ISR 1,3,4,5,6,7,8,9,10,11,12"))
 }

@@ -53,10 +53,10 @@ func TestFooterOffersOnlyEnabledKeys(t *testing.T) {
 			s := newScreen(f, 160, 50).showView(view)
 			s.draw()
 
-			for _, b := range s.keys {
-				reason := b.disabledReason(s.dashboard)
-				if reason != "" && b.currentFooterGroup(s.dashboard) != footerHidden {
-					t.Errorf("frame %s, view %s: the footer offers %q, but %s", name, view, b.Help().Desc, reason)
+			for _, key := range s.keys {
+				isOffered := key.currentFooterGroup(s.dashboard) != footerHidden
+				if reason := key.disabledReason(s.dashboard); isOffered && reason != "" {
+					t.Errorf("frame %s, view %s: the footer offers %q, but %s", name, view, key.Help().Desc, reason)
 				}
 			}
 		}
@@ -67,7 +67,7 @@ func TestMessageGoesToStatusRowAndLeavesFooter(t *testing.T) {
 	s := newScreen(labFrame(), 80, 24)
 	_, footerBefore := statusAndFooter(s)
 
-	s.pressKeys("Y")
+	s.pressKeys("Y") // this key has no meaning
 
 	status, footer := statusAndFooter(s)
 	if want := " RUNNING  Y does nothing here"; !strings.HasPrefix(status, want) {
@@ -89,12 +89,15 @@ func TestTabKeyCyclesThroughPages(t *testing.T) {
 	checkContains(t, "the fourth press", s.pressKeys("2").text(), "─ Topics ─", "[2 Topics]")
 
 	// An explanation stays under the tab from which it was opened.
-	checkContains(t, "an explanation", s.pressKeys("w").text(), "─ Why ─", "[2 Topics]")
+	const askWhy = "w"
+	s.pressKeys(askWhy)
+	checkContains(t, "an explanation", s.text(), "─ Why ─", "[2 Topics]")
 }
 
 // While the controller runs, the status says WAITING only if one call to ZooKeeper takes long. While the
 // operator steps, it says so at once.
 func TestStatusSaysWaitingForSlowOrSteppedCall(t *testing.T) {
+	// A frame's position is the number of steps taken, so a new position means a new call.
 	waitingAt := func(position uint64, now int64) *model.Frame {
 		f := offlineFrame() // its controller waits for a call
 		f.Position = position
@@ -102,6 +105,7 @@ func TestStatusSaysWaitingForSlowOrSteppedCall(t *testing.T) {
 		return f
 	}
 	const start = testNow + 100
+	paused := pausedFrame()
 
 	// These frames arrive in order, on the same screen.
 	frames := []struct {
@@ -113,8 +117,8 @@ func TestStatusSaysWaitingForSlowOrSteppedCall(t *testing.T) {
 		{"another call begins", waitingAt(501, start+narration.SlowMillis), "RUNNING"},
 		{"that call takes long", waitingAt(501, start+2*narration.SlowMillis), "WAITING"},
 		{"the controller is idle", labFrame(), "RUNNING"},
-		{"the operator pauses", pausedFrame(), "PAUSED"},
-		{"the operator steps into a call", waitingAt(4712, testNow), "WAITING"},
+		{"the operator pauses", paused, "PAUSED"},
+		{"the operator steps into a call", waitingAt(paused.Position+1, testNow), "WAITING"},
 	}
 	s := newScreen(labFrame(), 80, 24)
 	for _, tt := range frames {
@@ -124,15 +128,26 @@ func TestStatusSaysWaitingForSlowOrSteppedCall(t *testing.T) {
 			t.Errorf("%s: got the status row %q, want the badge %s", tt.name, status, tt.wantBadge)
 		}
 	}
+}
 
-	// In another view, the controller is still busy with that step.
-	s.pressKeys("8")
+func TestControllerIsNotCalledIdleDuringSteppedCall(t *testing.T) {
+	const inspectController = "8"
+	paused := pausedFrame()
+	waiting := offlineFrame() // its controller waits for a call
+	waiting.Position = paused.Position + 1
+	waiting.Now = testNow
+	s := newScreen(paused, 80, 24)
+	s.setFrame(waiting)
+
+	s.pressKeys(inspectController)
+
+	checkContains(t, "inspecting the controller", s.text(), "WAITING")
 	checkOmits(t, "inspecting the controller", s.text(), "idle")
 }
 
 func TestObserveModeOffersNoPause(t *testing.T) {
 	f := disconnectedFrame() // in observe mode
-	f.Notices = nil
+	f.Notices = nil          // a notice would take the status row
 	s := newScreen(f, 160, 50)
 	checkContains(t, "the screen", s.text(), "\n STALE ")
 	checkOmits(t, "the screen", s.text(), "space pause", "RUNNING")
@@ -148,17 +163,21 @@ func TestPausedIdleControllerIsNotCalledRunning(t *testing.T) {
 	s := newScreen(f, 80, 24)
 
 	checkContains(t, "the status row", s.text(), "PAUSED  idle; will pause when there is work")
-	checkOmits(t, "the menu of faults", s.pressKeys("F").text(), "running")
+
+	const openFaultMenu = "F"
+	s.pressKeys(openFaultMenu)
+	checkOmits(t, "the menu of faults", s.text(), "running")
 }
 
 // However long a topic's name is, the status row keeps the step's action and the partition's number.
 func TestStatusShortensOnlyTopicOfNextStep(t *testing.T) {
-	veryLongName := hostileNames[0]
-	f := pausedFrame()
-	f.At.(*model.MoveReplica).Topic = veryLongName
+	f := pausedFrame() // its next step records that broker 2 has deleted its replica of partition 0
+	f.At.(*model.MoveReplica).Topic = "an.extremely.long.topic.name." + strings.Repeat("x", 200)
 	f.Forecast = &model.Forecast{Step: model.StepBy{Grain: model.EffectGrain}, Records: []model.Record{{Step: f.At}}}
 
 	s := newScreen(f, 80, 24)
 
-	checkContains(t, "the status row", s.text(), "next: Record that broker 2 deleted replica an.ext", "xx-0\n")
+	// The middle of the name is cut out.
+	const wantStart, wantEnd = "next: Record that broker 2 deleted replica an.ext", "xx-0\n"
+	checkContains(t, "the status row", s.text(), wantStart, wantEnd)
 }
