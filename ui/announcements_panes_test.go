@@ -1,11 +1,8 @@
 package ui
 
 import (
-	"fmt"
 	"regexp"
 	"strings"
-
-	"kstate/ui/internal/graph"
 )
 
 // For TestStepDoesOnlyWhatWasAnnounced, this file reads two panes of the Step view. Writes lists the
@@ -79,45 +76,4 @@ func secondColumn(screen string) string {
 		}
 	}
 	return b.String()
-}
-
-// A stepLayout has everything that the positions of the panes may depend on.
-type stepLayout struct {
-	width  int
-	graphs graph.Need
-}
-
-// checkPanePositions checks that the panes are where they were at earlier steps with the same layout.
-func (s *randomStepper) checkPanePositions() {
-	if s.panePositions == nil {
-		s.panePositions = map[stepLayout]string{}
-	}
-	for _, size := range []terminalSize{{120, 36}, {200, 50}} {
-		screen := s.textAt(size)
-		if s.frame.Outdated != nil {
-			continue // the warning about an outdated step covers the lowest rows
-		}
-
-		layout := stepLayout{width: size.w, graphs: graphsFor(s.shownRequest())}
-		got := paneCorners(newRuneGrid(screen))
-		if s.panePositions[layout] == "" {
-			s.panePositions[layout] = got
-		}
-		if want := s.panePositions[layout]; got != want {
-			s.violationf("the panes have moved from %s to %s:\n%s", want, got, screen)
-		}
-	}
-}
-
-// paneCorners lists the coordinates of the corners and junctions in the left border of each column.
-func paneCorners(grid runeGrid) string {
-	corners := ""
-	for y, row := range grid {
-		for x := 0; x < len(row); x += graphsColumnWidth {
-			if strings.ContainsRune("╭├╰", row[x]) {
-				corners += fmt.Sprintf("%d,%d ", x, y)
-			}
-		}
-	}
-	return corners
 }

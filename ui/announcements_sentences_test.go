@@ -17,9 +17,6 @@ import (
 // the next step in words. Next says what the controller will do, such as "Elect broker 1 for orders-0",
 // and Effect says what follows, such as "Writes to ZooKeeper". A step must do nothing that they omit.
 
-// nextRowsPattern matches the two rows. Effect may be missing.
-var nextRowsPattern = regexp.MustCompile(`(?m)^ Next ═  ([^│\n]*)[^\n]*\n(?: Effect +([^│\n]*))?`)
-
 // The wordings by which the rows announce something. announcements_planted_test.go guards against
 // rewording that would switch off an oracle.
 var (
@@ -38,15 +35,6 @@ var (
 	// Only a step of a single call may be described by the znode that it writes.
 	announcesBareZnode = regexp.MustCompile(`^(Write|Create|Delete) (/|the state|the assignment)`)
 )
-
-// nextAndEffectRows returns the text of the two rows on a screen.
-func (s *randomStepper) nextAndEffectRows(screen string) (next, effect string) {
-	match := nextRowsPattern.FindStringSubmatch(screen)
-	if match == nil {
-		s.t.Fatalf("the screen has no row Next:\n%s", screen)
-	}
-	return match[1], match[2]
-}
 
 // checkSentences compares the two rows with the effects of a step of the default size.
 func (s *randomStepper) checkSentences(step takenStep) {
@@ -159,11 +147,6 @@ func (e *stepEffects) electionMismatch(changed []model.TopicPartition) error {
 		return fmt.Errorf("the election changed %v, want only %s", changed, tp)
 	}
 	return nil
-}
-
-// An announcedElection has the details of one partition's election, as the screen words them.
-type announcedElection struct {
-	leader, partition, oldEpoch, newEpoch, isr string
 }
 
 // requestMismatch returns an error if the step's requests to brokers differ from the announcement.

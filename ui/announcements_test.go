@@ -147,27 +147,3 @@ func requestsIn(records []*model.Record) []*model.Send {
 	}
 	return sends
 }
-
-// znodesAfterStep returns the znodes as the step that began at firstRecord has left them. It leaves out
-// later ISR changes by leaders, which the controller handles without pausing (see model.Record.Passed).
-func (s *randomStepper) znodesAfterStep(firstRecord int) znodes.Tree {
-	current := s.store().Znodes()
-	newest, err := s.lab.Session().Frame(s.t.Context())
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	for _, r := range recordsFrom(newest.History, firstRecord) {
-		if r.Passed {
-			beforeISRChange, _ := znodes.Of(r.Before)
-			return beforeISRChange
-		}
-	}
-	return current
-}
-
-// partitionStateIn returns the leader and ISR in a partition's state znode, or false if it has none.
-func partitionStateIn(tree *znodes.Tree, tp model.TopicPartition) (model.LeaderAndIsr, bool) {
-	z := tree.Znode(model.TopicPartitionStatePath(tp))
-	state, present, err := model.DecodePartitionState(z.Path, z.Data)
-	return state.LeaderAndIsr, present && err == nil && !z.Missing
-}
