@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"cmp"
 	"regexp"
 	"strconv"
 	"strings"
@@ -70,28 +69,44 @@ func (s *randomStepper) rejectNextWrite(path string) {
 	}})
 }
 
-var (
-	// The row Last gives the number of failed transitions, or names the partition or replica if there is one.
-	lastRowFailures = regexp.MustCompile(`Last ━  Could not move (?:(\d+) \w+|\S+-\d\S*) to `)
-	edgeFailures    = regexp.MustCompile(`✗(\d+)`)
-)
-
-// checkFailures checks that the graphs show as many failed transitions as the row Last reports.
+// checkFailures checks that the graphs show as many failed transitions as the row Last reports, if it does.
 func (s *randomStepper) checkFailures(captures []graphCapture) {
 	for _, capture := range captures {
-		match := lastRowFailures.FindStringSubmatch(capture.text)
-		if match == nil {
+		want, ok := failuresInLastRow(capture.text)
+		if !ok {
 			continue
 		}
-		want := cmp.Or(match[1], "1")
-
-		got := 0
-		for _, label := range edgeFailures.FindAllStringSubmatch(capture.text, -1) {
-			n, _ := strconv.Atoi(label[1])
-			got += n
-		}
-		if itoa(got) != want {
-			s.violationf("the graph shows %d failed transitions, want %s:\n%s", got, want, capture.text)
+		if got := failuresOnEdges(capture.text); got != want {
+			s.violationf("the graph shows %d failed transitions, want %d:\n%s", got, want, capture.text)
 		}
 	}
+}
+
+var (
+	// Last ━  Could not move orders-0@1 to Offline
+	oneFailedTransition = regexp.MustCompile(`Last ━  Could not move \S+-\d\S* to `)
+	// Last ━  Could not move 6 replicas to Offline
+	severalFailedTransitions = regexp.MustCompile(`Last ━  Could not move (\d+) \w+ to `)
+	// An edge with six failed transitions has the label ✗6.
+	edgeFailureLabel = regexp.MustCompile(`✗(\d+)`)
+)
+
+func failuresInLastRow(screen string) (count int, ok bool) {
+	if oneFailedTransition.MatchString(screen) {
+		return 1, true
+	}
+	if match := severalFailedTransitions.FindStringSubmatch(screen); match != nil {
+		count, _ = strconv.Atoi(match[1])
+		return count, true
+	}
+	return 0, false
+}
+
+func failuresOnEdges(screen string) int {
+	total := 0
+	for _, label := range edgeFailureLabel.FindAllStringSubmatch(screen, -1) {
+		n, _ := strconv.Atoi(label[1])
+		total += n
+	}
+	return total
 }

@@ -64,7 +64,10 @@ func edgesTaken(records []*model.Record, topic string) map[graph.Edge]bool {
 	taken := map[graph.Edge]bool{}
 	for _, r := range records {
 		transition, ok := graph.TransitionOf(r.Step)
-		if ok && !transition.Refused && (topic == "" || transition.Subject.Topic == topic) {
+		if !ok || transition.Refused {
+			continue
+		}
+		if topic == "" || transition.Subject.Topic == topic {
 			taken[transition.Edge] = true
 		}
 	}

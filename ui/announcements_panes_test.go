@@ -32,9 +32,11 @@ var roomyTerminal = terminalSize{200, 140}
 
 // textAt returns the screen's text at another size.
 func (s *randomStepper) textAt(size terminalSize) string {
-	defer s.resize(s.w, s.h)
+	original := terminalSize{s.w, s.h}
 	s.resize(size.w, size.h)
-	return s.text()
+	text := s.text()
+	s.resize(original.w, original.h)
+	return text
 }
 
 // readPanes checks the positions of the panes, and returns their content.
@@ -63,16 +65,19 @@ func (s *randomStepper) readPanes() announcedPanes {
 	return panes
 }
 
-// secondColumn returns the non-empty rows of the Step view's second column, which has Writes and Sends.
+// secondColumn returns the non-empty rows of the second column, without its side borders.
 func secondColumn(screen string) string {
-	const left, right = graphsColumnWidth + 1, 2*graphsColumnWidth - 1 // inside the borders
+	const (
+		leftBorder  = graphsColumnWidth
+		rightBorder = leftBorder + graphsColumnWidth - 1
+	)
 	var b strings.Builder
 	for _, row := range newRuneGrid(screen) {
-		if len(row) <= 2*graphsColumnWidth {
-			continue
+		if len(row) <= rightBorder+1 {
+			continue // a row above or below the columns
 		}
-		if text := string(row[left:right]); strings.TrimSpace(text) != "" {
-			b.WriteString(strings.TrimRight(text, " ") + "\n")
+		if text := strings.TrimRight(string(row[leftBorder+1:rightBorder]), " "); text != "" {
+			b.WriteString(text + "\n")
 		}
 	}
 	return b.String()

@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,31 +9,57 @@ import (
 	"kstate/model"
 )
 
-// The oracles of TestStepDoesOnlyWhatWasAnnounced match the screen's wording, so a reworded sentence could
-// switch one off unnoticed. This test gives them real steps with one detail falsified. Each falsification
-// must cause its violation at some step.
+// TestStepDoesOnlyWhatWasAnnounced compares what the Step view says about each step with what the step
+// does. Its oracles match the screen's wording, so a reworded sentence could switch one off unnoticed.
+// This test records real steps, and gives the oracles copies of them in which one detail is a lie.
 func TestEachOracleOfAnnouncementsCanFail(t *testing.T) {
 	t.Parallel()
 	s := startStepper(t, "planted", plantedScenario, stepperRandom(1))
 	s.pauseInStepView()
+	steps, sentences := s.recordVariedSteps()
 
-	// The oracles forbid these phrases at some steps, so they must appear at others.
-	unseenPhrases := []*regexp.Regexp{announcesISRChange, claimsNoEffect, announcesBareZnode}
-	markSeen := func(text string) {
-		unseenPhrases = slices.DeleteFunc(unseenPhrases, func(phrase *regexp.Regexp) bool {
-			return phrase.MatchString(text)
+	// A lie applies only to some steps, such as elections, so one step that exposes it is enough.
+	for _, lie := range slices.Concat(liesInSentences, liesInWarnings, liesInPanes, liesInGraphs) {
+		isExposed := slices.ContainsFunc(steps, func(step takenStep) bool {
+			lie.plant(&step)
+			return strings.Contains(s.violationsOf(func() { s.checkStep(step) }), lie.wantViolation)
 		})
-	}
-	undetected := s.falsifiedChecks()
-	s.onStep = func(step takenStep) {
-		markSeen(step.announcement)
-		for wantViolation, check := range undetected {
-			if s.reportsViolation(wantViolation, check, step) {
-				delete(undetected, wantViolation)
-			}
+		if !isExposed {
+			t.Errorf("%s: no oracle reported %q", lie.name, lie.wantViolation)
 		}
 	}
 
+	// checkStep doesn't include two of the oracles, so give them false input directly.
+	violations := s.violationsOf(func() {
+		for _, step := range steps {
+			screenWithForecast, emptyPanes := step.warnings.screen, announcedPanes{}
+			s.checkEffectRow(screenWithForecast, emptyPanes)
+			s.checkAdmitsMissingForecast(screenWithForecast)
+		}
+	})
+	checkContains(t, "the violations", violations, "Effect and the panes differ", "claim to know the whole step")
+
+	// The oracles forbid these phrases at some steps. That means nothing unless they appear at others.
+	for _, phrase := range []*regexp.Regexp{isrChangePhrases, claimsNoEffect, bareZnodePhrases} {
+		if !slices.ContainsFunc(sentences, phrase.MatchString) {
+			t.Errorf("no sentence matches %q", phrase)
+		}
+	}
+}
+
+// plantedScenario has a topic to delete (orders), one whose two partitions change leaders together
+// (clicks), and one that allows unclean elections (visits).
+const plantedScenario = `brokers 4
+topic orders assignment 1,2,3;2,3,4
+topic clicks assignment 3,2,4;3,2,4
+topic visits assignment 1,2 config unclean.leader.election.enable=true
+start:
+ wait idle
+`
+
+// recordVariedSteps steps through a deletion and several kinds of election, and checks that the oracles
+// accept the true steps. It returns those, and the sentences that announced them.
+func (s *randomStepper) recordVariedSteps() (steps []takenStep, sentences []string) {
 	operations := []model.Command{
 		model.DeleteTopic{Topic: "orders"},
 		model.KillBroker{Broker: 4}, // a follower
@@ -44,93 +69,167 @@ func TestEachOracleOfAnnouncementsCanFail(t *testing.T) {
 		model.StartBroker{Broker: 1}, // it is elected uncleanly for visits-0
 	}
 	for _, command := range operations {
-		s.resetBoxPositions()
+		s.resetBoxPositions() // each operation may lay out the graphs differently
 		s.startOperation(command)
 		for s.waitForNextStep() {
-			s.setStepSize(model.IOGrain) // only at this size does Next name a znode
-			next, _ := s.nextAndEffectRows(s.text())
-			markSeen(next)
+			s.setStepSize(model.IOGrain) // a single call, which is the only size at which Next names a znode
+			nextCall, _ := s.nextAndEffectRows(s.text())
+
+			s.onStep = func(step takenStep) {
+				steps = append(steps, step)
+				sentences = append(sentences, nextCall, step.announcement)
+			}
 			s.stepAndCheck()
 		}
 	}
-
-	if len(undetected) > 0 {
-		t.Errorf("no oracle reported these violations: %q", slices.Sorted(maps.Keys(undetected)))
-	}
-	if len(unseenPhrases) > 0 {
-		t.Errorf("these phrases never appeared: %q", unseenPhrases)
-	}
+	return steps, sentences
 }
 
-const plantedScenario = `brokers 4
-topic orders assignment 1,2,3;2,3,4
-topic clicks assignment 3,2,4;3,2,4
-topic visits assignment 1,2 config unclean.leader.election.enable=true
-start:
- wait idle
-`
-
-// stepFalsifications maps a pattern for a violation's message to a change that must cause it.
-var stepFalsifications = map[string]func(step *takenStep){
-	// The sentences. A new first word hides the verb with which an announcement starts.
-	`no write was announced`:           func(step *takenStep) { step.announcement = "" },
-	`its removal was not announced`:    func(step *takenStep) { step.announcement = "Deletes 1 znode" },
-	`no election was announced`:        func(step *takenStep) { step.announcement = "Then " + step.announcement },
-	`not announced: .*StopReplica`:     func(step *takenStep) { step.announcement = "Then " + step.announcement },
-	`only an ISR change was announced`: func(step *takenStep) { step.announcement += " Updates the ISR" },
-	`but no election was unclean`:      func(step *takenStep) { step.announcement += " NO WAY BACK" },
-	`the election changed the states`:  func(step *takenStep) { step.after = step.before },
-	`the election wrote`:               func(step *takenStep) { step.after = step.before },
-	`requests went to`:                 func(step *takenStep) { step.sent = nil },
-	`but there was no warning`: func(step *takenStep) {
-		step.announcement = strings.Replace(step.announcement, "NO WAY BACK", "Writes 1 ", 1)
-	},
-
-	// The warnings.
-	`without NO WAY BACK, a log`:  func(step *takenStep) { step.warnings.withForecast = false },
-	`without NO WAY BACK, .* ISR`: func(step *takenStep) { step.warnings.withForecast = false },
-	`has taken a warning away`:    func(step *takenStep) { step.warnings.withoutForecast = true },
-	`only the forecast shows`:     func(step *takenStep) { step.warnings.withoutForecast = false },
-
-	// The panes.
-	`Writes does not list it`:   func(step *takenStep) { step.panes.znodes = nil },
-	`Writes lists other fields`: func(step *takenStep) { step.before, step.after = step.after, step.before },
-	`which did not change`:      func(step *takenStep) { step.after = step.before },
-	`Sends does not list it`:    func(step *takenStep) { step.panes.requests = nil },
-	`which were not sent`:       func(step *takenStep) { step.sent = nil },
-
-	// The graphs.
-	`lit as next: false`: func(step *takenStep) { step.graphsBefore = step.graphsAfter },
-	`lit as last: true`:  func(step *takenStep) { step.graphsAfter = step.graphsBefore },
-}
-
-// falsifiedChecks returns functions that run oracles on a falsified copy of a step, keyed like stepFalsifications.
-func (s *randomStepper) falsifiedChecks() map[string]func(takenStep) {
-	// checkStep does not run these two oracles. The first gets empty panes, and the second a screen that
-	// does have a forecast.
-	checks := map[string]func(takenStep){
-		`Effect and the panes differ`: func(step takenStep) { s.checkEffectRow(step.warnings.screen, announcedPanes{}) },
-		`claim to know the whole`:     func(step takenStep) { s.checkAdmitsMissingForecast(step.warnings.screen) },
-	}
-	for wantViolation, falsify := range stepFalsifications {
-		checks[wantViolation] = func(step takenStep) {
-			falsify(&step)
-			s.checkStep(step)
-		}
-	}
-	return checks
-}
-
-// reportsViolation runs check on step, and reports whether the first line of any violation matches pattern.
-func (s *randomStepper) reportsViolation(pattern string, check func(takenStep), step takenStep) bool {
-	found := false
+// violationsOf runs oracles without failing the test. It returns the first line of each violation.
+func (s *randomStepper) violationsOf(runOracles func()) string {
+	var firstLines []string
 	s.onViolation = func(message string) {
 		firstLine, _, _ := strings.Cut(message, "\n")
-		if regexp.MustCompile(pattern).MatchString(firstLine) {
-			found = true
-		}
+		firstLines = append(firstLines, firstLine)
 	}
-	check(step)
+	runOracles()
 	s.onViolation = nil
-	return found
+	return strings.Join(firstLines, "\n")
+}
+
+// A plantedLie makes the announcement of a step differ from its effects, by changing either of them.
+type plantedLie struct {
+	name          string
+	plant         func(*takenStep)
+	wantViolation string
+}
+
+// Several lies use each of these changes.
+func undoStepWrites(step *takenStep)   { step.after = step.before }
+func undoStepRequests(step *takenStep) { step.sent = nil }
+func hideLossWarning(step *takenStep)  { step.warnings.withForecast = false }
+
+// buryHeadline keeps the sentences from starting with their verb, such as Elect or Ask.
+func buryHeadline(step *takenStep) { step.announcement = "Then " + step.announcement }
+
+var liesInSentences = []plantedLie{
+	{
+		name:          "the sentences are empty",
+		plant:         func(step *takenStep) { step.announcement = "" },
+		wantViolation: "no write was announced",
+	},
+	{
+		name:          "a topic's removal is called a mere write",
+		plant:         func(step *takenStep) { step.announcement = "Deletes 1 znode" },
+		wantViolation: "its removal was not announced",
+	},
+	{
+		name:          "an election is not the headline",
+		plant:         buryHeadline,
+		wantViolation: "no election was announced",
+	},
+	{
+		name:          "the deletion of replicas is not the headline",
+		plant:         buryHeadline,
+		wantViolation: "a StopReplica request that deletes was not the headline",
+	},
+	{
+		name:          "a change of leader is called an ISR change",
+		plant:         func(step *takenStep) { step.announcement += " Updates the ISR" },
+		wantViolation: "only an ISR change was announced",
+	},
+	{
+		name:          "a clean election has a warning",
+		plant:         func(step *takenStep) { step.announcement += " NO WAY BACK" },
+		wantViolation: "but no election was unclean",
+	},
+	{
+		name: "an unclean election is called a mere write",
+		plant: func(step *takenStep) {
+			step.announcement = strings.Replace(step.announcement, "NO WAY BACK", "Writes 1 znode.", 1)
+		},
+		wantViolation: "but there was no warning",
+	},
+	{
+		name:          "the election of several partitions writes nothing",
+		plant:         undoStepWrites,
+		wantViolation: "the election changed the states",
+	},
+	{
+		name:          "the election of one partition writes nothing",
+		plant:         undoStepWrites,
+		wantViolation: "the election wrote",
+	},
+	{
+		name:          "the named brokers are not notified",
+		plant:         undoStepRequests,
+		wantViolation: "requests went to",
+	},
+}
+
+// The view is drawn both with and without its forecast of the step. Each screen may warn of lost records.
+var liesInWarnings = []plantedLie{
+	{
+		name:          "a deletion has no warning",
+		plant:         hideLossWarning,
+		wantViolation: "without NO WAY BACK, a log",
+	},
+	{
+		name:          "an unclean election has no warning",
+		plant:         hideLossWarning,
+		wantViolation: "without NO WAY BACK, visits-0 gets",
+	},
+	{
+		name:          "there is a warning only until the forecast arrives",
+		plant:         func(step *takenStep) { step.warnings.withoutForecast = true },
+		wantViolation: "has taken a warning away",
+	},
+	{
+		name:          "there is no warning until the forecast arrives",
+		plant:         func(step *takenStep) { step.warnings.withoutForecast = false },
+		wantViolation: "only the forecast shows",
+	},
+}
+
+// The pane Writes lists a step's changes in ZooKeeper, and Sends lists its requests.
+var liesInPanes = []plantedLie{
+	{
+		name:          "Writes is empty",
+		plant:         func(step *takenStep) { step.panes.znodes = nil },
+		wantViolation: "Writes does not list it",
+	},
+	{
+		name:          "the znodes change in the opposite direction",
+		plant:         func(step *takenStep) { step.before, step.after = step.after, step.before },
+		wantViolation: "Writes lists other fields",
+	},
+	{
+		name:          "the listed znodes don't change",
+		plant:         undoStepWrites,
+		wantViolation: "which did not change",
+	},
+	{
+		name:          "Sends is empty",
+		plant:         func(step *takenStep) { step.panes.requests = nil },
+		wantViolation: "Sends does not list it",
+	},
+	{
+		name:          "the listed requests are not sent",
+		plant:         undoStepRequests,
+		wantViolation: "which were not sent",
+	},
+}
+
+// The state graphs light the transitions of the next step and of the last one.
+var liesInGraphs = []plantedLie{
+	{
+		name:          "the graphs are a step ahead",
+		plant:         func(step *takenStep) { step.graphsBefore = step.graphsAfter },
+		wantViolation: "lit as next: false",
+	},
+	{
+		name:          "the graphs are a step behind",
+		plant:         func(step *takenStep) { step.graphsAfter = step.graphsBefore },
+		wantViolation: "lit as last: true",
+	},
 }

@@ -1,181 +1,165 @@
 package ui
 
 import (
-	"cmp"
-	"errors"
-	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
-// These oracles of TestStepDoesOnlyWhatWasAnnounced read the two rows in which the Step view describes
-// the next step in words. Next says what the controller will do, such as "Elect broker 1 for orders-0",
-// and Effect says what follows, such as "Writes to ZooKeeper". A step must do nothing that they omit.
+// These oracles of TestStepDoesOnlyWhatWasAnnounced check that a step does nothing that the Step view's
+// two sentences about it have omitted. For example:
+//
+//	Next ═  Elect broker 1 for orders-0 (strategy: offline): leader epoch 0 → 1, ISR 1,2.
+//	Effect  Writes to ZooKeeper and notifies brokers 1, 2 and 4.
+//
+// A takenStep (announcements_step_test.go) has these sentences, the znodes before and after the step, and
+// the requests that it sent. The phrases to look for are listed in announcements_phrases_test.go.
 
-// The wordings by which the rows announce something. announcements_planted_test.go guards against
-// rewording that would switch off an oracle.
-var (
-	announcesWrite = regexp.MustCompile(`^Remove znodes|Writes to ZooKeeper|Fails to write to ZooKeeper|` +
-		`(Writes|Deletes) \d+ |(leader|leader epoch|ISRs?) in ZooKeeper|NO WAY BACK +Records`)
-	announcesISRChange = regexp.MustCompile(`Updates the ISR|Bumps the leader epoch|from \d+ ISRs?`)
-	announcesRequests  = regexp.MustCompile(`^(Tell|Ask) |[Nn]otifie[sd]|[Ss]tops replicas|brokers (to|will) delete|Sends `)
-
-	// This captures the leader, the partition, the old and new leader epoch, and the ISR.
-	announcesOneElection = regexp.MustCompile(`^Elect broker (\d+) for (\S+) \(.*: leader epoch (\d+) → (\d+), ISR ([\d,]+)\.`)
-	// This captures the number of partitions.
-	announcesElections = regexp.MustCompile(`^Elect (?:leaders|a leader) for (\d+) partition`)
-	// This captures a list such as "1, 2 and 3".
-	announcesRecipients = regexp.MustCompile(`[Nn]otifies brokers? (\d+(?:(?:, | and )\d+)*)`)
-
-	// Only a step of a single call may be described by the znode that it writes.
-	announcesBareZnode = regexp.MustCompile(`^(Write|Create|Delete) (/|the state|the assignment)`)
-)
-
-// checkSentences compares the two rows with the effects of a step of the default size.
+// checkSentences compares the sentences with what a step through one phase did.
 func (s *randomStepper) checkSentences(step takenStep) {
-	screen := step.warnings.screen
-	if announcesBareZnode.MatchString(step.announcement) {
+	s.checkWritesAreAnnounced(step)
+	s.checkLeaderChangesAreAnnounced(step)
+	s.checkRequestsAreAnnounced(step)
+
+	// If the test has made a write fail, the step may have done less than was announced.
+	if !step.writeDisturbed {
+		s.checkElectionWarningWasTrue(step)
+		s.checkElectionCount(step)
+		s.checkElectionDetails(step)
+		s.checkRecipients(step)
+	}
+}
+
+func (s *randomStepper) checkWritesAreAnnounced(step takenStep) {
+	sentences, screen := step.announcement, step.warnings.screen
+	if bareZnodePhrases.MatchString(sentences) {
 		s.violationf("Next says which znode the step writes, but not why:\n%s", screen)
 	}
 
-	changed := step.changedPartitions()
-	mismatch := cmp.Or(step.writeMismatch(), step.leaderMismatch(changed), step.requestMismatch())
-	if mismatch != nil {
-		s.violationf("%v:\n%s", mismatch, screen)
-	}
-}
-
-// changedPartitions returns the partitions whose state znodes the step has created or changed.
-func (e *stepEffects) changedPartitions() []model.TopicPartition {
-	var partitions []model.TopicPartition
-	znodes.Diff(e.before, e.after, func(z model.Znode) {
-		if ref := model.ParsePath(z.Path); ref.Kind == model.PartitionStateZnode && !z.Missing {
-			partitions = append(partitions, ref.TopicPartition())
-		}
-	})
-	return partitions
-}
-
-// writeMismatch returns an error if a change in ZooKeeper was not announced.
-func (e *stepEffects) writeMismatch() error {
-	var mismatch error
-	znodes.Diff(e.before, e.after, func(z model.Znode) {
-		ref := model.ParsePath(z.Path)
-		if ref.Topic == "" && ref.Kind != model.ReassignPartitionsZnode {
+	znodes.Diff(step.before, step.after, func(z model.Znode) {
+		znode := model.ParsePath(z.Path)
+		if znode.Topic == "" && znode.Kind != model.ReassignPartitionsZnode {
 			return // a broker may have written it
 		}
 
-		removesTopic := z.Missing && ref.Kind == model.TopicZnode
-		if !announcesWrite.MatchString(e.announcement) {
-			mismatch = fmt.Errorf("%s has changed, but no write was announced", z.Path)
-		} else if removesTopic && !strings.HasPrefix(e.announcement, "Remove znodes for "+ref.Topic) {
-			mismatch = fmt.Errorf("%s is gone, but its removal was not announced", z.Path)
+		if !writePhrases.MatchString(sentences) {
+			s.violationf("%s has changed, but no write was announced:\n%s", z.Path, screen)
+		}
+		removesTopic := z.Missing && znode.Kind == model.TopicZnode
+		if removesTopic && !strings.HasPrefix(sentences, "Remove znodes for "+znode.Topic) {
+			s.violationf("%s is gone, but its removal was not announced:\n%s", z.Path, screen)
 		}
 	})
-	return mismatch
 }
 
-// leaderMismatch returns an error if the leaders of the changed partitions differ from the announcement.
-func (e *stepEffects) leaderMismatch(changed []model.TopicPartition) error {
-	promisesElection := strings.HasPrefix(e.announcement, "Elect ")
-	warnsOfLoss := strings.Contains(e.announcement, "NO WAY BACK")
+func (s *randomStepper) checkLeaderChangesAreAnnounced(step takenStep) {
+	sentences, screen := step.announcement, step.warnings.screen
+	for _, change := range step.stateChanges() {
+		if change.electsLeader() && !strings.HasPrefix(sentences, "Elect ") {
+			s.violationf("%s has a new leader, but no election was announced:\n%s", change.partition, screen)
+		}
+		if change.after.Leader != change.before.Leader && isrChangePhrases.MatchString(sentences) {
+			s.violationf("%s has lost its leader, but only an ISR change was announced:\n%s", change.partition, screen)
+		}
+		if change.isUnclean() && !strings.Contains(sentences, "NO WAY BACK") {
+			s.violationf("an election was unclean, but there was no warning:\n%s", screen)
+		}
+	}
+}
 
-	wasUnclean := false
-	for _, tp := range changed {
+func (s *randomStepper) checkRequestsAreAnnounced(step takenStep) {
+	sentences, screen := step.announcement, step.warnings.screen
+	for _, send := range step.sent {
+		if !requestPhrases.MatchString(sentences) {
+			s.violationf("a request was not announced: %s:\n%s", send, screen)
+		}
+		if deletesReplicas(send.Request) && !strings.HasPrefix(sentences, "Ask ") {
+			s.violationf("a StopReplica request that deletes was not the headline: %s:\n%s", send, screen)
+		}
+	}
+}
+
+func (s *randomStepper) checkElectionWarningWasTrue(step takenStep) {
+	sentences := step.announcement
+	warnedOfElection := strings.HasPrefix(sentences, "Elect ") && strings.Contains(sentences, "NO WAY BACK")
+	if warnedOfElection && !slices.ContainsFunc(step.stateChanges(), stateZnodeChange.isUnclean) {
+		s.violationf("there was a warning, but no election was unclean:\n%s", step.warnings.screen)
+	}
+}
+
+func (s *randomStepper) checkElectionCount(step takenStep) {
+	want, ok := parseElectionCount(step.announcement)
+	if got := len(step.stateChanges()); ok && got != want {
+		s.violationf("the election changed the states of %d partitions, want %d:\n%s", got, want, step.warnings.screen)
+	}
+}
+
+func (s *randomStepper) checkElectionDetails(step takenStep) {
+	want, ok := parseSingleElection(step.announcement)
+	if !ok {
+		return
+	}
+
+	var got []announcedElection
+	for _, change := range step.stateChanges() {
+		got = append(got, announcedElection{
+			leader:    itoa(change.after.Leader),
+			partition: change.partition.String(),
+			oldEpoch:  itoa(change.before.LeaderEpoch),
+			newEpoch:  itoa(change.after.LeaderEpoch),
+			isr:       model.JoinIDs(change.after.ISR),
+		})
+	}
+	if len(got) != 1 || got[0] != want {
+		s.violationf("the election wrote %+v, want only %+v:\n%s", got, want, step.warnings.screen)
+	}
+}
+
+func (s *randomStepper) checkRecipients(step takenStep) {
+	want := parseRecipients(step.announcement)
+	if len(want) == 0 {
+		return
+	}
+
+	var got []int32
+	for _, send := range step.sent {
+		got = append(got, send.Broker)
+	}
+	slices.Sort(got)
+	got = slices.Compact(got)
+	if !slices.Equal(got, want) {
+		s.violationf("requests went to brokers %v, want %v:\n%s", got, want, step.warnings.screen)
+	}
+}
+
+// A stateZnodeChange is the creation of a partition's state znode, or a change to it.
+type stateZnodeChange struct {
+	partition     model.TopicPartition
+	isCreation    bool
+	before, after model.LeaderAndIsr
+}
+
+func (e *stepEffects) stateChanges() []stateZnodeChange {
+	var changes []stateZnodeChange
+	znodes.Diff(e.before, e.after, func(z model.Znode) {
+		znode := model.ParsePath(z.Path)
+		if znode.Kind != model.PartitionStateZnode || z.Missing {
+			return
+		}
+		tp := znode.TopicPartition()
 		before, existed := partitionStateIn(e.before, tp)
 		after, _ := partitionStateIn(e.after, tp)
-		hasLeader := after.Leader != model.NoLeader
-		leaderChanged := after.Leader != before.Leader
-		hasNewLeader := hasLeader && (leaderChanged || !existed)
-
-		if hasNewLeader && !promisesElection {
-			return fmt.Errorf("%s has a new leader, but no election was announced", tp)
-		}
-		if leaderChanged && announcesISRChange.MatchString(e.announcement) {
-			return fmt.Errorf("%s has lost its leader, but only an ISR change was announced", tp)
-		}
-		if existed && hasLeader && !slices.Contains(before.ISR, after.Leader) {
-			wasUnclean = true
-		}
-	}
-	if wasUnclean && !warnsOfLoss {
-		return errors.New("an election was unclean, but there was no warning")
-	}
-
-	if e.writeDisturbed {
-		return nil // the step may have done less than was announced
-	}
-	if promisesElection && warnsOfLoss && !wasUnclean {
-		return errors.New("there was a warning, but no election was unclean")
-	}
-	return e.electionMismatch(changed)
+		changes = append(changes, stateZnodeChange{partition: tp, isCreation: !existed, before: before, after: after})
+	})
+	return changes
 }
 
-// electionMismatch returns an error if the numbers in an announced election differ from ZooKeeper.
-func (e *stepEffects) electionMismatch(changed []model.TopicPartition) error {
-	if match := announcesElections.FindStringSubmatch(e.announcement); match != nil {
-		if wantCount := match[1]; itoa(len(changed)) != wantCount {
-			return fmt.Errorf("the election changed the states of %v, want %s partitions", changed, wantCount)
-		}
-	}
-
-	match := announcesOneElection.FindStringSubmatch(e.announcement)
-	if match == nil {
-		return nil
-	}
-	want := announcedElection{leader: match[1], partition: match[2], oldEpoch: match[3], newEpoch: match[4], isr: match[5]}
-
-	tp, _ := model.ParseTopicPartition(want.partition)
-	before, _ := partitionStateIn(e.before, tp)
-	after, _ := partitionStateIn(e.after, tp)
-	got := announcedElection{
-		leader:    itoa(after.Leader),
-		partition: tp.String(),
-		oldEpoch:  itoa(before.LeaderEpoch),
-		newEpoch:  itoa(after.LeaderEpoch),
-		isr:       model.JoinIDs(after.ISR),
-	}
-	if got != want {
-		return fmt.Errorf("the election wrote %+v, want %+v", got, want)
-	}
-	if len(changed) != 1 {
-		return fmt.Errorf("the election changed %v, want only %s", changed, tp)
-	}
-	return nil
+func (c stateZnodeChange) electsLeader() bool {
+	return c.after.Leader != model.NoLeader && (c.isCreation || c.after.Leader != c.before.Leader)
 }
 
-// requestMismatch returns an error if the step's requests to brokers differ from the announcement.
-func (e *stepEffects) requestMismatch() error {
-	var recipients []int32
-	for _, send := range e.sent {
-		isAnnounced := announcesRequests.MatchString(e.announcement)
-		if deletesReplicas(send.Request) { // this must be the step's headline
-			isAnnounced = strings.HasPrefix(e.announcement, "Ask ")
-		}
-		if !isAnnounced {
-			return fmt.Errorf("a request was not announced: %s", send)
-		}
-		recipients = append(recipients, send.Broker)
-	}
-	slices.Sort(recipients)
-	recipients = slices.Compact(recipients)
-
-	match := announcesRecipients.FindStringSubmatch(e.announcement)
-	if match == nil || e.writeDisturbed {
-		return nil
-	}
-	var want []int32
-	for _, digits := range digitsRegexp.FindAllString(match[1], -1) {
-		id, _ := strconv.Atoi(digits)
-		want = append(want, int32(id))
-	}
-	if !slices.Equal(recipients, want) {
-		return fmt.Errorf("requests went to brokers %v, want %v", recipients, want)
-	}
-	return nil
+func (c stateZnodeChange) isUnclean() bool {
+	return c.after.Leader != model.NoLeader && !c.isCreation && !slices.Contains(c.before.ISR, c.after.Leader)
 }

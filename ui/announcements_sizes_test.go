@@ -107,6 +107,29 @@ func listsBrokers(r *model.Record) bool {
 	return ok && slices.ContainsFunc(call.Ops, func(op model.Op) bool { return op.Path == model.BrokerIDsPath })
 }
 
+// checkEffectRow checks that the row Effect mentions writes and requests exactly if the panes list some.
+func (s *randomStepper) checkEffectRow(screen string, panes announcedPanes) {
+	_, effect := s.nextAndEffectRows(screen)
+	if strings.Contains(effect, "NO WAY BACK") {
+		return // this warning replaces the usual text
+	}
+
+	type claims struct{ writes, writeFails, sends bool }
+	inEffectRow := claims{
+		writes:     writePhrases.MatchString(effect) || strings.Contains(effect, "Completes the deletion"),
+		writeFails: strings.Contains(effect, "Fails to write"),
+		sends:      requestPhrases.MatchString(effect),
+	}
+	inPanes := claims{
+		writes:     writeRow.MatchString(panes.text),
+		writeFails: strings.Contains(panes.text, "refused"),
+		sends:      len(panes.requests) > 0,
+	}
+	if inEffectRow != inPanes {
+		s.violationf("Effect and the panes differ: %+v and %+v:\n%s", inEffectRow, inPanes, screen)
+	}
+}
+
 // writesElection reports whether records choose a leader and then write to ZooKeeper.
 func writesElection(records []*model.Record) bool {
 	choseLeader := false
@@ -119,23 +142,4 @@ func writesElection(records []*model.Record) bool {
 		}
 	}
 	return false
-}
-
-// checkEffectRow checks that the row Effect mentions writes and requests exactly if the panes list some.
-func (s *randomStepper) checkEffectRow(screen string, panes announcedPanes) {
-	_, effect := s.nextAndEffectRows(screen)
-	if strings.Contains(effect, "NO WAY BACK") {
-		return // the warning replaces the usual text
-	}
-
-	if strings.Contains(effect, "Fails to write") != strings.Contains(panes.text, "refused") {
-		s.violationf("only one of Effect and Writes shows a rejected write:\n%s", screen)
-	}
-	mentionsWrites := announcesWrite.MatchString(effect) || strings.Contains(effect, "Completes the deletion")
-	if mentionsWrites != writeRow.MatchString(panes.text) {
-		s.violationf("Effect and the panes differ on whether the step writes:\n%s", screen)
-	}
-	if announcesRequests.MatchString(effect) != (len(panes.requests) > 0) {
-		s.violationf("Effect and the panes differ on whether the step sends requests:\n%s", screen)
-	}
 }

@@ -120,7 +120,7 @@ func (s *randomStepper) stepAndCheck() {
 	if s.onStep != nil {
 		s.onStep(step)
 	}
-	if conflicts && announcesOneElection.MatchString(step.announcement) {
+	if conflicts && singleElectionPhrase.MatchString(step.announcement) {
 		checkContains(s.t, "after a conflict", s.text(), "Could not write", "on retry")
 	}
 }
