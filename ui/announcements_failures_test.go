@@ -8,57 +8,47 @@ import (
 	"kstate/model"
 )
 
-// This part of TestStepDoesOnlyWhatWasAnnounced makes some of the controller's writes fail, and checks
-// that the state graphs then count the failures.
+// This part of TestStepDoesOnlyWhatWasAnnounced makes some of the controller's writes to state znodes
+// fail, and checks that the Step view then reports the failures. The view's row Last describes the step
+// that was just taken, and its state graphs have an edge for each kind of transition.
 
-// maybeCauseConflict sometimes rewrites a state znode that the next step is about to write, so that the
-// controller gets BADVERSION and has to retry. It reports whether it did.
-func (s *randomStepper) maybeCauseConflict(announcement string) bool {
-	call := s.nextStateWrite()
-	isRetry := strings.Contains(announcement, "retry")
-	canConflict := call != nil && !isRetry && s.disturbsWrites()
-	if !canConflict || !onceIn(s.random, 4) {
-		return false
-	}
-
-	path := pickOne(s.random, call.Ops).Path
-	data, _, _ := s.store().Get(path)
-	s.tryCommand(model.WriteZnode{Path: path, Data: data})
-	return true
+// A writeSabotage is how the test has made one of a step's writes fail. It is zero if the test has not.
+type writeSabotage struct {
+	conflicts    bool   // a write gets BADVERSION, and the controller has to retry
+	rejectedPath string // the write to this znode gets NOAUTH
 }
 
-// nextStateWrite returns the next step if it writes the states of partitions, or else nil.
-func (s *randomStepper) nextStateWrite() *model.Call {
+func (w writeSabotage) happened() bool { return w != writeSabotage{} }
+
+// maybeSabotageWrite sometimes arranges for one write of the next step to fail. The sentences are the
+// screen's description of that step.
+func (s *randomStepper) maybeSabotageWrite(sentences string) writeSabotage {
 	call, ok := s.frame.At.(*model.Call)
 	if !ok || call.Purpose != "update_state" {
-		return nil
+		return writeSabotage{}
 	}
-	return call
-}
 
-// disturbsWrites reports whether writes fail at random. They don't while the oracles are being tested.
-func (s *randomStepper) disturbsWrites() bool { return s.onStep == nil }
+	isRetry := strings.Contains(sentences, "retry") // as in "Take 4 replicas offline, retrying the write"
+	mayConflict := !isRetry && !s.alwaysRejectWrite
+	if mayConflict && onceIn(s.random, 4) {
+		s.bumpVersion(pickOne(s.random, call.Ops).Path)
+		return writeSabotage{conflicts: true}
+	}
 
-// maybeRejectWrite sometimes makes ZooKeeper reject the next step's write of one state znode. It returns
-// the path of that znode, or "".
-func (s *randomStepper) maybeRejectWrite() string {
-	call := s.nextStateWrite()
 	phase := s.narrator().NextPhase()
-	changesStates := phase.Election != nil || phase.HasTransitions()
-	if call == nil || !changesStates || !s.choosesToRejectWrite() {
-		return ""
+	mayReject := phase.Election != nil || phase.HasTransitions()
+	if mayReject && (s.alwaysRejectWrite || onceIn(s.random, 3)) {
+		path := pickOne(s.random, call.Ops).Path
+		s.rejectNextWrite(path)
+		return writeSabotage{rejectedPath: path}
 	}
-
-	path := pickOne(s.random, call.Ops).Path
-	s.rejectNextWrite(path)
-	return path
+	return writeSabotage{}
 }
 
-func (s *randomStepper) choosesToRejectWrite() bool {
-	if s.alwaysRejectWrite {
-		return true
-	}
-	return s.disturbsWrites() && onceIn(s.random, 3)
+// bumpVersion rewrites a znode with the data that it already has.
+func (s *randomStepper) bumpVersion(path string) {
+	data, _, _ := s.store().Get(path)
+	s.tryCommand(model.WriteZnode{Path: path, Data: data})
 }
 
 // rejectNextWrite makes the controller's next write to path fail with NOAUTH.
@@ -67,6 +57,14 @@ func (s *randomStepper) rejectNextWrite(path string) {
 		Match:  model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: model.Pattern(path), Nth: 1},
 		Effect: model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeNoAuth},
 	}})
+}
+
+// checkConflictIsReported checks the current screen if step was an election whose write got BADVERSION.
+func (s *randomStepper) checkConflictIsReported(step takenStep) {
+	_, wasElection := parseSingleElection(step.announced.sentences)
+	if wasElection && step.sabotage.conflicts {
+		checkContains(s.t, "after a conflict", s.text(), "Could not write", "on retry")
+	}
 }
 
 // checkFailures checks that the graphs show as many failed transitions as the row Last reports, if it does.

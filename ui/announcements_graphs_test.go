@@ -8,55 +8,81 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// These oracles of TestStepDoesOnlyWhatWasAnnounced read the state graphs of the Step view, which have a
-// box for each state and an edge for each transition. Before a step, exactly the edges that it will take
-// must be lit as "next". Afterwards they must be lit as "last". The boxes must not move.
+// These oracles of TestStepDoesOnlyWhatWasAnnounced check the state graphs of the Step view, which have
+// an edge for each kind of partition or replica transition. Before a step, exactly the edges that it will
+// take must be lit in the style "next". Afterwards, those that were taken must be lit in the style "last".
+//
+// A record is one action of the controller. It is an effect if it is a write, a request or a transition,
+// rather than a read or a log line. A phase is a group of effects that belong together, and is usually
+// what one step executes.
 
-// checkLitEdges compares the edges that were lit before and after a step with the step's records.
-func (s *randomStepper) checkLitEdges(step takenStep) {
-	history := s.frame.History
-	if !step.writeDisturbed {
-		taken := edgesTaken(recordsFrom(history, step.firstRecord), step.topic)
-		for _, capture := range step.graphsBefore {
-			s.checkNextEdges(capture, taken)
+// checkNextEdges checks that the graphs before a step lit the transitions in its records, and no others.
+func (s *randomStepper) checkNextEdges(announced stepAnnouncement, records []*model.Record) {
+	taken := edgesTaken(records, announced.topic)
+	for _, capture := range announced.graphs {
+		for edge, edgeStyle := range capture.edges {
+			isLit := edgeStyle == nextEdge
+			if isLit && !taken[edge] {
+				s.violationf("%s was lit as next, but was not taken:\n%s", graph.EdgeText(edge), capture.text)
+			}
+			if !isLit && taken[edge] {
+				s.violationf("%s was taken, but was not lit as next:\n%s", graph.EdgeText(edge), capture.text)
+			}
 		}
 	}
+}
 
-	if step.topic != s.following.Topic() {
+// checkLastEdges checks that the graphs after a step light the transitions of its phase, and no others.
+func (s *randomStepper) checkLastEdges(step takenStep) {
+	if step.topicAfter != step.announced.topic {
 		return // the graphs have switched to another topic
 	}
-	hadEffect := slices.ContainsFunc(recordsFrom(history, step.firstRecord), func(r *model.Record) bool {
-		return r.IsEffect() && !r.Passed
-	})
-	takenInPhase := edgesTaken(recordsFrom(history, phaseStart(history, step.firstRecord)), step.topic)
+
+	hadEffect := slices.ContainsFunc(step.records, (*model.Record).IsEffect)
 	for _, capture := range step.graphsAfter {
-		describesNoStep := strings.Contains(capture.text, "Last ━  No step yet") ||
-			strings.Contains(capture.text, "Last ━  Read the state")
-		if describesNoStep {
-			s.checkLastEdges(capture, nil)
-		} else if hadEffect { // otherwise the screen still describes an earlier step
-			s.checkLastEdges(capture, takenInPhase)
+		switch {
+		case describesNoEffectYet(capture.text):
+			noEdges := map[graph.Edge]bool{}
+			s.checkLitAsLast(capture, noEdges)
+		case hadEffect:
+			s.checkLitAsLast(capture, edgesTaken(step.recordsOfPhase(), step.topicAfter))
+		default:
+			// The screen still describes an earlier step.
 		}
 	}
 }
 
-func (s *randomStepper) checkNextEdges(before graphCapture, want map[graph.Edge]bool) {
-	for edge, edgeStyle := range before.edges {
-		if isLit := edgeStyle == nextEdge; isLit != want[edge] {
-			s.violationf("%s: lit as next: %t, want %t\n%s", graph.EdgeText(edge), isLit, want[edge], before.text)
-		}
-	}
+// describesNoEffectYet reports whether the row Last, which describes the latest step, has no effect to report.
+func describesNoEffectYet(screen string) bool {
+	return strings.Contains(screen, "Last ━  No step yet") || strings.Contains(screen, "Last ━  Read the state")
 }
 
-func (s *randomStepper) checkLastEdges(after graphCapture, want map[graph.Edge]bool) {
-	for edge, edgeStyle := range after.edges {
+func (s *randomStepper) checkLitAsLast(capture graphCapture, taken map[graph.Edge]bool) {
+	for edge, edgeStyle := range capture.edges {
 		if edgeStyle == nextEdge {
-			continue // this style hides the other
+			continue // if the next step takes the same edge again, that style wins
 		}
-		if isLit := edgeStyle == lastEdge; isLit != want[edge] {
-			s.violationf("%s: lit as last: %t, want %t\n%s", graph.EdgeText(edge), isLit, want[edge], after.text)
+		isLit := edgeStyle == lastEdge
+		if isLit && !taken[edge] {
+			s.violationf("%s is lit as last, but was not taken:\n%s", graph.EdgeText(edge), capture.text)
+		}
+		if !isLit && taken[edge] {
+			s.violationf("%s was taken, but is not lit as last:\n%s", graph.EdgeText(edge), capture.text)
 		}
 	}
+}
+
+// recordsOfPhase returns the records from the start of the phase to which the step's first effect belongs.
+// That is before the step if the controller had paused in the middle of the phase.
+func (step takenStep) recordsOfPhase() []*model.Record {
+	history := step.history
+	firstEffect := step.firstRecord + slices.IndexFunc(recordsFrom(history, step.firstRecord), (*model.Record).IsEffect)
+
+	start := firstEffect
+	for start > history.First && !history.Record(start).BeginsPhase {
+		start--
+	}
+	return recordsFrom(history, start)
 }
 
 // edgesTaken returns the edges of the valid transitions in records for one topic, or for all if topic is "".
@@ -72,16 +98,4 @@ func edgesTaken(records []*model.Record, topic string) map[graph.Edge]bool {
 		}
 	}
 	return taken
-}
-
-// phaseStart returns firstRecord, or an earlier index if a pause has interrupted that record's phase.
-func phaseStart(history model.HistoryView, firstRecord int) int {
-	n := firstRecord
-	for n < history.End() && !history.Record(n).IsEffect() {
-		n++
-	}
-	for n > history.First && n < history.End() && !history.Record(n).BeginsPhase {
-		n--
-	}
-	return min(n, firstRecord)
 }

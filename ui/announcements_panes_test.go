@@ -6,25 +6,27 @@ import (
 )
 
 // For TestStepDoesOnlyWhatWasAnnounced, this file reads two panes of the Step view. Writes lists the
-// znodes that the next step will change, and Sends lists its requests to brokers:
+// znodes that the next step will change, and Sends lists its requests to brokers. On a wide terminal,
+// they are in the second column, which is as wide as the first:
 //
-//	set /brokers/topics/orders/partitions/0/state
-//	  leader 3 → 1  isr [3,1,2] → [1,2]
-//
-//	LeaderAndIsr to 1,2
-//
-// It also checks that the panes do not move between steps.
+//	╭─ the state graphs ─╮╭─ Writes ──────────────────────────────────────╮
+//	│                    ││ set /brokers/topics/orders/partitions/0/state │
+//	│                    ││   leader 3 → 1  isr [3,1,2] → [1,2]           │
+//	│                    │├─ Sends ───────────────────────────────────────┤
+//	│                    ││ LeaderAndIsr to 1,2                           │
 
 // announcedPanes is the content of Writes and Sends before a step.
 type announcedPanes struct {
 	text     string
 	znodes   map[string]string // the rows that list the changed fields, by path
-	requests map[delivery]int  // the listed requests, with how many of that kind the broker had received so far
+	requests map[delivery]bool
 }
 
 var (
+	// writeRow captures a znode's path, and the indented rows below it.
 	writeRow = regexp.MustCompile(`(?m)^ (?:set|create|delete) (/\S+)\n((?:  .*\n)*)`)
-	sendRow  = regexp.MustCompile(`(?m)^ (LeaderAndIsr|UpdateMetadata|StopReplica delete=\w+) to ([\d,]+)`)
+	// sendRow captures a kind of request, and its brokers.
+	sendRow = regexp.MustCompile(`(?m)^ (LeaderAndIsr|UpdateMetadata|StopReplica delete=\w+) to ([\d,]+)`)
 )
 
 // roomyTerminal is so large that no pane of the Step view is cut.
@@ -39,30 +41,34 @@ func (s *randomStepper) textAt(size terminalSize) string {
 	return text
 }
 
-// readPanes checks the positions of the panes, and returns their content.
 func (s *randomStepper) readPanes() announcedPanes {
-	s.checkPanePositions()
-	panes := announcedPanes{
-		text:     secondColumn(s.textAt(roomyTerminal)),
-		znodes:   map[string]string{},
-		requests: map[delivery]int{},
-	}
+	text := secondColumn(s.textAt(roomyTerminal))
+	return announcedPanes{text: text, znodes: listedWrites(text), requests: listedRequests(text)}
+}
 
-	for _, match := range writeRow.FindAllStringSubmatch(panes.text, -1) {
+// listedWrites returns the rows below each path in Writes, except for writes that are shown as failing.
+func listedWrites(panes string) map[string]string {
+	writes := map[string]string{}
+	for _, match := range writeRow.FindAllStringSubmatch(panes, -1) {
 		path, fields := match[1], match[2]
 		willFail := strings.Contains(fields, "no such znode") || strings.Contains(fields, "refused")
 		if !willFail {
-			panes.znodes[path] = fields
+			writes[path] = fields
 		}
 	}
-	for _, match := range sendRow.FindAllStringSubmatch(panes.text, -1) {
-		brokers, _ := parseBrokerIDs(match[2])
+	return writes
+}
+
+func listedRequests(panes string) map[delivery]bool {
+	requests := map[delivery]bool{}
+	for _, match := range sendRow.FindAllStringSubmatch(panes, -1) {
+		request, brokerList := match[1], match[2]
+		brokers, _ := parseBrokerIDs(brokerList)
 		for _, id := range brokers {
-			d := delivery{request: match[1], broker: id}
-			panes.requests[d] = s.received.count(d)
+			requests[delivery{request: request, broker: id}] = true
 		}
 	}
-	return panes
+	return requests
 }
 
 // secondColumn returns the non-empty rows of the second column, without its side borders.

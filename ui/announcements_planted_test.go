@@ -22,17 +22,17 @@ func TestEachOracleOfAnnouncementsCanFail(t *testing.T) {
 	for _, lie := range slices.Concat(liesInSentences, liesInWarnings, liesInPanes, liesInGraphs) {
 		isExposed := slices.ContainsFunc(steps, func(step takenStep) bool {
 			lie.plant(&step)
-			return strings.Contains(s.violationsOf(func() { s.checkStep(step) }), lie.wantViolation)
+			return strings.Contains(s.violationsOf(func() { s.checkPhaseStep(step) }), lie.wantViolation)
 		})
 		if !isExposed {
 			t.Errorf("%s: no oracle reported %q", lie.name, lie.wantViolation)
 		}
 	}
 
-	// checkStep doesn't include two of the oracles, so give them false input directly.
+	// checkPhaseStep doesn't include two of the oracles, so give them false input directly.
 	violations := s.violationsOf(func() {
 		for _, step := range steps {
-			screenWithForecast, emptyPanes := step.warnings.screen, announcedPanes{}
+			screenWithForecast, emptyPanes := step.announced.screen, announcedPanes{}
 			s.checkEffectRow(screenWithForecast, emptyPanes)
 			s.checkAdmitsMissingForecast(screenWithForecast)
 		}
@@ -40,7 +40,7 @@ func TestEachOracleOfAnnouncementsCanFail(t *testing.T) {
 	checkContains(t, "the violations", violations, "Effect and the panes differ", "claim to know the whole step")
 
 	// The oracles forbid these phrases at some steps. That means nothing unless they appear at others.
-	for _, phrase := range []*regexp.Regexp{isrChangePhrases, claimsNoEffect, bareZnodePhrases} {
+	for _, phrase := range []*regexp.Regexp{isrChangePhrases, noEffectPhrase, bareZnodePhrases} {
 		if !slices.ContainsFunc(sentences, phrase.MatchString) {
 			t.Errorf("no sentence matches %q", phrase)
 		}
@@ -75,11 +75,14 @@ func (s *randomStepper) recordVariedSteps() (steps []takenStep, sentences []stri
 			s.setStepSize(model.IOGrain) // a single call, which is the only size at which Next names a znode
 			nextCall, _ := s.nextAndEffectRows(s.text())
 
-			s.onStep = func(step takenStep) {
-				steps = append(steps, step)
-				sentences = append(sentences, nextCall, step.announcement)
-			}
-			s.stepAndCheck()
+			announced := s.readAnnouncement(phaseStepSize)
+			s.checkAnnouncement(announced)
+			s.checkBoxPositions(announced.graphs)
+			step := s.takePhaseStep(announced, writeSabotage{})
+			s.checkPhaseStep(step)
+
+			steps = append(steps, step)
+			sentences = append(sentences, nextCall, announced.sentences)
 		}
 	}
 	return steps, sentences
@@ -107,20 +110,20 @@ type plantedLie struct {
 // Several lies use each of these changes.
 func undoStepWrites(step *takenStep)   { step.after = step.before }
 func undoStepRequests(step *takenStep) { step.sent = nil }
-func hideLossWarning(step *takenStep)  { step.warnings.withForecast = false }
+func hideLossWarning(step *takenStep)  { step.announced.warnings.shownWithForecast = false }
 
 // buryHeadline keeps the sentences from starting with their verb, such as Elect or Ask.
-func buryHeadline(step *takenStep) { step.announcement = "Then " + step.announcement }
+func buryHeadline(step *takenStep) { step.announced.sentences = "Then " + step.announced.sentences }
 
 var liesInSentences = []plantedLie{
 	{
 		name:          "the sentences are empty",
-		plant:         func(step *takenStep) { step.announcement = "" },
+		plant:         func(step *takenStep) { step.announced.sentences = "" },
 		wantViolation: "no write was announced",
 	},
 	{
 		name:          "a topic's removal is called a mere write",
-		plant:         func(step *takenStep) { step.announcement = "Deletes 1 znode" },
+		plant:         func(step *takenStep) { step.announced.sentences = "Deletes 1 znode" },
 		wantViolation: "its removal was not announced",
 	},
 	{
@@ -135,18 +138,18 @@ var liesInSentences = []plantedLie{
 	},
 	{
 		name:          "a change of leader is called an ISR change",
-		plant:         func(step *takenStep) { step.announcement += " Updates the ISR" },
+		plant:         func(step *takenStep) { step.announced.sentences += " Updates the ISR" },
 		wantViolation: "only an ISR change was announced",
 	},
 	{
 		name:          "a clean election has a warning",
-		plant:         func(step *takenStep) { step.announcement += " NO WAY BACK" },
+		plant:         func(step *takenStep) { step.announced.sentences += " NO WAY BACK" },
 		wantViolation: "but no election was unclean",
 	},
 	{
 		name: "an unclean election is called a mere write",
 		plant: func(step *takenStep) {
-			step.announcement = strings.Replace(step.announcement, "NO WAY BACK", "Writes 1 znode.", 1)
+			step.announced.sentences = strings.Replace(step.announced.sentences, "NO WAY BACK", "Writes 1 znode.", 1)
 		},
 		wantViolation: "but there was no warning",
 	},
@@ -172,21 +175,21 @@ var liesInWarnings = []plantedLie{
 	{
 		name:          "a deletion has no warning",
 		plant:         hideLossWarning,
-		wantViolation: "without NO WAY BACK, a log",
+		wantViolation: "a log of orders is deleted without NO WAY BACK",
 	},
 	{
 		name:          "an unclean election has no warning",
 		plant:         hideLossWarning,
-		wantViolation: "without NO WAY BACK, visits-0 gets",
+		wantViolation: "a leader from outside its ISR without NO WAY BACK",
 	},
 	{
 		name:          "there is a warning only until the forecast arrives",
-		plant:         func(step *takenStep) { step.warnings.withoutForecast = true },
+		plant:         func(step *takenStep) { step.announced.warnings.shownWithoutForecast = true },
 		wantViolation: "has taken a warning away",
 	},
 	{
 		name:          "there is no warning until the forecast arrives",
-		plant:         func(step *takenStep) { step.warnings.withoutForecast = false },
+		plant:         func(step *takenStep) { step.announced.warnings.shownWithoutForecast = false },
 		wantViolation: "only the forecast shows",
 	},
 }
@@ -195,7 +198,7 @@ var liesInWarnings = []plantedLie{
 var liesInPanes = []plantedLie{
 	{
 		name:          "Writes is empty",
-		plant:         func(step *takenStep) { step.panes.znodes = nil },
+		plant:         func(step *takenStep) { step.announced.panes.znodes = nil },
 		wantViolation: "Writes does not list it",
 	},
 	{
@@ -210,7 +213,7 @@ var liesInPanes = []plantedLie{
 	},
 	{
 		name:          "Sends is empty",
-		plant:         func(step *takenStep) { step.panes.requests = nil },
+		plant:         func(step *takenStep) { step.announced.panes.requests = nil },
 		wantViolation: "Sends does not list it",
 	},
 	{
@@ -224,12 +227,12 @@ var liesInPanes = []plantedLie{
 var liesInGraphs = []plantedLie{
 	{
 		name:          "the graphs are a step ahead",
-		plant:         func(step *takenStep) { step.graphsBefore = step.graphsAfter },
-		wantViolation: "lit as next: false",
+		plant:         func(step *takenStep) { step.announced.graphs = step.graphsAfter },
+		wantViolation: "was taken, but was not lit as next",
 	},
 	{
 		name:          "the graphs are a step behind",
-		plant:         func(step *takenStep) { step.graphsAfter = step.graphsBefore },
-		wantViolation: "lit as last: true",
+		plant:         func(step *takenStep) { step.graphsAfter = step.announced.graphs },
+		wantViolation: "is lit as last, but was not taken",
 	},
 }

@@ -17,18 +17,18 @@ import (
 // that a step sends, and that they arrive. announcements_panes_test.go reads the pane.
 
 // checkSendsPane compares Sends with the requests of a step, and waits until the brokers have received them.
-func (s *randomStepper) checkSendsPane(panes announcedPanes, effects *stepEffects) {
+func (s *randomStepper) checkSendsPane(announced stepAnnouncement, effects *stepEffects) {
+	panes := announced.panes
 	unsent := maps.Clone(panes.requests)
 	for _, send := range effects.sent {
 		d := deliveryOf(send)
-		receivedBefore, isListed := panes.requests[d]
-		if !isListed {
+		if !panes.requests[d] {
 			s.violationf("%v was sent, but Sends does not list it:\n%s", d, panes.text)
 			continue
 		}
 		delete(unsent, d)
 		s.waitFor(fmt.Sprint("the arrival of ", d), func() bool {
-			return s.received.count(d) > receivedBefore || !s.controllerCanReach(d.broker)
+			return s.received.count(d) > announced.receivedSoFar[d] || !s.controllerCanReach(d.broker)
 		})
 	}
 	if len(unsent) > 0 {
@@ -84,4 +84,10 @@ func (r *receivedRequests) count(d delivery) int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.counts[d]
+}
+
+func (r *receivedRequests) snapshot() map[delivery]int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return maps.Clone(r.counts)
 }

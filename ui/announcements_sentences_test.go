@@ -24,7 +24,7 @@ func (s *randomStepper) checkSentences(step takenStep) {
 	s.checkRequestsAreAnnounced(step)
 
 	// If the test has made a write fail, the step may have done less than was announced.
-	if !step.writeDisturbed {
+	if !step.sabotage.happened() {
 		s.checkElectionWarningWasTrue(step)
 		s.checkElectionCount(step)
 		s.checkElectionDetails(step)
@@ -33,7 +33,7 @@ func (s *randomStepper) checkSentences(step takenStep) {
 }
 
 func (s *randomStepper) checkWritesAreAnnounced(step takenStep) {
-	sentences, screen := step.announcement, step.warnings.screen
+	sentences, screen := step.announced.sentences, step.announced.screen
 	if bareZnodePhrases.MatchString(sentences) {
 		s.violationf("Next says which znode the step writes, but not why:\n%s", screen)
 	}
@@ -55,7 +55,7 @@ func (s *randomStepper) checkWritesAreAnnounced(step takenStep) {
 }
 
 func (s *randomStepper) checkLeaderChangesAreAnnounced(step takenStep) {
-	sentences, screen := step.announcement, step.warnings.screen
+	sentences, screen := step.announced.sentences, step.announced.screen
 	for _, change := range step.stateChanges() {
 		if change.electsLeader() && !strings.HasPrefix(sentences, "Elect ") {
 			s.violationf("%s has a new leader, but no election was announced:\n%s", change.partition, screen)
@@ -70,7 +70,7 @@ func (s *randomStepper) checkLeaderChangesAreAnnounced(step takenStep) {
 }
 
 func (s *randomStepper) checkRequestsAreAnnounced(step takenStep) {
-	sentences, screen := step.announcement, step.warnings.screen
+	sentences, screen := step.announced.sentences, step.announced.screen
 	for _, send := range step.sent {
 		if !requestPhrases.MatchString(sentences) {
 			s.violationf("a request was not announced: %s:\n%s", send, screen)
@@ -82,22 +82,22 @@ func (s *randomStepper) checkRequestsAreAnnounced(step takenStep) {
 }
 
 func (s *randomStepper) checkElectionWarningWasTrue(step takenStep) {
-	sentences := step.announcement
+	sentences := step.announced.sentences
 	warnedOfElection := strings.HasPrefix(sentences, "Elect ") && strings.Contains(sentences, "NO WAY BACK")
 	if warnedOfElection && !slices.ContainsFunc(step.stateChanges(), stateZnodeChange.isUnclean) {
-		s.violationf("there was a warning, but no election was unclean:\n%s", step.warnings.screen)
+		s.violationf("there was a warning, but no election was unclean:\n%s", step.announced.screen)
 	}
 }
 
 func (s *randomStepper) checkElectionCount(step takenStep) {
-	want, ok := parseElectionCount(step.announcement)
+	want, ok := parseElectionCount(step.announced.sentences)
 	if got := len(step.stateChanges()); ok && got != want {
-		s.violationf("the election changed the states of %d partitions, want %d:\n%s", got, want, step.warnings.screen)
+		s.violationf("the election changed the states of %d partitions, want %d:\n%s", got, want, step.announced.screen)
 	}
 }
 
 func (s *randomStepper) checkElectionDetails(step takenStep) {
-	want, ok := parseSingleElection(step.announcement)
+	want, ok := parseSingleElection(step.announced.sentences)
 	if !ok {
 		return
 	}
@@ -113,12 +113,12 @@ func (s *randomStepper) checkElectionDetails(step takenStep) {
 		})
 	}
 	if len(got) != 1 || got[0] != want {
-		s.violationf("the election wrote %+v, want only %+v:\n%s", got, want, step.warnings.screen)
+		s.violationf("the election wrote %+v, want only %+v:\n%s", got, want, step.announced.screen)
 	}
 }
 
 func (s *randomStepper) checkRecipients(step takenStep) {
-	want := parseRecipients(step.announcement)
+	want := parseRecipients(step.announced.sentences)
 	if len(want) == 0 {
 		return
 	}
@@ -130,7 +130,7 @@ func (s *randomStepper) checkRecipients(step takenStep) {
 	slices.Sort(got)
 	got = slices.Compact(got)
 	if !slices.Equal(got, want) {
-		s.violationf("requests went to brokers %v, want %v:\n%s", got, want, step.warnings.screen)
+		s.violationf("requests went to brokers %v, want %v:\n%s", got, want, step.announced.screen)
 	}
 }
 

@@ -2,96 +2,78 @@ package ui
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"kstate/model"
 )
 
-// This part of TestStepDoesOnlyWhatWasAnnounced tries each step size: a whole event, a phase (the
-// default), one transition, or one call. The wording differs between them, so it has its own, looser oracles.
+// This part of TestStepDoesOnlyWhatWasAnnounced tries each step size: a whole controller event, a phase
+// (the default), one state transition, or one call. The wording differs between them, so its oracles are
+// looser than those for a phase.
+//
+// Before a step, the row Next says what the controller will do, the row Effect sums up the consequences,
+// and the panes Writes and Sends list them. All of this comes from a forecast, which is a simulation of
+// the step. A record is one action of the controller.
 
-// finishWithRandomSizes takes and checks all remaining steps, each with a random size.
-func (s *randomStepper) finishWithRandomSizes() { s.finishWithSizes(stepSizes...) }
-
+// finishWithSizes takes and checks the remaining steps of an operation, each with a random one of the sizes.
 func (s *randomStepper) finishWithSizes(sizes ...model.Grain) {
 	for s.waitForNextStep() {
 		s.stepAndCheckAtSize(pickOne(s.random, sizes))
 	}
-	// A step that leaves the controller idle is not over, and would continue with a broker's next response.
+
+	// The last step ran out of work before it found a place to stop. Cancel it, or it would go on as soon
+	// as the controller has new work.
 	s.tryCommand(model.Pause{})
 }
 
 func (s *randomStepper) stepAndCheckAtSize(size model.Grain) {
-	s.setStepSize(size)
-	panes := s.readPanes()
-	warnings := s.readWarnings()
-	graphs := s.captureGraphsAtEachSize()
-	topic := s.following.Topic()
-	frameBefore := s.frame
+	announced := s.readAnnouncement(size)
+	s.checkAnnouncement(announced)
+	forecast := s.frame.Forecast
 
-	effects := stepEffects{before: new(s.store().Znodes())}
-	s.takeStep()
-	effects.after = new(s.store().Znodes())
-	effects.records = s.foreseeableRecords(frameBefore)
-	effects.sent = requestsIn(effects.records)
+	effects := s.takeStepOfAnySize()
 
 	// Brokers start and stop in the background. No screen can announce one that does so just as the key is pressed.
-	if slices.ContainsFunc(effects.records, listsBrokers) && s.brokersChangedSince(frameBefore.Forecast) {
+	if slices.ContainsFunc(effects.records, listsBrokers) && s.brokersChangedSince(forecast) {
 		return
 	}
 
-	s.checkWarnings(warnings, &effects)
-	s.checkNextNamesElection(warnings.screen, effects.records)
-	s.checkEffectRow(warnings.screen, panes)
-	s.checkListedRequests(warnings.screen, panes, effects.sent)
-	taken := edgesTaken(effects.records, topic)
-	for _, capture := range graphs {
-		s.checkNextEdges(capture, taken)
+	s.checkWarnings(announced, &effects)
+	s.checkEffectRow(announced.screen, announced.panes)
+	s.checkListedRequests(announced, effects.sent)
+	s.checkNextEdges(announced, effects.records)
+	if size != model.EventGrain { // for a whole event, Next names only its beginning
+		s.checkNextNamesElection(announced.screen, effects.records)
 	}
 }
 
-var nextNamesElection = regexp.MustCompile(`Next ═  (Elect |.*then elect leaders)`)
+// takeStepOfAnySize takes a step, and returns its effects.
+func (s *randomStepper) takeStepOfAnySize() stepEffects {
+	forecast := s.frame.Forecast
+	firstRecord := s.frame.History.End()
+	before := s.store().Znodes()
 
-// checkNextNamesElection checks that a step smaller than an event does not write an election unannounced.
-func (s *randomStepper) checkNextNamesElection(screen string, records []*model.Record) {
-	if s.stepSize == model.EventGrain {
-		return
-	}
-	if writesElection(records) && !nextNamesElection.MatchString(screen) {
-		s.violationf("Next does not name the election:\n%s", screen)
-	}
+	s.takeStep()
+
+	after := s.store().Znodes()
+	records := foreseeableRecords(recordsFrom(s.frame.History, firstRecord), forecast)
+	return stepEffects{before: &before, after: &after, records: records, sent: requestsIn(records)}
 }
 
-// checkListedRequests checks that the pane Sends lists exactly the requests that were sent.
-func (s *randomStepper) checkListedRequests(screen string, panes announcedPanes, sends []*model.Send) {
-	sent := map[delivery]bool{}
-	for _, send := range sends {
-		sent[deliveryOf(send)] = true
-	}
-	listed := map[delivery]bool{}
-	for d := range panes.requests {
-		listed[d] = true
-	}
-	if !maps.Equal(sent, listed) {
-		s.violationf("the step sent %v, but Sends lists %v:\n%s", sent, listed, screen)
-	}
-}
-
-// foreseeableRecords returns the records of the step that was taken from frameBefore. It leaves out
-// events that its forecast did not include, and ISR changes by leaders.
-func (s *randomStepper) foreseeableRecords(frameBefore *model.Frame) []*model.Record {
-	var records []*model.Record
-	for _, r := range recordsFrom(s.frame.History, frameBefore.History.End()) {
-		if begin, ok := r.Step.(*model.Begin); ok && !forecastsEvent(frameBefore.Forecast, begin.Event) {
+// foreseeableRecords leaves out what no forecast could include: events that were queued after it was
+// made, and ISR changes by leaders.
+func foreseeableRecords(records []*model.Record, forecast *model.Forecast) []*model.Record {
+	var foreseeable []*model.Record
+	for _, r := range records {
+		if begin, ok := r.Step.(*model.Begin); ok && !forecastsEvent(forecast, begin.Event) {
 			break
 		}
-		if !r.Passed {
-			records = append(records, r)
+		if !isFromLeadersISRChange(r) {
+			foreseeable = append(foreseeable, r)
 		}
 	}
-	return records
+	return foreseeable
 }
 
 func forecastsEvent(forecast *model.Forecast, event model.QueuedEvent) bool {
@@ -127,6 +109,26 @@ func (s *randomStepper) checkEffectRow(screen string, panes announcedPanes) {
 	}
 	if inEffectRow != inPanes {
 		s.violationf("Effect and the panes differ: %+v and %+v:\n%s", inEffectRow, inPanes, screen)
+	}
+}
+
+// checkListedRequests checks that the pane Sends listed exactly the requests that were sent.
+func (s *randomStepper) checkListedRequests(announced stepAnnouncement, sends []*model.Send) {
+	sent := map[delivery]bool{}
+	for _, send := range sends {
+		sent[deliveryOf(send)] = true
+	}
+	if listed := announced.panes.requests; !maps.Equal(sent, listed) {
+		s.violationf("the step sent %v, but Sends lists %v:\n%s", sent, listed, announced.screen)
+	}
+}
+
+var nextNamesElection = anyPhrase(`Next ═  Elect `, `Next ═  .*then elect leaders`)
+
+// checkNextNamesElection checks that a step has not written an election unannounced.
+func (s *randomStepper) checkNextNamesElection(screen string, records []*model.Record) {
+	if writesElection(records) && !nextNamesElection.MatchString(screen) {
+		s.violationf("Next does not name the election:\n%s", screen)
 	}
 }
 

@@ -1,9 +1,98 @@
 package ui
 
 import (
+	"slices"
+	"strings"
+
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
+
+// This file records one step of a paused controller for the oracles of TestStepDoesOnlyWhatWasAnnounced:
+// what the Step view announced, what the step did, and what the view showed afterwards.
+//
+// The controller's history has a record for each of its actions. It handles an ISR change by a
+// partition's leader without pausing, so the records of such a change can appear during any step. They
+// are not a part of that step.
+
+// phaseStepSize is the default size of a step: a group of state transitions, with their writes and requests.
+const phaseStepSize = model.EffectGrain
+
+// A stepAnnouncement is what the Step view shows before a step.
+type stepAnnouncement struct {
+	screen                string
+	screenWithoutForecast string // see announcements_warnings_test.go
+
+	sentences string // the rows Next and Effect, joined by a space
+	warnings  lossWarnings
+	panes     announcedPanes
+	graphs    []graphCapture
+	topic     string // the topic that the graphs show, or "" for all topics
+
+	receivedSoFar map[delivery]int // how many requests had reached the brokers at that time
+}
+
+// readAnnouncement chooses the size of the next step, and reads what the screen says about it.
+func (s *randomStepper) readAnnouncement(size model.Grain) stepAnnouncement {
+	s.setStepSize(size)
+	withoutForecast := s.drawWithoutForecast()
+	screen := s.text()
+	next, effect := s.nextAndEffectRows(screen)
+
+	return stepAnnouncement{
+		screen:                screen,
+		screenWithoutForecast: withoutForecast,
+		sentences:             strings.TrimSpace(next) + " " + strings.TrimSpace(effect),
+		warnings:              s.readWarnings(screen, withoutForecast),
+		panes:                 s.readPanes(),
+		graphs:                s.captureGraphsAtEachSize(),
+		topic:                 s.following.Topic(),
+		receivedSoFar:         s.received.snapshot(),
+	}
+}
+
+// stepEffects is what one step did.
+type stepEffects struct {
+	before, after *znodes.Tree
+	records       []*model.Record
+	sent          []*model.Send // the requests to brokers
+}
+
+// A takenStep is a step through one phase, with the screens before and after it.
+type takenStep struct {
+	announced stepAnnouncement
+	sabotage  writeSabotage
+	stepEffects
+
+	history     model.HistoryView // at the end of the step
+	firstRecord int               // where the step begins in the history
+
+	// The screen after the step.
+	elections   shownElections
+	graphsAfter []graphCapture
+	topicAfter  string
+}
+
+// takePhaseStep takes the announced step, and collects its effects.
+func (s *randomStepper) takePhaseStep(announced stepAnnouncement, sabotage writeSabotage) takenStep {
+	before := s.store().Znodes()
+	firstRecord := s.frame.History.End()
+
+	s.takeStep()
+
+	after := s.znodesAfterStep(firstRecord)
+	records := slices.DeleteFunc(recordsFrom(s.frame.History, firstRecord), isFromLeadersISRChange)
+	return takenStep{
+		announced:   announced,
+		sabotage:    sabotage,
+		stepEffects: stepEffects{before: &before, after: &after, records: records, sent: requestsIn(records)},
+		history:     s.frame.History,
+		firstRecord: firstRecord,
+		elections:   s.readElections(sabotage.rejectedPath),
+		graphsAfter: s.captureGraphsAtEachSize(),
+		topicAfter:  s.following.Topic(),
+	}
+}
 
 // znodesAfterStep returns the znodes as the step that began at firstRecord has left them, which is before
 // any later ISR change by a leader.
@@ -31,6 +120,17 @@ func recordsFrom(history model.HistoryView, first int) []*model.Record {
 		records = append(records, history.Record(n))
 	}
 	return records
+}
+
+// requestsIn returns the requests that records have sent to brokers.
+func requestsIn(records []*model.Record) []*model.Send {
+	var sends []*model.Send
+	for _, r := range records {
+		if send, ok := r.Step.(*model.Send); ok {
+			sends = append(sends, send)
+		}
+	}
+	return sends
 }
 
 // partitionStateIn returns the leader and ISR in a partition's state znode, or false if it has none.
