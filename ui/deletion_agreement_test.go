@@ -85,18 +85,26 @@ type deletionChecker struct {
 	blockersCompared int64
 	blockersEqual    int64
 
-	// What an observer can't have seen since the last failover; see docs/fidelity.md.
-	unanswered     map[model.Replica]bool // replicas whose brokers did not respond to StopReplica
-	missedResponse bool                   // there has been such a replica
-	missedWrite    bool                   // a write was rejected, so the controller gave up its event
+	unseen unseenByObserver
 }
 
-// newDeletionChecker starts a rig. The seed matters only for random changes.
+// newDeletionChecker starts a rig. The seed is for its random changes.
 func newDeletionChecker(t *testing.T, seed int) *deletionChecker {
 	return &deletionChecker{
 		deletionRig: newDeletionRig(t),
 		random:      rand.New(rand.NewPCG(uint64(seed), 114)),
-		unanswered:  map[model.Replica]bool{},
+		unseen:      unseenByObserver{unanswered: map[model.Replica]bool{}},
+	}
+}
+
+// newScriptedDeletionChecker starts a rig for a test that makes no random changes.
+func newScriptedDeletionChecker(t *testing.T) *deletionChecker { return newDeletionChecker(t, 0) }
+
+// scoreBlockers counts one comparison of blockers for checkObserverUsuallyNamesBlockers.
+func (c *deletionChecker) scoreBlockers(areEqual bool) {
+	c.blockersCompared++
+	if areEqual {
+		c.blockersEqual++
 	}
 }
 

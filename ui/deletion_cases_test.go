@@ -1,22 +1,21 @@
 package ui
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"testing/synctest"
 
-	"kstate/internal/debug/replay"
-	"kstate/internal/debug/timeline"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/ui/internal/facts"
+	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
 
 // These tests interrupt a topic's deletion in specific ways. They use a deletionChecker, which shows
 // one cluster on the controller's dashboard (lab) and on an observer's; see deletion_rig_test.go.
-// The topic orders has two partitions, each with replicas on brokers 1 to 3.
+// The topic orders has two partitions, each with replicas on brokers 1 to 3. The topic clicks has one
+// partition with two replicas.
 
 // A clusterChange is an argument for deletionChecker.apply.
 type clusterChange func(*deletionChecker)
@@ -42,6 +41,7 @@ func startBroker(id int32) clusterChange {
 	return func(c *deletionChecker) { c.cluster.startBroker(id) }
 }
 
+// silenceBroker keeps a broker registered, but stops its responses.
 func silenceBroker(id int32) clusterChange {
 	return func(c *deletionChecker) { c.silent[id] = &backlog{} }
 }
@@ -51,6 +51,12 @@ func removeZnode(path string) clusterChange {
 }
 
 var moveController = removeZnode(model.ControllerPath)
+
+// deletionOf returns a topic's row in the dashboard's deletion queue.
+func (s *manualScreen) deletionOf(topic string) *story.Deletion {
+	deletion, _ := s.following.Deletion(s.frame, topic)
+	return &deletion
+}
 
 func TestBlockedDeletionNamesBlockerAndFix(t *testing.T) {
 	removeStateZnode := removeZnode(model.TopicPartitionStatePath(model.TP("orders", 0)))
@@ -100,15 +106,15 @@ func TestBlockedDeletionNamesBlockerAndFix(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				c := newDeletionChecker(t, 0)
+				c := newScriptedDeletionChecker(t)
 
 				c.apply(tt.changes...)
 
 				c.checkAllViews()
 				if c.violations != nil {
-					t.Errorf("the views disagree: %q\n%s", c.violations, c.lab.pressKeys("4").text())
+					t.Errorf("the views disagree: %q\n%s", c.violations, c.lab.openPage("Step").text())
 				}
-				deletion, _ := c.lab.following.Deletion(c.lab.frame, "orders")
+				deletion := c.lab.deletionOf("orders")
 				if got := words.BlockersText(deletion.BlockedBy); got != tt.wantBlocker {
 					t.Errorf("got blocker %q, want %q", got, tt.wantBlocker)
 				}
@@ -124,99 +130,9 @@ func TestBlockedDeletionNamesBlockerAndFix(t *testing.T) {
 	}
 }
 
-// Looking back, whether in the observer's history or in a replay of its journal, must give the states
-// that the observer showed at the time.
-func TestPastAndJournalShowWhatObserverShowed(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c := newDeletionChecker(t, 0)
-		c.apply(killBroker(3))
-		withdrawRequest := removeZnode(model.DeleteTopicPath("orders"))
-		changes := []clusterChange{deleteOrders, moveController, withdrawRequest, moveController, deleteOrders}
-		var shown []*model.Frame // after each change
-		for _, change := range changes {
-			c.apply(change)
-			shown = append(shown, c.observer.frame)
-		}
-		c.apply(killBroker(4)) // now all of those frames are in the past
-
-		journal, err := replay.Journal(c.journalPath)
-		if err != nil {
-			t.Fatal(err)
-		}
-		replayed, err := journal.Load(replay.Span{}, rigHistoryBytes, func(*replay.Entry) bool { return false })
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		for i, f := range shown {
-			want := deletionStateOfOrders(f.View)
-			for _, latest := range []*model.Frame{c.observer.frame, &replayed.Frame} {
-				past := timeline.FrameAt(latest, latest.History, latest.History.After(f.Now-1000))
-				if got := deletionStateOfOrders(past.View); got != want {
-					t.Errorf("%s, after change %d: got %s, want %s", latest.Mode, i, got, want)
-				}
-			}
-		}
-
-		afterFailover := newScreen(shown[1], 120, 36).pressKeys("4") // the Step view
-		checkContains(t, "after the first failover", afterFailover.text(), "? of 6", "Logs may already be gone")
-	})
-}
-
-func deletionStateOfOrders(view *model.View) string {
-	orders := view.Topic("orders")
-	return fmt.Sprintf("partitions by state %v, replicas by state %v, queued %t, started %t",
-		orders.PartitionCounts, orders.ReplicaCounts,
-		view.IsQueued("orders"), view.TopicsWithDeletionStarted.Has("orders"))
-}
-
-// Each case falsifies a part of the observer's frame, which an oracle must notice.
-func TestEachOracleOfDeletionsCanFail(t *testing.T) {
-	tests := []struct {
-		falsify       func(f *model.Frame)
-		wantViolation string
-	}{
-		{
-			falsify:       func(f *model.Frame) { f.View = f.Attention.View }, // without the inferred states
-			wantViolation: "differ on orders",
-		},
-		{
-			falsify:       func(f *model.Frame) { f.Explanation.State = "not-deleting" },
-			wantViolation: "is in the queue: true, but Why says",
-		},
-		{
-			falsify:       func(f *model.Frame) { f.Attention.Concerns = nil },
-			wantViolation: "blocked on Home: false",
-		},
-		{
-			falsify:       func(f *model.Frame) { f.Explanation.BlockedBy = []string{"broker:3", "reassignment:orders-0"} },
-			wantViolation: "and Why for",
-		},
-	}
-	synctest.Test(t, func(t *testing.T) {
-		c := newDeletionChecker(t, 0)
-		c.apply(killBroker(3), deleteOrders)
-		c.askWhy(words.TopicSubject("orders"))
-		correct := c.observer.frame
-
-		for _, tt := range tests {
-			f := *correct
-			f.Explanation = new(*f.Explanation)
-			f.Attention = new(*f.Attention)
-			tt.falsify(&f)
-			c.observer.setFrame(&f)
-
-			c.violations = nil
-			c.compareDashboards("orders", c.readDeletion(c.lab, "orders"), c.readDeletion(c.observer, "orders"))
-
-			checkContains(t, "the violations", strings.Join(c.violations, "\n"), tt.wantViolation)
-		}
-	})
-}
-
 func TestObserverDoesNotBlameIgnoredReassignment(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newDeletionChecker(t, 0)
+		c := newScriptedDeletionChecker(t)
 
 		c.apply(reassignOrders, silenceBroker(2), deleteOrders, killBroker(2), startBroker(2))
 
@@ -224,7 +140,7 @@ func TestObserverDoesNotBlameIgnoredReassignment(t *testing.T) {
 		if c.violations != nil {
 			t.Errorf("the views disagree: %q\n%s", c.violations, c.observer.text())
 		}
-		deletion, _ := c.observer.following.Deletion(c.observer.frame, "orders")
+		deletion := c.observer.deletionOf("orders")
 		checkContains(t, "the observer's blockers", words.BlockersText(deletion.BlockedBy), "a broker's response")
 	})
 }
@@ -232,7 +148,7 @@ func TestObserverDoesNotBlameIgnoredReassignment(t *testing.T) {
 // The controller ignores an edit of the replica lists, so it keeps waiting, and logs no error.
 func TestObserverKeepsDeletionBlockedAfterDeadBrokerIsEditedOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newDeletionChecker(t, 0)
+		c := newScriptedDeletionChecker(t)
 		editOutBroker3 := func(c *deletionChecker) {
 			assignment := `{"version":1,"partitions":{"0":[1,2],"1":[2,1]}}`
 			c.cluster.write(server.Set(model.TopicPath("orders"), []byte(assignment), server.AnyVersion))
@@ -240,7 +156,7 @@ func TestObserverKeepsDeletionBlockedAfterDeadBrokerIsEditedOut(t *testing.T) {
 
 		c.apply(killBroker(3), deleteOrders, editOutBroker3)
 
-		deletion, _ := c.observer.following.Deletion(c.observer.frame, "orders")
+		deletion := c.observer.deletionOf("orders")
 		if deletion.BlockedBy == nil || deletion.BlockedBy.Other != "a new controller" {
 			t.Errorf("the deletion waits for %+v, want a new controller:\n%s", deletion.BlockedBy, c.observer.text())
 		}
@@ -250,28 +166,15 @@ func TestObserverKeepsDeletionBlockedAfterDeadBrokerIsEditedOut(t *testing.T) {
 // To an observer, the removal of a state znode just before the request looks like the end of a quick deletion.
 func TestObserverCountsReplicasThatNewControllerDeletesAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newDeletionChecker(t, 0)
+		c := newScriptedDeletionChecker(t)
 		removeStateZnode := removeZnode(model.TopicPartitionStatePath(model.TP("clicks", 0)))
 
 		c.withLock(func() { removeStateZnode(c) }) // unlike apply, this lets no time pass
 		c.apply(deleteClicks, moveController)
 
-		deletion, _ := c.observer.following.Deletion(c.observer.frame, "clicks")
+		deletion := c.observer.deletionOf("clicks")
 		if deleted, total := deletion.Progress(); deleted != 2 || total != 2 {
 			t.Errorf("got %d of %d replicas deleted, want 2 of 2", deleted, total)
 		}
 	})
-}
-
-func TestTruncatedDeletionQueueNamesKeyForFullList(t *testing.T) {
-	cluster := sampleCluster()
-	for _, topic := range []string{"a", "b", "c"} {
-		addTopic(cluster, topic, []int32{1})
-		cluster.QueueTopicDeletion(topic)
-	}
-	s := newScreen(frameWithCluster(cluster), 120, 36)
-
-	checkContains(t, "Home", s.text(), "1 more; press 4")
-	checkContains(t, "Step", s.pressKeys("4").text(), "2 of 3 topics; press 4 for all")
-	checkContains(t, "the full queue", s.pressKeys("4").text(), "─ 3 topics")
 }

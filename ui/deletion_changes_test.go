@@ -2,15 +2,14 @@ package ui
 
 import (
 	"fmt"
-	"time"
 
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-// This file makes the random changes of TestAllViewsAgreeOnDeletion. Each change returns a description
-// of itself for the failure message.
+// This file makes the random changes of TestAllViewsAgreeOnDeletion to the cluster of a deletionRig, which
+// has the topics orders and clicks. Each change returns a description of itself for the failure message.
 
 type deletionChangeKind int
 
@@ -29,79 +28,72 @@ var deletionChangeKinds = []weightedChoice[deletionChangeKind]{
 }
 
 // makeRandomChange makes one change to the controller, a topic or a broker.
-func (c *deletionChecker) makeRandomChange() string {
-	for {
-		if description, changed := c.tryRandomChange(); changed {
-			return description
-		}
-	}
-}
-
-func (c *deletionChecker) tryRandomChange() (description string, changed bool) {
+func (c *deletionChecker) makeRandomChange() (description string) {
 	topic := pickOne(c.random, []string{"orders", "orders", "clicks"})
-	broker := 1 + c.random.Int32N(rigControllerID-1) // not the controller
+	broker := pickOne(c.random, []int32{1, 2, 3, 4}) // broker 5 is the controller
 	kind := pickByWeight(c.random, deletionChangeKinds)
-	if kind == deletionCancelled && !c.isMarkedForDeletion(topic) {
-		kind = topicChanged // there is nothing to cancel
-	}
-
-	switch kind {
-	case deletionCancelled:
-		c.failOver(server.Delete(model.DeleteTopicPath(topic), server.AnyVersion))
-		return "cancel " + topic, true
-	case controllerMoved:
-		c.failOver()
-		return "move the controller", true
-	case topicChanged:
-		c.withLock(func() { description, changed = c.tryChangeTopic(topic) })
-		return description, changed
-	default:
-		c.withLock(func() { description = c.changeBroker(broker) })
-		return description, true
-	}
-}
-
-// A deletionMishap is a way for a topic's change to differ from a plain deletion.
-type deletionMishap struct {
-	removesRequest bool // if the topic is marked for deletion already
-	reassigns      bool // if no reassignment is running
-	rejectsWrite   bool
-}
-
-var deletionMishaps = []weightedChoice[deletionMishap]{
-	{weight: 1, value: deletionMishap{removesRequest: true, reassigns: true}},
-	{weight: 1, value: deletionMishap{reassigns: true}},
-	{weight: 1, value: deletionMishap{rejectsWrite: true}},
-	{weight: 5, value: deletionMishap{}},
-}
-
-// tryChangeTopic usually deletes a topic, or creates it again. It seldom changes one that is marked for deletion.
-func (c *deletionChecker) tryChangeTopic(topic string) (description string, changed bool) {
-	mishap := pickByWeight(c.random, deletionMishaps)
-
-	if c.isMarkedForDeletion(topic) {
-		if !mishap.removesRequest {
-			return "", false
-		}
-		c.cluster.write(server.Delete(model.DeleteTopicPath(topic), server.AnyVersion))
-		return "remove the request for " + topic, true
-	}
+	removeRequest := server.Delete(model.DeleteTopicPath(topic), server.AnyVersion)
 
 	switch {
-	case !c.exists(model.TopicPath(topic)):
+	case kind == brokerChanged:
+		c.withLock(func() { description = c.changeBroker(broker) })
+		return description
+	case kind == controllerMoved:
+		c.failOver()
+		return "move the controller"
+	case !c.isMarkedForDeletion(topic): // there is no deletion to cancel, so change the topic in either case
+		c.withLock(func() { description = c.changeUnmarkedTopic(topic) })
+		return description
+	case kind == deletionCancelled: // only a new controller forgets a deletion
+		c.failOver(removeRequest)
+		return "cancel " + topic
+	}
+
+	// The topic to be changed is marked for deletion. Usually leave it alone, and pick another change.
+	if !onceIn(c.random, 8) {
+		return c.makeRandomChange()
+	}
+	c.withLock(func() { c.cluster.write(removeRequest) })
+	return "remove the request for " + topic
+}
+
+type unmarkedTopicChange int
+
+const (
+	topicReassigned unmarkedTopicChange = iota
+	topicDeletedWithRejectedWrite
+	topicDeleted
+)
+
+var unmarkedTopicChanges = []weightedChoice[unmarkedTopicChange]{
+	{weight: 2, value: topicReassigned},
+	{weight: 1, value: topicDeletedWithRejectedWrite},
+	{weight: 5, value: topicDeleted},
+}
+
+// changeUnmarkedTopic changes a topic that is not marked for deletion. If it is gone, it is created again.
+func (c *deletionChecker) changeUnmarkedTopic(topic string) string {
+	change := pickByWeight(c.random, unmarkedTopicChanges)
+	if !c.exists(model.TopicPath(topic)) {
 		c.cluster.createTopic(topic, rigTopics[topic]...)
-		return "create " + topic, true
-	case mishap.reassigns && !c.exists(model.ReassignPartitionsPath):
+		return "create " + topic
+	}
+	if change == topicReassigned && c.exists(model.ReassignPartitionsPath) {
+		change = topicDeleted // only one reassignment can run at a time
+	}
+
+	switch change {
+	case topicReassigned:
 		c.startStuckReassignment(topic)
-		return "reassign " + topic, true
-	case mishap.rejectsWrite:
+		return "reassign " + topic
+	case topicDeletedWithRejectedWrite:
 		kind := pickOne(c.random, []model.OpKind{model.OpSet, model.OpDelete})
 		c.rejectNextWrite(kind, topic)
 		c.cluster.deleteTopic(topic)
-		return fmt.Sprintf("delete %s, and reject a %s", topic, kind), true
+		return fmt.Sprintf("delete %s, and reject a %s", topic, kind)
 	default:
 		c.cluster.deleteTopic(topic)
-		return "delete " + topic, true
+		return "delete " + topic
 	}
 }
 
@@ -116,14 +108,14 @@ func (c *deletionChecker) rejectNextWrite(kind model.OpKind, topic string) {
 	c.rejectNext = func(op *model.Op) bool {
 		matches := op.Kind == kind && model.ParsePath(op.Path).Topic == topic
 		if matches {
-			c.missedWrite = true
+			c.unseen.rejectedWrite = true // the oracles allow for this
 		}
 		return matches
 	}
 }
 
 // changeBroker starts a broker that is down, and usually kills one that is up. Otherwise it makes the
-// broker silent, or lets a silent one respond.
+// broker silent, so that it stays registered but stops responding, or lets a silent one respond again.
 func (c *deletionChecker) changeBroker(id int32) string {
 	pending, wasSilent := c.silent[id]
 	delete(c.silent, id)
@@ -152,45 +144,4 @@ func (c *deletionChecker) respondToBacklog(broker int32, pending *backlog) {
 		response, _ := world.Obey(broker, request)
 		c.cluster.Push(&model.Responded{Broker: broker, Request: request, Response: response})
 	}
-}
-
-// An observer gives up on a controller that stands still, so the steps of a failover must follow each other quickly.
-const failoverStepInterval = 40 * time.Millisecond
-
-// failOver replaces the controller, in one transaction with ops. Half of the time it does so step by step.
-func (c *deletionChecker) failOver(ops ...server.Op) {
-	if onceIn(c.random, 2) {
-		c.stepThroughFailover(ops)
-	} else {
-		c.deleteControllerZnode(ops)
-	}
-}
-
-// stepThroughFailover checks the deletion queue at each step of a failover.
-func (c *deletionChecker) stepThroughFailover(ops []server.Op) {
-	oldEpoch := c.lab.frame.Controller.Epoch
-	c.session.Do(model.Pause{})
-	c.advance(time.Second)
-	c.deleteControllerZnode(ops)
-
-	for c.lab.frame.At != nil {
-		for topic := range rigTopics {
-			c.checkQueueDuringFailover(topic, oldEpoch)
-		}
-		c.session.Do(model.StepBy{Grain: model.EffectGrain, Position: c.lab.frame.Position})
-		c.advance(failoverStepInterval)
-	}
-	c.session.Do(model.Continue{})
-}
-
-// deleteControllerZnode starts a failover, after which it no longer matters what the observer has missed.
-func (c *deletionChecker) deleteControllerZnode(ops []server.Op) {
-	c.withLock(func() {
-		clear(c.unanswered)
-		c.missedResponse = false
-		c.missedWrite = false
-		ops = append(ops, server.Delete(model.ControllerPath, server.AnyVersion))
-		c.cluster.Store.Multi(c.cluster.brokerSession, ops)
-	})
-	c.advance(failoverStepInterval)
 }

@@ -2,7 +2,6 @@ package ui
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -13,7 +12,7 @@ import (
 // same about a deletion as the lab's dashboard, which belongs to the controller. An observer can't see
 // that a write was rejected or that a broker has not responded, so it is allowed more after either.
 
-func (c *deletionChecker) observerMissedSomething() bool { return c.missedWrite || c.missedResponse }
+func (c *deletionChecker) observerMissedSomething() bool { return !c.unseen.isEmpty() }
 
 // compareDashboards checks that the observer shows the same as the lab, except where it has missed something.
 func (c *deletionChecker) compareDashboards(topic string, inLab, observed shownDeletion) {
@@ -103,8 +102,8 @@ func (c *deletionChecker) observerMayMistake(replica model.Replica, actual, obse
 
 	// The observer assumes that a silent broker has responded, that this has caused a retry, and that the
 	// retry has deleted the replica of a broker that has come back.
-	assumesResponse := c.unanswered[replica] && looksDeleted
-	assumesRetry := c.missedResponse && awaitsDeletionRetry(actual) && awaitsDeletionRetry(observed)
+	assumesResponse := c.unseen.unanswered[replica] && looksDeleted
+	assumesRetry := c.unseen.missingResponse && awaitsDeletionRetry(actual) && awaitsDeletionRetry(observed)
 	assumesRetrySucceeded := c.hasUnansweredReplica(replica.Topic) && isOnline && looksDeleted
 
 	isBrokerDown := !c.lab.frame.View.IsLive(replica.Broker)
@@ -115,34 +114,4 @@ func (c *deletionChecker) observerMayMistake(replica model.Replica, actual, obse
 
 func awaitsDeletionRetry(state model.ReplicaState) bool {
 	return state == model.OfflineReplica || state == model.ReplicaDeletionIneligible
-}
-
-func (c *deletionChecker) hasUnansweredReplica(topic string) bool {
-	replicas := assignedReplicas(c.lab.frame.View, topic)
-	return slices.ContainsFunc(replicas, func(r model.Replica) bool { return c.unanswered[r] })
-}
-
-// updateUnanswered records the replicas whose brokers owe a response to StopReplica, and forgets those
-// of finished deletions.
-func (c *deletionChecker) updateUnanswered() {
-	view := c.lab.frame.View
-	maps.DeleteFunc(c.unanswered, func(r model.Replica, _ bool) bool { return !view.IsQueued(r.Topic) })
-	for topic := range rigTopics {
-		for _, replica := range assignedReplicas(view, topic) {
-			if view.ReplicaState(replica) == model.ReplicaDeletionStarted {
-				c.unanswered[replica] = true
-				c.missedResponse = true
-			}
-		}
-	}
-}
-
-func assignedReplicas(view *model.View, topic string) []model.Replica {
-	var replicas []model.Replica
-	for n, p := range view.Topic(topic).Partitions() {
-		for _, broker := range p.Assignment.Replicas {
-			replicas = append(replicas, model.Replica{TopicPartition: model.TP(topic, n), Broker: broker})
-		}
-	}
-	return replicas
 }

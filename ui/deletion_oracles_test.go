@@ -20,7 +20,7 @@ import (
 
 // checkAllViews runs the oracles on a cluster that has settled.
 func (c *deletionChecker) checkAllViews() {
-	c.updateUnanswered()
+	c.unseen.noteMissingResponses(c.lab.frame.View)
 	for _, topic := range slices.Sorted(maps.Keys(rigTopics)) {
 		c.askWhy(words.TopicSubject(topic))
 		inLab := c.readDeletion(c.lab, topic)
@@ -216,33 +216,5 @@ func (c *deletionChecker) checkFixesWarnOfLoss(f *model.Frame, deletion *story.D
 				}
 			}
 		}
-	}
-}
-
-// checkQueueDuringFailover checks, while a new controller is paused, that the lab's deletion queue
-// claims no more progress than this controller has made.
-func (c *deletionChecker) checkQueueDuringFailover(topic string, oldEpoch int32) {
-	f := c.lab.frame
-	deletion, found := c.lab.following.Deletion(f, topic)
-	if !found || !f.View.IsQueued(topic) {
-		return
-	}
-	actual := f.View.Topic(topic)
-
-	partitionsShownDone := deletion.Stage == story.DeletesReplicas || deletion.Stage == story.RemovesZnodes
-	if partitionsShownDone && actual.PartitionCounts[model.NonExistentPartition] != actual.PartitionCount() {
-		c.violationf("before %v, the partitions of %s are shown as done, but some still exist", f.At, topic)
-	}
-
-	// The new controller can't know how many replicas the old one has deleted.
-	deleted, _ := deletion.Progress()
-	if deleted == 0 && !deletion.Uncounted && f.Controller.Epoch > oldEpoch {
-		c.violationf("before %v, the queue claims that no replica of %s is deleted", f.At, topic)
-	}
-
-	remaining := actual.ReplicaCounts // an array, by state
-	remaining[model.ReplicaDeletionSuccessful] = 0
-	if deletion.Stage == story.RemovesZnodes && slices.Max(remaining[:]) > 0 {
-		c.violationf("before %v, the replicas of %s are shown as done, but some remain", f.At, topic)
 	}
 }
