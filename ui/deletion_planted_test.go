@@ -9,46 +9,59 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// Each case falsifies a part of the observer's frame, which an oracle must notice.
+// The oracles of TestAllViewsAgreeOnDeletion compare the views of a dashboard with each other, and an
+// observer's dashboard with the controller's. Here the deletion of orders waits for broker 3, and each case
+// falsifies the data behind one of the observer's views. An oracle must notice.
 func TestEachOracleOfDeletionsCanFail(t *testing.T) {
 	tests := []struct {
+		name          string
 		falsify       func(f *model.Frame)
 		wantViolation string
 	}{
 		{
-			falsify:       func(f *model.Frame) { f.View = f.Attention.View }, // without the inferred states
-			wantViolation: "differ on orders",
+			name: "the observer has inferred no states",
+			falsify: func(f *model.Frame) {
+				onlyFromZnodes := f.Attention.View
+				f.View = onlyFromZnodes
+			},
+			wantViolation: "the lab and the observer differ on orders",
 		},
 		{
+			name:          "Why knows of no deletion",
 			falsify:       func(f *model.Frame) { f.Explanation.State = "not-deleting" },
-			wantViolation: "is in the queue: true, but Why says",
+			wantViolation: "orders is in the queue: true, but Why says",
 		},
 		{
+			name:          "Home has no findings",
 			falsify:       func(f *model.Frame) { f.Attention.Concerns = nil },
-			wantViolation: "blocked on Home: false",
+			wantViolation: "but is blocked on Home: false",
 		},
 		{
+			name:          "Why also blames a reassignment",
 			falsify:       func(f *model.Frame) { f.Explanation.BlockedBy = []string{"broker:3", "reassignment:orders-0"} },
-			wantViolation: "and Why for",
+			wantViolation: "the queue and Why name different blockers of orders",
 		},
 	}
 	synctest.Test(t, func(t *testing.T) {
-		c := newDeletionChecker(t, 0)
+		c := newScriptedDeletionChecker(t)
 		c.apply(killBroker(3), deleteOrders)
 		c.askWhy(words.TopicSubject("orders"))
+		inLab := readDeletionViews(c.lab, "orders")
 		correct := c.observer.frame
 
 		for _, tt := range tests {
-			f := *correct
-			f.Explanation = new(*f.Explanation)
-			f.Attention = new(*f.Attention)
-			tt.falsify(&f)
-			c.observer.setFrame(&f)
+			falsified := *correct
+			falsified.Explanation = new(*correct.Explanation)
+			falsified.Attention = new(*correct.Attention)
+			tt.falsify(&falsified)
+			c.observer.setFrame(&falsified)
+			observed := readDeletionViews(c.observer, "orders")
 
 			c.violations = nil
-			c.compareDashboards("orders", c.readDeletion(c.lab, "orders"), c.readDeletion(c.observer, "orders"))
+			c.checkViewsAgree(observed)
+			c.compareDashboards(inLab, observed)
 
-			checkContains(t, "the violations", strings.Join(c.violations, "\n"), tt.wantViolation)
+			checkContains(t, tt.name, strings.Join(c.violations, "\n"), tt.wantViolation)
 		}
 	})
 }
