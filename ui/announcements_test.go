@@ -77,7 +77,9 @@ func (s *randomStepper) checkAnnouncement(announced stepAnnouncement) {
 func (s *randomStepper) checkPhaseStep(step takenStep) {
 	// Before the step, the screen has described it in words, and has warned of any loss of records.
 	s.checkSentences(step)
-	s.checkWarnings(step.announced, &step.stepEffects)
+	netEffects := step.stepEffects
+	netEffects.records = nil // unlike in a whole event, no write in between may excuse a leader from outside the ISR
+	s.checkWarnings(step.announced, &netEffects)
 
 	// It has also listed the exact writes, requests and transitions, though it can't foresee sabotage.
 	if !step.sabotage.happened() {

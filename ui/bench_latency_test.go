@@ -1,6 +1,8 @@
 package ui
 
 import (
+	"maps"
+	"slices"
 	"testing"
 	"time"
 
@@ -41,11 +43,11 @@ var latencyKeys = map[string]keystrokes{
 func slowestLatency() latency {
 	outage := hugeOutageFrame()
 	var slowest latency
-	for _, keys := range latencyKeys {
+	for _, name := range slices.Sorted(maps.Keys(latencyKeys)) {
 		// Take the best of several runs, because other programs disturb some.
 		best := latency{key: time.Hour, frame: time.Hour}
 		for range 5 {
-			run := measureLatency(outage, keys)
+			run := measureLatency(outage, latencyKeys[name])
 			best.key = min(best.key, run.key)
 			best.frame = min(best.frame, run.frame)
 		}

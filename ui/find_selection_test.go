@@ -21,8 +21,13 @@ import (
 
 // chooseSortColumn picks a column from the sort menu. Picking the same one again reverses the order.
 func (s *screen) chooseSortColumn(title string) *screen {
+	column := slices.Index(s.view.(searchable).titles(), title)
+	if column < 0 {
+		panic("no column is called " + title)
+	}
+
 	s.pressKeys("s")
-	for range slices.Index(s.view.(searchable).titles(), title) {
+	for range column {
 		s.pressKeys("down")
 	}
 	return s.pressKeys("enter")

@@ -104,7 +104,7 @@ func TestDetails(t *testing.T) {
 			change:   observeDeletion,
 			row:      "Controller/topicsWithDeletionStarted",
 			want:     cells("topicsWithDeletionStarted", "~unknown"),
-			unwanted: cells("topicsWithDeletionStarted", "~none"),
+			unwanted: cells("Started", "~none"),
 		},
 		{
 			name: "observer cannot read the deletion markers",
@@ -114,7 +114,7 @@ func TestDetails(t *testing.T) {
 			},
 			row:      "Controller/topicsToBeDeleted",
 			want:     `Unknown: /admin/delete_topics cannot be read`,
-			unwanted: cells("topicsToBeDeleted", "~none"),
+			unwanted: cells("ToBeDeleted", "~none"),
 		},
 		{
 			name:     "observer has only some of the znodes",

@@ -56,7 +56,7 @@ func TestOpeningPartitionStatesRevealsOfflinePartitions(t *testing.T) {
 	f.inspector.Move(canvas.MoveRight)
 	f.mustShow(t, consecutiveLines(
 		cells("▾ OfflinePartition", "0 → 1"),
-		cells("│*", longTopic+"-4", "no leader"),
+		"(?m:^)"+cells("│*", longTopic+"-4", "no leader"),
 		cells("▸ OnlinePartition")))
 }
 
