@@ -16,30 +16,38 @@ import (
 //	Last ━  Took orders-0 offline.
 //	Next ═  Elect broker 1 for orders-0 (strategy: offline).
 //
-// These tests step through a running lab (see stepper_rig_test.go).
+// These tests step through the work of a paused lab. A randomStepper (see stepper_rig_test.go) starts random
+// operations in it, such as killing a broker or deleting a topic.
 
 func TestEachStepChangesNarration(t *testing.T) {
 	t.Parallel()
-	const operations = 8
-	for seed := range uint64(rounds.Tiered(3, 12, 100)) {
+	const (
+		operations   = 8
+		randomStream = 77 // arbitrary
+	)
+	seeds := rounds.Tiered(3, 12, 100) // in a normal run, a thorough run and a sweep
+	for seed := range uint64(seeds) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			o, l := startScenario(t, "narrated", threeTopicsScenario)
 			o.resize(200, 40)
 			o.pauseInStepView()
-			s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(seed, 77))}
+			s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(seed, randomStream))}
 
 			for round := range operations {
 				s.startRandomOperation(round)
 				for s.waitForNextStep() {
-					s.stepAndCheckNarration()
+					before, after := takeNarratedStep(o)
+					checkNarrationAdvanced(t, before, after)
+					checkRequestIsNotRepeated(t, before, after)
 				}
 			}
 		})
 	}
 }
 
-// Kafka may send the same metadata twice at the end of a reassignment.
+// Kafka may send the same metadata twice at the end of a reassignment. The operator must still be able to
+// tell the two steps apart.
 func TestReassignmentNarrationRepeatsNoSentence(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
@@ -51,26 +59,29 @@ func TestReassignmentNarrationRepeatsNoSentence(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			o, l := startScenario(t, "requests", requestsScenario)
+			o, _ := startScenario(t, "requests", requestsScenario)
 			o.resize(200, 40)
-			o.pressKeys("4")
-			o.waitUntilIdle()
-			o.pressSpace()
-			o.waitForText("PAUSED")
-			s := &randomStepper{operator: o, lab: l}
+			o.pauseIdleInStepView()
 
-			s.onCommand(model.Reassign{TopicPartition: model.TP("orders", 0), Target: tt.target})
+			o.submitCommand(model.Reassign{TopicPartition: model.TP("orders", 0), Target: tt.target})
 
-			// The controller is idle while the new replica catches up, so go on until the last stage is done.
-			for !strings.Contains(s.text(), "✓ old replicas removed") {
-				s.waitFor("a step", func() bool { return s.frame.Run == model.Paused && s.frame.At != nil })
-				s.stepAndCheckNarration()
-			}
-			for s.waitForNextStep() {
-				s.stepAndCheckNarration()
+			for waitForReassignmentStep(o) {
+				before, after := takeNarratedStep(o)
+				checkNarrationAdvanced(t, before, after)
+				checkRequestIsNotRepeated(t, before, after)
 			}
 		})
 	}
+}
+
+// waitForReassignmentStep is like waitForNextStep. But before the reassignment's last stage is done, an idle
+// controller is not the end: it is waiting for the new replica to catch up.
+func waitForReassignmentStep(o *operator) bool {
+	if strings.Contains(o.text(), "✓ old replicas removed") {
+		return o.waitForNextStep()
+	}
+	o.waitFor("a step", func() bool { return o.controllerIsPaused() && o.hasPendingStep() })
+	return true
 }
 
 // The loss comes before its reason, so that a narrow terminal cuts off only the reason.
@@ -78,11 +89,11 @@ func TestNoWayBackWarningNamesLossFirst(t *testing.T) {
 	t.Parallel()
 	o, _ := startShippedScenario(t, "offline-unclean-election")
 
-	// Open the election dialog, and choose to step through the unclean election.
+	// The election dialog suggests an unclean election, which would make broker 2 the leader.
 	o.waitForText("1 offline")
-	o.pressKeys("V")
-	o.waitForMatch("any records.*s step")
-	o.pressKeys("s")
+	o.pressKeys(keyElect)
+	o.waitForInOrder("any records", "s step")
+	o.pressKeys(keyStepThrough)
 	o.waitForText("NO WAY BACK")
 
 	checkContains(t, "at 80 columns", o.text(), "NO WAY BACK  Any records that broker 2 is missing will be lost.")
@@ -90,31 +101,42 @@ func TestNoWayBackWarningNamesLossFirst(t *testing.T) {
 	checkContains(t, "at 120 columns", o.text(), "is missing will be lost: no live broker has a longer log.")
 }
 
-// stepAndCheckNarration takes one step, and checks that the rows Last and Next reflect it.
-func (s *randomStepper) stepAndCheckNarration() {
-	screenBefore := s.text()
-	lastBefore, nextBefore := s.narrationRows()
+// shownNarration has the sentences in the rows Last and Next, and the screen that they are from.
+type shownNarration struct{ last, next, screen string }
 
-	s.takeStep()
+// takeNarratedStep takes one step, and returns the narration before and after it.
+func takeNarratedStep(o *operator) (before, after shownNarration) {
+	before = readShownNarration(o)
+	o.takeStep()
+	return before, readShownNarration(o)
+}
 
-	last, next := s.narrationRows()
-	switch {
-	case last == lastBefore && next == nextBefore:
-		s.t.Fatalf("the step changed neither Last nor Next:\n%s", s.text())
-	case strings.HasPrefix(last, "No step yet"):
-		s.t.Fatalf("Last says that there was no step, after the one from:\n%s\nto:\n%s", screenBefore, s.text())
-	case strings.HasPrefix(next, "Tell ") && next == nextBefore:
-		s.t.Fatalf("Next announces the same request twice in a row:\n%s", s.text())
+func checkNarrationAdvanced(t *testing.T, before, after shownNarration) {
+	t.Helper()
+	if after.last == before.last && after.next == before.next {
+		t.Fatalf("the step changed neither Last nor Next:\n%s", after.screen)
+	}
+	if strings.HasPrefix(after.last, "No step yet") {
+		t.Fatalf("Last says that there was no step, after the one from:\n%s\nto:\n%s", before.screen, after.screen)
 	}
 }
 
+// checkRequestIsNotRepeated checks the sentences for requests, such as "Tell 3 brokers who leads orders-0".
+func checkRequestIsNotRepeated(t *testing.T, before, after shownNarration) {
+	t.Helper()
+	if strings.HasPrefix(after.next, "Tell ") && after.next == before.next {
+		t.Fatalf("Next announces the same request twice in a row:\n%s", after.screen)
+	}
+}
+
+// narrationRowsPattern captures the two sentences. Each ends at the end of its line, or at a pane's border.
 var narrationRowsPattern = regexp.MustCompile(`(?m)^ Last ━  ([^│\n]*)[^\n]*\n Next ═  ([^│\n]*)`)
 
-// narrationRows returns the sentences in the rows Last and Next.
-func (o *operator) narrationRows() (last, next string) {
-	match := narrationRowsPattern.FindStringSubmatch(o.text())
+func readShownNarration(o *operator) shownNarration {
+	text := o.text()
+	match := narrationRowsPattern.FindStringSubmatch(text)
 	if match == nil {
-		o.t.Fatalf("want the rows Last and Next in:\n%s", o.text())
+		o.t.Fatalf("want the rows Last and Next in:\n%s", text)
 	}
-	return strings.TrimSpace(match[1]), strings.TrimSpace(match[2])
+	return shownNarration{last: strings.TrimSpace(match[1]), next: strings.TrimSpace(match[2]), screen: text}
 }
