@@ -17,37 +17,51 @@ import (
 const longHold = 2500 * time.Millisecond
 
 func TestPictures(t *testing.T) {
-	checkAnimation := func(name string, shots []screenshot) {
+	pictures := map[string][]screenshot{
+		"outage":        stillOf(productionOutageScreen(t)),
+		"production":    stillOf(productionOutageScreen(t).openPage("Topics")),
+		"election":      stillOf(productionElectionDialogScreen(t)),
+		"broker-down":   stillOf(smallOutageScreen()),
+		"inspect":       stillOf(inspectedDeletionScreen(120, 38)),
+		"election-step": recordElection(),
+		"deletion":      recordDeletion(),
+	}
+	for name, shots := range pictures {
 		checkGoldenFile(t, "../docs/pictures/"+name+".svg", renderSVG(shots))
 	}
-	checkStill := func(name string, s *screen) {
-		checkAnimation(name, []screenshot{takeScreenshot(s, 0)})
-	}
+}
 
-	// Home and Topics, 12 seconds after a production cluster has lost broker 5.
-	production := newProductionCluster(t)
-	s := newScreen(production.frame(), 120, 34)
-	outage := production.killBroker(5).frameWhenIdle()
+// stillOf returns a picture that is not animated: one screenshot, without a duration.
+func stillOf(s *screen) []screenshot { return []screenshot{takeScreenshot(s, 0)} }
+
+// productionOutageScreen shows Home, 12 seconds after a production cluster has lost broker 5.
+func productionOutageScreen(t *testing.T) *screen {
+	cluster := newProductionCluster(t)
+	s := newScreen(cluster.frame(), 120, 34)
+
+	outage := cluster.killBroker(5).frameWhenIdle()
 	outage.Now += 12_000
 	s.setFrame(outage)
-	checkStill("outage", s)
-	checkStill("production", s.pressKeys("2"))
+	return s
+}
 
-	// The election dialog, after that broker is back in sync.
-	production.startBroker(5).runUntilIdle()
-	s = newScreen(production.expandISRs().frameWhenIdle(), 120, 24)
-	checkStill("election", s.pressKeys("V").answerElectionPreview())
+// productionElectionDialogScreen shows the election dialog, after broker 5 has died and is back in sync.
+func productionElectionDialogScreen(t *testing.T) *screen {
+	cluster := newProductionCluster(t)
+	cluster.killBroker(5).frameWhenIdle()
+	cluster.startBroker(5).runUntilIdle()
 
-	// Home on a small terminal, after a small cluster has lost broker 3.
-	small := newSimCluster()
-	defer small.engine.Close()
-	s = newScreen(small.frame(), 80, 24)
-	s.setFrame(small.killBroker(3).frameWhenIdle())
-	checkStill("broker-down", s)
+	s := newScreen(cluster.expandISRs().frameWhenIdle(), 120, 24)
+	return s.pressKeys(keyElect).answerElectionPreview()
+}
 
-	checkStill("inspect", inspectedDeletionScreen(120, 38))
-	checkAnimation("election-step", recordElection())
-	checkAnimation("deletion", recordDeletion())
+// smallOutageScreen shows Home on a small terminal, after a small cluster has lost broker 3.
+func smallOutageScreen() *screen {
+	cluster := newSimCluster()
+	defer cluster.engine.Close()
+	s := newScreen(cluster.frame(), 80, 24)
+	s.setFrame(cluster.killBroker(3).frameWhenIdle())
+	return s
 }
 
 // This animation is the first picture in README.md, and some viewers show only its first screenshot.
@@ -78,7 +92,7 @@ func recordDeletion() []screenshot {
 	cluster := newSimCluster()
 	defer cluster.engine.Close()
 	r := newStepRecorder(cluster, 1400*time.Millisecond)
-	r.screen.following.AwaitDeletion(r.screen.frame, "orders")
+	r.screen.following.AwaitDeletion(r.screen.frame, "orders") // as when the operator confirms the deletion
 
 	cluster.deleteTopic("orders")
 	r.recordUntilIdle()
@@ -108,9 +122,7 @@ func recordElection() []screenshot {
 	r.recordUntilIdle()
 
 	// The animation loops. Let it start at an election that is about to be written.
-	start := slices.IndexFunc(r.shots, func(shot screenshot) bool {
-		return shot.duration == longHold && strings.Contains(shot.text, "○ written")
-	})
+	start := r.firstResultShowing("○ written") // ○ marks a stage that is still to come
 	return slices.Concat(r.shots[start:], r.shots[:start])
 }
 
@@ -120,19 +132,21 @@ type stepRecorder struct {
 	screen  *screen
 	hold    time.Duration // how long the result of each step is shown
 	shots   []screenshot
+	results []int // the indexes of the shots that show the result of a step, and not its animation
 }
 
 func newStepRecorder(cluster *simCluster, hold time.Duration) *stepRecorder {
-	return &stepRecorder{cluster: cluster, screen: newAnimatedScreen(cluster.frame(), 120, 36, "4"), hold: hold}
+	s := newAnimatedScreen(cluster.frame(), 120, 36, keyStepTab)
+	return &stepRecorder{cluster: cluster, screen: s, hold: hold}
 }
 
-// recordUntilIdle runs the controller until it is idle, and records a step before each phase and at the end.
+// recordUntilIdle runs the controller until it is idle, and records the screen wherever a step of the
+// default size would pause: before each phase, and at the end.
 func (r *stepRecorder) recordUntilIdle() {
-	r.cluster.runUntil(func(next model.Step) bool {
+	r.cluster.forEachStep(func(next model.Step) {
 		if r.cluster.history.BeginsPhase(next) {
 			r.recordStep()
 		}
-		return false
 	})
 	r.recordStep()
 }
@@ -150,5 +164,16 @@ func (r *stepRecorder) recordStep() {
 		}
 		redraws++
 	})
+	r.results = append(r.results, len(r.shots))
 	r.shots = append(r.shots, takeScreenshot(r.screen, r.hold))
+}
+
+// firstResultShowing returns the index of the first shot that shows the result of a step and contains text.
+func (r *stepRecorder) firstResultShowing(text string) int {
+	for _, i := range r.results {
+		if strings.Contains(r.shots[i].text, text) {
+			return i
+		}
+	}
+	panic("no screenshot shows " + text)
 }

@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/debugger"
 	"kstate/model"
@@ -9,19 +8,18 @@ import (
 )
 
 // This file has the methods of simCluster (see sim_cluster_rig_test.go) that run its controller and make frames.
+//
+// A simCluster keeps two histories:
+//
+//   - s.history is the one that frames show. It has only the controller's steps.
+//   - s.recorder.history also has the controller's inputs, and copies of its state. A forecast, which
+//     predicts the next step, needs those to rerun the controller (see recording_engine_test.go).
 
 // runUntil takes steps until stop accepts the next one, or the controller is idle. The step that stop
 // gets is nil between events.
 func (s *simCluster) runUntil(stop func(next model.Step) bool) {
 	for !stop(s.engine.At()) {
-		// Like the debugger, save the state before each write and each phase.
-		var before *model.Moment
-		next := s.engine.At()
-		if isWrite(next) || (next != nil && s.history.BeginsPhase(next)) {
-			before = debugger.MomentOf(s.engine)
-			before.Znodes = new(s.Store.Znodes())
-		}
-
+		before := s.momentToSave()
 		step, result := s.TakeStep(s.recorder)
 		if step == nil {
 			return
@@ -39,29 +37,57 @@ func (s *simCluster) runUntil(stop func(next model.Step) bool) {
 	}
 }
 
+// momentToSave returns the current state if the next step writes or begins a phase, and otherwise nil. The
+// debugger saves the state at the same points, so that the screen can show what a step has changed.
+func (s *simCluster) momentToSave() *model.Moment {
+	next := s.engine.At()
+	beginsPhase := next != nil && s.history.BeginsPhase(next)
+	if !isWrite(next) && !beginsPhase {
+		return nil
+	}
+	moment := debugger.MomentOf(s.engine)
+	moment.Znodes = new(s.Store.Znodes())
+	return moment
+}
+
 func (s *simCluster) runUntilIdle() {
 	s.runUntil(func(model.Step) bool { return false })
 }
 
 // runUntilLeaderChosen takes steps until the controller has decided an election, but not yet acted on it.
 func (s *simCluster) runUntilLeaderChosen() *simCluster {
-	s.runUntil(func(next model.Step) bool {
-		_, isElection := next.(*model.Elect)
-		return isElection
-	})
-	s.runUntil(func(next model.Step) bool { return (&model.Record{Step: next}).IsEffect() })
+	s.runUntil(isStepOfType[*model.Elect])
+	s.runUntil(changesSomething) // past the decisions for the other partitions of the same election
 	return s
 }
 
-// forEachTransition runs the controller until it is idle, and calls visit before each state transition
-// of a partition or replica.
+// forEachStep runs the controller until it is idle, and calls visit before each step. Between events, it
+// calls visit with nil.
+func (s *simCluster) forEachStep(visit func(next model.Step)) {
+	s.runUntil(func(next model.Step) (stop bool) {
+		visit(next)
+		return false
+	})
+}
+
+// forEachTransition is like forEachStep, but only for the state transitions of partitions and replicas.
 func (s *simCluster) forEachTransition(visit func()) {
-	s.runUntil(func(next model.Step) bool {
+	s.forEachStep(func(next model.Step) {
 		if _, isTransition := graph.TransitionOf(next); isTransition {
 			visit()
 		}
-		return false
 	})
+}
+
+func isStepOfType[T model.Step](step model.Step) bool {
+	_, ok := step.(T)
+	return ok
+}
+
+// changesSomething reports whether step changes a znode, a broker or a state, as opposed to reading or deciding.
+func changesSomething(step model.Step) bool {
+	record := model.Record{Step: step}
+	return record.IsEffect()
 }
 
 // isWrite reports whether step writes to ZooKeeper.
@@ -93,16 +119,20 @@ func (s *simCluster) frame() *model.Frame {
 		}
 	}
 
-	changed := s.monitor.Check(state.SnapshotOf(s.Store.Znodes(), s.settings), f)
-	if changed != nil {
-		s.findings = s.monitor.Try()
-	}
-	f.Attention = s.findings
-
+	f.Attention = s.updateFindings(f)
 	if f.At != nil {
 		f.Forecast = s.forecast(*f)
 	}
 	return f
+}
+
+// updateFindings has the monitor look for problems in the znodes and in f, and returns its findings.
+func (s *simCluster) updateFindings(f *model.Frame) *model.Attention {
+	newFindings := s.monitor.Check(state.SnapshotOf(s.Store.Znodes(), s.settings), f)
+	if newFindings != nil {
+		s.findings = s.monitor.Try() // adds the remedies, which it tests on a copy of the cluster
+	}
+	return s.findings
 }
 
 // frameWithoutFindings is a cheaper version of frame, with neither findings nor a forecast.
@@ -117,54 +147,14 @@ func (s *simCluster) frameWithoutFindings() *model.Frame {
 	if f.At != nil {
 		f.Run = model.Paused
 		f.Event = s.engine.Current()
-		f.Origin = s.engine.Origin(0)
+		f.Origin = eventThreadCallStack(s.engine)
 	}
 	return f
 }
 
-// forecast predicts the phase before which f is paused.
+// forecast predicts the phase before which f is paused. It uses the recorder's history, from which the
+// controller can be rerun.
 func (s *simCluster) forecast(f model.Frame) *model.Forecast {
 	f.History = s.recorder.history.Snapshot()
 	return debugger.Forecast(&f, model.EffectGrain, new(s.Store.Znodes()))
-}
-
-// ampleHistoryBytes is a limit at which a test's history never drops a record.
-const ampleHistoryBytes = 1 << 30
-
-// A recordingEngine records each input and step result that its engine gets. A forecast replays them.
-type recordingEngine struct {
-	*engine.Engine
-	history    *model.History
-	external   *debugger.ExternalState
-	lastOrigin *model.Origin // the origin of the last step
-	disabled   bool          // set by benchmarks, which must not measure the recording
-}
-
-func newRecordingEngine(e *engine.Engine) *recordingEngine {
-	return &recordingEngine{Engine: e, history: model.NewHistory(ampleHistoryBytes), external: debugger.NewExternalState()}
-}
-
-func (e *recordingEngine) Accept(in model.TimedInput) {
-	e.record(model.Record{At: in.At, Input: in.Of})
-	e.Engine.Accept(in)
-}
-
-func (e *recordingEngine) Settle(result model.Result) {
-	e.lastOrigin = e.Origin(0)
-	e.record(model.Record{At: result.At, Step: e.At(), Result: &result})
-	e.Engine.Settle(result)
-}
-
-func (e *recordingEngine) record(r model.Record) {
-	if e.disabled {
-		return
-	}
-	r.EventSeq = e.EventSeq()
-	r.Digest = e.Digest()
-	if _, beginsEvent := r.Step.(*model.Begin); beginsEvent || r.Input != nil {
-		r.Before = debugger.MomentOf(e.Engine)
-		e.external.Checkpoint(r.Before, e.Engine)
-	}
-	e.external.Update(&r, e.Engine)
-	e.history.Append(r)
 }

@@ -10,8 +10,12 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// The state graphs of the Step view (the key 4) highlight the edges that the controller has just taken
-// with ━, and those that it will take next with ═. These tests check which edges those are, and their counts.
+// The state graphs of the Step view highlight the edges that the controller has just taken with ━, and those
+// that it will take next with ═. The number on an edge counts its transitions:
+//
+//	│ Online ┝━━━ 3 ━━━► Offline ╞═══ 3 ═══► NonExistent │
+//
+// These tests check which edges are highlighted, and their counts.
 
 // edgesJustTaken returns the edges that s highlights as the last ones.
 func edgesJustTaken(s *screen) []graph.Edge {
@@ -24,7 +28,8 @@ func edgesJustTaken(s *screen) []graph.Edge {
 	return edges
 }
 
-// The leaders' ISR reports that follow a broker's return must not replace it on the screen.
+// After a broker returns, the leaders report that it has rejoined their ISRs. The Step view must keep describing
+// the broker's return, and not those later events.
 func TestRunningStepViewDescribesOneEvent(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "return", `brokers 3
@@ -36,12 +41,11 @@ start:
 `)
 	o.resize(120, 36)
 
-	// Start broker 2, wait until it is back in the ISRs, and open the Step view.
 	o.waitForText("1 broker down")
-	o.pressKeys("S", "y")
+	o.pressKeys(keyStartBroker, keyYes) // the dialog suggests broker 2
 	o.waitForOrdersInSync()
 	o.waitUntilIdle()
-	o.pressKeys("4")
+	o.openPage("Step")
 
 	checkContains(t, "after the ISR reports", o.text(),
 		"Broker 2 came up", "onBrokerStartup", "Last ━  Brought 3 replicas on broker 2 online")
@@ -51,42 +55,42 @@ start:
 	}
 }
 
+// The lab writes remarks into the history at any time. One in the middle of an event must not seem to end it.
 func TestNoteInHistoryDuringEventLeavesEdgesHighlighted(t *testing.T) {
 	cluster := newSimCluster()
 	defer cluster.engine.Close()
 	cluster.killBroker(3).runUntilIdle()
 
-	// Add a note before the first transition that the broker's return causes.
-	cluster.startBroker(3).runUntil(func(next model.Step) bool {
-		return next != nil && next.Grain() == model.TransitionGrain
-	})
+	isStateTransition := func(step model.Step) bool { return step != nil && step.Grain() == model.TransitionGrain }
+	cluster.startBroker(3).runUntil(isStateTransition)
 	cluster.history.Append(model.Record{At: testNow, Input: &model.Remarked{Text: "broker 3 started"}})
 
-	s := newScreen(cluster.frameWhenIdle(), 120, 36).pressKeys("4")
+	s := newStepViewScreen(cluster.frameWhenIdle(), 120, 36)
 	if len(edgesJustTaken(s)) == 0 {
 		t.Errorf("got no highlighted edges, want those of the broker's return:\n%s", s.text())
 	}
 }
 
+// This needs an observer of another controller, so it borrows the rig in deletion_rig_test.go.
 func TestFailoverClearsEdgesOfOldController(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const seed = 0 // unused, because this test makes no random changes
-		c := newDeletionChecker(t, seed)
-		observer := c.observer.screen
+		const anySeed = 0 // this test makes no random changes
+		rig := newDeletionChecker(t, anySeed)
+		observer := rig.observer.screen
 		highlightsDeletedReplicas := func() bool {
 			return slices.ContainsFunc(edgesJustTaken(observer), func(e graph.Edge) bool {
 				return e.To.Replica == model.ReplicaDeletionSuccessful
 			})
 		}
 
-		c.apply(killBroker(3), deleteOrders)
+		rig.apply(killBroker(3), deleteOrders)
 		observer.resize(120, 36)
-		observer.pressKeys("4")
+		observer.openPage("Step")
 		if !highlightsDeletedReplicas() {
 			t.Fatalf("before the failover: want the edge to DeletionSuccessful highlighted in:\n%s", observer.text())
 		}
 
-		c.apply(moveController)
+		rig.apply(moveController)
 		if highlightsDeletedReplicas() {
 			t.Errorf("after the failover: want the edge to DeletionSuccessful plain in:\n%s", observer.text())
 		}
@@ -94,22 +98,24 @@ func TestFailoverClearsEdgesOfOldController(t *testing.T) {
 }
 
 func TestNextEdgeHasSameCountAsNextSentence(t *testing.T) {
-	countOnNextEdge := regexp.MustCompile(`[═╞] ?(\d+) ?[═►]`)
+	countOnNextEdge := regexp.MustCompile(`[═╞] ?(\d+) ?[═►]`) // as in "═ 9 ═", or "╞9►" on a short edge
 	cluster := newSimCluster()
 	defer cluster.engine.Close()
 
 	compared := 0
 	cluster.deleteTopic("orders").forEachTransition(func() {
-		s := newScreen(cluster.frame(), 120, 36)
+		s := newStepViewScreen(cluster.frame(), 120, 36)
 
-		// The view opens with steps of one phase, and u changes that to one transition.
-		for _, key := range []string{"4", "u"} {
-			match := countOnNextEdge.FindStringSubmatch(s.pressKeys(key).text())
+		const wholePhase, oneTransition = model.EffectGrain, model.TransitionGrain
+		for _, stepSize := range []model.Grain{wholePhase, oneTransition} {
+			s.switchStepSizeTo(stepSize)
+			match := countOnNextEdge.FindStringSubmatch(s.text())
 			if match == nil {
 				continue
 			}
 			compared++
-			if got, want := match[1], itoa(s.narrator().NextPhase().Count); got != want {
+			countInSentence := s.narrator().NextPhase().Count
+			if got, want := match[1], itoa(countInSentence); got != want {
 				t.Fatalf("got %s on the edge, want %s:\n%s", got, want, s.text())
 			}
 		}

@@ -8,8 +8,11 @@ import (
 	"kstate/model"
 )
 
-// These tests check how the Step view (the key 4) shows a leader election. Its rows "Last ━" and "Next ═"
+// These tests check how the Step view shows a leader election. Its rows "Last ━" and "Next ═"
 // describe the controller's last and next step. testdata/election_steps.txt has pictures of it.
+//
+// newOrdersCluster has brokers 1 to 4 and only the topic orders. Broker 4 has no replica, but is notified of
+// each new leader. The fake clock stands at 18:36:04.
 
 // Before an election is written, the view says who will lead, and why each other replica won't.
 func TestStepViewExplainsEachKindOfElection(t *testing.T) {
@@ -114,7 +117,7 @@ func TestStepViewExplainsEachKindOfElection(t *testing.T) {
 		f := cluster.runUntilLeaderChosen().frame()
 
 		for _, size := range []terminalSize{{80, 24}, {120, 36}, {200, 50}} {
-			text := newScreen(f, size.w, size.h).pressKeys("4").text()
+			text := newStepViewScreen(f, size.w, size.h).text()
 			checkContains(t, tt.name, text, tt.want...)
 			checkOmits(t, tt.name, text, "Deletion queue")
 			if !tt.wantNoWayBack {
@@ -123,7 +126,7 @@ func TestStepViewExplainsEachKindOfElection(t *testing.T) {
 			fmt.Fprintln(&screens, text)
 		}
 
-		smallest := newScreen(f, minWidth, minHeight).pressKeys("4").text()
+		smallest := newStepViewScreen(f, minWidth, minHeight).text()
 		checkContains(t, tt.name+", in the smallest terminal", smallest,
 			"Election for orders-0", "broker 1 ", "Next ═  ", " orders-0 (strategy: ")
 		cluster.engine.Close()
@@ -131,70 +134,39 @@ func TestStepViewExplainsEachKindOfElection(t *testing.T) {
 	checkGolden(t, "election_steps", screens.String())
 }
 
-// A small step or a breakpoint can pause the controller between a write and the rest of its phase.
-func TestStepViewSaysWhenStepIsAlreadyWritten(t *testing.T) {
-	bringsPartitionOnline := func(step model.Step) bool {
-		move, ok := step.(*model.MovePartition)
-		return ok && move.To == model.OnlinePartition
-	}
-	cluster := newOrdersCluster([]int32{3, 1, 2})
-	defer cluster.engine.Close()
-	textAfter := func(keys ...string) string { return newScreen(cluster.frame(), 80, 24).pressKeys(keys...).text() }
-
-	// The leader dies, and the controller has written the new one.
-	cluster.killBroker(3).runUntil(bringsPartitionOnline)
-	checkContains(t, "Step", textAfter("4"),
-		"Finish the election for orders-0 (already written to ZooKeeper).", "Notifies brokers 1, 2 and 4.")
-	checkContains(t, "stepping by transitions", textAfter("4", "u"), "Bring orders-0 online (already written to ZooKeeper)")
-	checkContains(t, "Topics", textAfter("2"), "(already written")
-	checkContains(t, "the step's details", textAfter("4", "enter"), "already written to ZooKeeper")
-
-	cluster.runUntil(isStepOfType[*model.Send])
-	checkContains(t, "before the requests", textAfter("4"), "Tell 3 brokers who leads orders-0", "written")
-
-	// The election has taken broker 3 out of the ISR, so there is nothing to write for its replica.
-	cluster.runUntil(isStepOfType[*model.MoveReplica])
-	text := textAfter("4")
-	checkContains(t, "before the leader's replica goes offline", text, "✓ leaders elected")
-	checkOmits(t, "before the leader's replica goes offline", text, "already written")
-	cluster.runUntilIdle()
-
-	// When a follower dies, the controller writes the ISR before it moves the replica.
-	cluster.killBroker(2).runUntil(isWrite)
-	checkContains(t, "before the ISR is written", textAfter("4"),
-		"Next ═  Take replica orders-0 on broker 2 offline: the broker is down.", "Drops broker 2 from 1 ISR in ZooKeeper")
-
-	cluster.runUntil(isStepOfType[*model.MoveReplica])
-	checkContains(t, "after the ISR is written", textAfter("4"), "on broker 2 offline (already written")
-}
-
-func isStepOfType[T model.Step](step model.Step) bool {
-	_, ok := step.(T)
-	return ok
-}
-
+// In the production cluster, broker 5 leads 98 partitions. Two of them have no other replica.
 func TestLargeElectionIsCountedByOutcome(t *testing.T) {
 	f := newProductionCluster(t).killBroker(5).runUntilLeaderChosen().frame()
-	small := newScreen(f, 80, 24).pressKeys("4")
-	medium := newScreen(f, 120, 36).pressKeys("4")
-	large := newScreen(f, 200, 58).pressKeys("4")
+	small := newStepViewScreen(f, 80, 24)
+	medium := newStepViewScreen(f, 120, 36)
+	large := newStepViewScreen(f, 200, 58)
 
 	checkGolden(t, "election_production", small.text()+"\n"+medium.text())
 	checkContains(t, "the counts", small.text(),
 		"Election for 98 partitions", "Elect leaders for 96 partitions; no eligible leader for 2 more.", "broker 5  down")
-	checkContains(t, "the leaders by broker", large.text(),
-		"broker 5   98 →   0   -98", "and 93 more: 93 get a new leader", "► next leader")
+	checkContains(t, "broker 5's leaderships, before and after", large.text(), "broker 5   98 →   0   -98")
+	checkContains(t, "the five partitions that fit", large.text(), "► next leader", "and 93 more: 93 get a new leader")
+}
 
-	// The step's details lead to a list of its partitions, from which enter explains one.
-	small.pressKeys("enter", "enter")
-	checkContains(t, "the list", small.text(), "2 have no live in-sync replica", "96 get a new leader", "leader 5 → 6")
+func TestLargeElectionListsAndExplainsEachPartition(t *testing.T) {
+	s := newStepViewScreen(newProductionCluster(t).killBroker(5).runUntilLeaderChosen().frame(), 80, 24)
+	openPartitionList := func() {
+		s.pressKeys("enter") // opens the step's details
+		s.pressKeys("enter") // goes on to its partitions
+	}
+	explainSelectedPartition := func() { s.pressKeys("enter") }
 
-	small.pressKeys("enter")
-	checkContains(t, "the first partition", small.text(),
+	openPartitionList()
+	checkContains(t, "the list", s.text(), "2 have no live in-sync replica", "96 get a new leader", "leader 5 → 6")
+
+	explainSelectedPartition()
+	checkContains(t, "the first partition", s.text(),
 		"no eligible leader, so nothing is written", "broker 5  down (still in the ISR)")
 
-	small.pressKeys("enter", "enter", "end", "enter")
-	checkContains(t, "the last partition", small.text(), "__transaction_state-44: leader", "first live, in-sync replica")
+	openPartitionList()
+	s.pressKeys("end")
+	explainSelectedPartition()
+	checkContains(t, "the last partition", s.text(), "__transaction_state-44: leader", "first live, in-sync replica")
 }
 
 // The old election would be misleading, because its winner may be the broker that has just died.
@@ -202,13 +174,14 @@ func TestElectionPaneClosesAtNextBrokerFailure(t *testing.T) {
 	cluster := newOrdersCluster([]int32{3, 1, 2})
 	defer cluster.engine.Close()
 
-	s := newScreen(cluster.killBroker(3).frameWhenIdle(), 80, 24).pressKeys("4")
+	s := newStepViewScreen(cluster.killBroker(3).frameWhenIdle(), 80, 24)
 	checkContains(t, "after the first failure", s.text(),
 		"Broker 3 went down ─ 18:36:04", "Election for orders-0 ─ OfflinePartition")
 
-	// Pause early in the next event, before the controller disconnects from the broker.
-	cluster.killBroker(1).runUntil(isStepOfType[*model.Link])
-	s = newScreen(cluster.frame(), 80, 24).pressKeys("4")
+	// Pause early in the next event.
+	disconnectsFromBroker := isStepOfType[*model.Link]
+	cluster.killBroker(1).runUntil(disconnectsFromBroker)
+	s = newStepViewScreen(cluster.frame(), 80, 24)
 	checkOmits(t, "during the second failure", s.text(), "Election for", "Deletion queue")
 }
 
@@ -217,7 +190,7 @@ func TestElectionTakesOverFromBlockedDeletionUnlessFollowed(t *testing.T) {
 	defer cluster.engine.Close()
 	cluster.killBroker(3).runUntilIdle()
 
-	s := newScreen(cluster.deleteTopic("clicks").frameWhenIdle(), 80, 24).pressKeys("4")
+	s := newStepViewScreen(cluster.deleteTopic("clicks").frameWhenIdle(), 80, 24)
 	checkContains(t, "with only a blocked deletion", s.text(), "Deletion queue", "► clicks")
 
 	s.setFrame(cluster.killBroker(1).runUntilLeaderChosen().frame())
@@ -226,8 +199,8 @@ func TestElectionTakesOverFromBlockedDeletionUnlessFollowed(t *testing.T) {
 	s.setFrame(cluster.frameWhenIdle())
 	checkContains(t, "after the election", s.text(), "Broker 1 went down")
 
-	// J follows the deletion, which then stays on the screen.
-	s.pressKeys("J")
+	// A deletion that the operator follows stays on the screen.
+	s.pressKeys(keyFollowTopic)
 	s.setFrame(cluster.killBroker(2).runUntilLeaderChosen().frame())
 	checkContains(t, "following the deletion", s.text(), "Deletion queue", "► clicks")
 }
@@ -236,12 +209,12 @@ func TestElectionWaitsForResponseOfDisconnectedBroker(t *testing.T) {
 	cluster := newOrdersCluster([]int32{3, 1, 2})
 	defer cluster.engine.Close()
 	f := cluster.killBroker(3).frameWhenIdle()
-	f.Channels = []model.Channel{
+	f.Channels = []model.Channel{ // Depth counts the requests that await a response
 		{Broker: 1, Connected: false, Depth: 1},
 		{Broker: 2, Connected: true, Depth: 1},
 	}
 
-	s := newScreen(f, 80, 24).pressKeys("4")
+	s := newStepViewScreen(f, 80, 24)
 
 	checkContains(t, "the stages", s.text(), "● no response from broker 1")
 }
@@ -253,7 +226,7 @@ func TestElectionPaneListsAtLeastOnePartition(t *testing.T) {
 	f := cluster.killBroker(1).runUntilLeaderChosen().frame()
 
 	for height := minHeight; height < 45; height++ {
-		text := newScreen(f, 120, height).pressKeys("4").text()
+		text := newStepViewScreen(f, 120, height).text()
 		_, pane, isShown := strings.Cut(text, "Partitions in this election")
 		if !isShown {
 			continue
@@ -265,8 +238,8 @@ func TestElectionPaneListsAtLeastOnePartition(t *testing.T) {
 }
 
 func TestPreferredElectionPreviewNamesPartitionThatStaysOffline(t *testing.T) {
-	// V opens the election dialog, in which 1 is the preferred election and 3 the unclean one.
-	s := newScreen(needsUncleanElectionFrame(), 80, 24).pressKeys("V", "1").answerElectionPreview()
+	// orders-0 is offline, and its only live replica is out of sync. In the dialog, 3 chooses the unclean election.
+	s := newScreen(needsUncleanElectionFrame(), 80, 24).pressKeys(keyElect, keyPreferredElection).answerElectionPreview()
 
 	checkContains(t, "the preview", s.text(), "orders-0 will stay offline", "(press 3)")
 }
