@@ -12,40 +12,86 @@ import (
 
 // An observer only reads ZooKeeper. It "follows" the real controller by inferring its steps from the
 // znodes, and marks what it has inferred with "~". These tests check that the screen shows how much the
-// observer really knows. The key 4 opens the Step view, and pressing it again opens the deletion queue.
+// observer really knows.
 
 func TestObserverShowsHowWellItFollowsController(t *testing.T) {
-	for _, size := range terminalSizes {
-		t.Run(fmt.Sprintf("%dx%d", size.w, size.h), func(t *testing.T) {
-			textAfter := func(f *model.Frame, keys ...any) string {
-				return newScreen(f, size.w, size.h).perform(keys...).text()
-			}
-			const topic = "unclean" // it has two replicas, and waits in the deletion queue
-			f := observedDeletionFrame()
-			f.Attention = &model.Attention{Deletions: map[string]model.Deletion{
-				topic: {Waits: &model.Blockers{Brokers: []int32{2}}},
-			}}
-
-			// The observer can count deleted replicas only if it saw the deletion begin.
-			checkContains(t, "a deletion that began earlier", textAfter(f, "4", "4"),
-				"? of 2", "waiting for broker 2", "missed some steps", "~ = inferred")
-			checkContains(t, "a deletion seen from its start", textAfter(withInferredReplicaDeletion(f, topic), "4"),
-				"~ 1 of 2")
-
-			f.Following.Diverged = 2
-			checkContains(t, "after unexpected writes", textAfter(f), "2 unexpected changes; N for details")
-
-			f.Following = &model.Following{Why: "nobody holds the role"}
-			checkContains(t, "Home, not following", textAfter(f), "not following the controller: nobody")
-			checkContains(t, "the queue, not following", textAfter(f, toPage("Queue")), "? of 2")
-
-			// An alert takes the place of that message.
-			f.Alert = "NOT ANSWERING for 12 s: controller 1 has not begun to delete orders"
-			text := textAfter(f)
-			checkContains(t, "with an alert", text, "NOT ANSWERING for 12 s: controller 1")
-			checkOmits(t, "with an alert", text, "not following")
-		})
+	tests := []struct {
+		name       string
+		frame      *model.Frame
+		page       string
+		want, omit []string
+	}{
+		{
+			name:  "a deletion that began before the observer has no count",
+			frame: observedBlockedDeletionFrame(),
+			page:  "Queue",
+			want:  []string{"? of 2", "waiting for broker 2", "missed some steps", "~ = inferred"},
+		},
+		{
+			name:  "a deletion seen from its start has an inferred count",
+			frame: withInferredReplicaDeletion(observedBlockedDeletionFrame(), "unclean"),
+			page:  "Step",
+			want:  []string{"~ 1 of 2"},
+		},
+		{
+			name:  "unexpected writes are counted",
+			frame: observedBlockedDeletionFrame(withTwoUnexpectedWrites),
+			page:  "Home",
+			want:  []string{"2 unexpected changes; N for details"},
+		},
+		{
+			name:  "not following has a reason",
+			frame: observedBlockedDeletionFrame(withNoControllerToFollow),
+			page:  "Home",
+			want:  []string{"not following the controller: nobody"},
+		},
+		{
+			name:  "not following leaves the count unknown",
+			frame: observedBlockedDeletionFrame(withNoControllerToFollow),
+			page:  "Queue",
+			want:  []string{"? of 2"},
+		},
+		{
+			name:  "an alert replaces the reason",
+			frame: observedBlockedDeletionFrame(withNoControllerToFollow, withNotAnsweringAlert),
+			page:  "Home",
+			want:  []string{"NOT ANSWERING for 12 s: controller 1"},
+			omit:  []string{"not following"},
+		},
 	}
+	for _, tt := range tests {
+		for _, size := range terminalSizes {
+			t.Run(fmt.Sprintf("%s, %dx%d", tt.name, size.w, size.h), func(t *testing.T) {
+				text := newScreen(tt.frame, size.w, size.h).openPage(tt.page).text()
+
+				checkContains(t, tt.page, text, tt.want...)
+				checkOmits(t, tt.page, text, tt.omit...)
+			})
+		}
+	}
+}
+
+// observedBlockedDeletionFrame shows an observer that follows the controller. The topic "unclean", which has
+// two replicas, is in the deletion queue and waits for broker 2.
+func observedBlockedDeletionFrame(options ...func(*model.Frame)) *model.Frame {
+	f := observedDeletionFrame()
+	f.Attention = &model.Attention{Deletions: map[string]model.Deletion{
+		"unclean": {Waits: &model.Blockers{Brokers: []int32{2}}},
+	}}
+	for _, apply := range options {
+		apply(f)
+	}
+	return f
+}
+
+func withTwoUnexpectedWrites(f *model.Frame) { f.Following.Diverged = 2 }
+
+func withNoControllerToFollow(f *model.Frame) {
+	f.Following = &model.Following{Why: "nobody holds the role"}
+}
+
+func withNotAnsweringAlert(f *model.Frame) {
+	f.Alert = "NOT ANSWERING for 12 s: controller 1 has not begun to delete orders"
 }
 
 // withInferredReplicaDeletion returns a copy of f in which the observer has inferred that the topic was
@@ -77,39 +123,49 @@ func TestObserverShowsNoCountsWhileLoading(t *testing.T) {
 // The znodes show the end of a deletion, but none of the states on the way.
 func TestObserverInfersProgressOfDeletion(t *testing.T) {
 	t.Parallel()
-	inLab, l := startScenario(t, "live", deadBrokerScenario)
+	// The only topic, orders, has nine replicas. Three of them are on broker 3, which is down.
+	labOperator, l := startScenario(t, "live", deadBrokerScenario)
 
-	observeLabWithOptions(t, l, app.ObserveOptions{Source: "zk1:2181"}, func(o *operator) {
-		o.resize(160, 50)
-		o.waitFor("the observer to follow the controller", func() bool {
-			return o.frame.Following != nil && o.frame.Following.On
+	observeLabWithOptions(t, l, app.ObserveOptions{Source: "zk1:2181"}, func(observer *operator) {
+		observer.resize(160, 50)
+		observer.waitFor("the observer to follow the controller", func() bool {
+			status := observer.frame.Following
+			return status != nil && status.On
 		})
 
-		inLab.onCommand(model.DeleteTopic{Topic: "orders"})
-		o.pressKeys("4")
-		o.waitForText("6 of 9")
-		o.waitForText("~ 6 replicas → DeletionStarted")
+		labOperator.submitCommand(model.DeleteTopic{Topic: "orders"})
+		observer.openPage("Step")
+		observer.waitForText("6 of 9")
+		observer.waitForText("~ 6 replicas → DeletionStarted")
+		checkOrdersIsCountedLikeWholeCluster(t, observer.screen)
 
-		// orders is the only topic, so Home and Step must count the same states.
-		wholeCluster := o.following.Census(o.frame, "")
-		wholeCluster.Deleting = true // only the census of a topic has this flag
-		if orders := o.following.Census(o.frame, "orders"); orders != wholeCluster {
-			t.Errorf("got counts %+v for orders, want those of the whole cluster, %+v", orders, wholeCluster)
-		}
-
-		inLab.onCommand(model.StartBroker{Broker: 3})
-		o.waitForText("Last ━  Removed znodes for orders")
+		labOperator.submitCommand(model.StartBroker{Broker: 3})
+		observer.waitForText("Last ━  Removed znodes for orders")
 	})
 }
 
+// checkOrdersIsCountedLikeWholeCluster compares two censuses, which count the partitions and replicas in each
+// state. Home draws the census of the whole cluster, and Step that of the topic being deleted.
+func checkOrdersIsCountedLikeWholeCluster(t *testing.T, s *screen) {
+	t.Helper()
+	const allTopics = ""
+	want := s.following.Census(s.frame, allTopics)
+	want.Deleting = true // the only difference: a topic's census also says that the topic is being deleted
+
+	if got := s.following.Census(s.frame, "orders"); got != want {
+		t.Errorf("got counts %+v for orders, want those of the whole cluster, %+v", got, want)
+	}
+}
+
+// In admin mode, frames may have no history of steps. The topic's disappearance must be enough.
 func TestDeletionIsReportedEvenWithoutInferredSteps(t *testing.T) {
 	cluster := newSimCluster()
 	defer cluster.engine.Close()
 	withoutHistory := func(f *model.Frame) *model.Frame {
 		return &model.Frame{Mode: model.AdminMode, View: f.View, Connection: f.Connection}
 	}
-	s := newScreen(withoutHistory(cluster.frame()), 80, 24).pressKeys("4")
-	s.following.AwaitDeletion(s.frame, "clicks")
+	s := newStepViewScreen(withoutHistory(cluster.frame()), 80, 24)
+	s.following.AwaitDeletion(s.frame, "clicks") // as when the operator confirms the deletion
 
 	s.setFrame(withoutHistory(cluster.deleteTopic("clicks").frameWhenIdle()))
 

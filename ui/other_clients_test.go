@@ -9,70 +9,90 @@ import (
 	"kstate/model"
 )
 
-// In control mode, a pause holds up a real cluster, whose other clients go on sending requests. These tests
-// check what the operator is told about that. The key 4 opens the Step view, and space ends the pause.
+// In control mode, kstate is the controller of a real cluster. A pause holds up that cluster, whose other
+// clients go on sending requests. These tests check what the operator is told about that.
 
-func TestPauseNamesWaitingRequest(t *testing.T) {
-	f := noWayBackFrame() // paused in the deletion of orders
+// waitingClientFrame is paused in the operator's own deletion of orders, and the pause times out in 120 s.
+// Another client is waiting to delete clicks.
+func waitingClientFrame() *model.Frame {
+	f := noWayBackFrame()
 	f.ClientWaits = true
 	f.ClientRequest = "to delete clicks"
+	return f
+}
 
-	s := newScreen(f, 80, 24).pressKeys("4")
-	checkContains(t, "paused in the operator's request", s.text(), "client waiting to delete clicks")
+func TestPauseNamesWaitingRequest(t *testing.T) {
+	s := newStepViewScreen(waitingClientFrame(), 80, 24)
 
-	f.Stepped = nil
-	s = newScreen(f, 80, 24).pressKeys("4")
-	checkContains(t, "paused in a request that is not stepped", s.text(), "resuming in 120 s; will delete orders")
+	checkContains(t, "Step", s.text(), "client waiting to delete clicks")
+}
+
+// When a pause times out, a deletion that the operator is stepping through is abandoned. Any other goes ahead.
+func TestPauseWarnsThatTimeoutFinishesUnsteppedDeletion(t *testing.T) {
+	f := waitingClientFrame()
+	f.Stepped = nil // the operator is not stepping through the deletion of orders
+
+	s := newStepViewScreen(f, 80, 24)
+
+	checkContains(t, "Step", s.text(), "resuming in 120 s; will delete orders")
 }
 
 func TestPauseAdvisesResumingOnceRequestHasEnded(t *testing.T) {
 	const advice = "Press space to resume the controller"
 	tests := []struct{ name, confirmKey string }{
-		{"step through the plan", "s"},
-		{"run the plan", "y"},
+		{"step through the plan", keyStepThrough},
+		{"run the plan", keyYes},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			// Ask to delete orders, and confirm the plan by typing the topic's name again.
-			paused := pausedFrame()
-			paused.Mode = model.ControlMode
-			s := newScreen(paused, 80, 24).pressKeys("D").typeText("orders").pressKeys("enter")
-			s.setFrame(withPlan(paused, samplePlan(1), nil))
-			s.typeText("orders").pressKeys("enter", tt.confirmKey)
+			s := newScreenAskingHowToDeleteOrders().pressKeys(tt.confirmKey)
+			running := model.PlanProgress{Number: ordersPlanNumber, State: "running"}
+			abandoned := model.PlanProgress{Number: ordersPlanNumber, State: "abandoned", Done: true}
+			done := model.PlanProgress{Number: ordersPlanNumber, State: "done", Done: true}
 
-			showProgress := func(progress model.PlanProgress, nextStep model.Step) {
-				progress.Number = 1
-				f := withPlan(paused, samplePlan(1), &progress)
-				f.At = nextStep
-				s.setFrame(f)
-			}
-
-			showProgress(model.PlanProgress{State: "running"}, nil)
+			s.setFrame(idleFrameWithProgress(running))
 			checkOmits(t, "while the plan runs", s.text(), advice)
 
-			showProgress(model.PlanProgress{State: "done", Done: true}, paused.At)
+			s.setFrame(busyFrameWithProgress(done))
 			checkOmits(t, "while the controller has steps left", s.text(), advice)
 
-			showProgress(model.PlanProgress{State: "abandoned", Done: true}, nil)
+			s.setFrame(idleFrameWithProgress(abandoned))
 			checkContains(t, "abandoned", s.text(), "Your request has ended. "+advice)
 
-			showProgress(model.PlanProgress{State: "done", Done: true}, nil)
+			s.setFrame(idleFrameWithProgress(done))
 			checkContains(t, "done", s.text(), "Your request is complete. "+advice)
-			checkContains(t, "done, in Home", s.pressKeys("1").text(), advice)
+
+			s.openPage("Home")
+			checkContains(t, "done, in Home", s.text(), advice)
 		})
 	}
 }
 
-// Dropping an outdated step usually needs a typed confirmation if it may lose data. y is enough if the
-// only loss is a topic that would be deleted anyway.
+// busyFrameWithProgress reports the progress of the plan to delete orders. The controller is paused before a step.
+func busyFrameWithProgress(progress model.PlanProgress) *model.Frame {
+	return withPlan(pausedRealControllerFrame(), samplePlan(ordersPlanNumber), &progress)
+}
+
+// idleFrameWithProgress is like busyFrameWithProgress, but the paused controller has no step to take.
+func idleFrameWithProgress(progress model.PlanProgress) *model.Frame {
+	f := busyFrameWithProgress(progress)
+	f.At = nil
+	return f
+}
+
+// In outdatedFrame, the controller is paused before it elects a broker that has died during the pause. That
+// step must not be taken, so the key to resume opens a dialog that offers to drop it.
+//
+// Dropping a step usually needs a typed confirmation if it may lose data. y is enough if the only loss is a
+// topic that would be deleted anyway.
 func TestDropNeedsOnlyYIfTopicIsDeletedAnyway(t *testing.T) {
 	f := outdatedFrame(model.MayLoseData)
 	f.Drop.Plan.DeletedAnyway = []string{"clicks"}
 
-	s := newScreen(f, 80, 24).pressKeys("4", "space")
+	s := newStepViewScreen(f, 80, 24).pressKeys(keyPauseOrResume)
 	checkContains(t, "the prompt", s.text(), "A pending request will delete clicks", "y drop")
 
-	s.pressKeys("y")
+	s.pressKeys(keyYes)
 	var want model.Command = model.DropStep{Position: f.Position}
 	if !slices.Contains(s.commands, want) {
 		t.Errorf("got commands %#v, want %#v among them", s.commands, want)
@@ -93,11 +113,12 @@ func TestLateAnswerToClosedDialogIsIgnored(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				// The dialog opens, and closes again because the next frame is no longer paused.
-				s := newScreen(f, 80, 24).pressKeys("4", "space")
+				// The dialog to drop the step opens, and closes again because the controller resumes by itself.
+				s := newStepViewScreen(f, 80, 24).pressKeys(keyPauseOrResume)
 				s.setFrame(labFrame())
 				s.commands = nil
 
+				// Each letter comes just before the dashboard would stop expecting more of the answer.
 				for _, letter := range "abandon" {
 					time.Sleep(lateKeyWindow - time.Millisecond)
 					s.pressKeys(string(letter))
@@ -108,7 +129,7 @@ func TestLateAnswerToClosedDialogIsIgnored(t *testing.T) {
 
 				// Then keys work again.
 				tt.endAnswer(s)
-				s.pressKeys("?")
+				s.pressKeys(keyHelp)
 				if got := s.dialogs.len(); got != 1 {
 					t.Errorf("after ?: got %d dialogs, want the help", got)
 				}

@@ -12,34 +12,35 @@ import (
 )
 
 // In control mode, the operator can step through the deletion of a real topic. Before the step that
-// erases its logs, the screen warns "NO WAY BACK" (see noWayBackFrame). These tests check that only a
-// deliberate key takes that step, and that the screen says when the deletion will be abandoned instead.
+// erases its logs, the screen warns "NO WAY BACK". These tests check that only a deliberate key takes that
+// step, and that the screen says when the deletion will be abandoned instead.
 //
-// The key 4 opens the Step view, the right arrow takes a step, space ends the pause, and q quits.
+// Most tests start from noWayBackFrame. It is paused before that step in the deletion of orders, and the
+// pause times out in 120 s. A warning must be on the screen for minReadingTime before a key counts.
 
 // hasLetControllerRun reports whether s has sent a command that steps or resumes the controller.
 func (s *screen) hasLetControllerRun() bool { return slices.ContainsFunc(s.commands, story.LetsRun) }
 
 func TestOnlyRightArrowInStepViewPassesNoWayBack(t *testing.T) {
 	f := noWayBackFrame()
-	checkContains(t, "Step", newScreen(f, 80, 24).pressKeys("4").text(), "NO WAY BACK")
+	checkContains(t, "Step", newStepViewScreen(f, 80, 24).text(), "NO WAY BACK")
 
-	keysByPlace := map[string]keystrokes{
-		"Step":           {"4"},
-		"step details":   {"4", "enter"},
+	openingKeysByPlace := map[string]keystrokes{
+		"Step":           {toPage("Step")},
+		"step details":   {toPage("Step"), "enter"},
 		"deletion queue": {toPage("Queue")},
-		"Home":           {"1"},
-		"Topics":         {"2"},
-		"Brokers":        {"3"},
-		"Log":            {"5"},
-		"Inspect":        {"6"},
+		"Home":           {toPage("Home")},
+		"Topics":         {toPage("Topics")},
+		"Brokers":        {toPage("Brokers")},
+		"Log":            {toPage("Events")},
+		"Inspect":        {toPage("Inspect")},
 	}
-	for place, openingKeys := range keysByPlace {
+	for place, openingKeys := range openingKeysByPlace {
 		for _, key := range allKeyNames() {
 			s := newScreen(f, 80, 24).perform(openingKeys...).skipReadingTime()
-			wantRun := s.showsSteps() && key == "right"
+			wantRun := s.showsSteps() && key == keyStep
 
-			s.press(keyPress(key))
+			s.pressWithoutDrawing(key)
 
 			label := key + " in " + place
 			if got := s.hasLetControllerRun(); got != wantRun {
@@ -54,12 +55,12 @@ func TestOnlyRightArrowInStepViewPassesNoWayBack(t *testing.T) {
 func TestNoWayBackIgnoresHeldKey(t *testing.T) {
 	f := noWayBackFrame()
 	synctest.Test(t, func(t *testing.T) {
-		s := newScreen(f, 80, 24).pressKeys("4")
-		s.draw()
+		s := newStepViewScreen(f, 80, 24)
+		s.draw() // the reading time starts
 
 		for range 5 {
 			time.Sleep(minReadingTime - time.Millisecond)
-			s.pressKeys("right")
+			s.pressKeys(keyStep)
 		}
 		checkContains(t, "held down", s.text(), "key ignored")
 		if s.hasLetControllerRun() {
@@ -67,7 +68,7 @@ func TestNoWayBackIgnoresHeldKey(t *testing.T) {
 		}
 
 		time.Sleep(minReadingTime)
-		s.pressKeys("right")
+		s.pressKeys(keyStep)
 		if !s.hasLetControllerRun() {
 			t.Errorf("after time to read: got commands %#v, want a step", s.commands)
 		}
@@ -76,21 +77,22 @@ func TestNoWayBackIgnoresHeldKey(t *testing.T) {
 
 // The operator has had time to read the previous step's warning, but not the one that has just arrived.
 func TestNoWayBackIgnoresKeyJustAfterNewFrame(t *testing.T) {
+	const tooShortToRead = 200 * time.Millisecond
 	f := noWayBackFrame()
-	previous := *f
-	previous.Position--
+	oneStepEarlier := *f
+	oneStepEarlier.Position = f.Position - 1
 
 	for _, isDrawn := range []bool{false, true} {
 		t.Run(fmt.Sprint("drawn=", isDrawn), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				s := newScreen(&previous, 80, 24).pressKeys("4").skipReadingTime()
+				s := newStepViewScreen(&oneStepEarlier, 80, 24).skipReadingTime()
 				s.setFrame(f)
 				if isDrawn {
 					s.draw()
 				}
 
-				time.Sleep(200 * time.Millisecond)
-				s.press(keyPress("right"))
+				time.Sleep(tooShortToRead)
+				s.pressWithoutDrawing(keyStep)
 
 				checkContains(t, "after the arrow", s.text(), "key ignored")
 				if s.hasLetControllerRun() {
@@ -105,20 +107,18 @@ func TestNoWayBackIgnoresKeyJustAfterNewFrame(t *testing.T) {
 // would finish the deletion.
 func TestSpaceMeantForEndedPlaybackDeletesNothing(t *testing.T) {
 	present := noWayBackFrame()
-	playback := *present
-	playback.Run = model.Running
-	playback.Past = &model.Past{Record: present.History.End() - 1, Present: present}
 
 	synctest.Test(t, func(t *testing.T) {
-		s := newScreen(&playback, 80, 24).pressKeys("6") // Inspect
+		s := newScreen(playbackOfLastRecord(present), 80, 24).openPage("Inspect")
 		s.setFrame(present)
 
+		// However late it comes, the first space is taken to be for the playback.
 		time.Sleep(10 * time.Second)
-		s.pressKeys("space")
+		s.pressKeys(keyPauseOrResume)
 		checkScreenHasNoDialog(t, "after the first space", s)
 
 		time.Sleep(10 * time.Second)
-		s.pressKeys("space")
+		s.pressKeys(keyPauseOrResume)
 		if s.dialogs.len() == 0 {
 			t.Errorf("after the second space: got no dialog, want a question:\n%s", s.text())
 		}
@@ -129,110 +129,95 @@ func TestSpaceMeantForEndedPlaybackDeletesNothing(t *testing.T) {
 	})
 }
 
-func TestHeldKeyDoesNotDropOutdatedStep(t *testing.T) {
-	f := outdatedFrame(model.NoDataLoss)
-	var drop model.Command = model.DropStep{Position: f.Position}
-
-	synctest.Test(t, func(t *testing.T) {
-		s := newScreen(f, 80, 24).pressKeys("4")
-
-		for range 50 {
-			time.Sleep(keyRepeatGap / 2)
-			s.pressKeys("right")
-		}
-		if slices.Contains(s.commands, drop) {
-			t.Errorf("held down: got commands %#v, want no DropStep", s.commands)
-		}
-
-		time.Sleep(minReadingTime)
-		s.pressKeys("right")
-		if !slices.Contains(s.commands, drop) {
-			t.Errorf("after time to read: got commands %#v, want a DropStep", s.commands)
-		}
-	})
+// playbackOfLastRecord returns the frame that a playback of the history shows just before it reaches present.
+func playbackOfLastRecord(present *model.Frame) *model.Frame {
+	playback := *present
+	playback.Run = model.Running
+	playback.Past = &model.Past{Record: present.History.End() - 1, Present: present}
+	return &playback
 }
 
-func TestDeletionPlanOffersSteppingDuringPause(t *testing.T) {
+// ordersPlanNumber identifies the plan in newScreenAskingHowToDeleteOrders.
+const ordersPlanNumber = 1
+
+// pausedRealControllerFrame shows control mode, paused before a step.
+func pausedRealControllerFrame() *model.Frame {
 	f := pausedFrame()
 	f.Mode = model.ControlMode
-	s := newScreen(f, 80, 24).pressKeys("D").typeText("orders").pressKeys("enter")
-	s.setFrame(withPlan(f, samplePlan(1), nil))
-
-	// The choice comes after the operator has typed the topic's name again.
-	s.typeText("orders").pressKeys("enter")
-	checkContains(t, "the plan", s.text(), "s step  y delete", "the controller stays paused")
-
-	s.pressKeys("s")
-	checkScreenSent(t, "after s", s,
-		model.DeleteTopic{Topic: "orders"},
-		model.Pause{ForPlan: true},
-		model.Consent{Number: 1, Typed: "orders"})
-}
-
-// outdatedSteppedDeletionFrame has both a stepped deletion of orders and an outdated next step.
-func outdatedSteppedDeletionFrame() *model.Frame {
-	f := outdatedFrame(model.NoDataLoss)
-	f.Stepped = noWayBackFrame().Stepped
 	return f
 }
 
-func TestFooterSaysWhatSpaceDoesToSteppedDeletion(t *testing.T) {
-	s := newScreen(noWayBackFrame(), 80, 24).pressKeys("4")
-	checkContains(t, "before a valid step", s.text(), "space delete topic", "Q abandon")
+// newScreenAskingHowToDeleteOrders asks to delete orders during a pause, receives the plan, and confirms it
+// by typing the topic's name again. All that is left is to choose between stepping and running.
+func newScreenAskingHowToDeleteOrders() *screen {
+	f := pausedRealControllerFrame()
+	s := newScreen(f, 80, 24).pressKeys(keyDeleteTopic).typeText("orders").pressKeys("enter")
 
-	s = newScreen(outdatedSteppedDeletionFrame(), 80, 24).pressKeys("4")
-	checkContains(t, "before an outdated step", s.text(), "space drop")
+	planned := *f
+	planned.Plan = samplePlan(ordersPlanNumber)
+	s.setFrame(&planned)
+	return s.typeText("orders").pressKeys("enter")
+}
+
+func TestDeletionPlanOffersSteppingDuringPause(t *testing.T) {
+	s := newScreenAskingHowToDeleteOrders()
+	checkContains(t, "the plan", s.text(), "s step  y delete", "the controller stays paused")
+
+	s.pressKeys(keyStepThrough)
+	checkScreenSent(t, "after s", s,
+		model.DeleteTopic{Topic: "orders"},
+		model.Pause{ForPlan: true},
+		model.Consent{Number: ordersPlanNumber, Typed: "orders"})
+}
+
+func TestFooterSaysWhatSpaceDoesToSteppedDeletion(t *testing.T) {
+	s := newStepViewScreen(noWayBackFrame(), 80, 24)
+	checkContains(t, "before a valid step", s.text(), "space delete topic", "Q abandon")
 }
 
 func TestQuitWarnsThatItAbandonsSteppedDeletion(t *testing.T) {
-	s := newScreen(noWayBackFrame(), 80, 24).pressKeys("q")
+	s := newScreen(noWayBackFrame(), 80, 24).pressKeys(keyQuit)
 	checkContains(t, "after q", s.text(), "First it will abandon the deletion of orders")
-}
-
-func TestDroppingOutdatedStepWarnsThatItAbandonsDeletion(t *testing.T) {
-	s := newScreen(outdatedSteppedDeletionFrame(), 120, 36).pressKeys("4")
-	checkContains(t, "Step", s.text(), "This will abandon the deletion of orders")
-
-	s.pressKeys("space")
-	if got := s.dialogs.len(); got != 1 {
-		t.Errorf("after space: got %d dialogs and commands %#v, want a question", got, s.commands)
-	}
 }
 
 // Q abandons the operator's deletion. Here the controller is paused in another client's request, which
 // is abandoned too only if the operator presses tab.
 func TestAbandonIncludesClientRequestOnlyAfterTab(t *testing.T) {
 	f := noWayBackFrame()
-	f.ContinuesAt = 0
+	f.ContinuesAt = 0 // the pause has no timeout
 	f.Request = &model.HeldRequest{What: "the reassignment of clicks-0"}
 
-	s := newScreen(f, 80, 24).pressKeys("Q", "tab")
+	s := newScreen(f, 80, 24).pressKeys(keyAbandon, "tab")
 
-	checkScreenSent(t, "after Q and tab", s,
-		model.PreviewDrop{Position: f.Position},
-		model.PreviewDrop{Position: f.Position, Abandon: true, Prevent: true})
+	// The dialog asks for a preview of each choice. Dropping the step always abandons the operator's deletion.
+	// Abandon adds the client's request, and Prevent keeps the controller from repeating it.
+	onlyDeletion := model.PreviewDrop{Position: f.Position}
+	alsoClientRequest := model.PreviewDrop{Position: f.Position, Abandon: true, Prevent: true}
+	checkScreenSent(t, "after Q and tab", s, onlyDeletion, alsoClientRequest)
 }
 
 func TestAbandoningIsNotPromisedWithoutZooKeeper(t *testing.T) {
 	f := noWayBackFrame()
 	f.Connection.Connected = false
 
-	s := newScreen(f, 200, 50).pressKeys("4")
+	s := newStepViewScreen(f, 200, 50)
 	checkContains(t, "Step", s.text(),
 		"cannot abandon the deletion of orders", "/admin/delete_topics/orders", "will try to abandon")
 
-	s.pressKeys("q")
+	s.pressKeys(keyQuit)
 	checkOmits(t, "after q", s.text(), "it will abandon")
 }
 
 func TestNoticeOfAbandonedDeletionStaysUntilSeen(t *testing.T) {
 	const message = "The deletion of orders is abandoned"
+
+	// The pause has just timed out, which has abandoned the deletion.
 	f := labFrame()
 	f.ContinuedAt = f.Now
 	f.Dropped = &model.Notice{At: f.Now, Level: model.Warn, Text: message}
 
-	// The help is open for as long as the notice is protected from keys.
-	s := newScreen(f, 80, 24).pressKeys("4", "?")
+	// After dropReadingMillis, any key dismisses the notice. But all that time, the help has covered it.
+	s := newStepViewScreen(f, 80, 24).pressKeys(keyHelp)
 	later := *f
 	later.Now += dropReadingMillis
 	s.setFrame(&later)
