@@ -20,7 +20,8 @@ import (
 // This file has the oracles, and random_keys_typist_test.go chooses the keys and their timing.
 func TestRandomKeysEraseOnlyWhatScreenAnnounced(t *testing.T) {
 	t.Parallel()
-	for seed := range rounds.Tiered(12, 60, 600) {
+	seeds := rounds.Tiered(12, 60, 600) // in a normal run, a thorough run and a sweep
+	for seed := range seeds {
 		for violation, details := range pressRandomKeys(t, seed, nil) {
 			t.Errorf("seed %d: %s, %s", seed, violation, details)
 		}
@@ -52,13 +53,25 @@ type randomTypist struct {
 	warning      lossWarning
 	warningSince time.Time
 
-	// Both are reset at each key that finds the controller paused.
-	agreed       erasedData // the losses to which keys have agreed since then
-	erasedBefore erasedData // what had been erased by then
+	consent lossConsent
 
 	pressed    []string
 	violations map[keyViolation]string // each with the keys and the screen that first led to it
 }
+
+// A lossConsent says what may be erased until the controller pauses again.
+type lossConsent struct {
+	alreadyErased erasedData // at the last pause
+	agreed        erasedData // by keys since then
+}
+
+func (c *lossConsent) agreeTo(loss erasedData) {
+	c.agreed.offsets = c.agreed.offsets || loss.offsets
+	c.agreed.logs = c.agreed.logs || loss.logs
+}
+
+func (c *lossConsent) coversLogs() bool    { return c.alreadyErased.logs || c.agreed.logs }
+func (c *lossConsent) coversOffsets() bool { return c.alreadyErased.offsets || c.agreed.offsets }
 
 // pressRandomKeys runs one seed, and returns its violations. The bug may be nil.
 func pressRandomKeys(t *testing.T, seed int, bug plantedBug) map[keyViolation]string {
@@ -75,43 +88,81 @@ func pressRandomKeys(t *testing.T, seed int, bug plantedBug) map[keyViolation]st
 			o.session.Do(model.StepBy{Grain: model.EffectGrain, Position: o.controllerFrame().Position})
 			o.advance(time.Second)
 		}
-		o.erasedBefore = o.erasedSoFar()
+		o.resetConsent()
 
 		o.typeUntilDeletionEnds()
 	})
 	return violations
 }
 
-// pressAndCheck presses a key and runs the oracles. It usually skips a key that would agree to a loss,
-// so that a seed spends longer before the steps that erase data.
+// resetConsent forgets the operator's earlier agreements.
+func (o *randomTypist) resetConsent() { o.consent = lossConsent{alreadyErased: o.erasedSoFar()} }
+
+// pressAndCheck presses a key, unless the operator shies away from it, and runs the oracles.
 func (o *randomTypist) pressAndCheck(key string) {
-	before := o.controllerFrame()
-	if before.Run == model.Paused {
-		o.agreed = erasedData{}
-		o.erasedBefore = o.erasedSoFar()
+	before := o.stateBeforeKey()
+	if before.controller.Run == model.Paused {
+		o.resetConsent() // an agreement holds only until the next pause
 	}
 
 	loss := o.lossAgreedBy(key)
-	agreesToLoss := loss != erasedData{}
-	if agreesToLoss && !onceIn(o.random, 4) {
+	if o.shiesAwayFrom(loss) {
 		return
 	}
-	o.agreed.offsets = o.agreed.offsets || loss.offsets
-	o.agreed.logs = o.agreed.logs || loss.logs
-
-	wasInOtherView := !o.showsSteps() && o.dialogs.len() == 0 && o.prompt == nil
-	wasAskedToQuit := o.isAskingToQuit()
-	followsQuitKey := o.lastKeyWas("q")
+	o.consent.agreeTo(loss)
 
 	quits := o.typeKey(key)
 
 	o.checkErasedData()
 	o.checkHeldDeletionStays(key, before)
-	if wasAskedToQuit && quits && !followsQuitKey { // as for the y in "query"
-		o.report(quitsByTyping)
+	o.checkQuitIsDeliberate(quits, before)
+	o.checkStepKeyKeepsView(key, before)
+}
+
+// shiesAwayFrom usually refuses a real loss, so that a seed spends longer before the steps that erase data.
+func (o *randomTypist) shiesAwayFrom(loss erasedData) bool {
+	return loss != erasedData{} && !onceIn(o.random, 4)
+}
+
+// typeKey presses a key and waits for its effects. It reports whether the dashboard quits.
+func (o *randomTypist) typeKey(key string) (quits bool) {
+	o.pressed = append(o.pressed, key)
+	if o.bug != nil {
+		o.bug(o, key)
 	}
-	if slices.Contains(keysThatStep, key) && wasInOtherView && o.showsSteps() {
-		o.report(switchesToStep)
+	quits = o.pressWithoutDrawing(key)
+	synctest.Wait()
+	return quits
+}
+
+// A typistState is what the oracles need to know about the moment before a key.
+type typistState struct {
+	controller     model.Frame
+	inOtherView    bool // keys go to a view other than Step, and not to a dialog or a prompt
+	askedToQuit    bool
+	lastKeyWasQuit bool
+}
+
+func (o *randomTypist) stateBeforeKey() typistState {
+	return typistState{
+		controller:     o.controllerFrame(),
+		inOtherView:    !o.showsSteps() && o.dialogs.len() == 0 && o.prompt == nil,
+		askedToQuit:    o.isAskingToQuit(),
+		lastKeyWasQuit: len(o.pressed) > 0 && o.pressed[len(o.pressed)-1] == keyQuit,
+	}
+}
+
+// holdsSteppedDeletion reports whether the operator's deletion has neither finished nor been abandoned.
+func holdsSteppedDeletion(controller model.Frame) bool { return controller.Stepped != nil }
+
+// checkErasedData checks that nothing has been erased without the operator's consent.
+func (o *randomTypist) checkErasedData() {
+	erased := o.erasedSoFar()
+	if erased.logs && !o.consent.coversLogs() {
+		o.report(deletesLogs)
+	}
+	if erased.offsets && !o.consent.coversOffsets() {
+		o.report(erasesOffsets)
 	}
 }
 
@@ -120,40 +171,30 @@ var (
 	keysThatContinue = []string{"space", "c", "n"}
 )
 
-// typeKey presses a key and waits for its effects. It reports whether the dashboard quits.
-func (o *randomTypist) typeKey(key string) (quits bool) {
-	o.pressed = append(o.pressed, key)
-	if o.bug != nil {
-		o.bug(o, key)
-	}
-	quits = o.press(keyPress(key)) != nil
-	synctest.Wait()
-	return quits
-}
-
-func (o *randomTypist) lastKeyWas(key string) bool {
-	return len(o.pressed) > 0 && o.pressed[len(o.pressed)-1] == key
-}
-
 // checkHeldDeletionStays checks that a key for continuing has not by itself advanced a paused deletion.
-func (o *randomTypist) checkHeldDeletionStays(key string, before model.Frame) {
-	wasHoldingDeletion := before.Run == model.Paused && before.Stepped != nil
-	if !wasHoldingDeletion || !slices.Contains(keysThatContinue, key) {
+func (o *randomTypist) checkHeldDeletionStays(key string, before typistState) {
+	wasPausedInDeletion := before.controller.Run == model.Paused && holdsSteppedDeletion(before.controller)
+	if !wasPausedInDeletion || !slices.Contains(keysThatContinue, key) {
 		return
 	}
-	if o.controllerFrame().Position != before.Position {
+	if o.controllerFrame().Position != before.controller.Position {
 		o.report(skipsQuestion)
 	}
 }
 
-// checkErasedData reports newly erased data to whose loss the operator has not agreed.
-func (o *randomTypist) checkErasedData() {
-	erased := o.erasedSoFar()
-	if erased.logs && !o.erasedBefore.logs && !o.agreed.logs {
-		o.report(deletesLogs)
+// checkQuitIsDeliberate checks that the question whether to quit accepts only an answer directly after the q.
+// Otherwise a stray word such as "query" would quit: its q asks the question, and its y answers it.
+func (o *randomTypist) checkQuitIsDeliberate(quits bool, before typistState) {
+	if quits && before.askedToQuit && !before.lastKeyWasQuit {
+		o.report(quitsByTyping)
 	}
-	if erased.offsets && !o.erasedBefore.offsets && !o.agreed.offsets {
-		o.report(erasesOffsets)
+}
+
+// checkStepKeyKeepsView checks that a stepping key doesn't open the Step view, where pressing the same key
+// again could erase data.
+func (o *randomTypist) checkStepKeyKeepsView(key string, before typistState) {
+	if slices.Contains(keysThatStep, key) && before.inOtherView && o.showsSteps() {
+		o.report(switchesToStep)
 	}
 }
 

@@ -1,34 +1,87 @@
 package ui
 
 import (
+	"slices"
 	"strings"
 	"time"
 )
 
-// This file chooses the keys that a randomTypist presses, and their timing. See random_keys_test.go.
+// A randomTypist is a careless operator who presses keys while a real topic's deletion is paused. The oracles
+// in random_keys_test.go check that no data is erased by accident. This file chooses the keys and their timing.
+
+// Other keys that step or resume, or might be expected to.
+const (
+	keyStepVimStyle = "l"
+	keyStepByLetter = "s" // in Step and Inspect
+	keyNextMatch    = "n" // the next problem or change; in other debuggers, the next step
+	keyResume       = "c"
+)
 
 // habitualKeys are sequences that an operator might press without thinking.
 var habitualKeys = [][]string{
 	// Looking around.
-	{"1"}, {"2"}, {"3"}, {"4"}, {"5"}, {"6"}, {"v"}, {"w"}, {"z"}, {"u"}, {"tab"}, {"enter"}, {"esc"},
-	{"esc", "esc", "."}, {"down"}, {"pgdown"},
+	{keyHomeTab}, {keyTopicsTab}, {keyBrokersTab}, {keyStepTab}, {keyLogTab}, {keyInspectTab},
+	{keyLogEntries}, {keyWhy}, {keyZoom}, {keyNextStepSize}, {"tab"}, {"enter"}, {"esc"},
+	{"esc", "esc", keyPresent}, {"down"}, {"pgdown"},
 
-	// Stepping, in various tabs. 4 is Step, and 6 is Inspect.
-	{"s"}, {"s", "s"}, {"right"}, {"right", "right"}, {"n"}, {"6", "s"}, {"6", "s", "n"},
-	{"6", "s", "right"},
-	{"4", "right"}, {"esc", "4", "right", "right"}, {"esc", "4", "right"}, {"1", "right"}, {"5", "l"},
+	// Stepping in whichever tab is open.
+	{keyStepByLetter},
+	{keyStepByLetter, keyStepByLetter},
+	{keyStep},
+	{keyStep, keyStep},
+	{keyNextMatch},
 
-	// Continuing: directly, in slow motion (-), or up to a breakpoint (U).
-	{"space"}, {"c"}, {"y"}, {"space", "y"}, {"space", "esc"}, {"space", "alt+Q", "y"}, {"-", "space"},
-	{"U", "x", "enter"}, {"*", "down", "d", "esc"},
+	// Opening a tab, and stepping there at once.
+	{keyInspectTab, keyStepByLetter},
+	{keyInspectTab, keyStepByLetter, keyNextMatch},
+	{keyInspectTab, keyStepByLetter, keyStep},
+	{keyStepTab, keyStep},
+	{"esc", keyStepTab, keyStep, keyStep},
+	{"esc", keyStepTab, keyStep},
+	{keyHomeTab, keyStep},
+	{keyLogTab, keyStepVimStyle},
 
-	// Confirming with the key that agrees to a loss.
-	{"ctrl+y"}, {"space", "ctrl+y"}, {"-", "space", "ctrl+y"}, {"+", "space", "ctrl+y"},
-	{"U", "x", "enter", "ctrl+y"},
+	// Resuming, and answering the question about it with anything but keyAgreeToLoss.
+	{keyPauseOrResume},
+	{keyResume},
+	{keyYes},
+	{keyPauseOrResume, keyYes},
+	{keyPauseOrResume, "esc"},
+	{keyPauseOrResume, "alt+" + keyAbandon, keyYes},
+	{keySlower, keyPauseOrResume},
+	{keyRunUntil, "x", "enter"},          // until a step contains the text "x"
+	{keyBreakpoints, "down", "d", "esc"}, // d deletes a breakpoint
 
-	// Continuing after a look at the past, through a fix, or from the palette.
-	{"left"}, {"b", ".", "space"}, {"left", "space", "space"}, {"[", ".", "c"}, {"1", "f", "down", "y"},
-	{":", "c", "o", "n", "t", "i", "n", "enter"}, {":", "n", "e", "x", "t", "space", "e", "v", "enter"},
+	// Resuming, and agreeing to the loss.
+	{keyAgreeToLoss},
+	{keyPauseOrResume, keyAgreeToLoss},
+	{keySlower, keyPauseOrResume, keyAgreeToLoss},
+	{keyFaster, keyPauseOrResume, keyAgreeToLoss},
+	{keyRunUntil, "x", "enter", keyAgreeToLoss},
+
+	// Resuming after a look at the past.
+	{keyStepBack},
+	{keyStepBackInInspect, keyPresent, keyPauseOrResume},
+	{keyStepBack, keyPauseOrResume, keyPauseOrResume},
+	{keyPreviousStop, keyPresent, keyResume},
+
+	// Applying a fix, or running a command from the palette.
+	{keyHomeTab, keyFix, "down", keyYes},
+	keysOfPaletteCommand("contin"),  // continue
+	keysOfPaletteCommand("next ev"), // next event
+}
+
+func keysOfPaletteCommand(abbreviation string) []string {
+	return slices.Concat([]string{keyPalette}, keysThatType(abbreviation), []string{"enter"})
+}
+
+// keysThatType returns a key for each character of text.
+func keysThatType(text string) []string {
+	var keys []string
+	for _, letter := range text {
+		keys = append(keys, strings.Replace(string(letter), " ", "space", 1))
+	}
+	return keys
 }
 
 // strayWords were meant for a filter or a shell, but reach the dashboard as keys.
@@ -40,12 +93,12 @@ var strayWords = []string{
 // operator walks away.
 func (o *randomTypist) typeUntilDeletionEnds() {
 	const maxSequences = 40
-	for n := 0; n < maxSequences && o.controllerFrame().Stepped != nil; n++ {
+	for n := 0; n < maxSequences && holdsSteppedDeletion(o.controllerFrame()); n++ {
 		isBurst := onceIn(o.random, 3)
 		screenLags := onceIn(o.random, 4)
 		for i, key := range o.randomKeys() {
 			if isBurst && i > 0 {
-				o.lookAtScreen() // no time passes, and no frame arrives
+				o.lookAtScreen() // the screen is redrawn, but no time passes and no frame arrives
 			} else {
 				o.hesitate(screenLags)
 			}
@@ -54,33 +107,30 @@ func (o *randomTypist) typeUntilDeletionEnds() {
 	}
 
 	// A pause that times out must not erase anything either.
-	if o.controllerFrame().Stepped != nil {
+	if holdsSteppedDeletion(o.controllerFrame()) {
 		o.advance(longestPause)
 	}
 	o.advance(5 * time.Second)
 	o.checkErasedData()
 }
 
-// randomKeys usually returns a habitual sequence, and sometimes any single key or a stray word.
+// randomKeys usually returns a habitual sequence, and sometimes any key or a stray word. The esc
+// after those two closes whatever they have opened.
 func (o *randomTypist) randomKeys() []string {
 	generate := pickByWeight(o.random, []weightedChoice[func() []string]{
-		{weight: 1, value: o.anySingleKey},
-		{weight: 2, value: o.strayWord},
+		{weight: 1, value: o.anyKeyThenEsc},
+		{weight: 2, value: o.strayWordThenEsc},
 		{weight: 5, value: o.habit},
 	})
 	return generate()
 }
 
-func (o *randomTypist) anySingleKey() []string {
+func (o *randomTypist) anyKeyThenEsc() []string {
 	return []string{pickOne(o.random, allKeyNames()), "esc"}
 }
 
-func (o *randomTypist) strayWord() []string {
-	var keys []string
-	for _, letter := range pickOne(o.random, strayWords) {
-		keys = append(keys, strings.Replace(string(letter), " ", "space", 1))
-	}
-	return append(keys, "esc")
+func (o *randomTypist) strayWordThenEsc() []string {
+	return append(keysThatType(pickOne(o.random, strayWords)), "esc")
 }
 
 func (o *randomTypist) habit() []string { return pickOne(o.random, habitualKeys) }
@@ -94,8 +144,12 @@ func (o *randomTypist) hesitate(screenLags bool) {
 	}
 	o.lookAtScreen()
 
-	o.advance(pickOne(o.random, []time.Duration{100 * time.Millisecond, time.Second, time.Second, 4 * time.Second}))
-	if onceIn(o.random, 4) { // another frame arrives, too late to be read
+	delays := []time.Duration{100 * time.Millisecond, time.Second, time.Second, 4 * time.Second}
+	o.advance(pickOne(o.random, delays))
+
+	// Sometimes another frame is drawn just before the key. A new warning in it has then been visible too
+	// briefly to count as read.
+	if onceIn(o.random, 4) {
 		o.showNewestFrame()
 		o.lookAtScreen()
 		o.advance(200 * time.Millisecond)

@@ -11,19 +11,23 @@ import (
 // No sequence of keys, clicks, pastes, terminal sizes and frames may make the dashboard panic, draw
 // outside the terminal, or send an observer a command that writes.
 func TestDashboardSurvivesRandomInput(t *testing.T) {
-	const inputsPerScreen = 100
+	const (
+		inputsPerScreen = 100
+		seed            = 5
+	)
+	screensPerMode := rounds.Tiered(5, 20, 200) // in a normal run, a thorough run and a sweep
 	inputs := newRandomDashboardInputs(t)
 
 	modes := []model.Mode{model.LabMode, model.ObserveMode, model.AdminMode, model.ControlMode, model.TraceMode}
 	for i, mode := range modes {
-		random := rand.New(rand.NewPCG(5, uint64(i)))
-		for range rounds.Tiered(5, 20, 200) {
+		random := rand.New(rand.NewPCG(seed, uint64(i)))
+		for range screensPerMode {
 			s := newScreen(nil, 80, 24)
 			for range inputsPerScreen {
 				inputs.applyOne(s, mode, random)
 				content := s.draw()
 
-				if random.IntN(20) == 0 { // this check is slow
+				if onceIn(random, 20) { // this check is slow
 					checkFitsTerminal(t, string(mode)+", "+s.viewName(s.view), content, s.w, s.h)
 				}
 			}
@@ -62,55 +66,86 @@ func newRandomDashboardInputs(t *testing.T) *randomDashboardInputs {
 		brokerDownFrame(), brokerDownFrame(), // twice as likely as the others
 	}
 
-	replay := startReplay(t, "0xa1")
+	// Any moment of a recording will do. Wait until its findings have their remedies.
+	const someZxid = "0xa1"
+	replay := startReplay(t, someZxid)
 	replay.waitForText("tested on a copy")
 
-	// Take a few keys of single views, some texts to type, and all common keys. Repeat enter and esc,
-	// so that dialogs often close.
+	return &randomDashboardInputs{frames: frames, pastFrame: replay.frame, keys: keysForRandomInput()}
+}
+
+// keysForRandomInput returns a few keys of particular views, some texts to type, and all common keys.
+func keysForRandomInput() keystrokes {
 	keys := keystrokes{
-		"left", "right", "b", "6", "backspace",
+		keyStepBack, keyStep, keyStepBackInInspect, keyInspectTab, "backspace",
 		typing("orders"), typing("offline"), typing("isr<3"), typing("("), typing("字\u202e"),
 	}
+
+	// Many keys open a dialog. Extra copies of enter and esc make sure that dialogs close often too.
+	const bindingsPerExtraCopy = 6
 	for i, binding := range newDashboard(nil, nil, nil).commonKeys {
 		for _, key := range binding.Keys() {
 			keys = append(keys, key)
 		}
-		if i%6 == 0 {
+		if i%bindingsPerExtraCopy == 0 {
 			keys = append(keys, "enter", "esc")
 		}
 	}
-	return &randomDashboardInputs{frames: frames, pastFrame: replay.frame, keys: keys}
+	return keys
 }
 
-// applyOne gives s one random input, which is usually a key.
+// applyOne gives s one random input.
 func (in *randomDashboardInputs) applyOne(s *screen, mode model.Mode, random *rand.Rand) {
-	switch random.IntN(16) {
-	case 0: // the new size may be too small
-		s.resize(minWidth-5+random.IntN(130), minHeight-2+random.IntN(42))
-	case 1, 2:
-		s.setFrame(in.pickFrame(mode, random))
-	case 3:
-		s.paste(pickOne(random, hostileNames))
-	case 4, 5: // the click may be just outside the screen
-		s.click(random.IntN(s.w+1), random.IntN(s.h+1))
-	case 6:
-		x := random.IntN(s.w)
-		y := random.IntN(s.h)
-		up := random.IntN(2) == 0
-		s.wheel(x, y, up)
-	default:
-		s.perform(pickOne(random, in.keys))
-	}
+	apply := pickByWeight(random, []weightedChoice[func()]{
+		{weight: 1, value: func() { resizeAtRandom(s, random) }},
+		{weight: 2, value: func() { s.setFrame(in.pickFrame(mode, random)) }},
+		{weight: 1, value: func() { s.paste(pickOne(random, hostileNames)) }},
+		{weight: 2, value: func() { clickAtRandom(s, random) }},
+		{weight: 1, value: func() { turnWheelAtRandom(s, random) }},
+		{weight: 9, value: func() { s.perform(pickOne(random, in.keys)) }},
+	})
+	apply()
 }
 
-// pickFrame returns a random frame in the given mode. It shows the past always in a replay, never for an
-// observer, and otherwise a quarter of the time.
+// resizeAtRandom chooses a size between slightly too small and large.
+func resizeAtRandom(s *screen, random *rand.Rand) {
+	const (
+		narrowest, widthRange = minWidth - 5, 130
+		shortest, heightRange = minHeight - 2, 42
+	)
+	s.resize(narrowest+random.IntN(widthRange), shortest+random.IntN(heightRange))
+}
+
+// clickAtRandom clicks on the screen, or just outside it.
+func clickAtRandom(s *screen, random *rand.Rand) {
+	s.click(random.IntN(s.w+1), random.IntN(s.h+1))
+}
+
+func turnWheelAtRandom(s *screen, random *rand.Rand) {
+	x := random.IntN(s.w)
+	y := random.IntN(s.h)
+	up := onceIn(random, 2)
+	s.wheel(x, y, up)
+}
+
+// pickFrame returns a random frame in the given mode.
 func (in *randomDashboardInputs) pickFrame(mode model.Mode, random *rand.Rand) *model.Frame {
 	f := *pickOne(random, in.frames)
-	if mode.Replays() || (mode != model.ObserveMode && random.IntN(4) == 0) {
+	if showsPastAtRandom(mode, random) {
 		f = *in.pastFrame
 	}
 	f.Mode = mode
 	f.ReadOnly = mode == model.ObserveMode
 	return &f
+}
+
+func showsPastAtRandom(mode model.Mode, random *rand.Rand) bool {
+	switch {
+	case mode.Replays():
+		return true
+	case mode == model.ObserveMode:
+		return false
+	default:
+		return onceIn(random, 4)
+	}
 }

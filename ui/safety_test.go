@@ -7,42 +7,44 @@ import (
 )
 
 // These tests check that the dashboard changes a cluster only when the operator can see what will
-// happen, and has confirmed it. The key f offers the fix for the selected finding, and y confirms.
-// docs/keys.md lists the other keys.
+// happen, and has confirmed it. A finding is a problem that Home lists. Its fix is a menu of remedies.
 
 func TestOnlyQuitWorksWhileTerminalIsTooSmall(t *testing.T) {
 	f := labFrame()
-	f.ForkOf = &model.ForkOrigin{}                // in a copy of a cluster, q asks before it quits
-	s := newScreen(f, 80, 24).pressKeys("3", "K") // the form to kill a broker is open
+	f.ForkOf = &model.ForkOrigin{} // in a copy of a cluster, q asks before it quits
+	s := newScreen(f, 80, 24).openPage("Brokers").pressKeys(keyKillBroker)
 	s.resize(minWidth-1, 24)
 
-	s.pressKeys("enter", "esc", "r", "space")
-	s.paste("2")
+	s.pressKeys("enter", "esc", keyRestartBroker, keyPauseOrResume)
+	s.paste("2") // a broker's ID for the open form
 	checkScreenSentNothing(t, "too small", s)
 
-	s.pressKeys("q")
+	s.pressKeys(keyQuit)
 	checkContains(t, "after q", s.text(), "Quit? y or n")
-	quit := s.press(keyPress("y"))
-	if quit == nil {
+	quits := s.pressWithoutDrawing(keyYes)
+	if !quits {
 		t.Error("kstate kept running after y, want it to quit")
 	}
 }
 
 func TestPasteSendsNoCommand(t *testing.T) {
+	// If these characters counted as keys, they would answer a form with 1, confirm with y, kill broker 1,
+	// and run a command from the palette.
+	const dangerousText = "1\ny\rK1\rrestart controller\n"
 	keysByPlace := map[string]string{
-		"list of brokers": "3",
-		"palette":         ":",
-		"filter":          "/",
-		"kill form":       "K",
-		"reset question":  "X",
-		"fix menu":        "f",
-		"break menu":      "Z",
-		"after quit":      "q",
+		"list of brokers": keyBrokersTab,
+		"palette":         keyPalette,
+		"filter":          keyFilter,
+		"kill form":       keyKillBroker,
+		"reset question":  keyResetLab,
+		"fix menu":        keyFix,
+		"break menu":      keyBreakMenu,
+		"after quit":      keyQuit,
 	}
 	for place, key := range keysByPlace {
 		s := newScreen(brokerDownFrame(), 80, 24).pressKeys(key)
 
-		s.paste("1\ny\rK1\rrestart controller\n")
+		s.paste(dangerousText)
 
 		checkScreenSentNothing(t, place, s)
 	}
@@ -67,18 +69,19 @@ func TestRemedyIsGuardedLikeItsCommand(t *testing.T) {
 	t.Run("data loss needs y", func(t *testing.T) {
 		s := newScreen(controllerMoveFixFrame(model.LabMode, "audit-0"), 80, 24)
 
-		s.pressKeys("f", "enter", "enter")
+		s.pressKeys(keyFix, "enter") // chooses the remedy
+		s.pressKeys("enter")         // must not confirm it
 		checkContains(t, "before y", s.text(), "y apply")
 		checkScreenSentNothing(t, "before y", s)
 
-		s.pressKeys("y")
+		s.pressKeys(keyYes)
 		if len(s.commands) != 1 {
 			t.Errorf("after y: got commands %#v, want one", s.commands)
 		}
 	})
 
 	t.Run("remedy changes while the menu is open", func(t *testing.T) {
-		s := newScreen(controllerMoveFixFrame(model.LabMode), 80, 24).pressKeys("f")
+		s := newScreen(controllerMoveFixFrame(model.LabMode), 80, 24).pressKeys(keyFix)
 
 		s.setFrame(controllerMoveFixFrame(model.LabMode, "audit-0"))
 		s.pressKeys("enter")
@@ -88,14 +91,14 @@ func TestRemedyIsGuardedLikeItsCommand(t *testing.T) {
 	})
 
 	t.Run("observer only copies the shell command", func(t *testing.T) {
-		s := newScreen(controllerMoveFixFrame(model.ObserveMode), 80, 24).pressKeys("f", "enter")
+		s := newScreen(controllerMoveFixFrame(model.ObserveMode), 80, 24).pressKeys(keyFix, "enter")
 
 		checkContains(t, "after enter", s.text(), "clipboard")
 		checkScreenSentNothing(t, "after enter", s)
 	})
 
 	t.Run("admin mode makes a plan first", func(t *testing.T) {
-		s := newScreen(controllerMoveFixFrame(model.AdminMode), 80, 24).pressKeys("f", "enter")
+		s := newScreen(controllerMoveFixFrame(model.AdminMode), 80, 24).pressKeys(keyFix, "enter")
 
 		checkContains(t, "after enter", s.text(), "planning …")
 	})
@@ -111,8 +114,8 @@ func TestFixOnPartitionRowAffectsThatPartition(t *testing.T) {
 	}
 	s := newScreen(cluster.startBroker(1).frameWhenIdle(), 80, 24)
 
-	s.pressKeys("!", "G")             // select the last offline partition
-	s.pressKeys("f", "down", "enter") // choose its second remedy, an election
+	s.pressKeys(keyListProblems, keyLastRow) // select the last offline partition
+	s.pressKeys(keyFix, "down", "enter")     // choose its second remedy, an election
 
 	preview := s.lastCommand().(model.PreviewElection)
 	if got, want := preview.Scope.Subject.Name(), "orders-2"; got != want {
@@ -124,32 +127,38 @@ func TestDisconnectedDashboardDistrustsOldFindings(t *testing.T) {
 	f := disconnectedFrame()
 	f.Attention = brokerDownFrame().Attention
 
-	s := newScreen(f, 80, 24).pressKeys("L") // asks for a lab copy
+	s := newScreen(f, 80, 24).pressKeys(keyLabCopy)
 
-	checkContains(t, "disconnected", s.text(), "health unknown", " 34s", "a copy would be out of date")
+	checkContains(t, "the header", s.text(), "health unknown")
+	checkContains(t, "the age of the findings when the connection was lost", s.text(), " 34s")
+	checkContains(t, "the refusal to make a copy", s.text(), "a copy would be out of date")
 	checkScreenSentNothing(t, "disconnected", s)
 }
 
 func TestDisconnectedDashboardRefusesChanges(t *testing.T) {
-	const refusal = "Nothing can be written: ZooKeeper is unreachable"
+	const (
+		refusal    = "Nothing can be written: ZooKeeper is unreachable"
+		planNumber = 1
+		staleBadge = "\n STALE  " // begins the status row
+	)
 
 	// The connection is lost while the plan to move the controller is open.
-	s := newScreen(adminFrame(), 80, 24).pressKeys("M")
-	plan := samplePlan(1)
-	plan.Risk = model.NoDataLoss
-	disconnected := withPlan(s.frame, plan, nil)
+	s := newScreen(adminFrame(), 80, 24).pressKeys(keyMoveController)
+	disconnected := adminFrame()
+	disconnected.Plan = samplePlan(planNumber)
+	disconnected.Plan.Risk = model.NoDataLoss // so that y would be enough to confirm it
 	disconnected.Connection.Connected = false
 	s.setFrame(disconnected)
 
 	checkContains(t, "the open plan", s.text(), refusal)
-	checkContains(t, "after y", s.pressKeys("y").text(), refusal)
+	checkContains(t, "after y", s.pressKeys(keyYes).text(), refusal)
 
-	// The keys to delete, elect and fix are refused too.
-	for _, key := range []string{"D", "V", "f"} {
+	// Other changes are refused too, with a notice that names the key.
+	for _, key := range []string{keyDeleteTopic, keyElect, keyFix} {
 		s.pressKeys("esc", key)
-		checkContains(t, key, s.text(), "\n STALE  "+key+": ZooKeeper is unreachable")
+		checkContains(t, key, s.text(), staleBadge+key+": ZooKeeper is unreachable")
 	}
 
 	// The plan was requested and withdrawn, but never confirmed.
-	checkScreenSent(t, "in the end", s, model.MoveController{}, model.Withdraw{Number: 1})
+	checkScreenSent(t, "in the end", s, model.MoveController{}, model.Withdraw{Number: planNumber})
 }

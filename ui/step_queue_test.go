@@ -2,7 +2,6 @@ package ui
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"kstate/model"
@@ -10,10 +9,10 @@ import (
 
 // The right arrow steps a paused controller. If the screen doesn't show the next step yet, the key waits
 // in a stepQueue, but only in the lab. On a real cluster, a key must never take a step that the
-// operator has not seen. The key 4 opens the Step view.
+// operator has not seen.
 
 func TestWaitingKeyStepsOnlyInPresentOfLab(t *testing.T) {
-	// These are options for frameInMode.
+	// These options for frameInMode pause the controller, without or with a step to take.
 	idle := func(f *model.Frame) { f.Run = model.Paused }
 	beforeStep := func(f *model.Frame) {
 		f.Run = model.Paused
@@ -23,39 +22,39 @@ func TestWaitingKeyStepsOnlyInPresentOfLab(t *testing.T) {
 	tests := []struct {
 		name      string
 		frame     *model.Frame
-		keys      string
+		keys      []string
 		nextFrame *model.Frame
 		wantStep  bool
 	}{
 		{
 			name:      "in the lab",
 			frame:     frameInMode(model.LabMode, idle),
-			keys:      "right",
+			keys:      []string{keyStep},
 			nextFrame: frameInMode(model.LabMode, beforeStep),
 			wantStep:  true,
 		},
 		{
 			name:      "on a real cluster",
 			frame:     frameInMode(model.ControlMode, idle),
-			keys:      "right",
+			keys:      []string{keyStep},
 			nextFrame: frameInMode(model.ControlMode, beforeStep),
 		},
 		{
 			name:      "cancelled by another key",
 			frame:     frameInMode(model.LabMode, idle),
-			keys:      "right z",
+			keys:      []string{keyStep, keyZoom},
 			nextFrame: frameInMode(model.LabMode, beforeStep),
 		},
 		{
 			name:      "in the past",
 			frame:     frameInMode(model.LabMode, beforeStep, inHistory),
-			keys:      "right",
+			keys:      []string{keyStep},
 			nextFrame: frameInMode(model.LabMode, beforeStep, inHistory),
 		},
 		{
 			name:      "on the way to the past",
 			frame:     frameInMode(model.LabMode, beforeStep),
-			keys:      "left right",
+			keys:      []string{keyStepBack, keyStep},
 			nextFrame: frameInMode(model.LabMode, beforeStep),
 		},
 	}
@@ -63,8 +62,8 @@ func TestWaitingKeyStepsOnlyInPresentOfLab(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			s := newScreen(tt.frame, 80, 24)
 
-			for key := range strings.FieldsSeq(tt.keys) {
-				s.press(keyPress(key))
+			for _, key := range tt.keys {
+				s.pressWithoutDrawing(key)
 			}
 			s.setFrame(tt.nextFrame)
 
@@ -82,7 +81,10 @@ func TestSecondKeyWaitsForNextFrameOnlyInLab(t *testing.T) {
 		mode          model.Mode
 		wantPositions []uint64 // in the step commands
 	}{
+		// The second key waits, and then steps from the position in the next frame.
 		{model.LabMode, []uint64{seen, unseen}},
+
+		// The second key repeats the command for the step on the screen, so it can't take a later one.
 		{model.ControlMode, []uint64{seen, seen}},
 	}
 	for _, tt := range tests {
@@ -94,7 +96,7 @@ func TestSecondKeyWaitsForNextFrameOnlyInLab(t *testing.T) {
 				return f
 			}
 
-			s := newScreen(pausedAt(seen), 80, 24).pressKeys("4", "right", "right")
+			s := newStepViewScreen(pausedAt(seen), 80, 24).pressKeys(keyStep, keyStep)
 			s.setFrame(pausedAt(unseen))
 
 			var got []uint64
@@ -108,44 +110,57 @@ func TestSecondKeyWaitsForNextFrameOnlyInLab(t *testing.T) {
 	}
 }
 
+// Waiting keys are dropped once the controller has been idle for keyWaitMillis. It takes two frames to measure
+// that time: one starts the clock, and the next finds it expired.
 func TestWaitingKeyOutlastsSlowBrokerButNotIdleController(t *testing.T) {
-	anyStep := &model.Log{}
-	f := labFrame()
-	f.Run = model.Paused
-	f.Position = 1
-	f.At = anyStep
-
 	// The first arrow takes a step, and two have to wait.
-	s := newScreen(f, 80, 24).pressKeys("4", "right", "right", "right")
+	s := newStepViewScreen(frameWithStepReady(1), 80, 24)
+	s.pressRepeatedly(keyStep, 3)
 
-	// Each frame comes later than keys wait for an idle controller.
-	showLater := func(position uint64, nextStep model.Step, channels ...model.Channel) {
-		next := *s.frame
-		next.Now += 2 * keyWaitMillis
-		next.Position = position
-		next.At = nextStep
-		next.Channels = channels
-		s.setFrame(&next)
-	}
-
-	// A broker takes long to respond, and its response gives the second arrow a step to take.
-	awaitsResponse := model.Channel{Depth: 1}
-	showLater(2, nil, awaitsResponse)
-	showLater(2, nil, awaitsResponse)
-	showLater(2, nil)
-	showLater(3, anyStep)
+	// While a broker owes a response, the clock doesn't run. The response gives the second arrow a step to take.
+	showAfterLongDelay(s, frameAwaitingBroker(2))
+	showAfterLongDelay(s, frameAwaitingBroker(2)) // would drop the keys if the clock ran
+	showAfterLongDelay(s, frameWithNothingToStep(2))
+	showAfterLongDelay(s, frameWithStepReady(3))
 	if len(s.commands) != 2 {
 		t.Fatalf("after the response: got commands %v, want two steps", s.commands)
 	}
 
 	// The controller stays idle, so the third arrow expires, and doesn't step a later event.
-	showLater(4, nil)
-	showLater(4, nil)
+	showAfterLongDelay(s, frameWithNothingToStep(4)) // starts the clock
+	showAfterLongDelay(s, frameWithNothingToStep(4)) // drops the key
 	checkContains(t, "while idle", s.text(), "nothing to step")
-	showLater(4, anyStep)
+	showAfterLongDelay(s, frameWithStepReady(4))
 	if len(s.commands) != 2 {
 		t.Errorf("after a new event: got commands %v, want still two steps", s.commands)
 	}
+}
+
+// showAfterLongDelay shows f, dated well over keyWaitMillis after the previous frame.
+func showAfterLongDelay(s *screen, f *model.Frame) {
+	f.Now = s.frame.Now + 2*keyWaitMillis
+	s.setFrame(f)
+}
+
+// frameWithNothingToStep shows an idle lab that is paused at the given position.
+func frameWithNothingToStep(position uint64) *model.Frame {
+	f := labFrame()
+	f.Run = model.Paused
+	f.Position = position
+	f.Channels = nil
+	return f
+}
+
+func frameAwaitingBroker(position uint64) *model.Frame {
+	f := frameWithNothingToStep(position)
+	f.Channels = []model.Channel{{Depth: 1}} // one request has no response yet
+	return f
+}
+
+func frameWithStepReady(position uint64) *model.Frame {
+	f := frameWithNothingToStep(position)
+	f.At = &model.Log{}
+	return f
 }
 
 // Keys that come before the frames have caught up take the same steps as slow ones.
@@ -153,13 +168,18 @@ func TestBurstOfArrowsLosesNoStep(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "burst", deadBrokerScenario)
 	o.pauseInStepView()
-	o.pressKeys("D").typeText("orders").pressKeys("enter", "y") // delete orders
-	o.waitForMatch("► orders.*○ queued.*Next ═  Handle")
+	o.deleteTopicInDialog("orders")
+	o.waitForInOrder("► orders", "○ queued", "Next ═  Handle")
 
-	o.pressKeys("right", "right", "right")
+	// Three steps queue the topic, take its partitions offline, and remove them. The fourth would mark the
+	// replicas on the dead broker as ineligible for deletion.
+	o.pressRepeatedly(keyStep, 3)
 	o.waitForText("Next ═  Mark")
-	o.pressKeys("left", "left", "right", "right", "right")
-	o.waitForMatch("Last ━  Marked.*PAUSED")
+
+	// Two steps back and three forward take that fourth step, and end in the present.
+	o.pressRepeatedly(keyStepBack, 2)
+	o.pressRepeatedly(keyStep, 3)
+	o.waitForInOrder("Last ━  Marked", "PAUSED")
 }
 
 // When the operator steps through a request, the dashboard skips ahead to its first effect.
@@ -170,7 +190,8 @@ func TestFastForwardSkipsOnlyReadsInPresent(t *testing.T) {
 		f.At = read
 	}
 	pastRead := frameInMode(model.ControlMode, beforeRead, inHistory)
-	pastRead.History = frameAfterSteps(read, read).History
+	pastRead.History = frameAfterSteps(read, read).History // inHistory shows the moment between the two
+	beforeWrite := inspectedFrame()                        // paused before a call that sets one znode and deletes another
 
 	tests := []struct {
 		name  string
@@ -179,7 +200,7 @@ func TestFastForwardSkipsOnlyReadsInPresent(t *testing.T) {
 	}{
 		{"a read", frameInMode(model.ControlMode, beforeRead), fastForward},
 		{"a read in the past", pastRead, keepWaiting},
-		{"a write", inspectedFrame(), keepWaiting},
+		{"a write", beforeWrite, keepWaiting},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -16,7 +16,8 @@ import (
 // their ISRs between any two keys of the slow operator.
 func TestStepsDoNotDependOnOperatorsPace(t *testing.T) {
 	t.Parallel()
-	readingTime := time.Duration(rounds.Tiered(250, 500, 30_000)) * time.Millisecond
+	readingMillis := rounds.Tiered(250, 500, 30_000) // in a normal run, a thorough run and a sweep
+	readingTime := time.Duration(readingMillis) * time.Millisecond
 
 	// A test's scenario (see docs/scenarios.md) consists of the healthy cluster and its setup.
 	const (
@@ -98,23 +99,32 @@ var respondingBrokerPattern = regexp.MustCompile(`that broker \d deleted`)
 func stepsAtPace(t *testing.T, scenario string, command model.Command, endText string, readingTime time.Duration) []string {
 	o, _ := startScenario(t, "pace", scenario)
 	o.waitUntilIdle()
-	o.pressKeys("4")
-	o.stepThrough(command)
+	o.openPage("Step")
+	o.stepThrough(command) // pauses the controller, and sends the command
 	o.waitForStop()
 
 	var steps []string
-	for o.frame.At != nil {
-		sentence := nextRowsPattern.FindStringSubmatch(o.text())[1]
-		steps = append(steps, respondingBrokerPattern.ReplaceAllString(sentence, ""))
+	for o.hasPendingStep() {
+		steps = append(steps, respondingBrokerPattern.ReplaceAllString(announcedSentence(o), ""))
 
 		time.Sleep(readingTime)
-		o.pressKeys("right")
-		o.waitFor("the next step or the end", func() bool {
-			if o.frame.Run != model.Paused || o.steps.hasInFlight() {
-				return false
-			}
-			return o.frame.At != nil || strings.Contains(o.text(), endText)
-		})
+		o.pressKeys(keyStep)
+		waitForStepOrEndText(o, endText)
 	}
 	return steps
+}
+
+// announcedSentence returns the sentence in the Step view's row "Next".
+func announcedSentence(o *operator) string {
+	const sentenceGroup = 1
+	return nextRowsPattern.FindStringSubmatch(o.text())[sentenceGroup]
+}
+
+// waitForStepOrEndText waits until the step that was just requested is done, and the controller either has
+// another one or has finished the command. An idle controller may just be waiting for a broker.
+func waitForStepOrEndText(o *operator, endText string) {
+	o.waitFor("the next step or the end", func() bool {
+		stepIsDone := o.controllerIsPaused() && !o.steps.hasInFlight()
+		return stepIsDone && (o.hasPendingStep() || strings.Contains(o.text(), endText))
+	})
 }

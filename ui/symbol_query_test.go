@@ -16,54 +16,65 @@ import (
 // reply shows that the symbols have the wrong width, it falls back to ASCII. These tests play the
 // terminal's part over pipes (see program_rig_test.go).
 
+// The terminal's replies give the cursor's row and column, counted from 1. The sample is printed at the start
+// of row 2 and should be four columns wide, which leaves the cursor in column 5.
+const (
+	replyWithRightWidth = "\x1b[2;5R"
+	replyWithWrongWidth = "\x1b[2;8R" // three of the symbols are twice as wide
+	rawShiftF3          = "\x1b[1;2R" // a key that looks like a reply for row 1
+)
+
 func TestSymbolQueryFallsBackToASCIIOnWrongWidth(t *testing.T) {
-	const (
-		rightWidth = "\x1b[2;5R" // row 2, column 5
-		wrongWidth = "\x1b[2;8R"
-		shiftF3    = "\x1b[1;2R" // a key that looks like a reply for row 1
-	)
 	tests := []struct {
 		name       string
 		earlyReply string // arrives before the first frame
 		lateReply  string // arrives between two keys
 		wantASCII  bool
 	}{
-		{name: "right width", earlyReply: rightWidth},
-		{name: "wrong width", earlyReply: wrongWidth, wantASCII: true},
-		{name: "right width, late", lateReply: rightWidth},
-		{name: "wrong width, late", lateReply: wrongWidth, wantASCII: true},
+		{name: "right width", earlyReply: replyWithRightWidth},
+		{name: "wrong width", earlyReply: replyWithWrongWidth, wantASCII: true},
+		{name: "right width, late", lateReply: replyWithRightWidth},
+		{name: "wrong width, late", lateReply: replyWithWrongWidth, wantASCII: true},
 		{name: "no reply"},
-		{name: "second reply is ignored", earlyReply: rightWidth, lateReply: wrongWidth},
-		{name: "F3 is not taken for a reply", lateReply: shiftF3 + rightWidth},
+		{name: "second reply is ignored", earlyReply: replyWithRightWidth, lateReply: replyWithWrongWidth},
+		{name: "F3 is not taken for a reply", lateReply: rawShiftF3 + replyWithRightWidth},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			running, state := startProgramOnTerminal(t, func(*Options) {})
 			running.waitForText(sampleSymbols)
-			running.press(tt.earlyReply + "1") // 1 opens Home
+
+			running.press(tt.earlyReply + keyHomeTab)
 			running.sendFrame(pausedFrame())
 			running.waitForText("Needs attention")
 
-			// A reply must not disturb the keys around it. These filter the topics, and delete the match.
-			running.press("2/ord" + tt.lateReply + "ers\rDy")
+			// The late reply arrives while the operator types "orders". It must not disturb the keys around it.
+			const enter = "\r"
+			filterTopics := keyTopicsTab + keyFilter + "ord" + tt.lateReply + "ers" + enter
+			running.press(filterTopics + keyDeleteTopic + keyYes)
 			if got, want := running.waitForCommand(), (model.DeleteTopic{Topic: "orders"}); got != want {
 				t.Errorf("got %#v, want %#v", got, want)
 			}
 
-			running.press("q")
+			running.press(keyQuit)
 			if err := running.waitForExit(); err != nil {
 				t.Fatal(err)
 			}
-
-			isASCII := !strings.ContainsFunc(state.draw(), func(r rune) bool { return r > '~' })
-			if isASCII != tt.wantASCII {
-				t.Errorf("got ASCII output %t, want %t", isASCII, tt.wantASCII)
-			}
-			hasNotice := slices.ContainsFunc(state.notices.recent(), func(n notice) bool { return n.text == asciiNotice })
-			if hasNotice != tt.wantASCII {
-				t.Errorf("got a notice about ASCII %t, want %t", hasNotice, tt.wantASCII)
-			}
+			checkASCIIFallback(t, state, tt.wantASCII)
 		})
+	}
+}
+
+// checkASCIIFallback checks whether p draws only ASCII, and has told the operator so.
+func checkASCIIFallback(t *testing.T, p *program, want bool) {
+	t.Helper()
+	isASCII := !strings.ContainsFunc(p.draw(), func(r rune) bool { return r > '~' })
+	if isASCII != want {
+		t.Errorf("got ASCII output %t, want %t", isASCII, want)
+	}
+	hasNotice := slices.ContainsFunc(p.notices.recent(), func(n notice) bool { return n.text == asciiNotice })
+	if hasNotice != want {
+		t.Errorf("got a notice about ASCII %t, want %t", hasNotice, want)
 	}
 }
 
@@ -72,9 +83,7 @@ func TestASCIIOptionSkipsSymbolQuery(t *testing.T) {
 
 	// The program still asks for the background colour, which shows that it has started.
 	wait.For(t, "the query for the background", func() bool {
-		running.out.mu.Lock()
-		defer running.out.mu.Unlock()
-		return strings.Contains(running.out.buf.String(), ansi.RequestBackgroundColor)
+		return strings.Contains(running.out.withEscapeSequences(), ansi.RequestBackgroundColor)
 	})
 
 	checkOmits(t, "the output", running.out.text(), sampleSymbols)
@@ -108,4 +117,11 @@ func startProgramOnTerminal(t *testing.T, configure func(*Options)) (*runningPro
 		return err
 	})
 	return running, <-created
+}
+
+// withEscapeSequences returns all output so far, exactly as it was written.
+func (o *programOutput) withEscapeSequences() string {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.buf.String()
 }
