@@ -20,11 +20,21 @@ func standbyBehindBroker3Frame() *model.Frame {
 }
 
 func TestStandbyDoesNotLookLikeEmptyCluster(t *testing.T) {
-	// Home, Topics, Partitions, Brokers, the deletion queue, Requests and the controller's details.
-	viewKeys := keystrokes{"1", "2", toPage("Partitions"), "3", toPage("Queue"), toPage("Requests"), "8"}
+	views := []struct {
+		name string
+		open any // for screen.perform
+	}{
+		{"Home", toPage("Home")},
+		{"Topics", toPage("Topics")},
+		{"Partitions", toPage("Partitions")},
+		{"Brokers", toPage("Brokers")},
+		{"deletion queue", toPage("Queue")},
+		{"Requests", toPage("Requests")},
+		{"controller's details", keyControllerDetails},
+	}
 	signsOfEmptyCluster := []string{
-		"idle", "no topics", "no partitions", "0 topics", "0 brokers", "nothing to delete",
-		"│ 0 ", "│0 ", "no epoch", "0 up",
+		"idle", "no topics", "no partitions", "0 topics", "0 brokers", "nothing to delete", "no epoch", "0 up",
+		"│ 0 ", "│0 ", // a count of zero in a box of the state graphs
 	}
 
 	for _, size := range terminalSizes {
@@ -32,34 +42,42 @@ func TestStandbyDoesNotLookLikeEmptyCluster(t *testing.T) {
 			f := standbyBehindBroker3Frame()
 			s := newScreen(f, size.w, size.h)
 
-			for _, key := range viewKeys {
-				text := s.perform(key).text()
-				checkContains(t, fmt.Sprint("view ", key), text, "STANDBY", "Broker 3 is the controller; press M to take over")
-				checkOmits(t, fmt.Sprint("view ", key), text, signsOfEmptyCluster...)
+			for _, view := range views {
+				text := s.perform(view.open).text()
+				checkContains(t, view.name, text, "STANDBY", "Broker 3 is the controller; press M to take over")
+				checkOmits(t, view.name, text, signsOfEmptyCluster...)
 			}
 
-			s.pressKeys("D")
+			s.pressKeys(keyDeleteTopic)
 			checkContains(t, "after the key to delete a topic", s.text(), "D: Broker 3 is the controller")
 
 			f.Controller = model.ControllerStatus{Status: model.ControllerAbsent, ID: -1, Epoch: -1}
 			s.setFrame(f)
-			s.pressKeys("1")
+			s.openPage("Home")
 			checkContains(t, "without a controller", s.text(), "There is no controller; kstate has no data")
 		})
 	}
 }
+
+// The next two tests use the findings of brokerDownFrame, whose cluster has lost broker 3:
+//
+//	audit   1 partition, offline
+//	clicks  2 partitions with 4 replicas in all, offline because they are being deleted
+//	orders  3 partitions, online, of which broker 2 leads one
 
 // On standby, the findings come from the znodes. The header and the graphs both show their numbers, or
 // neither does.
 func TestStandbyGraphsAgreeWithHeader(t *testing.T) {
 	f := standbyBehindBroker3Frame()
 	f.Attention = brokerDownFrame().Attention
-	checkContains(t, "with all znodes", newScreen(f, 60, 18).text(),
-		"1 offline + 2 deleting", "Partitions 3 Online  3 Offline")
+	text := newScreen(f, 60, 18).text()
+	checkContains(t, "the header", text, "1 offline + 2 deleting")
+	checkContains(t, "the graphs", text, "Partitions 3 Online  3 Offline")
 
 	f.Attention.Unknown = "a znode is unreadable"
-	checkContains(t, "with an unreadable znode", newScreen(f, 60, 18).text(),
-		"health unknown", "Partitions unknown")
+	text = newScreen(f, 60, 18).text()
+	checkContains(t, "the header with an unreadable znode", text, "health unknown")
+	checkContains(t, "the graphs with an unreadable znode", text, "Partitions unknown")
 }
 
 func TestStandbyHomeTakesItsPanesFromFindings(t *testing.T) {
@@ -72,6 +90,9 @@ func TestStandbyHomeTakesItsPanesFromFindings(t *testing.T) {
 	f.Brokers = nil
 	f.History = model.HistoryView{}
 
-	checkContains(t, "Home", newScreen(f, 120, 36).text(),
-		"STANDBY", "Deletion queue ─ 1 topic", "? of 4", "broker 2  1 ▇")
+	text := newScreen(f, 120, 36).text()
+
+	checkContains(t, "the badge", text, "STANDBY")
+	checkContains(t, "the deletion of clicks, whose progress is unknown", text, "Deletion queue ─ 1 topic", "? of 4")
+	checkContains(t, "the bar chart of leaders", text, "broker 2  1 ▇")
 }

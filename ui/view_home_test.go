@@ -11,7 +11,8 @@ import (
 	"kstate/model"
 )
 
-// These tests cover the list of findings at the top of the Home view.
+// These tests cover the list of findings at the top of the Home view. A finding is a problem, such as a
+// broker that is down. The worst one comes first.
 
 func TestHomeCursorStaysWhileFindingsAreUnchanged(t *testing.T) {
 	cluster := newSimCluster()
@@ -59,10 +60,10 @@ func TestHomeCursorReturnsToWorstFinding(t *testing.T) {
 	}
 }
 
-// A finding about many topics names only three partitions, and its fix is tested only for the first
+// A finding about many topics names only three partitions, and its fix is tested on a copy of only the first
 // topics. The filter must find it by any of its topics all the same.
 func TestHomeFindingCoversManyTopics(t *testing.T) {
-	// Add t00 to t29. Each has one partition on broker 3, and 99 on broker 1.
+	// Add t00 to t29, with 100 partitions each: one on broker 3, and 99 on broker 1 that only make the topic large.
 	cluster := newSimCluster()
 	defer cluster.engine.Close()
 	assignment := append([][]int32{{3}}, slices.Repeat([][]int32{{1}}, 99)...)
@@ -71,19 +72,22 @@ func TestHomeFindingCoversManyTopics(t *testing.T) {
 	}
 	cluster.runUntilIdle()
 
-	// This also takes the cluster's own audit-0 offline.
+	// This takes 31 partitions offline: one of each new topic, and the cluster's own audit-0.
 	s := newScreen(cluster.killBroker(3).frameWhenIdle(), 120, 36)
 
-	s.pressKeys("down")
+	// The copy takes whole topics until it has 2,000 partitions. That is audit and 20 of the new ones.
+	s.pressKeys("down") // from the dead broker to the partitions that it has taken offline
 	checkContains(t, "the fix", s.text(), "31 partitions are offline", "tested on a copy for 21 of them")
 
-	s.pressKeys("/").typeText("t29").pressKeys("enter")
-	checkContains(t, "filtered by the last topic", s.text(), "1 of ", "31 partitions are offline")
+	s.applyFilter("t29")
+	checkContains(t, "filtered by the last topic", s.text(), "31 partitions are offline")
+	checkContains(t, "the number of matching findings", s.text(), "1 of ")
 
-	s.pressKeys("esc", "/").typeText("t30").pressKeys("enter")
+	s.pressKeys("esc").applyFilter("t30")
 	checkContains(t, "filtered by an unknown topic", s.text(), "nothing matches t30")
 }
 
+// At the end of a replay of Kafka's log files, a summary of the whole log takes the place of the findings.
 func TestHomeShowsSummaryOnlyAtEndOfReplayedLog(t *testing.T) {
 	log := userfile.Path("../internal/logs/triage/testdata/rolling-restart-0.11.0.3-3.log.gz")
 	options := replay.PastOptions{Files: []userfile.Source{log}, Say: func(string) {}}
@@ -95,13 +99,16 @@ func TestHomeShowsSummaryOnlyAtEndOfReplayedLog(t *testing.T) {
 
 	// The replay opens at its end.
 	o.waitForText("nothing to act on")
+	checkContains(t, "the end of the log", o.text(), "─ Summary ─")
+
+	// The summary has no rows to open, but it scrolls. The harmless messages come last.
 	o.pressKeys("enter")
 	o.waitForText("no row is selected")
 	o.pressKeys("end")
 	o.waitForText("Harmless")
 
-	// [ goes back in time.
-	o.pressKeys("[")
+	// Any earlier moment has its findings.
+	o.pressKeys(keyPreviousStop)
 	o.waitForText("Needs attention")
 	checkOmits(t, "an earlier moment", o.text(), "─ Summary ─")
 }
