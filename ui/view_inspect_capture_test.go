@@ -7,13 +7,17 @@ import (
 	"kstate/model"
 )
 
-// These helpers of TestInspectMarksWhatEachStepChanged take snapshots of a paused lab, now or in the past.
+// These helpers of TestInspectMarksWhatEachStepChanged take snapshots (see view_inspect_snapshot_test.go) of a
+// paused lab, now or in the past.
+//
+// The lab's history is a numbered list of records, one for each step of the controller and for each input that it
+// got. Where the controller paused, the debugger has saved its state and the znodes with the next record.
 
-// snapshotBefore returns the state that the debugger saved just before a record of the history.
+// snapshotBefore returns the state that was saved just before the record with the given number.
 func (s *randomStepper) snapshotBefore(record int) inspectSnapshot {
-	moment, _ := s.frame.History.Moment(record)
-	tree, _ := znodes.Of(moment)
-	return newInspectSnapshot(moment, &tree)
+	saved, _ := s.frame.History.Moment(record)
+	tree, _ := znodes.Of(saved)
+	return newInspectSnapshot(saved, &tree)
 }
 
 // waitForCurrentSnapshot waits until Inspect has caught up with the ZooKeeper server, to which the
@@ -22,18 +26,26 @@ func (s *randomStepper) waitForCurrentSnapshot() inspectSnapshot {
 	var onServer znodes.Tree
 	s.waitFor("Inspect to show the server's znodes", func() bool {
 		onServer = s.store().Znodes()
-		return s.hasCurrentInspection() &&
-			s.frame.Inspection.Now.QueueLen == s.frame.QueueLen &&
-			s.inspectionHasZnodes(&onServer)
+		if !s.hasCurrentInspection() {
+			return false
+		}
+		hasAllQueuedEvents := s.frame.Inspection.Now.QueueLen == s.frame.QueueLen
+		return hasAllQueuedEvents && s.inspectionHasZnodes(&onServer)
 	})
-	return newInspectSnapshot(&model.Moment{View: s.frame.View, QueueLen: s.frame.QueueLen}, &onServer)
+
+	controllerState := &model.Moment{View: s.frame.View, QueueLen: s.frame.QueueLen}
+	return newInspectSnapshot(controllerState, &onServer)
 }
 
-// hasCurrentInspection reports whether the frame is paused, and has the Inspect data for its own moment.
+// hasCurrentInspection reports whether the controller is paused, and the Inspect view's data is for the point in
+// the history that the frame shows. That data is computed in the background, so it can lag behind.
 func (s *randomStepper) hasCurrentInspection() bool {
 	inspection := s.frame.Inspection
-	return s.frame.Run == model.Paused && inspection != nil && inspection.Record == s.frame.Moment()
+	return s.controllerIsPaused() && inspection != nil && inspection.Record == s.nextRecordNumber()
 }
+
+// nextRecordNumber returns the number of the record just after the state on the screen.
+func (s *randomStepper) nextRecordNumber() int { return s.frame.Moment() }
 
 // inspectionHasZnodes reports whether the frame's Inspect data has each znode of tree, unchanged.
 func (s *randomStepper) inspectionHasZnodes(tree *znodes.Tree) bool {
@@ -47,27 +59,41 @@ func (s *randomStepper) inspectionHasZnodes(tree *znodes.Tree) bool {
 	return allEqual
 }
 
-// findRecordOfStep returns the index of step's record, or history.End() if it has none yet. The search
-// starts at from, where the records of inputs may come first.
-func findRecordOfStep(history model.HistoryView, step model.Step, from int) int {
-	n := from
-	for n < history.End() && history.Record(n).Step != step {
-		n++
-	}
-	return n
+// waitForRecordOf waits until the history has a record of step, and returns its number. The search starts at the
+// number first. That need not be the step's record, because an input may have arrived before the step was taken.
+func (s *randomStepper) waitForRecordOf(step model.Step, first int) int {
+	var number int
+	s.waitFor("the step's record", func() (found bool) {
+		number, found = findRecordOfStep(s.frame.History, step, first)
+		return found
+	})
+	return number
 }
 
-// previousStop returns the index of the record at which the step that led to moment began.
-func previousStop(history model.HistoryView, moment int, size model.Grain) int {
-	for n := moment - 1; ; n-- {
-		record := history.Record(n)
-		switch {
-		case record.Stop: // the controller really paused here
-			return n
-		case record.Passed: // the debugger skipped this pause, which a leader's ISR update caused
-			continue
-		case size.StopsAt(record, model.Phase{}): // a step of this size would have paused here
+func findRecordOfStep(history model.HistoryView, step model.Step, first int) (number int, found bool) {
+	for n := first; n < history.End(); n++ {
+		if history.Record(n).Step == step {
+			return n, true
+		}
+	}
+	return 0, false
+}
+
+// previousPause returns the number of the last record before end at which stepping with the given size pauses.
+func (s *randomStepper) previousPause(end int, size model.Grain) int {
+	for n := end - 1; n >= 0; n-- {
+		if pausesBefore(s.frame.History.Record(n), size) {
 			return n
 		}
 	}
+	s.t.Fatalf("found no pause before record %d", end)
+	return 0
+}
+
+// pausesBefore reports whether the controller did pause before a record, or would have with the given step size.
+func pausesBefore(record *model.Record, size model.Grain) bool {
+	didPause := record.Stop
+	pauseWasSkipped := record.Passed // the debugger doesn't pause for a leader's ISR update
+	wouldPause := size.StopsAt(record, model.Phase{})
+	return didPause || (wouldPause && !pauseWasSkipped)
 }

@@ -17,18 +17,22 @@ import (
 // snapshots (view_inspect_snapshot_test.go), which the test takes without the product's tree code.
 func TestInspectMarksWhatEachStepChanged(t *testing.T) {
 	t.Parallel()
-	const randomOperations = 4
-	for seed := range uint64(rounds.Tiered(2, 6, 60)) {
+	const (
+		randomOperations = 4
+		randomStream     = 98 // arbitrary
+	)
+	seeds := rounds.Tiered(2, 6, 60) // in a normal run, a thorough run and a sweep
+	for seed := range uint64(seeds) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
-			random := rand.New(rand.NewPCG(seed, 98))
+			random := rand.New(rand.NewPCG(seed, randomStream))
 			o, l := startScenario(t, "inspected", randomScenario(random))
 			o.resize(200, 40)
-			o.pressKeys("6")
-			o.pressSpace()
-			o.waitForText("PAUSED")
+			o.openPage("Inspect")
+			o.pauseController()
 			s := &randomStepper{operator: o, lab: l, random: random}
 
+			// Begin with a deletion or an unclean election, which random operations seldom reach.
 			for _, command := range s.riskyCommands(seed) {
 				s.startOperation(command)
 				s.inspectOperation()
@@ -47,14 +51,17 @@ func (s *randomStepper) inspectOperation() {
 		maxStepsOfRandomSize = 8 // small steps would take long to reach the end
 		maxStepsBack         = 4
 	)
+
+	// The model calls a step size a grain.
+	const defaultSize = model.EffectGrain
 	size := pickOne(s.random, []model.Grain{
-		model.EventGrain, model.EffectGrain, model.EffectGrain, model.TransitionGrain, model.IOGrain,
+		model.EventGrain, defaultSize, defaultSize, model.TransitionGrain, model.IOGrain,
 	})
 
 	steps := 0
 	for s.waitForNextStep() {
 		if steps == maxStepsOfRandomSize {
-			size = model.EffectGrain
+			size = defaultSize
 		}
 		s.setStepSize(size)
 		s.inspectStepForward()
@@ -64,7 +71,7 @@ func (s *randomStepper) inspectOperation() {
 	for range min(steps, maxStepsBack) {
 		s.inspectStepBack(size)
 	}
-	s.pressKeys(".")
+	s.pressKeys(keyPresent)
 	s.waitFor("the present", func() bool { return s.frame.Past == nil })
 }
 
@@ -75,12 +82,9 @@ func (s *randomStepper) inspectStepForward() {
 	s.inspector.Reveal(selectedRow)
 
 	step := s.frame.At
-	stepRecord := s.frame.History.End()
-	s.pressKeys("s")
-	s.waitFor("the step's record", func() bool {
-		stepRecord = findRecordOfStep(s.frame.History, step, stepRecord)
-		return stepRecord < s.frame.History.End()
-	})
+	historyEnd := s.frame.History.End()
+	s.pressKeys(keyStepInInspect)
+	stepRecord := s.waitForRecordOf(step, historyEnd)
 
 	after := s.waitForCurrentSnapshot()
 	checkInspectMarks(s.operator, s.snapshotBefore(stepRecord), after)
@@ -89,13 +93,13 @@ func (s *randomStepper) inspectStepForward() {
 
 // inspectStepBack goes back one step. The marks must then show the step that led to that moment.
 func (s *randomStepper) inspectStepBack(size model.Grain) {
-	from := s.frame.Moment()
-	s.pressKeys("b")
+	from := s.nextRecordNumber()
+	s.pressKeys(keyStepBackInInspect)
 	s.waitFor("an earlier moment", func() bool {
-		return s.frame.Past != nil && s.frame.Moment() < from && s.hasCurrentInspection()
+		return s.frame.Past != nil && s.nextRecordNumber() < from && s.hasCurrentInspection()
 	})
 
-	end := s.frame.Moment()
-	start := previousStop(s.frame.History, end, size)
+	end := s.nextRecordNumber()
+	start := s.previousPause(end, size)
 	checkInspectMarks(s.operator, s.snapshotBefore(start), s.snapshotBefore(end))
 }

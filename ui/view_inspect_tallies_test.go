@@ -6,26 +6,33 @@ import (
 	"kstate/internal/statetree"
 )
 
-// This oracle of TestInspectMarksWhatEachStepChanged checks the summary above the Inspect view's tree,
-// which counts a step's changes in rows such as
+// This oracle of TestInspectMarksWhatEachStepChanged checks the summary above the Inspect view's tree. Each line
+// of the summary is a statetree.Tally, which counts the rows that the last step changed in one way:
 //
-//	9 replicas  OnlineReplica → OfflineReplica
+//	Rows()        Label   Former           Text
+//	9 replicas            OnlineReplica →  OfflineReplica     a state transition: OfState is set
+//	3 partitions  leader  1, 2 or 3     →  none
+//	3 znodes                               set below /brokers
+//
+// The oracle adds up these lines, and compares the totals with the difference between two reference snapshots.
 
-// inspectTallies counts the changes of one step by kind.
-type inspectTallies struct {
+// changeTotals counts the changes of one step by kind.
+type changeTotals struct {
 	znodes      int
 	newLeaders  int
 	addedRows   int
 	removedRows int
-	transitions map[talliedTransition]int
+	transitions map[valueChange]int
 }
 
-type talliedTransition struct{ from, to string }
+// A valueChange is the old and the new state or leader of a partition or replica.
+type valueChange struct{ from, to string }
 
-func checkInspectTallies(o *operator, tree *statetree.Tree, want inspectTallies) {
-	const rowsOnScreen = 3 // at least
+// checkInspectSummary checks that the summary is on the screen, has no empty line, and adds up to want.
+func checkInspectSummary(o *operator, tree *statetree.Tree, want changeTotals) {
+	const linesThatAlwaysFit = 3 // the screen may have no room for more
 	for i, tally := range tree.Tallies() {
-		if i < rowsOnScreen {
+		if i < linesThatAlwaysFit {
 			checkContains(o.t, "the summary", o.text(), "│ "+tally.Rows()+"  ", tally.Text)
 		}
 		if tally.Count == 0 {
@@ -33,20 +40,21 @@ func checkInspectTallies(o *operator, tree *statetree.Tree, want inspectTallies)
 		}
 	}
 
-	if got := talliesOfTree(tree); !reflect.DeepEqual(got, want) {
-		o.t.Fatalf("got the tallies %+v, want %+v:\n%s", got, want, o.text())
+	if got := changeTotalsInSummary(tree); !reflect.DeepEqual(got, want) {
+		o.t.Fatalf("got the totals %+v, want %+v:\n%s", got, want, o.text())
 	}
 }
 
-// talliesOfTree adds up the rows of the summary.
-func talliesOfTree(tree *statetree.Tree) inspectTallies {
-	sum := inspectTallies{transitions: map[talliedTransition]int{}}
+// changeTotalsInSummary adds up the lines of the summary.
+func changeTotalsInSummary(tree *statetree.Tree) changeTotals {
+	sum := changeTotals{transitions: map[valueChange]int{}}
 	for _, tally := range tree.Tallies() {
+		countsZnodes := tally.First.IsZnode() // First is the first of the rows that it counts
 		switch {
-		case tally.First.IsZnode():
+		case countsZnodes:
 			sum.znodes += tally.Count
 		case tally.OfState:
-			sum.transitions[talliedTransition{from: tally.Former, to: tally.Text}] += tally.Count
+			sum.transitions[valueChange{from: tally.Former, to: tally.Text}] += tally.Count
 		case tally.Label == "leader":
 			sum.newLeaders += tally.Count
 		case tally.Label == "added to":
@@ -58,17 +66,18 @@ func talliesOfTree(tree *statetree.Tree) inspectTallies {
 	return sum
 }
 
-// talliesBetween counts the differences between two snapshots.
-func talliesBetween(before, after inspectSnapshot) inspectTallies {
-	sum := inspectTallies{transitions: map[talliedTransition]int{}}
-	sum.newLeaders = len(movesBetweenGroups(before, after, "partitionLeadershipInfo"))
-	for _, fieldName := range []string{"partitionStates", "replicaStates"} {
-		for _, move := range movesBetweenGroups(before, after, fieldName) {
-			sum.transitions[move]++
+// changeTotalsBetween counts the differences between two snapshots.
+func changeTotalsBetween(before, after inspectSnapshot) changeTotals {
+	sum := changeTotals{transitions: map[valueChange]int{}}
+	sum.newLeaders = len(changedValues(before, after, "partitionLeadershipInfo"))
+	for _, field := range []string{"partitionStates", "replicaStates"} {
+		for _, transition := range changedValues(before, after, field) {
+			sum.transitions[transition]++
 		}
 	}
 
 	for id, change := range after.changesSince(before) {
+		// A group's row lists the partitions or replicas with one state or leader. Those are counted above.
 		if change == statetree.Unchanged || id.IsGroup() {
 			continue
 		}
@@ -84,14 +93,17 @@ func talliesBetween(before, after inspectSnapshot) inspectTallies {
 	return sum
 }
 
-// movesBetweenGroups returns the old and the new group of each member of a field that has changed groups.
-func movesBetweenGroups(before, after inspectSnapshot, fieldName string) []talliedTransition {
-	id := controllerRow(fieldName)
-	var moves []talliedTransition
-	for member, group := range after.members[id] {
-		if oldGroup, existed := before.members[id][member]; existed && oldGroup != group {
-			moves = append(moves, talliedTransition{from: oldGroup, to: group})
+// changedValues compares one of the controller's maps from partitions or replicas to their state or leader. It
+// returns a valueChange for each key that is in both snapshots, with different values.
+func changedValues(before, after inspectSnapshot, field string) []valueChange {
+	oldValues := before.members[controllerRow(field)]
+	newValues := after.members[controllerRow(field)]
+
+	var changes []valueChange
+	for key, newValue := range newValues {
+		if oldValue, existed := oldValues[key]; existed && oldValue != newValue {
+			changes = append(changes, valueChange{from: oldValue, to: newValue})
 		}
 	}
-	return moves
+	return changes
 }

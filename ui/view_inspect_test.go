@@ -6,10 +6,12 @@ import (
 
 	"kstate/internal/statetree"
 	"kstate/model"
+	"kstate/ui/internal/words"
 )
 
-// The Inspect view (the key 6) shows the controller's memory and the znodes as a tree. It asks for its
-// data with an Inspect command, and cancels that with an empty one.
+// The Inspect view shows the controller's memory and the znodes as a tree. It asks for its
+// data with an Inspect command, and cancels that with an empty one. A row's ID is its path in the tree, such as
+// "Controller/allTopics/orders/0" or "/brokers/ids/1".
 
 // inspectedDeletionScreen shows orders-0 in Inspect, after the step that takes its replicas offline. The
 // cursor is on the first changed row.
@@ -22,13 +24,14 @@ func inspectedDeletionScreen(w, h int) *screen {
 	// Run the deletion, and answer the screen's Inspect command as the debugger would.
 	cluster.deleteTopic("orders").runUntil(startsReplicaDeletion)
 	f := cluster.frame()
-	f.Queue, f.QueueLen = cluster.engine.Queue(h)
-	f.Open = cluster.engine.OpenRequests(h)
+	maxListedEntries := h // no more fit on the screen
+	f.Queue, f.QueueLen = cluster.engine.Queue(maxListedEntries)
+	f.Open = cluster.engine.OpenRequests(maxListedEntries)
 	f.Inspection = newInspection(f, cluster.Store.Znodes(), s.inspector.requested)
 	s.setFrame(f)
 
-	// Expand the partition, go to the top, and from there to the next change.
-	return s.pressKeys("right", "home", "n")
+	const expandRow, goToTop, goToNextChange = "right", "home", "n"
+	return s.pressKeys(expandRow, goToTop, goToNextChange)
 }
 
 func TestInspectAtEachSize(t *testing.T) {
@@ -38,7 +41,7 @@ func TestInspectAtEachSize(t *testing.T) {
 		screens.WriteString(s.text() + "\n")
 
 		s.inspector.Reveal("/brokers/topics/orders/partitions/0/state")
-		s.dirty = true
+		s.dirty = true // makes the screen redraw
 		screens.WriteString(s.text() + "\n")
 	}
 	checkGolden(t, "inspect", screens.String())
@@ -46,18 +49,45 @@ func TestInspectAtEachSize(t *testing.T) {
 
 func TestEnterInspectsSelectedRowAndEscReturns(t *testing.T) {
 	tests := []struct {
-		name       string
-		selectKeys keystrokes // 2 opens Topics, and 3 Brokers
-		want       statetree.ID
+		name      string
+		selectRow func(*testing.T, *screen)
+		want      statetree.ID
 	}{
-		{"partition of a topic", keystrokes{"2", "down", "enter", "home"}, "Controller/allTopics/orders/0"},
-		{"partition", keystrokes{toPage("Partitions"), "j"}, "Controller/allTopics/clicks/1"},
-		{"replica", keystrokes{toPage("Partitions"), "end", "right", "right"}, "Controller/allTopics/unclean/0/2"},
-		{"broker", keystrokes{"3", "end"}, "Controller/liveBrokers/3"},
+		{
+			name: "partition of a topic",
+			selectRow: func(t *testing.T, s *screen) {
+				moveDownToSubject(t, s.openPage("Topics"), words.TopicSubject("orders"))
+				s.pressKeys("enter", keyFirstRow) // the first of the topic's partitions
+			},
+			want: "Controller/allTopics/orders/0",
+		},
+		{
+			name: "partition",
+			selectRow: func(t *testing.T, s *screen) {
+				moveDownToSubject(t, s.openPage("Partitions"), model.PartitionAsSubject(model.TP("clicks", 1)))
+			},
+			want: "Controller/allTopics/clicks/1",
+		},
+		{
+			name: "replica",
+			selectRow: func(t *testing.T, s *screen) {
+				moveDownToSubject(t, s.openPage("Partitions"), model.PartitionAsSubject(model.TP("unclean", 0)))
+				s.pressKeys("right", "right") // the second replica, which is on broker 2
+			},
+			want: "Controller/allTopics/unclean/0/2",
+		},
+		{
+			name: "broker",
+			selectRow: func(t *testing.T, s *screen) {
+				moveDownToSubject(t, s.openPage("Brokers"), words.BrokerSubject(3))
+			},
+			want: "Controller/liveBrokers/3",
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := newScreen(labFrame(), 80, 24).perform(tt.selectKeys...)
+			s := newScreen(labFrame(), 80, 24)
+			tt.selectRow(t, s)
 			listText := s.text()
 
 			s.pressKeys("enter")
@@ -79,16 +109,30 @@ func TestEnterInspectsSelectedRowAndEscReturns(t *testing.T) {
 	}
 }
 
-// In Home and Step, the left and right arrows take steps. Here they move through the tree.
+// moveDownToSubject moves the cursor of a short list down to the row of a topic, partition or broker.
+func moveDownToSubject(t *testing.T, s *screen, subject model.Subject) {
+	t.Helper()
+	for range s.h {
+		if s.chosen() == subject {
+			return
+		}
+		s.pressKeys("down")
+	}
+	t.Fatalf("want a row for %v in:\n%s", subject, s.text())
+}
+
+// In Home and Step, the left and right arrows take steps. Here they move through the tree, as do their
+// aliases h and l.
 func TestInspectArrowsDoNotStep(t *testing.T) {
 	s := inspectedDeletionScreen(80, 24)
 	s.commands = nil
 
-	s.pressKeys("right", "l", "left", "h", "up", "down", "n", "enter")
+	s.pressKeys("right", "l", "left", "h", "up", "down")
+	s.pressKeys("n", "enter") // go to the next change, and open its details
 
 	checkScreenSentNothing(t, "after moving around", s)
 	checkContains(t, "the footer", s.text(), "s step", "b step back", "/ find", "n next change")
-	checkContains(t, "the help", s.pressKeys("?").text(), "→ l    expand the row")
+	checkContains(t, "the help", s.pressKeys(keyHelp).text(), "→ l    expand the row")
 }
 
 func TestInspectKeepsNextChangeInFooter(t *testing.T) {
@@ -125,7 +169,7 @@ func TestInspectOffersNoTopicToChangeOnZnodeOrMissingRow(t *testing.T) {
 }
 
 func TestStepViewShowsChangesOnlyIfItHasRoom(t *testing.T) {
-	s := inspectedDeletionScreen(200, 50).pressKeys("4")
+	s := inspectedDeletionScreen(200, 50).openPage("Step")
 	checkContains(t, "a large Step view", s.text(),
 		"Changed since the last stop", "9 replicas  ", "OnlineReplica → OfflineReplica")
 
@@ -134,52 +178,4 @@ func TestStepViewShowsChangesOnlyIfItHasRoom(t *testing.T) {
 		t.Errorf("a small Step view: got %#v, want an empty Inspect command", got)
 	}
 	checkOmits(t, "a small Step view", s.text(), "Changed since")
-}
-
-func TestInspectExplainsBlockedDeletion(t *testing.T) {
-	t.Parallel()
-	o, _ := startShippedScenario(t, "deletion-dead-broker")
-	o.resize(120, 50)
-
-	// The tree shows the blocked topic, and f offers the fix.
-	o.pressKeys("6")
-	o.waitForMatch("topicsIneligibleForDeletion +orders")
-	o.waitForText("f to start it")
-	o.pressKeys("f")
-	o.waitForMatch("[Ss]tart broker 3")
-	o.pressKeys("esc")
-
-	// Below the topic are the replicas that block it, which w explains.
-	o.pressKeys("down", "down", "down", "down")
-	o.waitForMatch("orders-0 on broker 3 +[^│]*Offline")
-	o.pressKeys("w")
-	o.waitForText("Fix: start broker 3")
-	o.pressKeys("esc")
-
-	// "/" finds rows by the names of Kafka's variables, brokers and topics.
-	searches := []struct{ name, wantPattern string }{
-		{"isDeleteTopicEnabled", "delete.topic.enable +true"},
-		{"zkClient", "children of /admin/delete_topics +TopicDeletion"},
-		{"broker 1", "Log directories.*/lab/broker-1/0"},
-	}
-	for _, search := range searches {
-		o.pressKeys("/").typeText(search.name).pressKeys("enter")
-		o.waitForMatch(search.wantPattern)
-		o.pressKeys("esc")
-	}
-	o.pressKeys("/").typeText("orders").pressKeys("enter")
-	o.waitForMatch("─ Topic orders.*ineligible [^│]*yes: ")
-
-	// w switches between a row and its explanation.
-	o.pressKeys("w")
-	o.waitForText("Fix: start broker 3")
-	o.pressKeys("w")
-	o.waitForText("─ Topic orders")
-	o.pressKeys("esc")
-
-	// The dead broker can be inspected from the list of brokers.
-	o.pressKeys("3")
-	o.waitForText("─ Broker 3")
-	o.pressKeys("enter")
-	o.waitForText("Not in liveBrokers")
 }

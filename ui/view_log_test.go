@@ -8,64 +8,89 @@ import (
 )
 
 // These tests cover the two pages of the Log tab. Events has a row for each controller event, and
-// Entries has one for each record of the history.
+// Entries has one for each record of the history. The log follows new records, unless the operator has scrolled
+// back. It is then "pinned".
+
+// A growingLog is an 80x24 screen that shows the Entries of a history to which the test can append.
+type growingLog struct {
+	*screen
+	history      *model.History
+	lastPosition uint64
+}
+
+// newGrowingLog starts with the records 1 to 100, in a history that is limited to 1 MiB.
+func newGrowingLog() *growingLog {
+	log := &growingLog{history: sampleHistory(100), lastPosition: 100}
+	log.screen = newScreen(log.currentFrame(), 80, 24).pressKeys(keyLogEntries)
+	return log
+}
+
+func (l *growingLog) currentFrame() *model.Frame {
+	f := labFrame()
+	f.History = l.history.Snapshot()
+	return f
+}
+
+// appendRecords adds n records whose rows say "started", and shows them.
+func (l *growingLog) appendRecords(n int) {
+	for range n {
+		l.lastPosition++
+		l.history.Append(model.Record{Position: l.lastPosition, At: testNow, Input: &model.Started{}})
+	}
+	l.setFrame(l.currentFrame())
+}
+
+// bottomRow returns the last row of the list.
+func (l *growingLog) bottomRow() string {
+	const footerHeight = 2
+	return strings.Split(l.text(), "\n")[l.h-footerHeight-1]
+}
 
 func TestLogFollowsNewRecordsUnlessScrolledBack(t *testing.T) {
-	history := sampleHistory(100)
-	f := labFrame()
-	f.History = history.Snapshot()
-	s := newScreen(f, 80, 24).pressKeys("v") // Entries
-
-	bottomRow := func() string { return strings.Split(s.text(), "\n")[21] }
-	appendRecords := func(n int) {
-		for range n {
-			position := uint64(101 + history.Snapshot().N)
-			history.Append(model.Record{Position: position, At: testNow, Input: &model.Started{}})
-		}
-		next := labFrame()
-		next.History = history.Snapshot()
-		s.setFrame(next)
-	}
-
-	if got := bottomRow(); !strings.Contains(got, " 100 ") {
+	log := newGrowingLog()
+	if got := log.bottomRow(); !strings.Contains(got, " 100 ") {
 		t.Fatalf("got bottom row %q, want record 100", got)
 	}
 
 	// A log that is scrolled back stays where it is.
-	s.pressKeys("pgup")
-	scrolledBack := bottomRow()
-	appendRecords(50)
-	if got := bottomRow(); got != scrolledBack {
+	log.pressKeys("pgup")
+	scrolledBack := log.bottomRow()
+	log.appendRecords(50)
+	if got := log.bottomRow(); got != scrolledBack {
 		t.Errorf("scrolled back: got bottom row %q, want %q", got, scrolledBack)
 	}
 
 	// At its end, it follows again.
-	s.pressKeys("end")
-	appendRecords(1)
-	checkContains(t, "the bottom row after end", bottomRow(), "started")
-	if s.records.pinned {
+	log.pressKeys("end")
+	log.appendRecords(1)
+	checkContains(t, "the bottom row after end", log.bottomRow(), "started")
+	if log.records.pinned {
 		t.Error("after end: the log is still pinned, want it to follow")
 	}
+}
 
-	// If the history drops the records on the screen, the log has to move.
-	s.pressKeys("home")
-	appendRecords(6000)
-	if got := bottomRow(); got == scrolledBack {
-		t.Errorf("got bottom row %q, want a record that is still in the history", got)
-	}
-	checkContains(t, "after the history overflowed", s.text(), "dropped")
+func TestScrolledBackLogMovesWhenItsRecordsAreDropped(t *testing.T) {
+	const enoughToOverflowHistory = 6000
+	log := newGrowingLog()
+	log.pressKeys("home")
+	checkOmits(t, "the bottom row at first", log.bottomRow(), "started")
+
+	log.appendRecords(enoughToOverflowHistory)
+
+	checkContains(t, "the bottom row after the overflow", log.bottomRow(), "started")
+	checkContains(t, "after the overflow", log.text(), "dropped")
 }
 
 func TestKeysMoveLogCursor(t *testing.T) {
 	f := labFrame()
 	f.History = sampleHistory(100).Snapshot()
-	s := newScreen(f, 80, 24).pressKeys("v") // Entries
+	s := newScreen(f, 80, 24).pressKeys(keyLogEntries)
 
-	// Each key continues from the previous one. A page has 15 records.
+	// The cursor starts on record 100, and each key continues from the previous one. A page has 15 records.
 	presses := []struct {
 		key          string
 		wantPosition uint64
-		wantPinned   bool // the log doesn't follow new records
+		wantPinned   bool
 	}{
 		{"up", 99, true},
 		{"up", 98, true},
@@ -92,7 +117,7 @@ func TestKeysMoveLogCursor(t *testing.T) {
 }
 
 func TestEmptyLogHasNoEntryToOpen(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).pressKeys("v", "up", "enter")
+	s := newScreen(labFrame(), 80, 24).pressKeys(keyLogEntries, "up", "enter")
 
 	checkScreenHasNoDialog(t, "after enter", s)
 	checkContains(t, "the log", s.text(), "nothing has happened yet")
