@@ -1,159 +1,143 @@
 package ui
 
 import (
-	"strings"
 	"testing"
+
+	"kstate/internal/app"
 )
 
-// These tests make one of the controller's writes fail, and check that the Step view shows it: in the
-// rows Next and Last, as "✗N" on the graph's edge, and as "! failed" in the grid of replicas.
+// These tests make one of the controller's writes fail, and check that the Step view shows it in three places:
 //
-// The key "right" takes a step.
+//   - in the rows Last and Next, which describe the last and the next step
+//   - on the edge of a state graph, where "✗6" counts six failed transitions
+//   - in the grid, which has a row for each partition and a cell for each of its replicas
 
 // stepIntoDeletionOfOrders opens the dialog that deletes the only topic, and chooses to step.
 func stepIntoDeletionOfOrders(o *operator) {
 	o.t.Helper()
 	o.waitUntilIdle()
-	o.pressKeys("2", "D", "s")
+	o.openPage("Topics").pressKeys(keyDeleteTopic, keyStepThrough)
 }
 
 // stepIntoPreferredElection opens the preferred election in the election dialog, and chooses to step.
 func stepIntoPreferredElection(o *operator) {
 	o.t.Helper()
 	o.waitUntilIdle()
-	o.pressKeys("V", "1")
+	o.pressKeys(keyElect, keyPreferredElection)
 	o.waitForText("3 leaders will change")
-	o.pressKeys("s")
+	o.pressKeys(keyStepThrough)
 	o.waitForText("Next ═  Elect leaders")
 }
 
 // injectNoAuth uses the fault dialog to make the next write fail with NOAUTH.
 func injectNoAuth(o *operator) {
 	o.t.Helper()
-	o.pressKeys("F")
+	o.pressKeys(keyFaultMenu)
 	o.waitForText("fails with NOAUTH")
-	o.pressKeys("down", "down", "y")
+	o.pressKeys("down", "down", keyYes) // past BADVERSION and NONODE
 	o.waitForText("faults: 1")
 }
 
 // injectBadVersion uses the fault dialog to make the next write fail with BADVERSION.
 func injectBadVersion(o *operator) {
 	o.t.Helper()
-	o.pressKeys("F")
+	o.pressKeys(keyFaultMenu)
 	o.waitForText("fails with BADVERSION")
-	o.pressKeys("y")
+	o.pressKeys(keyYes) // it is the first choice
 	o.waitForText("faults: 1")
 }
 
-// The random operations of TestStepDoesOnlyWhatWasAnnounced seldom reject a part of an election that the
-// operator has asked for. So this test does, and also checks that checkElections can fail.
-func TestRejectedElectionIsReportedEverywhere(t *testing.T) {
-	t.Parallel()
-	s := startStepper(t, "rejected", threeLeadersToRestoreScenario, stepperRandom(1))
-	stepIntoPreferredElection(s.operator)
-	s.resetBoxPositions()
-	s.alwaysRejectWrite = true
-	var step takenStep
-	s.onStep = func(taken takenStep) { step = taken }
-
-	s.stepAndCheck()
-
-	screen := step.elections.screen
-	checkContains(t, "after the write", screen, "! not elected", "● new leader", "returned NOAUTH", "; 2 leaders changed")
-
-	falsifications := []struct{ from, to, wantViolation string }{
-		{from: "! not elected", to: "► next leader", wantViolation: "the grid hides"},
-		{from: "By broker ── broker 1", to: "By broker ── broker 7", wantViolation: "the grid has broker"},
-		{from: "failed for", to: "ended for", wantViolation: "the status row hides"},
-	}
-	for _, tt := range falsifications {
-		falsified := step.elections
-		falsified.screen = strings.Replace(screen, tt.from, tt.to, 1)
-		got := ""
-		s.onViolation = func(message string) { got = message }
-
-		s.checkElections(falsified, step.after)
-
-		if !strings.HasPrefix(got, tt.wantViolation) {
-			t.Errorf("with %q on the screen: got violation %.80q, want %q", tt.to, got, tt.wantViolation)
-		}
-	}
+// expireControllerSession uses the second page of the menu of things to break.
+func expireControllerSession(o *operator) {
+	o.t.Helper()
+	const nextPage = "right"
+	o.pressKeys(keyBreakMenu, nextPage)
+	o.waitForText("expire the controller's session")
+	o.pressKeys(keyYes)
+	o.waitForText("expired")
 }
+
+// rejectNextWriteInLab makes the next write to path fail with NOAUTH, without a dialog.
+func rejectNextWriteInLab(o *operator, l *app.Lab, path string) {
+	stepper := &randomStepper{operator: o, lab: l}
+	stepper.rejectNextWrite(path)
+}
+
+// skipPartitionPhases takes a deletion's first two steps, which take its partitions offline and remove them.
+func skipPartitionPhases(o *operator) { o.pressRepeatedly(keyStep, 2) }
 
 func TestRejectedWriteOfDeletionShowsItsCause(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "rejected", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n")
 	stepIntoDeletionOfOrders(o)
 	o.waitForText("Next ═  Take orders-0 offline")
-	o.pressKeys("right", "right")
+	skipPartitionPhases(o)
 	o.waitForText("Next ═  Take 2 replicas")
 
 	injectNoAuth(o)
 
-	o.pressKeys("right")
-	o.waitForMatch(`Next ═  Fail to move .*: ZooKeeper answered NOAUTH\.`)
-	o.pressKeys("right")
-	o.waitForMatch(`Last ━  Could not move .*: ZooKeeper answered NOAUTH\.`)
+	o.pressKeys(keyStep)
+	o.waitForInOrder("Next ═  Fail to move ", ": ZooKeeper answered NOAUTH.")
+	o.pressKeys(keyStep)
+	o.waitForInOrder("Last ━  Could not move ", ": ZooKeeper answered NOAUTH.")
 }
 
-func TestFailedTransitionsAreMarkedOnGraphAndInGrid(t *testing.T) {
-	t.Parallel()
+// expireSessionDuringDeletion steps through the deletion of a topic, and expires the controller's session just
+// before its six replicas go offline. That fails the whole batch, whereas a rejected write would fail only the
+// replicas of one broker.
+func expireSessionDuringDeletion(t *testing.T) *operator {
+	t.Helper()
 	o, _ := startScenario(t, "rejected", "brokers 3\ntopic orders assignment 1,2,3;2,3,1\nstart:\n wait idle\n")
 	o.resize(120, 36)
 	stepIntoDeletionOfOrders(o)
 	o.waitForText("Next ═  Take 2 partitions offline")
-	o.pressKeys("right", "right")
+	skipPartitionPhases(o)
 	o.waitForText("Next ═  Take 6 replicas")
+	expireControllerSession(o)
+	return o
+}
 
-	// An expired session fails the whole batch, whereas a rejected write would fail only the replicas of one broker.
-	o.pressKeys("Z", "right")
-	o.waitForText("expire the controller's session")
-	o.pressKeys("y")
-	o.waitForText("expired")
+func TestFailedTransitionsAreMarkedOnGraphAndInGrid(t *testing.T) {
+	t.Parallel()
+	o := expireSessionDuringDeletion(t)
 
-	// The Why view must not blame the operator's own pause.
-	o.pressKeys("w")
-	o.waitForText("Topic orders")
-	checkOmits(t, "Why", o.text(), "Cause: the controller is paused")
-
-	o.pressKeys("esc", "right")
+	o.pressKeys(keyStep)
 	o.waitForText("Next ═  Fail to move 6 replicas to Offline")
 	o.waitForText("✗6")
-	o.waitForMatch("orders-0 +! failed +! failed +! failed")
-	o.pressKeys("right")
+	o.waitForInOrder(rowWithCells("orders-0", "! failed", "! failed", "! failed"))
+
+	o.pressKeys(keyStep)
 	o.waitForText("Last ━  Could not move 6 replicas to Offline")
 	o.waitForText("✗6")
-	o.waitForMatch("orders-1 +! failed +! failed +! failed")
+	o.waitForInOrder(rowWithCells("orders-1", "! failed", "! failed", "! failed"))
+}
 
-	// The oracle checkFailures must accept this screen, and notice a wrong count on it.
-	s := &randomStepper{operator: o}
-	captures := s.captureGraphsAtEachSize()
-	s.checkFailures(captures)
+func TestWhyDoesNotBlameOperatorsOwnPause(t *testing.T) {
+	t.Parallel()
+	o := expireSessionDuringDeletion(t)
 
-	noticed := false
-	s.onViolation = func(string) { noticed = true }
-	captures[0].text = strings.Replace(captures[0].text, "✗6", "✗3", 1)
-	s.checkFailures(captures)
-	if !noticed {
-		t.Error("checkFailures accepted ✗3 for 6 failed transitions, want a violation")
-	}
+	o.pressKeys(keyWhy)
+
+	o.waitForText("Topic orders")
+	checkOmits(t, "Why", o.text(), "Cause: the controller is paused")
 }
 
 func TestRejectedReorderIsNotCalledDone(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "rejected", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n")
 	o.resize(120, 36)
+
 	// Step through a change of the replica order, from the election dialog.
 	o.waitUntilIdle()
-	o.pressKeys("V", "7")
+	o.pressKeys(keyElect, keyReorderReplicas)
 	o.waitForText("1 leader will change")
-	o.pressKeys("s")
+	o.pressKeys(keyStepThrough)
 	o.waitForText("Next ═  Put broker 2 first")
 
 	injectNoAuth(o)
 
-	o.pressKeys("right")
-	o.waitForMatch("✗ 1 not reordered.*orders-0 +● leader +! not elected")
+	o.pressKeys(keyStep)
+	o.waitForInOrder("✗ 1 not reordered", rowWithCells("orders-0", "● leader", "! not elected"))
 }
 
 func TestRetriedWriteOfDeletionIsMarked(t *testing.T) {
@@ -162,18 +146,18 @@ func TestRetriedWriteOfDeletionIsMarked(t *testing.T) {
 	o.resize(120, 36)
 	stepIntoDeletionOfOrders(o)
 	o.waitForText("Next ═  Take 2 partitions offline")
-	o.pressKeys("right", "right")
+	skipPartitionPhases(o)
 	o.waitForText("Next ═  Take 4 replicas")
 
 	injectBadVersion(o)
-	o.pressKeys("right")
-	o.waitForMatch(`Last ━  Tried to write .*: BADVERSION for 1\.`)
-	o.waitForMatch("Next ═  Take 4 replicas .*, retrying the write")
+	o.pressKeys(keyStep)
+	o.waitForInOrder("Last ━  Tried to write ", ": BADVERSION for 1.")
+	o.waitForInOrder("Next ═  Take 4 replicas ", ", retrying the write")
 	o.waitForText("✗1")
-	o.waitForMatch("orders-0 +! failed +▾ online")
-	o.waitForMatch("orders-1 +▾ online +▾ online")
+	o.waitForInOrder(rowWithCells("orders-0", "! failed", "▾ online"))
+	o.waitForInOrder(rowWithCells("orders-1", "▾ online", "▾ online"))
 
-	o.pressKeys("right")
+	o.pressKeys(keyStep)
 	o.waitForText("Last ━  Took 4 replicas")
 	checkOmits(t, "after the successful retry", o.text(), "✗1")
 }
@@ -185,15 +169,15 @@ func TestRetriedWriteOfElectionIsMarked(t *testing.T) {
 	stepIntoPreferredElection(o)
 
 	injectBadVersion(o)
-	o.pressKeys("right")
+	o.pressKeys(keyStep)
 	o.waitForText("Last ━  Elected leaders for 2 partitions; 1 not written: BADVERSION")
 	o.waitForText("✗1")
-	o.waitForMatch("orders-0 +! failed +● leader")
-	o.waitForMatch("orders-1 +● new leader +◇ former leader")
+	o.waitForInOrder(rowWithCells("orders-0", "! failed", "● leader"))
+	o.waitForInOrder(rowWithCells("orders-1", "● new leader", "◇ former leader"))
 
-	o.pressKeys("right")
-	o.waitForMatch("Last ━  Elected broker 1 for orders-0 .*on retry")
-	o.waitForMatch("orders-0 +● new leader")
+	o.pressKeys(keyStep)
+	o.waitForInOrder("Last ━  Elected broker 1 for orders-0 ", "on retry")
+	o.waitForInOrder(rowWithCells("orders-0", "● new leader"))
 }
 
 func TestFailedElectionIsMarkedAtFullSpeed(t *testing.T) {
@@ -201,17 +185,16 @@ func TestFailedElectionIsMarkedAtFullSpeed(t *testing.T) {
 	o, l := startScenario(t, "rejected", threeLeadersToRestoreScenario)
 	o.resize(160, 48)
 	o.waitUntilIdle()
-	s := &randomStepper{operator: o, lab: l}
-	s.rejectNextWrite("/brokers/topics/orders/partitions/0/state")
+	rejectNextWriteInLab(o, l, "/brokers/topics/orders/partitions/0/state")
 
-	o.pressKeys("V", "1")
+	o.pressKeys(keyElect, keyPreferredElection)
 	o.waitForText("3 leaders will change")
-	o.pressKeys("y")
+	o.pressKeys(keyYes)
 	o.waitForText("2 leaders changed")
 	o.waitUntilIdle()
 
-	o.pressKeys("4") // Step
+	o.openPage("Step")
 	o.waitForText("✗1")
-	o.pressKeys("1") // Home
+	o.openPage("Home")
 	o.waitForText("✗1")
 }

@@ -10,9 +10,11 @@ import (
 )
 
 // An observer can't pause the controller, but it infers the controller's steps from the znodes. These
-// tests check that the Step view (the key 4) can go back through those steps with the left arrow.
+// tests check that its Step view can go back through those steps. They change a lab through the lab's own
+// session, and watch it through an observer, o.
 //
-// The rows "Last ━" and "Next ═" describe the last and the next step.
+// The rows "Last ━" and "Next ═" describe the last and the next step. Among the stages of an event, ✓ marks those
+// that are done, and ● the current one.
 
 // In ledByBroker3Scenario, killing broker 3 causes one election, which broker 1 wins.
 const ledByBroker3Scenario = `brokers 3
@@ -23,20 +25,20 @@ start:
 
 func TestObserverStepsBackToElection(t *testing.T) {
 	t.Parallel()
-	_, l := startScenario(t, "live", ledByBroker3Scenario)
+	_, l := startScenario(t, "observed", ledByBroker3Scenario)
 
 	observeLab(t, l, func(o *operator) {
 		o.resize(80, 24)
 		o.waitForText("1 topic")
-		o.pressKeys("4")
+		o.openPage("Step")
 
 		l.Session().Do(model.KillBroker{Broker: 3})
-		o.waitForMatch("Election for orders-0 ─ OfflinePartition.*► broker 1  first live")
+		o.waitForInOrder("Election for orders-0 ─ OfflinePartition", "► broker 1  first live")
 
-		o.pressKeys("left")
+		o.pressKeys(keyStepBack)
 		o.waitForText("Next ═  Take replica")
-		o.pressKeys("left")
-		o.waitForMatch(`● electing leaders.*broker 3  down.*Next ═  Elect broker 1 for orders-0 \(strategy: offline\)`)
+		o.pressKeys(keyStepBack)
+		o.waitForInOrder("● electing leaders", "broker 3  down", "Next ═  Elect broker 1 for orders-0 (strategy: offline)")
 	})
 }
 
@@ -44,82 +46,93 @@ func TestObserverStepsBackToElection(t *testing.T) {
 // show the counts before each step, and not that result.
 func TestObserverShowsStateCountsOfEachPastStep(t *testing.T) {
 	t.Parallel()
-	_, l := startScenario(t, "live", ledByBroker3Scenario)
-
-	// These match the row of the graphs that has the counts. Partitions are on the left, and replicas on
-	// the right, each with a box for Online and one for Offline. ━ marks the last edge, and ═ the next:
-	//
-	//	│            ┝━━━ 1 ━━━► 1 ●        │    │ 3 ●●●      ├─────────►            │
-	const (
-		beforeFailure = `│ 1 ● +╞[═ 1]+► +│`
-		leaderless    = `│ +┝[━ 1]+► 1 ● +│ +│ 3 ●●● `
-		newLeader     = `│ 1 ● +├─+► +│ +│ 3 ●●● `
-		atEnd         = `│ 1 ● +┝[━ 1]+► +│ +│ 2 ●● `
-	)
+	_, l := startScenario(t, "observed", ledByBroker3Scenario)
 
 	observeLab(t, l, func(o *operator) {
 		o.resize(80, 24)
 		o.waitForText("1 topic")
-		o.pressKeys("4")
-		o.waitForMatch(`Not known yet\. Press 5 for past events`)
+		o.openPage("Step")
+		o.waitForText("Not known yet. Press 5 for past events")
 
 		l.Session().Do(model.KillBroker{Broker: 3})
-		o.waitForMatch("Broker 3 went down.*✓ replicas offline.*" + atEnd + ".*← to step back")
+		o.waitForInOrder("Broker 3 went down", "✓ replicas offline", "← to step back")
+		waitForGraphCounts(o, graphCounts{onlinePartitions: 1, onlineReplicas: 2, edgeToOffline: edgeJustTaken})
 
-		o.pressKeys("left")
-		o.waitForMatch("● taking replicas offline.*" + newLeader)
-		o.pressKeys("left")
-		o.waitForMatch("● electing leaders.*" + leaderless + ".*► next leader")
-		o.pressKeys("left")
-		o.waitForMatch("● taking partitions offline.*" + beforeFailure + ".*orders-0 +○ in sync +○ in sync +◆ former")
+		o.pressKeys(keyStepBack)
+		o.waitForText("● taking replicas offline")
+		waitForGraphCounts(o, graphCounts{onlinePartitions: 1, onlineReplicas: 3, edgeToOffline: edgeNotLit})
+
+		o.pressKeys(keyStepBack)
+		o.waitForInOrder("● electing leaders", "► next leader")
+		waitForGraphCounts(o, graphCounts{offlinePartitions: 1, onlineReplicas: 3, edgeToOffline: edgeJustTaken})
+
+		o.pressKeys(keyStepBack)
+		o.waitForInOrder("● taking partitions offline", rowWithCells("orders-0", "○ in sync", "○ in sync", "◆ former"))
+		waitForGraphCounts(o, graphCounts{onlinePartitions: 1, onlineReplicas: 3, edgeToOffline: edgeTakenNext})
 	})
 }
 
 // The znodes show none of a deletion's replica states.
 func TestObserverStepsBackThroughDeletion(t *testing.T) {
 	t.Parallel()
-	_, l := startScenario(t, "live", "brokers 3\ntopic orders 3x3\ntopic other 2x2\nstart:\n wait idle\n")
+	_, l := startScenario(t, "observed", "brokers 3\ntopic orders 3x3\ntopic other 2x2\nstart:\n wait idle\n")
 
 	observeLab(t, l, func(o *operator) {
 		o.resize(80, 24)
 		o.waitForText("2 topics")
-		o.pressKeys("4")
+		o.openPage("Step")
 
 		l.Session().Do(model.DeleteTopic{Topic: "orders"})
-		o.waitForMatch("9 of 9 +deleted.*orders was deleted")
+		o.waitForInOrder(rowWithCells("9 of 9", "deleted"), "orders was deleted")
 
 		// Going back skips the later work for another topic.
 		l.Session().Do(model.CreateTopic{Topic: "later", Partitions: 1, ReplicationFactor: 1})
 		o.waitFor("the new topic", func() bool { return o.frame.View.KnowsTopic("later") })
-		o.pressKeys("left")
-		o.waitForMatch("Next ═  .*Remove znodes for orders")
-		o.pressKeys("left")
-		o.waitForMatch("9 ✓✓✓✓✓✓✓✓✓.*✓ deleted.*Remove 9 replicas from memory")
+		o.pressKeys(keyStepBack)
+		o.waitForInOrder("Next ═  ", "Remove znodes for orders")
+		o.pressKeys(keyStepBack)
+		o.waitForInOrder(
+			"9 ✓✓✓✓✓✓✓✓✓", // the graph's box for DeletionSuccessful
+			"✓ deleted",   // the grid of replicas
+			"Remove 9 replicas from memory")
 
 		// Go back past the three brokers' responses, and past the request to them.
 		for range 4 {
-			from := o.frame.Moment()
-			o.pressKeys("left").draw()
-			o.waitFor("an earlier moment", func() bool { return o.frame.Moment() < from })
+			stepBackAndWait(o)
 		}
-		o.waitForMatch("0 of 9.*Offline 9 ▇.*▾ stopped.*Ask brokers 1, 2 and 3 to delete 9 replicas")
+		o.waitForInOrder(
+			"0 of 9",      // the progress
+			"Offline 9 ▇", // the graph
+			"▾ stopped",   // the grid
+			"Ask brokers 1, 2 and 3 to delete 9 replicas")
 
 		// esc zooms out to the whole cluster. The queue marks its progress as inferred, with "~".
 		o.pressKeys("esc")
-		o.waitForMatch(`Deletion queue[^\n]*\n +orders [^\n]*~ 0 of 9`)
+		const queueTitle, firstRow = `Deletion queue[^\n]*\n`, ` +orders [^\n]*~ 0 of 9`
+		o.waitForMatch(queueTitle + firstRow)
 	})
+}
+
+func stepBackAndWait(o *operator) {
+	o.t.Helper()
+	from := o.frame.Moment()
+	o.pressKeys(keyStepBack).draw()
+	o.waitFor("an earlier moment", func() bool { return o.frame.Moment() < from })
 }
 
 func TestObserverShowsInferredWrites(t *testing.T) {
 	t.Parallel()
-	inLab, l := startScenario(t, "engine", "lag 1m\n"+threeByThreeScenario)
+	// With a long replica.lag.time.max.ms, it is the controller that shrinks the ISRs, and not the leaders.
+	labOperator, l := startScenario(t, "observed", "lag 1m\n"+threeByThreeScenario)
 
 	observeLab(t, l, func(o *operator) {
-		inLab.onCommand(killBrokerAndExpireSession(3))
+		labOperator.submitCommand(killBrokerAndExpireSession(3))
 
-		o.pressKeys("4")
-		o.waitForMatch(`last step.*onReplicasBecomeOffline.*Wrote ─ 2 znodes.*isr \[1,2,3\] → \[1,2\]` +
-			".*Only StopReplica is inferred")
+		o.openPage("Step")
+		o.waitForInOrder(
+			"last step", "onReplicasBecomeOffline", // Kafka's method
+			"Wrote ─ 2 znodes", "isr [1,2,3] → [1,2]",
+			"Only StopReplica is inferred") // of the requests to brokers
 	})
 }
 
@@ -128,26 +141,27 @@ func TestObserverStepsThroughBlockedDeletionOnCopy(t *testing.T) {
 	_, l := startShippedScenario(t, "deletion-dead-broker")
 
 	observeLab(t, l, func(o *operator) {
-		// The finding in Home leads to the Step view, which suggests a lab copy (L).
+		// The finding in Home leads to the Step view, which suggests a lab copy.
 		o.waitForText("deletion of orders is waiting")
-		o.pressKeys("end")
+		o.pressKeys("end") // selects that finding
 		o.waitForText("enter step through")
 		o.pressKeys("enter")
-		o.waitForMatch(`4 Step\].*To keep stepping on a copy, press L, then f and s`)
+		o.waitForInOrder("[4 Step]", "To keep stepping on a copy, press L, then f and s")
 
 		// The observer missed the start of the deletion, so the copy can't know which logs are left.
-		o.pressKeys("L")
-		o.waitForMatch(`COPY.*\? of \d.*Logs may already be gone.*To keep stepping, press f, then s`)
+		o.pressKeys(keyLabCopy)
+		const unknownProgress screenPattern = `\? of \d`
+		o.waitForInOrder("COPY", unknownProgress, "Logs may already be gone", "To keep stepping, press f, then s")
 		checkOmits(t, "the copy", o.text(), "no data loss")
 
 		// Step through the fix, up to the deletion's last step, and take that too.
-		o.pressKeys("f", "s")
+		o.pressKeys(keyFix, keyStepThrough)
 		o.waitForStop()
 		for !strings.Contains(o.text(), "Remove znodes") {
-			o.pressKeys("right")
+			o.pressKeys(keyStep)
 			o.waitForStop()
 		}
-		o.pressKeys("right")
+		o.pressKeys(keyStep)
 		o.waitUntilIdle()
 		o.waitForText("orders was deleted")
 	})
@@ -155,27 +169,44 @@ func TestObserverStepsThroughBlockedDeletionOnCopy(t *testing.T) {
 
 func TestObserverLogCountsISRChanges(t *testing.T) {
 	t.Parallel()
-	_, l := startScenario(t, "live", "brokers 3\ntopic orders 6x3\nstart:\n wait idle\n")
-	rejoined := regexp.MustCompile(`broker 2 rejoined (\d) ISR`)
+	_, l := startScenario(t, "observed", "brokers 3\ntopic orders 6x3\nstart:\n wait idle\n")
 
 	observeLab(t, l, func(o *operator) {
 		o.resize(160, 50)
-		o.waitForText("1 topic") // an observer's Brokers tab has only this page
-		o.pressKeys("3", "3")
-		o.waitForText("ENDPOINTS")
-		o.pressKeys("5") // Log
+		o.waitForText("1 topic")
+		o.openPage("Events")
 
 		l.Session().Do(model.KillBroker{Broker: 2})
-		o.waitForMatch("broker 2 went down.*2 leaders moved")
+		o.waitForInOrder("broker 2 went down", "2 leaders moved")
 
 		l.Session().Do(model.StartBroker{Broker: 2})
-		o.waitFor("broker 2 to rejoin six ISRs, in one event or several", func() bool {
-			total := 0
-			for _, match := range rejoined.FindAllStringSubmatch(o.text(), -1) {
-				n, _ := strconv.Atoi(match[1])
-				total += n
-			}
-			return total == 6
-		})
+		o.waitFor("broker 2 to rejoin six ISRs", func() bool { return countRejoinedISRs(o.text()) == 6 })
+	})
+}
+
+var rejoinedISRsPattern = regexp.MustCompile(`broker 2 rejoined (\d) ISR`)
+
+// countRejoinedISRs adds up the ISRs that broker 2 has rejoined, which the log may report in several events.
+func countRejoinedISRs(log string) int {
+	total := 0
+	for _, match := range rejoinedISRsPattern.FindAllStringSubmatch(log, -1) {
+		n, _ := strconv.Atoi(match[1])
+		total += n
+	}
+	return total
+}
+
+// Pressing a tab's key again turns to its next page, but an observer's Brokers tab has only one.
+func TestObserverStaysOnListOfBrokers(t *testing.T) {
+	t.Parallel()
+	_, l := startScenario(t, "observed", threeByThreeScenario)
+
+	observeLab(t, l, func(o *operator) {
+		o.resize(160, 50)
+		o.waitForText("1 topic")
+
+		o.pressKeys(keyBrokersTab, keyBrokersTab)
+
+		o.waitForText("ENDPOINTS") // a column of that list
 	})
 }
