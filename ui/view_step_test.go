@@ -8,70 +8,12 @@ import (
 	"kstate/model"
 )
 
-// These tests check how the Step view (the key 4) shows topic deletions. Its rows "Last ━" and "Next ═"
-// describe the controller's last and next step, and the same lines mark those edges in the state graphs.
-//
-// D deletes a topic, and the arrows step.
-
-func TestBlockedDeletionIsNarratedForwardsAndBackwards(t *testing.T) {
-	t.Parallel()
-	o, _ := startScenario(t, "told", deadBrokerScenario)
-	o.pauseInStepView()
-	o.pressKeys("D").typeText("orders").pressKeys("enter", "y")
-	o.waitForText("Next ═  Handle event")
-
-	// Each of these matches the screen after one step, from top to bottom: the progress, the counts on
-	// the graphs' edges and boxes, the replicas by broker, and the two sentences.
-	screens := []string{
-		`Last ━  Queued orders for deletion.\n Next ═  Take 3 partitions offline.\n Effect +In-memory change only`,
-		`━ 3 ►.Offline 3 ●●● .*═ 3 ═.*Took 3 partitions offline.\n Next ═  Remove 3 partitions.`,
-		`✓ partitions gone.*Removed 3 partitions.\n Next ═  Mark 3 replicas on broker 3 ineligible`,
-		`═ 6 ►.*3 ✗✗✗.*Next ═  Take 6 replicas on brokers 1 and 2 offline.`,
-		`━ 6 ►.*═ 6 ═.*▾ stopped +▾ stopped +✗ waiting.*Next ═  Ask brokers 1 and 2 to delete 6 replicas.`,
-		`Asked brokers 1 and 2 to delete 6 replicas.\n Next ═  Record that broker \d deleted 3 replicas.`,
-		`3 of 9.*Broker \d deleted 3 replicas.\n Next ═  Record that`,
-		`6 of 9.*Next ═  Move 3 replicas on broker 3 to Offline for a retry.`,
-	}
-	for _, pattern := range screens {
-		o.pressKeys("right")
-		o.waitForMatch(pattern)
-	}
-
-	// After one more step, the deletion is blocked, and another arrow only says so.
-	o.pressKeys("right")
-	o.waitForMatch("6 of 9 +waiting for broker 3 +.*1 retry +fix: start broker 3" +
-		`.*Now +orders is waiting for broker 3 \(f to start it\)`)
-	o.pressKeys("right")
-	o.waitForMatch(`PAUSED  orders is waiting for broker 3 \(f to start it`)
-
-	// The way back shows the same screens.
-	for _, pattern := range slices.Backward(screens) {
-		o.pressKeys("left")
-		o.waitForMatch(pattern + ".* PAST ")
-	}
-	o.pressKeys("right")
-	o.waitForText("Next ═  Remove 3 partitions")
-
-	// u changes the step size: to one transition, and then around to a phase again.
-	o.pressKeys("u")
-	o.waitForMatch(`Last ━  Took orders-2 offline.\n Next ═  Remove orders-0.*\[transition\]`)
-	o.pressKeys("right")
-	o.waitForMatch(`Removed orders-0.\n Next ═  Remove orders-1.`)
-	o.pressKeys("u", "u", "u")
-	o.waitForMatch(`Removed orders-0.\n Next ═  Remove 2 partitions.*step size: phase`)
-
-	// Return to the present, resume the controller, and apply the fix.
-	o.pressKeys(".")
-	o.waitForText("PAUSED")
-	o.pressSpace()
-	o.waitForText("RUNNING")
-	o.waitForText("f to start it")
-	o.pressKeys("f", "y")
-	o.waitForMatch("9 of 9 +deleted +2 retries.*orders was deleted")
-}
+// These tests check how the Step view shows topic deletions. Its rows "Last ━" and "Next ═" describe the
+// controller's last and next step. view_step_blocked_test.go follows one deletion step by step.
 
 func TestStepViewFollowsChosenTopic(t *testing.T) {
-	// Broker 3 blocks the deletions of clicks (4 replicas) and orders (9 replicas).
+	// Broker 3 blocks the deletions of clicks (4 replicas) and orders (9 replicas). The topic audit is offline,
+	// which puts it first in Topics.
 	cluster := newSimCluster()
 	defer cluster.engine.Close()
 	cluster.killBroker(3).frameWhenIdle()
@@ -80,17 +22,17 @@ func TestStepViewFollowsChosenTopic(t *testing.T) {
 
 	tests := []struct {
 		name string
-		keys []string // a second 4 moves to the deletion queue, and a third one back
+		keys keystrokes
 		want []string
 	}{
 		{
 			name: "newest deletion by default",
-			keys: []string{"4"},
+			keys: keystrokes{toPage("Step")},
 			want: []string{"► orders", "Replicas in orders", "orders is waiting for broker 3 (f to start it)"},
 		},
 		{
 			name: "select another row of the queue",
-			keys: []string{"4", "4", "up"},
+			keys: keystrokes{toPage("Queue"), "up"},
 			want: []string{
 				"► clicks  2 of 4  waiting for broker 3",
 				"in topicsToBeDeleted, topicsWithDeletionStarted, topicsIneligibleForDeletion",
@@ -99,31 +41,34 @@ func TestStepViewFollowsChosenTopic(t *testing.T) {
 		},
 		{
 			name: "graphs follow the selected row",
-			keys: []string{"4", "4", "up", "4"},
+			keys: keystrokes{toPage("Queue"), "up", toPage("Step")},
 			want: []string{"Replicas in clicks", "clicks-0      ✓ deleted          ·                  ✗ waiting"},
 		},
 		{
 			name: "J follows the next deletion",
-			keys: []string{"4", "J"},
+			keys: keystrokes{toPage("Step"), keyFollowTopic},
 			want: []string{"Replicas in clicks"},
 		},
 		{
 			name: "esc shows the whole cluster",
-			keys: []string{"4", "esc"},
-			want: []string{"Replicas   "},
+			keys: keystrokes{toPage("Step"), "esc"},
+			want: []string{"Replicas   "}, // the graph's title, without "in" and a topic
 		},
 		{
 			name: "J in Topics follows the selected topic",
-			keys: []string{"2", "J"},
+			keys: keystrokes{toPage("Topics"), keyFollowTopic},
 			want: []string{"[4 Step]", "Replicas in audit", "audit-0       ✗ down"},
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			text := newScreen(f, 80, 24).pressKeys(tt.keys...).text()
+			text := newScreen(f, 80, 24).perform(tt.keys...).text()
 
 			checkContains(t, "Step", text, tt.want...)
-			if got := strings.Count(text, " of 9"); got > 1 {
+
+			// Both the heading and the queue can show a deletion's progress, but it must not appear twice.
+			const progressOfOrders = " of 9"
+			if got := strings.Count(text, progressOfOrders); got > 1 {
 				t.Errorf("got %d rows with the progress of orders, want at most 1:\n%s", got, text)
 			}
 		})
@@ -142,7 +87,7 @@ func TestNextStepCountsAllReplicasOfLargeBatch(t *testing.T) {
 	cluster.deleteTopic("logs").forEachTransition(func() {
 		move, ok := cluster.engine.At().(*model.MoveReplica)
 		if ok && move.To == model.OfflineReplica && move.Partition == 0 {
-			screens = append(screens, newScreen(cluster.frame(), 120, 36).pressKeys("4").text())
+			screens = append(screens, newStepViewScreen(cluster.frame(), 120, 36).text())
 		}
 	})
 
@@ -165,39 +110,63 @@ func TestNarrationKeepsTwoDeletionsApart(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "two", "brokers 1\ntopic clicks 2x1\ntopic orders 3x1\nstart:\n wait idle\n")
 	o.pauseInStepView()
-	o.pressKeys("D").typeText("clicks").pressKeys("enter", "y")
+	o.deleteTopicInDialog("clicks")
 	o.waitForText("clicks marked")
-	o.pressKeys("D").typeText("orders").pressKeys("enter", "y")
+	o.deleteTopicInDialog("orders")
 	o.waitForText("orders marked")
 	o.waitForText("Next ═  Handle")
 
-	o.pressKeys("right")
+	o.pressKeys(keyStep)
 	o.waitForText("Next ═  Take 3 partitions offline")
-	o.pressKeys("right")
+	o.pressKeys(keyStep)
 	o.waitForText("Last ━  Took 3 partitions offline")
-	o.pressKeys("right", "right", "right", "right")
+
+	// Four steps later, the controller does something for clicks, while the view still follows orders.
+	o.pressRepeatedly(keyStep, 4)
 	o.waitForText("Next ═  Remove 2 replicas in clicks from memory")
+}
+
+// startOutageWithLongTopicName starts deadBrokerScenario with a long name for its only topic.
+func startOutageWithLongTopicName(t *testing.T) *operator {
+	t.Helper()
+	const longName = "payments-very-long-topic-name-for-eu-central-production-v2"
+	o, _ := startScenario(t, "long", strings.Replace(deadBrokerScenario, "orders", longName, 1))
+	return o
 }
 
 func TestLongTopicNameLeavesRoomForWhatHappened(t *testing.T) {
 	t.Parallel()
-	const longName = "payments-very-long-topic-name-for-eu-central-production-v2"
-	o, _ := startScenario(t, "long", strings.Replace(deadBrokerScenario, "orders", longName, 1))
+	o := startOutageWithLongTopicName(t)
 
-	// The log wraps the sentence, and the Step view shortens the name.
-	o.pressKeys("5")
+	// The log wraps the sentence, at any space.
+	o.openPage("Events")
 	o.waitForMatch(`now leads\s+\S+production-v2-2,\s+3\s+replicas\s+went\s+offline`)
+
+	// The Step view shortens the name in the middle.
 	o.pauseInStepView()
-	o.pressKeys("u")
+	o.switchStepSizeTo(model.TransitionGrain)
 	o.waitForMatch(`Took replica \S*…\S*v2-2 on broker 3 offline`)
+}
 
-	// o still finds the name on the screen.
-	o.pressKeys("2", "o")
-	o.waitForMatch("Go to a name.*payments")
+func TestLongTopicNameIsStillFoundOnScreen(t *testing.T) {
+	t.Parallel()
+	o := startOutageWithLongTopicName(t)
+	o.openPage("Topics")
+	o.waitForText("payments")
+
+	o.pressKeys(keyGoToName)
+
+	o.waitForInOrder("Go to a name", "payments")
 	o.pressKeys("enter")
+	checkScreenHasNoDialog(t, "after choosing the name", o.screen)
+}
 
-	// The title of an explanation (w) keeps the partition's number. The order of the rows depends on
-	// whether the findings have arrived, so a filter chooses one.
-	o.openPage("Partitions").pressKeys("/").typeText("v2-0").pressKeys("enter", "w")
-	o.waitForMatch(`Why[^\n]*v2-0`)
+func TestExplanationOfLongNameKeepsPartitionNumber(t *testing.T) {
+	t.Parallel()
+	o := startOutageWithLongTopicName(t)
+
+	// The order of the rows depends on whether the findings have arrived, so a filter chooses one.
+	o.openPage("Partitions").applyFilter("v2-0").pressKeys(keyWhy)
+
+	o.waitForInOrder(onOneLine("Why", "v2-0"))
 }

@@ -1,0 +1,137 @@
+package ui
+
+import (
+	"testing"
+
+	"kstate/model"
+	"kstate/ui/internal/narration"
+	"kstate/ui/internal/words"
+)
+
+// To move leaders, kstate reorders the replicas of the partitions, and then runs an election. These tests step
+// through such requests in a paused lab. The Step view's rows "Last ━" and "Next ═" describe the last and the next
+// step. A step is a whole phase by default, but can be as small as one call to ZooKeeper.
+
+const (
+	stepByPhases = model.EffectGrain
+	stepByCalls  = model.IOGrain
+)
+
+// Broker 1 leads 10 of the 30 partitions. All their reorders are one phase, in the present and in the past.
+func TestDrainIsSteppedByStages(t *testing.T) {
+	t.Parallel()
+	const (
+		beforeReorders = `Next ═  Reorder replicas for 10 partitions\.`
+		beforeElection = `Last ━  Reordered replicas for 10 partitions\..*Next ═  Elect leaders for 10 partitions`
+	)
+	o, _ := startScenario(t, "drain", "brokers 3\ntopic orders 30x3\nstart:\n wait idle\n")
+	o.pauseIdleInStepView()
+	o.submitCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
+
+	o.waitForText("Next ═  Handle")
+	o.pressKeys(keyStep)
+	o.waitForMatch(beforeReorders)
+	o.pressKeys(keyStep)
+	o.waitForMatch(beforeElection)
+
+	// The same in the past.
+	o.pressKeys(keyStepBack)
+	o.waitForMatch(beforeReorders)
+	o.pressKeys(keyStep)
+	o.waitForMatch(beforeElection)
+
+	// A step of one call takes only one write.
+	o.pressKeys(keyStepBack)
+	o.waitForMatch(beforeReorders)
+	o.switchStepSizeTo(stepByCalls).pressKeys(keyStep)
+	o.waitForText("Last ━  Wrote the assignment for orders")
+}
+
+func TestStepFinishesReordersWithoutTakingLaterWork(t *testing.T) {
+	t.Parallel()
+	o, l := startScenario(t, "drain", "brokers 3\ntopic orders 30x3\ntopic clicks assignment 2,3\nstart:\n wait idle\n")
+	o.pauseIdleInStepView()
+	o.submitCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
+
+	// Step into the reorders by one call, and return to the default step size.
+	o.waitForText("Next ═  Handle")
+	o.pressKeys(keyStep)
+	o.waitForText("Next ═  Reorder")
+	o.switchStepSizeTo(stepByCalls).pressKeys(keyStep)
+	o.waitForText("Last ━  Wrote the assignment")
+	o.switchStepSizeTo(stepByPhases).pressKeys(keyStep)
+	o.waitForText("Next ═  Finish reordering replicas for 10 partitions")
+
+	// Another client's reorder gets a step of its own.
+	l.Session().Do(model.Reassign{TopicPartition: model.TP("clicks", 0), Target: []int32{3, 2}})
+	o.pressKeys(keyStep)
+	o.waitForInOrder("Last ━  Reordered replicas for 10 partitions", "Next ═  Put broker 3 first for clicks-0")
+}
+
+// Reordering an offline partition makes Kafka try a clean election, which finds no leader. That is
+// expected, because the unclean election comes next.
+func TestReorderOfOfflinePartitionIsNotShownAsFailure(t *testing.T) {
+	t.Parallel()
+	o, _ := startScenario(t, "unclean", `brokers 2
+topic orders assignment 1,2
+start:
+ wait idle
+ kill broker 2
+ expect eventually isr orders-0 1
+ kill broker 1
+ wait idle
+ expect eventually leader orders-0 none
+ start broker 2
+ wait idle
+`)
+	o.pauseIdleInStepView()
+	o.submitCommand(model.MoveLeaders{
+		Goal:    model.NamedLeader,
+		Leader:  2,
+		Unclean: true,
+		Scope:   model.Scope{Subject: words.TopicSubject("orders")},
+	})
+
+	o.waitForText("Next ═  Handle")
+	o.pressKeys(keyStep)
+	o.waitForText("Next ═  Put broker 2 first")
+	o.pressKeys(keyStep)
+	o.waitForInOrder("Last ━  Put broker 2 first", "Next ═  Elect broker 2", "NO WAY BACK")
+
+	checkOmits(t, "after the reorder", o.text(), "✗ no")
+	reorder := o.narrator().LastPhase(o.following.Story())
+	failureStyle := bad
+	if narration.PhaseStyle(&reorder) == failureStyle {
+		t.Errorf("the reorder has the style of a failure, want a neutral one:\n%s", o.text())
+	}
+}
+
+func TestDrainResumesAfterBrokerFailure(t *testing.T) {
+	t.Parallel()
+	// The long lag (replica.lag.time.max.ms) keeps the leaders from shrinking their ISRs meanwhile.
+	o, _ := startScenario(t, "disturbed", "brokers 4\ntopic orders assignment 1,2;4,1\nlag 1m\nstart:\n wait idle\n")
+	o.pauseIdleInStepView()
+	o.submitCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
+	o.waitForInOrder("Drain broker 1", "Next ═  Handle")
+	o.pressKeys(keyStep)
+	o.waitForText("Next ═  Put broker 2 first")
+
+	// Broker 4 dies, and the controller handles that between the drain's reorder and its election.
+	o.submitCommand(killBrokerAndExpireSession(4))
+	o.waitFor("the failure to be in the event queue", func() bool {
+		hasUnhandledBrokerChange := o.frame.Registered != nil
+		return hasUnhandledBrokerChange && o.frame.QueueLen > 0
+	})
+	o.pressKeys(keyStep)
+	o.waitForInOrder("Broker 4 went down", "Last ━  Put broker 2 first", "Next ═  Take orders-1 offline")
+
+	// The failure has three phases: partitions go offline, leaders are elected, and replicas go offline.
+	o.pressRepeatedly(keyStep, 3)
+	o.waitForInOrder("Drain broker 1", "✓ replicas reordered ─ ● electing leaders", "► next leader")
+
+	// The failure has made broker 1 the leader of orders-1, which the messages report.
+	o.pressSpace()
+	o.waitForText("✗ not all as planned")
+	o.pressKeys(keyMessages)
+	o.waitForInOrder("broker 1 has", "gained 1 other")
+}
