@@ -100,11 +100,12 @@ func (s *screen) pressWithoutDrawing(key string) (quits bool) {
 // switchStepSizeTo presses keyNextStepSize until steps have the given size.
 func (s *screen) switchStepSizeTo(size model.Grain) *screen {
 	for range stepSizes {
-		if s.stepSize != size {
-			s.pressKeys(keyNextStepSize)
+		if s.stepSize == size {
+			return s
 		}
+		s.pressKeys(keyNextStepSize)
 	}
-	return s
+	panic("the key for the step size never reached the wanted size:\n" + s.text())
 }
 
 // applyFilter filters the open list, or searches the tree of Inspect.

@@ -38,8 +38,7 @@ func TestEachStepChangesNarration(t *testing.T) {
 				s.startRandomOperation(round)
 				for s.waitForNextStep() {
 					before, after := takeNarratedStep(o)
-					checkNarrationAdvanced(t, before, after)
-					checkRequestIsNotRepeated(t, before, after)
+					checkStepNarration(t, before, after)
 				}
 			}
 		})
@@ -65,23 +64,18 @@ func TestReassignmentNarrationRepeatsNoSentence(t *testing.T) {
 
 			o.submitCommand(model.Reassign{TopicPartition: model.TP("orders", 0), Target: tt.target})
 
-			for waitForReassignmentStep(o) {
+			// The controller is idle while the new replica catches up, so go on until the last stage is done.
+			for !strings.Contains(o.text(), "✓ old replicas removed") {
+				o.waitFor("a step", func() bool { return o.controllerIsPaused() && o.hasPendingStep() })
 				before, after := takeNarratedStep(o)
-				checkNarrationAdvanced(t, before, after)
-				checkRequestIsNotRepeated(t, before, after)
+				checkStepNarration(t, before, after)
+			}
+			for o.waitForNextStep() {
+				before, after := takeNarratedStep(o)
+				checkStepNarration(t, before, after)
 			}
 		})
 	}
-}
-
-// waitForReassignmentStep is like waitForNextStep. But before the reassignment's last stage is done, an idle
-// controller is not the end: it is waiting for the new replica to catch up.
-func waitForReassignmentStep(o *operator) bool {
-	if strings.Contains(o.text(), "✓ old replicas removed") {
-		return o.waitForNextStep()
-	}
-	o.waitFor("a step", func() bool { return o.controllerIsPaused() && o.hasPendingStep() })
-	return true
 }
 
 // The loss comes before its reason, so that a narrow terminal cuts off only the reason.
@@ -111,7 +105,8 @@ func takeNarratedStep(o *operator) (before, after shownNarration) {
 	return before, readShownNarration(o)
 }
 
-func checkNarrationAdvanced(t *testing.T, before, after shownNarration) {
+// checkStepNarration checks that the rows Last and Next reflect the step that was taken.
+func checkStepNarration(t *testing.T, before, after shownNarration) {
 	t.Helper()
 	if after.last == before.last && after.next == before.next {
 		t.Fatalf("the step changed neither Last nor Next:\n%s", after.screen)
@@ -119,12 +114,9 @@ func checkNarrationAdvanced(t *testing.T, before, after shownNarration) {
 	if strings.HasPrefix(after.last, "No step yet") {
 		t.Fatalf("Last says that there was no step, after the one from:\n%s\nto:\n%s", before.screen, after.screen)
 	}
-}
 
-// checkRequestIsNotRepeated checks the sentences for requests, such as "Tell 3 brokers who leads orders-0".
-func checkRequestIsNotRepeated(t *testing.T, before, after shownNarration) {
-	t.Helper()
-	if strings.HasPrefix(after.next, "Tell ") && after.next == before.next {
+	announcesRequest := strings.HasPrefix(after.next, "Tell ") // as in "Tell 3 brokers who leads orders-0"
+	if announcesRequest && after.next == before.next {
 		t.Fatalf("Next announces the same request twice in a row:\n%s", after.screen)
 	}
 }

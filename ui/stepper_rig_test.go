@@ -37,7 +37,7 @@ type randomStepper struct {
 
 	// These are set only by tests of the oracles themselves.
 	alwaysRejectWrite bool                 // reject one write of each election or transition
-	onStep            func(takenStep)      // also turns off random conflicts and rejections
+	onStep            func(takenStep)      // is called after each step of stepAndCheck
 	onViolation       func(message string) // is called instead of failing the test
 }
 

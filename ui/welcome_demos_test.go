@@ -68,13 +68,13 @@ func TestDeletionDemoLeadsThroughInspect(t *testing.T) {
 	// The hint suggests Inspect, and goes on there.
 	o.pressKeys(keyStep)
 	o.waitForText("or 6 to inspect")
-	o.openPage("Inspect")
+	o.pressKeys(keyInspectTab)
 	o.waitForInOrder("press s for the next step", rowWithCells("9 replicas", "OnlineReplica → OfflineReplica"))
 
 	// At the end, it leads back to the Step view.
 	o.pressSpace()
 	o.waitForInOrder("press 4", "orders was deleted")
-	o.openPage("Step")
+	o.pressKeys(keyStepTab)
 	o.waitForText("press enter for the next demo")
 }
 
