@@ -83,3 +83,13 @@ func checkStepViewIsOpen(t *testing.T, s *screen) {
 		t.Errorf("got the view %s, want Step; the screen shows:\n%s", s.viewName(s.view), s.text())
 	}
 }
+
+// checkNoneSent checks that no command that s has sent is a C.
+func checkNoneSent[C model.Command](t *testing.T, s *screen) {
+	t.Helper()
+	for _, command := range s.commands {
+		if _, ok := command.(C); ok {
+			t.Errorf("got the command %#v, want no %T; the screen shows:\n%s", command, command, s.text())
+		}
+	}
+}
