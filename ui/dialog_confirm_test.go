@@ -11,31 +11,87 @@ import (
 
 // In forms, menus, questions and the palette alike, enter changes nothing, however often it is pressed.
 func TestOnlyYConfirmsChange(t *testing.T) {
+	const legendOffersY = "─ y " // the key legend is set into the dialog's bottom border
 	tests := []struct {
 		name     string
-		keys     keystrokes
+		prepare  func(*screen)
 		wantType model.Command
 	}{
-		{"create a topic", keystrokes{"C", typing("yearly")}, model.CreateTopic{}},
-		{"add partitions", keystrokes{toPage("Topics"), "A"}, model.AddPartitions{}},
-		{"reassign", keystrokes{"R", typing("orders-0"), "tab", typing("3,1")}, model.Reassign{}},
-		{"kill the proposed broker", keystrokes{"K"}, model.KillBroker{}},
-		{"kill a typed broker", keystrokes{"K", typing("1")}, model.KillBroker{}},
-		{"start a new broker", keystrokes{"S", typing("new")}, model.StartBroker{}},
-		{"inject a fault", keystrokes{"F"}, model.InjectFault{}},
-		{"expire the controller's session", keystrokes{"Z", "right"}, model.ExpireSession{}},
-		{"write a znode", keystrokes{"Z", "left", "y", "ctrl+u", typing("/a")}, model.WriteZnode{}},
-		{"reset the lab", keystrokes{"X"}, model.ResetLab{}},
-		{"restart the controller by palette", keystrokes{":", typing("restart c")}, model.RestartController{}},
-		{"restart a broker by palette", keystrokes{toPage("Brokers"), ":", typing("restart")}, model.RestartBroker{}},
+		{
+			name:     "create a topic",
+			prepare:  func(s *screen) { s.pressKeys(createTopicHotkey).typeText("yearly") },
+			wantType: model.CreateTopic{},
+		},
+		{
+			name:     "add partitions",
+			prepare:  func(s *screen) { s.openPage("Topics").pressKeys(addPartitionsHotkey) },
+			wantType: model.AddPartitions{},
+		},
+		{
+			name:     "reassign",
+			prepare:  func(s *screen) { s.pressKeys(reassignHotkey).typeText("orders-0").pressKeys("tab").typeText("3,1") },
+			wantType: model.Reassign{},
+		},
+		{
+			name:     "kill the proposed broker",
+			prepare:  func(s *screen) { s.pressKeys(killBrokerHotkey) },
+			wantType: model.KillBroker{},
+		},
+		{
+			name:     "kill a typed broker",
+			prepare:  func(s *screen) { s.pressKeys(killBrokerHotkey).typeText("1") },
+			wantType: model.KillBroker{},
+		},
+		{
+			name:     "start a new broker",
+			prepare:  func(s *screen) { s.pressKeys(startBrokerHotkey).typeText("new") },
+			wantType: model.StartBroker{},
+		},
+		{
+			name:     "inject a fault",
+			prepare:  func(s *screen) { s.pressKeys(faultHotkey) },
+			wantType: model.InjectFault{},
+		},
+		{
+			name: "expire the controller's session",
+			prepare: func(s *screen) {
+				s.pressKeys(breakMenuHotkey).turnToMenuPage("Controller").selectMenuItem("expire the controller's session")
+			},
+			wantType: model.ExpireSession{},
+		},
+		{
+			name: "write a znode",
+			prepare: func(s *screen) {
+				s.pressKeys(breakMenuHotkey).turnToMenuPage("Znodes").selectMenuItem("write znode")
+				s.pressKeys("y") // on this item, y only opens the form
+				s.retypeField("/a")
+			},
+			wantType: model.WriteZnode{},
+		},
+		{
+			name:     "reset the lab",
+			prepare:  func(s *screen) { s.pressKeys(resetLabHotkey) },
+			wantType: model.ResetLab{},
+		},
+		{
+			name:     "restart the controller by palette",
+			prepare:  func(s *screen) { s.pressKeys(paletteHotkey).typeText("restart controller") },
+			wantType: model.RestartController{},
+		},
+		{
+			name:     "restart a broker by palette",
+			prepare:  func(s *screen) { s.openPage("Brokers").pressKeys(paletteHotkey).typeText("restart") },
+			wantType: model.RestartBroker{},
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := newScreen(labFrame(), 80, 24).perform(tt.keys...)
+			s := newScreen(labFrame(), 80, 24)
+			tt.prepare(s)
 
 			s.pressKeys("enter", "enter", "enter")
 			checkNothingSent(t, s.commandsWithoutPreviews())
-			checkContains(t, "the dialog's legend", s.text(), "─ y ")
+			checkContains(t, "the dialog's legend", s.text(), legendOffersY)
 
 			s.pressKeys("y")
 			if got := s.lastCommand(); reflect.TypeOf(got) != reflect.TypeOf(tt.wantType) {
@@ -47,24 +103,33 @@ func TestOnlyYConfirmsChange(t *testing.T) {
 }
 
 func TestEnterNeitherFixesNorQuits(t *testing.T) {
-	s := newScreen(brokerDownFrame(), 80, 24)
+	t.Run("fix", func(t *testing.T) {
+		s := newScreen(brokerDownFrame(), 80, 24).pressKeys(fixHotkey)
 
-	s.pressKeys("f", "enter", "enter")
-	checkNothingSent(t, s.commands)
-	s.pressKeys("y")
-	if s.lastCommand() == nil {
-		t.Error("y sent no command, want the fix")
-	}
+		s.pressKeys("enter", "enter")
+		checkNothingSent(t, s.commands)
 
-	s.frame.ForkOf = &model.ForkOrigin{} // in a copy of a cluster, q asks first
-	s.pressKeys("q")
-	if pressQuits(s, "enter") {
-		t.Error("enter confirmed quitting, want only y to do so")
-	}
+		s.pressKeys("y")
+		if s.lastCommand() == nil {
+			t.Error("y sent no command, want the fix")
+		}
+	})
+
+	t.Run("quit", func(t *testing.T) {
+		copied := brokerDownFrame()
+		copied.ForkOf = &model.ForkOrigin{} // in a copy of a cluster, q asks before it quits
+		s := newScreen(copied, 80, 24).pressKeys("q")
+
+		hasQuit := pressQuits(s, "enter")
+
+		if hasQuit {
+			t.Error("enter confirmed quitting, want only y to do so")
+		}
+	})
 }
 
 func TestDecliningKeepsWhatWasTyped(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).pressKeys("C").typeText("yearly").pressKeys("enter")
+	s := newScreen(labFrame(), 80, 24).pressKeys(createTopicHotkey).typeText("yearly").pressKeys("enter")
 	checkContains(t, "the question", s.text(), "create topic yearly: 1 partition, replication factor 1")
 
 	s.pressKeys("esc")
@@ -73,12 +138,15 @@ func TestDecliningKeepsWhatWasTyped(t *testing.T) {
 	checkNothingSent(t, s.commands)
 }
 
-// The guard must remember a key that comes too early, so that it can ignore that key's repeats too.
+// A dialog calls its guard's accepts method once for each press of the confirming key. The guard must
+// remember a press that comes too early, so that it can ignore that key's repeats too.
 func TestConfirmGuardRemembersEarlyKey(t *testing.T) {
 	var guard confirmGuard // its prompt has not been drawn
 
-	if guard.accepts() {
-		t.Error("accepts() = true, want false")
+	accepted := guard.accepts()
+
+	if accepted {
+		t.Error("the guard accepted the key, want it ignored")
 	}
 	if guard.lastIgnoredAt.IsZero() {
 		t.Error("lastIgnoredAt is zero, want the time of the key")
@@ -90,8 +158,9 @@ func TestEnablingUncleanElectionsNeedsConfirmation(t *testing.T) {
 	enable := model.ChangeSetting{Topic: "orders", Name: model.UncleanSetting, Value: "TRUE"}
 	s := newScreen(needsUncleanElectionFrame(), 80, 24)
 
-	s.applyOutcome(outcome{command: enable})
-	checkContains(t, "the question", s.text(), "They are already down", "orders-0.", "y change the config")
+	s.applyOutcome(outcome{command: enable}) // as any dialog does when it is submitted
+	checkContains(t, "the warning about offline partitions", s.text(), "They are already down", "orders-0.")
+	checkContains(t, "the legend", s.text(), "y change the config")
 
 	s.pressKeys("enter")
 	checkNothingSent(t, s.commands)

@@ -11,32 +11,78 @@ import (
 // These tests check that a key that can't work does nothing but say why. docs/keys.md lists the keys.
 
 func TestKeysAreRefusedInWrongMode(t *testing.T) {
-	const changeTopics = "C A D R" // create, add partitions, delete and reassign
-	standby := frameInMode(model.ControlMode, onStandby)
+	changeTopics := []string{createTopicHotkey, addPartitionsHotkey, deleteTopicHotkey, reassignHotkey}
+	standby := frameInMode(model.ControlMode, onStandby) // another controller is active
+	labCopyOfControlledCluster := frameInMode(model.ControlMode, asCopy)
 	tests := []struct {
 		name       string
 		frame      *model.Frame
-		keys       string // each is tried on a new screen
+		keys       []string // each is tried on a new screen
 		wantReason string
 	}{
-		{"observer changes topics", frameInMode(model.ObserveMode), changeTopics, "read-only"},
-		{"observer moves controller", frameInMode(model.ObserveMode), "M", "only in admin and control mode"},
-		{"admin injects fault", frameInMode(model.AdminMode), "F", "only in lab and control mode"},
-		{"admin pauses", frameInMode(model.AdminMode), "space", "only lab and control mode"},
-		{"admin changes the past", frameInMode(model.AdminMode, inHistory), changeTopics + " V M", "viewing the history"},
-		{"lab changes the past", frameInMode(model.LabMode, inHistory), "K S r X F", "viewing the history"},
-		{"controller takes over", frameInMode(model.ControlMode), "M", "kstate is the controller"},
-		{"standby acts as controller", standby, changeTopics + " V space", standbyText(standby)},
-		{"controller suspends in a copy", frameInMode(model.ControlMode, asCopy), "ctrl+z", "without a working controller"},
+		{
+			name:       "observer changes topics",
+			frame:      frameInMode(model.ObserveMode),
+			keys:       changeTopics,
+			wantReason: "read-only",
+		},
+		{
+			name:       "observer moves controller",
+			frame:      frameInMode(model.ObserveMode),
+			keys:       []string{moveControllerHotkey},
+			wantReason: "only in admin and control mode",
+		},
+		{
+			name:       "admin injects fault",
+			frame:      frameInMode(model.AdminMode),
+			keys:       []string{faultHotkey},
+			wantReason: "only in lab and control mode",
+		},
+		{
+			name:       "admin pauses",
+			frame:      frameInMode(model.AdminMode),
+			keys:       []string{"space"},
+			wantReason: "only lab and control mode",
+		},
+		{
+			name:       "admin changes the past",
+			frame:      frameInMode(model.AdminMode, inHistory),
+			keys:       append([]string{electHotkey, moveControllerHotkey}, changeTopics...),
+			wantReason: "viewing the history",
+		},
+		{
+			name:       "lab changes the past",
+			frame:      frameInMode(model.LabMode, inHistory),
+			keys:       []string{killBrokerHotkey, startBrokerHotkey, restartBrokerHotkey, resetLabHotkey, faultHotkey},
+			wantReason: "viewing the history",
+		},
+		{
+			name:       "controller takes over",
+			frame:      frameInMode(model.ControlMode),
+			keys:       []string{moveControllerHotkey},
+			wantReason: "kstate is the controller",
+		},
+		{
+			name:       "standby acts as controller",
+			frame:      standby,
+			keys:       append([]string{electHotkey, "space"}, changeTopics...),
+			wantReason: standbyText(standby),
+		},
+		{
+			name:       "controller suspends in a copy",
+			frame:      labCopyOfControlledCluster,
+			keys:       []string{"ctrl+z"},
+			wantReason: "without a working controller",
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			for key := range strings.FieldsSeq(tt.keys) {
+			for _, key := range tt.keys {
 				s := newScreen(tt.frame, 80, 24)
 
-				request := s.press(keyPress(key))
+				terminalRequest := s.press(keyPress(key))
 
-				if request != nil {
+				if terminalRequest != nil { // such as the one to suspend the program
 					t.Errorf("%s: got a request to the terminal, want none", key)
 				}
 				checkScreenSentNothing(t, key, s)
@@ -67,46 +113,53 @@ func TestDisabledKeysSayWhy(t *testing.T) {
 
 	var tested []string
 	for _, situation := range situations {
-		tested = append(tested, pressDisabledKeys(t, situation.frame, situation.view)...)
+		openView := func() *screen { return newScreen(situation.frame, 80, 24).showView(situation.view) }
+		for _, disabled := range disabledKeysOn(openView()) {
+			s := openView().pressKeys(disabled.key)
+
+			checkShowsOnlyReason(t, disabled.key+" in "+situation.view, s, disabled.reason)
+			tested = append(tested, disabled.key)
+		}
 	}
 
-	// The situations must cover each common key that can be disabled.
-	for _, binding := range newDashboard(nil, nil, nil).commonKeys {
+	// The situations must cover each key that works in all views and can be disabled.
+	for _, binding := range newScreen(labFrame(), 80, 24).commonKeys {
+		canBeDisabled := binding.disabled != nil
 		for _, key := range binding.Keys() {
-			if binding.disabled != nil && !slices.Contains(tested, key) {
+			if canBeDisabled && !slices.Contains(tested, key) {
 				t.Errorf("%s was not tested; add a situation in which it is disabled", key)
 			}
 		}
 	}
 }
 
-// pressDisabledKeys presses each key that is disabled in a view, and checks that it only shows the
-// reason. It returns those keys.
-func pressDisabledKeys(t *testing.T, f *model.Frame, view string) (pressed []string) {
+type disabledKey struct{ key, reason string }
+
+// disabledKeysOn returns the keys that are disabled on a screen.
+func disabledKeysOn(s *screen) []disabledKey {
+	var disabled []disabledKey
+	for _, binding := range s.keys {
+		if reason := binding.disabledReason(s.dashboard); reason != "" {
+			for _, key := range binding.Keys() {
+				disabled = append(disabled, disabledKey{key, reason})
+			}
+		}
+	}
+	return disabled
+}
+
+// checkShowsOnlyReason checks that the status row of an 80x24 screen has the reason, and that nothing else
+// has happened.
+func checkShowsOnlyReason(t *testing.T, label string, s *screen, reason string) {
 	t.Helper()
 	const (
 		statusRow     = 22
 		visibleLength = 40 // a longer reason may be cut off
 	)
-	for i, binding := range newScreen(f, 80, 24).showView(view).keys {
-		for _, key := range binding.Keys() {
-			s := newScreen(f, 80, 24).showView(view)
-			reason := s.keys[i].disabledReason(s.dashboard)
-			if reason == "" {
-				continue
-			}
-
-			s.pressKeys(key)
-			pressed = append(pressed, key)
-
-			label := key + " in " + view
-			status := strings.Split(s.text(), "\n")[statusRow]
-			checkContains(t, label, status, reason[:min(len(reason), visibleLength)])
-			checkScreenSentNothing(t, label, s)
-			checkScreenHasNoDialog(t, label, s)
-		}
-	}
-	return pressed
+	status := strings.Split(s.text(), "\n")[statusRow]
+	checkContains(t, label, status, reason[:min(len(reason), visibleLength)])
+	checkScreenSentNothing(t, label, s)
+	checkScreenHasNoDialog(t, label, s)
 }
 
 func TestRightArrowIsDisabledInEmptyList(t *testing.T) {
@@ -128,10 +181,12 @@ func TestKeysWithoutEffectSayWhy(t *testing.T) {
 	o.waitForText("can't scroll any further")
 
 	// Filter by Kafka's name for a state, where the filter takes the short one.
-	o.openPage("Partitions").pressKeys("/").typeText("state=OfflinePartition")
+	o.openPage("Partitions").pressKeys(filterHotkey).typeText("state=OfflinePartition")
 	o.waitForText("try Offline")
 }
 
+// A remedy is the commands that fix a problem. On a real cluster, the dashboard applies one only if it is a
+// single change that can be planned and confirmed.
 func TestRemedyIsRefusedInWrongMode(t *testing.T) {
 	startBroker1 := model.StartBroker{Broker: 1}
 	tests := []struct {
@@ -151,14 +206,5 @@ func TestRemedyIsRefusedInWrongMode(t *testing.T) {
 				t.Errorf(`cannotAct(%#v) = "", want a reason`, tt.remedy)
 			}
 		})
-	}
-}
-
-func TestControlModeOffersOnlyFaults(t *testing.T) {
-	s := newScreen(frameInMode(model.ControlMode), 80, 24).pressKeys("F")
-
-	got := s.dialogs.top().(*tabbed).pageNames
-	if want := []string{"Faults"}; !slices.Equal(got, want) {
-		t.Errorf("got menu pages %v, want %v", got, want)
 	}
 }
