@@ -4,20 +4,23 @@ import (
 	"testing"
 
 	"kstate/engine"
-	"kstate/internal/app"
-	"kstate/internal/debug/debugger"
-	"kstate/internal/lab"
 	"kstate/model"
 )
 
-// These tests cover breakpoints, above all those at a method of Kafka's controller ("method=NAME").
-// The key U opens the form for a breakpoint, and * opens the list of breakpoints.
+// These tests cover the form and the list in which the operator sets breakpoints. A breakpoint's condition
+// is either a text to find in a step, or "method=NAME" for a method of Kafka's controller.
+// dialog_breakpoints_lab_test.go has the tests in which a controller hits them.
 
 // methodBreakpointFrame returns a lab frame that lists the methods at which the controller can stop.
 func methodBreakpointFrame() *model.Frame {
 	f := labFrame()
 	f.Methods = engine.Methods()
 	return f
+}
+
+// typeBreakpoint opens the breakpoint form on an 80x24 screen, and types a condition.
+func typeBreakpoint(f *model.Frame, condition string) *screen {
+	return newScreen(f, 80, 24).pressKeys(runUntilHotkey).typeText(condition)
 }
 
 // checkBreakpointSet checks that the last command sets a breakpoint with the wanted condition.
@@ -41,17 +44,17 @@ func TestBreakpointFormAcceptsBareMethodName(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := newScreen(f, 80, 24).pressKeys("U").typeText(tt.typed).pressKeys("enter")
+			s := typeBreakpoint(f, tt.typed).pressKeys("enter")
 			checkBreakpointSet(t, s, tt.want)
 		})
 	}
 }
 
 func TestBreakpointFormExplainsRejectedMethod(t *testing.T) {
-	s := newScreen(methodBreakpointFrame(), 80, 24).pressKeys("U").typeText("leaderForOfline").pressKeys("enter")
+	s := typeBreakpoint(methodBreakpointFrame(), "leaderForOfline").pressKeys("enter")
 	checkContains(t, "a typo", s.text(), "try leaderForOffline")
 
-	s = newScreen(labFrame(), 80, 24).pressKeys("U").typeText("leaderForOffline").pressKeys("enter")
+	s = typeBreakpoint(labFrame(), "leaderForOffline").pressKeys("enter")
 	checkContains(t, "a frame without methods", s.text(), "no call stacks")
 }
 
@@ -64,7 +67,7 @@ func TestBreakpointFormShowsWholeRejection(t *testing.T) {
 	}
 	for _, name := range unknownMethods {
 		for _, size := range []terminalSize{{80, 24}, {minWidth, minHeight}} {
-			s := newScreen(f, size.w, size.h).pressKeys("U").typeText(name).pressKeys("enter")
+			s := newScreen(f, size.w, size.h).pressKeys(runUntilHotkey).typeText(name).pressKeys("enter")
 			checkContains(t, name, s.text(), " quotes ")
 		}
 	}
@@ -79,10 +82,10 @@ func TestBreakpointFormListsMethods(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.typed, func(t *testing.T) {
-			s := newScreen(f, 80, 24).pressKeys("U").typeText(tt.typed)
+			s := typeBreakpoint(f, tt.typed)
 			checkContains(t, "the form", s.text(), "Kafka's methods", tt.wantListed)
 
-			s.pressKeys("down", "enter")
+			s.pressKeys("down", "enter") // choose the first listed method
 			checkBreakpointSet(t, s, tt.wantSet)
 		})
 	}
@@ -92,7 +95,10 @@ func TestEditedTextBreakpointDoesNotBecomeMethod(t *testing.T) {
 	f := methodBreakpointFrame()
 	f.Breakpoints = []model.Breakpoint{{ID: 1, When: "onPartitionDeletion"}}
 
-	s := newScreen(f, 80, 24).pressKeys("*", "G", "e", "enter") // edit the last row, and save it unchanged
+	s := newScreen(f, 80, 24).pressKeys(breakpointsHotkey, "end") // the breakpoint is in the last row
+
+	const editKey = "e"
+	s.pressKeys(editKey, "enter") // save it unchanged
 
 	checkBreakpointSet(t, s, "onPartitionDeletion")
 }
@@ -108,7 +114,7 @@ func TestBreakpointListPassesTypingToForm(t *testing.T) {
 			f := methodBreakpointFrame()
 			f.Breakpoints = existing
 
-			s := newScreen(f, 80, 24).pressKeys("*").typeText("onPartitionDel").pressKeys("enter")
+			s := newScreen(f, 80, 24).pressKeys(breakpointsHotkey).typeText("onPartitionDel").pressKeys("enter")
 
 			checkBreakpointSet(t, s, "method=onPartitionDeletion")
 		})
@@ -116,6 +122,7 @@ func TestBreakpointListPassesTypingToForm(t *testing.T) {
 }
 
 func TestBreakpointHitIsReportedOnceAndPointsToCallStack(t *testing.T) {
+	const callStackHint = "4 call stack" // the key 4 opens the Step view, which has the call stack
 	f := methodBreakpointFrame()
 	f.Breakpoints = []model.Breakpoint{{ID: 1, When: "method=elect"}}
 	f.Run = model.Paused
@@ -126,86 +133,9 @@ func TestBreakpointHitIsReportedOnceAndPointsToCallStack(t *testing.T) {
 		s.notify(model.Info, "stopped at "+f.StopReason)
 
 		checkPhraseCount(t, s.text(), f.StopReason, 1)
-		checkContains(t, "Home", s.text(), "4 call stack")
-		checkOmits(t, "Step, which has the call stack", s.openPage("Step").text(), "4 call stack")
-	}
-}
+		checkContains(t, "Home", s.text(), callStackHint)
 
-func TestBreakpointStopsInElectionMethod(t *testing.T) {
-	t.Parallel()
-	o, _ := startScenario(t, "methods", threeByThreeScenario)
-	o.resize(120, 36)
-	o.openPage("Step").pressKeys("U").typeText("leaderForOffline").pressKeys("enter") // "*1" counts the breakpoints
-	o.waitForText("*1")
-
-	// In the call stack, ► marks the current method.
-	o.onCommand(killBrokerAndExpireSession(3))
-	o.waitForMatch("► leaderForOffline.*PAUSED")
-	o.pressKeys("right")
-	o.waitForMatch(`► onReplicasBecomeOffline.*triggerOnlinePartitionStateChange.*\(OnlinePartition\).*after leaderForOffline`)
-
-	// The list suggests a calling method, and counts the hit.
-	o.pressKeys("*")
-	o.waitForMatch("stop at method=KafkaController.onBrokerFailure.*stop at method=Election.leaderForOffline.*1 hit")
-	o.pressKeys("esc")
-
-	// Looking back returns to the hit.
-	o.pressKeys("[")
-	o.waitForMatch("► leaderForOffline.*PAST")
-}
-
-func TestCallStackMarksMethodOfBreakpoint(t *testing.T) {
-	t.Parallel()
-	o, _ := startScenario(t, "stops", "brokers 3\ntopic orders assignment 3,1,2\nstart:\n wait idle\n")
-	o.resize(120, 36)
-	o.openPage("Step").pressKeys("*").typeText("electLeaderForPartitions").pressKeys("enter")
-	o.waitForText("*1")
-
-	o.onCommand(killBrokerAndExpireSession(3))
-
-	o.waitForMatch("► electLeaderForPartitions.*PAUSED")
-	o.openPage("Brokers")
-	o.waitForMatch("down.*Broker 3 ─ controller's memory.*registered")
-}
-
-// A breakpoint from the command line doesn't pass through the form, so a bare method name remains text.
-func TestBreakpointFlagWithBareMethodGetsHint(t *testing.T) {
-	t.Parallel()
-	breakpoints := &debugger.Breakpoints{}
-	err := breakpoints.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "onPartitionDeletion"}})
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	options := app.LabOptions{Cluster: lab.Options{Brokers: 1}, Time: app.TimeOptions{Breakpoints: breakpoints}}
-	l, err := app.StartLab(t.Context(), options)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-
-	o := newOperator(t, l.Screen(t.Context()))
-	o.waitForText("did you mean method=onPartitionDeletion")
-}
-
-func TestRunUntilSetsLastingBreakpoint(t *testing.T) {
-	t.Parallel()
-	o, _ := startScenario(t, "until", "brokers 1\ntopic orders 1x1\nstart:\n wait idle\n")
-	o.pressKeys("U").typeText("ReplicaDeletionStarted").pressKeys("enter")
-	o.waitForText("*1")
-
-	// The breakpoint outlasts a pause, and stops a later deletion.
-	o.pressSpace()
-	o.waitForText("PAUSED")
-	o.pressSpace()
-	o.waitForMatch(`RUNNING.*\*1`)
-	o.pressKeys("D").typeText("orders").pressKeys("enter", "y")
-	o.waitForMatch("PAUSED.*ReplicaDeletionStarted")
-
-	if got, want := o.frame.StopReason, "breakpoint 1: ReplicaDeletionStarted"; got != want {
-		t.Errorf("got the stop reason %q, want %q", got, want)
-	}
-	if move, ok := o.frame.At.(*model.MoveReplica); ok && move.To != model.ReplicaDeletionStarted {
-		t.Errorf("paused before a move to %v, want %v", move.To, model.ReplicaDeletionStarted)
+		s.openPage("Step")
+		checkOmits(t, "Step", s.text(), callStackHint)
 	}
 }

@@ -1,68 +1,108 @@
 package ui
 
 import (
+	"slices"
 	"strings"
 	"testing"
 )
 
-// These tests cover the keys that change only what the screen shows. The keys 1 to 6 open the tabs Home,
-// Topics, Brokers, Step, Log and Inspect, and v lists the log's entries.
+// These tests cover the keys that change only what the screen shows. Most use deletionFrame: a lab with the
+// topics clicks, orders and unclean, which is paused partway through deleting orders.
 
-func TestKeysChangeScreen(t *testing.T) {
-	const firstLogEntry = "     1 »"
-	tests := []struct {
-		name string
-		keys keystrokes
-		want string // on the screen
-	}{
-		// Views.
-		{"step", keystrokes{"2", "4"}, "DeletionSuccessful"},
-		{"topics", keystrokes{"2"}, "─ Topics ─"},
-		{"partitions", keystrokes{toPage("Partitions")}, "─ Partitions ─"},
-		{"brokers", keystrokes{"3"}, "─ Brokers ─"},
-		{"deletion queue", keystrokes{toPage("Queue")}, "? of 2"},
-		{"requests", keystrokes{toPage("Requests")}, "request batch for ReplicaStateMachine"},
-		{"log", keystrokes{"5"}, "1 replica on broker 1 went offline"},
-		{"log entries", keystrokes{"v"}, "─ Entries ─"},
-		{"controller", keystrokes{"8"}, "─ Controller ─"},
-		{"inspect", keystrokes{"6"}, "─ State ─"},
-		{"next tab", keystrokes{"tab"}, "─ Topics ─"},
-		{"previous tab", keystrokes{"3", "shift+tab"}, "─ Topics ─"},
-		{"tabs wrap around", keystrokes{"shift+tab", "tab"}, "Needs attention"},
+// A navigationCase is some keys that are pressed on Home, and a text that the screen must then show.
+type navigationCase struct {
+	name string
+	keys keystrokes
+	want string
+}
 
-		// Dialogs and filters.
-		{"help", keystrokes{"?"}, "filter the list"},
-		{"unknown key", keystrokes{"Y"}, "does nothing here"},
-		{"earlier messages", keystrokes{"Y", "N"}, "Y does nothing here"},
-		{"filter", keystrokes{"2", "/"}, "enter applies, esc clears"},
-		{"create needs a name", keystrokes{"C", "enter"}, "topic name is empty"},
-
-		// Going back.
-		{"back from help", keystrokes{"?", "esc"}, "Needs attention"},
-		{"back from a topic's partitions", keystrokes{"2", "enter", "esc"}, "─ Topics ─"},
-		{"clear a filter", keystrokes{"2", "/", typing("ord"), "enter", "esc"}, "clicks"},
-
-		// Moving sideways.
-		{"right from a topic", keystrokes{"2", "end", "right"}, "─ Partitions ─"},
-		{"right in partitions", keystrokes{toPage("Partitions"), "right"}, "replica 1"},
-		{"l in partitions", keystrokes{toPage("Partitions"), "right", "l"}, "replica 2"},
-		{"left in partitions", keystrokes{toPage("Partitions"), "right", "right", "left"}, "replica 1"},
-
-		// Scrolling the log.
-		{"h in the log", keystrokes{"v", "right", "right", "h"}, "┌ picDeletion"}, // "TopicDeletion", still scrolled sideways
-		{"home in the log", keystrokes{"v", "home"}, firstLogEntry},
-		{"g in the log", keystrokes{"v", "g"}, firstLogEntry},
-		{"up in the log", keystrokes{"v", "up"}, "scrolled back"},
-		{"k in the log", keystrokes{"v", "k"}, "scrolled back"},
-		{"pgup in the log", keystrokes{"v", "pgup"}, "scrolled back"},
-		{"ctrl+b in the log", keystrokes{"v", "ctrl+b"}, "scrolled back"},
-	}
+// runNavigationCases runs each case on a new screen that shows deletionFrame.
+func runNavigationCases(t *testing.T, tests []navigationCase) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			s := newScreen(deletionFrame(), 80, 24).perform(tt.keys...)
 			checkContains(t, "the screen", s.text(), tt.want)
 		})
 	}
+}
+
+// homePaneTitle is the title of the first pane of Home.
+const homePaneTitle = "Needs attention"
+
+// The digits 1 to 6 open the tabs Home, Topics, Brokers, Step, Log and Inspect.
+func TestKeysChangeScreen(t *testing.T) {
+	// These views are recognized by their contents, and the others by their titles.
+	const (
+		stateInStepGraph = "DeletionSuccessful"
+		progressInQueue  = "? of 2" // the deleted replicas of a topic that is only queued
+		batchInRequests  = "request batch for ReplicaStateMachine"
+		eventInLog       = "1 replica on broker 1 went offline"
+	)
+	runNavigationCases(t, []navigationCase{
+		{"topics", keystrokes{"2"}, "─ Topics ─"},
+		{"brokers", keystrokes{"3"}, "─ Brokers ─"},
+		{"step, from topics", keystrokes{"2", "4"}, stateInStepGraph},
+		{"log", keystrokes{"5"}, eventInLog},
+		{"inspect", keystrokes{"6"}, "─ State ─"},
+
+		{"partitions", keystrokes{toPage("Partitions")}, "─ Partitions ─"},
+		{"deletion queue", keystrokes{toPage("Queue")}, progressInQueue},
+		{"requests", keystrokes{toPage("Requests")}, batchInRequests},
+		{"log entries", keystrokes{logEntriesHotkey}, "─ Entries ─"},
+		{"controller", keystrokes{inspectControllerHotkey}, "─ Controller ─"},
+
+		{"next tab", keystrokes{"tab"}, "─ Topics ─"},
+		{"previous tab", keystrokes{toPage("Brokers"), "shift+tab"}, "─ Topics ─"},
+		{"tabs wrap around", keystrokes{"shift+tab", "tab"}, homePaneTitle},
+	})
+}
+
+func TestKeysOpenDialogsAndFilter(t *testing.T) {
+	const unboundKey = "Y"
+	runNavigationCases(t, []navigationCase{
+		{"help", keystrokes{helpHotkey}, "filter the list"},
+		{"unknown key", keystrokes{unboundKey}, "does nothing here"},
+		{"earlier messages", keystrokes{unboundKey, messagesHotkey}, "Y does nothing here"},
+		{"filter", keystrokes{toPage("Topics"), filterHotkey}, "enter applies, esc clears"},
+		{"create needs a name", keystrokes{createTopicHotkey, "enter"}, "topic name is empty"},
+	})
+}
+
+func TestEscUndoesLastNavigation(t *testing.T) {
+	const filteredOutTopic = "clicks"
+	runNavigationCases(t, []navigationCase{
+		{"back from help", keystrokes{helpHotkey, "esc"}, homePaneTitle},
+		{"back from a topic's partitions", keystrokes{toPage("Topics"), "enter", "esc"}, "─ Topics ─"},
+		{"clear a filter", keystrokes{toPage("Topics"), filterHotkey, typing("ord"), "enter", "esc"}, filteredOutTopic},
+	})
+}
+
+// Moving right leads from a topic to its partitions, and from a partition through its replicas. As in vi,
+// l means right.
+func TestSidewaysKeysSelectPartitionsAndReplicas(t *testing.T) {
+	runNavigationCases(t, []navigationCase{
+		{"right from a topic", keystrokes{toPage("Topics"), "end", "right"}, "─ Partitions ─"},
+		{"right in partitions", keystrokes{toPage("Partitions"), "right"}, "replica 1"},
+		{"l in partitions", keystrokes{toPage("Partitions"), "right", "l"}, "replica 2"},
+		{"left in partitions", keystrokes{toPage("Partitions"), "right", "right", "left"}, "replica 1"},
+	})
+}
+
+// The list of log entries opens at its end. The keys g, k, ctrl+b and h are those of vi.
+func TestKeysScrollLogEntries(t *testing.T) {
+	const (
+		firstEntry       = "     1 »"
+		scrolledSideways = "┌ picDeletion" // the event TopicDeletion, with its start out of view
+	)
+	runNavigationCases(t, []navigationCase{
+		{"home", keystrokes{logEntriesHotkey, "home"}, firstEntry},
+		{"g", keystrokes{logEntriesHotkey, "g"}, firstEntry},
+		{"up", keystrokes{logEntriesHotkey, "up"}, "scrolled back"},
+		{"k", keystrokes{logEntriesHotkey, "k"}, "scrolled back"},
+		{"pgup", keystrokes{logEntriesHotkey, "pgup"}, "scrolled back"},
+		{"ctrl+b", keystrokes{logEntriesHotkey, "ctrl+b"}, "scrolled back"},
+		{"h undoes one of two moves right", keystrokes{logEntriesHotkey, "right", "right", "h"}, scrolledSideways},
+	})
 }
 
 func TestKeysMoveListCursor(t *testing.T) {
@@ -85,7 +125,7 @@ func TestKeysMoveListCursor(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.keys, func(t *testing.T) {
-			s := newScreen(labFrame(), 80, 24).pressKeys("2")
+			s := newScreen(labFrame(), 80, 24).openPage("Topics")
 
 			s.pressKeys(strings.Fields(tt.keys)...)
 
@@ -99,31 +139,38 @@ func TestKeysMoveListCursor(t *testing.T) {
 // A list must not scroll past its longest line. Otherwise it would go blank, and the left arrow would
 // seem to do nothing.
 func TestSidewaysScrollingStopsAtLongestLine(t *testing.T) {
-	// The status row is left out, because it reports that the end is reached.
-	aboveStatusRow := func(s *screen) string { return strings.Join(strings.Split(s.text(), "\n")[:22], "\n") }
+	const (
+		firstListRow, endOfList = 3, 20
+		statusRow               = 22  // it reports that the end is reached, so comparisons leave it out
+		minListBytes            = 200 // a list with less text counts as blank
+		moreThanEnoughMoves     = 100
+	)
+	rowsOf := func(s *screen) []string { return strings.Split(s.text(), "\n")[:statusRow] }
 
-	tests := []struct{ name, keys string }{
-		{"log entries", "v"},
-		{"partitions", "2 enter"},
+	lists := map[string]keystrokes{
+		"log entries": {logEntriesHotkey},
+		"partitions":  {toPage("Topics"), "enter"},
 	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			s := newScreen(deletionFrame(), 80, 24).pressKeys(strings.Fields(tt.keys)...)
-			atStart := aboveStatusRow(s)
+	for name, openList := range lists {
+		t.Run(name, func(t *testing.T) {
+			s := newScreen(deletionFrame(), 80, 24).perform(openList...)
+			atStart := rowsOf(s)
 
-			for range 100 {
+			for range moreThanEnoughMoves {
 				s.pressKeys("right")
 			}
-			atEnd := aboveStatusRow(s)
-			listRows := strings.Split(atEnd, "\n")[3:20]
-			if got := len(strings.TrimSpace(strings.Join(listRows, ""))); got < 200 {
-				t.Errorf("got %d bytes of text at the right end, want at least 200:\n%s", got, atEnd)
+			atEnd := rowsOf(s)
+			listText := strings.TrimSpace(strings.Join(atEnd[firstListRow:endOfList], ""))
+			if len(listText) < minListBytes {
+				t.Errorf("got %d bytes of text at the right end, want at least %d:\n%s", len(listText), minListBytes, s.text())
+			}
+			if slices.Equal(atEnd, atStart) {
+				return // the list fits, so there is nothing to scroll back
 			}
 
 			s.pressKeys("left")
-			hasScrolled := atEnd != atStart
-			if hasScrolled && aboveStatusRow(s) == atEnd {
-				t.Errorf("the left arrow changed nothing, want it to scroll back:\n%s", atEnd)
+			if slices.Equal(rowsOf(s), atEnd) {
+				t.Errorf("the left arrow changed nothing, want it to scroll back:\n%s", s.text())
 			}
 		})
 	}

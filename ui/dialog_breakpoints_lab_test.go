@@ -1,0 +1,118 @@
+package ui
+
+import (
+	"testing"
+
+	"kstate/internal/app"
+	"kstate/internal/debug/debugger"
+	"kstate/internal/lab"
+	"kstate/model"
+)
+
+// These tests set breakpoints in a running lab, and make its controller hit them. The Step view then shows
+// the call stack of Kafka's controller, in which ► marks the current method.
+
+// oneBreakpointBadge is how the status row says that one breakpoint is set.
+const oneBreakpointBadge = "*1"
+
+func TestBreakpointStopsInElectionMethod(t *testing.T) {
+	t.Parallel()
+	o, _ := startScenario(t, "methods", threeByThreeScenario)
+	o.resize(120, 36)
+	o.openPage("Step").pressKeys(runUntilHotkey).typeText("leaderForOffline").pressKeys("enter")
+	o.waitForText(oneBreakpointBadge)
+
+	// A broker failure leads to an election, which hits the breakpoint.
+	o.onCommand(killBrokerAndExpireSession(3))
+	o.waitForOrderedText("► leaderForOffline", "PAUSED")
+
+	// One step later, the stack is back in the caller, and says where it has been.
+	o.pressKeys("right")
+	o.waitForOrderedText(
+		"► onReplicasBecomeOffline",
+		"triggerOnlinePartitionStateChange", "(OnlinePartition)",
+		"after leaderForOffline")
+
+	// The list of breakpoints suggests methods from the stack, and counts the hit.
+	o.pressKeys(breakpointsHotkey)
+	o.waitForOrderedText(
+		"stop at method=KafkaController.onBrokerFailure",
+		"stop at method=Election.leaderForOffline",
+		"1 hit")
+	o.pressKeys("esc")
+
+	// Looking back returns to the hit.
+	o.pressKeys(previousStopHotkey)
+	o.waitForOrderedText("► leaderForOffline", "PAST")
+}
+
+func TestCallStackMarksMethodOfBreakpoint(t *testing.T) {
+	t.Parallel()
+	o := pauseInElectLeaderForPartitions(t)
+
+	o.waitForOrderedText("► electLeaderForPartitions", "PAUSED")
+}
+
+func TestBrokersViewShowsControllersMemoryAtBreakpoint(t *testing.T) {
+	t.Parallel()
+	o := pauseInElectLeaderForPartitions(t)
+
+	o.openPage("Brokers")
+
+	o.waitForOrderedText("down", "Broker 3 ─ controller's memory", "registered")
+}
+
+// pauseInElectLeaderForPartitions sets a breakpoint at that method, and hits it by killing broker 3, which
+// leads orders-0. The Step view is open.
+func pauseInElectLeaderForPartitions(t *testing.T) *operator {
+	o, _ := startScenario(t, "stops", "brokers 3\ntopic orders assignment 3,1,2\nstart:\n wait idle\n")
+	o.resize(120, 36)
+	o.openPage("Step").pressKeys(breakpointsHotkey).typeText("electLeaderForPartitions").pressKeys("enter")
+	o.waitForText(oneBreakpointBadge)
+
+	o.onCommand(killBrokerAndExpireSession(3))
+	o.waitForText("PAUSED")
+	return o
+}
+
+// A breakpoint from the command line doesn't pass through the form, so a bare method name remains text.
+func TestBreakpointFlagWithBareMethodGetsHint(t *testing.T) {
+	t.Parallel()
+	breakpoints := &debugger.Breakpoints{}
+	err := breakpoints.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "onPartitionDeletion"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	options := app.LabOptions{Cluster: lab.Options{Brokers: 1}, Time: app.TimeOptions{Breakpoints: breakpoints}}
+	l, err := app.StartLab(t.Context(), options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+
+	o := newOperator(t, l.Screen(t.Context()))
+	o.waitForText("did you mean method=onPartitionDeletion")
+}
+
+func TestRunUntilSetsLastingBreakpoint(t *testing.T) {
+	t.Parallel()
+	o, _ := startScenario(t, "until", "brokers 1\ntopic orders 1x1\nstart:\n wait idle\n")
+	o.pressKeys(runUntilHotkey).typeText("ReplicaDeletionStarted").pressKeys("enter")
+	o.waitForText(oneBreakpointBadge)
+
+	// The breakpoint outlasts a pause.
+	o.pressSpace()
+	o.waitForText("PAUSED")
+	o.pressSpace()
+	o.waitForOrderedText("RUNNING", oneBreakpointBadge)
+
+	// It stops a later deletion.
+	o.deleteTopicInLab("orders")
+	o.waitForOrderedText("PAUSED", "ReplicaDeletionStarted")
+
+	if got, want := o.frame.StopReason, "breakpoint 1: ReplicaDeletionStarted"; got != want {
+		t.Errorf("got the stop reason %q, want %q", got, want)
+	}
+	checkContains(t, "the next step", o.frame.At.String(), "-> ReplicaDeletionStarted")
+}
