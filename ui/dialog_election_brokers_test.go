@@ -3,21 +3,21 @@ package ui
 import (
 	"slices"
 	"testing"
-	"time"
+	"testing/synctest"
 
-	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 )
 
-// These tests cover the tabs of the election dialog (key V) in which the operator chooses a broker from
-// a list, such as the one to drain. The dialog's fixtures are in dialog_election_fixtures_test.go.
+// These tests cover the tabs of the election dialog in which the operator chooses a broker from a list:
+// the one to drain, or the one to make the leader. There, y runs the change and s steps through it. Both
+// send a MoveLeaders command. The dialog's fixtures are in dialog_election_fixtures_test.go.
 
 // openElectionTab returns a screen on which the given tab waits for its preview. Broker 1 is selected.
 func openElectionTab(mode model.Mode, tab string) *screen {
 	f := frameWithCluster(sampleCluster())
 	f.Mode = mode
 	f.Connection.Connected = true
-	return newScreen(f, 80, 24).pressKeys("V", tab)
+	return newScreen(f, 80, 24).pressKeys(electHotkey, tab)
 }
 
 func TestDigitsSwitchEveryElectionTab(t *testing.T) {
@@ -35,31 +35,40 @@ func TestDigitsSwitchEveryElectionTab(t *testing.T) {
 }
 
 func TestBrokerListActsOnlyOnDrawnPreview(t *testing.T) {
-	for name, tab := range map[string]string{"drain": drainTab, "named leader": namedLeaderTab} {
-		t.Run(name, func(t *testing.T) {
-			s := openElectionTab(model.LabMode, tab).answerLeaderPreview()
+	t.Run("drain", func(t *testing.T) {
+		move := confirmBroker2AfterLatePreview(t, drainTab)
+		if !slices.Equal(move.Brokers, []int32{2}) {
+			t.Errorf("got a drain of brokers %v, want [2]", move.Brokers)
+		}
+	})
 
-			// The operator selects broker 2, and then a second preview for broker 1 arrives.
-			late := *s.frame
-			late.LeaderPreview = new(*s.frame.LeaderPreview)
-			s.pressKeys("down")
-			s.setFrame(&late)
+	t.Run("named leader", func(t *testing.T) {
+		move := confirmBroker2AfterLatePreview(t, namedLeaderTab)
+		if move.Leader != 2 {
+			t.Errorf("got the new leader %d, want 2", move.Leader)
+		}
+	})
+}
 
-			// Neither y (run) nor s (step) may act on it.
-			for _, key := range []string{"y", "s"} {
-				s.pressKeys(key)
-				mustHaveSent[model.PreviewLeaders](t, s)
-			}
+// confirmBroker2AfterLatePreview selects broker 2, and checks that a late preview for broker 1 can't be
+// confirmed. It then confirms the right preview, and returns the resulting command.
+func confirmBroker2AfterLatePreview(t *testing.T, tab string) (move model.MoveLeaders) {
+	synctest.Test(t, func(t *testing.T) {
+		s := openElectionTab(model.LabMode, tab).answerLeaderPreview()
+		latePreview := *s.frame
+		latePreview.LeaderPreview = new(*s.frame.LeaderPreview) // another answer for broker 1
 
-			// With broker 2's preview, y acts on broker 2.
-			s.answerLeaderPreview()
-			electionDialogOf(s).guard = confirmGuard{} // forget the ignored keys
-			move := mustHaveSent[model.MoveLeaders](t, s.pressKeys("y"))
-			if move.Leader != 2 && !slices.Equal(move.Brokers, []int32{2}) {
-				t.Errorf("got %#v, want broker 2 to be the new leader or to be drained", move)
-			}
-		})
-	}
+		s.selectBrokerInElection(2)
+		s.setFrame(&latePreview)
+		s.pressKeys("y", "s")
+		checkNoneSent[model.MoveLeaders](t, s)
+
+		s.answerLeaderPreview()
+		letGoOfKey()
+		s.pressKeys("y")
+		move = mustHaveSent[model.MoveLeaders](t, s)
+	})
+	return move
 }
 
 // On a real cluster, the first key only requests and opens the plan. A second one must confirm it.
@@ -79,35 +88,35 @@ func TestBrokerListNeedsSeparateConfirmationOfPlan(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := openElectionTab(tt.mode, tt.tab).answerLeaderPreview()
-			s.pressKeys("down").answerLeaderPreview()
-			s.pressKeys("up").answerLeaderPreview()
-			if slices.ContainsFunc(s.commands, model.IsPlanned) {
-				t.Errorf("after moving the cursor, got %#v, want no request for a plan", s.commands)
-			}
+			synctest.Test(t, func(t *testing.T) {
+				s := openElectionTab(tt.mode, tt.tab).answerLeaderPreview()
 
-			// The first key requests the plan, which opens unconfirmed.
-			move := mustHaveSent[model.MoveLeaders](t, s.pressKeys(tt.key))
-			planned := withPlan(s.frame, &model.Plan{Number: 1, What: "change broker 1", Risk: model.NoDataLoss}, nil)
-			planned.Planned = move
-			s.setFrame(planned)
-			checkContains(t, "the plan", s.text(), "Confirm", "change broker 1")
-			dialog := s.dialogs.top().(*planDialog)
-			if dialog.stage == planConfirmed {
-				t.Error("the first key has confirmed the plan, want it only opened")
-			}
-			if !dialog.guard.hasIgnoredKey() {
-				t.Error("the plan would accept a repeat of the first key, want it ignored")
-			}
+				// Browsing the list requests only previews.
+				s.selectBrokerInElection(2).answerLeaderPreview()
+				s.selectBrokerInElection(1).answerLeaderPreview()
+				if slices.ContainsFunc(s.commands, model.IsPlanned) {
+					t.Errorf("after moving the cursor, got %#v, want no request for a plan", s.commands)
+				}
 
-			// A fresh y confirms it.
-			dialog.guard.lastIgnoredAt = time.Time{}
-			s.pressKeys("y")
-			checkLastSent(t, s, model.Consent{Number: 1, Typed: "y"})
-			paused := slices.Contains(s.commands, model.Command(model.Pause{ForPlan: true}))
-			if paused != tt.wantPause {
-				t.Errorf("got paused=%t, want %t", paused, tt.wantPause)
-			}
+				// The first key requests the plan, and opens it.
+				s.pressKeys(tt.key)
+				mustHaveSent[model.MoveLeaders](t, s)
+				s.answerPlanRequest(&model.Plan{Number: 1, What: "change broker 1", Risk: model.NoDataLoss})
+				checkContains(t, "the plan", s.text(), "Confirm", "change broker 1")
+
+				// A y that follows at once may be a held key, and doesn't confirm it.
+				s.pressKeys("y")
+				checkNoneSent[model.Consent](t, s)
+
+				// A later y does.
+				letGoOfKey()
+				s.pressKeys("y")
+				checkLastSent(t, s, model.Consent{Number: 1, Typed: "y"})
+				paused := slices.Contains(s.commands, model.Command(model.Pause{ForPlan: true}))
+				if paused != tt.wantPause {
+					t.Errorf("got paused=%t, want %t", paused, tt.wantPause)
+				}
+			})
 		})
 	}
 }
@@ -115,26 +124,11 @@ func TestBrokerListNeedsSeparateConfirmationOfPlan(t *testing.T) {
 func TestDrainFormOverridesListUntilCursorMoves(t *testing.T) {
 	s := openElectionTab(model.LabMode, drainTab)
 
-	s.pressKeys("b").typeText("2,3").pressKeys("enter").answerLeaderPreview() // b opens the form
-	checkContains(t, "after the form", s.text(), "► broker 2", "► broker 3")
+	s.typeBrokersToDrain("2,3").answerLeaderPreview()
+	checkContains(t, "after the form", s.text(), "► broker 2", "► broker 3") // ► marks them in the list
 
 	s.pressKeys("up")
 	if got := mustHaveSent[model.PreviewLeaders](t, s).Brokers; !slices.Equal(got, []int32{1}) {
 		t.Errorf("after ↑, got a preview for brokers %v, want [1]", got)
-	}
-}
-
-func TestDrainOfDownBrokerSaysThatItLeadsNothing(t *testing.T) {
-	cluster := newSimCluster()
-	defer cluster.engine.Close()
-	cluster.killBroker(1).runUntilIdle()
-
-	// This release is too old to reorder the replicas of a broker that is down.
-	oldRelease := model.Release{}.Until(model.IBP_2_2_IV0)
-	oldCluster := leaders.Cluster{View: cluster.frame().View, Release: oldRelease}
-	plan := leaders.Plan(oldCluster, model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
-
-	if want := "no partition is led by broker 1 now"; plan.Outcome != want {
-		t.Errorf("got the outcome %q, want %q", plan.Outcome, want)
 	}
 }

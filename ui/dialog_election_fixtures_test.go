@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// This file has the fixtures for the tests of the election dialog. The key V opens that dialog, and a
-// digit selects one of its tabs. The dialog then requests a preview, which the test must answer:
+// This file has the fixtures for the tests of the election dialog. A digit selects one of its tabs. The
+// dialog then requests a preview, which the test must answer:
 //
 //	s := openElectionDialog(needsUncleanElectionFrame())
 //	s.pressKeys(preferredTab).answerElectionPreview()
@@ -38,7 +38,31 @@ var tooLongElectionWarning = strings.Repeat("long ", 400)
 
 // openElectionDialog returns an 80x24 screen on which the dialog shows its first preview.
 func openElectionDialog(f *model.Frame) *screen {
-	return newScreen(f, 80, 24).pressKeys("V").answerElectionPreview()
+	return newScreen(f, 80, 24).pressKeys(electHotkey).answerElectionPreview()
+}
+
+// previewElectionTab is like openElectionDialog, for the tab of one of Kafka's strategies.
+func previewElectionTab(f *model.Frame, tab string) *screen {
+	return newScreen(f, 80, 24).pressKeys(electHotkey, tab).answerElectionPreview()
+}
+
+// selectBrokerInElection moves the cursor to a broker, in a tab that lists brokers. It returns s.
+func (s *screen) selectBrokerInElection(id int32) *screen {
+	dialog := electionDialogOf(s)
+	for range s.frame.Brokers { // the list is sorted by ID, and no broker is further away than this
+		if dialog.broker < id {
+			s.pressKeys("down")
+		} else if dialog.broker > id {
+			s.pressKeys("up")
+		}
+	}
+	return s
+}
+
+// typeBrokersToDrain enters a list such as "1,2" in the form of the drain tab, and returns s.
+func (s *screen) typeBrokersToDrain(ids string) *screen {
+	const openFormKey = "b"
+	return s.pressKeys(openFormKey).typeText(ids).pressKeys("enter")
 }
 
 // electionDialogOf returns the top dialog of s, which must be the election dialog.
@@ -46,10 +70,11 @@ func electionDialogOf(s *screen) *leaderElectionDialog {
 	return s.dialogs.top().(*leaderElectionDialog)
 }
 
-// plannedElectionScreen returns the dialog in admin mode, after it has sent PreviewElection and
-// electPreferred. The plan for the latter has just arrived, and has not been drawn yet. The function
-// change may edit the frame that carries the plan.
-func plannedElectionScreen(change func(*model.Frame)) *screen {
+// plannedElectionScreen returns the dialog in admin mode. It has sent two commands: PreviewElection for
+// the preview, and electPreferred for the plan. A safe plan has just arrived, but has not been drawn yet.
+//
+// Any edits are applied to the frame that brings the plan.
+func plannedElectionScreen(edits ...func(*model.Frame)) *screen {
 	f := electionFrame()
 	f.Mode = model.AdminMode
 	s := openElectionDialog(f)
@@ -64,13 +89,12 @@ func plannedElectionScreen(change func(*model.Frame)) *screen {
 	}
 	planned := withPlan(s.frame, plan, nil)
 	planned.Planned = electPreferred
-	change(planned)
+	for _, edit := range edits {
+		edit(planned)
+	}
 	s.setFrame(planned)
 	return s
 }
-
-// keepElectionPlan is an argument for plannedElectionScreen that changes nothing.
-func keepElectionPlan(*model.Frame) {}
 
 // twoUncleanCandidatesFrame shows orders-0 offline. Its replicas on brokers 1 and 2 are up but not in
 // the ISR, and the lengths of their logs are unknown.
@@ -106,27 +130,45 @@ func electionFrame() *model.Frame {
 	}
 
 	for _, topic := range topics {
-		// As in Kafka, the distance between a partition's replicas changes with each round over the brokers.
-		assignment := make([][]int32, topic.partitions)
-		for n := range topic.partitions {
-			distance := 1 + n/brokers%7
-			for r := range topic.replicas {
-				assignment[n] = append(assignment[n], (n+r*distance)%brokers+1)
-			}
-		}
+		assignment := spreadOverBrokers(brokers, topic.partitions, topic.replicas)
 		addTopic(c, topic.name, assignment...)
-
 		for n, replicas := range assignment {
-			tp := model.TP(topic.name, int32(n))
-			isr := model.Without(replicas, down)
-			if len(isr) == 0 {
-				c.PutLeadership(tp, leadership(model.NoLeader, 1, replicas[0]))
-				c.PutPartitionState(tp, model.OfflinePartition)
-				continue
-			}
-			candidates := append(model.Without(isr, []int32{returnedBroker}), returnedBroker)
-			c.PutLeadership(tp, leadership(candidates[0], 1, isr...))
+			putLeaderAfterOutage(c, model.TP(topic.name, int32(n)), replicas, down, returnedBroker)
 		}
 	}
 	return frameWithCluster(c)
+}
+
+// spreadOverBrokers assigns replicas to brokers with IDs from 1, much as Kafka does. The first replicas go
+// round the brokers, and the distance to the other replicas changes with each round.
+func spreadOverBrokers(brokers, partitions, replicationFactor int32) [][]int32 {
+	const maxDistance = 7
+	assignment := make([][]int32, partitions)
+	for partition := range partitions {
+		round := partition / brokers
+		distance := 1 + round%maxDistance
+		for replica := range replicationFactor {
+			brokerIndex := (partition + replica*distance) % brokers
+			assignment[partition] = append(assignment[partition], brokerIndex+1)
+		}
+	}
+	return assignment
+}
+
+// putLeaderAfterOutage sets a partition's leader and ISR. All replicas that aren't down are in sync. The
+// first of them leads, but the returned broker does so only if there is no other.
+func putLeaderAfterOutage(c *model.Cluster, tp model.TopicPartition, replicas, down []int32, returned int32) {
+	const leaderEpoch = 1
+	isr := model.Without(replicas, down)
+	stayedUp := model.Without(isr, []int32{returned})
+	switch {
+	case len(stayedUp) > 0:
+		c.PutLeadership(tp, leadership(stayedUp[0], leaderEpoch, isr...))
+	case len(isr) > 0:
+		c.PutLeadership(tp, leadership(returned, leaderEpoch, isr...))
+	default:
+		lastInSync := replicas[0] // Kafka never empties an ISR
+		c.PutLeadership(tp, leadership(model.NoLeader, leaderEpoch, lastInSync))
+		c.PutPartitionState(tp, model.OfflinePartition)
+	}
 }

@@ -8,30 +8,42 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// These tests cover how the election dialog (key V) warns of data loss, and steers the operator away from it.
+// These tests cover how the election dialog warns of data loss, and steers the operator away from it. Those
+// that need the lengths of logs run a lab. The others use the frames in dialog_election_fixtures_test.go, or
+// needsUncleanElectionFrame, in which the only live replica of the offline orders-0 is out of sync.
 
 // Broker 3 was the last in-sync replica, and is down. Kafka would elect broker 1, but broker 2 has more records.
 func TestElectionOpensOnReplicaThatLosesLeast(t *testing.T) {
 	t.Parallel()
 	o, _ := startShippedScenario(t, "unclean-choice")
 
-	o.pressKeys("V")
-	o.waitForMatch(`Make broker 2 the leader.*To avoid data loss, start broker 3.*will change.*\(press 3\) would pick broker 1`)
+	o.pressKeys(electHotkey)
+	o.waitForOrderedText(
+		"Make broker 2 the leader",
+		"To avoid data loss, start broker 3",
+		"will change",
+		"(press 3) would pick broker 1") // 3 is the key of uncleanTab
 
 	// The tab of Kafka's unclean election leads back to the better replica.
-	o.pressKeys("3")
-	o.waitForMatch("Another replica would lose less.*goes to broker 1.*b best replica")
-	o.pressKeys("b")
+	const bestReplicaKey = "b"
+	o.pressKeys(uncleanTab)
+	o.waitForOrderedText("Another replica would lose less", "goes to broker 1", bestReplicaKey+" best replica")
+	o.pressKeys(bestReplicaKey)
 	o.waitForText("goes to broker 2")
 }
 
+// A partition is offline, and its last in-sync replica is on broker 1. The scenario's goal is to restart that.
 func TestElectionOffersLosslessFixFirst(t *testing.T) {
 	t.Parallel()
 	o, _ := startShippedScenario(t, "offline-restart")
 
-	o.pressKeys("V")
-	o.waitForMatch("To avoid data loss, start broker 1 if it still has its data.*will lose records.*f fix without data loss")
-	o.pressKeys("f", "y")
+	o.pressKeys(electHotkey)
+	o.waitForOrderedText(
+		"To avoid data loss, start broker 1 if it still has its data",
+		"will lose records",
+		"f fix without data loss")
+
+	o.pressKeys(fixHotkey, "y")
 	o.waitForText("Goal reached")
 }
 
@@ -42,7 +54,7 @@ func TestElectionSaysWhenLogLengthsAreUnknown(t *testing.T) {
 }
 
 func TestElectionAnnouncesLossOnce(t *testing.T) {
-	text := newScreen(needsUncleanElectionFrame(), 80, 24).pressKeys("V", uncleanTab).answerElectionPreview().text()
+	text := previewElectionTab(needsUncleanElectionFrame(), uncleanTab).text()
 
 	if got := strings.Count(text, "lose records") + strings.Count(text, "loses records"); got != 1 {
 		t.Errorf("got %d warnings of lost records, want 1 in:\n%s", got, text)
@@ -63,7 +75,7 @@ func TestLossOfOnePartitionIsConfirmedByItsName(t *testing.T) {
 	s.typeText("all").pressKeys("enter")
 	checkLastSentIsNot[model.Consent](t, s)
 
-	s.pressKeys("ctrl+u").typeText("orders-0").pressKeys("enter")
+	s.retypeField("orders-0").pressKeys("enter")
 	checkLastSent(t, s, model.Consent{Number: 1, Typed: "orders"})
 }
 
@@ -73,13 +85,17 @@ func TestElectionVerdictIsGreenOnlyWithoutWarning(t *testing.T) {
 	defer cluster.engine.Close()
 	cluster.killBroker(3).runUntilIdle()
 	cluster.startBroker(3).runUntilIdle()
-	s := newScreen(cluster.expandISRs().frameWhenIdle(), 80, 24).pressKeys("V", preferredTab).answerElectionPreview()
+	allUp := cluster.expandISRs().frameWhenIdle()
+
+	s := previewElectionTab(allUp, preferredTab)
 	if got := styleOfPhrase(t, s, "No data loss"); got != good {
 		t.Errorf("without a warning, got the style %v, want %v (green):\n%s", got, good, s.text())
 	}
 
-	// Broker 4 has the only replica of orders-1.
-	s = newScreen(cluster.killBroker(4).frameWhenIdle(), 80, 24).pressKeys("V", preferredTab).answerElectionPreview()
+	// Broker 4 has the only replica of orders-1, so its failure adds a warning.
+	oneOffline := cluster.killBroker(4).frameWhenIdle()
+
+	s = previewElectionTab(oneOffline, preferredTab)
 	checkContains(t, "the warning", s.text(), "1 partition will stay offline")
 	if styleOfPhrase(t, s, "No data loss") == good {
 		t.Errorf("got a green verdict above a warning, want another style:\n%s", s.text())

@@ -2,26 +2,41 @@ package ui
 
 import (
 	"testing"
+	"testing/synctest"
 
 	"kstate/model"
 )
 
-// On a real cluster, the election dialog shows a plan along with its preview, and y confirms that plan.
-// These tests start from plannedElectionScreen (see dialog_election_fixtures_test.go), which has already
-// requested the preview and the plan. While electPreferred is its last command, nothing is confirmed.
+// On a real cluster, the election dialog shows a plan along with its preview, and y confirms that plan by
+// sending a Consent. Most tests start from plannedElectionScreen (see dialog_election_fixtures_test.go). It has
+// requested the preview and the plan, and has just received plan 1, which is safe and changes one leader.
 
-// sentAfterPlanRequest returns the commands that a plannedElectionScreen has sent since those two requests.
-func sentAfterPlanRequest(s *screen) []model.Command { return s.commands[2:] }
+// checkSentAfterPlanRequest checks what a plannedElectionScreen has sent since it requested the plan.
+func checkSentAfterPlanRequest(t *testing.T, s *screen, want ...model.Command) {
+	t.Helper()
+	requests := []model.Command{model.PreviewElection{}, electPreferred}
+	checkSentExactly(t, s.commands, append(requests, want...)...)
+}
+
+// checkElectionNotConfirmed checks that a plannedElectionScreen has sent nothing since it requested the plan.
+func checkElectionNotConfirmed(t *testing.T, s *screen) {
+	t.Helper()
+	checkSentAfterPlanRequest(t, s)
+}
 
 func TestYConfirmsPlanShownWithPreview(t *testing.T) {
-	s := plannedElectionScreen(keepElectionPlan)
+	s := plannedElectionScreen()
 	checkContains(t, "the preview", s.text(),
 		"1 leader will change", "Tested on a copy: no data loss.", "broker 11 is slow")
 
 	s.pressKeys("y")
-	checkSentExactly(t, s.commands, model.PreviewElection{}, electPreferred, model.Consent{Number: 1, Typed: "y"})
+	checkSentAfterPlanRequest(t, s, model.Consent{Number: 1, Typed: "y"})
+}
 
-	// If the plan then fails, the reason appears along with the graphs.
+// The dialog closes after the consent, so the reason must appear along with Home's state graphs.
+func TestFailureOfConfirmedElectionIsShown(t *testing.T) {
+	s := plannedElectionScreen().pressKeys("y")
+
 	failure := &model.PlanProgress{
 		Number: 1,
 		State:  model.PlanFailed,
@@ -30,7 +45,9 @@ func TestYConfirmsPlanShownWithPreview(t *testing.T) {
 	failed := withPlan(s.frame, s.frame.Plan, failure)
 	failed.Notices = model.Notices{{Seq: 1, Level: model.Error, Text: "elect leaders: nothing was written"}}
 	s.setFrame(failed)
-	checkContains(t, "after the failure", s.text(), "nothing was written", "Partitions", "Replicas")
+
+	checkContains(t, "the reason", s.text(), "nothing was written")
+	checkContains(t, "the graphs", s.text(), "Partitions", "Replicas")
 }
 
 func TestYConfirmsOnlySafePlanShownInFull(t *testing.T) {
@@ -44,54 +61,57 @@ func TestYConfirmsOnlySafePlanShownInFull(t *testing.T) {
 	for name, change := range changes {
 		t.Run(name, func(t *testing.T) {
 			s := plannedElectionScreen(change).pressKeys("y")
-			checkLastSent(t, s, electPreferred)
+			checkElectionNotConfirmed(t, s)
 		})
 	}
 
 	t.Run("plan not drawn yet", func(t *testing.T) {
-		s := plannedElectionScreen(keepElectionPlan)
-		s.press(keyPress("y")) // unlike pressKeys, press doesn't draw first
-		checkLastSent(t, s, electPreferred)
+		s := plannedElectionScreen()
+		s.pressBeforeRedraw("y")
+		checkElectionNotConfirmed(t, s)
 	})
 }
 
 func TestYDoesNotConfirmReplacedElectionPlan(t *testing.T) {
-	replacements := map[string]func(*screen){
-		"another strategy": func(s *screen) { s.pressKeys(uncleanTab).answerElectionPreview().draw() },
-		"a newer plan": func(s *screen) {
-			newer := *s.frame.Plan
-			newer.Number++
-			s.setFrame(withPlan(s.frame, &newer, nil))
-		},
-	}
-	for name, replace := range replacements {
-		t.Run(name, func(t *testing.T) {
-			s := plannedElectionScreen(keepElectionPlan)
-			s.draw()
+	t.Run("another strategy", func(t *testing.T) {
+		s := plannedElectionScreen()
+		s.pressKeys(uncleanTab).answerElectionPreview() // the frame still has the preferred election's plan
 
-			replace(s)
-			s.press(keyPress("y"))
+		s.pressKeys("y")
 
-			checkLastSentIsNot[model.Consent](t, s)
-		})
-	}
+		checkNoneSent[model.Consent](t, s)
+	})
+
+	t.Run("a newer plan", func(t *testing.T) {
+		s := plannedElectionScreen()
+		s.draw() // the operator sees the first plan
+		s.receiveNewerPlan()
+
+		s.pressBeforeRedraw("y")
+
+		checkNoneSent[model.Consent](t, s)
+	})
 }
 
 // If a warning doesn't fit, y opens the whole plan. That y may be held down, and must not also confirm it.
 func TestHeldYDoesNotConfirmPlanThatItOpened(t *testing.T) {
-	s := plannedElectionScreen(func(f *model.Frame) { f.Plan.Warnings = []string{tooLongElectionWarning} })
+	synctest.Test(t, func(t *testing.T) {
+		s := plannedElectionScreen(func(f *model.Frame) { f.Plan.Warnings = []string{tooLongElectionWarning} })
 
-	s.pressKeys("y")
+		s.pressKeys("y", "y")
+		checkElectionNotConfirmed(t, s)
 
-	if !s.dialogs.top().(*planDialog).guard.hasIgnoredKey() {
-		t.Error("the plan would accept a repeat of y, want it ignored")
-	}
+		letGoOfKey()
+		s.pressKeys("y")
+		checkSentAfterPlanRequest(t, s, model.Consent{Number: 1, Typed: "y"})
+	})
 }
 
 func TestYSaysWhyThereIsNoElectionPlan(t *testing.T) {
 	t.Run("not ready", func(t *testing.T) {
 		s := plannedElectionScreen(func(f *model.Frame) { f.Plan = nil })
-		checkContains(t, "after y", s.pressKeys("y").text(), "the preview wasn't ready. Press the key")
+		s.pressKeys("y")
+		checkContains(t, "after y", s.text(), "the preview wasn't ready. Press the key")
 	})
 
 	t.Run("planning failed", func(t *testing.T) {
@@ -99,7 +119,8 @@ func TestYSaysWhyThereIsNoElectionPlan(t *testing.T) {
 			f.Plan = nil
 			f.Notices.Add(testNow, model.Error, "the brokers do not answer")
 		})
-		checkContains(t, "after y", s.pressKeys("y").text(), "Nothing was done: the brokers do not answer.")
+		s.pressKeys("y")
+		checkContains(t, "after y", s.text(), "Nothing was done: the brokers do not answer.")
 	})
 }
 
@@ -117,7 +138,7 @@ func TestSConfirmsElectionAndPauses(t *testing.T) {
 	t.Run("no data loss", func(t *testing.T) {
 		s := inControlMode(model.NoDataLoss).pressKeys("s")
 
-		checkSentExactly(t, sentAfterPlanRequest(s), pause, model.Consent{Number: 1, Typed: "y"})
+		checkSentAfterPlanRequest(t, s, pause, model.Consent{Number: 1, Typed: "y"})
 		checkStepViewIsOpen(t, s)
 		checkDialogsOpen(t, s, 0)
 	})
@@ -125,37 +146,37 @@ func TestSConfirmsElectionAndPauses(t *testing.T) {
 	t.Run("data loss needs the name first", func(t *testing.T) {
 		s := inControlMode(model.MayLoseData).pressKeys("s")
 		checkContains(t, "after s", s.text(), "To confirm, type all")
-		checkNothingSent(t, sentAfterPlanRequest(s))
+		checkElectionNotConfirmed(t, s)
 
 		s.typeText("all").pressKeys("enter")
-		checkSentExactly(t, sentAfterPlanRequest(s), pause, model.Consent{Number: 1, Typed: "all"})
+		checkSentAfterPlanRequest(t, s, pause, model.Consent{Number: 1, Typed: "all"})
 		checkStepViewIsOpen(t, s)
 	})
 
 	t.Run("admin mode cannot step Kafka's controller", func(t *testing.T) {
-		s := plannedElectionScreen(keepElectionPlan).pressKeys("s")
+		s := plannedElectionScreen().pressKeys("s")
 
-		checkNothingSent(t, sentAfterPlanRequest(s))
+		checkElectionNotConfirmed(t, s)
 	})
 }
 
+// The preview and the plan may both say that leaders will be spread less evenly.
 func TestElectionWarnsOnceOfLessEvenLeaders(t *testing.T) {
 	f := electionFrame()
 	f.Mode = model.AdminMode
-	unevenPreview := *openElectionDialog(f).frame.Preview
-	unevenPreview.Uneven = true
-
-	// Both the preview and the plan say that leaders become less even.
-	s := newScreen(f, 80, 24).pressKeys("V")
-	previewed := *s.frame
-	previewed.Preview = &unevenPreview
-	s.setFrame(&previewed)
+	s := newScreen(f, 80, 24).pressKeys(electHotkey)
 	warning := lessEvenPrefix + ": 0 to 12 leaders per broker"
-	plan := &model.Plan{Number: 1, Confirm: "all", Risk: model.NoDataLoss, Warnings: []string{warning}}
-	planned := withPlan(s.frame, plan, nil)
-	planned.Planned = electPreferred
-	s.setFrame(planned)
+
+	s.setFrame(withUnevenPreview(f))
+	s.answerPlanRequest(&model.Plan{Number: 1, Confirm: "all", Risk: model.NoDataLoss, Warnings: []string{warning}})
 
 	checkContains(t, "the dialog", s.text(), "[1 preferred]", "Tested on a copy", "choose balance")
 	checkPhraseCount(t, s.text(), "less balanced", 1)
+}
+
+// withUnevenPreview returns a copy of f with the dialog's first preview, marked as worsening the balance.
+func withUnevenPreview(f *model.Frame) *model.Frame {
+	previewed := openElectionDialog(f).frame
+	previewed.Preview.Uneven = true
+	return previewed
 }

@@ -13,8 +13,10 @@ import (
 	"kstate/zkwatch"
 )
 
-// The election dialog recognizes three warnings by their prefixes (see mergeWarnings). These tests
-// get each sentence from the code that writes it, so that they fail if a sentence is reworded.
+// On a real cluster, the election dialog has two sources of warnings: its own preview (a forecast), and the
+// plan. forecast.mergeWarnings joins them, and drops those that are repeated or outdated. It recognizes three
+// warnings by their prefixes. These tests get each from the code that writes it, so that they fail if it is
+// reworded.
 
 func TestMergeWarningsRecognizesLessEvenLeaders(t *testing.T) {
 	f := labFrame()
@@ -25,9 +27,9 @@ func TestMergeWarningsRecognizesLessEvenLeaders(t *testing.T) {
 	if sentence == "" {
 		t.Fatal("got no warning for moving all leaders to one broker, want one")
 	}
-	fc := &forecast{preview: &model.ElectionPreview{Uneven: true}}
+	unevenForecast := &forecast{preview: &model.ElectionPreview{Uneven: true}}
 
-	got := fc.mergeWarnings(f, &model.Plan{Warnings: []string{sentence}})
+	got := unevenForecast.mergeWarnings(f, &model.Plan{Warnings: []string{sentence}})
 
 	if len(got) != 0 {
 		t.Errorf("got %q, want the plan's warning to be dropped for its prefix %q", got, lessEvenPrefix)
@@ -39,30 +41,14 @@ func TestMergeWarningsRecognizesBetterReplica(t *testing.T) {
 
 	// Preview Kafka's unclean election, which picks broker 1 although broker 2 has more records.
 	o, lab := startShippedScenario(t, "unclean-choice")
-	o.pressKeys("V")
+	o.pressKeys(electHotkey)
 	o.waitForText("Make broker 2 the leader")
 	o.pressKeys(uncleanTab)
 	o.waitForText("Another replica would lose less")
-	fc := electionDialogOf(o.screen).forecast
+	uncleanForecast := electionDialogOf(o.screen).forecast
 
-	// Plan the same election as kstate would on a real cluster.
-	administrator := &admin.Administrator{
-		Ctx:   t.Context(),
-		Probe: &probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}},
-	}
-	const dryRun = true
-	err := administrator.Connect(zkwatch.Options{Servers: lab.Cluster().Addr()}, admin.Settings{}, dryRun)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer administrator.Close()
-	operation, err := administrator.Prepare(func(p *admin.Planner) (*admin.Plan, error) {
-		return p.Elect(model.OfflineUncleanStrategy, fc.betterReplica.Topic, nil, "")
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	plan := operation.Plan()
+	// Plan the same election.
+	plan := planUncleanElectionAsAdmin(t, lab.Cluster().Addr(), uncleanForecast.betterReplica.Topic)
 
 	// Only the plan's version of the warning names the command that elects the better replica.
 	namesCommand := func(text string) bool { return strings.Contains(text, "kstate elect run --leader 2") }
@@ -70,36 +56,61 @@ func TestMergeWarningsRecognizesBetterReplica(t *testing.T) {
 		t.Fatalf("got the plan's warnings %q, want one that advises broker 2", plan.Warnings)
 	}
 
-	got := fc.mergeWarnings(o.frame, plan)
+	got := uncleanForecast.mergeWarnings(o.frame, plan)
 
 	if slices.ContainsFunc(got, namesCommand) {
 		t.Errorf("got %q, want the plan's warning to be dropped for its prefix %q", got, model.WarnBetterReplica)
 	}
 }
 
-// The preview warns that it can't compare the replicas' logs. That warning is dropped if the plan knows the loss.
+// planUncleanElectionAsAdmin plans an unclean election for a topic, as kstate would on a real cluster.
+func planUncleanElectionAsAdmin(t *testing.T, zooKeeperAddr, topic string) *model.Plan {
+	t.Helper()
+	administrator := &admin.Administrator{
+		Ctx:   t.Context(),
+		Probe: &probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}},
+	}
+	const dryRun = true
+	if err := administrator.Connect(zkwatch.Options{Servers: zooKeeperAddr}, admin.Settings{}, dryRun); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { administrator.Close() })
+
+	var wholeTopic []int32
+	const noBootstrapBrokers = ""
+	operation, err := administrator.Prepare(func(p *admin.Planner) (*admin.Plan, error) {
+		return p.Elect(model.OfflineUncleanStrategy, topic, wholeTopic, noBootstrapBrokers)
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return operation.Plan()
+}
+
+// If the lengths of the logs are unknown, the preview warns that it can't compare the replicas. That warning
+// is dropped if the plan knows what is lost.
 func TestMergeWarningsRecognizesUnknownLogs(t *testing.T) {
+	const unknownLogs = "kstate can't tell which replica has the most records for orders-0"
 	s := openElectionDialog(twoUncleanCandidatesFrame())
-	fc := electionDialogOf(s).forecast
-
-	tests := []struct {
-		name         string
-		loss         string
-		wantWarnings int
-	}{
-		{name: "the plan doesn't know the loss either", loss: "", wantWarnings: 1},
-		{name: "the plan knows the loss", loss: "3 records", wantWarnings: 0},
+	warningsWith := func(change model.LeaderChange) []string {
+		plan := &model.Plan{Leaders: &model.LeaderPlan{Changes: []model.LeaderChange{change}}}
+		return electionDialogOf(s).forecast.mergeWarnings(s.frame, plan)
 	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			change := model.LeaderChange{TopicPartition: model.TP("orders", 0), Unclean: true, Loss: tt.loss}
-			plan := &model.Plan{Leaders: &model.LeaderPlan{Changes: []model.LeaderChange{change}}}
+	orders0 := model.TP("orders", 0)
 
-			got := fc.mergeWarnings(s.frame, plan)
+	t.Run("the plan doesn't know the loss either", func(t *testing.T) {
+		got := warningsWith(model.LeaderChange{TopicPartition: orders0, Unclean: true})
 
-			if len(got) != tt.wantWarnings {
-				t.Errorf("got %q, want %d warnings", got, tt.wantWarnings)
-			}
-		})
-	}
+		if len(got) != 1 || !strings.HasPrefix(got[0], unknownLogs) {
+			t.Errorf("got the warnings %q, want only %q", got, unknownLogs)
+		}
+	})
+
+	t.Run("the plan knows the loss", func(t *testing.T) {
+		got := warningsWith(model.LeaderChange{TopicPartition: orders0, Unclean: true, Loss: "3 records"})
+
+		if len(got) != 0 {
+			t.Errorf("got the warnings %q, want none", got)
+		}
+	})
 }
