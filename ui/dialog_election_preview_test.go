@@ -1,0 +1,124 @@
+package ui
+
+import (
+	"testing"
+	"testing/synctest"
+
+	"kstate/model"
+)
+
+// The election dialog requests a preview whenever its tab or the cluster changes, and the answer arrives in
+// a later frame. These tests check that the dialog shows the current preview, and that y runs only an
+// election whose preview the operator has seen. The fixtures are in dialog_election_fixtures_test.go.
+
+func TestElectionRunsOnlyAfterItsPreviewIsDrawn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := openElectionDialog(electionFrame()).pressKeys(uncleanTab).answerElectionPreview()
+		frameWithUncleanPreview := s.frame
+
+		// After a switch of tabs, the next frame still has the preview of the unclean election.
+		s.pressKeys(preferredTab)
+		s.setFrame(frameWithUncleanPreview)
+		s.pressKeys("y")
+		checkLastSent(t, s, model.PreviewElection{Strategy: model.PreferredStrategy})
+
+		// The right preview has arrived, but has not been drawn.
+		letGoOfKey()
+		s.answerElectionPreview()
+		s.pressBeforeRedraw("y")
+		checkLastSentIsNot[model.RunElection](t, s)
+
+		// It has been drawn, but y is still held down.
+		s.pressKeys("y")
+		checkLastSentIsNot[model.RunElection](t, s)
+
+		// A fresh y runs the election.
+		letGoOfKey()
+		s.pressKeys("y")
+		mustHaveSent[model.RunElection](t, s)
+
+		// A new dialog must not use the preview of the last one.
+		s.pressKeys(electHotkey, "y")
+		checkLastSentIsNot[model.RunElection](t, s)
+	})
+}
+
+// The dialog takes the cluster to have changed if the controller's history has grown.
+func TestElectionPreviewIsRenewedWhenClusterChanges(t *testing.T) {
+	s := openElectionDialog(frameWithCluster(sampleCluster()))
+
+	unchanged := s.frame
+	s.setFrame(unchanged)
+	checkSentExactly(t, s.commands, model.PreviewElection{}) // no second request
+
+	changed := needsUncleanElectionFrame() // orders-0 now prefers the dead broker 9
+	changed.History = sampleHistory(40).Snapshot()
+	s.setFrame(changed)
+	s.answerElectionPreview()
+	checkContains(t, "after a change", s.text(), "1 prefers broker 9, which is down")
+}
+
+func TestElectionKeepsPreviewWhenCurrentTabIsChosen(t *testing.T) {
+	s := openElectionDialog(needsUncleanElectionFrame())
+	checkContains(t, "the dialog", s.text(), "[3 unclean]")
+
+	s.pressKeys(uncleanTab, "y")
+
+	if got := mustHaveSent[model.RunElection](t, s).Strategy; got != model.OfflineUncleanStrategy {
+		t.Errorf("got the strategy %v, want %v", got, model.OfflineUncleanStrategy)
+	}
+	checkDialogsOpen(t, s, 0)
+}
+
+func TestElectionShowsWhyPreviewWasRefused(t *testing.T) {
+	older := model.Notice{Seq: 3, At: testNow, Level: model.Warn, Text: "an older notice"}
+	refusal := model.Notice{Seq: 4, At: testNow, Level: model.Warn, Text: "refused: there is no controller to ask"}
+
+	before := offlineFrame()
+	before.Notices = []model.Notice{older}
+	s := newScreen(before, 80, 24).pressKeys(electHotkey)
+	checkOmits(t, "before the refusal", s.text(), older.Text)
+
+	after := offlineFrame()
+	after.Notices = []model.Notice{older, refusal}
+	s.setFrame(after)
+	s.pressKeys("down") // a key clears the dialog's messages, but must leave the refusal
+	checkContains(t, "after the refusal", s.text(), refusal.Text)
+}
+
+func TestElectionClearsOldMessageForNewPreview(t *testing.T) {
+	t.Parallel()
+	const scenario = `brokers 2
+topic orders 2x2
+start:
+ wait idle
+ kill broker 1
+ expect eventually broker 1 down
+ wait idle
+`
+	o, _ := startScenario(t, "return", scenario)
+	o.pressKeys(electHotkey, preferredTab)
+	o.waitForText("prefers broker 1")
+	o.pressKeys("y")
+	o.waitForText("There is nothing to do.")
+
+	o.sendCommand(model.StartBroker{Broker: 1})
+	o.waitForText("1 leader will change")
+
+	checkOmits(t, "the new preview", o.text(), "nothing to do")
+}
+
+func BenchmarkElectionDialog(b *testing.B) {
+	s := newScreen(hugeFrame(), 160, 50).pressKeys(electHotkey)
+	b.Run("preview", func(b *testing.B) {
+		for b.Loop() {
+			s.answerElectionPreview()
+		}
+	})
+	b.Run("frame", func(b *testing.B) {
+		for b.Loop() {
+			s.setFrame(s.frame)
+			s.draw()
+		}
+	})
+}
