@@ -1,0 +1,124 @@
+package ui
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/model"
+)
+
+// Wherever y confirms a change that gives kstate's own controller work, s must offer to step through that
+// work. In admin mode, where kstate is not the controller, the dialog must instead say how to step. The
+// crawler in dialog_step_crawler_test.go finds those questions.
+
+const howToStepInAdminMode = "for a copy, or use kstate control"
+
+// reasonsNotToStep has the reason for each type of command whose question does not offer s.
+var reasonsNotToStep = map[string]string{
+	"ResetLab":          "it replaces the lab and its controller",
+	"DropStep":          "it ends the work that is being stepped",
+	"StopBatches":       "it ends work",
+	"InjectFault":       "it only affects a later step",
+	"ClearFault":        "it only affects a later step",
+	"TakeOver":          "a cluster has no working controller until the takeover is complete",
+	"MoveController":    "the work is another controller's",
+	"RestartController": "it ends the controller that could be paused",
+	"RivalTakesOver":    "the work is another controller's",
+}
+
+func TestEveryQuestionOffersToStep(t *testing.T) {
+	t.Parallel()
+
+	// Broker 1 is back in sync and broker 3 is down, so that there is something to elect and to fix.
+	cluster := newSimCluster()
+	defer cluster.engine.Close()
+	cluster.killBroker(1).runUntilIdle()
+	cluster.startBroker(1).runUntilIdle()
+	cluster.expandISRs().runUntilIdle()
+	outage := cluster.killBroker(3).frameWhenIdle()
+
+	adminChanges := []model.Command{
+		model.DeleteTopic{}, model.CreateTopic{}, model.AddPartitions{}, model.Reassign{}, model.RunElection{},
+	}
+	labChanges := []model.Command{
+		model.KillBroker{}, model.ShutDownBroker{}, model.StartBroker{}, model.CutBroker{}, model.ChangeSetting{},
+	}
+	bothRisks := []model.Risk{model.NoDataLoss, model.MayLoseData}
+	tests := []struct {
+		mode      model.Mode
+		planRisks []model.Risk
+		wantFound []model.Command // the crawler must at least find questions about these
+	}{
+		{model.LabMode, []model.Risk{model.NoDataLoss}, slices.Concat(adminChanges, labChanges)},
+		{model.ControlMode, bothRisks, adminChanges},
+		{model.AdminMode, bothRisks, adminChanges},
+	}
+	for _, tt := range tests {
+		t.Run(string(tt.mode), func(t *testing.T) {
+			f := *outage
+			f.Mode = tt.mode
+			f.PauseLimit = 20_000 // in milliseconds
+
+			canStep := map[string]bool{} // by type of command
+			for _, risk := range tt.planRisks {
+				crawler := questionCrawler{t: t, frame: &f, planRisk: risk}
+				for _, q := range crawler.findQuestions() {
+					change := commandTypeName(q.change)
+					switch {
+					case dialogOffersKey(q.screen, "s"):
+						afterS := crawler.replay(q.keys.then("s"))
+						checkStepOffer(t, q)
+						checkPausedForStepping(t, q, afterS)
+						canStep[change] = true
+					case reasonsNotToStep[change] != "":
+						// It needs no s.
+					case tt.mode == model.AdminMode && strings.Contains(q.screen.text(), howToStepInAdminMode):
+						canStep[change] = true
+					default:
+						t.Errorf("%v: the question about %s offers no s, and has no entry in reasonsNotToStep:\n%s",
+							q.keys, change, q.screen.text())
+					}
+				}
+			}
+
+			for _, change := range tt.wantFound {
+				if !canStep[commandTypeName(change)] {
+					t.Errorf("found no question about %T, want one", change)
+				}
+			}
+		})
+	}
+}
+
+// checkStepOffer checks the text of a question that offers s.
+func checkStepOffer(t *testing.T, q crawledQuestion) {
+	t.Helper()
+	if q.namePrompt != nil {
+		checkContains(t, "before the name", q.namePrompt.text(), "s step")
+	}
+
+	// A real cluster can't stay paused for long, and the question must say so.
+	if q.screen.frame.Mode == model.ControlMode {
+		checkContains(t, fmt.Sprint(q.keys), unwrapDialogText(q.screen.text()), "(20 s at most without a keypress)")
+	}
+}
+
+// checkPausedForStepping checks that s has paused the controller before the change, and opened the Step view.
+func checkPausedForStepping(t *testing.T, q crawledQuestion, afterS *screen) {
+	t.Helper()
+	sent := afterS.commands[len(q.screen.commands):]
+	pause := model.Pause{ForPlan: q.confirmsPlan}
+	if len(sent) != 2 || sent[0] != pause {
+		t.Errorf("%v: s sent %#v, want %#v and the change", q.keys, sent, pause)
+	}
+	if !afterS.showsSteps() || afterS.dialogs.len() > 0 {
+		t.Errorf("%v: want only the Step view after s, got:\n%s", q.keys, afterS.text())
+	}
+}
+
+// commandTypeName returns a name such as "DeleteTopic".
+func commandTypeName(c model.Command) string {
+	return strings.TrimPrefix(fmt.Sprintf("%T", c), "model.")
+}
