@@ -1,58 +1,56 @@
 package ui
 
 import (
-	"os"
-	"path/filepath"
-	"regexp"
 	"slices"
-	"strings"
 	"testing"
 
 	"kstate/model"
 )
 
-// A question about a change offers two keys: y runs the change, and s pauses the controller to step
-// through it.
+// A question about a change offers two keys: y runs the change, and s pauses the controller so that the
+// operator can step through it with →. On a real cluster, the question is a plan, and either key sends a
+// Consent to it.
 
-// s and y may be letters of the name, so neither acts before enter. Nothing is paused until the operator has chosen.
+// A plan that may lose data asks for a name first. The keys s and y may be letters of that name, so they
+// act only after enter. Nothing is paused until the operator has chosen one.
 func TestStepOrRunIsChosenAfterTypedName(t *testing.T) {
-	f := labFrame()
-	f.Mode = model.ControlMode
-	f.PauseLimit = 20_000
-	s := newScreen(f, 120, 24).pressKeys("D").typeText("orders").pressKeys("enter")
-	s.setFrame(withPlan(f, samplePlan(1), nil))
+	f := frameInMode(model.ControlMode)
+	f.PauseLimit = 20_000 // in milliseconds
+	s := newScreen(f, 120, 24).enterTopicDeletion("orders").answerPlanRequest(samplePlan(1))
 	request := model.DeleteTopic{Topic: "orders"}
 
-	s.typeText("orderss").pressKeys("backspace", "y", "backspace", "enter", "enter")
-	checkContains(t, "after the name", s.text(),
-		"s step  y delete",
-		"(20 s at most without a keypress) or you",
-		"quit, the deletion will be abandoned",
-		"only if you keep stepping, or press space and",
-		"ctrl+y")
+	// While the name is being typed, s and y are letters that can be erased again.
+	s.typeText("orders")
+	s.pressKeys("s", "backspace")
+	s.pressKeys("y", "backspace")
+
+	// Enter submits the name. Another enter chooses nothing.
+	s.pressKeys("enter", "enter")
 	checkSentExactly(t, s.commands, request)
+	checkContains(t, "the legend", s.text(), "s step  y delete")
+	checkContains(t, "the question", unwrapDialogText(dialogText(s)),
+		"(20 s at most without a keypress) or you quit, the deletion will be abandoned",
+		"only if you keep stepping, or press space and ctrl+y")
 
 	s.pressKeys("s")
 	checkSentExactly(t, s.commands, request, model.Pause{ForPlan: true}, model.Consent{Number: 1, Typed: "orders"})
 }
 
+// The key s counts only once the operator has seen the plan.
 func TestSTypedAheadDoesNotConfirmPlan(t *testing.T) {
-	f := labFrame()
-	f.Mode = model.ControlMode
-	plan := samplePlan(1)
-	plan.Risk = model.NoDataLoss
-	s := newScreen(f, 80, 24).pressKeys("C").typeText("fresh").pressKeys("enter")
+	s := newScreen(frameInMode(model.ControlMode), 80, 24).pressKeys(createTopicHotkey).typeText("fresh").pressKeys("enter")
+	request := mustHaveSent[model.CreateTopic](t, s)
 
 	// Press s before the plan has arrived, and again before it is drawn.
 	s.pressKeys("s")
-	s.setFrame(withPlan(f, plan, nil))
-	s.press(keyPress("s"))
+	s.answerPlanRequest(&model.Plan{Number: 1, What: "create topic fresh", Risk: model.NoDataLoss})
+	s.pressBeforeRedraw("s")
 
-	checkNothingSent(t, s.commands[1:]) // only the plan was requested
+	checkSentExactly(t, s.commands, request)
 	checkContains(t, "the plan", s.text(), "s was pressed before the plan")
 }
 
-// Each kind of work stops before its first effect, although the operator has not paused the controller.
+// After the key s, each kind of work stops before its first effect, although the controller was running.
 func TestSStopsBeforeFirstEffect(t *testing.T) {
 	const scenario = "brokers 4\ntopic orders assignment 1,2,3;2,3,1;3,1,2\nstart:\n wait idle\n"
 	tests := []struct {
@@ -60,12 +58,36 @@ func TestSStopsBeforeFirstEffect(t *testing.T) {
 		openQuestion keystrokes
 		wantNextStep string
 	}{
-		{"delete a topic", keystrokes{"D", typing("orders"), "enter"}, "Take 3 partitions offline"},
-		{"create a topic", keystrokes{"C", typing("fresh"), "enter"}, "Create fresh-0"},
-		{"reassign", keystrokes{"R", typing("orders-0"), "tab", typing("2,3,4"), "enter"}, "Add broker 4 to orders-0"},
-		{"kill a broker", keystrokes{"K", typing("1")}, "Take orders-0 offline"},
-		{"shut down a broker", keystrokes{"d", typing("1")}, "Elect broker 2 for orders-0"},
-		{"start a broker", keystrokes{"S", "enter"}, "Tell 4 brokers"},
+		{
+			name:         "delete a topic",
+			openQuestion: keystrokes{deleteTopicHotkey, typing("orders"), "enter"},
+			wantNextStep: "Take 3 partitions offline",
+		},
+		{
+			name:         "create a topic",
+			openQuestion: keystrokes{createTopicHotkey, typing("fresh"), "enter"},
+			wantNextStep: "Create fresh-0",
+		},
+		{
+			name:         "reassign",
+			openQuestion: keystrokes{reassignHotkey, typing("orders-0"), "tab", typing("2,3,4"), "enter"},
+			wantNextStep: "Add broker 4 to orders-0",
+		},
+		{
+			name:         "kill a broker",
+			openQuestion: keystrokes{killBrokerHotkey, typing("1")},
+			wantNextStep: "Take orders-0 offline",
+		},
+		{
+			name:         "shut down a broker",
+			openQuestion: keystrokes{shutDownBrokerHotkey, typing("1")},
+			wantNextStep: "Elect broker 2 for orders-0",
+		},
+		{
+			name:         "start a broker",
+			openQuestion: keystrokes{startBrokerHotkey, "enter"},
+			wantNextStep: "Tell 4 brokers",
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -75,7 +97,7 @@ func TestSStopsBeforeFirstEffect(t *testing.T) {
 			o.perform(tt.openQuestion...)
 
 			o.pressKeys("s")
-			o.waitForMatch("Next ═  " + tt.wantNextStep + ".*\n PAUSED")
+			o.waitForOrderedText(nextStepLabel+tt.wantNextStep, "\n PAUSED")
 
 			view := o.frame.View
 			if view.TopicCount < 1 {
@@ -96,11 +118,11 @@ func stepDeletionToEnd(o *operator, topic string) {
 	o.t.Helper()
 	const moreThanEnoughSteps = 12
 	o.waitUntilIdle()
-	o.pressKeys("D").typeText(topic).pressKeys("enter", "s")
+	o.enterTopicDeletion(topic).pressKeys("s")
 	for range moreThanEnoughSteps {
 		o.pressKeys("right")
 	}
-	o.waitForMatch(topic + " was deleted.*PAUSED")
+	o.waitForOrderedText(topic+" was deleted", "PAUSED")
 	o.waitFor("the last step", func() bool { return o.frame.At == nil && len(o.steps.queued) == 0 })
 }
 
@@ -110,8 +132,8 @@ func TestYRunsDeletionAfterSteppedChange(t *testing.T) {
 	o, _ := startScenario(t, "two", "brokers 3\ntopic orders 1x1\ntopic other 1x1\nstart:\n wait idle\n")
 	stepDeletionToEnd(o, "orders")
 
-	o.pressKeys("D").typeText("other").pressKeys("enter", "y")
-	o.waitForMatch("other was deleted.*RUNNING")
+	o.enterTopicDeletion("other").pressKeys("y")
+	o.waitForOrderedText("other was deleted", "RUNNING")
 }
 
 func TestYMovesLeadersAfterSteppedChange(t *testing.T) {
@@ -119,12 +141,14 @@ func TestYMovesLeadersAfterSteppedChange(t *testing.T) {
 	o, _ := startScenario(t, "skew", "brokers 2\ntopic orders assignment 1,2;1,2\ntopic other 1x1\nstart:\n wait idle\n")
 	stepDeletionToEnd(o, "other")
 
-	o.pressKeys("V", balanceTab)
+	o.pressKeys(electHotkey, balanceTab)
 	o.waitForText("1 leader will change")
 	o.pressKeys("y")
-	o.waitForMatch("RUNNING.*changed as planned")
+	o.waitForOrderedText("RUNNING", "changed as planned")
 }
 
+// After stepping, y continues the controller before it sends the next change. It must not if a step is left,
+// or on a real cluster. The test tries each command that gives the controller work.
 func TestYResumesOnlyIdleLabAfterStepping(t *testing.T) {
 	tests := []struct {
 		name       string
@@ -144,7 +168,7 @@ func TestYResumesOnlyIdleLabAfterStepping(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			for _, command := range commandsWithWork {
 				// The controller is paused because the operator chose to step through a deletion.
-				s := newScreen(labFrame(), 80, 24).openPage("Topics").pressKeys("D", "s")
+				s := newScreen(labFrame(), 80, 24).openPage("Topics").pressKeys(deleteTopicHotkey, "s")
 				paused := *s.frame
 				paused.Mode = tt.mode
 				paused.Run = model.Paused
@@ -152,7 +176,7 @@ func TestYResumesOnlyIdleLabAfterStepping(t *testing.T) {
 				s.setFrame(&paused)
 				sentBefore := len(s.commands)
 
-				s.dialogs.push(&question{onYes: outcome{close: 1, command: command, confirmed: true}})
+				askToConfirm(s, command)
 				s.pressKeys("y")
 
 				checkLastSent(t, s, command)
@@ -165,56 +189,7 @@ func TestYResumesOnlyIdleLabAfterStepping(t *testing.T) {
 	}
 }
 
-// commandsWithWork has one command of each type that gives the lab's controller work.
-var commandsWithWork = []model.Command{
-	model.CreateTopic{}, model.AddPartitions{}, model.DeleteTopic{}, model.Reassign{},
-	model.RunElection{}, model.MoveLeaders{},
-
-	model.StartBroker{}, model.KillBroker{}, model.ShutDownBroker{}, model.RestartBroker{},
-	model.ExpireSession{}, model.CutBroker{}, model.HealBroker{}, model.SetBehavior{},
-	model.FailLogDir{}, model.RepairLogDirs{}, model.FillDisk{},
-
-	model.WriteZnode{}, model.ChangeSetting{}, model.ForceMove{}, model.Produce{}, model.ReleaseAnswers{},
-	model.MoveController{}, model.RestartController{}, model.RivalTakesOver{}, model.RivalLeaves{},
-	model.Sequence{Commands: []model.Command{model.ClearFault{}, model.MoveLeaders{}}},
-}
-
-// commandsWithoutWork names the other types. By line, they inspect the cluster, control stepping, prepare
-// or end work, and exist only on real clusters.
-var commandsWithoutWork = strings.Fields(`
-	Inspect Explain AskBrokers PreviewElection PreviewLeaders PreviewStep PreviewDrop Travel LookAt Rehearse
-	Pause Continue KeepPaused StepBy RunUntil ChangePace SetPace SetBreakpoint
-	InjectFault ClearFault ResetLab DropStep StopBatches
-	Consent Withdraw TakeOver CancelDeletion`)
-
-// A new type of command must join one of the two lists, or the test above could miss it.
-func TestEveryCommandIsListedWithOrWithoutWork(t *testing.T) {
-	listed := slices.Clone(commandsWithoutWork)
-	for _, command := range commandsWithWork {
-		listed = append(listed, commandTypeName(command))
-	}
-	slices.Sort(listed)
-
-	if want := declaredCommandTypes(t); !slices.Equal(listed, want) {
-		t.Errorf("the lists have\n%v\nwant the types in package model:\n%v", listed, want)
-	}
-}
-
-// declaredCommandTypes returns the sorted names of the types that implement model.Command.
-func declaredCommandTypes(t *testing.T) []string {
-	markerMethod := regexp.MustCompile(`(?m)^func \((\w+)\) command\(\)`)
-	files, _ := filepath.Glob("../model/*.go")
-
-	var names []string
-	for _, file := range files {
-		source, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, match := range markerMethod.FindAllSubmatch(source, -1) {
-			names = append(names, string(match[1]))
-		}
-	}
-	slices.Sort(names)
-	return names
+// askToConfirm opens a bare question, in which y closes the question and sends the command.
+func askToConfirm(s *screen, command model.Command) {
+	s.dialogs.push(&question{onYes: outcome{close: 1, command: command, confirmed: true}})
 }
