@@ -1,0 +1,111 @@
+package ui
+
+import (
+	"testing"
+
+	"kstate/internal/app"
+	"kstate/model"
+)
+
+// The operator can copy the cluster on the screen into a lab, and the screen then says COPY. These tests cover
+// starting, resetting and leaving such a copy. The scenarios are in the language of docs/scenarios.md.
+
+// Whoever resets a copy wants to try another fix, so the problem must be back.
+func TestResetRestoresCopyWithItsProblem(t *testing.T) {
+	t.Parallel()
+	o, _ := startShippedScenario(t, "deletion-silent-broker") // broker 2 blocks the deletion of the only topic
+	const offeredFix = "f get broker 2"                       // "... responding"
+
+	// Apply the offered fix in a copy, and set a breakpoint.
+	o.pressKeys(labCopyHotkey)
+	o.waitForOrderedText("COPY", offeredFix)
+	o.pressKeys(fixHotkey, "y")
+	o.waitForText("0 topics")
+	o.onCommand(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "event=Reelect"}})
+	o.waitForText(oneBreakpointBadge)
+
+	// After a reset, the breakpoint is still set, and the same fix works again.
+	o.pressKeys(resetLabHotkey)
+	o.waitForText("the moment it was taken")
+	o.pressKeys("y")
+	o.waitForOrderedText("COPY", "epoch 1", offeredFix, oneBreakpointBadge)
+	o.pressKeys(fixHotkey, "y")
+	o.waitForText("0 topics")
+
+	// Discard the copy.
+	o.pressKeys(labCopyHotkey)
+	o.waitFor("the original", func() bool { return o.frame.Original == nil })
+	if !o.frame.View.IsQueued("orders") {
+		t.Error("orders is no longer queued for deletion in the original, want it unchanged")
+	}
+}
+
+func TestCopyOfSlowedLabStartsPaused(t *testing.T) {
+	o, _ := startScenario(t, "slow", "brokers 3\ntopic orders 60x3\nstart:\n wait idle\n")
+
+	// Slow down to one transition per second, and wait until the deletion of orders is under way.
+	o.pressKeys(slowerHotkey, slowerHotkey, slowerHotkey, slowerHotkey) // 20, 5, 2, 1
+	o.waitForText("RUNNING 1/s")
+	o.deleteTopicInLab("orders")
+	o.waitForNextRecord("RUNNING", "move partition")
+
+	o.pressKeys(labCopyHotkey)
+	o.waitForOrderedText("COPY", "PAUSED")
+}
+
+// A malformed state znode stops a new controller, but not one that is already running.
+func TestCopyReportsWhenNoControllerCanTakeOver(t *testing.T) {
+	inLab, l := startScenario(t, "bad", `brokers 2
+topic orders 1x2
+start:
+ wait idle
+ write znode /brokers/topics/orders/partitions/0/state {}
+`)
+
+	// A copy of the lab keeps the lab's controller.
+	inLab.pressKeys(labCopyHotkey)
+	inLab.waitForText("COPY")
+	inLab.pressKeys(messagesHotkey)
+	inLab.waitForText("with simulated brokers; press =")
+
+	// An observer's copy needs a new one.
+	observeLabWithOptions(t, l, app.ObserveOptions{}, func(observer *operator) {
+		observer.waitForText("1 topic")
+		observer.pressKeys(labCopyHotkey)
+		observer.waitForText("COPY")
+		observer.pressKeys(messagesHotkey)
+		observer.waitForText("cannot take over")
+	})
+}
+
+func TestCopyWarnsThatRealControllerIsPaused(t *testing.T) {
+	f := labFrame()
+	f.Original = frameInMode(model.ControlMode)
+	f.Original.Run = model.Paused
+
+	s := newScreen(f, 80, 24).pressKeys("ctrl+c")
+
+	checkContains(t, "about to quit", s.text(), "the real controller is paused", "it will resign")
+}
+
+func TestCopyExplainsWhyItClosedDialog(t *testing.T) {
+	s := newScreen(labFrame(), 80, 24).pressKeys(createTopicHotkey)
+
+	copied := labFrame()
+	copied.Original = labFrame()
+	s.setFrame(copied)
+
+	checkContains(t, "the copy", s.text(), "was closed because")
+}
+
+func TestEscCancelsCopyInProgress(t *testing.T) {
+	f := brokerDownFrame()
+	f.Copying = "starting: 3 of 30 brokers"
+	s := newScreen(f, 160, 50)
+	checkContains(t, "while copying", s.text(), "copying into the lab, starting: 3 of 30 brokers", "esc cancels")
+
+	s.pressKeys("esc")
+
+	discardCopy := model.Rehearse{On: false}
+	checkLastSent(t, s, discardCopy)
+}

@@ -1,0 +1,89 @@
+package ui
+
+import (
+	"testing"
+
+	"kstate/internal/query"
+	"kstate/model"
+)
+
+// The operator can look at a past moment of the cluster (the screen says PAST), and copy that into a lab (the
+// screen says COPY) to try another course. The scenarios are in the language of docs/scenarios.md.
+
+// With the settings of the present, a copy of the past would lose records that its original had kept.
+func TestPastAndItsCopyKeepTheirOwnSettings(t *testing.T) {
+	t.Parallel()
+	o, _ := startScenario(t, "settings", twoOfflineScenario) // only an unclean election could help these two
+	beforeChanges := o.frame.History.End() - 1
+
+	o.onCommand(model.ChangeSetting{Name: model.UncleanSetting, Value: "true"})
+	o.waitForText("have lost records")
+	o.onCommand(model.ChangeSetting{Name: "delete.topic.enable", Value: "false"})
+	o.waitForText("delete off") // the header's note on that setting
+
+	// Go back, and ask why a partition is offline.
+	o.onCommand(model.LookAt{Record: beforeChanges})
+	o.waitForText(" PAST ")
+	o.waitForText("2 offline")
+	o.openPage("Partitions").pressKeys(whyHotkey)
+	o.waitForText("Fix: start broker 1")
+	checkOmits(t, "the past", o.text(), "delete off", "next election")
+
+	// In a copy of that moment, a new controller makes no unclean election.
+	o.pressKeys(labCopyHotkey)
+	o.waitForText("COPY")
+	o.onCommand(model.Continue{})
+	o.onCommand(model.RestartController{})
+	o.waitFor("the new controller to be idle", func() bool { return o.frame.View.Epoch == 2 && o.frame.At == nil })
+	if got := o.frame.View.PartitionCounts[model.OfflinePartition]; got != 2 {
+		t.Errorf("got %d offline partitions, want 2", got)
+	}
+}
+
+func TestCopyOfPastCanRejectISRChangeThatSucceeded(t *testing.T) {
+	t.Parallel()
+	o, _ := startScenario(t, "isr", `brokers 2
+topic orders assignment 1,2
+start:
+ wait idle
+ kill broker 2
+ expect eventually broker 2 down
+ start broker 2
+ expect eventually isr orders-0 1,2
+ wait idle
+`)
+
+	// Copy the moment before the last write, which added broker 2 to the ISR.
+	o.onCommand(model.LookAt{Record: indexOfLastZooKeeperWrite(o.frame)})
+	o.waitForText(" PAST ")
+	o.pressKeys(labCopyHotkey)
+	o.waitForOrderedText("COPY", "paused before the same step")
+
+	// Inject a fault that fails the write, and resume.
+	o.pressKeys(faultHotkey)
+	o.waitForText("BADVERSION")
+	o.pressKeys("y")
+	o.pressSpace()
+	o.waitForText("RUNNING")
+
+	// The comparison with the original now lists the partition.
+	o.pressKeys(compareHotkey)
+	o.waitForText("orders-0")
+	o.waitFor("the write to fail", func() bool {
+		return o.frame.At == nil && len(o.frame.Faults) == 1 && o.frame.Faults[0].Hit == 1
+	})
+
+	if isr := o.frame.View.Leadership(model.TP("orders", 0)).ISR; len(isr) != 1 {
+		t.Errorf("got ISR %v, want only the leader", isr)
+	}
+}
+
+// indexOfLastZooKeeperWrite returns the index of the newest record in f's history that writes to ZooKeeper.
+func indexOfLastZooKeeperWrite(f *model.Frame) int {
+	for n := f.History.End() - 1; ; n-- {
+		record := query.Record{Record: f.History.Record(n)}
+		if record.Writes() {
+			return n
+		}
+	}
+}
