@@ -2,7 +2,6 @@ package ui
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -11,13 +10,27 @@ import (
 	"kstate/model"
 )
 
-// The state graphs animate each batch of transitions with a marker that travels along an edge. For
-// example, "98►" stands for 98 partitions or replicas on their way to the right. Each state's box shows
-// a count and a bar, such as "590 ▇" or "2 ●●". The keys 1 and 4 open Home and Step, which have the graphs.
+// The state graphs in Home and Step animate each batch of transitions with a marker that travels along an
+// edge. For example, "98►" stands for 98 partitions or replicas on their way to the right. Each state's box
+// shows a count and a bar, such as "590 ▇" or "2 ●●".
+//
+// An animation has its own clock, which only the test moves. playAnimation runs it to the end, and calls a
+// function at each redraw.
 
-// firstMarker returns the text of the first marker on the screen and the column in which it ends, or ""
-// if there is none.
-func (s *screen) firstMarker() (text string, column int) {
+// advanceAnimationClock lets d pass for the animations.
+func (s *screen) advanceAnimationClock(d time.Duration) {
+	s.motion.advance(s.motion.now.Add(d))
+	s.dirty = true
+}
+
+// turnOnAnimations animates the changes that follow the current frame.
+func (s *screen) turnOnAnimations() {
+	s.motion = motion{enabled: true, now: time.UnixMilli(testNow)}
+	s.updateMotion()
+}
+
+// firstMarker returns the text of the first marker on the screen and the column in which it ends.
+func (s *screen) firstMarker() (text string, column int, found bool) {
 	s.draw()
 	for i, cell := range cellsOf(&s.canvas) {
 		if cell.Style == moving {
@@ -27,7 +40,7 @@ func (s *screen) firstMarker() (text string, column int) {
 			break
 		}
 	}
-	return text, column
+	return text, column, text != ""
 }
 
 func TestBrokerFailureIsAnimatedInOrder(t *testing.T) {
@@ -35,27 +48,26 @@ func TestBrokerFailureIsAnimatedInOrder(t *testing.T) {
 	before := cluster.frame()
 	after := cluster.killBroker(5).frameWhenIdle()
 
+	const onlinePartitionsBox, offlinePartitionsBox, offlineReplicasBox = " 590 ▇", " 2 ▇", " 288 ▇"
+
 	for _, size := range []terminalSize{{80, 24}, {120, 36}} {
-		for _, tab := range []string{"1", "4"} {
-			t.Run(fmt.Sprintf("tab %s at %dx%d", tab, size.w, size.h), func(t *testing.T) {
-				s := newAnimatedScreen(before, size.w, size.h, tab)
+		for _, page := range []string{"Home", "Step"} {
+			t.Run(fmt.Sprintf("%s at %dx%d", page, size.w, size.h), func(t *testing.T) {
+				s := newAnimatedScreen(before, size.w, size.h).openPage(page)
 				s.setFrame(after)
 
 				var markers []string
 				columns := map[int]bool{}
 				duration := s.playAnimation(func() {
-					if marker, column := s.firstMarker(); marker != "" {
+					if marker, column, found := s.firstMarker(); found {
 						markers = append(markers, marker)
 						columns[column] = true
 					}
-					checkContains(t, "the final counts, in every picture", s.text(), " 590 ▇", " 2 ▇", " 288 ▇")
+					checkContains(t, "the final counts, at every redraw", s.text(),
+						onlinePartitionsBox, offlinePartitionsBox, offlineReplicasBox)
 				})
 
-				// 98 partitions go offline, 96 of them get a new leader, and 288 replicas go offline.
-				want := regexp.MustCompile(`^98► \S*96\S* 288►$`)
-				if got := strings.Join(slices.CompactFunc(markers, isSameMarker), " "); !want.MatchString(got) {
-					t.Errorf("got markers %q, want %s", got, want)
-				}
+				checkBrokerFailureMarkers(t, slices.CompactFunc(markers, isSameMarker))
 				if len(columns) < 4 {
 					t.Errorf("got markers in %d columns, want at least 4", len(columns))
 				}
@@ -63,12 +75,30 @@ func TestBrokerFailureIsAnimatedInOrder(t *testing.T) {
 					t.Errorf("the animation took %s, want at most %s", duration, limit)
 				}
 
-				withoutAnimation := newScreen(after, size.w, size.h).pressKeys(tab)
+				withoutAnimation := newScreen(after, size.w, size.h).openPage(page)
 				if got, want := s.text(), withoutAnimation.text(); got != want {
 					t.Errorf("after the animation, got:\n%s\nwant:\n%s", got, want)
 				}
 			})
 		}
+	}
+}
+
+// checkBrokerFailureMarkers checks that 98 partitions go offline, 96 of them get a new leader, and 288 replicas
+// go offline. The direction of the election's edge depends on the layout.
+func checkBrokerFailureMarkers(t *testing.T, got []string) {
+	t.Helper()
+	if len(got) != 3 {
+		t.Fatalf("got markers %q, want three", got)
+	}
+	if want := "98►"; got[0] != want {
+		t.Errorf("got %q for the partitions that go offline, want %q", got[0], want)
+	}
+	if want := "96"; !isSameMarker(got[1], want) {
+		t.Errorf("got %q for the elections, want %q with any arrow", got[1], want)
+	}
+	if want := "288►"; got[2] != want {
+		t.Errorf("got %q for the replicas that go offline, want %q", got[2], want)
 	}
 }
 
@@ -85,8 +115,9 @@ func TestFindingsLeaveRoomForAnimation(t *testing.T) {
 
 	s.setFrame(cluster.killBroker(5).runUntilLeaderChosen().frame())
 
-	if got, _ := s.firstMarker(); got != "98►" {
-		t.Errorf("got marker %q, want 98►:\n%s", got, s.text())
+	const partitionsGoingOffline = "98►"
+	if got, _, _ := s.firstMarker(); got != partitionsGoingOffline {
+		t.Errorf("got marker %q, want %q:\n%s", got, partitionsGoingOffline, s.text())
 	}
 }
 
@@ -95,12 +126,12 @@ func TestAnimationCatchesUpWithFlappingBroker(t *testing.T) {
 	defer cluster.engine.Close()
 	s := newAnimatedScreen(cluster.frame(), 80, 24)
 
-	// Broker 2 restarts between any two pictures.
+	// Broker 2 restarts between any two redraws.
 	for range 40 {
 		cluster.killBroker(2).runUntilIdle()
 		cluster.startBroker(2).runUntilIdle()
 		s.setFrame(cluster.expandISRs().frameWhenIdle())
-		s.motion.advance(s.motion.now.Add(minRedrawInterval))
+		s.advanceAnimationClock(minRedrawInterval)
 	}
 
 	remaining := s.playAnimation(func() {})
@@ -119,32 +150,33 @@ start:
  expect eventually isr orders-0 1,2
  wait idle
 `)
-	o.pressKeys("4")
+	o.openPage("Step")
 	o.pressSpace()
-	o.waitForMatch("Last ━  Took replica.*PAUSED")
-	o.motion = motion{enabled: true, now: time.UnixMilli(testNow)}
-	o.updateMotion()
+	o.waitForOrderedText("Last ━  Took replica", "PAUSED") // the last step took it offline
+	o.turnOnAnimations()
 
 	// Go back to before the replica on broker 3 went offline.
 	o.pressKeys("left")
 	o.waitForText("PAST")
 
+	// The box counts the replica only once its marker has arrived.
+	const twoOnlineReplicas, threeOnlineReplicas = "│ 2 ●● ", "│ 3 ●●● "
 	var columns []int
 	o.playAnimation(func() {
-		marker, column := o.firstMarker()
-		if marker == "" { // it has arrived
+		marker, column, isTravelling := o.firstMarker()
+		if !isTravelling {
 			return
 		}
 		columns = append(columns, column)
 		if marker != "◄1" {
 			t.Errorf("got marker %q, want ◄1:\n%s", marker, o.text())
 		}
-		checkContains(t, "online replicas while the marker travels", o.text(), "│ 2 ●● ")
+		checkContains(t, "while the marker travels", o.text(), twoOnlineReplicas)
 	})
-	checkContains(t, "online replicas at the end", o.text(), "│ 3 ●●● ")
+	checkContains(t, "at the end", o.text(), threeOnlineReplicas)
 
 	if len(columns) < 4 {
-		t.Fatalf("got the marker in columns %v, want at least 4 pictures", columns)
+		t.Fatalf("got the marker in columns %v, want at least 4 redraws", columns)
 	}
 	if columns[0] <= columns[len(columns)-1] {
 		t.Errorf("got the marker in columns %v, want it to move left", columns)
@@ -156,14 +188,10 @@ start:
 func TestObserverSkipsLateAnimations(t *testing.T) {
 	cluster := newOrdersCluster([]int32{3, 1, 2})
 	defer cluster.engine.Close()
-	before := cluster.frame()
-	withSteps := cluster.killBroker(3).frameWhenIdle()
-	withoutSteps := *withSteps
-	withoutSteps.History = before.History
-	for _, f := range []*model.Frame{before, &withoutSteps, withSteps} {
-		f.Mode = model.ObserveMode
-		f.Following = &model.Following{On: true}
-	}
+	before := seenByObserver(cluster.frame())
+	withSteps := seenByObserver(cluster.killBroker(3).frameWhenIdle())
+	withoutSteps := withoutStepsSince(before, withSteps)
+	const twoOnlineReplicas, oneOfflineReplica = " 2 ●● ", " 1 ● "
 
 	tests := []struct {
 		name         string
@@ -176,21 +204,25 @@ func TestObserverSkipsLateAnimations(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			s := newAnimatedScreen(before, 120, 36)
-			s.setFrame(&withoutSteps)
-			checkContains(t, "before the steps", s.text(), " 2 ●● ")
+			s.setFrame(withoutSteps)
+			checkContains(t, "before the steps", s.text(), twoOnlineReplicas)
 
-			s.motion.advance(s.motion.now.Add(tt.delay))
+			s.advanceAnimationClock(tt.delay)
 			s.setFrame(withSteps)
 
 			if got := s.motion.isActive(); got != tt.wantAnimated {
 				t.Errorf("got animated %t, want %t", got, tt.wantAnimated)
 			}
-			s.playAnimation(func() { checkContains(t, "during the animation", s.text(), " 2 ●● ", " 1 ● ") })
+			s.playAnimation(func() {
+				checkContains(t, "during the animation", s.text(), twoOnlineReplicas, oneOfflineReplica)
+			})
 		})
 	}
 }
 
+// In the real program, a timer drives the animations by sending a motionMsg.
 func TestAnimationTimerRunsOnlyWhileMarkersMove(t *testing.T) {
+	const homeTab, topicsTab = "1", "2"
 	cluster := newOrdersCluster([]int32{3, 1, 2})
 	defer cluster.engine.Close()
 	before := cluster.frame()
@@ -202,9 +234,9 @@ func TestAnimationTimerRunsOnlyWhileMarkersMove(t *testing.T) {
 		tab       string
 		wantTimer bool
 	}{
-		{name: "Home", tab: "1", wantTimer: true},
-		{name: "animations off", noMotion: true, tab: "1", wantTimer: false},
-		{name: "tab without graphs", tab: "2", wantTimer: false},
+		{name: "Home", tab: homeTab, wantTimer: true},
+		{name: "animations off", noMotion: true, tab: homeTab, wantTimer: false},
+		{name: "tab without graphs", tab: topicsTab, wantTimer: false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
