@@ -60,8 +60,10 @@ func confirmBroker2AfterLatePreview(t *testing.T, tab string) (move model.MoveLe
 
 		s.selectBrokerInElection(2)
 		s.setFrame(&latePreview)
-		s.pressKeys("y", "s")
-		checkNoneSent[model.MoveLeaders](t, s)
+		for _, key := range []string{"y", "s"} {
+			s.pressKeys(key)
+			mustHaveSent[model.PreviewLeaders](t, s) // the last command is still the request for a preview
+		}
 
 		s.answerLeaderPreview()
 		letGoOfKey()

@@ -56,6 +56,9 @@ func (s *screen) selectBrokerInElection(id int32) *screen {
 			s.pressKeys("up")
 		}
 	}
+	if dialog.broker != id {
+		panic("the cursor never reached broker " + itoa(id) + ":\n" + s.text())
+	}
 	return s
 }
 

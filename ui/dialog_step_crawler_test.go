@@ -27,8 +27,7 @@ type crawledQuestion struct {
 	keys         keyTrail
 	screen       *screen // after those keys
 	change       model.Command
-	confirmsPlan bool    // the change is made by a Consent to its plan
-	namePrompt   *screen // if the operator had to type a name first, the screen that asked for it
+	confirmsPlan bool // the change is made by a Consent to its plan
 }
 
 type questionCrawler struct {
@@ -153,11 +152,8 @@ func (c *questionCrawler) crawlNamePrompt(keys keyTrail, prompt *screen, change 
 		return []crawledQuestion{{keys: keys, screen: prompt, change: change, confirmsPlan: true}}
 	}
 
-	questions := c.questionAt(named)
-	for i := range questions {
-		questions[i].namePrompt = prompt
-	}
-	return questions
+	checkContains(c.t, "before the name", prompt.text(), "s step") // the prompt must announce the choice
+	return c.questionAt(named)
 }
 
 // questionAt presses y in the dialog to which keys lead. It returns that dialog as a question if y changes

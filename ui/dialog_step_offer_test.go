@@ -69,7 +69,7 @@ func TestEveryQuestionOffersToStep(t *testing.T) {
 					switch {
 					case dialogOffersKey(q.screen, "s"):
 						afterS := crawler.replay(q.keys.then("s"))
-						checkStepOffer(t, q)
+						checkStatesPauseLimit(t, q)
 						checkPausedForStepping(t, q, afterS)
 						canStep[change] = true
 					case reasonsNotToStep[change] != "":
@@ -92,14 +92,9 @@ func TestEveryQuestionOffersToStep(t *testing.T) {
 	}
 }
 
-// checkStepOffer checks the text of a question that offers s.
-func checkStepOffer(t *testing.T, q crawledQuestion) {
+// checkStatesPauseLimit checks that a question that offers s on a real cluster says how long that may stay paused.
+func checkStatesPauseLimit(t *testing.T, q crawledQuestion) {
 	t.Helper()
-	if q.namePrompt != nil {
-		checkContains(t, "before the name", q.namePrompt.text(), "s step")
-	}
-
-	// A real cluster can't stay paused for long, and the question must say so.
 	if q.screen.frame.Mode == model.ControlMode {
 		checkContains(t, fmt.Sprint(q.keys), unwrapDialogText(q.screen.text()), "(20 s at most without a keypress)")
 	}

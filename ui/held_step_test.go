@@ -28,19 +28,16 @@ func pauseBeforeUncleanElection(t *testing.T) *operator {
 	return o
 }
 
-// pauseInStepView opens the Step view, and pauses the idle controller.
-func pauseInStepView(o *operator) {
-	o.t.Helper()
-	o.openPage("Step")
-	o.pressSpace()
-	o.waitForText("PAUSED")
-}
-
 // cycleStepSizeTo presses the key for the step size until it is the given one.
 func cycleStepSizeTo(o *operator, size model.Grain) {
-	for o.stepSize != size {
+	o.t.Helper()
+	for range stepSizes {
+		if o.stepSize == size {
+			return
+		}
 		o.pressKeys(stepSizeHotkey)
 	}
+	o.t.Fatalf("got the step size %v, want %v", o.stepSize, size)
 }
 
 // stepUntilNextIs takes steps until the screen describes the next one with the given text.
@@ -173,7 +170,7 @@ func TestQAbandonsElectionOfEachStrategy(t *testing.T) {
 		t.Run(tt.strategy, func(t *testing.T) {
 			t.Parallel()
 			o, _ := startScenario(t, "abandoned", "topic orders assignment 1,2,3\nstart:\n wait idle\n")
-			pauseInStepView(o)
+			o.pauseInStepView()
 			tt.trigger(o)
 			o.waitForText(nextStepLabel + "Handle")
 			stepUntilNextIs(o, "Elect broker 2")
@@ -195,7 +192,7 @@ func TestAbandonedDeletionLeavesNoFinding(t *testing.T) {
 	o, _ := startScenario(t, "kept", "topic orders 3x3\nstart:\n wait idle\n")
 
 	// Step through a deletion, up to the step that would erase the logs.
-	pauseInStepView(o)
+	o.pauseInStepView()
 	o.deleteTopicInLab("orders")
 	o.waitForText(nextStepLabel + "Handle")
 	o.pressKeys("right")
