@@ -72,6 +72,9 @@ func newBareCluster(t *testing.T) *bareCluster {
 	return b
 }
 
+func (b *bareCluster) beforeNextWrite(hook func()) { b.beforeWrite.Store(&hook) }
+func (b *bareCluster) beforeNextRead(hook func())  { b.beforeRead.Store(&hook) }
+
 func (b *bareCluster) runHook(req server.Request) server.Verdict {
 	var hook *func()
 	switch {
