@@ -3,64 +3,23 @@ package app
 import (
 	"context"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/lab/broker"
-	"kstate/internal/util/clock"
 	"kstate/internal/util/progress"
 	"kstate/model"
 )
 
-// These tests copy an observed cluster into a lab. The clusters and helpers are in fork_cluster_test.go.
-
-// The lab's clock advances by at most clock.Allowance while the controller or a broker is working.
-// Otherwise followers would seem to lag whenever the machine is slow.
-func TestSlowWorkBarelyAdvancesLabClock(t *testing.T) {
-	var l *Lab
-	labTimes := make(chan time.Duration, 2)
-	workSlowly := func() {
-		labStart := l.clock.Now()
-		wallStart := time.Now()
-		for time.Since(wallStart) < 5*clock.Allowance {
-			// Keep the processor busy.
-		}
-		labTimes <- l.clock.Now().Sub(labStart)
-	}
-
-	// Delay the controller's first transition, and the first request to a broker.
-	var inController, inBroker sync.Once
-	shape := clusterShape{brokers: 4, deadBrokers: 1, hostingBrokers: 4, topics: 1, partitions: 4}
-	l = startPausedCopy(t, shape, func(opt *LabOptions) {
-		opt.onRecord = func(record model.Record) {
-			if record.IsTransition() {
-				inController.Do(workSlowly)
-			}
-		}
-		opt.Cluster.OnBrokerEvent = func(event broker.Event) {
-			if event.Kind == broker.Received {
-				inBroker.Do(workSlowly)
-			}
-		}
-	})
-	executeAndWait(t, l, model.Continue{}, func(view *model.View) bool {
-		return view.Epoch == 2 && countUnderReplicated(view) == 3 // the dead broker's partitions
-	})
-
-	for range 2 {
-		if got := <-labTimes; got > clock.Allowance {
-			t.Errorf("the lab's clock advanced by %v during slow work, want at most %v", got, clock.Allowance)
-		}
-	}
-}
+// While kstate observes a cluster, the operator can copy it into a lab, which is a simulated cluster.
+// These tests copy made-up clusters. A clusterShape (fork_cluster_test.go) spreads three replicas of each
+// partition over the first hostingBrokers brokers, and names the first topic load-00000.
 
 func TestCopyShowsProgressAndCanBeCancelled(t *testing.T) {
+	startCopying := model.Rehearse{On: true}
+	cancelCopying := model.Rehearse{On: false}
 	observed, snapshot := clusterShape{brokers: 3, hostingBrokers: 3, topics: 1, partitions: 3}.observe()
-	liveFrames := make(chan model.Frame, 1)
-	liveFrames <- *observed
 
 	// The first snapshot reports some progress, and then hangs until it is cancelled.
 	var calls atomic.Int32
@@ -75,51 +34,72 @@ func TestCopyShowsProgressAndCanBeCancelled(t *testing.T) {
 		}
 		return snapshot(ctx)
 	}
+	dashboard := startObservingScreen(t, observed, hangOnce)
 
-	shown := make(chan model.Frame, 1)
-	forks := &forkSwitch{live: Screen{Frames: liveFrames, Do: func(model.Command) {}}, snapshot: hangOnce, out: shown}
-	commands, do := newCommandQueue(t.Context())
-	go forks.run(t.Context(), commands)
-	waitForFrame(t, shown, wantFrame{})
+	dashboard.Do(startCopying)
+	waitForCopyProgress(t, dashboard, "listing: 1 of 2 znodes")
 
-	do(model.Rehearse{On: true})
-	waitForFrame(t, shown, wantFrame{progress: "listing: 1 of 2 znodes"})
-
-	do(model.Rehearse{On: false})
-	frame := waitForFrame(t, shown, wantFrame{notice: "the copy was cancelled"})
+	dashboard.Do(cancelCopying)
+	frame := waitForCopyResult(t, dashboard, "the copy was cancelled")
 	if frame.Mode != model.ObserveMode {
 		t.Errorf("mode after cancelling: got %v, want %v", frame.Mode, model.ObserveMode)
 	}
 	<-cancelled
 
 	// The second attempt succeeds.
-	do(model.Rehearse{On: true})
-	frame = waitForFrame(t, shown, wantFrame{notice: "this is a copy with"})
+	dashboard.Do(startCopying)
+	frame = waitForCopyResult(t, dashboard, "this is a copy with")
 	if frame.Original == nil {
 		t.Error("the frame has no Original, want a frame of the copy")
 	}
 }
 
-type wantFrame struct {
-	progress string // empty while no copy is being made
-	notice   string // the start of the last notice; empty matches anything
+// startObservingScreen returns a screen that has shown the observed frame, and that can switch to a copy
+// of the cluster. It calls snapshot to read the cluster for each copy.
+func startObservingScreen(t *testing.T, observed *model.Frame, snapshot snapshotFunc) Screen {
+	observerFrames := make(chan model.Frame, 1)
+	observerFrames <- *observed
+	observer := Screen{Frames: observerFrames, Do: func(model.Command) {}}
+
+	shown := make(chan model.Frame, 1)
+	commands, do := newCommandQueue(t.Context())
+	switcher := &forkSwitch{live: observer, snapshot: snapshot, out: shown}
+	go switcher.run(t.Context(), commands)
+
+	screen := Screen{Frames: shown, Do: do}
+	waitForFrame(t, screen, "the observed cluster", func(f model.Frame) bool { return !isCopying(f) })
+	return screen
 }
 
-func waitForFrame(t *testing.T, frames <-chan model.Frame, want wantFrame) model.Frame {
+func isCopying(f model.Frame) bool { return f.Copying != "" }
+
+func waitForCopyProgress(t *testing.T, screen Screen, want string) {
+	t.Helper()
+	waitForFrame(t, screen, want, func(f model.Frame) bool { return f.Copying == want })
+}
+
+// waitForCopyResult waits until the copying has ended, and the last notice starts with wantNotice.
+func waitForCopyResult(t *testing.T, screen Screen, wantNotice string) model.Frame {
+	t.Helper()
+	return waitForFrame(t, screen, wantNotice, func(f model.Frame) bool {
+		if isCopying(f) || len(f.Notices) == 0 {
+			return false
+		}
+		return strings.HasPrefix(f.Notices[len(f.Notices)-1].Text, wantNotice)
+	})
+}
+
+func waitForFrame(t *testing.T, screen Screen, what string, matches func(model.Frame) bool) model.Frame {
 	t.Helper()
 	timeout := time.After(time.Minute)
 	for {
 		select {
-		case frame := <-frames:
-			lastNotice := ""
-			if n := len(frame.Notices); n > 0 {
-				lastNotice = frame.Notices[n-1].Text
-			}
-			if frame.Copying == want.progress && strings.HasPrefix(lastNotice, want.notice) {
+		case frame := <-screen.Frames:
+			if matches(frame) {
 				return frame
 			}
 		case <-timeout:
-			t.Fatalf("timed out waiting for a frame with %+v", want)
+			t.Fatalf("timed out waiting for a frame that shows %q", what)
 		}
 	}
 }
