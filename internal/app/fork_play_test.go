@@ -2,7 +2,6 @@ package app
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -11,64 +10,65 @@ import (
 	"kstate/model"
 )
 
-// This file plays the incidents of fork_incidents_test.go, for the tests in fork_test.go.
+// This file plays incidents in a lab, a simulated cluster, to give the fork tests a controller history.
+// An incident (fork_incidents_test.go) has a set-up, an action such as "kill broker 1" and an outcome such
+// as "broker 1 down", all in the language of docs/scenarios.md.
 
 // A playedIncident is a lab in which an incident has run to its end.
 type playedIncident struct {
 	lab         *Lab        // the caller must close it
 	finalFrame  model.Frame // includes the whole history
-	firstRecord int         // where the first event after the action begins
+	firstRecord int         // the history record at which the first event after the action begins
 }
 
-// play runs the incident in a new lab, which writes a journal unless journalPath is empty.
-func (in incident) play(t *testing.T, journalPath string) playedIncident {
-	scenario := in.scenario(t)
-	l, err := startLab(t.Context(), LabOptions{
-		Scenario: scenario,
-		Time:     TimeOptions{HistoryBytes: 64 << 20},
-		Journal:  journal.Options{Path: journalPath},
-	}, nil)
+// play runs the incident in a new lab, which records the given journal.
+func (in incident) play(t *testing.T, recording journal.Options) playedIncident {
+	scenario, err := script.Parse(in.name, in.scenarioText())
+	must(t, err)
+	options := LabOptions{Scenario: scenario, Time: TimeOptions{HistoryBytes: wholeHistoryBytes}, Journal: recording}
+	var noReport ScenarioReport
+	l, err := startLab(t.Context(), options, noReport)
 	must(t, err)
 
 	beforeAction := playLines(t, l, scenario.Start)
+	final := playLines(t, l, scenario.Solution)
 
-	last := len(scenario.Solution) - 1
-	action := scenario.Solution[:last]
-	awaitOutcome := eventually(scenario.Reached)
-	awaitIdle := scenario.Solution[last:]
-	final := playLines(t, l, slices.Concat(action, awaitOutcome, awaitIdle))
-
-	first := beforeAction.History.End()
-	for beginAt(final.History, first) == nil {
-		first++
-	}
-	return playedIncident{lab: l, finalFrame: final, firstRecord: first}
+	firstRecord := firstEventFrom(t, final.History, beforeAction.History.End())
+	return playedIncident{lab: l, finalFrame: final, firstRecord: firstRecord}
 }
 
-// scenario returns a scenario that starts with the incident's set-up. Its goal is the outcome, and
-// its solution is the action followed by "wait idle".
-func (in incident) scenario(t *testing.T) *script.Scenario {
-	lines := []string{
-		"goal x",
+// wholeHistoryBytes is enough memory for a history to keep all records of an incident.
+const wholeHistoryBytes = 64 << 20
+
+// scenarioText returns the incident as a scenario file. Its "start" section is the set-up. Its "solution"
+// section performs the action and waits for the outcome.
+func (in incident) scenarioText() string {
+	const defaultHeader = "lag 25s" // how long a follower may lag before it leaves the ISR
+	var expectOutcome, awaitOutcome string
+	for condition := range strings.SplitSeq(strings.TrimSpace(in.outcome), "\n") {
+		expectOutcome += "expect " + condition + "\n"
+		awaitOutcome += "expect eventually " + condition + "\n"
+	}
+
+	return strings.Join([]string{
+		"goal reach the outcome",
 		"brokers 4",
-		cmp.Or(in.header, "lag 25s"),
+		cmp.Or(in.header, defaultHeader),
 		"topic orders assignment 1,2,3;2,3,1",
 
 		"start:",
 		"wait idle",
 		in.setUp,
 		"wait idle",
-	}
 
-	lines = append(lines, "reached:")
-	for condition := range strings.SplitSeq(strings.TrimSpace(in.outcome), "\n") {
-		lines = append(lines, "expect "+condition)
-	}
-	lines = append(lines, "solution:", in.action, "wait idle")
+		"reached:",
+		expectOutcome,
 
-	scenario, err := script.Parse(in.name, strings.Join(lines, "\n")+"\n")
-	must(t, err)
-	return scenario
+		"solution:",
+		in.action,
+		awaitOutcome,
+		"wait idle\n",
+	}, "\n")
 }
 
 // playLines runs scenario lines in a lab, and returns the frame after the last one.
@@ -88,8 +88,13 @@ func currentFrame(t *testing.T, l *Lab) model.Frame {
 	return frame
 }
 
-// beginAt returns the step of record n if it begins a controller event, or nil.
-func beginAt(history model.HistoryView, n int) *model.Begin {
-	begin, _ := history.Record(n).Step.(*model.Begin)
-	return begin
+// firstEventFrom returns the first record, from start on, at which a controller event begins.
+func firstEventFrom(t *testing.T, history model.HistoryView, start int) int {
+	for n := start; n < history.End(); n++ {
+		if _, beginsEvent := history.Record(n).Step.(*model.Begin); beginsEvent {
+			return n
+		}
+	}
+	t.Fatalf("no event begins at or after record %d", start)
+	return 0
 }
