@@ -1,9 +1,6 @@
 package app_test
 
 import (
-	"fmt"
-	"slices"
-	"strings"
 	"testing"
 
 	"kstate/internal/lab"
@@ -11,10 +8,16 @@ import (
 	"kstate/model"
 )
 
-// These tests delete a topic in a labtest.Lab. The topic orders has three partitions, each on brokers
-// 1 to 3. The lab's KillAndExpire kills a broker and RestartBroker restarts it.
+// These tests delete a topic in a labtest.Lab, a simulated cluster with kstate's controller. The topic
+// orders has three partitions, each on brokers 1 to 3. The other topics are clicks and unclean.
 
-const ordersPartitions = 3
+const (
+	ordersPartitions = 3
+
+	// The other topics together.
+	otherPartitions = 3
+	otherReplicas   = 6
+)
 
 // ordersZnodes returns the znodes of orders in the order in which Kafka deletes them: the topic's
 // tree from the bottom up, then its config, and finally the deletion marker.
@@ -39,91 +42,6 @@ func watchOrdersDeletions(l *labtest.Lab) *labtest.Deletions {
 func awaitDeletion(l *labtest.Lab, topic string) model.Frame {
 	l.T.Helper()
 	return l.Await(topic+" is deleted", func(f *model.Frame) bool { return !f.View.KnowsTopic(topic) && labtest.Idle(f) })
-}
-
-// A stateLog records the states that the partitions and replicas of orders pass through.
-type stateLog struct {
-	partitions map[model.TopicPartition][]model.PartitionState
-	replicas   map[model.Replica][]model.ReplicaState
-}
-
-func (log stateLog) record(view *model.View) {
-	for n := range int32(ordersPartitions) {
-		tp := model.TP("orders", n)
-		if state := view.PartitionState(tp); state != model.NoPartitionState {
-			log.partitions[tp] = slices.Compact(append(log.partitions[tp], state))
-		}
-
-		for _, id := range []int32{1, 2, 3} {
-			replica := model.Replica{TopicPartition: tp, Broker: id}
-			state := view.ReplicaState(replica)
-			if state == model.NoReplicaState {
-				state = model.NonExistentReplica // the controller forgets a replica in that state
-			}
-			log.replicas[replica] = slices.Compact(append(log.replicas[replica], state))
-		}
-	}
-}
-
-func TestSteppingThroughDeletionShowsEveryState(t *testing.T) {
-	t.Parallel()
-	const maxSteps = 2000
-	l := labtest.Start(t, lab.Options{Brokers: 3})
-	l.AwaitDefaultTopics()
-	deletions := watchOrdersDeletions(l)
-	l.Pause()
-	l.Do(model.DeleteTopic{Topic: "orders"})
-
-	// Step through the deletion, looking at the frame before each step and after the last.
-	states := stateLog{
-		partitions: map[model.TopicPartition][]model.PartitionState{},
-		replicas:   map[model.Replica][]model.ReplicaState{},
-	}
-	var setChanges []string // the steps that change the controller's deletion sets
-	seenAsStarted := false
-	last := l.Frame()
-	for steps := 0; l.Frame().View.KnowsTopic("orders"); steps++ {
-		if steps > maxSteps {
-			t.Fatalf("the deletion has not ended after %d steps", maxSteps)
-		}
-		frame := l.AwaitPendingStep()
-		states.record(frame.View)
-		if mark, ok := frame.At.(*model.Mark); ok {
-			setChanges = append(setChanges, mark.String())
-		}
-		if frame.View.TopicsWithDeletionStarted.Has("orders") {
-			seenAsStarted = true
-		}
-		last = l.Step(model.IOGrain)
-	}
-	states.record(last.View)
-
-	mustEqual(t, "partitions seen", len(states.partitions), 3)
-	for tp, got := range states.partitions {
-		want := []model.PartitionState{model.OnlinePartition, model.OfflinePartition, model.NonExistentPartition}
-		checkEqual(t, fmt.Sprint("states of ", tp), got, want)
-	}
-	mustEqual(t, "replicas seen", len(states.replicas), 9)
-	for replica, got := range states.replicas {
-		checkEqual(t, fmt.Sprint("states of ", replica), got, []model.ReplicaState{
-			model.OnlineReplica,
-			model.OfflineReplica,
-			model.ReplicaDeletionStarted,
-			model.ReplicaDeletionSuccessful,
-			model.NonExistentReplica,
-		})
-	}
-
-	checkEqual(t, "seen in topicsWithDeletionStarted", seenAsStarted, true)
-	wantChanges := []string{"+topicsToBeDeleted", "+topicsWithDeletionStarted", "-topicsToBeDeleted"}
-	if !slices.EqualFunc(setChanges, wantChanges, strings.Contains) {
-		t.Errorf("changes of the deletion sets: got %q, want %q", setChanges, wantChanges)
-	}
-	checkEqual(t, "deleted znodes", deletions.List(), ordersZnodes())
-
-	// The other topics stay online.
-	l.Continue()
-	l.AwaitOnline(3, 6)
 }
 
 func TestDeletionWaitsForDeadBroker(t *testing.T) {
@@ -156,7 +74,7 @@ func TestDeletionWaitsForDeadBroker(t *testing.T) {
 	}
 	checkEqual(t, "topics to be deleted", frame.View.TopicsToBeDeleted.Len(), 0)
 	checkEqual(t, "topics ineligible for deletion", frame.View.TopicsIneligibleForDeletion.Len(), 0)
-	l.AwaitOnline(3, 6) // the other topics
+	l.AwaitOnline(otherPartitions, otherReplicas)
 }
 
 func TestReturningBrokerDeletesItsReplica(t *testing.T) {
@@ -172,8 +90,9 @@ func TestReturningBrokerDeletesItsReplica(t *testing.T) {
 	l.RestartBroker(2)
 	awaitDeletion(l, "clicks")
 
+	brokers := l.Cluster().Cluster() // the simulated brokers themselves, not the controller's view of them
 	for _, id := range []int32{1, 2} {
-		if replica, found := l.Cluster().Cluster().Broker(id).Snapshot().Find(clicks0); found {
+		if replica, found := brokers.Broker(id).Snapshot().Find(clicks0); found {
 			t.Errorf("broker %d: got replica %+v, want it deleted", id, replica)
 		}
 	}

@@ -12,45 +12,73 @@ import (
 	"kstate/model"
 )
 
-// An election in an electionLab (lab_elect_helpers_test.go) covers the partitions in its scope.
-func TestElectionScopes(t *testing.T) {
-	t.Parallel()
-	const strategy = model.PreferredStrategy
+// An election covers the partitions in its scope: a partition, a topic, a broker or the cluster. These
+// tests use a simulated cluster (lab_elect_helpers_test.go) with these assignments:
+//
+//	orders   1,2,3  2,3,1  3,1,2
+//	clicks   1,2  2,1
+//	unclean  2,3
 
-	// Broker 1 is the preferred leader of orders-0 and clicks-0, and loses both.
+var broker1Scope = model.Scope{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}
+
+// startLabWithBroker1Demoted returns a lab in which broker 1 is in sync, but has lost the leadership of
+// orders-0 and clicks-0.
+func startLabWithBroker1Demoted(t *testing.T) electionLab {
 	l := startElectionLab(t, 3)
 	l.crashAndRestart(1)
 	l.awaitISR(orders0, allThreeBrokers)
 	l.awaitISR(clicks0, []int32{1, 2})
+	return l
+}
+
+func TestElectionScopes(t *testing.T) {
+	t.Parallel()
+	l := startLabWithBroker1Demoted(t)
+	ordersScope := model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}
+	clusterScope := model.Scope{}
+
+	ofOrders := l.preview(model.PreferredStrategy, ordersScope)
+	ofCluster := l.preview(model.PreferredStrategy, clusterScope)
+	ofBroker1 := l.preview(model.PreferredStrategy, broker1Scope)
 
 	// In the topic orders, only the first partition needs an election.
-	topicScope := model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}
 	wantErrors := []model.KafkaError{model.ErrNone, model.ErrElectionNotNeeded, model.ErrElectionNotNeeded}
-	checkEqual(t, "previewed errors for orders", previewedErrors(l.preview(strategy, topicScope)), wantErrors)
+	checkEqual(t, "previewed errors for orders", previewedErrors(ofOrders), wantErrors)
+	checkEqual(t, "partitions in the cluster", ofCluster.Total, defaultPartitions)
+	checkEqual(t, "partitions on broker 1", ofBroker1.Total, 5) // all but unclean-0
+}
 
-	// The empty scope is the whole cluster.
-	checkEqual(t, "partitions in the cluster", l.preview(strategy, model.Scope{}).Total, defaultPartitions)
+func TestOneElectionRestoresAllLeadersOfBroker(t *testing.T) {
+	t.Parallel()
+	l := startLabWithBroker1Demoted(t)
 
-	// A broker's scope is the partitions that it hosts.
-	// The first election covers clicks-0 too, so the second leaves it out.
-	brokerScope := model.Scope{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}
-	checkEqual(t, "partitions on broker 1", l.preview(strategy, brokerScope).Total, 5)
-	first := l.elect(strategy, brokerScope, orders0)
-	checkEqual(t, "first election included orders-0", first.included, true)
-	checkEqual(t, "leader of orders-0", first.written.Leader, 1)
-	second := l.elect(strategy, brokerScope, clicks0)
-	checkEqual(t, "second election included clicks-0", second.included, false)
+	// elect runs the election for the whole scope, and returns its effect on one partition.
+	effectOnOrders0 := l.elect(model.PreferredStrategy, broker1Scope, orders0)
+	checkEqual(t, "the first election considered orders-0", effectOnOrders0.included, true)
+	checkEqual(t, "leader of orders-0 in ZooKeeper", effectOnOrders0.written.Leader, 1)
 
-	// A partition that doesn't exist is reported in the preview, and is no failure.
+	// That election has restored clicks-0 too, so a second one leaves it out.
+	effectOnClicks0 := l.elect(model.PreferredStrategy, broker1Scope, clicks0)
+	checkEqual(t, "the second election considered clicks-0", effectOnClicks0.included, false)
+}
+
+// The preview reports a partition that never existed, or no longer does. Its election is no failure.
+func TestElectionOfUnknownPartitionIsNoFailure(t *testing.T) {
+	t.Parallel()
+	l := startElectionLab(t, 3)
 	l.Do(model.DeleteTopic{Topic: "unclean"})
 	awaitDeletion(l.Lab, "unclean")
-	unknownScope := partitionScope(model.TP("nosuch", 7))
-	notice := l.Try(model.RunElection{Strategy: strategy, Scope: unknownScope})
-	if notice.Level != model.Info {
-		t.Errorf("election of an unknown partition: got %s %q, want level %s", notice.Level, notice.Text, model.Info)
+
+	for _, tp := range []model.TopicPartition{model.TP("nosuch", 7), unclean0} {
+		notice := l.Try(model.RunElection{Strategy: model.PreferredStrategy, Scope: partitionScope(tp)})
+		if notice.Level != model.Info {
+			t.Errorf("election of %s: got %s %q, want level %s", tp, notice.Level, notice.Text, model.Info)
+		}
+
+		preview := l.preview(model.PreferredStrategy, partitionScope(tp))
+		wantErrors := []model.KafkaError{model.ErrUnknownTopicOrPartition}
+		checkEqual(t, "previewed errors for "+tp.String(), previewedErrors(preview), wantErrors)
 	}
-	wantErrors = []model.KafkaError{model.ErrUnknownTopicOrPartition}
-	checkEqual(t, "previewed errors for nosuch-7", previewedErrors(l.preview(strategy, unknownScope)), wantErrors)
 }
 
 func previewedErrors(preview *model.ElectionPreview) []model.KafkaError {
@@ -68,18 +96,20 @@ func TestPreferredElectionUsesElectLeadersExceptInScenarios(t *testing.T) {
 	l := labtest.Start(t, lab.Options{Brokers: 3})
 	l.AwaitDefaultTopics()
 
+	dashboard := l.Session()
+	scenario := debugger.ScenarioStage{Session: l.Session()}
 	tests := []struct {
-		stage     script.Stage
+		sender    script.Stage // executes commands
 		wantEvent string
 	}{
-		{stage: l.Session(), wantEvent: "ReplicaLeaderElection"},
-		{stage: debugger.ScenarioStage{Session: l.Session()}, wantEvent: "OperatorElection"},
+		{sender: dashboard, wantEvent: "ReplicaLeaderElection"},
+		{sender: scenario, wantEvent: "OperatorElection"},
 	}
 	for _, tt := range tests {
 		l.KillAndExpire(1)
 		l.RestartBroker(1)
 
-		events := electBroker1(l, tt.stage)
+		events := electBroker1(l, tt.sender)
 
 		isWanted := func(begin *model.Begin) bool { return strings.HasPrefix(begin.Event.Event.String(), tt.wantEvent) }
 		if !slices.ContainsFunc(events, isWanted) {
@@ -88,16 +118,16 @@ func TestPreferredElectionUsesElectLeadersExceptInScenarios(t *testing.T) {
 	}
 }
 
-// electBroker1 runs a preferred election of orders-0 through stage, once broker 1 is in sync. It
+// electBroker1 runs a preferred election of orders-0 through sender, once broker 1 is in sync. It
 // returns the controller events that began before the result was shown.
-func electBroker1(l *labtest.Lab, stage script.Stage) []*model.Begin {
+func electBroker1(l *labtest.Lab, sender script.Stage) []*model.Begin {
 	l.T.Helper()
 	before := l.Await("broker 1 is in sync", func(f *model.Frame) bool {
 		return slices.Contains(f.View.Partition(orders0).ISR(), 1)
 	})
 
 	election := model.RunElection{Strategy: model.PreferredStrategy, Scope: partitionScope(orders0)}
-	_, err := stage.Execute(l.T.Context(), election)
+	_, err := sender.Execute(l.T.Context(), election)
 	must(l.T, err)
 
 	const wantNotice = "1 leader changed: broker 1 now leads orders-0"

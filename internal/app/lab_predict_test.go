@@ -22,7 +22,8 @@ import (
 func TestPredictionsComeTrue(t *testing.T) {
 	t.Parallel()
 	const changesPerSeed = 6
-	for seed := range uint64(rounds.Of(3, 40)) {
+	seeds := rounds.Of(3, 40) // 40 with KSTATE_SWEEP=1
+	for seed := range uint64(seeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			r := rand.New(rand.NewPCG(seed, 0))
@@ -83,16 +84,40 @@ func describeTopics(snap *state.Snapshot) string {
 }
 
 // A labChange is one change in two forms: for whatif, and for the running lab.
+//
+// The lab's Do fails the test on a warning or an error. Elections and reassignments use Try, which doesn't,
+// because the controller may reject a random one. whatif must predict that too.
 type labChange struct {
 	name       string
 	forWhatIf  model.Change
 	applyToLab func()
 }
 
+type changeKind int
+
+const (
+	brokerDeath changeKind = iota
+	brokerStart
+	topicDeletion
+	preferredElection
+	reassignment
+	controllerMove
+)
+
+// weightedChangeKinds lists a kind twice to make it twice as likely.
+var weightedChangeKinds = []changeKind{
+	brokerDeath, brokerDeath,
+	brokerStart, brokerStart,
+	topicDeletion,
+	preferredElection,
+	reassignment,
+	controllerMove,
+}
+
 // randomChange returns a change that is possible in the lab's current state.
 func randomChange(l *labtest.Lab, r *rand.Rand) labChange {
 	view := l.Frame().View
-	live := slices.Clone(view.Live())
+	live := view.Live()
 	var dead []int32
 	for id := int32(1); id <= predictionBrokers; id++ {
 		if !slices.Contains(live, id) {
@@ -103,26 +128,36 @@ func randomChange(l *labtest.Lab, r *rand.Rand) labChange {
 
 	// Draw until the kind of change is possible.
 	for {
-		switch kind := r.IntN(8); {
-		case kind < 2 && len(live) > 1:
+		kind := pickOne(r, weightedChangeKinds)
+		if kind == brokerDeath && len(live) <= 1 {
+			kind = brokerStart // the last broker must live
+		}
+
+		switch {
+		case kind == brokerDeath:
 			return killBroker(l, pickOne(r, live))
-		case kind < 4 && len(dead) > 0:
+		case kind == brokerStart && len(dead) > 0:
 			return startBroker(l, pickOne(r, dead))
-		case kind == 4 && len(topics) > 1:
+		case kind == topicDeletion && len(topics) > 1:
 			return deleteTopic(l, pickOne(r, topics))
-		case kind == 5 && len(partitions) > 0:
+		case kind == preferredElection && len(partitions) > 0:
 			return electPreferred(l, pickOne(r, partitions))
-		case kind == 6 && len(partitions) > 0:
-			tp := pickOne(r, partitions)
-			r.Shuffle(len(live), func(i, j int) { live[i], live[j] = live[j], live[i] })
-			return reassign(l, tp, live[:1+r.IntN(len(live))])
-		case kind == 7:
+		case kind == reassignment && len(partitions) > 0:
+			return reassign(l, pickOne(r, partitions), pickSome(r, live))
+		case kind == controllerMove:
 			return moveController(l, view.Epoch)
 		}
 	}
 }
 
 func pickOne[T any](r *rand.Rand, choices []T) T { return choices[r.IntN(len(choices))] }
+
+// pickSome returns at least one of the brokers, in random order.
+func pickSome(r *rand.Rand, brokers []int32) []int32 {
+	shuffled := slices.Clone(brokers)
+	r.Shuffle(len(shuffled), func(i, j int) { shuffled[i], shuffled[j] = shuffled[j], shuffled[i] })
+	return shuffled[:1+r.IntN(len(shuffled))]
+}
 
 func topicsNotBeingDeleted(view *model.View) (topics []string, partitions []model.TopicPartition) {
 	for topic := range view.Topics() {

@@ -16,10 +16,16 @@ import (
 	"kstate/model"
 )
 
-// A lab can start from an existing tree of znodes, with a simulated broker in place of each
-// registered one.
+// A lab, which is a simulated cluster, can start from an existing tree of znodes. It then runs a simulated
+// broker in place of each registered one.
 
+// startNewBroker adds a broker, whose ID the lab chooses above the existing ones.
 var startNewBroker = model.StartBroker{Broker: -1}
+
+func startLabFromZnodes(t *testing.T, znodes []server.Znode) *labtest.Lab {
+	const withBrokers = 3 // any positive number starts exactly the registered brokers
+	return labtest.Start(t, lab.Options{Brokers: withBrokers, Znodes: znodes})
+}
 
 // The reports are trees of broken clusters. No controller can load some of them, so the test only
 // requires that it tries, and that the lab stays usable.
@@ -31,17 +37,15 @@ func TestLabStartsFromEachReport(t *testing.T) {
 		t.Fatal("found no reports")
 	}
 
-	for _, file := range rounds.Sample(files, 4) {
+	const everyFourth = 4 // a thorough run takes all files
+	for _, file := range rounds.Sample(files, everyFourth) {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".json"), func(t *testing.T) {
 			t.Parallel()
 			znodes := app.LabZnodes(labtest.LoadSnapshot(t, file))
 			ids := registeredBrokers(znodes)
 
-			l := labtest.Start(t, lab.Options{Brokers: 3, Znodes: znodes})
-			frame := l.Await("the controller has handled its first events", func(f *model.Frame) bool {
-				historyOverflowed := f.History.First > 0
-				return historyOverflowed || len(labtest.Steps[*model.End](f, 0)) > 1
-			})
+			l := startLabFromZnodes(t, znodes)
+			frame := l.Await("the controller has handled two events", hasHandledTwoEvents)
 
 			for _, id := range ids {
 				checkEqual(t, fmt.Sprintf("broker %d is registered", id), znodeExists(l, model.BrokerIDPath(id)), true)
@@ -52,17 +56,27 @@ func TestLabStartsFromEachReport(t *testing.T) {
 				}
 			}
 
-			// The lab accepts commands.
+			// The lab still answers commands. A new broker must start if there is an ID for it.
 			notice := l.Try(startNewBroker)
-			nextIDIsFree := len(ids) > 0 && slices.Max(ids) < math.MaxInt32
-			if nextIDIsFree && notice.Level != model.Info {
+			if hasNextBrokerID(ids) && notice.Level != model.Info {
 				t.Errorf("starting a new broker: got %s %q, want success", notice.Level, notice.Text)
 			}
-			l.Session().Do(model.Pause{})
-			l.Await("the controller is paused", func(f *model.Frame) bool { return f.Run == model.Paused })
+			l.Pause() // waits until the controller has paused
 		})
 	}
 }
+
+// hasHandledTwoEvents reports whether the controller has got past its first two events. If the history has
+// already dropped its oldest records, they can't be counted, but the controller has clearly been working.
+func hasHandledTwoEvents(f *model.Frame) bool {
+	if droppedRecords := f.History.First; droppedRecords > 0 {
+		return true
+	}
+	return len(labtest.Steps[*model.End](f, 0)) >= 2
+}
+
+// hasNextBrokerID reports whether there is a highest ID, and an ID above it.
+func hasNextBrokerID(ids []int32) bool { return len(ids) > 0 && slices.Max(ids) < math.MaxInt32 }
 
 func registeredBrokers(znodes []server.Znode) []int32 {
 	var ids []int32
@@ -77,12 +91,12 @@ func registeredBrokers(znodes []server.Znode) []int32 {
 func TestLabAcceptsUnusualBrokerIDs(t *testing.T) {
 	registration := []byte(`{"version":1,"host":"x","port":1,"endpoints":["PLAINTEXT://x:1"]}`)
 	topic := []byte(`{"version":1,"partitions":{"0":[1000,2147483647],"1":[7,0]}}`)
-	l := labtest.Start(t, lab.Options{Brokers: 3, Znodes: []server.Znode{
+	l := startLabFromZnodes(t, []server.Znode{
 		{Path: "/brokers/ids/0", Data: registration},
 		{Path: "/brokers/ids/1000", Data: registration},       // the controller's usual ID
 		{Path: "/brokers/ids/2147483647", Data: registration}, // the highest possible ID
 		{Path: "/brokers/topics/t", Data: topic},
-	}})
+	})
 	frame := l.Await("both partitions are online", func(f *model.Frame) bool {
 		return labtest.Idle(f) && f.Controller.Self && f.View.PartitionCounts[model.OnlinePartition] == 2
 	})

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"kstate/engine"
 	"kstate/internal/app/sim"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
@@ -15,12 +16,12 @@ import (
 )
 
 // A moment is the controller's state just before a record of its history. To save memory, a history
-// stores the moment for only some records, and rebuilds the others on demand. This test replays
-// simulated controllers and compares every moment with the state that the engine really had.
+// stores the moment for only some records, in Record.Before, and rebuilds the others on demand. This test
+// replays simulated controllers and compares every moment with the state that the engine really had.
 func TestHistoryRebuildsEveryMoment(t *testing.T) {
+	seeds := uint64(rounds.Tiered(4, 20, 300)) // in a normal run, a thorough run and a sweep
 	rebuilt := 0
-	for i := range uint64(rounds.Tiered(4, 20, 300)) {
-		seed := i + 1
+	for seed := uint64(1); seed <= seeds; seed++ {
 		history, wantViews := replayIntoHistory(t, recordSimulation(t, seed))
 
 		checkMoments(t, seed, history, wantViews)
@@ -60,14 +61,14 @@ func countOmittedMoments(history model.HistoryView) int {
 
 // recordSimulation plays a seed and returns the path of its first controller's journal.
 func recordSimulation(t *testing.T, seed uint64) string {
-	const firstController = 1000
+	const firstControllerID = 1000
 	path := filepath.Join(t.TempDir(), "journal")
 	writer, err := journal.Create(journal.Options{Path: path, Header: journal.Header{Mode: model.LabMode}})
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	sim.Play(sim.Options{Seed: seed, Journal: writer, Of: firstController})
+	sim.Play(sim.Options{Seed: seed, Journal: writer, Of: firstControllerID})
 	if err := writer.Close(); err != nil {
 		t.Fatalf("seed %d: %v", seed, err)
 	}
@@ -77,7 +78,8 @@ func recordSimulation(t *testing.T, seed uint64) string {
 // replayIntoHistory replays a journal. It returns a history that stores few moments, and the
 // engine's actual view before each record.
 func replayIntoHistory(t *testing.T, path string) (model.HistoryView, []string) {
-	reader, err := journal.Open(path, false)
+	const newestFileOnly = false
+	reader, err := journal.Open(path, newestFileOnly)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -88,23 +90,12 @@ func replayIntoHistory(t *testing.T, path string) (model.HistoryView, []string) 
 	}
 	defer replay.Close()
 
-	const enoughBytes = 1 << 30 // the history must drop no record
-	history := model.NewHistory(enoughBytes)
-	sampler := momentSampler{stretched: model.NewHistory(0)}
-	var views []string
-	replay.Before = func(record model.Record) {
-		record.Digest = replay.Engine.Digest()
-		if sampler.needsMoment(record) {
-			record.Before = debugger.MomentOf(replay.Engine)
-		}
-		history.Append(record)
-		views = append(views, viewAsJSON(replay.Engine.View()))
-	}
-
+	recorder := newSparseRecorder()
+	replay.Before = func(next model.Record) { recorder.add(next, replay.Engine) } // called for each record
 	for {
 		_, err := replay.Next()
 		if err == io.EOF {
-			return history.Snapshot(), views
+			return recorder.history.Snapshot(), recorder.views
 		}
 		if err != nil {
 			t.Fatalf("replaying %s: %v", path, err)
@@ -112,21 +103,42 @@ func replayIntoHistory(t *testing.T, path string) (model.HistoryView, []string) 
 	}
 }
 
-// A momentSampler decides which records get a stored moment. A history omits moments only in long
-// runs of similar records, which a small cluster never produces. So the sampler asks a second
-// history, in which each record is repeated.
-type momentSampler struct{ stretched *model.History }
+// A sparseRecorder builds a history that stores as few moments as that of a large cluster.
+//
+// History.NeedsMoment asks for a moment at the start of each chunk of 256 records, and for about the first 32
+// steps in a run of similar ones. A small cluster has no longer runs, so nothing would need rebuilding.
+// The recorder therefore asks a second history, in which every record is repeated.
+type sparseRecorder struct {
+	history  *model.History
+	repeated *model.History // only decides which records get a moment
+	views    []string       // the engine's view before each record
+}
 
-func (s momentSampler) needsMoment(record model.Record) bool {
-	// This is enough to count as a long run. It is odd, so that both histories start a new chunk at
-	// the same records.
-	const repeats = 33
+// recordRepeats makes a single record a run of more than 32. It shares no factor with 256, so a record
+// starts a chunk in both histories or in neither.
+const recordRepeats = 33
 
-	needed := s.stretched.NeedsMoment(&record)
-	for range repeats {
-		s.stretched.Append(record)
+func newSparseRecorder() *sparseRecorder {
+	const (
+		keepAllRecords = 1 << 30 // bytes
+		defaultLimit   = 0
+	)
+	return &sparseRecorder{history: model.NewHistory(keepAllRecords), repeated: model.NewHistory(defaultLimit)}
+}
+
+// add appends a record that the controller is about to process.
+func (r *sparseRecorder) add(record model.Record, controller *engine.Engine) {
+	record.Digest = controller.Digest() // lets History.Moment verify what it rebuilds
+	needsMoment := r.repeated.NeedsMoment(&record)
+	for range recordRepeats {
+		r.repeated.Append(record)
 	}
-	return needed
+
+	if needsMoment {
+		record.Before = debugger.MomentOf(controller)
+	}
+	r.history.Append(record)
+	r.views = append(r.views, viewAsJSON(controller.View()))
 }
 
 // viewAsJSON formats the whole content of a view, for comparison.
