@@ -17,8 +17,8 @@ import (
 	"kstate/model"
 )
 
-// Some commands predict a result by running a controller on a copy of the cluster. This file measures
-// what that costs.
+// Some commands predict a result by simulating a controller on a copy of the cluster. This file measures
+// what that costs. Its clusters have 30 brokers, of which broker 2 is down.
 
 var simulatingCommands = []struct {
 	name, line string
@@ -27,22 +27,28 @@ var simulatingCommands = []struct {
 	// The allocation budget for each partition, in addition to what kstate check needs.
 	maxObjects, maxBytes int
 }{
-	{name: "if-down", line: "check --if-down 7", maxObjects: 12, maxBytes: 1600, wantStdout: "safe to stop"},
-	{name: "preview", line: "elect preview --all", maxObjects: 22, maxBytes: 4500, wantStdout: "cannot change"},
 	{
-		name: "preview-topic", line: "elect preview --topic orders-of-the-day-0000", maxObjects: 3, maxBytes: 500,
-		wantStdout: "cannot change",
+		name: "if-down", line: "check --if-down 7", wantStdout: "safe to stop",
+		maxObjects: 12, maxBytes: 1600,
 	},
 	{
-		name: "failover", line: "failover", maxObjects: 16, maxBytes: 2400,
-		wantStdout: "a new controller would start",
+		name: "preview", line: "elect preview --all", wantStdout: "cannot change",
+		maxObjects: 22, maxBytes: 4500,
+	},
+	{
+		name: "preview-topic", line: "elect preview --topic orders-of-the-day-0000", wantStdout: "cannot change",
+		maxObjects: 3, maxBytes: 500,
+	},
+	{
+		name: "failover", line: "failover", wantStdout: "a new controller would start",
+		maxObjects: 16, maxBytes: 2400,
 	},
 }
 
 func TestSimulatingCommandsStayWithinAllocationBudget(t *testing.T) {
-	const topics = 30
-	const partitions = topics * scalePartitions
-	tree := writeSettledTree(t, topics, scalePartitions)
+	const topics, partitionsPerTopic = 30, 100
+	const partitions = topics * partitionsPerTopic
+	tree := writeTreeWithBroker2Down(t, topics, partitionsPerTopic)
 	baseObjects, baseBytes := cost.Allocations(func() { mustRunOnTree(t, tree, "check", "is down") })
 
 	for _, command := range simulatingCommands {
@@ -57,36 +63,39 @@ func TestSimulatingCommandsStayWithinAllocationBudget(t *testing.T) {
 	}
 }
 
-// BenchmarkCopies runs the simulating commands on 100,000 partitions. Its "state" case shows the cost
-// of reading the file. It also measures the preview of a broker's stop, whose cost grows with that
-// broker's replicas.
+// BenchmarkCopies runs the commands that simulate on a copy, with 100,000 partitions. For comparison,
+// its "state" case shows the cost of merely reading the file.
 func BenchmarkCopies(b *testing.B) {
-	measure := func(name, tree, line, wantStdout string) {
-		b.Run(name, func(b *testing.B) {
-			b.ReportAllocs()
-			began := cpuTime()
-			for b.Loop() {
-				mustRunOnTree(b, tree, line, wantStdout)
-			}
-			b.ReportMetric((cpuTime()-began).Seconds()/float64(b.N), "cpu-s/op")
-		})
-	}
-
-	file := writeSettledTree(b, scaleTopics, scalePartitions)
-	measure("state", file, "state", "partitions")
-	measure("audit", file, "audit", "start broker 2")
+	tree := writeTreeWithBroker2Down(b, 1000, 100)
+	benchmarkOnTree(b, "state", tree, "state", "partitions")
 	for _, command := range simulatingCommands {
-		measure(command.name, file, command.line, command.wantStdout)
+		benchmarkOnTree(b, command.name, tree, command.line, command.wantStdout)
 	}
-	measureStopPreviews(b, file)
-
-	smallTopicsFile := writeSettledTree(b, smallTopics, smallPartitions)
-	measure("audit-small-topics", smallTopicsFile, "audit", "start broker 2")
 }
 
-// measureStopPreviews measures the dashboard's preview of stopping broker 1. That broker is the
-// controller, so it costs the most.
-func measureStopPreviews(b *testing.B, file string) {
+// BenchmarkAuditOfTreeFile audits 100,000 partitions, in large topics and in small ones. An audit tests
+// its remedies on a copy.
+func BenchmarkAuditOfTreeFile(b *testing.B) {
+	const wantRemedy = "start broker 2"
+	benchmarkOnTree(b, "audit", writeTreeWithBroker2Down(b, 1000, 100), "audit", wantRemedy)
+	benchmarkOnTree(b, "audit-small-topics", writeTreeWithBroker2Down(b, 50_000, 2), "audit", wantRemedy)
+}
+
+func benchmarkOnTree(b *testing.B, name, tree, line, wantStdout string) {
+	b.Run(name, func(b *testing.B) {
+		b.ReportAllocs()
+		cpuBefore := cpuTime()
+		for b.Loop() {
+			mustRunOnTree(b, tree, line, wantStdout)
+		}
+		b.ReportMetric((cpuTime()-cpuBefore).Seconds()/float64(b.N), "cpu-s/op")
+	})
+}
+
+// BenchmarkStopPreview measures the dashboard's preview of stopping broker 1, with 100,000 partitions.
+// The cost grows with the broker's replicas. Broker 1 is also the controller, so it costs the most.
+func BenchmarkStopPreview(b *testing.B) {
+	file := writeTreeWithBroker2Down(b, 1000, 100)
 	data, err := os.ReadFile(file)
 	if err != nil {
 		b.Fatal(err)
@@ -114,16 +123,24 @@ func measureStopPreviews(b *testing.B, file string) {
 	}
 }
 
-// writeSettledTree writes a cluster of 30 brokers whose controller has already handled the death of
-// broker 2, and returns the file's path.
-func writeSettledTree(t testing.TB, topics, partitions int) string {
+// writeTreeWithBroker2Down writes a tree file and returns its path. The controller, broker 1, has already
+// removed broker 2 from the ISRs and moved its leaderships.
+func writeTreeWithBroker2Down(t testing.TB, topics, partitionsPerTopic int) string {
 	const brokers, dead = 30, 2
-	znodes := clitest.ClusterZnodes(brokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
-		return threeConsecutiveBrokers(int32(topic+partition), brokers), 0 // removeFromISRs sets the leader
-	})
-	removeFromISRs(znodes, []int32{dead})
+	roundRobin := func(topic, partition int) (replicas []int32, leader int32) {
+		replicas = threeConsecutiveBrokers(int32(topic+partition), brokers)
+		return replicas, replicas[0]
+	}
+	znodes := clitest.ClusterZnodes(brokers, topics, partitionsPerTopic, roundRobin)
+	giveTopicsDistinctIDs(znodes)
+	znodes = append(znodes, server.Znode{Path: model.ControllerPath, Data: clitest.ControllerData()})
 
-	// Give each topic its own ID.
+	znodes = withoutBroker(znodes, dead)
+	removeFromISRs(znodes, []int32{dead})
+	return writeTree(t, treeOf(znodes))
+}
+
+func giveTopicsDistinctIDs(znodes []server.Znode) {
 	for i, z := range znodes {
 		if model.ParsePath(z.Path).Kind == model.TopicZnode {
 			topic, _, _ := model.DecodeTopic(z.Path, z.Data)
@@ -131,9 +148,6 @@ func writeSettledTree(t testing.TB, topics, partitions int) string {
 			znodes[i].Data = model.EncodeTopic(topic)
 		}
 	}
-
-	znodes = append(znodes, server.Znode{Path: model.ControllerPath, Data: clitest.ControllerData()})
-	return writeTree(t, treeOf(withoutBroker(znodes, dead)))
 }
 
 // mustRunOnTree runs a command, and checks its output so that a failure isn't measured by mistake.

@@ -15,22 +15,31 @@ import (
 
 // This file builds a large cluster with dead brokers, for benchmarks.
 
-// degradedCluster returns the znodes of a cluster of 30 brokers, without /controller. Brokers 1 to 3
-// are down, and the leaders and ISRs already reflect that.
+const degradedBrokers = 30
+
+// degradedCluster returns the znodes of a cluster without /controller. Brokers 1 to 3 are down, and
+// the leaders and ISRs already reflect that.
 func degradedCluster(b *testing.B, topics, partitions int) []server.Znode {
-	const brokers = 30
 	dead := []int32{1, 2, 3}
-	znodes := clitest.ClusterZnodes(brokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
-		// Like Kafka, shift the followers after each round of the brokers. The leader is set below.
-		first := int32(topic + partition)
-		shift := int32(topic/brokers+partition/brokers) % (brokers - 2)
-		return []int32{first%brokers + 1, (first+shift+1)%brokers + 1, (first+shift+2)%brokers + 1}, 0
-	})
+	znodes := clitest.ClusterZnodes(degradedBrokers, topics, partitions, placeLikeKafka)
 	for _, id := range dead {
 		znodes = withoutBroker(znodes, id)
 	}
 	removeFromISRs(znodes, dead)
 	return withIDsAndConfigs(b, znodes)
+}
+
+// placeLikeKafka assigns three replicas, of which the first leads. The leaders go round the brokers. After
+// each round, the followers move one broker further from their leader: first 1,2,3, and later 1,3,4.
+func placeLikeKafka(topic, partition int) (replicas []int32, leader int32) {
+	brokerAt := func(position int) int32 { return int32(position%degradedBrokers) + 1 }
+
+	position := topic + partition
+	completedRounds := topic/degradedBrokers + partition/degradedBrokers
+	gap := completedRounds % (degradedBrokers - 2) // with a larger gap, a follower would wrap around to the leader
+
+	leader = brokerAt(position)
+	return []int32{leader, brokerAt(position + gap + 1), brokerAt(position + gap + 2)}, leader
 }
 
 // removeFromISRs takes dead brokers out of every ISR, and makes the first remaining member the leader.
@@ -48,14 +57,19 @@ func removeFromISRs(znodes []server.Znode, dead []int32) {
 			partition.ISR = live
 		} else {
 			partition.Leader = model.NoLeader
-			partition.ISR = partition.ISR[:1]
+			partition.ISR = partition.ISR[:1] // Kafka never empties an ISR
 		}
 		z.Data = model.EncodePartitionState(partition)
 	}
 }
 
-// degradedController returns the data of /controller for a degradedCluster. It names broker 30.
-func degradedController() []byte { return model.EncodeController(2, 30, 1, -1) }
+// degradedController returns the data of /controller for a degradedCluster. It names the last broker.
+func degradedController() []byte { return controllerZnodeData(degradedBrokers) }
+
+func controllerZnodeData(broker int32) []byte {
+	const version, timestamp, noKRaftEpoch = 2, 1, -1
+	return model.EncodeController(version, broker, timestamp, noKRaftEpoch)
+}
 
 // serveDegraded serves a degradedCluster, and counts the znodes that clients request.
 func serveDegraded(b *testing.B, topics, partitions int) (addr string, reads *atomic.Int64) {
