@@ -25,36 +25,38 @@ import (
 )
 
 const (
-	askBrokers     = 30
-	askStartLimit  = 10 * time.Minute
-	askRounds      = 3               // of broker queries to measure
-	askMaxTraffic  = 100_000         // bytes a second, for each broker
-	askSilentLimit = 5 * time.Second // the target for the delay that an unresponsive broker adds
+	queriedBrokers = 30 // with IDs from 1
+	measuredRounds = 3  // in a round, the dashboard queries every broker
+
+	// maxBytesPerSecond limits the dashboard's traffic with each broker.
+	maxBytesPerSecond = 100_000
 )
 
 // BenchmarkAskingALargeCluster measures what it costs to query 30 simulated brokers with 100,000
 // partitions, in an audit and on the dashboard. The brokers and ZooKeeper share the machine with kstate.
+// Only maxBytesPerSecond is enforced. The targets for time and memory are logged beside the figures.
 func BenchmarkAskingALargeCluster(b *testing.B) {
 	cluster := startLargeLab(b).Cluster()
-	audit := func(wantExit int, flags ...string) commandCost {
-		return costOfCommand(b, wantExit, append([]string{"audit", "--zookeeper", cluster.Addr()}, flags...))
-	}
-
 	for b.Loop() {
-		plain := audit(exitOK)
-		querying := audit(exitOK, "--ask-brokers")
-		b.Logf("audit: %v", plain)
-		b.Logf("audit --ask-brokers: %v; %.2f times the time, %.2f times the memory (aim 2)", querying,
-			float64(querying.Millis)/float64(plain.Millis), float64(querying.PeakMB)/float64(plain.PeakMB))
-
-		lastBroker := cluster.Cluster().Broker(askBrokers)
-		lastBroker.SetBehavior(broker.Behavior{Mode: model.Frozen})
-		silent := audit(exitFound, "--ask-brokers")
-		lastBroker.SetBehavior(broker.Behavior{})
-		b.Logf("with a silent broker: %v; that costs %d ms (aim %v)", silent, silent.Millis-querying.Millis, askSilentLimit)
-
+		measureAudits(b, cluster)
 		measureDashboardPolling(b, cluster.Addr())
 	}
+}
+
+// measureAudits compares audits without queries, with queries, and with a broker that doesn't respond.
+func measureAudits(b *testing.B, cluster *lab.Lab) {
+	plain := fastestOfThree(b, exitOK, "audit", "--zookeeper", cluster.Addr())
+	querying := fastestOfThree(b, exitOK, "audit", "--zookeeper", cluster.Addr(), "--ask-brokers")
+	b.Logf("audit: %v", plain)
+	b.Logf("audit --ask-brokers: %v; %.2f times the time, %.2f times the memory (target 2)", querying,
+		float64(querying.Millis)/float64(plain.Millis), float64(querying.PeakMB)/float64(plain.PeakMB))
+
+	const lastBrokerID = queriedBrokers
+	lastBroker := cluster.Cluster().Broker(lastBrokerID)
+	lastBroker.SetBehavior(broker.Behavior{Mode: model.Frozen})
+	silent := fastestOfThree(b, exitFound, "audit", "--zookeeper", cluster.Addr(), "--ask-brokers")
+	lastBroker.SetBehavior(broker.Behavior{})
+	b.Logf("with a silent broker: %v; that costs %d ms (target 5s)", silent, silent.Millis-querying.Millis)
 }
 
 // patientLabOptions returns options with timeouts so long that a slow machine changes no session or ISR.
@@ -69,11 +71,12 @@ func patientLabOptions(brokers int) lab.Options {
 
 // startLargeLab starts a simulated cluster, and waits until its controller has nothing left to send.
 func startLargeLab(b *testing.B) *app.Lab {
-	options := patientLabOptions(askBrokers)
+	const startTimeout = 10 * time.Minute
+	options := patientLabOptions(queriedBrokers)
 	for i := range int32(scaleTopics) {
 		topic := model.CreateTopic{Topic: fmt.Sprintf("orders-of-the-day-%04d", i)}
 		for n := range int32(scalePartitions) {
-			topic.Assignment = append(topic.Assignment, threeConsecutiveBrokers(n+i, askBrokers))
+			topic.Assignment = append(topic.Assignment, threeConsecutiveBrokers(n+i, queriedBrokers))
 		}
 		options.Topics = append(options.Topics, topic)
 	}
@@ -85,21 +88,22 @@ func startLargeLab(b *testing.B) *app.Lab {
 	}
 	b.Cleanup(func() { largeLab.Close() })
 
-	for time.Since(start) < askStartLimit {
+	for time.Since(start) < startTimeout {
 		frame, err := largeLab.Session().Frame(b.Context())
 		if err != nil {
 			b.Fatal(err)
 		}
 		allOnline := frame.View.PartitionCounts[model.OnlinePartition] >= scaleTopics*scalePartitions
 		sending := slices.ContainsFunc(frame.Channels, func(c model.Channel) bool { return c.Depth > 0 })
-		if frame.At == nil && allOnline && !sending {
+		hasNextStep := frame.At != nil
+		if allOnline && !sending && !hasNextStep {
 			peak, _ := cost.Peak(os.Getpid())
 			b.Logf("the lab is up after %v, peak %d MB", time.Since(start).Round(time.Millisecond), peak)
 			return largeLab
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
-	b.Fatalf("the lab is not up after %v", askStartLimit)
+	b.Fatalf("the lab is not up after %v", startTimeout)
 	return nil
 }
 
@@ -129,24 +133,27 @@ func (p *meteredProber) Ask(
 	return answers, err
 }
 
-// rate returns the bytes per second and the mean period of the first askRounds rounds. done is false
-// until another round has followed them.
-func (p *meteredProber) rate() (perSecond float64, period time.Duration, done bool) {
+// done reports whether the measured rounds are over, which is when another round has followed them.
+func (p *meteredProber) done() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if len(p.starts) <= askRounds {
-		return 0, 0, false
-	}
-
-	var sum int64
-	for _, n := range p.bytes[:askRounds] {
-		sum += n
-	}
-	took := p.starts[askRounds].Sub(p.starts[0])
-	return float64(sum) / took.Seconds(), took / askRounds, true
+	return len(p.starts) > measuredRounds
 }
 
-// measureDashboardPolling observes the cluster for askRounds rounds of queries. Meanwhile it inspects
+// rate returns the bytes per second and the mean period of the measured rounds, which must be done.
+func (p *meteredProber) rate() (perSecond float64, period time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	var sum int64
+	for _, n := range p.bytes[:measuredRounds] {
+		sum += n
+	}
+	took := p.starts[measuredRounds].Sub(p.starts[0])
+	return float64(sum) / took.Seconds(), took / measuredRounds
+}
+
+// measureDashboardPolling observes the cluster during the measured rounds. Meanwhile it inspects
 // one broker after another, to measure whether the dashboard stays responsive.
 func measureDashboardPolling(b *testing.B, addr string) {
 	conn, err := source.Connect(b.Context(), zkwatch.Options{Servers: addr, Gate: zkwatch.ReadOnly()})
@@ -156,7 +163,8 @@ func measureDashboardPolling(b *testing.B, addr string) {
 	defer conn.Close()
 
 	prober := &meteredProber{Prober: probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}}}
-	poller := analysis.NewPoller(prober, brokerPollInterval, true)
+	const enabled = true
+	poller := analysis.NewPoller(prober, brokerPollInterval, enabled)
 	options := app.ObserveOptions{Conn: conn, Source: addr, Poller: poller}
 	var slowest time.Duration
 	err = app.Observe(b.Context(), options, func(screen app.Screen) error {
@@ -166,23 +174,22 @@ func measureDashboardPolling(b *testing.B, addr string) {
 				break
 			}
 		}
-		for i := int32(0); ; i++ {
-			if _, _, done := prober.rate(); done {
-				return nil
-			}
-			slowest = max(slowest, timeInspection(screen, i%askBrokers+1))
+		for i := int32(0); !prober.done(); i++ {
+			brokerID := i%queriedBrokers + 1
+			slowest = max(slowest, timeInspection(screen, brokerID))
 			time.Sleep(100 * time.Millisecond)
 		}
+		return nil
 	})
 	if err != nil {
 		b.Fatal(err)
 	}
 
-	rate, period, _ := prober.rate()
-	b.Logf("the screen asks every %v: %.0f bytes a second for each broker (aim %d); the slowest answer to a key took %v",
-		period.Round(time.Millisecond), rate, askMaxTraffic, slowest.Round(time.Millisecond))
-	if rate >= askMaxTraffic {
-		b.Errorf("got %.0f bytes a second for a broker, want fewer than %d", rate, askMaxTraffic)
+	rate, period := prober.rate()
+	b.Logf("queries every %v: %.0f bytes a second for each broker (limit %d); the slowest inspection took %v",
+		period.Round(time.Millisecond), rate, maxBytesPerSecond, slowest.Round(time.Millisecond))
+	if rate >= maxBytesPerSecond {
+		b.Errorf("got %.0f bytes a second for a broker, want fewer than %d", rate, maxBytesPerSecond)
 	}
 }
 

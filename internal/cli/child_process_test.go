@@ -31,6 +31,7 @@ type childJob struct {
 	Screen             screenSize
 	ZooKeeper          string    // the address of a cluster to observe or fork
 	SkipIdle           bool      // don't measure an observer's load at rest
+	Failover           bool      // also measure how an observer follows a controller failover
 	TreeFile           string    // a cluster to load into a lab
 	Launched           time.Time // when the parent started the child of a lab job
 	Args               []string  // a kstate command line

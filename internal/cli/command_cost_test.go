@@ -3,6 +3,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -10,15 +11,15 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"kstate/internal/testkit/cost"
 )
 
-// BenchmarkQuestions measures the commands that inspect a large cluster with dead brokers (see
-// degraded_cluster_test.go). Each command runs in a child process, so that the ZooKeeper server doesn't count.
+// BenchmarkQuestions measures the read-only commands on 100,000 and on a million partitions, in a cluster
+// with dead brokers (see degraded_cluster_test.go). Each command runs in a child process, so that the
+// ZooKeeper server doesn't count.
 func BenchmarkQuestions(b *testing.B) {
 	type command struct {
 		line     string
@@ -43,49 +44,74 @@ func BenchmarkQuestions(b *testing.B) {
 	}
 	for _, cluster := range clusters {
 		b.Run(fmt.Sprintf("%dx%d", cluster.topics, scalePartitions), func(b *testing.B) {
-			addr, reads := serveDegraded(b, cluster.topics, scalePartitions)
+			addr, znodeReads := serveDegraded(b, cluster.topics, scalePartitions)
 			for _, command := range cluster.commands {
 				args := append(strings.Fields(command.line), "--zookeeper", addr)
-				b.Run(command.line, func(b *testing.B) { benchmarkCommand(b, command.wantExit, args, reads) })
+				b.Run(command.line, func(b *testing.B) {
+					var fastest commandCost
+					for b.Loop() { // only the last iteration is reported
+						znodeReads.Store(0)
+						fastest = fastestOfThree(b, command.wantExit, args...)
+					}
+
+					reportInPlaceOfOwnCost(b, fastest)
+					b.ReportMetric(float64(fastest.CPUMillis), "cpu-ms")
+					b.ReportMetric(float64(fastest.PeakMB), "peak-MB")
+					b.ReportMetric(float64(znodeReads.Load()/3), "reads") // by one of the three runs
+				})
 			}
 		})
 	}
 }
 
-// benchmarkCommand reports the figures of the child process in place of the benchmark's own.
-func benchmarkCommand(b *testing.B, wantExit int, args []string, reads *atomic.Int64) {
-	b.ReportAllocs()
-	var used commandCost
-	for b.Loop() {
-		reads.Store(0)
-		used = costOfCommand(b, wantExit, args)
-	}
-
-	b.ReportMetric(float64(used.Millis)*1e6, "ns/op")
-	b.ReportMetric(float64(used.CPUMillis), "cpu-ms")
-	b.ReportMetric(float64(used.PeakMB), "peak-MB")
-	b.ReportMetric(float64(used.Objects), "allocs/op")
-	b.ReportMetric(float64(used.Bytes), "B/op")
-	b.ReportMetric(float64(reads.Load()/costRuns), "reads")
-}
-
 // A commandCost is what a child process has used to run one command.
 type commandCost struct {
-	Millis, CPUMillis      int64
-	PeakMB, Objects, Bytes int
-	Code                   int
+	Millis, CPUMillis int64
+	PeakMB            int
+	Objects, Bytes    int // allocated
+	ExitCode          int
 }
 
 func (c commandCost) String() string {
 	return fmt.Sprintf("%d ms, %d ms of CPU, peak %d MB", c.Millis, c.CPUMillis, c.PeakMB)
 }
 
-// commandChild runs a command and prints its commandCost.
+// reportInPlaceOfOwnCost overrides the standard metrics with those of a child process. Otherwise they
+// would describe this process, which doesn't run the command.
+func reportInPlaceOfOwnCost(b *testing.B, child commandCost) {
+	elapsed := time.Duration(child.Millis) * time.Millisecond
+	b.ReportAllocs()
+	b.ReportMetric(float64(elapsed.Nanoseconds()), "ns/op")
+	b.ReportMetric(float64(child.Objects), "allocs/op")
+	b.ReportMetric(float64(child.Bytes), "B/op")
+}
+
+// fastestOfThree runs a command three times, and returns the cost of the fastest run.
+func fastestOfThree(b *testing.B, wantExit int, args ...string) commandCost {
+	var runs []commandCost
+	for range 3 {
+		runs = append(runs, measureInChild(b, wantExit, args...))
+	}
+	return slices.MinFunc(runs, func(x, y commandCost) int { return cmp.Compare(x.Millis, y.Millis) })
+}
+
+// measureInChild runs a command once, in a child process.
+func measureInChild(b *testing.B, wantExit int, args ...string) commandCost {
+	var used commandCost
+	runChild(b, childJob{Kind: commandJob, Args: args}, &used)
+	if used.ExitCode != wantExit {
+		b.Fatalf("%v: got exit code %d, want %d", args, used.ExitCode, wantExit)
+	}
+	return used
+}
+
+// commandChild is the child's side of measureInChild: childMain (child_process_test.go) calls it for a
+// commandJob. It runs the command and prints its commandCost.
 func commandChild(args []string) (err error) {
 	var used commandCost
 	start := time.Now()
 	used.Objects, used.Bytes = cost.Allocations(func() {
-		used.Code = Run(context.Background(), args, strings.NewReader(""), io.Discard, os.Stderr)
+		used.ExitCode = Run(context.Background(), args, strings.NewReader(""), io.Discard, os.Stderr)
 	})
 
 	used.Millis = time.Since(start).Milliseconds()
@@ -95,27 +121,4 @@ func commandChild(args []string) (err error) {
 		return err
 	}
 	return json.NewEncoder(os.Stdout).Encode(used)
-}
-
-// costOfOneRun runs a command in a child process.
-func costOfOneRun(b *testing.B, wantExit int, args ...string) commandCost {
-	var used commandCost
-	runChild(b, childJob{Kind: commandJob, Args: args}, &used)
-	if used.Code != wantExit {
-		b.Fatalf("%v: got exit code %d, want %d", args, used.Code, wantExit)
-	}
-	return used
-}
-
-const costRuns = 3
-
-// costOfCommand returns the fastest of costRuns runs.
-func costOfCommand(b *testing.B, wantExit int, args []string) (fastest commandCost) {
-	for i := range costRuns {
-		used := costOfOneRun(b, wantExit, args...)
-		if i == 0 || used.Millis < fastest.Millis {
-			fastest = used
-		}
-	}
-	return fastest
 }

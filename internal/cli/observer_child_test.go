@@ -24,18 +24,23 @@ import (
 	"kstate/zkwatch"
 )
 
-// This file is the child process (see child_process_test.go) that measures kstate observe. It times
-// three milestones: the first progress is shown, the whole cluster is loaded, and the shadow controller
-// follows the real one.
+// This file is the child process (see child_process_test.go) that measures kstate observe, with its
+// dashboard or headless. It times three milestones:
+//
+//	progress   the first progress of loading is shown
+//	loaded     a frame has the whole cluster
+//	following  kstate's shadow controller follows the real one, and a dashboard has its remedies
 
-// An observerCost is the child's result. Its times count from the start of the observer.
+// An observerCost is the child's result.
 type observerCost struct {
-	FirstMillis  int64 // until the first progress was shown
-	WholeMillis  int64 // until a frame had the whole cluster
-	FollowMillis int64 // until the shadow had taken over, and the dashboard had its findings
-	Partitions   int   // online in the first frame with the whole cluster
+	// The milestones, counted from the start of the observer. They are 0 until they are reached.
+	ProgressMillis  int64
+	LoadedMillis    int64
+	FollowingMillis int64
 
-	// These cover the time until FollowMillis.
+	Partitions int // online at the "loaded" milestone
+
+	// These cover the time until the "following" milestone.
 	Frames      int
 	CPUMillis   int64
 	AllocatedMB uint64
@@ -44,33 +49,29 @@ type observerCost struct {
 	PeakMB   int         // of the process
 	LiveMB   uint64      // the heap at rest
 	Idle     float64     // share of a core at rest
-	Failover commandCost // of following a controller failover; only for a million partitions
+	Failover commandCost // of following a controller failover, if the job asks for one
 }
 
 // observerChild observes a cluster and prints an observerCost.
 func observerChild(job childJob) error {
-	addr := job.ZooKeeper
 	meter := &observerMeter{
 		job:       job,
 		start:     time.Now(),
 		loaded:    make(chan struct{}),
 		following: make(chan struct{}),
 	}
-	setGCPercent(observerGCPercent)
-	conn, err := zkwatch.Dial(context.Background(), zkwatch.Options{Servers: addr, Gate: zkwatch.ReadOnly()})
+	setGCPercent(observerGCPercent) // as kstate observe does
+	conn, err := zkwatch.Dial(context.Background(), zkwatch.Options{Servers: job.ZooKeeper, Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 
-	if meter.hasDashboard() {
-		options := app.ObserveOptions{Conn: conn, Source: addr}
-		return app.Observe(ctx, options, func(screen app.Screen) error { return meter.run(ctx, screen) })
+	if job.Screen == noScreen {
+		return meter.observeHeadless(ctx, conn)
 	}
-	observer := observe.New(observe.Options{Conn: conn, Source: addr, Config: state.DefaultConfig()})
-	go observer.Run(ctx)
-	return meter.run(ctx, app.Screen{Frames: observer.Frames()})
+	return meter.observeWithDashboard(ctx, conn)
 }
 
 // An observerMeter watches an observer's frames for the milestones.
@@ -85,91 +86,77 @@ type observerMeter struct {
 	result observerCost
 }
 
-func (m *observerMeter) hasDashboard() bool { return m.job.Screen != noScreen }
-
-func (m *observerMeter) run(ctx context.Context, screen app.Screen) error {
-	latest := make(chan model.Frame, 1)
-	go m.watchFrames(screen.Frames, latest)
-	if m.hasDashboard() {
-		terminal := &progressTerminal{onProgress: m.recordFirstProgress}
-		go drawDashboard(ctx, app.Screen{Frames: latest, Do: screen.Do}, terminal, m.job.Screen)
-	}
-
-	select {
-	case <-m.loaded:
-	case <-time.After(5 * time.Minute):
-		return errors.New("the cluster is not loaded after 5 minutes")
-	}
-	select {
-	case <-m.following:
-	case <-time.After(5 * time.Minute):
-		return errors.New("the controller is not followed after 5 minutes")
-	}
-	m.mu.Lock()
-	result := m.result
-	m.mu.Unlock()
-
-	if err := m.measureResources(&result); err != nil {
-		return err
-	}
-	if result.Partitions >= 1_000_000 {
-		failover, err := measureFailover(m.job.ZooKeeper)
-		if err != nil {
-			return err
-		}
-		if !m.sawFailover.Load() {
-			return errors.New("the new controller was not followed")
-		}
-		result.Failover = failover
-	}
-	return json.NewEncoder(os.Stdout).Encode(result)
-}
-
-// watchFrames records each frame. If there is a dashboard, it also keeps the newest frame in latest.
-func (m *observerMeter) watchFrames(frames <-chan model.Frame, latest chan model.Frame) {
-	for frame := range frames {
-		m.recordFrame(&frame)
-		if !m.hasDashboard() {
+func (m *observerMeter) observeHeadless(ctx context.Context, conn *zkwatch.Conn) error {
+	observer := observe.New(observe.Options{Conn: conn, Source: m.job.ZooKeeper, Config: state.DefaultConfig()})
+	go observer.Run(ctx)
+	go func() {
+		for frame := range observer.Frames() {
+			m.recordFrame(&frame, isFollowing)
 			if frame.Progress != nil && frame.Progress.Done > 0 {
-				m.recordFirstProgress()
+				m.recordProgress()
 			}
-			continue
 		}
-
-		select {
-		case <-latest: // drop a frame that wasn't drawn yet
-		default:
-		}
-		latest <- frame
-	}
+	}()
+	return m.measureAndPrint()
 }
 
-func (m *observerMeter) recordFirstProgress() {
+func (m *observerMeter) observeWithDashboard(ctx context.Context, conn *zkwatch.Conn) error {
+	options := app.ObserveOptions{Conn: conn, Source: m.job.ZooKeeper}
+	return app.Observe(ctx, options, func(screen app.Screen) error {
+		toDraw := make(chan model.Frame, 1)
+		go func() {
+			for frame := range screen.Frames {
+				m.recordFrame(&frame, isFollowingWithRemedies)
+				replacePendingFrame(toDraw, frame)
+			}
+		}()
+
+		terminal := &progressTerminal{onProgress: m.recordProgress}
+		go drawDashboard(ctx, app.Screen{Frames: toDraw, Do: screen.Do}, terminal, m.job.Screen)
+		return m.measureAndPrint()
+	})
+}
+
+func isFollowing(f *model.Frame) bool { return f.Following != nil && f.Following.On }
+
+func isFollowingWithRemedies(f *model.Frame) bool {
+	stillTestingRemedies := f.Attention == nil || f.Attention.Trying
+	return isFollowing(f) && !stillTestingRemedies
+}
+
+// replacePendingFrame sends a frame, after dropping one that wasn't drawn yet.
+func replacePendingFrame(toDraw chan model.Frame, frame model.Frame) {
+	select {
+	case <-toDraw:
+	default:
+	}
+	toDraw <- frame
+}
+
+func (m *observerMeter) recordProgress() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.result.FirstMillis == 0 {
-		m.result.FirstMillis = time.Since(m.start).Milliseconds()
+	if m.result.ProgressMillis == 0 {
+		m.result.ProgressMillis = time.Since(m.start).Milliseconds()
 	}
 }
 
-func (m *observerMeter) recordFrame(frame *model.Frame) {
+// recordFrame counts a frame and records its milestones. reachedFollowing tests for the last one.
+func (m *observerMeter) recordFrame(frame *model.Frame, reachedFollowing func(*model.Frame) bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.result.Frames++
 	elapsed := max(1, time.Since(m.start).Milliseconds()) // 0 means not reached
 
-	if m.result.WholeMillis == 0 && frame.Progress == nil {
+	if m.result.LoadedMillis == 0 && frame.Progress == nil {
 		if online := frame.View.PartitionCounts[model.OnlinePartition]; online > 0 {
-			m.result.WholeMillis = elapsed
+			m.result.LoadedMillis = elapsed
 			m.result.Partitions = online
 			close(m.loaded)
 		}
 	}
-
-	isFollowing := frame.Following != nil && frame.Following.On
-	hasFindings := frame.Attention != nil && !frame.Attention.Trying
-	if m.result.FollowMillis == 0 && isFollowing && (!m.hasDashboard() || hasFindings) {
-		m.result.FollowMillis = elapsed
+	if m.result.FollowingMillis == 0 && reachedFollowing(frame) {
+		m.result.FollowingMillis = elapsed
 		close(m.following)
 	}
 
@@ -178,6 +165,45 @@ func (m *observerMeter) recordFrame(frame *model.Frame) {
 			m.sawFailover.Store(true)
 		}
 	}
+}
+
+// measureAndPrint waits for the milestones, takes the remaining measurements and prints the result.
+func (m *observerMeter) measureAndPrint() error {
+	result, err := m.awaitMilestones()
+	if err != nil {
+		return err
+	}
+	if err := m.measureResources(&result); err != nil {
+		return err
+	}
+
+	if m.job.Failover {
+		result.Failover, err = measureFailover(m.job.ZooKeeper)
+		if err != nil {
+			return err
+		}
+		if !m.sawFailover.Load() {
+			return errors.New("the new controller was not followed")
+		}
+	}
+	return json.NewEncoder(os.Stdout).Encode(result)
+}
+
+func (m *observerMeter) awaitMilestones() (observerCost, error) {
+	select {
+	case <-m.loaded:
+	case <-time.After(5 * time.Minute):
+		return observerCost{}, errors.New("the cluster is not loaded after 5 minutes")
+	}
+	select {
+	case <-m.following:
+	case <-time.After(5 * time.Minute):
+		return observerCost{}, errors.New("the controller is not followed after 5 minutes")
+	}
+
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.result, nil
 }
 
 // measureResources adds the figures for CPU and memory to result.
@@ -193,14 +219,21 @@ func (m *observerMeter) measureResources(result *observerCost) (err error) {
 	result.LiveMB = stats.HeapAlloc >> 20
 
 	if !m.job.SkipIdle {
-		time.Sleep(2 * costWarmUp)
-		cpuBefore := cpuTime()
-		start := time.Now()
-		time.Sleep(2 * costWindow)
-		result.Idle = (cpuTime() - cpuBefore).Seconds() / time.Since(start).Seconds()
+		result.Idle = measureIdleLoad()
 	}
 	result.PeakMB, err = cost.Peak(os.Getpid())
 	return err
+}
+
+// measureIdleLoad returns the share of a core that this process uses once it has come to rest.
+func measureIdleLoad() float64 {
+	const timeToSettle, window = 1400 * time.Millisecond, 4 * time.Second
+	time.Sleep(timeToSettle)
+
+	cpuBefore := cpuTime()
+	start := time.Now()
+	time.Sleep(window)
+	return (cpuTime() - cpuBefore).Seconds() / time.Since(start).Seconds()
 }
 
 // measureFailover makes broker 2 the controller, and measures this process until it is idle again.
@@ -213,11 +246,12 @@ func measureFailover(addr string) (result commandCost, err error) {
 
 	start := time.Now()
 	cpuBefore := cpuTime()
-	broker2 := model.EncodeController(2, 2, 1, -1)
+	const anyVersion = -1
+	broker2 := controllerZnodeData(2)
 	_, err = conn.Multi(
-		&zk.DeleteRequest{Path: model.ControllerPath, Version: -1},
+		&zk.DeleteRequest{Path: model.ControllerPath, Version: anyVersion},
 		&zk.CreateRequest{Path: model.ControllerPath, Data: broker2, Flags: zk.FlagEphemeral, Acl: zk.WorldACL(zk.PermAll)},
-		&zk.SetDataRequest{Path: model.ControllerEpochPath, Data: []byte("2"), Version: -1},
+		&zk.SetDataRequest{Path: model.ControllerEpochPath, Data: []byte("2"), Version: anyVersion},
 	)
 	if err != nil {
 		return result, err

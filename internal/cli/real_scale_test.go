@@ -21,7 +21,7 @@ import (
 func BenchmarkRealObservingALargeCluster(b *testing.B) {
 	addr := startRealZooKeeper(b, largeCluster(), clitest.ControllerData())
 	for b.Loop() {
-		observeLarge(b, addr)
+		compareObserverWithBareRead(b, addr)
 	}
 }
 
@@ -29,7 +29,7 @@ func BenchmarkRealObservingALargeCluster(b *testing.B) {
 // small ones.
 func BenchmarkRealSmallTopics(b *testing.B) {
 	large := startRealZooKeeper(b, degradedCluster(b, scaleTopics, scalePartitions), degradedController())
-	small := startRealZooKeeper(b, degradedCluster(b, smallTopics, smallPartitions), degradedController())
+	small := startRealZooKeeper(b, degradedCluster(b, smallTopicCount, smallTopicPartitions), degradedController())
 	compareInTurns(b, large, small)
 }
 
