@@ -18,10 +18,20 @@ import (
 
 // However long a plan is, its decision fits on the last screen, and --limit 0 shows everything.
 func TestDecisionFitsForPlanOfAnySize(t *testing.T) {
-	for seed := range uint64(rounds.Of(40, 1000)) {
+	seeds := rounds.Of(40, 1000) // 1000 with KSTATE_SWEEP=1
+	for seed := range uint64(seeds) {
 		plan := randomDeletionPlan(seed)
-		checkLastScreen(t, renderPrompt(t, plan, fitToScreen), plan.Warnings,
-			"delete topic n", "on prod-eu: cluster", plan.Source, plan.Outcome, plan.Risk.String())
+
+		checkLastScreen(t, renderPrompt(t, plan, fitToScreen), wantVisible{
+			phrases: []string{
+				"delete topic " + topicNameLetter, // the rest of a long name may be cut
+				"on prod-eu: cluster",
+				plan.Source,
+				plan.Outcome,
+				plan.Risk.String(),
+			},
+			warnings: plan.Warnings,
+		})
 
 		all := stripSpace(renderPrompt(t, plan, noLimit))
 		for _, text := range slices.Concat(plan.Warnings, plan.Notes, plan.Expect) {
@@ -32,18 +42,21 @@ func TestDecisionFitsForPlanOfAnySize(t *testing.T) {
 	}
 }
 
+// The name of a random plan's topic repeats this letter.
+const topicNameLetter = "n"
+
 // randomDeletionPlan returns a plan with a topic name of random length, and with random numbers of
 // warnings, notes and expected outcomes.
 func randomDeletionPlan(seed uint64) *model.Plan {
 	r := rand.New(rand.NewPCG(seed, 0))
-	maxNameLength := []int{20, 60, 249}[seed%3]
-	name := strings.Repeat("n", 1+r.IntN(maxNameLength))
-	randomLines := func(kind string, most int) (list []string) {
-		for i := range r.IntN(most) {
-			list = append(list, fmt.Sprintf("%s %d of %s: the reason", kind, i, strings.Repeat(name+"-0, ", r.IntN(12))))
-		}
-		return list
-	}
+
+	// The seeds take turns with short names, long names, and the longest that Kafka allows.
+	nameLimits := []int{20, 60, 249}
+	nameLimit := nameLimits[int(seed)%len(nameLimits)]
+	name := strings.Repeat(topicNameLetter, 1+r.IntN(nameLimit))
+
+	// A power of two up to 128, so that plans with few warnings are as common as plans with many.
+	warningLimit := 1 << r.IntN(8)
 
 	return &model.Plan{
 		What:      "delete topic " + name,
@@ -53,10 +66,20 @@ func randomDeletionPlan(seed uint64) *model.Plan {
 		Confirm:   name,
 		Outcome:   "This will delete 12 partitions.",
 		Risk:      model.MayLoseData,
-		Warnings:  randomLines("warning", 1<<r.IntN(8)),
-		Notes:     randomLines("note", 60),
-		Expect:    randomLines("line", 200),
+		Warnings:  randomPlanLines(r, "warning", name, warningLimit),
+		Notes:     randomPlanLines(r, "note", name, 60),
+		Expect:    randomPlanLines(r, "line", name, 200),
 	}
+}
+
+// randomPlanLines returns fewer than limit lines, such as "note 3 of nn-0, nn-0, : the reason". Each names
+// a partition up to 11 times, so that their lengths vary widely.
+func randomPlanLines(r *rand.Rand, kind, topic string, limit int) (lines []string) {
+	for i := range r.IntN(limit) {
+		partitions := strings.Repeat(topic+"-0, ", r.IntN(12))
+		lines = append(lines, fmt.Sprintf("%s %d of %s: the reason", kind, i, partitions))
+	}
+	return lines
 }
 
 // renderPrompt returns the short form of a plan and its prompt, as printed on a terminal.
@@ -67,7 +90,7 @@ func renderPrompt(t *testing.T, plan *model.Plan, limit int) string {
 		t.Fatal(err)
 	}
 	p := term.NewPrinter(w)
-	printQuestion(p, &model.Plan{Confirm: plan.Confirm})
+	printQuestion(p, plan)
 	p.Flush()
 	return text.String()
 }

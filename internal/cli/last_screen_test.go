@@ -7,48 +7,71 @@ import (
 	"testing"
 )
 
-// These helpers check what an operator can still see of a plan when kstate asks for confirmation.
+// These helpers check what an operator can still see of a plan when kstate asks for confirmation: the last
+// 24 rows of an 80-column terminal. They compare text without its white space, so that a phrase is found
+// wherever it was wrapped.
 
-// moreWarnings matches a line such as "3 more warnings above", after stripSpace.
-var moreWarnings = regexp.MustCompile(`(\d+)morewarnings?(above|:)`)
+// wantVisible describes the last screen of a plan.
+type wantVisible struct {
+	phrases  []string // all must be visible
+	warnings []string // worst first; the screen must show the first ones and count the others
+}
 
-// checkLastScreen checks the part of text that stays visible on a terminal. It must show all the facts
-// and the first warnings, which are the worst, and count the other warnings. A failure ends the test.
-func checkLastScreen(t *testing.T, text string, warnings []string, facts ...string) {
+// checkLastScreen checks the part of output that stays visible on a terminal. A failure ends the test.
+func checkLastScreen(t *testing.T, output string, want wantVisible) {
 	t.Helper()
-	rows := terminalRows(text)
-	screen := stripSpace(rows[max(0, len(rows)-screenRows):]...)
-	if len(rows) >= 100 {
-		t.Errorf("got %d rows of output, want fewer than 100", len(rows))
+	const tooManyRows = 100 // including those that have scrolled away
+	rows := terminalRows(output)
+	if len(rows) >= tooManyRows {
+		t.Errorf("got %d rows of output, want fewer than %d", len(rows), tooManyRows)
 	}
-	for _, fact := range facts {
-		if !strings.Contains(screen, stripSpace(fact)) {
-			t.Errorf("the screen lacks %q", fact)
+
+	lastRows := rows[max(0, len(rows)-screenRows):]
+	screen := stripSpace(strings.Join(lastRows, ""))
+	for _, phrase := range want.phrases {
+		if !strings.Contains(screen, stripSpace(phrase)) {
+			t.Errorf("the screen lacks %q", phrase)
 		}
 	}
 
-	shown := len(warnings)
-	if match := moreWarnings.FindStringSubmatch(screen); match != nil {
-		hidden, _ := strconv.Atoi(match[1])
-		shown -= hidden
-	}
-	if shown == 0 && len(warnings) > 0 {
+	shownWarnings := want.warnings[:len(want.warnings)-countHiddenWarnings(screen)]
+	if len(want.warnings) > 0 && len(shownWarnings) == 0 {
 		t.Error("the screen lacks the worst warning")
 	}
-
-	// A long warning may be shortened, so look only for its beginning.
-	rest := screen
-	for _, warning := range warnings[:shown] {
-		start := stripSpace("WARNING: " + warning)
-		var found bool
-		_, rest, found = strings.Cut(rest, start[:min(len(start), 60)])
-		if !found {
-			t.Errorf("the screen lacks this warning, or has it out of order: %s", warning)
-		}
-	}
+	checkWarningsInOrder(t, screen, shownWarnings)
 
 	if t.Failed() {
-		t.Fatalf("\n%s", text)
+		t.Fatalf("\n%s", output)
+	}
+}
+
+// moreWarnings matches "3 more warnings above" and "1 more warning:", without their spaces.
+var moreWarnings = regexp.MustCompile(stripSpace(`(\d+) more warnings? (above|:)`))
+
+// countHiddenWarnings returns the number of warnings that the screen says it doesn't show.
+func countHiddenWarnings(screen string) int {
+	match := moreWarnings.FindStringSubmatch(screen)
+	if match == nil {
+		return 0
+	}
+	count, _ := strconv.Atoi(match[1])
+	return count
+}
+
+func checkWarningsInOrder(t *testing.T, screen string, warnings []string) {
+	t.Helper()
+	const comparedBytes = 60 // kstate may shorten a long warning, so only its beginning counts
+	unread := screen
+	for _, warning := range warnings {
+		text := stripSpace("WARNING: " + warning)
+		beginning := text[:min(len(text), comparedBytes)]
+
+		_, after, found := strings.Cut(unread, beginning)
+		if !found {
+			t.Errorf("the screen lacks this warning, or has it out of order: %s", warning)
+			return
+		}
+		unread = after
 	}
 }
 
@@ -65,7 +88,4 @@ func terminalRows(text string) (rows []string) {
 	return rows
 }
 
-// stripSpace joins rows and removes all white space, so that a phrase is found wherever it was wrapped.
-func stripSpace(rows ...string) string {
-	return strings.Join(strings.Fields(strings.Join(rows, " ")), "")
-}
+func stripSpace(text string) string { return strings.Join(strings.Fields(text), "") }
