@@ -1,11 +1,14 @@
 package cli
 
 import (
+	"encoding/json"
 	"errors"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/spf13/cobra"
 
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
@@ -29,86 +32,119 @@ var neededArguments = map[string]string{
 	"history partition": "orders-0",
 }
 
-// checkFailure runs a command line that must fail. Its JSON must have the given code, and the same
-// message as stderr.
-func checkFailure(t *testing.T, line string, wantExit int, wantCode errorCode) {
-	t.Helper()
-	got := runKstate(t, line).wantExit(wantExit)
-
-	objects := clitest.JSONValues[failureJSON](t, got.stdout)
-	if len(objects) != 1 {
-		got.errorf("got %d JSON objects, want 1", len(objects))
-		return
-	}
-	if objects[0].Code != wantCode {
-		got.errorf("got error code %q, want %q", objects[0].Code, wantCode)
-	}
-	if objects[0].Error == "" {
-		got.errorf("got no error message in the JSON")
-	}
-	got.wantInStderr(objects[0].Error)
+// commandLineFor returns a command's name and its neededArguments.
+func commandLineFor(c *cobra.Command) string {
+	return commandName(c) + " " + neededArguments[commandName(c)]
 }
 
+// wantJSONFailure checks that a command has failed, and has printed one JSON object with the given
+// error code and the same message as on stderr.
+func (r commandResult) wantJSONFailure(wantExit int, wantCode errorCode) {
+	r.t.Helper()
+	r.wantExit(wantExit)
+
+	var failure failureJSON
+	if err := json.Unmarshal([]byte(r.stdout), &failure); err != nil {
+		r.errorf("want exactly one JSON object: %v", err)
+		return
+	}
+	if failure.Code != wantCode {
+		r.errorf("got error code %q, want %q", failure.Code, wantCode)
+	}
+	if failure.Error == "" {
+		r.errorf("got no error message in the JSON")
+	}
+	r.wantInStderr(failure.Error)
+}
+
+func TestEveryCommandReportsUsageErrorAsJSON(t *testing.T) {
+	t.Parallel()
+	for _, c := range leafCommands(commands()) {
+		runKstate(t, commandLineFor(c)+" --nonsense --json").wantJSONFailure(exitUsage, "usage")
+		runKstate(t, commandLineFor(c)+" --format=json --nonsense").wantJSONFailure(exitUsage, "usage")
+	}
+}
+
+// Each way of failing to read a cluster is tried on every command that has the flags for it.
 func TestEveryCommandReportsFailureAsJSON(t *testing.T) {
 	t.Parallel()
-	tree := labtest.LoadTree(t, offlinePartitionsTree)
-	open := clitest.Serve(t, tree)
-	for i := range tree.Znodes {
-		tree.Znodes[i].Error = "NoAuth"
-	}
-	denied := clitest.Serve(t, tree)
-	missing := filepath.Join(t.TempDir(), "missing")
-	truncated := writeTempFile(t, "tree.json", `{"format": 1, "znodes": [`)
+	openAddr := clitest.Serve(t, labtest.LoadTree(t, offlinePartitionsTree))
+	deniedAddr := serveWithoutPermissions(t, offlinePartitionsTree)
+	missingFile := filepath.Join(t.TempDir(), "missing")
+	truncatedFile := writeTempFile(t, "tree.json", `{"format": 1, "znodes": [`)
 
-	// These failures apply to every command that has --json and the flag.
 	failures := []struct {
-		flag, value string
-		wantExit    int
-		wantCode    errorCode
+		flags    string
+		wantExit int
+		wantCode errorCode
 	}{
-		{"zookeeper", "127.0.0.1:1 --zookeeper-timeout 100ms", exitUnknown, "no-connection"},
-		{"zookeeper", open + "/elsewhere", exitError, "wrong-chroot"},
-		{"zookeeper", denied, exitUnknown, "permission-denied"},
-		{"tree", missing, exitError, "file-not-found"},
-		{"tree", truncated, exitError, "bad-file"},
-		{"zookeeper-data", missing, exitError, "file-not-found"},
-		{"properties", missing + " --zookeeper " + open, exitError, "file-not-found"},
+		{"--zookeeper 127.0.0.1:1 --zookeeper-timeout 100ms", exitUnknown, "no-connection"},
+		{"--zookeeper " + openAddr + "/elsewhere", exitError, "wrong-chroot"},
+		{"--zookeeper " + deniedAddr, exitUnknown, "permission-denied"},
+		{"--tree " + missingFile, exitError, "file-not-found"},
+		{"--tree " + truncatedFile, exitError, "bad-file"},
+		{"--zookeeper-data " + missingFile, exitError, "file-not-found"},
+		{"--properties " + missingFile + " --zookeeper " + openAddr, exitError, "file-not-found"},
 	}
 	for _, c := range leafCommands(commands()) {
-		line := commandName(c) + " " + neededArguments[commandName(c)]
-		checkFailure(t, line+" --nonsense --json", exitUsage, "usage")
-		checkFailure(t, line+" --format=json --nonsense", exitUsage, "usage")
-
+		line := commandLineFor(c)
 		if hasFlag(c, "dry-run") {
 			line += " --dry-run"
 		}
 		for _, failure := range failures {
-			if failure.flag == "properties" && !hasFlag(c, "zookeeper") {
-				continue // that case passes --zookeeper too
-			}
-			if hasFlag(c, "json") && hasFlag(c, failure.flag) {
-				checkFailure(t, line+" --json --"+failure.flag+" "+failure.value, failure.wantExit, failure.wantCode)
+			flags := "--json " + failure.flags
+			if hasAllFlagsIn(c, flags) {
+				runKstate(t, line+" "+flags).wantJSONFailure(failure.wantExit, failure.wantCode)
 			}
 		}
 	}
+}
 
-	// The topic or broker doesn't exist.
-	for _, line := range []string{"why topic gone", "topics describe gone", "check --if-down 9", "elect preview --topic gone"} {
-		checkFailure(t, line+" --json --zookeeper "+open, exitError, "not-found")
+func hasAllFlagsIn(c *cobra.Command, args string) bool {
+	for word := range strings.FieldsSeq(args) {
+		if name, isFlag := strings.CutPrefix(word, "--"); isFlag && !hasFlag(c, name) {
+			return false
+		}
 	}
+	return true
+}
 
-	// These failures are specific to one command.
-	checkFailure(t, "run --json "+missing, exitError, "file-not-found")
-	checkFailure(t, "context show missing --json", exitError, "failed")
-	checkFailure(t, "topics delete gone --dry-run --json --zookeeper "+open, exitError, "refused")
-	checkFailure(t, "check --if-down 2 --json --tree "+testTree("kraft"), exitUnknown, "undetermined")
-	checkFailure(t, "check --timeout 200ms --json --zookeeper 127.0.0.1:1", exitUnknown, "timeout")
-	checkFailure(t, "check --format nagios --json --tree "+missing, int(nagiosUnknown), "file-not-found")
+// serveWithoutPermissions serves a tree file's znodes, none of which kstate may read.
+func serveWithoutPermissions(t *testing.T, treeFile string) (addr string) {
+	tree := labtest.LoadTree(t, treeFile)
+	for i := range tree.Znodes {
+		tree.Znodes[i].Error = "NoAuth"
+	}
+	return clitest.Serve(t, tree)
+}
 
-	// Only the list of brokers is unreadable.
-	brokersDenied := writeTempFile(t, "tree.json", denyAccess(t, healthyTree, "/brokers/ids"))
-	for _, name := range []string{"state", "audit", "check", "topics list", "topics describe", "why controller"} {
-		checkFailure(t, name+" --json --tree "+brokersDenied, exitUnknown, "permission-denied")
+func TestUnknownTopicOrBrokerIsReportedAsJSON(t *testing.T) {
+	t.Parallel()
+	addr := clitest.Serve(t, labtest.LoadTree(t, offlinePartitionsTree))
+
+	for _, line := range []string{"why topic gone", "topics describe gone", "check --if-down 9", "elect preview --topic gone"} {
+		runKstate(t, line, "--json", "--zookeeper", addr).wantJSONFailure(exitError, "not-found")
+	}
+	runKstate(t, "topics delete gone --dry-run --json --zookeeper", addr).wantJSONFailure(exitError, "refused")
+}
+
+func TestFailuresOfSingleCommandsAreReportedAsJSON(t *testing.T) {
+	t.Parallel()
+	missingFile := filepath.Join(t.TempDir(), "missing")
+
+	runKstate(t, "run --json", missingFile).wantJSONFailure(exitError, "file-not-found")
+	runKstate(t, "context show missing --json").wantJSONFailure(exitError, "failed")
+	runKstate(t, "check --if-down 2 --json --tree", testTree("kraft")).wantJSONFailure(exitUnknown, "undetermined")
+	runKstate(t, "check --timeout 200ms --json --zookeeper 127.0.0.1:1").wantJSONFailure(exitUnknown, "timeout")
+	runKstate(t, "check --format nagios --json --tree", missingFile).wantJSONFailure(int(nagiosUnknown), "file-not-found")
+}
+
+func TestUnreadableBrokerListIsReportedAsJSON(t *testing.T) {
+	t.Parallel()
+	tree := writeTempFile(t, "tree.json", denyAccess(t, healthyTree, "/brokers/ids"))
+
+	for _, line := range []string{"state", "audit", "check", "topics list", "topics describe", "why controller"} {
+		runKstate(t, line, "--json", "--tree", tree).wantJSONFailure(exitUnknown, "permission-denied")
 	}
 }
 

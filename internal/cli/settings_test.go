@@ -12,6 +12,14 @@ import (
 
 // ZooKeeper doesn't hold the brokers' static settings, so users pass them with --properties or
 // --override. These tests check that exports, bundles and suggested commands keep them, without secrets.
+//
+// An export is a tree file. It has format 1, unless it needs format 2 to hold such settings.
+
+// twoInSyncTree has one partition, t-0, with two of its three replicas in sync.
+var twoInSyncTree = testTree("two-of-three-in-sync")
+
+// belowMinISR is the finding for twoInSyncTree if min.insync.replicas is 3.
+const belowMinISR = clitest.RefusesProducers
 
 // brokerProperties has settings that change results, secrets ("hunter2"), and settings that only
 // kstate control must refuse.
@@ -37,7 +45,7 @@ func TestOnlyControlRejectsUnsupportedSettings(t *testing.T) {
 		"migrate status", "topics delete --topic t --dry-run",
 	}
 	for _, line := range lines {
-		got := runKstate(t, line+" --tree", testTree("two-of-three-in-sync"), "--properties", properties)
+		got := runKstate(t, line, "--tree", twoInSyncTree, "--properties", properties)
 		if got.code != exitOK && got.code != exitFound {
 			got.errorf("got exit code %d, want %d or %d", got.code, exitOK, exitFound)
 		}
@@ -48,26 +56,42 @@ func TestOnlyControlRejectsUnsupportedSettings(t *testing.T) {
 }
 
 func TestExportPreservesBrokerSettings(t *testing.T) {
-	tree := testTree("two-of-three-in-sync")
 	properties := writeBrokerProperties(t)
-	saved := runKstate(t, "export --out - --tree", tree, "--properties", properties).stdout
-	if !strings.HasPrefix(saved, `{"format": 2,`) {
-		t.Errorf("want an export of format 2, got:\n%s", saved)
+
+	export := runKstate(t, "export --out -", "--tree", twoInSyncTree, "--properties", properties).stdout
+
+	if !strings.HasPrefix(export, `{"format": 2,`) {
+		t.Errorf("want an export of format 2, got:\n%s", export)
 	}
-	checkOmits(t, "the export", saved, "hunter2", properties)
+	checkOmits(t, "the export", export, "hunter2", properties)
 
-	// The export gives the same audit without the properties file, and can be exported again.
-	wantAudit := runKstate(t, "audit --json --tree", tree, "--properties", properties).stdout
-	runOnTreeText(t, saved, "audit --json").wantExit(exitFound).wantInStdout(wantAudit)
-	runWithStdin(t, saved, "export --tree - --out -").wantExit(exitOK).wantInStdout(saved)
+	// The export gives the same audit without the properties file.
+	wantAudit := runKstate(t, "audit --json", "--tree", twoInSyncTree, "--properties", properties).stdout
+	runOnTreeText(t, export, "audit --json").wantExit(exitFound).wantInStdout(wantAudit)
+}
 
-	// Flags beat the saved min.insync.replicas=3.
-	for _, flags := range []string{"--override min.insync.replicas=2", "--properties testdata/format2/defaults.properties"} {
-		runOnTreeText(t, saved, "audit "+flags).wantExit(exitFound).wantNotInStdout(clitest.RefusesProducers)
-	}
+// exportWithSettings returns the text of an export of twoInSyncTree with brokerProperties.
+func exportWithSettings(t *testing.T) string {
+	return runKstate(t, "export --out -", "--tree", twoInSyncTree, "--properties", writeBrokerProperties(t)).stdout
+}
 
-	// An invalid saved setting is an error.
-	broken := strings.Replace(saved, `"min.insync.replicas":"3"`, `"min.insync.replicas":"many"`, 1)
+func TestExportOfExportKeepsSettings(t *testing.T) {
+	export := exportWithSettings(t)
+
+	runOnTreeText(t, export, "export --out -").wantExit(exitOK).wantInStdout(export)
+}
+
+func TestFlagsOverrideExportedSettings(t *testing.T) {
+	export := exportWithSettings(t)                             // it has min.insync.replicas=3
+	const onlyDefaults = "testdata/format2/defaults.properties" // it doesn't set min.insync.replicas
+
+	runOnTreeText(t, export, "audit --override min.insync.replicas=2").wantExit(exitFound).wantNotInStdout(belowMinISR)
+	runOnTreeText(t, export, "audit --properties", onlyDefaults).wantExit(exitFound).wantNotInStdout(belowMinISR)
+}
+
+func TestInvalidExportedSettingIsError(t *testing.T) {
+	broken := strings.Replace(exportWithSettings(t), `"min.insync.replicas":"3"`, `"min.insync.replicas":"many"`, 1)
+
 	runOnTreeText(t, broken, "audit").wantExit(exitError).wantInStderr("field broker_settings")
 }
 
@@ -85,17 +109,18 @@ func readFromBundle(t *testing.T, bundle, name string) string {
 }
 
 func TestExportWithoutSettingsUsesFormat1(t *testing.T) {
-	for _, override := range []string{"", " --override ssl.keystore.password=hunter2"} {
-		flags := override + " --out - --tree"
-		runKstate(t, "export"+flags, offlinePartitionsTree).wantExit(exitOK).wantInStdout(`{"format": 1,`)
+	noSettings := []string{"--tree", offlinePartitionsTree}
+	onlySecret := []string{"--tree", offlinePartitionsTree, "--override", "ssl.keystore.password=hunter2"}
+	for _, args := range [][]string{noSettings, onlySecret} {
+		runKstate(t, "export --out -", args...).wantExit(exitOK).wantInStdout(`{"format": 1,`)
 
-		bundle := runKstate(t, "bundle"+flags, offlinePartitionsTree).stdout
+		bundle := runKstate(t, "bundle --out -", args...).stdout
 		checkContains(t, "versions.json", readFromBundle(t, bundle, "versions.json"), `"kstate_bundle":1`)
 	}
 }
 
 func TestBundleIncludesBrokerSettings(t *testing.T) {
-	args := []string{"--tree", testTree("two-of-three-in-sync"), "--properties", writeBrokerProperties(t)}
+	args := []string{"--tree", twoInSyncTree, "--properties", writeBrokerProperties(t)}
 	plain := runKstate(t, "bundle --out -", args...).stdout
 	masked := runKstate(t, "bundle --out - --mask hosts", args...).stdout
 
@@ -108,12 +133,12 @@ func TestBundleIncludesBrokerSettings(t *testing.T) {
 		checkContains(t, "the masked "+name, text, `"min.insync.replicas":"3"`)
 		checkOmits(t, "the masked "+name, text, "example")
 	}
-	checkContains(t, "findings.json", readFromBundle(t, plain, "findings.json"), clitest.RefusesProducers)
+	checkContains(t, "findings.json", readFromBundle(t, plain, "findings.json"), belowMinISR)
 }
 
 func TestSuggestedCommandsKeepSettings(t *testing.T) {
-	got := runKstate(t, "audit --override min.insync.replicas=3 --override ssl.key.password=hunter2 --tree",
-		offlinePartitionsTree)
+	got := runKstate(t, "audit --override min.insync.replicas=3 --override ssl.key.password=hunter2",
+		"--tree", offlinePartitionsTree)
 	got.wantInStdout(" --zookeeper ... --override min.insync.replicas=3").wantNotInStdout("hunter2")
 }
 
