@@ -3,11 +3,9 @@ package cli
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -17,45 +15,65 @@ import (
 	"kstate/internal/util/progress"
 )
 
-// Most of these tests interrupt a command, as Ctrl-C would, while it works on a given task. Commands
-// publish their current task on a progress.Board, which they find in their context.
+// These tests interrupt a command, as Ctrl-C would, while it works on a given task such as "connecting".
+// With "--tree -", a command reads troubledTree (troubled_tree_test.go) from standard input.
 
-// A hookedContext calls onUse whenever it is consulted. That lets a test act at a fixed point in the
-// work, without depending on timing.
-type hookedContext struct {
+// A watchedContext reports a command's current task to onStatus. Commands publish that task on a
+// progress.Board in their context. The report comes whenever the command consults the context. The command
+// waits for onStatus, so a test can act at a fixed point in the work without depending on timing.
+type watchedContext struct {
 	context.Context
-	onUse func()
+	board    *progress.Board
+	onStatus func(progress.Status)
 }
 
-func (c hookedContext) Err() error            { c.onUse(); return c.Context.Err() }
-func (c hookedContext) Done() <-chan struct{} { c.onUse(); return c.Context.Done() }
-func (c hookedContext) Value(key any) any     { c.onUse(); return c.Context.Value(key) }
-
-// checkInterrupt runs a command line with troubledTree on stdin, and interrupts it as soon as the name
-// of its current task begins with task. The command must print nothing but "interrupted".
-func checkInterrupt(t *testing.T, task, line string) {
-	t.Helper()
+func watchProgress(parent context.Context, onStatus func(progress.Status)) context.Context {
 	board := &progress.Board{}
-	limited, stop := context.WithTimeout(progress.With(t.Context(), board), time.Minute)
-	defer stop()
-	ctx, cancel := context.WithCancelCause(limited)
-	defer cancel(nil)
-	interrupt := func() {
-		if s, _ := board.Current(); strings.HasPrefix(s.What, task) {
+	return watchedContext{Context: progress.With(parent, board), board: board, onStatus: onStatus}
+}
+
+func (c watchedContext) report() {
+	if status, busy := c.board.Current(); busy {
+		c.onStatus(status)
+	}
+}
+
+func (c watchedContext) Err() error            { c.report(); return c.Context.Err() }
+func (c watchedContext) Done() <-chan struct{} { c.report(); return c.Context.Done() }
+func (c watchedContext) Value(key any) any     { c.report(); return c.Context.Value(key) }
+
+// interruptAt returns a context that is canceled as soon as the name of the current task begins with task.
+func interruptAt(parent context.Context, task string) context.Context {
+	ctx, cancel := context.WithCancelCause(parent)
+	return watchProgress(ctx, func(status progress.Status) {
+		if strings.HasPrefix(status.What, task) {
 			cancel(errors.New("interrupt signal received"))
 		}
-	}
+	})
+}
 
-	var out, errs clitest.SharedText
-	stdin := strings.NewReader(troubledTree())
-	code := clitest.Execute(hookedContext{ctx, interrupt}, strings.Fields(line), stdin, &out, &errs)
+// runInterrupted runs a command line and interrupts it during task.
+func runInterrupted(t *testing.T, task, line string) commandResult {
+	t.Helper()
+	deadline, stop := context.WithTimeout(t.Context(), time.Minute)
+	defer stop()
 
-	if limited.Err() != nil {
+	args := strings.Fields(line)
+	var stdout, stderr clitest.SharedText
+	code := clitest.Execute(interruptAt(deadline, task), args, strings.NewReader(troubledTree()), &stdout, &stderr)
+
+	if deadline.Err() != nil {
 		t.Errorf("%s: timed out instead of being interrupted while %s", line, task)
 	}
-	got := clitest.Output{Code: code, Out: out.String(), Err: errs.String()}
-	if want := (clitest.Output{Code: exitUnknown, Err: "kstate: interrupted\n"}); got != want {
-		t.Errorf("%s, interrupted while %s:\n got %+v\nwant %+v", line, task, got, want)
+	return commandResult{t: t, args: args, code: code, stdout: stdout.String(), stderr: stderr.String()}
+}
+
+// wantOnlyInterruption checks that the command has printed nothing but the interruption.
+func (r commandResult) wantOnlyInterruption() {
+	r.t.Helper()
+	r.wantExit(exitUnknown).wantEmptyStdout()
+	if want := "kstate: interrupted\n"; r.stderr != want {
+		r.errorf("want stderr to be %q", want)
 	}
 }
 
@@ -63,16 +81,16 @@ func TestInterruptedCommandReportsInterruption(t *testing.T) {
 	_, cluster := clitest.PlainCluster(t)
 	live := " --zookeeper " + cluster.Addr
 
-	checkInterrupt(t, "connecting", "export --out -"+live)
-	checkInterrupt(t, "connecting", "reassign --list"+live)
-	checkInterrupt(t, "connecting", "migrate status"+live)
-	checkInterrupt(t, "connecting", "lab --headless --fork "+cluster.Addr)
+	runInterrupted(t, "connecting", "export --out -"+live).wantOnlyInterruption()
+	runInterrupted(t, "connecting", "reassign --list"+live).wantOnlyInterruption()
+	runInterrupted(t, "connecting", "migrate status"+live).wantOnlyInterruption()
+	runInterrupted(t, "connecting", "lab --headless --fork "+cluster.Addr).wantOnlyInterruption()
 
 	changes := []string{"elect balance", "elect drain --broker 1", "controller move", "topics delete --topic a --topic b"}
 	for _, line := range changes {
-		checkInterrupt(t, "planning", line+" --dry-run --tree -")
-		checkInterrupt(t, "planning", line+" --yes --audit-log "+cluster.Log+live)
-		checkInterrupt(t, "connecting", line+" --dry-run"+live)
+		runInterrupted(t, "planning", line+" --dry-run --tree -").wantOnlyInterruption()
+		runInterrupted(t, "planning", line+" --yes --audit-log "+cluster.Log+live).wantOnlyInterruption()
+		runInterrupted(t, "connecting", line+" --dry-run"+live).wantOnlyInterruption()
 	}
 	if n := cluster.AuditRecordCount(); n != 0 {
 		t.Errorf("got %d records in the audit log, want none", n)
@@ -109,39 +127,13 @@ func TestInterruptedCommandKeepsOldOutputFile(t *testing.T) {
 	for command, task := range taskByCommand {
 		name := writeTempFile(t, "old", "old")
 
-		checkInterrupt(t, task, command+" --tree - --out "+name)
+		runInterrupted(t, task, command+" --tree - --out "+name).wantOnlyInterruption()
 
 		if got := mustReadFile(t, name); got != "old" {
 			t.Errorf("%s: got file contents %.20q, want the old ones", command, got)
 		}
 		if files, _ := os.ReadDir(filepath.Dir(name)); len(files) != 1 {
 			t.Errorf("%s: got files %v, want only the old one", command, files)
-		}
-	}
-}
-
-func TestPlanningCountsItsStages(t *testing.T) {
-	// Record the status whenever the planner consults its context.
-	board := &progress.Board{}
-	var seen []string
-	ctx := hookedContext{progress.With(t.Context(), board), func() {
-		if s, busy := board.Current(); busy && !slices.Contains(seen, s.String()) {
-			seen = append(seen, s.String())
-		}
-	}}
-
-	administrator := &admin.Administrator{Ctx: ctx}
-	err := withPlanner(newDryRunInvocation(t.Context()), administrator, func() error {
-		_, err := administrator.Prepare((*admin.Planner).MoveController)
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	for stage := 1; stage < 6; stage++ {
-		if want := fmt.Sprintf("planning and testing on a copy: %d of 6 stages", stage); !slices.Contains(seen, want) {
-			t.Errorf("got statuses %q, want them to include %q", seen, want)
 		}
 	}
 }

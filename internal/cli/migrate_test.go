@@ -1,76 +1,91 @@
 package cli
 
 import (
-	"strings"
 	"testing"
 
 	"kstate/internal/ops/migrate"
 )
 
-// kstate migrate status --until waits for a milestone. A script that has waited for one should go on,
-// unless there is an urgent danger.
-func TestMigrateStatusUntil(t *testing.T) {
-	yes, no := true, false
-	tests := []struct {
-		name           string
-		phase          migrate.Phase
-		safeToFinalize *bool
-		danger         migrate.Danger
+// kstate migrate status --until waits for a milestone of the migration to KRaft.
 
-		wantMilestones              string
-		wantExit, wantExitAfterWait int
+// migrationStatus returns the status of a migration that is not yet safe to finalize.
+func migrationStatus(phase migrate.Phase, dangers ...migrate.Danger) *migrate.Status {
+	return &migrate.Status{Phases: []migrate.Phase{phase}, Dangers: dangers, Finalize: migrate.Verdict{Safe: new(false)}}
+}
+
+func safeToFinalize(status *migrate.Status) *migrate.Status {
+	status.Finalize.Safe = new(true)
+	return status
+}
+
+func TestMigrateStatusUntil(t *testing.T) {
+	tests := []struct {
+		name                           string
+		status                         *migrate.Status
+		wantDualWrite, wantFinalizable bool
 	}{
-		{name: "copying", phase: migrate.Copying, safeToFinalize: &no, wantExit: exitOK, wantExitAfterWait: exitOK},
+		{name: "copying", status: migrationStatus(migrate.Copying)},
+		{name: "waiting, with a problem", status: migrationStatus(migrate.Waiting, migrate.LeftBehind)},
+		{name: "waiting, quorum lost", status: migrationStatus(migrate.Waiting, migrate.QuorumLost)},
+
+		{name: "dual write", status: migrationStatus(migrate.DualWrite), wantDualWrite: true},
+		{name: "flag missing", status: migrationStatus(migrate.DualWrite, migrate.FlagMissing), wantDualWrite: true},
+		{name: "copy skipped", status: migrationStatus(migrate.DualWrite, migrate.CopySkipped), wantDualWrite: true},
 		{
-			name: "dual write", phase: migrate.DualWrite, safeToFinalize: &no,
-			wantMilestones: "dual-write", wantExit: exitOK, wantExitAfterWait: exitOK,
+			name: "safe to finalize", status: safeToFinalize(migrationStatus(migrate.DualWrite, migrate.EpochAbove)),
+			wantDualWrite: true, wantFinalizable: true,
+		},
+
+		// A finalized migration has passed every milestone.
+		{
+			name: "finalized", status: migrationStatus(migrate.Finalized),
+			wantDualWrite: true, wantFinalizable: true,
 		},
 		{
-			name: "harmless danger", phase: migrate.DualWrite, safeToFinalize: &yes, danger: migrate.EpochAbove,
-			wantMilestones: "dual-write finalizable", wantExit: exitOK, wantExitAfterWait: exitOK,
-		},
-		{
-			name: "problem that is not urgent", phase: migrate.Waiting, safeToFinalize: &no, danger: migrate.LeftBehind,
-			wantExit: exitFound, wantExitAfterWait: exitOK,
-		},
-		{
-			name: "quorum lost", phase: migrate.Waiting, safeToFinalize: &no, danger: migrate.QuorumLost,
-			wantExit: exitFound, wantExitAfterWait: exitFound,
-		},
-		{
-			name: "flag missing", phase: migrate.DualWrite, safeToFinalize: &no, danger: migrate.FlagMissing,
-			wantMilestones: "dual-write", wantExit: exitFound, wantExitAfterWait: exitFound,
-		},
-		{
-			name: "copy skipped", phase: migrate.DualWrite, safeToFinalize: &no, danger: migrate.CopySkipped,
-			wantMilestones: "dual-write", wantExit: exitFound, wantExitAfterWait: exitFound,
-		},
-		{
-			name: "finalized", phase: migrate.Finalized, safeToFinalize: &no,
-			wantMilestones: "dual-write finalizable", wantExit: exitOK, wantExitAfterWait: exitOK,
-		},
-		{
-			name: "broker cut off", phase: migrate.Finalized, safeToFinalize: &no, danger: migrate.CutOff,
-			wantMilestones: "dual-write finalizable", wantExit: exitFound, wantExitAfterWait: exitFound,
+			name: "finalized, broker cut off", status: migrationStatus(migrate.Finalized, migrate.CutOff),
+			wantDualWrite: true, wantFinalizable: true,
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			status := &migrate.Status{Phases: []migrate.Phase{tt.phase}, Finalize: migrate.Verdict{Safe: tt.safeToFinalize}}
-			if tt.danger != "" {
-				status.Dangers = append(status.Dangers, tt.danger)
+			if got := milestones["dual-write"](tt.status); got != tt.wantDualWrite {
+				t.Errorf("reached dual-write: got %t, want %t", got, tt.wantDualWrite)
 			}
+			if got := milestones["finalizable"](tt.status); got != tt.wantFinalizable {
+				t.Errorf("reached finalizable: got %t, want %t", got, tt.wantFinalizable)
+			}
+		})
+	}
+}
 
-			for _, step := range []string{"dual-write", "finalizable"} {
-				if got, want := milestones[step](status), strings.Contains(tt.wantMilestones, step); got != want {
-					t.Errorf("reached %s: got %t, want %t", step, got, want)
-				}
-			}
-			if got := statusCode(status, false); got != tt.wantExit {
+// A script that has waited for a milestone should go on, unless there is an urgent danger.
+func TestMigrateStatusExitCode(t *testing.T) {
+	const withoutUntil, afterUntil = false, true
+	tests := []struct {
+		name                         string
+		status                       *migrate.Status
+		wantExit, wantExitAfterUntil int
+	}{
+		{"copying", migrationStatus(migrate.Copying), exitOK, exitOK},
+		{"dual write", migrationStatus(migrate.DualWrite), exitOK, exitOK},
+		{"finalized", migrationStatus(migrate.Finalized), exitOK, exitOK},
+		{"harmless danger", safeToFinalize(migrationStatus(migrate.DualWrite, migrate.EpochAbove)), exitOK, exitOK},
+
+		{"problem that is not urgent", migrationStatus(migrate.Waiting, migrate.LeftBehind), exitFound, exitOK},
+
+		// These dangers are urgent.
+		{"quorum lost", migrationStatus(migrate.Waiting, migrate.QuorumLost), exitFound, exitFound},
+		{"flag missing", migrationStatus(migrate.DualWrite, migrate.FlagMissing), exitFound, exitFound},
+		{"copy skipped", migrationStatus(migrate.DualWrite, migrate.CopySkipped), exitFound, exitFound},
+		{"broker cut off", migrationStatus(migrate.Finalized, migrate.CutOff), exitFound, exitFound},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := statusCode(tt.status, withoutUntil); got != tt.wantExit {
 				t.Errorf("without --until: got exit code %d, want %d", got, tt.wantExit)
 			}
-			if got := statusCode(status, true); got != tt.wantExitAfterWait {
-				t.Errorf("after waiting: got exit code %d, want %d", got, tt.wantExitAfterWait)
+			if got := statusCode(tt.status, afterUntil); got != tt.wantExitAfterUntil {
+				t.Errorf("after --until: got exit code %d, want %d", got, tt.wantExitAfterUntil)
 			}
 		})
 	}
