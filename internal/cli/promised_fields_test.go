@@ -2,7 +2,6 @@ package cli
 
 import (
 	"errors"
-	"fmt"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -23,85 +22,98 @@ import (
 //
 // and compares the facts with the promised list in testdata/promised/fields.txt.
 
-// A jsonCommand is a command line whose output has promised fields.
-type jsonCommand struct {
-	name string // the command's name in the facts
-	line string
+// argumentsOnTrees lists the commands that run on each tree in testdata/promised, by their name in the
+// facts. Each runs once with each of its further arguments.
+var argumentsOnTrees = map[string][]string{
+	"state --json":           {noArguments},
+	"audit --json":           {noArguments},
+	"check --json":           {noArguments, "--if-down 2", "--if-down 1,2"},
+	"export":                 {"--out -"},
+	"failover --json":        {noArguments, "--steps testdata/promised/steps.json"},
+	"topics list --json":     {noArguments},
+	"topics describe --json": {noArguments},
+	"reassign --list --json": {noArguments},
+	"elect preview --json":   {"--strategy preferred --all", "--strategy unclean --all"},
+	"migrate check --json":   {noArguments},
+	"migrate status --json":  {noArguments},
+
+	"controller move --dry-run --json": {noArguments},
+	"elect run --dry-run --json":       {"--strategy preferred --all"},
+	"elect balance --dry-run --json":   {noArguments},
+	"elect drain --dry-run --json":     {"--broker 1"},
+	"elect restore --dry-run --json":   {"../../internal/ops/order/testdata/format-1.json"},
+	"topics create --dry-run --json":   {"--topic new --replica-assignment 1:2"},
+	"topics delete --dry-run --json":   {"--topic orders"},
+	"topics alter --dry-run --json":    {"--topic orders --partitions 3 --replica-assignment 1:2:3"},
+	"reassign --dry-run --json":        {"--topic orders --partition 0 --replicas 2,1"},
+	"migrate back --dry-run --json":    {noArguments},
 }
 
-func (c jsonCommand) facts(t *testing.T, extraArgs ...string) []string {
-	return jsonFields(t, c.name, runKstate(t, c.line, extraArgs...).stdout)
-}
-
-// treeCommands run on each tree in testdata/promised.
-var treeCommands = []jsonCommand{
-	{"state --json", "state --json"},
-	{"audit --json", "audit --json"},
-	{"check --json", "check --json"},
-	{"check --json", "check --if-down 2 --json"},
-	{"export", "export --out -"},
-	{"failover --json", "failover --json"},
-	{"failover --json", "failover --steps testdata/promised/steps.json --json"},
-	{"topics list --json", "topics list --json"},
-	{"topics describe --json", "topics describe --json"},
-	{"why --json", "why topic orders --json"},
-	{"why --json", "why partition orders-0 --json"},
-	{"why --json", "why replica orders-0@3 --json"},
-	{"why --json", "why broker 3 --json"},
-	{"why --json", "why leadership --json"},
-	{"why --json", "why controller --json"},
-	{"reassign --list --json", "reassign --list --json"},
-	{"elect preview --json", "elect preview --strategy preferred --all --json"},
-	{"elect preview --json", "elect preview --strategy unclean --all --json"},
-	{"elect run --dry-run --json", "elect run --dry-run --strategy preferred --all --json"},
-	{"controller move --dry-run --json", "controller move --dry-run --json"},
-	{"elect balance --dry-run --json", "elect balance --dry-run --json"},
-	{"elect drain --dry-run --json", "elect drain --dry-run --broker 1 --json"},
-	{"check --json", "check --if-down 1,2 --json"},
-	{
-		"elect restore --dry-run --json",
-		"elect restore --dry-run ../../internal/ops/order/testdata/format-1.json --json",
-	},
-	{"topics create --dry-run --json", "topics create --dry-run --topic new --replica-assignment 1:2 --json"},
-	{"topics delete --dry-run --json", "topics delete --dry-run --topic orders --json"},
-	{
-		"topics alter --dry-run --json",
-		"topics alter --dry-run --topic orders --partitions 3 --replica-assignment 1:2:3 --json",
-	},
-	{"reassign --dry-run --json", "reassign --dry-run --topic orders --partition 0 --replicas 2,1 --json"},
-	{"migrate check --json", "migrate check --json"},
-	{"migrate status --json", "migrate status --json"},
-	{"migrate back --dry-run --json", "migrate back --dry-run --json"},
-}
-
-// recordingCommands name their own inputs.
-var recordingCommands = []jsonCommand{
-	{"replay --json", "replay " + releasesDir + "2847ee3/lab.journal --json"},
-	{"replay --json", "replay " + releasesDir + "2847ee3/observe.journal --json"},
-	{
-		"replay --zookeeper-data --json",
-		"replay --zookeeper-data ../../internal/debug/replay/testdata/kafka-3.9.2/zookeeper --json",
-	},
-	{"history partition --json", "history partition kept-0 " + releasesDir + "2847ee3/lab.journal --json"},
-	{"run --json", "run " + releasesDir + "2847ee3/scenario.kstate --json"},
-	{"version --json", "version --json"},
-}
+const noArguments = ""
 
 func TestPromisedFields(t *testing.T) {
 	t.Parallel()
-	var facts []string
-	for _, command := range treeCommands {
-		for _, tree := range []string{"healthy", "offline", "stuck", "damaged"} {
-			facts = append(facts, command.facts(t, "--tree", promisedDir+tree+".json")...)
+	facts := slices.Concat(
+		treeFields(t),
+		whyFields(t),
+		recordingFields(t),
+		commandFields(t, "version --json"),
+		metricNames(t),
+		simulationFields(t),
+		journalFields(t),
+		liveClusterFields(t),
+		contextFields(t),
+		migrationFields(t),
+	)
+	checkPromises(t, "fields.txt", facts)
+}
+
+// commandFields runs a command with further arguments. The facts name it without them.
+func commandFields(t *testing.T, command string, args ...string) []string {
+	return jsonFields(t, command, runKstate(t, command, args...).stdout)
+}
+
+// promisedTrees names the tree files in testdata/promised.
+var promisedTrees = []string{"healthy", "offline", "stuck", "damaged"}
+
+func treeFields(t *testing.T) (facts []string) {
+	for command, variants := range argumentsOnTrees {
+		for _, arguments := range variants {
+			for _, tree := range promisedTrees {
+				args := append(strings.Fields(arguments), "--tree", promisedDir+tree+".json")
+				facts = append(facts, commandFields(t, command, args...)...)
+			}
 		}
 	}
-	for _, command := range recordingCommands {
-		facts = append(facts, command.facts(t)...)
-	}
+	return facts
+}
 
-	facts = slices.Concat(facts, metricNames(t), simulationFields(t), journalFields(t),
-		liveClusterFields(t), contextFields(t), migrationFields(t))
-	checkPromises(t, "fields.txt", facts)
+// whyFields covers the subcommands of kstate why, which share one name in the facts.
+func whyFields(t *testing.T) (facts []string) {
+	subjects := []string{"topic orders", "partition orders-0", "replica orders-0@3", "broker 3", "leadership", "controller"}
+	for _, subject := range subjects {
+		for _, tree := range promisedTrees {
+			output := runKstate(t, "why "+subject+" --json", "--tree", promisedDir+tree+".json").stdout
+			facts = append(facts, jsonFields(t, "why --json", output)...)
+		}
+	}
+	return facts
+}
+
+// recordingFields covers the commands that read journals, scenarios and ZooKeeper's transaction logs.
+func recordingFields(t *testing.T) []string {
+	const (
+		release       = releasesDir + "2847ee3/"
+		zooKeeperData = "../../internal/debug/replay/testdata/kafka-3.9.2/zookeeper"
+	)
+	transactions := runKstate(t, "replay --json --zookeeper-data", zooKeeperData).stdout
+	return slices.Concat(
+		commandFields(t, "replay --json", release+"lab.journal"),
+		commandFields(t, "replay --json", release+"observe.journal"),
+		commandFields(t, "history partition --json", "kept-0", release+"lab.journal"),
+		commandFields(t, "run --json", release+"scenario.kstate"),
+		jsonFields(t, "replay --zookeeper-data --json", transactions),
+	)
 }
 
 func metricNames(t *testing.T) (facts []string) {
@@ -122,16 +134,22 @@ func simulationFields(t *testing.T) []string {
 	return jsonFields(t, "sim --json", simulated.stdout)
 }
 
-// migrationFields covers the optional fields that need KRaft controllers or config files to appear.
+// migrationFields covers the optional fields that need KRaft controllers or config files to appear. The
+// values mean nothing: they only have to be set, so that JSON doesn't omit them.
 func migrationFields(t *testing.T) []string {
 	report := migrate.Report{
-		Begun: true, DualWrite: true, Finalized: true,
-		Findings: []migrate.Finding{{Setting: "a", Lines: []string{"a=b"}}},
+		Begun:     true,
+		DualWrite: true,
+		Finalized: true,
+		Findings:  []migrate.Finding{{Setting: "a", Lines: []string{"a=b"}}},
 	}
 	st := migrate.Status{
-		UnsyncedBrokers: []string{"1"}, WaitsFor: []string{"1"}, Since: 1, DeletesInSeconds: new(int64(1)),
-		Back:        migrate.Verdict{Safe: new(false), Unknown: true, Note: "a"},
-		Controllers: migrate.Controllers{{Flag: new(true), Problem: "a"}},
+		UnsyncedBrokers:  []string{"1"},
+		WaitsFor:         []string{"1"},
+		Since:            1,
+		DeletesInSeconds: new(int64(1)),
+		Back:             migrate.Verdict{Safe: new(false), Unknown: true, Note: "a"},
+		Controllers:      migrate.Controllers{{Flag: new(true), Problem: "a"}},
 	}
 
 	var check, status strings.Builder
@@ -146,17 +164,17 @@ func migrationFields(t *testing.T) []string {
 
 func contextFields(t *testing.T) []string {
 	runKstate(t, "context save promised --replace --offline --zookeeper z").wantExit(exitOK)
-	list := jsonCommand{"context list --json", "context list --json"}
-	show := jsonCommand{"context show --json", "context show promised --json"}
-	return slices.Concat(list.facts(t), show.facts(t))
+	return slices.Concat(commandFields(t, "context list --json"), commandFields(t, "context show --json", "promised"))
 }
 
 // journalFields covers a journal's header, settings and steps. Its other lines depend on timing.
 func journalFields(t *testing.T) []string {
 	path := filepath.Join(t.TempDir(), "journal")
-	t.Run("record", func(t *testing.T) { // the end of the subtest stops the lab and closes the journal
-		labtest.Start(t, lab.Options{Brokers: 3}, func(o *app.LabOptions) { o.Journal.Path = path }).AwaitDefaultTopics()
-	})
+	cluster := labtest.Start(t, lab.Options{Brokers: 3}, func(o *app.LabOptions) { o.Journal.Path = path })
+	cluster.AwaitDefaultTopics()
+	if err := cluster.Close(); err != nil { // this completes the journal
+		t.Fatal(err)
+	}
 
 	headerSettingsOrStep := regexp.MustCompile(`"(kstate_journal|engine|step)":`)
 	var stableLines string
@@ -177,11 +195,11 @@ func liveClusterFields(t *testing.T) []string {
 	log := filepath.Join(t.TempDir(), "audit")
 	watcher := clitest.StartRedirected(t, "watch", "--zookeeper", addr)
 	watched := func() string { return mustReadFile(t, watcher.Out) }
-	wait.For(t, "that watch follows", func() bool { return strings.Contains(watched(), `"following"`) })
+	wait.For(t, "kstate watch to follow the controller", func() bool { return strings.Contains(watched(), `"following"`) })
 
 	change := runKstate(t, "topics create --topic new --replica-assignment 1:2 --yes --json",
 		"--zookeeper", addr, "--audit-log", log)
-	wait.For(t, "that watch shows the topic", func() bool { return strings.Contains(watched(), "OnlineReplica") })
+	wait.For(t, "kstate watch to show the topic", func() bool { return strings.Contains(watched(), "OnlineReplica") })
 	watcher.Stop()
 
 	// Keep only the events that don't depend on timing.
@@ -199,36 +217,48 @@ func liveClusterFields(t *testing.T) []string {
 	)
 }
 
-// keyedByData matches objects whose keys are data, not fields.
-var keyedByData = regexp.MustCompile(`^\.(figures\.(faults|elections|excluded)|engine\.BrokerConfig|of\.Broker\.Features)$`)
+// keyedByData lists the objects whose keys are data, not fields.
+var keyedByData = []string{
+	".figures.faults",
+	".figures.elections",
+	".figures.excluded",
+	".engine.BrokerConfig",
+	".of.Broker.Features",
+}
 
-// jsonFields returns a fact for each path in JSON or JSON lines. It skips nulls, which have no type.
+// jsonFields returns a fact for each path in JSON or JSON lines.
 func jsonFields(t *testing.T, name, text string) (facts []string) {
 	t.Helper()
-	var walk func(path string, v any)
-	walk = func(path string, v any) {
-		switch v := v.(type) {
-		case map[string]any:
-			if keyedByData.MatchString(path) {
-				facts = append(facts, name+": "+path+" object")
-				return
-			}
-			for key, x := range v {
-				walk(path+"."+key, x)
-			}
-		case []any:
-			facts = append(facts, name+": "+path+" array")
-			for _, x := range v {
-				walk(path+"[]", x)
-			}
-		case float64:
-			facts = append(facts, name+": "+path+" number")
-		case string, bool:
-			facts = append(facts, fmt.Sprintf("%s: %s %T", name, path, v))
+	for _, value := range clitest.JSONValues[any](t, text) {
+		for _, field := range typedPaths("", value) {
+			facts = append(facts, name+": "+field)
 		}
 	}
-	for _, v := range clitest.JSONValues[any](t, text) {
-		walk("", v)
-	}
 	return facts
+}
+
+// typedPaths returns "PATH TYPE" for a decoded JSON value and everything in it. It skips nulls, which
+// have no type.
+func typedPaths(path string, value any) (paths []string) {
+	switch value := value.(type) {
+	case map[string]any:
+		if slices.Contains(keyedByData, path) {
+			return []string{path + " object"}
+		}
+		for key, field := range value {
+			paths = append(paths, typedPaths(path+"."+key, field)...)
+		}
+	case []any:
+		paths = append(paths, path+" array")
+		for _, element := range value {
+			paths = append(paths, typedPaths(path+"[]", element)...)
+		}
+	case float64:
+		paths = append(paths, path+" number")
+	case string:
+		paths = append(paths, path+" string")
+	case bool:
+		paths = append(paths, path+" bool")
+	}
+	return paths
 }

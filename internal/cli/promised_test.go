@@ -3,11 +3,11 @@ package cli
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"kstate/internal/testkit/clitest"
@@ -27,7 +27,20 @@ func checkPromises(t *testing.T, list string, facts []string) {
 }
 
 func TestPromisedCommands(t *testing.T) {
-	var facts []string
+	facts := slices.Concat(codeAndMetricFacts(), scenarioFacts(t))
+	for _, c := range leafCommands(commands()) {
+		facts = append(facts, c.CommandPath()) // such as "kstate topics list"
+		for _, name := range promisedFlagNames(c) {
+			facts = append(facts, flagFacts(c, name)...)
+		}
+	}
+
+	checkPromises(t, "commands.txt", facts)
+}
+
+// codeAndMetricFacts returns facts such as "exit code 0", "error code usage" and
+// "metric kstate_broker_up [broker]".
+func codeAndMetricFacts() (facts []string) {
 	for _, e := range exitMeanings {
 		facts = append(facts, fmt.Sprintf("exit code %d", e.code))
 	}
@@ -35,46 +48,57 @@ func TestPromisedCommands(t *testing.T) {
 		facts = append(facts, "error code "+string(e.code))
 	}
 	for _, g := range gauges {
-		facts = append(facts, fmt.Sprint("metric ", g.name, " ", g.labels))
+		facts = append(facts, fmt.Sprintf("metric %s %v", g.name, g.labels))
 	}
-
-	for _, c := range leafCommands(commands()) {
-		facts = append(facts, c.CommandPath())
-		describe := func(name string, f *pflag.Flag) {
-			value := f.Value.(*flagValue)
-			fact := c.CommandPath() + " --" + name
-			if value.placeholder != boolKind {
-				fact += " VALUE"
-			}
-			facts = append(facts, fact)
-			if value.repeatable {
-				facts = append(facts, fact+", repeated")
-			}
-		}
-		c.Flags().VisitAll(func(f *pflag.Flag) { describe(f.Name, f) })
-
-		// Deprecated names and Kafka's names for flags are promised too.
-		for _, name := range slices.Concat(slices.Sorted(maps.Keys(formerFlags)), slices.Sorted(maps.Keys(kafkaFlags))) {
-			if f := c.Flags().Lookup(name); f != nil {
-				describe(name, f)
-			}
-		}
-	}
-
-	// So are the names of the shipped scenarios.
-	for line := range strings.Lines(runKstate(t, "lab --list").stdout) {
-		facts = append(facts, "kstate run "+strings.Fields(line)[0])
-	}
-	checkPromises(t, "commands.txt", facts)
+	return facts
 }
 
+// scenarioFacts returns a fact for each shipped scenario, such as "kstate run badversion-race".
+func scenarioFacts(t *testing.T) (facts []string) {
+	for line := range strings.Lines(runKstate(t, "lab --list").stdout) {
+		name := strings.Fields(line)[0]
+		facts = append(facts, "kstate run "+name)
+	}
+	return facts
+}
+
+// promisedFlagNames returns the names of a command's flags, including deprecated names and the names in
+// Kafka's tools.
+func promisedFlagNames(c *cobra.Command) (names []string) {
+	c.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
+	for _, aliases := range []map[string]string{formerFlags, kafkaFlags} {
+		for _, alias := range slices.Sorted(maps.Keys(aliases)) {
+			if hasFlag(c, alias) {
+				names = append(names, alias)
+			}
+		}
+	}
+	return names
+}
+
+// flagFacts returns a fact such as "kstate state --json" or "kstate admin --break VALUE". A repeatable flag
+// has a second one, such as "kstate admin --break VALUE, repeated".
+func flagFacts(c *cobra.Command, name string) []string {
+	value := c.Flags().Lookup(name).Value.(*flagValue)
+	isSwitch := value.placeholder == boolKind
+
+	fact := c.CommandPath() + " --" + name
+	if !isSwitch {
+		fact += " VALUE"
+	}
+	if value.repeatable {
+		return []string{fact, fact + ", repeated"}
+	}
+	return []string{fact}
+}
+
+// --mend is the former name of --fix. The command sim is hidden because it only tests kstate itself.
 func TestDeprecatedNamesWorkButAreHidden(t *testing.T) {
 	runKstate(t, "lab --headless --mend nothing").wantExit(exitUsage).wantInStderr(`there is no fix "nothing"`)
 	runKstate(t, "sim --seeds 2").wantExit(exitOK).wantInStdout("2 seeds")
 	runKstate(t, "sim --seed 1 --seeds 2").wantExit(exitUsage).wantInStderr("--seed plays one seed")
 
-	help := runKstate(t, "help").stdout + runKstate(t, "help lab").stdout
-	if name := regexp.MustCompile(`(?m)--mend|^  sim `).FindString(help); name != "" {
-		t.Errorf("got the deprecated name %q in the help:\n%s", name, help)
-	}
+	const simInCommandList = "\n  sim "
+	runKstate(t, "help").wantNotInStdout("--mend", simInCommandList)
+	runKstate(t, "help lab").wantNotInStdout("--mend", simInCommandList)
 }
