@@ -2,6 +2,7 @@ package cli
 
 import (
 	"archive/zip"
+	"encoding/json"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -22,7 +23,17 @@ import (
 // JSON, so that they don't rely on kstate's own readers.
 
 // releasesDir has a directory for each release, with files that its binary wrote. They never change.
+// Each release's tree.json is an export of a cluster with three topics: kept, orders and unclean.
 const releasesDir = "testdata/releases/"
+
+const (
+	storedReleases = 13
+	storedTopics   = 3
+
+	// One release has neither a bundle nor breakpoints.
+	storedBundles         = 12
+	storedBreakpointFiles = 12
+)
 
 // forEachStoredFile runs a subtest for each release's files that match pattern. There must be
 // atLeast files, so that a wrong pattern can't pass unnoticed.
@@ -41,8 +52,12 @@ type storedTree struct {
 	Config map[string]any
 }
 
-func readStoredTree(t *testing.T, text string) storedTree {
-	return clitest.JSONValues[storedTree](t, text)[0]
+func decodeJSON[T any](t *testing.T, text string) (value T) {
+	t.Helper()
+	if err := json.Unmarshal([]byte(text), &value); err != nil {
+		t.Fatalf("%v in %.300s", err, text)
+	}
+	return value
 }
 
 // hasAllFields reports whether got has every field of want, with the same value.
@@ -56,9 +71,9 @@ func hasAllFields(got, want map[string]any) bool {
 }
 
 func TestStoredTreeFiles(t *testing.T) {
-	forEachStoredFile(t, "tree.json", 13, func(t *testing.T, path string) {
-		want := readStoredTree(t, mustReadFile(t, path))
-		got := readStoredTree(t, runKstate(t, "export --out - --tree", path).stdout)
+	forEachStoredFile(t, "tree.json", storedReleases, func(t *testing.T, path string) {
+		want := decodeJSON[storedTree](t, mustReadFile(t, path))
+		got := decodeJSON[storedTree](t, runKstate(t, "export --out - --tree", path).stdout)
 		if !slices.EqualFunc(got.Znodes, want.Znodes, hasAllFields) {
 			t.Errorf("exported znodes:\n got %v\nwant %v", got.Znodes, want.Znodes)
 		}
@@ -70,25 +85,8 @@ func TestStoredTreeFiles(t *testing.T) {
 	})
 }
 
-// checkPartitionZnodes compares assignments and states with the tree file of a release.
-func checkPartitionZnodes(t *testing.T, got model.Znodes, release string) {
-	t.Helper()
-	for path, data := range dataByPath(t, mustReadFile(t, release+"/tree.json")) {
-		kind := model.ParsePath(path).Kind
-		if kind != model.TopicZnode && kind != model.PartitionStateZnode {
-			continue
-		}
-
-		gotData := clitest.JSONValues[any](t, string(got.Znode(path).Data))
-		wantData := clitest.JSONValues[any](t, data.(string))
-		if !reflect.DeepEqual(gotData, wantData) {
-			t.Errorf("%s: got %v, want %v", path, gotData, wantData)
-		}
-	}
-}
-
 func TestStoredLabDataAndAuditLogs(t *testing.T) {
-	forEachStoredFile(t, "lab-data", 13, func(t *testing.T, path string) {
+	forEachStoredFile(t, "lab-data", storedReleases, func(t *testing.T, path string) {
 		dir := t.TempDir()
 		if err := os.CopyFS(dir, os.DirFS(filepath.Dir(path))); err != nil {
 			t.Fatal(err)
@@ -97,12 +95,12 @@ func TestStoredLabDataAndAuditLogs(t *testing.T) {
 		cluster := labtest.Start(t, lab.Options{Brokers: 3, DataDir: dir + "/lab-data"})
 		cluster.Await("all partitions are online", func(f *model.Frame) bool {
 			allOnline := f.View.PartitionCounts[model.OnlinePartition] == f.View.PartitionCount()
-			return f.View.TopicCount == 3 && allOnline && labtest.Idle(f)
+			return f.View.TopicCount == storedTopics && allOnline && labtest.Idle(f)
 		})
 
 		addr := cluster.Cluster().Addr()
 		checkLabKeptZnodes(t, addr, dir+"/tree.json")
-		checkChangeAppendsToAuditLog(t, addr, dir+"/audit.jsonl")
+		deleteTopicAndCheckAuditLog(t, addr, dir+"/audit.jsonl")
 	})
 }
 
@@ -123,13 +121,14 @@ func checkLabKeptZnodes(t *testing.T, addr, treeFile string) {
 // dataByPath returns the data of each znode in a tree file: a string, or nil if it has none.
 func dataByPath(t *testing.T, treeText string) map[string]any {
 	data := map[string]any{}
-	for _, znode := range readStoredTree(t, treeText).Znodes {
+	for _, znode := range decodeJSON[storedTree](t, treeText).Znodes {
 		data[znode["path"].(string)] = znode["data"]
 	}
 	return data
 }
 
-func checkChangeAppendsToAuditLog(t *testing.T, addr, log string) {
+// deleteTopicAndCheckAuditLog makes a change, which must append to the release's audit log.
+func deleteTopicAndCheckAuditLog(t *testing.T, addr, log string) {
 	t.Helper()
 	before := mustReadFile(t, log)
 
@@ -146,13 +145,13 @@ func checkChangeAppendsToAuditLog(t *testing.T, addr, log string) {
 
 func TestStoredScenarios(t *testing.T) {
 	t.Parallel()
-	forEachStoredFile(t, "*.kstate", 13, func(t *testing.T, path string) {
+	forEachStoredFile(t, "*.kstate", storedReleases, func(t *testing.T, path string) {
 		runKstate(t, "run --quiet", path).wantExit(exitOK)
 	})
 }
 
 func TestStoredBundles(t *testing.T) {
-	forEachStoredFile(t, "bundle.zip", 12, func(t *testing.T, path string) {
+	forEachStoredFile(t, "bundle.zip", storedBundles, func(t *testing.T, path string) {
 		replay := runKstate(t, "replay --json", path).wantExit(exitOK)
 		checkReplayedInOrder(t, clitest.JSONValues[storedEvent](t, replay.stdout), readBundleEvents(t, path))
 
@@ -160,6 +159,23 @@ func TestStoredBundles(t *testing.T) {
 		end, _ := loaded.Frame.History.Moment(loaded.Last)
 		checkPartitionZnodes(t, end.Znodes, filepath.Dir(path))
 	})
+}
+
+// checkPartitionZnodes compares assignments and states with the tree file in a release's directory.
+func checkPartitionZnodes(t *testing.T, got model.Znodes, releaseDir string) {
+	t.Helper()
+	for path, data := range dataByPath(t, mustReadFile(t, releaseDir+"/tree.json")) {
+		kind := model.ParsePath(path).Kind
+		if kind != model.TopicZnode && kind != model.PartitionStateZnode {
+			continue
+		}
+
+		gotData := decodeJSON[any](t, string(got.Znode(path).Data))
+		wantData := decodeJSON[any](t, data.(string))
+		if !reflect.DeepEqual(gotData, wantData) {
+			t.Errorf("%s: got %v, want %v", path, gotData, wantData)
+		}
+	}
 }
 
 // A storedEvent is a line of a bundle's history, or of its replay.
@@ -186,30 +202,43 @@ func readBundleEvents(t *testing.T, path string) []storedEvent {
 func checkReplayedInOrder(t *testing.T, replayed, stored []storedEvent) {
 	t.Helper()
 	for _, want := range stored {
-		phrase, _, _ := strings.Cut(want.What, " with assigned") // the rest of the text may differ
+		// In "move partition ... with assigned replicas 1,2", the end may differ between releases.
+		phrase, _, _ := strings.Cut(want.What, " with assigned")
 		i := slices.IndexFunc(replayed, func(got storedEvent) bool {
 			return got.At == want.At && strings.Contains(got.What, phrase)
 		})
+
+		mustBeReplayed := want.What != "" // a line without text is optional
+		if i < 0 && mustBeReplayed {
+			t.Fatalf("the replay lacks %+v", want)
+		}
 		if i >= 0 {
 			replayed = replayed[i:]
-		} else if want.What != "" { // a line without text need not be replayed
-			t.Fatalf("the replay lacks %+v", want)
 		}
 	}
 }
 
-func TestStoredBreakpoints(t *testing.T) {
-	forEachStoredFile(t, "breakpoints.json", 12, func(t *testing.T, path string) {
-		saved := mustReadFile(t, path)
-		var all debugger.Breakpoints
-		if err := all.PersistTo(writeTempFile(t, "breakpoints.json", saved)); err != nil {
-			t.Fatal(err)
-		}
+// loadBreakpoints returns the breakpoints in the text of a file. Their PersistTo method is what loads a file.
+// It would also save changes there, so it gets a copy.
+func loadBreakpoints(t *testing.T, text string) *debugger.Breakpoints {
+	var breakpoints debugger.Breakpoints
+	if err := breakpoints.PersistTo(writeTempFile(t, "breakpoints.json", text)); err != nil {
+		t.Fatal(err)
+	}
+	return &breakpoints
+}
 
-		if got, want := len(all.List()), strings.Count(saved, `"when"`); got != want || got == 0 {
-			t.Fatalf("got %d breakpoints, want %d and at least one", got, want)
+func TestStoredBreakpoints(t *testing.T) {
+	forEachStoredFile(t, "breakpoints.json", storedBreakpointFiles, func(t *testing.T, path string) {
+		saved := mustReadFile(t, path)
+		wantCount := strings.Count(saved, `"when"`) // each breakpoint has this field
+
+		loaded := loadBreakpoints(t, saved).List()
+
+		if len(loaded) != wantCount || len(loaded) == 0 {
+			t.Fatalf("got %d breakpoints, want %d and at least one", len(loaded), wantCount)
 		}
-		for _, breakpoint := range all.List() {
+		for _, breakpoint := range loaded {
 			checkContains(t, path, saved, `"`+breakpoint.When+`"`)
 			if !breakpoint.Stops() {
 				t.Errorf("breakpoint %+v does not stop", breakpoint)
@@ -218,7 +247,8 @@ func TestStoredBreakpoints(t *testing.T) {
 	})
 }
 
-// In this file of format 7, /controller was edited to name broker 2, but all brokers still name 1000.
+// Format 7 of tree files added brokers that disagree with ZooKeeper about the controller. In this file,
+// /controller was edited to name broker 2, but all brokers still name 1000.
 func TestStoredOtherController(t *testing.T) {
 	const path = "testdata/format7/tree.json"
 	runKstate(t, "audit --tree", path).wantExit(exitFound).wantInStdout("somebody has edited /controller")
@@ -230,8 +260,8 @@ func TestStoredOtherController(t *testing.T) {
 		}
 	}
 
-	want := clitest.JSONValues[map[string]any](t, mustReadFile(t, path))[0]
-	got := clitest.JSONValues[map[string]any](t, runKstate(t, "export --out - --tree", path).stdout)[0]
+	want := decodeJSON[map[string]any](t, mustReadFile(t, path))
+	got := decodeJSON[map[string]any](t, runKstate(t, "export --out - --tree", path).stdout)
 	if !hasAllFields(got, want) {
 		t.Errorf("got %v\nwant %v", got, want)
 	}
