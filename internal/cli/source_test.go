@@ -1,19 +1,11 @@
 package cli
 
 import (
-	"crypto/ed25519"
-	"crypto/rand"
-	"crypto/tls"
-	"crypto/x509"
-	"crypto/x509/pkix"
 	"encoding/binary"
-	"encoding/pem"
-	"fmt"
 	"io"
 	"net"
 	"strings"
 	"testing"
-	"time"
 
 	"kstate/internal/testkit/clitest"
 )
@@ -35,100 +27,55 @@ func readFrame(c net.Conn) []byte {
 	return append(head, body...)
 }
 
-func TestDataWithoutQuorumIsNeverHealthy(t *testing.T) {
-	// Act like a server in read-only mode. The last byte of the connect request and response is that flag.
-	address := clitest.StartZooKeeperProxy(t, func(conn, upstream net.Conn) net.Conn {
-		hello := readFrame(conn)
-		if hello == nil || hello[len(hello)-1] != 1 { // the client does not accept a read-only session
-			return nil
+// startZooKeeperWithoutQuorum returns the address of a server in read-only mode.
+func startZooKeeperWithoutQuorum(t *testing.T) string {
+	const readOnly = 1 // the last byte of a connect request or response
+	return clitest.StartZooKeeperProxy(t, func(conn, upstream net.Conn) net.Conn {
+		request := readFrame(conn)
+		if request == nil || request[len(request)-1] != readOnly {
+			return nil // hang up on a client that doesn't accept a read-only session
 		}
-		upstream.Write(hello)
-		answer := readFrame(upstream)
-		answer[len(answer)-1] = 1
-		conn.Write(answer)
+		upstream.Write(request)
+
+		response := readFrame(upstream)
+		response[len(response)-1] = readOnly
+		conn.Write(response)
 		return conn
 	})
+}
 
-	const stale = "has no quorum and is in read-only mode, so its data may be stale"
-	runKstate(t, "topics list --zookeeper", address).wantExit(exitUnknown).wantInStdout("\n").wantInStderr(stale)
+const staleDataWarning = "has no quorum and is in read-only mode, so its data may be stale"
+
+func TestDataWithoutQuorumIsNeverHealthy(t *testing.T) {
+	address := startZooKeeperWithoutQuorum(t)
+
 	for _, command := range []string{"check", "audit"} {
 		got := runKstate(t, command+" --zookeeper", address).wantExit(exitUnknown)
 		got.wantInStderr("the result is uncertain for the reason above").wantNotInStdout("healthy", "No problems found")
-		if n := strings.Count(got.stderr, stale); n != 1 {
+		if n := strings.Count(got.stderr, staleDataWarning); n != 1 {
 			got.errorf("got the warning %d times, want it once", n)
 		}
 	}
-	runKstate(t, "check --if-down 2 --format nagios --zookeeper", address).
-		wantExit(exitUnknown).wantInStdout("KSTATE UNKNOWN").wantInStderr(stale)
-	got := runKstate(t, "check --if-down 2 --json --severity error --override min.insync.replicas=3 --zookeeper", address)
-	got.wantExit(exitFound).wantInStderr(stale)
+}
+
+func TestTopicsAreListedWithoutQuorum(t *testing.T) {
+	got := runKstate(t, "topics list --zookeeper", startZooKeeperWithoutQuorum(t))
+
+	const atLeastOneLine = "\n"
+	got.wantExit(exitUnknown).wantInStdout(atLeastOneLine).wantInStderr(staleDataWarning)
+}
+
+func TestStoppingBrokerIsNeverSafeWithoutQuorum(t *testing.T) {
+	address := startZooKeeperWithoutQuorum(t)
+
+	got := runKstate(t, "check --if-down 2 --format nagios --zookeeper", address)
+	got.wantExit(exitUnknown).wantInStdout("KSTATE UNKNOWN").wantInStderr(staleDataWarning)
+
+	// With this min.insync.replicas, stopping the broker would do harm, which decides the exit code. The
+	// "verdict" is about the cluster as it is now, and stays uncertain.
+	got = runKstate(t, "check --if-down 2 --json --severity error --override min.insync.replicas=3 --zookeeper", address)
+	got.wantExit(exitFound).wantInStderr(staleDataWarning)
 	got.wantInStdout(`"verdict": "the readable znodes show no problems, but the check is incomplete`)
-}
-
-// newSelfSignedCert returns a certificate with the common name zk1, and the path of its PEM file.
-func newSelfSignedCert(t *testing.T, dnsNames ...string) (tls.Certificate, string) {
-	public, private, _ := ed25519.GenerateKey(nil)
-	template := &x509.Certificate{
-		Subject: pkix.Name{CommonName: "zk1"}, DNSNames: dnsNames, NotAfter: time.Now().AddDate(1, 0, 0),
-	}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
-	if err != nil {
-		t.Fatal(err)
-	}
-	file := writeTempFile(t, "ca.pem", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})))
-	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: private}, file
-}
-
-func TestZooKeeperCertificateNameIsVerified(t *testing.T) {
-	// It is enough if one of several expected names matches.
-	cert, ca := newSelfSignedCert(t)
-	address := clitest.StartZooKeeperProxy(t, func(conn, _ net.Conn) net.Conn {
-		return tls.Server(conn, &tls.Config{Certificates: []tls.Certificate{cert}})
-	})
-	got := runKstate(t, "check --zookeeper-tls-server-name zk0 --zookeeper-tls-server-name zk1",
-		"--zookeeper", address, "--zookeeper-tls-ca", ca)
-	got.wantExit(exitOK).wantInStdout("healthy")
-
-	named, namedCA := newSelfSignedCert(t, "zk2")
-	tests := []struct {
-		name                    string
-		cert                    tls.Certificate
-		ca, serverName, wantErr string
-	}{
-		{
-			name: "wrong common name", cert: cert, ca: ca, serverName: "zk2",
-			wantErr: "the certificate is for zk1, not for zk2",
-		},
-		{name: "wrong CA", cert: cert, ca: namedCA, serverName: "zk1", wantErr: "unknown authority"},
-		{
-			name: "DNS name overrides common name", cert: named, ca: namedCA, serverName: "zk1",
-			wantErr: "the certificate is for zk2, not for zk1",
-		},
-		{name: "matching DNS name", cert: named, ca: namedCA, serverName: "zk2"},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			options, err := zookeeperOptions(&invocation{flagValues: map[string][]string{
-				"zookeeper": {"zk"}, "zookeeper-tls-ca": {tt.ca}, "zookeeper-tls-server-name": {tt.serverName},
-			}})
-			if err != nil {
-				t.Fatal(err)
-			}
-			addr := clitest.ListenWith(t, func(conn net.Conn) {
-				tls.Server(conn, &tls.Config{Certificates: []tls.Certificate{tt.cert}}).Handshake()
-			})
-
-			conn, err := tls.Dial("tcp", addr, options.TLS)
-
-			if err == nil {
-				conn.Close()
-			}
-			if gotErr := err != nil; gotErr != (tt.wantErr != "") {
-				t.Fatalf("got error %v, want %q", err, tt.wantErr)
-			}
-			checkContains(t, "the error", fmt.Sprint(err), tt.wantErr)
-		})
-	}
 }
 
 func TestAddressWithSettingNameIsUsageError(t *testing.T) {

@@ -2,9 +2,8 @@ package cli
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -13,11 +12,16 @@ import (
 
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/util/term"
-	"kstate/model"
 )
 
 // On a terminal, kstate uses colors and symbols, wraps its lines and shortens long lists. In a pipe it
-// prints plain text. These tests run each command both ways on troubledTree.
+// prints plain text. These tests run each command both ways on troubledTree (troubled_tree_test.go), in which:
+//
+//   - Of six brokers, 4 and 5 are down.
+//   - The topic events has 72 partitions. Every sixth one is offline: events-3, events-9, ... events-69.
+//   - Broker 2 leads events-0, events-6, ... events-66, although broker 1 is preferred and in sync.
+//   - The deletion of the topic logs is stuck, and logs-3 is offline too.
+//   - The name of the topic x\u202e contains a right-to-left override, which kstate must escape.
 
 // runOnTerminal runs a command line on a color terminal of 80 columns.
 func runOnTerminal(stdin string, args ...string) clitest.Output {
@@ -29,13 +33,20 @@ func runOnTerminal(stdin string, args ...string) clitest.Output {
 
 var styleSequence = regexp.MustCompile("\x1b\\[[0-9;]*m")
 
+// neverPrinted must not appear in any output, once the colors are removed.
+var neverPrinted = []string{
+	"\x1b",   // any other escape sequence
+	"\u202e", // the raw right-to-left override
+	"%!",     // a broken format string
+}
+
 func TestOutputAdaptsToTerminalAndPipe(t *testing.T) {
 	t.Parallel()
 	tree := troubledTree()
 	tests := []struct {
 		line                       string
 		wantOnTerminal, wantInPipe []string // phrases, in this order
-		wantInNeither              string   // a phrase; "%!" is what a broken format string prints
+		wantInNeither              []string
 	}{
 		{
 			line: "audit",
@@ -43,112 +54,107 @@ func TestOutputAdaptsToTerminalAndPipe(t *testing.T) {
 				"✗ brokers 4 and 5 are down; 12 partitions are offline",
 				"4 of 6 brokers",
 				"✗ broker 4 is down",
-				"12 in events",
+				"12 partitions are offline: 12 in events", // counted instead of listed
 				"--limit 0 shows all",
 			},
 			wantInPipe: []string{
 				"4 of 6 brokers, 3 topics, 79 partitions, 12 of them offline\n",
 				"error    broker 4 is down",
-				"events-63, events-69\n",
+				"events-63, events-69\n", // the end of the whole list
 				"2. start broker 5\n",
 			},
-			wantInNeither: "and: ",
+			wantInNeither: []string{"and: "}, // a finding's consequences are indented, without a label
 		},
 		{
 			line:           "check",
 			wantOnTerminal: []string{"✗ brokers 4 and 5 are down; 12 partitions are offline"},
 			wantInPipe:     []string{"brokers 4 and 5 are down; 12 partitions are offline; "},
-			wantInNeither:  "events-3",
+			wantInNeither:  []string{"events-3"}, // the summary names no partition
 		},
 		{
 			line: "why partition events-3",
 			wantOnTerminal: []string{
 				"✗ events-3 is offline",
 				"Fix: ",
-				"\n          kstate controller move",
+				"\n          kstate controller move", // on a line of its own
 				"Evidence",
 			},
 			wantInPipe:    []string{"events-3 is offline", "Fix: ", "\n          kstate controller move"},
-			wantInNeither: "it has no leader",
+			wantInNeither: []string{"it has no leader"}, // "offline" already says so
 		},
 		{
 			line:           "why topic logs",
 			wantOnTerminal: []string{"✗ Deletion of logs is stuck", "Fix: ", "start broker", "✗ Also: broker 5"},
 			wantInPipe:     []string{"Deletion of logs is stuck", "Fix: ", "start broker"},
-			wantInNeither:  "%!",
 		},
 		{
-			line:           "why leadership",
+			line:           "why leadership", // only the pipe gets the evidence up to the last partition
 			wantOnTerminal: []string{"/brokers/topics/events/partitions/18/state", " more: --limit 0 shows all"},
 			wantInPipe:     []string{"/brokers/topics/events/partitions/66/state"},
-			wantInNeither:  "%!",
 		},
 		{
-			line: "state --limit 37",
+			line: "state --limit 37", // two fewer than the 13 offline and 26 under-replicated partitions
 			wantOnTerminal: []string{
 				"✗ 12 partitions offline",
 				"partitions not online: 13, including 1 in topics marked for deletion",
-				"events-9 ",
-				"events-15 ",
-				"logs-3",
+				"events-9   OfflinePartition",
+				"events-15  OfflinePartition", // sorted by number
+				"logs-3     OfflinePartition",
 				"brokers: 6",
-				"\n  4 ",
-				"\n  1 ",
+				"\n  4   down", // dead brokers come first
+				"\n  1   up",
 			},
 			wantInPipe: []string{
 				"12 partitions offline, 24 partitions under-replicated, 2 of 6 brokers down, 1 deletion blocked\n",
-				"why\n",
+				"leader  isr  replicas  why\n", // the last column is too wide for the terminal
 				"... and 2 more: --limit 0 shows all",
 			},
-			wantInNeither: "partitions online:",
+			wantInNeither: []string{"partitions online:"}, // healthy partitions are not listed
 		},
 		{
 			line: "elect preview",
 			wantOnTerminal: []string{
 				"! 13 leaders will change. 30 blocked, 36 unchanged. No data loss.",
 				"leaders by broker",
-				"+13",
-				"events-6 ",
-				"2 → 1",
-				"events-12",
+				"1       0          13     +13", // broker 1 gains them all
+				"events-6   2 → 1",
+				"events-12  2 → 1",
 				"... and 3 more: --limit 0 shows all",
 				"12 partitions: broker 4 is down",
 			},
 			wantInPipe: []string{
 				"13 leaders will change.",
-				"2 -> 1",
-				"events-66",
-				`x\u202e-0`,
+				"events-0   2 -> 1",
+				"events-66  2 -> 1",
+				`x\u202e-0  2 -> 1`,
 				"12 partitions: broker 4 is down",
-				"events-69\n",
+				"events-63, events-69\n", // both lists are complete
 				"no election needed: 36",
 				"events-71\n",
 			},
-			wantInNeither: "failed to elect",
+			wantInNeither: []string{"failed to elect"}, // nothing was attempted
 		},
 		{
 			line:           "failover --limit 3",
 			wantOnTerminal: []string{"✓ a new controller would start", "events-9", "events-15", "... and 10 more"},
 			wantInPipe:     []string{"a new controller would start"},
-			wantInNeither:  "logs-0",
+			wantInNeither:  []string{"logs-0"}, // only offline partitions are listed
 		},
 		{
 			line:           "migrate check",
 			wantOnTerminal: []string{"✗ The migration would never begin", "✗ Broker 4 is down"},
 			wantInPipe:     []string{"error    Broker 4 is down"},
-			wantInNeither:  "%!",
 		},
 		{
 			line:           "elect run --strategy preferred --topic events --dry-run --limit 5",
 			wantOnTerminal: []string{"expected:", "events-0: ", " more: --limit 0 shows all", "checked:"},
 			wantInPipe:     []string{"expected:", "... and 31 more", "checked:"},
-			wantInNeither:  "events-66: ",
+			wantInNeither:  []string{"events-66: "}, // beyond the limit
 		},
 		{
 			line:           "topics delete --topic events --dry-run",
 			wantOnTerminal: []string{"✗ This will cause data loss.", "! WARNING: ", "nothing was written"},
 			wantInPipe:     []string{"\nThis will cause data loss.\n", "\nWARNING: "},
-			wantInNeither:  "%!",
 		},
 	}
 	for _, tt := range tests {
@@ -166,17 +172,22 @@ func TestOutputAdaptsToTerminalAndPipe(t *testing.T) {
 			}
 			checkPhrasesInOrder(t, unstyled, tt.wantOnTerminal)
 			checkPhrasesInOrder(t, pipe.Out, tt.wantInPipe)
-			checkOmits(t, "the terminal's output", unstyled, "\x1b", "\u202e", tt.wantInNeither)
-			checkOmits(t, "the piped output", pipe.Out, "\x1b", "\u202e", tt.wantInNeither)
-
-			// Commands are not wrapped, so that they can be copied.
-			for line := range strings.Lines(unstyled) {
-				isCommand := strings.HasPrefix(strings.TrimSpace(line), "kstate ") || strings.Contains(line, ".sh ")
-				if ansi.StringWidth(line) > 80 && !isCommand {
-					t.Errorf("got a line wider than 80 columns: %s", line)
-				}
-			}
+			unwanted := slices.Concat(neverPrinted, tt.wantInNeither)
+			checkOmits(t, "the terminal's output", unstyled, unwanted...)
+			checkOmits(t, "the piped output", pipe.Out, unwanted...)
+			checkWrappedAt80(t, unstyled)
 		})
+	}
+}
+
+// checkWrappedAt80 checks the width of each line. Commands are exempt, so that they can be copied.
+func checkWrappedAt80(t *testing.T, text string) {
+	t.Helper()
+	for line := range strings.Lines(text) {
+		isCommand := strings.HasPrefix(strings.TrimSpace(line), "kstate ") || strings.Contains(line, ".sh ")
+		if ansi.StringWidth(line) > 80 && !isCommand {
+			t.Errorf("got a line wider than 80 columns: %s", line)
+		}
 	}
 }
 
@@ -210,48 +221,4 @@ func TestPromisedFormatsAreUnchangedOnTerminal(t *testing.T) {
 			t.Errorf("%s: on a terminal\n%v\nin a pipe\n%v", line, terminal, pipe)
 		}
 	}
-}
-
-// troubledTree returns the text of a tree file with several problems at once:
-//   - Of six brokers on one machine, 4 and 5 are down.
-//   - Broker 1 is back in sync, but doesn't lead any partition yet.
-//   - The deletion of the topic logs is stuck.
-//   - One topic's name contains a right-to-left override.
-func troubledTree() string {
-	const (
-		registration = `{"version":4,"host":"localhost","port":909%d,"jmx_port":-1,"timestamp":"1",` +
-			`"endpoints":["PLAINTEXT://localhost:909%[1]d"],"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}`
-		partitionState = `{"version":1,"controller_epoch":1,"leader":%d,"leader_epoch":1,"isr":[%s]}`
-	)
-	var tree rawTree
-	tree.addEphemeral("/controller", `{"version":1,"brokerid":2,"timestamp":"1"}`)
-	tree.add("/controller_epoch", "1")
-	tree.add("/admin/delete_topics/logs", "")
-	for _, id := range []int32{1, 2, 3, 6} {
-		tree.addEphemeral(model.BrokerIDPath(id), fmt.Sprintf(registration, id))
-	}
-
-	for topic, partitions := range map[string]int32{"events": 72, "logs": 6, "x\u202e": 1} {
-		assignment := map[int32][]int32{}
-		for n := range partitions {
-			replicas := []int32{n%6 + 1, (n+1)%6 + 1}
-			isr := model.Without(replicas, []int32{4, 5})
-			var leader int32
-			switch {
-			case len(isr) == 0:
-				leader = model.NoLeader
-				isr = replicas[:1]
-			case isr[0] == 1: // broker 2 took over while broker 1 was away
-				leader = 2
-			default:
-				leader = isr[0]
-			}
-			assignment[n] = replicas
-			path := model.TopicPartitionStatePath(model.TP(topic, n))
-			tree.add(path, fmt.Sprintf(partitionState, leader, model.JoinIDs(isr)))
-		}
-		data, _ := json.Marshal(map[string]any{"version": 1, "partitions": assignment})
-		tree.add(model.TopicPath(topic), string(data))
-	}
-	return tree.encode()
 }
