@@ -74,17 +74,21 @@ func TestEveryCommandReportsFailureAsJSON(t *testing.T) {
 	truncatedFile := writeTempFile(t, "tree.json", `{"format": 1, "znodes": [`)
 
 	failures := []struct {
-		flags    string
-		wantExit int
-		wantCode errorCode
+		args      string
+		appliesTo []string // commands with --json and these flags
+		wantExit  int
+		wantCode  errorCode
 	}{
-		{"--zookeeper 127.0.0.1:1 --zookeeper-timeout 100ms", exitUnknown, "no-connection"},
-		{"--zookeeper " + openAddr + "/elsewhere", exitError, "wrong-chroot"},
-		{"--zookeeper " + deniedAddr, exitUnknown, "permission-denied"},
-		{"--tree " + missingFile, exitError, "file-not-found"},
-		{"--tree " + truncatedFile, exitError, "bad-file"},
-		{"--zookeeper-data " + missingFile, exitError, "file-not-found"},
-		{"--properties " + missingFile + " --zookeeper " + openAddr, exitError, "file-not-found"},
+		{"--zookeeper 127.0.0.1:1 --zookeeper-timeout 100ms", []string{"zookeeper"}, exitUnknown, "no-connection"},
+		{"--zookeeper " + openAddr + "/elsewhere", []string{"zookeeper"}, exitError, "wrong-chroot"},
+		{"--zookeeper " + deniedAddr, []string{"zookeeper"}, exitUnknown, "permission-denied"},
+		{"--tree " + missingFile, []string{"tree"}, exitError, "file-not-found"},
+		{"--tree " + truncatedFile, []string{"tree"}, exitError, "bad-file"},
+		{"--zookeeper-data " + missingFile, []string{"zookeeper-data"}, exitError, "file-not-found"},
+		{
+			"--properties " + missingFile + " --zookeeper " + openAddr, []string{"properties", "zookeeper"},
+			exitError, "file-not-found",
+		},
 	}
 	for _, c := range leafCommands(commands()) {
 		line := commandLineFor(c)
@@ -92,17 +96,16 @@ func TestEveryCommandReportsFailureAsJSON(t *testing.T) {
 			line += " --dry-run"
 		}
 		for _, failure := range failures {
-			flags := "--json " + failure.flags
-			if hasAllFlagsIn(c, flags) {
-				runKstate(t, line+" "+flags).wantJSONFailure(failure.wantExit, failure.wantCode)
+			if hasFlag(c, "json") && hasAllFlags(c, failure.appliesTo) {
+				runKstate(t, line+" --json "+failure.args).wantJSONFailure(failure.wantExit, failure.wantCode)
 			}
 		}
 	}
 }
 
-func hasAllFlagsIn(c *cobra.Command, args string) bool {
-	for word := range strings.FieldsSeq(args) {
-		if name, isFlag := strings.CutPrefix(word, "--"); isFlag && !hasFlag(c, name) {
+func hasAllFlags(c *cobra.Command, names []string) bool {
+	for _, name := range names {
+		if !hasFlag(c, name) {
 			return false
 		}
 	}

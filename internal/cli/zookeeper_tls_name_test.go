@@ -53,9 +53,11 @@ func TestZooKeeperCertificateNameIsVerified(t *testing.T) {
 	commonNameZK1 := newSelfSignedCert(t, "zk1")
 	dnsNameZK2 := newSelfSignedCert(t, "zk1", "zk2")
 
-	if err := tryHandshake(t, dnsNameZK2, dnsNameZK2.caFile, "zk2"); err != nil {
-		t.Errorf("matching DNS name: got error %v, want none", err)
-	}
+	t.Run("matching DNS name", func(t *testing.T) {
+		if err := tryHandshake(t, dnsNameZK2, dnsNameZK2.caFile, "zk2"); err != nil {
+			t.Errorf("got error %v, want none", err)
+		}
+	})
 
 	rejected := []struct {
 		name               string
