@@ -9,83 +9,117 @@ import (
 	"kstate/model"
 )
 
-// A change may be retried only if the controller certainly didn't execute it. The script of a
-// fakeBroker (see fake_broker_test.go) lists its responses to successive changes.
+// A change, such as an election, may be retried only if the controller certainly didn't execute it.
+// The script of a fakeBroker (see fake_broker_test.go) lists its responses to successive changes.
+
+// A changeFunc sends one change through a client.
+type changeFunc func(context.Context, *Client) error
+
+func cancelReassignment(ctx context.Context, c *Client) error {
+	target := model.ReassignmentTarget{TopicPartition: model.TP("t", 0), Cancel: true}
+	_, err := c.Reassign(ctx, []model.ReassignmentTarget{target}, time.Minute)
+	return err
+}
+
+func electLeader(ctx context.Context, c *Client) error {
+	_, err := c.ElectLeaders(ctx, model.UncleanElection, []model.TopicPartition{model.TP("t", 0)}, time.Minute)
+	return err
+}
+
+// forEachChange runs a test once with each kind of change.
+func forEachChange(t *testing.T, test func(*testing.T, changeFunc)) {
+	t.Run("cancel reassignment", func(t *testing.T) { test(t, cancelReassignment) })
+	t.Run("elect leader", func(t *testing.T) { test(t, electLeader) })
+}
+
+// startWarmedUp starts a broker, and returns a client that has already sent it one change. That matters
+// because franz-go retries a request only on a connection that has worked before. The warm-up change
+// isn't counted, and doesn't use up any of the script.
+func startWarmedUp(t *testing.T, broker *fakeBroker, send changeFunc) *Client {
+	t.Helper()
+	client := broker.start(t)
+	broker.acceptOnce.Store(true)
+	if err := send(t.Context(), client); err != nil {
+		t.Fatalf("warm-up: %v", err)
+	}
+	return client
+}
+
 func TestChangeIsExecutedAtMostOnce(t *testing.T) {
-	tp := model.TP("t", 0)
-	changes := map[string]func(context.Context, *Client) error{
-		"cancel reassignment": func(ctx context.Context, c *Client) error {
-			_, err := c.Reassign(ctx, []model.ReassignmentTarget{{TopicPartition: tp, Cancel: true}}, time.Minute)
-			return err
-		},
-		"elect leader": func(ctx context.Context, c *Client) error {
-			_, err := c.ElectLeaders(ctx, model.UncleanElection, []model.TopicPartition{tp}, time.Minute)
-			return err
-		},
-	}
-	tests := []struct {
-		name           string
-		script         []model.KafkaError
-		sessionsExpire bool
-		kafka23        bool
-		wantChanges    int32  // how many changes the broker processes
-		wantErr        string // empty for success
-	}{
-		{
-			name:        "no retry after a broken connection",
-			script:      []model.KafkaError{model.ErrNone, hangUp, model.ErrElectionNotNeeded},
-			wantChanges: 2,
-			wantErr:     "it may have been carried out",
-		},
-		{
-			name:        "retry after the controller moved",
-			script:      []model.KafkaError{model.ErrNone, model.ErrNotController, model.ErrNone},
-			wantChanges: 3,
-		},
-		{
-			name:           "authentication expires between changes",
-			script:         []model.KafkaError{model.ErrNone},
-			sessionsExpire: true,
-			wantChanges:    2,
-		},
-		{
-			name:        "missing permission",
-			script:      []model.KafkaError{model.ErrClusterAuthorizationFailed},
-			wantChanges: 1,
-			wantErr:     "Alter",
-		},
-		{
-			name:        "old controller",
-			script:      []model.KafkaError{model.ErrNone},
-			kafka23:     true,
-			wantChanges: 0,
-			wantErr:     "nothing was sent: the controller is too old",
-		},
-	}
-	for changeName, sendChange := range changes {
-		for _, tt := range tests {
-			t.Run(changeName+"/"+tt.name, func(t *testing.T) {
-				broker := &fakeBroker{script: tt.script, sessionsExpire: tt.sessionsExpire, kafka23: tt.kafka23}
-				client := broker.start(t)
+	forEachChange(t, func(t *testing.T, send changeFunc) {
+		// The broker executes the change and hangs up. A retry would get ELECTION_NOT_NEEDED.
+		broker := &fakeBroker{script: []model.KafkaError{hangUp, model.ErrElectionNotNeeded}}
+		client := startWarmedUp(t, broker, send)
 
-				// Send the change twice, because franz-go retries a request only on a connection
-				// that has worked before.
-				err := sendChange(t.Context(), client)
-				if err == nil {
-					err = sendChange(t.Context(), client)
-				}
+		err := send(t.Context(), client)
 
-				if got := broker.changes.Load(); got != tt.wantChanges {
-					t.Errorf("broker processed %d changes, want %d", got, tt.wantChanges)
-				}
-				if tt.wantErr == "" {
-					if err != nil {
-						t.Errorf("got error %v, want none", err)
-					}
-				} else if err == nil || !strings.Contains(err.Error(), tt.wantErr) {
-					t.Errorf("got error %v, want one containing %q", err, tt.wantErr)
-				}
-			})
+		checkChangeError(t, err, "it may have been carried out")
+		checkAttempts(t, broker, 1)
+	})
+}
+
+func TestChangeIsRetriedAfterControllerMoved(t *testing.T) {
+	forEachChange(t, func(t *testing.T, send changeFunc) {
+		broker := &fakeBroker{script: []model.KafkaError{model.ErrNotController, model.ErrNone}}
+		client := startWarmedUp(t, broker, send)
+
+		err := send(t.Context(), client)
+
+		if err != nil {
+			t.Errorf("got error %v, want none", err)
 		}
+		checkAttempts(t, broker, 2)
+	})
+}
+
+func TestChangeSucceedsAfterAuthenticationExpired(t *testing.T) {
+	forEachChange(t, func(t *testing.T, send changeFunc) {
+		// The connection's authentication expires right after the warm-up.
+		broker := &fakeBroker{script: []model.KafkaError{model.ErrNone}, sessionsExpire: true}
+		client := startWarmedUp(t, broker, send)
+
+		err := send(t.Context(), client)
+
+		if err != nil {
+			t.Errorf("got error %v, want none", err)
+		}
+		checkAttempts(t, broker, 1)
+	})
+}
+
+func TestDeniedChangeNamesMissingPermission(t *testing.T) {
+	forEachChange(t, func(t *testing.T, send changeFunc) {
+		broker := &fakeBroker{script: []model.KafkaError{model.ErrClusterAuthorizationFailed}}
+
+		err := send(t.Context(), broker.start(t))
+
+		checkChangeError(t, err, "Alter")
+		checkAttempts(t, broker, 1)
+	})
+}
+
+func TestChangeIsNotSentToOldController(t *testing.T) {
+	forEachChange(t, func(t *testing.T, send changeFunc) {
+		broker := &fakeBroker{script: []model.KafkaError{model.ErrNone}, kafka23: true}
+
+		err := send(t.Context(), broker.start(t))
+
+		checkChangeError(t, err, "nothing was sent: the controller is too old")
+		checkAttempts(t, broker, 0)
+	})
+}
+
+// checkAttempts checks how many times the broker has processed the change.
+func checkAttempts(t *testing.T, broker *fakeBroker, want int32) {
+	t.Helper()
+	if got := broker.changes.Load(); got != want {
+		t.Errorf("broker processed %d changes, want %d", got, want)
+	}
+}
+
+func checkChangeError(t *testing.T, err error, want string) {
+	t.Helper()
+	if err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got error %v, want one containing %q", err, want)
 	}
 }

@@ -30,6 +30,9 @@ type fakeBroker struct {
 	// change, as it does after connections.max.reauth.ms.
 	sessionsExpire bool
 
+	// acceptOnce makes the broker accept the next change without counting it or advancing the script.
+	acceptOnce atomic.Bool
+
 	port    int32
 	changes atomic.Int32 // the number of changes that the broker has processed
 }
@@ -111,6 +114,9 @@ func (b *fakeBroker) process(response kmsg.Response) model.KafkaError {
 
 // advanceScript counts a change and returns the error code for it.
 func (b *fakeBroker) advanceScript() model.KafkaError {
+	if b.acceptOnce.Swap(false) {
+		return model.ErrNone
+	}
 	count := int(b.changes.Add(1))
 	return b.script[min(count, len(b.script))-1]
 }

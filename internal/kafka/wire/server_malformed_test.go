@@ -3,6 +3,7 @@ package wire
 import (
 	"bytes"
 	"encoding/binary"
+	"math"
 	"net"
 	"slices"
 	"strings"
@@ -15,19 +16,22 @@ import (
 // clients. These tests use the rig in server_helpers_test.go.
 
 func TestMalformedFrameClosesOnlyItsConnection(t *testing.T) {
-	server := startServer(t, func(o *ServerOptions) { o.MaxFrame = 1 << 20 })
+	const maxFrame = 1 << 20
+	server := startServer(t, func(o *ServerOptions) { o.MaxFrame = maxFrame })
 	bystander := server.connect(t)
 
-	// frameWithHeader returns a frame with a valid start: an API key, a version and correlation ID 1.
-	frameWithHeader := func(key kmsg.Key, version byte, rest ...byte) []byte {
-		header := append(binary.BigEndian.AppendUint16(nil, uint16(key)), 0, version, 0, 0, 0, 1)
-		return withLengthPrefix(append(header, rest...))
-	}
-	golden := loadGoldenFrames(t)
-	metadata := golden.request(t, "Metadata/12")
-	election := golden.request(t, "ElectLeaders/2")
-	hugeLength := []byte{0xff, 0xff, 0xff, 0xff, 0x0f} // 2^32 - 1 as a varint
-	hugeArray := slices.Concat(election[:len(election)-20], hugeLength)
+	// These are pieces of a request. In a flexible version, an array or string starts with its length plus one.
+	var (
+		nullClientID    = int16Bytes(-1)
+		noTags          = uvarintBytes(0)
+		uncleanElection = []byte{1}
+		twoTopics       = uvarintBytes(2 + 1)
+		topicName       = append(uvarintBytes(1+1), 'b')
+		onePartition    = append(uvarintBytes(1+1), int32Bytes(7)...)
+	)
+	electionUpToTopic := slices.Concat(
+		headerStart(kmsg.ElectLeaders, 2), nullClientID, noTags, uncleanElection, twoTopics, topicName)
+	validMetadata := loadGoldenFrames(t).request(t, "Metadata/12")
 
 	tests := []struct {
 		name       string
@@ -35,28 +39,57 @@ func TestMalformedFrameClosesOnlyItsConnection(t *testing.T) {
 		closeWrite bool // the client closes its side after the data
 		wantErr    string
 	}{
-		{name: "negative length", data: []byte{0xff, 0xff, 0xff, 0xff}, wantErr: "frame size"},
-		{name: "too long", data: []byte{0, 0x10, 0, 1}, wantErr: "1048577 bytes announced"},
-		{name: "too short", data: withLengthPrefix([]byte{1, 2, 3, 4, 5, 6, 7}), wantErr: "7 bytes announced"},
-		{name: "incomplete", data: []byte{0, 0, 0, 20, 0, 18}, closeWrite: true, wantErr: "unexpected EOF"},
+		// The length prefix is wrong.
+		{name: "negative length", data: int32Bytes(-1), wantErr: "frame size"},
+		{name: "too long", data: int32Bytes(maxFrame + 1), wantErr: "1048577 bytes announced"},
+		{name: "too short for a header", data: frameOfParts([]byte("7 bytes")), wantErr: "7 bytes announced"},
+		{
+			name:       "fewer bytes than announced",
+			data:       append(int32Bytes(20), int16Bytes(kmsg.ApiVersions.Int16())...),
+			closeWrite: true,
+			wantErr:    "unexpected EOF",
+		},
 		{name: "HTTP", data: []byte("GET / HTTP/1.1\r\n\r\n"), wantErr: "frame size"},
 		{name: "TLS client hello", data: []byte{0x16, 3, 1, 2, 0, 1, 0, 1, 0xfc, 3, 3}, wantErr: "frame size"},
 
-		{name: "unknown key", data: frameWithHeader(28672, 0, 0, 0), wantErr: "key 28672"},
-		{name: "no client ID", data: frameWithHeader(kmsg.Metadata, 0), wantErr: "ends before the client id"},
+		// The header is wrong.
+		{
+			name:    "unknown API key",
+			data:    frameOfParts(headerStart(kmsg.Key(28672), 0), int16Bytes(0)), // with an empty client ID
+			wantErr: "key 28672",
+		},
+		{
+			name:    "no client ID",
+			data:    frameOfParts(headerStart(kmsg.Metadata, 0)),
+			wantErr: "ends before the client id",
+		},
 		{
 			name:    "truncated client ID",
-			data:    frameWithHeader(kmsg.Metadata, 0, 0, 9, 'x'),
+			data:    frameOfParts(headerStart(kmsg.Metadata, 0), int16Bytes(9), []byte("x")),
 			wantErr: "client id claims to have 9 bytes",
 		},
 		{
-			name:    "truncated header tags",
-			data:    frameWithHeader(kmsg.Metadata, 12, 0xff, 0xff, 9), // a null client ID, and nine missing tags
+			name:    "nine header tags are announced and missing",
+			data:    frameOfParts(headerStart(kmsg.Metadata, 12), nullClientID, uvarintBytes(9)),
 			wantErr: "tagged fields",
 		},
 
-		{name: "truncated body", data: withLengthPrefix(metadata[:len(metadata)-3]), wantErr: "cannot be decoded"},
-		{name: "array of 4 GB", data: withLengthPrefix(hugeArray), wantErr: "cannot be decoded"},
+		// The body is wrong.
+		{
+			name:    "last three bytes are missing",
+			data:    frameOfParts(validMetadata[:len(validMetadata)-3]),
+			wantErr: "cannot be decoded",
+		},
+		{
+			name:    "topic announces four billion partitions",
+			data:    frameOfParts(electionUpToTopic, uvarintBytes(math.MaxUint32)),
+			wantErr: "cannot be decoded",
+		},
+		{
+			name:    "topic announces 262,143 tags",
+			data:    frameOfParts(electionUpToTopic, onePartition, uvarintBytes(262_143)),
+			wantErr: "cannot be decoded",
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -77,6 +110,19 @@ func TestMalformedFrameClosesOnlyItsConnection(t *testing.T) {
 	}
 }
 
+// frameOfParts joins the parts, and puts their correct total length in front.
+func frameOfParts(parts ...[]byte) []byte { return withLengthPrefix(slices.Concat(parts...)) }
+
+// headerStart returns the part of a request header that precedes the client ID.
+func headerStart(key kmsg.Key, version int16) []byte {
+	const correlationID = 1
+	return slices.Concat(int16Bytes(key.Int16()), int16Bytes(version), int32Bytes(correlationID))
+}
+
+func int16Bytes(n int16) []byte    { return binary.BigEndian.AppendUint16(nil, uint16(n)) }
+func int32Bytes(n int32) []byte    { return binary.BigEndian.AppendUint32(nil, uint32(n)) }
+func uvarintBytes(n uint64) []byte { return binary.AppendUvarint(nil, n) }
+
 // A flexible request can carry a string that is longer than Kafka's limit of 32,767 bytes. The
 // server must survive having to encode that string again.
 func TestOversizedStringClosesOnlyItsConnection(t *testing.T) {
@@ -94,6 +140,8 @@ func TestOversizedStringClosesOnlyItsConnection(t *testing.T) {
 
 			client.expectClosed()
 			checkErrorContains(t, server.nextFailure(t), "too long")
+
+			// The server still answers a new client.
 			roundTrip[*kmsg.MetadataResponse](server.connect(t), kmsg.NewPtrMetadataRequest(), 9)
 		})
 	}
@@ -103,7 +151,7 @@ func TestOversizedStringClosesOnlyItsConnection(t *testing.T) {
 // "long". A flexible string starts with its length plus one.
 func encodeWithOversizedString(request kmsg.Request) []byte {
 	const length = 40_000
-	oversized := append(binary.AppendUvarint(nil, length+1), strings.Repeat("x", length)...)
+	oversized := append(uvarintBytes(length+1), strings.Repeat("x", length)...)
 	frame := kmsg.NewRequestFormatter().AppendRequest(nil, request, 1)[lengthSize:]
 	return bytes.Replace(frame, []byte("\x05long"), oversized, 1)
 }
