@@ -25,10 +25,19 @@ func logOf(date string, lines ...string) string {
 	return log
 }
 
+// intactLog is an ordinary log with the messages "1" and "ISR 1,2". If the second were cut short, it
+// would show a false ISR. It also serves as the second file where a doubt needs two files to arise.
+var intactLog = logOf(day, "10:00:00,001 1", "10:00:00,002 ISR 1,2")
+
+// withZone adds a zone abbreviation to the timestamp of a one-line log: "[2026-12-17 10:00:00,001 CET]".
+func withZone(zone, log string) string { return strings.Replace(log, "]", " "+zone+"]", 1) }
+
+func withoutLogger(log string) string { return strings.ReplaceAll(log, " (state.change.logger)", "") }
+
 type playCase struct {
 	name      string
 	zone      string   // for timestamps without one; UTC if empty
-	logs      []string // the contents of each file
+	logs      []string // the contents of the files log0, log1 and so on
 	want      []string // the messages as played; not checked if nil
 	wantDoubt string   // a part of the expected doubt; if empty, there must be none
 }
@@ -63,10 +72,14 @@ func TestPlaySortsLinesAndDropsDuplicates(t *testing.T) {
 	)
 	older := logOf(day, "10:00:00,001 1", "10:01:00,000 2")
 	newer := logOf(day, "10:01:00,000 3", "10:02:00,000 4")
+
+	// Half of this log is oldest first, and half is newest first.
 	var risingThenFalling string
-	for i := range 30 {
-		second := min(2*i, 59-2*i)
-		risingThenFalling += logOf(day, fmt.Sprintf("10:00:%02d,000 %d", second, i))
+	for second := 0; second < 30; second += 2 {
+		risingThenFalling += logOf(day, fmt.Sprintf("10:00:%02d,000 rising %d", second, second))
+	}
+	for second := 29; second > 0; second -= 2 {
+		risingThenFalling += logOf(day, fmt.Sprintf("10:00:%02d,000 falling %d", second, second))
 	}
 
 	runPlayCases(t, []playCase{
@@ -76,6 +89,7 @@ func TestPlaySortsLinesAndDropsDuplicates(t *testing.T) {
 			want: []string{"1", "2", "3"},
 		},
 		{
+			// The states show which of the two transitions came first.
 			name: "newest first, except within a millisecond",
 			logs: []string{logOf(day, "10:00:00,002 3", "10:00:00,001 "+aToB, "10:00:00,001 "+bToC)},
 			want: []string{aToB, bToC, "3"},
@@ -129,7 +143,7 @@ func TestPlaySortsLinesAndDropsDuplicates(t *testing.T) {
 		{
 			name:      "times rise and then fall",
 			logs:      []string{risingThenFalling},
-			wantDoubt: "a part is not",
+			wantDoubt: "is newest first and a part is not",
 		},
 		{
 			name: "no order at all",
@@ -142,12 +156,12 @@ func TestPlaySortsLinesAndDropsDuplicates(t *testing.T) {
 				"10:00:00,003 f",
 				"10:00:00,006 g",
 			)},
-			wantDoubt: "are unsorted",
+			wantDoubt: "the lines of log0 are unsorted",
 		},
 		{
-			name:      "timestamps without milliseconds",
+			name:      "one of two files has no milliseconds",
 			logs:      []string{logOf(day, "10:00:00 1"), intactLog},
-			wantDoubt: "whole seconds",
+			wantDoubt: "log0 has only whole seconds",
 		},
 	})
 }
@@ -157,11 +171,7 @@ func TestPlayResolvesTimeZones(t *testing.T) {
 	endOfSummerTime := logOf("2026-10-25",
 		"01:59:00,000 1", "02:30:00,000 2", "02:50:00,000 3", "02:10:00,000 4", "03:00:00,000 5", "03:01:00,000 6")
 
-	// These zones follow a non-breaking space, because logOf ends the time at a plain one.
-	const (
-		inIST = "\u00a0IST"
-		inCET = "\u00a0CET"
-	)
+	oneLine := logOf(day, "10:00:00,001 1")
 
 	runPlayCases(t, []playCase{
 		{
@@ -183,37 +193,33 @@ func TestPlayResolvesTimeZones(t *testing.T) {
 			wantDoubt: "does not exist in this time zone",
 		},
 		{
-			name:      "container's timestamp contradicts the zone",
+			name:      "container's timestamp in one file shows that the brokers use UTC",
 			zone:      "Europe/Berlin",
-			logs:      []string{"2026-12-17T10:00:00.001Z " + logOf(day, "10:00:00,001 1"), intactLog},
-			wantDoubt: "set TZ",
+			logs:      []string{"2026-12-17T10:00:00.001Z " + oneLine, intactLog},
+			wantDoubt: "but times in log1 count as local: set TZ",
 		},
 		{
 			name:      "ambiguous zone abbreviation",
-			logs:      []string{logOf(day, "10:00:00,001"+inIST+" 1")},
+			logs:      []string{withZone("IST", oneLine)},
 			wantDoubt: "which zone IST is",
 		},
 		{
 			name: "ambiguous abbreviation of the local zone",
 			zone: "Asia/Kolkata",
-			logs: []string{logOf(day, "10:00:00,001"+inIST+" 1")},
+			logs: []string{withZone("IST", oneLine)},
 			want: []string{"1"},
 		},
 		{
 			name:      "only one file names its zone",
-			logs:      []string{logOf(day, "10:00:00,001"+inCET+" 1"), intactLog},
-			wantDoubt: "set TZ",
+			logs:      []string{withZone("CET", oneLine), intactLog},
+			wantDoubt: "those in log1 have none and count as local. If that is wrong, set TZ",
 		},
 	})
 }
 
-// intactLog has the messages "1" and "ISR 1,2". If the second were cut short, it would show a false ISR.
-var intactLog = logOf(day, "10:00:00,001 1", "10:00:00,002 ISR 1,2")
-
-func withoutLogger(log string) string { return strings.ReplaceAll(log, " (state.change.logger)", "") }
-
 func TestPlayHandlesAlteredAndDamagedLines(t *testing.T) {
-	cutWithinISR := intactLog[:strings.LastIndex(intactLog, ",2")]
+	cutWithinISR := strings.TrimSuffix(intactLog, ",2 (state.change.logger)\n") // ends in "ISR 1"
+	cutWithinLogger := strings.TrimSuffix(intactLog, "ger)\n")                  // ends in "(state.change.log"
 	firstLine, _, _ := strings.Cut(intactLog, "\n")
 	firstLineAsNumbers, err := json.Marshal([]rune(firstLine))
 	if err != nil {
@@ -275,11 +281,11 @@ func TestPlayHandlesAlteredAndDamagedLines(t *testing.T) {
 		},
 		{
 			name: "line ends within its logger",
-			logs: []string{intactLog[:len(intactLog)-5] + "\n"},
+			logs: []string{cutWithinLogger + "\n"},
 			want: []string{"1", "ISR 1,2"},
 		},
 		{
-			name:      "line is cut by a pager",
+			name:      `pager replaces the end of a line with ">"`,
 			logs:      []string{strings.Replace(withoutLogger(intactLog), ",2", ">", 1)},
 			want:      []string{"1"},
 			wantDoubt: "line 2 is cut off",
@@ -289,7 +295,7 @@ func TestPlayHandlesAlteredAndDamagedLines(t *testing.T) {
 			logs: []string{
 				withoutLogger(logOf(day, "10:00:00,001 a bcd", "10:00:00,002 ab cd", "10:00:00,003 abc d", "10:00:00,004 abcde")),
 			},
-			wantDoubt: "same column",
+			wantDoubt: "many lines end in the same column",
 		},
 		{
 			name:      "lines are wrapped",

@@ -3,57 +3,11 @@ package triage_test
 import (
 	"strings"
 	"testing"
-
-	"kstate/internal/logs/triage"
 )
 
 // These tests check that a problem ends when the log shows that it has, and not before. The numbers
 // given to lineAt and everySecond are seconds after 14:00:00, logOf puts lines one second apart, and
 // idleLine shows that the broker is still running (see helpers_test.go).
-
-func TestEachKindOfProblemHasAnEnd(t *testing.T) {
-	for _, kind := range triage.KindCases() {
-		t.Run(kind.Title, func(t *testing.T) {
-			log := lineAt(0, brokerStarted) + lineAt(10, kind.Line) + lineAt(50, kind.Line)
-			summary := summaryOf(log)
-			checkIsCurrent(t, "just after it is logged", summary, !kind.EndsAtOnce)
-			if kind.EndsAtOnce {
-				return
-			}
-
-			// Silence ends only the problems that Kafka would keep logging.
-			brokerExited := strings.Contains(summary, "stopped by an error")
-			if !brokerExited {
-				checkIsCurrent(t, "after an hour of silence", summaryOf(log+lineAt(3600, idleLine)), !kind.EndsBySilence)
-			}
-
-			switch {
-			case kind.EndLine != "":
-				log += lineAt(51, "INFO "+kind.EndLine)
-				if !kind.EndsBySilence { // otherwise the wait alone would end it
-					log += lineAt(200, idleLine)
-				}
-				checkIsCurrent(t, "after the line that ends it", summaryOf(log), false)
-
-			case !kind.EndsBySilence:
-				if !brokerExited && !strings.Contains(kind.NextStep, "start") {
-					t.Errorf("next step = %q, want it to mention a start, since only that ends the problem", kind.NextStep)
-				}
-				log += lineAt(200, "INFO starting") + lineAt(201, brokerStarted) + lineAt(300, idleLine)
-				checkIsCurrent(t, "after a restart", summaryOf(log), false)
-			}
-		})
-	}
-}
-
-// checkIsCurrent checks whether a summary lists a problem that is not known to be over.
-func checkIsCurrent(t *testing.T, when, summary string, want bool) {
-	t.Helper()
-	got := strings.Contains(summary, "To act on:") || strings.Contains(summary, "Not known to be over")
-	if got != want {
-		t.Errorf("%s: problem is current = %t, want %t:%s", when, got, want, summary)
-	}
-}
 
 // An incident that is over must not change how a later, similar one is described.
 func TestNewIncidentInheritsNothingFromEarlierOne(t *testing.T) {

@@ -1,11 +1,14 @@
 package triage
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
 
-// This file lets the tests in package triage_test go through the table of problem kinds.
+// This file lets the tests in package triage_test go through the table of problem kinds. Each kind
+// describes one thing that can go wrong in a broker, such as a full disk: the phrases by which it is
+// recognized in a log, and the evidence that it is over.
 
 // A KindCase shows how one kind of problem begins and ends in a log.
 type KindCase struct {
@@ -15,64 +18,99 @@ type KindCase struct {
 	Line    string // a line that reports the problem, with its level
 	EndLine string // a message that ends it, without a level; empty if there is none
 
-	EndsBySilence bool // Kafka repeats Line for as long as the problem lasts
-	EndsAtOnce    bool // the problem is over as soon as it is logged
+	EndsBySilence  bool // Kafka repeats Line for as long as the problem lasts
+	EndsByElection bool // EndLine is the election of a new controller
+	EndsAtOnce     bool // the problem is over as soon as it is logged
 }
 
 // KindCases returns a case for each kind of problem that a log line reports. It leaves out harmless
 // kinds, and lost records, which have no end.
 func KindCases() []KindCase {
-	notInTable := []*problemKind{silentZooKeeper, expiredSession, unknownExit, droppedFollower, staleZnodeVersion}
+	// These kinds are recognized by code of their own, so the table problemKinds doesn't list them.
+	outsideTable := []*problemKind{silentZooKeeper, expiredSession, unknownExit, droppedFollower, staleZnodeVersion}
 
 	var cases []KindCase
-	for _, kind := range slices.Concat(problemKinds, notInTable) {
+	for _, kind := range slices.Concat(problemKinds, outsideTable) {
 		if kind.course == harmless || kind.losesRecords {
 			continue
 		}
 		cases = append(cases, KindCase{
-			Title:         kind.title,
-			NextStep:      kind.next,
-			Line:          sampleLineFor(kind),
-			EndLine:       sampleEnds[kind.end.line] + samplePartitionEnds[kind.end.perPartition],
-			EndsBySilence: kind.repeatsWithin > 0,
-			EndsAtOnce:    endsAtOnce(kind),
+			Title:          kind.title,
+			NextStep:       kind.next,
+			Line:           sampleLineFor(kind),
+			EndLine:        cmp.Or(sampleEnds[kind.end.line], samplePartitionEnds[kind.end.perPartition]),
+			EndsBySilence:  kind.isRepeated(),
+			EndsByElection: kind.end.line == controllerElected,
+			EndsAtOnce:     endsAtOnce(kind),
 		})
 	}
 	return cases
 }
 
+// endsAtOnce reports whether a problem is a one-off event: it goes away by itself, Kafka doesn't repeat
+// its line, and no custom check has to confirm that it is over.
 func endsAtOnce(kind *problemKind) bool {
-	return kind.course == transient && kind.repeatsWithin == 0 && kind.end.check == nil
+	hasCustomEndCheck := kind.end.check != nil
+	return kind.course == transient && !kind.isRepeated() && !hasCustomEndCheck
 }
 
-// sampleLineFor returns a line that reports a problem of this kind. For most kinds, it builds one
-// around the first phrase.
+// sampleLineFor returns a line that reports a problem of this kind. Unless sampleLines has one, it
+// builds the line around the kind's first phrase.
 func sampleLineFor(kind *problemKind) string {
-	for partOfTitle, line := range sampleLines {
-		if strings.Contains(kind.title, partOfTitle) {
-			return line
+	for _, sample := range sampleLines {
+		if sample.title == kind.title {
+			return sample.line
 		}
-	}
-	if kind.phrases == nil {
-		return ""
 	}
 	return "ERROR x " + fillWildcards(kind.phrases[0]) + " for partition a-1 to node 2"
 }
 
+// fillWildcards returns a text that matches a phrase, in which "*" stands for anything.
 func fillWildcards(phrase string) string { return strings.ReplaceAll(phrase, "*", " x ") }
 
-// sampleLines holds lines for the kinds that need more than a phrase. Each key is a part of a kind's title.
-var sampleLines = map[string]string{
-	"heard nothing from":      "WARN Client session timed out, have not heard from server in 9000ms",
-	"session of {broker}":     "INFO [ZooKeeperClient] Session expired.",
-	"dropped out of the ISR":  "INFO [Partition a-1 broker=3] Shrinking ISR from 3,2 to 3",
-	"could not write the ISR": "INFO [Partition a-1 broker=3] Cached zkVersion 4 not equal to that in zookeeper",
-	"exited with an error":    "ERROR Exiting Kafka",
-	"resolve its own name":    "ERROR x\njava.net.UnknownHostException: k3: k3: unknown",
-	"writes of a producer":    "ERROR Error processing append operation: ProducerFencedException",
-	"writes with acks=all":    "ERROR NotEnoughReplicas: min.isr requirement of 2 for partition a-1",
-	"{topics} could not be":   "INFO Error processing create topic request for topic a factor: 3 larger than available brokers: 1",
-	"could not reach {peer}":  "WARN [RequestSendThread controllerId=3] Controller 3's connection to broker k2:9092 (id: 2 rack: null) was unsuccessful",
+// sampleLines holds a line for each kind that needs more than a phrase. Most kinds have no Go name, so
+// they are identified by their titles.
+var sampleLines = []struct{ title, line string }{
+	{
+		title: "{broker} heard nothing from ZooKeeper for a while",
+		line:  "WARN Client session timed out, have not heard from server in 9000ms",
+	},
+	{
+		title: "the ZooKeeper session of {broker} expired",
+		line:  "INFO [ZooKeeperClient] Session expired.",
+	},
+	{
+		title: "{peer} dropped out of the ISR of {partitions}",
+		line:  "INFO [Partition a-1 broker=3] Shrinking ISR from 3,2 to 3",
+	},
+	{
+		title: "{broker} could not write the ISR of {partitions}",
+		line:  "INFO [Partition a-1 broker=3] Cached zkVersion 4 not equal to that in zookeeper",
+	},
+	{
+		title: "{broker} exited with an error",
+		line:  "ERROR Exiting Kafka",
+	},
+	{
+		title: "the machine of {broker} cannot resolve its own name, {host}",
+		line:  "ERROR x\njava.net.UnknownHostException: k3: k3: unknown",
+	},
+	{
+		title: "{broker} refused writes of a producer to {partitions}",
+		line:  "ERROR Error processing append operation: ProducerFencedException",
+	},
+	{
+		title: "{partitions} refused writes with acks=all: too few replicas were in sync",
+		line:  "ERROR NotEnoughReplicas: min.isr requirement of 2 for partition a-1",
+	},
+	{
+		title: "{topics} could not be created: {needed} brokers were needed, and the number of live ones was {live}",
+		line:  "INFO Error processing create topic request for topic a factor: 3 larger than available brokers: 1",
+	},
+	{
+		title: "the controller could not reach {peer}",
+		line:  "WARN [RequestSendThread controllerId=3] Controller 3's connection to broker k2:9092 (id: 2 rack: null) was unsuccessful",
+	},
 }
 
 // sampleEnds holds a message for each event that ends a whole problem.

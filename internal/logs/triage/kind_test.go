@@ -6,28 +6,43 @@ import (
 	"testing"
 )
 
+// These tests check the table problemKinds for consistency. Each kind describes one thing that can go
+// wrong in a broker, such as a full disk: the phrases by which it is recognized in a log, the texts
+// that the user sees, and the other problems that it can cause.
+
 // The first matching kind wins, so an earlier kind in the table can hide a later one.
 func TestEachPhraseFindsItsKind(t *testing.T) {
 	for _, kind := range problemKinds {
+		if kind.needsDetails {
+			continue // a phrase alone doesn't match: the message must fit a regular expression too
+		}
 		for _, phrase := range kind.phrases {
-			if got := kindOf(fillWildcards(phrase)); got != kind && !kind.needsDetails {
+			if got := kindOf(fillWildcards(phrase)); got != kind {
 				t.Errorf("kindOf(%q) = %+v, want the kind %q", phrase, got, kind.title)
 			}
 		}
 	}
 }
 
+// kindsOutsideTable are recognized by code of their own rather than by a phrase.
+var kindsOutsideTable = []*problemKind{
+	// A broker's session, its starts and stops, and its ISRs.
+	silentZooKeeper, expiredSession, uncleanStop, unknownExit, startLoop, droppedFollower, staleZnodeVersion,
+
+	// Unfinished topic deletions.
+	deletionBehindBroker, deletionBehindReplica, deletionBehindSomeReplica, deletionBehindMove,
+	haltedDeletion, runningDeletion, deletionElsewhere,
+
+	// Unfinished reassignments.
+	moveBehindBroker, moveWithoutLeader, runningMove, moveElsewhere,
+}
+
 func TestEachKindSaysWhatToDo(t *testing.T) {
-	notInTable := []*problemKind{
-		silentZooKeeper, expiredSession, uncleanStop, unknownExit, droppedFollower, staleZnodeVersion, startLoop,
-		deletionBehindBroker, deletionBehindReplica, deletionBehindSomeReplica, deletionBehindMove,
-		haltedDeletion, runningDeletion, deletionElsewhere,
-		moveBehindBroker, moveWithoutLeader, runningMove, moveElsewhere,
-	}
-	for _, kind := range slices.Concat(problemKinds, notInTable) {
+	for _, kind := range slices.Concat(problemKinds, kindsOutsideTable) {
 		if kind.course == harmless {
-			continue
+			continue // healthy brokers log it too, so there is nothing to do
 		}
+
 		if kind.title == "" {
 			t.Errorf("the kind with the phrases %q has no title", kind.phrases)
 		}
@@ -37,6 +52,7 @@ func TestEachKindSaysWhatToDo(t *testing.T) {
 		if kind.severity == "" {
 			t.Errorf("%q has no severity", kind.title)
 		}
+		// A problem that is over as soon as it is logged needs no action.
 		if kind.next == "" && !endsAtOnce(kind) {
 			t.Errorf("%q has no next step", kind.title)
 		}
@@ -46,13 +62,14 @@ func TestEachKindSaysWhatToDo(t *testing.T) {
 
 var placeholderPattern = regexp.MustCompile(`{(\w*)}`)
 
-// checkPlaceholders checks that each placeholder in a kind's texts is a standard one, or is captured by
-// the kind's details.
+// checkPlaceholders checks that each {placeholder} in a kind's texts is a standard one, or is a named group
+// of the kind's regular expression, details.
 func checkPlaceholders(t *testing.T, kind *problemKind) {
 	t.Helper()
 	known := []string{"broker", "id", "peer", "partitions", "partition", "topics", "topic", "dir", "clients"}
 	if kind.details != nil {
-		known = append(known, kind.details.SubexpNames()[1:]...)
+		groupNames := kind.details.SubexpNames()[1:] // the first stands for the whole match
+		known = append(known, groupNames...)
 	}
 
 	for _, match := range placeholderPattern.FindAllStringSubmatch(kind.title+kind.cause+kind.next, -1) {
@@ -72,7 +89,7 @@ func TestNoProblemIsItsOwnCause(t *testing.T) {
 func checkNoCycle(t *testing.T, chain []*problemKind) {
 	cause := chain[len(chain)-1]
 	for _, effect := range problemKinds {
-		if effect == cause || cause.links.leadsTo&effect.links.followsFrom == 0 {
+		if effect == cause || !canCause(cause, effect) {
 			continue
 		}
 		if slices.Contains(chain, effect) {
@@ -80,4 +97,10 @@ func checkNoCycle(t *testing.T, chain []*problemKind) {
 		}
 		checkNoCycle(t, append(slices.Clip(chain), effect))
 	}
+}
+
+// canCause reports whether cause leads to a symptom, such as failed storage, from which effect follows.
+// Both fields are bit sets of symptoms.
+func canCause(cause, effect *problemKind) bool {
+	return cause.links.leadsTo&effect.links.followsFrom != 0
 }

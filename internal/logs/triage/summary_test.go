@@ -16,14 +16,16 @@ import (
 
 func TestSummaryCoversOnlyItsSpan(t *testing.T) {
 	logs := readLogs(lineAt(0, brokerStarted) +
-		everySecond(10, 20, fetchDenied) +
+		everySecond(10, 20, fetchDenied) + // an authorization error, which a summary blames on an ACL
 		lineAt(200, "ERROR something new") +
 		lineAt(300, brokerStopping))
 
+	// The first 15 seconds hold six of the denied fetches, and neither later line.
 	beginning := summaryOfSpan(replay.Span{To: millisAt(15)}, logs)
 	checkInOrder(t, beginning, "1 problem", "has logged no shutdown by 14:00:15", "6 times")
 	checkAbsent(t, beginning, "something new")
 
+	// From second 100 on, the denied fetches are over.
 	end := summaryOfSpan(replay.Span{From: millisAt(100)}, logs)
 	checkInOrder(t, end, "not serving", "shutting down", "1 error", "something new")
 	checkAbsent(t, end, "ACL")
@@ -49,7 +51,12 @@ func TestStartAfterSpanDoesNotHideStoppedBroker(t *testing.T) {
 
 // The offline partition and the reassignment last into the span. The failed connection doesn't.
 func TestProblemFromBeforeSpanIsReportedWhileItLasts(t *testing.T) {
-	log := logOf(liveBrokers("3"), reassignmentBegins, goesOffline("a-1"), cannotConnect) + lineAt(100, idleLine)
+	log := logOf(
+		liveBrokers("3"),
+		reassignmentBegins, // a-1 now has replicas on brokers 1, 2 and 4, none of which is live
+		goesOffline("a-1"),
+		cannotConnect, // on its own, this is reported as "could not fetch"
+	) + lineAt(100, idleLine)
 
 	summary := summaryOfSpan(replay.Span{From: millisAt(60)}, readLogs(log))
 
@@ -63,6 +70,7 @@ func TestSimilarProblemsShareOneEntry(t *testing.T) {
 		"INFO [Topic Deletion Manager 1] Deletion of topic b successfully completed",
 	)
 
+	// Topics a and c share an entry, which suggests the command "why topic a".
 	checkInOrder(t, summaryOf(log),
 		"To act on", "deletion of a, c is waiting for a replica", "why topic a ",
 		"Earlier:", "deletion of b was put off")
@@ -103,36 +111,50 @@ func TestSummaryHasAtMostFortyLines(t *testing.T) {
 		deletionFailures := random.IntN(45)
 		stoppingBrokers := 1 + random.IntN(9)
 
-		// Each failure has its own exception, which makes it a separate problem.
-		var log string
-		for i := range eventFailures {
-			log += lineAt(i, fmt.Sprintf("ERROR [Controller id=1] Error processing event X\njava.lang.Kind%dException: no", i))
-		}
-		for i := range deletionFailures {
-			log += lineAt(50+i, fmt.Sprintf("ERROR Exception while deleting x\njava.lang.Kind%dException: no", i))
-		}
-		for i := range stoppingBrokers {
-			log += lineAt(100, fmt.Sprintf("INFO [KafkaServer id=%d] shutting down", i+2))
-		}
-		log += lineAt(101, "WARN something new")
-
-		summary := summaryOf(log)
+		summary := summaryOf(crowdedLog(eventFailures, deletionFailures, stoppingBrokers))
 
 		if lines := strings.Count(summary, "\n"); lines > 40 {
 			t.Fatalf("got %d lines, want at most 40:%s", lines, summary)
 		}
-		listed := strings.Count(summary, "(1 time, ")
-		var counted int
-		if _, rest, found := strings.Cut(summary, "\n... and "); found {
-			must(fmt.Sscan(rest, &counted))
-		}
-		if want := eventFailures + deletionFailures; listed+counted != want {
-			t.Fatalf("got %d problems listed and %d counted, want %d in all:%s", listed, counted, want, summary)
+		listed, omitted := countListedProblems(summary), countOmittedProblems(summary)
+		if want := eventFailures + deletionFailures; listed+omitted != want {
+			t.Fatalf("got %d problems listed and %d counted, want %d in all:%s", listed, omitted, want, summary)
 		}
 		checkInOrder(t, summary, "Not explained: 1 warning")
 	}
 }
 
+// crowdedLog returns a log with the given failures, and one unknown warning. Each failure has its own
+// exception, which makes it a separate problem. The stopping brokers aren't problems, but they compete
+// with the problems for the summary's lines.
+func crowdedLog(eventFailures, deletionFailures, stoppingBrokers int) string {
+	var log string
+	for i := range eventFailures {
+		log += lineAt(i, fmt.Sprintf("ERROR [Controller id=1] Error processing event X\njava.lang.Kind%dException: no", i))
+	}
+	for i := range deletionFailures {
+		log += lineAt(50+i, fmt.Sprintf("ERROR Exception while deleting x\njava.lang.Kind%dException: no", i))
+	}
+	for i := range stoppingBrokers {
+		log += lineAt(100, fmt.Sprintf("INFO [KafkaServer id=%d] shutting down", i+2))
+	}
+	return log + lineAt(101, "WARN something new")
+}
+
+// countListedProblems counts the entries of problems that were logged once. Each such entry says
+// "(1 time, " and then when.
+func countListedProblems(summary string) int { return strings.Count(summary, "(1 time, ") }
+
+// countOmittedProblems returns the N in a summary's line "... and N more", or 0 if there is no such line.
+func countOmittedProblems(summary string) int {
+	var n int
+	if _, rest, found := strings.Cut(summary, "\n... and "); found {
+		must(fmt.Sscan(rest, &n))
+	}
+	return n
+}
+
+// While it builds a summary, kstate must count repeated lines rather than keep them.
 func TestRepeatedLinesTakeNoMemory(t *testing.T) {
 	const (
 		repeats    = 4000
@@ -141,9 +163,10 @@ func TestRepeatedLinesTakeNoMemory(t *testing.T) {
 	)
 	logs := readLogs(everySecond(1, repeats, fetchDenied) + everySecond(1, repeats, "WARN something new"))
 
+	// Measure the heap near the start of the log, and at its last line.
 	var lines int
 	var earlyHeap, lateHeap int64
-	err := logs.Lines(replay.Span{}, func(*replay.Line) error {
+	_, err := logs.LinesAndSummary(replay.Span{}, func(*replay.Line) error {
 		lines++
 		switch lines {
 		case 100:

@@ -2,7 +2,6 @@ package triage_test
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
 	"kstate/internal/logs/triage"
@@ -23,52 +22,70 @@ func stateChangeInEpoch(epoch int) string {
 }
 
 func TestReassignmentMayHaveEndedUnderNewerController(t *testing.T) {
-	tests := []struct {
-		name        string
-		lastLine    string
-		wantBlocked bool
-	}{
-		{name: "request from the same epoch", lastLine: requestFromEpoch(1), wantBlocked: true},
-		{name: "request from a newer epoch", lastLine: requestFromEpoch(2)},
-		{name: "state change in the same epoch", lastLine: stateChangeInEpoch(1), wantBlocked: true},
-		{name: "state change after a missing epoch", lastLine: stateChangeInEpoch(3)},
+	// In epoch 1, the reassignment of a-1 needs broker 2, which is down. Then comes one more line, and an
+	// hour passes without news of the reassignment.
+	blockedAndThen := func(line string) string {
+		return logOf(electedIn(1), reassignmentBegins, liveBrokers("1,3,4"), line) + lineAt(3600, idleLine)
 	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			// In epoch 1, the reassignment needs broker 2, which is down.
-			log := logOf(electedIn(1), reassignmentBegins, liveBrokers("1,3,4"), tt.lastLine) + lineAt(3600, idleLine)
 
-			summary := summaryOf(log)
+	runSummaryCases(t, []summaryCase{
+		// The controller is the same, so the reassignment is still blocked.
+		{
+			name: "request from the same epoch",
+			log:  blockedAndThen(requestFromEpoch(1)),
+			want: []string{"To act on:", "a-1 is waiting for broker 2"},
+		},
+		{
+			name: "state change in the same epoch",
+			log:  blockedAndThen(stateChangeInEpoch(1)),
+			want: []string{"To act on:", "a-1 is waiting for broker 2"},
+		},
 
-			if tt.wantBlocked {
-				checkInOrder(t, summary, "To act on:", "a-1 is waiting for broker 2")
-			} else {
-				checkInOrder(t, summary, "another broker's log")
-				checkAbsent(t, summary, "To act on")
-			}
+		// The controller of epoch 2, whose log is missing, may have finished the reassignment.
+		{
+			name:       "request from a newer epoch",
+			log:        blockedAndThen(requestFromEpoch(2)),
+			want:       []string{"another broker's log"},
+			wantAbsent: []string{"To act on"},
+		},
+		{
+			name:       "state change after a missing epoch",
+			log:        blockedAndThen(stateChangeInEpoch(3)),
+			want:       []string{"another broker's log"},
+			wantAbsent: []string{"To act on"},
+		},
+	})
+}
+
+// Some problems end when a new controller is elected. A request from a newer epoch must end them too.
+func TestNewerEpochEndsControllerProblem(t *testing.T) {
+	threeQuietMinutes := lineAt(200, idleLine) // shows that the problem doesn't come back
+
+	for _, kind := range kindsEndedOnlyByElection(t) {
+		t.Run(kind.Title, func(t *testing.T) {
+			problemInEpoch8 := lineAt(0, brokerStarted) + lineAt(1, requestFromEpoch(8)) + lineAt(10, kind.Line)
+
+			sameEpoch := problemInEpoch8 + lineAt(20, requestFromEpoch(8)) + threeQuietMinutes
+			checkAbsent(t, summaryOf(sameEpoch), "a new controller took over")
+
+			newerEpoch := problemInEpoch8 + lineAt(20, requestFromEpoch(9)) + threeQuietMinutes
+			checkInOrder(t, summaryOf(newerEpoch), "a new controller took over")
 		})
 	}
 }
 
-// A newer epoch must end the problems that an election ends. Those that silence also ends are skipped.
-func TestNewerEpochEndsControllerProblem(t *testing.T) {
-	tested := 0
+// kindsEndedOnlyByElection returns the known problems that an election ends. It leaves out those that
+// also end when Kafka stops repeating their line, because the quiet minutes would end them in any epoch.
+func kindsEndedOnlyByElection(t *testing.T) []triage.KindCase {
+	t.Helper()
+	var kinds []triage.KindCase
 	for _, kind := range triage.KindCases() {
-		if !strings.Contains(kind.EndLine, "elected as the controller") || kind.EndsBySilence {
-			continue
+		if kind.EndsByElection && !kind.EndsBySilence {
+			kinds = append(kinds, kind)
 		}
-		tested++
-		t.Run(kind.Title, func(t *testing.T) {
-			log := lineAt(0, brokerStarted) + lineAt(1, requestFromEpoch(8)) + lineAt(10, kind.Line)
-
-			sameEpoch := log + lineAt(20, requestFromEpoch(8)) + lineAt(200, idleLine)
-			checkAbsent(t, summaryOf(sameEpoch), "a new controller took over")
-
-			newerEpoch := log + lineAt(20, requestFromEpoch(9)) + lineAt(200, idleLine)
-			checkInOrder(t, summaryOf(newerEpoch), "a new controller took over")
-		})
 	}
-	if tested == 0 {
-		t.Error("found no kind of problem that an election ends")
+	if len(kinds) == 0 {
+		t.Fatal("found no kind of problem that an election ends")
 	}
+	return kinds
 }
