@@ -10,59 +10,96 @@ import (
 	"kstate/model"
 )
 
+// These are call stacks. The first is that of the event thread between two calls.
+var (
+	inEventLoop   = model.Origin{"EventThread.doWork"}
+	inMoveOnline  = model.Origin{"StateMachine.move(Online)", "EventThread.doWork"}
+	inMoveOffline = model.Origin{"StateMachine.move(Offline)", "EventThread.doWork"}
+	inNestedRead  = model.Origin{"ZkClient.read", "StateMachine.move(Online)", "EventThread.doWork"}
+	inAdminRead   = model.Origin{"ZkClient.read"}
+)
+
 // A method condition matches the first step of each call, and not the later steps of that call.
 func TestMethodMatchesWhereItIsEntered(t *testing.T) {
-	const adminRequest = 7 // runs outside the event queue, so it has a call stack of its own
-	eventStep := func(stack ...string) model.Record {
-		return model.Record{Step: &model.Log{}, Origin: new(model.Origin(stack))}
-	}
-	adminStep := model.Record{Step: &model.Log{}, Aside: adminRequest, Origin: &model.Origin{"C.read"}}
-	beginEvent := model.Record{
-		Step:   &model.Begin{Event: model.QueuedEvent{Event: &model.Startup{}}},
-		Origin: &model.Origin{"A.loop"},
-	}
-	records := []model.Record{
-		0: beginEvent,
-		1: eventStep("B.move(On)", "A.loop"),
-		2: {Input: &model.Asked{ID: adminRequest, Request: &model.ElectLeaders{}}},
-		3: adminStep,
-		4: eventStep("C.read", "B.move(On)", "A.loop"),
-		5: eventStep("B.move(Off)", "A.loop"),
-		6: adminStep,
-		7: eventStep("A.loop"),
-		8: beginEvent,
-		9: eventStep("B.move(On)", "A.loop"),
+	// An admin request runs outside the event queue, so it has a call stack of its own.
+	const adminRequestID = 7
+	adminStep := model.Record{Step: &model.Log{}, Aside: adminRequestID, Origin: &inAdminRead}
+	eventStep := func(stack model.Origin) model.Record { return model.Record{Step: &model.Log{}, Origin: &stack} }
+	beginEvent := model.Record{Step: &model.Begin{Event: model.QueuedEvent{Event: &model.Startup{}}}, Origin: &inEventLoop}
+
+	steps := []struct {
+		name   string
+		record model.Record
+	}{
+		{"first event begins", beginEvent},
+		{"first event moves online", eventStep(inMoveOnline)},
+		{"admin request arrives", model.Record{Input: &model.Asked{ID: adminRequestID, Request: &model.ElectLeaders{}}}},
+		{"admin request reads", adminStep},
+		{"move reads", eventStep(inNestedRead)},
+		{"first event moves offline", eventStep(inMoveOffline)},
+		{"admin request is still reading", adminStep},
+		{"move has returned", eventStep(inEventLoop)},
+		{"second event begins", beginEvent},
+		{"second event moves online", eventStep(inMoveOnline)},
 	}
 	history := model.NewHistory(0)
-	for _, record := range records {
-		history.Append(record)
+	for _, step := range steps {
+		history.Append(step.record)
 	}
 	snapshot := history.Snapshot()
 
-	wantRecords := map[string][]int{
-		"method=loop":      {0, 8},
-		"method=move":      {1, 9},
-		"method=b.MOVE":    {1, 9},
-		"method=move(Off)": {5},
-		"method:move":      {1, 5, 9},
-		"method=read":      {3, 4},
-
-		// Plain words don't search the call stack.
-		"move":   nil,
-		"method": nil,
+	tests := []struct {
+		name      string
+		condition string
+		wantSteps []string
+	}{
+		{
+			name:      "each event enters its outermost method anew",
+			condition: "method=doWork",
+			wantSteps: []string{"first event begins", "second event begins"},
+		},
+		{
+			name:      "exact name stays on the stack if only the argument changes",
+			condition: "method=move",
+			wantSteps: []string{"first event moves online", "second event moves online"},
+		},
+		{
+			name:      "name with its class, in any case",
+			condition: "method=statemachine.MOVE",
+			wantSteps: []string{"first event moves online", "second event moves online"},
+		},
+		{
+			name:      "name with its argument",
+			condition: "method=move(Offline)",
+			wantSteps: []string{"first event moves offline"},
+		},
+		{
+			name:      "colon matches a substring, so it also finds the call with a new argument",
+			condition: "method:move",
+			wantSteps: []string{"first event moves online", "first event moves offline", "second event moves online"},
+		},
+		{
+			name:      "event and admin request enter a method separately",
+			condition: "method=read",
+			wantSteps: []string{"admin request reads", "move reads"},
+		},
+		{name: "plain word doesn't search the call stack", condition: "move"},
+		{name: "field's name alone is a plain word", condition: "method"},
 	}
-	for condition, want := range wantRecords {
-		matches := mustCompile(t, Records, condition)
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			matches := mustCompile(t, Records, tt.condition)
 
-		var got []int
-		for n := range snapshot.End() {
-			if matches(RecordAt(&snapshot, n)) {
-				got = append(got, n)
+			var got []string
+			for n, step := range steps {
+				if matches(RecordAt(&snapshot, n)) {
+					got = append(got, step.name)
+				}
 			}
-		}
-		if !slices.Equal(got, want) {
-			t.Errorf("%s: got records %v, want %v", condition, got, want)
-		}
+			if !slices.Equal(got, tt.wantSteps) {
+				t.Errorf("%s: got the steps %q, want %q", tt.condition, got, tt.wantSteps)
+			}
+		})
 	}
 }
 
