@@ -1,7 +1,11 @@
 package statetree
 
-// These tests cover how the tree shows what the last step changed. The cluster and the changes to it
-// are defined in fixture_test.go. The changes after beginStep make up the last step.
+// These tests cover how the tree shows what the controller's last step changed. A tree is built by
+// applying edits to a healthy cluster, and the edits after beginStep make up the last step.
+//
+// The cluster (see fixture_test.go) has brokers 1 and 2, and the topics clicks and orders with two
+// partitions each. Every partition is on both brokers, and broker 1 leads partition 0 of each topic.
+// When broker 1 fails, orders-0 goes offline, and broker 2 leads the rest.
 
 import (
 	"slices"
@@ -13,62 +17,84 @@ import (
 
 var changeNames = [...]string{Unchanged: "unchanged", Modified: "modified", Added: "added", Removed: "removed"}
 
-func TestChange(t *testing.T) {
-	const epochZnode = "/controller_epoch"
-	setEpochStat := func(stat model.Stat) change {
-		return func(f *fixture) { f.znodes[epochZnode] = model.Znode{Data: []byte("1"), Stat: stat} }
-	}
-	recreate := setEpochStat(model.Stat{Czxid: 8})
-	rewrite := setEpochStat(model.Stat{Czxid: 7, Version: 1})
-	forgetZxid := setEpochStat(model.Stat{})
-	learnZxid := setEpochStat(model.Stat{Czxid: 7})
-	shrinkISR := func(f *fixture) { f.setLeaderAndISR(orders0, 1, []int32{1}) }
-	loseBatch := func(f *fixture) { f.frame.Open = &model.OpenRequests{Total: model.NotKept} }
+type rowChangeCase struct {
+	name  string
+	edits []edit
+	row   ID
+	want  Change
+}
 
-	const offlineGroup = partitionStates + "/OfflinePartition"
-	tests := []struct {
-		name    string
-		changes []change
-		row     ID
-		want    Change
-	}{
-		{"no earlier state", []change{failBroker1}, ordersRow + "/0", Unchanged},
-
-		// Znodes.
-		{"recreated znode", []change{beginStep, recreate}, epochZnode, Modified},
-		{"znode rewritten with the same data", []change{beginStep, rewrite}, epochZnode, Modified},
-		{"zxid learned later", []change{forgetZxid, beginStep, learnZxid}, epochZnode, Unchanged},
-		{"new znode", []change{beginStep, setZnode("/x", "")}, "/x", Added},
-
-		// Brokers, partitions and replicas.
-		{"failed broker", []change{beginStep, failBroker1}, liveBrokers + "/1", Removed},
-		{"replica on another broker", []change{beginStep, failBroker1}, ordersRow + "/0/2", Unchanged},
-		{"observed deletion", []change{observeOnly, beginStep, queueDeletion}, ordersRow + "/0/1", Modified},
-		{"deletion that is only queued", []change{beginStep, queueDeletion}, ordersRow + "/0/1", Unchanged},
-		{"partition after resigning", []change{beginStep, resign}, ordersRow + "/0", Removed},
-
-		// Groups of partitions.
-		{"new group", []change{beginStep, failBroker1}, offlineGroup, Modified},
-		{"partition in a new group", []change{beginStep, failBroker1}, offlineGroup + "/orders-0", Modified},
-		{"ISR changes its leader's group", []change{beginStep, shrinkISR}, leadershipInfo + "/1", Modified},
-		{"ISR leaves other leaders' groups", []change{beginStep, shrinkISR}, leadershipInfo + "/2", Unchanged},
-		{"ISR leaves the partition states", []change{beginStep, shrinkISR}, partitionStates, Unchanged},
-
-		// Queues.
-		{"longer queue", []change{beginStep, makeBusy}, eventQueue, Modified},
-		{"queue entry", []change{beginStep, makeBusy}, eventQueue + "/0", Unchanged},
-		{"batch that was not recorded", []change{beginStep, loseBatch}, requestBatch, Unchanged},
-	}
+func runRowChangeCases(t *testing.T, tests []rowChangeCase) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			tree := newTree(tt.changes...)
+			tree := newTree(tt.edits...)
 
 			if got := tree.Change(tt.row); got != tt.want {
 				t.Errorf("Change(%s) = %s, want %s", tt.row, changeNames[got], changeNames[tt.want])
 			}
-			checkSubtree(t, tree, Root)
+			checkTreeIsConsistent(t, tree, Root)
 		})
 	}
+}
+
+func TestChangeOfZnode(t *testing.T) {
+	// These edits replace the znode's stat, and leave its data as it is.
+	const epochZnode = "/controller_epoch"
+	setStat := func(stat model.Stat) edit {
+		return func(f *fixture) { f.znodes[epochZnode] = model.Znode{Data: []byte("1"), Stat: stat} }
+	}
+	const originalCzxid = 7 // of every znode in the fixture
+	recreate := setStat(model.Stat{Czxid: originalCzxid + 1})
+	rewrite := setStat(model.Stat{Czxid: originalCzxid, Version: 1})
+	forgetZxid := setStat(model.Stat{})
+	learnZxid := setStat(model.Stat{Czxid: originalCzxid})
+
+	runRowChangeCases(t, []rowChangeCase{
+		{"recreated", []edit{beginStep, recreate}, epochZnode, Modified},
+		{"rewritten with the same data", []edit{beginStep, rewrite}, epochZnode, Modified},
+		{"zxid learned later", []edit{forgetZxid, beginStep, learnZxid}, epochZnode, Unchanged},
+		{"new", []edit{beginStep, setZnode("/x", "")}, "/x", Added},
+	})
+}
+
+func TestChange(t *testing.T) {
+	runRowChangeCases(t, []rowChangeCase{
+		{"no earlier state to compare with", []edit{failBroker1}, partitionRow("orders", 0), Unchanged},
+		{"failed broker", []edit{beginStep, failBroker1}, brokerRow(1), Removed},
+		{"replica on another broker", []edit{beginStep, failBroker1}, orders0ReplicaOn(2), Unchanged},
+		{"partition after resigning", []edit{beginStep, resign}, partitionRow("orders", 0), Removed},
+
+		// Queuing a deletion doesn't touch the replicas. But if kstate only observes the controller, it
+		// can't see the deletion's progress, so their states become unknown.
+		{"queued deletion", []edit{beginStep, queueDeletion}, orders0ReplicaOn(1), Unchanged},
+		{"observed deletion", []edit{observeOnly, beginStep, queueDeletion}, orders0ReplicaOn(1), Modified},
+	})
+}
+
+// The tree also groups the partitions by state and by leader.
+func TestChangeOfGroup(t *testing.T) {
+	shrinkISR := func(f *fixture) { f.setLeaderAndISR(orders0, 1, []int32{1}) } // broker 1 stays the leader
+
+	runRowChangeCases(t, []rowChangeCase{
+		// A group that isn't listed counts as empty, so its first member modifies it rather than adds it.
+		{"group gains its first member", []edit{beginStep, failBroker1}, offlinePartitions, Modified},
+		{"member shows its partition's change", []edit{beginStep, failBroker1}, offlinePartitions + "/orders-0", Modified},
+
+		{"ISR changes its leader's group", []edit{beginStep, shrinkISR}, partitionsLedBy(1), Modified},
+		{"ISR doesn't affect other leaders", []edit{beginStep, shrinkISR}, partitionsLedBy(2), Unchanged},
+		{"ISR doesn't affect the partition states", []edit{beginStep, shrinkISR}, partitionStates, Unchanged},
+	})
+}
+
+// Here, makeBusy fills the event queue, which was empty.
+func TestChangeOfQueue(t *testing.T) {
+	loseBatch := func(f *fixture) { f.frame.Open = &model.OpenRequests{Total: model.NotKept} }
+
+	runRowChangeCases(t, []rowChangeCase{
+		{"longer queue", []edit{beginStep, makeBusy}, eventQueue, Modified},
+		{"entries are never compared", []edit{beginStep, makeBusy}, entryOf(eventQueue, 0), Unchanged},
+		{"batch that was not recorded", []edit{beginStep, loseBatch}, requestBatch, Unchanged},
+	})
 }
 
 func TestZnodeHasItsFormerData(t *testing.T) {
@@ -89,8 +115,16 @@ func TestChangeAfterVisitsEachChangeOnce(t *testing.T) {
 	f.putZnode("/brokers.old", "") // as a string, it sorts between /brokers and that znode's children
 	tree := f.tree()
 
+	wantOrder := []ID{
+		allTopics,
+		topicRow("b"),
+		partitionRow("orders", 1),
+		"/brokers/topics/b",
+		"/brokers.old",
+		noRow,
+	}
 	previous := Root
-	for _, want := range []ID{allTopics, allTopics + "/b", ordersRow + "/1", "/brokers/topics/b", "/brokers.old", Root} {
+	for _, want := range wantOrder {
 		if got := tree.ChangeAfter(previous); got != want {
 			t.Fatalf("ChangeAfter(%q) = %q, want %q", previous, got, want)
 		}
@@ -103,7 +137,7 @@ func TestChangeAfterVisitsEachChangeOnce(t *testing.T) {
 func TestTallies(t *testing.T) {
 	tests := []struct {
 		name string
-		step change
+		step edit
 		want []string
 	}{
 		{

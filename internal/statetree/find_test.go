@@ -9,6 +9,11 @@ import (
 )
 
 func TestFind(t *testing.T) {
+	tree := newTree(
+		queueDeletion, // adds orders to topicsToBeDeleted
+		makeBusy,      // makes delete.topic.enable the first entry of config
+	)
+
 	tests := []struct {
 		name  string
 		query string
@@ -39,7 +44,6 @@ func TestFind(t *testing.T) {
 		{name: "part of a path", query: "ers/partitions/1/st", want: []string{"/brokers/topics/orders/partitions/1/state"}},
 		{name: "missing row", query: "Controller/nothing/3"},
 	}
-	tree := newTree(queueDeletion, makeBusy)
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			got, count := tree.Find(tt.query)
@@ -50,25 +54,43 @@ func TestFind(t *testing.T) {
 	}
 }
 
-// Searching for one of Kafka's variables finds its row, or else the most closely related row.
-func TestFindKnowsEveryVariable(t *testing.T) {
-	tree := newTree()
-	variables := variablesWith("")
+// kafkaVariables returns the names from Kafka's source that a user may search for, each with the row
+// that it should find.
+func kafkaVariables() []variable {
+	// The states, and the variables that have no row of their own and refer to the most closely related one.
+	variables := listVariables()
+
+	// The controller's fields, such as allTopics, each of which has a row of that name.
 	for _, field := range fields {
 		variables = append(variables, variable{name: field.id.Name(), row: field.id})
 	}
+	return variables
+}
 
-	for _, v := range variables {
+func TestFindKnowsEveryVariable(t *testing.T) {
+	tree := newTree()
+	for _, v := range kafkaVariables() {
 		checkFirstMatch(t, tree, v.name, v.row)
-		if !tree.Has(v.row) && !v.row.IsGroup() {
+
+		// The row of a state, such as NewReplica, exists only while something is in that state.
+		mayBeAbsent := v.row.IsGroup()
+		if !mayBeAbsent && !tree.Has(v.row) {
 			t.Errorf("%s refers to the row %s, which doesn't exist", v.name, v.row)
 		}
+	}
+}
 
-		// A match needs an explanation only if the row has another name.
+// If a search for a variable finds a row with another name, WhyFound says how the two are related.
+func TestWhyFoundExplainsRowWithAnotherName(t *testing.T) {
+	for _, v := range kafkaVariables() {
 		why := WhyFound(v.row, v.name)
-		explained := strings.HasPrefix(why, v.name+" ")
-		if want := v.name != v.row.Name(); explained != want {
-			t.Errorf("WhyFound(%s, %q) = %q, want an explanation: %t", v.row, v.name, why, want)
+
+		if v.name == v.row.Name() {
+			if why != "" {
+				t.Errorf("WhyFound(%s, %q) = %q, want no explanation", v.row, v.name, why)
+			}
+		} else if !strings.HasPrefix(why, v.name+" ") {
+			t.Errorf("WhyFound(%s, %q) = %q, want a sentence that starts with the variable", v.row, v.name, why)
 		}
 	}
 }

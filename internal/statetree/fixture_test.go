@@ -1,11 +1,11 @@
 package statetree
 
-// This file defines the fixture for this package's tests: a small healthy cluster, and changes to
+// This file defines the fixture for this package's tests: a small healthy cluster, and edits to
 // apply to it. For example,
 //
 //	tree := newTree(observeOnly, beginStep, failBroker1)
 //
-// returns the tree of an observed cluster in which broker 1 failed during the last step. Changes
+// returns the tree of an observed cluster in which broker 1 failed during the last step. Edits
 // before beginStep are set-up. Those after it are what the tree shows as changed.
 
 import (
@@ -16,12 +16,34 @@ import (
 	"kstate/model"
 )
 
+// noRow is what the tree's navigation methods return if there is no further row.
+const noRow = Root
+
 const (
-	ordersRow        = allTopics + "/orders"
-	orders0StatePath = "/brokers/topics/orders/partitions/0/state"
+	onlinePartitions  = partitionStates + "/OnlinePartition"
+	offlinePartitions = partitionStates + "/OfflinePartition"
+	orders0StatePath  = "/brokers/topics/orders/partitions/0/state"
 )
 
+const ordersRow = allTopics + "/orders"
+
 var orders0 = model.TP("orders", 0)
+
+// These functions return the IDs of rows.
+
+func brokerRow(id int32) ID   { return liveBrokers.child(itoa(id)) }
+func topicRow(name string) ID { return allTopics.child(name) }
+
+func partitionRow(topic string, partition int32) ID { return topicRow(topic).child(itoa(partition)) }
+
+// orders0ReplicaOn returns the row of the replica of orders-0 on a broker.
+func orders0ReplicaOn(broker int32) ID { return partitionRow("orders", 0).child(itoa(broker)) }
+
+// partitionsLedBy returns the row that groups the partitions with a given leader.
+func partitionsLedBy(broker int32) ID { return leadershipInfo.child(itoa(broker)) }
+
+// entryOf returns the row of an entry in a list, such as the event queue. The first has index 0.
+func entryOf(list ID, index int) ID { return list.child(itoa(index)) }
 
 // A fixture holds everything that a Tree is built from.
 type fixture struct {
@@ -31,10 +53,10 @@ type fixture struct {
 	before         *model.Moment // the state before the last step, or nil
 }
 
-// newFixture returns a lab cluster after the given changes. It starts with brokers 1 and 2, and the
+// newFixture returns a lab cluster after the given edits. It starts with brokers 1 and 2, and the
 // topics clicks and orders. Each topic has two partitions: broker 1 leads partition 0, and broker 2
 // leads partition 1. Broker 1 is the controller.
-func newFixture(changes ...change) *fixture {
+func newFixture(edits ...edit) *fixture {
 	f := &fixture{Cluster: model.NewCluster(), znodes: znodeMap{}}
 	f.Epoch = 1
 	f.frame = model.Frame{
@@ -51,13 +73,13 @@ func newFixture(changes ...change) *fixture {
 	f.addTopic("clicks", 2)
 	f.addTopic("orders", 2)
 
-	for _, apply := range changes {
+	for _, apply := range edits {
 		apply(f)
 	}
 	return f
 }
 
-func newTree(changes ...change) *Tree { return newFixture(changes...).tree() }
+func newTree(edits ...edit) *Tree { return newFixture(edits...).tree() }
 
 func (f *fixture) tree() *Tree {
 	frame := f.frozenFrame()
@@ -117,22 +139,24 @@ func (f *fixture) putZnode(path, data string) {
 	}
 }
 
-// A change modifies a fixture.
-type change = func(*fixture)
+// An edit modifies a fixture.
+type edit = func(*fixture)
+
+type change = edit
 
 // beginStep saves the current state as the one before the last step.
 func beginStep(f *fixture) { f.before = MomentOf(f.frozenFrame()) }
 
-func setZnode(path, data string) change {
+func setZnode(path, data string) edit {
 	return func(f *fixture) { f.putZnode(path, data) }
 }
 
-func deleteZnode(path string) change {
+func deleteZnode(path string) edit {
 	return func(f *fixture) { delete(f.znodes, path) }
 }
 
 // denyRead makes reading a znode fail with NOAUTH.
-func denyRead(path string) change {
+func denyRead(path string) edit {
 	return func(f *fixture) { f.znodes[path] = model.Znode{Err: "NOAUTH"} }
 }
 

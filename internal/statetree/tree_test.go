@@ -1,7 +1,19 @@
 package statetree
 
-// These tests cover the tree's structure and navigation. The cluster and the changes to it, such as
-// makeBusy, are defined in fixture_test.go.
+// These tests cover the tree's structure and navigation. For the cluster of fixture_test.go, part of the
+// tree looks like this. A row's ID is its path.
+//
+//	Controller
+//	  allTopics
+//	    clicks, orders                  topics
+//	      0, 1                          partitions
+//	        1, 2                        replicas, by broker
+//	  partitionStates
+//	    OnlinePartition                 a group
+//	      clicks-0, ..., orders-1       aliases, which repeat rows from allTopics
+//	  replicaStates, partitionLeadershipInfo: more groups of aliases
+//	  event queue
+//	    0, 1                            entries (after makeBusy)
 
 import (
 	"maps"
@@ -18,23 +30,34 @@ import (
 func TestTreeGroupsEachPartitionAndReplicaOnce(t *testing.T) {
 	for seed := range uint64(rounds.Of(20, 500)) {
 		r := rand.New(rand.NewPCG(seed, 1))
+
+		// The tree compares the states before and after the last step, so randomize both.
 		f := newFixture(makeBusy)
 		f.changeAtRandom(r)
 		beginStep(f)
 		f.changeAtRandom(r)
+		tree := f.tree()
 
-		var got []ID
-		for _, id := range checkSubtree(t, f.tree(), Controller) {
-			if id.inGroupedField() && id != id.Original() { // an alias, and not the group itself
-				got = append(got, id)
-			}
-		}
-		slices.Sort(got)
-
+		checkTreeIsConsistent(t, tree, Controller)
+		got := aliasesInGroups(tree)
 		if want := wantAliases(f); !slices.Equal(got, want) {
 			t.Fatalf("seed %d: got aliases %v, want %v", seed, got, want)
 		}
 	}
+}
+
+// aliasesInGroups returns the sorted IDs of the members of all groups.
+func aliasesInGroups(tree *Tree) []ID {
+	var aliases []ID
+	for field := range tree.Children(Controller) {
+		for row := range tree.Children(field) {
+			if row.IsGroup() {
+				aliases = slices.AppendSeq(aliases, tree.Children(row))
+			}
+		}
+	}
+	slices.Sort(aliases)
+	return aliases
 }
 
 // wantAliases returns the sorted IDs of the rows that the groups should have.
@@ -66,11 +89,14 @@ func (f *fixture) changeAtRandom(r *rand.Rand) {
 		case 0:
 			f.PutPartitionState(tp, pickOne(r, model.PartitionStates...))
 		case 1:
-			f.setReplicaState(tp, pickOne[int32](r, 0, 1, 10), pickOne(r, model.ReplicaStates...))
+			broker := pickOne[int32](r, 0, 1, 10)
+			f.setReplicaState(tp, broker, pickOne(r, model.ReplicaStates...))
 		case 2:
-			f.setLeaderAndISR(tp, pickOne[int32](r, model.NoLeader, 0, 2, 10), []int32{1})
+			leader := pickOne[int32](r, model.NoLeader, 0, 2, 10)
+			f.setLeaderAndISR(tp, leader, []int32{1})
 		case 3:
-			f.SetReassigning(tp, r.IntN(3) > 0)
+			twoTimesInThree := r.IntN(3) > 0
+			f.SetReassigning(tp, twoTimesInThree)
 		case 4:
 			f.QueueTopicDeletion(topic)
 		case 5:
@@ -81,66 +107,84 @@ func (f *fixture) changeAtRandom(r *rand.Rand) {
 
 func pickOne[T any](r *rand.Rand, choices ...T) T { return choices[r.IntN(len(choices))] }
 
-// checkSubtree checks that the tree's methods agree about parent and each of its descendants. It
-// returns the descendants.
-func checkSubtree(t *testing.T, tree *Tree, parent ID) (descendants []ID) {
+// checkTreeIsConsistent checks that the tree's methods agree about parent and each of its descendants.
+func checkTreeIsConsistent(t *testing.T, tree *Tree, parent ID) {
 	children := slices.Collect(tree.Children(parent))
+	checkWalkingUp(t, tree, parent, children)
+	checkLen(t, tree, parent, children)
+	checkHasChangesBelow(t, tree, parent, children)
 
-	// Walking up from the last child visits the same rows.
+	for _, child := range children {
+		checkTreeIsConsistent(t, tree, child)
+	}
+}
+
+// checkWalkingUp checks that walking up from the last child visits the children in reverse.
+func checkWalkingUp(t *testing.T, tree *Tree, parent ID, children []ID) {
 	var walked []ID
-	for id := tree.First(parent, Up); id != Root; id = tree.Sibling(id, Up) {
+	for id := tree.First(parent, Up); id != noRow; id = tree.Sibling(id, Up) {
 		walked = append(walked, id)
 	}
 	slices.Reverse(walked)
 	if !slices.Equal(walked, children) {
 		t.Fatalf("walking up through the children of %s: got %v (reversed), want %v", parent, walked, children)
 	}
+}
 
-	// Len doesn't count removed rows, although they are still listed.
-	wantLen := 0
+// checkLen checks that Len counts the children that exist. Removed rows are listed, but not counted.
+func checkLen(t *testing.T, tree *Tree, parent ID, children []ID) {
+	want := 0
 	for _, id := range children {
 		if tree.Has(id) {
-			wantLen++
+			want++
 		}
-		descendants = append(descendants, id)
-		descendants = append(descendants, checkSubtree(t, tree, id)...)
 	}
-	if got := tree.Len(parent); got != wantLen {
-		t.Fatalf("Len(%s) = %d, want %d; its children are %v", parent, got, wantLen, children)
+	if got := tree.Len(parent); got != want {
+		t.Fatalf("Len(%s) = %d, want %d; its children are %v", parent, got, want, children)
 	}
+}
 
-	wantChangesBelow := slices.ContainsFunc(children, func(id ID) bool {
+func checkHasChangesBelow(t *testing.T, tree *Tree, parent ID, children []ID) {
+	if !parent.hasOwnChildren() {
+		return // its children are aliases or list entries, which the tree doesn't compare with earlier ones
+	}
+	want := slices.ContainsFunc(children, func(id ID) bool {
 		return tree.Change(id) != Unchanged || tree.HasChangesBelow(id)
 	})
-	if parent.hasOwnChildren() && tree.HasChangesBelow(parent) != wantChangesBelow {
-		t.Fatalf("HasChangesBelow(%s) = %t, want %t", parent, !wantChangesBelow, wantChangesBelow)
+	if got := tree.HasChangesBelow(parent); got != want {
+		t.Fatalf("HasChangesBelow(%s) = %t, want %t", parent, got, want)
 	}
-	return descendants
 }
 
 // The pinned row is listed even if it doesn't exist, so that the cursor can stay on it.
 func TestTreeListsPinnedRowInOrder(t *testing.T) {
-	const online = partitionStates + "/OnlinePartition"
-	tests := []struct{ pinned, wantAbove ID }{
-		{allTopics + "/gone", allTopics + "/clicks"},
-		{ordersRow + "/10", ordersRow + "/1"},
-		{eventQueue + "/10", eventQueue + "/1"},
-		{partitionStates + "/NewPartition", partitionStates + "/OfflinePartition"},
-		{online + "/orders-0", online + "/clicks-1"},
-		{online + "/gone-0", online + "/clicks-1"},
-	}
-	tree := newTree(failBroker1, makeBusy)
-	for _, tt := range tests {
-		tree.Pinned = tt.pinned
+	tree := newTree(failBroker1, makeBusy) // orders-0 is offline, and the other partitions are online
 
-		if tree.Has(tt.pinned) {
-			t.Errorf("Has(%s) = true, want false", tt.pinned)
-		}
-		if got := tree.Sibling(tt.pinned, Up); got != tt.wantAbove {
-			t.Errorf("row above %s: got %s, want %s", tt.pinned, got, tt.wantAbove)
-		}
-		if got := tree.Sibling(tt.wantAbove, Down); got != tt.pinned {
-			t.Errorf("row below %s: got %s, want %s", tt.wantAbove, got, tt.pinned)
-		}
+	tests := []struct {
+		name      string
+		pinned    ID
+		wantAbove ID
+	}{
+		{"topics sort by name", topicRow("gone"), topicRow("clicks")},
+		{"partitions sort by number", partitionRow("orders", 10), partitionRow("orders", 1)},
+		{"queue entries sort by number", entryOf(eventQueue, 10), entryOf(eventQueue, 1)},
+		{"offline state comes before new", partitionStates + "/NewPartition", offlinePartitions},
+		{"partition that is in another group", onlinePartitions + "/orders-0", onlinePartitions + "/clicks-1"},
+		{"partition of an unknown topic", onlinePartitions + "/gone-0", onlinePartitions + "/clicks-1"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			tree.Pinned = tt.pinned
+
+			if tree.Has(tt.pinned) {
+				t.Errorf("Has(%s) = true, want false", tt.pinned)
+			}
+			if got := tree.Sibling(tt.pinned, Up); got != tt.wantAbove {
+				t.Errorf("row above %s: got %s, want %s", tt.pinned, got, tt.wantAbove)
+			}
+			if got := tree.Sibling(tt.wantAbove, Down); got != tt.pinned {
+				t.Errorf("row below %s: got %s, want %s", tt.wantAbove, got, tt.pinned)
+			}
+		})
 	}
 }
