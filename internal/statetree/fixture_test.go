@@ -25,9 +25,10 @@ const (
 	orders0StatePath  = "/brokers/topics/orders/partitions/0/state"
 )
 
-const ordersRow = allTopics + "/orders"
-
-var orders0 = model.TP("orders", 0)
+var (
+	orders0   = model.TP("orders", 0)
+	ordersRow = topicRow("orders")
+)
 
 // These functions return the IDs of rows.
 
@@ -141,8 +142,6 @@ func (f *fixture) putZnode(path, data string) {
 
 // An edit modifies a fixture.
 type edit = func(*fixture)
-
-type change = edit
 
 // beginStep saves the current state as the one before the last step.
 func beginStep(f *fixture) { f.before = MomentOf(f.frozenFrame()) }
