@@ -15,8 +15,13 @@ import (
 	"kstate/internal/zk/znodes"
 )
 
-// These tests read undamaged data from real servers. unpackKafkaData, in helpers_test.go, lists the
-// files and zxids that most of them refer to.
+// These tests read undamaged data from real servers. Most use that of a small Kafka cluster (see
+// unpackKafkaData in helpers_test.go): the logs log.1 and log.55, an empty snapshot.0, and snapshot.53.
+const (
+	kafkaFirstZxid    = 0x1
+	kafkaSnapshotZxid = 0x53
+	kafkaLastZxid     = 0x88
+)
 
 // From 3.6 on, ZooKeeper logs a digest of the whole tree with each transaction. The replayed tree
 // must have the same digest after each step.
@@ -33,17 +38,20 @@ func TestReplayMatchesLoggedDigests(t *testing.T) {
 		t.Run(tt.fixture, func(t *testing.T) {
 			d := mustOpen(t, unpackData(t, tt.fixture))
 
-			// The tree before each step is the result of the previous transaction.
-			var previous *Txn
+			// A step shows the tree before its transaction, which is the tree after an earlier one.
+			loggedDigests := map[int64]uint64{} // by zxid
 			compared := 0
 			mustReplay(t, d, 0, math.MaxInt64, func(step Step) {
-				if previous != nil && previous.hasDigest && step.Before.Zxid == previous.Zxid {
+				tree := step.Before
+				if want, ok := loggedDigests[tree.Zxid]; ok {
 					compared++
-					if got := step.Before.digest; got != previous.digest {
-						t.Errorf("after %#x: got digest %x, want %x", previous.Zxid, got, previous.digest)
+					if tree.digest != want {
+						t.Errorf("after %#x: got digest %x, want %x", tree.Zxid, tree.digest, want)
 					}
 				}
-				previous = step.Txn
+				if txn := step.Txn; txn != nil && txn.hasDigest {
+					loggedDigests[txn.Zxid] = txn.digest
+				}
 			})
 
 			if compared < tt.minDigests {
@@ -57,6 +65,7 @@ func TestReplayMatchesLoggedDigests(t *testing.T) {
 // with a digest, and 3.9 one with only a zxid. Either can be turned off.
 func TestSnapshotTrailersGiveLastZxid(t *testing.T) {
 	const digestTrailerBytes = 33
+	const laterZxid = 0x60
 	withDigest := mustRead(t, dataFile(unpackKafkaData(t), "snapshot.53"))
 	withoutTrailers := withDigest[:len(withDigest)-digestTrailerBytes]
 
@@ -66,9 +75,9 @@ func TestSnapshotTrailersGiveLastZxid(t *testing.T) {
 		want     int64
 	}{
 		{"3.5", withoutTrailers, noZxid},
-		{"3.6", withDigest, 0x53},
-		{"3.9", withZxidTrailer(withDigest, 0x60), 0x60},
-		{"3.9 without digests", withZxidTrailer(withoutTrailers, 0x60), 0x60},
+		{"3.6", withDigest, kafkaSnapshotZxid},
+		{"3.9", withZxidTrailer(withDigest, laterZxid), laterZxid},
+		{"3.9 without digests", withZxidTrailer(withoutTrailers, laterZxid), laterZxid},
 		{"truncated trailer", withDigest[:len(withDigest)-1], noZxid},
 	}
 	for _, tt := range tests {
@@ -100,11 +109,11 @@ func TestOpenCombinesSnapshotAndLogDirectories(t *testing.T) {
 	}
 
 	both := mustOpen(t, snapshotDir, logDir)
-	checkZxid(t, "start of both directories", both.First.Zxid, 0x1)
-	checkZxid(t, "end of both directories", both.Last.Zxid, 0x88)
+	checkZxid(t, "start of both directories", both.First.Zxid, kafkaFirstZxid)
+	checkZxid(t, "end of both directories", both.Last.Zxid, kafkaLastZxid)
 
 	snapshotsOnly := mustOpen(t, snapshotDir)
-	checkZxid(t, "end of the snapshots alone", snapshotsOnly.Last.Zxid, 0x53)
+	checkZxid(t, "end of the snapshots alone", snapshotsOnly.Last.Zxid, kafkaSnapshotZxid)
 
 	_, err := Open(userfile.Path(logDir), userfile.Path(unpackData(t, "3.4.14")))
 	checkErrorContains(t, "Open with the data of two servers", err, "one server only")
@@ -116,37 +125,52 @@ func TestReplayWithoutSnapshotLearnsZnodes(t *testing.T) {
 	dir := unpackKafkaData(t)
 	removeDataFiles(t, dir, "log.1", "snapshot.0", "snapshot.53")
 
-	// The controller writes the state in a multi, after a check of its epoch.
+	// The remaining log has these three writes to the state znode, the first of which reveals it.
+	const firstWrite, secondWrite, thirdWrite = 0x57, 0x6f, 0x74
+
 	knownBeforeWrite := map[int64]bool{} // by zxid
-	mustReplay(t, mustOpen(t, dir), 0, 0x74, func(step Step) {
+	mustReplay(t, mustOpen(t, dir), 0, thirdWrite, func(step Step) {
 		if step.Whole {
 			t.Error("got a Whole tree, want a partial one")
 		}
-		if step.Txn != nil && len(step.Txn.Ops) == 2 && step.Txn.Ops[1].Path == statePath {
+		if isControllerWrite(step.Txn, statePath) {
 			knownBeforeWrite[step.Txn.Zxid] = step.Before.Tree.Find(statePath) != nil
 		}
 	})
 
-	want := map[int64]bool{0x57: false, 0x6f: true, 0x74: true}
+	want := map[int64]bool{firstWrite: false, secondWrite: true, thirdWrite: true}
 	if !maps.Equal(knownBeforeWrite, want) {
 		t.Errorf("state znode known before each write: got %v, want %v", knownBeforeWrite, want)
 	}
+}
+
+// isControllerWrite reports whether txn, which may be nil, is a write to path by the controller: a multi
+// of a check of the controller's epoch and the write itself.
+func isControllerWrite(txn *Txn, path string) bool {
+	return txn != nil && len(txn.Ops) == 2 && txn.Ops[1].Path == path
 }
 
 // While ZooKeeper writes a snapshot, a child can be deleted after its parent was saved. The snapshot
 // then lacks the child, but replaying the deletion must still update the parent.
 func TestDeleteOfChildMissingFromSnapshotUpdatesParent(t *testing.T) {
 	const childPath = "/topics/a"
+	const parentCreatedAt, childCreatedAt, childDeletedAt = 2, 3, 9 // zxids
 	deleteChild := []Op{{Type: Delete, Path: childPath}}
 	tests := map[string]*Txn{
-		"delete":        {Zxid: 9, Type: Delete, Ops: deleteChild},
-		"multi":         {Zxid: 9, Type: Multi, Ops: deleteChild},
-		"close session": {Zxid: 9, Type: CloseSession, Session: 1, Ephemeral: []string{childPath}},
+		"delete":        {Zxid: childDeletedAt, Type: Delete, Ops: deleteChild},
+		"multi":         {Zxid: childDeletedAt, Type: Multi, Ops: deleteChild},
+		"close session": {Zxid: childDeletedAt, Type: CloseSession, Session: 1, Ephemeral: []string{childPath}},
 	}
 	for name, txn := range tests {
 		t.Run(name, func(t *testing.T) {
 			state := newState()
-			saved := &znodes.Node{ACL: openACL, Czxid: 2, Mzxid: 2, Pzxid: 3, Created: 1}
+			saved := &znodes.Node{
+				ACL:     openACL,
+				Czxid:   parentCreatedAt,
+				Mzxid:   parentCreatedAt,
+				Pzxid:   childCreatedAt, // the last change to its children
+				Created: 1,              // counts the children ever created, so a deletion leaves it as it is
+			}
 			if err := state.addFromSnapshot("/topics", saved); err != nil {
 				t.Fatal(err)
 			}
@@ -154,7 +178,7 @@ func TestDeleteOfChildMissingFromSnapshotUpdatesParent(t *testing.T) {
 			state.apply(txn)
 
 			parent := state.Tree.Find("/topics")
-			checkZxid(t, "pzxid of the parent", parent.Pzxid, txn.Zxid)
+			checkZxid(t, "pzxid of the parent", parent.Pzxid, childDeletedAt)
 			if parent.Created != 1 {
 				t.Errorf("got %d created children, want 1", parent.Created)
 			}

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"fmt"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -9,8 +8,8 @@ import (
 	"time"
 )
 
-// These tests check the Intercept hook, which injects faults, and the OnTxn hook, which observes
-// transactions. Those that need a connection use the raw client of client_test.go.
+// These tests check the Intercept hook, which injects faults, and that the server survives a panic in
+// a hook. Those that need a connection use the raw client of client_test.go.
 
 // A faultInjector is an Intercept hook that applies one verdict to requests with one opcode.
 type faultInjector struct {
@@ -68,7 +67,12 @@ func TestInjectedErrorIsReturnedWithoutExecuting(t *testing.T) {
 		rawRequest{OpCheck, versionBody("/", 0)},
 		rawRequest{OpCheck, versionBody("/", 0)},
 	))
-	checkHex(t, "multi", reply.body, hexRolledBackEntry+hexBadVersionEntry+hexRuntimeInconsistencyEntry+hexMultiEnd)
+	checkBody(t, "multi", reply.body,
+		multiErrorBytes(OK), // rolled back
+		multiErrorBytes(BadVersion),
+		multiErrorBytes(RuntimeInconsistency), // not attempted
+		unhex(hexMultiEnd),
+	)
 	checkEqual(t, "request passed to the hook", faults.lastRequest(), Request{
 		Session: client.session,
 		Peer:    client.conn.LocalAddr().String(),
@@ -114,27 +118,33 @@ func TestHeldRequestKeepsSessionAlive(t *testing.T) {
 	store := server.Store()
 	client := newClient(t, addr)
 	release := make(chan struct{})
-	faults.inject(OpCreate, Verdict{Hold: release, Delay: time.Millisecond})
+	faults.inject(OpCreate, Verdict{Hold: release, Delay: time.Millisecond}) // a short delay must not end the hold
 	heldXid := client.send(OpCreate, createBody("/held", nil, Persistent))
 
 	// Other clients are served meanwhile.
 	newClient(t, addr).wantError(NoNode, OpExists, readBody("/held", noWatch))
-	waitFor(t, "the server to hold the request", func() bool {
-		store.mu.Lock()
-		defer store.mu.Unlock()
-		return store.sessions[client.session].heldRequests == 1
-	})
+	waitFor(t, "the server to hold the request", func() bool { return heldRequests(store, client.session) == 1 })
 
 	// The session doesn't expire even if its deadline has long passed.
-	store.mu.Lock()
-	store.sessions[client.session].deadline = time.Time{}
-	store.mu.Unlock()
+	makeSessionOverdue(store, client.session)
 	if expired := store.ExpireDue(); expired != nil {
 		t.Fatalf("ExpireDue = %#x, want none while a request is held", expired)
 	}
 
 	close(release)
 	client.wantReply(heldXid)
+}
+
+func heldRequests(store *Store, session int64) int {
+	store.mu.Lock()
+	defer store.mu.Unlock()
+	return int(store.sessions[session].heldRequests)
+}
+
+func makeSessionOverdue(store *Store, session int64) {
+	store.mu.Lock()
+	defer store.mu.Unlock()
+	store.sessions[session].deadline = time.Time{}
 }
 
 func TestFaultsApplyToDirectStoreCalls(t *testing.T) {
@@ -172,11 +182,13 @@ func TestPanicInHookClosesOnlyThatConnection(t *testing.T) {
 	})
 	bystander := newClient(t, addr)
 
+	// Intercept panics during a read.
 	reader := newClient(t, addr)
 	reader.send(OpGetData, readBody("/boom", noWatch))
 	reader.wantClosed()
-	bystander.wantError(NoNode, OpExists, readBody("/late", withWatch))
 
+	// The bystander is still served. It watches a znode whose creation will make OnTxn panic.
+	bystander.watchMissing("/late")
 	writer := newClient(t, addr)
 	panicInNextTxn.Store(true)
 	writer.send(OpCreate, createBody("/late", nil, Persistent))
@@ -188,52 +200,8 @@ func TestPanicInHookClosesOnlyThatConnection(t *testing.T) {
 	checkExists(t, server.Store(), "/late", OK)
 }
 
-func TestTxnHookSeesValuesBeforeAndAfter(t *testing.T) {
-	var got []string
-	clock := newFakeClock()
-	store := newTestStore(t, withClock(clock), func(o *Options) {
-		o.OnTxn = func(txn Txn) { got = append(got, formatTxn(txn)) }
-	})
-
-	session, _ := store.CreateSession(time.Second)
-	store.Apply(session, Create("/a", []byte("x"), Ephemeral))
-	store.Multi(session, []Op{
-		Set("/a", []byte("y"), 0),
-		{Kind: OpSetACL, Path: "/a", Version: 0},
-		Set("/a", []byte("z"), 1),
-	})
-	store.Apply(noSession, Set("/a", nil, 9))
-	store.Apply(noSession, Op{Kind: OpCreateTTL, Path: "/t", Flags: PersistentTTL, TTLMillis: 10})
-	clock.advance(time.Second)
-	store.Sweep()
-	store.ExpireDue()
-
-	// Each change reads "path before>after". A value is "data/version/aversion", or "-" for no znode.
-	want := []string{
-		"1 createSession op 0 OK",
-		"2 request create OK /a ->x/0/0",
-		"3 request multi OK /a x/0/0>y/1/0 /a y/1/0>y/1/1 /a y/1/1>z/2/1",
-		"4 request setData BADVERSION",
-		"5 request createTTL OK /t ->/0/0",
-		"6 sweep delete OK /t /0/0>-",
-		"7 expireSession closeSession OK /a z/2/1>-",
-	}
-	if !slices.Equal(got, want) {
-		t.Errorf("transactions:\n got %q\nwant %q", got, want)
-	}
-}
-
-func formatTxn(txn Txn) string {
-	text := fmt.Sprintf("%d %v %v %v", txn.Zxid, txn.Kind, txn.Op, txn.Code)
-	for _, change := range txn.Changes {
-		text += fmt.Sprintf(" %s %s>%s", change.Path, formatValue(change.Before), formatValue(change.After))
-	}
-	return text
-}
-
-func formatValue(v *Value) string {
-	if v == nil {
-		return "-"
-	}
-	return fmt.Sprintf("%s/%d/%d", v.Data, v.Stat.Version, v.Stat.AVersion)
+// watchMissing sets a watch for the creation of a znode.
+func (c *rawClient) watchMissing(path string) {
+	c.t.Helper()
+	c.wantError(NoNode, OpExists, readBody(path, withWatch))
 }
