@@ -124,7 +124,7 @@ func (p *diffPeer) endSequence(root string) error {
 		}
 		// After a failed step, the connection may be closed already.
 		if err := c.send(OpCloseSession, nil); err == nil {
-			if _, err := p.recordUntilReply(c, clientName(client), OpCloseSession); isTimeout(err) {
+			if err := p.recordUntilReply(c, clientName(client), OpCloseSession); isTimeout(err) {
 				return err
 			}
 		}

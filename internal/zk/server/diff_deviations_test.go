@@ -11,11 +11,19 @@ import (
 // provokes each one, which keeps the list true. Differences that need an expired session, a limit
 // or a race are listed only in docs/dev/kafka-map.md.
 //
-// The random sequences of TestRealDifferential run into these three, and tolerate them.
+// The servers are compared by what a client receives, as lines of text (see diff_format_test.go):
+//
+//	client 0: sync at 17: "/s1"         a successful reply, with its zxid and result
+//	client 0: getData at 17: code -101  a reply with an error code
+//	client 0: no reply to check
+//	client 0: event NodeDataChanged state 3 "/s1", zxid -1 code 0
+
+// The random sequences of TestRealDifferential run into these three. toleratedDeviation recognizes the
+// first two by their lines. The third leaves no line, so compareStep (real_diff_test.go) looks for it.
 const (
 	silentCheck              = "ZooKeeper doesn't reply to a successful check outside a multi"
-	wrongPasswordDisconnects = "ZooKeeper closes a session's connection when another gives a wrong password"
 	emptyPath                = "ZooKeeper treats the empty path as the root"
+	wrongPasswordDisconnects = "ZooKeeper closes a session's connection when another gives a wrong password"
 )
 
 // The random sequences avoid these.
@@ -27,7 +35,7 @@ const (
 )
 
 // toleratedDeviation returns the deviation that explains why the servers' first lines of output for
-// a step differ, if there is one. See diff_format_test.go for the format of the lines.
+// a step differ, if there is one.
 func toleratedDeviation(s step, ours, real []string) (deviation string, found bool) {
 	switch {
 	case len(ours) == 0 || len(real) == 0:
@@ -66,11 +74,15 @@ type deviationCase struct {
 // emptyMultiHex is the body of a reply to a multi that has only the end marker.
 const emptyMultiHex = "ffffffff01ffffffff"
 
+// failedMultiText returns the text for the reply to a multi whose only operation has failed: an entry
+// that gives the error code twice, and the end marker.
+func failedMultiText(code Code) string { return fmt.Sprintf("[%d %d; end -1 -1]", code, code) }
+
 var deviationCases = []deviationCase{
 	{
 		name:     silentCheck,
 		steps:    []step{{op: OpCheck, path: sequenceRoot, version: AnyVersion}},
-		wantOurs: "check at",
+		wantOurs: "check at", // the start of a reply
 		wantReal: "no reply to check",
 	},
 	{
@@ -93,13 +105,15 @@ var deviationCases = []deviationCase{
 			{op: OpSetData, path: sequenceRoot, version: AnyVersion},
 			{op: OpSetData, path: sequenceRoot, version: AnyVersion},
 		},
+		// In ZooKeeper, the first setData uses up the only watch that is left. The second one's output
+		// therefore starts with its reply instead of an event.
 		wantOurs: "event NodeDataChanged",
-		wantReal: "client 0: setData", // no event precedes the reply
+		wantReal: "client 0: setData",
 	},
 	{
 		name:     nullACLInMulti,
 		steps:    []step{{op: OpMulti, parts: []step{{op: OpCreate, path: sequenceRoot + "/n", nullACL: true}}}},
-		wantOurs: fmt.Sprintf("[%d %d; end -1 -1]", InvalidACL, InvalidACL), // one failed entry
+		wantOurs: failedMultiText(InvalidACL),
 		wantReal: fmt.Sprintf("code %d and %s", MarshallingError, emptyMultiHex),
 	},
 	{
@@ -142,19 +156,17 @@ func (sp *serverPair) checkDeviations() {
 // of output or, after a wrong password, whether the client kept its connection.
 func (sp *serverPair) provoke(peer *diffPeer, tc deviationCase, root string) string {
 	sp.t.Helper()
-	var outcome string
 	for i, s := range tc.steps {
-		lines, err := peer.runStep(s, root)
-		switch {
-		case err != nil:
+		if err := peer.runStep(s, root); err != nil {
 			sp.t.Fatalf("%s: %s: step %d, %v: %v", tc.name, peer.name, i, s, err)
-		case s.kind != stepWrongPassword:
-			outcome = lines[0]
-		case peer.ownerDisconnected:
-			outcome = "connection lost"
-		default:
-			outcome = "connection kept"
 		}
 	}
-	return outcome
+
+	if last := tc.steps[len(tc.steps)-1]; last.kind == stepWrongPassword {
+		if peer.ownerDisconnected {
+			return "connection lost"
+		}
+		return "connection kept"
+	}
+	return peer.lines[0]
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // A diffPeer drives one of the two servers that TestRealDifferential compares. runStep executes a step
-// (see diff_steps_test.go) and returns what the clients received, as lines of text.
+// (see diff_steps_test.go) and records what the clients received, as lines of text.
 type diffPeer struct {
 	name  string
 	addr  string
@@ -21,7 +21,7 @@ type diffPeer struct {
 	clients  [diffClients]*diffConn
 	sessions map[int64]string // for each session ID, a name that is the same on both servers
 
-	// The current step.
+	// The outcome of the latest step.
 	lines             []string // what the clients have received
 	ownerDisconnected bool     // a wrong password has cost the session's owner its connection
 }
@@ -30,11 +30,13 @@ func (p *diffPeer) record(format string, args ...any) {
 	p.lines = append(p.lines, fmt.Sprintf(format, args...))
 }
 
-// runStep executes a step in the sequence with the given root znode.
-func (p *diffPeer) runStep(s step, root string) (lines []string, err error) {
+// runStep executes a step in the sequence with the given root znode. Its outcome replaces that of the
+// previous step.
+func (p *diffPeer) runStep(s step, root string) error {
 	p.lines = nil
 	p.ownerDisconnected = false
 
+	var err error
 	switch s.kind {
 	case stepRequest:
 		err = p.runRequest(s, root)
@@ -47,21 +49,16 @@ func (p *diffPeer) runStep(s step, root string) (lines []string, err error) {
 		err = p.tryWrongPassword(s.client)
 	}
 	if err != nil {
-		return p.lines, err
+		return err
 	}
+	sortIfUnordered(s, p.lines)
 
-	// A closed session's znodes may be deleted in any order.
-	unordered := s.op == OpCloseSession
-	if unordered {
-		slices.Sort(p.lines)
-	}
-	err = p.collectEvents(unordered)
-	return p.lines, err
+	return p.collectEvents(s)
 }
 
-// collectEvents pings the server from each client and records the events that precede the reply.
-// If unordered is true, it sorts each client's lines.
-func (p *diffPeer) collectEvents(unordered bool) error {
+// collectEvents records the events that a step has caused. Each client pings the server, and the events
+// arrive before the reply.
+func (p *diffPeer) collectEvents(s step) error {
 	for client, c := range p.clients {
 		if err := c.sendPing(); err != nil {
 			return fmt.Errorf("ping from client %d: %w", client, err)
@@ -69,30 +66,46 @@ func (p *diffPeer) collectEvents(unordered bool) error {
 	}
 	for client, c := range p.clients {
 		start := len(p.lines)
-		if _, err := p.recordUntilReply(c, clientName(client), OpPing); err != nil {
+		if err := p.recordUntilReply(c, clientName(client), OpPing); err != nil {
 			return fmt.Errorf("reply to the ping from client %d: %w", client, err)
 		}
-		if unordered {
-			slices.Sort(p.lines[start:])
-		}
+		sortIfUnordered(s, p.lines[start:])
 	}
 	return nil
+}
+
+// sortIfUnordered sorts one client's lines if the step closes a session, because a server may delete
+// the session's znodes in any order.
+func sortIfUnordered(s step, lines []string) {
+	if s.op == OpCloseSession {
+		slices.Sort(lines)
+	}
 }
 
 // runRequest sends a step's request and records the reply. If the server closes the connection, the
 // client reconnects.
 func (p *diffPeer) runRequest(s step, root string) error {
-	c := p.clients[s.client]
-	if err := p.sendRequest(s, root); err != nil {
+	c, who := p.clients[s.client], clientName(s.client)
+	if err := c.send(s.op, s.body(root, p.zxid)); err != nil {
 		return err
 	}
 
-	err := p.recordReply(s)
+	var err error
+	if s.op == OpCheck {
+		// ZooKeeper doesn't reply to a successful check, so send a ping to have something to wait for.
+		if err := c.sendPing(); err != nil {
+			return err
+		}
+		err = p.recordCheckUntilPong(c, who)
+	} else {
+		err = p.recordUntilReply(c, who, s.op)
+	}
+
 	switch {
 	case isTimeout(err):
 		return fmt.Errorf("no reply to %v within %v", s, waitTimeout)
 	case isClosed(err):
-		p.record("%s: closed", clientName(s.client))
+		p.record("%s: closed", who)
 		c.conn.Close()
 		return p.resumeSession(s.client)
 	case err != nil:
@@ -101,38 +114,6 @@ func (p *diffPeer) runRequest(s step, root string) error {
 		return p.reconnectAfter(s)
 	}
 	return nil
-}
-
-// sendRequest sends a step's request. ZooKeeper doesn't reply to a successful check, so a check is
-// followed by a ping to have something to wait for.
-func (p *diffPeer) sendRequest(s step, root string) error {
-	c := p.clients[s.client]
-	if err := c.send(s.op, s.body(root, p.zxid)); err != nil {
-		return err
-	}
-	if s.op == OpCheck {
-		return c.sendPing()
-	}
-	return nil
-}
-
-// recordReply records the reply to what sendRequest sent, or that there was none.
-func (p *diffPeer) recordReply(s step) error {
-	c := p.clients[s.client]
-	who := clientName(s.client)
-	replied, err := p.recordUntilReply(c, who, s.op)
-	if err != nil {
-		return err
-	}
-	if !replied {
-		p.record("%s: no reply to %v", who, s.op)
-		return nil
-	}
-
-	if s.op == OpCheck {
-		_, err = p.recordUntilReply(c, who, OpCheck) // consumes the reply to the ping
-	}
-	return err
 }
 
 // reconnectAfter gives the client a new connection after a request that ends the old one.
@@ -146,13 +127,42 @@ func (p *diffPeer) reconnectAfter(s step) error {
 	return p.resumeSession(s.client)
 }
 
-// recordUntilReply records frames up to and including the reply to the last request, whose opcode is
-// op. If the reply to a later ping comes first, the request got no reply, and it returns false.
-func (p *diffPeer) recordUntilReply(c *diffConn, who string, op OpCode) (replied bool, err error) {
+// recordUntilReply records frames up to and including the reply to the last request, whose opcode is op.
+func (p *diffPeer) recordUntilReply(c *diffConn, who string, op OpCode) error {
+	reply, err := p.awaitReply(c, who)
+	if err != nil {
+		return err
+	}
+	p.recordReply(c, who, op, reply)
+	return nil
+}
+
+// recordCheckUntilPong is like recordUntilReply, for a check that was followed by a ping.
+func (p *diffPeer) recordCheckUntilPong(c *diffConn, who string) error {
+	first, err := p.awaitReply(c, who)
+	if err != nil {
+		return err
+	}
+	if first.xid == xidPing {
+		p.record("%s: no reply to %v", who, OpCheck)
+		return nil
+	}
+	p.recordReply(c, who, OpCheck, first)
+
+	// Discard the reply to the ping. Anything else is unexpected, so record it.
+	second, err := p.awaitReply(c, who)
+	if err == nil && second.xid != xidPing {
+		p.recordReply(c, who, OpCheck, second)
+	}
+	return err
+}
+
+// awaitReply returns the next reply. It records the watch events and malformed frames that precede it.
+func (p *diffPeer) awaitReply(c *diffConn, who string) (serverFrame, error) {
 	for {
 		raw, err := c.readFrame()
 		if err != nil {
-			return false, err
+			return serverFrame{}, err
 		}
 		frame := decodeServerFrame(raw)
 		p.zxid = max(p.zxid, frame.zxid)
@@ -162,17 +172,20 @@ func (p *diffPeer) recordUntilReply(c *diffConn, who string, op OpCode) (replied
 			p.record("%s: a frame of %d bytes: %x", who, len(raw), raw)
 		case frame.xid == xidWatchEvent:
 			p.record("%s: %s", who, formatEvent(frame))
-		case frame.xid == xidPing && op != OpPing:
-			return false, nil
-		case frame.xid == xidPing:
-			p.record("%s: pong at %d, code %d%s", who, frame.zxid, frame.code, formatRest(jute.NewDecoder(frame.body)))
-			return true, nil
 		default:
-			if frame.xid != c.xid {
-				p.record("%s: xid %d after request %d", who, frame.xid, c.xid)
-			}
-			p.record("%s: %s", who, p.formatReply(op, frame))
-			return true, nil
+			return frame, nil
 		}
 	}
+}
+
+// recordReply records the reply to c's last request, whose opcode is op.
+func (p *diffPeer) recordReply(c *diffConn, who string, op OpCode, reply serverFrame) {
+	if reply.xid == xidPing {
+		p.record("%s: pong at %d, code %d%s", who, reply.zxid, reply.code, formatRest(jute.NewDecoder(reply.body)))
+		return
+	}
+	if reply.xid != c.xid {
+		p.record("%s: xid %d after request %d", who, reply.xid, c.xid)
+	}
+	p.record("%s: %s", who, p.formatReply(op, reply))
 }

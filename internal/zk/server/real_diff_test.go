@@ -20,7 +20,7 @@ import (
 // known deviations in diff_deviations_test.go.
 //
 // Each seed gives a sequence of steps (diff_steps_test.go). A diffPeer runs a step on one server and
-// returns what the clients received as lines of text, which a serverPair compares.
+// records what the clients received as lines of text, which a serverPair compares.
 
 const (
 	diffSequences    = 120
@@ -106,7 +106,8 @@ type serverPair struct {
 
 func newServerPair(t *testing.T) *serverPair {
 	t.Helper()
-	ourAddr, realAddr := startBoth(t, realkafka.Require(t, "3.9.2"))
+	const kafkaRelease = "3.9.2" // comes with ZooKeeper 3.8.4
+	ourAddr, realAddr := startBoth(t, realkafka.Require(t, kafkaRelease))
 	pair := &serverPair{
 		t:               t,
 		ours:            &diffPeer{name: "ours", addr: ourAddr},
@@ -182,27 +183,24 @@ func (sp *serverPair) compareSequence(sequence []step) (difference string) {
 
 // compareStep runs one step on both servers and returns the difference, or "".
 func (sp *serverPair) compareStep(s step, root string) string {
-	err := sp.onBoth(func(p *diffPeer) error {
-		_, err := p.runStep(s, root)
-		return err
-	})
-	ours := sp.ours.lines
-	real := sp.real.lines
-	if err != nil {
-		return err.Error() + "\n" + formatBoth(ours, real)
+	if err := sp.onBoth(func(p *diffPeer) error { return p.runStep(s, root) }); err != nil {
+		return err.Error() + "\n" + formatBoth(sp.ours.lines, sp.real.lines)
 	}
 
+	// After a wrong password, only ZooKeeper may disconnect the session's owner.
 	if sp.real.ownerDisconnected {
 		sp.deviationCounts[wrongPasswordDisconnects]++
 	}
+	if sp.ours.ownerDisconnected {
+		return "our server closed the session's connection because of a wrong password"
+	}
+
+	// A known deviation excuses only the first line, which is the reply. The rest must still agree.
+	ours, real := sp.ours.lines, sp.real.lines
 	if deviation, found := toleratedDeviation(s, ours, real); found {
 		sp.deviationCounts[deviation]++
 		ours = ours[1:]
 		real = real[1:]
-	}
-
-	if sp.ours.ownerDisconnected {
-		return "our server closed the session's connection because of a wrong password"
 	}
 	if !slices.Equal(ours, real) {
 		return formatBoth(ours, real)
