@@ -9,10 +9,35 @@ import (
 	"testing"
 )
 
+// These records are about the deletion of topic t. A Mark adds a topic to one of the controller's sets,
+// or removes it.
+var (
+	deletionStarted   = Record{Step: &Mark{Topic: "t", Set: DeletionStarted, On: true}}
+	deletionHalted    = Record{Step: &Mark{Topic: "t", Set: IneligibleForDeletion, On: true, Why: OfflineReplicas}}
+	deletionResumed   = Record{Step: &Mark{Topic: "t", Set: IneligibleForDeletion, On: false}}
+	deletionCompleted = Record{Step: &Mark{Topic: "t", Set: ToBeDeleted, On: false}}
+
+	// deletionStepsLost says that kstate can no longer infer the controller's steps for the topic.
+	deletionStepsLost = Record{Step: &Log{}, Untraced: "t"}
+)
+
+// creationInTransaction returns the record of an observed ZooKeeper transaction that creates a znode.
+func creationInTransaction(path string) Record {
+	record := Record{Input: &Written{}}
+	before, after := Znode{Missing: true}, Znode{Path: path}
+	record.Keep(before, after)
+	return record
+}
+
+// These describe the records of newObservedDeletion.
+const (
+	topicQueuedRecord    = 1
+	firstPartitionRecord = 3
+	recordsPerPartition  = 2
+)
+
 // newObservedDeletion returns a history in which topic t is half deleted: broker 1 has deleted its
 // replicas, and broker 2 is down. It also returns the cluster as the znodes show it.
-//
-// The history has three initial records, then two for each partition, and then the event's end.
 func newObservedDeletion(partitions int32) (h *History, znodes *Cluster) {
 	znodes = NewCluster()
 	znodes.AddTopic("t")
@@ -28,7 +53,7 @@ func newObservedDeletion(partitions int32) (h *History, znodes *Cluster) {
 	h = NewHistory(1 << 20)
 	h.Append(Record{Input: &ZnodeSeen{Path: DeleteTopicPath("t")}})
 	h.Append(Record{Step: &Mark{Topic: "t", Set: ToBeDeleted, On: true}, Before: &Moment{View: znodes.Freeze()}})
-	h.Append(Record{Step: &Mark{Topic: "t", Set: DeletionStarted, On: true}})
+	h.Append(deletionStarted)
 	for n := range partitions {
 		tp := TP("t", n)
 		h.Append(Record{Step: &MovePartition{TopicPartition: tp, From: OnlinePartition, To: NonExistentPartition}})
@@ -42,9 +67,6 @@ func deletedReplicas(v *View) int { return v.ReplicaCounts[ReplicaDeletionSucces
 
 // Tracking ends when the deletion completes, or when the tracked states can no longer be trusted.
 func TestDeletionTrackingEnds(t *testing.T) {
-	topicWritten := Record{Input: &Written{}}
-	topicWritten.Keep(Znode{Missing: true}, Znode{Path: TopicPath("t")})
-
 	tests := []struct {
 		name        string
 		record      Record
@@ -53,10 +75,10 @@ func TestDeletionTrackingEnds(t *testing.T) {
 		{name: "missed znode changes", record: Record{Input: &ZnodeSeen{Path: BrokerIDPath(2), Missed: true}}},
 		{name: "new controller epoch", record: Record{Input: &ZnodeSeen{Path: ControllerEpochPath, Version: 2}}},
 		{name: "controller startup", record: Record{Step: &Begin{Event: QueuedEvent{Event: &Startup{}}}}},
-		{name: "topic recreated", record: Record{Input: &ZnodeSeen{Path: TopicPath("t")}}},
-		{name: "topic recreated in a Written record", record: topicWritten},
-		{name: "lost steps", record: Record{Step: &Log{}, Untraced: "t"}},
-		{name: "deletion completed", record: Record{Step: &Mark{Topic: "t", Set: ToBeDeleted}}},
+		{name: "topic recreated", record: Record{Input: &ZnodeSeen{Path: TopicPath("t"), Version: 0}}},
+		{name: "topic recreated in a transaction", record: creationInTransaction(TopicPath("t"))},
+		{name: "lost steps", record: deletionStepsLost},
+		{name: "deletion completed", record: deletionCompleted},
 		{
 			name:        "not when the marker is removed",
 			record:      Record{Input: &ZnodeSeen{Path: DeleteTopicPath("t"), Gone: true}},
@@ -91,8 +113,8 @@ func TestDeletionTrackingShowsPastStates(t *testing.T) {
 	h, znodes := newObservedDeletion(300)
 	laterViews := map[string]*View{"partitions offline": znodes.Freeze(), "topic gone": {}}
 	tests := []struct{ record, wantOnline int }{
-		{record: 1, wantOnline: 300},         // before the topic is queued
-		{record: 3 + 2*200, wantOnline: 100}, // after the steps for 200 partitions
+		{record: topicQueuedRecord, wantOnline: 300},
+		{record: firstPartitionRecord + 200*recordsPerPartition, wantOnline: 100},
 	}
 
 	for name, later := range laterViews {
@@ -113,17 +135,18 @@ func TestDeletionTrackingStaysSmallDuringRetries(t *testing.T) {
 	offline := Replica{TP("t", 0), 2}
 	retry := func(times int) {
 		for range times {
-			h.Append(Record{Step: &Mark{Topic: "t", Set: IneligibleForDeletion}})
+			h.Append(deletionResumed)
 			h.Append(Record{Step: &MoveReplica{Replica: offline, From: OfflineReplica, To: ReplicaDeletionIneligible}})
-			h.Append(Record{Step: &Mark{Topic: "t", Set: IneligibleForDeletion, On: true, Why: OfflineReplicas}})
+			h.Append(deletionHalted)
 			h.Append(Record{Step: &MoveReplica{Replica: offline, From: ReplicaDeletionIneligible, To: OfflineReplica}})
 		}
 	}
 
+	const oneMiB = 1 << 20
 	retry(5000)
 	early := liveHeapBytes()
 	retry(50_000)
-	if late := liveHeapBytes(); late > early+1<<20 {
+	if late := liveHeapBytes(); late > early+oneMiB {
 		t.Errorf("the heap grew from %d to %d bytes, want at most 1 MiB more", early, late)
 	}
 
@@ -168,20 +191,33 @@ func TestDeletionTrackingCopiesOnlyChangedPartitions(t *testing.T) {
 // An observer can't see the brokers' StopReplica responses. A deletion is marked as doubted if its
 // states depend on responses that kstate can't infer.
 func TestDeletionTrackingDoubtsUnseenResponses(t *testing.T) {
-	started := Record{Step: &Mark{Topic: "t", Set: DeletionStarted, On: true}}
-	resumed := Record{Step: &Mark{Topic: "t", Set: IneligibleForDeletion}}
-	halted := Record{Step: &Mark{Topic: "t", Set: IneligibleForDeletion, On: true, Why: OfflineReplicas}}
-	stepsLost := Record{Step: &Log{}, Untraced: "t"}
-
 	tests := []struct {
 		name        string
 		records     []Record
 		wantDoubted bool
 	}{
-		{name: "responses overdue", records: []Record{started}, wantDoubted: true},
-		{name: "retried", records: []Record{resumed, halted}},
-		{name: "joined midway", records: []Record{stepsLost, resumed}},
-		{name: "joined midway and halted again", records: []Record{stepsLost, resumed, halted}, wantDoubted: true},
+		{
+			// kstate repeats this step to retract the responses that it had assumed.
+			name:        "responses overdue",
+			records:     []Record{deletionStarted},
+			wantDoubted: true,
+		},
+		{
+			// kstate has followed the deletion from its start, so it knows who has responded.
+			name:    "retried",
+			records: []Record{deletionResumed, deletionHalted},
+		},
+		{
+			// A resumed deletion takes each replica through its states again, so nothing earlier matters.
+			name:    "joined midway",
+			records: []Record{deletionStepsLost, deletionResumed},
+		},
+		{
+			// The broker that is still down may have responded while kstate had lost track.
+			name:        "joined midway and halted again",
+			records:     []Record{deletionStepsLost, deletionResumed, deletionHalted},
+			wantDoubted: true,
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -2,7 +2,8 @@ package model
 
 // To keep the dashboard's log short, a History merges related episodes. It folds similar routine
 // events into one entry, and joins an inferred event with the znode changes that revealed it.
-// The recorder and the other helpers are in history_episode_test.go.
+// An episode's Folded field counts the events that were merged into its first one. The recorder and the
+// other helpers are in history_episode_helpers_test.go.
 
 import "testing"
 
@@ -15,6 +16,7 @@ func TestRoutineEventsAreFolded(t *testing.T) {
 	early := h.Snapshot().Episodes
 	changeISR()
 	changeISR()
+	endOfThirdChange := h.lastRecord()
 
 	// One that completes a reassignment gets its own episode, and so does the next plain one.
 	h.addEvent(&AlterPartitionReceived{}, &MoveReplica{From: OnlineReplica, To: OfflineReplica}, znodeWrite)
@@ -26,12 +28,12 @@ func TestRoutineEventsAreFolded(t *testing.T) {
 
 	first := mustHaveEpisodes(t, h.History, 4)[0]
 	checkEqual(t, "folded events", first.Folded, 2)
-	checkEqual(t, "last record", first.Last, 8)
-	checkEqual(t, "writes", first.Effects[0].Count, 3)
+	checkEqual(t, "last record", first.Last, endOfThirdChange)
+	checkEqual(t, "writes", firstEffect[*Call](t, first).Count, 3)
 	checkEqual(t, "Trouble", first.Trouble, false)
 
 	checkEqual(t, "folded events in the earlier snapshot", early.At(0).Folded, 0)
-	checkEqual(t, "writes in the earlier snapshot", early.At(0).Effects[0].Count, 1)
+	checkEqual(t, "writes in the earlier snapshot", firstEffect[*Call](t, early.At(0)).Count, 1)
 }
 
 func TestReassignmentCompletionsAreFolded(t *testing.T) {
@@ -43,18 +45,19 @@ func TestReassignmentCompletionsAreFolded(t *testing.T) {
 	}
 
 	episode := mustHaveEpisodes(t, h.History, 1)[0]
-	checkEqual(t, "moved replicas", episode.Effects[0].Count, 3)
+	checkEqual(t, "moved replicas", firstEffect[*MoveReplica](t, episode).Count, 3)
 }
 
+// To an observer, one request for many partitions looks like a separate request for each.
 func TestReassignmentRequestsAreFoldedOnlyIfInferred(t *testing.T) {
 	tests := []struct {
-		name             string
-		inferred         bool
-		wantEpisodes     int
-		wantFirstEffects int
+		name         string
+		inferred     bool
+		wantEpisodes int
+		wantMoved    int // replicas in the first episode
 	}{
-		{name: "inferred", inferred: true, wantEpisodes: 2, wantFirstEffects: 2},
-		{name: "not inferred", inferred: false, wantEpisodes: 4, wantFirstEffects: 1},
+		{name: "inferred", inferred: true, wantEpisodes: 2, wantMoved: 2},
+		{name: "not inferred", inferred: false, wantEpisodes: 4, wantMoved: 1},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -70,7 +73,7 @@ func TestReassignmentRequestsAreFoldedOnlyIfInferred(t *testing.T) {
 			}
 
 			first := mustHaveEpisodes(t, h.History, tt.wantEpisodes)[0]
-			checkEqual(t, "replicas moved in the first episode", first.Effects[0].Count, tt.wantFirstEffects)
+			checkEqual(t, "replicas moved in the first episode", firstEffect[*MoveReplica](t, first).Count, tt.wantMoved)
 		})
 	}
 }
@@ -84,6 +87,7 @@ func TestInferredEventJoinsItsZnodeChanges(t *testing.T) {
 	h.add(Record{Step: &Link{Broker: Broker{ID: 2}, Up: true}})
 	checkEqual(t, "episodes while the event runs", h.Snapshot().Episodes.Len(), 1)
 	h.add(Record{Step: &End{}})
+	endOfBrokerChange := h.lastRecord()
 
 	// Three ISR changes are folded, along with their znode changes.
 	for partition := range int32(3) {
@@ -98,7 +102,7 @@ func TestInferredEventJoinsItsZnodeChanges(t *testing.T) {
 	episodes := mustHaveEpisodes(t, h.History, 3)
 	registration := episodes[0]
 	checkEqual(t, "registration: first record", registration.First, 0)
-	checkEqual(t, "registration: Done", registration.Done(), 3)
+	checkEqual(t, "registration: Done", registration.Done(), endOfBrokerChange)
 	checkEqual(t, "registration: znode changes", registration.Seen, 1)
 	checkEqual(t, "registration: has an event", registration.Event != nil, true)
 	checkEqual(t, "registration: Trouble", registration.Trouble, false)
@@ -114,9 +118,9 @@ func TestISRShrinkStartsNewEpisode(t *testing.T) {
 	shrink := []ISRChange{{Broker: 2, Left: true, Count: 1}}
 	arrivals := []Episode{
 		{At: 0, ISRChanges: expansion},
-		{At: 40_000, ISRChanges: shrink},
-		{At: 40_100, ISRChanges: shrink},
-		{At: 50_000, ISRChanges: expansion},
+		{At: 40_000, ISRChanges: shrink},    // starts a new episode
+		{At: 40_100, ISRChanges: shrink},    // is folded, because it follows within a second
+		{At: 50_000, ISRChanges: expansion}, // is folded, because it follows within a minute
 	}
 
 	var episodes []Episode
@@ -135,7 +139,7 @@ func TestISRShrinkStartsNewEpisode(t *testing.T) {
 // Two notes mark the start and end of a leader change. Its episode also takes in the election event
 // that follows, but neither the next leader change nor an unrelated event.
 func TestLeaderChangeEpisodeKeepsItsEffects(t *testing.T) {
-	h := &recorder{History: NewHistory(1 << 20)}
+	h := newRecorder()
 
 	for range 2 {
 		h.add(Record{Input: &Remarked{Text: "electing", Leaders: Begins}})
@@ -148,8 +152,6 @@ func TestLeaderChangeEpisodeKeepsItsEffects(t *testing.T) {
 	second := mustHaveEpisodes(t, h.History, 3)[1]
 	checkEqual(t, "Event", second.Event, nil)
 	checkEqual(t, "znode changes", second.Seen, 1)
-	if len(second.Effects) != 1 {
-		t.Fatalf("got effects %+v, want one", second.Effects)
-	}
-	checkEqual(t, "moved partitions", second.Effects[0].Count, 1)
+	checkEqual(t, "number of effects", len(second.Effects), 1)
+	checkEqual(t, "moved partitions", firstEffect[*MovePartition](t, second).Count, 1)
 }

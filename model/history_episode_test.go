@@ -2,115 +2,103 @@ package model
 
 // A History groups its records into episodes. An episode is one entry in the dashboard's log: a cause,
 // such as a controller event, with a summary of its effects. These tests cover what an episode
-// reports. For the merging of episodes, see history_episode_join_test.go.
+// reports. The recorder and the other helpers are in history_episode_helpers_test.go.
 
 import (
 	"slices"
 	"testing"
 )
 
-// A recorder appends records to a history, one millisecond apart.
-type recorder struct {
-	*History
-	nowMillis int64
-}
-
-func newRecorder() *recorder { return &recorder{History: NewHistory(0)} }
-
-func (h *recorder) add(r Record) {
-	h.nowMillis++
-	r.At = h.nowMillis
-	h.Append(r)
-}
-
-// addEvent records that the controller processed an event by taking the given steps.
-func (h *recorder) addEvent(event Event, steps ...Step) {
-	h.add(Record{Step: &Begin{QueuedEvent{Event: event}}})
-	for _, step := range steps {
-		h.add(Record{Step: step})
-	}
-	h.add(Record{Step: &End{}})
-}
-
-// addZnodeChange records that kstate saw a znode change.
-func (h *recorder) addZnodeChange(path string) { h.add(Record{Input: &ZnodeSeen{Path: path}}) }
-
-// mustHaveEpisodes returns h's episodes, and stops the test unless there are exactly n.
-func mustHaveEpisodes(t *testing.T, h *History, n int) []*Episode {
-	t.Helper()
-	all := h.Snapshot().Episodes
-	if all.Len() != n {
-		t.Fatalf("got %d episodes, want %d: %+v", all.Len(), n, all)
-	}
-	var episodes []*Episode
-	for i := range n {
-		episodes = append(episodes, all.At(i))
-	}
-	return episodes
-}
-
-// znodeWrite is a step that writes some znode.
-var znodeWrite = &Call{Ops: []Op{{Kind: OpSet}}}
-
 // disconnect returns the step in which the controller closes its connection to a broker.
 func disconnect(broker int32) Step { return &Link{Broker: Broker{ID: broker}} }
 
+// newForgetfulRecorder returns a recorder whose history keeps only the newest few hundred records.
+func newForgetfulRecorder() *recorder {
+	const maxBytes = 10
+	return &recorder{History: NewHistory(maxBytes)}
+}
+
+// replicaGoesOffline returns the record of a step that takes a replica on the given broker offline.
+func replicaGoesOffline(broker int32) Record {
+	return Record{Step: &MoveReplica{Replica: Replica{Broker: broker}, From: OnlineReplica, To: OfflineReplica}}
+}
+
 func TestEpisodesOutliveTheirRecords(t *testing.T) {
-	h := NewHistory(10) // so small that it keeps only the minimum number of records
-	addStep := func(s Step) { h.Append(Record{Step: s}) }
+	h := newForgetfulRecorder()
 
 	// An event that only reads makes no episode.
-	addStep(&Begin{QueuedEvent{Event: &TopicChange{}}})
-	addStep(&Call{Ops: []Op{{Kind: OpGet}}})
-	addStep(&End{})
+	h.addEvent(&TopicChange{}, &Call{Ops: []Op{{Kind: OpGet}}})
 
-	// The next event moves 1,000 replicas. A snapshot is taken and a note arrives while it runs.
-	addStep(&Begin{QueuedEvent{Event: &BrokerChange{}}})
-	addStep(&MoveReplica{Replica: Replica{Broker: 3}, From: OnlineReplica, To: OfflineReplica})
-	early := h.Snapshot().Episodes
-	h.Append(Record{Input: &Remarked{Text: "meanwhile"}})
+	// The next event moves 1,000 replicas, and a note arrives while it runs.
+	h.add(Record{Step: &Begin{QueuedEvent{Event: &BrokerChange{}}}})
+	beginRecord := h.lastRecord()
+	h.add(replicaGoesOffline(3))
+	h.addNote("meanwhile")
 	for range 999 {
-		addStep(&MoveReplica{Replica: Replica{Broker: 2}, From: OnlineReplica, To: OfflineReplica})
+		h.add(replicaGoesOffline(2))
 	}
-	addStep(&End{})
+	h.add(Record{Step: &End{}})
+	endRecord := h.lastRecord()
 
-	episodes := mustHaveEpisodes(t, h, 2)
-	event := episodes[0]
-	checkEqual(t, "first record", event.First, 3)
-	checkEqual(t, "last record", event.Last, 1005)
-	if len(event.Effects) != 1 {
-		t.Fatalf("got effects %+v, want one", event.Effects)
+	episodes := mustHaveEpisodes(t, h.History, 2)
+	event, note := episodes[0], episodes[1]
+	checkEqual(t, "first record", event.First, beginRecord)
+	checkEqual(t, "last record", event.Last, endRecord)
+	checkEqual(t, "number of effects", len(event.Effects), 1)
+	moves := firstEffect[*MoveReplica](t, event)
+	checkEqual(t, "moved replicas", moves.Count, 1000)
+	checkEqual(t, "brokers", moves.Brokers, []int32{2, 3})
+	checkEqual(t, "note", note.Input.String(), "meanwhile")
+}
+
+func TestSnapshotOfRunningEpisodeDoesNotChange(t *testing.T) {
+	h := newRecorder()
+	h.add(Record{Step: &Begin{QueuedEvent{Event: &BrokerChange{}}}})
+	h.add(replicaGoesOffline(3))
+	snapshot := h.Snapshot().Episodes
+
+	h.add(replicaGoesOffline(2))
+	h.add(Record{Step: &End{}})
+
+	moves := firstEffect[*MoveReplica](t, snapshot.At(0))
+	checkEqual(t, "moved replicas", moves.Count, 1)
+	checkEqual(t, "brokers", moves.Brokers, []int32{3})
+}
+
+// A history keeps about episodesKept episodes whose records are gone.
+func TestOldEpisodesAreDroppedAndCounted(t *testing.T) {
+	const notes = 10 * episodesKept
+	h := newForgetfulRecorder()
+
+	h.addEvent(&BrokerChange{}, disconnect(1))
+	for range notes {
+		h.addNote("")
 	}
-	checkEqual(t, "moved replicas", event.Effects[0].Count, 1000)
-	checkEqual(t, "brokers", event.Effects[0].Brokers, []int32{2, 3})
-	checkEqual(t, "second episode", episodes[1].Input.String(), "meanwhile")
 
-	// The snapshot hasn't changed.
-	checkEqual(t, "moved replicas in the snapshot", early.At(0).Effects[0].Count, 1)
-	checkEqual(t, "brokers in the snapshot", early.At(0).Effects[0].Brokers, []int32{3})
-
-	// Old episodes are eventually dropped too, and counted.
-	for range 10 * episodesKept {
-		h.Append(Record{Input: &Remarked{}})
-	}
 	all := h.Snapshot().Episodes
 	if all.Len() > 2*episodesKept {
 		t.Errorf("got %d episodes, want at most %d", all.Len(), 2*episodesKept)
 	}
-	checkEqual(t, "kept plus dropped episodes", all.Len()+all.Dropped, 10*episodesKept+2)
+	checkEqual(t, "kept plus dropped episodes", all.Len()+all.Dropped, 1+notes)
 }
 
 // A controller disconnects from all brokers when it resigns. Those brokers haven't failed.
 func TestResignationIsNotReportedAsBrokerFailure(t *testing.T) {
 	h := newRecorder()
 
-	// Broker 1 fails, and the controller resigns after a write.
-	h.addEvent(&BrokerChange{}, disconnect(1), znodeWrite, disconnect(2), disconnect(3))
+	// A BrokerChange first disconnects from failed brokers. Once it has done anything else, a
+	// disconnection means that the controller is resigning.
+	h.addEvent(&BrokerChange{},
+		disconnect(1), // has failed
+		znodeWrite,
+		disconnect(2), // the resignation
+		disconnect(3),
+	)
 
 	episode := h.Snapshot().Episodes.At(0)
 	checkEqual(t, "Resigned", episode.Resigned, true)
 	checkEqual(t, "Trouble", episode.Trouble, true)
-	checkEqual(t, "failed brokers", episode.Effects[0].Brokers, []int32{1})
+	checkEqual(t, "failed brokers", firstEffect[*Link](t, episode).Brokers, []int32{1})
 }
 
 func TestEpisodeReportsBrokerWithNewAddress(t *testing.T) {
@@ -120,6 +108,7 @@ func TestEpisodeReportsBrokerWithNewAddress(t *testing.T) {
 	}
 	h := newRecorder()
 
+	// Broker 1 restarts twice, the second time on another host. Each step makes an episode.
 	for _, step := range []Step{connect("a"), disconnect(1), connect("a"), disconnect(1), connect("b")} {
 		h.addEvent(&BrokerChange{}, step)
 	}
@@ -180,8 +169,9 @@ func TestEpisodeCountsISRChangesByBroker(t *testing.T) {
 	h := newRecorder()
 	changeISR := func(partition int32, from, to []int32) {
 		path := TopicPartitionStatePath(TP("orders", partition))
+		before, after := stateZnodeWithISR(path, from), stateZnodeWithISR(path, to)
 		record := Record{Input: &ZnodeSeen{Path: path}}
-		record.Keep(stateZnodeWithISR(path, from), stateZnodeWithISR(path, to))
+		record.Keep(before, after) // attaches the znode's old and new data
 		h.add(record)
 		h.addEvent(&AlterPartitionReceived{}, znodeWrite)
 	}
@@ -202,7 +192,8 @@ func stateZnodeWithISR(path string, isr []int32) Znode {
 	return Znode{Path: path, Data: EncodePartitionState(state)}
 }
 
-// If an election is paused before its write, a note from that pause precedes the new leader.
+// The debugger can pause an election between its decision and its write. Whatever happens during the pause
+// precedes the new leader, so the election's episode then starts at the write, not at its Begin step.
 func TestNoteIsListedBeforePausedElection(t *testing.T) {
 	h := NewHistory(0)
 
