@@ -1,17 +1,21 @@
 package zkwatch
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-// These tests cover the functions that read a whole tree once. See helpers_server_test.go for testServer.
+// These tests cover the functions that read a whole tree once. They use the in-process server of
+// helpers_server_test.go, for which the address "zk/k" means the chroot /k. forNewAndOldServer runs a
+// test with and without the multiRead of ZooKeeper 3.6.
 
 // ReadTree returns every znode in path order, even if one is unreadable and the connection breaks.
 func TestReadTree(t *testing.T) {
@@ -19,52 +23,53 @@ func TestReadTree(t *testing.T) {
 		srv.seedCluster("/k")
 		srv.createWithACL("/k/hidden", nil, unreadableACL)
 		conn := srv.connect(Options{Servers: "zk/k"})
-
-		// Break the connection at the fifth request. This hook replaces that of the old server.
-		requests := 0
-		srv.onRequest(func(req server.Request) server.Verdict {
-			requests++
-			switch {
-			case requests == 5:
-				return server.Verdict{Cut: server.CutAfter}
-			case !conn.State().MultiRead:
-				return actAsOldServer(req)
-			}
-			return server.Verdict{}
-		})
+		srv.cutAfterRequest(5)
 
 		znodes, err := conn.ReadTree(t.Context(), nil, nil)
 		must(t, err)
 
-		got := map[string]string{}
-		for i, znode := range znodes {
-			if i > 0 && znodes[i-1].Path >= znode.Path {
-				t.Errorf("got %s after %s, want ascending paths", znode.Path, znodes[i-1].Path)
-			}
+		want := serverTreeUnder(srv, "/k")
+		var gotPaths []string
+		for _, znode := range znodes {
+			gotPaths = append(gotPaths, znode.Path)
 			if znode.Path == "/hidden" {
 				wantNoAuth(t, znode.Err, "/k/hidden")
-				continue
+			} else if got := describeZnode(znode.Data, znode.Stat.Version, znode.Stat.Czxid); got != want[znode.Path] {
+				t.Errorf("%s: got %s, want %s", znode.Path, got, want[znode.Path])
 			}
-			got[znode.Path] = describeZnode(znode.Data, znode.Stat.Version, znode.Stat.Czxid)
 		}
-		want := srv.tree("/k", "")
-		want["/"] = want[""] // ReadTree calls the chroot itself "/"
-		delete(want, "")
-		delete(want, "/hidden")
-		if !maps.Equal(got, want) {
-			t.Errorf("whole tree:\n got %v\nwant %v", got, want)
+		if wantPaths := slices.Sorted(maps.Keys(want)); !slices.Equal(gotPaths, wantPaths) {
+			t.Errorf("paths:\n got %q\nwant %q", gotPaths, wantPaths)
 		}
+	})
+}
 
-		// Given roots, it reads only their subtrees and skips a root that doesn't exist.
-		subtrees, err := conn.ReadTree(t.Context(), []string{"/brokers/ids", "/nothing", "/controller"}, nil)
+// serverTreeUnder describes the znodes under a chroot, by their paths as a client sees them.
+func serverTreeUnder(srv *testServer, chroot string) map[string]string {
+	znodes := map[string]string{}
+	srv.store.Walk(chroot, func(path string, data []byte, stat server.Stat) bool {
+		clientPath := cmp.Or(strings.TrimPrefix(path, chroot), "/")
+		znodes[clientPath] = describeZnode(data, stat.Version, stat.Czxid)
+		return true
+	})
+	return znodes
+}
+
+func TestReadTreeReadsOnlyGivenRoots(t *testing.T) {
+	forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
+		srv.seedCluster("/k") // with brokers 1 and 2
+		conn := srv.connect(Options{Servers: "zk/k"})
+
+		znodes, err := conn.ReadTree(t.Context(), []string{"/brokers/ids", "/nothing", "/controller"}, nil)
 		must(t, err)
-		var gotPaths []string
-		for _, znode := range subtrees {
-			gotPaths = append(gotPaths, znode.Path)
+
+		var got []string
+		for _, znode := range znodes {
+			got = append(got, znode.Path)
 		}
-		wantPaths := []string{"/brokers/ids", "/brokers/ids/1", "/brokers/ids/2", "/controller"}
-		if !slices.Equal(gotPaths, wantPaths) {
-			t.Errorf("subtrees: got %q, want %q", gotPaths, wantPaths)
+		want := []string{"/brokers/ids", "/brokers/ids/1", "/brokers/ids/2", "/controller"}
+		if !slices.Equal(got, want) {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	})
 }
@@ -95,18 +100,24 @@ func TestReadTreeEndsWithItsContext(t *testing.T) {
 	}
 }
 
-func TestFindChroots(t *testing.T) {
+// seedTwoClusters creates Kafka clusters under /kafka/prod and /kafka/test, and two decoys.
+func seedTwoClusters(srv *testServer) {
+	srv.seed(
+		"/kafka/prod/brokers/ids",
+		"/kafka/test/brokers/ids",
+		"/other/brokers/no",          // not a cluster
+		"/a/b/c/d/e/f/g/brokers/ids", // deeper than the search goes
+	)
+}
+
+// If the chroot holds no cluster, RequireKafka suggests the chroots that do.
+func TestRequireKafkaSuggestsChroots(t *testing.T) {
 	forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
-		srv.seed(
-			"/kafka/prod/brokers/ids",
-			"/kafka/test/brokers/ids",
-			"/other/brokers/no",          // not a cluster
-			"/a/b/c/d/e/f/g/brokers/ids", // deeper than the search goes
-		)
+		seedTwoClusters(srv)
 		conn := srv.connect(Options{Servers: "zk/kafka"})
 
-		// If the chroot holds no cluster, RequireKafka suggests the chroots that do.
 		err := conn.RequireKafka(t.Context())
+
 		noKafka, ok := errors.AsType[*NoKafkaError](err)
 		if !ok {
 			t.Fatalf("RequireKafka: got %v, want a NoKafkaError", err)
@@ -118,12 +129,26 @@ func TestFindChroots(t *testing.T) {
 		if err.Error() != wantMessage {
 			t.Errorf("RequireKafka:\n got %s\nwant %s", err, wantMessage)
 		}
+	})
+}
 
-		// A cluster at the root is found too, even from a connection with a chroot.
+func TestRequireKafkaAcceptsClusterAtRoot(t *testing.T) {
+	forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
 		srv.seed("/brokers/ids")
+
 		if err := srv.connect(Options{}).RequireKafka(t.Context()); err != nil {
-			t.Errorf("RequireKafka at the root: got %v, want no error", err)
+			t.Errorf("got %v, want no error", err)
 		}
+	})
+}
+
+// FindChroots searches the whole server, even from a connection with a chroot.
+func TestFindChroots(t *testing.T) {
+	forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
+		seedTwoClusters(srv)
+		srv.seed("/brokers/ids") // a third cluster, at the root
+		conn := srv.connect(Options{Servers: "zk/kafka"})
+
 		got, err := conn.FindChroots(t.Context())
 		must(t, err)
 		if want := []string{"/", "/kafka/prod", "/kafka/test"}; !slices.Equal(got, want) {

@@ -132,3 +132,9 @@ func describeZnode(data []byte, version int32, czxid int64) string {
 	}
 	return fmt.Sprintf("%q v%d c%d", data, version, czxid)
 }
+
+// kafkaKeepsDataIn reports whether Kafka stores data in a znode, rather than using it only as a parent.
+func kafkaKeepsDataIn(path string) bool {
+	data, _ := expectedContent(path)
+	return data
+}

@@ -103,6 +103,25 @@ func (s *testServer) cutOnce(op server.OpCode, cut server.Cut) {
 	})
 }
 
+// cutAfterRequest closes the connection after it has executed the nth request from now. The current
+// hook, if any, still handles the other requests.
+func (s *testServer) cutAfterRequest(n int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	previous := s.hook
+	count := 0
+	s.hook = func(req server.Request) server.Verdict {
+		count++
+		switch {
+		case count == n:
+			return server.Verdict{Cut: server.CutAfter}
+		case previous != nil:
+			return previous(req)
+		}
+		return server.Verdict{}
+	}
+}
+
 // takeRequests returns the requests received since the last call, one line for each, such as
 // "getData /a", "multiRead /a /b" or "multi check:/controller_epoch create:/a".
 func (s *testServer) takeRequests() []string {

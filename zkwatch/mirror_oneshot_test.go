@@ -13,16 +13,12 @@ import (
 // connection shows once in a hundred runs. A oneShotSimulation (mirror_oneshot_sim_test.go) picks
 // the order at random. When all is quiet, the mirror must be up to date and watching every znode.
 func TestOneShotMirrorConvergesInAnyOrder(t *testing.T) {
+	scenarios := oneShotScenarios()
 	for seed := range uint64(rounds.Of(5_000, 100_000)) {
-		scenario := oneShotScenarioFor(seed)
-		root := scenario.paths[0]
-		sim := newOneShotSimulation(root)
-		sim.parentsHaveData = scenario.parentsHaveData
-		for _, znode := range scenario.changedBeforeStart {
-			sim.change(znode, preferSet)
-		}
+		scenario := scenarios[int(seed)%len(scenarios)]
+		scenario.parentsHaveData = seed%2 == 1
+		sim := startOneShotScenario(scenario)
 
-		sim.mirror.visit(root, 0)
 		sim.run(rand.New(rand.NewPCG(seed, 0)), scenario.paths)
 
 		sim.checkMirror(t, seed, scenario.paths)
@@ -39,21 +35,37 @@ var oneShotPaths = []string{
 }
 
 type oneShotScenario struct {
-	paths              []string // the znodes that change; with fewer, the root comes and goes more often
-	changedBeforeStart []string
-	parentsHaveData    bool
+	paths           []string // the znodes that change; with fewer, the root comes and goes more often
+	existing        []string // created before the mirror starts, or modified if listed again
+	parentsHaveData bool     // even the znodes that Kafka uses only as parents have data
 }
 
-// oneShotScenarioFor cycles through the combinations of the three fields as the seed grows.
-func oneShotScenarioFor(seed uint64) oneShotScenario {
-	n := len(oneShotPaths)
-	pathCount := 1 + int(seed)/n%n
-	changedCount := min(int(seed)%n, pathCount)
-	return oneShotScenario{
-		paths:              oneShotPaths[:pathCount],
-		changedBeforeStart: oneShotPaths[:changedCount],
-		parentsHaveData:    seed%2 == 1,
+// oneShotScenarios combines each number of changing paths with each number of existing ones.
+func oneShotScenarios() []oneShotScenario {
+	var scenarios []oneShotScenario
+	for changing := 1; changing <= len(oneShotPaths); changing++ {
+		for existing := range len(oneShotPaths) {
+			scenarios = append(scenarios, oneShotScenario{
+				paths:    oneShotPaths[:changing],
+				existing: oneShotPaths[:min(existing, changing)],
+			})
+		}
 	}
+	return scenarios
+}
+
+// startOneShotScenario returns a simulation whose mirror has queued its first reads, those of the root.
+func startOneShotScenario(scenario oneShotScenario) *oneShotSimulation {
+	root := scenario.paths[0]
+	sim := newOneShotSimulation(root)
+	sim.parentsHaveData = scenario.parentsHaveData
+	for _, znode := range scenario.existing {
+		sim.change(znode, preferSet) // creates the znode, or sets it if it exists
+	}
+
+	const notListed = 0 // no response has listed the root
+	sim.mirror.visit(root, notListed)
+	return sim
 }
 
 // checkMirror checks that the mirror has reported each znode's final Stat, and would notice its next change.
@@ -74,7 +86,7 @@ func (s *oneShotSimulation) checkMirror(t *testing.T, seed uint64, paths []strin
 		if !s.watches.child[znode] {
 			t.Fatalf("seed %d: got watches %v, want a child watch on %s", seed, s.watches, znode)
 		}
-		if holdsData, _ := expectedContent(znode); holdsData && !s.watches.data[znode] {
+		if kafkaKeepsDataIn(znode) && !s.watches.data[znode] {
 			t.Fatalf("seed %d: got watches %v, want a data watch on %s", seed, s.watches, znode)
 		}
 	}

@@ -11,8 +11,41 @@ import (
 // A pass is one read of a Mirror's whole tree. These tests check the limits that keep a pass from
 // using too much memory. They drive a hand-built Mirror, without a server.
 
+// newOfflineMirror returns a Mirror at the start of its first pass. It queues its reads in mirror.bulk,
+// but nothing sends them, and nobody receives its changes.
+func newOfflineMirror(opt Options) *Mirror {
+	return &Mirror{
+		c:         &Conn{opt: opt},
+		state:     copyInitial,
+		pass:      1,
+		watchMode: recursiveWatches,
+		bulk:      &bulkReader{},
+		watchdog:  &watchdog{},
+		delivery:  newDelivery(nil),
+	}
+}
+
+// simulateDataRead makes the mirror read a znode, and gives it the server's first response.
+func simulateDataRead(mirror *Mirror, path string, stat model.Stat) {
+	request := read{path: path}
+	mirror.queueDataRead(request)
+	mirror.handleRecursiveResult(request, &readResult{seq: 1, stat: stat})
+}
+
+// simulateListing gives the mirror the server's second response, which lists the children 0 to n-1.
+func simulateListing(mirror *Mirror, path string, n int) {
+	listing := &readResult{seq: 2}
+	for i := range n {
+		listing.children = append(listing.children, strconv.Itoa(i))
+	}
+	mirror.handleRecursiveResult(read{path: path, kind: readChildren}, listing)
+}
+
+// simulateSending empties the mirror's queue of reads, as if they had been sent, and returns their number.
+func simulateSending(mirror *Mirror) int { return len(mirror.bulk.takeQueued()) }
+
 func TestInitialReadPausesForSlowReceiver(t *testing.T) {
-	mirror := &Mirror{state: copyInitial, bulk: &bulkReader{}, watchdog: &watchdog{}, delivery: newDelivery(nil)}
+	mirror := newOfflineMirror(Options{})
 	mirror.bulk.add(read{path: "/a"})
 	for i := range maxWaitingChanges + 1 {
 		mirror.delivery.post(Change{Path: "/" + strconv.Itoa(i)})
@@ -31,41 +64,32 @@ func TestInitialReadPausesForSlowReceiver(t *testing.T) {
 // The children in a long listing become reads only as fast as those can be sent.
 func TestListedChildrenAreQueuedGradually(t *testing.T) {
 	const (
-		partitions = 10_000
-		znodes     = 2 * partitions // each partition has a state znode
-		maxQueued  = minWindowBatches*maxBatchReads + 2
+		partitions         = 10_000
+		znodesPerPartition = 2 // the partition's own, and its state
+		znodes             = partitions * znodesPerPartition
+
+		// The mirror stops once it has queued as many reads as can be in flight. The last partition may
+		// overshoot that.
+		maxQueued = minWindowBatches*maxBatchReads + znodesPerPartition
 	)
 	found := 0
-	mirror := &Mirror{
-		c:         &Conn{opt: Options{OnFound: func(n int) { found = n }}},
-		pass:      1,
-		watchMode: recursiveWatches,
-		bulk:      &bulkReader{},
-		delivery:  newDelivery(nil),
-	}
+	mirror := newOfflineMirror(Options{OnFound: func(n int) { found = n }})
 	path := model.TopicPartitionsPath("orders")
 
 	// The parent's Stat already tells how many znodes to expect.
-	dataRead := read{path: path}
-	mirror.queueDataRead(dataRead)
-	mirror.handleRecursiveResult(dataRead, &readResult{seq: 1, stat: model.Stat{NumChildren: partitions}})
+	simulateDataRead(mirror, path, model.Stat{NumChildren: partitions})
 	if found != znodes {
 		t.Errorf("OnFound: got %d znodes before the listing, want %d", found, znodes)
 	}
-	mirror.bulk.takeQueued()
 
-	// The listing arrives.
-	listing := &readResult{seq: 2}
-	for i := range partitions {
-		listing.children = append(listing.children, strconv.Itoa(i))
-	}
-	mirror.handleRecursiveResult(read{path: path, kind: readChildren}, listing)
+	simulateSending(mirror)
+	simulateListing(mirror, path, partitions)
 
-	// Empty the queue again and again, as if its reads had been sent.
+	// Each call to visitListed turns more of the listed children into reads.
 	reads := 0
 	for {
 		mirror.visitListed()
-		queued := len(mirror.bulk.takeQueued())
+		queued := simulateSending(mirror)
 		if queued == 0 {
 			break
 		}
@@ -85,21 +109,19 @@ func TestListedChildrenAreQueuedGradually(t *testing.T) {
 // A tree that just fits within the limit on znodes must still fit when it is read again.
 func TestSecondPassDoesNotCountZnodesTwice(t *testing.T) {
 	children := []string{"x", "y", "z"}
-	mirror := &Mirror{
-		c:         &Conn{opt: Options{znodeLimit: len(children)}},
-		watchMode: recursiveWatches,
-		bulk:      &bulkReader{},
-	}
+	mirror := newOfflineMirror(Options{znodeLimit: len(children)})
 
-	for mirror.pass = 1; mirror.pass <= 2; mirror.pass++ {
+	for range 2 {
+		// The mirror lists /a, and queues a read of each child.
 		mirror.addListing(read{path: "/a"}, &readResult{children: slices.Clone(children)})
 		mirror.visitListed()
 
-		if mirror.endlessErr != nil {
-			t.Fatalf("pass %d: got error %v, want none", mirror.pass, mirror.endlessErr)
+		if err := mirror.endlessErr; err != nil {
+			t.Fatalf("pass %d: the tree exceeds the limit: %v", mirror.pass, err)
 		}
 		if got := mirror.known.count; got != len(children) {
 			t.Fatalf("pass %d: got %d known znodes, want %d", mirror.pass, got, len(children))
 		}
+		mirror.pass++
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 // The receiver of a Mirror's changes must end up with the server's tree. startMirror returns such a
 // receiver's copy, which takes in changes during its wait methods (see helpers_mirror_test.go).
+// The server runs in-process. Its address "zk/k" means the chroot /k, and seed takes "path=data".
 
 func TestMirrorFollows(t *testing.T) {
 	forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
@@ -48,12 +49,13 @@ func TestMirrorFollows(t *testing.T) {
 		srv.remove("/k/brokers/ids/2")
 		copied.waitForSameTree(srv, "/k")
 
-		// The mirror also follows /feature, which didn't exist at the start.
+		// The mirror follows /feature, which didn't exist at the start, but still ignores the users' configs.
 		srv.set("/k/config/users/u", "x")
 		srv.set("/k/feature", "y")
-		copied.waitFor("version 1 of /feature", func() bool {
-			return strings.Contains(copied.znodes["/feature"], "v1")
-		})
+		copied.waitForSameTree(srv, "/k")
+		if _, ok := copied.znodes["/config/users/u"]; ok {
+			t.Error("the copy has /config/users/u after a write to it, want only the default paths")
+		}
 
 		if slices.Contains(copied.log, "lost") || slices.Contains(copied.log, "synced") {
 			t.Errorf("got changes %q, want no resync", copied.log)
@@ -69,16 +71,16 @@ func TestMirrorConvergesAfterRandomChanges(t *testing.T) {
 		conn := srv.connect(Options{})
 		copied := startMirror(t, conn, MirrorOptions{})
 
-		for round := range 12 {
+		noFault := func() {}
+		cutConnection := func() { srv.Cut(conn.State().SessionID) }
+		expireSession := func() { srv.store.Expire(conn.State().SessionID) }
+		faults := []func(){noFault, cutConnection, noFault, expireSession}
+
+		for _, injectFault := range slices.Repeat(faults, 3) {
 			for range 200 {
 				tryRandomWrite(srv, rng)
 			}
-			switch round % 4 {
-			case 1:
-				srv.Cut(conn.State().SessionID)
-			case 3:
-				srv.store.Expire(conn.State().SessionID)
-			}
+			injectFault()
 			for range 50 {
 				tryRandomWrite(srv, rng)
 			}
@@ -104,7 +106,7 @@ func tryRandomWrite(srv *testServer, rng *rand.Rand) {
 		srv.store.Apply(noSession, server.Create(path, randomData(), 0))
 	case 1:
 		// Nobody sets the data of a znode that Kafka uses only as a parent.
-		if holdsData, _ := expectedContent(path); holdsData {
+		if kafkaKeepsDataIn(path) {
 			srv.store.Apply(noSession, server.Set(path, randomData(), anyVersion))
 		}
 	default:
@@ -198,7 +200,13 @@ func TestMirrorNeedsFewReads(t *testing.T) {
 	const (
 		topics     = 50
 		partitions = 20
-		wantZnodes = topics*(2+2*partitions) + 2 // including /brokers and /brokers/topics
+
+		znodesPerTopic = 2 + 2*partitions          // the topic and its partitions znode, and each partition and its state
+		wantZnodes     = topics*znodesPerTopic + 2 // including /brokers and /brokers/topics
+
+		maxRequests = 60
+		spareReads  = 50 // leeway, as for the mirror's roots that don't exist here
+		maxReads    = wantZnodes + topics + spareReads
 	)
 	srv := newTestServer(t)
 	for i := range topics {
@@ -224,16 +232,21 @@ func TestMirrorNeedsFewReads(t *testing.T) {
 		t.Errorf("got %d znodes, want %d", got, wantZnodes)
 	}
 	requests := srv.takeRequests()
-	if len(requests) > 60 {
-		t.Errorf("got %d requests, want at most 60", len(requests))
+	if len(requests) > maxRequests {
+		t.Errorf("got %d requests, want at most %d", len(requests), maxRequests)
 	}
-	reads := 0
-	for _, request := range requests {
-		if paths, ok := strings.CutPrefix(request, "multiRead "); ok {
-			reads += len(strings.Fields(paths))
-		}
-	}
-	if maxReads := wantZnodes + topics + 50; reads > maxReads {
+	if reads := countMultiReadPaths(requests); reads > maxReads {
 		t.Errorf("got %d reads, want at most %d", reads, maxReads)
 	}
+}
+
+// countMultiReadPaths counts the paths in requests such as "multiRead /a /b".
+func countMultiReadPaths(requests []string) int {
+	count := 0
+	for _, request := range requests {
+		if paths, ok := strings.CutPrefix(request, "multiRead "); ok {
+			count += len(strings.Fields(paths))
+		}
+	}
+	return count
 }
