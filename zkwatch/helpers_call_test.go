@@ -80,6 +80,35 @@ func wantCodes(t testing.TB, result model.Result, want string) {
 	}
 }
 
+// An opCase is an operation and the codes with which it must end.
+type opCase struct {
+	op        model.Op
+	want      model.Code
+	wantCheck model.Code // of the epoch check that precedes a fenced write
+}
+
+func opsOf(cases []opCase) []model.Op {
+	var ops []model.Op
+	for _, c := range cases {
+		ops = append(ops, c.op)
+	}
+	return ops
+}
+
+// wantOpCodes stops the test unless result has the codes of the cases.
+func wantOpCodes(t testing.TB, result model.Result, cases []opCase) {
+	t.Helper()
+	if len(result.Ops) != len(cases) {
+		t.Fatalf("got %d results, want %d", len(result.Ops), len(cases))
+	}
+	for i, c := range cases {
+		if got := result.Ops[i]; got.Code != c.want || got.Check != c.wantCheck {
+			t.Fatalf("%v %s: got %v after the check %v, want %v after %v",
+				c.op.Kind, c.op.Path, got.Code, got.Check, c.want, c.wantCheck)
+		}
+	}
+}
+
 // wantCallSucceeds checks that a call with one operation neither hangs nor fails.
 func wantCallSucceeds(t *testing.T, conn *Conn, call *model.Call) {
 	t.Helper()

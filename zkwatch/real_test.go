@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"strconv"
-	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -19,7 +17,7 @@ import (
 )
 
 // These tests repeat the main scenarios of this package against real ZooKeeper servers.
-// helpers_call_test.go explains the notation for calls and their result codes.
+// helpers_call_test.go has the shorthands for calls and their results.
 
 // A realServer is a running ZooKeeper, and a plain client with which a test changes its znodes.
 type realServer struct {
@@ -67,8 +65,15 @@ func (s realServer) set(t testing.TB, path, data string) {
 	must(t, err)
 }
 
+// These are the topics of TestRealCalls, under its chroot /k.
+const (
+	topicWithData      = "/brokers/topics/t"
+	topicWithEmptyData = "/brokers/topics/e"
+	topicWithNullData  = "/brokers/topics/n"
+)
+
+// TestRealCalls takes one connection through the calls of a controller. Each stage builds on those before it.
 func TestRealCalls(t *testing.T) {
-	const topic, emptyTopic, nullTopic = "/brokers/topics/t", "/brokers/topics/e", "/brokers/topics/n"
 	forEachRealServer(t, func(t *testing.T, srv realServer) {
 		srv.seed(t, "/k/controller_epoch=0", "/k/brokers/topics/t=a", "/k/brokers/topics/e=", "/k/brokers/topics/n")
 		inputs := newRecorder[string]()
@@ -81,62 +86,100 @@ func TestRealCalls(t *testing.T) {
 			OnInput:        func(input model.Input) { inputs.add(input.String()) },
 		})
 
-		// Set three watches, and read empty and null data.
-		result := conn.Do(newCall(
-			watched(getOp(topic)),
-			watched(existsOp("/controller")),
-			watched(childrenOp("/brokers/topics")),
-			getOp(emptyTopic),
-			getOp(nullTopic),
-			getOp("/none"),
-		))
-		wantCodes(t, result, "OK NONODE OK OK OK NONODE")
-		if result.Ops[3].Data == nil {
-			t.Errorf("%s: got null data, want empty data", emptyTopic)
-		}
-		if got := result.Ops[4].Data; got != nil {
-			t.Errorf("%s: got %#v, want null data", nullTopic, got)
-		}
+		readAndSetThreeWatches(t, conn)
+		becomeControllerAtomically(t, conn)
+		writeWithCurrentAndStaleEpoch(t, conn)
 
-		// Become the controller in one transaction.
-		result = conn.Do(atomicCall(ephemeral(createOp("/controller", "me")), setOp("/controller_epoch", "1", 0)))
-		wantCodes(t, result, "OK OK")
-		if created, modified := result.Ops[0].Stat.Czxid, result.Ops[1].Stat.Mzxid; created != modified {
-			t.Errorf("got zxid %d for /controller and %d for its epoch, want the same", created, modified)
-		}
-
-		// Fenced writes work with the epoch's new znode version, and all fail with the old one.
-		writes := []model.Op{
-			setOp(topic, "b", 0),
-			setOp(emptyTopic, "b", 9),
-			createOp("/brokers/topics/new", "x"),
-			deleteOp(nullTopic, anyVersion),
-		}
-		wantCodes(t, conn.Do(fencedCall(1, writes...)), "OK BADVERSION OK OK")
-		const fencedOff = "BADVERSION/RUNTIMEINCONSISTENCY"
-		wantCodes(t, conn.Do(fencedCall(0, writes...)), fencedOff+" "+fencedOff+" "+fencedOff+" "+fencedOff)
-
-		// The writes so far have fired the three watches.
+		// The writes have fired the three watches.
 		wantNextInput(t, inputs, "watch fired: NodeCreated /controller")
 		wantNextInput(t, inputs, "watch fired: NodeDataChanged /brokers/topics/t")
 		wantNextInput(t, inputs, "watch fired: NodeChildrenChanged /brokers/topics")
 
-		// The session and a new watch survive a lost connection.
-		wantCodes(t, conn.Do(newCall(watched(getOp(topic)))), "OK")
-		session := conn.State().SessionID
-		conn.session().currentLink().Close()
-		waitForPhase(t, states, Disconnected)
-		wantCodes(t, conn.Do(newCall(existsOp("/controller"))), "OK")
-		if got := conn.State().SessionID; got != session {
-			t.Errorf("got session 0x%x after reconnecting, want 0x%x", got, session)
-		}
-		srv.set(t, "/k"+topic, "c")
+		// A new watch survives a lost connection.
+		wantCodes(t, conn.Do(newCall(watched(getOp(topicWithData)))), "OK")
+		reconnectInSameSession(t, conn, states)
+		srv.set(t, "/k"+topicWithData, "c")
 		wantNextInput(t, inputs, "watch fired: NodeDataChanged /brokers/topics/t")
-		if got := conn.Do(newCall(getOp(topic))).Ops[0]; string(got.Data) != "c" {
-			t.Errorf("%s: got %+v, want the data c", topic, got)
+		if got := conn.Do(newCall(getOp(topicWithData))).Ops[0]; string(got.Data) != "c" {
+			t.Errorf("%s: got %+v, want the data c", topicWithData, got)
 		}
 	})
 }
+
+func readAndSetThreeWatches(t *testing.T, conn *Conn) {
+	const emptyRead, nullRead = 3, 4
+	reads := []opCase{
+		{op: watched(getOp(topicWithData)), want: model.CodeOK},
+		{op: watched(existsOp("/controller")), want: model.CodeNoNode},
+		{op: watched(childrenOp("/brokers/topics")), want: model.CodeOK},
+		emptyRead: {op: getOp(topicWithEmptyData), want: model.CodeOK},
+		nullRead:  {op: getOp(topicWithNullData), want: model.CodeOK},
+		{op: getOp("/none"), want: model.CodeNoNode},
+	}
+
+	result := conn.Do(newCall(opsOf(reads)...))
+
+	wantOpCodes(t, result, reads)
+	if result.Ops[emptyRead].Data == nil {
+		t.Errorf("%s: got null data, want empty data", topicWithEmptyData)
+	}
+	if got := result.Ops[nullRead].Data; got != nil {
+		t.Errorf("%s: got %#v, want null data", topicWithNullData, got)
+	}
+}
+
+// These are the znode versions of /controller_epoch before and after becomeControllerAtomically.
+const (
+	staleEpochVersion   = 0
+	currentEpochVersion = 1
+)
+
+func becomeControllerAtomically(t *testing.T, conn *Conn) {
+	register := ephemeral(createOp("/controller", "me"))
+	raiseEpoch := setOp("/controller_epoch", "1", staleEpochVersion)
+
+	result := conn.Do(atomicCall(register, raiseEpoch))
+
+	wantCodes(t, result, "OK OK")
+	if created, modified := result.Ops[0].Stat.Czxid, result.Ops[1].Stat.Mzxid; created != modified {
+		t.Errorf("got zxid %d for /controller and %d for its epoch, want the same", created, modified)
+	}
+}
+
+func writeWithCurrentAndStaleEpoch(t *testing.T, conn *Conn) {
+	const rightVersion, wrongVersion = 0, 9
+	writes := []opCase{
+		{op: setOp(topicWithData, "b", rightVersion), want: model.CodeOK},
+		{op: setOp(topicWithEmptyData, "b", wrongVersion), want: model.CodeBadVersion},
+		{op: createOp("/brokers/topics/new", "x"), want: model.CodeOK},
+		{op: deleteOp(topicWithNullData, anyVersion), want: model.CodeOK},
+	}
+	result := conn.Do(fencedCall(currentEpochVersion, opsOf(writes)...))
+	wantOpCodes(t, result, writes)
+
+	// With a stale epoch, the check before each write fails, so the write isn't attempted.
+	var fencedOff []opCase
+	for _, op := range opsOf(writes) {
+		fencedOff = append(fencedOff, opCase{op: op, wantCheck: model.CodeBadVersion, want: model.CodeRuntimeInconsistency})
+	}
+	result = conn.Do(fencedCall(staleEpochVersion, opsOf(fencedOff)...))
+	wantOpCodes(t, result, fencedOff)
+}
+
+func reconnectInSameSession(t *testing.T, conn *Conn, states *recorder[State]) {
+	session := conn.State().SessionID
+
+	dropConnection(conn)
+	waitForPhase(t, states, Disconnected)
+
+	wantCodes(t, conn.Do(newCall(existsOp("/controller"))), "OK")
+	if got := conn.State().SessionID; got != session {
+		t.Errorf("got session 0x%x after reconnecting, want 0x%x", got, session)
+	}
+}
+
+// dropConnection closes conn's network connection, but not its session.
+func dropConnection(conn *Conn) { conn.session().currentLink().Close() }
 
 func TestRealExpiry(t *testing.T) {
 	forEachRealServer(t, func(t *testing.T, srv realServer) {
@@ -188,18 +231,18 @@ func TestRealMirror(t *testing.T) {
 		}
 
 		upToDate := func() bool { return copied.synced && maps.Equal(copied.znodes, readTreeAsCopy(t, reader, roots)) }
-		for round := range 4 {
+		noFault := func() {}
+		loseConnection := func() { dropConnection(conn) }
+		loseSession := func() {
+			killer.endSession(t, srv.address)
+			copied.waitFor("Lost", func() bool { return !copied.synced })
+		}
+		for round, injectFault := range []func(){noFault, loseConnection, loseSession, noFault} {
 			newTopic := fmt.Sprintf("/k/brokers/topics/r%d", round)
 			srv.seed(t, "/k/feature=f", "/k/controller=c", "/k/admin/delete_topics/b")
 			srv.seed(t, newTopic+"=1", newTopic+"/partitions/0/state=1")
 			srv.set(t, "/k/brokers/topics/a/partitions/7/state", strconv.Itoa(round))
-			switch round {
-			case 1:
-				conn.session().currentLink().Close()
-			case 2:
-				killer.endSession(t, srv.address)
-				copied.waitFor("Lost", func() bool { return !copied.synced })
-			}
+			injectFault()
 			copied.waitFor("the new znodes", upToDate)
 
 			for _, path := range []string{"/k/feature", "/k/controller", "/k/admin/delete_topics/b"} {
@@ -221,50 +264,4 @@ func readTreeAsCopy(t *testing.T, conn *Conn, roots []string) map[string]string 
 		byPath[znode.Path] = describeZnode(znode.Data, znode.Stat.Version, znode.Stat.Czxid)
 	}
 	return byPath
-}
-
-// Mirrors 100,000 partitions, and compares the time with that of a plain multiRead of the same znodes.
-func BenchmarkRealMirror100k(b *testing.B) {
-	const topics, partitions = 1000, 100
-	address := realkafka.StartZooKeeper(b, realkafka.Require(b, "3.9.2")).Addr
-	srv := realServer{address: address, client: realkafka.Dial(b, address)}
-	srv.seed(b, "/brokers/topics")
-
-	// Create up to 16 topics at a time.
-	var creators sync.WaitGroup
-	slots := make(chan struct{}, 16)
-	for i := range topics {
-		slots <- struct{}{}
-		creators.Go(func() {
-			if err := srv.createTopic(fmt.Sprintf("/brokers/topics/topic-%04d", i), partitions); err != nil {
-				b.Error(err)
-			}
-			<-slots
-		})
-	}
-	creators.Wait()
-
-	conn := mustDial(b, Options{Servers: address, SessionTimeout: 18 * time.Second})
-	for b.Loop() {
-		compareMirrorWithMultiRead(b, conn, topics*(2+2*partitions)+1)
-	}
-}
-
-// createTopic creates the znodes of a topic in one transaction.
-func (s realServer) createTopic(path string, partitions int) error {
-	var ops []any
-	create := func(path string, data []byte) {
-		ops = append(ops, &zk.CreateRequest{Path: path, Data: data, Acl: zk.WorldACL(zk.PermAll)})
-	}
-
-	create(path, []byte(strings.Repeat("x", 3000)))
-	create(path+"/partitions", nil)
-	for i := range partitions {
-		partition := fmt.Sprintf("%s/partitions/%d", path, i)
-		create(partition, nil)
-		create(partition+"/state", []byte(typicalPartitionState))
-	}
-
-	_, err := s.client.Multi(ops...)
-	return err
 }

@@ -18,10 +18,11 @@ import (
 // and opens a new session only after Proceed. An observer's does so by itself. The in-process server
 // and its faults are in helpers_server_test.go.
 
-// When a controller's session ends, calls in flight fail, the next session waits for Proceed, and
-// no write or watch from the old session carries over to the new one.
+// When a controller's session ends, calls in flight fail, and no write or watch from the old session
+// carries over to the new one.
 func TestExpiredSessionLeavesNothingToNextSession(t *testing.T) {
 	const topic = "/brokers/topics/t"
+	const initialVersion = 0 // of both znodes
 	srv := newTestServer(t)
 	srv.seed("/controller_epoch=1", topic+"=a")
 	network := newFlakyNetwork(srv)
@@ -31,23 +32,62 @@ func TestExpiredSessionLeavesNothingToNextSession(t *testing.T) {
 
 	// Start two writes during an outage: one through Do, and one that waits inside go-zookeeper.
 	network.partition(t, oldSession)
+	staleCall := []opCase{
+		{op: setOp(topic, "stale", initialVersion), wantCheck: model.CodeSessionExpired, want: model.CodeSessionExpired},
+		{op: getOp(topic), want: model.CodeSessionExpired},
+	}
 	results := newRecorder[model.Result]()
-	go func() { results.add(conn.Do(fencedCall(0, setOp(topic, "stale", 0), getOp(topic)))) }()
-	queuedWrite := newClientRequest(opSetData, topic, false, func(client *zk.Conn, _ *clientRequest) error {
-		_, err := client.Set(topic, []byte("stale"), anyVersion)
-		return err
-	})
-	go conn.session().submit(queuedWrite)
+	go func() { results.add(conn.Do(fencedCall(initialVersion, opsOf(staleCall)...))) }()
+	queuedWriteDone := startQueuedWrite(conn, topic, "stale")
 
 	// The session expires, which ends both writes.
 	srv.store.Expire(oldSession)
 	srv.HealSession(oldSession)
 	wantNextInput(t, inputs, "ZooKeeper session expired")
-	wantCodes(t, results.next(t, "the call's result"), "SESSIONEXPIRED/SESSIONEXPIRED SESSIONEXPIRED")
-	mustFinish(t, "the queued write", func() { <-queuedWrite.done })
+	wantOpCodes(t, results.next(t, "the call's result"), staleCall)
+	mustFinish(t, "the queued write", func() { <-queuedWriteDone })
+
+	conn.Proceed()
+	wantCodes(t, conn.Do(newCall(getOp(topic))), "OK")
+	wantNextInput(t, inputs, "new ZooKeeper session")
+
+	// This is the topic's first change, and the old watch doesn't fire for it.
+	srv.set(topic, "b")
+	if got := conn.Do(newCall(getOp(topic))).Ops[0]; string(got.Data) != "b" || got.Stat.Version != 1 {
+		t.Errorf("got data %q at version %d, want b at version 1", got.Data, got.Stat.Version)
+	}
+	if got := inputs.takeAll(); len(got) != 0 {
+		t.Errorf("got further inputs %q, want none", got)
+	}
+}
+
+// startQueuedWrite bypasses Do, and hands a write straight to the session's go-zookeeper client, which
+// queues it until it has a connection. The returned channel is closed when the write has ended.
+func startQueuedWrite(conn *Conn, path, data string) <-chan struct{} {
+	const watch = false
+	write := newClientRequest(opSetData, path, watch, func(client *zk.Conn, _ *clientRequest) error {
+		_, err := client.Set(path, []byte(data), anyVersion)
+		return err
+	})
+	go conn.session().submit(write)
+	return write.done
+}
+
+func TestControllerOpensNewSessionOnlyAfterProceed(t *testing.T) {
+	srv := newTestServer(t)
+	srv.seed("/a=1")
+	network := newFlakyNetwork(srv)
+	conn, inputs := srv.connectController(network.options())
+	oldSession := conn.State().SessionID
+
+	// The session expires during an outage.
+	network.partition(t, oldSession)
+	srv.store.Expire(oldSession)
+	srv.HealSession(oldSession)
+	wantNextInput(t, inputs, "ZooKeeper session expired")
 
 	// Until Proceed, there is no session.
-	wantCodes(t, conn.Do(newCall(getOp(topic))), "SESSIONEXPIRED")
+	wantCodes(t, conn.Do(newCall(getOp("/a"))), "SESSIONEXPIRED")
 	if got := len(srv.store.Sessions()); got != 0 {
 		t.Fatalf("got %d sessions before Proceed, want none", got)
 	}
@@ -58,17 +98,12 @@ func TestExpiredSessionLeavesNothingToNextSession(t *testing.T) {
 	// Proceed opens a new one, and calling it again has no effect.
 	conn.Proceed()
 	conn.Proceed()
-	wantCodes(t, conn.Do(newCall(getOp(topic))), "OK")
+	wantCodes(t, conn.Do(newCall(getOp("/a"))), "OK")
 	wantNextInput(t, inputs, "new ZooKeeper session")
 	if got := conn.State(); got.Phase != Connected || got.SessionID == oldSession {
 		t.Errorf("got state %+v after Proceed, want Connected with a new session", got)
 	}
-
-	// This is the topic's first change, and the old watch doesn't fire for it.
-	srv.set(topic, "b")
-	if got := conn.Do(newCall(getOp(topic))).Ops[0]; string(got.Data) != "b" || got.Stat.Version != 1 {
-		t.Errorf("got data %q at version %d, want b at version 1", got.Data, got.Stat.Version)
-	}
+	wantCodes(t, conn.Do(newCall(getOp("/a"))), "OK")
 	if got := inputs.takeAll(); len(got) != 0 {
 		t.Errorf("got further inputs %q, want none", got)
 	}
