@@ -8,6 +8,7 @@ import "testing"
 type recorder struct {
 	*History
 	nowMillis int64
+	added     int // the number of calls to add
 }
 
 func newRecorder() *recorder { return &recorder{History: NewHistory(0)} }
@@ -16,6 +17,7 @@ func (h *recorder) add(r Record) {
 	h.nowMillis++
 	r.At = h.nowMillis
 	h.Append(r)
+	h.added++
 }
 
 // addEvent records that the controller processed an event by taking the given steps.
@@ -31,7 +33,7 @@ func (h *recorder) addEvent(event Event, steps ...Step) {
 func (h *recorder) addNote(text string) { h.add(Record{Input: &Remarked{Text: text}}) }
 
 // lastRecord returns the number of the record that was added last.
-func (h *recorder) lastRecord() int { return h.Snapshot().End() - 1 }
+func (h *recorder) lastRecord() int { return h.added - 1 }
 
 // addZnodeChange records that kstate saw a znode change.
 func (h *recorder) addZnodeChange(path string) { h.add(Record{Input: &ZnodeSeen{Path: path}}) }

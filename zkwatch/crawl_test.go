@@ -134,7 +134,8 @@ func TestRequireKafkaSuggestsChroots(t *testing.T) {
 
 func TestRequireKafkaAcceptsClusterAtRoot(t *testing.T) {
 	forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
-		srv.seed("/brokers/ids")
+		seedTwoClusters(srv)
+		srv.seed("/brokers/ids") // a third cluster, at the root
 
 		if err := srv.connect(Options{}).RequireKafka(t.Context()); err != nil {
 			t.Errorf("got %v, want no error", err)

@@ -53,6 +53,9 @@ func TestMirrorFollows(t *testing.T) {
 		srv.set("/k/config/users/u", "x")
 		srv.set("/k/feature", "y")
 		copied.waitForSameTree(srv, "/k")
+		if got := copied.znodes["/feature"]; !strings.HasPrefix(got, `"y" v1 `) {
+			t.Errorf("/feature: got %q, want the data y at version 1", got)
+		}
 		if _, ok := copied.znodes["/config/users/u"]; ok {
 			t.Error("the copy has /config/users/u after a write to it, want only the default paths")
 		}

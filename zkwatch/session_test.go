@@ -46,6 +46,9 @@ func TestExpiredSessionLeavesNothingToNextSession(t *testing.T) {
 	wantNextInput(t, inputs, "ZooKeeper session expired")
 	wantOpCodes(t, results.next(t, "the call's result"), staleCall)
 	mustFinish(t, "the queued write", func() { <-queuedWriteDone })
+	if got := len(srv.store.Sessions()); got != 0 {
+		t.Fatalf("got %d sessions after the writes ended, want none before Proceed", got)
+	}
 
 	conn.Proceed()
 	wantCodes(t, conn.Do(newCall(getOp(topic))), "OK")

@@ -9,6 +9,7 @@ package statetree
 // before beginStep are set-up. Those after it are what the tree shows as changed.
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -30,21 +31,23 @@ var (
 	ordersRow = topicRow("orders")
 )
 
-// These functions return the IDs of rows.
+// These functions return the IDs of rows. They spell them out without the package's own constructors.
 
-func brokerRow(id int32) ID   { return liveBrokers.child(itoa(id)) }
-func topicRow(name string) ID { return allTopics.child(name) }
+func rowBelow(parent ID, key any) ID { return ID(fmt.Sprintf("%s/%v", string(parent), key)) }
 
-func partitionRow(topic string, partition int32) ID { return topicRow(topic).child(itoa(partition)) }
+func brokerRow(id int32) ID   { return rowBelow(liveBrokers, id) }
+func topicRow(name string) ID { return rowBelow(allTopics, name) }
+
+func partitionRow(topic string, partition int32) ID { return rowBelow(topicRow(topic), partition) }
 
 // orders0ReplicaOn returns the row of the replica of orders-0 on a broker.
-func orders0ReplicaOn(broker int32) ID { return partitionRow("orders", 0).child(itoa(broker)) }
+func orders0ReplicaOn(broker int32) ID { return rowBelow(partitionRow("orders", 0), broker) }
 
 // partitionsLedBy returns the row that groups the partitions with a given leader.
-func partitionsLedBy(broker int32) ID { return leadershipInfo.child(itoa(broker)) }
+func partitionsLedBy(broker int32) ID { return rowBelow(leadershipInfo, broker) }
 
 // entryOf returns the row of an entry in a list, such as the event queue. The first has index 0.
-func entryOf(list ID, index int) ID { return list.child(itoa(index)) }
+func entryOf(list ID, index int) ID { return rowBelow(list, index) }
 
 // A fixture holds everything that a Tree is built from.
 type fixture struct {

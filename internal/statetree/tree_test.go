@@ -46,18 +46,27 @@ func TestTreeGroupsEachPartitionAndReplicaOnce(t *testing.T) {
 	}
 }
 
-// aliasesInGroups returns the sorted IDs of the members of all groups.
+// aliasesInGroups returns the sorted IDs of all rows below the groups, at any depth.
 func aliasesInGroups(tree *Tree) []ID {
 	var aliases []ID
 	for field := range tree.Children(Controller) {
 		for row := range tree.Children(field) {
 			if row.IsGroup() {
-				aliases = slices.AppendSeq(aliases, tree.Children(row))
+				aliases = append(aliases, descendantsOf(tree, row)...)
 			}
 		}
 	}
 	slices.Sort(aliases)
 	return aliases
+}
+
+func descendantsOf(tree *Tree, parent ID) []ID {
+	var rows []ID
+	for child := range tree.Children(parent) {
+		rows = append(rows, child)
+		rows = append(rows, descendantsOf(tree, child)...)
+	}
+	return rows
 }
 
 // wantAliases returns the sorted IDs of the rows that the groups should have.

@@ -191,6 +191,26 @@ func TestCheckOutsideMultiComparesDataVersion(t *testing.T) {
 	client.wantError(BadVersion, OpCheck, versionBody("/a", 4))
 }
 
+func TestGetEphemeralsOmitsContainerAndTTLZnodes(t *testing.T) {
+	client := newClientWithTree(t)
+	client.mustCall(OpCreateContainer, createBody("/c", nil, Container))
+	client.mustCall(OpCreateTTL, createTTLBody("/t", SequentialTTL, 5000))
+
+	reply := client.mustCall(OpGetEphemerals, pathBody("/"))
+
+	checkBody(t, "paths", reply.body, listBytes(textBytes("/a/b")))
+}
+
+func TestSequenceNumberCountsContainers(t *testing.T) {
+	client := newClientWithTree(t)
+	client.mustCall(OpCreateContainer, createBody("/c", nil, Container))
+
+	reply := client.mustCall(OpCreateTTL, createTTLBody("/t", SequentialTTL, 5000))
+
+	path, _ := splitStat(t, reply.body)
+	checkBody(t, "path", path, textBytes("/t0000000002")) // after /a and /c
+}
+
 func TestGetAllChildrenNumberCountsEveryKindOfZnode(t *testing.T) {
 	const created, builtIn = 4, 3
 	client := newClientWithTree(t)
