@@ -14,7 +14,13 @@ import (
 
 // This file runs the cases of testdata/scenarios/topic_deletion.json that have the level "manager".
 // Like Kafka's TopicDeletionManagerTest, they call the deletion manager directly, here on a fixture
-// (see fixture_test.go), and check its state after each call.
+// (see fixture_test.go), and check its state after each call. A case looks like this:
+//
+//	"brokers": [1, 2, 3], "delete_enabled": true, "assignment": {"foo-0": [1, 2, 3]},
+//	"steps": [
+//		{"op": "init", "expect": {...}},
+//		{"op": "enqueue", "topics": ["foo"], "expect": {"queued": ["foo"], "client_calls": ["metadata foo-0"], ...}}
+//	]
 
 // A deletionCase is one such case.
 type deletionCase struct {
@@ -48,25 +54,24 @@ func RunDeletionCase(t *testing.T, text []byte) {
 	for i, step := range c.Steps {
 		name := fmt.Sprintf("step %d (%s)", i, step.Op)
 		f.steps = nil
-		for _, topic := range step.Topics {
-			f.addChangeHandler(model.TopicPath(topic))
-		}
-
 		if err := f.runEvent(func() error { return step.apply(f) }); err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
+		wantJSON(t, name, observeDeletion(f), step.Expect)
+	}
+}
 
-		partitions, replicas, _ := StateObjects(&f.ctx.View)
-		got := Object{
-			"queued":           f.ctx.TopicsToBeDeleted.Slice(),
-			"started":          f.ctx.TopicsWithDeletionStarted.Slice(),
-			"ineligible":       f.ctx.TopicsIneligibleForDeletion.Slice(),
-			"replica_states":   replicas,
-			"partition_states": partitions,
-			"known_partitions": NonNil(slices.Sorted(maps.Keys(f.assignmentObjects()))),
-			"client_calls":     deletionClientCalls(f),
-		}
-		wantJSON(t, name, got, step.Expect)
+// observeDeletion returns the state after a step, under the keys of its "expect" object.
+func observeDeletion(f *fixture) Object {
+	partitions, replicas, _ := StateObjects(&f.ctx.View)
+	return Object{
+		"queued":           f.ctx.TopicsToBeDeleted.Slice(),
+		"started":          f.ctx.TopicsWithDeletionStarted.Slice(),
+		"ineligible":       f.ctx.TopicsIneligibleForDeletion.Slice(),
+		"replica_states":   replicas,
+		"partition_states": partitions,
+		"known_partitions": NonNil(slices.Sorted(maps.Keys(f.assignmentObjects()))),
+		"client_calls":     deletionClientCalls(f),
 	}
 }
 
@@ -86,9 +91,17 @@ func (c *deletionCase) setUp(t *testing.T) *fixture {
 		f.setReplicaStates(tp, model.OnlineReplica)
 		f.addChangeHandler(model.TopicPath(tp.Topic))
 	}
+
+	// A step may name a topic without partitions. The controller watches its znode too.
+	for _, step := range c.Steps {
+		for _, topic := range step.Topics {
+			f.addChangeHandler(model.TopicPath(topic))
+		}
+	}
 	return f
 }
 
+// apply performs the step. Some methods take a reason, which is only for display.
 func (s deletionStep) apply(f *fixture) error {
 	switch s.Op {
 	// These ops call the deletion manager.
@@ -128,25 +141,20 @@ func (s deletionStep) apply(f *fixture) error {
 	return nil
 }
 
-// deletionClientCalls translates f's steps into the calls that Kafka's deletion manager would have
-// made to its DeletionClient, in order.
+// deletionClientCalls returns the calls that Kafka's deletion manager would have made to its DeletionClient.
+// The engine has no such interface, so each call is recognized by a step that it takes:
+//
+//	"metadata foo-0,foo-1"   sendMetadataUpdate           the controller's own batch sends UpdateMetadata
+//	"mute foo"               mutePartitionModifications   the handler for the topic's znode is removed
+//	"delete_topic foo"       deleteTopic                  the topic's config is deleted, as one of its znodes
+//	"remove_requests foo"    deleteTopicDeletions         markers are deleted although deletion is disabled
 func deletionClientCalls(f *fixture) []string {
 	calls := []string{}
-
-	// The controller's own batch sends the same metadata to each broker, which counts as one call.
-	awaitingMetadata := false
-	for _, step := range f.steps {
+	for i, step := range f.steps {
 		switch step := step.(type) {
 		case *model.CloseBatch:
-			awaitingMetadata = step.Machine == model.ControllerItself
-		case *model.Send:
-			if request, ok := step.Request.(*model.UpdateMetadataRequest); ok && awaitingMetadata {
-				awaitingMetadata = false
-				var names []string
-				for _, entry := range request.Entries {
-					names = append(names, entry.TopicPartition.String())
-				}
-				calls = append(calls, "metadata "+strings.Join(names, ","))
+			if step.Machine == model.ControllerItself {
+				calls = append(calls, metadataCall(f.steps[i+1:]))
 			}
 		case *model.Watch:
 			calls = append(calls, "mute "+model.ChildName(step.Path))
@@ -162,4 +170,18 @@ func deletionClientCalls(f *fixture) []string {
 		}
 	}
 	return calls
+}
+
+// metadataCall describes the first UpdateMetadata request among steps. Each broker gets the same one.
+func metadataCall(steps []model.Step) string {
+	for _, send := range OfType[*model.Send](steps) {
+		if request, ok := send.Request.(*model.UpdateMetadataRequest); ok {
+			var names []string
+			for _, entry := range request.Entries {
+				names = append(names, entry.TopicPartition.String())
+			}
+			return "metadata " + strings.Join(names, ",")
+		}
+	}
+	return "metadata that was never sent"
 }

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"fmt"
 	"slices"
 	"testing"
 
@@ -10,7 +9,10 @@ import (
 )
 
 // This file holds helpers for the runners of the JSON cases that use a fixture (see fixture_test.go).
-// TestCases, in cases_test.go, loads the cases and calls the runners.
+// TestCases, in cases_test.go, loads the cases and calls the runners. A runner reads its case, sets up the
+// controller's state, calls the engine, and compares the results as an Object, which is decoded JSON.
+
+// Reading a case.
 
 // caseHeader has the descriptive fields of a case, which no runner uses. Runners that reject
 // unknown fields embed it.
@@ -25,18 +27,6 @@ func mustReadCase(t *testing.T, unmarshal func([]byte, any) error, text []byte, 
 	if err := unmarshal(text, into); err != nil {
 		t.Fatalf("the case cannot be read: %v", err)
 	}
-}
-
-// wantJSON checks that got, converted to JSON, matches want exactly.
-func wantJSON(t *testing.T, what string, got, want Object) {
-	t.Helper()
-	ReportDiffs(t, new(JSONMatcher).Diff(what, ToJSONValue(got), want))
-}
-
-// wantPartialJSON is like wantJSON, but ignores the keys that want lacks.
-func wantPartialJSON(t *testing.T, what string, got, want Object) {
-	t.Helper()
-	ReportDiffs(t, new(JSONMatcher).DiffPartial(what, ToJSONValue(got), want))
 }
 
 func (f *fixture) parsePartition(name string) model.TopicPartition {
@@ -64,6 +54,8 @@ func (f *fixture) parseReplicas(names []string) []model.Replica {
 	return replicas
 }
 
+// Setting up the controller's state.
+
 func (f *fixture) markShuttingDown(brokers []int32) {
 	for _, id := range brokers {
 		f.ctx.SetShuttingDown(id, true)
@@ -89,9 +81,29 @@ func (f *fixture) markDeletions(queued, started []string) {
 	}
 }
 
-// addChangeHandler registers a handler for changes to a znode, without taking a step.
+// The engine reacts to a watch only if it has a handler for the path. These two functions add the path to
+// its sets of handlers directly, because the engine's own methods for that take a step.
+
 func (f *fixture) addChangeHandler(path string) {
-	cow.Put(&f.zk.nodeHandlers, 0, path, struct{}{})
+	cow.Put(&f.zk.nodeHandlers, f.forkGeneration, path, struct{}{})
+}
+
+func (f *fixture) addChildChangeHandler(parent string) {
+	cow.Put(&f.zk.childHandlers, f.forkGeneration, parent, struct{}{})
+}
+
+// Comparing the results.
+
+// wantJSON checks that got, converted to JSON, matches want exactly.
+func wantJSON(t *testing.T, what string, got, want Object) {
+	t.Helper()
+	ReportDiffs(t, new(JSONMatcher).Diff(what, ToJSONValue(got), want))
+}
+
+// wantPartialJSON is like wantJSON, but ignores the keys that want lacks.
+func wantPartialJSON(t *testing.T, what string, got, want Object) {
+	t.Helper()
+	ReportDiffs(t, new(JSONMatcher).DiffPartial(what, ToJSONValue(got), want))
 }
 
 // assignmentObjects returns the replica assignments in the controller's memory, by partition name.
@@ -106,55 +118,23 @@ func (f *fixture) assignmentObjects() Object {
 }
 
 // requestObjects returns the requests among f's steps, by broker.
-func (f *fixture) requestObjects(withVersion bool) map[int32][]Object {
-	requests := map[int32][]Object{}
-	for _, send := range OfType[*model.Send](f.steps) {
-		object, version := DescribeRequest(send.Request, fixtureBrokerEpoch(send.Broker))
-		if withVersion {
-			object["version"] = version
+func (f *fixture) requestObjects() map[int32][]Object {
+	requests := f.versionedRequestObjects()
+	for _, objects := range requests {
+		for _, object := range objects {
+			delete(object, "version")
 		}
-		requests[send.Broker] = append(requests[send.Broker], object)
 	}
 	return requests
 }
 
-// A case injects a ZooKeeper fault by naming a kind of call ("zk_op") and an error. The kind is a
-// Call.Purpose, or "controller_epoch" for any fenced call. The error is a ZooKeeper code, which
-// every operation of the call returns, or one of these:
-const (
-	faultException       = "EXCEPTION"        // the call as a whole fails, without results
-	faultControllerMoved = "CONTROLLER_MOVED" // the check of the controller epoch fails
-)
-
-// ValidateFault returns an error if a case can't inject this fault.
-func ValidateFault(zkOp, errorName string) error {
-	supported := []string{"get_state", "create_state", "update_state", "get_config", "controller_epoch"}
-	if !slices.Contains(supported, zkOp) {
-		return fmt.Errorf("unknown zk_op %q", zkOp)
+// versionedRequestObjects is like requestObjects, but includes the version of each request.
+func (f *fixture) versionedRequestObjects() map[int32][]Object {
+	requests := map[int32][]Object{}
+	for _, send := range OfType[*model.Send](f.steps) {
+		object, version := DescribeRequest(send.Request, fixtureBrokerEpoch(send.Broker))
+		object["version"] = version
+		requests[send.Broker] = append(requests[send.Broker], object)
 	}
-	if errorName == faultException || errorName == faultControllerMoved {
-		return nil
-	}
-	_, err := model.ParseCode(errorName)
-	return err
-}
-
-// FaultResult returns the result of call under the given fault, or nil if the fault is for another
-// kind of call.
-func FaultResult(call *model.Call, zkOp, errorName string) *model.Result {
-	hitsFence := zkOp == "controller_epoch" && call.Fenced
-	if call.Purpose != zkOp && !hitsFence {
-		return nil
-	}
-	if errorName == faultException {
-		return &model.Result{Code: model.CodeRuntimeInconsistency}
-	}
-
-	var failure model.OpResult
-	if hitsFence || errorName == faultControllerMoved {
-		failure = model.OpResult{Code: model.CodeRuntimeInconsistency, Check: model.CodeBadVersion}
-	} else {
-		failure.Code, _ = model.ParseCode(errorName)
-	}
-	return &model.Result{Ops: slices.Repeat([]model.OpResult{failure}, len(call.Ops))}
+	return requests
 }
