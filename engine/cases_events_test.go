@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -9,66 +8,89 @@ import (
 	"kstate/model"
 )
 
-// This file checks the cases of testdata/scenarios/engine_facts.json that describe controller events
-// and the event loop. cases_facts_test.go loads them. For the fixture, see fixture_test.go.
+// This file checks the cases of kind "event" in testdata/scenarios/engine_facts.json. Each describes one of
+// Kafka's controller events:
+//
+//	"event": "ListPartitionReassignments", "state": "ListPartitionReassignment",
+//	"preempted_answer": "NOT_CONTROLLER for the request", "when_inactive": "NOT_CONTROLLER for the request"
+//
+// cases_facts_test.go loads the cases, and cases_event_inputs_test.go has an input that causes each event.
 
-// An eventFact describes one kind of controller event.
 type eventFact struct {
 	factHeader
 	Event string `json:"event"`
 	State string `json:"state"` // the ControllerState while the event runs
 
-	// PreemptedResponse is what the client gets if the session expires while the event is queued.
-	PreemptedResponse string `json:"preempted_answer"`
+	// PreemptedAnswer is what the client gets if the session expires while the event is queued. It is a key
+	// of errorsByDescription, or empty if there is no response.
+	PreemptedAnswer string `json:"preempted_answer"`
 
-	// WhenInactive says in words what an engine that isn't the controller does with the event.
+	// WhenInactive is what an engine that isn't the controller does with the event.
 	WhenInactive string `json:"when_inactive"`
 }
 
+// errorsByDescription has the error code for each of the cases' descriptions of a response.
+var errorsByDescription = map[string]model.KafkaError{
+	"controller-moved error":             model.ErrStaleControllerEpoch,
+	"NOT_CONTROLLER for the request":     model.ErrNotController,
+	"NOT_CONTROLLER per named partition": model.ErrNotController,
+
+	"NOT_CONTROLLER per named partition (none if triggered by the znode)": model.ErrNotController,
+}
+
 func (c *eventFact) check(t *testing.T) {
-	input := inputForEvent(t, c.Event)
+	c.checkWhenActive(t)
+	c.checkWhenInactive(t)
+}
+
+func (c *eventFact) checkWhenActive(t *testing.T) {
 	f := newEventFixture(t)
 
-	f.deliver(input)
+	f.deliver(inputForEvent(t, c.Event))
+
 	if len(f.events.queue) != 1 {
 		t.Fatalf("got the queue %v, want one %s event", f.events.queue, c.Event)
 	}
 	event := f.events.queue[0].Event
-	name, _, _ := strings.Cut(event.String(), "(")
+	name, _, _ := strings.Cut(event.String(), "(") // the event's arguments follow its name
 	wantEqual(t, "queued event", name, c.Event)
 	wantEqual(t, "controller state", event.State().String(), c.State)
 
-	// No event can preempt ShutdownEventThread, which ends the event loop.
-	if c.Event != "ShutdownEventThread" || c.PreemptedResponse != "" {
-		f.deliver(&model.SessionExpired{})
-		f.runUntilIdle()
-		wantResponse(f, "after preemption", c.PreemptedResponse)
+	// An expired session preempts the event, unless that is the one that ends the event loop.
+	if c.Event == "ShutdownEventThread" {
+		wantEqual(t, "the case's response after preemption", c.PreemptedAnswer, "")
+		return
 	}
+	f.deliver(&model.SessionExpired{})
+	f.runUntilIdle()
 
-	c.checkWhenInactive(t, input)
+	if c.PreemptedAnswer == "" {
+		wantEqual(t, "errors in the response after preemption", responseErrors(f), nil)
+	} else {
+		wantErrorResponse(f, "after preemption", c.PreemptedAnswer)
+	}
 }
 
-func (c *eventFact) checkWhenInactive(t *testing.T, input model.Input) {
+func (c *eventFact) checkWhenInactive(t *testing.T) {
 	f := newInactiveEventFixture(t)
-	f.deliver(input)
+
+	f.deliver(inputForEvent(t, c.Event))
 	queued := len(f.events.queue) > 0
 	f.runUntilIdle()
-	didWork := slices.ContainsFunc(f.steps, isWork)
 
-	switch want := c.WhenInactive; {
-	case want == "ignored" || strings.HasSuffix(want, "; ignored"):
-		wantEqual(t, "queued while inactive", queued, !strings.HasPrefix(want, "not queued"))
-		if didWork || len(f.world.Replies) > 0 {
-			t.Errorf("an inactive engine took the steps %v, want it to ignore the event", f.steps)
-		}
-	case want == "runs always":
-		if !didWork {
-			t.Error("an inactive engine ignored the event, want it to run")
-		}
-	case want == "ends the event loop":
+	switch c.WhenInactive {
+	case "ignored":
+		wantEqual(t, "queued while inactive", queued, true)
+		wantEventIgnored(f)
+	case "not queued when inactive; ignored":
+		wantEqual(t, "queued while inactive", queued, false)
+		wantEventIgnored(f)
+	case "runs always":
+		wantEqual(t, "the inactive engine did some work", slices.ContainsFunc(f.steps, isWork), true)
+	case "ends the event loop":
 		wantEqual(t, "queued while inactive", queued, true)
 	default:
-		wantResponse(f, "while inactive", want)
+		wantErrorResponse(f, "while inactive", c.WhenInactive)
 	}
 }
 
@@ -81,172 +103,45 @@ func isWork(step model.Step) bool {
 	return true
 }
 
-// wantResponse checks the response to a client against a case's description of it. An empty
-// description means no response.
-func wantResponse(f *fixture, when, description string) {
+func wantEventIgnored(f *fixture) {
 	f.t.Helper()
-	var want []model.KafkaError
-	switch {
-	case strings.HasPrefix(description, "NOT_CONTROLLER"):
-		want = []model.KafkaError{model.ErrNotController}
-	case description == "controller-moved error":
-		want = []model.KafkaError{model.ErrStaleControllerEpoch}
-	case description != "":
+	if slices.ContainsFunc(f.steps, isWork) || len(f.world.Replies) > 0 {
+		f.t.Errorf("an inactive engine took the steps %v, want it to ignore the event", f.steps)
+	}
+}
+
+// wantErrorResponse checks that the client got one error, the one that a case describes.
+func wantErrorResponse(f *fixture, when, description string) {
+	f.t.Helper()
+	want, ok := errorsByDescription[description]
+	if !ok {
 		f.t.Fatalf("unknown response %q", description)
 	}
+	wantEqual(f.t, "errors in the response "+when, responseErrors(f), []model.KafkaError{want})
+}
 
-	var got []model.KafkaError
+// responseErrors returns the error codes in the engine's responses to clients.
+func responseErrors(f *fixture) []model.KafkaError {
+	var codes []model.KafkaError
 	for _, reply := range f.world.Replies {
 		switch response := reply.Response.(type) {
 		case *model.ElectLeadersResponse:
 			for _, result := range response.Results {
-				got = append(got, result.Error)
+				codes = append(codes, result.Error)
 			}
 		case *model.ControlledShutdownResponse:
-			got = append(got, response.Error)
+			codes = append(codes, response.Error)
 		case *model.AlterPartitionResponse:
-			got = append(got, response.Error)
+			codes = append(codes, response.Error)
 		case *model.AlterPartitionReassignmentsResponse:
-			got = append(got, response.Error)
+			codes = append(codes, response.Error)
 		case *model.ListPartitionReassignmentsResponse:
-			got = append(got, response.Error)
+			codes = append(codes, response.Error)
 		case *model.UpdateFeaturesResponse:
-			got = append(got, response.Error)
+			codes = append(codes, response.Error)
 		case *model.AllocateProducerIDsResponse:
-			got = append(got, response.Error)
+			codes = append(codes, response.Error)
 		}
 	}
-	wantEqual(f.t, "errors in the response "+when, got, want)
-}
-
-// An eventLoopFact describes the event loop. Each case uses one of the three groups of fields.
-type eventLoopFact struct {
-	factHeader
-
-	// Running one event.
-	Event       string `json:"event"`
-	Fails       bool   `json:"fails"` // whether the event's ZooKeeper calls fail
-	StateDuring string `json:"state_during"`
-	StateAfter  string `json:"state_after"`
-	Timer       string `json:"timer"`
-	TimerDelta  int    `json:"timer_count_delta"`
-	HasNoTimer  bool   `json:"handled"`
-
-	// Preempting queued events.
-	Running   int `json:"running"`
-	Waiting   int `json:"waiting"`
-	Preempted int `json:"preempted"`
-
-	// Measuring the time in the queue.
-	QueueTimesMillis []int64 `json:"queue_time_ms"`
-	QuietMillis      int64   `json:"default_quiet_ms"`
-}
-
-func (c *eventLoopFact) check(t *testing.T) {
-	f := newEventFixture(t)
-	switch {
-	case c.Waiting > 0:
-		c.checkPreemption(t, f)
-	case c.QueueTimesMillis != nil || c.QuietMillis > 0:
-		c.checkQueueTimes(t, f)
-	default:
-		c.checkOneEvent(t, f)
-	}
-}
-
-func (c *eventLoopFact) checkOneEvent(t *testing.T, f *fixture) {
-	currentState := func() model.ControllerState { return model.ControllerState(f.Gauges()["ControllerState"]) }
-	if c.Fails {
-		f.intercept = func(*model.Call) *model.Result { return &model.Result{Code: model.CodeSessionExpired} }
-	}
-
-	f.deliver(inputForEvent(t, c.Event))
-	f.takeStep()
-	if c.StateDuring != "" {
-		wantEqual(t, "state during the event", currentState().String(), c.StateDuring)
-	}
-
-	f.runUntilIdle()
-	ends := OfType[*model.End](f.steps)
-	if len(ends) != 1 {
-		t.Fatalf("got the ends of events %v, want one", ends)
-	}
-	wantEqual(t, "the event failed", ends[0].Err != nil, c.Fails)
-	timer := ends[0].Event.Event.State().Timer()
-	if c.Timer != "" {
-		wantEqual(t, "timer", timer, c.Timer)
-		wantEqual(t, "timed events", len(ends), c.TimerDelta)
-	}
-	if c.HasNoTimer {
-		wantEqual(t, "timer", timer, "")
-	}
-	if c.StateAfter != "" {
-		wantEqual(t, "state after the event", currentState(), model.StateIdle)
-	}
-
-	// The loop goes on to the next event, even after a failure.
-	f.intercept = nil
-	f.steps = nil
-	f.deliver(inputForEvent(t, "TopicChange"))
-	f.runUntilIdle()
-	if len(f.steps) == 0 {
-		t.Error("the next event took no steps")
-	}
-}
-
-// checkPreemption checks that an expired session lets the running event end, and that the waiting
-// events never begin.
-func (c *eventLoopFact) checkPreemption(t *testing.T, f *fixture) {
-	if c.Running != 1 || c.Preempted != c.Waiting {
-		t.Fatal("the case must have one running event, and preempt all that are waiting")
-	}
-	for range c.Running + c.Waiting {
-		f.deliver(inputForEvent(t, "TopicChange"))
-	}
-	f.takeStep() // the first event begins
-
-	f.deliver(&model.SessionExpired{})
-	_, waiting := f.Queue(10)
-	wantEqual(t, "waiting events, including Expire", waiting, 1)
-
-	f.runUntilIdle()
-	var handled []string
-	for _, end := range OfType[*model.End](f.steps) {
-		handled = append(handled, end.Event.Event.String())
-	}
-	wantEqual(t, "handled events", handled, []string{"TopicChange", "Expire"})
-}
-
-// checkQueueTimes queues several events at once and checks how long each one waits. It does so twice,
-// with a quiet period in between. Kafka clears its histogram of queue times after that period. The
-// engine has nothing to clear, because each event carries its own time.
-func (c *eventLoopFact) checkQueueTimes(t *testing.T, f *fixture) {
-	const eventMillis = 500 // how long each event runs
-	wantWaits := c.QueueTimesMillis
-	if c.QuietMillis > 0 {
-		wantWaits = []int64{0, eventMillis}
-	}
-
-	var now int64
-	for range 2 {
-		for range wantWaits {
-			f.Accept(model.TimedInput{At: now, Of: inputForEvent(t, "TopicChange")})
-		}
-		for i, want := range wantWaits {
-			begin, ok := f.At().(*model.Begin)
-			if !ok {
-				t.Fatalf("got the step %v, want event %d to begin", f.At(), i)
-			}
-			wantEqual(t, fmt.Sprintf("milliseconds that event %d waited", i), now-begin.Event.EnqueuedAt, want)
-
-			// Run this event to its end.
-			now += eventMillis
-			for f.At() == model.Step(begin) || f.Current() != nil {
-				result := f.world.Perform(f.At())
-				result.At = now
-				f.Settle(result)
-			}
-		}
-		now += c.QuietMillis
-	}
+	return codes
 }

@@ -1,0 +1,186 @@
+package engine
+
+import (
+	"testing"
+
+	"kstate/model"
+)
+
+// This file checks the cases of kind "event_loop" in testdata/scenarios/engine_facts.json. There is a type for
+// each, with a sample in its comment. cases_facts_test.go loads the cases, and cases_event_inputs_test.go has an
+// input that causes each event. An event's first step is a Begin, and its last one an End.
+
+// A timedEventFact says that an event shows in the ControllerState gauge and in a timer, even if it fails:
+//
+//	"event": "BrokerChange", "fails": true, "state_during": "BrokerChange", "state_after": "Idle",
+//	"timer": "LeaderElectionRateAndTimeMs", "timer_count_delta": 1
+type timedEventFact struct {
+	factHeader
+	Event           string `json:"event"`
+	Fails           bool   `json:"fails"` // whether the event's ZooKeeper calls fail
+	StateDuring     string `json:"state_during"`
+	StateAfter      string `json:"state_after"`
+	Timer           string `json:"timer"`
+	TimerCountDelta int    `json:"timer_count_delta"`
+}
+
+func (c *timedEventFact) check(t *testing.T) {
+	f := newEventFixture(t)
+	stateGauge := func() string { return model.ControllerState(f.Gauges()["ControllerState"]).String() }
+	if c.Fails {
+		f.intercept = func(*model.Call) *model.Result { return &model.Result{Code: model.CodeSessionExpired} }
+	}
+
+	f.deliver(inputForEvent(t, c.Event))
+	f.takeStep() // the event begins
+	wantEqual(t, "state during the event", stateGauge(), c.StateDuring)
+
+	f.runUntilIdle()
+	wantEqual(t, "state after the event", stateGauge(), c.StateAfter)
+	wantEqual(t, "the event failed", onlyEventEnd(f).Err != nil, c.Fails)
+	wantEqual(t, "timer counts", timerCounts(f), map[string]int{c.Timer: c.TimerCountDelta})
+
+	f.intercept = nil
+	checkLoopGoesOn(f)
+}
+
+// An untimedEventFact says that an event whose state has no timer is handled all the same:
+//
+//	"event": "UpdateMetadataResponseReceived", "handled": true
+type untimedEventFact struct {
+	factHeader
+	Event   string `json:"event"`
+	Handled bool   `json:"handled"`
+}
+
+func (c *untimedEventFact) check(t *testing.T) {
+	f := newEventFixture(t)
+
+	f.deliver(inputForEvent(t, c.Event))
+	f.runUntilIdle()
+
+	wantEqual(t, "the event was handled without an error", onlyEventEnd(f).Err == nil, c.Handled)
+	wantEqual(t, "timer counts", timerCounts(f), map[string]int{})
+	checkLoopGoesOn(f)
+}
+
+// onlyEventEnd returns the last step of the only event that has run.
+func onlyEventEnd(f *fixture) *model.End {
+	f.t.Helper()
+	ends := OfType[*model.End](f.steps)
+	if len(ends) != 1 {
+		f.t.Fatalf("got the ends of events %v, want one", ends)
+	}
+	return ends[0]
+}
+
+// timerCounts returns how many events each of Kafka's timers would have counted.
+func timerCounts(f *fixture) map[string]int {
+	counts := map[string]int{}
+	for _, end := range OfType[*model.End](f.steps) {
+		if timer := end.Event.Event.State().Timer(); timer != "" {
+			counts[timer]++
+		}
+	}
+	return counts
+}
+
+// checkLoopGoesOn queues another event, and checks that it runs.
+func checkLoopGoesOn(f *fixture) {
+	f.t.Helper()
+	f.steps = nil
+	f.deliver(inputForEvent(f.t, "TopicChange"))
+	f.runUntilIdle()
+	if len(f.steps) == 0 {
+		f.t.Error("the next event took no steps")
+	}
+}
+
+// A preemptionFact says that an expired session lets the running event end, and that the waiting ones never begin:
+//
+//	"running": 1, "waiting": 2, "preempted": 2
+type preemptionFact struct {
+	factHeader
+	Running   int `json:"running"`
+	Waiting   int `json:"waiting"`
+	Preempted int `json:"preempted"`
+}
+
+func (c *preemptionFact) check(t *testing.T) {
+	if c.Running != 1 || c.Preempted != c.Waiting {
+		t.Fatal("the case must have one running event, and preempt all that are waiting")
+	}
+	f := newEventFixture(t)
+	for range c.Running + c.Waiting {
+		f.deliver(inputForEvent(t, "TopicChange"))
+	}
+	f.takeStep() // the first event begins
+
+	f.deliver(&model.SessionExpired{})
+	_, queueLength := f.Queue(10)
+	wantEqual(t, "waiting events, including Expire", queueLength, 1)
+
+	f.runUntilIdle()
+	var handled []string
+	for _, end := range OfType[*model.End](f.steps) {
+		handled = append(handled, end.Event.Event.String())
+	}
+	wantEqual(t, "handled events", handled, []string{"TopicChange", "Expire"})
+}
+
+// A queueTimeFact gives the waiting times of events that are queued together, and take 500 ms each:
+//
+//	"queue_time_ms": [0, 500]
+type queueTimeFact struct {
+	factHeader
+	QueueTimeMillis []int64 `json:"queue_time_ms"`
+}
+
+func (c *queueTimeFact) check(t *testing.T) {
+	loop := &clockedEventLoop{fixture: newEventFixture(t)}
+
+	wantEqual(t, "queue times", loop.runTogether(len(c.QueueTimeMillis)), c.QueueTimeMillis)
+	wantEqual(t, "queue times of the next events", loop.runTogether(len(c.QueueTimeMillis)), c.QueueTimeMillis)
+}
+
+// A quietPeriodFact says that Kafka clears its histogram of queue times after a period without events:
+//
+//	"default_quiet_ms": 300000
+//
+// The engine has nothing to clear, because each event carries its own time. The period must not affect that.
+type quietPeriodFact struct {
+	factHeader
+	QuietMillis int64 `json:"default_quiet_ms"`
+}
+
+func (c *quietPeriodFact) check(t *testing.T) {
+	loop := &clockedEventLoop{fixture: newEventFixture(t)}
+
+	wantEqual(t, "queue times before the quiet period", loop.runTogether(2), []int64{0, 500})
+	loop.clockMillis += c.QuietMillis
+	wantEqual(t, "queue times after the quiet period", loop.runTogether(2), []int64{0, 500})
+}
+
+// A clockedEventLoop is a fixture in which each event takes 500 ms.
+type clockedEventLoop struct {
+	*fixture
+	clockMillis int64
+}
+
+// runTogether queues events at the same moment, runs them, and returns how long each one waited.
+func (l *clockedEventLoop) runTogether(events int) (waitedMillis []int64) {
+	for range events {
+		l.Accept(model.TimedInput{At: l.clockMillis, Of: inputForEvent(l.t, "TopicChange")})
+	}
+
+	for step := l.At(); step != nil; step = l.At() {
+		if begin, ok := step.(*model.Begin); ok {
+			waitedMillis = append(waitedMillis, l.clockMillis-begin.Event.EnqueuedAt)
+			l.clockMillis += 500
+		}
+		result := l.world.Perform(step)
+		result.At = l.clockMillis
+		l.Settle(result)
+	}
+	return waitedMillis
+}
