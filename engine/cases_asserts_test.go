@@ -70,11 +70,11 @@ func (c *assertChecker) checkOne(key string, want any) {
 
 	// The controller's in-memory state, and its response.
 	case "engine":
-		c.wantPartial(key, c.after.engine, want)
+		c.wantPartial(key, c.after.memory, want)
 	case "engine_absent":
 		c.checkNotInMemory(stringList(want))
 	case "unclean_elections":
-		c.wantExact(key, float64(c.after.unclean-c.before.unclean), want)
+		c.wantExact(key, float64(c.after.uncleanElections-c.before.uncleanElections), want)
 	case "response":
 		c.wantPartial(key, c.response, want)
 
@@ -150,7 +150,7 @@ func (c *assertChecker) checkWritten(dataByPath engine.Object) {
 func (c *assertChecker) checkNotInMemory(entries []string) {
 	for _, entry := range entries {
 		tableName, key, _ := strings.Cut(entry, "/")
-		table, _ := c.after.engine[tableName].(engine.Object)
+		table, _ := c.after.memory[tableName].(engine.Object)
 		if table[key] != nil {
 			c.failf("engine_absent %s: got %s, want nothing", entry, engine.ToJSON(table[key]))
 		}

@@ -1,117 +1,96 @@
 package engine_test
 
 import (
-	"encoding/json"
-	"maps"
-	"slices"
-	"sort"
-	"strconv"
-	"strings"
-
 	"kstate/engine"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-// A lab (see cases_lab_test.go) is the cluster on which the cases of level "controller" in testdata/scenarios run.
-// This file describes a lab in the notation of the recorded traces: the znodes that a step changed, the memory of
-// the active controller, and the requests to brokers. engine.Object is a decoded JSON object.
+// Each step of a recorded scenario (see cases_trace_test.go) has a "trace" with everything that Kafka did. This
+// file builds the same trace for the engine, from snapshots of its simulated cluster before and after the step
+// (see cases_snapshot_test.go). engine.Object is a decoded JSON object. A trace omits what didn't change:
+//
+//	"response":   the response to the step's request
+//	"states":     the state znodes that were written or deleted, by partition
+//	"znodes":     the other changes to znodes
+//	"requests":   the requests to each broker
+//	"engine":     the changed parts of the controller's in-memory state, or null if no controller is left
+//	"controller": the ID and epoch in ZooKeeper
 
-// labSnapshot is the state of a lab after a step.
-type labSnapshot struct {
-	tree       map[string]server.Value
-	engine     engine.Object // nil: no active controller
-	controller engine.Object
-	unclean    int
+// observedTrace returns the trace of a step. The first step of a case also lists the controller and its
+// in-memory state, as if there had been no controller before.
+func (l *lab) observedTrace(before, after *labSnapshot, response any, isFirstStep bool) engine.Object {
+	trace := engine.Object{}
+	if response != nil {
+		trace["response"] = response
+	}
+	if states := changedStates(before, after); len(states) > 0 {
+		trace["states"] = states
+	}
+	if znodes := changedZnodes(before, after); len(znodes) > 0 {
+		trace["znodes"] = znodes
+	}
+	if requests := l.requests(); len(requests) > 0 {
+		trace["requests"] = requests
+	}
+	if memory, changed := changedMemory(before, after, isFirstStep); changed {
+		trace["engine"] = memory
+	}
+	if controllerChanged(before, after, isFirstStep) {
+		trace["controller"] = after.controller
+	}
+	return asDecodedJSON(trace)
 }
 
-func (l *lab) snapshot() *labSnapshot {
-	p := &labSnapshot{tree: map[string]server.Value{}, controller: engine.Object{"id": nil, "epoch": nil}, unclean: l.uncleanElections}
-	l.store.Walk("/", func(path string, data []byte, stat server.Stat) bool {
-		if !strings.HasPrefix(path, "/zookeeper") && path != "/" {
-			p.tree[path] = server.Value{Data: slices.Clone(data), Stat: stat}
-		}
-		return true
-	})
-	if id, ok := l.controllerInZnode(); ok {
-		p.controller["id"] = id
+func controllerChanged(before, after *labSnapshot, isFirstStep bool) bool {
+	if isFirstStep {
+		return after.controller["id"] != nil
 	}
-
-	if v, ok := p.tree[model.ControllerEpochPath]; ok {
-		p.controller["epoch"], _ = strconv.Atoi(string(v.Data))
-	}
-	p.controller = engine.ToJSONValue(p.controller).(engine.Object)
-	if c := l.active(); c != nil {
-		p.engine = engineView(c.id, c.engine.View())
-	}
-	return p
+	return engine.ToJSON(before.controller) != engine.ToJSON(after.controller)
 }
 
-// engineView is the memory of a controller, in the notation of the traces.
-func engineView(id int32, v *model.View) engine.Object {
-	partitions, replicas, leadership := engine.StateObjects(v)
+// changedMemory returns the parts of the controller's in-memory state that a trace lists.
+func changedMemory(before, after *labSnapshot, isFirstStep bool) (parts engine.Object, changed bool) {
+	hadController := before.memory != nil
+	if after.memory == nil {
+		return nil, hadController || isFirstStep
+	}
+	if isFirstStep || !hadController {
+		return initialMemory(after.memory), true
+	}
 
-	assignments := engine.Object{}
-	var reassigning, withID []string
-	offline := map[string][]string{}
-	for t := range v.Entries() {
-		if t.Known && !t.ID.IsZero() {
-			withID = append(withID, t.Name)
-		}
-		for n, p := range t.Entries() {
-			tp := model.TP(t.Name, n)
-			if p.Assignment != nil {
-				assignments[tp.String()] = engine.AssignmentObject(*p.Assignment)
-			}
-			if p.Reassigning {
-				reassigning = append(reassigning, tp.String())
-			}
-			for _, r := range p.Replicas {
-				if r.OfflineDir {
-					key := strconv.Itoa(int(r.Broker))
-					offline[key] = append(offline[key], tp.String())
-				}
-			}
+	parts = engine.Object{}
+	for key, part := range after.memory {
+		if engine.ToJSON(part) != engine.ToJSON(before.memory[key]) {
+			parts[key] = part
 		}
 	}
-	sort.Strings(reassigning)
-	for _, list := range offline {
-		sort.Strings(list)
-	}
-	return engine.ToJSONValue(engine.Object{
-		"controller":       id,
-		"controller_epoch": v.Epoch,
-		"live_brokers":     engine.NonNil(v.Live()),
-		"shutting_down":    engine.NonNil(v.ShuttingDown()),
-		"partitions":       partitions,
-		"replicas":         replicas,
-		"assignments":      assignments,
-		"leadership":       leadership,
-		"reassigning":      append([]string{}, reassigning...),
-		"topics_with_id":   append([]string{}, withID...),
-		"offline_dirs":     offline,
-		"deletion": engine.Object{
-			"queued":     v.TopicsToBeDeleted.Slice(),
-			"started":    v.TopicsWithDeletionStarted.Slice(),
-			"ineligible": v.TopicsIneligibleForDeletion.Slice(),
-		},
-		"offline_partition_count":           v.OfflinePartitionCount,
-		"preferred_replica_imbalance_count": v.PreferredReplicaImbalanceCount,
-	}).(engine.Object)
+	return parts, len(parts) > 0
 }
 
-// isBlank tells whether a part of the memory is empty or 0.
-func isBlank(part any) bool {
-	switch x := part.(type) {
+// initialMemory returns the controller's ID, which may be 0, and the other parts that aren't blank.
+func initialMemory(memory engine.Object) engine.Object {
+	parts := engine.Object{}
+	for key, part := range memory {
+		if key == "controller" || !isBlank(part) {
+			parts[key] = part
+		}
+	}
+	return parts
+}
+
+// isBlank reports whether a decoded JSON value is null, 0, an empty list, or an object of only such values.
+func isBlank(value any) bool {
+	switch value := value.(type) {
 	case nil:
 		return true
 	case float64:
-		return x == 0
+		return value == 0
 	case []any:
-		return len(x) == 0
+		return len(value) == 0
 	case engine.Object:
-		for _, v := range x {
-			if !isBlank(v) {
+		for _, field := range value {
+			if !isBlank(field) {
 				return false
 			}
 		}
@@ -120,165 +99,70 @@ func isBlank(part any) bool {
 	return false
 }
 
-// stateObject is the content of a state znode, or nil if it does not exist.
-func stateObject(v server.Value) engine.Object {
-	l, ok, err := model.DecodePartitionState("", v.Data)
-	if !ok || err != nil {
-		return engine.Object{"raw": string(v.Data), "version": v.Stat.Version}
-	}
-
-	out := engine.Object{
-		"leader":           l.Leader,
-		"isr":              engine.NonNil(l.ISR),
-		"leader_epoch":     l.LeaderEpoch,
-		"controller_epoch": l.ControllerEpoch,
-		"version":          v.Stat.Version,
-	}
-	if l.Recovery == model.Recovering {
-		out["recovery"] = l.Recovery.String()
-	}
-	return out
-}
-
-func parseStatePath(path string) (model.TopicPartition, bool) {
-	ref := model.ParsePath(path)
-	return ref.TopicPartition(), ref.Kind == model.PartitionStateZnode
-}
-
-// observedTrace is everything that happened in a step, in the notation of the traces. first is
-// true for the first step of a case.
-func (l *lab) observedTrace(before, after *labSnapshot, response any, first bool) engine.Object {
-	out := engine.Object{}
-	if response != nil {
-		out["response"] = response
-	}
-
-	if states := changedStates(before, after); len(states) > 0 {
-		out["states"] = states
-	}
-
-	if znodes := changedZnodes(before, after); len(znodes) > 0 {
-		out["znodes"] = znodes
-	}
-
-	if requests := l.requests(); len(requests) > 0 {
-		out["requests"] = requests
-	}
-
-	// A trace lists only the parts of the controller's memory that changed. If there is nothing to compare with,
-	// it lists the controller's ID and the parts that aren't blank.
-	hasBaseline := before.engine != nil && !first
-	parts := engine.Object{}
-	for key, part := range after.engine {
-		listed := key == "controller" || !isBlank(part)
-		if hasBaseline {
-			listed = engine.ToJSON(part) != engine.ToJSON(before.engine[key])
-		}
-		if listed {
-			parts[key] = part
-		}
-	}
-
-	switch {
-	case after.engine == nil && (before.engine != nil || first):
-		out["engine"] = nil
-	case len(parts) > 0:
-		out["engine"] = parts
-	}
-
-	controllerListed := after.controller["id"] != nil
-	if !first {
-		controllerListed = engine.ToJSON(before.controller) != engine.ToJSON(after.controller)
-	}
-	if controllerListed {
-		out["controller"] = after.controller
-	}
-	return engine.ToJSONValue(out).(engine.Object)
-}
-
+// changedStates returns the new content of each state znode that was written, and nil for each that was deleted.
 func changedStates(before, after *labSnapshot) engine.Object {
-	out := engine.Object{}
-	for path, v := range after.tree {
-		if tp, ok := parseStatePath(path); ok {
-			if old, had := before.tree[path]; !had || old.Stat.Mzxid != v.Stat.Mzxid {
-				out[tp.String()] = stateObject(v)
-			}
+	states := engine.Object{}
+	for path, znode := range after.tree {
+		old, existed := before.tree[path]
+		written := !existed || old.Stat.Mzxid != znode.Stat.Mzxid
+		if written && isStatePath(path) {
+			states[partitionNameIn(path)] = stateObject(znode)
 		}
 	}
-
-	for path := range before.tree {
-		if tp, ok := parseStatePath(path); ok {
-			if _, has := after.tree[path]; !has {
-				out[tp.String()] = nil
-			}
+	for _, path := range deletedPaths(before, after) {
+		if isStatePath(path) {
+			states[partitionNameIn(path)] = nil
 		}
 	}
-	return out
+	return states
 }
 
-// changedZnodes lists the changes by path. It leaves out updates of state znodes.
+// changedZnodes lists the changes to znodes, ordered by path. It leaves out updates of state znodes.
 func changedZnodes(before, after *labSnapshot) []any {
-	changes := map[string]engine.Object{}
-	for path, v := range after.tree {
-		old, had := before.tree[path]
-		_, isState := parseStatePath(path)
-		change := ""
+	var changes []any
+	for path, znode := range after.tree {
+		old, existed := before.tree[path]
 		switch {
-		case !had:
-			change = "created"
-		case old.Stat.Czxid != v.Stat.Czxid:
-			change = "recreated"
-		case old.Stat.Mzxid != v.Stat.Mzxid && !isState:
-			change = "updated"
-		default:
-			continue
+		case !existed:
+			changes = append(changes, znodeChange("created", path, znode))
+		case old.Stat.Czxid != znode.Stat.Czxid:
+			changes = append(changes, znodeChange("recreated", path, znode))
+		case old.Stat.Mzxid != znode.Stat.Mzxid && !isStatePath(path):
+			changes = append(changes, znodeChange("updated", path, znode))
 		}
-		c := engine.Object{"path": path, "change": change}
-		if !isState {
-			c["version"] = v.Stat.Version
-			if data := decodeZnodeData(v.Data); data != nil && model.ParsePath(path).Kind != model.BrokerZnode {
-				c["data"] = data
-			}
-		}
-		changes[path] = c
+	}
+	for _, path := range deletedPaths(before, after) {
+		changes = append(changes, engine.Object{"path": path, "change": "deleted"})
+	}
+	return sortedByField(changes, "path")
+}
+
+// znodeChange describes a znode that was written. The content of a state znode is under "states" instead, and
+// the traces don't record a broker's registration.
+func znodeChange(how, path string, znode server.Value) engine.Object {
+	change := engine.Object{"path": path, "change": how}
+	if isStatePath(path) {
+		return change
 	}
 
+	change["version"] = znode.Stat.Version
+	isBroker := model.ParsePath(path).Kind == model.BrokerZnode
+	if data := decodeZnodeData(znode.Data); data != nil && !isBroker {
+		change["data"] = data
+	}
+	return change
+}
+
+func deletedPaths(before, after *labSnapshot) []string {
+	var paths []string
 	for path := range before.tree {
-		if _, has := after.tree[path]; !has {
-			changes[path] = engine.Object{"path": path, "change": "deleted"}
+		if _, exists := after.tree[path]; !exists {
+			paths = append(paths, path)
 		}
 	}
-
-	var out []any
-	for _, path := range slices.Sorted(maps.Keys(changes)) {
-		out = append(out, changes[path])
-	}
-	return out
+	return paths
 }
 
-// decodeZnodeData is a znode's data as JSON, or as a text if it is not valid JSON. It is nil if
-// there is no data.
-func decodeZnodeData(data []byte) any {
-	var out any
-	switch {
-	case len(data) == 0:
-		return nil
-	case json.Unmarshal(data, &out) != nil:
-		return string(data)
-	}
-	return out
-}
+func isStatePath(path string) bool { return model.ParsePath(path).Kind == model.PartitionStateZnode }
 
-// requests lists the requests that brokers got in this step.
-func (l *lab) requests() engine.Object {
-	out := engine.Object{}
-	for id, list := range l.received {
-		var rs []any
-		for _, r := range list {
-			object, _ := engine.DescribeRequest(r.request, r.epoch)
-			rs = append(rs, object)
-		}
-		out[strconv.Itoa(int(id))] = rs
-	}
-	return out
-}
+func partitionNameIn(path string) string { return model.ParsePath(path).TopicPartition().String() }
