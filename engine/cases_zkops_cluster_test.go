@@ -8,142 +8,88 @@ import (
 	"kstate/model"
 )
 
-// This file has the operations of zk_operations.json on the controller, the brokers and the cluster ID.
-// Each zkX function prepares the znodes that a case describes, calls the engine's ZooKeeper client, and
-// returns the results that the case may check. See cases_zkops_test.go.
+// This file has the operations of testdata/scenarios/zk_operations.json on the brokers and the cluster ID.
+// Each zkX function prepares the znodes that a case gives, calls the engine's ZooKeeper client (f.zk), and
+// returns the results that a case may expect. Its comment shows a sample case. See cases_zkops_test.go.
 
-func zkSetControllerEpoch(f *fixture, given *zkGiven) (Object, error) {
-	return writeEpochTwice(f, given, model.OpSet)
-}
-
-func zkCreateControllerEpoch(f *fixture, given *zkGiven) (Object, error) {
-	return writeEpochTwice(f, given, model.OpCreate)
-}
-
-// writeEpochTwice sends the same write of /controller_epoch twice, and reads the epoch back.
-func writeEpochTwice(f *fixture, given *zkGiven, kind model.OpKind) (Object, error) {
-	if !given.znodeExists() {
-		f.deleteZnode(model.ControllerEpochPath)
-	}
-
-	var codes []string
-	for range 2 {
-		result, err := f.performOp("write_controller_epoch", model.Op{
-			Kind:    kind,
-			Path:    model.ControllerEpochPath,
-			Version: given.ExpectedVersion,
-			Data:    model.EncodeControllerEpoch(given.NewEpoch),
-		})
-		if err != nil {
-			return nil, err
-		}
-		if kind == model.OpSet {
-			codes = append(codes, describeWrite(result.Code, result.Stat.Version))
-		} else {
-			codes = append(codes, result.Code.String())
-		}
-	}
-
-	results := Object{"code": codes[0], "codes": codes}
-	if f.exists(model.ControllerEpochPath) {
-		epoch, _, err := f.zk.getControllerEpoch()
-		if err != nil {
-			return nil, err
-		}
-		results["value"] = epoch
-	}
-	return results, nil
-}
-
-func zkRegisterController(f *fixture, given *zkGiven) (Object, error) {
-	f.cfg.ID = given.ControllerID
-	if given.Epoch == nil {
-		f.deleteZnode(model.ControllerEpochPath)
-	} else {
-		f.putZnodeWithVersion(model.ControllerEpochPath, model.EncodeControllerEpoch(*given.Epoch), given.EpochVersion)
-	}
-	if given.ControllerExists {
-		f.putZnode(model.ControllerPath, ControllerZnode(given.ControllerID+1))
-	}
-	if given.TransactionError != "" {
-		failRegistration(f, given)
-	}
-
-	epoch, version, err := f.zk.registerControllerAndIncrementControllerEpoch()
-	if err != nil {
-		return nil, err
-	}
-	id, err := f.zk.getControllerId()
-	return Object{"won": true, "epoch": epoch, "epoch_version": version, "controller": id}, err
-}
-
-// failRegistration makes the transaction that registers the controller return an error. If the holder
-// is "self", the transaction takes effect nonetheless, as when a retry follows a lost response.
-func failRegistration(f *fixture, given *zkGiven) {
-	code := mustParse(f.t, model.ParseCode, given.TransactionError)
-	f.intercept = func(call *model.Call) *model.Result {
-		if !call.Atomic {
-			return nil
-		}
-		f.intercept = nil
-		if given.Holder == "self" {
-			f.world.Perform(call)
-		}
-		return &model.Result{Ops: []model.OpResult{{Code: code}, {Code: model.CodeRuntimeInconsistency}}}
-	}
-}
-
-func zkDeleteController(f *fixture, given *zkGiven) (Object, error) {
-	f.putZnode(model.ControllerPath, ControllerZnode(1))
-	err := f.zk.deleteController(given.ExpectedVersion)
-	return Object{"exists": f.exists(model.ControllerPath)}, err
-}
-
-func zkListBrokers(f *fixture, given *zkGiven) (Object, error) {
+// zkListBrokers lists the registered brokers.
+//
+//	given:  {"registered": [1, 0]}
+//	expect: {"brokers": [0, 1]}
+func zkListBrokers(f *fixture, c *zkCase) (Object, error) {
+	var given struct{ Registered []int32 }
+	c.readGiven(f.t, &given)
 	for _, id := range given.Registered {
 		f.putZnode(model.BrokerIDPath(id), BrokerZnode(model.Broker{ID: id}))
 	}
+
 	brokers, err := f.zk.getAllBrokerAndEpochsInCluster()
+
 	return Object{"brokers": model.BrokerIDs(brokers)}, err
 }
 
-// zkRegisterBroker registers broker 1, whose znode may already belong to some session.
-func zkRegisterBroker(f *fixture, given *zkGiven) (Object, error) {
-	path := model.BrokerIDPath(1)
+// zkRegisterBroker registers broker 1, with or without an existing znode in its way.
+func zkRegisterBroker(f *fixture, c *zkCase) (Object, error) {
+	var given struct {
+		Exists bool
+		Owner  string
+	}
+	c.readGiven(f.t, &given)
 	f.cfg.Registration = BrokerZnode(model.Broker{ID: 1})
 	f.zk.session = f.world.Session
-	if given.znodeExists() {
-		otherSession, _ := f.store.CreateSession(time.Hour)
-		switch given.Owner {
-		case "same session":
-			f.putEphemeral(path, f.world.Session)
-		case "own expired session":
-			f.zk.registrationSession = otherSession
-			f.putEphemeral(path, otherSession)
-		case "other session":
-			f.putEphemeral(path, otherSession)
-		default:
-			return nil, fmt.Errorf("unknown owner %q", given.Owner)
-		}
+
+	if given.Exists {
+		return registerOverExistingZnode(f, given.Owner)
+	}
+	return registerForFirstTime(f)
+}
+
+// registerForFirstTime reports whether the broker's epoch is the zxid that created its znode.
+//
+//	given:  {"exists": false}
+//	expect: {"broker_epoch": "creation zxid"}
+func registerForFirstTime(f *fixture) (Object, error) {
+	if err := f.zk.registerBroker(); err != nil {
+		return nil, err
 	}
 
-	before, _ := f.store.Exists(path)
-	registerErr := f.zk.registerBroker()
-	after, _ := f.store.Exists(path)
+	brokers, err := f.zk.getAllBrokerAndEpochsInCluster()
+	stat, _ := f.store.Exists(model.BrokerIDPath(1))
+	if len(brokers) != 1 || brokers[0].Epoch != stat.Czxid {
+		return Object{"broker_epoch": fmt.Sprintf("not %d in %v", stat.Czxid, brokers)}, err
+	}
+	return Object{"broker_epoch": "creation zxid"}, err
+}
 
-	// A broker's epoch is the zxid that created its znode.
-	brokerEpoch := "none"
-	switch {
-	case !given.znodeExists() && after.Czxid != 0:
-		brokerEpoch = "creation zxid"
-		brokers, err := f.zk.getAllBrokerAndEpochsInCluster()
-		if err != nil || len(brokers) != 1 || brokers[0].Epoch != after.Czxid {
-			return nil, fmt.Errorf("got the brokers %v and error %v, want one with epoch %d", brokers, err, after.Czxid)
-		}
-	case before.Czxid != after.Czxid:
+// registerOverExistingZnode reports whether the znode has "changed". The broker's epoch is "new" if the znode
+// was deleted and created again.
+//
+//	given:  {"exists": true, "owner": "own expired session"}
+//	expect: {"error": null, "broker_epoch": "new"}
+func registerOverExistingZnode(f *fixture, owner string) (Object, error) {
+	path := model.BrokerIDPath(1)
+	otherSession, _ := f.store.CreateSession(time.Hour)
+	switch owner {
+	case "same session":
+		f.putEphemeral(path, f.world.Session)
+	case "other session":
+		f.putEphemeral(path, otherSession)
+	case "own expired session":
+		f.putEphemeral(path, otherSession)
+		f.zk.registrationSession = otherSession // the client remembers that it registered in that session
+	default:
+		return nil, fmt.Errorf("unknown owner %q", owner)
+	}
+	before, _ := f.store.Exists(path)
+
+	err := f.zk.registerBroker()
+
+	after, _ := f.store.Exists(path)
+	brokerEpoch := "unchanged"
+	if after.Czxid != before.Czxid {
 		brokerEpoch = "new"
 	}
-	return Object{"changed": before.Mzxid != after.Mzxid, "broker_epoch": brokerEpoch}, registerErr
+	return Object{"changed": after.Mzxid != before.Mzxid, "broker_epoch": brokerEpoch}, err
 }
 
 // putEphemeral creates a znode that belongs to the given session.
@@ -154,24 +100,36 @@ func (f *fixture) putEphemeral(path string, session int64) {
 }
 
 // zkUpdateBroker overwrites the registration of broker 1, which belongs to another session.
-func zkUpdateBroker(f *fixture, given *zkGiven) (Object, error) {
+//
+//	given:  {"exists": true, "owner": "other session"}
+//	expect: {"error": null, "changed": true}
+func zkUpdateBroker(f *fixture, c *zkCase) (Object, error) {
+	var given struct{ Exists bool }
+	c.readGiven(f.t, &given)
 	path := model.BrokerIDPath(1)
-	if given.znodeExists() {
+	if given.Exists {
 		otherSession, _ := f.store.CreateSession(time.Hour)
 		f.putEphemeral(path, otherSession)
 	}
-
 	before, _ := f.store.Exists(path)
+
 	write := model.Op{Kind: model.OpSet, Path: path, Version: model.AnyVersion, Data: []byte("after")}
 	err := f.zk.writeOneUnfenced("update_broker", write)
-	after, _ := f.store.Exists(path)
 
+	after, _ := f.store.Exists(path)
 	changedInPlace := before.Mzxid != after.Mzxid && before.Czxid == after.Czxid
 	return Object{"changed": changedInPlace}, err
 }
 
-// zkGenerateBrokerID generates IDs as brokers do, from the data version of /brokers/seqid.
-func zkGenerateBrokerID(f *fixture, given *zkGiven) (Object, error) {
+// zkGenerateBrokerID generates IDs as brokers do, from the data version of /brokers/seqid. "difference" is
+// the last ID minus the first.
+//
+//	given:  {"calls": 2}
+//	expect: {"difference": 1}
+func zkGenerateBrokerID(f *fixture, c *zkCase) (Object, error) {
+	var given struct{ Calls int }
+	c.readGiven(f.t, &given)
+
 	write := model.Op{Kind: model.OpSet, Path: model.BrokerSequenceIDPath, Version: model.AnyVersion}
 	var ids []int32
 	for range given.Calls {
@@ -181,13 +139,20 @@ func zkGenerateBrokerID(f *fixture, given *zkGiven) (Object, error) {
 		}
 		ids = append(ids, result.Stat.Version)
 	}
+
 	return Object{"difference": ids[len(ids)-1] - ids[0]}, nil
 }
 
-// zkCreateOrGetClusterID proposes two cluster IDs in turn, and returns the one that is stored.
-func zkCreateOrGetClusterID(f *fixture, given *zkGiven) (Object, error) {
+// zkCreateOrGetClusterID proposes the given cluster ID and then another one, and reads which is stored.
+//
+//	given:  {"proposed": "a"}
+//	expect: {"id": "a"}
+func zkCreateOrGetClusterID(f *fixture, c *zkCase) (Object, error) {
+	var given struct{ Proposed string }
+	c.readGiven(f.t, &given)
 	f.putZnode(model.ClusterPath, nil)
-	for _, proposed := range []string{given.ProposedClusterID, "later"} {
+
+	for _, proposed := range []string{given.Proposed, "later"} {
 		create := model.Op{Kind: model.OpCreate, Path: model.ClusterIDPath, Data: model.EncodeClusterID(proposed)}
 		result, err := f.performOp("cluster_id", create)
 		if err != nil {

@@ -6,15 +6,14 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-// This file has the operations of zk_operations.json on partition state znodes. Each zkX function
-// prepares the znodes that a case describes, calls the engine's ZooKeeper client, and returns the results
-// that the case may check. See cases_zkops_test.go.
+// This file has the operations of testdata/scenarios/zk_operations.json on partition state znodes.
+// Each zkX function prepares the znodes that a case gives, calls the engine's ZooKeeper client (f.zk), and
+// returns the results that a case may expect. Its comment shows a sample case. See cases_zkops_test.go.
 
 // sampleState is the content of the state znodes. The cases vary only their versions.
 var sampleState = model.LeaderIsrAndControllerEpoch{
@@ -22,41 +21,51 @@ var sampleState = model.LeaderIsrAndControllerEpoch{
 	ControllerEpoch: 1,
 }
 
-// parseVersions returns a version for each partition in raw. That is either an object such as
-// {"t-0": {"version": 2}}, where field names the inner key, or a list such as ["t-0"] for version 0.
-func parseVersions(f *fixture, raw json.RawMessage, field string) map[model.TopicPartition]int32 {
-	versions := map[model.TopicPartition]int32{}
-	if raw == nil {
-		return versions
+// stateVersions gives the versions of state znodes, by partition name.
+type stateVersions map[string]stateVersion
+
+// A stateVersion is the version that a znode has, or the one that a write expects. A partition's epoch is
+// the version of its state znode.
+type stateVersion struct {
+	Version        int32
+	PartitionEpoch int32 `json:"partition_epoch"`
+}
+
+// UnmarshalJSON also accepts a plain list of partitions, as a shorthand for version 0.
+func (v *stateVersions) UnmarshalJSON(text []byte) error {
+	if text[0] == '{' {
+		return json.Unmarshal(text, (*map[string]stateVersion)(v))
 	}
 
 	var names []string
-	if err := json.Unmarshal(raw, &names); err == nil {
-		for _, tp := range f.parsePartitions(names) {
-			versions[tp] = 0
-		}
-		return versions
+	err := json.Unmarshal(text, &names)
+	*v = stateVersions{}
+	for _, name := range names {
+		(*v)[name] = stateVersion{}
 	}
-
-	var objects map[string]map[string]int32
-	mustReadCase(f.t, json.Unmarshal, raw, &objects)
-	for name, object := range objects {
-		versions[f.parsePartition(name)] = object[field]
-	}
-	return versions
+	return err
 }
 
-func putGivenStates(f *fixture, given *zkGiven) {
-	for tp, version := range parseVersions(f, given.States, "version") {
-		f.putZnodeWithVersion(model.TopicPartitionStatePath(tp), model.EncodePartitionState(sampleState), version)
+func (f *fixture) putSampleStates(states stateVersions) {
+	for name, state := range states {
+		path := model.TopicPartitionStatePath(f.parsePartition(name))
+		f.putZnodeWithVersion(path, model.EncodePartitionState(sampleState), state.Version)
 	}
 }
 
-func zkUpdateStates(f *fixture, given *zkGiven) (Object, error) {
-	putGivenStates(f, given)
+// zkUpdateStates overwrites state znodes in one batch. Each write succeeds ("ok"), has a version conflict
+// ("retry"), or fails.
+//
+//	given:  {"states": {"t-0": {"version": 1}}, "update": {"t-0": {"partition_epoch": 1}, "u-0": {"partition_epoch": 0}}}
+//	expect: {"ok": {"t-0": {"partition_epoch": 2}}, "retry": [], "failed": {"u-0": "NONODE"}}
+func zkUpdateStates(f *fixture, c *zkCase) (Object, error) {
+	var given struct{ States, Update stateVersions }
+	c.readGiven(f.t, &given)
+	f.putSampleStates(given.States)
 	var writes []partitionRecord
-	for tp, epoch := range parseVersions(f, given.Update, "partition_epoch") {
-		writes = append(writes, partitionRecord{tp, sampleState.WithPartitionEpoch(epoch)})
+	for name, expected := range given.Update {
+		state := sampleState.WithPartitionEpoch(expected.PartitionEpoch)
+		writes = append(writes, partitionRecord{f.parsePartition(name), state})
 	}
 	slices.SortFunc(writes, func(a, b partitionRecord) int { return a.tp.Compare(b.tp) })
 
@@ -74,8 +83,17 @@ func zkUpdateStates(f *fixture, given *zkGiven) (Object, error) {
 	return Object{"ok": succeeded, "failed": failed, "retry": SortedNames(retry)}, err
 }
 
-func zkCreateStates(f *fixture, given *zkGiven) (Object, error) {
-	putGivenStates(f, given)
+// zkCreateStates creates state znodes, and the znodes between them and their topics.
+//
+//	given:  {"states": {}, "create": ["t-0"]}
+//	expect: {"codes": {"t-0": "OK"}, "present": ["/brokers/topics/t/partitions/0/state"]}
+func zkCreateStates(f *fixture, c *zkCase) (Object, error) {
+	var given struct {
+		States stateVersions
+		Create []string
+	}
+	c.readGiven(f.t, &given)
+	f.putSampleStates(given.States)
 	tps := sortUniquePartitions(f.parsePartitions(given.Create))
 	var contents []*model.LeaderIsrAndControllerEpoch
 	for _, tp := range tps {
@@ -96,70 +114,85 @@ func zkCreateStates(f *fixture, given *zkGiven) (Object, error) {
 	return Object{"codes": codes, "present": present}, err
 }
 
-func zkGetStates(f *fixture, given *zkGiven) (Object, error) {
-	putGivenStates(f, given)
+// zkGetStates reads state znodes in one batch.
+//
+//	given:  {"states": ["t-0"], "read": ["t-0", "t-2"]}
+//	expect: {"found": ["t-0"]}
+func zkGetStates(f *fixture, c *zkCase) (Object, error) {
+	var given struct {
+		States stateVersions
+		Read   []string
+	}
+	c.readGiven(f.t, &given)
+	f.putSampleStates(given.States)
+
 	states, err := f.zk.getTopicPartitionStates(f.parsePartitions(given.Read))
+
 	return Object{"found": SortedNames(slices.Collect(maps.Keys(states)))}, err
 }
 
-// zkSetStates performs the case's steps on one state znode, and returns the result of each.
-func zkSetStates(f *fixture, given *zkGiven) (Object, error) {
+// zkSetStates performs the given steps on one state znode. "codes" describes the outcome of each.
+//
+//	given:  {"steps": ["set missing", "create", "set expecting version 0"]}
+//	expect: {"codes": ["NONODE", "OK", "OK version 1"]}
+func zkSetStates(f *fixture, c *zkCase) (Object, error) {
+	var given struct{ Steps []string }
+	c.readGiven(f.t, &given)
 	tp := model.TP("topic1", 0)
 	f.putZnode(model.TopicPath(tp.Topic), nil)
 
-	codes := []string{}
+	var outcomes []string
 	for _, step := range given.Steps {
-		code, err := performStateStep(f, tp, step)
-		if err != nil {
-			return nil, err
+		switch step {
+		case "create":
+			outcomes = append(outcomes, createSampleState(f, tp))
+		case "set missing", "set expecting version 0":
+			outcomes = append(outcomes, updateSampleState(f, tp, 0))
+		case "set expecting version 1 from another client":
+			write := server.Set(model.TopicPartitionStatePath(tp), model.EncodePartitionState(sampleState), 1)
+			result := f.applyAsOtherClient(write)
+			outcomes = append(outcomes, describeWrite(model.Code(result.Code), result.Stat.Version))
+		default:
+			return nil, fmt.Errorf("unknown step %q", step)
 		}
-		codes = append(codes, code)
 	}
-	return Object{"codes": codes}, nil
+	return Object{"codes": outcomes}, nil
 }
 
-// performStateStep performs a step in one of these forms:
-//
-//	create
-//	set missing
-//	set expecting version 1
-//	set expecting version 1 from another client
-func performStateStep(f *fixture, tp model.TopicPartition, step string) (string, error) {
-	if step == "create" {
-		contents := []*model.LeaderIsrAndControllerEpoch{&sampleState}
-		results, err := f.zk.createTopicPartitionStatesRaw([]model.TopicPartition{tp}, contents)
-		if err != nil {
-			return "", err
-		}
-		return results[0].Code.String(), nil
+func createSampleState(f *fixture, tp model.TopicPartition) (outcome string) {
+	contents := []*model.LeaderIsrAndControllerEpoch{&sampleState}
+	results, err := f.zk.createTopicPartitionStatesRaw([]model.TopicPartition{tp}, contents)
+	if err != nil {
+		return err.Error()
 	}
+	return results[0].Code.String()
+}
 
-	var version int32
-	if step != "set missing" {
-		if _, err := fmt.Sscanf(step, "set expecting version %d", &version); err != nil {
-			return "", err
-		}
-	}
-	if strings.HasSuffix(step, " from another client") {
-		write := server.Set(model.TopicPartitionStatePath(tp), model.EncodePartitionState(sampleState), version)
-		result, _ := f.store.Apply(0, write)
-		return describeWrite(model.Code(result.Code), result.Stat.Version), nil
-	}
-
-	writes := []partitionRecord{{tp, sampleState.WithPartitionEpoch(version)}}
+func updateSampleState(f *fixture, tp model.TopicPartition, expectedVersion int32) (outcome string) {
+	writes := []partitionRecord{{tp, sampleState.WithPartitionEpoch(expectedVersion)}}
 	finished, retry, err := f.zk.updateLeaderAndIsr(writes, nil)
 	if err != nil {
-		return "", err
+		return err.Error()
 	}
 	if len(retry) > 0 {
-		return "BADVERSION", nil
+		return "BADVERSION"
 	}
-	return describeWrite(keeperCode(finished[tp].err), finished[tp].leaderAndIsr.PartitionEpoch), nil
+	return describeWrite(keeperCode(finished[tp].err), finished[tp].leaderAndIsr.PartitionEpoch)
 }
 
-// zkLeaderUpdatesState writes a state as a leader without AlterPartition does. A version conflict counts
-// as a success if the znode already has the wanted content.
-func zkLeaderUpdatesState(f *fixture, given *zkGiven) (Object, error) {
+// zkLeaderUpdatesState writes a state as a leader without AlterPartition does. That is a broker's job, so the
+// engine has no function for it. These cases check that the client's conditional write and its read give a
+// leader what it needs: a version conflict counts as a success if the znode already has the wanted content.
+//
+//	given:  {"version": 1, "expected_version": 2, "stored_equals_wanted": true}
+//	expect: {"ok": true, "version": 1}
+func zkLeaderUpdatesState(f *fixture, c *zkCase) (Object, error) {
+	var given struct {
+		Version            int32
+		ExpectedVersion    int32 `json:"expected_version"`
+		StoredEqualsWanted bool  `json:"stored_equals_wanted"`
+	}
+	c.readGiven(f.t, &given)
 	path := model.TopicPartitionStatePath(model.TP("topic1", 0))
 	stored := sampleState
 	if !given.StoredEqualsWanted {

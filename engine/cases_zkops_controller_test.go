@@ -1,0 +1,142 @@
+package engine
+
+import "kstate/model"
+
+// This file has the operations of testdata/scenarios/zk_operations.json on /controller and /controller_epoch.
+// Each zkX function prepares the znodes that a case gives, calls the engine's ZooKeeper client (f.zk), and
+// returns the results that a case may expect. Its comment shows a sample case. See cases_zkops_test.go.
+
+// zkSetControllerEpoch sends the same conditional write of /controller_epoch twice, to show that only the
+// first can succeed. "codes" has both results, "code" the first one, and "value" the epoch afterwards.
+//
+//	given:  {"expected_version": 0, "value": 1}
+//	expect: {"codes": ["OK version 1", "BADVERSION"], "value": 1}
+func zkSetControllerEpoch(f *fixture, c *zkCase) (Object, error) {
+	given := struct {
+		Exists          bool
+		ExpectedVersion int32 `json:"expected_version"`
+		Value           int32
+	}{Exists: true}
+	c.readGiven(f.t, &given)
+	if !given.Exists {
+		f.deleteZnode(model.ControllerEpochPath)
+	}
+
+	write := model.Op{
+		Kind:    model.OpSet,
+		Path:    model.ControllerEpochPath,
+		Version: given.ExpectedVersion,
+		Data:    model.EncodeControllerEpoch(given.Value),
+	}
+	var codes []string
+	for range 2 {
+		result, err := f.performOp("write_controller_epoch", write)
+		if err != nil {
+			return nil, err
+		}
+		codes = append(codes, describeWrite(result.Code, result.Stat.Version))
+	}
+
+	results := Object{"code": codes[0], "codes": codes}
+	var err error
+	if f.exists(model.ControllerEpochPath) {
+		results["value"], _, err = f.zk.getControllerEpoch()
+	}
+	return results, err
+}
+
+// zkCreateControllerEpoch likewise tries twice to create /controller_epoch, with epoch 0.
+//
+//	given:  {"exists": false}
+//	expect: {"codes": ["OK", "NODEEXISTS"], "value": 0}
+func zkCreateControllerEpoch(f *fixture, c *zkCase) (Object, error) {
+	var given struct{ Exists bool }
+	c.readGiven(f.t, &given)
+	if !given.Exists {
+		f.deleteZnode(model.ControllerEpochPath)
+	}
+
+	create := model.Op{Kind: model.OpCreate, Path: model.ControllerEpochPath, Data: model.EncodeControllerEpoch(0)}
+	var codes []string
+	for range 2 {
+		result, err := f.performOp("write_controller_epoch", create)
+		if err != nil {
+			return nil, err
+		}
+		codes = append(codes, result.Code.String())
+	}
+
+	epoch, _, err := f.zk.getControllerEpoch()
+	return Object{"codes": codes, "value": epoch}, err
+}
+
+// zkRegisterController runs the controller election, a transaction that creates /controller and raises the
+// epoch. Losing it is an error, so "won" is true whenever there are results.
+//
+//	given:  {"controller_exists": false, "epoch": 1, "epoch_version": 0, "id": 1}
+//	expect: {"epoch": 2, "epoch_version": 1, "controller": 1}
+func zkRegisterController(f *fixture, c *zkCase) (Object, error) {
+	var given struct {
+		ID               int32
+		ControllerExists bool   `json:"controller_exists"`
+		Epoch            *int32 // nil if /controller_epoch is missing
+		EpochVersion     int32  `json:"epoch_version"`
+		Transaction      string // if set, the error code that the transaction returns
+		Holder           string // "self" if the transaction takes effect despite that error
+	}
+	c.readGiven(f.t, &given)
+
+	f.cfg.ID = given.ID
+	if given.Epoch == nil {
+		f.deleteZnode(model.ControllerEpochPath)
+	} else {
+		f.putZnodeWithVersion(model.ControllerEpochPath, model.EncodeControllerEpoch(*given.Epoch), given.EpochVersion)
+	}
+	if given.ControllerExists {
+		rival := given.ID + 1
+		f.putZnode(model.ControllerPath, ControllerZnode(rival))
+	}
+	if given.Transaction != "" {
+		takesEffect := given.Holder == "self"
+		f.failNextTransaction(mustParse(f.t, model.ParseCode, given.Transaction), takesEffect)
+	}
+
+	epoch, version, err := f.zk.registerControllerAndIncrementControllerEpoch()
+	if err != nil {
+		return nil, err
+	}
+
+	id, err := f.zk.getControllerId()
+	return Object{"won": true, "epoch": epoch, "epoch_version": version, "controller": id}, err
+}
+
+// failNextTransaction makes the first of a transaction's two operations return code. The transaction may
+// take effect nonetheless, as when the error comes from a retry after a lost response.
+func (f *fixture) failNextTransaction(code model.Code, takesEffect bool) {
+	f.intercept = func(call *model.Call) *model.Result {
+		if !call.Atomic {
+			return nil
+		}
+		f.intercept = nil
+		if takesEffect {
+			f.world.Perform(call)
+		}
+		return &model.Result{Ops: []model.OpResult{{Code: code}, {Code: model.CodeRuntimeInconsistency}}}
+	}
+}
+
+// zkDeleteController deletes /controller with a fenced write.
+//
+//	given:  {"controller_epoch_version": 3, "expected_version": 2}
+//	expect: {"error": "CONTROLLER_MOVED", "exists": true}
+func zkDeleteController(f *fixture, c *zkCase) (Object, error) {
+	var given struct {
+		ExpectedVersion int32 `json:"expected_version"`
+	}
+	c.readGiven(f.t, &given)
+	f.putZnode(model.ControllerPath, ControllerZnode(1))
+
+	err := f.zk.deleteController(given.ExpectedVersion)
+
+	return Object{"exists": f.exists(model.ControllerPath)}, err
+}
