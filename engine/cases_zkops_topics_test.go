@@ -24,7 +24,11 @@ func zkListTopics(f *fixture, given *zkGiven) (Object, error) {
 	}
 
 	f.store.Apply(0, server.Create(model.TopicPath("new"), nil, server.Persistent))
-	return Object{"notified": f.firedWatch()}, nil
+	kind, fired := f.firedWatch()
+	if fired && kind != model.NodeChildrenChanged {
+		return nil, fmt.Errorf("got a notification of kind %v, want one about the children", kind)
+	}
+	return Object{"notified": fired}, nil
 }
 
 func zkListPartitions(f *fixture, given *zkGiven) (Object, error) {

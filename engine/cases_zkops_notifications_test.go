@@ -1,0 +1,185 @@
+package engine
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"kstate/model"
+)
+
+// This file has the operations of testdata/scenarios/zk_operations.json on notifications and admin znodes.
+// Each zkX function prepares the znodes that a case gives, calls the engine's ZooKeeper client (f.zk), and
+// returns the results that a case may expect. Its comment shows a sample case. See cases_zkops_test.go.
+
+// zkDeleteNotifications deletes the named ISR change notifications from among those that are present. A case
+// may expect the names of the remaining ones ("left") or their number ("present").
+//
+//	given:  {"present": ["isr_change_0000000000", "isr_change_0000000001"], "names": ["isr_change_0000000001"]}
+//	expect: {"left": ["isr_change_0000000000"]}
+func zkDeleteNotifications(f *fixture, c *zkCase) (Object, error) {
+	const parent = model.IsrChangeNotificationPath
+	var given struct{ Present, Names []string }
+	c.readGiven(f.t, &given)
+	for _, name := range given.Present {
+		f.putZnode(parent+"/"+name, nil)
+	}
+
+	err := f.zk.deleteNotifications(parent, given.Names)
+
+	left := f.children(parent)
+	return Object{"left": left, "present": len(left)}, err
+}
+
+// zkListNotifications lists the ISR change notifications, and reads the partitions in them.
+//
+//	given:  {"parent_exists": false}
+//	expect: {"names": [], "partitions": []}
+func zkListNotifications(f *fixture, c *zkCase) (Object, error) {
+	const parent = model.IsrChangeNotificationPath
+	var given struct {
+		ParentExists bool `json:"parent_exists"`
+	}
+	c.readGiven(f.t, &given)
+	if !given.ParentExists {
+		f.deleteZnode(parent)
+	}
+
+	names, err := f.zk.listNotifications(parent)
+	if err != nil {
+		return nil, err
+	}
+	tps, err := f.zk.getPartitionsFromIsrChangeNotifications(names)
+
+	return Object{"names": NonNil(names), "partitions": SortedNames(tps)}, err
+}
+
+// zkReadNotifications writes notifications, which the case gives by sequence number, and reads them back.
+// What the case expects tells which kind they are.
+func zkReadNotifications(f *fixture, c *zkCase) (Object, error) {
+	if _, expectsBrokers := c.Expect["brokers"]; expectsBrokers {
+		return zkReadLogDirEvents(f, c)
+	}
+	return zkReadISRChanges(f, c)
+}
+
+// zkReadLogDirEvents reads notifications that each name a broker.
+//
+//	given:  {"notifications": {"0000000000": 3, "0000000001": 4}}
+//	expect: {"brokers": [3, 4]}
+func zkReadLogDirEvents(f *fixture, c *zkCase) (Object, error) {
+	var given struct{ Notifications map[string]int32 }
+	c.readGiven(f.t, &given)
+	var names []string
+	for _, sequence := range slices.Sorted(maps.Keys(given.Notifications)) {
+		path := model.LogDirEventPath(sequence)
+		f.putZnode(path, model.EncodeLogDirEvent(given.Notifications[sequence]))
+		names = append(names, model.ChildName(path))
+	}
+
+	brokers, err := f.zk.getBrokerIdsFromLogDirEvents(names)
+
+	return Object{"brokers": brokers}, err
+}
+
+// zkReadISRChanges reads notifications that each name some partitions.
+//
+//	given:  {"notifications": {"0000000000": ["t-0", "t-1"], "0000000001": ["t-0"]}}
+//	expect: {"partitions": ["t-0", "t-1", "t-0"]}
+func zkReadISRChanges(f *fixture, c *zkCase) (Object, error) {
+	var given struct{ Notifications map[string][]string }
+	c.readGiven(f.t, &given)
+	var names []string
+	for _, sequence := range slices.Sorted(maps.Keys(given.Notifications)) {
+		path := model.IsrChangePath(sequence)
+		f.putZnode(path, model.EncodeIsrChange(f.parsePartitions(given.Notifications[sequence])))
+		names = append(names, model.ChildName(path))
+	}
+
+	tps, err := f.zk.getPartitionsFromIsrChangeNotifications(names)
+
+	partitions := []string{}
+	for _, tp := range tps {
+		partitions = append(partitions, tp.String())
+	}
+	return Object{"partitions": partitions}, err
+}
+
+// zkSetOrCreateReassignment performs the given steps on /admin/reassign_partitions. By default, it only
+// creates the znode. "read" has the target replicas that the step of that name finds.
+//
+//	given:  {"steps": ["create with four partitions", "set with three", "delete", "read"]}
+//	expect: {"read": {}}
+func zkSetOrCreateReassignment(f *fixture, c *zkCase) (Object, error) {
+	given := struct{ Steps []string }{Steps: []string{"create with four partitions"}}
+	c.readGiven(f.t, &given)
+
+	results := Object{}
+	for _, step := range given.Steps {
+		var err error
+		switch step {
+		case "create with four partitions":
+			err = f.zk.setOrCreatePartitionReassignment(sampleReassignments(4))
+		case "set with three":
+			err = f.zk.setOrCreatePartitionReassignment(sampleReassignments(3))
+		case "delete":
+			err = f.zk.deleteRecursive(model.ReassignPartitionsPath)
+		case "read":
+			results["read"], err = readReassignmentTargets(f)
+		default:
+			err = fmt.Errorf("unknown step %q", step)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return results, nil
+}
+
+func sampleReassignments(partitions int32) []model.PartitionReassignment {
+	var list []model.PartitionReassignment
+	for number := range partitions {
+		tp := model.TP("topic_a", number)
+		list = append(list, model.PartitionReassignment{TopicPartition: tp, Replicas: []int32{0, 1}})
+	}
+	return list
+}
+
+// readReassignmentTargets returns the target replicas in /admin/reassign_partitions, by partition name.
+func readReassignmentTargets(f *fixture) (Object, error) {
+	reassignments, err := f.zk.getPartitionReassignment()
+	targets := Object{}
+	for _, reassignment := range reassignments {
+		targets[reassignment.TopicPartition.String()] = reassignment.Replicas
+	}
+	return targets, err
+}
+
+// zkDeletePreferredElection deletes /admin/preferred_replica_election with a fenced write.
+//
+//	given:  {"controller_epoch_version": 0, "expected_version": 1}
+//	expect: {"error": "CONTROLLER_MOVED", "exists": true}
+func zkDeletePreferredElection(f *fixture, _ *zkCase) (Object, error) {
+	const path = model.PreferredReplicaElectionPath
+	f.putZnode(path, model.EncodePreferredReplicaElection(nil))
+
+	err := f.zk.deleteFenced("delete_preferred_election", []string{path}, ignoreFailures)
+
+	return Object{"exists": f.exists(path)}, err
+}
+
+// zkCreatePreferredElection creates that znode, as an admin tool does.
+//
+//	given:  {"exists": true}
+//	expect: {"error": "NODEEXISTS"}
+func zkCreatePreferredElection(f *fixture, c *zkCase) (Object, error) {
+	const path = model.PreferredReplicaElectionPath
+	var given struct{ Exists bool }
+	c.readGiven(f.t, &given)
+	data := model.EncodePreferredReplicaElection(nil)
+	if given.Exists {
+		f.putZnode(path, data)
+	}
+
+	return nil, f.zk.writeOneUnfenced("create_preferred_election", model.Op{Kind: model.OpCreate, Path: path, Data: data})
+}
