@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"fmt"
 	"slices"
 
 	"kstate/engine"
@@ -55,7 +56,7 @@ type concurrentWrite struct {
 func (c *candidate) run() (progressed bool) {
 	for taken := 0; ; taken++ {
 		if taken > c.lab.maxSteps {
-			c.lab.t.Fatalf(neverIdle+": candidate %d is at %v after %d steps", c.id, c.engine.At(), taken)
+			c.lab.failWithEndlessLoop(fmt.Sprintf("candidate %d is at %v after %d steps", c.id, c.engine.At(), taken))
 		}
 		if c.deliverInputs() {
 			progressed = true

@@ -42,6 +42,7 @@ type lab struct {
 	received         map[int32][]receivedRequest // by broker, during the current step of the case
 	pending          []sentRequest               // requests whose responses a later step checks
 	uncleanElections int                         // includes failed attempts, like Kafka's meter
+	endlessLoop      string                      // describes the loop, if the cluster never became idle
 	lastTopicID      uint64
 	lastRequestID    uint64
 }
@@ -54,9 +55,6 @@ type labReporter interface {
 	reporter
 	Cleanup(func())
 }
-
-// neverIdle starts the message with which a lab reports an endless loop.
-const neverIdle = "the cluster never becomes idle"
 
 // newLab returns a lab without brokers, whose ZooKeeper has only Kafka's root znodes.
 func newLab(t labReporter) *lab {
@@ -101,7 +99,14 @@ func (l *lab) runUntilIdle() {
 			return
 		}
 	}
-	l.t.Fatalf(neverIdle+": the candidates are still busy after %d rounds", maxRounds)
+	l.failWithEndlessLoop(fmt.Sprintf("the candidates are still busy after %d rounds", maxRounds))
+}
+
+// failWithEndlessLoop records that the cluster never becomes idle, and ends the test.
+func (l *lab) failWithEndlessLoop(description string) {
+	l.t.Helper()
+	l.endlessLoop = description
+	l.t.Fatalf("the cluster never becomes idle: %s", description)
 }
 
 // Znodes.

@@ -39,9 +39,9 @@ type layoutCase struct {
 	ControllerReadsAs json.RawMessage `json:"controller_reads_as"` // {} if the controller ignores the error
 }
 
-func runLayoutCase(t *testing.T, s *scenario) {
+func runLayoutCase(t *testing.T, text []byte) {
 	var c layoutCase
-	if err := json.Unmarshal(s.text, &c); err != nil {
+	if err := json.Unmarshal(text, &c); err != nil {
 		t.Fatalf("the case cannot be read: %v", err)
 	}
 

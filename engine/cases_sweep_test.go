@@ -1,48 +1,48 @@
 package engine_test
 
 import (
-	"encoding/json"
 	"fmt"
-	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
+	"kstate/engine"
 	"kstate/model"
 )
 
-// A failed ZooKeeper call must not send the controller into an endless loop. This test replays the
-// recorded scenarios on a lab (a simulated cluster; see cases_trace_test.go), each time with one
-// failing call. A scenario's expectations no longer hold then, so the test checks only that the
-// cluster becomes idle. TestEveryCallFailsInEveryWay checks the invariants after such failures.
-func TestEveryCallOfEveryCaseFails(t *testing.T) {
-	for _, file := range caseFiles(t, "testdata", "scenarios") {
-		scenarios, err := readScenarios(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+// This test replays the cases that were recorded with a whole Kafka controller (see cases_trace_test.go), each
+// time with one failing ZooKeeper call. They run on a lab, a simulated cluster whose "candidates" are the brokers
+// that can become the controller.
 
-		t.Run(strings.TrimSuffix(filepath.Base(file), ".json"), func(t *testing.T) {
+// A failed call must not send the controller into an endless loop. A case's expectations no longer hold after
+// the failure, so the test checks only that the cluster becomes idle. TestEveryCallFailsInEveryWay checks the
+// invariants after such failures.
+func TestEveryCallOfEveryCaseFails(t *testing.T) {
+	for _, file := range jsonFiles(t, "testdata/scenarios") {
+		t.Run(fileStem(file), func(t *testing.T) {
 			t.Parallel()
+			scenarios, err := readScenarios(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+
 			runs := 0
 			for _, s := range scenarios {
-				if s.Level != "controller" {
-					continue
+				if s.Level == "controller" {
+					runs += replayWithEachFailure(t, s.ID, readTraceCase(t, s.text))
 				}
-				var c traceCase
-				if err := json.Unmarshal(s.text, &c); err != nil {
-					t.Fatal(err)
-				}
-				runs += replayWithEachFailure(t, s.ID, &c)
 			}
 			t.Logf("%d runs", runs)
 		})
 	}
 }
 
+// caseSamplingRate keeps a normal run short: it tries one in this many pairs of a call and a failure.
+const caseSamplingRate = 256
+
 // replayWithEachFailure replays a case for a sample of all pairs of a ZooKeeper call and a failure.
 // It returns the size of the sample.
 func replayWithEachFailure(t *testing.T, id string, c *traceCase) (runs int) {
+	// Count the calls in a run without failures.
 	calls := 0
 	replayUnchecked(t, id, c, func(*candidate, *model.Call) *model.Result {
 		calls++
@@ -52,7 +52,7 @@ func replayWithEachFailure(t *testing.T, id string, c *traceCase) (runs int) {
 	for number := 1; number <= calls; number++ {
 		for _, failure := range caseFailures {
 			name := fmt.Sprintf("%s: %s at call %d", id, failure.name, number)
-			if isSampled(name, 256) {
+			if isSampled(name, caseSamplingRate) {
 				replayUnchecked(t, name, c, onlyAtCall(number, failure.inject))
 				runs++
 			}
@@ -64,10 +64,8 @@ func replayWithEachFailure(t *testing.T, id string, c *traceCase) (runs int) {
 // replayUnchecked performs a case's steps as far as possible, and ignores their expectations. It
 // fails the test if the cluster never becomes idle.
 func replayUnchecked(t *testing.T, name string, c *traceCase, intercept callInterceptor) {
-	lenient := &lenientReporter{T: t, runName: name}
-	l := newLab(lenient)
+	l := newLab(silentReporter{t})
 	defer l.close() // don't keep thousands of engines until the test ends
-	lenient.lab = l
 	l.maxSteps = 20_000
 	l.intercept = intercept
 
@@ -80,16 +78,47 @@ func replayUnchecked(t *testing.T, name string, c *traceCase, intercept callInte
 			l.runUntilIdle()
 		}
 	})
+	wantNoEndlessLoop(t, name, l)
 
-	// The case may have stopped while a controller was paused.
+	// The case may have stopped while a controller was paused. Let that one finish too.
 	for _, candidate := range l.candidates {
 		candidate.paused = false
 	}
+	l.endlessLoop = ""
 	runUntilAborted(l.runUntilIdle)
+	wantNoEndlessLoop(t, name, l)
+}
+
+// wantNoEndlessLoop tolerates one loop: as in Kafka, a controller that fails to start keeps trying.
+func wantNoEndlessLoop(t *testing.T, name string, l *lab) {
+	t.Helper()
+	failsToStart := func(c *candidate) bool { return c.engine.TakeoverError() != nil }
+	if l.endlessLoop != "" && !slices.ContainsFunc(l.candidates, failsToStart) {
+		t.Fatalf("%s: the cluster never becomes idle: %s", name, l.endlessLoop)
+	}
+}
+
+// A silentReporter keeps a lab from failing the test. It ignores errors, and a fatal one only aborts the
+// function that was passed to runUntilAborted.
+type silentReporter struct{ *testing.T }
+
+type runAborted struct{}
+
+func (silentReporter) Errorf(string, ...any) {}
+func (silentReporter) Fatalf(string, ...any) { panic(runAborted{}) }
+
+func runUntilAborted(run func()) {
+	defer func() {
+		if value := recover(); value != nil && value != (runAborted{}) {
+			panic(value)
+		}
+	}()
+	run()
 }
 
 // caseFailures are the ways in which a call fails. A request that is lost on its way to ZooKeeper
-// isn't among them, because it is simply sent again.
+// isn't among them, because it is simply sent again. A callInterceptor returns a result to use instead of
+// ZooKeeper's, or nil to let the call proceed.
 var caseFailures = []struct {
 	name   string
 	inject callInterceptor
@@ -127,7 +156,7 @@ func failEpochCheck(c *candidate, call *model.Call) *model.Result {
 	if !call.Fenced {
 		return nil
 	}
-	inject := failEachOp(model.OpResult{Code: model.CodeRuntimeInconsistency, Check: model.CodeBadVersion})
+	inject := failEachOp(engine.EpochCheckFailure)
 	return inject(c, call)
 }
 
@@ -141,37 +170,4 @@ func loseResponseAndRetry(c *candidate, call *model.Call) *model.Result {
 func expireSessionAtCall(c *candidate, _ *model.Call) *model.Result {
 	c.expireSession()
 	return &model.Result{At: c.world.Now, Code: model.CodeSessionExpired}
-}
-
-// A lenientReporter passes only one of a lab's complaints on to the test: that the cluster never
-// becomes idle. It ignores other errors, and other fatal errors just abort the run.
-type lenientReporter struct {
-	*testing.T
-	runName string
-	lab     *lab
-}
-
-// runAborted is the panic value with which a lenientReporter ends a run.
-type runAborted struct{}
-
-func (r *lenientReporter) Errorf(string, ...any) {}
-
-func (r *lenientReporter) Fatalf(format string, args ...any) {
-	// One endless loop is expected: as in Kafka, a controller that fails to start keeps trying.
-	failsToStart := func(c *candidate) bool { return c.engine.TakeoverError() != nil }
-	if strings.HasPrefix(format, neverIdle) && !slices.ContainsFunc(r.lab.candidates, failsToStart) {
-		r.T.Fatalf("%s: %s", r.runName, fmt.Sprintf(format, args...))
-	}
-	panic(runAborted{})
-}
-
-// runUntilAborted calls run, and returns normally if a lenientReporter aborts it.
-func runUntilAborted(run func()) {
-	defer func() {
-		value := recover()
-		if _, aborted := value.(runAborted); value != nil && !aborted {
-			panic(value)
-		}
-	}()
-	run()
 }

@@ -2,8 +2,8 @@ package engine_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,124 +13,167 @@ import (
 	"kstate/engine"
 )
 
-// TestCases runs the JSON cases in testdata. Each describes a state, something that happens, and what Kafka's own
-// controller does then. testdata/README.md explains where they come from. This file finds the cases, and passes
-// each to the runner for its file. The runners are in the other cases_*_test.go files.
+// The JSON cases in testdata each describe a state, something that happens, and what Kafka's own controller does
+// then. testdata/README.md explains where they come from. This file finds the cases, and passes each to its
+// runner. The runners are in the other cases_*_test.go files.
 
-// scenario is a case of testdata/scenarios. Its content depends on the file.
-type scenario struct {
-	ID    string `json:"id"`
-	Kind  string `json:"kind"`
-	Level string `json:"level"`
-	text  json.RawMessage
-	err   error // why it cannot be read
+// caseRoots are the folders with cases. Each has either or both of two subfolders:
+//   - scenarios has a file for each subject, with a list of cases.
+//   - reports has a file for each case, with a damaged ZooKeeper tree.
+var caseRoots = []string{"testdata", "../internal/cluster/state/testdata", "testdata/derived"}
+
+// TestCases runs each case as a subtest. KSTATE_CASES may name a folder to use instead of caseRoots.
+func TestCases(t *testing.T) {
+	roots := caseRoots
+	if other := os.Getenv("KSTATE_CASES"); other != "" {
+		roots = []string{other}
+	}
+	cases := loadCases(t, roots)
+	if len(cases) == 0 {
+		t.Fatalf("found no cases in %q, want JSON files in the subfolders scenarios or reports", roots)
+	}
+	wantUniqueIDs(t, cases)
+
+	ran := 0 // -run may select fewer than all
+	for _, c := range cases {
+		t.Run(c.id, func(t *testing.T) {
+			ran++
+			defer reportPanic(t)
+			c.run(t)
+		})
+	}
+	fmt.Printf("ran %d of %d cases\n", ran, len(cases))
 }
 
-// runners has the function for the cases of each file.
-var runners = map[string]func(*testing.T, *scenario){
+// reportPanic turns a panic, which a malformed case can cause, into a failure of that case alone.
+func reportPanic(t *testing.T) {
+	if value := recover(); value != nil {
+		t.Errorf("the case's runner panicked: %v", value)
+	}
+}
+
+func wantUniqueIDs(t *testing.T, cases []storedCase) {
+	seen := map[string]bool{}
+	for _, c := range cases {
+		if c.id == "" {
+			t.Error("a case has no id")
+		} else if seen[c.id] {
+			t.Errorf("case id %q is given twice", c.id)
+		}
+		seen[c.id] = true
+	}
+}
+
+type storedCase struct {
+	id  string
+	run func(*testing.T)
+}
+
+// loadCases returns the cases in the given folders. It reports a file that it can't read, and goes on.
+func loadCases(t *testing.T, roots []string) []storedCase {
+	var cases []storedCase
+	for _, root := range roots {
+		for _, file := range jsonFiles(t, filepath.Join(root, "scenarios")) {
+			cases = append(cases, loadScenarioFile(t, file)...)
+		}
+		for _, file := range jsonFiles(t, filepath.Join(root, "reports")) {
+			cases = append(cases, storedCase{id: fileStem(file), run: func(t *testing.T) { runReport(t, file) }})
+		}
+	}
+	return cases
+}
+
+func loadScenarioFile(t *testing.T, file string) []storedCase {
+	runner, ok := scenarioRunners[fileStem(file)]
+	if !ok {
+		t.Errorf("%s has no runner; there are runners for %q", file, sortedNames(scenarioRunners))
+		return nil
+	}
+	scenarios, err := readScenarios(file)
+	if err != nil {
+		t.Errorf("reading %s: %v", file, err)
+	}
+
+	var cases []storedCase
+	for _, s := range scenarios {
+		cases = append(cases, storedCase{id: s.ID, run: func(t *testing.T) { runner(t, s.text) }})
+	}
+	return cases
+}
+
+// scenarioRunners has the runner for each file of scenarios. A runner gets the JSON text of one case.
+var scenarioRunners = map[string]func(t *testing.T, text []byte){
 	"controller_integration": runTraceCase,
 	"alter_partition":        runTraceCase,
 	"controlled_shutdown":    runTraceCase,
 	"reassignment":           runTraceCase,
-	"topic_deletion":         runTraceCase,
-	"elections":              func(t *testing.T, s *scenario) { engine.RunStrategyCase(t, s.text) },
-	"partition_transitions":  func(t *testing.T, s *scenario) { engine.RunPartitionTransitionCase(t, s.text) },
-	"replica_transitions":    func(t *testing.T, s *scenario) { engine.RunReplicaTransitionCase(t, s.text) },
-	"engine_facts":           func(t *testing.T, s *scenario) { engine.RunEngineFactCase(t, s.text) },
+	"topic_deletion":         runTopicDeletionCase,
+	"elections":              engine.RunStrategyCase,
+	"partition_transitions":  engine.RunPartitionTransitionCase,
+	"replica_transitions":    engine.RunReplicaTransitionCase,
+	"engine_facts":           engine.RunEngineFactCase,
 	"zk_layout":              runLayoutCase,
-	"zk_operations":          func(t *testing.T, s *scenario) { engine.RunZooKeeperCase(t, s.text) },
-	"control_requests":       func(t *testing.T, s *scenario) { engine.RunBatchCase(t, s.text) },
+	"zk_operations":          engine.RunZooKeeperCase,
+	"control_requests":       engine.RunBatchCase,
 }
 
-func runTraceCase(t *testing.T, s *scenario) {
-	if s.Level == "manager" {
-		engine.RunDeletionCase(t, s.text)
-		return
-	}
+// runTraceCase runs a case that was recorded with a whole controller.
+func runTraceCase(t *testing.T, text []byte) { runTrace(t, readTraceCase(t, text)) }
 
+func readTraceCase(t *testing.T, text []byte) *traceCase {
 	var c traceCase
-	if err := json.Unmarshal(s.text, &c); err != nil {
-		t.Fatalf("the case cannot be read: %v", err)
-	}
+	unmarshal(t, text, &c)
 	if len(c.Steps) == 0 {
 		t.Fatal("the case has no steps")
 	}
-	runTrace(t, &c)
+	return &c
 }
 
-// caseRoots are the folders with cases. They have what Kafka's own controller did, or
-// what its source says if that was not recorded.
-var caseRoots = []string{"testdata", "../internal/cluster/state/testdata", "testdata/derived"}
-
-// TestCases runs all cases: those in the folders scenarios, and the reports in the
-// folders reports. If KSTATE_CASES is set, it names the only folder to use instead of
-// caseRoots. A case that can't be read fails, and the others still run.
-func TestCases(t *testing.T) {
-	roots, total := caseRoots, 0
-	if other := os.Getenv("KSTATE_CASES"); other != "" {
-		roots = []string{other}
+// runTopicDeletionCase runs a case of the only file that has cases of both levels.
+func runTopicDeletionCase(t *testing.T, text []byte) {
+	var s scenario
+	unmarshal(t, text, &s)
+	if s.Level == "manager" {
+		engine.RunDeletionCase(t, text)
+	} else {
+		runTraceCase(t, text)
 	}
-
-	ran := 0
-	seen := map[string]bool{}
-	run := func(id string, f func(*testing.T)) {
-		total++
-		t.Run(id, func(t *testing.T) {
-			ran++
-			defer func() {
-				if r := recover(); r != nil {
-					t.Errorf("the case cannot be read, or breaks what runs it: %v", r)
-				}
-			}()
-			switch {
-			case id == "":
-				t.Error("a case has no id")
-			case seen[id]:
-				t.Errorf("case id %q is given twice", id)
-			}
-			seen[id] = true
-			f(t)
-		})
-	}
-
-	for _, dir := range roots {
-		runCasesOf(t, dir, run)
-	}
-	if total == 0 {
-		t.Errorf("%s holds no cases: it must have folders scenarios and reports with JSON files", strings.Join(roots, ", "))
-	}
-	fmt.Printf("ran %d of %d cases\n", ran, total)
 }
 
-// runCasesOf runs the cases in a folder.
-func runCasesOf(t *testing.T, dir string, run func(id string, f func(*testing.T))) {
-	for _, file := range caseFiles(t, dir, "scenarios") {
-		name := strings.TrimSuffix(filepath.Base(file), ".json")
-		list, err := readScenarios(file)
-		if err == nil && runners[name] == nil {
-			err = fmt.Errorf("there is no such file of scenarios; there are %s", strings.Join(slices.Sorted(maps.Keys(runners)), ", "))
-		}
-		if err != nil {
-			run(name, func(t *testing.T) { t.Fatalf("%s: %v", file, err) })
+// A scenario is a case in a file of scenarios. Its other fields depend on the file.
+type scenario struct {
+	ID    string `json:"id"`
+	Level string `json:"level"` // "controller" for a whole controller, or "manager" for the deletion manager alone
+	text  []byte // the whole case
+}
+
+// readScenarios returns the readable cases of a file, and an error if there are others.
+func readScenarios(file string) ([]scenario, error) {
+	data, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	var texts []json.RawMessage
+	if err := json.Unmarshal(data, &texts); err != nil {
+		return nil, fmt.Errorf("not a list of cases: %w", err)
+	}
+
+	var scenarios []scenario
+	var errs []error
+	for i, text := range texts {
+		s := scenario{text: text}
+		if err := json.Unmarshal(text, &s); err != nil {
+			errs = append(errs, fmt.Errorf("case %d: %w", i, err))
 			continue
 		}
-		for _, s := range list {
-			run(s.ID, func(t *testing.T) {
-				if s.err != nil {
-					t.Fatalf("the case cannot be read: %v", s.err)
-				}
-				runners[name](t, s)
-			})
-		}
+		scenarios = append(scenarios, s)
 	}
-
-	for _, file := range caseFiles(t, dir, "reports") {
-		run(strings.TrimSuffix(filepath.Base(file), ".json"), func(t *testing.T) { runReport(t, file) })
-	}
+	return scenarios, errors.Join(errs...)
 }
 
-func caseFiles(t *testing.T, dir, kind string) []string {
-	files, err := filepath.Glob(filepath.Join(dir, kind, "*.json"))
+// jsonFiles returns the paths of the JSON files in a folder, in order.
+func jsonFiles(t *testing.T, dir string) []string {
+	files, err := filepath.Glob(filepath.Join(dir, "*.json"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -138,25 +181,4 @@ func caseFiles(t *testing.T, dir, kind string) []string {
 	return files
 }
 
-// readScenarios reads the cases of a file. If a case can't be read, it has the reason and
-// fails when it runs.
-func readScenarios(file string) ([]*scenario, error) {
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-
-	var raw []json.RawMessage
-	if err := json.Unmarshal(text, &raw); err != nil {
-		return nil, fmt.Errorf("it is no list of cases: %w", err)
-	}
-
-	out := make([]*scenario, len(raw))
-	for i, r := range raw {
-		out[i] = &scenario{text: r}
-		if err := json.Unmarshal(r, out[i]); err != nil {
-			out[i] = &scenario{ID: fmt.Sprintf("%s-%d", filepath.Base(file), i), err: err}
-		}
-	}
-	return out, nil
-}
+func fileStem(file string) string { return strings.TrimSuffix(filepath.Base(file), ".json") }
