@@ -1,64 +1,76 @@
 package engine_test
 
 import (
-	"encoding/json"
-	"slices"
 	"strings"
 	"testing"
 
 	"kstate/model"
 )
 
-// This file runs the cases of testdata/scenarios/zk_layout.json, which check that package model
-// uses the same znode paths and formats as Kafka. TestCases calls runLayoutCase for each. The checks
-// of znode data are in cases_layout_codec_test.go.
-
-// A layoutCase is one case of that file. Kind determines which of the other fields apply.
-type layoutCase struct {
-	Kind  string `json:"kind"`
-	Znode string `json:"znode"` // the type of znode, such as "topic"
-
-	// Kinds "path" and "path_list".
-	Path  string   `json:"path"` // may be a template, such as "/brokers/ids/<id>"
-	Mode  string   `json:"mode"` // how the znode is created
-	Paths []string `json:"paths"`
-
-	// Kind "version": the format version that Kafka writes under an inter-broker protocol.
-	IBP     string `json:"ibp"`
-	Version int32  `json:"version"`
-
-	// Kind "encode" turns Value into Payload, and kind "decode" turns Payload into Expect.
-	Value   json.RawMessage `json:"value"`   // see cases_layout_values_test.go
-	Payload *string         `json:"payload"` // the znode's data; nil if it has none
-	Reader  string          `json:"reader"`  // selects the decoder, if the znode has two
-	Expect  struct {
-		Value  json.RawMessage      `json:"value"`
-		Absent bool                 `json:"absent"` // the decoder finds no value, but doesn't fail
-		Error  model.DecodeCategory `json:"error"`
-	} `json:"expect"`
-	ControllerReadsAs json.RawMessage `json:"controller_reads_as"` // {} if the controller ignores the error
-}
+// This file runs the cases of testdata/scenarios/zk_layout.json, which check that package model uses the same
+// znode paths and formats as Kafka. Each kind of case has a type, with a sample in its comment.
 
 func runLayoutCase(t *testing.T, text []byte) {
-	var c layoutCase
-	if err := json.Unmarshal(text, &c); err != nil {
-		t.Fatalf("the case cannot be read: %v", err)
-	}
+	var header struct{ Kind string }
+	unmarshal(t, text, &header)
 
-	switch c.Kind {
+	var c interface{ check(*testing.T) }
+	switch header.Kind {
 	case "path":
-		checkLayoutPath(t, c)
+		c = &pathCase{}
 	case "path_list":
-		checkLayoutPathList(t, c)
+		c = &pathListCase{}
 	case "version":
-		checkLayoutVersion(t, c)
+		c = &versionCase{}
 	case "encode":
-		checkLayoutEncode(t, c)
+		c = &encodeCase{} // see cases_layout_encode_test.go
 	case "decode":
-		checkLayoutDecode(t, c)
+		c = &decodeCase{} // see cases_layout_decode_test.go
 	default:
-		t.Fatalf("unknown kind %q", c.Kind)
+		t.Fatalf("unknown kind %q", header.Kind)
 	}
+	unmarshal(t, text, c)
+	c.check(t)
+}
+
+// A pathCase gives a template for a path, and the mode in which such a znode is created:
+//
+//	"path": "/brokers/ids/<id>", "mode": "ephemeral"
+type pathCase struct {
+	Path string `json:"path"`
+	Mode string `json:"mode"`
+
+	// ConsumerOffset is set if Path is not a template, but the path of this offset.
+	ConsumerOffset *struct {
+		Group, Topic string
+		Partition    int32
+	} `json:"value"`
+}
+
+// check checks that package model builds the path, recognizes it, and knows how it is created.
+func (c *pathCase) check(t *testing.T) {
+	path := fillTemplate.Replace(c.Path)
+	wantEqual(t, "path that package model builds", c.buildPath(t), path)
+
+	switch kind := model.ParsePath(path).Kind; kind {
+	case model.UnknownZnode:
+		t.Errorf("ParsePath(%q) doesn't recognize the path", path)
+	case model.ACLZnode, model.DelegationTokenZnode:
+		// Each of these kinds covers a whole subtree, whose znodes may differ in mode.
+	default:
+		wantEqual(t, "creation mode of "+path, kind.Mode().String(), c.Mode)
+	}
+}
+
+func (c *pathCase) buildPath(t *testing.T) string {
+	if offset := c.ConsumerOffset; offset != nil {
+		return model.ConsumerOffsetPath(offset.Group, model.TP(offset.Topic, offset.Partition))
+	}
+	path, ok := pathsByTemplate[c.Path]
+	if !ok {
+		t.Fatalf("pathsByTemplate lacks %q", c.Path)
+	}
+	return path
 }
 
 // To turn a template into a path, its numeric placeholders become 7. Others, such as <topic>, stay
@@ -103,64 +115,51 @@ var pathsByTemplate = map[string]string{
 	"/kafka-acl/<Type>/<name>":                        model.ACLResourcePath(model.LiteralPattern, "<Type>", "<name>"),
 }
 
-// checkLayoutPath checks that package model builds the path, recognizes it, and knows how it is created.
-func checkLayoutPath(t *testing.T, c layoutCase) {
-	want := fillTemplate.Replace(c.Path)
-	got, hasBuilder := pathsByTemplate[c.Path]
-	if c.Value != nil { // the case is a concrete example of a consumer offset, not a template
-		var offset struct {
-			Group, Topic string
-			Partition    int32
-		}
-		unmarshal(t, c.Value, &offset)
-		got = model.ConsumerOffsetPath(offset.Group, model.TP(offset.Topic, offset.Partition))
-		hasBuilder = true
-	}
-	if hasBuilder && got != want {
-		t.Errorf("got the path %s, want %s", got, want)
-	}
-
-	kind := model.ParsePath(want).Kind
-	if kind == model.UnknownZnode {
-		t.Errorf("ParsePath(%q) doesn't recognize the path", want)
-	}
-	if kind == model.ACLZnode || kind == model.DelegationTokenZnode {
-		return // each of these kinds covers a whole subtree, whose znodes may differ in mode
-	}
-	wantEqual(t, "creation mode of "+want, kind.Mode().String(), c.Mode)
+// A pathListCase gives one of Kafka's lists of paths. Only its ID says which:
+//
+//	"id": "zk-sensitive-roots", "paths": ["/config/users", "/config/brokers", "/delegation_token/tokens"]
+type pathListCase struct {
+	ID    string   `json:"id"`
+	Paths []string `json:"paths"`
 }
 
-// checkLayoutPathList checks that the case's list is one of those that package model defines.
-func checkLayoutPathList(t *testing.T, c layoutCase) {
-	lists := [][]string{model.PersistentPaths(), model.SecureRootPaths(), model.SensitiveRootPaths()}
-	for _, pattern := range []string{model.LiteralPattern, model.PrefixedPattern} {
-		topicACLs := model.ACLTypePath(pattern, "TOPIC")
-		notifications := model.ParentPath(model.ACLChangePath(pattern, ""))
-		lists = append(lists, []string{model.ParentPath(topicACLs), topicACLs, notifications})
-	}
-
-	if !slices.ContainsFunc(lists, func(list []string) bool { return slices.Equal(list, c.Paths) }) {
-		t.Errorf("got the lists %q, want one of them to be %q", lists, c.Paths)
+func (c *pathListCase) check(t *testing.T) {
+	switch c.ID {
+	case "zk-secure-roots":
+		wantEqual(t, "SecureRootPaths", model.SecureRootPaths(), c.Paths)
+	case "zk-sensitive-roots":
+		wantEqual(t, "SensitiveRootPaths", model.SensitiveRootPaths(), c.Paths)
+	case "zk-acl-extended-paths":
+		topicACLs := model.ACLTypePath(model.PrefixedPattern, "TOPIC")
+		allACLs := model.ParentPath(topicACLs)
+		allNotifications := model.ParentPath(model.ACLChangePath(model.PrefixedPattern, exampleSequence))
+		wantEqual(t, "paths of prefixed ACLs", []string{allACLs, topicACLs, allNotifications}, c.Paths)
+	default:
+		t.Fatalf("unknown list %q", c.ID)
 	}
 }
 
-// checkLayoutVersion checks which format version a znode has under an inter-broker protocol.
-func checkLayoutVersion(t *testing.T, c layoutCase) {
+// A versionCase gives the format version that Kafka writes under an inter-broker protocol:
+//
+//	"znode": "broker", "ibp": "2.6-IV0", "version": 4
+type versionCase struct {
+	Znode   string `json:"znode"`
+	IBP     string `json:"ibp"`
+	Version int32  `json:"version"`
+}
+
+func (c *versionCase) check(t *testing.T) {
 	ibp, err := model.ParseInterBrokerProtocol(c.IBP)
 	if err != nil {
 		t.Fatal(err)
 	}
-	versions := map[string]int32{
-		"broker":     ibp.BrokerZnodeVersion(),
-		"feature":    ibp.FeatureZnodeVersion(),
-		"controller": 2,
-		"topic":      3,
-		"state":      1,
-	}
 
-	got, ok := versions[c.Znode]
-	if !ok {
+	switch c.Znode {
+	case "broker":
+		wantEqual(t, "version of a broker's znode under "+c.IBP, ibp.BrokerZnodeVersion(), c.Version)
+	case "feature":
+		wantEqual(t, "version of /feature under "+c.IBP, ibp.FeatureZnodeVersion(), c.Version)
+	default:
 		t.Fatalf("unknown znode type %q", c.Znode)
 	}
-	wantEqual(t, "version of the "+c.Znode+" znode under "+c.IBP, got, c.Version)
 }

@@ -70,15 +70,12 @@ type layoutReplicas struct {
 	Removing []int32 `json:"removing"`
 }
 
-// parseLayoutValue parses the value for a type of znode. It returns the zero value for lists, and for
-// objects with arbitrary keys. partitionNames, reassignments and configSettings parse those.
-func parseLayoutValue(t *testing.T, znodeType string, raw json.RawMessage) layoutValue {
+// parseLayoutValue parses a value that is an object with fixed keys. partitionNames, reassignments and
+// configSettings parse the others.
+func parseLayoutValue(t *testing.T, raw json.RawMessage) *layoutValue {
 	var value layoutValue
-	hasArbitraryKeys := znodeType == "config" || znodeType == "reassign_partitions"
-	if raw[0] == '{' && !hasArbitraryKeys {
-		unmarshal(t, raw, &value)
-	}
-	return value
+	unmarshal(t, raw, &value)
+	return &value
 }
 
 func (value *layoutValue) state() model.LeaderIsrAndControllerEpoch {
@@ -90,6 +87,10 @@ func (value *layoutValue) state() model.LeaderIsrAndControllerEpoch {
 		state.Recovery = model.Recovering
 	}
 	return state
+}
+
+func (value *layoutValue) producerIDBlock() model.ProducerIDBlock {
+	return model.ProducerIDBlock{Broker: value.Broker, First: value.First, Size: value.Size}
 }
 
 func (value *layoutValue) topic(t *testing.T) model.TopicAssignment {

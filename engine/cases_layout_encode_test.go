@@ -1,0 +1,111 @@
+package engine_test
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"slices"
+	"testing"
+
+	"kstate/model"
+)
+
+// This file checks that package model encodes znodes exactly as Kafka does. cases_layout_test.go loads the cases.
+
+// An encodeCase names a type of znode, and gives its data for a value (see cases_layout_values_test.go):
+//
+//	"znode": "controller_epoch", "path": "/controller_epoch", "value": {"epoch": 12}, "payload": "12"
+type encodeCase struct {
+	Znode   string          `json:"znode"`
+	Path    string          `json:"path"`
+	Value   json.RawMessage `json:"value"`
+	Payload string          `json:"payload"`
+}
+
+// The encoders get this time. The cases have "<ms>" in its place.
+const layoutTimestamp = 1700000000000
+
+var timestampField = regexp.MustCompile(`"timestamp":"\d+"`)
+
+func (c *encodeCase) check(t *testing.T) {
+	got := timestampField.ReplaceAllString(string(c.encode(t)), `"timestamp":"<ms>"`)
+	if got != c.Payload {
+		t.Errorf("got the payload\n%s\nwant\n%s", got, c.Payload)
+	}
+
+	// The path of an ACL change notification depends on its value.
+	if c.Znode == "acl_change" {
+		got := model.ACLChangePath(aclPattern(parseLayoutValue(t, c.Value)), exampleSequence)
+		wantEqual(t, "path of the notification", got, fillTemplate.Replace(c.Path))
+	}
+}
+
+// encode passes the case's value to the encoder for its type of znode.
+func (c *encodeCase) encode(t *testing.T) []byte {
+	// These values are lists, or objects with arbitrary keys.
+	switch c.Znode {
+	case "isr_change":
+		return model.EncodeIsrChange(partitionNames(t, c.Value))
+	case "preferred_replica_election":
+		return model.EncodePreferredReplicaElection(partitionNames(t, c.Value))
+	case "reassign_partitions":
+		return model.EncodeReassignPartitions(reassignments(t, c.Value))
+	case "config":
+		return model.EncodeConfig(configSettings(t, c.Value))
+	}
+
+	value := parseLayoutValue(t, c.Value)
+	switch c.Znode {
+	case "controller":
+		return encodeLayoutController(value)
+	case "controller_epoch":
+		return model.EncodeControllerEpoch(value.Epoch)
+	case "broker":
+		return encodeLayoutBroker(t, value)
+	case "topic":
+		return model.EncodeTopic(value.topic(t))
+	case "state":
+		return model.EncodePartitionState(value.state())
+	case "log_dir_event":
+		return model.EncodeLogDirEvent(value.Broker)
+	case "config_change":
+		return model.EncodeConfigChange(value.EntityPath)
+	case "cluster_id":
+		return model.EncodeClusterID(value.ID)
+	case "producer_id_block":
+		return model.EncodeProducerIDBlock(value.producerIDBlock())
+	case "feature":
+		return model.EncodeFeatures(value.finalized(t))
+	case "acl_change":
+		return model.EncodeACLChange(aclPattern(value), value.Type, value.Name)
+	}
+	t.Fatalf("no encoder for %q", c.Znode)
+	return nil
+}
+
+// aclPattern returns an ACL's pattern type, which is LITERAL by default.
+func aclPattern(value *layoutValue) string { return cmp.Or(value.Pattern, model.LiteralPattern) }
+
+func encodeLayoutController(value *layoutValue) []byte {
+	const version, noKRaftEpoch = 2, -1
+	if value.KRaftEpoch == nil {
+		return model.EncodeController(version, value.BrokerID, layoutTimestamp, noKRaftEpoch)
+	}
+	return model.EncodeController(version, value.BrokerID, layoutTimestamp, *value.KRaftEpoch)
+}
+
+func encodeLayoutBroker(t *testing.T, value *layoutValue) []byte {
+	broker := value.broker(t)
+	payload := model.EncodeBroker(broker, value.Version, *value.JMXPort, layoutTimestamp)
+
+	// Kafka's encoder takes the top-level "host" and "port" as arguments. EncodeBroker takes them from the
+	// PLAINTEXT endpoint, as a real broker does. If a case gives them without such an endpoint, insert them.
+	isPlaintext := func(endpoint model.Endpoint) bool { return endpoint.Protocol == "PLAINTEXT" }
+	if value.Host != "" && !slices.ContainsFunc(broker.Endpoints, isPlaintext) {
+		address := fmt.Appendf(nil, `"port":%d,"host":%q`, value.Port, value.Host)
+		payload = bytes.Replace(payload, []byte(`"port":-1,"host":null`), address, 1)
+	}
+	return payload
+}
