@@ -9,15 +9,16 @@ import (
 )
 
 // These tests cover the controller's handling of broker changes and failed log directories. They call its
-// methods on a fixture (see fixture_test.go) in which brokers 1 to 3 are live and any others are down.
-// t0 is the partition t-0, and the first member of an ISR is the leader.
+// methods on a fixture (see fixture_test.go) in which brokers 1 to 3 are live in the controller's memory,
+// but have no znodes. Any other broker is down. t0 is the partition t-0, and the first member of an ISR is
+// the leader. mustRunEvent runs a method as an event, and the checks see only the steps of the latest one.
 
 // registerBroker creates a broker's znode.
 func (f *fixture) registerBroker(broker model.Broker) {
 	f.putZnode(model.BrokerIDPath(broker.ID), BrokerZnode(broker))
 }
 
-// Kafka: KafkaZkClient.getSortedBrokerList.
+// As in Kafka (KafkaZkClient.getSortedBrokerList), one stray znode among the brokers fails the whole event.
 func TestBrokerChangeFailsOnNonNumericID(t *testing.T) {
 	f := newThreeBrokerFixture(t)
 	f.putZnode(model.BrokerIDsPath+"/typo", nil)
@@ -28,29 +29,35 @@ func TestBrokerChangeFailsOnNonNumericID(t *testing.T) {
 	wantEqual(t, "live brokers", f.ctx.Live(), []int32{1, 2, 3})
 }
 
-// Kafka: KafkaController.processBrokerChange.
 func TestBrokerChangeLogsOnlyWhatHasChanged(t *testing.T) {
 	f := newThreeBrokerFixture(t)
-	broker := *f.ctx.Broker(1)
-	f.registerBroker(broker)
+	f.registerBroker(*f.ctx.Broker(1))
 
-	// The first event finds a change, and the second one doesn't.
+	// The first event finds that only broker 1 is registered.
 	f.mustRunEvent(f.controller.processBrokerChange)
 	f.wantLogLines(1, "updated broker epochs")
+
+	// The second event finds nothing new.
 	f.mustRunEvent(f.controller.processBrokerChange)
 	f.wantLogLines(0, "updated broker epochs")
+}
 
-	// Of two new brokers, only broker 5 supports the finalized feature.
+func TestBrokerChangeIgnoresBrokerWithoutFinalizedFeature(t *testing.T) {
+	f := newThreeBrokerFixture(t)
 	f.controller.finalizedFeatures = map[string]int16{"f": 1}
 	features := map[string]model.VersionRange{"f": {Min: 1, Max: 1}}
-	f.registerBroker(model.Broker{ID: 4, Endpoints: broker.Endpoints})
-	f.registerBroker(model.Broker{ID: 5, Endpoints: broker.Endpoints, Features: features})
+	f.registerBroker(model.Broker{ID: 4, Endpoints: LocalEndpoints(9096)})
+	f.registerBroker(model.Broker{ID: 5, Endpoints: LocalEndpoints(9097), Features: features})
+
 	f.mustRunEvent(f.controller.processBrokerChange)
+
+	// Only broker 4 is ignored. Broker 5 starts, and has no replicas whose deletion it could resume.
 	f.wantLogLines(1, "ignoring registration")
 	f.wantLogLines(0, "restart of topic deletion")
 }
 
-// Kafka: KafkaController.processBrokerModification.
+// New features of a broker go to all three live brokers, but only if the controller has the broker in
+// memory ("known") and finds its znode ("registered").
 func TestBrokerModificationNeedsKnownAndRegisteredBroker(t *testing.T) {
 	f := newThreeBrokerFixture(t)
 	features := map[string]model.VersionRange{"f": {Min: 1, Max: 2}}
@@ -63,9 +70,9 @@ func TestBrokerModificationNeedsKnownAndRegisteredBroker(t *testing.T) {
 		broker       int32
 		wantRequests int
 	}{
-		{"known and registered", 1, 3},
-		{"known but not registered", 2, 0},
-		{"registered but not known", 4, 0},
+		{name: "known and registered", broker: 1, wantRequests: 3},
+		{name: "known but not registered", broker: 2, wantRequests: 0},
+		{name: "registered but not known", broker: 4, wantRequests: 0},
 	}
 	for _, tt := range tests {
 		f.mustRunEvent(func() error { return f.controller.processBrokerModification(tt.broker) })
@@ -74,7 +81,7 @@ func TestBrokerModificationNeedsKnownAndRegisteredBroker(t *testing.T) {
 	wantEqual(t, "features of broker 1", f.ctx.Broker(1).Features, features)
 }
 
-// Kafka: ControllerContext.partitionsWithOfflineLeader.
+// A partition that is about to be deleted doesn't go offline when its leader dies.
 func TestBrokerFailureSkipsTopicQueuedForDeletion(t *testing.T) {
 	f := newThreeBrokerFixture(t)
 	f.addOnline(t0, onBrokers(4, 1), withISR(4, 1))
@@ -85,7 +92,8 @@ func TestBrokerFailureSkipsTopicQueuedForDeletion(t *testing.T) {
 	wantEqual(t, "state of t-0", f.ctx.PartitionState(t0), model.OnlinePartition)
 }
 
-// Kafka: KafkaController.onReplicasBecomeOffline.
+// Broker 5 has no replicas, so its failure only repeats the hopeless election for t-0, whose one replica is
+// down. No transition sends metadata then, but the live brokers must still learn that broker 5 is gone.
 func TestBrokerFailureIsAnnouncedIfEveryElectionFails(t *testing.T) {
 	f := newThreeBrokerFixture(t)
 	f.addOnline(t0, onBrokers(4), withISR(4))
@@ -95,7 +103,7 @@ func TestBrokerFailureIsAnnouncedIfEveryElectionFails(t *testing.T) {
 	wantEqual(t, "UpdateMetadata requests", len(sentRequests[*model.UpdateMetadataRequest](f)), 3)
 }
 
-// Kafka: KafkaController.processLogDirEventNotification.
+// A malformed notification must not stay in ZooKeeper, where every later event would find it again.
 func TestLogDirNotificationIsDeletedEvenIfMalformed(t *testing.T) {
 	tests := []struct {
 		name    string
@@ -127,26 +135,28 @@ func TestLogDirNotificationReturnsZooKeeperErrors(t *testing.T) {
 	f := newThreeBrokerFixture(t)
 	f.putZnode(model.LogDirEventPath("0000000001"), []byte(`{"version":1,"broker":1,"event":1}`))
 
-	f.failFirstOp("children", noAuthResult)
+	f.failFirstOp("children", noAuthResult) // the listing of the notifications
 	err := f.runEvent(f.controller.processLogDirEventNotification)
 	wantEqual(t, "error from listing the notifications", keeperCode(err), model.CodeNoAuth)
 
-	f.raiseStoredEpoch()
+	f.raiseStoredEpoch() // as if another controller had been elected
 	err = f.runEvent(f.controller.processLogDirEventNotification)
 	wantEqual(t, "error from deleting the notification", err, ErrControllerMoved)
 }
 
-// Kafka: LogDirEventNotificationSequenceZNode.sequenceNumber.
+// Like Kafka (LogDirEventNotificationSequenceZNode.sequenceNumber), the controller takes whatever follows
+// the prefix as the sequence number. The stray letter is one character but two bytes long.
 func TestNotificationNameIgnoresTextBeforePrefix(t *testing.T) {
 	f := newThreeBrokerFixture(t)
+	const strayLetter = "ä"
 
-	got, err := f.zk.notificationNames(model.LogDirEventNotificationPath, []string{"älog_dir_event_12"})
+	got, err := f.zk.notificationNames(model.LogDirEventNotificationPath, []string{strayLetter + "log_dir_event_12"})
 
 	wantEqual(t, "error", err, nil)
 	wantEqual(t, "names", got, []string{"log_dir_event_12"})
 }
 
-// Kafka: KafkaController.processLeaderAndIsrResponseReceived.
+// A broker with a failed log directory reports the error in every LeaderAndIsr response. Only the first counts.
 func TestStorageErrorTakesReplicaOfflineOnce(t *testing.T) {
 	f := newThreeBrokerFixture(t)
 	f.addOnline(t0, onBrokers(1, 2), withISR(1, 2))
@@ -162,7 +172,7 @@ func TestStorageErrorTakesReplicaOfflineOnce(t *testing.T) {
 }
 
 func TestRequestWithoutChannelIsDroppedWithWarning(t *testing.T) {
-	f := newFixture(t, DefaultConfig(5))
+	f := newThreeBrokerFixture(t)
 
 	f.mustRunEvent(func() error {
 		f.channels.sendRequest(7, &model.UpdateMetadataRequest{})

@@ -3,7 +3,6 @@ package engine
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 
 	"kstate/model"
@@ -11,40 +10,65 @@ import (
 
 // These tests call the partition state machine on a fixture (see fixture_test.go) in which brokers 1 to 3
 // are live and any others are down. t0, t1 and u0 are the partitions t-0, t-1 and u-0, and the first member
-// of an ISR is the leader.
-//
-// Kafka: ZkPartitionStateMachine.
+// of an ISR is the leader. movePartitions takes a target state and an election strategy, like handleStateChanges
+// in Kafka's ZkPartitionStateMachine.
 
-// The step that opens a batch sorts its partitions into groups that are handled alike.
+// One call to the state machine is a batch. For display, its first step sorts the partitions into groups that
+// will be handled alike: new ones, those with a live replica in the ISR, and the rest.
 func TestPartitionBatchAnnouncesItsGroups(t *testing.T) {
 	tests := []struct {
+		name                 string
 		to                   model.PartitionState
 		strategy             model.Strategy
-		wantGroupSizes       []int
+		wantGroups           [][]string
 		wantUncleanElections int
 	}{
-		{to: model.OfflinePartition, strategy: model.OfflineStrategy, wantGroupSizes: []int{4}},
-		{to: model.OnlinePartition, strategy: model.PreferredStrategy, wantGroupSizes: []int{1, 3}},
-		{to: model.OnlinePartition, strategy: model.OfflineStrategy, wantGroupSizes: []int{1, 1, 2}},
 		{
-			to: model.OnlinePartition, strategy: model.OfflineUncleanStrategy, wantGroupSizes: []int{1, 1, 2},
+			name:       "going offline treats all alike",
+			to:         model.OfflinePartition,
+			strategy:   model.OfflineStrategy,
+			wantGroups: [][]string{{"new-0", "clean-0", "unclean-0", "unknown-0"}},
+		},
+		{
+			name:       "preferred election sets new partitions apart",
+			to:         model.OnlinePartition,
+			strategy:   model.PreferredStrategy,
+			wantGroups: [][]string{{"new-0"}, {"clean-0", "unclean-0", "unknown-0"}},
+		},
+		{
+			name:       "offline election also sets clean partitions apart",
+			to:         model.OnlinePartition,
+			strategy:   model.OfflineStrategy,
+			wantGroups: [][]string{{"new-0"}, {"clean-0"}, {"unclean-0", "unknown-0"}},
+		},
+		{
+			name:                 "unclean election has the same groups",
+			to:                   model.OnlinePartition,
+			strategy:             model.OfflineUncleanStrategy,
+			wantGroups:           [][]string{{"new-0"}, {"clean-0"}, {"unclean-0", "unknown-0"}},
 			wantUncleanElections: 1,
 		},
 	}
 	for _, tt := range tests {
-		t.Run(fmt.Sprintf("to %s by %s", tt.to, tt.strategy), func(t *testing.T) {
+		t.Run(tt.name, func(t *testing.T) {
 			f := newThreeBrokerFixture(t)
-			f.addNew(t0, onBrokers(1))
-			f.addOnline(t1, onBrokers(4, 1), withISR(4, 1))
-			f.addOnline(u0, onBrokers(4, 1), withISR(4))
+			f.addNew(model.TP("new", 0), onBrokers(1))
+			f.addOnline(model.TP("clean", 0), onBrokers(4, 1), withISR(4, 1))
+			f.addOnline(model.TP("unclean", 0), onBrokers(4, 1), withISR(4))
+			partitions := f.parsePartitions([]string{"new-0", "clean-0", "unclean-0", "unknown-0"})
 
-			f.movePartitions(tt.to, tt.strategy, t0, t1, u0, model.TP("unknown", 0))
+			f.movePartitions(tt.to, tt.strategy, partitions...)
 
-			var sizes []int
+			var groups [][]string
 			for _, group := range OfType[*model.OpenBatch](f.steps)[0].Groups {
-				sizes = append(sizes, group.Total)
+				var members []string
+				for _, member := range group.First {
+					members = append(members, member.TopicPartition.String())
+				}
+				wantEqual(t, "size of the group "+group.Name, group.Total, len(members))
+				groups = append(groups, members)
 			}
-			wantEqual(t, "group sizes", sizes, tt.wantGroupSizes)
+			wantEqual(t, "groups", groups, tt.wantGroups)
 			wantEqual(t, "unclean elections", f.partitions.uncleanElections, tt.wantUncleanElections)
 		})
 	}
@@ -71,11 +95,8 @@ func TestNewPartitionNeedsNoStrategy(t *testing.T) {
 // A partition that has had a leader needs a strategy to come online. All of Kafka's callers pass one.
 // Without it, all partitions of the call fail.
 func TestElectionWithoutStrategyFailsWholeBatch(t *testing.T) {
-	f := newFixture(t, DefaultConfig(5))
-	f.setControllerEpoch(1)
-	f.addBrokers(1, 2)
-	leadership := &leadershipSpec{Leader: 2, ISR: []int32{1, 2}}
-	f.addPartition(t0, partitionSpec{Replicas: []int32{1, 2}, State: "Online", Znode: leadership, Cached: leadership})
+	f := newThreeBrokerFixture(t)
+	f.addOnline(t0, onBrokers(1, 2), withISR(2, 1))
 	f.addNew(t1, onBrokers(1, 2))
 
 	results := f.movePartitions(model.OnlinePartition, noElection, t0, t1)
@@ -95,18 +116,16 @@ func TestPartitionRefusalSaysWhy(t *testing.T) {
 
 	// u-0 doesn't exist, so its transition is illegal. That is checked before the election of t-0.
 	refusals := OfType[*model.RefusePartition](f.steps)
-	illegal, noCandidate := refusals[0], refusals[1]
-	_, list, _ := strings.Cut(illegal.Reason, "states ")
-	validStates := slices.Sorted(strings.SplitSeq(list, ", "))
-	wantEqual(t, "valid previous states", validStates, []string{"NewPartition", "OfflinePartition", "OnlinePartition"})
-	wantEqual(t, "why t-0 gets no leader", noCandidate.NoLeader, "broker 4 is down")
+	wantEqual(t, "why u-0 is refused", refusals[0].Reason,
+		"must be in one of the states NewPartition, OnlinePartition, OfflinePartition")
+	wantEqual(t, "why t-0 gets no leader", refusals[1].NoLeader, "broker 4 is down")
 }
 
 func TestInvalidStateFailsEveryElectionOfItsBatch(t *testing.T) {
 	f := newThreeBrokerFixture(t)
 	f.addOnline(t0, onBrokers(1, 2), withISR(2, 1))
 	f.addOnline(t1, onBrokers(1, 2), withISR(2, 1))
-	f.failFirstOp("get_state", invalidStateResult)
+	f.failFirstOp("get_state", invalidStateResult) // only the state znode of t-0 is malformed
 
 	results := f.movePartitions(model.OnlinePartition, model.PreferredStrategy, t0, t1)
 
@@ -140,7 +159,6 @@ func TestPartitionStartupLogShortensLongLists(t *testing.T) {
 
 	f.mustRunEvent(f.partitions.startup)
 
-	f.wantLogLines(1, "partitions: 0 ")
-	f.wantLogLines(1, fmt.Sprintf(", %d OnlinePartition", partitions))
-	f.wantLogLines(1, "OnlinePartition, and 2 more")
+	f.wantLogLines(1, fmt.Sprintf("initial states of partitions: 0 NewPartition, %d OnlinePartition", partitions))
+	f.wantLogLines(1, "OnlinePartition, and 2 more") // the end of the list of names
 }
