@@ -74,29 +74,6 @@ func newOutsider(t *testing.T, change func(*engine.Config), before func(*cluster
 	return c
 }
 
-// storedTopic is the content of the topic's znode.
-func (c *cluster) storedTopic(name string) model.TopicAssignment {
-	c.t.Helper()
-	data, _, code := c.store.Get(model.TopicPath(name))
-	if code != server.OK {
-		c.t.Fatalf("topic %s: %v", name, code)
-	}
-
-	a, _, err := model.DecodeTopic(model.TopicPath(name), data)
-	if err != nil {
-		c.t.Fatalf("decoding topic %s: %v", name, err)
-	}
-	return a
-}
-
-func replicasOf(a model.TopicAssignment) [][]int32 {
-	var out [][]int32
-	for _, p := range a.Partitions {
-		out = append(out, p.Replicas)
-	}
-	return out
-}
-
 // sendAndRun gives a request to the controller and runs until nothing is left to do.
 func (c *cluster) sendAndRun(id uint64, a model.Request) {
 	c.world.Push(&model.Asked{ID: id, From: "client", Request: a})

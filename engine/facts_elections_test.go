@@ -32,7 +32,7 @@ func TestElectionOfNeverLedPartitionStopsEveryController(t *testing.T) {
 	s.world.Expire()
 	s.run()
 	s.world.Renew()
-	s.wantFailoverLoop()
+	s.runAndWantFailoverLoop()
 
 	s.deleteZnode(model.PreferredReplicaElectionPath)
 	s.run()

@@ -122,7 +122,7 @@ func TestReassignmentWithoutLeaderStopsEveryController(t *testing.T) {
 	s.run()
 	s.killBroker(1)
 	s.world.Renew()
-	s.wantFailoverLoop()
+	s.runAndWantFailoverLoop()
 
 	s.putTopic("orders", []int32{absentBroker}) // without the reassignment
 	s.run()

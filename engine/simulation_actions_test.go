@@ -69,6 +69,18 @@ func (s *simulation) allZnodes() []server.Znode {
 	return znodes
 }
 
+// editStateZnode changes a partition's state znode without telling the controller.
+func (s *simulation) editStateZnode(tp model.TopicPartition, edit func(*model.LeaderIsrAndControllerEpoch)) {
+	path := model.TopicPartitionStatePath(tp)
+	data, stat, _ := s.readZnode(path)
+	stored, _, err := model.DecodePartitionState(path, data)
+	if err != nil {
+		s.t.Fatalf("decoding %s: %v", path, err)
+	}
+	edit(&stored)
+	s.apply(server.Set(path, model.EncodePartitionState(stored), stat.Version))
+}
+
 // createRootZnodes creates the znodes that the first broker of a cluster creates.
 func (s *simulation) createRootZnodes() {
 	for _, path := range model.PersistentPaths() {
@@ -91,6 +103,13 @@ func (s *simulation) startBroker(broker int32) {
 	})
 }
 
+// startBrokerAs is like startBroker for a broker with endpoints or features of its own.
+func (s *simulation) startBrokerAs(broker model.Broker) {
+	session, _ := s.store.CreateSession(time.Hour)
+	s.session[broker.ID] = session
+	s.store.Apply(session, server.Create(model.BrokerIDPath(broker.ID), engine.BrokerZnode(broker), server.Ephemeral))
+}
+
 // killBroker expires a broker's session, without a controlled shutdown.
 func (s *simulation) killBroker(broker int32) {
 	s.store.Expire(s.session[broker])
@@ -106,6 +125,29 @@ func (s *simulation) bounceBroker(broker int32) {
 // brokerData returns the registration of a broker that listens on basePort plus its ID.
 func brokerData(broker, basePort int32) []byte {
 	return engine.BrokerZnode(model.Broker{ID: broker, Endpoints: engine.LocalEndpoints(basePort + broker)})
+}
+
+// updateRegistration overwrites the znode of a broker that is up.
+func (s *simulation) updateRegistration(broker model.Broker) {
+	s.apply(server.Set(model.BrokerIDPath(broker.ID), engine.BrokerZnode(broker), server.AnyVersion))
+}
+
+// loseControllersListener leaves a broker with only a listener that the controller doesn't use.
+func (s *simulation) loseControllersListener(broker int32) {
+	s.updateRegistration(model.Broker{ID: broker, Endpoints: []model.Endpoint{otherListener}})
+}
+
+// brokerEpoch returns a broker's epoch in the controller's memory, or -1 if the broker is unknown.
+func (s *simulation) brokerEpoch(broker int32) int64 {
+	if known := s.engine.View().Broker(broker); known != nil {
+		return known.Epoch
+	}
+	return -1
+}
+
+// requestShutdown makes a broker ask for a controlled shutdown, and returns the request's ID.
+func (s *simulation) requestShutdown(broker int32) uint64 {
+	return s.send(&model.ControlledShutdown{BrokerID: broker, BrokerEpoch: s.brokerEpoch(broker)})
 }
 
 // notifyLogDirFailure makes a broker tell the controller that one of its log directories has failed.
@@ -231,3 +273,8 @@ func (s *simulation) putReassignmentZnode(tp model.TopicPartition, target []int3
 func (s *simulation) putElectionZnode(tps ...model.TopicPartition) {
 	s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(tps))
 }
+
+// rebalanceTimer is the name of the timer for the periodic check of preferred leaders.
+const rebalanceTimer = "auto-leader-rebalance"
+
+func (s *simulation) fireRebalanceTimer() { s.world.Push(&model.AlarmRang{Name: rebalanceTimer}) }

@@ -14,7 +14,7 @@ import (
 // brokers respond late or with errors, and the controller loses its role. It also checks how the
 // controller copes. For example, to fail the next update of state znodes:
 //
-//	s.setFault(&callFault{purpose: "update_state", act: failWith(model.CodeNoAuth)})
+//	s.failNextCall("update_state", model.CodeNoAuth)
 
 // Failing ZooKeeper calls.
 
@@ -26,8 +26,8 @@ type callFault struct {
 	// act runs before the call. A non-nil result replaces ZooKeeper's.
 	act func(*model.Call) *model.Result
 
-	sim     *simulation // set by runScript, for an act that is written before its simulation exists
-	hitCall string      // describes the intercepted call, for failure messages
+	sim     *simulation
+	hitCall string
 }
 
 // setFault replaces the pending fault, and restarts the numbering of calls.
@@ -60,6 +60,27 @@ func failWith(code model.Code) func(*model.Call) *model.Result {
 		return &model.Result{Ops: slices.Repeat([]model.OpResult{{Code: code}}, len(call.Ops))}
 	}
 }
+
+// failNextCall makes each operation of the next ZooKeeper call with this Call.Purpose fail with code.
+func (s *simulation) failNextCall(purpose string, code model.Code) {
+	s.setFault(&callFault{purpose: purpose, act: failWith(code)})
+}
+
+// replaceNextResult gives the next call with this purpose the given result, without performing it.
+func (s *simulation) replaceNextResult(purpose string, result model.Result) {
+	s.setFault(&callFault{purpose: purpose, act: func(*model.Call) *model.Result { return &result }})
+}
+
+// beforeNextCall runs action just before the next call with this purpose, which then proceeds as usual.
+func (s *simulation) beforeNextCall(purpose string, action func()) {
+	s.setFault(&callFault{purpose: purpose, act: func(*model.Call) *model.Result {
+		action()
+		return nil
+	}})
+}
+
+// relaxInvariants stops checking the invariants that a fault can break. It causes no fault itself.
+func (s *simulation) relaxInvariants(reason string) { s.checker.Fault(reason) }
 
 // Slow and failing brokers.
 
@@ -141,10 +162,17 @@ func (s *simulation) electRival() {
 	}
 }
 
+// raiseControllerEpochByHand overwrites /controller_epoch without an election, so that the controller's
+// fenced writes fail.
+func (s *simulation) raiseControllerEpochByHand() {
+	s.apply(server.Set(model.ControllerEpochPath, []byte("7"), server.AnyVersion))
+	s.relaxInvariants("the epoch was raised by hand")
+}
+
 // Checks.
 
-// wantFailoverLoop runs a controller that is starting, and checks that it keeps failing and says so.
-func (s *simulation) wantFailoverLoop() {
+// runAndWantFailoverLoop runs a controller that is starting, and checks that it keeps failing and says so.
+func (s *simulation) runAndWantFailoverLoop() {
 	s.t.Helper()
 	if idle := s.runAtMost(2000); idle {
 		s.t.Fatalf("the controller became idle, want it to fail again and again")

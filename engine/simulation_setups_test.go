@@ -19,21 +19,22 @@ func localEndpoint(broker int32) model.Endpoint {
 	return engine.LocalEndpoints(9092 + broker)[0]
 }
 
-// brokerRegistration returns the data of a broker's znode.
-func brokerRegistration(id int32, endpoint model.Endpoint, rack string, features map[string]model.VersionRange) []byte {
-	return engine.BrokerZnode(model.Broker{ID: id, Endpoints: []model.Endpoint{endpoint}, Rack: rack, Features: features})
-}
-
 func partition0(topic string) model.TopicPartition { return model.TP(topic, 0) }
 
 // Engine configurations, for newSimulation.
+
+// defaultConfig changes nothing.
+func defaultConfig(*engine.Config) {}
+
+// withAutoRebalance turns on auto.leader.rebalance.enable, which is otherwise off in a simulation.
+func withAutoRebalance(cfg *engine.Config) { cfg.AutoRebalance = true }
 
 // withIBP26 selects an inter-broker protocol that has neither AlterPartition nor topic IDs.
 func withIBP26(cfg *engine.Config) { cfg.IBP = model.IBP_2_6_IV0 }
 
 // runningInBroker makes the engine part of a broker, which it registers again in each new session.
 func runningInBroker(cfg *engine.Config) {
-	cfg.Registration = brokerRegistration(engineID, localEndpoint(engineID), "", nil)
+	cfg.Registration = engine.BrokerZnode(model.Broker{ID: engineID, Endpoints: []model.Endpoint{localEndpoint(engineID)}})
 }
 
 // runningAsOutsider makes the engine a controller that is not a broker.
@@ -99,4 +100,9 @@ func catchUpAllReplicas(s *simulation) {
 			}
 		}
 	}
+}
+
+// brokerRegistration returns the data of a broker's znode.
+func brokerRegistration(id int32, endpoint model.Endpoint, rack string, features map[string]model.VersionRange) []byte {
+	return engine.BrokerZnode(model.Broker{ID: id, Endpoints: []model.Endpoint{endpoint}, Rack: rack, Features: features})
 }

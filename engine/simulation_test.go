@@ -18,7 +18,7 @@ import (
 // step of an event. A test acts as brokers and operators do, runs the controller until it is idle,
 // and uses the checks of testbed:
 //
-//	s := newSimulation(t, nil, 1, 2, 3)
+//	s := newSimulation(t, defaultConfig, 1, 2, 3)
 //	s.putTopic("orders", []int32{1, 2})
 //	s.run()
 //	s.wantLeader(orders0, 1)

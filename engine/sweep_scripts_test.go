@@ -51,7 +51,7 @@ var scripts = []script{
 		setUp: func(s *simulation) {
 			createOrders(s)
 			s.electRival()
-			s.checker.Fault("another controller was there")
+			s.relaxInvariants("another controller was there")
 			s.run()
 		},
 		action: func(s *simulation) {

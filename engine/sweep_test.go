@@ -14,14 +14,6 @@ import (
 // a simulation, once for each of its ZooKeeper calls and each failure mode of sweep_faults_test.go. Every time,
 // the controller must become idle, keep its invariants, and work again in a new session.
 
-// brokerEpoch is a broker's epoch in the controller's memory.
-func (s *simulation) brokerEpoch(broker int32) int64 {
-	if known := s.engine.View().Broker(broker); known != nil {
-		return known.Epoch
-	}
-	return -1
-}
-
 // runScript runs a script in a new simulation. If fault isn't nil, it applies to the script's action.
 func runScript(t *testing.T, sc script, fault *callFault) *simulation {
 	t.Helper()

@@ -42,6 +42,46 @@ func (tb *testbed) exists(path string) bool {
 	return code == server.OK
 }
 
+// expireControllerSession ends the engine's ZooKeeper session. The engine resigns when it next runs, and
+// the cluster has no controller until renewControllerSession.
+func (tb *testbed) expireControllerSession() { tb.world.Expire() }
+
+// renewControllerSession gives the engine a new session, in which it tries to get elected when it next runs.
+func (tb *testbed) renewControllerSession() { tb.world.Renew() }
+
+// observeCalls runs observe before each ZooKeeper call, which then proceeds as usual. It replaces any
+// other interception of calls.
+func (tb *testbed) observeCalls(observe func(*model.Call)) {
+	tb.world.Fault = func(call *model.Call) *model.Result {
+		observe(call)
+		return nil
+	}
+}
+
+// storedTopic returns the content of a topic's znode.
+func (tb *testbed) storedTopic(name string) model.TopicAssignment {
+	tb.t.Helper()
+	data, _, code := tb.store.Get(model.TopicPath(name))
+	if code != server.OK {
+		tb.t.Fatalf("reading topic %s: %v", name, code)
+	}
+
+	topic, _, err := model.DecodeTopic(model.TopicPath(name), data)
+	if err != nil {
+		tb.t.Fatalf("decoding topic %s: %v", name, err)
+	}
+	return topic
+}
+
+// replicasOf returns the replicas of each partition of a topic.
+func replicasOf(topic model.TopicAssignment) [][]int32 {
+	var replicaLists [][]int32
+	for _, partition := range topic.Partitions {
+		replicaLists = append(replicaLists, partition.Replicas)
+	}
+	return replicaLists
+}
+
 func (tb *testbed) wantActive() {
 	tb.t.Helper()
 	wantEqual(tb.t, "the engine is the controller", tb.engine.IsActive(), true)
