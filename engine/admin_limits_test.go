@@ -11,7 +11,9 @@ import (
 )
 
 // These tests check that a client can't make the controller work for minutes or run out of memory.
-// They use a cluster (see cluster_test.go). sendAndRun and response take a request ID.
+// They use a cluster (see cluster_test.go). c.call sends a request and returns its response, and
+// wantTopicErrors checks the error for each topic in it. newTopic takes a partition count and a
+// replication factor, and smallTopic has one of each.
 
 // A request of a few bytes can ask for two billion partitions. The controller must reject it.
 func TestAFewBytesCannotAskForBillionsOfPartitions(t *testing.T) {
@@ -31,96 +33,114 @@ func TestAFewBytesCannotAskForBillionsOfPartitions(t *testing.T) {
 	// When a topic grows, only the added partitions count, and orders has one already.
 	for _, count := range []int32{math.MaxInt32, limit + 2} {
 		topics := []model.GrownTopic{{Topic: "orders", Count: count}}
-		wantTopicErrors(t, c.call(&model.CreatePartitions{ValidateOnly: true, Topics: topics}), model.ErrInvalidPartitions)
+		response := c.call(&model.CreatePartitions{ValidateOnly: true, Topics: topics})
+		wantTopicErrors(t, response, model.ErrInvalidPartitions)
 	}
 
-	// The limit applies to all topics of a request together.
+	// The limit applies to all topics of a request together: b doesn't fit beside a, but c does.
 	response := validate(newTopic("a", limit/2+1, 1), newTopic("b", limit/2, 1), smallTopic("c"))
 	wantTopicErrors(t, response, model.ErrNone, model.ErrInvalidPartitions, model.ErrNone)
 }
 
-// The names of all topics are read once for a request, not for each of its topics. The
-// request's own topics count too.
+// Topic names that differ only in '.' and '_' collide. To find collisions, the controller lists the
+// topics once for a request, not for each of its topics.
 func TestNamesAreReadOncePerRequest(t *testing.T) {
 	c := newCluster(t, 1)
 	c.putTopic("dot.ted", []int32{1})
 	c.run()
-	reads := 0
-	c.world.Fault = func(call *model.Call) *model.Result {
-		if call.Ops[0].Kind == model.OpChildren && call.Ops[0].Path == model.TopicsPath && !call.Ops[0].Watch {
-			reads++
+	listings := 0
+	c.observeCalls(func(call *model.Call) {
+		op := call.Ops[0]
+		listsTopics := op.Kind == model.OpChildren && op.Path == model.TopicsPath
+		if listsTopics && !op.Watch { // the listings with a watch belong to TopicChange events
+			listings++
 		}
-		return nil
-	}
+	})
 
-	response := c.call(createRequest(smallTopic("dot_ted"), smallTopic("new.one"), smallTopic("new_one"), smallTopic("x_y")))
+	response := c.call(createRequest(
+		smallTopic("dot_ted"), // collides with an existing topic
+		smallTopic("new.one"),
+		smallTopic("new_one"), // collides with a topic of the same request
+		smallTopic("x_y"),
+	))
 
-	const collision = model.ErrInvalidTopicException // names that differ only in '.' and '_' collide
+	const collision = model.ErrInvalidTopicException
 	wantTopicErrors(t, response, collision, model.ErrNone, collision, model.ErrNone)
-	wantEqual(t, "listings of all topics", reads, 1)
+	wantEqual(t, "listings of all topics", listings, 1)
 }
 
-// When a client closes its connection, the topic that is being created is finished, and the
-// others are not begun.
+var longestTimeout = model.Mutation{TimeoutMillis: math.MaxInt32}
+
+// A client asks for 100 topics, and disconnects while the third is being created. The controller finishes
+// that topic, may begin one more before it notices, and leaves out the rest.
 func TestWorkStopsWhenTheClientHasGone(t *testing.T) {
 	c := newCluster(t, 1)
-
-	// The client asks for 100 topics, and disconnects during the third.
-	request := &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: math.MaxInt32}}
+	request := &model.CreateTopics{Mutation: longestTimeout}
 	for i := range 100 {
-		request.Topics = append(request.Topics, newTopic(fmt.Sprintf("t%d", i), 1, 1))
+		request.Topics = append(request.Topics, smallTopic(fmt.Sprintf("t%d", i)))
 	}
-	c.world.Fault = func(call *model.Call) *model.Result {
+	id := c.send(request)
+	c.observeCalls(func(call *model.Call) {
 		if call.Purpose == "create_topic" && call.Ops[0].Path == model.TopicPath("t2") {
-			c.world.Push(&model.ClientLeft{ID: 1})
+			c.world.Push(&model.ClientLeft{ID: id})
 		}
-		return nil
-	}
-	c.sendAndRun(1, request)
+	})
+
+	c.run()
 
 	if created := len(slices.Collect(c.engine.View().Topics())); created < 3 || created > 4 {
 		t.Errorf("got %d topics, want 3 or 4", created)
 	}
-	wantEqual(t, "response to the creation", c.response(1), nil)
+	wantEqual(t, "response", c.response(id), nil)
 	wantEqual(t, "running admin requests", len(c.engine.Asides()), 0)
-
-	// Another client disconnects while its request only waits for the deletion to take effect.
-	c.world.Fault = nil
-	c.world.Respond = nil
-	c.world.Push(&model.Asked{
-		ID:   2,
-		From: "client",
-		Request: &model.DeleteTopics{
-			Mutation: model.Mutation{TimeoutMillis: math.MaxInt32},
-			Topics:   []model.TopicOrID{{Topic: "t0"}},
-		},
-	})
-	for len(c.world.Alarms) == 0 {
-		if s, _ := c.world.TakeStep(c.engine); s == nil {
-			t.Fatal("the answer does not wait for the brokers")
-		}
-	}
-	c.world.Push(&model.ClientLeft{ID: 2})
-	c.run()
-	wantEqual(t, "running timers", len(c.world.Alarms), 0)
-	wantEqual(t, "response to the deletion", c.response(2), nil)
 }
 
-// queued is a controller with that many events in its queue.
-func queued(t testing.TB, events int) *cluster {
+// A client disconnects while its request only waits for the deletion to take effect.
+func TestWaitStopsWhenTheClientHasGone(t *testing.T) {
 	c := newCluster(t, 1)
-	for id := range events {
-		c.world.Push(&model.Asked{ID: uint64(id), Request: &model.ListPartitionReassignments{}})
+	c.call(createRequest(smallTopic("t0")))
+	c.world.Respond = nil // the broker stops responding, so the deletion can't finish
+	id := c.send(&model.DeleteTopics{Mutation: longestTimeout, Topics: []model.TopicOrID{{Topic: "t0"}}})
+	c.runUntilTimerIsSet()
+
+	c.world.Push(&model.ClientLeft{ID: id})
+	c.run()
+
+	wantEqual(t, "running timers", len(c.world.Alarms), 0)
+	wantEqual(t, "response", c.response(id), nil)
+}
+
+// runUntilTimerIsSet runs the controller until a request begins to wait, and sets the timer for its timeout.
+func (c *cluster) runUntilTimerIsSet() {
+	c.t.Helper()
+	for len(c.world.Alarms) == 0 {
+		step, _ := c.world.TakeStep(c.engine)
+		if step == nil {
+			c.t.Fatalf("the controller became idle, want it to set a timer")
+		}
+	}
+}
+
+// newClusterWithBacklog returns a cluster whose controller has yet to handle this many cheap events.
+func newClusterWithBacklog(t testing.TB, events int) *cluster {
+	c := newCluster(t, 1)
+	for range events {
+		c.send(&model.ListPartitionReassignments{})
 	}
 	return c
 }
 
-// An event must not cost more because many others wait behind it.
+// An event must not cost more because many others wait behind it. Ten times the events should allocate
+// about ten times the memory. Copying the queue for each event would make that a hundred times.
 func TestLongQueueIsNotCopied(t *testing.T) {
-	_, few := cost.Allocations(queued(t, 1000).run)
-	_, many := cost.Allocations(queued(t, 10_000).run)
-	if many > 20*few {
-		t.Errorf("10,000 queued events allocate %d bytes, 1,000 only %d", many, few)
+	short := newClusterWithBacklog(t, 1000)
+	long := newClusterWithBacklog(t, 10_000)
+
+	_, shortBytes := cost.Allocations(short.run)
+	_, longBytes := cost.Allocations(long.run)
+
+	if longBytes > 20*shortBytes {
+		t.Errorf("10,000 events allocate %d bytes, want at most 20 times the %d of 1,000 events", longBytes, shortBytes)
 	}
 }
 
@@ -129,7 +149,7 @@ func BenchmarkLongQueue(b *testing.B) {
 		b.Run(fmt.Sprint(events, " events"), func(b *testing.B) {
 			for b.Loop() {
 				b.StopTimer()
-				c := queued(b, events)
+				c := newClusterWithBacklog(b, events)
 				b.StartTimer()
 				c.run()
 			}

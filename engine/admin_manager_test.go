@@ -270,10 +270,11 @@ func TestPlacementByRack(t *testing.T) {
 	c := newCluster(t)
 	rackOf := map[int32]string{1: "a", 2: "a", 3: "b", 4: "b", 5: "c", 6: "c"}
 	for id, rack := range rackOf {
+		broker := model.Broker{ID: id, Endpoints: []model.Endpoint{localEndpoint(id)}, Rack: rack}
 		session, _ := c.store.CreateSession(time.Hour)
 		c.store.Multi(session, []server.Op{
 			server.Create(model.BrokerIDPath(id), nil, server.Ephemeral),
-			server.Set(model.BrokerIDPath(id), brokerRegistration(id, localEndpoint(id), rack, nil), 0),
+			server.Set(model.BrokerIDPath(id), engine.BrokerZnode(broker), 0),
 		})
 	}
 	c.run()

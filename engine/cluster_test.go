@@ -22,127 +22,177 @@ import (
 //	c.wantLeader(orders0, 1)
 type cluster struct {
 	testbed
-	session    map[int32]int64 // the ZooKeeper session of each broker
-	lastCallID uint64
+	session       map[int32]int64 // the ZooKeeper session of each broker
+	lastRequestID uint64
 }
 
 // newCluster returns a cluster with the given brokers and an active controller.
 func newCluster(t testing.TB, brokers ...int32) *cluster {
-	c := &cluster{testbed: testbed{t: t, store: server.NewStore(server.Options{FirstZxid: 1})}, session: map[int32]int64{}}
-	for _, p := range model.PersistentPaths() {
-		c.putZnode(p, nil)
-	}
-	c.world = world.New(world.Options{Store: c.store, Respond: world.Obey})
-	for _, b := range brokers {
-		c.startBroker(b)
-	}
-
-	cfg := engine.DefaultConfig(engineID)
-	cfg.AutoRebalance = false
-	c.engine = engine.New(cfg)
-	t.Cleanup(c.engine.Close)
-	c.world.Push(&model.Started{})
-	c.run()
+	c := newClusterWithoutController(t, brokers...)
+	c.startController()
 	return c
 }
 
-// newOutsider is a controller that is not a broker, with id 1000. There is a registered
-// broker for each id. before runs when the brokers are there.
-func newOutsider(t *testing.T, change func(*engine.Config), before func(*cluster), brokers ...int32) *cluster {
-	c := &cluster{testbed: testbed{t: t, store: server.NewStore(server.Options{FirstZxid: 1})}, session: map[int32]int64{}}
-	for _, p := range model.PersistentPaths() {
-		c.putZnode(p, nil)
-	}
-	c.world = world.New(world.Options{Store: c.store, Respond: world.Obey})
-	for _, b := range brokers {
-		c.startBroker(b)
-	}
-	if before != nil {
-		before(c)
-	}
+// newOutsiderCluster is like newCluster, but the controller is an outsider (see startOutsider).
+func newOutsiderCluster(t testing.TB, brokers ...int32) *cluster {
+	c := newClusterWithoutController(t, brokers...)
+	c.startOutsider()
+	return c
+}
 
+// newClusterWithoutController returns a cluster with the given brokers, in which a test can prepare
+// znodes before it calls startController or startOutsider.
+func newClusterWithoutController(t testing.TB, brokers ...int32) *cluster {
+	store := server.NewStore(server.Options{FirstZxid: 1})
+	c := &cluster{testbed: testbed{t: t, store: store}, session: map[int32]int64{}}
+	t.Cleanup(func() {
+		if c.engine != nil {
+			c.engine.Close()
+		}
+	})
+
+	for _, path := range model.PersistentPaths() {
+		c.putZnode(path, nil)
+	}
+	c.world = world.New(world.Options{Store: store, Respond: world.Obey})
+	for _, broker := range brokers {
+		c.startBroker(broker)
+	}
+	return c
+}
+
+// The controller.
+
+// startController starts the engine, with the given changes to its config, and runs it until it is idle.
+func (c *cluster) startController(changes ...func(*engine.Config)) {
 	cfg := engine.DefaultConfig(engineID)
 	cfg.AutoRebalance = false
-	cfg.Self = &model.Broker{ID: engineID, Endpoints: engine.LocalEndpoints(9999)}
-	if change != nil {
+	for _, change := range changes {
 		change(&cfg)
 	}
+
 	c.engine = engine.New(cfg)
-	t.Cleanup(c.engine.Close)
 	c.world.Push(&model.Started{Session: c.world.Session})
 	c.run()
-	return c
 }
 
-// sendAndRun gives a request to the controller and runs until nothing is left to do.
-func (c *cluster) sendAndRun(id uint64, a model.Request) {
-	c.world.Push(&model.Asked{ID: id, From: "client", Request: a})
-	c.run()
-}
+const outsiderPort = 9999
 
-// response is the answer to a request, or nil if there is none yet.
-func (c *cluster) response(id uint64) model.Response {
-	for _, r := range c.world.Replies {
-		if r.RequestID == id {
-			return r.Response
-		}
+// startOutsider is like startController for an outsider, which is a controller that is not a broker.
+func (c *cluster) startOutsider(changes ...func(*engine.Config)) {
+	asOutsider := func(cfg *engine.Config) {
+		cfg.Self = &model.Broker{ID: engineID, Endpoints: engine.LocalEndpoints(outsiderPort)}
 	}
-	return nil
+	c.startController(slices.Insert(changes, 0, asOutsider)...)
 }
 
-// newTopic returns a topic whose replicas the controller places.
-func newTopic(name string, partitions int32, factor int16) model.NewTopic {
-	return model.NewTopic{Topic: name, Partitions: partitions, ReplicationFactor: factor}
-}
-
+// run runs the controller until it is idle, and records its steps.
 func (c *cluster) run() {
 	c.t.Helper()
-	for range 1_000_000 {
-		s, _ := c.world.TakeStep(c.engine)
-		if s == nil {
+	const maxSteps = 1_000_000
+	for range maxSteps {
+		step, _ := c.world.TakeStep(c.engine)
+		if step == nil {
 			return
 		}
-		c.steps = append(c.steps, s)
+		c.steps = append(c.steps, step)
 	}
-	c.t.Fatalf("the controller does not come to rest; at %v", c.engine.At())
+	c.t.Fatalf("the controller is still busy after %d steps, at %v", maxSteps, c.engine.At())
 }
 
-func (c *cluster) putZnode(path string, data []byte) {
-	c.t.Helper()
-	for i := 1; i < len(path); i++ {
-		if path[i] == '/' { // create this parent, unless it exists
-			c.store.Apply(0, server.Create(path[:i], nil, server.Persistent))
+// stepsStartingWith returns the text of each recorded step that has this prefix.
+func (c *cluster) stepsStartingWith(prefix string) []string {
+	var texts []string
+	for _, step := range c.steps {
+		if text := step.String(); strings.HasPrefix(text, prefix) {
+			texts = append(texts, text)
 		}
 	}
+	return texts
+}
 
-	result, _ := c.store.Apply(0, server.Create(path, data, server.Persistent))
-	if result.Code != server.OK && result.Code != server.NodeExists {
-		c.t.Fatalf("create %s: %v", path, result.Code)
+// Znodes, brokers and topics. These actions don't run the controller.
+
+// apply performs a ZooKeeper operation outside any session.
+func (c *cluster) apply(op server.Op) server.Code {
+	const noSession = 0
+	result, _ := c.store.Apply(noSession, op)
+	return result.Code
+}
+
+// putZnode creates a znode and its parents, unless they exist.
+func (c *cluster) putZnode(path string, data []byte) {
+	c.t.Helper()
+	if parent := model.ParentPath(path); parent != "/" {
+		c.putZnode(parent, nil)
+	}
+
+	code := c.apply(server.Create(path, data, server.Persistent))
+	if code != server.OK && code != server.NodeExists {
+		c.t.Fatalf("creating %s: %v", path, code)
 	}
 }
 
-func (c *cluster) startBroker(b int32) {
-	s, _ := c.store.CreateSession(time.Hour)
-	c.session[b] = s
-	data := engine.BrokerZnode(model.Broker{ID: b, Endpoints: engine.LocalEndpoints(9092 + b)})
-	c.store.Multi(s, []server.Op{
-		server.Create(model.BrokerIDPath(b), nil, server.Ephemeral),
-		server.Set(model.BrokerIDPath(b), data, 0),
+func (c *cluster) setZnode(path string, data []byte) {
+	c.apply(server.Set(path, data, server.AnyVersion))
+}
+
+func (c *cluster) deleteZnode(path string) {
+	c.apply(server.Delete(path, server.AnyVersion))
+}
+
+// startBroker registers a broker in a new session. Like Kafka, it creates the znode empty and sets its
+// data in the same transaction.
+func (c *cluster) startBroker(id int32) {
+	session, _ := c.store.CreateSession(time.Hour)
+	c.session[id] = session
+
+	data := engine.BrokerZnode(model.Broker{ID: id, Endpoints: engine.LocalEndpoints(9092 + id)})
+	c.store.Multi(session, []server.Op{
+		server.Create(model.BrokerIDPath(id), nil, server.Ephemeral),
+		server.Set(model.BrokerIDPath(id), data, 0),
 	})
 }
 
-func (c *cluster) killBroker(b int32) { c.store.Expire(c.session[b]) }
+func (c *cluster) killBroker(id int32) { c.store.Expire(c.session[id]) }
 
 // putTopic creates the znode of a topic, with one partition for each list of replicas.
-func (c *cluster) putTopic(topic string, replicas ...[]int32) {
-	a := model.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(len(topic))}}
-	for i, r := range replicas {
-		a.Partitions = append(a.Partitions, model.PartitionAssignment{
-			Partition:         int32(i),
-			ReplicaAssignment: model.ReplicaAssignment{Replicas: r},
-		})
+func (c *cluster) putTopic(topic string, replicaLists ...[]int32) {
+	c.putZnode(model.TopicPath(topic), model.EncodeTopic(topicAssignment(topic, replicaLists...)))
+}
+
+func (c *cluster) markForDeletion(topic string) { c.putZnode(model.DeleteTopicPath(topic), nil) }
+
+// Requests.
+
+// call sends a request, runs the controller, and returns the response, or nil if there is none yet.
+func (c *cluster) call(request model.Request) model.Response {
+	id := c.send(request)
+	c.run()
+	return c.response(id)
+}
+
+// send queues a request for the controller, and returns its ID. The IDs count from 1.
+func (c *cluster) send(request model.Request) uint64 {
+	c.lastRequestID++
+	c.world.Push(&model.Asked{ID: c.lastRequestID, From: "client", Request: request})
+	return c.lastRequestID
+}
+
+// sendAndRun queues a request under an ID that the caller chooses, and runs the controller.
+func (c *cluster) sendAndRun(id uint64, request model.Request) {
+	c.world.Push(&model.Asked{ID: id, From: "client", Request: request})
+	c.run()
+}
+
+// response returns the response to the request with this ID, or nil if there is none yet.
+func (c *cluster) response(id uint64) model.Response {
+	for _, reply := range c.world.Replies {
+		if reply.RequestID == id {
+			return reply.Response
+		}
 	}
-	c.putZnode(model.TopicPath(topic), model.EncodeTopic(a))
+	return nil
 }
 
 func (c *cluster) stepTexts(prefix string) string {
@@ -155,42 +205,14 @@ func (c *cluster) stepTexts(prefix string) string {
 	return b.String()
 }
 
-// call sends a request, runs the controller, and returns the response, or nil if there is none yet.
-func (c *cluster) call(request model.Request) model.Response {
-	c.lastCallID++
-	c.sendAndRun(c.lastCallID, request)
-	return c.response(c.lastCallID)
-}
-
-// oneSecond lets a request wait for its changes to take effect.
-var oneSecond = model.Mutation{TimeoutMillis: 1000}
-
-// smallTopic returns a topic with one partition and one replica.
-func smallTopic(name string) model.NewTopic { return newTopic(name, 1, 1) }
-
-func createRequest(topics ...model.NewTopic) *model.CreateTopics {
-	return &model.CreateTopics{Mutation: oneSecond, Topics: topics}
-}
-
-// wantTopicErrors checks the error of each topic in a CreateTopics, CreatePartitions or DeleteTopics response.
-func wantTopicErrors(t reporter, response model.Response, want ...model.KafkaError) {
-	t.Helper()
-	var got []model.KafkaError
-	switch response := response.(type) {
-	case *model.CreateTopicsResponse:
-		for _, topic := range response.Topics {
-			got = append(got, topic.Error)
-		}
-	case *model.CreatePartitionsResponse:
-		for _, topic := range response.Topics {
-			got = append(got, topic.Error)
-		}
-	case *model.DeleteTopicsResponse:
-		for _, topic := range response.Topics {
-			got = append(got, topic.Error)
-		}
+func newOutsider(t *testing.T, change func(*engine.Config), before func(*cluster), brokers ...int32) *cluster {
+	c := newClusterWithoutController(t, brokers...)
+	if before != nil {
+		before(c)
 	}
-	if !slices.Equal(got, want) {
-		t.Errorf("got the errors %v, want %v; the response is %+v", got, want, response)
+	if change == nil {
+		change = defaultConfig
 	}
+	c.startOutsider(change)
+	return c
 }
