@@ -1,7 +1,6 @@
 package engine_test
 
 import (
-	"reflect"
 	"testing"
 
 	"kstate/engine"
@@ -10,99 +9,157 @@ import (
 )
 
 // An outsider is a controller that isn't a broker. It lists itself among the live brokers, under engineID, so
-// that they can find it. These tests cover its registration for old brokers, and how its term ends.
-// newOutsider (see cluster_test.go) takes a change to the config, a set-up function and the brokers' IDs.
+// that they can find it. These tests cover its registration for old brokers, and how its term as controller
+// ends. They use a cluster (see cluster_test.go), in which run lets the controller react to a change.
 
+// forOldBrokers makes the outsider create /brokers/ids/<engineID>, where old brokers look for the controller.
 func forOldBrokers(cfg *engine.Config) {
 	cfg.IBP = model.IBP_2_8_IV1
 	cfg.RegisterForOldBrokers = true
 }
 
-// inRacks registers a broker for each rack, with ids from 1.
-func inRacks(racks ...string) func(*cluster) {
-	return func(c *cluster) {
-		for i, rack := range racks {
-			id := int32(i + 1)
-			c.putZnode(model.BrokerIDPath(id), brokerRegistration(id, localEndpoint(id), rack, nil))
-		}
+func (c *cluster) registerBrokerInRack(id int32, rack string) {
+	broker := model.Broker{ID: id, Endpoints: []model.Endpoint{localEndpoint(id)}, Rack: rack}
+	c.putZnode(model.BrokerIDPath(id), engine.BrokerZnode(broker))
+}
+
+// outsiderRegistration returns the content of the outsider's broker znode, and the session that owns it.
+func (c *cluster) outsiderRegistration() (model.BrokerRegistration, int64) {
+	c.t.Helper()
+	path := model.BrokerIDPath(engineID)
+	data, stat, code := c.store.Get(path)
+	registration, err := model.DecodeBroker(path, data)
+	if code != server.OK || err != nil {
+		c.t.Fatalf("reading %s: code %v, error %v", path, code, err)
 	}
+	return registration, stat.EphemeralOwner
 }
 
-// makeBroker1Controller makes broker 1 the controller.
-func (c *cluster) makeBroker1Controller() {
-	c.store.Apply(0, server.Delete(model.ControllerPath, server.AnyVersion))
-	c.putZnode(model.ControllerPath, model.EncodeController(1, 1, 1, -1))
-	c.store.Apply(0, server.Set(model.ControllerEpochPath, []byte("2"), server.AnyVersion))
+// oldControllerZnode returns the data that a broker from before KRaft writes to /controller.
+func oldControllerZnode(broker int32) []byte {
+	const version, timestamp, noKRaftEpoch = 1, 1, -1
+	return model.EncodeController(version, broker, timestamp, noKRaftEpoch)
 }
 
+// electBroker1 writes the znodes that broker 1 writes when it becomes the controller in epoch 2.
+func (c *cluster) electBroker1() {
+	c.deleteZnode(model.ControllerPath)
+	c.putZnode(model.ControllerPath, oldControllerZnode(1))
+	c.setZnode(model.ControllerEpochPath, []byte("2"))
+}
+
+func (c *cluster) stopController() { c.world.Push(&model.Stopping{}) }
+
+// The outsider's registration takes the brokers' rack, whatever is configured, and whichever of them starts first.
 func TestOutsiderRegistersInBrokersRack(t *testing.T) {
-	tests := []struct{ configuredRack, brokerRack string }{{"", "a"}, {"a", "a"}, {"z", "a"}, {"z", ""}}
+	tests := []struct{ name, configuredRack, brokerRack string }{
+		{name: "no rack configured", configuredRack: "", brokerRack: "a"},
+		{name: "same rack", configuredRack: "a", brokerRack: "a"},
+		{name: "another rack", configuredRack: "z", brokerRack: "a"},
+		{name: "broker without a rack", configuredRack: "z", brokerRack: ""},
+	}
 	for _, tt := range tests {
-		change := func(cfg *engine.Config) {
-			forOldBrokers(cfg)
-			cfg.Self.Rack = tt.configuredRack
-		}
-		brokersFirst := newOutsider(t, change, inRacks(tt.brokerRack))
-		brokersLater := newOutsider(t, change, nil)
-		inRacks(tt.brokerRack)(brokersLater)
-		brokersLater.run()
-		for _, c := range []*cluster{brokersFirst, brokersLater} {
-			data, _, _ := c.store.Get(model.BrokerIDPath(engineID))
-			got, err := model.DecodeBroker(model.BrokerIDPath(engineID), data)
-			if err != nil || got.Rack != tt.brokerRack {
-				t.Errorf("%+v: got rack %q and error %v, want the rack of the broker", tt, got.Rack, err)
-			}
-		}
+		withRack := func(cfg *engine.Config) { cfg.Self.Rack = tt.configuredRack }
+
+		t.Run(tt.name+", broker starts first", func(t *testing.T) {
+			c := newClusterWithoutController(t)
+			c.registerBrokerInRack(1, tt.brokerRack)
+
+			c.startOutsider(forOldBrokers, withRack)
+
+			registration, _ := c.outsiderRegistration()
+			wantEqual(t, "rack", registration.Rack, tt.brokerRack)
+		})
+		t.Run(tt.name+", outsider starts first", func(t *testing.T) {
+			c := newClusterWithoutController(t)
+			c.startOutsider(forOldBrokers, withRack)
+
+			c.registerBrokerInRack(1, tt.brokerRack)
+			c.run()
+
+			registration, _ := c.outsiderRegistration()
+			wantEqual(t, "rack", registration.Rack, tt.brokerRack)
+		})
 	}
 }
 
 func TestOutsiderRegistrationEndsWithItsTerm(t *testing.T) {
-	endings := map[string]func(*cluster){
-		"deposed": (*cluster).makeBroker1Controller,
-		"stopped": func(c *cluster) { c.world.Push(&model.Stopping{}) },
-		"expired": func(c *cluster) {
-			c.world.Expire()
+	tests := []struct {
+		name    string
+		endTerm func(*cluster)
+	}{
+		{"a broker is elected", (*cluster).electBroker1},
+		{"the outsider stops", (*cluster).stopController},
+		{"a broker is elected between two sessions", func(c *cluster) {
+			c.expireControllerSession()
 			c.run()
-			c.makeBroker1Controller()
-			c.world.Renew()
-		},
+			c.electBroker1()
+			c.renewControllerSession()
+		}},
 	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			c := newClusterWithoutController(t, 1)
+			c.startOutsider(forOldBrokers)
 
-	for name, end := range endings {
-		c := newOutsider(t, forOldBrokers, nil, 1)
-		end(c)
-		c.run()
-		wantEqual(t, name+": the registration exists", c.exists(model.BrokerIDPath(engineID)), false)
+			tt.endTerm(c)
+			c.run()
+
+			c.wantNoZnode(model.BrokerIDPath(engineID))
+		})
 	}
 }
 
 // When it stops, an outsider removes itself from the assignments that it hasn't handled yet.
 func TestOutsiderRepairsAssignmentsOnlyWhileController(t *testing.T) {
-	wantIfDeposed := map[bool][][]int32{false: {{4, 1}}, true: {{engineID, 1}}}
-	for deposed, want := range wantIfDeposed {
-		c := newOutsider(t, nil, inRacks("a", "a", "b", "b"))
-		c.putZnode(model.TopicPath("broken"), []byte(`{"partitions":7}`))
-		c.putTopic("t", []int32{engineID, 1})
-		c.store.Apply(0, server.Delete(model.BrokerIDPath(3), server.AnyVersion))
-		if deposed {
-			c.makeBroker1Controller()
-		}
-		c.world.Push(&model.Stopping{})
+	t.Run("still the controller", func(t *testing.T) {
+		c := newClusterWithUnhandledChanges(t)
+
+		c.stopController()
 		c.run()
-		if got := replicasOf(c.storedTopic("t")); !reflect.DeepEqual(got, want) {
-			t.Errorf("deposed %v: replicas %v, want %v", deposed, got, want)
-		}
-	}
+
+		// Broker 4 is the only live broker outside the rack of broker 1.
+		wantEqual(t, "replicas", replicasOf(c.storedTopic("t")), [][]int32{{4, 1}})
+	})
+
+	t.Run("no longer the controller", func(t *testing.T) {
+		c := newClusterWithUnhandledChanges(t)
+		c.electBroker1()
+
+		c.stopController()
+		c.run()
+
+		wantEqual(t, "replicas", replicasOf(c.storedTopic("t")), [][]int32{{engineID, 1}})
+	})
 }
 
+// newClusterWithUnhandledChanges returns a cluster whose outsider hasn't yet noticed that topic t has a
+// replica on it, and that broker 3 is gone.
+func newClusterWithUnhandledChanges(t *testing.T) *cluster {
+	c := newClusterWithoutController(t)
+	c.registerBrokerInRack(1, "a")
+	c.registerBrokerInRack(2, "a")
+	c.registerBrokerInRack(3, "b")
+	c.registerBrokerInRack(4, "b")
+	c.startOutsider()
+
+	// An unreadable topic must not prevent the repair of the others.
+	c.putZnode(model.TopicPath("broken"), []byte(`{"partitions":7}`))
+	c.putTopic("t", []int32{engineID, 1})
+	c.deleteZnode(model.BrokerIDPath(3))
+	return c
+}
+
+// A partition that has had a leader, here t-0, can only be moved by a proper reassignment.
 func TestOutsiderDoesNotRewritePartitionWithLeader(t *testing.T) {
-	c := newOutsider(t, nil, func(c *cluster) {
-		c.putTopic("t", []int32{1, engineID}, []int32{1, engineID})
-		c.putZnode(model.TopicPartitionStatePath(model.TP("t", 0)), []byte(`{"controller_epoch":0,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`))
-	}, 1, 2)
-	c.world.Push(&model.Stopping{})
+	c := newClusterWithoutController(t, 1, 2)
+	c.putTopic("t", []int32{1, engineID}, []int32{1, engineID})
+	const ledByBroker1 = `{"controller_epoch":0,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`
+	c.putZnode(model.TopicPartitionStatePath(model.TP("t", 0)), []byte(ledByBroker1))
+
+	c.startOutsider()
+	c.stopController()
 	c.run()
-	if got, want := replicasOf(c.storedTopic("t")), [][]int32{{1, engineID}, {1, 2}}; !reflect.DeepEqual(got, want) {
-		t.Errorf("replicas %v, want %v", got, want)
-	}
+
+	wantEqual(t, "replicas", replicasOf(c.storedTopic("t")), [][]int32{{1, engineID}, {1, 2}})
 }
