@@ -194,25 +194,3 @@ func (c *cluster) response(id uint64) model.Response {
 	}
 	return nil
 }
-
-func (c *cluster) stepTexts(prefix string) string {
-	var b strings.Builder
-	for _, s := range c.steps {
-		if strings.HasPrefix(s.String(), prefix) {
-			b.WriteString(s.String() + "\n")
-		}
-	}
-	return b.String()
-}
-
-func newOutsider(t *testing.T, change func(*engine.Config), before func(*cluster), brokers ...int32) *cluster {
-	c := newClusterWithoutController(t, brokers...)
-	if before != nil {
-		before(c)
-	}
-	if change == nil {
-		change = defaultConfig
-	}
-	c.startOutsider(change)
-	return c
-}

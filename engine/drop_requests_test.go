@@ -3,77 +3,84 @@ package engine_test
 import (
 	"testing"
 
-	"kstate/engine"
 	"kstate/model"
 )
 
-// When an operator drops the controller's next step (model.StepDropped), the engine abandons the event and starts
-// a new term. These tests check the responses to the requests that are waiting at that moment. newDropCluster, in
-// drop_test.go, puts droppedTP (t-0) on brokers 1 and 2. c.response takes the ID of a request.
+// When an operator drops the controller's next step (model.StepDropped), the engine abandons the event and
+// starts a new term, which is a new controller epoch. These tests check the responses to the requests that
+// are waiting at that moment. By default, they get an error such as NOT_CONTROLLER, which clients retry.
+// The fields of the drop change that:
+//   - Refuse lists partitions whose requests get POLICY_VIOLATION instead, which no client retries.
+//   - Spare lists the IDs of requests that get no error, because the new term handles them.
+//
+// In newDropCluster (see drop_helpers_test.go), partition t-0 has the replicas 1,2 and the leader 1, and
+// broker 3 has no replicas. runUntil stops the controller just before the given step.
 
-// The requests that move the broker's leaders may still be in the queues that the new term drops.
+// The broker must not stop: the requests that move its leaders may still be in the queues that the new
+// term discards.
 func TestDroppedShutdownResponseBecomesError(t *testing.T) {
 	c := newDropCluster(t)
-	c.shutDown(1)
-	c.runUntil("reply")
+	shutdown := c.requestShutdown(1)
+	c.runUntil(responseStep)
 
 	c.dropStep(model.Withdrawal{})
-	wantEqual(t, "error", c.response(shutdownID).(*model.ControlledShutdownResponse).Error, model.ErrStaleControllerEpoch)
+
+	response := c.response(shutdown).(*model.ControlledShutdownResponse)
+	wantEqual(t, "error", response.Error, model.ErrStaleControllerEpoch)
 }
 
+// The leader asks to add broker 2 to the ISR, but the drop says that broker 2 has failed (Gone).
 func TestDropFencesWaitingRequestToAddFailedBrokerToISR(t *testing.T) {
 	c := newDropCluster(t)
 	c.killBroker(2)
 	c.run()
 	c.startBroker(2)
 	c.run()
-	c.proposeISR([]int32{1, 2})
+	proposal := c.proposeISR(partitionT0, []int32{1, 2})
+
 	c.dropStep(model.Withdrawal{Gone: []int32{2}})
 
-	c.wantLeader(droppedTP, 1)
-	c.wantISR(droppedTP, []int32{1})
-	wantEqual(t, "error", c.response(proposalID).(*model.AlterPartitionResponse).Partitions[0].Error, model.ErrFencedLeaderEpoch)
+	c.wantLeader(partitionT0, 1)
+	c.wantISR(partitionT0, []int32{1})
+	response := c.response(proposal).(*model.AlterPartitionResponse)
+	wantEqual(t, "error", response.Partitions[0].Error, model.ErrFencedLeaderEpoch)
 }
 
 func TestDropRefusesOnlyRequestsForItsPartitions(t *testing.T) {
-	c := newOutsider(t, func(cfg *engine.Config) { cfg.Self = nil }, nil, 1, 2, 3) // so that no answer waits for the brokers
+	c := newCluster(t, 1, 2, 3)
 	c.putTopic("t", []int32{1, 2})
 	c.putTopic("other", []int32{1, 2})
 	c.run()
-	other := model.TP("other", 0)
-	requests := []model.Request{
-		&model.ElectLeaders{Type: model.PreferredElection},
-		reassignRequest(other, []int32{3}),
-		&model.DeleteTopics{
-			Version:  5,
-			Mutation: model.Mutation{TimeoutMillis: 60_000},
-			Topics:   []model.TopicOrID{{Topic: "t"}, {Topic: "other"}},
-		},
-	}
 
-	for id, request := range requests {
-		c.world.Push(&model.Asked{ID: uint64(id + 1), Request: request})
-	}
+	// The election and the reassignment wait in the event queue. The deletion has marked both topics.
+	electAll := c.send(&model.ElectLeaders{Type: model.PreferredElection})
+	reassignOther := c.send(reassignRequest(model.TP("other", 0), []int32{3}))
+	deleteBoth := c.send(&model.DeleteTopics{
+		Version:  5,
+		Mutation: model.Mutation{TimeoutMillis: 60_000},
+		Topics:   []model.TopicOrID{{Topic: "t"}, {Topic: "other"}},
+	})
+	c.finishAdminRequests()
 
-	// Let the deletion request write its markers, before any event begins.
-	c.world.TakeStep(c.engine)
-	for len(c.engine.Asides()) > 0 {
-		c.world.TakeStep(c.engine)
-	}
 	c.world.Push(&model.StepDropped{
 		Abandons: "the deletion of t",
-		Refuse:   []model.TopicPartition{droppedTP},
+		Refuse:   []model.TopicPartition{partitionT0},
 		Withdraw: model.Withdrawal{Deletions: []string{"t"}},
 	})
 	c.run()
-	elections := c.response(1).(*model.ElectLeadersResponse).Results
+
+	// The election is for all partitions, so it includes t-0.
+	elections := c.response(electAll).(*model.ElectLeadersResponse).Results
 	wantEqual(t, "election results", len(elections), 1)
 	wantEqual(t, "election error", elections[0].Error, model.ErrPolicyViolation)
 	wantContains(t, "election message", elections[0].Why, "abandoned the deletion of t")
 
-	wantEqual(t, "reassignment error", c.response(2).(*model.AlterPartitionReassignmentsResponse).Error, model.ErrNotController)
+	// The reassignment doesn't involve t-0. It ends with the term, and its client may try again.
+	reassignment := c.response(reassignOther).(*model.AlterPartitionReassignmentsResponse)
+	wantEqual(t, "reassignment error", reassignment.Error, model.ErrNotController)
 
-	wantTopicErrors(t, c.response(3), model.ErrPolicyViolation, model.ErrNone)
+	// The deletion fails for t, and goes ahead for the other topic.
+	wantTopicErrors(t, c.response(deleteBoth), model.ErrPolicyViolation, model.ErrNone)
 	c.wantNoZnode(model.TopicPath("other"))
 }
 
@@ -81,25 +88,35 @@ func TestDropRefusesOnlyRequestsForItsPartitions(t *testing.T) {
 // reassignment that has already taken effect must still be reported as a success.
 func TestDropDoesNotRefuseStartedReassignment(t *testing.T) {
 	c := newDropCluster(t)
-	c.world.Push(&model.Asked{ID: 1, Request: reassignRequest(droppedTP, []int32{3})})
-	c.runUntil("reply")
-	c.world.Push(&model.StepDropped{Refuse: []model.TopicPartition{droppedTP}})
+	reassignment := c.send(reassignRequest(partitionT0, []int32{3}))
+	c.runUntil(responseStep)
+
+	c.world.Push(&model.StepDropped{Refuse: []model.TopicPartition{partitionT0}})
 	c.run()
-	response := c.response(1).(*model.AlterPartitionReassignmentsResponse)
+
+	response := c.response(reassignment).(*model.AlterPartitionReassignmentsResponse)
 	wantEqual(t, "partition error", response.Partitions[0].Error, model.ErrNone)
-	c.wantReassigning(droppedTP, true)
+	c.wantReassigning(partitionT0, true)
 }
 
 func TestDropLeavesSparedRequestsToNewTerm(t *testing.T) {
-	for _, next := range []string{"begin ApiPartitionReassignment", "call set /brokers/topics/t/partitions/0/state"} {
-		c := newDropCluster(t)
-		c.world.Push(&model.Asked{ID: 1, Request: reassignRequest(droppedTP, []int32{3})})
-		c.runUntil(next)
-		c.world.Push(&model.StepDropped{Refuse: []model.TopicPartition{droppedTP}, Spare: []uint64{1}})
-		c.run()
-		response := c.response(1).(*model.AlterPartitionReassignmentsResponse)
-		wantEqual(t, next+": top-level error", response.Error, model.ErrNone)
-		wantEqual(t, next+": partition error", response.Partitions[0].Error, model.ErrNone)
-		c.wantReassigning(droppedTP, true)
+	tests := []struct{ name, droppedStep string }{
+		{"before the event begins", reassignmentStep},
+		{"during the event", stateWriteStep},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			c := newDropCluster(t)
+			reassignment := c.send(reassignRequest(partitionT0, []int32{3}))
+			c.runUntil(tt.droppedStep)
+
+			c.world.Push(&model.StepDropped{Refuse: []model.TopicPartition{partitionT0}, Spare: []uint64{reassignment}})
+			c.run()
+
+			response := c.response(reassignment).(*model.AlterPartitionReassignmentsResponse)
+			wantEqual(t, "top-level error", response.Error, model.ErrNone)
+			wantEqual(t, "partition error", response.Partitions[0].Error, model.ErrNone)
+			c.wantReassigning(partitionT0, true)
+		})
 	}
 }
