@@ -1,58 +1,59 @@
 package engine_test
 
 import (
-	"fmt"
 	"slices"
 	"testing"
 
 	"kstate/engine"
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-// These tests pin down how Kafka's controller gains and loses its role, in situations that no case in
-// testdata covers. Where Kafka has a bug, the engine has it too. They run on a simulation (see
-// simulation_test.go): newSimulation takes a change to the config and the brokers' IDs. orders0 is orders-0.
+// These tests pin down how Kafka's controller gains and loses its role, bugs included, in situations
+// that no case in testdata covers. They run on a simulation (see simulation_test.go), an in-memory cluster
+// with the listed brokers. An action such as killBroker takes effect when run lets the controller react.
+// wantSteps looks for phrases in the controller's steps and log. orders0 is the partition orders-0.
+// A test that causes a fault calls relaxInvariants, because the simulation checks invariants at each step.
 
 // If the response to the controller's registration is lost, the retry fails because /controller exists. The
 // znodes show that the first attempt succeeded, so the election is won.
 func TestControllerElectionSurvivesLostResponse(t *testing.T) {
-	s := newEmptySimulation(t, nil)
+	s := newEmptySimulation(t, defaultConfig)
 	s.createRootZnodes()
-	s.setFault(&callFault{purpose: "controller_epoch", act: func(call *model.Call) *model.Result {
+	performButLoseResponse := func(call *model.Call) *model.Result {
 		s.world.Perform(call)
 		return failWith(model.CodeConnectionLoss)(call)
-	}})
+	}
+	s.setFault(&callFault{purpose: "controller_epoch", act: performButLoseResponse})
+
 	s.startController()
-	_, stat, _ := s.readZnode(model.ControllerEpochPath)
+
 	s.wantActive()
 	s.wantEpoch(1)
+	_, stat, _ := s.readZnode(model.ControllerEpochPath)
 	wantEqual(t, "cached version of /controller_epoch", s.engine.View().EpochZkVersion, stat.Version)
 }
 
-// If another session has registered the same broker id, the event fails, and the
-// process does not try to become the controller.
+// The engine runs in a broker, whose ID another process takes between two sessions. The broker can't
+// register again, and does not try to become the controller.
 func TestFailedBrokerRegistrationPreventsControllerElection(t *testing.T) {
 	s := newSimulation(t, runningInBroker, 1)
-	s.world.Expire()
+	s.expireControllerSession()
 	s.run()
-	s.startBroker(engineID) // in another session
-	s.world.Renew()
+	s.startBroker(engineID)
+
+	s.renewControllerSession()
 	s.run()
 
 	s.wantInactive()
 	s.wantNoZnode(model.ControllerPath)
-
-	if len(s.eventErrors) == 0 {
-		t.Fatal("no event failed")
-	}
+	wantEqual(t, "an event failed", len(s.eventErrors) > 0, true)
 }
 
 // At the end of every failover, the controller deletes the znode for elections of
 // preferred leaders, even if there is none. Then it queues the event that watches for the
 // next one.
 func TestFailoverEndsWithPreferredElection(t *testing.T) {
-	s := newSimulation(t, nil, 1)
+	s := newSimulation(t, defaultConfig, 1)
 
 	isDeletion := func(call *model.Call) bool { return call.Purpose == "delete_preferred_election" }
 	wantEqual(t, "tried to delete the admin znode", slices.ContainsFunc(s.calls, isDeletion), true)
@@ -62,9 +63,9 @@ func TestFailoverEndsWithPreferredElection(t *testing.T) {
 // If somebody raises the controller epoch by hand, the controller does not resign,
 // but all its writes fail.
 func TestEpochRaisedByHandMakesZombieController(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2, 3)
-	s.apply(server.Set(model.ControllerEpochPath, []byte("7"), server.AnyVersion))
-	s.checker.Fault("the epoch was raised by hand")
+	s := newSimulation(t, defaultConfig, 1, 2, 3)
+	s.raiseControllerEpochByHand()
+
 	for _, topic := range []string{"orders", "payments"} {
 		s.putTopic(topic, []int32{1, 2})
 		s.run()
@@ -77,76 +78,92 @@ func TestEpochRaisedByHandMakesZombieController(t *testing.T) {
 	}
 }
 
-// If a transition fails and leaves requests in a state machine's
-// batch, all later transitions of that machine fail, even after the next failover
-// (KAFKA-12315).
+// The controller and each state machine collect their requests to brokers in a batch of their own. If a
+// transition fails and leaves requests in a state machine's batch, all later transitions of that machine
+// fail, even after the next failover (KAFKA-12315).
 func TestUnsentRequestsBlockStateMachineInNextTerm(t *testing.T) {
-	for _, fixed := range []bool{false, true} {
-		s := newSimulation(t, func(cfg *engine.Config) { cfg.Fix.ClearBatches = fixed }, 1, 2, 3)
-		createOrders(s)
-		s.checker.Fault("a fence fails")
-		s.setFault(&callFault{purpose: "update_state", act: func(call *model.Call) *model.Result {
-			s.electRival()
-			return nil
-		}})
-		s.killBroker(3) // it leads nothing, so only the replica machine has work, and its fenced write fails
-		s.run()
+	t.Run("as in Kafka", func(t *testing.T) {
+		s := newSimulation(t, defaultConfig, 1, 2, 3)
+		loseAndRegainRoleMidTransition(s)
 
-		s.wantInactive()
-
-		s.store.Expire(s.rivalSession)
-		s.run()
 		s.putTopic("later", []int32{1, 2})
 		s.run()
-		online := s.replicaState(partition0("later"), 1) == model.OnlineReplica
-		wantEqual(t, fmt.Sprintf("the new replica is online if fixed is %t", fixed), online, fixed)
 
-		if !fixed {
-			s.wantSteps("KAFKA-12315")
-		}
-	}
+		wantEqual(t, "the new replica is online", s.replicaState(partition0("later"), 1) == model.OnlineReplica, false)
+		s.wantSteps("KAFKA-12315")
+	})
+
+	t.Run("fixed", func(t *testing.T) {
+		s := newSimulation(t, withFix(engine.Fixes{ClearBatches: true}), 1, 2, 3)
+		loseAndRegainRoleMidTransition(s)
+
+		s.putTopic("later", []int32{1, 2})
+		s.run()
+
+		wantEqual(t, "state of the new replica", s.replicaState(partition0("later"), 1), model.OnlineReplica)
+	})
 }
 
-// If the controller finds old requests in its own batch, it resigns. Without a
-// competitor it is elected again, with an empty batch. If there is another
-// controller already, it does not clean up its memory.
-func TestUnsentRequestsInOwnBatchForceResignation(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2, 3)
+// loseAndRegainRoleMidTransition elects a rival controller just before the replica state machine writes, so
+// that the write is fenced. Then the rival goes away.
+func loseAndRegainRoleMidTransition(s *simulation) {
+	createOrders(s)
+	s.relaxInvariants("a fenced write fails")
+	s.beforeNextCall("update_state", s.electRival)
+	s.killBroker(3) // it leads nothing, so only the replica state machine has work
+	s.run()
+	s.wantInactive()
+
+	s.store.Expire(s.rivalSession)
+	s.run()
+}
+
+// leaveUnsentRequest leaves a request in the controller's own batch, as an event that failed halfway would.
+func (s *simulation) leaveUnsentRequest() {
 	engine.LeaveUnsentRequest(s.engine)
-	s.checker.Fault("something is left in the own batch")
+	s.relaxInvariants("a request is left in the controller's batch")
+}
+
+// If the controller finds old requests in its own batch, it resigns. Without a rival, it is elected again.
+func TestUnsentRequestsInOwnBatchForceResignation(t *testing.T) {
+	s := newSimulation(t, defaultConfig, 1, 2, 3)
+	s.leaveUnsentRequest()
+
 	s.startBroker(4)
 	s.run()
 
 	s.wantActive()
 	s.wantEpoch(2)
-	wantEqual(t, "broker 4 is known after its start", s.engine.View().Broker(4) != nil, true)
+	wantEqual(t, "broker 4 is known", s.engine.View().Broker(4) != nil, true)
+}
 
-	// With a rival, which takes epoch 3, the engine keeps the state of its old term.
-	engine.LeaveUnsentRequest(s.engine)
+// If a rival has already been elected by then, the controller doesn't clean up. Its scheduler is still
+// running, so its next attempt to become the controller fails.
+func TestForcedResignationAfterRivalsElectionSkipsCleanUp(t *testing.T) {
+	s := newSimulation(t, defaultConfig, 1, 2, 3, 4)
+	s.leaveUnsentRequest()
+
+	// The rival takes epoch 2. The engine handles the broker's death, and keeps the state of epoch 1.
 	s.killBroker(4)
 	s.electRival()
 	s.run()
-
 	s.wantInactive()
-	s.wantEpoch(2)
-	wantEqual(t, "broker 4 is known after its death", s.engine.View().Broker(4) != nil, false)
+	s.wantEpoch(1)
+	wantEqual(t, "broker 4 is known", s.engine.View().Broker(4) != nil, false)
 
-	// That state makes the failover in epoch 4 fail. The next one succeeds.
+	// The rival goes away. The engine's failover in epoch 3 fails, and the one in epoch 4 succeeds.
 	s.forgetSteps()
-
 	s.store.Expire(s.rivalSession)
 	s.run()
-
 	s.wantSteps("already been started")
 	s.wantActive()
-	s.wantEpoch(5)
+	s.wantEpoch(4)
 }
 
 // The controller takes all steps of its resignation before it deletes /controller.
 func TestControllerCleansUpBeforeDeletingControllerZnode(t *testing.T) {
-	s := newSimulation(t, nil, 1)
-	engine.LeaveUnsentRequest(s.engine)
-	s.checker.Fault("something is left in the own batch")
+	s := newSimulation(t, defaultConfig, 1)
+	s.leaveUnsentRequest()
 	s.forgetSteps()
 
 	s.startBroker(2)
@@ -155,14 +172,13 @@ func TestControllerCleansUpBeforeDeletingControllerZnode(t *testing.T) {
 	s.wantSteps("forcing the controller to resign", "log controller INFO resigned", "delete "+model.ControllerPath)
 }
 
-// The error names the kind of request that was left in a batch. LeaderAndIsr comes
-// first.
+// The error names the kind of request that was left in a batch. Of several kinds, it names LeaderAndIsr.
 func TestUnsentRequestsErrorNamesTheirKind(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2)
-	s.checker.Fault("a flush fails")
+	s := newSimulation(t, defaultConfig, 1, 2)
+	s.relaxInvariants("a batch can't be sent")
 
 	// The requests for topic a can't be sent, because its leader has lost the controller's listener.
-	s.putZnode(model.BrokerIDPath(2), brokerRegistration(2, otherListener, "", nil))
+	s.loseControllersListener(2)
 	s.run()
 	s.putTopic("a", []int32{2})
 	s.run()
@@ -174,39 +190,31 @@ func TestUnsentRequestsErrorNamesTheirKind(t *testing.T) {
 	s.wantSteps("LeaderAndIsr changes for brokers [2] might be lost")
 }
 
-// If a state was written with a newer controller epoch, the controller
-// does not change it, even if the epoch is only one higher. That holds for new leader
-// epochs, for changes of the ISR and for elections. The controller does not resign
-// because of it.
+// If a state znode has a newer controller epoch, even by one, the controller neither changes it nor resigns.
 func TestStateOfNewerControllerIsNotOverwritten(t *testing.T) {
-	tp := orders0
-	triggers := map[string]func(*simulation){
-		"epoch": func(s *simulation) {
-			s.send(reassignRequest(tp, []int32{1, 2, 3}))
-		},
-		"isr":      func(s *simulation) { s.killBroker(2) },
-		"election": func(s *simulation) { s.killBroker(1) },
+	tests := []struct {
+		name    string
+		trigger func(*simulation)
+	}{
+		{"new leader epoch", func(s *simulation) { s.send(reassignRequest(orders0, []int32{1, 2, 3})) }},
+		{"change of the ISR", func(s *simulation) { s.killBroker(2) }},
+		{"election", func(s *simulation) { s.killBroker(1) }},
 	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newSimulation(t, defaultConfig, 1, 2, 3)
+			s.putTopic("orders", []int32{1, 2})
+			s.run()
+			s.relaxInvariants("a newer controller wrote")
+			s.editStateZnode(orders0, func(stored *model.LeaderIsrAndControllerEpoch) { stored.ControllerEpoch++ })
+			_, before, _ := s.readZnode(model.TopicPartitionStatePath(orders0))
 
-	for name, trigger := range triggers {
-		s := newSimulation(t, nil, 1, 2, 3)
-		s.putTopic("orders", []int32{1, 2})
-		s.run()
+			tt.trigger(s)
+			s.run()
 
-		data, stat, _ := s.readZnode(model.TopicPartitionStatePath(tp))
-		newer, _, err := model.DecodePartitionState("", data)
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		newer.ControllerEpoch++
-		s.apply(server.Set(model.TopicPartitionStatePath(tp), model.EncodePartitionState(newer), stat.Version))
-		s.checker.Fault("a newer controller wrote")
-
-		trigger(s)
-		s.run()
-		_, after, _ := s.readZnode(model.TopicPartitionStatePath(tp))
-		wantEqual(t, name+": version of the state znode", after.Version, stat.Version+1)
-		s.wantActive()
+			_, after, _ := s.readZnode(model.TopicPartitionStatePath(orders0))
+			wantEqual(t, "version of the state znode", after.Version, before.Version)
+			s.wantActive()
+		})
 	}
 }

@@ -8,165 +8,217 @@ import (
 )
 
 // The engine reproduces Kafka's bugs unless engine.Fixes turns on a fix. These tests show each bug with and
-// without its fix, on a simulation (see simulation_test.go). orders0 is the partition orders-0.
+// without its fix, on a simulation (see simulation_test.go). An action such as killBroker takes effect when
+// run lets the controller react. wantSteps looks for phrases in the controller's steps and log. orders0 is
+// the partition orders-0.
 
 func TestParseFixes(t *testing.T) {
-	for list, want := range map[string]engine.Fixes{
-		"":                                    {},
-		"clear-batches":                       {ClearBatches: true},
-		"ghost-states, half-deleted-topics":   {GhostStates: true, HalfDeletedTopics: true},
-		"clear-batches,ghost-states,":         {ClearBatches: true, GhostStates: true},
-		"half-deleted-topics,ghost-states,  ": {GhostStates: true, HalfDeletedTopics: true},
-	} {
-		got, err := engine.ParseFixes(list)
-		if err != nil || got != want {
-			t.Errorf("%q: %+v, %v", list, got, err)
-		}
-		if again, err := engine.ParseFixes(got.String()); err != nil || again != want {
-			t.Errorf("%q reads as %+v, %v", got, again, err)
+	tests := []struct {
+		list string
+		want engine.Fixes
+	}{
+		{"", engine.Fixes{}},
+		{"clear-batches", engine.Fixes{ClearBatches: true}},
+		{"ghost-states, half-deleted-topics", engine.Fixes{GhostStates: true, HalfDeletedTopics: true}},
+		{"clear-batches,ghost-states,", engine.Fixes{ClearBatches: true, GhostStates: true}},
+		{"half-deleted-topics,ghost-states,  ", engine.Fixes{GhostStates: true, HalfDeletedTopics: true}},
+	}
+	for _, tt := range tests {
+		// String must give a list that means the same.
+		for _, list := range []string{tt.list, tt.want.String()} {
+			got, err := engine.ParseFixes(list)
+			if err != nil || got != tt.want {
+				t.Errorf("ParseFixes(%q) = %+v, %v; want %+v", list, got, err, tt.want)
+			}
 		}
 	}
 
 	if _, err := engine.ParseFixes("clear-batches,ghosts"); err == nil {
-		t.Error("a fix that does not exist is accepted")
+		t.Error("ParseFixes accepted the unknown fix \"ghosts\", want an error")
 	}
 }
 
-// withAndWithoutFix runs a check twice: without any fix, as Kafka is, and with this one.
-func withAndWithoutFix(t *testing.T, fix engine.Fixes, check func(t *testing.T, s *simulation, fixed bool)) {
-	for name, m := range map[string]engine.Fixes{"as Kafka": {}, "fixed": fix} {
-		t.Run(name, func(t *testing.T) {
-			check(t, newSimulation(t, func(cfg *engine.Config) { cfg.Fix = m }, 1, 2, 3), m == fix)
-		})
-	}
+func withFix(fix engine.Fixes) func(*engine.Config) {
+	return func(cfg *engine.Config) { cfg.Fix = fix }
 }
 
-// If a topic is deleted from outside and created again, it gets no leader, because
-// its old states are still in memory. With the fix, it gets one.
+var (
+	withGhostStatesFix       = withFix(engine.Fixes{GhostStates: true})
+	withHalfDeletedTopicsFix = withFix(engine.Fixes{HalfDeletedTopics: true})
+)
+
+// If somebody deletes a topic's znodes by hand, its states stay in the controller's memory as "ghost
+// states". A new topic of that name then gets no leader.
 func TestGhostStatesKeepRecreatedTopicLeaderless(t *testing.T) {
-	withAndWithoutFix(t, engine.Fixes{GhostStates: true}, func(t *testing.T, s *simulation, fixed bool) {
+	const fixMessage = "are forgotten (--fix ghost-states)"
+	recreateOrders := func(s *simulation) {
 		createOrders(s)
 		s.killBroker(3) // so that the old states differ from those of a new topic
 		s.run()
 		s.deleteZnode(model.TopicPath("orders"))
 		s.run()
-
 		s.wantSteps("the states of 2 partitions stay in memory")
-
 		createOrders(s)
-		wantEqual(t, "the new topic has a state znode", s.exists(model.TopicPartitionStatePath(orders0)), fixed)
+	}
 
-		wantEqual(t, "the new topic has a leader", s.engine.View().Leadership(orders0) != nil, fixed)
+	t.Run("as in Kafka", func(t *testing.T) {
+		s := newSimulation(t, defaultConfig, 1, 2, 3)
 
-		if fixed {
-			s.wantPartitionState(orders0, model.OnlinePartition)
-			wantEqual(t, "state of the replica on broker 1", s.replicaState(orders0, 1), model.OnlineReplica)
+		recreateOrders(s)
 
-			wantEqual(t, "offline partitions", s.engine.View().OfflinePartitionCount, 0)
-		}
+		s.wantNoZnode(model.TopicPartitionStatePath(orders0))
+		wantEqual(t, "leadership", s.engine.View().Leadership(orders0), nil)
+		s.wantNoStep(fixMessage)
+	})
 
-		wantEqual(t, "the log mentions the fix", s.findStep("are forgotten (--fix ghost-states)") >= 0, fixed)
+	t.Run("fixed", func(t *testing.T) {
+		s := newSimulation(t, withGhostStatesFix, 1, 2, 3)
+
+		recreateOrders(s)
+
+		s.wantZnode(model.TopicPartitionStatePath(orders0))
+		s.wantLeader(orders0, 1)
+		s.wantPartitionState(orders0, model.OnlinePartition)
+		wantEqual(t, "state of the replica on broker 1", s.replicaState(orders0, 1), model.OnlineReplica)
+		wantEqual(t, "offline partitions", s.engine.View().OfflinePartitionCount, 0)
+		s.wantSteps(fixMessage)
 	})
 }
 
-// If a topic's deletion was completed while it was marked as ineligible, the mark
-// stays. When a topic of that name is created and deleted again, its deletion can't
-// start. With the fix, it can.
+// A topic whose deletion has failed is marked as ineligible for deletion. If somebody then deletes its
+// znodes by hand, a new topic of that name inherits the mark.
 func TestGhostStatesKeepRecreatedTopicIneligible(t *testing.T) {
-	withAndWithoutFix(t, engine.Fixes{GhostStates: true}, func(t *testing.T, s *simulation, fixed bool) {
-		s.putTopic("orders", []int32{1, 2})
-		s.run()
-		s.deletionErrors[2] = model.ErrKafkaStorageError
-		s.markForDeletion("orders")
-		s.run()
+	tests := []struct {
+		name           string
+		configure      func(*engine.Config)
+		wantIneligible bool
+	}{
+		{name: "as in Kafka", configure: defaultConfig, wantIneligible: true},
+		{name: "fixed", configure: withGhostStatesFix, wantIneligible: false},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newSimulation(t, tt.configure, 1, 2, 3)
+			isIneligible := func() bool { return s.engine.View().TopicsIneligibleForDeletion.Has("orders") }
+			s.putTopic("orders", []int32{1, 2})
+			s.run()
 
-		wantEqual(t, "the old topic is ineligible", s.engine.View().TopicsIneligibleForDeletion.Has("orders"), true)
+			// Broker 2 fails to delete its replica.
+			s.deletionErrors[2] = model.ErrKafkaStorageError
+			s.markForDeletion("orders")
+			s.run()
+			wantEqual(t, "the old topic is ineligible", isIneligible(), true)
 
-		s.deleteZnode(model.TopicPath("orders"))
-		s.run()
-		s.putTopic("orders", []int32{1})
-		s.run()
-
-		wantEqual(t, "the new topic is ineligible", s.engine.View().TopicsIneligibleForDeletion.Has("orders"), !fixed)
-	})
+			s.deleteZnode(model.TopicPath("orders"))
+			s.run()
+			s.putTopic("orders", []int32{1})
+			s.run()
+			wantEqual(t, "the new topic is ineligible", isIneligible(), tt.wantIneligible)
+		})
+	}
 }
 
-// An event for the znode of a deleted topic can still be in the queue when a topic of the
-// same name is created. That event then finds the new topic before the event of its
-// creation does, so what is in memory belongs to the new topic. If it were dropped, the
-// partition would be created a second time and never come online.
+// An event for the znode of a deleted topic can still be queued when a topic of the same name is created.
+// That event finds the new topic first, and gives it states. The fix must not take those for ghost states.
 func TestGhostStatesFixKeepsStatesOfNewTopic(t *testing.T) {
-	withAndWithoutFix(t, engine.Fixes{GhostStates: true}, func(t *testing.T, s *simulation, fixed bool) {
-		s.putTopic("orders", []int32{1, 2})
-		s.run()
-		s.holdResponses = true
-		s.markForDeletion("orders")
-		s.run()
-		s.releaseAllResponses()
-		s.world.Push(&model.WatchFired{Path: model.TopicPath("orders"), Kind: model.NodeDataChanged})
-		for s.exists(model.DeleteTopicPath("orders")) { // until the topic is deleted, while the other event still waits
-			s.runAtMost(1)
-		}
-		s.putTopic("orders", []int32{2, 1})
-		s.run()
-		if fixed {
-			s.wantPartitionState(orders0, model.OnlinePartition)
-		}
+	t.Run("the race breaks no invariant without the fix", func(t *testing.T) {
+		s := newSimulation(t, defaultConfig, 1, 2, 3)
 
+		recreateOrdersBehindStaleEvent(s)
+
+		s.checkInvariants("in the end")
+	})
+
+	t.Run("the new topic comes online with the fix", func(t *testing.T) {
+		s := newSimulation(t, withGhostStatesFix, 1, 2, 3)
+
+		recreateOrdersBehindStaleEvent(s)
+
+		s.wantPartitionState(orders0, model.OnlinePartition)
 		s.checkInvariants("in the end")
 	})
 }
 
-// If a partition without a state znode is being reassigned, every new
-// controller fails. With the fix, it skips that partition and continues with the others.
-func TestHalfDeletedTopicStopsFailover(t *testing.T) {
-	half := topicAssignment("half", []int32{9, 8})
-	half.Partitions[0].Adding = []int32{8}
-	for _, fixed := range []bool{false, true} {
-		s := newEmptySimulation(t, func(cfg *engine.Config) { cfg.Fix.HalfDeletedTopics = fixed })
-		s.createRootZnodes()
-		// None of its replicas is live, so its partition never gets a state znode.
-		s.putZnode(model.TopicPath("half"), model.EncodeTopic(half))
-		s.putTopic("whole", []int32{1})
-		s.startBroker(1)
-		s.world.Push(&model.Started{Session: s.world.Session})
-		wantEqual(t, "the controller becomes idle", s.runAtMost(2000), fixed)
+func recreateOrdersBehindStaleEvent(s *simulation) {
+	s.putTopic("orders", []int32{1, 2})
+	s.run()
 
-		if !fixed {
-			s.wantSteps("no controller can start")
-			s.wantNoStep("HALF-DELETED TOPIC")
-			continue
-		}
-		s.wantSteps("HALF-DELETED TOPIC")
-		s.wantNoStep("no controller can start")
+	// Start a deletion. Queue the brokers' responses, and behind them an event for the topic's znode.
+	s.holdResponses = true
+	s.markForDeletion("orders")
+	s.run()
+	s.releaseAllResponses()
+	s.world.Push(&model.WatchFired{Path: model.TopicPath("orders"), Kind: model.NodeDataChanged})
 
-		s.wantPartitionState(partition0("whole"), model.OnlinePartition)
+	// Take single steps until the deletion is complete, and create the new topic before that event begins.
+	for s.exists(model.DeleteTopicPath("orders")) {
+		s.runAtMost(1)
 	}
+	s.putTopic("orders", []int32{2, 1})
+	s.run()
 }
 
-// If a topic znode can't be read, every new controller fails. With the fix, it skips
-// the topic and does not change the znode. When somebody repairs the znode, the
-// controller reads it.
-func TestEmptyTopicZnodeStopsFailover(t *testing.T) {
-	for _, fixed := range []bool{false, true} {
-		s := newEmptySimulation(t, func(cfg *engine.Config) { cfg.Fix.HalfDeletedTopics = fixed })
-		s.createRootZnodes()
-		s.putZnode(model.TopicPath("torn"), nil)
-		s.putTopic("whole", []int32{1})
-		s.startBroker(1)
-		s.world.Push(&model.Started{Session: s.world.Session})
-		wantEqual(t, "the controller becomes idle", s.runAtMost(2000), fixed)
+// startOverDamagedTopic starts a controller in a cluster with broker 1, the healthy topic "whole", and the
+// topic "damaged" with the given znode. It also reports whether the controller becomes idle.
+func startOverDamagedTopic(t *testing.T, configure func(*engine.Config), znode []byte) (s *simulation, idle bool) {
+	s = newEmptySimulation(t, configure)
+	s.createRootZnodes()
+	s.putZnode(model.TopicPath("damaged"), znode)
+	s.putTopic("whole", []int32{1})
+	s.startBroker(1)
 
-		if !fixed {
-			continue
-		}
-		data, stat, _ := s.readZnode(model.TopicPath("torn"))
-		wantEqual(t, "data of the empty znode", data, nil)
+	const stepsForManyFailovers = 2000
+	s.world.Push(&model.Started{Session: s.world.Session})
+	return s, s.runAtMost(stepsForManyFailovers)
+}
+
+// If a partition without a state znode is being reassigned, every new controller fails. With the fix, it
+// skips that partition and continues with the others.
+func TestHalfDeletedTopicStopsFailover(t *testing.T) {
+	// Brokers 8 and 9 are down, so the failover doesn't create the state znode either.
+	reassigning := topicAssignment("damaged", []int32{9, 8})
+	reassigning.Partitions[0].Adding = []int32{8}
+
+	t.Run("as in Kafka", func(t *testing.T) {
+		s, idle := startOverDamagedTopic(t, defaultConfig, model.EncodeTopic(reassigning))
+
+		wantEqual(t, "the controller becomes idle", idle, false)
+		s.wantSteps("no controller can start")
+		s.wantNoStep("HALF-DELETED TOPIC")
+	})
+
+	t.Run("fixed", func(t *testing.T) {
+		s, idle := startOverDamagedTopic(t, withHalfDeletedTopicsFix, model.EncodeTopic(reassigning))
+
+		wantEqual(t, "the controller becomes idle", idle, true)
+		s.wantSteps("HALF-DELETED TOPIC")
+		s.wantNoStep("no controller can start")
+		s.wantPartitionState(partition0("whole"), model.OnlinePartition)
+	})
+}
+
+// If a topic's znode has no data, every new controller fails. With the fix, it leaves that topic alone until
+// somebody repairs the znode.
+func TestEmptyTopicZnodeStopsFailover(t *testing.T) {
+	var noData []byte
+
+	t.Run("as in Kafka", func(t *testing.T) {
+		_, idle := startOverDamagedTopic(t, defaultConfig, noData)
+
+		wantEqual(t, "the controller becomes idle", idle, false)
+	})
+
+	t.Run("fixed", func(t *testing.T) {
+		s, idle := startOverDamagedTopic(t, withHalfDeletedTopicsFix, noData)
+
+		wantEqual(t, "the controller becomes idle", idle, true)
+		data, stat, _ := s.readZnode(model.TopicPath("damaged"))
+		wantEqual(t, "data of the empty znode", data, noData)
 		wantEqual(t, "version of the empty znode", stat.Version, 0)
 
-		s.putTopic("torn", []int32{1})
+		s.putTopic("damaged", []int32{1})
 		s.run()
 
-		s.wantPartitionState(partition0("torn"), model.OnlinePartition)
-	}
+		s.wantPartitionState(partition0("damaged"), model.OnlinePartition)
+	})
 }
