@@ -7,206 +7,231 @@ import (
 	"kstate/model"
 )
 
-// These tests pin down how Kafka's controller elects leaders, in situations that no case in
-// testdata covers. Where Kafka has a bug, the engine has it too. They run on a simulation (see
-// simulation_test.go): newSimulation takes a change to the config and the brokers' IDs. orders0 is orders-0.
+// These tests pin down how Kafka's controller elects leaders, bugs included, in situations
+// that no case in testdata covers. They run on a simulation (see simulation_test.go), an in-memory cluster
+// with the listed brokers. An action such as killBroker takes effect when run lets the controller react.
+// wantSteps looks for phrases in the controller's steps and log. orders0 is the partition orders-0.
+// A test that causes a fault calls relaxInvariants, because the simulation checks invariants at each step.
 
-// If a client asks for an election of a partition that has never had a leader, it
-// gets no answer. If the request is in the znode, the znode stays. Then every new
-// controller fails on that znode, until somebody deletes it.
 func TestElectionOfNeverLedPartitionStopsEveryController(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2)
-	s.putTopic("orders", []int32{absentBroker})
+	s := newSimulation(t, defaultConfig, 1, 2)
+	s.putTopic("orders", []int32{absentBroker}) // a broker that never starts
 	s.run()
+
+	// A client that asks for the election gets no response.
 	id := s.send(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{orders0}})
 	s.run()
-
 	wantEqual(t, "responses", s.responseCounts[id], 0)
 	wantEqual(t, "failed events", len(s.eventErrors), 1)
 
+	// A request in /admin/preferred_replica_election stays there.
 	s.putElectionZnode(orders0)
 	s.run()
-
 	s.wantZnode(model.PreferredReplicaElectionPath)
 
-	s.world.Expire()
+	// Every new controller fails on that znode.
+	s.expireControllerSession()
 	s.run()
-	s.world.Renew()
+	s.renewControllerSession()
 	s.runAndWantFailoverLoop()
 
+	// Deleting the znode ends the loop.
 	s.deleteZnode(model.PreferredReplicaElectionPath)
 	s.run()
-
 	s.wantActive()
 }
 
-// If one topic has an invalid setting, the elections of all partitions in the
-// same call fail. The partitions keep their states.
+// retryUncleanElections tells the controller that unclean elections have been enabled, which makes it
+// try again for every offline partition.
+func (s *simulation) retryUncleanElections() { s.world.Push(&model.UncleanEnabled{}) }
+
+// If one topic has an invalid setting, the elections of all partitions in the same batch fail.
 func TestInvalidTopicConfigBlocksOtherElections(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2, 3)
-	createTopicsWithDeadISR(s)
-	s.setTopicConfig("orders", "retention.ms", "soon")
+	s := newSimulation(t, defaultConfig, 1, 2, 3)
+	createTopicsWithDeadISR(s) // orders and payments are offline
 	s.setTopicConfig("payments", "unclean.leader.election.enable", "true")
-	s.world.Push(&model.UncleanEnabled{})
+
+	s.setTopicConfig("orders", "retention.ms", "soon")
+	s.retryUncleanElections()
 	s.run()
-	for _, topic := range []string{"orders", "payments"} {
-		s.wantPartitionState(partition0(topic), model.OfflinePartition)
-	}
+
+	s.wantPartitionState(orders0, model.OfflinePartition)
+	s.wantPartitionState(partition0("payments"), model.OfflinePartition)
+
 	s.setTopicConfig("orders", "retention.ms", "1000")
-	s.world.Push(&model.UncleanEnabled{})
+	s.retryUncleanElections()
 	s.run()
 
 	s.wantPartitionState(partition0("payments"), model.OnlinePartition)
-
 	s.checkInvariants("in the end")
 }
 
-// If a topic's config can't be read, the controller logs that. Then it also logs
-// that it found no leader, since the strategy does not get the record.
+// If a topic's config can't be read, the controller reports that error. It then runs the election all the
+// same, but without the partition's leader and ISR, and so reports a second error.
 func TestUnreadableTopicConfigFailsElectionTwice(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2, 3)
-	createTopicsWithDeadISR(s)
-	s.checker.Fault("a read fails")
+	s := newSimulation(t, defaultConfig, 1, 2, 3)
+	createTopicsWithDeadISR(s) // orders and payments are offline
+	s.relaxInvariants("a read fails")
+	s.failNextCall("get_config", model.CodeNoAuth)
 	s.forgetSteps()
 
-	s.setFault(&callFault{purpose: "get_config", act: failWith(model.CodeNoAuth)})
-
-	s.world.Push(&model.UncleanEnabled{})
+	s.retryUncleanElections()
 	s.run()
-	var why []string
+
+	var reasons []string
 	for _, refusal := range engine.OfType[*model.RefusePartition](s.steps) {
 		if refusal.TopicPartition == orders0 {
-			why = append(why, refusal.Reason)
+			reasons = append(reasons, refusal.Reason)
 		}
 	}
-	if len(why) != 2 {
-		t.Fatalf("got the errors %q, want two", why)
+	if len(reasons) != 2 {
+		t.Fatalf("got the errors %q, want two", reasons)
 	}
-	wantContains(t, "first error", why[0], "NOAUTH")
-	wantContains(t, "second error", why[1], "the leadership record is not available")
+	wantContains(t, "first error", reasons[0], "NOAUTH")
+	wantContains(t, "second error", reasons[1], "the leadership record is not available")
 }
 
-// After a failover, the controller continues the elections of preferred leaders,
-// except for topics that are queued for deletion.
-func TestFailoverResumesElectionsExceptForDeletedTopics(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2, 3)
-	s.putTopic("orders", []int32{1, 2})
-	s.putTopic("payments", []int32{1, 2})
-	s.run()
+// moveLeadersOffBroker1 restarts broker 1 and lets it catch up. Its partitions then have other leaders,
+// and a preferred election would give them back.
+func moveLeadersOffBroker1(s *simulation) {
 	s.bounceBroker(1)
 	s.run()
 	catchUpAllReplicas(s)
+}
 
-	// The election and the deletion are requested while there is no controller.
-	s.world.Expire()
+// A new controller carries out the pending preferred elections, except for topics that are queued for deletion.
+func TestFailoverResumesElectionsExceptForDeletedTopics(t *testing.T) {
+	s := newSimulation(t, defaultConfig, 1, 2)
+	s.putTopic("orders", []int32{1, 2})
+	s.putTopic("payments", []int32{1, 2})
 	s.run()
-	s.killBroker(3)
+	moveLeadersOffBroker1(s)
+
+	// The elections and the deletion are requested while there is no controller.
+	s.expireControllerSession()
+	s.run()
 	s.putElectionZnode(orders0, partition0("payments"))
 	s.markForDeletion("payments")
 	s.forgetSteps()
 
-	s.world.Renew()
+	s.renewControllerSession()
 	s.run()
 
+	// The topic payments is gone by now, so only the log shows that it was left out.
 	s.wantSteps("resuming preferred replica election for 1 partitions")
 	s.wantLeader(orders0, 1)
 }
 
-// The first check of preferred leaders is 5 s after the failover. Each
-// check sets the timer for the next one, even if it fails. A resignation stops the timer.
-func TestAutoRebalanceTimer(t *testing.T) {
-	s := newSimulation(t, func(cfg *engine.Config) { cfg.AutoRebalance = true }, 1, 2)
-	const alarm = "auto-leader-rebalance"
+// newImbalancedSimulation returns a cluster in which broker 2 leads orders-0, whose preferred leader is 1.
+func newImbalancedSimulation(t *testing.T, configure func(*engine.Config)) *simulation {
+	s := newSimulation(t, configure, 1, 2)
 	s.putTopic("orders", []int32{1, 2})
 	s.run()
-	s.bounceBroker(1) // 2 leads now, and 1 is out of the ISR
-	s.run()
-	catchUpAllReplicas(s)
-	s.setFault(&callFault{purpose: "update_state", act: func(*model.Call) *model.Result {
-		s.checker.Fault("the election's write fails")
-		return &model.Result{Code: model.CodeNoAuth}
-	}})
-	s.world.Push(&model.AlarmRang{Name: alarm})
-	s.run()
-	s.world.Expire()
-	s.run()
-	s.world.Push(&model.AlarmRang{Name: alarm}) // it rang before it was stopped
-	s.run()
-
-	want := []*model.Alarm{
-		{Name: alarm, AfterMillis: 5000},
-		{Name: alarm, AfterMillis: 300_000},
-		{Name: alarm, Cancel: true},
-	}
-	wantEqual(t, "timer steps", engine.OfType[*model.Alarm](s.steps), want)
+	moveLeadersOffBroker1(s)
+	return s
 }
 
-// Even if a check of the preferred leaders fails, it sets the timer for the next
-// one.
+func TestAutoRebalanceTimer(t *testing.T) {
+	s := newImbalancedSimulation(t, withAutoRebalance)
+
+	// The first check of the preferred leaders fails to write its election.
+	s.relaxInvariants("a write fails")
+	s.replaceNextResult("update_state", model.Result{Code: model.CodeNoAuth})
+	s.fireRebalanceTimer()
+	s.run()
+
+	// The controller resigns. Its timer fires once more, just before the cancellation takes effect.
+	s.expireControllerSession()
+	s.run()
+	s.fireRebalanceTimer()
+	s.run()
+
+	wantEqual(t, "timer steps", engine.OfType[*model.Alarm](s.steps), []*model.Alarm{
+		{Name: rebalanceTimer, AfterMillis: 5000},    // on becoming the controller
+		{Name: rebalanceTimer, AfterMillis: 300_000}, // after the check
+		{Name: rebalanceTimer, Cancel: true},         // on resigning
+	})
+}
+
+// A failed check of the controller epoch aborts the whole event. The timer is set again all the same.
 func TestAutoRebalanceSetsTimerAfterFailedEvent(t *testing.T) {
-	s := newSimulation(t, func(cfg *engine.Config) { cfg.AutoRebalance = true }, 1, 2)
-	s.putTopic("orders", []int32{1, 2})
-	s.run()
-	s.bounceBroker(1) // 2 leads now, and 1 is out of the ISR
-	s.run()
-	catchUpAllReplicas(s)
-	s.checker.Fault("a fence fails")
-	s.setFault(&callFault{purpose: "update_state", act: func(call *model.Call) *model.Result {
-		return &model.Result{Ops: []model.OpResult{{Check: model.CodeBadVersion, Code: model.CodeRuntimeInconsistency}}}
-	}})
+	s := newImbalancedSimulation(t, withAutoRebalance)
+	s.relaxInvariants("a fenced write fails")
+	s.replaceNextResult("update_state", model.Result{Ops: []model.OpResult{engine.EpochCheckFailure}})
 	s.forgetSteps()
 
-	s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
+	s.fireRebalanceTimer()
 	s.run()
 
 	wantEqual(t, "failed events", len(s.eventErrors), 1)
 	s.wantSteps("set timer")
-	wantEqual(t, "the timer is running", s.world.Alarms["auto-leader-rebalance"] != 0, true)
+	wantEqual(t, "the timer is running", s.world.Alarms[rebalanceTimer] != 0, true)
+}
+
+// withImbalanceThreshold sets leader.imbalance.per.broker.percentage.
+func withImbalanceThreshold(percent int) func(*engine.Config) {
+	return func(cfg *engine.Config) { cfg.ImbalancePercentage = percent }
 }
 
 // The controller elects preferred leaders only if the imbalance, here 50%, exceeds the threshold.
 func TestAutoRebalanceThresholdIsStrict(t *testing.T) {
-	wantLeaderByThreshold := map[int]int32{50: 2, 49: 1}
-	for percentage, wantLeader := range wantLeaderByThreshold {
-		s := newSimulation(t, func(cfg *engine.Config) { cfg.ImbalancePercentage = percentage }, 1, 2)
-		s.putTopic("orders", []int32{1, 2}, []int32{1, 2})
-		s.run()
-		s.killBroker(1)
-		s.run()
-		s.startBroker(1)
-		s.run()
-		catchUpAllReplicas(s)
-		s.send(&model.ElectLeaders{Partitions: []model.TopicPartition{orders0}})
-		s.run() // one of the two is led by broker 1 again
-		s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
-		s.run()
+	tests := []struct {
+		name       string
+		threshold  int
+		wantLeader int32
+	}{
+		{name: "at the threshold", threshold: 50, wantLeader: 2},
+		{name: "above the threshold", threshold: 49, wantLeader: 1},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newSimulation(t, withImbalanceThreshold(tt.threshold), 1, 2)
+			s.putTopic("orders", []int32{1, 2}, []int32{1, 2})
+			s.run()
 
-		s.wantLeader(model.TP("orders", 1), wantLeader)
+			// Broker 1 loses both of its partitions, and gets orders-0 back.
+			s.killBroker(1)
+			s.run()
+			s.startBroker(1)
+			s.run()
+			catchUpAllReplicas(s)
+			s.send(&model.ElectLeaders{Partitions: []model.TopicPartition{orders0}})
+			s.run()
+
+			s.fireRebalanceTimer()
+			s.run()
+
+			s.wantLeader(model.TP("orders", 1), tt.wantLeader)
+		})
 	}
 }
 
-// All partitions that prefer a broker count, even those without a leader. Here 1 of
-// 2 has another leader.
+// A partition that has never had a leader counts toward its preferred broker's total. With one such
+// partition, and one that another broker leads, the imbalance is 50% rather than 100%.
 func TestAutoRebalanceCountsPartitionsWithoutLeader(t *testing.T) {
-	wantLeaderByThreshold := map[int]int32{60: 2, 40: 1}
-	for percentage, wantLeader := range wantLeaderByThreshold {
-		s := newSimulation(t, func(cfg *engine.Config) { cfg.ImbalancePercentage = percentage }, 1, 2)
-		s.putTopic("orders", []int32{1, 2})
-		s.run()
-		s.bounceBroker(1) // 2 leads now, and 1 is out of the ISR
-		s.run()
-		catchUpAllReplicas(s)
+	tests := []struct {
+		name       string
+		threshold  int
+		wantLeader int32
+	}{
+		{name: "below the threshold", threshold: 60, wantLeader: 2},
+		{name: "above the threshold", threshold: 40, wantLeader: 1},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newImbalancedSimulation(t, withImbalanceThreshold(tt.threshold))
 
-		s.setFault(&callFault{purpose: "create_state", act: failWith(model.CodeNoAuth)})
-		s.checker.Fault("a state cannot be created")
-		s.putTopic("never", []int32{1})
-		s.run()
+			// never-0 gets no leader, because its state znode can't be created.
+			s.relaxInvariants("a write fails")
+			s.failNextCall("create_state", model.CodeNoAuth)
+			s.putTopic("never", []int32{1})
+			s.run()
+			wantEqual(t, "leadership of never-0", s.engine.View().Leadership(partition0("never")), nil)
 
-		wantEqual(t, "leadership of never-0", s.engine.View().Leadership(partition0("never")), nil)
+			s.fireRebalanceTimer()
+			s.run()
 
-		s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
-		s.run()
-
-		s.wantLeader(orders0, wantLeader)
+			s.wantLeader(orders0, tt.wantLeader)
+		})
 	}
 }
