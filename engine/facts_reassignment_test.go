@@ -7,197 +7,208 @@ import (
 	"kstate/model"
 )
 
-// These tests pin down how Kafka's controller reassigns partitions, in situations that no case in
-// testdata covers. Where Kafka has a bug, the engine has it too. They run on a simulation (see
-// simulation_test.go): newSimulation takes a change to the config and the brokers' IDs. orders0 is orders-0.
+// These tests pin down how Kafka's controller reassigns partitions, bugs included, in situations
+// that no case in testdata covers. They run on a simulation (see simulation_test.go), an in-memory cluster
+// with the listed brokers. An action such as killBroker takes effect when run lets the controller react.
+// wantSteps looks for phrases in the controller's steps and log. orders0 is the partition orders-0.
+// A test that causes a fault calls relaxInvariants, because the simulation checks invariants at each step.
 
-// If a topic is deleted during a reassignment, it stays marked as being reassigned.
-// When a topic of the same name is created, the controller completes a reassignment that
-// does not exist.
+// If a topic is deleted during a reassignment, it stays marked as being reassigned. In the next topic of
+// that name, the controller completes a reassignment that does not exist.
 func TestReassignmentOfDeletedTopicAffectsNextTopic(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2, 3, 4)
-	createOrders(s)
+	s := newSimulation(t, defaultConfig, 1, 2, 3, 4)
+	createOrders(s) // on brokers 1 to 3
 	s.send(reassignRequest(orders0, []int32{4, 1}))
 	s.run()
+
+	// The mark outlives the topic.
 	s.markForDeletion("orders")
 	s.run()
-
 	s.wantNoZnode(model.TopicPath("orders"))
 	s.wantReassigning(orders0, true)
 
+	// The new topic's first change of the ISR completes the "reassignment", which costs a leader epoch.
 	createOrders(s)
 	epoch := s.engine.View().Leadership(orders0).LeaderEpoch
 	s.proposeISR(orders0, []int32{1, 2})
 	s.run()
-
 	s.wantReassigning(orders0, false)
 	wantEqual(t, "leader epoch", s.engine.View().Leadership(orders0).LeaderEpoch, epoch+1)
 }
 
 // The controller notices when /admin/reassign_partitions is created, but not when it's overwritten.
 func TestOverwrittenReassignmentZnodeIsIgnoredUntilFailover(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2, 3, 4)
-	createOrders(s)
-	reassignTo := func(target ...int32) {
-		s.putReassignmentZnode(orders0, target)
-		s.run()
-	}
-	reassignTo(4, 1)
-	reassignTo(3, 1)
+	s := newSimulation(t, defaultConfig, 1, 2, 3, 4)
+	createOrders(s) // on brokers 1 to 3
+	s.putReassignmentZnode(orders0, []int32{4, 1})
+	s.run()
+
+	s.putReassignmentZnode(orders0, []int32{3, 1})
+	s.run()
 	wantEqual(t, "replicas being added", s.engine.View().Assignment(orders0).Adding, []int32{4})
 
 	s.failOver()
-	if a := s.engine.View().Assignment(orders0); slices.Contains(a.Replicas, 4) {
-		t.Fatalf("after a failover: got %+v, want no replica on broker 4", a)
+	if replicas := s.engine.View().Assignment(orders0).Replicas; slices.Contains(replicas, 4) {
+		t.Errorf("after a failover: got the replicas %v, want none on broker 4", replicas)
 	}
 }
 
-// If a partition without a state znode is reassigned, it gets the new assignment,
-// but the request fails. The added replica has no state.
-func TestReassignmentWithoutLeaderFailsHalfway(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2)
+// reassignNeverLedPartition creates orders-0 on a broker that never starts, so that it gets neither a
+// leader nor a state znode. It then asks to move the partition to broker 1, and returns the response.
+func reassignNeverLedPartition(s *simulation) *model.AlterPartitionReassignmentsResponse {
 	s.putTopic("orders", []int32{absentBroker})
 	s.run()
 	id := s.send(reassignRequest(orders0, []int32{1}))
 	s.run()
-	response := s.responses[id].(*model.AlterPartitionReassignmentsResponse)
+	return s.responses[id].(*model.AlterPartitionReassignmentsResponse)
+}
+
+func TestReassignmentWithoutLeaderFailsHalfway(t *testing.T) {
+	s := newSimulation(t, defaultConfig, 1, 2)
+
+	// The request fails after it has changed the assignment, but before the added replica has a state.
+	response := reassignNeverLedPartition(s)
 	wantEqual(t, "error", response.Partitions[0].Error, model.ErrUnknownServerError)
 	s.wantReplicas(orders0, []int32{1, absentBroker})
 	s.wantReassigning(orders0, true)
-
 	wantEqual(t, "state of the added replica", s.replicaState(orders0, 1), model.NoReplicaState)
 
-	s.markForDeletion("orders") // the deletion fails on the replica without a state
+	// The topic can't be deleted now, because the deletion fails on the replica without a state.
+	s.markForDeletion("orders")
 	s.run()
-
 	wantEqual(t, "an event failed", len(s.eventErrors) > 0, true)
 	s.wantZnode(model.DeleteTopicPath("orders"))
 }
 
-// If such a reassignment is canceled after the added replica became the leader,
-// that replica has no state, so nothing stops it. It continues to lead a partition that
-// is not assigned to it. After a restart of its broker, the partition is offline in
-// memory, since no assigned replica is in the ISR. But a new controller checks only
-// whether the leader is up.
+// The reassignment of a partition that has never had a leader leaves the added replica without a state.
+// If that replica is elected and the reassignment is then canceled, nothing stops the replica.
 func TestCanceledReassignmentLeavesUnassignedLeader(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2)
-	s.putTopic("orders", []int32{absentBroker})
+	s := newSimulation(t, defaultConfig, 1, 2)
+	reassignNeverLedPartition(s)
+	s.bounceBroker(2) // any change of brokers repeats the election, which broker 1 now wins
 	s.run()
-	s.send(reassignRequest(orders0, []int32{1}))
-	s.run()
-	s.bounceBroker(2) // partitions without a leader are tried again: replica 1 is elected
-	s.run()
-	s.send(cancelReassignmentRequest(orders0))
-	s.run()
-
-	wantUnassignedLeader := func(want model.PartitionState) {
+	wantLedByUnassignedBroker1 := func(state model.PartitionState) {
 		t.Helper()
-		s.wantPartitionState(orders0, want)
+		s.wantPartitionState(orders0, state)
 		s.wantLeader(orders0, 1)
 		s.wantReplicas(orders0, []int32{absentBroker})
 		s.wantReassigning(orders0, false)
 	}
 
-	wantUnassignedLeader(model.OnlinePartition)
+	// Broker 1 goes on leading a partition that isn't assigned to it.
+	s.send(cancelReassignmentRequest(orders0))
+	s.run()
+	wantLedByUnassignedBroker1(model.OnlinePartition)
+
+	// After it restarts, the partition stays offline, because no assigned replica is in the ISR.
 	s.killBroker(1)
 	s.run()
 	s.startBroker(1)
 	s.run()
+	wantLedByUnassignedBroker1(model.OfflinePartition)
 
-	wantUnassignedLeader(model.OfflinePartition)
+	// A new controller checks only whether the leader is up.
 	s.failOver()
-
-	wantUnassignedLeader(model.OnlinePartition)
+	wantLedByUnassignedBroker1(model.OnlinePartition)
 }
 
-// If a partition without a state znode and without a live replica is being
-// reassigned, every new controller fails on it, until somebody repairs the topic's znode.
 func TestReassignmentWithoutLeaderStopsEveryController(t *testing.T) {
-	s := newSimulation(t, nil, 1)
-	s.putTopic("orders", []int32{absentBroker})
-	s.run()
-	s.send(reassignRequest(orders0, []int32{1}))
-	s.run()
-	s.world.Expire()
+	s := newSimulation(t, defaultConfig, 1)
+	reassignNeverLedPartition(s)
+
+	// Broker 1 dies while there is no controller. Every new one then fails on the reassignment, because
+	// no replica is live, and so the partition still gets no state znode.
+	s.expireControllerSession()
 	s.run()
 	s.killBroker(1)
-	s.world.Renew()
+	s.renewControllerSession()
 	s.runAndWantFailoverLoop()
 
-	s.putTopic("orders", []int32{absentBroker}) // without the reassignment
+	// Rewriting the topic's znode without the reassignment ends the loop.
+	s.putTopic("orders", []int32{absentBroker})
 	s.run()
-
 	s.wantActive()
 }
 
 // If no target replica can become the leader, the controller logs that and
 // completes the reassignment.
 func TestReassignmentCompletesWithoutLeader(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2, 3, 4)
+	s := newSimulation(t, defaultConfig, 1, 2, 3, 4)
 	s.putTopic("orders", []int32{1, 2})
 	s.run()
 	s.send(reassignRequest(orders0, []int32{4}))
 	s.run()
+
+	// The leader adds broker 4 to the ISR, not knowing that it has just died.
 	s.killBroker(4)
 	s.run()
-	s.writeISRAsLeader(orders0, []int32{1, 2, 4}) // the leader does not know yet that broker 4 is gone
+	s.writeISRAsLeader(orders0, []int32{1, 2, 4})
 	s.run()
 
 	s.wantReplicas(orders0, []int32{4})
 	wantEqual(t, "being reassigned", s.engine.View().Assignment(orders0).IsBeingReassigned(), false)
-
 	s.wantLeader(orders0, model.NoLeader)
 	s.wantISR(orders0, []int32{4})
-
 	s.wantPartitionState(orders0, model.OnlinePartition) // although it has no leader
 }
 
-// A reassignment is completed after the answer to AlterPartition, even if the
-// proposed ISR is the one that the controller already knows.
-func TestReassignmentCompletesAfterAlterPartitionResponse(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2, 3)
+// startReplacingBroker2With3 creates orders-0 on brokers 1 and 2, and starts to move it to 1 and 3.
+func startReplacingBroker2With3(s *simulation) {
 	s.putTopic("orders", []int32{1, 2})
 	s.run()
-	tp := orders0
-	s.send(reassignRequest(tp, []int32{1, 3}))
+	s.send(reassignRequest(orders0, []int32{1, 3}))
 	s.run()
+}
+
+func TestReassignmentCompletesAfterAlterPartitionResponse(t *testing.T) {
+	s := newSimulation(t, defaultConfig, 1, 2, 3)
+	startReplacingBroker2With3(s)
 	s.forgetSteps()
 
-	s.proposeISR(tp, []int32{1, 2, 3})
+	s.proposeISR(orders0, []int32{1, 2, 3})
 	s.run()
 
 	s.wantSteps("reply", "move replica orders-0@3 NewReplica -> OnlineReplica")
+}
 
-	s.putTopic("payments", []int32{1, 2})
-	s.run()
-	tp = partition0("payments")
-	s.send(reassignRequest(tp, []int32{1, 3}))
-	s.run()
+// An AlterPartition request completes a reassignment even if it proposes the ISR that is already stored.
+func TestReassignmentCompletesOnUnchangedISR(t *testing.T) {
+	s := newSimulation(t, defaultConfig, 1, 2, 3)
+	startReplacingBroker2With3(s)
 
-	// The first proposal is stored but completes nothing, because the second read after the write, which
-	// checks for completion, fails.
-	s.checker.Fault("a read fails")
-	written := false
-	readsAfterWrite := 0
-	s.world.Fault = func(call *model.Call) *model.Result {
-		written = written || call.Purpose == "update_state"
-		if written && call.Purpose == "get_state" {
-			readsAfterWrite++
-			if readsAfterWrite == 2 {
-				return &model.Result{Code: model.CodeNoAuth}
-			}
-		}
-		return nil
+	// The first proposal is stored, but a failed read keeps it from completing the reassignment.
+	s.relaxInvariants("a read fails")
+	var fault completionCheckFault
+	s.world.Fault = fault.intercept
+	s.proposeISR(orders0, []int32{1, 2, 3})
+	s.run()
+	wantEqual(t, "reads after the write", fault.readsAfterWrite, 2)
+	s.wantISR(orders0, []int32{1, 2, 3})
+	s.wantReassigning(orders0, true)
+
+	// The second proposal changes nothing, and completes it.
+	s.proposeISR(orders0, []int32{1, 2, 3})
+	s.run()
+	s.wantReassigning(orders0, false)
+}
+
+// A completionCheckFault fails the read with which the controller checks whether a reassignment is
+// complete. That is the second read of a state znode after the write of the new ISR.
+type completionCheckFault struct {
+	written         bool
+	readsAfterWrite int
+}
+
+// intercept returns a result to use instead of ZooKeeper's, or nil to let the call proceed.
+func (f *completionCheckFault) intercept(call *model.Call) *model.Result {
+	if call.Purpose == "update_state" {
+		f.written = true
 	}
-	s.proposeISR(tp, []int32{1, 2, 3})
-	s.run()
-
-	wantEqual(t, "reads after the write", readsAfterWrite, 2)
-	s.wantISR(tp, []int32{1, 2, 3})
-	s.wantReassigning(tp, true)
-
-	s.proposeISR(tp, []int32{1, 2, 3}) // nothing to change
-	s.run()
-
-	s.wantReassigning(tp, false)
+	if f.written && call.Purpose == "get_state" {
+		f.readsAfterWrite++
+		if f.readsAfterWrite == 2 {
+			return &model.Result{Code: model.CodeNoAuth}
+		}
+	}
+	return nil
 }

@@ -1,99 +1,126 @@
 package engine_test
 
 import (
-	"fmt"
+	"slices"
 	"testing"
 
 	"kstate/engine"
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-// These tests pin down how Kafka's controller watches znodes, in situations that no case in
-// testdata covers. Where Kafka has a bug, the engine has it too. They run on a simulation (see
-// simulation_test.go): newSimulation takes a change to the config and the brokers' IDs. orders0 is orders-0.
+// These tests pin down how Kafka's controller watches znodes, bugs included, in situations
+// that no case in testdata covers. They run on a simulation (see simulation_test.go), an in-memory cluster
+// with the listed brokers. An action such as killBroker takes effect when run lets the controller react.
+// wantSteps looks for phrases in the controller's steps and log. orders0 is the partition orders-0.
 
-// Real brokers write to ZooKeeper, too. The controller watches everything that
-// they write, with the old and the new way to change ISRs. It never overwrites a state
-// that it has not read.
+// protocolsByISRChange has an inter-broker protocol for each way in which leaders change their ISRs.
+var protocolsByISRChange = map[string]model.InterBrokerProtocol{
+	"leaders write to ZooKeeper":  model.IBP_2_6_IV0,
+	"leaders send AlterPartition": model.IBP_3_9_IV0,
+}
+
+// startControllerOverOrders starts a controller in a cluster that has brokers 1 to 3, and orders-0 on 1 and 2.
+func startControllerOverOrders(t *testing.T, ibp model.InterBrokerProtocol) *simulation {
+	s := newEmptySimulation(t, func(cfg *engine.Config) { cfg.IBP = ibp })
+	s.createRootZnodes()
+	for _, broker := range []int32{1, 2, 3} {
+		s.startBroker(broker)
+	}
+	s.putTopic("orders", []int32{1, 2})
+	s.startController()
+	return s
+}
+
+// zkOps returns the ZooKeeper operations of the controller's steps.
+func (s *simulation) zkOps() []model.Op {
+	var ops []model.Op
+	for _, call := range engine.OfType[*model.Call](s.steps) {
+		ops = append(ops, call.Ops...)
+	}
+	return ops
+}
+
+// hasWatched reports whether the controller has set a watch on path, with an operation of this kind.
+func (s *simulation) hasWatched(kind model.OpKind, path string) bool {
+	return slices.ContainsFunc(s.zkOps(), func(op model.Op) bool { return op.Watch && op.Kind == kind && op.Path == path })
+}
+
+func TestFailoverWatchesWhatBrokersAndOperatorsWrite(t *testing.T) {
+	wantWatches := []struct {
+		kind model.OpKind
+		path string
+	}{
+		{model.OpExists, model.ControllerPath},
+		{model.OpChildren, model.BrokerIDsPath},
+		{model.OpExists, model.BrokerIDPath(1)},
+		{model.OpChildren, model.TopicsPath},
+		{model.OpGet, model.TopicPath("orders")},
+		{model.OpChildren, model.DeleteTopicsPath},
+		{model.OpChildren, model.LogDirEventNotificationPath},
+		{model.OpChildren, model.IsrChangeNotificationPath},
+		{model.OpExists, model.PreferredReplicaElectionPath},
+		{model.OpExists, model.ReassignPartitionsPath},
+	}
+	for name, ibp := range protocolsByISRChange {
+		t.Run(name, func(t *testing.T) {
+			s := startControllerOverOrders(t, ibp)
+
+			for _, want := range wantWatches {
+				if !s.hasWatched(want.kind, want.path) {
+					t.Errorf("got no watch from %s %s, want one", want.kind, want.path)
+				}
+			}
+		})
+	}
+}
+
+// The leader shrinks the ISR between the controller's read and its write, which starts a reassignment. The
+// controller must not overwrite that ISR. If leaders don't send AlterPartition, it must also watch the
+// state znode, to see the new replica catch up.
 func TestControllerWatchesAndKeepsBrokersWrites(t *testing.T) {
-	for _, ibp := range []model.InterBrokerProtocol{model.IBP_2_6_IV0, model.IBP_3_9_IV0} {
-		s := newEmptySimulation(t, func(cfg *engine.Config) { cfg.IBP = ibp })
-		s.createRootZnodes()
-		for b := range int32(3) {
-			s.startBroker(b + 1)
-		}
-		s.putTopic("orders", []int32{1, 2})
-		s.startController()
+	tests := []struct {
+		ibp              model.InterBrokerProtocol
+		wantStateWatched bool
+	}{
+		{ibp: model.IBP_2_6_IV0, wantStateWatched: true},
+		{ibp: model.IBP_3_9_IV0, wantStateWatched: false},
+	}
+	for _, tt := range tests {
+		t.Run(tt.ibp.String(), func(t *testing.T) {
+			s := startControllerOverOrders(t, tt.ibp)
+			shrinkISR := func(stored *model.LeaderIsrAndControllerEpoch) { stored.ISR = []int32{1} }
+			s.beforeNextCall("update_state", func() { s.editStateZnode(orders0, shrinkISR) })
+			s.forgetSteps()
 
-		// The failover watches everything that brokers and operators write.
-		watches := map[string]bool{}
-		for _, call := range s.calls {
-			for i := range call.Ops {
-				if op := &call.Ops[i]; op.Watch {
-					watches[op.Kind.String()+" "+op.Path] = true
+			s.send(reassignRequest(orders0, []int32{1, 3}))
+			s.run()
+
+			s.wantISR(orders0, []int32{1})
+			wantEqual(t, "leader epoch", s.engine.View().Leadership(orders0).LeaderEpoch, 1) // raised only once
+
+			stateWatched := false
+			for _, op := range s.zkOps() {
+				if op.Path != model.TopicPartitionStatePath(orders0) {
+					continue
+				}
+				if op.Watch {
+					stateWatched = true
+				}
+				if op.Kind == model.OpSet && op.Version <= model.AnyVersion {
+					t.Errorf("got an unconditional write to %s, want it to check the version", op.Path)
 				}
 			}
-		}
-		wantWatches := []string{
-			"exists " + model.ControllerPath,
-			"children " + model.BrokerIDsPath,
-			"exists " + model.BrokerIDPath(1),
-			"children " + model.TopicsPath,
-			"get " + model.TopicPath("orders"),
-			"children " + model.DeleteTopicsPath,
-			"children " + model.LogDirEventNotificationPath,
-			"children " + model.IsrChangeNotificationPath,
-			"exists " + model.PreferredReplicaElectionPath,
-			"exists " + model.ReassignPartitionsPath,
-		}
-		for _, want := range wantWatches {
-			if !watches[want] {
-				t.Errorf("%v: got no watch from %q, want one", ibp, want)
-			}
-		}
-
-		// The leader writes between the controller's read and its write.
-		tp := orders0
-		s.setFault(&callFault{purpose: "update_state", act: func(*model.Call) *model.Result {
-			data, stat, _ := s.readZnode(model.TopicPartitionStatePath(tp))
-			shrunk, _, err := model.DecodePartitionState("", data)
-			if err != nil {
-				t.Fatal(err)
-			}
-
-			shrunk.ISR = []int32{1}
-			s.apply(server.Set(model.TopicPartitionStatePath(tp), model.EncodePartitionState(shrunk), stat.Version))
-			return nil
-		}})
-		s.send(reassignRequest(tp, []int32{1, 3}))
-		s.run()
-
-		s.wantISR(tp, []int32{1})
-		wantEqual(t, "leader epoch", s.engine.View().Leadership(tp).LeaderEpoch, 1) // bumped only once
-
-		// Writes to the state are conditional. Without AlterPartition, it is also watched during the reassignment.
-		watched := false
-		for _, call := range s.calls {
-			for i := range call.Ops {
-				op := &call.Ops[i]
-				isState := model.ParsePath(op.Path).Kind == model.PartitionStateZnode
-				watched = watched || (isState && op.Watch)
-				if isState && op.Kind == model.OpSet && op.Version < 0 {
-					t.Errorf("%v: the write to %s is unconditional", ibp, op.Path)
-				}
-			}
-		}
-		wantEqual(t, fmt.Sprint("the state is watched with ", ibp), watched, !ibp.AlterPartition())
+			wantEqual(t, "the state znode is watched", stateWatched, tt.wantStateWatched)
+		})
 	}
 }
 
 // If a watched parent znode is deleted, that is no event for its children.
 func TestDeletedParentZnodeQueuesNoEvent(t *testing.T) {
-	s := newSimulation(t, nil, 1)
+	s := newSimulation(t, defaultConfig, 1)
 	s.forgetSteps()
 
-	s.apply(server.Delete(model.DeleteTopicsPath, server.AnyVersion))
+	s.deleteZnode(model.DeleteTopicsPath)
 	s.run()
 
 	s.wantEvents("TopicDeletion", 0)
@@ -102,11 +129,12 @@ func TestDeletedParentZnodeQueuesNoEvent(t *testing.T) {
 // If a watched parent znode is deleted and created again, nobody watches it until
 // the next failover.
 func TestRecreatedParentZnodeIsUnwatchedUntilFailover(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2, 3)
+	s := newSimulation(t, defaultConfig, 1, 2, 3)
 	createOrders(s)
-	s.apply(server.Delete(model.DeleteTopicsPath, server.AnyVersion))
+	s.deleteZnode(model.DeleteTopicsPath)
 	s.run()
 	s.putZnode(model.DeleteTopicsPath, nil)
+
 	s.markForDeletion("orders")
 	s.run()
 

@@ -101,8 +101,3 @@ func catchUpAllReplicas(s *simulation) {
 		}
 	}
 }
-
-// brokerRegistration returns the data of a broker's znode.
-func brokerRegistration(id int32, endpoint model.Endpoint, rack string, features map[string]model.VersionRange) []byte {
-	return engine.BrokerZnode(model.Broker{ID: id, Endpoints: []model.Endpoint{endpoint}, Rack: rack, Features: features})
-}
