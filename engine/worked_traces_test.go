@@ -1,8 +1,6 @@
 package engine_test
 
 import (
-	"fmt"
-	"strings"
 	"testing"
 
 	"kstate/engine"
@@ -12,242 +10,341 @@ import (
 // These tests spell out, in order, everything that the controller does in common situations. They run on a
 // simulation (see simulation_test.go) with a single partition, T-0, on brokers 1, 2 and 3.
 //
-// A trace has one word for each transition, write and request. The digit after a letter is a broker.
-//
-//   P:Online      the partition changes its state
-//   R2:Offline    the replica on broker 2 changes its state
-//   Z(2;2,3;1)    the state znode is written, with (leader; ISR; leader epoch)
-//   L2(1;0)       LeaderAndIsr is sent, with (leader; leader epoch); L2* also has the isNew flag
-//   M2(1)         UpdateMetadata is sent, with (leader); a bare M2 has no partitions
-//   S2(0)         StopReplica is sent, with (leader epoch)
-//   D2(-2)        the same, with the delete flag
-//
-// Leader -1 means none. As a leader or an epoch, -2 means that the topic is being deleted.
+// wantTrace (see worked_traces_format_test.go) checks the state transitions, writes and requests since
+// forgetSteps. As in Kafka, leader -1 means none, and -2 as a leader or an epoch means that the topic is
+// being deleted.
 
-// newTracedSimulation has topic T on the brokers 1, 2 and 3. Only the brokers in up are running
-// when it is created.
-func newTracedSimulation(t *testing.T, up ...int32) *simulation {
-	s := newSimulation(t, nil, up...)
+// newTracedSimulation returns a cluster in which broker 1 leads T-0, and all three replicas are in sync.
+func newTracedSimulation(t *testing.T) *simulation {
+	s := newSimulation(t, defaultConfig, 1, 2, 3)
 	s.putTopic("T", []int32{1, 2, 3})
 	s.run()
+	s.forgetSteps()
 	return s
 }
 
+// The topic is created, and then its leader dies.
 func TestWorkedTraces(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2, 3)
+	s := newSimulation(t, defaultConfig, 1, 2, 3)
+	s.forgetSteps()
 
 	s.putTopic("T", []int32{1, 2, 3})
-	s.runAndWantTrace("create with all up", `
-		P:New R1:New R2:New R3:New
-		Z(1;1,2,3;0) P:Online L1*(1;0) L2*(1;0) L3*(1;0) M1(1) M2(1) M3(1)
-		R1:Online R2:Online R3:Online`)
+	s.run()
+	s.wantTrace(`
+		partition: New
+		replica 1,2,3: New
+		state znode: leader 1, ISR [1,2,3], leader epoch 0
+		partition: Online
+		LeaderAndIsr to 1,2,3: leader 1, leader epoch 0, new
+		UpdateMetadata to 1,2,3: leader 1
+		replica 1,2,3: Online
+	`)
 
+	s.forgetSteps()
 	s.killBroker(1)
-	s.runAndWantTrace("the leader dies", `
-		P:Offline
-		Z(2;2,3;1) P:Online L2(2;1) L3(2;1) M2(2) M3(2) R1:Offline L2(2;1) L3(2;1) M2(2) M3(2)`)
+	s.run()
+	s.wantTrace(`
+		partition: Offline
+		state znode: leader 2, ISR [2,3], leader epoch 1
+		partition: Online
+		LeaderAndIsr to 2,3: leader 2, leader epoch 1
+		UpdateMetadata to 2,3: leader 2
+		replica 1: Offline
+		LeaderAndIsr to 2,3: leader 2, leader epoch 1
+		UpdateMetadata to 2,3: leader 2
+	`)
+}
 
-	s = newSimulation(t, nil, 2, 3)
+func TestWorkedTracesOfCreationWithBrokerDown(t *testing.T) {
+	s := newSimulation(t, defaultConfig, 2, 3)
+	s.forgetSteps()
 
 	s.putTopic("T", []int32{1, 2, 3})
-	s.runAndWantTrace("create with broker 1 down", `
-		P:New R1:New R2:New R3:New
-		Z(2;2,3;0) P:Online L2*(2;0) L3*(2;0) M2(2) M3(2) R1:Online R2:Online R3:Online`)
+	s.run()
+	s.wantTrace(`
+		partition: New
+		replica 1,2,3: New
+		state znode: leader 2, ISR [2,3], leader epoch 0
+		partition: Online
+		LeaderAndIsr to 2,3: leader 2, leader epoch 0, new
+		UpdateMetadata to 2,3: leader 2
+		replica 1,2,3: Online
+	`)
 
+	s.forgetSteps()
 	s.startBroker(1)
-	s.runAndWantTrace("broker 1 starts", `
-		M2 M3 M1(2) R1:Online L1(2;0) M1(2) M2(2) M3(2)`)
+	s.run()
+	s.wantTrace(`
+		UpdateMetadata to 2,3: no partitions
+		UpdateMetadata to 1: leader 2
+		replica 1: Online
+		LeaderAndIsr to 1: leader 2, leader epoch 0
+		UpdateMetadata to 1,2,3: leader 2
+	`)
 }
 
 func TestWorkedTracesWithoutCleanLeader(t *testing.T) {
-	s := newTracedSimulation(t, 1, 2, 3)
+	s := newTracedSimulation(t)
 	s.proposeISR(partition0("T"), []int32{1})
 	s.run()
 
-	s.killBroker(1)
-	s.runAndWantTrace("the only member of the ISR dies", `
-		P:Offline Z(-1;1;1) R1:Offline L2(-1;1) L3(-1;1) M2(-1) M3(-1)`)
-
-	s.startBroker(1)
-	s.runAndWantTrace("it returns", `
-		M2 M3 M1(-1) R1:Online L1(-1;1) M1(-1) M2(-1) M3(-1)
-		Z(1;1;2) P:Online L1(1;2) L2(1;2) L3(1;2) M1(1) M2(1) M3(1)`)
+	// The only member of the ISR dies.
+	s.forgetSteps()
 	s.killBroker(1)
 	s.run()
+	s.wantTrace(`
+		partition: Offline
+		state znode: leader -1, ISR [1], leader epoch 1
+		replica 1: Offline
+		LeaderAndIsr to 2,3: leader -1, leader epoch 1
+		UpdateMetadata to 2,3: leader -1
+	`)
 
+	// It returns, and leads again.
+	s.forgetSteps()
+	s.startBroker(1)
+	s.run()
+	s.wantTrace(`
+		UpdateMetadata to 2,3: no partitions
+		UpdateMetadata to 1: leader -1
+		replica 1: Online
+		LeaderAndIsr to 1: leader -1, leader epoch 1
+		UpdateMetadata to 1,2,3: leader -1
+		state znode: leader 1, ISR [1], leader epoch 2
+		partition: Online
+		LeaderAndIsr to 1,2,3: leader 1, leader epoch 2
+		UpdateMetadata to 1,2,3: leader 1
+	`)
+
+	// It dies again, and an operator allows an unclean election.
+	s.killBroker(1)
+	s.run()
+	wantEqual(t, "unclean elections so far", engine.CountUncleanElections(s.steps), 0)
+	s.forgetSteps()
 	s.setTopicConfig("T", "unclean.leader.election.enable", "true")
 	s.world.Push(&model.UncleanEnabled{Topic: "T"})
-	s.runAndWantTrace("unclean is turned on", `
-		Z(2;2;4)RECOVERING P:Online L2(2;4) L3(2;4) M2(2) M3(2)`)
+	s.run()
+	s.wantTrace(`
+		state znode: leader 2, ISR [2], leader epoch 4, recovering
+		partition: Online
+		LeaderAndIsr to 2,3: leader 2, leader epoch 4
+		UpdateMetadata to 2,3: leader 2
+	`)
 	wantEqual(t, "unclean elections", engine.CountUncleanElections(s.steps), 1)
 }
 
+// The leader dies while there is no controller.
 func TestWorkedTraceOfAFailover(t *testing.T) {
-	s := newTracedSimulation(t, 1, 2, 3)
-	s.world.Expire()
+	s := newTracedSimulation(t)
+	s.expireControllerSession()
 	s.run()
 	s.killBroker(1)
 
-	s.world.Renew()
-	s.runAndWantTrace("failover with a dead leader", `
-		M2 M3 R2:Online R3:Online L2(1;0) L3(1;0) M2(1) M3(1)
-		Z(-1;2,3;1) R1:Offline L2(-1;1) L3(-1;1) M2(-1) M3(-1)
-		Z(2;2,3;2) P:Online L2(2;2) L3(2;2) M2(2) M3(2)`)
+	s.forgetSteps()
+	s.renewControllerSession()
+	s.run()
+	s.wantTrace(`
+		UpdateMetadata to 2,3: no partitions
+		replica 2,3: Online
+		LeaderAndIsr to 2,3: leader 1, leader epoch 0
+		UpdateMetadata to 2,3: leader 1
+		state znode: leader -1, ISR [2,3], leader epoch 1
+		replica 1: Offline
+		LeaderAndIsr to 2,3: leader -1, leader epoch 1
+		UpdateMetadata to 2,3: leader -1
+		state znode: leader 2, ISR [2,3], leader epoch 2
+		partition: Online
+		LeaderAndIsr to 2,3: leader 2, leader epoch 2
+		UpdateMetadata to 2,3: leader 2
+	`)
 }
 
 func TestWorkedTracesOfShutdown(t *testing.T) {
-	s := newTracedSimulation(t, 1, 2, 3)
+	t.Run("leader", func(t *testing.T) {
+		s := newTracedSimulation(t)
 
-	s.send(&model.ControlledShutdown{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
-	s.runAndWantTrace("the leader shuts down", `
-		Z(2;2,3;1) P:Online L1(2;1) L2(2;1) L3(2;1) M1(2) M2(2) M3(2)`)
-	s = newTracedSimulation(t, 1, 2, 3)
+		s.requestShutdown(1)
+		s.run()
+		s.wantTrace(`
+		state znode: leader 2, ISR [2,3], leader epoch 1
+		partition: Online
+		LeaderAndIsr to 1,2,3: leader 2, leader epoch 1
+		UpdateMetadata to 1,2,3: leader 2
+	`)
+	})
 
-	s.send(&model.ControlledShutdown{BrokerID: 3, BrokerEpoch: s.brokerEpoch(3)})
-	s.runAndWantTrace("a follower shuts down", `
-		S3(0) Z(1;1,2;1) R3:Offline L1(1;1) L2(1;1) M1(1) M2(1) M3(1) S3(0)`)
+	t.Run("follower", func(t *testing.T) {
+		s := newTracedSimulation(t)
+
+		s.requestShutdown(3)
+		s.run()
+		s.wantTrace(`
+		StopReplica to 3: leader epoch 0
+		state znode: leader 1, ISR [1,2], leader epoch 1
+		replica 3: Offline
+		LeaderAndIsr to 1,2: leader 1, leader epoch 1
+		UpdateMetadata to 1,2,3: leader 1
+		StopReplica to 3: leader epoch 0
+	`)
+	})
 }
 
-// deletionStarts is the beginning of a deletion if all replicas are on live brokers.
-const deletionStarts = `P:Offline P:NonExistent M1(-2) M2(-2) M3(-2)
-	Z(-1;2,3;1) R1:Offline Z(-1;3;2) R2:Offline Z(-1;3;3) R3:Offline S1(-2) S2(-2) S3(-2)
-	R1:DeletionStarted R2:DeletionStarted R3:DeletionStarted D1(-2) D2(-2) D3(-2)`
-
 func TestWorkedTracesOfDeletion(t *testing.T) {
-	s := newTracedSimulation(t, 1, 2, 3)
+	s := newTracedSimulation(t)
 
 	s.markForDeletion("T")
-	s.runAndWantTrace("delete with all up", deletionStarts+`
-		R1:DeletionSuccessful R2:DeletionSuccessful R3:DeletionSuccessful
-		R1:NonExistent R2:NonExistent R3:NonExistent`)
+	s.run()
+	s.wantTrace(`
+		partition: Offline
+		partition: NonExistent
+		UpdateMetadata to 1,2,3: leader -2
+		state znode: leader -1, ISR [2,3], leader epoch 1
+		replica 1: Offline
+		state znode: leader -1, ISR [3], leader epoch 2
+		replica 2: Offline
+		state znode: leader -1, ISR [3], leader epoch 3
+		replica 3: Offline
+		StopReplica to 1,2,3: leader epoch -2
+		replica 1,2,3: DeletionStarted
+		StopReplica to 1,2,3: leader epoch -2, delete
+		replica 1,2,3: DeletionSuccessful
+		replica 1,2,3: NonExistent
+	`)
 	s.wantNoZnode(model.TopicPath("T"))
 	s.wantNoZnode(model.DeleteTopicPath("T"))
+}
 
-	s = newTracedSimulation(t, 1, 2, 3)
+func TestWorkedTracesOfDeletionWithBrokerDown(t *testing.T) {
+	s := newTracedSimulation(t)
 	s.killBroker(3)
 	s.run()
 
+	// The deletion gets as far as it can.
+	s.forgetSteps()
 	s.markForDeletion("T")
-	s.runAndWantTrace("delete with broker 3 down", `
-		P:Offline P:NonExistent M1(-2) M2(-2) R3:DeletionIneligible
-		Z(-1;2;2) R1:Offline Z(-1;2;3) R2:Offline S1(-2) S2(-2) R1:DeletionStarted R2:DeletionStarted D1(-2) D2(-2)
-		R1:DeletionSuccessful R2:DeletionSuccessful R3:Offline`)
+	s.run()
+	s.wantTrace(`
+		partition: Offline
+		partition: NonExistent
+		UpdateMetadata to 1,2: leader -2
+		replica 3: DeletionIneligible
+		state znode: leader -1, ISR [2], leader epoch 2
+		replica 1: Offline
+		state znode: leader -1, ISR [2], leader epoch 3
+		replica 2: Offline
+		StopReplica to 1,2: leader epoch -2
+		replica 1,2: DeletionStarted
+		StopReplica to 1,2: leader epoch -2, delete
+		replica 1,2: DeletionSuccessful
+		replica 3: Offline
+	`)
 
+	// It ends when broker 3 returns.
+	s.forgetSteps()
 	s.startBroker(3)
-	s.runAndWantTrace("broker 3 starts", `
-		M1 M2 M3 R3:Online L3(-1;3) M1(-2) M2(-2) M3(-2) M1(-2) M2(-2) M3(-2) R3:Offline S3(-2) R3:DeletionStarted D3(-2)
-		R3:DeletionSuccessful R1:NonExistent R2:NonExistent R3:NonExistent`)
+	s.run()
+	s.wantTrace(`
+		UpdateMetadata to 1,2,3: no partitions
+		replica 3: Online
+		LeaderAndIsr to 3: leader -1, leader epoch 3
+		UpdateMetadata to 1,2,3: leader -2
+		UpdateMetadata to 1,2,3: leader -2
+		replica 3: Offline
+		StopReplica to 3: leader epoch -2
+		replica 3: DeletionStarted
+		StopReplica to 3: leader epoch -2, delete
+		replica 3: DeletionSuccessful
+		replica 1,2,3: NonExistent
+	`)
+}
 
-	s = newTracedSimulation(t, 1, 2, 3)
+func TestWorkedTraceOfDeletionThatBrokerRejects(t *testing.T) {
+	s := newTracedSimulation(t)
 	s.deletionErrors[2] = model.ErrKafkaStorageError
 
 	s.markForDeletion("T")
-	s.runAndWantTrace("broker 2 answers with an error", deletionStarts+`
-		R1:DeletionSuccessful R2:DeletionIneligible R3:DeletionSuccessful
-		R2:Offline S2(-2)`)
+	s.run()
+	s.wantTrace(`
+		partition: Offline
+		partition: NonExistent
+		UpdateMetadata to 1,2,3: leader -2
+		state znode: leader -1, ISR [2,3], leader epoch 1
+		replica 1: Offline
+		state znode: leader -1, ISR [3], leader epoch 2
+		replica 2: Offline
+		state znode: leader -1, ISR [3], leader epoch 3
+		replica 3: Offline
+		StopReplica to 1,2,3: leader epoch -2
+		replica 1,2,3: DeletionStarted
+		StopReplica to 1,2,3: leader epoch -2, delete
+		replica 1: DeletionSuccessful
+		replica 2: DeletionIneligible
+		replica 3: DeletionSuccessful
+		replica 2: Offline
+		StopReplica to 2: leader epoch -2
+	`)
 	wantEqual(t, "why T is ineligible", s.engine.View().IneligibleReason("T"), model.ReplicaDeletionFailed)
 }
 
 func TestWorkedTraceOfADeletionAcrossControllers(t *testing.T) {
-	s := newTracedSimulation(t, 1, 2, 3)
+	// The first controller loses its session before any broker has responded.
+	s := newTracedSimulation(t)
 	s.holdResponses = true
 	s.markForDeletion("T")
 	s.run()
-	s.world.Expire()
+	s.expireControllerSession()
 	s.run()
 	s.holdResponses = false
 
-	s.world.Renew()
-	s.runAndWantTrace("a new controller in the middle of a deletion", `
-		M1 M2 M3 R1:Online R2:Online R3:Online L1(-1;3) L2(-1;3) L3(-1;3) M1(-2) M2(-2) M3(-2)
-		P:Offline P:NonExistent M1(-2) M2(-2) M3(-2) R1:Offline R2:Offline Z(-1;3;4) R3:Offline S1(-2) S2(-2) S3(-2)
-		R1:DeletionStarted R2:DeletionStarted R3:DeletionStarted D1(-2) D2(-2) D3(-2)
-		R1:DeletionSuccessful R2:DeletionSuccessful R3:DeletionSuccessful R1:NonExistent R2:NonExistent R3:NonExistent`)
+	// The next one brings the replicas online, and starts over.
+	s.forgetSteps()
+	s.renewControllerSession()
+	s.run()
+	s.wantTrace(`
+		UpdateMetadata to 1,2,3: no partitions
+		replica 1,2,3: Online
+		LeaderAndIsr to 1,2,3: leader -1, leader epoch 3
+		UpdateMetadata to 1,2,3: leader -2
+		partition: Offline
+		partition: NonExistent
+		UpdateMetadata to 1,2,3: leader -2
+		replica 1,2: Offline
+		state znode: leader -1, ISR [3], leader epoch 4
+		replica 3: Offline
+		StopReplica to 1,2,3: leader epoch -2
+		replica 1,2,3: DeletionStarted
+		StopReplica to 1,2,3: leader epoch -2, delete
+		replica 1,2,3: DeletionSuccessful
+		replica 1,2,3: NonExistent
+	`)
 }
 
 func TestWorkedTraceOfDeletionDuringReassignment(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2, 3, 4)
+	s := newSimulation(t, defaultConfig, 1, 2, 3, 4)
 	s.putTopic("T", []int32{1, 2, 3})
 	s.run()
 	s.send(reassignRequest(partition0("T"), []int32{4, 1, 2}))
 	s.run()
 
+	s.forgetSteps()
 	s.markForDeletion("T")
-	s.runAndWantTrace("delete amid a reassignment", `
-		P:Offline P:NonExistent M1(-2) M2(-2) M3(-2) M4(-2)
-		Z(-1;2,3;2) R1:Offline Z(-1;3;3) R2:Offline Z(-1;3;4) R3:Offline R4:Offline S1(-2) S2(-2) S3(-2) S4(-2)
-		R1:DeletionStarted R2:DeletionStarted R3:DeletionStarted R4:DeletionStarted D1(-2) D2(-2) D3(-2) D4(-2)
-		R1:DeletionSuccessful R2:DeletionSuccessful R3:DeletionSuccessful R4:DeletionSuccessful
-		R1:NonExistent R2:NonExistent R3:NonExistent R4:NonExistent`)
+	s.run()
+	s.wantTrace(`
+		partition: Offline
+		partition: NonExistent
+		UpdateMetadata to 1,2,3,4: leader -2
+		state znode: leader -1, ISR [2,3], leader epoch 2
+		replica 1: Offline
+		state znode: leader -1, ISR [3], leader epoch 3
+		replica 2: Offline
+		state znode: leader -1, ISR [3], leader epoch 4
+		replica 3,4: Offline
+		StopReplica to 1,2,3,4: leader epoch -2
+		replica 1,2,3,4: DeletionStarted
+		StopReplica to 1,2,3,4: leader epoch -2, delete
+		replica 1,2,3,4: DeletionSuccessful
+		replica 1,2,3,4: NonExistent
+	`)
 	s.wantNoZnode(model.TopicPath("T"))
 	s.wantReassigning(partition0("T"), true) // as in Kafka, the mark outlives the topic
-}
-
-// runAndWantTrace runs the controller, and compares the new steps with a trace. Line breaks don't matter.
-func (s *simulation) runAndWantTrace(when, trace string) {
-	s.t.Helper()
-	start := len(s.steps)
-	s.run()
-	s.checkInvariants(when)
-
-	want := strings.Join(strings.Fields(trace), " ")
-	if got := s.traced(start); got != want {
-		s.t.Errorf("%s:\n got %s\nwant %s", when, got, want)
-	}
-}
-
-// traced returns the steps from the given index on, in the notation of the traces.
-func (s *simulation) traced(start int) string {
-	var out []string
-	add := func(format string, args ...any) { out = append(out, fmt.Sprintf(format, args...)) }
-	for _, step := range s.steps[start:] {
-		switch step := step.(type) {
-		case *model.MovePartition:
-			add("P:%s", strings.TrimSuffix(step.To.String(), "Partition"))
-		case *model.MoveReplica:
-			add("R%d:%s", step.Broker, strings.TrimPrefix(strings.TrimSuffix(step.To.String(), "Replica"), "Replica"))
-		case *model.Call:
-			for i := range step.Ops {
-				if step.Purpose == "create_state" || step.Purpose == "update_state" {
-					stored, _, _ := model.DecodePartitionState(step.Ops[i].Path, step.Ops[i].Data)
-					word := fmt.Sprintf("Z(%d;%s;%d)", stored.Leader, model.JoinIDs(stored.ISR), stored.LeaderEpoch)
-					if stored.Recovery == model.Recovering {
-						word += "RECOVERING"
-					}
-					out = append(out, word)
-				}
-			}
-		case *model.Send:
-			add("%s", requestWord(step))
-		}
-	}
-	return strings.Join(out, " ")
-}
-
-func requestWord(step *model.Send) string {
-	word := ""
-	switch r := step.Request.(type) {
-	case *model.LeaderAndIsrRequest:
-		for _, entry := range r.Entries {
-			isNew := ""
-			if entry.IsNew {
-				isNew = "*"
-			}
-			word += fmt.Sprintf("L%d%s(%d;%d)", step.Broker, isNew, entry.Leadership.Leader, entry.Leadership.LeaderEpoch)
-		}
-	case *model.StopReplicaRequest:
-		for _, entry := range r.Entries {
-			letter := "S"
-			if entry.Delete {
-				letter = "D"
-			}
-			word += fmt.Sprintf("%s%d(%d)", letter, step.Broker, entry.LeaderEpoch)
-		}
-	case *model.UpdateMetadataRequest:
-		word = fmt.Sprintf("M%d", step.Broker)
-		for _, entry := range r.Entries {
-			word += fmt.Sprintf("(%d)", entry.Leadership.Leader)
-		}
-	}
-	return word
 }
