@@ -219,10 +219,10 @@ func callFails(s *simulation, m move) {
 	all := failureModes()
 	mode := all[m.x%len(all)]
 	s.setFault(&callFault{callNumber: 1 + m.y%12, act: func(call *model.Call) *model.Result {
-		if !mode.canHit(call) {
+		if !mode.canFail(call) {
 			return nil
 		}
-		return mode.inject(s, call, func(i int) bool { return !mode.oneOp || i == m.z%len(call.Ops) })
+		return mode.fail(s, call, m.z%len(call.Ops))
 	}})
 }
 

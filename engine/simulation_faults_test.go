@@ -25,9 +25,6 @@ type callFault struct {
 
 	// act runs before the call. A non-nil result replaces ZooKeeper's.
 	act func(*model.Call) *model.Result
-
-	sim     *simulation
-	hitCall string
 }
 
 // setFault replaces the pending fault, and restarts the numbering of calls.
@@ -50,7 +47,6 @@ func (s *simulation) interceptCall(call *model.Call) *model.Result {
 	}
 
 	s.fault = nil
-	fault.hitCall = call.Purpose + ": " + call.String()
 	return fault.act(call)
 }
 

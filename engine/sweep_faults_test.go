@@ -3,119 +3,158 @@ package engine_test
 import (
 	"slices"
 
+	"kstate/engine"
 	"kstate/model"
 )
 
-// This file defines the ways in which a ZooKeeper call can fail in a simulation. The fault sweep
-// (sweep_test.go) and the random histories (histories_test.go) use them.
+// This file defines the ways in which a ZooKeeper call can fail in a simulation (see simulation_test.go). The
+// fault sweep (sweep_test.go) and the random histories (histories_test.go) use them. A call has one or more
+// operations. It is either a transaction (Call.Atomic), or a batch whose operations succeed or fail separately.
 
 // A failureMode is one way in which a call can fail.
 type failureMode struct {
-	name      string                 // part of the run's name, by which the sweep samples its runs
-	oneOp     bool                   // whether only one operation of the call fails, rather than all
-	appliesTo func(*model.Call) bool // nil for any call
+	name      string // also determines which runs the sweep samples
+	oneOp     bool   // whether only one operation of the call fails, rather than all
+	appliesTo func(*model.Call) bool
 	inject    injector
 }
 
-// An injector makes the operations of a call fail for which hit returns true. It returns the call's result,
-// or nil to let ZooKeeper perform the call.
-type injector func(s *simulation, call *model.Call, hit func(op int) bool) *model.Result
+// An injector causes a failure. fails reports whether it should affect the operation with a given index.
+// It returns the call's result, or nil to let ZooKeeper perform the call.
+type injector func(s *simulation, call *model.Call, fails func(op int) bool) *model.Result
 
-// canHit reports whether call can fail in this way.
-func (m *failureMode) canHit(call *model.Call) bool {
+// canFail reports whether call can fail in this way.
+func (m *failureMode) canFail(call *model.Call) bool {
 	if m.oneOp && len(call.Ops) <= 1 {
 		return false
 	}
-	return m.appliesTo == nil || m.appliesTo(call)
+	return m.appliesTo(call)
+}
+
+// fail makes call fail. If the mode affects only one operation, it is the one with the index chosenOp.
+func (m *failureMode) fail(s *simulation, call *model.Call, chosenOp int) *model.Result {
+	if m.oneOp {
+		return m.inject(s, call, func(op int) bool { return op == chosenOp })
+	}
+	return m.inject(s, call, func(int) bool { return true })
 }
 
 // failureModes returns all modes: first for whole calls, then the same for single operations.
 func failureModes() []failureMode {
-	isFenced := func(call *model.Call) bool { return call.Fenced }
-	isAtomic := func(call *model.Call) bool { return call.Atomic }
+	anyCall := func(*model.Call) bool { return true }
+	isFenced := func(call *model.Call) bool { return call.Fenced } // it checks the controller epoch
+	isTransaction := func(call *model.Call) bool { return call.Atomic }
 	isBatch := func(call *model.Call) bool { return !call.Atomic }
-	fenceFailure := model.OpResult{Code: model.CodeRuntimeInconsistency, Check: model.CodeBadVersion}
 
-	var modes []failureMode
-	codes := []model.Code{model.CodeNoNode, model.CodeNodeExists, model.CodeBadVersion, model.CodeNotEmpty, model.CodeNoAuth}
-	for _, code := range codes {
-		modes = append(modes, failureMode{name: code.String(), inject: rejectOps(model.OpResult{Code: code})})
+	wholeCall := []failureMode{
+		// ZooKeeper returns an error.
+		{name: "NONODE", appliesTo: anyCall, inject: rejectWith(model.CodeNoNode)},
+		{name: "NODEEXISTS", appliesTo: anyCall, inject: rejectWith(model.CodeNodeExists)},
+		{name: "BADVERSION", appliesTo: anyCall, inject: rejectWith(model.CodeBadVersion)},
+		{name: "NOTEMPTY", appliesTo: anyCall, inject: rejectWith(model.CodeNotEmpty)},
+		{name: "NOAUTH", appliesTo: anyCall, inject: rejectWith(model.CodeNoAuth)},
+
+		// The controller loses its role.
+		{name: "SESSIONEXPIRED", appliesTo: anyCall, inject: expireSessionMidCall},
+		{name: "fence failure", appliesTo: isFenced, inject: rejectOps(engine.EpochCheckFailure)},
+		{name: "another controller", appliesTo: anyCall, inject: electRivalBeforeCall},
+
+		// The connection is lost before or after ZooKeeper has performed the call.
+		{name: "lost before", appliesTo: anyCall, inject: loseRequests},
+		{name: "lost after", appliesTo: isBatch, inject: loseResponses},
+		{name: "lost after, one transaction", appliesTo: isTransaction, inject: loseResponses},
 	}
-	modes = append(modes,
-		failureMode{name: "SESSIONEXPIRED", inject: expireSessionMidCall},
-		failureMode{name: "fence failure", appliesTo: isFenced, inject: rejectOps(fenceFailure)},
-		failureMode{name: "another controller", inject: electRivalBeforeCall},
-		failureMode{name: "lost before", inject: rejectOps(model.OpResult{Code: model.CodeConnectionLoss})},
-		failureMode{name: "lost after", appliesTo: isBatch, inject: loseResponses},
-		failureMode{name: "lost after, one transaction", appliesTo: isAtomic, inject: loseResponses},
-	)
 
-	for _, mode := range slices.Clone(modes) {
+	var singleOp []failureMode
+	for _, mode := range wholeCall {
 		mode.oneOp = true
 		mode.name += " at one op"
-		modes = append(modes, mode)
+		singleOp = append(singleOp, mode)
 	}
-	return modes
+	return slices.Concat(wholeCall, singleOp)
 }
 
-// rejectOps gives the operations that are hit the result failure, and performs the others. A transaction
-// fails as a whole.
+func rejectWith(code model.Code) injector { return rejectOps(model.OpResult{Code: code}) }
+
+// rejectOps returns an injector that gives the failing operations this result.
 func rejectOps(failure model.OpResult) injector {
-	return func(s *simulation, call *model.Call, hit func(int) bool) *model.Result {
-		rest := *call
-		rest.Ops = nil
-		for i, op := range call.Ops {
-			if !hit(i) {
-				rest.Ops = append(rest.Ops, op)
-			}
+	return func(s *simulation, call *model.Call, fails func(int) bool) *model.Result {
+		if call.Atomic {
+			return rejectTransaction(call, fails, failure)
 		}
-		var performed []model.OpResult
-		if !call.Atomic && len(rest.Ops) > 0 {
-			performed = s.world.Perform(&rest).Ops
-		}
-
-		transactionLost := call.Atomic && failure.Code == model.CodeConnectionLoss
-		results := make([]model.OpResult, len(call.Ops))
-		for i := range results {
-			switch {
-			case hit(i) || transactionLost:
-				results[i] = failure
-			case call.Atomic:
-				results[i].Code = model.CodeRuntimeInconsistency
-			default:
-				results[i] = performed[0]
-				performed = performed[1:]
-			}
-		}
-		return &model.Result{Ops: results}
+		return rejectPartOfBatch(s, call, fails, failure)
 	}
 }
 
-// loseResponses performs the call, but loses the responses that are hit. A transaction has only one.
-func loseResponses(s *simulation, call *model.Call, hit func(int) bool) *model.Result {
+// rejectTransaction performs nothing. As in ZooKeeper, the operations that are not at fault get
+// RUNTIMEINCONSISTENCY.
+func rejectTransaction(call *model.Call, fails func(int) bool, failure model.OpResult) *model.Result {
+	results := make([]model.OpResult, len(call.Ops))
+	for i := range results {
+		if fails(i) {
+			results[i] = failure
+		} else {
+			results[i].Code = model.CodeRuntimeInconsistency
+		}
+	}
+	return &model.Result{Ops: results}
+}
+
+// rejectPartOfBatch performs the operations that don't fail.
+func rejectPartOfBatch(s *simulation, call *model.Call, fails func(int) bool, failure model.OpResult) *model.Result {
+	remainder := *call
+	remainder.Ops = nil
+	var originalIndex []int
+	for i, op := range call.Ops {
+		if !fails(i) {
+			remainder.Ops = append(remainder.Ops, op)
+			originalIndex = append(originalIndex, i)
+		}
+	}
+
+	results := slices.Repeat([]model.OpResult{failure}, len(call.Ops))
+	if len(remainder.Ops) > 0 {
+		for i, result := range s.world.Perform(&remainder).Ops {
+			results[originalIndex[i]] = result
+		}
+	}
+	return &model.Result{Ops: results}
+}
+
+// loseRequests keeps the failing operations from reaching ZooKeeper. A transaction is a single request.
+func loseRequests(s *simulation, call *model.Call, fails func(int) bool) *model.Result {
+	if call.Atomic {
+		return failWith(model.CodeConnectionLoss)(call)
+	}
+	return rejectPartOfBatch(s, call, fails, model.OpResult{Code: model.CodeConnectionLoss})
+}
+
+// loseResponses performs the call, but loses the responses to the failing operations. A transaction has a
+// single response.
+func loseResponses(s *simulation, call *model.Call, fails func(int) bool) *model.Result {
 	result := s.world.Perform(call)
 	for i := range result.Ops {
-		if call.Atomic || hit(i) {
+		if call.Atomic || fails(i) {
 			result.Ops[i] = model.OpResult{Code: model.CodeConnectionLoss}
 		}
 	}
 	return &result
 }
 
-// expireSessionMidCall expires the session just before the first operation that is hit.
-func expireSessionMidCall(s *simulation, call *model.Call, hit func(int) bool) *model.Result {
-	firstHit := 0
-	for !hit(firstHit) {
-		firstHit++
-	}
+// expireSessionMidCall expires the session just before the first failing operation.
+func expireSessionMidCall(s *simulation, call *model.Call, fails func(int) bool) *model.Result {
 	if !call.Atomic {
+		firstFailing := 0
+		for !fails(firstFailing) {
+			firstFailing++
+		}
 		earlier := *call
-		earlier.Ops = call.Ops[:firstHit]
+		earlier.Ops = call.Ops[:firstFailing]
 		s.world.Perform(&earlier)
 	}
 
-	s.world.Expire()
-	s.renewWhenIdle = true
+	s.expireControllerSession()
+	s.renewWhenIdle = true // the controller gets a new session once it has resigned
 	return &model.Result{Code: model.CodeSessionExpired}
 }
 

@@ -3,19 +3,70 @@ package engine_test
 import (
 	"fmt"
 	"hash/fnv"
-	"slices"
 	"testing"
 
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
 
-// These tests make ZooKeeper fail the controller in many ways. They run each script of sweep_scripts_test.go on
-// a simulation, once for each of its ZooKeeper calls and each failure mode of sweep_faults_test.go. Every time,
-// the controller must become idle, keep its invariants, and work again in a new session.
+// These tests make the controller's ZooKeeper calls fail in many ways. A script (see sweep_scripts_test.go) is a
+// set-up and an action, such as creating a topic. The sweep runs each script on a simulation, once for each
+// ZooKeeper call of its action and each failure mode (see sweep_faults_test.go). Every time, the controller must
+// become idle, keep its invariants, and work again in a new session.
 
-// runScript runs a script in a new simulation. If fault isn't nil, it applies to the script's action.
-func runScript(t *testing.T, sc script, fault *callFault) *simulation {
+// Without a failure, each request of a script must also get exactly one response.
+func TestHistoriesWithoutFaults(t *testing.T) {
+	for _, sc := range scripts {
+		t.Run(sc.name, func(t *testing.T) {
+			s := sc.prepare(t)
+			defer s.engine.Close()
+
+			sc.perform(s)
+
+			for id := uint64(1); id <= s.lastRequestID; id++ {
+				wantEqual(t, fmt.Sprintf("responses to request %d", id), s.responseCounts[id], 1)
+			}
+			s.checkRecovers()
+		})
+	}
+}
+
+func TestEveryCallFailsInEveryWay(t *testing.T) {
+	const oneRunIn = 16
+	for _, sc := range scripts {
+		t.Run(sc.name, func(t *testing.T) {
+			t.Parallel()
+
+			// A run without failures shows which calls the action makes.
+			baseline := sc.prepare(t)
+			defer baseline.engine.Close()
+			sc.perform(baseline)
+
+			runs := 0
+			for _, mode := range failureModes() {
+				for i, call := range baseline.calls {
+					run := failingRun{script: sc, mode: mode, callNumber: i + 1}
+					if mode.canFail(call) && isSampled(run.name(), oneRunIn) {
+						run.check(t, baseline.stateUpdates)
+						runs++
+					}
+				}
+			}
+			t.Logf("%d runs, %d calls", runs, len(baseline.calls))
+		})
+	}
+}
+
+// isSampled selects about one in n runs, by a hash of their names. With all rounds enabled, it selects every run.
+func isSampled(name string, n uint32) bool {
+	hash := fnv.New32a()
+	hash.Write([]byte(name))
+	return rounds.All() || hash.Sum32()%n == 0
+}
+
+// prepare returns a new simulation in the script's starting situation. Its records of ZooKeeper calls and of
+// updates to state znodes begin there.
+func (sc script) prepare(t *testing.T) *simulation {
 	t.Helper()
 	var s *simulation
 	if sc.znodes == nil {
@@ -31,96 +82,64 @@ func runScript(t *testing.T, sc script, fault *callFault) *simulation {
 	}
 	s.checkInvariants(sc.name + ", before")
 
+	s.calls = nil
 	s.stateUpdates = 0
-	s.setFault(fault)
-	if fault != nil {
-		fault.sim = s
-	}
-	sc.action(s)
-	s.checkInvariants(sc.name)
 	return s
 }
 
-func TestHistoriesWithoutFaults(t *testing.T) {
-	for _, sc := range scripts {
-		t.Run(sc.name, func(t *testing.T) {
-			s := runScript(t, sc, nil)
-			defer s.engine.Close()
-			for id := range s.lastRequestID {
-				if s.responseCounts[id+1] != 1 {
-					t.Errorf("request %d got %d responses, want one", id+1, s.responseCounts[id+1])
-				}
-			}
-			s.checkRecovers()
-		})
-	}
+// perform runs the script's action, and checks the invariants.
+func (sc script) perform(s *simulation) {
+	s.t.Helper()
+	sc.action(s)
+	s.checkInvariants(sc.name)
 }
 
-// isSampled selects about one in n runs, by their names. With all rounds enabled, it selects every run.
-func isSampled(name string, n uint32) bool {
-	history := fnv.New32a()
-	history.Write([]byte(name))
-	return rounds.All() || history.Sum32()%n == 0
+// A failingRun is a run of a script in which one ZooKeeper call fails.
+type failingRun struct {
+	script     script
+	mode       failureMode
+	callNumber int // counting from 1
 }
 
-func TestEveryCallFailsInEveryWay(t *testing.T) {
-	for _, sc := range scripts {
-		t.Run(sc.name, func(t *testing.T) {
-			t.Parallel()
-			base := runScript(t, sc, nil)
-			defer base.engine.Close()
-			calls := slices.Clone(base.calls)
-			wantUpdates := base.stateUpdates
-
-			runs := 0
-			defer func() { t.Logf("%d runs, %d calls", runs, len(calls)) }()
-			for _, mode := range failureModes() {
-				for i, c := range calls {
-					name := fmt.Sprintf("%s: %s at call %d", sc.name, mode.name, i+1)
-					if mode.canHit(c) && isSampled(name, 16) {
-						runs++
-						runWithFailure(t, sc, mode, i+1, name, wantUpdates)
-					}
-				}
-			}
-		})
-	}
+func (r failingRun) name() string {
+	return fmt.Sprintf("%s: %s at call %d", r.script.name, r.mode.name, r.callNumber)
 }
 
-// runWithFailure runs a script in which the call with the given number fails. wantUpdates is the number of
-// state znodes that the script overwrites without a failure.
-func runWithFailure(t *testing.T, sc script, mode failureMode, at int, name string, wantUpdates int) {
+// check performs the run. baselineUpdates is how many state znodes the script updates without a failure.
+func (r failingRun) check(t *testing.T, baselineUpdates int) {
 	t.Helper()
+	s := r.script.prepare(t)
+	defer s.engine.Close()
+
 	var failedCall *model.Call
 	var failedEvent model.Event
-	fault := &callFault{callNumber: at}
-	fault.act = func(call *model.Call) *model.Result {
+	s.setFault(&callFault{callNumber: r.callNumber, act: func(call *model.Call) *model.Result {
 		failedCall = call
-		if q := fault.sim.engine.Current(); q != nil {
-			failedEvent = q.Event
+		if running := s.engine.Current(); running != nil {
+			failedEvent = running.Event
 		}
-		fault.sim.checker.Fault(name)
-		return mode.inject(fault.sim, call, func(i int) bool { return !mode.oneOp || i == len(call.Ops)/2 })
-	}
-
+		s.relaxInvariants(r.name())
+		middleOp := len(call.Ops) / 2
+		return r.mode.fail(s, call, middleOp)
+	}})
 	defer func() {
 		if t.Failed() {
-			t.Logf("%s: %s", name, fault.hitCall)
+			t.Logf("%s: the call was %v", r.name(), failedCall)
 		}
 	}()
 
-	s := runScript(t, sc, fault)
-	defer s.engine.Close()
+	r.script.perform(s)
+
 	if failedCall == nil {
-		return
+		t.Fatalf("the script made fewer than %d calls, unlike its run without failures", r.callNumber)
 	}
 
 	// After a version conflict, the controller rereads the state and repeats the write, so it must end up with
 	// as many updates as without the conflict. Only AlterPartition leaves the retry to the leader.
-	isConflict := mode.name == model.CodeBadVersion.String() && failedCall.Purpose == "update_state"
+	isConflict := r.mode.name == "BADVERSION" && failedCall.Purpose == "update_state"
 	_, isAlterPartition := failedEvent.(*model.AlterPartitionReceived)
-	if isConflict && !isAlterPartition && s.stateUpdates != wantUpdates {
-		t.Fatalf("got %d updates of state znodes, want %d as without the conflict", s.stateUpdates, wantUpdates)
+	if isConflict && !isAlterPartition && s.stateUpdates != baselineUpdates {
+		t.Fatalf("got %d updates of state znodes, want %d as without the conflict", s.stateUpdates, baselineUpdates)
 	}
 
 	s.checkRecovers()
