@@ -112,7 +112,7 @@ func drawForkFamily(t *rapid.T) forkFamily {
 
 // recordHistory plays a history, and returns the engine's initial config and the tape.
 func recordHistory(t *rapid.T, history randomHistory) (engine.Config, tape) {
-	s := playHistory(t, history, withFaults, nil)
+	s := playHistory(t, history)
 	s.engine.Close()
 	return s.initialConfig, s.tape
 }

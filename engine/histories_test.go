@@ -15,19 +15,24 @@ import (
 )
 
 // These tests play random histories on a simulation (see simulation_test.go). In a history, operators, brokers
-// and clients make moves in any order, optionally with faults. histories_moves_test.go generates them. The
+// and clients make moves in any order, optionally with faults (see histories_generator_test.go). The
 // controller's invariants must hold throughout, and each test adds a property of its own.
+//
+// Like Kafka, the engine has states in which no controller can start any more. If a history reaches one, the
+// simulation sets cannotStart, and the test has nothing more to check.
 
 // Once all brokers are healthy again, every deletion must finish, and the controller's memory must equal that
 // of a new controller.
 func TestRandomHistoriesWithoutFaults(t *testing.T) {
 	property.Check(t, func(rt *rapid.T) {
-		s := playHistory(rt, genHistory(withoutFaults).Draw(rt, "history"), withoutFaults, nil)
+		s := playHistory(rt, genHistory(withoutFaults).Draw(rt, "history"))
 		defer s.engine.Close()
+
 		s.heal()
 		if s.cannotStart {
 			return
 		}
+
 		s.checkDeletionsFinished()
 		s.checkSameAsAfterFailover()
 	})
@@ -36,13 +41,16 @@ func TestRandomHistoriesWithoutFaults(t *testing.T) {
 // Whatever has failed, the engine must work again in a new session.
 func TestRandomHistoriesWithFaults(t *testing.T) {
 	property.Check(t, func(rt *rapid.T) {
-		s := playHistory(rt, genHistory(true).Draw(rt, "history"), withFaults, nil)
+		s := playHistory(rt, genHistory(withFaults).Draw(rt, "history"))
 		defer s.engine.Close()
-		s.fault = nil
-		if !s.cannotStart {
-			s.run()
-			s.checkRecovers()
+		if s.cannotStart {
+			return
 		}
+
+		s.fault = nil // a fault may still be waiting for its call
+		s.run()
+
+		s.checkRecovers()
 	})
 }
 
@@ -50,12 +58,10 @@ func TestRandomHistoriesWithFaults(t *testing.T) {
 func TestHistoriesRepeat(t *testing.T) {
 	property.Check(t, func(rt *rapid.T) {
 		history := genHistory(withFaults).Draw(rt, "history")
-		var first, second strings.Builder
-		playHistory(rt, history, withFaults, &first).engine.Close()
-		playHistory(rt, history, withFaults, &second).engine.Close()
 
-		want := strings.Split(first.String(), "\n")
-		got := strings.Split(second.String(), "\n")
+		want := transcribeHistory(rt, history)
+		got := transcribeHistory(rt, history)
+
 		for i := range min(len(got), len(want)) {
 			if got[i] != want[i] {
 				rt.Fatalf("line %d of the second run:\n got %s\nwant %s", i, got[i], want[i])
@@ -65,83 +71,111 @@ func TestHistoriesRepeat(t *testing.T) {
 	})
 }
 
-// playHistory plays a history in a new simulation, and checks the invariants as it goes. If lines isn't nil, it
-// receives a transcript of all inputs and steps.
-func playHistory(t reporter, history randomHistory, faults bool, lines *strings.Builder) *simulation {
-	s := newSimulation(t, func(c *engine.Config) {
-		historyConfigs[history.config](c)
-		c.Fix.ClearBatches = faults
-	}, 1, 2, 3)
-	s.transcript = lines
-	if faults {
-		s.checker.Fault("faults are part of this history")
-	}
-	s.putTopic("topic-0", []int32{1, 2, 3}, []int32{2, 3, 1})
-	s.run()
-	for n, m := range history.moves {
-		if s.cannotStart {
-			return s
-		}
-		if act := moves[m.kind]; act != nil {
-			act(s, m)
-		} else {
-			faultMoves[m.kind](s, m)
-		}
-		if m.runAfter {
-			s.run()
-			s.checkInvariants(fmt.Sprintf("move %d, %s", n, m))
-		}
-	}
-	s.run()
-	s.checkInvariants("in the end")
+// playHistory plays a history in a new simulation.
+func playHistory(t reporter, history randomHistory) *simulation {
+	s := newHistorySimulation(t, history)
+	s.play(history.moves)
 	return s
 }
 
-// heal ends all faults, restarts the brokers, and lets all replicas catch up, so that pending reassignments and
-// deletions can finish.
-func (s *simulation) heal() {
-	s.fault = nil
-	s.releaseAllResponses()
-	clear(s.deletionErrors)
-	clear(s.offlineDirs)
+// transcribeHistory plays a history in a new simulation, and returns a line for each input and step.
+func transcribeHistory(t reporter, history randomHistory) []string {
+	s := newHistorySimulation(t, history)
+	defer s.engine.Close()
+	s.transcript = &strings.Builder{}
+	s.play(history.moves)
+	return strings.Split(s.transcript.String(), "\n")
+}
+
+func newHistorySimulation(t reporter, history randomHistory) *simulation {
+	configure := func(cfg *engine.Config) {
+		historyConfigs[history.config](cfg)
+		// Without this fix, one fault can block the state machines until the process restarts (KAFKA-12315).
+		cfg.Fix.ClearBatches = history.hasFaults
+	}
+	s := newSimulation(t, configure, 1, 2, 3)
+	if history.hasFaults {
+		s.relaxInvariants("faults are part of this history")
+	}
+	return s
+}
+
+// play creates a first topic and makes the moves. It checks the invariants as it goes.
+func (s *simulation) play(moves []move) {
+	s.putTopic("topic-0", []int32{1, 2, 3}, []int32{2, 3, 1})
 	s.run()
-	if s.hasReplicaWithoutState() {
-		s.failOver()
-	}
 
-	for _, b := range historyBrokers {
-		if s.isUp(b) {
-			s.killBroker(b)
-			s.run()
+	for i, m := range moves {
+		if s.cannotStart {
+			return
 		}
-		s.startBroker(b)
-		s.run()
+		act, isOrdinary := ordinaryMoves[m.kind]
+		if !isOrdinary {
+			act = faultMoves[m.kind]
+		}
+
+		act(s, m)
+		if m.runAfter {
+			s.run()
+			s.checkInvariants(fmt.Sprintf("move %d, %+v", i, m))
+		}
 	}
 
-	for range 3 {
+	s.run()
+	s.checkInvariants("in the end")
+}
+
+// heal removes everything that can hold up a reassignment or a deletion.
+func (s *simulation) heal() {
+	s.endBrokerFaults()
+	if s.hasReplicaWithoutState() {
+		s.failOver() // only a new controller gives it one, and until then its topic can't be deleted
+	}
+	s.restartAllBrokers()
+
+	// Catching up can complete a reassignment, and so change a partition's replicas or leader. Allow for that.
+	const catchUpRounds = 3
+	for range catchUpRounds {
 		catchUpAllReplicas(s)
 	}
 
-	// The controller does not notice if this znode was overwritten, but a new one
-	// would read it.
+	// The controller hasn't noticed if this znode was overwritten, but a new one would read it.
 	s.deleteZnode(model.ReassignPartitionsPath)
 	s.run()
+
+	// A reassignment that remains now can fail whenever a broker starts, which ends that event before it
+	// resumes the deletion. Only a new controller can continue.
 	if s.isDeletingReassignedTopic() {
 		s.failOver()
-		s.run()
 	}
 	s.checkInvariants("healed")
 }
 
-// isDeletingReassignedTopic tells whether a topic is queued for deletion while a partition of it
-// is being reassigned that has never had a leader. Whenever a broker of that
-// partition starts, the reassignment fails, and the event ends before it can resume the
-// deletion. Only a new controller can continue.
+// endBrokerFaults makes the brokers respond at once and without errors.
+func (s *simulation) endBrokerFaults() {
+	s.releaseAllResponses()
+	clear(s.deletionErrors)
+	clear(s.offlineDirs)
+	s.run()
+}
+
+func (s *simulation) restartAllBrokers() {
+	for _, broker := range historyBrokers {
+		if s.isUp(broker) {
+			s.killBroker(broker)
+			s.run()
+		}
+		s.startBroker(broker)
+		s.run()
+	}
+}
+
+// isDeletingReassignedTopic reports whether a topic that is queued for deletion is also being reassigned.
 func (s *simulation) isDeletingReassignedTopic() bool {
 	view := s.engine.View()
-	for t := range view.TopicsToBeDeleted.All() {
-		for n := range view.Topic(t).Partitions() {
-			if view.IsBeingReassigned(model.TP(t, n)) {
+	for topic := range view.TopicsToBeDeleted.All() {
+		for number := range view.Topic(topic).Partitions() {
+			if view.IsBeingReassigned(model.TP(topic, number)) {
 				return true
 			}
 		}
@@ -149,14 +183,14 @@ func (s *simulation) isDeletingReassignedTopic() bool {
 	return false
 }
 
-// hasReplicaWithoutState tells whether there are added replicas without a state, because a partition
-// was reassigned that never had a leader. Only a new controller gives them one.
-// Until then the topic can't be deleted.
+// hasReplicaWithoutState reports whether an assigned replica has no state. That happens to the added
+// replicas if a partition is reassigned before it has ever had a leader.
 func (s *simulation) hasReplicaWithoutState() bool {
-	for t := range s.engine.View().Topics() {
-		for _, partition := range t.Partitions() {
-			for _, b := range partition.Assignment.Replicas {
-				if r, _ := partition.Replica(b); r.State == model.NoReplicaState || r.State == model.NonExistentReplica {
+	for topic := range s.engine.View().Topics() {
+		for _, partition := range topic.Partitions() {
+			for _, broker := range partition.Assignment.Replicas {
+				replica, _ := partition.Replica(broker)
+				if replica.State == model.NoReplicaState || replica.State == model.NonExistentReplica {
 					return true
 				}
 			}
@@ -165,83 +199,83 @@ func (s *simulation) hasReplicaWithoutState() bool {
 	return false
 }
 
-// checkDeletionsFinished checks that every queued topic gets deleted.
+// checkDeletionsFinished checks that no topic is queued or marked for deletion.
 func (s *simulation) checkDeletionsFinished() {
 	view := s.engine.View()
-	if view.TopicsToBeDeleted.Len() > 0 {
-		for t := range view.TopicsToBeDeleted.All() {
-			for n, p := range view.Topic(t).Partitions() {
-				s.t.Fatalf("%s is still queued (ineligible: %q); %s-%d: %v %+v %v", t, view.IneligibleReason(t), t, n, p.State, *p.Assignment, p.Replicas)
-			}
-			s.t.Fatalf("%s is still queued", t)
-		}
+	for topic := range view.TopicsToBeDeleted.All() {
+		s.t.Fatalf("%s is still queued for deletion (ineligible: %q), with the partitions %q",
+			topic, view.IneligibleReason(topic), describePartitions(view.Topic(topic)))
 	}
 
-	left, _, _ := s.store.Children(model.DeleteTopicsPath)
-	if len(left) > 0 {
-		s.t.Fatalf("markers %v are left", left)
+	markers, _, _ := s.store.Children(model.DeleteTopicsPath)
+	if len(markers) > 0 {
+		s.t.Fatalf("got the deletion markers %v, want none", markers)
 	}
 }
 
 // checkSameAsAfterFailover compares the controller's memory with that of a new controller, which
 // knows only the znodes.
 func (s *simulation) checkSameAsAfterFailover() {
-	other := newEmptySimulation(s.t, func(c *engine.Config) {
-		*c = s.engine.Config()
-		c.ID = 2000
-	})
-	var tree []server.Znode
-	for _, z := range s.allZnodes() {
-		if z.Path != model.ControllerPath {
-			tree = append(tree, z)
-		}
-	}
-
-	if err := other.store.Load(tree); err != nil {
-		s.t.Fatalf("%v", err)
-	}
-	other.startController()
-	defer other.engine.Close()
-	other.checkInvariants("failover")
+	successor := s.startSuccessorOnCopy()
+	defer successor.engine.Close()
+	successor.checkInvariants("failover")
 
 	before := s.engine.View()
-	after := other.engine.View()
-	for t := range before.Topics() {
-		if before.IsQueued(t.Name) {
+	after := successor.engine.View()
+	for topic := range before.Topics() {
+		if before.IsQueued(topic.Name) {
 			continue
 		}
-		for n, partition := range t.Partitions() {
-			q := after.Partition(model.TP(t.Name, n))
-			if q == nil || q.Assignment == nil {
-				s.t.Fatalf("a failover does not know %s-%d", t.Name, n)
+		for number, partition := range topic.Partitions() {
+			tp := model.TP(topic.Name, number)
+			reloaded := after.Partition(tp)
+			if reloaded == nil || reloaded.Assignment == nil {
+				s.t.Fatalf("a new controller does not know %s", tp)
 			}
-			inMemory := describePartition(partition)
-			reloaded := describePartition(q)
-			if inMemory != reloaded {
-				s.t.Fatalf("%s-%d: memory has %s, a failover makes %s", t.Name, n, inMemory, reloaded)
-			}
+			wantEqual(s.t, tp.String()+" after a failover", describePartition(reloaded), describePartition(partition))
 		}
 	}
-	if before.OfflinePartitionCount != after.OfflinePartitionCount || before.TopicCount != after.TopicCount {
-		s.t.Fatalf("memory has %d offline partitions of %d topics, a failover %d of %d", before.OfflinePartitionCount, before.TopicCount, after.OfflinePartitionCount, after.TopicCount)
-	}
+	wantEqual(s.t, "offline partitions after a failover", after.OfflinePartitionCount, before.OfflinePartitionCount)
+	wantEqual(s.t, "topics after a failover", after.TopicCount, before.TopicCount)
 }
 
-// describePartition has everything about a partition that must be the same after a failover. The
+// startSuccessorOnCopy starts another controller in a new simulation, on a copy of all znodes but /controller.
+func (s *simulation) startSuccessorOnCopy() *simulation {
+	successor := newEmptySimulation(s.t, func(cfg *engine.Config) {
+		*cfg = s.engine.Config()
+		cfg.ID = 2000
+	})
+	znodes := slices.DeleteFunc(s.allZnodes(), func(z server.Znode) bool { return z.Path == model.ControllerPath })
+	if err := successor.store.Load(znodes); err != nil {
+		s.t.Fatalf("copying the znodes: %v", err)
+	}
+	successor.startController()
+	return successor
+}
+
+func describePartitions(topic *model.Topic) []string {
+	var texts []string
+	for _, partition := range topic.Partitions() {
+		texts = append(texts, describePartition(partition))
+	}
+	return texts
+}
+
+// describePartition describes everything about a partition that must be the same after a failover. The
 // leader epoch is left out during a reassignment, since each new controller raises it.
 func describePartition(p *model.Partition) string {
-	s := fmt.Sprint(p.State, *p.Assignment, p.Reassigning)
-	if l := p.Leadership; l != nil {
-		s += fmt.Sprint(" leader ", l.Leader, " isr ", l.ISR, " ", l.Recovery)
+	text := fmt.Sprint(p.State, *p.Assignment, p.Reassigning)
+	if p.Leadership != nil {
+		text += fmt.Sprintf(" leader %d isr %v %v", p.Leadership.Leader, p.Leadership.ISR, p.Leadership.Recovery)
 		if !p.Reassigning {
-			s += fmt.Sprint(" epoch ", l.LeaderEpoch)
+			text += fmt.Sprintf(" epoch %d", p.Leadership.LeaderEpoch)
 		}
 	}
 
-	for _, r := range p.Replicas {
-		if slices.Contains(p.Assignment.Replicas, r.Broker) { // old states of other replicas may remain
-			s += fmt.Sprint(" ", r.Broker, ":", r.State)
+	for _, replica := range p.Replicas {
+		if slices.Contains(p.Assignment.Replicas, replica.Broker) { // old states of other replicas may remain
+			text += fmt.Sprintf(" %d:%v", replica.Broker, replica.State)
 		}
 	}
-	return s
+	return text
 }
