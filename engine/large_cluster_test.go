@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"encoding/binary"
 	"fmt"
 	"iter"
 	"testing"
@@ -13,46 +14,80 @@ import (
 
 // This file builds clusters of any size, for the tests and benchmarks that measure what the controller costs.
 
-// storeWithTopics is a tree with topics of 100 partitions each.
+// storeWithTopics returns a large store whose topics have 100 partitions each.
 func storeWithTopics(t testing.TB, topics int) *server.Store { return newLargeStore(t, topics, 100) }
 
-// newLargeStore is a tree with topics of that many partitions. There are 6 registered
-// brokers, 3 replicas of each partition, and every state znode.
-func newLargeStore(t testing.TB, topics int, partitions int32) *server.Store {
-	store := server.NewStore(server.Options{FirstZxid: 1})
+const largeClusterBrokers = 6
+
+// newLargeStore returns the znodes of a healthy cluster in controller epoch 1, without a controller. It has the
+// brokers 1 to 6, and the topics "topic-00000", "topic-00001" and so on, with three replicas per partition.
+func newLargeStore(t testing.TB, topics int, partitionsPerTopic int32) *server.Store {
 	var znodes []server.Znode
-	add := func(path string, data []byte) { znodes = append(znodes, server.Znode{Path: path, Data: data}) }
-	for _, p := range model.PersistentPaths() {
-		add(p, nil)
+	for _, path := range model.PersistentPaths() {
+		znodes = append(znodes, server.Znode{Path: path})
 	}
-	add(model.ControllerEpochPath, []byte("1"))
-	for b := int32(1); b <= 6; b++ {
-		znodes = append(znodes, server.Znode{Path: model.BrokerIDPath(b), Owner: int64(100 + b), Czxid: int64(b), Data: engine.BrokerZnode(model.Broker{ID: b,
-			Endpoints: engine.LocalEndpoints(9092 + b)})})
+	znodes = append(znodes, server.Znode{Path: model.ControllerEpochPath, Data: []byte("1")})
+	for id := int32(1); id <= largeClusterBrokers; id++ {
+		znodes = append(znodes, registeredBroker(id))
 	}
-
-	for i := range topics {
-		topic := fmt.Sprintf("topic-%05d", i)
-		a := model.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(i >> 8), byte(i)}}
-		for p := int32(0); p < partitions; p++ {
-			r := []int32{1 + (p+int32(i))%6, 1 + (p+int32(i)+1)%6, 1 + (p+int32(i)+2)%6}
-			a.Partitions = append(a.Partitions, model.PartitionAssignment{
-				Partition:         p,
-				ReplicaAssignment: model.ReplicaAssignment{Replicas: r},
-			})
-			add(model.TopicPartitionStatePath(model.TP(topic, p)), model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
-				LeaderAndIsr: model.LeaderAndIsr{Leader: r[0], ISR: r}, ControllerEpoch: 1}))
-		}
-		add(model.TopicPath(topic), model.EncodeTopic(a))
+	for number := range topics {
+		znodes = append(znodes, healthyTopicZnodes(number, partitionsPerTopic)...)
 	}
 
+	store := server.NewStore(server.Options{FirstZxid: 1})
 	if err := store.Load(znodes); err != nil {
 		t.Fatal(err)
 	}
 	return store
 }
 
-// stepsUntilIdle runs an engine until it is idle, and yields each step after performing it.
+func registeredBroker(id int32) server.Znode {
+	return server.Znode{
+		Path:  model.BrokerIDPath(id),
+		Data:  engine.BrokerZnode(model.Broker{ID: id, Endpoints: engine.LocalEndpoints(9092 + id)}),
+		Owner: int64(100 + id), // a session of its own
+		Czxid: int64(id),       // its broker epoch
+	}
+}
+
+// healthyTopicZnodes returns the znodes of the topic with the given number. All replicas are in sync, and the
+// preferred ones lead.
+func healthyTopicZnodes(number int, partitions int32) []server.Znode {
+	name := fmt.Sprintf("topic-%05d", number)
+	topic := model.TopicAssignment{Version: 3, ID: numberedTopicID(number)}
+
+	var znodes []server.Znode
+	for partition := range partitions {
+		replicas := consecutiveBrokers(int32(number) + partition)
+		topic.Partitions = append(topic.Partitions, engine.AssignPartition(partition, replicas...))
+
+		state := model.LeaderIsrAndControllerEpoch{
+			LeaderAndIsr:    model.LeaderAndIsr{Leader: replicas[0], ISR: replicas},
+			ControllerEpoch: 1,
+		}
+		path := model.TopicPartitionStatePath(model.TP(name, partition))
+		znodes = append(znodes, server.Znode{Path: path, Data: model.EncodePartitionState(state)})
+	}
+	return append(znodes, server.Znode{Path: model.TopicPath(name), Data: model.EncodeTopic(topic)})
+}
+
+func numberedTopicID(number int) model.Uuid {
+	id := model.Uuid{1} // the zero ID means that a topic has none
+	binary.BigEndian.PutUint16(id[1:], uint16(number))
+	return id
+}
+
+// consecutiveBrokers returns three brokers in round-robin order: 1,2,3 for offset 0, and 6,1,2 for offset 5.
+func consecutiveBrokers(offset int32) []int32 {
+	brokers := make([]int32, 3)
+	for i := range brokers {
+		brokers[i] = 1 + (offset+int32(i))%largeClusterBrokers
+	}
+	return brokers
+}
+
+// stepsUntilIdle runs an engine until it is idle, and yields each step after performing it. A World performs
+// an engine's steps on an in-memory ZooKeeper.
 func stepsUntilIdle(w *world.World, e *engine.Engine) iter.Seq[model.Step] {
 	return func(yield func(model.Step) bool) {
 		for {
@@ -83,58 +118,75 @@ func takeOver(t testing.TB, store *server.Store) (e *engine.Engine, steps int) {
 	return e, steps
 }
 
-// largeCluster is a controller at rest, in a cluster whose brokers answer.
+// A largeCluster is an active controller on a large store, with brokers that accept every request at once.
 type largeCluster struct {
 	t             *testing.T
 	store         *server.Store
 	world         *world.World
 	engine        *engine.Engine
 	lastRequestID uint64
-	steps         int
+	steps         int // how many the controller has taken
 }
 
-func newLargeCluster(t *testing.T, partitions int32) *largeCluster {
-	w := &largeCluster{t: t, store: newLargeStore(t, 10, partitions)}
-	w.world = world.New(world.Options{Store: w.store, Respond: world.Obey})
-	cfg := engine.DefaultConfig(1000)
+// newLargeCluster returns a cluster with ten topics, whose controller is idle.
+func newLargeCluster(t *testing.T, partitionsPerTopic int32) *largeCluster {
+	const topics = 10
+	store := newLargeStore(t, topics, partitionsPerTopic)
+	cfg := engine.DefaultConfig(engineID)
 	cfg.AutoRebalance = false
-	w.engine = engine.New(cfg)
-	w.world.Push(&model.Started{})
-	w.run()
-	if !w.engine.IsActive() {
-		t.Fatal("no take-over")
+	c := &largeCluster{
+		t:      t,
+		store:  store,
+		world:  world.New(world.Options{Store: store, Respond: world.Obey}),
+		engine: engine.New(cfg),
 	}
-	return w
-}
 
-func (w *largeCluster) run() {
-	for range stepsUntilIdle(w.world, w.engine) {
-		w.steps++
+	c.world.Push(&model.Started{})
+	c.run()
+	if !c.engine.IsActive() {
+		t.Fatal("the engine did not become the controller")
 	}
-	w.world.Sent = nil
-	w.world.Replies = nil
+	return c
 }
 
-func (w *largeCluster) send(a model.Request) {
-	w.lastRequestID++
-	w.world.Push(&model.Asked{ID: w.lastRequestID, From: "a test", Request: a})
+// run runs the controller until it is idle. To save memory, it then forgets the requests and responses.
+func (c *largeCluster) run() {
+	for range stepsUntilIdle(c.world, c.engine) {
+		c.steps++
+	}
+	c.world.Sent = nil
+	c.world.Replies = nil
 }
 
-func (w *largeCluster) write(op server.Op) {
-	if r, _ := w.store.Apply(0, op); r.Code != server.OK {
-		w.t.Fatalf("%s: %v", op.Path, r.Code)
+// send queues a request for the controller.
+func (c *largeCluster) send(request model.Request) {
+	c.lastRequestID++
+	c.world.Push(&model.Asked{ID: c.lastRequestID, From: "a test", Request: request})
+}
+
+// write performs a ZooKeeper operation that must succeed.
+func (c *largeCluster) write(op server.Op) {
+	const noSession = 0
+	result, _ := c.store.Apply(noSession, op)
+	if result.Code != server.OK {
+		c.t.Fatalf("writing %s: %v", op.Path, result.Code)
 	}
 }
 
-func (w *largeCluster) proposeISR(tp model.TopicPartition, isr []int32) {
-	v := w.engine.View()
-	l := v.Leadership(tp)
-	w.send(&model.AlterPartition{Version: 3, BrokerID: l.Leader, BrokerEpoch: v.Broker(l.Leader).Epoch,
+// proposeISR queues an AlterPartition request from a partition's leader, with the current epochs.
+func (c *largeCluster) proposeISR(tp model.TopicPartition, isr []int32) {
+	view := c.engine.View()
+	current := view.Leadership(tp)
+	c.send(&model.AlterPartition{
+		Version:     3,
+		BrokerID:    current.Leader,
+		BrokerEpoch: view.Broker(current.Leader).Epoch,
 		Partitions: []model.AlterPartitionEntry{{
 			TopicPartition: tp,
-			TopicID:        v.Topic(tp.Topic).ID,
+			TopicID:        view.Topic(tp.Topic).ID,
 			ISR:            isr,
-			LeaderEpoch:    l.LeaderEpoch,
-			PartitionEpoch: l.PartitionEpoch,
-		}}})
+			LeaderEpoch:    current.LeaderEpoch,
+			PartitionEpoch: current.PartitionEpoch,
+		}},
+	})
 }

@@ -10,26 +10,60 @@ import (
 	"kstate/model"
 )
 
+// The cluster of this test has brokers 1 to 6, of which broker 2 is down, and four topics. The first is plain.
+const (
+	changedTopic     = "topic-00001" // a partition gets a new leader after the view is decoded
+	incompleteTopic  = "topic-00002" // one partition lacks its state znode
+	reassigningTopic = "topic-00003" // it has just one partition, which is being reassigned
+
+	partitionsPerTopic = 6 // in all but reassigningTopic
+)
+
 // After Engine.Resume, a failover reuses an already decoded view of the cluster for the topics that
 // haven't changed since. It must reach the same state as a normal failover, with fewer steps and reads.
 func TestResumedFailoverReachesSameState(t *testing.T) {
-	normal := runFailover(t, func(*engine.Engine, *model.View) {})
-	resumed := runFailover(t, func(e *engine.Engine, decoded *model.View) {
-		e.ShareWith(decoded)
-		e.Resume(func(topic string) bool { return topic == topicChangedAfterDecoding })
-	})
+	store, _ := newStoreWithStaleView(t)
+	normal := runFailover(engine.New(engine.DefaultConfig(engineID)), store)
 
+	store, view := newStoreWithStaleView(t)
+	resuming := engine.New(engine.DefaultConfig(engineID))
+	resuming.ShareWith(view) // the view that Resume reuses
+	hasChanged := func(topic string) bool { return topic == changedTopic }
+	resuming.Resume(hasChanged)
+	resumed := runFailover(resuming, store)
+
+	wantEqual(t, "number of partitions", len(normal.partitions), 3*partitionsPerTopic+1)
 	wantEqual(t, "partitions in memory", resumed.partitions, normal.partitions)
-	wantEqual(t, "number of partitions", len(normal.partitions), 6+6+6+1)
 	if resumed.steps >= normal.steps {
 		t.Errorf("the resumed failover took %d steps, want fewer than %d", resumed.steps, normal.steps)
 	}
 
-	const reusedStates = 6 + 5 + 1 // in topic-00000, topic-00002 and topic-00003
-	wantEqual(t, "reads of state znodes", resumed.stateReads, normal.stateReads-reusedStates)
+	// The resumed failover doesn't read the state znodes that the view has for unchanged topics.
+	const inPlainTopic, inIncompleteTopic, inReassigningTopic = 6, 5, 1
+	savedReads := normal.stateReads - resumed.stateReads
+	wantEqual(t, "saved reads of state znodes", savedReads, inPlainTopic+inIncompleteTopic+inReassigningTopic)
 }
 
-const topicChangedAfterDecoding = "topic-00001"
+// newStoreWithStaleView returns the cluster's znodes, and a view of them that is out of date for changedTopic.
+func newStoreWithStaleView(t *testing.T) (*server.Store, *model.View) {
+	const topics = 4
+	store := newLargeStore(t, topics, partitionsPerTopic)
+	remove := func(path string) { store.Apply(0, server.Delete(path, server.AnyVersion)) }
+	overwrite := func(path string, data []byte) { store.Apply(0, server.Set(path, data, server.AnyVersion)) }
+
+	remove(model.BrokerIDPath(2))
+	remove(model.TopicPartitionStatePath(model.TP(incompleteTopic, 0)))
+	overwrite(model.TopicPath(reassigningTopic), []byte(`{"partitions":{"0":[4,5,6,1]},"adding_replicas":{"0":[1]}}`))
+
+	view := state.ClusterOf(state.SnapshotOf(store.Znodes(), nil)).Freeze()
+
+	newLeader := model.LeaderIsrAndControllerEpoch{
+		LeaderAndIsr:    model.LeaderAndIsr{Leader: 6, LeaderEpoch: 4, ISR: []int32{6}},
+		ControllerEpoch: 1,
+	}
+	overwrite(model.TopicPartitionStatePath(model.TP(changedTopic, 3)), model.EncodePartitionState(newLeader))
+	return store, view
+}
 
 type failoverResult struct {
 	partitions []string // describes each partition in the controller's memory
@@ -37,31 +71,9 @@ type failoverResult struct {
 	stateReads int
 }
 
-// runFailover starts a controller in a cluster with several irregularities. Before that, it calls
-// prepare with the engine and a view that is out of date for one topic.
-func runFailover(t *testing.T, prepare func(e *engine.Engine, decoded *model.View)) failoverResult {
-	const topics, partitionsPerTopic = 4, 6
-	store := newLargeStore(t, topics, partitionsPerTopic)
-
-	// Broker 2 is down, topic-00002 lacks a state znode, and topic-00003 has just one partition,
-	// which is being reassigned.
-	store.Apply(0, server.Delete(model.BrokerIDPath(2), server.AnyVersion))
-	store.Apply(0, server.Delete(model.TopicPartitionStatePath(model.TP("topic-00002", 0)), server.AnyVersion))
-	const reassigning = `{"partitions":{"0":[4,5,6,1]},"adding_replicas":{"0":[1]}}`
-	store.Apply(0, server.Set(model.TopicPath("topic-00003"), []byte(reassigning), server.AnyVersion))
-
-	// One partition gets a new leader after the view is decoded.
-	decoded := state.ClusterOf(state.SnapshotOf(store.Znodes(), nil)).Freeze()
-	newState := model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
-		LeaderAndIsr:    model.LeaderAndIsr{Leader: 6, LeaderEpoch: 4, ISR: []int32{6}},
-		ControllerEpoch: 1,
-	})
-	changedPath := model.TopicPartitionStatePath(model.TP(topicChangedAfterDecoding, 3))
-	store.Apply(0, server.Set(changedPath, newState, server.AnyVersion))
-
-	e := engine.New(engine.DefaultConfig(engineID))
+// runFailover lets a new engine become the controller of the given znodes, and closes it.
+func runFailover(e *engine.Engine, store *server.Store) failoverResult {
 	defer e.Close()
-	prepare(e, decoded)
 
 	var result failoverResult
 	for step := range takeoverSteps(e, store) {
