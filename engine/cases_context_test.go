@@ -1,7 +1,11 @@
 package engine
 
 import (
+	"encoding/json"
 	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
 	"testing"
 
 	"kstate/model"
@@ -30,48 +34,38 @@ func (c *imbalanceCountFact) check(t *testing.T) {
 	}
 }
 
-// applyContextChange makes a change that a case describes in words.
+// topicOrPartitionName matches a topic such as "A" or a partition such as "A-0".
+var topicOrPartitionName = regexp.MustCompile(`\b[A-Z](-\d+)?\b`)
+
+// applyContextChange makes a change that a case describes in words. Each branch has a sample.
 func applyContextChange(f *fixture, change string) {
-	a0, a1, b0 := model.TP("A", 0), model.TP("A", 1), model.TP("B", 0)
-	assign := func(replicas []int32, tps ...model.TopicPartition) {
-		for _, tp := range tps {
-			f.setAssignment(tp, model.ReplicaAssignment{Replicas: replicas})
-		}
-	}
-	setLeader := func(tp model.TopicPartition, leader int32) {
+	names := topicOrPartitionName.FindAllString(change, -1)
+	setLeader := func(leader int32) {
+		tp := f.parsePartition(names[0])
 		f.setLeader(tp, leader, f.ctx.Assignment(tp).Replicas)
 	}
 
-	switch change {
-	case "assign A-0, A-1, B-0 to [1,2,3]":
-		assign(onBrokers(1, 2, 3), a0, a1, b0)
-	case "assign A-0 and B-0 to [1,2,3]":
-		assign(onBrokers(1, 2, 3), a0, b0)
-	case "assign A-0 and A-1 to [2,3,1]":
-		assign(onBrokers(2, 3, 1), a0, a1)
-
-	case "leader of A-0 is 1":
-		setLeader(a0, 1)
-	case "leader of A-1 is 2":
-		setLeader(a1, 2)
-	case "leader of B-0 is 1":
-		setLeader(b0, 1)
-	case "leader of B-0 is 3":
-		setLeader(b0, 3)
-	case "A-0 has no leader":
-		setLeader(a0, model.NoLeader)
-
-	case "queue A":
-		f.ctx.QueueTopicDeletion("A")
-	case "queue B for deletion":
-		f.ctx.QueueTopicDeletion("B")
-	case "queue A and B":
-		f.ctx.QueueTopicDeletion("A")
-		f.ctx.QueueTopicDeletion("B")
-	case "remove A, then B":
-		f.ctx.RemoveTopic("A")
-		f.ctx.RemoveTopic("B")
-
+	switch {
+	case strings.HasPrefix(change, "assign "): // assign A-0 and B-0 to [1,2,3]
+		var assignment model.ReplicaAssignment
+		_, list, _ := strings.Cut(change, " to ")
+		mustReadCase(f.t, json.Unmarshal, []byte(list), &assignment.Replicas)
+		for _, tp := range f.parsePartitions(names) {
+			f.setAssignment(tp, assignment)
+		}
+	case strings.HasPrefix(change, "leader "): // leader of A-0 is 1
+		_, id, _ := strings.Cut(change, " is ")
+		setLeader(int32(mustParse(f.t, strconv.Atoi, id)))
+	case strings.HasSuffix(change, " has no leader"): // A-0 has no leader
+		setLeader(model.NoLeader)
+	case strings.HasPrefix(change, "queue "): // queue A and B for deletion
+		for _, topic := range names {
+			f.ctx.QueueTopicDeletion(topic)
+		}
+	case strings.HasPrefix(change, "remove "): // remove A, then B
+		for _, topic := range names {
+			f.ctx.RemoveTopic(topic)
+		}
 	default:
 		f.t.Fatalf("unknown change %q", change)
 	}

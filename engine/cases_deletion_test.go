@@ -54,6 +54,10 @@ func RunDeletionCase(t *testing.T, text []byte) {
 	for i, step := range c.Steps {
 		name := fmt.Sprintf("step %d (%s)", i, step.Op)
 		f.steps = nil
+		for _, topic := range step.Topics {
+			f.addChangeHandler(model.TopicPath(topic)) // the topic may have no partitions, or be muted already
+		}
+
 		if err := f.runEvent(func() error { return step.apply(f) }); err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
@@ -90,13 +94,6 @@ func (c *deletionCase) setUp(t *testing.T) *fixture {
 		f.addPartition(tp, partitionSpec{Replicas: replicas, State: "Online", Znode: leadership, Cached: leadership})
 		f.setReplicaStates(tp, model.OnlineReplica)
 		f.addChangeHandler(model.TopicPath(tp.Topic))
-	}
-
-	// A step may name a topic without partitions. The controller watches its znode too.
-	for _, step := range c.Steps {
-		for _, topic := range step.Topics {
-			f.addChangeHandler(model.TopicPath(topic))
-		}
 	}
 	return f
 }

@@ -10,11 +10,13 @@ import (
 // each, with a sample in its comment. cases_facts_test.go loads the cases, and cases_event_inputs_test.go has an
 // input that causes each event. An event's first step is a Begin, and its last one an End.
 
-// A timedEventFact says that an event shows in the ControllerState gauge and in a timer, even if it fails:
+// A singleEventFact says how an event shows in the ControllerState gauge and in the timers, even if it fails.
+// A case may leave out the states and the timer:
 //
 //	"event": "BrokerChange", "fails": true, "state_during": "BrokerChange", "state_after": "Idle",
 //	"timer": "LeaderElectionRateAndTimeMs", "timer_count_delta": 1
-type timedEventFact struct {
+//	"event": "UpdateMetadataResponseReceived", "handled": true
+type singleEventFact struct {
 	factHeader
 	Event           string `json:"event"`
 	Fails           bool   `json:"fails"` // whether the event's ZooKeeper calls fail
@@ -22,9 +24,10 @@ type timedEventFact struct {
 	StateAfter      string `json:"state_after"`
 	Timer           string `json:"timer"`
 	TimerCountDelta int    `json:"timer_count_delta"`
+	HandledUntimed  bool   `json:"handled"` // the event is handled although its state has no timer
 }
 
-func (c *timedEventFact) check(t *testing.T) {
+func (c *singleEventFact) check(t *testing.T) {
 	f := newEventFixture(t)
 	stateGauge := func() string { return model.ControllerState(f.Gauges()["ControllerState"]).String() }
 	if c.Fails {
@@ -33,34 +36,23 @@ func (c *timedEventFact) check(t *testing.T) {
 
 	f.deliver(inputForEvent(t, c.Event))
 	f.takeStep() // the event begins
-	wantEqual(t, "state during the event", stateGauge(), c.StateDuring)
+	if c.StateDuring != "" {
+		wantEqual(t, "state during the event", stateGauge(), c.StateDuring)
+	}
 
 	f.runUntilIdle()
-	wantEqual(t, "state after the event", stateGauge(), c.StateAfter)
 	wantEqual(t, "the event failed", onlyEventEnd(f).Err != nil, c.Fails)
-	wantEqual(t, "timer counts", timerCounts(f), map[string]int{c.Timer: c.TimerCountDelta})
+	if c.StateAfter != "" {
+		wantEqual(t, "state after the event", stateGauge(), c.StateAfter)
+	}
+	if c.Timer != "" {
+		wantEqual(t, "timer counts", timerCounts(f), map[string]int{c.Timer: c.TimerCountDelta})
+	}
+	if c.HandledUntimed {
+		wantEqual(t, "timer counts", timerCounts(f), map[string]int{})
+	}
 
 	f.intercept = nil
-	checkLoopGoesOn(f)
-}
-
-// An untimedEventFact says that an event whose state has no timer is handled all the same:
-//
-//	"event": "UpdateMetadataResponseReceived", "handled": true
-type untimedEventFact struct {
-	factHeader
-	Event   string `json:"event"`
-	Handled bool   `json:"handled"`
-}
-
-func (c *untimedEventFact) check(t *testing.T) {
-	f := newEventFixture(t)
-
-	f.deliver(inputForEvent(t, c.Event))
-	f.runUntilIdle()
-
-	wantEqual(t, "the event was handled without an error", onlyEventEnd(f).Err == nil, c.Handled)
-	wantEqual(t, "timer counts", timerCounts(f), map[string]int{})
 	checkLoopGoesOn(f)
 }
 

@@ -21,21 +21,12 @@ type eventFact struct {
 	Event string `json:"event"`
 	State string `json:"state"` // the ControllerState while the event runs
 
-	// PreemptedAnswer is what the client gets if the session expires while the event is queued. It is a key
-	// of errorsByDescription, or empty if there is no response.
+	// PreemptedAnswer is what the client gets if the session expires while the event is queued. It is empty
+	// if there is no response.
 	PreemptedAnswer string `json:"preempted_answer"`
 
 	// WhenInactive is what an engine that isn't the controller does with the event.
 	WhenInactive string `json:"when_inactive"`
-}
-
-// errorsByDescription has the error code for each of the cases' descriptions of a response.
-var errorsByDescription = map[string]model.KafkaError{
-	"controller-moved error":             model.ErrStaleControllerEpoch,
-	"NOT_CONTROLLER for the request":     model.ErrNotController,
-	"NOT_CONTROLLER per named partition": model.ErrNotController,
-
-	"NOT_CONTROLLER per named partition (none if triggered by the znode)": model.ErrNotController,
 }
 
 func (c *eventFact) check(t *testing.T) {
@@ -78,19 +69,17 @@ func (c *eventFact) checkWhenInactive(t *testing.T) {
 	queued := len(f.events.queue) > 0
 	f.runUntilIdle()
 
-	switch c.WhenInactive {
-	case "ignored":
-		wantEqual(t, "queued while inactive", queued, true)
+	switch want := c.WhenInactive; {
+	case want == "ignored" || strings.HasSuffix(want, "; ignored"): // such as "not queued when inactive; ignored"
+		wantQueued := !strings.HasPrefix(want, "not queued")
+		wantEqual(t, "queued while inactive", queued, wantQueued)
 		wantEventIgnored(f)
-	case "not queued when inactive; ignored":
-		wantEqual(t, "queued while inactive", queued, false)
-		wantEventIgnored(f)
-	case "runs always":
+	case want == "runs always":
 		wantEqual(t, "the inactive engine did some work", slices.ContainsFunc(f.steps, isWork), true)
-	case "ends the event loop":
+	case want == "ends the event loop":
 		wantEqual(t, "queued while inactive", queued, true)
 	default:
-		wantErrorResponse(f, "while inactive", c.WhenInactive)
+		wantErrorResponse(f, "while inactive", want)
 	}
 }
 
@@ -113,8 +102,13 @@ func wantEventIgnored(f *fixture) {
 // wantErrorResponse checks that the client got one error, the one that a case describes.
 func wantErrorResponse(f *fixture, when, description string) {
 	f.t.Helper()
-	want, ok := errorsByDescription[description]
-	if !ok {
+	var want model.KafkaError
+	switch {
+	case strings.HasPrefix(description, "NOT_CONTROLLER"): // such as "NOT_CONTROLLER per named partition"
+		want = model.ErrNotController
+	case description == "controller-moved error":
+		want = model.ErrStaleControllerEpoch
+	default:
 		f.t.Fatalf("unknown response %q", description)
 	}
 	wantEqual(f.t, "errors in the response "+when, responseErrors(f), []model.KafkaError{want})

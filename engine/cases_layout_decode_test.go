@@ -27,8 +27,8 @@ type decodeCase struct {
 		Error  model.DecodeCategory `json:"error"`
 	} `json:"expect"`
 
-	// ControllerReadsAs is set if the controller ignores the error, and uses this empty value instead.
-	ControllerReadsAs engine.Object `json:"controller_reads_as"`
+	// ControllerReadsAs is {} if the controller ignores the error, and uses an empty value instead.
+	ControllerReadsAs json.RawMessage `json:"controller_reads_as"`
 }
 
 // alwaysFound is for decoders that return either a value or an error.
@@ -63,7 +63,7 @@ func (c *decodeCase) checkError(t *testing.T, err error) {
 	wantEqual(t, "category of the error", decodeErr.Category, c.Expect.Error)
 	wantEqual(t, "path of the error", decodeErr.Path, c.Path)
 	wantContains(t, "message of the error", decodeErr.Error(), c.Path)
-	wantEqual(t, "the controller ignores the error", decodeErr.Ignored, c.ControllerReadsAs != nil)
+	wantEqual(t, "the controller ignores the error", decodeErr.Ignored, string(c.ControllerReadsAs) == "{}")
 }
 
 // decode passes data to the decoder for the case's type of znode. It returns the value in the same form as

@@ -89,8 +89,10 @@ func (value *layoutValue) state() model.LeaderIsrAndControllerEpoch {
 	return state
 }
 
+// producerIDBlock returns the block, which a case may give by its size or by its last ID.
 func (value *layoutValue) producerIDBlock() model.ProducerIDBlock {
-	return model.ProducerIDBlock{Broker: value.Broker, First: value.First, Size: value.Size}
+	size := cmp.Or(value.Size, int32(value.Last-value.First+1))
+	return model.ProducerIDBlock{Broker: value.Broker, First: value.First, Size: size}
 }
 
 func (value *layoutValue) topic(t *testing.T) model.TopicAssignment {

@@ -44,14 +44,19 @@ func zkValidateTopicCreation(f *fixture, c *zkCase) (Object, error) {
 		Assignment          map[int32][]int32
 		Existing            []string // other topics
 		Exists              bool     // whether this topic exists from the start
+		ExistsAtFirstCheck  bool     `json:"exists_at_first_check"` // the same
+		MarkedForDeletion   bool     `json:"marked_for_deletion"`
 		ListedAtSecondCheck bool     `json:"listed_at_second_check"` // whether it appears between the checks
 	}{Topic: "t"}
 	c.readGiven(f.t, &given)
 	for _, other := range given.Existing {
 		f.putZnode(model.TopicPath(other), nil)
 	}
-	if given.Exists {
+	if given.Exists || given.ExistsAtFirstCheck {
 		f.putZnode(model.TopicPath(given.Topic), nil)
+	}
+	if given.MarkedForDeletion {
+		f.putZnode(model.DeleteTopicPath(given.Topic), nil)
 	}
 	if given.ListedAtSecondCheck {
 		f.intercept = func(call *model.Call) *model.Result {

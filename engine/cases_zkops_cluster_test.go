@@ -30,10 +30,10 @@ func zkListBrokers(f *fixture, c *zkCase) (Object, error) {
 
 // zkRegisterBroker registers broker 1, with or without an existing znode in its way.
 func zkRegisterBroker(f *fixture, c *zkCase) (Object, error) {
-	var given struct {
+	given := struct {
 		Exists bool
 		Owner  string
-	}
+	}{Exists: true}
 	c.readGiven(f.t, &given)
 	f.cfg.Registration = BrokerZnode(model.Broker{ID: 1})
 	f.zk.session = f.world.Session
@@ -58,7 +58,7 @@ func registerForFirstTime(f *fixture) (Object, error) {
 	if len(brokers) != 1 || brokers[0].Epoch != stat.Czxid {
 		return Object{"broker_epoch": fmt.Sprintf("not %d in %v", stat.Czxid, brokers)}, err
 	}
-	return Object{"broker_epoch": "creation zxid"}, err
+	return Object{"changed": true, "broker_epoch": "creation zxid"}, err
 }
 
 // registerOverExistingZnode reports whether the znode has "changed". The broker's epoch is "new" if the znode
@@ -104,7 +104,7 @@ func (f *fixture) putEphemeral(path string, session int64) {
 //	given:  {"exists": true, "owner": "other session"}
 //	expect: {"error": null, "changed": true}
 func zkUpdateBroker(f *fixture, c *zkCase) (Object, error) {
-	var given struct{ Exists bool }
+	given := struct{ Exists bool }{Exists: true}
 	c.readGiven(f.t, &given)
 	path := model.BrokerIDPath(1)
 	if given.Exists {

@@ -45,18 +45,21 @@ func zkSetControllerEpoch(f *fixture, c *zkCase) (Object, error) {
 	return results, err
 }
 
-// zkCreateControllerEpoch likewise tries twice to create /controller_epoch, with epoch 0.
+// zkCreateControllerEpoch likewise tries twice to create /controller_epoch, by default with epoch 0.
 //
 //	given:  {"exists": false}
 //	expect: {"codes": ["OK", "NODEEXISTS"], "value": 0}
 func zkCreateControllerEpoch(f *fixture, c *zkCase) (Object, error) {
-	var given struct{ Exists bool }
+	given := struct {
+		Exists bool
+		Value  int32
+	}{Exists: true}
 	c.readGiven(f.t, &given)
 	if !given.Exists {
 		f.deleteZnode(model.ControllerEpochPath)
 	}
 
-	create := model.Op{Kind: model.OpCreate, Path: model.ControllerEpochPath, Data: model.EncodeControllerEpoch(0)}
+	create := model.Op{Kind: model.OpCreate, Path: model.ControllerEpochPath, Data: model.EncodeControllerEpoch(given.Value)}
 	var codes []string
 	for range 2 {
 		result, err := f.performOp("write_controller_epoch", create)
@@ -67,7 +70,7 @@ func zkCreateControllerEpoch(f *fixture, c *zkCase) (Object, error) {
 	}
 
 	epoch, _, err := f.zk.getControllerEpoch()
-	return Object{"codes": codes, "value": epoch}, err
+	return Object{"code": codes[0], "codes": codes, "value": epoch}, err
 }
 
 // zkRegisterController runs the controller election, a transaction that creates /controller and raises the

@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"cmp"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -37,9 +39,9 @@ func zkDeleteNotifications(f *fixture, c *zkCase) (Object, error) {
 //	expect: {"names": [], "partitions": []}
 func zkListNotifications(f *fixture, c *zkCase) (Object, error) {
 	const parent = model.IsrChangeNotificationPath
-	var given struct {
+	given := struct {
 		ParentExists bool `json:"parent_exists"`
-	}
+	}{ParentExists: true}
 	c.readGiven(f.t, &given)
 	if !given.ParentExists {
 		f.deleteZnode(parent)
@@ -54,55 +56,50 @@ func zkListNotifications(f *fixture, c *zkCase) (Object, error) {
 	return Object{"names": NonNil(names), "partitions": SortedNames(tps)}, err
 }
 
-// zkReadNotifications writes notifications, which the case gives by sequence number, and reads them back.
-// What the case expects tells which kind they are.
+// zkReadNotifications writes notifications, which the case gives by sequence number, and reads them back. A list
+// of partitions is an ISR change, and a broker ID is a log directory event.
+//
+//	given:  {"notifications": {"0000000000": ["t-0", "t-1"], "0000000001": ["t-0"], "0000000002": 3}}
+//	expect: {"partitions": ["t-0", "t-1", "t-0"], "brokers": [3]}
 func zkReadNotifications(f *fixture, c *zkCase) (Object, error) {
-	if _, expectsBrokers := c.Expect["brokers"]; expectsBrokers {
-		return zkReadLogDirEvents(f, c)
-	}
-	return zkReadISRChanges(f, c)
-}
-
-// zkReadLogDirEvents reads notifications that each name a broker.
-//
-//	given:  {"notifications": {"0000000000": 3, "0000000001": 4}}
-//	expect: {"brokers": [3, 4]}
-func zkReadLogDirEvents(f *fixture, c *zkCase) (Object, error) {
-	var given struct{ Notifications map[string]int32 }
+	var given struct{ Notifications map[string]json.RawMessage }
 	c.readGiven(f.t, &given)
-	var names []string
+	var isrChanges, logDirEvents []string
 	for _, sequence := range slices.Sorted(maps.Keys(given.Notifications)) {
-		path := model.LogDirEventPath(sequence)
-		f.putZnode(path, model.EncodeLogDirEvent(given.Notifications[sequence]))
-		names = append(names, model.ChildName(path))
+		content := given.Notifications[sequence]
+		if isList := content[0] == '['; isList {
+			isrChanges = append(isrChanges, f.putISRChange(sequence, content))
+		} else {
+			logDirEvents = append(logDirEvents, f.putLogDirEvent(sequence, content))
+		}
 	}
 
-	brokers, err := f.zk.getBrokerIdsFromLogDirEvents(names)
-
-	return Object{"brokers": brokers}, err
-}
-
-// zkReadISRChanges reads notifications that each name some partitions.
-//
-//	given:  {"notifications": {"0000000000": ["t-0", "t-1"], "0000000001": ["t-0"]}}
-//	expect: {"partitions": ["t-0", "t-1", "t-0"]}
-func zkReadISRChanges(f *fixture, c *zkCase) (Object, error) {
-	var given struct{ Notifications map[string][]string }
-	c.readGiven(f.t, &given)
-	var names []string
-	for _, sequence := range slices.Sorted(maps.Keys(given.Notifications)) {
-		path := model.IsrChangePath(sequence)
-		f.putZnode(path, model.EncodeIsrChange(f.parsePartitions(given.Notifications[sequence])))
-		names = append(names, model.ChildName(path))
-	}
-
-	tps, err := f.zk.getPartitionsFromIsrChangeNotifications(names)
+	tps, isrErr := f.zk.getPartitionsFromIsrChangeNotifications(isrChanges)
+	brokers, logDirErr := f.zk.getBrokerIdsFromLogDirEvents(logDirEvents)
 
 	partitions := []string{}
 	for _, tp := range tps {
 		partitions = append(partitions, tp.String())
 	}
-	return Object{"partitions": partitions}, err
+	return Object{"partitions": partitions, "brokers": NonNil(brokers)}, cmp.Or(isrErr, logDirErr)
+}
+
+// putISRChange writes a notification for a JSON list of partitions, and returns its name.
+func (f *fixture) putISRChange(sequence string, content json.RawMessage) string {
+	var partitions []string
+	mustReadCase(f.t, json.Unmarshal, content, &partitions)
+	path := model.IsrChangePath(sequence)
+	f.putZnode(path, model.EncodeIsrChange(f.parsePartitions(partitions)))
+	return model.ChildName(path)
+}
+
+// putLogDirEvent writes a notification for a broker ID in JSON, and returns its name.
+func (f *fixture) putLogDirEvent(sequence string, content json.RawMessage) string {
+	var broker int32
+	mustReadCase(f.t, json.Unmarshal, content, &broker)
+	path := model.LogDirEventPath(sequence)
+	f.putZnode(path, model.EncodeLogDirEvent(broker))
+	return model.ChildName(path)
 }
 
 // zkSetOrCreateReassignment performs the given steps on /admin/reassign_partitions. By default, it only
@@ -174,7 +171,7 @@ func zkDeletePreferredElection(f *fixture, _ *zkCase) (Object, error) {
 //	expect: {"error": "NODEEXISTS"}
 func zkCreatePreferredElection(f *fixture, c *zkCase) (Object, error) {
 	const path = model.PreferredReplicaElectionPath
-	var given struct{ Exists bool }
+	given := struct{ Exists bool }{Exists: true}
 	c.readGiven(f.t, &given)
 	data := model.EncodePreferredReplicaElection(nil)
 	if given.Exists {

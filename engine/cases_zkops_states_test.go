@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -143,20 +144,31 @@ func zkSetStates(f *fixture, c *zkCase) (Object, error) {
 
 	var outcomes []string
 	for _, step := range given.Steps {
-		switch step {
-		case "create":
-			outcomes = append(outcomes, createSampleState(f, tp))
-		case "set missing", "set expecting version 0":
-			outcomes = append(outcomes, updateSampleState(f, tp, 0))
-		case "set expecting version 1 from another client":
-			write := server.Set(model.TopicPartitionStatePath(tp), model.EncodePartitionState(sampleState), 1)
-			result := f.applyAsOtherClient(write)
-			outcomes = append(outcomes, describeWrite(model.Code(result.Code), result.Stat.Version))
-		default:
-			return nil, fmt.Errorf("unknown step %q", step)
-		}
+		outcomes = append(outcomes, performStateStep(f, tp, step))
 	}
 	return Object{"codes": outcomes}, nil
+}
+
+// performStateStep performs "create", "set missing", or a step such as "set expecting version 1", which may end
+// in " from another client".
+func performStateStep(f *fixture, tp model.TopicPartition, step string) (outcome string) {
+	switch step {
+	case "create":
+		return createSampleState(f, tp)
+	case "set missing":
+		return updateSampleState(f, tp, 0)
+	}
+
+	var version int32
+	if _, err := fmt.Sscanf(step, "set expecting version %d", &version); err != nil {
+		return fmt.Sprintf("unknown step %q", step)
+	}
+	if strings.HasSuffix(step, " from another client") {
+		write := server.Set(model.TopicPartitionStatePath(tp), model.EncodePartitionState(sampleState), version)
+		result := f.applyAsOtherClient(write)
+		return describeWrite(model.Code(result.Code), result.Stat.Version)
+	}
+	return updateSampleState(f, tp, version)
 }
 
 func createSampleState(f *fixture, tp model.TopicPartition) (outcome string) {

@@ -155,7 +155,7 @@ func zkDeleteDeletionMarkers(f *fixture, c *zkCase) (Object, error) {
 //	given:  {"exists": false}
 //	expect: {"error": null}
 func zkDeleteTopicZnode(f *fixture, c *zkCase) (Object, error) {
-	var given struct{ Exists bool }
+	given := struct{ Exists bool }{Exists: true}
 	c.readGiven(f.t, &given)
 	if given.Exists {
 		f.putZnode(model.TopicPath("t"), nil)
