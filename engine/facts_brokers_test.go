@@ -62,6 +62,10 @@ func TestBrokerWithoutControllersListener(t *testing.T) {
 
 	wantEqual(t, "failed events", len(s.eventErrors), 1)
 	wantEqual(t, "broker 4 in memory", s.engine.View().Broker(4), nil)
+
+	// Its departure breaks no invariant.
+	s.killBroker(4)
+	s.run()
 }
 
 // If a known broker loses that listener, the controller can't send requests that name it as a leader.

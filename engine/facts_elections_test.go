@@ -101,7 +101,7 @@ func moveLeadersOffBroker1(s *simulation) {
 
 // A new controller carries out the pending preferred elections, except for topics that are queued for deletion.
 func TestFailoverResumesElectionsExceptForDeletedTopics(t *testing.T) {
-	s := newSimulation(t, defaultConfig, 1, 2)
+	s := newSimulation(t, defaultConfig, 1, 2, 3)
 	s.putTopic("orders", []int32{1, 2})
 	s.putTopic("payments", []int32{1, 2})
 	s.run()
@@ -110,6 +110,7 @@ func TestFailoverResumesElectionsExceptForDeletedTopics(t *testing.T) {
 	// The elections and the deletion are requested while there is no controller.
 	s.expireControllerSession()
 	s.run()
+	s.killBroker(3) // it has no replicas
 	s.putElectionZnode(orders0, partition0("payments"))
 	s.markForDeletion("payments")
 	s.forgetSteps()

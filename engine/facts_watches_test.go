@@ -106,7 +106,7 @@ func TestControllerWatchesAndKeepsBrokersWrites(t *testing.T) {
 				if op.Watch {
 					stateWatched = true
 				}
-				if op.Kind == model.OpSet && op.Version <= model.AnyVersion {
+				if op.Kind == model.OpSet && op.Version < 0 {
 					t.Errorf("got an unconditional write to %s, want it to check the version", op.Path)
 				}
 			}

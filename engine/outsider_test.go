@@ -72,6 +72,15 @@ func TestOutsiderKeepsFirstProtocol(t *testing.T) {
 	c.run()
 
 	wantEqual(t, "protocol", c.engine.Config().IBP, model.IBP_2_4_IV1)
+
+	// So in a new session, it still registers for the old brokers.
+	c.expireControllerSession()
+	c.run()
+	c.renewControllerSession()
+	c.run()
+
+	_, owner := c.outsiderRegistration()
+	wantEqual(t, "owner of the new registration", owner, c.world.Session)
 }
 
 // Old brokers look for the controller in /brokers/ids. The outsider doesn't count its znode there as a broker.

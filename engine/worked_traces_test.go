@@ -119,7 +119,7 @@ func TestWorkedTracesWithoutCleanLeader(t *testing.T) {
 	// It dies again, and an operator allows an unclean election.
 	s.killBroker(1)
 	s.run()
-	wantEqual(t, "unclean elections so far", engine.CountUncleanElections(s.steps), 0)
+	wantEqual(t, "unclean elections since the broker returned", engine.CountUncleanElections(s.steps), 0)
 	s.forgetSteps()
 	s.setTopicConfig("T", "unclean.leader.election.enable", "true")
 	s.world.Push(&model.UncleanEnabled{Topic: "T"})
@@ -166,11 +166,11 @@ func TestWorkedTracesOfShutdown(t *testing.T) {
 		s.requestShutdown(1)
 		s.run()
 		s.wantTrace(`
-		state znode: leader 2, ISR [2,3], leader epoch 1
-		partition: Online
-		LeaderAndIsr to 1,2,3: leader 2, leader epoch 1
-		UpdateMetadata to 1,2,3: leader 2
-	`)
+			state znode: leader 2, ISR [2,3], leader epoch 1
+			partition: Online
+			LeaderAndIsr to 1,2,3: leader 2, leader epoch 1
+			UpdateMetadata to 1,2,3: leader 2
+		`)
 	})
 
 	t.Run("follower", func(t *testing.T) {
@@ -179,13 +179,13 @@ func TestWorkedTracesOfShutdown(t *testing.T) {
 		s.requestShutdown(3)
 		s.run()
 		s.wantTrace(`
-		StopReplica to 3: leader epoch 0
-		state znode: leader 1, ISR [1,2], leader epoch 1
-		replica 3: Offline
-		LeaderAndIsr to 1,2: leader 1, leader epoch 1
-		UpdateMetadata to 1,2,3: leader 1
-		StopReplica to 3: leader epoch 0
-	`)
+			StopReplica to 3: leader epoch 0
+			state znode: leader 1, ISR [1,2], leader epoch 1
+			replica 3: Offline
+			LeaderAndIsr to 1,2: leader 1, leader epoch 1
+			UpdateMetadata to 1,2,3: leader 1
+			StopReplica to 3: leader epoch 0
+		`)
 	})
 }
 
