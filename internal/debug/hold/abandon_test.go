@@ -64,7 +64,7 @@ func TestAbandoningWarnsIfClientGotSuccess(t *testing.T) {
 		r := newRig(t)
 		r.reassignTo(4, 2)
 		r.pauseAt("reply")
-		wantNoPhrase(t, "Done before the response", r.Request().Done, warning)
+		wantNoPhrase(t, "Done before the response", r.hold.Request().Done, warning)
 
 		r.pauseAt("end ApiPartitionReassignment")
 		r.abandon()
@@ -109,8 +109,8 @@ func TestReassignmentOfUnknownPartitionHasNothingToAbandon(t *testing.T) {
 
 	r.pauseAt("begin ApiPartitionReassignment")
 
-	wantEqual(t, "held request", r.Request(), nil)
-	wantEqual(t, "DropsUnattended", r.DropsUnattended(), false)
+	wantEqual(t, "held request", r.hold.Request(), nil)
+	wantEqual(t, "DropsUnattended", r.hold.DropsUnattended(), false)
 }
 
 // The controller still remembers the ISR 1,2,3, but broker 2 has left it.
@@ -134,10 +134,10 @@ func TestAbandonedDeletionNamesWhatItCannotRestore(t *testing.T) {
 			r.markForDeletion("t")
 
 			r.pauseAt("send to broker 1 UpdateMetadata")
-			wantEqual(t, "Lost before any broker is told", r.Request().Lost, "")
+			wantEqual(t, "Lost before any broker is told", r.hold.Request().Lost, "")
 
 			r.pauseAt(startOfLogDeletion)
-			wantPhraseIf(t, "Lost", r.Request().Lost, "tiered storage", tiered == "true")
+			wantPhraseIf(t, "Lost", r.hold.Request().Lost, "tiered storage", tiered == "true")
 
 			r.abandon()
 			r.wantOutcome(
@@ -158,7 +158,7 @@ func TestTieredStorageWarningWaitsUntilReplicasStop(t *testing.T) {
 	// The brokers have been told to forget the topic, but not to stop its replicas.
 	r.pauseAt("move replica")
 
-	lost := r.Request().Lost
+	lost := r.hold.Request().Lost
 	wantPhrase(t, "Lost", lost, "committed offsets")
 	wantNoPhrase(t, "Lost", lost, "tiered storage")
 }

@@ -49,8 +49,8 @@ func TestInheritedDeletionIsTooLateIfItsStatesAreGone(t *testing.T) {
 func (r *rig) loseRoleAndResumeDeletion() {
 	r.t.Helper()
 	r.triggerFailover()
-	r.deliverAndPoll()
-	r.Release(hold.ByLosingRole)
+	r.noticeChanges()
+	r.hold.Release(hold.ByLosingRole)
 	r.pauseAt("begin Reelect")
 	r.pauseAt("move replica")
 }
@@ -104,7 +104,7 @@ func TestAbandoningDeletionKeepsElectionOfSameEvent(t *testing.T) {
 
 	r.requestSteppedDeletion("t")
 
-	wantEqual(t, "states to restore", r.Stepped().Withdrawal.Leaders, nil)
+	wantEqual(t, "states to restore", r.hold.Stepped().Withdrawal.Leaders, nil)
 }
 
 func TestDeletionThatFailoverHasNotQueuedIsNotOffered(t *testing.T) {
@@ -151,8 +151,8 @@ func TestDeletionResumedByDropIsNotOffered(t *testing.T) {
 	r.markForDeletion("t")
 	r.pauseAt("begin")
 	r.requestSteppedDeletion("u")
-	r.deliverAndPoll()
-	r.Release(hold.Unattended)
+	r.noticeChanges()
+	r.hold.Release(hold.Unattended)
 
 	r.pauseAt("move partition t-0")
 

@@ -43,8 +43,8 @@ func TestDeletionOfManyTopicsNamesThem(t *testing.T) {
 	wantPhrase(t, "Returns", r.heldRequest().Returns, "t, u, v")
 
 	r.kill(1)
-	r.deliverAndPoll()
-	wantPhrase(t, "Cost", r.Outdated().Cost, "some of the logs for 3 topics")
+	r.noticeChanges()
+	wantPhrase(t, "Cost", r.hold.Outdated().Cost, "some of the logs for 3 topics")
 }
 
 func TestDeletionOfOfflineTopicCanBeAbandoned(t *testing.T) {
@@ -111,7 +111,7 @@ func TestDeletionIgnoresErrorsAndResponsesForOtherTopics(t *testing.T) {
 	r.markForDeletion("t")
 	r.pauseAt("move partition")
 
-	r.Replied(&model.Reply{Response: &model.DeleteTopicsResponse{Topics: []model.DeletedTopic{
+	r.hold.Replied(&model.Reply{Response: &model.DeleteTopicsResponse{Topics: []model.DeletedTopic{
 		{TopicOrID: model.TopicOrID{Topic: "t"}, Error: model.ErrRequestTimedOut},
 		{TopicOrID: model.TopicOrID{Topic: "u"}},
 	}}})
@@ -148,7 +148,7 @@ func TestDeletionIsNeitherOfferedNorOutdatedOnceItsTopicIsGone(t *testing.T) {
 		if !r.engine.View().KnowsTopic("t") {
 			r.wantNoRequest()
 		}
-		r.Take(step, r.perform(step))
+		r.hold.Take(step, r.perform(step))
 	}
 }
 
@@ -186,11 +186,11 @@ func TestDeletionAfterCancelledOneStartsAfresh(t *testing.T) {
 
 	r.requestSteppedDeletion("t")
 	r.pauseAt("move partition")
-	wantEqual(t, "HasStepped", r.HasStepped(), true)
+	wantEqual(t, "HasStepped", r.hold.HasStepped(), true)
 	wantEqual(t, "Lost", r.heldRequest().Lost, "")
 
 	r.pauseAt("begin TopicDeletionStopReplica")
-	wantEqual(t, "HasStepped after the logs are deleted", r.HasStepped(), false)
+	wantEqual(t, "HasStepped after the logs are deleted", r.hold.HasStepped(), false)
 	wantPhrase(t, "TooLate", r.heldRequest().TooLate, "told to delete the logs")
 }
 
@@ -201,5 +201,5 @@ func TestDeletionWhoseLogsAreGoneCannotBeSteppedAgain(t *testing.T) {
 
 	r.requestSteppedDeletion("t")
 
-	wantEqual(t, "HasStepped", r.HasStepped(), false)
+	wantEqual(t, "HasStepped", r.hold.HasStepped(), false)
 }

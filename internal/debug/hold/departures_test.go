@@ -19,15 +19,15 @@ func TestDeparturesStayInOrderUntilHandled(t *testing.T) {
 	r.pauseAt("end BrokerChange")
 	r.restart(3)
 	r.kill(1, 3)
-	r.deliverAndPoll()
+	r.noticeChanges()
 	r.wantDeparted(4, 3, 1)
 
 	r.pauseAt("begin BrokerChange")
-	r.deliverAndPoll()
+	r.noticeChanges()
 	r.wantDeparted(3, 1)
 
 	r.endPause(hold.Unattended)
-	r.deliverAndPoll()
+	r.noticeChanges()
 	r.wantDeparted()
 }
 
@@ -40,7 +40,7 @@ func TestDepartureIsFoundWithoutWatch(t *testing.T) {
 	r.pauseAt("move replica")
 
 	r.restart(3)
-	r.deliverAndPoll()
+	r.noticeChanges()
 
 	r.wantDeparted(3)
 }
@@ -53,7 +53,7 @@ func TestDepartureThatOnlyControllerFindsIsKept(t *testing.T) {
 	r.kill(5)
 	r.runTo("begin BrokerChange")
 	r.runTo("send")
-	r.deliverAndPoll()
+	r.noticeChanges()
 
 	r.wantDeparted(5)
 }
@@ -63,7 +63,7 @@ func TestDepartureOfUnknownBrokerIsIgnored(t *testing.T) {
 	r.pause()
 
 	r.inject(&model.WatchFired{Kind: model.NodeDeleted, Path: model.BrokerIDPath(5)})
-	r.deliverAndPoll()
+	r.noticeChanges()
 
 	r.wantDeparted()
 }
@@ -74,7 +74,7 @@ func TestRewrittenRegistrationIsNotDeparture(t *testing.T) {
 
 	registration, _, _ := r.store.Get(model.BrokerIDPath(1))
 	r.put(model.BrokerIDPath(1), registration)
-	r.deliverAndPoll()
+	r.noticeChanges()
 
 	r.wantDeparted()
 }
@@ -85,7 +85,7 @@ func TestResignationIsNotDeparture(t *testing.T) {
 
 	r.makeBroker2Controller()
 	r.pauseAt("end ControllerChange")
-	r.deliverAndPoll()
+	r.noticeChanges()
 
 	r.wantDeparted()
 }
@@ -95,12 +95,12 @@ func TestBrokerThatDepartsTwiceIsListedOnce(t *testing.T) {
 	r.pause()
 	r.restart(3)
 	r.pauseAt("move replica t-0@3 OfflineReplica -> OnlineReplica")
-	wantEqual(t, "DeadBroker after its return", r.DeadBroker(), model.NoBroker)
+	wantEqual(t, "DeadBroker after its return", r.hold.DeadBroker(), model.NoBroker)
 
 	r.kill(3)
-	r.deliverAndPoll()
+	r.noticeChanges()
 	r.wantDeparted(3)
-	wantEqual(t, "DeadBroker", r.DeadBroker(), 3)
+	wantEqual(t, "DeadBroker", r.hold.DeadBroker(), 3)
 }
 
 func TestDepartureOutlivesDroppedEvent(t *testing.T) {
@@ -110,7 +110,7 @@ func TestDepartureOutlivesDroppedEvent(t *testing.T) {
 
 	r.mustRequestDrop(model.DropStep{Abandon: true})
 	r.runTo("begin NewTerm")
-	r.deliverAndPoll()
+	r.noticeChanges()
 
 	r.wantDeparted(1)
 }
@@ -136,7 +136,7 @@ func TestQuittingRemovesRestartedLeaderFromISR(t *testing.T) {
 	r.endPause(hold.ByResigning)
 
 	r.wantLeaderAndISR(model.NoLeader, []int32{2, 3})
-	wantEqual(t, "the drop's error", r.outcome.Err, nil)
+	wantEqual(t, "the drop's error", r.dropOutcome.Err, nil)
 }
 
 // A controller that has lost its role can't change the ISR, so all that is left is to warn the operator.
@@ -155,28 +155,28 @@ func TestLosingRoleWarnsOfRestartedBroker(t *testing.T) {
 func TestDeadBrokerIgnoresDeathBeforePause(t *testing.T) {
 	r := newRig(t)
 	r.kill(1)
-	r.deliverAndPoll()
+	r.noticeChanges()
 	r.pause()
-	wantEqual(t, "after a death before the pause", r.DeadBroker(), model.NoBroker)
+	wantEqual(t, "after a death before the pause", r.hold.DeadBroker(), model.NoBroker)
 
 	r.pauseAt("end BrokerChange")
 	r.kill(2)
-	r.deliverAndPoll()
-	wantEqual(t, "after a death during the pause", r.DeadBroker(), 2)
+	r.noticeChanges()
+	wantEqual(t, "after a death during the pause", r.hold.DeadBroker(), 2)
 }
 
 func TestDeadBrokerIgnoresDeathDuringEarlierPause(t *testing.T) {
 	r := newRig(t)
 	r.pause()
 	r.kill(3)
-	r.deliverAndPoll()
-	wantEqual(t, "during the pause", r.DeadBroker(), 3)
+	r.noticeChanges()
+	wantEqual(t, "during the pause", r.hold.DeadBroker(), 3)
 
 	r.unpause()
-	wantEqual(t, "after the pause", r.DeadBroker(), model.NoBroker)
+	wantEqual(t, "after the pause", r.hold.DeadBroker(), model.NoBroker)
 
 	r.pause()
-	wantEqual(t, "during the next pause", r.DeadBroker(), model.NoBroker)
+	wantEqual(t, "during the next pause", r.hold.DeadBroker(), model.NoBroker)
 }
 
 func TestDeadBrokerReportsFollowerButNotEmptyBroker(t *testing.T) {
@@ -185,9 +185,9 @@ func TestDeadBrokerReportsFollowerButNotEmptyBroker(t *testing.T) {
 	r.pause()
 
 	r.kill(emptyBroker, follower)
-	r.deliverAndPoll()
+	r.noticeChanges()
 
-	wantEqual(t, "DeadBroker", r.DeadBroker(), follower)
+	wantEqual(t, "DeadBroker", r.hold.DeadBroker(), follower)
 }
 
 // Until it has connected to the brokers, a new controller would not notice one of them restarting.
@@ -197,9 +197,9 @@ func TestFailoverMustNotPauseBeforeConnectingToBrokers(t *testing.T) {
 
 	for _, step := range []string{"call children /brokers/ids", "link up broker 1", "link up broker 4"} {
 		r.pauseAt(step)
-		wantEqual(t, "MustNotHold at "+step, r.MustNotHold(), true)
+		wantEqual(t, "MustNotHold at "+step, r.hold.MustNotHold(), true)
 	}
 
 	r.pauseAt("call children /admin/delete_topics")
-	wantEqual(t, "MustNotHold with all brokers connected", r.MustNotHold(), false)
+	wantEqual(t, "MustNotHold with all brokers connected", r.hold.MustNotHold(), false)
 }

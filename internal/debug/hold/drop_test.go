@@ -19,7 +19,7 @@ import (
 func TestTimerDropsOnlyRequestsThatCanLoseRecords(t *testing.T) {
 	killLastInSyncThenRequestPreferred := func(r *rig) {
 		killLastInSync(r)
-		r.deliverAndPoll()
+		r.noticeChanges()
 		r.requestElection(model.PreferredElection, t0)
 	}
 	tests := []struct {
@@ -75,11 +75,11 @@ func TestTimerDropsOnlyRequestsThatCanLoseRecords(t *testing.T) {
 			r := newRig(t)
 			tt.cause(r)
 			r.pauseAt(tt.pauseAt)
-			wantEqual(t, "DropsUnattended", r.DropsUnattended(), tt.wantDrop)
+			wantEqual(t, "DropsUnattended", r.hold.DropsUnattended(), tt.wantDrop)
 
 			r.endPause(hold.Unattended)
 
-			wantEqual(t, "a step was dropped", r.outcome != nil, tt.wantDrop)
+			wantEqual(t, "a step was dropped", r.dropOutcome != nil, tt.wantDrop)
 			wantEqual(t, "leader of t-0 in ZooKeeper", r.storedState().Leader, tt.wantLeader)
 		})
 	}
@@ -94,9 +94,9 @@ func TestTimerDropsChangeThatWillElectUncleanly(t *testing.T) {
 			requestReassignment(r)
 			r.pauseAt("begin")
 
-			r.Release(hold.Unattended)
+			r.hold.Release(hold.Unattended)
 
-			wantEqual(t, "IsDropDue", r.IsDropDue(), electsUncleanly)
+			wantEqual(t, "IsDropDue", r.hold.IsDropDue(), electsUncleanly)
 		})
 	}
 }
@@ -124,9 +124,9 @@ func TestKeypressTakesStepThatTimerWouldDrop(t *testing.T) {
 func TestQuittingDropsOnlyHeldStep(t *testing.T) {
 	const noDrop, dropIsDue = hold.Proceed, hold.Wait
 	verdictAfterQuitting := func(r *rig) hold.Verdict {
-		r.deliverAndPoll()
-		r.Release(hold.ByResigning)
-		return r.Judge()
+		r.noticeChanges()
+		r.hold.Release(hold.ByResigning)
+		return r.hold.Judge()
 	}
 
 	r := newRig(t)
@@ -151,7 +151,7 @@ func (r *rig) pauseAtOutdatedElection() {
 	r.kill(1)
 	r.pauseAt(stateWrite)
 	r.kill(2)
-	r.deliverAndPoll()
+	r.noticeChanges()
 }
 
 func TestLabShowsOutdatedStepButTakesIt(t *testing.T) {
@@ -159,8 +159,8 @@ func TestLabShowsOutdatedStepButTakesIt(t *testing.T) {
 
 	r.pauseAtOutdatedElection()
 
-	wantEqual(t, "the step is outdated", r.Outdated() != nil, true)
-	wantEqual(t, "verdict", r.Judge(), hold.Proceed)
+	wantEqual(t, "the step is outdated", r.hold.Outdated() != nil, true)
+	wantEqual(t, "verdict", r.hold.Judge(), hold.Proceed)
 }
 
 func TestOutdatedStepStopsWhileOperatorIsPresent(t *testing.T) {
@@ -168,10 +168,10 @@ func TestOutdatedStepStopsWhileOperatorIsPresent(t *testing.T) {
 	r.endPause(hold.Unattended) // the operator's absence from an earlier pause must not count
 
 	r.pauseAtOutdatedElection()
-	wantEqual(t, "verdict during the pause", r.Judge(), hold.Stop)
+	wantEqual(t, "verdict during the pause", r.hold.Judge(), hold.Stop)
 
 	r.endPause(hold.ByKeypress)
-	wantEqual(t, "verdict after a keypress", r.Judge(), hold.Stop)
+	wantEqual(t, "verdict after a keypress", r.hold.Judge(), hold.Stop)
 	r.wantLeaderAndISR(1, []int32{1, 2, 3})
 }
 
@@ -210,16 +210,16 @@ func TestRequestDropNeedsReason(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
 			tt.prepare(r)
-			r.deliverAndPoll()
+			r.noticeChanges()
 
-			err := r.RequestDrop(model.DropStep{Abandon: tt.abandon})
+			err := r.hold.RequestDrop(model.DropStep{Abandon: tt.abandon})
 
 			gotErr := ""
 			if err != nil {
 				gotErr = err.Error()
 			}
 			wantPhrase(t, "error", gotErr, tt.wantErr)
-			wantEqual(t, "IsDropDue", r.IsDropDue(), tt.wantErr == "")
+			wantEqual(t, "IsDropDue", r.hold.IsDropDue(), tt.wantErr == "")
 		})
 	}
 }
@@ -245,12 +245,12 @@ func TestDropOfSteppedDeletionDependsOnExit(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			r := steppedDeletionAt(t, stateWrite)
-			r.Release(tt.exit)
+			r.hold.Release(tt.exit)
 			if tt.operatorAbandons {
 				r.mustRequestDrop(model.DropStep{Abandon: true})
 			}
 
-			got := r.BeginDrop().Input
+			got := r.hold.BeginDrop().Input
 
 			wantPhrase(t, "Why", got.Why, tt.wantWhy)
 			wantEqual(t, "Abandons", got.Abandons, "the deletion of t")
@@ -273,7 +273,7 @@ func TestDropSparesUnrelatedClientRequests(t *testing.T) {
 
 	r.mustRequestDrop(model.DropStep{Abandon: true})
 
-	wantEqual(t, "spared requests", r.BeginDrop().Input.Spare, []uint64{otherReassignment, election})
+	wantEqual(t, "spared requests", r.hold.BeginDrop().Input.Spare, []uint64{otherReassignment, election})
 }
 
 func TestDropWithdrawsOperatorsDeletionButNotClients(t *testing.T) {
@@ -291,23 +291,23 @@ func TestDropWithdrawsOperatorsDeletionButNotClients(t *testing.T) {
 
 func TestQuittingDuringDropSchedulesNoSecondDrop(t *testing.T) {
 	r := steppedDeletionAt(t, startOfLogDeletion)
-	r.Release(hold.Unattended)
-	r.BeginDrop()
+	r.hold.Release(hold.Unattended)
+	r.hold.BeginDrop()
 
-	r.Release(hold.ByResigning)
+	r.hold.Release(hold.ByResigning)
 
-	wantEqual(t, "IsDropDue", r.IsDropDue(), false)
+	wantEqual(t, "IsDropDue", r.hold.IsDropDue(), false)
 }
 
 // There are two reasons to withdraw this deletion: it is stepped, and its znode has been removed.
 func TestDropWithdrawsDeletionOnce(t *testing.T) {
 	r := steppedDeletionAt(t, startOfLogDeletion)
 	r.remove(model.DeleteTopicPath("t"))
-	r.deliverAndPoll()
+	r.noticeChanges()
 
-	r.Release(hold.Unattended)
+	r.hold.Release(hold.Unattended)
 
-	wantEqual(t, "withdrawn deletions", r.BeginDrop().Input.Withdraw.Deletions, []string{"t"})
+	wantEqual(t, "withdrawn deletions", r.hold.BeginDrop().Input.Withdraw.Deletions, []string{"t"})
 }
 
 func TestJudgeChecksOnlyWritesOnceAllWorkWasFoundSafe(t *testing.T) {
@@ -316,8 +316,8 @@ func TestJudgeChecksOnlyWritesOnceAllWorkWasFoundSafe(t *testing.T) {
 	requestPreferredElection(r)
 	r.pauseAt("begin")
 	r.kill(4)
-	r.deliverAndPoll()
-	r.Release(hold.ByKeypress)
+	r.noticeChanges()
+	r.hold.Release(hold.ByKeypress)
 	r.unpause()
 	r.runTo("elect")
 
@@ -325,5 +325,5 @@ func TestJudgeChecksOnlyWritesOnceAllWorkWasFoundSafe(t *testing.T) {
 	r.run()
 
 	wantPhrase(t, "the step that is not taken", r.engine.At().String(), stateWrite)
-	wantEqual(t, "verdict", r.Judge(), hold.Stop)
+	wantEqual(t, "verdict", r.hold.Judge(), hold.Stop)
 }

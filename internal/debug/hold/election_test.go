@@ -143,7 +143,7 @@ func TestAbandoningStopsBalancerOnlyForPreferredElection(t *testing.T) {
 			r.abandon()
 
 			wantEqual(t, "AutoRebalance", r.engine.Config().AutoRebalance, !tt.wantStopped)
-			wantPhraseIf(t, "outcome", r.outcome.Text, "balancer is off", tt.wantStopped)
+			wantPhraseIf(t, "outcome", r.dropOutcome.Text, "balancer is off", tt.wantStopped)
 		})
 	}
 }

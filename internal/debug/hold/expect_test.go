@@ -48,17 +48,17 @@ func wantPhraseIf(t *testing.T, what, text, phrase string, wanted bool) {
 // heldRequest returns the request that the controller is working on. It ends the test if there is none.
 func (r *rig) heldRequest() *model.HeldRequest {
 	r.t.Helper()
-	r.deliverAndPoll()
-	if r.Request() == nil {
+	r.noticeChanges()
+	if r.hold.Request() == nil {
 		r.t.Fatalf("got no held request at the step %v, want one", r.engine.At())
 	}
-	return r.Request()
+	return r.hold.Request()
 }
 
 func (r *rig) wantNoRequest() {
 	r.t.Helper()
-	r.deliverAndPoll()
-	wantEqual(r.t, "held request", r.Request(), nil)
+	r.noticeChanges()
+	wantEqual(r.t, "held request", r.hold.Request(), nil)
 }
 
 // wantUnwritten checks that the held request has the given description and has not changed ZooKeeper yet.
@@ -74,28 +74,28 @@ func (r *rig) wantUnwritten(what string) {
 // wantOutdated checks that the pending step is outdated for the given reason, and that the Hold stops it.
 func (r *rig) wantOutdated(reason string) {
 	r.t.Helper()
-	r.deliverAndPoll()
-	outdated := r.Outdated()
+	r.noticeChanges()
+	outdated := r.hold.Outdated()
 	if outdated == nil {
 		r.t.Errorf("the step %v is current, want it outdated because %s", r.engine.At(), reason)
 		return
 	}
 	wantEqual(r.t, "reason", hold.Explain(outdated), reason)
-	wantEqual(r.t, "verdict", r.Judge(), hold.Stop)
+	wantEqual(r.t, "verdict", r.hold.Judge(), hold.Stop)
 }
 
 // wantCurrent checks that the pending step is not outdated.
 func (r *rig) wantCurrent() {
 	r.t.Helper()
-	r.deliverAndPoll()
-	if outdated := r.Outdated(); outdated != nil {
+	r.noticeChanges()
+	if outdated := r.hold.Outdated(); outdated != nil {
 		r.t.Errorf("the step %v is outdated by %+v, want it current", r.engine.At(), outdated)
 	}
 }
 
 func (r *rig) wantDeparted(brokers ...int32) {
 	r.t.Helper()
-	if got := r.DepartedBrokers(); !slices.Equal(got, brokers) {
+	if got := r.hold.DepartedBrokers(); !slices.Equal(got, brokers) {
 		r.t.Errorf("departed brokers: got %v, want %v", got, brokers)
 	}
 }
@@ -103,11 +103,11 @@ func (r *rig) wantDeparted(brokers ...int32) {
 // wantOutcome checks that a drop has finished and that its message to the operator has all the phrases.
 func (r *rig) wantOutcome(phrases ...string) {
 	r.t.Helper()
-	if r.outcome == nil {
+	if r.dropOutcome == nil {
 		r.t.Fatalf("no step was dropped, want an outcome with %q", phrases)
 	}
 	for _, phrase := range phrases {
-		wantPhrase(r.t, "outcome", r.outcome.Text, phrase)
+		wantPhrase(r.t, "outcome", r.dropOutcome.Text, phrase)
 	}
 }
 

@@ -22,13 +22,13 @@ func TestListingKeepsReassignmentUntilItsLastEventEnds(t *testing.T) {
 
 	for _, step := range []string{"begin AlterPartition", "send to broker 3 StopReplica", "end AlterPartition"} {
 		r.pauseAt(step)
-		if got := r.ListReassignments(listAll); got == nil || len(got.Partitions) != 1 {
+		if got := r.hold.ListReassignments(listAll); got == nil || len(got.Partitions) != 1 {
 			t.Errorf("at %q: got %+v, want one reassignment", step, got)
 		}
 	}
 
 	r.run()
-	if got := r.ListReassignments(listAll); got == nil || got.Partitions != nil {
+	if got := r.hold.ListReassignments(listAll); got == nil || got.Partitions != nil {
 		t.Errorf("after the event: got %+v, want an empty list", got)
 	}
 }
@@ -54,8 +54,8 @@ func TestListingWaitsIfItMightOmitReassignment(t *testing.T) {
 		}},
 		{"drop is due", func(r *rig) {
 			const isPaused = true
-			r.OperatorWrites([]string{model.DeleteTopicPath("t")}, isPaused)
-			r.Release(hold.Unattended)
+			r.hold.OperatorWrites([]string{model.DeleteTopicPath("t")}, isPaused)
+			r.hold.Release(hold.Unattended)
 		}},
 	}
 	for _, tt := range tests {
@@ -64,9 +64,9 @@ func TestListingWaitsIfItMightOmitReassignment(t *testing.T) {
 			r.pause()
 
 			tt.prepare(r)
-			r.deliverAndPoll()
+			r.noticeChanges()
 
-			wantEqual(t, "response", r.ListReassignments(listAll), nil)
+			wantEqual(t, "response", r.hold.ListReassignments(listAll), nil)
 		})
 	}
 }
@@ -78,8 +78,8 @@ func TestListingDoesNotWaitForSettingsChange(t *testing.T) {
 
 	r.inject(&model.SettingsLearned{})
 
-	wantEqual(t, "pending events", len(r.Events()), 1)
-	if r.ListReassignments(listAll) == nil {
+	wantEqual(t, "pending events", len(r.hold.Events()), 1)
+	if r.hold.ListReassignments(listAll) == nil {
 		t.Error("got no response, want one")
 	}
 }
@@ -89,8 +89,8 @@ func TestListingWaitsIfStateBeforeEventIsUnknown(t *testing.T) {
 	killLeader(r)
 	r.pauseAt("move partition")
 
-	r.Adopt(nil, nil) // forgets the controller's state at the start of the event
+	r.hold.Adopt(nil, nil) // forgets the controller's state at the start of the event
 
-	wantEqual(t, "response", r.ListReassignments(listAll), nil)
+	wantEqual(t, "response", r.hold.ListReassignments(listAll), nil)
 	r.wantNoRequest()
 }

@@ -162,7 +162,7 @@ func TestAdoptRecoversReassignmentInProgress(t *testing.T) {
 
 	r.kill(3)
 	r.pauseAt("call")
-	wantEqual(t, "in another event", adoptedRequest(r.ViewAtEventStart()), nil)
+	wantEqual(t, "in another event", adoptedRequest(r.hold.ViewAtEventStart()), nil)
 
 	r.run()
 	requestReassignment(r)
@@ -170,7 +170,7 @@ func TestAdoptRecoversReassignmentInProgress(t *testing.T) {
 	wantEqual(t, "before the write, without the earlier state", adoptedRequest(nil), r.heldRequest())
 
 	r.pauseAt(stateWrite)
-	wantEqual(t, "after the write", adoptedRequest(r.ViewAtEventStart()), r.heldRequest())
+	wantEqual(t, "after the write", adoptedRequest(r.hold.ViewAtEventStart()), r.heldRequest())
 }
 
 func TestReassignmentIgnoresErrorsAndResponsesToOtherRequests(t *testing.T) {
@@ -180,7 +180,7 @@ func TestReassignmentIgnoresErrorsAndResponsesToOtherRequests(t *testing.T) {
 	respond := func(requestID uint64, code model.KafkaError) {
 		results := []model.PartitionError{{TopicPartition: t0, Error: code}}
 		response := &model.AlterPartitionReassignmentsResponse{Partitions: results}
-		r.Replied(&model.Reply{RequestID: requestID, Response: response})
+		r.hold.Replied(&model.Reply{RequestID: requestID, Response: response})
 	}
 
 	respond(request, model.ErrUnknownServerError)

@@ -167,6 +167,6 @@ func TestReassignmentIsOfferedAgainIfAbandoningFails(t *testing.T) {
 	}
 	r.abandon()
 
-	wantEqual(t, "Abandoned", r.outcome.Abandoned, false)
+	wantEqual(t, "Abandoned", r.dropOutcome.Abandoned, false)
 	wantEqual(t, "What", r.heldRequest().What, "the reassignment of t-0")
 }

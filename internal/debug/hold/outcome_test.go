@@ -58,7 +58,7 @@ func loseRoleAfterRestartOf(broker int32) func(*rig) {
 
 // loseRoleDuringDrop loses the role just before a drop restores the state of t-0.
 func loseRoleDuringDrop(r *rig) {
-	r.Release(hold.Unattended)
+	r.hold.Release(hold.Unattended)
 	r.pauseAt(stateWrite)
 	r.makeBroker2Controller()
 	r.run()
@@ -66,7 +66,7 @@ func loseRoleDuringDrop(r *rig) {
 
 func killBroker2AndDrop(r *rig) {
 	r.kill(2)
-	r.deliverAndPoll()
+	r.noticeChanges()
 	r.mustRequestDrop(model.DropStep{})
 	r.run()
 }
@@ -77,7 +77,7 @@ func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
 	requestReassignmentThenDeletion := func(r *rig) {
 		r.createTopic("u", 1)
 		requestReassignment(r)
-		r.deliverAndPoll()
+		r.noticeChanges()
 		r.requestSteppedDeletion("u")
 	}
 	requestReassignmentWithISROfOne := func(r *rig) {
@@ -181,15 +181,15 @@ func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
 
 			tt.end(r)
 
-			if r.outcome == nil {
+			if r.dropOutcome == nil {
 				t.Fatal("no step was dropped, want a drop")
 			}
-			wantEqual(t, "Level", r.outcome.Level, tt.wantLevel)
+			wantEqual(t, "Level", r.dropOutcome.Level, tt.wantLevel)
 			for _, claim := range allClaims {
-				wantPhraseIf(t, "Text", r.outcome.Text, claim, slices.Contains(tt.wantClaims, claim))
+				wantPhraseIf(t, "Text", r.dropOutcome.Text, claim, slices.Contains(tt.wantClaims, claim))
 			}
 			const emptySentence = ". ."
-			wantNoPhrase(t, "Text with a final period", r.outcome.Text+".", emptySentence)
+			wantNoPhrase(t, "Text with a final period", r.dropOutcome.Text+".", emptySentence)
 		})
 	}
 }
@@ -216,15 +216,15 @@ func TestOutcomeSaysOnlyWhatZooKeeperHasConfirmed(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			r := steppedDeletionAt(t, startOfLogDeletion)
-			r.Release(hold.Unattended)
+			r.hold.Release(hold.Unattended)
 			r.pauseAt(tt.roleLostAt)
 
 			r.makeBroker2Controller()
 			r.run()
 
 			r.wantOutcome(tt.wantPhrase)
-			wantEqual(t, "Abandoned", r.outcome.Abandoned, tt.wantAbandoned)
-			wantPhraseIf(t, "Text", r.outcome.Text, saysAbandoned, tt.wantAbandoned)
+			wantEqual(t, "Abandoned", r.dropOutcome.Abandoned, tt.wantAbandoned)
+			wantPhraseIf(t, "Text", r.dropOutcome.Text, saysAbandoned, tt.wantAbandoned)
 		})
 	}
 }
@@ -234,19 +234,19 @@ func TestUnfinishedDropIsNotCalledAbandoned(t *testing.T) {
 	r := steppedDeletionAt(t, startOfLogDeletion)
 	checkUnfinished := func(when string) {
 		t.Helper()
-		outcome := r.UnfinishedDrop(timeout)
+		outcome := r.hold.UnfinishedDrop(timeout)
 		if outcome == nil {
 			t.Fatalf("%s: got no outcome, want one", when)
 		}
 		wantEqual(t, "Abandoned "+when, outcome.Abandoned, false)
 		wantPhrase(t, "Text "+when, outcome.Text, saysMayBeDeleted)
 	}
-	wantEqual(t, "outcome without a drop", r.UnfinishedDrop(timeout), nil)
+	wantEqual(t, "outcome without a drop", r.hold.UnfinishedDrop(timeout), nil)
 
-	r.Release(hold.ByResigning)
+	r.hold.Release(hold.ByResigning)
 	checkUnfinished("while the drop is due")
 
-	r.BeginDrop()
+	r.hold.BeginDrop()
 	checkUnfinished("once the drop has begun")
 }
 
@@ -256,7 +256,7 @@ func TestOutcomeIsAbsentIfEpochEndsWithoutDrop(t *testing.T) {
 	r.inject(&model.Stopping{})
 	r.run()
 
-	wantEqual(t, "outcome", r.outcome, nil)
+	wantEqual(t, "outcome", r.dropOutcome, nil)
 }
 
 // The drop withdraws only the operator's deletion of u. It doesn't matter that the ISR of t has shrunk.
@@ -266,9 +266,9 @@ func TestOutcomeIgnoresISRsOfTopicThatClientDeletes(t *testing.T) {
 	r.markForDeletion("t")
 	r.pauseAt(startOfLogDeletion)
 	r.requestSteppedDeletion("u")
-	r.Release(hold.ByResigning)
+	r.hold.Release(hold.ByResigning)
 
-	text := r.UnfinishedDrop(errors.New("timeout")).Text
+	text := r.hold.UnfinishedDrop(errors.New("timeout")).Text
 
 	wantPhrase(t, "Text", text, "so u "+saysMayBeDeleted)
 	wantNoPhrase(t, "Text", text, saysISRMayLackReplicas)

@@ -49,7 +49,7 @@ func requestReassignmentWithUncleanRisk(r *rig) {
 
 func killBroker4ThenRequestReassignment(r *rig) {
 	r.kill(4)
-	r.deliverAndPoll()
+	r.noticeChanges()
 	requestReassignment(r)
 }
 
@@ -223,18 +223,18 @@ func TestStepIsOutdatedOnlyByHarmfulChange(t *testing.T) {
 			r.pauseAt(tt.pauseAt)
 
 			tt.change(r)
-			r.deliverAndPoll()
-			r.Judge() // reviews only the next step, which must not hide the harm of later ones
+			r.noticeChanges()
+			r.hold.Judge() // reviews only the next step, which must not hide the harm of later ones
 
 			cost := harmless
-			if outdated := r.Outdated(); outdated != nil {
+			if outdated := r.hold.Outdated(); outdated != nil {
 				cost = outdated.Cost
 			}
 			wantPhrase(t, "Cost", cost, tt.wantHarm)
 
-			r.Release(hold.ByKeypress)
-			r.deliverAndPoll()
-			wantEqual(t, "a keypress takes the step", r.Judge() == hold.Proceed, tt.wantHarm == harmless)
+			r.hold.Release(hold.ByKeypress)
+			r.noticeChanges()
+			wantEqual(t, "a keypress takes the step", r.hold.Judge() == hold.Proceed, tt.wantHarm == harmless)
 		})
 	}
 }

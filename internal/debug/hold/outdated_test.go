@@ -31,7 +31,7 @@ func TestElectionStaysCurrentWhenOldLeaderReturns(t *testing.T) {
 
 	r.endPause(hold.Unattended)
 	r.wantLeaderAndISR(2, []int32{2, 3})
-	wantEqual(t, "outcome of a drop", r.outcome, nil)
+	wantEqual(t, "outcome of a drop", r.dropOutcome, nil)
 }
 
 func TestElectionIsOutdatedWhenNewLeaderRestarts(t *testing.T) {
@@ -58,8 +58,8 @@ func TestStepIsOutdatedByChangeThatOnlyPollFinds(t *testing.T) {
 	r.start(5) // uses up the watch on the list of brokers
 
 	r.kill(2)
-	r.deliverAndPoll()
-	wantEqual(t, "Change", r.Outdated().Change, "broker 2 is down")
+	r.noticeChanges()
+	wantEqual(t, "Change", r.hold.Outdated().Change, "broker 2 is down")
 
 	r.start(2)
 	r.wantOutdated("broker 2 has restarted, and taking the step would give t-0 a different leader than the controller would choose")
@@ -164,13 +164,13 @@ func TestStepWaitsWhileZooKeeperIsUnreachable(t *testing.T) {
 	r := newPendingUncleanElectionRig(t)
 
 	r.world.Fault = func(*model.Call) *model.Result { return &model.Result{Code: model.CodeConnectionLoss} }
-	r.Release(hold.ByKeypress)
-	r.deliverAndPoll()
-	wantEqual(t, "verdict without ZooKeeper", r.Judge(), hold.Wait)
+	r.hold.Release(hold.ByKeypress)
+	r.noticeChanges()
+	wantEqual(t, "verdict without ZooKeeper", r.hold.Judge(), hold.Wait)
 
 	r.world.Fault = nil
-	r.deliverAndPoll()
-	wantEqual(t, "verdict after ZooKeeper's return", r.Judge(), hold.Proceed)
+	r.noticeChanges()
+	wantEqual(t, "verdict after ZooKeeper's return", r.hold.Judge(), hold.Proceed)
 }
 
 func TestDeletionIsOutdatedOnceItsMarkerIsRemoved(t *testing.T) {
@@ -184,7 +184,7 @@ func TestDeletionIsOutdatedOnceItsMarkerIsRemoved(t *testing.T) {
 	r.endPause(hold.Unattended)
 	r.wantLeaderAndISR(1, []int32{1, 2, 3})
 	r.wantOutcome("All records in t were kept", "Not restored")
-	wantEqual(t, "held request", r.Request(), nil)
+	wantEqual(t, "held request", r.hold.Request(), nil)
 }
 
 func TestClientOfWithdrawnDeletionGetsError(t *testing.T) {
@@ -210,7 +210,7 @@ func TestDeletionIsOutdatedByDeathInAnyPartition(t *testing.T) {
 	r.pauseAt(startOfLogDeletion)
 
 	r.kill(4)
-	r.Release(hold.ByKeypress)
+	r.hold.Release(hold.ByKeypress)
 
 	r.wantOutdated("broker 4 is down, and taking the step would delete only some of the logs for t, then stall")
 }
@@ -244,7 +244,7 @@ func TestReassignmentDoesNotOverwriteNewPartitions(t *testing.T) {
 
 	wantEqual(t, "partitions of t", r.engine.View().Topic("t").PartitionCount(), 2)
 	const want = "partitions were added to the topic, and taking the step would remove the new partitions from t"
-	wantEqual(t, "reason for the drop", r.outcome.Drop.Input.Why, want)
+	wantEqual(t, "reason for the drop", r.dropOutcome.Drop.Input.Why, want)
 }
 
 func TestOutdatedStepCountsTopicsOrPartitions(t *testing.T) {

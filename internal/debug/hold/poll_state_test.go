@@ -23,8 +23,8 @@ func TestDescribeBrokerChangeNamesMostUrgent(t *testing.T) {
 	r.pause()
 	wantDescription := func(phrase string) {
 		t.Helper()
-		r.deliverAndPoll()
-		wantPhrase(t, "DescribeBrokerChange", r.DescribeBrokerChange(), phrase)
+		r.noticeChanges()
+		wantPhrase(t, "DescribeBrokerChange", r.hold.DescribeBrokerChange(), phrase)
 	}
 	wantDescription(generic)
 
@@ -46,14 +46,14 @@ func TestCorrectBrokersFollowsPolledRegistrations(t *testing.T) {
 	r := newRig(t)
 	corrected := func(id int32, state model.BrokerState) model.BrokerState {
 		brokers := []model.BrokerStatus{{ID: id, State: state}}
-		r.CorrectBrokers(brokers)
+		r.hold.CorrectBrokers(brokers)
 		return brokers[0].State
 	}
 	wantEqual(t, "before any poll", corrected(registered, model.BrokerLive), model.BrokerLive)
 
 	r.pause()
 	r.kill(unregistered)
-	r.deliverAndPoll()
+	r.noticeChanges()
 
 	tests := []struct{ state, wantIfRegistered, wantOtherwise model.BrokerState }{
 		{state: model.BrokerLive, wantIfRegistered: model.BrokerLive, wantOtherwise: model.BrokerDead},
@@ -72,8 +72,8 @@ func TestBrokersArePolledUntilDelayedChangeIsHandled(t *testing.T) {
 	r := newRig(t)
 	// polledBrokers returns nil unless the Hold is polling the brokers.
 	polledBrokers := func() []int32 {
-		r.deliverAndPoll()
-		return slices.Sorted(maps.Keys(r.RegisteredEpochs()))
+		r.noticeChanges()
+		return slices.Sorted(maps.Keys(r.hold.RegisteredEpochs()))
 	}
 
 	r.kill(4)
@@ -104,10 +104,10 @@ func TestBrokersAreNotPolledOnStandby(t *testing.T) {
 	r.makeBroker2Controller()
 	r.pauseAt("begin ControllerChange")
 	r.kill(3)
-	r.deliverAndPoll()
+	r.noticeChanges()
 
 	r.unpause()
 	r.runTo("begin BrokerChange") // the controller has resigned by then
 
-	wantEqual(t, "RegisteredEpochs", r.RegisteredEpochs(), nil)
+	wantEqual(t, "RegisteredEpochs", r.hold.RegisteredEpochs(), nil)
 }

@@ -19,13 +19,13 @@ func newPollingRig(t *testing.T) *rig {
 	r := newRig(t)
 	r.pause()
 	r.kill(4)
-	r.deliverAndPoll()
+	r.noticeChanges()
 	return r
 }
 
 func TestPollsArePaced(t *testing.T) {
 	r := newPollingRig(t)
-	poll, wait := r.NextPoll(r.now)
+	poll, wait := r.hold.NextPoll(r.now)
 	wantEqual(t, "poll right after another", poll, nil)
 	if wait <= 0 {
 		t.Fatalf("got a wait of %v until the next poll, want a positive one", wait)
@@ -36,14 +36,14 @@ func TestPollsArePaced(t *testing.T) {
 	poll = r.mustStartPoll(r.now)
 	r.wantNoPollDue(r.now)
 	poll.Read(r.world.Perform)
-	r.FinishPoll(poll, r.now)
+	r.hold.FinishPoll(poll, r.now)
 
 	// A running controller needs no polls.
 	r.unpause()
 	r.wantNoPollDue(r.now.Add(time.Hour))
 
 	// But a step that waits for a poll gets one at once.
-	r.Release(hold.ByKeypress)
+	r.hold.Release(hold.ByKeypress)
 	r.mustStartPoll(r.now)
 }
 
@@ -61,11 +61,11 @@ func TestPollThatBeganBeforeChangeIsIgnored(t *testing.T) {
 	poll.Read(r.world.Perform)
 
 	r.kill(3)
-	r.deliverAndPoll()
-	r.FinishPoll(poll, r.now)
+	r.noticeChanges()
+	r.hold.FinishPoll(poll, r.now)
 
 	r.wantNextStepToWait()
-	wantEqual(t, "last known brokers", model.BrokerIDs(r.Registrations()), []int32{1, 2, 3})
+	wantEqual(t, "last known brokers", model.BrokerIDs(r.hold.Registrations()), []int32{1, 2, 3})
 }
 
 func TestFailedPollCountsNoBrokerAsDeparted(t *testing.T) {
@@ -90,11 +90,11 @@ func TestFailedPollCountsNoBrokerAsDeparted(t *testing.T) {
 				return nil
 			}
 
-			r.deliverAndPoll()
+			r.noticeChanges()
 
 			r.wantDeparted(4) // it was dead before the failed poll
 			r.wantNextStepToWait()
-			wantEqual(t, "last known brokers", model.BrokerIDs(r.Registrations()), []int32{1, 2, 3})
+			wantEqual(t, "last known brokers", model.BrokerIDs(r.hold.Registrations()), []int32{1, 2, 3})
 		})
 	}
 }
@@ -110,9 +110,9 @@ func TestPollSkipsChildrenWithoutRegistration(t *testing.T) {
 		return nil
 	}
 
-	r.deliverAndPoll()
+	r.noticeChanges()
 
-	wantEqual(t, "registered brokers", slices.Sorted(maps.Keys(r.RegisteredEpochs())), []int32{1, 2, 3})
+	wantEqual(t, "registered brokers", slices.Sorted(maps.Keys(r.hold.RegisteredEpochs())), []int32{1, 2, 3})
 }
 
 func TestPollIsAwaitedFromFirstSignOfDeath(t *testing.T) {
@@ -157,7 +157,7 @@ func (r *rig) fireRegistrationWatch(broker int32) {
 
 func (r *rig) mustStartPoll(now time.Time) *hold.Poll {
 	r.t.Helper()
-	poll, wait := r.NextPoll(now)
+	poll, wait := r.hold.NextPoll(now)
 	if poll == nil {
 		r.t.Fatalf("got no poll and a wait of %v, want a poll", wait)
 	}
@@ -166,16 +166,16 @@ func (r *rig) mustStartPoll(now time.Time) *hold.Poll {
 
 func (r *rig) wantNoPollDue(now time.Time) {
 	r.t.Helper()
-	poll, _ := r.NextPoll(now)
+	poll, _ := r.hold.NextPoll(now)
 	wantEqual(r.t, "due poll", poll, nil)
 }
 
 func (r *rig) wantNextStepToWait() {
 	r.t.Helper()
-	wantEqual(r.t, "verdict on the next step", r.Judge(), hold.Wait)
+	wantEqual(r.t, "verdict on the next step", r.hold.Judge(), hold.Wait)
 }
 
 func (r *rig) wantNextStepAllowed() {
 	r.t.Helper()
-	wantEqual(r.t, "verdict on the next step", r.Judge(), hold.Proceed)
+	wantEqual(r.t, "verdict on the next step", r.hold.Judge(), hold.Proceed)
 }

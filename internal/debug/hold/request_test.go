@@ -45,7 +45,7 @@ func TestFinishedDeletionIsForgottenEvenIfTopicIsRecreated(t *testing.T) {
 	r.assign([]int32{1})
 	r.run()
 
-	wantEqual(t, "held request", r.Request(), nil)
+	wantEqual(t, "held request", r.hold.Request(), nil)
 }
 
 func TestRequestBehindOtherWorkIsFound(t *testing.T) {
@@ -57,7 +57,7 @@ func TestRequestBehindOtherWorkIsFound(t *testing.T) {
 		r.wantNoRequest()
 
 		requestReassignment(r)
-		r.deliverAndPoll()
+		r.noticeChanges()
 		r.requestSteppedDeletion("u") // is queued after the reassignment
 		r.wantUnwritten("the reassignment of t-0")
 	})
@@ -65,7 +65,7 @@ func TestRequestBehindOtherWorkIsFound(t *testing.T) {
 	t.Run("behind the deletion of an unknown topic", func(t *testing.T) {
 		r := newRig(t)
 		r.markForDeletion("typo")
-		r.deliverAndPoll()
+		r.noticeChanges()
 
 		requestReassignment(r)
 
@@ -89,7 +89,7 @@ func TestRequestZnodeMayBeRemovedIfReadingItFailed(t *testing.T) {
 			r.pauseAt("call get " + model.PreferredReplicaElectionPath)
 
 			r.remove(model.PreferredReplicaElectionPath)
-			r.Take(r.engine.At(), tt.readResult)
+			r.hold.Take(r.engine.At(), tt.readResult)
 
 			r.wantCurrent()
 		})

@@ -40,8 +40,8 @@ const (
 
 // A rig drives a Hold the way a session does.
 type rig struct {
-	*hold.Hold
-	t *testing.T
+	t    *testing.T
+	hold *hold.Hold // under test
 
 	engine   *engine.Engine
 	store    *server.Store   // ZooKeeper
@@ -51,7 +51,7 @@ type rig struct {
 	paused        bool // by the operator
 	now           time.Time
 	lastRequestID uint64
-	outcome       *hold.Outcome // of the last drop, or nil if no drop has finished
+	dropOutcome   *hold.Outcome // of the last drop, or nil if no drop has finished
 }
 
 // newRig returns a rig whose controller has started and is idle.
@@ -70,7 +70,7 @@ func newRig(t *testing.T, options ...func(*engine.Config, *hold.Options)) *rig {
 	cfg.AutoRebalance = false
 	opt := hold.Options{
 		HasRealBrokers: true,
-		IsHeld:         func() bool { return r.paused && !r.IsDropping() },
+		IsHeld:         func() bool { return r.paused && !r.hold.IsDropping() },
 		Znodes:         func() model.Znodes { return new(r.store.Znodes()) },
 	}
 	for _, option := range options {
@@ -79,7 +79,7 @@ func newRig(t *testing.T, options ...func(*engine.Config, *hold.Options)) *rig {
 	r.engine = engine.New(cfg)
 	t.Cleanup(r.engine.Close)
 	opt.Engine = r.engine
-	r.Hold = hold.New(opt)
+	r.hold = hold.New(opt)
 
 	r.world.Push(&model.Started{Session: r.world.Session})
 	r.run()
@@ -99,7 +99,7 @@ func withoutZnodes(_ *engine.Config, opt *hold.Options) {
 
 // inject passes an input straight to the Hold and the engine.
 func (r *rig) inject(in model.Input) {
-	r.Input(in)
+	r.hold.Input(in)
 	r.engine.Accept(model.TimedInput{Of: in})
 }
 
@@ -107,8 +107,8 @@ func (r *rig) inject(in model.Input) {
 func (r *rig) pause()   { r.paused = true }
 func (r *rig) unpause() { r.paused = false }
 
-// deliverAndPoll lets the Hold and the engine learn what has happened, without taking a step of an event.
-func (r *rig) deliverAndPoll() {
+// noticeChanges lets the Hold and the engine learn what has happened, without taking a step of an event.
+func (r *rig) noticeChanges() {
 	r.deliverInputs()
 	r.now = r.now.Add(time.Second)
 	r.pollIfDue()
@@ -129,16 +129,16 @@ func (r *rig) deliverInputs() {
 }
 
 func (r *rig) pollIfDue() {
-	if poll, _ := r.NextPoll(r.now); poll != nil {
+	if poll, _ := r.hold.NextPoll(r.now); poll != nil {
 		poll.Read(r.world.Perform)
-		r.FinishPoll(poll, r.now)
+		r.hold.FinishPoll(poll, r.now)
 	}
 }
 
 // perform carries out a step in the simulated cluster and returns its result.
 func (r *rig) perform(step model.Step) model.Result {
 	if reply, ok := step.(*model.Reply); ok {
-		r.Replied(reply)
+		r.hold.Replied(reply)
 	}
 	return r.world.Perform(step)
 }
@@ -146,8 +146,8 @@ func (r *rig) perform(step model.Step) model.Result {
 // takeStep takes the pending step, whether or not the Hold allows it.
 func (r *rig) takeStep() {
 	step := r.engine.At()
-	if outcome := r.Take(step, r.perform(step)); outcome != nil {
-		r.outcome = outcome
+	if outcome := r.hold.Take(step, r.perform(step)); outcome != nil {
+		r.dropOutcome = outcome
 	}
 }
 
@@ -164,7 +164,7 @@ func (r *rig) runTo(prefix string) bool {
 // runUntil implements run and runTo. It carries out any drop that falls due on the way.
 func (r *rig) runUntil(isTarget func(model.Step) bool) (reached bool) {
 	for {
-		r.deliverAndPoll()
+		r.noticeChanges()
 		step := r.engine.At()
 		if step == nil {
 			return false
@@ -173,10 +173,10 @@ func (r *rig) runUntil(isTarget func(model.Step) bool) (reached bool) {
 			return true
 		}
 
-		verdict := r.Judge()
+		verdict := r.hold.Judge()
 		switch {
-		case r.IsDropDue():
-			r.inject(&r.BeginDrop().Input)
+		case r.hold.IsDropDue():
+			r.inject(&r.hold.BeginDrop().Input)
 		case verdict == hold.Proceed:
 			r.takeStep()
 		default:
@@ -190,17 +190,17 @@ func (r *rig) pauseAt(prefix string) {
 	r.t.Helper()
 	r.pause()
 	if !r.runTo(prefix) {
-		r.t.Fatalf("the controller stopped at %v (outdated: %v), want it to reach %q", r.engine.At(), r.Outdated(), prefix)
+		r.t.Fatalf("the controller stopped at %v (outdated: %v), want it to reach %q", r.engine.At(), r.hold.Outdated(), prefix)
 	}
 }
 
 // endPause ends the pause in the given way and lets the controller run.
 func (r *rig) endPause(by hold.Exit) {
-	r.deliverAndPoll()
-	r.Release(by)
+	r.noticeChanges()
+	r.hold.Release(by)
 	r.unpause()
 	if by == hold.ByResigning {
-		r.inject(&r.BeginDrop().Input)
+		r.inject(&r.hold.BeginDrop().Input)
 		r.inject(&model.Stopping{})
 	}
 	r.run()
@@ -209,7 +209,7 @@ func (r *rig) endPause(by hold.Exit) {
 // mustRequestDrop asks, as the operator, for the pending step to be dropped.
 func (r *rig) mustRequestDrop(command model.DropStep) {
 	r.t.Helper()
-	if err := r.RequestDrop(command); err != nil {
+	if err := r.hold.RequestDrop(command); err != nil {
 		r.t.Fatalf("RequestDrop(%+v): %v", command, err)
 	}
 }
@@ -217,7 +217,7 @@ func (r *rig) mustRequestDrop(command model.DropStep) {
 // abandon drops the pending step, withdraws the request that it belongs to, and lets the controller run.
 func (r *rig) abandon() {
 	r.t.Helper()
-	r.deliverAndPoll()
+	r.noticeChanges()
 	r.mustRequestDrop(model.DropStep{Abandon: true, Prevent: true})
 	r.unpause()
 	r.run()

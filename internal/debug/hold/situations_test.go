@@ -150,7 +150,7 @@ func (r *rig) markForDeletion(topics ...string) {
 // requestSteppedDeletion creates that znode as the operator during a pause.
 func (r *rig) requestSteppedDeletion(topic string) {
 	const isPaused = true
-	r.OperatorWrites([]string{model.DeleteTopicPath(topic)}, isPaused)
+	r.hold.OperatorWrites([]string{model.DeleteTopicPath(topic)}, isPaused)
 	r.markForDeletion(topic)
 }
 

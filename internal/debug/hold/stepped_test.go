@@ -38,15 +38,15 @@ func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 func TestSteppedDeletionNeedsKeypressForEachErasure(t *testing.T) {
 	const startOfOffsetDeletion = "move partition t-0 OfflinePartition -> NonExistentPartition"
 	r := steppedDeletionAt(t, "move partition")
-	r.PermitErasure() // too early to count
+	r.hold.PermitErasure() // too early to count
 
 	for _, step := range []string{startOfOffsetDeletion, startOfLogDeletion} {
 		r.pauseAt(step)
-		wantEqual(t, "NeedsKeypress at "+step, r.NeedsKeypress(atFullSpeed), true)
-		wantEqual(t, "ErasesLogs at "+step, r.ErasesLogs(), step == startOfLogDeletion)
+		wantEqual(t, "NeedsKeypress at "+step, r.hold.NeedsKeypress(atFullSpeed), true)
+		wantEqual(t, "ErasesLogs at "+step, r.hold.ErasesLogs(), step == startOfLogDeletion)
 
-		r.PermitErasure()
-		wantEqual(t, "NeedsKeypress after a keypress at "+step, r.NeedsKeypress(stepByStep), false)
+		r.hold.PermitErasure()
+		wantEqual(t, "NeedsKeypress after a keypress at "+step, r.hold.NeedsKeypress(stepByStep), false)
 	}
 }
 
@@ -67,8 +67,8 @@ func TestSecondLogErasureInOneEventNeedsItsOwnKeypress(t *testing.T) {
 
 	for _, replica := range []string{"t-0@3", "u-0@4"} {
 		r.pauseAt("move replica " + replica + " OfflineReplica -> ReplicaDeletionStarted")
-		wantEqual(t, "NeedsKeypress for "+replica, r.NeedsKeypress(stepByStep), true)
-		r.PermitErasure()
+		wantEqual(t, "NeedsKeypress for "+replica, r.hold.NeedsKeypress(stepByStep), true)
+		r.hold.PermitErasure()
 	}
 }
 
@@ -77,35 +77,35 @@ func TestOnlyDeletionRequestedDuringPauseIsStepped(t *testing.T) {
 	marker := model.DeleteTopicPath("t")
 	r := newRig(t)
 
-	r.OperatorWrites([]string{model.ReassignPartitionsPath}, paused)
-	r.OperatorWrites([]string{marker}, running)
-	wantEqual(t, "Stepped after other requests", r.Stepped(), nil)
+	r.hold.OperatorWrites([]string{model.ReassignPartitionsPath}, paused)
+	r.hold.OperatorWrites([]string{marker}, running)
+	wantEqual(t, "Stepped after other requests", r.hold.Stepped(), nil)
 
-	r.OperatorWrites([]string{marker}, paused)
-	r.Disown(model.TopicConfigPath("t")) // another znode of the topic must not count
-	if got := r.Stepped(); got == nil || !got.Own {
+	r.hold.OperatorWrites([]string{marker}, paused)
+	r.hold.Disown(model.TopicConfigPath("t")) // another znode of the topic must not count
+	if got := r.hold.Stepped(); got == nil || !got.Own {
 		t.Errorf("Stepped: got %+v, want the operator's own deletion", got)
 	}
 
-	r.Disown(marker)
-	wantEqual(t, "Stepped without its marker", r.Stepped(), nil)
+	r.hold.Disown(marker)
+	wantEqual(t, "Stepped without its marker", r.hold.Stepped(), nil)
 }
 
 func TestSteppedDeletionIsCarriedOutUnlessDropIsDue(t *testing.T) {
 	t.Run("no drop is due", func(t *testing.T) {
 		r := steppedDeletionAt(t, stateWrite)
 
-		carriedOut := r.CarryOutStepped()
+		carriedOut := r.hold.CarryOutStepped()
 
 		wantEqual(t, "a deletion is carried out", carriedOut != nil, true)
-		wantEqual(t, "HasStepped", r.HasStepped(), false)
+		wantEqual(t, "HasStepped", r.hold.HasStepped(), false)
 	})
 
 	t.Run("drop is due", func(t *testing.T) {
 		r := steppedDeletionAt(t, stateWrite)
-		r.Release(hold.Unattended)
+		r.hold.Release(hold.Unattended)
 
-		carriedOut := r.CarryOutStepped()
+		carriedOut := r.hold.CarryOutStepped()
 		r.run()
 
 		wantEqual(t, "deletion carried out", carriedOut, nil)
@@ -126,15 +126,15 @@ func TestClientsDeletionNeedsKeypressOnlyWhenStepping(t *testing.T) {
 	r.createTopic("u", 4)
 	r.markForDeletion("t")
 	r.pauseAt(stateWrite)
-	wantEqual(t, "between the erasures", r.NeedsKeypress(stepByStep), false)
+	wantEqual(t, "between the erasures", r.hold.NeedsKeypress(stepByStep), false)
 
 	r.requestSteppedDeletion("u") // must make no difference to t
 	r.pauseAt(startOfLogDeletion)
-	wantEqual(t, "at full speed", r.NeedsKeypress(atFullSpeed), false)
-	wantEqual(t, "step by step", r.NeedsKeypress(stepByStep), true)
+	wantEqual(t, "at full speed", r.hold.NeedsKeypress(atFullSpeed), false)
+	wantEqual(t, "step by step", r.hold.NeedsKeypress(stepByStep), true)
 
 	r.pauseAt("end")
-	wantEqual(t, "after the erasures", r.NeedsKeypress(stepByStep), false)
+	wantEqual(t, "after the erasures", r.hold.NeedsKeypress(stepByStep), false)
 }
 
 func TestReassignmentDeletesOldReplicaWithoutKeypress(t *testing.T) {
@@ -143,16 +143,16 @@ func TestReassignmentDeletesOldReplicaWithoutKeypress(t *testing.T) {
 
 	r.pauseAt("move replica t-0@2 OfflineReplica -> ReplicaDeletionStarted")
 
-	wantEqual(t, "NeedsKeypress", r.NeedsKeypress(stepByStep), false)
+	wantEqual(t, "NeedsKeypress", r.hold.NeedsKeypress(stepByStep), false)
 }
 
 // The permission lasts for the whole phase, which covers every replica.
 func TestOneKeypressErasesAllLogs(t *testing.T) {
 	r := steppedDeletionAt(t, "move replica")
-	wantEqual(t, "NeedsKeypress to stop a replica", r.NeedsKeypress(stepByStep), false)
+	wantEqual(t, "NeedsKeypress to stop a replica", r.hold.NeedsKeypress(stepByStep), false)
 
 	r.pauseAt(startOfLogDeletion)
-	r.PermitErasure()
+	r.hold.PermitErasure()
 	r.pauseAt("send")
-	wantEqual(t, "NeedsKeypress after the first keypress", r.NeedsKeypress(stepByStep), false)
+	wantEqual(t, "NeedsKeypress after the first keypress", r.hold.NeedsKeypress(stepByStep), false)
 }

@@ -34,7 +34,7 @@ func TestDelayedRequestIsNamed(t *testing.T) {
 
 		r.pauseAt("begin")
 
-		if got := r.DelayedRequest(); got != tt.want {
+		if got := r.hold.DelayedRequest(); got != tt.want {
 			t.Errorf("%T: got %q, want %q", tt.request, got, tt.want)
 		}
 	}
@@ -47,7 +47,7 @@ func TestDelayedRequestIgnoresOperatorsRequests(t *testing.T) {
 
 	r.pauseAt("begin")
 
-	wantEqual(t, "DelayedRequest", r.DelayedRequest(), "")
+	wantEqual(t, "DelayedRequest", r.hold.DelayedRequest(), "")
 }
 
 func TestDelayedDeletionIsNamedDuringItsEvent(t *testing.T) {
@@ -56,7 +56,7 @@ func TestDelayedDeletionIsNamedDuringItsEvent(t *testing.T) {
 
 	r.pauseAt(stateWrite)
 
-	wantPhrase(t, "DelayedRequest", r.DelayedRequest(), "to delete t")
+	wantPhrase(t, "DelayedRequest", r.hold.DelayedRequest(), "to delete t")
 }
 
 func TestDelayedReassignmentByZnodeIsNamedWithoutMirror(t *testing.T) {
@@ -65,7 +65,7 @@ func TestDelayedReassignmentByZnodeIsNamedWithoutMirror(t *testing.T) {
 
 	r.pauseAt("call set")
 
-	wantPhrase(t, "DelayedRequest", r.DelayedRequest(), "to reassign t-0")
+	wantPhrase(t, "DelayedRequest", r.hold.DelayedRequest(), "to reassign t-0")
 }
 
 func TestHoldIsForOperatorUntilControllerRunsFreely(t *testing.T) {
@@ -74,11 +74,11 @@ func TestHoldIsForOperatorUntilControllerRunsFreely(t *testing.T) {
 	r.pauseAt("begin")
 
 	r.abandon()
-	wantEqual(t, "IsForOperator after abandoning", r.IsForOperator(), true)
+	wantEqual(t, "IsForOperator after abandoning", r.hold.IsForOperator(), true)
 
 	r.reassignTo(4) // as a client
 	r.endPause(hold.ByKeypress)
-	wantEqual(t, "IsForOperator after the pause", r.IsForOperator(), false)
+	wantEqual(t, "IsForOperator after the pause", r.hold.IsForOperator(), false)
 }
 
 func TestHoldIsNotForOperatorIfOnlyClientHasAsked(t *testing.T) {
@@ -87,7 +87,7 @@ func TestHoldIsNotForOperatorIfOnlyClientHasAsked(t *testing.T) {
 
 	r.pauseAt("begin")
 
-	wantEqual(t, "IsForOperator", r.IsForOperator(), false)
+	wantEqual(t, "IsForOperator", r.hold.IsForOperator(), false)
 }
 
 func TestHoldIsForOperatorUntilQueueIsEmpty(t *testing.T) {
@@ -96,10 +96,10 @@ func TestHoldIsForOperatorUntilQueueIsEmpty(t *testing.T) {
 	r.sendAsOperator(reassignment(moveTo(t0, 4)))
 
 	r.runTo("begin ApiPartitionReassignment")
-	wantEqual(t, "IsForOperator after the client's event", r.IsForOperator(), true)
+	wantEqual(t, "IsForOperator after the client's event", r.hold.IsForOperator(), true)
 
 	r.run()
-	wantEqual(t, "IsForOperator after the last event", r.IsForOperator(), false)
+	wantEqual(t, "IsForOperator after the last event", r.hold.IsForOperator(), false)
 }
 
 func TestChangesLiveISRIgnoresTopicsBeingDeleted(t *testing.T) {
@@ -114,18 +114,18 @@ func TestChangesLiveISRIgnoresTopicsBeingDeleted(t *testing.T) {
 
 	for tp, want := range map[model.TopicPartition]bool{t0: false, u0: true} {
 		byName := alterPartition(model.AlterPartitionEntry{TopicPartition: tp})
-		wantEqual(t, "request that names "+tp.Topic, r.ChangesLiveISR(byName), want)
+		wantEqual(t, "request that names "+tp.Topic, r.hold.ChangesLiveISR(byName), want)
 
 		byID := alterPartition(model.AlterPartitionEntry{TopicID: r.engine.View().Topic(tp.Topic).ID})
-		wantEqual(t, "request with the ID of "+tp.Topic, r.ChangesLiveISR(byID), want)
+		wantEqual(t, "request with the ID of "+tp.Topic, r.hold.ChangesLiveISR(byID), want)
 
 		r.put(model.IsrChangePath("0000000001"), model.EncodeIsrChange([]model.TopicPartition{tp}))
-		wantEqual(t, "notification for "+tp.Topic, r.ChangesLiveISR(&model.IsrChangeNotification{}), want)
+		wantEqual(t, "notification for "+tp.Topic, r.hold.ChangesLiveISR(&model.IsrChangeNotification{}), want)
 	}
 }
 
 func TestChangesLiveISRCountsUnreadNotification(t *testing.T) {
 	r := newRig(t, withoutZnodes)
 
-	wantEqual(t, "ChangesLiveISR", r.ChangesLiveISR(&model.IsrChangeNotification{}), true)
+	wantEqual(t, "ChangesLiveISR", r.hold.ChangesLiveISR(&model.IsrChangeNotification{}), true)
 }
