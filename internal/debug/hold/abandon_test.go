@@ -9,7 +9,7 @@ import (
 
 // These tests check that abandoning a request undoes it, and what its client and the operator are told.
 // They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
-// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseBefore steps the controller up to the named step, and leaves it paused there.
 
 // wantReassignmentRejected checks that the client got POLICY_VIOLATION, with the reason in its message.
 func (r *rig) wantReassignmentRejected(requestID uint64, reason string) {
@@ -23,11 +23,11 @@ func (r *rig) wantReassignmentRejected(requestID uint64, reason string) {
 }
 
 func TestAbandonedReassignmentIsRejectedAtAnyStep(t *testing.T) {
-	for _, step := range []string{"begin ApiPartitionReassignment", stateWrite, "reply"} {
+	for _, step := range []string{startOf("ApiPartitionReassignment"), leaderAndISRWrite, responseToClient} {
 		t.Run(step, func(t *testing.T) {
 			r := newRig(t)
 			request := r.reassignTo(4, 2)
-			r.pauseAt(step)
+			r.pauseBefore(step)
 
 			r.abandon()
 
@@ -39,15 +39,15 @@ func TestAbandonedReassignmentIsRejectedAtAnyStep(t *testing.T) {
 
 // Java's client gives up its first attempt after 30 seconds, and sends the request again.
 func TestAbandoningRetryUndoesFirstAttempt(t *testing.T) {
-	for _, stepOfRetry := range []string{"begin ApiPartitionReassignment", stateWrite} {
+	for _, stepOfRetry := range []string{startOf("ApiPartitionReassignment"), leaderAndISRWrite} {
 		t.Run(stepOfRetry, func(t *testing.T) {
 			r := newRig(t)
 			firstAttempt := r.reassignTo(4, 2)
-			r.pauseAt(stateWrite)
+			r.pauseBefore(leaderAndISRWrite)
 			r.world.Push(&model.ClientLeft{ID: firstAttempt})
 			retry := r.reassignTo(4, 2)
-			r.pauseAt("end ApiPartitionReassignment")
-			r.pauseAt(stepOfRetry)
+			r.pauseBefore(endOf("ApiPartitionReassignment"))
+			r.pauseBefore(stepOfRetry)
 
 			r.abandon()
 
@@ -63,10 +63,10 @@ func TestAbandoningWarnsIfClientGotSuccess(t *testing.T) {
 	t.Run("reassignment", func(t *testing.T) {
 		r := newRig(t)
 		r.reassignTo(4, 2)
-		r.pauseAt("reply")
+		r.pauseBefore(responseToClient)
 		wantNoPhrase(t, "Done before the response", r.hold.Request().Done, warning)
 
-		r.pauseAt("end ApiPartitionReassignment")
+		r.pauseBefore(endOf("ApiPartitionReassignment"))
 		r.abandon()
 		r.wantOutcome("the reassignment of t-0 is abandoned", "t-0 reverts to replicas 1,2,3", warning)
 	})
@@ -74,7 +74,7 @@ func TestAbandoningWarnsIfClientGotSuccess(t *testing.T) {
 	t.Run("deletion", func(t *testing.T) {
 		r := newRig(t)
 		r.sendDeleteTopics()
-		r.pauseAt(startOfLogDeletion)
+		r.pauseBefore(startOfLogDeletion)
 
 		r.abandon()
 
@@ -86,7 +86,7 @@ func TestAbandoningWarnsIfClientGotSuccess(t *testing.T) {
 func TestTimerRejectsReassignmentThatNeedsConfirmation(t *testing.T) {
 	r := newOfflineUncleanRig(t)
 	request := r.reassignTo(4)
-	r.pauseAt("begin ApiPartitionReassignment")
+	r.pauseBefore(startOf("ApiPartitionReassignment"))
 
 	r.endPause(hold.Unattended)
 
@@ -96,7 +96,7 @@ func TestTimerRejectsReassignmentThatNeedsConfirmation(t *testing.T) {
 func TestAbandonedReassignmentDoesNotElectItsEmptyReplica(t *testing.T) {
 	r := newOfflineUncleanRig(t)
 	r.reassignTo(4)
-	r.pauseAt("reply")
+	r.pauseBefore(responseToClient)
 
 	r.abandon()
 
@@ -107,7 +107,7 @@ func TestReassignmentOfUnknownPartitionHasNothingToAbandon(t *testing.T) {
 	r := newRig(t)
 	r.send(reassignment(moveTo(model.TP("typo", 0), 1)))
 
-	r.pauseAt("begin ApiPartitionReassignment")
+	r.pauseBefore(startOf("ApiPartitionReassignment"))
 
 	wantEqual(t, "held request", r.hold.Request(), nil)
 	wantEqual(t, "DropsUnattended", r.hold.DropsUnattended(), false)
@@ -117,9 +117,9 @@ func TestReassignmentOfUnknownPartitionHasNothingToAbandon(t *testing.T) {
 func TestAbandonedDeletionRestoresISRThatZooKeeperHad(t *testing.T) {
 	r := newRig(t)
 	r.markForDeletion("t")
-	r.pauseAt("begin TopicDeletion")
+	r.pauseBefore(startOf("TopicDeletion"))
 	r.leaderWritesISR(1, 3)
-	r.pauseAt(startOfLogDeletion)
+	r.pauseBefore(startOfLogDeletion)
 
 	r.abandon()
 
@@ -133,10 +133,10 @@ func TestAbandonedDeletionNamesWhatItCannotRestore(t *testing.T) {
 			r.configure("remote.storage.enable", tiered)
 			r.markForDeletion("t")
 
-			r.pauseAt("send to broker 1 UpdateMetadata")
+			r.pauseBefore(requestToBroker(1, "UpdateMetadata"))
 			wantEqual(t, "Lost before any broker is told", r.hold.Request().Lost, "")
 
-			r.pauseAt(startOfLogDeletion)
+			r.pauseBefore(startOfLogDeletion)
 			wantPhraseIf(t, "Lost", r.hold.Request().Lost, "tiered storage", tiered == "true")
 
 			r.abandon()
@@ -156,7 +156,7 @@ func TestTieredStorageWarningWaitsUntilReplicasStop(t *testing.T) {
 	r.markForDeletion("t")
 
 	// The brokers have been told to forget the topic, but not to stop its replicas.
-	r.pauseAt("move replica")
+	r.pauseBefore(nextReplicaTransition)
 
 	lost := r.hold.Request().Lost
 	wantPhrase(t, "Lost", lost, "committed offsets")
@@ -169,7 +169,7 @@ func TestAbandoningElectionSparesQueuedCancellation(t *testing.T) {
 	r.run()
 	election := r.requestElection(model.PreferredElection)
 	r.send(reassignment(model.ReassignmentTarget{TopicPartition: t0, Cancel: true}))
-	r.pauseAt("begin ReplicaLeaderElection")
+	r.pauseBefore(startOf("ReplicaLeaderElection"))
 
 	r.abandon()
 

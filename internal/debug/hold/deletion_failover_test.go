@@ -12,19 +12,19 @@ import (
 // request, which the operator may abandon, and "inherited" if an earlier controller may have begun it.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseBefore steps the controller up to the named step, and leaves it paused there.
 
 // A new controller can't know how far an earlier one got, so the Hold goes by the partition states.
 func TestInheritedDeletionIsTooLateIfItsStatesHaveChanged(t *testing.T) {
 	tests := []struct{ name, roleLostAt, wantTooLate string }{
-		{name: "states are untouched", roleLostAt: "begin"},
+		{name: "states are untouched", roleLostAt: startOfEvent},
 		{name: "ISR has shrunk", roleLostAt: startOfLogDeletion, wantTooLate: "an earlier controller may have"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
 			r.markForDeletion("t")
-			r.pauseAt(tt.roleLostAt)
+			r.pauseBefore(tt.roleLostAt)
 
 			r.loseRoleAndResumeDeletion()
 
@@ -36,7 +36,7 @@ func TestInheritedDeletionIsTooLateIfItsStatesHaveChanged(t *testing.T) {
 func TestInheritedDeletionIsTooLateIfItsStatesAreGone(t *testing.T) {
 	r := newRig(t)
 	r.markForDeletion("t")
-	r.pauseAt("call delete /brokers/topics/t/partitions/0/state")
+	r.pauseBefore(zkDelete("/brokers/topics/t/partitions/0/state"))
 	r.remove(model.TopicPartitionStatePath(t0))
 
 	r.loseRoleAndResumeDeletion()
@@ -51,8 +51,8 @@ func (r *rig) loseRoleAndResumeDeletion() {
 	r.triggerFailover()
 	r.noticeChanges()
 	r.hold.Release(hold.ByLosingRole)
-	r.pauseAt("begin Reelect")
-	r.pauseAt("move replica")
+	r.pauseBefore(startOf("Reelect"))
+	r.pauseBefore(nextReplicaTransition)
 }
 
 func TestInheritedDeletionMayHaveErasedOffsets(t *testing.T) {
@@ -60,7 +60,7 @@ func TestInheritedDeletionMayHaveErasedOffsets(t *testing.T) {
 	r.triggerFailover()
 	r.markForDeletion("t")
 
-	r.pauseAt("move replica")
+	r.pauseBefore(nextReplicaTransition)
 
 	wantPhrase(t, "Lost", r.heldRequest().Lost, "offsets for t may have been deleted")
 	wantEqual(t, "Returns", r.heldRequest().Returns, "Abandoning removes the request, and the logs stay intact.")
@@ -69,10 +69,10 @@ func TestInheritedDeletionMayHaveErasedOffsets(t *testing.T) {
 func TestDeletionRequestedDuringFailoverIsNotInherited(t *testing.T) {
 	r := newRig(t)
 	r.triggerFailover()
-	r.pauseAt("call children /brokers/topics")
+	r.pauseBefore(zkGetChildren("/brokers/topics"))
 
 	r.requestSteppedDeletion("t")
-	r.pauseAt("move replica")
+	r.pauseBefore(nextReplicaTransition)
 
 	wantEqual(t, "Lost", r.heldRequest().Lost, "")
 }
@@ -84,12 +84,12 @@ func TestFailoverOffersItsElectionBeforeItsDeletion(t *testing.T) {
 	r.markForDeletion("u")
 	r.kill(1)
 
-	r.pauseAt("elect t-0")
-	r.pauseAt(stateWrite)
+	r.pauseBefore(electionOf(t0))
+	r.pauseBefore(leaderAndISRWrite)
 	r.wantUnwritten("the offline election of t-0")
 
 	// Abandoning the deletion of u must not undo that election.
-	r.pauseAt("move partition u-0")
+	r.pauseBefore(transitionOf(u0))
 	wantEqual(t, "states to restore", r.heldRequest().Withdrawal.Leaders, nil)
 }
 
@@ -100,7 +100,7 @@ func TestAbandoningDeletionKeepsElectionOfSameEvent(t *testing.T) {
 	r.triggerFailover()
 	r.markForDeletion("u")
 	r.kill(1)
-	r.pauseAt("move partition u-0")
+	r.pauseBefore(transitionOf(u0))
 
 	r.requestSteppedDeletion("t")
 
@@ -110,7 +110,7 @@ func TestAbandoningDeletionKeepsElectionOfSameEvent(t *testing.T) {
 func TestDeletionThatFailoverHasNotQueuedIsNotOffered(t *testing.T) {
 	r := newBlockedDeletionRig(t)
 	r.triggerFailover()
-	r.pauseAt("mark") // the new controller has already read the pending deletions
+	r.pauseBefore("mark") // the new controller has already read the pending deletions
 
 	r.markForDeletion("u")
 
@@ -123,7 +123,7 @@ func TestDeletionOffersOnlyIntactTopics(t *testing.T) {
 	r.triggerFailover()
 	r.markForDeletion("u")
 
-	r.pauseAt("move replica")
+	r.pauseBefore(nextReplicaTransition)
 
 	held := r.heldRequest()
 	wantEqual(t, "TooLate", held.TooLate, "")
@@ -134,12 +134,12 @@ func TestDeletionOffersOnlyIntactTopics(t *testing.T) {
 func TestDeletionHaltedByDropCanStillBeAbandoned(t *testing.T) {
 	r := newRig(t)
 	r.markForDeletion("t")
-	r.pauseAt(startOfLogDeletion)
+	r.pauseBefore(startOfLogDeletion)
 	r.kill(3)
 	r.endPause(hold.Unattended)
 
 	r.start(3)
-	r.pauseAt(startOfLogDeletion)
+	r.pauseBefore(startOfLogDeletion)
 
 	wantEqual(t, "TooLate", r.heldRequest().TooLate, "")
 }
@@ -149,12 +149,12 @@ func TestDeletionResumedByDropIsNotOffered(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", 4)
 	r.markForDeletion("t")
-	r.pauseAt("begin")
+	r.pauseBefore(startOfEvent)
 	r.requestSteppedDeletion("u")
 	r.noticeChanges()
 	r.hold.Release(hold.Unattended)
 
-	r.pauseAt("move partition t-0")
+	r.pauseBefore(transitionOf(t0))
 
 	r.wantNoRequest()
 }

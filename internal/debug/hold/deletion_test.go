@@ -12,22 +12,22 @@ import (
 // (Returns), what is already gone (Lost), or why it is no longer possible (TooLate).
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseBefore steps the controller up to the named step, and leaves it paused there.
 
 func TestDeletionCanBeAbandonedUntilFirstLogIsDeleted(t *testing.T) {
 	r := newRig(t)
 	r.markForDeletion("t")
 
-	for _, step := range []string{"begin", "move partition", startOfLogDeletion, "send to broker 1 StopReplica"} {
-		r.pauseAt(step)
+	for _, step := range []string{startOfEvent, nextPartitionTransition, startOfLogDeletion, requestToBroker(1, "StopReplica")} {
+		r.pauseBefore(step)
 		held := r.heldRequest()
 		wantEqual(t, "Deletions at "+step, held.Withdrawal.Deletions, []string{"t"})
 		wantPhrase(t, "Returns at "+step, held.Returns, "Abandoning removes the request")
 		wantEqual(t, "Own at "+step, held.Own, false)
 	}
 
-	for _, step := range []string{"send to broker 2 StopReplica", "begin TopicDeletionStopReplica"} {
-		r.pauseAt(step)
+	for _, step := range []string{requestToBroker(2, "StopReplica"), startOf("TopicDeletionStopReplica")} {
+		r.pauseBefore(step)
 		wantPhrase(t, "TooLate at "+step, r.heldRequest().TooLate, "brokers have been told to delete the logs")
 	}
 }
@@ -38,7 +38,7 @@ func TestDeletionOfManyTopicsNamesThem(t *testing.T) {
 	r.createTopic("v", 1)
 	r.markForDeletion("t", "typo", "u", "v")
 
-	r.pauseAt(startOfLogDeletion)
+	r.pauseBefore(startOfLogDeletion)
 	wantEqual(t, "What", r.heldRequest().What, "the deletion of 3 topics")
 	wantPhrase(t, "Returns", r.heldRequest().Returns, "t, u, v")
 
@@ -52,7 +52,7 @@ func TestDeletionOfOfflineTopicCanBeAbandoned(t *testing.T) {
 	r.takeOffline()
 	r.markForDeletion("t")
 
-	r.pauseAt("move partition")
+	r.pauseBefore(nextPartitionTransition)
 
 	wantEqual(t, "TooLate", r.heldRequest().TooLate, "")
 }
@@ -69,9 +69,9 @@ func TestAbandoningPromisesPreviousLeadersUnlessBrokerWentDown(t *testing.T) {
 }
 
 func TestAbandoningRestoresStateBeforeFirstSuccessfulWrite(t *testing.T) {
-	r := steppedDeletionAt(t, stateWrite)
+	r := steppedDeletionAt(t, leaderAndISRWrite)
 	r.leaderWritesISR(1, 3) // makes the pending write fail
-	r.pauseAt(startOfLogDeletion)
+	r.pauseBefore(startOfLogDeletion)
 
 	r.abandon()
 
@@ -86,7 +86,7 @@ func TestResumedDeletionComesBeforeQueuedRequests(t *testing.T) {
 	r.markForDeletion("t")
 	r.run()
 	r.start(3)
-	r.pauseAt("move replica t-0@3 OfflineReplica -> ReplicaDeletionStarted")
+	r.pauseBefore(logDeletionOnBroker(3, t0))
 
 	r.send(reassignment(moveTo(u0, 2)))
 	wantEqual(t, "What", r.heldRequest().What, "the deletion of t")
@@ -101,7 +101,7 @@ func TestDeletionAfterAbandonedOneStartsAfresh(t *testing.T) {
 	r.abandon()
 
 	r.markForDeletion("t")
-	r.pauseAt("move partition")
+	r.pauseBefore(nextPartitionTransition)
 
 	wantEqual(t, "Lost", r.heldRequest().Lost, "")
 }
@@ -109,7 +109,7 @@ func TestDeletionAfterAbandonedOneStartsAfresh(t *testing.T) {
 func TestDeletionIgnoresErrorsAndResponsesForOtherTopics(t *testing.T) {
 	r := newRig(t)
 	r.markForDeletion("t")
-	r.pauseAt("move partition")
+	r.pauseBefore(nextPartitionTransition)
 
 	r.hold.Replied(&model.Reply{Response: &model.DeleteTopicsResponse{Topics: []model.DeletedTopic{
 		{TopicOrID: model.TopicOrID{Topic: "t"}, Error: model.ErrRequestTimedOut},
@@ -122,10 +122,10 @@ func TestDeletionIgnoresErrorsAndResponsesForOtherTopics(t *testing.T) {
 func TestDeletionIsNotOfferedInEventThatHaltsIt(t *testing.T) {
 	r := newRig(t)
 	r.markForDeletion("t")
-	r.runTo("move partition")
+	r.runUpTo(nextPartitionTransition)
 
 	r.kill(3)
-	r.runTo("end BrokerChange")
+	r.runUpTo(endOf("BrokerChange"))
 
 	r.wantNoRequest()
 }
@@ -139,11 +139,11 @@ func TestDeletionInThisEpochHasCertainlyErasedOffsets(t *testing.T) {
 func TestDeletionIsNeitherOfferedNorOutdatedOnceItsTopicIsGone(t *testing.T) {
 	r := newRig(t)
 	r.markForDeletion("t")
-	r.pauseAt("call delete /admin/delete_topics/t")
+	r.pauseBefore(zkDelete("/admin/delete_topics/t"))
 	r.kill(1)
 
 	// Check before each remaining step of the event.
-	for step := r.engine.At(); !strings.HasPrefix(step.String(), "begin"); step = r.engine.At() {
+	for step := r.engine.At(); !strings.HasPrefix(step.String(), startOfEvent); step = r.engine.At() {
 		r.wantCurrent()
 		if !r.engine.View().KnowsTopic("t") {
 			r.wantNoRequest()
@@ -156,11 +156,11 @@ func TestDeletionIsNotOutdatedByLeaderRestart(t *testing.T) {
 	r := newRig(t)
 	r.preferBroker2()
 	r.markForDeletion("t")
-	r.pauseAt(stateWrite)
+	r.pauseBefore(leaderAndISRWrite)
 
 	r.restart(1)
 
-	if !r.runTo("send") {
+	if !r.runUpTo(nextRequestToBroker) {
 		t.Errorf("the controller stopped at %v, want it to write all states", r.engine.At())
 	}
 }
@@ -185,11 +185,11 @@ func TestDeletionAfterCancelledOneStartsAfresh(t *testing.T) {
 	r.run()
 
 	r.requestSteppedDeletion("t")
-	r.pauseAt("move partition")
+	r.pauseBefore(nextPartitionTransition)
 	wantEqual(t, "HasStepped", r.hold.HasStepped(), true)
 	wantEqual(t, "Lost", r.heldRequest().Lost, "")
 
-	r.pauseAt("begin TopicDeletionStopReplica")
+	r.pauseBefore(startOf("TopicDeletionStopReplica"))
 	wantEqual(t, "HasStepped after the logs are deleted", r.hold.HasStepped(), false)
 	wantPhrase(t, "TooLate", r.heldRequest().TooLate, "told to delete the logs")
 }

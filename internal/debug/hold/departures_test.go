@@ -11,18 +11,18 @@ import (
 // because a new controller epoch would not notice a restart, and would keep the broker in the ISRs.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseBefore steps the controller up to the named step, and leaves it paused there.
 
 func TestDeparturesStayInOrderUntilHandled(t *testing.T) {
 	r := newRig(t)
 	r.kill(4) // before the pause
-	r.pauseAt("end BrokerChange")
+	r.pauseBefore(endOf("BrokerChange"))
 	r.restart(3)
 	r.kill(1, 3)
 	r.noticeChanges()
 	r.wantDeparted(4, 3, 1)
 
-	r.pauseAt("begin BrokerChange")
+	r.pauseBefore(startOf("BrokerChange"))
 	r.noticeChanges()
 	r.wantDeparted(3, 1)
 
@@ -37,7 +37,7 @@ func TestDepartureIsFoundWithoutWatch(t *testing.T) {
 	r.kill(3)
 	r.run()
 	r.start(3)
-	r.pauseAt("move replica")
+	r.pauseBefore(nextReplicaTransition)
 
 	r.restart(3)
 	r.noticeChanges()
@@ -48,11 +48,11 @@ func TestDepartureIsFoundWithoutWatch(t *testing.T) {
 func TestDepartureThatOnlyControllerFindsIsKept(t *testing.T) {
 	r := newRig(t)
 	r.start(5)
-	r.runTo("send") // the controller doesn't watch broker 5 yet
+	r.runUpTo(nextRequestToBroker) // the controller doesn't watch broker 5 yet
 
 	r.kill(5)
-	r.runTo("begin BrokerChange")
-	r.runTo("send")
+	r.runUpTo(startOf("BrokerChange"))
+	r.runUpTo(nextRequestToBroker)
 	r.noticeChanges()
 
 	r.wantDeparted(5)
@@ -84,7 +84,7 @@ func TestResignationIsNotDeparture(t *testing.T) {
 	r := newRig(t)
 
 	r.makeBroker2Controller()
-	r.pauseAt("end ControllerChange")
+	r.pauseBefore(endOf("ControllerChange"))
 	r.noticeChanges()
 
 	r.wantDeparted()
@@ -94,7 +94,7 @@ func TestBrokerThatDepartsTwiceIsListedOnce(t *testing.T) {
 	r := newRig(t)
 	r.pause()
 	r.restart(3)
-	r.pauseAt("move replica t-0@3 OfflineReplica -> OnlineReplica")
+	r.pauseBefore("move replica t-0@3 OfflineReplica -> OnlineReplica")
 	wantEqual(t, "DeadBroker after its return", r.hold.DeadBroker(), model.NoBroker)
 
 	r.kill(3)
@@ -106,10 +106,10 @@ func TestBrokerThatDepartsTwiceIsListedOnce(t *testing.T) {
 func TestDepartureOutlivesDroppedEvent(t *testing.T) {
 	r := newRig(t)
 	r.kill(1)
-	r.pauseAt(stateWrite)
+	r.pauseBefore(leaderAndISRWrite)
 
 	r.mustRequestDrop(model.DropStep{Abandon: true})
-	r.runTo("begin NewTerm")
+	r.runUpTo(startOf("NewTerm"))
 	r.noticeChanges()
 
 	r.wantDeparted(1)
@@ -118,7 +118,7 @@ func TestDepartureOutlivesDroppedEvent(t *testing.T) {
 func TestDropRemovesRestartedLeaderFromISR(t *testing.T) {
 	r := newRig(t)
 	r.reassignTo(1, 2, 4)
-	r.pauseAt("begin ApiPartitionReassignment")
+	r.pauseBefore(startOf("ApiPartitionReassignment"))
 	r.restart(1)
 
 	r.abandon()
@@ -130,7 +130,7 @@ func TestDropRemovesRestartedLeaderFromISR(t *testing.T) {
 func TestQuittingRemovesRestartedLeaderFromISR(t *testing.T) {
 	r := newRig(t)
 	r.kill(1)
-	r.pauseAt(stateWrite)
+	r.pauseBefore(leaderAndISRWrite)
 	r.start(1)
 
 	r.endPause(hold.ByResigning)
@@ -159,7 +159,7 @@ func TestDeadBrokerIgnoresDeathBeforePause(t *testing.T) {
 	r.pause()
 	wantEqual(t, "after a death before the pause", r.hold.DeadBroker(), model.NoBroker)
 
-	r.pauseAt("end BrokerChange")
+	r.pauseBefore(endOf("BrokerChange"))
 	r.kill(2)
 	r.noticeChanges()
 	wantEqual(t, "after a death during the pause", r.hold.DeadBroker(), 2)
@@ -195,11 +195,11 @@ func TestFailoverMustNotPauseBeforeConnectingToBrokers(t *testing.T) {
 	r := newRig(t)
 	r.triggerFailover()
 
-	for _, step := range []string{"call children /brokers/ids", "link up broker 1", "link up broker 4"} {
-		r.pauseAt(step)
+	for _, step := range []string{zkGetChildren("/brokers/ids"), "link up broker 1", "link up broker 4"} {
+		r.pauseBefore(step)
 		wantEqual(t, "MustNotHold at "+step, r.hold.MustNotHold(), true)
 	}
 
-	r.pauseAt("call children /admin/delete_topics")
+	r.pauseBefore(zkGetChildren("/admin/delete_topics"))
 	wantEqual(t, "MustNotHold with all brokers connected", r.hold.MustNotHold(), false)
 }

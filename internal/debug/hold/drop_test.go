@@ -14,7 +14,7 @@ import (
 // has changed so that it would do harm. A stepped deletion is one that the operator requests during a pause.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseBefore steps the controller up to the named step, and leaves it paused there.
 
 func TestTimerDropsOnlyRequestsThatCanLoseRecords(t *testing.T) {
 	killLastInSyncThenRequestPreferred := func(r *rig) {
@@ -23,50 +23,50 @@ func TestTimerDropsOnlyRequestsThatCanLoseRecords(t *testing.T) {
 		r.requestElection(model.PreferredElection, t0)
 	}
 	tests := []struct {
-		name       string
-		cause      func(*rig)
-		pauseAt    string
-		wantDrop   bool
-		wantLeader int32
+		name        string
+		cause       func(*rig)
+		pauseBefore string
+		wantDrop    bool
+		wantLeader  int32
 	}{
 		{
 			name:  "requested unclean election is queued",
-			cause: requestUncleanElection, pauseAt: "begin",
+			cause: requestUncleanElection, pauseBefore: startOfEvent,
 			wantDrop: true, wantLeader: model.NoLeader,
 		},
 		{
 			name:  "requested unclean election has chosen a leader",
-			cause: requestUncleanElection, pauseAt: stateWrite,
+			cause: requestUncleanElection, pauseBefore: leaderAndISRWrite,
 			wantDrop: true, wantLeader: model.NoLeader,
 		},
 		{
 			name:  "requested unclean election is already written",
-			cause: requestUncleanElection, pauseAt: "send",
+			cause: requestUncleanElection, pauseBefore: nextRequestToBroker,
 			wantLeader: 2,
 		},
 		{
 			name:  "preferred election is queued",
-			cause: requestPreferredElection, pauseAt: "begin",
+			cause: requestPreferredElection, pauseBefore: startOfEvent,
 			wantLeader: 2,
 		},
 		{
 			name:  "preferred election has chosen a leader",
-			cause: requestPreferredElection, pauseAt: stateWrite,
+			cause: requestPreferredElection, pauseBefore: leaderAndISRWrite,
 			wantLeader: 2,
 		},
 		{
 			name:  "unclean election by config",
-			cause: killLastInSync, pauseAt: stateWrite,
+			cause: killLastInSync, pauseBefore: leaderAndISRWrite,
 			wantLeader: 2,
 		},
 		{
 			name:  "unclean election by config, with a request queued",
-			cause: killLastInSyncThenRequestPreferred, pauseAt: stateWrite,
+			cause: killLastInSyncThenRequestPreferred, pauseBefore: leaderAndISRWrite,
 			wantLeader: 2,
 		},
 		{
 			name:  "reassignment is queued",
-			cause: requestReassignment, pauseAt: "begin",
+			cause: requestReassignment, pauseBefore: startOfEvent,
 			wantLeader: 1,
 		},
 	}
@@ -74,7 +74,7 @@ func TestTimerDropsOnlyRequestsThatCanLoseRecords(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
 			tt.cause(r)
-			r.pauseAt(tt.pauseAt)
+			r.pauseBefore(tt.pauseBefore)
 			wantEqual(t, "DropsUnattended", r.hold.DropsUnattended(), tt.wantDrop)
 
 			r.endPause(hold.Unattended)
@@ -92,7 +92,7 @@ func TestTimerDropsChangeThatWillElectUncleanly(t *testing.T) {
 				opt.ElectsUncleanly = func() bool { return electsUncleanly }
 			})
 			requestReassignment(r)
-			r.pauseAt("begin")
+			r.pauseBefore(startOfEvent)
 
 			r.hold.Release(hold.Unattended)
 
@@ -105,7 +105,7 @@ func TestKeypressTakesStepThatTimerWouldDrop(t *testing.T) {
 	t.Run("unclean election", func(t *testing.T) {
 		r := newRig(t)
 		requestUncleanElection(r)
-		r.pauseAt(stateWrite)
+		r.pauseBefore(leaderAndISRWrite)
 
 		r.endPause(hold.ByKeypress)
 
@@ -149,7 +149,7 @@ func TestQuittingDropsOnlyHeldStep(t *testing.T) {
 // pauseAtOutdatedElection pauses the controller before it makes broker 2 the leader, and kills that broker.
 func (r *rig) pauseAtOutdatedElection() {
 	r.kill(1)
-	r.pauseAt(stateWrite)
+	r.pauseBefore(leaderAndISRWrite)
 	r.kill(2)
 	r.noticeChanges()
 }
@@ -178,11 +178,11 @@ func TestOutdatedStepStopsWhileOperatorIsPresent(t *testing.T) {
 func TestRequestDropNeedsReason(t *testing.T) {
 	unwrittenElection := func(r *rig) {
 		requestPreferredElection(r)
-		r.pauseAt(stateWrite)
+		r.pauseBefore(leaderAndISRWrite)
 	}
 	writtenElection := func(r *rig) {
 		requestPreferredElection(r)
-		r.pauseAt("send")
+		r.pauseBefore(nextRequestToBroker)
 	}
 	steppedDeletion := func(r *rig) {
 		writtenElection(r)
@@ -191,7 +191,7 @@ func TestRequestDropNeedsReason(t *testing.T) {
 	outdatedISRChange := func(r *rig) {
 		r.shrinkISRToLeader()
 		r.proposeISR(1, 2)
-		r.pauseAt(stateWrite)
+		r.pauseBefore(leaderAndISRWrite)
 		r.restart(2)
 	}
 	tests := []struct {
@@ -244,7 +244,7 @@ func TestDropOfSteppedDeletionDependsOnExit(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			r := steppedDeletionAt(t, stateWrite)
+			r := steppedDeletionAt(t, leaderAndISRWrite)
 			r.hold.Release(tt.exit)
 			if tt.operatorAbandons {
 				r.mustRequestDrop(model.DropStep{Abandon: true})
@@ -269,7 +269,7 @@ func TestDropSparesUnrelatedClientRequests(t *testing.T) {
 	election := r.requestElection(model.UncleanElection, t0)
 	r.sendAsOperator(reassignment(moveTo(u0, 3)))
 	r.proposeISR(1, 2)
-	r.pauseAt("begin")
+	r.pauseBefore(startOfEvent)
 
 	r.mustRequestDrop(model.DropStep{Abandon: true})
 
@@ -280,7 +280,7 @@ func TestDropWithdrawsOperatorsDeletionButNotClients(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", 4)
 	r.markForDeletion("t")
-	r.pauseAt(stateWrite)
+	r.pauseBefore(leaderAndISRWrite)
 	r.requestSteppedDeletion("u")
 
 	r.endPause(hold.Unattended)
@@ -314,16 +314,16 @@ func TestJudgeChecksOnlyWritesOnceAllWorkWasFoundSafe(t *testing.T) {
 	// An unrelated broker dies during the pause. The election is still safe, and goes ahead.
 	r := newRig(t)
 	requestPreferredElection(r)
-	r.pauseAt("begin")
+	r.pauseBefore(startOfEvent)
 	r.kill(4)
 	r.noticeChanges()
 	r.hold.Release(hold.ByKeypress)
 	r.unpause()
-	r.runTo("elect")
+	r.runUpTo("elect")
 
 	r.kill(2) // the preferred replica
 	r.run()
 
-	wantPhrase(t, "the step that is not taken", r.engine.At().String(), stateWrite)
+	wantPhrase(t, "the step that is not taken", r.engine.At().String(), leaderAndISRWrite)
 	wantEqual(t, "verdict", r.hold.Judge(), hold.Stop)
 }

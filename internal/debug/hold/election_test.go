@@ -12,7 +12,7 @@ import (
 // and Repeats says why the election would happen again. Withdrawal lists the changes that would cancel it.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseBefore steps the controller up to the named step, and leaves it paused there.
 
 func TestElectionIsDescribedUntilItIsWritten(t *testing.T) {
 	operatorElects := func(r *rig, strategy model.Strategy) {
@@ -92,22 +92,22 @@ func TestElectionIsDescribedUntilItIsWritten(t *testing.T) {
 				wantPhrase(t, "Repeats", held.Repeats, tt.wantRepeats)
 			}
 
-			r.pauseAt("begin")
+			r.pauseBefore(startOfEvent)
 			if tt.isReaction {
 				r.wantNoRequest()
 			} else {
 				checkDescription()
 			}
 
-			r.pauseAt(stateWrite)
+			r.pauseBefore(leaderAndISRWrite)
 			checkDescription()
 
-			r.pauseAt("send")
+			r.pauseBefore(nextRequestToBroker)
 			wantPhrase(t, "TooLate", r.heldRequest().TooLate, "leaders are already in")
 
 			// Removing the request's znode causes one more event, which must not count as an election.
-			r.pauseAt("end")
-			r.runTo("begin ReplicaLeaderElection")
+			r.pauseBefore(endOfEvent)
+			r.runUpTo(startOf("ReplicaLeaderElection"))
 			r.wantNoRequest()
 		})
 	}
@@ -119,7 +119,7 @@ func TestElectionOfAllPartitionsCountsThem(t *testing.T) {
 	r.createTopic("v", 1)
 
 	r.requestElection(model.PreferredElection)
-	r.pauseAt("begin")
+	r.pauseBefore(startOfEvent)
 
 	r.wantUnwritten("the preferred election of 3 partitions")
 }
@@ -138,7 +138,7 @@ func TestAbandoningStopsBalancerOnlyForPreferredElection(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t, withBalancer)
 			tt.cause(r)
-			r.pauseAt(stateWrite)
+			r.pauseBefore(leaderAndISRWrite)
 
 			r.abandon()
 

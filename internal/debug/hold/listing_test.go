@@ -10,7 +10,7 @@ import (
 // The Hold responds to ListPartitionReassignments for a paused controller, or returns nil to make the client
 // wait. It must not omit a reassignment, or kafka-reassign-partitions --verify would remove its throttles.
 //
-// The tests use the rig in rig_test.go. pauseAt pauses the controller just before the named step.
+// The tests use the rig in rig_test.go. pauseBefore pauses the controller just before the named step.
 
 var listAll = &model.ListPartitionReassignments{All: true}
 
@@ -20,8 +20,8 @@ func TestListingKeepsReassignmentUntilItsLastEventEnds(t *testing.T) {
 	r.run()
 	r.proposeISR(1, 2, 3, 4) // completes the reassignment
 
-	for _, step := range []string{"begin AlterPartition", "send to broker 3 StopReplica", "end AlterPartition"} {
-		r.pauseAt(step)
+	for _, step := range []string{startOf("AlterPartition"), requestToBroker(3, "StopReplica"), endOf("AlterPartition")} {
+		r.pauseBefore(step)
 		if got := r.hold.ListReassignments(listAll); got == nil || len(got.Partitions) != 1 {
 			t.Errorf("at %q: got %+v, want one reassignment", step, got)
 		}
@@ -42,7 +42,7 @@ func TestListingWaitsIfItMightOmitReassignment(t *testing.T) {
 		{"queued request", func(r *rig) { r.reassignTo(4) }},
 		{"request in progress", func(r *rig) {
 			r.reassignTo(4)
-			r.pauseAt("end ApiPartitionReassignment")
+			r.pauseBefore(endOf("ApiPartitionReassignment"))
 		}},
 		{"request by znode", func(r *rig) {
 			const request = `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[4]}]}`
@@ -50,7 +50,7 @@ func TestListingWaitsIfItMightOmitReassignment(t *testing.T) {
 		}},
 		{"failover", func(r *rig) {
 			r.triggerFailover()
-			r.pauseAt("move replica")
+			r.pauseBefore(nextReplicaTransition)
 		}},
 		{"drop is due", func(r *rig) {
 			const isPaused = true
@@ -87,7 +87,7 @@ func TestListingDoesNotWaitForSettingsChange(t *testing.T) {
 func TestListingWaitsIfStateBeforeEventIsUnknown(t *testing.T) {
 	r := newRig(t)
 	killLeader(r)
-	r.pauseAt("move partition")
+	r.pauseBefore(nextPartitionTransition)
 
 	r.hold.Adopt(nil, nil) // forgets the controller's state at the start of the event
 

@@ -12,7 +12,7 @@ import (
 // and TooLate why that is no longer possible. Withdrawal lists the changes that would undo it.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseBefore steps the controller up to the named step, and leaves it paused there.
 
 func TestReassignmentIsDescribedAtEachStage(t *testing.T) {
 	const (
@@ -27,21 +27,21 @@ func TestReassignmentIsDescribedAtEachStage(t *testing.T) {
 	tests := []struct {
 		name         string
 		cause        func(*rig)
-		pauseAt      string
+		pauseBefore  string
 		wantDone     string
 		wantInMemory bool // otherwise there is something to withdraw from ZooKeeper
 	}{
-		{name: "queued", cause: requestReassignment, pauseAt: "begin", wantDone: unwritten, wantInMemory: true},
-		{name: "written", cause: requestReassignment, pauseAt: stateWrite, wantDone: written},
-		{name: "between its events", cause: requestReassignment, pauseAt: "begin LeaderAndIsrResponse", wantDone: written},
-		{name: "by znode, queued", cause: requestReassignmentByZnode, pauseAt: "begin", wantDone: unwritten},
-		{name: "by znode, written", cause: requestReassignmentByZnode, pauseAt: stateWrite, wantDone: written},
-		{name: "replacing another", cause: replaceRunning, pauseAt: "begin", wantDone: unwritten, wantInMemory: true},
+		{name: "queued", cause: requestReassignment, pauseBefore: startOfEvent, wantDone: unwritten, wantInMemory: true},
+		{name: "written", cause: requestReassignment, pauseBefore: leaderAndISRWrite, wantDone: written},
+		{name: "between its events", cause: requestReassignment, pauseBefore: startOf("LeaderAndIsrResponse"), wantDone: written},
+		{name: "by znode, queued", cause: requestReassignmentByZnode, pauseBefore: startOfEvent, wantDone: unwritten},
+		{name: "by znode, written", cause: requestReassignmentByZnode, pauseBefore: leaderAndISRWrite, wantDone: written},
+		{name: "replacing another", cause: replaceRunning, pauseBefore: startOfEvent, wantDone: unwritten, wantInMemory: true},
 		{
-			name:     "about to complete",
-			cause:    completeReassignment,
-			pauseAt:  "move replica t-0@2 OnlineReplica -> OfflineReplica",
-			wantDone: written,
+			name:        "about to complete",
+			cause:       completeReassignment,
+			pauseBefore: "move replica t-0@2 OnlineReplica -> OfflineReplica",
+			wantDone:    written,
 		},
 	}
 	for _, tt := range tests {
@@ -51,7 +51,7 @@ func TestReassignmentIsDescribedAtEachStage(t *testing.T) {
 			r.run()
 			tt.cause(r)
 
-			r.pauseAt(tt.pauseAt)
+			r.pauseBefore(tt.pauseBefore)
 
 			held := r.heldRequest()
 			wantEqual(t, "What", held.What, "the reassignment of t-0")
@@ -68,7 +68,7 @@ func TestReassignmentIsTooLateOnceOldReplicasCannotReturn(t *testing.T) {
 		r := newRig(t)
 		completeReassignment(r)
 
-		r.pauseAt("end AlterPartition")
+		r.pauseBefore(endOf("AlterPartition"))
 
 		wantPhrase(t, "TooLate", r.heldRequest().TooLate, "told to delete the old replicas")
 	})
@@ -79,7 +79,7 @@ func TestReassignmentIsTooLateOnceOldReplicasCannotReturn(t *testing.T) {
 		r.run()
 		r.proposeISR(1, 2, 3, 4)
 
-		r.pauseAt("move replica t-0@1 OfflineReplica -> ReplicaDeletionStarted")
+		r.pauseBefore(logDeletionOnBroker(1, t0))
 
 		wantPhrase(t, "TooLate", r.heldRequest().TooLate, "none of the original replicas is in sync")
 	})
@@ -98,7 +98,7 @@ func TestUnwrittenReassignmentIsNotTooLate(t *testing.T) {
 	r.run()
 
 	r.reassignTo(4)
-	r.pauseAt("begin")
+	r.pauseBefore(startOfEvent)
 
 	r.wantUnwritten("the reassignment of t-0")
 }
@@ -111,7 +111,7 @@ func TestReassignmentOfSeveralPartitionsIsAbandonedAsFarAsPossible(t *testing.T)
 
 	// u-0 and v-0 only lose a replica, so they finish at once.
 	r.send(reassignment(moveTo(t0, 4), moveTo(t1, 4), moveTo(u0, 1), moveTo(model.TP("v", 0), 1)))
-	r.pauseAt("reply")
+	r.pauseBefore(responseToClient)
 
 	held := r.heldRequest()
 	wantPhrase(t, "Done", held.Done, "too late for u-0 and v-0")
@@ -125,7 +125,7 @@ func TestReassignmentOfHealthyPartitionLeavesUncleanElectionOn(t *testing.T) {
 	r.configure(model.UncleanSetting, "true")
 	requestReassignment(r)
 
-	r.pauseAt("reply")
+	r.pauseBefore(responseToClient)
 
 	wantEqual(t, "ForbidUnclean", r.heldRequest().Withdrawal.ForbidUnclean, nil)
 }
@@ -134,7 +134,7 @@ func TestReassignmentThatOnlyRemovesReplicasLeavesUncleanElectionOn(t *testing.T
 	r := newOfflineUncleanRig(t)
 	r.reassignTo(2, 3)
 
-	r.pauseAt("reply")
+	r.pauseBefore(responseToClient)
 
 	wantEqual(t, "ForbidUnclean", r.heldRequest().Withdrawal.ForbidUnclean, nil)
 }
@@ -142,7 +142,7 @@ func TestReassignmentThatOnlyRemovesReplicasLeavesUncleanElectionOn(t *testing.T
 func TestReassignmentByZnodeCanBeAbandonedWithoutMirror(t *testing.T) {
 	r := newRig(t, withoutZnodes)
 	requestReassignmentByZnode(r)
-	r.pauseAt(stateWrite)
+	r.pauseBefore(leaderAndISRWrite)
 
 	r.abandon()
 
@@ -161,22 +161,22 @@ func TestAdoptRecoversReassignmentInProgress(t *testing.T) {
 	wantEqual(t, "while idle", adoptedRequest(nil), nil)
 
 	r.kill(3)
-	r.pauseAt("call")
+	r.pauseBefore(nextZooKeeperCall)
 	wantEqual(t, "in another event", adoptedRequest(r.hold.ViewAtEventStart()), nil)
 
 	r.run()
 	requestReassignment(r)
-	r.pauseAt("call")
+	r.pauseBefore(nextZooKeeperCall)
 	wantEqual(t, "before the write, without the earlier state", adoptedRequest(nil), r.heldRequest())
 
-	r.pauseAt(stateWrite)
+	r.pauseBefore(leaderAndISRWrite)
 	wantEqual(t, "after the write", adoptedRequest(r.hold.ViewAtEventStart()), r.heldRequest())
 }
 
 func TestReassignmentIgnoresErrorsAndResponsesToOtherRequests(t *testing.T) {
 	r := newRig(t)
 	request := r.reassignTo(4, 2)
-	r.pauseAt("reply")
+	r.pauseBefore(responseToClient)
 	respond := func(requestID uint64, code model.KafkaError) {
 		results := []model.PartitionError{{TopicPartition: t0, Error: code}}
 		response := &model.AlterPartitionReassignmentsResponse{Partitions: results}
@@ -196,11 +196,11 @@ func TestChangeOfTargetIsNotOutdatedByFollowerDeath(t *testing.T) {
 	r.reassignTo(1, 2, 4)
 	r.run()
 	r.reassignTo(1, 2, 5)
-	r.pauseAt(stateWrite)
+	r.pauseBefore(leaderAndISRWrite)
 
 	r.kill(3)
 
-	if !r.runTo("reply") {
+	if !r.runUpTo(responseToClient) {
 		t.Errorf("the controller stopped at %v, want it to write all states", r.engine.At())
 	}
 }

@@ -10,7 +10,7 @@ import (
 // "Offered" means that it is the held request: the one that the operator sees, and could undo.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseBefore steps the controller up to the named step, and leaves it paused there.
 
 // wantRevertsTo checks that abandoning the held request would put t-0 back on the given brokers.
 func (r *rig) wantRevertsTo(brokers ...int32) {
@@ -50,7 +50,7 @@ func TestRunningReassignmentIsNotOfferedDuringItsCancellation(t *testing.T) {
 	r.run()
 
 	r.send(reassignment(model.ReassignmentTarget{TopicPartition: t0, Cancel: true}))
-	r.pauseAt("call")
+	r.pauseBefore(nextZooKeeperCall)
 
 	r.wantNoRequest()
 }
@@ -106,11 +106,11 @@ func TestRetryOfCompletedReassignmentIsTooLate(t *testing.T) {
 func TestReassignmentAfterAbandonedOneStartsAfresh(t *testing.T) {
 	r := newRig(t)
 	r.reassignTo(4, 2)
-	r.pauseAt("end")
+	r.pauseBefore(endOfEvent)
 	r.abandon()
 
 	r.reassignTo(4, 2)
-	r.pauseAt("reply")
+	r.pauseBefore(responseToClient)
 
 	wantNoPhrase(t, "Done", r.heldRequest().Done, saysClientGotSuccess)
 }
@@ -119,7 +119,7 @@ func TestReassignmentStaysOfferedAfterUnrelatedDrop(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", 1)
 	requestReassignment(r)
-	r.pauseAt("end")
+	r.pauseBefore(endOfEvent)
 
 	r.requestSteppedDeletion("u")
 	r.mustRequestDrop(model.DropStep{})
@@ -146,7 +146,7 @@ func TestAbandonedReassignmentIsNotOfferedAgain(t *testing.T) {
 	r.kill(3)
 	r.run()
 	requestReassignment(r)
-	r.pauseAt("reply")
+	r.pauseBefore(responseToClient)
 
 	r.abandon()
 
@@ -156,7 +156,7 @@ func TestAbandonedReassignmentIsNotOfferedAgain(t *testing.T) {
 func TestReassignmentIsOfferedAgainIfAbandoningFails(t *testing.T) {
 	r := newRig(t)
 	requestReassignment(r)
-	r.pauseAt("reply")
+	r.pauseBefore(responseToClient)
 
 	// ZooKeeper refuses to restore the assignment.
 	r.world.Fault = func(call *model.Call) *model.Result {

@@ -13,7 +13,7 @@ import (
 // Dropping a step means starting a new controller epoch instead of taking it.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseBefore steps the controller up to the named step, and leaves it paused there.
 
 // Each of these phrases stands for one claim that an outcome can make.
 const (
@@ -59,7 +59,7 @@ func loseRoleAfterRestartOf(broker int32) func(*rig) {
 // loseRoleDuringDrop loses the role just before a drop restores the state of t-0.
 func loseRoleDuringDrop(r *rig) {
 	r.hold.Release(hold.Unattended)
-	r.pauseAt(stateWrite)
+	r.pauseBefore(leaderAndISRWrite)
 	r.makeBroker2Controller()
 	r.run()
 }
@@ -85,91 +85,91 @@ func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
 		requestReassignment(r)
 	}
 	tests := []struct {
-		name       string
-		cause      func(*rig) // gives the controller work
-		pauseAt    string
-		end        func(*rig) // ends the pause
-		wantLevel  model.Level
-		wantClaims []string
+		name        string
+		cause       func(*rig) // gives the controller work
+		pauseBefore string
+		end         func(*rig) // ends the pause
+		wantLevel   model.Level
+		wantClaims  []string
 	}{
 		{
 			name:  "abandoned election",
-			cause: requestPreferredElection, pauseAt: stateWrite, end: abandon,
+			cause: requestPreferredElection, pauseBefore: leaderAndISRWrite, end: abandon,
 			wantLevel: model.Info, wantClaims: []string{saysAbandoned},
 		},
 		{
 			name:  "abandoned unclean election after a death",
-			cause: killLastInSync, pauseAt: stateWrite, end: abandon,
+			cause: killLastInSync, pauseBefore: leaderAndISRWrite, end: abandon,
 			wantLevel: model.Info, wantClaims: []string{saysAbandoned, saysUncleanOff, saysLeftISR},
 		},
 		{
 			name:  "deletion abandoned before it begins",
-			cause: requestSteppedDeletion, pauseAt: "begin", end: abandon,
+			cause: requestSteppedDeletion, pauseBefore: startOfEvent, end: abandon,
 			wantLevel: model.Info, wantClaims: []string{saysAbandoned},
 		},
 		{
 			name:  "deletion abandoned after offsets are erased",
-			cause: requestSteppedDeletion, pauseAt: startOfLogDeletion, end: abandon,
+			cause: requestSteppedDeletion, pauseBefore: startOfLogDeletion, end: abandon,
 			wantLevel: model.Warn, wantClaims: []string{saysAbandoned, saysNotRestored},
 		},
 		{
 			name:  "reassignment abandoned after the response",
-			cause: requestReassignment, pauseAt: "end", end: abandon,
+			cause: requestReassignment, pauseBefore: endOfEvent, end: abandon,
 			wantLevel: model.Warn, wantClaims: []string{saysAbandoned, saysClientGotSuccess},
 		},
 		{
 			name:  "outdated election",
-			cause: requestPreferredElection, pauseAt: stateWrite, end: killBroker2AndDrop,
+			cause: requestPreferredElection, pauseBefore: leaderAndISRWrite, end: killBroker2AndDrop,
 			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost, saysLeftISR},
 		},
 		{
 			name:  "timer drops an unclean election",
-			cause: requestUncleanElection, pauseAt: stateWrite, end: endByTimer,
+			cause: requestUncleanElection, pauseBefore: leaderAndISRWrite, end: endByTimer,
 			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost},
 		},
 		{
 			name:  "timer spares a client's request",
-			cause: requestReassignmentThenDeletion, pauseAt: "begin", end: endByTimer,
+			cause: requestReassignmentThenDeletion, pauseBefore: startOfEvent, end: endByTimer,
 			wantLevel: model.Warn, wantClaims: []string{saysAbandoned, saysWhyAbandoned},
 		},
 		{
 			name:  "quitting discards a client's request",
-			cause: requestReassignmentThenDeletion, pauseAt: "begin", end: endByQuitting,
+			cause: requestReassignmentThenDeletion, pauseBefore: startOfEvent, end: endByQuitting,
 			wantLevel: model.Warn, wantClaims: []string{saysAbandoned, saysWhyAbandoned, saysRequestLost},
 		},
 		{
 			name:  "quitting keeps a request in a znode",
-			cause: requestPreferredElectionByZnode, pauseAt: stateWrite, end: endByQuitting,
+			cause: requestPreferredElectionByZnode, pauseBefore: leaderAndISRWrite, end: endByQuitting,
 			wantLevel: model.Warn, wantClaims: []string{saysDropped},
 		},
 		{
 			name:  "role lost",
-			cause: requestReassignment, pauseAt: "begin", end: loseRole,
+			cause: requestReassignment, pauseBefore: startOfEvent, end: loseRole,
 			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost},
 		},
 		{
 			name:  "role lost after the leader restarts",
-			cause: requestReassignment, pauseAt: "begin", end: loseRoleAfterRestartOf(1),
+			cause: requestReassignment, pauseBefore: startOfEvent, end: loseRoleAfterRestartOf(1),
 			wantLevel: model.Error, wantClaims: []string{saysDropped, saysRequestLost, saysRestartUndetected},
 		},
 		{
 			name:  "role lost after an empty broker restarts",
-			cause: requestReassignment, pauseAt: "begin", end: loseRoleAfterRestartOf(4),
+			cause: requestReassignment, pauseBefore: startOfEvent, end: loseRoleAfterRestartOf(4),
 			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost},
 		},
 		{
 			name:  "role lost after the last in-sync replica restarts",
-			cause: requestReassignmentWithISROfOne, pauseAt: "begin", end: loseRoleAfterRestartOf(1),
+			cause: requestReassignmentWithISROfOne, pauseBefore: startOfEvent, end: loseRoleAfterRestartOf(1),
 			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost},
 		},
 		{
 			name:  "role lost before a deletion is withdrawn",
-			cause: requestSteppedDeletion, pauseAt: startOfLogDeletion, end: loseRole,
+			cause: requestSteppedDeletion, pauseBefore: startOfLogDeletion, end: loseRole,
 			wantLevel: model.Error, wantClaims: []string{saysUnconfirmed, saysMayBeDeleted},
 		},
 		{
 			name:  "role lost before a deletion's ISR is restored",
-			cause: requestSteppedDeletion, pauseAt: startOfLogDeletion, end: loseRoleDuringDrop,
+			cause: requestSteppedDeletion, pauseBefore: startOfLogDeletion, end: loseRoleDuringDrop,
 			wantLevel: model.Error, wantClaims: []string{saysAbandoned, saysISRMayLackReplicas, saysNotRestored},
 		},
 	}
@@ -177,7 +177,7 @@ func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
 			tt.cause(r)
-			r.pauseAt(tt.pauseAt)
+			r.pauseBefore(tt.pauseBefore)
 
 			tt.end(r)
 
@@ -203,12 +203,12 @@ func TestOutcomeSaysOnlyWhatZooKeeperHasConfirmed(t *testing.T) {
 	}{
 		{
 			name:       "role lost before the request is removed",
-			roleLostAt: "call delete /admin/delete_topics/t",
+			roleLostAt: zkDelete("/admin/delete_topics/t"),
 			wantPhrase: "so t may be deleted",
 		},
 		{
 			name:          "role lost before the ISR is restored",
-			roleLostAt:    stateWrite,
+			roleLostAt:    leaderAndISRWrite,
 			wantPhrase:    "The ISRs for t may be missing replicas",
 			wantAbandoned: true,
 		},
@@ -217,7 +217,7 @@ func TestOutcomeSaysOnlyWhatZooKeeperHasConfirmed(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			r := steppedDeletionAt(t, startOfLogDeletion)
 			r.hold.Release(hold.Unattended)
-			r.pauseAt(tt.roleLostAt)
+			r.pauseBefore(tt.roleLostAt)
 
 			r.makeBroker2Controller()
 			r.run()
@@ -264,7 +264,7 @@ func TestOutcomeIgnoresISRsOfTopicThatClientDeletes(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", 4)
 	r.markForDeletion("t")
-	r.pauseAt(startOfLogDeletion)
+	r.pauseBefore(startOfLogDeletion)
 	r.requestSteppedDeletion("u")
 	r.hold.Release(hold.ByResigning)
 

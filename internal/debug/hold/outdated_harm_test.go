@@ -11,7 +11,7 @@ import (
 // A harmful change outdates the pending step, which a keypress must then not take. Otherwise it stays current.
 //
 // The test uses the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseBefore steps the controller up to the named step, and leaves it paused there.
 
 // Changes during the pause.
 
@@ -77,142 +77,142 @@ func TestStepIsOutdatedOnlyByHarmfulChange(t *testing.T) {
 		createStateOfT1  = "call create /brokers/topics/t/partitions/1/state"
 	)
 	tests := []struct {
-		name     string
-		cause    func(*rig) // gives the controller work
-		pauseAt  string
-		change   func(*rig) // happens during the pause
-		wantHarm string     // what the step would do
+		name        string
+		cause       func(*rig) // gives the controller work
+		pauseBefore string
+		change      func(*rig) // happens during the pause
+		wantHarm    string     // what the step would do
 	}{
 		// Requested elections. Broker 2 is their candidate, unless they are needless.
 		{
 			name:  "preferred election, candidate dies",
-			cause: requestPreferredElection, pauseAt: "begin", change: brokerDies(2),
+			cause: requestPreferredElection, pauseBefore: startOfEvent, change: brokerDies(2),
 			wantHarm: leavesNoLeader,
 		},
 		{
 			name:  "preferred election, follower dies",
-			cause: requestPreferredElection, pauseAt: "begin", change: brokerDies(3),
+			cause: requestPreferredElection, pauseBefore: startOfEvent, change: brokerDies(3),
 			wantHarm: harmless,
 		},
 		{
 			name:  "needless election, follower dies",
-			cause: requestNeedlessElection, pauseAt: "begin", change: brokerDies(2),
+			cause: requestNeedlessElection, pauseBefore: startOfEvent, change: brokerDies(2),
 			wantHarm: harmless,
 		},
 		{
 			name:  "preferred election is withdrawn",
-			cause: requestPreferredElectionByZnode, pauseAt: stateWrite, change: znodeIsRemoved(model.PreferredReplicaElectionPath),
+			cause: requestPreferredElectionByZnode, pauseBefore: leaderAndISRWrite, change: znodeIsRemoved(model.PreferredReplicaElectionPath),
 			wantHarm: electsAnyway,
 		},
 		{
 			name:  "preferred election is withdrawn too late",
-			cause: requestPreferredElectionByZnode, pauseAt: "send", change: znodeIsRemoved(model.PreferredReplicaElectionPath),
+			cause: requestPreferredElectionByZnode, pauseBefore: nextRequestToBroker, change: znodeIsRemoved(model.PreferredReplicaElectionPath),
 			wantHarm: harmless,
 		},
 		{
 			name:  "unclean election, in-sync replica returns",
-			cause: requestUncleanElection, pauseAt: "begin", change: brokerStarts(1),
+			cause: requestUncleanElection, pauseBefore: startOfEvent, change: brokerStarts(1),
 			wantHarm: losesRecords,
 		},
 		{
 			name:  "unclean election, candidate dies",
-			cause: requestUncleanElection, pauseAt: stateWrite, change: brokerDies(2),
+			cause: requestUncleanElection, pauseBefore: leaderAndISRWrite, change: brokerDies(2),
 			wantHarm: leavesNoLeader,
 		},
 
 		// Reactions to brokers, ISRs and topics.
 		{
 			name:  "two elections, candidate of the first dies",
-			cause: killLeaderOfTwoTopics, pauseAt: "elect u-0", change: brokerDies(2),
+			cause: killLeaderOfTwoTopics, pauseBefore: electionOf(u0), change: brokerDies(2),
 			wantHarm: leavesNoLeader,
 		},
 		{
 			name:  "two elections without a candidate, replica dies",
-			cause: killLastInSyncOfTwoTopics, pauseAt: "elect u-0", change: brokerDies(2),
+			cause: killLastInSyncOfTwoTopics, pauseBefore: electionOf(u0), change: brokerDies(2),
 			wantHarm: harmless,
 		},
 		{
 			name:  "dead follower leaves the ISR, leader dies",
-			cause: brokerDies(3), pauseAt: stateWrite, change: brokerDies(1),
+			cause: brokerDies(3), pauseBefore: leaderAndISRWrite, change: brokerDies(1),
 			wantHarm: harmless,
 		},
 		{
 			name:  "live follower leaves the ISR, leader dies",
-			cause: dropBroker3FromISR, pauseAt: stateWrite, change: brokerDies(1),
+			cause: dropBroker3FromISR, pauseBefore: leaderAndISRWrite, change: brokerDies(1),
 			wantHarm: leavesNoLeader,
 		},
 		{
 			name:  "new partition, leader dies",
-			cause: addPartition, pauseAt: createStateOfT1, change: brokerDies(4),
+			cause: addPartition, pauseBefore: createStateOfT1, change: brokerDies(4),
 			wantHarm: leavesNoLeader,
 		},
 		{
 			name:  "new partition, follower dies",
-			cause: addPartition, pauseAt: createStateOfT1, change: brokerDies(2),
+			cause: addPartition, pauseBefore: createStateOfT1, change: brokerDies(2),
 			wantHarm: harmless,
 		},
 
 		// Reassignments. Broker 4 gets the new replica.
 		{
 			name:  "reassignment, new replica dies",
-			cause: requestReassignment, pauseAt: "begin", change: brokerDies(4),
+			cause: requestReassignment, pauseBefore: startOfEvent, change: brokerDies(4),
 			wantHarm: movesToDeadBroker,
 		},
 		{
 			name:  "reassignment, old replica dies",
-			cause: requestReassignment, pauseAt: "begin", change: brokerDies(3),
+			cause: requestReassignment, pauseBefore: startOfEvent, change: brokerDies(3),
 			wantHarm: harmless,
 		},
 		{
 			name:  "written reassignment, old replica dies",
-			cause: requestReassignment, pauseAt: stateWrite, change: brokerDies(3),
+			cause: requestReassignment, pauseBefore: leaderAndISRWrite, change: brokerDies(3),
 			wantHarm: harmless,
 		},
 		{
 			name:  "reassignment, last in-sync replica dies",
-			cause: requestReassignmentWithUncleanRisk, pauseAt: "begin", change: brokerDies(1),
+			cause: requestReassignmentWithUncleanRisk, pauseBefore: startOfEvent, change: brokerDies(1),
 			wantHarm: losesRecords,
 		},
 		{
 			name:  "reassignment is queued behind the death of its new replica",
-			cause: killBroker4ThenRequestReassignment, pauseAt: "begin", change: brokerDies(3),
+			cause: killBroker4ThenRequestReassignment, pauseBefore: startOfEvent, change: brokerDies(3),
 			wantHarm: harmless,
 		},
 		{
 			name:  "end of a reassignment, new replica restarts",
-			cause: completeReassignment, pauseAt: newReplicaOnline, change: brokerRestarts(4),
+			cause: completeReassignment, pauseBefore: newReplicaOnline, change: brokerRestarts(4),
 			wantHarm: removesOldReplicas,
 		},
 		{
 			name:  "end of a reassignment that removes nothing, new replica restarts",
-			cause: completeAdditionOfReplica, pauseAt: newReplicaOnline, change: brokerRestarts(4),
+			cause: completeAdditionOfReplica, pauseBefore: newReplicaOnline, change: brokerRestarts(4),
 			wantHarm: harmless,
 		},
 
-		// Deletions. At the "end" of the event, the brokers have been told to delete the logs.
+		// Deletions. At the endOfEvent of the event, the brokers have been told to delete the logs.
 		{
 			name:  "deletion, replica dies",
-			cause: requestDeletion, pauseAt: stateWrite, change: brokerDies(3),
+			cause: requestDeletion, pauseBefore: leaderAndISRWrite, change: brokerDies(3),
 			wantHarm: deletesSomeLogs,
 		},
 		{
 			name:  "deletion, unrelated broker dies",
-			cause: requestDeletion, pauseAt: stateWrite, change: brokerDies(4),
+			cause: requestDeletion, pauseBefore: leaderAndISRWrite, change: brokerDies(4),
 			wantHarm: harmless,
 		},
 		{
 			name:  "deletion, replica restarts",
-			cause: requestDeletion, pauseAt: stateWrite, change: brokerRestarts(2),
+			cause: requestDeletion, pauseBefore: leaderAndISRWrite, change: brokerRestarts(2),
 			wantHarm: harmless,
 		},
 		{
 			name:  "logs are deleted, replica dies",
-			cause: requestDeletion, pauseAt: "end", change: brokerDies(3),
+			cause: requestDeletion, pauseBefore: endOfEvent, change: brokerDies(3),
 			wantHarm: harmless,
 		},
 		{
 			name:  "logs are deleted, deletion is withdrawn",
-			cause: requestDeletion, pauseAt: "end", change: znodeIsRemoved(model.DeleteTopicPath("t")),
+			cause: requestDeletion, pauseBefore: endOfEvent, change: znodeIsRemoved(model.DeleteTopicPath("t")),
 			wantHarm: harmless,
 		},
 	}
@@ -220,7 +220,7 @@ func TestStepIsOutdatedOnlyByHarmfulChange(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
 			tt.cause(r)
-			r.pauseAt(tt.pauseAt)
+			r.pauseBefore(tt.pauseBefore)
 
 			tt.change(r)
 			r.noticeChanges()

@@ -12,14 +12,14 @@ import (
 // the reason that the Hold gives, and what happens when such a step is dropped.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseBefore steps the controller up to the named step, and leaves it paused there.
 
 // newPendingElectionRig returns a rig whose controller is about to replace the dead broker 1 with broker 2
 // as the leader of t-0.
 func newPendingElectionRig(t *testing.T) *rig {
 	r := newRig(t)
 	r.kill(1)
-	r.pauseAt(stateWrite)
+	r.pauseBefore(leaderAndISRWrite)
 	return r
 }
 
@@ -69,7 +69,7 @@ func TestISRExpansionIsOutdatedWhenFollowerRestarts(t *testing.T) {
 	r := newRig(t)
 	r.shrinkISRToLeader()
 	r.proposeISR(1, 2)
-	r.pauseAt(stateWrite)
+	r.pauseBefore(leaderAndISRWrite)
 
 	r.restart(2)
 
@@ -79,8 +79,8 @@ func TestISRExpansionIsOutdatedWhenFollowerRestarts(t *testing.T) {
 func TestEndOfReassignmentIsOutdatedWhenNewReplicaDies(t *testing.T) {
 	r := newRig(t)
 	completeReassignment(r)
-	r.pauseAt("move replica t-0@4 NewReplica -> OnlineReplica")
-	r.pauseAt(stateWrite)
+	r.pauseBefore("move replica t-0@4 NewReplica -> OnlineReplica")
+	r.pauseBefore(leaderAndISRWrite)
 
 	r.kill(4)
 
@@ -111,7 +111,7 @@ func TestWriteIsJudgedByStateReadFromZooKeeper(t *testing.T) {
 	r.shrinkISRToLeader()
 	r.leaderWritesISR(1, 2)
 	r.kill(1)
-	r.pauseAt(stateWrite)
+	r.pauseBefore(leaderAndISRWrite)
 
 	r.start(1)
 
@@ -123,7 +123,7 @@ func TestWriteIsJudgedByStateReadFromZooKeeper(t *testing.T) {
 func newPendingUncleanElectionRig(t *testing.T) *rig {
 	r := newRig(t)
 	killLastInSync(r)
-	r.pauseAt(stateWrite)
+	r.pauseBefore(leaderAndISRWrite)
 	r.wantCurrent()
 	return r
 }
@@ -153,7 +153,7 @@ func TestDisablingUncleanElectionOutdatesOnlyThatTopicsUncleanElections(t *testi
 	r.createTopic("u", 1, 2)
 	r.put(model.TopicConfigPath("u"), model.EncodeConfig(map[string]string{model.UncleanSetting: "true"}))
 	killLastInSync(r)
-	r.pauseAt("call set")
+	r.pauseBefore(nextZooKeeperWrite)
 
 	r.configure(model.UncleanSetting, "false") // for t only
 
@@ -176,7 +176,7 @@ func TestStepWaitsWhileZooKeeperIsUnreachable(t *testing.T) {
 func TestDeletionIsOutdatedOnceItsMarkerIsRemoved(t *testing.T) {
 	r := newRig(t)
 	r.markForDeletion("t")
-	r.pauseAt(startOfLogDeletion)
+	r.pauseBefore(startOfLogDeletion)
 
 	r.remove(model.DeleteTopicPath("t"))
 	r.wantOutdated("the request was withdrawn, and taking the step would delete t anyway")
@@ -190,7 +190,7 @@ func TestDeletionIsOutdatedOnceItsMarkerIsRemoved(t *testing.T) {
 func TestClientOfWithdrawnDeletionGetsError(t *testing.T) {
 	r := newRig(t)
 	request := r.sendDeleteTopics()
-	r.pauseAt("move partition")
+	r.pauseBefore(nextPartitionTransition)
 
 	r.remove(model.DeleteTopicPath("t"))
 	r.endPause(hold.Unattended)
@@ -207,7 +207,7 @@ func TestDeletionIsOutdatedByDeathInAnyPartition(t *testing.T) {
 	r.assign([]int32{1, 2, 3}, []int32{4}) // adds t-1 on broker 4
 	r.run()
 	r.markForDeletion("t")
-	r.pauseAt(startOfLogDeletion)
+	r.pauseBefore(startOfLogDeletion)
 
 	r.kill(4)
 	r.hold.Release(hold.ByKeypress)
@@ -219,17 +219,17 @@ func TestRemovingReassignmentZnodeMattersUntilAssignmentIsWritten(t *testing.T) 
 	withdrawAt := func(t *testing.T, step string) *rig {
 		r := newRig(t)
 		r.reassignByZnode(4)
-		r.pauseAt(step)
+		r.pauseBefore(step)
 		r.remove(model.ReassignPartitionsPath)
 		return r
 	}
 
 	t.Run("before the write", func(t *testing.T) {
-		r := withdrawAt(t, "call set /brokers/topics/t")
+		r := withdrawAt(t, zkSet("/brokers/topics/t"))
 		r.wantOutdated("the request was withdrawn, and taking the step would carry out the reassignment anyway")
 	})
 	t.Run("after the write", func(t *testing.T) {
-		r := withdrawAt(t, stateWrite)
+		r := withdrawAt(t, leaderAndISRWrite)
 		r.wantCurrent()
 	})
 }
@@ -237,7 +237,7 @@ func TestRemovingReassignmentZnodeMattersUntilAssignmentIsWritten(t *testing.T) 
 func TestReassignmentDoesNotOverwriteNewPartitions(t *testing.T) {
 	r := newRig(t)
 	r.reassignTo(4)
-	r.pauseAt("begin ApiPartitionReassignment")
+	r.pauseBefore(startOf("ApiPartitionReassignment"))
 
 	r.assign([]int32{1, 2, 3}, []int32{2}) // adds t-1
 	r.endPause(hold.Unattended)
@@ -258,7 +258,7 @@ func TestOutdatedStepCountsTopicsOrPartitions(t *testing.T) {
 	t.Run("partitions of an election", func(t *testing.T) {
 		r := newThreeTopicRig(t)
 		r.kill(1)
-		r.pauseAt("call set")
+		r.pauseBefore(nextZooKeeperWrite)
 
 		r.kill(2)
 
@@ -268,7 +268,7 @@ func TestOutdatedStepCountsTopicsOrPartitions(t *testing.T) {
 	t.Run("topics of a deletion", func(t *testing.T) {
 		r := newThreeTopicRig(t)
 		r.markForDeletion("t", "u", "v")
-		r.pauseAt(startOfLogDeletion)
+		r.pauseBefore(startOfLogDeletion)
 
 		for _, topic := range []string{"t", "u", "v"} {
 			r.remove(model.DeleteTopicPath(topic))

@@ -12,7 +12,7 @@ import (
 // These tests check what it reports from those polls.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseBefore steps the controller up to the named step, and leaves it paused there.
 
 // Each change in this test is more urgent than those before it.
 func TestDescribeBrokerChangeNamesMostUrgent(t *testing.T) {
@@ -83,31 +83,31 @@ func TestBrokersArePolledUntilDelayedChangeIsHandled(t *testing.T) {
 	wantEqual(t, "during the pause", polledBrokers(), []int32{1, 2, 3})
 
 	// The pause ends, but a second broker dies before the controller has caught up.
-	r.pauseAt("end BrokerChange")
+	r.pauseBefore(endOf("BrokerChange"))
 	r.unpause()
 	r.kill(3)
 	wantEqual(t, "at the end of the first change", polledBrokers(), []int32{1, 2})
 
-	r.runTo("begin BrokerChange")
+	r.runUpTo(startOf("BrokerChange"))
 	wantEqual(t, "before the second change", polledBrokers(), []int32{1, 2})
 
 	r.run()
 	wantEqual(t, "after both changes", polledBrokers(), nil)
 
 	r.markForDeletion("t")
-	r.pauseAt("move partition")
+	r.pauseBefore(nextPartitionTransition)
 	wantEqual(t, "during a pause without a broker change", polledBrokers(), nil)
 }
 
 func TestBrokersAreNotPolledOnStandby(t *testing.T) {
 	r := newRig(t)
 	r.makeBroker2Controller()
-	r.pauseAt("begin ControllerChange")
+	r.pauseBefore(startOf("ControllerChange"))
 	r.kill(3)
 	r.noticeChanges()
 
 	r.unpause()
-	r.runTo("begin BrokerChange") // the controller has resigned by then
+	r.runUpTo(startOf("BrokerChange")) // the controller has resigned by then
 
 	wantEqual(t, "RegisteredEpochs", r.hold.RegisteredEpochs(), nil)
 }

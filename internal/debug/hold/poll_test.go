@@ -118,7 +118,7 @@ func TestPollSkipsChildrenWithoutRegistration(t *testing.T) {
 func TestPollIsAwaitedFromFirstSignOfDeath(t *testing.T) {
 	r := newRig(t)
 	requestPreferredElection(r)
-	r.pauseAt(stateWrite)
+	r.pauseBefore(leaderAndISRWrite)
 
 	r.fireRegistrationWatch(2)
 
@@ -128,12 +128,12 @@ func TestPollIsAwaitedFromFirstSignOfDeath(t *testing.T) {
 func TestPollIsRepeatedOnceControllerHasListedBrokers(t *testing.T) {
 	r := newPollingRig(t)
 
-	r.pauseAt("call children /brokers/ids")
+	r.pauseBefore(zkGetChildren("/brokers/ids"))
 	r.takeStep()
 	r.wantNextStepToWait()
 
 	// Reading the registrations calls for no further poll.
-	r.pauseAt("call get /brokers/ids/")
+	r.pauseBefore(zkGet("/brokers/ids/"))
 	r.takeStep()
 	r.wantNextStepAllowed()
 }
@@ -142,7 +142,7 @@ func TestPollIsRepeatedOnceControllerHasListedBrokers(t *testing.T) {
 func TestPollIsStillAwaitedAfterUnrelatedEvent(t *testing.T) {
 	r := newRig(t)
 	requestPreferredElection(r)
-	r.pauseAt("end")
+	r.pauseBefore(endOfEvent)
 	r.fireRegistrationWatch(2)
 
 	r.takeStep() // ends the election event

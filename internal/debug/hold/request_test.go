@@ -9,12 +9,12 @@ import (
 
 // These tests check which request the Hold finds the controller working on, and when it forgets one.
 // They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
-// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseBefore steps the controller up to the named step, and leaves it paused there.
 
 func TestRequestIsFoundWhileItsPartitionIsBeingCreated(t *testing.T) {
 	r := newRig(t)
 	r.assign([]int32{1, 2, 3}, []int32{1}) // adds t-1
-	r.pauseAt("move replica")
+	r.pauseBefore(nextReplicaTransition)
 
 	r.send(reassignment(moveTo(t1, 3)))
 
@@ -31,7 +31,7 @@ func TestRequestToMoveBackIsNewRequest(t *testing.T) {
 	r.wantUnwritten("the reassignment of t-0")
 
 	// Abandoning it undoes only the second reassignment.
-	r.pauseAt("reply")
+	r.pauseBefore(responseToClient)
 	r.abandon()
 	r.wantReplicas(3, 2)
 }
@@ -53,7 +53,7 @@ func TestRequestBehindOtherWorkIsFound(t *testing.T) {
 		r := newRig(t)
 		r.createTopic("u", 1)
 		r.proposeISR(1, 2)
-		r.pauseAt("end AlterPartition") // has written a state, but elected nobody
+		r.pauseBefore(endOf("AlterPartition")) // has written a state, but elected nobody
 		r.wantNoRequest()
 
 		requestReassignment(r)
@@ -86,7 +86,7 @@ func TestRequestZnodeMayBeRemovedIfReadingItFailed(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
 			requestPreferredElectionByZnode(r)
-			r.pauseAt("call get " + model.PreferredReplicaElectionPath)
+			r.pauseBefore(zkGet(model.PreferredReplicaElectionPath))
 
 			r.remove(model.PreferredReplicaElectionPath)
 			r.hold.Take(r.engine.At(), tt.readResult)
@@ -99,7 +99,7 @@ func TestRequestZnodeMayBeRemovedIfReadingItFailed(t *testing.T) {
 func TestRequestZnodeMayBeRemovedOnceItIsCarriedOut(t *testing.T) {
 	r := newRig(t)
 	r.reassignByZnode(2, 1, 3)
-	r.pauseAt("call delete " + model.ReassignPartitionsPath)
+	r.pauseBefore(zkDelete(model.ReassignPartitionsPath))
 
 	r.remove(model.ReassignPartitionsPath)
 
@@ -109,12 +109,12 @@ func TestRequestZnodeMayBeRemovedOnceItIsCarriedOut(t *testing.T) {
 func TestWithdrawnRequestDoesNotOutdateLaterEvents(t *testing.T) {
 	r := newRig(t)
 	requestPreferredElectionByZnode(r)
-	r.pauseAt(stateWrite)
+	r.pauseBefore(leaderAndISRWrite)
 	r.remove(model.PreferredReplicaElectionPath)
 	r.endPause(hold.Unattended)
 
 	requestReassignment(r)
-	r.pauseAt("begin")
+	r.pauseBefore(startOfEvent)
 
 	r.wantCurrent()
 }

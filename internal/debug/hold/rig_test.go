@@ -21,22 +21,11 @@ import (
 //
 //	r := newRig(t)
 //	r.kill(1)            // the controller will elect broker 2
-//	r.pauseAt(stateWrite) // pause just before it writes the new leader
+//	r.pauseBefore(leaderAndISRWrite) // pause just before it writes the new leader
 //	r.kill(2)
 //	r.wantOutdated("broker 2 is down, and taking the step would leave t-0 without a working leader")
 //
 // The methods that change the cluster are in situations_test.go, and the checks are in expect_test.go.
-
-// Tests name a step by a prefix of its text. An event's steps run from "begin" to "end". In between,
-// "call" goes to ZooKeeper, "move" is a state transition, "send" is a request to a broker, and "reply"
-// is the response to a client. The text "t-0@1" means the replica of t-0 on broker 1.
-const (
-	// stateWrite writes the leader and ISR of t-0.
-	stateWrite = "call set /brokers/topics/t/partitions/0/state"
-
-	// startOfLogDeletion begins the phase of t's deletion that tells the brokers to delete their logs.
-	startOfLogDeletion = "move replica t-0@1 OfflineReplica -> ReplicaDeletionStarted"
-)
 
 // A rig drives a Hold the way a session does.
 type rig struct {
@@ -156,12 +145,12 @@ func (r *rig) run() {
 	r.runUntil(func(model.Step) bool { return false })
 }
 
-// runTo is like run, but also stops before a step whose text starts with prefix. It reports whether it got there.
-func (r *rig) runTo(prefix string) bool {
+// runUpTo is like run, but also stops before a step whose text starts with prefix. It reports whether it got there.
+func (r *rig) runUpTo(prefix string) bool {
 	return r.runUntil(func(step model.Step) bool { return strings.HasPrefix(step.String(), prefix) })
 }
 
-// runUntil implements run and runTo. It carries out any drop that falls due on the way.
+// runUntil implements run and runUpTo. It carries out any drop that falls due on the way.
 func (r *rig) runUntil(isTarget func(model.Step) bool) (reached bool) {
 	for {
 		r.noticeChanges()
@@ -185,11 +174,11 @@ func (r *rig) runUntil(isTarget func(model.Step) bool) (reached bool) {
 	}
 }
 
-// pauseAt pauses the controller and steps it until the text of its next step starts with prefix.
-func (r *rig) pauseAt(prefix string) {
+// pauseBefore pauses the controller and steps it until the text of its next step starts with prefix.
+func (r *rig) pauseBefore(prefix string) {
 	r.t.Helper()
 	r.pause()
-	if !r.runTo(prefix) {
+	if !r.runUpTo(prefix) {
 		r.t.Fatalf("the controller stopped at %v (outdated: %v), want it to reach %q", r.engine.At(), r.hold.Outdated(), prefix)
 	}
 }

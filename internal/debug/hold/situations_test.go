@@ -258,6 +258,6 @@ func steppedDeletionAt(t *testing.T, step string) *rig {
 	t.Helper()
 	r := newRig(t)
 	r.requestSteppedDeletion("t")
-	r.pauseAt(step)
+	r.pauseBefore(step)
 	return r
 }

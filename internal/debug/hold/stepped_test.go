@@ -11,7 +11,7 @@ import (
 // erases nothing without a keypress. A deletion has two erasures: first committed offsets, then logs.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// pauseAt pauses the controller just before the first step whose text starts with the given prefix.
+// pauseBefore steps the controller up to the named step, and leaves it paused there.
 
 // The argument of NeedsKeypress says how the controller is running.
 const (
@@ -21,7 +21,7 @@ const (
 
 func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 	exits := map[string]hold.Exit{"timer": hold.Unattended, "quitting": hold.ByResigning}
-	for _, step := range []string{"begin TopicDeletion", stateWrite, startOfLogDeletion} {
+	for _, step := range []string{startOf("TopicDeletion"), leaderAndISRWrite, startOfLogDeletion} {
 		for name, exit := range exits {
 			t.Run(name+" at "+step, func(t *testing.T) {
 				r := steppedDeletionAt(t, step)
@@ -37,11 +37,11 @@ func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 
 func TestSteppedDeletionNeedsKeypressForEachErasure(t *testing.T) {
 	const startOfOffsetDeletion = "move partition t-0 OfflinePartition -> NonExistentPartition"
-	r := steppedDeletionAt(t, "move partition")
+	r := steppedDeletionAt(t, nextPartitionTransition)
 	r.hold.PermitErasure() // too early to count
 
 	for _, step := range []string{startOfOffsetDeletion, startOfLogDeletion} {
-		r.pauseAt(step)
+		r.pauseBefore(step)
 		wantEqual(t, "NeedsKeypress at "+step, r.hold.NeedsKeypress(atFullSpeed), true)
 		wantEqual(t, "ErasesLogs at "+step, r.hold.ErasesLogs(), step == startOfLogDeletion)
 
@@ -63,10 +63,10 @@ func TestSecondLogErasureInOneEventNeedsItsOwnKeypress(t *testing.T) {
 	r.markForDeletion("u")
 	r.start(3)
 	r.restart(4)
-	r.runTo("begin BrokerChange")
+	r.runUpTo(startOf("BrokerChange"))
 
 	for _, replica := range []string{"t-0@3", "u-0@4"} {
-		r.pauseAt("move replica " + replica + " OfflineReplica -> ReplicaDeletionStarted")
+		r.pauseBefore("move replica " + replica + " OfflineReplica -> ReplicaDeletionStarted")
 		wantEqual(t, "NeedsKeypress for "+replica, r.hold.NeedsKeypress(stepByStep), true)
 		r.hold.PermitErasure()
 	}
@@ -93,7 +93,7 @@ func TestOnlyDeletionRequestedDuringPauseIsStepped(t *testing.T) {
 
 func TestSteppedDeletionIsCarriedOutUnlessDropIsDue(t *testing.T) {
 	t.Run("no drop is due", func(t *testing.T) {
-		r := steppedDeletionAt(t, stateWrite)
+		r := steppedDeletionAt(t, leaderAndISRWrite)
 
 		carriedOut := r.hold.CarryOutStepped()
 
@@ -102,7 +102,7 @@ func TestSteppedDeletionIsCarriedOutUnlessDropIsDue(t *testing.T) {
 	})
 
 	t.Run("drop is due", func(t *testing.T) {
-		r := steppedDeletionAt(t, stateWrite)
+		r := steppedDeletionAt(t, leaderAndISRWrite)
 		r.hold.Release(hold.Unattended)
 
 		carriedOut := r.hold.CarryOutStepped()
@@ -114,7 +114,7 @@ func TestSteppedDeletionIsCarriedOutUnlessDropIsDue(t *testing.T) {
 }
 
 func TestSteppedDeletionComesBeforeLaterRequests(t *testing.T) {
-	r := steppedDeletionAt(t, "begin")
+	r := steppedDeletionAt(t, startOfEvent)
 
 	requestReassignment(r)
 
@@ -125,15 +125,15 @@ func TestClientsDeletionNeedsKeypressOnlyWhenStepping(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", 4)
 	r.markForDeletion("t")
-	r.pauseAt(stateWrite)
+	r.pauseBefore(leaderAndISRWrite)
 	wantEqual(t, "between the erasures", r.hold.NeedsKeypress(stepByStep), false)
 
 	r.requestSteppedDeletion("u") // must make no difference to t
-	r.pauseAt(startOfLogDeletion)
+	r.pauseBefore(startOfLogDeletion)
 	wantEqual(t, "at full speed", r.hold.NeedsKeypress(atFullSpeed), false)
 	wantEqual(t, "step by step", r.hold.NeedsKeypress(stepByStep), true)
 
-	r.pauseAt("end")
+	r.pauseBefore(endOfEvent)
 	wantEqual(t, "after the erasures", r.hold.NeedsKeypress(stepByStep), false)
 }
 
@@ -141,18 +141,18 @@ func TestReassignmentDeletesOldReplicaWithoutKeypress(t *testing.T) {
 	r := newRig(t)
 	completeReassignment(r)
 
-	r.pauseAt("move replica t-0@2 OfflineReplica -> ReplicaDeletionStarted")
+	r.pauseBefore(logDeletionOnBroker(2, t0))
 
 	wantEqual(t, "NeedsKeypress", r.hold.NeedsKeypress(stepByStep), false)
 }
 
 // The permission lasts for the whole phase, which covers every replica.
 func TestOneKeypressErasesAllLogs(t *testing.T) {
-	r := steppedDeletionAt(t, "move replica")
+	r := steppedDeletionAt(t, nextReplicaTransition)
 	wantEqual(t, "NeedsKeypress to stop a replica", r.hold.NeedsKeypress(stepByStep), false)
 
-	r.pauseAt(startOfLogDeletion)
+	r.pauseBefore(startOfLogDeletion)
 	r.hold.PermitErasure()
-	r.pauseAt("send")
+	r.pauseBefore(nextRequestToBroker)
 	wantEqual(t, "NeedsKeypress after the first keypress", r.hold.NeedsKeypress(stepByStep), false)
 }

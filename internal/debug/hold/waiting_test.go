@@ -10,7 +10,7 @@ import (
 // These tests check what the Hold knows about who is waiting for a paused controller: a client, the operator
 // or a partition leader. That decides how long the pause may last.
 //
-// The tests use the rig in rig_test.go. pauseAt pauses the controller just before the named step.
+// The tests use the rig in rig_test.go. pauseBefore pauses the controller just before the named step.
 
 func TestDelayedRequestIsNamed(t *testing.T) {
 	waits := model.Mutation{TimeoutMillis: 30_000}
@@ -32,7 +32,7 @@ func TestDelayedRequestIsNamed(t *testing.T) {
 		r := newRig(t)
 		r.send(tt.request)
 
-		r.pauseAt("begin")
+		r.pauseBefore(startOfEvent)
 
 		if got := r.hold.DelayedRequest(); got != tt.want {
 			t.Errorf("%T: got %q, want %q", tt.request, got, tt.want)
@@ -45,7 +45,7 @@ func TestDelayedRequestIgnoresOperatorsRequests(t *testing.T) {
 	r.sendAsOperator(reassignment(moveTo(t0, 4)))
 	r.requestSteppedDeletion("t")
 
-	r.pauseAt("begin")
+	r.pauseBefore(startOfEvent)
 
 	wantEqual(t, "DelayedRequest", r.hold.DelayedRequest(), "")
 }
@@ -54,7 +54,7 @@ func TestDelayedDeletionIsNamedDuringItsEvent(t *testing.T) {
 	r := newRig(t)
 	r.markForDeletion("t")
 
-	r.pauseAt(stateWrite)
+	r.pauseBefore(leaderAndISRWrite)
 
 	wantPhrase(t, "DelayedRequest", r.hold.DelayedRequest(), "to delete t")
 }
@@ -63,7 +63,7 @@ func TestDelayedReassignmentByZnodeIsNamedWithoutMirror(t *testing.T) {
 	r := newRig(t, withoutZnodes)
 	requestReassignmentByZnode(r)
 
-	r.pauseAt("call set")
+	r.pauseBefore(nextZooKeeperWrite)
 
 	wantPhrase(t, "DelayedRequest", r.hold.DelayedRequest(), "to reassign t-0")
 }
@@ -71,7 +71,7 @@ func TestDelayedReassignmentByZnodeIsNamedWithoutMirror(t *testing.T) {
 func TestHoldIsForOperatorUntilControllerRunsFreely(t *testing.T) {
 	r := newRig(t)
 	r.sendAsOperator(reassignment(moveTo(t0, 4)))
-	r.pauseAt("begin")
+	r.pauseBefore(startOfEvent)
 
 	r.abandon()
 	wantEqual(t, "IsForOperator after abandoning", r.hold.IsForOperator(), true)
@@ -85,7 +85,7 @@ func TestHoldIsNotForOperatorIfOnlyClientHasAsked(t *testing.T) {
 	r := newRig(t)
 	requestReassignment(r)
 
-	r.pauseAt("begin")
+	r.pauseBefore(startOfEvent)
 
 	wantEqual(t, "IsForOperator", r.hold.IsForOperator(), false)
 }
@@ -95,7 +95,7 @@ func TestHoldIsForOperatorUntilQueueIsEmpty(t *testing.T) {
 	r.requestElection(model.PreferredElection, t0)
 	r.sendAsOperator(reassignment(moveTo(t0, 4)))
 
-	r.runTo("begin ApiPartitionReassignment")
+	r.runUpTo(startOf("ApiPartitionReassignment"))
 	wantEqual(t, "IsForOperator after the client's event", r.hold.IsForOperator(), true)
 
 	r.run()
@@ -106,7 +106,7 @@ func TestChangesLiveISRIgnoresTopicsBeingDeleted(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", 1)
 	r.markForDeletion("t")
-	r.pauseAt(stateWrite)
+	r.pauseBefore(leaderAndISRWrite)
 	alterPartition := func(entry model.AlterPartitionEntry) model.Event {
 		request := &model.AlterPartition{Partitions: []model.AlterPartitionEntry{entry}}
 		return &model.AlterPartitionReceived{Request: request}
