@@ -118,7 +118,7 @@ func TestAbandonedDeletionRestoresISRThatZooKeeperHad(t *testing.T) {
 	r := newRig(t)
 	r.markForDeletion("t")
 	r.pauseBefore(startOf("TopicDeletion"))
-	r.leaderWritesISR(1, 3)
+	r.leaderWritesISRToZooKeeper(1, 3)
 	r.pauseBefore(startOfLogDeletion)
 
 	r.abandon()

@@ -37,7 +37,7 @@ func TestInheritedDeletionIsTooLateIfItsStatesAreGone(t *testing.T) {
 	r := newRig(t)
 	r.markForDeletion("t")
 	r.pauseBefore(zkDelete("/brokers/topics/t/partitions/0/state"))
-	r.remove(model.TopicPartitionStatePath(t0))
+	r.deleteZnode(model.TopicPartitionStatePath(t0))
 
 	r.loseRoleAndResumeDeletion()
 
@@ -79,10 +79,10 @@ func TestDeletionRequestedDuringFailoverIsNotInherited(t *testing.T) {
 
 func TestFailoverOffersItsElectionBeforeItsDeletion(t *testing.T) {
 	r := newRig(t)
-	r.createTopic("u", 4)
+	r.createTopic("u", onBrokers(4))
 	r.triggerFailover()
 	r.markForDeletion("u")
-	r.kill(1)
+	r.killBroker(1)
 
 	r.pauseBefore(electionOf(t0))
 	r.pauseBefore(leaderAndISRWrite)
@@ -96,10 +96,10 @@ func TestFailoverOffersItsElectionBeforeItsDeletion(t *testing.T) {
 // The failover has elected a leader for t-0 by the time that the operator asks to delete t.
 func TestAbandoningDeletionKeepsElectionOfSameEvent(t *testing.T) {
 	r := newRig(t)
-	r.createTopic("u", 4)
+	r.createTopic("u", onBrokers(4))
 	r.triggerFailover()
 	r.markForDeletion("u")
-	r.kill(1)
+	r.killBroker(1)
 	r.pauseBefore(transitionOf(u0))
 
 	r.requestSteppedDeletion("t")
@@ -135,10 +135,10 @@ func TestDeletionHaltedByDropCanStillBeAbandoned(t *testing.T) {
 	r := newRig(t)
 	r.markForDeletion("t")
 	r.pauseBefore(startOfLogDeletion)
-	r.kill(3)
+	r.killBroker(3)
 	r.endPause(hold.Unattended)
 
-	r.start(3)
+	r.startBroker(3)
 	r.pauseBefore(startOfLogDeletion)
 
 	wantEqual(t, "TooLate", r.heldRequest().TooLate, "")
@@ -147,7 +147,7 @@ func TestDeletionHaltedByDropCanStillBeAbandoned(t *testing.T) {
 // The timer drops the step to abandon the operator's deletion of u. The new epoch goes on to delete t.
 func TestDeletionResumedByDropIsNotOffered(t *testing.T) {
 	r := newRig(t)
-	r.createTopic("u", 4)
+	r.createTopic("u", onBrokers(4))
 	r.markForDeletion("t")
 	r.pauseBefore(startOfEvent)
 	r.requestSteppedDeletion("u")

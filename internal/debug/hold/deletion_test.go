@@ -34,15 +34,15 @@ func TestDeletionCanBeAbandonedUntilFirstLogIsDeleted(t *testing.T) {
 
 func TestDeletionOfManyTopicsNamesThem(t *testing.T) {
 	r := newRig(t)
-	r.createTopic("u", 1)
-	r.createTopic("v", 1)
+	r.createTopic("u", onBrokers(1))
+	r.createTopic("v", onBrokers(1))
 	r.markForDeletion("t", "typo", "u", "v")
 
 	r.pauseBefore(startOfLogDeletion)
 	wantEqual(t, "What", r.heldRequest().What, "the deletion of 3 topics")
 	wantPhrase(t, "Returns", r.heldRequest().Returns, "t, u, v")
 
-	r.kill(1)
+	r.killBroker(1)
 	r.noticeChanges()
 	wantPhrase(t, "Cost", r.hold.Outdated().Cost, "some of the logs for 3 topics")
 }
@@ -61,7 +61,7 @@ func TestAbandoningPromisesPreviousLeadersUnlessBrokerWentDown(t *testing.T) {
 	r := steppedDeletionAt(t, startOfLogDeletion)
 	wantPhrase(t, "Returns", r.heldRequest().Returns, "previous leaders")
 
-	r.restart(1)
+	r.restartBroker(1)
 	wantNoPhrase(t, "Returns after a restart", r.heldRequest().Returns, "previous leaders")
 
 	r.abandon()
@@ -70,7 +70,7 @@ func TestAbandoningPromisesPreviousLeadersUnlessBrokerWentDown(t *testing.T) {
 
 func TestAbandoningRestoresStateBeforeFirstSuccessfulWrite(t *testing.T) {
 	r := steppedDeletionAt(t, leaderAndISRWrite)
-	r.leaderWritesISR(1, 3) // makes the pending write fail
+	r.leaderWritesISRToZooKeeper(1, 3) // makes the pending write fail
 	r.pauseBefore(startOfLogDeletion)
 
 	r.abandon()
@@ -81,18 +81,18 @@ func TestAbandoningRestoresStateBeforeFirstSuccessfulWrite(t *testing.T) {
 func TestResumedDeletionComesBeforeQueuedRequests(t *testing.T) {
 	// The deletion waits for broker 3, and resumes when that returns.
 	r := newRig(t)
-	r.createTopic("u", 1)
-	r.kill(3)
+	r.createTopic("u", onBrokers(1))
+	r.killBroker(3)
 	r.markForDeletion("t")
 	r.run()
-	r.start(3)
+	r.startBroker(3)
 	r.pauseBefore(logDeletionOnBroker(3, t0))
 
 	r.send(reassignment(moveTo(u0, 2)))
 	wantEqual(t, "What", r.heldRequest().What, "the deletion of t")
 
 	// Withdrawing it can't save the topic, because the other brokers have deleted their logs.
-	r.remove(model.DeleteTopicPath("t"))
+	r.deleteZnode(model.DeleteTopicPath("t"))
 	r.wantCurrent()
 }
 
@@ -124,7 +124,7 @@ func TestDeletionIsNotOfferedInEventThatHaltsIt(t *testing.T) {
 	r.markForDeletion("t")
 	r.runUpTo(nextPartitionTransition)
 
-	r.kill(3)
+	r.killBroker(3)
 	r.runUpTo(endOf("BrokerChange"))
 
 	r.wantNoRequest()
@@ -140,7 +140,7 @@ func TestDeletionIsNeitherOfferedNorOutdatedOnceItsTopicIsGone(t *testing.T) {
 	r := newRig(t)
 	r.markForDeletion("t")
 	r.pauseBefore(zkDelete("/admin/delete_topics/t"))
-	r.kill(1)
+	r.killBroker(1)
 
 	// Check before each remaining step of the event.
 	for step := r.engine.At(); !strings.HasPrefix(step.String(), startOfEvent); step = r.engine.At() {
@@ -154,11 +154,11 @@ func TestDeletionIsNeitherOfferedNorOutdatedOnceItsTopicIsGone(t *testing.T) {
 
 func TestDeletionIsNotOutdatedByLeaderRestart(t *testing.T) {
 	r := newRig(t)
-	r.preferBroker2()
+	r.makeBroker2Preferred()
 	r.markForDeletion("t")
 	r.pauseBefore(leaderAndISRWrite)
 
-	r.restart(1)
+	r.restartBroker(1)
 
 	if !r.runUpTo(nextRequestToBroker) {
 		t.Errorf("the controller stopped at %v, want it to write all states", r.engine.At())
@@ -169,8 +169,8 @@ func TestDeletionIsNotOutdatedByLeaderRestart(t *testing.T) {
 // Brokers 1 and 2 have deleted their logs. There is also a healthy topic u.
 func newBlockedDeletionRig(t *testing.T) *rig {
 	r := newRig(t)
-	r.createTopic("u", 1)
-	r.kill(3)
+	r.createTopic("u", onBrokers(1))
+	r.killBroker(3)
 	r.run()
 	r.markForDeletion("t")
 	r.run()
@@ -180,7 +180,7 @@ func newBlockedDeletionRig(t *testing.T) *rig {
 func TestDeletionAfterCancelledOneStartsAfresh(t *testing.T) {
 	// Cancel the first deletion by hand. The failover makes the controller forget it.
 	r := newBlockedDeletionRig(t)
-	r.remove(model.DeleteTopicPath("t"))
+	r.deleteZnode(model.DeleteTopicPath("t"))
 	r.triggerFailover()
 	r.run()
 
@@ -196,7 +196,7 @@ func TestDeletionAfterCancelledOneStartsAfresh(t *testing.T) {
 
 func TestDeletionWhoseLogsAreGoneCannotBeSteppedAgain(t *testing.T) {
 	r := newBlockedDeletionRig(t)
-	r.remove(model.DeleteTopicPath("t"))
+	r.deleteZnode(model.DeleteTopicPath("t"))
 	r.run()
 
 	r.requestSteppedDeletion("t")

@@ -15,10 +15,10 @@ import (
 
 func TestDeparturesStayInOrderUntilHandled(t *testing.T) {
 	r := newRig(t)
-	r.kill(4) // before the pause
+	r.killBroker(4) // before the pause
 	r.pauseBefore(endOf("BrokerChange"))
-	r.restart(3)
-	r.kill(1, 3)
+	r.restartBroker(3)
+	r.killBroker(1, 3)
 	r.noticeChanges()
 	r.wantDeparted(4, 3, 1)
 
@@ -34,12 +34,12 @@ func TestDeparturesStayInOrderUntilHandled(t *testing.T) {
 // The controller is still handling the return of broker 3, so it doesn't watch its registration yet.
 func TestDepartureIsFoundWithoutWatch(t *testing.T) {
 	r := newRig(t)
-	r.kill(3)
+	r.killBroker(3)
 	r.run()
-	r.start(3)
+	r.startBroker(3)
 	r.pauseBefore(nextReplicaTransition)
 
-	r.restart(3)
+	r.restartBroker(3)
 	r.noticeChanges()
 
 	r.wantDeparted(3)
@@ -47,10 +47,10 @@ func TestDepartureIsFoundWithoutWatch(t *testing.T) {
 
 func TestDepartureThatOnlyControllerFindsIsKept(t *testing.T) {
 	r := newRig(t)
-	r.start(5)
+	r.startBroker(5)
 	r.runUpTo(nextRequestToBroker) // the controller doesn't watch broker 5 yet
 
-	r.kill(5)
+	r.killBroker(5)
 	r.runUpTo(startOf("BrokerChange"))
 	r.runUpTo(nextRequestToBroker)
 	r.noticeChanges()
@@ -73,7 +73,7 @@ func TestRewrittenRegistrationIsNotDeparture(t *testing.T) {
 	r.pause()
 
 	registration, _, _ := r.store.Get(model.BrokerIDPath(1))
-	r.put(model.BrokerIDPath(1), registration)
+	r.putZnode(model.BrokerIDPath(1), registration)
 	r.noticeChanges()
 
 	r.wantDeparted()
@@ -93,11 +93,11 @@ func TestResignationIsNotDeparture(t *testing.T) {
 func TestBrokerThatDepartsTwiceIsListedOnce(t *testing.T) {
 	r := newRig(t)
 	r.pause()
-	r.restart(3)
+	r.restartBroker(3)
 	r.pauseBefore("move replica t-0@3 OfflineReplica -> OnlineReplica")
 	wantEqual(t, "DeadBroker after its return", r.hold.DeadBroker(), model.NoBroker)
 
-	r.kill(3)
+	r.killBroker(3)
 	r.noticeChanges()
 	r.wantDeparted(3)
 	wantEqual(t, "DeadBroker", r.hold.DeadBroker(), 3)
@@ -105,7 +105,7 @@ func TestBrokerThatDepartsTwiceIsListedOnce(t *testing.T) {
 
 func TestDepartureOutlivesDroppedEvent(t *testing.T) {
 	r := newRig(t)
-	r.kill(1)
+	r.killBroker(1)
 	r.pauseBefore(leaderAndISRWrite)
 
 	r.mustRequestDrop(model.DropStep{Abandon: true})
@@ -119,7 +119,7 @@ func TestDropRemovesRestartedLeaderFromISR(t *testing.T) {
 	r := newRig(t)
 	r.reassignTo(1, 2, 4)
 	r.pauseBefore(startOf("ApiPartitionReassignment"))
-	r.restart(1)
+	r.restartBroker(1)
 
 	r.abandon()
 
@@ -129,9 +129,9 @@ func TestDropRemovesRestartedLeaderFromISR(t *testing.T) {
 
 func TestQuittingRemovesRestartedLeaderFromISR(t *testing.T) {
 	r := newRig(t)
-	r.kill(1)
+	r.killBroker(1)
 	r.pauseBefore(leaderAndISRWrite)
-	r.start(1)
+	r.startBroker(1)
 
 	r.endPause(hold.ByResigning)
 
@@ -143,9 +143,9 @@ func TestQuittingRemovesRestartedLeaderFromISR(t *testing.T) {
 func TestLosingRoleWarnsOfRestartedBroker(t *testing.T) {
 	r := newRig(t)
 	r.pause()
-	r.restart(1)
+	r.restartBroker(1)
 
-	r.put(model.ControllerPath, controllerZnodeOf(2))
+	r.putZnode(model.ControllerPath, controllerZnodeOf(2))
 	r.endPause(hold.ByLosingRole)
 
 	r.wantLeaderAndISR(1, []int32{1, 2, 3})
@@ -154,13 +154,13 @@ func TestLosingRoleWarnsOfRestartedBroker(t *testing.T) {
 
 func TestDeadBrokerIgnoresDeathBeforePause(t *testing.T) {
 	r := newRig(t)
-	r.kill(1)
+	r.killBroker(1)
 	r.noticeChanges()
 	r.pause()
 	wantEqual(t, "after a death before the pause", r.hold.DeadBroker(), model.NoBroker)
 
 	r.pauseBefore(endOf("BrokerChange"))
-	r.kill(2)
+	r.killBroker(2)
 	r.noticeChanges()
 	wantEqual(t, "after a death during the pause", r.hold.DeadBroker(), 2)
 }
@@ -168,7 +168,7 @@ func TestDeadBrokerIgnoresDeathBeforePause(t *testing.T) {
 func TestDeadBrokerIgnoresDeathDuringEarlierPause(t *testing.T) {
 	r := newRig(t)
 	r.pause()
-	r.kill(3)
+	r.killBroker(3)
 	r.noticeChanges()
 	wantEqual(t, "during the pause", r.hold.DeadBroker(), 3)
 
@@ -184,7 +184,7 @@ func TestDeadBrokerReportsFollowerButNotEmptyBroker(t *testing.T) {
 	r := newRig(t)
 	r.pause()
 
-	r.kill(emptyBroker, follower)
+	r.killBroker(emptyBroker, follower)
 	r.noticeChanges()
 
 	wantEqual(t, "DeadBroker", r.hold.DeadBroker(), follower)

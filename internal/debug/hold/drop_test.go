@@ -148,9 +148,9 @@ func TestQuittingDropsOnlyHeldStep(t *testing.T) {
 
 // pauseAtOutdatedElection pauses the controller before it makes broker 2 the leader, and kills that broker.
 func (r *rig) pauseAtOutdatedElection() {
-	r.kill(1)
+	r.killBroker(1)
 	r.pauseBefore(leaderAndISRWrite)
-	r.kill(2)
+	r.killBroker(2)
 	r.noticeChanges()
 }
 
@@ -190,9 +190,9 @@ func TestRequestDropNeedsReason(t *testing.T) {
 	}
 	outdatedISRChange := func(r *rig) {
 		r.shrinkISRToLeader()
-		r.proposeISR(1, 2)
+		r.leaderProposesISR(1, 2)
 		r.pauseBefore(leaderAndISRWrite)
-		r.restart(2)
+		r.restartBroker(2)
 	}
 	tests := []struct {
 		name    string
@@ -262,13 +262,13 @@ func TestDropOfSteppedDeletionDependsOnExit(t *testing.T) {
 
 func TestDropSparesUnrelatedClientRequests(t *testing.T) {
 	r := newRig(t)
-	r.createTopic("u", 1, 2)
+	r.createTopic("u", onBrokers(1, 2))
 	r.reassignTo(4) // the request to abandon
 	r.reassignTo(4) // its retry
 	otherReassignment := r.send(reassignment(moveTo(u0, 4)))
 	election := r.requestElection(model.UncleanElection, t0)
 	r.sendAsOperator(reassignment(moveTo(u0, 3)))
-	r.proposeISR(1, 2)
+	r.leaderProposesISR(1, 2)
 	r.pauseBefore(startOfEvent)
 
 	r.mustRequestDrop(model.DropStep{Abandon: true})
@@ -278,7 +278,7 @@ func TestDropSparesUnrelatedClientRequests(t *testing.T) {
 
 func TestDropWithdrawsOperatorsDeletionButNotClients(t *testing.T) {
 	r := newRig(t)
-	r.createTopic("u", 4)
+	r.createTopic("u", onBrokers(4))
 	r.markForDeletion("t")
 	r.pauseBefore(leaderAndISRWrite)
 	r.requestSteppedDeletion("u")
@@ -302,7 +302,7 @@ func TestQuittingDuringDropSchedulesNoSecondDrop(t *testing.T) {
 // There are two reasons to withdraw this deletion: it is stepped, and its znode has been removed.
 func TestDropWithdrawsDeletionOnce(t *testing.T) {
 	r := steppedDeletionAt(t, startOfLogDeletion)
-	r.remove(model.DeleteTopicPath("t"))
+	r.deleteZnode(model.DeleteTopicPath("t"))
 	r.noticeChanges()
 
 	r.hold.Release(hold.Unattended)
@@ -315,13 +315,13 @@ func TestJudgeChecksOnlyWritesOnceAllWorkWasFoundSafe(t *testing.T) {
 	r := newRig(t)
 	requestPreferredElection(r)
 	r.pauseBefore(startOfEvent)
-	r.kill(4)
+	r.killBroker(4)
 	r.noticeChanges()
 	r.hold.Release(hold.ByKeypress)
 	r.unpause()
 	r.runUpTo("elect")
 
-	r.kill(2) // the preferred replica
+	r.killBroker(2) // the preferred replica
 	r.run()
 
 	wantPhrase(t, "the step that is not taken", r.engine.At().String(), leaderAndISRWrite)

@@ -32,7 +32,7 @@ func TestElectionIsDescribedUntilItIsWritten(t *testing.T) {
 		{
 			name: "preferred, by the operator",
 			cause: func(r *rig) {
-				r.preferBroker2()
+				r.makeBroker2Preferred()
 				operatorElects(r, model.PreferredStrategy)
 			},
 			strategy:     model.PreferredStrategy,
@@ -79,7 +79,7 @@ func TestElectionIsDescribedUntilItIsWritten(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
-			r.createTopic("u", 4)
+			r.createTopic("u", onBrokers(4))
 			tt.cause(r)
 			checkDescription := func() {
 				t.Helper()
@@ -115,8 +115,8 @@ func TestElectionIsDescribedUntilItIsWritten(t *testing.T) {
 
 func TestElectionOfAllPartitionsCountsThem(t *testing.T) {
 	r := newRig(t)
-	r.createTopic("u", 1)
-	r.createTopic("v", 1)
+	r.createTopic("u", onBrokers(1))
+	r.createTopic("v", onBrokers(1))
 
 	r.requestElection(model.PreferredElection)
 	r.pauseBefore(startOfEvent)

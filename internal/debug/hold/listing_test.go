@@ -18,7 +18,7 @@ func TestListingKeepsReassignmentUntilItsLastEventEnds(t *testing.T) {
 	r := newRig(t)
 	r.reassignTo(1, 2, 4)
 	r.run()
-	r.proposeISR(1, 2, 3, 4) // completes the reassignment
+	r.leaderProposesISR(1, 2, 3, 4) // completes the reassignment
 
 	for _, step := range []string{startOf("AlterPartition"), requestToBroker(3, "StopReplica"), endOf("AlterPartition")} {
 		r.pauseBefore(step)
@@ -46,7 +46,7 @@ func TestListingWaitsIfItMightOmitReassignment(t *testing.T) {
 		}},
 		{"request by znode", func(r *rig) {
 			const request = `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[4]}]}`
-			r.put(model.ReassignPartitionsPath, []byte(request))
+			r.putZnode(model.ReassignPartitionsPath, []byte(request))
 		}},
 		{"failover", func(r *rig) {
 			r.triggerFailover()

@@ -47,7 +47,7 @@ func TestReassignmentIsDescribedAtEachStage(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
-			r.assign([]int32{1, 2, 3}, []int32{1}) // adds t-1, which doesn't move
+			r.addPartitionT1(onBrokers(1)) // adds t-1, which doesn't move
 			r.run()
 			tt.cause(r)
 
@@ -77,7 +77,7 @@ func TestReassignmentIsTooLateOnceOldReplicasCannotReturn(t *testing.T) {
 		r := newRig(t)
 		r.reassignTo(4)
 		r.run()
-		r.proposeISR(1, 2, 3, 4)
+		r.leaderProposesISR(1, 2, 3, 4)
 
 		r.pauseBefore(logDeletionOnBroker(1, t0))
 
@@ -88,13 +88,13 @@ func TestReassignmentIsTooLateOnceOldReplicasCannotReturn(t *testing.T) {
 func TestUnwrittenReassignmentIsNotTooLate(t *testing.T) {
 	// An earlier reassignment is still running, and all the original replicas are down.
 	r := newRig(t)
-	r.start(5)
+	r.startBroker(5)
 	r.run()
 	r.reassignTo(4, 5)
 	r.run()
-	r.proposeISR(1, 2, 3, 4)
+	r.leaderProposesISR(1, 2, 3, 4)
 	r.run()
-	r.kill(1, 2, 3)
+	r.killBroker(1, 2, 3)
 	r.run()
 
 	r.reassignTo(4)
@@ -105,9 +105,9 @@ func TestUnwrittenReassignmentIsNotTooLate(t *testing.T) {
 
 func TestReassignmentOfSeveralPartitionsIsAbandonedAsFarAsPossible(t *testing.T) {
 	r := newRig(t)
-	r.assign([]int32{1, 2, 3}, []int32{1, 2})
-	r.createTopic("u", 1, 2)
-	r.createTopic("v", 1, 2)
+	r.addPartitionT1(onBrokers(1, 2))
+	r.createTopic("u", onBrokers(1, 2))
+	r.createTopic("v", onBrokers(1, 2))
 
 	// u-0 and v-0 only lose a replica, so they finish at once.
 	r.send(reassignment(moveTo(t0, 4), moveTo(t1, 4), moveTo(u0, 1), moveTo(model.TP("v", 0), 1)))
@@ -140,7 +140,7 @@ func TestReassignmentThatOnlyRemovesReplicasLeavesUncleanElectionOn(t *testing.T
 }
 
 func TestReassignmentByZnodeCanBeAbandonedWithoutMirror(t *testing.T) {
-	r := newRig(t, withoutZnodes)
+	r := newRig(t, withoutMirror)
 	requestReassignmentByZnode(r)
 	r.pauseBefore(leaderAndISRWrite)
 
@@ -160,7 +160,7 @@ func TestAdoptRecoversReassignmentInProgress(t *testing.T) {
 	}
 	wantEqual(t, "while idle", adoptedRequest(nil), nil)
 
-	r.kill(3)
+	r.killBroker(3)
 	r.pauseBefore(nextZooKeeperCall)
 	wantEqual(t, "in another event", adoptedRequest(r.hold.ViewAtEventStart()), nil)
 
@@ -191,14 +191,14 @@ func TestReassignmentIgnoresErrorsAndResponsesToOtherRequests(t *testing.T) {
 
 func TestChangeOfTargetIsNotOutdatedByFollowerDeath(t *testing.T) {
 	r := newRig(t)
-	r.start(5)
+	r.startBroker(5)
 	r.run()
 	r.reassignTo(1, 2, 4)
 	r.run()
 	r.reassignTo(1, 2, 5)
 	r.pauseBefore(leaderAndISRWrite)
 
-	r.kill(3)
+	r.killBroker(3)
 
 	if !r.runUpTo(responseToClient) {
 		t.Errorf("the controller stopped at %v, want it to write all states", r.engine.At())

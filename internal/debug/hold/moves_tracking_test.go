@@ -57,7 +57,7 @@ func TestRunningReassignmentIsNotOfferedDuringItsCancellation(t *testing.T) {
 
 func TestReassignmentOfAnotherPartitionIsNewRequest(t *testing.T) {
 	r := newRig(t)
-	r.createTopic("u", 1)
+	r.createTopic("u", onBrokers(1))
 	r.pause()
 	requestReassignment(r)
 	r.run()
@@ -73,7 +73,7 @@ func TestReassignmentStaysOfferedAfterRequestThatChangesNothing(t *testing.T) {
 		ask  func(*rig)
 	}{
 		{"unknown partition", func(r *rig) { r.send(reassignment(moveTo(model.TP("typo", 0), 1))) }},
-		{"empty znode", func(r *rig) { r.put(model.ReassignPartitionsPath, model.EncodeReassignPartitions(nil)) }},
+		{"empty znode", func(r *rig) { r.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions(nil)) }},
 		{"preferred election", func(r *rig) { r.requestElection(model.PreferredElection, t0) }},
 	}
 	for _, tt := range tests {
@@ -117,7 +117,7 @@ func TestReassignmentAfterAbandonedOneStartsAfresh(t *testing.T) {
 
 func TestReassignmentStaysOfferedAfterUnrelatedDrop(t *testing.T) {
 	r := newRig(t)
-	r.createTopic("u", 1)
+	r.createTopic("u", onBrokers(1))
 	requestReassignment(r)
 	r.pauseBefore(endOfEvent)
 
@@ -143,7 +143,7 @@ func TestReassignmentIsForgottenWithItsTopic(t *testing.T) {
 // The way back is a reassignment too. It can't finish here, because an original replica is down.
 func TestAbandonedReassignmentIsNotOfferedAgain(t *testing.T) {
 	r := newRig(t)
-	r.kill(3)
+	r.killBroker(3)
 	r.run()
 	requestReassignment(r)
 	r.pauseBefore(responseToClient)

@@ -51,7 +51,7 @@ func loseRole(r *rig) {
 
 func loseRoleAfterRestartOf(broker int32) func(*rig) {
 	return func(r *rig) {
-		r.restart(broker)
+		r.restartBroker(broker)
 		loseRole(r)
 	}
 }
@@ -65,7 +65,7 @@ func loseRoleDuringDrop(r *rig) {
 }
 
 func killBroker2AndDrop(r *rig) {
-	r.kill(2)
+	r.killBroker(2)
 	r.noticeChanges()
 	r.mustRequestDrop(model.DropStep{})
 	r.run()
@@ -75,7 +75,7 @@ func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
 	abandon := (*rig).abandon
 	requestSteppedDeletion := func(r *rig) { r.requestSteppedDeletion("t") }
 	requestReassignmentThenDeletion := func(r *rig) {
-		r.createTopic("u", 1)
+		r.createTopic("u", onBrokers(1))
 		requestReassignment(r)
 		r.noticeChanges()
 		r.requestSteppedDeletion("u")
@@ -262,7 +262,7 @@ func TestOutcomeIsAbsentIfEpochEndsWithoutDrop(t *testing.T) {
 // The drop withdraws only the operator's deletion of u. It doesn't matter that the ISR of t has shrunk.
 func TestOutcomeIgnoresISRsOfTopicThatClientDeletes(t *testing.T) {
 	r := newRig(t)
-	r.createTopic("u", 4)
+	r.createTopic("u", onBrokers(4))
 	r.markForDeletion("t")
 	r.pauseBefore(startOfLogDeletion)
 	r.requestSteppedDeletion("u")

@@ -15,30 +15,30 @@ import (
 
 // Changes during the pause.
 
-func brokerDies(id int32) func(*rig)        { return func(r *rig) { r.kill(id) } }
-func brokerRestarts(id int32) func(*rig)    { return func(r *rig) { r.restart(id) } }
-func brokerStarts(id int32) func(*rig)      { return func(r *rig) { r.start(id) } }
-func znodeIsRemoved(path string) func(*rig) { return func(r *rig) { r.remove(path) } }
+func brokerDies(id int32) func(*rig)        { return func(r *rig) { r.killBroker(id) } }
+func brokerRestarts(id int32) func(*rig)    { return func(r *rig) { r.restartBroker(id) } }
+func brokerStarts(id int32) func(*rig)      { return func(r *rig) { r.startBroker(id) } }
+func znodeIsRemoved(path string) func(*rig) { return func(r *rig) { r.deleteZnode(path) } }
 
 // Work for the controller, in addition to that in situations_test.go.
 
 func requestNeedlessElection(r *rig) { r.requestElection(model.PreferredElection, t0) }
-func dropBroker3FromISR(r *rig)      { r.proposeISR(1, 2) }
+func dropBroker3FromISR(r *rig)      { r.leaderProposesISR(1, 2) }
 
 // addPartition adds t-1 on brokers 4 and 2.
-func addPartition(r *rig) { r.assign([]int32{1, 2, 3}, []int32{4, 2}) }
+func addPartition(r *rig) { r.addPartitionT1(onBrokers(4, 2)) }
 
 // killLeaderOfTwoTopics causes the elections of broker 2 for t-0 and broker 4 for u-0.
 func killLeaderOfTwoTopics(r *rig) {
-	r.createTopic("u", 1, 4)
-	r.kill(1)
+	r.createTopic("u", onBrokers(1, 4))
+	r.killBroker(1)
 }
 
 // killLastInSyncOfTwoTopics causes elections for t-0 and u-0 that find no leader.
 func killLastInSyncOfTwoTopics(r *rig) {
-	r.createTopic("u", 1)
+	r.createTopic("u", onBrokers(1))
 	r.shrinkISRToLeader()
-	r.kill(1)
+	r.killBroker(1)
 }
 
 func requestReassignmentWithUncleanRisk(r *rig) {
@@ -48,7 +48,7 @@ func requestReassignmentWithUncleanRisk(r *rig) {
 }
 
 func killBroker4ThenRequestReassignment(r *rig) {
-	r.kill(4)
+	r.killBroker(4)
 	r.noticeChanges()
 	requestReassignment(r)
 }
@@ -57,7 +57,7 @@ func killBroker4ThenRequestReassignment(r *rig) {
 func completeAdditionOfReplica(r *rig) {
 	r.reassignTo(1, 2, 3, 4)
 	r.run()
-	r.proposeISR(1, 2, 3, 4)
+	r.leaderProposesISR(1, 2, 3, 4)
 }
 
 // The harm that an outdated step would do, as a phrase in its Cost.

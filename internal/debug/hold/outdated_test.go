@@ -18,7 +18,7 @@ import (
 // as the leader of t-0.
 func newPendingElectionRig(t *testing.T) *rig {
 	r := newRig(t)
-	r.kill(1)
+	r.killBroker(1)
 	r.pauseBefore(leaderAndISRWrite)
 	return r
 }
@@ -26,7 +26,7 @@ func newPendingElectionRig(t *testing.T) *rig {
 func TestElectionStaysCurrentWhenOldLeaderReturns(t *testing.T) {
 	r := newPendingElectionRig(t)
 
-	r.start(1)
+	r.startBroker(1)
 	r.wantCurrent()
 
 	r.endPause(hold.Unattended)
@@ -37,8 +37,8 @@ func TestElectionStaysCurrentWhenOldLeaderReturns(t *testing.T) {
 func TestElectionIsOutdatedWhenNewLeaderRestarts(t *testing.T) {
 	r := newPendingElectionRig(t)
 
-	r.start(1)
-	r.restart(2)
+	r.startBroker(1)
+	r.restartBroker(2)
 	r.wantOutdated("broker 2 has restarted, and taking the step would give t-0 a different leader than the controller would choose")
 
 	r.endPause(hold.Unattended)
@@ -48,30 +48,30 @@ func TestElectionIsOutdatedWhenNewLeaderRestarts(t *testing.T) {
 func TestElectionIsOutdatedWhenNewLeaderDies(t *testing.T) {
 	r := newPendingElectionRig(t)
 
-	r.kill(2)
+	r.killBroker(2)
 
 	r.wantOutdated("broker 2 is down, and taking the step would leave t-0 without a working leader")
 }
 
 func TestStepIsOutdatedByChangeThatOnlyPollFinds(t *testing.T) {
 	r := newPendingElectionRig(t)
-	r.start(5) // uses up the watch on the list of brokers
+	r.startBroker(5) // uses up the watch on the list of brokers
 
-	r.kill(2)
+	r.killBroker(2)
 	r.noticeChanges()
 	wantEqual(t, "Change", r.hold.Outdated().Change, "broker 2 is down")
 
-	r.start(2)
+	r.startBroker(2)
 	r.wantOutdated("broker 2 has restarted, and taking the step would give t-0 a different leader than the controller would choose")
 }
 
 func TestISRExpansionIsOutdatedWhenFollowerRestarts(t *testing.T) {
 	r := newRig(t)
 	r.shrinkISRToLeader()
-	r.proposeISR(1, 2)
+	r.leaderProposesISR(1, 2)
 	r.pauseBefore(leaderAndISRWrite)
 
-	r.restart(2)
+	r.restartBroker(2)
 
 	r.wantOutdated("broker 2 has restarted, and taking the step would write a stale ISR for t-0")
 }
@@ -82,7 +82,7 @@ func TestEndOfReassignmentIsOutdatedWhenNewReplicaDies(t *testing.T) {
 	r.pauseBefore("move replica t-0@4 NewReplica -> OnlineReplica")
 	r.pauseBefore(leaderAndISRWrite)
 
-	r.kill(4)
+	r.killBroker(4)
 
 	r.wantOutdated("broker 4 is down, and taking the step would remove the old replicas of t-0 before all new ones are in sync")
 }
@@ -94,7 +94,7 @@ func TestLastBrokerToDieStaysInISR(t *testing.T) {
 		t.Run(fmt.Sprint(order), func(t *testing.T) {
 			r := newRig(t)
 			r.pause()
-			r.kill(order...)
+			r.killBroker(order...)
 
 			r.endPause(hold.Unattended)
 
@@ -109,11 +109,11 @@ func TestLastBrokerToDieStaysInISR(t *testing.T) {
 func TestWriteIsJudgedByStateReadFromZooKeeper(t *testing.T) {
 	r := newRig(t)
 	r.shrinkISRToLeader()
-	r.leaderWritesISR(1, 2)
-	r.kill(1)
+	r.leaderWritesISRToZooKeeper(1, 2)
+	r.killBroker(1)
 	r.pauseBefore(leaderAndISRWrite)
 
-	r.start(1)
+	r.startBroker(1)
 
 	r.wantCurrent()
 }
@@ -141,7 +141,7 @@ func TestUncleanElectionIsOutdatedOnceDisabled(t *testing.T) {
 func TestUncleanElectionIsOutdatedOnceInSyncReplicaReturns(t *testing.T) {
 	r := newPendingUncleanElectionRig(t)
 
-	r.start(1)
+	r.startBroker(1)
 
 	r.wantOutdated("broker 1 is back, and taking the step would lose records from t-0")
 }
@@ -149,9 +149,9 @@ func TestUncleanElectionIsOutdatedOnceInSyncReplicaReturns(t *testing.T) {
 func TestDisablingUncleanElectionOutdatesOnlyThatTopicsUncleanElections(t *testing.T) {
 	// When broker 1 dies, t-0 and u-0 get unclean elections, and t-1 gets a clean one.
 	r := newRig(t)
-	r.assign([]int32{1, 2, 3}, []int32{1, 4})
-	r.createTopic("u", 1, 2)
-	r.put(model.TopicConfigPath("u"), model.EncodeConfig(map[string]string{model.UncleanSetting: "true"}))
+	r.addPartitionT1(onBrokers(1, 4))
+	r.createTopic("u", onBrokers(1, 2))
+	r.putZnode(model.TopicConfigPath("u"), model.EncodeConfig(map[string]string{model.UncleanSetting: "true"}))
 	killLastInSync(r)
 	r.pauseBefore(nextZooKeeperWrite)
 
@@ -178,7 +178,7 @@ func TestDeletionIsOutdatedOnceItsMarkerIsRemoved(t *testing.T) {
 	r.markForDeletion("t")
 	r.pauseBefore(startOfLogDeletion)
 
-	r.remove(model.DeleteTopicPath("t"))
+	r.deleteZnode(model.DeleteTopicPath("t"))
 	r.wantOutdated("the request was withdrawn, and taking the step would delete t anyway")
 
 	r.endPause(hold.Unattended)
@@ -192,7 +192,7 @@ func TestClientOfWithdrawnDeletionGetsError(t *testing.T) {
 	request := r.sendDeleteTopics()
 	r.pauseBefore(nextPartitionTransition)
 
-	r.remove(model.DeleteTopicPath("t"))
+	r.deleteZnode(model.DeleteTopicPath("t"))
 	r.endPause(hold.Unattended)
 
 	response, _ := r.lastResponse(request).(*model.DeleteTopicsResponse)
@@ -204,12 +204,12 @@ func TestClientOfWithdrawnDeletionGetsError(t *testing.T) {
 
 func TestDeletionIsOutdatedByDeathInAnyPartition(t *testing.T) {
 	r := newRig(t)
-	r.assign([]int32{1, 2, 3}, []int32{4}) // adds t-1 on broker 4
+	r.addPartitionT1(onBrokers(4))
 	r.run()
 	r.markForDeletion("t")
 	r.pauseBefore(startOfLogDeletion)
 
-	r.kill(4)
+	r.killBroker(4)
 	r.hold.Release(hold.ByKeypress)
 
 	r.wantOutdated("broker 4 is down, and taking the step would delete only some of the logs for t, then stall")
@@ -220,7 +220,7 @@ func TestRemovingReassignmentZnodeMattersUntilAssignmentIsWritten(t *testing.T) 
 		r := newRig(t)
 		r.reassignByZnode(4)
 		r.pauseBefore(step)
-		r.remove(model.ReassignPartitionsPath)
+		r.deleteZnode(model.ReassignPartitionsPath)
 		return r
 	}
 
@@ -239,7 +239,7 @@ func TestReassignmentDoesNotOverwriteNewPartitions(t *testing.T) {
 	r.reassignTo(4)
 	r.pauseBefore(startOf("ApiPartitionReassignment"))
 
-	r.assign([]int32{1, 2, 3}, []int32{2}) // adds t-1
+	r.addPartitionT1(onBrokers(2))
 	r.endPause(hold.Unattended)
 
 	wantEqual(t, "partitions of t", r.engine.View().Topic("t").PartitionCount(), 2)
@@ -250,17 +250,17 @@ func TestReassignmentDoesNotOverwriteNewPartitions(t *testing.T) {
 func TestOutdatedStepCountsTopicsOrPartitions(t *testing.T) {
 	newThreeTopicRig := func(t *testing.T) *rig {
 		r := newRig(t)
-		r.createTopic("u", 1, 2)
-		r.createTopic("v", 1, 2)
+		r.createTopic("u", onBrokers(1, 2))
+		r.createTopic("v", onBrokers(1, 2))
 		return r
 	}
 
 	t.Run("partitions of an election", func(t *testing.T) {
 		r := newThreeTopicRig(t)
-		r.kill(1)
+		r.killBroker(1)
 		r.pauseBefore(nextZooKeeperWrite)
 
-		r.kill(2)
+		r.killBroker(2)
 
 		r.wantOutdated("broker 2 is down, and taking the step would leave 3 partitions without a working leader")
 	})
@@ -271,7 +271,7 @@ func TestOutdatedStepCountsTopicsOrPartitions(t *testing.T) {
 		r.pauseBefore(startOfLogDeletion)
 
 		for _, topic := range []string{"t", "u", "v"} {
-			r.remove(model.DeleteTopicPath(topic))
+			r.deleteZnode(model.DeleteTopicPath(topic))
 		}
 
 		r.wantOutdated("the request was withdrawn, and taking the step would delete 3 topics anyway")

@@ -18,7 +18,7 @@ import (
 func TestDescribeBrokerChangeNamesMostUrgent(t *testing.T) {
 	const generic = "a broker has"
 	r := newRig(t)
-	r.kill(1)
+	r.killBroker(1)
 	r.run()
 	r.pause()
 	wantDescription := func(phrase string) {
@@ -28,16 +28,16 @@ func TestDescribeBrokerChangeNamesMostUrgent(t *testing.T) {
 	}
 	wantDescription(generic)
 
-	r.kill(4) // has no replica
+	r.killBroker(4) // has no replica
 	wantDescription(generic)
 
-	r.start(1)
+	r.startBroker(1)
 	wantDescription("broker 1 is back")
 
-	r.restart(2)
+	r.restartBroker(2)
 	wantDescription("broker 2 has restarted")
 
-	r.kill(3)
+	r.killBroker(3)
 	wantDescription("broker 3 is down")
 }
 
@@ -52,7 +52,7 @@ func TestCorrectBrokersFollowsPolledRegistrations(t *testing.T) {
 	wantEqual(t, "before any poll", corrected(registered, model.BrokerLive), model.BrokerLive)
 
 	r.pause()
-	r.kill(unregistered)
+	r.killBroker(unregistered)
 	r.noticeChanges()
 
 	tests := []struct{ state, wantIfRegistered, wantOtherwise model.BrokerState }{
@@ -76,7 +76,7 @@ func TestBrokersArePolledUntilDelayedChangeIsHandled(t *testing.T) {
 		return slices.Sorted(maps.Keys(r.hold.RegisteredEpochs()))
 	}
 
-	r.kill(4)
+	r.killBroker(4)
 	wantEqual(t, "without a pause", polledBrokers(), nil)
 
 	r.pause()
@@ -85,7 +85,7 @@ func TestBrokersArePolledUntilDelayedChangeIsHandled(t *testing.T) {
 	// The pause ends, but a second broker dies before the controller has caught up.
 	r.pauseBefore(endOf("BrokerChange"))
 	r.unpause()
-	r.kill(3)
+	r.killBroker(3)
 	wantEqual(t, "at the end of the first change", polledBrokers(), []int32{1, 2})
 
 	r.runUpTo(startOf("BrokerChange"))
@@ -103,7 +103,7 @@ func TestBrokersAreNotPolledOnStandby(t *testing.T) {
 	r := newRig(t)
 	r.makeBroker2Controller()
 	r.pauseBefore(startOf("ControllerChange"))
-	r.kill(3)
+	r.killBroker(3)
 	r.noticeChanges()
 
 	r.unpause()

@@ -18,7 +18,7 @@ import (
 func newPollingRig(t *testing.T) *rig {
 	r := newRig(t)
 	r.pause()
-	r.kill(4)
+	r.killBroker(4)
 	r.noticeChanges()
 	return r
 }
@@ -56,11 +56,11 @@ func TestPollIsNotNeededWhileNothingIsWatched(t *testing.T) {
 
 func TestPollThatBeganBeforeChangeIsIgnored(t *testing.T) {
 	r := newPollingRig(t)
-	r.start(5)
+	r.startBroker(5)
 	poll := r.mustStartPoll(r.now.Add(time.Second))
 	poll.Read(r.world.Perform)
 
-	r.kill(3)
+	r.killBroker(3)
 	r.noticeChanges()
 	r.hold.FinishPoll(poll, r.now)
 

@@ -13,7 +13,7 @@ import (
 
 func TestRequestIsFoundWhileItsPartitionIsBeingCreated(t *testing.T) {
 	r := newRig(t)
-	r.assign([]int32{1, 2, 3}, []int32{1}) // adds t-1
+	r.addPartitionT1(onBrokers(1))
 	r.pauseBefore(nextReplicaTransition)
 
 	r.send(reassignment(moveTo(t1, 3)))
@@ -42,7 +42,7 @@ func TestFinishedDeletionIsForgottenEvenIfTopicIsRecreated(t *testing.T) {
 	r.markForDeletion("t")
 	r.run()
 
-	r.assign([]int32{1})
+	r.writeTopicT(onBrokers(1))
 	r.run()
 
 	wantEqual(t, "held request", r.hold.Request(), nil)
@@ -51,8 +51,8 @@ func TestFinishedDeletionIsForgottenEvenIfTopicIsRecreated(t *testing.T) {
 func TestRequestBehindOtherWorkIsFound(t *testing.T) {
 	t.Run("behind an ISR change", func(t *testing.T) {
 		r := newRig(t)
-		r.createTopic("u", 1)
-		r.proposeISR(1, 2)
+		r.createTopic("u", onBrokers(1))
+		r.leaderProposesISR(1, 2)
 		r.pauseBefore(endOf("AlterPartition")) // has written a state, but elected nobody
 		r.wantNoRequest()
 
@@ -88,7 +88,7 @@ func TestRequestZnodeMayBeRemovedIfReadingItFailed(t *testing.T) {
 			requestPreferredElectionByZnode(r)
 			r.pauseBefore(zkGet(model.PreferredReplicaElectionPath))
 
-			r.remove(model.PreferredReplicaElectionPath)
+			r.deleteZnode(model.PreferredReplicaElectionPath)
 			r.hold.Take(r.engine.At(), tt.readResult)
 
 			r.wantCurrent()
@@ -101,7 +101,7 @@ func TestRequestZnodeMayBeRemovedOnceItIsCarriedOut(t *testing.T) {
 	r.reassignByZnode(2, 1, 3)
 	r.pauseBefore(zkDelete(model.ReassignPartitionsPath))
 
-	r.remove(model.ReassignPartitionsPath)
+	r.deleteZnode(model.ReassignPartitionsPath)
 
 	r.wantCurrent()
 }
@@ -110,7 +110,7 @@ func TestWithdrawnRequestDoesNotOutdateLaterEvents(t *testing.T) {
 	r := newRig(t)
 	requestPreferredElectionByZnode(r)
 	r.pauseBefore(leaderAndISRWrite)
-	r.remove(model.PreferredReplicaElectionPath)
+	r.deleteZnode(model.PreferredReplicaElectionPath)
 	r.endPause(hold.Unattended)
 
 	requestReassignment(r)

@@ -20,9 +20,9 @@ import (
 // one of its steps, changes the cluster, and checks what the Hold makes of that:
 //
 //	r := newRig(t)
-//	r.kill(1)            // the controller will elect broker 2
+//	r.killBroker(1)            // the controller will elect broker 2
 //	r.pauseBefore(leaderAndISRWrite) // pause just before it writes the new leader
-//	r.kill(2)
+//	r.killBroker(2)
 //	r.wantOutdated("broker 2 is down, and taking the step would leave t-0 without a working leader")
 //
 // The methods that change the cluster are in situations_test.go, and the checks are in expect_test.go.
@@ -49,11 +49,11 @@ func newRig(t *testing.T, options ...func(*engine.Config, *hold.Options)) *rig {
 	r.world = world.New(world.Options{Store: r.store, Respond: world.Obey})
 
 	for _, path := range model.PersistentPaths() {
-		r.put(path, nil)
+		r.putZnode(path, nil)
 	}
-	r.put(model.ParentPath(model.TopicConfigPath("t")), nil)
-	r.start(1, 2, 3, 4)
-	r.assign([]int32{1, 2, 3})
+	r.putZnode(model.ParentPath(model.TopicConfigPath("t")), nil)
+	r.startBroker(1, 2, 3, 4)
+	r.writeTopicT(onBrokers(1, 2, 3))
 
 	cfg := engine.DefaultConfig(1000)
 	cfg.AutoRebalance = false
@@ -81,8 +81,8 @@ func inLab(_ *engine.Config, opt *hold.Options) { opt.HasRealBrokers = false }
 
 func withBalancer(cfg *engine.Config, _ *hold.Options) { cfg.AutoRebalance = true }
 
-// withoutZnodes denies the Hold its mirror of ZooKeeper, so that it knows only what the controller reads.
-func withoutZnodes(_ *engine.Config, opt *hold.Options) {
+// withoutMirror denies the Hold its mirror of ZooKeeper, so that it knows only what the controller reads.
+func withoutMirror(_ *engine.Config, opt *hold.Options) {
 	opt.Znodes = func() model.Znodes { return nil }
 }
 

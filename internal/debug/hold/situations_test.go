@@ -19,8 +19,8 @@ var (
 	u0 = model.TP("u", 0)
 )
 
-// put creates or sets a znode. It creates the parent too, if that is missing.
-func (r *rig) put(path string, data []byte) {
+// putZnode creates or sets a znode. It creates the parent too, if that is missing.
+func (r *rig) putZnode(path string, data []byte) {
 	if parent := model.ParentPath(path); parent != "/" {
 		r.store.Apply(0, server.Create(parent, nil, 0))
 	}
@@ -30,11 +30,11 @@ func (r *rig) put(path string, data []byte) {
 	}
 }
 
-func (r *rig) remove(path string) { r.store.Apply(0, server.Delete(path, server.AnyVersion)) }
+func (r *rig) deleteZnode(path string) { r.store.Apply(0, server.Delete(path, server.AnyVersion)) }
 
 // Brokers and the controller.
 
-func (r *rig) start(brokers ...int32) {
+func (r *rig) startBroker(brokers ...int32) {
 	const version, noJMXPort, timestamp = 5, -1, 1
 	for _, id := range brokers {
 		endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + id}
@@ -45,24 +45,24 @@ func (r *rig) start(brokers ...int32) {
 	}
 }
 
-func (r *rig) kill(brokers ...int32) {
+func (r *rig) killBroker(brokers ...int32) {
 	for _, id := range brokers {
 		r.store.Expire(r.sessions[id])
 	}
 }
 
-func (r *rig) restart(broker int32) {
-	r.kill(broker)
-	r.start(broker)
+func (r *rig) restartBroker(broker int32) {
+	r.killBroker(broker)
+	r.startBroker(broker)
 }
 
 // triggerFailover makes the rig's controller resign and win the next election.
-func (r *rig) triggerFailover() { r.remove(model.ControllerPath) }
+func (r *rig) triggerFailover() { r.deleteZnode(model.ControllerPath) }
 
 // makeBroker2Controller takes the role away from the rig's controller, and fences its writes with a later epoch.
 func (r *rig) makeBroker2Controller() {
-	r.put(model.ControllerPath, controllerZnodeOf(2))
-	r.put(model.ControllerEpochPath, model.EncodeControllerEpoch(9))
+	r.putZnode(model.ControllerPath, controllerZnodeOf(2))
+	r.putZnode(model.ControllerEpochPath, model.EncodeControllerEpoch(9))
 }
 
 // controllerZnodeOf returns the data of a /controller znode that names broker.
@@ -73,16 +73,21 @@ func controllerZnodeOf(broker int32) []byte {
 
 // Topics.
 
-// assign sets the replicas of topic t, with one list for each partition.
-func (r *rig) assign(partitions ...[]int32) {
-	r.put(model.TopicPath("t"), encodeTopic(model.Uuid{1}, partitions...))
+func onBrokers(replicas ...int32) []int32 { return replicas }
+
+// writeTopicT writes the znode of topic t, with one list of replicas for each partition.
+func (r *rig) writeTopicT(partitions ...[]int32) {
+	r.putZnode(model.TopicPath("t"), encodeTopic(model.Uuid{1}, partitions...))
 }
 
+// addPartitionT1 gives topic t a second partition.
+func (r *rig) addPartitionT1(replicas []int32) { r.writeTopicT(onBrokers(1, 2, 3), replicas) }
+
 // createTopic adds a topic with one partition on the given brokers, and lets the controller run.
-func (r *rig) createTopic(topic string, replicas ...int32) {
+func (r *rig) createTopic(topic string, replicas []int32) {
 	var id model.Uuid
 	copy(id[:], topic)
-	r.put(model.TopicPath(topic), encodeTopic(id, replicas))
+	r.putZnode(model.TopicPath(topic), encodeTopic(id, replicas))
 	r.run()
 }
 
@@ -99,7 +104,7 @@ func encodeTopic(id model.Uuid, partitions ...[]int32) []byte {
 
 // configure replaces the config of topic t with one setting.
 func (r *rig) configure(name, value string) {
-	r.put(model.TopicConfigPath("t"), model.EncodeConfig(map[string]string{name: value}))
+	r.putZnode(model.TopicConfigPath("t"), model.EncodeConfig(map[string]string{name: value}))
 }
 
 // Requests. A method that sends one returns its ID.
@@ -133,7 +138,7 @@ func (r *rig) reassignTo(brokers ...int32) uint64 {
 // reassignByZnode makes the same request through /admin/reassign_partitions.
 func (r *rig) reassignByZnode(brokers ...int32) {
 	request := []model.PartitionReassignment{{TopicPartition: t0, Replicas: brokers}}
-	r.put(model.ReassignPartitionsPath, model.EncodeReassignPartitions(request))
+	r.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions(request))
 }
 
 func (r *rig) requestElection(kind model.ElectionType, partitions ...model.TopicPartition) uint64 {
@@ -143,7 +148,7 @@ func (r *rig) requestElection(kind model.ElectionType, partitions ...model.Topic
 // markForDeletion creates the topics' znodes under /admin/delete_topics, as a client.
 func (r *rig) markForDeletion(topics ...string) {
 	for _, topic := range topics {
-		r.put(model.DeleteTopicPath(topic), nil)
+		r.putZnode(model.DeleteTopicPath(topic), nil)
 	}
 }
 
@@ -163,8 +168,8 @@ func (r *rig) sendDeleteTopics() uint64 {
 	})
 }
 
-// proposeISR sends the AlterPartition request with which broker 1 changes the ISR of t-0.
-func (r *rig) proposeISR(isr ...int32) {
+// leaderProposesISR sends the AlterPartition request with which broker 1 changes the ISR of t-0.
+func (r *rig) leaderProposesISR(isr ...int32) {
 	view := r.engine.View()
 	current := view.Leadership(t0)
 	r.send(&model.AlterPartition{
@@ -176,32 +181,32 @@ func (r *rig) proposeISR(isr ...int32) {
 	})
 }
 
-// leaderWritesISR changes the ISR of t-0 behind the controller's back, as broker 1 would before Kafka 2.7.
-func (r *rig) leaderWritesISR(isr ...int32) {
+// leaderWritesISRToZooKeeper changes the ISR of t-0 behind the controller's back, as broker 1 would before Kafka 2.7.
+func (r *rig) leaderWritesISRToZooKeeper(isr ...int32) {
 	state := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 1, ISR: isr}, ControllerEpoch: 1}
-	r.put(model.TopicPartitionStatePath(t0), model.EncodePartitionState(state))
+	r.putZnode(model.TopicPartitionStatePath(t0), model.EncodePartitionState(state))
 }
 
 // States of the cluster. Each leaves the controller idle.
 
-// preferBroker2 makes broker 2 the preferred replica of t-0. Broker 1 still leads.
-func (r *rig) preferBroker2() {
+// makeBroker2Preferred makes broker 2 the preferred replica of t-0. Broker 1 still leads.
+func (r *rig) makeBroker2Preferred() {
 	r.reassignTo(2, 1, 3)
 	r.run()
 }
 
 // shrinkISRToLeader leaves broker 1 alone in the ISR of t-0. Brokers 2 and 3 are up.
 func (r *rig) shrinkISRToLeader() {
-	r.kill(2, 3)
+	r.killBroker(2, 3)
 	r.run()
-	r.start(2, 3)
+	r.startBroker(2, 3)
 	r.run()
 }
 
 // takeOffline leaves t-0 without a leader: broker 1 is down, and the others are up but out of sync.
 func (r *rig) takeOffline() {
 	r.shrinkISRToLeader()
-	r.kill(1)
+	r.killBroker(1)
 	r.run()
 }
 
@@ -209,9 +214,9 @@ func (r *rig) takeOffline() {
 // Broker 1 was the last in the ISR.
 func newOfflineUncleanRig(t *testing.T) *rig {
 	r := newRig(t)
-	r.kill(2, 3)
+	r.killBroker(2, 3)
 	r.run()
-	r.kill(1)
+	r.killBroker(1)
 	r.run()
 	r.configure(model.UncleanSetting, "true")
 	return r
@@ -220,13 +225,13 @@ func newOfflineUncleanRig(t *testing.T) *rig {
 // Work for the controller. Each of these functions leaves it with an event to handle.
 
 func requestPreferredElection(r *rig) {
-	r.preferBroker2()
+	r.makeBroker2Preferred()
 	r.requestElection(model.PreferredElection, t0)
 }
 
 func requestPreferredElectionByZnode(r *rig) {
-	r.preferBroker2()
-	r.put(model.PreferredReplicaElectionPath, []byte(`{"version":1,"partitions":[{"topic":"t","partition":0}]}`))
+	r.makeBroker2Preferred()
+	r.putZnode(model.PreferredReplicaElectionPath, []byte(`{"version":1,"partitions":[{"topic":"t","partition":0}]}`))
 }
 
 func requestUncleanElection(r *rig) {
@@ -237,20 +242,20 @@ func requestUncleanElection(r *rig) {
 func requestReassignment(r *rig)        { r.reassignTo(4, 2) }
 func requestReassignmentByZnode(r *rig) { r.reassignByZnode(4, 2) }
 func requestDeletion(r *rig)            { r.markForDeletion("t") }
-func killLeader(r *rig)                 { r.kill(1) }
+func killLeader(r *rig)                 { r.killBroker(1) }
 
 // killLastInSync causes an unclean election, which the topic's config allows.
 func killLastInSync(r *rig) {
 	r.configure(model.UncleanSetting, "true")
 	r.shrinkISRToLeader()
-	r.kill(1)
+	r.killBroker(1)
 }
 
 // completeReassignment starts moving t-0 to brokers 1 and 4, and reports that broker 4 has caught up.
 func completeReassignment(r *rig) {
 	r.reassignTo(1, 4)
 	r.run()
-	r.proposeISR(1, 2, 3, 4)
+	r.leaderProposesISR(1, 2, 3, 4)
 }
 
 // steppedDeletionAt returns a rig that is paused at the given step of the operator's deletion of t.

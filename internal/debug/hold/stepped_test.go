@@ -55,14 +55,14 @@ func TestSteppedDeletionNeedsKeypressForEachErasure(t *testing.T) {
 func TestSecondLogErasureInOneEventNeedsItsOwnKeypress(t *testing.T) {
 	// Topic u is on broker 4. The deletion of t waits for broker 3.
 	r := newRig(t)
-	r.put(model.TopicPath("u"), encodeTopic(model.Uuid{2}, []int32{4}))
-	r.kill(3)
+	r.putZnode(model.TopicPath("u"), encodeTopic(model.Uuid{2}, []int32{4}))
+	r.killBroker(3)
 	r.markForDeletion("t")
 	r.run()
 
 	r.markForDeletion("u")
-	r.start(3)
-	r.restart(4)
+	r.startBroker(3)
+	r.restartBroker(4)
 	r.runUpTo(startOf("BrokerChange"))
 
 	for _, replica := range []string{"t-0@3", "u-0@4"} {
@@ -123,7 +123,7 @@ func TestSteppedDeletionComesBeforeLaterRequests(t *testing.T) {
 
 func TestClientsDeletionNeedsKeypressOnlyWhenStepping(t *testing.T) {
 	r := newRig(t)
-	r.createTopic("u", 4)
+	r.createTopic("u", onBrokers(4))
 	r.markForDeletion("t")
 	r.pauseBefore(leaderAndISRWrite)
 	wantEqual(t, "between the erasures", r.hold.NeedsKeypress(stepByStep), false)

@@ -60,7 +60,7 @@ func TestDelayedDeletionIsNamedDuringItsEvent(t *testing.T) {
 }
 
 func TestDelayedReassignmentByZnodeIsNamedWithoutMirror(t *testing.T) {
-	r := newRig(t, withoutZnodes)
+	r := newRig(t, withoutMirror)
 	requestReassignmentByZnode(r)
 
 	r.pauseBefore(nextZooKeeperWrite)
@@ -104,7 +104,7 @@ func TestHoldIsForOperatorUntilQueueIsEmpty(t *testing.T) {
 
 func TestChangesLiveISRIgnoresTopicsBeingDeleted(t *testing.T) {
 	r := newRig(t)
-	r.createTopic("u", 1)
+	r.createTopic("u", onBrokers(1))
 	r.markForDeletion("t")
 	r.pauseBefore(leaderAndISRWrite)
 	alterPartition := func(entry model.AlterPartitionEntry) model.Event {
@@ -119,13 +119,13 @@ func TestChangesLiveISRIgnoresTopicsBeingDeleted(t *testing.T) {
 		byID := alterPartition(model.AlterPartitionEntry{TopicID: r.engine.View().Topic(tp.Topic).ID})
 		wantEqual(t, "request with the ID of "+tp.Topic, r.hold.ChangesLiveISR(byID), want)
 
-		r.put(model.IsrChangePath("0000000001"), model.EncodeIsrChange([]model.TopicPartition{tp}))
+		r.putZnode(model.IsrChangePath("0000000001"), model.EncodeIsrChange([]model.TopicPartition{tp}))
 		wantEqual(t, "notification for "+tp.Topic, r.hold.ChangesLiveISR(&model.IsrChangeNotification{}), want)
 	}
 }
 
 func TestChangesLiveISRCountsUnreadNotification(t *testing.T) {
-	r := newRig(t, withoutZnodes)
+	r := newRig(t, withoutMirror)
 
 	wantEqual(t, "ChangesLiveISR", r.hold.ChangesLiveISR(&model.IsrChangeNotification{}), true)
 }
