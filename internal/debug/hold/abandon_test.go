@@ -26,10 +26,10 @@ func TestAbandonedReassignmentIsRejectedAtAnyStep(t *testing.T) {
 	for _, step := range []string{startOf("ApiPartitionReassignment"), leaderAndISRWrite, responseToClient} {
 		t.Run(step, func(t *testing.T) {
 			r := newRig(t)
-			request := r.reassignTo(4, 2)
+			request := r.clientReassignsT0To(4, 2)
 			r.pauseBefore(step)
 
-			r.abandon()
+			r.operatorAbandonsRequest()
 
 			r.wantReassignmentRejected(request, "has abandoned the reassignment of t-0")
 			r.wantReplicas(1, 2, 3)
@@ -42,14 +42,14 @@ func TestAbandoningRetryUndoesFirstAttempt(t *testing.T) {
 	for _, stepOfRetry := range []string{startOf("ApiPartitionReassignment"), leaderAndISRWrite} {
 		t.Run(stepOfRetry, func(t *testing.T) {
 			r := newRig(t)
-			firstAttempt := r.reassignTo(4, 2)
+			firstAttempt := r.clientReassignsT0To(4, 2)
 			r.pauseBefore(leaderAndISRWrite)
 			r.world.Push(&model.ClientLeft{ID: firstAttempt})
-			retry := r.reassignTo(4, 2)
+			retry := r.clientReassignsT0To(4, 2)
 			r.pauseBefore(endOf("ApiPartitionReassignment"))
 			r.pauseBefore(stepOfRetry)
 
-			r.abandon()
+			r.operatorAbandonsRequest()
 
 			r.wantReassignmentRejected(retry, "has abandoned")
 			r.wantReplicas(1, 2, 3)
@@ -62,12 +62,12 @@ func TestAbandoningWarnsIfClientGotSuccess(t *testing.T) {
 
 	t.Run("reassignment", func(t *testing.T) {
 		r := newRig(t)
-		r.reassignTo(4, 2)
+		r.clientReassignsT0To(4, 2)
 		r.pauseBefore(responseToClient)
 		wantNoPhrase(t, "Done before the response", r.hold.Request().Done, warning)
 
 		r.pauseBefore(endOf("ApiPartitionReassignment"))
-		r.abandon()
+		r.operatorAbandonsRequest()
 		r.wantOutcome("the reassignment of t-0 is abandoned", "t-0 reverts to replicas 1,2,3", warning)
 	})
 
@@ -76,7 +76,7 @@ func TestAbandoningWarnsIfClientGotSuccess(t *testing.T) {
 		r.sendDeleteTopics()
 		r.pauseBefore(startOfLogDeletion)
 
-		r.abandon()
+		r.operatorAbandonsRequest()
 
 		r.wantOutcome("the deletion of t is abandoned", warning)
 	})
@@ -85,7 +85,7 @@ func TestAbandoningWarnsIfClientGotSuccess(t *testing.T) {
 // Moving the offline partition to broker 4 would elect a replica that has no records.
 func TestTimerRejectsReassignmentThatNeedsConfirmation(t *testing.T) {
 	r := newOfflineUncleanRig(t)
-	request := r.reassignTo(4)
+	request := r.clientReassignsT0To(4)
 	r.pauseBefore(startOf("ApiPartitionReassignment"))
 
 	r.endPause(hold.Unattended)
@@ -95,17 +95,17 @@ func TestTimerRejectsReassignmentThatNeedsConfirmation(t *testing.T) {
 
 func TestAbandonedReassignmentDoesNotElectItsEmptyReplica(t *testing.T) {
 	r := newOfflineUncleanRig(t)
-	r.reassignTo(4)
+	r.clientReassignsT0To(4)
 	r.pauseBefore(responseToClient)
 
-	r.abandon()
+	r.operatorAbandonsRequest()
 
 	r.wantLeaderAndISR(model.NoLeader, []int32{1})
 }
 
 func TestReassignmentOfUnknownPartitionHasNothingToAbandon(t *testing.T) {
 	r := newRig(t)
-	r.send(reassignment(moveTo(model.TP("typo", 0), 1)))
+	r.clientSends(reassignment(moveTo(model.TP("typo", 0), 1)))
 
 	r.pauseBefore(startOf("ApiPartitionReassignment"))
 
@@ -116,12 +116,12 @@ func TestReassignmentOfUnknownPartitionHasNothingToAbandon(t *testing.T) {
 // The controller still remembers the ISR 1,2,3, but broker 2 has left it.
 func TestAbandonedDeletionRestoresISRThatZooKeeperHad(t *testing.T) {
 	r := newRig(t)
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 	r.pauseBefore(startOf("TopicDeletion"))
 	r.leaderWritesISRToZooKeeper(1, 3)
 	r.pauseBefore(startOfLogDeletion)
 
-	r.abandon()
+	r.operatorAbandonsRequest()
 
 	r.wantLeaderAndISR(1, []int32{1, 3})
 }
@@ -131,7 +131,7 @@ func TestAbandonedDeletionNamesWhatItCannotRestore(t *testing.T) {
 		t.Run("remote.storage.enable="+tiered, func(t *testing.T) {
 			r := newRig(t)
 			r.configure("remote.storage.enable", tiered)
-			r.markForDeletion("t")
+			r.clientMarksForDeletion("t")
 
 			r.pauseBefore(requestToBroker(1, "UpdateMetadata"))
 			wantEqual(t, "Lost before any broker is told", r.hold.Request().Lost, "")
@@ -139,7 +139,7 @@ func TestAbandonedDeletionNamesWhatItCannotRestore(t *testing.T) {
 			r.pauseBefore(startOfLogDeletion)
 			wantPhraseIf(t, "Lost", r.hold.Request().Lost, "tiered storage", tiered == "true")
 
-			r.abandon()
+			r.operatorAbandonsRequest()
 			r.wantOutcome(
 				"the logs stay",
 				"Not restored: the consumers' committed offsets",
@@ -153,7 +153,7 @@ func TestAbandonedDeletionNamesWhatItCannotRestore(t *testing.T) {
 func TestTieredStorageWarningWaitsUntilReplicasStop(t *testing.T) {
 	r := newRig(t)
 	r.configure("remote.storage.enable", "true")
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 
 	// The brokers have been told to forget the topic, but not to stop its replicas.
 	r.pauseBefore(nextReplicaTransition)
@@ -165,13 +165,13 @@ func TestTieredStorageWarningWaitsUntilReplicasStop(t *testing.T) {
 
 func TestAbandoningElectionSparesQueuedCancellation(t *testing.T) {
 	r := newRig(t)
-	r.reassignTo(2, 4)
+	r.clientReassignsT0To(2, 4)
 	r.run()
-	election := r.requestElection(model.PreferredElection)
-	r.send(reassignment(model.ReassignmentTarget{TopicPartition: t0, Cancel: true}))
+	election := r.clientRequestsElection(model.PreferredElection)
+	r.clientSends(reassignment(model.ReassignmentTarget{TopicPartition: t0, Cancel: true}))
 	r.pauseBefore(startOf("ReplicaLeaderElection"))
 
-	r.abandon()
+	r.operatorAbandonsRequest()
 
 	r.wantReplicas(2, 1, 3)
 	response := r.lastResponse(election).(*model.ElectLeadersResponse)

@@ -23,7 +23,7 @@ func TestInheritedDeletionIsTooLateIfItsStatesHaveChanged(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
-			r.markForDeletion("t")
+			r.clientMarksForDeletion("t")
 			r.pauseBefore(tt.roleLostAt)
 
 			r.loseRoleAndResumeDeletion()
@@ -35,7 +35,7 @@ func TestInheritedDeletionIsTooLateIfItsStatesHaveChanged(t *testing.T) {
 
 func TestInheritedDeletionIsTooLateIfItsStatesAreGone(t *testing.T) {
 	r := newRig(t)
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 	r.pauseBefore(zkDelete("/brokers/topics/t/partitions/0/state"))
 	r.deleteZnode(model.TopicPartitionStatePath(t0))
 
@@ -58,7 +58,7 @@ func (r *rig) loseRoleAndResumeDeletion() {
 func TestInheritedDeletionMayHaveErasedOffsets(t *testing.T) {
 	r := newRig(t)
 	r.triggerFailover()
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 
 	r.pauseBefore(nextReplicaTransition)
 
@@ -71,7 +71,7 @@ func TestDeletionRequestedDuringFailoverIsNotInherited(t *testing.T) {
 	r.triggerFailover()
 	r.pauseBefore(zkGetChildren("/brokers/topics"))
 
-	r.requestSteppedDeletion("t")
+	r.operatorRequestsSteppedDeletion("t")
 	r.pauseBefore(nextReplicaTransition)
 
 	wantEqual(t, "Lost", r.heldRequest().Lost, "")
@@ -81,7 +81,7 @@ func TestFailoverOffersItsElectionBeforeItsDeletion(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", onBrokers(4))
 	r.triggerFailover()
-	r.markForDeletion("u")
+	r.clientMarksForDeletion("u")
 	r.killBroker(1)
 
 	r.pauseBefore(electionOf(t0))
@@ -98,11 +98,11 @@ func TestAbandoningDeletionKeepsElectionOfSameEvent(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", onBrokers(4))
 	r.triggerFailover()
-	r.markForDeletion("u")
+	r.clientMarksForDeletion("u")
 	r.killBroker(1)
 	r.pauseBefore(transitionOf(u0))
 
-	r.requestSteppedDeletion("t")
+	r.operatorRequestsSteppedDeletion("t")
 
 	wantEqual(t, "states to restore", r.hold.Stepped().Withdrawal.Leaders, nil)
 }
@@ -112,7 +112,7 @@ func TestDeletionThatFailoverHasNotQueuedIsNotOffered(t *testing.T) {
 	r.triggerFailover()
 	r.pauseBefore("mark") // the new controller has already read the pending deletions
 
-	r.markForDeletion("u")
+	r.clientMarksForDeletion("u")
 
 	r.wantNoRequest()
 }
@@ -121,7 +121,7 @@ func TestDeletionThatFailoverHasNotQueuedIsNotOffered(t *testing.T) {
 func TestDeletionOffersOnlyIntactTopics(t *testing.T) {
 	r := newBlockedDeletionRig(t)
 	r.triggerFailover()
-	r.markForDeletion("u")
+	r.clientMarksForDeletion("u")
 
 	r.pauseBefore(nextReplicaTransition)
 
@@ -133,7 +133,7 @@ func TestDeletionOffersOnlyIntactTopics(t *testing.T) {
 // The states of t look as if its logs were gone, but the Hold has seen that no broker was told to delete them.
 func TestDeletionHaltedByDropCanStillBeAbandoned(t *testing.T) {
 	r := newRig(t)
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 	r.pauseBefore(startOfLogDeletion)
 	r.killBroker(3)
 	r.endPause(hold.Unattended)
@@ -148,9 +148,9 @@ func TestDeletionHaltedByDropCanStillBeAbandoned(t *testing.T) {
 func TestDeletionResumedByDropIsNotOffered(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", onBrokers(4))
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 	r.pauseBefore(startOfEvent)
-	r.requestSteppedDeletion("u")
+	r.operatorRequestsSteppedDeletion("u")
 	r.noticeChanges()
 	r.hold.Release(hold.Unattended)
 

@@ -16,7 +16,7 @@ import (
 
 func TestDeletionCanBeAbandonedUntilFirstLogIsDeleted(t *testing.T) {
 	r := newRig(t)
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 
 	for _, step := range []string{startOfEvent, nextPartitionTransition, startOfLogDeletion, requestToBroker(1, "StopReplica")} {
 		r.pauseBefore(step)
@@ -36,7 +36,7 @@ func TestDeletionOfManyTopicsNamesThem(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", onBrokers(1))
 	r.createTopic("v", onBrokers(1))
-	r.markForDeletion("t", "typo", "u", "v")
+	r.clientMarksForDeletion("t", "typo", "u", "v")
 
 	r.pauseBefore(startOfLogDeletion)
 	wantEqual(t, "What", r.heldRequest().What, "the deletion of 3 topics")
@@ -50,7 +50,7 @@ func TestDeletionOfManyTopicsNamesThem(t *testing.T) {
 func TestDeletionOfOfflineTopicCanBeAbandoned(t *testing.T) {
 	r := newRig(t)
 	r.takeOffline()
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 
 	r.pauseBefore(nextPartitionTransition)
 
@@ -58,22 +58,26 @@ func TestDeletionOfOfflineTopicCanBeAbandoned(t *testing.T) {
 }
 
 func TestAbandoningPromisesPreviousLeadersUnlessBrokerWentDown(t *testing.T) {
-	r := steppedDeletionAt(t, startOfLogDeletion)
+	r := newRig(t)
+	r.operatorRequestsSteppedDeletion("t")
+	r.pauseBefore(startOfLogDeletion)
 	wantPhrase(t, "Returns", r.heldRequest().Returns, "previous leaders")
 
 	r.restartBroker(1)
 	wantNoPhrase(t, "Returns after a restart", r.heldRequest().Returns, "previous leaders")
 
-	r.abandon()
+	r.operatorAbandonsRequest()
 	r.wantLeaderAndISR(2, []int32{2, 3})
 }
 
 func TestAbandoningRestoresStateBeforeFirstSuccessfulWrite(t *testing.T) {
-	r := steppedDeletionAt(t, leaderAndISRWrite)
+	r := newRig(t)
+	r.operatorRequestsSteppedDeletion("t")
+	r.pauseBefore(leaderAndISRWrite)
 	r.leaderWritesISRToZooKeeper(1, 3) // makes the pending write fail
 	r.pauseBefore(startOfLogDeletion)
 
-	r.abandon()
+	r.operatorAbandonsRequest()
 
 	r.wantLeaderAndISR(1, []int32{1, 3})
 }
@@ -83,12 +87,12 @@ func TestResumedDeletionComesBeforeQueuedRequests(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", onBrokers(1))
 	r.killBroker(3)
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 	r.run()
 	r.startBroker(3)
 	r.pauseBefore(logDeletionOnBroker(3, t0))
 
-	r.send(reassignment(moveTo(u0, 2)))
+	r.clientSends(reassignment(moveTo(u0, 2)))
 	wantEqual(t, "What", r.heldRequest().What, "the deletion of t")
 
 	// Withdrawing it can't save the topic, because the other brokers have deleted their logs.
@@ -97,10 +101,12 @@ func TestResumedDeletionComesBeforeQueuedRequests(t *testing.T) {
 }
 
 func TestDeletionAfterAbandonedOneStartsAfresh(t *testing.T) {
-	r := steppedDeletionAt(t, startOfLogDeletion)
-	r.abandon()
+	r := newRig(t)
+	r.operatorRequestsSteppedDeletion("t")
+	r.pauseBefore(startOfLogDeletion)
+	r.operatorAbandonsRequest()
 
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 	r.pauseBefore(nextPartitionTransition)
 
 	wantEqual(t, "Lost", r.heldRequest().Lost, "")
@@ -108,7 +114,7 @@ func TestDeletionAfterAbandonedOneStartsAfresh(t *testing.T) {
 
 func TestDeletionIgnoresErrorsAndResponsesForOtherTopics(t *testing.T) {
 	r := newRig(t)
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 	r.pauseBefore(nextPartitionTransition)
 
 	r.hold.Replied(&model.Reply{Response: &model.DeleteTopicsResponse{Topics: []model.DeletedTopic{
@@ -121,7 +127,7 @@ func TestDeletionIgnoresErrorsAndResponsesForOtherTopics(t *testing.T) {
 
 func TestDeletionIsNotOfferedInEventThatHaltsIt(t *testing.T) {
 	r := newRig(t)
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 	r.runUpTo(nextPartitionTransition)
 
 	r.killBroker(3)
@@ -131,14 +137,16 @@ func TestDeletionIsNotOfferedInEventThatHaltsIt(t *testing.T) {
 }
 
 func TestDeletionInThisEpochHasCertainlyErasedOffsets(t *testing.T) {
-	r := steppedDeletionAt(t, startOfLogDeletion)
+	r := newRig(t)
+	r.operatorRequestsSteppedDeletion("t")
+	r.pauseBefore(startOfLogDeletion)
 
 	wantPhrase(t, "Lost", r.heldRequest().Lost, "offsets for t have been deleted")
 }
 
 func TestDeletionIsNeitherOfferedNorOutdatedOnceItsTopicIsGone(t *testing.T) {
 	r := newRig(t)
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 	r.pauseBefore(zkDelete("/admin/delete_topics/t"))
 	r.killBroker(1)
 
@@ -155,7 +163,7 @@ func TestDeletionIsNeitherOfferedNorOutdatedOnceItsTopicIsGone(t *testing.T) {
 func TestDeletionIsNotOutdatedByLeaderRestart(t *testing.T) {
 	r := newRig(t)
 	r.makeBroker2Preferred()
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 	r.pauseBefore(leaderAndISRWrite)
 
 	r.restartBroker(1)
@@ -172,7 +180,7 @@ func newBlockedDeletionRig(t *testing.T) *rig {
 	r.createTopic("u", onBrokers(1))
 	r.killBroker(3)
 	r.run()
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 	r.run()
 	return r
 }
@@ -184,7 +192,7 @@ func TestDeletionAfterCancelledOneStartsAfresh(t *testing.T) {
 	r.triggerFailover()
 	r.run()
 
-	r.requestSteppedDeletion("t")
+	r.operatorRequestsSteppedDeletion("t")
 	r.pauseBefore(nextPartitionTransition)
 	wantEqual(t, "HasStepped", r.hold.HasStepped(), true)
 	wantEqual(t, "Lost", r.heldRequest().Lost, "")
@@ -199,7 +207,7 @@ func TestDeletionWhoseLogsAreGoneCannotBeSteppedAgain(t *testing.T) {
 	r.deleteZnode(model.DeleteTopicPath("t"))
 	r.run()
 
-	r.requestSteppedDeletion("t")
+	r.operatorRequestsSteppedDeletion("t")
 
 	wantEqual(t, "HasStepped", r.hold.HasStepped(), false)
 }

@@ -117,11 +117,11 @@ func TestDepartureOutlivesDroppedEvent(t *testing.T) {
 
 func TestDropRemovesRestartedLeaderFromISR(t *testing.T) {
 	r := newRig(t)
-	r.reassignTo(1, 2, 4)
+	r.clientReassignsT0To(1, 2, 4)
 	r.pauseBefore(startOf("ApiPartitionReassignment"))
 	r.restartBroker(1)
 
-	r.abandon()
+	r.operatorAbandonsRequest()
 
 	r.wantLeaderAndISR(2, []int32{2, 3})
 	r.wantOutcome("broker 1 went down and left every ISR that had another member")

@@ -20,7 +20,7 @@ func TestTimerDropsOnlyRequestsThatCanLoseRecords(t *testing.T) {
 	killLastInSyncThenRequestPreferred := func(r *rig) {
 		killLastInSync(r)
 		r.noticeChanges()
-		r.requestElection(model.PreferredElection, t0)
+		r.clientRequestsElection(model.PreferredElection, t0)
 	}
 	tests := []struct {
 		name        string
@@ -91,7 +91,7 @@ func TestTimerDropsChangeThatWillElectUncleanly(t *testing.T) {
 			r := newRig(t, func(_ *engine.Config, opt *hold.Options) {
 				opt.ElectsUncleanly = func() bool { return electsUncleanly }
 			})
-			requestReassignment(r)
+			r.clientReassignsT0To(4, 2)
 			r.pauseBefore(startOfEvent)
 
 			r.hold.Release(hold.Unattended)
@@ -113,7 +113,9 @@ func TestKeypressTakesStepThatTimerWouldDrop(t *testing.T) {
 	})
 
 	t.Run("stepped deletion", func(t *testing.T) {
-		r := steppedDeletionAt(t, startOfLogDeletion)
+		r := newRig(t)
+		r.operatorRequestsSteppedDeletion("t")
+		r.pauseBefore(startOfLogDeletion)
 
 		r.endPause(hold.ByKeypress)
 
@@ -134,7 +136,7 @@ func TestQuittingDropsOnlyHeldStep(t *testing.T) {
 	wantEqual(t, "paused without work", verdictAfterQuitting(r), noDrop)
 
 	r.unpause()
-	requestReassignment(r)
+	r.clientReassignsT0To(4, 2)
 	wantEqual(t, "running with work", verdictAfterQuitting(r), noDrop)
 
 	r.pause()
@@ -186,7 +188,7 @@ func TestRequestDropNeedsReason(t *testing.T) {
 	}
 	steppedDeletion := func(r *rig) {
 		writtenElection(r)
-		r.requestSteppedDeletion("t")
+		r.operatorRequestsSteppedDeletion("t")
 	}
 	outdatedISRChange := func(r *rig) {
 		r.shrinkISRToLeader()
@@ -244,7 +246,9 @@ func TestDropOfSteppedDeletionDependsOnExit(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			r := steppedDeletionAt(t, leaderAndISRWrite)
+			r := newRig(t)
+			r.operatorRequestsSteppedDeletion("t")
+			r.pauseBefore(leaderAndISRWrite)
 			r.hold.Release(tt.exit)
 			if tt.operatorAbandons {
 				r.mustRequestDrop(model.DropStep{Abandon: true})
@@ -263,11 +267,11 @@ func TestDropOfSteppedDeletionDependsOnExit(t *testing.T) {
 func TestDropSparesUnrelatedClientRequests(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", onBrokers(1, 2))
-	r.reassignTo(4) // the request to abandon
-	r.reassignTo(4) // its retry
-	otherReassignment := r.send(reassignment(moveTo(u0, 4)))
-	election := r.requestElection(model.UncleanElection, t0)
-	r.sendAsOperator(reassignment(moveTo(u0, 3)))
+	r.clientReassignsT0To(4) // the request to abandon
+	r.clientReassignsT0To(4) // its retry
+	otherReassignment := r.clientSends(reassignment(moveTo(u0, 4)))
+	election := r.clientRequestsElection(model.UncleanElection, t0)
+	r.operatorSends(reassignment(moveTo(u0, 3)))
 	r.leaderProposesISR(1, 2)
 	r.pauseBefore(startOfEvent)
 
@@ -279,9 +283,9 @@ func TestDropSparesUnrelatedClientRequests(t *testing.T) {
 func TestDropWithdrawsOperatorsDeletionButNotClients(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", onBrokers(4))
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 	r.pauseBefore(leaderAndISRWrite)
-	r.requestSteppedDeletion("u")
+	r.operatorRequestsSteppedDeletion("u")
 
 	r.endPause(hold.Unattended)
 
@@ -290,7 +294,9 @@ func TestDropWithdrawsOperatorsDeletionButNotClients(t *testing.T) {
 }
 
 func TestQuittingDuringDropSchedulesNoSecondDrop(t *testing.T) {
-	r := steppedDeletionAt(t, startOfLogDeletion)
+	r := newRig(t)
+	r.operatorRequestsSteppedDeletion("t")
+	r.pauseBefore(startOfLogDeletion)
 	r.hold.Release(hold.Unattended)
 	r.hold.BeginDrop()
 
@@ -301,7 +307,9 @@ func TestQuittingDuringDropSchedulesNoSecondDrop(t *testing.T) {
 
 // There are two reasons to withdraw this deletion: it is stepped, and its znode has been removed.
 func TestDropWithdrawsDeletionOnce(t *testing.T) {
-	r := steppedDeletionAt(t, startOfLogDeletion)
+	r := newRig(t)
+	r.operatorRequestsSteppedDeletion("t")
+	r.pauseBefore(startOfLogDeletion)
 	r.deleteZnode(model.DeleteTopicPath("t"))
 	r.noticeChanges()
 

@@ -55,7 +55,7 @@ func TestElectionIsDescribedUntilItIsWritten(t *testing.T) {
 		{name: "unclean, by a client", cause: requestUncleanElection, strategy: model.OfflineUncleanStrategy, wantInMemory: true},
 		{
 			name:        "leader shuts down",
-			cause:       func(r *rig) { r.send(&model.ControlledShutdown{BrokerID: 1, BrokerEpoch: -1}) },
+			cause:       func(r *rig) { r.clientSends(&model.ControlledShutdown{BrokerID: 1, BrokerEpoch: -1}) },
 			strategy:    model.ControlledShutdownStrategy,
 			isReaction:  true,
 			wantRepeats: "will retry its request",
@@ -118,7 +118,7 @@ func TestElectionOfAllPartitionsCountsThem(t *testing.T) {
 	r.createTopic("u", onBrokers(1))
 	r.createTopic("v", onBrokers(1))
 
-	r.requestElection(model.PreferredElection)
+	r.clientRequestsElection(model.PreferredElection)
 	r.pauseBefore(startOfEvent)
 
 	r.wantUnwritten("the preferred election of 3 partitions")
@@ -140,7 +140,7 @@ func TestAbandoningStopsBalancerOnlyForPreferredElection(t *testing.T) {
 			tt.cause(r)
 			r.pauseBefore(leaderAndISRWrite)
 
-			r.abandon()
+			r.operatorAbandonsRequest()
 
 			wantEqual(t, "AutoRebalance", r.engine.Config().AutoRebalance, !tt.wantStopped)
 			wantPhraseIf(t, "outcome", r.dropOutcome.Text, "balancer is off", tt.wantStopped)

@@ -16,7 +16,7 @@ var listAll = &model.ListPartitionReassignments{All: true}
 
 func TestListingKeepsReassignmentUntilItsLastEventEnds(t *testing.T) {
 	r := newRig(t)
-	r.reassignTo(1, 2, 4)
+	r.clientReassignsT0To(1, 2, 4)
 	r.run()
 	r.leaderProposesISR(1, 2, 3, 4) // completes the reassignment
 
@@ -39,9 +39,9 @@ func TestListingWaitsIfItMightOmitReassignment(t *testing.T) {
 		prepare func(*rig)
 	}{
 		{"no pause", func(r *rig) { r.unpause() }},
-		{"queued request", func(r *rig) { r.reassignTo(4) }},
+		{"queued request", func(r *rig) { r.clientReassignsT0To(4) }},
 		{"request in progress", func(r *rig) {
-			r.reassignTo(4)
+			r.clientReassignsT0To(4)
 			r.pauseBefore(endOf("ApiPartitionReassignment"))
 		}},
 		{"request by znode", func(r *rig) {

@@ -20,9 +20,9 @@ func TestReassignmentIsDescribedAtEachStage(t *testing.T) {
 		written   = "new assignment is in ZooKeeper"
 	)
 	replaceRunning := func(r *rig) {
-		r.reassignTo(1, 2, 3, 4)
+		r.clientReassignsT0To(1, 2, 3, 4)
 		r.run()
-		requestReassignment(r)
+		r.clientReassignsT0To(4, 2)
 	}
 	tests := []struct {
 		name         string
@@ -75,7 +75,7 @@ func TestReassignmentIsTooLateOnceOldReplicasCannotReturn(t *testing.T) {
 
 	t.Run("they have left the ISR", func(t *testing.T) {
 		r := newRig(t)
-		r.reassignTo(4)
+		r.clientReassignsT0To(4)
 		r.run()
 		r.leaderProposesISR(1, 2, 3, 4)
 
@@ -90,14 +90,14 @@ func TestUnwrittenReassignmentIsNotTooLate(t *testing.T) {
 	r := newRig(t)
 	r.startBroker(5)
 	r.run()
-	r.reassignTo(4, 5)
+	r.clientReassignsT0To(4, 5)
 	r.run()
 	r.leaderProposesISR(1, 2, 3, 4)
 	r.run()
 	r.killBroker(1, 2, 3)
 	r.run()
 
-	r.reassignTo(4)
+	r.clientReassignsT0To(4)
 	r.pauseBefore(startOfEvent)
 
 	r.wantUnwritten("the reassignment of t-0")
@@ -110,7 +110,7 @@ func TestReassignmentOfSeveralPartitionsIsAbandonedAsFarAsPossible(t *testing.T)
 	r.createTopic("v", onBrokers(1, 2))
 
 	// u-0 and v-0 only lose a replica, so they finish at once.
-	r.send(reassignment(moveTo(t0, 4), moveTo(t1, 4), moveTo(u0, 1), moveTo(model.TP("v", 0), 1)))
+	r.clientSends(reassignment(moveTo(t0, 4), moveTo(t1, 4), moveTo(u0, 1), moveTo(model.TP("v", 0), 1)))
 	r.pauseBefore(responseToClient)
 
 	held := r.heldRequest()
@@ -123,7 +123,7 @@ func TestReassignmentOfSeveralPartitionsIsAbandonedAsFarAsPossible(t *testing.T)
 func TestReassignmentOfHealthyPartitionLeavesUncleanElectionOn(t *testing.T) {
 	r := newRig(t)
 	r.configure(model.UncleanSetting, "true")
-	requestReassignment(r)
+	r.clientReassignsT0To(4, 2)
 
 	r.pauseBefore(responseToClient)
 
@@ -132,7 +132,7 @@ func TestReassignmentOfHealthyPartitionLeavesUncleanElectionOn(t *testing.T) {
 
 func TestReassignmentThatOnlyRemovesReplicasLeavesUncleanElectionOn(t *testing.T) {
 	r := newOfflineUncleanRig(t)
-	r.reassignTo(2, 3)
+	r.clientReassignsT0To(2, 3)
 
 	r.pauseBefore(responseToClient)
 
@@ -141,10 +141,10 @@ func TestReassignmentThatOnlyRemovesReplicasLeavesUncleanElectionOn(t *testing.T
 
 func TestReassignmentByZnodeCanBeAbandonedWithoutMirror(t *testing.T) {
 	r := newRig(t, withoutMirror)
-	requestReassignmentByZnode(r)
+	r.clientReassignsT0ByZnodeTo(4, 2)
 	r.pauseBefore(leaderAndISRWrite)
 
-	r.abandon()
+	r.operatorAbandonsRequest()
 
 	r.wantReplicas(1, 2, 3)
 }
@@ -165,7 +165,7 @@ func TestAdoptRecoversReassignmentInProgress(t *testing.T) {
 	wantEqual(t, "in another event", adoptedRequest(r.hold.ViewAtEventStart()), nil)
 
 	r.run()
-	requestReassignment(r)
+	r.clientReassignsT0To(4, 2)
 	r.pauseBefore(nextZooKeeperCall)
 	wantEqual(t, "before the write, without the earlier state", adoptedRequest(nil), r.heldRequest())
 
@@ -175,7 +175,7 @@ func TestAdoptRecoversReassignmentInProgress(t *testing.T) {
 
 func TestReassignmentIgnoresErrorsAndResponsesToOtherRequests(t *testing.T) {
 	r := newRig(t)
-	request := r.reassignTo(4, 2)
+	request := r.clientReassignsT0To(4, 2)
 	r.pauseBefore(responseToClient)
 	respond := func(requestID uint64, code model.KafkaError) {
 		results := []model.PartitionError{{TopicPartition: t0, Error: code}}
@@ -193,9 +193,9 @@ func TestChangeOfTargetIsNotOutdatedByFollowerDeath(t *testing.T) {
 	r := newRig(t)
 	r.startBroker(5)
 	r.run()
-	r.reassignTo(1, 2, 4)
+	r.clientReassignsT0To(1, 2, 4)
 	r.run()
-	r.reassignTo(1, 2, 5)
+	r.clientReassignsT0To(1, 2, 5)
 	r.pauseBefore(leaderAndISRWrite)
 
 	r.killBroker(3)

@@ -24,11 +24,11 @@ func TestReassignmentIsNotOfferedOnceItIsOver(t *testing.T) {
 		name  string
 		cause func(*rig)
 	}{
-		{"completed at once", func(r *rig) { r.reassignTo(1, 2) }},
-		{"rejected for an unknown broker", func(r *rig) { r.reassignTo(7) }},
+		{"completed at once", func(r *rig) { r.clientReassignsT0To(1, 2) }},
+		{"rejected for an unknown broker", func(r *rig) { r.clientReassignsT0To(7) }},
 		{"started without a pause", func(r *rig) {
 			r.unpause()
-			requestReassignment(r)
+			r.clientReassignsT0To(4, 2)
 		}},
 	}
 	for _, tt := range tests {
@@ -46,10 +46,10 @@ func TestReassignmentIsNotOfferedOnceItIsOver(t *testing.T) {
 
 func TestRunningReassignmentIsNotOfferedDuringItsCancellation(t *testing.T) {
 	r := newRig(t)
-	requestReassignment(r)
+	r.clientReassignsT0To(4, 2)
 	r.run()
 
-	r.send(reassignment(model.ReassignmentTarget{TopicPartition: t0, Cancel: true}))
+	r.clientSends(reassignment(model.ReassignmentTarget{TopicPartition: t0, Cancel: true}))
 	r.pauseBefore(nextZooKeeperCall)
 
 	r.wantNoRequest()
@@ -59,10 +59,10 @@ func TestReassignmentOfAnotherPartitionIsNewRequest(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", onBrokers(1))
 	r.pause()
-	requestReassignment(r)
+	r.clientReassignsT0To(4, 2)
 	r.run()
 
-	r.send(reassignment(moveTo(u0, 4, 2)))
+	r.clientSends(reassignment(moveTo(u0, 4, 2)))
 
 	r.wantUnwritten("the reassignment of u-0")
 }
@@ -72,15 +72,15 @@ func TestReassignmentStaysOfferedAfterRequestThatChangesNothing(t *testing.T) {
 		name string
 		ask  func(*rig)
 	}{
-		{"unknown partition", func(r *rig) { r.send(reassignment(moveTo(model.TP("typo", 0), 1))) }},
+		{"unknown partition", func(r *rig) { r.clientSends(reassignment(moveTo(model.TP("typo", 0), 1))) }},
 		{"empty znode", func(r *rig) { r.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions(nil)) }},
-		{"preferred election", func(r *rig) { r.requestElection(model.PreferredElection, t0) }},
+		{"preferred election", func(r *rig) { r.clientRequestsElection(model.PreferredElection, t0) }},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
 			r.pause()
-			requestReassignment(r)
+			r.clientReassignsT0To(4, 2)
 			r.run()
 
 			tt.ask(r)
@@ -94,10 +94,10 @@ func TestReassignmentStaysOfferedAfterRequestThatChangesNothing(t *testing.T) {
 func TestRetryOfCompletedReassignmentIsTooLate(t *testing.T) {
 	r := newRig(t)
 	r.pause()
-	r.reassignTo(1, 2)
+	r.clientReassignsT0To(1, 2)
 	r.run()
 
-	r.reassignTo(1, 2)
+	r.clientReassignsT0To(1, 2)
 
 	wantPhrase(t, "TooLate", r.heldRequest().TooLate, "complete")
 }
@@ -105,11 +105,11 @@ func TestRetryOfCompletedReassignmentIsTooLate(t *testing.T) {
 // The client of the first request got a success, but the client of the second has not.
 func TestReassignmentAfterAbandonedOneStartsAfresh(t *testing.T) {
 	r := newRig(t)
-	r.reassignTo(4, 2)
+	r.clientReassignsT0To(4, 2)
 	r.pauseBefore(endOfEvent)
-	r.abandon()
+	r.operatorAbandonsRequest()
 
-	r.reassignTo(4, 2)
+	r.clientReassignsT0To(4, 2)
 	r.pauseBefore(responseToClient)
 
 	wantNoPhrase(t, "Done", r.heldRequest().Done, saysClientGotSuccess)
@@ -118,10 +118,10 @@ func TestReassignmentAfterAbandonedOneStartsAfresh(t *testing.T) {
 func TestReassignmentStaysOfferedAfterUnrelatedDrop(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", onBrokers(1))
-	requestReassignment(r)
+	r.clientReassignsT0To(4, 2)
 	r.pauseBefore(endOfEvent)
 
-	r.requestSteppedDeletion("u")
+	r.operatorRequestsSteppedDeletion("u")
 	r.mustRequestDrop(model.DropStep{})
 	r.run()
 
@@ -131,7 +131,7 @@ func TestReassignmentStaysOfferedAfterUnrelatedDrop(t *testing.T) {
 func TestReassignmentIsForgottenWithItsTopic(t *testing.T) {
 	r := newRig(t)
 	r.pause()
-	requestReassignment(r)
+	r.clientReassignsT0To(4, 2)
 	r.run()
 
 	r.makeBroker2Controller() // a controller that resigns forgets all topics
@@ -145,17 +145,17 @@ func TestAbandonedReassignmentIsNotOfferedAgain(t *testing.T) {
 	r := newRig(t)
 	r.killBroker(3)
 	r.run()
-	requestReassignment(r)
+	r.clientReassignsT0To(4, 2)
 	r.pauseBefore(responseToClient)
 
-	r.abandon()
+	r.operatorAbandonsRequest()
 
 	r.wantNoRequest()
 }
 
 func TestReassignmentIsOfferedAgainIfAbandoningFails(t *testing.T) {
 	r := newRig(t)
-	requestReassignment(r)
+	r.clientReassignsT0To(4, 2)
 	r.pauseBefore(responseToClient)
 
 	// ZooKeeper refuses to restore the assignment.
@@ -165,7 +165,7 @@ func TestReassignmentIsOfferedAgainIfAbandoningFails(t *testing.T) {
 		}
 		return nil
 	}
-	r.abandon()
+	r.operatorAbandonsRequest()
 
 	wantEqual(t, "Abandoned", r.dropOutcome.Abandoned, false)
 	wantEqual(t, "What", r.heldRequest().What, "the reassignment of t-0")

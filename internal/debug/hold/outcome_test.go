@@ -72,17 +72,17 @@ func killBroker2AndDrop(r *rig) {
 }
 
 func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
-	abandon := (*rig).abandon
-	requestSteppedDeletion := func(r *rig) { r.requestSteppedDeletion("t") }
+	abandon := (*rig).operatorAbandonsRequest
+	requestSteppedDeletion := func(r *rig) { r.operatorRequestsSteppedDeletion("t") }
 	requestReassignmentThenDeletion := func(r *rig) {
 		r.createTopic("u", onBrokers(1))
-		requestReassignment(r)
+		r.clientReassignsT0To(4, 2)
 		r.noticeChanges()
-		r.requestSteppedDeletion("u")
+		r.operatorRequestsSteppedDeletion("u")
 	}
 	requestReassignmentWithISROfOne := func(r *rig) {
 		r.shrinkISRToLeader()
-		requestReassignment(r)
+		r.clientReassignsT0To(4, 2)
 	}
 	tests := []struct {
 		name        string
@@ -215,7 +215,9 @@ func TestOutcomeSaysOnlyWhatZooKeeperHasConfirmed(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			r := steppedDeletionAt(t, startOfLogDeletion)
+			r := newRig(t)
+			r.operatorRequestsSteppedDeletion("t")
+			r.pauseBefore(startOfLogDeletion)
 			r.hold.Release(hold.Unattended)
 			r.pauseBefore(tt.roleLostAt)
 
@@ -231,7 +233,9 @@ func TestOutcomeSaysOnlyWhatZooKeeperHasConfirmed(t *testing.T) {
 
 func TestUnfinishedDropIsNotCalledAbandoned(t *testing.T) {
 	timeout := errors.New("timeout")
-	r := steppedDeletionAt(t, startOfLogDeletion)
+	r := newRig(t)
+	r.operatorRequestsSteppedDeletion("t")
+	r.pauseBefore(startOfLogDeletion)
 	checkUnfinished := func(when string) {
 		t.Helper()
 		outcome := r.hold.UnfinishedDrop(timeout)
@@ -263,9 +267,9 @@ func TestOutcomeIsAbsentIfEpochEndsWithoutDrop(t *testing.T) {
 func TestOutcomeIgnoresISRsOfTopicThatClientDeletes(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", onBrokers(4))
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 	r.pauseBefore(startOfLogDeletion)
-	r.requestSteppedDeletion("u")
+	r.operatorRequestsSteppedDeletion("u")
 	r.hold.Release(hold.ByResigning)
 
 	text := r.hold.UnfinishedDrop(errors.New("timeout")).Text

@@ -22,7 +22,7 @@ func znodeIsRemoved(path string) func(*rig) { return func(r *rig) { r.deleteZnod
 
 // Work for the controller, in addition to that in situations_test.go.
 
-func requestNeedlessElection(r *rig) { r.requestElection(model.PreferredElection, t0) }
+func requestNeedlessElection(r *rig) { r.clientRequestsElection(model.PreferredElection, t0) }
 func dropBroker3FromISR(r *rig)      { r.leaderProposesISR(1, 2) }
 
 // addPartition adds t-1 on brokers 4 and 2.
@@ -44,18 +44,18 @@ func killLastInSyncOfTwoTopics(r *rig) {
 func requestReassignmentWithUncleanRisk(r *rig) {
 	r.configure(model.UncleanSetting, "true")
 	r.shrinkISRToLeader()
-	requestReassignment(r)
+	r.clientReassignsT0To(4, 2)
 }
 
 func killBroker4ThenRequestReassignment(r *rig) {
 	r.killBroker(4)
 	r.noticeChanges()
-	requestReassignment(r)
+	r.clientReassignsT0To(4, 2)
 }
 
 // completeAdditionOfReplica is like completeReassignment, but keeps all the old replicas.
 func completeAdditionOfReplica(r *rig) {
-	r.reassignTo(1, 2, 3, 4)
+	r.clientReassignsT0To(1, 2, 3, 4)
 	r.run()
 	r.leaderProposesISR(1, 2, 3, 4)
 }

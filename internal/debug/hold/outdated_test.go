@@ -175,7 +175,7 @@ func TestStepWaitsWhileZooKeeperIsUnreachable(t *testing.T) {
 
 func TestDeletionIsOutdatedOnceItsMarkerIsRemoved(t *testing.T) {
 	r := newRig(t)
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 	r.pauseBefore(startOfLogDeletion)
 
 	r.deleteZnode(model.DeleteTopicPath("t"))
@@ -206,7 +206,7 @@ func TestDeletionIsOutdatedByDeathInAnyPartition(t *testing.T) {
 	r := newRig(t)
 	r.addPartitionT1(onBrokers(4))
 	r.run()
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 	r.pauseBefore(startOfLogDeletion)
 
 	r.killBroker(4)
@@ -218,7 +218,7 @@ func TestDeletionIsOutdatedByDeathInAnyPartition(t *testing.T) {
 func TestRemovingReassignmentZnodeMattersUntilAssignmentIsWritten(t *testing.T) {
 	withdrawAt := func(t *testing.T, step string) *rig {
 		r := newRig(t)
-		r.reassignByZnode(4)
+		r.clientReassignsT0ByZnodeTo(4)
 		r.pauseBefore(step)
 		r.deleteZnode(model.ReassignPartitionsPath)
 		return r
@@ -236,7 +236,7 @@ func TestRemovingReassignmentZnodeMattersUntilAssignmentIsWritten(t *testing.T) 
 
 func TestReassignmentDoesNotOverwriteNewPartitions(t *testing.T) {
 	r := newRig(t)
-	r.reassignTo(4)
+	r.clientReassignsT0To(4)
 	r.pauseBefore(startOf("ApiPartitionReassignment"))
 
 	r.addPartitionT1(onBrokers(2))
@@ -267,7 +267,7 @@ func TestOutdatedStepCountsTopicsOrPartitions(t *testing.T) {
 
 	t.Run("topics of a deletion", func(t *testing.T) {
 		r := newThreeTopicRig(t)
-		r.markForDeletion("t", "u", "v")
+		r.clientMarksForDeletion("t", "u", "v")
 		r.pauseBefore(startOfLogDeletion)
 
 		for _, topic := range []string{"t", "u", "v"} {

@@ -94,7 +94,7 @@ func TestBrokersArePolledUntilDelayedChangeIsHandled(t *testing.T) {
 	r.run()
 	wantEqual(t, "after both changes", polledBrokers(), nil)
 
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 	r.pauseBefore(nextPartitionTransition)
 	wantEqual(t, "during a pause without a broker change", polledBrokers(), nil)
 }

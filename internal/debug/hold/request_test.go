@@ -16,7 +16,7 @@ func TestRequestIsFoundWhileItsPartitionIsBeingCreated(t *testing.T) {
 	r.addPartitionT1(onBrokers(1))
 	r.pauseBefore(nextReplicaTransition)
 
-	r.send(reassignment(moveTo(t1, 3)))
+	r.clientSends(reassignment(moveTo(t1, 3)))
 
 	r.wantUnwritten("the reassignment of t-1")
 }
@@ -24,22 +24,22 @@ func TestRequestIsFoundWhileItsPartitionIsBeingCreated(t *testing.T) {
 func TestRequestToMoveBackIsNewRequest(t *testing.T) {
 	r := newRig(t)
 	r.pause()
-	r.reassignTo(3, 2)
+	r.clientReassignsT0To(3, 2)
 	r.run()
 
-	r.reassignTo(1, 2, 3)
+	r.clientReassignsT0To(1, 2, 3)
 	r.wantUnwritten("the reassignment of t-0")
 
 	// Abandoning it undoes only the second reassignment.
 	r.pauseBefore(responseToClient)
-	r.abandon()
+	r.operatorAbandonsRequest()
 	r.wantReplicas(3, 2)
 }
 
 func TestFinishedDeletionIsForgottenEvenIfTopicIsRecreated(t *testing.T) {
 	r := newRig(t)
 	r.pause()
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 	r.run()
 
 	r.writeTopicT(onBrokers(1))
@@ -56,18 +56,18 @@ func TestRequestBehindOtherWorkIsFound(t *testing.T) {
 		r.pauseBefore(endOf("AlterPartition")) // has written a state, but elected nobody
 		r.wantNoRequest()
 
-		requestReassignment(r)
+		r.clientReassignsT0To(4, 2)
 		r.noticeChanges()
-		r.requestSteppedDeletion("u") // is queued after the reassignment
+		r.operatorRequestsSteppedDeletion("u") // is queued after the reassignment
 		r.wantUnwritten("the reassignment of t-0")
 	})
 
 	t.Run("behind the deletion of an unknown topic", func(t *testing.T) {
 		r := newRig(t)
-		r.markForDeletion("typo")
+		r.clientMarksForDeletion("typo")
 		r.noticeChanges()
 
-		requestReassignment(r)
+		r.clientReassignsT0To(4, 2)
 
 		r.wantUnwritten("the reassignment of t-0")
 	})
@@ -98,7 +98,7 @@ func TestRequestZnodeMayBeRemovedIfReadingItFailed(t *testing.T) {
 
 func TestRequestZnodeMayBeRemovedOnceItIsCarriedOut(t *testing.T) {
 	r := newRig(t)
-	r.reassignByZnode(2, 1, 3)
+	r.clientReassignsT0ByZnodeTo(2, 1, 3)
 	r.pauseBefore(zkDelete(model.ReassignPartitionsPath))
 
 	r.deleteZnode(model.ReassignPartitionsPath)
@@ -113,7 +113,7 @@ func TestWithdrawnRequestDoesNotOutdateLaterEvents(t *testing.T) {
 	r.deleteZnode(model.PreferredReplicaElectionPath)
 	r.endPause(hold.Unattended)
 
-	requestReassignment(r)
+	r.clientReassignsT0To(4, 2)
 	r.pauseBefore(startOfEvent)
 
 	r.wantCurrent()

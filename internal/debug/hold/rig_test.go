@@ -203,8 +203,8 @@ func (r *rig) mustRequestDrop(command model.DropStep) {
 	}
 }
 
-// abandon drops the pending step, withdraws the request that it belongs to, and lets the controller run.
-func (r *rig) abandon() {
+// operatorAbandonsRequest drops the pending step, withdraws the request that it belongs to, and lets the controller run.
+func (r *rig) operatorAbandonsRequest() {
 	r.t.Helper()
 	r.noticeChanges()
 	r.mustRequestDrop(model.DropStep{Abandon: true, Prevent: true})

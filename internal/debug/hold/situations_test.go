@@ -109,13 +109,13 @@ func (r *rig) configure(name, value string) {
 
 // Requests. A method that sends one returns its ID.
 
-func (r *rig) send(request model.Request) uint64 {
+func (r *rig) clientSends(request model.Request) uint64 {
 	r.lastRequestID++
 	r.world.Push(&model.Asked{ID: r.lastRequestID, Request: request})
 	return r.lastRequestID
 }
 
-func (r *rig) sendAsOperator(request model.Request) uint64 {
+func (r *rig) operatorSends(request model.Request) uint64 {
 	r.lastRequestID++
 	id := r.lastRequestID | hold.OperatorRequestBit
 	r.world.Push(&model.Asked{ID: id, Request: request})
@@ -130,38 +130,38 @@ func reassignment(targets ...model.ReassignmentTarget) model.Request {
 	return &model.AlterPartitionReassignments{Partitions: targets}
 }
 
-// reassignTo asks, as a client, for t-0 to move to the given brokers.
-func (r *rig) reassignTo(brokers ...int32) uint64 {
-	return r.send(reassignment(moveTo(t0, brokers...)))
+// clientReassignsT0To asks, as a client, for t-0 to move to the given brokers.
+func (r *rig) clientReassignsT0To(brokers ...int32) uint64 {
+	return r.clientSends(reassignment(moveTo(t0, brokers...)))
 }
 
-// reassignByZnode makes the same request through /admin/reassign_partitions.
-func (r *rig) reassignByZnode(brokers ...int32) {
+// clientReassignsT0ByZnodeTo makes the same request through /admin/reassign_partitions.
+func (r *rig) clientReassignsT0ByZnodeTo(brokers ...int32) {
 	request := []model.PartitionReassignment{{TopicPartition: t0, Replicas: brokers}}
 	r.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions(request))
 }
 
-func (r *rig) requestElection(kind model.ElectionType, partitions ...model.TopicPartition) uint64 {
-	return r.send(&model.ElectLeaders{Type: kind, Partitions: partitions})
+func (r *rig) clientRequestsElection(kind model.ElectionType, partitions ...model.TopicPartition) uint64 {
+	return r.clientSends(&model.ElectLeaders{Type: kind, Partitions: partitions})
 }
 
-// markForDeletion creates the topics' znodes under /admin/delete_topics, as a client.
-func (r *rig) markForDeletion(topics ...string) {
+// clientMarksForDeletion creates the topics' znodes under /admin/delete_topics, as a client.
+func (r *rig) clientMarksForDeletion(topics ...string) {
 	for _, topic := range topics {
 		r.putZnode(model.DeleteTopicPath(topic), nil)
 	}
 }
 
-// requestSteppedDeletion creates that znode as the operator during a pause.
-func (r *rig) requestSteppedDeletion(topic string) {
+// operatorRequestsSteppedDeletion creates that znode as the operator during a pause.
+func (r *rig) operatorRequestsSteppedDeletion(topic string) {
 	const isPaused = true
 	r.hold.OperatorWrites([]string{model.DeleteTopicPath(topic)}, isPaused)
-	r.markForDeletion(topic)
+	r.clientMarksForDeletion(topic)
 }
 
 // sendDeleteTopics asks for the deletion of t as a client that waits for the response.
 func (r *rig) sendDeleteTopics() uint64 {
-	return r.send(&model.DeleteTopics{
+	return r.clientSends(&model.DeleteTopics{
 		Version:  5,
 		Mutation: model.Mutation{TimeoutMillis: 60_000},
 		Topics:   []model.TopicOrID{{Topic: "t"}},
@@ -172,7 +172,7 @@ func (r *rig) sendDeleteTopics() uint64 {
 func (r *rig) leaderProposesISR(isr ...int32) {
 	view := r.engine.View()
 	current := view.Leadership(t0)
-	r.send(&model.AlterPartition{
+	r.clientSends(&model.AlterPartition{
 		BrokerID:    1,
 		BrokerEpoch: view.Broker(1).Epoch,
 		Partitions: []model.AlterPartitionEntry{
@@ -191,7 +191,7 @@ func (r *rig) leaderWritesISRToZooKeeper(isr ...int32) {
 
 // makeBroker2Preferred makes broker 2 the preferred replica of t-0. Broker 1 still leads.
 func (r *rig) makeBroker2Preferred() {
-	r.reassignTo(2, 1, 3)
+	r.clientReassignsT0To(2, 1, 3)
 	r.run()
 }
 
@@ -226,7 +226,7 @@ func newOfflineUncleanRig(t *testing.T) *rig {
 
 func requestPreferredElection(r *rig) {
 	r.makeBroker2Preferred()
-	r.requestElection(model.PreferredElection, t0)
+	r.clientRequestsElection(model.PreferredElection, t0)
 }
 
 func requestPreferredElectionByZnode(r *rig) {
@@ -236,12 +236,12 @@ func requestPreferredElectionByZnode(r *rig) {
 
 func requestUncleanElection(r *rig) {
 	r.takeOffline()
-	r.requestElection(model.UncleanElection, t0)
+	r.clientRequestsElection(model.UncleanElection, t0)
 }
 
-func requestReassignment(r *rig)        { r.reassignTo(4, 2) }
-func requestReassignmentByZnode(r *rig) { r.reassignByZnode(4, 2) }
-func requestDeletion(r *rig)            { r.markForDeletion("t") }
+func requestReassignment(r *rig)        { r.clientReassignsT0To(4, 2) }
+func requestReassignmentByZnode(r *rig) { r.clientReassignsT0ByZnodeTo(4, 2) }
+func requestDeletion(r *rig)            { r.clientMarksForDeletion("t") }
 func killLeader(r *rig)                 { r.killBroker(1) }
 
 // killLastInSync causes an unclean election, which the topic's config allows.
@@ -253,16 +253,7 @@ func killLastInSync(r *rig) {
 
 // completeReassignment starts moving t-0 to brokers 1 and 4, and reports that broker 4 has caught up.
 func completeReassignment(r *rig) {
-	r.reassignTo(1, 4)
+	r.clientReassignsT0To(1, 4)
 	r.run()
 	r.leaderProposesISR(1, 2, 3, 4)
-}
-
-// steppedDeletionAt returns a rig that is paused at the given step of the operator's deletion of t.
-func steppedDeletionAt(t *testing.T, step string) *rig {
-	t.Helper()
-	r := newRig(t)
-	r.requestSteppedDeletion("t")
-	r.pauseBefore(step)
-	return r
 }

@@ -24,7 +24,9 @@ func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 	for _, step := range []string{startOf("TopicDeletion"), leaderAndISRWrite, startOfLogDeletion} {
 		for name, exit := range exits {
 			t.Run(name+" at "+step, func(t *testing.T) {
-				r := steppedDeletionAt(t, step)
+				r := newRig(t)
+				r.operatorRequestsSteppedDeletion("t")
+				r.pauseBefore(step)
 
 				r.endPause(exit)
 
@@ -37,7 +39,9 @@ func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 
 func TestSteppedDeletionNeedsKeypressForEachErasure(t *testing.T) {
 	const startOfOffsetDeletion = "move partition t-0 OfflinePartition -> NonExistentPartition"
-	r := steppedDeletionAt(t, nextPartitionTransition)
+	r := newRig(t)
+	r.operatorRequestsSteppedDeletion("t")
+	r.pauseBefore(nextPartitionTransition)
 	r.hold.PermitErasure() // too early to count
 
 	for _, step := range []string{startOfOffsetDeletion, startOfLogDeletion} {
@@ -57,10 +61,10 @@ func TestSecondLogErasureInOneEventNeedsItsOwnKeypress(t *testing.T) {
 	r := newRig(t)
 	r.putZnode(model.TopicPath("u"), encodeTopic(model.Uuid{2}, []int32{4}))
 	r.killBroker(3)
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 	r.run()
 
-	r.markForDeletion("u")
+	r.clientMarksForDeletion("u")
 	r.startBroker(3)
 	r.restartBroker(4)
 	r.runUpTo(startOf("BrokerChange"))
@@ -93,7 +97,9 @@ func TestOnlyDeletionRequestedDuringPauseIsStepped(t *testing.T) {
 
 func TestSteppedDeletionIsCarriedOutUnlessDropIsDue(t *testing.T) {
 	t.Run("no drop is due", func(t *testing.T) {
-		r := steppedDeletionAt(t, leaderAndISRWrite)
+		r := newRig(t)
+		r.operatorRequestsSteppedDeletion("t")
+		r.pauseBefore(leaderAndISRWrite)
 
 		carriedOut := r.hold.CarryOutStepped()
 
@@ -102,7 +108,9 @@ func TestSteppedDeletionIsCarriedOutUnlessDropIsDue(t *testing.T) {
 	})
 
 	t.Run("drop is due", func(t *testing.T) {
-		r := steppedDeletionAt(t, leaderAndISRWrite)
+		r := newRig(t)
+		r.operatorRequestsSteppedDeletion("t")
+		r.pauseBefore(leaderAndISRWrite)
 		r.hold.Release(hold.Unattended)
 
 		carriedOut := r.hold.CarryOutStepped()
@@ -114,9 +122,11 @@ func TestSteppedDeletionIsCarriedOutUnlessDropIsDue(t *testing.T) {
 }
 
 func TestSteppedDeletionComesBeforeLaterRequests(t *testing.T) {
-	r := steppedDeletionAt(t, startOfEvent)
+	r := newRig(t)
+	r.operatorRequestsSteppedDeletion("t")
+	r.pauseBefore(startOfEvent)
 
-	requestReassignment(r)
+	r.clientReassignsT0To(4, 2)
 
 	wantEqual(t, "What", r.heldRequest().What, "the deletion of t")
 }
@@ -124,11 +134,11 @@ func TestSteppedDeletionComesBeforeLaterRequests(t *testing.T) {
 func TestClientsDeletionNeedsKeypressOnlyWhenStepping(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", onBrokers(4))
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 	r.pauseBefore(leaderAndISRWrite)
 	wantEqual(t, "between the erasures", r.hold.NeedsKeypress(stepByStep), false)
 
-	r.requestSteppedDeletion("u") // must make no difference to t
+	r.operatorRequestsSteppedDeletion("u") // must make no difference to t
 	r.pauseBefore(startOfLogDeletion)
 	wantEqual(t, "at full speed", r.hold.NeedsKeypress(atFullSpeed), false)
 	wantEqual(t, "step by step", r.hold.NeedsKeypress(stepByStep), true)
@@ -148,7 +158,9 @@ func TestReassignmentDeletesOldReplicaWithoutKeypress(t *testing.T) {
 
 // The permission lasts for the whole phase, which covers every replica.
 func TestOneKeypressErasesAllLogs(t *testing.T) {
-	r := steppedDeletionAt(t, nextReplicaTransition)
+	r := newRig(t)
+	r.operatorRequestsSteppedDeletion("t")
+	r.pauseBefore(nextReplicaTransition)
 	wantEqual(t, "NeedsKeypress to stop a replica", r.hold.NeedsKeypress(stepByStep), false)
 
 	r.pauseBefore(startOfLogDeletion)

@@ -30,7 +30,7 @@ func TestDelayedRequestIsNamed(t *testing.T) {
 	}
 	for _, tt := range tests {
 		r := newRig(t)
-		r.send(tt.request)
+		r.clientSends(tt.request)
 
 		r.pauseBefore(startOfEvent)
 
@@ -42,8 +42,8 @@ func TestDelayedRequestIsNamed(t *testing.T) {
 
 func TestDelayedRequestIgnoresOperatorsRequests(t *testing.T) {
 	r := newRig(t)
-	r.sendAsOperator(reassignment(moveTo(t0, 4)))
-	r.requestSteppedDeletion("t")
+	r.operatorSends(reassignment(moveTo(t0, 4)))
+	r.operatorRequestsSteppedDeletion("t")
 
 	r.pauseBefore(startOfEvent)
 
@@ -52,7 +52,7 @@ func TestDelayedRequestIgnoresOperatorsRequests(t *testing.T) {
 
 func TestDelayedDeletionIsNamedDuringItsEvent(t *testing.T) {
 	r := newRig(t)
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 
 	r.pauseBefore(leaderAndISRWrite)
 
@@ -61,7 +61,7 @@ func TestDelayedDeletionIsNamedDuringItsEvent(t *testing.T) {
 
 func TestDelayedReassignmentByZnodeIsNamedWithoutMirror(t *testing.T) {
 	r := newRig(t, withoutMirror)
-	requestReassignmentByZnode(r)
+	r.clientReassignsT0ByZnodeTo(4, 2)
 
 	r.pauseBefore(nextZooKeeperWrite)
 
@@ -70,20 +70,20 @@ func TestDelayedReassignmentByZnodeIsNamedWithoutMirror(t *testing.T) {
 
 func TestHoldIsForOperatorUntilControllerRunsFreely(t *testing.T) {
 	r := newRig(t)
-	r.sendAsOperator(reassignment(moveTo(t0, 4)))
+	r.operatorSends(reassignment(moveTo(t0, 4)))
 	r.pauseBefore(startOfEvent)
 
-	r.abandon()
+	r.operatorAbandonsRequest()
 	wantEqual(t, "IsForOperator after abandoning", r.hold.IsForOperator(), true)
 
-	r.reassignTo(4) // as a client
+	r.clientReassignsT0To(4) // as a client
 	r.endPause(hold.ByKeypress)
 	wantEqual(t, "IsForOperator after the pause", r.hold.IsForOperator(), false)
 }
 
 func TestHoldIsNotForOperatorIfOnlyClientHasAsked(t *testing.T) {
 	r := newRig(t)
-	requestReassignment(r)
+	r.clientReassignsT0To(4, 2)
 
 	r.pauseBefore(startOfEvent)
 
@@ -92,8 +92,8 @@ func TestHoldIsNotForOperatorIfOnlyClientHasAsked(t *testing.T) {
 
 func TestHoldIsForOperatorUntilQueueIsEmpty(t *testing.T) {
 	r := newRig(t)
-	r.requestElection(model.PreferredElection, t0)
-	r.sendAsOperator(reassignment(moveTo(t0, 4)))
+	r.clientRequestsElection(model.PreferredElection, t0)
+	r.operatorSends(reassignment(moveTo(t0, 4)))
 
 	r.runUpTo(startOf("ApiPartitionReassignment"))
 	wantEqual(t, "IsForOperator after the client's event", r.hold.IsForOperator(), true)
@@ -105,7 +105,7 @@ func TestHoldIsForOperatorUntilQueueIsEmpty(t *testing.T) {
 func TestChangesLiveISRIgnoresTopicsBeingDeleted(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", onBrokers(1))
-	r.markForDeletion("t")
+	r.clientMarksForDeletion("t")
 	r.pauseBefore(leaderAndISRWrite)
 	alterPartition := func(entry model.AlterPartitionEntry) model.Event {
 		request := &model.AlterPartition{Partitions: []model.AlterPartitionEntry{entry}}
