@@ -3,7 +3,6 @@ package hold_test
 import (
 	"testing"
 
-	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
@@ -68,7 +67,7 @@ func TestAbandoningWarnsIfClientGotSuccess(t *testing.T) {
 
 		r.pauseBefore(endOf("ApiPartitionReassignment"))
 		r.operatorAbandonsRequest()
-		r.wantOutcome("the reassignment of t-0 is abandoned", "t-0 reverts to replicas 1,2,3", warning)
+		r.wantDropMessage("the reassignment of t-0 is abandoned", "t-0 reverts to replicas 1,2,3", warning)
 	})
 
 	t.Run("deletion", func(t *testing.T) {
@@ -78,7 +77,7 @@ func TestAbandoningWarnsIfClientGotSuccess(t *testing.T) {
 
 		r.operatorAbandonsRequest()
 
-		r.wantOutcome("the deletion of t is abandoned", warning)
+		r.wantDropMessage("the deletion of t is abandoned", warning)
 	})
 }
 
@@ -88,7 +87,7 @@ func TestTimerRejectsReassignmentThatNeedsConfirmation(t *testing.T) {
 	request := r.clientReassignsT0To(4)
 	r.pauseBefore(startOf("ApiPartitionReassignment"))
 
-	r.endPause(hold.Unattended)
+	r.resumeByTimer()
 
 	r.wantReassignmentRejected(request, "needs your confirmation")
 }
@@ -140,7 +139,7 @@ func TestAbandonedDeletionNamesWhatItCannotRestore(t *testing.T) {
 			wantPhraseIf(t, "Lost", r.hold.Request().Lost, "tiered storage", tiered == "true")
 
 			r.operatorAbandonsRequest()
-			r.wantOutcome(
+			r.wantDropMessage(
 				"the logs stay",
 				"Not restored: the consumers' committed offsets",
 				"transactions that ended during the deletion",

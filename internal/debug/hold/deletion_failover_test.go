@@ -86,7 +86,7 @@ func TestFailoverOffersItsElectionBeforeItsDeletion(t *testing.T) {
 
 	r.pauseBefore(electionOf(t0))
 	r.pauseBefore(leaderAndISRWrite)
-	r.wantUnwritten("the offline election of t-0")
+	r.wantUnwrittenRequest("the offline election of t-0")
 
 	// Abandoning the deletion of u must not undo that election.
 	r.pauseBefore(transitionOf(u0))
@@ -114,7 +114,7 @@ func TestDeletionThatFailoverHasNotQueuedIsNotOffered(t *testing.T) {
 
 	r.clientMarksForDeletion("u")
 
-	r.wantNoRequest()
+	r.wantNoHeldRequest()
 }
 
 // The new controller deletes both topics, but some logs of t are already gone.
@@ -136,7 +136,7 @@ func TestDeletionHaltedByDropCanStillBeAbandoned(t *testing.T) {
 	r.clientMarksForDeletion("t")
 	r.pauseBefore(startOfLogDeletion)
 	r.killBroker(3)
-	r.endPause(hold.Unattended)
+	r.resumeByTimer()
 
 	r.startBroker(3)
 	r.pauseBefore(startOfLogDeletion)
@@ -156,5 +156,5 @@ func TestDeletionResumedByDropIsNotOffered(t *testing.T) {
 
 	r.pauseBefore(transitionOf(t0))
 
-	r.wantNoRequest()
+	r.wantNoHeldRequest()
 }

@@ -97,7 +97,7 @@ func TestResumedDeletionComesBeforeQueuedRequests(t *testing.T) {
 
 	// Withdrawing it can't save the topic, because the other brokers have deleted their logs.
 	r.deleteZnode(model.DeleteTopicPath("t"))
-	r.wantCurrent()
+	r.wantStepNotOutdated()
 }
 
 func TestDeletionAfterAbandonedOneStartsAfresh(t *testing.T) {
@@ -133,7 +133,7 @@ func TestDeletionIsNotOfferedInEventThatHaltsIt(t *testing.T) {
 	r.killBroker(3)
 	r.runUpTo(endOf("BrokerChange"))
 
-	r.wantNoRequest()
+	r.wantNoHeldRequest()
 }
 
 func TestDeletionInThisEpochHasCertainlyErasedOffsets(t *testing.T) {
@@ -152,9 +152,9 @@ func TestDeletionIsNeitherOfferedNorOutdatedOnceItsTopicIsGone(t *testing.T) {
 
 	// Check before each remaining step of the event.
 	for step := r.engine.At(); !strings.HasPrefix(step.String(), startOfEvent); step = r.engine.At() {
-		r.wantCurrent()
+		r.wantStepNotOutdated()
 		if !r.engine.View().KnowsTopic("t") {
-			r.wantNoRequest()
+			r.wantNoHeldRequest()
 		}
 		r.hold.Take(step, r.perform(step))
 	}

@@ -20,15 +20,15 @@ func TestDeparturesStayInOrderUntilHandled(t *testing.T) {
 	r.restartBroker(3)
 	r.killBroker(1, 3)
 	r.noticeChanges()
-	r.wantDeparted(4, 3, 1)
+	r.wantDepartedBrokers(4, 3, 1)
 
 	r.pauseBefore(startOf("BrokerChange"))
 	r.noticeChanges()
-	r.wantDeparted(3, 1)
+	r.wantDepartedBrokers(3, 1)
 
-	r.endPause(hold.Unattended)
+	r.resumeByTimer()
 	r.noticeChanges()
-	r.wantDeparted()
+	r.wantNoDepartedBrokers()
 }
 
 // The controller is still handling the return of broker 3, so it doesn't watch its registration yet.
@@ -42,7 +42,7 @@ func TestDepartureIsFoundWithoutWatch(t *testing.T) {
 	r.restartBroker(3)
 	r.noticeChanges()
 
-	r.wantDeparted(3)
+	r.wantDepartedBrokers(3)
 }
 
 func TestDepartureThatOnlyControllerFindsIsKept(t *testing.T) {
@@ -55,7 +55,7 @@ func TestDepartureThatOnlyControllerFindsIsKept(t *testing.T) {
 	r.runUpTo(nextRequestToBroker)
 	r.noticeChanges()
 
-	r.wantDeparted(5)
+	r.wantDepartedBrokers(5)
 }
 
 func TestDepartureOfUnknownBrokerIsIgnored(t *testing.T) {
@@ -65,7 +65,7 @@ func TestDepartureOfUnknownBrokerIsIgnored(t *testing.T) {
 	r.inject(&model.WatchFired{Kind: model.NodeDeleted, Path: model.BrokerIDPath(5)})
 	r.noticeChanges()
 
-	r.wantDeparted()
+	r.wantNoDepartedBrokers()
 }
 
 func TestRewrittenRegistrationIsNotDeparture(t *testing.T) {
@@ -76,7 +76,7 @@ func TestRewrittenRegistrationIsNotDeparture(t *testing.T) {
 	r.putZnode(model.BrokerIDPath(1), registration)
 	r.noticeChanges()
 
-	r.wantDeparted()
+	r.wantNoDepartedBrokers()
 }
 
 // A controller that resigns closes its connections to all brokers.
@@ -87,7 +87,7 @@ func TestResignationIsNotDeparture(t *testing.T) {
 	r.pauseBefore(endOf("ControllerChange"))
 	r.noticeChanges()
 
-	r.wantDeparted()
+	r.wantNoDepartedBrokers()
 }
 
 func TestBrokerThatDepartsTwiceIsListedOnce(t *testing.T) {
@@ -99,7 +99,7 @@ func TestBrokerThatDepartsTwiceIsListedOnce(t *testing.T) {
 
 	r.killBroker(3)
 	r.noticeChanges()
-	r.wantDeparted(3)
+	r.wantDepartedBrokers(3)
 	wantEqual(t, "DeadBroker", r.hold.DeadBroker(), 3)
 }
 
@@ -112,7 +112,7 @@ func TestDepartureOutlivesDroppedEvent(t *testing.T) {
 	r.runUpTo(startOf("NewTerm"))
 	r.noticeChanges()
 
-	r.wantDeparted(1)
+	r.wantDepartedBrokers(1)
 }
 
 func TestDropRemovesRestartedLeaderFromISR(t *testing.T) {
@@ -124,7 +124,7 @@ func TestDropRemovesRestartedLeaderFromISR(t *testing.T) {
 	r.operatorAbandonsRequest()
 
 	r.wantLeaderAndISR(2, []int32{2, 3})
-	r.wantOutcome("broker 1 went down and left every ISR that had another member")
+	r.wantDropMessage("broker 1 went down and left every ISR that had another member")
 }
 
 func TestQuittingRemovesRestartedLeaderFromISR(t *testing.T) {
@@ -133,7 +133,7 @@ func TestQuittingRemovesRestartedLeaderFromISR(t *testing.T) {
 	r.pauseBefore(leaderAndISRWrite)
 	r.startBroker(1)
 
-	r.endPause(hold.ByResigning)
+	r.quit()
 
 	r.wantLeaderAndISR(model.NoLeader, []int32{2, 3})
 	wantEqual(t, "the drop's error", r.dropOutcome.Err, nil)
@@ -149,7 +149,7 @@ func TestLosingRoleWarnsOfRestartedBroker(t *testing.T) {
 	r.endPause(hold.ByLosingRole)
 
 	r.wantLeaderAndISR(1, []int32{1, 2, 3})
-	r.wantOutcome("can't detect a restart of broker 1", "records can be lost in t-0")
+	r.wantDropMessage("can't detect a restart of broker 1", "records can be lost in t-0")
 }
 
 func TestDeadBrokerIgnoresDeathBeforePause(t *testing.T) {

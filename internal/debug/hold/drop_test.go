@@ -77,7 +77,7 @@ func TestTimerDropsOnlyRequestsThatCanLoseRecords(t *testing.T) {
 			r.pauseBefore(tt.pauseBefore)
 			wantEqual(t, "DropsUnattended", r.hold.DropsUnattended(), tt.wantDrop)
 
-			r.endPause(hold.Unattended)
+			r.resumeByTimer()
 
 			wantEqual(t, "a step was dropped", r.dropOutcome != nil, tt.wantDrop)
 			wantEqual(t, "leader of t-0 in ZooKeeper", r.storedState().Leader, tt.wantLeader)
@@ -107,7 +107,7 @@ func TestKeypressTakesStepThatTimerWouldDrop(t *testing.T) {
 		requestUncleanElection(r)
 		r.pauseBefore(leaderAndISRWrite)
 
-		r.endPause(hold.ByKeypress)
+		r.resumeByKeypress()
 
 		r.wantLeaderAndISR(2, []int32{2})
 	})
@@ -117,7 +117,7 @@ func TestKeypressTakesStepThatTimerWouldDrop(t *testing.T) {
 		r.operatorRequestsSteppedDeletion("t")
 		r.pauseBefore(startOfLogDeletion)
 
-		r.endPause(hold.ByKeypress)
+		r.resumeByKeypress()
 
 		wantEqual(t, "t exists", r.engine.View().KnowsTopic("t"), false)
 	})
@@ -167,12 +167,12 @@ func TestLabShowsOutdatedStepButTakesIt(t *testing.T) {
 
 func TestOutdatedStepStopsWhileOperatorIsPresent(t *testing.T) {
 	r := newRig(t)
-	r.endPause(hold.Unattended) // the operator's absence from an earlier pause must not count
+	r.resumeByTimer() // the operator's absence from an earlier pause must not count
 
 	r.pauseAtOutdatedElection()
 	wantEqual(t, "verdict during the pause", r.hold.Judge(), hold.Stop)
 
-	r.endPause(hold.ByKeypress)
+	r.resumeByKeypress()
 	wantEqual(t, "verdict after a keypress", r.hold.Judge(), hold.Stop)
 	r.wantLeaderAndISR(1, []int32{1, 2, 3})
 }
@@ -287,7 +287,7 @@ func TestDropWithdrawsOperatorsDeletionButNotClients(t *testing.T) {
 	r.pauseBefore(leaderAndISRWrite)
 	r.operatorRequestsSteppedDeletion("u")
 
-	r.endPause(hold.Unattended)
+	r.resumeByTimer()
 
 	wantEqual(t, "the client's topic exists", r.engine.View().KnowsTopic("t"), false)
 	wantEqual(t, "the operator's topic exists", r.engine.View().KnowsTopic("u"), true)

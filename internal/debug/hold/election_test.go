@@ -83,7 +83,7 @@ func TestElectionIsDescribedUntilItIsWritten(t *testing.T) {
 			tt.cause(r)
 			checkDescription := func() {
 				t.Helper()
-				r.wantUnwritten(fmt.Sprintf("the %s election of t-0", tt.strategy))
+				r.wantUnwrittenRequest(fmt.Sprintf("the %s election of t-0", tt.strategy))
 				held := r.heldRequest()
 				wantEqual(t, "Own", held.Own, tt.wantOwn)
 				wantEqual(t, "InMemory", held.InMemory, tt.wantInMemory)
@@ -94,7 +94,7 @@ func TestElectionIsDescribedUntilItIsWritten(t *testing.T) {
 
 			r.pauseBefore(startOfEvent)
 			if tt.isReaction {
-				r.wantNoRequest()
+				r.wantNoHeldRequest()
 			} else {
 				checkDescription()
 			}
@@ -108,7 +108,7 @@ func TestElectionIsDescribedUntilItIsWritten(t *testing.T) {
 			// Removing the request's znode causes one more event, which must not count as an election.
 			r.pauseBefore(endOfEvent)
 			r.runUpTo(startOf("ReplicaLeaderElection"))
-			r.wantNoRequest()
+			r.wantNoHeldRequest()
 		})
 	}
 }
@@ -121,7 +121,7 @@ func TestElectionOfAllPartitionsCountsThem(t *testing.T) {
 	r.clientRequestsElection(model.PreferredElection)
 	r.pauseBefore(startOfEvent)
 
-	r.wantUnwritten("the preferred election of 3 partitions")
+	r.wantUnwrittenRequest("the preferred election of 3 partitions")
 }
 
 // Kafka's automatic leader balancer would soon repeat an abandoned preferred election.

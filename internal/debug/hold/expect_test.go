@@ -55,14 +55,14 @@ func (r *rig) heldRequest() *model.HeldRequest {
 	return r.hold.Request()
 }
 
-func (r *rig) wantNoRequest() {
+func (r *rig) wantNoHeldRequest() {
 	r.t.Helper()
 	r.noticeChanges()
 	wantEqual(r.t, "held request", r.hold.Request(), nil)
 }
 
-// wantUnwritten checks that the held request has the given description and has not changed ZooKeeper yet.
-func (r *rig) wantUnwritten(what string) {
+// wantUnwrittenRequest checks that the held request has the given description and has not changed ZooKeeper yet.
+func (r *rig) wantUnwrittenRequest(what string) {
 	r.t.Helper()
 	held := r.heldRequest()
 	wantEqual(r.t, "What", held.What, what)
@@ -71,8 +71,8 @@ func (r *rig) wantUnwritten(what string) {
 	}
 }
 
-// wantOutdated checks that the pending step is outdated for the given reason, and that the Hold stops it.
-func (r *rig) wantOutdated(reason string) {
+// wantStepOutdated checks that the pending step is outdated for the given reason, and that the Hold stops it.
+func (r *rig) wantStepOutdated(reason string) {
 	r.t.Helper()
 	r.noticeChanges()
 	outdated := r.hold.Outdated()
@@ -84,8 +84,8 @@ func (r *rig) wantOutdated(reason string) {
 	wantEqual(r.t, "verdict", r.hold.Judge(), hold.Stop)
 }
 
-// wantCurrent checks that the pending step is not outdated.
-func (r *rig) wantCurrent() {
+// wantStepNotOutdated checks that the pending step is not outdated.
+func (r *rig) wantStepNotOutdated() {
 	r.t.Helper()
 	r.noticeChanges()
 	if outdated := r.hold.Outdated(); outdated != nil {
@@ -93,15 +93,20 @@ func (r *rig) wantCurrent() {
 	}
 }
 
-func (r *rig) wantDeparted(brokers ...int32) {
+func (r *rig) wantDepartedBrokers(brokers ...int32) {
 	r.t.Helper()
 	if got := r.hold.DepartedBrokers(); !slices.Equal(got, brokers) {
 		r.t.Errorf("departed brokers: got %v, want %v", got, brokers)
 	}
 }
 
-// wantOutcome checks that a drop has finished and that its message to the operator has all the phrases.
-func (r *rig) wantOutcome(phrases ...string) {
+func (r *rig) wantNoDepartedBrokers() {
+	r.t.Helper()
+	r.wantDepartedBrokers()
+}
+
+// wantDropMessage checks that a drop has finished and that its message to the operator has all the phrases.
+func (r *rig) wantDropMessage(phrases ...string) {
 	r.t.Helper()
 	if r.dropOutcome == nil {
 		r.t.Fatalf("no step was dropped, want an outcome with %q", phrases)

@@ -92,5 +92,5 @@ func TestListingWaitsIfStateBeforeEventIsUnknown(t *testing.T) {
 	r.hold.Adopt(nil, nil) // forgets the controller's state at the start of the event
 
 	wantEqual(t, "response", r.hold.ListReassignments(listAll), nil)
-	r.wantNoRequest()
+	r.wantNoHeldRequest()
 }

@@ -100,7 +100,7 @@ func TestUnwrittenReassignmentIsNotTooLate(t *testing.T) {
 	r.clientReassignsT0To(4)
 	r.pauseBefore(startOfEvent)
 
-	r.wantUnwritten("the reassignment of t-0")
+	r.wantUnwrittenRequest("the reassignment of t-0")
 }
 
 func TestReassignmentOfSeveralPartitionsIsAbandonedAsFarAsPossible(t *testing.T) {

@@ -39,7 +39,7 @@ func TestReassignmentIsNotOfferedOnceItIsOver(t *testing.T) {
 			tt.cause(r)
 			r.run()
 
-			r.wantNoRequest()
+			r.wantNoHeldRequest()
 		})
 	}
 }
@@ -52,7 +52,7 @@ func TestRunningReassignmentIsNotOfferedDuringItsCancellation(t *testing.T) {
 	r.clientSends(reassignment(model.ReassignmentTarget{TopicPartition: t0, Cancel: true}))
 	r.pauseBefore(nextZooKeeperCall)
 
-	r.wantNoRequest()
+	r.wantNoHeldRequest()
 }
 
 func TestReassignmentOfAnotherPartitionIsNewRequest(t *testing.T) {
@@ -64,7 +64,7 @@ func TestReassignmentOfAnotherPartitionIsNewRequest(t *testing.T) {
 
 	r.clientSends(reassignment(moveTo(u0, 4, 2)))
 
-	r.wantUnwritten("the reassignment of u-0")
+	r.wantUnwrittenRequest("the reassignment of u-0")
 }
 
 func TestReassignmentStaysOfferedAfterRequestThatChangesNothing(t *testing.T) {
@@ -137,7 +137,7 @@ func TestReassignmentIsForgottenWithItsTopic(t *testing.T) {
 	r.makeBroker2Controller() // a controller that resigns forgets all topics
 	r.run()
 
-	r.wantNoRequest()
+	r.wantNoHeldRequest()
 }
 
 // The way back is a reassignment too. It can't finish here, because an original replica is down.
@@ -150,7 +150,7 @@ func TestAbandonedReassignmentIsNotOfferedAgain(t *testing.T) {
 
 	r.operatorAbandonsRequest()
 
-	r.wantNoRequest()
+	r.wantNoHeldRequest()
 }
 
 func TestReassignmentIsOfferedAgainIfAbandoningFails(t *testing.T) {

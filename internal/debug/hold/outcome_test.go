@@ -41,8 +41,8 @@ var allClaims = []string{
 
 // These functions end a pause with a drop.
 
-func endByTimer(r *rig)    { r.endPause(hold.Unattended) }
-func endByQuitting(r *rig) { r.endPause(hold.ByResigning) }
+func endByTimer(r *rig)    { r.resumeByTimer() }
+func endByQuitting(r *rig) { r.quit() }
 
 func loseRole(r *rig) {
 	r.makeBroker2Controller()
@@ -224,7 +224,7 @@ func TestOutcomeSaysOnlyWhatZooKeeperHasConfirmed(t *testing.T) {
 			r.makeBroker2Controller()
 			r.run()
 
-			r.wantOutcome(tt.wantPhrase)
+			r.wantDropMessage(tt.wantPhrase)
 			wantEqual(t, "Abandoned", r.dropOutcome.Abandoned, tt.wantAbandoned)
 			wantPhraseIf(t, "Text", r.dropOutcome.Text, saysAbandoned, tt.wantAbandoned)
 		})

@@ -27,9 +27,9 @@ func TestElectionStaysCurrentWhenOldLeaderReturns(t *testing.T) {
 	r := newPendingElectionRig(t)
 
 	r.startBroker(1)
-	r.wantCurrent()
+	r.wantStepNotOutdated()
 
-	r.endPause(hold.Unattended)
+	r.resumeByTimer()
 	r.wantLeaderAndISR(2, []int32{2, 3})
 	wantEqual(t, "outcome of a drop", r.dropOutcome, nil)
 }
@@ -39,9 +39,9 @@ func TestElectionIsOutdatedWhenNewLeaderRestarts(t *testing.T) {
 
 	r.startBroker(1)
 	r.restartBroker(2)
-	r.wantOutdated("broker 2 has restarted, and taking the step would give t-0 a different leader than the controller would choose")
+	r.wantStepOutdated("broker 2 has restarted, and taking the step would give t-0 a different leader than the controller would choose")
 
-	r.endPause(hold.Unattended)
+	r.resumeByTimer()
 	r.wantLeaderAndISR(3, []int32{3})
 }
 
@@ -50,7 +50,7 @@ func TestElectionIsOutdatedWhenNewLeaderDies(t *testing.T) {
 
 	r.killBroker(2)
 
-	r.wantOutdated("broker 2 is down, and taking the step would leave t-0 without a working leader")
+	r.wantStepOutdated("broker 2 is down, and taking the step would leave t-0 without a working leader")
 }
 
 func TestStepIsOutdatedByChangeThatOnlyPollFinds(t *testing.T) {
@@ -62,7 +62,7 @@ func TestStepIsOutdatedByChangeThatOnlyPollFinds(t *testing.T) {
 	wantEqual(t, "Change", r.hold.Outdated().Change, "broker 2 is down")
 
 	r.startBroker(2)
-	r.wantOutdated("broker 2 has restarted, and taking the step would give t-0 a different leader than the controller would choose")
+	r.wantStepOutdated("broker 2 has restarted, and taking the step would give t-0 a different leader than the controller would choose")
 }
 
 func TestISRExpansionIsOutdatedWhenFollowerRestarts(t *testing.T) {
@@ -73,7 +73,7 @@ func TestISRExpansionIsOutdatedWhenFollowerRestarts(t *testing.T) {
 
 	r.restartBroker(2)
 
-	r.wantOutdated("broker 2 has restarted, and taking the step would write a stale ISR for t-0")
+	r.wantStepOutdated("broker 2 has restarted, and taking the step would write a stale ISR for t-0")
 }
 
 func TestEndOfReassignmentIsOutdatedWhenNewReplicaDies(t *testing.T) {
@@ -84,7 +84,7 @@ func TestEndOfReassignmentIsOutdatedWhenNewReplicaDies(t *testing.T) {
 
 	r.killBroker(4)
 
-	r.wantOutdated("broker 4 is down, and taking the step would remove the old replicas of t-0 before all new ones are in sync")
+	r.wantStepOutdated("broker 4 is down, and taking the step would remove the old replicas of t-0 before all new ones are in sync")
 }
 
 // One BrokerChange event takes its brokers out of the ISRs in the order of their hashes. After a pause,
@@ -96,7 +96,7 @@ func TestLastBrokerToDieStaysInISR(t *testing.T) {
 			r.pause()
 			r.killBroker(order...)
 
-			r.endPause(hold.Unattended)
+			r.resumeByTimer()
 
 			last := order[2]
 			r.wantLeaderAndISR(model.NoLeader, []int32{last})
@@ -115,7 +115,7 @@ func TestWriteIsJudgedByStateReadFromZooKeeper(t *testing.T) {
 
 	r.startBroker(1)
 
-	r.wantCurrent()
+	r.wantStepNotOutdated()
 }
 
 // newPendingUncleanElectionRig returns a rig whose controller is about to write an unclean election for
@@ -124,7 +124,7 @@ func newPendingUncleanElectionRig(t *testing.T) *rig {
 	r := newRig(t)
 	killLastInSync(r)
 	r.pauseBefore(leaderAndISRWrite)
-	r.wantCurrent()
+	r.wantStepNotOutdated()
 	return r
 }
 
@@ -132,9 +132,9 @@ func TestUncleanElectionIsOutdatedOnceDisabled(t *testing.T) {
 	r := newPendingUncleanElectionRig(t)
 
 	r.configure(model.UncleanSetting, "false")
-	r.wantOutdated("unclean election has been disabled, and taking the step would lose records from t-0")
+	r.wantStepOutdated("unclean election has been disabled, and taking the step would lose records from t-0")
 
-	r.endPause(hold.Unattended)
+	r.resumeByTimer()
 	r.wantLeaderAndISR(model.NoLeader, []int32{1})
 }
 
@@ -143,7 +143,7 @@ func TestUncleanElectionIsOutdatedOnceInSyncReplicaReturns(t *testing.T) {
 
 	r.startBroker(1)
 
-	r.wantOutdated("broker 1 is back, and taking the step would lose records from t-0")
+	r.wantStepOutdated("broker 1 is back, and taking the step would lose records from t-0")
 }
 
 func TestDisablingUncleanElectionOutdatesOnlyThatTopicsUncleanElections(t *testing.T) {
@@ -157,7 +157,7 @@ func TestDisablingUncleanElectionOutdatesOnlyThatTopicsUncleanElections(t *testi
 
 	r.configure(model.UncleanSetting, "false") // for t only
 
-	r.wantOutdated("unclean election has been disabled, and taking the step would lose records from t-0")
+	r.wantStepOutdated("unclean election has been disabled, and taking the step would lose records from t-0")
 }
 
 func TestStepWaitsWhileZooKeeperIsUnreachable(t *testing.T) {
@@ -179,11 +179,11 @@ func TestDeletionIsOutdatedOnceItsMarkerIsRemoved(t *testing.T) {
 	r.pauseBefore(startOfLogDeletion)
 
 	r.deleteZnode(model.DeleteTopicPath("t"))
-	r.wantOutdated("the request was withdrawn, and taking the step would delete t anyway")
+	r.wantStepOutdated("the request was withdrawn, and taking the step would delete t anyway")
 
-	r.endPause(hold.Unattended)
+	r.resumeByTimer()
 	r.wantLeaderAndISR(1, []int32{1, 2, 3})
-	r.wantOutcome("All records in t were kept", "Not restored")
+	r.wantDropMessage("All records in t were kept", "Not restored")
 	wantEqual(t, "held request", r.hold.Request(), nil)
 }
 
@@ -193,7 +193,7 @@ func TestClientOfWithdrawnDeletionGetsError(t *testing.T) {
 	r.pauseBefore(nextPartitionTransition)
 
 	r.deleteZnode(model.DeleteTopicPath("t"))
-	r.endPause(hold.Unattended)
+	r.resumeByTimer()
 
 	response, _ := r.lastResponse(request).(*model.DeleteTopicsResponse)
 	if response == nil {
@@ -212,7 +212,7 @@ func TestDeletionIsOutdatedByDeathInAnyPartition(t *testing.T) {
 	r.killBroker(4)
 	r.hold.Release(hold.ByKeypress)
 
-	r.wantOutdated("broker 4 is down, and taking the step would delete only some of the logs for t, then stall")
+	r.wantStepOutdated("broker 4 is down, and taking the step would delete only some of the logs for t, then stall")
 }
 
 func TestRemovingReassignmentZnodeMattersUntilAssignmentIsWritten(t *testing.T) {
@@ -226,11 +226,11 @@ func TestRemovingReassignmentZnodeMattersUntilAssignmentIsWritten(t *testing.T) 
 
 	t.Run("before the write", func(t *testing.T) {
 		r := withdrawAt(t, zkSet("/brokers/topics/t"))
-		r.wantOutdated("the request was withdrawn, and taking the step would carry out the reassignment anyway")
+		r.wantStepOutdated("the request was withdrawn, and taking the step would carry out the reassignment anyway")
 	})
 	t.Run("after the write", func(t *testing.T) {
 		r := withdrawAt(t, leaderAndISRWrite)
-		r.wantCurrent()
+		r.wantStepNotOutdated()
 	})
 }
 
@@ -240,7 +240,7 @@ func TestReassignmentDoesNotOverwriteNewPartitions(t *testing.T) {
 	r.pauseBefore(startOf("ApiPartitionReassignment"))
 
 	r.addPartitionT1(onBrokers(2))
-	r.endPause(hold.Unattended)
+	r.resumeByTimer()
 
 	wantEqual(t, "partitions of t", r.engine.View().Topic("t").PartitionCount(), 2)
 	const want = "partitions were added to the topic, and taking the step would remove the new partitions from t"
@@ -262,7 +262,7 @@ func TestOutdatedStepCountsTopicsOrPartitions(t *testing.T) {
 
 		r.killBroker(2)
 
-		r.wantOutdated("broker 2 is down, and taking the step would leave 3 partitions without a working leader")
+		r.wantStepOutdated("broker 2 is down, and taking the step would leave 3 partitions without a working leader")
 	})
 
 	t.Run("topics of a deletion", func(t *testing.T) {
@@ -274,6 +274,6 @@ func TestOutdatedStepCountsTopicsOrPartitions(t *testing.T) {
 			r.deleteZnode(model.DeleteTopicPath(topic))
 		}
 
-		r.wantOutdated("the request was withdrawn, and taking the step would delete 3 topics anyway")
+		r.wantStepOutdated("the request was withdrawn, and taking the step would delete 3 topics anyway")
 	})
 }

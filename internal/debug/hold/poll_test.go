@@ -92,7 +92,7 @@ func TestFailedPollCountsNoBrokerAsDeparted(t *testing.T) {
 
 			r.noticeChanges()
 
-			r.wantDeparted(4) // it was dead before the failed poll
+			r.wantDepartedBrokers(4) // it was dead before the failed poll
 			r.wantNextStepToWait()
 			wantEqual(t, "last known brokers", model.BrokerIDs(r.hold.Registrations()), []int32{1, 2, 3})
 		})

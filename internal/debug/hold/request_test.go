@@ -3,7 +3,6 @@ package hold_test
 import (
 	"testing"
 
-	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
@@ -18,7 +17,7 @@ func TestRequestIsFoundWhileItsPartitionIsBeingCreated(t *testing.T) {
 
 	r.clientSends(reassignment(moveTo(t1, 3)))
 
-	r.wantUnwritten("the reassignment of t-1")
+	r.wantUnwrittenRequest("the reassignment of t-1")
 }
 
 func TestRequestToMoveBackIsNewRequest(t *testing.T) {
@@ -28,7 +27,7 @@ func TestRequestToMoveBackIsNewRequest(t *testing.T) {
 	r.run()
 
 	r.clientReassignsT0To(1, 2, 3)
-	r.wantUnwritten("the reassignment of t-0")
+	r.wantUnwrittenRequest("the reassignment of t-0")
 
 	// Abandoning it undoes only the second reassignment.
 	r.pauseBefore(responseToClient)
@@ -54,12 +53,12 @@ func TestRequestBehindOtherWorkIsFound(t *testing.T) {
 		r.createTopic("u", onBrokers(1))
 		r.leaderProposesISR(1, 2)
 		r.pauseBefore(endOf("AlterPartition")) // has written a state, but elected nobody
-		r.wantNoRequest()
+		r.wantNoHeldRequest()
 
 		r.clientReassignsT0To(4, 2)
 		r.noticeChanges()
 		r.operatorRequestsSteppedDeletion("u") // is queued after the reassignment
-		r.wantUnwritten("the reassignment of t-0")
+		r.wantUnwrittenRequest("the reassignment of t-0")
 	})
 
 	t.Run("behind the deletion of an unknown topic", func(t *testing.T) {
@@ -69,7 +68,7 @@ func TestRequestBehindOtherWorkIsFound(t *testing.T) {
 
 		r.clientReassignsT0To(4, 2)
 
-		r.wantUnwritten("the reassignment of t-0")
+		r.wantUnwrittenRequest("the reassignment of t-0")
 	})
 }
 
@@ -91,7 +90,7 @@ func TestRequestZnodeMayBeRemovedIfReadingItFailed(t *testing.T) {
 			r.deleteZnode(model.PreferredReplicaElectionPath)
 			r.hold.Take(r.engine.At(), tt.readResult)
 
-			r.wantCurrent()
+			r.wantStepNotOutdated()
 		})
 	}
 }
@@ -103,7 +102,7 @@ func TestRequestZnodeMayBeRemovedOnceItIsCarriedOut(t *testing.T) {
 
 	r.deleteZnode(model.ReassignPartitionsPath)
 
-	r.wantCurrent()
+	r.wantStepNotOutdated()
 }
 
 func TestWithdrawnRequestDoesNotOutdateLaterEvents(t *testing.T) {
@@ -111,10 +110,10 @@ func TestWithdrawnRequestDoesNotOutdateLaterEvents(t *testing.T) {
 	requestPreferredElectionByZnode(r)
 	r.pauseBefore(leaderAndISRWrite)
 	r.deleteZnode(model.PreferredReplicaElectionPath)
-	r.endPause(hold.Unattended)
+	r.resumeByTimer()
 
 	r.clientReassignsT0To(4, 2)
 	r.pauseBefore(startOfEvent)
 
-	r.wantCurrent()
+	r.wantStepNotOutdated()
 }

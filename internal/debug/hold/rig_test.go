@@ -23,7 +23,7 @@ import (
 //	r.killBroker(1)            // the controller will elect broker 2
 //	r.pauseBefore(leaderAndISRWrite) // pause just before it writes the new leader
 //	r.killBroker(2)
-//	r.wantOutdated("broker 2 is down, and taking the step would leave t-0 without a working leader")
+//	r.wantStepOutdated("broker 2 is down, and taking the step would leave t-0 without a working leader")
 //
 // The methods that change the cluster are in situations_test.go, and the checks are in expect_test.go.
 
@@ -194,6 +194,10 @@ func (r *rig) endPause(by hold.Exit) {
 	}
 	r.run()
 }
+
+func (r *rig) resumeByKeypress() { r.endPause(hold.ByKeypress) }
+func (r *rig) resumeByTimer()    { r.endPause(hold.Unattended) }
+func (r *rig) quit()             { r.endPause(hold.ByResigning) }
 
 // mustRequestDrop asks, as the operator, for the pending step to be dropped.
 func (r *rig) mustRequestDrop(command model.DropStep) {

@@ -31,7 +31,7 @@ func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 				r.endPause(exit)
 
 				r.wantLeaderAndISR(1, []int32{1, 2, 3})
-				r.wantOutcome("the deletion of t is abandoned because", "the logs stay")
+				r.wantDropMessage("the deletion of t is abandoned because", "the logs stay")
 			})
 		}
 	}

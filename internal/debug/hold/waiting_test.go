@@ -3,7 +3,6 @@ package hold_test
 import (
 	"testing"
 
-	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
@@ -77,7 +76,7 @@ func TestHoldIsForOperatorUntilControllerRunsFreely(t *testing.T) {
 	wantEqual(t, "IsForOperator after abandoning", r.hold.IsForOperator(), true)
 
 	r.clientReassignsT0To(4) // as a client
-	r.endPause(hold.ByKeypress)
+	r.resumeByKeypress()
 	wantEqual(t, "IsForOperator after the pause", r.hold.IsForOperator(), false)
 }
 
