@@ -3,14 +3,16 @@ package hold_test
 import (
 	"testing"
 
-	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
-// The Hold responds to ListPartitionReassignments for a paused controller, or returns nil to make the client
-// wait. It must not omit a reassignment, or kafka-reassign-partitions --verify would remove its throttles.
+// The Hold responds to ListPartitionReassignments on behalf of a paused controller. It must not omit a
+// reassignment, or kafka-reassign-partitions --verify would remove its throttles. If in doubt, it returns nil,
+// and the client has to wait for the controller.
 //
-// The tests use the rig in rig_test.go. pauseBefore pauses the controller just before the named step.
+// The rig (see rig_test.go) has brokers 1 to 4, and partition t-0 on brokers 1, 2 and 3, led by broker 1.
+// Its controller moves only when told to: run lets it work until it is idle, and pauseBefore steps it up to
+// the named step and leaves it paused there. noticeChanges lets the Hold see what has just happened.
 
 var listAll = &model.ListPartitionReassignments{All: true}
 
@@ -18,9 +20,10 @@ func TestListingKeepsReassignmentUntilItsLastEventEnds(t *testing.T) {
 	r := newRig(t)
 	r.clientReassignsT0To(1, 2, 4)
 	r.run()
-	r.leaderProposesISR(1, 2, 3, 4) // completes the reassignment
+	r.leaderProposesISR(1, 2, 3, 4) // broker 4 has caught up, so this event completes the reassignment
 
-	for _, step := range []string{startOf("AlterPartition"), requestToBroker(3, "StopReplica"), endOf("AlterPartition")} {
+	steps := []string{startOf("AlterPartition"), requestToBroker(3, "StopReplica"), endOf("AlterPartition")}
+	for _, step := range steps {
 		r.pauseBefore(step)
 		if got := r.hold.ListReassignments(listAll); got == nil || len(got.Partitions) != 1 {
 			t.Errorf("at %q: got %+v, want one reassignment", step, got)
@@ -33,29 +36,32 @@ func TestListingKeepsReassignmentUntilItsLastEventEnds(t *testing.T) {
 	}
 }
 
+func TestListingIsLeftToRunningController(t *testing.T) {
+	r := newRig(t)
+
+	wantEqual(t, "response", r.hold.ListReassignments(listAll), nil)
+}
+
 func TestListingWaitsIfItMightOmitReassignment(t *testing.T) {
 	tests := []struct {
-		name    string
-		prepare func(*rig)
+		name        string
+		duringPause func(*rig)
 	}{
-		{"no pause", func(r *rig) { r.unpause() }},
-		{"queued request", func(r *rig) { r.clientReassignsT0To(4) }},
-		{"request in progress", func(r *rig) {
+		{"reassignment is queued", func(r *rig) { r.clientReassignsT0To(4) }},
+		{"reassignment by znode is queued", func(r *rig) { r.clientReassignsT0ByZnodeTo(4) }},
+		{"reassignment is being started", func(r *rig) {
 			r.clientReassignsT0To(4)
 			r.pauseBefore(endOf("ApiPartitionReassignment"))
 		}},
-		{"request by znode", func(r *rig) {
-			const request = `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[4]}]}`
-			r.putZnode(model.ReassignPartitionsPath, []byte(request))
-		}},
-		{"failover", func(r *rig) {
+		{"failover is in progress", func(r *rig) {
 			r.triggerFailover()
 			r.pauseBefore(nextReplicaTransition)
 		}},
-		{"drop is due", func(r *rig) {
-			const isPaused = true
-			r.hold.OperatorWrites([]string{model.DeleteTopicPath("t")}, isPaused)
-			r.hold.Release(hold.Unattended)
+		{"new controller epoch is about to start", func(r *rig) {
+			// If the pause times out during the operator's deletion, the Hold drops the controller's
+			// next step, which means starting a new epoch in its place.
+			r.operatorRequestsSteppedDeletion("t")
+			r.scheduleDropByTimer()
 		}},
 	}
 	for _, tt := range tests {
@@ -63,7 +69,7 @@ func TestListingWaitsIfItMightOmitReassignment(t *testing.T) {
 			r := newRig(t)
 			r.pause()
 
-			tt.prepare(r)
+			tt.duringPause(r)
 			r.noticeChanges()
 
 			wantEqual(t, "response", r.hold.ListReassignments(listAll), nil)
@@ -71,12 +77,13 @@ func TestListingWaitsIfItMightOmitReassignment(t *testing.T) {
 	}
 }
 
-// A change of settings reports the same controller state as a failover, but loads no reassignments.
+// The event that changes kstate's settings has the same ControllerState as a failover, but it loads no
+// reassignments from ZooKeeper.
 func TestListingDoesNotWaitForSettingsChange(t *testing.T) {
 	r := newRig(t)
 	r.pause()
 
-	r.inject(&model.SettingsLearned{})
+	r.inject(&model.SettingsLearned{}) // queues a SettingsChange event
 
 	wantEqual(t, "pending events", len(r.hold.Events()), 1)
 	if r.hold.ListReassignments(listAll) == nil {
@@ -84,13 +91,18 @@ func TestListingDoesNotWaitForSettingsChange(t *testing.T) {
 	}
 }
 
+// In the middle of an event, the Hold lists the reassignments as they were when the event began.
 func TestListingWaitsIfStateBeforeEventIsUnknown(t *testing.T) {
 	r := newRig(t)
-	killLeader(r)
+	r.killBroker(1)
 	r.pauseBefore(nextPartitionTransition)
 
-	r.hold.Adopt(nil, nil) // forgets the controller's state at the start of the event
+	r.forgetStateAtEventStart()
 
 	wantEqual(t, "response", r.hold.ListReassignments(listAll), nil)
-	r.wantNoHeldRequest()
+	r.wantNoHeldRequest() // nor does it make up a reassignment for the operator to abandon
 }
+
+// forgetStateAtEventStart puts the Hold in the position of one that has taken over a controller in the middle
+// of an event, without being given the controller's earlier state.
+func (r *rig) forgetStateAtEventStart() { r.hold.Adopt(nil, nil) }

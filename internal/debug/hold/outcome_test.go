@@ -58,7 +58,7 @@ func loseRoleAfterRestartOf(broker int32) func(*rig) {
 
 // loseRoleDuringDrop loses the role just before a drop restores the state of t-0.
 func loseRoleDuringDrop(r *rig) {
-	r.hold.Release(hold.Unattended)
+	r.scheduleDropByTimer()
 	r.pauseBefore(leaderAndISRWrite)
 	r.makeBroker2Controller()
 	r.run()
@@ -218,7 +218,7 @@ func TestOutcomeSaysOnlyWhatZooKeeperHasConfirmed(t *testing.T) {
 			r := newRig(t)
 			r.operatorRequestsSteppedDeletion("t")
 			r.pauseBefore(startOfLogDeletion)
-			r.hold.Release(hold.Unattended)
+			r.scheduleDropByTimer()
 			r.pauseBefore(tt.roleLostAt)
 
 			r.makeBroker2Controller()

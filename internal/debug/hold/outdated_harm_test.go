@@ -101,12 +101,14 @@ func TestStepIsOutdatedOnlyByHarmfulChange(t *testing.T) {
 		},
 		{
 			name:  "preferred election is withdrawn",
-			cause: requestPreferredElectionByZnode, pauseBefore: leaderAndISRWrite, change: znodeIsRemoved(model.PreferredReplicaElectionPath),
+			cause: requestPreferredElectionByZnode, pauseBefore: leaderAndISRWrite,
+			change:   znodeIsRemoved(model.PreferredReplicaElectionPath),
 			wantHarm: electsAnyway,
 		},
 		{
 			name:  "preferred election is withdrawn too late",
-			cause: requestPreferredElectionByZnode, pauseBefore: nextRequestToBroker, change: znodeIsRemoved(model.PreferredReplicaElectionPath),
+			cause: requestPreferredElectionByZnode, pauseBefore: nextRequestToBroker,
+			change:   znodeIsRemoved(model.PreferredReplicaElectionPath),
 			wantHarm: harmless,
 		},
 		{

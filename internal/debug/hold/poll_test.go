@@ -10,9 +10,14 @@ import (
 	"kstate/model"
 )
 
-// While the controller is paused, the Hold polls ZooKeeper itself. These tests check when it does so, and
-// that the controller's next step waits until a fresh poll has succeeded. The rig (see rig_test.go) is a Hold
-// with a controller and brokers 1 to 4.
+// A paused controller doesn't notice brokers coming and going. So once a watch reports such a change, the Hold
+// polls their registrations in ZooKeeper itself. These tests check when it does so, and that the controller's
+// next step waits until a fresh poll has succeeded.
+//
+// The rig (see rig_test.go) has brokers 1 to 4, and partition t-0 on brokers 1, 2 and 3, led by broker 1.
+// Its controller moves only when told to: run lets it work until it is idle, and pauseBefore steps it up to
+// the named step and leaves it paused there.
+// noticeChanges delivers the watches that have fired, and runs a poll if one is due.
 
 // newPollingRig returns a paused rig whose Hold has just polled the brokers, because broker 4 has died.
 func newPollingRig(t *testing.T) *rig {
@@ -25,28 +30,38 @@ func newPollingRig(t *testing.T) *rig {
 
 func TestPollsArePaced(t *testing.T) {
 	r := newPollingRig(t)
+
 	poll, wait := r.hold.NextPoll(r.now)
+
 	wantEqual(t, "poll right after another", poll, nil)
 	if wait <= 0 {
 		t.Fatalf("got a wait of %v until the next poll, want a positive one", wait)
 	}
 
 	// After that wait, exactly one poll starts.
-	r.now = r.now.Add(wait)
-	poll = r.mustStartPoll(r.now)
-	r.wantNoPollDue(r.now)
-	poll.Read(r.world.Perform)
-	r.hold.FinishPoll(poll, r.now)
+	r.mustStartPoll(r.now.Add(wait))
+	r.wantNoPollDue(r.now.Add(wait))
+}
 
-	// A running controller needs no polls.
+func TestPollsStopWhenControllerRuns(t *testing.T) {
+	r := newPollingRig(t)
+
 	r.unpause()
-	r.wantNoPollDue(r.now.Add(time.Hour))
 
-	// But a step that waits for a poll gets one at once.
-	r.hold.Release(hold.ByKeypress)
+	r.wantNoPollDue(r.now.Add(time.Hour))
+}
+
+// The first step after a pause waits for a fresh poll, so that poll must not wait for its turn.
+func TestPollStartsAtOnceWhenPauseEnds(t *testing.T) {
+	r := newPollingRig(t)
+
+	r.hold.Release(hold.ByKeypress) // the operator resumes the controller
+	r.unpause()
+
 	r.mustStartPoll(r.now)
 }
 
+// No broker has changed, and the controller has no work that depends on a znode.
 func TestPollIsNotNeededWhileNothingIsWatched(t *testing.T) {
 	r := newRig(t)
 	r.pause()
@@ -55,11 +70,13 @@ func TestPollIsNotNeededWhileNothingIsWatched(t *testing.T) {
 }
 
 func TestPollThatBeganBeforeChangeIsIgnored(t *testing.T) {
+	// A poll reads brokers 1, 2, 3 and 5. Broker 5 would give it away if the Hold used its result.
 	r := newPollingRig(t)
 	r.startBroker(5)
 	poll := r.mustStartPoll(r.now.Add(time.Second))
 	poll.Read(r.world.Perform)
 
+	// Broker 3 dies before that poll finishes.
 	r.killBroker(3)
 	r.noticeChanges()
 	r.hold.FinishPoll(poll, r.now)
@@ -68,9 +85,12 @@ func TestPollThatBeganBeforeChangeIsIgnored(t *testing.T) {
 	wantEqual(t, "last known brokers", model.BrokerIDs(r.hold.Registrations()), []int32{1, 2, 3})
 }
 
+// A broker has departed if it has died or restarted, and the controller has not handled that yet.
 func TestFailedPollCountsNoBrokerAsDeparted(t *testing.T) {
 	connectionLoss := model.Result{Code: model.CodeConnectionLoss}
-	secondIsDenied := model.Result{Ops: []model.OpResult{{}, {Code: model.CodeNoAuth}, {}}}
+	success := model.OpResult{Code: model.CodeOK}
+	denied := model.OpResult{Code: model.CodeNoAuth}
+	secondIsDenied := model.Result{Ops: []model.OpResult{success, denied, success}}
 	tests := []struct {
 		name      string
 		failingOp model.OpKind
@@ -87,7 +107,7 @@ func TestFailedPollCountsNoBrokerAsDeparted(t *testing.T) {
 				if call.Ops[0].Kind == tt.failingOp {
 					return &tt.result
 				}
-				return nil
+				return nil // other calls succeed
 			}
 
 			r.noticeChanges()
@@ -107,7 +127,7 @@ func TestPollSkipsChildrenWithoutRegistration(t *testing.T) {
 			return &model.Result{Ops: []model.OpResult{{Children: []string{"1", "2", "3", "4", "typo"}}}}
 		}
 		wantEqual(t, "registrations read", len(call.Ops), 4)
-		return nil
+		return nil // the read goes to ZooKeeper
 	}
 
 	r.noticeChanges()
@@ -120,11 +140,12 @@ func TestPollIsAwaitedFromFirstSignOfDeath(t *testing.T) {
 	requestPreferredElection(r)
 	r.pauseBefore(leaderAndISRWrite)
 
-	r.fireRegistrationWatch(2)
+	r.fireRegistrationWatch(2) // as if broker 2 had died
 
 	r.wantNextStepToWait()
 }
 
+// The controller's own list of brokers may be newer than the last poll's.
 func TestPollIsRepeatedOnceControllerHasListedBrokers(t *testing.T) {
 	r := newPollingRig(t)
 
@@ -143,16 +164,11 @@ func TestPollIsStillAwaitedAfterUnrelatedEvent(t *testing.T) {
 	r := newRig(t)
 	requestPreferredElection(r)
 	r.pauseBefore(endOfEvent)
-	r.fireRegistrationWatch(2)
+	r.fireRegistrationWatch(2) // as if broker 2 had died
 
 	r.takeStep() // ends the election event
 
 	r.wantNextStepToWait()
-}
-
-// fireRegistrationWatch reports that a broker's registration was deleted, but queues no BrokerChange event.
-func (r *rig) fireRegistrationWatch(broker int32) {
-	r.inject(&model.WatchFired{Kind: model.NodeDeleted, Path: model.BrokerIDPath(broker)})
 }
 
 func (r *rig) mustStartPoll(now time.Time) *hold.Poll {

@@ -6,9 +6,16 @@ import (
 	"kstate/model"
 )
 
-// These tests check which request the Hold finds the controller working on, and when it forgets one.
-// They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
-// pauseBefore steps the controller up to the named step, and leaves it paused there.
+// The Hold follows a paused controller, to show the operator the election, deletion or reassignment that it is
+// working on or about to start. These tests check which request that is, and when the Hold forgets one.
+//
+//	held request   the request that is shown, and that the operator may abandon
+//	unwritten      describes a held request that has changed nothing in ZooKeeper yet
+//	outdated       describes a step that must not be taken, for example because its request was withdrawn
+//
+// The rig (see rig_test.go) has brokers 1 to 4, and partition t-0 on brokers 1, 2 and 3, led by broker 1.
+// Its controller moves only when told to: run lets it work until it is idle, and pauseBefore steps it up to
+// the named step and leaves it paused there. noticeChanges lets the Hold see what has just happened.
 
 func TestRequestIsFoundWhileItsPartitionIsBeingCreated(t *testing.T) {
 	r := newRig(t)
@@ -23,10 +30,10 @@ func TestRequestIsFoundWhileItsPartitionIsBeingCreated(t *testing.T) {
 func TestRequestToMoveBackIsNewRequest(t *testing.T) {
 	r := newRig(t)
 	r.pause()
-	r.clientReassignsT0To(3, 2)
+	r.clientSends(reassignment(moveTo(t0, 3, 2)))
 	r.run()
 
-	r.clientReassignsT0To(1, 2, 3)
+	r.clientSends(reassignment(moveTo(t0, 1, 2, 3)))
 	r.wantUnwrittenRequest("the reassignment of t-0")
 
 	// Abandoning it undoes only the second reassignment.
@@ -41,7 +48,7 @@ func TestFinishedDeletionIsForgottenEvenIfTopicIsRecreated(t *testing.T) {
 	r.clientMarksForDeletion("t")
 	r.run()
 
-	r.writeTopicT(onBrokers(1))
+	r.writeTopicT(onBrokers(1)) // creates t anew
 	r.run()
 
 	wantEqual(t, "held request", r.hold.Request(), nil)
@@ -55,9 +62,9 @@ func TestRequestBehindOtherWorkIsFound(t *testing.T) {
 		r.pauseBefore(endOf("AlterPartition")) // has written a state, but elected nobody
 		r.wantNoHeldRequest()
 
-		r.clientReassignsT0To(4, 2)
+		r.clientSends(reassignment(moveTo(t0, 4, 2)))
 		r.noticeChanges()
-		r.operatorRequestsSteppedDeletion("u") // is queued after the reassignment
+		r.operatorRequestsSteppedDeletion("u") // the operator's own deletion must not jump the queue
 		r.wantUnwrittenRequest("the reassignment of t-0")
 	})
 
@@ -66,13 +73,14 @@ func TestRequestBehindOtherWorkIsFound(t *testing.T) {
 		r.clientMarksForDeletion("typo")
 		r.noticeChanges()
 
-		r.clientReassignsT0To(4, 2)
+		r.clientSends(reassignment(moveTo(t0, 4, 2)))
 
 		r.wantUnwrittenRequest("the reassignment of t-0")
 	})
 }
 
-// Removing a request's znode outdates the steps that are based on it. If the read failed, none is.
+// Removing a request's znode normally outdates the steps that carry the request out. But a controller that has
+// failed to read the znode is not carrying anything out.
 func TestRequestZnodeMayBeRemovedIfReadingItFailed(t *testing.T) {
 	tests := []struct {
 		name       string
@@ -88,7 +96,7 @@ func TestRequestZnodeMayBeRemovedIfReadingItFailed(t *testing.T) {
 			r.pauseBefore(zkGet(model.PreferredReplicaElectionPath))
 
 			r.deleteZnode(model.PreferredReplicaElectionPath)
-			r.hold.Take(r.engine.At(), tt.readResult)
+			r.finishStepWith(tt.readResult)
 
 			r.wantStepNotOutdated()
 		})
@@ -97,7 +105,7 @@ func TestRequestZnodeMayBeRemovedIfReadingItFailed(t *testing.T) {
 
 func TestRequestZnodeMayBeRemovedOnceItIsCarriedOut(t *testing.T) {
 	r := newRig(t)
-	r.clientReassignsT0ByZnodeTo(2, 1, 3)
+	r.clientReassignsT0ByZnodeTo(2, 1, 3) // only reorders the replicas, so it finishes at once
 	r.pauseBefore(zkDelete(model.ReassignPartitionsPath))
 
 	r.deleteZnode(model.ReassignPartitionsPath)
@@ -106,13 +114,14 @@ func TestRequestZnodeMayBeRemovedOnceItIsCarriedOut(t *testing.T) {
 }
 
 func TestWithdrawnRequestDoesNotOutdateLaterEvents(t *testing.T) {
+	// An election is withdrawn during a pause, and its outdated step is discarded when the pause times out.
 	r := newRig(t)
 	requestPreferredElectionByZnode(r)
 	r.pauseBefore(leaderAndISRWrite)
 	r.deleteZnode(model.PreferredReplicaElectionPath)
 	r.resumeByTimer()
 
-	r.clientReassignsT0To(4, 2)
+	r.clientSends(reassignment(moveTo(t0, 4, 2)))
 	r.pauseBefore(startOfEvent)
 
 	r.wantStepNotOutdated()

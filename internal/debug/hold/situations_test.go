@@ -56,6 +56,11 @@ func (r *rig) restartBroker(broker int32) {
 	r.startBroker(broker)
 }
 
+// fireRegistrationWatch reports that a broker's registration was deleted, but queues no BrokerChange event.
+func (r *rig) fireRegistrationWatch(broker int32) {
+	r.inject(&model.WatchFired{Kind: model.NodeDeleted, Path: model.BrokerIDPath(broker)})
+}
+
 // triggerFailover makes the rig's controller resign and win the next election.
 func (r *rig) triggerFailover() { r.deleteZnode(model.ControllerPath) }
 
@@ -115,6 +120,9 @@ func (r *rig) clientSends(request model.Request) uint64 {
 	return r.lastRequestID
 }
 
+// brokerSends is the same as clientSends. Only the kind of request shows that it comes from a broker.
+func (r *rig) brokerSends(request model.Request) { r.clientSends(request) }
+
 func (r *rig) operatorSends(request model.Request) uint64 {
 	r.lastRequestID++
 	id := r.lastRequestID | hold.OperatorRequestBit
@@ -152,11 +160,11 @@ func (r *rig) clientMarksForDeletion(topics ...string) {
 	}
 }
 
-// operatorRequestsSteppedDeletion creates that znode as the operator during a pause.
+// operatorRequestsSteppedDeletion creates that znode as the operator, who means to step through the deletion.
 func (r *rig) operatorRequestsSteppedDeletion(topic string) {
 	const isPaused = true
 	r.hold.OperatorWrites([]string{model.DeleteTopicPath(topic)}, isPaused)
-	r.clientMarksForDeletion(topic)
+	r.putZnode(model.DeleteTopicPath(topic), nil)
 }
 
 // sendDeleteTopics asks for the deletion of t as a client that waits for the response.
@@ -172,7 +180,7 @@ func (r *rig) sendDeleteTopics() uint64 {
 func (r *rig) leaderProposesISR(isr ...int32) {
 	view := r.engine.View()
 	current := view.Leadership(t0)
-	r.clientSends(&model.AlterPartition{
+	r.brokerSends(&model.AlterPartition{
 		BrokerID:    1,
 		BrokerEpoch: view.Broker(1).Epoch,
 		Partitions: []model.AlterPartitionEntry{

@@ -7,11 +7,17 @@ import (
 	"kstate/model"
 )
 
-// A stepped deletion is a topic deletion that the operator requests during a pause. These tests check that it
-// erases nothing without a keypress. A deletion has two erasures: first committed offsets, then logs.
+// A stepped deletion is a topic deletion that the operator requests during a pause, to watch it step by step.
+// These tests check that it erases nothing without a keypress. A deletion has two erasures: first committed
+// offsets, then logs. Hold.PermitErasure records the keypress for one of them.
 //
-// The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// pauseBefore steps the controller up to the named step, and leaves it paused there.
+// If the pause ends without a keypress, the Hold drops the controller's next step. That is, it starts a new
+// controller epoch in the step's place, and abandons the deletion.
+//
+// The rig (see rig_test.go) has brokers 1 to 4, and partition t-0 on brokers 1, 2 and 3, led by broker 1.
+// Its controller moves only when told to: run lets it work until it is idle, and pauseBefore steps it up to
+// the named step and leaves it paused there.
+// runUpTo also goes to a step, but without a pause by the operator.
 
 // The argument of NeedsKeypress says how the controller is running.
 const (
@@ -44,57 +50,79 @@ func TestSteppedDeletionNeedsKeypressForEachErasure(t *testing.T) {
 	r.pauseBefore(nextPartitionTransition)
 	r.hold.PermitErasure() // too early to count
 
-	for _, step := range []string{startOfOffsetDeletion, startOfLogDeletion} {
-		r.pauseBefore(step)
-		wantEqual(t, "NeedsKeypress at "+step, r.hold.NeedsKeypress(atFullSpeed), true)
-		wantEqual(t, "ErasesLogs at "+step, r.hold.ErasesLogs(), step == startOfLogDeletion)
+	r.pauseBefore(startOfOffsetDeletion)
+	wantEqual(t, "offsets: NeedsKeypress", r.hold.NeedsKeypress(atFullSpeed), true)
+	wantEqual(t, "offsets: ErasesLogs", r.hold.ErasesLogs(), false)
+	r.hold.PermitErasure()
+	wantEqual(t, "offsets: NeedsKeypress after a keypress", r.hold.NeedsKeypress(stepByStep), false)
 
-		r.hold.PermitErasure()
-		wantEqual(t, "NeedsKeypress after a keypress at "+step, r.hold.NeedsKeypress(stepByStep), false)
-	}
+	r.pauseBefore(startOfLogDeletion)
+	wantEqual(t, "logs: NeedsKeypress", r.hold.NeedsKeypress(atFullSpeed), true)
+	wantEqual(t, "logs: ErasesLogs", r.hold.ErasesLogs(), true)
+	r.hold.PermitErasure()
+	wantEqual(t, "logs: NeedsKeypress after a keypress", r.hold.NeedsKeypress(stepByStep), false)
 }
 
 // One BrokerChange resumes deletions twice: for the new brokers, and then for those that have restarted.
 // Kafka: KafkaController.processBrokerChange.
 func TestSecondLogErasureInOneEventNeedsItsOwnKeypress(t *testing.T) {
-	// Topic u is on broker 4. The deletion of t waits for broker 3.
+	// The deletion of t waits for broker 3.
 	r := newRig(t)
-	r.putZnode(model.TopicPath("u"), encodeTopic(model.Uuid{2}, []int32{4}))
+	r.createTopic("u", onBrokers(4))
 	r.killBroker(3)
 	r.clientMarksForDeletion("t")
 	r.run()
 
+	// The next BrokerChange finds broker 3 new, and broker 4 restarted.
 	r.clientMarksForDeletion("u")
 	r.startBroker(3)
 	r.restartBroker(4)
 	r.runUpTo(startOf("BrokerChange"))
 
-	for _, replica := range []string{"t-0@3", "u-0@4"} {
-		r.pauseBefore("move replica " + replica + " OfflineReplica -> ReplicaDeletionStarted")
-		wantEqual(t, "NeedsKeypress for "+replica, r.hold.NeedsKeypress(stepByStep), true)
-		r.hold.PermitErasure()
-	}
+	r.pauseBefore(logDeletionOnBroker(3, t0))
+	wantEqual(t, "NeedsKeypress for t", r.hold.NeedsKeypress(stepByStep), true)
+	r.hold.PermitErasure()
+
+	r.pauseBefore(logDeletionOnBroker(4, u0))
+	wantEqual(t, "NeedsKeypress for u", r.hold.NeedsKeypress(stepByStep), true)
 }
 
+// OperatorWrites announces the znodes that the operator is about to create.
 func TestOnlyDeletionRequestedDuringPauseIsStepped(t *testing.T) {
-	const paused, running = true, false
-	marker := model.DeleteTopicPath("t")
+	const whilePaused, whileRunning = true, false
 	r := newRig(t)
 
-	r.hold.OperatorWrites([]string{model.ReassignPartitionsPath}, paused)
-	r.hold.OperatorWrites([]string{marker}, running)
-	wantEqual(t, "Stepped after other requests", r.hold.Stepped(), nil)
+	r.hold.OperatorWrites([]string{model.ReassignPartitionsPath}, whilePaused)
+	r.hold.OperatorWrites([]string{model.DeleteTopicPath("t")}, whileRunning)
+	wantEqual(t, "stepped deletion after other requests", r.hold.Stepped(), nil)
 
-	r.hold.OperatorWrites([]string{marker}, paused)
-	r.hold.Disown(model.TopicConfigPath("t")) // another znode of the topic must not count
-	if got := r.hold.Stepped(); got == nil || !got.Own {
-		t.Errorf("Stepped: got %+v, want the operator's own deletion", got)
-	}
-
-	r.hold.Disown(marker)
-	wantEqual(t, "Stepped without its marker", r.hold.Stepped(), nil)
+	r.hold.OperatorWrites([]string{model.DeleteTopicPath("t")}, whilePaused)
+	r.wantSteppedDeletion()
 }
 
+// Disown takes such an announcement back, because the znode was never created or has been deleted.
+func TestDeletionIsNotSteppedWithoutItsZnode(t *testing.T) {
+	r := newRig(t)
+	r.operatorRequestsSteppedDeletion("t")
+
+	r.hold.Disown(model.TopicConfigPath("t")) // another znode of the topic must not count
+	r.wantSteppedDeletion()
+
+	r.hold.Disown(model.DeleteTopicPath("t"))
+	wantEqual(t, "stepped deletion without its znode", r.hold.Stepped(), nil)
+}
+
+func (r *rig) wantSteppedDeletion() {
+	r.t.Helper()
+	deletion := r.hold.Stepped()
+	if deletion == nil {
+		r.t.Fatal("got no stepped deletion, want one")
+	}
+	wantEqual(r.t, "the deletion is attributed to the operator", deletion.Own, true)
+}
+
+// When the operator resumes at full speed, CarryOutStepped turns a stepped deletion into an ordinary one,
+// which needs no more keypresses. It returns that deletion.
 func TestSteppedDeletionIsCarriedOutUnlessDropIsDue(t *testing.T) {
 	t.Run("no drop is due", func(t *testing.T) {
 		r := newRig(t)
@@ -104,19 +132,19 @@ func TestSteppedDeletionIsCarriedOutUnlessDropIsDue(t *testing.T) {
 		carriedOut := r.hold.CarryOutStepped()
 
 		wantEqual(t, "a deletion is carried out", carriedOut != nil, true)
-		wantEqual(t, "HasStepped", r.hold.HasStepped(), false)
+		wantEqual(t, "it is still stepped", r.hold.HasStepped(), false)
 	})
 
 	t.Run("drop is due", func(t *testing.T) {
 		r := newRig(t)
 		r.operatorRequestsSteppedDeletion("t")
 		r.pauseBefore(leaderAndISRWrite)
-		r.hold.Release(hold.Unattended)
+		r.scheduleDropByTimer()
 
 		carriedOut := r.hold.CarryOutStepped()
 		r.run()
 
-		wantEqual(t, "deletion carried out", carriedOut, nil)
+		wantEqual(t, "a deletion is carried out", carriedOut != nil, false)
 		r.wantLeaderAndISR(1, []int32{1, 2, 3})
 	})
 }
@@ -128,7 +156,7 @@ func TestSteppedDeletionComesBeforeLaterRequests(t *testing.T) {
 
 	r.clientReassignsT0To(4, 2)
 
-	wantEqual(t, "What", r.heldRequest().What, "the deletion of t")
+	wantEqual(t, "the request shown to the operator", r.heldRequest().What, "the deletion of t")
 }
 
 func TestClientsDeletionNeedsKeypressOnlyWhenStepping(t *testing.T) {
@@ -149,7 +177,9 @@ func TestClientsDeletionNeedsKeypressOnlyWhenStepping(t *testing.T) {
 
 func TestReassignmentDeletesOldReplicaWithoutKeypress(t *testing.T) {
 	r := newRig(t)
-	completeReassignment(r)
+	r.clientReassignsT0To(1, 4)
+	r.run()
+	r.leaderProposesISR(1, 2, 3, 4) // broker 4 has caught up
 
 	r.pauseBefore(logDeletionOnBroker(2, t0))
 

@@ -17,6 +17,7 @@ const (
 	nextZooKeeperWrite      = "call set"
 	nextPartitionTransition = "move partition" // in the partition state machine
 	nextReplicaTransition   = "move replica"   // in the replica state machine
+	nextDeletionMark        = "mark"           // adds a topic to a set such as the topics to be deleted, or removes it
 	nextRequestToBroker     = "send"
 	responseToClient        = "reply"
 	endOfEvent              = "end"
@@ -57,3 +58,6 @@ func logDeletionOnBroker(broker int32, tp model.TopicPartition) string {
 func requestToBroker(broker int32, request string) string {
 	return fmt.Sprintf("send to broker %d %s", broker, request)
 }
+
+// connectionToBroker names the step that opens the controller's channel to a broker.
+func connectionToBroker(broker int32) string { return fmt.Sprintf("link up broker %d", broker) }
