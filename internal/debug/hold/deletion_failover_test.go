@@ -7,28 +7,34 @@ import (
 	"kstate/model"
 )
 
-// These tests cover topic deletions that continue in a new controller epoch, after a failover or a drop.
-// A drop starts a new epoch instead of taking the pending step. A deletion is "offered" if it is the held
-// request, which the operator may abandon, and "inherited" if an earlier controller may have begun it.
+// The operator can abandon a topic deletion until the brokers are told to delete its logs. These tests cover
+// deletions that continue in a new controller epoch. That follows a failover, or a drop: the discarding of
+// a paused controller's next step.
 //
-// The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// pauseBefore steps the controller up to the named step, and leaves it paused there.
+//	offered     The deletion is the held request: the one that the operator is shown, and may abandon.
+//	inherited   An earlier controller may have begun the deletion.
+//	stepped     The operator requested the deletion during a pause. It is abandoned if the pause times out.
+//
+// The rig (see rig_test.go) has brokers 1 to 4, and partition t-0 on brokers 1, 2 and 3, led by broker 1.
+// Its controller moves only when told to: run lets it work until it is idle, and pauseBefore steps it up to
+// the named step and leaves it paused there. noticeChanges lets the Hold see what has just happened.
 
-// A new controller can't know how far an earlier one got, so the Hold goes by the partition states.
+// A new controller can't know how far an earlier one got, so the Hold goes by the partitions' state znodes.
+// A deletion shrinks their ISRs before it deletes the logs.
 func TestInheritedDeletionIsTooLateIfItsStatesHaveChanged(t *testing.T) {
-	tests := []struct{ name, roleLostAt, wantTooLate string }{
-		{name: "states are untouched", roleLostAt: startOfEvent},
-		{name: "ISR has shrunk", roleLostAt: startOfLogDeletion, wantTooLate: "an earlier controller may have"},
+	tests := []struct{ name, roleLostBefore, wantTooLate string }{
+		{name: "states are untouched", roleLostBefore: startOfEvent},
+		{name: "ISR has shrunk", roleLostBefore: startOfLogDeletion, wantTooLate: "an earlier controller may have"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
 			r.clientMarksForDeletion("t")
-			r.pauseBefore(tt.roleLostAt)
+			r.pauseBefore(tt.roleLostBefore)
 
-			r.loseRoleAndResumeDeletion()
+			r.loseAndRegainRole()
 
-			wantPhrase(t, "TooLate", r.heldRequest().TooLate, tt.wantTooLate)
+			wantPhrase(t, "reason why it is too late", r.heldRequest().TooLate, tt.wantTooLate)
 		})
 	}
 }
@@ -39,18 +45,18 @@ func TestInheritedDeletionIsTooLateIfItsStatesAreGone(t *testing.T) {
 	r.pauseBefore(zkDelete("/brokers/topics/t/partitions/0/state"))
 	r.deleteZnode(model.TopicPartitionStatePath(t0))
 
-	r.loseRoleAndResumeDeletion()
+	r.loseAndRegainRole()
 
-	wantEqual(t, "TooLate", r.heldRequest().TooLate, "an earlier controller may have deleted the logs")
+	wantEqual(t, "reason why it is too late", r.heldRequest().TooLate, "an earlier controller may have deleted the logs")
 }
 
-// loseRoleAndResumeDeletion makes the paused controller lose its role and win it back. It pauses again at
-// the new epoch's first replica transition.
-func (r *rig) loseRoleAndResumeDeletion() {
+// loseAndRegainRole makes the paused controller lose its role and win it back. It pauses again in the
+// middle of that failover.
+func (r *rig) loseAndRegainRole() {
 	r.t.Helper()
 	r.triggerFailover()
 	r.noticeChanges()
-	r.hold.Release(hold.ByLosingRole)
+	r.hold.Release(hold.ByLosingRole) // drops the step that was pending
 	r.pauseBefore(startOf("Reelect"))
 	r.pauseBefore(nextReplicaTransition)
 }
@@ -62,10 +68,11 @@ func TestInheritedDeletionMayHaveErasedOffsets(t *testing.T) {
 
 	r.pauseBefore(nextReplicaTransition)
 
-	wantPhrase(t, "Lost", r.heldRequest().Lost, "offsets for t may have been deleted")
-	wantEqual(t, "Returns", r.heldRequest().Returns, "Abandoning removes the request, and the logs stay intact.")
+	wantPhrase(t, "what is already lost", r.heldRequest().Lost, "offsets for t may have been deleted")
+	wantEqual(t, "effect of abandoning", r.heldRequest().Returns, "Abandoning removes the request, and the logs stay intact.")
 }
 
+// The failover finds the operator's request in ZooKeeper, but no earlier controller can have acted on it.
 func TestDeletionRequestedDuringFailoverIsNotInherited(t *testing.T) {
 	r := newRig(t)
 	r.triggerFailover()
@@ -74,43 +81,65 @@ func TestDeletionRequestedDuringFailoverIsNotInherited(t *testing.T) {
 	r.operatorRequestsSteppedDeletion("t")
 	r.pauseBefore(nextReplicaTransition)
 
-	wantEqual(t, "Lost", r.heldRequest().Lost, "")
+	wantEqual(t, "what is already lost", r.heldRequest().Lost, "")
 }
 
-func TestFailoverOffersItsElectionBeforeItsDeletion(t *testing.T) {
+// newBusyFailoverRig returns a rig whose next failover has two jobs. It elects a leader for t-0, because
+// broker 1 is dead, and then deletes topic u.
+func newBusyFailoverRig(t *testing.T) *rig {
 	r := newRig(t)
 	r.createTopic("u", onBrokers(4))
 	r.triggerFailover()
 	r.clientMarksForDeletion("u")
 	r.killBroker(1)
+	return r
+}
 
+// wantNoLeadersReverted checks that abandoning a deletion would not write back any earlier leader and ISR.
+func wantNoLeadersReverted(t *testing.T, deletion *model.HeldRequest) {
+	t.Helper()
+	wantEqual(t, "leaders that abandoning would revert", deletion.Withdrawal.Leaders, nil)
+}
+
+func TestFailoverOffersItsElectionBeforeItsDeletion(t *testing.T) {
+	r := newBusyFailoverRig(t)
+
+	// The election is offered until it is written.
 	r.pauseBefore(electionOf(t0))
 	r.pauseBefore(leaderAndISRWrite)
 	r.wantUnwrittenRequest("the offline election of t-0")
 
-	// Abandoning the deletion of u must not undo that election.
+	// Next comes the deletion of u. Abandoning that must not undo the election.
 	r.pauseBefore(transitionOf(u0))
-	wantEqual(t, "states to restore", r.heldRequest().Withdrawal.Leaders, nil)
+	wantNoLeadersReverted(t, r.heldRequest())
 }
 
-// The failover has elected a leader for t-0 by the time that the operator asks to delete t.
 func TestAbandoningDeletionKeepsElectionOfSameEvent(t *testing.T) {
-	r := newRig(t)
-	r.createTopic("u", onBrokers(4))
-	r.triggerFailover()
-	r.clientMarksForDeletion("u")
-	r.killBroker(1)
-	r.pauseBefore(transitionOf(u0))
+	r := newBusyFailoverRig(t)
+	r.pauseBefore(transitionOf(u0)) // t-0 has its new leader by now
 
 	r.operatorRequestsSteppedDeletion("t")
 
-	wantEqual(t, "states to restore", r.hold.Stepped().Withdrawal.Leaders, nil)
+	deletionOfT := r.hold.Stepped()
+	wantNoLeadersReverted(t, deletionOfT)
+}
+
+// newHalfDeletedTopicRig returns a rig in which the deletion of t waits for broker 3, which is down.
+// Brokers 1 and 2 have deleted their logs. There is also a healthy topic u.
+func newHalfDeletedTopicRig(t *testing.T) *rig {
+	r := newRig(t)
+	r.createTopic("u", onBrokers(1))
+	r.killBroker(3)
+	r.run()
+	r.clientMarksForDeletion("t")
+	r.run()
+	return r
 }
 
 func TestDeletionThatFailoverHasNotQueuedIsNotOffered(t *testing.T) {
-	r := newBlockedDeletionRig(t)
+	r := newHalfDeletedTopicRig(t)
 	r.triggerFailover()
-	r.pauseBefore("mark") // the new controller has already read the pending deletions
+	r.pauseBefore(nextDeletionMark) // the failover has read /admin/delete_topics, which doesn't list u yet
 
 	r.clientMarksForDeletion("u")
 
@@ -119,29 +148,30 @@ func TestDeletionThatFailoverHasNotQueuedIsNotOffered(t *testing.T) {
 
 // The new controller deletes both topics, but some logs of t are already gone.
 func TestDeletionOffersOnlyIntactTopics(t *testing.T) {
-	r := newBlockedDeletionRig(t)
+	r := newHalfDeletedTopicRig(t)
 	r.triggerFailover()
 	r.clientMarksForDeletion("u")
 
 	r.pauseBefore(nextReplicaTransition)
 
 	held := r.heldRequest()
-	wantEqual(t, "TooLate", held.TooLate, "")
-	wantEqual(t, "deletions to withdraw", held.Withdrawal.Deletions, []string{"u"})
+	wantEqual(t, "reason why it is too late", held.TooLate, "")
+	wantEqual(t, "topics that abandoning would save", held.Withdrawal.Deletions, []string{"u"})
 }
 
-// The states of t look as if its logs were gone, but the Hold has seen that no broker was told to delete them.
+// The shrunken ISR of t-0 suggests that its logs may be gone, but the Hold has seen that no broker was told
+// to delete them.
 func TestDeletionHaltedByDropCanStillBeAbandoned(t *testing.T) {
 	r := newRig(t)
 	r.clientMarksForDeletion("t")
 	r.pauseBefore(startOfLogDeletion)
 	r.killBroker(3)
-	r.resumeByTimer()
+	r.resumeByTimer() // drops the step, which would now delete only some of the logs
 
-	r.startBroker(3)
+	r.startBroker(3) // resumes the deletion
 	r.pauseBefore(startOfLogDeletion)
 
-	wantEqual(t, "TooLate", r.heldRequest().TooLate, "")
+	wantEqual(t, "reason why it is too late", r.heldRequest().TooLate, "")
 }
 
 // The timer drops the step to abandon the operator's deletion of u. The new epoch goes on to delete t.
@@ -152,7 +182,7 @@ func TestDeletionResumedByDropIsNotOffered(t *testing.T) {
 	r.pauseBefore(startOfEvent)
 	r.operatorRequestsSteppedDeletion("u")
 	r.noticeChanges()
-	r.hold.Release(hold.Unattended)
+	r.scheduleDropByTimer()
 
 	r.pauseBefore(transitionOf(t0))
 

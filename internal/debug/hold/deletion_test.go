@@ -1,34 +1,42 @@
 package hold_test
 
 import (
-	"strings"
 	"testing"
 
 	"kstate/model"
 )
 
-// These tests check when the Hold offers a topic deletion for abandoning, and how it describes that.
-// "Offered" means that it is the held request, whose fields tell the operator what abandoning would restore
-// (Returns), what is already gone (Lost), or why it is no longer possible (TooLate).
+// The operator can abandon a topic deletion until the brokers are told to delete its logs. These tests check
+// when the Hold offers that, and how it describes the consequences.
 //
-// The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// pauseBefore steps the controller up to the named step, and leaves it paused there.
+//	offered    The deletion is the held request: the one that the operator is shown, and may abandon.
+//	stepped    The operator requested the deletion during a pause, and it has deleted no logs yet.
+//	outdated   The cluster has changed during the pause, so that the controller's next step would do harm.
+//
+// The rig (see rig_test.go) has brokers 1 to 4, and partition t-0 on brokers 1, 2 and 3, led by broker 1.
+// Its controller moves only when told to: run lets it work until it is idle, and pauseBefore steps it up to
+// the named step and leaves it paused there. noticeChanges lets the Hold see what has just happened.
+// runUpTo also goes to a step, but without a pause by the operator.
 
 func TestDeletionCanBeAbandonedUntilFirstLogIsDeleted(t *testing.T) {
 	r := newRig(t)
 	r.clientMarksForDeletion("t")
 
-	for _, step := range []string{startOfEvent, nextPartitionTransition, startOfLogDeletion, requestToBroker(1, "StopReplica")} {
+	// The StopReplica request to broker 1 is the first that deletes a log.
+	earlySteps := []string{startOfEvent, nextPartitionTransition, startOfLogDeletion, requestToBroker(1, "StopReplica")}
+	for _, step := range earlySteps {
 		r.pauseBefore(step)
 		held := r.heldRequest()
-		wantEqual(t, "Deletions at "+step, held.Withdrawal.Deletions, []string{"t"})
-		wantPhrase(t, "Returns at "+step, held.Returns, "Abandoning removes the request")
-		wantEqual(t, "Own at "+step, held.Own, false)
+		wantEqual(t, step+": topics that abandoning would save", held.Withdrawal.Deletions, []string{"t"})
+		wantPhrase(t, step+": effect of abandoning", held.Returns, "Abandoning removes the request")
+		wantEqual(t, step+": requested by the operator", held.Own, false)
 	}
 
-	for _, step := range []string{requestToBroker(2, "StopReplica"), startOf("TopicDeletionStopReplica")} {
+	lateSteps := []string{requestToBroker(2, "StopReplica"), startOf("TopicDeletionStopReplica")}
+	for _, step := range lateSteps {
 		r.pauseBefore(step)
-		wantPhrase(t, "TooLate at "+step, r.heldRequest().TooLate, "brokers have been told to delete the logs")
+		held := r.heldRequest()
+		wantPhrase(t, step+": reason why it is too late", held.TooLate, "brokers have been told to delete the logs")
 	}
 }
 
@@ -36,35 +44,36 @@ func TestDeletionOfManyTopicsNamesThem(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", onBrokers(1))
 	r.createTopic("v", onBrokers(1))
-	r.clientMarksForDeletion("t", "typo", "u", "v")
+	r.clientMarksForDeletion("t", "typo", "u", "v") // there is no topic "typo"
 
 	r.pauseBefore(startOfLogDeletion)
-	wantEqual(t, "What", r.heldRequest().What, "the deletion of 3 topics")
-	wantPhrase(t, "Returns", r.heldRequest().Returns, "t, u, v")
+	wantEqual(t, "held request", r.heldRequest().What, "the deletion of 3 topics")
+	wantPhrase(t, "effect of abandoning", r.heldRequest().Returns, "t, u, v")
 
+	// The warning about an outdated step counts them too.
 	r.killBroker(1)
 	r.noticeChanges()
-	wantPhrase(t, "Cost", r.hold.Outdated().Cost, "some of the logs for 3 topics")
+	wantPhrase(t, "harm of the outdated step", r.hold.Outdated().Cost, "some of the logs for 3 topics")
 }
 
 func TestDeletionOfOfflineTopicCanBeAbandoned(t *testing.T) {
 	r := newRig(t)
-	r.takeOffline()
+	r.takeOffline() // t-0 has no leader
 	r.clientMarksForDeletion("t")
 
 	r.pauseBefore(nextPartitionTransition)
 
-	wantEqual(t, "TooLate", r.heldRequest().TooLate, "")
+	wantEqual(t, "reason why it is too late", r.heldRequest().TooLate, "")
 }
 
 func TestAbandoningPromisesPreviousLeadersUnlessBrokerWentDown(t *testing.T) {
 	r := newRig(t)
 	r.operatorRequestsSteppedDeletion("t")
 	r.pauseBefore(startOfLogDeletion)
-	wantPhrase(t, "Returns", r.heldRequest().Returns, "previous leaders")
+	wantPhrase(t, "effect of abandoning", r.heldRequest().Returns, "previous leaders")
 
 	r.restartBroker(1)
-	wantNoPhrase(t, "Returns after a restart", r.heldRequest().Returns, "previous leaders")
+	wantNoPhrase(t, "effect of abandoning after a restart", r.heldRequest().Returns, "previous leaders")
 
 	r.operatorAbandonsRequest()
 	r.wantLeaderAndISR(2, []int32{2, 3})
@@ -74,7 +83,7 @@ func TestAbandoningRestoresStateBeforeFirstSuccessfulWrite(t *testing.T) {
 	r := newRig(t)
 	r.operatorRequestsSteppedDeletion("t")
 	r.pauseBefore(leaderAndISRWrite)
-	r.leaderWritesISRToZooKeeper(1, 3) // makes the pending write fail
+	r.leaderWritesISRToZooKeeper(1, 3) // bumps the znode's version, so that the pending write fails and is retried
 	r.pauseBefore(startOfLogDeletion)
 
 	r.operatorAbandonsRequest()
@@ -93,9 +102,9 @@ func TestResumedDeletionComesBeforeQueuedRequests(t *testing.T) {
 	r.pauseBefore(logDeletionOnBroker(3, t0))
 
 	r.clientSends(reassignment(moveTo(u0, 2)))
-	wantEqual(t, "What", r.heldRequest().What, "the deletion of t")
+	wantEqual(t, "held request", r.heldRequest().What, "the deletion of t")
 
-	// Withdrawing it can't save the topic, because the other brokers have deleted their logs.
+	// Withdrawing the deletion is no reason to stop, because the other brokers have deleted their logs.
 	r.deleteZnode(model.DeleteTopicPath("t"))
 	r.wantStepNotOutdated()
 }
@@ -109,20 +118,21 @@ func TestDeletionAfterAbandonedOneStartsAfresh(t *testing.T) {
 	r.clientMarksForDeletion("t")
 	r.pauseBefore(nextPartitionTransition)
 
-	wantEqual(t, "Lost", r.heldRequest().Lost, "")
+	wantEqual(t, "what is already lost", r.heldRequest().Lost, "")
 }
 
+// The Hold warns against abandoning a deletion once a client has been told that it succeeded.
 func TestDeletionIgnoresErrorsAndResponsesForOtherTopics(t *testing.T) {
 	r := newRig(t)
 	r.clientMarksForDeletion("t")
 	r.pauseBefore(nextPartitionTransition)
+	errorForT := model.DeletedTopic{TopicOrID: model.TopicOrID{Topic: "t"}, Error: model.ErrRequestTimedOut}
+	successForU := model.DeletedTopic{TopicOrID: model.TopicOrID{Topic: "u"}}
+	response := &model.DeleteTopicsResponse{Topics: []model.DeletedTopic{errorForT, successForU}}
 
-	r.hold.Replied(&model.Reply{Response: &model.DeleteTopicsResponse{Topics: []model.DeletedTopic{
-		{TopicOrID: model.TopicOrID{Topic: "t"}, Error: model.ErrRequestTimedOut},
-		{TopicOrID: model.TopicOrID{Topic: "u"}},
-	}}})
+	r.hold.Replied(&model.Reply{Response: response})
 
-	wantNoPhrase(t, "Done", r.heldRequest().Done, saysClientGotSuccess)
+	wantNoPhrase(t, "progress so far", r.heldRequest().Done, saysClientGotSuccess)
 }
 
 func TestDeletionIsNotOfferedInEventThatHaltsIt(t *testing.T) {
@@ -130,18 +140,20 @@ func TestDeletionIsNotOfferedInEventThatHaltsIt(t *testing.T) {
 	r.clientMarksForDeletion("t")
 	r.runUpTo(nextPartitionTransition)
 
-	r.killBroker(3)
+	r.killBroker(3) // a deletion is halted while one of its replicas is down
 	r.runUpTo(endOf("BrokerChange"))
 
 	r.wantNoHeldRequest()
 }
 
+// Brokers delete a topic's committed offsets before its logs. If an earlier controller began the deletion,
+// the Hold could say only that they may have been deleted.
 func TestDeletionInThisEpochHasCertainlyErasedOffsets(t *testing.T) {
 	r := newRig(t)
 	r.operatorRequestsSteppedDeletion("t")
 	r.pauseBefore(startOfLogDeletion)
 
-	wantPhrase(t, "Lost", r.heldRequest().Lost, "offsets for t have been deleted")
+	wantPhrase(t, "what is already lost", r.heldRequest().Lost, "offsets for t have been deleted")
 }
 
 func TestDeletionIsNeitherOfferedNorOutdatedOnceItsTopicIsGone(t *testing.T) {
@@ -150,64 +162,56 @@ func TestDeletionIsNeitherOfferedNorOutdatedOnceItsTopicIsGone(t *testing.T) {
 	r.pauseBefore(zkDelete("/admin/delete_topics/t"))
 	r.killBroker(1)
 
-	// Check before each remaining step of the event.
-	for step := r.engine.At(); !strings.HasPrefix(step.String(), startOfEvent); step = r.engine.At() {
+	// Go through the rest of this event, in the course of which the controller forgets t.
+	for !r.isBefore(startOfEvent) {
 		r.wantStepNotOutdated()
 		if !r.engine.View().KnowsTopic("t") {
 			r.wantNoHeldRequest()
 		}
-		r.hold.Take(step, r.perform(step))
+		r.takeStep()
 	}
 }
 
 func TestDeletionIsNotOutdatedByLeaderRestart(t *testing.T) {
 	r := newRig(t)
-	r.makeBroker2Preferred()
+	r.makeBroker2Preferred() // the replicas are now 2, 1, 3, and broker 1 still leads
 	r.clientMarksForDeletion("t")
 	r.pauseBefore(leaderAndISRWrite)
 
 	r.restartBroker(1)
 
-	if !r.runUpTo(nextRequestToBroker) {
+	reached := r.runUpTo(nextRequestToBroker) // stops early at an outdated step
+	if !reached {
 		t.Errorf("the controller stopped at %v, want it to write all states", r.engine.At())
 	}
 }
 
-// newBlockedDeletionRig returns a rig in which the deletion of t waits for broker 3, which is down.
-// Brokers 1 and 2 have deleted their logs. There is also a healthy topic u.
-func newBlockedDeletionRig(t *testing.T) *rig {
-	r := newRig(t)
-	r.createTopic("u", onBrokers(1))
-	r.killBroker(3)
-	r.run()
-	r.clientMarksForDeletion("t")
-	r.run()
-	return r
-}
-
 func TestDeletionAfterCancelledOneStartsAfresh(t *testing.T) {
-	// Cancel the first deletion by hand. The failover makes the controller forget it.
-	r := newBlockedDeletionRig(t)
+	r := newHalfDeletedTopicRig(t) // the deletion of t waits for broker 3; the others have deleted their logs
+
+	// Cancel that deletion by hand. The failover makes the controller forget it.
 	r.deleteZnode(model.DeleteTopicPath("t"))
 	r.triggerFailover()
 	r.run()
 
+	// A second deletion counts as having lost nothing, until it tells the brokers to delete logs itself.
 	r.operatorRequestsSteppedDeletion("t")
 	r.pauseBefore(nextPartitionTransition)
-	wantEqual(t, "HasStepped", r.hold.HasStepped(), true)
-	wantEqual(t, "Lost", r.heldRequest().Lost, "")
+	wantEqual(t, "the deletion is stepped", r.hold.HasStepped(), true)
+	wantEqual(t, "what is already lost", r.heldRequest().Lost, "")
 
 	r.pauseBefore(startOf("TopicDeletionStopReplica"))
-	wantEqual(t, "HasStepped after the logs are deleted", r.hold.HasStepped(), false)
-	wantPhrase(t, "TooLate", r.heldRequest().TooLate, "told to delete the logs")
+	wantEqual(t, "the deletion is stepped after the logs are deleted", r.hold.HasStepped(), false)
+	wantPhrase(t, "reason why it is too late", r.heldRequest().TooLate, "told to delete the logs")
 }
 
+// Without a failover, the controller goes on with a deletion even though its znode has been removed.
 func TestDeletionWhoseLogsAreGoneCannotBeSteppedAgain(t *testing.T) {
-	r := newBlockedDeletionRig(t)
+	r := newHalfDeletedTopicRig(t) // the deletion of t waits for broker 3; the others have deleted their logs
 	r.deleteZnode(model.DeleteTopicPath("t"))
 	r.run()
 
 	r.operatorRequestsSteppedDeletion("t")
 
-	wantEqual(t, "HasStepped", r.hold.HasStepped(), false)
+	wantEqual(t, "the deletion is stepped", r.hold.HasStepped(), false)
 }

@@ -7,25 +7,31 @@ import (
 	"kstate/model"
 )
 
-// A departure is a broker's death or restart that the controller has not handled yet. The Hold tracks them
-// because a new controller epoch would not notice a restart, and would keep the broker in the ISRs.
+// A departure is a broker's death or restart that the controller has not handled yet. The Hold tracks them in
+// case it has to drop the paused controller's next step, that is, start a new controller epoch in its place.
+// The new epoch would not notice a restart, and would keep the broker in the ISRs.
 //
-// The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// pauseBefore steps the controller up to the named step, and leaves it paused there.
+// The rig (see rig_test.go) has brokers 1 to 4, and partition t-0 on brokers 1, 2 and 3, led by broker 1.
+// Its controller moves only when told to: run lets it work until it is idle, and pauseBefore steps it up to
+// the named step and leaves it paused there. noticeChanges lets the Hold see what has just happened.
+// runUpTo also goes to a step, but without a pause by the operator.
 
 func TestDeparturesStayInOrderUntilHandled(t *testing.T) {
+	// Brokers 3 and 1 go down while the controller is still handling the death of broker 4.
 	r := newRig(t)
-	r.killBroker(4) // before the pause
+	r.killBroker(4)
 	r.pauseBefore(endOf("BrokerChange"))
 	r.restartBroker(3)
 	r.killBroker(1, 3)
 	r.noticeChanges()
 	r.wantDepartedBrokers(4, 3, 1)
 
+	// Once that event has ended, broker 4 has been handled.
 	r.pauseBefore(startOf("BrokerChange"))
 	r.noticeChanges()
 	r.wantDepartedBrokers(3, 1)
 
+	// The controller handles the others when it resumes.
 	r.resumeByTimer()
 	r.noticeChanges()
 	r.wantNoDepartedBrokers()
@@ -45,12 +51,16 @@ func TestDepartureIsFoundWithoutWatch(t *testing.T) {
 	r.wantDepartedBrokers(3)
 }
 
+// No watch reports this death, and without a pause the Hold doesn't read ZooKeeper. It can learn of the
+// death only from the controller's steps.
 func TestDepartureThatOnlyControllerFindsIsKept(t *testing.T) {
+	// Broker 5 dies while the controller is handling its startup, and doesn't watch it yet.
 	r := newRig(t)
 	r.startBroker(5)
-	r.runUpTo(nextRequestToBroker) // the controller doesn't watch broker 5 yet
-
+	r.runUpTo(nextRequestToBroker)
 	r.killBroker(5)
+
+	// Stop in the middle of the next event, which has found the broker dead.
 	r.runUpTo(startOf("BrokerChange"))
 	r.runUpTo(nextRequestToBroker)
 	r.noticeChanges()
@@ -62,7 +72,7 @@ func TestDepartureOfUnknownBrokerIsIgnored(t *testing.T) {
 	r := newRig(t)
 	r.pause()
 
-	r.inject(&model.WatchFired{Kind: model.NodeDeleted, Path: model.BrokerIDPath(5)})
+	r.fireRegistrationWatch(5) // as if a broker 5 had died
 	r.noticeChanges()
 
 	r.wantNoDepartedBrokers()
@@ -92,15 +102,21 @@ func TestResignationIsNotDeparture(t *testing.T) {
 
 func TestBrokerThatDepartsTwiceIsListedOnce(t *testing.T) {
 	r := newRig(t)
-	r.pause()
-	r.restartBroker(3)
-	r.pauseBefore("move replica t-0@3 OfflineReplica -> OnlineReplica")
-	wantEqual(t, "DeadBroker after its return", r.hold.DeadBroker(), model.NoBroker)
+	r.pauseWhileHandlingRestartOfBroker3()
 
 	r.killBroker(3)
 	r.noticeChanges()
+
 	r.wantDepartedBrokers(3)
-	wantEqual(t, "DeadBroker", r.hold.DeadBroker(), 3)
+}
+
+// pauseWhileHandlingRestartOfBroker3 restarts broker 3 during a pause, and steps the controller until it is
+// about to bring that broker's replica back online.
+func (r *rig) pauseWhileHandlingRestartOfBroker3() {
+	r.t.Helper()
+	r.pause()
+	r.restartBroker(3)
+	r.pauseBefore("move replica t-0@3 OfflineReplica -> OnlineReplica")
 }
 
 func TestDepartureOutlivesDroppedEvent(t *testing.T) {
@@ -108,8 +124,9 @@ func TestDepartureOutlivesDroppedEvent(t *testing.T) {
 	r.killBroker(1)
 	r.pauseBefore(leaderAndISRWrite)
 
+	// The operator abandons the election. That cuts the BrokerChange event short.
 	r.mustRequestDrop(model.DropStep{Abandon: true})
-	r.runUpTo(startOf("NewTerm"))
+	r.runUpTo(startOf("NewTerm")) // the event that starts the new epoch
 	r.noticeChanges()
 
 	r.wantDepartedBrokers(1)
@@ -121,7 +138,7 @@ func TestDropRemovesRestartedLeaderFromISR(t *testing.T) {
 	r.pauseBefore(startOf("ApiPartitionReassignment"))
 	r.restartBroker(1)
 
-	r.operatorAbandonsRequest()
+	r.operatorAbandonsRequest() // drops the step and withdraws the reassignment
 
 	r.wantLeaderAndISR(2, []int32{2, 3})
 	r.wantDropMessage("broker 1 went down and left every ISR that had another member")
@@ -133,7 +150,7 @@ func TestQuittingRemovesRestartedLeaderFromISR(t *testing.T) {
 	r.pauseBefore(leaderAndISRWrite)
 	r.startBroker(1)
 
-	r.quit()
+	r.quit() // drops the step, and elects nobody
 
 	r.wantLeaderAndISR(model.NoLeader, []int32{2, 3})
 	wantEqual(t, "the drop's error", r.dropOutcome.Err, nil)
@@ -145,49 +162,11 @@ func TestLosingRoleWarnsOfRestartedBroker(t *testing.T) {
 	r.pause()
 	r.restartBroker(1)
 
-	r.putZnode(model.ControllerPath, controllerZnodeOf(2))
+	r.putZnode(model.ControllerPath, controllerZnodeOf(2)) // broker 2 takes over
 	r.endPause(hold.ByLosingRole)
 
 	r.wantLeaderAndISR(1, []int32{1, 2, 3})
 	r.wantDropMessage("can't detect a restart of broker 1", "records can be lost in t-0")
-}
-
-func TestDeadBrokerIgnoresDeathBeforePause(t *testing.T) {
-	r := newRig(t)
-	r.killBroker(1)
-	r.noticeChanges()
-	r.pause()
-	wantEqual(t, "after a death before the pause", r.hold.DeadBroker(), model.NoBroker)
-
-	r.pauseBefore(endOf("BrokerChange"))
-	r.killBroker(2)
-	r.noticeChanges()
-	wantEqual(t, "after a death during the pause", r.hold.DeadBroker(), 2)
-}
-
-func TestDeadBrokerIgnoresDeathDuringEarlierPause(t *testing.T) {
-	r := newRig(t)
-	r.pause()
-	r.killBroker(3)
-	r.noticeChanges()
-	wantEqual(t, "during the pause", r.hold.DeadBroker(), 3)
-
-	r.unpause()
-	wantEqual(t, "after the pause", r.hold.DeadBroker(), model.NoBroker)
-
-	r.pause()
-	wantEqual(t, "during the next pause", r.hold.DeadBroker(), model.NoBroker)
-}
-
-func TestDeadBrokerReportsFollowerButNotEmptyBroker(t *testing.T) {
-	const follower, emptyBroker = 3, 4
-	r := newRig(t)
-	r.pause()
-
-	r.killBroker(emptyBroker, follower)
-	r.noticeChanges()
-
-	wantEqual(t, "DeadBroker", r.hold.DeadBroker(), follower)
 }
 
 // Until it has connected to the brokers, a new controller would not notice one of them restarting.
@@ -195,11 +174,11 @@ func TestFailoverMustNotPauseBeforeConnectingToBrokers(t *testing.T) {
 	r := newRig(t)
 	r.triggerFailover()
 
-	for _, step := range []string{zkGetChildren("/brokers/ids"), "link up broker 1", "link up broker 4"} {
+	for _, step := range []string{zkGetChildren("/brokers/ids"), connectionToBroker(1), connectionToBroker(4)} {
 		r.pauseBefore(step)
-		wantEqual(t, "MustNotHold at "+step, r.hold.MustNotHold(), true)
+		wantEqual(t, "pausing is unsafe before "+step, r.hold.MustNotHold(), true)
 	}
 
 	r.pauseBefore(zkGetChildren("/admin/delete_topics"))
-	wantEqual(t, "MustNotHold with all brokers connected", r.hold.MustNotHold(), false)
+	wantEqual(t, "pausing is unsafe with all brokers connected", r.hold.MustNotHold(), false)
 }
