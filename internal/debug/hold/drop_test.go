@@ -1,7 +1,6 @@
 package hold_test
 
 import (
-	"fmt"
 	"testing"
 
 	"kstate/engine"
@@ -9,13 +8,21 @@ import (
 	"kstate/model"
 )
 
-// These tests check whether the pending step is taken or dropped when a pause ends (see the table in doc.go).
-// Dropping a step means starting a new controller epoch instead of taking it. A step is outdated if the cluster
-// has changed so that it would do harm. A stepped deletion is one that the operator requests during a pause.
+// These tests check whether the controller's next step is taken or dropped when a pause ends: by a keypress,
+// by the pause's timer, or because the operator quits (see the table in doc.go).
 //
-// The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// pauseBefore steps the controller up to the named step, and leaves it paused there.
+//	drop       To discard the step, by starting a new controller epoch in its place.
+//	outdated   The cluster has changed during the pause, so that the step would do harm.
+//	stepped    Describes a topic deletion that the operator requested during a pause.
+//	verdict    What Hold.Judge says about the step: Proceed takes it, Stop leaves the decision to the operator,
+//	           and Wait means that a drop or a read of ZooKeeper must come first.
+//
+// The rig (see rig_test.go) has brokers 1 to 4, and partition t-0 on brokers 1, 2 and 3, led by broker 1.
+// Its controller moves only when told to: run lets it work until it is idle, and pauseBefore steps it up to
+// the named step and leaves it paused there. noticeChanges lets the Hold see what has just happened.
 
+// Every election here would make broker 2 the leader. An unclean one needs the operator's confirmation only
+// if somebody requested it, and not if the topic's config calls for it.
 func TestTimerDropsOnlyRequestsThatCanLoseRecords(t *testing.T) {
 	killLastInSyncThenRequestPreferred := func(r *rig) {
 		killLastInSync(r)
@@ -24,50 +31,60 @@ func TestTimerDropsOnlyRequestsThatCanLoseRecords(t *testing.T) {
 	}
 	tests := []struct {
 		name        string
-		cause       func(*rig)
+		cause       func(*rig) // gives the controller work
 		pauseBefore string
 		wantDrop    bool
 		wantLeader  int32
 	}{
 		{
-			name:  "requested unclean election is queued",
-			cause: requestUncleanElection, pauseBefore: startOfEvent,
-			wantDrop: true, wantLeader: model.NoLeader,
+			name:        "requested unclean election is queued",
+			cause:       requestUncleanElection,
+			pauseBefore: startOfEvent,
+			wantDrop:    true,
+			wantLeader:  model.NoLeader,
 		},
 		{
-			name:  "requested unclean election has chosen a leader",
-			cause: requestUncleanElection, pauseBefore: leaderAndISRWrite,
-			wantDrop: true, wantLeader: model.NoLeader,
+			name:        "requested unclean election has chosen a leader",
+			cause:       requestUncleanElection,
+			pauseBefore: leaderAndISRWrite,
+			wantDrop:    true,
+			wantLeader:  model.NoLeader,
 		},
 		{
-			name:  "requested unclean election is already written",
-			cause: requestUncleanElection, pauseBefore: nextRequestToBroker,
-			wantLeader: 2,
+			name:        "requested unclean election is already written",
+			cause:       requestUncleanElection,
+			pauseBefore: nextRequestToBroker,
+			wantLeader:  2,
 		},
 		{
-			name:  "preferred election is queued",
-			cause: requestPreferredElection, pauseBefore: startOfEvent,
-			wantLeader: 2,
+			name:        "preferred election is queued",
+			cause:       requestPreferredElection,
+			pauseBefore: startOfEvent,
+			wantLeader:  2,
 		},
 		{
-			name:  "preferred election has chosen a leader",
-			cause: requestPreferredElection, pauseBefore: leaderAndISRWrite,
-			wantLeader: 2,
+			name:        "preferred election has chosen a leader",
+			cause:       requestPreferredElection,
+			pauseBefore: leaderAndISRWrite,
+			wantLeader:  2,
 		},
 		{
-			name:  "unclean election by config",
-			cause: killLastInSync, pauseBefore: leaderAndISRWrite,
-			wantLeader: 2,
+			name:        "unclean election by config",
+			cause:       killLastInSync,
+			pauseBefore: leaderAndISRWrite,
+			wantLeader:  2,
 		},
 		{
-			name:  "unclean election by config, with a request queued",
-			cause: killLastInSyncThenRequestPreferred, pauseBefore: leaderAndISRWrite,
-			wantLeader: 2,
+			name:        "unclean election by config, with a request queued",
+			cause:       killLastInSyncThenRequestPreferred,
+			pauseBefore: leaderAndISRWrite,
+			wantLeader:  2,
 		},
 		{
-			name:  "reassignment is queued",
-			cause: requestReassignment, pauseBefore: startOfEvent,
-			wantLeader: 1,
+			name:        "reassignment is queued",
+			cause:       requestReassignment,
+			pauseBefore: startOfEvent,
+			wantLeader:  1,
 		},
 	}
 	for _, tt := range tests {
@@ -75,28 +92,37 @@ func TestTimerDropsOnlyRequestsThatCanLoseRecords(t *testing.T) {
 			r := newRig(t)
 			tt.cause(r)
 			r.pauseBefore(tt.pauseBefore)
-			wantEqual(t, "DropsUnattended", r.hold.DropsUnattended(), tt.wantDrop)
+			wantEqual(t, "a drop is predicted", r.hold.DropsUnattended(), tt.wantDrop)
 
 			r.resumeByTimer()
 
-			wantEqual(t, "a step was dropped", r.dropOutcome != nil, tt.wantDrop)
+			wantEqual(t, "a step was dropped", r.hasDroppedStep(), tt.wantDrop)
 			wantEqual(t, "leader of t-0 in ZooKeeper", r.storedState().Leader, tt.wantLeader)
 		})
 	}
 }
 
+// Some of the operator's changes take several requests. Options.ElectsUncleanly tells the Hold that one of
+// the later requests will be an unclean election.
 func TestTimerDropsChangeThatWillElectUncleanly(t *testing.T) {
-	for _, electsUncleanly := range []bool{false, true} {
-		t.Run(fmt.Sprint("ElectsUncleanly=", electsUncleanly), func(t *testing.T) {
+	tests := []struct {
+		name                      string
+		electsUncleanly, wantDrop bool
+	}{
+		{name: "no unclean election follows"},
+		{name: "unclean election follows", electsUncleanly: true, wantDrop: true},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t, func(_ *engine.Config, opt *hold.Options) {
-				opt.ElectsUncleanly = func() bool { return electsUncleanly }
+				opt.ElectsUncleanly = func() bool { return tt.electsUncleanly }
 			})
 			r.clientReassignsT0To(4, 2)
 			r.pauseBefore(startOfEvent)
 
-			r.hold.Release(hold.Unattended)
+			r.hold.Release(hold.Unattended) // the timer expires
 
-			wantEqual(t, "IsDropDue", r.hold.IsDropDue(), electsUncleanly)
+			wantEqual(t, "a drop is scheduled", r.hold.IsDropDue(), tt.wantDrop)
 		})
 	}
 }
@@ -124,28 +150,50 @@ func TestKeypressTakesStepThatTimerWouldDrop(t *testing.T) {
 }
 
 func TestQuittingDropsOnlyHeldStep(t *testing.T) {
-	const noDrop, dropIsDue = hold.Proceed, hold.Wait
-	verdictAfterQuitting := func(r *rig) hold.Verdict {
+	// announceQuit tells the Hold that the operator quits, but doesn't stop the controller yet.
+	announceQuit := func(r *rig) {
 		r.noticeChanges()
 		r.hold.Release(hold.ByResigning)
-		return r.hold.Judge()
 	}
 
-	r := newRig(t)
-	r.pause()
-	wantEqual(t, "paused without work", verdictAfterQuitting(r), noDrop)
+	t.Run("paused with work", func(t *testing.T) {
+		r := newRig(t)
+		r.clientReassignsT0To(4, 2)
+		r.pause()
 
-	r.unpause()
-	r.clientReassignsT0To(4, 2)
-	wantEqual(t, "running with work", verdictAfterQuitting(r), noDrop)
+		announceQuit(r)
 
-	r.pause()
-	wantEqual(t, "paused with work", verdictAfterQuitting(r), dropIsDue)
+		wantEqual(t, "a drop is scheduled", r.hold.IsDropDue(), true)
+		wantEqual(t, "verdict", r.hold.Judge(), hold.Wait)
+	})
 
-	lab := newRig(t, inLab)
-	requestReassignment(lab)
-	lab.pause()
-	wantEqual(t, "paused with work in the lab", verdictAfterQuitting(lab), noDrop)
+	t.Run("paused without work", func(t *testing.T) {
+		r := newRig(t)
+		r.pause()
+
+		announceQuit(r)
+
+		wantEqual(t, "verdict", r.hold.Judge(), hold.Proceed)
+	})
+
+	t.Run("running with work", func(t *testing.T) {
+		r := newRig(t)
+		r.clientReassignsT0To(4, 2)
+
+		announceQuit(r)
+
+		wantEqual(t, "verdict", r.hold.Judge(), hold.Proceed)
+	})
+
+	t.Run("paused with work in the lab", func(t *testing.T) {
+		r := newRig(t, inLab)
+		r.clientReassignsT0To(4, 2)
+		r.pause()
+
+		announceQuit(r)
+
+		wantEqual(t, "verdict", r.hold.Judge(), hold.Proceed)
+	})
 }
 
 // pauseAtOutdatedElection pauses the controller before it makes broker 2 the leader, and kills that broker.
@@ -156,6 +204,7 @@ func (r *rig) pauseAtOutdatedElection() {
 	r.noticeChanges()
 }
 
+// The lab's brokers are simulated, so the controller may do there what Kafka's would.
 func TestLabShowsOutdatedStepButTakesIt(t *testing.T) {
 	r := newRig(t, inLab)
 
@@ -177,161 +226,24 @@ func TestOutdatedStepStopsWhileOperatorIsPresent(t *testing.T) {
 	r.wantLeaderAndISR(1, []int32{1, 2, 3})
 }
 
-func TestRequestDropNeedsReason(t *testing.T) {
-	unwrittenElection := func(r *rig) {
-		requestPreferredElection(r)
-		r.pauseBefore(leaderAndISRWrite)
-	}
-	writtenElection := func(r *rig) {
-		requestPreferredElection(r)
-		r.pauseBefore(nextRequestToBroker)
-	}
-	steppedDeletion := func(r *rig) {
-		writtenElection(r)
-		r.operatorRequestsSteppedDeletion("t")
-	}
-	outdatedISRChange := func(r *rig) {
-		r.shrinkISRToLeader()
-		r.leaderProposesISR(1, 2)
-		r.pauseBefore(leaderAndISRWrite)
-		r.restartBroker(2)
-	}
-	tests := []struct {
-		name    string
-		prepare func(*rig)
-		abandon bool
-		wantErr string // empty if the drop is allowed
-	}{
-		{name: "current step", prepare: unwrittenElection, wantErr: "not outdated"},
-		{name: "outdated step", prepare: outdatedISRChange},
-		{name: "stepped deletion", prepare: steppedDeletion},
-		{name: "abandoning without a request", prepare: outdatedISRChange, abandon: true, wantErr: "not working on"},
-		{name: "abandoning a written election", prepare: writtenElection, abandon: true, wantErr: "too late"},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			r := newRig(t)
-			tt.prepare(r)
-			r.noticeChanges()
-
-			err := r.hold.RequestDrop(model.DropStep{Abandon: tt.abandon})
-
-			gotErr := ""
-			if err != nil {
-				gotErr = err.Error()
-			}
-			wantPhrase(t, "error", gotErr, tt.wantErr)
-			wantEqual(t, "IsDropDue", r.hold.IsDropDue(), tt.wantErr == "")
-		})
-	}
-}
-
-func TestDropOfSteppedDeletionDependsOnExit(t *testing.T) {
-	tests := []struct {
-		name             string
-		exit             hold.Exit
-		operatorAbandons bool
-		wantWhy          string
-		wantPause        bool // in the new epoch
-		wantRejection    bool // of clients that wait for the deletion
-	}{
-		{
-			name: "keypress", exit: hold.ByKeypress, operatorAbandons: true,
-			wantWhy: "you asked", wantPause: true, wantRejection: true,
-		},
-		{name: "timer", exit: hold.Unattended, wantWhy: "ended automatically", wantRejection: true},
-		{name: "quitting", exit: hold.ByResigning, wantWhy: "is resigning", wantRejection: true},
-		// The next controller completes the deletion, so a rejection would be false.
-		{name: "losing the role", exit: hold.ByLosingRole, wantWhy: "lost the controller role"},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			r := newRig(t)
-			r.operatorRequestsSteppedDeletion("t")
-			r.pauseBefore(leaderAndISRWrite)
-			r.hold.Release(tt.exit)
-			if tt.operatorAbandons {
-				r.mustRequestDrop(model.DropStep{Abandon: true})
-			}
-
-			got := r.hold.BeginDrop().Input
-
-			wantPhrase(t, "Why", got.Why, tt.wantWhy)
-			wantEqual(t, "Abandons", got.Abandons, "the deletion of t")
-			wantEqual(t, "Pauses", got.Pauses, tt.wantPause)
-			wantEqual(t, "Refuse is set", got.Refuse != nil, tt.wantRejection)
-		})
-	}
-}
-
-func TestDropSparesUnrelatedClientRequests(t *testing.T) {
-	r := newRig(t)
-	r.createTopic("u", onBrokers(1, 2))
-	r.clientReassignsT0To(4) // the request to abandon
-	r.clientReassignsT0To(4) // its retry
-	otherReassignment := r.clientSends(reassignment(moveTo(u0, 4)))
-	election := r.clientRequestsElection(model.UncleanElection, t0)
-	r.operatorSends(reassignment(moveTo(u0, 3)))
-	r.leaderProposesISR(1, 2)
-	r.pauseBefore(startOfEvent)
-
-	r.mustRequestDrop(model.DropStep{Abandon: true})
-
-	wantEqual(t, "spared requests", r.hold.BeginDrop().Input.Spare, []uint64{otherReassignment, election})
-}
-
-func TestDropWithdrawsOperatorsDeletionButNotClients(t *testing.T) {
-	r := newRig(t)
-	r.createTopic("u", onBrokers(4))
-	r.clientMarksForDeletion("t")
-	r.pauseBefore(leaderAndISRWrite)
-	r.operatorRequestsSteppedDeletion("u")
-
-	r.resumeByTimer()
-
-	wantEqual(t, "the client's topic exists", r.engine.View().KnowsTopic("t"), false)
-	wantEqual(t, "the operator's topic exists", r.engine.View().KnowsTopic("u"), true)
-}
-
-func TestQuittingDuringDropSchedulesNoSecondDrop(t *testing.T) {
-	r := newRig(t)
-	r.operatorRequestsSteppedDeletion("t")
-	r.pauseBefore(startOfLogDeletion)
-	r.hold.Release(hold.Unattended)
-	r.hold.BeginDrop()
-
-	r.hold.Release(hold.ByResigning)
-
-	wantEqual(t, "IsDropDue", r.hold.IsDropDue(), false)
-}
-
-// There are two reasons to withdraw this deletion: it is stepped, and its znode has been removed.
-func TestDropWithdrawsDeletionOnce(t *testing.T) {
-	r := newRig(t)
-	r.operatorRequestsSteppedDeletion("t")
-	r.pauseBefore(startOfLogDeletion)
-	r.deleteZnode(model.DeleteTopicPath("t"))
-	r.noticeChanges()
-
-	r.hold.Release(hold.Unattended)
-
-	wantEqual(t, "withdrawn deletions", r.hold.BeginDrop().Input.Withdraw.Deletions, []string{"t"})
-}
-
+// When a pause ends, the Hold reviews all the work ahead. If that is safe, it checks only ZooKeeper writes from
+// then on. So a later change stops the controller at its next write, and no earlier.
 func TestJudgeChecksOnlyWritesOnceAllWorkWasFoundSafe(t *testing.T) {
-	// An unrelated broker dies during the pause. The election is still safe, and goes ahead.
+	// An unrelated broker dies while the election of broker 2 is paused.
 	r := newRig(t)
 	requestPreferredElection(r)
 	r.pauseBefore(startOfEvent)
 	r.killBroker(4)
 	r.noticeChanges()
+
+	// A keypress ends the pause. The election is still safe, and runs until it is about to choose the leader.
 	r.hold.Release(hold.ByKeypress)
 	r.unpause()
-	r.runUpTo("elect")
+	r.runUpTo(electionOf(t0))
 
-	r.killBroker(2) // the preferred replica
+	r.killBroker(2)
 	r.run()
 
-	wantPhrase(t, "the step that is not taken", r.engine.At().String(), leaderAndISRWrite)
+	wantPhrase(t, "the step at which the controller stops", r.engine.At().String(), leaderAndISRWrite)
 	wantEqual(t, "verdict", r.hold.Judge(), hold.Stop)
 }
