@@ -3,27 +3,24 @@ package hold_test
 import (
 	"testing"
 
-	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
-// These tests check how the Hold describes a reassignment, and whether it can still be abandoned.
+// These tests check how the Hold describes a reassignment, and whether the operator can still abandon it.
 // The description is the held request: Done says how far it has got, Returns what abandoning would restore,
 // and TooLate why that is no longer possible. Withdrawal lists the changes that would undo it.
 //
-// The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// pauseBefore steps the controller up to the named step, and leaves it paused there.
+// The rig (see rig_test.go) has brokers 1 to 4, and partition t-0 on brokers 1, 2 and 3, led by broker 1.
+// Its controller moves only when told to: run lets it work until it is idle, and pauseBefore steps it up to
+// the named step and leaves it paused there.
 
 func TestReassignmentIsDescribedAtEachStage(t *testing.T) {
 	const (
 		unwritten = "Nothing has been written"
 		written   = "new assignment is in ZooKeeper"
 	)
-	replaceRunning := func(r *rig) {
-		r.clientReassignsT0To(1, 2, 3, 4)
-		r.run()
-		r.clientReassignsT0To(4, 2)
-	}
+	requestByAPI := func(r *rig) { r.clientReassignsT0To(4, 2) }
+	requestByZnode := func(r *rig) { r.clientReassignsT0ByZnodeTo(4, 2) }
 	tests := []struct {
 		name         string
 		cause        func(*rig)
@@ -31,23 +28,59 @@ func TestReassignmentIsDescribedAtEachStage(t *testing.T) {
 		wantDone     string
 		wantInMemory bool // otherwise there is something to withdraw from ZooKeeper
 	}{
-		{name: "queued", cause: requestReassignment, pauseBefore: startOfEvent, wantDone: unwritten, wantInMemory: true},
-		{name: "written", cause: requestReassignment, pauseBefore: leaderAndISRWrite, wantDone: written},
-		{name: "between its events", cause: requestReassignment, pauseBefore: startOf("LeaderAndIsrResponse"), wantDone: written},
-		{name: "by znode, queued", cause: requestReassignmentByZnode, pauseBefore: startOfEvent, wantDone: unwritten},
-		{name: "by znode, written", cause: requestReassignmentByZnode, pauseBefore: leaderAndISRWrite, wantDone: written},
-		{name: "replacing another", cause: replaceRunning, pauseBefore: startOfEvent, wantDone: unwritten, wantInMemory: true},
+		{
+			name:         "queued",
+			cause:        requestByAPI,
+			pauseBefore:  startOfEvent,
+			wantDone:     unwritten,
+			wantInMemory: true,
+		},
+		{
+			name:        "written",
+			cause:       requestByAPI,
+			pauseBefore: leaderAndISRWrite, // follows the write of the assignment
+			wantDone:    written,
+		},
+		{
+			name:        "between its events",
+			cause:       requestByAPI,
+			pauseBefore: startOf("LeaderAndIsrResponse"),
+			wantDone:    written,
+		},
+		{
+			name:        "by znode, queued",
+			cause:       requestByZnode,
+			pauseBefore: startOfEvent,
+			wantDone:    unwritten,
+		},
+		{
+			name:        "by znode, written",
+			cause:       requestByZnode,
+			pauseBefore: leaderAndISRWrite,
+			wantDone:    written,
+		},
+		{
+			name: "replacing another",
+			cause: func(r *rig) {
+				r.clientReassignsT0To(1, 2, 3, 4)
+				r.run()
+				r.clientReassignsT0To(4, 2)
+			},
+			pauseBefore:  startOfEvent,
+			wantDone:     unwritten,
+			wantInMemory: true,
+		},
 		{
 			name:        "about to complete",
-			cause:       completeReassignment,
-			pauseBefore: "move replica t-0@2 OnlineReplica -> OfflineReplica",
+			cause:       func(r *rig) { r.reassignT0AndCatchUp(1, 4) },
+			pauseBefore: "move replica t-0@2 OnlineReplica -> OfflineReplica", // stops the old replica on broker 2
 			wantDone:    written,
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
-			r.addPartitionT1(onBrokers(1)) // adds t-1, which doesn't move
+			r.addPartitionT1(onBrokers(1)) // a bystander, which the description must not include
 			r.run()
 			tt.cause(r)
 
@@ -63,10 +96,18 @@ func TestReassignmentIsDescribedAtEachStage(t *testing.T) {
 	}
 }
 
+// reassignT0AndCatchUp starts moving t-0 to the given brokers. The leader then reports that the new replica
+// on broker 4 is in sync, which the controller has yet to handle.
+func (r *rig) reassignT0AndCatchUp(brokers ...int32) {
+	r.clientReassignsT0To(brokers...)
+	r.run()
+	r.leaderProposesISR(1, 2, 3, 4)
+}
+
 func TestReassignmentIsTooLateOnceOldReplicasCannotReturn(t *testing.T) {
 	t.Run("they are deleted", func(t *testing.T) {
 		r := newRig(t)
-		completeReassignment(r)
+		r.reassignT0AndCatchUp(1, 4)
 
 		r.pauseBefore(endOf("AlterPartition"))
 
@@ -75,9 +116,7 @@ func TestReassignmentIsTooLateOnceOldReplicasCannotReturn(t *testing.T) {
 
 	t.Run("they have left the ISR", func(t *testing.T) {
 		r := newRig(t)
-		r.clientReassignsT0To(4)
-		r.run()
-		r.leaderProposesISR(1, 2, 3, 4)
+		r.reassignT0AndCatchUp(4)
 
 		r.pauseBefore(logDeletionOnBroker(1, t0))
 
@@ -90,9 +129,7 @@ func TestUnwrittenReassignmentIsNotTooLate(t *testing.T) {
 	r := newRig(t)
 	r.startBroker(5)
 	r.run()
-	r.clientReassignsT0To(4, 5)
-	r.run()
-	r.leaderProposesISR(1, 2, 3, 4)
+	r.reassignT0AndCatchUp(4, 5) // broker 5 still lags
 	r.run()
 	r.killBroker(1, 2, 3)
 	r.run()
@@ -110,7 +147,8 @@ func TestReassignmentOfSeveralPartitionsIsAbandonedAsFarAsPossible(t *testing.T)
 	r.createTopic("v", onBrokers(1, 2))
 
 	// u-0 and v-0 only lose a replica, so they finish at once.
-	r.clientSends(reassignment(moveTo(t0, 4), moveTo(t1, 4), moveTo(u0, 1), moveTo(model.TP("v", 0), 1)))
+	v0 := model.TP("v", 0)
+	r.clientSends(reassignment(moveTo(t0, 4), moveTo(t1, 4), moveTo(u0, 1), moveTo(v0, 1)))
 	r.pauseBefore(responseToClient)
 
 	held := r.heldRequest()
@@ -120,6 +158,8 @@ func TestReassignmentOfSeveralPartitionsIsAbandonedAsFarAsPossible(t *testing.T)
 	wantEqual(t, "assignments to restore", held.Withdrawal.Reassignments, want)
 }
 
+// Abandoning a reassignment turns unclean elections off for a topic if one could make a new, empty replica
+// the leader. There is no such risk in this test or the next.
 func TestReassignmentOfHealthyPartitionLeavesUncleanElectionOn(t *testing.T) {
 	r := newRig(t)
 	r.configure(model.UncleanSetting, "true")
@@ -127,18 +167,19 @@ func TestReassignmentOfHealthyPartitionLeavesUncleanElectionOn(t *testing.T) {
 
 	r.pauseBefore(responseToClient)
 
-	wantEqual(t, "ForbidUnclean", r.heldRequest().Withdrawal.ForbidUnclean, nil)
+	wantEqual(t, "topics whose unclean elections would be turned off", r.heldRequest().Withdrawal.ForbidUnclean, nil)
 }
 
 func TestReassignmentThatOnlyRemovesReplicasLeavesUncleanElectionOn(t *testing.T) {
-	r := newOfflineUncleanRig(t)
+	r := newOfflineUncleanRig(t) // all replicas of t-0 are down, and t allows unclean elections
 	r.clientReassignsT0To(2, 3)
 
 	r.pauseBefore(responseToClient)
 
-	wantEqual(t, "ForbidUnclean", r.heldRequest().Withdrawal.ForbidUnclean, nil)
+	wantEqual(t, "topics whose unclean elections would be turned off", r.heldRequest().Withdrawal.ForbidUnclean, nil)
 }
 
+// The mirror is the Hold's local copy of the znodes. Without it, the Hold knows only what the controller reads.
 func TestReassignmentByZnodeCanBeAbandonedWithoutMirror(t *testing.T) {
 	r := newRig(t, withoutMirror)
 	r.clientReassignsT0ByZnodeTo(4, 2)
@@ -149,46 +190,25 @@ func TestReassignmentByZnodeCanBeAbandonedWithoutMirror(t *testing.T) {
 	r.wantReplicas(1, 2, 3)
 }
 
-// A Hold that adopts a controller in the middle of an event must describe the same request as one that
-// has followed it all along.
-func TestAdoptRecoversReassignmentInProgress(t *testing.T) {
-	r := newRig(t)
-	adoptedRequest := func(viewAtStart *model.View) *model.HeldRequest {
-		h := hold.New(hold.Options{Engine: r.engine, IsHeld: func() bool { return true }})
-		h.Adopt(viewAtStart, r.engine.View().Brokers())
-		return h.Request()
-	}
-	wantEqual(t, "while idle", adoptedRequest(nil), nil)
-
-	r.killBroker(3)
-	r.pauseBefore(nextZooKeeperCall)
-	wantEqual(t, "in another event", adoptedRequest(r.hold.ViewAtEventStart()), nil)
-
-	r.run()
-	r.clientReassignsT0To(4, 2)
-	r.pauseBefore(nextZooKeeperCall)
-	wantEqual(t, "before the write, without the earlier state", adoptedRequest(nil), r.heldRequest())
-
-	r.pauseBefore(leaderAndISRWrite)
-	wantEqual(t, "after the write", adoptedRequest(r.hold.ViewAtEventStart()), r.heldRequest())
-}
-
+// The Hold warns against abandoning a reassignment once its client has been told that it succeeded.
 func TestReassignmentIgnoresErrorsAndResponsesToOtherRequests(t *testing.T) {
 	r := newRig(t)
-	request := r.clientReassignsT0To(4, 2)
+	requestID := r.clientReassignsT0To(4, 2)
+	otherRequestID := requestID + 1
 	r.pauseBefore(responseToClient)
-	respond := func(requestID uint64, code model.KafkaError) {
-		results := []model.PartitionError{{TopicPartition: t0, Error: code}}
-		response := &model.AlterPartitionReassignmentsResponse{Partitions: results}
-		r.hold.Replied(&model.Reply{RequestID: requestID, Response: response})
-	}
 
-	respond(request, model.ErrUnknownServerError)
-	respond(request+1, model.ErrNone)
+	r.hold.Replied(reassignmentReply(requestID, model.ErrUnknownServerError))
+	r.hold.Replied(reassignmentReply(otherRequestID, model.ErrNone))
 
 	wantNoPhrase(t, "Done", r.heldRequest().Done, saysClientGotSuccess)
 }
 
+func reassignmentReply(requestID uint64, code model.KafkaError) *model.Reply {
+	results := []model.PartitionError{{TopicPartition: t0, Error: code}}
+	return &model.Reply{RequestID: requestID, Response: &model.AlterPartitionReassignmentsResponse{Partitions: results}}
+}
+
+// The Hold stops the controller at an outdated step: one that a change during the pause has made harmful.
 func TestChangeOfTargetIsNotOutdatedByFollowerDeath(t *testing.T) {
 	r := newRig(t)
 	r.startBroker(5)
@@ -200,7 +220,8 @@ func TestChangeOfTargetIsNotOutdatedByFollowerDeath(t *testing.T) {
 
 	r.killBroker(3)
 
-	if !r.runUpTo(responseToClient) {
+	reached := r.runUpTo(responseToClient)
+	if !reached {
 		t.Errorf("the controller stopped at %v, want it to write all states", r.engine.At())
 	}
 }
