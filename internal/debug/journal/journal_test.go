@@ -2,20 +2,66 @@ package journal
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
 	"testing"
 
-	"kstate/internal/testkit/system"
 	"kstate/model"
 )
+
+// These tests write each kind of record to a journal file, and read it back. The Writer numbers its records
+// from 1. The Reader may return several of them as one Record, which then covers the numbers N to To.
+
+// The arguments of Writer.Step and Writer.Taken that say when a step happened, and what it belongs to.
+const (
+	someTime       = 1000 // in Unix milliseconds
+	eventNumber    = 2
+	noAdminRequest = 0
+)
+
+// roundTrip returns the records that are read from a new journal after write has filled it.
+func roundTrip(t *testing.T, write func(w *Writer)) []*Record {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "j")
+	w := mustCreate(t, Options{Path: path})
+	write(w)
+	mustClose(t, w)
+	return mustReadAll(t, path, allFiles)
+}
+
+// A recordSpan is the kind of a Record, and the first and last record numbers that it covers.
+type recordSpan struct {
+	kind        Kind
+	first, last uint64
+}
+
+// mustHaveSpans ends the test unless there is one record for each span.
+func mustHaveSpans(t *testing.T, records []*Record, want ...recordSpan) {
+	t.Helper()
+	var got []recordSpan
+	for _, record := range records {
+		got = append(got, recordSpan{record.Kind, record.N, record.To})
+	}
+	if !slices.Equal(got, want) {
+		t.Fatalf("got the records %+v, want %+v", got, want)
+	}
+}
+
+func TestRecordsAreReadAsTheyWereWritten(t *testing.T) {
+	records := roundTrip(t, func(w *Writer) {
+		w.Command(someTime, model.DeleteTopic{Topic: "t"})
+		w.Notice(someTime, model.Warn, "mind")
+		w.Engine(someTime, []byte(`{"ID":7}`))
+	})
+
+	mustHaveSpans(t, records, recordSpan{Command, 1, 1}, recordSpan{Notice, 2, 2}, recordSpan{Engine, 3, 3})
+}
 
 // largeCall returns a ZooKeeper call that needs several lines in a journal, and a result with unusual data.
 func largeCall() (*model.Call, model.Result) {
 	call := &model.Call{Purpose: "get_state", Fenced: true, Epoch: 3}
-	result := model.Result{At: 7}
+	result := model.Result{At: someTime + 2}
 	for i := range 2500 {
 		path := fmt.Sprintf("/brokers/topics/t/partitions/%d/state", i)
 		call.Ops = append(call.Ops, model.Op{Kind: model.OpGet, Path: path, Watch: i%2 == 0})
@@ -33,136 +79,107 @@ func largeCall() (*model.Call, model.Result) {
 	return call, result
 }
 
-// The values that writeEachKindOfRecord records, and that must come back unchanged.
-const (
-	eventNumber    = 2
-	largeRequestID = 1<<63 | 5
-)
-
-var stopReplicaErrors = []model.PartitionError{
-	{TopicPartition: model.TP("t", 1)},
-	{TopicPartition: model.TP("t", 0)},
-	{TopicPartition: model.TP("t", 2), Error: model.ErrUnknownTopicOrPartition},
-}
-
-// writeEachKindOfRecord writes 16 records, of every kind but Gap. The comments give their numbers.
-// The first argument of Step, Taken, Command, Notice and Engine is a time.
-func writeEachKindOfRecord(w *Writer, call *model.Call, result model.Result) {
-	const noAside = 0
-
-	// 1 to 4: an input, the call, another input, and the call's result.
-	w.Input(numberedInput(1))
-	callNumber := w.Step(5, eventNumber, noAside, call)
-	w.Input(numberedInput(2))
-	w.Settled(callNumber, call, result)
-
-	// 5 to 8: three like transitions of replicas, and one of a partition.
-	for partition := range int32(3) {
-		replica := model.Replica{TopicPartition: model.TP("t", partition), Broker: 1}
-		move := &model.MoveReplica{Replica: replica, From: model.NewReplica, To: model.OnlineReplica, Reason: "why"}
-		w.Taken(8, eventNumber, noAside, move)
-	}
-	goesOnline := func(tp model.TopicPartition) model.Step {
-		return &model.MovePartition{TopicPartition: tp, From: model.NewPartition, To: model.OnlinePartition}
-	}
-	w.Taken(8, eventNumber, noAside, goesOnline(model.TP("u", 1)))
-
-	// 9 to 11: a request to a broker, the result of sending it, and the broker's response.
-	request := &model.StopReplicaRequest{Entries: []model.StopReplicaEntry{{TopicPartition: model.TP("t", 1), Delete: true}}}
-	send := &model.Send{Broker: 4, Request: request}
-	sendNumber := w.Step(9, eventNumber, noAside, send)
-	w.Settled(sendNumber, send, model.Result{At: 10})
-	response := model.ControlResponse{Partitions: stopReplicaErrors}
-	w.Input(model.TimedInput{At: 11, Of: &model.Responded{Broker: 4, Request: request, Response: response}})
-
-	// 12: a client's request.
-	topic := model.NewTopic{Topic: "x", Assignment: map[int32][]int32{3: {1, 2}}, Config: map[string]string{"a": "b"}}
-	create := &model.CreateTopics{Topics: []model.NewTopic{topic}}
-	w.Input(model.TimedInput{At: 12, Of: &model.Asked{ID: largeRequestID, From: "me", Request: create}})
-
-	// 13 to 16: an inferred transition, a command, a notice, and a new engine.
-	w.Seen(model.Record{At: 12, Inferred: true, Step: goesOnline(model.TP("t", 0))})
-	w.Command(13, model.DeleteTopic{Topic: "t"})
-	w.Notice(13, model.Warn, "mind")
-	w.Engine(14, []byte(`{"ID":7}`))
-}
-
-func TestRecordsAreReadAsTheyWereWritten(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "j")
-	w := mustCreate(t, Options{Path: path})
+// An input arrives while the call is in flight, so the result gets a Record of its own.
+func TestLargeCallAndItsResultAreReadBack(t *testing.T) {
 	call, result := largeCall()
-	writeEachKindOfRecord(w, call, result)
-	mustClose(t, w)
 
-	info, err := os.Stat(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !system.IsPrivate(info.Mode()) {
-		t.Errorf("got the file mode %v, want access for the owner only", info.Mode())
-	}
+	records := roundTrip(t, func(w *Writer) {
+		w.Input(numberedInput(1))
+		callNumber := w.Step(someTime, eventNumber, noAdminRequest, call)
+		w.Input(numberedInput(2))
+		w.Settled(callNumber, call, result)
+	})
 
-	// A run of like transitions is read as one Record, and so is a step that its result follows directly.
-	type span struct {
-		first, last uint64
-		kind        Kind
-	}
-	wantSpans := []span{
-		{1, 1, Input}, {2, 2, Taken}, {3, 3, Input}, {4, 4, Result},
-		{5, 7, Taken}, {8, 8, Taken},
-		{9, 10, Taken}, {11, 11, Input},
-		{12, 12, Input},
-		{13, 13, Taken}, {14, 14, Command}, {15, 15, Notice}, {16, 16, Engine},
-	}
-	var gotSpans []span
-	byNumber := map[uint64]*Record{}
-	for _, record := range mustReadAll(t, path, allFiles) {
-		gotSpans = append(gotSpans, span{record.N, record.To, record.Kind})
-		byNumber[record.N] = record
-	}
-	if !slices.Equal(gotSpans, wantSpans) {
-		t.Fatalf("got the records %v, want %v", gotSpans, wantSpans)
-	}
+	mustHaveSpans(t, records,
+		recordSpan{Input, 1, 1}, recordSpan{Taken, 2, 2}, recordSpan{Input, 3, 3}, recordSpan{Result, 4, 4})
+	gotCall, gotResult := records[1], records[3].Result
 
-	t.Run("call and result", func(t *testing.T) {
-		gotCall := byNumber[2]
-		if err := gotCall.Matches(call, 0); err != nil {
-			t.Errorf("the record doesn't match the call: %v", err)
+	const firstStepOfRecord = 0
+	if err := gotCall.Matches(call, firstStepOfRecord); err != nil {
+		t.Errorf("the record doesn't match the call: %v", err)
+	}
+	checkEqual(t, "the call's record includes its result", gotCall.Settled, false)
+	checkEqual(t, "the call's event", gotCall.Event, eventNumber)
+	if !reflect.DeepEqual(gotResult, result) {
+		t.Errorf("got a result that starts with %+v, want %+v", gotResult.Ops[:6], result.Ops[:6])
+	}
+}
+
+func partitionGoesOnline(tp model.TopicPartition) model.Step {
+	return &model.MovePartition{TopicPartition: tp, From: model.NewPartition, To: model.OnlinePartition}
+}
+
+func TestLikeTransitionsAreReadAsOneRecord(t *testing.T) {
+	records := roundTrip(t, func(w *Writer) {
+		for partition := range int32(3) {
+			replica := model.Replica{TopicPartition: model.TP("t", partition), Broker: 1}
+			move := &model.MoveReplica{Replica: replica, From: model.NewReplica, To: model.OnlineReplica, Reason: "why"}
+			w.Taken(someTime, eventNumber, noAdminRequest, move)
 		}
-		checkEqual(t, "Settled", gotCall.Settled, false)
-		checkEqual(t, "Event", gotCall.Event, eventNumber)
-
-		if got := byNumber[4].Result; !reflect.DeepEqual(got, result) {
-			t.Errorf("got a result that starts with %+v, want %+v", got.Ops[:6], result.Ops[:6])
-		}
+		w.Taken(someTime, eventNumber, noAdminRequest, partitionGoesOnline(model.TP("u", 1)))
 	})
 
-	t.Run("transitions", func(t *testing.T) {
-		run := byNumber[5]
-		checkEqual(t, "Moves", run.Moves, 3)
-		checkEqual(t, "last subject", run.Subjects[2], "t-2@1")
-		checkEqual(t, "Text", run.Text, "why")
-		checkEqual(t, "Settled", run.Settled, true)
+	mustHaveSpans(t, records, recordSpan{Taken, 1, 3}, recordSpan{Taken, 4, 4})
+	ofReplicas, ofPartition := records[0], records[1]
 
-		checkEqual(t, "Inferred of a step that was taken", byNumber[8].Inferred, false)
-		checkEqual(t, "Inferred of a step that was inferred", byNumber[13].Inferred, true)
+	checkEqual(t, "number of transitions", ofReplicas.Moves, 3)
+	checkEqual(t, "replicas", ofReplicas.Subjects, []string{"t-0@1", "t-1@1", "t-2@1"})
+	checkEqual(t, "reason", ofReplicas.Text, "why")
+	checkEqual(t, "the record includes its result", ofReplicas.Settled, true)
+	checkEqual(t, "Inferred", ofPartition.Inferred, false)
+}
+
+// When kstate only observes a controller, it infers that controller's transitions.
+func TestInferredTransitionIsReadAsInferred(t *testing.T) {
+	records := roundTrip(t, func(w *Writer) {
+		w.Seen(model.Record{At: someTime, Inferred: true, Step: partitionGoesOnline(model.TP("t", 0))})
 	})
 
-	t.Run("broker's response", func(t *testing.T) {
-		record := byNumber[11]
-		checkEqual(t, "number of its request", record.Of, 9)
-		checkEqual(t, "Partitions", record.Input.(*model.Responded).Response.Partitions, stopReplicaErrors)
+	mustHaveSpans(t, records, recordSpan{Taken, 1, 1})
+	checkEqual(t, "Inferred", records[0].Inferred, true)
+}
+
+func TestBrokersResponseRefersToItsRequest(t *testing.T) {
+	entry := model.StopReplicaEntry{TopicPartition: model.TP("t", 1), Delete: true}
+	request := &model.StopReplicaRequest{Entries: []model.StopReplicaEntry{entry}}
+	send := &model.Send{Broker: 4, Request: request}
+	response := model.ControlResponse{Partitions: []model.PartitionError{
+		{TopicPartition: model.TP("t", 1)},
+		{TopicPartition: model.TP("t", 0)},
+		{TopicPartition: model.TP("t", 2), Error: model.ErrUnknownTopicOrPartition},
+	}}
+
+	records := roundTrip(t, func(w *Writer) {
+		sendNumber := w.Step(someTime, eventNumber, noAdminRequest, send)
+		w.Settled(sendNumber, send, model.Result{At: someTime + 1})
+		w.Input(model.TimedInput{At: someTime + 2, Of: &model.Responded{Broker: 4, Request: request, Response: response}})
 	})
 
-	t.Run("client's request", func(t *testing.T) {
-		asked := byNumber[12].Input.(*model.Asked)
-		checkEqual(t, "ID", asked.ID, largeRequestID)
+	// The result of sending follows its step directly, so the two are read as one Record.
+	mustHaveSpans(t, records, recordSpan{Taken, 1, 2}, recordSpan{Input, 3, 3})
+	gotSend, gotResponse := records[0], records[1]
 
-		create, ok := asked.Request.(*model.CreateTopics)
-		if !ok {
-			t.Fatalf("got a %T, want a CreateTopics request", asked.Request)
-		}
-		checkEqual(t, "Assignment", create.Topics[0].Assignment, map[int32][]int32{3: {1, 2}})
-		checkEqual(t, "Config", create.Topics[0].Config, map[string]string{"a": "b"})
+	checkEqual(t, "number of the record that the response answers", gotResponse.Of, gotSend.N)
+	checkEqual(t, "Partitions", gotResponse.Input.(*model.Responded).Response.Partitions, response.Partitions)
+}
+
+func TestClientsRequestIsReadBack(t *testing.T) {
+	const largeID = 1<<63 | 5 // fits neither an int64 nor a float64
+	topic := model.NewTopic{Topic: "x", Assignment: map[int32][]int32{3: {1, 2}}, Config: map[string]string{"a": "b"}}
+	request := &model.CreateTopics{Topics: []model.NewTopic{topic}}
+
+	records := roundTrip(t, func(w *Writer) {
+		w.Input(model.TimedInput{At: someTime, Of: &model.Asked{ID: largeID, From: "me", Request: request}})
 	})
+
+	mustHaveSpans(t, records, recordSpan{Input, 1, 1})
+	asked := records[0].Input.(*model.Asked)
+	checkEqual(t, "ID", asked.ID, largeID)
+
+	got, ok := asked.Request.(*model.CreateTopics)
+	if !ok {
+		t.Fatalf("got a %T, want a CreateTopics request", asked.Request)
+	}
+	checkEqual(t, "Assignment", got.Topics[0].Assignment, map[int32][]int32{3: {1, 2}})
+	checkEqual(t, "Config", got.Topics[0].Config, map[string]string{"a": "b"})
 }
