@@ -19,9 +19,10 @@ import (
 	"kstate/model"
 )
 
-// A replay reruns a journal on today's engine. If another version of kstate wrote the journal, the engine may
-// take other steps, and the replay must then rebuild the cluster from the records alone. These tests edit
-// journals to look like that. rebuilt_history_test.go compares two histories.
+// A journal records a controller's inputs and steps, as gzipped lines of JSON. A replay reruns it on today's
+// controller engine. If another version of kstate wrote the journal, the engine may diverge, that is, take other
+// steps. The replay must then rebuild the cluster from the records alone. These tests edit journals to look
+// like that. rebuilt_history_test.go compares two histories.
 
 // recordSimulation returns the journal of one controller in a simulated cluster with random faults.
 func recordSimulation(t *testing.T, seed uint64) string {
@@ -45,30 +46,33 @@ func openEdited(t *testing.T, path, from, to string) *replay.Source {
 	return must(replay.Open(editedPath))
 }
 
-// Purpose prefixes for openDiverging.
-const (
-	anyCall     = ""             // the engine diverges at the very first call
-	stateUpdate = "update_state" // it diverges in the middle of an event
-)
+// A journal labels each ZooKeeper call with a purpose, such as "update_state". If a purpose is renamed, the
+// engine diverges at the first such call. Purposes don't appear in anything that the tests compare.
 
-// openDiverging opens a journal so that the engine disagrees with it at the first ZooKeeper call whose purpose
-// starts with the given prefix. It renames those purposes, which don't appear in anything that is compared.
-func openDiverging(t *testing.T, path, purposePrefix string) *replay.Source {
-	return openEdited(t, path, `"purpose":"`+purposePrefix, `"purpose":"other_`+purposePrefix)
+func openDivergingAtFirstCall(t *testing.T, path string) *replay.Source {
+	return openEdited(t, path, `"purpose":"`, `"purpose":"other_`)
+}
+
+// openDivergingMidEvent makes the engine diverge at its first update of a partition's state znode.
+func openDivergingMidEvent(t *testing.T, path string) *replay.Source {
+	return openEdited(t, path, `"purpose":"update_state`, `"purpose":"other_update_state`)
 }
 
 // The original journal, which the engine follows, is the reference for what the records alone must show.
 func TestJournalShowsSameHistoryIfEngineDiverges(t *testing.T) {
-	for seed := uint64(1); seed <= uint64(rounds.Tiered(2, 4, 100)); seed++ {
+	const quickSeeds, thoroughSeeds, allSeeds = 2, 4, 100
+	lastSeed := uint64(rounds.Tiered(quickSeeds, thoroughSeeds, allSeeds))
+	for seed := uint64(1); seed <= lastSeed; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			divergeAt := anyCall
+			// The seeds alternate between the two places to diverge.
+			openDiverging := openDivergingAtFirstCall
 			if seed%2 == 1 {
-				divergeAt = stateUpdate
+				openDiverging = openDivergingMidEvent
 			}
 			path := recordSimulation(t, seed)
 
 			original := must(replay.Open(path))
-			diverging := openDiverging(t, path, divergeAt)
+			diverging := openDiverging(t, path)
 
 			checkSameLines(t, "listing", linesAsJSON(t, diverging), linesAsJSON(t, original))
 			checkRebuiltHistory(t, loadAll(diverging).Frame.History, loadAll(original).Frame.History)
@@ -83,35 +87,59 @@ func linesAsJSON(t *testing.T, source *replay.Source) (lines []string) {
 	return lines
 }
 
-// Only forking a controller from the history needs the engine. Past a divergence, the operator is told that.
+// To fork is to start a live copy of the controller from a record of the history. That needs the engine's
+// state at that record, which the records alone don't give.
 func TestForkFailsOnlyAfterEngineDiverges(t *testing.T) {
 	path := recordHangingDeletion(t)
 	original := loadAll(must(replay.Open(path)))
-	diverging := loadAll(openDiverging(t, path, stateUpdate))
+	diverging := loadAll(openDivergingMidEvent(t, path))
 
-	const beforeDivergence = 5 // a record number
-	must(debugger.ForkAt(original.Frame.History, original.Last)).Engine.Close()
-	must(debugger.ForkAt(diverging.Frame.History, beforeDivergence)).Engine.Close()
+	t.Run("original journal", func(t *testing.T) {
+		checkForkSucceeds(t, original, original.Last)
+		if original.Remark != "" {
+			t.Errorf("got the remark %q, want none", original.Remark)
+		}
+	})
 
-	_, err := debugger.ForkAt(diverging.Frame.History, diverging.Last)
-	if want := "takes other steps than the recorded one, from record"; err == nil || !strings.Contains(err.Error(), want) {
-		t.Errorf("ForkAt after the divergence: got the error %v, want one with %q", err, want)
-	}
+	t.Run("before the divergence", func(t *testing.T) {
+		const earlyRecord = 5
+		checkForkSucceeds(t, diverging, earlyRecord)
+	})
 
-	// A divergence gets a remark, but doesn't count as missing data.
-	if original.Remark != "" {
-		t.Errorf("original journal: got the remark %q, want none", original.Remark)
-	}
-	if want := "L starts a new controller"; !strings.Contains(diverging.Remark, want) {
-		t.Errorf("diverging journal: got the remark %q, want one with %q", diverging.Remark, want)
-	}
-	if got := diverging.Frame.Doubts; got != 0 {
-		t.Errorf("diverging journal: got %d warnings, want 0", got)
-	}
+	t.Run("after the divergence", func(t *testing.T) {
+		_, err := debugger.ForkAt(diverging.Frame.History, diverging.Last)
+
+		const want = "takes other steps than the recorded one, from record"
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got the error %v, want one with %q", err, want)
+		}
+	})
+
+	t.Run("operator is told in advance", func(t *testing.T) {
+		// L is the key that would otherwise fork the recorded controller.
+		if want := "L starts a new controller"; !strings.Contains(diverging.Remark, want) {
+			t.Errorf("got the remark %q, want one with %q", diverging.Remark, want)
+		}
+		if damagedSections := diverging.Frame.Doubts; damagedSections != 0 {
+			t.Errorf("%d sections count as damaged or missing, want 0", damagedSections)
+		}
+	})
 }
 
+func checkForkSucceeds(t *testing.T, loaded *replay.Loaded, record int) {
+	t.Helper()
+	fork, err := debugger.ForkAt(loaded.Frame.History, record)
+	if err != nil {
+		t.Fatalf("ForkAt(record %d): %v", record, err)
+	}
+	fork.Engine.Close()
+}
+
+// Another version of kstate may word a step so that this one can't parse it. Here, steps such as
+// "open batch Controller..." are recorded as "a new batch of Controller...". The listing must show them as they are.
 func TestUnknownStepKeepsItsText(t *testing.T) {
-	source := openEdited(t, recordSimulation(t, 1), `"text":"open batch `, `"text":"a new batch of `)
+	const seed = 1
+	source := openEdited(t, recordSimulation(t, seed), `"text":"open batch `, `"text":"a new batch of `)
 
 	listing := fmt.Sprint(listLines(t, source))
 

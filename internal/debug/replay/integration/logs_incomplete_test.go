@@ -13,8 +13,8 @@ import (
 	"kstate/model"
 )
 
-// These tests check that a replay draws what it can from partial logs, and claims nothing more.
-// The helpers that read logs and query them are in helpers_test.go.
+// A replay reconstructs a cluster's history from Kafka's state-change logs. These tests check that it draws what
+// it can from partial logs, and claims nothing more. The helpers that read and query logs are in helpers_test.go.
 
 func TestEmptyFileIsReportedAsEmpty(t *testing.T) {
 	files := []userfile.Source{userfile.Stream("server.log", strings.NewReader(""))}
@@ -26,24 +26,38 @@ func TestEmptyFileIsReportedAsEmpty(t *testing.T) {
 	}
 }
 
-// In each of these fragments, controller 1 elects broker 2 for partition a-b-3. Those of 0.11 and 1.0
-// follow the format strings in Kafka's source.
-var fragments = map[string]string{
-	"0.11": `[2017-07-01 03:12:00,001] TRACE Controller 1 epoch 4 changed partition [a-b,3] from OfflinePartition to OnlinePartition with leader 2 (state.change.logger)
-[2017-07-01 03:12:00,002] TRACE Controller 1 epoch 4 sending become-leader LeaderAndIsr request (Leader:2,ISR:2,3,LeaderEpoch:7,ControllerEpoch:4) to broker 2 for partition [a-b,3] (state.change.logger)
-[2017-07-01 03:12:00,003] TRACE Broker 3 received LeaderAndIsr request PartitionState(controllerEpoch=4, leader=1, leaderEpoch=6, isr=1,2,3, zkVersion=8, replicas=1,2,3) correlation id 5 from controller 1 epoch 4 for partition [a-b,3] (state.change.logger)`,
-
-	"1.0": `[2018-07-01 03:12:00,001] TRACE [Controller id=1 epoch=4] Changed partition a-b-3 from OfflinePartition to OnlinePartition with state {"leader":2,"leader_epoch":7,"isr":[2,3]} (state.change.logger)`,
-
-	"pasted from grep": "  at kafka.Foo(Foo.scala:1)\r\n" +
-		"b1/state-change.log:17:2026-12-17T03:12:00.001+01:00 INFO [Controller id=1 epoch=4] Changed partition a-b-3 from OfflinePartition to OnlinePartition with state LeaderAndIsr(leader=2, leaderEpoch=7, isr=List(2, 3), zkVersion=9)\r\n" +
-		"[2026-12",
+// In each of these log fragments, controller 1 elects broker 2 for partition a-b-3.
+var electionFragments = map[string]string{
+	"0.11":             electionIn011 + "\n" + leaderAndIsrSentIn011 + "\n" + staleLeaderAndIsrReceivedIn011,
+	"1.0":              electionIn10,
+	"pasted from grep": stackTraceLine + "\r\n" + grepPrefix + electionWithISOTime + "\r\n" + cutOffLine,
 }
+
+// These lines follow the format strings in the source of Kafka 0.11 and 1.0.
+const (
+	electionIn011 = `[2017-07-01 03:12:00,001] TRACE Controller 1 epoch 4 changed partition [a-b,3] from OfflinePartition to OnlinePartition with leader 2 (state.change.logger)`
+
+	// The ISR and the leader epoch of that election appear only here.
+	leaderAndIsrSentIn011 = `[2017-07-01 03:12:00,002] TRACE Controller 1 epoch 4 sending become-leader LeaderAndIsr request (Leader:2,ISR:2,3,LeaderEpoch:7,ControllerEpoch:4) to broker 2 for partition [a-b,3] (state.change.logger)`
+
+	// This line is logged last, but has an older leader epoch. Its leader must not replace the elected one.
+	staleLeaderAndIsrReceivedIn011 = `[2017-07-01 03:12:00,003] TRACE Broker 3 received LeaderAndIsr request PartitionState(controllerEpoch=4, leader=1, leaderEpoch=6, isr=1,2,3, zkVersion=8, replicas=1,2,3) correlation id 5 from controller 1 epoch 4 for partition [a-b,3] (state.change.logger)`
+
+	electionIn10 = `[2018-07-01 03:12:00,001] TRACE [Controller id=1 epoch=4] Changed partition a-b-3 from OfflinePartition to OnlinePartition with state {"leader":2,"leader_epoch":7,"isr":[2,3]} (state.change.logger)`
+)
+
+// A paste has noise around its one useful line, which must be skipped.
+const (
+	stackTraceLine      = "  at kafka.Foo(Foo.scala:1)"
+	grepPrefix          = "b1/state-change.log:17:"
+	electionWithISOTime = "2026-12-17T03:12:00.001+01:00 INFO [Controller id=1 epoch=4] Changed partition a-b-3 from OfflinePartition to OnlinePartition with state LeaderAndIsr(leader=2, leaderEpoch=7, isr=List(2, 3), zkVersion=9)"
+	cutOffLine          = "[2026-12"
+)
 
 func TestLogFragmentShowsItsElection(t *testing.T) {
 	const wantChange = "controller 1  leader 2, ISR 2,3, leader epoch 7"
 	wantTransitions := []string{"a-b-3 OfflinePartition OnlinePartition"}
-	for name, log := range fragments {
+	for name, log := range electionFragments {
 		t.Run(name, func(t *testing.T) {
 			if got := sortedTransitions(t, readLogs(log)); !slices.Equal(got, wantTransitions) {
 				t.Errorf("got the transitions %q, want %q", got, wantTransitions)
@@ -63,24 +77,31 @@ func TestLogFragmentShowsItsElection(t *testing.T) {
 }
 
 func TestTruncatedGzipIsReadUpToDamage(t *testing.T) {
+	const (
+		minLines     = 40      // a lower bound for what the intact half yields
+		historyBytes = 1 << 20 // the memory allowed for loading it
+	)
 	whole := must(os.ReadFile("../testdata/kafka-3.9.2/broker-1/state-change.log.gz"))
 	half := string(whole[:len(whole)/2])
 
+	// The listing shows what is readable, and ends with a warning.
 	lines := listLines(t, readLogs(half))
-	if len(lines) < 40 {
-		t.Fatalf("got %d lines, want at least 40: %v", len(lines), lines)
+	if len(lines) < minLines {
+		t.Fatalf("got %d lines, want at least %d: %v", len(lines), minLines, lines)
 	}
 	if last := lines[len(lines)-1]; last.Doubt != "damaged" {
 		t.Errorf("got the last line %v, want a warning about the damage", last)
 	}
 
-	loaded := must(loadLatest(readLogs(half), 1<<20))
-	if got := loaded.Frame.Doubts; got != 1 {
-		t.Errorf("the dashboard would count %d warnings, want 1", got)
+	// The dashboard counts that warning.
+	loaded := must(loadLatest(readLogs(half), historyBytes))
+	if warnings := loaded.Frame.Doubts; warnings != 1 {
+		t.Errorf("the dashboard would count %d warnings, want 1", warnings)
 	}
 }
 
 // A partition of a deleted topic must not appear as online or offline just because log lines are missing.
+// In these recorded logs, broker 1 is the controller that deletes the topic orders.
 func TestDeletedTopicIsGoneInIncompleteLogs(t *testing.T) {
 	controllerLog := readGzip("../testdata/kafka-3.9.2/broker-1/state-change.log.gz")
 	logs := map[string]string{
@@ -104,19 +125,21 @@ func TestUnlistedBrokersDoNotCountAsDown(t *testing.T) {
 	}
 }
 
-// The source itself says that its beginning was left out, and Load has to leave out more.
+// The notice that the beginning of a history doesn't fit in memory has two possible origins: a source that skips
+// its oldest data, and loading, which drops the oldest records. If both apply, the operator must get it only once.
 func TestHistoryThatDoesNotFitIsReportedOnce(t *testing.T) {
-	const line = "[2026-01-01 00:01:00,001] TRACE [Controller id=1 epoch=1] Changed partition a-%d state from NonExistentPartition to NewPartition\n"
+	const (
+		line         = "[2026-01-01 00:01:00,001] TRACE [Controller id=1 epoch=1] Changed partition a-%d state from NonExistentPartition to NewPartition\n"
+		lineCount    = 2000
+		historyBytes = 10_000 // far too little for that many lines
+	)
 	var log strings.Builder
-	for partition := range 2000 {
+	for partition := range lineCount {
 		fmt.Fprintf(&log, line, partition)
 	}
-	source := &replay.Source{Play: func(p *replay.Player) error {
-		p.Doubt("cut", replay.Earlier)
-		return readLogs(log.String()).Play(p)
-	}}
+	source := withSkippedBeginning(readLogs(log.String()))
 
-	frame := must(loadLatest(source, 10_000)).Frame
+	frame := must(loadLatest(source, historyBytes)).Frame
 
 	if frame.History.First == 0 {
 		t.Error("the history starts at record 0, want its beginning left out")
@@ -126,9 +149,18 @@ func TestHistoryThatDoesNotFitIsReportedOnce(t *testing.T) {
 	}
 }
 
+// withSkippedBeginning returns a source that warns that its beginning doesn't fit in memory, and then plays rest.
+func withSkippedBeginning(rest *replay.Source) *replay.Source {
+	return &replay.Source{Play: func(p *replay.Player) error {
+		const kind, text = "cut", replay.Earlier
+		p.Doubt(kind, text)
+		return rest.Play(p)
+	}}
+}
+
 // FuzzLogs checks that, whatever a log says, the state before each record can be reconstructed exactly.
 func FuzzLogs(f *testing.F) {
-	for _, log := range fragments {
+	for _, log := range electionFragments {
 		f.Add(log)
 	}
 	f.Add("[2026-12-17 03:12:00,001] INFO Halted deletion of topics a, due to offline\n" +
@@ -137,7 +169,7 @@ func FuzzLogs(f *testing.F) {
 	f.Fuzz(func(t *testing.T, log string) {
 		loaded, err := loadLatest(readLogs(log), ampleBytes)
 		if err != nil {
-			return
+			return // a log may be rejected
 		}
 		history := loaded.Frame.History
 		for n := range history.N {

@@ -9,7 +9,10 @@ import (
 )
 
 // This file compares a history that a replay has rebuilt from a journal's records alone (got) with the one
-// that the engine reproduces from the same journal (want). journal_test.go uses it.
+// that the controller engine reproduces from the same journal (want). journal_test.go uses it.
+//
+// A model.Moment is the state before a record. To save memory, a history stores one for only some records, in
+// Record.Before, and its method Moment reconstructs the others.
 
 func checkRebuiltHistory(t *testing.T, got, want model.HistoryView) {
 	if got.N != want.N {
@@ -21,13 +24,19 @@ func checkRebuiltHistory(t *testing.T, got, want model.HistoryView) {
 			t.Fatalf("record %d: got %+v, want %+v", n, gotRecord, wantRecord)
 		}
 
+		// The rebuilt history must have a state for every record, whether stored or reconstructed.
 		gotState, warning := got.Moment(n)
 		if warning != "" {
 			t.Fatalf("record %d: got the warning %q, want an exact state", n, warning)
 		}
-		wantState := wantRecord.Before
-		checkRebuiltQueue(t, n, gotState, wantState)
 
+		// Only a stored state comes straight from the engine, so only that serves as a reference.
+		wantState := wantRecord.Before
+		if wantState != nil {
+			checkRebuiltQueue(t, n, gotState, wantState)
+		}
+
+		// The rest is compared at the end of each event, for which a state is always stored.
 		if _, endsEvent := gotRecord.Step.(*model.End); endsEvent {
 			where := fmt.Sprintf("record %d, %s", n, gotRecord.Step)
 			checkRebuiltLeaders(t, where, gotState, wantState)
@@ -47,7 +56,7 @@ func kindOfRecord(r *model.Record) recordKind {
 
 // checkRebuiltQueue checks that the event queue, which may be incomplete, is no longer or older than the real one.
 func checkRebuiltQueue(t *testing.T, record int, got, want *model.Moment) {
-	if got.QueueLen == 0 || want == nil {
+	if got.QueueLen == 0 {
 		return
 	}
 	if got.QueueLen > want.QueueLen {
@@ -58,8 +67,9 @@ func checkRebuiltQueue(t *testing.T, record int, got, want *model.Moment) {
 	}
 }
 
-// checkRebuiltLeaders checks that each leader and ISR is the controller's or ZooKeeper's. The records don't
-// tell the two apart, because a controller sometimes reads a partition's state without keeping it.
+// checkRebuiltLeaders checks that each leader and ISR is the one that the controller remembers. It also accepts
+// one that has the version of the partition's state znode, because a controller sometimes reads that znode
+// without keeping the result, and the records don't show when.
 func checkRebuiltLeaders(t *testing.T, where string, got, want *model.Moment) {
 	t.Helper()
 	for topic := range want.View.Entries() {
@@ -70,15 +80,19 @@ func checkRebuiltLeaders(t *testing.T, where string, got, want *model.Moment) {
 				continue // describeState shows whether it is known
 			}
 
-			matchesController := fmt.Sprint(rebuilt.LeaderAndIsr) == fmt.Sprint(original.LeaderAndIsr)
-			if !matchesController && !hasVersionInZooKeeper(got, tp) {
+			if !sameLeaderAndISR(rebuilt.LeaderAndIsr, original.LeaderAndIsr) && !hasVersionOfStateZnode(got, tp) {
 				t.Fatalf("%s: %s has %v, want %v", where, tp, rebuilt, original)
 			}
 		}
 	}
 }
 
-func hasVersionInZooKeeper(m *model.Moment, tp model.TopicPartition) bool {
+// sameLeaderAndISR compares the printed forms, so that a nil ISR equals an empty one.
+func sameLeaderAndISR(a, b model.LeaderAndIsr) bool { return fmt.Sprint(a) == fmt.Sprint(b) }
+
+// hasVersionOfStateZnode reports whether tp's partition epoch in m is the version of its state znode in m.
+// describeState separately checks that znode against the reference.
+func hasVersionOfStateZnode(m *model.Moment, tp model.TopicPartition) bool {
 	if m.Znodes == nil {
 		return false
 	}
@@ -90,14 +104,16 @@ func hasVersionInZooKeeper(m *model.Moment, tp model.TopicPartition) bool {
 func describeState(m *model.Moment) (lines []string) {
 	addf := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
 	view := m.View
+	currentEvent := m.Event.Event
+	existingReplicaCounts := view.ReplicaCounts[:model.NonExistentReplica] // indexed by state; this one comes last
 
 	addf("controller %+v, epoch %d", m.Controller, view.Epoch)
-	addf("event %v, controller state %v", m.Event.Event, m.Event.Event.State())
+	addf("event %v, controller state %v", currentEvent, currentEvent.State())
 	addf("brokers %+v", m.Brokers)
 	addf("settings %v", m.Settings)
 	addf("%v topics, %v offline partitions", view.TopicCount, view.OfflinePartitionCount)
 	addf("partitions by state %v", view.PartitionCounts)
-	addf("existing replicas by state %v", view.ReplicaCounts[:model.NonExistentReplica])
+	addf("existing replicas by state %v", existingReplicaCounts)
 	addf("has znodes: %t", m.Znodes != nil)
 
 	for _, c := range m.Channels {

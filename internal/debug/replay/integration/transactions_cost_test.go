@@ -1,7 +1,6 @@
 package integration_test
 
 import (
-	"fmt"
 	"runtime"
 	"testing"
 
@@ -14,53 +13,61 @@ import (
 	"kstate/model"
 )
 
-// This file measures "kstate replay --zookeeper-data". Its input comes from txnlog.BusyCluster: 1,000
-// partitions whose ISRs shrink and grow again and again.
+// This file measures "kstate replay --zookeeper-data", which reads ZooKeeper's transaction log. Its input comes
+// from txnlog.BusyCluster, which creates 1,000 partitions. It then makes pass after pass over them, shrinking
+// all their ISRs in one pass and expanding them in the next.
 
-// countListedLines does what the command does in a pipe, except for the printing. If withTransitions is set,
-// it also infers the controller's state transitions from the transactions.
-func countListedLines(t testing.TB, dir string, withTransitions bool) (lines int) {
-	var err error
-	if withTransitions {
-		recording := must(replay.OpenRecording(t.Context(), replay.PastOptions{Data: dataDirectory(dir), Derive: true}))
-		err = recording.Lines(recording.Span, func(*replay.Line) error {
-			lines++
-			return nil
-		})
-	} else {
-		data := must(datadir.Open(dataDirectory(dir)...))
-		err = replay.ListTransactions(data, source.ReplayOptions{}, func(*replay.Replayed, *replay.ReplayedDoubt) error {
-			lines++
-			return nil
-		})
-	}
+// listTransactions does what the command does in a pipe, but counts the lines instead of printing them.
+func listTransactions(t testing.TB, dir string) (lines int) {
+	data := must(datadir.Open(dataDirectory(dir)...))
+	err := replay.ListTransactions(data, source.ReplayOptions{}, func(*replay.Replayed, *replay.ReplayedDoubt) error {
+		lines++
+		return nil
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	return lines
 }
 
+// listWithTransitions is like listTransactions, but also infers the controller's state transitions.
+func listWithTransitions(t testing.TB, dir string) (lines int) {
+	recording := must(replay.OpenRecording(t.Context(), replay.PastOptions{Data: dataDirectory(dir), Derive: true}))
+	err := recording.Lines(recording.Span, func(*replay.Line) error {
+		lines++
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return lines
+}
+
+// The limits only guard against regressions. Run the test with -v to see the current numbers.
 func TestAllocationsPerTransaction(t *testing.T) {
-	const transactions = 6000
+	const (
+		transactions = 6000
+		maxUnlisted  = 10 // a few transactions may get no line, but the listing must not save work by skipping more
+	)
 	dir := txnlog.BusyCluster(t, transactions)
 	tests := []struct {
 		name              string
-		withTransitions   bool
+		list              func(t testing.TB, dir string) (lines int)
 		maxPerTransaction int
 	}{
-		{name: "plain listing", maxPerTransaction: 48},
-		{name: "with transitions", withTransitions: true, maxPerTransaction: 125},
+		{name: "plain listing", list: listTransactions, maxPerTransaction: 48},
+		{name: "with transitions", list: listWithTransitions, maxPerTransaction: 125},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			var lines int
-			allocations, _ := cost.Allocations(func() { lines = countListedLines(t, dir, tt.withTransitions) })
+			allocations, _ := cost.Allocations(func() { lines = tt.list(t, dir) })
 
 			t.Logf("%d allocations per transaction", allocations/transactions)
 			if limit := tt.maxPerTransaction * transactions; allocations > limit {
 				t.Errorf("got %d allocations, want at most %d", allocations, limit)
 			}
-			if want := transactions - 10; lines < want {
+			if want := transactions - maxUnlisted; lines < want {
 				t.Errorf("got %d lines, want at least %d", lines, want)
 			}
 		})
@@ -69,14 +76,19 @@ func TestAllocationsPerTransaction(t *testing.T) {
 
 func BenchmarkListing100000Transactions(b *testing.B) {
 	dir := txnlog.BusyCluster(b, 100_000)
-	for _, withTransitions := range []bool{false, true} {
-		b.Run(fmt.Sprint("transitions=", withTransitions), func(b *testing.B) {
-			b.ReportAllocs()
-			for b.Loop() {
-				countListedLines(b, dir, withTransitions)
-			}
-		})
-	}
+
+	b.Run("transitions=false", func(b *testing.B) {
+		b.ReportAllocs()
+		for b.Loop() {
+			listTransactions(b, dir)
+		}
+	})
+	b.Run("transitions=true", func(b *testing.B) {
+		b.ReportAllocs()
+		for b.Loop() {
+			listWithTransitions(b, dir)
+		}
+	})
 }
 
 // This measures the time until the dashboard has the findings for the end of the recording. The aims are
@@ -93,10 +105,7 @@ func BenchmarkMillionTransactionsOnTheScreen(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		frame = <-screen.Frames
-		for frame.Attention == nil {
-			frame = <-screen.Frames
-		}
+		frame = waitForFindings(screen.Frames)
 	}
 
 	var memory runtime.MemStats
@@ -108,7 +117,20 @@ func BenchmarkMillionTransactionsOnTheScreen(b *testing.B) {
 	if got := frame.View.PartitionCount(); got != 1000 {
 		b.Errorf("got %d partitions, want 1000", got)
 	}
+	// Eight transactions set up the brokers and the controller, so the last pass, which expands the ISRs,
+	// stops eight partitions short.
 	if got := frame.Attention.UnderReplicated; got != 8 {
 		b.Errorf("got %d under-replicated partitions, want 8", got)
+	}
+}
+
+// waitForFindings returns the first frame that has a summary of the cluster's problems. That summary, Attention,
+// is computed in the background and is nil until then.
+func waitForFindings(frames <-chan model.Frame) model.Frame {
+	for {
+		frame := <-frames
+		if frame.Attention != nil {
+			return frame
+		}
 	}
 }
