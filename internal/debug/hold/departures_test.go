@@ -51,7 +51,7 @@ func TestDepartureIsFoundWithoutWatch(t *testing.T) {
 	r.wantDepartedBrokers(3)
 }
 
-// No watch reports this death, and without a pause the Hold doesn't read ZooKeeper. It can learn of the
+// No watch names the dead broker, and without a pause the Hold doesn't read ZooKeeper. It can learn of the
 // death only from the controller's steps.
 func TestDepartureThatOnlyControllerFindsIsKept(t *testing.T) {
 	// Broker 5 dies while the controller is handling its startup, and doesn't watch it yet.

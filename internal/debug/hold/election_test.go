@@ -151,6 +151,7 @@ func TestWrittenElectionIsTooLateToAbandon(t *testing.T) {
 		t.Run(election.name, func(t *testing.T) {
 			r := newElectionRig(t, election)
 			r.pauseBefore(leaderAndISRWrite)
+			r.wantUnwrittenRequest(election.wantWhat) // the Hold caches this description
 
 			r.pauseBefore(nextRequestToBroker)
 
@@ -164,6 +165,7 @@ func TestElectionIsForgottenAfterItsEvent(t *testing.T) {
 		t.Run(election.name, func(t *testing.T) {
 			r := newElectionRig(t, election)
 			r.pauseBefore(leaderAndISRWrite)
+			r.wantUnwrittenRequest(election.wantWhat) // the Hold caches this description
 			r.pauseBefore(endOfEvent)
 
 			// In most cases, this runs until the controller is idle. But the removal of a request's znode

@@ -191,7 +191,7 @@ func TestStepIsOutdatedOnlyByHarmfulChange(t *testing.T) {
 			wantHarm: harmless,
 		},
 
-		// Deletions. At the endOfEvent of the event, the brokers have been told to delete the logs.
+		// Deletions. By the end of the event, the brokers have been told to delete the logs.
 		{
 			name:  "deletion, replica dies",
 			cause: requestDeletion, pauseBefore: leaderAndISRWrite, change: brokerDies(3),

@@ -247,10 +247,9 @@ func requestUncleanElection(r *rig) {
 	r.clientRequestsElection(model.UncleanElection, t0)
 }
 
-func requestReassignment(r *rig)        { r.clientReassignsT0To(4, 2) }
-func requestReassignmentByZnode(r *rig) { r.clientReassignsT0ByZnodeTo(4, 2) }
-func requestDeletion(r *rig)            { r.clientMarksForDeletion("t") }
-func killLeader(r *rig)                 { r.killBroker(1) }
+func requestReassignment(r *rig) { r.clientReassignsT0To(4, 2) }
+func requestDeletion(r *rig)     { r.clientMarksForDeletion("t") }
+func killLeader(r *rig)          { r.killBroker(1) }
 
 // killLastInSync causes an unclean election, which the topic's config allows.
 func killLastInSync(r *rig) {

@@ -103,7 +103,8 @@ func TestOnlyDeletionRequestedDuringPauseIsStepped(t *testing.T) {
 // Disown takes such an announcement back, because the znode was never created or has been deleted.
 func TestDeletionIsNotSteppedWithoutItsZnode(t *testing.T) {
 	r := newRig(t)
-	r.operatorRequestsSteppedDeletion("t")
+	const whilePaused = true
+	r.hold.OperatorWrites([]string{model.DeleteTopicPath("t")}, whilePaused)
 
 	r.hold.Disown(model.TopicConfigPath("t")) // another znode of the topic must not count
 	r.wantSteppedDeletion()

@@ -48,14 +48,33 @@ func mustHaveSpans(t *testing.T, records []*Record, want ...recordSpan) {
 	}
 }
 
+// A transition could be the first of a run that becomes one Record. It must keep its place if a record of
+// another kind follows instead.
 func TestRecordsAreReadAsTheyWereWritten(t *testing.T) {
+	send := &model.Send{Broker: 4, Request: &model.StopReplicaRequest{}}
+
 	records := roundTrip(t, func(w *Writer) {
+		w.Taken(someTime, eventNumber, noAdminRequest, partitionGoesOnline(model.TP("u", 1)))
+		sendNumber := w.Step(someTime, eventNumber, noAdminRequest, send)
+		w.Settled(sendNumber, send, model.Result{At: someTime})
+		w.Input(numberedInput(1))
+		w.Input(numberedInput(2))
+		w.Seen(model.Record{At: someTime, Inferred: true, Step: partitionGoesOnline(model.TP("t", 0))})
 		w.Command(someTime, model.DeleteTopic{Topic: "t"})
 		w.Notice(someTime, model.Warn, "mind")
 		w.Engine(someTime, []byte(`{"ID":7}`))
 	})
 
-	mustHaveSpans(t, records, recordSpan{Command, 1, 1}, recordSpan{Notice, 2, 2}, recordSpan{Engine, 3, 3})
+	mustHaveSpans(t, records,
+		recordSpan{Taken, 1, 1},
+		recordSpan{Taken, 2, 3}, // the step and its result
+		recordSpan{Input, 4, 4},
+		recordSpan{Input, 5, 5},
+		recordSpan{Taken, 6, 6},
+		recordSpan{Command, 7, 7},
+		recordSpan{Notice, 8, 8},
+		recordSpan{Engine, 9, 9},
+	)
 }
 
 // largeCall returns a ZooKeeper call that needs several lines in a journal, and a result with unusual data.
@@ -150,16 +169,17 @@ func TestBrokersResponseRefersToItsRequest(t *testing.T) {
 	}}
 
 	records := roundTrip(t, func(w *Writer) {
+		w.Input(numberedInput(1)) // so that the request is not the first record
 		sendNumber := w.Step(someTime, eventNumber, noAdminRequest, send)
 		w.Settled(sendNumber, send, model.Result{At: someTime + 1})
 		w.Input(model.TimedInput{At: someTime + 2, Of: &model.Responded{Broker: 4, Request: request, Response: response}})
 	})
 
 	// The result of sending follows its step directly, so the two are read as one Record.
-	mustHaveSpans(t, records, recordSpan{Taken, 1, 2}, recordSpan{Input, 3, 3})
-	gotSend, gotResponse := records[0], records[1]
+	mustHaveSpans(t, records, recordSpan{Input, 1, 1}, recordSpan{Taken, 2, 3}, recordSpan{Input, 4, 4})
+	gotResponse := records[2]
 
-	checkEqual(t, "number of the record that the response answers", gotResponse.Of, gotSend.N)
+	checkEqual(t, "number of the record that the response answers", gotResponse.Of, 2)
 	checkEqual(t, "Partitions", gotResponse.Input.(*model.Responded).Response.Partitions, response.Partitions)
 }
 

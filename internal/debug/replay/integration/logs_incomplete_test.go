@@ -46,7 +46,7 @@ const (
 	electionIn10 = `[2018-07-01 03:12:00,001] TRACE [Controller id=1 epoch=4] Changed partition a-b-3 from OfflinePartition to OnlinePartition with state {"leader":2,"leader_epoch":7,"isr":[2,3]} (state.change.logger)`
 )
 
-// A paste has noise around its one useful line, which must be skipped.
+// A paste has one useful line. The noise around it must be skipped.
 const (
 	stackTraceLine      = "  at kafka.Foo(Foo.scala:1)"
 	grepPrefix          = "b1/state-change.log:17:"
