@@ -15,7 +15,7 @@ import (
 // the fault with ID 4 is armed, and broker 2 is silent and has a response held back.
 
 func TestBreakMenuCountsHiddenRows(t *testing.T) {
-	s := newScreen(labFrame(), 80, 16).pressKeys(breakMenuHotkey)
+	s := newScreen(labFrame(), 80, 16).pressKeys(keyBreakMenu)
 	checkContains(t, "at the top", s.text(), "↓ 7 more")
 	checkOmits(t, "at the top", s.text(), "↑ 0") // no count of the rows above
 
@@ -24,7 +24,7 @@ func TestBreakMenuCountsHiddenRows(t *testing.T) {
 }
 
 func TestBreakMenuKeysReachLastPageAndItems(t *testing.T) {
-	s := newScreen(scenarioFrame(), 80, 24).pressKeys(breakMenuHotkey)
+	s := newScreen(scenarioFrame(), 80, 24).pressKeys(keyBreakMenu)
 
 	s.pressKeys("left")
 	checkContains(t, "left of the first page", s.text(), "[Znodes]")
@@ -38,7 +38,7 @@ func TestBreakMenuKeysReachLastPageAndItems(t *testing.T) {
 
 // An action has one row for all brokers. The operator chooses the broker afterwards.
 func TestBreakMenuListsEachActionOnce(t *testing.T) {
-	s := newScreen(labFrame(), 120, 60).pressKeys(breakMenuHotkey)
+	s := newScreen(labFrame(), 120, 60).pressKeys(keyBreakMenu)
 	checkPhraseCount(t, s.text(), "like kill -9", 1)
 
 	s.selectMenuItem("repair a broker's log dirs").pressKeys("enter").typeText("3").pressKeys("y")
@@ -66,13 +66,13 @@ func TestBreakMenuSendsChosenCommand(t *testing.T) {
 	t.Run("heal the selected broker", func(t *testing.T) {
 		s := newScreen(scenarioFrame(), 80, 24).openPage("Brokers").pressKeys("down") // select broker 2
 
-		s.pressKeys(breakMenuHotkey).selectMenuItem("bring a broker back to normal").pressKeys("enter", "y")
+		s.pressKeys(keyBreakMenu).selectMenuItem("bring a broker back to normal").pressKeys("enter", "y")
 
 		checkLastSent(t, s, model.HealBroker{Broker: 2})
 	})
 
 	t.Run("expire the controller's session", func(t *testing.T) {
-		s := newScreen(scenarioFrame(), 80, 24).openPage("Home").pressKeys(breakMenuHotkey).turnToMenuPage("Controller")
+		s := newScreen(scenarioFrame(), 80, 24).openPage("Home").pressKeys(keyBreakMenu).turnToMenuPage("Controller")
 
 		s.selectMenuItem("expire the controller's session").pressKeys("y")
 
@@ -80,7 +80,7 @@ func TestBreakMenuSendsChosenCommand(t *testing.T) {
 	})
 
 	t.Run("clear the armed fault", func(t *testing.T) {
-		s := newScreen(scenarioFrame(), 80, 24).pressKeys(faultHotkey)
+		s := newScreen(scenarioFrame(), 80, 24).pressKeys(keyFaultMenu)
 
 		s.selectMenuItem("clear").pressKeys("y")
 
@@ -88,7 +88,7 @@ func TestBreakMenuSendsChosenCommand(t *testing.T) {
 	})
 
 	t.Run("release the held response", func(t *testing.T) {
-		s := newScreen(scenarioFrame(), 80, 24).pressKeys(faultHotkey)
+		s := newScreen(scenarioFrame(), 80, 24).pressKeys(keyFaultMenu)
 
 		s.selectMenuItem("release broker 2's responses").pressKeys("y")
 
@@ -96,7 +96,7 @@ func TestBreakMenuSendsChosenCommand(t *testing.T) {
 	})
 
 	t.Run("toggle a broker config", func(t *testing.T) {
-		s := newScreen(scenarioFrame(), 80, 24).pressKeys(configHotkey)
+		s := newScreen(scenarioFrame(), 80, 24).pressKeys(keyConfig)
 
 		s.selectMenuItem("unclean.leader.election.enable: false → true").pressKeys("enter", "y")
 
@@ -110,7 +110,7 @@ func TestFaultTargetsStepOnScreen(t *testing.T) {
 	badVersion := model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeBadVersion}
 
 	t.Run("paused controller", func(t *testing.T) {
-		s := newScreen(scenarioFrame(), 80, 24).pressKeys(faultHotkey, "y")
+		s := newScreen(scenarioFrame(), 80, 24).pressKeys(keyFaultMenu, "y")
 
 		const path = "/brokers/topics/orders/partitions/1/state"
 		nextStep := model.FaultMatch{At: model.AtOp, Op: model.SetOp, Path: path, Nth: 1}
@@ -121,7 +121,7 @@ func TestFaultTargetsStepOnScreen(t *testing.T) {
 	t.Run("running controller", func(t *testing.T) {
 		f := scenarioFrame()
 		f.Run = model.Running
-		s := newScreen(f, 80, 24).pressKeys(faultHotkey, "y")
+		s := newScreen(f, 80, 24).pressKeys(keyFaultMenu, "y")
 
 		anyWrite := model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: "*", Nth: 1}
 		checkLastSent(t, s, model.InjectFault{Fault: model.Fault{Match: anyWrite, Effect: badVersion}})
@@ -135,7 +135,7 @@ func TestFaultsAreLimitedInControlMode(t *testing.T) {
 		f.Run = model.Running
 		f.NoFaults = "not without --allow-faults"
 
-		s := newScreen(f, 80, 24).pressKeys(faultHotkey)
+		s := newScreen(f, 80, 24).pressKeys(keyFaultMenu)
 
 		checkContains(t, "the screen", s.text(), f.NoFaults)
 		checkDialogsOpen(t, s, 0)
@@ -145,7 +145,7 @@ func TestFaultsAreLimitedInControlMode(t *testing.T) {
 		f := scenarioFrame()
 		f.Mode = model.ControlMode
 
-		s := newScreen(f, 160, 50).pressKeys(faultHotkey)
+		s := newScreen(f, 160, 50).pressKeys(keyFaultMenu)
 
 		checkContains(t, "the menu", s.text(), "session expired", "fails the epoch check")
 		checkOmits(t, "the menu", s.text(), "lost in transit") // only the lab has this fault
@@ -154,7 +154,7 @@ func TestFaultsAreLimitedInControlMode(t *testing.T) {
 
 // The other pages need a lab.
 func TestControlModeOffersOnlyFaults(t *testing.T) {
-	s := newScreen(frameInMode(model.ControlMode), 80, 24).pressKeys(faultHotkey)
+	s := newScreen(frameInMode(model.ControlMode), 80, 24).pressKeys(keyFaultMenu)
 
 	breakMenu := s.dialogs.top().(*tabbed)
 	got := breakMenu.pageNames
@@ -164,7 +164,7 @@ func TestControlModeOffersOnlyFaults(t *testing.T) {
 }
 
 func TestWriteZnodeFormChecksPath(t *testing.T) {
-	s := newScreen(scenarioFrame(), 80, 24).pressKeys(breakMenuHotkey).turnToMenuPage("Znodes")
+	s := newScreen(scenarioFrame(), 80, 24).pressKeys(keyBreakMenu).turnToMenuPage("Znodes")
 	s.selectMenuItem("write znode").pressKeys("enter")
 
 	s.retypeField("/a/").pressKeys("tab").typeText("{}").pressKeys("enter")
@@ -178,7 +178,7 @@ func TestWriteZnodeFormChecksPath(t *testing.T) {
 }
 
 func TestDeleteZnodeFormSendsPath(t *testing.T) {
-	s := newScreen(scenarioFrame(), 80, 24).pressKeys(breakMenuHotkey).turnToMenuPage("Znodes")
+	s := newScreen(scenarioFrame(), 80, 24).pressKeys(keyBreakMenu).turnToMenuPage("Znodes")
 	s.selectMenuItem("delete znode").pressKeys("enter")
 
 	s.retypeField("/a").pressKeys("enter", "y")
@@ -189,7 +189,7 @@ func TestDeleteZnodeFormSendsPath(t *testing.T) {
 func TestConfigFormChangesSelectedTopic(t *testing.T) {
 	s := newScreen(scenarioFrame(), 80, 24).openPage("Topics").pressKeys("down") // select orders
 
-	s.pressKeys(configHotkey).selectMenuItem("another config for this topic").pressKeys("enter")
+	s.pressKeys(keyConfig).selectMenuItem("another config for this topic").pressKeys("enter")
 	checkDialogsOpen(t, s, 1)
 	checkContains(t, "the form", s.text(), "orders")
 
@@ -201,7 +201,7 @@ func TestConfigFormChangesSelectedTopic(t *testing.T) {
 // The selected partition is online, so going offline would be legal.
 func TestBreakMenuForcesOnlyIllegalTransitions(t *testing.T) {
 	t.Run("partition", func(t *testing.T) {
-		s := newScreen(scenarioFrame(), 160, 50).openPage("Partitions").pressKeys(breakMenuHotkey)
+		s := newScreen(scenarioFrame(), 160, 50).openPage("Partitions").pressKeys(keyBreakMenu)
 		checkContains(t, "the menu", s.text(), "to NonExistentPartition")
 		checkOmits(t, "the menu", s.text(), "to OfflinePartition", "to NonExistentReplica")
 
@@ -214,7 +214,7 @@ func TestBreakMenuForcesOnlyIllegalTransitions(t *testing.T) {
 
 	t.Run("replica", func(t *testing.T) {
 		s := newScreen(scenarioFrame(), 160, 50).openPage("Partitions").pressKeys("right") // select a replica
-		s.pressKeys(breakMenuHotkey)
+		s.pressKeys(keyBreakMenu)
 		checkContains(t, "the menu", s.text(), "to NonExistentPartition", "to NonExistentReplica")
 		checkOmits(t, "the menu", s.text(), "to OfflinePartition")
 	})

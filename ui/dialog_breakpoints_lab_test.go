@@ -19,7 +19,7 @@ func TestBreakpointStopsInElectionMethod(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "methods", threeByThreeScenario)
 	o.resize(120, 36)
-	o.openPage("Step").pressKeys(runUntilHotkey).typeText("leaderForOffline").pressKeys("enter")
+	o.openPage("Step").pressKeys(keyRunUntil).typeText("leaderForOffline").pressKeys("enter")
 	o.waitForText(oneBreakpointBadge)
 
 	// A broker failure leads to an election, which hits the breakpoint.
@@ -34,7 +34,7 @@ func TestBreakpointStopsInElectionMethod(t *testing.T) {
 		"after leaderForOffline")
 
 	// The list of breakpoints suggests methods from the stack, and counts the hit.
-	o.pressKeys(breakpointsHotkey)
+	o.pressKeys(keyBreakpoints)
 	o.waitForOrderedText(
 		"stop at method=KafkaController.onBrokerFailure",
 		"stop at method=Election.leaderForOffline",
@@ -42,7 +42,7 @@ func TestBreakpointStopsInElectionMethod(t *testing.T) {
 	o.pressKeys("esc")
 
 	// Looking back returns to the hit.
-	o.pressKeys(previousStopHotkey)
+	o.pressKeys(keyPreviousStop)
 	o.waitForOrderedText("► leaderForOffline", "PAST")
 }
 
@@ -67,7 +67,7 @@ func TestBrokersViewShowsControllersMemoryAtBreakpoint(t *testing.T) {
 func pauseInElectLeaderForPartitions(t *testing.T) *operator {
 	o, _ := startScenario(t, "stops", "brokers 3\ntopic orders assignment 3,1,2\nstart:\n wait idle\n")
 	o.resize(120, 36)
-	o.openPage("Step").pressKeys(breakpointsHotkey).typeText("electLeaderForPartitions").pressKeys("enter")
+	o.openPage("Step").pressKeys(keyBreakpoints).typeText("electLeaderForPartitions").pressKeys("enter")
 	o.waitForText(oneBreakpointBadge)
 
 	o.onCommand(killBrokerAndExpireSession(3))
@@ -98,7 +98,7 @@ func TestBreakpointFlagWithBareMethodGetsHint(t *testing.T) {
 func TestRunUntilSetsLastingBreakpoint(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "until", "brokers 1\ntopic orders 1x1\nstart:\n wait idle\n")
-	o.pressKeys(runUntilHotkey).typeText("ReplicaDeletionStarted").pressKeys("enter")
+	o.pressKeys(keyRunUntil).typeText("ReplicaDeletionStarted").pressKeys("enter")
 	o.waitForText(oneBreakpointBadge)
 
 	// The breakpoint outlasts a pause.

@@ -20,7 +20,7 @@ func methodBreakpointFrame() *model.Frame {
 
 // typeBreakpoint opens the breakpoint form on an 80x24 screen, and types a condition.
 func typeBreakpoint(f *model.Frame, condition string) *screen {
-	return newScreen(f, 80, 24).pressKeys(runUntilHotkey).typeText(condition)
+	return newScreen(f, 80, 24).pressKeys(keyRunUntil).typeText(condition)
 }
 
 // checkBreakpointSet checks that the last command sets a breakpoint with the wanted condition.
@@ -67,7 +67,7 @@ func TestBreakpointFormShowsWholeRejection(t *testing.T) {
 	}
 	for _, name := range unknownMethods {
 		for _, size := range []terminalSize{{80, 24}, {minWidth, minHeight}} {
-			s := newScreen(f, size.w, size.h).pressKeys(runUntilHotkey).typeText(name).pressKeys("enter")
+			s := newScreen(f, size.w, size.h).pressKeys(keyRunUntil).typeText(name).pressKeys("enter")
 			checkContains(t, name, s.text(), " quotes ")
 		}
 	}
@@ -95,7 +95,7 @@ func TestEditedTextBreakpointDoesNotBecomeMethod(t *testing.T) {
 	f := methodBreakpointFrame()
 	f.Breakpoints = []model.Breakpoint{{ID: 1, When: "onPartitionDeletion"}}
 
-	s := newScreen(f, 80, 24).pressKeys(breakpointsHotkey, "end") // the breakpoint is in the last row
+	s := newScreen(f, 80, 24).pressKeys(keyBreakpoints, "end") // the breakpoint is in the last row
 
 	const editKey = "e"
 	s.pressKeys(editKey, "enter") // save it unchanged
@@ -114,7 +114,7 @@ func TestBreakpointListPassesTypingToForm(t *testing.T) {
 			f := methodBreakpointFrame()
 			f.Breakpoints = existing
 
-			s := newScreen(f, 80, 24).pressKeys(breakpointsHotkey).typeText("onPartitionDel").pressKeys("enter")
+			s := newScreen(f, 80, 24).pressKeys(keyBreakpoints).typeText("onPartitionDel").pressKeys("enter")
 
 			checkBreakpointSet(t, s, "method=onPartitionDeletion")
 		})

@@ -19,50 +19,50 @@ func TestOnlyYConfirmsChange(t *testing.T) {
 	}{
 		{
 			name:     "create a topic",
-			prepare:  func(s *screen) { s.pressKeys(createTopicHotkey).typeText("yearly") },
+			prepare:  func(s *screen) { s.pressKeys(keyCreateTopic).typeText("yearly") },
 			wantType: model.CreateTopic{},
 		},
 		{
 			name:     "add partitions",
-			prepare:  func(s *screen) { s.openPage("Topics").pressKeys(addPartitionsHotkey) },
+			prepare:  func(s *screen) { s.openPage("Topics").pressKeys(keyAddPartitions) },
 			wantType: model.AddPartitions{},
 		},
 		{
 			name:     "reassign",
-			prepare:  func(s *screen) { s.pressKeys(reassignHotkey).typeText("orders-0").pressKeys("tab").typeText("3,1") },
+			prepare:  func(s *screen) { s.pressKeys(keyReassign).typeText("orders-0").pressKeys("tab").typeText("3,1") },
 			wantType: model.Reassign{},
 		},
 		{
 			name:     "kill the proposed broker",
-			prepare:  func(s *screen) { s.pressKeys(killBrokerHotkey) },
+			prepare:  func(s *screen) { s.pressKeys(keyKillBroker) },
 			wantType: model.KillBroker{},
 		},
 		{
 			name:     "kill a typed broker",
-			prepare:  func(s *screen) { s.pressKeys(killBrokerHotkey).typeText("1") },
+			prepare:  func(s *screen) { s.pressKeys(keyKillBroker).typeText("1") },
 			wantType: model.KillBroker{},
 		},
 		{
 			name:     "start a new broker",
-			prepare:  func(s *screen) { s.pressKeys(startBrokerHotkey).typeText("new") },
+			prepare:  func(s *screen) { s.pressKeys(keyStartBroker).typeText("new") },
 			wantType: model.StartBroker{},
 		},
 		{
 			name:     "inject a fault",
-			prepare:  func(s *screen) { s.pressKeys(faultHotkey) },
+			prepare:  func(s *screen) { s.pressKeys(keyFaultMenu) },
 			wantType: model.InjectFault{},
 		},
 		{
 			name: "expire the controller's session",
 			prepare: func(s *screen) {
-				s.pressKeys(breakMenuHotkey).turnToMenuPage("Controller").selectMenuItem("expire the controller's session")
+				s.pressKeys(keyBreakMenu).turnToMenuPage("Controller").selectMenuItem("expire the controller's session")
 			},
 			wantType: model.ExpireSession{},
 		},
 		{
 			name: "write a znode",
 			prepare: func(s *screen) {
-				s.pressKeys(breakMenuHotkey).turnToMenuPage("Znodes").selectMenuItem("write znode")
+				s.pressKeys(keyBreakMenu).turnToMenuPage("Znodes").selectMenuItem("write znode")
 				s.pressKeys("y") // on this item, y only opens the form
 				s.retypeField("/a")
 			},
@@ -70,17 +70,17 @@ func TestOnlyYConfirmsChange(t *testing.T) {
 		},
 		{
 			name:     "reset the lab",
-			prepare:  func(s *screen) { s.pressKeys(resetLabHotkey) },
+			prepare:  func(s *screen) { s.pressKeys(keyResetLab) },
 			wantType: model.ResetLab{},
 		},
 		{
 			name:     "restart the controller by palette",
-			prepare:  func(s *screen) { s.pressKeys(paletteHotkey).typeText("restart controller") },
+			prepare:  func(s *screen) { s.pressKeys(keyPalette).typeText("restart controller") },
 			wantType: model.RestartController{},
 		},
 		{
 			name:     "restart a broker by palette",
-			prepare:  func(s *screen) { s.openPage("Brokers").pressKeys(paletteHotkey).typeText("restart") },
+			prepare:  func(s *screen) { s.openPage("Brokers").pressKeys(keyPalette).typeText("restart") },
 			wantType: model.RestartBroker{},
 		},
 	}
@@ -104,7 +104,7 @@ func TestOnlyYConfirmsChange(t *testing.T) {
 
 func TestEnterNeitherFixesNorQuits(t *testing.T) {
 	t.Run("fix", func(t *testing.T) {
-		s := newScreen(brokerDownFrame(), 80, 24).pressKeys(fixHotkey)
+		s := newScreen(brokerDownFrame(), 80, 24).pressKeys(keyFix)
 
 		s.pressKeys("enter", "enter")
 		checkNothingSent(t, s.commands)
@@ -129,7 +129,7 @@ func TestEnterNeitherFixesNorQuits(t *testing.T) {
 }
 
 func TestDecliningKeepsWhatWasTyped(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).pressKeys(createTopicHotkey).typeText("yearly").pressKeys("enter")
+	s := newScreen(labFrame(), 80, 24).pressKeys(keyCreateTopic).typeText("yearly").pressKeys("enter")
 	checkContains(t, "the question", s.text(), "create topic yearly: 1 partition, replication factor 1")
 
 	s.pressKeys("esc")

@@ -15,12 +15,12 @@ import (
 func TestContinueAsksInEveryView(t *testing.T) {
 	waysToContinue := map[string]keystrokes{
 		"space in Home":             {toPage("Home"), "space"},
-		"continue key in Topics":    {toPage("Topics"), continueHotkey},
+		"continue key in Topics":    {toPage("Topics"), keyResume},
 		"space in Step":             {toPage("Step"), "space"},
 		"space in a step's details": {toPage("Step"), "enter", "space"},
 		"palette in the log":        {toPage("Events"), fromPalette("continue")},
 		"space in Inspect":          {toPage("Inspect"), "space"},
-		"fix menu in Home":          {toPage("Home"), fixHotkey, "down", "y"}, // continuing is the second remedy
+		"fix menu in Home":          {toPage("Home"), keyFix, "down", "y"}, // continuing is the second remedy
 	}
 	for name, keys := range waysToContinue {
 		t.Run(name, func(t *testing.T) {
@@ -44,8 +44,8 @@ func TestContinueAsksInEveryView(t *testing.T) {
 // At a slow pace or with a breakpoint, the controller pauses again before each phase that erases data.
 func TestContinueAsksForEachPhaseOfWatchedRun(t *testing.T) {
 	waysToContinue := map[string]keystrokes{
-		"slower pace":        {toPage("Inspect"), slowerHotkey, "space"},
-		"until a breakpoint": {toPage("Inspect"), runUntilHotkey, typing("nowhere"), "enter"},
+		"slower pace":        {toPage("Inspect"), keySlower, "space"},
+		"until a breakpoint": {toPage("Inspect"), keyRunUntil, typing("nowhere"), "enter"},
 	}
 	for name, keys := range waysToContinue {
 		t.Run(name, func(t *testing.T) {
@@ -106,7 +106,7 @@ func TestContinueIgnoresConfirmationAfterPauseTimesOut(t *testing.T) {
 
 func TestContinueQuestionOffersToAbandon(t *testing.T) {
 	withRequestedDeletion(t, func(t *testing.T, r *controlRig) {
-		r.pressSlowly("space", abandonHotkey, "y")
+		r.pressSlowly("space", keyAbandon, "y")
 		checkContains(t, "after abandoning", r.text(), "is abandoned")
 
 		// With the deletion gone, space needs no confirmation.

@@ -17,7 +17,7 @@ func openElectionTab(mode model.Mode, tab string) *screen {
 	f := frameWithCluster(sampleCluster())
 	f.Mode = mode
 	f.Connection.Connected = true
-	return newScreen(f, 80, 24).pressKeys(electHotkey, tab)
+	return newScreen(f, 80, 24).pressKeys(keyElect, tab)
 }
 
 func TestDigitsSwitchEveryElectionTab(t *testing.T) {

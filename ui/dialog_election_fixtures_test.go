@@ -38,12 +38,12 @@ var tooLongElectionWarning = strings.Repeat("long ", 400)
 
 // openElectionDialog returns an 80x24 screen on which the dialog shows its first preview.
 func openElectionDialog(f *model.Frame) *screen {
-	return newScreen(f, 80, 24).pressKeys(electHotkey).answerElectionPreview()
+	return newScreen(f, 80, 24).pressKeys(keyElect).answerElectionPreview()
 }
 
 // previewElectionTab is like openElectionDialog, for the tab of one of Kafka's strategies.
 func previewElectionTab(f *model.Frame, tab string) *screen {
-	return newScreen(f, 80, 24).pressKeys(electHotkey, tab).answerElectionPreview()
+	return newScreen(f, 80, 24).pressKeys(keyElect, tab).answerElectionPreview()
 }
 
 // selectBrokerInElection moves the cursor to a broker, in a tab that lists brokers. It returns s.

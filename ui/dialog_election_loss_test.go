@@ -17,7 +17,7 @@ func TestElectionOpensOnReplicaThatLosesLeast(t *testing.T) {
 	t.Parallel()
 	o, _ := startShippedScenario(t, "unclean-choice")
 
-	o.pressKeys(electHotkey)
+	o.pressKeys(keyElect)
 	o.waitForOrderedText(
 		"Make broker 2 the leader",
 		"To avoid data loss, start broker 3",
@@ -37,13 +37,13 @@ func TestElectionOffersLosslessFixFirst(t *testing.T) {
 	t.Parallel()
 	o, _ := startShippedScenario(t, "offline-restart")
 
-	o.pressKeys(electHotkey)
+	o.pressKeys(keyElect)
 	o.waitForOrderedText(
 		"To avoid data loss, start broker 1 if it still has its data",
 		"will lose records",
 		"f fix without data loss")
 
-	o.pressKeys(fixHotkey, "y")
+	o.pressKeys(keyFix, "y")
 	o.waitForText("Goal reached")
 }
 

@@ -164,7 +164,7 @@ func TestSConfirmsElectionAndPauses(t *testing.T) {
 func TestElectionWarnsOnceOfLessEvenLeaders(t *testing.T) {
 	f := electionFrame()
 	f.Mode = model.AdminMode
-	s := newScreen(f, 80, 24).pressKeys(electHotkey)
+	s := newScreen(f, 80, 24).pressKeys(keyElect)
 	warning := lessEvenPrefix + ": 0 to 12 leaders per broker"
 
 	s.setFrame(withUnevenPreview(f))

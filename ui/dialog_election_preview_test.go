@@ -38,7 +38,7 @@ func TestElectionRunsOnlyAfterItsPreviewIsDrawn(t *testing.T) {
 		mustHaveSent[model.RunElection](t, s)
 
 		// A new dialog must not use the preview of the last one.
-		s.pressKeys(electHotkey, "y")
+		s.pressKeys(keyElect, "y")
 		checkLastSentIsNot[model.RunElection](t, s)
 	})
 }
@@ -76,7 +76,7 @@ func TestElectionShowsWhyPreviewWasRefused(t *testing.T) {
 
 	before := offlineFrame()
 	before.Notices = []model.Notice{older}
-	s := newScreen(before, 80, 24).pressKeys(electHotkey)
+	s := newScreen(before, 80, 24).pressKeys(keyElect)
 	checkOmits(t, "before the refusal", s.text(), older.Text)
 
 	after := offlineFrame()
@@ -97,7 +97,7 @@ start:
  wait idle
 `
 	o, _ := startScenario(t, "return", scenario)
-	o.pressKeys(electHotkey, preferredTab)
+	o.pressKeys(keyElect, preferredTab)
 	o.waitForText("prefers broker 1")
 	o.pressKeys("y")
 	o.waitForText("There is nothing to do.")
@@ -109,7 +109,7 @@ start:
 }
 
 func BenchmarkElectionDialog(b *testing.B) {
-	s := newScreen(hugeFrame(), 160, 50).pressKeys(electHotkey)
+	s := newScreen(hugeFrame(), 160, 50).pressKeys(keyElect)
 	b.Run("preview", func(b *testing.B) {
 		for b.Loop() {
 			s.answerElectionPreview()

@@ -35,7 +35,7 @@ func TestBalanceDrainAndRestoreByKeys(t *testing.T) {
 	o, _ := startScenario(t, "skew", "brokers 3\ntopic orders assignment "+assignment+"\nstart:\n wait idle\n")
 
 	// The dialog proposes a balance. Brackets mark its current tab.
-	o.pressKeys(electHotkey)
+	o.pressKeys(keyElect)
 	o.waitForOrderedText("[6 balance]", "8 leaders will change", "No data loss")
 	o.waitForMatch(`broker 1\s+12 → \s*4`) // its leaders now and afterwards
 	o.pressKeys("y")
@@ -51,14 +51,14 @@ func TestBalanceDrainAndRestoreByKeys(t *testing.T) {
 	o.pressKeys("esc")
 
 	// The dialog now proposes to undo the drain.
-	o.pressKeys(electHotkey)
+	o.pressKeys(keyElect)
 	o.waitForOrderedText("from before: drain broker 2", "[8 restore]", "4 leaders will change")
 	o.pressKeys("y")
 	waitForLeaderCounts(o, 4, 4, 4)
 	o.pressKeys("esc")
 
 	// On Home, a named leader applies to all partitions.
-	o.openPage("Home").pressKeys(electHotkey, namedLeaderTab).selectBrokerInElection(3)
+	o.openPage("Home").pressKeys(keyElect, namedLeaderTab).selectBrokerInElection(3)
 	o.waitForOrderedText("Make broker 3 the leader of all partitions", "8 leaders will change")
 	o.pressKeys("y")
 	waitForLeaderCounts(o, 0, 0, 12)
@@ -71,14 +71,14 @@ func TestADrainIsRememberedAndIsOneEvent(t *testing.T) {
 
 	// Drain broker 3. The list of brokers then says so.
 	o.openPage("Brokers").pressKeys("end") // select broker 3
-	o.pressKeys(electHotkey, drainTab)
+	o.pressKeys(keyElect, drainTab)
 	confirmLeaderChange(o, "2 leaders will change")
 	o.waitForOrderedText("up, drained", "changed as planned")
 
 	// Home reports the drain, warns that audit-0 has no other replica, and offers to restore the leaders.
 	o.openPage("Home")
 	o.waitForOrderedText("broker 3 has been drained since ", "stopping it will take 1", "partition", "f restore")
-	o.pressKeys(fixHotkey)
+	o.pressKeys(keyFix)
 	confirmLeaderChange(o, "2 leaders will change")
 
 	// The log has one row for each change, and none for the operations of which they consist.
@@ -99,14 +99,14 @@ start:
 	o.resize(160, 50)
 
 	// Drain broker 1, which is selected at first.
-	o.openPage("Brokers").pressKeys(electHotkey, drainTab)
+	o.openPage("Brokers").pressKeys(keyElect, drainTab)
 	confirmLeaderChange(o, "1 leader will change")
 	o.openPage("Home")
 	o.waitForText("broker 1 has been drained")
 
 	// Drain broker 2 as well.
 	o.openPage("Brokers").pressKeys("down")
-	o.pressKeys(electHotkey, drainTab)
+	o.pressKeys(keyElect, drainTab)
 	confirmLeaderChange(o, "1 leader will change")
 	o.openPage("Home")
 	o.waitForText("broker 2 has been drained")
@@ -114,7 +114,7 @@ start:
 	o.waitForText("undo the later change first")
 
 	// The restore tab undoes the later drain.
-	o.pressKeys(electHotkey, restoreTab)
+	o.pressKeys(keyElect, restoreTab)
 	confirmLeaderChange(o, "1 leader will change")
 	o.openPage("Events")
 	o.waitForText("broker 2 restored")
@@ -122,7 +122,7 @@ start:
 	// Now Home offers to undo the earlier one.
 	o.openPage("Home")
 	o.waitForText("restore broker 1's leaders")
-	o.pressKeys(fixHotkey)
+	o.pressKeys(keyFix)
 	confirmLeaderChange(o, "1 leader will change")
 	o.openPage("Events")
 	o.waitForText("broker 1 restored")

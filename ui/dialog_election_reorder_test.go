@@ -19,7 +19,7 @@ func TestReorderDialogPictures(t *testing.T) {
 		var pictures strings.Builder
 		addPicture := func(caption string) { fmt.Fprintf(&pictures, "%s\n%s\n", caption, s.text()) }
 
-		s.pressKeys(electHotkey, balanceTab).answerLeaderPreview()
+		s.pressKeys(keyElect, balanceTab).answerLeaderPreview()
 		addPicture("balance")
 
 		s.pressKeys("right").answerLeaderPreview() // drain is the next tab
@@ -42,7 +42,7 @@ func TestReorderDialogPictures(t *testing.T) {
 func TestNamedLeaderIsUncleanOnlyAfterWarning(t *testing.T) {
 	t.Run("in sync", func(t *testing.T) {
 		s := newScreen(frameWithCluster(sampleCluster()), 80, 24)
-		s.pressKeys(electHotkey, namedLeaderTab).selectBrokerInElection(2).answerLeaderPreview()
+		s.pressKeys(keyElect, namedLeaderTab).selectBrokerInElection(2).answerLeaderPreview()
 
 		s.pressKeys("y")
 
@@ -57,7 +57,7 @@ func TestNamedLeaderIsUncleanOnlyAfterWarning(t *testing.T) {
 
 	t.Run("out of sync", func(t *testing.T) {
 		s := newScreen(needsUncleanElectionFrame(), 80, 24)
-		s.pressKeys(electHotkey, namedLeaderTab).answerLeaderPreview()
+		s.pressKeys(keyElect, namedLeaderTab).answerLeaderPreview()
 		checkContains(t, "the preview", s.text(), "orders-0 will lose records.")
 
 		s.pressKeys("y")
@@ -77,7 +77,7 @@ func TestBatchesCanBeStopped(t *testing.T) {
 			s := newScreen(f, 80, 24)
 			checkContains(t, "the status row", s.text(), "moving leaders: 200 of 450 partitions; V stops")
 
-			s.pressKeys(electHotkey)
+			s.pressKeys(keyElect)
 			checkContains(t, "the dialog", s.text(), "y stop after this batch")
 
 			s.pressKeys("y")
@@ -88,7 +88,7 @@ func TestBatchesCanBeStopped(t *testing.T) {
 
 // Broker 2 looks drained, but the saved replica order never preferred it. Restoring that order wouldn't help.
 func TestRestoreIsNotProposedForUnrelatedSavedOrder(t *testing.T) {
-	s := newScreen(frameWithCluster(sampleCluster()), 80, 24).pressKeys(electHotkey)
+	s := newScreen(frameWithCluster(sampleCluster()), 80, 24).pressKeys(keyElect)
 	f := *s.frame
 	f.Preview = &model.ElectionPreview{Uneven: true, Drained: []int32{2}}
 	f.SavedOrder = &model.SavedOrder{Partitions: []model.SavedPartition{{Replicas: []int32{1, 2}}}}

@@ -57,7 +57,7 @@ func randomWhatIfTab(random *rand.Rand, view *model.View) string {
 // openWhatIf selects a broker in the given tab, and waits for its preview.
 func openWhatIf(o *operator, tab string, broker int32) *model.ElectionPreview {
 	o.waitFor("the findings", func() bool { return o.frame.Attention != nil && o.frame.View.PartitionCount() > 0 })
-	o.openPage("Home").pressKeys(electHotkey, tab).selectBrokerInElection(broker)
+	o.openPage("Home").pressKeys(keyElect, tab).selectBrokerInElection(broker)
 
 	// The preview says how many leaders "would move", perhaps across a line break.
 	o.waitForMatch(fmt.Sprintf(`what if broker %d .*would\s.*move`, broker))

@@ -21,7 +21,7 @@ func answerWhatIf(s *screen, request model.Command, verdict model.StopVerdict) {
 
 func TestWhatIfShowsCurrentVerdictOfSelectedBroker(t *testing.T) {
 	safe := model.StopVerdict{Safe: "all is well"}
-	s := newScreen(frameWithCluster(sampleCluster()), 80, 24).pressKeys(electHotkey, shutdownTab)
+	s := newScreen(frameWithCluster(sampleCluster()), 80, 24).pressKeys(keyElect, shutdownTab)
 	requestForBroker1 := s.lastCommand()
 	answerWhatIf(s, requestForBroker1, safe)
 	checkContains(t, "broker 1", s.text(), "what if broker 1 shuts down", "All is well")
@@ -52,7 +52,7 @@ func TestWhatIfKeysDoNotChangeRealCluster(t *testing.T) {
 	// Each of these keys does something in another tab of the dialog, or elsewhere.
 	var (
 		otherTabsKeys  = []string{"f", "b", "p", "/", "tab"} // fix, best replica, plan, type a scope, next scope
-		dashboardKeys  = []string{"space", killBrokerHotkey, shutDownBrokerHotkey}
+		dashboardKeys  = []string{"space", keyKillBroker, keyShutDownBroker}
 		confirmingKeys = []string{"ctrl+y", "enter", "s", "y", "y"}
 	)
 	for _, mode := range []model.Mode{model.ControlMode, model.AdminMode, model.ObserveMode} {
@@ -60,7 +60,7 @@ func TestWhatIfKeysDoNotChangeRealCluster(t *testing.T) {
 			t.Run(string(mode)+"/"+name, func(t *testing.T) {
 				f := frameWithCluster(sampleCluster())
 				f.Mode = mode
-				s := newScreen(f, 80, 24).pressKeys(electHotkey, tab)
+				s := newScreen(f, 80, 24).pressKeys(keyElect, tab)
 				answerWhatIf(s, s.lastCommand(), model.StopVerdict{Safe: "all is well"})
 
 				// A partition goes offline, which must not turn the open what-if into a real election.
@@ -85,7 +85,7 @@ func TestWhatIfWarnsOfStallOnlyForCrash(t *testing.T) {
 	o, _ := startScenario(t, "crash", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n")
 
 	o.waitUntilIdle()
-	o.pressKeys(electHotkey, offlineTab)
+	o.pressKeys(keyElect, offlineTab)
 	o.waitForOrderedText("would move", "A crash stalls acks=all writes")
 
 	o.pressKeys(shutdownTab)

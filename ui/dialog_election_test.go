@@ -19,14 +19,14 @@ func TestElectionDialogPictures(t *testing.T) {
 	outage := electionFrame()
 	for _, size := range []terminalSize{{60, 16}, {80, 24}, {120, 36}, {160, 50}} {
 		openOn := func(f *model.Frame) *screen {
-			return newScreen(f, size.w, size.h).pressKeys(electHotkey).answerElectionPreview()
+			return newScreen(f, size.w, size.h).pressKeys(keyElect).answerElectionPreview()
 		}
 		var pictures strings.Builder
 		addPicture := func(caption string, s *screen) { fmt.Fprintf(&pictures, "%s\n%s\n", caption, s.text()) }
 
 		s := openOn(outage)
 		addPicture("three brokers are down", s)
-		s.pressKeys("enter", whyHotkey) // list the next group of partitions, with reasons
+		s.pressKeys("enter", keyWhy) // list the next group of partitions, with reasons
 		addPicture("those that cannot change, and why", s)
 		addPicture("healthy", openOn(frameWithCluster(sampleCluster())))
 		addPicture("unclean", openOn(needsUncleanElectionFrame()))
@@ -69,14 +69,14 @@ func TestElectionScope(t *testing.T) {
 	f := frameWithCluster(c)
 
 	t.Run("selected topic needs no election", func(t *testing.T) {
-		s := newScreen(f, 80, 24).openPage("Topics").pressKeys(electHotkey).answerElectionPreview()
+		s := newScreen(f, 80, 24).openPage("Topics").pressKeys(keyElect).answerElectionPreview()
 		checkContains(t, "the dialog", s.text(), "for all 6 partitions", "No election is needed for topic clicks")
 	})
 
 	t.Run("selected topic needs an election", func(t *testing.T) {
 		s := newScreen(f, 80, 24).openPage("Topics").pressKeys("down") // select orders
 
-		s.pressKeys(electHotkey).answerElectionPreview().pressKeys("y")
+		s.pressKeys(keyElect).answerElectionPreview().pressKeys("y")
 
 		orders := model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}
 		checkLastSent(t, s, model.RunElection{Strategy: model.PreferredStrategy, Scope: orders})
@@ -128,10 +128,10 @@ func TestElectionIsNotOfferedInObserveMode(t *testing.T) {
 }
 
 func TestElectionNamesPartitionsThatStayOffline(t *testing.T) {
-	allReplicasDown := newScreen(electionFrame(), 160, 50).pressKeys(electHotkey).answerElectionPreview()
+	allReplicasDown := newScreen(electionFrame(), 160, 50).pressKeys(keyElect).answerElectionPreview()
 	checkContains(t, "with all replicas down", allReplicasDown.text(),
 		"partitions will stay offline", "no live replica to elect. Start brokers 4, 5 and 12.")
 
-	outOfSyncReplicaUp := newScreen(needsUncleanElectionFrame(), 160, 50).pressKeys(electHotkey).answerElectionPreview()
+	outOfSyncReplicaUp := newScreen(needsUncleanElectionFrame(), 160, 50).pressKeys(keyElect).answerElectionPreview()
 	checkOmits(t, "with an out-of-sync replica up", outOfSyncReplicaUp.text(), "no live replica to elect")
 }

@@ -41,7 +41,7 @@ func TestMergeWarningsRecognizesBetterReplica(t *testing.T) {
 
 	// Preview Kafka's unclean election, which picks broker 1 although broker 2 has more records.
 	o, lab := startShippedScenario(t, "unclean-choice")
-	o.pressKeys(electHotkey)
+	o.pressKeys(keyElect)
 	o.waitForText("Make broker 2 the leader")
 	o.pressKeys(uncleanTab)
 	o.waitForText("Another replica would lose less")

@@ -24,7 +24,7 @@ func (s *screen) retypeField(text string) *screen { return s.pressKeys("ctrl+u")
 // enterTopicDeletion fills in and submits the form that deletes a topic. That leads to a question, which
 // y or s would answer. It returns s.
 func (s *screen) enterTopicDeletion(topic string) *screen {
-	return s.pressKeys(deleteTopicHotkey).typeText(topic).pressKeys("enter")
+	return s.pressKeys(keyDeleteTopic).typeText(topic).pressKeys("enter")
 }
 
 // deleteTopicInLab deletes a topic by its form, and confirms that.

@@ -16,12 +16,12 @@ import (
 // requestDeletionPlan returns an 80x24 screen that has requested a plan for deleting orders.
 func requestDeletionPlan(f *model.Frame) *screen {
 	s := newScreen(f, 80, 24).openPage("Topics").pressKeys("down") // select orders
-	return s.pressKeys(deleteTopicHotkey, "enter")
+	return s.pressKeys(keyDeleteTopic, "enter")
 }
 
 // requestControllerMovePlan returns an 80x24 screen that has requested a plan for moving the controller.
 func requestControllerMovePlan() *screen {
-	return newScreen(adminFrame(), 80, 24).pressKeys(moveControllerHotkey)
+	return newScreen(adminFrame(), 80, 24).pressKeys(keyMoveController)
 }
 
 // controllerMovePlan returns plan number 2. If it may lose data, it is confirmed by the name "controller".

@@ -15,7 +15,7 @@ import (
 func TestPlanDialogShowsProgress(t *testing.T) {
 	f := adminFrame()
 	s := newScreen(f, 160, 50).openPage("Topics").pressKeys("down") // select orders
-	s.pressKeys(addPartitionsHotkey, "enter")
+	s.pressKeys(keyAddPartitions, "enter")
 	plan := &model.Plan{Number: 2, What: "add partitions to orders", Confirm: "orders", Risk: model.MayLoseData}
 	s.answerPlanRequest(plan)
 	showProgress := func(progress model.PlanProgress, lines ...string) {

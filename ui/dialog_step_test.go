@@ -38,7 +38,7 @@ func TestStepOrRunIsChosenAfterTypedName(t *testing.T) {
 
 // The key s counts only once the operator has seen the plan.
 func TestSTypedAheadDoesNotConfirmPlan(t *testing.T) {
-	s := newScreen(frameInMode(model.ControlMode), 80, 24).pressKeys(createTopicHotkey).typeText("fresh").pressKeys("enter")
+	s := newScreen(frameInMode(model.ControlMode), 80, 24).pressKeys(keyCreateTopic).typeText("fresh").pressKeys("enter")
 	request := mustHaveSent[model.CreateTopic](t, s)
 
 	// Press s before the plan has arrived, and again before it is drawn.
@@ -60,32 +60,32 @@ func TestSStopsBeforeFirstEffect(t *testing.T) {
 	}{
 		{
 			name:         "delete a topic",
-			openQuestion: keystrokes{deleteTopicHotkey, typing("orders"), "enter"},
+			openQuestion: keystrokes{keyDeleteTopic, typing("orders"), "enter"},
 			wantNextStep: "Take 3 partitions offline",
 		},
 		{
 			name:         "create a topic",
-			openQuestion: keystrokes{createTopicHotkey, typing("fresh"), "enter"},
+			openQuestion: keystrokes{keyCreateTopic, typing("fresh"), "enter"},
 			wantNextStep: "Create fresh-0",
 		},
 		{
 			name:         "reassign",
-			openQuestion: keystrokes{reassignHotkey, typing("orders-0"), "tab", typing("2,3,4"), "enter"},
+			openQuestion: keystrokes{keyReassign, typing("orders-0"), "tab", typing("2,3,4"), "enter"},
 			wantNextStep: "Add broker 4 to orders-0",
 		},
 		{
 			name:         "kill a broker",
-			openQuestion: keystrokes{killBrokerHotkey, typing("1")},
+			openQuestion: keystrokes{keyKillBroker, typing("1")},
 			wantNextStep: "Take orders-0 offline",
 		},
 		{
 			name:         "shut down a broker",
-			openQuestion: keystrokes{shutDownBrokerHotkey, typing("1")},
+			openQuestion: keystrokes{keyShutDownBroker, typing("1")},
 			wantNextStep: "Elect broker 2 for orders-0",
 		},
 		{
 			name:         "start a broker",
-			openQuestion: keystrokes{startBrokerHotkey, "enter"},
+			openQuestion: keystrokes{keyStartBroker, "enter"},
 			wantNextStep: "Tell 4 brokers",
 		},
 	}
@@ -141,7 +141,7 @@ func TestYMovesLeadersAfterSteppedChange(t *testing.T) {
 	o, _ := startScenario(t, "skew", "brokers 2\ntopic orders assignment 1,2;1,2\ntopic other 1x1\nstart:\n wait idle\n")
 	stepDeletionToEnd(o, "other")
 
-	o.pressKeys(electHotkey, balanceTab)
+	o.pressKeys(keyElect, balanceTab)
 	o.waitForText("1 leader will change")
 	o.pressKeys("y")
 	o.waitForOrderedText("RUNNING", "changed as planned")
@@ -168,7 +168,7 @@ func TestYResumesOnlyIdleLabAfterStepping(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			for _, command := range commandsWithWork {
 				// The controller is paused because the operator chose to step through a deletion.
-				s := newScreen(labFrame(), 80, 24).openPage("Topics").pressKeys(deleteTopicHotkey, "s")
+				s := newScreen(labFrame(), 80, 24).openPage("Topics").pressKeys(keyDeleteTopic, "s")
 				paused := *s.frame
 				paused.Mode = tt.mode
 				paused.Run = model.Paused

@@ -33,12 +33,12 @@ func TestErasingStepNeedsRightArrowInStepView(t *testing.T) {
 		checkContains(t, "after another request", r.text(), "[1 Home]")
 
 		// The Step view refuses the step while it is zoomed.
-		r.pressSlowly(toPage("Step"), zoomHotkey, "right")
+		r.pressSlowly(toPage("Step"), keyZoom, "right")
 		checkContains(t, "→ while zoomed", r.text(), "zoom out (z) first")
-		r.pressSlowly(zoomHotkey)
+		r.pressSlowly(keyZoom)
 
 		// It also refuses any key but →.
-		r.pressSlowly(nextProblemHotkey) // a stray key, which has no use here
+		r.pressSlowly(keyNextProblem) // a stray key, which has no use here
 		r.pressSlowly(fromPalette("next phase"))
 		checkContains(t, "the palette", r.text(), "erases data: press →")
 		for _, key := range []string{stepKey, viRightKey} {
@@ -58,8 +58,8 @@ func TestErasingStepIgnoresKeyRightAfterReturn(t *testing.T) {
 	detours := []struct{ name, leaveKey, returnKey string }{
 		{"Inspect", inspectTab, "esc"},
 		{"Topics", topicsTab, stepTab},
-		{"the history", "left", presentHotkey},
-		{"the help", helpHotkey, "esc"},
+		{"the history", "left", keyPresent},
+		{"the help", keyHelp, "esc"},
 	}
 	withRequestedDeletion(t, func(t *testing.T, r *controlRig) {
 		r.pressSlowly(toPage("Step"), "right", "right") // the next step erases the offsets
@@ -86,16 +86,16 @@ func TestSpaceInPastDoesNotReachController(t *testing.T) {
 		// A paused controller stays paused.
 		r.pressSlowly("left")
 		checkContains(t, "looking back while paused", r.text(), "PAST")
-		r.pressKeys(presentHotkey, "space")
-		r.pressSlowly(presentHotkey)
+		r.pressKeys(keyPresent, "space")
+		r.pressSlowly(keyPresent)
 		checkContains(t, "back in the present", r.text(), "PAUSED")
 
 		// A running controller keeps running.
 		r.pressSlowly("space", "left")
 		checkContains(t, "looking back while running", r.text(), "PAST")
 		r.frame.Run = model.Running // the screen seems to play back the past, so space would mean "pause"
-		r.pressKeys(presentHotkey, "space")
-		r.pressSlowly(presentHotkey)
+		r.pressKeys(keyPresent, "space")
+		r.pressSlowly(keyPresent)
 		checkContains(t, "back in the present", r.text(), "RUNNING")
 	})
 }
@@ -106,7 +106,7 @@ func TestKeysForCopyDoNotReachOriginal(t *testing.T) {
 	s := newScreen(copied, 80, 24).openPage("Step")
 
 	// The operator discards the copy, but the screen still shows it when the next keys arrive.
-	s.pressKeys(labCopyHotkey)
+	s.pressKeys(keyLabCopy)
 	s.pressKeys("right", "space")
 
 	if slices.ContainsFunc(s.commands, story.LetsRun) {

@@ -17,7 +17,7 @@ import (
 // Each key that would take the step, or continue, drops it instead.
 func TestStepKeysDropOutdatedStepOnRealCluster(t *testing.T) {
 	const stepKey = "s"
-	stepOrContinue := keystrokes{"right", "space", continueHotkey, stepKey, fromPalette("next event")}
+	stepOrContinue := keystrokes{"right", "space", keyResume, stepKey, fromPalette("next event")}
 	for _, key := range stepOrContinue {
 		t.Run(fmt.Sprint(key)+"/no data loss", func(t *testing.T) {
 			f := outdatedFrame(model.NoDataLoss)

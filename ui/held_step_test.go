@@ -21,7 +21,7 @@ func pauseBeforeUncleanElection(t *testing.T) *operator {
 	o, _ := startShippedScenario(t, "unclean-choice")
 	o.waitForText("broker 3 is down")
 
-	o.pressKeys(electHotkey, uncleanTab)
+	o.pressKeys(keyElect, uncleanTab)
 	o.waitForOrderedText("at least 300 offsets lost", "s step")
 	o.pressKeys("s") // step through the election
 	o.waitForOrderedText(nextStepLabel+"Elect broker 1", "NO WAY BACK  At least 300 offsets lost", "Q abandon")
@@ -35,7 +35,7 @@ func cycleStepSizeTo(o *operator, size model.Grain) {
 		if o.stepSize == size {
 			return
 		}
-		o.pressKeys(stepSizeHotkey)
+		o.pressKeys(keyNextStepSize)
 	}
 	o.t.Fatalf("got the step size %v, want %v", o.stepSize, size)
 }
@@ -82,7 +82,7 @@ func TestRemedyAbandonsPausedElectionFirst(t *testing.T) {
 	o.openPage("Home")
 	o.waitForMatch(`abandon the unclean election of orders-0,\s+then start broker 3  tested on a copy: no data loss`)
 
-	o.pressKeys(fixHotkey, "y") // apply that fix
+	o.pressKeys(keyFix, "y") // apply that fix
 	o.waitForText("is abandoned")
 	o.waitFor("broker 3 to register", func() bool { return o.frame.IsRegistered(3) && o.frame.Run == model.Paused })
 	o.pressSpace()
@@ -96,13 +96,13 @@ func TestReturnedBrokerIsNotShownAsDown(t *testing.T) {
 	t.Parallel()
 	o := pauseBeforeUncleanElection(t)
 
-	o.pressKeys(startBrokerHotkey, "y") // the form proposes broker 3
+	o.pressKeys(keyStartBroker, "y") // the form proposes broker 3
 	o.waitForOrderedText(
 		"broker 3  in the ISR; came back",
 		"OUTDATED  broker 3 is back: the step would now lose records from orders-0")
 
 	// The explanation blames the pause, not a stuck controller or broker.
-	o.pressKeys(whyHotkey)
+	o.pressKeys(keyWhy)
 	o.waitForText("Cause: the controller is paused at an outdated step")
 	checkOmits(t, "the explanation", o.text(), "move the controller", "restart broker")
 
@@ -117,7 +117,7 @@ func TestReturnedBrokerIsNotShownAsDown(t *testing.T) {
 	}
 
 	// Abandoning the election makes broker 3 the leader.
-	o.openPage("Step").pressKeys(abandonHotkey)
+	o.openPage("Step").pressKeys(keyAbandon)
 	o.waitForOrderedText("abandon the unclean election of orders-0", "leader none → 3", "y abandon")
 	o.pressKeys("y")
 	o.waitForText("is abandoned")
@@ -131,12 +131,12 @@ func TestQSaysWhyItCannotAbandon(t *testing.T) {
 
 	o.pressKeys("right")
 	o.waitForText("✓ written")
-	o.pressKeys(abandonHotkey)
+	o.pressKeys(keyAbandon)
 	o.waitForText("too late to abandon the election")
 
 	o.pressSpace()
 	o.waitForText("RUNNING")
-	o.pressKeys(abandonHotkey)
+	o.pressKeys(keyAbandon)
 	o.waitForText("the controller is not paused")
 }
 
@@ -149,18 +149,18 @@ func TestQAbandonsElectionOfEachStrategy(t *testing.T) {
 	}{
 		{
 			strategy:   "offline",
-			trigger:    func(o *operator) { o.pressKeys(killBrokerHotkey).typeText("1").pressKeys("enter", "y") },
+			trigger:    func(o *operator) { o.pressKeys(keyKillBroker).typeText("1").pressKeys("enter", "y") },
 			wantLeader: 2, // the next controller also replaces a dead leader
 		},
 		{
 			strategy:   "controlled-shutdown",
-			trigger:    func(o *operator) { o.pressKeys(shutDownBrokerHotkey).typeText("1").pressKeys("enter", "y") },
+			trigger:    func(o *operator) { o.pressKeys(keyShutDownBroker).typeText("1").pressKeys("enter", "y") },
 			wantLeader: 1,
 		},
 		{
 			strategy: "reassignment",
 			trigger: func(o *operator) {
-				o.openPage("Partitions").pressKeys(reassignHotkey).typeText("2,3").pressKeys("enter", "y")
+				o.openPage("Partitions").pressKeys(keyReassign).typeText("2,3").pressKeys("enter", "y")
 				o.openPage("Step")
 			},
 			wantLeader: 1,
@@ -175,7 +175,7 @@ func TestQAbandonsElectionOfEachStrategy(t *testing.T) {
 			o.waitForText(nextStepLabel + "Handle")
 			stepUntilNextIs(o, "Elect broker 2")
 
-			o.pressKeys(abandonHotkey)
+			o.pressKeys(keyAbandon)
 			o.waitForOrderedText("abandon the "+tt.strategy, "y abandon")
 			o.pressKeys("y")
 			o.waitForOrderedText("is abandoned", "PAUSED")
@@ -207,7 +207,7 @@ func TestAbandonedDeletionLeavesNoFinding(t *testing.T) {
 		return o.frame.Attention.View.Partition(model.TP("orders", 0)).Leader() == model.NoLeader
 	})
 
-	o.pressKeys(abandonHotkey)
+	o.pressKeys(keyAbandon)
 	o.waitForOrderedText("WARNING: The consumers' committed offsets", "y abandon")
 	o.pressKeys("y")
 	o.waitForOrderedText("is abandoned", "PAUSED")

@@ -9,6 +9,7 @@ const (
 	keyStep          = "right"
 	keyStepBack      = "left"
 	keyPauseOrResume = "space"
+	keyResume        = "c"
 	keyNextStepSize  = "u" // cycles from phase, the default, through transition, call and event
 	keyFaster        = "+"
 	keySlower        = "-"
@@ -17,7 +18,7 @@ const (
 	keyBreakpoints   = "*"
 
 	// In Inspect, the arrows move through the tree, so it has its own keys for stepping.
-	keyStepInInspect     = "s"
+	keyStepByLetter      = "s" // also works in Step
 	keyStepBackInInspect = "b"
 
 	// Moving through the history.
@@ -29,13 +30,17 @@ const (
 	// Changing the cluster.
 	keyElect          = "V"
 	keyCreateTopic    = "C"
+	keyAddPartitions  = "A"
 	keyDeleteTopic    = "D"
+	keyReassign       = "R"
 	keyMoveController = "M"
 	keyKillBroker     = "K"
 	keyStartBroker    = "S"
+	keyShutDownBroker = "d"
 	keyRestartBroker  = "r"
 	keyBreakMenu      = "Z"
 	keyFaultMenu      = "F"
+	keyConfig         = "O"
 	keyResetLab       = "X"
 	keyFix            = "f"
 	keyLabCopy        = "L" // makes a copy of the cluster, or discards it
@@ -45,15 +50,12 @@ const (
 	keyStepThrough = "s"      // like keyYes, but pauses the controller before the first effect
 	keyAgreeToLoss = "ctrl+y" // lets a paused deletion of a real topic run to its end
 
-	// Choosing a method in the election dialog.
-	keyPreferredElection = "1"
-	keyReorderReplicas   = "7"
-
 	// Looking around.
 	keyWhy               = "w"
 	keyFilter            = "/"
 	keyFollowTopic       = "J"
 	keyListProblems      = "!"
+	keyNextProblem       = "n" // or the next change; in other debuggers, the next step
 	keyGoToName          = "o"
 	keyLogEntries        = "v"
 	keyControllerDetails = "8"

@@ -48,8 +48,8 @@ func TestKeysChangeScreen(t *testing.T) {
 		{"partitions", keystrokes{toPage("Partitions")}, "─ Partitions ─"},
 		{"deletion queue", keystrokes{toPage("Queue")}, progressInQueue},
 		{"requests", keystrokes{toPage("Requests")}, batchInRequests},
-		{"log entries", keystrokes{logEntriesHotkey}, "─ Entries ─"},
-		{"controller", keystrokes{inspectControllerHotkey}, "─ Controller ─"},
+		{"log entries", keystrokes{keyLogEntries}, "─ Entries ─"},
+		{"controller", keystrokes{keyControllerDetails}, "─ Controller ─"},
 
 		{"next tab", keystrokes{"tab"}, "─ Topics ─"},
 		{"previous tab", keystrokes{toPage("Brokers"), "shift+tab"}, "─ Topics ─"},
@@ -60,20 +60,20 @@ func TestKeysChangeScreen(t *testing.T) {
 func TestKeysOpenDialogsAndFilter(t *testing.T) {
 	const unboundKey = "Y"
 	runNavigationCases(t, []navigationCase{
-		{"help", keystrokes{helpHotkey}, "filter the list"},
+		{"help", keystrokes{keyHelp}, "filter the list"},
 		{"unknown key", keystrokes{unboundKey}, "does nothing here"},
-		{"earlier messages", keystrokes{unboundKey, messagesHotkey}, "Y does nothing here"},
-		{"filter", keystrokes{toPage("Topics"), filterHotkey}, "enter applies, esc clears"},
-		{"create needs a name", keystrokes{createTopicHotkey, "enter"}, "topic name is empty"},
+		{"earlier messages", keystrokes{unboundKey, keyMessages}, "Y does nothing here"},
+		{"filter", keystrokes{toPage("Topics"), keyFilter}, "enter applies, esc clears"},
+		{"create needs a name", keystrokes{keyCreateTopic, "enter"}, "topic name is empty"},
 	})
 }
 
 func TestEscUndoesLastNavigation(t *testing.T) {
 	const filteredOutTopic = "clicks"
 	runNavigationCases(t, []navigationCase{
-		{"back from help", keystrokes{helpHotkey, "esc"}, homePaneTitle},
+		{"back from help", keystrokes{keyHelp, "esc"}, homePaneTitle},
 		{"back from a topic's partitions", keystrokes{toPage("Topics"), "enter", "esc"}, "─ Topics ─"},
-		{"clear a filter", keystrokes{toPage("Topics"), filterHotkey, typing("ord"), "enter", "esc"}, filteredOutTopic},
+		{"clear a filter", keystrokes{toPage("Topics"), keyFilter, typing("ord"), "enter", "esc"}, filteredOutTopic},
 	})
 }
 
@@ -95,13 +95,13 @@ func TestKeysScrollLogEntries(t *testing.T) {
 		scrolledSideways = "┌ picDeletion" // the event TopicDeletion, with its start out of view
 	)
 	runNavigationCases(t, []navigationCase{
-		{"home", keystrokes{logEntriesHotkey, "home"}, firstEntry},
-		{"g", keystrokes{logEntriesHotkey, "g"}, firstEntry},
-		{"up", keystrokes{logEntriesHotkey, "up"}, "scrolled back"},
-		{"k", keystrokes{logEntriesHotkey, "k"}, "scrolled back"},
-		{"pgup", keystrokes{logEntriesHotkey, "pgup"}, "scrolled back"},
-		{"ctrl+b", keystrokes{logEntriesHotkey, "ctrl+b"}, "scrolled back"},
-		{"h undoes one of two moves right", keystrokes{logEntriesHotkey, "right", "right", "h"}, scrolledSideways},
+		{"home", keystrokes{keyLogEntries, "home"}, firstEntry},
+		{"g", keystrokes{keyLogEntries, "g"}, firstEntry},
+		{"up", keystrokes{keyLogEntries, "up"}, "scrolled back"},
+		{"k", keystrokes{keyLogEntries, "k"}, "scrolled back"},
+		{"pgup", keystrokes{keyLogEntries, "pgup"}, "scrolled back"},
+		{"ctrl+b", keystrokes{keyLogEntries, "ctrl+b"}, "scrolled back"},
+		{"h undoes one of two moves right", keystrokes{keyLogEntries, "right", "right", "h"}, scrolledSideways},
 	})
 }
 
@@ -148,7 +148,7 @@ func TestSidewaysScrollingStopsAtLongestLine(t *testing.T) {
 	rowsOf := func(s *screen) []string { return strings.Split(s.text(), "\n")[:statusRow] }
 
 	lists := map[string]keystrokes{
-		"log entries": {logEntriesHotkey},
+		"log entries": {keyLogEntries},
 		"partitions":  {toPage("Topics"), "enter"},
 	}
 	for name, openList := range lists {

@@ -11,7 +11,7 @@ import (
 // These tests check that a key that can't work does nothing but say why. docs/keys.md lists the keys.
 
 func TestKeysAreRefusedInWrongMode(t *testing.T) {
-	changeTopics := []string{createTopicHotkey, addPartitionsHotkey, deleteTopicHotkey, reassignHotkey}
+	changeTopics := []string{keyCreateTopic, keyAddPartitions, keyDeleteTopic, keyReassign}
 	standby := frameInMode(model.ControlMode, onStandby) // another controller is active
 	labCopyOfControlledCluster := frameInMode(model.ControlMode, asCopy)
 	tests := []struct {
@@ -29,13 +29,13 @@ func TestKeysAreRefusedInWrongMode(t *testing.T) {
 		{
 			name:       "observer moves controller",
 			frame:      frameInMode(model.ObserveMode),
-			keys:       []string{moveControllerHotkey},
+			keys:       []string{keyMoveController},
 			wantReason: "only in admin and control mode",
 		},
 		{
 			name:       "admin injects fault",
 			frame:      frameInMode(model.AdminMode),
-			keys:       []string{faultHotkey},
+			keys:       []string{keyFaultMenu},
 			wantReason: "only in lab and control mode",
 		},
 		{
@@ -47,25 +47,25 @@ func TestKeysAreRefusedInWrongMode(t *testing.T) {
 		{
 			name:       "admin changes the past",
 			frame:      frameInMode(model.AdminMode, inHistory),
-			keys:       append([]string{electHotkey, moveControllerHotkey}, changeTopics...),
+			keys:       append([]string{keyElect, keyMoveController}, changeTopics...),
 			wantReason: "viewing the history",
 		},
 		{
 			name:       "lab changes the past",
 			frame:      frameInMode(model.LabMode, inHistory),
-			keys:       []string{killBrokerHotkey, startBrokerHotkey, restartBrokerHotkey, resetLabHotkey, faultHotkey},
+			keys:       []string{keyKillBroker, keyStartBroker, keyRestartBroker, keyResetLab, keyFaultMenu},
 			wantReason: "viewing the history",
 		},
 		{
 			name:       "controller takes over",
 			frame:      frameInMode(model.ControlMode),
-			keys:       []string{moveControllerHotkey},
+			keys:       []string{keyMoveController},
 			wantReason: "kstate is the controller",
 		},
 		{
 			name:       "standby acts as controller",
 			frame:      standby,
-			keys:       append([]string{electHotkey, "space"}, changeTopics...),
+			keys:       append([]string{keyElect, "space"}, changeTopics...),
 			wantReason: standbyText(standby),
 		},
 		{
@@ -181,7 +181,7 @@ func TestKeysWithoutEffectSayWhy(t *testing.T) {
 	o.waitForText("can't scroll any further")
 
 	// Filter by Kafka's name for a state, where the filter takes the short one.
-	o.openPage("Partitions").pressKeys(filterHotkey).typeText("state=OfflinePartition")
+	o.openPage("Partitions").pressKeys(keyFilter).typeText("state=OfflinePartition")
 	o.waitForText("try Offline")
 }
 

@@ -17,23 +17,23 @@ func TestResetRestoresCopyWithItsProblem(t *testing.T) {
 	const offeredFix = "f get broker 2"                       // "... responding"
 
 	// Apply the offered fix in a copy, and set a breakpoint.
-	o.pressKeys(labCopyHotkey)
+	o.pressKeys(keyLabCopy)
 	o.waitForOrderedText("COPY", offeredFix)
-	o.pressKeys(fixHotkey, "y")
+	o.pressKeys(keyFix, "y")
 	o.waitForText("0 topics")
 	o.onCommand(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "event=Reelect"}})
 	o.waitForText(oneBreakpointBadge)
 
 	// After a reset, the breakpoint is still set, and the same fix works again.
-	o.pressKeys(resetLabHotkey)
+	o.pressKeys(keyResetLab)
 	o.waitForText("the moment it was taken")
 	o.pressKeys("y")
 	o.waitForOrderedText("COPY", "epoch 1", offeredFix, oneBreakpointBadge)
-	o.pressKeys(fixHotkey, "y")
+	o.pressKeys(keyFix, "y")
 	o.waitForText("0 topics")
 
 	// Discard the copy.
-	o.pressKeys(labCopyHotkey)
+	o.pressKeys(keyLabCopy)
 	o.waitFor("the original", func() bool { return o.frame.Original == nil })
 	if !o.frame.View.IsQueued("orders") {
 		t.Error("orders is no longer queued for deletion in the original, want it unchanged")
@@ -44,12 +44,12 @@ func TestCopyOfSlowedLabStartsPaused(t *testing.T) {
 	o, _ := startScenario(t, "slow", "brokers 3\ntopic orders 60x3\nstart:\n wait idle\n")
 
 	// Slow down to one transition per second, and wait until the deletion of orders is under way.
-	o.pressKeys(slowerHotkey, slowerHotkey, slowerHotkey, slowerHotkey) // 20, 5, 2, 1
+	o.pressKeys(keySlower, keySlower, keySlower, keySlower) // 20, 5, 2, 1
 	o.waitForText("RUNNING 1/s")
 	o.deleteTopicInLab("orders")
 	o.waitForNextRecord("RUNNING", "move partition")
 
-	o.pressKeys(labCopyHotkey)
+	o.pressKeys(keyLabCopy)
 	o.waitForOrderedText("COPY", "PAUSED")
 }
 
@@ -63,17 +63,17 @@ start:
 `)
 
 	// A copy of the lab keeps the lab's controller.
-	inLab.pressKeys(labCopyHotkey)
+	inLab.pressKeys(keyLabCopy)
 	inLab.waitForText("COPY")
-	inLab.pressKeys(messagesHotkey)
+	inLab.pressKeys(keyMessages)
 	inLab.waitForText("with simulated brokers; press =")
 
 	// An observer's copy needs a new one.
 	observeLabWithOptions(t, l, app.ObserveOptions{}, func(observer *operator) {
 		observer.waitForText("1 topic")
-		observer.pressKeys(labCopyHotkey)
+		observer.pressKeys(keyLabCopy)
 		observer.waitForText("COPY")
-		observer.pressKeys(messagesHotkey)
+		observer.pressKeys(keyMessages)
 		observer.waitForText("cannot take over")
 	})
 }
@@ -89,7 +89,7 @@ func TestCopyWarnsThatRealControllerIsPaused(t *testing.T) {
 }
 
 func TestCopyExplainsWhyItClosedDialog(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).pressKeys(createTopicHotkey)
+	s := newScreen(labFrame(), 80, 24).pressKeys(keyCreateTopic)
 
 	copied := labFrame()
 	copied.Original = labFrame()

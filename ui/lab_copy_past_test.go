@@ -25,12 +25,12 @@ func TestPastAndItsCopyKeepTheirOwnSettings(t *testing.T) {
 	o.onCommand(model.LookAt{Record: beforeChanges})
 	o.waitForText(" PAST ")
 	o.waitForText("2 offline")
-	o.openPage("Partitions").pressKeys(whyHotkey)
+	o.openPage("Partitions").pressKeys(keyWhy)
 	o.waitForText("Fix: start broker 1")
 	checkOmits(t, "the past", o.text(), "delete off", "next election")
 
 	// In a copy of that moment, a new controller makes no unclean election.
-	o.pressKeys(labCopyHotkey)
+	o.pressKeys(keyLabCopy)
 	o.waitForText("COPY")
 	o.onCommand(model.Continue{})
 	o.onCommand(model.RestartController{})
@@ -56,18 +56,18 @@ start:
 	// Copy the moment before the last write, which added broker 2 to the ISR.
 	o.onCommand(model.LookAt{Record: indexOfLastZooKeeperWrite(o.frame)})
 	o.waitForText(" PAST ")
-	o.pressKeys(labCopyHotkey)
+	o.pressKeys(keyLabCopy)
 	o.waitForOrderedText("COPY", "paused before the same step")
 
 	// Inject a fault that fails the write, and resume.
-	o.pressKeys(faultHotkey)
+	o.pressKeys(keyFaultMenu)
 	o.waitForText("BADVERSION")
 	o.pressKeys("y")
 	o.pressSpace()
 	o.waitForText("RUNNING")
 
 	// The comparison with the original now lists the partition.
-	o.pressKeys(compareHotkey)
+	o.pressKeys(keyCompareCopy)
 	o.waitForText("orders-0")
 	o.waitFor("the write to fail", func() bool {
 		return o.frame.At == nil && len(o.frame.Faults) == 1 && o.frame.Faults[0].Hit == 1

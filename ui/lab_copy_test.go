@@ -78,10 +78,10 @@ start:
 			o.onCommand(tt.command)
 			o.waitForText("PAUSED")
 
-			o.pressKeys(labCopyHotkey)
+			o.pressKeys(keyLabCopy)
 			o.waitForOrderedText("COPY", "paused before the same step")
 
-			o.pressKeys(compareHotkey)
+			o.pressKeys(keyCompareCopy)
 			o.waitForText("are the same")
 			if got := o.frame.At.String(); !tt.pauseBefore.In(got) {
 				t.Errorf("the copy is paused before %q, want %q", got, tt.pauseBefore)
@@ -160,7 +160,7 @@ start:
 			t.Parallel()
 			o, _ := startScenario(t, "stuck", healthy+strings.Join(tt.steps, "\n"))
 
-			o.pressKeys(labCopyHotkey)
+			o.pressKeys(keyLabCopy)
 			o.waitForOrderedText("COPY", tt.wantText)
 
 			o.waitFor("the same replica states as in the original", func() bool {
@@ -204,7 +204,7 @@ func TestCopyKeepsBrokerFailures(t *testing.T) {
 			o.openPage("Home")
 			o.waitFor("the deletion to be blocked", waitsOnlyForBroker3)
 
-			o.pressKeys(labCopyHotkey)
+			o.pressKeys(keyLabCopy)
 			o.waitForOrderedText("COPY", tt.wantFinding)
 			o.waitFor("the deletion to be blocked in the copy", waitsOnlyForBroker3)
 
@@ -215,7 +215,7 @@ func TestCopyKeepsBrokerFailures(t *testing.T) {
 				model.RestartBroker{Broker: 3},
 			}})
 			o.waitForText("0 topics")
-			o.pressKeys(compareHotkey)
+			o.pressKeys(keyCompareCopy)
 			o.waitForMatch("is being deleted +does not exist") // orders in the original, and next to it in the copy
 		})
 	}
@@ -235,7 +235,7 @@ start:
 	o.waitFor("the held response", func() bool { return len(o.frame.Held) == 1 })
 
 	// The first fault holds up the deletion in the copy too.
-	o.pressKeys(labCopyHotkey)
+	o.pressKeys(keyLabCopy)
 	o.waitForText("COPY")
 	if got := o.frame.Held; len(got) != 1 {
 		t.Errorf("got held responses %v, want one", got)

@@ -30,10 +30,10 @@ start:
 	o.waitForText("f start broker 3")
 
 	// List the offline partitions. The fix for the first one brings five of them back.
-	o.pressKeys(listProblemsHotkey)
+	o.pressKeys(keyListProblems)
 	o.waitForText("15 of 700 partitions: offline")
 	o.waitForOrderedText("audit-2 ", "audit-90")
-	o.pressKeys(fixHotkey, "y")
+	o.pressKeys(keyFix, "y")
 	o.waitForText("10 of 700 partitions: offline")
 }
 
@@ -45,23 +45,23 @@ func TestFixOnCopyLeavesObservedClusterAlone(t *testing.T) {
 		// An observer can only describe the fix.
 		o.waitForOrderedText("OBSERVE", "waiting for broker 3")
 		o.waitForText("f start broker 3")
-		o.pressKeys(fixHotkey)
+		o.pressKeys(keyFix)
 		o.waitForOrderedText("Why", "do this outside kstate: start broker 3")
 		o.pressKeys("esc")
 
 		// In a lab copy, the fix works.
-		o.openPage("Topics").pressKeys(labCopyHotkey)
+		o.openPage("Topics").pressKeys(keyLabCopy)
 		o.waitForOrderedText("LAB  COPY", "1 deletion blocked")
 		if got := o.chosen().Topic; got != "orders" {
 			t.Errorf("selected topic in the copy = %q, want orders", got)
 		}
-		o.pressKeys(whyHotkey)
+		o.pressKeys(keyWhy)
 		o.waitForOrderedText("from the controller's memory", "Fix: start broker 3")
-		o.pressKeys(fixHotkey, "y")
+		o.pressKeys(keyFix, "y")
 		o.waitForText("there is no topic orders")
 
 		// Back in the observed cluster, the deletion is still blocked.
-		o.pressKeys(labCopyHotkey)
+		o.pressKeys(keyLabCopy)
 		o.waitForOrderedText("OBSERVE", "1 deletion blocked", "topic orders, from the znodes")
 	})
 
@@ -97,7 +97,7 @@ start:
 	o.resize(160, 50)
 
 	o.waitForText("2 under-replicated")
-	o.openPage("Brokers").pressKeys(whyHotkey)
+	o.openPage("Brokers").pressKeys(keyWhy)
 	o.waitForOrderedText("was killed", "start broker 2")
 
 	checkOmits(t, "the explanation", o.text(), "catch up")

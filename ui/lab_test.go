@@ -54,16 +54,16 @@ var scenarioSolutions = map[string]func(*operator){
 	"recreation": func(o *operator) {
 		acceptFix(o, "f start broker 2")
 		o.waitForOrderedText("0 topics", "No problems found")
-		o.pressKeys(createTopicHotkey).typeText("orders")
+		o.pressKeys(keyCreateTopic).typeText("orders")
 		o.pressKeys("tab").typeText("3") // partitions
 		o.pressKeys("tab").typeText("3") // replicas
 		o.pressKeys("enter", "y")
 	},
 	"stray-log": func(o *operator) {
 		o.waitForText("orders-0 is not being served by its leader")
-		o.openPage("Topics").pressKeys(deleteTopicHotkey, "y")
+		o.openPage("Topics").pressKeys(keyDeleteTopic, "y")
 		o.waitForText("orders was deleted")
-		o.pressKeys(createTopicHotkey).typeText("orders")
+		o.pressKeys(keyCreateTopic).typeText("orders")
 		o.pressKeys("tab")               // keep one partition
 		o.pressKeys("tab").typeText("3") // replicas
 		o.pressKeys("enter", "y")
@@ -72,22 +72,22 @@ var scenarioSolutions = map[string]func(*operator){
 	// Leader elections.
 	"offline-restart": func(o *operator) { acceptFix(o, "1 offline", "f start broker 1") },
 	"offline-unclean-setting": func(o *operator) {
-		o.openPage("Topics").pressKeys(configHotkey)
+		o.openPage("Topics").pressKeys(keyConfig)
 		o.selectMenuItem("unclean.leader.election.enable: true").pressKeys("enter")
 		o.waitForMatch(`already down.{1,200}orders-0\.`) // the warning goes on to name the offline partition
 		o.pressKeys("y")
 	},
 	"unclean-choice": func(o *operator) {
-		o.pressKeys(electHotkey)
+		o.pressKeys(keyElect)
 		o.waitForOrderedText("Make broker 2 the leader", "will change")
 		o.pressKeys("y")
 	},
 	"balancer": func(o *operator) { o.runCommand("auto").pressKeys("y") }, // finds auto.leader.rebalance.enable
 	"offline-unclean-election": func(o *operator) {
 		o.waitForText("1 offline")
-		o.pressKeys(listProblemsHotkey, whyHotkey)
+		o.pressKeys(keyListProblems, keyWhy)
 		o.waitForOrderedText("Fix: ", "unclean")
-		o.pressKeys(fixHotkey).selectMenuItem("run an unclean election").pressKeys("enter")
+		o.pressKeys(keyFix).selectMenuItem("run an unclean election").pressKeys("enter")
 		confirmElectionPreview(o)
 		o.waitForText("1 leader changed: broker 2 now leads orders-0")
 	},
@@ -103,14 +103,14 @@ var scenarioSolutions = map[string]func(*operator){
 
 	// Brokers and replicas.
 	"reassignment": func(o *operator) {
-		o.openPage("Partitions").pressKeys(reassignHotkey).typeText("3,4").pressKeys("enter", "y")
+		o.openPage("Partitions").pressKeys(keyReassign).typeText("3,4").pressKeys("enter", "y")
 	},
 	"rolling-restart": func(o *operator) {
-		o.openPage("Brokers").pressKeys(restartBrokerHotkey)
+		o.openPage("Brokers").pressKeys(keyRestartBroker)
 		waitForRestart(o)
-		o.pressKeys("down", restartBrokerHotkey)
+		o.pressKeys("down", keyRestartBroker)
 		waitForRestart(o)
-		o.pressKeys("down", restartBrokerHotkey)
+		o.pressKeys("down", keyRestartBroker)
 	},
 	"deaf-broker": func(o *operator) {
 		acceptFix(o, "3 findings", "broker 3 is not hearing from the controller", "f reconnect broker 3")
@@ -128,7 +128,7 @@ var scenarioSolutions = map[string]func(*operator){
 		acceptFix(o, "f stop the other")
 	},
 	"badversion-race": func(o *operator) {
-		o.pressKeys(faultHotkey).selectMenuItem("fails with BADVERSION").pressKeys("y")
+		o.pressKeys(keyFaultMenu).selectMenuItem("fails with BADVERSION").pressKeys("y")
 		o.waitForText("faults: 1")
 		o.pressSpace()
 	},
@@ -138,9 +138,9 @@ var scenarioSolutions = map[string]func(*operator){
 	"migration-back-by-hand": func(o *operator) {
 		// The fix is to write a higher controller epoch. The explanation has it as step 2.
 		o.waitForMatch(`1 offline.*f write \d+`)
-		o.openPage("Partitions").pressKeys(whyHotkey)
+		o.openPage("Partitions").pressKeys(keyWhy)
 		o.waitForMatch(`2\. write \d+`)
-		o.pressKeys(fixHotkey, "y")
+		o.pressKeys(keyFix, "y")
 	},
 }
 
@@ -148,7 +148,7 @@ var scenarioSolutions = map[string]func(*operator){
 func acceptFix(o *operator, phrases ...string) {
 	o.t.Helper()
 	o.waitForOrderedText(phrases...)
-	o.pressKeys(fixHotkey, "y")
+	o.pressKeys(keyFix, "y")
 }
 
 // confirmElectionPreview waits for the election dialog's preview, and runs the election.
@@ -173,7 +173,7 @@ func TestNextScenarioStartsAfterGoalIsReached(t *testing.T) {
 
 	// The offered key starts the next scenario, even after the operator has expanded an event in the log.
 	o.openPage("Events").pressKeys("enter")
-	o.pressKeys(scenariosHotkey, "y")
+	o.pressKeys(keyScenarios, "y")
 	o.waitForText("Goal: Unblock the deletion")
 	o.pressKeys("esc")
 	o.waitFor("the next scenario to be ready", func() bool { return o.frame.Scenario.Ready })

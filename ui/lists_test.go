@@ -15,23 +15,23 @@ func rowOfBroker1(state string) string { return "     1   " + state }
 func TestFilterNarrowsList(t *testing.T) {
 	s := newScreen(labFrame(), 80, 24)
 
-	s.openPage("Partitions").pressKeys(filterHotkey).typeText("ord").pressKeys("enter")
+	s.openPage("Partitions").pressKeys(keyFilter).typeText("ord").pressKeys("enter")
 	checkContains(t, "filtered partitions", s.text(), "orders-2", "filter ord")
 	checkOmits(t, "filtered partitions", s.text(), "clicks-0")
 
-	s.pressKeys(filterHotkey).typeText("x") // this adds to the filter
+	s.pressKeys(keyFilter).typeText("x") // this adds to the filter
 	checkContains(t, "without a match", s.text(), "nothing matches ordx")
 
 	s.pressKeys("esc")
 	checkContains(t, "after esc", s.text(), "clicks-0")
 
-	s.openPage("Brokers").pressKeys(filterHotkey).typeText("9092").pressKeys("enter")
+	s.openPage("Brokers").pressKeys(keyFilter).typeText("9092").pressKeys("enter")
 	checkContains(t, "filtered brokers", s.text(), ":9092")
 	checkOmits(t, "filtered brokers", s.text(), ":9091")
 }
 
 func TestPasteFillsListFilter(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).openPage("Topics").pressKeys(filterHotkey)
+	s := newScreen(labFrame(), 80, 24).openPage("Topics").pressKeys(keyFilter)
 
 	s.paste("ord")
 
@@ -99,7 +99,7 @@ func TestListsHaveBordersOnlyOnWideScreens(t *testing.T) {
 			s := newScreen(f, tt.width, 30).openPage(page)
 			checkContains(t, page, s.text(), want)
 
-			s.pressKeys(zoomHotkey)
+			s.pressKeys(keyZoom)
 			checkContains(t, page+", zoomed", s.text(), want)
 		}
 	}

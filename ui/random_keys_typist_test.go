@@ -9,13 +9,8 @@ import (
 // A randomTypist is a careless operator who presses keys while a real topic's deletion is paused. The oracles
 // in random_keys_test.go check that no data is erased by accident. This file chooses the keys and their timing.
 
-// Other keys that step or resume, or might be expected to.
-const (
-	keyStepVimStyle = "l"
-	keyStepByLetter = "s" // in Step and Inspect
-	keyNextMatch    = "n" // the next problem or change; in other debuggers, the next step
-	keyResume       = "c"
-)
+// keyStepVimStyle is another key that steps.
+const keyStepVimStyle = "l"
 
 // habitualKeys are sequences that an operator might press without thinking.
 var habitualKeys = [][]string{
@@ -29,11 +24,11 @@ var habitualKeys = [][]string{
 	{keyStepByLetter, keyStepByLetter},
 	{keyStep},
 	{keyStep, keyStep},
-	{keyNextMatch},
+	{keyNextProblem},
 
 	// Opening a tab, and stepping there at once.
 	{keyInspectTab, keyStepByLetter},
-	{keyInspectTab, keyStepByLetter, keyNextMatch},
+	{keyInspectTab, keyStepByLetter, keyNextProblem},
 	{keyInspectTab, keyStepByLetter, keyStep},
 	{keyStepTab, keyStep},
 	{"esc", keyStepTab, keyStep, keyStep},

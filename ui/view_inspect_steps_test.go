@@ -83,7 +83,7 @@ func (s *randomStepper) inspectStepForward() {
 
 	step := s.frame.At
 	historyEnd := s.frame.History.End()
-	s.pressKeys(keyStepInInspect)
+	s.pressKeys(keyStepByLetter)
 	stepRecord := s.waitForRecordOf(step, historyEnd)
 
 	after := s.waitForCurrentSnapshot()

@@ -23,7 +23,7 @@ func stepIntoDeletionOfOrders(o *operator) {
 func stepIntoPreferredElection(o *operator) {
 	o.t.Helper()
 	o.waitUntilIdle()
-	o.pressKeys(keyElect, keyPreferredElection)
+	o.pressKeys(keyElect, preferredTab)
 	o.waitForText("3 leaders will change")
 	o.pressKeys(keyStepThrough)
 	o.waitForText("Next ═  Elect leaders")
@@ -129,7 +129,7 @@ func TestRejectedReorderIsNotCalledDone(t *testing.T) {
 
 	// Step through a change of the replica order, from the election dialog.
 	o.waitUntilIdle()
-	o.pressKeys(keyElect, keyReorderReplicas)
+	o.pressKeys(keyElect, drainTab)
 	o.waitForText("1 leader will change")
 	o.pressKeys(keyStepThrough)
 	o.waitForText("Next ═  Put broker 2 first")
@@ -187,7 +187,7 @@ func TestFailedElectionIsMarkedAtFullSpeed(t *testing.T) {
 	o.waitUntilIdle()
 	rejectNextWriteInLab(o, l, "/brokers/topics/orders/partitions/0/state")
 
-	o.pressKeys(keyElect, keyPreferredElection)
+	o.pressKeys(keyElect, preferredTab)
 	o.waitForText("3 leaders will change")
 	o.pressKeys(keyYes)
 	o.waitForText("2 leaders changed")
