@@ -15,9 +15,6 @@ import (
 // partition's leader without pausing, so the records of such a change can appear during any step. They
 // are not a part of that step.
 
-// phaseStepSize is the default size of a step: a group of state transitions, with their writes and requests.
-const phaseStepSize = model.EffectGrain
-
 // A stepAnnouncement is what the Step view shows before a step.
 type stepAnnouncement struct {
 	screen                string

@@ -17,11 +17,6 @@ func checkMentionedOnce(t *testing.T, text, phrase string) {
 	checkPhraseCount(t, strings.ToLower(text), phrase, 1)
 }
 
-// openDeletionDialog asks to delete a topic, up to the question whether to go ahead.
-func (o *operator) openDeletionDialog(topic string) {
-	o.pressKeys("D").typeText(topic).pressKeys("enter")
-}
-
 // recentEventsText returns the lines of the Events view, including any that don't fit on the screen.
 func (o *operator) recentEventsText() string {
 	var lines []string
@@ -60,7 +55,7 @@ func TestLabActionIsOneRecentEvent(t *testing.T) {
 	const confirm = "y"
 	o := startDefaultLab(t)
 
-	o.openDeletionDialog("clicks")
+	o.enterTopicDeletion("clicks")
 	o.pressKeys(confirm)
 	o.waitForMatch("4 of 4 +deleted") // the replicas of clicks
 
@@ -83,7 +78,7 @@ func TestAbandonedDeletionIsReportedOnce(t *testing.T) {
 	o := startDefaultLab(t)
 
 	// Take the first step of a deletion.
-	o.openDeletionDialog("orders")
+	o.enterTopicDeletion("orders")
 	o.pressKeys(stepThrough)
 	o.waitForMatch("Next ═ +Take 3 partitions offline")
 	o.pressKeys(step)

@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"strings"
 	"testing"
 
 	"kstate/model"
@@ -18,14 +17,8 @@ import (
 // The operator's keys and o.backend.Do go to the cluster on the screen, which is the copy once there is one.
 
 // comparisonRow returns a pattern for a row of the dialog.
-func comparisonRow(subject, inOriginal, inCopy string) string {
-	return subject + " +" + inOriginal + " +" + inCopy
-}
-
-// waitForComparison waits until the screen matches the patterns in order.
-func (o *operator) waitForComparison(patterns ...string) {
-	o.t.Helper()
-	o.waitForMatch(strings.Join(patterns, ".*"))
+func comparisonRow(subject, inOriginal, inCopy string) screenPattern {
+	return screenPattern(subject + " +" + inOriginal + " +" + inCopy)
 }
 
 func (o *operator) switchToNewCopy() {
@@ -34,8 +27,7 @@ func (o *operator) switchToNewCopy() {
 	o.waitForText("COPY")
 }
 
-func (o *operator) killBrokerInCopy(id int) { o.pressKeys("K").typeText(itoa(id)).pressKeys("y") }
-func (o *operator) openComparison()         { o.pressKeys("=") }
+func (o *operator) openComparison() { o.pressKeys("=") }
 
 // copyDuringUncleanElection starts an unclean election of u-0 and u-1, in which broker 2 replaces the dead
 // broker 1. It pauses before the given step, and switches to a copy.
@@ -58,18 +50,18 @@ func faultInWriteOfU1(effect model.FaultEffect) model.InjectFault {
 // Wherever in an election the copy is made, both clusters finish it with the same losses.
 func TestComparisonFindsNoDifferenceAfterSameElection(t *testing.T) {
 	t.Parallel()
-	onlyOriginalLostRecords := []string{
+	onlyOriginalLostRecords := []any{
 		comparisonRow("lost records", "in 2 partitions", "none seen"),
 		comparisonRow("u-1", "has LOST records", "no loss seen"),
 	}
 	// A row about lost records would come first, right below the headings.
 	const headings = `this copy, \S+ +│[^\n]*\n`
-	onlyStatesDiffer := []string{headings + `[^\n]*│ ` + comparisonRow("OnlinePartition", "2", "1 ")}
+	onlyStatesDiffer := []any{headings + `[^\n]*│ ` + comparisonRow("OnlinePartition", "2", "1 ")}
 
 	tests := []struct {
 		name           string
 		copyBefore     model.Pattern
-		wantDifference []string // when the original has finished, and the copy is still paused
+		wantDifference []any // when the original has finished, and the copy is still paused
 	}{
 		{"before the first choice of a leader", "elect u-0", onlyOriginalLostRecords},
 		{"before the second choice of a leader", "elect u-1", onlyOriginalLostRecords},
@@ -79,10 +71,10 @@ func TestComparisonFindsNoDifferenceAfterSameElection(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			o, sendToOriginal := copyDuringUncleanElection(t, tt.copyBefore)
 			o.openComparison()
-			o.waitForComparison("are the same", "The original is in the middle of", "This copy is in the middle of")
+			o.waitForInOrder("are the same", "The original is in the middle of", "This copy is in the middle of")
 
 			sendToOriginal(model.Continue{})
-			o.waitForComparison(tt.wantDifference...)
+			o.waitForInOrder(tt.wantDifference...)
 
 			o.backend.Do(model.Continue{})
 			o.waitFor("both controllers to finish", func() bool {
@@ -102,7 +94,7 @@ func TestComparisonCountsNoLossForRejectedWrite(t *testing.T) {
 	o.pressSpace()
 	o.openComparison()
 
-	o.waitForComparison(
+	o.waitForInOrder(
 		comparisonRow("lost records", "in 2 partitions", "in 1 partition"),
 		comparisonRow("offline", "0 partitions", "1 partition"),
 		comparisonRow("u-1", "leader 2, ISR 2", "offline, ISR 1"),
@@ -119,7 +111,7 @@ func TestComparisonCountsLossForWriteWithLostResponse(t *testing.T) {
 
 	o.pressSpace()
 	o.openComparison()
-	o.waitForComparison(comparisonRow("lost records", "none seen", "in 2 partitions"))
+	o.waitForInOrder(comparisonRow("lost records", "none seen", "in 2 partitions"))
 }
 
 // In a replay, the controller's steps are inferred from its writes, so they come after them. A copy made
@@ -163,7 +155,7 @@ func TestComparisonUsesEndOfReplay(t *testing.T) {
 	o.switchToNewCopy()
 
 	o.openComparison()
-	o.waitForComparison(comparisonRow("offline", "0 partitions", "2 partitions"))
+	o.waitForInOrder(comparisonRow("offline", "0 partitions", "2 partitions"))
 }
 
 func TestComparisonNamesController(t *testing.T) {
@@ -173,10 +165,10 @@ func TestComparisonNamesController(t *testing.T) {
 	o.openComparison()
 
 	o.backend.Do(model.MoveController{})
-	o.waitForComparison(comparisonRow("controller", "active, epoch 1", "active, epoch 2"))
+	o.waitForInOrder(comparisonRow("controller", "active, epoch 1", "active, epoch 2"))
 
 	o.backend.Do(model.RivalTakesOver{})
-	o.waitForComparison(comparisonRow("controller", "active, epoch 1", `broker \d+`))
+	o.waitForInOrder(comparisonRow("controller", "active, epoch 1", `broker \d+`))
 }
 
 func TestComparisonListsOfflinePartitionsFirst(t *testing.T) {
@@ -184,10 +176,10 @@ func TestComparisonListsOfflinePartitionsFirst(t *testing.T) {
 	o, _ := startScenario(t, "many", "brokers 3\ntopic orders 1200x3\ntopic single assignment 3\nstart:\n wait idle\n")
 
 	o.switchToNewCopy()
-	o.killBrokerInCopy(3)
+	o.killBrokerInDialog(3)
 	o.openComparison()
 
-	o.waitForComparison(
+	o.waitForInOrder(
 		comparisonRow("offline", "0 partitions", "1 partition"),
 		comparisonRow("under-replicated", "0 partitions", "1200 partitions"),
 		comparisonRow("single-0", "leader 3, ISR 3", "offline"),
@@ -206,10 +198,10 @@ func TestComparisonShowsChangesThatPausedControllerHasNotSeen(t *testing.T) {
 	o.pressSpace()
 	o.waitForText("PAUSED")
 
-	o.killBrokerInCopy(1)
+	o.killBrokerInDialog(1)
 	o.openComparison()
 
-	o.waitForComparison(
+	o.waitForInOrder(
 		comparisonRow("offline", "0 partitions", "1 partition"),
 		comparisonRow("broker 1", "up", "down"),
 		comparisonRow("orders-0", "leader 1, ISR 1", "offline"),
@@ -222,15 +214,15 @@ func TestComparisonWrapsLongValuesWithinColumns(t *testing.T) {
 	const scenario = "brokers 12\ntopic " + topic + " assignment 1,2,3,4,5,6,7,8,9,10,11,12\nstart:\n wait idle\n"
 	o, _ := startScenario(t, "long", scenario)
 	o.switchToNewCopy()
-	o.killBrokerInCopy(2)
+	o.killBrokerInDialog(2)
 	o.openComparison()
 
 	// At 80 columns, each cell continues in a second line. \S* stands for the rest of a cell.
 	firstLine := comparisonRow(`payments.eu.orders.set\S*`, "leader 1, ISR", "leader 1, ISR")
 	secondLine := comparisonRow(`\S*v1-0`, `1,2,3,4,\S+`, `1,3,4,5,\S+`)
-	o.waitForMatch(`│ ` + firstLine + ` +│\s+│ ` + secondLine + ` +│`)
+	o.waitForInOrder(`│ ` + firstLine + ` +│\s+│ ` + secondLine + ` +│`)
 
 	o.resize(160, 50)
-	o.waitForComparison(
+	o.waitForInOrder(
 		comparisonRow(topic+"-0", "leader 1, ISR 1,2,3,4,5,6,7,8,9,10,11,12", "leader 1, ISR 1,3,4,5,6,7,8,9,10,11,12"))
 }

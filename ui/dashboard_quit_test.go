@@ -10,12 +10,6 @@ import (
 
 // kstate asks before it quits if it is a cluster's controller, or shows a lab copy that would be lost.
 
-// pressQuits presses a key without drawing first, and reports whether the dashboard has asked Bubble Tea
-// for anything. In these tests, that can only be to quit.
-func pressQuits(s *screen, key string) bool {
-	return s.press(keyPress(key)) != nil
-}
-
 func TestQuittingCopyAsksFirst(t *testing.T) {
 	tests := []struct {
 		originalMode model.Mode
@@ -30,7 +24,7 @@ func TestQuittingCopyAsksFirst(t *testing.T) {
 		t.Run(string(tt.originalMode)+"/"+tt.key, func(t *testing.T) {
 			s := newScreen(frameInMode(tt.originalMode, asCopy), 80, 24)
 
-			if pressQuits(s, tt.key) {
+			if s.pressWithoutDrawing(tt.key) {
 				t.Error("kstate quit at once, want a question")
 			}
 			checkContains(t, "the question", s.text(), tt.wantQuestion)
@@ -44,7 +38,7 @@ func TestQuitIsCancelledByAnyOtherKey(t *testing.T) {
 		s := newScreen(f, 80, 24).pressKeys("q")
 		s.draw()
 
-		if got, want := pressQuits(s, key), key == "y"; got != want {
+		if got, want := s.pressWithoutDrawing(key), key == "y"; got != want {
 			t.Errorf("%s: got quit=%t, want %t", key, got, want)
 		}
 
@@ -75,13 +69,13 @@ func TestQuitQuestionChangesWithCluster(t *testing.T) {
 				checkContains(t, "the first question", s.text(), promise)
 
 				s.setFrame(later)
-				if pressQuits(s, "y") {
+				if s.pressWithoutDrawing("y") {
 					t.Error("y quit before the new text was drawn, want it ignored")
 				}
 				checkOmits(t, "the new question", s.text(), promise)
 
 				time.Sleep(keyRepeatGap)
-				if !pressQuits(s, "y") {
+				if !s.pressWithoutDrawing("y") {
 					t.Error("y was ignored after the new text was drawn, want it to quit")
 				}
 			})

@@ -12,9 +12,6 @@ import (
 // These tests set breakpoints in a running lab, and make its controller hit them. The Step view then shows
 // the call stack of Kafka's controller, in which ► marks the current method.
 
-// oneBreakpointBadge is how the status row says that one breakpoint is set.
-const oneBreakpointBadge = "*1"
-
 func TestBreakpointStopsInElectionMethod(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "methods", threeByThreeScenario)
@@ -24,18 +21,18 @@ func TestBreakpointStopsInElectionMethod(t *testing.T) {
 
 	// A broker failure leads to an election, which hits the breakpoint.
 	o.onCommand(killBrokerAndExpireSession(3))
-	o.waitForOrderedText("► leaderForOffline", "PAUSED")
+	o.waitForInOrder("► leaderForOffline", "PAUSED")
 
 	// One step later, the stack is back in the caller, and says where it has been.
 	o.pressKeys("right")
-	o.waitForOrderedText(
+	o.waitForInOrder(
 		"► onReplicasBecomeOffline",
 		"triggerOnlinePartitionStateChange", "(OnlinePartition)",
 		"after leaderForOffline")
 
 	// The list of breakpoints suggests methods from the stack, and counts the hit.
 	o.pressKeys(keyBreakpoints)
-	o.waitForOrderedText(
+	o.waitForInOrder(
 		"stop at method=KafkaController.onBrokerFailure",
 		"stop at method=Election.leaderForOffline",
 		"1 hit")
@@ -43,14 +40,14 @@ func TestBreakpointStopsInElectionMethod(t *testing.T) {
 
 	// Looking back returns to the hit.
 	o.pressKeys(keyPreviousStop)
-	o.waitForOrderedText("► leaderForOffline", "PAST")
+	o.waitForInOrder("► leaderForOffline", "PAST")
 }
 
 func TestCallStackMarksMethodOfBreakpoint(t *testing.T) {
 	t.Parallel()
 	o := pauseInElectLeaderForPartitions(t)
 
-	o.waitForOrderedText("► electLeaderForPartitions", "PAUSED")
+	o.waitForInOrder("► electLeaderForPartitions", "PAUSED")
 }
 
 func TestBrokersViewShowsControllersMemoryAtBreakpoint(t *testing.T) {
@@ -59,7 +56,7 @@ func TestBrokersViewShowsControllersMemoryAtBreakpoint(t *testing.T) {
 
 	o.openPage("Brokers")
 
-	o.waitForOrderedText("down", "Broker 3 ─ controller's memory", "registered")
+	o.waitForInOrder("down", "Broker 3 ─ controller's memory", "registered")
 }
 
 // pauseInElectLeaderForPartitions sets a breakpoint at that method, and hits it by killing broker 3, which
@@ -105,11 +102,11 @@ func TestRunUntilSetsLastingBreakpoint(t *testing.T) {
 	o.pressSpace()
 	o.waitForText("PAUSED")
 	o.pressSpace()
-	o.waitForOrderedText("RUNNING", oneBreakpointBadge)
+	o.waitForInOrder("RUNNING", oneBreakpointBadge)
 
 	// It stops a later deletion.
 	o.deleteTopicInLab("orders")
-	o.waitForOrderedText("PAUSED", "ReplicaDeletionStarted")
+	o.waitForInOrder("PAUSED", "ReplicaDeletionStarted")
 
 	if got, want := o.frame.StopReason, "breakpoint 1: ReplicaDeletionStarted"; got != want {
 		t.Errorf("got the stop reason %q, want %q", got, want)

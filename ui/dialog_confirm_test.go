@@ -120,7 +120,7 @@ func TestEnterNeitherFixesNorQuits(t *testing.T) {
 		copied.ForkOf = &model.ForkOrigin{} // in a copy of a cluster, q asks before it quits
 		s := newScreen(copied, 80, 24).pressKeys("q")
 
-		hasQuit := pressQuits(s, "enter")
+		hasQuit := s.pressWithoutDrawing("enter")
 
 		if hasQuit {
 			t.Error("enter confirmed quitting, want only y to do so")

@@ -83,7 +83,7 @@ func TestContinueIgnoresEarlyConfirmation(t *testing.T) {
 		// The question is opened again, and for long enough, but it has not been drawn.
 		r.pressKeys("esc", "space")
 		r.advance(time.Second)
-		r.pressBeforeRedraw("ctrl+y")
+		r.pressWithoutDrawing("ctrl+y")
 
 		r.mustHaveErased(nothingErased)
 	})

@@ -18,7 +18,7 @@ func TestElectionOpensOnReplicaThatLosesLeast(t *testing.T) {
 	o, _ := startShippedScenario(t, "unclean-choice")
 
 	o.pressKeys(keyElect)
-	o.waitForOrderedText(
+	o.waitForInOrder(
 		"Make broker 2 the leader",
 		"To avoid data loss, start broker 3",
 		"will change",
@@ -27,7 +27,7 @@ func TestElectionOpensOnReplicaThatLosesLeast(t *testing.T) {
 	// The tab of Kafka's unclean election leads back to the better replica.
 	const bestReplicaKey = "b"
 	o.pressKeys(uncleanTab)
-	o.waitForOrderedText("Another replica would lose less", "goes to broker 1", bestReplicaKey+" best replica")
+	o.waitForInOrder("Another replica would lose less", "goes to broker 1", bestReplicaKey+" best replica")
 	o.pressKeys(bestReplicaKey)
 	o.waitForText("goes to broker 2")
 }
@@ -38,7 +38,7 @@ func TestElectionOffersLosslessFixFirst(t *testing.T) {
 	o, _ := startShippedScenario(t, "offline-restart")
 
 	o.pressKeys(keyElect)
-	o.waitForOrderedText(
+	o.waitForInOrder(
 		"To avoid data loss, start broker 1 if it still has its data",
 		"will lose records",
 		"f fix without data loss")

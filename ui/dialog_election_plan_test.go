@@ -67,7 +67,7 @@ func TestYConfirmsOnlySafePlanShownInFull(t *testing.T) {
 
 	t.Run("plan not drawn yet", func(t *testing.T) {
 		s := plannedElectionScreen()
-		s.pressBeforeRedraw("y")
+		s.pressWithoutDrawing("y")
 		checkElectionNotConfirmed(t, s)
 	})
 }
@@ -87,7 +87,7 @@ func TestYDoesNotConfirmReplacedElectionPlan(t *testing.T) {
 		s.draw() // the operator sees the first plan
 		s.receiveNewerPlan()
 
-		s.pressBeforeRedraw("y")
+		s.pressWithoutDrawing("y")
 
 		checkNoneSent[model.Consent](t, s)
 	})

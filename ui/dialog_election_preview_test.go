@@ -25,7 +25,7 @@ func TestElectionRunsOnlyAfterItsPreviewIsDrawn(t *testing.T) {
 		// The right preview has arrived, but has not been drawn.
 		letGoOfKey()
 		s.answerElectionPreview()
-		s.pressBeforeRedraw("y")
+		s.pressWithoutDrawing("y")
 		checkLastSentIsNot[model.RunElection](t, s)
 
 		// It has been drawn, but y is still held down.

@@ -36,7 +36,7 @@ func TestBalanceDrainAndRestoreByKeys(t *testing.T) {
 
 	// The dialog proposes a balance. Brackets mark its current tab.
 	o.pressKeys(keyElect)
-	o.waitForOrderedText("[6 balance]", "8 leaders will change", "No data loss")
+	o.waitForInOrder("[6 balance]", "8 leaders will change", "No data loss")
 	o.waitForMatch(`broker 1\s+12 → \s*4`) // its leaders now and afterwards
 	o.pressKeys("y")
 	waitForLeaderCounts(o, 4, 4, 4)
@@ -45,21 +45,21 @@ func TestBalanceDrainAndRestoreByKeys(t *testing.T) {
 	// The palette drains the selected broker.
 	o.openPage("Brokers").pressKeys("down") // select broker 2
 	o.runCommand("drain")
-	o.waitForOrderedText("Drain broker 2", "4 leaders will change")
+	o.waitForInOrder("Drain broker 2", "4 leaders will change")
 	o.pressKeys("y")
 	waitForLeaderCounts(o, 6, 0, 6)
 	o.pressKeys("esc")
 
 	// The dialog now proposes to undo the drain.
 	o.pressKeys(keyElect)
-	o.waitForOrderedText("from before: drain broker 2", "[8 restore]", "4 leaders will change")
+	o.waitForInOrder("from before: drain broker 2", "[8 restore]", "4 leaders will change")
 	o.pressKeys("y")
 	waitForLeaderCounts(o, 4, 4, 4)
 	o.pressKeys("esc")
 
 	// On Home, a named leader applies to all partitions.
 	o.openPage("Home").pressKeys(keyElect, namedLeaderTab).selectBrokerInElection(3)
-	o.waitForOrderedText("Make broker 3 the leader of all partitions", "8 leaders will change")
+	o.waitForInOrder("Make broker 3 the leader of all partitions", "8 leaders will change")
 	o.pressKeys("y")
 	waitForLeaderCounts(o, 0, 0, 12)
 	o.pressKeys("esc")
@@ -73,17 +73,17 @@ func TestADrainIsRememberedAndIsOneEvent(t *testing.T) {
 	o.openPage("Brokers").pressKeys("end") // select broker 3
 	o.pressKeys(keyElect, drainTab)
 	confirmLeaderChange(o, "2 leaders will change")
-	o.waitForOrderedText("up, drained", "changed as planned")
+	o.waitForInOrder("up, drained", "changed as planned")
 
 	// Home reports the drain, warns that audit-0 has no other replica, and offers to restore the leaders.
 	o.openPage("Home")
-	o.waitForOrderedText("broker 3 has been drained since ", "stopping it will take 1", "partition", "f restore")
+	o.waitForInOrder("broker 3 has been drained since ", "stopping it will take 1", "partition", "f restore")
 	o.pressKeys(keyFix)
 	confirmLeaderChange(o, "2 leaders will change")
 
 	// The log has one row for each change, and none for the operations of which they consist.
 	o.openPage("Events")
-	o.waitForOrderedText("broker 3 drained: 2 leaders moved", "broker 3 restored: 2 leaders moved")
+	o.waitForInOrder("broker 3 drained: 2 leaders moved", "broker 3 restored: 2 leaders moved")
 	checkOmits(t, "the log", o.text(), "reassignment", "election")
 }
 

@@ -86,9 +86,9 @@ func TestWhatIfWarnsOfStallOnlyForCrash(t *testing.T) {
 
 	o.waitUntilIdle()
 	o.pressKeys(keyElect, offlineTab)
-	o.waitForOrderedText("would move", "A crash stalls acks=all writes")
+	o.waitForInOrder("would move", "A crash stalls acks=all writes")
 
 	o.pressKeys(shutdownTab)
-	o.waitForOrderedText("shuts down", "would move")
+	o.waitForInOrder("shuts down", "would move")
 	checkOmits(t, "a controlled shutdown", o.text(), "stalls")
 }

@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"regexp"
 	"strings"
 	"time"
 
@@ -10,9 +9,6 @@ import (
 
 // This file has the operator's usual actions in dialogs, for a screen (see screen_rig_test.go) and for an
 // operator (see operator_rig_test.go).
-
-// pressBeforeRedraw presses a key that is typed ahead: unlike pressKeys, it doesn't draw the screen first.
-func (s *screen) pressBeforeRedraw(key string) { s.press(keyPress(key)) }
 
 // letGoOfKey lets enough time pass that the next key doesn't count as a repeat of a key that is held
 // down. It is meant for the fake clock of synctest, on which all other keys arrive at the same instant.
@@ -81,14 +77,4 @@ func (s *screen) receiveNewerPlan() {
 	newer := *s.frame.Plan
 	newer.Number++
 	s.setFrame(withPlan(s.frame, &newer, nil))
-}
-
-// waitForOrderedText waits until the screen contains all the phrases, in reading order.
-func (o *operator) waitForOrderedText(phrases ...string) {
-	o.t.Helper()
-	var quoted []string
-	for _, phrase := range phrases {
-		quoted = append(quoted, regexp.QuoteMeta(phrase))
-	}
-	o.waitForMatch(strings.Join(quoted, ".*"))
 }

@@ -97,7 +97,7 @@ func TestYTypedAheadDoesNotConfirmPlan(t *testing.T) {
 		s.pressKeys("y")
 		letGoOfKey()
 		s.answerPlanRequest(controllerMovePlan(model.NoDataLoss))
-		s.pressBeforeRedraw("y")
+		s.pressWithoutDrawing("y")
 		checkContains(t, "after an early y", s.text(), "y was pressed before the plan", "y apply")
 
 		// A pasted y doesn't count either.
@@ -123,7 +123,7 @@ func TestStrayInputSendsNoConsent(t *testing.T) {
 			risk: model.NoDataLoss,
 			input: func(s *screen) {
 				s.receiveNewerPlan()
-				s.pressBeforeRedraw("y")
+				s.pressWithoutDrawing("y")
 			},
 		},
 		{

@@ -44,7 +44,7 @@ func TestSTypedAheadDoesNotConfirmPlan(t *testing.T) {
 	// Press s before the plan has arrived, and again before it is drawn.
 	s.pressKeys("s")
 	s.answerPlanRequest(&model.Plan{Number: 1, What: "create topic fresh", Risk: model.NoDataLoss})
-	s.pressBeforeRedraw("s")
+	s.pressWithoutDrawing("s")
 
 	checkSentExactly(t, s.commands, request)
 	checkContains(t, "the plan", s.text(), "s was pressed before the plan")
@@ -97,7 +97,7 @@ func TestSStopsBeforeFirstEffect(t *testing.T) {
 			o.perform(tt.openQuestion...)
 
 			o.pressKeys("s")
-			o.waitForOrderedText(nextStepLabel+tt.wantNextStep, "\n PAUSED")
+			o.waitForInOrder(nextStepLabel+tt.wantNextStep, "\n PAUSED")
 
 			view := o.frame.View
 			if view.TopicCount < 1 {
@@ -122,7 +122,7 @@ func stepDeletionToEnd(o *operator, topic string) {
 	for range moreThanEnoughSteps {
 		o.pressKeys("right")
 	}
-	o.waitForOrderedText(topic+" was deleted", "PAUSED")
+	o.waitForInOrder(topic+" was deleted", "PAUSED")
 	o.waitFor("the last step", func() bool { return o.frame.At == nil && len(o.steps.queued) == 0 })
 }
 
@@ -133,7 +133,7 @@ func TestYRunsDeletionAfterSteppedChange(t *testing.T) {
 	stepDeletionToEnd(o, "orders")
 
 	o.enterTopicDeletion("other").pressKeys("y")
-	o.waitForOrderedText("other was deleted", "RUNNING")
+	o.waitForInOrder("other was deleted", "RUNNING")
 }
 
 func TestYMovesLeadersAfterSteppedChange(t *testing.T) {
@@ -144,7 +144,7 @@ func TestYMovesLeadersAfterSteppedChange(t *testing.T) {
 	o.pressKeys(keyElect, balanceTab)
 	o.waitForText("1 leader will change")
 	o.pressKeys("y")
-	o.waitForOrderedText("RUNNING", "changed as planned")
+	o.waitForInOrder("RUNNING", "changed as planned")
 }
 
 // After stepping, y continues the controller before it sends the next change. It must not if a step is left,

@@ -9,10 +9,6 @@ import (
 // These tests cover filtering. Most use brokerDownFrame, in which broker 3 is down. As a result, audit-0
 // is offline, the three partitions of orders are under-replicated, and the deletion of clicks is blocked.
 
-func (s *screen) enterFilter(filter string) *screen {
-	return s.pressKeys("/").typeText(filter).pressKeys("enter")
-}
-
 func TestFilterNarrowsEachView(t *testing.T) {
 	f := brokerDownFrame()
 	tests := []struct {
@@ -89,7 +85,7 @@ func TestFilterNarrowsEachView(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.page+"/"+tt.filter, func(t *testing.T) {
-			s := newScreen(f, 80, 24).openPage(tt.page).enterFilter(tt.filter)
+			s := newScreen(f, 80, 24).openPage(tt.page).applyFilter(tt.filter)
 
 			checkContains(t, "the view", s.text(), tt.want...)
 			checkOmits(t, "the view", s.text(), tt.unwanted...)

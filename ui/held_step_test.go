@@ -22,22 +22,10 @@ func pauseBeforeUncleanElection(t *testing.T) *operator {
 	o.waitForText("broker 3 is down")
 
 	o.pressKeys(keyElect, uncleanTab)
-	o.waitForOrderedText("at least 300 offsets lost", "s step")
+	o.waitForInOrder("at least 300 offsets lost", "s step")
 	o.pressKeys("s") // step through the election
-	o.waitForOrderedText(nextStepLabel+"Elect broker 1", "NO WAY BACK  At least 300 offsets lost", "Q abandon")
+	o.waitForInOrder(nextStepLabel+"Elect broker 1", "NO WAY BACK  At least 300 offsets lost", "Q abandon")
 	return o
-}
-
-// cycleStepSizeTo presses the key for the step size until it is the given one.
-func cycleStepSizeTo(o *operator, size model.Grain) {
-	o.t.Helper()
-	for range stepSizes {
-		if o.stepSize == size {
-			return
-		}
-		o.pressKeys(keyNextStepSize)
-	}
-	o.t.Fatalf("got the step size %v, want %v", o.stepSize, size)
 }
 
 // stepUntilNextIs takes steps until the screen describes the next one with the given text.
@@ -64,10 +52,10 @@ func TestLossWarningEndsOnceLeaderIsWritten(t *testing.T) {
 	o := pauseBeforeUncleanElection(t)
 
 	// Take only the write to ZooKeeper, and then go back to the usual step size.
-	cycleStepSizeTo(o, model.IOGrain)
+	o.switchStepSizeTo(model.IOGrain)
 	o.pressKeys("right")
-	o.waitForOrderedText("already written", "PAUSED")
-	cycleStepSizeTo(o, model.EffectGrain)
+	o.waitForInOrder("already written", "PAUSED")
+	o.switchStepSizeTo(model.EffectGrain)
 	o.waitForText("Next")
 
 	if !o.narrator().NextPhase().IsRemainder {
@@ -97,7 +85,7 @@ func TestReturnedBrokerIsNotShownAsDown(t *testing.T) {
 	o := pauseBeforeUncleanElection(t)
 
 	o.pressKeys(keyStartBroker, "y") // the form proposes broker 3
-	o.waitForOrderedText(
+	o.waitForInOrder(
 		"broker 3  in the ISR; came back",
 		"OUTDATED  broker 3 is back: the step would now lose records from orders-0")
 
@@ -118,7 +106,7 @@ func TestReturnedBrokerIsNotShownAsDown(t *testing.T) {
 
 	// Abandoning the election makes broker 3 the leader.
 	o.openPage("Step").pressKeys(keyAbandon)
-	o.waitForOrderedText("abandon the unclean election of orders-0", "leader none → 3", "y abandon")
+	o.waitForInOrder("abandon the unclean election of orders-0", "leader none → 3", "y abandon")
 	o.pressKeys("y")
 	o.waitForText("is abandoned")
 	o.openPage("Events")
@@ -176,9 +164,9 @@ func TestQAbandonsElectionOfEachStrategy(t *testing.T) {
 			stepUntilNextIs(o, "Elect broker 2")
 
 			o.pressKeys(keyAbandon)
-			o.waitForOrderedText("abandon the "+tt.strategy, "y abandon")
+			o.waitForInOrder("abandon the "+tt.strategy, "y abandon")
 			o.pressKeys("y")
-			o.waitForOrderedText("is abandoned", "PAUSED")
+			o.waitForInOrder("is abandoned", "PAUSED")
 
 			checkLeaderOfOrders0(t, o, tt.wantLeader)
 		})
@@ -208,9 +196,9 @@ func TestAbandonedDeletionLeavesNoFinding(t *testing.T) {
 	})
 
 	o.pressKeys(keyAbandon)
-	o.waitForOrderedText("WARNING: The consumers' committed offsets", "y abandon")
+	o.waitForInOrder("WARNING: The consumers' committed offsets", "y abandon")
 	o.pressKeys("y")
-	o.waitForOrderedText("is abandoned", "PAUSED")
+	o.waitForInOrder("is abandoned", "PAUSED")
 
 	o.pressSpace()
 	o.openPage("Home")

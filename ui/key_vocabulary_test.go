@@ -94,7 +94,8 @@ func (s *screen) pressRepeatedly(key string, times int) {
 	}
 }
 
-// pressWithoutDrawing presses a key before the screen has been redrawn. It reports whether kstate quits.
+// pressWithoutDrawing presses a key before the screen has been redrawn. It reports whether the dashboard has
+// asked Bubble Tea for anything, which the tests take to mean that kstate quits.
 func (s *screen) pressWithoutDrawing(key string) (quits bool) {
 	return s.press(keyPress(key)) != nil
 }
@@ -113,11 +114,6 @@ func (s *screen) switchStepSizeTo(size model.Grain) *screen {
 // applyFilter filters the open list, or searches the tree of Inspect.
 func (s *screen) applyFilter(text string) *screen {
 	return s.pressKeys(keyFilter).typeText(text).pressKeys("enter")
-}
-
-// deleteTopicInDialog asks to delete a topic of a lab, and confirms.
-func (s *screen) deleteTopicInDialog(topic string) {
-	s.pressKeys(keyDeleteTopic).typeText(topic).pressKeys("enter", keyYes)
 }
 
 // killBrokerInDialog asks to kill a broker of a lab, and confirms. The dialog must not suggest a broker.

@@ -18,7 +18,7 @@ func TestResetRestoresCopyWithItsProblem(t *testing.T) {
 
 	// Apply the offered fix in a copy, and set a breakpoint.
 	o.pressKeys(keyLabCopy)
-	o.waitForOrderedText("COPY", offeredFix)
+	o.waitForInOrder("COPY", offeredFix)
 	o.pressKeys(keyFix, "y")
 	o.waitForText("0 topics")
 	o.onCommand(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "event=Reelect"}})
@@ -28,7 +28,7 @@ func TestResetRestoresCopyWithItsProblem(t *testing.T) {
 	o.pressKeys(keyResetLab)
 	o.waitForText("the moment it was taken")
 	o.pressKeys("y")
-	o.waitForOrderedText("COPY", "epoch 1", offeredFix, oneBreakpointBadge)
+	o.waitForInOrder("COPY", "epoch 1", offeredFix, oneBreakpointBadge)
 	o.pressKeys(keyFix, "y")
 	o.waitForText("0 topics")
 
@@ -50,7 +50,7 @@ func TestCopyOfSlowedLabStartsPaused(t *testing.T) {
 	o.waitForNextRecord("RUNNING", "move partition")
 
 	o.pressKeys(keyLabCopy)
-	o.waitForOrderedText("COPY", "PAUSED")
+	o.waitForInOrder("COPY", "PAUSED")
 }
 
 // A malformed state znode stops a new controller, but not one that is already running.

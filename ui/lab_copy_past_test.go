@@ -57,7 +57,7 @@ start:
 	o.onCommand(model.LookAt{Record: indexOfLastZooKeeperWrite(o.frame)})
 	o.waitForText(" PAST ")
 	o.pressKeys(keyLabCopy)
-	o.waitForOrderedText("COPY", "paused before the same step")
+	o.waitForInOrder("COPY", "paused before the same step")
 
 	// Inject a fault that fails the write, and resume.
 	o.pressKeys(keyFaultMenu)

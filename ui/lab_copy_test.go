@@ -79,7 +79,7 @@ start:
 			o.waitForText("PAUSED")
 
 			o.pressKeys(keyLabCopy)
-			o.waitForOrderedText("COPY", "paused before the same step")
+			o.waitForInOrder("COPY", "paused before the same step")
 
 			o.pressKeys(keyCompareCopy)
 			o.waitForText("are the same")
@@ -161,7 +161,7 @@ start:
 			o, _ := startScenario(t, "stuck", healthy+strings.Join(tt.steps, "\n"))
 
 			o.pressKeys(keyLabCopy)
-			o.waitForOrderedText("COPY", tt.wantText)
+			o.waitForInOrder("COPY", tt.wantText)
 
 			o.waitFor("the same replica states as in the original", func() bool {
 				return o.frame.View.ReplicaCounts == o.frame.Original.View.ReplicaCounts
@@ -205,7 +205,7 @@ func TestCopyKeepsBrokerFailures(t *testing.T) {
 			o.waitFor("the deletion to be blocked", waitsOnlyForBroker3)
 
 			o.pressKeys(keyLabCopy)
-			o.waitForOrderedText("COPY", tt.wantFinding)
+			o.waitForInOrder("COPY", tt.wantFinding)
 			o.waitFor("the deletion to be blocked in the copy", waitsOnlyForBroker3)
 
 			// Repairing the broker finishes the deletion, but only in the copy.

@@ -24,7 +24,7 @@ start:
 
 	// Home counts the damage, names the dead brokers and offers a fix.
 	o.waitForMatch("15 offline.* 270 under-repl.* 3 (brokers )?down") // the header shortens its words to fit
-	o.waitForOrderedText("broker 3 is down", "broker 7 is down", "broker 11 is down")
+	o.waitForInOrder("broker 3 is down", "broker 7 is down", "broker 11 is down")
 	o.pressKeys("down")
 	o.waitForText("audit-2 is offline: its only in-sync replica is on broker 3")
 	o.waitForText("f start broker 3")
@@ -32,7 +32,7 @@ start:
 	// List the offline partitions. The fix for the first one brings five of them back.
 	o.pressKeys(keyListProblems)
 	o.waitForText("15 of 700 partitions: offline")
-	o.waitForOrderedText("audit-2 ", "audit-90")
+	o.waitForInOrder("audit-2 ", "audit-90")
 	o.pressKeys(keyFix, "y")
 	o.waitForText("10 of 700 partitions: offline")
 }
@@ -43,26 +43,26 @@ func TestFixOnCopyLeavesObservedClusterAlone(t *testing.T) {
 
 	observeLabWithOptions(t, live, app.ObserveOptions{Source: "zk1:2181"}, func(o *operator) {
 		// An observer can only describe the fix.
-		o.waitForOrderedText("OBSERVE", "waiting for broker 3")
+		o.waitForInOrder("OBSERVE", "waiting for broker 3")
 		o.waitForText("f start broker 3")
 		o.pressKeys(keyFix)
-		o.waitForOrderedText("Why", "do this outside kstate: start broker 3")
+		o.waitForInOrder("Why", "do this outside kstate: start broker 3")
 		o.pressKeys("esc")
 
 		// In a lab copy, the fix works.
 		o.openPage("Topics").pressKeys(keyLabCopy)
-		o.waitForOrderedText("LAB  COPY", "1 deletion blocked")
+		o.waitForInOrder("LAB  COPY", "1 deletion blocked")
 		if got := o.chosen().Topic; got != "orders" {
 			t.Errorf("selected topic in the copy = %q, want orders", got)
 		}
 		o.pressKeys(keyWhy)
-		o.waitForOrderedText("from the controller's memory", "Fix: start broker 3")
+		o.waitForInOrder("from the controller's memory", "Fix: start broker 3")
 		o.pressKeys(keyFix, "y")
 		o.waitForText("there is no topic orders")
 
 		// Back in the observed cluster, the deletion is still blocked.
 		o.pressKeys(keyLabCopy)
-		o.waitForOrderedText("OBSERVE", "1 deletion blocked", "topic orders, from the znodes")
+		o.waitForInOrder("OBSERVE", "1 deletion blocked", "topic orders, from the znodes")
 	})
 
 	if _, code := live.Cluster().Store().Exists("/brokers/topics/orders"); code != model.CodeOK {
@@ -98,7 +98,7 @@ start:
 
 	o.waitForText("2 under-replicated")
 	o.openPage("Brokers").pressKeys(keyWhy)
-	o.waitForOrderedText("was killed", "start broker 2")
+	o.waitForInOrder("was killed", "start broker 2")
 
 	checkOmits(t, "the explanation", o.text(), "catch up")
 }

@@ -53,7 +53,7 @@ var scenarioSolutions = map[string]func(*operator){
 	},
 	"recreation": func(o *operator) {
 		acceptFix(o, "f start broker 2")
-		o.waitForOrderedText("0 topics", "No problems found")
+		o.waitForInOrder("0 topics", "No problems found")
 		o.pressKeys(keyCreateTopic).typeText("orders")
 		o.pressKeys("tab").typeText("3") // partitions
 		o.pressKeys("tab").typeText("3") // replicas
@@ -79,14 +79,14 @@ var scenarioSolutions = map[string]func(*operator){
 	},
 	"unclean-choice": func(o *operator) {
 		o.pressKeys(keyElect)
-		o.waitForOrderedText("Make broker 2 the leader", "will change")
+		o.waitForInOrder("Make broker 2 the leader", "will change")
 		o.pressKeys("y")
 	},
 	"balancer": func(o *operator) { o.runCommand("auto").pressKeys("y") }, // finds auto.leader.rebalance.enable
 	"offline-unclean-election": func(o *operator) {
 		o.waitForText("1 offline")
 		o.pressKeys(keyListProblems, keyWhy)
-		o.waitForOrderedText("Fix: ", "unclean")
+		o.waitForInOrder("Fix: ", "unclean")
 		o.pressKeys(keyFix).selectMenuItem("run an unclean election").pressKeys("enter")
 		confirmElectionPreview(o)
 		o.waitForText("1 leader changed: broker 2 now leads orders-0")
@@ -145,9 +145,9 @@ var scenarioSolutions = map[string]func(*operator){
 }
 
 // acceptFix waits until the screen shows the phrases, which end with an offered fix, and applies that fix.
-func acceptFix(o *operator, phrases ...string) {
+func acceptFix(o *operator, phrases ...any) {
 	o.t.Helper()
-	o.waitForOrderedText(phrases...)
+	o.waitForInOrder(phrases...)
 	o.pressKeys(keyFix, "y")
 }
 
@@ -169,7 +169,7 @@ func TestNextScenarioStartsAfterGoalIsReached(t *testing.T) {
 	t.Parallel()
 	o, _ := startShippedScenario(t, "delete-topic")
 	o.deleteTopicInLab("orders")
-	o.waitForOrderedText("Goal reached", "x next")
+	o.waitForInOrder("Goal reached", "x next")
 
 	// The offered key starts the next scenario, even after the operator has expanded an event in the log.
 	o.openPage("Events").pressKeys("enter")

@@ -38,13 +38,11 @@ func newHomeIncident(random *rand.Rand) *homeIncident {
 	})
 
 	// Without the brokers' config, findings take extra rows to state their assumptions.
-	if c.oneIn(2) {
+	if onceIn(c.random, 2) {
 		c.settings = nil
 	}
 	return c
 }
-
-func (c *homeIncident) oneIn(n int) bool { return c.random.IntN(n) == 0 }
 
 // skewedIntN returns a number from 0 to n-1, and favours small ones.
 func (c *homeIncident) skewedIntN(n int) int { return c.random.IntN(1 + c.random.IntN(n)) }
@@ -81,7 +79,7 @@ func (c *homeIncident) makeRandomChange() []*model.Frame {
 
 	var frames []*model.Frame
 	c.runUntil(func(next model.Step) (stop bool) {
-		if c.history.BeginsPhase(next) && c.oneIn(8) {
+		if c.history.BeginsPhase(next) && onceIn(c.random, 8) {
 			f := c.frame()
 			f.Run = model.Running
 			frames = append(frames, f)
@@ -94,7 +92,7 @@ func (c *homeIncident) makeRandomChange() []*model.Frame {
 func (c *homeIncident) deleteThirdOfTopics() {
 	view := c.engine.View()
 	for topic := range view.Topics() {
-		if c.oneIn(3) && !view.IsQueued(topic.Name) {
+		if onceIn(c.random, 3) && !view.IsQueued(topic.Name) {
 			c.deleteTopic(topic.Name)
 		}
 	}

@@ -152,7 +152,7 @@ start:
 `)
 	o.openPage("Step")
 	o.pressSpace()
-	o.waitForOrderedText("Last ━  Took replica", "PAUSED") // the last step took it offline
+	o.waitForInOrder("Last ━  Took replica", "PAUSED") // the last step took it offline
 	o.turnOnAnimations()
 
 	// Go back to before the replica on broker 3 went offline.

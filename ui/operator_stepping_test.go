@@ -107,3 +107,12 @@ func joinQuoted(texts []string, separator string) screenPattern {
 
 // pastBadge is in the status row while the screen shows the past.
 const pastBadge = " PAST "
+
+// oneBreakpointBadge is how the status row says that one breakpoint is set.
+const oneBreakpointBadge = "*1"
+
+// Sizes of a step.
+const (
+	phaseStepSize = model.EffectGrain // the default: a group of state transitions, with their writes and requests
+	callStepSize  = model.IOGrain
+)

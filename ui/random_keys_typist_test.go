@@ -9,7 +9,7 @@ import (
 // A randomTypist is a careless operator who presses keys while a real topic's deletion is paused. The oracles
 // in random_keys_test.go check that no data is erased by accident. This file chooses the keys and their timing.
 
-// keyStepVimStyle is another key that steps.
+// keyStepVimStyle is the right arrow of Vim, so an operator might expect it to step.
 const keyStepVimStyle = "l"
 
 // habitualKeys are sequences that an operator might press without thinking.

@@ -168,7 +168,7 @@ func TestBurstOfArrowsLosesNoStep(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "burst", deadBrokerScenario)
 	o.pauseInStepView()
-	o.deleteTopicInDialog("orders")
+	o.deleteTopicInLab("orders")
 	o.waitForInOrder("► orders", "○ queued", "Next ═  Handle")
 
 	// Three steps queue the topic, take its partitions offline, and remove them. The fourth would mark the

@@ -10,9 +10,6 @@ import (
 // These tests set breakpoints in a running lab, in which orders has three partitions and broker 3 is down.
 // The dialog for a new breakpoint suggests one for whatever is selected on the screen.
 
-// oneActiveBreakpoint is how the header counts the breakpoints that are on.
-const oneActiveBreakpoint = "*1"
-
 func TestBreakpointsOnEdgeAndFindingStopController(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "stops", deadBrokerScenario)
@@ -36,9 +33,9 @@ func TestBreakpointsOnEdgeAndFindingStopController(t *testing.T) {
 	// The dead broker blocks the deletion of orders, which hits a breakpoint on that finding.
 	const keyEditCondition = "e"
 	o.pressKeys(keyFirstRow, keyEditCondition).typeText("finding:deletion-blocked topic=orders").pressKeys("enter")
-	o.waitForText(oneActiveBreakpoint)
+	o.waitForText(oneBreakpointBadge)
 	o.resumeController()
-	o.deleteTopicInDialog("orders")
+	o.deleteTopicInLab("orders")
 	o.waitForText("PAUSED")
 	waitInMessagesFor(o, "stopped at breakpoint 2")
 
@@ -81,7 +78,7 @@ func selectEdgeToNewPartition(o *operator) {
 func acceptSuggestedBreakpoint(o *operator) {
 	o.t.Helper()
 	o.pressKeys("down", "enter")
-	o.waitForText(oneActiveBreakpoint)
+	o.waitForText(oneBreakpointBadge)
 }
 
 // selectNewestBreakpoint opens the list of breakpoints, and moves to its end.

@@ -28,7 +28,7 @@ func TestReplayShowsWhenPartitionLostItsLeader(t *testing.T) {
 
 	// Run backwards to a breakpoint on a finding.
 	o.openPage("Home").pressKeys(keyBreakpoints).typeText("finding=deletion-blocked").pressKeys("enter")
-	o.waitForText(oneActiveBreakpoint)
+	o.waitForText(oneBreakpointBadge)
 	o.pressKeys(keyPreviousStop)
 	o.waitForInOrder("1 deletion blocked", "stopped at breakpoint 1")
 

@@ -30,7 +30,7 @@ func stepThroughBlockedDeletion(t *testing.T) *operator {
 	o, _ := startScenario(t, "phases", deadBrokerScenario)
 	o.waitUntilIdle()
 	o.pauseController()
-	o.deleteTopicInDialog("orders")
+	o.deleteTopicInLab("orders")
 	o.waitForNextRecord("PAUSED", "begin")
 
 	for _, phase := range blockedDeletionPhases {

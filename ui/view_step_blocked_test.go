@@ -92,7 +92,7 @@ func stepUntilDeletionIsBlocked(t *testing.T) *operator {
 	t.Helper()
 	o, _ := startScenario(t, "blocked", deadBrokerScenario)
 	o.pauseInStepView()
-	o.deleteTopicInDialog("orders")
+	o.deleteTopicInLab("orders")
 	o.waitForText("Next ═  Handle event")
 
 	for _, screen := range blockedDeletionScreens {

@@ -12,11 +12,6 @@ import (
 // through such requests in a paused lab. The Step view's rows "Last ━" and "Next ═" describe the last and the next
 // step. A step is a whole phase by default, but can be as small as one call to ZooKeeper.
 
-const (
-	stepByPhases = model.EffectGrain
-	stepByCalls  = model.IOGrain
-)
-
 // Broker 1 leads 10 of the 30 partitions. All their reorders are one phase, in the present and in the past.
 func TestDrainIsSteppedByStages(t *testing.T) {
 	t.Parallel()
@@ -43,7 +38,7 @@ func TestDrainIsSteppedByStages(t *testing.T) {
 	// A step of one call takes only one write.
 	o.pressKeys(keyStepBack)
 	o.waitForMatch(beforeReorders)
-	o.switchStepSizeTo(stepByCalls).pressKeys(keyStep)
+	o.switchStepSizeTo(callStepSize).pressKeys(keyStep)
 	o.waitForText("Last ━  Wrote the assignment for orders")
 }
 
@@ -57,9 +52,9 @@ func TestStepFinishesReordersWithoutTakingLaterWork(t *testing.T) {
 	o.waitForText("Next ═  Handle")
 	o.pressKeys(keyStep)
 	o.waitForText("Next ═  Reorder")
-	o.switchStepSizeTo(stepByCalls).pressKeys(keyStep)
+	o.switchStepSizeTo(callStepSize).pressKeys(keyStep)
 	o.waitForText("Last ━  Wrote the assignment")
-	o.switchStepSizeTo(stepByPhases).pressKeys(keyStep)
+	o.switchStepSizeTo(phaseStepSize).pressKeys(keyStep)
 	o.waitForText("Next ═  Finish reordering replicas for 10 partitions")
 
 	// Another client's reorder gets a step of its own.

@@ -110,9 +110,9 @@ func TestNarrationKeepsTwoDeletionsApart(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "two", "brokers 1\ntopic clicks 2x1\ntopic orders 3x1\nstart:\n wait idle\n")
 	o.pauseInStepView()
-	o.deleteTopicInDialog("clicks")
+	o.deleteTopicInLab("clicks")
 	o.waitForText("clicks marked")
-	o.deleteTopicInDialog("orders")
+	o.deleteTopicInLab("orders")
 	o.waitForText("orders marked")
 	o.waitForText("Next ═  Handle")
 
