@@ -44,7 +44,8 @@ func newCluster(liveBrokers, racks int, assignment [][]int32) *state.Cluster {
 	return cluster
 }
 
-// Brokers 0 and 2 are in one rack, and 1 and 3 in another. Broker 3 is unfit, and 8 and 9 are down.
+// Brokers 0 and 2 are in one rack, and 1 and 3 in another. Broker 3 is up, but unfit to take new
+// replicas. Brokers 8 and 9 are down.
 func TestPlanForOnePartition(t *testing.T) {
 	replace9 := Goal{Replace: []int32{9}}
 	tests := []struct {
@@ -80,7 +81,8 @@ func TestPlanForOnePartition(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			cluster := newCluster(4, 2, [][]int32{tt.replicas})
+			const liveBrokers, racks = 4, 2
+			cluster := newCluster(liveBrokers, racks, [][]int32{tt.replicas})
 			if tt.deleting {
 				cluster.Apply(model.Znode{Path: model.DeleteTopicPath("t")})
 			}
@@ -112,48 +114,41 @@ func TestPlanForOnePartition(t *testing.T) {
 func TestReplacementsAreSpreadAcrossRacksAndBrokers(t *testing.T) {
 	noneUnfit := func(int32) bool { return false }
 	for seed := range uint64(200) {
-		r := rand.New(rand.NewPCG(seed, 0))
-		liveBrokers := 3 + r.IntN(6)
-		racks := 1 + r.IntN(4)
-		dead := int32(liveBrokers) // the next ID after the live ones
-		assignment := randomAssignment(r, liveBrokers+1)
-		view := newCluster(liveBrokers, racks, assignment).View()
+		cluster := newRandomCluster(seed)
 
-		moves := Plan(view, Goal{Replace: []int32{dead}}, noneUnfit).Moves
+		moves := Plan(cluster.view, Goal{Replace: []int32{cluster.dead}}, noneUnfit).Moves
 
-		if got, want := len(moves), view.Hosts(dead); got != want {
+		if got, want := len(moves), cluster.view.Hosts(cluster.dead); got != want {
 			t.Fatalf("seed %d: got %d reassignments, want %d, one for each dead replica", seed, got, want)
 		}
-
-		replacementIn := func(move model.PartitionReassignment) int32 {
-			return move.Replicas[slices.Index(assignment[move.Partition], dead)]
-		}
-		finalLoad := map[int32]int{}
-		for _, id := range view.Live() {
-			finalLoad[id] = view.Hosts(id)
-		}
+		load := cluster.loadAfter(moves)
 		for _, move := range moves {
-			finalLoad[replacementIn(move)]++
+			cluster.checkOnlyDeadBrokerIsReplaced(t, move)
+			cluster.checkNoBetterBroker(t, move, load)
 		}
+	}
+}
 
-		for _, move := range moves {
-			before := assignment[move.Partition]
-			kept := model.Without(before, []int32{dead})
-			chosen := replacementIn(move)
-			if !view.IsLive(chosen) || !slices.Equal(model.Without(move.Replicas, []int32{chosen}), kept) {
-				t.Fatalf("seed %d: %v becomes %v, want only broker %d replaced by a live one",
-					seed, before, move.Replicas, dead)
-			}
+// A randomCluster has 3 to 8 live brokers in 1 to 4 racks, and one dead broker.
+type randomCluster struct {
+	seed       uint64
+	racks      int
+	dead       int32
+	assignment [][]int32 // the replicas of each partition
+	view       *model.View
+}
 
-			// A cost is compared by its first element, and then by its second.
-			chosenCost := []int{countInSameRack(kept, chosen, racks), finalLoad[chosen]}
-			for _, other := range model.Without(view.Live(), move.Replicas) {
-				otherCost := []int{countInSameRack(kept, other, racks), finalLoad[other] + 1}
-				if slices.Compare(otherCost, chosenCost) < 0 {
-					t.Fatalf("seed %d: %v becomes %v, but broker %d would be better", seed, before, move.Replicas, other)
-				}
-			}
-		}
+func newRandomCluster(seed uint64) randomCluster {
+	r := rand.New(rand.NewPCG(seed, 0))
+	liveBrokers := 3 + r.IntN(6)
+	racks := 1 + r.IntN(4)
+	assignment := randomAssignment(r, liveBrokers+1)
+	return randomCluster{
+		seed:       seed,
+		racks:      racks,
+		dead:       int32(liveBrokers), // the next ID after the live ones
+		assignment: assignment,
+		view:       newCluster(liveBrokers, racks, assignment).View(),
 	}
 }
 
@@ -169,11 +164,72 @@ func randomAssignment(r *rand.Rand, brokers int) [][]int32 {
 	return assignment
 }
 
-// countInSameRack returns how many of the replicas are in the given broker's rack.
-func countInSameRack(replicas []int32, broker int32, racks int) int {
+// replacementIn returns the broker that a move puts in the dead broker's position.
+func (c randomCluster) replacementIn(move model.PartitionReassignment) int32 {
+	position := slices.Index(c.assignment[move.Partition], c.dead)
+	return move.Replicas[position]
+}
+
+// loadAfter returns the number of replicas on each live broker once the moves are done.
+func (c randomCluster) loadAfter(moves []model.PartitionReassignment) map[int32]int {
+	load := map[int32]int{}
+	for _, id := range c.view.Live() {
+		load[id] = c.view.Hosts(id)
+	}
+	for _, move := range moves {
+		load[c.replacementIn(move)]++
+	}
+	return load
+}
+
+func (c randomCluster) checkOnlyDeadBrokerIsReplaced(t *testing.T, move model.PartitionReassignment) {
+	t.Helper()
+	before := c.assignment[move.Partition]
+	chosen := c.replacementIn(move)
+	if !c.view.IsLive(chosen) {
+		t.Fatalf("seed %d: %v becomes %v, but broker %d is not live", c.seed, before, move.Replicas, chosen)
+	}
+
+	kept := model.Without(move.Replicas, []int32{chosen})
+	if want := model.Without(before, []int32{c.dead}); !slices.Equal(kept, want) {
+		t.Fatalf("seed %d: %v becomes %v, want it to keep %v", c.seed, before, move.Replicas, want)
+	}
+}
+
+func (c randomCluster) checkNoBetterBroker(t *testing.T, move model.PartitionReassignment, load map[int32]int) {
+	t.Helper()
+	before := c.assignment[move.Partition]
+	kept := model.Without(before, []int32{c.dead})
+	chosen := c.replacementIn(move)
+	chosenCost := cost{sameRack: c.countInRackOf(chosen, kept), load: load[chosen]}
+
+	for _, other := range model.Without(c.view.Live(), move.Replicas) {
+		loadIfChosen := load[other] + 1
+		otherCost := cost{sameRack: c.countInRackOf(other, kept), load: loadIfChosen}
+		if otherCost.isLowerThan(chosenCost) {
+			t.Fatalf("seed %d: %v becomes %v, but broker %d would be better", c.seed, before, move.Replicas, other)
+		}
+	}
+}
+
+// A cost rates a broker as the place for a partition's new replica.
+type cost struct {
+	sameRack int // how many of the partition's other replicas are in the broker's rack
+	load     int // the broker's replicas, including the new one
+}
+
+func (c cost) isLowerThan(other cost) bool {
+	if c.sameRack != other.sameRack {
+		return c.sameRack < other.sameRack
+	}
+	return c.load < other.load
+}
+
+// countInRackOf returns how many of the replicas are in the given broker's rack.
+func (c randomCluster) countInRackOf(broker int32, replicas []int32) int {
 	count := 0
 	for _, id := range replicas {
-		if int(id)%racks == int(broker)%racks {
+		if int(id)%c.racks == int(broker)%c.racks {
 			count++
 		}
 	}

@@ -1,8 +1,9 @@
 package rules
 
-// BlockersOf works out what a topic deletion is waiting for, from both the znodes and the controller's
-// in-memory state. These tests take the two from a controllerRig (controller_rig_test.go), and
-// always delete topic t.
+// BlockersOf works out a topic deletion's blockers, which are what it is waiting for. It uses both the
+// znodes and the controller's in-memory state. These tests take the two from a controllerRig
+// (controller_rig_test.go): a controller that runs step by step, with simulated brokers.
+// The topic being deleted is always t.
 
 import (
 	"testing"
@@ -22,55 +23,81 @@ func (r *controllerRig) deletionZnodes() *state.Cluster {
 	return cluster
 }
 
-// frame puts all pending inputs into the controller's event queue, and returns a frame that shows it.
-func (r *controllerRig) frame() *model.Frame {
-	for input, ok := r.world.Next(); ok; input, ok = r.world.Next() {
-		r.engine.Accept(input)
-	}
-
+// currentFrame returns the controller's in-memory state, with its current and queued events.
+func (r *controllerRig) currentFrame() *model.Frame {
+	const maxEvents = 100
 	memory := r.memory()
 	frame := &model.Frame{View: memory.View, Controller: memory.Controller, Event: r.engine.Current()}
-	frame.Queue, frame.QueueLen = r.engine.Queue(100)
+	frame.Queue, frame.QueueLen = r.engine.Queue(maxEvents)
 	return frame
 }
 
-// Broker 2 dies after each step of a deletion in turn. BlockersOf must predict whether the controller
-// can still finish the deletion.
+// queuePendingInputs puts all watch notifications and responses into the controller's event queue.
+// The controller doesn't handle them yet.
+func (r *controllerRig) queuePendingInputs() {
+	for input, ok := r.world.Next(); ok; input, ok = r.world.Next() {
+		r.engine.Accept(input)
+	}
+}
+
+// reportFailedLogDir tells the controller that a broker has its replica of tp in a failed log directory.
+// A broker does that by an error in its response to LeaderAndIsr.
+func (r *controllerRig) reportFailedLogDir(broker int32, tp model.TopicPartition) {
+	storageError := model.PartitionError{TopicPartition: tp, Error: model.ErrKafkaStorageError}
+	r.world.Push(&model.Responded{
+		Broker:   broker,
+		Request:  &model.LeaderAndIsrRequest{},
+		Response: model.ControlResponse{Partitions: []model.PartitionError{storageError}},
+	})
+	r.run()
+}
+
+// noEarlierBlockers is the last argument of BlockersOf if there is no earlier result to build on.
+var noEarlierBlockers Blockers
+
+// Broker 2 dies after each step of a deletion in turn. The controller must finish the deletion exactly
+// if BlockersOf has found no blockers.
 func TestBlockersPredictWhetherDeletionFinishes(t *testing.T) {
-	requestPath := model.DeleteTopicPath("t")
-	predictions := map[bool]int{}
+	var sawBlocked, sawUnblocked bool
 	for _, broker2Response := range []model.KafkaError{model.ErrNone, model.ErrUnknownServerError} {
 		for steps := 1; ; steps++ {
-			rig := newControllerRig(t, 1, 2, 3)
-			rig.createTopic("t", 1, 2, 3)
-			rig.deletionError[2] = broker2Response
-			rig.createZnode(requestPath, nil)
-
-			var lastStep model.Step
-			for range steps {
-				lastStep = rig.step()
+			rig, underWay := startDeletionForSteps(t, steps, broker2Response)
+			if !underWay {
+				break
 			}
-			if lastStep == nil || !rig.exists(model.TopicPath("t")) {
-				break // the deletion has no more steps
-			}
+			rig.store.Expire(rig.sessions[2]) // broker 2 dies
+			rig.queuePendingInputs()
 
-			// Broker 2 dies, but the controller has not handled that yet.
-			rig.store.Expire(rig.sessions[2])
-			blockers := BlockersOf(rig.deletionZnodes(), rig.frame(), nil)["t"].list
-			predictsFinish := len(blockers) == 0
-			predictions[predictsFinish]++
-
+			blockers := BlockersOf(rig.deletionZnodes(), rig.currentFrame(), noEarlierBlockers)["t"].list
 			rig.run()
-			if finished := !rig.exists(requestPath); finished != predictsFinish {
-				t.Errorf("broker 2 responds %v and dies after %v: got blockers %v, but finished = %t",
-					broker2Response, lastStep, blockers, finished)
+
+			blocked := len(blockers) > 0
+			if unfinished := rig.exists(model.DeleteTopicPath("t")); unfinished != blocked {
+				t.Errorf("broker 2 responds %v and dies after %d steps: got blockers %v, but unfinished = %t",
+					broker2Response, steps, blockers, unfinished)
 			}
+			sawBlocked = sawBlocked || blocked
+			sawUnblocked = sawUnblocked || !blocked
 		}
 	}
 
-	if len(predictions) != 2 {
-		t.Errorf("got predictions %v, want both outcomes to occur", predictions)
+	checkEqual(t, "some deletion was blocked", sawBlocked, true)
+	checkEqual(t, "some deletion was not blocked", sawUnblocked, true)
+}
+
+// startDeletionForSteps requests the deletion of t in a new cluster, and lets the controller take that many
+// steps. underWay is false if the controller has run out of steps, or has already removed the topic.
+func startDeletionForSteps(t *testing.T, steps int, broker2Response model.KafkaError) (rig *controllerRig, underWay bool) {
+	rig = newControllerRig(t, 1, 2, 3)
+	rig.createTopic("t", 1, 2, 3)
+	rig.deletionError[2] = broker2Response
+	rig.createZnode(model.DeleteTopicPath("t"), nil)
+
+	var lastStep model.Step
+	for range steps {
+		lastStep = rig.step()
 	}
+	return rig, lastStep != nil && rig.exists(model.TopicPath("t"))
 }
 
 // Broker 3 dies only after deleting its replica, so it blocks nothing. That must not hide the failed
@@ -78,19 +105,14 @@ func TestBlockersPredictWhetherDeletionFinishes(t *testing.T) {
 func TestDeletionPastDeadBrokerStillWaitsForFailedLogDir(t *testing.T) {
 	rig := newControllerRig(t, 1, 2, 3)
 	rig.createTopic("t", 1, 2, 3)
-	rig.holdsResponse[2] = true
+	rig.holdsResponse[2] = true // broker 2 doesn't confirm the deletion
 	rig.deleteTopic("t")
 	rig.killBroker(3)
+	rig.reportFailedLogDir(2, model.TP("t", 0))
 
-	storageError := model.PartitionError{TopicPartition: model.TP("t", 0), Error: model.ErrKafkaStorageError}
-	rig.world.Push(&model.Responded{
-		Broker:   2,
-		Request:  &model.LeaderAndIsrRequest{},
-		Response: model.ControlResponse{Partitions: []model.PartitionError{storageError}},
-	})
-	rig.run()
+	blockers := BlockersOf(rig.deletionZnodes(), rig.currentFrame(), noEarlierBlockers)
 
-	checker := rig.checker().WithBlockers(BlockersOf(rig.deletionZnodes(), rig.frame(), nil))
+	checker := rig.checker().WithBlockers(blockers)
 	checkList(t, "BlockedBy", mustExplain(t, checker, model.TopicSubject, "t").BlockedBy, logDirRoot(2))
 }
 
@@ -102,13 +124,19 @@ func TestStartingBrokerOfWithdrawnDeletionLosesRecords(t *testing.T) {
 	rig.killBroker(3)
 	rig.deleteTopic("t")
 
-	offline := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: model.NoLeader, ISR: []int32{3}}}
+	// In the znodes, the request is gone, and t-0 is offline with only broker 3 in its ISR.
+	offline := model.LeaderAndIsr{Leader: model.NoLeader, ISR: []int32{3}}
 	cluster := rig.deletionZnodes()
 	cluster.Apply(model.Znode{Path: model.DeleteTopicPath("t"), Missing: true})
-	cluster.Apply(model.Znode{Path: model.TopicPartitionStatePath(model.TP("t", 0)), Data: model.EncodePartitionState(offline)})
-	checker := OfCluster(cluster).WithBlockers(BlockersOf(cluster, rig.frame(), nil))
+	cluster.Apply(model.Znode{
+		Path: model.TopicPartitionStatePath(model.TP("t", 0)),
+		Data: model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: offline}),
+	})
+	checker := OfCluster(cluster).WithBlockers(BlockersOf(cluster, rig.currentFrame(), noEarlierBlockers))
+	planToStartBroker3 := checker.bringBack([]int32{3})
 
-	plan := checker.withCostOfQueuedDeletions(checker.bringBack([]int32{3}))
+	// This adds the harm of any deletion that the plan would let the controller finish.
+	plan := checker.withCostOfQueuedDeletions(planToStartBroker3)
 
 	if plan.harm < model.LosesRecords {
 		t.Errorf("%s: got harm %d, want at least LosesRecords (%d)", plan.Words(), plan.harm, model.LosesRecords)
@@ -124,18 +152,20 @@ func TestDeletionIsNotStuckWhileItsBrokerRegisters(t *testing.T) {
 	rig.deleteTopic("t")
 
 	cluster := rig.deletionZnodes()
-	whileDown := BlockersOf(cluster, rig.frame(), nil)
+	whileDown := BlockersOf(cluster, rig.currentFrame(), noEarlierBlockers)
 	cluster.Apply(registration)
-	afterReturn := BlockersOf(cluster, rig.frame(), whileDown)
+	afterReturn := BlockersOf(cluster, rig.currentFrame(), whileDown)
 
 	checkEqual(t, "blockers while broker 3 is down", len(whileDown["t"].list), 1)
 	checkEqual(t, "blockers once it has registered", len(afterReturn["t"].list), 0)
 }
 
-// A reassignment doesn't block a deletion that has begun, until the request is overdue.
+// A reassignment doesn't block a deletion that has already begun. But if such a deletion is overdue,
+// something unseen must be blocking it. The request's age comes from its znode's ctime, which is 0 if unknown.
 func TestRequestOfUnknownAgeIsNotOverdue(t *testing.T) {
 	const (
-		now         = 3_600_000
+		hour        = 3_600_000 // in milliseconds
+		now         = 2 * hour
 		reassigning = `{"version":2,"partitions":{"0":[2,1]},"adding_replicas":{"0":[2]},"removing_replicas":{"0":[1]}}`
 	)
 	tests := []struct {
@@ -144,7 +174,7 @@ func TestRequestOfUnknownAgeIsNotOverdue(t *testing.T) {
 		wantBlockers int
 	}{
 		{name: "unknown age", requestCtime: 0, wantBlockers: 0},
-		{name: "an hour old", requestCtime: 1, wantBlockers: 1},
+		{name: "an hour old", requestCtime: now - hour, wantBlockers: 1},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -152,7 +182,9 @@ func TestRequestOfUnknownAgeIsNotOverdue(t *testing.T) {
 			cluster.Apply(persistentZnode(model.TopicPath("t"), reassigning))
 			cluster.Apply(model.Znode{Path: model.DeleteTopicPath("t"), Stat: model.Stat{Ctime: tt.requestCtime}})
 
-			checkEqual(t, "blockers", len(OfCluster(cluster).blockersOnceBegun("t", now)), tt.wantBlockers)
+			blockers := OfCluster(cluster).blockersOnceBegun("t", now)
+
+			checkEqual(t, "blockers", len(blockers), tt.wantBlockers)
 		})
 	}
 }

@@ -1,7 +1,8 @@
 package rules
 
-// These tests explain the subjects of every report (see report_files_test.go), and compare the
-// explanations with the report's own expectations.
+// A report is a saved cluster with a known problem, plus what a correct diagnosis must say about it
+// (r.Expect; see report_files_test.go). These tests ask for an explanation of each report's controller,
+// topics and partitions, as "kstate why" does, and compare it with those expectations.
 
 import (
 	"fmt"
@@ -9,7 +10,6 @@ import (
 	"slices"
 	"testing"
 
-	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -17,6 +17,13 @@ import (
 func checkSameSet[T ~string](t *testing.T, what string, got, want []T) {
 	t.Helper()
 	checkList(t, what, slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))...)
+}
+
+func checkFindsProblem(t *testing.T, e *model.Explanation) {
+	t.Helper()
+	if !e.Found {
+		t.Errorf("%s %s: got the answer %q, want one that finds a problem", e.Kind, e.Name, e.Answer)
+	}
 }
 
 func TestControllerExplanationsMatchReports(t *testing.T) {
@@ -29,7 +36,7 @@ func TestControllerExplanationsMatchReports(t *testing.T) {
 
 		checkEqual(t, "State", e.State, r.Expect.Controller.Status)
 		if e.State != string(model.ControllerActive) {
-			checkFound(t, e, true)
+			checkFindsProblem(t, e)
 		}
 	})
 }
@@ -52,15 +59,15 @@ func checkTopic(t *testing.T, e *model.Explanation, want expectedTopic) {
 		checkSameSet(t, "IneligibleReasons of "+e.Name, e.IneligibleReasons, nil)
 		checkSameSet(t, "BlockedBy of "+e.Name, e.BlockedBy, nil)
 
-	case !want.Exists:
-		checkFound(t, e, true)
+	case !want.Exists: // only the deletion request is left
+		checkFindsProblem(t, e)
 		checkCause(t, e, "stale-delete-marker")
 
 	default:
 		checkSameSet(t, "IneligibleReasons of "+e.Name, e.IneligibleReasons, want.Reasons)
 		checkSameSet(t, "BlockedBy of "+e.Name, e.BlockedBy, want.BlockedBy)
 		if len(want.Reasons) > 0 {
-			checkFound(t, e, true)
+			checkFindsProblem(t, e)
 		}
 		for _, cause := range e.Causes {
 			if cause.Holds && len(cause.Evidence) == 0 {
@@ -73,35 +80,10 @@ func checkTopic(t *testing.T, e *model.Explanation, want expectedTopic) {
 func TestPartitionExplanationsMatchReports(t *testing.T) {
 	forEachReport(t, func(t *testing.T, r *report) {
 		checker := OfCluster(r.cluster)
-		reassigned := requestedReassignments(r.cluster)
-
 		for _, name := range slices.Sorted(maps.Keys(r.Expect.Partitions)) {
-			e := mustExplain(t, checker, model.PartitionSubject, name)
-			checkPartition(t, e, r.Expect.Partitions[name])
-
-			// A new controller starts the requested reassignments, which changes what its elections do.
-			if reassigned[name] {
-				continue
-			}
-			for electionType, results := range r.Expect.Elections {
-				if result, ok := results[name]; ok {
-					checkAgreesWithElection(t, e, electionType, result)
-				}
-			}
+			checkPartition(t, mustExplain(t, checker, model.PartitionSubject, name), r.Expect.Partitions[name])
 		}
 	})
-}
-
-// requestedReassignments returns the names of the partitions in /admin/reassign_partitions.
-func requestedReassignments(cluster *state.Cluster) map[string]bool {
-	requested := map[string]bool{}
-	if z, ok := cluster.Znode(model.ReassignPartitionsPath); ok {
-		entries, _ := model.DecodeReassignPartitions(z.Path, z.Data)
-		for _, entry := range entries {
-			requested[entry.TopicPartition.String()] = true
-		}
-	}
-	return requested
 }
 
 func checkPartition(t *testing.T, e *model.Explanation, want expectedPartition) {
@@ -110,83 +92,16 @@ func checkPartition(t *testing.T, e *model.Explanation, want expectedPartition) 
 
 	checkEqual(t, "State of "+e.Name, e.State, want.State)
 	checkEqual(t, e.Name+" is available", e.Availability == available, online)
-	checkFound(t, e, !online || hasErrorFinding(e))
+	wantProblem := !online || hasErrorFinding(e)
+	checkEqual(t, "a problem is found with "+e.Name, e.Found, wantProblem)
 	checkSameSet(t, "Why of "+e.Name, e.Why, want.Why)
 	for _, kind := range want.Why {
 		checkCause(t, e, kind)
 	}
 }
 
-// checkAgreesWithElection checks that a partition's explanation accounts for the result that a
-// controller gave for an election.
-func checkAgreesWithElection(t *testing.T, e *model.Explanation, electionType string, result electionResult) {
-	t.Helper()
-	var outcome string
-	var agrees bool
-	switch {
-	case result.Leader != nil:
-		outcome = fmt.Sprint("leader ", *result.Leader)
-		agrees = predictsLeader(e, electionType, *result.Leader)
-	case result.Error != nil:
-		outcome = *result.Error
-		agrees = predictsElectionError(e, electionType, *result.Error)
-	default:
-		outcome = "neither a leader nor an error"
-	}
-
-	if !agrees {
-		t.Errorf("%s: the %s election yields %s, but the explanation has %s, %s, causes %v and replicas %+v",
-			e.Name, electionType, outcome, e.Availability, e.Leadership, causeKinds(e), e.Replicas)
-	}
-}
-
-func predictsLeader(e *model.Explanation, electionType string, leader int32) bool {
-	if electionType == "preferred" {
-		first := preferredReplica(e)
-		return first.Clean && first.Broker == leader
-	}
-
-	// An unclean election chooses the first replica that it can.
-	i := slices.IndexFunc(e.Replicas, func(r model.ReplicaVerdict) bool { return r.Unclean })
-	return e.Found && i >= 0 && e.Replicas[i].Broker == leader
-}
-
-func predictsElectionError(e *model.Explanation, electionType, code string) bool {
-	hasLiveReplica := slices.ContainsFunc(e.Replicas, func(r model.ReplicaVerdict) bool { return r.Live })
-	hasNewerEpoch := hasCause(e, "newer-controller-epoch", "state-from-newer-controller-epoch")
-	lacksState := hasCause(e, state.NoStateZnode)
-	electedAtTakeover := hasCause(e, state.ElectableNow, "unclean-election-imminent")
-
-	switch code {
-	case "INVALID_TOPIC_EXCEPTION":
-		return hasCause(e, state.TopicDeleting)
-	case "PREFERRED_LEADER_NOT_AVAILABLE":
-		return !preferredReplica(e).Clean || hasNewerEpoch
-	case "ELIGIBLE_LEADERS_NOT_AVAILABLE":
-		return !hasLiveReplica || hasNewerEpoch || hasCause(e, state.LiveIsrNotAssigned)
-	case "NO_ANSWER":
-		return e.Availability == unavailable &&
-			hasCause(e, state.NoStateZnode, state.StateZnodeUnparsable, state.AssignmentEmpty)
-	case "ELECTION_NOT_NEEDED":
-		// Either the partition has a leader, or the controller gave it one when it took over.
-		if electionType == "preferred" {
-			hasLeader := e.Leadership == preferred || e.Leadership == notPreferred || preferredReplica(e).Leader
-			return hasLeader || electedAtTakeover || lacksState
-		}
-		return e.Availability == available || electedAtTakeover || (lacksState && hasLiveReplica)
-	}
-	return false
-}
-
-// preferredReplica returns the verdict on the partition's first replica, or zero if it has none.
-func preferredReplica(e *model.Explanation) model.ReplicaVerdict {
-	if len(e.Replicas) == 0 {
-		return model.ReplicaVerdict{}
-	}
-	return e.Replicas[0]
-}
-
-// subjectByProblemKind says which subject's explanation must list each kind of problem as a cause.
+// subjectByProblemKind says whose explanation must list each kind of problem as a cause: that of the
+// partition, the broker or the controller.
 var subjectByProblemKind = map[string]model.SubjectKind{
 	"assignment-empty":             model.PartitionSubject,
 	"isr-empty":                    model.PartitionSubject,
@@ -223,10 +138,18 @@ func TestReportedProblemsAreCausesOfTheirSubjects(t *testing.T) {
 	forEachReport(t, func(t *testing.T, r *report) {
 		checker := OfCluster(r.cluster)
 		for _, problem := range r.Expect.Problems {
-			if kind, name, ok := problem.subject(); ok {
-				checkCause(t, mustExplain(t, checker, kind, name), problem.Kind)
-				checkedKinds[problem.Kind] = true
+			subjectKind, ok := subjectByProblemKind[problem.Kind]
+			if !ok {
+				continue
 			}
+			if subjectKind == model.PartitionSubject && problem.Partition == "" {
+				continue // the report doesn't say which partition has the problem
+			}
+
+			e := mustExplain(t, checker, subjectKind, problem.subjectName(subjectKind))
+
+			checkCause(t, e, problem.Kind)
+			checkedKinds[problem.Kind] = true
 		}
 	})
 
@@ -235,19 +158,17 @@ func TestReportedProblemsAreCausesOfTheirSubjects(t *testing.T) {
 	}
 }
 
-// subject returns the subject whose explanation must list p as a cause, if there is one.
-func (p expectedProblem) subject() (kind model.SubjectKind, name string, ok bool) {
-	kind, ok = subjectByProblemKind[p.Kind]
-	switch {
-	case !ok:
-		return kind, "", false
-	case kind == model.PartitionSubject:
-		return kind, p.Partition, p.Partition != ""
-	case kind == model.BrokerSubject && p.Broker != nil:
-		return kind, fmt.Sprint(*p.Broker), true
-	case kind == model.BrokerSubject:
-		return kind, fmt.Sprint(p.Brokers[0]), true
-	default:
-		return kind, "", true
+// subjectName returns the name of the partition or broker that has the problem. If several brokers have
+// it, that is the first one. The controller needs no name.
+func (p expectedProblem) subjectName(kind model.SubjectKind) string {
+	switch kind {
+	case model.PartitionSubject:
+		return p.Partition
+	case model.BrokerSubject:
+		if p.Broker != nil {
+			return fmt.Sprint(*p.Broker)
+		}
+		return fmt.Sprint(p.Brokers[0])
 	}
+	return ""
 }

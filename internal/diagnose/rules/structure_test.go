@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -31,49 +32,73 @@ func forEachSourceNode(t *testing.T, visit func(fileName string, node ast.Node))
 	}
 }
 
-// selectedField returns "f" for an expression like x.f, and "" for any other.
-func selectedField(expr ast.Expr) string {
-	if selector, ok := expr.(*ast.SelectorExpr); ok {
-		return selector.Sel.Name
-	}
-	return ""
+// isField reports whether expr has the form x.name.
+func isField(expr ast.Expr, name string) bool {
+	selector, ok := expr.(*ast.SelectorExpr)
+	return ok && selector.Sel.Name == name
 }
 
-// Two things would let explanations of the same cluster disagree: a verdict that is corrected by a
-// later pass, and a rule that checks whether its input came from znodes or from a controller's memory.
 func TestVerdictIsSetOnceAndRulesIgnoreInputSource(t *testing.T) {
-	assignedIn := map[string][]string{} // file names, by field
+	t.Run("verdict is set once", testVerdictIsSetOnce)
+	t.Run("rules ignore input source", testRulesIgnoreInputSource)
+}
+
+// The verdict of an explanation is in its fields Found, Undecided and Answer. If a later pass corrected
+// one of them, explanations of the same cluster could disagree. So a second assignment is forbidden:
+//
+//	e.Found = true
+func testVerdictIsSetOnce(t *testing.T) {
+	assignments := map[string][]string{} // by field, the file of each assignment to it
 	forEachSourceNode(t, func(fileName string, node ast.Node) {
-		switch node := node.(type) {
-		case *ast.AssignStmt:
-			for _, target := range node.Lhs {
-				field := selectedField(target)
-				assignedIn[field] = append(assignedIn[field], fileName)
-			}
-		case *ast.BinaryExpr:
-			if selectedField(node.X) == "znodes" {
-				t.Errorf("%s tests whether there are znodes; ask for the fact that it needs instead", fileName)
+		assignment, ok := node.(*ast.AssignStmt)
+		if !ok {
+			return
+		}
+		for _, target := range assignment.Lhs {
+			if field, ok := target.(*ast.SelectorExpr); ok {
+				assignments[field.Sel.Name] = append(assignments[field.Sel.Name], fileName)
 			}
 		}
 	})
 
+	want := []string{"explain_conclude.go"}
 	for _, field := range []string{"Found", "Undecided", "Answer"} {
-		checkList(t, "assignments to "+field, assignedIn[field], "explain_conclude.go")
+		if got := assignments[field]; !slices.Equal(got, want) {
+			t.Errorf("got assignments to %s in %q, want exactly one, in %q", field, got, want)
+		}
 	}
 }
 
-// WithPrecautions protects the plans that start a broker. It can't see a start that is only mentioned
-// in free text.
+// A rule must give the same result whether its input came from znodes or from a controller's memory.
+// So it may not find out which, by a comparison such as:
+//
+//	if c.znodes != nil {
+func testRulesIgnoreInputSource(t *testing.T) {
+	forEachSourceNode(t, func(fileName string, node ast.Node) {
+		if comparison, ok := node.(*ast.BinaryExpr); ok && isField(comparison.X, "znodes") {
+			t.Errorf("%s tests whether there are znodes; ask for the fact that it needs instead", fileName)
+		}
+	})
+}
+
+// WithPrecautions adds safety steps to the plans that start a broker. It can't see a start that is only
+// mentioned in free text, such as:
+//
+//	byHand("fix the disk, then restart the broker")
 func TestBrokerStartsAreNotHiddenInFreeText(t *testing.T) {
 	const (
-		takesFreeText = `(\bbyHand\(|\bwait\(|\badvise\(|Advice: +)\s*(fmt\.Sprintf\(\s*)?`
-		mentionsStart = `"[^"]*\b(re)?start (it|them|(\w+ )?brokers?)\b`
+		takesFreeText   = `(\bbyHand\(|\bwait\(|\badvise\(|Advice: +)\s*`  // byHand(
+		optionalSprintf = `(fmt\.Sprintf\(\s*)?`                           // fmt.Sprintf(
+		mentionsStart   = `"[^"]*\b(re)?start (it|them|(\w+ )?brokers?)\b` // "fix the disk, then restart the broker
 	)
-	hiddenStart := regexp.MustCompile(takesFreeText + mentionsStart)
-	concatenation := regexp.MustCompile(`"\s*\+\s*"`) // joins the parts of a wrapped string literal
+	hiddenStart := regexp.MustCompile(takesFreeText + optionalSprintf + mentionsStart)
+	concatenation := regexp.MustCompile(`"\s*\+\s*"`) // the " + " between two parts of a long string
 
 	fileNames, _ := filepath.Glob("*.go")
 	for _, fileName := range fileNames {
+		if fileName == "structure_test.go" {
+			continue // it has the example above
+		}
 		source, err := os.ReadFile(fileName)
 		if err != nil {
 			t.Fatal(err)
