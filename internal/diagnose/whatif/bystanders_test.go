@@ -1,10 +1,12 @@
 package whatif
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
@@ -12,34 +14,15 @@ import (
 	"kstate/model"
 )
 
-// To save time, a Copy leaves out bystanders: partitions that can't affect the answer. These tests
-// check on random clusters that such a reduced copy gives the same results as a full one.
-// anyCluster, which generates them, is in random_cluster_test.go.
+// To save time, a simulation leaves out bystanders: partitions that can't affect the answer. These tests
+// run the same simulation on such a reduced Copy and on a full one, and compare the results as text.
+// If a Copy can't be made, its result is the error, which must be the same for both.
+//
+// anyCluster (see random_cluster_test.go) returns a random cluster whose controller is broker 1.
 
-// toJSON formats values for comparison and for failure messages.
-func toJSON(values ...any) string {
-	text, _ := json.Marshal(values)
+func toJSON(value any) string {
+	text, _ := json.Marshal(value)
 	return string(text)
-}
-
-// effectOfStopping stops the given brokers in a fork of before and describes what changes. Stopping
-// broker 1 also causes a controller failover. It closes before.
-func effectOfStopping(before *Copy, ids []int32) string {
-	defer before.Close()
-	after := before.Fork()
-	defer after.Close()
-
-	var steps []model.Change
-	for _, id := range ids {
-		steps = append(steps, model.Change{Do: "broker_down", Broker: id})
-	}
-	if slices.Contains(ids, 1) {
-		steps = append(steps, model.Change{Do: "delete", Path: model.ControllerPath})
-	}
-
-	err := after.Change(steps...)
-	diff := Compare(before, after)
-	return toJSON(fmt.Sprint(err, diff.NoController), diff)
 }
 
 func TestReducedCopyPredictsSameBrokerStops(t *testing.T) {
@@ -47,30 +30,27 @@ func TestReducedCopyPredictsSameBrokerStops(t *testing.T) {
 	for seed := range uint64(rounds.Of(120, 5000)) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		snap := anyCluster(r)
-		whole := state.ClusterOf(snap)
+		cluster := state.ClusterOf(snap)
+		stopped := oneOrTwoLiveBrokers(r, cluster)
 
-		// Stop one or two brokers.
-		ids := whole.View().Live()
-		r.Shuffle(len(ids), func(i, j int) { ids[i], ids[j] = ids[j], ids[i] })
-		ids = ids[:min(len(ids), 1+r.IntN(2))]
+		full, fullErr := Adopt(snap, state.ClusterOf(snap))
+		reduced, reducedErr := AdoptFor(t.Context(), OnBrokers(stopped), snap, cluster)
+		if fmt.Sprint(reducedErr) != fmt.Sprint(fullErr) {
+			t.Fatalf("seed %d: making the reduced copy: got the error %v, want %v", seed, reducedErr, fullErr)
+		}
+		if fullErr != nil {
+			continue
+		}
+		totalPartitions += cluster.View().PartitionCount()
+		copiedPartitions += reduced.engine.View().PartitionCount()
 
-		// If the cluster can't be copied, both copies must fail with the same error.
-		var got, want string
-		if full, err := Adopt(snap, state.ClusterOf(snap)); err != nil {
-			want = err.Error()
-		} else {
-			want = effectOfStopping(full, ids)
-		}
-		if reduced, err := AdoptFor(t.Context(), OnBrokers(ids), snap, whole); err != nil {
-			got = err.Error()
-		} else {
-			totalPartitions += whole.View().PartitionCount()
-			copiedPartitions += reduced.engine.View().PartitionCount()
-			got = effectOfStopping(reduced, ids)
-		}
+		want := effectOfStopping(full, stopped)
+		got := effectOfStopping(reduced, stopped)
+		full.Close()
+		reduced.Close()
 
 		if got != want {
-			t.Fatalf("seed %d: stopping brokers %v in the reduced copy:\n got %s\nwant %s", seed, ids, got, want)
+			t.Fatalf("seed %d: stopping brokers %v in the reduced copy:\n got %s\nwant %s", seed, stopped, got, want)
 		}
 	}
 
@@ -78,6 +58,31 @@ func TestReducedCopyPredictsSameBrokerStops(t *testing.T) {
 		t.Errorf("reduced copies kept %d of %d partitions, want at most 80%% for a meaningful comparison",
 			copiedPartitions, totalPartitions)
 	}
+}
+
+func oneOrTwoLiveBrokers(r *rand.Rand, cluster *state.Cluster) []int32 {
+	ids := cluster.View().Live()
+	r.Shuffle(len(ids), func(i, j int) { ids[i], ids[j] = ids[j], ids[i] })
+	count := 1 + r.IntN(2)
+	return ids[:min(len(ids), count)]
+}
+
+// effectOfStopping stops the given brokers in a fork of before, and describes what changes.
+func effectOfStopping(before *Copy, ids []int32) string {
+	after := before.Fork()
+	defer after.Close()
+
+	var steps []model.Change
+	for _, id := range ids {
+		steps = append(steps, brokerDown(id))
+	}
+	if stopsController := slices.Contains(ids, 1); stopsController {
+		steps = append(steps, controllerFailover)
+	}
+
+	err := after.Change(steps...)
+	diff := Compare(before, after)
+	return fmt.Sprintf("error: %v; controller's error: %v; changes: %s", err, diff.NoController, toJSON(diff))
 }
 
 // Electing in batches on a reduced copy must match electing one partition at a time on a full copy.
@@ -88,46 +93,82 @@ func TestReducedCopyElectsSameLeaders(t *testing.T) {
 		if state.ClusterOf(snap).CheckFacts(ControllerReads) != nil {
 			continue // a znode that the controller needs is unreadable
 		}
+		election := anyElection(r)
 
-		// Favor the two common strategies, and usually elect in a single topic.
-		anyStrategy := pickOne(r, model.Strategies...)
-		strategy := pickOne(r, model.PreferredStrategy, model.OfflineUncleanStrategy, anyStrategy)
-		filter := PartitionFilter(Everything)
-		topic := ""
-		if r.IntN(3) > 0 {
-			topic = fmt.Sprint("t", r.IntN(randomTopics))
-			filter = InTopics(map[string]bool{topic: true})
-		}
-
-		elect := func(c *Copy, takeover *Takeover, batchSize int) string {
-			defer c.Close()
-			var all []Election
-			for batch := range slices.Chunk(c.Partitions(topic), batchSize) {
-				elections, err := c.Elect(t.Context(), strategy, batch)
-				if err != nil {
-					t.Fatalf("seed %d: Elect(%s, %v): %v", seed, strategy, batch, err)
-				}
-				all = append(all, elections...)
-			}
-			for i := range all {
-				all[i].Why += "; " + all[i].Reason // Reason isn't in the JSON, but must match too
-			}
-			return toJSON(takeover, ByName(all))
-		}
-
-		full, _ := NewFailover(snap)
-		takeover, _ := full.Start()
-		want := elect(full, takeover, 1)
-
-		reduced, takeover, err := StartFor(t.Context(), filter, snap, state.ClusterOf(snap))
+		want, err := election.onFullCopy(t.Context(), snap)
 		if err != nil {
-			t.Fatalf("seed %d: StartFor: %v", seed, err)
+			t.Fatalf("seed %d: full copy: %v", seed, err)
 		}
-		if got := elect(reduced, takeover, electionBatchSize); got != want {
+		got, err := election.onReducedCopy(t.Context(), snap)
+		if err != nil {
+			t.Fatalf("seed %d: reduced copy: %v", seed, err)
+		}
+
+		if got != want {
 			t.Fatalf("seed %d: %s election of topic %q in the reduced copy:\n got %s\nwant %s",
-				seed, strategy, topic, got, want)
+				seed, election.strategy, election.topic, got, want)
 		}
 	}
+}
+
+// A randomElection is held by a controller that has just taken over.
+type randomElection struct {
+	strategy model.Strategy
+	topic    string          // empty for all topics
+	filter   PartitionFilter // matches the same partitions
+}
+
+// anyElection favors the two common strategies, and usually elects in a single topic.
+func anyElection(r *rand.Rand) randomElection {
+	anyStrategy := pickOne(r, model.Strategies...)
+	strategy := pickOne(r, model.PreferredStrategy, model.OfflineUncleanStrategy, anyStrategy)
+	if inAllTopics := r.IntN(3) == 0; inAllTopics {
+		return randomElection{strategy: strategy, filter: Everything}
+	}
+	topic := fmt.Sprint("t", r.IntN(randomTopics))
+	return randomElection{strategy: strategy, topic: topic, filter: InTopics(map[string]bool{topic: true})}
+}
+
+func (e randomElection) onFullCopy(ctx context.Context, snap *state.Snapshot) (string, error) {
+	c, err := NewFailover(snap)
+	if err != nil {
+		return "", err
+	}
+	defer c.Close()
+	takeover, err := c.Start()
+	if err != nil {
+		return "", err
+	}
+
+	const batchSize = 1
+	results, err := e.hold(ctx, c, batchSize)
+	return toJSON(takeover) + results, err
+}
+
+func (e randomElection) onReducedCopy(ctx context.Context, snap *state.Snapshot) (string, error) {
+	c, takeover, err := StartFor(ctx, e.filter, snap, state.ClusterOf(snap))
+	if err != nil {
+		return "", err
+	}
+	defer c.Close()
+
+	results, err := e.hold(ctx, c, electionBatchSize)
+	return toJSON(takeover) + results, err
+}
+
+// hold holds the election in c, and returns a line for each partition.
+func (e randomElection) hold(ctx context.Context, c *Copy, batchSize int) (string, error) {
+	var lines strings.Builder
+	for batch := range slices.Chunk(c.Partitions(e.topic), batchSize) {
+		results, err := c.Elect(ctx, e.strategy, batch)
+		if err != nil {
+			return "", fmt.Errorf("Elect(%s, %v): %w", e.strategy, batch, err)
+		}
+		for _, result := range results {
+			fmt.Fprintf(&lines, "\n%s: %s, reason: %s", result.Partition, toJSON(&result), result.Reason)
+		}
+	}
+	return lines.String(), nil
 }
 
 // anyChange returns a random change to one of anyCluster's partitions, or to a broker other than 1.
@@ -136,9 +177,9 @@ func anyChange(r *rand.Rand) model.Change {
 	tp := model.TP(fmt.Sprint("t", r.IntN(randomTopics)), 0)
 	otherBroker := func() int32 { return 2 + r.Int32N(randomBrokers-1) }
 	return pickOne(r,
-		model.Change{Do: "broker_up", Broker: otherBroker()},
-		model.Change{Do: "broker_down", Broker: otherBroker()},
-		model.Change{Do: "lose_disk", Broker: otherBroker()},
+		brokerUp(otherBroker()),
+		brokerDown(otherBroker()),
+		loseDisk(otherBroker()),
 		model.Change{Do: "elect", Strategy: "unclean", Partition: tp.String()},
 		model.Change{Do: "delete", Path: model.TopicPartitionStatePath(tp)},
 		model.Change{Do: "set", Path: model.TopicPartitionStatePath(tp), Data: new(ledByBroker1)},
@@ -149,32 +190,36 @@ func TestReducedCopyPredictsSameFailover(t *testing.T) {
 	for seed := range uint64(rounds.Of(100, 5000)) {
 		r := rand.New(rand.NewPCG(seed, 3))
 		snap := anyCluster(r)
-		whole := state.ClusterOf(snap)
+		original := state.ClusterOf(snap)
 		var steps []model.Change
 		for range r.IntN(4) {
 			steps = append(steps, anyChange(r))
 		}
 
-		// Apply the steps, in a third of the rounds with no controller running.
-		c, err := Adopt(snap, state.ClusterOf(snap))
-		if r.IntN(3) == 0 {
-			c, err = Unattended(snap, whole, nil)
+		// Apply the steps before the failover, in a third of the rounds with no controller running.
+		var c *Copy
+		var err error
+		if withoutController := r.IntN(3) == 0; withoutController {
+			c, err = Unattended(snap, original, nil)
+		} else {
+			c, err = Adopt(snap, state.ClusterOf(snap))
 		}
 		if err != nil {
-			continue
+			continue // this cluster can't be simulated
 		}
 		applyPossibleSteps(c, steps)
-
 		changed := state.ClusterOf(c.Snapshot())
-		reduced, err := c.NextController(changed)
-		got := effectOfFailover(whole, reduced, err)
-		full, err := c.nextController(Everything, changed)
-		want := effectOfFailover(whole, full, err)
+
+		reducedFailover := func() (*Copy, error) { return c.NextController(changed) }
+		fullFailover := func() (*Copy, error) { return c.nextController(Everything, changed) }
+		got := effectOfFailover(original, reducedFailover)
+		want := effectOfFailover(original, fullFailover)
+		c.Close()
+
 		if got != want {
 			t.Fatalf("seed %d: failover after %s in the reduced copy:\n got %s\nwant %s",
 				seed, toJSON(steps), got, want)
 		}
-		c.Close()
 	}
 }
 
@@ -182,19 +227,20 @@ func TestReducedCopyPredictsSameFailover(t *testing.T) {
 // Without an active controller, it applies only the steps that edit a znode.
 func applyPossibleSteps(c *Copy, steps []model.Change) {
 	for i := range steps {
+		editsZnode := steps[i].Path != ""
 		if c.Active() {
 			_ = c.Change(steps[i])
-		} else if steps[i].Path != "" {
+		} else if editsZnode {
 			_ = c.applyStep(&steps[i], &After{})
 		}
 	}
 }
 
-// effectOfFailover describes how the next controller's cluster differs from the original one, or the
-// error that kept it from starting. It closes next.
-func effectOfFailover(original *state.Cluster, next *Copy, startErr error) string {
-	if startErr != nil {
-		return startErr.Error()
+// effectOfFailover runs a failover, and describes how its result differs from the original cluster.
+func effectOfFailover(original *state.Cluster, failover func() (*Copy, error)) string {
+	next, err := failover()
+	if err != nil {
+		return err.Error()
 	}
 	defer next.Close()
 	diff := next.Since(original)

@@ -11,38 +11,36 @@ import (
 	"kstate/model"
 )
 
-// A simulation on the topics that PartFor selects must find every partition that would lose records in the
-// whole cluster. It may find more now and then, because the whole cluster's controller can fail at an election.
-// The random clusters come from random_cluster_test.go.
+// To save time, kstate simulates only a part of a large cluster: the topics that PartFor selects. That
+// simulation must find every partition that would lose records in the whole cluster. Now and then it may
+// find more, because the whole cluster's controller can fail at an election.
 func TestPartFindsEveryLossOfWholeCluster(t *testing.T) {
 	var clustersWithLoss, overstated int
 	for seed := range uint64(rounds.Of(300, 5000)) {
 		r := rand.New(rand.NewPCG(seed, 0))
-		snap := anyCluster(r)
 		allowsUnclean := seed%2 == 0
-		snap.Config.Settings = snap.Config.Settings.WithRecorded("the test", model.UncleanSetting, fmt.Sprint(allowsUnclean))
-		whole := state.ClusterOf(snap)
-		if len(whole.ZnodeErrors()) > 0 || snap.Znodes.Find(model.FeaturePath) != nil {
+		snap := withUncleanDefault(anyCluster(r), allowsUnclean) // see random_cluster_test.go
+		cluster := state.ClusterOf(snap)
+		if len(cluster.ZnodeErrors()) > 0 || snap.Znodes.Find(model.FeaturePath) != nil {
 			continue // malformed znodes and finalized features are beside the point here
 		}
-		steps := randomRecovery(r, whole.View())
+		steps := randomRecovery(r, cluster.View())
 
-		want, ok := lostPartitions(snap, whole, steps)
-		part := PartFor(Question{Required: SuspectTopics(whole)}, snap, whole, 0)
-		got, _ := lostPartitions(part.Snapshot, whole, steps)
-		if !ok {
-			continue
+		whole := simulateRecovery(snap, cluster, steps)
+		part := simulateRecovery(smallestPart(snap, cluster), cluster, steps)
+
+		if !whole.completed {
+			continue // there is nothing to compare with
 		}
-
-		for _, partition := range want {
-			if !slices.Contains(got, partition) {
-				t.Errorf("seed %d: the part loses records in %v, want %s among them", seed, got, partition)
+		for _, partition := range whole.lost {
+			if !slices.Contains(part.lost, partition) {
+				t.Errorf("seed %d: the part loses records in %v, want %s among them", seed, part.lost, partition)
 			}
 		}
-		if len(want) > 0 {
+		if len(whole.lost) > 0 {
 			clustersWithLoss++
 		}
-		if len(got) > len(want) {
+		if len(part.lost) > len(whole.lost) {
 			overstated++
 		}
 	}
@@ -53,6 +51,21 @@ func TestPartFindsEveryLossOfWholeCluster(t *testing.T) {
 	if overstated > clustersWithLoss/4 {
 		t.Errorf("the part overstates the loss of %d clusters, want at most %d", overstated, clustersWithLoss/4)
 	}
+}
+
+// withUncleanDefault sets the brokers' unclean.leader.election.enable in snap, and returns snap.
+func withUncleanDefault(snap *state.Snapshot, enabled bool) *state.Snapshot {
+	const source = "the test" // how messages refer to the setting's origin
+	snap.Config.Settings = snap.Config.Settings.WithRecorded(source, model.UncleanSetting, fmt.Sprint(enabled))
+	return snap
+}
+
+// smallestPart returns what PartFor selects if it has no room for a sample. Only the suspect topics are
+// required, which are those that a controller may fail on.
+func smallestPart(snap *state.Snapshot, cluster *state.Cluster) *state.Snapshot {
+	const maxSampledPartitions = 0
+	question := Question{Required: SuspectTopics(cluster)}
+	return PartFor(question, snap, cluster, maxSampledPartitions).Snapshot
 }
 
 // randomRecovery returns steps that start some of the dead brokers in a random order, a quarter of them
@@ -70,19 +83,23 @@ func randomRecovery(r *rand.Rand, view *model.View) []model.Change {
 		steps = append(steps, brokerUp(id))
 	}
 
-	steps = steps[:r.IntN(len(steps)+1)]
-	return append(steps, controllerFailover)
+	stepsTaken := r.IntN(len(steps) + 1)
+	return append(steps[:stepsTaken], controllerFailover)
 }
 
-// lostPartitions applies the steps to a Copy of snap and returns the partitions that lose records.
-// ok reports whether all steps succeeded and left an active controller.
-func lostPartitions(snap *state.Snapshot, whole *state.Cluster, steps []model.Change) (names []string, ok bool) {
-	c, err := Adopt(snap, whole)
+type recoveryResult struct {
+	completed bool     // all steps succeeded, and left an active controller
+	lost      []string // the partitions that lost records
+}
+
+// simulateRecovery applies the steps to a Copy of snap, which may be just a part of the cluster.
+func simulateRecovery(snap *state.Snapshot, cluster *state.Cluster, steps []model.Change) recoveryResult {
+	c, err := Adopt(snap, cluster)
 	if err != nil {
-		return nil, false
+		return recoveryResult{completed: false}
 	}
 	defer c.Close()
 
 	err = c.Change(steps...)
-	return Names(c.Lost()), err == nil && c.Active()
+	return recoveryResult{completed: err == nil && c.Active(), lost: Names(c.Lost())}
 }
