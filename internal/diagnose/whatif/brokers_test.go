@@ -8,12 +8,12 @@ import (
 )
 
 // These tests check that simulated brokers lose records and reject requests as real ones would.
-// leaderAndISR, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
+// smallCluster, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
 // Its replicas are on brokers 3, 1 and 2. Broker 3 is down, and broker 1 is the controller.
 
 // Broker 3 is the last member of the ISR, and the only one that has all records.
 func TestOrderOfRecoveryDecidesWhichRecordsAreLost(t *testing.T) {
-	snap := leaderAndISR(model.NoLeader, "3")
+	snap := smallCluster(leaderless, withISR(3))
 
 	t.Run("broker 3 returns with its disk", func(t *testing.T) {
 		diff := simulate(t, snap, brokerUp(3))

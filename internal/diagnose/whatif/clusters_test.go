@@ -14,9 +14,9 @@ import (
 // Most of the package's tests start from the small cluster that this file builds. Its only partition, t-0, has
 // replicas on brokers 3, 1 and 2. Broker 3 is down, and broker 1 is the controller. For example:
 //
-//	snap := withSetting(leaderAndISR(1, "1,2"), "min.insync.replicas", "2")
+//	snap := withSetting(smallCluster(ledBy(1), withISR(1, 2)), "min.insync.replicas", "2")
 //	diff := simulate(t, snap, brokerDown(2))
-//	effectsOf(diff) // "Refusing", because t-0 now rejects acks=all writes
+//	// diff.Refusing lists t-0, which now rejects acks=all writes.
 
 // t0 is the partition t-0.
 var t0 = model.TP("t", 0)
@@ -27,35 +27,53 @@ func newCluster(brokers ...int32) *state.Snapshot {
 	for _, path := range model.PersistentPaths() {
 		withZnode(snap, path, "")
 	}
-	putEphemeral := func(path string, data []byte, session int64) {
+	putEphemeral := func(path string, data []byte, ownerBroker int32) {
+		session := int64(ownerBroker)
 		snap.Apply(model.Znode{Path: path, Data: data, Stat: model.Stat{Czxid: 1, EphemeralOwner: session}})
 	}
 
 	for _, id := range brokers {
+		const version, noJMXPort, timestamp = 5, -1, 0
 		endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "a", Port: id}
-		registration := model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, 5, -1, 0)
-		putEphemeral(model.BrokerIDPath(id), registration, int64(id))
+		registration := model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, version, noJMXPort, timestamp)
+		putEphemeral(model.BrokerIDPath(id), registration, id)
 	}
-	putEphemeral(model.ControllerPath, model.EncodeController(2, 1, 1, -1), 1)
+
+	const version, controllerID, timestamp, noKRaftEpoch = 2, 1, 1, -1
+	putEphemeral(model.ControllerPath, model.EncodeController(version, controllerID, timestamp, noKRaftEpoch), controllerID)
 	return withZnode(snap, model.ControllerEpochPath, "1")
 }
 
 // clusterWithoutState returns the small cluster with no znodes below that of topic t.
 func clusterWithoutState() *state.Snapshot {
-	assignment := fmt.Sprintf(`{"version":3,"topic_id":"%s","partitions":{"0":[3,1,2]}}`, model.Uuid{1, 1})
+	anyTopicID := model.Uuid{1, 1}
+	assignment := fmt.Sprintf(`{"version":3,"topic_id":"%s","partitions":{"0":[3,1,2]}}`, anyTopicID)
 	return withZnode(newCluster(1, 2), model.TopicPath("t"), assignment)
 }
 
 // clusterWithLostState returns the small cluster after the state znode of t-0 has been deleted.
+// Only its empty parent, /brokers/topics/t/partitions/0, shows that it once existed.
 func clusterWithLostState() *state.Snapshot {
 	return withZnode(clusterWithoutState(), model.TopicPartitionPath(t0), "")
 }
 
-// leaderAndISR returns the small cluster with the given leader and ISR, such as "1,2", in leader epoch 3.
-func leaderAndISR(leader int32, isr string) *state.Snapshot {
-	data := fmt.Sprintf(`{"controller_epoch":1,"leader":%d,"version":1,"leader_epoch":3,"isr":[%s]}`, leader, isr)
-	return withZnode(clusterWithoutState(), model.TopicPartitionStatePath(t0), data)
+// smallCluster returns the small cluster with the given leader and ISR for t-0, in leader epoch 3.
+func smallCluster(leader leaderID, isr []int32) *state.Snapshot {
+	data := model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
+		LeaderAndIsr:    model.LeaderAndIsr{Leader: int32(leader), LeaderEpoch: 3, ISR: isr},
+		ControllerEpoch: 1,
+	})
+	return withZnode(clusterWithoutState(), model.TopicPartitionStatePath(t0), string(data))
 }
+
+// These label the arguments of smallCluster.
+
+type leaderID int32
+
+const leaderless = leaderID(model.NoLeader)
+
+func ledBy(broker int32) leaderID      { return leaderID(broker) }
+func withISR(brokers ...int32) []int32 { return brokers }
 
 // withZnode creates or replaces a znode in snap, and returns snap.
 func withZnode(snap *state.Snapshot, path, data string) *state.Snapshot {
@@ -75,16 +93,16 @@ func withUnreadable(snap *state.Snapshot, path string) *state.Snapshot {
 	return snap
 }
 
-// withResponses adds the responses of brokers 1 and 2, whose logs of t-0 end at offsets 10 and 20.
-// Any edits are applied to the response of broker 2.
+// withResponses adds what brokers 1 and 2 respond when kstate queries them: their logs of t-0 end at
+// offsets 10 and 20. Any edits are applied to the response of broker 2.
 func withResponses(snap *state.Snapshot, edits ...func(*state.BrokerAnswer)) *state.Snapshot {
 	responses := map[int32]*state.BrokerAnswer{}
-	for _, id := range []int32{1, 2} {
+	for id, logEnd := range map[int32]int64{1: 10, 2: 20} {
 		responses[id] = &state.BrokerAnswer{
 			Epoch:   1,
 			Contact: state.Answered,
 			Dirs:    []state.LogDir{{Path: "/data"}},
-			Logs:    map[string][]state.Log{"t": {{End: int64(10 * id)}}},
+			Logs:    map[string][]state.Log{"t": {{End: logEnd}}},
 		}
 	}
 	for _, edit := range edits {
@@ -110,10 +128,23 @@ func loseDisk(id int32) model.Change   { return model.Change{Do: "lose_disk", Br
 
 var controllerFailover = model.Change{Do: "delete", Path: model.ControllerPath}
 
-// mustAdopt returns a Copy of snap under its current controller, which is closed when the test ends.
+// mustAdopt returns a simulated Copy of snap that keeps its current controller. It is closed when the test ends.
 func mustAdopt(t *testing.T, snap *state.Snapshot) *Copy {
 	t.Helper()
 	c, err := Adopt(snap, state.ClusterOf(snap))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(c.Close)
+	return c
+}
+
+// mustAdoptWithoutTopics is like mustAdopt, but leaves all topics out of the Copy, as for a large cluster.
+// The Copy must still keep track of the records that they may lose.
+func mustAdoptWithoutTopics(t *testing.T, snap *state.Snapshot) *Copy {
+	t.Helper()
+	withoutTopics := snap.OnlyTopics(func(string) bool { return false })
+	c, err := Adopt(withoutTopics, state.ClusterOf(snap))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -139,7 +170,29 @@ func simulate(t *testing.T, snap *state.Snapshot, steps ...model.Change) *Differ
 	return Compare(before, after)
 }
 
-// effectsOf returns the names of the fields that are set in d, in alphabetical order. It ignores Losses and Gone.
+// reportsDir holds tree files (saved clusters) that reproduce known problems.
+const reportsDir = "../../cluster/state/testdata/reports/"
+
+func loadTreeFile(t testing.TB, path string) *state.Snapshot {
+	t.Helper()
+	f, err := os.Open(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+
+	snap, err := state.ReadSnapshot(f)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return snap
+}
+
+func leaderAndISR(leader int32, isr string) *state.Snapshot {
+	data := fmt.Sprintf(`{"controller_epoch":1,"leader":%d,"version":1,"leader_epoch":3,"isr":[%s]}`, leader, isr)
+	return withZnode(clusterWithoutState(), model.TopicPartitionStatePath(t0), data)
+}
+
 func effectsOf(d *Difference) string {
 	isSet := map[string]bool{
 		"Erased":       len(d.Erased) > 0,
@@ -161,22 +214,4 @@ func effectsOf(d *Difference) string {
 	}
 	slices.Sort(names)
 	return strings.Join(names, " ")
-}
-
-// reportsDir holds tree files (saved clusters) that reproduce known problems.
-const reportsDir = "../../cluster/state/testdata/reports/"
-
-func loadTreeFile(t testing.TB, path string) *state.Snapshot {
-	t.Helper()
-	f, err := os.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-
-	snap, err := state.ReadSnapshot(f)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return snap
 }

@@ -8,13 +8,13 @@ import (
 )
 
 // These tests check that the preview of an election warns of records that could be lost.
-// leaderAndISR, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
+// smallCluster, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
 // Its replicas are on brokers 3, 1 and 2. Broker 3 is down, and broker 1 is the controller.
 // withResponses adds log end offsets: 10 on broker 1 and 20 on broker 2.
 
 // Whatever the operator asks for, the controller's own unclean election is about to pick broker 1.
 func TestPreviewReportsLossOfPendingElection(t *testing.T) {
-	snap := withSetting(leaderAndISR(model.NoLeader, "3"), model.UncleanSetting, "true")
+	snap := withSetting(smallCluster(leaderless, withISR(3)), model.UncleanSetting, "true")
 	cluster := state.ClusterOf(withResponses(snap))
 	elections := []Election{{Partition: t0}}
 
@@ -38,7 +38,7 @@ func TestPreviewReportsLossOfPendingElection(t *testing.T) {
 
 // If the new leader hasn't reported its log, the loss is unknown. It must not be reported as zero.
 func TestPreviewStatesNoLossWithoutLeadersLog(t *testing.T) {
-	snap := withResponses(leaderAndISR(model.NoLeader, "3"), broker2IsSilent, func(b *state.BrokerAnswer) { b.Logs = nil })
+	snap := withResponses(smallCluster(leaderless, withISR(3)), broker2IsSilent, func(b *state.BrokerAnswer) { b.Logs = nil })
 	elections := []Election{{Partition: t0, Leader: new(int32(2)), Unclean: true}}
 
 	AddBrokerDetails(elections, state.ClusterOf(snap), model.OfflineStrategy)
@@ -50,7 +50,7 @@ func TestPreviewStatesNoLossWithoutLeadersLog(t *testing.T) {
 
 // The snapshot doesn't show whether unclean elections are enabled by default.
 func TestPreviewReportsLossThatDependsOnUnknownSetting(t *testing.T) {
-	snap := leaderAndISR(model.NoLeader, "3")
+	snap := smallCluster(leaderless, withISR(3))
 
 	risks := RiskyAssumptions([]Election{{Partition: t0}}, snap, state.ClusterOf(snap))
 
@@ -66,7 +66,7 @@ func TestPreviewReportsLossThatDependsOnUnknownSetting(t *testing.T) {
 }
 
 func TestPreviewElectsNoReplicaInFailedDirectory(t *testing.T) {
-	snap := withResponses(leaderAndISR(model.NoLeader, "2"), broker2HasFailedDir)
+	snap := withResponses(smallCluster(leaderless, withISR(2)), broker2HasFailedDir)
 	elections := []Election{{Partition: t0, Leader: new(int32(2))}}
 
 	AddBrokerDetails(elections, state.ClusterOf(snap), model.OfflineStrategy)

@@ -11,12 +11,12 @@ import (
 )
 
 // These tests check what the preview of an election tells the operator.
-// leaderAndISR, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
+// smallCluster, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
 // Its replicas are on brokers 3, 1 and 2. Broker 3 is down, and broker 1 is the controller.
 // withResponses adds log end offsets: 10 on broker 1 and 20 on broker 2.
 
-// previewElections holds an election for each of the partitions on a copy of snap, and adds what the
-// real cluster shows about them.
+// previewElections simulates an election for each of the partitions, as "kstate elect preview" does.
+// It returns the results in the same order.
 func previewElections(t *testing.T, snap *state.Snapshot, strategy model.Strategy, tps ...model.TopicPartition) []Election {
 	t.Helper()
 	c, err := NewFailover(snap)
@@ -39,20 +39,22 @@ func previewElections(t *testing.T, snap *state.Snapshot, strategy model.Strateg
 }
 
 func TestPartitionsSelectsOneTopicOrAll(t *testing.T) {
-	c := mustAdopt(t, withZnode(leaderAndISR(1, "1"), model.TopicPath("u"), `{"version":2,"partitions":{"0":[1]}}`))
+	c := mustAdopt(t, withZnode(smallCluster(ledBy(1), withISR(1)), model.TopicPath("u"), `{"version":2,"partitions":{"0":[1]}}`))
 
-	wantByTopic := map[string][]string{"": {"t-0", "u-0"}, "u": {"u-0"}}
-	for topic, want := range wantByTopic {
-		if got := Names(c.Partitions(topic)); !slices.Equal(got, want) {
-			t.Errorf("topic %q: got %q, want %q", topic, got, want)
-		}
+	if got, want := Names(c.Partitions("u")), []string{"u-0"}; !slices.Equal(got, want) {
+		t.Errorf("topic u: got %q, want %q", got, want)
+	}
+	const allTopics = ""
+	if got, want := Names(c.Partitions(allTopics)), []string{"t-0", "u-0"}; !slices.Equal(got, want) {
+		t.Errorf("all topics: got %q, want %q", got, want)
 	}
 }
 
 func TestElectReportsControllersResponse(t *testing.T) {
-	// No replica of u-0 has ever been up. It fails any request that includes it.
+	// No replica of u-0 has ever been up, so the controller fails at it and sends no response. The preview
+	// then asks about each partition separately, so that t-0 still gets its result.
 	neverLed := model.TP("u", 0)
-	snap := withZnode(leaderAndISR(model.NoLeader, "3"), model.TopicPath("u"), `{"version":2,"partitions":{"0":[3]}}`)
+	snap := withZnode(smallCluster(leaderless, withISR(3)), model.TopicPath("u"), `{"version":2,"partitions":{"0":[3]}}`)
 
 	elections := previewElections(t, snap, model.OfflineUncleanStrategy, t0, neverLed)
 
@@ -67,49 +69,58 @@ func TestElectReportsControllersResponse(t *testing.T) {
 }
 
 func TestElectionPreviewWarnsOfRiskyLeader(t *testing.T) {
-	shorterLog := func(b *state.BrokerAnswer) { b.Logs["t"][0].End = 5 }
+	broker2EndsAt5 := func(b *state.BrokerAnswer) { b.Logs["t"][0].End = 5 }
 
 	tests := []struct {
-		name string
-		snap *state.Snapshot
-		want string // a part of the warning, or "" if there must be none
+		name        string
+		snap        *state.Snapshot
+		strategy    model.Strategy
+		wantWarning string
 	}{
-		{name: "a clean election of a shorter log", snap: withResponses(leaderAndISR(1, "1,2"))},
 		{
-			name: "an unclean election of a shorter log",
-			snap: withResponses(leaderAndISR(model.NoLeader, "3")),
-			want: "10",
+			name:        "an unclean election of a shorter log", // broker 1's
+			snap:        withResponses(smallCluster(leaderless, withISR(3))),
+			strategy:    model.OfflineUncleanStrategy,
+			wantWarning: "at least 10 offsets lost: broker 2 is furthest ahead, at offset 20",
 		},
 		{
-			name: "an unclean election of the longest log",
-			snap: withResponses(leaderAndISR(model.NoLeader, "3"), shorterLog),
-			want: state.NoLongerLog,
+			name:        "an unclean election of the longest log",
+			snap:        withResponses(smallCluster(leaderless, withISR(3)), broker2EndsAt5),
+			strategy:    model.OfflineUncleanStrategy,
+			wantWarning: "no live broker has a longer log",
 		},
 		{
-			name: "the leader doesn't respond",
-			snap: withResponses(leaderAndISR(2, "2"), broker2IsSilent),
-			want: "NOT ADVISED: broker 2 is not responding",
+			name:        "the leader doesn't respond",
+			snap:        withResponses(smallCluster(ledBy(2), withISR(2)), broker2IsSilent),
+			strategy:    model.OfflineStrategy,
+			wantWarning: "NOT ADVISED: broker 2 is not responding",
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			strategy := model.OfflineUncleanStrategy
-			if state.ClusterOf(tt.snap).View().Partition(t0).IsOnline() {
-				strategy = model.OfflineStrategy
-			}
+			election := previewElections(t, tt.snap, tt.strategy, t0)[0]
 
-			got := previewElections(t, tt.snap, strategy, t0)[0].Text()
-
-			if !strings.Contains(got, tt.want) || (got == "") != (tt.want == "") {
-				t.Errorf("got %q, want %q", got, tt.want)
+			if got := election.Text(); !strings.Contains(got, tt.wantWarning) {
+				t.Errorf("got the warnings %q, want them to contain %q", got, tt.wantWarning)
 			}
 		})
 	}
 }
 
+// Broker 1 has the shorter log, but it is in the ISR, so it has all acknowledged records.
+func TestCleanElectionOfShorterLogGetsNoWarning(t *testing.T) {
+	snap := withResponses(smallCluster(ledBy(1), withISR(1, 2)))
+
+	election := previewElections(t, snap, model.OfflineStrategy, t0)[0]
+
+	if got := election.Text(); got != "" {
+		t.Errorf("got the warnings %q, want none", got)
+	}
+}
+
 func TestElectionPreviewShowsOnlyReportedLogEnds(t *testing.T) {
-	snap := withResponses(leaderAndISR(model.NoLeader, "3"))
-	want := map[int32]int64{1: 10, 2: 20}
+	snap := withResponses(smallCluster(leaderless, withISR(3)))
+	want := map[int32]int64{1: 10, 2: 20} // by broker; broker 3 is down
 
 	got := map[int32]int64{}
 	for _, c := range previewElections(t, snap, model.OfflineUncleanStrategy, t0)[0].Candidates {
@@ -123,6 +134,7 @@ func TestElectionPreviewShowsOnlyReportedLogEnds(t *testing.T) {
 	}
 }
 
+// An election is pending if the controller is about to hold it of its own accord.
 func TestPendingElectionNeedsOfflinePartitionAndCandidate(t *testing.T) {
 	tests := []struct {
 		name        string
@@ -130,10 +142,10 @@ func TestPendingElectionNeedsOfflinePartitionAndCandidate(t *testing.T) {
 		tp          model.TopicPartition
 		wantPending bool
 	}{
-		{name: "the leader has just died", snap: leaderAndISR(3, "3,1"), tp: t0, wantPending: true},
-		{name: "the partition is online", snap: leaderAndISR(2, "1,2"), tp: t0},
-		{name: "no in-sync replica is up", snap: leaderAndISR(model.NoLeader, "3"), tp: t0},
-		{name: "the partition doesn't exist", snap: leaderAndISR(3, "3,1"), tp: model.TP("t", 7)},
+		{name: "the leader has just died", snap: smallCluster(ledBy(3), withISR(3, 1)), tp: t0, wantPending: true},
+		{name: "the partition is online", snap: smallCluster(ledBy(2), withISR(1, 2)), tp: t0},
+		{name: "no in-sync replica is up", snap: smallCluster(leaderless, withISR(3)), tp: t0},
+		{name: "the partition doesn't exist", snap: smallCluster(ledBy(3), withISR(3, 1)), tp: model.TP("t", 7)},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -145,9 +157,11 @@ func TestPendingElectionNeedsOfflinePartitionAndCandidate(t *testing.T) {
 	}
 }
 
+// If kstate doesn't know whether unclean elections are enabled, it assumes a value. RiskyAssumptions lists
+// the partitions that would lose records unannounced if that is wrong. None of these would.
 func TestRiskyAssumptionsSkipPartitionsThatNoSettingEndangers(t *testing.T) {
 	// Broker 3 is down and has the only replica, so not even an unclean election finds a leader.
-	onlyOnBroker3 := leaderAndISR(model.NoLeader, "3")
+	onlyOnBroker3 := smallCluster(leaderless, withISR(3))
 	onlyOnBroker3 = withZnode(onlyOnBroker3, model.TopicPath("t"), `{"version":2,"partitions":{"0":[3]}}`)
 
 	tests := []struct {
@@ -155,17 +169,17 @@ func TestRiskyAssumptionsSkipPartitionsThatNoSettingEndangers(t *testing.T) {
 		snap     *state.Snapshot
 		election Election
 	}{
-		{name: "the partition is online", snap: leaderAndISR(1, "1"), election: Election{Partition: t0}},
+		{name: "the partition is online", snap: smallCluster(ledBy(1), withISR(1)), election: Election{Partition: t0}},
 		{
 			name:     "the partition doesn't exist",
-			snap:     leaderAndISR(model.NoLeader, "3"),
+			snap:     smallCluster(leaderless, withISR(3)),
 			election: Election{Partition: model.TP("t", 7)},
 		},
 		{name: "no replica is up", snap: onlyOnBroker3, election: Election{Partition: t0}},
-		{name: "an in-sync replica is up", snap: leaderAndISR(3, "3,1"), election: Election{Partition: t0}},
+		{name: "an in-sync replica is up", snap: smallCluster(ledBy(3), withISR(3, 1)), election: Election{Partition: t0}},
 		{
 			name:     "the preview shows the loss already",
-			snap:     leaderAndISR(model.NoLeader, "3"),
+			snap:     smallCluster(leaderless, withISR(3)),
 			election: Election{Partition: t0, Unclean: true},
 		},
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // These tests check the assumptions and the possible losses that Failover reports.
-// leaderAndISR, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
+// smallCluster, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
 // Its replicas are on brokers 3, 1 and 2. Broker 3 is down, and broker 1 is the controller.
 
 func TestFailoverListsAssumptionsThatDecideLeader(t *testing.T) {
@@ -26,35 +26,35 @@ func TestFailoverListsAssumptionsThatDecideLeader(t *testing.T) {
 		steps []model.Change
 		want  []string // how each assumption ends
 	}{
-		{name: "the partition is online", snap: leaderAndISR(1, "1")},
-		{name: "the partition stays offline", snap: leaderAndISR(model.NoLeader, "3"), want: []string{unclean}},
+		{name: "the partition is online", snap: smallCluster(ledBy(1), withISR(1))},
+		{name: "the partition stays offline", snap: smallCluster(leaderless, withISR(3)), want: []string{unclean}},
 		{
 			name: "the setting is known",
-			snap: withSetting(leaderAndISR(model.NoLeader, "3"), model.UncleanSetting, "false"),
+			snap: withSetting(smallCluster(leaderless, withISR(3)), model.UncleanSetting, "false"),
 		},
 		{
 			name:  "a step stops the last in-sync replica",
-			snap:  leaderAndISR(2, "2"),
+			snap:  smallCluster(ledBy(2), withISR(2)),
 			steps: []model.Change{brokerDown(2)},
 			want:  []string{unclean},
 		},
 		{
 			name:  "a step stops a leader that has a successor",
-			snap:  leaderAndISR(2, "1,2"),
+			snap:  smallCluster(ledBy(2), withISR(1, 2)),
 			steps: []model.Change{brokerDown(2)},
 		},
 		{
 			name: "an offline partition's config is unreadable",
-			snap: withUnreadable(leaderAndISR(model.NoLeader, "3"), configPath),
+			snap: withUnreadable(smallCluster(leaderless, withISR(3)), configPath),
 			want: []string{unreadable, unclean},
 		},
 		{
 			name: "an online partition's config is unreadable",
-			snap: withUnreadable(leaderAndISR(1, "1"), configPath),
+			snap: withUnreadable(smallCluster(ledBy(1), withISR(1)), configPath),
 		},
 		{
 			name: "the config of a partition that gets a leader is unreadable",
-			snap: withUnreadable(leaderAndISR(3, "3,1"), configPath),
+			snap: withUnreadable(smallCluster(ledBy(3), withISR(3, 1)), configPath),
 			want: []string{unreadable},
 		},
 	}
@@ -73,7 +73,7 @@ func TestFailoverListsAssumptionsThatDecideLeader(t *testing.T) {
 }
 
 func TestFailoverSkipsStepsIfNoControllerStarts(t *testing.T) {
-	snap := withZnode(leaderAndISR(model.NoLeader, "3"), "/brokers/ids/one", "")
+	snap := withZnode(smallCluster(leaderless, withISR(3)), "/brokers/ids/one", "")
 
 	takeover, err := Failover(t.Context(), snap, []model.Change{brokerDown(2)})
 
@@ -123,7 +123,7 @@ func TestFailoverFollowsStepsThatChangeTheClusterItself(t *testing.T) {
 		"the controller resigns": {Do: "set", Path: model.ControllerPath, Data: &broker99IsController},
 	}
 	for name, step := range steps {
-		takeover, err := Failover(t.Context(), leaderAndISR(model.NoLeader, "3"), []model.Change{step})
+		takeover, err := Failover(t.Context(), smallCluster(leaderless, withISR(3)), []model.Change{step})
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}

@@ -9,7 +9,7 @@ import (
 )
 
 // A blocker is a znode that keeps every broker from becoming the controller.
-// leaderAndISR, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
+// smallCluster, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
 // Its replicas are on brokers 3, 1 and 2. Broker 3 is down, and broker 1 is the controller.
 
 // withVendorBrokers registers the brokers with a security protocol that Apache Kafka doesn't know.
@@ -25,7 +25,7 @@ func withVendorBrokers(snap *state.Snapshot, ids ...int32) *state.Snapshot {
 func TestStartupBlockersNameEachZnodeToBlame(t *testing.T) {
 	const badBroker = "/brokers/ids/one"
 	const moveToNoReplicas = `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[]}]}`
-	healthy := func() *state.Snapshot { return leaderAndISR(1, "1,2") }
+	healthy := func() *state.Snapshot { return smallCluster(ledBy(1), withISR(1, 2)) }
 
 	tests := []struct {
 		name string

@@ -10,7 +10,7 @@ import (
 )
 
 // These tests check the prediction of what stopping a broker does to its partitions.
-// leaderAndISR, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
+// smallCluster, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
 // Its replicas are on brokers 3, 1 and 2. Broker 3 is down, and broker 1 is the controller.
 
 func TestStopResultsListNewLeadersAndHarm(t *testing.T) {
@@ -25,37 +25,37 @@ func TestStopResultsListNewLeadersAndHarm(t *testing.T) {
 		controlled bool
 		want       []result // of stopping broker 2
 	}{
-		{name: "a follower crashes", snap: leaderAndISR(1, "1,2")},
+		{name: "a follower crashes", snap: smallCluster(ledBy(1), withISR(1, 2))},
 		{
 			name: "a needed follower crashes",
-			snap: withSetting(leaderAndISR(1, "1,2"), "min.insync.replicas", "2"),
+			snap: withSetting(smallCluster(ledBy(1), withISR(1, 2)), "min.insync.replicas", "2"),
 			want: []result{{leader: 1, harm: model.StopRejectsWrites}},
 		},
 		{
 			name: "the leader crashes",
-			snap: leaderAndISR(2, "1,2"),
+			snap: smallCluster(ledBy(2), withISR(1, 2)),
 			want: []result{{leader: 1, strategy: model.OfflineStrategy}},
 		},
 		{
 			name:       "the leader shuts down",
-			snap:       leaderAndISR(2, "1,2"),
+			snap:       smallCluster(ledBy(2), withISR(1, 2)),
 			controlled: true,
 			want:       []result{{leader: 1, strategy: model.ControlledShutdownStrategy}},
 		},
 		{
 			name: "the last in-sync replica crashes",
-			snap: leaderAndISR(2, "2"),
+			snap: smallCluster(ledBy(2), withISR(2)),
 			want: []result{{leader: model.NoLeader, strategy: model.OfflineStrategy, harm: model.StopTakesOffline}},
 		},
 		{
 			name:       "the last in-sync replica shuts down",
-			snap:       leaderAndISR(2, "2"),
+			snap:       smallCluster(ledBy(2), withISR(2)),
 			controlled: true,
 			want:       []result{{leader: model.NoLeader, strategy: model.ControlledShutdownStrategy, harm: model.StopIsHeldUp}},
 		},
 		{
 			name:       "an unclean election follows the shutdown",
-			snap:       withSetting(leaderAndISR(2, "2"), model.UncleanSetting, "true"),
+			snap:       withSetting(smallCluster(ledBy(2), withISR(2)), model.UncleanSetting, "true"),
 			controlled: true,
 			want:       []result{{leader: 1, strategy: model.OfflineStrategy, harm: model.StopLosesRecords}},
 		},
@@ -88,7 +88,7 @@ func TestStopResultsListNewLeadersAndHarm(t *testing.T) {
 }
 
 func TestShutDownFailsForBrokerThatIsDown(t *testing.T) {
-	c := mustAdopt(t, leaderAndISR(1, "1,2"))
+	c := mustAdopt(t, smallCluster(ledBy(1), withISR(1, 2)))
 	c.TraceStop()
 
 	const want = "the controller would reject broker 3's shutdown request"

@@ -9,7 +9,7 @@ import (
 )
 
 // A new controller can make a clean election that still loses records, if the ISR in ZooKeeper is misleading.
-// leaderAndISR, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
+// smallCluster, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
 // Its replicas are on brokers 3, 1 and 2. Broker 3 is down, and broker 1 is the controller.
 func TestFailoverReportsPossibleLosses(t *testing.T) {
 	// A partition without a leader, although its ISR has a live broker, suggests an interrupted deletion.
@@ -20,10 +20,10 @@ func TestFailoverReportsPossibleLosses(t *testing.T) {
 		steps []model.Change
 		want  map[string]string
 	}{
-		{name: "half-deleted topic", snap: leaderAndISR(model.NoLeader, "2"), want: halfDeleted},
+		{name: "half-deleted topic", snap: smallCluster(leaderless, withISR(2)), want: halfDeleted},
 		{
 			name:  "half-deleted topic whose new leader goes down",
-			snap:  leaderAndISR(model.NoLeader, "2"),
+			snap:  smallCluster(leaderless, withISR(2)),
 			steps: []model.Change{brokerDown(2)},
 			want:  halfDeleted,
 		},
@@ -32,9 +32,9 @@ func TestFailoverReportsPossibleLosses(t *testing.T) {
 			snap: clusterWithLostState(),
 			want: map[string]string{"t-0": "ZooKeeper no longer shows which replicas were in sync"},
 		},
-		{name: "leader has just died", snap: leaderAndISR(3, "3,1")},
-		{name: "ordinary outage", snap: leaderAndISR(model.NoLeader, "3")},
-		{name: "end of an ordinary outage", snap: leaderAndISR(model.NoLeader, "3"), steps: []model.Change{brokerUp(3)}},
+		{name: "leader has just died", snap: smallCluster(ledBy(3), withISR(3, 1))},
+		{name: "ordinary outage", snap: smallCluster(leaderless, withISR(3))},
+		{name: "end of an ordinary outage", snap: smallCluster(leaderless, withISR(3)), steps: []model.Change{brokerUp(3)}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
