@@ -3,8 +3,6 @@ package whatif
 import (
 	"fmt"
 	"os"
-	"slices"
-	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
@@ -186,32 +184,4 @@ func loadTreeFile(t testing.TB, path string) *state.Snapshot {
 		t.Fatal(err)
 	}
 	return snap
-}
-
-func leaderAndISR(leader int32, isr string) *state.Snapshot {
-	data := fmt.Sprintf(`{"controller_epoch":1,"leader":%d,"version":1,"leader_epoch":3,"isr":[%s]}`, leader, isr)
-	return withZnode(clusterWithoutState(), model.TopicPartitionStatePath(t0), data)
-}
-
-func effectsOf(d *Difference) string {
-	isSet := map[string]bool{
-		"Erased":       len(d.Erased) > 0,
-		"Guessed":      len(d.Guessed) > 0,
-		"Lost":         len(d.Lost) > 0,
-		"NoController": d.NoController != nil,
-		"Offline":      len(d.Offline) > 0,
-		"Online":       len(d.Online) > 0,
-		"Refusing":     len(d.Refusing) > 0,
-		"Rejecting":    len(d.Rejecting) > 0,
-		"Stranded":     len(d.Stranded) > 0,
-		"Unsure":       len(d.Unsure) > 0,
-	}
-	var names []string
-	for name, set := range isSet {
-		if set {
-			names = append(names, name)
-		}
-	}
-	slices.Sort(names)
-	return strings.Join(names, " ")
 }

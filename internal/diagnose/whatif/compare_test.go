@@ -1,15 +1,54 @@
 package whatif
 
 import (
+	"slices"
 	"testing"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
-// These tests check which effects a simulation reports. The comments on type Difference explain each of them.
-// leaderAndISR, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
+// These tests check which effects a simulation reports.
+// smallCluster, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
 // Its replicas are on brokers 3, 1 and 2. Broker 3 is down, and broker 1 is the controller.
+
+// An effect stands for a field of a Difference that isn't empty.
+type effect string
+
+const (
+	goesOffline         effect = "Offline"
+	comesOnline         effect = "Online"
+	writesRefused       effect = "Refusing" // acks=all writes now fail
+	writesMayBeRefused  effect = "Unsure"   // the ISR has shrunk, and min.insync.replicas is unknown
+	recordsLost         effect = "Lost"
+	logsDeleted         effect = "Erased"    // by a topic deletion
+	replicaDisobeys     effect = "Rejecting" // a broker rejects or ignores the controller's requests
+	followerCannotFetch effect = "Stranded"  // its log has a higher epoch than the leader
+	leaderIsGuessed     effect = "Guessed"   // the ISR was unknown at the election
+	noController        effect = "NoController"
+)
+
+// checkEffects checks that d has exactly the wanted effects, in any order.
+func checkEffects(t *testing.T, d *Difference, want []effect) {
+	t.Helper()
+	occurs := map[effect]bool{
+		goesOffline:         len(d.Offline) > 0,
+		comesOnline:         len(d.Online) > 0,
+		writesRefused:       len(d.Refusing) > 0,
+		writesMayBeRefused:  len(d.Unsure) > 0,
+		recordsLost:         len(d.Lost) > 0,
+		logsDeleted:         len(d.Erased) > 0,
+		replicaDisobeys:     len(d.Rejecting) > 0,
+		followerCannotFetch: len(d.Stranded) > 0,
+		leaderIsGuessed:     len(d.Guessed) > 0,
+		noController:        d.NoController != nil,
+	}
+	for e, got := range occurs {
+		if got != slices.Contains(want, e) {
+			t.Errorf("the effect %s occurs: %t; want exactly %v", e, got, want)
+		}
+	}
+}
 
 func TestCompareReportsEachKindOfEffect(t *testing.T) {
 	create := func(path string) model.Change { return model.Change{Do: "create", Path: path} }
@@ -18,104 +57,147 @@ func TestCompareReportsEachKindOfEffect(t *testing.T) {
 		name  string
 		snap  *state.Snapshot
 		steps []model.Change
-		want  string // the fields of the Difference that are set
+		want  []effect
 	}{
 		{
 			name:  "ISR shrinks, and min.insync.replicas is unknown",
-			snap:  leaderAndISR(1, "1,2"),
+			snap:  smallCluster(ledBy(1), withISR(1, 2)),
 			steps: []model.Change{brokerDown(2)},
-			want:  "Unsure",
+			want:  []effect{writesMayBeRefused},
 		},
 		{
 			name:  "ISR shrinks below min.insync.replicas",
-			snap:  withSetting(leaderAndISR(1, "1,2"), "min.insync.replicas", "2"),
+			snap:  withSetting(smallCluster(ledBy(1), withISR(1, 2)), "min.insync.replicas", "2"),
 			steps: []model.Change{brokerDown(2)},
-			want:  "Refusing",
+			want:  []effect{writesRefused},
 		},
 		{
+			// ZooKeeper shows broker 2 as the leader, but it never takes up the role.
 			name:  "new leader doesn't respond",
-			snap:  withResponses(leaderAndISR(1, "1,2"), broker2IsSilent),
+			snap:  withResponses(smallCluster(ledBy(1), withISR(1, 2)), broker2IsSilent),
 			steps: []model.Change{brokerDown(1)},
-			want:  "Offline Rejecting",
+			want:  []effect{goesOffline, replicaDisobeys},
 		},
 		{
 			name:  "malformed broker ID stops the next controller",
-			snap:  leaderAndISR(1, "1,2"),
+			snap:  smallCluster(ledBy(1), withISR(1, 2)),
 			steps: []model.Change{create("/brokers/ids/one"), controllerFailover},
-			want:  "NoController",
+			want:  []effect{noController},
 		},
 		{
 			name:  "deletion begins",
-			snap:  leaderAndISR(1, "1,2"),
+			snap:  smallCluster(ledBy(1), withISR(1, 2)),
 			steps: []model.Change{create(model.DeleteTopicPath("t"))},
-			want:  "Erased Offline",
+			want:  []effect{logsDeleted, goesOffline},
 		},
 		{
+			// The new state starts at leader epoch 0, which the running brokers reject as stale.
 			name:  "failover recreates a lost state znode",
 			snap:  clusterWithLostState(),
 			steps: []model.Change{controllerFailover},
-			want:  "Guessed Rejecting",
+			want:  []effect{leaderIsGuessed, replicaDisobeys},
 		},
 		{
+			// A restart makes the brokers accept a low epoch, but their logs keep the old, higher one.
 			name:  "failover recreates a lost state znode, and the brokers restart",
 			snap:  clusterWithLostState(),
 			steps: []model.Change{controllerFailover, brokerDown(2), brokerUp(2), brokerDown(1), brokerUp(1)},
-			want:  "Guessed Online Stranded",
+			want:  []effect{leaderIsGuessed, comesOnline, followerCannotFetch},
 		},
 		{
 			name:  "only in-sync replica loses its disk",
-			snap:  leaderAndISR(2, "2"),
+			snap:  smallCluster(ledBy(2), withISR(2)),
 			steps: []model.Change{brokerDown(2), loseDisk(2), brokerUp(2)},
-			want:  "Lost",
+			want:  []effect{recordsLost},
 		},
 		{
 			name:  "only in-sync replica loses its logs of the topic",
-			snap:  leaderAndISR(2, "2"),
+			snap:  smallCluster(ledBy(2), withISR(2)),
 			steps: []model.Change{brokerDown(2), removeLogsOnBroker2, brokerUp(2)},
-			want:  "Lost",
+			want:  []effect{recordsLost},
 		},
 		{
+			// Broker 2 ends up as the only member of the ISR.
 			name:  "replica that left the ISR is elected uncleanly",
-			snap:  withSetting(leaderAndISR(1, "1,2"), model.UncleanSetting, "true"),
+			snap:  withSetting(smallCluster(ledBy(1), withISR(1, 2)), model.UncleanSetting, "true"),
 			steps: []model.Change{brokerDown(2), brokerDown(1), brokerUp(2)},
-			want:  "Lost Unsure",
+			want:  []effect{recordsLost, writesMayBeRefused},
 		},
 		{
 			name:  "failover doesn't help a replica in a failed directory",
-			snap:  withResponses(leaderAndISR(model.NoLeader, "2"), broker2HasFailedDir),
+			snap:  withResponses(smallCluster(leaderless, withISR(2)), broker2HasFailedDir),
 			steps: []model.Change{controllerFailover},
-			want:  "",
+			want:  nil,
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			if got := effectsOf(simulate(t, tt.snap, tt.steps...)); got != tt.want {
-				t.Errorf("got the effects %q, want %q", got, tt.want)
-			}
+			checkEffects(t, simulate(t, tt.snap, tt.steps...), tt.want)
 		})
 	}
 }
 
-// A Copy must report the loss from an unclean election even for a topic that it doesn't contain.
+func TestCompareReportsOnlyHarmThatIsNew(t *testing.T) {
+	tests := []struct {
+		name string
+		snap *state.Snapshot
+		step model.Change
+		want []effect // coming online is the only effect that is no harm
+	}{
+		{name: "an outage ends", snap: smallCluster(leaderless, withISR(3)), step: brokerUp(3), want: []effect{comesOnline}},
+		{name: "the ISR grows", snap: smallCluster(ledBy(1), withISR(1)), step: brokerUp(3), want: nil},
+		{
+			name: "a dead leader is replaced",
+			snap: smallCluster(ledBy(3), withISR(3, 1)),
+			step: controllerFailover,
+			want: []effect{comesOnline},
+		},
+		{
+			name: "writes were rejected already",
+			snap: withSetting(smallCluster(ledBy(1), withISR(1, 2)), "min.insync.replicas", "3"),
+			step: brokerDown(2),
+			want: nil,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			checkEffects(t, simulate(t, tt.snap, tt.step), tt.want)
+		})
+	}
+}
+
+func TestCreatingTopicDoesNoHarm(t *testing.T) {
+	assignment := `{"version":2,"partitions":{"0":[1,2]}}`
+	create := model.Change{Do: "create", Path: model.TopicPath("new"), Data: &assignment}
+
+	d := simulate(t, smallCluster(ledBy(1), withISR(1, 2)), create)
+
+	checkEffects(t, d, nil)
+	if d.Gone != nil {
+		t.Errorf("got the deleted topics %q, want none", d.Gone)
+	}
+}
+
+// A simulation of a large cluster leaves most topics out. It must still report their losses. Here t-0 is
+// left out, and has only two replicas: the leader, which stops, and broker 2, which is out of sync.
 func TestOmittedPartitionCanLoseRecords(t *testing.T) {
 	tests := []struct {
 		name     string
 		snap     *state.Snapshot
 		wantLoss bool
 	}{
-		{name: "its follower is out of sync", snap: leaderAndISR(1, "1"), wantLoss: true},
-		{name: "its follower can't be elected", snap: withResponses(leaderAndISR(1, "1"), broker2HasFailedDir)},
+		{name: "its follower is out of sync", snap: smallCluster(ledBy(1), withISR(1)), wantLoss: true},
+		{
+			name:     "its follower can't be elected",
+			snap:     withResponses(smallCluster(ledBy(1), withISR(1)), broker2HasFailedDir),
+			wantLoss: false,
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			whole := withSetting(tt.snap, model.UncleanSetting, "true")
-			whole = withZnode(whole, model.TopicPath("t"), `{"version":2,"partitions":{"0":[1,2]}}`)
-			withoutTopics := whole.OnlyTopics(func(string) bool { return false })
-			c, err := Adopt(withoutTopics, state.ClusterOf(whole))
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer c.Close()
+			snap := withSetting(tt.snap, model.UncleanSetting, "true")
+			snap = withZnode(snap, model.TopicPath("t"), `{"version":2,"partitions":{"0":[1,2]}}`)
+			c := mustAdoptWithoutTopics(t, snap)
 
 			mustChange(t, c, brokerDown(1))
 

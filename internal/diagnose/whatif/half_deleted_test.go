@@ -11,11 +11,12 @@ import (
 // The live brokers have deleted their logs, so electing one of them loses records. The current controller
 // remembers the deletion and elects nobody, but its successor would. These tests check that risk.
 
-// halfDeletedTopic returns the cluster of clusters_test.go after the deletion of t has waited for broker 3.
-// Broker 2 is the last member of the ISR. Broker 4 is up, and has no replica.
+// halfDeletedTopic returns such a cluster. The only partition, t-0, has replicas on brokers 3, 1 and 2, and
+// broker 3 is down. With the request gone, the deletion has left just one trace in ZooKeeper: t-0 has no
+// leader, although broker 2 is up and in the ISR. Broker 4 is up too, and has no replica.
 func halfDeletedTopic() *state.Snapshot {
-	snap := leaderAndISR(model.NoLeader, "2")
-	registration := snap.Znodes.Znode(model.BrokerIDPath(2))
+	snap := smallCluster(leaderless, withISR(2))
+	registration := snap.Znodes.Znode(model.BrokerIDPath(2)) // any valid registration will do for broker 4
 	registration.Path = model.BrokerIDPath(4)
 	snap.Apply(registration)
 	return snap
@@ -24,32 +25,53 @@ func halfDeletedTopic() *state.Snapshot {
 // withoutLogs adds the responses of all live brokers, which have deleted their logs and forgotten the topic.
 func withoutLogs(snap *state.Snapshot) *state.Snapshot {
 	snap.Brokers = state.BrokerAnswers{ControllerEpoch: 1, Brokers: map[int32]*state.BrokerAnswer{}}
-	snap.Brokers.Disputes = []state.ReportedPartition{{Observed: state.Observed{Topic: "t"}, Missing: true}}
+	unknownToBrokers := state.ReportedPartition{Observed: state.Observed{Topic: "t"}, Missing: true}
+	snap.Brokers.Disputes = []state.ReportedPartition{unknownToBrokers}
 	for _, b := range state.ClusterOf(snap).View().Brokers() {
 		snap.Brokers.Brokers[b.ID] = &state.BrokerAnswer{Epoch: b.Epoch, Contact: state.Answered}
 	}
 	return snap
 }
 
-func TestRestartOfUnrelatedBrokerSparesHalfDeletedTopic(t *testing.T) {
-	losses := simulate(t, withoutLogs(halfDeletedTopic()), brokerDown(4), brokerUp(4)).Losses
-
+func checkNoLoss(t *testing.T, losses []Loss) {
+	t.Helper()
 	if len(losses) > 0 {
-		t.Errorf("got the losses %+v, want none while the controller remembers the deletion", losses)
+		t.Errorf("got the losses %+v, want none", losses)
 	}
 }
 
+// checkPossibleLoss checks that the simulation has found one loss, which depends on a condition.
+func checkPossibleLoss(t *testing.T, losses []Loss, want state.LossCondition) {
+	t.Helper()
+	if got := onlyLoss(t, losses).If; got != want {
+		t.Errorf("got a loss %s, want one %s", got.Text("t"), want.Text("t"))
+	}
+}
+
+func TestHalfDeletedTopicLosesNothingUntilFailover(t *testing.T) {
+	diff := simulate(t, halfDeletedTopic(), brokerDown(4), brokerUp(4))
+
+	checkNoLoss(t, diff.Losses)
+}
+
+// Nothing is lost without a failover, even if the brokers have confirmed that their logs are gone.
+func TestRestartOfUnrelatedBrokerSparesHalfDeletedTopic(t *testing.T) {
+	diff := simulate(t, withoutLogs(halfDeletedTopic()), brokerDown(4), brokerUp(4))
+
+	checkNoLoss(t, diff.Losses)
+}
+
+// Broker 2 will be the next leader. It is down, so nobody can tell whether it has deleted its log.
 func TestFailoverEndangersHalfDeletedTopicWhoseISRIsDown(t *testing.T) {
 	snap := halfDeletedTopic()
 	snap.Znodes.Remove(model.BrokerIDPath(2))
 
-	losses := simulate(t, withoutLogs(snap), controllerFailover).Losses
+	diff := simulate(t, withoutLogs(snap), controllerFailover)
 
-	if len(losses) != 1 || losses[0].If != state.IfLogDeleted {
-		t.Errorf("got the losses %+v, want one if the next leader has deleted its log", losses)
-	}
+	checkPossibleLoss(t, diff.Losses, state.IfLogDeleted)
 }
 
+// The brokers haven't been queried, so records are lost only if there really was a deletion request.
 func TestRequestedElectionEndangersHalfDeletedTopic(t *testing.T) {
 	c := mustAdopt(t, halfDeletedTopic())
 
@@ -58,28 +80,18 @@ func TestRequestedElectionEndangersHalfDeletedTopic(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if losses := c.brokers.losses; len(losses) != 1 || losses[0].If != state.IfRequestRemoved {
-		t.Errorf("got the losses %+v, want one if the request was removed by hand", losses)
-	}
+	checkPossibleLoss(t, c.brokers.losses, state.IfRequestRemoved)
 }
 
-// In this test, t is left out of the Copy. The current controller may skip its election when broker 3 starts,
-// but a new controller would not.
+// A simulation that leaves t out must not forget the risk when a broker starts: it is still there for the failover.
 func TestOmittedHalfDeletedTopicStaysAtRiskUntilFailover(t *testing.T) {
-	snap := leaderAndISR(model.NoLeader, "2")
-	c, err := Adopt(onlyTopics(snap, nil, nil), state.ClusterOf(snap))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
+	c := mustAdoptWithoutTopics(t, smallCluster(leaderless, withISR(2)))
 
+	// The current controller may remember the deletion, and skip the election.
 	mustChange(t, c, brokerUp(3))
-	if lost := c.Lost(); len(lost) > 0 {
-		t.Errorf("after starting broker 3: got losses in %v, want none", lost)
-	}
+	checkNoLoss(t, c.brokers.losses)
 
+	// A new controller doesn't.
 	mustChange(t, c, controllerFailover)
-	if losses := c.brokers.losses; len(losses) != 1 || losses[0].If != state.IfRequestRemoved {
-		t.Errorf("after the failover: got the losses %+v, want one if the request was removed by hand", losses)
-	}
+	checkPossibleLoss(t, c.brokers.losses, state.IfRequestRemoved)
 }

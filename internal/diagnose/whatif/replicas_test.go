@@ -10,14 +10,31 @@ import (
 )
 
 // A simulated replica holds all, some or none of the acknowledged records, and may have a known log end offset.
-// leaderAndISR, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
+// highEpoch stands for a leader epoch that is unknown, but higher than any other.
+// smallCluster, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
 // Its replicas are on brokers 3, 1 and 2. Broker 3 is down, and broker 1 is the controller.
 
+// mustFind returns the set's replica on a broker.
+func (s *replicaSet) mustFind(t *testing.T, broker int32) *replica {
+	t.Helper()
+	i := slices.IndexFunc(s.replicas, func(r replica) bool { return r.broker == broker })
+	if i < 0 {
+		t.Fatalf("broker %d has no replica", broker)
+	}
+	return &s.replicas[i]
+}
+
+// Broker 1 becomes the leader, and broker 2 follows. A Loss says which brokers had the lost records (On),
+// how many those are if that is known (AtLeast), and whether the new leader is empty (All).
 func TestLossIfLedByComparesLogs(t *testing.T) {
 	log := func(holds recordShare, end int64) replica { return replica{holds: holds, logEnd: end} }
+
+	// A replica must remember that it once had all records, even if its empty disk is replaced again.
 	wipedTwice := log(allRecords, 9)
 	wipedTwice.wipe()
 	wipedTwice.wipe()
+
+	// From offset 3 on, the two logs hold different records.
 	divergedAt3 := state.Divergences{{Newer: 2, Older: 1, Offset: 3}}
 
 	tests := []struct {
@@ -26,13 +43,13 @@ func TestLossIfLedByComparesLogs(t *testing.T) {
 		diverged         state.Divergences
 		want             *Loss // nil if nothing is lost
 	}{
-		{name: "leader is in sync", leader: log(allRecords, 5), follower: log(allRecords, 9)},
-		{name: "leader has the longer log", leader: log(someRecords, 9), follower: log(someRecords, 5)},
-		{name: "follower is empty", leader: log(someRecords, state.Unknown), follower: log(noRecords, 0)},
+		{name: "leader is in sync", leader: log(allRecords, 5), follower: log(allRecords, 9), want: nil},
+		{name: "leader has the longer log", leader: log(someRecords, 9), follower: log(someRecords, 5), want: nil},
+		{name: "follower is empty", leader: log(someRecords, state.Unknown), follower: log(noRecords, 0), want: nil},
 		{
 			name:   "leader has the shorter log",
 			leader: log(someRecords, 5), follower: log(someRecords, 9),
-			want: &Loss{On: []int32{2}, AtLeast: 4},
+			want: &Loss{On: []int32{2}, AtLeast: 9 - 5},
 		},
 		{
 			name:   "leader's log end is unknown",
@@ -47,7 +64,7 @@ func TestLossIfLedByComparesLogs(t *testing.T) {
 		{
 			name:   "both logs are empty",
 			leader: log(noRecords, 0), follower: log(noRecords, 0),
-			want: &Loss{All: true},
+			want: &Loss{All: true}, // the partition had records, and nobody has them now
 		},
 		{
 			name:   "follower had all records before it lost its disk",
@@ -57,16 +74,17 @@ func TestLossIfLedByComparesLogs(t *testing.T) {
 		{
 			name:   "leader is in the ISR but has stopped fetching",
 			leader: replica{holds: allRecords, logEnd: 5, stalled: true}, follower: log(allRecords, 5),
-			want: &Loss{},
+			want: &Loss{}, // it may have missed records, but no log shows which
 		},
 		{
 			name:   "follower's diverged log has been emptied",
 			leader: log(someRecords, 9), follower: log(noRecords, 0), diverged: divergedAt3,
+			want: nil,
 		},
 		{
 			name:   "leader's log is longer but has diverged",
 			leader: log(someRecords, 9), follower: log(someRecords, 5), diverged: divergedAt3,
-			want: &Loss{On: []int32{2}, AtLeast: 2},
+			want: &Loss{On: []int32{2}, AtLeast: 5 - 3}, // the follower's records from offset 3 on
 		},
 	}
 	for _, tt := range tests {
@@ -76,7 +94,7 @@ func TestLossIfLedByComparesLogs(t *testing.T) {
 			set := replicaSet{replicas: []replica{tt.leader, tt.follower}, hasRecords: true, diverged: tt.diverged}
 
 			var got *Loss
-			if loss, lost := set.lossIfLedBy(set.findOrAdd(1)); lost {
+			if loss, lost := set.lossIfLedBy(set.mustFind(t, 1)); lost {
 				got = &loss
 			}
 
@@ -87,6 +105,8 @@ func TestLossIfLedByComparesLogs(t *testing.T) {
 	}
 }
 
+// When a simulation starts, each replica's share of the records is inferred from the ISR, and from the
+// brokers' responses if withResponses adds them.
 func TestInitialReplicasEstimateTheirRecords(t *testing.T) {
 	broker2HasNoLog := func(b *state.BrokerAnswer) { b.Logs = nil }
 	tests := []struct {
@@ -96,25 +116,28 @@ func TestInitialReplicasEstimateTheirRecords(t *testing.T) {
 	}{
 		{
 			name: "two replicas are out of sync",
-			snap: leaderAndISR(model.NoLeader, "3"),
+			snap: smallCluster(leaderless, withISR(3)),
 			want: []recordShare{allRecords, someRecords, someRecords},
 		},
 		{
 			name: "one broker reports no log",
-			snap: withResponses(leaderAndISR(model.NoLeader, "3"), broker2HasNoLog),
+			snap: withResponses(smallCluster(leaderless, withISR(3)), broker2HasNoLog),
 			want: []recordShare{allRecords, someRecords, noRecords},
 		},
 		{
+			// The live brokers have deleted their logs.
 			name: "deletion has begun",
-			snap: withZnode(leaderAndISR(model.NoLeader, "3"), model.DeleteTopicPath("t"), ""),
+			snap: withZnode(smallCluster(leaderless, withISR(3)), model.DeleteTopicPath("t"), ""),
 			want: []recordShare{allRecords, noRecords, noRecords},
 		},
 		{
+			// It has no state yet, and the brokers that respond are not its replicas.
 			name: "partition is new",
 			snap: withResponses(withZnode(clusterWithoutState(), model.TopicPath("t"), `{"version":2,"partitions":{"0":[3]}}`)),
 			want: nil,
 		},
 		{
+			// Without an ISR, no replica is assumed to be behind.
 			name: "state znode is lost",
 			snap: clusterWithLostState(),
 			want: []recordShare{allRecords, allRecords, allRecords},
@@ -139,47 +162,52 @@ func TestFollowerCatchesUpUnlessSomethingPreventsIt(t *testing.T) {
 	follower := model.Replica{TopicPartition: t0, Broker: 2}
 	tests := []struct {
 		name        string
-		obstacle    func(*brokers, *replicaSet)
+		obstacle    func(*brokers)
 		wantCatchUp bool
 	}{
 		{
 			name:        "nothing is in the way",
-			obstacle:    func(*brokers, *replicaSet) {},
+			obstacle:    func(*brokers) {},
 			wantCatchUp: true,
 		},
 		{
 			name:     "leader has forgotten that it leads",
-			obstacle: func(_ *brokers, set *replicaSet) { set.findOrAdd(leader).restart() },
+			obstacle: func(b *brokers) { editReplicaOfT0(b, leader, (*replica).restart) },
 		},
 		{
 			name:     "follower has forgotten its leader",
-			obstacle: func(_ *brokers, set *replicaSet) { set.findOrAdd(follower.Broker).restart() },
+			obstacle: func(b *brokers) { editReplicaOfT0(b, follower.Broker, (*replica).restart) },
 		},
 		{
-			name:     "follower's log has a later epoch",
-			obstacle: func(_ *brokers, set *replicaSet) { set.findOrAdd(follower.Broker).logEpoch = highEpoch },
+			name: "follower's log has a later epoch",
+			obstacle: func(b *brokers) {
+				editReplicaOfT0(b, follower.Broker, func(r *replica) { r.logEpoch = highEpoch })
+			},
 		},
 		{
 			name:     "follower lags for an unknown reason",
-			obstacle: func(b *brokers, _ *replicaSet) { b.stuckOutOfSync[follower] = true },
+			obstacle: func(b *brokers) { b.stuckOutOfSync[follower] = true },
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			b := newBrokers(state.ClusterOf(leaderAndISR(leader, "1")))
-			set := b.replicasOf(t0)
-			tt.obstacle(b, &set)
-			b.changed[t0] = set
+			b := newBrokers(state.ClusterOf(smallCluster(ledBy(leader), withISR(1))))
+			tt.obstacle(b)
 
-			if got := b.fetch(follower, leader); got != tt.wantCatchUp {
-				t.Errorf("fetch: got %t, want %t", got, tt.wantCatchUp)
+			caughtUp := b.fetch(follower, leader)
+
+			if caughtUp != tt.wantCatchUp {
+				t.Errorf("the follower has caught up: %t, want %t", caughtUp, tt.wantCatchUp)
 			}
 		})
 	}
 }
 
 func TestInitialReplicasKnowEpochOnlyOnRunningBrokers(t *testing.T) {
-	const running, down = 2, 3
+	const running, down = 2, 3 // brokers
+	const epochInSmallCluster = 3
+
+	// Here the state znode is lost, so only the broker knows the epoch.
 	broker2Reports := func(epoch int32) *state.Snapshot {
 		return withResponses(clusterWithLostState(), func(b *state.BrokerAnswer) { b.Logs["t"][0].Epoch = epoch })
 	}
@@ -188,7 +216,7 @@ func TestInitialReplicasKnowEpochOnlyOnRunningBrokers(t *testing.T) {
 		snap *state.Snapshot
 		want int32 // on the running broker
 	}{
-		{name: "ZooKeeper shows the epoch", snap: leaderAndISR(1, "1,2"), want: 3},
+		{name: "ZooKeeper shows the epoch", snap: smallCluster(ledBy(1), withISR(1, 2)), want: epochInSmallCluster},
 		{name: "the broker has reported it", snap: broker2Reports(7), want: 7},
 		{name: "the broker has not reported it", snap: broker2Reports(state.Unknown), want: highEpoch},
 	}
@@ -196,10 +224,10 @@ func TestInitialReplicasKnowEpochOnlyOnRunningBrokers(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			set := initialReplicas(state.ClusterOf(tt.snap), t0)
 
-			if got := set.findOrAdd(running).leaderEpoch; got != tt.want {
+			if got := set.mustFind(t, running).leaderEpoch; got != tt.want {
 				t.Errorf("got the epoch %d on the running broker, want %d", got, tt.want)
 			}
-			if got, want := set.findOrAdd(down).leaderEpoch, emptyReplica(down).leaderEpoch; got != want {
+			if got, want := set.mustFind(t, down).leaderEpoch, emptyReplica(down).leaderEpoch; got != want {
 				t.Errorf("got the epoch %d on the broker that is down, want %d", got, want)
 			}
 		})
@@ -210,11 +238,12 @@ func TestInitialReplicasKnowEpochOnlyOnRunningBrokers(t *testing.T) {
 func TestSetLeaderLeavesEmptyReplicaEmpty(t *testing.T) {
 	set := replicaSet{replicas: []replica{{broker: 1, holds: someRecords}, {broker: 2, holds: allRecords}, emptyReplica(3)}}
 
-	set.setLeader(set.findOrAdd(1), nil)
+	var otherISRMembers []int32 // none
+	set.setLeader(set.mustFind(t, 1), otherISRMembers)
 
 	wantByBroker := map[int32]recordShare{1: allRecords, 2: someRecords, 3: noRecords}
 	for broker, want := range wantByBroker {
-		if got := set.findOrAdd(broker).holds; got != want {
+		if got := set.mustFind(t, broker).holds; got != want {
 			t.Errorf("broker %d: got %v, want %v", broker, got, want)
 		}
 	}
