@@ -198,7 +198,7 @@ func TestBatchStepFailures(t *testing.T) {
 func TestReorderWithLostResponseIsNotRetried(t *testing.T) {
 	op := prepareOperation(t, testCluster(), planReassignment(moveTo("t-0", 2, 1)))
 	op.cutNextWrite(server.CutAfter)
-	op.afterCut(deleteOp(model.ReassignPartitionsPath))
+	op.beforeReconnect(deleteOp(model.ReassignPartitionsPath))
 
 	err := op.run()
 

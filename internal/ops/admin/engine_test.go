@@ -46,17 +46,17 @@ func TestEngineKnowsWhetherOperatorWroteMarker(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			op := prepareOperation(t, testCluster(), planDeletion("t"))
+			rig := prepareOperation(t, testCluster(), planDeletion("t"))
 			engine := &recordingEngine{announceErr: tt.announceErr}
-			op.operation.admin.Engine = engine
-			op.apply(tt.earlierWrites...)
+			rig.admin.Engine = engine
+			rig.apply(tt.earlierWrites...)
 
-			_, err := op.operation.send(t.Context())
+			_, err := rig.operation.send(t.Context())
 
 			if succeeded := err == nil; succeeded != tt.wantWritten {
 				t.Errorf("send: got error %v, want success = %t", err, tt.wantWritten)
 			}
-			op.checkExists(marker, tt.wantMarker)
+			rig.checkExists(marker, tt.wantMarker)
 			if got := slices.Contains(engine.announced, marker); got != tt.wantWritten {
 				t.Errorf("the engine takes the marker for the operator's = %t, want %t", got, tt.wantWritten)
 			}

@@ -14,9 +14,10 @@ import (
 	"kstate/model"
 )
 
-// These tests make each stage of Operation.Run fail, and check what the operator is told. An
-// UnknownError means that kstate can't tell the outcome, or lacks permission. The operations run on an
-// embedded ZooKeeper without a controller; see prepareOperation in server_test.go.
+// Operation.Run shows a plan, has it confirmed, checks it again, and carries it out. It records its intent
+// in the audit log before the change, and the outcome after it. These tests make each stage fail, and
+// check what the operator is told. An UnknownError means that kstate can't tell the outcome, or lacks
+// permission. An operationRig (see server_test.go) runs on a ZooKeeper without a controller.
 
 // pausedEngine is a controller that hasn't yet handled the death of a broker.
 type pausedEngine struct{ Engine }
@@ -24,86 +25,109 @@ type pausedEngine struct{ Engine }
 func (pausedEngine) Settings() *config.Broker               { return nil }
 func (pausedEngine) Urgent(context.Context) (string, error) { return "broker 2 has died", nil }
 
+// The faults that TestRunReportsFailuresAroundWrite injects.
+
+var errNoTerminal = errors.New("the terminal is closed")
+
+func failToShowPlan(rig *operationRig) {
+	rig.options.Show = func(*model.Plan) error { return errNoTerminal }
+}
+
+func failToReadConfirmation(rig *operationRig) {
+	rig.options.Ask = func(word string) (string, error) { return word, errNoTerminal }
+}
+
+func giveImpossibleAuditPath(rig *operationRig) {
+	rig.admin.Audit = nil // so that Run has to open the log itself
+	rig.options.AuditLog = filepath.Join(rig.auditPath, "below-a-file")
+}
+
+func interruptDuringRecheck(rig *operationRig) {
+	// The recheck reads from a snapshot, so that the interrupt isn't noticed merely as a failed read.
+	rig.admin.Saved = testCluster().Snapshot()
+	rig.operation.planFunc = func(p *Planner) (*Plan, error) { // the recheck plans the change again
+		rig.interrupt()
+		return p.DeleteTopic("t")
+	}
+}
+
+func pauseOwnController(rig *operationRig) { rig.admin.Engine = pausedEngine{} }
+
+func denyWrites(rig *operationRig) { rig.rejectWrites(server.NoAuth) }
+
+func loseResponseAndRemoveMarker(rig *operationRig) {
+	rig.loseNextResponse()
+	rig.beforeReconnect(deleteOp(model.DeleteTopicPath("t")))
+}
+
+func closeAuditDuringWrite(rig *operationRig) {
+	rig.beforeEachWrite(func() server.Verdict {
+		rig.audit.Close()
+		return server.Verdict{} // let the write proceed
+	})
+}
+
+func closeAuditAndTimeOutAfterWrite(rig *operationRig) {
+	rig.options.Wrote = func() { rig.audit.Close() }
+	rig.options.Timeout = time.Nanosecond
+}
+
+// The operation deletes topic t, which it does by creating a marker znode.
 func TestRunReportsFailuresAroundWrite(t *testing.T) {
 	marker := model.DeleteTopicPath("t")
-	errNoTerminal := errors.New("the terminal is closed")
 	tests := []struct {
 		name        string
-		injectFault func(op *testOperation)
+		injectFault func(rig *operationRig)
 		wantErr     string
 		wantUnknown bool
 		wantMarker  bool
 	}{
 		{
-			name: "plan cannot be shown",
-			injectFault: func(op *testOperation) {
-				op.options.Show = func(*model.Plan) error { return errNoTerminal }
-			},
-			wantErr: errNoTerminal.Error(),
+			name:        "plan cannot be shown",
+			injectFault: failToShowPlan,
+			wantErr:     errNoTerminal.Error(),
 		},
 		{
-			name: "confirmation cannot be read",
-			injectFault: func(op *testOperation) {
-				op.options.Ask = func(word string) (string, error) { return word, errNoTerminal }
-			},
-			wantErr: errNoTerminal.Error(),
+			name:        "confirmation cannot be read",
+			injectFault: failToReadConfirmation,
+			wantErr:     errNoTerminal.Error(),
 		},
 		{
-			name: "audit log cannot be opened",
-			injectFault: func(op *testOperation) {
-				op.operation.admin.Audit = nil
-				op.options.AuditLog = filepath.Join(op.auditPath, "below-a-file")
-			},
-			wantErr: "--audit-log",
+			name:        "audit log cannot be opened",
+			injectFault: giveImpossibleAuditPath,
+			wantErr:     "--audit-log",
 		},
 		{
-			name: "operator interrupts the recheck",
-			injectFault: func(op *testOperation) {
-				op.operation.admin.Saved = testCluster().Snapshot() // so that no read fails
-				op.operation.planFunc = func(p *Planner) (*Plan, error) {
-					op.interrupt()
-					return p.DeleteTopic("t")
-				}
-			},
-			wantErr: "could not be checked again",
+			name:        "operator interrupts the recheck",
+			injectFault: interruptDuringRecheck,
+			wantErr:     "could not be checked again",
 		},
 		{
 			name:        "kstate's own controller has urgent work",
-			injectFault: func(op *testOperation) { op.operation.admin.Engine = pausedEngine{} },
+			injectFault: pauseOwnController,
 			wantErr:     "let it continue first",
 		},
 		{
 			name:        "write is not allowed",
-			injectFault: func(op *testOperation) { op.rejectWrites(server.NoAuth) },
+			injectFault: denyWrites,
 			wantErr:     "NOAUTH",
 			wantUnknown: true,
 		},
 		{
-			name: "response is lost and the marker is gone",
-			injectFault: func(op *testOperation) {
-				op.cutNextWrite(server.CutAfter)
-				op.afterCut(deleteOp(marker))
-			},
+			name:        "response is lost and the marker is gone",
+			injectFault: loseResponseAndRemoveMarker,
 			wantErr:     "the cluster does not show whether",
 			wantUnknown: true,
 		},
 		{
-			name: "outcome cannot be recorded",
-			injectFault: func(op *testOperation) {
-				op.beforeEachWrite(func() server.Verdict {
-					op.audit.Close()
-					return server.Verdict{}
-				})
-			},
-			wantErr:    "could not be recorded",
-			wantMarker: true,
+			name:        "outcome cannot be recorded",
+			injectFault: closeAuditDuringWrite,
+			wantErr:     "could not be recorded",
+			wantMarker:  true,
 		},
 		{
-			name: "timeout cannot be recorded",
-			injectFault: func(op *testOperation) {
-				op.options.Timeout = time.Nanosecond
-				op.options.Wrote = func() { op.audit.Close() }
-			},
+			name:        "timeout cannot be recorded",
+			injectFault: closeAuditAndTimeOutAfterWrite,
 			wantErr:     "audit log",
 			wantUnknown: true,
 			wantMarker:  true,
@@ -111,113 +135,147 @@ func TestRunReportsFailuresAroundWrite(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			op := prepareOperation(t, testCluster(), planDeletion("t"))
-			tt.injectFault(op)
+			rig := prepareOperation(t, testCluster(), planDeletion("t"))
+			tt.injectFault(rig)
 
-			err := op.run()
+			err := rig.run()
 
 			if tt.wantUnknown {
 				checkUnknownError(t, err, tt.wantErr)
 			} else {
 				checkError(t, err, tt.wantErr)
 			}
-			op.checkExists(marker, tt.wantMarker)
+			rig.checkExists(marker, tt.wantMarker)
 		})
 	}
 }
 
+// A fakeController handles the request of an operation that doesn't write znodes.
+type fakeController struct {
+	err       error     // the failure of the whole request
+	rejection *Progress // the partitions that it rejects
+	onRequest func()    // if set, runs while the request is in flight
+	received  bool
+}
+
+// prepareRequest prepares a reassignment that is sent to the controller.
+func prepareRequest(t *testing.T, controller *fakeController) *operationRig {
+	rig := prepareOperation(t, testCluster(), planReassignment(moveTo("u-0", 1)))
+	rig.operation.callController = func(context.Context) (string, error) {
+		controller.received = true
+		if controller.onRequest != nil {
+			controller.onRequest()
+		}
+		return "", controller.err
+	}
+	rig.operation.rejection = func() *Progress { return controller.rejection }
+	return rig
+}
+
 func TestRunReportsFailuresAroundRequest(t *testing.T) {
 	tests := []struct {
-		name             string
-		closeAuditBefore bool      // before the request is sent
-		closeAuditDuring bool      // while the request is in flight
-		requestErr       error     // the failure of the whole request
-		rejection        *Progress // the partitions that the controller rejects
-		wantErr          string
-		wantUnknown      bool
+		name        string
+		controller  fakeController
+		wantErr     string
+		wantUnknown bool
 	}{
 		{
-			name:             "intent cannot be recorded",
-			closeAuditBefore: true,
-			wantErr:          "nothing was sent",
-		},
-		{
-			name:             "outcome cannot be recorded",
-			closeAuditDuring: true,
-			wantErr:          "the request was sent, but",
-		},
-		{
 			name:        "no response",
-			requestErr:  errors.New("timed out"),
+			controller:  fakeController{err: errors.New("timed out")},
 			wantErr:     "timed out",
 			wantUnknown: true,
 		},
 		{
 			name:        "request is not allowed",
-			requestErr:  &client.Refusal{Code: model.ErrClusterAuthorizationFailed},
+			controller:  fakeController{err: &client.Refusal{Code: model.ErrClusterAuthorizationFailed}},
 			wantErr:     "permission denied",
 			wantUnknown: true,
 		},
 		{
 			name:       "request is rejected",
-			requestErr: &client.Refusal{Code: model.ErrNotController},
+			controller: fakeController{err: &client.Refusal{Code: model.ErrNotController}},
 			wantErr:    "NOT_CONTROLLER",
 		},
 		{
-			name:      "one partition is rejected",
-			rejection: &Progress{Text: "1 of 2 refused"},
-			wantErr:   "1 of 2 refused",
+			name:       "one partition is rejected",
+			controller: fakeController{rejection: &Progress{Text: "1 of 2 refused"}},
+			wantErr:    "1 of 2 refused",
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			op := prepareOperation(t, testCluster(), planReassignment(moveTo("u-0", 1)))
-			if tt.closeAuditBefore {
-				op.audit.Close()
-			}
-			sent := false
-			op.operation.callController = func(context.Context) (string, error) {
-				sent = true
-				if tt.closeAuditDuring {
-					op.audit.Close()
-				}
-				return "", tt.requestErr
-			}
-			op.operation.rejection = func() *Progress { return tt.rejection }
-
-			err := op.run()
+			err := prepareRequest(t, &tt.controller).run()
 
 			if tt.wantUnknown {
 				checkUnknownError(t, err, tt.wantErr)
 			} else {
 				checkError(t, err, tt.wantErr)
 			}
-			if want := !tt.closeAuditBefore; sent != want {
-				t.Errorf("request sent = %t, want %t", sent, want)
+			if !tt.controller.received {
+				t.Error("the request was not sent")
 			}
 		})
 	}
 }
 
-// A drain must save the previous replica order before its first write, but a dry run must not.
-func TestDrainWritesNothingIfOrderCannotBeSaved(t *testing.T) {
-	useTempStateDir(t)
-	op := prepareOperation(t, testCluster(), planDrain(2, byZnode))
-	orderFile := op.operation.Plan().OrderFile
+func TestRequestIsNotSentIfIntentCannotBeRecorded(t *testing.T) {
+	controller := &fakeController{}
+	rig := prepareRequest(t, controller)
+	rig.audit.Close()
 
-	op.options.DryRun = true
-	if err := op.run(); err != nil {
+	err := rig.run()
+
+	checkError(t, err, "nothing was sent")
+	if controller.received {
+		t.Error("the request was sent")
+	}
+}
+
+func TestRunSaysThatRequestWasSentIfOutcomeCannotBeRecorded(t *testing.T) {
+	controller := &fakeController{}
+	rig := prepareRequest(t, controller)
+	controller.onRequest = func() { rig.audit.Close() }
+
+	err := rig.run()
+
+	checkError(t, err, "the request was sent, but its outcome could not be recorded")
+	if !controller.received {
+		t.Error("the request was not sent")
+	}
+}
+
+// A drain saves the previous replica order to a file, so that it can be undone.
+func TestDryRunOfDrainSavesNoOrder(t *testing.T) {
+	useTempStateDir(t)
+	rig := prepareOperation(t, testCluster(), planDrain(2, byZnode))
+	rig.options.DryRun = true
+
+	if err := rig.run(); err != nil {
 		t.Fatal(err)
 	}
 
-	// A directory in the file's place makes saving fail. It can't be created if the dry run has saved.
-	if err := os.MkdirAll(orderFile, 0o700); err != nil {
-		t.Fatalf("the dry run has created the order file: %v", err)
+	if _, err := os.Stat(rig.operation.Plan().OrderFile); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("looking for the order file: got the error %v, want ErrNotExist", err)
 	}
-	op.options.Timeout = time.Millisecond
-	_, err := op.operation.newRun(t.Context(), op.options).run()
+	rig.checkExists(model.ReassignPartitionsPath, false)
+	rig.checkExists(model.PreferredReplicaElectionPath, false)
+}
+
+func TestDrainWritesNothingIfOrderCannotBeSaved(t *testing.T) {
+	useTempStateDir(t)
+	rig := prepareOperation(t, testCluster(), planDrain(2, byZnode))
+	rig.options.Timeout = time.Millisecond
+
+	// A directory in the file's place makes saving fail.
+	if err := os.MkdirAll(rig.operation.Plan().OrderFile, 0o700); err != nil {
+		t.Fatal(err)
+	}
+
+	// Skip the confirmation and the recheck, and start with the first batch.
+	batches := rig.operation.newRun(t.Context(), rig.options)
+	_, err := batches.run()
 
 	checkError(t, err, "nothing was written because the previous order could not be saved")
-	op.checkExists(model.ReassignPartitionsPath, false)
-	op.checkExists(model.PreferredReplicaElectionPath, false)
+	rig.checkExists(model.ReassignPartitionsPath, false)
+	rig.checkExists(model.PreferredReplicaElectionPath, false)
 }

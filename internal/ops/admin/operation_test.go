@@ -13,34 +13,34 @@ import (
 	"kstate/zkwatch"
 )
 
-// These tests cover an Operation from its recheck to its last audit record. They run on an embedded
-// ZooKeeper without a controller (see server_test.go) that holds testCluster (see cluster_test.go).
+// Before an Operation writes, it rechecks: it makes its plan again, in case the cluster has changed. It
+// then leaves up to three records in the audit log: its intent, the outcome of the write, and the end of
+// the change. These tests cover both. An operationRig (see server_test.go) runs on a ZooKeeper without a
+// controller, which holds testCluster (see cluster_test.go).
 
 func TestRunRechecksUnlessPlanIsFreshAndUnprompted(t *testing.T) {
-	const (
-		fresh = -time.Hour // a plan from the future stays fresh on a slow machine
-		old   = time.Hour
-	)
+	fresh := time.Now().Add(time.Hour) // a plan from the future stays fresh on a slow machine
+	old := time.Now().Add(-time.Hour)
 	confirm := func(word string) (string, error) { return word, nil }
 	tests := []struct {
 		name        string
-		age         time.Duration
+		plannedAt   time.Time
 		prompt      func(string) (string, error)
 		wantRecheck bool
 	}{
-		{"fresh plan without a prompt", fresh, nil, false},
-		{"fresh plan with a prompt", fresh, confirm, true},
-		{"old plan without a prompt", old, nil, true},
-		{"old plan with a prompt", old, confirm, true},
+		{name: "fresh plan without a prompt", plannedAt: fresh, wantRecheck: false},
+		{name: "fresh plan with a prompt", plannedAt: fresh, prompt: confirm, wantRecheck: true},
+		{name: "old plan without a prompt", plannedAt: old, wantRecheck: true},
+		{name: "old plan with a prompt", plannedAt: old, prompt: confirm, wantRecheck: true},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			// The recheck fails, so that the error shows whether it has run.
+			// Planning again fails, so that the error shows whether the recheck has run.
 			zk := startServer(t, testCluster())
 			operation := &Operation{
 				admin:     &Administrator{Ctx: t.Context(), Conn: zk.conn, Planner: zk.planner, Audit: zk.audit},
 				plan:      zk.mustPlan(planCreation(model.CreateTopic{Topic: "new", Assignment: [][]int32{{1}}})),
-				plannedAt: time.Now().Add(-tt.age),
+				plannedAt: tt.plannedAt,
 				planFunc:  func(*Planner) (*Plan, error) { return nil, context.DeadlineExceeded },
 			}
 
@@ -51,49 +51,65 @@ func TestRunRechecksUnlessPlanIsFreshAndUnprompted(t *testing.T) {
 				Report: func(Progress) {},
 			})
 
-			checkMentions(t, "error", fmt.Sprint(err), "could not be checked again", tt.wantRecheck)
-			zk.checkExists(model.TopicPath("new"), !tt.wantRecheck)
+			rechecked := strings.Contains(fmt.Sprint(err), "could not be checked again")
+			if rechecked != tt.wantRecheck {
+				t.Errorf("got the error %v, want a failed recheck: %t", err, tt.wantRecheck)
+			}
+			wantWritten := !tt.wantRecheck
+			zk.checkExists(model.TopicPath("new"), wantWritten)
 		})
 	}
 }
 
 func TestRecheckAcceptsHarmlessChange(t *testing.T) {
-	op := prepareOperation(t, testCluster(), planReassignment(moveTo("u-0", 1)))
-	op.touch(model.TopicPath("u"))
+	rig := prepareOperation(t, testCluster(), planReassignment(moveTo("u-0", 1)))
+	rig.touch(model.TopicPath("u"))
 
-	if err := op.run(); err != nil {
+	if err := rig.run(); err != nil {
 		t.Fatal(err)
 	}
 
-	op.checkExists(model.ReassignPartitionsPath, true)
+	rig.checkExists(model.ReassignPartitionsPath, true)
 }
 
 func TestRecheckStopsFailoverThatWouldNowChangeLeader(t *testing.T) {
-	op := prepareOperation(t, testCluster(), planControllerMove)
-	op.apply(setOp(stateOfT0, partitionState(model.NoLeader, "1,2")))
+	rig := prepareOperation(t, testCluster(), planControllerMove)
+	rig.apply(setOp(stateOfT0, partitionState(model.NoLeader, "1,2"))) // a new controller would elect a leader
 
-	checkError(t, op.run(), "for t-0 you confirmed no change")
+	err := rig.run()
+
+	checkError(t, err, "for t-0 you confirmed no change")
 }
 
 // Without a sync, a ZooKeeper server that lags responds with stale data.
 func TestPlansAndBatchStepsBeginWithSync(t *testing.T) {
-	op := prepareOperation(t, testCluster(), planElection("t"))
+	t.Run("a batch step syncs", func(t *testing.T) {
+		rig := prepareOperation(t, testCluster(), planElection("t"))
+		run := rig.newBatchRun()
+		syncsBefore := rig.syncs.Load()
 
-	op.syncs.Store(0)
-	if err := op.newBatchRun().newStep().failure(); err != nil {
-		t.Fatal(err)
-	}
-	if op.syncs.Load() == 0 {
-		t.Error("got no sync before a batch step, want at least one")
-	}
+		step := run.newStep()
 
-	// If the sync fails, Prepare must not get as far as planning.
-	op.conn.Close()
-	op.interrupt() // otherwise the sync would be retried
-	_, err := op.operation.admin.Prepare(func(*Planner) (*Plan, error) {
-		return nil, errors.New("planned without a sync")
+		if err := step.failure(); err != nil {
+			t.Fatal(err)
+		}
+		if rig.syncs.Load() == syncsBefore {
+			t.Error("got no sync before a batch step, want at least one")
+		}
 	})
-	checkUnknownError(t, err, context.Canceled.Error())
+
+	t.Run("nothing is planned if the sync fails", func(t *testing.T) {
+		rig := prepareOperation(t, testCluster(), planElection("t"))
+		rig.conn.Close()
+		rig.interrupt() // otherwise the sync would be retried
+
+		_, err := rig.admin.Prepare(func(*Planner) (*Plan, error) {
+			return nil, errors.New("planned without a sync")
+		})
+
+		// An UnknownError says that kstate couldn't find out, as opposed to a refusal.
+		checkUnknownError(t, err, context.Canceled.Error())
+	})
 }
 
 func TestDryRunConnectionCannotWrite(t *testing.T) {
@@ -105,15 +121,16 @@ func TestDryRunConnectionCannotWrite(t *testing.T) {
 	}
 	defer admin.Close()
 
-	err := Execute(t.Context(), admin.Conn, zk.mustPlan(planDeletion("t")), zk.audit, 0)
+	const noTimeout = 0
+	err := Execute(t.Context(), admin.Conn, zk.mustPlan(planDeletion("t")), zk.audit, noTimeout)
 
 	checkError(t, err, "write gate: read-only")
 }
 
 // The dashboard uses Write and Poll instead of Run. Closing afterwards must not record a second end.
 func TestPollRecordsEndOfChangeOnce(t *testing.T) {
-	op := prepareOperation(t, testCluster(), planDeletion("t"))
-	if _, err := op.operation.Write(); err != nil {
+	rig := prepareOperation(t, testCluster(), planDeletion("t"))
+	if _, err := rig.operation.Write(); err != nil {
 		t.Fatal(err)
 	}
 	deleted := clusterOf(testCluster(znodes{
@@ -123,14 +140,16 @@ func TestPollRecordsEndOfChangeOnce(t *testing.T) {
 		stateOfT1:           absent,
 	}))
 
+	// Poll once a simulated minute, until it reports that the deletion is over.
 	for now := time.Now(); ; now = now.Add(time.Minute) {
-		if _, _, done := op.operation.Poll(deleted, now); done {
+		if _, _, done := rig.operation.Poll(deleted, now); done {
 			break
 		}
 	}
-	op.operation.admin.Close()
+	rig.admin.Close()
 
-	if got := op.mustHaveAuditRecords(3)[2].Outcome; !strings.HasPrefix(got, "done") {
+	rig.checkAuditStages("intent", "outcome", "end")
+	if got := rig.lastAuditOutcome(); !strings.HasPrefix(got, "done") {
 		t.Errorf("recorded the end %q, want done", got)
 	}
 }
@@ -138,6 +157,7 @@ func TestPollRecordsEndOfChangeOnce(t *testing.T) {
 // The znodes may suggest other blockers than the controller really has. The dashboard's findings know
 // better, so Poll leaves the explanation to them.
 func TestPollDoesNotNameBlockersOfDeletion(t *testing.T) {
+	// The deletion of t has been written, and is waiting for broker 1.
 	operation := &Operation{
 		admin:    &Administrator{},
 		plan:     &Plan{Plan: model.Plan{Erases: true}},
@@ -154,27 +174,29 @@ func TestPollDoesNotNameBlockersOfDeletion(t *testing.T) {
 }
 
 func TestCloseRecordsUnfinishedChange(t *testing.T) {
-	op := prepareOperation(t, testCluster(), planDeletion("t"))
-	if _, err := op.operation.Write(); err != nil {
+	rig := prepareOperation(t, testCluster(), planDeletion("t"))
+	if _, err := rig.operation.Write(); err != nil {
 		t.Fatal(err)
 	}
 
-	op.operation.admin.Close()
+	rig.admin.Close()
 
-	checkContains(t, "recorded end", op.mustHaveAuditRecords(3)[2].Outcome, "the request remains in effect")
+	rig.checkAuditStages("intent", "outcome", "end")
+	checkContains(t, "recorded end", rig.lastAuditOutcome(), "the request remains in effect")
 }
 
 func TestCloseRecordsWriteWithUnknownOutcome(t *testing.T) {
-	op := prepareOperation(t, testCluster(), planDeletion("t"))
+	rig := prepareOperation(t, testCluster(), planDeletion("t"))
 	received := make(chan struct{})
-	op.beforeEachWrite(func() server.Verdict {
+	rig.beforeEachWrite(func() server.Verdict {
 		close(received)
 		return server.Verdict{DropReply: true}
 	})
-	go op.operation.Write()
+	go rig.operation.Write() // it waits for a response that never comes
 	<-received
 
-	op.operation.admin.Close()
+	rig.admin.Close()
 
-	checkContains(t, "recorded outcome", op.mustHaveAuditRecords(2)[1].Outcome, "can't tell")
+	rig.checkAuditStages("intent", "outcome")
+	checkContains(t, "recorded outcome", rig.lastAuditOutcome(), "can't tell")
 }

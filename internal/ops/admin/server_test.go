@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -35,7 +36,7 @@ type testServer struct {
 	// The server's goroutines use these in intercept.
 	syncs        atomic.Int32                          // the number of sync requests received
 	pendingCut   atomic.Int32                          // a server.Cut; see cutNextWrite
-	afterCutHook atomic.Pointer[func()]                // see afterCut
+	afterCutHook atomic.Pointer[func()]                // see beforeReconnect
 	writeHook    atomic.Pointer[func() server.Verdict] // see beforeEachWrite
 }
 
@@ -114,9 +115,12 @@ func (s *testServer) intercept(request server.Request) server.Verdict {
 // cutNextWrite breaks kstate's connection at its next write, before or after the write is applied.
 func (s *testServer) cutNextWrite(when server.Cut) { s.pendingCut.Store(int32(when)) }
 
-// afterCut applies op once the connection has been cut, before kstate can read anything again.
-// Call cutNextWrite first.
-func (s *testServer) afterCut(op server.Op) {
+// loseNextResponse lets ZooKeeper apply kstate's next write, but breaks the connection before the response.
+func (s *testServer) loseNextResponse() { s.cutNextWrite(server.CutAfter) }
+
+// beforeReconnect applies op once the connection has been cut, before kstate can read anything again.
+// Call cutNextWrite or loseNextResponse first.
+func (s *testServer) beforeReconnect(op server.Op) {
 	hook := func() { s.apply(op) }
 	s.afterCutHook.Store(&hook)
 }
@@ -194,22 +198,42 @@ func (s *testServer) mustHaveAuditRecords(want int) []auditRecord {
 	return records
 }
 
+// checkAuditStages checks the stage of each record in the audit log.
+func (s *testServer) checkAuditStages(want ...string) {
+	s.t.Helper()
+	var got []string
+	for _, record := range s.auditRecords() {
+		got = append(got, record.Stage)
+	}
+	if !slices.Equal(got, want) {
+		s.t.Fatalf("got the audit records %q, want %q", got, want)
+	}
+}
+
+// lastAuditOutcome returns what the audit log's last record says has happened.
+func (s *testServer) lastAuditOutcome() string {
+	s.t.Helper()
+	records := s.auditRecords()
+	return records[len(records)-1].Outcome
+}
+
 // Unconditional writes, for apply.
 
 func createOp(path string) server.Op    { return server.Create(path, nil, 0) }
 func setOp(path, data string) server.Op { return server.Set(path, []byte(data), server.AnyVersion) }
 func deleteOp(path string) server.Op    { return server.Delete(path, server.AnyVersion) }
 
-// A testOperation is an Operation that has been prepared on a testServer, but not yet run.
-type testOperation struct {
+// An operationRig holds an Operation that has been prepared on a testServer, but not yet run.
+type operationRig struct {
 	*testServer
+	admin     *Administrator
 	operation *Operation
 	options   RunOptions         // those of an operator who confirms the plan; tests may change them
 	interrupt context.CancelFunc // acts like Ctrl-C
 }
 
 // prepareOperation starts a server with tree, and prepares a change on it.
-func prepareOperation(t *testing.T, tree *state.File, change PlanFunc) *testOperation {
+func prepareOperation(t *testing.T, tree *state.File, change PlanFunc) *operationRig {
 	t.Helper()
 	zk := startServer(t, tree)
 	ctx, interrupt := context.WithCancel(t.Context())
@@ -227,17 +251,17 @@ func prepareOperation(t *testing.T, tree *state.File, change PlanFunc) *testOper
 		Wrote:  func() {},
 		Report: func(Progress) {},
 	}
-	return &testOperation{testServer: zk, operation: operation, options: options, interrupt: interrupt}
+	return &operationRig{testServer: zk, admin: admin, operation: operation, options: options, interrupt: interrupt}
 }
 
 // run runs the operation as a command would.
-func (o *testOperation) run() error {
+func (o *operationRig) run() error {
 	_, err := o.operation.Run(o.options)
 	return err
 }
 
 // newBatchRun returns a run of the operation's batches that is ready to plan and send single steps.
-func (o *testOperation) newBatchRun() *batchRun {
+func (o *operationRig) newBatchRun() *batchRun {
 	run := o.operation.newRun(o.t.Context(), o.options)
 	run.workCtx = o.t.Context()
 	return run

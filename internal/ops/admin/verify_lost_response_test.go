@@ -57,7 +57,7 @@ func TestLostResponseToRequestThatIsMissing(t *testing.T) {
 		zk := startServer(t, testCluster())
 		plan := zk.mustPlan(planDeletion("t"))
 		zk.cutNextWrite(server.CutAfter)
-		zk.afterCut(deleteOp("/admin/delete_topics/t"))
+		zk.beforeReconnect(deleteOp("/admin/delete_topics/t"))
 
 		err := mustBeWriteError(t, zk.execute(plan))
 
