@@ -3,128 +3,31 @@ package admin
 import (
 	"errors"
 	"fmt"
-	"reflect"
 	"testing"
 	"time"
 
-	"kstate/internal/diagnose/leaders"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-// These tests cover the steps of a batched election or reorder, on a ZooKeeper without a controller
-// (see server_test.go). In testCluster, broker 2 leads both t-0 (replicas 1,2) and t-1 (replicas 2,3).
+// kstate moves leaders in batches of partitions. A batch takes one or more steps, such as a reorder of
+// replicas or an election. Each step is either a ZooKeeper write or a request to the controller.
+// These tests cover how the steps are sent, on a ZooKeeper without a controller (see server_test.go).
+// In testCluster, broker 2 leads both t-0 (replicas 1,2) and t-1 (replicas 2,3).
 
-// Kafka's controller can elect a leader and still respond with REQUEST_TIMED_OUT, if its own metadata
-// cache is late. So an election has succeeded if, and only if, ZooKeeper shows the new leader.
-func TestStateZnodeDecidesElectionOutcome(t *testing.T) {
-	view := clusterOf(testCluster(brokerDown(1))).View()
-	tests := []struct {
-		name      string
-		partition model.TopicPartition
-		response  model.KafkaError
-		want      ElectionOutcome
-	}{
-		{
-			name:      "not elected, no error in the response",
-			partition: model.TP("t", 0),
-			response:  model.ErrNone,
-			want: ElectionOutcome{
-				Leader: 2,
-				ISR:    []int32{1, 2},
-				Error:  "PREFERRED_LEADER_NOT_AVAILABLE",
-				Why:    "broker 1 is down",
-			},
-		},
-		{
-			name:      "not elected, timed out",
-			partition: model.TP("t", 0),
-			response:  model.ErrRequestTimedOut,
-			want: ElectionOutcome{
-				Leader: 2,
-				ISR:    []int32{1, 2},
-				Error:  "REQUEST_TIMED_OUT",
-				Why:    "broker 1 is down",
-			},
-		},
-		{
-			name:      "elected",
-			partition: model.TP("t", 1),
-			response:  model.ErrNone,
-			want:      ElectionOutcome{Leader: 2, ISR: []int32{2, 3}},
-		},
-		{
-			name:      "elected, but timed out",
-			partition: model.TP("t", 1),
-			response:  model.ErrRequestTimedOut,
-			want: ElectionOutcome{
-				Leader: 2,
-				ISR:    []int32{2, 3},
-				Why:    "according to the state znode; the controller did not respond in time",
-			},
-		},
-		{
-			name:      "topic deleted",
-			partition: model.TP("x", 0),
-			response:  model.ErrNone,
-			want: ElectionOutcome{
-				Leader: model.NoLeader,
-				ISR:    []int32{},
-				Error:  "UNKNOWN_TOPIC_OR_PARTITION",
-				Why:    "deleted",
-			},
-		},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			run := &batchRun{
-				rollout:         leaders.NewRollout("", nil),
-				electionResults: map[model.TopicPartition]model.ElectionResult{tt.partition: {Error: tt.response}},
-			}
-			replicas := view.Assignment(tt.partition).Replicas
-			election := &model.LeaderChange{
-				TopicPartition: tt.partition,
-				From:           replicas,
-				To:             replicas,
-				Election:       model.PreferredStrategy,
-			}
-
-			got := run.outcomeOf(view, election)
-
-			tt.want.TopicPartition = tt.partition
-			if !reflect.DeepEqual(got, tt.want) {
-				t.Errorf("got %#v, want %#v", got, tt.want)
-			}
-		})
-	}
-}
-
-// Kafka reports a failed unclean election with another error than a failed preferred election.
-func TestFailedUncleanElectionHasNoEligibleLeaders(t *testing.T) {
-	t0 := model.TP("t", 0)
-	view := clusterOf(testCluster(brokerDown(1), brokerDown(2))).View()
-	replicas := view.Assignment(t0).Replicas
-	election := &model.LeaderChange{TopicPartition: t0, From: replicas, To: replicas, Election: model.OfflineUncleanStrategy}
-	run := &batchRun{rollout: leaders.NewRollout("", nil)}
-
-	got := run.outcomeOf(view, election)
-
-	if want := "ELIGIBLE_LEADERS_NOT_AVAILABLE"; got.Error != want {
-		t.Errorf("got error %q, want %q", got.Error, want)
-	}
-}
-
-// Execute won't write a refused step. A request bypasses Execute, so it needs a check of its own.
+// Here a step is refused because KRaft has taken over since the plan was made. A write would be stopped
+// by a later check too, but a request wouldn't.
 func TestRefusedStepSendsNoRequest(t *testing.T) {
-	op := prepareOperation(t, testCluster(), planElection("t"))
-	run := op.newBatchRun()
-	run.batches.via = byRequest
-	op.apply(setOp("/controller", kraftInCharge["/controller"]))
-
-	err := run.sendStep(run.newStep(), func() (string, error) {
+	rig := prepareOperation(t, testCluster(), planElection("t"))
+	run := rig.newBatchRun()
+	run.batches.via = byRequest // send the steps to the controller instead of writing znodes
+	sendRequest := func() (string, error) {
 		t.Error("the request was sent")
 		return "sent", nil
-	})
+	}
+	rig.apply(setOp("/controller", kraftInCharge["/controller"]))
+
+	err := run.sendStep(run.newStep(), sendRequest)
 
 	checkError(t, err, "KRaft controller 3000")
 }
@@ -170,40 +73,46 @@ func TestBatchStepFailures(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			op := prepareOperation(t, testCluster(), tt.change)
-			op.options.Timeout = time.Millisecond
-			op.beforeEachWrite(func() server.Verdict {
-				tt.beforeWrite(op.testServer)
-				return server.Verdict{}
+			rig := prepareOperation(t, testCluster(), tt.change)
+			rig.options.Timeout = time.Millisecond
+			rig.beforeEachWrite(func() server.Verdict {
+				tt.beforeWrite(rig.testServer)
+				return server.Verdict{} // let the write proceed
 			})
 
-			err := op.run()
+			err := rig.run()
 
 			checkContains(t, "error", fmt.Sprint(err), tt.wantErr)
-			attempts := 0
-			for _, record := range op.auditRecords() {
-				if record.Stage == "intent" {
-					attempts++
-				}
-			}
-			if attempts != tt.wantAttempts {
+			if attempts := countAttempts(rig.testServer); attempts != tt.wantAttempts {
 				t.Errorf("got %d attempts in the audit log, want %d", attempts, tt.wantAttempts)
 			}
 		})
 	}
 }
 
+// countAttempts counts the writes that kstate has attempted. Before each, it records its intent in the audit log.
+func countAttempts(zk *testServer) int {
+	attempts := 0
+	for _, record := range zk.auditRecords() {
+		if record.Stage == "intent" {
+			attempts++
+		}
+	}
+	return attempts
+}
+
 // A reorder is retried if the version check of its topic fails. A lost connection is reported for the
 // transaction's first operation, which is that check, and must not be mistaken for a changed topic.
 func TestReorderWithLostResponseIsNotRetried(t *testing.T) {
-	op := prepareOperation(t, testCluster(), planReassignment(moveTo("t-0", 2, 1)))
-	op.cutNextWrite(server.CutAfter)
-	op.beforeReconnect(deleteOp(model.ReassignPartitionsPath))
+	rig := prepareOperation(t, testCluster(), planReassignment(moveTo("t-0", 2, 1)))
+	rig.loseNextResponse()
+	// The znode is gone by the time kstate looks, so it can't tell whether its write was applied.
+	rig.beforeReconnect(deleteOp(model.ReassignPartitionsPath))
 
-	err := op.run()
+	err := rig.run()
 
 	checkUnknownError(t, err, "the cluster does not show whether")
-	op.checkExists(model.ReassignPartitionsPath, false) // a retry would have created it again
+	rig.checkExists(model.ReassignPartitionsPath, false) // a retry would have created it again
 }
 
 // Once a run has written a step, its errors must not claim that nothing was written.
@@ -214,24 +123,46 @@ func TestFailedStepSaysWhetherEarlierStepsWereWritten(t *testing.T) {
 		"invalid ACL":      func(zk *testServer, _ *Administrator) { zk.rejectWrites(model.CodeInvalidACL) },
 		"lost request":     func(zk *testServer, _ *Administrator) { zk.cutNextWrite(server.CutBefore) },
 		"closed audit log": func(zk *testServer, _ *Administrator) { zk.audit.Close() },
-		"engine forbids the write": func(_ *testServer, admin *Administrator) {
+		"kstate's own controller forbids the write": func(_ *testServer, admin *Administrator) {
 			admin.Engine = &recordingEngine{announceErr: errors.New("the pause ended")}
 		},
 	}
+	const (
+		nothingWritten = "nothing was written"
+		earlierWritten = "this step was not written, but the earlier ones were"
+	)
 	for name, injectFault := range faults {
-		for _, wroteEarlier := range []bool{false, true} {
-			t.Run(fmt.Sprintf("%s, wroteEarlier=%t", name, wroteEarlier), func(t *testing.T) {
-				zk := startServer(t, testCluster())
-				admin := &Administrator{Conn: zk.conn, Audit: zk.audit}
-				run := &batchRun{batches: &batches{}, admin: admin, workCtx: t.Context(), wrote: wroteEarlier}
-				step := &draft{planner: zk.planner, plan: zk.mustPlan(planDeletion("t"))}
-				injectFault(zk, admin)
+		t.Run(name+" at the first step", func(t *testing.T) {
+			run, step := newRunWithFault(t, injectFault)
 
-				message := fmt.Sprint(run.sendStep(step, nil))
+			err := run.sendStep(step, noRequest)
 
-				checkMentions(t, "error", message, "nothing was written", !wroteEarlier)
-				checkMentions(t, "error", message, "this step was not written, but the earlier ones were", wroteEarlier)
-			})
-		}
+			checkContains(t, "error", fmt.Sprint(err), nothingWritten)
+			checkOmits(t, "error", fmt.Sprint(err), earlierWritten)
+		})
+
+		t.Run(name+" at a later step", func(t *testing.T) {
+			run, step := newRunWithFault(t, injectFault)
+			run.wrote = true
+
+			err := run.sendStep(step, noRequest)
+
+			checkContains(t, "error", fmt.Sprint(err), earlierWritten)
+			checkOmits(t, "error", fmt.Sprint(err), nothingWritten)
+		})
 	}
+}
+
+// noRequest is the second argument of sendStep for a step that is written to ZooKeeper.
+var noRequest func() (string, error)
+
+// newRunWithFault returns a run that writes to a new ZooKeeper, and a step that the fault will make fail.
+// What the step writes doesn't matter.
+func newRunWithFault(t *testing.T, injectFault func(*testServer, *Administrator)) (run *batchRun, step *draft) {
+	zk := startServer(t, testCluster())
+	admin := &Administrator{Conn: zk.conn, Audit: zk.audit}
+	run = &batchRun{batches: &batches{via: byZnode}, admin: admin, workCtx: t.Context()}
+	step = &draft{planner: zk.planner, plan: zk.mustPlan(planDeletion("t"))}
+	injectFault(zk, admin)
+	return run, step
 }

@@ -20,9 +20,9 @@ var halfDeletedT = znodes{
 	stateOfT1:        partitionState(model.NoLeader, "2"),
 }
 
-// If the deletion's marker is gone, only the live brokers' logs show whether records were deleted. If
-// they were, a failover would elect an empty replica, and only broker 3 still has the records of t-1.
-func TestBrokerLogsDecidePlansForHalfDeletedTopic(t *testing.T) {
+// halfDeletedSnapshots returns three views of halfDeletedT after somebody has removed its deletion request.
+// ZooKeeper then can't show whether the live brokers have deleted their logs. Only they can.
+func halfDeletedSnapshots() (notQueried, logsIntact, logsGone *state.Snapshot) {
 	tree := testCluster(halfDeletedT)
 	withLogs := func(logs ...state.Log) *state.Snapshot {
 		return withBrokerAnswers(tree, func(answers *state.BrokerAnswers) {
@@ -31,66 +31,96 @@ func TestBrokerLogsDecidePlansForHalfDeletedTopic(t *testing.T) {
 			}
 		})
 	}
+	notQueried = withUncleanElection(tree.Snapshot(), "false")
+	logsIntact = withUncleanElection(withLogs(state.Log{Partition: 0}, state.Log{Partition: 1}), "false")
+	logsGone = withUncleanElection(withLogs(), "false")
+	return notQueried, logsIntact, logsGone
+}
+
+// A new controller would elect broker 2. That loses records if broker 2 has deleted its logs.
+func TestBrokerLogsDecidePlansForHalfDeletedTopic(t *testing.T) {
+	notQueried, logsIntact, logsGone := halfDeletedSnapshots()
 	tests := []struct {
-		name             string
-		snap             *state.Snapshot
-		wantFailoverRisk model.Risk
-		wantISRRepair    bool // the cancellation makes broker 3 the ISR of t-1; otherwise it is refused
+		name     string
+		snap     *state.Snapshot
+		wantRisk model.Risk
 	}{
-		{
-			name:             "brokers were not queried",
-			snap:             tree.Snapshot(),
-			wantFailoverRisk: model.MayLoseData,
-		},
-		{
-			name:             "brokers still have the logs",
-			snap:             withLogs(state.Log{Partition: 0}, state.Log{Partition: 1}),
-			wantFailoverRisk: model.NoDataLoss,
-		},
-		{
-			name:             "logs are gone",
-			snap:             withLogs(),
-			wantFailoverRisk: model.MayLoseData,
-			wantISRRepair:    true,
-		},
+		{"brokers were not queried", notQueried, model.MayLoseData},
+		{"brokers still have the logs", logsIntact, model.NoDataLoss},
+		{"logs are gone", logsGone, model.MayLoseData},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			snap := withUncleanElection(tt.snap, "false")
+			failover := mustPrepare(t, tt.snap, planControllerMove)
 
-			failover := mustPrepare(t, snap, planControllerMove)
-			if failover.Risk != tt.wantFailoverRisk {
-				t.Errorf("failover: got the risk %q, want %q", failover.Risk, tt.wantFailoverRisk)
-			}
+			checkRisk(t, failover.Risk, tt.wantRisk)
+		})
+	}
+}
 
-			cancellation := mustPrepare(t, snap, planCancelDeletion("t"))
-			checkRefused(t, cancellation.Refused(), !tt.wantISRRepair)
-			repairsISR := slices.ContainsFunc(cancellation.Writes, func(w model.PlannedWrite) bool {
-				return w.Op.Path == stateOfT1 && strings.Contains(string(w.Op.Data), `"isr":[3]`)
-			})
-			if repairsISR != tt.wantISRRepair {
-				t.Errorf("cancellation repairs the ISR = %t, want %t:\n%v", repairsISR, tt.wantISRRepair, cancellation.Text(0))
+// Cancelling a deletion rewrites the ISR, which could push out replicas that have all records. So without a
+// deletion request, kstate needs proof that their logs are gone.
+func TestCancellationIsRefusedWithoutSignOfDeletion(t *testing.T) {
+	notQueried, logsIntact, _ := halfDeletedSnapshots()
+	tests := []struct {
+		name string
+		snap *state.Snapshot
+	}{
+		{"brokers were not queried", notQueried},
+		{"brokers still have the logs", logsIntact},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			plan := mustPrepare(t, tt.snap, planCancelDeletion("t"))
+
+			checkContains(t, "refusal", plan.Refused(), "there is no request to delete t")
+			if makesBroker3ISROfT1(plan) {
+				t.Errorf("the plan rewrites the ISR of t-1, want it left alone:\n%v", plan.Text(0))
 			}
 		})
 	}
 }
 
-func TestCancellationWarnsIfSeveralReplicasAreDown(t *testing.T) {
-	tests := []struct {
-		name      string
-		tree      *state.File
-		wantDoubt bool // about which broker still has its logs
-	}{
-		{"broker 3 is down", testCluster(halfDeletedT, markedForDeletion("t")), false},
-		{"brokers 2 and 3 are down", testCluster(halfDeletedT, markedForDeletion("t"), brokerDown(2)), true},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			plan := mustPrepare(t, withUncleanElection(tt.tree.Snapshot(), "false"), planCancelDeletion("t"))
+// Broker 3 was down, so it alone still has the records of t-1.
+func TestCancellationRepairsISRIfLogsAreGone(t *testing.T) {
+	_, _, logsGone := halfDeletedSnapshots()
 
-			warnings := joinLines(plan.Warnings)
-			checkContains(t, "warnings", warnings, "after the surviving broker went down are gone")
-			checkMentions(t, "warnings", warnings, "any of brokers 2 and 3 may have deleted its logs for t", tt.wantDoubt)
-		})
+	plan := mustPrepare(t, logsGone, planCancelDeletion("t"))
+
+	if why := plan.Refused(); why != "" {
+		t.Errorf("the plan is refused: %s", why)
 	}
+	if !makesBroker3ISROfT1(plan) {
+		t.Errorf("the plan doesn't make broker 3 the ISR of t-1:\n%v", plan.Text(0))
+	}
+}
+
+func makesBroker3ISROfT1(plan *model.Plan) bool {
+	return slices.ContainsFunc(plan.Writes, func(w model.PlannedWrite) bool {
+		return w.Op.Path == stateOfT1 && strings.Contains(string(w.Op.Data), `"isr":[3]`)
+	})
+}
+
+func TestCancellationWarnsIfSeveralReplicasAreDown(t *testing.T) {
+	const (
+		recentRecordsAreGone = "records that were written to t after the surviving broker went down are gone"
+		survivorIsUncertain  = "any of brokers 2 and 3 may have deleted its logs for t"
+	)
+	warningsFor := func(t *testing.T, tree *state.File) string {
+		plan := mustPrepare(t, withUncleanElection(tree.Snapshot(), "false"), planCancelDeletion("t"))
+		return joinLines(plan.Warnings)
+	}
+
+	t.Run("broker 3 is down", func(t *testing.T) {
+		warnings := warningsFor(t, testCluster(halfDeletedT, markedForDeletion("t")))
+
+		checkContains(t, "warnings", warnings, recentRecordsAreGone)
+		checkOmits(t, "warnings", warnings, survivorIsUncertain)
+	})
+
+	t.Run("brokers 2 and 3 are down", func(t *testing.T) {
+		warnings := warningsFor(t, testCluster(halfDeletedT, markedForDeletion("t"), brokerDown(2)))
+
+		checkContains(t, "warnings", warnings, recentRecordsAreGone, survivorIsUncertain)
+	})
 }

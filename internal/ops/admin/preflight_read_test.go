@@ -11,15 +11,14 @@ import (
 )
 
 // The preflight simulates a plan on a copy of the relevant part of the cluster. These tests cover what
-// that copy must include, and which znodes must not change while they are read. For testCluster and its
-// topics t and u, see cluster_test.go.
+// that copy must include, and which znodes must be stable: they must not keep changing while they are
+// read. In testCluster (see cluster_test.go), t-0 is on brokers 1,2, t-1 on 2,3, and u-0 on 3.
 
 func TestPreflightNeedsPlansZnodesToBeStable(t *testing.T) {
 	tests := []struct {
 		name         string
 		unstablePath string
 		planTopics   []string // nil means all
-		isTakeover   bool
 		wantErr      bool
 	}{
 		{
@@ -30,17 +29,13 @@ func TestPreflightNeedsPlansZnodesToBeStable(t *testing.T) {
 		},
 		{name: "topic in a plan for all topics", unstablePath: model.TopicPath("t"), wantErr: true},
 		{name: "broker list", unstablePath: model.BrokerIDsPath, planTopics: []string{"t"}, wantErr: true},
-		{name: "another topic", unstablePath: model.TopicPath("u"), planTopics: []string{"t"}},
-		{name: "broker list during a takeover", unstablePath: model.BrokerIDsPath, isTakeover: true},
+		{name: "another topic", unstablePath: model.TopicPath("u"), planTopics: []string{"t"}, wantErr: false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			snap := state.NewSnapshot("")
 			snap.UnstablePaths = state.UnstablePaths{tt.unstablePath}
 			plan := &Plan{Topics: tt.planTopics}
-			if tt.isTakeover {
-				plan.failover.kind = engineTakeover
-			}
 
 			err := checkStable(plan, state.ClusterOf(snap))
 
@@ -51,13 +46,24 @@ func TestPreflightNeedsPlansZnodesToBeStable(t *testing.T) {
 	}
 }
 
+// Brokers that come and go may be the very reason why the operator wants kstate to take over as the controller.
+func TestTakeoverToleratesUnstableBrokerList(t *testing.T) {
+	snap := state.NewSnapshot("")
+	snap.UnstablePaths = state.UnstablePaths{model.BrokerIDsPath}
+	takeover := &Plan{failover: failoverDetails{kind: engineTakeover}}
+
+	if err := checkStable(takeover, state.ClusterOf(snap)); err != nil {
+		t.Errorf("checkStable = %v, want no error", err)
+	}
+}
+
 // A new controller leaves partitions with a leader alone, so only offline topics matter.
 func TestFailoverNeedsOfflineTopicsToBeStable(t *testing.T) {
 	onlineTopic, offlineTopic := model.TopicPath("t"), model.TopicPath("u")
 	tests := []struct {
-		name     string
-		unstable state.UnstablePaths
-		wantErr  bool
+		name         string
+		unstable     state.UnstablePaths
+		wantTryAgain bool
 	}{
 		{"online topic", state.UnstablePaths{onlineTopic}, false},
 		{"offline topic", state.UnstablePaths{offlineTopic}, true},
@@ -70,7 +76,9 @@ func TestFailoverNeedsOfflineTopicsToBeStable(t *testing.T) {
 
 			_, err := prepare(t, snap, planControllerMove)
 
-			checkMentions(t, "error", fmt.Sprint(err), "try again", tt.wantErr)
+			if tryAgain := err != nil && strings.Contains(err.Error(), "try again"); tryAgain != tt.wantTryAgain {
+				t.Errorf("got the error %v, want advice to try again: %t", err, tt.wantTryAgain)
+			}
 		})
 	}
 }
@@ -94,24 +102,34 @@ func TestPreflightCopyIncludesTopicsOfPendingRequests(t *testing.T) {
 // The preflight simulates only a sample of a large drain. The sample must include any partition that
 // could make a controller fail, even if it comes last.
 func TestPreflightSampleIncludesUnusualPartitions(t *testing.T) {
-	const stateFormat = `{"controller_epoch":%d,"leader":1,"version":1,"leader_epoch":0,"isr":[1,2]}`
-	const currentEpoch, futureEpoch = 7, 9
+	const (
+		sampleSize  = 200 // the sample has only this many ordinary partitions
+		topicCount  = sampleSize + 2
+		stateFormat = `{"controller_epoch":%d,"leader":1,"version":1,"leader_epoch":0,"isr":[1,2]}`
+
+		currentEpoch, futureEpoch = 7, 9
+	)
 	topics := znodes{}
-	for i := range 202 {
+	for i := range topicCount {
+		controllerEpoch := currentEpoch
+		if i == topicCount-1 {
+			controllerEpoch = futureEpoch
+		}
 		tp := model.TP(fmt.Sprintf("m%03d", i), 0)
 		topics[model.TopicPath(tp.Topic)] = `{"version":2,"partitions":{"0":[1,2]}}`
-		topics[model.TopicPartitionStatePath(tp)] = fmt.Sprintf(stateFormat, currentEpoch)
+		topics[model.TopicPartitionStatePath(tp)] = fmt.Sprintf(stateFormat, controllerEpoch)
 	}
-	topics["/brokers/topics/m201/partitions/0/state"] = fmt.Sprintf(stateFormat, futureEpoch)
 
 	plan := mustPrepare(t, testCluster(topics).Snapshot(), planDrain(1, byZnode))
 
 	if plan.Refused() == "" {
-		t.Error("the drain is accepted, want it refused because of the future controller epoch of m201-0")
+		t.Error("the drain is accepted, want it refused because of the last partition's future controller epoch")
 	}
 }
 
 // The copy holds only the topics that a plan changes, but a plan may name partitions of other topics too.
+// Here that is u-0, which needs no new write. Its absence from the copy must not keep the preflight from
+// concluding "No leaders will change".
 func TestPreflightDescribesLeadersWhenPartitionIsOutsideCopy(t *testing.T) {
 	tests := []struct {
 		name       string
@@ -122,7 +140,7 @@ func TestPreflightDescribesLeadersWhenPartitionIsOutsideCopy(t *testing.T) {
 		{
 			name:       "reorder that leaves one topic as it is",
 			tree:       testCluster(),
-			change:     planReassignment(moveTo("t-0", 2, 1), moveTo("u-0", 3)),
+			change:     planReassignment(moveTo("t-0", 2, 1), moveTo("u-0", 3)), // u-0 is on broker 3 already
 			wantSuffix: "1 reordered partition. No data will be copied. No leaders will change.",
 		},
 		{

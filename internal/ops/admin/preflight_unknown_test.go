@@ -9,12 +9,15 @@ import (
 	"kstate/model"
 )
 
-// ZooKeeper doesn't show broker configs such as unclean.leader.election.enable. The preflight assumes
-// a value, and then tries the other one too. These tests cover what a plan says if that makes a
-// difference. For testCluster, see cluster_test.go.
+// ZooKeeper doesn't show broker configs such as unclean.leader.election.enable. The preflight, which
+// simulates a plan, assumes a value and then tries the other one too. These tests cover what a plan says
+// if that makes a difference.
+//
+// In testCluster (see cluster_test.go), t-0 is on brokers 1,2 and t-1 on 2,3.
+// partitionState(1, "1,2") is a state znode with leader 1 and the ISR 1,2.
 
 func TestFailoverNamesAssumptionOnlyIfItMatters(t *testing.T) {
-	// Broker 2 is down, and has left both ISRs.
+	// Broker 2 is down, and has left both ISRs. Brokers 1 and 3 lead alone.
 	smallerISRs := znodes{stateOfT0: partitionState(1, "1"), stateOfT1: partitionState(3, "3")}
 	online := testCluster(brokerDown(2), smallerISRs).Snapshot()
 
@@ -49,13 +52,19 @@ func TestFailoverNamesAssumptionOnlyIfItMatters(t *testing.T) {
 	}
 }
 
+// If a plan would be refused with one value of an unknown config and accepted with the other, kstate can't
+// test it. The preflight then fails with MissingFacts, which names the config.
 func TestPlanIsUntestableIfUnknownConfigCouldRefuseIt(t *testing.T) {
+	// This stands in for the simulation.
 	refuseIfUnclean := func(plan *Plan, s decodedSnapshot) error {
 		if s.snap.Config.UncleanElection() {
 			plan.refuseAndClear(workingControllerCheck, "it depends on the setting")
 		}
 		return nil
 	}
+	ordinaryPlan := func() *Plan { return &Plan{} }
+	electionPlan := func() *Plan { return &Plan{batches: &batches{}} } // elections run in batches
+
 	underReplicated := testCluster(znodes{stateOfT0: partitionState(2, "2")}).Snapshot()
 	offline := testCluster(brokerDown(2), znodes{stateOfT0: partitionState(model.NoLeader, "2")}).Snapshot()
 
@@ -65,10 +74,12 @@ func TestPlanIsUntestableIfUnknownConfigCouldRefuseIt(t *testing.T) {
 		plan           *Plan
 		wantUntestable bool
 	}{
-		{"config is unknown", underReplicated, &Plan{}, true},
-		{"config is known", withUncleanElection(underReplicated, "false"), &Plan{}, false},
-		{"elections of online partitions", underReplicated, &Plan{batches: &batches{}}, false},
-		{"elections of offline partitions", offline, &Plan{batches: &batches{}}, true},
+		{name: "config is unknown", snap: underReplicated, plan: ordinaryPlan(), wantUntestable: true},
+		{name: "config is known", snap: withUncleanElection(underReplicated, "false"), plan: ordinaryPlan()},
+
+		// No config affects the election of an online partition, so the other value isn't even tried.
+		{name: "elections of online partitions", snap: underReplicated, plan: electionPlan()},
+		{name: "elections of offline partitions", snap: offline, plan: electionPlan(), wantUntestable: true},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -81,6 +92,7 @@ func TestPlanIsUntestableIfUnknownConfigCouldRefuseIt(t *testing.T) {
 	}
 }
 
+// The same plan is simulated twice: with the assumed value of a config, and in case that is wrong.
 func TestAssumptionIsAddedIfBeingWrongDoesMoreHarm(t *testing.T) {
 	assumption := state.Assumption{Setting: model.UncleanSetting, Value: "false", Missing: &state.MissingFacts{}}
 	tests := []struct {
@@ -88,10 +100,19 @@ func TestAssumptionIsAddedIfBeingWrongDoesMoreHarm(t *testing.T) {
 		riskIfRight    model.Risk // if the assumption is wrong, the risk is always MayLoseData
 		lostIfWrong    []model.TopicPartition
 		wantAssumption bool
+		wantAtRisk     []model.TopicPartition
+		wantWarnings   int
 	}{
-		{"no difference", model.MayLoseData, nil, false},
-		{"higher risk", model.NoDataLoss, nil, true},
-		{"further losses", model.MayLoseData, []model.TopicPartition{model.TP("t", 0)}, true},
+		{name: "no difference", riskIfRight: model.MayLoseData, wantAssumption: false},
+		{name: "higher risk", riskIfRight: model.NoDataLoss, wantAssumption: true},
+		{
+			name:           "further losses",
+			riskIfRight:    model.MayLoseData,
+			lostIfWrong:    []model.TopicPartition{model.TP("t", 0)},
+			wantAssumption: true,
+			wantAtRisk:     []model.TopicPartition{model.TP("t", 0)},
+			wantWarnings:   1,
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -103,11 +124,11 @@ func TestAssumptionIsAddedIfBeingWrongDoesMoreHarm(t *testing.T) {
 			if assumes := plan.Assumed != nil; assumes != tt.wantAssumption {
 				t.Errorf("got the assumptions %q, want some: %t", plan.Assumed, tt.wantAssumption)
 			}
-			if !slices.Equal(plan.effects.atRisk, tt.lostIfWrong) {
-				t.Errorf("got %v at risk, want %v", plan.effects.atRisk, tt.lostIfWrong)
+			if !slices.Equal(plan.effects.atRisk, tt.wantAtRisk) {
+				t.Errorf("got %v at risk, want %v", plan.effects.atRisk, tt.wantAtRisk)
 			}
-			if want := len(tt.lostIfWrong); len(plan.Warnings) != want {
-				t.Errorf("got the warnings %q, want %d", plan.Warnings, want)
+			if len(plan.Warnings) != tt.wantWarnings {
+				t.Errorf("got the warnings %q, want %d", plan.Warnings, tt.wantWarnings)
 			}
 		})
 	}
