@@ -3,138 +3,145 @@ package admin
 import (
 	"testing"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
-// When kstate is the controller and is paused, the operator may abandon the pending step. That causes a
-// failover, and the new controller deletes any topic that is marked for deletion: here, topic u. If the
-// paused controller would delete u anyway, "y" confirms the plan. Otherwise the operator must type "abandon".
-//
-// A model.Frame describes the paused controller: its memory, its current event, and the events behind it.
+// When kstate is the controller and is paused, the operator may abandon (or "drop") the pending step. That
+// causes a failover, and the new controller deletes any topic that is marked for deletion: here, topic u
+// of testCluster (see cluster_test.go). If the paused controller would delete u anyway, "y" confirms the
+// plan. Otherwise the operator must type "abandon".
+
+// A dataLossPrompt is the word that confirms a plan, and the warning that comes with it.
+type dataLossPrompt struct{ word, warning string }
+
+var (
+	asksForY       = dataLossPrompt{"y", "A pending request will delete u whether you abandon or continue."}
+	asksForAbandon = dataLossPrompt{"abandon", "This can cause data loss."}
+)
+
 func TestDropAsksForYOnlyIfDeletionHappensAnyway(t *testing.T) {
-	t.Run("deletion is queued", func(t *testing.T) {
-		paused := model.Frame{
-			View:  controllerMemory(t),
-			Event: deletionEvent(),
-			Queue: queueWithDeletion(),
-		}
+	// A TopicDeletion event begins by reading the deletion markers. So a queued one will see the marker
+	// of u, but one that has begun has seen it only if u is among the controller's topics to be deleted.
+	begunDeletion := &model.QueuedEvent{Seq: 1, Event: &model.TopicDeletion{}}
+	queuedDeletion := []model.QueuedEvent{{Seq: 2, Event: &model.TopicDeletion{}}}
 
-		checkAsksForY(t, planAbandonment(t, paused, markedForDeletion("u")))
-	})
+	uAddsBroker1 := znodes{"/brokers/topics/u": `{"partitions":{"0":[3,1]},"topic_id":"AAAAAAAAAAAAAAAAAAAAAw",` +
+		`"adding_replicas":{"0":[1]},"removing_replicas":{},"version":3}`}
 
-	t.Run("paused event has read the marker", func(t *testing.T) {
-		memory := controllerMemory(t).Thaw()
-		memory.QueueTopicDeletion("u")
-		paused := model.Frame{
-			View:  memory.Freeze(),
-			Event: deletionEvent(),
-		}
+	tests := []struct {
+		name       string
+		memory     *model.View         // of the paused controller
+		current    *model.QueuedEvent  // the event in which it is paused, if any
+		queue      []model.QueuedEvent // the events behind that
+		alsoMarked znodes              // deletion markers besides that of u
+		want       dataLossPrompt
+	}{
+		{
+			name:    "deletion is queued",
+			memory:  controllerMemory(t),
+			current: begunDeletion,
+			queue:   queuedDeletion,
+			want:    asksForY,
+		},
+		{
+			name:    "paused event has read the marker",
+			memory:  memoryDeletingU(t),
+			current: begunDeletion,
+			want:    asksForY,
+		},
+		{
+			name:    "deletion is behind a reassignment of another topic",
+			memory:  controllerMemory(t),
+			current: reassignmentEvent("t"),
+			queue:   queuedDeletion,
+			want:    asksForY,
+		},
+		{
+			name:    "paused event has missed the marker, and no other will read it",
+			memory:  controllerMemory(t),
+			current: begunDeletion,
+			want:    asksForAbandon,
+		},
+		{
+			name:   "topic is ineligible for deletion",
+			memory: memoryUnableToDeleteU(t),
+			queue:  queuedDeletion,
+			want:   asksForAbandon,
+		},
+		{
+			name:   "replica is offline",
+			memory: controllerMemory(t, brokerDown(3)),
+			queue:  queuedDeletion,
+			want:   asksForAbandon,
+		},
+		{
+			name:   "topic is being reassigned",
+			memory: controllerMemory(t, uAddsBroker1),
+			queue:  queuedDeletion,
+			want:   asksForAbandon,
+		},
+		{
+			name:    "deletion is behind a reassignment of the same topic",
+			memory:  controllerMemory(t),
+			current: reassignmentEvent("u"),
+			queue:   queuedDeletion,
+			want:    asksForAbandon,
+		},
+		{
+			name:    "deletion is behind a reassignment by znode, which may concern u",
+			memory:  controllerMemory(t),
+			current: &model.QueuedEvent{Event: &model.ZkPartitionReassignment{}},
+			queue:   queuedDeletion,
+			want:    asksForAbandon,
+		},
+		{
+			name:       "failover also deletes another topic",
+			memory:     memoryDeletingU(t),
+			current:    begunDeletion,
+			alsoMarked: markedForDeletion("t"),
+			want:       asksForAbandon,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			snap := snapshotWithKnownConfig(markedForDeletion("u"), tt.alsoMarked)
+			toAbandon := &model.HeldRequest{What: "the election"} // any request will do
+			paused := model.Frame{View: tt.memory, Event: tt.current, Queue: tt.queue, Request: toAbandon}
 
-		checkAsksForY(t, planAbandonment(t, paused, markedForDeletion("u")))
-	})
+			plan := planDropStep(t, snap, paused, model.DropStep{Abandon: true})
 
-	t.Run("deletion is behind a reassignment of another topic", func(t *testing.T) {
-		paused := model.Frame{
-			View:  controllerMemory(t),
-			Event: reassignmentEvent("t"),
-			Queue: queueWithDeletion(),
-		}
-
-		checkAsksForY(t, planAbandonment(t, paused, markedForDeletion("u")))
-	})
-
-	t.Run("no event will read the marker", func(t *testing.T) {
-		paused := model.Frame{
-			View:  controllerMemory(t),
-			Event: deletionEvent(),
-		}
-
-		checkAsksForAbandon(t, planAbandonment(t, paused, markedForDeletion("u")))
-	})
-
-	t.Run("topic is ineligible for deletion", func(t *testing.T) {
-		memory := controllerMemory(t).Thaw()
-		memory.QueueTopicDeletion("u")
-		memory.MarkIneligible("u", model.ReplicaDeletionFailed)
-		paused := model.Frame{
-			View:  memory.Freeze(),
-			Queue: queueWithDeletion(),
-		}
-
-		checkAsksForAbandon(t, planAbandonment(t, paused, markedForDeletion("u")))
-	})
-
-	t.Run("replica is offline", func(t *testing.T) {
-		paused := model.Frame{
-			View:  controllerMemory(t, brokerDown(3)),
-			Queue: queueWithDeletion(),
-		}
-
-		checkAsksForAbandon(t, planAbandonment(t, paused, markedForDeletion("u")))
-	})
-
-	t.Run("topic is being reassigned", func(t *testing.T) {
-		const addingBroker1 = `{"partitions":{"0":[3,1]},"topic_id":"AAAAAAAAAAAAAAAAAAAAAw",` +
-			`"adding_replicas":{"0":[1]},"removing_replicas":{},"version":3}`
-		paused := model.Frame{
-			View:  controllerMemory(t, znodes{"/brokers/topics/u": addingBroker1}),
-			Queue: queueWithDeletion(),
-		}
-
-		checkAsksForAbandon(t, planAbandonment(t, paused, markedForDeletion("u")))
-	})
-
-	t.Run("deletion is behind a reassignment of the same topic", func(t *testing.T) {
-		paused := model.Frame{
-			View:  controllerMemory(t),
-			Event: reassignmentEvent("u"),
-			Queue: queueWithDeletion(),
-		}
-
-		checkAsksForAbandon(t, planAbandonment(t, paused, markedForDeletion("u")))
-	})
-
-	t.Run("deletion is behind a reassignment by znode", func(t *testing.T) {
-		paused := model.Frame{
-			View:  controllerMemory(t),
-			Event: &model.QueuedEvent{Event: &model.ZkPartitionReassignment{}},
-			Queue: queueWithDeletion(),
-		}
-
-		checkAsksForAbandon(t, planAbandonment(t, paused, markedForDeletion("u")))
-	})
-
-	t.Run("drop also deletes another topic", func(t *testing.T) {
-		memory := controllerMemory(t).Thaw()
-		memory.QueueTopicDeletion("u")
-		paused := model.Frame{
-			View:  memory.Freeze(),
-			Event: deletionEvent(),
-		}
-
-		checkAsksForAbandon(t, planAbandonment(t, paused, markedForDeletion("u"), markedForDeletion("t")))
-	})
+			checkRisk(t, plan.Risk, model.MayLoseData)
+			if got := (dataLossPrompt{plan.Asks(), plan.RiskText()}); got != tt.want {
+				t.Errorf("got the prompt %q, want %q", got, tt.want)
+			}
+		})
+	}
 }
 
-// planAbandonment plans to abandon the paused controller's election, in testCluster with the changes.
-func planAbandonment(t *testing.T, paused model.Frame, changes ...znodes) *model.Plan {
-	snap := withUncleanElection(testCluster(changes...).Snapshot(), "false")
-	paused.Request = &model.HeldRequest{What: "the election"}
-	return planDropStep(t, snap, paused, model.DropStep{Abandon: true})
+// snapshotWithKnownConfig returns testCluster with the changes. Unclean elections are known to be disabled,
+// so that they add no risk of their own.
+func snapshotWithKnownConfig(changes ...znodes) *state.Snapshot {
+	return withUncleanElection(testCluster(changes...).Snapshot(), "false")
 }
 
 // controllerMemory returns the state of a controller that has read testCluster with the changes.
 func controllerMemory(t *testing.T, changes ...znodes) *model.View {
-	snap := withUncleanElection(testCluster(changes...).Snapshot(), "false")
-	return decodeSnapshot(t.Context(), snap).cluster.View()
+	return decodeSnapshot(t.Context(), snapshotWithKnownConfig(changes...)).cluster.View()
 }
 
-func deletionEvent() *model.QueuedEvent {
-	return &model.QueuedEvent{Seq: 1, Event: &model.TopicDeletion{}}
+// memoryDeletingU returns the state of a controller that has read the deletion marker of u.
+func memoryDeletingU(t *testing.T) *model.View {
+	memory := controllerMemory(t).Thaw()
+	memory.QueueTopicDeletion("u")
+	return memory.Freeze()
 }
 
-func queueWithDeletion() []model.QueuedEvent {
-	return []model.QueuedEvent{{Seq: 2, Event: &model.TopicDeletion{}}}
+// memoryUnableToDeleteU is like memoryDeletingU, but a broker has failed to delete its replica.
+func memoryUnableToDeleteU(t *testing.T) *model.View {
+	memory := memoryDeletingU(t).Thaw()
+	memory.MarkIneligible("u", model.ReplicaDeletionFailed)
+	return memory.Freeze()
 }
 
 // reassignmentEvent returns the event for a request to move partition 0 of a topic to broker 1.
@@ -142,25 +149,4 @@ func reassignmentEvent(topic string) *model.QueuedEvent {
 	targets := []model.ReassignmentTarget{{TopicPartition: model.TP(topic, 0), Target: []int32{1}}}
 	request := &model.AlterPartitionReassignments{Partitions: targets}
 	return &model.QueuedEvent{Event: &model.ApiPartitionReassignment{Request: request}}
-}
-
-func checkAsksForY(t *testing.T, plan *model.Plan) {
-	t.Helper()
-	checkDataLossPrompt(t, plan, "y", "A pending request will delete u whether you abandon or continue.")
-}
-
-func checkAsksForAbandon(t *testing.T, plan *model.Plan) {
-	t.Helper()
-	checkDataLossPrompt(t, plan, "abandon", "This can cause data loss.")
-}
-
-func checkDataLossPrompt(t *testing.T, plan *model.Plan, wantWord, wantRiskText string) {
-	t.Helper()
-	checkRisk(t, plan.Risk, model.MayLoseData)
-	if got := plan.Asks(); got != wantWord {
-		t.Errorf("Asks() = %q, want %q", got, wantWord)
-	}
-	if got := plan.RiskText(); got != wantRiskText {
-		t.Errorf("RiskText() = %q, want %q", got, wantRiskText)
-	}
 }

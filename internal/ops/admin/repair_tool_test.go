@@ -11,14 +11,21 @@ import (
 // kstate can plan a repair and leave it to kafka-reassign-partitions to carry out. In testCluster (see
 // cluster_test.go), t-0 is on brokers 1,2 and t-1 is on 2,3. A throttled replica is "partition:broker".
 
-// The throttle leaves out dead brokers, and covers the running reassignments of the same topic.
+// planRepairByTool plans a repair for kafka-reassign-partitions to carry out.
+func planRepairByTool(goal placement.Goal) PlanFunc {
+	return func(p *Planner) (*Plan, error) { return p.Repair(goal, viaTool) }
+}
+
+// kstate's throttle sets no rate on dead brokers, and covers the running reassignments of the same topic.
+// The tool's own --throttle sets a rate on every broker of every reassignment, in any topic. So the tool
+// can't throttle if one of those is down.
 func TestRepairThrottle(t *testing.T) {
 	// Replacing broker 1 copies t-0 to broker 3.
 	copyT0 := []TopicThrottle{{Topic: "t", Leaders: []string{"0:1", "0:2"}, Followers: []string{"0:3"}}}
 	tests := []struct {
 		name                string
 		cluster             znodes
-		replace             int32
+		replace             int32 // the broker that gives up its replicas of t
 		want                Throttle
 		wantToolCanThrottle bool
 	}{
@@ -29,20 +36,22 @@ func TestRepairThrottle(t *testing.T) {
 			wantToolCanThrottle: true,
 		},
 		{
-			name:    "replaced broker is down",
-			cluster: brokerDown(1),
-			replace: 1,
-			want:    Throttle{Brokers: []int32{2, 3}, Topics: copyT0},
+			name:                "replaced broker is down",
+			cluster:             brokerDown(1),
+			replace:             1,
+			want:                Throttle{Brokers: []int32{2, 3}, Topics: copyT0},
+			wantToolCanThrottle: false,
 		},
 		{
 			name: "another topic is moving off dead broker 4",
 			cluster: znodes{
 				"/brokers/topics/u": `{"partitions":{"0":[1,3,4]},` +
 					`"adding_replicas":{"0":[1]},"removing_replicas":{"0":[4]},"version":3}`,
-				"/admin/reassign_partitions": `{"version":1,"partitions":[]}`,
+				"/admin/reassign_partitions": `{"version":1,"partitions":[]}`, // requests nothing more
 			},
-			replace: 1,
-			want:    Throttle{Brokers: []int32{1, 2, 3}, Topics: copyT0},
+			replace:             1,
+			want:                Throttle{Brokers: []int32{1, 2, 3}, Topics: copyT0},
+			wantToolCanThrottle: false,
 		},
 		{
 			name: "t-1 is already moving to broker 1",
@@ -65,10 +74,10 @@ func TestRepairThrottle(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			goal := placement.Goal{Topic: "t", Replace: []int32{tt.replace}}
-			change := func(p *Planner) (*Plan, error) { return p.Repair(goal, viaTool) }
 
-			repair := mustPlanAccepted(t, newPlanner(testCluster(tt.cluster)), change).reassignment.repair
+			plan := mustPlanAccepted(t, newPlanner(testCluster(tt.cluster)), planRepairByTool(goal))
 
+			repair := plan.reassignment.repair
 			if got := repair.Throttle(); !reflect.DeepEqual(got, tt.want) {
 				t.Errorf("Throttle() = %+v, want %+v", got, tt.want)
 			}
@@ -85,9 +94,10 @@ func TestRepairTooLargeForZnodeIsAllowedByTool(t *testing.T) {
 	planner := newPlanner(testCluster(largeTopic(longName, partitions, formatVersion)))
 	goal := placement.Goal{Replace: []int32{1}}
 
-	// The refusal suggests sending a request, or repairing one topic at a time.
+	// kstate won't write so large a znode. It suggests sending a request, or repairing one topic at a time.
 	plan := mustPlan(t, planner, planRepair(goal))
 	checkContains(t, "refusal", plan.Refused(), "--bootstrap-server", "--topic")
 
-	mustPlanAccepted(t, planner, func(p *Planner) (*Plan, error) { return p.repairByTool(goal, "") })
+	// repairByTool tries that same plan first. It must then fall back to one for the tool, which has no such limit.
+	mustPlanAccepted(t, planner, func(p *Planner) (*Plan, error) { return p.repairByTool(goal, byZnode) })
 }

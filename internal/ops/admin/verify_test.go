@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -20,7 +21,7 @@ func unansweredWrite(zk *testServer, plan *Plan) *sentWrite {
 // unansweredWriteOfOtherSession is like unansweredWrite, but kstate has since given up the session.
 func unansweredWriteOfOtherSession(zk *testServer, plan *Plan) *sentWrite {
 	write := unansweredWrite(zk, plan)
-	write.session.SessionID++
+	write.session.SessionID = zk.conn.State().SessionID + 1 // any ID but the current one
 	return write
 }
 
@@ -38,7 +39,8 @@ func checkVerdict(t *testing.T, got, want verdict) {
 	}
 }
 
-// Only its parent shows whether a missing request has ever existed.
+// The controller removes a request znode once it has handled it. So if the znode is missing, only its
+// parent shows whether it has ever existed.
 func TestVerdictIsUnclearIfRequestsParentIsUnreadable(t *testing.T) {
 	zk := startServer(t, testCluster())
 	plan := zk.mustPlan(planDeletion("t"))
@@ -53,7 +55,7 @@ func TestVerdictIsUnclearIfRequestsParentIsUnreadable(t *testing.T) {
 func TestVerdictWhenAnotherClientWritesSameZnode(t *testing.T) {
 	const path = "/config/topics/t"
 	ourData := []byte("ours")
-	recreate := []server.Op{deleteOp(path), server.Create(path, []byte("theirs"), 0)}
+	createTheirs := server.Create(path, []byte("theirs"), 0)
 
 	tests := []struct {
 		name        string
@@ -64,7 +66,7 @@ func TestVerdictWhenAnotherClientWritesSameZnode(t *testing.T) {
 		{
 			name:        "created with other data",
 			ourOp:       model.Op{Kind: model.OpCreate, Path: path, Data: ourData},
-			theirWrites: recreate,
+			theirWrites: []server.Op{createTheirs},
 			want:        unclear,
 		},
 		{
@@ -74,6 +76,7 @@ func TestVerdictWhenAnotherClientWritesSameZnode(t *testing.T) {
 			want:        unclear,
 		},
 		{
+			// The data is ours, but the version shows that there was another write.
 			name:        "set twice",
 			ourOp:       model.Op{Kind: model.OpSet, Path: path, Data: ourData},
 			theirWrites: []server.Op{setOp(path, "theirs"), setOp(path, "ours")},
@@ -86,18 +89,20 @@ func TestVerdictWhenAnotherClientWritesSameZnode(t *testing.T) {
 			want:        unclear,
 		},
 		{
+			// The znode that we wanted gone is gone. It doesn't matter who has deleted it.
 			name:        "deleted and created again",
 			ourOp:       model.Op{Kind: model.OpDelete, Path: path},
-			theirWrites: recreate,
+			theirWrites: []server.Op{deleteOp(path), createTheirs},
 			want:        applied,
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			zk := startServer(t, testCluster(znodes{path: absent}))
-			zk.apply(createOp(path)) // a new znode has version 0, which our op expects
-			write := unansweredWrite(zk, planOfSingleOp(t, zk, tt.ourOp))
-			write.zxid = 0 // every change counts as later than our write
+			if tt.ourOp.Kind != model.OpCreate {
+				zk.apply(createOp(path)) // a new znode has version 0, which our op expects
+			}
+			write := unansweredOp(t, zk, tt.ourOp)
 
 			zk.apply(tt.theirWrites...)
 
@@ -106,88 +111,86 @@ func TestVerdictWhenAnotherClientWritesSameZnode(t *testing.T) {
 	}
 }
 
-// planOfSingleOp returns a plan that consists of op.
-func planOfSingleOp(t *testing.T, zk *testServer, op model.Op) *Plan {
+// unansweredOp is like unansweredWrite, for a plan that consists of op.
+func unansweredOp(t *testing.T, zk *testServer, op model.Op) *sentWrite {
 	t.Helper()
 	read, err := model.ReadZnodes(zk.conn.Do, "plan", op.Path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	before := read[0]
-	if op.Kind == model.OpCreate {
-		before.Missing = true // only a missing znode can be created
-	}
 
 	plan := &Plan{}
-	plan.Writes = []model.PlannedWrite{{Op: op, Before: before}}
-	return plan
+	plan.Writes = []model.PlannedWrite{{Op: op, Before: read[0]}}
+	return unansweredWrite(zk, plan)
 }
 
 func TestVerdictIsNotMisledByOtherClients(t *testing.T) {
-	const (
-		ourTopic      = `{"version":3,"topic_id":"AAAAAAAAAAAAAAAAAAAACQ","partitions":{"0":[1]}}`
-		otherID       = `{"version":3,"topic_id":"AAAAAAAAAAAAAAAAAAAAAQ","partitions":{"0":[1]}}`
-		otherReplicas = `{"version":3,"topic_id":"AAAAAAAAAAAAAAAAAAAACQ","partitions":{"0":[2]}}`
-	)
+	ourID, otherID := fixedTopicID(), model.Uuid{15: 1} // the test's planner always draws fixedTopicID
 	planOurTopic := planCreation(model.CreateTopic{Topic: "new", Assignment: [][]int32{{1}}})
 	createConfig := server.Create("/config/topics/new", model.EncodeConfig(nil), 0)
-	createTopic := func(data string) server.Op { return server.Create("/brokers/topics/new", []byte(data), 0) }
+	createTopic := func(id model.Uuid, broker int32) server.Op {
+		data := fmt.Appendf(nil, `{"version":3,"topic_id":"%s","partitions":{"0":[%d]}}`, id, broker)
+		return server.Create("/brokers/topics/new", data, 0)
+	}
 
 	tests := []struct {
 		name        string
 		ourChange   PlanFunc
-		theirWrites []server.Op
+		laterWrites []server.Op // what ZooKeeper receives before kstate looks
 		want        verdict
 	}{
 		// A new sibling hides whether our request has come and gone.
 		{
 			name:        "sibling of a deletion",
 			ourChange:   planDeletion("t"),
-			theirWrites: []server.Op{createOp("/admin/delete_topics/u")},
+			laterWrites: []server.Op{createOp("/admin/delete_topics/u")},
 			want:        unclear,
 		},
 		{
 			name:        "sibling of an election",
 			ourChange:   planElection("t"),
-			theirWrites: []server.Op{createOp("/admin/other")},
+			laterWrites: []server.Op{createOp("/admin/other")},
 			want:        unclear,
 		},
 		{
 			name:        "sibling of a reassignment",
 			ourChange:   planReassignment(moveTo("u-0", 1)),
-			theirWrites: []server.Op{createOp("/admin/other")},
+			laterWrites: []server.Op{createOp("/admin/other")},
 			want:        unclear,
 		},
 
 		// Here the znodes show what was written.
 		{
+			// The leader is the one we wanted, but /admin shows that our request has never existed.
 			name:        "leader rebalance",
 			ourChange:   planElection("t"),
-			theirWrites: []server.Op{setOp(stateOfT0, partitionState(1, "1,2"))},
+			laterWrites: []server.Op{setOp(stateOfT0, partitionState(1, "1,2"))},
 			want:        notApplied,
 		},
 		{
+			// Our transaction would have created the topic's znode too.
 			name:        "only the topic's config",
 			ourChange:   planOurTopic,
-			theirWrites: []server.Op{createConfig},
+			laterWrites: []server.Op{createConfig},
 			want:        notApplied,
 		},
 		{
 			name:        "topic with another ID",
 			ourChange:   planOurTopic,
-			theirWrites: []server.Op{createConfig, createTopic(otherID)},
+			laterWrites: []server.Op{createConfig, createTopic(otherID, 1)},
 			want:        unclear,
 		},
 		{
 			name:        "topic with other replicas",
 			ourChange:   planOurTopic,
-			theirWrites: []server.Op{createConfig, createTopic(otherReplicas)},
+			laterWrites: []server.Op{createConfig, createTopic(ourID, 2)},
 			want:        unclear,
 		},
 		{
+			// Only our write can have had that ID, even if the znode isn't byte for byte what we sent.
 			name:        "our topic in other JSON",
 			ourChange:   planOurTopic,
-			theirWrites: []server.Op{createConfig, createTopic(ourTopic)},
+			laterWrites: []server.Op{createConfig, createTopic(ourID, 1)},
 			want:        applied,
 		},
 	}
@@ -196,7 +199,7 @@ func TestVerdictIsNotMisledByOtherClients(t *testing.T) {
 			zk := startServer(t, testCluster())
 			write := unansweredWrite(zk, zk.mustPlan(tt.ourChange))
 
-			zk.apply(tt.theirWrites...)
+			zk.apply(tt.laterWrites...)
 
 			checkVerdict(t, waitForVerdict(t, write), tt.want)
 		})

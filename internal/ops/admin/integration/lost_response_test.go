@@ -16,15 +16,20 @@ import (
 )
 
 // If kstate loses its ZooKeeper connection during a change, what it then reports must be true: that the
-// change was written, that it was not, or that kstate can't tell. For the kinds of outage, and the lab
-// with its partitions t-0 and t-1, see link_test.go.
+// change was written, that it was not, or that kstate can't tell. The tests run on a lab, which is a
+// simulated cluster with the partitions t-0 and t-1. For that and the kinds of outage, see link_test.go.
 
 var preferredElection = model.RunElection{Strategy: model.PreferredStrategy}
 
-// Each round breaks the connection at the first write of one change, just before or just after ZooKeeper
-// applies it. The rounds cycle through the changes, with a random kind of outage.
-func TestLostResponseGetsTrueOutcome(t *testing.T) {
-	t.Parallel()
+// A lostResponseCase breaks the connection at the first write of a change.
+type lostResponseCase struct {
+	change  model.Command
+	applied bool // ZooKeeper applies the write just before the connection breaks
+	outage  outage
+}
+
+// lostResponseCases returns several rounds of all changes. The write is applied in every other round.
+func lostResponseCases() []lostResponseCase {
 	changes := []model.Command{
 		model.CreateTopic{Topic: "new", Partitions: 2, ReplicationFactor: 2},
 		model.AddPartitions{Topic: "t", Total: 3},
@@ -34,80 +39,125 @@ func TestLostResponseGetsTrueOutcome(t *testing.T) {
 		drainBroker1,
 		model.MoveController{},
 	}
-	outages := []outage{linkReturns, linkReturns, sessionExpires, linkStaysDown}
 
-	// A round mostly waits, so run more of them at once than t.Parallel would.
-	var running sync.WaitGroup
-	slots := make(chan struct{}, 3*len(changes))
-	for seed := range rounds.Of(3, 12) * len(changes) {
-		random := rand.New(rand.NewPCG(uint64(seed), 0))
-		change := changes[seed%len(changes)]
-		cycle := seed / len(changes)
-		applied := cycle%2 == 0
-		kind := outages[random.IntN(len(outages))]
-		if cycle == 0 { // test each change once with a controller that finishes during the outage
-			kind = linkReturns
+	// The first round tests each change with a controller that finishes it during the outage.
+	var cases []lostResponseCase
+	for _, change := range changes {
+		cases = append(cases, lostResponseCase{change: change, applied: true, outage: linkReturns})
+	}
+	for round := 1; round < rounds.Of(3, 12); round++ {
+		for _, change := range changes {
+			seed := uint64(len(cases))
+			cases = append(cases, lostResponseCase{change: change, applied: round%2 == 0, outage: randomOutage(seed)})
 		}
+	}
+	return cases
+}
 
+// randomOutage returns linkReturns half of the time, and otherwise one of the two other kinds.
+func randomOutage(seed uint64) outage {
+	choices := []outage{linkReturns, linkReturns, sessionExpires, linkStaysDown}
+	return choices[rand.New(rand.NewPCG(seed, 0)).IntN(len(choices))]
+}
+
+// mayEndUnknown reports whether kstate may say that it can't tell the outcome. It may if it can't reconnect.
+// It may also be unable to tell who has removed /controller, because the lab's controller is a kstate too,
+// whose session may have expired in the same outage.
+func (c lostResponseCase) mayEndUnknown() bool {
+	_, movesController := c.change.(model.MoveController)
+	return c.outage == linkStaysDown || (movesController && c.outage == sessionExpires)
+}
+
+func TestLostResponseGetsTrueOutcome(t *testing.T) {
+	t.Parallel()
+
+	// A case mostly waits, so run more of them at once than t.Parallel would.
+	const maxAtOnce = 21
+	slots := make(chan struct{}, maxAtOnce)
+	var running sync.WaitGroup
+	for i, c := range lostResponseCases() {
 		slots <- struct{}{}
 		running.Go(func() {
 			defer func() { <-slots }()
-			name := fmt.Sprintf("%d %T applied=%t %s", seed, change, applied, kind)
-			t.Run(name, func(t *testing.T) { testLostResponse(t, change, applied, kind) })
+			t.Run(fmt.Sprintf("%d %T applied=%t %s", i, c.change, c.applied, c.outage), c.test)
 		})
 	}
 	running.Wait()
 }
 
-func testLostResponse(t *testing.T, change model.Command, applied bool, kind outage) {
+func (c lostResponseCase) test(t *testing.T) {
 	cluster := startUnbalancedLab(t)
-	administrator, _ := connectThroughLink(t, cluster, kind)
-	operation := mustPlan(t, administrator, change)
-	writes := operation.Plan().Writes
-	firstWrite := slices.IndexFunc(writes, func(w model.PlannedWrite) bool { return w.Op.Kind.Writes() })
-	cluster.Cluster().DropConnectionAt(administrator.Conn.State().SessionID, writes[firstWrite].Op, applied)
+	administrator, _ := connectThroughLink(t, cluster, c.outage)
+	operation := mustPlan(t, administrator, c.change)
+	cluster.Cluster().DropConnectionAt(administrator.Conn.State().SessionID, firstWriteOf(operation.Plan()), c.applied)
 
 	reportedWritten := false
 	options := newRunOptions(t)
 	options.Wrote = func() { reportedWritten = true }
-	if kind == linkStaysDown {
+	if c.outage == linkStaysDown {
 		options.Timeout = 100 * time.Millisecond
 	}
+
 	_, err := operation.Run(options)
 
-	// kstate may give up if it can't reconnect. It may also be unable to tell who has removed /controller,
-	// because the lab's controller is a kstate too, whose session may have expired in the same outage.
-	_, movesController := change.(model.MoveController)
-	mayBeUnknown := kind == linkStaysDown || (movesController && kind == sessionExpires)
-
-	var wantRecorded string
 	switch {
-	case isUnknownError(err) && mayBeUnknown:
+	case isUnknownError(err) && c.mayEndUnknown():
+		// kstate can't tell, so it must offer a command with which the operator can find out.
 		if got := operation.StatusCommand(); !strings.HasPrefix(got, "kstate ") {
 			t.Errorf("StatusCommand() = %q, want a kstate command", got)
 		}
-		wantRecorded = "whether the change was written"
-	case applied:
+		checkRecordedOutcome(t, options.AuditLog, "whether the change was written")
+
+	case c.applied:
 		if err != nil || !reportedWritten {
 			t.Fatalf("got error %v and written = %t, want success", err, reportedWritten)
 		}
-		wantRecorded = `"outcome":"written"`
+		checkRecordedOutcome(t, options.AuditLog, `"outcome":"written"`)
+
 	default:
 		if isUnknownError(err) || reportedWritten {
 			t.Fatalf("got error %v and written = %t, want a definite failure", err, reportedWritten)
 		}
 		checkError(t, err, "nothing was written")
-		wantRecorded = "nothing was written"
+		checkRecordedOutcome(t, options.AuditLog, "nothing was written")
 	}
+	if !reportedWritten {
+		checkWriteWasNotRepeated(t, options.AuditLog)
+	}
+}
 
-	// The audit log starts with the first write's intent and outcome. A write is never sent again.
-	data, _ := os.ReadFile(options.AuditLog)
-	records := slices.Collect(strings.Lines(string(data)))
-	if len(records) < 2 || !strings.Contains(records[1], wantRecorded) {
-		t.Errorf("got the audit log\n%swant %q in its second record", data, wantRecorded)
+// firstWriteOf returns the plan's first operation that isn't just a version check.
+func firstWriteOf(plan *model.Plan) model.Op {
+	i := slices.IndexFunc(plan.Writes, func(w model.PlannedWrite) bool { return w.Op.Kind.Writes() })
+	return plan.Writes[i].Op
+}
+
+// readAuditRecords returns the lines of an audit log. Each write leaves two: its intent, then its outcome.
+func readAuditRecords(t *testing.T, path string) []string {
+	t.Helper()
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
 	}
-	if !reportedWritten && len(records) != 2 {
-		t.Errorf("got the audit log\n%swant only one attempt", data)
+	return slices.Collect(strings.Lines(string(data)))
+}
+
+// checkRecordedOutcome checks what the audit log says about the first write.
+func checkRecordedOutcome(t *testing.T, auditLog, want string) {
+	t.Helper()
+	records := readAuditRecords(t, auditLog)
+	if len(records) < 2 {
+		t.Fatalf("got the audit records %q, want an intent and an outcome", records)
+	}
+	if outcome := records[1]; !strings.Contains(outcome, want) {
+		t.Errorf("got the outcome %s, want it to contain %q", outcome, want)
+	}
+}
+
+func checkWriteWasNotRepeated(t *testing.T, auditLog string) {
+	t.Helper()
+	if records := readAuditRecords(t, auditLog); len(records) != 2 {
+		t.Errorf("got the audit records %q, want only one intent and its outcome", records)
 	}
 }
 
@@ -134,8 +184,8 @@ func TestOutageAfterWriteLeavesOutcomeUnknown(t *testing.T) {
 	}
 }
 
-// An expiringSource fails the reads that follow a batch step, as if each session ended and was replaced
-// at once.
+// An expiringSource fails the reads with which kstate waits for the controller to finish an election,
+// as if each session ended and was replaced at once.
 type expiringSource struct{ admin.Source }
 
 func (s expiringSource) Do(call *model.Call) model.Result {

@@ -36,21 +36,27 @@ func newDeletionTest(t *testing.T) *deletionTest {
 	}
 }
 
-// typing returns the options of an operator who types this at the prompt, and doesn't wait for the outcome.
-func (d *deletionTest) typing(typed string) admin.RunOptions {
+// withoutPrompt returns the options of an operator who has passed --yes, and doesn't wait for the outcome.
+func (d *deletionTest) withoutPrompt() admin.RunOptions {
 	return admin.RunOptions{
 		AuditLog: d.auditLog,
 		Show: func(*model.Plan) error {
 			d.calls = append(d.calls, "show")
 			return nil
 		},
-		Ask: func(string) (string, error) {
-			d.calls = append(d.calls, "ask")
-			return typed, nil
-		},
 		Wrote:  func() { d.calls = append(d.calls, "wrote") },
 		Report: func(admin.Progress) {},
 	}
+}
+
+// typing is like withoutPrompt, but the operator is prompted, and types the given text.
+func (d *deletionTest) typing(typed string) admin.RunOptions {
+	options := d.withoutPrompt()
+	options.Ask = func(string) (string, error) {
+		d.calls = append(d.calls, "ask")
+		return typed, nil
+	}
+	return options
 }
 
 func (d *deletionTest) deleteTopic(topic string, options admin.RunOptions) (*admin.Progress, error) {
@@ -62,6 +68,13 @@ func (d *deletionTest) deleteTopic(topic string, options admin.RunOptions) (*adm
 func (d *deletionTest) isMarkedForDeletion(topic string) bool {
 	_, code := d.store.Exists(model.DeleteTopicPath(topic))
 	return code == server.OK
+}
+
+// removeRequest removes a topic's deletion request, if there is one, and leaves the topic alone.
+func (d *deletionTest) removeRequest(topic string) {
+	if d.isMarkedForDeletion(topic) {
+		d.store.Apply(0, server.Delete(model.DeleteTopicPath(topic), server.AnyVersion))
+	}
 }
 
 func (d *deletionTest) checkCalls(want ...string) {
@@ -121,21 +134,20 @@ func TestRunWritesOnlyAfterConfirmation(t *testing.T) {
 	}
 }
 
+// With a timeout, Run waits for the change to end, and reports how it did. No controller runs here, so the
+// test ends the deletion the way a controller refuses one: the request disappears, and the topic stays.
 func TestRunFollowsChangeToItsEnd(t *testing.T) {
 	d := newDeletionTest(t)
-	options := d.typing("")
-	options.Ask = nil // as with --yes
+	options := d.withoutPrompt()
 	options.Timeout = labtest.Timeout
-	options.Report = func(admin.Progress) {
-		if d.isMarkedForDeletion("payments") {
-			d.store.Apply(0, server.Delete(model.DeleteTopicPath("payments"), server.AnyVersion))
-		}
-	}
+	// The first progress report shows that Run has written the request, and is waiting.
+	options.Report = func(admin.Progress) { d.removeRequest("payments") }
 
 	end, err := d.deleteTopic("payments", options)
 
-	// Depending on timing, the error blames the controller or someone else for removing the request.
-	checkError(t, err, " the request")
+	// Depending on timing, the error says that the controller or that someone else has removed the request.
+	const commonToBothErrors = " the request"
+	checkError(t, err, commonToBothErrors)
 	if end == nil || end.Result != admin.Refused {
 		t.Errorf("got the end %+v, want Refused", end)
 	}
