@@ -47,6 +47,47 @@ const (
 
 var bothHybrid = [2]Mode{HybridMode, HybridMode}
 
+// healthyDualWrite returns a moment at which the copy is long done, and all is well. Controller 3001 is
+// active, all controllers respond, and both brokers are in hybrid mode and receive metadata.
+func healthyDualWrite() moment {
+	return moment{
+		owner:        kraftLeader,
+		migration:    migrationCopied,
+		age:          pastAllTimeouts,
+		dualWrite:    true,
+		leader:       &Leader{ID: 3001, Epoch: 4, Brokers: []int32{1, 2}},
+		modes:        bothHybrid,
+		metadataSync: SyncConfirmed,
+		contact:      Answered,
+	}
+}
+
+// afterLastWrite returns a moment long after the copy, at which no controller writes to ZooKeeper, and
+// no node names an active one. Both brokers are in hybrid mode.
+func afterLastWrite(controllers Contact) moment {
+	return moment{owner: kraftLeader, migration: migrationCopied, age: pastAllTimeouts, modes: bothHybrid, contact: controllers}
+}
+
+// pastAllTimeouts is longer than kstate allows for any step of this small migration.
+const pastAllTimeouts = 100 * time.Second
+
+// These methods return a changed copy of a moment.
+
+func (m moment) withAge(age time.Duration) moment {
+	m.age = age
+	return m
+}
+
+func (m moment) withBrokerModes(broker1, broker2 Mode) moment {
+	m.modes = [2]Mode{broker1, broker2}
+	return m
+}
+
+func (m moment) withMetadataSync(sync MetadataSync) moment {
+	m.metadataSync = sync
+	return m
+}
+
 // observation returns what kstate observes at this moment.
 func (m moment) observation() Observation {
 	seen := Observation{Cluster: m.cluster(), Nodes: map[int32]*Node{}, Quorum: Quorum{Leader: m.leader}}

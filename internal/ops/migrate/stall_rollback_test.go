@@ -5,97 +5,70 @@ import (
 	"time"
 )
 
-// These tests check that the status tells progress from a stall during a rollback, and gives
-// the right next step. A moment (moment_test.go) is what ZooKeeper shows, how long ago that was written,
-// and what brokers 1 and 2 and the KRaft controllers respond.
+// A rollback stops the KRaft controllers, resets the znodes with "kstate migrate back", and restarts the
+// brokers without the migration flag. These tests check that the status gives the right next step at each
+// point. A moment (moment_test.go) describes a migration with brokers 1 and 2, and what its KRaft controllers
+// respond. A hybrid broker runs in ZooKeeper mode, and still has the flag.
+
+// controllersUnknown means that kstate has no address for the KRaft controllers, so it can't query them.
+const controllersUnknown Contact = ""
+
+// rolledBack returns a moment at which a broker is the controller again, and /migration is gone.
+func rolledBack(controllers Contact) moment {
+	return moment{owner: zkController, age: pastAllTimeouts, contact: controllers}
+}
 
 func TestStatusGuidesRollback(t *testing.T) {
-	firstLeader := &Leader{ID: 3001, Epoch: 4, Brokers: []int32{1, 2}}
-
 	runStallCases(t, []stallCase{
 		{
-			name: "controllers are stopped",
-			moment: moment{
-				owner:     kraftLeader,
-				migration: migrationCopied,
-				age:       100 * time.Second,
-				modes:     bothHybrid,
-				contact:   NoAnswer,
-			},
-			want: []string{"No KRaft controller answers", "Next: kstate migrate back, "},
+			name:   "broker is down in dual write",
+			moment: healthyDualWrite().withBrokerModes(Down, HybridMode),
+			want:   []string{"Go back: yes, but first start broker 1"},
 		},
 		{
-			name: "znodes are rolled back but brokers still have the flag",
-			moment: moment{
-				owner:   zkController,
-				age:     100 * time.Second,
-				modes:   bothHybrid,
-				contact: NoAnswer,
+			name:   "controllers are stopped",
+			moment: afterLastWrite(NoAnswer),
+			want: []string{
+				"No KRaft controller answers",
+				"Next: kstate migrate back, if you have stopped the controllers to roll back",
 			},
-			want: []string{"you are back", "Next: restart broker 1 without the migration flag"},
 		},
 		{
-			name: "znodes are rolled back and a broker is down",
-			moment: moment{
-				owner:   zkController,
-				age:     100 * time.Second,
-				modes:   [2]Mode{Down, HybridMode},
-				contact: NoAnswer,
+			name:   "znodes are rolled back but brokers still have the flag",
+			moment: rolledBack(NoAnswer).withBrokerModes(HybridMode, HybridMode),
+			want: []string{
+				"you are back, but the migration flag is still on brokers 1, 2",
+				"Next: restart broker 1 without the migration flag",
 			},
-			want: []string{"Next: start broker 1 without", "controller.listener.names"},
 		},
 		{
-			name: "broker is down in dual write",
-			moment: moment{
-				owner:        kraftLeader,
-				migration:    migrationCopied,
-				age:          100 * time.Second,
-				dualWrite:    true,
-				leader:       firstLeader,
-				modes:        [2]Mode{Down, HybridMode},
-				metadataSync: SyncConfirmed,
-				contact:      Answered,
+			name:   "znodes are rolled back and a broker is down",
+			moment: rolledBack(NoAnswer).withBrokerModes(Down, HybridMode),
+			want: []string{
+				"Next: start broker 1 without the migration flag, controller.quorum.voters and controller.listener.names",
 			},
-			want: []string{"Go back: yes, but first start broker 1"},
 		},
 		{
-			name: "no controller responds and no broker has the flag",
-			moment: moment{
-				owner:   zkController,
-				age:     100 * time.Second,
-				modes:   [2]Mode{ZooKeeperMode, ZooKeeperMode},
-				contact: NoAnswer,
-			},
-			want: []string{"none answers: their server.log"},
+			// This looks the same as a new migration whose controllers have failed to start.
+			name:   "no controller responds and no broker has the flag",
+			moment: rolledBack(NoAnswer).withBrokerModes(ZooKeeperMode, ZooKeeperMode),
+			want:   []string{"if you have started the KRaft controllers, none answers: their server.log says why"},
 		},
 		{
-			name: "rollback is complete",
-			moment: moment{
-				owner: zkController,
-				age:   100 * time.Second,
-				modes: [2]Mode{ZooKeeperMode, ZooKeeperMode},
-			},
-			want: []string{"delete the log directories", "meta.properties"},
+			name:   "rollback is complete",
+			moment: rolledBack(controllersUnknown).withBrokerModes(ZooKeeperMode, ZooKeeperMode),
+			want:   []string{"first delete the log directories of the KRaft controllers whose meta.properties"},
 		},
 	})
 }
 
 // Without a login, kstate can't roll back the znodes. It must say so before it advises stopping anything.
 func TestRollbackNeedsZooKeeperLogin(t *testing.T) {
-	seen := moment{
-		owner:        kraftLeader,
-		migration:    migrationCopied,
-		age:          time.Hour,
-		dualWrite:    true,
-		leader:       &Leader{ID: 3001, Epoch: 4},
-		modes:        bothHybrid,
-		metadataSync: SyncConfirmed,
-		contact:      Answered,
-	}.observation()
+	seen := healthyDualWrite().withAge(time.Hour).observation()
 	seen.LacksLogin = true
 
-	reason := StatusOf(seen).Back.Reason
+	rollbackAdvice := StatusOf(seen).Back.Reason
 
-	checkInOrder(t, reason, "--jaas")
-	checkAbsent(t, reason, "stop")
+	checkContains(t, rollbackAdvice, "pass --jaas")
+	checkAbsent(t, rollbackAdvice, "stop")
 }

@@ -35,6 +35,13 @@ func findingNames(r *Report) []string {
 	return names
 }
 
+func checkContains(t *testing.T, text, phrase string) {
+	t.Helper()
+	if !strings.Contains(text, phrase) {
+		t.Errorf("%q is missing in:\n%s", phrase, text)
+	}
+}
+
 // checkInOrder checks that text contains the phrases, in the given order.
 func checkInOrder(t *testing.T, text string, phrases ...string) {
 	t.Helper()

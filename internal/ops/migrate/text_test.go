@@ -7,11 +7,16 @@ import (
 )
 
 // These tests check the printed report and status for a healthy cluster with some znodes changed.
-// A change is "PATH DATA"; znode_helpers_test.go describes the cluster and the named changes.
+// A change is "PATH DATA", or one of the names from znode_helpers_test.go. Of those, kraftController has
+// taken over /controller, and copyDone is a /migration which says that the metadata has been copied.
 
 // A fix must not disrupt a running migration, nor elect a controller that would empty a damaged topic.
 func TestReportSuggestsNoHarmfulFix(t *testing.T) {
-	const repairFirst = "Fix: First write back what the topics above have lost"
+	const (
+		invalidController = "/controller x"
+		invalidTopic      = "/brokers/topics/t x"
+		repairFirst       = "Fix: First write back what the topics above have lost"
+	)
 	tests := []struct {
 		name       string
 		changes    []string
@@ -27,11 +32,19 @@ func TestReportSuggestsNoHarmfulFix(t *testing.T) {
 				"No broker is registered in ZooKeeper",
 				"Broker 1 is not registered",
 			},
-			wantAbsent: []string{"left behind", "Stop all", "in charge", "is up", "is down but", "Fix:"},
+			wantAbsent: []string{
+				// These words belong to findings that apply only before a migration has begun.
+				"left behind", // "/migration was left behind by an earlier migration"
+				"Stop all",    // "Stop all KRaft controllers, then remove it"
+				"in charge",   // "... the old one would stay in charge"
+				"is up",       // "No broker is up"
+				"is down but", // "Broker 1 is down but hosts replicas"
+				"Fix:",
+			},
 		},
 		{
 			name:       "metadata is being copied",
-			changes:    []string{kraftController, strings.Replace(copyDone, "178", "-1", 1)},
+			changes:    []string{kraftController, migrationAtOffset(-1)},
 			want:       []string{"A migration has begun already"},
 			wantAbsent: []string{"Fix:"},
 		},
@@ -44,12 +57,12 @@ func TestReportSuggestsNoHarmfulFix(t *testing.T) {
 		{
 			name:       "leftover of an earlier migration",
 			changes:    []string{copyDone},
-			want:       []string{"left behind", "Fix: Stop all KRaft controllers"},
+			want:       []string{"/migration was left behind", "Fix: Stop all KRaft controllers"},
 			wantAbsent: []string{"has begun already"},
 		},
 		{
 			name:    "topic without ID and invalid /controller",
-			changes: []string{topicWithoutID, "/controller x"},
+			changes: []string{topicWithoutID, invalidController},
 			want:    []string{"Topic t has no id", "/controller names no broker", repairFirst},
 		},
 		{
@@ -59,13 +72,13 @@ func TestReportSuggestsNoHarmfulFix(t *testing.T) {
 		},
 		{
 			name:       "topic without ID is being deleted anyway",
-			changes:    []string{topicWithoutID, "/controller x", "/admin/delete_topics/t"},
+			changes:    []string{topicWithoutID, invalidController, "/admin/delete_topics/t"},
 			want:       []string{"/controller names no broker", "Fix: Delete it"},
 			wantAbsent: []string{repairFirst},
 		},
 		{
 			name:    "invalid topic and invalid /controller",
-			changes: []string{"/brokers/topics/t x", "/controller x"},
+			changes: []string{invalidTopic, invalidController},
 			want:    []string{"topic t can't be read", "/controller names no broker", repairFirst},
 		},
 		{
@@ -88,6 +101,8 @@ func TestReportSuggestsNoHarmfulFix(t *testing.T) {
 	}
 }
 
+// If kstate can't tell the phase of a migration, the status lists the possible ones: "Either A; or B".
+// Its line "Go back" says whether a rollback is safe.
 func TestStatusSaysWhatIsNotKnown(t *testing.T) {
 	tests := []struct {
 		name       string
@@ -106,8 +121,8 @@ func TestStatusSaysWhatIsNotKnown(t *testing.T) {
 			name:    "unreadable /migration",
 			changes: []string{unreadable("/migration")},
 			want: []string{
-				"Either no",
-				"or the new controllers wait",
+				"Either no migration is under way",
+				"or the new controllers wait until all brokers are ready",
 				"Not known: what is in /migration",
 				"Go back:  no, permission denied on /migration",
 			},
@@ -116,7 +131,11 @@ func TestStatusSaysWhatIsNotKnown(t *testing.T) {
 		{
 			name:    "invalid /migration",
 			changes: []string{"/migration {"},
-			want:    []string{"Either no", "or the new controllers wait", "Not known: what /migration means"},
+			want: []string{
+				"Either no migration is under way",
+				"or the new controllers wait until all brokers are ready",
+				"Not known: what /migration means",
+			},
 		},
 		{
 			name:    "KRaft controller without /migration",
@@ -131,14 +150,14 @@ func TestStatusSaysWhatIsNotKnown(t *testing.T) {
 			name:       "KRaft controller with invalid /migration",
 			changes:    []string{kraftController, "/migration {"},
 			want:       []string{"Either the metadata is being copied", "or the migration is finalized"},
-			wantAbsent: []string{"no migration is"},
+			wantAbsent: []string{"no migration is under way"},
 		},
 		{
 			name:    "unreadable /controller",
 			changes: []string{unreadable("/controller"), copyDone},
 			want: []string{
-				"Either no",
-				"or the new controllers wait",
+				"Either no migration is under way",
+				"or the new controllers wait until all brokers are ready",
 				"or the migration is finalized",
 				"Not known: what is in /controller",
 			},
@@ -148,14 +167,14 @@ func TestStatusSaysWhatIsNotKnown(t *testing.T) {
 			changes: []string{kraftController, copyDone, unreadable("/brokers/topics/t/partitions/0/state")},
 			want: []string{
 				"Not known: the controller epochs of all partitions",
-				"Go back:  no, permission denied on",
+				"Go back:  no, permission denied on /brokers/topics/t/partitions/0/state",
 			},
 		},
 		{
 			name:    "no node was queried",
 			changes: []string{kraftController, copyDone},
 			want: []string{
-				"Either the copy",
+				"Either the copy is being written back to ZooKeeper",
 				"or the migration is finalized",
 				"Go back:  not known, the migration may be finalized already",
 			},
@@ -172,8 +191,8 @@ func TestStatusSaysWhatIsNotKnown(t *testing.T) {
 		},
 		{
 			name:       "leftover /migration with offset 0",
-			changes:    []string{strings.Replace(copyDone, "178", "0", 1)},
-			want:       []string{"Either no"},
+			changes:    []string{migrationAtOffset(0)},
+			want:       []string{"Either no migration is under way"},
 			wantAbsent: []string{"Danger"},
 		},
 		{
@@ -188,7 +207,7 @@ func TestStatusSaysWhatIsNotKnown(t *testing.T) {
 			want: []string{
 				"Danger: The controller can't change some partitions now",
 				"Run kstate migrate back",
-				"Go back:  you are back",
+				"Go back:  you are back, but the controller's epoch is too low",
 			},
 			wantAbsent: []string{"nothing to go back"},
 		},

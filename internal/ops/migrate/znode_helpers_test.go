@@ -3,6 +3,7 @@ package migrate
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"os"
 	"slices"
@@ -35,6 +36,12 @@ const (
 	// Topic t has lost its ID.
 	topicWithoutID = `/brokers/topics/t {"partitions":{"0":[1]}}`
 )
+
+// migrationAtOffset is like copyDone, but with another offset. That is -1 until the copy is done.
+func migrationAtOffset(offset int) string {
+	return fmt.Sprintf(`/migration {"version":0,"kraft_controller_id":3000,"kraft_controller_epoch":2,`+
+		`"kraft_metadata_offset":%d,"kraft_metadata_epoch":2}`, offset)
+}
 
 func deleted(path string) string { return "-" + path }
 
