@@ -2,12 +2,19 @@ package migrate
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 )
 
-// These tests check what keeps a rollback from doing harm. They start from a healthy cluster in which
-// the changes kraftController and copyDone (see znode_helpers_test.go) stand for a running migration.
+// Back checks whether a migration to KRaft may be rolled back, and returns any obstacle and warnings.
+// These tests check what keeps a rollback from doing harm. observationWith (see znode_helpers_test.go)
+// returns a healthy cluster with the given znodes, each written as "PATH DATA".
+
+// observeRunningMigration returns a migration in which a KRaft controller has taken over, and /migration
+// says that the metadata has been copied. No broker or controller has been queried.
+func observeRunningMigration(t *testing.T, changes ...string) Observation {
+	t.Helper()
+	return observationWith(t, append([]string{kraftController, copyDone}, changes...)...)
+}
 
 // A rollback has to raise /controller_epoch above every KRaft epoch, wherever that is recorded.
 func TestBackFindsHighestKRaftEpoch(t *testing.T) {
@@ -23,64 +30,70 @@ func TestBackFindsHighestKRaftEpoch(t *testing.T) {
 }
 
 func TestBackIsRefusedDuringDualWrite(t *testing.T) {
-	tests := []struct {
-		name         string
-		brokers      map[int32]*Node
-		wantObstacle string
-	}{
-		{"brokers were not queried", nil, "stop all KRaft controllers first"},
-		{"broker is in KRaft mode", map[int32]*Node{9: {ID: 9, Mode: KRaftMode}}, "says what to do first"},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			seen := observationWith(t, kraftController, copyDone)
-			seen.Cluster.SetDualWrite(true)
-			seen.Nodes = tt.brokers
+	t.Run("brokers were not queried", func(t *testing.T) {
+		seen := observeRunningMigration(t)
+		seen.Cluster.SetDualWrite(true)
 
-			checkInOrder(t, Back(seen).Obstacle, tt.wantObstacle)
-		})
-	}
+		checkContains(t, Back(seen).Obstacle, "stop all KRaft controllers first")
+	})
+
+	t.Run("broker is in KRaft mode", func(t *testing.T) {
+		seen := observeRunningMigration(t)
+		seen.Cluster.SetDualWrite(true)
+		seen.Nodes = map[int32]*Node{9: {ID: 9, Mode: KRaftMode}}
+
+		checkContains(t, Back(seen).Obstacle, "kstate migrate status says what to do first")
+	})
 }
 
 func TestBackWarnsIfNoControllerWasQueried(t *testing.T) {
-	seen := observationWith(t, kraftController, copyDone)
+	seen := observeRunningMigration(t)
 	seen.Cluster.SetDualWrite(false)
 
-	checkInOrder(t, fmt.Sprint(Back(seen).Warnings), "can't see whether a KRaft controller is running")
+	checkContains(t, fmt.Sprint(Back(seen).Warnings), "can't see whether a KRaft controller is running")
 }
 
 func TestBackWarnsOfUnregisteredBrokers(t *testing.T) {
-	tests := []struct {
-		name        string
-		brokers     map[int32]*Node
-		wantWarning string
-	}{
-		{"brokers were not queried", nil, "if you have finalized the migration"},
-		{"no broker responded", map[int32]*Node{}, "start it in ZooKeeper mode only"},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			seen := observationWith(t, kraftController, copyDone, deleted("/brokers/ids"))
-			seen.Nodes = tt.brokers
+	t.Run("brokers were not queried", func(t *testing.T) {
+		seen := observeRunningMigration(t, deleted("/brokers/ids"))
 
-			checkInOrder(t, fmt.Sprint(Back(seen).Warnings), tt.wantWarning)
-		})
-	}
+		checkContains(t, fmt.Sprint(Back(seen).Warnings), "if you have finalized the migration, don't go back")
+	})
+
+	t.Run("no broker responded", func(t *testing.T) {
+		seen := observeRunningMigration(t, deleted("/brokers/ids"))
+		seen.Nodes = map[int32]*Node{} // they were queried, without any result
+
+		checkContains(t, fmt.Sprint(Back(seen).Warnings), "did not answer: start it in ZooKeeper mode only")
+	})
 }
 
-// If the copy was skipped, the topics are deleted by the time dual write begins, even if kstate has
-// not seen them go.
+// A /migration that is left over from an earlier attempt makes the controller skip the copy. It then deletes
+// all topics from ZooKeeper before dual write begins. From then on, a rollback would find no topics.
 func TestSkippedCopyBlocksRollbackOnceDualWriteBegins(t *testing.T) {
-	controller := loneController{Answers: true, Ready: true, Epoch: 2, Offset: 100, Copied: new(false)}
-	for _, dualWrite := range []bool{false, true} {
-		seen := observationWith(t, kraftController, copyDone)
-		seen.Cluster.SetDualWrite(dualWrite)
-		seen.Quorum = controller.quorum()
-
-		reason := StatusOf(seen).Back.Reason
-
-		if blocked := strings.Contains(reason, "restore them first"); blocked != dualWrite {
-			t.Errorf("with dual write %t: blocked = %t, want %[1]t: %[3]s", dualWrite, blocked, reason)
-		}
+	const topicsAreGone = "restore them first"
+	observeSkippedCopy := func(t *testing.T) Observation {
+		const epoch, offset = 2, 100 // the log hasn't reached the offset in /migration
+		seen := observeRunningMigration(t)
+		seen.Quorum = controllerThatSkippedCopy(epoch, offset).quorum()
+		return seen
 	}
+
+	t.Run("before dual write", func(t *testing.T) {
+		seen := observeSkippedCopy(t)
+		seen.Cluster.SetDualWrite(false)
+
+		rollbackVerdict := StatusOf(seen).Back
+
+		checkAbsent(t, rollbackVerdict.Reason, topicsAreGone)
+	})
+
+	t.Run("in dual write", func(t *testing.T) {
+		seen := observeSkippedCopy(t)
+		seen.Cluster.SetDualWrite(true)
+
+		rollbackVerdict := StatusOf(seen).Back
+
+		checkContains(t, rollbackVerdict.Reason, topicsAreGone)
+	})
 }

@@ -10,6 +10,9 @@ import (
 // migrations (see recorded_helpers_test.go). Others change the znodes of a healthy cluster with one
 // topic, t, by giving "PATH DATA" (see znode_helpers_test.go).
 
+// HighestEpoch is the highest controller epoch in the step's partition states, or the KRaft epoch if that
+// is higher. A rollback has to go above it. The values here are those in the recorded znodes. In the
+// migration named "back", the KRaft quorum had epoch 41, far above ZooKeeper's.
 func TestBackAtRecordedSteps(t *testing.T) {
 	steps := mustReadRecordedSteps(t)
 	tests := []struct {
@@ -60,15 +63,15 @@ func TestBackNeedsBrokerResponsesIfBrokerIsUnregistered(t *testing.T) {
 		"/brokers/topics/t": `{"version":3,"partitions":{"0":[1,2]},"topic_id":"fkLVZOomBwqA2buCC5ZTsA"}`,
 	}
 	ephemeralPath := "/brokers/ids/1"
-	seen := observationOf(znodes, ephemeralPath)
+	seen := observationOfOnly(znodes, ephemeralPath)
 
-	checkInOrder(t, Back(seen).Obstacle, "broker 2. Pass --bootstrap-server")
+	checkContains(t, Back(seen).Obstacle, "either down or in KRaft mode: broker 2. Pass --bootstrap-server")
 }
 
 // A rollback elects a new controller, which would empty a topic that has lost its ID. Back must report
 // such topics, and any znode that it would have to read to rule them out.
 func TestBackReportsLostTopicIDsAndUnreadableZnodes(t *testing.T) {
-	const dataWithID = ` {"version":3,"partitions":{"0":[1]},"topic_id":"XGuufBb9nPswqkTkkkw5pg"}`
+	const otherTopicWithID = `/brokers/topics/u {"version":3,"partitions":{"0":[1]},"topic_id":"XGuufBb9nPswqkTkkkw5pg"}`
 	tests := []struct {
 		name           string
 		changes        []string
@@ -81,13 +84,14 @@ func TestBackReportsLostTopicIDsAndUnreadableZnodes(t *testing.T) {
 			wantWithoutID: []string{"t"},
 		},
 		{
+			// The partitions have controller epoch 7. Only a KRaft controller can have left such a gap.
 			name:          "no ID, and partition epochs above the controller's",
 			changes:       []string{"/controller_epoch 1", topicWithoutID},
 			wantWithoutID: []string{"t"},
 		},
 		{
 			name:          "no ID while another topic has one",
-			changes:       []string{topicWithoutID, "/brokers/topics/u" + dataWithID},
+			changes:       []string{topicWithoutID, otherTopicWithID},
 			wantWithoutID: []string{"t"},
 		},
 		{
@@ -123,30 +127,43 @@ func TestBackReportsLostTopicIDsAndUnreadableZnodes(t *testing.T) {
 	}
 }
 
-// Once the KRaft controllers are stopped, Back must not refuse a rollback that the status calls safe,
-// except to ask for the same first step as the status.
+// The status gives a verdict on a rollback, and Back decides whether one may start. Once the KRaft controllers
+// are stopped, Back must not refuse what the status calls safe, except to ask for the same first step.
 func TestBackAgreesWithStatus(t *testing.T) {
 	for _, step := range mustReadRecordedSteps(t) {
-		for _, brokersQueried := range []bool{true, false} {
-			seen := step.observation()
-			seen.Quorum = Quorum{}
-			seen.Cluster.SetDualWrite(false)
-			if !brokersQueried {
-				seen.Nodes = nil
-			}
-
-			verdict := StatusOf(seen).Back
-			obstacle := Back(seen).Obstacle
-
-			isSafe := verdict.Safe != nil && *verdict.Safe
-			if !isSafe || obstacle == "" {
-				continue
-			}
-			firstStep, _, _ := strings.Cut(verdict.Reason, ", with the migration flag")
-			if !strings.HasPrefix(obstacle, firstStep) {
-				t.Errorf("%s, brokers queried: %t: Obstacle = %q, want none or %q",
-					step.Step, brokersQueried, obstacle, firstStep)
-			}
-		}
+		t.Run(step.Step, func(t *testing.T) {
+			checkBackAgreesWithStatus(t, withControllersStopped(step.observation()))
+		})
+		t.Run(step.Step+", brokers not queried", func(t *testing.T) {
+			seen := withControllersStopped(step.observation())
+			seen.Nodes = nil
+			checkBackAgreesWithStatus(t, seen)
+		})
 	}
+}
+
+// withControllersStopped removes both signs of a running KRaft controller: its responses, and its writes
+// to ZooKeeper.
+func withControllersStopped(seen Observation) Observation {
+	seen.Quorum = Quorum{}
+	seen.Cluster.SetDualWrite(false)
+	return seen
+}
+
+func checkBackAgreesWithStatus(t *testing.T, seen Observation) {
+	t.Helper()
+	verdict := StatusOf(seen).Back
+	obstacle := Back(seen).Obstacle
+
+	calledSafe := verdict.Safe != nil && *verdict.Safe
+	if want := firstStepOf(verdict); calledSafe && obstacle != "" && !strings.HasPrefix(obstacle, want) {
+		t.Errorf("Obstacle = %q, want none or %q", obstacle, want)
+	}
+}
+
+// firstStepOf returns a verdict's advice without its details. For example, it shortens
+// "restart broker 1 in ZooKeeper mode first, with the migration flag" to the part before the comma.
+func firstStepOf(verdict Verdict) string {
+	step, _, _ := strings.Cut(verdict.Reason, ", with the migration flag")
+	return step
 }

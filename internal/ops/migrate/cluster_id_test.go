@@ -15,7 +15,8 @@ import (
 // this by the cluster ID. The fake brokers belong to cluster "ours", and the fake controllers to "theirs".
 
 func TestBrokersOfAnotherClusterAreRejected(t *testing.T) {
-	broker := startMetadataBroker(t, 0, namesZKController)
+	const anyLeaderEpoch = 0
+	broker := startMetadataBroker(t, anyLeaderEpoch, namesZKController)
 
 	err := observeNodesWith(t.Context(), newPlaintextClient(t, broker), &Observation{}, queryInputs{clusterID: "staging"})
 
@@ -35,34 +36,57 @@ func TestControllersOfAnotherClusterAreDetected(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			controller := startTheirController(t, tt.describeError)
 
-			// If ZooKeeper has the same cluster ID, the controller is treated as usual.
-			seen := observeBeforeTakeover(t, controller, "theirs")
-			text := statusOnOneLine(t, StatusOf(seen))
-			checkInOrder(t, text, "wait")
-			checkAbsent(t, text, "another cluster id")
-			checkInOrder(t, Back(seen).Obstacle, "stop all")
-
-			// Otherwise, kstate must not advise stopping or restarting it.
-			seen = observeBeforeTakeover(t, controller, "ours")
-			text = statusOnOneLine(t, StatusOf(seen))
-			checkInOrder(t, text,
-				"controller 3001 at "+controller+" has another cluster id ("+tt.wantShownID+") than ZooKeeper (ours)",
-				"Next: check whether", "Only if", "with cluster id ours")
-			checkAbsent(t, text, "stop the KRaft controllers", "restart it")
-			checkAbsent(t, Back(seen).Obstacle, "stop all")
-
-			// After a takeover, the mismatch is an error.
-			err := observeNodesWith(t.Context(), connectToMetadataBroker(t, namesZKController), &Observation{}, queryInputs{
-				clusterID:           "ours",
-				kraftOwnsController: true,
-				fileSettings:        map[string]string{votersSetting: "3001@" + controller},
-			})
-			checkInOrder(t, fmt.Sprint(err), controller+" has another cluster id")
+			t.Run("same cluster", func(t *testing.T) { testControllerOfSameCluster(t, controller) })
+			t.Run("before a takeover", func(t *testing.T) { testForeignControllerIsLeftAlone(t, controller, tt.wantShownID) })
+			t.Run("after a takeover", func(t *testing.T) { testForeignControllerIsError(t, controller) })
 		})
 	}
 }
 
-// startTheirController starts a fake controller of cluster "theirs".
+// If ZooKeeper has the controller's cluster ID, kstate gives its usual advice.
+func testControllerOfSameCluster(t *testing.T, controller string) {
+	seen := observeBeforeTakeover(t, controller, "theirs")
+
+	status := statusOnOneLine(t, StatusOf(seen))
+	rollbackObstacle := Back(seen).Obstacle
+
+	checkContains(t, status, "The new controllers wait until all brokers are ready")
+	checkAbsent(t, status, "another cluster id")
+	checkContains(t, rollbackObstacle, "stop all KRaft controllers first")
+}
+
+// The controller may be serving another cluster, so kstate must not simply advise stopping or restarting it.
+func testForeignControllerIsLeftAlone(t *testing.T, controller, wantShownID string) {
+	seen := observeBeforeTakeover(t, controller, "ours")
+
+	status := statusOnOneLine(t, StatusOf(seen))
+	rollbackObstacle := Back(seen).Obstacle
+
+	checkInOrder(t, status,
+		"controller 3001 at "+controller+" has another cluster id ("+wantShownID+") than ZooKeeper (ours)",
+		"Next: check whether you meant",
+		"Only if those controllers are new and serve no other cluster",
+		"format them with cluster id ours")
+	checkAbsent(t, status, "stop the KRaft controllers", "restart it")
+	checkAbsent(t, rollbackObstacle, "stop all")
+}
+
+// Once a KRaft controller has taken over our ZooKeeper, a foreign one can only mean a wrong address.
+func testForeignControllerIsError(t *testing.T, controller string) {
+	ourBrokers := connectToMetadataBroker(t, namesZKController)
+	inputs := queryInputs{
+		clusterID:           "ours",
+		kraftOwnsController: true,
+		fileSettings:        map[string]string{votersSetting: "3001@" + controller},
+	}
+
+	err := observeNodesWith(t.Context(), ourBrokers, &Observation{}, inputs)
+
+	checkContains(t, fmt.Sprint(err), controller+" has another cluster id")
+}
+
+// startTheirController starts a fake controller of cluster "theirs". Even if it hides that ID, it
+// rejects a Fetch request that names another one.
 func startTheirController(t *testing.T, describeError int16) (address string) {
 	return startFakeNode(t, func(req kmsg.Request, resp kmsg.Response) {
 		switch resp := resp.(type) {
@@ -79,13 +103,16 @@ func startTheirController(t *testing.T, describeError int16) (address string) {
 	})
 }
 
-// observeBeforeTakeover observes a migration that waits for the controller at the given address, with
-// clusterID in ZooKeeper. An earlier check has suspected a stall, so this one can confirm it.
+// observeBeforeTakeover observes a migration whose brokers are ready. It waits for the KRaft controller at
+// the given address, which lacks the migration flag. ZooKeeper has the given cluster ID.
 func observeBeforeTakeover(t *testing.T, controller, clusterID string) Observation {
-	seen := moment{owner: zkController, migration: migrationInitial, age: time.Second, modes: bothHybrid}.observation()
+	justBegun := moment{owner: zkController, migration: migrationInitial, age: time.Second, modes: bothHybrid}
+	seen := justBegun.observation()
 	seen.Cluster.Apply(model.Znode{Path: model.ClusterIDPath, Data: model.EncodeClusterID(clusterID)})
-	seen.Quorum.Controllers = Controllers{{ID: 3001, Address: controller, Contact: Answered, Flag: new(false)}}
+	seen.Quorum.Controllers = Controllers{{ID: 3001, Address: controller, Contact: Answered, Flag: new(withoutFlag)}}
+	seen.SuspectedEarlier = []Danger{Stalled} // a stall is reported only when it is seen a second time
+
+	// This queries the controller for its cluster ID.
 	seen.Quorum.markForeignControllers(t.Context(), newPlaintextClient(t, controller), clusterID)
-	seen.SuspectedEarlier = []Danger{Stalled}
 	return seen
 }

@@ -17,17 +17,20 @@ import (
 // In dual-write mode, the KRaft controller sends metadata to the brokers in ZooKeeper mode. These tests
 // check how kstate finds out whether it arrives, and that no broker may be stopped unless it does.
 
-// The IDs that a fake broker gives as the controller's. One that a KRaft controller has reached names a
-// random broker each time. Otherwise it names the old controller, or none.
-var (
-	reachedByKRaft    = []int32{1, 2}
-	namesZKController = []int32{1}
-	namesNoController = []int32{-1}
-)
+// A controllerNamer returns the controller ID for a fake broker's next Metadata response.
+type controllerNamer func() int32
+
+// namesRandomBroker is what a real broker does once a KRaft controller has reached it. kstate recognizes
+// that by asking several times.
+func namesRandomBroker() int32 { return 1 + rand.Int32N(2) }
+
+// Until then, a broker keeps naming the old controller, or none.
+func namesZKController() int32 { return 1 }
+func namesNoController() int32 { return -1 }
 
 // startMetadataBroker starts a fake hybrid broker of cluster "ours", which stands in for both brokers 1
 // and 2. It claims to know every topic, with one partition at the given leader epoch.
-func startMetadataBroker(t *testing.T, leaderEpoch int32, controllerIDs []int32) (address string) {
+func startMetadataBroker(t *testing.T, leaderEpoch int32, nameController controllerNamer) (address string) {
 	address = startFakeNode(t, func(req kmsg.Request, resp kmsg.Response) {
 		switch resp := resp.(type) {
 		case *kmsg.ApiVersionsResponse:
@@ -35,10 +38,9 @@ func startMetadataBroker(t *testing.T, leaderEpoch int32, controllerIDs []int32)
 			resp.ZkMigrationReady = true
 
 		case *kmsg.MetadataResponse:
-			resp.Brokers = brokersAt(address, address)
+			resp.Brokers = brokersAt(address, address) // brokers 1 and 2
 			resp.ClusterID = new("ours")
-			// If the IDs were given in turn, two concurrent queries could each get the same one every time.
-			resp.ControllerID = controllerIDs[rand.IntN(len(controllerIDs))]
+			resp.ControllerID = nameController()
 			for _, topic := range req.(*kmsg.MetadataRequest).Topics {
 				resp.Topics = append(resp.Topics, kmsg.MetadataResponseTopic{
 					Topic:      topic.Topic,
@@ -51,14 +53,15 @@ func startMetadataBroker(t *testing.T, leaderEpoch int32, controllerIDs []int32)
 }
 
 // connectToMetadataBroker returns a client for a new fake broker whose partitions have leader epoch 0.
-func connectToMetadataBroker(t *testing.T, controllerIDs []int32) *client.Client {
-	return newPlaintextClient(t, startMetadataBroker(t, 0, controllerIDs))
+func connectToMetadataBroker(t *testing.T, nameController controllerNamer) *client.Client {
+	return newPlaintextClient(t, startMetadataBroker(t, 0, nameController))
 }
 
 // dualWriteWithTopicAt returns a cluster in dual-write mode whose topic t was created at czxid. Only
 // a topic created after takeoverZxid can prove that the current controller reaches a broker.
 func dualWriteWithTopicAt(czxid int64) *state.Cluster {
-	cluster := moment{owner: kraftLeader, migration: migrationCopied, dualWrite: true}.cluster()
+	justAfterTakeover := healthyDualWrite().withAge(0)
+	cluster := justAfterTakeover.cluster()
 	cluster.Apply(model.Znode{
 		Path: "/brokers/topics/t",
 		Data: []byte(`{"partitions":{"0":[1]}}`),
@@ -67,28 +70,31 @@ func dualWriteWithTopicAt(czxid int64) *state.Cluster {
 	return cluster
 }
 
+func dualWriteWithNewTopic() *state.Cluster { return dualWriteWithTopicAt(takeoverZxid + 1) }
+func dualWriteWithOldTopic() *state.Cluster { return dualWriteWithTopicAt(takeoverZxid - 1) }
+
+// In ZooKeeper, t-0 reached leader epoch 3 long ago. Topic u is new, and u-0 has just reached epoch 4.
 func TestQueryMetadataSync(t *testing.T) {
 	tests := []struct {
-		name          string
-		leaderEpoch   int32 // in the broker's metadata
-		controllerIDs []int32
-		want          MetadataSync
+		name           string
+		leaderEpoch    int32 // in the broker's metadata
+		nameController controllerNamer
+		want           MetadataSync
 	}{
-		{"up to date", 4, reachedByKRaft, SyncConfirmed},
-		{"lacks a recent change", 3, reachedByKRaft, SyncLagging},
+		{"up to date", 4, namesRandomBroker, SyncConfirmed},
+		{"lacks a recent change", 3, namesRandomBroker, SyncLagging},
 		{"still names the old controller", 3, namesZKController, SyncNeverStarted},
 		{"names no controller", 3, namesNoController, SyncNeverStarted},
-		{"lacks an old change", 2, reachedByKRaft, SyncOutdated},
+		{"lacks an old change", 2, namesRandomBroker, SyncOutdated},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			// In ZooKeeper, t-0 reached leader epoch 3 long ago. Topic u is new, and u-0 has just reached 4.
 			changes := &recentChanges{
 				settled: leaderEpochs{"t": {0: 3}},
 				recent:  leaderEpochs{"u": {0: 4}},
-				created: leaderEpochs{"u": {}},
+				created: leaderEpochs{"u": {}}, // only the name counts here
 			}
-			broker := startMetadataBroker(t, tt.leaderEpoch, tt.controllerIDs)
+			broker := startMetadataBroker(t, tt.leaderEpoch, tt.nameController)
 
 			got := queryMetadataSyncAt(t.Context(), newPlaintextClient(t, broker), broker, changes)
 
@@ -99,7 +105,8 @@ func TestQueryMetadataSync(t *testing.T) {
 	}
 }
 
-// A broker is expected to know of a change only once it has had time to arrive.
+// A broker is expected to know of a change only once it has had time to arrive. A change counts as
+// recent after 2 s, when it has normally arrived, and also as settled after 45 s, when it must have.
 func TestRecentChangesDependOnAge(t *testing.T) {
 	tests := []struct {
 		age                     time.Duration
@@ -130,7 +137,7 @@ func TestRecentChangesDependOnAge(t *testing.T) {
 }
 
 func TestDeniedTopicDoesNotProveSync(t *testing.T) {
-	changes := recentChangesOf(dualWriteWithTopicAt(takeoverZxid + 1))
+	changes := recentChangesOf(dualWriteWithNewTopic())
 	denied := kmsg.MetadataResponseTopic{Topic: new("t"), ErrorCode: kerr.TopicAuthorizationFailed.Code}
 
 	got := changes.metadataSyncOf(&kmsg.MetadataResponse{Topics: []kmsg.MetadataResponseTopic{denied}})
@@ -149,11 +156,12 @@ func TestBrokerThatLacksTopicIsBehind(t *testing.T) {
 	}
 }
 
+// AgainstAStop returns an objection to stopping the given brokers, or an error if it can't tell.
 func TestStopRequiresOtherBrokersToReceiveMetadata(t *testing.T) {
-	cluster := dualWriteWithTopicAt(takeoverZxid + 1)
+	cluster := dualWriteWithNewTopic()
 
 	t.Run("broker 2 receives it", func(t *testing.T) {
-		objection, err := AgainstAStop(t.Context(), cluster, connectToMetadataBroker(t, reachedByKRaft), []int32{1})
+		objection, err := AgainstAStop(t.Context(), cluster, connectToMetadataBroker(t, namesRandomBroker), []int32{1})
 		if objection != "" || err != nil {
 			t.Errorf("stopping broker 1: got %q, %v; want no objection", objection, err)
 		}
@@ -161,7 +169,7 @@ func TestStopRequiresOtherBrokersToReceiveMetadata(t *testing.T) {
 
 	t.Run("broker 2 does not", func(t *testing.T) {
 		objection, err := AgainstAStop(t.Context(), cluster, connectToMetadataBroker(t, namesZKController), []int32{1})
-		if want := "broker 2 does not hear"; !strings.HasPrefix(objection, want) || err != nil {
+		if want := "broker 2 does not hear from the KRaft controller"; !strings.HasPrefix(objection, want) || err != nil {
 			t.Errorf("stopping broker 1: got %q, %v; want an objection that starts with %q", objection, err, want)
 		}
 	})
@@ -169,16 +177,16 @@ func TestStopRequiresOtherBrokersToReceiveMetadata(t *testing.T) {
 
 func TestStopRequiresOtherBrokersToRespond(t *testing.T) {
 	// Broker 3 is registered, but doesn't respond.
-	cluster := dualWriteWithTopicAt(takeoverZxid + 1)
+	cluster := dualWriteWithNewTopic()
 	cluster.Apply(model.Znode{
 		Path: "/brokers/ids/3",
 		Data: []byte(`{"version":2,"host":"h","port":1,"jmx_port":-1,"timestamp":"1","endpoints":["PLAINTEXT://h:1"]}`),
 		Stat: model.Stat{EphemeralOwner: 1},
 	})
-	brokers := connectToMetadataBroker(t, reachedByKRaft)
+	brokers := connectToMetadataBroker(t, namesRandomBroker)
 
 	_, err := AgainstAStop(t.Context(), cluster, brokers, []int32{1})
-	if want := "whether broker 3 hears"; err == nil || !strings.Contains(err.Error(), want) {
+	if want := "cannot tell whether broker 3 hears from the KRaft controller"; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("stopping broker 1: error = %v, want one that contains %q", err, want)
 	}
 
@@ -190,9 +198,9 @@ func TestStopRequiresOtherBrokersToRespond(t *testing.T) {
 
 // The brokers may know an older topic from an earlier controller. kstate then suggests creating a new one.
 func TestTopicFromBeforeTakeoverDoesNotAllowStop(t *testing.T) {
-	cluster := dualWriteWithTopicAt(takeoverZxid - 1)
+	cluster := dualWriteWithOldTopic()
 
-	_, err := AgainstAStop(t.Context(), cluster, connectToMetadataBroker(t, reachedByKRaft), []int32{1})
+	_, err := AgainstAStop(t.Context(), cluster, connectToMetadataBroker(t, namesRandomBroker), []int32{1})
 
 	if want := "kafka-topics.sh"; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("stopping broker 1: error = %v, want one that contains %q", err, want)
@@ -201,14 +209,14 @@ func TestTopicFromBeforeTakeoverDoesNotAllowStop(t *testing.T) {
 
 func TestEarlierTopicOfSameNameDoesNotAllowStop(t *testing.T) {
 	// Topic t is created again, with an ID that the fake broker doesn't report.
-	cluster := dualWriteWithTopicAt(takeoverZxid + 1)
+	cluster := dualWriteWithNewTopic()
 	cluster.Apply(model.Znode{
 		Path: "/brokers/topics/t",
 		Data: []byte(`{"version":3,"topic_id":"MkU3OEVBNTcwNTJENDM2Qg","partitions":{"0":[1]}}`),
-		Stat: model.Stat{Czxid: takeoverZxid + 2},
+		Stat: model.Stat{Czxid: takeoverZxid + 2}, // later than its first creation
 	})
 
-	objection, err := AgainstAStop(t.Context(), cluster, connectToMetadataBroker(t, reachedByKRaft), []int32{1})
+	objection, err := AgainstAStop(t.Context(), cluster, connectToMetadataBroker(t, namesRandomBroker), []int32{1})
 
 	if objection == "" && err == nil {
 		t.Error("stopping broker 1 is allowed, want an objection or an error")

@@ -142,7 +142,7 @@ func (s quorumScenario) observation() Observation {
 		brokerOffset += 50 // the metadata log has moved on without ZooKeeper
 	}
 
-	seen := observationOf(map[string]string{
+	seen := observationOfOnly(map[string]string{
 		"/controller":       fmt.Sprintf(controllerFormat, lastWriter, claimedEpoch),
 		"/controller_epoch": "7",
 		"/migration":        fmt.Sprintf(migrationFormat, lastWriter, claimedEpoch, writtenOffset),

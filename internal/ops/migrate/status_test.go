@@ -9,8 +9,9 @@ import (
 	"kstate/internal/diagnose/rules"
 )
 
-// These tests check what StatusOf concludes from an Observation. The recorded steps are those of
-// real migrations; see recorded_helpers_test.go.
+// These tests check what StatusOf concludes from an Observation: the possible phases of a migration to
+// KRaft, its dangers, and whether it is safe to finalize it (Finalize) or to roll it back (Back).
+// The recorded steps are those of real migrations; see recorded_helpers_test.go.
 
 func TestStatusOfRecordedMigrations(t *testing.T) {
 	steps := mustReadRecordedSteps(t)
@@ -20,40 +21,53 @@ func TestStatusOfRecordedMigrations(t *testing.T) {
 
 	for _, step := range steps {
 		t.Run(step.Step, func(t *testing.T) {
-			want := step.Want
-
 			got := StatusOf(step.observation())
 
-			if !slices.Contains(got.Phases, want.Phase) {
-				t.Errorf("Phases = %v, want them to include %s", got.Phases, want.Phase)
-			}
-			for _, phase := range got.Phases {
-				if !slices.Contains(want.Phases, phase) {
-					t.Errorf("Phases includes %s, want only phases among %v", phase, want.Phases)
-				}
-			}
-
-			// ZooKeeper alone can't show that a rollback is safe if the migration may be finalized.
-			brokersQueried := step.Nodes != nil
-			wantBackUnknown := !brokersQueried && slices.Contains(want.Phases, Finalized)
-			if !brokersQueried && got.Back.Unknown != wantBackUnknown {
-				t.Errorf("Back.Unknown = %t, want %t: %s", got.Back.Unknown, wantBackUnknown, got.Back.Reason)
-			}
-			if !wantBackUnknown {
-				checkVerdict(t, "Back", got.Back, want.Back)
-			}
-			if !brokersQueried {
-				return
-			}
-
-			checkVerdict(t, "Finalize", got.Finalize, want.Finalize)
-			if !maps.Equal(got.Modes, want.Modes) {
-				t.Errorf("Modes = %v, want %v", got.Modes, want.Modes)
-			}
-			if !slices.Equal(got.Dangers, want.Dangers) {
-				t.Errorf("Dangers = %v, want %v", got.Dangers, want.Dangers)
+			checkPossiblePhases(t, got, step)
+			if brokersQueried := step.Brokers != nil; brokersQueried {
+				checkStatusWithBrokers(t, got, step)
+			} else {
+				checkStatusFromZooKeeperAlone(t, got, step)
 			}
 		})
+	}
+}
+
+// checkPossiblePhases checks that the status lists the true phase, and otherwise only ones that look the same.
+func checkPossiblePhases(t *testing.T, got *Status, step recordedStep) {
+	t.Helper()
+	if !slices.Contains(got.Phases, step.Want.Phase) {
+		t.Errorf("Phases = %v, want them to include %s", got.Phases, step.Want.Phase)
+	}
+	for _, phase := range got.Phases {
+		if !slices.Contains(step.Want.LookalikePhases, phase) {
+			t.Errorf("Phases includes %s, want only phases among %v", phase, step.Want.LookalikePhases)
+		}
+	}
+}
+
+func checkStatusWithBrokers(t *testing.T, got *Status, step recordedStep) {
+	t.Helper()
+	want := step.Want
+	checkVerdict(t, "Back", got.Back, want.RollbackIsSafe)
+	checkVerdict(t, "Finalize", got.Finalize, want.FinalizeIsSafe)
+	if !maps.Equal(got.Modes, want.Modes) {
+		t.Errorf("Modes = %v, want %v", got.Modes, want.Modes)
+	}
+	if !slices.Equal(got.Dangers, want.Dangers) {
+		t.Errorf("Dangers = %v, want %v", got.Dangers, want.Dangers)
+	}
+}
+
+// ZooKeeper alone shows whether a rollback is safe, unless the migration may be finalized.
+func checkStatusFromZooKeeperAlone(t *testing.T, got *Status, step recordedStep) {
+	t.Helper()
+	mayBeFinalized := slices.Contains(step.Want.LookalikePhases, Finalized)
+	if got.Back.Unknown != mayBeFinalized {
+		t.Errorf("Back.Unknown = %t, want %t: %s", got.Back.Unknown, mayBeFinalized, got.Back.Reason)
+	}
+	if !mayBeFinalized {
+		checkVerdict(t, "Back", got.Back, step.Want.RollbackIsSafe)
 	}
 }
 
@@ -64,9 +78,14 @@ func checkVerdict(t *testing.T, name string, got Verdict, wantSafe *bool) {
 	}
 }
 
-// None of the recorded migrations ran into these dangers.
+// None of the recorded migrations ran into these dangers. A controller that has skipped the copy deletes
+// all topics once its metadata log passes the epoch or the offset in /migration. An idle log grows by two
+// records a second.
 func TestStatusReportsDangers(t *testing.T) {
-	// A KRaft controller with epoch 2 has taken over, and /migration has reached offset 178.
+	const (
+		epoch, migrationOffset = 2, 178 // as in the znodes below
+		logOffset              = 100    // where the controller's log ends
+	)
 	znodes := map[string]string{
 		"/controller":       `{"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":2}`,
 		"/controller_epoch": "7",
@@ -74,41 +93,41 @@ func TestStatusReportsDangers(t *testing.T) {
 	}
 	tests := []struct {
 		name          string
-		controller    loneController
-		lostTopics    int
+		controller    loneController // the only KRaft controller
+		lostTopics    int            // topics that brokers know, but ZooKeeper doesn't
 		wantDanger    Danger
 		wantDeletesIn *int64 // seconds until the topics are deleted
 		wantBackSafe  bool
 	}{
 		{
 			name:          "copy was skipped",
-			controller:    loneController{Answers: true, Ready: true, Epoch: 2, Offset: 100, Copied: new(false)},
+			controller:    controllerThatSkippedCopy(epoch, logOffset),
 			wantDanger:    CopySkipped,
-			wantDeletesIn: new(int64(39)),
+			wantDeletesIn: new(int64((migrationOffset - logOffset) / 2)),
 			wantBackSafe:  true,
 		},
 		{
 			name:          "copy was skipped by a quorum with a higher epoch",
-			controller:    loneController{Answers: true, Ready: true, Epoch: 3, Offset: 100, Copied: new(false)},
+			controller:    controllerThatSkippedCopy(epoch+1, logOffset),
 			wantDanger:    CopySkipped,
 			wantDeletesIn: new(int64(0)),
 			wantBackSafe:  true,
 		},
 		{
 			name:       "topics are gone and no controller responds",
-			controller: loneController{Answers: false},
+			controller: loneController{Responds: false},
 			lostTopics: 5,
 			wantDanger: CopySkipped,
 		},
 		{
 			name:       "finalized while a broker is in ZooKeeper mode",
-			controller: loneController{Answers: true, Ready: false},
-			wantDanger: CutOff,
+			controller: loneController{Responds: true, HasFlag: false},
+			wantDanger: CutOff, // no controller informs that broker anymore
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			seen := observationOf(znodes)
+			seen := observationOfOnly(znodes)
 			seen.Quorum = tt.controller.quorum()
 			seen.LostTopics = tt.lostTopics
 			seen.Nodes = map[int32]*Node{3: {ID: 3, Mode: HybridMode}}
@@ -140,11 +159,11 @@ func TestStatusListsNodesThatMigrationWaitsFor(t *testing.T) {
 		"/brokers/topics/t": `{"version":3,"partitions":{"0":[1,4],"1":[2,7]},"adding_replicas":{"1":[7]},"removing_replicas":{},"topic_id":"fkLVZOomBwqA2buCC5ZTsA"}`,
 	}
 	ephemeralPath := "/controller"
-	seen := observationOf(znodes, ephemeralPath)
+	seen := observationOfOnly(znodes, ephemeralPath)
 	seen.Nodes = map[int32]*Node{1: {Mode: HybridMode}, 2: {Mode: HybridMode}, 3: {Mode: ZooKeeperMode}}
 	seen.Quorum = Quorum{
 		Controllers: Controllers{{ID: 3001, Contact: Answered, Flag: new(false)}},
-		Leader:      &Leader{Brokers: []int32{1}},
+		Leader:      &Leader{Brokers: []int32{1}}, // only broker 1 has reached the controllers
 	}
 
 	got := StatusOf(seen).WaitsFor
@@ -165,7 +184,7 @@ func TestStatusListsNodesThatMigrationWaitsFor(t *testing.T) {
 // their addresses. So a second attempt may be under way without any sign of it.
 func TestStatusCannotRuleOutSecondAttempt(t *testing.T) {
 	const oldMigration = `/migration {"version":0,"kraft_controller_id":3000,"kraft_controller_epoch":5,"kraft_metadata_offset":99,"kraft_metadata_epoch":5}`
-	seen := observationWith(t, oldMigration)
+	seen := observationWith(t, oldMigration) // an otherwise healthy cluster
 	seen.Nodes = map[int32]*Node{1: {Mode: ZooKeeperMode}}
 
 	got := StatusOf(seen)
