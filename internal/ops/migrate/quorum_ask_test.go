@@ -2,11 +2,9 @@ package migrate
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/kafka/client"
@@ -14,75 +12,140 @@ import (
 	"kstate/model"
 )
 
-// These tests query fake controllers over TCP (see fake_node_test.go). A quorumScenario (see
-// quorum_scenario_test.go) gives the role of each controller, and whether it has the migration flag.
+// AskQuorum finds the KRaft controllers in the settings of the brokers or of a file, and queries them.
+// These tests run it against fake nodes (see quorum_fake_test.go). A quorumScenario gives the role of
+// controllers 3001 to 3003, and whether each has the migration flag. A "refusing" one rejects kstate's login.
 
 func TestAskQuorumMatchesScenario(t *testing.T) {
 	skipElectionWait(t)
+	// This is the content of /migration: the first KRaft leader has written it, up to writtenOffset.
 	migration := &model.MigrationState{
 		KRaftControllerEpoch: claimedEpoch,
 		KRaftMetadataOffset:  writtenOffset,
 		KRaftMetadataEpoch:   claimedEpoch,
 	}
-	tests := map[string]quorumScenario{
-		"leader responds": {
-			controllers: [3]trueController{{follower, withoutFlag}, {active, withFlag}, {stopped, withFlag}},
-			brokerMode:  HybridMode,
-		},
-		"quorum is lost": {
-			controllers: [3]trueController{{follower, withFlag}, {stopped, withFlag}, {stopped, withFlag}},
-			brokerMode:  KRaftMode,
-		},
-		"leader refuses the login": {
-			controllers: [3]trueController{{follower, withFlag}, {refusingActive, withFlag}, {stopped, withFlag}},
-			brokerMode:  HybridMode,
-		},
-		"only the broker names the leader": {
-			controllers: [3]trueController{
-				{refusingFollower, withFlag}, {refusingActive, withoutFlag}, {refusingFollower, withFlag},
+	tests := []struct {
+		name            string
+		scenario        quorumScenario
+		wantControllers Controllers
+		wantLeaderKnown bool
+		wantLeaderless  bool // it is known that there is no leader
+		wantFinalized   bool
+	}{
+		{
+			name: "leader responds",
+			scenario: quorumScenario{
+				controllers: [3]trueController{{follower, withoutFlag}, {active, withFlag}, {stopped, withFlag}},
+				brokerMode:  HybridMode,
 			},
-			brokerMode: KRaftMode,
+			wantControllers: Controllers{
+				{ID: 3001, Contact: Answered, Flag: new(withoutFlag)},
+				{ID: 3002, Contact: Answered, Flag: new(withFlag), Active: true},
+				{ID: 3003, Contact: NoAnswer},
+			},
+			wantLeaderKnown: true,
 		},
-		"finalized by an earlier leader": {
-			controllers:      [3]trueController{{follower, withoutFlag}, {follower, withFlag}, {active, withFlag}},
-			finalizedEarlier: true,
-			brokerMode:       KRaftMode,
+		{
+			name: "quorum is lost",
+			scenario: quorumScenario{
+				controllers: [3]trueController{{follower, withFlag}, {stopped, withFlag}, {stopped, withFlag}},
+				brokerMode:  KRaftMode,
+			},
+			wantControllers: Controllers{
+				{ID: 3001, Contact: Answered, Flag: new(withFlag)},
+				{ID: 3002, Contact: NoAnswer},
+				{ID: 3003, Contact: NoAnswer},
+			},
+			wantLeaderless: true,
+		},
+		{
+			name: "leader refuses the login",
+			scenario: quorumScenario{
+				controllers: [3]trueController{{follower, withFlag}, {refusingActive, withFlag}, {stopped, withFlag}},
+				brokerMode:  HybridMode,
+			},
+			wantControllers: Controllers{
+				{ID: 3001, Contact: Answered, Flag: new(withFlag)},
+				{ID: 3002, Contact: Refused, Flag: new(withFlag)},
+				{ID: 3003, Contact: NoAnswer},
+			},
+			wantLeaderKnown: false, // a hybrid broker can't name it either
+		},
+		{
+			name: "only the broker names the leader",
+			scenario: quorumScenario{
+				controllers: [3]trueController{
+					{refusingFollower, withFlag}, {refusingActive, withoutFlag}, {refusingFollower, withFlag},
+				},
+				brokerMode: KRaftMode,
+			},
+			wantControllers: Controllers{
+				{ID: 3001, Contact: Refused, Flag: new(withFlag)},
+				{ID: 3002, Contact: Refused, Flag: new(withoutFlag), Active: true},
+				{ID: 3003, Contact: Refused, Flag: new(withFlag)},
+			},
+			wantLeaderKnown: true,
+			wantFinalized:   true, // because the leader lacks the flag
+		},
+		{
+			name: "finalized by an earlier leader",
+			scenario: quorumScenario{
+				controllers:      [3]trueController{{follower, withoutFlag}, {follower, withFlag}, {active, withFlag}},
+				finalizedEarlier: true,
+				brokerMode:       KRaftMode,
+			},
+			wantControllers: Controllers{
+				{ID: 3001, Contact: Answered, Flag: new(withoutFlag)},
+				{ID: 3002, Contact: Answered, Flag: new(withFlag)},
+				{ID: 3003, Contact: Answered, Flag: new(withFlag), Active: true},
+			},
+			wantLeaderKnown: true,
+			wantFinalized:   true, // according to the metadata log
 		},
 	}
-	for name, scenario := range tests {
-		t.Run(name, func(t *testing.T) {
-			got := AskQuorum(t.Context(), newSASLClient(t), scenario.start(t), nil, migration)
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			brokers := tt.scenario.start(t)
 
-			want := scenario.quorum()
-			if got.Leaderless != want.Leaderless {
-				t.Errorf("Leaderless = %t, want %t", got.Leaderless, want.Leaderless)
+			got := AskQuorum(t.Context(), newSASLClient(t), brokers, nil, migration)
+
+			// Other tests use the scenario's own prediction in place of AskQuorum, so check that too.
+			for source, quorum := range map[string]Quorum{"AskQuorum": got, "prediction": tt.scenario.quorum()} {
+				if got, want := describeControllers(quorum.Controllers), describeControllers(tt.wantControllers); got != want {
+					t.Errorf("%s: got the controllers\n%swant\n%s", source, got, want)
+				}
+				if known := quorum.Leader != nil; known != tt.wantLeaderKnown {
+					t.Errorf("%s: Leader = %+v, want one: %t", source, quorum.Leader, tt.wantLeaderKnown)
+				}
+				if quorum.Leaderless != tt.wantLeaderless {
+					t.Errorf("%s: Leaderless = %t, want %t", source, quorum.Leaderless, tt.wantLeaderless)
+				}
 			}
-			if (got.Leader == nil) != (want.Leader == nil) {
-				t.Errorf("Leader = %+v, want %+v", got.Leader, want.Leader)
+			if got.isFinalized() != tt.wantFinalized || tt.scenario.isFinalized() != tt.wantFinalized {
+				t.Errorf("isFinalized() = %t, predicted %t, want %t", got.isFinalized(), tt.scenario.isFinalized(), tt.wantFinalized)
 			}
-			if got.isFinalized() != scenario.isFinalized() {
-				t.Errorf("isFinalized() = %t, want %t", got.isFinalized(), scenario.isFinalized())
-			}
-			if len(got.Controllers) != len(want.Controllers) {
-				t.Fatalf("got %d controllers, want %d", len(got.Controllers), len(want.Controllers))
-			}
-			for i, controller := range got.Controllers {
-				checkQueriedController(t, controller, want.Controllers[i])
-			}
+			checkProblemsAreExplained(t, got.Controllers)
 		})
 	}
 }
 
-func checkQueriedController(t *testing.T, got, want Controller) {
+func describeControllers(controllers Controllers) string {
+	var b strings.Builder
+	for _, c := range controllers {
+		fmt.Fprintf(&b, "%d: contact %s, active %t, flag %s\n", c.ID, c.Contact, c.Active, formatOptional(c.Flag))
+	}
+	return b.String()
+}
+
+func checkProblemsAreExplained(t *testing.T, controllers Controllers) {
 	t.Helper()
-	describe := func(c Controller) string {
-		return fmt.Sprintf("controller %d: contact %s, active %t, flag %s", c.ID, c.Contact, c.Active, formatOptional(c.Flag))
-	}
-	if describe(got) != describe(want) {
-		t.Errorf("got %s; want %s", describe(got), describe(want))
-	}
-	if wantProblem := got.Contact != Answered; (got.Problem != "") != wantProblem {
-		t.Errorf("%s: Problem = %q, want one exactly if it didn't answer", describe(got), got.Problem)
+	for _, c := range controllers {
+		if c.Contact == Answered && c.Problem != "" {
+			t.Errorf("controller %d has answered: Problem = %q, want none", c.ID, c.Problem)
+		}
+		if c.Contact != Answered && c.Problem == "" {
+			t.Errorf("controller %d: got the contact %s without a Problem that explains it", c.ID, c.Contact)
+		}
 	}
 }
 
@@ -100,7 +163,7 @@ func TestAskQuorumCountsTLSAlertAsRefusal(t *testing.T) {
 	if got.Flag != nil {
 		t.Errorf("Flag = %t, want nil", *got.Flag)
 	}
-	checkInOrder(t, got.Problem, "TLS")
+	checkContains(t, got.Problem, "TLS")
 }
 
 // A controller that has never had a leader responds with UNKNOWN_SERVER_ERROR. Here only a config
@@ -125,74 +188,6 @@ func TestAskQuorumRecognizesQuorumThatNeverHadLeader(t *testing.T) {
 	if len(got.Controllers) != 1 {
 		t.Errorf("got %d controllers, want 1: %v", len(got.Controllers), got.Controllers)
 	}
-}
-
-// start starts the scenario's controllers and its broker, and returns the broker as AskBrokers would.
-func (s quorumScenario) start(t *testing.T) map[int32]*Node {
-	t.Helper()
-	var voters []string
-	for i, controller := range s.controllers {
-		var address string
-		if controller.role == stopped {
-			address = startClosingServer(t, nil)
-		} else {
-			address = s.startNode(t, controller, controller.isLeader())
-		}
-		voters = append(voters, fmt.Sprintf("%d@%s", firstControllerID+i, address))
-	}
-
-	return map[int32]*Node{1: {
-		ID:       1,
-		Mode:     s.brokerMode,
-		Address:  s.startNode(t, trueController{}, s.hasLeader()), // it forwards requests to the leader
-		Settings: map[string]string{"controller.quorum.voters": strings.Join(voters, ",")},
-	}}
-}
-
-// startNode starts one fake node. Unless describesQuorum is set, it rejects DescribeQuorum as a
-// follower does.
-func (s quorumScenario) startNode(t *testing.T, node trueController, describesQuorum bool) (address string) {
-	leaderID, _ := s.leader()
-	return startFakeNode(t, func(req kmsg.Request, resp kmsg.Response) {
-		switch resp := resp.(type) {
-		case *kmsg.ApiVersionsResponse:
-			advertiseAPIs(resp, kmsg.ApiVersions, kmsg.DescribeQuorum, kmsg.DescribeCluster, kmsg.Fetch)
-			resp.ZkMigrationReady = node.flag
-
-		case *kmsg.SASLHandshakeResponse:
-			if node.refusesLogin() {
-				resp.ErrorCode = kerr.UnsupportedSaslMechanism.Code
-				resp.SupportedMechanisms = []string{"GSSAPI"}
-			}
-
-		case *kmsg.DescribeQuorumResponse:
-			var partition kmsg.DescribeQuorumResponseTopicPartition
-			if describesQuorum {
-				partition.LeaderID = leaderID
-				partition.LeaderEpoch = s.leaderEpoch()
-				partition.HighWatermark = writtenOffset + 2
-			} else {
-				partition.ErrorCode = int16(model.ErrNotLeaderOrFollower)
-			}
-			resp.Topics = []kmsg.DescribeQuorumResponseTopic{{
-				Partitions: []kmsg.DescribeQuorumResponseTopicPartition{partition},
-			}}
-
-		case *kmsg.DescribeClusterResponse:
-			resp.ControllerID = leaderID
-
-		case *kmsg.FetchResponse:
-			// The log starts at writtenOffset, because a snapshot has replaced the earlier records.
-			partition := kmsg.NewFetchResponseTopicPartition()
-			if offset := req.(*kmsg.FetchRequest).Topics[0].Partitions[0].FetchOffset; offset == writtenOffset {
-				partition.RecordBatches = slices.Concat(noOpBatch(offset), migrationStateBatch(offset+1, stateFinalized))
-			}
-			resp.Topics = []kmsg.FetchResponseTopic{{
-				Topic:      metadataTopicName,
-				Partitions: []kmsg.FetchResponseTopicPartition{partition},
-			}}
-		}
-	})
 }
 
 // newSASLClient returns a client that logs in with PLAIN. Its bootstrap server never responds.

@@ -9,20 +9,25 @@ import (
 	"kstate/model"
 )
 
-// These tests check the status of a migration with three KRaft controllers. A quorumScenario (see
-// quorum_scenario_test.go) says what is really true of each: whether it is active, follows or is
-// stopped, whether it refuses kstate's login, and whether it has the migration flag.
+// These tests check the status of a migration with three KRaft controllers and one broker. A quorumScenario
+// (see quorum_scenario_test.go) says what is really true of each controller: whether it is active, follows
+// or is stopped, whether it refuses kstate's login, and whether it has the migration flag.
+//
+// The migration is finalized once a controller without the flag has been active. Until then it is in
+// dual write, provided that a controller is active and a majority runs.
 
+// Each rule below has the form "when X is true of the scenario, the status must say Y".
 func TestStatusOfEveryThreeControllerQuorum(t *testing.T) {
 	for _, scenario := range allQuorumScenarios() {
-		c := quorumCheck{t: t, truth: scenario, seen: scenario.observation()}
-		c.status = StatusOf(c.seen)
-		c.text = statusOnOneLine(t, c.status)
+		seen := scenario.observation()
+		status := StatusOf(seen)
+		c := quorumCheck{t: t, truth: scenario, seen: seen, status: status, text: statusOnOneLine(t, status)}
 
-		c.checkFinalized()
-		c.checkRollback()
-		c.checkDualWrite()
-		c.checkStoppedControllers()
+		c.checkPhase()
+		c.checkVerdicts()
+		c.checkRollbackCommand()
+		c.checkMissingFlags()
+		c.checkLostQuorum()
 		c.checkRefusedLogins()
 	}
 }
@@ -45,97 +50,131 @@ func (c *quorumCheck) require(ok bool, want string) {
 }
 
 func (c *quorumCheck) prints(phrase string) bool { return strings.Contains(c.text, phrase) }
+func (c *quorumCheck) rollbackIsSafe() bool      { return *c.status.Back.Safe }
+func (c *quorumCheck) finalizingIsSafe() bool    { return *c.status.Finalize.Safe }
+func (c *quorumCheck) hasNoProblem() bool        { return len(c.status.Problems()) == 0 }
 
-func (c *quorumCheck) checkFinalized() {
+func (c *quorumCheck) checkPhase() {
+	if c.truth.isInDualWrite() {
+		c.require(c.status.Is(DualWrite), "the phase DualWrite")
+	}
 	if c.truth.isFinalized() {
 		c.require(slices.Contains(c.status.Phases, Finalized), "Finalized among the possible phases")
-		c.require(!*c.status.Finalize.Safe, "no offer to finalize again")
-		c.require(!*c.status.Back.Safe, "an unsafe rollback")
-		c.require(!c.prints("Go back: yes"), "no offer to roll back")
-	} else if c.truth.hasLeader() {
+	}
+	if c.truth.hasLeader() && !c.truth.isFinalized() {
 		c.require(!c.status.Is(Finalized), "a phase other than Finalized")
 	}
 
-	if _, leader := c.truth.leader(); leader.role == active && !leader.flag {
-		c.require(c.status.Is(Finalized), "the phase Finalized, since the active controller shows it")
+	// When the active controller tells kstate that it lacks the flag, there is no doubt.
+	if _, leader := c.truth.leader(); leader.role == active && leader.flag == withoutFlag {
+		c.require(c.status.Is(Finalized), "the phase Finalized")
 	}
 }
 
-func (c *quorumCheck) checkRollback() {
-	plan := Back(c.seen)
-	if c.truth.count(stopped) == len(c.truth.controllers) {
-		// A controller that doesn't respond may still be running.
-		warnings := strings.Join(plan.Warnings, " ")
-		c.require(strings.Contains(warnings, "make sure that all of them are stopped"), "a warning from Back")
-		return
-	}
-
-	c.require(plan.Obstacle != "", "an obstacle from Back while a controller runs")
-	if !c.truth.hasLeader() && c.truth.brokerMode == KRaftMode {
-		// A broker that is restarted without an active controller stays down.
-		c.require(!*c.status.Back.Safe, "an unsafe rollback")
-	}
-}
-
-func (c *quorumCheck) checkDualWrite() {
-	if !c.truth.isInDualWrite() {
+func (c *quorumCheck) checkVerdicts() {
+	if c.truth.isInDualWrite() {
+		c.require(c.rollbackIsSafe(), "a safe rollback")
+		c.require(c.status.Next() != "", "a next step")
+	} else {
+		c.require(!c.finalizingIsSafe(), "no offer to finalize")
 		c.require(!c.prints("Next: wait"), "no advice to wait")
-		c.require(!*c.status.Finalize.Safe, "no offer to finalize")
-		return
 	}
 
-	c.require(c.status.Is(DualWrite), "the phase DualWrite")
-	c.require(*c.status.Back.Safe, "a safe rollback")
-	c.require(c.status.Next() != "", "a next step")
+	if c.truth.isFinalized() {
+		c.require(!c.finalizingIsSafe(), "no offer to finalize again")
+		c.require(!c.rollbackIsSafe(), "an unsafe rollback")
+		c.require(!c.prints("Go back: yes"), "no offer to roll back")
+	}
 
-	// A failover to a controller without the flag would finalize the migration. That rules out a
-	// rollback, and cuts off any broker in ZooKeeper mode.
+	// A rollback restarts a broker that is in KRaft mode. Without an active controller, it would stay down.
+	runsWithoutLeader := c.anyControllerRuns() && !c.truth.hasLeader()
+	if runsWithoutLeader && c.truth.brokerMode == KRaftMode {
+		c.require(!c.rollbackIsSafe(), "an unsafe rollback")
+	}
+}
+
+func (c *quorumCheck) anyControllerRuns() bool {
+	return c.truth.count(stopped) < len(c.truth.controllers)
+}
+
+// checkRollbackCommand checks the function Back, which decides whether "kstate migrate back" may go ahead.
+func (c *quorumCheck) checkRollbackCommand() {
+	command := Back(c.seen)
+	if c.anyControllerRuns() {
+		c.require(command.Obstacle != "", "an obstacle to the rollback command")
+	} else {
+		// kstate can't be sure of that: a controller that doesn't respond may still be running.
+		warnings := strings.Join(command.Warnings, " ")
+		c.require(strings.Contains(warnings, "make sure that all of them are stopped"), "a warning from the rollback command")
+	}
+}
+
+// In dual write, a failover to a controller without the flag would finalize the migration. That would rule
+// out a rollback, and cut off a broker that is still in ZooKeeper mode.
+func (c *quorumCheck) checkMissingFlags() {
+	if !c.truth.isInDualWrite() {
+		return
+	}
 	for i, controller := range c.truth.controllers {
-		if controller.role == stopped || controller.flag {
+		if controller.role == stopped || controller.flag == withFlag {
 			continue
 		}
 		id := fmt.Sprint(firstControllerID + i)
 		c.require(strings.Contains(c.status.Back.Reason, id), "the rollback verdict to name each controller without the flag")
-		hasDanger := slices.Contains(c.status.Dangers, FlagMissing)
-		c.require(hasDanger == (c.truth.brokerMode == HybridMode), "FlagMissing exactly if the broker is in ZooKeeper mode")
+
+		reportsDanger := slices.Contains(c.status.Dangers, FlagMissing)
+		if c.truth.brokerMode == HybridMode {
+			c.require(reportsDanger, "the danger FlagMissing")
+		} else {
+			c.require(!reportsDanger, "no danger FlagMissing, since the broker is in KRaft mode")
+		}
 	}
 }
 
-func (c *quorumCheck) checkStoppedControllers() {
+func (c *quorumCheck) checkLostQuorum() {
 	next := c.status.Next()
-	if c.truth.count(stopped) > 0 && len(c.status.Problems()) == 0 {
-		c.require(!strings.HasPrefix(next, "restart"), "no advice to restart, which could cost the quorum")
+	reportsLoss := slices.Contains(c.status.Problems(), QuorumLost)
+
+	// kstate knows of the loss only if a follower accepts its login, and says that there is no leader.
+	if c.truth.isVisiblyLeaderless() {
+		c.require(reportsLoss, "the problem QuorumLost")
+		c.require(strings.HasPrefix(c.text, "The KRaft controllers have lost their quorum"), "the lost quorum to come first")
+		c.require(next != "", "a next step")
+		c.require(Summary(c.seen, "").Next == next, "the same next step on the dashboard")
+	} else {
+		c.require(!reportsLoss, "no QuorumLost")
 	}
 
-	if !c.truth.isVisiblyLeaderless() {
-		c.require(!slices.Contains(c.status.Problems(), QuorumLost), "no QuorumLost")
-		return
+	if c.truth.count(stopped) > 0 && c.hasNoProblem() {
+		c.require(!strings.HasPrefix(next, "restart"), "no advice to restart, which could cost the quorum")
 	}
-	c.require(slices.Contains(c.status.Problems(), QuorumLost), "the problem QuorumLost")
-	c.require(strings.HasPrefix(c.text, "The KRaft controllers have lost their quorum"), "the lost quorum to come first")
-	c.require(next != "", "a next step")
-	c.require(Summary(c.seen, "").Next == next, "the same next step on the dashboard")
 }
 
 func (c *quorumCheck) checkRefusedLogins() {
-	if c.truth.count(refusingFollower, refusingActive) > 0 {
+	if anyRefuses := c.truth.count(refusingFollower, refusingActive) > 0; anyRefuses {
 		c.require(c.prints("--command-config"), "a mention of --command-config")
 	}
 
-	// If other controllers accept the login, the fault lies with the one that refuses it. It may be
-	// unable to vote, and must be repaired before any restart.
-	if c.truth.count(refusingFollower) > 0 && c.truth.count(active, follower) > 0 {
+	// If a follower refuses a login that another controller accepts, the fault is the follower's. It may
+	// be unable to vote, and must be repaired before any restart.
+	anyAccepts := c.truth.count(active, follower) > 0
+	followerIsAtFault := c.truth.count(refusingFollower) > 0 && anyAccepts
+	if followerIsAtFault {
 		c.require(!c.status.Known(), "a status that is not fully known")
 		c.require(!c.prints(fixLoginAdvice), "no advice to fix kstate's login")
-		if len(c.status.Problems()) == 0 {
-			c.require(strings.HasPrefix(c.status.Next(), "check the keytab"), "checking the keytab as the next step")
-		}
-	} else if c.truth.isInDualWrite() {
+	}
+	if followerIsAtFault && c.hasNoProblem() {
+		c.require(strings.HasPrefix(c.status.Next(), "check the keytab"), "checking the keytab as the next step")
+	}
+
+	// Otherwise, a working migration must not get that advice.
+	if !followerIsAtFault && c.truth.isInDualWrite() {
 		c.require(!c.prints("keytab"), "no mention of a keytab")
 	}
 }
 
 // After a loss of the quorum, KRaft's epoch is above ZooKeeper's. That matters only for a rollback.
+// Here a partition has controller epoch 40, while /controller_epoch is 7.
 func TestHighKRaftEpochIsOnlyNoteInDualWrite(t *testing.T) {
 	scenario := quorumScenario{
 		controllers: [3]trueController{{active, withFlag}, {follower, withFlag}, {follower, withFlag}},
@@ -162,9 +201,9 @@ func TestHighKRaftEpochIsOnlyNoteInDualWrite(t *testing.T) {
 
 	text := statusOnOneLine(t, status)
 	checkAbsent(t, text, "Danger")
-	checkInOrder(t, text, "Go back: only with kstate: stop the KRaft controllers")
-	checkInOrder(t, text, "Note: do not delete the znodes by hand")
-	checkInOrder(t, text, "Next: restart broker 1 in KRaft mode")
+	checkContains(t, text, "Go back: only with kstate: stop the KRaft controllers")
+	checkContains(t, text, "Note: do not delete the znodes by hand")
+	checkContains(t, text, "Next: restart broker 1 in KRaft mode")
 
 	dashboard := Summary(seen, "")
 	if dashboard.Next != status.Next() {
