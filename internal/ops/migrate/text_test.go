@@ -150,7 +150,7 @@ func TestStatusSaysWhatIsNotKnown(t *testing.T) {
 			name:       "KRaft controller with invalid /migration",
 			changes:    []string{kraftController, "/migration {"},
 			want:       []string{"Either the metadata is being copied", "or the migration is finalized"},
-			wantAbsent: []string{"no migration is under way"},
+			wantAbsent: []string{"no migration is"},
 		},
 		{
 			name:    "unreadable /controller",
