@@ -46,11 +46,11 @@ func (acc accident) meetsAll(conditions []model.Condition) bool {
 // followRemedy carries out a remedy, checks what it loses, and returns the resulting cluster.
 func (acc accident) followRemedy(t *testing.T, remedy *model.Remedy, order startOrder) accident {
 	if slices.ContainsFunc(remedy.Order, disablesUncleanInServerProperties) {
-		acc.truth = acc.truth.With(override(model.UncleanSetting, "false"))
+		acc.actual = acc.actual.With(override(model.UncleanSetting, "false"))
 	}
 	changes := acc.changesForRemedy(t, remedy, order)
 
-	before := state.ClusterOf(acc.truth)
+	before := state.ClusterOf(acc.actual)
 	simulation, hasController := acc.simulate(t, before, changes)
 	if !hasController {
 		return acc.afterZnodeWrites(changes)
@@ -59,8 +59,8 @@ func (acc accident) followRemedy(t *testing.T, remedy *model.Remedy, order start
 
 	acc.checkLosses(t, remedy, before, simulation.Since(before).Losses)
 
-	acc.truth = simulation.Snapshot()
-	liveBrokers := state.ClusterOf(acc.truth).View().Live()
+	acc.actual = simulation.Snapshot()
+	liveBrokers := state.ClusterOf(acc.actual).View().Live()
 	acc.lostDisks = model.Without(acc.lostDisks, liveBrokers)
 	return acc
 }
@@ -74,7 +74,7 @@ func disablesUncleanInServerProperties(step model.Action) bool {
 func (acc accident) simulate(
 	t *testing.T, before *state.Cluster, changes []model.Change,
 ) (simulation *whatif.Copy, hasController bool) {
-	if simulation, err := whatif.Adopt(acc.truth, before); err == nil {
+	if simulation, err := whatif.Adopt(acc.actual, before); err == nil {
 		if err := simulation.Change(changes...); err != nil {
 			t.Fatalf("applying %+v: %v", changes, err)
 		}
@@ -85,7 +85,7 @@ func (acc accident) simulate(
 	if firstStart < 0 {
 		return nil, false
 	}
-	snap := acc.truth.Fork()
+	snap := acc.actual.Fork()
 	snap.Config.ControllerID = changes[firstStart].Broker
 	simulation, err := whatif.Successor(snap, before, changes)
 	if err != nil {
@@ -118,10 +118,10 @@ func (acc accident) checkLosses(t *testing.T, remedy *model.Remedy, before *stat
 
 // afterZnodeWrites applies only the changes that set a znode, since no broker is up.
 func (acc accident) afterZnodeWrites(changes []model.Change) accident {
-	acc.truth = acc.truth.Fork()
+	acc.actual = acc.actual.Fork()
 	for _, change := range changes {
 		if change.Do == "set" {
-			acc.truth.Znodes.Edit(change.Path).Data = change.Content()
+			acc.actual.Znodes.Edit(change.Path).Data = change.Content()
 		}
 	}
 	return acc

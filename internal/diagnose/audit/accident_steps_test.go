@@ -96,7 +96,7 @@ func (acc accident) changeForCommand(t *testing.T, argv []string) model.Change {
 func flagValue(argv []string, flag string) string { return argv[slices.Index(argv, flag)+1] }
 
 func (acc accident) allPartitionsAsJSON() []byte {
-	all := engine.PartitionsOf(state.ClusterOf(acc.truth).View(), model.Subject{})
+	all := engine.PartitionsOf(state.ClusterOf(acc.actual).View(), model.Subject{})
 	names, _ := json.Marshal(whatif.Names(all))
 	return names
 }

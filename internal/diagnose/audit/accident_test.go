@@ -14,7 +14,7 @@ import (
 
 // An accident is a cluster with brokers down, including the facts that kstate can't see.
 type accident struct {
-	truth        *state.Snapshot // includes the brokers' static configs
+	actual       *state.Snapshot // includes the brokers' static configs
 	configsKnown bool            // whether kstate is given those configs
 	lostDisks    []int32         // the brokers that would start empty
 }
@@ -46,8 +46,8 @@ func newAccident(seed uint64, topicName func(i int) string) accident {
 	}
 
 	uncleanByDefault := flipCoin(random)
-	truth := c.With(override(model.UncleanSetting, strconv.FormatBool(uncleanByDefault)))
-	return accident{truth: truth, configsKnown: configsKnown, lostDisks: lostDisks}
+	actual := c.With(override(model.UncleanSetting, strconv.FormatBool(uncleanByDefault)))
+	return accident{actual: actual, configsKnown: configsKnown, lostDisks: lostDisks}
 }
 
 // clusterWithoutTopics returns a cluster in which brokers 1 to liveCount are up, and the IDs of the others.
@@ -116,7 +116,7 @@ func randomElement[T any](random *rand.Rand, list []T) T { return list[random.In
 // runAudit audits what kstate can see. Its simulations are limited to two partitions, so that they
 // cover only a part of the cluster, as they would in a large one.
 func (acc accident) runAudit(t *testing.T) *Result {
-	visible := acc.truth.Fork()
+	visible := acc.actual.Fork()
 	if !acc.configsKnown {
 		visible.Config.Settings = nil
 	}
@@ -124,5 +124,5 @@ func (acc accident) runAudit(t *testing.T) *Result {
 	a := mustAudit(t, visible)
 	a.maxPartitions = 2
 	a.Target = zkTarget
-	return findWithRemedies(a)
+	return checkAndAddRemedies(a)
 }

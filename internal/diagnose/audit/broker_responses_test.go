@@ -102,7 +102,7 @@ func TestConnectTimeoutOfOneBrokerIsAWarning(t *testing.T) {
 
 	wantInOrder(t, commandText(t, c.Snapshot, "audit"),
 		"warning  broker 2 is hung or behind a firewall", "1. run ss -ltn on broker 2's host")
-	wantNotSafe(t, runRules(t, c.Snapshot), 3)
+	wantNotSafeToStop(t, runRules(t, c.Snapshot), 3)
 	wantEqual(t, "availability of u-0", runWhy(t, c.Snapshot, "partition u-0").Availability, "unknown")
 
 	// Even if it also lags as a follower, that is too little evidence to stop it.

@@ -20,6 +20,12 @@ func clusterWith(changes ...func(*cluster)) *cluster {
 	return c
 }
 
+// configuredSnapshot returns healthyCluster after a change, with the brokers' static configs known as if
+// given with --override: min.insync.replicas is 1, and unclean leader election is disabled.
+func configuredSnapshot(change func(*cluster)) *state.Snapshot {
+	return clusterWith(withStaticMinISR(1), change).Snapshot
+}
+
 // allOf returns a change that applies the given ones in order.
 func allOf(changes ...func(*cluster)) func(*cluster) {
 	return func(c *cluster) {

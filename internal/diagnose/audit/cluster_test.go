@@ -250,6 +250,9 @@ func (c *cluster) snapshotAfter(age time.Duration) *state.Snapshot {
 	return snap
 }
 
+// liveSnapshot returns the cluster as kstate would read it right after all its znodes were written.
+func (c *cluster) liveSnapshot() *state.Snapshot { return c.snapshotAfter(0) }
+
 // busySnapshotAfter is like snapshotAfter, but the controller finished other work a second ago.
 func (c *cluster) busySnapshotAfter(age time.Duration) *state.Snapshot {
 	snap := c.snapshotAfter(age)

@@ -11,7 +11,7 @@ import (
 
 // These tests check two faults that show that the controller has stopped working: it missed a broker's
 // restart, or someone edited /controller. They start from healthyCluster (cluster_test.go), where
-// broker 1 is the controller and broker 2 leads u-0. damage_test.go defines withMissedReturn and
+// broker 1 is the controller and broker 2 leads u-0. damage_test.go defines withMissedRestart and
 // withControllerStat.
 
 func TestMissedBrokerRestartNeedsEveryCondition(t *testing.T) {
@@ -44,24 +44,24 @@ func TestMissedBrokerRestartNeedsEveryCondition(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			snap := clusterWith(withMissedReturn, tt.change).snapshotAfter(10 * time.Second)
+			snap := clusterWith(withMissedRestart, tt.change).snapshotAfter(10 * time.Second)
 			wantFindingIf(t, tt.wantFound, runAudit(t, snap).Findings, rules.BrokerReturnMissed)
 		})
 	}
 }
 
 func TestNoBrokerMayStopAfterMissedRestart(t *testing.T) {
-	c := clusterWith(withMissedReturn)
+	c := clusterWith(withMissedRestart)
 
 	for _, age := range []time.Duration{time.Second, 10 * time.Second, time.Hour} {
 		t.Run(age.String(), func(t *testing.T) {
-			wantNotSafe(t, runAudit(t, c.snapshotAfter(age)), 3)
+			wantNotSafeToStop(t, runAudit(t, c.snapshotAfter(age)), 3)
 		})
 	}
 }
 
 func TestMissedBrokerRestartBecomesCertainWithAge(t *testing.T) {
-	c := clusterWith(withMissedReturn)
+	c := clusterWith(withMissedRestart)
 
 	wantInOrder(t, auditText(t, c.snapshotAfter(10*time.Second)),
 		"may have stopped working", "not serving u-0", "Fix: move the controller")
@@ -72,7 +72,7 @@ func TestMissedBrokerRestartBecomesCertainWithAge(t *testing.T) {
 // A working controller needs a moment to react, so a command reads the cluster again before it judges.
 func TestRecentRestartOrControllerEditNeedsRecheck(t *testing.T) {
 	changes := map[string]func(*cluster){
-		"broker restarted":       withMissedReturn,
+		"broker restarted":       withMissedRestart,
 		"/controller was edited": withControllerStat(otherSession, 1),
 	}
 	for name, change := range changes {

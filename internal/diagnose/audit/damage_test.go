@@ -22,10 +22,10 @@ var damage = map[rules.Kind]func(c *cluster){
 	rules.VendorRegistration:    withVendorRegistrations("", 1, 2, 3),
 
 	// The controller
-	rules.BrokerReturnMissed:        withMissedReturn10SecondsAgo,
+	rules.BrokerReturnMissed:        withMissedRestart10SecondsAgo,
 	rules.ControllerEpochUnparsable: withZnode("/controller_epoch", "x"),
 	rules.ControllerNotAnswering:    func(c *cluster) { c.Elections = 5 },
-	rules.ControllerNotReacting:     withMissedReturn10SecondsAgo,
+	rules.ControllerNotReacting:     withMissedRestart10SecondsAgo,
 	rules.ControllerZnodeEdited:     withControllerStat(otherSession, 1),
 	rules.ControllerZnodeUnparsable: func(c *cluster) { c.putEphemeral("/controller", "{") },
 	rules.ControllerWatchLost: func(c *cluster) {
@@ -191,17 +191,17 @@ func withHalfDoneUpgrade(protocol string) func(*cluster) {
 	}
 }
 
-// withMissedReturn registers broker 2 again at zxid 20, while the states were last written at zxid
+// withMissedRestart registers broker 2 again at zxid 20, while the states were last written at zxid
 // 10. A working controller would have rewritten u-0, which broker 2 led before it restarted.
-func withMissedReturn(c *cluster) {
+func withMissedRestart(c *cluster) {
 	c.Config.Inferred.Release = model.Release{}.Since(model.IBP_2_8_IV0)
 	c.Znodes.Edit(statePath("t-0")).Mzxid = 10
 	c.Znodes.Edit(statePath("u-0")).Mzxid = 10
 	c.Znodes.Edit(model.BrokerIDPath(2)).Czxid = 20
 }
 
-func withMissedReturn10SecondsAgo(c *cluster) {
-	withMissedReturn(c)
+func withMissedRestart10SecondsAgo(c *cluster) {
+	withMissedRestart(c)
 	c.Snapshot = c.snapshotAfter(10 * time.Second)
 }
 

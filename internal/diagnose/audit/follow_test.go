@@ -30,7 +30,7 @@ func TestRepeatingFirstRemedyHealsCluster(t *testing.T) {
 
 		// Some clusters get too many topics for a remedy to have a step for each. These are slow.
 		if seed%3 == 0 && seed < 600 {
-			acc.truth = multiplyTopics(acc.truth, 9)
+			acc.actual = multiplyTopics(acc.actual, 9)
 		}
 
 		for range maxRemedies {
@@ -51,7 +51,7 @@ func TestRepeatingFirstRemedyHealsCluster(t *testing.T) {
 			t.Log(remedy.Do)
 			acc = acc.followRemedy(t, remedy, startOrderFor(seed))
 		}
-		t.Errorf("the cluster is not healthy after %d remedies:\n%s", maxRemedies, auditText(t, acc.truth))
+		t.Errorf("the cluster is not healthy after %d remedies:\n%s", maxRemedies, auditText(t, acc.actual))
 	})
 }
 

@@ -18,12 +18,12 @@ import (
 // compares a cluster with one that is four times as large. large_clusters_test.go has the helpers that
 // enlarge a cluster.
 
-// growthFactor is how many times as large the second cluster of a comparison is. Quadratic cost would
+// sizeRatio is how many times as large the second cluster of a comparison is. Quadratic cost would
 // show as a factor of 16. The limits leave room for slices and maps, which grow in steps.
 const (
-	growthFactor     = 4
-	maxObjectsFactor = growthFactor + 1
-	maxBytesFactor   = growthFactor + 2
+	sizeRatio       = 4
+	maxObjectsRatio = sizeRatio + 1
+	maxBytesRatio   = sizeRatio + 2
 )
 
 func checkLinearGrowth(t *testing.T, name string, small, large *state.Snapshot) {
@@ -31,11 +31,11 @@ func checkLinearGrowth(t *testing.T, name string, small, large *state.Snapshot) 
 	smallObjects, smallBytes := cost.Allocations(func() { runShortAudit(t, small) })
 	largeObjects, largeBytes := cost.Allocations(func() { runShortAudit(t, large) })
 
-	if largeObjects > maxObjectsFactor*smallObjects {
-		t.Errorf("%s: got %d objects, want at most %d times %d", name, largeObjects, maxObjectsFactor, smallObjects)
+	if largeObjects > maxObjectsRatio*smallObjects {
+		t.Errorf("%s: got %d objects, want at most %d times %d", name, largeObjects, maxObjectsRatio, smallObjects)
 	}
-	if largeBytes > maxBytesFactor*smallBytes {
-		t.Errorf("%s: got %d bytes, want at most %d times %d", name, largeBytes, maxBytesFactor, smallBytes)
+	if largeBytes > maxBytesRatio*smallBytes {
+		t.Errorf("%s: got %d bytes, want at most %d times %d", name, largeBytes, maxBytesRatio, smallBytes)
 	}
 }
 
@@ -43,7 +43,7 @@ func checkLinearGrowth(t *testing.T, name string, small, large *state.Snapshot) 
 func TestNoRemedyGrowsFasterThanItsCluster(t *testing.T) {
 	skipUnlessMeasuringGrowth(t)
 	const smallFactor = 21 // up to 20 findings of a kind are simulated one by one
-	const largeFactor = smallFactor * growthFactor
+	const largeFactor = smallFactor * sizeRatio
 
 	clusters := troubledClusters(t)
 	kindsWithAdvice := map[rules.Kind]bool{}
@@ -124,9 +124,9 @@ func TestBalancingLargeTopicIsSimulatedAndGrowsLinearly(t *testing.T) {
 	}
 
 	small := bytesFor(1000)
-	large := bytesFor(1000 * growthFactor)
-	if large > maxBytesFactor*small {
-		t.Errorf("got %d bytes, want at most %d times %d", large, maxBytesFactor, small)
+	large := bytesFor(1000 * sizeRatio)
+	if large > maxBytesRatio*small {
+		t.Errorf("got %d bytes, want at most %d times %d", large, maxBytesRatio, small)
 	}
 }
 
@@ -156,5 +156,5 @@ func TestLargeReassignmentGrowsLinearly(t *testing.T) {
 		return larger.Snapshot
 	}
 
-	checkLinearGrowth(t, "more partitions", reassigning(200), reassigning(200*growthFactor))
+	checkLinearGrowth(t, "more partitions", reassigning(200), reassigning(200*sizeRatio))
 }

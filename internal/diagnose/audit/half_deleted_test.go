@@ -160,13 +160,13 @@ func TestDashboardRemembersAnUnfinishedDeletion(t *testing.T) {
 			c := halfDeletedCluster()
 			if sawRequest {
 				c.requestDeletion("t")
-				updateMonitor(&m, c, 0)
+				updateFindings(&m, c, 0)
 				c.Znodes.Remove(model.DeleteTopicPath("t"))
 			}
 
 			c.put(model.ControllerEpochPath, "2")
 			c.setState("t-0", leader(2), isr(2), controllerEpoch(2))
-			updateMonitor(&m, c, time.Minute)
+			updateFindings(&m, c, time.Minute)
 
 			concern := concernOfKind(&m, rules.UnfinishedDeletion)
 			wantContainsIf(t, sawRequest, concern.Text, "broker 3 may still have the records")

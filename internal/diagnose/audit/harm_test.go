@@ -76,7 +76,7 @@ func failoversAdvisedByAudit(a *Audit) []model.Advice {
 	move := []model.Change{{Do: "delete", Path: model.ControllerPath}}
 
 	var failovers []model.Advice
-	for _, finding := range findWithRemedies(a).Findings {
+	for _, finding := range checkAndAddRemedies(a).Findings {
 		for _, fix := range finding.Fix {
 			if fix.Command == "kstate controller move" {
 				failovers = append(failovers, model.Advice{Remedy: fix, Steps: move})

@@ -38,11 +38,11 @@ func runRules(t *testing.T, snap *state.Snapshot) *Result {
 // runAudit returns the findings for snap with their remedies.
 func runAudit(t *testing.T, snap *state.Snapshot) *Result {
 	t.Helper()
-	return findWithRemedies(mustAudit(t, snap))
+	return checkAndAddRemedies(mustAudit(t, snap))
 }
 
-// findWithRemedies is like runAudit but for an Audit that the test has configured.
-func findWithRemedies(a *Audit) *Result {
+// checkAndAddRemedies is like runAudit but for an Audit that the test has configured.
+func checkAndAddRemedies(a *Audit) *Result {
 	findings := a.Check()
 	a.AddRemedies(findings)
 	return &Result{Audit: a, Findings: findings}

@@ -140,7 +140,7 @@ func TestIfDownAcceptsIgnoredHarmButNoLoss(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			result := resultAfter(t, tt.change)
+			result := runRules(t, configuredSnapshot(tt.change))
 			result.Ignore = IgnoreList{tt.ignore}
 
 			outage, err := result.IfDown(t.Context(), 3)

@@ -101,7 +101,7 @@ func TestLargeOutageGrowsLinearly(t *testing.T) {
 	const topics = 2
 	for _, scenario := range outageScenarios {
 		small := outageCluster(topics, scenario.hasFailed)
-		large := outageCluster(topics*growthFactor, scenario.hasFailed)
+		large := outageCluster(topics*sizeRatio, scenario.hasFailed)
 		checkLinearGrowth(t, scenario.name, small.Snapshot, large.Snapshot)
 	}
 }

@@ -146,7 +146,7 @@ func TestFollowersThatFlapTogetherNameTheirLeader(t *testing.T) {
 			for i, ids := range slices.Repeat([][]int32{{1, 2, 3}, tt.shrunkISR}, 4) {
 				c.setState("t-0", leader(1), isr(ids...))
 				c.Znodes.Edit(statePath("t-0")).Mzxid = int64(10 + i)
-				updateMonitor(&m, c, time.Duration(i)*20*time.Second)
+				updateFindings(&m, c, time.Duration(i)*20*time.Second)
 			}
 
 			explanation, err := m.Explain(parseSubject(t, "broker 2"), includeRemedies)

@@ -66,8 +66,8 @@ func dashboardText(m *Monitor, snap *state.Snapshot, elapsed time.Duration) stri
 	return concernsText(m.last.Concerns)
 }
 
-// updateMonitor passes the cluster to m at the given time, without simulating remedies.
-func updateMonitor(m *Monitor, c *cluster, now time.Duration) {
+// updateFindings passes the cluster to m at the given time, without simulating remedies.
+func updateFindings(m *Monitor, c *cluster, now time.Duration) {
 	m.Check(c.freeze(), &model.Frame{Now: now.Milliseconds(), View: state.ClusterOf(c.Snapshot).View()})
 }
 

@@ -142,7 +142,7 @@ func TestMonitorReportsFallingLogEndOffset(t *testing.T) {
 		}
 		c.Brokers.At = now.Milliseconds()
 
-		updateMonitor(&m, c, now)
+		updateFindings(&m, c, now)
 
 		concern := concernOfKind(&m, rules.LogEndFell)
 		wantEqual(t, step.name+": severity", concern.Severity, step.want)
@@ -169,14 +169,14 @@ func TestMonitorReportsObservedUncleanElection(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			var m Monitor
 			c := clusterWith(withBroker3Down, withState("t-0", tt.before...))
-			updateMonitor(&m, c, 0)
+			updateFindings(&m, c, 0)
 
 			c.Apply(model.Znode{
 				Path: statePath("t-0"),
 				Data: encodeState(leader(1), isr(1), leaderEpoch(1)),
 				Stat: model.Stat{Version: tt.writes},
 			})
-			updateMonitor(&m, c, time.Minute)
+			updateFindings(&m, c, time.Minute)
 
 			concern := concernOfKind(&m, rules.UncleanElection)
 			wantEqual(t, "warns of an unclean election", concern.Severity == model.SeverityWarning, tt.wantUnclean)

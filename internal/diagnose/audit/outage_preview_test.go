@@ -192,7 +192,7 @@ func TestStopPreviewDoesNotRepeatWhatItsElectionsShow(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			verdict := resultAfter(t, tt.change).PreviewStop(t.Context(), stopRequest(crash, stoppedBroker)).Stop
+			verdict := runRules(t, configuredSnapshot(tt.change)).PreviewStop(t.Context(), stopRequest(crash, stoppedBroker)).Stop
 
 			wantPrefixOrEmpty(t, verdict.Objection, tt.wantObjection)
 			wantPrefixOrEmpty(t, strings.Join(verdict.Unknown, "; "), tt.wantUnknown)

@@ -11,7 +11,7 @@ import (
 )
 
 // These tests check which problems kstate check --if-down holds against a stop, and what else its
-// result tells a script. resultAfter applies a change to healthyCluster (cluster_test.go), where
+// result tells a script. configuredSnapshot applies a change to healthyCluster (cluster_test.go), where
 // brokers 1 to 3 all hold t-0 and u-0, with min.insync.replicas=1 and no unclean elections.
 
 func TestIfDownConsidersOnlyWhatTheStopChanges(t *testing.T) {
@@ -115,7 +115,7 @@ func TestIfDownConsidersOnlyWhatTheStopChanges(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			wantPrefix(t, stopVerdict(t, resultAfter(t, tt.change), tt.stop...), tt.wantPrefix)
+			wantPrefix(t, stopVerdict(t, runRules(t, configuredSnapshot(tt.change)), tt.stop...), tt.wantPrefix)
 		})
 	}
 }
@@ -145,7 +145,7 @@ func TestIfDownSaysWhetherWaitingHelps(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			outage, err := resultAfter(t, tt.change).IfDown(t.Context(), 3)
+			outage, err := runRules(t, configuredSnapshot(tt.change)).IfDown(t.Context(), 3)
 			if err != nil || outage.Safe {
 				t.Fatalf("got %q, want unsafe", formatVerdict(outage, err))
 			}
@@ -169,7 +169,7 @@ func TestIfDownWarnsOfLostOffsetsOnlyInTheirTopic(t *testing.T) {
 		t.Run(tt.topic, func(t *testing.T) {
 			change := allOf(withTopic(tt.topic, replicas(3, 1), leader(3), isr(3)), withUncleanElection(tt.topic))
 
-			outage, err := resultAfter(t, change).IfDown(t.Context(), 3)
+			outage, err := runRules(t, configuredSnapshot(change)).IfDown(t.Context(), 3)
 			if err != nil {
 				t.Fatal(err)
 			}

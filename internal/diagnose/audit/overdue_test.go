@@ -128,7 +128,7 @@ func TestStalledDeletionIsBlamedAccordingToEvidence(t *testing.T) {
 			wantContains(t, topic.Answer, tt.wantAnswer)
 			controller := mustExplain(t, result.Audit, "controller")
 			wantEqual(t, "why controller is undecided", controller.Undecided, tt.wantKind == rules.DeletionNotBlocked)
-			wantNotSafe(t, result, 1)
+			wantNotSafeToStop(t, result, 1)
 		})
 	}
 }
@@ -151,7 +151,7 @@ func TestNoBrokerMayStopWhileDeadBrokerIsStillInISR(t *testing.T) {
 
 			// A saved snapshot doesn't show how long this has lasted, but a live one does.
 			wantPrefix(t, stopVerdict(t, runAudit(t, c.Snapshot), 3), "safe: ")
-			wantNotSafe(t, runAudit(t, c.snapshotAfter(time.Hour)), 3)
+			wantNotSafeToStop(t, runAudit(t, c.snapshotAfter(time.Hour)), 3)
 		})
 	}
 }

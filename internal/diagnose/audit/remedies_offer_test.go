@@ -14,7 +14,7 @@ import (
 
 func TestOfferAddsOnlyAdviceThatIsNeededAndWorks(t *testing.T) {
 	// All plans are offered for the finding that broker 3 is down.
-	brokerDown := *mustFind(t, resultAfter(t, withBroker3Down).Findings, rules.BrokerDown)
+	brokerDown := *mustFind(t, runRules(t, configuredSnapshot(withBroker3Down)).Findings, rules.BrokerDown)
 	start := planToStartBroker3(t, rules.StartBroker)
 	startEmpty := planToStartBroker3(t, rules.StartEmptyBroker)
 	moveController := firstPlan(t, rules.ControllerWatchLost, damage[rules.ControllerWatchLost])
@@ -68,7 +68,7 @@ func TestOfferAddsOnlyAdviceThatIsNeededAndWorks(t *testing.T) {
 				change = noChange
 			}
 			finding := brokerDown
-			j := resultAfter(t, change).newJudge([]model.Finding{finding})
+			j := runRules(t, configuredSnapshot(change)).newJudge([]model.Finding{finding})
 			defer j.close()
 
 			for _, proposal := range tt.proposals {
@@ -171,7 +171,7 @@ func TestChooseFixesListsUnsimulatedAdviceOnlyIfNothingElseCanHelp(t *testing.T)
 
 // A finding that comes from the dashboard's frame, rather than from the znodes, brings its own remedies.
 func TestAddRemediesKeepsTheRemediesOfAFrameFinding(t *testing.T) {
-	result := resultAfter(t, withBroker3Down)
+	result := runRules(t, configuredSnapshot(withBroker3Down))
 	finding := mustFind(t, result.Findings, rules.BrokerDown)
 	finding.OfFrame = true
 	finding.Fix = []model.Remedy{{Do: "its own"}}

@@ -25,7 +25,7 @@ func troubledClusters(t *testing.T) map[string]*state.Snapshot {
 		clusters[file] = loadFile(t, file)
 	}
 	for seed := range uint64(rounds.Of(10, 500)) {
-		clusters[fmt.Sprint("seed ", seed)] = newAccident(seed, numberedTopic).truth
+		clusters[fmt.Sprint("seed ", seed)] = newAccident(seed, numberedTopic).actual
 	}
 	return clusters
 }
@@ -34,7 +34,7 @@ func troubledClusters(t *testing.T) map[string]*state.Snapshot {
 func runAuditForZK(t *testing.T, snap *state.Snapshot) *Result {
 	a := mustAudit(t, snap)
 	a.Target = zkTarget
-	return findWithRemedies(a)
+	return checkAndAddRemedies(a)
 }
 
 // forEachTroubledCluster runs a subtest with the audit of each cluster in the sample.

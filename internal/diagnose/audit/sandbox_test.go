@@ -177,7 +177,7 @@ func planThatDuplicatesTopicID(t *testing.T) rules.Plan {
 // simulatePlan tries a plan on healthyCluster after a change.
 func simulatePlan(t *testing.T, plan rules.Plan, change func(*cluster)) (*outcome, error) {
 	t.Helper()
-	result := resultAfter(t, change)
+	result := runRules(t, configuredSnapshot(change))
 	box := newSandbox(whatif.Part{Snapshot: result.Snapshot}, result.Cluster, result.startupBlockers)
 	defer box.close()
 	return box.try(plan)

@@ -211,5 +211,5 @@ func TestStaleMetadataBecomesErrorEvenIfZnodesKeepChanging(t *testing.T) {
 	}
 
 	// Even while it is only a warning, no other broker may stop.
-	wantNotSafe(t, runAudit(t, c.snapshotAfter(time.Second)), 3)
+	wantNotSafeToStop(t, runAudit(t, c.snapshotAfter(time.Second)), 3)
 }

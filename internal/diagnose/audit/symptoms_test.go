@@ -109,7 +109,7 @@ func TestHangingTransactionCommandsAskForAdminCredentials(t *testing.T) {
 	a := mustAudit(t, damagedCluster(rules.HangingTransaction).Snapshot)
 	a.Target.CommandConfig = "monitor.properties"
 
-	remedy := rules.Advice(findWithRemedies(a).Findings)[0]
+	remedy := rules.Advice(checkAndAddRemedies(a).Findings)[0]
 
 	wantInOrder(t, remedy.Text(""), "<ADMIN_PROPERTIES>", "find-hanging", "<ADMIN_PROPERTIES>", "abort")
 }

@@ -103,8 +103,8 @@ func wantEqual[T comparable](t testing.TB, what string, got, want T) {
 	}
 }
 
-// wantNotSafe checks that kstate check --if-down finds it unsafe to stop the broker, or can't tell.
-func wantNotSafe(t *testing.T, result *Result, broker int32) {
+// wantNotSafeToStop checks that kstate check --if-down finds it unsafe to stop the broker, or can't tell.
+func wantNotSafeToStop(t *testing.T, result *Result, broker int32) {
 	t.Helper()
 	if verdict := stopVerdict(t, result, broker); strings.HasPrefix(verdict, "safe: ") {
 		t.Errorf("stopping broker %d: got %q, want unsafe or unknown", broker, verdict)

@@ -20,7 +20,7 @@ import (
 func collectAdvice(t *testing.T, snap *state.Snapshot, random *rand.Rand) []model.Advice {
 	a := mustAudit(t, snap)
 	a.maxPartitions = 1
-	result := findWithRemedies(a)
+	result := checkAndAddRemedies(a)
 
 	unsimulated := unsimulatedAdvice(result)
 	if pasted := pasteOf(snap); pasted != nil {
