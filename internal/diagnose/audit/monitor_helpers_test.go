@@ -14,7 +14,12 @@ import (
 
 // This file has the helpers for tests of Monitor. A Monitor takes a snapshot and a model.Frame, which
 // holds the time and the state of kstate's own controller. It returns the dashboard's "Needs
-// attention" list, in which each line is a model.Concern.
+// attention" list (model.Attention), in which each line is a model.Concern. It works in two stages:
+//
+//	m.Check(snap, frame)  finds the problems; it returns nil if they are the same as last time
+//	m.Try()               simulates the remedies, after a Check that didn't return nil
+//
+// m.last is the latest result of either.
 
 // The values of the last argument of Monitor.Explain.
 const (
@@ -22,8 +27,8 @@ const (
 	omitRemedies    = false
 )
 
-// observerFrame returns a frame in which kstate only observes the cluster. Its clock matches that of
-// cluster.snapshotAfter.
+// observerFrame returns a frame in which kstate only observes the cluster. elapsed is the time since the
+// znodes of a cluster.liveSnapshot were written.
 func observerFrame(elapsed time.Duration) *model.Frame {
 	return &model.Frame{
 		Mode:       model.ObserveMode,
@@ -51,24 +56,34 @@ func pausedLabFrame() *model.Frame {
 	return frame
 }
 
-// monitorOnce returns the result of a new Monitor, with remedies.
-func monitorOnce(snap *state.Snapshot, frame *model.Frame) *model.Attention {
-	var m Monitor
-	m.Check(snap, frame)
-	return m.Try()
-}
-
-// dashboardText passes snap to m in an observerFrame, and returns the concerns with their remedies.
-func dashboardText(m *Monitor, snap *state.Snapshot, elapsed time.Duration) string {
-	if m.Check(snap.Fork(), observerFrame(elapsed)) != nil {
-		m.Try()
+// runMonitor runs both stages as the dashboard does, and returns the current result.
+func runMonitor(m *Monitor, snap *state.Snapshot, frame *model.Frame) *model.Attention {
+	if changed := m.Check(snap, frame) != nil; changed {
+		return m.Try()
 	}
-	return concernsText(m.last.Concerns)
+	return m.last
 }
 
-// updateFindings passes the cluster to m at the given time, without simulating remedies.
+// monitorOnce returns the result of a new Monitor.
+func monitorOnce(snap *state.Snapshot, frame *model.Frame) *model.Attention {
+	return runMonitor(new(Monitor), snap, frame)
+}
+
+// observe shows snap to m in an observerFrame. m keeps a copy, so the test may go on editing snap.
+func observe(m *Monitor, snap *state.Snapshot, elapsed time.Duration) *model.Attention {
+	return runMonitor(m, snap.Fork(), observerFrame(elapsed))
+}
+
+// dashboardText returns the result of observe as text.
+func dashboardText(m *Monitor, snap *state.Snapshot, elapsed time.Duration) string {
+	return concernsText(observe(m, snap, elapsed).Concerns)
+}
+
+// updateFindings runs only the first stage. It is for a cluster as it was built, whose znodes date from
+// the start of Unix time, so now counts from there too.
 func updateFindings(m *Monitor, c *cluster, now time.Duration) {
-	m.Check(c.freeze(), &model.Frame{Now: now.Milliseconds(), View: state.ClusterOf(c.Snapshot).View()})
+	frame := &model.Frame{Now: now.Milliseconds(), View: state.ClusterOf(c.Snapshot).View()}
+	m.Check(c.freeze(), frame)
 }
 
 // concernOfKind returns m's first concern of the given kind, or the zero Concern.

@@ -13,6 +13,7 @@ import (
 // propose a plan that fails, so the tests take each plan from one cluster and try it on another. The
 // clusters derive from healthyCluster (cluster_test.go), where broker 1 is the controller and leads t-0.
 
+// A plan fails if the cluster could have had a controller before it, but can't afterwards.
 func TestSandboxRejectsAPlanThatLeavesNoController(t *testing.T) {
 	const noSuccessor = "no other controller could take over afterwards"
 	moveController := planToMoveController(t)
@@ -24,26 +25,25 @@ func TestSandboxRejectsAPlanThatLeavesNoController(t *testing.T) {
 
 	t.Run("there is no controller to move", func(t *testing.T) {
 		_, err := simulatePlan(t, moveController, withoutController)
-		wantPlanRejected(t, err, "there is no controller")
+		wantPlanFailure(t, err, "there is no controller")
 	})
 
 	t.Run("it blocks the next controller", func(t *testing.T) {
 		_, err := simulatePlan(t, duplicateTopicID, noChange)
-		wantPlanRejected(t, err, noSuccessor)
+		wantPlanFailure(t, err, noSuccessor)
 	})
 
 	t.Run("it blocks the first controller", func(t *testing.T) {
 		_, err := simulatePlan(t, duplicateTopicID, withoutController)
-		wantPlanRejected(t, err, noSuccessor)
+		wantPlanFailure(t, err, noSuccessor)
 	})
 
 	t.Run("it also stops the controller", func(t *testing.T) {
 		const controller = 1
-		checker := mustAudit(t, healthyCluster().Snapshot).checker
-		planWithRestart := checker.RestartAfter(duplicateTopicID, []int32{controller})
+		planWithRestart := addRestart(t, duplicateTopicID, controller)
 
 		_, err := simulatePlan(t, planWithRestart, noChange)
-		wantPlanRejected(t, err, "there would be no controller")
+		wantPlanFailure(t, err, "there would be no controller")
 	})
 
 	t.Run("startup was already blocked", func(t *testing.T) {
@@ -58,71 +58,77 @@ func TestSandboxCountsRejectedRequestsOfANewController(t *testing.T) {
 	withTwoBlockers := allOf(withStartupBlockedBy("t-0"), withStartupBlockedBy("u-0"))
 	moveController := planToMoveController(t)
 	startBroker3 := planToStartBroker3(t, rules.StartBroker)
-	removeStateOfT0 := firstPlan(t, rules.ControllerCannotStart, withTwoBlockers)
+	removeStateOfT0 := planToRemoveStateOfT0(t)
 
 	tests := []struct {
-		name         string
-		plan         rules.Plan
-		cluster      func(*cluster)
-		wantRejected bool
-		wantHarm     bool
+		name                 string
+		plan                 rules.Plan
+		cluster              func(*cluster)
+		wantRequestsRejected bool
+		wantHarm             bool
 	}{
+		// The running controller has t-0 in memory, and doesn't start it again.
 		{
-			name:         "the controller stays",
-			plan:         startBroker3,
-			cluster:      allOf(withBroker3Down, withLostStateOfT0),
-			wantRejected: true,
-			wantHarm:     false,
+			name:                 "the controller stays",
+			plan:                 startBroker3,
+			cluster:              allOf(withBroker3Down, withLostStateOfT0),
+			wantRequestsRejected: true,
+			wantHarm:             false,
 		},
 		{
-			name:         "the controller moves",
-			plan:         moveController,
-			cluster:      withLostStateOfT0,
-			wantRejected: true,
-			wantHarm:     true,
+			name:                 "the controller moves",
+			plan:                 moveController,
+			cluster:              withLostStateOfT0,
+			wantRequestsRejected: true,
+			wantHarm:             true,
 		},
 		{
-			name:         "a broker starts and becomes the controller",
-			plan:         startBroker3,
-			cluster:      allOf(withBroker3Down, withLostStateOfT0, withoutController),
-			wantRejected: true,
-			wantHarm:     true,
+			name:                 "a broker starts and becomes the controller",
+			plan:                 startBroker3,
+			cluster:              allOf(withBroker3Down, withLostStateOfT0, withoutController),
+			wantRequestsRejected: true,
+			wantHarm:             true,
 		},
+		// No broker is trying to become the controller, so nobody acts on the plan yet.
 		{
-			name:         "there is still no controller",
-			plan:         removeStateOfT0,
-			cluster:      allOf(withState("t-0", leader(1), isr(1, 2), leaderEpoch(5)), withoutController),
-			wantRejected: true,
-			wantHarm:     false,
+			name:                 "there is still no controller",
+			plan:                 removeStateOfT0,
+			cluster:              allOf(withState("t-0", leader(1), isr(1, 2), leaderEpoch(5)), withoutController),
+			wantRequestsRejected: true,
+			wantHarm:             false,
 		},
+		// A blocker is a znode that keeps a new controller from starting. Once it is gone, one starts.
 		{
-			name:         "it repairs the only blocker",
-			plan:         removeStateOfT0,
-			cluster:      withStartupBlockedBy("t-0"),
-			wantRejected: true,
-			wantHarm:     true,
+			name:                 "it repairs the only blocker",
+			plan:                 removeStateOfT0,
+			cluster:              withStartupBlockedBy("t-0"),
+			wantRequestsRejected: true,
+			wantHarm:             true,
 		},
+		// The harm would stay hidden until u is repaired too, so the sandbox simulates a start without u.
 		{
-			name:         "it repairs one of two blockers",
-			plan:         removeStateOfT0,
-			cluster:      withTwoBlockers,
-			wantRejected: true,
-			wantHarm:     true,
+			name:                 "it repairs one of two blockers",
+			plan:                 removeStateOfT0,
+			cluster:              withTwoBlockers,
+			wantRequestsRejected: true,
+			wantHarm:             true,
 		},
+		// No new controller can start, and the plan does nothing towards that.
 		{
-			name:         "it repairs no blocker",
-			plan:         removeStateOfT0,
-			cluster:      withStartupBlockedBy("u-0"),
-			wantRejected: false,
-			wantHarm:     false,
+			name:                 "it repairs no blocker",
+			plan:                 removeStateOfT0,
+			cluster:              withStartupBlockedBy("u-0"),
+			wantRequestsRejected: false,
+			wantHarm:             false,
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			got := mustSimulatePlan(t, tt.plan, tt.cluster)
 
-			wantEqual(t, "requests for t-0 are rejected", got.rejected[model.TP("t", 0)], tt.wantRejected)
-			wantEqual(t, "that counts as harm", len(got.harm.rejecting) > 0, tt.wantHarm)
+			wantEqual(t, "requests for t-0 are rejected", got.rejected[model.TP("t", 0)], tt.wantRequestsRejected)
+			countedAsHarm := len(got.harm.rejecting) > 0
+			wantEqual(t, "they count as the plan's harm", countedAsHarm, tt.wantHarm)
 		})
 	}
 }
@@ -157,19 +163,21 @@ func withLostStateOfT0(c *cluster) {
 	c.response(1).Logs["t"][0].Epoch = 5
 }
 
-func planToMoveController(t *testing.T) rules.Plan {
+// planToRemoveStateOfT0 returns a plan that deletes the state znode of t-0, as if it were empty.
+func planToRemoveStateOfT0(t *testing.T) rules.Plan {
 	t.Helper()
-	return firstPlan(t, rules.ControllerWatchLost, damage[rules.ControllerWatchLost])
+	return firstPlan(t, rules.ControllerCannotStart, allOf(withStartupBlockedBy("t-0"), withStartupBlockedBy("u-0")))
 }
 
-// planThatDuplicatesTopicID returns a plan that writes u's znode with the ID that t has in healthyCluster.
-// It is the repair for a cluster in which u really has that ID, and an invalid assignment.
+// planThatDuplicatesTopicID returns a plan that, in healthyCluster, gives u the same topic ID as t. It is
+// the plan to rewrite u's invalid znode in a cluster where that ID belongs to u.
 func planThatDuplicatesTopicID(t *testing.T) rules.Plan {
 	t.Helper()
 	const invalidAssignment = `"partitions":{"0":[]},"removing_replicas":{"0":[1,2]}`
+	sharedID := topicID("t")
 	return firstPlan(t, rules.ControllerCannotStart, func(c *cluster) {
 		c.putTopic("t", topicID("other"), `"0":[1,2,3]`)
-		c.put(model.TopicPath("u"), fmt.Sprintf(`{"version":3,"topic_id":"%s",%s}`, topicID("t"), invalidAssignment))
+		c.put(model.TopicPath("u"), fmt.Sprintf(`{"version":3,"topic_id":"%s",%s}`, sharedID, invalidAssignment))
 		withoutController(c)
 	})
 }
@@ -187,12 +195,12 @@ func mustSimulatePlan(t *testing.T, plan rules.Plan, change func(*cluster)) *out
 	t.Helper()
 	got, err := simulatePlan(t, plan, change)
 	if err != nil {
-		t.Fatalf("the sandbox rejects the plan: %v", err)
+		t.Fatalf("the plan fails: %v", err)
 	}
 	return got
 }
 
-func wantPlanRejected(t *testing.T, err error, wantReason string) {
+func wantPlanFailure(t *testing.T, err error, wantReason string) {
 	t.Helper()
 	if err == nil || err.Error() != wantReason {
 		t.Errorf("got the error %v, want %q", err, wantReason)
