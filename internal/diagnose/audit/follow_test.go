@@ -13,7 +13,11 @@ import (
 // These tests check that kstate's advice is safe to follow after random accidents, in which brokers
 // go down and some lose their disks. accident_test.go generates the clusters. followRemedy
 // (accident_operator_test.go) simulates a remedy, and fails if that loses records without a warning.
+//
+// A remedy may have several branches, such as "if broker 3 still has its data" and "if it has lost its
+// disk". kstate can't see the disks, but the test can, and follows the branch that applies.
 
+// startOrderFor alternates the order in which the brokers of one step are started.
 func startOrderFor(seed uint64) startOrder {
 	if seed%2 == 0 {
 		return startInReverseOrder
@@ -21,17 +25,23 @@ func startOrderFor(seed uint64) startOrder {
 	return startInListedOrder
 }
 
+// accidentOfVaryingSize returns the accident for a seed. For every third seed, it has so many topics that
+// a remedy can't have a step for each. That is slow, so a sweep does it only for its first seeds.
+func accidentOfVaryingSize(seed uint64) accident {
+	const copiesOfEachTopic, seedsWithCopies = 9, 600
+	acc := newAccident(seed, numberedTopic)
+	if seed%3 == 0 && seed < seedsWithCopies {
+		acc.actual = multiplyTopics(acc.actual, copiesOfEachTopic)
+	}
+	return acc
+}
+
 func TestRepeatingFirstRemedyHealsCluster(t *testing.T) {
 	const maxRemedies = 8
 	isOngoingProblem := func(f model.Finding) bool { return f.Severity != model.SeverityInfo && !f.Past }
 
-	forEachSeed(t, 100, 5000, func(t *testing.T, seed uint64) {
-		acc := newAccident(seed, numberedTopic)
-
-		// Some clusters get too many topics for a remedy to have a step for each. These are slow.
-		if seed%3 == 0 && seed < 600 {
-			acc.actual = multiplyTopics(acc.actual, 9)
-		}
+	forEachSeed(t, seedCounts{byDefault: 12, thorough: 100, sweep: 5000}, func(t *testing.T, seed uint64) {
+		acc := accidentOfVaryingSize(seed)
 
 		for range maxRemedies {
 			findings := acc.runAudit(t).Findings
@@ -56,9 +66,13 @@ func TestRepeatingFirstRemedyHealsCluster(t *testing.T) {
 }
 
 func TestFirstBrokerToStartHasTheRecords(t *testing.T) {
-	// With this seed, all brokers are down. Brokers 3 and 5 are in sync for a partition, and broker 3
-	// has lost its disk.
-	acc := newAccident(451, numberedTopic)
+	// This seed gives an accident in which all brokers are down, and brokers 3 and 5 are in sync for a
+	// partition. Broker 3 has lost its disk, so it must not start first.
+	const seed = 451
+	acc := newAccident(seed, numberedTopic)
+	if !slices.Contains(acc.lostDisks, 3) {
+		t.Fatalf("seed %d has the lost disks %v, want broker 3's among them", seed, acc.lostDisks)
+	}
 
 	advice := rules.Advice(acc.runAudit(t).Findings)
 
@@ -68,27 +82,11 @@ func TestFirstBrokerToStartHasTheRecords(t *testing.T) {
 
 // An operator may pick any fix from kstate audit or kstate why, not just the first.
 func TestEachFixIsSafeAlone(t *testing.T) {
-	forEachSeed(t, 30, 2000, func(t *testing.T, seed uint64) {
+	forEachSeed(t, seedCounts{byDefault: 3, thorough: 30, sweep: 2000}, func(t *testing.T, seed uint64) {
 		acc := newAccident(seed, numberedTopic)
-		result := acc.runAudit(t)
-
-		var fixes []model.Remedy
-		for _, finding := range result.Findings {
-			if finding.Severity == model.SeverityInfo {
-				continue
-			}
-			fixes = append(fixes, finding.Fix...)
-			if finding.Is(rules.BrokerDown, rules.OfflinePartition) {
-				explanation, err := result.Explain(finding.About())
-				if err != nil {
-					t.Fatal(err)
-				}
-				fixes = append(fixes, explanation.Causes[0].Fix...)
-			}
-		}
 
 		followed := map[string]bool{}
-		for _, fix := range fixes {
+		for _, fix := range fixesOfAuditAndWhy(t, acc.runAudit(t)) {
 			remedy := acc.applicableBranch(&fix)
 			if remedy != nil && !followed[remedy.Do] {
 				followed[remedy.Do] = true
@@ -98,11 +96,29 @@ func TestEachFixIsSafeAlone(t *testing.T) {
 	})
 }
 
+// fixesOfAuditAndWhy returns the fixes for all warnings and errors, and those that kstate why gives for
+// each dead broker and offline partition.
+func fixesOfAuditAndWhy(t *testing.T, result *Result) []model.Remedy {
+	var fixes []model.Remedy
+	for _, finding := range warningsAndErrors(result) {
+		fixes = append(fixes, finding.Fix...)
+		if finding.Is(rules.BrokerDown, rules.OfflinePartition) {
+			explanation, err := result.Explain(finding.About())
+			if err != nil {
+				t.Fatal(err)
+			}
+			fixes = append(fixes, explanation.Causes[0].Fix...)
+		}
+	}
+	return fixes
+}
+
 // A simulation covers only some topics. The advice must not depend on which ones sort first.
 func TestTopicNamesDoNotAffectStartOrderOrHarm(t *testing.T) {
+	// This names the topics t9, t8 and so on instead of t0, t1, so they sort in the opposite order.
 	reverseNumberedTopic := func(i int) string { return numberedTopic(9 - i) }
 
-	forEachSeed(t, 20, 1000, func(t *testing.T, seed uint64) {
+	forEachSeed(t, seedCounts{byDefault: 2, thorough: 20, sweep: 1000}, func(t *testing.T, seed uint64) {
 		want := summarizeStartAdvice(newAccident(seed, numberedTopic).runAudit(t))
 		got := summarizeStartAdvice(newAccident(seed, reverseNumberedTopic).runAudit(t))
 		if got != want {

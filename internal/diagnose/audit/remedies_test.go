@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"fmt"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -17,18 +16,6 @@ import (
 
 // These tests check properties that all advice must have, on a wide range of broken clusters. By
 // default they take a sample of the clusters (see sampleOf).
-
-// troubledClusters returns brokenClusters, the incidents in testdata/advice and some random accidents.
-func troubledClusters(t *testing.T) map[string]*state.Snapshot {
-	clusters := brokenClusters(t)
-	for _, file := range mustGlob(t, "testdata/advice/*.json") {
-		clusters[file] = loadFile(t, file)
-	}
-	for seed := range uint64(rounds.Of(10, 500)) {
-		clusters[fmt.Sprint("seed ", seed)] = newAccident(seed, numberedTopic).actual
-	}
-	return clusters
-}
 
 // runAuditForZK is like runAudit, but the commands in the remedies address the ZooKeeper server "zk".
 func runAuditForZK(t *testing.T, snap *state.Snapshot) *Result {

@@ -109,7 +109,7 @@ func TestFirstStepForSymptomNamesLikelyCausesAndLogFile(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			remedy := firstRemedy(t, clusterWith(withStaticMinISR(1), tt.change).Snapshot)
+			remedy := firstRemedy(t, configuredSnapshot(tt.change))
 
 			wantEqual(t, "first step", remedy.Order[0].Do, tt.want)
 			wantFirstStepToReplayLog(t, remedy)
