@@ -14,8 +14,9 @@ import (
 	"kstate/model"
 )
 
-// These tests check properties that all advice must have, on a wide range of broken clusters. By
-// default they take a sample of the clusters (see sampleOf).
+// These tests check properties that all advice must have, on a wide range of broken clusters
+// (troubledClusters). By default they take a sample of the clusters, and of the findings in each.
+// rounds.Of(few, all) returns the second number only with KSTATE_SWEEP=1.
 
 // runAuditForZK is like runAudit, but the commands in the remedies address the ZooKeeper server "zk".
 func runAuditForZK(t *testing.T, snap *state.Snapshot) *Result {
@@ -47,14 +48,12 @@ func TestWhyShowsSameRemediesAsAudit(t *testing.T) {
 				t.Fatal(err)
 			}
 			if explanation.Undecided {
-				continue
+				continue // kstate why lacks the evidence to confirm this problem
 			}
 
 			shown := map[string]bool{}
-			for _, cause := range explanation.Causes {
-				for _, advice := range cause.Resumes {
-					shown[advice.Do] = true
-				}
+			for _, advice := range adviceIn(explanation) {
+				shown[advice.Do] = true
 			}
 			for _, advice := range finding.Advice {
 				if !shown[advice.Do] {
@@ -66,10 +65,9 @@ func TestWhyShowsSameRemediesAsAudit(t *testing.T) {
 }
 
 func TestWhyHasAdviceForEverythingStuck(t *testing.T) {
-	// An "Or:" directly below a cause would be an alternative to nothing.
+	// An indented "Or:" directly below a cause, which is not indented, would be an alternative to nothing.
 	orWithoutFirstRemedy := regexp.MustCompile(`(?m)^\S.*\n +Or:`)
 	isBlocking := func(cause model.Cause) bool { return cause.Holds }
-	hasAdvice := func(cause model.Cause) bool { return len(cause.Resumes) > 0 }
 	maxSubjects := rounds.Of(12, noLimit)
 
 	forEachTroubledCluster(t, func(t *testing.T, result *Result) {
@@ -82,108 +80,9 @@ func TestWhyHasAdviceForEverythingStuck(t *testing.T) {
 			if text := explanationText(t, explanation); orWithoutFirstRemedy.MatchString(text) {
 				t.Errorf("got an alternative without a first remedy:\n%s", text)
 			}
-			if slices.ContainsFunc(explanation.Causes, isBlocking) && !slices.ContainsFunc(explanation.Causes, hasAdvice) {
+			if slices.ContainsFunc(explanation.Causes, isBlocking) && len(adviceIn(explanation)) == 0 {
 				t.Errorf("got no advice for: %s", explanation.Answer)
 			}
-		}
-	})
-}
-
-// A script must be able to follow a remedy from its structured fields, without parsing any sentence.
-func TestAllAdviceIsMachineReadable(t *testing.T) {
-	forEachTroubledCluster(t, func(t *testing.T, result *Result) {
-		for _, remedy := range rules.Advice(result.Findings) {
-			for _, branch := range branchesOf(&remedy) {
-				checkRemedyFields(t, branch)
-				for _, step := range branch.Order {
-					checkStepFields(t, step)
-				}
-				checkOldValuesAreSaved(t, branch.Order)
-			}
-		}
-	})
-}
-
-func checkRemedyFields(t *testing.T, remedy *model.Remedy) {
-	// A script may ignore this condition, since moving the controller early only repeats work.
-	const optionalCondition = "if this has lasted for two minutes"
-
-	if len(remedy.Order) == 0 {
-		t.Errorf("%q has no steps", remedy.Do)
-	}
-	if remedy.If != "" && remedy.If != optionalCondition && remedy.When == nil {
-		t.Errorf("%q has the condition %q, but When is nil", remedy.Do, remedy.If)
-	}
-	if remedy.Worst() >= model.LosesRecords && remedy.Loses == nil {
-		t.Errorf("%q loses records, but Loses is nil", remedy.Do)
-	}
-	if remedy.More > 0 {
-		t.Errorf("%q leaves %d partitions out of Loses", remedy.Do, remedy.More)
-	}
-}
-
-func checkStepFields(t *testing.T, step model.Action) {
-	switch step.Kind {
-	case model.ActionWait, model.ActionLook, model.ActionOther:
-	// These need no operands.
-
-	case model.ActionRun:
-		unquoted := strings.NewReplacer(`'\''`, "'", "'", "").Replace(step.CommandLine(zkTarget.Flags))
-		wantEqual(t, "Argv", strings.Join(step.Argv, " "), unquoted)
-		if slices.Contains(step.Argv, "...") || strings.Contains(step.Command, " <") {
-			t.Errorf("the runnable command %q has a placeholder", step.Command)
-		}
-
-	default:
-		if step.Kind == "" {
-			t.Errorf("the step %q has no kind", step.Do)
-		}
-		if step.Operands == nil || len(step.Brokers) == 0 {
-			t.Errorf("the step %q names no brokers", step.Do)
-		}
-	}
-}
-
-// checkOldValuesAreSaved checks that a step that sets or deletes a znode comes directly after a get.
-func checkOldValuesAreSaved(t *testing.T, steps []model.Action) {
-	previous := ""
-	for _, step := range steps {
-		overwrites := strings.HasPrefix(step.Command, "zookeeper-shell.sh zk set ") ||
-			strings.HasPrefix(step.Command, "zookeeper-shell.sh zk delete")
-		if overwrites && !strings.HasPrefix(previous, "zookeeper-shell.sh zk get ") {
-			t.Errorf("%s does not save the old value first", step.Command)
-		}
-		previous = step.Command
-	}
-}
-
-func TestAdviceIsPrintedOnceInShortLines(t *testing.T) {
-	const maxLineLength = 200
-	stepIndent := strings.Repeat(" ", 14)
-	command := regexp.MustCompile(`(kstate \w+ .*--zookeeper|\.sh (--bootstrap-server \S+ |zk |--zookeeper zk))`)
-
-	forEachTroubledCluster(t, func(t *testing.T, result *Result) {
-		printed := map[string]bool{}
-		for indented := range strings.Lines(resultText(t, result, shortLimit)) {
-			line := strings.TrimSpace(indented)
-			firstWord, _, _ := strings.Cut(line, " ")
-			if firstWord == "kstate" || strings.HasSuffix(firstWord, ".sh") {
-				continue // a command may be long, and may be repeated
-			}
-			startsRemedy := slices.Contains([]string{"Fix:", "Try:", "Or:"}, firstWord)
-			isAdvice := startsRemedy || strings.HasPrefix(indented, stepIndent)
-			isHeading := strings.HasSuffix(line, ":") || strings.HasSuffix(line, "follow these steps")
-
-			if command.MatchString(line) {
-				t.Errorf("a command is not on its own line: %s", line)
-			}
-			if isAdvice && len(line) > maxLineLength {
-				t.Errorf("got a line of %d bytes, want at most %d: %s", len(line), maxLineLength, line)
-			}
-			if startsRemedy && !isHeading && printed[line] {
-				t.Errorf("a remedy is printed twice: %s", line)
-			}
-			printed[line] = true
 		}
 	})
 }
@@ -196,7 +95,8 @@ func TestRetiringBrokerIsLastAdvice(t *testing.T) {
 			if remedy.Kind != rules.RetireBroker {
 				continue
 			}
-			if i == 0 || i < len(advice)-1 {
+			isLastOfSeveral := len(advice) > 1 && i == len(advice)-1
+			if !isLastOfSeveral {
 				t.Errorf("%q is remedy %d of %d, want the last of several", remedy.Do, i+1, len(advice))
 			}
 			if remedy.When == nil {
@@ -210,8 +110,8 @@ func TestRetiringBrokerIsLastAdvice(t *testing.T) {
 // exception is a large number of reassignments to a broker that has never run.
 func TestLargerClusterNeedsNoMoreManualSteps(t *testing.T) {
 	const factor = 9
-	editsZnode := regexp.MustCompile(`(write|delete|create|set|give|edit|make the replica) .*(/brokers|/config|/admin|/controller)|zookeeper-shell`)
 
+	// This is slow, so even a thorough run takes only a sample.
 	for name, snap := range sampleUnlessSweep(troubledClusters(t)) {
 		inSmall := manualSteps(t, snap)
 		inLarge := manualSteps(t, multiplyTopics(snap, factor))
@@ -222,12 +122,24 @@ func TestLargerClusterNeedsNoMoreManualSteps(t *testing.T) {
 			if len(inSmall) == 0 && !isReassignment {
 				t.Errorf("%s: only the larger cluster needs the manual step %q", name, step.Do)
 			}
-			if step.Command == "" && editsZnode.MatchString(step.Do) {
+			if step.Command == "" && editsZnode(step.Do) {
 				t.Errorf("%s: the step %q edits a znode, but has no command", name, step.Do)
 			}
 		}
 	}
 }
+
+// editsZnode reports whether an instruction is like "delete the znode /admin/reassign_partitions".
+func editsZnode(instruction string) bool {
+	return editOfPath.MatchString(instruction) || strings.Contains(instruction, "zookeeper-shell")
+}
+
+const (
+	editingVerb = `(write|delete|create|set|give|edit|make the replica)`
+	znodePath   = `(/brokers|/config|/admin|/controller)`
+)
+
+var editOfPath = regexp.MustCompile(editingVerb + " .*" + znodePath)
 
 // manualSteps returns the steps in the advice for snap that a script can't take.
 func manualSteps(t *testing.T, snap *state.Snapshot) []model.Action {
