@@ -15,11 +15,14 @@ import (
 //
 //	acc := newAccident(seed, numberedTopic)
 //	advice := rules.Advice(acc.runAudit(t).Findings)
-//	acc = acc.followRemedy(t, acc.applicableBranch(&advice[0]), startInListedOrder)
+//	after := acc.followRemedy(t, acc.applicableBranch(&advice[0]), startInListedOrder)
 //
-// The operator goes by the printed steps alone, and not by the plan that kstate has simulated.
+// An accident holds what kstate can't see: acc.actual is the cluster with the brokers' real configs, and
+// acc.lostDisks are the dead brokers that would start empty. The operator goes by a remedy's printed
+// steps (Remedy.Order), and not by the plan that kstate has simulated.
 
-// applicableBranch returns the branch of a remedy whose conditions match the lost disks, or nil.
+// applicableBranch picks among a remedy's alternatives, such as "if broker 3 still has its data" and
+// "if it has lost its disk". It returns nil if none matches the lost disks.
 func (acc accident) applicableBranch(remedy *model.Remedy) *model.Remedy {
 	for _, branch := range branchesOf(remedy) {
 		if acc.meetsAll(branch.When) {
@@ -45,53 +48,62 @@ func (acc accident) meetsAll(conditions []model.Condition) bool {
 
 // followRemedy carries out a remedy, checks what it loses, and returns the resulting cluster.
 func (acc accident) followRemedy(t *testing.T, remedy *model.Remedy, order startOrder) accident {
-	if slices.ContainsFunc(remedy.Order, disablesUncleanInServerProperties) {
-		acc.actual = acc.actual.With(override(model.UncleanSetting, "false"))
-	}
 	changes := acc.changesForRemedy(t, remedy, order)
-
-	before := state.ClusterOf(acc.actual)
-	simulation, hasController := acc.simulate(t, before, changes)
-	if !hasController {
-		return acc.afterZnodeWrites(changes)
+	snap := acc.actual
+	if slices.ContainsFunc(remedy.Order, disablesUncleanInServerProperties) {
+		snap = snap.With(override(model.UncleanSetting, "false"))
 	}
+	before := state.ClusterOf(snap)
+
+	// Without a broker, there is no controller to react.
+	allBrokersStayDown := len(before.View().Live()) == 0 && !slices.ContainsFunc(changes, startsBroker)
+	if allBrokersStayDown {
+		return acc.continuedIn(afterZnodeWrites(snap, changes))
+	}
+
+	simulation := simulateChanges(t, snap, before, changes)
 	defer simulation.Close()
-
 	acc.checkLosses(t, remedy, before, simulation.Since(before).Losses)
+	return acc.continuedIn(simulation.Snapshot())
+}
 
-	acc.actual = simulation.Snapshot()
-	liveBrokers := state.ClusterOf(acc.actual).View().Live()
-	acc.lostDisks = model.Without(acc.lostDisks, liveBrokers)
-	return acc
+// continuedIn returns the accident at a later state of its cluster. A broker that has started by then
+// has a disk again.
+func (acc accident) continuedIn(later *state.Snapshot) accident {
+	liveBrokers := state.ClusterOf(later).View().Live()
+	return accident{
+		actual:       later,
+		configsKnown: acc.configsKnown,
+		lostDisks:    model.Without(acc.lostDisks, liveBrokers),
+	}
 }
 
 func disablesUncleanInServerProperties(step model.Action) bool {
 	return step.Kind == model.ActionLook && strings.HasPrefix(step.Do, "make sure that "+model.UncleanSetting)
 }
 
-// simulate lets the controller react to the changes. If there is none, the first broker to start takes
-// over. If no broker starts either, there is nothing to simulate.
-func (acc accident) simulate(
-	t *testing.T, before *state.Cluster, changes []model.Change,
-) (simulation *whatif.Copy, hasController bool) {
-	if simulation, err := whatif.Adopt(acc.actual, before); err == nil {
+// simulateChanges lets the controller react to the changes. If there is none, the first broker that they
+// start takes over. before is snap, decoded.
+func simulateChanges(t *testing.T, snap *state.Snapshot, before *state.Cluster, changes []model.Change) *whatif.Copy {
+	if hasController := snap.Znodes.Find(model.ControllerPath) != nil; hasController {
+		simulation, err := whatif.Adopt(snap, before)
+		if err != nil {
+			t.Fatalf("copying the controller: %v", err)
+		}
 		if err := simulation.Change(changes...); err != nil {
 			t.Fatalf("applying %+v: %v", changes, err)
 		}
-		return simulation, true
+		return simulation
 	}
 
-	firstStart := slices.IndexFunc(changes, startsBroker)
-	if firstStart < 0 {
-		return nil, false
-	}
-	snap := acc.actual.Fork()
-	snap.Config.ControllerID = changes[firstStart].Broker
-	simulation, err := whatif.Successor(snap, before, changes)
+	firstStart := changes[slices.IndexFunc(changes, startsBroker)]
+	restarted := snap.Fork()
+	restarted.Config.ControllerID = firstStart.Broker
+	simulation, err := whatif.Successor(restarted, before, changes)
 	if err != nil {
 		t.Fatalf("applying %+v without a controller: %v", changes, err)
 	}
-	return simulation, true
+	return simulation
 }
 
 func startsBroker(change model.Change) bool { return change.Do == "broker_up" }
@@ -110,19 +122,19 @@ func (acc accident) checkLosses(t *testing.T, remedy *model.Remedy, before *stat
 			t.Errorf("%q loses all records of %s, although brokers %v have some", remedy.Do, partition, intactReplicas)
 		}
 		if !slices.Contains(remedy.AllLosses, partition) {
-			t.Errorf("with lost disks %v, %q loses records of %s, but warns only of %q",
+			t.Errorf("with lost disks %v, %q loses records of %s, but its only warning is %q",
 				acc.lostDisks, remedy.Do, partition, remedy.Price)
 		}
 	}
 }
 
-// afterZnodeWrites applies only the changes that set a znode, since no broker is up.
-func (acc accident) afterZnodeWrites(changes []model.Change) accident {
-	acc.actual = acc.actual.Fork()
+// afterZnodeWrites returns snap after those of the changes that set a znode.
+func afterZnodeWrites(snap *state.Snapshot, changes []model.Change) *state.Snapshot {
+	after := snap.Fork()
 	for _, change := range changes {
 		if change.Do == "set" {
-			acc.actual.Znodes.Edit(change.Path).Data = change.Content()
+			after.Znodes.Edit(change.Path).Data = change.Content()
 		}
 	}
-	return acc
+	return after
 }

@@ -15,13 +15,15 @@ import (
 )
 
 // These tests check that an audit with remedies allocates in proportion to the cluster's size. Each
-// compares a cluster with one that is four times as large. large_clusters_test.go has the helpers that
+// compares a cluster with one that is four times as large. multiply_test.go has the helpers that
 // enlarge a cluster.
 
-// sizeRatio is how many times as large the second cluster of a comparison is. Quadratic cost would
-// show as a factor of 16. The limits leave room for slices and maps, which grow in steps.
+// sizeRatio is how many times as large the second cluster of a comparison is.
+const sizeRatio = 4
+
+// It may allocate this many times as much. Quadratic cost would be 16 times. The limits leave room for
+// slices and maps, which grow in steps.
 const (
-	sizeRatio       = 4
 	maxObjectsRatio = sizeRatio + 1
 	maxBytesRatio   = sizeRatio + 2
 )
@@ -42,42 +44,78 @@ func checkLinearGrowth(t *testing.T, name string, small, large *state.Snapshot) 
 // Each kind of remedy is measured on the smallest of the troubledClusters that needs it.
 func TestNoRemedyGrowsFasterThanItsCluster(t *testing.T) {
 	skipUnlessMeasuringGrowth(t)
-	const smallFactor = 21 // up to 20 findings of a kind are simulated one by one
-	const largeFactor = smallFactor * sizeRatio
+	const fewCopies = 21 // up to 20 findings of a kind are simulated one by one
+	const manyCopies = fewCopies * sizeRatio
 
 	clusters := troubledClusters(t)
-	kindsWithAdvice := map[rules.Kind]bool{}
-	measured := map[string]bool{}
-	for _, name := range smallestFirst(clusters) {
-		snap := clusters[name]
-		findings, _ := runShortAudit(t, snap)
+	findings := map[string][]model.Finding{} // by the cluster's name
+	for name, snap := range clusters {
+		findings[name], _ = runShortAudit(t, snap)
+	}
+	checkEveryRuleHasAdvice(t, findings)
 
-		measuredBefore := len(measured)
+	for _, name := range clustersWithNewRemedies(smallestFirst(clusters), findings) {
+		t.Run(name, func(t *testing.T) {
+			snap := clusters[name]
+			checkLinearGrowth(t, "more topics", multiplyTopics(snap, fewCopies), multiplyTopics(snap, manyCopies))
+			checkLinearGrowth(t, "more partitions", multiplyPartitions(snap, fewCopies), multiplyPartitions(snap, manyCopies))
+		})
+	}
+}
+
+// checkEveryRuleHasAdvice fails if no cluster needs a rule's remedies, which would leave them unmeasured.
+func checkEveryRuleHasAdvice(t *testing.T, findingsByCluster map[string][]model.Finding) {
+	hasAdvice := map[rules.Kind]bool{}
+	for _, findings := range findingsByCluster {
 		for _, finding := range findings {
-			for _, advice := range finding.Advice {
-				kindsWithAdvice[rules.KindOf(&finding)] = true
-				for _, key := range measurementKeys(finding.Kind, advice.Kind) {
-					measured[key] = true
-				}
+			if len(finding.Advice) > 0 {
+				hasAdvice[rules.Kind(finding.Kind)] = true
 			}
 		}
-		if len(measured) == measuredBefore {
-			continue // smaller clusters had all its remedies
-		}
-
-		t.Run(name, func(t *testing.T) {
-			checkLinearGrowth(t, "more topics",
-				multiplyTopics(snap, smallFactor), multiplyTopics(snap, largeFactor))
-			checkLinearGrowth(t, "more partitions",
-				multiplyPartitions(snap, smallFactor), multiplyPartitions(snap, largeFactor))
-		})
 	}
 
 	for _, rule := range rules.All() {
-		if rule.Remedies != nil && !kindsWithAdvice[rule.Kind] && kindsTestedElsewhere[rule.Kind] == "" {
+		isTestedElsewhere := kindsTestedElsewhere[rule.Kind] != ""
+		if rule.Remedies != nil && !hasAdvice[rule.Kind] && !isTestedElsewhere {
 			t.Errorf("no cluster has a remedy for %s", rule.Kind)
 		}
 	}
+}
+
+// clustersWithNewRemedies returns those of the named clusters that need a remedy that no earlier one does.
+func clustersWithNewRemedies(names []string, findingsByCluster map[string][]model.Finding) []string {
+	var selected []string
+	seen := map[string]bool{}
+	for _, name := range names {
+		hasNewRemedy := false
+		for _, remedy := range remedyNames(findingsByCluster[name]) {
+			if !seen[remedy] {
+				seen[remedy] = true
+				hasNewRemedy = true
+			}
+		}
+		if hasNewRemedy {
+			selected = append(selected, name)
+		}
+	}
+	return selected
+}
+
+// remedyNames names the remedies for the findings. Usually, a combined remedy such as
+// "start-broker+cancel-move" counts as its parts, so that each is measured once. With KSTATE_SWEEP=1,
+// every combination counts, and does so again for each kind of finding.
+func remedyNames(findings []model.Finding) []string {
+	var names []string
+	for _, finding := range findings {
+		for _, advice := range finding.Advice {
+			if rounds.All() {
+				names = append(names, finding.Kind+" "+string(advice.Kind))
+			} else {
+				names = append(names, strings.Split(string(advice.Kind), "+")...)
+			}
+		}
+	}
+	return names
 }
 
 // smallestFirst returns the clusters' names, sorted by their number of partitions.
@@ -89,15 +127,6 @@ func smallestFirst(clusters map[string]*state.Snapshot) []string {
 	return slices.SortedFunc(maps.Keys(clusters), func(a, b string) int {
 		return cmp.Or(partitions[a]-partitions[b], cmp.Compare(a, b))
 	})
-}
-
-// measurementKeys decides which remedies count as the same. With KSTATE_SWEEP=1, each remedy is
-// measured for each rule. Otherwise each action is measured once, whatever remedy it is part of.
-func measurementKeys(findingKind string, remedy model.RemedyKind) []string {
-	if rounds.All() {
-		return []string{findingKind + " " + string(remedy)}
-	}
-	return strings.Split(string(remedy), "+")
 }
 
 func TestBalancingLargeTopicIsSimulatedAndGrowsLinearly(t *testing.T) {

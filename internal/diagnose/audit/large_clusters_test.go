@@ -1,10 +1,10 @@
 package audit
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
@@ -22,6 +22,13 @@ const partitionsPerTopic = 100
 // gridBrokers is the number of brokers in gridCluster. Their IDs start at 0.
 const gridBrokers = 12
 
+// addBrokerCountedFromZero is like addBroker, but also works for broker 0. addBroker uses the ID as the
+// port, and port 0 is not valid.
+func (c *cluster) addBrokerCountedFromZero(id int32) {
+	port := id + 1
+	c.putEphemeral(model.BrokerIDPath(id), registration(port))
+}
+
 // gridCluster returns a healthy cluster with topics t0, t1 and so on. Broker 1 is the controller.
 // Partition n of each topic is on brokers n, n+1 and n+2, modulo gridBrokers.
 func gridCluster(topics int) *cluster {
@@ -29,7 +36,7 @@ func gridCluster(topics int) *cluster {
 	c.setController(1)
 	c.put(model.ControllerEpochPath, "1")
 	for id := range int32(gridBrokers) {
-		c.putEphemeral(model.BrokerIDPath(id), registration(id+1)) // port 0 is not valid
+		c.addBrokerCountedFromZero(id)
 	}
 
 	for i := range topics {
@@ -59,18 +66,23 @@ const (
 // tenth topic allows unclean elections. For the others, that setting is unknown.
 func outageCluster(topics int, hasFailed func(id int32) bool) *cluster {
 	random := rand.New(rand.NewPCG(1, 1))
-	failedAt := random.Perm(outageBrokers)
+	turnToFail := random.Perm(outageBrokers) // by broker ID; a broker with a higher number failed later
+	failedEarlier := func(a, b int32) int { return cmp.Compare(turnToFail[a], turnToFail[b]) }
 
 	c := &cluster{state.NewSnapshot("")}
 	for _, path := range model.PersistentPaths() {
 		c.put(path, "")
 	}
 	c.put(model.ControllerEpochPath, "1")
+	var survivors []int32
 	for id := range int32(outageBrokers) {
 		if !hasFailed(id) {
-			c.putEphemeral(model.BrokerIDPath(id), registration(id+1)) // port 0 is not valid
-			c.setController(id)
+			c.addBrokerCountedFromZero(id)
+			survivors = append(survivors, id)
 		}
+	}
+	if len(survivors) > 0 {
+		c.setController(slices.Max(survivors))
 	}
 
 	for i := range topics {
@@ -84,7 +96,7 @@ func outageCluster(topics int, hasFailed func(id int32) bool) *cluster {
 			if live := slices.DeleteFunc(slices.Clone(ids), hasFailed); len(live) > 0 {
 				c.setState(partition, leader(live[0]), isr(live...))
 			} else {
-				lastToFail := slices.MaxFunc(ids, func(a, b int32) int { return failedAt[a] - failedAt[b] })
+				lastToFail := slices.MaxFunc(ids, failedEarlier)
 				c.setState(partition, noLeader, isr(lastToFail))
 			}
 		}
@@ -101,73 +113,10 @@ func outageCluster(topics int, hasFailed func(id int32) bool) *cluster {
 func randomBrokerInEachRack(random *rand.Rand) []int32 {
 	var ids []int32
 	for _, rack := range random.Perm(outageRacks) {
-		ids = append(ids, int32(rack+outageRacks*random.IntN(brokersPerRack)))
+		placeInRack := random.IntN(brokersPerRack)
+		ids = append(ids, int32(placeInRack*outageRacks+rack))
 	}
 	return ids
-}
-
-// multiplyTopics returns a snapshot with factor times as many topics. The copies of t are named t_1,
-// t_2 and so on. They have their own topic IDs, and t's states, configs and deletion request.
-func multiplyTopics(snap *state.Snapshot, factor int) *state.Snapshot {
-	larger := snap.Fork()
-	for znode := range snap.All {
-		topic := model.ParsePath(znode.Path).Topic
-		if topic == "" {
-			continue
-		}
-
-		for i := 1; i < factor; i++ {
-			// In all of a topic's paths, its name comes third, as in /config/topics/t.
-			elements := strings.Split(znode.Path, "/")
-			elements[3] = fmt.Sprint(topic, "_", i)
-			duplicate := znode
-			duplicate.Path = strings.Join(elements, "/")
-
-			if assignment, ok := assignmentIn(znode); ok && !assignment.ID.IsZero() {
-				assignment.ID[14] ^= byte(i >> 8)
-				assignment.ID[13] ^= byte(i)
-				duplicate.Data = model.EncodeTopic(assignment)
-			}
-			larger.Apply(duplicate)
-		}
-	}
-	return larger
-}
-
-// multiplyPartitions returns a snapshot in which each topic has factor times as many partitions.
-// The new partitions repeat the replicas and states of the original ones.
-func multiplyPartitions(snap *state.Snapshot, factor int) *state.Snapshot {
-	larger := snap.Fork()
-	for znode := range snap.All {
-		assignment, ok := assignmentIn(znode)
-		if !ok || len(assignment.Partitions) == 0 {
-			continue
-		}
-
-		topic := model.ChildName(znode.Path)
-		originals := assignment.Partitions
-		count := originals[len(originals)-1].Partition + 1
-		for i := 1; i < factor; i++ {
-			for _, original := range originals {
-				duplicate := original
-				duplicate.Partition += int32(i) * count
-				assignment.Partitions = append(assignment.Partitions, duplicate)
-
-				stateZnode := snap.Znodes.Znode(model.TopicPartitionStatePath(model.TP(topic, original.Partition)))
-				stateZnode.Path = model.TopicPartitionStatePath(model.TP(topic, duplicate.Partition))
-				larger.Apply(stateZnode)
-			}
-		}
-		znode.Data = model.EncodeTopic(assignment)
-		larger.Apply(znode)
-	}
-	return larger
-}
-
-// assignmentIn decodes a topic's znode. ok is false if it is malformed or another kind of znode.
-func assignmentIn(znode model.Znode) (assignment model.TopicAssignment, ok bool) {
-	assignment, ok, err := model.DecodeTopic(znode.Path, znode.Data)
-	return assignment, ok && err == nil && model.ParsePath(znode.Path).Kind == model.TopicZnode
 }
 
 // shortLimit is a --limit at which kstate audit abbreviates long lists.
@@ -177,7 +126,7 @@ const shortLimit = 12
 // a dead broker once instead of once for each replica.
 func runShortAudit(t testing.TB, snap *state.Snapshot) (findings []model.Finding, text string) {
 	a := mustAudit(t, snap)
-	findings = a.checker.FindingsExcept(nil, rules.ByBroker, nil)
+	findings = a.checker.FindingsExcept(nil, rules.ByBroker, nil) // skips no topics, and reports no progress
 	a.AddRemedies(findings)
 	return findings, resultText(t, &Result{Audit: a, Findings: findings}, shortLimit)
 }

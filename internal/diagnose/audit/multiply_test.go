@@ -1,0 +1,85 @@
+package audit
+
+import (
+	"fmt"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// This file enlarges a snapshot by copying its topics or their partitions, problems included.
+
+// multiplyTopics returns a snapshot with factor times as many topics. The copies of t are named t_1,
+// t_2 and so on. They have their own topic IDs, and t's states, configs and deletion request.
+func multiplyTopics(snap *state.Snapshot, factor int) *state.Snapshot {
+	larger := snap.Fork()
+	for znode := range snap.All {
+		topic := model.ParsePath(znode.Path).Topic
+		if topic == "" {
+			continue
+		}
+
+		for i := 1; i < factor; i++ {
+			duplicate := znode
+			duplicate.Path = pathForTopic(znode.Path, fmt.Sprint(topic, "_", i))
+
+			if assignment, ok := assignmentIn(znode); ok && !assignment.ID.IsZero() {
+				assignment.ID = topicIDOfCopy(assignment.ID, i)
+				duplicate.Data = model.EncodeTopic(assignment)
+			}
+			larger.Apply(duplicate)
+		}
+	}
+	return larger
+}
+
+// pathForTopic replaces the topic in a path. It is always the third name, as in /config/topics/t.
+func pathForTopic(path, topic string) string {
+	names := strings.Split(strings.TrimPrefix(path, "/"), "/")
+	names[2] = topic
+	return "/" + strings.Join(names, "/")
+}
+
+// topicIDOfCopy gives each copy of a topic its own ID, by mixing the copy's number into two of the bytes.
+func topicIDOfCopy(id model.Uuid, copyNumber int) model.Uuid {
+	id[13] ^= byte(copyNumber)
+	id[14] ^= byte(copyNumber >> 8)
+	return id
+}
+
+// multiplyPartitions returns a snapshot in which each topic has factor times as many partitions.
+// The new partitions repeat the replicas and states of the original ones.
+func multiplyPartitions(snap *state.Snapshot, factor int) *state.Snapshot {
+	larger := snap.Fork()
+	for znode := range snap.All {
+		assignment, ok := assignmentIn(znode)
+		if !ok || len(assignment.Partitions) == 0 {
+			continue
+		}
+
+		topic := model.ChildName(znode.Path)
+		originals := assignment.Partitions
+		firstUnusedNumber := originals[len(originals)-1].Partition + 1 // the numbers may have gaps
+		for i := 1; i < factor; i++ {
+			for _, original := range originals {
+				duplicate := original
+				duplicate.Partition += int32(i) * firstUnusedNumber
+				assignment.Partitions = append(assignment.Partitions, duplicate)
+
+				stateZnode := snap.Znodes.Znode(model.TopicPartitionStatePath(model.TP(topic, original.Partition)))
+				stateZnode.Path = model.TopicPartitionStatePath(model.TP(topic, duplicate.Partition))
+				larger.Apply(stateZnode)
+			}
+		}
+		znode.Data = model.EncodeTopic(assignment)
+		larger.Apply(znode)
+	}
+	return larger
+}
+
+// assignmentIn decodes a topic's znode. ok is false if it is malformed or another kind of znode.
+func assignmentIn(znode model.Znode) (assignment model.TopicAssignment, ok bool) {
+	assignment, ok, err := model.DecodeTopic(znode.Path, znode.Data)
+	return assignment, ok && err == nil && model.ParsePath(znode.Path).Kind == model.TopicZnode
+}
