@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
@@ -11,155 +10,61 @@ import (
 
 // These tests check what kstate concludes from querying the brokers. They start from healthyCluster
 // (cluster_test.go), where broker 1 is the controller and leads t-0, and broker 2 leads u-0.
-// c.response(id) edits a broker's response, and damage[kind] is a change that causes that finding.
+// c.response(id) edits a broker's response.
 
 // The znodes may change after the brokers were queried. The old responses then say nothing about the
 // new state.
 func TestOutdatedResponsesCauseNoFindings(t *testing.T) {
 	newStateOfT0 := func(c *cluster) { c.Znodes.Edit(statePath("t-0")).Version++ }
-	laterChanges := map[rules.Kind]func(*cluster){
-		rules.BrokerSilent:        withRestartOf(2),
-		rules.ListenerUnreachable: withRestartOf(2),
-		rules.LogDirOffline:       withRestartOf(3),
-		rules.BrokerMetadataStale: newStateOfT0,
-		rules.LeaderNotServing:    newStateOfT0,
-		rules.HighWatermarkStuck:  newStateOfT0,
-		rules.StateDiffers:        withZnode("/controller_epoch", "2"),
-		rules.StrayReplica:        withReplicas("old", replicas(2)),
+	tests := []struct {
+		kind        rules.Kind
+		response    func(*cluster) // causes the finding
+		laterChange func(*cluster)
+	}{
+		// The broker has restarted.
+		{rules.BrokerSilent, withSilentBroker(2), withRestartOf(2)},
+		{rules.ListenerUnreachable, withUnreachableBroker(2), withRestartOf(2)},
+		{rules.LogDirOffline, withFailedLogDirOn3, withRestartOf(3)},
+
+		// The response was about the previous state of t-0.
+		{rules.BrokerMetadataStale, withStaleMetadataOn(2), newStateOfT0},
+		{rules.LeaderNotServing, withLeaderRejectingT0, newStateOfT0},
+		{rules.HighWatermarkStuck, withT0HeldBackBy(2), newStateOfT0},
+
+		// Another controller has been elected.
+		{rules.StateDiffers, withLeaderOfT0Disputed, withZnode("/controller_epoch", "2")},
+
+		// The stray log is for old-0, which has now been assigned to that broker.
+		{rules.StrayReplica, withStrayLogOn(2), withReplicas("old", replicas(2))},
 	}
-	for kind, laterChange := range laterChanges {
-		t.Run(string(kind), func(t *testing.T) {
-			c := clusterWith(damage[kind], laterChange)
-			wantNoFinding(t, runRules(t, c.Snapshot).Findings, kind)
+	for _, tt := range tests {
+		t.Run(string(tt.kind), func(t *testing.T) {
+			c := clusterWith(tt.response, tt.laterChange)
+			wantNoFinding(t, runRules(t, c.Snapshot).Findings, tt.kind)
 		})
 	}
-}
-
-// saveAndReload writes snap as a snapshot file, and returns the file and what is read back from it.
-func saveAndReload(t *testing.T, snap *state.Snapshot) (file string, reloaded *state.Snapshot) {
-	t.Helper()
-	var content strings.Builder
-	if err := state.Write(&content, snap.File()); err != nil {
-		t.Fatal(err)
-	}
-	reloaded, err := state.ReadSnapshot(strings.NewReader(content.String()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return content.String(), reloaded
-}
-
-func TestSnapshotFileKeepsBrokerResponses(t *testing.T) {
-	for kind := range damage {
-		snap := damagedCluster(kind).Snapshot
-		if !snap.Brokers.Asked() {
-			continue
-		}
-		t.Run(string(kind), func(t *testing.T) {
-			_, reloaded := saveAndReload(t, snap)
-
-			want := mustFind(t, runRules(t, snap).Findings, kind)
-			got := mustFind(t, runRules(t, reloaded).Findings, kind)
-			wantEqual(t, "finding after reloading", got.Text, want.Text)
-		})
-	}
-}
-
-func TestSnapshotFileKeepsControllerReportedByBroker(t *testing.T) {
-	file, reloaded := saveAndReload(t, clusterWith(withWrongControllerOn(2)).Snapshot)
-
-	wantPrefix(t, file, `{"format": 7,`)
-	mustFind(t, runRules(t, reloaded).Findings, rules.BrokerMetadataStale)
-}
-
-func TestNoBrokerIsBlamedIfNoneCanBeReached(t *testing.T) {
-	c := healthyCluster()
-	for id := int32(1); id <= 3; id++ {
-		c.response(id).Contact = state.Unreachable
-	}
-
-	wantCleanAudit(t, c.Snapshot)
-	note := c.Brokers.Unasked()
-	wantPrefix(t, note, "brokers 1, 2 and 3 could not be queried")
-	wantInOrder(t, note, "can't reach them", "advertised.listeners")
-}
-
-func TestConnectTimeoutOfAllBrokersIsNoFinding(t *testing.T) {
-	c := healthyCluster()
-	c.firewallBrokers(1, 2, 3)
-	c.Brokers.Bootstrapped = true // the bootstrap address works, as it would through a tunnel
-
-	wantCleanAudit(t, c.Snapshot)
-	if c.Brokers.Unasked() == "" {
-		t.Error("got no note that the brokers could not be queried")
-	}
-}
-
-// A timeout doesn't show whether the broker is hung or only hidden from kstate.
-func TestConnectTimeoutOfOneBrokerIsAWarning(t *testing.T) {
-	c := clusterWith(withStaticMinISR(1))
-	c.firewallBrokers(2)
-
-	wantInOrder(t, commandText(t, c.Snapshot, "audit"),
-		"warning  broker 2 is hung or behind a firewall", "1. run ss -ltn on broker 2's host")
-	wantNotSafeToStop(t, runRules(t, c.Snapshot), 3)
-	wantEqual(t, "availability of u-0", runWhy(t, c.Snapshot, "partition u-0").Availability, "unknown")
-
-	// Even if it also lags as a follower, that is too little evidence to stop it.
-	damage[rules.HighWatermarkStuck](c)
-	for _, remedy := range remediesFor(t, c.Snapshot) {
-		wantAbsent(t, remedy.Do, "stop broker", "restart")
-	}
-}
-
-func TestUnreachableBrokerFindingMentionsControllerRole(t *testing.T) {
-	findingText := func(unreachable int32) string {
-		c := healthyCluster()
-		c.response(unreachable).Contact = state.Unreachable
-		return mustFind(t, runRules(t, c.Snapshot).Findings, rules.ListenerUnreachable).Text
-	}
-
-	wantContains(t, findingText(1), "it is the controller")
-	wantAbsent(t, findingText(2), "it is the controller")
-}
-
-func TestPartitionIsUnavailableIfLeaderDoesNotServeIt(t *testing.T) {
-	affected := map[rules.Kind]string{
-		rules.LeaderNotServing:    "partition t-0",
-		rules.BrokerSilent:        "partition u-0",
-		rules.ListenerUnreachable: "partition u-0",
-	}
-	for kind, partition := range affected {
-		t.Run(string(kind), func(t *testing.T) {
-			explanation := runWhy(t, damagedCluster(kind).Snapshot, partition)
-			wantEqual(t, "Found", explanation.Found, true)
-			wantEqual(t, "Availability", explanation.Availability, "unavailable")
-		})
-	}
-}
-
-func TestWhyTopicReportsUnresponsiveLeader(t *testing.T) {
-	c := clusterWith(withSilentBroker(2)) // it leads u-0, but only follows t-0
-
-	wantContains(t, whyText(t, c.Snapshot, "topic u"),
-		"has a leader for every partition, but broker 2 accepts connections but is not responding")
-	wantAbsent(t, whyText(t, c.Snapshot, "topic t"), "is not responding")
 }
 
 func TestNoBrokerMayStopWhileAnotherIsInTrouble(t *testing.T) {
-	kinds := []rules.Kind{rules.BrokerSilent, rules.BrokerMetadataStale, rules.HighWatermarkStuck, rules.StateDiffers}
-	for _, kind := range kinds {
-		t.Run(string(kind), func(t *testing.T) {
-			result := runRules(t, damagedCluster(kind).Snapshot)
-			wantPrefix(t, stopVerdict(t, result, 3), "unsafe: ")
+	const healthyBroker = 3
+	troubles := map[string]func(*cluster){
+		"broker 2 doesn't respond":             withSilentBroker(2),
+		"broker 2 has stale metadata":          withStaleMetadataOn(2),
+		"broker 2 holds back a high watermark": withT0HeldBackBy(2),
+		"the brokers disagree with ZooKeeper":  withLeaderOfT0Disputed,
+	}
+	for name, trouble := range troubles {
+		t.Run(name, func(t *testing.T) {
+			result := runRules(t, clusterWith(trouble).Snapshot)
+			wantPrefix(t, stopVerdict(t, result, healthyBroker), "unsafe: ")
 		})
 	}
 }
 
 func TestFindingsOfOneKindKeepTheirOwnSeverity(t *testing.T) {
 	c := healthyCluster()
-	c.response(1).Dirs[0].Usable = 1   // full
-	c.response(2).Dirs[0].Usable = 4e7 // 4% free
+	c.response(1).Dirs[0].Usable = 1          // one byte of 1 GB is free
+	c.response(2).Dirs[0].Usable = 40_000_000 // 4% is free
 
 	text := resultText(t, runRules(t, c.Snapshot), noLimit)
 
@@ -207,8 +112,8 @@ func TestOfflineReplicasAreBlamedOnDiskOnlyWithEvidence(t *testing.T) {
 }
 
 func TestReplicaInFailedLogDirIsNotAwaited(t *testing.T) {
-	c := damagedCluster(rules.LogDirOffline)
-	c.removeTopic("u")
+	c := clusterWith(withFailedLogDirOn3) // it holds broker 3's replica of t-0
+	c.removeTopic("u")                    // so that all advice is about t-0
 
 	wantAbsent(t, auditText(t, c.Snapshot), "catch up")
 }

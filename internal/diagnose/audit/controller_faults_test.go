@@ -11,11 +11,16 @@ import (
 
 // These tests check two faults that show that the controller has stopped working: it missed a broker's
 // restart, or someone edited /controller. They start from healthyCluster (cluster_test.go), where
-// broker 1 is the controller and broker 2 leads u-0. damage_test.go defines withMissedRestart and
-// withControllerStat.
+// broker 1 is the controller and broker 2 leads u-0. damage_controller_test.go causes the faults.
 
+// In withMissedRestart, broker 2 has registered again but still leads u-0. That proves a fault only if the
+// controller was at work before the restart, and has written no state since. The zxids give the order:
+//
+//	1   the controller is elected
+//	10  the states are written (statesWrittenZxid)
+//	20  broker 2 registers again (broker2RestartZxid)
 func TestMissedBrokerRestartNeedsEveryCondition(t *testing.T) {
-	// The states were last written at zxid 10, and broker 2 registered again at zxid 20.
+	const beforeRestart, afterRestart = statesWrittenZxid + 5, broker2RestartZxid + 1
 	stateWrittenAt := func(zxid int64) func(*cluster) {
 		return func(c *cluster) { c.Znodes.Edit(statePath("t-0")).Mzxid = zxid }
 	}
@@ -33,10 +38,10 @@ func TestMissedBrokerRestartNeedsEveryCondition(t *testing.T) {
 	}{
 		{"all conditions hold", noChange, true},
 		{"release is unknown", running(model.Release{}), true},
-		{"release is before 2.2", running(model.Release{}.Until(model.IBP_2_1_IV2)), false},
-		{"another state was written since", stateWrittenAt(21), false},
-		{"controller is newer than the restart", controllerElectedAt(21), false},
-		{"broker registered during a failover", controllerElectedAt(15), false},
+		{"release is before 2.2", running(releasesUntil(model.IBP_2_1_IV2)), false},
+		{"controller has written another state since", stateWrittenAt(afterRestart), false},
+		{"controller is newer than the restart", controllerElectedAt(afterRestart), false},
+		{"controller had written nothing, so it may have been starting", controllerElectedAt(beforeRestart), false},
 		{"topic is being deleted", withDeletionOf("u"), false},
 		{"leader is not a replica", withReplicas("u", replicas(3, 1)), false},
 		{"state is from a newer controller", withState("u-0", leader(2), isr(2, 3, 1), controllerEpoch(5)), false},
@@ -69,11 +74,12 @@ func TestMissedBrokerRestartBecomesCertainWithAge(t *testing.T) {
 		"has stopped working", "not serving u-0", "Fix: move the controller")
 }
 
-// A working controller needs a moment to react, so a command reads the cluster again before it judges.
+// A working controller gets three seconds to react. If the event is more recent than that, a command
+// reads the cluster again before it judges.
 func TestRecentRestartOrControllerEditNeedsRecheck(t *testing.T) {
 	changes := map[string]func(*cluster){
 		"broker restarted":       withMissedRestart,
-		"/controller was edited": withControllerStat(otherSession, 1),
+		"/controller was edited": withControllerIDEdited,
 	}
 	for name, change := range changes {
 		t.Run(name, func(t *testing.T) {
@@ -93,42 +99,46 @@ func TestEditedControllerZnodeIsDetectedByOwnerAndVersion(t *testing.T) {
 		possible = "warning  there may be no working controller"
 		move     = "Fix: move the controller"
 	)
-	const neverEdited, editedOnce, editedTwice = 0, 1, 2
-	idChanged := withControllerStat(otherSession, editedOnce)
-	createdByHand := func(c *cluster) {
-		withControllerStat(otherSession, neverEdited)(c)
-		c.Znodes.Edit(model.ControllerPath).Czxid = 5 // after broker 1 registered
+	createdAfterBroker1Registered := func(c *cluster) {
+		registered := c.Znodes.Find(model.BrokerIDPath(1)).Czxid
+		c.Znodes.Edit(model.ControllerPath).Czxid = registered + 4
 	}
-	changedToUnknownID := func(c *cluster) {
-		c.setController(77)
-		idChanged(c)
-	}
+	createdByHand := allOf(withControllerStat(otherSession, neverEdited), createdAfterBroker1Registered)
+	namesUnknownBroker := func(c *cluster) { c.setController(77) }
+	changedToUnknownID := allOf(namesUnknownBroker, withControllerIDEdited)
 
 	runOutputTests(t, []outputTest{
-		{name: "ID was changed", change: idChanged, command: "audit", want: []string{certain, move}},
+		{name: "ID was changed", change: withControllerIDEdited, command: "audit", want: []string{certain, move}},
 		{name: "created by hand", change: createdByHand, command: "audit", want: []string{certain, move}},
 		{
-			name: "ID was changed and changed back", command: "audit",
-			change: withControllerStat(broker1Session, editedTwice),
-			want:   []string{possible, move},
+			name:    "ID was changed and changed back",
+			change:  withControllerStat(broker1Session, editedTwice),
+			command: "audit",
+			want:    []string{possible, move},
 		},
 		{
-			name: "same ID was written again", command: "audit",
+			name:     "same ID was written again",
 			change:   withControllerStat(broker1Session, editedOnce),
+			command:  "audit",
 			dontWant: []string{"working controller"},
 		},
 		{
-			name: "its broker has a new session", command: "audit",
+			name:     "its broker has a new session",
 			change:   withControllerStat(otherSession, neverEdited),
+			command:  "audit",
 			dontWant: []string{"working controller"},
 		},
 		{
-			name: "ID was changed to an unknown broker", change: changedToUnknownID, command: "audit",
-			want: []string{"not registered", "controller move"},
+			name:    "ID was changed to an unknown broker",
+			change:  changedToUnknownID,
+			command: "audit",
+			want:    []string{"not registered", "controller move"},
 		},
 		{
-			name: "why controller", change: idChanged, command: "why controller",
-			want: []string{"no working controller", move},
+			name:    "why controller",
+			change:  withControllerIDEdited,
+			command: "why controller",
+			want:    []string{"no working controller", move},
 		},
 	})
 }

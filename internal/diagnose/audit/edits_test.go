@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"fmt"
 	"maps"
 	"os/exec"
 	"strings"
@@ -15,6 +16,16 @@ import (
 // still be needed, and must leave it to the operator to supply a value that kstate can't know. They
 // start from healthyCluster (cluster_test.go): brokers 1 to 3, with topics t and u.
 
+// placeholder marks where the operator must fill in a value. The JSON around it is in single quotes, so
+// its own quotes expose <NEW_VALUE> to the shell, which fails on it as a redirection.
+const placeholder = "'<NEW_VALUE>'"
+
+// fillPlaceholder types a value in single quotes over <NEW_VALUE>, as an operator would.
+func fillPlaceholder(command, value string) string {
+	filled := strings.Replace(placeholder, "<NEW_VALUE>", "'"+value+"'", 1)
+	return strings.Replace(command, placeholder, filled, 1)
+}
+
 // Removing the config would fall back to the broker's default, which may delete records.
 func TestInvalidConfigIsCorrectedRatherThanRemoved(t *testing.T) {
 	keys := []string{
@@ -23,7 +34,7 @@ func TestInvalidConfigIsCorrectedRatherThanRemoved(t *testing.T) {
 	for _, key := range keys {
 		t.Run(key, func(t *testing.T) {
 			c := clusterWith(withTopicConfig("t", key, "much"))
-			wantContains(t, auditText(t, c.Snapshot), `{"`+key+`":"'<NEW_VALUE>'"}`)
+			wantContains(t, auditText(t, c.Snapshot), fmt.Sprintf(`{"%s":"%s"}`, key, placeholder))
 		})
 	}
 }
@@ -39,7 +50,8 @@ func TestConfigCorrectionRunsOnlyAfterPlaceholderIsFilledIn(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.key, func(t *testing.T) {
-			step, remedy := correctionFor(t, healthyCluster(), map[string]string{tt.key: tt.invalid, "owner": owner})
+			c := clusterWith(withTopicConfigs("t", map[string]string{tt.key: tt.invalid, "owner": owner}))
+			step, remedy := configCorrection(t, c)
 
 			// Neither a script, the dashboard nor a shell can run the command as it is printed.
 			wantEqual(t, "step is runnable", step.Kind == model.ActionRun, false)
@@ -49,7 +61,7 @@ func TestConfigCorrectionRunsOnlyAfterPlaceholderIsFilledIn(t *testing.T) {
 			}
 
 			// With the value filled in, it corrects that config and keeps the other.
-			command := strings.Replace(step.Command, "'<NEW_VALUE>'", "''"+tt.intended+"''", 1)
+			command := fillPlaceholder(step.Command, tt.intended)
 			data, err := dataWrittenBy(t, command)
 			if err != nil {
 				t.Fatalf("%s: %v", command, err)
@@ -70,20 +82,22 @@ func TestConfigCorrectionDisablesUncleanElection(t *testing.T) {
 	}
 	for name, configs := range tests {
 		t.Run(name, func(t *testing.T) {
-			c := clusterWith(withTopic("t", replicas(9, 1), noLeader, isr(9)))
+			c := clusterWith(withTopic("t", replicas(9, 1), noLeader, isr(9)), withTopicConfigs("t", configs))
 
-			step, _ := correctionFor(t, c, configs)
+			step, _ := configCorrection(t, c)
 
 			wantContains(t, step.Command, `"`+model.UncleanSetting+`":"false"`)
 		})
 	}
 }
 
-// correctionFor gives t the configs, and returns the first step that rewrites them, with its remedy.
-func correctionFor(t *testing.T, c *cluster, configs map[string]string) (model.Action, model.Remedy) {
-	t.Helper()
-	c.put(model.TopicConfigPath("t"), string(model.EncodeConfig(configs)))
+func withTopicConfigs(topic string, configs map[string]string) func(*cluster) {
+	return withZnode(model.TopicConfigPath(topic), string(model.EncodeConfig(configs)))
+}
 
+// configCorrection returns the first step that rewrites the configs of topic "t", and its remedy.
+func configCorrection(t *testing.T, c *cluster) (model.Action, model.Remedy) {
+	t.Helper()
 	for _, remedy := range remediesFor(t, c.Snapshot) {
 		for _, step := range remedy.Order {
 			if strings.Contains(step.Command, " set /config/topics/t ") {
@@ -111,14 +125,15 @@ func TestOrphanPartitionIsKeptWhileBrokerHasItsLog(t *testing.T) {
 	c := healthyCluster()
 	c.setState("t-1", leader(2), isr(2)) // t's znode lists only partition 0
 
-	// Without the brokers' responses, the advice covers both cases.
+	// Without the brokers' responses, the advice covers both cases: delete the state, or add partition 1
+	// to the topic with its ISR as the replicas.
 	wantInOrder(t, auditText(t, c.Snapshot), "if no broker has a log for t-1", deleteOrphan, "If a broker has", `"1":[2]`)
 
 	// If no broker has a log, the znode can go.
 	c.queryBrokers()
 	wantInOrder(t, auditText(t, c.Snapshot), "follow these steps", deleteOrphan)
 
-	// If one has, the partition is added back with that broker as a replica.
+	// If broker 3 has one, partition 1 is added back with that broker as a further replica.
 	c.response(3).Logs["t"] = append(c.response(3).Logs["t"], state.Log{Partition: 1})
 	c.response(3).Strays = map[string][]int32{"t": {1}}
 	text := auditText(t, c.Snapshot)
@@ -126,7 +141,7 @@ func TestOrphanPartitionIsKeptWhileBrokerHasItsLog(t *testing.T) {
 	wantAbsent(t, text, deleteOrphan, "stray")
 }
 
-// The brokers may have seen a higher epoch than any state znode shows.
+// The brokers may have seen a higher epoch than any state znode shows, so the advice adds 50,000.
 func TestMissingControllerEpochIsRecreatedWithMargin(t *testing.T) {
 	c := healthyCluster() // its states have controller epoch 1
 	c.Znodes.Remove(model.ControllerEpochPath)
@@ -153,5 +168,8 @@ func TestReadOnlyStateZnodeIsSuspectedIfBrokerIdentityIsUnknown(t *testing.T) {
 		"unless the brokers authenticate",
 		"<NEW_ACL>",
 		"run it as digest:alice or ZooKeeper's super user")
-	wantAbsent(t, text, "HASH", ": move the controller", ":  move the controller")
+	wantAbsent(t, text, "HASH") // alice's password hash is secret
+
+	// Moving the controller is no remedy by itself. The label "Or:" is followed by two spaces.
+	wantAbsent(t, text, ": move the controller", ":  move the controller")
 }
