@@ -31,7 +31,7 @@ func wantOnlyNotes(t *testing.T, result *Result) {
 }
 
 func TestWorkThatBusyControllerSkipsIsWarning(t *testing.T) {
-	for name, work := range pendingWork {
+	for name, work := range pendingWork() {
 		if name == "new topic" { // this one is an error, with the remedies for a topic that was removed by hand
 			continue
 		}

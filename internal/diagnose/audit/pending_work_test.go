@@ -13,38 +13,15 @@ import (
 // These tests check how kstate judges work that waits only for the controller. It is in progress at
 // first, and shows that the controller is stuck after 90 seconds without progress. They start from
 // healthyCluster, and use snapshotAfter to give all its znodes an age (see cluster_test.go).
+//
+// pendingWork (pending_work_changes_test.go) has a change for each kind of work, such as a deletion. An
+// audit returns findings, and rules.Concerns groups them into lines. A note is a line of severity info.
 
-// pendingWork has a change for each kind of work that only the controller can finish.
-var pendingWork = map[string]func(*cluster){
-	"deletion":                           withDeletionOf("t"),
-	"new topic":                          withNewTopicV,
-	"election":                           withElectionRequestForU,
-	"requested reassignment":             withReassignmentRequestForU,
-	"reassignment has caught up":         withReassignmentAdding3,
-	"reassignment is removing a replica": withReassignmentRemoving3,
-	"ISR notification":                   withISRNotificationForU,
-}
-
-const requestForU = `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[3,2,1]}]}`
-
-func withElectionRequestForU(c *cluster) { c.put(model.PreferredReplicaElectionPath, requestForU) }
-
-func withReassignmentRequestForU(c *cluster) { c.put(model.ReassignPartitionsPath, requestForU) }
-
-func withISRNotificationForU(c *cluster) {
-	c.put(model.IsrChangeNotificationPath+"/isr_change_0000000001", requestForU)
-}
-
-// withNewTopicV adds a topic whose partition has no state znode yet.
-func withNewTopicV(c *cluster) { c.setReplicas("v", replicas(1, 2)) }
-
-func withReassignmentRemoving3(c *cluster) {
-	c.putTopicJSON("t", `"partitions":{"0":[1,2,3]},"adding_replicas":{},"removing_replicas":{"0":[3]}`)
-	c.setState("t-0", leader(1), isr(1, 2))
-}
+// anyBroker is the broker whose stop the tests ask about. It leads nothing, and is not the controller.
+const anyBroker = 3
 
 func TestRecentPendingWorkIsOnlyANote(t *testing.T) {
-	for name, work := range pendingWork {
+	for name, work := range pendingWork() {
 		c := clusterWith(work)
 		snapshots := map[string]*state.Snapshot{
 			"no progress for a minute":         c.snapshotAfter(time.Minute),
@@ -61,7 +38,7 @@ func TestRecentPendingWorkIsOnlyANote(t *testing.T) {
 }
 
 func TestPendingWorkOfUnknownAgeIsNeitherInProgressNorStuck(t *testing.T) {
-	for name, work := range pendingWork {
+	for name, work := range pendingWork() {
 		c := clusterWith(work)
 		snapshots := map[string]*state.Snapshot{
 			"no clock":              c.Snapshot,
@@ -88,7 +65,7 @@ func TestPendingWorkOfUnknownAgeIsNeitherInProgressNorStuck(t *testing.T) {
 }
 
 func TestOldPendingWorkShowsThatControllerIsStuck(t *testing.T) {
-	for name, work := range pendingWork {
+	for name, work := range pendingWork() {
 		t.Run(name, func(t *testing.T) {
 			result := runAudit(t, clusterWith(work).snapshotAfter(2*time.Minute))
 
@@ -108,83 +85,27 @@ func TestOldPendingWorkShowsThatControllerIsStuck(t *testing.T) {
 					t.Errorf("got the answer %q, want a problem because %s", explanation.Answer, finding.Text)
 				}
 			}
-			wantPrefix(t, stopVerdict(t, result, 3), "unsafe: ")
+			wantPrefix(t, stopVerdict(t, result, anyBroker), "unsafe: ")
 		})
 	}
 }
 
 func TestWhyAndIfDownAdviseMovingStuckController(t *testing.T) {
-	for name, work := range pendingWork {
-		t.Run(name, func(t *testing.T) {
-			result := runAudit(t, clusterWith(work).snapshotAfter(2*time.Minute))
+	check := func(t *testing.T, work func(*cluster), wantCommand string) {
+		result := runAudit(t, clusterWith(work).snapshotAfter(2*time.Minute))
 
-			fixes := mustExplain(t, result.Audit, "controller").Causes[0].Fix
-			wantEqual(t, "first fix of why controller", fixes[0].Kind, rules.MoveController)
-
-			wantCommand := "kstate controller move"
-			if name == "new topic" { // if it replaces a topic that was removed by hand, a move loses records
-				wantCommand = "kstate why controller"
-			}
-			wantInOrder(t, stopVerdict(t, result, 3), "unsafe: ", wantCommand)
-		})
-	}
-}
-
-func TestLeadersThatAreBeingElectedNeedNoRemedy(t *testing.T) {
-	c := healthyCluster()
-	c.setState("u-0", leader(3), isr(2, 3, 1)) // broker 2 is preferred
-	withElectionRequestForU(c)
-
-	// One note covers both the request and the leader that is not preferred.
-	note := mustBeOneConcern(t, rules.Concerns(runAudit(t, c.snapshotAfter(time.Second)).Findings))
-	wantEqual(t, "findings in the note", note.Count, 2)
-	wantEqual(t, "has a fix", note.Fix != nil, false)
-
-	// A partition that has to wait for the next request is no reason to move the controller.
-	c.setState("t-0", leader(3), isr(2, 3, 1))
-	for _, remedy := range remediesFor(t, c.snapshotAfter(time.Second)) {
-		if remedy.Kind == rules.MoveController {
-			t.Errorf("got the remedy %q, want the controller left alone", remedy.Do)
-		}
-	}
-}
-
-func TestWorkIsNoOlderThanItsRequest(t *testing.T) {
-	// The problems are an hour old, but the requests that will fix them were made a second ago.
-	c := healthyCluster()
-	c.setState("u-0", leader(3), isr(2, 3, 1))
-	c.setTopicConfig("gone", "retention.ms", "1000")
-	withElectionRequestForU(c)
-	c.requestDeletion("gone")
-	snap := c.snapshotAfter(time.Hour)
-	requestedAt := snap.Timing.Now - time.Second.Milliseconds()
-	for _, path := range []string{model.PreferredReplicaElectionPath, model.DeleteTopicPath("gone")} {
-		request := snap.Znodes.Edit(path)
-		request.Ctime = requestedAt
-		request.Mtime = requestedAt
+		fixes := mustExplain(t, result.Audit, "controller").Causes[0].Fix
+		wantEqual(t, "first fix of why controller", fixes[0].Kind, rules.MoveController)
+		wantInOrder(t, stopVerdict(t, result, anyBroker), "unsafe: ", wantCommand)
 	}
 
-	note := mustBeOneConcern(t, rules.Concerns(runAudit(t, snap).Findings))
-
-	wantEqual(t, "Since", note.Since, requestedAt)
-}
-
-func TestAllWorkInProgressIsOneNote(t *testing.T) {
-	work := []func(*cluster){
-		withDeletionOf("gone"),
-		withNewTopicV,
-		withElectionRequestForU,
-		withReassignmentRequestForU,
-		withReassignmentAdding3,
-		withISRNotificationForU,
+	for name, work := range workOnExistingTopics {
+		t.Run(name, func(t *testing.T) { check(t, work, "kstate controller move") })
 	}
 
-	findings := runAudit(t, clusterWith(work...).snapshotAfter(time.Second)).Findings
-
-	if len(findings) < len(work) {
-		t.Errorf("got %d findings, want at least %d", len(findings), len(work))
-	}
-	wantPrefix(t, mustBeOneConcern(t, rules.Concerns(findings)).Text, "in progress: ")
+	// A new topic may replace one that was removed by hand, and then a move loses records. The verdict has
+	// no room for that warning, so it refers to kstate why.
+	t.Run("new topic", func(t *testing.T) { check(t, withNewTopicV, "kstate why controller") })
 }
 
 func TestAdviceMentionsPauseOnlyForKstateController(t *testing.T) {
@@ -201,8 +122,8 @@ func TestWorkBlockedByOthersIsNotBlamedOnController(t *testing.T) {
 	changes := map[string]func(*cluster){
 		"new replica is catching up":       allOf(withReassignmentAdding3, withState("t-0", leader(1), isr(1, 2))),
 		"deletion waits for a dead broker": allOf(withReplicas("t", replicas(1, 2, 3, 4)), withDeletionOf("t")),
-		"deletion waits for a shutdown":    allOf(damage[rules.BrokerStopping], withDeletionOf("t")),
-		"deletion request has children":    damage[rules.DeleteMarkerNotRemovable],
+		"deletion waits for a shutdown":    allOf(withBroker3ReplicasOffline(state.Unreachable), withDeletionOf("t")),
+		"deletion request has children":    withZnode("/admin/delete_topics/t/x", ""),
 		"new topic has no live broker":     withReplicas("v", replicas(4)),
 		"state znode was removed":          func(c *cluster) { c.Znodes.Remove(statePath("t-0")) },
 	}
@@ -216,39 +137,4 @@ func TestWorkBlockedByOthersIsNotBlamedOnController(t *testing.T) {
 			wantNoFinding(t, findings, rules.ControllerNotDraining)
 		})
 	}
-}
-
-func TestDashboardBlamesControllerAsTimePasses(t *testing.T) {
-	snap := clusterWith(withDeletionOf("t")).snapshotAfter(0)
-	var m Monitor
-	m.Check(snap, observerFrame(0))
-
-	if update := m.Check(snap, observerFrame(time.Minute)); update != nil {
-		t.Errorf("after a minute, got an update, want none:\n%s", concernsText(update.Concerns))
-	}
-
-	m.Check(snap, observerFrame(2*time.Minute))
-	first := m.Try().Concerns[0]
-	wantEqual(t, "concern after two minutes", rules.Kind(first.Kind), rules.ControllerNotDraining)
-	wantEqual(t, "its first fix", first.Fix[0].Kind, rules.MoveController)
-}
-
-func TestPartitionsThatAreBeingCreatedDoNotCountAsOffline(t *testing.T) {
-	snap := clusterWith(withNewTopicV).snapshotAfter(0)
-	var m Monitor
-
-	atFirst := m.Check(snap, observerFrame(0))
-	wantEqual(t, "offline at first", atFirst.Offline, 0)
-
-	whenStuck := m.Check(snap, observerFrame(2*time.Minute))
-	wantEqual(t, "offline once the controller is stuck", whenStuck.Offline, 1)
-}
-
-func TestInProgressNoteIsAboutTopicThatItsFixHelps(t *testing.T) {
-	c := damagedCluster(rules.ReassignmentThrottled)
-	c.put(model.ReassignPartitionsPath, `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2,3]}]}`)
-
-	attention := monitorOnce(c.snapshotAfter(0), observerFrame(time.Minute))
-
-	wantEqual(t, "topic of the note", attention.Find("in progress").About.Topic, "t")
 }
