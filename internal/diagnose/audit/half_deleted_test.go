@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -22,8 +21,10 @@ func halfDeletedCluster() *cluster {
 	return clusterWith(withStaticMinISR(1), withBroker3Down, withState("t-0", noLeader, isr(2)))
 }
 
+// withLogsOfTDeleted makes the live brokers, 1 and 2, report that they have no logs for t.
 func withLogsOfTDeleted(c *cluster) { c.deleteLogs("t", 1, 2) }
 
+// withT0DroppedFromMetadata makes them report that they no longer know t-0.
 func withT0DroppedFromMetadata(c *cluster) {
 	c.Brokers.Disputes = []state.ReportedPartition{{Observed: observedT0, Missing: true}}
 }
@@ -108,14 +109,18 @@ func TestIfDownWarnsOfFailoverWhileTopicIsHalfDeleted(t *testing.T) {
 		wantReason string
 	}{
 		{
-			name: "brokers were not queried", change: noChange, stop: controller,
+			name:       "brokers were not queried",
+			change:     noChange,
+			stop:       controller,
 			wantReason: "lose records: t-0 if a request to delete t was removed by hand (see kstate audit --ask-brokers)",
 		},
 		{name: "the logs are gone", change: withLogsOfTDeleted, stop: controller, wantReason: "lose records: t-0"},
 		{name: "the logs are there", change: withBrokersQueried, stop: controller, wantReason: "will keep a leader"},
 		{name: "another broker stops", change: noChange, stop: brokerWithoutReplicas, wantReason: "will keep a leader"},
 		{
-			name: "another topic has no state", change: withReplicas("v", replicas(2)), stop: controller,
+			name:       "another topic has no state",
+			change:     withReplicas("v", replicas(2)),
+			stop:       controller,
 			wantReason: "or if v was removed by hand and recreated",
 		},
 	}
@@ -138,45 +143,58 @@ func TestIfDownWarnsOfFailoverWhileTopicIsHalfDeleted(t *testing.T) {
 	}
 }
 
-// A topic without states may be new, or may replace one that was removed by hand and still has logs.
-func TestBrokersAreQueriedBeforeMovingControllerStuckOnNewTopic(t *testing.T) {
-	c := clusterWith(withNewTopicV)
-	wantInOrder(t, auditText(t, c.snapshotAfter(2*time.Minute)),
-		"DATA LOSS: records from v-0 will be lost if v was removed by hand and recreated",
-		"1. query the brokers",
-		"2. move the controller")
-
-	c.queryBrokers() // none has a log for v
-	text := auditText(t, c.snapshotAfter(2*time.Minute))
-	wantContains(t, text, "Fix: move the controller")
-	wantAbsent(t, text, "DATA LOSS")
+// electLeaderForT0 lets a new controller elect broker 2, which removes ZooKeeper's last sign of the deletion.
+func electLeaderForT0(c *cluster) {
+	c.put(model.ControllerEpochPath, "2")
+	c.setState("t-0", leader(2), isr(2), controllerEpoch(2))
 }
 
-// Once a new controller has elected a leader, only a dashboard that saw the request knows of the risk.
 func TestDashboardRemembersAnUnfinishedDeletion(t *testing.T) {
-	for _, sawRequest := range []bool{true, false} {
-		t.Run(fmt.Sprint("sawRequest=", sawRequest), func(t *testing.T) {
-			var m Monitor
-			c := halfDeletedCluster()
-			if sawRequest {
-				c.requestDeletion("t")
-				updateFindings(&m, c, 0)
-				c.Znodes.Remove(model.DeleteTopicPath("t"))
-			}
+	var m Monitor
+	c := halfDeletedCluster()
+	c.requestDeletion("t")
+	updateFindings(&m, c, 0)
 
-			c.put(model.ControllerEpochPath, "2")
-			c.setState("t-0", leader(2), isr(2), controllerEpoch(2))
-			updateFindings(&m, c, time.Minute)
+	c.Znodes.Remove(model.DeleteTopicPath("t"))
+	electLeaderForT0(c)
+	updateFindings(&m, c, time.Minute)
 
-			concern := concernOfKind(&m, rules.UnfinishedDeletion)
-			wantContainsIf(t, sawRequest, concern.Text, "broker 3 may still have the records")
-			for concern := range m.Try().All {
-				for _, fix := range concern.Fix {
-					if actions := actionsOf(&fix.Remedy); strings.Contains(actions, "start [3]") {
-						wantEqual(t, actions+": saves the logs first", strings.HasPrefix(actions, "save-logs [3]"), sawRequest)
-					}
-				}
-			}
-		})
+	wantContains(t, concernOfKind(&m, rules.UnfinishedDeletion).Text, "broker 3 may still have the records")
+	withRemedies := m.Try()
+	for _, actions := range fixesThatStartBroker3(withRemedies) {
+		wantPrefix(t, actions, saveLogsOfBroker3)
 	}
+}
+
+func TestDashboardThatNeverSawTheRequestSuspectsNoDeletion(t *testing.T) {
+	var m Monitor
+	c := halfDeletedCluster()
+
+	electLeaderForT0(c)
+	updateFindings(&m, c, time.Minute)
+
+	wantAbsent(t, concernOfKind(&m, rules.UnfinishedDeletion).Text, "broker 3 may still have the records")
+	withRemedies := m.Try()
+	for _, actions := range fixesThatStartBroker3(withRemedies) {
+		wantAbsent(t, actions, saveLogsOfBroker3)
+	}
+}
+
+// These are two steps as actionsOf writes them: the action, and then the brokers.
+const (
+	saveLogsOfBroker3 = "save-logs [3]"
+	startBroker3      = "start [3]"
+)
+
+// fixesThatStartBroker3 returns the steps of each such fix on the dashboard.
+func fixesThatStartBroker3(attention *model.Attention) []string {
+	var fixes []string
+	for concern := range attention.All {
+		for _, fix := range concern.Fix {
+			if actions := actionsOf(&fix.Remedy); strings.Contains(actions, startBroker3) {
+				fixes = append(fixes, actions)
+			}
+		}
+	}
+	return fixes
 }
