@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"fmt"
 	"testing"
 
 	"kstate/internal/cluster/state"
@@ -8,9 +9,12 @@ import (
 	"kstate/model"
 )
 
-// These tests check the findings that depend on the dashboard's frame as well as on the znodes: the
-// state of kstate's own controller, and the faults that the user injects in a lab. The frames come
-// from monitor_helpers_test.go. Broker 1 is the controller in both healthyCluster and gridCluster.
+// These tests check the findings that depend on the dashboard's frame as well as on the znodes. The frame
+// holds the state of kstate's own controller, and the faults that the user injects in a lab, which is a
+// simulated cluster. A concern is a line of the dashboard, and a note is a concern of severity info.
+//
+// Broker 1 is the controller in both healthyCluster and gridCluster. A Monitor keeps the snapshot that
+// it gets, so a test that edits the cluster afterwards passes c.freeze(). See monitor_helpers_test.go.
 
 func TestWorkWaitingForPausedControllerIsOnlyANote(t *testing.T) {
 	c := gridCluster(1)
@@ -60,29 +64,36 @@ func TestWhyControllerMentionsPause(t *testing.T) {
 }
 
 func TestMonitorReportsReplacedController(t *testing.T) {
-	c := gridCluster(1) // ZooKeeper has broker 1 as the controller, in epoch 1
+	snap := gridCluster(1).Snapshot // ZooKeeper has broker 1 as the controller, in epoch 1
 	frame := labFrame()
-	frame.Controller.ID = 1000
+	frame.Controller.ID = 1000 // kstate's own controller
 
 	// kstate's controller is older than that, so it was replaced.
 	frame.Controller.Epoch = 0
-	wantContains(t, concernsText(monitorOnce(c.freeze(), frame).Concerns), "broker 1 has taken over")
+	wantContains(t, concernsText(monitorOnce(snap, frame).Concerns), "broker 1 has taken over")
 
 	// It is newer, so the snapshot is just behind.
 	frame.Controller.Epoch = 2
-	if concerns := monitorOnce(c.freeze(), frame).Concerns; len(concerns) > 0 {
+	if concerns := monitorOnce(snap, frame).Concerns; len(concerns) > 0 {
 		t.Errorf("with a newer epoch, got concerns, want none:\n%s", concernsText(concerns))
 	}
 }
 
+// sentAt is when the controller sent the request in unansweredRequestTo, in milliseconds.
+const sentAt = 1
+
+// unansweredRequestTo returns the controller's queue for a broker that has yet to respond to one request.
+func unansweredRequestTo(broker int32) []model.Channel {
+	return []model.Channel{{Broker: broker, Depth: 1, HeadSince: sentAt}}
+}
+
 func TestMonitorReportsBrokerThatDoesNotRespondToController(t *testing.T) {
-	const sentAt = 1
 	snap := healthyCluster().Snapshot
 	frame := &model.Frame{
 		Now:        sentAt + model.SilentAfter,
 		View:       state.ClusterOf(snap).View(),
 		Controller: model.ControllerStatus{Self: true},
-		Channels:   []model.Channel{{Broker: 2, Depth: 1, HeadSince: sentAt}},
+		Channels:   unansweredRequestTo(2),
 	}
 	var m Monitor
 	m.Check(snap, frame)
@@ -101,14 +112,13 @@ func broker3BrokenBy(behavior model.Behavior) []model.BrokerStatus {
 }
 
 func TestInjectedFaultIsTheOneCauseOfItsSymptoms(t *testing.T) {
-	const sentAt = 1
 	tests := []struct {
 		name     string
 		behavior model.Behavior
 		channels []model.Channel
 	}{
 		{name: "lagging", behavior: model.Lagging},
-		{name: "silent", behavior: model.Silent, channels: []model.Channel{{Broker: 3, Depth: 1, HeadSince: sentAt}}},
+		{name: "silent", behavior: model.Silent, channels: unansweredRequestTo(3)},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -165,51 +175,74 @@ func TestAddressOfKilledBrokerIsNotBlamed(t *testing.T) {
 	wantEqual(t, "first fix", concerns[0].Fix[0].Do, "start broker 3")
 }
 
-// After a lab is reset, its topics have the same names but new IDs. They were not recreated.
+// A topic that gets a new ID and creation zxid was normally recreated, and the monitor says so. After a
+// lab is reset, all its topics are like that, but were not recreated.
 func TestMonitorForgetsTopicsWhenLabIsReset(t *testing.T) {
+	const broker, offlineSince = 1, 40
 	c := gridCluster(1)
-	c.addOfflineTopic("again", 1, 40) // without a state znode, the remedy would mention the ID
-
+	c.addOfflineTopic("again", broker, offlineSince) // without a state znode, the remedy would mention the ID
+	createTopicZnode := func(id model.Uuid, zxid int64) {
+		c.putTopic("again", id, `"0":[1]`)
+		c.Znodes.Edit(model.TopicPath("again")).Czxid = zxid
+	}
+	firstID := model.Uuid{3, 1}
+	secondID := model.Uuid{3, 2}
+	thirdID := model.Uuid{3, 3}
 	var m Monitor
-	concernsAfterNewID := func(generation byte, resets int) string {
-		c.putTopic("again", model.Uuid{3, generation}, `"0":[1]`)
-		c.Znodes.Edit(model.TopicPath("again")).Czxid = int64(generation)
-		m.Check(c.freeze(), &model.Frame{Now: 100, Resets: resets})
-		return concernsText(m.Try().Concerns)
-	}
-	const noReset, oneReset = 0, 1
 
-	initial := concernsAfterNewID(1, noReset)
-	if got := concernsAfterNewID(2, noReset); got == initial {
-		t.Fatalf("without a reset, the new ID was not noticed:\n%s", got)
+	createTopicZnode(firstID, 1)
+	initial := concernsText(runMonitor(&m, c.freeze(), &model.Frame{Now: 100}).Concerns)
+
+	createTopicZnode(secondID, 2)
+	withoutReset := concernsText(runMonitor(&m, c.freeze(), &model.Frame{Now: 100}).Concerns)
+	if withoutReset == initial {
+		t.Fatalf("without a reset, the new ID was not noticed:\n%s", withoutReset)
 	}
-	if got := concernsAfterNewID(3, oneReset); got != initial {
-		t.Errorf("after a reset, got:\n%s\nwant:\n%s", got, initial)
+
+	createTopicZnode(thirdID, 3)
+	afterReset := concernsText(runMonitor(&m, c.freeze(), &model.Frame{Now: 100, Resets: 1}).Concerns)
+	if afterReset != initial {
+		t.Errorf("after a reset, got:\n%s\nwant:\n%s", afterReset, initial)
 	}
+}
+
+// simulateRemediesOnFork adds the remedies to m's findings as the dashboard does in the background.
+func simulateRemediesOnFork(m *Monitor) *model.Attention {
+	fork := m.Fork()
+	fork.Try()
+	return m.Adopt(fork)
 }
 
 // A simulation starts from the znodes, so it lacks a request that the paused controller has only in
 // memory. The remedy must drop that request first, or the result would differ from the tested one.
 func TestRemedyDropsRequestThatItsSimulationLacks(t *testing.T) {
+	const deadBroker, diedAt = 20, 40
+	concernKey := fmt.Sprint("broker-down ", deadBroker)
 	c := gridCluster(1)
-	c.addOfflineTopic("x", 20, 40)
+	c.addOfflineTopic("x", deadBroker, diedAt)
 	frame := pausedLabFrame()
 
+	steps := []struct {
+		name     string
+		inMemory bool
+	}{
+		{"the request is in a znode", false},
+		{"it is only in memory", true},
+		{"it is in a znode again", false},
+	}
 	var m Monitor
-	for _, inMemory := range []bool{false, true, false} {
-		frame.Request = &model.HeldRequest{What: "the election", InMemory: inMemory}
+	for _, step := range steps {
+		frame.Request = &model.HeldRequest{What: "the election", InMemory: step.inMemory}
 
 		// When the request changes, the previous remedy is withdrawn until the next simulation.
-		if stale := m.Check(c.freeze(), frame).Find("broker-down 20").Fix; stale != nil {
-			t.Errorf("inMemory=%t: got the fix %q before the simulation, want none", inMemory, stale[0].Do)
+		beforeSimulation := m.Check(c.freeze(), frame)
+		if stale := beforeSimulation.Find(concernKey).Fix; stale != nil {
+			t.Errorf("%s: got the fix %q before the simulation, want none", step.name, stale[0].Do)
 		}
 
-		fork := m.Fork()
-		fork.Try()
-		fix := m.Adopt(fork).Find("broker-down 20").Fix[0]
-
+		fix := simulateRemediesOnFork(&m).Find(concernKey).Fix[0]
 		_, dropsRequest := fix.Act[0].(model.DropStep)
-		wantEqual(t, "fix drops the request", dropsRequest, inMemory)
-		wantEqual(t, "fix is tested", fix.Tested, true)
+		wantEqual(t, step.name+": fix drops the request", dropsRequest, step.inMemory)
+		wantEqual(t, step.name+": fix is tested", fix.Tested, true)
 	}
 }

@@ -16,7 +16,8 @@ import (
 
 // These tests check that a Monitor, which updates its findings incrementally, gets the same results as
 // a full audit at less cost. gridCluster(n) has 12 brokers and n topics of 100 partitions, all written
-// at time 5. monitor_helpers_test.go has the other helpers.
+// at time 5. m.Check finds the problems, or returns nil if nothing has changed. runMonitor also adds their
+// remedies, with m.Try. A concern is a line of the dashboard, and Find looks one up by its key.
 
 // The test removes random znodes from saved snapshots and restores them. After each change, the
 // monitor must report what a fresh audit reports.
@@ -28,26 +29,18 @@ func TestMonitorAgreesWithAudit(t *testing.T) {
 
 		tree := znodes.New()
 		var m Monitor
-		var latest *model.Attention
 		for round := range 7 {
 			// Every third round restores all znodes. The others remove one.
 			if round%3 == 0 {
-				for _, znode := range originalZnodes {
-					znode.Missing = false
-					tree.Apply(&znode)
-				}
+				restoreZnodes(&tree, originalZnodes)
 			} else if len(originalZnodes) > 0 {
-				znode := originalZnodes[random.IntN(len(originalZnodes))]
-				znode.Missing = true
-				tree.Apply(&znode)
+				removeZnode(&tree, randomElement(random, originalZnodes))
 			}
-
 			snap := &state.Snapshot{Znodes: tree.Fork(), Config: original.Config}
-			if m.Check(snap, &model.Frame{}) != nil {
-				latest = m.Try()
-			}
 
+			latest := runMonitor(&m, snap, &model.Frame{})
 			result := runAudit(t, snap)
+
 			if got, want := concernsText(latest.Concerns), concernsText(rules.Concerns(result.Findings)); got != want {
 				t.Fatalf("%s, round %d: got the concerns\n%swant\n%s", file, round, got, want)
 			}
@@ -58,22 +51,32 @@ func TestMonitorAgreesWithAudit(t *testing.T) {
 	}
 }
 
-// A problem that was there at the start dates from its znodes, and may be older still. One that
-// appears later dates from when the monitor saw it.
+func restoreZnodes(tree *znodes.Tree, originals []model.Znode) {
+	for _, znode := range originals {
+		znode.Missing = false
+		tree.Apply(&znode)
+	}
+}
+
+func removeZnode(tree *znodes.Tree, znode model.Znode) {
+	znode.Missing = true
+	tree.Apply(&znode)
+}
+
+// A problem that was there at the start dates from its znodes, and is marked as Earlier because it may be
+// older still. One that appears later dates from when the monitor saw it.
 func TestMonitorDatesOldAndNewConcerns(t *testing.T) {
 	c := gridCluster(1)
 	c.setState("t0-0", leader(0), isr(0, 1))
 	var m Monitor
-	m.Check(c.freeze(), &model.Frame{Now: 100})
-	m.Try()
+	runMonitor(&m, c.freeze(), &model.Frame{Now: 100})
 
 	if update := m.Check(c.freeze(), &model.Frame{Now: 150}); update != nil {
 		t.Errorf("got an update without a change:\n%s", concernsText(update.Concerns))
 	}
 
 	c.removeBrokers(7)
-	m.Check(c.freeze(), &model.Frame{Now: 200})
-	attention := m.Try()
+	attention := runMonitor(&m, c.freeze(), &model.Frame{Now: 200})
 
 	old := attention.Find("under-replicated")
 	wantEqual(t, "old concern: Since", old.Since, 5)
@@ -90,7 +93,7 @@ func TestCauseIsAsOldAsItsEffects(t *testing.T) {
 	c.addOfflineTopic("x", deadBroker, diedAt)
 	c.addOfflineTopic("y", deadBroker, diedAt)
 	c.requestDeletion("y")
-	c.Znodes.Edit(model.DeleteTopicPath("y")).Mtime = diedAt - 10
+	c.Znodes.Edit(model.DeleteTopicPath("y")).Mtime = diedAt - 10 // an older request must not backdate the problem
 
 	attention := monitorOnce(c.Snapshot, &model.Frame{Now: 100})
 
@@ -133,7 +136,7 @@ func BenchmarkMonitor(b *testing.B) {
 
 		c.removeBrokers(7)
 		attention = timeUpdate(b, &m, c, "a broker dies", time.Second)
-		wantEqual(b, "Offline", attention.Offline, 16_000)
+		wantEqual(b, "Offline", attention.Offline, 2000*8) // broker 7 leads 8 partitions of each topic
 		wantEqual(b, "first fix", attention.Concerns[0].Fix[0].Kind, rules.StartBroker)
 	}
 }
