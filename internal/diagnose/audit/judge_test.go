@@ -14,90 +14,134 @@ import (
 // them on another. The clusters derive from healthyCluster (cluster_test.go), where broker 1 is the
 // controller and leads t-0, and broker 2 leads u-0.
 
-// evaluatePlan returns the labeled advice that the judge makes of a plan, or why it rejects the plan.
-func evaluatePlan(a *Audit, plan rules.Plan) string {
+// evaluatePlan returns the advice that the judge makes of a plan, with its label, or why it rejects the plan.
+func evaluatePlan(a *Audit, plan rules.Plan) (string, error) {
 	j := a.newJudge(a.Check())
 	defer j.close()
 
 	evaluated := j.evaluate(plan)
 	if evaluated.err != nil {
-		return evaluated.err.Error()
+		return "", evaluated.err
 	}
 	advice := evaluated.advice()
-	return advice.Label() + ": " + advice.Text("")
+	return advice.Label() + ": " + advice.Text(""), nil
+}
+
+// auditWithTinySimulations returns an Audit of a changed cluster in which broker 3 is down. The size limit
+// for its simulations is one partition, so that this small cluster exceeds it as a large one would.
+func auditWithTinySimulations(t *testing.T, change func(*cluster)) *Audit {
+	a := mustAudit(t, clusterWith(withBroker3Down, change).Snapshot)
+	a.maxPartitions = 1
+	return a
+}
+
+// withCorruptZnodeOfU makes a failover harmful: only the running controller still knows u's replicas.
+func withCorruptZnodeOfU(c *cluster) { c.put(model.TopicPath("u"), "{") }
+
+// withFourTopicsAtRisk adds topics that have lost their state znodes. Each has other replicas, so no
+// topic can stand for another in a simulation.
+func withFourTopicsAtRisk(c *cluster) {
+	for i, assigned := range [][]int32{{1}, {2}, {1, 2}, {2, 1}} {
+		c.setReplicas(numberedTopic(i), assigned)
+		c.put(model.TopicPartitionsPath(numberedTopic(i)), "")
+	}
 }
 
 // A plan is labeled "Fix" only if the simulation covered everything at risk, and otherwise "Try".
 func TestJudgeLabelsOrRejectsPlan(t *testing.T) {
 	start := planToStartBroker3(t, rules.StartBroker)
 	startEmpty := planToStartBroker3(t, rules.StartEmptyBroker)
-	checker := mustAudit(t, healthyCluster().Snapshot).checker
-	restartController := checker.RestartAfter(rules.Plan{}, []int32{1})
-	restartBroker2 := checker.RestartAfter(rules.Plan{}, []int32{2})
+	restartController := addRestart(t, rules.Plan{}, 1)
+	restartBroker2 := addRestart(t, rules.Plan{}, 2)
 
 	broker2LastInSync := withState("u-0", leader(2), isr(2))
 	uncleanDisabled := func(c *cluster) { c.Snapshot = c.With(override(model.UncleanSetting, "false")) }
-	manyTopicsWithoutState := func(c *cluster) {
-		for i, list := range [][]int32{{1}, {2}, {1, 2}, {2, 1}} {
-			c.setReplicas(numberedTopic(i), list)
-			c.put(model.TopicPartitionsPath(numberedTopic(i)), "")
-		}
-	}
 
-	tests := []struct {
+	accepted := []struct {
 		name       string
-		change     func(*cluster) // applied after broker 3 has gone down
+		change     func(*cluster)
 		plan       rules.Plan
-		wantPrefix string
+		wantAdvice string // how it begins
 	}{
 		{
-			name: "empty broker would follow", change: noChange, plan: startEmpty,
-			wantPrefix: "Fix: if broker 3 has lost its disk, start an empty broker",
+			name:       "empty broker would follow",
+			change:     noChange,
+			plan:       startEmpty,
+			wantAdvice: "Fix: if broker 3 has lost its disk, start an empty broker",
 		},
 		{
-			name: "empty broker would lead", change: withState("t-0", noLeader, isr(3)), plan: startEmpty,
-			wantPrefix: "an empty replica would lead t-0",
+			name:       "everything at risk is simulated",
+			change:     noChange,
+			plan:       start,
+			wantAdvice: "Fix: start broker 3",
 		},
 		{
-			name: "everything at risk is simulated", change: noChange, plan: start,
-			wantPrefix: "Fix: start broker 3",
+			name:       "too much is at risk to simulate",
+			change:     withFourTopicsAtRisk,
+			plan:       start,
+			wantAdvice: "Try: start broker 3; not tested on ",
 		},
 		{
-			name: "too much is at risk to simulate", change: manyTopicsWithoutState, plan: start,
-			wantPrefix: "Try: start broker 3; not tested on ",
+			name:       "a topic is unreadable",
+			change:     withNoAuth(model.TopicPath("u")),
+			plan:       start,
+			wantAdvice: "Try: start broker 3; not tested on all topics",
 		},
 		{
-			name: "a topic is unreadable", change: withNoAuth(model.TopicPath("u")), plan: start,
-			wantPrefix: "Try: start broker 3; not tested on all topics",
+			name:       "last in-sync replica restarts",
+			change:     allOf(broker2LastInSync, uncleanDisabled),
+			plan:       restartBroker2,
+			wantAdvice: "Try: restart broker 2",
 		},
 		{
-			name:   "last in-sync replica restarts",
-			change: allOf(broker2LastInSync, uncleanDisabled), plan: restartBroker2,
-			wantPrefix: "Try: restart broker 2",
-		},
-		{
-			name:   "last in-sync replica restarts, with unknown configs",
-			change: broker2LastInSync, plan: restartBroker2,
-			wantPrefix: "Try: set unclean.leader.election.enable=false for u",
-		},
-		{
-			name:   "next controller would damage a topic",
-			change: withZnode(model.TopicPath("u"), "{"), plan: restartController,
-			wantPrefix: "another controller would do harm",
+			name:       "last in-sync replica restarts, with unknown configs",
+			change:     broker2LastInSync,
+			plan:       restartBroker2,
+			wantAdvice: "Try: set unclean.leader.election.enable=false for u",
 		},
 	}
-	for _, tt := range tests {
+	for _, tt := range accepted {
 		t.Run(tt.name, func(t *testing.T) {
-			a := mustAudit(t, clusterWith(withBroker3Down, tt.change).Snapshot)
-			a.maxPartitions = 1
+			advice, err := evaluatePlan(auditWithTinySimulations(t, tt.change), tt.plan)
+			if err != nil {
+				t.Fatal(err)
+			}
+			wantPrefix(t, advice, tt.wantAdvice)
+		})
+	}
 
-			wantPrefix(t, evaluatePlan(a, tt.plan), tt.wantPrefix)
+	rejected := []struct {
+		name    string
+		change  func(*cluster)
+		plan    rules.Plan
+		wantErr string // how it begins
+	}{
+		{
+			name:    "empty broker would lead",
+			change:  withState("t-0", noLeader, isr(3)),
+			plan:    startEmpty,
+			wantErr: "an empty replica would lead t-0",
+		},
+		{
+			name:    "next controller would damage a topic",
+			change:  withCorruptZnodeOfU,
+			plan:    restartController,
+			wantErr: "another controller would do harm",
+		},
+	}
+	for _, tt := range rejected {
+		t.Run(tt.name, func(t *testing.T) {
+			advice, err := evaluatePlan(auditWithTinySimulations(t, tt.change), tt.plan)
+			if err == nil {
+				t.Fatalf("got the advice %q, want the plan rejected", advice)
+			}
+			wantPrefix(t, err.Error(), tt.wantErr)
 		})
 	}
 }
 
 func TestJudgeSimulatesPlanWithItsPrerequisites(t *testing.T) {
-	a := mustAudit(t, clusterWith(damage[rules.SettingStopsBrokers], withBroker3Down).Snapshot)
+	a := mustAudit(t, clusterWith(withInvalidRetentionOfT, withBroker3Down).Snapshot)
 	j := a.newJudge(a.Check())
 	defer j.close()
 
@@ -110,10 +154,19 @@ func TestJudgeSimulatesPlanWithItsPrerequisites(t *testing.T) {
 	wantNoFinding(t, runRules(t, evaluated.after).Findings, rules.SettingStopsBrokers)
 }
 
-// The real safeguards nearly always help, so this test replaces them with one that restarts a broker.
-func TestJudgeKeepsOnlySafeguardThatHelps(t *testing.T) {
+// useRestartAsOnlySafeguard replaces the package's safeguards for the rest of the test. A safeguard is a
+// step that the judge adds to a plan to reduce its harm. The real ones nearly always help.
+func useRestartAsOnlySafeguard(t *testing.T, broker int32) {
 	original := safeguards
 	t.Cleanup(func() { safeguards = original })
+
+	restart := func(checker *rules.Checker, plan rules.Plan, _ *harm) rules.Plan {
+		return checker.RestartAfter(plan, []int32{broker})
+	}
+	safeguards = []safeguard{restart}
+}
+
+func TestJudgeKeepsOnlySafeguardThatHelps(t *testing.T) {
 	start := planToStartBroker3(t, rules.StartBroker)
 
 	// Broker 2 rejects the leader epoch of a new state for t-0 until it restarts.
@@ -130,21 +183,23 @@ func TestJudgeKeepsOnlySafeguardThatHelps(t *testing.T) {
 		wantKept bool
 	}{
 		{name: "it changes nothing", change: noChange, restart: 2},
-		{name: "it causes a harmful failover", change: withZnode(model.TopicPath("u"), "{"), restart: 1},
+		{name: "it causes a harmful failover", change: withCorruptZnodeOfU, restart: 1},
 		{name: "it revives a partition", change: lostState, restart: 2, wantKept: true},
 		{
-			name:   "it revives one, but another loses records",
-			change: allOf(lostState, uncleanIfBroker2Stops), restart: 2,
+			name:    "it revives one, but another loses records",
+			change:  allOf(lostState, uncleanIfBroker2Stops),
+			restart: 2,
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			safeguards = []safeguard{func(checker *rules.Checker, plan rules.Plan, _ *harm) rules.Plan {
-				return checker.RestartAfter(plan, []int32{tt.restart})
-			}}
+			useRestartAsOnlySafeguard(t, tt.restart)
 			a := mustAudit(t, clusterWith(withBroker3Down, tt.change).Snapshot)
 
-			advice := evaluatePlan(a, start)
+			advice, err := evaluatePlan(a, start)
+			if err != nil {
+				t.Fatal(err)
+			}
 
 			wantContains(t, advice, "start broker 3")
 			wantContainsIf(t, tt.wantKept, advice, "restart broker")
@@ -152,15 +207,15 @@ func TestJudgeKeepsOnlySafeguardThatHelps(t *testing.T) {
 	}
 }
 
-// If a config is unknown, the judge also simulates the plan with the config's other value.
+// If a config is unknown, the judge also simulates the plan with the config's other value, and rejects
+// it if that fails. Here that second simulation is replaced with a cluster in which no controller can start.
 func TestJudgeRejectsPlanThatFailsOnAlternative(t *testing.T) {
 	a := mustAudit(t, healthyCluster().Snapshot)
 	restartController := a.checker.RestartAfter(rules.Plan{}, []int32{1})
 	j := a.newJudge(a.Check())
 	defer j.close()
 
-	// As the alternative, plant a cluster in which no controller can start.
-	broken := damagedCluster(rules.BrokerIDNotInteger).Snapshot
+	broken := clusterWith(withNonNumericBrokerID).Snapshot
 	brokenSandbox := newSandbox(whatif.Part{Snapshot: broken}, state.ClusterOf(broken), nil)
 	j.sandboxFor(restartController).cachedAlternatives = []alternative{{sandbox: brokenSandbox}}
 

@@ -12,43 +12,72 @@ import (
 // These tests check how the harm that a simulation finds becomes a remedy's warning, which is stored
 // in Remedy.Price, and when such harm disqualifies the plan.
 
+// harmInHealthyCluster returns the harm among the effects that a simulation found in healthyCluster.
+func harmInHealthyCluster(effects whatif.Difference) harm {
+	before := state.ClusterOf(healthyCluster().Snapshot).View()
+	return harmOf(&effects, before)
+}
+
+func deletionOf(topic string) harm {
+	return harmInHealthyCluster(whatif.Difference{Erased: []string{topic}})
+}
+
+func lossOfNewestRecords(tp model.TopicPartition) harm {
+	return harmInHealthyCluster(whatif.Difference{Losses: []whatif.Loss{{TopicPartition: tp}}})
+}
+
+// lossOfAllRecords takes the brokers that had the records, if they are known.
+func lossOfAllRecords(tp model.TopicPartition, storedOn ...int32) harm {
+	return harmInHealthyCluster(whatif.Difference{Losses: []whatif.Loss{{TopicPartition: tp, All: true, On: storedOn}}})
+}
+
+func controllerRequestsRejected(tp model.TopicPartition) harm {
+	replica := whatif.RejectingReplica{Replica: model.Replica{TopicPartition: tp}}
+	return harmInHealthyCluster(whatif.Difference{Rejecting: []whatif.RejectingReplica{replica}})
+}
+
+func belowMinISR(tp model.TopicPartition) harm {
+	return harmInHealthyCluster(whatif.Difference{Refusing: []model.TopicPartition{tp}})
+}
+
+func shrinkWithUnknownMinISR(tp model.TopicPartition, newSize int) harm {
+	return harmInHealthyCluster(whatif.Difference{Unsure: []whatif.Shrunk{{TopicPartition: tp, InSync: newSize}}})
+}
+
 func TestEveryHarmHasWarning(t *testing.T) {
 	t0 := model.TP("t", 0)
 	offsets := model.TP(model.GroupMetadataTopic, 0)
-	before := state.ClusterOf(healthyCluster().Snapshot).View()
-	harmFrom := func(diff whatif.Difference) harm { return harmOf(&diff, before) }
 	uncleanIsOff := state.Assumption{Setting: model.UncleanSetting, Value: "false", Missing: &state.MissingFacts{}}
-	rejecting := whatif.RejectingReplica{Replica: model.Replica{TopicPartition: t0}}
 
 	tests := []struct {
-		name      string
-		harm      harm
-		wantLevel model.Harm
-		wantPrice string
+		name        string
+		harm        harm
+		wantLevel   model.Harm
+		wantWarning string
 	}{
 		{
-			name:      "offsets topic is deleted",
-			harm:      harmFrom(whatif.Difference{Erased: []string{offsets.Topic}}),
-			wantLevel: model.LosesOffsets,
-			wantPrice: "__consumer_offsets will be deleted",
+			name:        "offsets topic is deleted",
+			harm:        deletionOf(offsets.Topic),
+			wantLevel:   model.LosesOffsets,
+			wantWarning: "__consumer_offsets will be deleted",
 		},
 		{
-			name:      "offsets topic loses records",
-			harm:      harmFrom(whatif.Difference{Losses: []whatif.Loss{{TopicPartition: offsets}}}),
-			wantLevel: model.LosesOffsets,
-			wantPrice: rules.IfDamaged(offsets.Topic),
+			name:        "offsets topic loses records",
+			harm:        lossOfNewestRecords(offsets),
+			wantLevel:   model.LosesOffsets,
+			wantWarning: rules.IfDamaged(offsets.Topic),
 		},
 		{
-			name:      "partition loses all records",
-			harm:      harmFrom(whatif.Difference{Losses: []whatif.Loss{{TopicPartition: t0, All: true}}}),
-			wantLevel: model.LosesAll,
-			wantPrice: "all records in t-0 will be lost",
+			name:        "partition loses all records",
+			harm:        lossOfAllRecords(t0),
+			wantLevel:   model.LosesAll,
+			wantWarning: "all records in t-0 will be lost",
 		},
 		{
-			name:      "partition loses its newest records",
-			harm:      harmFrom(whatif.Difference{Losses: []whatif.Loss{{TopicPartition: t0}}}),
-			wantLevel: model.LosesRecords,
-			wantPrice: "the newest records in t-0 will be lost",
+			name:        "partition loses its newest records",
+			harm:        lossOfNewestRecords(t0),
+			wantLevel:   model.LosesRecords,
+			wantWarning: "the newest records in t-0 will be lost",
 		},
 		{
 			name: "loss depends on an unknown config",
@@ -56,44 +85,44 @@ func TestEveryHarmHasWarning(t *testing.T) {
 				lossesUnlessAssumed: []whatif.Loss{{TopicPartition: t0}},
 				assumption:          uncleanIsOff,
 			},
-			wantLevel: model.LosesRecords,
-			wantPrice: "records from t-0 will be lost unless",
+			wantLevel:   model.LosesRecords,
+			wantWarning: "records from t-0 will be lost unless",
 		},
 		{
-			name:      "broker rejects the controller's requests",
-			harm:      harmFrom(whatif.Difference{Rejecting: []whatif.RejectingReplica{rejecting}}),
-			wantLevel: model.HarmsWrites,
-			wantPrice: "will reject the controller's requests for t-0",
+			name:        "broker rejects the controller's requests",
+			harm:        controllerRequestsRejected(t0),
+			wantLevel:   model.HarmsWrites,
+			wantWarning: "will reject the controller's requests for t-0",
 		},
 		{
-			name:      "partition falls below min ISR",
-			harm:      harmFrom(whatif.Difference{Refusing: []model.TopicPartition{t0}}),
-			wantLevel: model.HarmsWrites,
-			wantPrice: "acks=all writes to t-0 will then be rejected",
+			name:        "partition falls below min ISR",
+			harm:        belowMinISR(t0),
+			wantLevel:   model.HarmsWrites,
+			wantWarning: "acks=all writes to t-0 will then be rejected",
 		},
 		{
-			name:      "ISR shrinks to one with an unknown min ISR",
-			harm:      harmFrom(whatif.Difference{Unsure: []whatif.Shrunk{{TopicPartition: t0, InSync: 1}}}),
-			wantLevel: model.HarmsWrites,
-			wantPrice: "t-0 will then have only one in-sync replica",
+			name:        "ISR shrinks to one with an unknown min ISR",
+			harm:        shrinkWithUnknownMinISR(t0, 1),
+			wantLevel:   model.HarmsWrites,
+			wantWarning: "t-0 will then have only one in-sync replica",
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			var remedy model.Remedy
-			tt.harm.describeIn(&remedy, nil)
+			var intendedLosses []model.TopicPartition // none
+			tt.harm.describeIn(&remedy, intendedLosses)
 
 			wantEqual(t, "Harm", remedy.Harm, tt.wantLevel)
-			wantContains(t, remedy.Price, tt.wantPrice)
+			wantContains(t, remedy.Price, tt.wantWarning)
 		})
 	}
 }
 
 func TestISRThatShrinksToTwoIsHarmless(t *testing.T) {
-	before := state.ClusterOf(healthyCluster().Snapshot).View()
-	diff := whatif.Difference{Unsure: []whatif.Shrunk{{TopicPartition: model.TP("t", 0), InSync: 2}}}
+	h := shrinkWithUnknownMinISR(model.TP("t", 0), 2)
 
-	if got := harmOf(&diff, before).singleInSync; got != nil {
+	if got := h.singleInSync; got != nil {
 		t.Errorf("got %v with a single in-sync replica, want none", got)
 	}
 }
@@ -103,7 +132,7 @@ func TestISRThatShrinksToTwoIsHarmless(t *testing.T) {
 func TestStartingEmptyBrokerMayLoseOnlyUnrecoverableRecords(t *testing.T) {
 	broker3LastInSync := allOf(withBroker3Down, withTopic("t", replicas(3, 1), noLeader, isr(3)))
 	plan := firstPlan(t, rules.OfflinePartition, broker3LastInSync)
-	ifDiskIsLost := plan.Else
+	ifDiskIsLost := plan.Else // the alternative, which starts broker 3 empty and names the loss of t-0
 	if ifDiskIsLost == nil {
 		t.Fatalf("got no branch for a lost disk in: %s", plan.Words())
 	}
@@ -120,7 +149,7 @@ func TestStartingEmptyBrokerMayLoseOnlyUnrecoverableRecords(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			h := harm{losses: []whatif.Loss{{TopicPartition: model.TP(tt.topic, 0), All: true, On: tt.storedOn}}}
+			h := lossOfAllRecords(model.TP(tt.topic, 0), tt.storedOn...)
 
 			if err := h.checkAvoidableLoss(*ifDiskIsLost); (err != nil) != tt.wantRejected {
 				t.Errorf("got the error %v, want an error: %t", err, tt.wantRejected)
@@ -129,9 +158,11 @@ func TestStartingEmptyBrokerMayLoseOnlyUnrecoverableRecords(t *testing.T) {
 	}
 }
 
+// This loss would disqualify a plan that starts broker 3 empty, because broker 2 has the records. It
+// doesn't disqualify one that starts broker 3 with its data.
 func TestHarmIsAvoidableOnlyIfThePlanStartsAnEmptyBroker(t *testing.T) {
 	ordinaryStart := planToStartBroker3(t, rules.StartBroker)
-	h := harm{losses: []whatif.Loss{{TopicPartition: model.TP("t", 0), All: true, On: []int32{2}}}}
+	h := lossOfAllRecords(model.TP("t", 0), 2)
 
 	if err := h.checkAvoidableLoss(ordinaryStart); err != nil {
 		t.Errorf("got %v, want no error", err)

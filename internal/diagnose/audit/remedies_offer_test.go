@@ -4,92 +4,118 @@ import (
 	"slices"
 	"testing"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
 
 // These tests check how the plans that rules propose become a finding's advice (Finding.Advice), and
-// which advice is then listed as a fix (Finding.Fix). Advice is "tried" if a simulation showed that it
-// works. resultAfter applies a change to healthyCluster (cluster_test.go) and runs the rules.
+// which advice is then listed as a fix (Finding.Fix). The judge (judge.go) is offered each plan, and
+// simulates it if it can. Advice.Tried means that the simulation showed that it works.
+
+// summarizeAdvice returns a line for each piece of a finding's advice, such as "simulated: start broker 3".
+func summarizeAdvice(finding *model.Finding) []string {
+	var lines []string
+	for _, advice := range finding.Advice {
+		if advice.Tried {
+			lines = append(lines, "simulated: "+advice.Do)
+		} else {
+			lines = append(lines, "not simulated: "+advice.Do)
+		}
+	}
+	return lines
+}
+
+// offerAll offers the proposals for a finding, to a judge that simulates them on the given cluster.
+func offerAll(t *testing.T, snap *state.Snapshot, finding *model.Finding, proposals ...rules.Proposal) {
+	j := runRules(t, snap).newJudge([]model.Finding{*finding})
+	defer j.close()
+	for _, proposal := range proposals {
+		j.offer(&proposal, []*model.Finding{finding})
+	}
+}
+
+// broker3DownFinding returns a new finding that broker 3 is down, without advice.
+func broker3DownFinding(t *testing.T) *model.Finding {
+	return mustFind(t, runRules(t, configuredSnapshot(withBroker3Down)).Findings, rules.BrokerDown)
+}
 
 func TestOfferAddsOnlyAdviceThatIsNeededAndWorks(t *testing.T) {
-	// All plans are offered for the finding that broker 3 is down.
-	brokerDown := *mustFind(t, runRules(t, configuredSnapshot(withBroker3Down)).Findings, rules.BrokerDown)
 	start := planToStartBroker3(t, rules.StartBroker)
 	startEmpty := planToStartBroker3(t, rules.StartEmptyBroker)
-	moveController := firstPlan(t, rules.ControllerWatchLost, damage[rules.ControllerWatchLost])
+	moveController := planToMoveController(t)
 	manual := rules.Postponed(start) // can't be simulated
+	anotherFinding := broker3DownFinding(t)
 
-	const tried, untried = true, false
+	onlyStart := []string{"simulated: start broker 3"}
+	var noAdvice []string
+
+	// All plans are offered for the finding that broker 3 is down. A Proven one is safe by construction.
 	tests := []struct {
-		name       string
-		brokerIsUp bool // in the cluster that is simulated
-		proposals  []rules.Proposal
-		want       []bool // Advice.Tried for each piece of advice
+		name      string
+		proposals []rules.Proposal
+		want      []string
 	}{
-		{name: "the plan works", proposals: []rules.Proposal{{Plan: start}}, want: []bool{tried}},
-		{name: "it is proposed twice", proposals: []rules.Proposal{{Plan: start}, {Plan: start}}, want: []bool{tried}},
-		{name: "it doesn't help", proposals: []rules.Proposal{{Plan: moveController}}},
-		{name: "it is meant for another finding", proposals: []rules.Proposal{{Plan: start, For: new(brokerDown)}}},
+		{name: "the plan works", proposals: []rules.Proposal{{Plan: start}}, want: onlyStart},
+		{name: "it is proposed twice", proposals: []rules.Proposal{{Plan: start}, {Plan: start}}, want: onlyStart},
+		{name: "it doesn't help", proposals: []rules.Proposal{{Plan: moveController}}, want: noAdvice},
+		{name: "it is for another finding", proposals: []rules.Proposal{{Plan: start, For: anotherFinding}}, want: noAdvice},
 		{
-			name:       "the simulation lacks the problem",
-			brokerIsUp: true, proposals: []rules.Proposal{{Plan: moveController}},
-		},
-		{
-			name:      "it is safe by construction",
+			name:      "it is proven",
 			proposals: []rules.Proposal{{Plan: moveController, Proven: true}},
-			want:      []bool{untried},
+			want:      []string{"not simulated: move the controller to another broker"},
 		},
 		{
 			name:      "a last resort is needed",
 			proposals: []rules.Proposal{{Plan: manual, LastResort: true}},
-			want:      []bool{untried},
+			want:      []string{"not simulated: fix the other findings first, then run kstate audit again"},
 		},
 		{
 			name:      "a simulated last resort is not needed",
 			proposals: []rules.Proposal{{Plan: start}, {Plan: startEmpty, LastResort: true}},
-			want:      []bool{tried},
+			want:      onlyStart,
 		},
 		{
 			name:      "a manual last resort is not needed",
 			proposals: []rules.Proposal{{Plan: start}, {Plan: manual, LastResort: true}},
-			want:      []bool{tried},
+			want:      onlyStart,
 		},
 		{
 			name:      "a proven last resort is not needed",
 			proposals: []rules.Proposal{{Plan: start}, {Plan: moveController, Proven: true, LastResort: true}},
-			want:      []bool{tried},
+			want:      onlyStart,
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			change := withBroker3Down
-			if tt.brokerIsUp {
-				change = noChange
-			}
-			finding := brokerDown
-			j := runRules(t, configuredSnapshot(change)).newJudge([]model.Finding{finding})
-			defer j.close()
+			finding := broker3DownFinding(t)
 
-			for _, proposal := range tt.proposals {
-				j.offer(&proposal, []*model.Finding{&finding})
-			}
+			offerAll(t, configuredSnapshot(withBroker3Down), finding, tt.proposals...)
 
-			var got []bool
-			for _, advice := range finding.Advice {
-				got = append(got, advice.Tried)
-			}
-			if !slices.Equal(got, tt.want) {
-				t.Errorf("got Tried=%v, want %v", got, tt.want)
+			if got := summarizeAdvice(finding); !slices.Equal(got, tt.want) {
+				t.Errorf("got the advice %q, want %q", got, tt.want)
 			}
 		})
+	}
+}
+
+// Broker 3 is up after this simulation, but that is not the plan's doing.
+func TestOfferAddsNoAdviceIfSimulationLacksTheProblem(t *testing.T) {
+	finding := broker3DownFinding(t)
+	allBrokersUp := configuredSnapshot(noChange)
+
+	offerAll(t, allBrokersUp, finding, rules.Proposal{Plan: planToMoveController(t)})
+
+	if got := summarizeAdvice(finding); len(got) > 0 {
+		t.Errorf("got the advice %q, want none", got)
 	}
 }
 
 func TestAddAdviceLimitsTheHarmForAnInformationalFinding(t *testing.T) {
 	harmsWrites := model.Remedy{Harm: model.HarmsWrites}
 	losesRecords := model.Remedy{Harm: model.LosesRecords}
-	retreat := model.Remedy{Harm: model.LosesRecords, Retreat: true}
+	// Retreat marks a remedy that undoes the operator's work, such as cancelling a reassignment.
+	undoesWork := model.Remedy{Harm: model.LosesRecords, Retreat: true}
 
 	tests := []struct {
 		name      string
@@ -101,7 +127,7 @@ func TestAddAdviceLimitsTheHarmForAnInformationalFinding(t *testing.T) {
 		{"it was shown to harm writes", model.SeverityInfo, model.Advice{Remedy: harmsWrites, Tried: true}, false},
 		{"it only might harm writes", model.SeverityInfo, model.Advice{Remedy: harmsWrites}, true},
 		{"it might lose records", model.SeverityInfo, model.Advice{Remedy: losesRecords}, false},
-		{"it undoes the operator's work", model.SeverityInfo, model.Advice{Remedy: retreat}, true},
+		{"it undoes the operator's work", model.SeverityInfo, model.Advice{Remedy: undoesWork}, true},
 		{"the finding is an error", model.SeverityError, model.Advice{Remedy: losesRecords}, true},
 	}
 	for _, tt := range tests {
@@ -118,6 +144,10 @@ func TestAddAdviceLimitsTheHarmForAnInformationalFinding(t *testing.T) {
 func TestChooseFixesListsUnsimulatedAdviceOnlyIfNothingElseCanHelp(t *testing.T) {
 	simulated := model.Advice{Remedy: model.Remedy{Do: "simulated"}, Tried: true}
 	manual := model.Advice{Remedy: model.Remedy{Do: "manual"}}
+	const (
+		canBeSimulated    = rules.BrokerDown
+		cannotBeSimulated = rules.ZombieBroker // only the brokers' responses show it
+	)
 
 	tests := []struct {
 		name       string
@@ -127,29 +157,38 @@ func TestChooseFixesListsUnsimulatedAdviceOnlyIfNothingElseCanHelp(t *testing.T)
 		wantFixes  []string
 	}{
 		{
-			name: "a simulation can show the problem", kind: rules.BrokerDown, inProgress: true,
-			advice:    []model.Advice{manual},
-			wantFixes: nil,
+			name:       "a simulation can show the problem",
+			kind:       canBeSimulated,
+			inProgress: true,
+			advice:     []model.Advice{manual},
+			wantFixes:  nil,
 		},
 		{
-			name: "no simulation can show it", kind: rules.ZombieBroker,
+			name:      "no simulation can show it",
+			kind:      cannotBeSimulated,
 			advice:    []model.Advice{manual, simulated},
 			wantFixes: []string{"simulated", "manual"},
 		},
 		{
-			name: "a running reassignment has no other fix", kind: rules.ReassignmentInProgress, inProgress: true,
-			advice:    []model.Advice{manual},
-			wantFixes: []string{"manual"},
+			name:       "a running reassignment has no other fix",
+			kind:       rules.ReassignmentInProgress,
+			inProgress: true,
+			advice:     []model.Advice{manual},
+			wantFixes:  []string{"manual"},
 		},
 		{
-			name: "a running reassignment has another fix", kind: rules.ReassignmentInProgress, inProgress: true,
-			advice:    []model.Advice{manual, simulated},
-			wantFixes: []string{"simulated"},
+			name:       "a running reassignment has another fix",
+			kind:       rules.ReassignmentInProgress,
+			inProgress: true,
+			advice:     []model.Advice{manual, simulated},
+			wantFixes:  []string{"simulated"},
 		},
 		{
-			name: "a reassignment is stuck", kind: rules.ReassignmentInProgress,
-			advice:    []model.Advice{manual},
-			wantFixes: nil,
+			name:       "a reassignment is stuck",
+			kind:       rules.ReassignmentInProgress,
+			inProgress: false,
+			advice:     []model.Advice{manual},
+			wantFixes:  nil,
 		},
 	}
 	for _, tt := range tests {
@@ -169,7 +208,7 @@ func TestChooseFixesListsUnsimulatedAdviceOnlyIfNothingElseCanHelp(t *testing.T)
 	}
 }
 
-// A finding that comes from the dashboard's frame, rather than from the znodes, brings its own remedies.
+// A finding about the dashboard's own state (OfFrame), rather than the znodes, brings its own remedies.
 func TestAddRemediesKeepsTheRemediesOfAFrameFinding(t *testing.T) {
 	result := runRules(t, configuredSnapshot(withBroker3Down))
 	finding := mustFind(t, result.Findings, rules.BrokerDown)
