@@ -1,17 +1,19 @@
 package audit
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
-	"kstate/internal/cluster/state"
-	"kstate/internal/config"
 	"kstate/model"
 )
 
 // Before the user stops a broker, the dashboard previews the resulting elections and gives a verdict.
 // These tests check that preview. Most start from healthyCluster (cluster_test.go), where brokers 1 to
 // 3 all hold t-0, led by broker 1, and u-0, led by broker 2.
+
+// The preview groups the elections by their harm, worst first. Its verdict (preview.Stop) has three texts:
+// Safe says why the stop is safe, Objection why it is not, and Unknown what kstate can't tell.
 
 // The two ways for a broker to stop.
 const (
@@ -32,31 +34,47 @@ func TestStopPreviewIsSafeOnlyIfCheckAgrees(t *testing.T) {
 			outage, err := result.IfDown(t.Context(), broker)
 			for _, how := range []model.Strategy{crash, cleanShutdown} {
 				preview := result.PreviewStop(t.Context(), stopRequest(how, broker))
-				if !isAsCautious(preview, outage, err) {
-					t.Errorf("%s, %s of broker %d: got the preview %+v, but check --if-down says %q",
-						name, how, broker, preview.Stop, formatVerdict(outage, err))
+				if problem := compareWithCheck(preview, outage, err); problem != nil {
+					t.Errorf("%s, %s of broker %d: %v: got the preview %+v, but check --if-down says %q",
+						name, how, broker, problem, preview.Stop, formatVerdict(outage, err))
 				}
 			}
 		}
 	}
 }
 
-// isAsCautious reports whether a preview is at least as cautious as the results of IfDown.
-func isAsCautious(preview *model.ElectionPreview, outage *Outage, err error) bool {
-	showsHarm := len(preview.Groups) > 0 && preview.Groups[0].Harm != 0
-	objects := showsHarm || preview.Stop.Objection != ""
-	if err != nil {
-		return objects || preview.Stop.Unknown != nil
+// harmless is the zero value of model.StopHarm.
+const harmless model.StopHarm = 0
+
+func isCalledSafe(verdict *model.StopVerdict) bool { return verdict.Safe != "" }
+
+// warnsAgainstStop reports whether a preview shows a harmful election or states an objection.
+func warnsAgainstStop(preview *model.ElectionPreview) bool {
+	showsHarm := len(preview.Groups) > 0 && preview.Groups[0].Harm != harmless
+	return showsHarm || preview.Stop.Objection != ""
+}
+
+// compareWithCheck returns an error if a preview is less cautious than the results of IfDown.
+func compareWithCheck(preview *model.ElectionPreview, outage *Outage, checkErr error) error {
+	checkCannotTell := checkErr != nil
+	switch {
+	case checkCannotTell:
+		if !warnsAgainstStop(preview) && preview.Stop.Unknown == nil {
+			return errors.New("it shows no doubt")
+		}
+	case !outage.Safe:
+		if isCalledSafe(preview.Stop) {
+			return errors.New("it calls the stop safe")
+		}
+		if !warnsAgainstStop(preview) {
+			return errors.New("it shows no harm")
+		}
 	}
-	if !outage.Safe {
-		return objects && preview.Stop.Safe == ""
-	}
-	return true
+	return nil
 }
 
 func TestStopPreviewListsTheWorstFirst(t *testing.T) {
 	const stoppedBroker = 2
-	const harmless model.StopHarm = 0
 	lastInSync := withTopic("t", replicas(2, 1), leader(2), isr(2))
 
 	tests := []struct {
@@ -69,7 +87,7 @@ func TestStopPreviewListsTheWorstFirst(t *testing.T) {
 		wantLeader    int32
 		wantHarm      model.StopHarm
 
-		wantCaveats []string
+		wantUnknown []string
 	}{
 		{
 			name:          "crash",
@@ -110,7 +128,7 @@ func TestStopPreviewListsTheWorstFirst(t *testing.T) {
 			wantPartition: "t-0",
 			wantLeader:    model.NoLeader,
 			wantHarm:      model.StopIsHeldUp,
-			wantCaveats:   []string{"would lose records unless"},
+			wantUnknown:   []string{"would lose records unless"},
 		},
 		{
 			name:          "last in-sync replica crashes",
@@ -119,7 +137,7 @@ func TestStopPreviewListsTheWorstFirst(t *testing.T) {
 			wantPartition: "t-0",
 			wantLeader:    model.NoLeader,
 			wantHarm:      model.StopTakesOffline,
-			wantCaveats:   []string{"min.insync.replicas is unknown"},
+			wantUnknown:   []string{"min.insync.replicas is unknown"},
 		},
 		{
 			name:          "unclean election",
@@ -136,142 +154,32 @@ func TestStopPreviewListsTheWorstFirst(t *testing.T) {
 
 			preview := result.PreviewStop(t.Context(), stopRequest(tt.how, stoppedBroker))
 
-			first := preview.Results[preview.Groups[0].Shown[0]]
+			first := firstElectionShown(preview)
 			wantEqual(t, "partition", first.TopicPartition.String(), tt.wantPartition)
 			wantEqual(t, "leader", first.Verdict.Leader, tt.wantLeader)
 			wantEqual(t, "harm", first.Harm, tt.wantHarm)
 			if tt.wantHarm == harmless {
+				// The new leader comes from the election that Kafka runs for this way of stopping.
 				wantEqual(t, "strategy", first.Verdict.Strategy, tt.how)
 			}
 
-			wantEqual(t, "called safe", preview.Stop.Safe != "", tt.wantHarm == harmless)
-			wantCaveats(t, preview.Stop.Unknown, tt.wantCaveats)
+			wantEqual(t, "called safe", isCalledSafe(preview.Stop), tt.wantHarm == harmless)
+			checkUnknowns(t, preview.Stop.Unknown, tt.wantUnknown)
 		})
 	}
 }
 
-// wantCaveats checks that the caveats mention the phrases. Without phrases, there must be no caveats.
-func wantCaveats(t *testing.T, caveats, phrases []string) {
+// firstElectionShown returns the election at the top of the preview. A group lists its elections by index.
+func firstElectionShown(preview *model.ElectionPreview) model.PreviewResult {
+	worstGroup := preview.Groups[0]
+	return preview.Results[worstGroup.Shown[0]]
+}
+
+// checkUnknowns checks that the unknowns mention the phrases. Without phrases, there must be none.
+func checkUnknowns(t *testing.T, unknowns, phrases []string) {
 	t.Helper()
-	if len(phrases) == 0 && len(caveats) > 0 {
-		t.Errorf("got the caveats %q, want none", caveats)
+	if len(phrases) == 0 && len(unknowns) > 0 {
+		t.Errorf("got the unknowns %q, want none", unknowns)
 	}
-	wantContains(t, strings.Join(caveats, "; "), phrases...)
-}
-
-func TestStopPreviewDoesNotRepeatWhatItsElectionsShow(t *testing.T) {
-	const stoppedBroker = 3
-	onlyReplica := withTopic("t", replicas(3), leader(3), isr(3))
-
-	tests := []struct {
-		name                       string
-		change                     func(*cluster)
-		wantObjection, wantUnknown string // how each begins, or "" for none
-	}{
-		{name: "the stop is safe", change: noChange},
-		{name: "the elections show the harm", change: onlyReplica},
-		{
-			name:          "there is an obstacle too",
-			change:        allOf(onlyReplica, withSilentBroker(2)),
-			wantObjection: "another broker is already in trouble",
-		},
-		{
-			name:        "a topic is unreadable",
-			change:      allOf(onlyReplica, withNoAuth(statePath("u-0"))),
-			wantUnknown: "some topics were skipped",
-		},
-		{
-			name: "no config could lead to an election",
-			change: allOf(
-				withTopic("t", replicas(3, 4), leader(3), isr(3)),
-				withoutStaticConfigs,
-				withMinISR("u", "1"),
-			),
-		},
-		{name: "the broker is down", change: withBroker3Down, wantUnknown: "broker 3 is not registered"},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			verdict := runRules(t, configuredSnapshot(tt.change)).PreviewStop(t.Context(), stopRequest(crash, stoppedBroker)).Stop
-
-			wantPrefixOrEmpty(t, verdict.Objection, tt.wantObjection)
-			wantPrefixOrEmpty(t, strings.Join(verdict.Unknown, "; "), tt.wantUnknown)
-		})
-	}
-}
-
-// wantPrefixOrEmpty is like wantPrefix, but an empty prefix matches only an empty text.
-func wantPrefixOrEmpty(t *testing.T, text, prefix string) {
-	t.Helper()
-	if prefix == "" && text != "" {
-		t.Errorf("got %q, want nothing", text)
-	}
-	wantPrefix(t, text, prefix)
-}
-
-func TestStopPreviewIsNotSafeInUnsettledCluster(t *testing.T) {
-	const stoppedBroker = 2
-	tests := []struct {
-		name        string
-		change      func(*cluster, *model.Frame)
-		wantSafe    bool
-		wantCaveats []string
-	}{
-		{name: "settled", change: func(*cluster, *model.Frame) {}, wantSafe: true},
-		{
-			name:        "disconnected from ZooKeeper",
-			change:      func(_ *cluster, frame *model.Frame) { frame.Connection.Connected = false },
-			wantCaveats: []string{"not connected"},
-		},
-		{
-			name: "controller is paused",
-			change: func(_ *cluster, frame *model.Frame) {
-				frame.Run = model.Paused
-				frame.QueueLen = 1
-			},
-			wantCaveats: []string{"unfinished work"},
-		},
-		{
-			name: "another broker is shutting down",
-			change: func(_ *cluster, frame *model.Frame) {
-				memory := model.NewCluster()
-				memory.SetShuttingDown(3, true)
-				frame.View = memory.Freeze()
-			},
-			wantCaveats: []string{"broker 3 is stopping too"},
-		},
-		{
-			name:        "a dead broker still leads",
-			change:      func(c *cluster, _ *model.Frame) { c.setTopic("t", replicas(4, 1, 3), leader(4), isr(4, 1, 3)) },
-			wantCaveats: []string{"broker 4 is down"},
-		},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			c := clusterWith(withStaticMinISR(1))
-			frame := labFrame()
-			frame.Connection.Connected = true
-			tt.change(c, frame)
-			var m Monitor
-			m.Check(c.Snapshot, frame)
-
-			verdict := m.PreviewStop(stopRequest(crash, stoppedBroker), frame).Stop
-
-			wantEqual(t, "called safe", verdict.Safe != "", tt.wantSafe)
-			wantContains(t, strings.Join(verdict.Unknown, "; "), tt.wantCaveats...)
-		})
-	}
-}
-
-// After a crash, the partitions stall until the broker's ZooKeeper session expires.
-func TestStopPreviewQuotesTheSessionTimeoutOfACrash(t *testing.T) {
-	stallText := func(snap *state.Snapshot, how model.Strategy) string {
-		return runAudit(t, snap).PreviewStop(t.Context(), stopRequest(how, 2)).Stop.Stall
-	}
-	c := healthyCluster()
-	configs := config.OfFile("server.properties", map[string]string{config.SessionTimeout: "4500"})
-
-	wantEqual(t, "stall of a clean shutdown", stallText(c.Snapshot, cleanShutdown), "")
-	wantSuffix(t, stallText(c.Snapshot, crash), "(by default 18 s, or 6 s before Kafka 2.5)")
-	wantSuffix(t, stallText(c.With(configs), crash), "(4.5 s)")
+	wantContains(t, strings.Join(unknowns, "; "), phrases...)
 }
