@@ -12,7 +12,15 @@ import (
 // backup, so that the brokers know more than ZooKeeper does. They use the incidents in
 // testdata/advice, or healthyCluster (cluster_test.go), where broker 1 leads t-0 and broker 2 leads u-0.
 
-// Moving the controller is not enough while the brokers hold logs with the topic's previous ID.
+// ZooKeeper can't show why a state znode is missing. So the advice has two branches, and the operator
+// picks one by the topic ID in the partition's partition.metadata file.
+const (
+	ifTopicWasRecreated = "(the topic was removed by hand and recreated)"
+	ifOnlyStateWasLost  = "(only the state was lost)"
+)
+
+// The topic carts, on brokers 1 to 3, was removed with rmr and created again, and has no states. Moving the
+// controller is not enough while the brokers hold logs with the topic's previous ID.
 func TestOldLogsOfRecreatedTopicAreRemovedBeforeControllerMoves(t *testing.T) {
 	snap := loadIncident(t, "removed-by-hand-and-made-again")
 
@@ -22,22 +30,26 @@ func TestOldLogsOfRecreatedTopicAreRemovedBeforeControllerMoves(t *testing.T) {
 		rules.InOrder(rules.MoveController, rules.RecreateTopic))
 	text := explanationText(t, explanation)
 	wantInOrder(t, text,
-		"topic id",
+		"the brokers still have the old logs and reject the new topic id",
 		"all records in carts will be lost, including any written since it was recreated",
-		"stop the broker, remove carts-0, carts-1",
-		"If carts-0/partition.metadata",
-		"only the state was lost")
+		"stop the broker, remove carts-0, carts-1 from its log.dirs",
+		"If carts-0/partition.metadata on brokers 1 and 2 has topic id",
+		ifOnlyStateWasLost)
 	wantInOrder(t, text,
 		"kstate topics delete --topic carts", "kstate topics create --topic carts --replica-assignment 1:2,2:3")
 	wantInOrder(t, auditText(t, snap),
-		"Fix: if carts-0/partition.metadata", "a topic id other than", "DATA LOSS", "only the state was lost")
+		"Fix: if carts-0/partition.metadata on brokers 1 and 2 has a topic id other than",
+		ifTopicWasRecreated,
+		"DATA LOSS: all records in carts will be lost",
+		ifOnlyStateWasLost)
 
 	// If the brokers report that they have no logs, there is nothing to remove.
 	snap.Brokers = responsesWithLogs(map[int32]logsByTopic{1: nil, 2: nil, 3: nil})
 	wantRemedyKinds(t, runWhy(t, snap, "partition carts-0"), rules.MoveController, rules.RestartBroker)
 }
 
-// A new state starts at leader epoch 0, which the brokers reject until they restart.
+// The state znode of meters-0, on brokers 1 and 2, was removed. A new state starts at leader epoch 0,
+// which the brokers reject until they restart.
 func TestBrokersRestartAfterStateZnodeWasRemoved(t *testing.T) {
 	snap := loadIncident(t, "state-removed-by-hand")
 
@@ -45,13 +57,21 @@ func TestBrokersRestartAfterStateZnodeWasRemoved(t *testing.T) {
 
 	wantRemedyKinds(t, explanation, rules.InOrder(rules.MoveController, rules.RestartBroker))
 	wantInOrder(t, explanationText(t, explanation),
-		"leader epoch",
-		"Try: if meters-0/partition.metadata", "will stay out of sync until",
-		"1. move the controller", "2. restart brokers 1 and 2",
-		"Or: ", "write its last", "with a leader epoch above")
+		"the brokers still remember the old leader epoch",
+		"Try: if meters-0/partition.metadata on brokers 2 and 1 has topic id",
+		"the followers of meters-0 will stay out of sync until you raise the leader epoch",
+		"1. move the controller",
+		"2. restart brokers 1 and 2",
+		"Or:  if meters-0/partition.metadata",
+		"write its last leader and ISR to /brokers/topics/meters/partitions/0/state",
+		"with a leader epoch above the one its brokers have")
 	wantInOrder(t, auditText(t, snap),
-		"only the state was lost", "1. move the controller", "2. restart brokers 1 and 2",
-		"a topic id other than", "DATA LOSS")
+		ifOnlyStateWasLost,
+		"1. move the controller",
+		"2. restart brokers 1 and 2",
+		"has a topic id other than",
+		ifTopicWasRecreated,
+		"DATA LOSS: all records in meters will be lost")
 }
 
 func TestLostStateWarningComesBeforeSteps(t *testing.T) {
@@ -69,30 +89,33 @@ func TestRecreatedStateGetsHigherLeaderEpoch(t *testing.T) {
 	c.Znodes.Edit(statePath("t-0")).Ctime = topicWrittenAt + 20
 	wantAbsent(t, auditText(t, c.Snapshot), "leader epoch")
 
-	// A much younger one was recreated, so the lagging follower may be rejecting its epoch.
+	// A much younger one was recreated, so the lagging follower may be rejecting its epoch. Nobody knows
+	// the old epoch, so the advice writes a million, which is higher than any real one.
 	c.Znodes.Edit(statePath("t-0")).Ctime = topicWrittenAt + 59_000
 	wantInOrder(t, auditText(t, c.Snapshot),
 		"wait for broker 3",
 		"get /brokers/topics/t/partitions/0/state",
-		" set ", `"leader_epoch":1000000`,
+		"set /brokers/topics/t/partitions/0/state",
+		`"leader_epoch":1000000`,
 		"kstate controller move")
 }
 
 // With an unchanged leader epoch, the brokers would ignore the edited state, but would still send
 // their clients to the leader that it names. So the advice writes their leader with a higher epoch.
 func TestEditedStateIsRewrittenWithHigherLeaderEpoch(t *testing.T) {
-	c := damagedCluster(rules.StateDiffers) // the brokers believe that broker 2 leads t-0
+	c := clusterWith(withLeaderOfT0Disputed) // the brokers believe that broker 2 leads t-0
 	c.setRelease(model.LatestIBP, model.LatestIBP)
 
-	steps := runWhy(t, c.Snapshot, "partition t-0").Causes[0].Resumes[0].Order
+	steps := adviceIn(runWhy(t, c.Snapshot, "partition t-0"))[0].Order
 
-	write := steps[1].Command // the first step saves the old value
-	wantContains(t, write, " set -v 0 ", `"leader":2`, `"leader_epoch":1`)
+	write := steps[1] // the first step saves the old value
+	wantContains(t, write.Command, " set -v 0 /brokers/topics/t/partitions/0/state", `"leader":2`, `"leader_epoch":1`)
 }
 
-// Since the backup, t-0 was reassigned from broker 1 to broker 3. After the restore, the controller
-// has made broker 1 the leader, although it no longer has a log.
-func TestRestoredISRDoesNotMakeDeletedReplicaTheLeader(t *testing.T) {
+// clusterRestoredAfterReassignment returns a cluster whose ZooKeeper was restored from a backup. Since
+// that backup, t-0 was reassigned from broker 1 to broker 3. After the restore, the controller has made
+// broker 1 the leader, although it no longer has a log.
+func clusterRestoredAfterReassignment() *cluster {
 	c := healthyCluster()
 	c.removeTopic("u")
 	c.setTopic("t", replicas(1, 2), leader(1), isr(1))
@@ -102,17 +125,25 @@ func TestRestoredISRDoesNotMakeDeletedReplicaTheLeader(t *testing.T) {
 		3: {"t": {{Bytes: 900}}},
 	})
 	c.Brokers.ControllerEpoch = 1
+
+	// The brokers' metadata still has the newer replica list, and broker 1 rejects requests for t-0.
 	c.Brokers.Disputes = []state.ReportedPartition{
 		{Observed: observedT0, Leader: 1, Replicas: []int32{3, 2}, ISR: []int32{1}},
 	}
 	c.response(1).Refusals = []state.Refusal{{Observed: observedT0, Code: model.ErrUnknownTopicOrPartition}}
+	return c
+}
+
+func TestRestoredISRDoesNotMakeDeletedReplicaTheLeader(t *testing.T) {
+	c := clusterRestoredAfterReassignment()
 
 	// The znodes must be repaired before any broker or controller acts on them.
 	text := auditText(t, c.Snapshot)
 	wantInOrder(t, text,
 		"older than what the brokers know",
 		"DATA LOSS: records from t-0 may be lost",
-		`"leader":3`, `"isr":[3]`, `"0":[3,2]`)
+		"set /brokers/topics/t/partitions/0/state", `"leader":3`, `"isr":[3]`,
+		"write the brokers' replica lists", `"partitions":{"0":[3,2]}`)
 	wantAbsent(t, text, "restart broker", "controller move")
 
 	// After the repair, the controller may move.
@@ -123,18 +154,18 @@ func TestRestoredISRDoesNotMakeDeletedReplicaTheLeader(t *testing.T) {
 }
 
 func TestBrokersRestartAfterRestoredZnodesWereRepaired(t *testing.T) {
-	c := damagedCluster(rules.ZooKeeperRolledBack) // the brokers have u-0 at leader epoch 7
+	c := clusterWith(withZooKeeperRolledBack) // the brokers have u-0 at leader epoch 7
 	c.setState("u-0", leader(3), isr(3, 1), leaderEpoch(8))
 
 	text := auditText(t, c.Snapshot)
 
 	wantInOrder(t, text,
 		"unavailable until their brokers have restarted: u-0", "kstate controller move", "restart brokers 1 and 3")
-	wantAbsent(t, text, "Fix:")
+	wantAbsent(t, text, "Fix:") // that label is for tested remedies
 }
 
 func TestConfigOfTopicThatBrokersStillServeIsKept(t *testing.T) {
-	c := damagedCluster(rules.TopicOnlyOnBrokers) // only the brokers know the topic "newer"
+	c := clusterWith(withTopicOnlyOnBrokers("newer"))
 	c.setTopicConfig("newer", "retention.ms", "-1")
 
 	wantAbsent(t, auditText(t, c.Snapshot), " /config/topics/newer")

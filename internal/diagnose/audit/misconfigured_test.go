@@ -10,6 +10,10 @@ import (
 // These tests check that kstate traces a problem back to a broker's configuration: its advertised
 // address, protocol version, chroot or rack. They start from healthyCluster (cluster_test.go), where
 // brokers 1 to 3 all hold t-0, led by broker 1, and u-0, led by broker 2.
+//
+// c.setHosts(id, plaintextHost, sslHost) sets what a broker advertises. The brokers replicate over
+// PLAINTEXT, and SSL is an optional client listener. Broker 3's ports for them are 9030 and 9031.
+// withBroker3Advertising sets its PLAINTEXT host, and drops it from the ISR of t-0.
 
 func TestLocalOnlyAdvertisedHostIsDetected(t *testing.T) {
 	localOnly := []string{
@@ -22,8 +26,7 @@ func TestLocalOnlyAdvertisedHostIsDetected(t *testing.T) {
 		t.Run(host, func(t *testing.T) {
 			text := commandText(t, clusterWith(withBroker3Advertising(host)).Snapshot, "audit")
 
-			// The shrunken ISR is indented as an effect of the address.
-			wantContains(t, text, "error    broker 3 advertises", "\n           t-0 has only")
+			wantContains(t, text, "error    broker 3 advertises", asEffect("t-0 has only"))
 		})
 	}
 
@@ -49,9 +52,10 @@ func TestLocalOnlyAdvertisedHostExplainsItsEffects(t *testing.T) {
 		c.setHosts(3, "::1")
 	}
 	onlySSLOnLocalhost := func(c *cluster) {
-		c.setHosts(1, "a", "a")
-		c.setHosts(2, "a", "a")
-		c.setHosts(3, "a", "localhost")
+		const routable = "a"
+		c.setHosts(1, routable, routable)
+		c.setHosts(2, routable, routable)
+		c.setHosts(3, routable, "localhost")
 	}
 	fix := []string{"localhost:9030", "set broker 3's advertised.listeners"}
 	futile := []string{"catch up", "move the controller", "nothing in ZooKeeper is blocking"}
@@ -61,30 +65,42 @@ func TestLocalOnlyAdvertisedHostExplainsItsEffects(t *testing.T) {
 		{name: "why partition", change: broker3OnLocalhost, command: "why partition t-0", want: fix, dontWant: futile},
 		{name: "why broker", change: broker3OnLocalhost, command: "why broker 3", want: fix, dontWant: futile},
 		{
-			name: "why topic during a deletion", change: deletingT, command: "why topic t",
+			name:     "why topic during a deletion",
+			change:   deletingT,
+			command:  "why topic t",
 			want:     append(fix, "Deletion of t is stuck"),
 			dontWant: futile,
 		},
 		{
-			name: "audit during a deletion", change: deletingT, command: "audit",
+			name:     "audit during a deletion",
+			change:   deletingT,
+			command:  "audit",
 			want:     []string{"the deletion of t is waiting for broker 3"},
 			dontWant: append(futile, "is being deleted"),
 		},
 		{
-			name: "the leader's address", change: leaderOnLocalhost, command: "why replica t-0@2",
-			want: []string{"broker 1 advertises"},
+			name:    "the leader's address",
+			change:  leaderOnLocalhost,
+			command: "why replica t-0@2",
+			want:    []string{"broker 1 advertises"},
 		},
 		{
-			name: "broker is in sync anyway", change: func(c *cluster) { c.setHosts(3, "::1") }, command: "audit",
-			want: []string{"info     broker 3 advertises [::1]:9030"},
+			name:    "broker is in sync anyway",
+			change:  func(c *cluster) { c.setHosts(3, "::1") },
+			command: "audit",
+			want:    []string{"info     broker 3 advertises [::1]:9030"},
 		},
 		{
-			name: "all brokers share one machine", change: allOnOneMachine, command: "audit",
+			name:     "all brokers share one machine",
+			change:   allOnOneMachine,
+			command:  "audit",
 			dontWant: []string{"advertises"},
 		},
 		{
-			name: "only a client listener", change: onlySSLOnLocalhost, command: "audit",
-			want: []string{"warning  broker 3 advertises localhost:9031 for listener SSL"},
+			name:    "only a client listener",
+			change:  onlySSLOnLocalhost,
+			command: "audit",
+			want:    []string{"warning  broker 3 advertises localhost:9031 for listener SSL"},
 		},
 	})
 }
@@ -93,32 +109,42 @@ func TestBrokerResponsesRevealMisconfiguration(t *testing.T) {
 	deletionDisabledOnController := func(c *cluster) {
 		c.response(1).Settings = map[string]string{config.DeleteTopicEnable: "false"}
 		c.response(2).Settings = map[string]string{config.DeleteTopicEnable: "true"}
-		c.Snapshot = c.WithAnswers(c.Brokers)
+		c.Snapshot = c.WithAnswers(c.Brokers) // adopts the reported configs, as a live query does
 	}
 	broker9InOtherCluster := func(c *cluster) {
 		c.setTopic("t", replicas(1, 9), leader(1), isr(1))
 		c.symptoms().ForeignBrokers = []state.ForeignBroker{{Broker: 9, Address: "a:9", ClusterID: "other"}}
 	}
 
+	// In withHalfDoneUpgrade, broker 2 still runs Kafka 2.8 and has stale metadata. Unless the protocol
+	// version explains that, kstate suspects the controller's connection to it.
+	const blamesConnection = "connection"
 	runOutputTests(t, []outputTest{
 		{
-			name: "protocol was raised too early", change: withHalfDoneUpgrade("3.9"), command: "audit",
+			name:     "protocol was raised too early",
+			change:   withHalfDoneUpgrade("3.9"),
+			command:  "audit",
 			want:     []string{"too old for inter.broker.protocol.version=3.9", "upgrade broker 2"},
-			dontWant: []string{"connection"},
+			dontWant: []string{blamesConnection},
 		},
 		{
-			name: "protocol suits all brokers", change: withHalfDoneUpgrade("2.8"), command: "audit",
-			want:     []string{"connection"},
+			name:     "protocol suits all brokers",
+			change:   withHalfDoneUpgrade("2.8"),
+			command:  "audit",
+			want:     []string{blamesConnection},
 			dontWant: []string{"too old"},
 		},
 		{
-			name:   "deletion is disabled on the controller",
-			change: deletionDisabledOnController, command: "why topic t",
+			name:     "deletion is disabled on the controller",
+			change:   deletionDisabledOnController,
+			command:  "why topic t",
 			want:     []string{"broker 1, will drop", "delete.topic.enable", "true on broker 2"},
 			dontWant: []string{"nobody asked"},
 		},
 		{
-			name: "broker has the wrong chroot", change: broker9InOtherCluster, command: "audit",
+			name:     "broker has the wrong chroot",
+			change:   broker9InOtherCluster,
+			command:  "audit",
 			want:     []string{"has joined another cluster", "1. stop broker 9", "meta.properties"},
 			dontWant: []string{"is down", "gone for good"},
 		},
@@ -132,37 +158,46 @@ func TestReplicasInOneRackAreReportedIfAvoidable(t *testing.T) {
 	}
 	needsTwo := withMinISR("t", "2")
 
+	// inRacks takes the racks of brokers 1, 2 and so on. withTInOneRack puts t-0 only on brokers 1 and 2,
+	// which are in zone-a, while broker 3 is in zone-b.
 	runOutputTests(t, []outputTest{
 		{name: "audit", change: withTInOneRack, command: "audit", want: []string{finding}, dontWant: []string{"u-0"}},
 		{name: "why topic", change: withTInOneRack, command: "why topic t", want: []string{finding}},
 		{
-			name: "why partition", change: withTInOneRack, command: "why partition t-0",
-			want: []string{"to a broker in another rack"},
+			name:    "why partition",
+			change:  withTInOneRack,
+			command: "why partition t-0",
+			want:    []string{"to a broker in another rack"},
 		},
 		{
-			name: "a rack failure would go below min ISR", command: "audit",
+			name:     "a rack failure would go below min ISR",
 			change:   allOf(inRacks("a", "a", "b", "c"), needsTwo),
+			command:  "audit",
 			want:     []string{"t-0 has 2 of its 3 replicas in rack a"},
 			dontWant: []string{"u-0"},
 		},
 		{
-			name: "no better spread is possible", command: "audit",
+			name:     "no better spread is possible",
 			change:   allOf(inRacks("a", "a", "b"), needsTwo),
+			command:  "audit",
 			dontWant: []string{"in rack"},
 		},
 		{
-			name: "there is only one rack", command: "audit",
+			name:     "there is only one rack",
 			change:   inRacks("a", "a", "a"),
+			command:  "audit",
 			dontWant: []string{"in rack"},
 		},
 		{
-			name: "there is only one replica", command: "audit",
+			name:     "there is only one replica",
 			change:   allOf(withTInOneRack, withTopic("t", replicas(1), leader(1), isr(1))),
+			command:  "audit",
 			dontWant: []string{"in rack"},
 		},
 		{
-			name: "the topic has placement constraints", command: "audit",
+			name:     "the topic has placement constraints",
 			change:   allOf(withTInOneRack, withTopicConfig("t", state.PlacementSetting, "{}")),
+			command:  "audit",
 			dontWant: []string{"in rack"},
 		},
 	})

@@ -13,6 +13,7 @@ import (
 // incidents in testdata/advice, or healthyCluster (cluster_test.go), where brokers 1 to 3 all hold
 // t-0, led by broker 1, and u-0, led by broker 2.
 
+// scans-0 is moving from brokers 11 and 12 to 13 and 12. All are up, and broker 13 is catching up.
 func TestWaitingComesBeforeCancelling(t *testing.T) {
 	explanation := runWhy(t, loadIncident(t, "move-that-is-going-well"), "partition scans-0")
 
@@ -20,9 +21,15 @@ func TestWaitingComesBeforeCancelling(t *testing.T) {
 	wantInOrder(t, explanationText(t, explanation), "Fix: wait for broker 13", "Or:  cancel the reassignment")
 }
 
+// In this incident, orders-0 is moving from brokers 1 and 2 to 3, 4 and 5. Brokers 2 and 5 are down.
+const incidentWithBrokers2And5Down = "way-back-of-a-move-is-down"
+
+// replicasFlag returns the flag of an advised kstate reassign command, with the space that ends its value.
+func replicasFlag(ids ...int32) string { return "--replicas " + model.JoinIDs(ids) + " " }
+
 func TestReassignmentIsCancelledOnlyIfOriginalReplicasAreUp(t *testing.T) {
-	// Both the new replica on broker 5 and the original one on broker 2 are down.
-	c := &cluster{loadIncident(t, "way-back-of-a-move-is-down")}
+	c := &cluster{loadIncident(t, incidentWithBrokers2And5Down)}
+
 	explanation := runWhy(t, c.Snapshot, "partition orders-0")
 	wantRemedyKinds(t, explanation,
 		rules.StartBroker, rules.ReplaceMove, rules.InOrder(rules.StartBroker, rules.CancelMove))
@@ -31,30 +38,48 @@ func TestReassignmentIsCancelledOnlyIfOriginalReplicasAreUp(t *testing.T) {
 		"--replicas 3,4,1",
 		"start broker 2 and wait until it is in sync", "2. cancel the reassignment")
 	wantInOrder(t, auditText(t, c.Snapshot), "cannot be reassigned to broker 5", "Fix: start broker 5")
-
-	// With both original replicas down, cancelling would leave no leader.
-	c.removeBrokers(1)
-	c.setController(3)
-	c.setState("orders-0", leader(3), isr(3, 4), controllerEpoch(7))
-	explanation = runWhy(t, c.Snapshot, "partition orders-0")
-	wantRemedyKinds(t, explanation, rules.StartBroker, rules.ReplaceMove)
-	wantInOrder(t, explanationText(t, explanation), "only 2 of its intended 3 replicas", "--replicas 3,4 ")
 }
 
-func TestReplacementReassignmentMeetsMinISR(t *testing.T) {
-	// t-0 needs two in-sync replicas, and is being reassigned to brokers 1 and 5. Broker 5 is down.
+// Cancelling would leave no leader.
+func TestReassignmentIsNotCancelledIfAllOriginalReplicasAreDown(t *testing.T) {
+	const incidentEpoch = 7
+	c := &cluster{loadIncident(t, incidentWithBrokers2And5Down)}
+	c.removeBrokers(1) // it was the controller and the leader
+	c.setController(3)
+	c.setState("orders-0", leader(3), isr(3, 4), controllerEpoch(incidentEpoch))
+
+	explanation := runWhy(t, c.Snapshot, "partition orders-0")
+
+	wantRemedyKinds(t, explanation, rules.StartBroker, rules.ReplaceMove)
+	wantInOrder(t, explanationText(t, explanation), "only 2 of its intended 3 replicas", replicasFlag(3, 4))
+}
+
+// clusterMovingToDeadBroker5 returns a cluster in which t-0 needs two in-sync replicas, and is moving from
+// broker 3 to brokers 1 and 5. Only brokers 1 and 2 are up.
+func clusterMovingToDeadBroker5() *cluster {
 	c := clusterWithoutBroker3(leader(1), isr(1))
 	c.put(model.TopicPath("t"),
 		`{"version":2,"partitions":{"0":[1,5,3]},"adding_replicas":{"0":[1,5]},"removing_replicas":{"0":[3]}}`)
-	wantAbsent(t, whyText(t, c.Snapshot, "partition t-0"), "--replicas 1 ")
-
-	// If broker 1 is the only one left, the advice warns of the consequence.
-	c.removeBrokers(2)
-	wantInOrder(t, whyText(t, c.Snapshot, "partition t-0"),
-		"writes will be rejected until you add replicas", "--replicas 1 ")
+	return c
 }
 
+func TestReplacementReassignmentMeetsMinISR(t *testing.T) {
+	c := clusterMovingToDeadBroker5()
+
+	wantAbsent(t, whyText(t, c.Snapshot, "partition t-0"), replicasFlag(1))
+}
+
+func TestReplacementReassignmentWarnsIfTooFewBrokersAreLeft(t *testing.T) {
+	c := clusterMovingToDeadBroker5()
+	c.removeBrokers(2)
+
+	wantInOrder(t, whyText(t, c.Snapshot, "partition t-0"),
+		"writes will be rejected until you add replicas", replicasFlag(1))
+}
+
+// The cluster has brokers 4 to 6, but a request in ZooKeeper reassigns weblog-1 to brokers 5 and 7.
 func TestReassignmentToUnknownBrokerCanBeUndone(t *testing.T) {
+	const deleteRequestAtVersion0 = "delete /admin/reassign_partitions 0\n"
 	snap := loadIncident(t, "wrong-id-in-the-plan")
 
 	for _, text := range []string{whyText(t, snap, "broker 7"), auditText(t, snap)} {
@@ -62,7 +87,7 @@ func TestReassignmentToUnknownBrokerCanBeUndone(t *testing.T) {
 			"has never run",
 			"Fix: start broker 7",
 			"If broker 7 does not exist",
-			"delete /admin/reassign_partitions 0\n",
+			deleteRequestAtVersion0,
 			"move the controller",
 			"--replicas 5,6 --zookeeper")
 		wantCount(t, text, "Fix: ", 1)
@@ -103,12 +128,14 @@ func TestManyReassignmentsAreAwaitedWithoutSimulation(t *testing.T) {
 			}
 		}
 	}
+
+	// The summary names both brokers, although --limit cuts the list of partitions before the last.
 	const limit = 3
 	wantContains(t, resultText(t, result, limit), "wait for brokers 2 and 3")
 }
 
 func TestThrottledReassignmentIsAwaitedFirst(t *testing.T) {
-	c := damagedCluster(rules.ReassignmentThrottled)
+	c := clusterWith(withThrottledReassignment)
 
 	for _, age := range []time.Duration{time.Second, time.Hour} {
 		t.Run(age.String(), func(t *testing.T) {
@@ -119,7 +146,7 @@ func TestThrottledReassignmentIsAwaitedFirst(t *testing.T) {
 }
 
 func TestReassignmentThatCannotFinishUnderThrottleIsWarning(t *testing.T) {
-	// The leader's log has 1000 bytes, and the throttle allows 10 bytes per second.
+	// Broker 3 is copying t-0 from broker 1. That leader's log has 1000 bytes, and the throttle allows 10 bytes per second.
 	tests := []struct {
 		name         string
 		age          time.Duration
@@ -128,8 +155,11 @@ func TestReassignmentThatCannotFinishUnderThrottleIsWarning(t *testing.T) {
 		wantWarning  bool
 	}{
 		{
-			name: "leader outgrows the throttle", age: 2 * time.Minute, leaderGrowth: 100, copiedBytes: 500,
-			wantWarning: true,
+			name:         "leader outgrows the throttle",
+			age:          2 * time.Minute,
+			leaderGrowth: 100,
+			copiedBytes:  500,
+			wantWarning:  true,
 		},
 		{name: "too early to tell", age: time.Minute, leaderGrowth: 100, copiedBytes: 500},
 		{name: "follower is catching up", age: 2 * time.Minute, leaderGrowth: 1, copiedBytes: 500},
@@ -137,7 +167,7 @@ func TestReassignmentThatCannotFinishUnderThrottleIsWarning(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			c := damagedCluster(rules.ReassignmentThrottled)
+			c := clusterWith(withThrottledReassignment)
 			c.response(1).Logs["t"][0].Growth = tt.leaderGrowth
 			c.response(3).Logs["t"][0].Bytes = tt.copiedBytes
 

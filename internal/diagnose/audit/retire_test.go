@@ -1,10 +1,6 @@
 package audit
 
-import (
-	"testing"
-
-	"kstate/internal/diagnose/rules"
-)
+import "testing"
 
 // If a broker is gone for good, the last resort is to retire it by replacing it in every replica list.
 // These tests check that advice. They start from healthyCluster (cluster_test.go), where only brokers
@@ -16,41 +12,64 @@ var (
 	withAllBrokersAnd9 = withTopic("t", replicas(1, 2, 3, 9), leader(1), isr(1, 2, 3))
 )
 
+// If a partition has no live replica to copy from, the advice is to edit the topic's znode instead of
+// reassigning it. This is the replica list that it writes, with partition 0 on broker 1.
+const assignmentToBroker1 = `{"0":[1]}`
+
 func TestDeadBrokerCanBeRetired(t *testing.T) {
 	runOutputTests(t, []outputTest{
 		{
-			name: "one command replaces it", change: withDeadFollower9, command: "audit",
+			name:     "one command replaces it",
+			change:   withDeadFollower9,
+			command:  "audit",
 			want:     []string{"Fix: start broker 9", "kstate reassign --replace-broker 9"},
-			dontWant: []string{"fewer"},
+			dontWant: []string{"fewer"}, // as in --allow-fewer-replicas
 		},
 		{
-			name: "why partition refers to the broker", change: withDeadFollower9, command: "why partition t-0",
+			name:     "why partition refers to the broker",
+			change:   withDeadFollower9,
+			command:  "why partition t-0",
 			want:     []string{"see kstate why broker 9"},
 			dontWant: []string{"--replace-broker"},
 		},
 		{
-			name: "no broker is left to replace it", change: withAllBrokersAnd9, command: "why broker 9",
-			want: []string{"will drop to 3", "--allow-fewer-replicas", "server.log"},
+			name:    "no broker is left to replace it",
+			change:  withAllBrokersAnd9,
+			command: "why broker 9",
+			want: []string{
+				"the replication factor of t-0 will drop to 3",
+				"--allow-fewer-replicas",
+				"kstate replay server.log", // to check first that the broker isn't just slow to start
+			},
 		},
 		{
-			name: "two brokers are gone", command: "why broker 9",
-			change: withTopic("t", replicas(9, 8, 1), noLeader, isr(9)),
-			want:   []string{"DATA LOSS", "--strategy unclean", "--replace-broker 8,9"},
+			name:    "two brokers are gone",
+			change:  withTopic("t", replicas(9, 8, 1), noLeader, isr(9)),
+			command: "why broker 9",
+			want:    []string{"DATA LOSS", "--strategy unclean", "--replace-broker 8,9"},
 		},
 		{
-			name: "it had the only replica", change: withOnlyReplicaOn9, command: "why broker 9",
-			want: []string{"all records in t-0", `{"0":[1]}`, "--strategy unclean"},
+			name:    "it had the only replica",
+			change:  withOnlyReplicaOn9,
+			command: "why broker 9",
+			want:    []string{"all records in t-0", assignmentToBroker1, "--strategy unclean"},
 		},
 		{
-			name: "the loss is only a note afterwards", command: "audit",
+			name:     "the loss is only a note afterwards",
 			change:   withTopic("t", replicas(1), leader(1), isr(1), leaderEpoch(2), recovering),
+			command:  "audit",
 			want:     []string{"t-0 has lost records"},
 			dontWant: []string{"warning"},
 		},
 		{
-			name: "it may be back with a generated ID", command: "why broker 9",
-			change: allOf(withTopic("t", replicas(9, 1), noLeader, isr(9)), withBroker(1001)),
-			want:   []string{"in meta.properties in each of its log.dirs\n       3. run an unclean"},
+			name:    "it may be back with a generated ID",
+			change:  allOf(withTopic("t", replicas(9, 1), noLeader, isr(9)), withBroker(1001)),
+			command: "why broker 9",
+			want: []string{
+				// Two consecutive steps of the advice to give broker 1001 the old ID.
+				"2. set broker.id=9 in server.properties, and in meta.properties in each of its log.dirs\n" +
+					"       3. run an unclean election for t-0",
+			},
 		},
 	})
 }
@@ -62,24 +81,30 @@ func TestReplicaOnKstateControllerIDCanBeReplaced(t *testing.T) {
 
 	runOutputTests(t, []outputTest{
 		{
-			name:   "kstate is still the controller",
-			change: allOf(assignedTo1000, withKstateAsController(1000)), command: "audit",
-			want:     []string{"let it continue"},
+			name:     "kstate is still the controller",
+			change:   allOf(assignedTo1000, withKstateAsController(1000)),
+			command:  "audit",
+			want:     []string{"1000 is kstate's own controller; let it continue"},
 			dontWant: []string{"start broker 1000"},
 		},
 		{
-			name: "audit", change: assignedTo1000, command: "audit",
-			want: []string{"only if you really have a broker 1000"},
+			name:    "audit",
+			change:  assignedTo1000,
+			command: "audit",
+			want:    []string{"only if you really have a broker 1000"},
 		},
 		{
-			name: "why broker", change: assignedTo1000, command: "why broker 1000",
-			want:     []string{"kstate's own controller", `{"0":[1]}`},
+			name:     "why broker",
+			change:   assignedTo1000,
+			command:  "why broker 1000",
+			want:     []string{"kstate's own controller", assignmentToBroker1},
 			dontWant: []string{"DATA LOSS", "--strategy"},
 		},
 		{
-			name:   "the topic is being deleted",
-			change: allOf(assignedTo1000, withDeletionOf("v")), command: "why broker 1000",
-			want:     []string{`{"0":[1]}`, "controller move"},
+			name:     "the topic is being deleted",
+			change:   allOf(assignedTo1000, withDeletionOf("v")),
+			command:  "why broker 1000",
+			want:     []string{assignmentToBroker1, "controller move"},
 			dontWant: []string{"--replace-broker"},
 		},
 	})
@@ -112,19 +137,22 @@ func TestRetirementIsOfferedOnlyIfPossible(t *testing.T) {
 func TestRetirementAvoidsOrNamesItsHarm(t *testing.T) {
 	runOutputTests(t, []outputTest{
 		{
-			name: "it would let the offsets topic be deleted", command: "why broker 4",
-			change:   damage[rules.InternalTopicDeleting],
+			name:     "it would let the offsets topic be deleted",
+			change:   withOffsetsDeletionWaitingForBroker4,
+			command:  "why broker 4",
 			dontWant: []string{"remove broker 4 from"},
 		},
 		{
-			name: "two kinds of loss", command: "why broker 9",
-			change: allOf(withOnlyReplicaOn9, withTopic("u", replicas(9, 1), noLeader, isr(9))),
-			want:   []string{"all records in t-0 will be lost\n", "the newest records in u-0 will be lost\n"},
+			name:    "two kinds of loss",
+			change:  allOf(withOnlyReplicaOn9, withTopic("u", replicas(9, 1), noLeader, isr(9))),
+			command: "why broker 9",
+			want:    []string{"all records in t-0 will be lost\n", "the newest records in u-0 will be lost\n"},
 		},
 		{
-			name: "too few replicas remain for acks=all", command: "why broker 9",
-			change: allOf(withAllBrokersAnd9, withStaticMinISR(4)),
-			want:   []string{"below min.insync.replicas for t"},
+			name:    "too few replicas remain for acks=all",
+			change:  allOf(withAllBrokersAnd9, withStaticMinISR(4)),
+			command: "why broker 9",
+			want:    []string{"below min.insync.replicas for t"},
 		},
 	})
 }

@@ -43,11 +43,14 @@ func TestUncleanElectionPicksLongestLog(t *testing.T) {
 	})
 
 	wantInOrder(t, whyText(t, c.Snapshot, "partition t-0"),
+		// The first choice loses only what broker 3 alone had.
 		"make broker 2 the leader of t-0 with an unclean election",
 		"kstate elect run --leader 2 --topic t --partition 0 --bootstrap-server",
-		"(stored on broker 3)",
+		"the newest records in t-0 will be lost (stored on broker 3)",
+
+		// Kafka's own unclean election comes last. It picks the first live replica, and so loses more.
 		"t-0 will be lost (at least 300 offsets, stored on brokers 2 and 3)",
-		"to make broker 1 the leader")
+		"run an unclean election for t-0 to make broker 1 the leader")
 }
 
 func TestUncleanElectionPicksLongestLogForManyPartitions(t *testing.T) {
@@ -65,8 +68,8 @@ func TestUncleanElectionPicksLongestLogForManyPartitions(t *testing.T) {
 	}
 	snap.Brokers = responsesWithLogs(map[int32]logsByTopic{1: {"t": shortLogs}, 2: {"t": longLogs}})
 
-	// The full output has a command for each partition.
-	beforeLastResort, _, _ := strings.Cut(auditText(t, snap), "gone for good")
+	// The full output has a command for each partition. Its last resort, retiring broker 3, isn't counted.
+	beforeLastResort, _, _ := strings.Cut(auditText(t, snap), "if broker 3 is gone for good")
 	wantCount(t, beforeLastResort, "kstate elect run --leader 2 ", partitions)
 
 	// The short output summarizes them.
@@ -74,7 +77,7 @@ func TestUncleanElectionPicksLongestLogForManyPartitions(t *testing.T) {
 	wantInOrder(t, short,
 		"will be lost (stored on broker 3)",
 		"1. run an unclean election that picks the replica with the most records",
-		"--limit 0",
+		"to see the commands, pass --limit 0",
 		"2. start an empty broker")
 }
 
@@ -87,41 +90,57 @@ func TestUncleanElectionKeepsTheLongestLogBefore24(t *testing.T) {
 		c.setState("t-0", noLeader, isr(3))
 		c.setState("u-0", noLeader, isr(3))
 	}
-	// Stopping one broker instead would not work, since each has the longest log of one partition.
+	// Each partition's longest log is on its second live replica. t-0 has the replicas 1,2,3, and u-0 has 2,3,1.
 	logsKnown := func(c *cluster) {
+		const longest = 40 // the other logs end at offset 10
 		bothOffline(c)
-		c.response(2).Logs["t"][0].End = 40
-		c.response(1).Logs["u"][0].End = 40
-		delete(c.Brokers.Brokers, 3)
+		c.response(2).Logs["t"][0].End = longest
+		c.response(1).Logs["u"][0].End = longest
+		delete(c.Brokers.Brokers, 3) // a dead broker doesn't respond
 	}
+	const t0Reordered, u0Reordered = `"0":[2,1,3]`, `"0":[1,2,3]`
+	const lossOfKnownRecords = "at least" // as in "will be lost (at least 30 offsets, ...)"
 	reassigningT := withZnode("/admin/reassign_partitions",
 		`{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2]}]}`)
 	t1OnlyOnBroker3 := allOf(withReplicas("t", replicas(1, 2, 3), replicas(3)), withState("t-1", noLeader, isr(3)))
 
 	runOutputTests(t, []outputTest{
 		{
-			name: "audit reorders the replicas", change: logsKnown, command: "audit",
-			want:     []string{`"0":[2,1,3]`, `"0":[1,2,3]`, "so that it reads the new order"},
-			dontWant: []string{"at least"},
+			name:    "audit reorders the replicas",
+			change:  logsKnown,
+			command: "audit",
+			want: []string{
+				t0Reordered,
+				u0Reordered,
+				"move the controller to another broker so that it reads the new order",
+			},
+			dontWant: []string{lossOfKnownRecords},
 		},
 		{
-			name: "why names the longest log", change: logsKnown, command: "why partition t-0",
+			name:     "why names the longest log",
+			change:   logsKnown,
+			command:  "why partition t-0",
 			want:     []string{"broker 2 has the most records"},
-			dontWant: []string{"at least"},
+			dontWant: []string{lossOfKnownRecords},
 		},
 		{
-			name: "brokers were not queried", change: bothOffline, command: "audit",
+			name:     "brokers were not queried",
+			change:   bothOffline,
+			command:  "audit",
 			want:     []string{"rerun with --ask-brokers"},
 			dontWant: []string{"reorder"},
 		},
 		{
-			name: "partition is being reassigned", change: allOf(logsKnown, reassigningT), command: "audit",
-			want: []string{"this will elect a shorter log for t-0"},
+			name:    "partition is being reassigned",
+			change:  allOf(logsKnown, reassigningT),
+			command: "audit",
+			want:    []string{"this will elect a shorter log for t-0"},
 		},
 		{
-			name:   "retiring the broker edits the same znode",
-			change: allOf(logsKnown, t1OnlyOnBroker3), command: "why broker 3",
-			want: []string{"run kstate audit again"},
+			name:    "retiring the broker edits the same znode",
+			change:  allOf(logsKnown, t1OnlyOnBroker3),
+			command: "why broker 3",
+			want:    []string{"run kstate audit again"},
 		},
 	})
 }
@@ -133,20 +152,27 @@ func TestAllReplicasStartBeforeElectionWithEmptyISR(t *testing.T) {
 	fromAudit := auditText(t, c.Snapshot)
 
 	for _, text := range []string{fromWhy, fromAudit} {
-		wantInOrder(t, text, "enable=false for t", "start broker 3", "--ask-brokers", "DATA LOSS", "run an unclean election")
+		wantInOrder(t, text,
+			"1. set unclean.leader.election.enable=false for t",
+			"2. start broker 3",
+			"3. run kstate audit again with --ask-brokers",
+			"DATA LOSS: the newest records in t-0 will be lost",
+			"run an unclean election")
 	}
 	wantContains(t, fromWhy, "off by default (kstate can't see the actual setting)")
-	wantCount(t, fromAudit, "\nerror ", 1)
+	wantCount(t, fromAudit, "\nerror ", 1) // only one line of the audit has that severity
 }
 
+// meters-0 has a single replica, which is up, but its ISR is empty. The release is too old to request an
+// unclean election, so the advice enables it for the topic while the controller moves.
 func TestElectingTheOnlyReplicaLosesNothing(t *testing.T) {
 	text := auditText(t, loadIncident(t, "only-replica-with-an-empty-isr"))
 
 	wantInOrder(t, text,
-		"enable=true for meters",
+		"unclean.leader.election.enable=true for meters",
 		"kafka-configs.sh --zookeeper",
 		"move the controller",
-		"enable=false for meters",
+		"unclean.leader.election.enable=false for meters",
 		"loses nothing")
 	wantAbsent(t, text, "DATA LOSS")
 }
@@ -181,5 +207,6 @@ func TestFollowerLogsAreSavedBeforeUncleanLeaderReturns(t *testing.T) {
 	const saveLogs = "1. save a copy of the logs for t-0 on brokers 1 and 2"
 	wantInOrder(t, auditText(t, c.Snapshot),
 		saveLogs, "2. start broker 3",
-		"has lost its disk", saveLogs, "unclean election for t-0", "remedy above")
+		"If broker 3 has lost its disk", saveLogs, "run an unclean election for t-0",
+		"see the remedy above") // a later finding refers to these steps instead of repeating them
 }
