@@ -47,12 +47,12 @@ func TestControllerMovesOnlyAfterItsLogWasRead(t *testing.T) {
 			wantAbsent(t, first, "controller move")
 
 			// A move is still offered, in case the log shows that the controller has stopped.
-			moves := filter(remedies, func(r model.Remedy) bool { return r.Kind == rules.MoveController })
+			moves := filter(remedies, isOfKind(rules.MoveController))
 			if len(moves) == 0 {
 				t.Error("got no remedy that moves the controller, want one with a condition")
 			}
 			for _, move := range moves {
-				wantContains(t, move.If, "shows no attempt")
+				wantContains(t, move.If, "if the controller's log shows no attempt")
 			}
 		})
 	}
@@ -88,49 +88,70 @@ func TestStopIsOfferedOnlyIfOthersCanTakeOver(t *testing.T) {
 	}
 }
 
-// raiseEpoch is part of the advice to write a higher controller epoch. Brokers ignore a controller
-// whose epoch is lower than one they have seen.
-const raiseEpoch = "to /controller_epoch"
+// Brokers ignore a controller whose epoch is lower than one they have seen. These are parts of the advice
+// to write a higher one, and of the condition under which it applies.
+const (
+	raiseEpoch           = "to /controller_epoch"
+	onlyIfMoveDidNotHelp = "the controller connects to them and a move didn't help"
+)
+
+// repairConnection is part of "fix the cause so that the controller can reach broker N".
+const repairConnection = "can reach broker"
+
+// repeatedRemedy is part of "see the remedy above", which a second finding prints instead of the same remedy.
+const repeatedRemedy = "remedy above"
 
 func TestBrokersThatIgnoreTheController(t *testing.T) {
 	allIgnore := withWrongControllerOn(1, 2, 3)
 
 	runOutputTests(t, []outputTest{
 		{
-			name: "all brokers", change: allIgnore, command: "audit",
+			name:    "all brokers",
+			change:  allIgnore,
+			command: "audit",
 			want: []string{
 				"broker 1 is not hearing from the controller: it thinks broker 3 is the controller, but ZooKeeper says broker 1",
-				"connects to them and a move didn't help",
+				onlyIfMoveDidNotHelp,
 				raiseEpoch,
 			},
-			dontWant: []string{"Fix:", "can reach broker", "remedy above"},
+			dontWant: []string{"Fix:", repairConnection, repeatedRemedy},
 		},
 		{
-			name: "why controller", change: allIgnore, command: "why controller",
-			want: []string{"it thinks broker 3 is the controller"},
+			name:    "why controller",
+			change:  allIgnore,
+			command: "why controller",
+			want:    []string{"it thinks broker 3 is the controller"},
 		},
 		{
-			name: "why broker", change: allIgnore, command: "why broker 2",
-			want: []string{"it thinks broker 3 is the controller"},
+			name:    "why broker",
+			change:  allIgnore,
+			command: "why broker 2",
+			want:    []string{"it thinks broker 3 is the controller"},
 		},
 		{
-			name: "one broker", change: withWrongControllerOn(2), command: "audit",
-			want:     []string{"can reach broker 2"},
+			name:     "one broker",
+			change:   withWrongControllerOn(2),
+			command:  "audit",
+			want:     []string{repairConnection + " 2"},
 			dontWant: []string{raiseEpoch},
 		},
 		{
-			name: "controller changed after the query", command: "audit",
+			name:     "controller changed after the query",
 			change:   allOf(allIgnore, withZnode(model.ControllerEpochPath, "2")),
+			command:  "audit",
 			dontWant: []string{"is not hearing"},
 		},
 		{
-			name: "controller is known to be broken", command: "audit",
-			change:   allOf(allIgnore, damage[rules.ControllerWatchLost]),
+			name:     "controller is known to be broken",
+			change:   allOf(allIgnore, withControllerWatchLost),
+			command:  "audit",
 			dontWant: []string{"is not hearing"},
 		},
 		{
-			name: "no broker knows a partition", change: withT0UnknownToBrokers, command: "audit",
-			want:     []string{"connects to them and a move didn't help", raiseEpoch},
+			name:     "no broker knows a partition",
+			change:   withT0UnknownToBrokers,
+			command:  "audit",
+			want:     []string{onlyIfMoveDidNotHelp, raiseEpoch},
 			dontWant: []string{"Fix:"},
 		},
 	})
@@ -138,13 +159,15 @@ func TestBrokersThatIgnoreTheController(t *testing.T) {
 
 func TestControllerEpochIsRaisedFirstIfZnodesShowItWasReset(t *testing.T) {
 	stateFromLaterEpoch := withState("u-0", leader(2), isr(2, 3, 1), controllerEpoch(2))
+	// /controller_epoch is newer than a znode that a controller wrote, so it must have been recreated.
 	epochZnodeRecreated := func(c *cluster) {
-		c.put(model.TopicPartitionsPath("t"), "") // written by a controller, at zxid 1
-		c.Znodes.Edit(model.ControllerEpochPath).Czxid = 9
+		const laterZxid = 9
+		c.put(model.TopicPartitionsPath("t"), "") // at zxid 1
+		c.Znodes.Edit(model.ControllerEpochPath).Czxid = laterZxid
 	}
 	changes := map[string]func(*cluster){
 		"later epoch in a state, brokers lack a partition":    allOf(stateFromLaterEpoch, withT0UnknownToBrokers),
-		"later epoch in a state, brokers name another leader": allOf(stateFromLaterEpoch, damage[rules.StateDiffers]),
+		"later epoch in a state, brokers name another leader": allOf(stateFromLaterEpoch, withLeaderOfT0Disputed),
 		"recreated znode, brokers name another controller":    allOf(epochZnodeRecreated, withWrongControllerOn(1, 2, 3)),
 	}
 	for name, change := range changes {
@@ -160,10 +183,10 @@ func TestControllerBefore27MayKeepRecreatedTopicQueuedForDeletion(t *testing.T) 
 	const hint = "the controller keeps the name queued"
 	c := clusterWith(withT0UnknownToBrokers)
 
-	c.Config.Inferred.Release = model.Release{}.Until(model.IBP_2_6_IV0)
+	c.Config.Inferred.Release = releasesUntil(model.IBP_2_6_IV0)
 	wantContains(t, commandText(t, c.Snapshot, "audit"), hint)
 
-	c.Config.Inferred.Release = model.Release{}.Since(model.IBP_2_7_IV0)
+	c.Config.Inferred.Release = releasesSince(model.IBP_2_7_IV0)
 	wantAbsent(t, commandText(t, c.Snapshot, "audit"), hint)
 }
 
@@ -174,7 +197,7 @@ func TestStaleBrokerIsAssumedBusyFor30Seconds(t *testing.T) {
 	}
 	for name, change := range changes {
 		t.Run(name, func(t *testing.T) {
-			snap := clusterWith(change).snapshotAfter(0)
+			snap := clusterWith(change).liveSnapshot()
 			var m Monitor
 
 			early := dashboardText(&m, snap, 10*time.Second)
@@ -201,15 +224,19 @@ func TestStaleMetadataBecomesErrorEvenIfZnodesKeepChanging(t *testing.T) {
 
 	var m Monitor
 	for _, step := range steps {
-		snap := c.snapshotAfter(0)
+		snap := c.liveSnapshot()
 		snap.Znodes.Edit(statePath("t-0")).Mtime += step.elapsed.Milliseconds() // it was just rewritten
-		dashboardText(&m, snap, step.elapsed)
 
-		first := m.last.Concerns[0]
+		first := observe(&m, snap, step.elapsed).Concerns[0]
+
 		wantEqual(t, fmt.Sprint("concern after ", step.elapsed), rules.Kind(first.Kind), rules.BrokerMetadataStale)
 		wantEqual(t, fmt.Sprint("severity after ", step.elapsed), first.Severity, step.want)
 	}
+}
 
-	// Even while it is only a warning, no other broker may stop.
-	wantNotSafeToStop(t, runAudit(t, c.snapshotAfter(time.Second)), 3)
+func TestNoOtherBrokerMayStopEvenIfMetadataOnlyJustBecameStale(t *testing.T) {
+	const upToDateBroker = 3
+	snap := clusterWith(withStaleMetadataOn(2)).snapshotAfter(time.Second)
+
+	wantNotSafeToStop(t, runAudit(t, snap), upToDateBroker)
 }

@@ -9,28 +9,33 @@ import (
 )
 
 // No simulation can reproduce a symptom that only the brokers' responses show, so kstate must not call its
-// fix tested. damagedCluster (damage_test.go) causes each symptom among three brokers with topics t and u.
+// fix tested. damagedCluster (damage_test.go) causes each symptom as the comment on its case says. Broker 1
+// is the controller and leads t-0, broker 2 leads u-0, and broker 3 follows both.
 func TestSymptomsGetUntestedFixes(t *testing.T) {
 	tests := []struct {
 		kind       rules.Kind
 		wantSteps  []expectedStep // the last steps of the first remedy, apart from those that only inspect
 		misleading []string       // phrases that must not appear in the output
 	}{
+		// Broker 3 fetches nothing from broker 2.
 		{
 			kind:       rules.FollowerNotFetching,
 			wantSteps:  []expectedStep{onBrokers(model.ActionRepairNetwork, 3, 2)},
 			misleading: []string{"wait"},
 		},
+		// Broker 3 has caught up on u-0, but broker 2 doesn't get the controller to add it to the ISR.
 		{
 			kind:       rules.ISRNotExpanding,
 			wantSteps:  []expectedStep{onBrokers(model.ActionRepairNetwork, 2, 1)},
 			misleading: []string{"wait"},
 		},
+		// Broker 3 fetches other partitions, but not u-0.
 		{
 			kind:       rules.LogNotReplicating,
 			wantSteps:  []expectedStep{runCommand("kstate elect run --leader 1 --topic u --partition 0")},
 			misleading: []string{"wait"},
 		},
+		// Broker 3 has lost its registration, but is still running.
 		{
 			kind: rules.ZombieBroker,
 			wantSteps: []expectedStep{
@@ -40,16 +45,19 @@ func TestSymptomsGetUntestedFixes(t *testing.T) {
 			},
 			misleading: []string{"is down"},
 		},
+		// The leader of t-0 began with an empty log. Broker 3 is down, and may have the records.
 		{
 			kind:       rules.LeaderStartedEmpty,
 			wantSteps:  []expectedStep{onBrokers(model.ActionSaveLogs, 3), onBrokers(model.ActionStart, 3)},
 			misleading: []string{"no data loss"},
 		},
+		// A group has read beyond the end of t-0. Again, broker 3 is down and may have the records.
 		{
 			kind:       rules.OffsetBeyondLogEnd,
 			wantSteps:  []expectedStep{onBrokers(model.ActionSaveLogs, 3), onBrokers(model.ActionStart, 3)},
 			misleading: []string{"no data loss"},
 		},
+		// A transaction is open at offset 4 of t-0. The brokers were queried at the address a:1.
 		{
 			kind: rules.HangingTransaction,
 			wantSteps: []expectedStep{
@@ -57,6 +65,8 @@ func TestSymptomsGetUntestedFixes(t *testing.T) {
 			},
 			misleading: []string{"no data loss"},
 		},
+		// The brokers know that broker 3 leads u-0 at leader epoch 7, but ZooKeeper has an older state. The
+		// fix also adds 100,000 to the controller epoch. Each command ends with the znode's version.
 		{
 			kind: rules.ZooKeeperRolledBack,
 			wantSteps: []expectedStep{
@@ -66,6 +76,7 @@ func TestSymptomsGetUntestedFixes(t *testing.T) {
 			},
 			misleading: []string{"is offline", "move the controller", "start broker"},
 		},
+		// The brokers serve the topic "newer", which is not in ZooKeeper.
 		{
 			kind: rules.TopicOnlyOnBrokers,
 			wantSteps: []expectedStep{
@@ -73,7 +84,7 @@ func TestSymptomsGetUntestedFixes(t *testing.T) {
 				runCommand("kstate controller move"),
 				onBrokers(model.ActionRestart, 1, 2, 3),
 			},
-			misleading: []string{"Fix:"},
+			misleading: []string{"Fix:"}, // the label of a tested remedy
 		},
 	}
 	for _, tt := range tests {
@@ -100,6 +111,8 @@ func onBrokers(action model.ActionKind, ids ...int32) expectedStep {
 	return expectedStep{action: action, brokers: ids}
 }
 
+// wantLastSteps checks how a remedy ends. It ignores the steps that only inspect something, and those
+// that have neither a command nor a list of brokers.
 func wantLastSteps(t *testing.T, remedy model.Remedy, want []expectedStep) {
 	t.Helper()
 	var got []expectedStep
@@ -109,7 +122,7 @@ func wantLastSteps(t *testing.T, remedy model.Remedy, want []expectedStep) {
 			continue
 		case step.Command != "":
 			got = append(got, runCommand(step.Command))
-		case step.Operands != nil:
+		case hasBrokerList(step):
 			got = append(got, onBrokers(step.Kind, step.Brokers...))
 		}
 	}

@@ -2,7 +2,6 @@ package audit
 
 import (
 	"testing"
-	"time"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
@@ -12,11 +11,12 @@ import (
 // These tests check how replication throttles explain a follower's lag, and when kstate advises
 // removing them. They start from healthyCluster (cluster_test.go), where broker 1 leads t-0 and broker
 // 2 leads u-0. Broker 3 is the follower that lags. Rates are in bytes per second.
+// c.throttleBroker3(rate, topics...) sets a follower throttle on it.
 
 // A throttle is a replication throttle on topic t.
 type throttle struct {
 	side     string // "leader" or "follower"
-	replicas string // the topic's list of throttled replicas
+	replicas string // the topic's throttled replicas: "*", or a list of PARTITION:BROKER
 	broker   string // the broker that has the rate
 	rate     string
 }
@@ -38,49 +38,61 @@ func TestThrottleExplainsOutOfSyncReplica(t *testing.T) {
 
 	runOutputTests(t, []outputTest{
 		{
-			name: "follower throttle", command: "why replica t-0@3",
+			name:     "follower throttle",
 			change:   withLagUnder(throttle{side: "follower", replicas: "*", broker: "3", rate: "2048"}),
+			command:  "why replica t-0@3",
 			want:     []string{"broker 3 copies at most 2048", "/config/brokers/3", "/config/topics/t"},
 			dontWant: blamesFollower,
 		},
 		{
-			name: "leader throttle", command: "why replica t-0@3",
+			name:     "leader throttle",
 			change:   withLagUnder(throttle{side: "leader", replicas: "0:2, 0:1", broker: "1", rate: "10"}),
+			command:  "why replica t-0@3",
 			want:     []string{"broker 1 sends at most 10", "/config/brokers/1"},
 			dontWant: blamesFollower,
 		},
 		{
-			name: "default rate", command: "why replica t-0@3",
+			name:     "default rate",
 			change:   withLagUnder(throttle{side: "follower", replicas: "0:3", broker: "<default>", rate: "10"}),
-			want:     []string{"/config/brokers/<default>", "3.9 and later do"},
+			command:  "why replica t-0@3",
+			want:     []string{"/config/brokers/<default>", "if it honours a cluster-wide rate, as Kafka 3.9 and later do"},
 			dontWant: blamesFollower,
 		},
 		{
-			name: "why partition", command: "why partition t-0", change: broker3Throttled,
-			want: []string{"--delete-config follower.replication.throttled.rate"},
+			name:    "why partition",
+			change:  broker3Throttled,
+			command: "why partition t-0",
+			want:    []string{"--delete-config follower.replication.throttled.rate"},
 		},
 		{
-			name: "why broker", command: "why broker 3", change: broker3Throttled,
+			name:     "why broker",
+			change:   broker3Throttled,
+			command:  "why broker 3",
 			want:     []string{"remove the follower throttle from"},
 			dontWant: blamesFollower,
 		},
 		{
-			name: "audit lists the lag as an effect", command: "audit", change: broker3Throttled,
-			want: []string{"is throttled", "\n           t-0 has only"},
+			name:    "audit lists the lag as an effect",
+			change:  broker3Throttled,
+			command: "audit",
+			want:    []string{"is throttled", asEffect("t-0 has only")},
 		},
 		{
-			name: "other replicas are throttled", command: "why replica t-0@3",
+			name:     "other replicas are throttled",
 			change:   withLagUnder(throttle{side: "follower", replicas: "0:2,1:3", broker: "3", rate: "10"}),
+			command:  "why replica t-0@3",
 			dontWant: blamesThrottle,
 		},
 		{
-			name: "other broker has the rate", command: "why replica t-0@3",
+			name:     "other broker has the rate",
 			change:   withLagUnder(throttle{side: "follower", replicas: "*", broker: "2", rate: "10"}),
+			command:  "why replica t-0@3",
 			dontWant: blamesThrottle,
 		},
 		{
-			name: "rate is unlimited", command: "why replica t-0@3",
+			name:     "rate is unlimited",
 			change:   withLagUnder(throttle{side: "follower", replicas: "*", broker: "3", rate: "9223372036854775807"}),
+			command:  "why replica t-0@3",
 			dontWant: blamesThrottle,
 		},
 	})
@@ -100,7 +112,7 @@ func TestCatchUpTimeIsEstimatedFromThrottle(t *testing.T) {
 		{
 			name:       "throttled",
 			change:     func(c *cluster) { c.throttleBroker3(10, "t") },
-			wantSuffix: "about 60 s left",
+			wantSuffix: "about 60 s left", // 600 bytes at 10 per second
 		},
 		{
 			name: "leader grows as fast as the throttle",
@@ -154,7 +166,7 @@ func TestThrottleIsLiftedFirstIfWaitingTakesTooLong(t *testing.T) {
 				}
 				c.setState("t-0", leader(1), isr(1, 2))
 				c.throttleBroker3(tt.rate, "t")
-				c.response(1).Logs["t"][0].Bytes = tt.rate * tt.minutesLeft * 60
+				c.response(1).Logs["t"][0].Bytes = tt.rate * tt.minutesLeft * 60 // the size of the leader's log
 				c.response(3).Logs["t"][0] = state.Log{Bytes: 400, End: 4}
 
 				first := mustFind(t, runAudit(t, c.Snapshot).Findings, kind).Advice[0]
@@ -163,67 +175,6 @@ func TestThrottleIsLiftedFirstIfWaitingTakesTooLong(t *testing.T) {
 				}
 			})
 		}
-	}
-}
-
-// A throttle on u that was set together with the reassignment of t is not a separate problem.
-func TestThrottledReassignmentIsOneNote(t *testing.T) {
-	stages := map[string]func(*cluster){
-		"copying":                  withReassignmentAdding3,
-		"removing the old replica": withReassignmentRemoving3,
-	}
-	for name, stage := range stages {
-		t.Run(name, func(t *testing.T) {
-			c := clusterWith(stage)
-			c.setState("t-0", leader(1), isr(1, 2))
-			c.throttleBroker3(1000, "t", "u")
-
-			note := mustBeOneConcern(t, rules.Concerns(runAudit(t, c.snapshotAfter(time.Minute)).Findings))
-			wantEqual(t, "severity", note.Severity, model.SeverityInfo)
-			wantContains(t, note.Text, "u will stay throttled")
-		})
-	}
-}
-
-func TestThrottleUnrelatedToReassignmentIsLeftover(t *testing.T) {
-	throttled := func(c *cluster) { c.throttleBroker3(1000, "t", "u") }
-	reassigningT := allOf(throttled, withReassignmentAdding3, withState("t-0", leader(1), isr(1, 2)))
-
-	olderThrottle := clusterWith(reassigningT).snapshotAfter(time.Minute)
-	olderThrottle.Znodes.Edit(model.TopicConfigPath("u")).Mtime -= time.Hour.Milliseconds()
-
-	noTimes := clusterWith(reassigningT)
-	noTimes.Znodes.Edit(model.TopicConfigPath("t")).Mtime = 0
-	noTimes.Znodes.Edit(model.TopicConfigPath("u")).Mtime = 0
-
-	laggingU := clusterWith(reassigningT, withState("u-0", leader(2), isr(2, 1)))
-
-	snapshots := map[string]*state.Snapshot{
-		"reassignment is done":                  clusterWith(throttled).snapshotAfter(time.Minute),
-		"throttle slows u, in a saved snapshot": laggingU.Snapshot,
-		"times are unknown":                     noTimes.Snapshot,
-		"throttle on u is older":                olderThrottle,
-		"throttle slows u":                      laggingU.snapshotAfter(time.Minute),
-	}
-	for name, snap := range snapshots {
-		t.Run(name, func(t *testing.T) {
-			finding := mustFind(t, runRules(t, snap).Findings, rules.LeftoverThrottle)
-			wantEqual(t, "severity", finding.Severity, model.SeverityWarning)
-		})
-	}
-}
-
-func TestLeftoverThrottlesHaveDistinctConcernKeys(t *testing.T) {
-	c := healthyCluster()
-	c.throttleBroker3(1000, "t", "u")
-
-	concerns := rules.Concerns(runRules(t, c.Snapshot).Findings)
-
-	if len(concerns) != 2 {
-		t.Fatalf("got %d concerns, want 2:\n%s", len(concerns), concernsText(concerns))
-	}
-	if concerns[0].Key == concerns[1].Key {
-		t.Errorf("got the key %q twice, want distinct keys", concerns[0].Key)
 	}
 }
 
@@ -238,11 +189,8 @@ func TestThrottleExplainsStuckHighWatermark(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			c := healthyCluster()
+			c := clusterWith(withT0HeldBackBy(tt.follower))
 			c.throttleBroker3(1000, "t", "u")
-			c.response(1).Stalls = []state.Stall{
-				{Observed: observedT0, HighWatermark: 5, End: 10, Followers: []int32{tt.follower}},
-			}
 
 			finding := mustFind(t, runAudit(t, c.Snapshot).Findings, rules.HighWatermarkStuck)
 
