@@ -66,7 +66,7 @@ func newWatchedCluster(t *testing.T, seed int) *watchedCluster {
 	t.Cleanup(w.stopController)
 
 	w.electIdleController()
-	w.letControllerWork(noDelay)
+	w.letControllerWorkInstantly()
 	w.wait(time.Minute)
 	return w
 }

@@ -11,8 +11,15 @@ import (
 // This file runs kstate audit and kstate check --if-down on a watchedCluster (watched_cluster_test.go) whose
 // controller works, and fails the test if they raise a false alarm.
 
-// A commandRunner has several runs of the commands under way. Like source.Decode, a run may read the
-// cluster up to three times, but it waits for the simulated clock in between.
+// A command can't tell a slow controller from a stuck one at a glance. So, as in source.Decode, it may read
+// the cluster up to three times, a few seconds apart:
+//
+//  1. The first read is enough unless the controller has unfinished work.
+//  2. The second shows whether the controller has made progress.
+//  3. The third is needed only if something suspicious happened between the first two.
+//
+// A commandRunner starts a run of the commands at each tick of the simulated clock. Several runs may be
+// waiting for their next read.
 type commandRunner struct {
 	cluster *watchedCluster
 	waiting []*commandRun
@@ -51,6 +58,7 @@ func (run *commandRun) readCluster(w *watchedCluster) *state.Snapshot {
 	snap := w.snapshot()
 	decoded := state.ClusterOf(snap)
 	if run.backlog != nil {
+		// CompareWith notes the progress in decoded. The audit decodes snap anew, so it needs a copy.
 		decoded.CompareWith(run.backlog)
 		snap.Timing = decoded.Timing()
 	}
@@ -60,11 +68,12 @@ func (run *commandRun) readCluster(w *watchedCluster) *state.Snapshot {
 }
 
 func (run *commandRun) needsAnotherRead() bool {
+	const firstRead, secondRead = 1, 2
 	switch run.reads {
-	case 1:
-		return run.backlog.NeedsRecheck()
-	case 2:
-		return run.backlog.HasNewSuspicion()
+	case firstRead:
+		return run.backlog.NeedsRecheck() // the controller may be in the middle of something
+	case secondRead:
+		return run.backlog.HasNewSuspicion() // something is still too recent to judge
 	default:
 		return false
 	}
@@ -79,15 +88,18 @@ func (w *watchedCluster) checkCommands(snap *state.Snapshot) {
 }
 
 func (w *watchedCluster) checkAuditResult(result *Result) {
-	// A command reports a missing controller even if only its last read fell between two controllers.
-	if w.controller == nil && result.Snapshot.Timing.Watched {
+	// If a command's last read falls between two controllers, it reports that there is none. That is true,
+	// and so not a false alarm.
+	wasReread := result.Snapshot.Timing.Watched // set by CompareWith
+	if w.controller == nil && wasReread {
 		return
 	}
 	w.checkNoFalseAlarm("audit", rules.Concerns(result.Findings))
 
-	// The printed output orders its remedies differently from the dashboard.
+	// checkNoFalseAlarm sees the remedies in the dashboard's order. kstate audit prints them in another,
+	// and must not start by advising to move the controller either.
 	if advice := rules.Advice(result.Findings); len(advice) > 0 && isControllerMove(&advice[0]) {
-		w.t.Fatalf("%v: audit first moves the controller:\n%s", w.history, auditText(w.t, result.Snapshot))
+		w.t.Fatalf("%v: the audit's first advice is to move the controller:\n%s", w.history, auditText(w.t, result.Snapshot))
 	}
 }
 

@@ -11,15 +11,14 @@ import (
 
 // This file runs the controller of a watchedCluster (watched_cluster_test.go). It always works, but takes
 // its time: letControllerWork sets a deadline, and the controller spreads its writes at random until then.
+// Between those calls, the deadline is in the past, and its writes take no time.
 
 // The longest times that the simulated controller takes.
 const (
 	longestVacancy  = time.Second      // until a broker creates /controller
 	longestTakeover = 25 * time.Second // from then until it has taken over
-	longestElection = 5 * time.Second  // to elect a broker that returns after its failure was handled
+	longestElection = 5 * time.Second  // to give a restarted broker the partitions that were offline without it
 	longestReaction = 2 * time.Second  // to react to anything else
-
-	noDelay time.Duration = 0
 )
 
 func (w *watchedCluster) controllerID() int32 { return w.controller.Config().ID }
@@ -44,7 +43,7 @@ func (w *watchedCluster) electIdleController() {
 	w.world = world.New(world.Options{Store: w.zooKeeper, Respond: world.Obey, Fault: w.delayWrite})
 	w.world.Push(&model.Started{Session: w.world.Session})
 
-	w.deadline = w.now
+	w.endDelays()
 	for w.snapshot().Znodes.Find(model.ControllerPath) == nil {
 		w.world.TakeStep(w.controller)
 	}
@@ -66,10 +65,16 @@ func (w *watchedCluster) letControllerWork(longest time.Duration) {
 	w.runUntilIdle()
 	w.refreshDashboard()
 
-	w.deadline = w.now
+	w.endDelays()
 	w.expandAllISRs()
 	w.refreshDashboard()
 }
+
+// letControllerWorkInstantly is like letControllerWork, but no time passes.
+func (w *watchedCluster) letControllerWorkInstantly() { w.letControllerWork(0) }
+
+// endDelays lets the controller's further writes take no time.
+func (w *watchedCluster) endDelays() { w.deadline = w.now }
 
 func (w *watchedCluster) runUntilIdle() {
 	for {
@@ -88,40 +93,18 @@ func (w *watchedCluster) delayWrite(call *model.Call) *model.Result {
 		return nil
 	}
 
-	isColdStart := len(w.starting) > 0
-	if isColdStart && flipCoin(w.random) {
-		w.registerWhileControllerIsBusy(w.nextStartingBroker())
-	}
-	w.wait(w.randomDelay(w.deadline.Sub(w.now)))
+	w.maybeRegisterStartingBroker()
+	timeLeft := w.deadline.Sub(w.now)
+	w.wait(w.randomDelay(timeLeft))
 	return nil
-}
-
-// registerWhileControllerIsBusy registers a broker, which may leave the controller less time.
-func (w *watchedCluster) registerWhileControllerIsBusy(id int32) {
-	due := w.now.Add(w.timeToHandleReturn(id, longestTakeover))
-	if due.Before(w.deadline) {
-		w.deadline = due
-	}
-	w.logEvent("%d registers meanwhile", id)
-	w.register(id)
-}
-
-// timeToHandleReturn returns how long the controller may take when a broker registers. That is less than
-// usual if the broker is still listed as a leader.
-func (w *watchedCluster) timeToHandleReturn(id int32, usual time.Duration) time.Duration {
-	if w.isLeader(id) {
-		return longestReaction
-	}
-	return usual
 }
 
 // randomDelay returns a random duration. Half of its results are one of the two extremes.
 func (w *watchedCluster) randomDelay(longest time.Duration) time.Duration {
-	const shortestCase, longestCase, allCases = 0, 1, 4
-	switch w.random.IntN(allCases) {
-	case shortestCase:
+	switch fourSidedDie := w.random.IntN(4); fourSidedDie {
+	case 0:
 		return 0
-	case longestCase:
+	case 1:
 		return longest
 	default:
 		return time.Duration(w.random.Int64N(int64(longest) + 1))

@@ -10,7 +10,8 @@ import (
 )
 
 // This file has the events that can happen to a watchedCluster (see watched_cluster_test.go). Each of
-// them changes the cluster, and then lets the controller finish its reaction.
+// them changes the cluster, and then lets the controller finish its reaction. letControllerWork takes the
+// most simulated time that this may take, such as longestReaction (see watched_controller_test.go).
 
 // runRandomEvents causes n random events, with a pause of random length after each.
 func (w *watchedCluster) runRandomEvents(n int) {
@@ -41,45 +42,58 @@ var watchedEvents = []watchedEvent{
 	eventMoveController, eventKillController, eventColdStart,
 }
 
-// runRandomEvent draws an event, a broker and a topic. If the event is impossible, it starts the broker
-// if that is down, and otherwise does nothing.
+// runRandomEvent draws an event, a broker and a topic. The event affects the cluster, that topic or that
+// broker. If it is impossible, the broker starts instead, unless it is up.
 func (w *watchedCluster) runRandomEvent() {
 	broker := randomElement(w.random, watchedBrokers)
 	topic := fmt.Sprint("topic", w.random.IntN(watchedTopics))
 	event := randomElement(w.random, watchedEvents)
 	w.logEvent("%s %d %s", event, broker, topic)
 
-	view := w.view()
-	topicExists := view.KnowsTopic(topic) && !view.IsQueued(topic)
-	switch {
-	case w.controller == nil: // all brokers are down
-		w.start(broker)
+	if !w.isPossible(event, broker, topic) {
+		if !w.view().IsLive(broker) {
+			w.start(broker)
+		}
+		return
+	}
 
-	// Events for the whole cluster
-	case event == eventColdStart:
-		w.coldStart()
-	case event == eventMoveController:
-		w.moveController()
-	case event == eventKillController:
-		w.kill(w.controllerID())
-
-	// Events for the topic
-	case event == eventDelete && topicExists:
-		w.deleteTopic(topic)
-	case event == eventReassign && topicExists:
-		w.reassign(model.TP(topic, 0))
-
-	// Events for the broker
-	case !view.IsLive(broker):
-		w.start(broker)
-	case event == eventKill:
+	switch event {
+	case eventKill:
 		w.kill(broker)
-	case event == eventShutDown:
+	case eventShutDown:
 		w.shutDown(broker)
-	case event == eventExpire && broker != w.controllerID():
+	case eventExpire:
 		w.expireSession(broker)
-	case event == eventPause:
+	case eventPause:
 		w.pause(broker)
+	case eventDelete:
+		w.deleteTopic(topic)
+	case eventReassign:
+		w.reassign(model.TP(topic, 0))
+	case eventMoveController:
+		w.moveController()
+	case eventKillController:
+		w.kill(w.controllerID())
+	case eventColdStart:
+		w.coldStart()
+	}
+}
+
+func (w *watchedCluster) isPossible(event watchedEvent, broker int32, topic string) bool {
+	if allBrokersAreDown := w.controller == nil; allBrokersAreDown {
+		return false
+	}
+
+	view := w.view()
+	switch event {
+	case eventKill, eventShutDown, eventPause:
+		return view.IsLive(broker)
+	case eventExpire:
+		return view.IsLive(broker) && broker != w.controllerID()
+	case eventDelete, eventReassign:
+		return view.KnowsTopic(topic) && !view.IsQueued(topic)
+	default:
+		return true
 	}
 }
 
@@ -124,50 +138,21 @@ func (w *watchedCluster) shutDown(id int32) {
 }
 
 func (w *watchedCluster) start(id int32) {
-	longest := w.timeToHandleReturn(id, longestElection)
+	timeAllowed := longestElection
+	if w.isLeader(id) {
+		timeAllowed = longestReaction // the partitions that it is still listed as leading are unavailable
+	}
+
 	w.register(id)
 	if w.controller == nil {
 		w.electController()
 		return
 	}
-	w.letControllerWork(longest)
-}
-
-// coldStart either shuts down or kills all brokers, and starts them again in a random order.
-func (w *watchedCluster) coldStart() {
-	isClean := flipCoin(w.random)
-	if !isClean {
-		w.stopController()
-	}
-	for _, id := range w.view().Live() {
-		if isClean {
-			w.shutDown(id)
-		} else {
-			w.unregister(id)
-		}
-	}
-	w.wait(time.Minute)
-
-	// delayWrite takes brokers from w.starting too, so that some register while the controller is busy.
-	for _, i := range w.random.Perm(len(watchedBrokers)) {
-		w.starting = append(w.starting, watchedBrokers[i])
-	}
-	for len(w.starting) > 0 {
-		id := w.nextStartingBroker()
-		w.logEvent("%d registers", id)
-		w.start(id)
-		w.wait(w.randomDelay(15 * time.Second))
-	}
-}
-
-func (w *watchedCluster) nextStartingBroker() int32 {
-	id := w.starting[0]
-	w.starting = w.starting[1:]
-	return id
+	w.letControllerWork(timeAllowed)
 }
 
 // pause freezes a broker until its session expires. When it resumes, it rejoins the ISR of t-0 before it
-// has registered again.
+// has registered again. Topic t exists beside the numbered topics, and no event deletes or reassigns it.
 func (w *watchedCluster) pause(id int32) {
 	w.kill(id)
 
@@ -177,7 +162,7 @@ func (w *watchedCluster) pause(id int32) {
 		outOfSync := model.Without(p.Assignment.Replicas, p.ISR())
 		if slices.Contains(outOfSync, id) {
 			w.requestISRExpansion(tp, id)
-			w.letControllerWork(noDelay)
+			w.letControllerWorkInstantly()
 		}
 	}
 
