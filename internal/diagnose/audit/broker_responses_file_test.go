@@ -9,7 +9,7 @@ import (
 )
 
 // These tests check that a saved snapshot keeps what the brokers responded when kstate queried them.
-// damage (damage_test.go) has a broken cluster for each kind of finding.
+// damage (damage_test.go) has a broken cluster for most kinds of finding.
 
 // saveAndReload writes snap as a snapshot file, and returns the file and what is read back from it.
 func saveAndReload(t *testing.T, snap *state.Snapshot) (file string, reloaded *state.Snapshot) {

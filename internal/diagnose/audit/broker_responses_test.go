@@ -39,6 +39,8 @@ func TestOutdatedResponsesCauseNoFindings(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(string(tt.kind), func(t *testing.T) {
+			mustFind(t, runRules(t, clusterWith(tt.response).Snapshot).Findings, tt.kind)
+
 			c := clusterWith(tt.response, tt.laterChange)
 			wantNoFinding(t, runRules(t, c.Snapshot).Findings, tt.kind)
 		})

@@ -106,9 +106,10 @@ func TestEditedStateIsRewrittenWithHigherLeaderEpoch(t *testing.T) {
 	c := clusterWith(withLeaderOfT0Disputed) // the brokers believe that broker 2 leads t-0
 	c.setRelease(model.LatestIBP, model.LatestIBP)
 
-	steps := adviceIn(runWhy(t, c.Snapshot, "partition t-0"))[0].Order
+	firstCause := runWhy(t, c.Snapshot, "partition t-0").Causes[0]
 
-	write := steps[1] // the first step saves the old value
+	steps := firstCause.Resumes[0].Order // of its first advice
+	write := steps[1]                    // the first step saves the old value
 	wantContains(t, write.Command, " set -v 0 /brokers/topics/t/partitions/0/state", `"leader":2`, `"leader_epoch":1`)
 }
 

@@ -29,6 +29,7 @@ func TestMonitorAgreesWithAudit(t *testing.T) {
 
 		tree := znodes.New()
 		var m Monitor
+		var latest *model.Attention // what the dashboard shows, which changes only if Check reports a change
 		for round := range 7 {
 			// Every third round restores all znodes. The others remove one.
 			if round%3 == 0 {
@@ -38,7 +39,9 @@ func TestMonitorAgreesWithAudit(t *testing.T) {
 			}
 			snap := &state.Snapshot{Znodes: tree.Fork(), Config: original.Config}
 
-			latest := runMonitor(&m, snap, &model.Frame{})
+			if update := m.Check(snap, &model.Frame{}); update != nil {
+				latest = m.Try()
+			}
 			result := runAudit(t, snap)
 
 			if got, want := concernsText(latest.Concerns), concernsText(rules.Concerns(result.Findings)); got != want {

@@ -26,9 +26,8 @@ func lossOfNewestRecords(tp model.TopicPartition) harm {
 	return harmInHealthyCluster(whatif.Difference{Losses: []whatif.Loss{{TopicPartition: tp}}})
 }
 
-// lossOfAllRecords takes the brokers that had the records, if they are known.
-func lossOfAllRecords(tp model.TopicPartition, storedOn ...int32) harm {
-	return harmInHealthyCluster(whatif.Difference{Losses: []whatif.Loss{{TopicPartition: tp, All: true, On: storedOn}}})
+func lossOfAllRecords(tp model.TopicPartition) harm {
+	return harmInHealthyCluster(whatif.Difference{Losses: []whatif.Loss{{TopicPartition: tp, All: true}}})
 }
 
 func controllerRequestsRejected(tp model.TopicPartition) harm {
@@ -149,7 +148,7 @@ func TestStartingEmptyBrokerMayLoseOnlyUnrecoverableRecords(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			h := lossOfAllRecords(model.TP(tt.topic, 0), tt.storedOn...)
+			h := harm{losses: []whatif.Loss{{TopicPartition: model.TP(tt.topic, 0), All: true, On: tt.storedOn}}}
 
 			if err := h.checkAvoidableLoss(*ifDiskIsLost); (err != nil) != tt.wantRejected {
 				t.Errorf("got the error %v, want an error: %t", err, tt.wantRejected)
@@ -162,7 +161,7 @@ func TestStartingEmptyBrokerMayLoseOnlyUnrecoverableRecords(t *testing.T) {
 // doesn't disqualify one that starts broker 3 with its data.
 func TestHarmIsAvoidableOnlyIfThePlanStartsAnEmptyBroker(t *testing.T) {
 	ordinaryStart := planToStartBroker3(t, rules.StartBroker)
-	h := lossOfAllRecords(model.TP("t", 0), 2)
+	h := harm{losses: []whatif.Loss{{TopicPartition: model.TP("t", 0), All: true, On: []int32{2}}}}
 
 	if err := h.checkAvoidableLoss(ordinaryStart); err != nil {
 		t.Errorf("got %v, want no error", err)

@@ -24,8 +24,11 @@ func TestWaitingComesBeforeCancelling(t *testing.T) {
 // In this incident, orders-0 is moving from brokers 1 and 2 to 3, 4 and 5. Brokers 2 and 5 are down.
 const incidentWithBrokers2And5Down = "way-back-of-a-move-is-down"
 
-// replicasFlag returns the flag of an advised kstate reassign command, with the space that ends its value.
-func replicasFlag(ids ...int32) string { return "--replicas " + model.JoinIDs(ids) + " " }
+// These are flags of an advised kstate reassign command, each with the space that ends its value.
+const (
+	toBroker1Alone = "--replicas 1 "
+	toBrokers3And4 = "--replicas 3,4 "
+)
 
 func TestReassignmentIsCancelledOnlyIfOriginalReplicasAreUp(t *testing.T) {
 	c := &cluster{loadIncident(t, incidentWithBrokers2And5Down)}
@@ -51,7 +54,7 @@ func TestReassignmentIsNotCancelledIfAllOriginalReplicasAreDown(t *testing.T) {
 	explanation := runWhy(t, c.Snapshot, "partition orders-0")
 
 	wantRemedyKinds(t, explanation, rules.StartBroker, rules.ReplaceMove)
-	wantInOrder(t, explanationText(t, explanation), "only 2 of its intended 3 replicas", replicasFlag(3, 4))
+	wantInOrder(t, explanationText(t, explanation), "only 2 of its intended 3 replicas", toBrokers3And4)
 }
 
 // clusterMovingToDeadBroker5 returns a cluster in which t-0 needs two in-sync replicas, and is moving from
@@ -66,7 +69,7 @@ func clusterMovingToDeadBroker5() *cluster {
 func TestReplacementReassignmentMeetsMinISR(t *testing.T) {
 	c := clusterMovingToDeadBroker5()
 
-	wantAbsent(t, whyText(t, c.Snapshot, "partition t-0"), replicasFlag(1))
+	wantAbsent(t, whyText(t, c.Snapshot, "partition t-0"), toBroker1Alone)
 }
 
 func TestReplacementReassignmentWarnsIfTooFewBrokersAreLeft(t *testing.T) {
@@ -74,7 +77,7 @@ func TestReplacementReassignmentWarnsIfTooFewBrokersAreLeft(t *testing.T) {
 	c.removeBrokers(2)
 
 	wantInOrder(t, whyText(t, c.Snapshot, "partition t-0"),
-		"writes will be rejected until you add replicas", replicasFlag(1))
+		"writes will be rejected until you add replicas", toBroker1Alone)
 }
 
 // The cluster has brokers 4 to 6, but a request in ZooKeeper reassigns weblog-1 to brokers 5 and 7.
