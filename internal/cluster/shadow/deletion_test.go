@@ -19,11 +19,11 @@ func TestUnseenDeletionStepsAreMarkedAsInferred(t *testing.T) {
 
 	rig.checkFollows("t is deleted", func() { rig.requestDeletion("t") })
 
-	rig.checkObserved("t-0@1 OnlineReplica>OfflineReplica") // this one writes the state znode
-	rig.checkInferred("t-0 OnlinePartition>OfflinePartition")
-	rig.checkInferred("t-0@1 OfflineReplica>ReplicaDeletionStarted")
-	rig.checkInferred("t-0@1 ReplicaDeletionStarted>ReplicaDeletionSuccessful")
-	rig.checkInferred("t-1@3 ReplicaDeletionSuccessful>NonExistentReplica")
+	rig.checkReportedAsObserved("t-0@1 OnlineReplica>OfflineReplica") // this one writes the state znode
+	rig.checkReportedAsInferred("t-0 OnlinePartition>OfflinePartition")
+	rig.checkReportedAsInferred("t-0@1 OfflineReplica>ReplicaDeletionStarted")
+	rig.checkReportedAsInferred("t-0@1 ReplicaDeletionStarted>ReplicaDeletionSuccessful")
+	rig.checkReportedAsInferred("t-1@3 ReplicaDeletionSuccessful>NonExistentReplica")
 }
 
 // The tracker assumes that brokers confirm a deletion, but only for 15 seconds.
@@ -140,7 +140,7 @@ func TestDeletionBegunBeforeAttachDoesNotDiverge(t *testing.T) {
 	rig.startBroker(2)
 	rig.elapse(20_000)
 
-	rig.checkFollowing()
+	rig.checkTrackerIsActive()
 	rig.checkDivergedPartitions(0)
 }
 

@@ -45,7 +45,7 @@ func TestImpossibleStateIsAdoptedAsDivergence(t *testing.T) {
 	tracked := rig.trackerView().Leadership(model.TP("t", 0))
 	checkEqual(t, "leader in the tracker", tracked.Leader, 3)
 	checkEqual(t, "leader epoch in the tracker", tracked.LeaderEpoch, 7)
-	rig.checkFollowing()
+	rig.checkTrackerIsActive()
 	rig.checkDivergedPartitions(1)
 }
 
@@ -69,8 +69,8 @@ func TestWrongLeaderIsAdoptedAsDivergence(t *testing.T) {
 		"expected leader 3, ISR 3,1, leader epoch 1, but it wrote leader 1, ISR 1,3, leader epoch 1")
 
 	rig.checkTrackedLeader(model.TP("t", 0), 1)
-	rig.checkInferred("t-0 OfflinePartition>OnlinePartition")
-	rig.checkFollowing()
+	rig.checkReportedAsInferred("t-0 OfflinePartition>OnlinePartition")
+	rig.checkTrackerIsActive()
 	rig.checkDivergedPartitions(1)
 }
 

@@ -139,7 +139,7 @@ func TestTopicGrownDuringTakeoverWithBlockedDeletionIsFollowed(t *testing.T) {
 	growAndDeleteDuringTakeover(rig, "t")
 	rig.elapse(20_000)
 
-	rig.checkFollowing()
+	rig.checkTrackerIsActive()
 	rig.checkNoDivergence()
 	checkEqual(t, "t is queued for deletion in the tracker", rig.trackerView().IsQueued("t"), true)
 	rig.checkFollows("broker 2 dies", func() { rig.killBroker(2) })

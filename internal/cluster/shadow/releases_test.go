@@ -44,12 +44,12 @@ func TestOldTakeoverWritesNothing(t *testing.T) {
 	rig := newKafka22Rig(t)
 	rig.create(model.IsrChangeNotificationPath+"/isr_change_0000000001", model.EncodeIsrChange(nil))
 
-	rig.electBroker3ByHand()
+	rig.makeBroker3Controller()
 	rig.elapse(20_000)
 
 	rig.checkPartitionTransitions() // none
 	rig.checkNoEventAbandoned()
-	rig.checkInferred("a-0@1 OnlineReplica>OnlineReplica")
+	rig.checkReportedAsInferred("a-0@1 OnlineReplica>OnlineReplica")
 	rig.checkOutputLacks("write_feature")
 	rig.checkOutputLacks("delete_notifications")
 }
@@ -65,7 +65,7 @@ func TestOldTakeoverOnlyElects(t *testing.T) {
 			}
 
 			rig.killBroker(1)
-			rig.electBroker3ByHand()
+			rig.makeBroker3Controller()
 			rig.writeState("a", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 1, ISR: []int32{2}})
 			rig.elapse(optionalWriteGraceMillis + 100)
 			rig.checkPartitionTransitions("a-0 OfflinePartition>OnlinePartition")
@@ -86,7 +86,7 @@ func TestOldTakeoverOnlyElects(t *testing.T) {
 func TestOldTakeoverMayTakeReplicasOffline(t *testing.T) {
 	rig := newKafka22Rig(t)
 	rig.killBroker(1)
-	rig.electBroker3ByHand()
+	rig.makeBroker3Controller()
 	rig.elapse(3_000)
 
 	// The controller removes broker 1 from both ISRs, and then elects a leader for a-0.
@@ -97,7 +97,7 @@ func TestOldTakeoverMayTakeReplicasOffline(t *testing.T) {
 	rig.elapse(20_000)
 
 	rig.checkPartitionTransitions("a-0 OfflinePartition>OnlinePartition")
-	rig.checkObserved("b-0@1 ReplicaDeletionIneligible>OfflineReplica")
+	rig.checkReportedAsObserved("b-0@1 ReplicaDeletionIneligible>OfflineReplica")
 }
 
 // Until there is a topic, the znodes of Kafka 2.7 look like those of 2.8, which assigns topic IDs.

@@ -25,7 +25,7 @@ func TestTrackerResumesAfterLostConnection(t *testing.T) {
 	rig.runController()
 	rig.feed(Update{Mark: Synced})
 	rig.elapse(1_000)
-	rig.checkFollowing()
+	rig.checkTrackerIsActive()
 	checkEqual(t, "broker 2 is live in the tracker", rig.trackerView().IsLive(2), false)
 	rig.checkNothingReported()
 
@@ -44,7 +44,7 @@ func TestReconnectEndsRestartBackoff(t *testing.T) {
 	checkEqual(t, "Why", rig.tracker.status().Why, whyCatchingUp)
 
 	rig.elapse(2_000)
-	rig.checkFollowing()
+	rig.checkTrackerIsActive()
 }
 
 // No controller can start while /brokers/ids has a child that is not a number.
@@ -65,14 +65,14 @@ func TestInvalidBrokerIDBlocksTrackerUntilRemoved(t *testing.T) {
 	rig.feed(Update{Mark: Synced})
 	rig.elapse(500)
 
-	rig.checkNotFollowing("nobody")
+	rig.checkTrackerIsBlocked("nobody")
 	if got := rig.output.Notices; len(got) != 1 || got[0].Level != model.Warn {
 		t.Errorf("got notices %v, want one warning", got)
 	}
 
 	rig.remove(invalidBrokerPath)
 	rig.elapse(20_000)
-	rig.checkFollowing()
+	rig.checkTrackerIsActive()
 }
 
 // A repair ends even the longest backoff. And although the engine resigns when it can't start, the
@@ -93,10 +93,10 @@ func TestRepairedZnodeEndsRestartBackoff(t *testing.T) {
 	rig.tracker.restarts.backoff = maxRestartMillis
 	rig.tracker.startEngine(reportTakeover)
 	rig.elapse(1_000)
-	rig.checkNotFollowing("topic_id")
+	rig.checkTrackerIsBlocked("topic_id")
 
 	rig.set(model.TopicPath("t"), intact)
 	rig.elapse(10_000)
-	rig.checkFollowing()
+	rig.checkTrackerIsActive()
 	rig.checkNoDivergence()
 }

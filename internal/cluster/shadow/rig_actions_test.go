@@ -1,7 +1,7 @@
 package shadow
 
 // This file holds what brokers, tools and operators can do to the cluster of a testRig (see
-// rig_test.go). Except for electBroker3ByHand, an action only changes znodes or queues a request.
+// rig_test.go). Except for makeBroker3Controller, an action only changes znodes or queues a request.
 // The controller and the tracker react when they next run.
 
 import (
@@ -134,9 +134,9 @@ func (r *testRig) writeState(topic string, state model.LeaderAndIsr) {
 // oldControllerZnode names broker 3, in the format of an old release.
 const oldControllerZnode = `{"version":1,"brokerid":3,"timestamp":"1"}`
 
-// electBroker3ByHand makes broker 3 the controller, with two separate writes as before Kafka 2.1. No
+// makeBroker3Controller makes broker 3 the controller, with two separate writes as before Kafka 2.1. No
 // controller actually runs there. It then lets 200 ms pass.
-func (r *testRig) electBroker3ByHand() {
+func (r *testRig) makeBroker3Controller() {
 	r.remove(model.ControllerPath)
 	r.deliverChanges()
 

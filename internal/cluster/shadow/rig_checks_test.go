@@ -55,7 +55,7 @@ func (r *testRig) checkPartitionTransitions(want ...string) {
 		r.t.Errorf("got partition transitions %q, want %q", got, want)
 	}
 
-	r.checkFollowing()
+	r.checkTrackerIsActive()
 	r.checkDivergedPartitions(0)
 	r.checkOutputLacks(internalErrorCode)
 	r.checkOutputLacks("cannot follow")
@@ -75,15 +75,15 @@ func (r *testRig) checkReported(transition string) {
 	}
 }
 
-// checkInferred checks that a transition was reported, and marked as resting on an assumption.
-func (r *testRig) checkInferred(transition string) {
+// checkReportedAsInferred checks that a transition was reported, and marked as resting on an assumption.
+func (r *testRig) checkReportedAsInferred(transition string) {
 	r.t.Helper()
 	r.checkReported(transition)
 	checkEqual(r.t, transition+" is marked as inferred", r.inferred[transition], true)
 }
 
-// checkObserved checks that a transition was reported, and not marked as inferred.
-func (r *testRig) checkObserved(transition string) {
+// checkReportedAsObserved checks that a transition was reported, and not marked as inferred.
+func (r *testRig) checkReportedAsObserved(transition string) {
 	r.t.Helper()
 	r.checkReported(transition)
 	checkEqual(r.t, transition+" is marked as inferred", r.inferred[transition], false)
@@ -104,15 +104,15 @@ func (r *testRig) checkDivergedPartitions(want int) {
 	}
 }
 
-func (r *testRig) checkFollowing() {
+func (r *testRig) checkTrackerIsActive() {
 	r.t.Helper()
 	if status := r.tracker.status(); !status.Following {
 		r.t.Errorf("the tracker is not following: %s; notices: %v", status.Why, r.output.Notices)
 	}
 }
 
-// checkNotFollowing checks that the tracker is not following, for a reason that contains wantReason.
-func (r *testRig) checkNotFollowing(wantReason string) {
+// checkTrackerIsBlocked checks that the tracker is not following, for a reason that contains wantReason.
+func (r *testRig) checkTrackerIsBlocked(wantReason string) {
 	r.t.Helper()
 	if status := r.tracker.status(); status.Following || !strings.Contains(status.Why, wantReason) {
 		r.t.Errorf("got status %+v, want it not following because of %q", status, wantReason)

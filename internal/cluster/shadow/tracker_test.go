@@ -61,7 +61,7 @@ func checkFollowsCommonEvents(rig *testRig) {
 		rig.elapse(300)
 		rig.alterISR(clicks0, []int32{1, 2, 3})
 	})
-	rig.checkInferred("clicks-0@1 OfflineReplica>ReplicaDeletionStarted") // StopReplica leaves no trace
+	rig.checkReportedAsInferred("clicks-0@1 OfflineReplica>ReplicaDeletionStarted") // StopReplica leaves no trace
 
 	// Two partitions lose all their replicas, and the one that is out of sync returns first.
 	rig.checkFollows("broker 3 dies", func() { rig.killBroker(3) })
@@ -160,7 +160,7 @@ func TestReplicaReorderingPausesTracker(t *testing.T) {
 			checkEqual(t, "Why", paused.Why, "it is reordering replicas")
 
 			rig.elapse(2 * resumeAfterReorderMillis)
-			rig.checkFollowing()
+			rig.checkTrackerIsActive()
 			rig.checkDivergedPartitions(0)
 			rig.checkFollows("broker 1 dies", func() { rig.killBroker(1) })
 		})
