@@ -2,13 +2,12 @@ package observe
 
 // These tests check what the operator is shown between confirming a change and its taking effect.
 // They use adminRig (admin_rig_test.go), whose plans are numbered from 1 and are all called "a change".
+// Their progress is faked: after reportProgress(op, "waiting"), op describes itself as "now waiting".
 
 import (
 	"testing"
-	"time"
 
 	"kstate/model"
-	"kstate/zkwatch"
 )
 
 func TestLostConnectionDuringWriteIsReportedOnce(t *testing.T) {
@@ -16,7 +15,8 @@ func TestLostConnectionDuringWriteIsReportedOnce(t *testing.T) {
 	rig.planDeletion()
 	rig.confirm(1)
 
-	rig.conn.loaded = false
+	// The event loop polls the write twice without a connection, before its result arrives.
+	rig.loseConnection()
 	rig.admin.Follow()
 	rig.admin.Follow()
 	rig.finishJob()
@@ -40,7 +40,7 @@ func TestWrittenChangeIsFollowedUntilDone(t *testing.T) {
 	rig.reportProgress(written, "waiting")
 	rig.reportProgress(written, "waiting")
 	waiting := rig.admin.outcome
-	rig.checkLastNotice("a change: waiting: seen")
+	rig.checkLastNotice("a change: now waiting")
 	checkEqual(t, "progress lines", len(waiting.Lines), 3)
 	checkEqual(t, "Done", waiting.Done, false)
 
@@ -48,7 +48,7 @@ func TestWrittenChangeIsFollowedUntilDone(t *testing.T) {
 	rig.handleCommand(model.DeleteTopic{Topic: "v"})
 	rig.finishJob()
 	rig.reportProgress(written, "done")
-	rig.checkLastNotice("a change: done: seen")
+	rig.checkLastNotice("a change: now done")
 	checkEqual(t, "changes still followed", len(rig.admin.takingEffect), 0)
 	checkEqual(t, "outcome of the new plan", rig.admin.outcome, nil)
 
@@ -60,24 +60,16 @@ func TestWrittenChangeIsFollowedUntilDone(t *testing.T) {
 // Other deletions get theirs from the request znode. Events are reported for both kinds.
 func TestOwnDeletionGetsNoDuplicateNotices(t *testing.T) {
 	rig := newAdminRig(t)
-	rig.planner.template.Writes[0].Op = model.Op{Kind: model.OpCreate, Path: deleteRequestPath}
+	rig.makePlansRequestDeletion()
 	events := 0
 	rig.out.onEvent = func(Event) { events++ }
-
-	// see applies a change of a request znode, and runs the periodic checks at once.
-	see := func(request model.Znode) {
-		rig.cluster.Apply(request)
-		rig.deletions.noteChange(model.ParsePath(request.Path), request.Missing, 1)
-		rig.checks.lastRun = time.Time{}
-		rig.runPeriodicChecks()
-	}
 
 	// The operator deletes t and somebody else deletes u. Both requests show before the write returns.
 	rig.planDeletion()
 	rig.confirm(1)
 	noticesBefore := len(rig.out.notices)
-	see(model.Znode{Path: deleteRequestPath})
-	see(model.Znode{Path: model.DeleteTopicPath("u")})
+	rig.seeRequest("t")
+	rig.seeRequest("u")
 	checkEqual(t, "events after both requests", events, 2)
 	checkEqual(t, "notices for both requests", len(rig.out.notices)-noticesBefore, 1)
 	rig.checkLastNoticePrefix("deletion of u is queued")
@@ -85,14 +77,14 @@ func TestOwnDeletionGetsNoDuplicateNotices(t *testing.T) {
 	// The plan reports the end of the deletion, and the request's removal adds only an event.
 	rig.finishJob()
 	rig.reportProgress(rig.planner.latest, "done")
-	rig.checkLastNotice("a change: done: seen")
+	rig.checkLastNotice("a change: now done")
 	noticesBefore = len(rig.out.notices)
-	see(model.Znode{Path: deleteRequestPath, Missing: true})
+	rig.seeRequestRemoved("t")
 	checkEqual(t, "events after the request's removal", events, 3)
 	checkEqual(t, "notices for the request's removal", len(rig.out.notices)-noticesBefore, 0)
 
 	// The next deletion of t is somebody else's.
-	see(model.Znode{Path: deleteRequestPath})
+	rig.seeRequest("t")
 	rig.checkLastNoticePrefix("deletion of t is queued")
 }
 
@@ -101,13 +93,15 @@ func TestOwnDeletionGetsNoDuplicateNotices(t *testing.T) {
 func TestRequestSeenAfterTopicRemovalEndsAsDone(t *testing.T) {
 	rig := newAdminRig(t)
 
-	applyChanges(rig.Observer, created(topicPath, testCluster[topicPath], 9))
+	// Topic t is created and removed, and only then does its request come and go.
+	applyChanges(rig.Observer, created(topicPath, testCluster[topicPath], topicCzxid))
 	applyChanges(rig.Observer, deleted(topicPath))
-	applyChanges(rig.Observer, zkwatch.Change{Path: deleteRequestPath})
+	applyChanges(rig.Observer, created(deleteRequestPath, "", requestCzxid))
 	applyChanges(rig.Observer, deleted(deleteRequestPath))
 	rig.checkLastNotice("deletion of t is done: the topic is gone")
 
-	applyChanges(rig.Observer, zkwatch.Change{Path: model.DeleteTopicPath("u")})
+	// Topic u has never existed.
+	applyChanges(rig.Observer, created(model.DeleteTopicPath("u"), "", newRequestCzxid))
 	applyChanges(rig.Observer, deleted(model.DeleteTopicPath("u")))
 	rig.checkLastNoticePrefix("deletion of u is refused: there is no such topic")
 }

@@ -64,6 +64,35 @@ func (r *adminRig) reportProgress(op *fakeOperation, state string) {
 	r.admin.Follow()
 }
 
+// loseConnection makes the Observer's copy of the znodes count as out of date.
+func (r *adminRig) loseConnection() { r.conn.loaded = false }
+
+// makePlansRequestDeletion makes the plans from now on create the request to delete t.
+func (r *adminRig) makePlansRequestDeletion() {
+	r.planner.template.Writes[0].Op = model.Op{Kind: model.OpCreate, Path: deleteRequestPath}
+}
+
+// seeRequest shows the Observer a request to delete topic.
+func (r *adminRig) seeRequest(topic string) {
+	r.seeRequestZnode(model.Znode{Path: model.DeleteTopicPath(topic)})
+}
+
+// seeRequestRemoved shows the Observer that the request to delete topic is gone.
+func (r *adminRig) seeRequestRemoved(topic string) {
+	r.seeRequestZnode(model.Znode{Path: model.DeleteTopicPath(topic), Missing: true})
+}
+
+// seeRequestZnode updates the deletions without emitting an event for the znode itself, and runs the
+// periodic checks at once.
+func (r *adminRig) seeRequestZnode(request model.Znode) {
+	const nowMillis = 1
+	r.cluster.Apply(request)
+	r.deletions.noteChange(model.ParsePath(request.Path), request.Missing, nowMillis)
+
+	r.checks.lastRun = time.Time{}
+	r.runPeriodicChecks()
+}
+
 func (r *adminRig) lastNotice() string {
 	if len(r.out.notices) == 0 {
 		return ""
@@ -128,6 +157,6 @@ func (op *fakeOperation) Write() (string, error) {
 }
 
 func (op *fakeOperation) Poll(*state.Cluster, time.Time) (string, model.PlanLine, bool) {
-	line := model.PlanLine{At: 1, Level: model.Info, Text: op.state + ": seen"}
+	line := model.PlanLine{At: 1, Level: model.Info, Text: "now " + op.state}
 	return op.state, line, op.state == "done"
 }

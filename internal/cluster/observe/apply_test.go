@@ -1,7 +1,11 @@
 package observe
 
-// These tests give znode changes directly to an Observer that is not running, so their order is
-// exact. They start from testCluster (fixture_test.go). The last argument of created is the czxid.
+// Some events leave little or no trace in the znodes, so an Observer must note them as they happen.
+// These tests hand changes to an Observer that has read testCluster: brokers 1 and 2, and a topic t on
+// both (see loaded_observer_test.go).
+//
+// ObservedChanges identifies a topic, a broker or a request by the czxid of its znode, the transaction
+// that created it. Unlike a name, a czxid is never reused.
 
 import (
 	"slices"
@@ -12,27 +16,20 @@ import (
 	"kstate/zkwatch"
 )
 
-// The czxids of the znodes in newLoadedObserver.
+// The czxids of the znodes that the tests refer to or create, oldest first.
 const (
-	loadedCzxid  = 10 // all but broker 2's registration
-	broker2Epoch = 20 // a broker's epoch is the czxid of its registration
+	topicCzxid      = loadedCzxid
+	controllerCzxid = broker2Epoch + 5
+	requestCzxid    = broker2Epoch + 10 // to delete t
+	newRequestCzxid = broker2Epoch + 20
 )
 
-// newLoadedObserver returns an Observer that has read testCluster, but is not running.
-func newLoadedObserver(conn *zkwatch.Conn) *Observer {
-	o := New(Options{Conn: conn, Config: state.DefaultConfig()})
-	for path, data := range testCluster {
-		applyChanges(o, created(path, data, loadedCzxid))
-	}
-	applyChanges(o, created(broker2Path, testCluster[broker2Path], broker2Epoch), synced)
-	return o
-}
-
-// whileDisconnected returns changes as they arrive after a lost connection, when their real order
-// is unknown.
-func whileDisconnected(changes ...zkwatch.Change) []zkwatch.Change {
-	return slices.Concat([]zkwatch.Change{{Mark: zkwatch.Lost}}, changes, []zkwatch.Change{synced})
-}
+// The steps of a deletion of t.
+var (
+	deletionRequested = created(deleteRequestPath, "", requestCzxid)
+	topicRemoved      = deleted(topicPath)
+	requestRemoved    = deleted(deleteRequestPath)
+)
 
 func checkCzxids(t *testing.T, what string, got, want []int64) {
 	t.Helper()
@@ -41,11 +38,10 @@ func checkCzxids(t *testing.T, what string, got, want []int64) {
 	}
 }
 
-// A broker's departure shows only in the Pzxid of /brokers/ids. That must exceed the newest
-// registration's czxid only if the departure is known to have come later.
+// A broker's departure shows only in the Pzxid of /brokers/ids, the last change to its children. That
+// must exceed the newest registration's czxid only if the departure is known to have come later.
 func TestPzxidShowsWhetherBrokerLeftLast(t *testing.T) {
-	conn := startObserver(t).conn
-	const restartZxid = 30
+	const restartZxid = broker2Epoch + 10
 	broker1Leaves := deleted(broker1Path)
 	broker2Restarts := created(broker2Path, testCluster[broker2Path], restartZxid)
 
@@ -55,14 +51,14 @@ func TestPzxidShowsWhetherBrokerLeftLast(t *testing.T) {
 		wantLeftLast bool
 	}{
 		{name: "after the restart", changes: []zkwatch.Change{broker2Restarts, broker1Leaves}, wantLeftLast: true},
-		{name: "before the restart", changes: []zkwatch.Change{broker1Leaves, broker2Restarts}},
-		{name: "in an unknown order", changes: whileDisconnected(broker2Restarts, broker1Leaves)},
+		{name: "before the restart", changes: []zkwatch.Change{broker1Leaves, broker2Restarts}, wantLeftLast: false},
+		{name: "in an unknown order", changes: whileDisconnected(broker2Restarts, broker1Leaves), wantLeftLast: false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			o := newLoadedObserver(conn)
+			o := newLoadedObserver(t)
 
-			o.apply(tt.changes)
+			applyChanges(o, tt.changes...)
 
 			pzxid := o.tree.Find(model.BrokerIDsPath).Pzxid
 			checkEqual(t, "Pzxid is later than the restart", pzxid > restartZxid, tt.wantLeftLast)
@@ -71,15 +67,20 @@ func TestPzxidShowsWhetherBrokerLeftLast(t *testing.T) {
 }
 
 func TestObservedChangesRecordRemovedTopicsAndFailedDirs(t *testing.T) {
-	conn := startObserver(t).conn
+	// Broker 2 reports a failed log directory in a notification, which the controller removes. If that
+	// happens before kstate has read the notification, kstate sees only the removal.
 	const (
-		dirEventPath     = "/log_dir_event_notification/log_dir_event_0000000000"
+		notificationPath = "/log_dir_event_notification/log_dir_event_0000000000"
 		broker2DirFailed = `{"version":1,"broker":2,"event":1}`
-		// When a leader shrinks the ISR, the leader epoch stays the same. The controller increments it.
-		shrunkByLeader = `{"controller_epoch":3,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`
 	)
-	controllerDropsBroker2 := created(state0Path, ledByBroker1Alone, loadedCzxid)
-	leaderDropsBroker2 := created(state0Path, shrunkByLeader, loadedCzxid)
+	notifiedSinceRestart := created(notificationPath, broker2DirFailed, broker2Epoch+10)
+	notifiedBeforeRestart := created(notificationPath, broker2DirFailed, broker2Epoch-5)
+	notificationRemoved := deleted(notificationPath)
+
+	// When a leader shrinks the ISR, the leader epoch stays the same. The controller increments it.
+	const shrunkByLeader = `{"controller_epoch":3,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`
+	leaderDropsBroker2 := updated(state0Path, shrunkByLeader)
+	controllerDropsBroker2 := updated(state0Path, ledByBroker1Alone)
 
 	tests := []struct {
 		name              string
@@ -89,34 +90,34 @@ func TestObservedChangesRecordRemovedTopicsAndFailedDirs(t *testing.T) {
 	}{
 		{
 			name:              "topic removed by hand",
-			changes:           []zkwatch.Change{deleted(topicPath)},
-			wantRemovedTopics: []int64{loadedCzxid},
+			changes:           []zkwatch.Change{topicRemoved},
+			wantRemovedTopics: []int64{topicCzxid},
 		},
 		{
 			name:    "topic deleted on request",
-			changes: []zkwatch.Change{created(deleteRequestPath, "", 30), deleted(topicPath)},
+			changes: []zkwatch.Change{deletionRequested, topicRemoved},
 		},
 		{
 			name:    "topic gone after a lost connection",
-			changes: whileDisconnected(deleted(topicPath)),
+			changes: whileDisconnected(topicRemoved),
 		},
 		{
 			name:           "log dir notification",
-			changes:        []zkwatch.Change{created(dirEventPath, broker2DirFailed, 30), deleted(dirEventPath)},
+			changes:        []zkwatch.Change{notifiedSinceRestart, notificationRemoved},
 			wantFailedDirs: []int64{broker2Epoch},
 		},
 		{
 			name:    "notification from before the broker restarted",
-			changes: []zkwatch.Change{created(dirEventPath, broker2DirFailed, broker2Epoch-5), deleted(dirEventPath)},
+			changes: []zkwatch.Change{notifiedBeforeRestart, notificationRemoved},
 		},
 		{
 			name:           "unread notification, then the controller shrinks the ISR",
-			changes:        []zkwatch.Change{deleted(dirEventPath), controllerDropsBroker2},
+			changes:        []zkwatch.Change{notificationRemoved, controllerDropsBroker2},
 			wantFailedDirs: []int64{broker2Epoch},
 		},
 		{
 			name:    "unread notification, then the leader drops a slow follower",
-			changes: []zkwatch.Change{deleted(dirEventPath), leaderDropsBroker2},
+			changes: []zkwatch.Change{notificationRemoved, leaderDropsBroker2},
 		},
 		{
 			name:    "controlled shutdown",
@@ -125,9 +126,9 @@ func TestObservedChangesRecordRemovedTopicsAndFailedDirs(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			o := newLoadedObserver(conn)
+			o := newLoadedObserver(t)
 
-			o.apply(tt.changes)
+			applyChanges(o, tt.changes...)
 			o.sendFrame() // publishes the observed changes
 
 			got := o.ObservedChanges()
@@ -137,10 +138,11 @@ func TestObservedChangesRecordRemovedTopicsAndFailedDirs(t *testing.T) {
 	}
 }
 
+// A deletion is dropped if its request disappears at once, while the topic stays. Its request is
+// stranded if somebody removes the topic by hand while the deletion is blocked.
 func TestObservedChangesRecordHowDeletionEnded(t *testing.T) {
-	conn := startObserver(t).conn
-	const requestCzxid = 30
-	request := created(deleteRequestPath, "", requestCzxid)
+	requestedAgain := created(deleteRequestPath, "", newRequestCzxid)
+	broker2Dies := deleted(broker2Path)
 
 	tests := []struct {
 		name         string
@@ -150,29 +152,29 @@ func TestObservedChangesRecordHowDeletionEnded(t *testing.T) {
 	}{
 		{
 			name:    "finished",
-			changes: []zkwatch.Change{request, deleted(topicPath), deleted(deleteRequestPath)},
+			changes: []zkwatch.Change{deletionRequested, topicRemoved, requestRemoved},
 		},
 		{
 			name:        "dropped",
-			changes:     []zkwatch.Change{request, deleted(deleteRequestPath)},
-			wantDropped: []int64{loadedCzxid},
+			changes:     []zkwatch.Change{deletionRequested, requestRemoved},
+			wantDropped: []int64{topicCzxid},
 		},
 		{
 			name:    "requested again",
-			changes: []zkwatch.Change{request, deleted(deleteRequestPath), created(deleteRequestPath, "", 40)},
+			changes: []zkwatch.Change{deletionRequested, requestRemoved, requestedAgain},
 		},
 		{
 			name:         "removed while blocked",
-			changes:      []zkwatch.Change{deleted(broker2Path), request, deleted(topicPath)},
+			changes:      []zkwatch.Change{broker2Dies, deletionRequested, topicRemoved},
 			wantStranded: []int64{requestCzxid},
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			o := newLoadedObserver(conn)
-			applyChanges(o, created("/controller", controllerIsBroker1, 25))
+			o := newLoadedObserver(t)
+			applyChanges(o, created("/controller", controllerIsBroker1, controllerCzxid))
 
-			o.apply(tt.changes)
+			applyChanges(o, tt.changes...)
 			o.sendFrame() // publishes the observed changes
 
 			got := o.ObservedChanges()
@@ -193,11 +195,10 @@ func TestDeletionWithUnreadRequestIsReportedOnce(t *testing.T) {
 			states = append(states, e.State)
 		}
 	}})
-	topic := created(topicPath, `{"version":1,"partitions":{"0":[1]}}`, 5)
-	topic.Stat.Mzxid = 5
-	applyChanges(o, topic, synced)
+	loadTestCluster(o)
 
-	applyChanges(o, deleted(topicPath), deleted(deleteRequestPath), deleted(deleteRequestPath))
+	applyChanges(o, topicRemoved, requestRemoved)
+	applyChanges(o, requestRemoved) // a repetition must not count as another deletion
 
 	if want := []string{"done"}; !slices.Equal(states, want) {
 		t.Errorf("got deletion states %q, want %q", states, want)

@@ -1,7 +1,8 @@
 package observe
 
 // During a migration to KRaft, brokers that restart in KRaft mode no longer register in ZooKeeper.
-// These tests check that the Observer doesn't mistake that for an outage.
+// These tests check that the Observer doesn't mistake that for an outage. They start from testCluster
+// (fixture_test.go), which has two brokers and two partitions.
 
 import (
 	"fmt"
@@ -16,51 +17,66 @@ import (
 // are up. Before its first write is seen, and after it stops writing, their state is unknown.
 func TestKRaftBrokersAreLiveOnlyDuringDualWrite(t *testing.T) {
 	t.Parallel()
-	const migrationFormat = `{"version":0,"kraft_metadata_offset":%d,` +
-		`"kraft_controller_id":3000,"kraft_metadata_epoch":1,"kraft_controller_epoch":1}`
-
-	// shows reports whether both brokers and both partitions are in the given states.
-	shows := func(f *model.Frame, broker model.BrokerState, partition model.PartitionState) bool {
-		if offline := f.View.PartitionCounts[model.OfflinePartition]; offline > 0 && f.View.KRaft {
-			t.Fatalf("got %d offline partitions under a KRaft controller, want none", offline)
-		}
-		brokersMatch := len(f.Brokers) == 2 && f.Brokers[0].State == broker && f.Brokers[1].State == broker
-		return brokersMatch && f.View.PartitionCounts[partition] == 2
-	}
+	live := startObserver(t)
 
 	// A KRaft controller takes over, and both brokers leave ZooKeeper.
-	live := startObserver(t)
 	offset := 7
-	live.create("/migration", fmt.Sprintf(migrationFormat, offset))
+	live.create("/migration", migrationAt(offset))
 	live.create("/controller", controllerIsKRaft)
 	live.delete(broker1Path)
 	live.delete(broker2Path)
-	live.waitForFrame("the brokers' state is unknown", func(f *model.Frame) bool {
-		return shows(f, model.BrokerUnknown, model.NoPartitionState)
-	})
+	deadline := time.Now().Add(testTimeout)
+	for !allStatesAre(&live.frame, model.BrokerUnknown, model.NoPartitionState) {
+		live.waitForNextFrame(deadline)
+		checkNoOutageUnderKRaft(t, &live.frame)
+	}
 
-	// The controller advances its metadata offset, once for each frame.
-	live.waitForFrame("the brokers are up", func(f *model.Frame) bool {
+	// Dual-write: the controller keeps advancing its metadata offset.
+	for !allStatesAre(&live.frame, model.BrokerLive, model.OnlinePartition) {
 		offset++
-		live.set("/migration", fmt.Sprintf(migrationFormat, offset))
-		return shows(f, model.BrokerLive, model.OnlinePartition)
-	})
+		live.set("/migration", migrationAt(offset))
+		live.waitForNextFrame(deadline)
+		checkNoOutageUnderKRaft(t, &live.frame)
+	}
 
 	// The controller has stopped writing.
 	live.waitForNotice("What ZooKeeper shows may be old")
-	if !shows(&live.frame, model.BrokerUnknown, model.NoPartitionState) {
+	checkNoOutageUnderKRaft(t, &live.frame)
+	if !allStatesAre(&live.frame, model.BrokerUnknown, model.NoPartitionState) {
 		t.Errorf("got brokers %+v and partition counts %v, want all states unknown",
 			live.frame.Brokers, live.frame.View.PartitionCounts)
+	}
+}
+
+// migrationAt returns the data of /migration for a KRaft controller at the given metadata offset.
+func migrationAt(offset int) string {
+	const format = `{"version":0,"kraft_metadata_offset":%d,` +
+		`"kraft_controller_id":3000,"kraft_metadata_epoch":1,"kraft_controller_epoch":1}`
+	return fmt.Sprintf(format, offset)
+}
+
+// allStatesAre reports whether both brokers and both partitions are in the given states.
+func allStatesAre(f *model.Frame, broker model.BrokerState, partition model.PartitionState) bool {
+	brokersMatch := len(f.Brokers) == 2 && f.Brokers[0].State == broker && f.Brokers[1].State == broker
+	return brokersMatch && f.View.PartitionCounts[partition] == 2
+}
+
+func checkNoOutageUnderKRaft(t *testing.T, f *model.Frame) {
+	t.Helper()
+	if offline := f.View.PartitionCounts[model.OfflinePartition]; offline > 0 && f.View.KRaft {
+		t.Fatalf("got %d offline partitions under a KRaft controller, want none", offline)
 	}
 }
 
 // A new KRaft controller replaces /controller in one transaction, but kstate sees the deletion
 // first. So the deletion takes effect only if no replacement follows in time.
 func TestKRaftFailoverIsNotAnOutage(t *testing.T) {
-	o := newLoadedObserver(startObserver(t).conn)
+	o := newLoadedObserver(t)
 	offlinePartitions := func() int { return o.frame().View.PartitionCounts[model.OfflinePartition] }
-	kraftTakesOver := created("/controller", controllerIsKRaft, 30)
+	const takeoverZxid = broker2Epoch + 10 // later than all of testCluster
+	kraftTakesOver := created("/controller", controllerIsKRaft, takeoverZxid)
 
+	// The brokers leave ZooKeeper, and then one KRaft controller replaces another.
 	changes := []zkwatch.Change{
 		kraftTakesOver,
 		deleted(broker1Path),
@@ -74,13 +90,16 @@ func TestKRaftFailoverIsNotAnOutage(t *testing.T) {
 			t.Fatalf("got %d offline partitions after %+v, want none", got, change)
 		}
 	}
-	o.checkDualWrite(time.Now().Add(time.Minute))
+	elapseMinute(o)
 	checkEqual(t, "offline partitions a minute after the failover", offlinePartitions(), 0)
 
 	// This time no replacement follows.
 	applyChanges(o, deleted("/controller"))
-	o.checkDualWrite(time.Now().Add(time.Minute))
+	elapseMinute(o)
 	if offlinePartitions() == 0 {
 		t.Error("got no offline partitions a minute after /controller was deleted, want some")
 	}
 }
+
+// elapseMinute makes o handle its migration timeouts as if a minute had passed.
+func elapseMinute(o *Observer) { o.checkDualWrite(time.Now().Add(time.Minute)) }

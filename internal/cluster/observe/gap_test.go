@@ -1,9 +1,11 @@
 package observe
 
 // A gap is the time from the loss of the connection (zkwatch.Lost) until the missed changes have all
-// been read (zkwatch.Synced). These tests check how an Observer presents those changes.
+// been read (zkwatch.Synced). These tests check how an Observer presents those changes. They
+// start from testCluster (fixture_test.go), where broker 1 leads t-0 and the controller epoch is 3.
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -17,34 +19,22 @@ import (
 // up in one episode.
 func TestMissedChangesAreAppliedTogether(t *testing.T) {
 	t.Parallel()
-	const (
-		ledBy1 = `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":[1,2]}`
-		ledBy2 = `{"controller_epoch":1,"leader":2,"version":1,"leader_epoch":1,"isr":[2]}`
-	)
 	tp := model.TP("t", 0)
-
 	var events []Event
 	o := New(Options{
-		Conn:     startObserver(t).conn,
+		Conn:     newIdleConn(t),
 		Config:   state.DefaultConfig(),
 		Reported: func(e Event) { events = append(events, e) },
 	})
-	applyChanges(o,
-		zkwatch.Change{Path: "/brokers/ids"},
-		created(broker1Path, string(model.EncodeBroker(&model.Broker{}, 5, -1, 0)), 1),
-		created(topicPath, `{"version":1,"partitions":{"0":[1,2]}}`, 2),
-		created(state0Path, ledBy1, 3),
-		synced,
-	)
-	lastHeard := time.Now().Add(-time.Minute).UnixMilli()
-	o.conn.heardAt = lastHeard
+	loadTestCluster(o)
 	events = nil
 
+	// The connection is lost, a minute after ZooKeeper's last response.
+	lastHeard := time.Now().Add(-time.Minute).UnixMilli()
+	loseConnectionSince(o, lastHeard)
+
 	// The first missed change arrives, but is not shown yet.
-	applyChanges(o,
-		zkwatch.Change{Mark: zkwatch.Lost},
-		zkwatch.Change{Path: state0Path, Data: []byte(ledBy2), Stat: model.Stat{Czxid: 3, Mzxid: 9, Version: 1}},
-	)
+	applyChanges(o, updated(state0Path, ledByBroker2Alone))
 	during := o.frame()
 	checkEqual(t, "Connected during the gap", during.Connection.Connected, false)
 	checkEqual(t, "Since during the gap", during.Connection.Since, lastHeard)
@@ -63,19 +53,30 @@ func TestMissedChangesAreAppliedTogether(t *testing.T) {
 	}
 	checkEqual(t, "time of the loss", episodes.At(0).At, lastHeard)
 	reconnection := episodes.At(1)
-	checkEqual(t, "records after the reconnection's first", reconnection.Last-reconnection.First, 2)
+	records := reconnection.Last - reconnection.First + 1
+	checkEqual(t, "records of the reconnection (the summary and both changes)", records, 3)
 	const wantSummary = "broker 1 went down, the state of 1 partition changed"
 	if got := reconnection.Input.String(); !strings.HasSuffix(got, wantSummary) {
 		t.Errorf("got summary %q, want it to end with %q", got, wantSummary)
 	}
 
 	// No event claims an exact time: each may have happened at any point in the gap.
-	if len(events) < 4 {
-		t.Errorf("got events %+v, want at least 4", events)
-	}
+	var reported []string
 	for _, e := range events {
 		checkEqual(t, "Since of the "+e.Type+" event", e.Since, lastHeard)
+		reported = append(reported, e.Type+" "+e.What)
 	}
+	for _, want := range []string{"connection lost", "znode changed", "znode deleted", "connection synced"} {
+		if !slices.Contains(reported, want) {
+			t.Errorf("got events %q, want them to include %q", reported, want)
+		}
+	}
+}
+
+// loseConnectionSince begins a gap. ZooKeeper last responded at lastHeard, in Unix milliseconds.
+func loseConnectionSince(o *Observer, lastHeard int64) {
+	o.conn.heardAt = lastHeard
+	applyChanges(o, connectionLost)
 }
 
 func TestHistorySummarizesMissedChanges(t *testing.T) {
@@ -101,16 +102,20 @@ func TestHistorySummarizesMissedChanges(t *testing.T) {
 
 // The controller epoch only grows. If it vanishes or falls during a gap, ZooKeeper has lost data.
 func TestLostControllerEpochIsNotDescribedAsElection(t *testing.T) {
-	o := newLoadedObserver(startObserver(t).conn) // the epoch is 3
+	const (
+		epochPath  = "/controller_epoch"
+		otherCzxid = loadedCzxid - 5 // a ZooKeeper that has lost its data counts from the start again
+	)
+	o := newLoadedObserver(t)
 
 	tests := []struct {
 		name   string
 		missed zkwatch.Change
 		want   string
 	}{
-		{name: "deleted", missed: deleted("/controller_epoch"), want: "lost its data"},
-		{name: "recreated with a lower epoch", missed: created("/controller_epoch", "1", 5), want: "lost its data"},
-		{name: "incremented", missed: created("/controller_epoch", "4", loadedCzxid), want: "a controller was elected"},
+		{name: "deleted", missed: deleted(epochPath), want: "lost its data"},
+		{name: "recreated with a lower epoch", missed: created(epochPath, "1", otherCzxid), want: "lost its data"},
+		{name: "incremented", missed: updated(epochPath, "4"), want: "a controller was elected"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

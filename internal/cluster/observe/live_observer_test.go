@@ -208,6 +208,16 @@ func (l *liveObserver) waitForFrame(what string, matches func(*model.Frame) bool
 	}
 }
 
+// waitForNextFrame receives one frame into l.frame. It fails the test if the deadline has passed,
+// which ends a caller's loop even if frames keep coming.
+func (l *liveObserver) waitForNextFrame(deadline time.Time) {
+	l.t.Helper()
+	if time.Now().After(deadline) {
+		l.t.Fatalf("timed out; the last frame has brokers %+v and notices %+v", l.frame.Brokers, l.frame.Notices)
+	}
+	l.waitForFrame("anything has changed", func(*model.Frame) bool { return true })
+}
+
 func (l *liveObserver) waitUntilLoaded() {
 	l.t.Helper()
 	l.waitForFrame("all znodes have been read", func(f *model.Frame) bool { return f.Progress == nil })
