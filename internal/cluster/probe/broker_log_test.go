@@ -109,7 +109,7 @@ func TestSlowerBootstrapServerMayFinishItsResponse(t *testing.T) {
 		ContactTimeout: time.Minute,
 	}
 
-	if _, err := newTestRound(prober, 1, 0).listenerOfBootstrap(t.Context()); err != nil {
+	if _, err := newTestRound(prober, clusterSize{brokers: 1}).listenerOfBootstrap(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 

@@ -52,7 +52,7 @@ func TestWrongControllerIsFlaggedOnlyIfItPersists(t *testing.T) {
 			}
 			controller := controllerZnode(right, 5, electedAt)
 
-			r := newTestRound(&Prober{}, 2, 1)
+			r := newTestRound(&Prober{}, clusterSize{brokers: 2, topics: 1})
 			r.cluster.Apply(controller)
 			b := r.brokers[0]
 			b.Contact = state.Answered

@@ -14,6 +14,8 @@ import (
 	"kstate/model"
 )
 
+// A follower keeps up if it has all committed records both times, unless it stands still while the
+// leader has had more records all along.
 func TestKeepsUpComparesBothMeasurements(t *testing.T) {
 	tests := []struct {
 		name          string
@@ -42,11 +44,13 @@ func TestKeepsUpComparesBothMeasurements(t *testing.T) {
 			name:   "behind the high watermark",
 			first:  followerLag{end: 2, leaderEnd: 9, highWatermark: 9},
 			second: followerLag{end: 4, leaderEnd: 20, highWatermark: 20},
+			want:   false,
 		},
 		{
 			name:   "at a stalled high watermark",
 			first:  followerLag{end: 1, leaderEnd: 6, highWatermark: 1},
 			second: followerLag{end: 1, leaderEnd: 6, highWatermark: 1},
+			want:   false,
 		},
 	}
 	for _, tt := range tests {
@@ -56,6 +60,9 @@ func TestKeepsUpComparesBothMeasurements(t *testing.T) {
 	}
 }
 
+// While records are written, a follower's progress is inconclusive unless it replicates at least twice
+// as many. It is falling behind if it replicates some, but fewer. One that replicates none is not
+// slow but stopped, which is diagnosed separately.
 func TestProgressComparesReplicatedWithWrittenRecords(t *testing.T) {
 	first := followerLag{end: 10, leaderEnd: 100}
 
@@ -65,17 +72,34 @@ func TestProgressComparesReplicatedWithWrittenRecords(t *testing.T) {
 		wantInconclusive  bool
 		wantFallingBehind bool
 	}{
-		{name: "nothing is written", second: followerLag{end: 10, leaderEnd: 100}},
-		{name: "follower stands still", second: followerLag{end: 10, leaderEnd: 130}, wantInconclusive: true},
+		{
+			name:   "nothing is written",
+			second: followerLag{end: 10, leaderEnd: 100},
+		},
+		{
+			name:             "follower stands still",
+			second:           followerLag{end: 10, leaderEnd: 100 + 30},
+			wantInconclusive: true,
+		},
 		{
 			name:              "follower replicates a third",
-			second:            followerLag{end: 20, leaderEnd: 130},
+			second:            followerLag{end: 10 + 10, leaderEnd: 100 + 30},
 			wantInconclusive:  true,
 			wantFallingBehind: true,
 		},
-		{name: "follower gains a little", second: followerLag{end: 45, leaderEnd: 130}, wantInconclusive: true},
-		{name: "follower clearly gains", second: followerLag{end: 90, leaderEnd: 130}},
-		{name: "follower's end is unknown", second: followerLag{end: state.Unknown, leaderEnd: 130}},
+		{
+			name:             "follower gains a little",
+			second:           followerLag{end: 10 + 35, leaderEnd: 100 + 30},
+			wantInconclusive: true,
+		},
+		{
+			name:   "follower clearly gains",
+			second: followerLag{end: 10 + 80, leaderEnd: 100 + 30},
+		},
+		{
+			name:   "follower's end is unknown",
+			second: followerLag{end: state.Unknown, leaderEnd: 100 + 30},
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -94,14 +118,10 @@ func TestSlowInSyncFollowerStallsPartition(t *testing.T) {
 	const (
 		firstLeaderEnd  = 100
 		secondLeaderEnd = 200
+		betweenPasses   = 3900 * time.Millisecond
+		wantSeconds     = 3 // betweenPasses, rounded down
 	)
 	tp := model.TP("t", 0)
-	brokerWithLog := func(id int32, end int64) *broker {
-		b := newTestBroker(id)
-		b.Contact = state.Answered
-		b.logEntry(tp).End = end
-		return b
-	}
 
 	tests := []struct {
 		name        string
@@ -114,46 +134,56 @@ func TestSlowInSyncFollowerStallsPartition(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			follower := brokerWithLog(2, tt.followerEnd)
-			leader := brokerWithLog(1, secondLeaderEnd)
+			follower := newBrokerWithLog(2, tp, tt.followerEnd)
+			leader := newBrokerWithLog(1, tp, secondLeaderEnd)
+			r := &round{brokers: []*broker{leader, follower}}
+			r.indexBrokers()
+
+			// In both passes, the leader's log ends in uncommitted records.
 			leader.first.uncommittedEnds[tp] = firstLeaderEnd
 			leader.current.uncommittedEnds[tp] = secondLeaderEnd
 			leader.current.highWatermarks[tp] = tt.followerEnd
-			leader.current.endsKnownAt = leader.first.endsKnownAt.Add(3900 * time.Millisecond)
-			r := &round{byID: map[int32]*broker{1: leader, 2: follower}}
+			leader.current.endsKnownAt = leader.first.endsKnownAt.Add(betweenPasses)
 
 			r.confirmLeader(leader, tp, &state.ReportedPartition{ISR: []int32{1, 2}})
 
 			checkEqual(t, "stalls", len(leader.Stalls), tt.wantStalls)
 			for _, stall := range leader.Stalls {
-				checkEqual(t, "whole seconds of the stall", stall.Seconds, 3)
+				checkEqual(t, "seconds of the stall", stall.Seconds, wantSeconds)
 			}
 		})
 	}
 }
 
+// newBrokerWithLog returns a broker that has responded, and whose log of tp has the given end offset.
+func newBrokerWithLog(id int32, tp model.TopicPartition, end int64) *broker {
+	b := newTestBroker(id)
+	b.Contact = state.Answered
+	b.logEntry(tp).End = end
+	return b
+}
+
 // Brokers 1 and 2 each append 30 records, and broker 0 replicates 40 from the first and none from the
 // second. Overall it is falling behind, so both partitions are reported.
 func TestFollowerSpeedIsSummedOverItsLeaders(t *testing.T) {
-	r := newTestRound(&Prober{}, 3, 1)
-	r.byID = map[int32]*broker{}
-	for _, b := range r.brokers {
-		r.byID[b.id] = b
-	}
+	r := newTestRound(&Prober{}, clusterSize{brokers: 3, topics: 1})
+	r.indexBrokers()
+	ledBy1 := model.TP("t0", 1)
+	ledBy2 := model.TP("t0", 2)
+	r.setInitialState(ledBy1, model.LeaderAndIsr{Leader: 1, ISR: []int32{1}})
+	r.setInitialState(ledBy2, model.LeaderAndIsr{Leader: 2, ISR: []int32{2}})
 
-	follower := r.byID[0]
-	replicatedByLeader := map[int32]int64{1: 40, 2: 0}
-	unchanged := map[model.TopicPartition]bool{}
-	for leader, replicated := range replicatedByLeader {
-		tp := model.TP("t0", leader) // broker n leads partition n
-		r.cluster.Apply(stateZnode(tp, model.LeaderAndIsr{Leader: leader, ISR: []int32{leader}}))
-		follower.first.lags[tp] = followerLag{end: 10, leaderEnd: 100, highWatermark: 100}
-		follower.current.lags[tp] = followerLag{end: 10 + replicated, leaderEnd: 130, highWatermark: 130}
-		unchanged[tp] = true
-	}
-	r.view = r.cluster.View()
+	follower := r.brokers[0]
+	follower.first.lags[ledBy1] = followerLag{end: 10, leaderEnd: 100, highWatermark: 100}
+	follower.first.lags[ledBy2] = followerLag{end: 10, leaderEnd: 100, highWatermark: 100}
+	follower.current.lags[ledBy1] = followerLag{end: 10 + 40, leaderEnd: 130, highWatermark: 130}
+	follower.current.lags[ledBy2] = followerLag{end: 10, leaderEnd: 130, highWatermark: 130}
 
-	if got := r.findStalledFollowers(t.Context(), unchanged); len(got) != 2 {
+	// A partition is reported only if its znodes have not changed during the round.
+	unchanged := map[model.TopicPartition]bool{ledBy1: true, ledBy2: true}
+	got := r.findStalledFollowers(t.Context(), unchanged)
+
+	if len(got) != 2 {
 		t.Errorf("got stalled followers %+v, want one for each of the 2 partitions", got)
 	}
 }

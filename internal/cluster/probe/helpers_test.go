@@ -12,16 +12,18 @@ import (
 	"kstate/model"
 )
 
-// newTestRound returns a round on a cluster with the given numbers of brokers and topics.
+type clusterSize struct{ brokers, topics int }
+
+// newTestRound returns a round on a cluster of the given size.
 //
 // The brokers are numbered from 0 and have empty observations. Each has the listeners SECURE (SSL),
 // INTERNAL and CLIENT (both PLAINTEXT), at host b and ports 100, 200 and 300 plus its ID.
 //
 // The topics were written in the order t0, t1 and so on. Each has 100 partitions, whose only replica
 // is on broker 0. No partition has a state yet.
-func newTestRound(p *Prober, brokers, topics int) *round {
+func newTestRound(p *Prober, size clusterSize) *round {
 	r := &round{Prober: p, snap: state.NewSnapshot("")}
-	for id := range int32(brokers) {
+	for id := range int32(size.brokers) {
 		registration := &model.Broker{Endpoints: []model.Endpoint{
 			{Listener: "SECURE", Protocol: "SSL", Host: "b", Port: 100 + id},
 			{Listener: "INTERNAL", Protocol: "PLAINTEXT", Host: "b", Port: 200 + id},
@@ -32,7 +34,7 @@ func newTestRound(p *Prober, brokers, topics int) *round {
 	}
 
 	assignment := encodeAssignment(100, []int32{0})
-	for i := range topics {
+	for i := range size.topics {
 		path := model.TopicPath(fmt.Sprint("t", i))
 		r.snap.Apply(model.Znode{Path: path, Data: assignment, Stat: model.Stat{Mzxid: int64(i + 1)}})
 	}
@@ -40,6 +42,20 @@ func newTestRound(p *Prober, brokers, topics int) *round {
 	r.cluster = state.ClusterOf(r.snap)
 	r.view = r.cluster.View()
 	return r
+}
+
+// setInitialState sets the leader and ISR that the round read for tp before it queried the brokers.
+func (r *round) setInitialState(tp model.TopicPartition, leaderAndISR model.LeaderAndIsr) {
+	r.cluster.Apply(stateZnode(tp, leaderAndISR))
+	r.view = r.cluster.View()
+}
+
+// indexBrokers lets the round look up its brokers by ID.
+func (r *round) indexBrokers() {
+	r.byID = map[int32]*broker{}
+	for _, b := range r.brokers {
+		r.byID[b.id] = b
+	}
 }
 
 func newTestBroker(id int32) *broker {

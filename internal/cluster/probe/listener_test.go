@@ -53,7 +53,7 @@ func TestChooseListener(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			r := newTestRound(&tt.prober, 2, 0)
+			r := newTestRound(&tt.prober, clusterSize{brokers: 2})
 
 			got, _, err := r.chooseListener(t.Context())
 			if err != nil {

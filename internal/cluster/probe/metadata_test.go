@@ -14,7 +14,7 @@ import (
 // the given leader, leader epoch 5, and broker 0 as its only replica and ISR member.
 func newRoundWithLeader(leader int32) (r *round, tp model.TopicPartition) {
 	tp = model.TP("t0", 0)
-	r = newTestRound(&Prober{}, 2, 1)
+	r = newTestRound(&Prober{}, clusterSize{brokers: 2, topics: 1})
 	r.cluster.Apply(stateZnode(tp, model.LeaderAndIsr{Leader: leader, LeaderEpoch: 5, ISR: []int32{0}}))
 	r.view = r.cluster.View()
 	for _, b := range r.brokers {

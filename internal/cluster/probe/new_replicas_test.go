@@ -16,7 +16,7 @@ import (
 func TestRecheckWaitsOnlyForNewReplicas(t *testing.T) {
 	// In ZooKeeper, the partition's only replica is on broker 0, and its leader epoch is 1.
 	tp := model.TP("t0", 0)
-	r := newTestRound(&Prober{}, 1, 1)
+	r := newTestRound(&Prober{}, clusterSize{brokers: 1, topics: 1})
 	r.cluster.Apply(stateZnode(tp, model.LeaderAndIsr{Leader: 0, LeaderEpoch: 1, ISR: []int32{0}}))
 	assignedAt := time.UnixMilli(0)
 

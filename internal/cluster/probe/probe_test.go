@@ -35,7 +35,7 @@ func TestLargeClusterIsSampled(t *testing.T) {
 		topics       = 70 // t0 to t69, of 100 partitions each
 		newestTopics = 10
 	)
-	r := newTestRound(&Prober{}, brokers, topics)
+	r := newTestRound(&Prober{}, clusterSize{brokers: brokers, topics: topics})
 
 	byBroker, sampled := r.sampleTopics(r.snap)
 

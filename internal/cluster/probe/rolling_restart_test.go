@@ -1,144 +1,116 @@
 package probe
 
-// A round queries the brokers in a first pass and then rechecks them. newTestRound (helpers_test.go)
-// builds one without real brokers, given the numbers of brokers and of topics.
+// In these tests, broker 0 has restarted and is alone in the ISR of t0-0. Its follower, broker 1, is
+// out of sync. That is a routine rolling restart if the follower left after the restart, because it
+// then has no records that the leader lacks. Otherwise the leader may have lost data.
+// For newRestartedLeader, see restarted_leader_test.go.
 
 import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
 )
 
-// In every case, broker 0 has restarted and is alone in the ISR of t0-0, while broker 1 is out of
-// sync. That is routine if broker 1 left after the restart. Otherwise broker 0 may have lost data.
-func TestRollingRestartIsDistinguishedFromDataLoss(t *testing.T) {
-	const (
-		restartMillis = 10_000 // when broker 0 registered
-		laterMillis   = 30_000
+// Broker 0's registration.
+const (
+	restartMillis = 10_000
+	restartZxid   = 50
+)
 
-		// Changes to the children of /brokers/ids, in order. The latest one sets its Pzxid.
-		restartZxid = 50 // broker 0 registers
-		laterZxid   = 60 // broker 1 leaves, unless the case says otherwise
-		returnZxid  = 70 // broker 1 returns
-	)
-	tp := model.TP("t0", 0)
+// A follower that is down has no registration to show when it left. The only sign is the Pzxid of
+// /brokers/ids, which is the zxid at which any broker last joined or left.
+func TestRollingRestartIsDistinguishedFromDataLoss(t *testing.T) {
+	const laterZxid = restartZxid + 10
 
 	tests := []struct {
-		name           string
-		isrChangedAt   int64
-		thirdReplica   bool       // broker 2 has a replica too, and is down
-		brokerList     model.Stat // of /brokers/ids, when it is reread
-		snapshotPzxid  int64      // of /brokers/ids, when the round began
-		kstateZxid     int64      // if not 0, when kstate's own controller registered as a broker
-		broker1Contact state.Contact
-		broker1Logs    []state.Log
-		want           bool
+		name        string
+		setup       func(*restartedLeader)
+		wantRoutine bool
 	}{
-		// Broker 1 is not registered. Only the Pzxid of /brokers/ids shows when it left.
 		{
-			name:         "follower stopped after the restart",
-			isrChangedAt: laterMillis,
-			brokerList:   model.Stat{Pzxid: laterZxid, NumChildren: 1},
-			want:         true,
+			name:        "follower stopped after the restart",
+			setup:       func(c *restartedLeader) { c.brokerLeftAt(laterZxid) },
+			wantRoutine: true,
 		},
 		{
-			name:         "follower was down at the restart",
-			isrChangedAt: laterMillis,
-			brokerList:   model.Stat{Pzxid: restartZxid, NumChildren: 1},
+			name:        "follower was down at the restart",
+			setup:       func(*restartedLeader) {},
+			wantRoutine: false,
 		},
 		{
-			name:         "state was last written at the restart",
-			isrChangedAt: restartMillis + 200,
-			brokerList:   model.Stat{Pzxid: laterZxid, NumChildren: 1},
+			// A write within a second of the restart is the leader's election, not the follower's exit.
+			name: "state was last written at the restart",
+			setup: func(c *restartedLeader) {
+				c.brokerLeftAt(laterZxid)
+				c.writeStateAt(restartMillis + 200)
+			},
+			wantRoutine: false,
 		},
 		{
-			name:         "another broker has registered meanwhile",
-			isrChangedAt: laterMillis,
-			brokerList:   model.Stat{Pzxid: laterZxid, NumChildren: 2},
+			name:        "last change is another broker's registration",
+			setup:       func(c *restartedLeader) { c.brokerJoinedDuringRound(laterZxid) },
+			wantRoutine: false,
 		},
 		{
-			name:         "another replica is down too",
-			isrChangedAt: laterMillis,
-			thirdReplica: true,
-			brokerList:   model.Stat{Pzxid: laterZxid, NumChildren: 1},
+			name: "another replica is down too",
+			setup: func(c *restartedLeader) {
+				c.assign(0, 1, 2)
+				c.brokerLeftAt(laterZxid)
+			},
+			wantRoutine: false,
 		},
 		{
-			name:         "kstate registered earlier",
-			isrChangedAt: laterMillis,
-			brokerList:   model.Stat{Pzxid: laterZxid, NumChildren: 2},
-			kstateZxid:   restartZxid - 10,
-			want:         true,
+			name: "kstate registered earlier",
+			setup: func(c *restartedLeader) {
+				c.kstateJoinedAt(restartZxid - 10)
+				c.brokerLeftAt(laterZxid)
+			},
+			wantRoutine: true,
 		},
 		{
-			name:         "kstate registered last",
-			isrChangedAt: laterMillis,
-			brokerList:   model.Stat{Pzxid: laterZxid, NumChildren: 2},
-			kstateZxid:   laterZxid,
+			name:        "last change is kstate's registration",
+			setup:       func(c *restartedLeader) { c.kstateJoinedAt(laterZxid) },
+			wantRoutine: false,
 		},
 		{
-			name:          "follower stopped last and has just returned",
-			isrChangedAt:  laterMillis,
-			brokerList:    model.Stat{Pzxid: returnZxid, NumChildren: 2},
-			snapshotPzxid: laterZxid,
-			want:          true,
+			name: "follower stopped last and has just returned",
+			setup: func(c *restartedLeader) {
+				c.brokerLeftBeforeRound(laterZxid)
+				c.brokerJoinedDuringRound(laterZxid + 10)
+			},
+			wantRoutine: true,
 		},
-
-		// Broker 1 is registered.
-		{
-			name:           "follower has no records",
-			isrChangedAt:   laterMillis,
-			broker1Contact: state.Answered,
-			broker1Logs:    []state.Log{{Bytes: 0}},
-			want:           true,
-		},
-		{
-			name:           "follower has records",
-			isrChangedAt:   laterMillis,
-			broker1Contact: state.Answered,
-			broker1Logs:    []state.Log{{Bytes: 100}},
-		},
-		{name: "follower is stopping", isrChangedAt: laterMillis, broker1Contact: state.Unreachable, want: true},
-		{name: "follower hangs", isrChangedAt: laterMillis, broker1Contact: state.Silent},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			r := newTestRound(&Prober{}, 1, 0) // only broker 0, and no topics
+			c := newRestartedLeader()
+			tt.setup(c)
 
-			// Add the partition.
-			replicas := []int32{0, 1}
-			if tt.thirdReplica {
-				replicas = append(replicas, 2)
-			}
-			r.snap.Apply(model.Znode{Path: model.TopicPath(tp.Topic), Data: encodeAssignment(1, replicas)})
-			partitionState := stateZnode(tp, model.LeaderAndIsr{Leader: 0, ISR: []int32{0}})
-			partitionState.Stat.Mtime = tt.isrChangedAt
-			r.snap.Apply(partitionState)
-			r.view = state.ClusterOf(r.snap).View()
+			checkEqual(t, "isRollingRestart", c.isRollingRestart(), tt.wantRoutine)
+		})
+	}
+}
 
-			// Set the history of the registrations.
-			registration := r.snap.Znodes.Edit(model.BrokerIDPath(0))
-			registration.Mtime = restartMillis
-			registration.Czxid = restartZxid
-			r.snap.Znodes.Edit(model.BrokerIDsPath).Pzxid = tt.snapshotPzxid
-			if tt.kstateZxid != 0 {
-				r.snap.Znodes.Make(model.BrokerIDPath(1000)).Czxid = tt.kstateZxid
-			}
+// A follower that is registered is harmless if its log is empty. If it refuses connections, it is
+// stopping or starting, as brokers do in a rolling restart. One that hangs may have any records.
+func TestRollingRestartDependsOnRegisteredFollowersResponse(t *testing.T) {
+	tests := []struct {
+		name        string
+		contact     state.Contact
+		logs        []state.Log
+		wantRoutine bool
+	}{
+		{name: "follower has no records", contact: state.Answered, logs: []state.Log{{Bytes: 0}}, wantRoutine: true},
+		{name: "follower has records", contact: state.Answered, logs: []state.Log{{Bytes: 100}}, wantRoutine: false},
+		{name: "follower is stopping", contact: state.Unreachable, wantRoutine: true},
+		{name: "follower hangs", contact: state.Silent, wantRoutine: false},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			c := newRestartedLeader()
+			c.addFollower(state.BrokerAnswer{Contact: tt.contact, Logs: map[string][]state.Log{"t0": tt.logs}})
 
-			// Add the brokers' responses.
-			r.byID = map[int32]*broker{0: r.brokers[0]}
-			if tt.broker1Contact != "" {
-				r.byID[1] = &broker{BrokerAnswer: state.BrokerAnswer{
-					Contact: tt.broker1Contact,
-					Logs:    map[string][]state.Log{tp.Topic: tt.broker1Logs},
-				}}
-			}
-
-			found := &suspects{underReplicated: []model.TopicPartition{tp}}
-			rereadBrokerList := func() model.Stat { return tt.brokerList }
-			got := r.isRollingRestart(tp, func() bool { return r.oneBrokerLeftLast(found, rereadBrokerList) })
-
-			checkEqual(t, "isRollingRestart", got, tt.want)
+			checkEqual(t, "isRollingRestart", c.isRollingRestart(), tt.wantRoutine)
 		})
 	}
 }
