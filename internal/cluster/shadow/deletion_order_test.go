@@ -3,11 +3,9 @@ package shadow
 import (
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"testing"
 
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -15,45 +13,33 @@ import (
 // So the tracker may see a fast topic deletion out of order, or miss parts of it. These tests check
 // that it still reports all the steps. The rig is explained in rig_test.go.
 // Its checkFollows runs an action, and compares the tracker's transitions with the controller's.
+//
+// The seeded tests use an unorderedWatch (unordered_watch_test.go). It reads the changed znodes at
+// random moments and in random order, and holds the results until the test delivers them.
 
 func TestDeletionIsFollowedIfRequestIsReadLate(t *testing.T) {
-	requestPath := model.DeleteTopicPath("t")
-	tests := []struct {
-		name          string
-		requestIsRead bool
-	}{
-		{name: "request is never read", requestIsRead: false},
-		{name: "request is read after the topic has gone", requestIsRead: true},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			rig := newRig(t, 1, 2, 3)
-			rig.createTopic("t", []int32{1, 2}, []int32{2, 3})
-			rig.attachTracker()
+	rig := newRig(t, 1, 2, 3)
+	rig.createTopic("t", []int32{1, 2}, []int32{2, 3})
+	rig.attachTracker()
 
-			rig.checkFollows("t is deleted", func() {
-				// The whole deletion happens before the watch reads anything.
-				rig.watchPaused = true
-				rig.requestDeletion("t")
-				request := rig.read(requestPath)
-				rig.runController()
-				rig.watchPaused = false
-
-				// The tracker gets the topic's changes first, and the request's removal last.
-				rig.forgetChange(requestPath)
-				rig.deliverChanges()
-				if tt.requestIsRead {
-					rig.feed(Update{Znode: request})
-				}
-				rig.Notify(server.Event{Path: requestPath})
-			})
-		})
-	}
+	rig.checkFollows("t is deleted", func() {
+		request := rig.deleteUnseen("t")
+		rig.deliverChanges() // all but the request's
+		rig.deliverLate(request)
+		rig.deliverRemoval(request.Path)
+	})
 }
 
-// forgetChange makes the rig's watch overlook the changes of a znode so far.
-func (r *testRig) forgetChange(path string) {
-	r.unreadPaths = slices.DeleteFunc(r.unreadPaths, func(unread string) bool { return unread == path })
+func TestDeletionIsFollowedIfRequestIsNeverRead(t *testing.T) {
+	rig := newRig(t, 1, 2, 3)
+	rig.createTopic("t", []int32{1, 2}, []int32{2, 3})
+	rig.attachTracker()
+
+	rig.checkFollows("t is deleted", func() {
+		request := rig.deleteUnseen("t")
+		rig.deliverChanges() // all but the request's
+		rig.deliverRemoval(request.Path)
+	})
 }
 
 // The tracker may see a blocked deletion finish before it sees the broker's return that unblocked it.
@@ -78,8 +64,7 @@ func TestDeletionIsFollowedIfBrokerReturnIsReadLate(t *testing.T) {
 			rig.checkFollows("broker 3 returns", func() {
 				rig.startBroker(3)
 				rig.runController()
-				watch.readAll()
-				rig.feed(watch.updates...)
+				watch.deliverAtOnce()
 			})
 		})
 	}

@@ -1,8 +1,8 @@
 package shadow
 
-// These tests check that the tracker follows from one controller to the next. In the rig (see
-// rig_test.go), world.Expire ends the controller's ZooKeeper session, and world.Renew lets it be
-// elected again. elapse takes milliseconds.
+// These tests check that the tracker follows from one controller to the next. The rig is explained in
+// rig_test.go. Its checkFollows runs an action, and compares the state transitions that the tracker
+// reports with those that the controller made.
 
 import (
 	"fmt"
@@ -20,41 +20,65 @@ func TestFailoverIsFollowed(t *testing.T) {
 	oldEpoch := rig.tracker.epoch
 
 	rig.checkFollows("broker 3 dies during a failover", func() {
-		rig.world.Expire()
-		rig.killBroker(3)
-		rig.runController()
-		rig.elapse(500)
-		rig.world.Renew()
+		loseControllerAndBroker3(rig)
+		rig.renewControllerSession()
 	})
 
 	checkEqual(t, "controller epoch in the tracker", rig.tracker.epoch, oldEpoch+1)
 }
 
-func TestTakeoverOfLargeClusterOmitsReplicasThatStayOnline(t *testing.T) {
-	rig := newRig(t, 1, 2, 3)
-	rig.createTopic("a", []int32{1, 2})
-	rig.createTopic("t", []int32{2, 3}, []int32{3, 1})
-	rig.attachTracker()
-	rig.tracker.maxListedReplicas = 1 // makes this cluster count as large
-
-	rig.world.Expire()
+// loseControllerAndBroker3 begins a failover. The next controller will find broker 3 dead.
+func loseControllerAndBroker3(rig *testRig) {
+	rig.expireControllerSession()
 	rig.killBroker(3)
 	rig.runController()
-	rig.elapse(500)
+	rig.elapse(vacancyMillis)
+}
 
-	// The tracker gets the takeover together with a later change. So the latest Update.View is ahead
-	// of the znodes that its new engine starts from.
+func TestTakeoverOfLargeClusterOmitsReplicasThatStayOnline(t *testing.T) {
+	rig := newLargeClusterRig(t)
+	loseControllerAndBroker3(rig)
+
+	rig.renewControllerSession()
+	rig.settle()
+
+	checkShortenedTakeover(t, rig)
+}
+
+// The tracker must follow the takeover from the znodes as they were then, even if it already has newer ones.
+func TestTakeoverOfLargeClusterIsFollowedIfSeenWithLaterChange(t *testing.T) {
+	rig := newLargeClusterRig(t)
+	loseControllerAndBroker3(rig)
+
+	// The tracker gets the takeover and a new partition in one batch.
 	rig.watchPaused = true
-	rig.world.Renew()
+	rig.renewControllerSession()
 	rig.runController()
 	rig.addPartition("a", []int32{2, 1})
 	rig.runController()
 	rig.watchPaused = false
-	rig.elapse(2_000)
+	rig.settle()
 
-	want := slices.DeleteFunc(slices.Clone(rig.actual), func(transition string) bool {
-		return strings.HasSuffix(transition, "OnlineReplica>OnlineReplica")
-	})
+	checkShortenedTakeover(t, rig)
+}
+
+// newLargeClusterRig returns a rig with the topics a and t, whose tracker counts even that as large.
+func newLargeClusterRig(t *testing.T) *testRig {
+	t.Helper()
+	rig := newRig(t, 1, 2, 3)
+	rig.createTopic("a", []int32{1, 2})
+	rig.createTopic("t", []int32{2, 3}, []int32{3, 1})
+	rig.attachTracker()
+	rig.tracker.maxListedReplicas = 1
+	return rig
+}
+
+// checkShortenedTakeover checks that the tracker has reported all transitions but those of the replicas
+// that stay online, and still knows the leadership of a-0, which the failover leaves alone.
+func checkShortenedTakeover(t *testing.T, rig *testRig) {
+	t.Helper()
+	staysOnline := func(transition string) bool { return strings.HasSuffix(transition, "OnlineReplica>OnlineReplica") }
+	want := slices.DeleteFunc(slices.Clone(rig.actual), staysOnline)
 	if len(want) == 0 {
 		t.Fatal("the controller made no other transitions")
 	}
@@ -69,6 +93,11 @@ func TestTakeoverOfLargeClusterOmitsReplicasThatStayOnline(t *testing.T) {
 
 // Writes that were due when the controller lost its session are not awaited, and are no divergence.
 func TestControllerLossAbandonsPendingWrites(t *testing.T) {
+	// Together, these are well below the 5 seconds for which the tracker otherwise awaits a write.
+	const (
+		betweenAdditionsMillis = 500
+		afterLossMillis        = 1_500
+	)
 	rig := newRig(t, 1, 2)
 	rig.createTopic("a", []int32{1, 2})
 	rig.createTopic("b", []int32{1, 2})
@@ -77,11 +106,11 @@ func TestControllerLossAbandonsPendingWrites(t *testing.T) {
 
 	// Two partitions are added. The controller gets only as far as one parent znode.
 	rig.addPartition("a", []int32{2, 1})
-	rig.elapse(500)
+	rig.elapse(betweenAdditionsMillis)
 	rig.addPartition("b", []int32{2, 1})
 	rig.create(model.TopicPartitionPath(model.TP("b", 1)), nil)
-	rig.world.Expire()
-	rig.elapse(1_500)
+	rig.expireControllerSession()
+	rig.elapse(afterLossMillis)
 
 	checkEqual(t, "Following", rig.tracker.status().Following, false)
 	rig.checkNoDivergence()
@@ -91,19 +120,23 @@ func TestControllerLossAbandonsPendingWrites(t *testing.T) {
 // reads the cluster, it adds a partition to topic and requests the topic's deletion. That controller
 // never creates the new partition.
 func growAndDeleteDuringTakeover(rig *testRig, topic string) {
-	rig.world.Expire()
-	rig.elapse(500)
-	rig.pauseControllerIf = func() bool { return rig.exists(model.ControllerPath) }
-	rig.world.Renew()
-	rig.elapse(500)
+	rig.expireControllerSession()
+	rig.elapse(vacancyMillis)
+
+	const slowStartMillis = 500
+	isElected := func() bool { return rig.exists(model.ControllerPath) }
+	rig.pauseControllerIf = isElected
+	rig.renewControllerSession()
+	rig.elapse(slowStartMillis)
 
 	rig.addPartition(topic, []int32{2, 1})
-	rig.elapse(200)
+	rig.letReact()
 	rig.requestDeletion(topic)
-	rig.elapse(200)
+	rig.letReact()
 	rig.pauseControllerIf = nil
 }
 
+// A slow watch reads only when the controller is idle, and so misses values that were overwritten.
 func TestTopicGrownAndDeletedDuringTakeoverIsFollowed(t *testing.T) {
 	for _, slowWatch := range []bool{false, true} {
 		t.Run(fmt.Sprint("slowWatch=", slowWatch), func(t *testing.T) {
@@ -114,14 +147,14 @@ func TestTopicGrownAndDeletedDuringTakeoverIsFollowed(t *testing.T) {
 
 			growAndDeleteDuringTakeover(rig, "t")
 			rig.slowWatch = slowWatch
-			rig.elapse(2_000)
+			rig.settle()
 
 			if rig.exists(model.TopicPath("t")) {
 				t.Fatal("the controller has not deleted t")
 			}
-			checkEqual(t, "oldest change that the tracker has not applied", rig.tracker.changes.head(), nil)
+			rig.checkAllChangesApplied()
 
-			rig.elapse(20_000)
+			rig.outlastTimeouts()
 			rig.checkNoDivergence()
 			rig.checkFollows("broker 3 dies", func() { rig.killBroker(3) })
 		})
@@ -137,7 +170,7 @@ func TestTopicGrownDuringTakeoverWithBlockedDeletionIsFollowed(t *testing.T) {
 	rig.checkFollows("broker 3 dies", func() { rig.killBroker(3) })
 
 	growAndDeleteDuringTakeover(rig, "t")
-	rig.elapse(20_000)
+	rig.outlastTimeouts()
 
 	rig.checkTrackerIsActive()
 	rig.checkNoDivergence()

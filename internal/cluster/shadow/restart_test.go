@@ -1,15 +1,18 @@
 package shadow
 
 // The tracker runs its own copy of the controller, the engine. These tests check that it recovers
-// when that engine has to stop or can't start. The rig is explained in rig_test.go. elapse takes
-// milliseconds.
+// when that engine has to stop or can't start. The rig is explained in rig_test.go.
+//
+// After a reconnection, a new engine starts within a second. After a failure, the next attempt waits
+// for a backoff, which grows from 5 seconds to 5 minutes.
 
 import (
 	"testing"
 
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
+
+const secondMillis = 1_000 // elapse takes milliseconds
 
 func TestTrackerResumesAfterLostConnection(t *testing.T) {
 	rig := newRig(t, 1, 2)
@@ -24,7 +27,7 @@ func TestTrackerResumesAfterLostConnection(t *testing.T) {
 	rig.killBroker(2)
 	rig.runController()
 	rig.feed(Update{Mark: Synced})
-	rig.elapse(1_000)
+	rig.elapse(secondMillis)
 	rig.checkTrackerIsActive()
 	checkEqual(t, "broker 2 is live in the tracker", rig.trackerView().IsLive(2), false)
 	rig.checkNothingReported()
@@ -37,13 +40,12 @@ func TestReconnectEndsRestartBackoff(t *testing.T) {
 	rig := newRig(t, 1, 2)
 	rig.createTopic("t", []int32{1, 2})
 	rig.attachTracker()
-	rig.tracker.restarts.backoff = maxRestartMillis
-	rig.tracker.stopFailedEngine()
+	failEngineWithLongestBackoff(rig)
 
 	rig.feed(Update{Mark: Lost}, Update{Mark: Synced})
 	checkEqual(t, "Why", rig.tracker.status().Why, whyCatchingUp)
 
-	rig.elapse(2_000)
+	rig.elapse(2 * secondMillis)
 	rig.checkTrackerIsActive()
 }
 
@@ -55,15 +57,8 @@ func TestInvalidBrokerIDBlocksTrackerUntilRemoved(t *testing.T) {
 	rig.runController()
 	rig.create(invalidBrokerPath, nil)
 
-	// Attach the tracker by hand, because attachTracker requires it to follow.
-	rig.watch(rig)
-	rig.store.Walk("/", func(path string, _ []byte, _ server.Stat) bool {
-		rig.unreadPaths = append(rig.unreadPaths, path)
-		return true
-	})
-	rig.deliverChanges()
-	rig.feed(Update{Mark: Synced})
-	rig.elapse(500)
+	rig.attachTrackerUnchecked()
+	rig.elapse(secondMillis / 2)
 
 	rig.checkTrackerIsBlocked("nobody")
 	if got := rig.output.Notices; len(got) != 1 || got[0].Level != model.Warn {
@@ -71,7 +66,7 @@ func TestInvalidBrokerIDBlocksTrackerUntilRemoved(t *testing.T) {
 	}
 
 	rig.remove(invalidBrokerPath)
-	rig.elapse(20_000)
+	rig.elapse(20 * secondMillis) // longer than the first backoff
 	rig.checkTrackerIsActive()
 }
 
@@ -80,23 +75,35 @@ func TestInvalidBrokerIDBlocksTrackerUntilRemoved(t *testing.T) {
 func TestRepairedZnodeEndsRestartBackoff(t *testing.T) {
 	rig := newRig(t, 1, 2)
 	rig.createTopic("t", []int32{1, 2})
-	rig.createTopic("u", []int32{1, 2})
+	rig.createTopic("healthy", []int32{1, 2})
 	rig.attachTracker()
-	rig.controllerPaused = true
+	rig.controllerPaused = true // so that only the engine reads the damage
 
-	// Restart the engine on a malformed topic ID, as if it had failed many times before.
+	// A malformed topic ID makes the next engine fail.
 	intact := rig.read(model.TopicPath("t")).Data
 	rig.set(model.TopicPath("t"), []byte(`{"version":3,"topic_id":"x!","partitions":{"0":[1,2]}}`))
-	rig.elapse(1_000)
+	rig.elapse(secondMillis)
+	restartEngineWithLongestBackoff(rig)
+	rig.elapse(secondMillis)
+	rig.checkTrackerIsBlocked("topic_id")
+
+	rig.set(model.TopicPath("t"), intact)
+	rig.elapse(10 * secondMillis) // far less than the backoff
+	rig.checkTrackerIsActive()
+	rig.checkNoDivergence()
+}
+
+// failEngineWithLongestBackoff stops the engine as if it had failed, and many others before it.
+func failEngineWithLongestBackoff(rig *testRig) {
+	rig.tracker.restarts.backoff = maxRestartMillis
+	rig.tracker.stopFailedEngine()
+}
+
+// restartEngineWithLongestBackoff starts a new engine as for a newly elected controller, and forgets
+// the old one's output. If the new one fails, the next attempt is 5 minutes away.
+func restartEngineWithLongestBackoff(rig *testRig) {
 	rig.tracker.stopEngine()
 	rig.resetResults()
 	rig.tracker.restarts.backoff = maxRestartMillis
 	rig.tracker.startEngine(reportTakeover)
-	rig.elapse(1_000)
-	rig.checkTrackerIsBlocked("topic_id")
-
-	rig.set(model.TopicPath("t"), intact)
-	rig.elapse(10_000)
-	rig.checkTrackerIsActive()
-	rig.checkNoDivergence()
 }

@@ -6,6 +6,7 @@ package shadow
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"kstate/internal/zk/server"
@@ -65,6 +66,12 @@ func (r *testRig) startBroker(id int32) {
 }
 
 func (r *testRig) killBroker(id int32) { r.store.Expire(r.sessions[id]) }
+
+// expireControllerSession leaves the cluster without a controller, until renewControllerSession.
+func (r *testRig) expireControllerSession() { r.world.Expire() }
+
+// renewControllerSession reconnects the controller, which is then elected again in a new epoch.
+func (r *testRig) renewControllerSession() { r.world.Renew() }
 
 // failLogDir makes a broker lose its replicas of the given partitions, and notify the controller.
 func (r *testRig) failLogDir(broker int32, partitions ...model.TopicPartition) {
@@ -173,6 +180,20 @@ func (r *testRig) alterISR(tp model.TopicPartition, isr []int32) {
 			PartitionEpoch: current.PartitionEpoch,
 		}},
 	})
+}
+
+// joinISR has the leaders of the partitions add a broker that has caught up to their ISRs.
+func (r *testRig) joinISR(broker int32, partitions ...model.TopicPartition) {
+	r.t.Helper()
+	for _, tp := range partitions {
+		r.alterISR(tp, append(slices.Clone(r.controller.View().Partition(tp).ISR()), broker))
+	}
+}
+
+// leaveISR has tp's leader drop a slow follower from the ISR.
+func (r *testRig) leaveISR(broker int32, tp model.TopicPartition) {
+	r.t.Helper()
+	r.alterISR(tp, model.Without(r.controller.View().Partition(tp).ISR(), []int32{broker}))
 }
 
 func (r *testRig) requestShutdown(broker int32) {

@@ -19,7 +19,7 @@ func (r *testRig) checkFollows(what string, action func()) {
 	r.resetResults()
 
 	action()
-	r.elapse(2_000)
+	r.settle()
 
 	if len(r.actual) == 0 {
 		r.t.Errorf("%s: the controller made no transition", what)
@@ -104,6 +104,7 @@ func (r *testRig) checkDivergedPartitions(want int) {
 	}
 }
 
+// checkTrackerIsActive checks that the tracker's status is Following.
 func (r *testRig) checkTrackerIsActive() {
 	r.t.Helper()
 	if status := r.tracker.status(); !status.Following {
@@ -117,6 +118,12 @@ func (r *testRig) checkTrackerIsBlocked(wantReason string) {
 	if status := r.tracker.status(); status.Following || !strings.Contains(status.Why, wantReason) {
 		r.t.Errorf("got status %+v, want it not following because of %q", status, wantReason)
 	}
+}
+
+// checkAllChangesApplied checks that no znode change is still waiting in the tracker's queue.
+func (r *testRig) checkAllChangesApplied() {
+	r.t.Helper()
+	checkEqual(r.t, "oldest change that the tracker has not applied", r.tracker.changes.head(), nil)
 }
 
 // checkTrackedLeader checks that the tracker has tp online with the given leader.

@@ -126,6 +126,18 @@ func (r *testRig) attachTracker() {
 	r.actual = nil
 }
 
+// attachTrackerUnchecked gives the tracker all znodes, but doesn't require that it can follow.
+func (r *testRig) attachTrackerUnchecked() {
+	r.t.Helper()
+	r.watch(r)
+	r.store.Walk("/", func(path string, _ []byte, _ server.Stat) bool {
+		r.unreadPaths = append(r.unreadPaths, path)
+		return true
+	})
+	r.deliverChanges()
+	r.feed(Update{Mark: Synced})
+}
+
 func (r *testRig) resetResults() {
 	r.actual = nil
 	r.reported = nil
@@ -143,6 +155,20 @@ func (r *testRig) elapse(millis int64) {
 		r.advanceTracker()
 	}
 }
+
+// letReact gives the controller and the tracker a moment to take up the latest change, so that the
+// next one is a separate event.
+func (r *testRig) letReact() { r.elapse(200) }
+
+// settle lets enough time pass for the tracker to report an event of a working controller.
+func (r *testRig) settle() { r.elapse(2_000) }
+
+// outlastTimeouts lets so much time pass that the tracker has stopped waiting for any write that is
+// missing, and has replaced its engine if it had to.
+func (r *testRig) outlastTimeouts() { r.elapse(20_000) }
+
+// vacancyMillis is how long the tests leave a cluster without a controller during a failover.
+const vacancyMillis = 500
 
 // runController runs the controller until it is idle or paused. No time passes.
 func (r *testRig) runController() {

@@ -57,6 +57,12 @@ func (w *unorderedWatch) readAll() {
 	}
 }
 
+// deliverAtOnce feeds all updates to the tracker in one batch.
+func (w *unorderedWatch) deliverAtOnce() {
+	w.readAll()
+	w.rig.feed(w.updates...)
+}
+
 // deliverWithPauses feeds all updates to the tracker, with random pauses, and lets it settle.
 func (w *unorderedWatch) deliverWithPauses() {
 	w.readAll()
@@ -78,5 +84,25 @@ func (r *testRig) beforeEachStep(f func()) {
 		return false
 	}
 }
+
+// deleteUnseen runs a topic's whole deletion while the rig's watch reads nothing. It returns the request
+// znode as it was before the controller removed it. The watch forgets the request, so the tracker learns
+// of it only through deliverLate and deliverRemoval.
+func (r *testRig) deleteUnseen(topic string) (request model.Znode) {
+	r.watchPaused = true
+	r.requestDeletion(topic)
+	request = r.read(model.DeleteTopicPath(topic))
+	r.runController()
+	r.watchPaused = false
+
+	r.unreadPaths = slices.DeleteFunc(r.unreadPaths, func(path string) bool { return path == request.Path })
+	return request
+}
+
+// deliverLate gives the tracker a znode that was read earlier.
+func (r *testRig) deliverLate(znode model.Znode) { r.feed(Update{Znode: znode}) }
+
+// deliverRemoval makes the rig's watch notice that a znode is gone, when it next runs.
+func (r *testRig) deliverRemoval(path string) { r.Notify(server.Event{Path: path}) }
 
 func oneIn(random *rand.Rand, n int) bool { return random.IntN(n) == 0 }
