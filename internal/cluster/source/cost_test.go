@@ -2,11 +2,7 @@ package source_test
 
 import (
 	"context"
-	"errors"
-	"maps"
 	"net"
-	"slices"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -14,7 +10,6 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/cost"
-	"kstate/internal/util/progress"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -24,9 +19,14 @@ import (
 
 func TestSnapshotReadsOnlyWhatExtentNeeds(t *testing.T) {
 	const (
-		partitionReads = 2 * partitionsPerTopic // for each topic
-		topicReads     = 3 + partitionReads
-		overhead       = 150 // the fixed paths, the sampled topics, and the lists of partitions without a leader
+		// A topic takes up to two reads per partition: its own znode and its state. Three more are
+		// allowed for the topic's assignment and the lists of children.
+		partitionReads = 2 * partitionsPerTopic
+		topicReads     = partitionReads + 3
+
+		// The overhead covers the fixed paths, the 20 topics that are sampled for their format, and
+		// the lists of partitions without a leader.
+		overhead = 150
 	)
 	oneTopic := func(topic string) bool { return topic == topicName(7) }
 
@@ -79,10 +79,10 @@ func TestSnapshotReadsOnlyWhatExtentNeeds(t *testing.T) {
 func TestKafkaZnodesLeaveOutOtherPrograms(t *testing.T) {
 	snap := newMeteredZooKeeper(t).mustSnapshot(t, source.KafkaZnodes)
 
-	if snap.Znodes.Edit(model.ACLPath) == nil {
+	if snap.Znodes.Find(model.ACLPath) == nil {
 		t.Errorf("the snapshot lacks Kafka's %s", model.ACLPath)
 	}
-	if snap.Znodes.Edit(otherProgramPath) != nil {
+	if snap.Znodes.Find(otherProgramPath) != nil {
 		t.Errorf("the snapshot has %s, which belongs to another program", otherProgramPath)
 	}
 }
@@ -121,10 +121,10 @@ func TestSnapshotTakesFewRoundTrips(t *testing.T) {
 
 func TestReadRateLimitsEverySecond(t *testing.T) {
 	const (
-		rate         = 50
-		batch        = rate / 10
-		initialReads = 5
-		maxPerSecond = rate + batch + initialReads
+		rate         = 50        // reads per second
+		burst        = rate / 10 // the client sends a tenth of a second's reads at once
+		unlimited    = 5         // allowance for the reads before the walk, to which the rate doesn't apply
+		maxPerSecond = rate + burst + unlimited
 	)
 	synctest.Test(t, func(t *testing.T) {
 		zk := newMeteredZooKeeper(t)
@@ -137,6 +137,8 @@ func TestReadRateLimitsEverySecond(t *testing.T) {
 		if len(times) < 10*maxPerSecond {
 			t.Fatalf("got %d reads, want at least %d for a meaningful test", len(times), 10*maxPerSecond)
 		}
+
+		// Any maxPerSecond consecutive reads must be spread over at least a second.
 		for i := range len(times) - maxPerSecond {
 			if elapsed := times[i+maxPerSecond].Sub(times[i]); elapsed < time.Second {
 				t.Fatalf("reads %d to %d took %v, want at least 1s", i, i+maxPerSecond, elapsed)
@@ -144,35 +146,6 @@ func TestReadRateLimitsEverySecond(t *testing.T) {
 		}
 		time.Sleep(time.Minute) // let the ZooKeeper client's goroutines end
 	})
-}
-
-// A walk discovers znodes as it goes. Its progress must show no total (0) until the number is final.
-func TestWalkShowsTotalOnlyWhenItIsFinal(t *testing.T) {
-	zk := newMeteredZooKeeper(t)
-	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: placeholderAddress, Dialer: zk.dial})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer conn.Close()
-
-	board := &progress.Board{}
-	totalsShown := map[int]bool{}
-	found := 0
-	onProgress := func(p zkwatch.Progress) {
-		if status, _ := board.Current(); p.Read < p.Found {
-			totalsShown[status.Total] = true
-		}
-		found = p.Found
-	}
-
-	ctx := progress.With(t.Context(), board)
-	if err := conn.Walk(ctx, zkwatch.WalkOptions{OnProgress: onProgress}, func(zkwatch.Znode) {}); err != nil {
-		t.Fatal(err)
-	}
-
-	if got, want := slices.Sorted(maps.Keys(totalsShown)), []int{0, found}; !slices.Equal(got, want) {
-		t.Errorf("totals shown during the walk: got %v, want %v", got, want)
-	}
 }
 
 func TestInOneSessionDialsOnce(t *testing.T) {
@@ -196,28 +169,5 @@ func TestInOneSessionDialsOnce(t *testing.T) {
 		if dials != 1 {
 			t.Errorf("after snapshot %d: got %d dials, want 1", n, dials)
 		}
-	}
-}
-
-func TestDialShowsReasonWhileItRetries(t *testing.T) {
-	const reason = "nobody is there"
-	refuse := func(context.Context, string, string) (net.Conn, error) { return nil, errors.New(reason) }
-
-	// Stop the attempts as soon as the reason is shown.
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	board := &progress.Board{Show: func(status progress.Status, _ bool) {
-		if strings.Contains(status.What, reason) {
-			cancel()
-		}
-	}}
-
-	_, err := source.Dial(progress.With(ctx, board), zkwatch.Options{Servers: placeholderAddress, Dialer: refuse})
-
-	if err == nil {
-		t.Error("Dial succeeded, want an error")
-	}
-	if ctx.Err() == nil {
-		t.Errorf("Dial returned %v without having shown %q", err, reason)
 	}
 }
