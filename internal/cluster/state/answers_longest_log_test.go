@@ -8,12 +8,17 @@ import (
 
 // Before an unclean election, LongestLog compares the candidate's log with those of the other
 // replicas. These tests use a testTree (see fixture_test.go), in which t-0 is on brokers 1 to 3.
+//
+// In the result, Broker and End describe the longest live log. Lost is the most offsets that any one
+// replica would have to truncate if the candidate were elected. Diverged is set if another log has newer
+// records than the longest one. Best is the broker that should be elected.
 
 func TestLongestLog(t *testing.T) {
+	// From Offset on, the two logs differ, and broker Newer has the more recent records.
 	observed := Observed{Topic: "t"}
-	twoNewerThanOne := Divergence{Observed: observed, Newer: 2, Older: 1, Offset: 40}
-	threeNewerThanOne := Divergence{Observed: observed, Newer: 3, Older: 1, Offset: 30}
-	threeNewerThanTwo := Divergence{Observed: observed, Newer: 3, Older: 2, Offset: 30}
+	twoNewerThanOneFrom40 := Divergence{Observed: observed, Newer: 2, Older: 1, Offset: 40}
+	threeNewerThanOneFrom30 := Divergence{Observed: observed, Newer: 3, Older: 1, Offset: 30}
+	threeNewerThanTwoFrom30 := Divergence{Observed: observed, Newer: 3, Older: 2, Offset: 30}
 
 	tests := []struct {
 		name        string
@@ -42,7 +47,7 @@ func TestLongestLog(t *testing.T) {
 			name:      "other logs are longer",
 			logEnds:   map[int32]int64{1: 80, 2: 100, 3: 90},
 			candidate: 1,
-			want:      LongestLog{Broker: 2, End: 100, Lost: 20},
+			want:      LongestLog{Broker: 2, End: 100, Lost: 100 - 80},
 			wantBest:  2,
 		},
 		{
@@ -50,39 +55,40 @@ func TestLongestLog(t *testing.T) {
 			logEnds:    map[int32]int64{1: 80, 2: 100, 3: 90},
 			afterQuery: func(tree *testTree) { tree.killBroker(2) },
 			candidate:  1,
-			want:       LongestLog{Broker: 3, End: 90, Lost: 10},
+			want:       LongestLog{Broker: 3, End: 90, Lost: 90 - 80},
 			wantBest:   3,
 		},
 
-		// Where logs have diverged, the offsets from the point of divergence on are lost.
+		// A replica that has diverged from the candidate loses its offsets from the point of divergence on.
 		{
 			name:        "candidate has the longer but older log",
 			logEnds:     map[int32]int64{1: 100, 2: 50, 3: 10},
-			divergences: Divergences{twoNewerThanOne},
+			divergences: Divergences{twoNewerThanOneFrom40},
 			candidate:   1,
-			want:        LongestLog{Broker: 1, End: 100, Lost: 10, Diverged: &twoNewerThanOne},
+			want:        LongestLog{Broker: 1, End: 100, Lost: 50 - 40, Diverged: &twoNewerThanOneFrom40},
 			wantBest:    2,
 		},
 		{
 			name:        "candidate has the shorter but newer log",
 			logEnds:     map[int32]int64{1: 100, 2: 50, 3: 10},
-			divergences: Divergences{twoNewerThanOne},
+			divergences: Divergences{twoNewerThanOneFrom40},
 			candidate:   2,
-			want:        LongestLog{Broker: 1, End: 100, Lost: 60, Diverged: &twoNewerThanOne},
+			want:        LongestLog{Broker: 1, End: 100, Lost: 100 - 40, Diverged: &twoNewerThanOneFrom40},
 			wantBest:    2,
 		},
 		{
+			// No log has newer records than the longest, so Diverged stays nil.
 			name:        "longest log is also the newest",
 			logEnds:     map[int32]int64{1: 50, 2: 100, 3: 10},
-			divergences: Divergences{twoNewerThanOne},
+			divergences: Divergences{twoNewerThanOneFrom40},
 			candidate:   1,
-			want:        LongestLog{Broker: 2, End: 100, Lost: 60},
+			want:        LongestLog{Broker: 2, End: 100, Lost: 100 - 40},
 			wantBest:    2,
 		},
 		{
 			name:        "broker with the diverged log has died",
 			logEnds:     map[int32]int64{1: 100, 2: 50, 3: 10},
-			divergences: Divergences{twoNewerThanOne},
+			divergences: Divergences{twoNewerThanOneFrom40},
 			afterQuery:  func(tree *testTree) { tree.killBroker(2) },
 			candidate:   1,
 			want:        LongestLog{Broker: 1, End: 100},
@@ -91,32 +97,33 @@ func TestLongestLog(t *testing.T) {
 		{
 			name:        "newest log is preferred",
 			logEnds:     map[int32]int64{1: 100, 2: 60, 3: 50},
-			divergences: Divergences{twoNewerThanOne, threeNewerThanOne, threeNewerThanTwo},
+			divergences: Divergences{twoNewerThanOneFrom40, threeNewerThanOneFrom30, threeNewerThanTwoFrom30},
 			candidate:   1,
-			want:        LongestLog{Broker: 1, End: 100, Lost: 20, Diverged: &threeNewerThanOne},
+			want:        LongestLog{Broker: 1, End: 100, Lost: 50 - 30, Diverged: &threeNewerThanOneFrom30},
 			wantBest:    3,
 		},
 		{
 			name:        "broker with the newest log has died",
 			logEnds:     map[int32]int64{1: 100, 2: 60, 3: 50},
-			divergences: Divergences{twoNewerThanOne, threeNewerThanOne, threeNewerThanTwo},
+			divergences: Divergences{twoNewerThanOneFrom40, threeNewerThanOneFrom30, threeNewerThanTwoFrom30},
 			afterQuery:  func(tree *testTree) { tree.killBroker(3) },
 			candidate:   1,
-			want:        LongestLog{Broker: 1, End: 100, Lost: 20, Diverged: &twoNewerThanOne},
+			want:        LongestLog{Broker: 1, End: 100, Lost: 60 - 40, Diverged: &twoNewerThanOneFrom40},
 			wantBest:    2,
 		},
 		{
 			name:        "longer of two newer logs is preferred",
 			logEnds:     map[int32]int64{1: 100, 2: 60, 3: 50},
-			divergences: Divergences{twoNewerThanOne, threeNewerThanOne},
+			divergences: Divergences{twoNewerThanOneFrom40, threeNewerThanOneFrom30},
 			candidate:   1,
-			want:        LongestLog{Broker: 1, End: 100, Lost: 20, Diverged: &twoNewerThanOne},
+			want:        LongestLog{Broker: 1, End: 100, Lost: 60 - 40, Diverged: &twoNewerThanOneFrom40},
 			wantBest:    2,
 		},
 		{
+			// The followers have truncated their logs to match the leader's.
 			name:        "leader has been elected since the query",
 			logEnds:     map[int32]int64{1: 100, 2: 50, 3: 10},
-			divergences: Divergences{twoNewerThanOne},
+			divergences: Divergences{twoNewerThanOneFrom40},
 			afterQuery:  func(tree *testTree) { tree.setLeaderAndISR("t", 1, "1") },
 			candidate:   1,
 			want:        LongestLog{Broker: 1, End: 100},
@@ -126,6 +133,7 @@ func TestLongestLog(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			queryOfflinePartition := func(tree *testTree) {
+				// The ISR has only a broker that is gone, so electing any replica would be unclean.
 				tree.setLeaderAndISR("t", model.NoLeader, "4")
 				tree.queryBrokers()
 				for id, end := range tt.logEnds {

@@ -10,9 +10,13 @@ import (
 // A working controller moves leadership off a broker that restarts. If the broker has returned and
 // still leads, the controller has missed that return, and the backlog gets a HandleReturn task.
 // These tests restart broker 3 in a testTree (see fixture_test.go) while it leads t-0.
+//
+// The task is InProgress at first. It is Neglected once the controller has been idle for 3 seconds, and
+// Stuck after 90. Without a task, the status is NotPending.
 
 var handleReturnOf3 = TaskID{Kind: HandleReturn, Broker: 3}
 
+// Whatever its status, the task is a reason to suspect that the controller has stopped.
 func TestMissedReturnCastsDoubtAtEveryAge(t *testing.T) {
 	tests := []struct {
 		age  time.Duration // of the broker's new registration
@@ -42,20 +46,25 @@ func TestMissedReturnCastsDoubtAtEveryAge(t *testing.T) {
 // Before protocol 2.7, leaders write state znodes themselves. Such a write for another broker's
 // partition doesn't show that the controller has noticed the return.
 func TestMissedReturnOutlastsISRWritesOfOtherLeaders(t *testing.T) {
+	shrinkISROfU := func(tree *testTree) { tree.setLeaderAndISR("u", 1, "1,2") }
+	electBroker3Again := func(tree *testTree) { tree.setLeaderAndISR("t", 3, "3") }
+
 	tests := []struct {
 		name        string
 		afterReturn treeChange
 		want        TaskStatus
 	}{
 		{
+			// The write may be the controller's, so it doesn't count as idle.
 			name:        "another leader has shrunk its ISR",
-			afterReturn: func(tree *testTree) { tree.setLeaderAndISR("u", 1, "1,2") },
+			afterReturn: shrinkISROfU,
 			want:        InProgress,
 		},
 		{
+			// The notification shows that the write was the leader's.
 			name: "another leader's notification is unread",
 			afterReturn: func(tree *testTree) {
-				tree.setLeaderAndISR("u", 1, "1,2")
+				shrinkISROfU(tree)
 				tree.notifyISRChange("u")
 			},
 			want: Neglected,
@@ -63,7 +72,7 @@ func TestMissedReturnOutlastsISRWritesOfOtherLeaders(t *testing.T) {
 		{
 			name: "controller has elected the broker again",
 			afterReturn: func(tree *testTree) {
-				tree.setLeaderAndISR("t", 3, "3")
+				electBroker3Again(tree)
 				tree.notifyISRChange("t")
 			},
 			want: NotPending,
@@ -86,16 +95,22 @@ func TestMissedReturnOutlastsISRWritesOfOtherLeaders(t *testing.T) {
 }
 
 // A broker that returns while a new controller is starting up keeps its partitions. So a return
-// counts as missed only if something shows that the controller had finished starting by then.
+// counts as missed only if something shows that the controller had finished starting by then:
+// either it had written a partition state, or it had been elected long before.
 func TestMissedReturnRequiresSignThatControllerHadStarted(t *testing.T) {
-	electController := func(tree *testTree) { tree.setController(1) }
-	electInNewEpoch := func(tree *testTree) { tree.failOver() }
+	// The events take place an hour ago, unless they follow a wait.
+	waitUntilMinuteAgo := func(tree *testTree) { tree.writeTime = ago(time.Minute) }
+	electInEpoch1 := func(tree *testTree) { tree.setController(1) }
+	electInEpoch2 := func(tree *testTree) { tree.failOver() }
 	restartBroker := func(tree *testTree) { tree.registerBroker(3) }
-	waitLong := func(tree *testTree) { tree.writeTime = ago(time.Minute) }
-	writeEpoch1State := func(tree *testTree) { tree.setLeaderAndISR("u", 1, "1,2,3") }
+
+	// Both writes are to u-0, and carry controller epoch 1. A leader leaves that epoch as it was.
+	controllerWritesState := func(tree *testTree) { tree.setLeaderAndISR("u", 1, "1,2,3") }
+	leaderWritesState := controllerWritesState
+
 	denyReadingState := func(tree *testTree) { tree.denyRead(model.TopicPartitionStatePath(model.TP("u", 0))) }
 	addTopicWithoutState := func(tree *testTree) { tree.assign("a", `"0":[4]`) }
-	useProtocol26 := func(tree *testTree) { tree.Config.Inferred.Protocol = "2.6" }
+	letLeadersWriteStates := func(tree *testTree) { tree.Config.Inferred.Protocol = "2.6" }
 	useKafka21 := func(tree *testTree) { tree.Config.Inferred.Release = model.Release{}.Until(model.IBP_2_1_IV0) }
 
 	tests := []struct {
@@ -105,33 +120,34 @@ func TestMissedReturnRequiresSignThatControllerHadStarted(t *testing.T) {
 	}{
 		{
 			name:   "broker returns during the takeover",
-			events: []treeChange{electController, restartBroker},
+			events: []treeChange{electInEpoch1, restartBroker},
 		},
 		{
 			name:       "broker returns long after the election",
-			events:     []treeChange{electController, waitLong, restartBroker},
+			events:     []treeChange{electInEpoch1, waitUntilMinuteAgo, restartBroker},
 			wantMissed: true,
 		},
 		{
+			// The search for the controller's write must get past a partition that has no state.
 			name:       "controller wrote a state before the return",
-			events:     []treeChange{addTopicWithoutState, electController, writeEpoch1State, restartBroker},
+			events:     []treeChange{addTopicWithoutState, electInEpoch1, controllerWritesState, restartBroker},
 			wantMissed: true,
 		},
 		{
 			name:   "only a leader wrote a state before the return",
-			events: []treeChange{electInNewEpoch, writeEpoch1State, restartBroker},
+			events: []treeChange{electInEpoch2, leaderWritesState, restartBroker},
 		},
 		{
 			name:   "state was written only after the return",
-			events: []treeChange{useProtocol26, electController, restartBroker, writeEpoch1State},
+			events: []treeChange{letLeadersWriteStates, electInEpoch1, restartBroker, leaderWritesState},
 		},
 		{
 			name:   "unreadable state may have been written since",
-			events: []treeChange{electController, waitLong, restartBroker, denyReadingState},
+			events: []treeChange{electInEpoch1, waitUntilMinuteAgo, restartBroker, denyReadingState},
 		},
 		{
 			name:   "old release overlooks quick restarts",
-			events: []treeChange{useKafka21, electController, waitLong, restartBroker},
+			events: []treeChange{useKafka21, electInEpoch1, waitUntilMinuteAgo, restartBroker},
 		},
 	}
 	for _, tt := range tests {
@@ -145,26 +161,6 @@ func TestMissedReturnRequiresSignThatControllerHadStarted(t *testing.T) {
 			status := tree.cluster().Backlog().Status(handleReturnOf3)
 
 			checkEqual(t, "return was missed", status != NotPending, tt.wantMissed)
-		})
-	}
-}
-
-// Broker 1 starts as the leader of t-0 and u-0. Each case must remove t-0 from its list.
-func TestLedByOmitsPartitionsThatControllerWouldNotMove(t *testing.T) {
-	newerState := stateZnode{leader: 1, isr: []int32{1}, controllerEpoch: 9}.encode()
-	tests := []struct {
-		name  string
-		setup treeChange
-	}{
-		{"another broker leads", func(tree *testTree) { tree.setLeaderAndISR("t", 2, "1,2,3") }},
-		{"leader is not a replica", func(tree *testTree) { tree.assign("t", `"0":[2,3]`) }},
-		{"topic is being deleted", func(tree *testTree) { tree.markForDeletion("t") }},
-		{"ACL protects the state", func(tree *testTree) { tree.denyWrite(t0StatePath) }},
-		{"state has a newer controller epoch", func(tree *testTree) { tree.Apply(newerState) }},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			checkEqual(t, "LedBy(1)", clusterAfter(tt.setup).LedBy(1), []model.TopicPartition{model.TP("u", 0)})
 		})
 	}
 }

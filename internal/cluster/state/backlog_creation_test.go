@@ -9,17 +9,23 @@ import (
 
 // These tests check when a partition without a state znode counts as the controller's pending work.
 // They change a testTree (see fixture_test.go), which has the topics t and u on brokers 1 to 3.
-// The topic v is new.
+// The topic v is new. A test's writes are dated hourAgo, unless it sets writeTime.
 
 var (
 	createT = TaskID{Kind: CreateTopic, Topic: "t"}
 	createV = TaskID{Kind: CreateTopic, Topic: "v"}
 )
 
-// A case without want expects no task. A task is momentary if its state znode may have been removed
-// by hand, so that it counts as pending only while it is very recent.
+// A case without want expects no task. A task's readyAt is the time from which the controller could
+// have done it. Two flags say that a delay may not be the controller's fault:
+//
+//   - momentary: the znodes are normal only for a moment. If they last, somebody has probably removed
+//     a znode by hand.
+//   - mayBeRecreated: the controller may be ignoring the topic because it remembers an earlier one of
+//     the same name.
 func TestListBacklogCreation(t *testing.T) {
-	doLaterWork := func(tree *testTree) {
+	// An hour after the creation, the controller elects a leader for another topic.
+	controllerMovesOn := func(tree *testTree) {
 		tree.writeTime = ago(time.Minute)
 		tree.setLeaderAndISR("u", 2, "1,2,3")
 	}
@@ -35,6 +41,7 @@ func TestListBacklogCreation(t *testing.T) {
 			setup: func(tree *testTree) { tree.assign("v", `"0":[4]`) },
 		},
 		{
+			// A client writes a topic's config just before the topic.
 			name:  "config without a topic",
 			setup: func(tree *testTree) { tree.put(model.TopicConfigPath("v"), `{"version":1,"config":{}}`) },
 			want:  &Task{TaskID: createV, readyAt: hourAgo, momentary: true},
@@ -43,7 +50,7 @@ func TestListBacklogCreation(t *testing.T) {
 			name: "controller has passed over a new topic",
 			setup: func(tree *testTree) {
 				tree.assign("v", `"0":[1,2]`)
-				doLaterWork(tree)
+				controllerMovesOn(tree)
 			},
 			want: &Task{TaskID: createV, readyAt: hourAgo, mayBeRecreated: true},
 		},
@@ -53,10 +60,11 @@ func TestListBacklogCreation(t *testing.T) {
 			want:  &Task{TaskID: createT, readyAt: hourAgo},
 		},
 		{
+			// The topic is an old one, so it was not recreated.
 			name: "controller has passed over an added partition",
 			setup: func(tree *testTree) {
 				tree.assign("t", `"0":[1,2,3],"1":[1,2]`)
-				doLaterWork(tree)
+				controllerMovesOn(tree)
 			},
 			want: &Task{TaskID: createT, readyAt: hourAgo},
 		},
@@ -68,6 +76,7 @@ func TestListBacklogCreation(t *testing.T) {
 			},
 		},
 		{
+			// Brokers create a log only after the state is written, so there was one.
 			name: "broker already has the log",
 			setup: func(tree *testTree) {
 				tree.assign("v", `"0":[1,2]`)
@@ -80,7 +89,7 @@ func TestListBacklogCreation(t *testing.T) {
 			name: "topic has lost a znode, but no broker has the log",
 			setup: func(tree *testTree) {
 				tree.assign("v", `"0":[1,2]`)
-				tree.Pruned["v"] = true
+				tree.recordRemovalBelow("v")
 				tree.queryBrokers()
 			},
 			want: &Task{TaskID: createV, readyAt: hourAgo},
@@ -94,12 +103,15 @@ func TestListBacklogCreation(t *testing.T) {
 			setup: func(tree *testTree) {
 				tree.assign("t", `"0":[1,2,3]`)
 				tree.Znodes.Remove(t0StatePath)
-				tree.Pruned["t"] = true
+				tree.recordRemovalBelow("t")
 			},
 			want: &Task{TaskID: createT, readyAt: hourAgo, momentary: true},
 		},
 	})
 }
+
+// recordRemovalBelow makes the snapshot show that a znode below the topic's was once deleted.
+func (tree *testTree) recordRemovalBelow(topic string) { tree.Pruned[topic] = true }
 
 func TestCreationWaitRestartsAtTopicsFirstZnode(t *testing.T) {
 	tree := newTestTree()
@@ -122,6 +134,7 @@ func TestCreationWaitIgnoresWritesToOlderPartitions(t *testing.T) {
 }
 
 // A controller that remembers an earlier topic ignores the new one, so it must not be blamed for that.
+// The hour-old creation is NotPending while that may be the cause, and otherwise Stuck.
 func TestCreationOfRecreatedTopicMayBeIgnored(t *testing.T) {
 	tests := []struct {
 		name  string
@@ -146,11 +159,18 @@ func TestCreationOfRecreatedTopicMayBeIgnored(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			s := clusterAfter(func(tree *testTree) { tree.recreateTopic("t") }, tt.setup)
-			s.NoteEnded(Incarnation{Topic: "t", Czxid: 1})
 
-			backlog := s.listBacklog().withStatuses(&s.timing)
+			backlog := backlogKnowingEarlierTopic(s, "t")
 
 			checkEqual(t, "status", backlog.Status(createT), tt.want)
 		})
 	}
+}
+
+// backlogKnowingEarlierTopic tells s that kstate saw an earlier topic of the given name, and works out
+// the backlog anew.
+func backlogKnowingEarlierTopic(s *Cluster, topic string) Backlog {
+	const oldestCzxid = 1
+	s.NoteEnded(Incarnation{Topic: topic, Czxid: oldestCzxid})
+	return s.listBacklog().withStatuses(&s.timing)
 }

@@ -4,30 +4,33 @@ import "testing"
 
 // These tests cover the kinds of task whose status has rules of its own.
 // Unless a case gives other circumstances, kstate has been watching an idle controller (see
-// backlog_status_helpers_test.go). A task is late after 90 seconds, and overdue after 10 minutes.
+// backlog_status_helpers_test.go). The statuses are:
+//
+//   - InProgress: the task is recent, or waits its turn behind other work.
+//   - Neglected: a dead leader has not been replaced for 10 seconds.
+//   - Stuck: the controller has done nothing for 90 seconds.
+//   - AgeUnknown: there is no timestamp to go by.
+//   - NotPending: the controller is not to blame, however old the task is.
+//
+// The controller is in doubt if the task is a reason to suspect that it has stopped.
 
-// Some delays are not the controller's fault, so the task is not counted as pending. A state that should
-// be momentary means damage if it lasts. And the controller may ignore a recreated topic for good.
-func TestStatusOfTaskWithAnotherPossibleCause(t *testing.T) {
+// A momentary task stands for znodes that are normal only for a moment, such as a config without its
+// topic. After 3 seconds they count as damage, which is not the controller's work.
+func TestStatusOfMomentaryTask(t *testing.T) {
 	momentary := func(readyAt int64) Task { return Task{TaskID: deleteT, readyAt: readyAt, momentary: true} }
+
+	runStatusTests(t, []statusTest{
+		{name: "new", task: momentary(secondAgo), want: InProgress},
+		{name: "lasting", task: momentary(halfMinuteAgo), want: NotPending},
+		{name: "dated in the future", task: momentary(inAnHour), want: NotPending},
+	})
+}
+
+// A working controller may ignore a recreated topic for good. So such a task is never Stuck.
+func TestStatusOfTaskWithAnotherPossibleCause(t *testing.T) {
 	recreated := Task{TaskID: deleteT, readyAt: twoMinutesAgo, mayBeRecreated: true}
 
 	runStatusTests(t, []statusTest{
-		{
-			name: "momentary and new",
-			task: momentary(secondAgo),
-			want: InProgress,
-		},
-		{
-			name: "momentary but lasting",
-			task: momentary(halfMinuteAgo),
-			want: NotPending,
-		},
-		{
-			name: "momentary and in the future",
-			task: momentary(inAnHour),
-			want: NotPending,
-		},
 		{
 			name:  "recreated, controller is busy",
 			task:  recreated,
@@ -42,13 +45,14 @@ func TestStatusOfTaskWithAnotherPossibleCause(t *testing.T) {
 	})
 }
 
-// A creation is never overdue, because the diagnostic rules report its possible causes.
+// A busy controller is blamed for other tasks that it passes over for 10 minutes, but not for a
+// creation. That has other possible causes, which kstate reports separately.
 func TestStatusOfCreation(t *testing.T) {
 	creation := func(readyAt int64) Task { return Task{TaskID: TaskID{Kind: CreateTopic}, readyAt: readyAt} }
 
 	runStatusTests(t, []statusTest{
 		{
-			name: "late, controller is idle",
+			name: "controller is idle",
 			task: creation(twoMinutesAgo),
 			want: Stuck,
 		},
@@ -67,12 +71,14 @@ func TestStatusOfDeadLeader(t *testing.T) {
 
 	runStatusTests(t, []statusTest{
 		{
+			// One read is too little to doubt the controller.
 			name:  "first read",
 			task:  replaceBroker,
 			given: circumstances{firstRead: true},
 			want:  AgeUnknown,
 		},
 		{
+			// The dead broker is still the leader a few seconds later.
 			name:                  "second read",
 			task:                  replaceBroker,
 			want:                  AgeUnknown,

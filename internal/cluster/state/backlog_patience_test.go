@@ -9,7 +9,14 @@ import (
 
 // After a failover, a broker failure or a restart, the controller gets a few seconds to react before
 // kstate judges it. Patience names the work that it is being given time for. These tests check when
-// that time begins and ends (see DefaultTimeouts), on a testTree (see fixture_test.go).
+// that time begins and ends, on a testTree (see fixture_test.go).
+
+// How long kstate is patient.
+const (
+	takeoverLimit = 30 * time.Second // for a new controller to take over
+	electionLimit = 10 * time.Second // to replace a dead leader, or to elect a broker that has returned
+	recheckLimit  = 3 * time.Second  // after the controller or a follower has gone
+)
 
 func checkPatience(t *testing.T, when string, backlog *Backlog, want Patience) {
 	t.Helper()
@@ -33,6 +40,12 @@ func TestPatience(t *testing.T) {
 		tree.setLeaderAndISR("t", model.NoLeader, "3")
 		tree.registerBroker(3)
 	}
+	recreatePartitionZnodes := func(tree *testTree) {
+		tree.Znodes.Remove(model.TopicPartitionsPath("t"))
+		tree.put(model.TopicPartitionsPath("t"), "")
+	}
+	editControllerZnodeTwice := func(tree *testTree) { tree.Znodes.Edit(model.ControllerPath).Version = 2 }
+	reportNoLogs := func(tree *testTree) { tree.queryBrokers() } // the responses list none by default
 
 	tests := []struct {
 		name  string
@@ -43,13 +56,13 @@ func TestPatience(t *testing.T) {
 		{
 			name:  "new controller with a dead leader",
 			setup: failOverWithDeadLeader,
-			age:   29 * time.Second,
+			age:   takeoverLimit - time.Second,
 			want:  ForTakeover,
 		},
 		{
 			name:  "new controller's time is up",
 			setup: failOverWithDeadLeader,
-			age:   30 * time.Second,
+			age:   takeoverLimit,
 			want:  NoPatience,
 		},
 		{
@@ -73,16 +86,16 @@ func TestPatience(t *testing.T) {
 				tree.setLeaderAndISR("t", model.NoLeader, "3")
 				tree.failOver()
 			},
-			age:  20 * time.Second,
+			age:  2 * electionLimit,
 			want: ForTakeover,
 		},
 		{
+			// Neither the takeover nor a restart can explain why it has no leader.
 			name: "leaderless partition is newer than the controller and the brokers",
 			setup: func(tree *testTree) {
 				tree.registerBroker(3)
 				tree.failOver()
-				tree.Znodes.Remove(model.TopicPartitionsPath("t"))
-				tree.put(model.TopicPartitionsPath("t"), "")
+				recreatePartitionZnodes(tree)
 				tree.setLeaderAndISR("t", model.NoLeader, "3")
 			},
 			age:  time.Second,
@@ -92,7 +105,7 @@ func TestPatience(t *testing.T) {
 			name: "controller znode was edited",
 			setup: func(tree *testTree) {
 				failOverWithDeadLeader(tree)
-				tree.Znodes.Edit(model.ControllerPath).Version = 2
+				editControllerZnodeTwice(tree)
 			},
 			age:  5 * time.Second,
 			want: NoPatience,
@@ -118,20 +131,20 @@ func TestPatience(t *testing.T) {
 		{
 			name:  "broker has returned",
 			setup: restartLastInSyncBroker,
-			age:   9 * time.Second,
+			age:   electionLimit - time.Second,
 			want:  ForReturn,
 		},
 		{
 			name:  "returned broker was not elected in time",
 			setup: restartLastInSyncBroker,
-			age:   10 * time.Second,
+			age:   electionLimit,
 			want:  NoPatience,
 		},
 		{
 			name: "broker has returned without its log",
 			setup: func(tree *testTree) {
 				restartLastInSyncBroker(tree)
-				tree.queryBrokers()
+				reportNoLogs(tree)
 			},
 			age:  time.Second,
 			want: NoPatience,
@@ -155,12 +168,14 @@ func TestPatienceForVacancyRequiresSeeingControllerGo(t *testing.T) {
 
 	watched := newTestTree().cluster()
 	tickAt(watched, testNow)
+
+	const seenGoneAt = testNow + 10_000 // kstate has been watching for a while
 	watched.Apply(controllerGone)
-	tickAt(watched, testNow+10_000)
+	tickAt(watched, seenGoneAt)
 	checkPatience(t, "just after the controller has gone", watched.Backlog(), ForVacancy)
 
-	tickAt(watched, testNow+13_000)
-	checkPatience(t, "3s later", watched.Backlog(), NoPatience)
+	tickAt(watched, seenGoneAt+recheckLimit.Milliseconds())
+	checkPatience(t, "at the limit", watched.Backlog(), NoPatience)
 
 	openedLater := newTestTree().cluster()
 	openedLater.Apply(controllerGone)
@@ -175,10 +190,10 @@ func TestPatienceForBrokerFailureExpires(t *testing.T) {
 		downFor time.Duration // since kstate saw broker 3 go
 		want    Patience
 	}{
-		{name: "follower has just gone", leader: 1, downFor: 2 * time.Second, want: ForFailure},
-		{name: "follower stays down for a recheck", leader: 1, downFor: 3 * time.Second, want: NoPatience},
-		{name: "leader has gone", leader: 3, downFor: 9 * time.Second, want: ForFailure},
-		{name: "leader was not replaced in time", leader: 3, downFor: 10 * time.Second, want: NoPatience},
+		{name: "follower has just gone", leader: 1, downFor: recheckLimit - time.Second, want: ForFailure},
+		{name: "follower stays down for a recheck", leader: 1, downFor: recheckLimit, want: NoPatience},
+		{name: "leader has gone", leader: 3, downFor: electionLimit - time.Second, want: ForFailure},
+		{name: "leader was not replaced in time", leader: 3, downFor: electionLimit, want: NoPatience},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -197,19 +212,30 @@ func TestPatienceForBrokerFailureExpires(t *testing.T) {
 }
 
 func TestPatienceIgnoresEventsThatDoNotApply(t *testing.T) {
-	// listBacklog makes the index only if there is a controller to do the work.
-	withController := Backlog{index: map[TaskID]int{}}
+	withController := newTestTree().cluster().listBacklog() // a healthy cluster, without tasks
 	withoutController := Backlog{}
-	justDeparted := map[int32]int64{3: testNow}
+	broker3JustDied := map[int32]int64{3: testNow}
 
 	tests := []struct {
 		name    string
 		backlog Backlog
 		timing  Timing
 	}{
-		{"broker was down at the first read", withController, Timing{Departed: justDeparted, Watched: false}},
-		{"no controller can handle the failure", withoutController, Timing{Departed: justDeparted, Watched: true}},
-		{"vacancy has been filled", withController, Timing{Vacated: testNow, Watched: true}},
+		{
+			name:    "broker was down at the first read",
+			backlog: withController,
+			timing:  Timing{Departed: broker3JustDied, Watched: false},
+		},
+		{
+			name:    "no controller can handle the failure",
+			backlog: withoutController,
+			timing:  Timing{Departed: broker3JustDied, Watched: true},
+		},
+		{
+			name:    "controller has just gone, but there is a new one",
+			backlog: withController,
+			timing:  Timing{Vacated: testNow, Watched: true},
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

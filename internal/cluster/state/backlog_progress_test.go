@@ -11,28 +11,33 @@ import (
 // These tests check what counts as evidence that the controller is working or has stopped. Most use
 // a testTree (see fixture_test.go), whose writes are an hour old unless the test sets writeTime.
 
+// servedSince compares a backlog with an earlier one. It reports whether the controller has served any
+// task in between, and since when the oldest such task had been ready.
 func TestServedSinceReturnsOldestKnownReadyTime(t *testing.T) {
 	const unknown = 0
 	earlier := &Backlog{tasks: []Task{{readyAt: 30}, {readyAt: 10}, {readyAt: 20}, {readyAt: unknown}}}
-	var later Backlog
+	var allDone Backlog
 
-	got, _ := later.servedSince(earlier)
+	oldestReady, _ := allDone.servedSince(earlier)
 
-	checkEqual(t, "oldest ready time", got, 10)
+	checkEqual(t, "oldest ready time", oldestReady, 10)
 }
 
-// A client can end a momentary task, for example by removing the topic config that it has written.
-// So the end of such a task doesn't show that the controller works.
+// A momentary task stands for znodes that are normal only for a moment, such as a config without its
+// topic. A client can end it by removing them, so its end doesn't show that the controller works.
 func TestServedSinceIgnoresMomentaryTasks(t *testing.T) {
-	var later Backlog
+	withOrdinaryTask := &Backlog{tasks: []Task{{momentary: false}}}
+	withMomentaryTask := &Backlog{tasks: []Task{{momentary: true}}}
+	var allDone Backlog
 
-	_, served := later.servedSince(&Backlog{tasks: []Task{{momentary: false}}})
+	_, served := allDone.servedSince(withOrdinaryTask)
 	checkEqual(t, "served after an ordinary task has ended", served, true)
 
-	_, served = later.servedSince(&Backlog{tasks: []Task{{momentary: true}}})
+	_, served = allDone.servedSince(withMomentaryTask)
 	checkEqual(t, "served after a momentary task has ended", served, false)
 }
 
+// A deletion has waited for an hour. The only recent write is a leader's, as its notification shows.
 func TestLeadersISRWriteIsNotControllerProgress(t *testing.T) {
 	tree := newTestTree()
 	tree.markForDeletion("t")
@@ -95,8 +100,11 @@ func TestPiledUpWorkBlamesControllerOnlyWithoutTimestamps(t *testing.T) {
 }
 
 // A finished deletion leaves no timestamp, so it takes two snapshots to see the queue of deletions
-// advance. Between them, u is deleted while t has waited for an hour.
+// advance. Between them, u is deleted while t has waited for an hour. If u's request was much newer,
+// the controller has passed over t.
 func TestFinishedDeletionShowsThatQueueAdvances(t *testing.T) {
+	deletionOfT := TaskID{Kind: DeleteTopic, Topic: "t"}
+
 	tests := []struct {
 		name         string
 		uRequestedAt int64
@@ -117,18 +125,25 @@ func TestFinishedDeletionShowsThatQueueAdvances(t *testing.T) {
 			second.Znodes.Remove(model.TopicPath("u"))
 			second.Znodes.Remove(model.DeleteTopicPath("u"))
 
-			// A command reads the cluster twice and compares the backlogs.
-			reread := ClusterOf(second)
-			reread.CompareWith(ClusterOf(first).Backlog())
-			checkEqual(t, "status after CompareWith", reread.Backlog().Status(deleteT), tt.want)
-
-			// The dashboard keeps one cluster up to date.
-			const supervised = false
-			watched := ClusterOf(first)
-			watched.Tick(ago(time.Minute), DefaultTimeouts, supervised)
-			watched.MoveTo(&first.Znodes, second)
-			watched.Tick(testNow, DefaultTimeouts, supervised)
-			checkEqual(t, "status after Tick", watched.Backlog().Status(deleteT), tt.want)
+			checkEqual(t, "status after two reads", backlogAfterTwoReads(first, second).Status(deletionOfT), tt.want)
+			checkEqual(t, "status after watching", backlogAfterWatching(first, second).Status(deletionOfT), tt.want)
 		})
 	}
+}
+
+// backlogAfterTwoReads returns the backlog as a command sees it, which compares two separate reads.
+func backlogAfterTwoReads(first, second *Snapshot) *Backlog {
+	s := ClusterOf(second)
+	s.CompareWith(ClusterOf(first).Backlog())
+	return s.Backlog()
+}
+
+// backlogAfterWatching returns the backlog as the dashboard sees it, which keeps one cluster up to
+// date. The znodes change from first to second within the last minute.
+func backlogAfterWatching(first, second *Snapshot) *Backlog {
+	s := ClusterOf(first)
+	tickAt(s, ago(time.Minute))
+	s.MoveTo(&first.Znodes, second)
+	tickAt(s, testNow)
+	return s.Backlog()
 }

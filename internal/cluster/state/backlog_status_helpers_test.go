@@ -8,8 +8,8 @@ import (
 
 // This file runs the tables in the backlog_judge*_test.go files.
 
-// Points in time for those tables. A task is late after Timeouts.StuckAfter (90 seconds), and
-// overdue after Timeouts.OverdueAfter (10 minutes).
+// Points in time for those tables. A task is late after Timeouts.StuckAfter (90 seconds). Behind
+// a busy controller, it may wait for Timeouts.OverdueAfter (10 minutes).
 var (
 	secondAgo          = ago(time.Second)
 	halfMinuteAgo      = ago(30 * time.Second)
