@@ -9,6 +9,9 @@ import (
 // If a topic deletion is interrupted, the last copies of the records are on the brokers that missed it:
 // the holders. Here that is broker 3, which is down. A LossTracker must remember it, and report a
 // suspected loss once the deletion marker is gone. The changes come from half_deleted_fixture_test.go.
+//
+// Brokers 1 and 2 are up, so the deletion is taken to have emptied their logs. The loss's fate is
+// StillQueued while the controller that began the deletion is in office, and Forgotten after a failover.
 
 // newBegunDeletionSnapshot returns a cluster in controller epoch 1 that has no deletion marker yet. t-0
 // has no leader and only broker 2 in its ISR. Broker 1 is up too, and broker 3 is down.
@@ -17,137 +20,135 @@ func newBegunDeletionSnapshot() *Snapshot {
 	return snapshotAfter(newHalfDeletedSnapshot(), forgetAnswers, electInEpoch(1), writeState(leaderless))
 }
 
-// A trackedDeletion is a begun deletion that a LossTracker watches.
-type trackedDeletion struct {
-	snap    *Snapshot
-	tracker LossTracker
-	losses  []Loss // as of the last observation
+// lossesAfter starts from a begun deletion. It makes each group of changes, and then shows the cluster
+// to a LossTracker. It returns the losses that the tracker reports in the end.
+func lossesAfter(observations [][]snapshotChange) []Loss {
+	snap := newBegunDeletionSnapshot()
+	var tracker LossTracker
+	var losses []Loss
+	for _, changes := range observations {
+		snap = snapshotAfter(snap, changes...)
+		cluster := ClusterOf(snap)
+		showToTracker(&tracker, cluster)
+		losses = tracker.Losses(cluster, testNow)
+	}
+	return losses
 }
 
-func newTrackedDeletion() *trackedDeletion { return &trackedDeletion{snap: newBegunDeletionSnapshot()} }
+var electNextController = electInEpoch(2)
 
-// observeAfter makes the changes, and then shows the cluster to the tracker.
-func (d *trackedDeletion) observeAfter(changes ...snapshotChange) {
-	d.snap = snapshotAfter(d.snap, changes...)
-	cluster := ClusterOf(d.snap)
-	d.tracker.NoteDeletions(cluster, nil, testNow)
-	d.losses = d.tracker.Losses(cluster, testNow)
+// nextControllerElects writes the state with which the next controller gives t-0 a leader.
+func nextControllerElects(leader int32, isr []int32) snapshotChange {
+	return writeState(stateZnode{leader: leader, isr: isr, controllerEpoch: 2, leaderEpoch: 2, version: 2})
+}
+
+// electBroker2 is an ordinary election, which leaves the emptied broker 2 alone in the ISR.
+var electBroker2 = nextControllerElects(2, []int32{2})
+
+// rejoinISR writes the state with which broker 2, once elected, adds a follower to the ISR. A leader's
+// write raises the znode's version but not the leader epoch, which is how the tracker recognizes it.
+func rejoinISR(follower int32) snapshotChange {
+	return writeState(stateZnode{leader: 2, isr: []int32{2, follower}, controllerEpoch: 2, leaderEpoch: 2, version: 3})
 }
 
 func TestLossTrackerFollowsInterruptedDeletion(t *testing.T) {
-	failOver := electInEpoch(2)
+	noChange := func(*Snapshot) {}
 
-	// These are later states of t-0. The version exceeds the leader epoch once the leader has written one.
-	electBroker2 := writeStateInEpoch2(stateZnode{leader: 2, isr: []int32{2}, version: 2})
-	broker1Rejoins := writeStateInEpoch2(stateZnode{leader: 2, isr: []int32{2, 1}, version: 3})
-	broker3Rejoins := writeStateInEpoch2(stateZnode{leader: 2, isr: []int32{2, 3}, version: 3})
-	restoreISR := writeStateInEpoch2(stateZnode{leader: 1, isr: []int32{1, 2}, version: 2})
-	shrinkToHolder := writeState(stateZnode{
-		leader: model.NoLeader, isr: []int32{3}, controllerEpoch: 1, leaderEpoch: 1, version: 2,
-	})
+	tests := []struct {
+		name         string
+		observations [][]snapshotChange
+		wantFate     DeletionFate
+	}{
+		{
+			name:         "marker is removed",
+			observations: [][]snapshotChange{{addMarker}, {removeMarker}},
+			wantFate:     StillQueued,
+		},
+		{
+			name:         "new controller elects an emptied replica",
+			observations: [][]snapshotChange{{addMarker}, {removeMarker, electNextController, electBroker2}},
+			wantFate:     Forgotten,
+		},
+		{
+			name:         "marker was never seen",
+			observations: [][]snapshotChange{{noChange}, {electNextController}, {electBroker2}},
+			wantFate:     Forgotten,
+		},
+		{
+			name:         "emptied replica goes down later",
+			observations: [][]snapshotChange{{addMarker}, {stopBroker(2)}, {removeMarker, electNextController}},
+			wantFate:     Forgotten,
+		},
+		{
+			name:         "emptied follower has rejoined",
+			observations: [][]snapshotChange{{addMarker}, {removeMarker, electNextController, rejoinISR(1)}},
+			wantFate:     Forgotten,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			losses := lossesAfter(tt.observations)
 
-	t.Run("deletion is merely blocked", func(t *testing.T) {
-		deletion := newTrackedDeletion()
-
-		deletion.observeAfter(addMarker)
-
-		checkNoSuspectedLoss(t, deletion.losses)
-	})
-
-	t.Run("marker is removed", func(t *testing.T) {
-		deletion := newTrackedDeletion()
-
-		deletion.observeAfter(addMarker)
-		deletion.observeAfter(removeMarker)
-
-		checkSuspectedLoss(t, deletion.losses, StillQueued, []int32{3})
-	})
-
-	t.Run("new controller elects an emptied replica", func(t *testing.T) {
-		deletion := newTrackedDeletion()
-
-		deletion.observeAfter(addMarker)
-		deletion.observeAfter(removeMarker, failOver, electBroker2)
-
-		checkSuspectedLoss(t, deletion.losses, Forgotten, []int32{3})
-	})
-
-	t.Run("marker was never seen", func(t *testing.T) {
-		deletion := newTrackedDeletion()
-
-		deletion.observeAfter() // no change
-		deletion.observeAfter(failOver)
-		deletion.observeAfter(electBroker2)
-
-		checkSuspectedLoss(t, deletion.losses, Forgotten, []int32{3})
-	})
-
-	t.Run("emptied replica goes down later", func(t *testing.T) {
-		deletion := newTrackedDeletion()
-
-		deletion.observeAfter(addMarker)
-		deletion.observeAfter(stopBroker(2))
-		deletion.observeAfter(removeMarker, failOver)
-
-		checkSuspectedLoss(t, deletion.losses, Forgotten, []int32{3})
-	})
-
-	t.Run("emptied follower has rejoined", func(t *testing.T) {
-		deletion := newTrackedDeletion()
-
-		deletion.observeAfter(addMarker)
-		deletion.observeAfter(removeMarker, failOver, broker1Rejoins)
-
-		checkSuspectedLoss(t, deletion.losses, Forgotten, []int32{3})
-	})
-
-	t.Run("holder has rejoined", func(t *testing.T) {
-		deletion := newTrackedDeletion()
-
-		deletion.observeAfter(addMarker)
-		deletion.observeAfter(removeMarker, failOver, electBroker2)
-		deletion.observeAfter(broker3Rejoins)
-
-		checkNoSuspectedLoss(t, deletion.losses)
-	})
-
-	t.Run("deletion is cancelled, with only the holder in the ISR", func(t *testing.T) {
-		deletion := newTrackedDeletion()
-
-		deletion.observeAfter(addMarker)
-		deletion.observeAfter(removeMarker, failOver, shrinkToHolder)
-
-		checkNoSuspectedLoss(t, deletion.losses)
-	})
-
-	t.Run("deletion is abandoned in time", func(t *testing.T) {
-		deletion := newTrackedDeletion()
-
-		deletion.observeAfter(addMarker)
-		deletion.observeAfter(removeMarker, failOver, restoreISR)
-
-		checkNoSuspectedLoss(t, deletion.losses)
-	})
-
-	t.Run("deletion finishes", func(t *testing.T) {
-		deletion := newTrackedDeletion()
-
-		deletion.observeAfter(addMarker)
-		deletion.observeAfter(removeTopicZnode)
-
-		checkNoSuspectedLoss(t, deletion.losses)
-	})
-
-	t.Run("takeover explains the missing leader", func(t *testing.T) {
-		deletion := newTrackedDeletion()
-
-		deletion.observeAfter(setClockJustAfterFirstElection)
-		deletion.observeAfter(failOver, electBroker2)
-
-		checkNoSuspectedLoss(t, deletion.losses)
-	})
+			if len(losses) == 0 {
+				t.Fatal("got no loss, want one")
+			}
+			checkEqual(t, "fate", losses[0].Deletion, tt.wantFate)
+			checkEqual(t, "holders", losses[0].Holders, []int32{3})
+		})
+	}
 }
 
+func TestLossTrackerReportsNothingIfNoRecordsAreAtRisk(t *testing.T) {
+	removeTopic := func(snap *Snapshot) { snap.Znodes.Remove(model.TopicPath("t")) }
+	restoreFormerISR := nextControllerElects(1, []int32{1, 2})
+	leaveOnlyHolderInISR := writeState(stateZnode{
+		leader: model.NoLeader, isr: []int32{3}, controllerEpoch: 1, leaderEpoch: 1, version: 2,
+	})
+	setClockToFirstTakeover := func(snap *Snapshot) {
+		const justAfterElection = 3 // in Unix milliseconds; electInEpoch(1) dates the election at 1
+		snap.Timing = Timing{Timeouts: DefaultTimeouts, Now: justAfterElection}
+	}
+
+	tests := []struct {
+		name         string
+		observations [][]snapshotChange
+	}{
+		{
+			name:         "deletion is merely blocked",
+			observations: [][]snapshotChange{{addMarker}},
+		},
+		{
+			// Its log now matches the leader's, so there is nothing left to save.
+			name:         "holder has rejoined",
+			observations: [][]snapshotChange{{addMarker}, {removeMarker, electNextController, electBroker2}, {rejoinISR(3)}},
+		},
+		{
+			// Only the holder can be elected.
+			name:         "deletion is cancelled, with only the holder in the ISR",
+			observations: [][]snapshotChange{{addMarker}, {removeMarker, electNextController, leaveOnlyHolderInISR}},
+		},
+		{
+			// An election would leave the leader alone in the ISR, so the former ISR was restored.
+			name:         "deletion is abandoned in time",
+			observations: [][]snapshotChange{{addMarker}, {removeMarker, electNextController, restoreFormerISR}},
+		},
+		{
+			name:         "deletion finishes",
+			observations: [][]snapshotChange{{addMarker}, {removeTopic}},
+		},
+		{
+			name:         "takeover explains the missing leader",
+			observations: [][]snapshotChange{{setClockToFirstTakeover}, {electNextController, electBroker2}},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			checkEqual(t, "losses", lossesAfter(tt.observations), nil)
+		})
+	}
+}
+
+// If kstate is the controller, its in-memory state shows whether any broker has deleted a log.
 func TestLossTrackerTrustsOwnControllerThatDeletedNothing(t *testing.T) {
 	marked := snapshotAfter(newBegunDeletionSnapshot(), addMarker)
 	controllerState := ClusterOf(marked).View() // no replica is in ReplicaDeletionSuccessful
@@ -157,31 +158,4 @@ func TestLossTrackerTrustsOwnControllerThatDeletedNothing(t *testing.T) {
 	unmarked := snapshotAfter(marked, removeMarker)
 
 	checkEqual(t, "losses", tracker.Losses(ClusterOf(unmarked), testNow), nil)
-}
-
-func writeStateInEpoch2(state stateZnode) snapshotChange {
-	state.controllerEpoch = 2
-	state.leaderEpoch = 2
-	return writeState(state)
-}
-
-func removeTopicZnode(snap *Snapshot) { snap.Znodes.Remove(model.TopicPath("t")) }
-
-func setClockJustAfterFirstElection(snap *Snapshot) {
-	const firstElectionMillis = 1
-	snap.Timing = Timing{Timeouts: DefaultTimeouts, Now: firstElectionMillis + 2}
-}
-
-func checkSuspectedLoss(t *testing.T, losses []Loss, wantFate DeletionFate, wantHolders []int32) {
-	t.Helper()
-	if len(losses) == 0 {
-		t.Fatal("got no loss, want one")
-	}
-	checkEqual(t, "fate", losses[0].Deletion, wantFate)
-	checkEqual(t, "holders", losses[0].Holders, wantHolders)
-}
-
-func checkNoSuspectedLoss(t *testing.T, losses []Loss) {
-	t.Helper()
-	checkEqual(t, "losses", losses, nil)
 }

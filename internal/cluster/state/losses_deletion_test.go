@@ -11,8 +11,19 @@ import (
 // holders. A LossTracker must remember them, and report a suspected loss once the marker is gone.
 // These tests check when it suspects a deletion. In a testTree (fixture_test.go), t-0 is on brokers 1 to 3.
 
-// In each case, t-0 has no leader and only broker 2 in its ISR. After the tracker has seen that, any
-// marker is removed and the controller changes.
+// showToTracker lets tracker look for deletions in a cluster whose controller is not kstate's own.
+func showToTracker(tracker *LossTracker, s *Cluster) {
+	var unknownControllerState *model.View
+	tracker.NoteDeletions(s, unknownControllerState, testNow)
+}
+
+// A deletion leaves each partition with no leader and one replica in its ISR. In each case, t-0 looks
+// like that, with broker 2 in the ISR. After the tracker has seen it, any marker is removed and the
+// controller changes.
+//
+// Without a marker, something else may explain the missing leader: broker 2 is down, has restarted or
+// has a failed log directory, or the controller is still taking over. If nothing does, the holders are
+// the brokers that are down.
 func TestLossTrackerSuspectsDeletionOnlyWithoutAnotherExplanation(t *testing.T) {
 	tests := []struct {
 		name        string
@@ -27,6 +38,7 @@ func TestLossTrackerSuspectsDeletionOnlyWithoutAnotherExplanation(t *testing.T) 
 			wantHolders: []int32{3},
 		},
 		{
+			// Any broker outside the ISR may hang, and so have missed the deletion.
 			name:        "no explanation, and no broker is down",
 			setUp:       func(*testTree) {},
 			wantHolders: []int32{1, 3},
@@ -41,7 +53,7 @@ func TestLossTrackerSuspectsDeletionOnlyWithoutAnotherExplanation(t *testing.T) 
 			name: "in-sync broker has restarted",
 			setUp: func(tree *testTree) {
 				tree.killBroker(3)
-				tree.restartMinuteAgo(2)
+				tree.restartAfterLastWrite(2)
 			},
 		},
 		{
@@ -61,27 +73,30 @@ func TestLossTrackerSuspectsDeletionOnlyWithoutAnotherExplanation(t *testing.T) 
 			},
 		},
 		{
+			// The restart explains t-0, and broker 3's death explains t-1.
 			name: "second partition's ISR is down",
 			setUp: func(tree *testTree) {
 				tree.addLeaderlessT1WithISR("3")
 				tree.killBroker(3)
-				tree.restartMinuteAgo(2)
+				tree.restartAfterLastWrite(2)
 			},
 		},
 		{
+			// The restart explains t-0, and t-1 doesn't look deleted.
 			name: "second partition has a larger ISR",
 			setUp: func(tree *testTree) {
 				tree.addLeaderlessT1WithISR("1,3")
 				tree.killBroker(3)
-				tree.restartMinuteAgo(2)
+				tree.restartAfterLastWrite(2)
 			},
 		},
 		{
+			// The restart explains t-0, but broker 1 could lead t-1.
 			name: "second partition has no explanation",
 			setUp: func(tree *testTree) {
 				tree.addLeaderlessT1WithISR("1")
 				tree.killBroker(3)
-				tree.restartMinuteAgo(2)
+				tree.restartAfterLastWrite(2)
 			},
 			wantHolders: []int32{3},
 		},
@@ -90,11 +105,12 @@ func TestLossTrackerSuspectsDeletionOnlyWithoutAnotherExplanation(t *testing.T) 
 			setUp: func(tree *testTree) {
 				tree.markForDeletion("t")
 				tree.killBroker(3)
-				tree.restartMinuteAgo(2)
+				tree.restartAfterLastWrite(2)
 			},
 			wantHolders: []int32{3},
 		},
 		{
+			// Any broker may be slow to delete its log.
 			name: "marker, and no broker is down",
 			setUp: func(tree *testTree) {
 				tree.markForDeletion("t")
@@ -102,6 +118,7 @@ func TestLossTrackerSuspectsDeletionOnlyWithoutAnotherExplanation(t *testing.T) 
 			wantHolders: []int32{1, 2, 3},
 		},
 		{
+			// So the deletion has not begun.
 			name: "marker, but the ISR has not shrunk",
 			setUp: func(tree *testTree) {
 				tree.markForDeletion("t")
@@ -116,7 +133,7 @@ func TestLossTrackerSuspectsDeletionOnlyWithoutAnotherExplanation(t *testing.T) 
 			tree.setLeaderAndISR("t", model.NoLeader, "2")
 			tt.setUp(tree)
 			var tracker LossTracker
-			tracker.NoteDeletions(tree.cluster(), nil, testNow)
+			showToTracker(&tracker, tree.cluster())
 
 			tree.unmarkForDeletion("t")
 			tree.failOver()
@@ -130,7 +147,8 @@ func TestLossTrackerSuspectsDeletionOnlyWithoutAnotherExplanation(t *testing.T) 
 	}
 }
 
-func (tree *testTree) restartMinuteAgo(broker int32) {
+// restartAfterLastWrite restarts a broker long after the partition states were written.
+func (tree *testTree) restartAfterLastWrite(broker int32) {
 	tree.writeTime = ago(time.Minute)
 	tree.registerBroker(broker)
 }
@@ -142,7 +160,10 @@ func (tree *testTree) addLeaderlessT1WithISR(isr string) {
 		`{"controller_epoch":1,"leader":-1,"version":1,"leader_epoch":0,"isr":[`+isr+`]}`)
 }
 
+// In each case, a deletion begins while broker 3 is down, and leaves broker 1 alone in the ISR. Then
+// its marker is removed.
 func TestLossTrackerForgetsDeletionThatPutsNothingAtRisk(t *testing.T) {
+	const inSyncBroker = 1
 	tests := []struct {
 		name           string
 		afterUnmarking treeChange
@@ -152,7 +173,7 @@ func TestLossTrackerForgetsDeletionThatPutsNothingAtRisk(t *testing.T) {
 			afterUnmarking: func(tree *testTree) {
 				tree.registerBroker(3)
 				tree.queryBrokers()
-				tree.reportLog("t", 1)
+				tree.reportLog("t", inSyncBroker)
 			},
 		},
 		{
@@ -169,11 +190,11 @@ func TestLossTrackerForgetsDeletionThatPutsNothingAtRisk(t *testing.T) {
 			tree.beginDeletion("t")
 			tree.killBroker(3)
 			var tracker LossTracker
-			tracker.NoteDeletions(tree.cluster(), nil, testNow)
+			showToTracker(&tracker, tree.cluster())
 
 			tree.unmarkForDeletion("t")
 			tt.afterUnmarking(tree)
-			tracker.NoteDeletions(tree.cluster(), nil, testNow)
+			showToTracker(&tracker, tree.cluster())
 
 			checkEqual(t, "losses", tracker.Losses(tree.cluster(), testNow), nil)
 		})
@@ -184,7 +205,7 @@ func TestLossTrackerReportsUnseenDeletionOnlyUnderNewController(t *testing.T) {
 	tree := newTestTree()
 	tree.setLeaderAndISR("t", model.NoLeader, "2")
 	var tracker LossTracker
-	tracker.NoteDeletions(tree.cluster(), nil, testNow)
+	showToTracker(&tracker, tree.cluster())
 	checkEqual(t, "losses under the same controller", len(tracker.Losses(tree.cluster(), testNow)), 0)
 
 	tree.failOver()

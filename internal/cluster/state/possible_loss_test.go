@@ -8,8 +8,16 @@ import (
 )
 
 // An election that looks clean can still lose records if a deletion has emptied the new leader's log.
-// Most of these tests change newHalfDeletedSnapshot (see half_deleted_fixture_test.go). There, t-0 has
-// no leader. Brokers 1 and 2 report that they have no logs, and broker 3, which has the last copy, is down.
+// LossIfElected returns the condition under which that would happen:
+//
+//   - IfRequestRemoved: somebody removed the deletion marker after the deletion had begun.
+//   - IfLogDeleted: the new leader, which is down, had already deleted its log.
+//   - IfRecreated: the topic was removed by hand and recreated, so brokers have old logs.
+//
+// Most of these tests change newHalfDeletedSnapshot (see half_deleted_fixture_test.go). There, topic t
+// has no deletion marker. t-0 is on brokers 1 to 3, with no leader and only broker 2 in its ISR. Brokers
+// 1 and 2 have responded that they have no logs, and broker 3 is down. forgetAnswers discards those
+// responses, so that there are only the znodes to go by.
 
 func checkLossIfElected(t *testing.T, s *Cluster, tp model.TopicPartition, leader int32, want LossCondition) {
 	t.Helper()
@@ -25,6 +33,7 @@ func TestLossIfElected(t *testing.T) {
 		snap.Znodes.Remove(model.TopicPartitionsPath("t"))
 		snap.Apply(model.Znode{Path: model.TopicPath("t"), Data: []byte(assignment)})
 	}
+	electController := electInEpoch(1)
 	keepLogOnBroker2 := func(snap *Snapshot) { snap.Brokers.Brokers[2].Logs["t"] = []Log{{Bytes: 5}} }
 
 	tests := []struct {
@@ -34,56 +43,65 @@ func TestLossIfElected(t *testing.T) {
 		want    LossCondition
 	}{
 		{
+			// Broker 2 is up and in sync, but not the leader. A deletion would explain that.
 			name:    "marker may have been removed",
 			changes: []snapshotChange{forgetAnswers},
 			leader:  2,
 			want:    IfRequestRemoved,
 		},
 		{
+			// All brokers are registered, but one that hangs would have missed a deletion too.
 			name:    "hung broker may have the last copy",
 			changes: []snapshotChange{forgetAnswers, startBroker(3)},
 			leader:  2,
 			want:    IfRequestRemoved,
 		},
 		{
+			// So no deletion has reached it.
 			name:    "leader has its log",
 			changes: []snapshotChange{keepLogOnBroker2},
 			leader:  2,
 			want:    NoLossCondition,
 		},
 		{
+			// Broker 3 is down, so it has the last copy.
 			name:    "leader is the only broker that the deletion has missed",
 			changes: []snapshotChange{addMarker},
 			leader:  3,
 			want:    NoLossCondition,
 		},
 		{
+			// Broker 2 may have gone down only after deleting its log.
 			name:    "leader is one of two brokers that are down",
 			changes: []snapshotChange{addMarker, stopBroker(2)},
 			leader:  2,
 			want:    IfLogDeleted,
 		},
 		{
+			// The only in-sync broker is down, and nothing points to a deletion.
 			name:    "ordinary outage",
 			changes: []snapshotChange{forgetAnswers, stopBroker(2)},
 			leader:  2,
 			want:    NoLossCondition,
 		},
 		{
+			// The controller has not created the partition, as if it remembered an earlier topic.
 			name:    "topic without states may be recreated",
-			changes: []snapshotChange{electInEpoch(1), recreateTopic, forgetAnswers},
+			changes: []snapshotChange{electController, recreateTopic, forgetAnswers},
 			leader:  1,
 			want:    IfRecreated,
 		},
 		{
+			// Broker 2 is not a replica of the new topic, so its log is from an earlier one.
 			name:    "former replica still has a log",
-			changes: []snapshotChange{electInEpoch(1), recreateTopic, keepLogOnBroker2},
+			changes: []snapshotChange{electController, recreateTopic, keepLogOnBroker2},
 			leader:  1,
 			want:    IfRecreated,
 		},
 		{
+			// No broker lists a log.
 			name:    "brokers confirm that the topic is new",
-			changes: []snapshotChange{electInEpoch(1), recreateTopic},
+			changes: []snapshotChange{electController, recreateTopic},
 			leader:  1,
 			want:    NoLossCondition,
 		},
