@@ -197,8 +197,9 @@ func TestDeletionWithUnreadRequestIsReportedOnce(t *testing.T) {
 	}})
 	loadTestCluster(o)
 
-	applyChanges(o, topicRemoved, requestRemoved)
-	applyChanges(o, requestRemoved) // a repetition must not count as another deletion
+	// A repetition must not count as another deletion, whether in the same batch or a later one.
+	applyChanges(o, topicRemoved, requestRemoved, requestRemoved)
+	applyChanges(o, requestRemoved)
 
 	if want := []string{"done"}; !slices.Equal(states, want) {
 		t.Errorf("got deletion states %q, want %q", states, want)

@@ -133,7 +133,7 @@ func TestReassignmentToSameReplicasNeedsNoRestart(t *testing.T) {
 	firstEngine := rig.tracker.run.engine
 
 	rig.reassign(tp, []int32{1, 2})
-	rig.elapse(2 * awaitMillis) // a missing write would have caused a restart by then
+	rig.elapse(10_000) // within these 10 s, a missing write would cause a restart
 
 	if rig.tracker.run.engine != firstEngine {
 		t.Fatalf("the tracker restarted its engine; records: %v", rig.output.Records)
@@ -152,7 +152,7 @@ func TestFailedLogDirIsFollowed(t *testing.T) {
 
 			// Broker 1 loses a leader, a follower and an only replica. It keeps t-3.
 			rig.failLogDir(1, model.TP("t", 0), model.TP("t", 1), model.TP("t", 2))
-			rig.elapse(2 * awaitMillis) // a missing write would be a divergence by then
+			rig.elapse(10_000) // within these 10 s, a missing write would become a divergence
 
 			checkEqual(t, "broker 1's replicas in offline directories", rig.trackerView().OnOfflineDirs(1), 3)
 			checkEqual(t, "broker 1 is live", rig.trackerView().IsLive(1), true)
