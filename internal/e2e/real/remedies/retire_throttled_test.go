@@ -23,9 +23,10 @@ import (
 func TestRealBrokersAreRetiredWithAThrottle(t *testing.T) {
 	jars := realkafka.Require(t, "3.9.2")
 	cluster := realkafka.StartCluster(t, jars, realkafka.Options{
-		Brokers:    4,
-		Links:      true,                                                       // puts proxies between the brokers, which stallBroker3 cuts
-		BrokerConf: map[string]string{"zookeeper.session.timeout.ms": "12000"}, // twice that of other test clusters
+		Brokers: 4,
+		Links:   true, // puts proxies between the brokers, which stallBroker3 cuts
+
+		BrokerConf: map[string]string{"zookeeper.session.timeout.ms": "12000"}, // twice StartCluster's default
 	})
 	op := newOperator(t, cluster, jars)
 	op.Tools = jars.StartToolbox(t)
