@@ -28,7 +28,7 @@ func query[R kmsg.Response](lab *testLab, id int32, req kmsg.Request) R {
 
 func TestAdminClientDiscoversCluster(t *testing.T) {
 	lab := startLab(t, labOptions{})
-	lab.sendMetadata(1, 2, 3)
+	lab.sendMetadata(toBrokers(1, 2, 3))
 
 	// Announce two partitions, and give each broker its real address so that the client can reach it.
 	req := withoutBrokerEpoch.updateMetadata(clusterMetadata{
@@ -81,7 +81,7 @@ func (l *testLab) latestOffset(id, replicaID, leaderEpoch int32) kmsg.ListOffset
 func TestListOffsets(t *testing.T) {
 	// The leader has 105 records, broker 2 has only 100, and broker 3 has lost its log.
 	lab := startLab(t, labOptions{clock: newManualClock(), settings: Settings{LogDirs: 2}})
-	lab.sendMetadata(1, 2, 3)
+	lab.sendMetadata(toBrokers(1, 2, 3))
 	lab.setLeader(partitionState{leader: 1, leaderEpoch: 4, isr: []int32{1, 2, 3}}, 1, 2, 3)
 	lab.produce(100)
 	lab.broker(2).SetBehavior(Behavior{Mode: model.Lagging})
@@ -148,7 +148,7 @@ func TestDescribeLogDirs(t *testing.T) {
 		LostLogs: []model.TopicPartition{model.TP("lost", 0)},
 		Logs:     []model.TopicPartition{model.TP("stray", 0), tp0},
 	}})
-	lab.sendMetadata(1)
+	lab.sendMetadata(toBrokers(1))
 	lab.setLeader(partitionState{leader: 1, isr: []int32{1}}, 1)
 	lab.produce(10)
 	const logBytes = 10 * recordBytes

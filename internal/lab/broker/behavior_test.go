@@ -119,7 +119,7 @@ func TestMisadvertisedBrokerChangesOnlyClientPort(t *testing.T) {
 
 func TestControllerCutBlocksOnlyControllerTraffic(t *testing.T) {
 	lab := startLab(t, labOptions{brokers: []int32{1, 2}})
-	lab.sendMetadata(1, 2)
+	lab.sendMetadata(toBrokers(1, 2))
 	clientRequest := kmsg.NewPtrMetadataRequest()
 	controllerRequest := withoutBrokerEpoch.updateMetadata(clusterMetadata{controller: controllerID})
 
@@ -130,10 +130,10 @@ func TestControllerCutBlocksOnlyControllerTraffic(t *testing.T) {
 	controllerConn := lab.mustDial(1)
 	_, err = controllerConn.call(controllerRequest)
 	must(t, err)
-	lab.sendMetadata(1, 2) // controllerRequest listed no live brokers
+	lab.sendMetadata(toBrokers(1, 2)) // controllerRequest listed no live brokers
 
 	// Cut the broker off while it is asking to add broker 2 to the ISR.
-	lab.sendLeaderAndISR(followerOutOfSync, 1, 2)
+	lab.sendLeaderAndISR(followerOutOfSync, toBrokers(1, 2))
 	inFlight := lab.nextAlterPartition()
 	lab.broker(1).SetBehavior(Behavior{ControllerCut: true})
 

@@ -127,8 +127,8 @@ func TestKillClosesSocketsButLeavesSession(t *testing.T) {
 func TestRestartKeepsDiskButNotMemory(t *testing.T) {
 	lab := startLab(t, labOptions{})
 	state := partitionState{tp: tp0, id: topicID, leader: 1, leaderEpoch: 4}
-	lab.sendMetadata(1, 2, 3)
-	lab.sendLeaderAndISR(state, 1, 2, 3)
+	lab.sendMetadata(toBrokers(1, 2, 3))
+	lab.sendLeaderAndISR(state, toBrokers(1, 2, 3))
 	broker := lab.broker(2)
 	before := broker.Snapshot()
 	oldSession := broker.SessionID()
@@ -153,10 +153,10 @@ func TestRestartKeepsDiskButNotMemory(t *testing.T) {
 	}
 
 	// The log on disk still has its topic ID.
-	lab.sendMetadata(2)
+	lab.sendMetadata(toBrokers(2))
 	req := lab.epochsFor(2).leaderAndISR(partitionState{tp: tp0, id: otherTopicID, leader: 1})
 	checkEqual(t, "errors for another topic ID", codesOf(lab.mustCall(2, req)), partitionCodes(codeInconsistentTopicID))
-	lab.sendLeaderAndISR(state, 2)
+	lab.sendLeaderAndISR(state, toBrokers(2))
 
 	if err := broker.Start(lab.ctx); err == nil {
 		t.Error("Start of a running broker succeeded, want an error")

@@ -35,7 +35,7 @@ func (l *testLab) leadThroughZooKeeper(partitionEpoch int32) {
 		l.store.Apply(0, server.Op{Kind: server.OpSetData, Path: statePath, Data: []byte(data), Version: anyVersion})
 	}
 
-	l.sendMetadata(1, 2, 3)
+	l.sendMetadata(toBrokers(1, 2, 3))
 	state := partitionState{tp: tp0, leader: 1, leaderEpoch: 4, partitionEpoch: partitionEpoch, isr: []int32{1, 2}}
 	for _, id := range []int32{1, 2, 3} {
 		resp := l.mustCall(id, l.epochsFor(id).leaderAndISRInVersion(4, state))

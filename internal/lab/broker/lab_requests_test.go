@@ -93,8 +93,11 @@ func (l *testLab) epochsFor(id int32) epochs {
 	return epochs{controller: controllerEpoch, broker: l.broker(id).Snapshot().Epoch}
 }
 
+// toBrokers lists the recipients of a request.
+func toBrokers(ids ...int32) []int32 { return ids }
+
 // sendMetadata tells the given brokers the addresses of the controller and of the running brokers.
-func (l *testLab) sendMetadata(ids ...int32) {
+func (l *testLab) sendMetadata(ids []int32) {
 	l.t.Helper()
 	var live []kmsg.UpdateMetadataRequestLiveBroker
 	for _, broker := range l.cluster.snapshots() {
@@ -113,7 +116,7 @@ func (l *testLab) sendMetadata(ids ...int32) {
 }
 
 // sendLeaderAndISR sends a partition's state to the given brokers, which must accept it.
-func (l *testLab) sendLeaderAndISR(state partitionState, ids ...int32) {
+func (l *testLab) sendLeaderAndISR(state partitionState, ids []int32) {
 	l.t.Helper()
 	for _, id := range ids {
 		got := codesOf(l.mustCall(id, l.epochsFor(id).leaderAndISR(state)))

@@ -15,9 +15,9 @@ import (
 // sockets. There is no real controller: the test sends the controller's requests itself, and
 // responds to the brokers' requests through a fakeController. For example:
 //
-//	lab := startLab(t, labOptions{})     // start brokers 1 to 3
-//	lab.sendMetadata(1, 2, 3)            // tell them where the controller is
-//	lab.sendLeaderAndISR(state, 1, 2, 3) // give them a partition
+//	lab := startLab(t, labOptions{})                // start brokers 1 to 3
+//	lab.sendMetadata(toBrokers(1, 2, 3))            // tell them where the controller is
+//	lab.sendLeaderAndISR(state, toBrokers(1, 2, 3)) // give them a partition
 //
 // The methods that send requests are in lab_requests_test.go.
 

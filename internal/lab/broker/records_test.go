@@ -21,7 +21,7 @@ func (l *testLab) setLeader(state partitionState, ids ...int32) {
 	l.t.Helper()
 	state.tp = tp0
 	state.id = topicID
-	l.sendLeaderAndISR(state, ids...)
+	l.sendLeaderAndISR(state, ids)
 	for _, id := range ids {
 		l.putInCache(id, partitionMetadata{Leader: state.leader, LeaderEpoch: state.leaderEpoch})
 	}
@@ -65,7 +65,7 @@ func (l *testLab) checkStored(id int32, want ...Range) {
 
 func TestAcksAllWriteNeedsWholeISR(t *testing.T) {
 	lab := startLab(t, labOptions{clock: newManualClock()})
-	lab.sendMetadata(1, 2, 3)
+	lab.sendMetadata(toBrokers(1, 2, 3))
 	lab.setLeader(partitionState{leader: 1, leaderEpoch: 4, isr: []int32{1, 2, 3}}, 1, 2, 3)
 	leader := lab.broker(1)
 	acknowledged := Range{Epoch: 4, Start: 0, End: 10}
@@ -96,7 +96,7 @@ func TestAcksAllWriteNeedsWholeISR(t *testing.T) {
 func TestFailedLogDirKeepsRecordsUntilErased(t *testing.T) {
 	const dir = "/lab/broker-1/0"
 	lab := startLab(t, labOptions{brokers: []int32{1}, settings: Settings{LogDirs: 2}})
-	lab.sendMetadata(1)
+	lab.sendMetadata(toBrokers(1))
 	lab.setLeader(partitionState{leader: 1, isr: []int32{1}}, 1)
 	lab.produce(10)
 	broker := lab.broker(1)
@@ -114,7 +114,7 @@ func TestFailedLogDirKeepsRecordsUntilErased(t *testing.T) {
 
 func TestUncleanElectionTruncatesFollower(t *testing.T) {
 	lab := startLab(t, labOptions{clock: newManualClock()})
-	lab.sendMetadata(1, 2, 3)
+	lab.sendMetadata(toBrokers(1, 2, 3))
 	lab.setLeader(partitionState{leader: 3, leaderEpoch: 1, isr: []int32{1, 2, 3}}, 1, 2, 3)
 
 	// The followers stop fetching one after the other.
@@ -149,7 +149,7 @@ func TestThrottleSlowsNewFollower(t *testing.T) {
 
 	// Broker 3 starts to fetch when the log already has 1000 records.
 	state := partitionState{leader: 1, leaderEpoch: 1, isr: []int32{1, 2}}
-	lab.sendMetadata(1, 2, 3)
+	lab.sendMetadata(toBrokers(1, 2, 3))
 	lab.setLeader(state, 1, 2)
 	lab.produce(1000)
 	lab.setLeader(state, 3)

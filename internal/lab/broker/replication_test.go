@@ -27,8 +27,8 @@ func TestLeaderChangesISRThroughController(t *testing.T) {
 	clock := newManualClock()
 	lab := startLab(t, labOptions{clock: clock, settings: Settings{CatchUp: 10 * time.Second}})
 	state := partitionState{tp: tp0, id: topicID, leader: 1, leaderEpoch: 4, partitionEpoch: 7, isr: []int32{1, 2}}
-	lab.sendMetadata(1, 2, 3)
-	lab.sendLeaderAndISR(state, 1, 2, 3)
+	lab.sendMetadata(toBrokers(1, 2, 3))
+	lab.sendLeaderAndISR(state, toBrokers(1, 2, 3))
 	lab.waitFor("both followers to fetch", func() bool {
 		return lab.replica(2, tp0).Fetching && lab.replica(3, tp0).Fetching
 	})
@@ -74,8 +74,8 @@ func TestLeaderChangesISRThroughController(t *testing.T) {
 func TestLaggingBrokerLeavesAndRejoinsISR(t *testing.T) {
 	clock := newManualClock()
 	lab := startLab(t, labOptions{clock: clock, settings: Settings{ReplicaLagTime: 5 * time.Second}})
-	lab.sendMetadata(1, 2, 3)
-	lab.sendLeaderAndISR(partitionState{tp: tp0, id: topicID, leader: 1}, 1, 2, 3)
+	lab.sendMetadata(toBrokers(1, 2, 3))
+	lab.sendLeaderAndISR(partitionState{tp: tp0, id: topicID, leader: 1}, toBrokers(1, 2, 3))
 
 	lab.broker(3).SetBehavior(Behavior{Mode: model.Lagging})
 	clock.advance(5 * time.Second)
@@ -93,10 +93,10 @@ func TestLaggingBrokerLeavesAndRejoinsISR(t *testing.T) {
 
 func TestProposalsAreBatchedWhileRequestIsInFlight(t *testing.T) {
 	lab := startLab(t, labOptions{})
-	lab.sendMetadata(1, 2, 3)
+	lab.sendMetadata(toBrokers(1, 2, 3))
 	u0 := model.TP("u", 0)
 	causeProposal := func(tp model.TopicPartition, id model.Uuid) {
-		lab.sendLeaderAndISR(partitionState{tp: tp, id: id, leader: 1, isr: []int32{1}, replicas: []int32{1, 2}}, 1, 2)
+		lab.sendLeaderAndISR(partitionState{tp: tp, id: id, leader: 1, isr: []int32{1}, replicas: []int32{1, 2}}, toBrokers(1, 2))
 	}
 
 	causeProposal(tp0, topicID)
@@ -122,8 +122,8 @@ func TestProposalsAreBatchedWhileRequestIsInFlight(t *testing.T) {
 
 func TestLeaderRetriesUntilItReachesController(t *testing.T) {
 	lab := startLab(t, labOptions{})
-	lab.sendMetadata(1, 2, 3)
-	lab.sendLeaderAndISR(followerOutOfSync, 1, 2)
+	lab.sendMetadata(toBrokers(1, 2, 3))
+	lab.sendLeaderAndISR(followerOutOfSync, toBrokers(1, 2))
 
 	lab.nextAlterPartition().rejectRequest(codeNotController)
 	lab.nextAlterPartition().rejectPartitions(codeNotController)
@@ -153,15 +153,15 @@ func TestLeaderProposesAgainAfterRejection(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			lab := startLab(t, labOptions{brokers: []int32{1, 2}, settings: Settings{FetchInterval: time.Millisecond}})
 			state := followerOutOfSync
-			lab.sendMetadata(1, 2)
-			lab.sendLeaderAndISR(state, 1, 2)
+			lab.sendMetadata(toBrokers(1, 2))
+			lab.sendLeaderAndISR(state, toBrokers(1, 2))
 
 			lab.nextAlterPartition().respond(tt.topCode, tt.partitionCode)
 			lab.waitFor("the rejection", func() bool { return lab.countRequests(1, Returned, keyAlterPartition) == 1 })
 			if tt.needsNewEpoch {
 				state.leaderEpoch++
 				state.partitionEpoch++
-				lab.sendLeaderAndISR(state, 1, 2)
+				lab.sendLeaderAndISR(state, toBrokers(1, 2))
 			}
 
 			retry := lab.nextAlterPartition()

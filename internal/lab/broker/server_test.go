@@ -1,26 +1,44 @@
 package broker
 
 import (
+	"math"
 	"testing"
 
 	"kstate/model"
 
+	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // These tests send requests over sockets to a broker in a testLab (lab_test.go). They cover framing,
-// version negotiation, and the requests that only a controller can serve.
+// version negotiation, and the requests that only a controller can serve. The first argument of
+// mustCall, mustDial and events is a broker ID.
+
+// rawRequest returns a request frame with any API key, version and body, valid or not.
+func rawRequest(key, version int16, body ...byte) []byte {
+	const correlationID, nullClientID = 1, -1
+	header := kbin.AppendInt16(nil, key)
+	header = kbin.AppendInt16(header, version)
+	header = kbin.AppendInt32(header, correlationID)
+	header = kbin.AppendInt16(header, nullClientID)
+	return withLength(append(header, body...))
+}
+
+// withLength puts the length prefix in front of a frame's content.
+func withLength(content []byte) []byte {
+	return append(kbin.AppendInt32(nil, int32(len(content))), content...)
+}
 
 func TestBadFrameClosesOnlyItsConnection(t *testing.T) {
-	// A frame starts with its length (4 bytes), API key (2), version (2) and correlation ID (4).
+	const keyFetch, unknownKey = 1, 999
 	badFrames := map[string][]byte{
-		"length over the limit":       {0x7f, 0xff, 0xff, 0xff},
-		"negative length":             {0xff, 0xff, 0xff, 0xff},
-		"truncated header":            {0, 0, 0, 2, 0, 18},
-		"LeaderAndIsr without a body": {0, 0, 0, 14, 0, 4, 0, 7, 0, 0, 0, 1, 0xff, 0xff, 0, 0, 0, 0},
-		"Fetch, which isn't served":   {0, 0, 0, 10, 0, 1, 0, 11, 0, 0, 0, 1, 0xff, 0xff},
-		"unknown API key":             {0, 0, 0, 10, 3, 231, 0, 0, 0, 0, 0, 1, 0xff, 0xff},
-		"Metadata version 99":         {0, 0, 0, 10, 0, 3, 0, 99, 0, 0, 0, 1, 0xff, 0xff},
+		"length over the limit":                 kbin.AppendInt32(nil, math.MaxInt32),
+		"negative length":                       kbin.AppendInt32(nil, -1),
+		"header with only an API key":           withLength(kbin.AppendInt16(nil, keyApiVersions)),
+		"LeaderAndIsr v7 with a truncated body": rawRequest(keyLeaderAndISR, 7, make([]byte, 4)...),
+		"Fetch v11, which isn't served":         rawRequest(keyFetch, 11),
+		"unknown API key":                       rawRequest(unknownKey, 0),
+		"Metadata v99":                          rawRequest(keyMetadata, 99),
 	}
 	lab := startLab(t, labOptions{brokers: []int32{1}})
 	otherConn := lab.mustDial(1)
@@ -60,43 +78,57 @@ func TestPipelinedRequestsAreAnsweredInOrder(t *testing.T) {
 	}
 }
 
-func TestApiVersionsDependOnRelease(t *testing.T) {
-	tests := []struct {
-		release model.InterBrokerProtocol
+// releases has the highest version of each controller request that a Kafka release supports.
+var releases = []struct {
+	release                                   model.InterBrokerProtocol
+	leaderAndISR, stopReplica, updateMetadata int16
+}{
+	{release: model.IBP_0_11_0_IV2, leaderAndISR: 0, stopReplica: 0, updateMetadata: 3},
+	{release: model.IBP_1_0_IV0, leaderAndISR: 1, stopReplica: 0, updateMetadata: 4},
+	{release: model.IBP_2_2_IV0, leaderAndISR: 2, stopReplica: 1, updateMetadata: 5},
+	{release: model.IBP_2_4_IV0, leaderAndISR: 4, stopReplica: 2, updateMetadata: 6},
+	{release: model.IBP_2_6_IV0, leaderAndISR: 4, stopReplica: 3, updateMetadata: 6},
+	{release: model.IBP_2_8_IV0, leaderAndISR: 5, stopReplica: 3, updateMetadata: 7},
+	{release: model.IBP_3_2_IV0, leaderAndISR: 6, stopReplica: 3, updateMetadata: 7},
+	{release: model.IBP_3_9_IV0, leaderAndISR: 7, stopReplica: 4, updateMetadata: 8},
+}
 
-		// The highest version of each request.
-		wantLeaderAndISR, wantStopReplica, wantUpdateMetadata int16
-	}{
-		{model.IBP_0_11_0_IV2, 0, 0, 3},
-		{model.IBP_1_0_IV0, 1, 0, 4},
-		{model.IBP_2_2_IV0, 2, 1, 5},
-		{model.IBP_2_4_IV0, 4, 2, 6},
-		{model.IBP_2_6_IV0, 4, 3, 6},
-		{model.IBP_2_8_IV0, 5, 3, 7},
-		{model.IBP_3_2_IV0, 6, 3, 7},
-		{model.IBP_3_9_IV0, 7, 4, 8},
-	}
-	for _, tt := range tests {
-		t.Run(tt.release.String(), func(t *testing.T) {
-			settings := Settings{Release: tt.release, InterBrokerProtocol: model.IBP_0_11_0_IV0}
-			lab := startLab(t, labOptions{brokers: []int32{1}, settings: settings})
+// startBrokerOfRelease starts a lab with one broker, whose inter-broker protocol is older than its release.
+func startBrokerOfRelease(t *testing.T, release model.InterBrokerProtocol) *testLab {
+	settings := Settings{Release: release, InterBrokerProtocol: model.IBP_0_11_0_IV0}
+	return startLab(t, labOptions{brokers: []int32{1}, settings: settings})
+}
+
+func TestApiVersionsDependOnRelease(t *testing.T) {
+	for _, want := range releases {
+		t.Run(want.release.String(), func(t *testing.T) {
+			lab := startBrokerOfRelease(t, want.release)
 
 			resp := lab.mustCall(1, kmsg.NewPtrApiVersionsRequest()).(*kmsg.ApiVersionsResponse)
+
 			highest := map[int16]int16{}
 			for _, api := range resp.ApiKeys {
 				highest[api.ApiKey] = api.MaxVersion
 			}
-			checkEqual(t, "LeaderAndIsr", highest[keyLeaderAndISR], tt.wantLeaderAndISR)
-			checkEqual(t, "StopReplica", highest[keyStopReplica], tt.wantStopReplica)
-			checkEqual(t, "UpdateMetadata", highest[keyUpdateMetadata], tt.wantUpdateMetadata)
+			checkEqual(t, "LeaderAndIsr", highest[keyLeaderAndISR], want.leaderAndISR)
+			checkEqual(t, "StopReplica", highest[keyStopReplica], want.stopReplica)
+			checkEqual(t, "UpdateMetadata", highest[keyUpdateMetadata], want.updateMetadata)
+		})
+	}
+}
 
-			// No ZooKeeper-mode release supports ApiVersions version 5. The rejection is in version 0.
-			conn := lab.mustDial(1)
+// No ZooKeeper-mode release supports ApiVersions version 5. The rejection is in version 0.
+func TestApiVersionsVersion5IsRejected(t *testing.T) {
+	for _, tt := range releases {
+		t.Run(tt.release.String(), func(t *testing.T) {
+			conn := startBrokerOfRelease(t, tt.release).mustDial(1)
+
 			must(t, conn.send(&kmsg.ApiVersionsRequest{Version: 5}))
 			received, err := conn.receive(&kmsg.ApiVersionsRequest{Version: 0}, conn.correlation)
 			must(t, err)
+
 			rejection := received.(*kmsg.ApiVersionsResponse)
-			checkEqual(t, "error for version 5", rejection.ErrorCode, codeUnsupportedVersion)
+			checkEqual(t, "error", rejection.ErrorCode, codeUnsupportedVersion)
 			checkEqual(t, "APIs listed in the rejection", len(rejection.ApiKeys), 1)
 		})
 	}
@@ -104,7 +136,7 @@ func TestApiVersionsDependOnRelease(t *testing.T) {
 
 func TestBrokerRejectsRequestsMeantForController(t *testing.T) {
 	lab := startLab(t, labOptions{brokers: []int32{1}})
-	lab.sendMetadata(1)
+	lab.sendMetadata(toBrokers(1))
 
 	createTopics := kmsg.NewPtrCreateTopicsRequest()
 	createTopics.Topics = []kmsg.CreateTopicsRequestTopic{{Topic: "t", NumPartitions: 1, ReplicationFactor: 1}}
@@ -129,28 +161,50 @@ func TestBrokerRejectsRequestsMeantForController(t *testing.T) {
 			t.Errorf("%T version %d: got error %d, want NOT_CONTROLLER", req, req.GetVersion(), got)
 		}
 	}
+}
 
-	// ControlledShutdown is rejected with a different error.
-	shutdown := kmsg.NewPtrControlledShutdownRequest()
-	shutdown.Version = 3
-	checkEqual(t, "ControlledShutdown error", firstErrorCode(t, lab.mustCall(1, shutdown)), codeStaleControllerEpoch)
+// Kafka reports "controller moved" with the code of STALE_CONTROLLER_EPOCH.
+func TestBrokerRejectsControlledShutdown(t *testing.T) {
+	lab := startLab(t, labOptions{brokers: []int32{1}})
+	lab.sendMetadata(toBrokers(1))
+	req := kmsg.NewPtrControlledShutdownRequest()
+	req.Version = 3
 
-	// An ElectLeaders request without topics is rejected for the partitions in the metadata cache.
-	lab.mustCall(1, withoutBrokerEpoch.updateMetadata(clusterMetadata{
+	resp := lab.mustCall(1, req)
+
+	checkEqual(t, "error", firstErrorCode(t, resp), codeStaleControllerEpoch)
+}
+
+// startBrokerWithCachedTopic starts broker 1, and sends it metadata that has t-0 and no other live broker.
+func startBrokerWithCachedTopic(t *testing.T) *testLab {
+	lab := startLab(t, labOptions{brokers: []int32{1}})
+	metadata := clusterMetadata{
 		controller: controllerID,
 		live:       []int32{1},
 		leaders:    []partitionLeader{{tp: tp0, id: topicID, leader: 1}},
-	}))
-	elections := lab.mustCall(1, &kmsg.ElectLeadersRequest{Version: 2}).(*kmsg.ElectLeadersResponse)
-	mustEqual(t, "topics in the ElectLeaders response", len(elections.Topics), 1)
-	checkEqual(t, "ElectLeaders topic", elections.Topics[0].Topic, "t")
-	checkEqual(t, "ElectLeaders error", firstErrorCode(t, elections), codeNotController)
+	}
+	lab.mustCall(1, withoutBrokerEpoch.updateMetadata(metadata)) // any broker accepts a request without an epoch
+	return lab
+}
 
-	// DescribeCluster tells the client where to go instead.
-	cluster := lab.mustCall(1, kmsg.NewPtrDescribeClusterRequest()).(*kmsg.DescribeClusterResponse)
-	checkEqual(t, "controller", cluster.ControllerID, controllerID)
-	checkEqual(t, "number of brokers", len(cluster.Brokers), 1)
-	checkEqual(t, "cluster ID", cluster.ClusterID, labClusterID)
+func TestElectLeadersWithoutTopicsIsRejectedForCachedPartitions(t *testing.T) {
+	lab := startBrokerWithCachedTopic(t)
+
+	resp := lab.mustCall(1, &kmsg.ElectLeadersRequest{Version: 2}).(*kmsg.ElectLeadersResponse)
+
+	mustEqual(t, "topics in the response", len(resp.Topics), 1)
+	checkEqual(t, "topic", resp.Topics[0].Topic, "t")
+	checkEqual(t, "error", firstErrorCode(t, resp), codeNotController)
+}
+
+func TestDescribeClusterNamesController(t *testing.T) {
+	lab := startBrokerWithCachedTopic(t)
+
+	resp := lab.mustCall(1, kmsg.NewPtrDescribeClusterRequest()).(*kmsg.DescribeClusterResponse)
+
+	checkEqual(t, "controller", resp.ControllerID, controllerID)
+	checkEqual(t, "number of brokers", len(resp.Brokers), 1)
+	checkEqual(t, "cluster ID", resp.ClusterID, labClusterID)
 }
 
 // firstErrorCode returns the error code of a response, or of its first item if the API reports

@@ -8,13 +8,37 @@ import (
 
 	"kstate/internal/util/oserr"
 	"kstate/model"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // These tests stop broker 1 of a testLab (lab_test.go), and respond to its ControlledShutdown
-// requests for the controller (fake_controller_test.go).
+// requests for the controller (fake_controller_test.go). sendMetadata tells a broker where that
+// controller is. An old release looks in ZooKeeper instead.
 
-// controllerZnode names the fake controller in /controller.
-const controllerZnode = `{"version":1,"brokerid":9,"timestamp":"1"}`
+// createControllerZnode names the fake controller in /controller.
+func (l *testLab) createControllerZnode() {
+	l.createZnode(model.ControllerPath, fmt.Sprintf(`{"version":1,"brokerid":%d,"timestamp":"1"}`, controllerID))
+}
+
+// registerController puts the fake controller's address in ZooKeeper, as a broker's registration.
+func (l *testLab) registerController() {
+	const registration = `{"version":4,"host":"127.0.0.1","port":%[1]d,"jmx_port":-1,` +
+		`"endpoints":["PLAINTEXT://127.0.0.1:%[1]d"],"timestamp":"1"}`
+	l.createZnode(model.BrokerIDPath(controllerID), fmt.Sprintf(registration, l.controller.port()))
+}
+
+// sendControllerAddressToOldBroker puts the fake controller's address in the metadata cache of broker 1.
+// Unlike sendMetadata, it uses a version of UpdateMetadata that Kafka 2.8 supports.
+func (l *testLab) sendControllerAddressToOldBroker() {
+	l.t.Helper()
+	const version = 7
+	req := withoutBrokerEpoch.updateMetadataInVersion(version, clusterMetadata{controller: controllerID})
+	req.LiveBrokers = append(req.LiveBrokers, newLiveBroker(controllerID, "127.0.0.1", l.controller.port()))
+
+	resp := l.mustCall(1, req).(*kmsg.UpdateMetadataResponse)
+	mustEqual(l.t, "UpdateMetadata error", resp.ErrorCode, codeNone)
+}
 
 // stopInBackground calls Stop on broker 1 and returns a channel that gets the result.
 func (l *testLab) stopInBackground() <-chan Shutdown {
@@ -40,7 +64,7 @@ func checkShutdownFailed(t *testing.T, got Shutdown, wantAttempts int) {
 
 func TestControlledShutdown(t *testing.T) {
 	lab := startLab(t, labOptions{brokers: []int32{1, 2}})
-	lab.sendMetadata(1, 2)
+	lab.sendMetadata(toBrokers(1, 2))
 	broker := lab.broker(1)
 	epoch := broker.Snapshot().Epoch
 	session := broker.SessionID()
@@ -53,7 +77,7 @@ func TestControlledShutdown(t *testing.T) {
 
 	// While it waits, the broker still accepts a new leader, but doesn't fetch from it.
 	state := partitionState{tp: tp0, id: topicID, leader: 2, replicas: []int32{1, 2}, isr: []int32{2}}
-	lab.sendLeaderAndISR(state, 1, 2)
+	lab.sendLeaderAndISR(state, toBrokers(1, 2))
 	checkEqual(t, "up", broker.Snapshot().Up, true)
 	checkEqual(t, "stopping", broker.Snapshot().Stopping, true)
 	checkEqual(t, "leader of t-0", lab.replica(1, tp0).Leader, 2)
@@ -79,7 +103,7 @@ func TestControlledShutdown(t *testing.T) {
 
 func TestControlledShutdownGivesUpAfterThreeAttempts(t *testing.T) {
 	lab := startLab(t, labOptions{brokers: []int32{1}, settings: Settings{ControlledShutdownBackoff: time.Millisecond}})
-	lab.sendMetadata(1)
+	lab.sendMetadata(toBrokers(1))
 	stillLed := []model.TopicPartition{model.TP("t", 4), model.TP("t", 5)}
 
 	done := lab.stopInBackground()
@@ -100,12 +124,14 @@ func TestControlledShutdownFailsWithoutController(t *testing.T) {
 	settings := Settings{ControlledShutdownBackoff: time.Millisecond, ControlledShutdownRetries: 2}
 	lab := startLab(t, labOptions{brokers: []int32{1}, settings: settings})
 
-	checkShutdownFailed(t, <-lab.stopInBackground(), 2)
+	result := <-lab.stopInBackground()
+
+	checkShutdownFailed(t, result, 2)
 }
 
 func TestControlledShutdownCanBeDisabled(t *testing.T) {
 	lab := startLab(t, labOptions{brokers: []int32{1}, settings: Settings{NoControlledShutdown: true}})
-	lab.sendMetadata(1)
+	lab.sendMetadata(toBrokers(1))
 
 	result := <-lab.stopInBackground()
 
@@ -115,8 +141,6 @@ func TestControlledShutdownCanBeDisabled(t *testing.T) {
 }
 
 func TestOldReleaseFindsControllerInZooKeeper(t *testing.T) {
-	const registration = `{"version":4,"host":"127.0.0.1","port":%[1]d,"jmx_port":-1,` +
-		`"endpoints":["PLAINTEXT://127.0.0.1:%[1]d"],"timestamp":"1"}`
 	tests := []struct {
 		ibp         model.InterBrokerProtocol
 		wantVersion int16
@@ -133,8 +157,8 @@ func TestOldReleaseFindsControllerInZooKeeper(t *testing.T) {
 				ControlledShutdownBackoff: time.Millisecond,
 				ControlledShutdownRetries: 1,
 			}})
-			lab.createZnode("/controller", controllerZnode)
-			lab.createZnode("/brokers/ids/9", fmt.Sprintf(registration, lab.controller.port()))
+			lab.createControllerZnode()
+			lab.registerController()
 
 			done := lab.stopInBackground()
 			call := lab.nextControlledShutdown()
@@ -155,10 +179,8 @@ func TestOldReleaseCannotFindUnregisteredController(t *testing.T) {
 		InterBrokerProtocol:       model.IBP_2_8_IV1,
 		ControlledShutdownRetries: 1,
 	}})
-	req := withoutBrokerEpoch.updateMetadataInVersion(7, clusterMetadata{controller: controllerID})
-	req.LiveBrokers = append(req.LiveBrokers, newLiveBroker(controllerID, "127.0.0.1", lab.controller.port()))
-	mustEqual(t, "UpdateMetadata error", codesOf(lab.mustCall(1, req)).top, codeNone)
-	lab.createZnode("/controller", controllerZnode)
+	lab.sendControllerAddressToOldBroker()
+	lab.createControllerZnode()
 
 	select {
 	case result := <-lab.stopInBackground():
@@ -170,7 +192,7 @@ func TestOldReleaseCannotFindUnregisteredController(t *testing.T) {
 
 func TestKillInterruptsControlledShutdown(t *testing.T) {
 	lab := startLab(t, labOptions{brokers: []int32{1}})
-	lab.sendMetadata(1)
+	lab.sendMetadata(toBrokers(1))
 	stopErr := make(chan error, 1)
 	go func() {
 		_, err := lab.broker(1).Stop(lab.ctx)
