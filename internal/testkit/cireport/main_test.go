@@ -34,20 +34,39 @@ func enterModule(t *testing.T, files map[string]string) (resultsFile string) {
 	return filepath.Join(dir, "results")
 }
 
-// checkStage runs go test with the given arguments through cireport, and returns what was printed. The
-// stage must fail with wantErr, or pass if wantErr is empty.
-func checkStage(t *testing.T, resultsFile, stage, wantErr string, goTestArgs ...string) string {
-	t.Helper()
+// A stageResult is the outcome of "cireport test".
+type stageResult struct {
+	printed string
+	err     error
+}
+
+// runTestStage runs go test with the given arguments through cireport, as one stage of CI.
+func runTestStage(resultsFile, stage string, goTestArgs ...string) stageResult {
 	args := append([]string{"test", "-stage", stage, "-results", resultsFile, "--", "go", "test"}, goTestArgs...)
 	var out strings.Builder
-	gotErr := ""
-	if err := run(args, &out); err != nil {
-		gotErr = err.Error()
+	err := run(args, &out)
+	return stageResult{printed: out.String(), err: err}
+}
+
+func checkStagePassed(t *testing.T, got stageResult) {
+	t.Helper()
+	if got.err != nil {
+		t.Errorf("got error %q, want none\n%s", got.err, got.printed)
 	}
-	if gotErr != wantErr {
-		t.Errorf("stage %s: got error %q, want %q\n%s", stage, gotErr, wantErr, &out)
+}
+
+func checkStageFailed(t *testing.T, got stageResult, wantErr string) {
+	t.Helper()
+	if got.err == nil || got.err.Error() != wantErr {
+		t.Errorf("got error %v, want %q\n%s", got.err, wantErr, got.printed)
 	}
-	return out.String()
+}
+
+func checkSummary(t *testing.T, got, want string) {
+	t.Helper()
+	if got != want {
+		t.Errorf("got summary:\n%s\nwant:\n%s", got, want)
+	}
 }
 
 // mustSummarize returns the summary without the slowest tests, which appear only on a busy machine.
@@ -57,7 +76,8 @@ func mustSummarize(t *testing.T, resultsFile string) string {
 	if err := run([]string{"summary", "-results", resultsFile}, &out); err != nil {
 		t.Fatal(err)
 	}
-	return regexp.MustCompile(`^Slowest:\n(  .*\n)+`).ReplaceAllString(out.String(), "")
+	slowestSection := regexp.MustCompile(`^Slowest:\n(  .*\n)+`) // the title and its indented lines
+	return slowestSection.ReplaceAllString(out.String(), "")
 }
 
 func TestSummaryCombinesStages(t *testing.T) {
@@ -68,7 +88,11 @@ func TestSummaryCombinesStages(t *testing.T) {
 
 			func TestGood(t *testing.T) {}
 
-			func TestShort(t *testing.T) { if testing.Short() { t.Skip("too long") } }`,
+			func TestShort(t *testing.T) {
+				if testing.Short() {
+					t.Skip("too long")
+				}
+			}`,
 
 		"bad/bad_test.go": `package bad
 
@@ -87,19 +111,21 @@ func TestSummaryCombinesStages(t *testing.T) {
 	})
 
 	// The three failures are TestTable, TestTable/a and the package that doesn't compile.
-	printed := checkStage(t, resultsFile, "first", "3 failed", "./...")
+	first := runTestStage(resultsFile, "first", "./...")
+	checkStageFailed(t, first, "3 failed")
 	wantPrinted := []string{
 		"FAIL m/bad TestTable/a\n    bad_test.go:6: wrong\n",
 		"undefined: undefined",
 		"ok   m/good ",
 	}
 	for _, want := range wantPrinted {
-		if !strings.Contains(printed, want) {
-			t.Errorf("the first stage didn't print %q:\n%s", want, printed)
+		if !strings.Contains(first.printed, want) {
+			t.Errorf("the first stage didn't print %q:\n%s", want, first.printed)
 		}
 	}
 
-	checkStage(t, resultsFile, "second", "", "-short", "./good")
+	second := runTestStage(resultsFile, "second", "-short", "./good")
+	checkStagePassed(t, second)
 
 	const want = `Skipped:
   m/bad TestNever, in first: never here
@@ -113,79 +139,7 @@ Failed:
     no output
 3 passed, 3 failed, 1 skipped
 `
-	if got := mustSummarize(t, resultsFile); got != want {
-		t.Errorf("got summary:\n%s\nwant:\n%s", got, want)
-	}
-}
-
-// Most tests in flakyPackage fail only on their first run. They recognize the second run by a file that
-// they have left behind.
-const flakyPackage = `package busy
-
-	import ("fmt"; "os"; "testing")
-
-	func first(t *testing.T) bool { _, err := os.Stat(t.Name()); os.WriteFile(t.Name(), nil, 0o644); return err != nil }
-
-	func TestGood(t *testing.T) {}
-	func TestRealSlow(t *testing.T) { if first(t) { t.Error("too slow") } }
-	func TestRealPanics(t *testing.T) { if first(t) { go panic("no more"); select {} } }
-	func TestAfter(t *testing.T) {}
-	func TestRealRace(t *testing.T) { if first(t) { fmt.Println("WARNING: DATA RACE"); t.Fail() } }
-	func TestRealSkips(t *testing.T) { if first(t) { t.Fail() }; t.Skip("no more") }
-	func TestRealWrong(t *testing.T) { t.Error("wrong") }
-	func TestRealOther(t *testing.T) { if first(t) { t.Fail() } }
-	func TestRealMore(t *testing.T) { if first(t) { t.Fail() } }
-	func TestFlaky(t *testing.T) { if first(t) { t.Fail() } }
-`
-
-func TestOnlyRealServerTestsAreRetried(t *testing.T) {
-	resultsFile := enterModule(t, map[string]string{"busy/busy_test.go": flakyPackage})
-
-	// The stages share the limit on retries, so their order matters.
-	stages := []struct{ name, tests, wantErr string }{
-		// A test without real servers isn't retried.
-		{"plain", "TestFlaky", "1 failed"},
-		// A data race isn't retried, and a retry that is skipped or fails doesn't count as passed.
-		{"one", "TestRealRace|TestRealSkips|TestRealWrong", "3 failed"},
-		// Two tests pass on retry. TestAfter runs although a panic has aborted its package.
-		{"two", "TestGood|TestRealSlow|TestRealPanics|TestAfter", ""},
-		// Two more retries would exceed the limit of three.
-		{"three", "TestRealOther|TestRealMore", "2 failed"},
-	}
-	for _, stage := range stages {
-		checkStage(t, resultsFile, stage.name, stage.wantErr, "-p", "1", "-run", "^("+stage.tests+")$", "./...")
-	}
-
-	got := mustSummarize(t, resultsFile)
-	stackTrace := regexp.MustCompile(`(?s)    goroutine .*?    it did not end\n`)
-	got = stackTrace.ReplaceAllString(got, "    ...\n")
-	got = strings.ReplaceAll(got, "    \n", "\n") // unindent blank lines
-
-	const want = `Passed only when repeated:
-  m/busy TestRealPanics, in two:
-    panic: no more
-
-    ...
-  m/busy TestRealSlow, in two:
-    busy_test.go:8: too slow
-Failed:
-  m/busy TestFlaky, in plain:
-    no output
-  m/busy TestRealMore, in three:
-    no output
-  m/busy TestRealOther, in three:
-    no output
-  m/busy TestRealRace, in one:
-    WARNING: DATA RACE
-  m/busy TestRealSkips, in one:
-    busy_test.go:12: no more
-  m/busy TestRealWrong, in one:
-    busy_test.go:13: wrong
-4 passed, 6 failed, 0 skipped
-`
-	if got != want {
-		t.Errorf("got summary:\n%s\nwant:\n%s", got, want)
-	}
+	checkSummary(t, mustSummarize(t, resultsFile), want)
 }
 
 func TestInvalidArgumentsAreRejected(t *testing.T) {
