@@ -7,8 +7,12 @@ import (
 	"testing"
 )
 
-// These tests cover the one-line notation for plans, which is described at Plan. For example,
-// "m1=ab | kill:b" creates a topic on brokers 1 and 2, and then kills broker 2.
+// A plan describes one round of the drill in a line, "TOPICS | ACTIONS", which these tests parse and print:
+//
+//	a, b, c, d  brokers 1 to 4
+//	m2=abc,bca  a topic with min.insync.replicas=2 and two partitions, on brokers 1,2,3 and 2,3,1
+//	kill:b      an action, made of a verb and its operands: kill broker 2
+//	move:1:ab   a digit is a topic's index, from 0: move the first partition of topic 1 to brokers 1,2
 
 // A failed round is reported as a line, so the line must preserve the whole plan, shrunk or not.
 func TestPlanSurvivesFormattingAndParsing(t *testing.T) {
@@ -61,18 +65,22 @@ func TestParseRejectsInvalidLines(t *testing.T) {
 }
 
 func TestShrinkKeepsOnlyWhatTheFailureNeeds(t *testing.T) {
-	plan, err := Parse("m2=abc m1=ab,dc,ca m1=b | stop:a delete:0 move:1:ab kill:d ifdown:abc")
+	const topics = "m2=abc m1=ab,dc,ca m1=b"
+	const actions = "stop:a delete:0 move:1:ab kill:d ifdown:abc"
+	plan, err := Parse(topics + " | " + actions)
 	if err != nil {
 		t.Fatal(err)
 	}
-	// Pretend that a round fails if it has the partition dc, a move and a kill.
+	// Pretend that a round fails if it has the partition on brokers d and c, a move and a kill.
 	fails := func(p Plan) bool {
 		line := p.String()
 		return strings.Contains(line, "dc") && strings.Contains(line, "move") && strings.Contains(line, "kill")
 	}
+	firstFailing := func(candidates []Plan) int { return slices.IndexFunc(candidates, fails) }
 
-	got := Shrink(plan, func(candidates []Plan) int { return slices.IndexFunc(candidates, fails) })
+	got := Shrink(plan, firstFailing)
 
+	// Only that partition of the middle topic remains. The topic's index in the move has gone from 1 to 0.
 	if want := "m1=dc | move:0:ab kill:d"; got.String() != want {
 		t.Errorf("Shrink(%q) = %q, want %q", plan, got, want)
 	}
