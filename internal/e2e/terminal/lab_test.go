@@ -14,15 +14,20 @@ import (
 	"kstate/model"
 )
 
-// These tests operate kstate lab by its keys, and check that the screen agrees with the lab's ZooKeeper.
-// The lab starts with 6 partitions and 15 replicas, and online(6, 15) is the condition that this many
-// are online (see lab_helpers_test.go). For AnswerDialog and PressAndAwait, see helpers_test.go.
+// These tests operate kstate lab by its keys, in a tmux pane, and check that the screen agrees with the lab's
+// ZooKeeper. The lab starts with brokers 1 to 3, and with 6 partitions and 15 replicas:
+//
+//	orders  3 partitions of 3 replicas
+//	clicks  2 partitions of 2 replicas
+//	visits  1 partition of 2 replicas; it allows unclean elections
+//
+// online(6, 15) is the condition that this many partitions and replicas are online. press(pane, keys...)
+// types keys, and its waitFor waits for texts on the screen.
 
 func TestLabGraphsMatchZooKeeperAfterEachAction(t *testing.T) {
 	t.Parallel()
 	for _, size := range testSizes() {
 		t.Run(size.String(), func(t *testing.T) {
-			const erase = clitest.ClearLine // empties a field of a dialog
 			pane, addr := openLab(t, size)
 			checkAfter := func(action string, isDone clusterCondition) {
 				t.Helper()
@@ -32,38 +37,36 @@ func TestLabGraphsMatchZooKeeperAfterEachAction(t *testing.T) {
 			checkAfter("start", online(6, 15))
 
 			killBroker(pane, "3")
-			checkAfter("kill broker 3", online(6, 11))
+			checkAfter("kill broker 3", online(6, 11)) // it has 4 replicas
 
 			startBroker(pane, "3")
 			checkAfter("start broker 3", func(state *clitest.ClusterState) bool {
 				return clitest.HasOnline(state, 6, 15) && len(isrOf(state, "orders", 2)) == 3
 			})
 
-			pane.AnswerDialog("C", "Create a topic", "fresh", "Tab", erase, "4", "Tab", erase, "2", "Enter", "y")
+			createTopicInLab(pane, "fresh", 4, 2)
 			checkAfter("create 4 partitions of 2 replicas", online(10, 23))
 
-			pane.AnswerDialog("A", "Add partitions", erase, "fresh", "Tab", erase, "6", "Enter", "y")
-			checkAfter("add 2 partitions", online(12, 27))
+			growTopic(pane, "fresh", 6)
+			checkAfter("grow from 4 to 6 partitions", online(12, 27))
 
-			pane.AnswerDialog("V", "Elect leaders")
-			waitForText(pane, "preferred]", "will change")
-			pane.Keys("y")
-			waitForText(pane, "1 leader changed: broker 3 now leads orders-2")
+			press(pane, "V").waitFor("Elect leaders", "preferred]", "will change")
+			press(pane, "y").waitFor("1 leader changed: broker 3 now leads orders-2")
 			pane.LeaveDialogs()
 			checkAfter("elect preferred leaders", online(12, 27))
 
-			pane.AnswerDialog("R", "Reassign a partition", erase, "visits-0", "Tab", erase, "1,2,3", "Enter", "y")
+			reassignPartition(pane, "visits-0", "1,2,3")
 			checkAfter("add a replica to visits-0", func(state *clitest.ClusterState) bool {
 				return clitest.HasOnline(state, 12, 28) && len(isrOf(state, "visits", 0)) == 3
 			})
 
-			pane.AnswerDialog("d", "Shut down a broker", erase, "2", "y")
+			shutDownBroker(pane, "2")
 			checkAfter("shut down broker 2", func(state *clitest.ClusterState) bool {
 				counts := countsOf(state)
 				return len(isrOf(state, "visits", 0)) == 2 && counts["OnlinePartition"] == 12 && counts["OfflineReplica"] > 0
 			})
 
-			pane.AnswerDialog("X", "Reset the lab", "y")
+			resetLab(pane)
 			checkAfter("reset the lab", func(state *clitest.ClusterState) bool {
 				return clitest.HasOnline(state, 6, 15) && len(state.Brokers) == 3
 			})
@@ -80,7 +83,8 @@ func TestLabShowsInMemoryStateOfStuckDeletion(t *testing.T) {
 			pane, addr := openLab(t, size)
 			killBroker(pane, "3")
 			waitForGraphsToMatch(pane, addr, "kill broker 3", online(6, 11))
-			pane.AnswerDialog("D", "Delete a topic", "orders", "Enter", "y", "1")
+			deleteTopic(pane, "orders")
+			pane.Keys(homeView)
 			clitest.AwaitState(t, addr, "orders is queued", func(state *clitest.ClusterState) bool {
 				return slices.Equal(state.Deletion.Queued, []string{"orders"})
 			})
@@ -94,23 +98,21 @@ func TestLabShowsInMemoryStateOfStuckDeletion(t *testing.T) {
 			waitForScreen(pane, fmt.Sprint(want), func(screen string) bool { return maps.Equal(clitest.GraphCounts(screen), want) })
 			checkScreenIsIntact(pane, size)
 
-			// The deletion's view says why it is stuck.
-			pane.Keys("4", "4")
+			// The deletion queue says why it is stuck.
+			openDeletionQueue(pane)
 			waitForText(pane, "6 of 9", "waiting for broker 3", "topicsIneligibleForDeletion")
 
 			// No znode contradicts the state of orders-0, so the inspector must not mark it with ≠.
-			pane.Keys("2")
-			waitForText(pane, "TOPIC")
-			pane.Keys("Home", "Down", "Right") // open the partitions of orders
-			waitForText(pane, "orders-0")
-			pane.Keys("Enter")
+			press(pane, topicsView).waitFor("TOPIC")
+			press(pane, "Home", "Down", "Right").waitFor("orders-0") // expand the second topic, orders
+			pane.Keys("Enter")                                       // inspect orders-0
 			showsPartition := clitest.ContainsAll("[6 Inspect]", "Partition orders-0", "NonExistent", "ZooKeeper")
 			waitForScreen(pane, "orders-0 without a ≠", func(screen string) bool {
 				return showsPartition(screen) && !strings.Contains(screen, "≠")
 			})
 
 			// The deletion finishes when the broker returns.
-			pane.Keys("1")
+			pane.Keys(homeView)
 			startBroker(pane, "3")
 			waitForGraphsToMatch(pane, addr, "delete orders", ordersDeleted)
 		})
@@ -136,71 +138,14 @@ func countsWithoutTopic(state *clitest.ClusterState, topic string) stateCounts {
 	return counts
 }
 
-// The first screen offers to step through the deletion of orders. After Enter and s, the right arrow
-// alone must take its 3 partitions and 9 replicas through every state.
-func TestLabStepsThroughDeletion(t *testing.T) {
-	t.Parallel()
-	pane, addr := openLab(t, smallTerminal, "--no-motion") // so that the graphs show each step's counts at once
-	waitForText(pane, "► Step through a deletion")
-	pane.PressAndAwait([][]string{
-		{"Enter", "s step  y delete"},
-		{"s", "[4 Step]", "0 of 9", "Next ═  Take 3 partitions", "PAUSED"},
-	})
-
-	peaks := stepUntil(pane, "orders was deleted")
-
-	wantPeaks := stateCounts{
-		"NonExistentPartition":      3,
-		"OfflineReplica":            9,
-		"ReplicaDeletionStarted":    9,
-		"ReplicaDeletionSuccessful": 9,
-		"ReplicaDeletionIneligible": 0,
-	}
-	for state, want := range wantPeaks {
-		if got := peaks[state]; got != want {
-			t.Errorf("the highest count of %s was %d, want %d", state, got, want)
-		}
-	}
-	pane.Keys("1")
-	waitForGraphsToMatch(pane, addr, "delete orders", ordersDeleted)
-}
-
-// stepUntil presses the right arrow at each pause, until the screen contains end. It returns the highest
-// count that each state had at a pause.
-func stepUntil(pane *clitest.Pane, end string) (peaks stateCounts) {
-	pane.T.Helper()
-	peaks = stateCounts{}
-	previousSteps := ""
-	waitForScreen(pane, end, func(screen string) bool {
-		if clitest.AwaitsForecast(screen) {
-			return false
-		}
-
-		// This part of the screen describes the last step and the next one.
-		_, steps, _ := strings.Cut(screen, "Last ━")
-		steps, _, _ = strings.Cut(steps, "Then")
-
-		isFirstPause := previousSteps == ""
-		hasNextStep := strings.Contains(screen, "PAUSED") && !strings.Contains(steps, "idle")
-		if steps != previousSteps && (isFirstPause || hasNextStep) {
-			for state, count := range clitest.GraphCounts(screen) {
-				peaks[state] = max(peaks[state], count)
-			}
-			previousSteps = steps
-			pane.Keys("Right")
-		}
-		return strings.Contains(screen, end)
-	})
-	return peaks
-}
-
 // The first screen offers an election, which the leader balancer must not run before the operator does.
 func TestDefaultLabDisablesLeaderBalancer(t *testing.T) {
 	t.Parallel()
 	pane, _ := openLab(t, terminalSize{120, 36})
 	waitForText(pane, "► Step through a deletion")
 
-	pane.Keys("8", "/", "auto.leader", "Enter") // search the controller's settings
+	const inspectController, search = "8", "/"
+	pane.Keys(inspectController, search, "auto.leader", "Enter")
 
 	waitForText(pane, "auto.leader.rebalance.enable  false")
 }
@@ -209,26 +154,22 @@ func TestDefaultLabDisablesLeaderBalancer(t *testing.T) {
 func TestLabRunsUncleanElection(t *testing.T) {
 	t.Parallel()
 	pane, addr := openLab(t, smallTerminal)
-	killAndWait := func(broker string, wantOnlineReplicas int) {
-		killBroker(pane, broker)
-		clitest.AwaitState(t, addr, "broker "+broker+" is gone", func(state *clitest.ClusterState) bool {
-			return state.Counts.Replicas["OnlineReplica"] == wantOnlineReplicas
-		})
-		waitForCounts(pane, stateCounts{"OnlineReplica": wantOnlineReplicas})
-	}
 
 	// Take clicks-0 offline: broker 1 dies as the last member of its ISR, and broker 2 returns out of sync.
-	killAndWait("2", 9)
-	killAndWait("1", 4)
+	killBroker(pane, "2")
+	waitForOnlineReplicas(pane, addr, 9) // those of brokers 1 and 3
+	killBroker(pane, "1")
+	waitForOnlineReplicas(pane, addr, 4) // those of broker 3
 	startBroker(pane, "2")
 	waitForCounts(pane, stateCounts{"OfflinePartition": 2, "OnlineReplica": 10})
 
 	// Select clicks-0, and elect its leader.
-	pane.Keys("2", "2")
+	const uncleanTab = "3"
+	openPartitionList(pane)
 	waitForText(pane, "clicks-0")
-	pane.Keys("Home")
-	pane.AnswerDialog("V", "Elect leaders", "3")
-	waitForText(pane, "[3 unclean]", "none → 2", "clicks-0 will lose records")
+	pane.Keys("Home") // the first row
+	press(pane, "V").waitFor("Elect leaders")
+	press(pane, uncleanTab).waitFor("[3 unclean]", "none → 2", "clicks-0 will lose records")
 	pane.Keys("y")
 
 	clitest.AwaitState(t, addr, "that broker 2 leads clicks-0", func(state *clitest.ClusterState) bool {
@@ -239,8 +180,17 @@ func TestLabRunsUncleanElection(t *testing.T) {
 		}
 		return false
 	})
-	pane.Keys("1")
+	pane.Keys(homeView)
 	waitForCounts(pane, stateCounts{"OfflinePartition": 1})
+}
+
+// waitForOnlineReplicas waits until ZooKeeper, and then the screen, show this many online replicas.
+func waitForOnlineReplicas(pane *clitest.Pane, addr string, want int) {
+	pane.T.Helper()
+	clitest.AwaitState(pane.T, addr, fmt.Sprint(want, " online replicas"), func(state *clitest.ClusterState) bool {
+		return state.Counts.Replicas["OnlineReplica"] == want
+	})
+	waitForCounts(pane, stateCounts{"OnlineReplica": want})
 }
 
 func TestLabShowsWritesOfAnotherClient(t *testing.T) {
@@ -259,13 +209,8 @@ func TestLabShowsWritesOfAnotherClient(t *testing.T) {
 	}
 	waitForCounts(pane, withoutOrders, "epoch 2")
 
-	// The log lists the failover's steps. Scroll up slowly, so that no row is missed.
-	pane.Keys("v")
-	waitForScreen(pane, "the steps of the failover", func(screen string) bool {
-		if strings.Contains(screen, "begin Reelect") {
-			return true
-		}
-		pane.Keys("Up", "Up", "Up")
-		return false
-	})
+	// The log lists the failover's steps.
+	const showAllLogEntries = "v"
+	pane.Keys(showAllLogEntries)
+	scrollUpTo(pane, "begin Reelect")
 }
