@@ -3,6 +3,8 @@
 package terminal_test
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -12,84 +14,203 @@ import (
 	"kstate/model"
 )
 
-// checkSucceeds runs a kstate command line, and checks its standard output and standard error. An empty
-// text matches anything.
-func checkSucceeds(t *testing.T, command, wantInOut, wantInErr string) {
-	t.Helper()
-	clitest.Kstate(t, strings.Fields(command)...).Check(t, clitest.ExitOK, wantInOut, wantInErr)
-}
-
-// checkFails runs a kstate command line, and checks its error message.
-func checkFails(t *testing.T, command, wantInErr string) {
-	t.Helper()
-	clitest.Kstate(t, strings.Fields(command)...).Check(t, clitest.ExitError, "", wantInErr)
-}
-
-func setClusterID(cluster *labtest.Lab, id string) {
-	cluster.Cluster().Store().Apply(0, server.Set(model.ClusterIDPath, model.EncodeClusterID(id), server.AnyVersion))
-}
-
 // A context is a saved connection. It remembers its cluster's ID and may be read-only, and commands must
-// respect both. The steps build on one another, and use the contexts prod (read-only) and rw.
-func TestContextGuardsItsCluster(t *testing.T) {
-	const createTopic = "topics create --topic new --replica-assignment 1 --yes "
-	clitest.UseTempContexts(t)
-	cluster, addr := startCluster(t)
-	clusterID := cluster.Cluster().ClusterID()
+// respect both. These tests can't be parallel, because an environment variable selects the file of contexts.
 
-	// Saving records the cluster's ID. A context that was saved offline learns it when it is tested.
-	checkSucceeds(t, "context save prod --read-only --zookeeper "+addr, "has cluster "+clusterID+": 3 brokers", "")
-	checkSucceeds(t, "context save rw --offline --zookeeper "+addr, "Saved", "")
-	checkSucceeds(t, "topics delete --topic orders --dry-run --context rw", "", "would not notice another cluster")
-	checkSucceeds(t, "context test rw", "Saved this cluster's id", "")
-	checkSucceeds(t, "context test prod", "has not authenticated", "")
+// createTopic is a command that writes to the cluster.
+const createTopic = "topics create --topic new --replica-assignment 1 --yes"
 
-	// Replacing a context keeps the ID, even offline.
-	digest := " --zookeeper-digest @" + clitest.PEMFile(t, "ann:hush")
-	checkSucceeds(t, "context save rw --replace --read-only --zookeeper "+addr+digest,
-		"authenticated to ZooKeeper as digest:ann", "")
-	checkSucceeds(t, "context save rw --replace --read-write --offline --zookeeper "+addr, "Saved", "")
-	checkSucceeds(t, "context show rw", clusterID, "")
+func TestSavedContextRecordsClusterID(t *testing.T) {
+	c := startClusterWithoutContexts(t)
 
-	// A read-only context allows a dry run, but nothing that writes.
-	checkFails(t, createTopic+"--context prod", "context prod is read-only")
-	checkFails(t, "admin --headless --context prod", "context prod is read-only")
-	checkFails(t, "control --headless --listener 127.0.0.1:0 --context prod", "context prod is read-only")
-	checkSucceeds(t, createTopic+"--context prod --dry-run", "on prod: cluster "+clusterID, "")
+	saved := mustRun(t, "context save prod --read-only --zookeeper "+c.addr)
+	checkContains(t, saved.Out, "has cluster "+c.id+": 3 brokers")
 
-	// The other context can write, and shell completion uses it too.
-	checkSucceeds(t, createTopic+"--context rw --json", `"context": "rw"`, "")
-	checkSucceeds(t, "__complete why topic --context rw n", "new\n", "")
+	tested := mustRun(t, "context test prod")
+	checkContains(t, tested.Out, "has not authenticated to ZooKeeper")
+}
 
-	// Commands refuse an address at which they find another cluster.
-	other, otherAddr := startCluster(t)
-	setClusterID(other, "other")
-	for _, command := range []string{
-		"state --context rw --zookeeper ",
-		"watch --context rw --zookeeper ",
-		"lab --headless --context rw --fork ",
-		"control --headless --listener 127.0.0.1:0 --context rw --zookeeper ",
-		createTopic + "--context rw --zookeeper ",
-	} {
-		checkFails(t, command+otherAddr, "has cluster other, not "+clusterID)
+func TestContextSavedOfflineLearnsClusterIDWhenTested(t *testing.T) {
+	c := startClusterWithoutContexts(t)
+
+	saved := mustRun(t, "context save rw --offline --zookeeper "+c.addr)
+	checkContains(t, saved.Out, "Saved")
+
+	dryRun := mustRun(t, "topics delete --topic orders --dry-run --context rw")
+	checkContains(t, dryRun.Err, "does not know its cluster's id, so it would not notice another cluster")
+
+	tested := mustRun(t, "context test rw")
+	checkContains(t, tested.Out, "Saved this cluster's id")
+	checkContains(t, mustRun(t, "context show rw").Out, c.id)
+}
+
+func TestReplacedContextKeepsClusterID(t *testing.T) {
+	c := startClusterWithContexts(t)
+	digestFile := filepath.Join(t.TempDir(), "digest")
+	if err := os.WriteFile(digestFile, []byte("ann:hush"), 0o600); err != nil {
+		t.Fatal(err)
 	}
 
-	t.Run("KSTATE_READ_ONLY", func(t *testing.T) {
-		t.Setenv("KSTATE_READ_ONLY", "true")
-		checkFails(t, createTopic+"--context rw", "nothing was written: KSTATE_READ_ONLY is set")
-	})
+	online := mustRun(t, "context save rw --replace --read-only --zookeeper "+c.addr+" --zookeeper-digest @"+digestFile)
+	checkContains(t, online.Out, "authenticated to ZooKeeper as digest:ann")
 
-	// KSTATE_CONTEXT selects the default context. Errors and dashboards say which one is in use.
+	offline := mustRun(t, "context save rw --replace --read-write --offline --zookeeper "+c.addr)
+	checkContains(t, offline.Out, "Saved")
+	checkContains(t, mustRun(t, "context show rw").Out, c.id)
+
+	// The context can write again.
+	created := mustRun(t, createTopic+" --context rw --json")
+	checkContains(t, created.Out, `"context": "rw"`)
+}
+
+func TestReadOnlyContextAllowsOnlyDryRuns(t *testing.T) {
+	c := startClusterWithContexts(t)
+
+	for _, command := range []string{createTopic, "admin --headless", "control --headless --listener 127.0.0.1:0"} {
+		refused := mustFail(t, command+" --context prod")
+		checkContains(t, refused.Err, "context prod is read-only")
+	}
+
+	dryRun := mustRun(t, createTopic+" --context prod --dry-run")
+	checkContains(t, dryRun.Out, "on prod: cluster "+c.id)
+}
+
+func TestReadOnlyVariableOverridesWritableContext(t *testing.T) {
+	startClusterWithContexts(t)
+	t.Setenv("KSTATE_READ_ONLY", "true")
+
+	refused := mustFail(t, createTopic+" --context rw")
+
+	checkContains(t, refused.Err, "nothing was written: KSTATE_READ_ONLY is set")
+}
+
+func TestShellCompletionUsesContext(t *testing.T) {
+	startClusterWithContexts(t)
+	mustRun(t, createTopic+" --context rw")
+
+	completions := mustRun(t, "__complete why topic --context rw n") // the topics that start with n
+
+	checkContains(t, completions.Out, "new\n")
+}
+
+// Commands refuse an address at which they find another cluster than the context's.
+func TestContextGuardsItsCluster(t *testing.T) {
+	c := startClusterWithContexts(t)
+	otherAddr := startClusterWithID(t, "other")
+
+	for _, command := range []string{
+		"state --zookeeper " + otherAddr,
+		"watch --zookeeper " + otherAddr,
+		"lab --headless --fork " + otherAddr,
+		"control --headless --listener 127.0.0.1:0 --zookeeper " + otherAddr,
+		createTopic + " --zookeeper " + otherAddr,
+	} {
+		refused := mustFail(t, command+" --context rw")
+		checkContains(t, refused.Err, "has cluster other, not "+c.id)
+	}
+}
+
+// KSTATE_CONTEXT selects the default context, which the user may have forgotten about.
+func TestOutputNamesDefaultContext(t *testing.T) {
+	startClusterWithContexts(t)
+	otherAddr := startClusterWithID(t, "other")
 	t.Setenv("KSTATE_CONTEXT", "prod")
-	checkSucceeds(t, "context list", "*  prod", "")
-	checkFails(t, "topics describe gone", "(with --zookeeper from context prod)")
-	checkFails(t, createTopic+"--zookeeper "+otherAddr, "add --context none")
-	waitForText(clitest.OpenPane(t, 80, 24, "observe"), "OBSERVE  prod ")
-	waitForText(clitest.OpenPane(t, 120, 24, "lab", "--context", "rw"), "COPY of rw (")
 
-	// If the cluster gets a new ID, the context must be saved again. It stays read-only.
-	setClusterID(cluster, "new")
-	checkFails(t, "context test prod", "(context prod is for another cluster")
-	checkSucceeds(t, "context save prod --replace --zookeeper "+addr, "has cluster new", "was for cluster "+clusterID)
-	checkFails(t, createTopic, "context prod is read-only")
+	list := mustRun(t, "context list")
+	checkContains(t, list.Out, "*  prod")
+
+	unknownTopic := mustFail(t, "topics describe gone")
+	checkContains(t, unknownTopic.Err, "(with --zookeeper from context prod)")
+
+	otherCluster := mustFail(t, createTopic+" --zookeeper "+otherAddr)
+	checkContains(t, otherCluster.Err, "add --context none")
+}
+
+func TestDashboardHeaderNamesContext(t *testing.T) {
+	startClusterWithContexts(t)
+	t.Setenv("KSTATE_CONTEXT", "prod")
+
+	observer := clitest.OpenPane(t, 80, 24, "observe")
+	waitForText(observer, "OBSERVE  prod ")
+
+	// Given a context, the lab runs on a copy of its cluster.
+	lab := clitest.OpenPane(t, 120, 24, "lab", "--context", "rw")
+	waitForText(lab, "COPY of rw (")
+}
+
+func TestContextMustBeSavedAgainWhenClusterIDChanges(t *testing.T) {
+	c := startClusterWithContexts(t)
+	t.Setenv("KSTATE_CONTEXT", "prod")
+	setClusterID(c.lab, "new")
+
+	tested := mustFail(t, "context test prod")
+	checkContains(t, tested.Err, "(context prod is for another cluster")
+
+	saved := mustRun(t, "context save prod --replace --zookeeper "+c.addr)
+	checkContains(t, saved.Out, "has cluster new")
+	checkContains(t, saved.Err, "was for cluster "+c.id)
+
+	// It stays read-only.
+	refused := mustFail(t, createTopic)
+	checkContains(t, refused.Err, "context prod is read-only")
+}
+
+type contextCluster struct {
+	lab  *labtest.Lab
+	addr string // of its ZooKeeper
+	id   string // its original cluster ID
+}
+
+// startClusterWithoutContexts starts a simulated cluster, and gives the test an empty file of contexts.
+func startClusterWithoutContexts(t *testing.T) contextCluster {
+	clitest.UseTempContexts(t)
+	lab, addr := startCluster(t)
+	return contextCluster{lab: lab, addr: addr, id: lab.Cluster().ClusterID()}
+}
+
+// startClusterWithContexts also saves two contexts for the cluster: the read-only prod, and the writable rw.
+func startClusterWithContexts(t *testing.T) contextCluster {
+	c := startClusterWithoutContexts(t)
+	mustRun(t, "context save prod --read-only --zookeeper "+c.addr)
+	mustRun(t, "context save rw --zookeeper "+c.addr)
+	return c
+}
+
+func startClusterWithID(t *testing.T, id string) (addr string) {
+	lab, addr := startCluster(t)
+	setClusterID(lab, id)
+	return addr
+}
+
+func setClusterID(lab *labtest.Lab, id string) {
+	const noSession = 0
+	lab.Cluster().Store().Apply(noSession, server.Set(model.ClusterIDPath, model.EncodeClusterID(id), server.AnyVersion))
+}
+
+// mustRun runs a kstate command line that must succeed.
+func mustRun(t *testing.T, line string) clitest.Output {
+	t.Helper()
+	return mustExitWith(t, clitest.ExitOK, line)
+}
+
+// mustFail runs a kstate command line that must fail.
+func mustFail(t *testing.T, line string) clitest.Output {
+	t.Helper()
+	return mustExitWith(t, clitest.ExitError, line)
+}
+
+func mustExitWith(t *testing.T, wantCode int, line string) clitest.Output {
+	t.Helper()
+	out := clitest.Kstate(t, strings.Fields(line)...)
+	if out.Code != wantCode {
+		t.Fatalf("%s: got exit code %d, want %d; output:\n%s%s", line, out.Code, wantCode, out.Out, out.Err)
+	}
+	return out
+}
+
+func checkContains(t *testing.T, output, want string) {
+	t.Helper()
+	if !strings.Contains(output, want) {
+		t.Errorf("the output does not contain %q:\n%s", want, output)
+	}
 }
