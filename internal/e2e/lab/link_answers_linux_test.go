@@ -1,94 +1,110 @@
 package lab_test
 
 import (
-	"context"
 	"fmt"
 	"math/rand/v2"
 	"net/netip"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
-	"time"
 
-	"kstate/internal/app"
-	"kstate/internal/cluster/probe"
-	"kstate/internal/cluster/source"
-	"kstate/internal/debug/analysis"
-	"kstate/internal/kafka/security"
-	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/util/clock"
-	"kstate/model"
-	"kstate/zkwatch"
 )
 
 // A bad network between kstate and a cluster must not be mistaken for a problem in the cluster. This
 // test reaches a cluster through a proxy (link_linux_test.go) that fails from a random packet on, and
 // compares kstate's report with the one it gives over a good network. The report may have no additional
 // alarms, and may lack some only if it admits that it is incomplete.
+//
+// The reports come from audit, check, why and the dashboard (link_reports_linux_test.go).
 func TestBadNetworkCausesNoFalseAlarms(t *testing.T) {
 	if testing.Short() {
 		t.Skip("under the race detector, so many clients at once can make a broker of the lab miss a real timeout")
 	}
 	t.Parallel()
-	healthy := startLab(t)
-	degraded := startLab(t)
-	degraded.killBroker(3)
-	degraded.AwaitSettled()
-	clusters := []*struct {
-		name       string
-		lab        labCluster
-		wantAlarms bool
-		baselines  [len(healthReporters)]healthReport // the reports over a good network
-	}{
-		{name: "healthy", lab: healthy},
-		{name: "degraded", lab: degraded, wantAlarms: true},
-	}
+	healthy := &baselineCluster{name: "healthy", lab: startLab(t)}
+	degraded := &baselineCluster{name: "degraded", lab: startLab(t), wantAlarms: true}
+	degraded.lab.killBroker(3)
+	degraded.lab.AwaitSettled()
+	clusters := []*baselineCluster{healthy, degraded}
+	recordBaselines(t, clusters)
 
-	// Get a baseline from each reporter for each cluster.
-	var running sync.WaitGroup
-	for _, cluster := range clusters {
-		for i, reporter := range healthReporters {
-			startSubtest(t, &running, reporter.name+" of "+cluster.name+" cluster", func(t *testing.T) {
-				got := reporter.run(t, startProxies(t, cluster.lab, networkFault{kind: noFault}))
-				if hasAlarms := len(got.alarms) > 0; hasAlarms != cluster.wantAlarms {
-					t.Errorf("got the alarms %q, want alarms: %v\n%s", got.alarms, cluster.wantAlarms, got.output)
-				}
-				if !cluster.wantAlarms && !got.complete {
-					t.Errorf("the report is incomplete over a good network:\n%s", got.output)
-				}
-				cluster.baselines[i] = got
-			})
-		}
-	}
-	running.Wait()
-
-	// Every 32 seeds cover all combinations of reporter, fault and affected connection.
-	kinds := []linkFault{delays, stalls, cuts, drops}
-	slots := make(chan struct{}, 40) // a round mostly waits, so many can run at once
-	for seed := range rounds.Of(32, 320) {
+	subtests := newLimitedSubtestGroup(t, 40)                                  // a round mostly waits, so many can run at once
+	for seed, tc := range slices.Repeat(allNetworkCases(), rounds.Of(1, 10)) { // ten times each in a sweep
 		random := rand.New(rand.NewPCG(78, uint64(seed)))
-		fault := networkFault{
-			kind:         kinds[seed/4%4],
-			toBrokers:    seed/16%2 == 1,
-			afterPackets: random.IntN(2) * random.IntN(70), // 0 in half of the rounds
-		}
+		fault := networkFault{kind: tc.kind, toBrokers: tc.toBrokers, afterPackets: randomPacketsBeforeFault(random)}
 		cluster := clusters[random.IntN(len(clusters))]
-		reporterIndex := seed % len(healthReporters)
-		reporter := healthReporters[reporterIndex]
-		name := fmt.Sprintf("%d %s of %s cluster %+v", seed, reporter.name, cluster.name, fault)
 
-		slots <- struct{}{}
-		running.Go(func() {
-			defer func() { <-slots }()
-			t.Run(name, func(t *testing.T) {
-				got := reporter.run(t, startProxies(t, cluster.lab, fault))
-				compareWithBaseline(t, got, cluster.baselines[reporterIndex])
-			})
+		name := fmt.Sprintf("%d %s of %s cluster %+v", seed, tc.reporter.name, cluster.name, fault)
+		subtests.start(name, func(t *testing.T) {
+			got := tc.reporter.run(t, startProxies(t, cluster.lab, fault))
+			compareWithBaseline(t, got, *cluster.baselines[tc.reporter.name])
 		})
 	}
-	running.Wait()
+	subtests.wait()
+}
+
+type networkCase struct {
+	reporter  healthReporter
+	kind      linkFault
+	toBrokers bool // otherwise, the connections to ZooKeeper are affected
+}
+
+func allNetworkCases() []networkCase {
+	var cases []networkCase
+	for _, toBrokers := range []bool{false, true} {
+		for _, kind := range []linkFault{delays, stalls, cuts, drops} {
+			for _, reporter := range healthReporters {
+				cases = append(cases, networkCase{reporter, kind, toBrokers})
+			}
+		}
+	}
+	return cases
+}
+
+// randomPacketsBeforeFault returns how many packets pass unharmed. Half of the time, none does.
+func randomPacketsBeforeFault(random *rand.Rand) int {
+	failsFromStart := random.IntN(2) == 0
+	packets := random.IntN(70)
+	if failsFromStart {
+		return 0
+	}
+	return packets
+}
+
+// A baselineCluster is a simulated cluster, and what kstate reports about it over a good network.
+type baselineCluster struct {
+	name       string
+	lab        labCluster
+	wantAlarms bool
+	baselines  map[string]*healthReport // by the reporter's name
+}
+
+// recordBaselines fills in the clusters' baselines, and checks that they are plausible.
+func recordBaselines(t *testing.T, clusters []*baselineCluster) {
+	subtests := newSubtestGroup(t)
+	for _, cluster := range clusters {
+		cluster.baselines = map[string]*healthReport{}
+		for _, reporter := range healthReporters {
+			baseline := new(healthReport)
+			cluster.baselines[reporter.name] = baseline
+			subtests.start(reporter.name+" of "+cluster.name+" cluster", func(t *testing.T) {
+				*baseline = reporter.run(t, startProxies(t, cluster.lab, networkFault{kind: noFault}))
+				checkBaseline(t, *baseline, cluster.wantAlarms)
+			})
+		}
+	}
+	subtests.wait()
+}
+
+func checkBaseline(t *testing.T, got healthReport, wantAlarms bool) {
+	t.Helper()
+	if hasAlarms := len(got.alarms) > 0; hasAlarms != wantAlarms {
+		t.Errorf("got the alarms %q, want alarms: %v\n%s", got.alarms, wantAlarms, got.output)
+	}
+	if !wantAlarms && !got.complete {
+		t.Errorf("the report is incomplete over a good network:\n%s", got.output)
+	}
 }
 
 func compareWithBaseline(t *testing.T, got, baseline healthReport) {
@@ -144,103 +160,4 @@ func startProxies(t *testing.T, cluster labCluster, fault networkFault) string {
 		addr += "/" + chroot
 	}
 	return addr
-}
-
-// A healthReport is what kstate says about a cluster.
-type healthReport struct {
-	alarms   []string // the errors and warnings
-	complete bool     // false if kstate admits that it may have missed something
-	output   string   // for failure messages
-}
-
-// healthReporters are the ways to ask kstate about the cluster at a ZooKeeper address.
-var healthReporters = [...]struct {
-	name string
-	run  func(t *testing.T, addr string) healthReport
-}{
-	{"audit", func(t *testing.T, addr string) healthReport { return reportFromCommand(t, addr, "audit") }},
-	{"check", func(t *testing.T, addr string) healthReport { return reportFromCommand(t, addr, "check") }},
-	{"why", func(t *testing.T, addr string) healthReport { return reportFromCommand(t, addr, "why topic orders") }},
-	{"dashboard", reportFromDashboard},
-}
-
-// healthJSON has the relevant JSON fields of audit, check and why.
-type healthJSON struct {
-	Problems        []model.Finding
-	Causes          []model.Finding
-	CountBySeverity map[string]int `json:"findings"` // check gives only these counts
-	NotKnown        []any          `json:"not_known"`
-	Complete        *bool
-}
-
-func reportFromCommand(t *testing.T, addr, line string) healthReport {
-	out := runKstate(t, line+" --json --ask-brokers --zookeeper-timeout 4s --zookeeper", addr)
-	report := healthReport{
-		complete: out.Code != clitest.ExitUnknown,
-		output:   fmt.Sprintf("exit code %d\n%s%s", out.Code, out.Out, out.Err),
-	}
-	if out.Code == clitest.ExitError || out.Code == clitest.ExitUsage {
-		t.Errorf("%s treats the network fault as an error: %s", line, report.output)
-	}
-
-	for _, answer := range clitest.JSONValues[healthJSON](t, out.Out) {
-		for _, finding := range slices.Concat(answer.Problems, answer.Causes) {
-			if finding.Severity != model.SeverityInfo {
-				report.alarms = append(report.alarms, finding.Kind+" "+finding.Partition)
-			}
-		}
-		for severity, count := range answer.CountBySeverity {
-			for i := range count {
-				report.alarms = append(report.alarms, fmt.Sprint(severity, " ", i+1))
-			}
-		}
-		if len(answer.NotKnown) > 0 || (answer.Complete != nil && !*answer.Complete) {
-			report.complete = false
-		}
-	}
-	return report
-}
-
-// reportFromDashboard collects every alarm that the dashboard shows within 12 seconds.
-func reportFromDashboard(t *testing.T, addr string) healthReport {
-	ctx, cancel := context.WithTimeout(t.Context(), 12*time.Second)
-	defer cancel()
-	conn, err := source.Connect(ctx, zkwatch.Options{Servers: addr, Gate: zkwatch.ReadOnly(), SessionTimeout: 4 * time.Second})
-	if err != nil {
-		return healthReport{output: err.Error()}
-	}
-	defer conn.Close()
-
-	// The prober is configured as the command line would.
-	prober := &probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}, Clock: clock.New()}
-	options := app.ObserveOptions{Conn: conn, Poller: analysis.NewPoller(prober, time.Second, true)}
-	var report healthReport
-	app.Observe(ctx, options, func(screen app.Screen) error {
-		for {
-			select {
-			case <-ctx.Done():
-				return nil
-			case frame, open := <-screen.Frames:
-				if !open {
-					report.complete = false
-					return nil
-				}
-				report.addFrame(&frame)
-			}
-		}
-	})
-	return report
-}
-
-// addFrame adds the alarms on one screen of the dashboard. The last screen decides about completeness.
-func (r *healthReport) addFrame(frame *model.Frame) {
-	attention := frame.Attention
-	r.complete = frame.Connection.Connected && attention != nil &&
-		attention.Unknown == "" && attention.Brokers != nil && attention.Gaps == nil
-	for concern := range attention.All {
-		if concern.Severity != model.SeverityInfo && !slices.Contains(r.alarms, concern.Kind) {
-			r.alarms = append(r.alarms, concern.Kind)
-			r.output += concern.Text + "\n"
-		}
-	}
 }
