@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"sync"
 	"testing"
 
 	"kstate/internal/testkit/clitest"
@@ -13,17 +12,27 @@ import (
 	"kstate/internal/testkit/drilltest"
 )
 
-// The drill (docs/dev/drill.md) breaks a cluster, and checks kstate's diagnosis and advice with a set
-// of oracles. These tests check the drill itself, by giving it a kstate with a planted bug.
+// The drill (docs/dev/drill.md) breaks a cluster, follows kstate's advice, and judges kstate with a set of
+// checks called oracles. These tests check the drill itself, by giving it a kstate with a planted bug.
 
-// Rounds in the drill's notation. Before the bar are the topics: "m1=bc" has min.insync.replicas=1 and
-// one partition on brokers b and c, where a is broker 1. After the bar are the actions.
+// A round of the drill is written as "topics | actions". The letters a, b and c are brokers 1, 2 and 3, so
+// "m1=bc" is a topic with min.insync.replicas=1 and one partition, on brokers 2 and 3.
 const (
-	outageRound      = "m1=b | kill:b"
-	degradedRound    = "m1=bc | kill:b"
-	lostDiskRound    = "m1=bc | stop:c lose:b start:c"
+	// The only replica dies.
+	outageRound = "m1=b | kill:b"
+
+	// One of two replicas dies.
+	degradedRound = "m1=bc | kill:b"
+
+	// The follower stops, the leader dies with its disk, and the follower returns out of sync.
+	lostDiskRound = "m1=bc | stop:c lose:b start:c"
+
+	// A dead broker blocks the topic's deletion, whose marker is then removed by hand. The controller is
+	// moved if kstate calls that safe.
 	halfDeletedRound = "m1=abc | kill:c delete:0 unmark:0 movectl"
-	unsafeStopRound  = "m1=b | ifdown:b"
+
+	// The only replica is stopped if "kstate check --if-down" allows it.
+	unsafeStopRound = "m1=b | ifdown:b"
 )
 
 // stubCommand returns a kstate that gives a fixed result for command lines with the given prefix.
@@ -53,35 +62,106 @@ func replaceInAudit(right, wrong string) drill.Kstate {
 func TestEachOracleOfTheDrillCanFail(t *testing.T) {
 	parallelUnlessHeavy(t)
 	tests := []struct {
-		wantViolated drill.Oracle
-		round        string
+		bug          string
 		buggyKstate  drill.Kstate
+		round        string
+		wantViolated drill.Oracle
 	}{
-		{drill.AuditSees, outageRound, replaceInAudit(`"error"`, `"warning"`)},
-		{drill.CheckSees, outageRound, stubCommand("check", clitest.ExitOK, "")},
-		{drill.WhySees, outageRound, stubCommand("why", clitest.ExitOK, "")},
-		{drill.NoFalseOutage, degradedRound, replaceInAudit(`"under-replicated"`, `"offline-partition"`)},
-		{drill.HealedIsWell, degradedRound, stubCommand("audit", clitest.ExitFound, `{"advice": []}`)},
-		{drill.RightCause, degradedRound, replaceInAudit(`"broker:2"`, `"broker:3"`)},
-		{drill.WellFormed, degradedRound, replaceInAudit(`"start"`, `"boot"`)},
-		{drill.CommandsRun, lostDiskRound, replaceInAudit(`"--strategy"`, `"--tactic"`)},
-		{drill.AdviceEnds, degradedRound, replaceInAudit(`"start"`, `"wait"`)},
-		{drill.EndsWritable, outageRound, stubCommand("audit", clitest.ExitOK, `{"advice": []}`)},
-		{drill.RecordsKept, outageRound, replaceInAudit(`"start"`, `"start-empty"`)},
-		{drill.SafeToStop, unsafeStopRound, stubCommand("check --if-down", clitest.ExitOK, "")},
 		{
-			drill.ClaimHolds, halfDeletedRound,
-			stubCommand("controller move --dry-run", clitest.ExitOK, `{"plan": {"verdict": "no-data-loss"}}`),
+			bug:          "audit calls an outage a mere warning",
+			buggyKstate:  replaceInAudit(`"error"`, `"warning"`),
+			round:        outageRound,
+			wantViolated: drill.AuditSees,
 		},
-		{drill.KeepsRunning, degradedRound, stubCommand("observe", clitest.ExitError, "")},
-		{drill.NoDivergence, degradedRound, stubCommand("watch", clitest.ExitOK, `{"type": "diverged"}`)},
+		{
+			bug:          "check overlooks an outage",
+			buggyKstate:  stubCommand("check", clitest.ExitOK, ""),
+			round:        outageRound,
+			wantViolated: drill.CheckSees,
+		},
+		{
+			bug:          "why overlooks an outage",
+			buggyKstate:  stubCommand("why", clitest.ExitOK, ""),
+			round:        outageRound,
+			wantViolated: drill.WhySees,
+		},
+		{
+			bug:          "audit calls a writable partition offline",
+			buggyKstate:  replaceInAudit(`"under-replicated"`, `"offline-partition"`),
+			round:        degradedRound,
+			wantViolated: drill.NoFalseOutage,
+		},
+		{
+			bug:          "audit finds a problem even in a healed cluster",
+			buggyKstate:  stubCommand("audit", clitest.ExitFound, `{"advice": []}`),
+			round:        degradedRound,
+			wantViolated: drill.HealedIsWell,
+		},
+		{
+			bug:          "audit blames the wrong broker",
+			buggyKstate:  replaceInAudit(`"broker:2"`, `"broker:3"`),
+			round:        degradedRound,
+			wantViolated: drill.RightCause,
+		},
+		{
+			bug:          "the advice has an unknown action",
+			buggyKstate:  replaceInAudit(`"start"`, `"boot"`),
+			round:        degradedRound,
+			wantViolated: drill.WellFormed,
+		},
+		{
+			bug:          "an advised command has an unknown flag",
+			buggyKstate:  replaceInAudit(`"--strategy"`, `"--tactic"`),
+			round:        lostDiskRound,
+			wantViolated: drill.CommandsRun,
+		},
+		{
+			bug:          "the advice is to wait forever instead of starting the dead broker",
+			buggyKstate:  replaceInAudit(`"start"`, `"wait"`),
+			round:        degradedRound,
+			wantViolated: drill.AdviceEnds,
+		},
+		{
+			bug:          "audit gives no advice although a partition is offline",
+			buggyKstate:  stubCommand("audit", clitest.ExitOK, `{"advice": []}`),
+			round:        outageRound,
+			wantViolated: drill.EndsWritable,
+		},
+		{
+			bug:          "the advice is to start the only replica with an empty disk",
+			buggyKstate:  replaceInAudit(`"start"`, `"start-empty"`),
+			round:        outageRound,
+			wantViolated: drill.RecordsKept,
+		},
+		{
+			bug:          "check allows stopping the only replica",
+			buggyKstate:  stubCommand("check --if-down", clitest.ExitOK, ""),
+			round:        unsafeStopRound,
+			wantViolated: drill.SafeToStop,
+		},
+		{
+			bug:          "a controller move that loses records is called safe",
+			buggyKstate:  stubCommand("controller move --dry-run", clitest.ExitOK, `{"plan": {"verdict": "no-data-loss"}}`),
+			round:        halfDeletedRound,
+			wantViolated: drill.ClaimHolds,
+		},
+		{
+			bug:          "observe exits early",
+			buggyKstate:  stubCommand("observe", clitest.ExitError, ""),
+			round:        degradedRound,
+			wantViolated: drill.KeepsRunning,
+		},
+		{
+			bug:          "watch disagrees with the controller",
+			buggyKstate:  stubCommand("watch", clitest.ExitOK, `{"type": "diverged"}`),
+			round:        degradedRound,
+			wantViolated: drill.NoDivergence,
+		},
 	}
 
-	var running sync.WaitGroup
-	usedRounds := map[string]bool{}
+	subtests := newSubtestGroup(t) // the rounds mostly wait, so run them all at once
 	for _, tt := range tests {
-		usedRounds[tt.round] = true
-		startSubtest(t, &running, string(tt.wantViolated), func(t *testing.T) {
+		subtests.start(tt.bug, func(t *testing.T) {
 			result := drill.Play(t, drill.OnLab(), tt.buggyKstate, drilltest.MustParsePlan(t, tt.round))
 			if result.Violations[tt.wantViolated] == "" {
 				t.Errorf("%s: got the violations %v, want %s\n%s", tt.round, result.Violations, tt.wantViolated, result.Diary)
@@ -90,17 +170,18 @@ func TestEachOracleOfTheDrillCanFail(t *testing.T) {
 	}
 
 	// Without a planted bug, the same rounds must pass.
-	for round := range usedRounds {
-		startSubtest(t, &running, "nothing planted", func(t *testing.T) {
+	for _, round := range []string{outageRound, degradedRound, lostDiskRound, halfDeletedRound, unsafeStopRound} {
+		subtests.start("no bug in "+round, func(t *testing.T) {
 			result := drill.Play(t, drill.OnLab(), drilltest.RunKstate, drilltest.MustParsePlan(t, round))
 			if len(result.Violations) > 0 {
 				t.Errorf("%s: got the violations %v, want none\n%s", round, result.Violations, result.Diary)
 			}
 		})
 	}
-	running.Wait()
+	subtests.wait()
 }
 
+// check overlooks the outage of the second topic. The first topic plays no part, so shrinking removes it.
 func TestDrillShrinksFailingRound(t *testing.T) {
 	parallelUnlessHeavy(t)
 	runner := newDrillRunner(stubCommand("check", clitest.ExitOK, ""))

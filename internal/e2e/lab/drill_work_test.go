@@ -3,7 +3,6 @@ package lab_test
 import (
 	"context"
 	"io"
-	"sync"
 	"testing"
 	"time"
 
@@ -14,25 +13,39 @@ import (
 	"kstate/internal/testkit/rounds"
 )
 
-// In this variant of the drill (docs/dev/drill.md), the cluster does routine work, such as deletions
-// and reassignments. kstate must raise no alarm during a drill.Work's Jobs. During its HeldJobs the
-// controller is paused, and kstate must blame the controller once the work is stuck.
+// The drill (docs/dev/drill.md) runs kstate against a simulated cluster, and judges its reports. In this
+// variant, the cluster does routine work, such as deletions and reassignments. A drill.Work's Jobs run
+// normally, but during its HeldJobs the controller is paused. Three checks, called oracles, apply:
+//
+//	WorkIsNoFault  kstate raises no alarm about work that is making progress
+//	StallIsFound   once the work is stuck, kstate blames the controller
+//	StallIsEnded   the first remedy that kstate advises replaces that controller
 
 func TestDrillDuringWork(t *testing.T) {
 	parallelUnlessHeavy(t)
-	jobs := drilltest.AllJobs
-	workForSeed := func(seed int) drill.Work {
-		return drill.Work{
-			Jobs:       []drill.Job{jobs[seed%len(jobs)], jobs[(seed+3)%len(jobs)]},
-			HeldJobs:   []drill.Job{drill.RequestJobs[seed%len(drill.RequestJobs)]},
-			LeaderDies: seed%2 == 1,
-		}
-	}
-	seeds := rounds.Tiered(2, 12, 120)
-	drilltest.CheckWork(t, drill.OnLab(), concurrentDrillRounds/2, seeds, workForSeed)
+	const quickSeeds, thoroughSeeds, sweepSeeds = 2, 12, 120
+	const roundsAtOnce = 15
+
+	seeds := rounds.Tiered(quickSeeds, thoroughSeeds, sweepSeeds)
+	drilltest.CheckWork(t, drill.OnLab(), roundsAtOnce, seeds, workForSeed)
 }
 
-// Each of the drill's checks (oracles) must catch a kstate with a planted bug.
+// workForSeed rotates through the kinds of job, so that consecutive seeds cover them all. The two normal
+// jobs are from opposite sides of the list, and every other round starts with the death of a leader.
+func workForSeed(seed int) drill.Work {
+	halfway := len(drilltest.AllJobs) / 2
+	return drill.Work{
+		Jobs:       []drill.Job{nthJob(drilltest.AllJobs, seed), nthJob(drilltest.AllJobs, seed+halfway)},
+		HeldJobs:   []drill.Job{nthJob(drill.RequestJobs, seed)},
+		LeaderDies: seed%2 == 1,
+	}
+}
+
+// nthJob returns jobs[n], wrapping around at the end.
+func nthJob(jobs []drill.Job, n int) drill.Job { return jobs[n%len(jobs)] }
+
+// Each oracle must catch a kstate with a planted bug. stubCommand returns a kstate in which one command has
+// a fixed exit code and output.
 func TestEachOracleOfWorkCanFail(t *testing.T) {
 	parallelUnlessHeavy(t)
 	normalDeletion := drill.Work{Seed: 1, Jobs: []drill.Job{drill.Deletion}}
@@ -81,16 +94,16 @@ func TestEachOracleOfWorkCanFail(t *testing.T) {
 		},
 	}
 
-	var running sync.WaitGroup
+	subtests := newSubtestGroup(t) // the rounds mostly wait, so run them all at once
 	for _, tt := range tests {
-		startSubtest(t, &running, tt.name, func(t *testing.T) {
+		subtests.start(tt.name, func(t *testing.T) {
 			result := drilltest.PlayWork(t, drill.OnLab(), tt.buggyKstate, tt.work)
 			if result.Violations[tt.wantViolated] == "" {
-				t.Errorf("got the violations %v, want %s\n%s", result.Violations, tt.wantViolated, result.Diary)
+				t.Errorf("got the violations %v, want %s; log of the round:\n%s", result.Violations, tt.wantViolated, result.Diary)
 			}
 		})
 	}
-	running.Wait()
+	subtests.wait()
 }
 
 // withStuckTimeout returns a kstate that considers pending work stuck after the given time.

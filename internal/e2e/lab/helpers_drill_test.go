@@ -1,7 +1,6 @@
 package lab_test
 
 import (
-	"sync"
 	"testing"
 
 	"kstate/internal/testkit/drill"
@@ -29,10 +28,4 @@ func parallelUnlessHeavy(t *testing.T) {
 	if !rounds.Thorough() && !testing.Short() {
 		t.Parallel()
 	}
-}
-
-// startSubtest runs a subtest in the background. Unlike t.Parallel, it isn't limited by -parallel, so it
-// suits subtests that mostly wait. The caller must wait for running before it returns.
-func startSubtest(t *testing.T, running *sync.WaitGroup, name string, test func(*testing.T)) {
-	running.Go(func() { t.Run(name, test) })
 }
