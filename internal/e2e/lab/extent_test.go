@@ -2,102 +2,85 @@ package lab_test
 
 import (
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
 
 // To answer a question about one topic, kstate reads only part of a live cluster. These tests check
 // that it reads enough, even if the cause of the topic's problem lies in another topic.
+//
+// The clusters are trees: saved copies of a cluster's znodes, most of them files in clitest.Reports.
+// helpers_extent_test.go compares the answers for a live cluster with those for its complete export.
 
 func TestPartialReadGivesSameAnswersAsFullExport(t *testing.T) {
 	t.Parallel()
-	var running sync.WaitGroup // the commands mostly wait, in order to count elections
-	for name, tree := range treesForPartialReads(t) {
-		addr := labtest.ServeTreeOfUnknownAge(t, tree) + tree.Chroot
-		exportFile := tempPath(t, "tree.json")
-		runKstate(t, "export", "--zookeeper", addr, "--out", exportFile)
+	trees := map[string]*state.File{"two malformed states": treeWithTwoMalformedStates(t)}
+	for _, name := range treeFilesForPartialReads() {
+		trees[name] = clitest.LoadReport(t, name)
+	}
 
-		topics := strings.Fields(runKstate(t, "topics list --tree", exportFile).Out)
-		if name == "colliding topics" && len(topics) < 3 {
-			t.Fatalf("%s: got the topics %v, want the original and its two copies", name, topics)
-		}
-		maxTopics := rounds.Tiered(2, 4, 20)
-		for _, topic := range topics[:min(len(topics), maxTopics)] {
-			running.Go(func() { compareLiveWithExport(t, name, topic, addr, exportFile) })
+	subtests := newSubtestGroup(t) // the commands mostly wait, so run them all at once
+	for name, tree := range trees {
+		cluster := serveAndExport(t, tree)
+		for _, topic := range sampleOf(cluster.topics) {
+			subtests.start(name+" "+topic, func(t *testing.T) { compareLiveWithExport(t, cluster, topic) })
 		}
 	}
-	running.Wait()
+	subtests.wait()
 }
 
-// treesForPartialReads returns two constructed clusters, and the saved ones whose problem involves
-// several topics. A sweep (KSTATE_SWEEP=1) takes the other saved clusters too.
-func treesForPartialReads(t *testing.T) map[string]*state.File {
-	trees := map[string]*state.File{
-		"colliding topics":     treeWithCollidingTopics(t),
-		"two malformed states": treeWithTwoMalformedStates(t),
+func TestPartialReadFindsCollidingTopics(t *testing.T) {
+	t.Parallel()
+	cluster := serveAndExport(t, treeWithCollidingTopics(t))
+	if len(cluster.topics) < 3 {
+		t.Fatalf("got the topics %v, want the original and its two copies", cluster.topics)
 	}
 
-	multiTopicNumbers := []string{"20", "40", "55", "58", "67"}
-	files, _ := filepath.Glob(clitest.Reports + "*.json")
-	for _, file := range files {
-		name := filepath.Base(file)
-		if rounds.All() || slices.Contains(multiTopicNumbers, name[:2]) {
-			trees[name] = labtest.LoadTree(t, file)
-		}
+	subtests := newSubtestGroup(t)
+	for _, topic := range sampleOf(cluster.topics) {
+		subtests.start(topic, func(t *testing.T) { compareLiveWithExport(t, cluster, topic) })
 	}
-
-	// Here the answers differ by design. With a file, piled-up requests are enough to blame the
-	// controller. On a live cluster, they must also be old.
-	delete(trees, "17-deletion-not-progressing.json")
-	return trees
+	subtests.wait()
 }
 
-func compareLiveWithExport(t *testing.T, treeName, topic, addr, exportFile string) {
-	lines := []string{"why topic --json", "why partition --json --partition 0", "topics describe", "topics list --json"}
-	for _, line := range lines {
-		live := runKstate(t, line, "--topic", topic, "--zookeeper", addr)
-		saved := runKstate(t, line, "--topic", topic, "--tree", exportFile)
-
-		got := znodeTimes.ReplaceAllString(live.Out, "")
-		got = strings.ReplaceAll(got, "--zookeeper "+addr, "--tree "+exportFile)
-		got = withoutRemedySteps(got)
-		want := withoutRemedySteps(saved.Out)
-		if live.Code != saved.Code || got != want {
-			t.Errorf("%s: %s --topic %s: got exit code %d from the live cluster:\n%s\nwant %d, as from its export:\n%s",
-				treeName, line, topic, live.Code, got, saved.Code, want)
+// treeFilesForPartialReads returns the names of the trees whose problem involves several topics. A sweep
+// (KSTATE_SWEEP=1) takes the other trees too.
+func treeFilesForPartialReads() []string {
+	if !rounds.All() {
+		return []string{
+			"20-isr-only-member-dead.json",
+			"40-kraft-controller-left-behind.json",
+			"55-topic-znode-null-data.json",
+			"58-topic-id-missing.json",
+			"67-odd-topic-names.json",
 		}
 	}
+
+	// With a file, piled-up requests are enough to blame the controller. On a live cluster, they must also
+	// be old.
+	const differsByDesign = "17-deletion-not-progressing.json"
+
+	var names []string
+	paths, _ := filepath.Glob(clitest.Reports + "*.json")
+	for _, path := range paths {
+		if name := filepath.Base(path); name != differsByDesign {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
-// znodeTimes matches the parts of a JSON answer that come from znode timestamps, which an export lacks.
-var znodeTimes = regexp.MustCompile(`\n *"since": \d+,|,\s*\{[^{}]*"says": "created [^{}]*\}`)
-
-// withoutRemedySteps removes each "order" array from indented JSON. These hold the steps of remedies,
-// which have an address only for a live cluster.
-func withoutRemedySteps(answer string) string {
-	var kept strings.Builder
-	closingBracket := "" // with its indentation; set while inside an array
-	for line := range strings.Lines(answer) {
-		indent, opensArray := strings.CutSuffix(line, "\"order\": [\n")
-		switch {
-		case opensArray:
-			closingBracket = indent + "]"
-		case closingBracket == "":
-			kept.WriteString(line)
-		case strings.HasPrefix(line, closingBracket):
-			closingBracket = ""
-		}
-	}
-	return kept.String()
+// sampleOf returns as many of a cluster's topics as this kind of test run has time for.
+func sampleOf(topics []string) []string {
+	const quickLimit, thoroughLimit, sweepLimit = 2, 4, 20
+	limit := rounds.Tiered(quickLimit, thoroughLimit, sweepLimit)
+	return topics[:min(len(topics), limit)]
 }
 
 func TestRemedyNamesSideEffectWhenAnotherTopicAlsoBlocksController(t *testing.T) {
@@ -128,7 +111,9 @@ func TestStateBelowUnreadableParentIsUnknownNotMissing(t *testing.T) {
 func treeWithTwoMalformedStates(t *testing.T) *state.File {
 	tree := clitest.LoadReport(t, "45-wide-cluster-counts.json")
 	tree.Znodes = slices.DeleteFunc(tree.Znodes, func(z state.Znode) bool {
-		return model.ParsePath(z.Path).Topic > "wide-01"
+		topic := model.ParsePath(z.Path).Topic
+		belongsToTopic := topic != ""
+		return belongsToTopic && topic != "wide-00" && topic != "wide-01"
 	})
 	for i, znode := range tree.Znodes {
 		if strings.HasSuffix(znode.Path, "/partitions/1/state") {
@@ -138,26 +123,21 @@ func treeWithTwoMalformedStates(t *testing.T) *state.File {
 	return tree
 }
 
-// treeWithCollidingTopics returns a cluster with two copies of its first topic. The copies have that
-// topic's ID, and names that collide with each other.
+// treeWithCollidingTopics returns a cluster with the topic t and two copies of it. The copies have t's
+// topic ID, and names that collide with each other.
 func treeWithCollidingTopics(t *testing.T) *state.File {
 	tree := clitest.LoadReport(t, "35-auto-rebalance-imbalance.json")
-	original := ""
+	var copies []state.Znode
 	for _, znode := range tree.Znodes {
-		path, _ := model.StripChroot(tree.Chroot, znode.Path)
-		ref := model.ParsePath(path)
-		if original == "" && ref.Kind == model.TopicZnode {
-			original = ref.Topic
-		}
-		if original == "" || ref.Topic != original {
+		if model.ParsePath(znode.Path).Topic != "t" {
 			continue
 		}
-
 		for _, name := range []string{"a.twin", "a_twin"} {
 			copied := znode
-			copied.Path = strings.Replace(znode.Path, "/topics/"+original, "/topics/"+name, 1)
-			tree.Znodes = append(tree.Znodes, copied)
+			copied.Path = strings.Replace(znode.Path, "/topics/t", "/topics/"+name, 1)
+			copies = append(copies, copied)
 		}
 	}
+	tree.Znodes = append(tree.Znodes, copies...)
 	return tree
 }

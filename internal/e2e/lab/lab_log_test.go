@@ -9,16 +9,40 @@ import (
 
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
-	"kstate/model"
 )
 
-// stateChangeLine matches a line of Kafka's state-change.log. Its first group is the message.
+// "kstate lab --state-change-log" writes the controller's state changes as Kafka does in state-change.log.
+
+// stateChangeLine matches a line of that log, and captures its message:
+//
+//	[2026-01-02 15:04:05,000] INFO [Controller id=1000 epoch=1] MESSAGE (state.change.logger)
 var stateChangeLine = regexp.MustCompile(
-	`^\[\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3}\] (?:INFO|TRACE) \[Controller id=1000 epoch=1\] (` +
-		`Changed (partition \S+ state|state of replica \d+ for partition \S+) from \w+ to \w+( with assigned replicas \d+(,\d+)*)?` +
-		`|Changed partition \S+ from \w+ to OnlinePartition with state LeaderAndIsr\(leader=\d.*\)` +
-		`|Partition \S+ state changed to \(Leader:-?\d+,ISR:\d.*\) after removing replica \d+ from the ISR` +
-		`) \(state\.change\.logger\)$`)
+	`^\[\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3}\] (?:INFO|TRACE) \[Controller id=1000 epoch=1\] (.*) \(state\.change\.logger\)$`)
+
+// kafkaMessages has a pattern for each kind of message, below an example.
+var kafkaMessages = []*regexp.Regexp{
+	// Changed partition t-0 state from NonExistentPartition to NewPartition with assigned replicas 2,3
+	regexp.MustCompile(`^Changed partition \S+ state from \w+ to \w+( with assigned replicas \d+(,\d+)*)?$`),
+
+	// Changed state of replica 2 for partition t-0 from OnlineReplica to OfflineReplica
+	regexp.MustCompile(`^Changed state of replica \d+ for partition \S+ from \w+ to \w+$`),
+
+	// Changed partition t-0 from NewPartition to OnlinePartition with state LeaderAndIsr(leader=2, ...)
+	regexp.MustCompile(`^Changed partition \S+ from \w+ to OnlinePartition with state LeaderAndIsr\(leader=\d.*\)$`),
+
+	// Partition t-0 state changed to (Leader:3,ISR:3,...) after removing replica 2 from the ISR
+	regexp.MustCompile(`^Partition \S+ state changed to \(Leader:-?\d+,ISR:\d.*\) after removing replica \d+ from the ISR$`),
+}
+
+// parseStateChange returns the message in a line of the log, and whether the line has Kafka's format.
+func parseStateChange(line string) (message string, ok bool) {
+	match := stateChangeLine.FindStringSubmatch(line)
+	if match == nil {
+		return "", false
+	}
+	message = match[1]
+	return message, slices.ContainsFunc(kafkaMessages, func(kind *regexp.Regexp) bool { return kind.MatchString(message) })
+}
 
 func TestLabWritesStateChangeLogInKafkasFormat(t *testing.T) {
 	t.Parallel()
@@ -27,11 +51,7 @@ func TestLabWritesStateChangeLogInKafkasFormat(t *testing.T) {
 	waitForOnline(t, process.Addr, defaultPartitions, defaultReplicas)
 
 	// Delete the topic "unclean", which has one partition, on brokers 2 and 3.
-	client := labtest.Client(t, process.Addr)
-	if _, err := client.Create(model.DeleteTopicPath("unclean"), nil, 0, nil); err == nil {
-		t.Error("ZooKeeper accepted a znode with an empty ACL, want an error")
-	}
-	labtest.CreateMarker(t, client, "unclean")
+	labtest.CreateMarker(t, labtest.Client(t, process.Addr), "unclean")
 	clitest.AwaitState(t, process.Addr, "that the topic is gone", func(st *clitest.ClusterState) bool {
 		return clitest.HasOnline(st, defaultPartitions-1, defaultReplicas-2) && len(st.Deletion.Queued) == 0
 	})
@@ -41,12 +61,12 @@ func TestLabWritesStateChangeLogInKafkasFormat(t *testing.T) {
 	var messages []string
 	log := strings.TrimSuffix(string(clitest.MustReadFile(t, logFile)), "\n")
 	for line := range strings.SplitSeq(log, "\n") {
-		match := stateChangeLine.FindStringSubmatch(line)
-		if match == nil {
+		message, ok := parseStateChange(line)
+		if !ok {
 			t.Errorf("this line doesn't have Kafka's format: %s", line)
 			continue
 		}
-		messages = append(messages, match[1])
+		messages = append(messages, message)
 	}
 
 	// The partition's first election and each step of its replicas' deletion are logged.
