@@ -15,7 +15,7 @@ import (
 // tests change the cluster or interrupt the command when it prints such a line (op.runWithHook).
 //
 // startSkewedLab has one topic, t, whose partitions are all on brokers 1,2,3 and led by broker 1.
-// perBroker{4, 1, 1} means four partitions for broker 1, and one each for brokers 2 and 3.
+// A perBroker value gives a number of partitions for each broker.
 
 func TestInterruptedDrainResumesAndKeepsOriginalOrder(t *testing.T) {
 	t.Parallel()
@@ -30,13 +30,13 @@ func TestInterruptedDrainResumesAndKeepsOriginalOrder(t *testing.T) {
 	checkStdout(t, out, clitest.ExitFound,
 		"interrupted; after 1 of 3 batches, 2 of 6 partitions changed",
 		"kstate elect restore "+model.QuoteTopic(orderFile))
-	cluster.waitForLeaders(perBroker{4, 1, 1})
+	cluster.waitForLeaders(perBroker{broker1: 4, broker2: 1, broker3: 1})
 
 	op.apply(clitest.ExitOK, drain)
-	cluster.waitForLeaders(perBroker{0, 3, 3})
+	cluster.waitForLeaders(perBroker{broker1: 0, broker2: 3, broker3: 3})
 
 	op.apply(clitest.ExitOK, "elect restore "+orderFile)
-	cluster.waitForLeaders(perBroker{6, 0, 0})
+	cluster.waitForLeaders(perBroker{broker1: 6, broker2: 0, broker3: 0})
 }
 
 func TestBatchesNoticeConcurrentChanges(t *testing.T) {
@@ -94,7 +94,7 @@ func TestBatchesStopIfNewLeaderStopsResponding(t *testing.T) {
 				for n := range int32(3) {
 					cluster.Do(model.Reassign{TopicPartition: model.TP("t", n), Target: []int32{2, 1, 3}})
 				}
-				cluster.waitForLeadersAndPreferred(perBroker{3, 0, 0}, perBroker{0, 3, 0})
+				cluster.waitForLeadersAndPreferred(perBroker{broker1: 3, broker2: 0, broker3: 0}, perBroker{broker1: 0, broker2: 3, broker3: 0})
 			}
 
 			const line = "elect run --leader 2 --topic t --batch-size 1 --pause 0 --ask-brokers"
@@ -133,7 +133,7 @@ func TestElectReportsUnfinishedWork(t *testing.T) {
 	// With --timeout 0, it says that it hasn't waited for the result.
 	out = op.run("elect run --leader 2 --topic t --yes --timeout 0")
 	checkStdout(t, out, clitest.ExitOK, "requested: not followed")
-	cluster.waitForLeaders(perBroker{0, 2, 0})
+	cluster.waitForLeaders(perBroker{broker1: 0, broker2: 2, broker3: 0})
 }
 
 func TestDrainThatSkippedPartitionCanBeRepeated(t *testing.T) {
@@ -160,7 +160,7 @@ func TestDrainThatSkippedPartitionCanBeRepeated(t *testing.T) {
 
 	op.apply(clitest.ExitOK, drain)
 	op.apply(clitest.ExitOK, "elect restore "+orderFile)
-	cluster.waitForLeaders(perBroker{2, 0, 0})
+	cluster.waitForLeaders(perBroker{broker1: 2, broker2: 0, broker3: 0})
 }
 
 // Finishing all batches isn't enough: at the end, the drained broker must lead nothing.

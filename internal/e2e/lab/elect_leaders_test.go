@@ -3,6 +3,7 @@ package lab_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"kstate/internal/testkit/clitest"
@@ -10,19 +11,29 @@ import (
 )
 
 // These tests cover the commands that move leaders by reordering replicas: elect drain, balance, restore
-// and run --leader. startSkewedLab has one topic, t, whose partitions are all on brokers 1,2,3 and led
-// by broker 1. perBroker{0, 3, 3} means no partitions for broker 1, and three each for brokers 2 and 3.
+// and run --leader. startSkewedLab has one topic, t, with the given number of partitions, all on brokers
+// 1,2,3 and led by broker 1. op.apply runs a command line with --yes and --json, requires the given exit
+// code, and returns the decoded result.
 
 func TestDrainRestoreAndBalance(t *testing.T) {
 	t.Parallel()
-	const partitions = 6
-	cluster, op := startSkewedLab(t, partitions)
+	cluster, op := startSkewedLab(t, 6)
 	orderFile := tempPath(t, "order.json")
 
-	// A drain moves the broker to the end of each replica list, and saves the old order.
+	// Each stage starts from the leaders that the previous one has left.
+	drainBroker1(t, cluster, op, orderFile)
+	restoreWhileBroker1IsDown(t, cluster, op, orderFile)
+	restoreAfterBroker1Returns(cluster, op, orderFile)
+	balanceLeaders(t, cluster, op)
+	moveLeadersToBroker3(t, cluster, op)
+}
+
+// A drain moves the broker to the end of each replica list, and saves the old order.
+func drainBroker1(t *testing.T, cluster labCluster, op operator, orderFile string) {
 	result := op.apply(clitest.ExitOK, "elect drain --broker 1 --batch-size 4 --pause 0 --save "+orderFile)
-	if len(result.Partitions) != partitions {
-		t.Fatalf("the drain reports %d partitions, want %d", len(result.Partitions), partitions)
+
+	if len(result.Partitions) != 6 {
+		t.Fatalf("the drain reports %d partitions, want all 6", len(result.Partitions))
 	}
 	t0 := result.Partitions["t-0"]
 	if t0.Replicas[0] != *t0.Leader || t0.Replicas[2] != 1 {
@@ -31,20 +42,26 @@ func TestDrainRestoreAndBalance(t *testing.T) {
 	if result.OrderFile != orderFile {
 		t.Errorf("got order file %q, want %q", result.OrderFile, orderFile)
 	}
-	op.checkAuditRecords(9) // an intent and an outcome for each of four steps, and the end
-	cluster.waitForLeaders(perBroker{0, 3, 3})
+	// Each of the two batches has a reordering and an election. Each of those four steps logs its intent
+	// and its outcome, and one more record ends the drain.
+	op.checkAuditRecords(9)
+	cluster.waitForLeaders(perBroker{broker1: 0, broker2: 3, broker3: 3})
+}
 
-	// Another command must not overwrite the saved order.
-	result = op.apply(clitest.ExitError, "elect balance --save "+orderFile)
-	checkContains(t, "the error", result.Error, "does not overwrite it")
-
-	// While the broker is down, only the order can be restored.
+// A broker that is down becomes the preferred replica again, but can't lead.
+func restoreWhileBroker1IsDown(t *testing.T, cluster labCluster, op operator, orderFile string) {
 	cluster.killBroker(1)
-	result = op.apply(clitest.ExitFound, "elect restore "+orderFile)
-	checkContains(t, "the error", result.Error, "broker 1 is down")
-	cluster.waitForLeadersAndPreferred(perBroker{0, 3, 3}, perBroker{6, 0, 0})
 
-	// Once it is back in sync, so can its leaderships.
+	result := op.apply(clitest.ExitFound, "elect restore "+orderFile)
+
+	checkContains(t, "the error", result.Error, "broker 1 is down")
+	wantLeaders := perBroker{broker1: 0, broker2: 3, broker3: 3}
+	wantPreferred := perBroker{broker1: 6, broker2: 0, broker3: 0}
+	cluster.waitForLeadersAndPreferred(wantLeaders, wantPreferred)
+}
+
+// Once the broker is in sync again, a restore gives it back its leaderships.
+func restoreAfterBroker1Returns(cluster labCluster, op operator, orderFile string) {
 	cluster.startBroker(1)
 	cluster.Await("broker 1 is in sync", func(f *model.Frame) bool {
 		for _, partition := range f.View.Topic("t").Partitions() {
@@ -54,31 +71,26 @@ func TestDrainRestoreAndBalance(t *testing.T) {
 		}
 		return true
 	})
+
 	op.apply(clitest.ExitOK, "elect restore "+orderFile)
-	cluster.waitForLeaders(perBroker{6, 0, 0})
 
-	// The plan of a balance counts all partitions.
-	result = op.apply(clitest.ExitOK, "elect balance --save "+tempPath(t, "balance.json"))
+	cluster.waitForLeaders(perBroker{broker1: 6, broker2: 0, broker3: 0})
+}
+
+// The plan of a balance counts all partitions.
+func balanceLeaders(t *testing.T, cluster labCluster, op operator) {
+	result := op.apply(clitest.ExitOK, "elect balance --save "+tempPath(t, "balance.json"))
+
 	checkPlanExpects(t, result.Plan, "broker 1: 6 -> 2 leaders")
-	cluster.waitForLeaders(perBroker{2, 2, 2})
+	cluster.waitForLeaders(perBroker{broker1: 2, broker2: 2, broker3: 2})
+}
 
-	// The plan for a named leader says that it counts only the chosen ones, so it doesn't read like a drain.
-	result = op.apply(clitest.ExitOK, "elect run --leader 3 --topic t")
+// The plan for a named leader says that it counts only the chosen partitions, so it doesn't read like a drain.
+func moveLeadersToBroker3(t *testing.T, cluster labCluster, op operator) {
+	result := op.apply(clitest.ExitOK, "elect run --leader 3 --topic t")
+
 	checkPlanExpects(t, result.Plan, "broker 1: 2 -> 0 leaders among the chosen partitions")
-	cluster.waitForLeaders(perBroker{0, 0, 6})
-
-	// Even a drain with nothing to do refuses an old file, which a later restore would otherwise apply.
-	op.apply(clitest.ExitError, "elect drain --broker 2 --save "+orderFile)
-	emptyOrderFile := tempPath(t, "empty.json")
-	op.apply(clitest.ExitOK, "elect drain --broker 2 --save "+emptyOrderFile)
-	result = op.apply(clitest.ExitOK, "elect restore "+emptyOrderFile)
-	if got, want := result.Plan.Nothing, "no partition was reordered"; got != want {
-		t.Errorf("restoring an empty order: got the explanation %q, want %q", got, want)
-	}
-
-	// Another cluster's file is refused.
-	result = op.apply(clitest.ExitError, "elect restore "+clitest.ProjectRoot+"internal/ops/order/testdata/format-1.json")
-	checkContains(t, "the error", result.Error, "was saved on cluster Ppe9KEmQX9qcLzd4XX9U1Q")
+	cluster.waitForLeaders(perBroker{broker1: 0, broker2: 0, broker3: 6})
 }
 
 func checkPlanExpects(t *testing.T, plan *clitest.PlanOutput, want string) {
@@ -86,6 +98,45 @@ func checkPlanExpects(t *testing.T, plan *clitest.PlanOutput, want string) {
 	if !slices.Contains(plan.Expect, want) {
 		t.Errorf("the plan expects %q, want the line %q", plan.Expect, want)
 	}
+}
+
+func TestSavedOrderIsNotOverwritten(t *testing.T) {
+	t.Parallel()
+	_, op := startSkewedLab(t, 6)
+	orderFile := tempPath(t, "order.json")
+	op.apply(clitest.ExitOK, "elect drain --broker 1 --save "+orderFile)
+
+	balance := op.apply(clitest.ExitError, "elect balance --save "+orderFile)
+	checkContains(t, "the error", balance.Error, "does not overwrite it")
+
+	// Even a drain with nothing to do refuses the old file, which a later restore would otherwise apply.
+	op.apply(clitest.ExitOK, "elect run --leader 3 --topic t") // now broker 2 leads nothing
+	needlessDrain := op.apply(clitest.ExitError, "elect drain --broker 2 --save "+orderFile)
+	checkContains(t, "the error", needlessDrain.Error, "does not overwrite it")
+}
+
+func TestNeedlessDrainSavesEmptyOrder(t *testing.T) {
+	t.Parallel()
+	_, op := startSkewedLab(t, 6)
+	orderFile := tempPath(t, "empty.json")
+	op.apply(clitest.ExitOK, "elect drain --broker 2 --save "+orderFile) // broker 2 leads nothing
+
+	result := op.apply(clitest.ExitOK, "elect restore "+orderFile)
+
+	if got, want := result.Plan.Nothing, "no partition was reordered"; got != want {
+		t.Errorf("restoring an empty order: got the explanation %q, want %q", got, want)
+	}
+}
+
+func TestRestoreRefusesOrderOfAnotherCluster(t *testing.T) {
+	t.Parallel()
+	_, op := startSkewedLab(t, 6)
+	foreignOrderFile := clitest.ProjectRoot + "internal/ops/order/testdata/format-1.json"
+	const clusterIDInFile = "Ppe9KEmQX9qcLzd4XX9U1Q"
+
+	result := op.apply(clitest.ExitError, "elect restore "+foreignOrderFile)
+
+	checkContains(t, "the error", result.Error, "was saved on cluster "+clusterIDInFile)
 }
 
 func TestDrainWarnsIfItWouldUndoAnotherDrain(t *testing.T) {
@@ -115,15 +166,17 @@ func TestElectingOutOfSyncLeaderNeedsUncleanElection(t *testing.T) {
 	checkNotWritten(t, result)
 	checkContains(t, "the error", result.Error, "pass --bootstrap-server")
 
-	// It loses records, so "y" isn't enough to confirm it.
+	// It loses records, so the operator must confirm it by typing the topic's name, t, and not just "y".
 	endpoint := cluster.Frame().View.Broker(2).Endpoints[0]
 	line := fmt.Sprintf("%s --bootstrap-server %s:%d", electBroker3, endpoint.Host, endpoint.Port)
 	out := op.runAndType(line, "y\n")
 	checkStdout(t, out, clitest.ExitError, "then ElectLeaders UNCLEAN of 1 partition", "records will be LOST: t-0")
 	checkContains(t, "stderr", out.Err, "you did not type t")
 
-	// With --yes it goes ahead, and the audit log records both replica orders.
+	// With the --yes that apply adds, it goes ahead, and the audit log records both replica orders.
 	op.apply(clitest.ExitOK, line)
-	cluster.waitForLeaders(perBroker{0, 0, 1})
-	checkContains(t, "the audit log", string(clitest.MustReadFile(t, op.Log)), `t-0: replicas 1,2,3 -\u003e 3,1,2`)
+	cluster.waitForLeaders(perBroker{broker1: 0, broker2: 0, broker3: 1})
+	auditLog := string(clitest.MustReadFile(t, op.Log))
+	auditLog = strings.ReplaceAll(auditLog, `\u003e`, ">") // undo JSON's escaping
+	checkContains(t, "the audit log", auditLog, "t-0: replicas 1,2,3 -> 3,1,2")
 }

@@ -119,7 +119,7 @@ func startSkewedLab(t *testing.T, partitions int) (labCluster, operator) {
 }
 
 // perBroker holds a number of partitions for each of the brokers 1, 2 and 3.
-type perBroker [3]int
+type perBroker struct{ broker1, broker2, broker3 int }
 
 // waitForLeaders waits until each broker is both the leader and the preferred (first) replica of the
 // given number of partitions of topic t.
@@ -134,14 +134,16 @@ func (c labCluster) waitForLeadersAndPreferred(wantLeaders, wantPreferred perBro
 	c.T.Helper()
 	goal := fmt.Sprintf("brokers 1 to 3 lead %v partitions and are preferred for %v", wantLeaders, wantPreferred)
 	c.Await(goal, func(f *model.Frame) bool {
-		var leaders, preferred perBroker
+		leaders := map[int32]int{}
+		preferred := map[int32]int{}
 		for _, partition := range f.View.Topic("t").Partitions() {
 			if !partition.IsOnline() || partition.Leader() < 1 || len(partition.Assignment.Replicas) != 3 {
 				return false
 			}
-			leaders[partition.Leader()-1]++
-			preferred[partition.Assignment.Replicas[0]-1]++
+			leaders[partition.Leader()]++
+			preferred[partition.Assignment.Replicas[0]]++
 		}
-		return leaders == wantLeaders && preferred == wantPreferred
+		return wantLeaders == perBroker{leaders[1], leaders[2], leaders[3]} &&
+			wantPreferred == perBroker{preferred[1], preferred[2], preferred[3]}
 	})
 }

@@ -25,7 +25,7 @@ func TestRollingRestartRestartsEachBrokerAndRestoresItsLeaders(t *testing.T) {
 	if want := []int32{3, 1}; !slices.Equal(restarted, want) {
 		t.Fatalf("restarted the brokers %v, want %v", restarted, want)
 	}
-	cluster.waitForLeaders(perBroker{1, 1, 0}) // as before
+	cluster.waitForLeaders(perBroker{broker1: 1, broker2: 1, broker3: 0}) // as before
 }
 
 func TestRollingRestartRefusesToTakePartitionOffline(t *testing.T) {
