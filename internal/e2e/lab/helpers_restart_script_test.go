@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,7 +16,9 @@ import (
 	"kstate/internal/testkit/system"
 )
 
-// These helpers run docs/rolling-restart.sh, the script that operators copy.
+// These helpers run docs/rolling-restart.sh, the script that operators copy. For each broker, it runs
+// kstate commands and the operator's restart program, and polls until conditions such as "the cluster is
+// healthy" hold.
 
 // scriptStopped is the script's exit code when it gives up.
 const scriptStopped = 1
@@ -31,38 +34,44 @@ type restartScript struct {
 	timeOutOn   string // a condition, in the script's words, for which the wait expires at once
 }
 
-// restartScriptWrapper defines the substitutes as exported shell functions, and runs the script ($0).
-//
-// restart_broker prints a request to the test, and reads its exit code from standard input. sleep is
-// shortened. If the script is waiting for the condition $TIME_OUT_ON, sleep skips to the deadline.
+// restartScriptWrapper is a bash program that defines the substitutes as exported functions, and then
+// runs the script. The body of kstate goes in place of %s.
 const restartScriptWrapper = `
-	kstate() (%s)
-	restart_broker() { local code; echo "please restart $1"; read -r code; touch "restarted-$1"; return "$code"; }
-	sleep() { if [[ $condition == "${TIME_OUT_ON-}" ]]; then ((SECONDS += WAIT_SECONDS)); else command sleep 0.05; fi; }
+	# The parentheses make a subshell, so that the body can exit as a program would.
+	kstate() (
+		%s
+	)
+
+	# Ask the test to restart a broker (see serveRestarts), and return the exit code that it sends back.
+	restart_broker() {
+		local broker=$1 exit_code
+		echo "please restart $broker"
+		read -r exit_code
+		touch "restarted-$broker" # lets a fake kstate see that the restart has happened
+		return "$exit_code"
+	}
+
+	# The script calls sleep from its function wait_until. That keeps the awaited condition in
+	# $condition, and measures time with bash's clock, $SECONDS.
+	sleep() {
+		if [[ $condition == "${TIME_OUT_ON-}" ]]; then
+			((SECONDS += WAIT_SECONDS)) # skip to the deadline
+		else
+			command sleep 0.05
+		fi
+	}
+
 	export -f kstate restart_broker sleep
-	exec bash "$0" restart_broker "$@"`
+	exec bash "$SCRIPT" restart_broker $BROKERS`
 
 // run runs the script for the given brokers. It returns the result, and the brokers that were restarted.
 func (s restartScript) run(t *testing.T, brokers ...string) (out clitest.Output, restarted []int32) {
 	t.Helper()
-	system.NeedBash(t)
-	if _, err := exec.LookPath("jq"); err != nil && os.Getenv("CI") != "true" {
-		t.Skip(err)
-	}
+	needBashAndJq(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*clitest.Timeout)
 	defer cancel()
 
-	scriptPath := clitest.AbsolutePath(t, clitest.ProjectRoot+"docs/rolling-restart.sh")
-	args := append([]string{"-c", fmt.Sprintf(restartScriptWrapper, s.kstate), scriptPath}, brokers...)
-	cmd := exec.CommandContext(ctx, "bash", args...)
-	cmd.Dir = t.TempDir()
-	cmd.Env = slices.Concat(os.Environ(), s.env, []string{
-		fmt.Sprint("WAIT_SECONDS=", s.waitSeconds),
-		"IGNORE=" + s.ignore,
-		"TIME_OUT_ON=" + s.timeOutOn,
-		"XDG_STATE_HOME=" + filepath.Join(cmd.Dir, "state"),
-	})
-
+	cmd := s.command(ctx, t, brokers)
 	var stdout, stderr strings.Builder
 	cmd.Stderr = &stderr
 	toScript, err := cmd.StdinPipe()
@@ -77,16 +86,51 @@ func (s restartScript) run(t *testing.T, brokers ...string) (out clitest.Output,
 		t.Fatal(err)
 	}
 
-	// Serve the requests of restart_broker until the script exits.
-	lines := bufio.NewScanner(fromScript)
-	for lines.Scan() {
-		fmt.Fprintln(&stdout, lines.Text())
-		var id int32
-		if _, err := fmt.Sscanf(lines.Text(), "please restart %d", &id); err == nil {
-			restarted = append(restarted, id)
-			fmt.Fprintln(toScript, s.restart(id))
-		}
-	}
+	restarted = s.serveRestarts(io.TeeReader(fromScript, &stdout), toScript)
 	_ = cmd.Wait() // the caller checks the exit code
 	return clitest.Output{Code: cmd.ProcessState.ExitCode(), Out: stdout.String(), Err: stderr.String()}, restarted
+}
+
+// needBashAndJq skips the test if a program that the script needs is missing. In CI, jq must be there.
+func needBashAndJq(t *testing.T) {
+	t.Helper()
+	system.NeedBash(t)
+	if _, err := exec.LookPath("jq"); err != nil && os.Getenv("CI") != "true" {
+		t.Skip(err)
+	}
+}
+
+// command returns the command that runs the script, in a temporary directory.
+func (s restartScript) command(ctx context.Context, t *testing.T, brokers []string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, "bash", "-c", fmt.Sprintf(restartScriptWrapper, s.kstate))
+	cmd.Dir = t.TempDir()
+	cmd.Env = slices.Concat(os.Environ(), s.env, []string{
+		// For the wrapper.
+		"SCRIPT=" + clitest.AbsolutePath(t, clitest.ProjectRoot+"docs/rolling-restart.sh"),
+		"BROKERS=" + strings.Join(brokers, " "),
+		"TIME_OUT_ON=" + s.timeOutOn,
+		// For the script.
+		fmt.Sprint("WAIT_SECONDS=", s.waitSeconds),
+		"IGNORE=" + s.ignore,
+		// For kstate.
+		"XDG_STATE_HOME=" + filepath.Join(cmd.Dir, "state"),
+	})
+	return cmd
+}
+
+// serveRestarts reads the script's output to its end. It answers each "please restart ID" with the exit
+// code of s.restart, and returns the IDs.
+func (s restartScript) serveRestarts(fromScript io.Reader, toScript io.Writer) (restarted []int32) {
+	lines := bufio.NewScanner(fromScript)
+	for lines.Scan() {
+		var id int32
+		_, err := fmt.Sscanf(lines.Text(), "please restart %d", &id)
+		if err != nil {
+			continue // ordinary output
+		}
+		restarted = append(restarted, id)
+		exitCode := s.restart(id)
+		fmt.Fprintln(toScript, exitCode)
+	}
+	return restarted
 }

@@ -1,156 +1,169 @@
 package lab_test
 
 import (
+	"slices"
 	"testing"
+
+	"kstate/internal/testkit/clitest"
 )
 
-// These tests run docs/rolling-restart.sh with a fake kstate, which fails at a chosen point. For each
-// broker, the script drains the leaders, checks that the broker may stop, calls the operator's restart
-// program, and restores the leaders. Exit code 2 from kstate means "no", and 3 means "can't tell".
+// These tests run docs/rolling-restart.sh with a fake kstate (helpers_fake_kstate_test.go), in which one
+// command misbehaves from a chosen stage on. For each broker, the script drains the leaders, checks that
+// the broker may stop, calls the operator's restart program, and restores the leaders.
+//
+// Whatever goes wrong with broker 1, the script must not go on to broker 2, and must say how to undo
+// the drain.
 
-// Whatever goes wrong with the first broker, the script must not go on to the second one, and must say
-// how to undo the drain.
+type scriptFaultCase struct {
+	name       string
+	command    commandPattern // the kstate command that misbehaves
+	action     faultAction    // what it does
+	wantStderr string
+}
+
 func TestRollingRestartStopsHalfway(t *testing.T) {
 	t.Parallel()
-	tests := []struct {
-		name            string
-		fault           kstateFault
-		restartExitCode int
-		wantRestarts    int
-		wantStderr      string
-	}{
+	tests := []scriptFaultCase{
 		{
 			name:       "drain refused",
-			fault:      kstateFault{after: drainBegun, command: "elect drain *", action: "exit 1"},
+			command:    drainCommand,
+			action:     refuse,
 			wantStderr: "exited with 1",
 		},
 		{
 			name:       "drain unfinished",
-			fault:      kstateFault{after: drainBegun, command: "elect drain *", action: "exit 3"},
+			command:    drainCommand,
+			action:     answerUnknown,
 			wantStderr: "exited with 3",
 		},
 		{
 			name:       "drain interrupted",
-			fault:      kstateFault{after: drainBegun, command: "elect drain *", action: "kill -TERM $$; exit 2"},
+			command:    drainCommand,
+			action:     beInterrupted,
 			wantStderr: "interrupted",
 		},
 		{
 			name:       "no longer healthy",
-			fault:      kstateFault{after: drainBegun, command: "check --ask-brokers", action: "exit 2"},
+			command:    healthCheck,
+			action:     answerNo,
 			wantStderr: "gave up waiting until broker 1 may be stopped",
 		},
 		{
 			name:       "no longer safe",
-			fault:      kstateFault{after: drainBegun, command: "*--if-down 1", action: "exit 2"},
+			command:    safeToStopCheck,
+			action:     answerNo,
 			wantStderr: "gave up waiting until broker 1 may be stopped",
 		},
 		{
 			name:       "not known to be safe",
-			fault:      kstateFault{after: drainBegun, command: "*--if-down 1", action: "exit 3"},
+			command:    safeToStopCheck,
+			action:     answerUnknown,
 			wantStderr: "gave up waiting until broker 1 may be stopped",
 		},
 		{
 			name:       "check crashes",
-			fault:      kstateFault{after: drainBegun, command: "*--if-down 1", action: "exit 134"},
+			command:    safeToStopCheck,
+			action:     crash,
 			wantStderr: "exit code 134",
-		},
-		{
-			name:            "restart fails",
-			restartExitCode: 7,
-			wantRestarts:    1,
-			wantStderr:      "exited with 7",
-		},
-		{
-			name:         "restart does nothing",
-			fault:        kstateFault{after: broker1Restarted, command: "state *", action: "rm restarted-1"},
-			wantRestarts: 1,
-			wantStderr:   "until broker 1 has restarted",
-		},
-		{
-			name:         "broker stays down",
-			fault:        kstateFault{after: broker1Restarted, command: "state *", action: `echo '{"brokers": []}'; exit 0`},
-			wantRestarts: 1,
-			wantStderr:   "until broker 1 has restarted",
-		},
-		{
-			name:         "broker stays behind",
-			fault:        kstateFault{after: broker1Restarted, command: "check *", action: "exit 2"},
-			wantRestarts: 1,
-			wantStderr:   "until the cluster is healthy again",
-		},
-		{
-			name:         "leaders are not restored",
-			fault:        kstateFault{after: broker1Restarted, command: "elect restore *", action: "exit 2"},
-			wantRestarts: 1,
-			wantStderr:   "until broker 1 has its leaders back",
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			script := restartScript{
-				kstate:      fakeKstate,
-				env:         tt.fault.env(),
-				waitSeconds: 0, // give up after one try
-				restart:     func(int32) int { return tt.restartExitCode },
-			}
+			script := newFaultyScript(kstateFault{after: drainBegun, command: tt.command, action: tt.action})
 
 			out, restarted := script.run(t, "1", "2")
 
-			checkStderr(t, out, scriptStopped, tt.wantStderr, "kstate elect restore ")
-			if len(restarted) != tt.wantRestarts {
-				t.Errorf("restarted the brokers %v, want %d restarts", restarted, tt.wantRestarts)
-			}
+			checkStoppedWithUndoAdvice(t, out, tt.wantStderr)
+			checkRestarted(t, restarted, []int32{})
 		})
 	}
 }
 
+func TestRollingRestartStopsIfBrokerDoesNotRecover(t *testing.T) {
+	t.Parallel()
+	tests := []scriptFaultCase{
+		{
+			name:       "restart does nothing",
+			command:    stateCommand,
+			action:     keepOldEpoch,
+			wantStderr: "until broker 1 has restarted",
+		},
+		{
+			name:       "broker stays down",
+			command:    stateCommand,
+			action:     listNoBrokers,
+			wantStderr: "until broker 1 has restarted",
+		},
+		{
+			name:       "broker stays behind",
+			command:    anyCheck,
+			action:     answerNo,
+			wantStderr: "until the cluster is healthy again",
+		},
+		{
+			name:       "leaders are not restored",
+			command:    restoreCommand,
+			action:     answerNo,
+			wantStderr: "until broker 1 has its leaders back",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			script := newFaultyScript(kstateFault{after: broker1Restarted, command: tt.command, action: tt.action})
+
+			out, restarted := script.run(t, "1", "2")
+
+			checkStoppedWithUndoAdvice(t, out, tt.wantStderr)
+			checkRestarted(t, restarted, []int32{1})
+		})
+	}
+}
+
+func TestRollingRestartStopsIfRestartProgramFails(t *testing.T) {
+	t.Parallel()
+	script := newFaultyScript(kstateFault{}) // kstate works
+	script.restart = exitWith(7)
+
+	out, restarted := script.run(t, "1", "2")
+
+	checkStoppedWithUndoAdvice(t, out, "exited with 7")
+	checkRestarted(t, restarted, []int32{1})
+}
+
 func TestRollingRestartRetriesFailedCheck(t *testing.T) {
 	t.Parallel()
-	for _, exitCode := range []string{"2", "3"} {
-		t.Run("exit code "+exitCode, func(t *testing.T) {
-			failOnce := kstateFault{
-				after:   drainBegun,
-				command: "*--if-down 1",
-				action:  "rm drained; echo not yet >&2; exit " + exitCode, // without the stage's file, the fault is over
-			}
-			script := restartScript{
-				kstate:      fakeKstate,
-				env:         failOnce.env(),
-				waitSeconds: 60,
-				restart:     func(int32) int { return 0 },
-			}
+	for _, firstAnswer := range []faultAction{answerNo, answerUnknown} {
+		t.Run(string(firstAnswer), func(t *testing.T) {
+			failOnce := onceWithMessage("not yet", firstAnswer)
+			script := newFaultyScript(kstateFault{after: drainBegun, command: safeToStopCheck, action: failOnce})
+			script.waitSeconds = 60
 
 			out, _ := script.run(t, "1")
 
-			checkStdout(t, out, 0, "broker 1 is done")
+			checkStdout(t, out, clitest.ExitOK, "broker 1 is done")
 			checkContains(t, "stderr", out.Err, "not yet")
 		})
 	}
 }
 
-// A stage is a point in the script's progress. Its value names the file that exists from then on.
-type stage string
-
-const (
-	drainBegun       stage = "drained"
-	broker1Restarted stage = "restarted-1"
-)
-
-// A kstateFault makes the fake kstate misbehave. The zero value is no fault.
-type kstateFault struct {
-	after   stage
-	command string // a shell pattern for the arguments of the affected commands
-	action  string // shell code that those commands run first
+// newFaultyScript returns a script whose restarts succeed, and which gives up on a condition after one try.
+func newFaultyScript(fault kstateFault) restartScript {
+	return restartScript{kstate: fakeKstate, env: fault.env(), restart: exitWith(0), waitSeconds: 0}
 }
 
-func (f kstateFault) env() []string {
-	return []string{"AFTER=" + string(f.after), "COMMAND=" + f.command, "FAULT=" + f.action}
+// exitWith returns a restart program that does nothing but exit with the given code.
+func exitWith(code int) func(brokerID int32) int {
+	return func(int32) int { return code }
 }
 
-// fakeKstate is shell code that responds as kstate would on a healthy cluster, in which broker 1 gets a
-// new epoch when it restarts. It takes a kstateFault from its environment.
-const fakeKstate = `
-	if [[ $2 == drain ]]; then touch drained "$6"; fi # $6 is the file after --save
-	if [[ -e $AFTER && $* == $COMMAND ]]; then eval "$FAULT"; fi
-	if [[ -e restarted-1 ]]; then epoch=20; else epoch=10; fi
-	if [[ $1 == state ]]; then echo '{"brokers": [{"id": 1, "state": "live", "epoch": '$epoch'}]}'; fi`
+func checkStoppedWithUndoAdvice(t *testing.T, out clitest.Output, wantReason string) {
+	t.Helper()
+	checkStderr(t, out, scriptStopped, wantReason, "kstate elect restore ")
+}
+
+func checkRestarted(t *testing.T, got, want []int32) {
+	t.Helper()
+	if !slices.Equal(got, want) {
+		t.Errorf("restarted the brokers %v, want %v", got, want)
+	}
+}
