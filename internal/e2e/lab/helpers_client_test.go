@@ -1,8 +1,11 @@
 package lab_test
 
 import (
+	"errors"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -32,4 +35,20 @@ func fetchMetadata(t *testing.T, client *kgo.Client) *kmsg.MetadataResponse {
 		return err == nil
 	})
 	return metadata
+}
+
+// createTopicWithRetries tries to create a topic with one replica per partition until it exists.
+func createTopicWithRetries(t *testing.T, admin *kadm.Client, topic string, partitions int32) {
+	t.Helper()
+	wait.For(t, "the creation of "+topic, func() bool {
+		created, err := admin.CreateTopic(clitest.TimeoutContext(t), partitions, 1, nil, topic)
+		return errors.Join(err, created.Err) == nil || errors.Is(created.Err, kerr.TopicAlreadyExists)
+	})
+}
+
+func checkErrorIs(t *testing.T, action string, got, want error) {
+	t.Helper()
+	if !errors.Is(got, want) {
+		t.Errorf("%s: got error %v, want %v", action, got, want)
+	}
 }

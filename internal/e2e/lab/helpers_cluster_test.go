@@ -154,6 +154,14 @@ func startBrokers(t *testing.T, brokers *broker.Cluster, ids ...int32) {
 	}
 }
 
+// startOneBroker starts broker 1, and waits until it has registered.
+func startOneBroker(t *testing.T, zooKeeperAddr string) {
+	t.Helper()
+	const noChroot = ""
+	startBrokers(t, newBrokers(t, zooKeeperAddr, noChroot, 1, broker.Settings{}))
+	waitForBrokerCount(t, zooKeeperAddr, 1)
+}
+
 // killAndExpire kills a broker and expires its session, so that its registration goes at once.
 func killAndExpire(store *server.Store, b *broker.Broker) {
 	session := b.SessionID()
