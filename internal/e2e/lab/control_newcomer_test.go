@@ -11,34 +11,62 @@ import (
 	"kstate/model"
 )
 
-// A broker restarts while kstate, as the controller, is paused at a random step of a topic deletion.
-// The broker must cache the same partitions as the other brokers, both during the pause and however
-// the deletion ends.
+// A broker restarts while kstate, as the controller, is paused at a random step of deleting the topic
+// orders. The broker must cache the same partitions as the other brokers, both during the pause and
+// however the deletion ends.
 func TestBrokerStartedDuringPauseGetsSameMetadata(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(12) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+		tc := randomRestartCase(seed)
+		t.Run(fmt.Sprintf("seed %d %+v", seed, tc), func(t *testing.T) {
 			t.Parallel()
-			testRestartDuringDeletion(t, rand.New(rand.NewPCG(seed, 0)))
+			testRestartDuringDeletion(t, tc)
 		})
 	}
 }
 
-func testRestartDuringDeletion(t *testing.T, random *rand.Rand) {
-	const brokers = 4
-	cluster := startLabWith(t, lab.Options{Brokers: brokers, Topics: []model.CreateTopic{
-		{Topic: "orders", Partitions: 1, ReplicationFactor: 2},
-		{Topic: "unrelated", Partitions: 1, ReplicationFactor: brokers},
-	}})
-	cluster.AwaitOnline(2, 2+brokers) // partitions and replicas
+const restartCaseBrokers = 4
 
-	id := 1 + random.Int32N(brokers)
-	restarted := cluster.broker(id)
-	other := cluster.broker(1 + id%brokers)
-	haveSamePartitions := func() bool { return slices.Equal(restarted.Snapshot().Cached, other.Snapshot().Cached) }
+type restartCase struct {
+	brokerID    int32 // the broker that restarts
+	phasesTaken int   // how far the deletion gets before the restart
+	ending      deletionEnding
+}
 
+// A deletionEnding is what the operator does with the paused deletion after the restart.
+type deletionEnding string
+
+const (
+	quitWhilePaused  deletionEnding = "quit"
+	abandonDeletion  deletionEnding = "abandon"
+	completeDeletion deletionEnding = "complete"
+)
+
+func randomRestartCase(seed uint64) restartCase {
+	random := rand.New(rand.NewPCG(seed, 0))
+	endings := []deletionEnding{quitWhilePaused, abandonDeletion, completeDeletion, completeDeletion} // half complete
+	return restartCase{
+		brokerID:    1 + random.Int32N(restartCaseBrokers),
+		phasesTaken: random.IntN(3),
+		ending:      endings[random.IntN(len(endings))],
+	}
+}
+
+func testRestartDuringDeletion(t *testing.T, tc restartCase) {
+	orders := model.CreateTopic{Topic: "orders", Partitions: 1, ReplicationFactor: 2}
+	unrelated := model.CreateTopic{Topic: "unrelated", Partitions: 1, ReplicationFactor: restartCaseBrokers}
+	cluster := startLabWith(t, lab.Options{Brokers: restartCaseBrokers, Topics: []model.CreateTopic{orders, unrelated}})
+	const partitions, replicas = 2, 6 // of both topics together
+	cluster.AwaitOnline(partitions, replicas)
+
+	restarted := cluster.broker(tc.brokerID)
+	neighbor := cluster.broker(tc.brokerID%restartCaseBrokers + 1) // the next ID, wrapping around
+	haveSamePartitions := func() bool { return slices.Equal(restarted.Snapshot().Cached, neighbor.Snapshot().Cached) }
+
+	// kstate takes over as the controller, and pauses at the start of deleting orders. It quits when this
+	// function returns.
 	runPausedDeletion(t, cluster, func(dash dashboard) {
-		for range random.IntN(3) {
+		for range tc.phasesTaken {
 			dash.step(dash.waitForPausedStep(), model.PhaseGrain)
 		}
 		killAndExpire(cluster.store(), restarted)
@@ -52,11 +80,11 @@ func testRestartDuringDeletion(t *testing.T, random *rand.Rand) {
 		if len(got.Hosted) > 0 {
 			t.Errorf("the restarted broker hosts %v, want no replicas", got.Hosted)
 		}
-		if want := other.Snapshot().Alive; !slices.Equal(got.Alive, want) {
+		if want := neighbor.Snapshot().Alive; !slices.Equal(got.Alive, want) {
 			t.Errorf("the restarted broker knows the brokers %v, want %v", got.Alive, want)
 		}
 
-		endDeletionAtRandom(dash, random)
+		endPausedDeletion(dash, tc.ending)
 	})
 
 	topicExists := znodeExists(cluster.store(), model.TopicPath("orders"))
@@ -66,17 +94,17 @@ func testRestartDuringDeletion(t *testing.T, random *rand.Rand) {
 	})
 }
 
-// endDeletionAtRandom abandons the paused deletion, completes it, or leaves it for kstate's exit.
-func endDeletionAtRandom(dash dashboard, random *rand.Rand) {
-	outdated := dash.waitForPausedStep().Outdated != nil // the restart has invalidated the paused step
-	choice := random.IntN(4)
-	switch {
-	case choice == 0:
+func endPausedDeletion(dash dashboard, ending deletionEnding) {
+	// If the restart has invalidated the paused step, the deletion is abandoned instead of completed.
+	stepIsValid := dash.waitForPausedStep().Outdated == nil
+	if ending == quitWhilePaused {
 		return
-	case choice == 1 || outdated:
-		dash.Do(model.DropStep{})
-	default:
+	}
+
+	if ending == completeDeletion && stepIsValid {
 		dash.Do(model.Continue{})
+	} else {
+		dash.Do(model.DropStep{})
 	}
 	dash.waitFor("the end of the deletion", func(f *model.Frame) bool { return f.Outcome.Done })
 }

@@ -4,19 +4,14 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
-	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
-	"kstate/internal/testkit/requesttest"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
@@ -31,83 +26,107 @@ import (
 //   - if it resigns voluntarily, it first moves its replicas of the topics that existed by then;
 //   - it names any replicas that remain on its ID, and the command that repairs them;
 //   - its clients never get incomplete metadata.
-
-type termEnding string
-
-const (
-	byQuitting       termEnding = "quit"
-	bySignal         termEnding = "signal"
-	byExpiredSession termEnding = "expired session"
-	byControllerMove termEnding = "controller move"
-)
+//
+// kstate takes over from the lab's own controller, which is its successor too. The topics come from
+// autoTopics (helpers_control_term_test.go).
 
 func TestControlCleansUpWhenTermEnds(t *testing.T) {
 	t.Parallel()
-	endings := []termEnding{byQuitting, bySignal, byExpiredSession, byControllerMove}
-	protocols := []model.InterBrokerProtocol{model.IBP_2_8_IV1, model.IBP_3_9_IV0}
-
-	// Every 16 seeds cover all combinations.
-	for seed := range rounds.Of(16, 96) {
-		ending := endings[seed%4]
-		paused := seed/4%2 == 0
-		protocol := protocols[seed/8%2]
-		t.Run(fmt.Sprintf("%d %s paused=%v %s", seed, ending, paused, protocol), func(t *testing.T) {
-			testEndOfTerm(t, rand.New(rand.NewPCG(uint64(seed), 0)), ending, paused, protocol)
+	for seed, tc := range slices.Repeat(allTermCases(), rounds.Of(1, 6)) { // six times each in a sweep
+		t.Run(fmt.Sprintf("%d %s paused=%v %s", seed, tc.ending.name, tc.paused, tc.protocol), func(t *testing.T) {
+			testEndOfTerm(t, tc, rand.New(rand.NewPCG(uint64(seed), 0)))
 		})
 	}
 }
 
-func testEndOfTerm(t *testing.T, random *rand.Rand, ending termEnding, paused bool, protocol model.InterBrokerProtocol) {
+type termCase struct {
+	ending   termEnding
+	paused   bool // whether kstate is paused in the middle of creating a topic
+	protocol model.InterBrokerProtocol
+}
+
+func allTermCases() []termCase {
+	var cases []termCase
+	for _, protocol := range []model.InterBrokerProtocol{model.IBP_2_8_IV1, model.IBP_3_9_IV0} {
+		for _, paused := range []bool{true, false} {
+			for _, ending := range termEndings {
+				cases = append(cases, termCase{ending, paused, protocol})
+			}
+		}
+	}
+	return cases
+}
+
+type termEnding struct {
+	name      string
+	voluntary bool
+	end       func(controllerTerm)
+}
+
+var termEndings = []termEnding{
+	{name: "quit", voluntary: true, end: func(controllerTerm) {}}, // kstate quits when the dashboard returns
+	{name: "signal", voluntary: true, end: endBySignal},
+	{name: "expired session", end: endByExpiredSession},
+	{name: "controller move", end: endByControllerMove},
+}
+
+// A controllerTerm is what an ending acts on.
+type controllerTerm struct {
+	t          *testing.T
+	dash       dashboard
+	store      *server.Store // ZooKeeper's data
+	topics     *autoTopics
+	sendSignal func()
+}
+
+// After a signal, kstate must resign even though its dashboard hasn't returned.
+func endBySignal(term controllerTerm) {
+	term.sendSignal()
+	wait.For(term.t, "a successor", func() bool { return currentController(term.store) == labControllerID })
+}
+
+func endByExpiredSession(term controllerTerm) {
+	stat, _ := term.store.Exists(model.ControllerPath)
+	term.store.Expire(stat.EphemeralOwner)
+	waitForCleanupAsStandby(term)
+}
+
+func endByControllerMove(term controllerTerm) {
+	deleteZnode(term.store, model.ControllerPath)
+	waitForCleanupAsStandby(term)
+}
+
+func testEndOfTerm(t *testing.T, tc termCase, random *rand.Rand) {
 	cluster := startLab(t)
 	store := cluster.store()
 	topics := &autoTopics{store: store}
+
 	var output clitest.SharedText
 	options := newControlOptions(t, cluster)
 	options.TakeOver = true
 	options.MinTimeout = clitest.Timeout
-	options.Settings.Engine.IBP = protocol
+	options.Settings.Engine.IBP = tc.protocol
 	options.Say = func(line string) { fmt.Fprintln(&output, line) }
 	ctx, sendSignal := context.WithCancel(t.Context())
 	defer sendSignal()
 
 	var creating sync.WaitGroup
-	var mustBeRepaired int32 // the number of topics that existed when kstate was told to resign
-	err := runControl(ctx, t, options, func(dash dashboard) {
-		_, rest, _ := strings.Cut(output.String(), "listening on PLAINTEXT://")
-		responses := startMetadataPoller(t, strings.Fields(rest)[0])
+	var topicsBeforeEnd int32
+	err := runControl(ctx, t, options, func(dash dashboard) { // the function stands in for the dashboard
+		responses := startMetadataPoller(t, listenerAddress(t, output.String()))
 		dash.waitFor("the takeover", func(f *model.Frame) bool { return f.Controller.Self && labtest.Idle(f) })
 		wait.For(t, "a metadata response", func() bool { return responses.Load() > 0 })
 
-		// Create topics until kstate has a successor.
-		epochStat, _ := store.Exists(model.ControllerEpochPath)
-		topics.epochVersion = epochStat.Version
-		if paused {
+		topics.rememberTerm()
+		if tc.paused {
 			pauseDuringTopicCreation(dash, topics, random)
 		}
-		creating.Go(func() {
-			for range 40 {
-				topics.createNext()
-				time.Sleep(time.Millisecond)
-			}
-		})
+		creating.Go(topics.createSteadily)
 
 		// End the term at a random moment.
 		time.Sleep(time.Duration(random.IntN(20)) * time.Millisecond)
-		switch ending {
-		case byQuitting: // kstate quits when this function returns
-			mustBeRepaired = topics.count.Load()
-		case bySignal: // kstate must resign even though its dashboard doesn't return
-			mustBeRepaired = topics.count.Load()
-			sendSignal()
-			wait.For(t, "a successor", func() bool { return currentController(store) == labControllerID })
-		case byExpiredSession:
-			controllerStat, _ := store.Exists(model.ControllerPath)
-			store.Expire(controllerStat.EphemeralOwner)
-			waitForCleanupAsStandby(dash, topics)
-		case byControllerMove:
-			deleteZnode(store, model.ControllerPath)
-			waitForCleanupAsStandby(dash, topics)
-		}
+		topicsBeforeEnd = topics.count.Load()
+		tc.ending.end(controllerTerm{t: t, dash: dash, store: store, topics: topics, sendSignal: sendSignal})
 	})
 	creating.Wait()
 
@@ -115,10 +134,22 @@ func testEndOfTerm(t *testing.T, random *rand.Rand, ending termEnding, paused bo
 		t.Errorf("control mode failed: %v", err)
 	}
 	checkNoZnode(t, store, model.BrokerIDPath(kstateID))
-	if left := topics.partitionsOnKstate(mustBeRepaired); len(left) > 0 {
-		t.Errorf("%v still have a replica on kstate's ID; output:\n%s", left, &output)
+	if tc.ending.voluntary {
+		if left := topics.partitionsOnKstate(topicsBeforeEnd); len(left) > 0 {
+			t.Errorf("%v still have a replica on kstate's ID; output:\n%s", left, &output)
+		}
 	}
 	checkContains(t, "the output", output.String(), topics.wantInReport()...)
+}
+
+// listenerAddress returns the address of kstate's listener, as given in its output.
+func listenerAddress(t *testing.T, output string) string {
+	t.Helper()
+	match := regexp.MustCompile(`listening on PLAINTEXT://(\S+)`).FindStringSubmatch(output)
+	if match == nil {
+		t.Fatalf("kstate printed no listener:\n%s", output)
+	}
+	return match[1]
 }
 
 // pauseDuringTopicCreation leaves the controller paused at a random step of creating one topic, with
@@ -130,103 +161,24 @@ func pauseDuringTopicCreation(dash dashboard, topics *autoTopics, random *rand.R
 	frame := dash.waitFor("the notice about the new topic", func(f *model.Frame) bool {
 		return f.Urgent == "a new topic is waiting for its first leader"
 	})
-	for steps := random.IntN(10); steps > 0 && frame.At != nil; steps-- {
+	for steps := random.IntN(10); steps > 0 && frame.At != nil; steps-- { // At is the next step
 		frame = dash.step(frame, model.IOGrain)
 	}
 	topics.createNext()
 }
 
 // waitForCleanupAsStandby waits until kstate, having lost the role, has unregistered and reported the
-// replicas that it leaves behind. If it wins the next election, there is nothing to wait for.
-func waitForCleanupAsStandby(dash dashboard, topics *autoTopics) {
-	dash.waitFor("the cleanup", func(f *model.Frame) bool {
-		controller := currentController(topics.store)
-		if controller != labControllerID {
-			return controller == kstateID
-		}
-		if znodeExists(topics.store, model.BrokerIDPath(kstateID)) {
+// replicas that it leaves behind.
+func waitForCleanupAsStandby(term controllerTerm) {
+	term.dash.waitFor("the cleanup", func(f *model.Frame) bool {
+		switch currentController(term.store) {
+		case kstateID: // it has won the next election, so there is nothing to clean up
+			return true
+		case labControllerID:
+			unregistered := !znodeExists(term.store, model.BrokerIDPath(kstateID))
+			return unregistered && clitest.ContainsAll(term.topics.wantInReport()...)(fmt.Sprint(f.Notices))
+		default: // the election isn't over
 			return false
 		}
-		notices := fmt.Sprint(f.Notices)
-		for _, phrase := range topics.wantInReport() {
-			if !strings.Contains(notices, phrase) {
-				return false
-			}
-		}
-		return true
 	})
-}
-
-// autoTopics creates topics as brokers would while kstate is the controller. Each has one partition,
-// with one replica on a real broker and one on kstate's ID.
-type autoTopics struct {
-	store        *server.Store
-	epochVersion int32        // the version of /controller_epoch during kstate's term
-	count        atomic.Int32 // attempts so far
-}
-
-func autoTopicName(n int32) string { return fmt.Sprintf("auto%03d", n) }
-
-// createNext creates the next topic, unless kstate already has a successor.
-func (a *autoTopics) createNext() {
-	n := a.count.Load()
-	topicID := byte(n + 10)
-	replicas := []int32{1 + n%3, kstateID}
-	a.store.Multi(noSession, []server.Op{
-		server.Check(model.ControllerEpochPath, a.epochVersion),
-		server.Create(model.TopicPath(autoTopicName(n)), requesttest.TopicZnode(topicID, replicas), server.Persistent),
-	})
-	a.count.Add(1)
-}
-
-// partitionsOnKstate returns the partitions of the first count topics with a replica on kstate's ID.
-func (a *autoTopics) partitionsOnKstate(count int32) []string {
-	var partitions []string
-	for n := range count {
-		path := model.TopicPath(autoTopicName(n))
-		data, _, _ := a.store.Get(path)
-		topic, _, _ := model.DecodeTopic(path, data)
-		if len(topic.Partitions) > 0 && slices.Contains(topic.Partitions[0].Replicas, kstateID) {
-			partitions = append(partitions, autoTopicName(n)+"-0")
-		}
-	}
-	return partitions
-}
-
-// wantInReport returns the phrases that kstate must print about the replicas left on its ID, if any.
-func (a *autoTopics) wantInReport() []string {
-	left := a.partitionsOnKstate(a.count.Load())
-	if len(left) == 0 {
-		return nil
-	}
-	return append(left, "kstate reassign --replace-broker 1001")
-}
-
-// startMetadataPoller requests metadata from kstate until the test ends, and checks that each response
-// is complete. It returns a counter of the responses.
-func startMetadataPoller(t *testing.T, addr string) *atomic.Int32 {
-	client, err := kgo.NewClient(kgo.SeedBrokers(addr))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var responses atomic.Int32
-	var polling sync.WaitGroup
-	t.Cleanup(polling.Wait)
-
-	polling.Go(func() {
-		defer client.Close()
-		for t.Context().Err() == nil {
-			metadata, err := kmsg.NewPtrMetadataRequest().RequestWith(t.Context(), client.SeedBrokers()[0])
-			if err == nil {
-				responses.Add(1)
-				if len(metadata.Brokers) != 4 || len(metadata.Topics) < 3 {
-					t.Errorf("got metadata with the brokers %v and %d topics, want 3 brokers and kstate, and at least 3 topics",
-						metadata.Brokers, len(metadata.Topics))
-					return
-				}
-			}
-			time.Sleep(2 * time.Millisecond)
-		}
-	})
-	return &responses
 }

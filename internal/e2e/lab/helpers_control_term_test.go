@@ -1,0 +1,109 @@
+package lab_test
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/internal/testkit/requesttest"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// These helpers play the brokers and a client of kstate in control_term_test.go.
+
+// autoTopics creates topics as brokers would while kstate is the controller. Each has one partition,
+// with one replica on a real broker and one on kstate's ID.
+type autoTopics struct {
+	store        *server.Store
+	epochVersion int32        // the version of /controller_epoch during kstate's term
+	count        atomic.Int32 // attempts so far
+}
+
+func autoTopicName(n int32) string { return fmt.Sprintf("auto%03d", n) }
+
+// rememberTerm records kstate's current term as the controller, after which createNext has no effect.
+func (a *autoTopics) rememberTerm() {
+	stat, _ := a.store.Exists(model.ControllerEpochPath)
+	a.epochVersion = stat.Version
+}
+
+// createSteadily creates a topic every millisecond, for a while.
+func (a *autoTopics) createSteadily() {
+	const attempts = 40
+	for range attempts {
+		a.createNext()
+		time.Sleep(time.Millisecond)
+	}
+}
+
+// createNext creates the next topic, unless kstate already has a successor.
+func (a *autoTopics) createNext() {
+	n := a.count.Load()
+	topicID := byte(n + 10) // any ID will do that is unique and not zero
+	realBroker := 1 + n%3   // brokers 1 to 3 in turn
+	replicas := []int32{realBroker, kstateID}
+	a.store.Multi(noSession, []server.Op{
+		server.Check(model.ControllerEpochPath, a.epochVersion),
+		server.Create(model.TopicPath(autoTopicName(n)), requesttest.TopicZnode(topicID, replicas), server.Persistent),
+	})
+	a.count.Add(1)
+}
+
+// partitionsOnKstate returns the partitions of the first count topics with a replica on kstate's ID.
+func (a *autoTopics) partitionsOnKstate(count int32) []string {
+	var partitions []string
+	for n := range count {
+		path := model.TopicPath(autoTopicName(n))
+		data, _, _ := a.store.Get(path)
+		topic, _, _ := model.DecodeTopic(path, data)
+		if len(topic.Partitions) > 0 && slices.Contains(topic.Partitions[0].Replicas, kstateID) {
+			partitions = append(partitions, autoTopicName(n)+"-0")
+		}
+	}
+	return partitions
+}
+
+// wantInReport returns the phrases that kstate must print about the replicas left on its ID, if any.
+func (a *autoTopics) wantInReport() []string {
+	left := a.partitionsOnKstate(a.count.Load())
+	if len(left) == 0 {
+		return nil
+	}
+	return append(left, "kstate reassign --replace-broker 1001")
+}
+
+// startMetadataPoller requests metadata from kstate until the test ends, and checks that each response
+// is complete. It returns a counter of the responses.
+func startMetadataPoller(t *testing.T, addr string) *atomic.Int32 {
+	client, err := kgo.NewClient(kgo.SeedBrokers(addr))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var responses atomic.Int32
+	var polling sync.WaitGroup
+	t.Cleanup(polling.Wait)
+
+	polling.Go(func() {
+		defer client.Close()
+		for t.Context().Err() == nil {
+			metadata, err := kmsg.NewPtrMetadataRequest().RequestWith(t.Context(), client.SeedBrokers()[0])
+			if err == nil {
+				responses.Add(1)
+				if len(metadata.Brokers) != 4 || len(metadata.Topics) < 3 {
+					t.Errorf("got metadata with the brokers %v and %d topics, want 3 brokers and kstate, and at least 3 topics",
+						metadata.Brokers, len(metadata.Topics))
+					return
+				}
+			}
+			time.Sleep(2 * time.Millisecond)
+		}
+	})
+	return &responses
+}
