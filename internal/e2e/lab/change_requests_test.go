@@ -136,9 +136,9 @@ func TestBootstrapServerMustBelongToSameClusterAsZooKeeper(t *testing.T) {
 
 func TestUnreachableBootstrapServerIsNamed(t *testing.T) {
 	t.Parallel()
-	const unreachable = "127.0.0.1:1"
 	cluster := startRequestCluster(t)
 	cluster.killPreferredLeaderOfT1(t) // gives the election something to request
+	unreachable := closedAddr(t)
 
 	out := cluster.op.run("elect run --strategy preferred --topic t --yes --timeout 1000 --bootstrap-server " + unreachable)
 

@@ -22,7 +22,7 @@ func TestZooKeeperAddressFromBrokerProperties(t *testing.T) {
 	t.Parallel()
 	addr := serveTree(t, healthyTree)
 	properties := byteOrderMark + "zookeeper.connect = " + addr + " \r\n"
-	deadAddrFile := writeTempFile(t, "server.properties", "zookeeper.connect=127.0.0.1:1\n")
+	deadAddrFile := writeTempFile(t, "server.properties", "zookeeper.connect="+closedAddr(t)+"\n")
 
 	t.Run("reading command", func(t *testing.T) {
 		out := runKstateWithInput(t, properties, "state --json --properties -")
@@ -164,11 +164,13 @@ func TestUnusableJAASFile(t *testing.T) {
 }
 
 func TestCommandConfigWithoutProtocolGetsWarning(t *testing.T) {
-	const line = "elect run --strategy unclean --topic payments --dry-run --bootstrap-server 127.0.0.1:1 --command-config - --tree"
+	bootstrap := closedAddr(t)
+	line := "elect run --strategy unclean --topic payments --dry-run --bootstrap-server " + bootstrap +
+		" --command-config - --tree"
 	treeFile := clitest.TreeFile(t, offlinePartitionTree)
 
 	out := runKstateWithInput(t, byteOrderMark+"security.protocol=SSL\r\n", line, treeFile)
-	checkStdout(t, out, clitest.ExitOK, "127.0.0.1:1, SSL")
+	checkStdout(t, out, clitest.ExitOK, bootstrap+", SSL")
 
 	out = runKstateWithInput(t, "KAFKA_SECURITY_PROTOCOL=SSL\n", line, treeFile)
 	checkStdout(t, out, clitest.ExitOK, "PLAINTEXT")

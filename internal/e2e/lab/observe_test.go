@@ -51,8 +51,9 @@ func TestObserveRequiresKafkaCluster(t *testing.T) {
 		checkStderr(t, out, clitest.ExitError, "there are Kafka trees under /")
 	})
 	t.Run("unreachable server", func(t *testing.T) {
-		out := observeFor(clitest.Timeout, "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300")
-		checkStderr(t, out, clitest.ExitUnknown, "127.0.0.1:1")
+		unreachable := closedAddr(t)
+		out := observeFor(clitest.Timeout, "--zookeeper", unreachable, "--zookeeper-timeout", "300")
+		checkStderr(t, out, clitest.ExitUnknown, unreachable)
 	})
 	t.Run("no address", func(t *testing.T) {
 		checkStderr(t, observeFor(clitest.Timeout), clitest.ExitUsage, "which cluster?")
