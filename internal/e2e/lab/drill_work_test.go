@@ -33,7 +33,7 @@ func TestDrillDuringWork(t *testing.T) {
 // workForSeed rotates through the kinds of job, so that consecutive seeds cover them all. The two normal
 // jobs are from opposite sides of the list, and every other round starts with the death of a leader.
 func workForSeed(seed int) drill.Work {
-	halfway := len(drilltest.AllJobs) / 2
+	const halfway = 3 // of the six kinds
 	return drill.Work{
 		Jobs:       []drill.Job{nthJob(drilltest.AllJobs, seed), nthJob(drilltest.AllJobs, seed+halfway)},
 		HeldJobs:   []drill.Job{nthJob(drill.RequestJobs, seed)},

@@ -3,7 +3,6 @@ package lab_test
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 
 	"kstate/internal/testkit/clitest"
@@ -177,6 +176,5 @@ func TestElectingOutOfSyncLeaderNeedsUncleanElection(t *testing.T) {
 	op.apply(clitest.ExitOK, line)
 	cluster.waitForLeaders(perBroker{broker1: 0, broker2: 0, broker3: 1})
 	auditLog := string(clitest.MustReadFile(t, op.Log))
-	auditLog = strings.ReplaceAll(auditLog, `\u003e`, ">") // undo JSON's escaping
-	checkContains(t, "the audit log", auditLog, "t-0: replicas 1,2,3 -> 3,1,2")
+	checkContains(t, "the audit log", auditLog, `t-0: replicas 1,2,3 -\u003e 3,1,2`) // "->" in JSON
 }

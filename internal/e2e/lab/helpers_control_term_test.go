@@ -28,7 +28,7 @@ type autoTopics struct {
 
 func autoTopicName(n int32) string { return fmt.Sprintf("auto%03d", n) }
 
-// rememberTerm records kstate's current term as the controller, after which createNext has no effect.
+// rememberTerm records kstate's current term as the controller. Once it ends, createNext creates nothing.
 func (a *autoTopics) rememberTerm() {
 	stat, _ := a.store.Exists(model.ControllerEpochPath)
 	a.epochVersion = stat.Version

@@ -1,6 +1,7 @@
 package lab_test
 
 import (
+	"bytes"
 	"encoding/json"
 	"regexp"
 	"slices"
@@ -37,8 +38,8 @@ func compareLiveWithExport(t *testing.T, c exportedCluster, topic string) {
 		saved := runKstate(t, line, "--topic", topic, "--tree", c.exportFile)
 
 		// The commands that an answer suggests name its own source.
-		got := live.Out
-		want := strings.ReplaceAll(saved.Out, "--tree "+c.exportFile, "--zookeeper "+c.addr)
+		got := strings.ReplaceAll(live.Out, "--zookeeper "+c.addr, "--tree "+c.exportFile)
+		want := saved.Out
 		if strings.Contains(line, "--json") {
 			got = editJSON(t, got, removeRemedySteps, removeZnodeTimes)
 			want = editJSON(t, want, removeRemedySteps)
@@ -71,7 +72,16 @@ func removeZnodeTimes(object jsonObject) {
 
 // editJSON applies edits to every object in a command's JSON output, and returns the result as JSON.
 func editJSON(t *testing.T, output string, edits ...func(jsonObject)) string {
-	values := clitest.JSONValues[any](t, output)
+	var values []any
+	for _, text := range clitest.JSONValues[json.RawMessage](t, output) {
+		decoder := json.NewDecoder(bytes.NewReader(text))
+		decoder.UseNumber() // a float64 would round session IDs and zxids
+		var value any
+		if err := decoder.Decode(&value); err != nil {
+			t.Fatal(err)
+		}
+		values = append(values, value)
+	}
 	for _, edit := range edits {
 		forEachObject(values, edit)
 	}
