@@ -128,6 +128,8 @@ func TestRepairedLogDirReturnsAfterRestart(t *testing.T) {
 	broker := lab.broker(1)
 	must(t, broker.FailLogDir(dirOfT0))
 	lab.waitForEvent(1, DirAnnounced)
+	// The controller's reaction must not create a second log of t-0 in the healthy directory.
+	lab.mustCall(1, lab.epochsFor(1).leaderAndISR(t0OnTwoBrokers, t1OnTwoBrokers))
 
 	must(t, broker.RepairLogDir(dirOfT0))
 	checkEqual(t, "t-0 is offline before the restart", lab.replica(1, tp0).Offline, true)
@@ -150,6 +152,7 @@ func TestRepairedLogDirReturnsAfterRestart(t *testing.T) {
 func TestLogDirCannotFailTwice(t *testing.T) {
 	lab, dirOfT0 := startLabWithTwoDirs(t)
 	must(t, lab.broker(1).FailLogDir(dirOfT0))
+	lab.waitForEvent(1, DirAnnounced)
 
 	if err := lab.broker(1).FailLogDir(dirOfT0); err == nil {
 		t.Error("FailLogDir of a failed directory succeeded, want an error")

@@ -30,15 +30,15 @@ func withLength(content []byte) []byte {
 }
 
 func TestBadFrameClosesOnlyItsConnection(t *testing.T) {
-	const keyFetch, unknownKey = 1, 999
+	const fetchKey, metadataKey, leaderAndISRKey, apiVersionsKey, unknownKey = 1, 3, 4, 18, 999
 	badFrames := map[string][]byte{
 		"length over the limit":                 kbin.AppendInt32(nil, math.MaxInt32),
 		"negative length":                       kbin.AppendInt32(nil, -1),
-		"header with only an API key":           withLength(kbin.AppendInt16(nil, keyApiVersions)),
-		"LeaderAndIsr v7 with a truncated body": rawRequest(keyLeaderAndISR, 7, make([]byte, 4)...),
-		"Fetch v11, which isn't served":         rawRequest(keyFetch, 11),
+		"header with only an API key":           withLength(kbin.AppendInt16(nil, apiVersionsKey)),
+		"LeaderAndIsr v7 with a truncated body": rawRequest(leaderAndISRKey, 7, make([]byte, 4)...),
+		"Fetch v11, which isn't served":         rawRequest(fetchKey, 11),
 		"unknown API key":                       rawRequest(unknownKey, 0),
-		"Metadata v99":                          rawRequest(keyMetadata, 99),
+		"Metadata v99":                          rawRequest(metadataKey, 99),
 	}
 	lab := startLab(t, labOptions{brokers: []int32{1}})
 	otherConn := lab.mustDial(1)
@@ -178,6 +178,7 @@ func TestBrokerRejectsControlledShutdown(t *testing.T) {
 // startBrokerWithCachedTopic starts broker 1, and sends it metadata that has t-0 and no other live broker.
 func startBrokerWithCachedTopic(t *testing.T) *testLab {
 	lab := startLab(t, labOptions{brokers: []int32{1}})
+	lab.sendMetadata(toBrokers(1)) // lists the controller as live too, which the next request must undo
 	metadata := clusterMetadata{
 		controller: controllerID,
 		live:       []int32{1},

@@ -18,14 +18,14 @@ import (
 
 // createControllerZnode names the fake controller in /controller.
 func (l *testLab) createControllerZnode() {
-	l.createZnode(model.ControllerPath, fmt.Sprintf(`{"version":1,"brokerid":%d,"timestamp":"1"}`, controllerID))
+	l.createZnode("/controller", fmt.Sprintf(`{"version":1,"brokerid":%d,"timestamp":"1"}`, controllerID))
 }
 
 // registerController puts the fake controller's address in ZooKeeper, as a broker's registration.
 func (l *testLab) registerController() {
 	const registration = `{"version":4,"host":"127.0.0.1","port":%[1]d,"jmx_port":-1,` +
 		`"endpoints":["PLAINTEXT://127.0.0.1:%[1]d"],"timestamp":"1"}`
-	l.createZnode(model.BrokerIDPath(controllerID), fmt.Sprintf(registration, l.controller.port()))
+	l.createZnode(fmt.Sprint("/brokers/ids/", controllerID), fmt.Sprintf(registration, l.controller.port()))
 }
 
 // sendControllerAddressToOldBroker puts the fake controller's address in the metadata cache of broker 1.
