@@ -12,22 +12,15 @@ import (
 // an edge for each kind of partition or replica transition. Before a step, exactly the edges that it will
 // take must be lit in the style "next". Afterwards, those that were taken must be lit in the style "last".
 //
-// A record is one action of the controller. It is an effect if it is a write, a request or a transition,
-// rather than a read or a log line. A phase is a group of effects that belong together, and is usually
-// what one step executes.
+// The controller's history has a record of each action. Writes, requests and transitions are effects; reads
+// and log lines are not. A step usually executes one phase, which is a group of effects that belong together.
 
 // checkNextEdges checks that the graphs before a step lit the transitions in its records, and no others.
 func (s *randomStepper) checkNextEdges(announced stepAnnouncement, records []*model.Record) {
 	taken := edgesTaken(records, announced.topic)
 	for _, capture := range announced.graphs {
 		for edge, edgeStyle := range capture.edges {
-			isLit := edgeStyle == nextEdge
-			if isLit && !taken[edge] {
-				s.violationf("%s was lit as next, but was not taken:\n%s", graph.EdgeText(edge), capture.text)
-			}
-			if !isLit && taken[edge] {
-				s.violationf("%s was taken, but was not lit as next:\n%s", graph.EdgeText(edge), capture.text)
-			}
+			s.checkLitIfTaken(capture, edge, "next", edgeStyle == nextEdge, taken)
 		}
 	}
 }
@@ -38,51 +31,64 @@ func (s *randomStepper) checkLastEdges(step takenStep) {
 		return // the graphs have switched to another topic
 	}
 
-	hadEffect := slices.ContainsFunc(step.records, (*model.Record).IsEffect)
 	for _, capture := range step.graphsAfter {
-		switch {
-		case describesNoEffectYet(capture.text):
-			noEdges := map[graph.Edge]bool{}
-			s.checkLitAsLast(capture, noEdges)
-		case hadEffect:
-			s.checkLitAsLast(capture, edgesTaken(step.recordsOfPhase(), step.topicAfter))
-		default:
-			// The screen still describes an earlier step.
+		taken, isKnown := step.wantLastEdges(capture.text)
+		if !isKnown {
+			continue
+		}
+		for edge, edgeStyle := range capture.edges {
+			if edgeStyle != nextEdge { // if the next step takes the same edge again, that style wins
+				s.checkLitIfTaken(capture, edge, "last", edgeStyle == lastEdge, taken)
+			}
 		}
 	}
 }
 
-// describesNoEffectYet reports whether the row Last, which describes the latest step, has no effect to report.
+// checkLitIfTaken checks that an edge is lit in the named style exactly if it was taken.
+func (s *randomStepper) checkLitIfTaken(
+	capture graphCapture, edge graph.Edge, styleName string, isLit bool, taken map[graph.Edge]bool,
+) {
+	if isLit && !taken[edge] {
+		s.violationf("%s was lit as %s, but was not taken:\n%s", graph.EdgeText(edge), styleName, capture.text)
+	}
+	if !isLit && taken[edge] {
+		s.violationf("%s was taken, but was not lit as %s:\n%s", graph.EdgeText(edge), styleName, capture.text)
+	}
+}
+
+// wantLastEdges returns the edges that a screen after the step must light as last. They are unknown if
+// the step had no effect, and the screen still describes an earlier one.
+func (step takenStep) wantLastEdges(screen string) (edges map[graph.Edge]bool, isKnown bool) {
+	if describesNoEffectYet(screen) {
+		return map[graph.Edge]bool{}, true
+	}
+	if !slices.ContainsFunc(step.records, (*model.Record).IsEffect) {
+		return nil, false
+	}
+	return edgesTaken(recordsFrom(step.history, step.startOfPhase()), step.topicAfter), true
+}
+
+// describesNoEffectYet reports whether the row Last, which describes the latest step, says that the
+// controller has done nothing so far, or has only read from ZooKeeper.
 func describesNoEffectYet(screen string) bool {
 	return strings.Contains(screen, "Last ━  No step yet") || strings.Contains(screen, "Last ━  Read the state")
 }
 
-func (s *randomStepper) checkLitAsLast(capture graphCapture, taken map[graph.Edge]bool) {
-	for edge, edgeStyle := range capture.edges {
-		if edgeStyle == nextEdge {
-			continue // if the next step takes the same edge again, that style wins
-		}
-		isLit := edgeStyle == lastEdge
-		if isLit && !taken[edge] {
-			s.violationf("%s is lit as last, but was not taken:\n%s", graph.EdgeText(edge), capture.text)
-		}
-		if !isLit && taken[edge] {
-			s.violationf("%s was taken, but is not lit as last:\n%s", graph.EdgeText(edge), capture.text)
-		}
-	}
-}
-
-// recordsOfPhase returns the records from the start of the phase to which the step's first effect belongs.
-// That is before the step if the controller had paused in the middle of the phase.
-func (step takenStep) recordsOfPhase() []*model.Record {
+// startOfPhase returns the index in the history at which the step's phase begins. The step must have an effect.
+func (step takenStep) startOfPhase() int {
 	history := step.history
-	firstEffect := step.firstRecord + slices.IndexFunc(recordsFrom(history, step.firstRecord), (*model.Record).IsEffect)
 
-	start := firstEffect
-	for start > history.First && !history.Record(start).BeginsPhase {
-		start--
+	// Skip the reads before the step's first effect.
+	n := step.firstRecord
+	for !history.Record(n).IsEffect() {
+		n++
 	}
-	return recordsFrom(history, start)
+
+	// If the controller had paused in the middle of that effect's phase, the phase began before the step.
+	for n > history.First && !history.Record(n).BeginsPhase {
+		n--
+	}
+	return n
 }
 
 // edgesTaken returns the edges of the valid transitions in records for one topic, or for all if topic is "".

@@ -18,28 +18,50 @@ func TestEachOracleOfAnnouncementsCanFail(t *testing.T) {
 	s.pauseInStepView()
 	steps, sentences := s.recordVariedSteps()
 
-	// A lie applies only to some steps, such as elections, so one step that exposes it is enough.
+	s.checkEachLieIsExposed(steps)
+	s.checkEffectRowOracleCanFail(steps)
+	s.checkMissingForecastOracleCanFail(steps)
+	checkForbiddenPhrasesOccur(t, sentences)
+}
+
+// checkEachLieIsExposed plants each lie in each step. A lie applies only to some steps, such as elections,
+// so one step that exposes it is enough.
+func (s *randomStepper) checkEachLieIsExposed(steps []takenStep) {
 	for _, lie := range slices.Concat(liesInSentences, liesInWarnings, liesInPanes, liesInGraphs) {
-		isExposed := slices.ContainsFunc(steps, func(step takenStep) bool {
-			lie.plant(&step)
-			return strings.Contains(s.violationsOf(func() { s.checkPhaseStep(step) }), lie.wantViolation)
+		isExposed := slices.ContainsFunc(steps, func(trueStep takenStep) bool {
+			falseStep := trueStep // a shallow copy is enough, because lies only replace its fields
+			lie.plant(&falseStep)
+			return strings.Contains(s.violationsOf(func() { s.checkPhaseStep(falseStep) }), lie.wantViolation)
 		})
 		if !isExposed {
-			t.Errorf("%s: no oracle reported %q", lie.name, lie.wantViolation)
+			s.t.Errorf("%s: no oracle reported %q", lie.name, lie.wantViolation)
 		}
 	}
+}
 
-	// checkPhaseStep doesn't include two of the oracles, so give them false input directly.
+// checkEffectRowOracleCanFail pairs the true row Effect with panes that list no writes or requests.
+func (s *randomStepper) checkEffectRowOracleCanFail(steps []takenStep) {
 	violations := s.violationsOf(func() {
 		for _, step := range steps {
-			screenWithForecast, emptyPanes := step.announced.screen, announcedPanes{}
-			s.checkEffectRow(screenWithForecast, emptyPanes)
-			s.checkAdmitsMissingForecast(screenWithForecast)
+			s.checkEffectRow(step.announced.screen, announcedPanes{})
 		}
 	})
-	checkContains(t, "the violations", violations, "Effect and the panes differ", "claim to know the whole step")
+	checkContains(s.t, "with empty panes", violations, "Effect and the panes differ")
+}
 
-	// The oracles forbid these phrases at some steps. That means nothing unless they appear at others.
+// A screen that has no forecast (a simulation of the step) must say that the rest of the step is unknown.
+// The usual screens describe the whole step, so the oracle for that rule must reject them.
+func (s *randomStepper) checkMissingForecastOracleCanFail(steps []takenStep) {
+	violations := s.violationsOf(func() {
+		for _, step := range steps {
+			s.checkAdmitsMissingForecast(step.announced.screen)
+		}
+	})
+	checkContains(s.t, "with the whole step described", violations, "claim to know the whole step")
+}
+
+// The oracles forbid these phrases at some steps. That means nothing unless they appear at others.
+func checkForbiddenPhrasesOccur(t *testing.T, sentences []string) {
 	for _, phrase := range []*regexp.Regexp{isrChangePhrases, noEffectPhrase, bareZnodePhrases} {
 		if !slices.ContainsFunc(sentences, phrase.MatchString) {
 			t.Errorf("no sentence matches %q", phrase)
@@ -107,7 +129,9 @@ type plantedLie struct {
 	wantViolation string
 }
 
-// Several lies use each of these changes.
+// Each of these changes is a different lie in different steps, and a different oracle must notice. For
+// example, hideLossWarning hides a deletion in one step, and an unclean election in another.
+
 func undoStepWrites(step *takenStep)   { step.after = step.before }
 func undoStepRequests(step *takenStep) { step.sent = nil }
 func hideLossWarning(step *takenStep)  { step.announced.warnings.shownWithForecast = false }
@@ -233,6 +257,6 @@ var liesInGraphs = []plantedLie{
 	{
 		name:          "the graphs are a step behind",
 		plant:         func(step *takenStep) { step.graphsAfter = step.announced.graphs },
-		wantViolation: "is lit as last, but was not taken",
+		wantViolation: "was lit as last, but was not taken",
 	},
 }

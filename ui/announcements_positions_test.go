@@ -2,6 +2,7 @@ package ui
 
 import (
 	"fmt"
+	"image"
 	"slices"
 	"strings"
 
@@ -18,8 +19,9 @@ func (s *randomStepper) resetBoxPositions() {
 	s.firstGraphs = map[string][]graphCapture{}
 }
 
-// graphsSubject describes what the graphs are about, which decides their layout. It can change during an
-// operation, because a deletion may resume, and an earlier operation may have late effects.
+// graphsSubject describes what the graphs are about, such as `deletion, topic "orders"`. That decides their
+// layout. It can change during an operation, because a deletion may resume, and an earlier operation may
+// have late effects.
 func (s *randomStepper) graphsSubject() string {
 	if s.showsDeletionQueue() {
 		return fmt.Sprintf("deletion, topic %q", s.following.Topic())
@@ -46,27 +48,39 @@ func (s *randomStepper) checkBoxPositions(captures []graphCapture) {
 	}
 }
 
-// checkBoxPositionsInHistory presses the left arrow once for each step of the finished operation, and
-// checks the boxes there too. It stops early at a deletion or a second subject, and returns to the present.
+// checkBoxPositionsInHistory goes back through the steps of the finished operation, checks the boxes
+// there too, and returns to the present.
 func (s *randomStepper) checkBoxPositionsInHistory() {
-	for n := s.frame.History.End() - 1; n >= s.operationStart; n-- {
-		subjectsSeen := len(s.firstGraphs) // looking back can add one
-		if subjectsSeen != 1 || s.showsDeletionQueue() {
+	for _, start := range slices.Backward(s.stepStartsInOperation()) {
+		if !s.operationHasOneLayout() { // looking back can reveal a second one
 			break
 		}
-
-		record := s.frame.History.Record(n)
-		beginsStep := record.BeginsPhase && !isFromLeadersISRChange(record)
-		if beginsStep {
-			s.pressKeys("left")
-			s.waitFor("an earlier phase", func() bool { return s.frame.Moment() <= n })
-			s.checkBoxPositions(s.captureGraphsAtEachSize())
-		}
+		s.pressKeys(keyStepBack)
+		s.waitFor("an earlier phase", func() bool { return s.frame.Moment() <= start })
+		s.checkBoxPositions(s.captureGraphsAtEachSize())
 	}
 
-	const returnToPresent = "."
-	s.pressKeys(returnToPresent)
+	s.pressKeys(keyPresent)
 	s.waitFor("the present", func() bool { return s.frame.Past == nil })
+}
+
+// stepStartsInOperation returns the index in the history of the first record of each of the operation's steps.
+func (s *randomStepper) stepStartsInOperation() []int {
+	var starts []int
+	for n := s.operationStart; n < s.frame.History.End(); n++ {
+		record := s.frame.History.Record(n)
+		// Stepping doesn't pause for the ISR changes that leaders report, so they start no step.
+		if record.BeginsPhase && !isFromLeadersISRChange(record) {
+			starts = append(starts, n)
+		}
+	}
+	return starts
+}
+
+// operationHasOneLayout reports whether the graphs have had just one subject during the operation. The
+// deletion queue doesn't qualify, because a deletion can span several operations.
+func (s *randomStepper) operationHasOneLayout() bool {
+	return len(s.firstGraphs) == 1 && !s.showsDeletionQueue()
 }
 
 // A stepLayout has everything that the positions of the panes may depend on.
@@ -87,7 +101,7 @@ func (s *randomStepper) checkPanePositions() {
 	for _, size := range []terminalSize{{120, 36}, {200, 50}} {
 		screen := s.textAt(size)
 		layout := stepLayout{width: size.w, graphs: graphsFor(s.shownRequest())}
-		got := paneCorners(newRuneGrid(screen))
+		got := fmt.Sprint(paneCorners(newRuneGrid(screen)))
 
 		want, seen := s.panePositions[layout]
 		if !seen {
@@ -99,12 +113,12 @@ func (s *randomStepper) checkPanePositions() {
 }
 
 // paneCorners lists the coordinates of the corners and junctions in the left border of each column of panes.
-func paneCorners(grid runeGrid) string {
-	corners := ""
+func paneCorners(grid runeGrid) []image.Point {
+	var corners []image.Point
 	for y, row := range grid {
 		for x := 0; x < len(row); x += graphsColumnWidth {
 			if strings.ContainsRune("╭├╰", row[x]) {
-				corners += fmt.Sprintf("%d,%d ", x, y)
+				corners = append(corners, image.Pt(x, y))
 			}
 		}
 	}

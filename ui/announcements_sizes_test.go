@@ -12,20 +12,27 @@ import (
 // (the default), one state transition, or one call. The wording differs between them, so its oracles are
 // looser than those for a phase.
 //
-// Before a step, the row Next says what the controller will do, the row Effect sums up the consequences,
-// and the panes Writes and Sends list them. All of this comes from a forecast, which is a simulation of
-// the step. A record is one action of the controller.
+// Before a step, the rows Next and Effect describe it, and the panes Writes and Sends list the details:
+//
+//	Next ═  Elect broker 1 for orders-0 (strategy: offline).    ─ Writes ─ 1 znode ─
+//	Effect  Writes to ZooKeeper and notifies brokers 1, 2 and 4.  set …/orders/partitions/0/state
+//	                                                            ─ Sends ─
+//	                                                              LeaderAndIsr to 1,2
+//
+// All of this comes from a forecast, which is a simulation of the step. The oracles compare it with the
+// records of the step, of which the controller's history has one for each action.
 
 // finishWithSizes takes and checks the remaining steps of an operation, each with a random one of the sizes.
 func (s *randomStepper) finishWithSizes(sizes ...model.Grain) {
 	for s.waitForNextStep() {
 		s.stepAndCheckAtSize(pickOne(s.random, sizes))
 	}
-
-	// The last step ran out of work before it found a place to stop. Cancel it, or it would go on as soon
-	// as the controller has new work.
-	s.tryCommand(model.Pause{})
+	s.cancelUnfinishedStep()
 }
+
+// cancelUnfinishedStep ends a step that ran out of work before it found a place to stop. Otherwise it would
+// go on as soon as the controller has new work.
+func (s *randomStepper) cancelUnfinishedStep() { s.tryCommand(model.Pause{}) }
 
 func (s *randomStepper) stepAndCheckAtSize(size model.Grain) {
 	announced := s.readAnnouncement(size)
@@ -34,8 +41,7 @@ func (s *randomStepper) stepAndCheckAtSize(size model.Grain) {
 
 	effects := s.takeStepOfAnySize()
 
-	// Brokers start and stop in the background. No screen can announce one that does so just as the key is pressed.
-	if slices.ContainsFunc(effects.records, listsBrokers) && s.brokersChangedSince(forecast) {
+	if s.sawUnforeseenBrokerChange(effects.records, forecast) {
 		return
 	}
 
@@ -46,6 +52,12 @@ func (s *randomStepper) stepAndCheckAtSize(size model.Grain) {
 	if size != model.EventGrain { // for a whole event, Next names only its beginning
 		s.checkNextNamesElection(announced.screen, effects.records)
 	}
+}
+
+// sawUnforeseenBrokerChange reports whether a step has read a list of brokers that changed after its forecast.
+// Brokers start and stop in the background. No screen can announce one that does so just as the key is pressed.
+func (s *randomStepper) sawUnforeseenBrokerChange(records []*model.Record, forecast *model.Forecast) bool {
+	return slices.ContainsFunc(records, listsBrokers) && s.brokersChangedSince(forecast)
 }
 
 // takeStepOfAnySize takes a step, and returns its effects.
@@ -91,6 +103,11 @@ func listsBrokers(r *model.Record) bool {
 
 // checkEffectRow checks that the row Effect mentions writes and requests exactly if the panes list some.
 func (s *randomStepper) checkEffectRow(screen string, panes announcedPanes) {
+	const (
+		removesTopicZnodes = "Completes the deletion" // in Effect, this stands for the writes
+		failureInEffectRow = "Fails to write"
+		failureInPane      = "refused"
+	)
 	_, effect := s.nextAndEffectRows(screen)
 	if strings.Contains(effect, "NO WAY BACK") {
 		return // this warning replaces the usual text
@@ -98,13 +115,13 @@ func (s *randomStepper) checkEffectRow(screen string, panes announcedPanes) {
 
 	type claims struct{ writes, writeFails, sends bool }
 	inEffectRow := claims{
-		writes:     writePhrases.MatchString(effect) || strings.Contains(effect, "Completes the deletion"),
-		writeFails: strings.Contains(effect, "Fails to write"),
+		writes:     writePhrases.MatchString(effect) || strings.Contains(effect, removesTopicZnodes),
+		writeFails: strings.Contains(effect, failureInEffectRow),
 		sends:      requestPhrases.MatchString(effect),
 	}
 	inPanes := claims{
-		writes:     writeRow.MatchString(panes.text),
-		writeFails: strings.Contains(panes.text, "refused"),
+		writes:     writeRow.MatchString(panes.text), // "set", "create" or "delete", and a path
+		writeFails: strings.Contains(panes.text, failureInPane),
 		sends:      len(panes.requests) > 0,
 	}
 	if inEffectRow != inPanes {
@@ -123,11 +140,11 @@ func (s *randomStepper) checkListedRequests(announced stepAnnouncement, sends []
 	}
 }
 
-var nextNamesElection = anyPhrase(`Next ═  Elect `, `Next ═  .*then elect leaders`)
+var electionInNextRowPattern = anyPhrase(`Next ═  Elect `, `Next ═  .*then elect leaders`)
 
 // checkNextNamesElection checks that a step has not written an election unannounced.
 func (s *randomStepper) checkNextNamesElection(screen string, records []*model.Record) {
-	if writesElection(records) && !nextNamesElection.MatchString(screen) {
+	if writesElection(records) && !electionInNextRowPattern.MatchString(screen) {
 		s.violationf("Next does not name the election:\n%s", screen)
 	}
 }

@@ -11,6 +11,9 @@ import (
 // Operators rely on that on real clusters. So this test steps through random operations in a simulated
 // cluster (see stepper_rig_test.go), and compares each announcement with what then happens.
 //
+// An announcement is also easy to misread if the screen jumps. So the test checks that the panes, and the
+// boxes of the state graphs, stay in their positions during an operation.
+//
 // By default, a step is one phase: a group of state transitions, with their writes and requests.
 // announcements_step_test.go records a step, and the other announcements_*_test.go files have the oracles.
 func TestStepDoesOnlyWhatWasAnnounced(t *testing.T) {
@@ -25,14 +28,15 @@ func TestStepDoesOnlyWhatWasAnnounced(t *testing.T) {
 			s := startStepper(t, "announced", randomScenario(random), random)
 			s.pauseInStepView()
 
-			// Random operations seldom lose records, so begin with some that do.
+			// Random operations seldom lose records, so begin with some that do: a topic's deletion for
+			// even seeds, and an unclean election for odd ones.
 			for _, command := range s.riskyCommands(seed) {
 				s.startOperation(command)
 				s.finishWithSizes(stepSizes...)
 			}
 
 			for round := range randomOperations {
-				s.resetBoxPositions()
+				s.resetBoxPositions() // each operation may lay out the graphs differently
 				s.startRandomOperation(round)
 				if onceIn(random, 4) {
 					s.finishWithSizes(stepSizes...)
@@ -62,7 +66,7 @@ func (s *randomStepper) stepAndCheck() {
 	step := s.takePhaseStep(announced, sabotage)
 
 	s.checkPhaseStep(step)
-	if s.onStep != nil {
+	if s.onStep != nil { // a hook for other tests, which examine the step further
 		s.onStep(step)
 	}
 }
@@ -77,9 +81,7 @@ func (s *randomStepper) checkAnnouncement(announced stepAnnouncement) {
 func (s *randomStepper) checkPhaseStep(step takenStep) {
 	// Before the step, the screen has described it in words, and has warned of any loss of records.
 	s.checkSentences(step)
-	netEffects := step.stepEffects
-	netEffects.records = nil // unlike in a whole event, no write in between may excuse a leader from outside the ISR
-	s.checkWarnings(step.announced, &netEffects)
+	s.checkWarnings(step.announced, netEffectsOf(step))
 
 	// It has also listed the exact writes, requests and transitions, though it can't foresee sabotage.
 	if !step.sabotage.happened() {
@@ -93,4 +95,10 @@ func (s *randomStepper) checkPhaseStep(step takenStep) {
 	s.checkFailures(step.graphsAfter)
 	s.checkLastEdges(step)
 	s.checkConflictIsReported(step)
+}
+
+// netEffectsOf returns a step's requests and the znodes before and after it, without the writes in between.
+// A new leader therefore counts as unclean unless it was in the ISR before the step.
+func netEffectsOf(step takenStep) *stepEffects {
+	return &stepEffects{before: step.before, after: step.after, sent: step.sent}
 }

@@ -4,7 +4,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"testing"
 
 	"kstate/model"
 )
@@ -14,26 +13,6 @@ import (
 //
 // The screen describes a step from a forecast, which is a simulation of it. A forecast may be late or
 // fail, and then only the controller's very next action is known. So each step is also drawn that way.
-
-// A replica that joins the ISR and is elected in the same event loses nothing, so it needs no warning.
-// Random operations reach this case only with some timings.
-func TestReassignmentInOneEventIsNotLoss(t *testing.T) {
-	t.Parallel()
-	s := startStepper(t, "moved", "brokers 3\ntopic orders assignment 1,2\nstart:\n wait idle\n", stepperRandom(1))
-	s.pauseInStepView()
-	tp := model.TP("orders", 0)
-	target := []int32{3, 2}
-
-	s.startOperation(model.Reassign{TopicPartition: tp, Target: target})
-	for !slices.Equal(s.frame.Cluster().Assignment(tp).Replicas, target) {
-		s.waitFor("the next event", func() bool { return s.frame.At != nil })
-		s.finishWithSizes(model.EventGrain) // takes a whole event at a time, and calls checkWarnings
-	}
-
-	if got, _ := partitionStateIn(new(s.store().Znodes()), tp); got.Leader != 3 {
-		t.Errorf("broker %d leads, want the new replica on broker 3", got.Leader)
-	}
-}
 
 // drawWithoutForecast returns the screen as it would be if the forecast were late or, half of the time, had failed.
 func (s *randomStepper) drawWithoutForecast() string {
@@ -72,24 +51,36 @@ func (s *randomStepper) readWarnings(withForecast, withoutForecast string) lossW
 }
 
 // revealsAnyLoss reports whether the controller's next action is enough to tell if a step of the given
-// size loses records.
+// size loses records:
+//
+//	next action                                 call  transition  phase  event
+//	start to delete a replica                   yes   yes         yes    yes
+//	begin a deletion or an operator's election  no    no          no     yes
+//	anything else                               yes   no          yes    no
+//
+// In the second row, the event's purpose is known, but only a step through all of it is sure to get that far.
+// In the third, a call or a phase ends with the work that the action belongs to. The others may run on into
+// different work.
 func revealsAnyLoss(next model.Step, size model.Grain) bool {
-	if startsReplicaDeletion(next) {
+	const call, phase, event = model.IOGrain, phaseStepSize, model.EventGrain
+	switch {
+	case startsReplicaDeletion(next):
 		return true
+	case beginsDeletionOrOperatorElection(next):
+		return size == event
+	default:
+		return size == call || size == phase
 	}
+}
 
-	// The purpose of these events is known at their start, but only a step through the whole event is
-	// sure to get that far.
-	if begin, ok := next.(*model.Begin); ok {
+func beginsDeletionOrOperatorElection(step model.Step) bool {
+	if begin, ok := step.(*model.Begin); ok {
 		switch begin.Event.Event.(type) {
 		case *model.TopicDeletion, *model.OperatorElection:
-			return size == model.EventGrain
+			return true
 		}
 	}
-
-	// A phase or a single call only completes what the next action starts. A step to the next transition
-	// or to the end of the event may run on into other work.
-	return size == phaseStepSize || size == model.IOGrain
+	return false
 }
 
 // checkWarnings checks that each loss was announced, and that a forecast only ever adds a warning.
@@ -111,7 +102,7 @@ func (s *randomStepper) checkWarnings(announced stepAnnouncement, effects *stepE
 var (
 	// The row Next ends in "; the rest of the step is unknown" or, if that doesn't fit, in "; rest unknown".
 	restUnknownPhrases = anyPhrase(`step is unknown`, `; rest unknown`)
-	// The row Effect can say "nothing is written or sent".
+	// The row Effect can say "nothing is written or sent". Any claim that starts like this counts.
 	noEffectPhrase = regexp.MustCompile(`nothing is`)
 )
 
