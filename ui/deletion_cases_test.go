@@ -130,11 +130,14 @@ func TestBlockedDeletionNamesBlockerAndFix(t *testing.T) {
 	}
 }
 
+// A reassignment of orders is stuck, but the controller has begun the deletion without waiting for it. All
+// brokers are up in the end, so the observer must conclude that a response is missing.
 func TestObserverDoesNotBlameIgnoredReassignment(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newScriptedDeletionChecker(t)
 
-		c.apply(reassignOrders, silenceBroker(2), deleteOrders, killBroker(2), startBroker(2))
+		c.apply(reassignOrders, silenceBroker(2), deleteOrders)
+		c.apply(killBroker(2), startBroker(2)) // it is still silent after this restart
 
 		c.checkAllViews()
 		if c.violations != nil {
@@ -145,7 +148,8 @@ func TestObserverDoesNotBlameIgnoredReassignment(t *testing.T) {
 	})
 }
 
-// The controller ignores an edit of the replica lists, so it keeps waiting, and logs no error.
+// The controller ignores an edit of the replica lists, so it keeps waiting for broker 3. Only a new controller
+// would read the edit, so that is the blocker. Nothing has failed, so it must not say "(after an error)".
 func TestObserverKeepsDeletionBlockedAfterDeadBrokerIsEditedOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newScriptedDeletionChecker(t)
@@ -164,6 +168,7 @@ func TestObserverKeepsDeletionBlockedAfterDeadBrokerIsEditedOut(t *testing.T) {
 }
 
 // To an observer, the removal of a state znode just before the request looks like the end of a quick deletion.
+// In fact the deletion is stuck until a new controller deletes both replicas of clicks, which must be counted.
 func TestObserverCountsReplicasThatNewControllerDeletesAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newScriptedDeletionChecker(t)

@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// This file makes the random changes of TestAllViewsAgreeOnDeletion to the cluster of a deletionRig, which
+// This file makes the random changes of TestAllViewsAgreeOnDeletion to the cluster of a deletionChecker, which
 // has the topics orders and clicks. Each change returns a description of itself for the failure message.
 
 type deletionChangeKind int
@@ -29,32 +29,45 @@ var deletionChangeKinds = []weightedChoice[deletionChangeKind]{
 
 // makeRandomChange makes one change to the controller, a topic or a broker.
 func (c *deletionChecker) makeRandomChange() (description string) {
-	topic := pickOne(c.random, []string{"orders", "orders", "clicks"})
-	broker := pickOne(c.random, []int32{1, 2, 3, 4}) // broker 5 is the controller
-	kind := pickByWeight(c.random, deletionChangeKinds)
-	removeRequest := server.Delete(model.DeleteTopicPath(topic), server.AnyVersion)
+	for {
+		topic := pickOne(c.random, []string{"orders", "orders", "clicks"})
+		broker := pickOne(c.random, []int32{1, 2, 3, 4}) // broker 5 is the controller
 
-	switch {
-	case kind == brokerChanged:
-		c.withLock(func() { description = c.changeBroker(broker) })
-		return description
-	case kind == controllerMoved:
-		c.failOver()
-		return "move the controller"
-	case !c.isMarkedForDeletion(topic): // there is no deletion to cancel, so change the topic in either case
-		c.withLock(func() { description = c.changeUnmarkedTopic(topic) })
-		return description
-	case kind == deletionCancelled: // only a new controller forgets a deletion
-		c.failOver(removeRequest)
-		return "cancel " + topic
+		switch pickByWeight(c.random, deletionChangeKinds) {
+		case brokerChanged:
+			return c.changeWithLock(func() string { return c.changeBroker(broker) })
+		case controllerMoved:
+			c.failOver()
+			return "move the controller"
+		case deletionCancelled:
+			if c.isMarkedForDeletion(topic) {
+				c.failOver(deleteRequestZnodeOp(topic)) // only a new controller forgets a deletion
+				return "cancel " + topic
+			}
+			return c.changeWithLock(func() string { return c.changeUnmarkedTopic(topic) }) // nothing to cancel
+		case topicChanged:
+			if !c.isMarkedForDeletion(topic) {
+				return c.changeWithLock(func() string { return c.changeUnmarkedTopic(topic) })
+			}
+			if onceIn(c.random, 8) {
+				c.withLock(func() { c.cluster.write(deleteRequestZnodeOp(topic)) })
+				return "remove the request for " + topic
+			}
+			continue // usually leave a pending deletion alone, and pick another change
+		}
 	}
+}
 
-	// The topic to be changed is marked for deletion. Usually leave it alone, and pick another change.
-	if !onceIn(c.random, 8) {
-		return c.makeRandomChange()
-	}
-	c.withLock(func() { c.cluster.write(removeRequest) })
-	return "remove the request for " + topic
+// changeWithLock makes a change under the cluster's lock, and returns its description. A failover lets time
+// pass, so it takes the lock itself.
+func (c *deletionChecker) changeWithLock(change func() string) (description string) {
+	c.withLock(func() { description = change() })
+	return description
+}
+
+// deleteRequestZnodeOp returns the operation that deletes /admin/delete_topics/<topic>.
+func deleteRequestZnodeOp(topic string) server.Op {
+	return server.Delete(model.DeleteTopicPath(topic), server.AnyVersion)
 }
 
 type unmarkedTopicChange int
@@ -117,20 +130,20 @@ func (c *deletionChecker) rejectNextWrite(kind model.OpKind, topic string) {
 // changeBroker starts a broker that is down, and usually kills one that is up. Otherwise it makes the
 // broker silent, so that it stays registered but stops responding, or lets a silent one respond again.
 func (c *deletionChecker) changeBroker(id int32) string {
-	pending, wasSilent := c.silent[id]
-	delete(c.silent, id)
+	pending, isSilent := c.silent[id]
+	isDown := !c.exists(model.BrokerIDPath(id))
 
-	if !c.exists(model.BrokerIDPath(id)) {
+	switch {
+	case isDown:
+		delete(c.silent, id)
 		c.cluster.startBroker(id)
 		return "start " + itoa(id)
-	}
-
-	survives := onceIn(c.random, 4)
-	switch {
-	case !survives:
+	case !onceIn(c.random, 4): // three times in four
+		delete(c.silent, id)
 		c.cluster.killBroker(id)
 		return "kill " + itoa(id)
-	case wasSilent:
+	case isSilent:
+		delete(c.silent, id)
 		c.respondToBacklog(id, pending)
 		return "wake " + itoa(id)
 	default:

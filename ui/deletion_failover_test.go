@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"slices"
 	"time"
 
 	"kstate/internal/zk/server"
@@ -9,8 +8,8 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// For TestAllViewsAgreeOnDeletion, this file replaces the controller of a deletionRig. It also checks the
-// deletion queue on the controller's own dashboard, c.lab, while the new controller resumes the deletions.
+// For TestAllViewsAgreeOnDeletion, this file replaces the controller of a deletionChecker. It also checks
+// the deletion queue on the controller's own dashboard, c.lab, while the new controller resumes the deletions.
 
 // An observer gives up on a controller that stands still, so the steps of a failover must follow each other quickly.
 const failoverStepInterval = 40 * time.Millisecond
@@ -41,18 +40,20 @@ func (c *deletionChecker) stepThroughFailover(ops []server.Op) {
 	c.session.Do(model.Continue{})
 }
 
-// deleteControllerZnode starts a failover, after which it no longer matters what the observer has missed.
+// deleteControllerZnode starts a failover, by deleting /controller in one transaction with ops.
 func (c *deletionChecker) deleteControllerZnode(ops []server.Op) {
 	c.withLock(func() {
+		// The new controller starts from what is in ZooKeeper, so the observer has no more excuses to differ.
 		c.unseen.forget()
+
 		ops = append(ops, server.Delete(model.ControllerPath, server.AnyVersion))
-		c.cluster.Store.Multi(c.cluster.brokerSession, ops)
+		c.cluster.Store.Multi(c.cluster.brokerSession, ops) // the ZooKeeper session of the simulated brokers
 	})
 	c.advance(failoverStepInterval)
 }
 
 // checkQueueDuringFailover checks, while a new controller is paused, that the lab's deletion queue
-// claims no more progress than this controller has made.
+// shows no stage as done too early, and no count that the controller can't know.
 func (c *deletionChecker) checkQueueDuringFailover(topic string, oldEpoch int32) {
 	f := c.lab.frame
 	deletion, found := c.lab.following.Deletion(f, topic)
@@ -66,16 +67,33 @@ func (c *deletionChecker) checkQueueDuringFailover(topic string, oldEpoch int32)
 		c.violationf("before %v, the partitions of %s are shown as done, but some still exist", f.At, topic)
 	}
 
-	// The new controller can't know how many replicas the old one has deleted.
-	deleted, _ := deletion.Progress()
-	claimsNoneDeleted := deleted == 0 && !deletion.Uncounted
-	if claimsNoneDeleted && f.Controller.Epoch > oldEpoch {
-		c.violationf("before %v, the queue claims that no replica of %s is deleted", f.At, topic)
-	}
-
-	remaining := actual.ReplicaCounts // an array, by state
-	remaining[model.ReplicaDeletionSuccessful] = 0
-	if deletion.Stage == story.RemovesZnodes && slices.Max(remaining[:]) > 0 {
+	replicasShownDone := deletion.Stage == story.RemovesZnodes
+	if replicasShownDone && hasUndeletedReplicas(actual.ReplicaCounts[:]) {
 		c.violationf("before %v, the replicas of %s are shown as done, but some remain", f.At, topic)
 	}
+
+	// The new controller can't know how many replicas the old one has deleted.
+	isNewController := f.Controller.Epoch > oldEpoch
+	if isNewController && claimsNoReplicaDeleted(&deletion) {
+		c.violationf("before %v, the queue claims that no replica of %s is deleted", f.At, topic)
+	}
+}
+
+// hasUndeletedReplicas reports whether any replica is in a state other than ReplicaDeletionSuccessful.
+func hasUndeletedReplicas(countsByState []int) bool {
+	for state, count := range countsByState {
+		if count > 0 && model.ReplicaState(state) != model.ReplicaDeletionSuccessful {
+			return true
+		}
+	}
+	return false
+}
+
+// claimsNoReplicaDeleted reports whether a row of the queue gives the number of deleted replicas as zero.
+func claimsNoReplicaDeleted(deletion *story.Deletion) bool {
+	if deletion.Uncounted {
+		return false // it gives no number
+	}
+	deleted, _ := deletion.Progress()
+	return deleted == 0
 }

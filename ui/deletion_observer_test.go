@@ -13,44 +13,54 @@ import (
 // same about a deletion as the lab's dashboard, which belongs to the controller.
 //
 // An observer can't see that a write was rejected, or that a broker has not responded to StopReplica.
-// c.unseen records whether either has happened. If so, the observer is allowed to
-//
-//   - show the states of all partitions and replicas as unknown,
-//   - show only the number of deleted replicas as unknown, which is called doubting the progress,
-//   - name fewer blockers than the lab, or mark them as a guess, and
-//   - be wrong about a replica in the ways that isExcusableReplicaState lists.
+// c.unseen records whether either has happened. Only then may the observer be vaguer than the lab, in the ways
+// that observerAllowances lists. deletion_replicas_test.go compares the states of single replicas.
+
+// observerAllowances says in which ways the observer may differ from the lab about one topic.
+type observerAllowances struct {
+	unknownStates       bool // it shows the states of all partitions and replicas as unknown
+	unknownDeletedCount bool // it shows the number of deleted replicas as unknown
+	cautiousBlockers    bool // it may name fewer blockers, or mark them as a guess
+	assumedRetry        bool // it may assume a retry of the deletion that in fact waits for a broker's response
+}
+
+func (c *deletionChecker) allowancesFor(observed deletionViews) observerAllowances {
+	missedSomething := !c.unseen.isEmpty()
+	return observerAllowances{
+		unknownStates:       missedSomething && !observed.knowsStates(),
+		unknownDeletedCount: missedSomething && observed.lacksDeletedCount(),
+		cautiousBlockers:    missedSomething,
+		assumedRetry:        c.hasUnansweredReplica(observed.topic),
+	}
+}
+
+func (v deletionViews) knowsStates() bool { return v.queue.Census.Known }
+
+// lacksDeletedCount reports whether the graphs show counts, but none for the deleted replicas.
+func (v deletionViews) lacksDeletedCount() bool {
+	return v.graphs.Known && !v.graphs.Knows(graph.OfReplicas(model.ReplicaDeletionSuccessful))
+}
 
 // compareDashboards checks that the observer's views of a topic differ from the lab's only as allowed.
 func (c *deletionChecker) compareDashboards(inLab, observed deletionViews) {
 	topic := inLab.topic
-	missedSomething := !c.unseen.isEmpty()
+	allowed := c.allowancesFor(observed)
 
 	// Even without the states, the observer must know the queue, unless the request is gone from ZooKeeper.
-	if missedSomething && !observed.knowsStates() {
+	if allowed.unknownStates {
 		if observed.isQueued != inLab.isQueued && c.isMarkedForDeletion(topic) {
 			c.reportDifference(topic, "is queued", observed.isQueued, inLab.isQueued)
 		}
 		return
 	}
 
-	c.compareProgress(inLab, observed)
-	if !inLab.isQueued || !observed.knowsStates() {
-		return
+	c.compareProgress(inLab, observed, allowed)
+	if inLab.isQueued && observed.knowsStates() {
+		c.compareBlockers(inLab, observed, allowed)
+		if !allowed.unknownDeletedCount {
+			c.compareReplicas(topic)
+		}
 	}
-	c.compareBlockers(topic, inLab.queue.BlockedBy, observed.queue.BlockedBy)
-	if !c.rightlyDoubtsProgress(observed) {
-		c.compareReplicas(topic)
-	}
-}
-
-func (v deletionViews) knowsStates() bool { return v.queue.Census.Known }
-
-func (v deletionViews) doubtsProgress() bool {
-	return v.graphs.Known && !v.graphs.Knows(graph.OfReplicas(model.ReplicaDeletionSuccessful))
-}
-
-func (c *deletionChecker) rightlyDoubtsProgress(observed deletionViews) bool {
-	return observed.doubtsProgress() && !c.unseen.isEmpty()
 }
 
 func (c *deletionChecker) reportDifference(topic, what string, observed, want any) {
@@ -58,7 +68,7 @@ func (c *deletionChecker) reportDifference(topic, what string, observed, want an
 }
 
 // compareProgress compares the two deletion queues, and the partitions' states.
-func (c *deletionChecker) compareProgress(inLab, observed deletionViews) {
+func (c *deletionChecker) compareProgress(inLab, observed deletionViews, allowed observerAllowances) {
 	check := func(what string, got, want any) {
 		if got != want {
 			c.reportDifference(inLab.topic, what, got, want)
@@ -72,33 +82,33 @@ func (c *deletionChecker) compareProgress(inLab, observed deletionViews) {
 		box := graph.OfPartitions(state)
 		check(state.String(), observed.countOnGraph(box), inLab.countOnGraph(box))
 	}
-	if !c.rightlyDoubtsProgress(observed) {
-		check("doubts the progress", observed.doubtsProgress(), inLab.doubtsProgress())
+	if !allowed.unknownDeletedCount {
+		check("lacks the count of deleted replicas", observed.lacksDeletedCount(), inLab.lacksDeletedCount())
 	}
 
-	switch {
-	case c.hasUnansweredReplica(inLab.topic):
-		// The observer may assume a retry that is in fact waiting for the response, so either is fine.
-	case c.rightlyDoubtsProgress(observed):
+	wantIneligible := inLab.isIneligible()
+	if allowed.unknownDeletedCount {
 		// To the observer, the deletion seems to wait for a response, which doesn't make it ineligible.
-		check("is ineligible", observed.isIneligible(), false)
-	default:
-		check("is ineligible", observed.isIneligible(), inLab.isIneligible())
+		wantIneligible = false
+	}
+	if !allowed.assumedRetry {
+		check("is ineligible", observed.isIneligible(), wantIneligible)
 	}
 }
 
-// compareBlockers checks that the observer names what the deletion is waiting for. Nil stands for nothing.
-func (c *deletionChecker) compareBlockers(topic string, inLab, observed *model.Blockers) {
-	inLab = cmp.Or(inLab, &model.Blockers{})
-	observed = cmp.Or(observed, &model.Blockers{})
+// compareBlockers checks that the observer names what the deletion is waiting for.
+func (c *deletionChecker) compareBlockers(inLab, observed deletionViews, allowed observerAllowances) {
+	nothing := &model.Blockers{}
+	got := cmp.Or(observed.queue.BlockedBy, nothing)
+	want := cmp.Or(inLab.queue.BlockedBy, nothing)
 
-	areEqual := slices.Equal(observed.Brokers, inLab.Brokers) && observed.Other == inLab.Other
+	areEqual := slices.Equal(got.Brokers, want.Brokers) && got.Other == want.Other
 	c.scoreBlockers(areEqual) // the test also limits how often they may differ
 
-	isCautious := blockersAreSubset(observed, inLab) || blockersAreGuessed(observed)
-	isExcused := isCautious && !c.unseen.isEmpty()
+	isCautious := blockersAreSubset(got, want) || blockersAreGuessed(got)
+	isExcused := allowed.cautiousBlockers && isCautious
 	if !areEqual && !isExcused {
-		c.violationf("%s is waiting for %+v, but the observer names %+v", topic, *inLab, *observed)
+		c.violationf("%s is waiting for %+v, but the observer names %+v", inLab.topic, *want, *got)
 	}
 }
 
@@ -109,44 +119,7 @@ func blockersAreSubset(some, all *model.Blockers) bool {
 	return some.Other == "" || some.Other == all.Other
 }
 
+// blockersAreGuessed reports whether blockers are flagged as doubtful, or worded so: "a broker's response (probably)".
 func blockersAreGuessed(blockers *model.Blockers) bool {
 	return blockers.Doubted || strings.Contains(blockers.Other, "probably")
-}
-
-// compareReplicas checks the state that the observer has inferred for each replica of topic.
-func (c *deletionChecker) compareReplicas(topic string) {
-	for _, replica := range assignedReplicas(c.lab.frame.View, topic) {
-		actual := c.lab.frame.View.ReplicaState(replica)
-		observed := c.observer.frame.View.ReplicaState(replica)
-		if observed != actual && !c.isExcusableReplicaState(replica, actual, observed) {
-			c.violationf("%v is %v, but the observer shows %v", replica, actual, observed)
-		}
-	}
-}
-
-// isExcusableReplicaState reports whether an observer can't tell a replica's actual state from the observed one.
-func (c *deletionChecker) isExcusableReplicaState(replica model.Replica, actual, observed model.ReplicaState) bool {
-	looksDeleted := observed == model.ReplicaDeletionSuccessful
-	isBrokerDown := !c.lab.frame.View.IsLive(replica.Broker)
-
-	switch {
-	case c.unseen.unanswered[replica] && looksDeleted:
-		// The replica's broker is silent, but the observer assumes that it has responded.
-		return true
-	case c.unseen.missingResponse && awaitsDeletionRetry(actual) && awaitsDeletionRetry(observed):
-		// That response would have caused a retry, which moves replicas between these two states.
-		return true
-	case c.hasUnansweredReplica(replica.Topic) && actual == model.OnlineReplica && looksDeleted:
-		// The retry would also have deleted the replica of a broker that has come back.
-		return true
-	case isBrokerDown && (actual == model.NewReplica || actual == model.OnlineReplica):
-		// The replica was assigned to a broker that was down already, so the controller never took it
-		// offline. In ZooKeeper, it looks like any other replica of a dead broker.
-		return true
-	}
-	return false
-}
-
-func awaitsDeletionRetry(state model.ReplicaState) bool {
-	return state == model.OfflineReplica || state == model.ReplicaDeletionIneligible
 }

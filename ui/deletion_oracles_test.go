@@ -18,6 +18,7 @@ import (
 
 // checkAllViews runs the oracles on a cluster that has settled.
 func (c *deletionChecker) checkAllViews() {
+	// An observer can't see that a broker has not responded. Note any such broker, so as to allow for that.
 	c.unseen.noteMissingResponses(c.lab.frame.View)
 
 	for _, topic := range slices.Sorted(maps.Keys(rigTopics)) {
@@ -103,20 +104,21 @@ func (c *deletionChecker) checkViewsAgree(v deletionViews) {
 	if !v.topicExists {
 		return
 	}
-	if isQueuedInWhy := v.why.State != "not-deleting"; isQueuedInWhy != v.isQueued {
+	const whyStateOfUnqueuedTopic = "not-deleting"
+	isQueuedInWhy := v.why.State != whyStateOfUnqueuedTopic
+	if isQueuedInWhy != v.isQueued {
 		c.violationf("%s: %s is in the queue: %t, but Why says %s", v.mode, v.topic, v.isQueued, v.why.Answer)
 	}
 	if !v.isQueued {
 		return
 	}
 
-	isStartedInInspect := slices.Equal(v.inspect["deletion started"], []string{"yes"})
-	if isStartedInInspect != v.isStarted() {
+	if v.inspect.showsDeletionStarted() != v.isStarted() {
 		c.violationf("%s: the queue has %s in %v, but Inspect has %v", v.mode, v.topic, v.queue.Sets, v.inspect)
 	}
-	for label, want := range v.graphCountsAsDetails() {
-		if got := v.inspect[label]; !slices.Equal(got, want) {
-			c.violationf("%s: for %s in %q, the graphs show %q, but Inspect %q", v.mode, v.topic, label, want, got)
+	for state, onGraphs := range v.graphCountsByShortState() {
+		if got, want := v.inspect.countsIn(state), nonZeroCountTexts(onGraphs); !slices.Equal(got, want) {
+			c.violationf("%s: for %s in %q, the graphs show %q, but Inspect %q", v.mode, v.topic, state, want, got)
 		}
 	}
 	c.checkBlockers(v)
@@ -132,6 +134,16 @@ func (c *deletionChecker) checkViewsAgree(v deletionViews) {
 //	deletion started  no
 type topicDetails map[string][]string
 
+func (d topicDetails) showsDeletionStarted() bool {
+	return slices.Equal(d["deletion started"], []string{"yes"})
+}
+
+// countsIn returns the counts for a state such as "Offline": that of partitions, and then that of replicas.
+func (d topicDetails) countsIn(state string) []string {
+	const indent = "  "
+	return d[indent+state]
+}
+
 func inspectTopic(f *model.Frame, topic string) topicDetails {
 	values := topicDetails{}
 	id := statetree.IDOf(words.TopicSubject(topic))
@@ -141,26 +153,36 @@ func inspectTopic(f *model.Frame, topic string) topicDetails {
 	return values
 }
 
-// graphCountsAsDetails returns the counts on the state graphs in the form in which Inspect must show them.
-func (v deletionViews) graphCountsAsDetails() topicDetails {
-	const indent = "  "
-	details := topicDetails{}
-	add := func(stateName string, count int) {
-		label := indent + statetree.ShortState(stateName)
-		values := details[label]
-		if count > 0 {
-			values = append(values, itoa(count))
-		}
-		details[label] = values // even if empty, because Inspect must then have none either
-	}
+// countsInState has the numbers of a topic's partitions and replicas in the states that share a short name.
+// For example, "Offline" stands for both OfflinePartition and OfflineReplica.
+type countsInState struct{ partitions, replicas int }
 
+// graphCountsByShortState returns the counts on the state graphs.
+func (v deletionViews) graphCountsByShortState() map[string]countsInState {
+	counts := map[string]countsInState{}
 	for _, state := range model.PartitionStates {
-		add(state.String(), v.countOnGraph(graph.OfPartitions(state)))
+		name := statetree.ShortState(state.String())
+		counts[name] = countsInState{partitions: v.countOnGraph(graph.OfPartitions(state))}
 	}
 	for _, state := range model.ReplicaStates {
-		if state != model.NonExistentReplica { // only the graph counts replicas that the controller has forgotten
-			add(state.String(), v.countOnGraph(graph.OfReplicas(state)))
+		if state == model.NonExistentReplica {
+			continue // only the graph counts replicas that the controller has forgotten
+		}
+		name := statetree.ShortState(state.String())
+		both := counts[name]
+		both.replicas = v.countOnGraph(graph.OfReplicas(state))
+		counts[name] = both
+	}
+	return counts
+}
+
+// nonZeroCountTexts returns counts as Inspect must list them.
+func nonZeroCountTexts(counts countsInState) []string {
+	var texts []string
+	for _, n := range []int{counts.partitions, counts.replicas} {
+		if n > 0 {
+			texts = append(texts, itoa(n))
 		}
 	}
-	return details
+	return texts
 }
