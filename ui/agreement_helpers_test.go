@@ -1,61 +1,16 @@
 package ui
 
 import (
-	"math/rand/v2"
 	"slices"
 	"testing"
 
-	"kstate/internal/config"
 	"kstate/model"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/panes"
 )
 
-// This file has the random cluster of TestAllPanelsAgree, and reads what that test can't find in the
-// screen's text.
-
-// newBrokenCluster returns a random cluster in which some brokers are down or out of sync, and a topic
-// may be marked for deletion.
-func newBrokenCluster(r *rand.Rand) *simCluster {
-	brokers := 3 + r.IntN(4)
-	cluster := newSimClusterWith(func(s *simCluster) {
-		s.startBrokers(int32(brokers))
-		for _, name := range []string{model.GroupMetadataTopic, "t.a", "t.b", "t.c", "t.d", "t.e"} {
-			assignment := make([][]int32, 1+r.IntN(4))
-			replicationFactor := 1 + r.IntN(3)
-			for n := range assignment {
-				assignment[n] = randomReplicas(r, brokers, replicationFactor)
-			}
-			s.createTopic(name, assignment...)
-		}
-	})
-	cluster.settings = pickOne(r, []*config.Broker{nil, configWithMinISR(1), configWithMinISR(2), configWithMinISR(3)})
-
-	// Kill at least one broker, but not all of them.
-	shuffled := r.Perm(brokers)
-	killed := 1 + r.IntN(brokers-1)
-	for _, i := range shuffled[:killed] {
-		id := int32(i + 1)
-		cluster.killBroker(id).runUntilIdle()
-		if onceIn(r, 3) { // it comes back, but stays out of sync
-			cluster.startBroker(id).runUntilIdle()
-		}
-	}
-
-	if onceIn(r, 3) {
-		cluster.deleteTopic("t.c").runUntilIdle()
-	}
-	return cluster
-}
-
-// observerFrameOf returns the frame of an observer that has correctly inferred each of the controller's steps.
-func observerFrameOf(controller *model.Frame) *model.Frame {
-	fromZnodes := controller.Attention.View
-	observer := *controller
-	observer.Mode = model.ObserveMode
-	observer.View = inferredView(controller.History, fromZnodes)
-	return &observer
-}
+// TestAllPanelsAgree mostly compares the text of a screen's panels. This file gets three other things from
+// the dashboard itself: the counts on the state graphs, a topic's color, and the order of the Partitions view.
 
 // allGraphStates returns the states on the graphs of the partition and replica state machines.
 func allGraphStates() []graph.State {
@@ -65,8 +20,8 @@ func allGraphStates() []graph.State {
 // graphCountInTopic returns how many of a topic's partitions or replicas the graphs show in a state.
 func (s *screen) graphCountInTopic(topic string, state graph.State) int {
 	counts := s.following.Census(s.frame, topic)
-	n, _ := counts.Count(state)
-	return n
+	inState, _ := counts.Count(state) // the second result is the total of all states
+	return inState
 }
 
 func (s *screen) graphCountInCluster(state graph.State) int {
@@ -75,22 +30,28 @@ func (s *screen) graphCountInCluster(state graph.State) int {
 }
 
 func (s *screen) showsTopicInRed(topic string) bool {
-	return panes.TopicStyle(topicRows.row(s.frame, topic)) == bad
+	const red = bad // the style for errors
+	rowInTopicsView := topicRows.row(s.frame, topic)
+	return panes.TopicStyle(rowInTopicsView) == red
 }
 
 // checkPartitionListHasOneOrder checks that the Partitions view, which must have been drawn, goes through
 // its rows in the same order when it draws, searches and scrolls back.
 func checkPartitionListHasOneOrder(t *testing.T, s *screen) {
-	rows, _ := s.partitions.refreshedRows(s.frame)
-	var searched, scrolledBack []model.TopicPartition
-	for tp := range s.partitions.kind.each(s.frame) {
+	list := &s.partitions
+	drawn := list.visible
+
+	var searched []model.TopicPartition
+	for tp := range list.kind.each(s.frame) { // the iterator with which a search visits all rows
 		searched = append(searched, tp)
 	}
+
+	rows, _ := list.refreshedRows(s.frame) // the second result is the frame from which the rows are drawn
+	var scrolledBack []model.TopicPartition
 	for tp, ok := rows.Last(); ok; tp, ok = rows.Before(tp) {
 		scrolledBack = slices.Insert(scrolledBack, 0, tp)
 	}
 
-	drawn := s.partitions.visible
 	if !slices.Equal(searched, drawn) {
 		t.Fatalf("a search visits %v, want the drawn order %v", searched, drawn)
 	}

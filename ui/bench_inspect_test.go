@@ -11,7 +11,7 @@ import (
 // The Inspect view shows the controller's memory and the znodes as a tree. Its data, called an inspection,
 // is made by a background worker, which also compares it with an earlier one to mark what has changed.
 
-// BenchmarkInspect100000 draws frames while a broker dies in a cluster of 10,000 topics.
+// BenchmarkInspect100000 draws frames while a broker dies in a cluster of 100,000 partitions.
 //
 //	Topics           a frame of the Topics view, for comparison
 //	Inspect          a frame of Inspect, with all topics unfolded
@@ -19,49 +19,33 @@ import (
 //	worker           the comparison of two inspections, which runs in the background
 //	find             a search of the tree, which also runs in the background
 func BenchmarkInspect100000(b *testing.B) {
-	const topics = 10_000
-	cluster := newSimClusterWith(func(s *simCluster) {
-		s.recorder.disabled = true // the recording is needed only for forecasts
-		s.startBrokers(3)
-		tenPartitions := slices.Repeat([][]int32{{1, 2, 3}, {2, 3, 1}}, 5)
-		for i := range topics {
-			s.createTopic(numberedTopic(i), tenPartitions...)
-		}
-	})
+	cluster := newInspectBenchCluster()
 	defer cluster.engine.Close()
-	cluster.history = model.NewHistory(ampleHistoryBytes) // forget the start-up
-
 	frames := inspectedFramesOfDeath(cluster)
 	last := frames[len(frames)-1]
+
+	// Reading new records costs each view the same, and would hide their differences. So no frame brings any.
 	for _, f := range frames {
-		f.History = last.History // reading new records costs each view the same, and would hide their differences
+		f.History = last.History
+	}
+	drawFrames := func(b *testing.B, s *screen) {
+		b.ReportAllocs()
+		for i := 0; b.Loop(); i++ {
+			s.drawFrame(frames[i%len(frames)])
+		}
 	}
 
-	variants := []struct {
-		name, view string
-		unfolded   []statetree.ID // in addition to all topics
-	}{
-		{name: "Topics", view: "Topics"},
-		{name: "Inspect", view: "Inspect"},
-		{name: "Inspect/states", view: "Inspect", unfolded: rowsInStateMaps},
-	}
-	for _, variant := range variants {
-		b.Run(variant.name, func(b *testing.B) {
-			s := newScreen(last, 160, 50).showView(variant.view)
-			for i := topics - 1; i >= 0; i-- {
-				revealFirstPartition(s, numberedTopic(i))
-			}
-			revealFirstPartition(s, numberedTopic(100)) // scroll away from the top
-			for _, row := range variant.unfolded {
-				s.inspector.Reveal(row)
-			}
-
-			b.ReportAllocs()
-			for i := 0; b.Loop(); i++ {
-				s.drawFrame(frames[i%len(frames)])
-			}
-		})
-	}
+	b.Run("Topics", func(b *testing.B) {
+		drawFrames(b, screenWithTopicsUnfolded(last, "Topics"))
+	})
+	b.Run("Inspect", func(b *testing.B) {
+		drawFrames(b, screenWithTopicsUnfolded(last, "Inspect"))
+	})
+	b.Run("Inspect/states", func(b *testing.B) {
+		s := screenWithTopicsUnfolded(last, "Inspect")
+		unfoldStateMaps(s)
+		drawFrames(b, s)
+	})
 	b.Run("worker", func(b *testing.B) {
 		for b.Loop() {
 			statetree.Index(last, last.Inspection)
@@ -74,14 +58,44 @@ func BenchmarkInspect100000(b *testing.B) {
 	})
 }
 
-// rowsInStateMaps has a row from the online and the offline group of both state maps. Revealing a row
-// unfolds its group, and scrolls there. The last one puts the end of one map and the start of the other in view.
-var rowsInStateMaps = []statetree.ID{
-	"Controller/replicaStates/OnlineReplica/topic-00000-0@2",
-	"Controller/replicaStates/OfflineReplica/topic-00000-0@1",
-	"Controller/partitionStates/OfflinePartition/topic-00000-0",
-	"Controller/partitionStates/OnlinePartition/topic-00000-1",
-	"Controller/replicaStates",
+const inspectBenchTopics = 10_000
+
+// newInspectBenchCluster returns a cluster with three brokers, and ten partitions in each topic.
+func newInspectBenchCluster() *simCluster {
+	cluster := newSimClusterWith(func(s *simCluster) {
+		s.recorder.disabled = true // the recording is needed only for forecasts
+		s.startBrokers(3)
+		tenPartitions := slices.Repeat([][]int32{{1, 2, 3}, {2, 3, 1}}, 5)
+		for i := range inspectBenchTopics {
+			s.createTopic(numberedTopic(i), tenPartitions...)
+		}
+	})
+	cluster.history = model.NewHistory(ampleHistoryBytes) // forget the start-up
+	return cluster
+}
+
+// screenWithTopicsUnfolded opens a view, and unfolds all topics in Inspect's tree. Revealing a row unfolds
+// the rows above it in the tree, and scrolls there.
+func screenWithTopicsUnfolded(f *model.Frame, view string) *screen {
+	s := newScreen(f, 160, 50).showView(view)
+	for i := inspectBenchTopics - 1; i >= 0; i-- { // ends at the top
+		revealFirstPartition(s, numberedTopic(i))
+	}
+
+	const topicsScrolledPast = 100 // any position away from the top will do
+	revealFirstPartition(s, numberedTopic(topicsScrolledPast))
+	return s
+}
+
+// unfoldStateMaps unfolds the online and the offline group of both state maps.
+func unfoldStateMaps(s *screen) {
+	s.inspector.Reveal("Controller/replicaStates/OnlineReplica/topic-00000-0@2")
+	s.inspector.Reveal("Controller/replicaStates/OfflineReplica/topic-00000-0@1")
+	s.inspector.Reveal("Controller/partitionStates/OfflinePartition/topic-00000-0")
+	s.inspector.Reveal("Controller/partitionStates/OnlinePartition/topic-00000-1")
+
+	// Scroll to where one map ends and the other starts.
+	s.inspector.Reveal("Controller/replicaStates")
 }
 
 func revealFirstPartition(s *screen, topic string) {
@@ -97,15 +111,8 @@ func inspectedFramesOfDeath(cluster *simCluster) []*model.Frame {
 	beforeDeath := newInspection(cluster.frameWithoutFindings(), cluster.Store.Znodes(), request).Now
 
 	var frames []*model.Frame
-	nextStop := cluster.stepCount + stepsPerInspection - 1
 	cluster.killBroker(1)
-	for {
-		cluster.runUntil(func(model.Step) bool { return cluster.stepCount >= nextStop })
-		if cluster.stepCount < nextStop {
-			return frames // the controller is idle
-		}
-		nextStop += stepsPerInspection
-
+	for cluster.tryTakeSteps(stepsPerInspection) {
 		f := cluster.frameWithoutFindings()
 		f.Run = model.Running
 		f.Attention = findings
@@ -114,4 +121,12 @@ func inspectedFramesOfDeath(cluster *simCluster) []*model.Frame {
 		statetree.Index(f, f.Inspection)
 		frames = append(frames, f, copyOfFrame(f), copyOfFrame(f))
 	}
+	return frames
+}
+
+// tryTakeSteps takes n steps of the controller. It returns false if the controller became idle first.
+func (s *simCluster) tryTakeSteps(n uint64) bool {
+	target := s.stepCount + n
+	s.runUntil(func(model.Step) bool { return s.stepCount >= target })
+	return s.stepCount >= target
 }

@@ -17,11 +17,7 @@ func BenchmarkHome100000(b *testing.B) {
 	cluster := newSimClusterWith(func(s *simCluster) {
 		s.startBrokers(brokers)
 		for topic := range int32(topics) {
-			var assignment [][]int32
-			for n := range int32(partitionsPerTopic) {
-				first := topic + n // three consecutive brokers, starting with a different one each time
-				assignment = append(assignment, []int32{first%brokers + 1, (first+1)%brokers + 1, (first+2)%brokers + 1})
-			}
+			assignment := roundRobinAssignment(brokers, partitionsPerTopic, topic)
 			s.createTopic(fmt.Sprintf("topic-%04d", topic), assignment...)
 		}
 	})
@@ -40,12 +36,29 @@ func BenchmarkHome100000(b *testing.B) {
 	}
 }
 
+// roundRobinAssignment puts each partition on three consecutive brokers, starting one broker further each
+// time. The first partition skips offset brokers.
+func roundRobinAssignment(brokers, partitions, offset int32) [][]int32 {
+	assignment := make([][]int32, partitions)
+	for partition := range partitions {
+		for replica := range int32(3) {
+			brokerIndex := (offset + partition + replica) % brokers
+			assignment[partition] = append(assignment[partition], brokerIndex+1)
+		}
+	}
+	return assignment
+}
+
 // BenchmarkObservedDeletion100000 makes and draws an observer's frames while 10,000 partitions are being
 // deleted. In each frame, one znode has changed, and one replica has made a transition.
 func BenchmarkObservedDeletion100000(b *testing.B) {
+	const allPartitions, deletedPartitions = 100_000, 10_000
 	for _, topicSize := range []int{10, 1000, 10_000} {
-		deletedTopics := 10_000 / topicSize
-		cluster, history := observedDeletions(100_000/topicSize, deletedTopics, topicSize)
+		topics := allPartitions / topicSize
+		deletedTopics := deletedPartitions / topicSize
+		lastDeletedTopic := numberedTopic(deletedTopics - 1)
+		// The set-up is slow, so the second view continues the history of the first.
+		cluster, history := observedDeletions(topics, deletedTopics, topicSize)
 
 		for _, view := range []string{"Home", "Step"} {
 			b.Run(fmt.Sprintf("%s, topics of %d", view, topicSize), func(b *testing.B) {
@@ -55,20 +68,27 @@ func BenchmarkObservedDeletion100000(b *testing.B) {
 
 				b.ReportAllocs()
 				for i := 0; b.Loop(); i++ {
-					tp := model.TP(numberedTopic(deletedTopics-1), int32(i%topicSize))
+					tp := model.TP(lastDeletedTopic, int32(i%topicSize))
 					touchStateZnode(cluster, tp)
-					replica := model.Replica{TopicPartition: tp, Broker: 1}
-					step := &model.MoveReplica{Replica: replica, From: model.OnlineReplica, To: model.OfflineReplica}
-					appendInferred(history, step)
-
-					f := *base
-					f.View = history.WithDeletions(cluster.Freeze()) // the znodes, plus the inferred states
-					f.History = history.Snapshot()
-					s.drawFrame(&f)
+					inferReplicaOffline(history, tp)
+					s.drawFrame(nextObservedFrame(*base, cluster, history))
 				}
 			})
 		}
 	}
+}
+
+// nextObservedFrame returns a copy of base that shows the cluster's znodes, plus the states inferred in history.
+func nextObservedFrame(base model.Frame, cluster *model.Cluster, history *model.History) *model.Frame {
+	base.View = history.WithDeletions(cluster.Freeze())
+	base.History = history.Snapshot()
+	return &base
+}
+
+// inferReplicaOffline records that the replica of tp on broker 1 has gone offline.
+func inferReplicaOffline(history *model.History, tp model.TopicPartition) {
+	replica := model.Replica{TopicPartition: tp, Broker: 1}
+	appendInferred(history, &model.MoveReplica{Replica: replica, From: model.OnlineReplica, To: model.OfflineReplica})
 }
 
 // touchStateZnode makes a partition count as changed, as if an observer had read its state znode again.
@@ -85,24 +105,28 @@ func observedDeletions(topics, deletedTopics, topicSize int) (*model.Cluster, *m
 	for i := range topics {
 		name := numberedTopic(i)
 		addTopic(cluster, name, onThreeBrokers(topicSize)...)
-		if i >= deletedTopics {
-			continue
+		if i < deletedTopics {
+			inferStartOfDeletion(cluster, history, name, topicSize)
 		}
-
-		cluster.QueueTopicDeletion(name)
-		history.Append(model.Record{
-			Step:     &model.Mark{Topic: name, Set: model.ToBeDeleted, On: true},
-			Inferred: true,
-			Before:   &model.Moment{View: cluster.Freeze()},
-		})
-		for n := range int32(topicSize) {
-			tp := model.TP(name, n)
-			step := &model.MovePartition{TopicPartition: tp, From: model.OfflinePartition, To: model.NonExistentPartition}
-			appendInferred(history, step)
-		}
-		appendInferred(history, &model.Mark{Topic: name, Set: model.DeletionStarted, On: true})
 	}
 	return cluster, history
+}
+
+// inferStartOfDeletion queues a topic for deletion, and records the controller's steps up to the deletion
+// of its replicas.
+func inferStartOfDeletion(cluster *model.Cluster, history *model.History, topic string, partitions int) {
+	cluster.QueueTopicDeletion(topic)
+	history.Append(model.Record{
+		Step:     &model.Mark{Topic: topic, Set: model.ToBeDeleted, On: true},
+		Inferred: true,
+		Before:   &model.Moment{View: cluster.Freeze()}, // the state to which the following steps apply
+	})
+	for n := range int32(partitions) {
+		tp := model.TP(topic, n)
+		step := &model.MovePartition{TopicPartition: tp, From: model.OfflinePartition, To: model.NonExistentPartition}
+		appendInferred(history, step)
+	}
+	appendInferred(history, &model.Mark{Topic: topic, Set: model.DeletionStarted, On: true})
 }
 
 func appendInferred(history *model.History, step model.Step) {
@@ -112,16 +136,7 @@ func appendInferred(history *model.History, step model.Step) {
 // BenchmarkTopics100000 draws Topics while the controller is busy, so that each frame is new.
 func BenchmarkTopics100000(b *testing.B) {
 	for _, topics := range []int{1000, 100_000} {
-		cluster := sampleCluster()
-		sizes := map[string]model.TopicSize{}
-		for i := range topics {
-			name := fmt.Sprintf("topic-%06d", i)
-			addTopic(cluster, name, onThreeBrokers(100_000/topics)...)
-			megabytes := int64(i * 7919 % topics) // a prime factor shuffles the sizes
-			sizes[name] = model.TopicSize{Bytes: megabytes * 1e6, Exact: true}
-		}
-		f := labFrame()
-		f.View = cluster.Freeze()
+		f, sizes := frameWithSizedTopics(topics, 100_000/topics)
 
 		variants := []struct {
 			name       string
@@ -148,8 +163,27 @@ func BenchmarkTopics100000(b *testing.B) {
 					next.Position += i // the controller has taken another step
 					s.drawFrame(next)
 				}
-				s.topics.collectSearch() // wait for any background sort, which would slow down the next variant
+
+				// A list sorts as part of its background search. Wait for that, or it would slow down the next variant.
+				s.topics.collectSearch()
 			})
 		}
 	}
+}
+
+// frameWithSizedTopics returns a frame with the given topics, and sizes for them that are not in the order
+// of their names.
+func frameWithSizedTopics(topics, partitionsPerTopic int) (*model.Frame, map[string]model.TopicSize) {
+	const shufflingPrime = 7919 // its multiples, modulo the number of topics, are all different
+	cluster := sampleCluster()
+	sizes := map[string]model.TopicSize{}
+	for i := range topics {
+		name := fmt.Sprintf("topic-%06d", i)
+		addTopic(cluster, name, onThreeBrokers(partitionsPerTopic)...)
+		megabytes := int64(i * shufflingPrime % topics)
+		sizes[name] = model.TopicSize{Bytes: megabytes * 1e6, Exact: true}
+	}
+	f := labFrame()
+	f.View = cluster.Freeze()
+	return f, sizes
 }
