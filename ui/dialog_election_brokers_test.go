@@ -10,7 +10,9 @@ import (
 
 // These tests cover the tabs of the election dialog in which the operator chooses a broker from a list:
 // the one to drain, or the one to make the leader. There, y runs the change and s steps through it. Both
-// send a MoveLeaders command. The dialog's fixtures are in dialog_election_fixtures_test.go.
+// send a MoveLeaders command. On a real cluster, p opens the plan of the change.
+//
+// Constants such as drainTab are the digit keys that select the tabs (see dialog_election_fixtures_test.go).
 
 // openElectionTab returns a screen on which the given tab waits for its preview. Broker 1 is selected.
 func openElectionTab(mode model.Mode, tab string) *screen {
@@ -23,6 +25,7 @@ func openElectionTab(mode model.Mode, tab string) *screen {
 func TestDigitsSwitchEveryElectionTab(t *testing.T) {
 	s := openElectionTab(model.LabMode, drainTab)
 
+	// Leave each tab that lists brokers, whose list must not take the digit, and come back to it.
 	tabs := []string{
 		restoreTab, namedLeaderTab, reassignTab, drainTab,
 		namedLeaderTab, offlineTab, shutdownTab, drainTab,
@@ -30,47 +33,61 @@ func TestDigitsSwitchEveryElectionTab(t *testing.T) {
 	for _, tab := range tabs {
 		s.pressKeys(tab)
 		checkDialogsOpen(t, s, 1)
-		checkContains(t, "after "+tab, s.text(), "["+tab+" ") // brackets mark the current tab
+		checkContains(t, "after "+tab, s.text(), "["+tab+" ") // the current tab is in brackets: [1 preferred]
 	}
 }
 
 func TestBrokerListActsOnlyOnDrawnPreview(t *testing.T) {
 	t.Run("drain", func(t *testing.T) {
-		move := confirmBroker2AfterLatePreview(t, drainTab)
-		if !slices.Equal(move.Brokers, []int32{2}) {
-			t.Errorf("got a drain of brokers %v, want [2]", move.Brokers)
-		}
+		synctest.Test(t, func(t *testing.T) {
+			s := selectBroker2WithStalePreview(drainTab)
+			tryToConfirmStalePreview(t, s)
+
+			confirmFreshPreview(s)
+			if got := mustHaveSent[model.MoveLeaders](t, s).Brokers; !slices.Equal(got, []int32{2}) {
+				t.Errorf("got a drain of brokers %v, want [2]", got)
+			}
+		})
 	})
 
 	t.Run("named leader", func(t *testing.T) {
-		move := confirmBroker2AfterLatePreview(t, namedLeaderTab)
-		if move.Leader != 2 {
-			t.Errorf("got the new leader %d, want 2", move.Leader)
-		}
+		synctest.Test(t, func(t *testing.T) {
+			s := selectBroker2WithStalePreview(namedLeaderTab)
+			tryToConfirmStalePreview(t, s)
+
+			confirmFreshPreview(s)
+			if got := mustHaveSent[model.MoveLeaders](t, s).Leader; got != 2 {
+				t.Errorf("got the new leader %d, want 2", got)
+			}
+		})
 	})
 }
 
-// confirmBroker2AfterLatePreview selects broker 2, and checks that a late preview for broker 1 can't be
-// confirmed. It then confirms the right preview, and returns the resulting command.
-func confirmBroker2AfterLatePreview(t *testing.T, tab string) (move model.MoveLeaders) {
-	synctest.Test(t, func(t *testing.T) {
-		s := openElectionTab(model.LabMode, tab).answerLeaderPreview()
-		latePreview := *s.frame
-		latePreview.LeaderPreview = new(*s.frame.LeaderPreview) // another answer for broker 1
+// selectBroker2WithStalePreview moves the cursor from broker 1 to broker 2, and then delivers another preview
+// for broker 1.
+func selectBroker2WithStalePreview(tab string) *screen {
+	s := openElectionTab(model.LabMode, tab).answerLeaderPreview()
+	stale := *s.frame
+	stale.LeaderPreview = new(*s.frame.LeaderPreview) // the dialog recognizes a new answer by its pointer
 
-		s.selectBrokerInElection(2)
-		s.setFrame(&latePreview)
-		for _, key := range []string{"y", "s"} {
-			s.pressKeys(key)
-			mustHaveSent[model.PreviewLeaders](t, s) // the last command is still the request for a preview
-		}
+	s.selectBrokerInElection(2)
+	s.setFrame(&stale)
+	return s
+}
 
-		s.answerLeaderPreview()
-		letGoOfKey()
-		s.pressKeys("y")
-		move = mustHaveSent[model.MoveLeaders](t, s)
-	})
-	return move
+// tryToConfirmStalePreview presses y and s, and fails the test if either sends a command.
+func tryToConfirmStalePreview(t *testing.T, s *screen) {
+	t.Helper()
+	for _, key := range []string{"y", "s"} {
+		s.pressKeys(key)
+		mustHaveSent[model.PreviewLeaders](t, s) // the last command is still the request for a preview
+	}
+}
+
+func confirmFreshPreview(s *screen) {
+	s.answerLeaderPreview()
+	letGoOfKey()
+	s.pressKeys("y")
 }
 
 // On a real cluster, the first key only requests and opens the plan. A second one must confirm it.

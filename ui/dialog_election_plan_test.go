@@ -4,6 +4,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"kstate/engine"
 	"kstate/model"
 )
 
@@ -51,10 +52,11 @@ func TestFailureOfConfirmedElectionIsShown(t *testing.T) {
 }
 
 func TestYConfirmsOnlySafePlanShownInFull(t *testing.T) {
+	failedCheck := model.PlanCheck{OK: false, Saw: "no"}
 	changes := map[string]func(*model.Frame){
 		"no plan yet":               func(f *model.Frame) { f.Plan = nil },
 		"plan of another command":   func(f *model.Frame) { f.Planned = model.MoveController{} },
-		"failed check":              func(f *model.Frame) { f.Plan.Checks = []model.PlanCheck{{Saw: "no"}} },
+		"failed check":              func(f *model.Frame) { f.Plan.Checks = []model.PlanCheck{failedCheck} },
 		"safety is only assumed":    func(f *model.Frame) { f.Plan.Risk = model.NoDataLossAssumed },
 		"warning that does not fit": func(f *model.Frame) { f.Plan.Warnings = []string{tooLongElectionWarning} },
 	}
@@ -165,18 +167,15 @@ func TestElectionWarnsOnceOfLessEvenLeaders(t *testing.T) {
 	f := electionFrame()
 	f.Mode = model.AdminMode
 	s := newScreen(f, 80, 24).pressKeys(keyElect)
-	warning := lessEvenPrefix + ": 0 to 12 leaders per broker"
 
-	s.setFrame(withUnevenPreview(f))
+	// The preview arrives with its warning, and then the plan with the same one.
+	previewed := *f
+	previewed.Preview = engine.PreviewScope(f.View, model.NoIBP, model.PreviewElection{}, nil, nil)
+	previewed.Preview.Uneven = true
+	s.setFrame(&previewed)
+	warning := "leadership will be less balanced: 0 to 12 leaders per broker"
 	s.answerPlanRequest(&model.Plan{Number: 1, Confirm: "all", Risk: model.NoDataLoss, Warnings: []string{warning}})
 
 	checkContains(t, "the dialog", s.text(), "[1 preferred]", "Tested on a copy", "choose balance")
 	checkPhraseCount(t, s.text(), "less balanced", 1)
-}
-
-// withUnevenPreview returns a copy of f with the dialog's first preview, marked as worsening the balance.
-func withUnevenPreview(f *model.Frame) *model.Frame {
-	previewed := openElectionDialog(f).frame
-	previewed.Preview.Uneven = true
-	return previewed
 }

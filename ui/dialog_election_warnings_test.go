@@ -14,9 +14,13 @@ import (
 )
 
 // On a real cluster, the election dialog has two sources of warnings: its own preview (a forecast), and the
-// plan. forecast.mergeWarnings joins them, and drops those that are repeated or outdated. It recognizes three
-// warnings by their prefixes. These tests get each from the code that writes it, so that they fail if it is
-// reworded.
+// plan. forecast.mergeWarnings joins them, and drops three warnings, which it recognizes by their prefixes:
+//
+//   - the plan's "leadership will be less balanced", if the preview says so too;
+//   - the plan's advice to elect a replica with more records, if the preview gives it too;
+//   - the preview's warning that it can't compare the replicas, if the plan knows what is lost.
+//
+// These tests get each warning from the code that writes it, so that they fail if it is reworded.
 
 func TestMergeWarningsRecognizesLessEvenLeaders(t *testing.T) {
 	f := labFrame()
@@ -27,12 +31,14 @@ func TestMergeWarningsRecognizesLessEvenLeaders(t *testing.T) {
 	if sentence == "" {
 		t.Fatal("got no warning for moving all leaders to one broker, want one")
 	}
+
+	// A preview that is marked Uneven has its own warning about the balance.
 	unevenForecast := &forecast{preview: &model.ElectionPreview{Uneven: true}}
 
 	got := unevenForecast.mergeWarnings(f, &model.Plan{Warnings: []string{sentence}})
 
 	if len(got) != 0 {
-		t.Errorf("got %q, want the plan's warning to be dropped for its prefix %q", got, lessEvenPrefix)
+		t.Errorf("got %q, want the plan's warning about the balance to be dropped", got)
 	}
 }
 
@@ -47,7 +53,7 @@ func TestMergeWarningsRecognizesBetterReplica(t *testing.T) {
 	o.waitForText("Another replica would lose less")
 	uncleanForecast := electionDialogOf(o.screen).forecast
 
-	// Plan the same election.
+	// A lab makes no plans, so plan the same election as an administrator of its cluster.
 	plan := planUncleanElectionAsAdmin(t, lab.Cluster().Addr(), uncleanForecast.betterReplica.Topic)
 
 	// Only the plan's version of the warning names the command that elects the better replica.
@@ -59,7 +65,7 @@ func TestMergeWarningsRecognizesBetterReplica(t *testing.T) {
 	got := uncleanForecast.mergeWarnings(o.frame, plan)
 
 	if slices.ContainsFunc(got, namesCommand) {
-		t.Errorf("got %q, want the plan's warning to be dropped for its prefix %q", got, model.WarnBetterReplica)
+		t.Errorf("got %q, want the plan's advice to be dropped", got)
 	}
 }
 

@@ -15,6 +15,12 @@ import (
 //
 // The crawler presses each key that works in all views, and follows the menus and forms that open. It
 // identifies a dialog by the keys that lead to it, and replays them on a new screen for each try.
+//
+// Dialogs follow each other as below. Any may be skipped, and any may be the question. The
+// method crawl looks at the open dialog, and hands it to the method for its kind, which crawls on from there.
+//
+//	menu, perhaps with pages  →  form  →  plan (on real clusters)  →  prompt for a name (if data may be lost)
+//	crawlPages, crawlMenu        crawlForm                            crawlNamePrompt
 
 // A keyTrail is the keys that lead from a new screen to a dialog.
 type keyTrail keystrokes
@@ -36,8 +42,8 @@ type questionCrawler struct {
 	planRisk model.Risk // of each plan that the crawler supplies
 }
 
-// crawlerPlanName is the name that confirms the crawler's plans, if they may lose data.
-const crawlerPlanName = "name"
+// wordThatConfirmsPlan is the name that the operator must type to confirm the crawler's plans, if they may lose data.
+const wordThatConfirmsPlan = "name"
 
 // findQuestions returns the questions that can be reached from the common keys, or from one palette command.
 func (c *questionCrawler) findQuestions() []crawledQuestion {
@@ -89,26 +95,29 @@ func (c *questionCrawler) crawlMenu(keys keyTrail, m *menu) (questions []crawled
 	}
 
 	type choice struct {
-		keys       keyTrail
-		leavesMenu bool
+		keys keyTrail // they move the cursor to the item
+		item menuItem
 	}
 	var choices []choice
 	keysToItem := keys
 	for _, item := range m.items {
 		if !item.isHeading {
-			dialogsClosed := item.onChoose.close
-			choices = append(choices, choice{keys: keysToItem, leavesMenu: dialogsClosed > 0})
+			choices = append(choices, choice{keys: keysToItem, item: item})
 			keysToItem = keysToItem.then("down")
 		}
 	}
 
-	for _, item := range rounds.Sample(choices, 5) {
-		questions = append(questions, c.questionAt(item.keys)...)
-		if item.leavesMenu { // otherwise the crawler would go round in circles
-			questions = append(questions, c.crawl(item.keys.then("enter"))...)
+	for _, choice := range rounds.Sample(choices, 5) {
+		questions = append(questions, c.questionAt(choice.keys)...)
+		if enterClosesMenu(choice.item) { // otherwise the crawler would find the same menu again, forever
+			questions = append(questions, c.crawl(choice.keys.then("enter"))...)
 		}
 	}
 	return questions
+}
+
+func enterClosesMenu(item menuItem) bool {
+	return item.onChoose.close > 0 // the number of dialogs to close
 }
 
 // keysToFillForm has the input for each form that asks for more than a broker, by the form's name.
@@ -146,14 +155,19 @@ func (c *questionCrawler) crawlForm(keys keyTrail, f *form) []crawledQuestion {
 // crawlNamePrompt types the name that a plan asks for. Either a choice between y and s follows, or the name
 // confirms the plan, and so the prompt itself is the question.
 func (c *questionCrawler) crawlNamePrompt(keys keyTrail, prompt *screen, change model.Command) []crawledQuestion {
-	named := keys.then(typing(crawlerPlanName), "enter")
-	plan, isOpen := c.replay(named).dialogs.top().(*planDialog)
-	if !isOpen || plan.stage == planConfirmed {
+	named := keys.then(typing(wordThatConfirmsPlan), "enter")
+	if !asksToRunOrStep(c.replay(named)) {
 		return []crawledQuestion{{keys: keys, screen: prompt, change: change, confirmsPlan: true}}
 	}
 
 	checkContains(c.t, "before the name", prompt.text(), "s step") // the prompt must announce the choice
 	return c.questionAt(named)
+}
+
+// asksToRunOrStep reports whether a plan is still open and unconfirmed after its name has been typed.
+func asksToRunOrStep(s *screen) bool {
+	plan, isOpen := s.dialogs.top().(*planDialog)
+	return isOpen && plan.stage != planConfirmed
 }
 
 // questionAt presses y in the dialog to which keys lead. It returns that dialog as a question if y changes
@@ -171,7 +185,7 @@ func (c *questionCrawler) questionAt(keys keyTrail) []crawledQuestion {
 	}
 
 	sentNothing := len(afterY.commands) == len(s.commands)
-	onlyInspects := describeChange(sent) == nil
+	onlyInspects := describeChange(sent) == nil           // it has a description only for commands that change the cluster
 	onlyRequestsPlan := needsPlan(afterY.dashboard, sent) // the plan will be the question
 	if sentNothing || onlyInspects || onlyRequestsPlan {
 		return nil
@@ -189,7 +203,7 @@ func (c *questionCrawler) replay(keys keyTrail) *screen {
 			s.answerElectionPreview()
 		}
 		if needsPlan(s.dashboard, s.lastCommand()) && s.frame.Plan == nil {
-			s.answerPlanRequest(&model.Plan{Number: 1, What: "change it", Confirm: crawlerPlanName, Risk: c.planRisk})
+			s.answerPlanRequest(&model.Plan{Number: 1, What: "change it", Confirm: wordThatConfirmsPlan, Risk: c.planRisk})
 		}
 	}
 	s.draw()

@@ -13,8 +13,6 @@ import (
 // work. In admin mode, where kstate is not the controller, the dialog must instead say how to step. The
 // crawler in dialog_step_crawler_test.go finds those questions.
 
-const howToStepInAdminMode = "for a copy, or use kstate control"
-
 // reasonsNotToStep has the reason for each type of command whose question does not offer s.
 var reasonsNotToStep = map[string]string{
 	"ResetLab":          "it replaces the lab and its controller",
@@ -61,35 +59,50 @@ func TestEveryQuestionOffersToStep(t *testing.T) {
 			f.Mode = tt.mode
 			f.PauseLimit = 20_000 // in milliseconds
 
-			canStep := map[string]bool{} // by type of command
+			steppable := map[string]bool{} // the types of command whose question leads to stepping
 			for _, risk := range tt.planRisks {
 				crawler := questionCrawler{t: t, frame: &f, planRisk: risk}
 				for _, q := range crawler.findQuestions() {
-					change := commandTypeName(q.change)
-					switch {
-					case dialogOffersKey(q.screen, "s"):
-						afterS := crawler.replay(q.keys.then("s"))
-						checkStatesPauseLimit(t, q)
-						checkPausedForStepping(t, q, afterS)
-						canStep[change] = true
-					case reasonsNotToStep[change] != "":
-						// It needs no s.
-					case tt.mode == model.AdminMode && strings.Contains(q.screen.text(), howToStepInAdminMode):
-						canStep[change] = true
-					default:
-						t.Errorf("%v: the question about %s offers no s, and has no entry in reasonsNotToStep:\n%s",
-							q.keys, change, q.screen.text())
+					if crawler.tryToStep(q) {
+						steppable[commandTypeName(q.change)] = true
 					}
 				}
 			}
 
 			for _, change := range tt.wantFound {
-				if !canStep[commandTypeName(change)] {
-					t.Errorf("found no question about %T, want one", change)
+				if !steppable[commandTypeName(change)] {
+					t.Errorf("found no question about %T that offers s or says how to step, want one", change)
 				}
 			}
 		})
 	}
+}
+
+// tryToStep presses s in a question that offers it, and checks the result. It reports whether the question
+// offers s or says how to step. If it does neither, and has no reason, the test fails.
+func (c *questionCrawler) tryToStep(q crawledQuestion) (isSteppable bool) {
+	if dialogOffersKey(q.screen, "s") {
+		afterS := c.replay(q.keys.then("s"))
+		checkStatesPauseLimit(c.t, q)
+		checkPausedForStepping(c.t, q, afterS)
+		return true
+	}
+
+	change := commandTypeName(q.change)
+	if _, hasReason := reasonsNotToStep[change]; hasReason {
+		return false
+	}
+	if c.frame.Mode == model.AdminMode && saysHowToStepElsewhere(q.screen) {
+		return true
+	}
+	c.t.Errorf("%v: the question about %s offers no s, and has no entry in reasonsNotToStep:\n%s",
+		q.keys, change, q.screen.text())
+	return false
+}
+
+// saysHowToStepElsewhere looks for "To step through it, press <keys> for a copy, or use kstate control."
+func saysHowToStepElsewhere(s *screen) bool {
+	return strings.Contains(s.text(), "for a copy, or use kstate control")
 }
 
 // checkStatesPauseLimit checks that a question that offers s on a real cluster says how long that may stay paused.
@@ -103,10 +116,11 @@ func checkStatesPauseLimit(t *testing.T, q crawledQuestion) {
 // checkPausedForStepping checks that s has paused the controller before the change, and opened the Step view.
 func checkPausedForStepping(t *testing.T, q crawledQuestion, afterS *screen) {
 	t.Helper()
-	sent := afterS.commands[len(q.screen.commands):]
-	pause := model.Pause{ForPlan: q.confirmsPlan}
-	if len(sent) != 2 || sent[0] != pause {
-		t.Errorf("%v: s sent %#v, want %#v and the change", q.keys, sent, pause)
+	sentBeforeS := len(q.screen.commands)
+	sentByS := afterS.commands[sentBeforeS:]
+	wantPause := model.Pause{ForPlan: q.confirmsPlan} // ForPlan says that a Consent to a plan follows
+	if len(sentByS) != 2 || sentByS[0] != wantPause {
+		t.Errorf("%v: s sent %#v, want %#v and the change", q.keys, sentByS, wantPause)
 	}
 	if !afterS.showsSteps() || afterS.dialogs.len() > 0 {
 		t.Errorf("%v: want only the Step view after s, got:\n%s", q.keys, afterS.text())

@@ -9,7 +9,7 @@ import (
 
 // A question about a change offers two keys: y runs the change, and s pauses the controller so that the
 // operator can step through it with →. On a real cluster, the question is a plan, and either key sends a
-// Consent to it.
+// Consent to it. In the names of these tests, S and Y are those keys.
 
 // A plan that may lose data asks for a name first. The keys s and y may be letters of that name, so they
 // act only after enter. Nothing is paused until the operator has chosen one.
@@ -29,7 +29,7 @@ func TestStepOrRunIsChosenAfterTypedName(t *testing.T) {
 	checkSentExactly(t, s.commands, request)
 	checkContains(t, "the legend", s.text(), "s step  y delete")
 	checkContains(t, "the question", unwrapDialogText(dialogText(s)),
-		"(20 s at most without a keypress) or you quit, the deletion will be abandoned",
+		"If the pause times out (20 s at most without a keypress) or you quit, the deletion will be abandoned",
 		"only if you keep stepping, or press space and ctrl+y")
 
 	s.pressKeys("s")
@@ -99,17 +99,23 @@ func TestSStopsBeforeFirstEffect(t *testing.T) {
 			o.pressKeys("s")
 			o.waitForInOrder(nextStepLabel+tt.wantNextStep, "\n PAUSED")
 
-			view := o.frame.View
-			if view.TopicCount < 1 {
-				t.Error("got no topics, want orders to remain")
-			}
-			if got := view.PartitionCounts[model.OnlinePartition]; got != 3 {
-				t.Errorf("got %d online partitions, want still 3:\n%s", got, o.text())
-			}
-			if got := view.ReplicaCounts[model.OnlineReplica]; got != 9 {
-				t.Errorf("got %d online replicas, want still 9:\n%s", got, o.text())
-			}
+			checkOrdersStillOnline(t, o)
 		})
+	}
+}
+
+// checkOrdersStillOnline checks that the topic orders remains, with 3 partitions and 9 replicas online.
+func checkOrdersStillOnline(t *testing.T, o *operator) {
+	t.Helper()
+	view := o.frame.View
+	if view.TopicCount < 1 {
+		t.Error("got no topics, want orders to remain")
+	}
+	if got := view.PartitionCounts[model.OnlinePartition]; got != 3 {
+		t.Errorf("got %d online partitions, want still 3:\n%s", got, o.text())
+	}
+	if got := view.ReplicaCounts[model.OnlineReplica]; got != 9 {
+		t.Errorf("got %d online replicas, want still 9:\n%s", got, o.text())
 	}
 }
 
@@ -148,7 +154,8 @@ func TestYMovesLeadersAfterSteppedChange(t *testing.T) {
 }
 
 // After stepping, y continues the controller before it sends the next change. It must not if a step is left,
-// or on a real cluster. The test tries each command that gives the controller work.
+// or on a real cluster. The test tries each command that gives the controller work, such as CreateTopic or
+// KillBroker (see commands_with_work_test.go).
 func TestYResumesOnlyIdleLabAfterStepping(t *testing.T) {
 	tests := []struct {
 		name       string
@@ -167,13 +174,7 @@ func TestYResumesOnlyIdleLabAfterStepping(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			for _, command := range commandsWithWork {
-				// The controller is paused because the operator chose to step through a deletion.
-				s := newScreen(labFrame(), 80, 24).openPage("Topics").pressKeys(keyDeleteTopic, "s")
-				paused := *s.frame
-				paused.Mode = tt.mode
-				paused.Run = model.Paused
-				paused.At = tt.nextStep
-				s.setFrame(&paused)
+				s := screenPausedForStepping(tt.mode, tt.nextStep)
 				sentBefore := len(s.commands)
 
 				askToConfirm(s, command)
@@ -189,7 +190,20 @@ func TestYResumesOnlyIdleLabAfterStepping(t *testing.T) {
 	}
 }
 
+// screenPausedForStepping returns a screen whose controller is paused because the operator chose to step
+// through a deletion. It is idle if nextStep is nil.
+func screenPausedForStepping(mode model.Mode, nextStep model.Step) *screen {
+	s := newScreen(labFrame(), 80, 24).openPage("Topics").pressKeys(keyDeleteTopic, "s")
+	paused := *s.frame
+	paused.Mode = mode
+	paused.Run = model.Paused
+	paused.At = nextStep
+	s.setFrame(&paused)
+	return s
+}
+
 // askToConfirm opens a bare question, in which y closes the question and sends the command.
 func askToConfirm(s *screen, command model.Command) {
-	s.dialogs.push(&question{onYes: outcome{close: 1, command: command, confirmed: true}})
+	const thisDialog = 1 // the number of dialogs to close
+	s.dialogs.push(&question{onYes: outcome{close: thisDialog, command: command, confirmed: true}})
 }
