@@ -14,20 +14,37 @@ import (
 //	│ orders-0       leader 1, ISR 1         offline             │
 //	│ This copy is paused with 1 event in its queue.             │
 
-// The operator's keys and o.backend.Do go to the cluster on the screen, which is the copy once there is one.
-
 // comparisonRow returns a pattern for a row of the dialog.
 func comparisonRow(subject, inOriginal, inCopy string) screenPattern {
 	return screenPattern(subject + " +" + inOriginal + " +" + inCopy)
 }
 
+// firstComparisonRow is like comparisonRow, for the row right below the headings.
+func firstComparisonRow(subject, inOriginal, inCopy string) screenPattern {
+	const endOfHeadings = `this copy, \S+ +│[^\n]*\n` // \S+ is the time
+	const leftBorder = `[^\n]*│ `
+	return endOfHeadings + leftBorder + comparisonRow(subject, inOriginal, inCopy)
+}
+
+// wrappedComparisonRow returns a pattern for a row that fills two consecutive lines of the dialog.
+func wrappedComparisonRow(firstLine, secondLine screenPattern) screenPattern {
+	withBorders := func(line screenPattern) screenPattern { return `│ ` + line + ` +│` }
+	return withBorders(firstLine) + `\s+` + withBorders(secondLine)
+}
+
+// switchToNewCopy makes a copy. From then on, the operator's keys go to the copy.
 func (o *operator) switchToNewCopy() {
 	o.t.Helper()
-	o.pressKeys("L")
+	o.pressKeys(keyLabCopy)
 	o.waitForText("COPY")
 }
 
-func (o *operator) openComparison() { o.pressKeys("=") }
+func (o *operator) openComparison() { o.pressKeys(keyCompareCopy) }
+
+// These three act on the cluster on the screen, so they must follow switchToNewCopy. Space toggles the pause.
+func (o *operator) sendToCopy(c model.Command) { o.backend.Do(c) }
+func (o *operator) pauseRunningCopy()          { o.pressSpace() }
+func (o *operator) resumePausedCopy()          { o.pressSpace() }
 
 // copyDuringUncleanElection starts an unclean election of u-0 and u-1, in which broker 2 replaces the dead
 // broker 1. It pauses before the given step, and switches to a copy.
@@ -54,9 +71,8 @@ func TestComparisonFindsNoDifferenceAfterSameElection(t *testing.T) {
 		comparisonRow("lost records", "in 2 partitions", "none seen"),
 		comparisonRow("u-1", "has LOST records", "no loss seen"),
 	}
-	// A row about lost records would come first, right below the headings.
-	const headings = `this copy, \S+ +│[^\n]*\n`
-	onlyStatesDiffer := []any{headings + `[^\n]*│ ` + comparisonRow("OnlinePartition", "2", "1 ")}
+	// A row about lost records would come before this one.
+	onlyStatesDiffer := []any{firstComparisonRow("OnlinePartition", "2", "1 ")}
 
 	tests := []struct {
 		name           string
@@ -76,7 +92,7 @@ func TestComparisonFindsNoDifferenceAfterSameElection(t *testing.T) {
 			sendToOriginal(model.Continue{})
 			o.waitForInOrder(tt.wantDifference...)
 
-			o.backend.Do(model.Continue{})
+			o.sendToCopy(model.Continue{})
 			o.waitFor("both controllers to finish", func() bool {
 				return o.frame.At == nil && o.frame.Original.At == nil
 			})
@@ -90,8 +106,8 @@ func TestComparisonCountsNoLossForRejectedWrite(t *testing.T) {
 	o, sendToOriginal := copyDuringUncleanElection(t, "elect u-1")
 	sendToOriginal(model.Continue{})
 
-	o.backend.Do(faultInWriteOfU1(model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeNoAuth}))
-	o.pressSpace()
+	o.sendToCopy(faultInWriteOfU1(model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeNoAuth}))
+	o.resumePausedCopy()
 	o.openComparison()
 
 	o.waitForInOrder(
@@ -107,9 +123,9 @@ func TestComparisonCountsLossForWriteWithLostResponse(t *testing.T) {
 	t.Parallel()
 	o, _ := copyDuringUncleanElection(t, "elect u-1")
 
-	o.backend.Do(faultInWriteOfU1(model.FaultEffect{Kind: model.LostAfter}))
+	o.sendToCopy(faultInWriteOfU1(model.FaultEffect{Kind: model.LostAfter}))
 
-	o.pressSpace()
+	o.resumePausedCopy()
 	o.openComparison()
 	o.waitForInOrder(comparisonRow("lost records", "none seen", "in 2 partitions"))
 }
@@ -149,8 +165,9 @@ func lastUncleanElection(t *testing.T, history model.HistoryView) int {
 }
 
 func TestComparisonUsesEndOfReplay(t *testing.T) {
-	// Two partitions are offline at this time, and none at the end of the recording.
-	o := startReplay(t, "2026-12-17T14:25:25Z")
+	// startReplay plays a recording of a real cluster, which ends with no partition offline.
+	const whileTwoPartitionsAreOffline = "2026-12-17T14:25:25Z"
+	o := startReplay(t, whileTwoPartitionsAreOffline)
 	o.waitForText("2 offline")
 	o.switchToNewCopy()
 
@@ -164,10 +181,10 @@ func TestComparisonNamesController(t *testing.T) {
 	o.switchToNewCopy()
 	o.openComparison()
 
-	o.backend.Do(model.MoveController{})
+	o.sendToCopy(model.MoveController{})
 	o.waitForInOrder(comparisonRow("controller", "active, epoch 1", "active, epoch 2"))
 
-	o.backend.Do(model.RivalTakesOver{})
+	o.sendToCopy(model.RivalTakesOver{})
 	o.waitForInOrder(comparisonRow("controller", "active, epoch 1", `broker \d+`))
 }
 
@@ -195,7 +212,7 @@ func TestComparisonShowsChangesThatPausedControllerHasNotSeen(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "paused", "brokers 2\ntopic orders assignment 1\nstart:\n wait idle\n")
 	o.switchToNewCopy()
-	o.pressSpace()
+	o.pauseRunningCopy()
 	o.waitForText("PAUSED")
 
 	o.killBrokerInDialog(1)
@@ -218,9 +235,9 @@ func TestComparisonWrapsLongValuesWithinColumns(t *testing.T) {
 	o.openComparison()
 
 	// At 80 columns, each cell continues in a second line. \S* stands for the rest of a cell.
-	firstLine := comparisonRow(`payments.eu.orders.set\S*`, "leader 1, ISR", "leader 1, ISR")
-	secondLine := comparisonRow(`\S*v1-0`, `1,2,3,4,\S+`, `1,3,4,5,\S+`)
-	o.waitForInOrder(`│ ` + firstLine + ` +│\s+│ ` + secondLine + ` +│`)
+	o.waitForInOrder(wrappedComparisonRow(
+		comparisonRow(`payments.eu.orders.set\S*`, "leader 1, ISR", "leader 1, ISR"),
+		comparisonRow(`\S*v1-0`, `1,2,3,4,\S+`, `1,3,4,5,\S+`)))
 
 	o.resize(160, 50)
 	o.waitForInOrder(

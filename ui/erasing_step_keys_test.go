@@ -14,37 +14,22 @@ import (
 // consumers' offsets. Only → in the Step view may take it.
 //
 // Most tests run a controlRig (see control_rig_test.go), which records what the brokers have erased. Its
-// pressSlowly leaves time to read the screen before each key, and its pressKeys leaves none.
+// screen changes only when a test lets it:
+//
+//	pressSlowly      gives the operator a second to read the up-to-date screen before each key
+//	pressKeys        presses keys at once, on a screen that may be stale
+//	glanceAtScreen   shows the up-to-date screen too briefly to read it
+//	showNewestFrame  brings the screen up to date
 
+// Each refusal must leave the controller before the same step, so they all share one deletion.
 func TestErasingStepNeedsRightArrowInStepView(t *testing.T) {
-	const stepKey, viRightKey = "s", "l" // elsewhere, these take a step just as → does
 	withRequestedDeletion(t, func(t *testing.T, r *controlRig) {
-		// Inspect takes the first two steps, and refuses the third. So does Home.
-		r.pressSlowly(toPage("Inspect"), stepKey, stepKey, stepKey)
-		checkContains(t, "s in Inspect", r.text(),
-			"[6 Inspect]", "go to Step (4)", "transactions may wrongly commit or abort")
-		r.pressSlowly(toPage("Home"), "right")
-		checkContains(t, "→ in Home", r.text(), "[1 Home]", "go to Step (4)")
+		r.pressSlowly(toPage("Inspect"), keyStepByLetter, keyStepByLetter) // the next step erases the offsets
 
-		// Choosing to step through a request usually opens the Step view, but now it must not.
-		var anyRequest model.Command
-		r.stepThrough(anyRequest)
-		r.showNewestFrame()
-		checkContains(t, "after another request", r.text(), "[1 Home]")
-
-		// The Step view refuses the step while it is zoomed.
-		r.pressSlowly(toPage("Step"), keyZoom, "right")
-		checkContains(t, "→ while zoomed", r.text(), "zoom out (z) first")
-		r.pressSlowly(keyZoom)
-
-		// It also refuses any key but →.
-		r.pressSlowly(keyNextProblem) // a stray key, which has no use here
-		r.pressSlowly(fromPalette("next phase"))
-		checkContains(t, "the palette", r.text(), "erases data: press →")
-		for _, key := range []string{stepKey, viRightKey} {
-			r.pressSlowly(key)
-			checkContains(t, key+" in Step", r.text(), "erases data: press →")
-		}
+		tryErasingStepInInspectAndHome(t, r)
+		tryToReachStepViewByAnotherRequest(t, r)
+		tryErasingStepWhileZoomed(t, r)
+		tryErasingStepWithOtherKeys(t, r)
 		r.mustHaveErased(nothingErased)
 
 		r.pressSlowly("right")
@@ -52,12 +37,47 @@ func TestErasingStepNeedsRightArrowInStepView(t *testing.T) {
 	})
 }
 
+func tryErasingStepInInspectAndHome(t *testing.T, r *controlRig) {
+	r.pressSlowly(keyStepByLetter)
+	checkContains(t, "s in Inspect", r.text(),
+		"[6 Inspect]", "go to Step (4)", "transactions may wrongly commit or abort")
+
+	r.pressSlowly(toPage("Home"), "right")
+	checkContains(t, "→ in Home", r.text(), "[1 Home]", "go to Step (4)")
+}
+
+// Choosing to step through a request usually opens the Step view, but now it must not.
+func tryToReachStepViewByAnotherRequest(t *testing.T, r *controlRig) {
+	var noCommand model.Command // the choice of view doesn't depend on it, and the controller gets no more work
+	r.stepThrough(noCommand)
+	r.showNewestFrame()
+	checkContains(t, "after another request", r.text(), "[1 Home]")
+}
+
+func tryErasingStepWhileZoomed(t *testing.T, r *controlRig) {
+	r.pressSlowly(toPage("Step"), keyZoom, "right")
+	checkContains(t, "→ while zoomed", r.text(), "zoom out (z) first")
+	r.pressSlowly(keyZoom)
+}
+
+// The palette, s and l take any other step just as → does.
+func tryErasingStepWithOtherKeys(t *testing.T, r *controlRig) {
+	r.pressSlowly(keyNextProblem) // a stray key, which has no use here
+	r.pressSlowly(fromPalette("next phase"))
+	checkContains(t, "the palette", r.text(), "erases data: press →")
+
+	const viRightKey = "l"
+	for _, key := range []string{keyStepByLetter, viRightKey} {
+		r.pressSlowly(key)
+		checkContains(t, key+" in Step", r.text(), "erases data: press →")
+	}
+}
+
 // A → that follows right after a return to the Step view may have been meant for the previous screen.
 func TestErasingStepIgnoresKeyRightAfterReturn(t *testing.T) {
-	const topicsTab, stepTab, inspectTab = "2", "4", "6"
 	detours := []struct{ name, leaveKey, returnKey string }{
-		{"Inspect", inspectTab, "esc"},
-		{"Topics", topicsTab, stepTab},
+		{"Inspect", keyInspectTab, "esc"},
+		{"Topics", keyTopicsTab, keyStepTab},
 		{"the history", "left", keyPresent},
 		{"the help", keyHelp, "esc"},
 	}
@@ -86,19 +106,28 @@ func TestSpaceInPastDoesNotReachController(t *testing.T) {
 		// A paused controller stays paused.
 		r.pressSlowly("left")
 		checkContains(t, "looking back while paused", r.text(), "PAST")
-		r.pressKeys(keyPresent, "space")
-		r.pressSlowly(keyPresent)
+		returnAndPressSpaceOnStaleScreen(r)
 		checkContains(t, "back in the present", r.text(), "PAUSED")
 
 		// A running controller keeps running.
 		r.pressSlowly("space", "left")
 		checkContains(t, "looking back while running", r.text(), "PAST")
-		r.frame.Run = model.Running // the screen seems to play back the past, so space would mean "pause"
-		r.pressKeys(keyPresent, "space")
-		r.pressSlowly(keyPresent)
+		showPastAsPlaying(r)
+		returnAndPressSpaceOnStaleScreen(r)
 		checkContains(t, "back in the present", r.text(), "RUNNING")
 	})
 }
+
+// returnAndPressSpaceOnStaleScreen presses space right after the key for the present, while the screen still
+// shows the past. It then asks for the present again, and lets the screen catch up.
+func returnAndPressSpaceOnStaleScreen(r *controlRig) {
+	r.pressKeys(keyPresent, "space")
+	r.pressSlowly(keyPresent)
+}
+
+// showPastAsPlaying edits the frame on the screen as if the past were being played back, so that space
+// means "pause".
+func showPastAsPlaying(r *controlRig) { r.frame.Run = model.Running }
 
 func TestKeysForCopyDoNotReachOriginal(t *testing.T) {
 	copied := pausedFrame()

@@ -10,10 +10,14 @@ import (
 
 // While the lab's controller is paused before a step, the operator may think better of it, or the cluster may
 // change so that the step becomes outdated. These tests cover what the screen says of such a step, and how the
-// operator abandons the work to which it belongs. The key "right" takes a step, and space pauses or continues.
+// operator abandons the work to which it belongs. The key "right" takes a step, space pauses or continues,
+// and Q (keyAbandon) abandons.
 
 // nextStepLabel introduces the description of the next step on the screen.
 const nextStepLabel = "Next ═  "
+
+// nextStepBeginsEvent is the start of that description when the controller is about to handle a new event.
+const nextStepBeginsEvent = nextStepLabel + "Handle"
 
 // pauseBeforeUncleanElection returns a lab that is paused before it elects broker 1 for orders-0. Broker 3
 // has the most records, but is down.
@@ -56,9 +60,11 @@ func TestLossWarningEndsOnceLeaderIsWritten(t *testing.T) {
 	o.pressKeys("right")
 	o.waitForInOrder("already written", "PAUSED")
 	o.switchStepSizeTo(model.EffectGrain)
-	o.waitForText("Next")
+	o.waitForText("Next") // the row that describes the next step
 
-	if !o.narrator().NextPhase().IsRemainder {
+	// The narrator is the source of that description.
+	isRestOfElection := o.narrator().NextPhase().IsRemainder
+	if !isRestOfElection {
 		t.Errorf("want the next step to be the rest of the election, got:\n%s", o.text())
 	}
 	checkOmits(t, "after the write", o.text(), "NO WAY BACK")
@@ -89,12 +95,20 @@ func TestReturnedBrokerIsNotShownAsDown(t *testing.T) {
 		"broker 3  in the ISR; came back",
 		"OUTDATED  broker 3 is back: the step would now lose records from orders-0")
 
-	// The explanation blames the pause, not a stuck controller or broker.
+	askWhyStepIsOutdated(t, o)
+	lookForBroker3DownInEachView(t, o)
+	abandonOutdatedElection(o)
+}
+
+// askWhyStepIsOutdated opens the explanation, which must blame the pause, not a stuck controller or broker.
+func askWhyStepIsOutdated(t *testing.T, o *operator) {
 	o.pressKeys(keyWhy)
 	o.waitForText("Cause: the controller is paused at an outdated step")
 	checkOmits(t, "the explanation", o.text(), "move the controller", "restart broker")
+}
 
-	// No view calls the broker or its replica down.
+// lookForBroker3DownInEachView opens each view. None may call broker 3 or its replica down.
+func lookForBroker3DownInEachView(t *testing.T, o *operator) {
 	brokerIsDown := regexp.MustCompile(`3 +(is |\()?down`)   // "3 is down", "3 (down)" or "3   down"
 	replicaIsDown := regexp.MustCompile(`orders-0 .*✗ down`) // a cell in the row of orders-0
 	for _, view := range viewNames() {
@@ -103,8 +117,11 @@ func TestReturnedBrokerIsNotShownAsDown(t *testing.T) {
 			t.Errorf("%s shows broker 3 as down, want it up:\n%s", view, text)
 		}
 	}
+}
 
-	// Abandoning the election makes broker 3 the leader.
+// abandonOutdatedElection confirms a dialog that must predict broker 3 as the leader. The Events view must
+// then list the election as dropped.
+func abandonOutdatedElection(o *operator) {
 	o.openPage("Step").pressKeys(keyAbandon)
 	o.waitForInOrder("abandon the unclean election of orders-0", "leader none → 3", "y abandon")
 	o.pressKeys("y")
@@ -160,7 +177,7 @@ func TestQAbandonsElectionOfEachStrategy(t *testing.T) {
 			o, _ := startScenario(t, "abandoned", "topic orders assignment 1,2,3\nstart:\n wait idle\n")
 			o.pauseInStepView()
 			tt.trigger(o)
-			o.waitForText(nextStepLabel + "Handle")
+			o.waitForText(nextStepBeginsEvent)
 			stepUntilNextIs(o, "Elect broker 2")
 
 			o.pressKeys(keyAbandon)
@@ -182,15 +199,17 @@ func TestAbandonedDeletionLeavesNoFinding(t *testing.T) {
 	// Step through a deletion, up to the step that would erase the logs.
 	o.pauseInStepView()
 	o.deleteTopicInLab("orders")
-	o.waitForText(nextStepLabel + "Handle")
-	o.pressKeys("right")
-	o.waitForText(nextStepLabel + "Take 3 partitions")
-	o.pressKeys("right")
-	o.waitForText("erases the consumers' committed offsets")
-	o.pressKeys("right")
-	o.waitForText(nextStepLabel + "Take 9 replicas")
-	o.pressKeys("right")
-	o.waitForText("NO WAY BACK")
+	o.waitForText(nextStepBeginsEvent)
+	textAfterEachStep := []string{
+		nextStepLabel + "Take 3 partitions",
+		"erases the consumers' committed offsets",
+		nextStepLabel + "Take 9 replicas",
+		"NO WAY BACK",
+	}
+	for _, text := range textAfterEachStep {
+		o.pressKeys("right")
+		o.waitForText(text)
+	}
 	o.waitFor("the findings to know that orders-0 has no leader", func() bool {
 		return o.frame.Attention.View.Partition(model.TP("orders", 0)).Leader() == model.NoLeader
 	})

@@ -1,0 +1,41 @@
+package ui
+
+import (
+	"testing"
+
+	"kstate/model"
+)
+
+// These tests check what Home spends its rows on. In the lab that kstate opens without arguments, it starts
+// with a menu of demos, such as "Step through a deletion".
+
+// Once the operator has changed the lab, Home shows the findings in place of the menu of demos.
+func TestDemoMenuLeavesHomeAfterFirstChange(t *testing.T) {
+	t.Parallel()
+	o := startDefaultLab(t)
+	o.resize(120, 36)
+
+	o.sendCommand(model.DeleteTopic{Topic: "clicks"})
+	o.openPage("Home")
+	const demosInKeyLegend = "x demos"
+	o.waitForInOrder("Needs attention", "No problems found", demosInKeyLegend)
+
+	// The demos are still on offer in a dialog.
+	o.pressKeys(keyScenarios)
+	o.waitForText("Demos and scenarios")
+	o.pressKeys("esc")
+
+	// Resetting the lab brings the menu back.
+	o.pressKeys(keyResetLab, keyYes)
+	o.waitForText("Step through a deletion")
+}
+
+func TestHomeListsAsManyDeletionsAsFit(t *testing.T) {
+	cluster := newSimCluster()
+	defer cluster.engine.Close()
+	cluster.killBroker(3).runUntilIdle() // this blocks all three deletions
+	f := cluster.deleteTopic("audit").deleteTopic("clicks").deleteTopic("orders").frameWhenIdle()
+
+	checkContains(t, "a small screen", newScreen(f, 80, 24).text(), "Deletion queue ─ 1 of 3 topics")
+	checkPhraseCount(t, newScreen(f, 120, 44).text(), "▱ waiting for broker 3", 3)
+}
