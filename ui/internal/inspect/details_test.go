@@ -26,27 +26,36 @@ import (
 //
 // An observer, which watches another controller through ZooKeeper, marks each inferred value with ~.
 
+// detailsRow returns a pattern for a row of the details that begins with the given cells. Unlike with
+// cells alone, the last one must be whole: "1" doesn't match "1,2".
+func detailsRow(texts ...string) string { return cells(texts...) + " " }
+
+// markedAsDifferent returns a pattern for a row of the details that has the given label and a ≠.
+func markedAsDifferent(label string) string { return label + ` [^│]*≠` }
+
 func TestDetails(t *testing.T) {
 	const (
 		partitionRow = "Controller/allTopics/orders/0"
 		statePath    = "/brokers/topics/orders/partitions/0/state"
+		rightBorder  = "│"
 	)
 	observeDeletion := func(f *fixture) {
 		f.mode = model.ObserveMode
 		f.cluster.QueueTopicDeletion("orders")
 	}
 	tests := []struct {
-		name           string
-		change         func(*fixture)
-		row            statetree.ID
-		want, unwanted string // regular expressions for the screen
+		name     string
+		change   func(*fixture)
+		row      statetree.ID
+		want     string   // a pattern that the screen must match
+		unwanted []string // patterns that it must not match
 	}{
 		{
 			name:     "equal values",
 			change:   func(f *fixture) { f.putZnode("/x", "") }, // unrelated to the row
 			row:      partitionRow,
-			want:     cells("leader", "1", "1 "),
-			unwanted: `≠`,
+			want:     detailsRow("leader", "1", "1"),
+			unwanted: []string{"≠"},
 		},
 		{
 			name: "different ISR in ZooKeeper",
@@ -54,57 +63,57 @@ func TestDetails(t *testing.T) {
 				f.putZnode(statePath, `{"controller_epoch":0,"leader":1,"version":1,"leader_epoch":0,"isr":[1,2]}`)
 			},
 			row:      partitionRow,
-			want:     cells("ISR", "1", "≠ 1,2 "),
-			unwanted: `leader [^│]*≠`, // the leader is the same
+			want:     detailsRow("ISR", "1", "≠ 1,2"),
+			unwanted: []string{markedAsDifferent("leader")},
 		},
 		{
 			name:     "malformed state znode",
 			change:   func(f *fixture) { f.putZnode(statePath, `{"leader":"one"}`) },
 			row:      partitionRow,
 			want:     statePath + `: field leader is "one"`,
-			unwanted: `≠`,
+			unwanted: []string{"≠"},
 		},
 		{
 			name:     "unreadable state znode",
 			change:   func(f *fixture) { f.znodes.Apply(&model.Znode{Path: statePath, Err: "NOAUTH"}) },
 			row:      partitionRow,
 			want:     `cannot be read: NOAUTH`,
-			unwanted: `≠`,
+			unwanted: []string{"≠"},
 		},
 		{
 			name:     "missing state znode",
 			change:   func(f *fixture) { f.znodes.Remove(statePath) },
 			row:      partitionRow,
 			want:     cells("leader", "1", "≠ none"),
-			unwanted: `cannot`,
+			unwanted: []string{"cannot"}, // as in "cannot be read"
 		},
 		{
 			name:     "replica on a dead broker",
 			change:   func(f *fixture) { f.znodes.Remove("/brokers/ids/1") },
-			row:      partitionRow + "/1",                  // the replica on broker 1
-			want:     cells("state", "OnlineReplica", "│"), // the column for ZooKeeper is empty
-			unwanted: `leads .*≠`,                          // it is still the leader in both
+			row:      partitionRow + "/1",                          // the replica on broker 1
+			want:     cells("state", "OnlineReplica", rightBorder), // the column for ZooKeeper is empty
+			unwanted: []string{markedAsDifferent("leads")},         // it is still the leader in both
 		},
 		{
-			name:     "parent znode that was not read",
+			name:     "znode that is known only because its child was read",
 			change:   func(f *fixture) { f.putZnode("/config/topics", "") },
 			row:      "/config",
 			want:     `unknown`,
-			unwanted: `dataVersion|null`,
+			unwanted: []string{"dataVersion", "null"}, // it has neither a stat nor data to show
 		},
 		{
 			name:     "observer cannot know the partition state during a deletion",
 			change:   observeDeletion,
 			row:      partitionRow,
 			want:     cells("state", "unknown"),
-			unwanted: `OnlinePartition|≠`,
+			unwanted: []string{"OnlinePartition", "≠"},
 		},
 		{
 			name:     "observer cannot know a set that is only in memory",
 			change:   observeDeletion,
 			row:      "Controller/topicsWithDeletionStarted",
 			want:     cells("topicsWithDeletionStarted", "~unknown"),
-			unwanted: cells("Started", "~none"),
+			unwanted: []string{cells("Started", "~none")}, // the set is not shown as empty
 		},
 		{
 			name: "observer cannot read the deletion markers",
@@ -114,21 +123,21 @@ func TestDetails(t *testing.T) {
 			},
 			row:      "Controller/topicsToBeDeleted",
 			want:     `Unknown: /admin/delete_topics cannot be read`,
-			unwanted: cells("ToBeDeleted", "~none"),
+			unwanted: []string{cells("ToBeDeleted", "~none")}, // the set is not shown as empty
 		},
 		{
 			name:     "observer has only some of the znodes",
 			change:   observeDeletion,
 			row:      "/",
 			want:     `only the znodes`,
-			unwanted: `every znode`,
+			unwanted: []string{"every znode"},
 		},
 		{
 			name:     "znodes were not recorded",
 			change:   func(f *fixture) { f.znodesErr = analysis.ErrNoZnodes },
 			row:      "/brokers",
 			want:     `Unknown: the znodes of this moment were not recorded`,
-			unwanted: `removed|exist`,
+			unwanted: []string{"removed", "exist"}, // no claim that the znode is gone
 		},
 	}
 	for _, tt := range tests {
@@ -143,8 +152,10 @@ func TestDetails(t *testing.T) {
 			if !regexp.MustCompile(tt.want).MatchString(screen) {
 				t.Errorf("got screen\n%s\nwant a match for %#q", screen, tt.want)
 			}
-			if regexp.MustCompile(tt.unwanted).MatchString(screen) {
-				t.Errorf("got screen\n%s\nwant no match for %#q", screen, tt.unwanted)
+			for _, unwanted := range tt.unwanted {
+				if regexp.MustCompile(unwanted).MatchString(screen) {
+					t.Errorf("got screen\n%s\nwant no match for %#q", screen, unwanted)
+				}
 			}
 		})
 	}
@@ -165,7 +176,9 @@ func TestDetailsShowStatOfZnode(t *testing.T) {
 		"mZxid = 0x100000002",
 		"ControllerChange",
 	}
-	f.mustShow(t, "(?s)"+strings.Join(wantInOrder, ".*"))
+	f.mustShow(t, inReadingOrder(wantInOrder...))
+
+	// The stat above lacks these fields of zkCli's, so they must not be shown as zero.
 	screen := f.draw()
 	for _, field := range []string{"mtime", "pZxid", "cversion"} {
 		if strings.Contains(screen, field) {
@@ -249,7 +262,9 @@ func TestInspectionWithoutTreeShowsSelectedRow(t *testing.T) {
 		Data: []byte(`{"version":1,"config":{"a.password":"hunter1"}}`),
 	}
 	request := f.inspector.Request(anyStepSize)
-	frame.Inspection = &model.Inspection{Subject: request.Subject, Znodes: []model.Znode{config}}
+	nextFrame := *frame
+	nextFrame.Inspection = &model.Inspection{Subject: request.Subject, Znodes: []model.Znode{config}}
+	f.inspector.SetFrame(&nextFrame)
 
 	if got, want := f.copyableText(), `"a.password": "***"`; !strings.Contains(got, want) {
 		t.Errorf("got details\n%s\nwant them to contain %s", got, want)

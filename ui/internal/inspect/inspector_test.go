@@ -16,7 +16,10 @@ import (
 // Controller/allTopics/TOPIC/PARTITION/BROKER. On the screen, ▾ marks an open row and ▸ a closed one.
 //
 // The fixture has the topics a and orders, with twelve partitions each. What a test edits after
-// beginStep is shown as changed by the controller's last step.
+// beginStep is shown as changed by the controller's last step. The inspector gets that state whenever the
+// screen is drawn, so a test that moves the cursor before drawing calls load first.
+//
+// cells("a", "b") is a pattern for texts with only spaces between them.
 
 // findLine returns the index of the screen's first line that matches the regular expression, or -1.
 func findLine(screen, pattern string) int {
@@ -49,7 +52,7 @@ func TestCursorKeepsItsRowAndLine(t *testing.T) {
 
 	// A step later, the row is still there, but is marked as absent.
 	f.beginStep()
-	f.mustShow(t, cells(" 0", "absent"))
+	f.mustShow(t, cells(" 0", "absent")) // partition 0
 	if f.inspector.CursorExists() {
 		t.Error("CursorExists() = true for a removed partition, want false")
 	}
@@ -69,11 +72,15 @@ func walkTree(inspector *Inspector, direction canvas.Movement) []statetree.ID {
 	return visited
 }
 
-func TestCursorVisitsSameRowsInBothDirections(t *testing.T) {
-	// The last step removes the topic a, adds the topic z, and starts two reassignments.
+// newFixtureWithRemovedRows returns a fixture whose last step removed the topic a, added the topic z, and
+// started two reassignments.
+func newFixtureWithRemovedRows() *fixture {
 	f := newFixture()
+
+	// Give the topic a rows in partitionsBeingReassigned and topicsToBeDeleted too.
 	f.cluster.SetReassigning(model.TP("a", 10), true)
 	f.cluster.QueueTopicDeletion("a")
+
 	f.beginStep()
 	f.cluster.RemoveTopic("a")
 	f.znodes.Remove("/brokers/topics/a")
@@ -81,6 +88,11 @@ func TestCursorVisitsSameRowsInBothDirections(t *testing.T) {
 	f.cluster.SetReassigning(model.TP("orders", 2), true)
 	f.cluster.SetReassigning(model.TP("orders", 11), true)
 	f.load()
+	return f
+}
+
+func TestCursorVisitsSameRowsInBothDirections(t *testing.T) {
+	f := newFixtureWithRemovedRows()
 
 	down := walkTree(f.inspector, canvas.MoveDown)
 	up := walkTree(f.inspector, canvas.MoveUp)
@@ -89,31 +101,42 @@ func TestCursorVisitsSameRowsInBothDirections(t *testing.T) {
 	if !slices.Equal(down, up) {
 		t.Errorf("the directions visit different rows:\ndown %v\n  up %v", down, up)
 	}
+}
 
-	// The removed rows keep their places, and partitions are sorted by number rather than as text.
-	wantRuns := [][]statetree.ID{
-		{
-			"Controller/partitionsBeingReassigned/a-10",
-			"Controller/partitionsBeingReassigned/orders-2",
-			"Controller/partitionsBeingReassigned/orders-11",
-		},
-		{"Controller/allTopics/a/9/1", "Controller/allTopics/a/10"},
-		{"/brokers/topics/a"},
-	}
-	remaining := down
-	for _, want := range wantRuns {
-		start := slices.Index(remaining, want[0])
-		if start < 0 {
-			t.Fatalf("got rows %v, want %s among them", remaining, want[0])
-		}
-		if got := remaining[start:][:len(want)]; !slices.Equal(got, want) {
-			t.Errorf("got consecutive rows %v, want %v", got, want)
-		}
-		remaining = remaining[start+len(want):]
-	}
+// In the controller's memory, partitions are sorted by number.
+func TestRemovedRowsKeepTheirPlaces(t *testing.T) {
+	rows := walkTree(newFixtureWithRemovedRows().inspector, canvas.MoveDown)
 
-	// Znodes are sorted as text, so partition 9 comes after 11.
-	if got, want := down[len(down)-1], statetree.ID("/brokers/topics/z/partitions/9/state"); got != want {
+	reassignments := mustFindConsecutive(t, rows,
+		"Controller/partitionsBeingReassigned/a-10",
+		"Controller/partitionsBeingReassigned/orders-2",
+		"Controller/partitionsBeingReassigned/orders-11")
+	partitions := mustFindConsecutive(t, rows, "Controller/allTopics/a/9/1", "Controller/allTopics/a/10")
+	znode := mustFindConsecutive(t, rows, "/brokers/topics/a")
+
+	if !slices.IsSorted([]int{reassignments, partitions, znode}) {
+		t.Errorf("got rows %v, want the reassignments first, then the partitions, then the znode", rows)
+	}
+}
+
+// mustFindConsecutive returns the index in rows at which the wanted ones follow each other.
+func mustFindConsecutive(t *testing.T, rows []statetree.ID, want ...statetree.ID) int {
+	t.Helper()
+	start := slices.Index(rows, want[0])
+	if start < 0 {
+		t.Fatalf("got rows %v, want %s among them", rows, want[0])
+	}
+	if got := rows[start : start+len(want)]; !slices.Equal(got, want) {
+		t.Fatalf("got consecutive rows %v, want %v", got, want)
+	}
+	return start
+}
+
+// As text, the last of the partitions 0 to 11 is 9.
+func TestZnodesAreSortedAsText(t *testing.T) {
+	rows := walkTree(newFixtureWithRemovedRows().inspector, canvas.MoveDown)
+
+	if got, want := rows[len(rows)-1], statetree.ID("/brokers/topics/z/partitions/9/state"); got != want {
 		t.Errorf("got the last row %s, want %s", got, want)
 	}
 }

@@ -12,6 +12,8 @@ import (
 
 // These tests check what the inspector shows of an outage, at various screen sizes. They use the
 // fixture in fixture_test.go, whose mustShow method matches the screen against regular expressions.
+// cells makes one from literal texts with only spaces between them. load gives the inspector its state.
+//
 // The cluster has three topics, each with twelve partitions of one replica, so 36 in all. Its tree starts:
 //
 //	│ ▾ Controller
@@ -43,6 +45,12 @@ func newOutageFixture() *fixture {
 // consecutiveLines returns a pattern in which each of the given ones is on the line after the previous one.
 func consecutiveLines(patterns ...string) string { return strings.Join(patterns, `.*\n.*`) }
 
+// inReadingOrder returns a pattern in which each of the given ones comes anywhere after the previous one.
+func inReadingOrder(patterns ...string) string { return strings.Join(patterns, `(?s:.*)`) }
+
+// changedTreeRow returns a pattern for a row of the tree that has a * in its margin, followed by the texts.
+func changedTreeRow(texts ...string) string { return `(?m:^)│\* +` + cells(texts...) }
+
 func TestOpeningPartitionStatesRevealsOfflinePartitions(t *testing.T) {
 	f := newOutageFixture()
 	f.load()
@@ -56,7 +64,7 @@ func TestOpeningPartitionStatesRevealsOfflinePartitions(t *testing.T) {
 	f.inspector.Move(canvas.MoveRight)
 	f.mustShow(t, consecutiveLines(
 		cells("▾ OfflinePartition", "0 → 1"),
-		"(?m:^)"+cells("│*", longTopic+"-4", "no leader"),
+		changedTreeRow(longTopic+"-4", "no leader"),
 		cells("▸ OnlinePartition")))
 }
 
@@ -75,26 +83,21 @@ func TestDeletionQueueListsPendingReplicas(t *testing.T) {
 
 // On a narrow screen, the long topic name is shortened so that the values next to it stay whole.
 func TestNamesAreCutBeforeValues(t *testing.T) {
+	// Each pattern is followed by a text that it matches.
 	const (
-		shortenedTopic = `prod\S+v1`                        // such as prod.…ce-span.v1
-		wantChange     = `1 partition +Online\w* → Offline` // the state may be Online or OnlinePartition
+		topicRow     = `▾ prod\S+v1 +1 partition offline` // ▾ prod.…ce-span.v1  1 partition offline
+		partitionRow = ` 4 +Online → Offline`             // ▸ 4  Online → Offline
+		groupMember  = `prod\S+v1-4 +no leader`           // prod.…ce-span.v1-4  no leader
+		replicaRow   = `broker 1 +Started → Ineligible`   // broker 1  Started → Ineligible
+		summaryRow   = `1 partition +Online\w* → Offline` // 1 partition  OnlinePartition → OfflinePartition
 	)
 	tests := []struct {
 		row  statetree.ID
-		want []string
+		want string
 	}{
-		{
-			row:  "Controller/allTopics/" + longTopic + "/4",
-			want: []string{"▾ " + shortenedTopic + " +1 partition offline", cells(" 4", "Online → Offline")},
-		},
-		{
-			row:  "Controller/partitionStates/OfflinePartition/" + longTopic + "-4",
-			want: []string{shortenedTopic + cells("-4", "no leader")},
-		},
-		{
-			row:  "Controller/allTopics/orders/0/1",
-			want: []string{cells("broker 1", "Started → Ineligible")},
-		},
+		{"Controller/allTopics/" + longTopic + "/4", inReadingOrder(topicRow, partitionRow)},
+		{"Controller/partitionStates/OfflinePartition/" + longTopic + "-4", groupMember},
+		{"Controller/allTopics/orders/0/1", replicaRow},
 	}
 
 	f := newOutageFixture()
@@ -102,9 +105,7 @@ func TestNamesAreCutBeforeValues(t *testing.T) {
 		f.width = width
 		for _, tt := range tests {
 			f.inspector.Reveal(tt.row)
-
-			wantInOrder := strings.Join(tt.want, `(?s:.*)`)
-			f.mustShow(t, wantInOrder, wantChange)
+			f.mustShow(t, tt.want, summaryRow)
 		}
 	}
 }
@@ -115,7 +116,8 @@ func TestChangesThatDoNotFitAreCounted(t *testing.T) {
 	f.mustShow(t, `Changed since the last stop ─ 3 more; z zooms`)
 
 	f.zoomed = true
-	f.mustShow(t, `Changed since the last stop ──`, cells("orders", "added to topicsToBeDeleted"))
+	const titleWithoutCount = "Changed since the last stop ──" // the border follows at once
+	f.mustShow(t, titleWithoutCount, cells("orders", "added to topicsToBeDeleted"))
 }
 
 // A changed in-memory value is shown with its former value, which must not spill into the next column:

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"maps"
 	"slices"
 	"testing"
 
@@ -24,7 +25,11 @@ type phaseStepper struct {
 	cluster   *labtest.Lab
 	following Following
 	frame     model.Frame // the latest
+	taken     []takenPhase
 }
+
+// A takenPhase is a phase as it was forecast, and as it then happened.
+type takenPhase struct{ forecast, actual Phase }
 
 // startStepping pauses the controller, sends the command, and waits until there is a step to take.
 func startStepping(cluster *labtest.Lab, command model.Command) *phaseStepper {
@@ -42,26 +47,33 @@ func (s *phaseStepper) show(frame model.Frame) {
 	s.following.Update(&s.frame)
 }
 
-// advance takes the next phase, and stops the test unless it makes the transitions that were forecast.
-// If the controller is waiting for a broker's response, it only waits for that.
-func (s *phaseStepper) advance(t *testing.T) {
-	t.Helper()
+// advance takes the next phase. If the controller is waiting for a broker's response, it only waits for that.
+func (s *phaseStepper) advance() {
 	if s.frame.At == nil {
 		s.show(s.cluster.AwaitPendingStep())
 		return
 	}
 
-	want := s.forecastPhase()
+	forecast := s.forecastPhase()
 	s.show(s.cluster.Step(model.EffectGrain))
-	got := s.lastPhase()
+	s.taken = append(s.taken, takenPhase{forecast: forecast, actual: s.lastPhase()})
+}
 
-	// All transitions of a phase lead to the same state.
-	gotState, wantState := got.FirstMember.To, want.FirstMember.To
-	if want.Count > 0 && (got.Count != want.Count || gotState != wantState) {
-		t.Fatalf("got %d transitions to %v, want the forecast's %d to %v", got.Count, gotState, want.Count, wantState)
+// checkForecasts checks that each phase made the transitions that were forecast for it, if any.
+func checkForecasts(t *testing.T, phases []takenPhase) {
+	t.Helper()
+	for _, phase := range phases {
+		got, want := phase.actual, phase.forecast
+
+		// FirstMember is a phase's first transition. All the others lead to the same state.
+		gotState, wantState := got.FirstMember.To, want.FirstMember.To
+		if want.Count > 0 && (got.Count != want.Count || gotState != wantState) {
+			t.Errorf("got %d transitions to %v, want the forecast's %d to %v", got.Count, gotState, want.Count, wantState)
+		}
 	}
 }
 
+// forecastPhase predicts the next phase. Around returns the phases just before and just after a frame.
 func (s *phaseStepper) forecastPhase() Phase {
 	znodes := s.cluster.Cluster().Store().Znodes()
 	s.frame.Forecast = debugger.Forecast(&s.frame, model.EffectGrain, &znodes)
@@ -74,35 +86,82 @@ func (s *phaseStepper) lastPhase() Phase {
 	return last
 }
 
+// A deletionReport is what the Following says about a deletion at one pause.
+type deletionReport struct {
+	stage          Stage
+	followedTopic  string
+	deleted, total int // replicas
+}
+
+// stepThroughDeletion steps until topic is deleted. It returns a report for each pause since the deletion began.
+func (s *phaseStepper) stepThroughDeletion(topic string) []deletionReport {
+	var reports []deletionReport
+	for {
+		if deletion, hasBegun := s.following.Deletion(&s.frame, topic); hasBegun {
+			report := deletionReport{stage: deletion.Stage, followedTopic: s.following.Topic()}
+			report.deleted, report.total = deletion.Progress()
+			reports = append(reports, report)
+			if report.stage == Deleted {
+				return reports
+			}
+		}
+		s.advance()
+	}
+}
+
 func TestDeletionGoesThroughItsStages(t *testing.T) {
 	t.Parallel()
 	cluster := labtest.Start(t, lab.Options{Brokers: 3}, withHistory)
 	cluster.AwaitDefaultTopics()
 
 	s := startStepping(cluster, model.DeleteTopic{Topic: "orders"})
-	var stages []Stage
-	for ; ; s.advance(t) {
-		deletion, hasBegun := s.following.Deletion(&s.frame, "orders")
-		if !hasBegun {
-			continue
-		}
-		stages = append(stages, deletion.Stage)
+	reports := s.stepThroughDeletion("orders")
 
-		if got := s.following.Topic(); got != "orders" {
-			t.Fatalf("followed topic = %q, want orders", got)
+	checkForecasts(t, s.taken)
+	var stages []Stage
+	for _, r := range reports {
+		stages = append(stages, r.stage)
+		if r.followedTopic != "orders" {
+			t.Errorf("at stage %v: followed topic = %q, want orders", r.stage, r.followedTopic)
 		}
-		deleted, total := deletion.Progress()
-		if deletion.Stage == RemovesZnodes && (deleted != 9 || total != 9) {
-			t.Errorf("got %d of %d replicas deleted when the znodes are removed, want 9 of 9", deleted, total)
-		}
-		if deletion.Stage == Deleted {
-			break
+		if r.stage == RemovesZnodes && (r.deleted != 9 || r.total != 9) {
+			t.Errorf("got %d of %d replicas deleted when the znodes are removed, want 9 of 9", r.deleted, r.total)
 		}
 	}
-
 	want := []Stage{Queued, RemovesPartitions, DeletesReplicas, RemovesZnodes, Deleted}
 	if got := slices.Compact(stages); !slices.Equal(got, want) {
 		t.Errorf("got stages %v, want %v", got, want)
+	}
+}
+
+// An electionReport is what the Following says about an election at one pause.
+type electionReport struct {
+	stage         ElectionStage
+	partitions    int
+	changesLeader bool
+	gains         map[int32]int // leaderships, by broker
+	storedLeader  int32         // not from the Following, but from ZooKeeper
+}
+
+// stepThroughPreferredElection steps until the brokers are notified of tp's new leader. It returns a report
+// for each pause since the election began.
+func (s *phaseStepper) stepThroughPreferredElection(tp model.TopicPartition) []electionReport {
+	var reports []electionReport
+	for {
+		if election := s.following.Election(&s.frame); election != nil && election.Strategy == model.PreferredStrategy {
+			report := electionReport{
+				stage:         election.Stage(&s.frame),
+				partitions:    election.Count(),
+				changesLeader: election.Selected.Effect == model.ChangesLeader,
+				gains:         maps.Clone(election.Gains),
+				storedLeader:  s.cluster.State(tp).Leader,
+			}
+			reports = append(reports, report)
+			if report.stage == BrokersNotified {
+				return reports
+			}
+		}
+		s.advance()
 	}
 }
 
@@ -117,31 +176,24 @@ func TestPreferredElectionIsChosenBeforeItIsWritten(t *testing.T) {
 	cluster.RestartBroker(3)
 	cluster.Await("broker 3 is in sync", func(f *model.Frame) bool { return !f.View.Partition(tp).IsUnderReplicated() })
 
-	// Step through a preferred election, and record the leader in ZooKeeper at each stage.
 	elect := model.RunElection{Strategy: model.PreferredStrategy, Scope: model.Scope{Subject: model.PartitionAsSubject(tp)}}
-	storedLeader := map[ElectionStage]int32{}
-	for s := startStepping(cluster, elect); ; s.advance(t) {
-		election := s.following.Election(&s.frame)
-		if election == nil || election.Strategy != model.PreferredStrategy {
-			continue // it has not begun
-		}
-		if got := election.Count(); got != 1 {
-			t.Fatalf("election has %d partitions, want 1", got)
-		}
-		if got := election.Selected.Effect; got != model.ChangesLeader {
-			t.Fatalf("election's effect = %v, want %v", got, model.ChangesLeader)
-		}
-		if gains := election.Gains; gains[3] != 1 || gains[1] != -1 {
-			t.Fatalf("leaderships gained = %v, want +1 for broker 3 and -1 for broker 1", gains)
-		}
+	s := startStepping(cluster, elect)
+	reports := s.stepThroughPreferredElection(tp)
 
-		stage := election.Stage(&s.frame)
-		storedLeader[stage] = cluster.State(tp).Leader
-		if stage == BrokersNotified {
-			break
+	checkForecasts(t, s.taken)
+	storedLeader := map[ElectionStage]int32{}
+	for _, r := range reports {
+		storedLeader[r.stage] = r.storedLeader
+		if r.partitions != 1 {
+			t.Errorf("at stage %v: election has %d partitions, want 1", r.stage, r.partitions)
+		}
+		if !r.changesLeader {
+			t.Errorf("at stage %v: election's effect is not a change of leader, want it to be", r.stage)
+		}
+		if r.gains[3] != 1 || r.gains[1] != -1 {
+			t.Errorf("at stage %v: leaderships gained = %v, want +1 for broker 3 and -1 for broker 1", r.stage, r.gains)
 		}
 	}
-
 	if got := storedLeader[Chosen]; got != 1 {
 		t.Errorf("leader in ZooKeeper at stage Chosen = %d, want 1", got)
 	}
