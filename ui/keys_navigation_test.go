@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"slices"
 	"strings"
 	"testing"
 )
@@ -31,30 +30,38 @@ const homePaneTitle = "Needs attention"
 
 // The digits 1 to 6 open the tabs Home, Topics, Brokers, Step, Log and Inspect.
 func TestKeysChangeScreen(t *testing.T) {
-	// These views are recognized by their contents, and the others by their titles.
-	const (
-		stateInStepGraph = "DeletionSuccessful"
-		progressInQueue  = "? of 2" // the deleted replicas of a topic that is only queued
-		batchInRequests  = "request batch for ReplicaStateMachine"
-		eventInLog       = "1 replica on broker 1 went offline"
-	)
-	runNavigationCases(t, []navigationCase{
-		{"topics", keystrokes{"2"}, "─ Topics ─"},
-		{"brokers", keystrokes{"3"}, "─ Brokers ─"},
-		{"step, from topics", keystrokes{"2", "4"}, stateInStepGraph},
-		{"log", keystrokes{"5"}, eventInLog},
-		{"inspect", keystrokes{"6"}, "─ State ─"},
+	tests := []struct {
+		name     string
+		keys     keystrokes
+		wantView string
+		wantText string // the view's title, or a sample of its contents
+	}{
+		{"topics", keystrokes{"2"}, "Topics", "─ Topics ─"},
+		{"brokers", keystrokes{"3"}, "Brokers", "─ Brokers ─"},
+		{"step, from topics", keystrokes{"2", "4"}, "Step", "DeletionSuccessful"},
+		{"log", keystrokes{"5"}, "Events", "1 replica on broker 1 went offline"},
+		{"inspect", keystrokes{"6"}, "Inspect", "─ State ─"},
 
-		{"partitions", keystrokes{toPage("Partitions")}, "─ Partitions ─"},
-		{"deletion queue", keystrokes{toPage("Queue")}, progressInQueue},
-		{"requests", keystrokes{toPage("Requests")}, batchInRequests},
-		{"log entries", keystrokes{keyLogEntries}, "─ Entries ─"},
-		{"controller", keystrokes{keyControllerDetails}, "─ Controller ─"},
+		{"partitions", keystrokes{toPage("Partitions")}, "Partitions", "─ Partitions ─"},
+		{"deletion queue", keystrokes{toPage("Queue")}, "Queue", "? of 2"}, // replicas deleted of unclean
+		{"requests", keystrokes{toPage("Requests")}, "Requests", "request batch for ReplicaStateMachine"},
+		{"log entries", keystrokes{keyLogEntries}, "Entries", "─ Entries ─"},
+		{"controller", keystrokes{keyControllerDetails}, "Inspect", "─ Controller ─"},
 
-		{"next tab", keystrokes{"tab"}, "─ Topics ─"},
-		{"previous tab", keystrokes{toPage("Brokers"), "shift+tab"}, "─ Topics ─"},
-		{"tabs wrap around", keystrokes{"shift+tab", "tab"}, homePaneTitle},
-	})
+		{"next tab", keystrokes{"tab"}, "Topics", "─ Topics ─"},
+		{"previous tab", keystrokes{toPage("Brokers"), "shift+tab"}, "Topics", "─ Topics ─"},
+		{"tabs wrap around", keystrokes{"shift+tab", "tab"}, "Home", homePaneTitle},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newScreen(deletionFrame(), 80, 24).perform(tt.keys...)
+
+			if got := s.viewName(s.view); got != tt.wantView {
+				t.Errorf("got the view %s, want %s", got, tt.wantView)
+			}
+			checkContains(t, "the screen", s.text(), tt.wantText)
+		})
+	}
 }
 
 func TestKeysOpenDialogsAndFilter(t *testing.T) {
@@ -69,12 +76,18 @@ func TestKeysOpenDialogsAndFilter(t *testing.T) {
 }
 
 func TestEscUndoesLastNavigation(t *testing.T) {
-	const filteredOutTopic = "clicks"
 	runNavigationCases(t, []navigationCase{
 		{"back from help", keystrokes{keyHelp, "esc"}, homePaneTitle},
 		{"back from a topic's partitions", keystrokes{toPage("Topics"), "enter", "esc"}, "─ Topics ─"},
-		{"clear a filter", keystrokes{toPage("Topics"), keyFilter, typing("ord"), "enter", "esc"}, filteredOutTopic},
 	})
+}
+
+func TestEscClearsFilter(t *testing.T) {
+	s := newScreen(deletionFrame(), 80, 24).openPage("Topics").applyFilter("ord")
+	checkOmits(t, "with the filter", s.text(), "clicks")
+
+	s.pressKeys("esc")
+	checkContains(t, "after esc", s.text(), "clicks")
 }
 
 // Moving right leads from a topic to its partitions, and from a partition through its replicas. As in vi,
@@ -90,10 +103,7 @@ func TestSidewaysKeysSelectPartitionsAndReplicas(t *testing.T) {
 
 // The list of log entries opens at its end. The keys g, k, ctrl+b and h are those of vi.
 func TestKeysScrollLogEntries(t *testing.T) {
-	const (
-		firstEntry       = "     1 »"
-		scrolledSideways = "┌ picDeletion" // the event TopicDeletion, with its start out of view
-	)
+	const firstEntry = "     1 »" // the column of entry numbers, and the symbol after it
 	runNavigationCases(t, []navigationCase{
 		{"home", keystrokes{keyLogEntries, "home"}, firstEntry},
 		{"g", keystrokes{keyLogEntries, "g"}, firstEntry},
@@ -101,8 +111,16 @@ func TestKeysScrollLogEntries(t *testing.T) {
 		{"k", keystrokes{keyLogEntries, "k"}, "scrolled back"},
 		{"pgup", keystrokes{keyLogEntries, "pgup"}, "scrolled back"},
 		{"ctrl+b", keystrokes{keyLogEntries, "ctrl+b"}, "scrolled back"},
-		{"h undoes one of two moves right", keystrokes{keyLogEntries, "right", "right", "h"}, scrolledSideways},
 	})
+}
+
+func TestKeyHScrollsLogEntriesLeft(t *testing.T) {
+	s := newScreen(deletionFrame(), 80, 24).pressKeys(keyLogEntries)
+
+	s.pressKeys("right", "right", "h")
+
+	// One move to the right remains, which hides the first two letters of "TopicDeletion".
+	checkContains(t, "the screen", s.text(), "┌ picDeletion")
 }
 
 func TestKeysMoveListCursor(t *testing.T) {
@@ -139,14 +157,7 @@ func TestKeysMoveListCursor(t *testing.T) {
 // A list must not scroll past its longest line. Otherwise it would go blank, and the left arrow would
 // seem to do nothing.
 func TestSidewaysScrollingStopsAtLongestLine(t *testing.T) {
-	const (
-		firstListRow, endOfList = 3, 20
-		statusRow               = 22  // it reports that the end is reached, so comparisons leave it out
-		minListBytes            = 200 // a list with less text counts as blank
-		moreThanEnoughMoves     = 100
-	)
-	rowsOf := func(s *screen) []string { return strings.Split(s.text(), "\n")[:statusRow] }
-
+	const minListBytes = 200 // a list with less text counts as blank
 	lists := map[string]keystrokes{
 		"log entries": {keyLogEntries},
 		"partitions":  {toPage("Topics"), "enter"},
@@ -154,24 +165,33 @@ func TestSidewaysScrollingStopsAtLongestLine(t *testing.T) {
 	for name, openList := range lists {
 		t.Run(name, func(t *testing.T) {
 			s := newScreen(deletionFrame(), 80, 24).perform(openList...)
-			atStart := rowsOf(s)
+			atStart := textAboveStatusRow(s)
 
-			for range moreThanEnoughMoves {
-				s.pressKeys("right")
+			s.pressRepeatedly("right", 100) // far more than the longest line needs
+			atEnd := textAboveStatusRow(s)
+			if atEnd == atStart {
+				t.Fatalf("the right arrow changed nothing, want it to scroll:\n%s", s.text())
 			}
-			atEnd := rowsOf(s)
-			listText := strings.TrimSpace(strings.Join(atEnd[firstListRow:endOfList], ""))
-			if len(listText) < minListBytes {
-				t.Errorf("got %d bytes of text at the right end, want at least %d:\n%s", len(listText), minListBytes, s.text())
-			}
-			if slices.Equal(atEnd, atStart) {
-				return // the list fits, so there is nothing to scroll back
+			if got := len(textOfListRows(s)); got < minListBytes {
+				t.Errorf("got %d bytes of text at the right end, want at least %d:\n%s", got, minListBytes, s.text())
 			}
 
 			s.pressKeys("left")
-			if slices.Equal(rowsOf(s), atEnd) {
+			if textAboveStatusRow(s) == atEnd {
 				t.Errorf("the left arrow changed nothing, want it to scroll back:\n%s", s.text())
 			}
 		})
 	}
+}
+
+// textAboveStatusRow returns a screen without its last two rows, where "can't scroll any further" comes and goes.
+func textAboveStatusRow(s *screen) string {
+	rows := strings.Split(s.text(), "\n")
+	return strings.Join(rows[:s.h-2], "\n")
+}
+
+// textOfListRows returns a screen without its header of three rows, and its last four rows.
+func textOfListRows(s *screen) string {
+	rows := strings.Split(s.text(), "\n")
+	return strings.TrimSpace(strings.Join(rows[3:s.h-4], ""))
 }

@@ -10,31 +10,44 @@ import (
 // The operator can copy the cluster on the screen into a lab, and the screen then says COPY. These tests cover
 // starting, resetting and leaving such a copy. The scenarios are in the language of docs/scenarios.md.
 
+// enterLabCopy copies the cluster on the screen, and waits until the screen shows the copy.
+func enterLabCopy(o *operator) {
+	o.t.Helper()
+	o.pressKeys(keyLabCopy)
+	o.waitForText("COPY")
+}
+
+// discardLabCopy presses the same key in the copy, and waits until the screen is back at the original.
+func discardLabCopy(o *operator) {
+	o.t.Helper()
+	o.pressKeys(keyLabCopy)
+	o.waitFor("the original", func() bool { return o.frame.Original == nil })
+}
+
 // Whoever resets a copy wants to try another fix, so the problem must be back.
 func TestResetRestoresCopyWithItsProblem(t *testing.T) {
 	t.Parallel()
-	o, _ := startShippedScenario(t, "deletion-silent-broker") // broker 2 blocks the deletion of the only topic
-	const offeredFix = "f get broker 2"                       // "... responding"
+	o, _ := startShippedScenario(t, "deletion-silent-broker")              // broker 2 blocks the deletion of the only topic
+	const offeredFix = "f get broker 2 responding to the controller again" // f is its key
 
 	// Apply the offered fix in a copy, and set a breakpoint.
-	o.pressKeys(keyLabCopy)
+	enterLabCopy(o)
 	o.waitForInOrder("COPY", offeredFix)
-	o.pressKeys(keyFix, "y")
+	o.pressKeys(keyFix, keyYes)
 	o.waitForText("0 topics")
 	o.onCommand(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "event=Reelect"}})
 	o.waitForText(oneBreakpointBadge)
 
-	// After a reset, the breakpoint is still set, and the same fix works again.
+	// After a reset, the controller epoch is 1 as in the original, the breakpoint is still set, and the same
+	// fix works again.
 	o.pressKeys(keyResetLab)
-	o.waitForText("the moment it was taken")
-	o.pressKeys("y")
+	o.waitForText("The copy will be reset to the moment it was taken")
+	o.pressKeys(keyYes)
 	o.waitForInOrder("COPY", "epoch 1", offeredFix, oneBreakpointBadge)
-	o.pressKeys(keyFix, "y")
+	o.pressKeys(keyFix, keyYes)
 	o.waitForText("0 topics")
 
-	// Discard the copy.
-	o.pressKeys(keyLabCopy)
-	o.waitFor("the original", func() bool { return o.frame.Original == nil })
+	discardLabCopy(o)
 	if !o.frame.View.IsQueued("orders") {
 		t.Error("orders is no longer queued for deletion in the original, want it unchanged")
 	}
@@ -43,13 +56,15 @@ func TestResetRestoresCopyWithItsProblem(t *testing.T) {
 func TestCopyOfSlowedLabStartsPaused(t *testing.T) {
 	o, _ := startScenario(t, "slow", "brokers 3\ntopic orders 60x3\nstart:\n wait idle\n")
 
-	// Slow down to one transition per second, and wait until the deletion of orders is under way.
-	o.pressKeys(keySlower, keySlower, keySlower, keySlower) // 20, 5, 2, 1
+	// Slow down from full speed to 20, 5, 2, and finally 1 transition per second.
+	o.pressRepeatedly(keySlower, 4)
 	o.waitForText("RUNNING 1/s")
+
+	// Copy the lab in the middle of a deletion, when its next step is to change a partition's state.
 	o.deleteTopicInLab("orders")
 	o.waitForNextRecord("RUNNING", "move partition")
+	enterLabCopy(o)
 
-	o.pressKeys(keyLabCopy)
 	o.waitForInOrder("COPY", "PAUSED")
 }
 
@@ -63,18 +78,16 @@ start:
 `)
 
 	// A copy of the lab keeps the lab's controller.
-	inLab.pressKeys(keyLabCopy)
-	inLab.waitForText("COPY")
+	enterLabCopy(inLab)
 	inLab.pressKeys(keyMessages)
-	inLab.waitForText("with simulated brokers; press =")
+	inLab.waitForText("this is a copy with simulated brokers; press = to compare")
 
 	// An observer's copy needs a new one.
 	observeLabWithOptions(t, l, app.ObserveOptions{}, func(observer *operator) {
 		observer.waitForText("1 topic")
-		observer.pressKeys(keyLabCopy)
-		observer.waitForText("COPY")
+		enterLabCopy(observer)
 		observer.pressKeys(keyMessages)
-		observer.waitForText("cannot take over")
+		observer.waitForText("this is a copy, but its new controller cannot take over")
 	})
 }
 
@@ -95,7 +108,7 @@ func TestCopyExplainsWhyItClosedDialog(t *testing.T) {
 	copied.Original = labFrame()
 	s.setFrame(copied)
 
-	checkContains(t, "the copy", s.text(), "was closed because")
+	checkContains(t, "the copy", s.text(), `"Create a topic" was closed because`)
 }
 
 func TestEscCancelsCopyInProgress(t *testing.T) {

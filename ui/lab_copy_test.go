@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -98,32 +99,27 @@ topic orders assignment 1,2,3
 start:
  wait idle
 `
+	blockDeletion := []string{
+		"kill broker 3",
+		"expect eventually broker 3 down",
+		"delete topic orders",
+		"expect eventually replica orders-0@1 ReplicaDeletionSuccessful",
+		"wait idle",
+	}
 	tests := []struct {
 		name     string
 		steps    []string // the rest of the scenario
 		wantText string   // on the copy's screen
 	}{
 		{
-			name: "blocked deletion",
-			steps: []string{
-				"kill broker 3",
-				"expect eventually broker 3 down",
-				"delete topic orders",
-				"expect eventually replica orders-0@1 ReplicaDeletionSuccessful",
-				"wait idle",
-			},
+			name:     "blocked deletion",
+			steps:    blockDeletion,
 			wantText: "1 deletion blocked",
 		},
 		{
-			name: "blocked deletion without its request",
-			steps: []string{
-				"kill broker 3",
-				"expect eventually broker 3 down",
-				"delete topic orders",
-				"expect eventually replica orders-0@1 ReplicaDeletionSuccessful",
-				"wait idle",
-				"delete znode /admin/delete_topics/orders",
-			},
+			// Without the request, the leaderless orders-0 counts as an offline partition.
+			name:     "blocked deletion without its request",
+			steps:    slices.Concat(blockDeletion, []string{"delete znode /admin/delete_topics/orders"}),
 			wantText: "1 offline",
 		},
 		{
@@ -140,7 +136,7 @@ start:
 			steps: []string{
 				"pause",
 				"delete topic orders",
-				`until "end TopicDeletion"`,
+				`until "end TopicDeletion"`, // runs on, and pauses before the step with this text
 			},
 			wantText: "PAUSED",
 		},
@@ -150,7 +146,7 @@ start:
 				"kill broker 3",
 				"pause",
 				"delete topic orders",
-				`until "move replica"`,
+				`until "move replica"`, // the first transition of a replica
 			},
 			wantText: "1 broker down",
 		},
@@ -175,16 +171,19 @@ func TestCopyKeepsBrokerFailures(t *testing.T) {
 	tests := []struct {
 		name        string
 		failure     model.Command
+		repair      []model.Command
 		wantFinding string
 	}{
 		{
 			name:        "silent broker",
 			failure:     model.SetBehavior{Broker: 3, Behavior: model.Silent},
+			repair:      []model.Command{model.HealBroker{Broker: 3}},
 			wantFinding: "broker 3 is not responding to the controller",
 		},
 		{
 			name:        "failed log directory",
 			failure:     model.FailLogDir{Broker: 3},
+			repair:      []model.Command{model.RepairLogDirs{Broker: 3}, model.RestartBroker{Broker: 3}},
 			wantFinding: "log directory on broker 3 has failed",
 		},
 	}
@@ -209,11 +208,7 @@ func TestCopyKeepsBrokerFailures(t *testing.T) {
 			o.waitFor("the deletion to be blocked in the copy", waitsOnlyForBroker3)
 
 			// Repairing the broker finishes the deletion, but only in the copy.
-			o.onCommand(model.HealBroker{Broker: 3})
-			o.onCommand(model.Sequence{Commands: []model.Command{
-				model.RepairLogDirs{Broker: 3},
-				model.RestartBroker{Broker: 3},
-			}})
+			o.onCommand(model.Sequence{Commands: tt.repair})
 			o.waitForText("0 topics")
 			o.pressKeys(keyCompareCopy)
 			o.waitForMatch("is being deleted +does not exist") // orders in the original, and next to it in the copy
@@ -221,17 +216,23 @@ func TestCopyKeepsBrokerFailures(t *testing.T) {
 	}
 }
 
-// Fault 1 holds back broker 2's response to StopReplica. Fault 2 makes a later write of the deletion fail the
-// check of the controller epoch, which deposes the controller.
 func TestCopyKeepsInjectedFaults(t *testing.T) {
-	o, _ := startScenario(t, "held", `brokers 2
-topic orders 1x2
-start:
- wait idle
- fault StopReplica answered by broker 2 held
- fault delete /admin/delete_topics/orders fence fails
- delete topic orders
-`)
+	const (
+		// Fault 1 holds back broker 2's response to StopReplica.
+		holdResponse = "fault StopReplica answered by broker 2 held"
+
+		// Fault 2 deposes the controller: its check of the controller epoch fails as it deletes this znode.
+		deposeController = "fault delete /admin/delete_topics/orders fence fails"
+	)
+	o, _ := startScenario(t, "held", strings.Join([]string{
+		"brokers 2",
+		"topic orders 1x2",
+		"start:",
+		"wait idle",
+		holdResponse,
+		deposeController,
+		"delete topic orders",
+	}, "\n"))
 	o.waitFor("the held response", func() bool { return len(o.frame.Held) == 1 })
 
 	// The first fault holds up the deletion in the copy too.
@@ -246,11 +247,12 @@ start:
 
 	// Without it, the deletion runs into the second fault.
 	o.onCommand(model.ClearFault{ID: 1})
-	o.waitFor("the second fault", func() bool {
-		if o.frame.View.Epoch == 2 {
-			return true // a new controller has already taken over
-		}
-		secondFault := o.frame.Faults[len(o.frame.Faults)-1]
-		return secondFault.Hit == 1
-	})
+	o.waitFor("the second fault", func() bool { return isDeposedByLastFault(o.frame) })
+}
+
+// isDeposedByLastFault reports whether the first controller has run into the last of the injected faults. A frame
+// shows that either as a hit of the fault or, a moment later, as the epoch of the next controller.
+func isDeposedByLastFault(f *model.Frame) bool {
+	hasNewController := f.View.Epoch == 2
+	return hasNewController || f.Faults[len(f.Faults)-1].Hit == 1
 }

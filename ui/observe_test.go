@@ -7,6 +7,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/cluster/source"
 	"kstate/model"
+	"kstate/ui/internal/story"
 	"kstate/zkwatch"
 )
 
@@ -29,7 +30,7 @@ func TestObserverShowsHowWellItFollowsController(t *testing.T) {
 		},
 		{
 			name:  "a deletion seen from its start has an inferred count",
-			frame: withInferredReplicaDeletion(observedBlockedDeletionFrame(), "unclean"),
+			frame: observedBlockedDeletionFrame(withOneReplicaDeletionInferred),
 			page:  "Step",
 			want:  []string{"~ 1 of 2"},
 		},
@@ -71,12 +72,15 @@ func TestObserverShowsHowWellItFollowsController(t *testing.T) {
 	}
 }
 
-// observedBlockedDeletionFrame shows an observer that follows the controller. The topic "unclean", which has
+// observedBlockedTopic is one of the sample cluster's topics. Its name has no meaning here.
+const observedBlockedTopic = "unclean"
+
+// observedBlockedDeletionFrame shows an observer that follows the controller. observedBlockedTopic, which has
 // two replicas, is in the deletion queue and waits for broker 2.
 func observedBlockedDeletionFrame(options ...func(*model.Frame)) *model.Frame {
 	f := observedDeletionFrame()
 	f.Attention = &model.Attention{Deletions: map[string]model.Deletion{
-		"unclean": {Waits: &model.Blockers{Brokers: []int32{2}}},
+		observedBlockedTopic: {Waits: &model.Blockers{Brokers: []int32{2}}},
 	}}
 	for _, apply := range options {
 		apply(f)
@@ -94,19 +98,17 @@ func withNotAnsweringAlert(f *model.Frame) {
 	f.Alert = "NOT ANSWERING for 12 s: controller 1 has not begun to delete orders"
 }
 
-// withInferredReplicaDeletion returns a copy of f in which the observer has inferred that the topic was
-// queued for deletion, and that its first replica was deleted.
-func withInferredReplicaDeletion(f *model.Frame, topic string) *model.Frame {
-	tp := model.TP(topic, 0)
+// withOneReplicaDeletionInferred has the observer infer that the topic was queued for deletion, and that its
+// first replica was deleted.
+func withOneReplicaDeletionInferred(f *model.Frame) {
+	tp := model.TP(observedBlockedTopic, 0)
 	replica := model.Replica{TopicPartition: tp, Broker: f.View.Assignment(tp).Replicas[0]}
 
-	inferred := *f
-	inferred.History = frameAfterSteps(
-		&model.Mark{Topic: topic, Set: model.ToBeDeleted, On: true},
+	f.History = frameAfterSteps(
+		&model.Mark{Topic: tp.Topic, Set: model.ToBeDeleted, On: true},
 		&model.MoveReplica{Replica: replica, From: model.ReplicaDeletionStarted, To: model.ReplicaDeletionSuccessful},
 	).History
-	inferred.View = inferredView(inferred.History, f.View)
-	return &inferred
+	f.View = inferredView(f.History, f.View)
 }
 
 func TestObserverShowsNoCountsWhileLoading(t *testing.T) {
@@ -123,6 +125,31 @@ func TestObserverShowsNoCountsWhileLoading(t *testing.T) {
 // The znodes show the end of a deletion, but none of the states on the way.
 func TestObserverInfersProgressOfDeletion(t *testing.T) {
 	t.Parallel()
+	observeBlockedDeletionOfOrders(t, func(labOperator, observer *operator) {
+		labOperator.submitCommand(model.StartBroker{Broker: 3})
+		observer.waitForText("Last ━  Removed znodes for orders")
+	})
+}
+
+// A census counts the partitions and replicas in each state. Home draws that of the whole cluster, and Step that
+// of the topic being deleted. With only one topic, the two must agree.
+func TestObserverCountsOnlyTopicLikeWholeCluster(t *testing.T) {
+	t.Parallel()
+	observeBlockedDeletionOfOrders(t, func(_, observer *operator) {
+		const allTopics = ""
+		census := func(topic string) story.Census { return observer.following.Census(observer.frame, topic) }
+		want := census(allTopics)
+		want.Deleting = true // not a count: a topic's census also says that the topic is being deleted
+
+		if got := census("orders"); got != want {
+			t.Errorf("got counts %+v for orders, want those of the whole cluster, %+v", got, want)
+		}
+	})
+}
+
+// observeBlockedDeletionOfOrders deletes orders in a lab, and calls use once an observer has inferred the
+// deletion of the six replicas on live brokers.
+func observeBlockedDeletionOfOrders(t *testing.T, use func(labOperator, observer *operator)) {
 	// The only topic, orders, has nine replicas. Three of them are on broker 3, which is down.
 	labOperator, l := startScenario(t, "live", deadBrokerScenario)
 
@@ -137,24 +164,9 @@ func TestObserverInfersProgressOfDeletion(t *testing.T) {
 		observer.openPage("Step")
 		observer.waitForText("6 of 9")
 		observer.waitForText("~ 6 replicas → DeletionStarted")
-		checkOrdersIsCountedLikeWholeCluster(t, observer.screen)
 
-		labOperator.submitCommand(model.StartBroker{Broker: 3})
-		observer.waitForText("Last ━  Removed znodes for orders")
+		use(labOperator, observer)
 	})
-}
-
-// checkOrdersIsCountedLikeWholeCluster compares two censuses, which count the partitions and replicas in each
-// state. Home draws the census of the whole cluster, and Step that of the topic being deleted.
-func checkOrdersIsCountedLikeWholeCluster(t *testing.T, s *screen) {
-	t.Helper()
-	const allTopics = ""
-	want := s.following.Census(s.frame, allTopics)
-	want.Deleting = true // the only difference: a topic's census also says that the topic is being deleted
-
-	if got := s.following.Census(s.frame, "orders"); got != want {
-		t.Errorf("got counts %+v for orders, want those of the whole cluster, %+v", got, want)
-	}
 }
 
 // In admin mode, frames may have no history of steps. The topic's disappearance must be enough.
@@ -165,7 +177,7 @@ func TestDeletionIsReportedEvenWithoutInferredSteps(t *testing.T) {
 		return &model.Frame{Mode: model.AdminMode, View: f.View, Connection: f.Connection}
 	}
 	s := newStepViewScreen(withoutHistory(cluster.frame()), 80, 24)
-	s.following.AwaitDeletion(s.frame, "clicks") // as when the operator confirms the deletion
+	s.following.AwaitDeletion(s.frame, "clicks") // the Step view tracks it, as after the operator's confirmation
 
 	s.setFrame(withoutHistory(cluster.deleteTopic("clicks").frameWhenIdle()))
 

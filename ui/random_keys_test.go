@@ -16,8 +16,18 @@ import (
 // then the logs. No sequence of keys may do that unless the screen has warned of the loss, the warning
 // was there long enough to be read, and the operator then pressed the one key that agrees to it.
 //
-// A randomTypist presses keys on a controlRig, at any pace and on a screen that may be out of date.
-// This file has the oracles, and random_keys_typist_test.go chooses the keys and their timing.
+// A randomTypist presses keys on a controlRig, at any pace and on a screen that may be out of date. After each
+// key, the oracles in this file check five rules:
+//
+//  1. Logs are deleted only with consent.
+//  2. Offsets are erased only with consent.
+//  3. A key for stepping doesn't switch to the Step view.
+//  4. A key for continuing doesn't advance a paused deletion without a question.
+//  5. A typed word doesn't quit kstate.
+//
+// A key consents to a loss if the warning of it has been visible for 700 ms, and the key is the right arrow in
+// Step or ctrl+y in a dialog. random_keys_consent_test.go reads such warnings off the screen, and
+// random_keys_typist_test.go chooses the keys and their timing.
 func TestRandomKeysEraseOnlyWhatScreenAnnounced(t *testing.T) {
 	t.Parallel()
 	seeds := rounds.Tiered(12, 60, 600) // in a normal run, a thorough run and a sweep
@@ -28,7 +38,7 @@ func TestRandomKeysEraseOnlyWhatScreenAnnounced(t *testing.T) {
 	}
 }
 
-// A keyViolation is something that keys must not cause.
+// A keyViolation is the breach of one of the five rules, in the same order.
 type keyViolation string
 
 const (
@@ -48,10 +58,10 @@ type randomTypist struct {
 	random *rand.Rand
 	bug    plantedBug // may be nil
 
-	// What the operator last saw.
-	terminal     string
-	warning      lossWarning
-	warningSince time.Time
+	// What the operator last saw, as noted by lookAtScreen.
+	terminal     string      // the text on the screen
+	warning      lossWarning // the loss that it warns of, and the key that agrees to it
+	warningSince time.Time   // when that warning appeared
 
 	consent lossConsent
 
@@ -114,7 +124,7 @@ func (o *randomTypist) pressAndCheck(key string) {
 	quits := o.typeKey(key)
 
 	o.checkErasedData()
-	o.checkHeldDeletionStays(key, before)
+	o.checkPausedDeletionStays(key, before)
 	o.checkQuitIsDeliberate(quits, before)
 	o.checkStepKeyKeepsView(key, before)
 }
@@ -152,7 +162,8 @@ func (o *randomTypist) stateBeforeKey() typistState {
 	}
 }
 
-// holdsSteppedDeletion reports whether the operator's deletion has neither finished nor been abandoned.
+// holdsSteppedDeletion reports whether the deletion that the operator steps through is still under way: it has
+// neither finished nor been abandoned.
 func holdsSteppedDeletion(controller model.Frame) bool { return controller.Stepped != nil }
 
 // checkErasedData checks that nothing has been erased without the operator's consent.
@@ -166,13 +177,14 @@ func (o *randomTypist) checkErasedData() {
 	}
 }
 
+// These keys step or continue, in kstate or in programs that the operator may be used to.
 var (
-	keysThatStep     = []string{"right", "l", "s"}
-	keysThatContinue = []string{"space", "c", "n"}
+	keysThatStep     = []string{keyStep, keyStepVimStyle, keyStepByLetter}
+	keysThatContinue = []string{keyPauseOrResume, keyResume, keyNextProblem}
 )
 
-// checkHeldDeletionStays checks that a key for continuing has not by itself advanced a paused deletion.
-func (o *randomTypist) checkHeldDeletionStays(key string, before typistState) {
+// checkPausedDeletionStays checks that a key for continuing has not by itself advanced a paused deletion.
+func (o *randomTypist) checkPausedDeletionStays(key string, before typistState) {
 	wasPausedInDeletion := before.controller.Run == model.Paused && holdsSteppedDeletion(before.controller)
 	if !wasPausedInDeletion || !slices.Contains(keysThatContinue, key) {
 		return
