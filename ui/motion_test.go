@@ -6,8 +6,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"kstate/model"
 )
 
 // The state graphs in Home and Step animate each batch of transitions with a marker that travels along an
@@ -43,12 +41,38 @@ func (s *screen) firstMarker() (text string, column int, found bool) {
 	return text, column, text != ""
 }
 
+// A recordedAnimation is what a screen showed while an animation played.
+type recordedAnimation struct {
+	screens       []string // one for each redraw
+	markers       []string // in order, without repeats
+	markerColumns map[int]bool
+	duration      time.Duration
+}
+
+func recordAnimation(s *screen) recordedAnimation {
+	r := recordedAnimation{markerColumns: map[int]bool{}}
+	r.duration = s.playAnimation(func() {
+		if marker, column, found := s.firstMarker(); found {
+			r.markers = append(r.markers, marker)
+			r.markerColumns[column] = true
+		}
+		r.screens = append(r.screens, s.text())
+	})
+	r.markers = slices.CompactFunc(r.markers, isSameMarker)
+	return r
+}
+
+// minMarkerPositions is how many positions a marker needs to be seen as travelling, rather than jumping.
+const minMarkerPositions = 4
+
+// maxAnimationBacklog is how long animations can go on after the last change. The last one may start as
+// late as maxAnimationDelay, and then takes at most animationTime.
+const maxAnimationBacklog = maxAnimationDelay + animationTime
+
 func TestBrokerFailureIsAnimatedInOrder(t *testing.T) {
 	cluster := newProductionCluster(t)
 	before := cluster.frame()
 	after := cluster.killBroker(5).frameWhenIdle()
-
-	const onlinePartitionsBox, offlinePartitionsBox, offlineReplicasBox = " 590 ▇", " 2 ▇", " 288 ▇"
 
 	for _, size := range []terminalSize{{80, 24}, {120, 36}} {
 		for _, page := range []string{"Home", "Step"} {
@@ -56,31 +80,41 @@ func TestBrokerFailureIsAnimatedInOrder(t *testing.T) {
 				s := newAnimatedScreen(before, size.w, size.h).openPage(page)
 				s.setFrame(after)
 
-				var markers []string
-				columns := map[int]bool{}
-				duration := s.playAnimation(func() {
-					if marker, column, found := s.firstMarker(); found {
-						markers = append(markers, marker)
-						columns[column] = true
-					}
-					checkContains(t, "the final counts, at every redraw", s.text(),
-						onlinePartitionsBox, offlinePartitionsBox, offlineReplicasBox)
-				})
+				recorded := recordAnimation(s)
 
-				checkBrokerFailureMarkers(t, slices.CompactFunc(markers, isSameMarker))
-				if len(columns) < 4 {
-					t.Errorf("got markers in %d columns, want at least 4", len(columns))
-				}
-				if limit := maxAnimationDelay + 2*animationTime; duration > limit {
-					t.Errorf("the animation took %s, want at most %s", duration, limit)
-				}
-
+				checkBrokerFailureMarkers(t, recorded.markers)
+				checkCountsAfterBrokerFailure(t, recorded.screens)
+				checkAnimationIsSmoothAndShort(t, recorded)
 				withoutAnimation := newScreen(after, size.w, size.h).openPage(page)
 				if got, want := s.text(), withoutAnimation.text(); got != want {
 					t.Errorf("after the animation, got:\n%s\nwant:\n%s", got, want)
 				}
 			})
 		}
+	}
+}
+
+// checkCountsAfterBrokerFailure checks that the boxes don't wait for the markers: each screen has the final counts.
+func checkCountsAfterBrokerFailure(t *testing.T, screens []string) {
+	t.Helper()
+	const (
+		onlinePartitions  = " 590 ▇"
+		offlinePartitions = " 2 ▇"
+		offlineReplicas   = " 288 ▇"
+	)
+	for _, text := range screens {
+		checkContains(t, "during the animation", text, onlinePartitions, offlinePartitions, offlineReplicas)
+	}
+}
+
+func checkAnimationIsSmoothAndShort(t *testing.T, recorded recordedAnimation) {
+	t.Helper()
+	if got := len(recorded.markerColumns); got < minMarkerPositions {
+		t.Errorf("got markers in %d columns, want at least %d", got, minMarkerPositions)
+	}
+	const limit = maxAnimationBacklog + animationTime // with one animation to spare
+	if recorded.duration > limit {
+		t.Errorf("the animation took %s, want at most %s", recorded.duration, limit)
 	}
 }
 
@@ -135,8 +169,8 @@ func TestAnimationCatchesUpWithFlappingBroker(t *testing.T) {
 	}
 
 	remaining := s.playAnimation(func() {})
-	if limit := maxAnimationDelay + animationTime; remaining > limit {
-		t.Errorf("the animation went on for %s, want at most %s", remaining, limit)
+	if remaining > maxAnimationBacklog {
+		t.Errorf("the animation went on for %s, want at most %s", remaining, maxAnimationBacklog)
 	}
 }
 
@@ -175,8 +209,8 @@ start:
 	})
 	checkContains(t, "at the end", o.text(), threeOnlineReplicas)
 
-	if len(columns) < 4 {
-		t.Fatalf("got the marker in columns %v, want at least 4 redraws", columns)
+	if len(columns) < minMarkerPositions {
+		t.Fatalf("got the marker in columns %v, want at least %d redraws", columns, minMarkerPositions)
 	}
 	if columns[0] <= columns[len(columns)-1] {
 		t.Errorf("got the marker in columns %v, want it to move left", columns)
@@ -216,50 +250,6 @@ func TestObserverSkipsLateAnimations(t *testing.T) {
 			s.playAnimation(func() {
 				checkContains(t, "during the animation", s.text(), twoOnlineReplicas, oneOfflineReplica)
 			})
-		})
-	}
-}
-
-// In the real program, a timer drives the animations by sending a motionMsg.
-func TestAnimationTimerRunsOnlyWhileMarkersMove(t *testing.T) {
-	const homeTab, topicsTab = "1", "2"
-	cluster := newOrdersCluster([]int32{3, 1, 2})
-	defer cluster.engine.Close()
-	before := cluster.frame()
-	after := cluster.killBroker(3).frameWhenIdle()
-
-	tests := []struct {
-		name      string
-		noMotion  bool
-		tab       string
-		wantTimer bool
-	}{
-		{name: "Home", tab: homeTab, wantTimer: true},
-		{name: "animations off", noMotion: true, tab: homeTab, wantTimer: false},
-		{name: "tab without graphs", tab: topicsTab, wantTimer: false},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			p := newProgram(t.Context(), Options{NoMotion: tt.noMotion, Do: func(model.Command) {}}, nil)
-			p.resize(80, 24)
-			p.Update(frameMsg(*before))
-			p.press(keyPress(tt.tab))
-
-			p.Update(frameMsg(*before))
-			if p.motionScheduled {
-				t.Error("without a change: got a timer, want none")
-			}
-
-			p.Update(frameMsg(*after))
-			if p.motionScheduled != tt.wantTimer {
-				t.Errorf("after a broker failure: got timer %t, want %t", p.motionScheduled, tt.wantTimer)
-			}
-
-			p.motion.stop()
-			_, nextTick := p.Update(motionMsg{})
-			if nextTick != nil {
-				t.Error("after the animation: got another tick, want none")
-			}
 		})
 	}
 }

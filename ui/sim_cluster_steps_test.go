@@ -56,8 +56,11 @@ func (s *simCluster) runUntilIdle() {
 
 // runUntilLeaderChosen takes steps until the controller has decided an election, but not yet acted on it.
 func (s *simCluster) runUntilLeaderChosen() *simCluster {
+	// The controller decides for each partition in a step of its own. Go to the first of these decisions.
 	s.runUntil(isStepOfType[*model.Elect])
-	s.runUntil(changesSomething) // past the decisions for the other partitions of the same election
+
+	// Take them all, and stop before the first step that acts on them.
+	s.runUntil(changesSomething)
 	return s
 }
 
@@ -113,12 +116,7 @@ func (s *simCluster) frameWhenIdle() *model.Frame {
 // the frame is paused and has a forecast.
 func (s *simCluster) frame() *model.Frame {
 	f := s.frameWithoutFindings()
-	for _, id := range f.Cluster().LiveOrShuttingDown() {
-		if int(id) > len(sampleBrokers()) { // labFrame has channels only to the sample brokers
-			f.Channels = append(f.Channels, model.Channel{Broker: id, Connected: true})
-		}
-	}
-
+	addChannelsToExtraBrokers(f)
 	f.Attention = s.updateFindings(f)
 	if f.At != nil {
 		f.Forecast = s.forecast(*f)
@@ -126,11 +124,24 @@ func (s *simCluster) frame() *model.Frame {
 	return f
 }
 
+// addChannelsToExtraBrokers connects the controller to the live brokers that labFrame doesn't know. That has
+// channels only to the sample brokers, which are numbered from 1.
+func addChannelsToExtraBrokers(f *model.Frame) {
+	lastSampleBroker := int32(len(sampleBrokers()))
+	for _, id := range f.Cluster().LiveOrShuttingDown() {
+		if id > lastSampleBroker {
+			f.Channels = append(f.Channels, model.Channel{Broker: id, Connected: true})
+		}
+	}
+}
+
 // updateFindings has the monitor look for problems in the znodes and in f, and returns its findings.
 func (s *simCluster) updateFindings(f *model.Frame) *model.Attention {
-	newFindings := s.monitor.Check(state.SnapshotOf(s.Store.Znodes(), s.settings), f)
-	if newFindings != nil {
-		s.findings = s.monitor.Try() // adds the remedies, which it tests on a copy of the cluster
+	snapshot := state.SnapshotOf(s.Store.Znodes(), s.settings)
+	findingsChanged := s.monitor.Check(snapshot, f) != nil
+	if findingsChanged {
+		// Try returns the new findings with their remedies, which it tries out on a copy of the cluster.
+		s.findings = s.monitor.Try()
 	}
 	return s.findings
 }
@@ -152,9 +163,10 @@ func (s *simCluster) frameWithoutFindings() *model.Frame {
 	return f
 }
 
-// forecast predicts the phase before which f is paused. It uses the recorder's history, from which the
-// controller can be rerun.
-func (s *simCluster) forecast(f model.Frame) *model.Forecast {
-	f.History = s.recorder.history.Snapshot()
-	return debugger.Forecast(&f, model.EffectGrain, new(s.Store.Znodes()))
+// forecast predicts the phase before which a frame is paused. The frame's own history has only steps, so the
+// forecast is made from a copy with the recorder's history, from which the controller can be rerun.
+func (s *simCluster) forecast(shown model.Frame) *model.Forecast {
+	rerunnable := shown
+	rerunnable.History = s.recorder.history.Snapshot()
+	return debugger.Forecast(&rerunnable, model.EffectGrain, new(s.Store.Znodes()))
 }

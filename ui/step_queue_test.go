@@ -110,27 +110,28 @@ func TestSecondKeyWaitsForNextFrameOnlyInLab(t *testing.T) {
 	}
 }
 
-// Waiting keys are dropped once the controller has been idle for keyWaitMillis. It takes two frames to measure
-// that time: one starts the clock, and the next finds it expired.
+// Waiting keys are dropped once the controller has been idle for keyWaitMillis. The time that a broker takes
+// to respond doesn't count.
 func TestWaitingKeyOutlastsSlowBrokerButNotIdleController(t *testing.T) {
+	// The controller's positions, which grow as it takes steps.
+	const start, afterFirstStep, afterResponse, afterSecondStep = 1, 2, 3, 4
+
 	// The first arrow takes a step, and two have to wait.
-	s := newStepViewScreen(frameWithStepReady(1), 80, 24)
+	s := newStepViewScreen(frameWithStepReady(start), 80, 24)
 	s.pressRepeatedly(keyStep, 3)
 
-	// While a broker owes a response, the clock doesn't run. The response gives the second arrow a step to take.
-	showAfterLongDelay(s, frameAwaitingBroker(2))
-	showAfterLongDelay(s, frameAwaitingBroker(2)) // would drop the keys if the clock ran
-	showAfterLongDelay(s, frameWithNothingToStep(2))
-	showAfterLongDelay(s, frameWithStepReady(3))
+	// A broker is slow. Its response gives the second arrow a step to take.
+	showForLongTime(s, frameAwaitingBroker(afterFirstStep))
+	showAfterLongDelay(s, frameWithNothingToStep(afterFirstStep))
+	showAfterLongDelay(s, frameWithStepReady(afterResponse))
 	if len(s.commands) != 2 {
 		t.Fatalf("after the response: got commands %v, want two steps", s.commands)
 	}
 
 	// The controller stays idle, so the third arrow expires, and doesn't step a later event.
-	showAfterLongDelay(s, frameWithNothingToStep(4)) // starts the clock
-	showAfterLongDelay(s, frameWithNothingToStep(4)) // drops the key
+	showForLongTime(s, frameWithNothingToStep(afterSecondStep))
 	checkContains(t, "while idle", s.text(), "nothing to step")
-	showAfterLongDelay(s, frameWithStepReady(4))
+	showAfterLongDelay(s, frameWithStepReady(afterSecondStep))
 	if len(s.commands) != 2 {
 		t.Errorf("after a new event: got commands %v, want still two steps", s.commands)
 	}
@@ -140,6 +141,14 @@ func TestWaitingKeyOutlastsSlowBrokerButNotIdleController(t *testing.T) {
 func showAfterLongDelay(s *screen, f *model.Frame) {
 	f.Now = s.frame.Now + 2*keyWaitMillis
 	s.setFrame(f)
+}
+
+// showForLongTime makes the state in f last well over keyWaitMillis. The dashboard tells the time from its
+// frames, so that takes two of them.
+func showForLongTime(s *screen, f *model.Frame) {
+	later := *f
+	showAfterLongDelay(s, f)
+	showAfterLongDelay(s, &later)
 }
 
 // frameWithNothingToStep shows an idle lab that is paused at the given position.
@@ -159,7 +168,7 @@ func frameAwaitingBroker(position uint64) *model.Frame {
 
 func frameWithStepReady(position uint64) *model.Frame {
 	f := frameWithNothingToStep(position)
-	f.At = &model.Log{}
+	f.At = &model.Log{} // any step will do, and logging a line is the simplest
 	return f
 }
 
@@ -184,23 +193,14 @@ func TestBurstOfArrowsLosesNoStep(t *testing.T) {
 
 // When the operator steps through a request, the dashboard skips ahead to its first effect.
 func TestFastForwardSkipsOnlyReadsInPresent(t *testing.T) {
-	read := &model.Call{Ops: []model.Op{{Kind: model.OpGet, Path: "/controller"}}}
-	beforeRead := func(f *model.Frame) {
-		f.Run = model.Paused
-		f.At = read
-	}
-	pastRead := frameInMode(model.ControlMode, beforeRead, inHistory)
-	pastRead.History = frameAfterSteps(read, read).History // inHistory shows the moment between the two
-	beforeWrite := inspectedFrame()                        // paused before a call that sets one znode and deletes another
-
 	tests := []struct {
 		name  string
 		frame *model.Frame
 		want  stepDecision
 	}{
-		{"a read", frameInMode(model.ControlMode, beforeRead), fastForward},
-		{"a read in the past", pastRead, keepWaiting},
-		{"a write", beforeWrite, keepWaiting},
+		{"a read", frameBeforeRead(), fastForward},
+		{"a read in the past", frameBeforePastRead(), keepWaiting},
+		{"a write", inspectedFrame(), keepWaiting}, // that frame is paused before a call that sets a znode
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -211,4 +211,21 @@ func TestFastForwardSkipsOnlyReadsInPresent(t *testing.T) {
 			}
 		})
 	}
+}
+
+// frameBeforeRead shows a real controller that is paused before it reads a znode.
+func frameBeforeRead() *model.Frame {
+	f := frameInMode(model.ControlMode)
+	f.Run = model.Paused
+	f.At = &model.Call{Ops: []model.Op{{Kind: model.OpGet, Path: "/controller"}}}
+	return f
+}
+
+// frameBeforePastRead shows the past moment between two reads.
+func frameBeforePastRead() *model.Frame {
+	f := frameBeforeRead()
+	read := f.At
+	inHistory(f) // goes to just after the history's first record
+	f.History = frameAfterSteps(read, read).History
+	return f
 }

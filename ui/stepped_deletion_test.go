@@ -13,10 +13,11 @@ import (
 
 // In control mode, the operator can step through the deletion of a real topic. Before the step that
 // erases its logs, the screen warns "NO WAY BACK". These tests check that only a deliberate key takes that
-// step, and that the screen says when the deletion will be abandoned instead.
+// step. stepped_deletion_abandon_test.go covers giving the deletion up instead.
 //
 // Most tests start from noWayBackFrame. It is paused before that step in the deletion of orders, and the
-// pause times out in 120 s. A warning must be on the screen for minReadingTime before a key counts.
+// pause times out in 120 s. A warning must be on the screen for minReadingTime before a key counts, and
+// a key that comes too early restarts that time.
 
 // hasLetControllerRun reports whether s has sent a command that steps or resumes the controller.
 func (s *screen) hasLetControllerRun() bool { return slices.ContainsFunc(s.commands, story.LetsRun) }
@@ -58,6 +59,7 @@ func TestNoWayBackIgnoresHeldKey(t *testing.T) {
 		s := newStepViewScreen(f, 80, 24)
 		s.draw() // the reading time starts
 
+		// Each press comes just too early, and restarts the time.
 		for range 5 {
 			time.Sleep(minReadingTime - time.Millisecond)
 			s.pressKeys(keyStep)
@@ -106,6 +108,7 @@ func TestNoWayBackIgnoresKeyJustAfterNewFrame(t *testing.T) {
 // Space pauses a playback of the history. If the playback has just reached the present, the same key
 // would finish the deletion.
 func TestSpaceMeantForEndedPlaybackDeletesNothing(t *testing.T) {
+	const longAfter = 10 * time.Second // far beyond minReadingTime, so no key is ignored for coming early
 	present := noWayBackFrame()
 
 	synctest.Test(t, func(t *testing.T) {
@@ -113,11 +116,11 @@ func TestSpaceMeantForEndedPlaybackDeletesNothing(t *testing.T) {
 		s.setFrame(present)
 
 		// However late it comes, the first space is taken to be for the playback.
-		time.Sleep(10 * time.Second)
+		time.Sleep(longAfter)
 		s.pressKeys(keyPauseOrResume)
 		checkScreenHasNoDialog(t, "after the first space", s)
 
-		time.Sleep(10 * time.Second)
+		time.Sleep(longAfter)
 		s.pressKeys(keyPauseOrResume)
 		if s.dialogs.len() == 0 {
 			t.Errorf("after the second space: got no dialog, want a question:\n%s", s.text())
@@ -132,8 +135,9 @@ func TestSpaceMeantForEndedPlaybackDeletesNothing(t *testing.T) {
 // playbackOfLastRecord returns the frame that a playback of the history shows just before it reaches present.
 func playbackOfLastRecord(present *model.Frame) *model.Frame {
 	playback := *present
-	playback.Run = model.Running
-	playback.Past = &model.Past{Record: present.History.End() - 1, Present: present}
+	lastRecord := present.History.End() - 1
+	playback.Past = &model.Past{Record: lastRecord, Present: present}
+	playback.Run = model.Running // in the past, this means that the history is playing
 	return &playback
 }
 
@@ -172,59 +176,5 @@ func TestDeletionPlanOffersSteppingDuringPause(t *testing.T) {
 
 func TestFooterSaysWhatSpaceDoesToSteppedDeletion(t *testing.T) {
 	s := newStepViewScreen(noWayBackFrame(), 80, 24)
-	checkContains(t, "before a valid step", s.text(), "space delete topic", "Q abandon")
-}
-
-func TestQuitWarnsThatItAbandonsSteppedDeletion(t *testing.T) {
-	s := newScreen(noWayBackFrame(), 80, 24).pressKeys(keyQuit)
-	checkContains(t, "after q", s.text(), "First it will abandon the deletion of orders")
-}
-
-// Q abandons the operator's deletion. Here the controller is paused in another client's request, which
-// is abandoned too only if the operator presses tab.
-func TestAbandonIncludesClientRequestOnlyAfterTab(t *testing.T) {
-	f := noWayBackFrame()
-	f.ContinuesAt = 0 // the pause has no timeout
-	f.Request = &model.HeldRequest{What: "the reassignment of clicks-0"}
-
-	s := newScreen(f, 80, 24).pressKeys(keyAbandon, "tab")
-
-	// The dialog asks for a preview of each choice. Dropping the step always abandons the operator's deletion.
-	// Abandon adds the client's request, and Prevent keeps the controller from repeating it.
-	onlyDeletion := model.PreviewDrop{Position: f.Position}
-	alsoClientRequest := model.PreviewDrop{Position: f.Position, Abandon: true, Prevent: true}
-	checkScreenSent(t, "after Q and tab", s, onlyDeletion, alsoClientRequest)
-}
-
-func TestAbandoningIsNotPromisedWithoutZooKeeper(t *testing.T) {
-	f := noWayBackFrame()
-	f.Connection.Connected = false
-
-	s := newStepViewScreen(f, 200, 50)
-	checkContains(t, "Step", s.text(),
-		"cannot abandon the deletion of orders", "/admin/delete_topics/orders", "will try to abandon")
-
-	s.pressKeys(keyQuit)
-	checkOmits(t, "after q", s.text(), "it will abandon")
-}
-
-func TestNoticeOfAbandonedDeletionStaysUntilSeen(t *testing.T) {
-	const message = "The deletion of orders is abandoned"
-
-	// The pause has just timed out, which has abandoned the deletion.
-	f := labFrame()
-	f.ContinuedAt = f.Now
-	f.Dropped = &model.Notice{At: f.Now, Level: model.Warn, Text: message}
-
-	// After dropReadingMillis, any key dismisses the notice. But all that time, the help has covered it.
-	s := newStepViewScreen(f, 80, 24).pressKeys(keyHelp)
-	later := *f
-	later.Now += dropReadingMillis
-	s.setFrame(&later)
-
-	s.pressKeys("esc")
-	checkContains(t, "after closing the help", s.text(), message)
-
-	s.pressKeys("down")
-	checkOmits(t, "after another key", s.text(), message)
+	checkContains(t, "the footer", s.text(), "space delete topic", "Q abandon")
 }

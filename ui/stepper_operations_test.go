@@ -8,8 +8,11 @@ import (
 )
 
 // This file has the operations that a randomStepper (see stepper_rig_test.go) starts in its paused lab of four
-// brokers. Some commands are submitted like the dashboard's, and some are executed directly with tryCommand.
-// Either way, the controller then has steps for the test to take, unless the command is refused.
+// brokers. The controller then has steps for the test to take, unless the command is refused.
+//
+// startRandomOperation chooses an operation, and startOperation is for a command that the test has chosen. A command
+// takes one of two routes. submitCommand is the dashboard's, and returns before the command has run. tryCommand
+// waits for that. Both put it into the same queue, and neither waits for the controller.
 
 // A stepperOperation is a kind of change to the cluster.
 type stepperOperation int
@@ -62,7 +65,7 @@ func (s *randomStepper) startRandomOperation(round int) {
 	anyTopic := func() string { return pickOne(s.random, topics) }
 	anyTopicScope := func() model.Scope { return model.Scope{Subject: words.TopicSubject(anyTopic())} }
 	broker := s.random.Int32N(randomScenarioBrokers) + 1
-	brokerAndNext := []int32{broker, broker%randomScenarioBrokers + 1}
+	brokerAndNext := []int32{broker, nextScenarioBroker(broker)}
 	lastNotice := s.frame.Notices.Seq()
 
 	switch s.pickOperation(broker, topics) {
@@ -91,8 +94,17 @@ func (s *randomStepper) startRandomOperation(round int) {
 	})
 }
 
-// startOperation sends a command, and waits until the controller has a step to take. For an election,
-// a notice is enough, because it may be rejected.
+// nextScenarioBroker returns the ID after the given one. After the last broker comes the first.
+func nextScenarioBroker(id int32) int32 {
+	if id == randomScenarioBrokers {
+		return 1
+	}
+	return id + 1
+}
+
+// startOperation sends a command that the test has chosen, and waits until the controller has a step to take.
+// Unlike a random command, it is expected to apply, so a notice isn't enough. The exception is an election, which
+// may be rejected.
 func (s *randomStepper) startOperation(command model.Command) {
 	lastNotice := s.frame.Notices.Seq()
 	if kill, ok := command.(model.KillBroker); ok {

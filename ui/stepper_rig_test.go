@@ -29,13 +29,20 @@ type randomStepper struct {
 	lab    *app.Lab
 	random *rand.Rand
 
-	// The state of those oracles. Only the announcements_*_test.go files use it.
-	received       *receivedRequests
+	stepperOracleState
+	stepperOracleHooks
+}
+
+// stepperOracleState is what the oracles in the announcements_*_test.go files remember between steps.
+type stepperOracleState struct {
+	received       *receivedRequests         // what the brokers got from the controller
 	panePositions  map[stepLayout]string     // where the panes were first seen
 	firstGraphs    map[string][]graphCapture // the current operation's first graphs, by what they are about
 	operationStart int                       // the index of its first record in the history
+}
 
-	// These are set only by tests of the oracles themselves.
+// stepperOracleHooks are set only by tests of the oracles themselves.
+type stepperOracleHooks struct {
 	alwaysRejectWrite bool                 // reject one write of each election or transition
 	onStep            func(takenStep)      // is called after each step of stepAndCheck
 	onViolation       func(message string) // is called instead of failing the test
@@ -47,7 +54,9 @@ func startStepper(t *testing.T, name, scenario string, random *rand.Rand) *rando
 	received := &receivedRequests{}
 	o, l := startScenarioWith(t, lab.Options{OnBrokerEvent: received.record}, name, scenario)
 	o.resize(200, 40)
-	return &randomStepper{operator: o, lab: l, random: random, received: received}
+	s := &randomStepper{operator: o, lab: l, random: random}
+	s.received = received
+	return s
 }
 
 // stepperRandom returns the source of a stepper's choices for a seed.
@@ -59,10 +68,11 @@ func stepperRandom(seed uint64) *rand.Rand {
 // violationf reports what an oracle has found.
 func (s *randomStepper) violationf(format string, args ...any) {
 	s.t.Helper()
-	if s.onViolation == nil {
+	if s.onViolation != nil {
+		s.onViolation(fmt.Sprintf(format, args...))
+	} else {
 		s.t.Fatalf(format, args...)
 	}
-	s.onViolation(fmt.Sprintf(format, args...))
 }
 
 // killBroker kills a broker and expires its ZooKeeper session at once.
@@ -81,7 +91,7 @@ func (s *randomStepper) tryCommand(command model.Command) {
 // setStepSize chooses how far a step goes, and waits for a forecast of that size. A forecast is the
 // prediction of the next step. It must be recent enough to know which brokers are registered.
 func (s *randomStepper) setStepSize(size model.Grain) {
-	s.adoptStepSize(size)
+	s.adoptStepSize(size) // sets it in the dashboard without a key, which requests a new forecast
 	s.waitFor("the forecast", func() bool {
 		forecast := s.frame.Forecast
 		return forecast != nil && forecast.Step.Grain == size && !s.brokersChangedSince(forecast)
@@ -91,8 +101,8 @@ func (s *randomStepper) setStepSize(size model.Grain) {
 
 // brokersChangedSince reports whether a broker may have registered or left since a forecast was made.
 func (s *randomStepper) brokersChangedSince(forecast *model.Forecast) bool {
-	start := forecast.Records[0].Before
-	if start == nil { // the forecast was made without znodes
+	start := forecast.Records[0].Before // the state from which the first step was predicted
+	if start == nil {                   // the forecast was made without znodes
 		return true
 	}
 	then, _ := znodes.Of(start)
@@ -112,6 +122,7 @@ func (s *randomStepper) store() *server.Store { return s.lab.Cluster().Store() }
 
 // labBroker returns one of the lab's simulated brokers.
 func (s *randomStepper) labBroker(id int32) *broker.Broker {
-	brokers := s.lab.Cluster().Cluster()
+	labCluster := s.lab.Cluster() // ZooKeeper and the brokers
+	brokers := labCluster.Cluster()
 	return brokers.Broker(id)
 }
