@@ -10,40 +10,42 @@ import (
 // These tests set breakpoints in a running lab, in which orders has three partitions and broker 3 is down.
 // The dialog for a new breakpoint suggests one for whatever is selected on the screen.
 
+// The keys in the list of breakpoints.
+const (
+	keyToggleBreakpointInList = "enter"
+	keyEditBreakpointInList   = "e"
+	keyRemoveBreakpointInList = "d"
+)
+
+const edgeToNewPartitionCondition = "from=NonExistentPartition state=NewPartition"
+
 func TestBreakpointsOnEdgeAndFindingStopController(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "stops", deadBrokerScenario)
 
-	// Creating a topic hits a breakpoint on the state graph's edge to NewPartition.
-	selectEdgeToNewPartition(o)
-	o.pressKeys(keyBreakpoints)
-	o.waitForText("from=NonExistentPartition state=NewPartition")
-	acceptSuggestedBreakpoint(o)
+	// Creating a topic hits breakpoint 1, which is on an edge of the state graph.
+	addBreakpointOnEdgeToNewPartition(o)
 	createTopicWithFourPartitions(o, "late")
-	o.waitForNextRecord("PAUSED", "late-0")
+	o.waitForNextRecord("PAUSED", "move partition late-0 NonExistentPartition -> NewPartition")
 	waitInMessagesFor(o, "stopped at breakpoint 1")
-	o.pressKeys("esc")
+	o.pressKeys("esc") // deselects the edge
 
-	// Turn that breakpoint off.
+	// Its row in the list has its number, whether it is on, its condition and its hits. Turn it off.
 	selectNewestBreakpoint(o)
-	o.waitForInOrder("1 on ", "1 hit")
-	o.pressKeys("enter")
+	o.waitForInOrder(rowWithCells("1 on", edgeToNewPartitionCondition, "1 hit"))
+	o.pressKeys(keyToggleBreakpointInList)
 	o.waitForText("1 off")
 
-	// The dead broker blocks the deletion of orders, which hits a breakpoint on that finding.
-	const keyEditCondition = "e"
-	o.pressKeys(keyFirstRow, keyEditCondition).typeText("finding:deletion-blocked topic=orders").pressKeys("enter")
-	o.waitForText(oneBreakpointBadge)
+	// The dead broker blocks the deletion of orders, which hits breakpoint 2, on that finding.
+	addBreakpointInOpenList(o, "finding:deletion-blocked topic=orders")
 	o.resumeController()
 	o.deleteTopicInLab("orders")
 	o.waitForText("PAUSED")
 	waitInMessagesFor(o, "stopped at breakpoint 2")
 
-	// Delete the second breakpoint.
-	const keyDeleteBreakpoint = "d"
 	selectNewestBreakpoint(o)
-	o.pressKeys(keyDeleteBreakpoint)
-	o.waitFor("one breakpoint", func() bool { return len(o.frame.Breakpoints) == 1 })
+	o.pressKeys(keyRemoveBreakpointInList)
+	o.waitFor("only breakpoint 1 to be left", func() bool { return len(o.frame.Breakpoints) == 1 })
 }
 
 // An observer can't pause the controller, so a breakpoint stops only its screen, in the past.
@@ -68,10 +70,25 @@ func TestObserverScreenStopsAtBreakpoint(t *testing.T) {
 	})
 }
 
-// selectEdgeToNewPartition zooms in on the Step view's graphs, moves down to the state NonExistentPartition and
-// on to its edge, and zooms out again.
-func selectEdgeToNewPartition(o *operator) {
-	o.openPage("Step").pressKeys(keyZoom, "down", "down", keyZoom)
+// addBreakpointOnEdgeToNewPartition selects that edge in the Step view, and accepts the breakpoint suggested for it.
+func addBreakpointOnEdgeToNewPartition(o *operator) {
+	o.t.Helper()
+	o.openPage("Step").pressKeys(keyZoom) // zooms in on the graphs
+	o.pressKeys("down")                   // selects the state NonExistentPartition
+	o.pressKeys("down")                   // selects its edge
+	o.pressKeys(keyZoom)                  // zooms out
+
+	o.pressKeys(keyBreakpoints)
+	o.waitForText(edgeToNewPartitionCondition)
+	acceptSuggestedBreakpoint(o)
+}
+
+// addBreakpointInOpenList types a condition into the list's first row, "stop at any text or condition …". It waits
+// until the status row counts one breakpoint, so any others must be off.
+func addBreakpointInOpenList(o *operator, condition string) {
+	o.t.Helper()
+	o.pressKeys(keyFirstRow, keyEditBreakpointInList).typeText(condition).pressKeys("enter")
+	o.waitForText(oneBreakpointBadge)
 }
 
 // acceptSuggestedBreakpoint chooses the first suggestion in the open dialog, and waits until it is set.
@@ -88,7 +105,7 @@ func selectNewestBreakpoint(o *operator) { o.pressKeys(keyBreakpoints, keyLastRo
 func createTopicWithFourPartitions(o *operator, name string) {
 	o.t.Helper()
 	o.pressKeys(keyCreateTopic).typeText(name).pressKeys("tab").typeText("4")
-	o.waitForInOrder("leaders per broker: 2; replicas: 2", "layout: 0→")
+	o.waitForInOrder("leaders per broker: 2; replicas: 2", "layout: 0→") // partition 0, on either broker
 	o.pressKeys("enter", keyYes)
 }
 

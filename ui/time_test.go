@@ -9,18 +9,26 @@ import (
 
 // These tests move through the history of a running lab, which has a record for each of the controller's steps.
 // The status row shows the badge PAUSED in the present, and PAST in the history. waitForNextRecord waits for
-// such a badge, and for the record just ahead to match a pattern.
+// such a badge, and for the record just ahead to match a pattern. In the palette's commands, such as "last phase",
+// "last" means "previous".
 //
 // In deadBrokerScenario, orders has three partitions on brokers 1 to 3, and broker 3 is down.
 
+// These match the first record of the last three phases below.
+const (
+	removingReplicasFromISR  = "call set /brokers/topics/orders/partitions/0/state"
+	startingReplicaDeletion  = "OfflineReplica -> ReplicaDeletionStarted"
+	finishingReplicaDeletion = "ReplicaDeletionStarted -> ReplicaDeletionSuccessful"
+)
+
 // blockedDeletionPhases matches the first record of each phase of a deletion while broker 3 is down.
 var blockedDeletionPhases = []string{
-	"-> OfflinePartition",
-	"-> NonExistentPartition",
-	"DeletionIneligible",
-	"call set /brokers/topics/orders/partitions/0/state",
-	"-> ReplicaDeletionStarted",
-	"-> ReplicaDeletionSuccessful",
+	"OnlinePartition -> OfflinePartition",
+	"OfflinePartition -> NonExistentPartition",
+	"OfflineReplica -> ReplicaDeletionIneligible",
+	removingReplicasFromISR,
+	startingReplicaDeletion,
+	finishingReplicaDeletion,
 }
 
 // stepThroughBlockedDeletion deletes orders while broker 3 is down, and pauses before each phase in turn.
@@ -31,7 +39,7 @@ func stepThroughBlockedDeletion(t *testing.T) *operator {
 	o.waitUntilIdle()
 	o.pauseController()
 	o.deleteTopicInLab("orders")
-	o.waitForNextRecord("PAUSED", "begin")
+	o.waitForNextRecord("PAUSED", "begin TopicDeletion")
 
 	for _, phase := range blockedDeletionPhases {
 		o.runCommand("next phase")
@@ -46,7 +54,7 @@ func stepBackInBlockedDeletion(t *testing.T) *operator {
 	t.Helper()
 	o := stepThroughBlockedDeletion(t)
 	o.runCommand("last phase")
-	o.waitForNextRecord("PAST", "Started")
+	o.waitForNextRecord("PAST", startingReplicaDeletion)
 	return o
 }
 
@@ -54,7 +62,7 @@ func TestDeletionCanBeSteppedForwardsAndBackwards(t *testing.T) {
 	t.Parallel()
 	o := stepThroughBlockedDeletion(t)
 
-	// Step back to the first phase. The palette's "last" means "previous".
+	// Step back to the first phase.
 	earlierPhases := blockedDeletionPhases[:len(blockedDeletionPhases)-1]
 	for _, phase := range slices.Backward(earlierPhases) {
 		o.runCommand("last phase")
@@ -64,16 +72,26 @@ func TestDeletionCanBeSteppedForwardsAndBackwards(t *testing.T) {
 		t.Errorf("before the first phase: got %d online partitions, want 3", got)
 	}
 
-	// Steps of the other sizes work in the past too.
+	// Steps of the other sizes work in the past too. A note is a line in the controller's log. Each command
+	// starts where the one before has ended, among these records:
+	const (
+		beginEvent    = "begin TopicDeletion"
+		readMarkers   = "call children /admin/delete_topics"
+		logMarkers    = "log .* brought the topics"
+		logStart      = "log .* deletion of topic orders"
+		openBatch     = "open batch PartitionStateMachine"
+		firstOffline  = "orders-0 OnlinePartition -> OfflinePartition" // the walk starts just before this one
+		secondOffline = "orders-1 OnlinePartition -> OfflinePartition"
+	)
 	steps := []struct{ command, wantNextRecord string }{
-		{"next transition", "orders-1 Online"},
-		{"last transition", "orders-0 Online"},
-		{"last batch", "open batch"},
-		{"last note", "log "},
-		{"last event", "begin TopicDeletion"},
-		{"next call", "call children"},
-		{"last call", "begin"},
-		{"next note", "brought the topics"},
+		{"next transition", secondOffline},
+		{"last transition", firstOffline},
+		{"last batch", openBatch},
+		{"last note", logStart},
+		{"last event", beginEvent},
+		{"next call", readMarkers},
+		{"last call", beginEvent},
+		{"next note", logMarkers},
 	}
 	for _, step := range steps {
 		o.runCommand(step.command)
@@ -83,7 +101,7 @@ func TestDeletionCanBeSteppedForwardsAndBackwards(t *testing.T) {
 	o.waitForText(pastBadge)
 
 	o.pressKeys(keyPresent)
-	o.waitForNextRecord("PAUSED", "Successful")
+	o.waitForNextRecord("PAUSED", finishingReplicaDeletion)
 }
 
 func TestBrokerCannotBeKilledInPast(t *testing.T) {
@@ -94,7 +112,7 @@ func TestBrokerCannotBeKilledInPast(t *testing.T) {
 	o.waitForText("you are viewing the history")
 
 	o.pressKeys(keyPresent)
-	o.waitForNextRecord("PAUSED", "Successful")
+	o.waitForNextRecord("PAUSED", finishingReplicaDeletion)
 }
 
 func TestBracketKeysMoveBetweenEarlierPauses(t *testing.T) {
@@ -102,10 +120,10 @@ func TestBracketKeysMoveBetweenEarlierPauses(t *testing.T) {
 	o := stepBackInBlockedDeletion(t)
 
 	o.pressKeys(keyPreviousStop)
-	o.waitForNextRecord("PAST", "call set")
+	o.waitForNextRecord("PAST", removingReplicasFromISR)
 
 	o.pressKeys(keyNextStop)
-	o.waitForNextRecord("PAST", "Started")
+	o.waitForNextRecord("PAST", startingReplicaDeletion)
 }
 
 func TestPastStepShowsItsCallStack(t *testing.T) {
@@ -121,13 +139,27 @@ func TestCopyOfPastMomentLeavesHistoryPlayable(t *testing.T) {
 	t.Parallel()
 	o := stepBackInBlockedDeletion(t)
 
-	// Make a copy of that moment.
-	o.pressKeys(keyLabCopy)
-	o.waitForText("COPY")
-	o.waitForNextRecord("PAUSED", "orders-0@1 OfflineReplica -> ReplicaDeletionStarted")
+	enterLabCopy(o)
+	o.waitForNextRecord("PAUSED", "orders-0@1 "+startingReplicaDeletion)
+	finishDeletionInCopyAndCompare(o)
 
-	// Finish the deletion there by starting broker 3.
-	o.pressSpace()
+	// The original is still in the past.
+	discardLabCopy(o)
+	o.waitForText(pastBadge)
+	playHistoryToPresent(o)
+	o.waitForNextRecord("PAUSED", finishingReplicaDeletion)
+
+	// In the present, the keys for the speed apply to the controller instead of the playback.
+	o.pressKeys(keySlower)
+	o.waitForText("PAUSED 20/s")
+	o.resumeController()
+	o.waitForText("RUNNING 20/s")
+}
+
+// finishDeletionInCopyAndCompare starts broker 3 in a paused copy, and waits for the comparison with the original.
+func finishDeletionInCopyAndCompare(o *operator) {
+	o.t.Helper()
+	o.pressSpace() // resumes the copy's controller
 	o.pressKeys(keyStartBroker).typeText("3").pressKeys(keyYes)
 	o.waitForText("orders was deleted")
 
@@ -138,20 +170,14 @@ func TestCopyOfPastMomentLeavesHistoryPlayable(t *testing.T) {
 		rowWithCells("broker 3", "down", "up"),
 		rowWithCells("orders", "is being deleted: stuck", "does not exist"))
 	o.pressKeys("esc")
+}
 
-	// Discard the copy. The original is still in the past, where space plays the history up to the present.
-	o.pressKeys(keyLabCopy)
-	o.waitForText(pastBadge)
+// playHistoryToPresent starts a playback from the past moment on the screen, at 20 transitions per second.
+func playHistoryToPresent(o *operator) {
+	o.t.Helper()
 	o.pressKeys(keyFaster)
-	o.waitForText("20 transitions") // per second
+	o.waitForText("20 transitions")
 	o.pressSpace()
-	o.waitForNextRecord("PAUSED", "Successful")
-
-	// In the present, the keys for the speed apply to the controller instead.
-	o.pressKeys(keySlower)
-	o.waitForText("PAUSED 20/s")
-	o.pressSpace()
-	o.waitForText("RUNNING 20/s")
 }
 
 // selectFirstLogEntry opens the log, and moves the cursor to the oldest entry that matches a filter.
@@ -161,10 +187,13 @@ func selectFirstLogEntry(o *operator, filter string) {
 
 func TestSelectingLogEntryMovesAllViewsToPast(t *testing.T) {
 	t.Parallel()
-	// These match a row in a partition's details. "=" means that ZooKeeper agrees with the controller, "≠" that it doesn't.
+	// These match a row in a partition's details, such as "│ leader    1     =". The "=" means that ZooKeeper
+	// agrees with the controller, and "≠" that it doesn't.
 	const (
-		ledByBroker3 = `│ leader +3 +=`
-		ledByBroker1 = `│ leader +.1 [^≠\n]* =\n` // a mark for a change may precede the 1
+		markOrSpace     = `.` // a changed value has a mark before it
+		endsInAgreement = `[^≠\n]* =\n`
+		ledByBroker3    = `│ leader +3 +=`
+		ledByBroker1    = `│ leader +` + markOrSpace + `1 ` + endsInAgreement
 	)
 	o, l := startScenario(t, "log", deadBrokerScenario)
 	o.waitForText("1 broker down")

@@ -12,6 +12,7 @@ import (
 //
 // The lab's history is a numbered list of records, one for each step of the controller and for each input that it
 // got. Where the controller paused, the debugger has saved its state and the znodes with the next record.
+// Such a saved state is a model.Moment.
 
 // snapshotBefore returns the state that was saved just before the record with the given number.
 func (s *randomStepper) snapshotBefore(record int) inspectSnapshot {
@@ -52,26 +53,26 @@ func (s *randomStepper) inspectionHasZnodes(tree *znodes.Tree) bool {
 	allEqual := true
 	tree.Walk("/", func(path string, node *znodes.Node) bool {
 		want := node.Znode(path)
-		want.Stat.NumChildren = int32(node.Len())
+		want.Stat.NumChildren = int32(node.Len()) // Znode leaves this out, but Inspect shows it
 		allEqual = allEqual && reflect.DeepEqual(s.frame.Inspection.Now.Znodes.Znode(path), want)
 		return allEqual
 	})
 	return allEqual
 }
 
-// waitForRecordOf waits until the history has a record of step, and returns its number. The search starts at the
-// number first. That need not be the step's record, because an input may have arrived before the step was taken.
-func (s *randomStepper) waitForRecordOf(step model.Step, first int) int {
+// waitForRecordOf waits until the history has a record of step at or after the number from, and returns its number.
+// Records of the controller's inputs may come before it.
+func (s *randomStepper) waitForRecordOf(step model.Step, from int) int {
 	var number int
 	s.waitFor("the step's record", func() (found bool) {
-		number, found = findRecordOfStep(s.frame.History, step, first)
+		number, found = findRecordOfStep(s.frame.History, step, from)
 		return found
 	})
 	return number
 }
 
-func findRecordOfStep(history model.HistoryView, step model.Step, first int) (number int, found bool) {
-	for n := first; n < history.End(); n++ {
+func findRecordOfStep(history model.HistoryView, step model.Step, from int) (number int, found bool) {
+	for n := from; n < history.End(); n++ {
 		if history.Record(n).Step == step {
 			return n, true
 		}
@@ -92,8 +93,12 @@ func (s *randomStepper) previousPause(end int, size model.Grain) int {
 
 // pausesBefore reports whether the controller did pause before a record, or would have with the given step size.
 func pausesBefore(record *model.Record, size model.Grain) bool {
-	didPause := record.Stop
-	pauseWasSkipped := record.Passed // the debugger doesn't pause for a leader's ISR update
-	wouldPause := size.StopsAt(record, model.Phase{})
-	return didPause || (wouldPause && !pauseWasSkipped)
+	if record.Stop {
+		return true // it did pause there
+	}
+	if record.Passed {
+		return false // the debugger skips the pause for a leader's ISR update
+	}
+	var previousPhase model.Phase // matters only for model.PhaseGrain, which is not a size of these tests
+	return size.StopsAt(record, previousPhase)
 }

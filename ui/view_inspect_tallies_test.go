@@ -9,10 +9,12 @@ import (
 // This oracle of TestInspectMarksWhatEachStepChanged checks the summary above the Inspect view's tree. Each line
 // of the summary is a statetree.Tally, which counts the rows that the last step changed in one way:
 //
-//	Rows()        Label   Former           Text
-//	9 replicas            OnlineReplica →  OfflineReplica     a state transition: OfState is set
-//	3 partitions  leader  1, 2 or 3     →  none
-//	3 znodes                               set below /brokers
+//	Rows()        Label         Former           Text
+//	9 replicas                  OnlineReplica →  OfflineReplica
+//	3 partitions  leader        1, 2 or 3     →  none
+//	orders        added to                       topicsToBeDeleted
+//	broker 3      removed from                   liveBrokers
+//	3 znodes                                     set below /brokers
 //
 // The oracle adds up these lines, and compares the totals with the difference between two reference snapshots.
 
@@ -50,10 +52,11 @@ func changeTotalsInSummary(tree *statetree.Tree) changeTotals {
 	sum := changeTotals{transitions: map[valueChange]int{}}
 	for _, tally := range tree.Tallies() {
 		countsZnodes := tally.First.IsZnode() // First is the first of the rows that it counts
+		countsTransitions := tally.OfState    // Former and Text are states
 		switch {
 		case countsZnodes:
 			sum.znodes += tally.Count
-		case tally.OfState:
+		case countsTransitions:
 			sum.transitions[valueChange{from: tally.Former, to: tally.Text}] += tally.Count
 		case tally.Label == "leader":
 			sum.newLeaders += tally.Count
@@ -69,15 +72,16 @@ func changeTotalsInSummary(tree *statetree.Tree) changeTotals {
 // changeTotalsBetween counts the differences between two snapshots.
 func changeTotalsBetween(before, after inspectSnapshot) changeTotals {
 	sum := changeTotals{transitions: map[valueChange]int{}}
-	sum.newLeaders = len(changedValues(before, after, "partitionLeadershipInfo"))
-	for _, field := range []string{"partitionStates", "replicaStates"} {
-		for _, transition := range changedValues(before, after, field) {
-			sum.transitions[transition]++
-		}
+	sum.newLeaders = len(changedValues(before.leaderByPartition(), after.leaderByPartition()))
+	for _, transition := range changedValues(before.stateByPartition(), after.stateByPartition()) {
+		sum.transitions[transition]++
+	}
+	for _, transition := range changedValues(before.stateByReplica(), after.stateByReplica()) {
+		sum.transitions[transition]++
 	}
 
 	for id, change := range after.changesSince(before) {
-		// A group's row lists the partitions or replicas with one state or leader. Those are counted above.
+		// A group is a row such as Controller/partitionStates/OnlinePartition. Its members are counted above.
 		if change == statetree.Unchanged || id.IsGroup() {
 			continue
 		}
@@ -93,12 +97,20 @@ func changeTotalsBetween(before, after inspectSnapshot) changeTotals {
 	return sum
 }
 
-// changedValues compares one of the controller's maps from partitions or replicas to their state or leader. It
-// returns a valueChange for each key that is in both snapshots, with different values.
-func changedValues(before, after inspectSnapshot, field string) []valueChange {
-	oldValues := before.members[controllerRow(field)]
-	newValues := after.members[controllerRow(field)]
+func (s inspectSnapshot) leaderByPartition() map[string]string {
+	return s.members[controllerRow("partitionLeadershipInfo")]
+}
 
+func (s inspectSnapshot) stateByPartition() map[string]string {
+	return s.members[controllerRow("partitionStates")]
+}
+
+func (s inspectSnapshot) stateByReplica() map[string]string {
+	return s.members[controllerRow("replicaStates")]
+}
+
+// changedValues returns a valueChange for each key that is in both maps, with different values.
+func changedValues(oldValues, newValues map[string]string) []valueChange {
 	var changes []valueChange
 	for key, newValue := range newValues {
 		if oldValue, existed := oldValues[key]; existed && oldValue != newValue {

@@ -40,14 +40,26 @@ func TestTopicIsCalledHealthyOnlyWhileAllReplicasAreUp(t *testing.T) {
 
 	o.killBrokerInDialog(3)
 	o.waitForText("because broker 3 is down")
+}
 
-	// The explanation of a partition ends with a table of its replicas. The last column here is the log dir,
-	// which is unknown for the dead broker.
+func TestLogDirOfDeadBrokerIsUnknown(t *testing.T) {
+	t.Parallel()
+	o, _ := startScenario(t, "why", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n")
+
+	// Explain the topic once while broker 3 is up, so that an outdated answer could linger.
+	o.openPage("Topics").pressKeys(keyWhy)
+	o.waitForText("orders is healthy")
+	o.killBrokerInDialog(3)
+	o.waitForText("because broker 3 is down")
+
+	// The explanation of a partition ends with a table of its replicas.
 	o.openPage("Topics").pressKeys("enter") // lists the topic's partitions
 	o.pressKeys(keyWhy)
 	o.waitForText("Evidence")
 	o.pressKeys("end")
-	o.waitForInOrder("log dir", rowWithCells("\n│", "3", "no", "no", "unknown "))
+	o.waitForInOrder(
+		"│ broker  up   stopping  log dir",
+		"\n│ 3       no   no        unknown ")
 }
 
 // Like Kafka, the controller takes a topic's znode that isn't JSON for a topic without partitions. It gives the
@@ -74,14 +86,20 @@ start:
 func TestTopicColumnsSurviveLongNames(t *testing.T) {
 	t.Parallel()
 	o, _ := startShippedScenario(t, "production")
+	const endOfLongName = "trace-span.v1" // of prod.us-east-1.telemetry.trace-span.v1
 
 	for _, width := range []int{120, 160} {
 		o.resize(width, 36)
 		o.openPage("Topics")
 
 		// The worst topic has six partitions with one replica each. One of them is on the dead broker.
+		// rowWithCells allows any spaces between its texts.
+		const (
+			replicationHeadings = "PARTITIONS  RF  MIN ISR"
+			replicationValues   = "6   1        1 " // right-aligned below those headings
+		)
 		o.waitForInOrder(
-			rowWithCells("PARTITIONS  RF  MIN ISR", "SIZE  NOTES"),
-			rowWithCells("trace-span.v1", "6   1        1 ", ">=1.0 GB  1 offline"))
+			rowWithCells(replicationHeadings, "SIZE  NOTES"),
+			rowWithCells(endOfLongName, replicationValues, ">=1.0 GB  1 offline"))
 	}
 }
