@@ -1,7 +1,9 @@
 package ui
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"kstate/model"
@@ -19,11 +21,24 @@ import (
 //
 //	[Online 6 ●●●●●●  ]═ 6 ►[Offline        ]
 
-// A deletionScreen describes the Step view after one step.
+// These return the text of an edge with its count. On a long edge, the line goes on after the count.
+func lastEdgeText(count int) string     { return fmt.Sprintf("━ %d ►", count) }
+func nextEdgeText(count int) string     { return fmt.Sprintf("═ %d ►", count) }
+func longNextEdgeText(count int) string { return fmt.Sprintf("═ %d ═", count) }
+
+// These are parts of two boxes, each with a count of 3.
+const (
+	threeOfflineBox    = "[Offline 3 ●●● "
+	threeIneligibleBox = "3 ✗✗✗"
+)
+
+// A deletionScreen describes the Step view after one step, from top to bottom. Empty fields are not checked.
 type deletionScreen struct {
-	above      []any  // parts of the screen above the sentences, for waitForInOrder
-	last, next string // regular expressions, because brokers 1 and 2 respond in any order
-	effect     string // the row below the sentences, if it is checked
+	progress   string
+	graphs     []string
+	gridRow    []string // the cells of a partition's replicas
+	last, next string   // regular expressions, because brokers 1 and 2 respond in any order
+	effect     string   // the row below the sentences
 }
 
 var blockedDeletionScreens = []deletionScreen{
@@ -33,79 +48,93 @@ var blockedDeletionScreens = []deletionScreen{
 		effect: "In-memory change only",
 	},
 	{
-		above: []any{
-			"━ 3 ►[Offline 3 ●●● ", // the last edge, and the box that it leads to
-			"═ 3 ═",                // the next edge
-		},
-		last: `Took 3 partitions offline`,
-		next: `Remove 3 partitions: this erases the consumers' committed offsets`,
+		graphs: []string{lastEdgeText(3) + threeOfflineBox, longNextEdgeText(3)},
+		last:   `Took 3 partitions offline`,
+		next:   `Remove 3 partitions: this erases the consumers' committed offsets`,
 	},
 	{
-		above: []any{"✓ partitions gone"},
-		last:  `Removed 3 partitions`,
-		next:  `Mark 3 replicas on broker 3 ineligible for deletion`,
+		progress: "✓ partitions gone",
+		last:     `Removed 3 partitions`,
+		next:     `Mark 3 replicas on broker 3 ineligible for deletion`,
 	},
 	{
-		above: []any{
-			"═ 6 ►", // the next edge
-			"3 ✗✗✗", // the box for DeletionIneligible
-		},
-		last: `Marked 3 replicas on broker 3 ineligible for deletion`,
-		next: `Take 6 replicas on brokers 1 and 2 offline`,
+		graphs: []string{nextEdgeText(6), threeIneligibleBox},
+		last:   `Marked 3 replicas on broker 3 ineligible for deletion`,
+		next:   `Take 6 replicas on brokers 1 and 2 offline`,
 	},
 	{
-		above: []any{
-			"━ 6 ►", // the last edge
-			"═ 6 ═", // the next edge
-			rowWithCells("▾ stopped", "▾ stopped", "✗ waiting"), // a partition in the grid
-		},
-		last: `Took 6 replicas on brokers 1 and 2 offline`,
-		next: `Ask brokers 1 and 2 to delete 6 replicas`,
+		graphs:  []string{lastEdgeText(6), longNextEdgeText(6)},
+		gridRow: []string{"▾ stopped", "▾ stopped", "✗ waiting"},
+		last:    `Took 6 replicas on brokers 1 and 2 offline`,
+		next:    `Ask brokers 1 and 2 to delete 6 replicas`,
 	},
 	{
 		last: `Asked brokers 1 and 2 to delete 6 replicas`,
 		next: `Record that broker \d deleted 3 replicas`,
 	},
 	{
-		above: []any{"3 of 9"},
-		last:  `Broker \d deleted 3 replicas`,
-		next:  `Record that broker \d deleted 3 replicas`,
+		progress: "3 of 9",
+		last:     `Broker \d deleted 3 replicas`,
+		next:     `Record that broker \d deleted 3 replicas`,
 	},
 	{
-		above: []any{"6 of 9"},
-		last:  `Broker \d deleted 3 replicas`,
-		next:  `Move 3 replicas on broker 3 to Offline for a retry`,
+		progress: "6 of 9",
+		last:     `Broker \d deleted 3 replicas`,
+		next:     `Move 3 replicas on broker 3 to Offline for a retry`,
 	},
 }
 
 // parts returns the arguments for waitForInOrder.
 func (d deletionScreen) parts() []any {
-	sentences := `Last ━  ` + d.last + `\.\n Next ═  ` + d.next + `\.`
-	if d.effect != "" {
-		sentences += `\n Effect +` + d.effect
+	parts := []any{d.progress}
+	for _, text := range d.graphs {
+		parts = append(parts, text)
 	}
-	return append(slices.Clone(d.above), screenPattern(sentences))
+	return append(parts, rowWithCells(d.gridRow...), d.sentenceRows())
 }
 
-// stepUntilDeletionIsBlocked starts the deletion, and takes all its steps, waiting for each one's screen.
-func stepUntilDeletionIsBlocked(t *testing.T) *operator {
+// sentenceRows matches the rows Last, Next and Effect, one directly below the other.
+func (d deletionScreen) sentenceRows() screenPattern {
+	rows := []string{`Last ━  ` + d.last + `\.`, ` Next ═  ` + d.next + `\.`}
+	if d.effect != "" {
+		rows = append(rows, ` Effect +`+d.effect)
+	}
+	return screenPattern(strings.Join(rows, "\n"))
+}
+
+// blockedDeletionEnd is the screen after one more step, which is the last.
+var blockedDeletionEnd = []any{
+	rowWithCells("6 of 9", "waiting for broker 3"),
+	rowWithCells("1 retry", "fix: start broker 3"),
+	rowWithCells("Now", "orders is waiting for broker 3 (f to start it)"),
+}
+
+// pauseBeforeBlockedDeletion requests the deletion, and waits until its first step is next.
+func pauseBeforeBlockedDeletion(t *testing.T) *operator {
 	t.Helper()
 	o, _ := startScenario(t, "blocked", deadBrokerScenario)
 	o.pauseInStepView()
 	o.deleteTopicInLab("orders")
 	o.waitForText("Next ═  Handle event")
+	return o
+}
+
+func TestBlockedDeletionIsNarratedForwardsAndBackwards(t *testing.T) {
+	t.Parallel()
+	o := pauseBeforeBlockedDeletion(t)
 
 	for _, screen := range blockedDeletionScreens {
 		o.pressKeys(keyStep)
 		o.waitForInOrder(screen.parts()...)
 	}
-
 	o.pressKeys(keyStep)
-	o.waitForInOrder(
-		rowWithCells("6 of 9", "waiting for broker 3"),
-		rowWithCells("1 retry", "fix: start broker 3"),
-		rowWithCells("Now", "orders is waiting for broker 3 (f to start it)"))
-	return o
+	o.waitForInOrder(blockedDeletionEnd...)
+
+	// There is no step left, and the status row says why.
+	o.pressKeys(keyStep)
+	o.waitForText("PAUSED  orders is waiting for broker 3 (f to start it")
+
+	stepBackThroughBlockedDeletion(o)
 }
 
 // stepBackThroughBlockedDeletion goes back to just after the first step, waiting for each screen on the way.
@@ -117,15 +146,17 @@ func stepBackThroughBlockedDeletion(o *operator) {
 	}
 }
 
-func TestBlockedDeletionIsNarratedForwardsAndBackwards(t *testing.T) {
-	t.Parallel()
-	o := stepUntilDeletionIsBlocked(t)
-
-	// There is no step left, and the status row says why.
+// stepUntilDeletionIsBlocked takes the same steps forwards as the test above.
+func stepUntilDeletionIsBlocked(t *testing.T) *operator {
+	t.Helper()
+	o := pauseBeforeBlockedDeletion(t)
+	for _, screen := range blockedDeletionScreens {
+		o.pressKeys(keyStep)
+		o.waitForInOrder(screen.parts()...)
+	}
 	o.pressKeys(keyStep)
-	o.waitForText("PAUSED  orders is waiting for broker 3 (f to start it")
-
-	stepBackThroughBlockedDeletion(o)
+	o.waitForInOrder(blockedDeletionEnd...)
+	return o
 }
 
 func TestStepSizeChangesNarrationOfPast(t *testing.T) {

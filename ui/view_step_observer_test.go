@@ -14,7 +14,12 @@ import (
 // session, and watch it through an observer, o.
 //
 // The rows "Last ━" and "Next ═" describe the last and the next step. Among the stages of an event, ✓ marks those
-// that are done, and ● the current one.
+// that are done, and ● the current one. Below the stages are two state graphs, and a grid of the replicas:
+//
+//	   ✓ queued ─ ✓ partitions gone ─ ● deleting replicas ─ ○ znodes removed
+//	[Online      ]━ 9 ►[Offline 9 ▇▇▇▇▇]             a box has a count, and a bar or as many marks
+//	─────────── broker 1 ──── broker 2 ──── broker 3 ──
+//	 orders-0   ▾ stopped     ▾ stopped     ▾ stopped
 
 // In ledByBroker3Scenario, killing broker 3 causes one election, which broker 1 wins.
 const ledByBroker3Scenario = `brokers 3
@@ -23,14 +28,20 @@ start:
  wait idle
 `
 
+// openStepViewWhenLoaded waits until an 80x24 screen has the given count of topics, and opens the Step view.
+func openStepViewWhenLoaded(o *operator, topicCount string) {
+	o.t.Helper()
+	o.resize(80, 24)
+	o.waitForText(topicCount)
+	o.openPage("Step")
+}
+
 func TestObserverStepsBackToElection(t *testing.T) {
 	t.Parallel()
 	_, l := startScenario(t, "observed", ledByBroker3Scenario)
 
 	observeLab(t, l, func(o *operator) {
-		o.resize(80, 24)
-		o.waitForText("1 topic")
-		o.openPage("Step")
+		openStepViewWhenLoaded(o, "1 topic")
 
 		l.Session().Do(model.KillBroker{Broker: 3})
 		o.waitForInOrder("Election for orders-0 ─ OfflinePartition", "► broker 1  first live")
@@ -44,14 +55,15 @@ func TestObserverStepsBackToElection(t *testing.T) {
 
 // The znodes have the result of an election before its steps are inferred. Going back, the graphs must
 // show the counts before each step, and not that result.
+//
+// edgeToOffline is in the graph of partitions. It is lit just after orders-0 has gone offline, and also in the
+// present, where the screen sums up the whole failure.
 func TestObserverShowsStateCountsOfEachPastStep(t *testing.T) {
 	t.Parallel()
 	_, l := startScenario(t, "observed", ledByBroker3Scenario)
 
 	observeLab(t, l, func(o *operator) {
-		o.resize(80, 24)
-		o.waitForText("1 topic")
-		o.openPage("Step")
+		openStepViewWhenLoaded(o, "1 topic")
 		o.waitForText("Not known yet. Press 5 for past events")
 
 		l.Session().Do(model.KillBroker{Broker: 3})
@@ -67,20 +79,19 @@ func TestObserverShowsStateCountsOfEachPastStep(t *testing.T) {
 		waitForGraphCounts(o, graphCounts{offlinePartitions: 1, onlineReplicas: 3, edgeToOffline: edgeJustTaken})
 
 		o.pressKeys(keyStepBack)
-		o.waitForInOrder("● taking partitions offline", rowWithCells("orders-0", "○ in sync", "○ in sync", "◆ former"))
+		replicasByBroker := rowWithCells("orders-0", "○ in sync", "○ in sync", "◆ former leader")
+		o.waitForInOrder("● taking partitions offline", replicasByBroker)
 		waitForGraphCounts(o, graphCounts{onlinePartitions: 1, onlineReplicas: 3, edgeToOffline: edgeTakenNext})
 	})
 }
 
-// The znodes show none of a deletion's replica states.
+// Going back through a deletion shows each state of its replicas, although none of them is in the znodes.
 func TestObserverStepsBackThroughDeletion(t *testing.T) {
 	t.Parallel()
 	_, l := startScenario(t, "observed", "brokers 3\ntopic orders 3x3\ntopic other 2x2\nstart:\n wait idle\n")
 
 	observeLab(t, l, func(o *operator) {
-		o.resize(80, 24)
-		o.waitForText("2 topics")
-		o.openPage("Step")
+		openStepViewWhenLoaded(o, "2 topics")
 
 		l.Session().Do(model.DeleteTopic{Topic: "orders"})
 		o.waitForInOrder(rowWithCells("9 of 9", "deleted"), "orders was deleted")
@@ -108,8 +119,11 @@ func TestObserverStepsBackThroughDeletion(t *testing.T) {
 
 		// esc zooms out to the whole cluster. The queue marks its progress as inferred, with "~".
 		o.pressKeys("esc")
-		const queueTitle, firstRow = `Deletion queue[^\n]*\n`, ` +orders [^\n]*~ 0 of 9`
-		o.waitForMatch(queueTitle + firstRow)
+		//
+		//	─ Deletion queue ─ 1 topic ──────────
+		//	   orders  ▱▱▱▱▱▱▱▱▱▱ ~ 0 of 9
+		const restOfLine = `[^\n]*`
+		o.waitForMatch("Deletion queue" + restOfLine + "\n +orders " + restOfLine + "~ 0 of 9")
 	})
 }
 

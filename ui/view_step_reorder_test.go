@@ -10,9 +10,10 @@ import (
 
 // To move leaders, kstate reorders the replicas of the partitions, and then runs an election. These tests step
 // through such requests in a paused lab. The Step view's rows "Last ━" and "Next ═" describe the last and the next
-// step. A step is a whole phase by default, but can be as small as one call to ZooKeeper.
+// step. By default, a step is a whole phase, such as all the reorders. It can be as small as one call to ZooKeeper.
 
-// Broker 1 leads 10 of the 30 partitions. All their reorders are one phase, in the present and in the past.
+// Broker 1 leads 10 of the 30 partitions. The drain has two stages, the reorders and the election, and each takes
+// one step. That also holds after stepping back, when the steps come from the history.
 func TestDrainIsSteppedByStages(t *testing.T) {
 	t.Parallel()
 	const (
@@ -29,7 +30,7 @@ func TestDrainIsSteppedByStages(t *testing.T) {
 	o.pressKeys(keyStep)
 	o.waitForMatch(beforeElection)
 
-	// The same in the past.
+	// Step back before the reorders, and forwards again.
 	o.pressKeys(keyStepBack)
 	o.waitForMatch(beforeReorders)
 	o.pressKeys(keyStep)
@@ -93,13 +94,22 @@ start:
 	o.pressKeys(keyStep)
 	o.waitForInOrder("Last ━  Put broker 2 first", "Next ═  Elect broker 2", "NO WAY BACK")
 
-	checkOmits(t, "after the reorder", o.text(), "✗ no")
-	reorder := o.narrator().LastPhase(o.following.Story())
-	failureStyle := bad
-	if narration.PhaseStyle(&reorder) == failureStyle {
+	const failedStage = "✗ no" // as in "✗ not written" and "✗ not all as planned"
+	checkOmits(t, "after the reorder", o.text(), failedStage)
+	if lastStepIsStyledAsFailure(o) {
 		t.Errorf("the reorder has the style of a failure, want a neutral one:\n%s", o.text())
 	}
 }
+
+// lastStepIsStyledAsFailure reports whether the sentence about the last step has the color of a failure.
+func lastStepIsStyledAsFailure(o *operator) bool {
+	lastPhase := o.narrator().LastPhase(o.following.Story())
+	return narration.PhaseStyle(&lastPhase) == bad
+}
+
+// hasQueuedBrokerChange reports whether an event is waiting, and the paused controller has yet to handle a broker's
+// start or stop. A frame lists the registered brokers only in that case.
+func hasQueuedBrokerChange(f *model.Frame) bool { return f.Registered != nil && f.QueueLen > 0 }
 
 func TestDrainResumesAfterBrokerFailure(t *testing.T) {
 	t.Parallel()
@@ -113,10 +123,7 @@ func TestDrainResumesAfterBrokerFailure(t *testing.T) {
 
 	// Broker 4 dies, and the controller handles that between the drain's reorder and its election.
 	o.submitCommand(killBrokerAndExpireSession(4))
-	o.waitFor("the failure to be in the event queue", func() bool {
-		hasUnhandledBrokerChange := o.frame.Registered != nil
-		return hasUnhandledBrokerChange && o.frame.QueueLen > 0
-	})
+	o.waitFor("the failure to be in the event queue", func() bool { return hasQueuedBrokerChange(o.frame) })
 	o.pressKeys(keyStep)
 	o.waitForInOrder("Broker 4 went down", "Last ━  Put broker 2 first", "Next ═  Take orders-1 offline")
 
@@ -128,5 +135,5 @@ func TestDrainResumesAfterBrokerFailure(t *testing.T) {
 	o.pressSpace()
 	o.waitForText("✗ not all as planned")
 	o.pressKeys(keyMessages)
-	o.waitForInOrder("broker 1 has", "gained 1 other")
+	o.waitForInOrder("broker 1 has", "gained 1 other leader in the meantime") // one sentence, on two rows
 }

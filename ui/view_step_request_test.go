@@ -3,6 +3,7 @@ package ui
 import (
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"kstate/model"
@@ -99,45 +100,49 @@ func TestRequestKeepsItsTitleThroughItsStages(t *testing.T) {
 
 			o.submitCommand(tt.command)
 			o.waitForText("─ " + tt.wantTitle + " ─")
-			stages, screens := stepThroughStages(o, tt.wantTitle)
+			screens := stepToEndOfRequest(o)
 
-			if !slices.Equal(stages, tt.wantStages) {
-				t.Errorf("got stages %q, want %q:\n%s", stages, tt.wantStages, screens)
+			allText := strings.Join(screens, "\n")
+			var stages []string
+			for _, text := range screens {
+				heading := parseRequestHeading(t, text)
+				if heading.title != tt.wantTitle {
+					t.Fatalf("got title %q, want %q:\n%s", heading.title, tt.wantTitle, allText)
+				}
+				if !heading.isDone {
+					stages = append(stages, heading.stage)
+				}
 			}
-			checkContains(t, "the steps", screens, tt.wantPhrases...)
+			if got := slices.Compact(stages); !slices.Equal(got, tt.wantStages) {
+				t.Errorf("got stages %q, want %q:\n%s", got, tt.wantStages, allText)
+			}
+			checkContains(t, "the steps", allText, tt.wantPhrases...)
 		})
 	}
 }
 
-// stepThroughStages steps to the end of the current request, and returns its stages in order, and the text of all
-// screens. It checks that the screen stays calm meanwhile: the title doesn't change, and the graphs don't move.
-func stepThroughStages(o *operator, wantTitle string) (stages []string, screens string) {
+// stepToEndOfRequest steps until no stage of the request is left, and returns the screen at each pause. It fails the
+// test if the graphs move meanwhile, which can be measured only during a pause.
+func stepToEndOfRequest(o *operator) (screens []string) {
 	checkGraphsStayInPlace := newGraphPositionCheck(o)
+	isDone := func() bool { return parseRequestHeading(o.t, o.text()).isDone }
 	for {
-		o.waitFor("a step or the end", func() bool {
-			return o.controllerIsPaused() && (o.hasPendingStep() || readRequestHeading(o).isDone)
-		})
+		o.waitFor("a step or the end", func() bool { return o.controllerIsPaused() && (o.hasPendingStep() || isDone()) })
 		checkGraphsStayInPlace()
-		screens += o.text() + "\n"
-
-		heading := readRequestHeading(o)
-		if heading.title != wantTitle {
-			o.t.Fatalf("got title %q, want %q:\n%s", heading.title, wantTitle, screens)
+		screens = append(screens, o.text())
+		if isDone() {
+			return screens
 		}
-		if heading.isDone {
-			return slices.Compact(stages), screens
-		}
-		stages = append(stages, heading.stage)
 		o.takeStep()
 	}
 }
 
 // newGraphPositionCheck returns a function that checks, at several terminal sizes, that the boxes of the state
-// graphs are where its first call found them. It borrows an oracle of the randomized tests.
+// graphs are where its first call found them.
 func newGraphPositionCheck(o *operator) func() {
-	oracles := &randomStepper{operator: o}
-	oracles.resetBoxPositions()
-	return func() { oracles.checkBoxPositions(oracles.captureGraphsAtEachSize()) }
+	stepper := &randomStepper{operator: o} // only for its checkBoxPositions; nothing here is random
+	stepper.resetBoxPositions()
+	return func() { stepper.checkBoxPositions(stepper.captureGraphsAtEachSize()) }
 }
 
 // A stepViewHeading has the title of a request and its current stage.
@@ -146,29 +151,37 @@ type stepViewHeading struct {
 	isDone       bool // no stage is current
 }
 
-// These match the two rows of the heading, which are shown at the top of this file.
-const (
-	requestTitleRow  = `^─ ([^─]+) ─.*\n`
-	requestStagesRow = `   (?:.*● ([a-z ]+[a-z]))?`
+var (
+	// requestHeadingRows captures the title, and the row of stages below it. See the top of this file.
+	requestHeadingRows = regexp.MustCompile(`(?m)^─ ([^─]+) ─.*\n   (.*)`)
+
+	// currentRequestStage captures "electing leaders" in "● electing leaders ─ ○ replicas offline".
+	currentRequestStage = regexp.MustCompile(`● ([a-z ]+[a-z])`)
 )
 
-var stepViewHeadingPattern = regexp.MustCompile("(?m)" + requestTitleRow + requestStagesRow)
+func parseRequestHeading(t *testing.T, text string) stepViewHeading {
+	t.Helper()
+	rows := requestHeadingRows.FindStringSubmatch(text)
+	if rows == nil {
+		t.Fatalf("got no request heading:\n%s", text)
+	}
+	title, stagesRow := rows[1], rows[2]
 
-func readRequestHeading(o *operator) stepViewHeading {
-	match := stepViewHeadingPattern.FindStringSubmatch(o.text())
-	title, stage := match[1], match[2]
-	return stepViewHeading{title: title, stage: stage, isDone: stage == ""}
+	current := currentRequestStage.FindStringSubmatch(stagesRow)
+	if current == nil {
+		return stepViewHeading{title: title, isDone: true}
+	}
+	return stepViewHeading{title: title, stage: current[1]}
 }
 
-// The leaders drop a killed broker from their ISRs after replica.lag.time.max.ms ("lag"). Here that is long
-// before its ZooKeeper session expires ("bury" and "session").
+// The leaders drop a killed broker from their ISRs long before its ZooKeeper session expires.
 func TestKilledBrokerIsTitleBeforeItsSessionExpires(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "killed", `brokers 3
 topic orders assignment 1,2,3;1,3,2
-lag 200ms
-bury 1m
-session 1m
+lag 200ms   # replica.lag.time.max.ms
+bury 1m     # the lab expires a killed broker's session after this time
+session 1m  # the timeout of ZooKeeper sessions
 start:
  wait idle
 `)

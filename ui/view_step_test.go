@@ -11,62 +11,85 @@ import (
 // These tests check how the Step view shows topic deletions. Its rows "Last ━" and "Next ═" describe the
 // controller's last and next step. view_step_blocked_test.go follows one deletion step by step.
 
-func TestStepViewFollowsChosenTopic(t *testing.T) {
-	// Broker 3 blocks the deletions of clicks (4 replicas) and orders (9 replicas). The topic audit is offline,
-	// which puts it first in Topics.
+// frameWithTwoBlockedDeletions shows broker 3 blocking the deletions of clicks (4 replicas) and orders (9 replicas).
+// The topic audit is offline, which puts it first in Topics.
+func frameWithTwoBlockedDeletions(t *testing.T) *model.Frame {
 	cluster := newSimCluster()
-	defer cluster.engine.Close()
+	t.Cleanup(func() { cluster.engine.Close() })
 	cluster.killBroker(3).frameWhenIdle()
 	cluster.deleteTopic("clicks").frameWhenIdle()
-	f := cluster.deleteTopic("orders").frameWhenIdle()
+	return cluster.deleteTopic("orders").frameWhenIdle()
+}
 
-	tests := []struct {
-		name string
-		keys keystrokes
-		want []string
-	}{
-		{
-			name: "newest deletion by default",
-			keys: keystrokes{toPage("Step")},
-			want: []string{"► orders", "Replicas in orders", "orders is waiting for broker 3 (f to start it)"},
+// Rows of the Step view's grid, which has a column for each broker. A dot means that the broker has no replica.
+const (
+	gridRowOfClicks0 = "clicks-0      ✓ deleted          ·                  ✗ waiting"
+	gridRowOfAudit0  = "audit-0       ✗ down"
+)
+
+// wholeClusterGraphTitle is followed by spaces, where the graph of one topic says "Replicas in orders".
+const wholeClusterGraphTitle = "Replicas   "
+
+// topicChoiceCases are ways to choose a topic in frameWithTwoBlockedDeletions, and what the screen then shows.
+var topicChoiceCases = []struct {
+	name string
+	keys keystrokes
+	want []string
+}{
+	{
+		name: "newest deletion by default",
+		keys: keystrokes{toPage("Step")},
+		want: []string{"► orders", "Replicas in orders", "orders is waiting for broker 3 (f to start it)"},
+	},
+	{
+		name: "select another row of the queue",
+		keys: keystrokes{toPage("Queue"), "up"},
+		want: []string{
+			"► clicks  2 of 4  waiting for broker 3",
+			"in topicsToBeDeleted, topicsWithDeletionStarted, topicsIneligibleForDeletion",
+			"fix: start broker 3",
 		},
-		{
-			name: "select another row of the queue",
-			keys: keystrokes{toPage("Queue"), "up"},
-			want: []string{
-				"► clicks  2 of 4  waiting for broker 3",
-				"in topicsToBeDeleted, topicsWithDeletionStarted, topicsIneligibleForDeletion",
-				"fix: start broker 3",
-			},
-		},
-		{
-			name: "graphs follow the selected row",
-			keys: keystrokes{toPage("Queue"), "up", toPage("Step")},
-			want: []string{"Replicas in clicks", "clicks-0      ✓ deleted          ·                  ✗ waiting"},
-		},
-		{
-			name: "J follows the next deletion",
-			keys: keystrokes{toPage("Step"), keyFollowTopic},
-			want: []string{"Replicas in clicks"},
-		},
-		{
-			name: "esc shows the whole cluster",
-			keys: keystrokes{toPage("Step"), "esc"},
-			want: []string{"Replicas   "}, // the graph's title, without "in" and a topic
-		},
-		{
-			name: "J in Topics follows the selected topic",
-			keys: keystrokes{toPage("Topics"), keyFollowTopic},
-			want: []string{"[4 Step]", "Replicas in audit", "audit-0       ✗ down"},
-		},
-	}
-	for _, tt := range tests {
+	},
+	{
+		name: "graphs follow the selected row",
+		keys: keystrokes{toPage("Queue"), "up", toPage("Step")},
+		want: []string{"Replicas in clicks", gridRowOfClicks0},
+	},
+	{
+		name: "J follows the next deletion",
+		keys: keystrokes{toPage("Step"), keyFollowTopic},
+		want: []string{"Replicas in clicks"},
+	},
+	{
+		name: "esc shows the whole cluster",
+		keys: keystrokes{toPage("Step"), "esc"},
+		want: []string{wholeClusterGraphTitle},
+	},
+	{
+		name: "J in Topics follows the selected topic",
+		keys: keystrokes{toPage("Topics"), keyFollowTopic},
+		want: []string{"[4 Step]", "Replicas in audit", gridRowOfAudit0},
+	},
+}
+
+func TestStepViewFollowsChosenTopic(t *testing.T) {
+	f := frameWithTwoBlockedDeletions(t)
+	for _, tt := range topicChoiceCases {
 		t.Run(tt.name, func(t *testing.T) {
 			text := newScreen(f, 80, 24).perform(tt.keys...).text()
 
 			checkContains(t, "Step", text, tt.want...)
+		})
+	}
+}
 
-			// Both the heading and the queue can show a deletion's progress, but it must not appear twice.
+// Both the heading and the queue can show a deletion's progress, such as "6 of 9".
+func TestProgressOfDeletionIsNotShownTwice(t *testing.T) {
+	f := frameWithTwoBlockedDeletions(t)
+	for _, tt := range topicChoiceCases {
+		t.Run(tt.name, func(t *testing.T) {
+			text := newScreen(f, 80, 24).perform(tt.keys...).text()
+
 			const progressOfOrders = " of 9"
 			if got := strings.Count(text, progressOfOrders); got > 1 {
 				t.Errorf("got %d rows with the progress of orders, want at most 1:\n%s", got, text)
@@ -121,52 +144,14 @@ func TestNarrationKeepsTwoDeletionsApart(t *testing.T) {
 	o.pressKeys(keyStep)
 	o.waitForText("Last ━  Took 3 partitions offline")
 
-	// Four steps later, the controller does something for clicks, while the view still follows orders.
-	o.pressRepeatedly(keyStep, 4)
+	o.pressKeys(keyStep)
+	o.waitForText("Next ═  Take 3 replicas on broker 1 offline")
+	o.pressKeys(keyStep)
+	o.waitForText("Next ═  Ask broker 1 to delete 3 replicas")
+	o.pressKeys(keyStep)
+	o.waitForText("Next ═  Record that broker 1 deleted 3 replicas")
+
+	// Then the controller does something for clicks alone, while the view still follows orders.
+	o.pressKeys(keyStep)
 	o.waitForText("Next ═  Remove 2 replicas in clicks from memory")
-}
-
-// startOutageWithLongTopicName starts deadBrokerScenario with a long name for its only topic.
-func startOutageWithLongTopicName(t *testing.T) *operator {
-	t.Helper()
-	const longName = "payments-very-long-topic-name-for-eu-central-production-v2"
-	o, _ := startScenario(t, "long", strings.Replace(deadBrokerScenario, "orders", longName, 1))
-	return o
-}
-
-func TestLongTopicNameLeavesRoomForWhatHappened(t *testing.T) {
-	t.Parallel()
-	o := startOutageWithLongTopicName(t)
-
-	// The log wraps the sentence, at any space.
-	o.openPage("Events")
-	o.waitForMatch(`now leads\s+\S+production-v2-2,\s+3\s+replicas\s+went\s+offline`)
-
-	// The Step view shortens the name in the middle.
-	o.pauseInStepView()
-	o.switchStepSizeTo(model.TransitionGrain)
-	o.waitForMatch(`Took replica \S*…\S*v2-2 on broker 3 offline`)
-}
-
-func TestLongTopicNameIsStillFoundOnScreen(t *testing.T) {
-	t.Parallel()
-	o := startOutageWithLongTopicName(t)
-	o.openPage("Topics")
-	o.waitForText("payments")
-
-	o.pressKeys(keyGoToName)
-
-	o.waitForInOrder("Go to a name", "payments")
-	o.pressKeys("enter")
-	checkScreenHasNoDialog(t, "after choosing the name", o.screen)
-}
-
-func TestExplanationOfLongNameKeepsPartitionNumber(t *testing.T) {
-	t.Parallel()
-	o := startOutageWithLongTopicName(t)
-
-	// The order of the rows depends on whether the findings have arrived, so a filter chooses one.
-	o.openPage("Partitions").applyFilter("v2-0").pressKeys(keyWhy)
-
-	o.waitForInOrder(onOneLine("Why", "v2-0"))
 }
