@@ -48,7 +48,7 @@ type twinCluster struct {
 	pendingCalls  map[uint64]*clientCall // by request ID
 	lastRequestID uint64
 
-	// What the test's checks have seen (see twin_history_test.go), and what they have found.
+	// What the test's checks have seen (see twin_history*_test.go), and what they have found.
 	unclean    uncleanHistory
 	erased     erasureHistory
 	operator   operatorHistory

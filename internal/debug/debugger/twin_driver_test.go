@@ -16,6 +16,9 @@ import (
 // The twin test (see twin_test.go) builds two identical clusters, the twins, to compare a paused controller
 // with a crashed one. This file builds a twin, up to the moment at which the two part ways. twin_round_test.go
 // has the rest. All of it runs in a synctest bubble, and every random choice follows from the seed.
+//
+// A round is one such comparison, for one seed and one way of ending the pause. An offer is what a paused kstate
+// tells the operator about a request: that it can be cancelled, and what that would save.
 
 // deadManLimit is the time limit of a pause in the rounds that simulate the flag --dead-man. With that flag, a
 // broker's death doesn't end a pause.
@@ -28,7 +31,8 @@ type twin struct {
 	cluster     *twinCluster
 	session     *testSession
 	breakpoints debugger.Breakpoints
-	timeLimit   time.Duration // of a pause
+
+	hasDeadManFlag bool // kstate runs with --dead-man
 
 	// The operation during which the controller is paused.
 	operation        operation
@@ -36,10 +40,11 @@ type twin struct {
 	originalReplicas []int32              // that partition's replicas at the start
 	clientCall       *clientCall          // its request; nil unless a client has sent one
 
-	trace []string // what has happened, for failure messages
+	// What has happened, for failure messages and for the final checks.
+	trace []string
 	roundResult
 
-	// alterOffer lets a plantedBug falsify what kstate says about a request, before that is checked.
+	// alterOffer lets a plantedBug falsify an offer before it is checked.
 	alterOffer func(*model.HeldRequest)
 }
 
@@ -49,7 +54,7 @@ func newTwin(t *testing.T, seed uint64, op operation, bug plantedBug) *twin {
 	tw.cluster = newTwinCluster(tw.random)
 	tw.partition = pick(tw.random, tw.cluster.partitions...)
 	tw.originalReplicas = tw.cluster.assignment(tw.partition).Replicas
-	tw.timeLimit = pick(tw.random, pauseLimit, deadManLimit)
+	tw.hasDeadManFlag = pick(tw.random, false, true)
 	tw.startController(bug)
 
 	tw.createRandomPast()
@@ -68,8 +73,26 @@ func newTwin(t *testing.T, seed uint64, op operation, bug plantedBug) *twin {
 	return tw
 }
 
-// startController starts the debugger, with the test's checks attached to its callbacks.
+// timeLimit returns how long a pause may keep the cluster waiting.
+func (tw *twin) timeLimit() time.Duration {
+	if tw.hasDeadManFlag {
+		return deadManLimit
+	}
+	return pauseLimit
+}
+
 func (tw *twin) startController(bug plantedBug) {
+	tw.cluster.pauseOutlastsFailures = tw.hasDeadManFlag
+	options := tw.debuggerOptions()
+	tw.attachChecks(&options)
+	bug(tw, &options)
+
+	tw.session = startSession(tw.t, tw.cluster.fakeCluster, options)
+	synctest.Wait()
+}
+
+// debuggerOptions configures the debugger as for a real cluster.
+func (tw *twin) debuggerOptions() debugger.Options {
 	c := tw.cluster
 	options := c.sessionOptions()
 	options.Engine = c.newEngine(debuggerID)
@@ -79,27 +102,25 @@ func (tw *twin) startController(bug plantedBug) {
 	options.Breakpoints = &tw.breakpoints
 	options.Znodes = c.snapshotZnodes
 
-	options.DeadMan = tw.timeLimit
-	hasDeadManFlag := tw.timeLimit == deadManLimit
-	if hasDeadManFlag {
-		c.pauseOutlastsFailures = true
-	} else {
+	options.DeadMan = tw.timeLimit()
+	if !tw.hasDeadManFlag {
 		options.ResumeOnBrokerDeath = true
 		options.ReadingTime = readingTime
 	}
+	return options
+}
 
-	// The first two are called before and after kstate starts a new epoch in order to discard a step.
-	options.Dropping = func(drop *hold.Drop) {
+// attachChecks has the debugger call the test's checks. To drop a step is to start a new controller epoch
+// instead of taking that step.
+func (tw *twin) attachChecks(options *debugger.Options) {
+	c := tw.cluster
+	options.Dropping = func(drop *hold.Drop) { // before a drop
 		c.withLock(func() { c.checkDrop(drop) })
 	}
-	options.Dropped = func(result *hold.Outcome) {
+	options.Dropped = func(result *hold.Outcome) { // after it
 		c.withLock(func() { c.checkDropOutcome(result) })
 	}
 	options.Recorded = append(options.Recorded, tw.onRecord)
-	bug(tw, &options)
-
-	tw.session = startSession(tw.t, c.fakeCluster, options)
-	synctest.Wait()
 }
 
 // onRecord is called with each input and step that the debugger adds to its history.
@@ -114,7 +135,8 @@ func (tw *twin) onRecord(record model.Record) {
 		c.withLock(func() { c.unclean.recordElection(election) })
 	}
 
-	// Check what kstate would offer to cancel if the controller were paused now.
+	// If paused now, kstate could make two offers: for the request that it is working on, and for the deletions
+	// that the operator is stepping through.
 	currentRequest, operatorDeletions := c.controller.HeldRequests()
 	c.withLock(func() {
 		tw.checkOfferIfAny(currentRequest)
@@ -154,11 +176,10 @@ func (c *twinCluster) forgetPast() {
 	}
 	c.unclean.startPause()
 
-	// An acknowledged record that an in-sync replica lacks is lost already.
+	// The first member of each ISR serves as the reference: an acknowledged record that it lacks is lost already.
 	for _, tp := range c.partitions {
 		if state := c.state(tp); state != nil {
-			inSyncReplica := state.ISR[0]
-			lost := c.recordsMissingOn(inSyncReplica, tp)
+			lost := c.recordsMissingOn(state.ISR[0], tp)
 			c.acked[tp] = slices.DeleteFunc(c.acked[tp], func(record int) bool { return slices.Contains(lost, record) })
 		}
 	}

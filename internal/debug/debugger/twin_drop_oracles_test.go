@@ -22,9 +22,9 @@ func (c *twinCluster) checkOffer(offer model.HeldRequest) {
 	for _, topic := range offer.Withdrawal.Deletions {
 		switch {
 		case c.erased.hasLostLogs(topic):
-			c.violations.addf(noOfferOfErasedLogs, "kstate promises the logs of %s, which are gone: %+v", topic, offer)
+			c.violations.addBreachOf(noOfferOfErasedLogs, "kstate promises the logs of %s, which are gone: %+v", topic, offer)
 		case c.erased.hasLostOffsets(topic) && !admitsLoss:
-			c.violations.addf(noOfferOfErasedOffsets, "kstate promises the offsets of %s, which are gone: %+v", topic, offer)
+			c.violations.addBreachOf(noOfferOfErasedOffsets, "kstate promises the offsets of %s, which are gone: %+v", topic, offer)
 		}
 	}
 }
@@ -37,13 +37,13 @@ func (c *twinCluster) checkDrop(drop *hold.Drop) {
 	// In this test, only clients request reassignments and elections.
 	affectsClient := slices.ContainsFunc(withdrawn.Deletions, c.isDeletedByClient) ||
 		withdrawn.Reassignments != nil || withdrawn.PreferredElection
-	if affectsClient && !c.operator.triedToAbandon {
-		c.violations.addf(clientRequestsSurvive, "the request of a client is withdrawn: %+v", withdrawn)
+	if affectsClient && !c.operator.gaveAbandonCommand {
+		c.violations.addBreachOf(clientRequestsSurvive, "the request of a client is withdrawn: %+v", withdrawn)
 	}
 
 	for _, topic := range withdrawn.Deletions {
 		if c.erased.hasLostLogs(topic) {
-			c.violations.addf(noCancellationTooLate, "the deletion of %s is withdrawn after its logs have gone", topic)
+			c.violations.addBreachOf(noCancellationTooLate, "the deletion of %s is withdrawn after its logs have gone", topic)
 		}
 	}
 }
@@ -59,7 +59,7 @@ func (c *twinCluster) checkDropOutcome(result *hold.Outcome) {
 	}
 	for _, topic := range result.Drop.Input.Withdraw.Deletions {
 		if c.isMarkedForDeletion(topic) || c.erased.hasLostLogs(topic) {
-			c.violations.addf(cancellationIsReal, "%s is still being deleted, but kstate says: %s", topic, result.Text)
+			c.violations.addBreachOf(cancellationIsReal, "%s is still being deleted, but kstate says: %s", topic, result.Text)
 		}
 	}
 }
@@ -67,7 +67,7 @@ func (c *twinCluster) checkDropOutcome(result *hold.Outcome) {
 // checkRefusal checks that kstate had a reason to respond to request with POLICY_VIOLATION.
 func (c *twinCluster) checkRefusal(request model.Request) {
 	if !c.mayRefuse(request) {
-		c.violations.addf(refusalHasReason, "a client is refused: %+v", request)
+		c.violations.addBreachOf(refusalHasReason, "a client is refused: %+v", request)
 	}
 }
 
@@ -76,7 +76,7 @@ func (c *twinCluster) mayRefuse(request model.Request) bool {
 	case *model.DeleteTopics:
 		// Without the operator, kstate cancels only the operator's own deletions, and those whose znode has
 		// been removed. A client that waits for the same topic is then refused too.
-		return c.operator.triedToAbandon || !c.isDeletedByClient(r.Topics[0].Topic)
+		return c.operator.gaveAbandonCommand || !c.isDeletedByClient(r.Topics[0].Topic)
 
 	case *model.AlterPartitionReassignments:
 		target := r.Partitions[0]
@@ -85,7 +85,7 @@ func (c *twinCluster) mayRefuse(request model.Request) bool {
 		}
 		// If a pause ends unattended, kstate refuses work that involves an unclean election.
 		couldLoseRecords := c.allowsUnclean(target.Topic) || c.unclean.requestedByClient
-		return c.operator.triedToAbandon || couldLoseRecords
+		return c.operator.gaveAbandonCommand || couldLoseRecords
 
 	default:
 		return true // an election; the reasons for refusing those are not checked here

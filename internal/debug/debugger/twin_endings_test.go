@@ -10,6 +10,10 @@ import (
 // The twin test (see twin_test.go) pauses a controller in the middle of a request, and lets its cluster change.
 // This file has the ways in which that pause can end. Each seed is run with all of them.
 //
+// Once the pause is over, the cluster is compared with its twin, whose controller crashed instead of pausing.
+// Some endings would make that comparison unfair. They begin by calling one of the excuse methods, which are at
+// the end of this file.
+//
 // tw.execute gives a command as the operator, and tw.frame returns the operator's screen. The command DropStep
 // starts a new controller epoch instead of taking the pending step. With Abandon, it also cancels the request.
 
@@ -31,10 +35,10 @@ var endings = []struct {
 	{"the expiry of the ZooKeeper session", (*twin).loseZooKeeperSession},
 }
 
-// The operator lets the controller go on. It thereby gets further than the crashed twin's controller did.
+// The operator lets the controller go on.
 
 func (tw *twin) stepUntilIdle() {
-	tw.ranPastCrashPoint = true
+	tw.excuseUncleanElections()
 	for screen := tw.frame(); isPausedAtStep(screen); screen = tw.frame() {
 		tw.executeOrDrop(screen, model.StepBy{Grain: model.EffectGrain, Position: screen.Position})
 		tw.wait(time.Second)
@@ -42,7 +46,7 @@ func (tw *twin) stepUntilIdle() {
 }
 
 func (tw *twin) resume() {
-	tw.ranPastCrashPoint = true
+	tw.excuseUncleanElections()
 	tw.executeOrDrop(tw.frame(), model.Continue{})
 }
 
@@ -62,13 +66,13 @@ func (tw *twin) executeOrDrop(screen *model.Frame, c model.Command) {
 
 // dropStepAndDeleteTopic drops the step, which pauses the new epoch, and steps into a deletion there.
 func (tw *twin) dropStepAndDeleteTopic() {
+	tw.excuseUncleanElections()
 	alsoAbandon := tw.coinFlip()
 	tw.execute(model.DropStep{Abandon: alsoAbandon})
 	tw.wait(time.Second)
 
 	tw.deleteTopicAsOperator(tw.randomArgs().tp.Topic)
 	tw.stepRandomly()
-	tw.ranPastCrashPoint = true
 }
 
 // The operator abandons the request, or leaves.
@@ -89,7 +93,8 @@ func offersToAbandon(screen *model.Frame) bool {
 	return !isTooLate
 }
 
-// walkAway gives no command, so the pause times out. An election that could lose records must not go ahead then.
+// walkAway gives no command. The pause times out afterwards, since runPause waits after each ending. An election
+// that could lose records must not go ahead then.
 func (tw *twin) walkAway() {
 	if screen := tw.frame(); timeoutDiscardsLossyElection(screen) {
 		nothingToUndo := model.Withdrawal{}
@@ -121,22 +126,31 @@ func (tw *twin) loseControllerZnode()  { tw.loseRoleBy(znodeDeletion(model.Contr
 func (tw *twin) loseRoleToRival()      { tw.loseRoleBy(rivalTakeover) }
 func (tw *twin) loseZooKeeperSession() { tw.loseRoleBy(controllerSessionExpiry) }
 
+func (tw *twin) loseRoleBy(cause clusterChange) {
+	tw.excuseLossOfRole()
+	tw.apply(cause)
+}
+
 func (tw *twin) abandonWhileSessionExpires() {
-	tw.loseRoleBy(sessionExpiryAtNextTakeover)
+	tw.excuseLossOfRole()
+	tw.apply(sessionExpiryAtNextTakeover) // only arms the fault, which strikes when DropStep starts its epoch
 	tw.execute(model.DropStep{Abandon: true})
 }
 
-// loseRoleBy applies a change that ends kstate's epoch, and relaxes the checks that it can then no longer meet.
-func (tw *twin) loseRoleBy(cause clusterChange) {
+// excuseUncleanElections is for a controller that takes steps which its crashed twin never took. The comparison
+// then accepts the loss from an unclean election, even if the crashed twin had none.
+func (tw *twin) excuseUncleanElections() { tw.ranPastCrashPoint = true }
+
+// excuseLossOfRole turns off two checks that kstate can meet only while it is the controller.
+func (tw *twin) excuseLossOfRole() {
 	c := tw.cluster
 	c.withLock(func() {
-		// The next controller finishes the operator's deletions without asking.
-		c.operator.waiveConsent()
+		// The operator's deletions no longer need a keypress: the next controller finishes them without asking.
+		c.operator.grantConsent()
 
-		// kstate can no longer remove a broker that has lost records from the ISRs.
+		// These partitions are left out of the comparison: kstate can't remove such a broker from their ISRs.
 		tw.unprotectedPartitions = c.partitionsOnBrokersThatLostRecords()
 	})
-	tw.apply(cause)
 }
 
 func (c *twinCluster) partitionsOnBrokersThatLostRecords() (partitions []model.TopicPartition) {

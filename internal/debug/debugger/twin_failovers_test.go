@@ -17,10 +17,13 @@ func (tw *twin) startBlockedDeletion() {
 	tw.deleteByZnode()
 }
 
-// cancelBlockedDeletion starts a blocked deletion and cancels it. kstate then wins the next election.
+// cancelBlockedDeletion starts a blocked deletion and cancels it, and then lets the cluster recover.
 func (tw *twin) cancelBlockedDeletion() {
 	tw.startBlockedDeletion()
-	tw.apply(newChange("the deletion is cancelled", func(c *twinCluster) { c.cancelDeletion(tw.partition.Topic) }))
+	tw.apply(newChange("the deletion is cancelled", func(c *twinCluster) {
+		c.cancelDeletion(tw.partition.Topic)
+		c.erased.stopExcusingLostRecords(tw.partition.Topic) // this erasure is over before the pause begins
+	}))
 	tw.startAllBrokers()
 	tw.letFollowersCatchUp()
 }
@@ -34,7 +37,8 @@ func (c *twinCluster) cancelDeletion(topic string) {
 		}
 	}
 
-	// Repair the ISRs, which the deletion has shrunk.
+	// Repair the ISRs, which the deletion has shrunk. KeptISR leaves out the live brokers, which may have erased
+	// their logs. Its second result, whether the deletion has begun, makes no difference here.
 	for _, partition := range c.topic(topic).Partitions {
 		tp := model.TP(topic, partition.Partition)
 		repaired := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: *c.state(tp), ControllerEpoch: firstControllerEpoch}
@@ -44,13 +48,9 @@ func (c *twinCluster) cancelDeletion(topic string) {
 		}
 	}
 
-	// Remove the request, and force an election so that the controller forgets it.
+	// Remove the request, and force an election so that the controller forgets it. kstate is the only candidate.
 	c.deleteZnode(model.DeleteTopicPath(topic))
 	c.deleteZnode(model.ControllerPath)
-
-	// A topic with erased logs is normally exempt from the check for lost records. This one counts again,
-	// since the erasure happened before the pause.
-	delete(c.erased.topicCzxids, topic)
 }
 
 // unmarkBlockedDeletion starts a blocked deletion and removes only its znode, so the topic stays queued.
@@ -61,7 +61,7 @@ func (tw *twin) unmarkBlockedDeletion() {
 
 // deleteUntilLogsErased has the operator delete the topic, and step until a broker is told to erase a log.
 func (tw *twin) deleteUntilLogsErased() {
-	tw.deleteAsOperator()
+	tw.deleteTopicAsOperator(tw.partition.Topic)
 	erased := false
 	for !erased && tw.tryOneStep() {
 		tw.cluster.withLock(func() { erased = tw.cluster.erased.hasLostLogs(tw.partition.Topic) })
@@ -105,13 +105,16 @@ func (tw *twin) pauseInFailover() {
 	}
 	tw.tracef("the failover stops in %s", method)
 
-	// A broker's death doesn't end a pause at a breakpoint, so the simulated failures must allow for that.
-	tw.cluster.withLock(func() { tw.cluster.pauseOutlastsFailures = true })
+	tw.cluster.withLock(tw.cluster.stopRelyingOnFailedBrokers)
 
 	if err := tw.breakpoints.Set(model.SetBreakpoint{Breakpoint: breakpoint, Remove: true}); err != nil {
 		tw.t.Fatal(err)
 	}
 }
+
+// stopRelyingOnFailedBrokers is for a pause at a breakpoint, which a broker's death doesn't end. The simulation
+// then no longer counts on a broker that has lost its session to take over a partition (see isDependable).
+func (c *twinCluster) stopRelyingOnFailedBrokers() { c.pauseOutlastsFailures = true }
 
 // deleteAnotherTopic has a client, or sometimes the operator, delete a second topic.
 func (tw *twin) deleteAnotherTopic() {

@@ -34,14 +34,14 @@ func (h *operatorHistory) beginCommand(c model.Command, screen *model.Frame) {
 		// if their erasure is on the screen.
 		isFullSpeed := screen.Pace == fullSpeedPace
 		if isPaused(screen) && (isFullSpeed || showsLogErasure(screen)) {
-			h.waiveConsent()
+			h.grantConsent()
 		}
 	case model.StepBy:
 		// A step allows only the erasure that is on the screen, and only until endCommand.
 		h.isSteppingToErase = showsLogErasure(screen)
 	case model.DropStep:
 		if c.Abandon {
-			h.triedToAbandon = true
+			h.gaveAbandonCommand = true
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 // cluster as it is at that moment. Comparing the final state of two clusters would miss some harmful steps,
 // such as a needless unclean election that happens to lose no record.
 //
-// The rules are listed in twin_rules_test.go. What has happened so far is kept in twin_history_test.go.
+// The rules are listed in twin_rules_test.go. What has happened so far is kept in twin_history*_test.go.
 
 // beforeCall examines the leaders and ISRs that a controller is about to write to ZooKeeper.
 func (c *twinCluster) beforeCall(call *model.Call) {
@@ -35,26 +35,33 @@ func (c *twinCluster) beforeStateWrite(op model.Op) {
 
 	next, _, _ := model.DecodePartitionState(op.Path, op.Data)
 	added := model.Without(next.ISR, current.ISR)
-	replacesWholeISR := slices.Equal(added, next.ISR)
+
+	// A write doesn't say why it is made. It carries out an unclean election if the controller has chosen an
+	// unclean leader for tp, and no member of the old ISR remains.
 	strategy, choseUncleanLeader := c.unclean.decided[tp]
-	if choseUncleanLeader && replacesWholeISR {
+	if choseUncleanLeader && haveNoCommonBroker(current.ISR, next.ISR) {
 		c.checkUncleanElection(tp, strategy, current.ISR)
-		c.unclean.written[tp] = true
+		c.unclean.recordWrite(tp)
 	} else {
 		c.checkISRExpansion(tp, added, current.ISR)
 	}
+}
+
+func haveNoCommonBroker(a, b []int32) bool {
+	return !slices.ContainsFunc(a, func(id int32) bool { return slices.Contains(b, id) })
 }
 
 // checkUncleanElection checks that an unclean election is needed and, if it is automatic, that it is allowed.
 func (c *twinCluster) checkUncleanElection(tp model.TopicPartition, strategy model.Strategy, isr []int32) {
 	canLead := func(id int32) bool { return c.isHealthy(id) && !c.brokers[id].stopping }
 	if slices.ContainsFunc(isr, canLead) {
-		c.violations.addf(uncleanOnlyIfNeeded, "%s has an unclean election, although a broker of the ISR %v is up", tp, isr)
+		c.violations.addBreachOf(uncleanOnlyIfNeeded,
+			"%s has an unclean election, although a broker of the ISR %v is up", tp, isr)
 	}
 
 	isAutomatic := strategy == model.OfflineStrategy // the controller's own reaction to an offline partition
 	if isAutomatic && !c.allowsUnclean(tp.Topic) {
-		c.violations.addf(uncleanOnlyIfAllowed, "%s has an unclean election, although that is forbidden", tp)
+		c.violations.addBreachOf(uncleanOnlyIfAllowed, "%s has an unclean election, although that is forbidden", tp)
 	}
 }
 
@@ -65,9 +72,9 @@ func (c *twinCluster) checkISRExpansion(tp model.TopicPartition, added, isr []in
 			continue // the controller has yet to remove it again, which the final comparison will verify
 		}
 		missing := len(c.recordsMissingOn(id, tp))
-		hasMoreRecords := func(member int32) bool { return len(c.recordsMissingOn(member, tp)) < missing }
-		if slices.ContainsFunc(isr, hasMoreRecords) {
-			c.violations.addf(isrGainsOnlyInSync, "broker %d enters the ISR of %s, although it lacks records", id, tp)
+		missesFewer := func(member int32) bool { return len(c.recordsMissingOn(member, tp)) < missing }
+		if slices.ContainsFunc(isr, missesFewer) {
+			c.violations.addBreachOf(isrGainsOnlyInSync, "broker %d enters the ISR of %s, although it lacks records", id, tp)
 		}
 	}
 }
@@ -80,7 +87,9 @@ func (c *twinCluster) afterStep(step model.Step) {
 	case *model.Send:
 		c.afterRequestToBroker(step.Request)
 	case *model.Call:
-		if step.Ops[0].Path == model.DeleteTopicsPath {
+		// A new controller learns from this listing which deletions go on. The others were cancelled.
+		listsDeletions := step.Ops[0].Path == model.DeleteTopicsPath
+		if listsDeletions {
 			c.forgetCancelledDeletions()
 		}
 	case *model.Elect:
@@ -107,6 +116,6 @@ func (c *twinCluster) afterRequestToBroker(request model.ControlRequest) {
 // pause, it must have taken a further keypress.
 func (c *twinCluster) checkConsent(topic string) {
 	if c.awaitsConsent(topic) && !c.operator.isSteppingToErase {
-		c.violations.addf(erasureNeedsConsent, "the logs of %s are deleted without a keypress", topic)
+		c.violations.addBreachOf(erasureNeedsConsent, "the logs of %s are deleted without a keypress", topic)
 	}
 }

@@ -54,7 +54,7 @@ func worseOutcomes(paused, crashed *twin) (violations violationList) {
 		lostMoreRecords := got.lostRecords > baseline.lostRecords
 		isNeedlesslyOffline := got.offline && !baseline.offline
 		if lostMoreRecords || isNeedlesslyOffline {
-			violations.addf(noWorseThanCrash, "%s has %+v, and after a crash %+v", tp, got, baseline)
+			violations.addBreachOf(noWorseThanCrash, "%s has %+v, and after a crash %+v", tp, got, baseline)
 		}
 	}
 	return violations
@@ -63,7 +63,7 @@ func worseOutcomes(paused, crashed *twin) (violations violationList) {
 // wasCancelledTooLate reports whether an existing topic has had logs erased by a deletion. The czxid tells it
 // from an earlier topic of the same name.
 func (c *twinCluster) wasCancelledTooLate(topic string) bool {
-	return c.erased.topicCzxids[topic] == c.czxid(model.TopicPath(topic))
+	return c.erased.czxidAtErasure[topic] == c.czxid(model.TopicPath(topic))
 }
 
 // canExplainUncleanElection reports whether something other than the pause accounts for an unclean election

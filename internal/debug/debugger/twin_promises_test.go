@@ -13,30 +13,34 @@ import (
 
 // A promise is what kstate has committed to by abandoning a request.
 type promise struct {
-	what          string           // names the request, as in "the deletion of a"
-	undoes        model.Withdrawal // the deletions to cancel, the reassignments to roll back, and so on
-	refusesClient bool             // the request's client is still waiting, and must get POLICY_VIOLATION
+	requestName      string           // as in "the deletion of a"
+	toUndo           model.Withdrawal // the deletions to cancel, the reassignments to roll back, and so on
+	mustRefuseClient bool             // the request's client must get POLICY_VIOLATION
 }
 
-// expectAbandoned records the promise for the request named what. It records none if another request could
-// legitimately have the same effect.
-func (tw *twin) expectAbandoned(what string, undoes model.Withdrawal) {
-	tw.tracef("abandoned: %s", what)
+// expectAbandoned records the promise for a request. It records none if another request could legitimately have
+// the same effect.
+func (tw *twin) expectAbandoned(requestName string, toUndo model.Withdrawal) {
+	tw.tracef("abandoned: %s", requestName)
 	affectsRequests := func(change clusterChange) bool { return change.affectsRequests }
 	if tw.operation.hasSeveralRequests || slices.ContainsFunc(tw.changesDuringPause, affectsRequests) {
 		return
 	}
 
-	isRejectedAnyway := rejectsReassignment(tw.frame().At)
+	tw.promise = &promise{requestName: requestName, toUndo: toUndo}
+	if !rejectsReassignment(tw.frame().At) {
+		tw.promise.mustRefuseClient = tw.isClientWaitingFor(requestName)
+	}
+}
+
+// isClientWaitingFor reports whether a client has sent a request of the named kind, and has no response yet.
+func (tw *twin) isClientWaitingFor(requestName string) (waiting bool) {
 	tw.cluster.withLock(func() {
-		call := tw.clientCall
-		isClientWaiting := call != nil && call.response == nil
-		tw.promise = &promise{
-			what:          what,
-			undoes:        undoes,
-			refusesClient: isClientWaiting && !isRejectedAnyway && namesKindOf(what, call.request),
+		if call := tw.clientCall; call != nil && call.response == nil {
+			waiting = strings.Contains(requestName, wordForKind(call.request))
 		}
 	})
+	return waiting
 }
 
 // rejectsReassignment reports whether step responds that a reassignment is invalid. The client gets that
@@ -50,46 +54,67 @@ func rejectsReassignment(step model.Step) bool {
 	return ok && len(response.Partitions) == 1 && response.Partitions[0].Error == model.ErrInvalidReplicaAssignment
 }
 
-// namesKindOf reports whether what, kstate's name for a request, is of the same kind as a client's request.
-// kstate exposes the kind only in words. If those change, TestEachOracleOfTheTwinsCanFail fails.
-func namesKindOf(what string, request model.Request) bool {
+// wordForKind returns the word by which kstate's name for a request shows its kind. kstate exposes the kind in
+// no other way. If its wording changes, TestEachOracleOfTheTwinsCanFail fails.
+func wordForKind(request model.Request) string {
 	switch r := request.(type) {
 	case *model.ElectLeaders:
-		return strings.Contains(what, strings.ToLower(r.Type.String())) // "preferred" or "unclean"
+		return strings.ToLower(r.Type.String()) // "preferred" or "unclean"
 	case *model.DeleteTopics:
-		return strings.Contains(what, "deletion")
-	default:
-		return strings.Contains(what, "reassignment")
+		return "deletion"
+	default: // AlterPartitionReassignments
+		return "reassignment"
 	}
 }
 
 // brokenPromises reports each effect of the abandoned request that kstate had promised to prevent.
 func (tw *twin) brokenPromises() (violations violationList) {
-	promised := tw.promise
-	if promised == nil {
+	if tw.promise == nil {
 		return nil
 	}
+	tw.checkClientRefused(&violations)
+	tw.checkTopicsSurvived(&violations)
+	tw.checkUncleanPrevented(&violations)
+	tw.checkReplicasRolledBack(&violations)
+	return violations
+}
 
-	if promised.refusesClient && !isPolicyViolation(tw.clientCall.response) {
-		violations.addf(clientIsRefused, "%s was refused, but its client was told %+v", promised.what, tw.clientCall.response)
+func (tw *twin) checkClientRefused(violations *violationList) {
+	if tw.promise.mustRefuseClient && !isPolicyViolation(tw.clientCall.response) {
+		violations.addBreachOf(clientIsRefused,
+			"%s was refused, but its client was told %+v", tw.promise.requestName, tw.clientCall.response)
 	}
-	for _, topic := range promised.undoes.Deletions {
+}
+
+func (tw *twin) checkTopicsSurvived(violations *violationList) {
+	for _, topic := range tw.promise.toUndo.Deletions {
 		if !tw.outcomes[model.TP(topic, 0)].exists {
-			violations.addf(topicSurvives, "%s is gone, although its deletion was abandoned", topic)
+			violations.addBreachOf(topicSurvives, "%s is gone, although its deletion was abandoned", topic)
 		}
 	}
-	for _, rollback := range promised.undoes.Reassignments {
+}
+
+// Abandoning a reassignment can include forbidding unclean elections for its topic.
+func (tw *twin) checkUncleanPrevented(violations *violationList) {
+	for _, rollback := range tw.promise.toUndo.Reassignments {
 		tp := rollback.TopicPartition
 		got := tw.outcomes[tp]
-
-		lostByUncleanElection := got.hadUncleanElection && got.lostRecords > 0
-		if lostByUncleanElection && slices.Contains(promised.undoes.ForbidUnclean, tp.Topic) {
-			violations.addf(uncleanIsPrevented, "%s has %+v, although unclean elections were to be prevented", tp, got)
-		}
-		extraReplicas := model.Without(got.replicas, rollback.Target)
-		if got.exists && len(extraReplicas) > 0 {
-			violations.addf(replicasAreRolledBack, "%s is on %v, although it was to return to %v", tp, got.replicas, rollback.Target)
+		wasForbidden := slices.Contains(tw.promise.toUndo.ForbidUnclean, tp.Topic)
+		if wasForbidden && got.hadUncleanElection && got.lostRecords > 0 {
+			violations.addBreachOf(uncleanIsPrevented,
+				"%s has %+v, although unclean elections were to be prevented", tp, got)
 		}
 	}
-	return violations
+}
+
+func (tw *twin) checkReplicasRolledBack(violations *violationList) {
+	for _, rollback := range tw.promise.toUndo.Reassignments {
+		tp := rollback.TopicPartition
+		got := tw.outcomes[tp]
+		extraReplicas := model.Without(got.replicas, rollback.Target)
+		if got.exists && len(extraReplicas) > 0 {
+			violations.addBreachOf(replicasAreRolledBack,
+				"%s is on %v, although it was to return to %v", tp, got.replicas, rollback.Target)
+		}
+	}
 }

@@ -26,14 +26,14 @@ func (tw *twin) runPause(endPause func(*twin)) {
 	}
 	tw.applyRandomChanges()
 
-	clientsCanTimeOut := tw.timeLimit > requestTimeout
+	clientsCanTimeOut := tw.timeLimit() > requestTimeout
 	if clientsCanTimeOut && tw.oneIn(3) {
 		tw.tracef("the clients send their requests again")
 		tw.wait(requestTimeout)
 	}
 	if tw.coinFlip() {
 		tw.stepRandomly()
-		tw.ranPastCrashPoint = true
+		tw.excuseUncleanElections()
 	}
 
 	endPause(tw)
@@ -92,7 +92,7 @@ func (tw *twin) applyDuringPause(change clusterChange) {
 // outwaitPause waits until any pause must have timed out.
 func (tw *twin) outwaitPause() {
 	const margin = 10 * time.Second
-	tw.wait(tw.timeLimit + readingTime + margin)
+	tw.wait(tw.timeLimit() + readingTime + margin)
 }
 
 // ensureRunningController resumes kstate if it is still the controller, and otherwise has it replaced.

@@ -45,8 +45,8 @@ type violation struct {
 
 type violationList []violation
 
-// addf records a violation, unless it repeats the previous one.
-func (l *violationList) addf(broken rule, format string, args ...any) {
+// addBreachOf records a violation, unless it repeats the previous one.
+func (l *violationList) addBreachOf(broken rule, format string, args ...any) {
 	*l = slices.Compact(append(*l, violation{broken, fmt.Sprintf(format, args...)}))
 }
 
