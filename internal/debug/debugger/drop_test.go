@@ -101,7 +101,7 @@ func TestPauseEndsAtOutdatedStep(t *testing.T) {
 	runScripts(t, controlMode(withDeadManFlag), scripts{
 		"neither stepping nor resuming takes it": {
 			outdatedUncleanElection,
-			stepByEffect, waitASecond,
+			stepOverPhase, waitASecond,
 			resume, waitASecond,
 			wantLeader(model.NoLeader), wantPausedWithPendingStep,
 		},
@@ -148,11 +148,11 @@ func TestBrokerDiesDuringPausedElection(t *testing.T) {
 func TestLabTakesOutdatedStep(t *testing.T) {
 	runScripts(t, labMode(withDeadManFlag), scripts{
 		"needless unclean election": {
-			outdatedUncleanElection, stepByEffect,
+			outdatedUncleanElection, stepOverPhase,
 			wantLeader(1), wantSameEpoch,
 		},
 		"election of a dead broker": {
-			outdatedPreferredElection, stepByEffect,
+			outdatedPreferredElection, stepOverPhase,
 			wantLeader(2), wantSameEpoch,
 		},
 		"not if the operator abandons it": {

@@ -20,32 +20,14 @@ import (
 //	takeOneStep           exactly one
 //	stepToEventBoundary   up to the next beginning or end of an event
 //	stepToTransition      up to the next group of state transitions
-//	stepByEffect          up to the first effect of the next phase of work
-
-var stepToTransition = stepBy(model.PhaseGrain)
-
-// Every pause shows a reason, except the one at the normal end of a step command.
-var wantStepCommandEnded = wantPauseReason("")
+//	stepOverPhase         through the current phase of work, up to the first effect of the next one
 
 func TestWhereControllerPauses(t *testing.T) {
-	queueEventWithoutTransitions := input(childrenChanged(model.TopicsPath))
-	brokerResponds := input(&model.Responded{Request: &model.UpdateMetadataRequest{}})
-
 	runScripts(t, controlMode(), scripts{
-		// Any other event would cause a pause with the reason "a new event has arrived".
-		"broker's response continues a step command that has emptied the queue": {
-			pause, queueEventWithoutTransitions, stepToTransition,
-			brokerResponds,
-			wantStepCommandEnded,
-		},
 		// The breakpoint is at the first of three replicas. Creating the state znode is the next phase.
-		"step by effect finishes the current phase": {
-			breakAt("state=NewReplica broker=0"), createExtraTopic, stepByEffect,
+		"stepOverPhase finishes the current phase": {
+			breakAt("state=NewReplica broker=0"), createExtraTopic, stepOverPhase,
 			wantNextStep("call create"),
-		},
-		"step by effect from a read or a log line stops before the next effect": {
-			pause, createExtraTopic,
-			stepAndWantStopBeforeEachEffect,
 		},
 		// No time passes here, so a delayed command would not have reached its pause.
 		"slow motion doesn't delay a step command": {
@@ -67,25 +49,54 @@ func TestWhereControllerPauses(t *testing.T) {
 	})
 }
 
-// stepAndWantStopBeforeEachEffect steps until the controller is idle. Whenever the pending step is not an
-// effect, it checks that stepByEffect takes no effect either.
-func stepAndWantStopBeforeEachEffect(r *rig) {
-	wantPausedWithPendingStep(r)
-	for before := r.frame(); before.At != nil; before = r.frame() {
-		pending := model.Record{Step: before.At}
-		if pending.IsEffect() {
-			r.do(takeOneStep)
-			continue
-		}
+// If a step command runs out of events, the next event normally interrupts it, with the reason "a new event has
+// arrived". A broker's response doesn't, since it only follows from what the operator has stepped through.
+func TestBrokerResponseDoesNotInterruptStepCommand(t *testing.T) {
+	queueEventWithoutTransitions := input(childrenChanged(model.TopicsPath))
+	brokerResponds := input(&model.Responded{Request: &model.UpdateMetadataRequest{}})
 
-		r.do(stepByEffect)
-		history := r.frame().History
-		for i := before.History.N; i < history.N; i++ {
-			if history.At(i).IsEffect() {
-				r.t.Fatalf("stepping from %v took the effect %v, want a stop before it", before.At, history.At(i).Step)
+	runScript(t, controlMode(),
+		pause, queueEventWithoutTransitions,
+		stepToTransition, // finds none, and runs out of events
+		brokerResponds,
+		wantPausedWithoutReason,
+	)
+}
+
+// An operator who steps from a read or a log line has not yet seen the coming effect, so stepOverPhase must
+// stop before it. The test tries that all the way through a topic's creation.
+func TestStepOverPhaseTakesNoUnseenEffect(t *testing.T) {
+	runScript(t, controlMode(), func(r *rig) {
+		r.do(pause, createExtraTopic, wantPausedWithPendingStep)
+
+		for r.frame().At != nil {
+			before := r.frame()
+			if isEffect(before.At) {
+				r.do(takeOneStep) // the operator has seen this effect, so there is nothing to check
+				continue
+			}
+
+			r.do(stepOverPhase)
+
+			if effects := effectsBetween(before, r.frame()); len(effects) > 0 {
+				r.t.Fatalf("stepping from %v took the effects %v, want a stop before them", before.At, effects)
 			}
 		}
+	})
+}
+
+func isEffect(step model.Step) bool {
+	record := model.Record{Step: step}
+	return record.IsEffect()
+}
+
+func effectsBetween(before, after *model.Frame) (effects []model.Step) {
+	for i := before.History.N; i < after.History.N; i++ {
+		if record := after.History.At(i); record.IsEffect() {
+			effects = append(effects, record.Step)
+		}
 	}
+	return effects
 }
 
 var wantNoTimeLimit = wantFrame("no time limit", func(f *model.Frame) bool { return f.ContinuesAt == 0 })

@@ -3,6 +3,7 @@ package debugger_test
 import (
 	"sync"
 	"testing"
+	"time"
 
 	"kstate/internal/debug/debugger"
 	"kstate/model"
@@ -11,22 +12,31 @@ import (
 // The operator changes a real cluster by confirming a plan, and can pause the controller just to step
 // through it. Such a pause ends by itself when the plan has finished, unless there is more to watch.
 // The cases are scripts: lists of actions and checks, as explained in rig_test.go.
+//
+// Some cases delete a topic. The dashboard first announces such a deletion to the debugger, with the time at
+// which it was planned, and then creates its znode:
+//
+//	announceDeletion   only the announcement
+//	operatorDeletes    the announcement and the znode
+//	clientDeletes      only the znode
+//	stepToLogErasure   the operator steps through the deletion, until the logs are about to be erased
+//	abandonRequest     the operator cancels the request that the controller is paused in
 
 func TestPauseForPlanEndsWithPlan(t *testing.T) {
 	var plans planTracker
 	pauseForPlan := command(model.Pause{ForPlan: true})
-	pauseForPlan1 := inOrder(pauseForPlan, plans.confirm(1))
+	pauseAndConfirm := func(plan uint64) action { return inOrder(pauseForPlan, plans.confirm(plan)) }
 	wantAutoResumed := wantFrame("an idle controller that has resumed by itself", func(f *model.Frame) bool {
 		return f.Run == model.Running && isIdle(f) && f.ContinuedBecause == model.RequestEnded
 	})
 
 	runScripts(t, controlMode(plans.attach), scripts{
 		"resumes when the plan finishes": {
-			pauseForPlan1, wantPaused,
-			plans.finish(1), wantAutoResumed,
+			pauseAndConfirm(1), wantPaused,
+			plans.finishAndWait(1), wantAutoResumed,
 		},
 		"resumes if the plan never gets under way": {
-			pauseForPlan, command(model.Consent{Number: 1}),
+			pauseForPlan, plans.confirmWithoutStarting(1),
 			wantAutoResumed,
 		},
 		"waits for the plan to be confirmed": {
@@ -34,56 +44,58 @@ func TestPauseForPlanEndsWithPlan(t *testing.T) {
 			wantPaused,
 		},
 		"waits for a second plan": {
-			pauseForPlan1, plans.confirm(2),
-			plans.finish(1), wantPaused,
-			plans.finish(2), wantAutoResumed,
+			pauseAndConfirm(1), plans.confirm(2),
+			plans.finishAndWait(1), wantPaused,
+			plans.finishAndWait(2), wantAutoResumed,
 		},
 		"waits for a second plan that is not yet confirmed": {
-			pauseForPlan1, pauseForPlan,
-			plans.finish(1), wantPaused,
-			plans.confirm(2), plans.finish(2), wantAutoResumed,
+			pauseAndConfirm(1), pauseForPlan,
+			plans.finishAndWait(1), wantPaused,
+			plans.confirm(2), plans.finishAndWait(2), wantAutoResumed,
 		},
 
 		"stays paused if the operator paused first": {
-			pause, pauseForPlan1,
-			plans.finish(1), wantPaused,
+			pause, pauseAndConfirm(1),
+			plans.finishAndWait(1), wantPaused,
 		},
 		"stays paused if the operator resumed and paused again": {
-			pauseForPlan1, resume, pause,
-			plans.finish(1), wantPaused,
+			pauseAndConfirm(1), resume, pause,
+			plans.finishAndWait(1), wantPaused,
 		},
 		"stays paused if slow motion was on": {
-			startSlowMotion, pauseForPlan1,
-			plans.finish(1), wantPaused,
+			startSlowMotion, pauseAndConfirm(1),
+			plans.finishAndWait(1), wantPaused,
 		},
 		"stays paused if a breakpoint is set": {
-			pauseForPlan1, breakAt("topic=extra"),
-			plans.finish(1), wantPaused,
+			pauseAndConfirm(1), breakAt("topic=extra"),
+			plans.finishAndWait(1), wantPaused,
 		},
 		"stays paused if the operator has announced a deletion": {
-			pauseForPlan1, announceDeletion("t0"),
-			plans.finish(1), wantPaused,
+			pauseAndConfirm(1), announceDeletion("t0"),
+			plans.finishAndWait(1), wantPaused,
 		},
 		"stays paused if a client's request is pending": {
-			pauseForPlan1, clientDeletes("t0"),
-			plans.finish(1), wantPausedWithPendingStep,
+			pauseAndConfirm(1), clientDeletes("t0"),
+			plans.finishAndWait(1), wantPausedWithPendingStep,
 		},
 		"stays paused if the operator abandoned the request": {
-			pauseForPlan1, operatorDeletes("t0"), stepToLogErasure, abandonRequest,
-			plans.finish(1), waitASecond, wantPaused,
+			pauseAndConfirm(1), operatorDeletes("t0"), stepToLogErasure, abandonRequest,
+			plans.finishAndWait(1), wantPaused,
+			waitASecond, wantPaused,
 		},
 
 		"step after the pause has ended is rejected": {
-			pauseForPlan1, plans.finish(1), stepBy(model.EffectGrain),
+			pauseAndConfirm(1), plans.finishAndWait(1), stepOverPhase,
 			wantError("the controller is running"), wantAutoResumed,
 		},
 		"step in a later pause works": {
-			pauseForPlan1, plans.finish(1),
-			pause, createExtraTopic, stepBy(model.EffectGrain),
+			pauseAndConfirm(1), plans.finishAndWait(1),
+			pause, createExtraTopic, stepOverPhase,
 			wantNextStep("NewPartition"),
 		},
 		"deletion that was planned during the ended pause is rejected": {
-			pauseForPlan1, plans.finish(1), announceDeletionPlannedAgo("t0", readingTime),
+			pauseAndConfirm(1), plans.finishAndWait(1),
+			announceDeletionPlannedAgo("t0", 2*time.Minute), // well before the pause ended
 			wantError("the pause ended after the plan was made"),
 		},
 	})
@@ -103,6 +115,7 @@ func (p *planTracker) attach(options *debugger.Options) {
 	}
 }
 
+// confirm starts a plan, and tells the debugger that the operator has confirmed it.
 func (p *planTracker) confirm(plan uint64) action {
 	return func(r *rig) {
 		p.underWay.Store(plan, true)
@@ -110,7 +123,12 @@ func (p *planTracker) confirm(plan uint64) action {
 	}
 }
 
-func (p *planTracker) finish(plan uint64) action {
+func (p *planTracker) confirmWithoutStarting(plan uint64) action {
+	return command(model.Consent{Number: plan})
+}
+
+// finishAndWait ends a plan, and gives the debugger a second to notice.
+func (p *planTracker) finishAndWait(plan uint64) action {
 	return func(r *rig) {
 		p.underWay.Delete(plan)
 		r.session.Redraw()

@@ -77,7 +77,7 @@ func TestWaitingClientShortensReadingTime(t *testing.T) {
 		"stepping restarts the normal limit": {
 			createExtraTopic, pause, operatorDeletes("t0"),
 			clientReassignsExtra,
-			waitASecond, stepByEffect,
+			waitASecond, stepOverPhase,
 			wantTimeLeft(pauseLimit),
 		},
 		"client doesn't prolong a pause that is about to end": {

@@ -36,7 +36,11 @@ func TestControllerShutdown(t *testing.T) {
 	// A new ZooKeeper session queues an event that would make kstate the controller again.
 	renewZKSession := input(&model.SessionRenewed{Session: 9})
 
-	wantCleanShutdown := inOrder(wantSessionEnded, waitASecond, wantLastFrameCleared)
+	wantCleanShutdown := inOrder(
+		wantDebuggerStopped,
+		waitASecond, // frames are published at intervals, so the last one can lag behind
+		wantLastFrameCleared,
+	)
 
 	runScripts(t, controlMode(), scripts{
 		"breakpoint doesn't delay the shutdown": {
@@ -45,7 +49,7 @@ func TestControllerShutdown(t *testing.T) {
 			wantCleanShutdown,
 		},
 		"current event finishes first": {
-			getStuckInEvent, startResigning, wantSessionAlive,
+			getStuckInEvent, startResigning, wantDebuggerRunning,
 			releaseZooKeeper, wantCleanShutdown,
 		},
 		"ZooKeeper session expiry doesn't cancel the shutdown": {
@@ -57,27 +61,28 @@ func TestControllerShutdown(t *testing.T) {
 			startResigning, renewZKSession,
 			wantCleanShutdown,
 		},
-		"Stopping input without Resign doesn't end the session": {
+		"Stopping input without Resign doesn't stop the debugger": {
 			input(&model.Stopping{}),
-			wantSessionAlive,
+			wantDebuggerRunning,
 		},
-		// Slow motion has a time limit, after which waiting work would normally be resumed.
+		// Slow motion outlasts Resign, and has a time limit, at which a waiting step is normally taken. If that
+		// limit still applied, the queued event would be due to make kstate the controller again.
 		"event queued behind the shutdown never runs": {
 			startSlowMotion, getStuckInEvent,
 			startResigning, renewZKSession,
 			releaseZooKeeper, waitASecond,
-			wantEventPendingForGood,
+			wantPendingStepWithoutTimeLimit,
 		},
 	})
 }
 
-func wantSessionAlive(r *rig) {
+func wantDebuggerRunning(r *rig) {
 	if _, err := r.session.Frame(r.t.Context()); err != nil {
 		r.t.Fatalf("Frame failed with %v, want a controller that is still running", err)
 	}
 }
 
-func wantSessionEnded(r *rig) {
+func wantDebuggerStopped(r *rig) {
 	if _, err := r.session.Frame(r.t.Context()); err == nil {
 		r.t.Fatal("Frame succeeded, want an error after the shutdown")
 	}
@@ -94,8 +99,8 @@ func wantLastFrameCleared(r *rig) {
 	}
 }
 
-// wantEventPendingForGood checks that the last published frame has a pending step, and no time set to take it.
-func wantEventPendingForGood(r *rig) {
+// wantPendingStepWithoutTimeLimit checks the last published frame, since a stopped debugger gives out no new one.
+func wantPendingStepWithoutTimeLimit(r *rig) {
 	const never = 0
 	frame := r.session.lastPublished()
 	if frame.At == nil {

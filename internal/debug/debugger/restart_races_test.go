@@ -2,7 +2,6 @@ package debugger_test
 
 import (
 	"testing"
-	"testing/synctest"
 
 	"kstate/internal/debug/debugger"
 	"kstate/model"
@@ -11,7 +10,12 @@ import (
 // In the lab, a simulated cluster, the operator can restart the controller or reset the whole cluster. Work
 // that the old controller has begun must not affect the new one.
 //
-// r.do runs actions and checks on a rig, and lets the controller react after each (see rig_test.go).
+// r.do runs actions and checks on a rig, and lets the controller react after each (see rig_test.go). Three actions
+// let a restart overtake the old controller's work:
+//
+//	stallZooKeeper     ZooKeeper calls and lab commands get stuck from now on
+//	admitNewCalls      new ones, such as the restart, go through again
+//	releaseZooKeeper   the stuck ones return at last
 
 var (
 	restartController = command(model.RestartController{})
@@ -42,7 +46,8 @@ func TestRestartDiscardsLateResultOfEvent(t *testing.T) {
 	runScript(t, labMode(), func(r *rig) {
 		r.do(stallZooKeeper, createExtraTopic, pause) // the controller is stuck reading the topics
 
-		r.overtakeStalledWork(restartController)
+		r.do(admitNewCalls, restartController)
+		r.do(releaseZooKeeper)
 
 		r.do(wantNewControllerAtFirstStep)
 	})
@@ -53,18 +58,17 @@ func TestRestartDiscardsLateResultOfEvent(t *testing.T) {
 func TestResetDiscardsLateResultOfAdminRequest(t *testing.T) {
 	runScript(t, labMode(), func(r *rig) {
 		r.do(stallZooKeeper, sendCreateTopics)
+		r.do(admitNewCalls, resetLab)
+		r.do(stallZooKeeperOfNewCluster, sendCreateTopics)
+		recordsBefore := r.frame().History.N
 
-		var recordsBefore int
-		r.overtakeStalledWork(func(r *rig) {
-			r.do(resetLab, stallNewCluster, sendCreateTopics)
-			recordsBefore = r.frame().History.N
-		})
+		r.do(releaseZooKeeper) // of the old cluster only
 
 		checkEqual(r.t, "records after the old call has returned", r.frame().History.N, recordsBefore)
 	})
 }
 
-func stallNewCluster(r *rig) {
+func stallZooKeeperOfNewCluster(r *rig) {
 	r.clusterAfterReset.stall()
 	r.t.Cleanup(r.clusterAfterReset.release)
 }
@@ -88,46 +92,49 @@ func TestResetDiscardsStepDelayedByFault(t *testing.T) {
 	}})
 	runScript(t, labMode(), func(r *rig) {
 		r.do(killBrokerBeforeTopicChange)
-		r.stall() // lab commands wait too, so the fault's KillBroker gets stuck
-		r.do(createExtraTopic)
+		r.do(stallZooKeeper, createExtraTopic) // the fault's KillBroker, a lab command, is stuck
 
-		r.overtakeStalledWork(resetLab)
+		r.do(admitNewCalls, resetLab)
+		r.do(releaseZooKeeper)
 
 		r.do(wantFrame("a controller of the new cluster", controlsNewCluster))
 	})
 }
 
 func TestCommandQueuedBehindResetReachesNewController(t *testing.T) {
-	// The debugger must find both commands in its queue at once. It can't look at the queue while it is adding
-	// a note to its history, so a callback at that point sends them.
-	const trigger = "send the commands now"
-	var session *testSession
-	sendCommandsAtTrigger := func(record model.Record) {
-		if note, ok := record.Input.(*model.Remarked); ok && note.Text == trigger {
-			session.Do(model.ResetLab{})
-			session.Do(model.Pause{})
-		}
-	}
-	withCallback := func(options *debugger.Options) {
-		options.Recorded = append(options.Recorded, sendCommandsAtTrigger)
-	}
-
-	runScript(t, labMode(withCallback), func(r *rig) {
-		session = r.session
-
-		session.Remark(trigger)
-		synctest.Wait()
+	var batcher commandBatcher
+	runScript(t, labMode(batcher.attach), func(r *rig) {
+		r.do(batcher.queueTogether(model.ResetLab{}, model.Pause{}))
 
 		r.do(wantPauseReason("paused on request"))
 	})
 }
 
-// overtakeStalledWork runs act, whose own calls don't stall, and only then lets the stalled calls return.
-func (r *rig) overtakeStalledWork(act action) {
-	releaseOldCalls := r.admitNewCalls()
-	defer func() {
-		releaseOldCalls()
-		synctest.Wait()
-	}()
-	r.do(act)
+// A commandBatcher makes the debugger find several commands in its queue at once. The debugger can't look at
+// that queue while it is adding a remark to its history, so the batcher sends them from the callback for that.
+type commandBatcher struct {
+	session  *testSession
+	commands []model.Command
+}
+
+const batcherRemark = "send the commands now"
+
+func (b *commandBatcher) attach(options *debugger.Options) {
+	options.Recorded = append(options.Recorded, b.onRecord)
+}
+
+func (b *commandBatcher) queueTogether(commands ...model.Command) action {
+	return func(r *rig) {
+		b.session = r.session
+		b.commands = commands
+		r.session.Remark(batcherRemark) // leads to onRecord
+	}
+}
+
+func (b *commandBatcher) onRecord(record model.Record) {
+	if remark, ok := record.Input.(*model.Remarked); ok && remark.Text == batcherRemark {
+		for _, c := range b.commands {
+			b.session.Do(c)
+		}
+	}
 }

@@ -50,8 +50,11 @@ var (
 	// stepToEventBoundary runs to the next beginning or end of a controller event.
 	stepToEventBoundary = stepBy(model.EventGrain)
 
-	// stepByEffect runs until the next phase of the controller's work is about to change something.
-	stepByEffect = stepBy(model.EffectGrain)
+	// stepToTransition runs to the next group of state transitions.
+	stepToTransition = stepBy(model.PhaseGrain)
+
+	// stepOverPhase runs until the next phase of the controller's work is about to change something.
+	stepOverPhase = stepBy(model.EffectGrain)
 )
 
 func stepBy(grain model.Grain) action {
@@ -218,3 +221,8 @@ func disconnect(r *rig) {
 // stallZooKeeper makes ZooKeeper calls, and lab commands, wait until releaseZooKeeper.
 func stallZooKeeper(r *rig)   { r.stall() }
 func releaseZooKeeper(r *rig) { r.release() }
+
+// admitNewCalls ends the stall for new calls only. Those that are already waiting still need releaseZooKeeper.
+func admitNewCalls(r *rig) {
+	r.change(func() { r.admitsNewCalls = true })
+}

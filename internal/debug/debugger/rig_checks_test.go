@@ -41,6 +41,9 @@ func wantPauseReason(reason string) action {
 	})
 }
 
+// A pause shows a reason, unless the controller is merely following the operator's step command.
+var wantPausedWithoutReason = wantPauseReason("")
+
 // wantNextStep checks that the pending step matches a pattern.
 func wantNextStep(step model.Pattern) action {
 	return wantFrame("the step "+string(step), func(f *model.Frame) bool { return isAtStep(f, step) })

@@ -8,9 +8,10 @@ type scriptCluster struct {
 	*fakeCluster
 
 	// These are guarded by fakeCluster.mu.
-	channels     []model.Channel // the state of the controller's request queues to the brokers
-	disconnected bool            // whether ZooKeeper is reported as unreachable
-	stallEnded   chan struct{}   // closed at the end of the current stall; nil if there is none
+	channels       []model.Channel // the state of the controller's request queues to the brokers
+	disconnected   bool            // whether ZooKeeper is reported as unreachable
+	stallEnded     chan struct{}   // closed at the end of the current stall; nil if there is none
+	admitsNewCalls bool            // the stall holds only the calls that are already waiting
 }
 
 func newScriptCluster(topics int) *scriptCluster {
@@ -19,7 +20,10 @@ func newScriptCluster(topics int) *scriptCluster {
 
 // stall makes ZooKeeper calls and lab commands wait until release is called.
 func (c *scriptCluster) stall() {
-	c.change(func() { c.stallEnded = make(chan struct{}) })
+	c.change(func() {
+		c.stallEnded = make(chan struct{})
+		c.admitsNewCalls = false
+	})
 }
 
 // release ends the stall, if there is one.
@@ -32,21 +36,12 @@ func (c *scriptCluster) release() {
 	})
 }
 
-// admitNewCalls ends the stall for new calls only. Those that are already waiting go on when
-// releaseOldCalls is called.
-func (c *scriptCluster) admitNewCalls() (releaseOldCalls func()) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	stallEnded := c.stallEnded
-	c.stallEnded = nil
-	return func() { close(stallEnded) }
-}
-
 func (c *scriptCluster) waitWhileStalled() {
 	c.mu.Lock()
 	stallEnded := c.stallEnded
+	mustWait := stallEnded != nil && !c.admitsNewCalls
 	c.mu.Unlock()
-	if stallEnded != nil {
+	if mustWait {
 		<-stallEnded
 	}
 }

@@ -12,9 +12,11 @@ import (
 //
 // Each case is a script: a list of actions and checks (see rig_test.go). At its start, kstate is the
 // controller of brokers 0, 1 and 2, and broker 0 leads the only partition, t0-0.
-// loseRole makes broker 1 the controller, and regainRole lets kstate win the next election.
+// loseRole makes broker 1 the controller, and regainRole lets kstate win the next election. expireSession
+// expires kstate's ZooKeeper session: kstate loses the role, and wins it back at once in a new session.
 
 func TestStandbyIsNeverPaused(t *testing.T) {
+	const responseTimeout = 3 * time.Second // how long a postponed pause waits for the brokers after a takeover
 	wantPausedAfterTakeover := inOrder(
 		wantPauseReason("paused after the takeover"),
 		wantFrame("an active, idle controller", isActiveAndIdle),
@@ -41,10 +43,11 @@ func TestStandbyIsNeverPaused(t *testing.T) {
 			loseRole, pause, resume, regainRole,
 			wantRunning,
 		},
-		// If a postponed pause were still due, it would end the step command with its own reason.
+		// Had the expiry left a postponed pause behind, that would interrupt the step command and show a reason.
 		"postponed pause takes effect only once": {
-			pause, expireSession, pause, stepToEventBoundary,
-			wantStepCommandEnded,
+			pause, expireSession,
+			pause, stepToEventBoundary,
+			wantPausedWithoutReason,
 		},
 		"postponed pause waits for a slow takeover": {
 			loseRole, startSlowMotion, pause, regainRole,
@@ -52,12 +55,20 @@ func TestStandbyIsNeverPaused(t *testing.T) {
 		},
 		"postponed pause waits three seconds for the brokers at each takeover": {
 			makeBrokerSlowToRespond, loseRole, pause, regainRole,
-			sleep(2 * time.Second), wantRunning,
-			sleep(2 * time.Second), wantPausedAfterTakeover,
+			sleep(responseTimeout - time.Second), wantRunning,
+			sleep(2 * time.Second), wantPausedAfterTakeover, // a second past the timeout
 
 			// The three seconds start anew at the second takeover.
 			loseRole, pause, regainRole, wantRunning,
 		},
+	})
+}
+
+func TestSlowMotionOnStandby(t *testing.T) {
+	// kstate is told that it has lost the role, but can't finish handling that.
+	getStuckLosingRole := inOrder(stallZooKeeper, loseRole)
+
+	runScripts(t, controlMode(), scripts{
 		"slow motion doesn't delay a standby": {
 			loseRole, startSlowMotion, createExtraTopic,
 			wantRunning,
@@ -67,14 +78,13 @@ func TestStandbyIsNeverPaused(t *testing.T) {
 			wantFrame("full speed", func(f *model.Frame) bool { return f.Pace == fullSpeedPace }),
 		},
 
-		// With ZooKeeper stalled, the controller has been told of its loss of the role, but can't finish
-		// handling it. On an active controller, slow motion has a time limit, and a broker's death ends it.
+		// On an active controller, slow motion has a time limit, and a leader's death ends it.
 		"deposed controller has no time limit": {
-			stallZooKeeper, loseRole, startSlowMotion,
+			getStuckLosingRole, startSlowMotion,
 			wantNoTimeLimit,
 		},
 		"deposed controller ignores a leader's death": {
-			stallZooKeeper, loseRole, startSlowMotion, killLeader,
+			getStuckLosingRole, startSlowMotion, killLeader,
 			wantFrame("slow motion still on", func(f *model.Frame) bool { return f.Pace == slowMotionPace }),
 		},
 	})

@@ -22,6 +22,8 @@ import (
 //	dropStep                    the operator discards the pending step, by starting a new controller epoch
 //	abandonRequest              the same, but the request that the step belongs to is cancelled too
 //	stallZooKeeper              ZooKeeper calls don't return until releaseZooKeeper
+//
+// wantT0Intact checks that ZooKeeper still has t0, with its full ISR and no request to delete it.
 
 var wantAbandonedNotice = wantNotice("the deletion of t0 is abandoned")
 
@@ -36,16 +38,19 @@ func TestSteppedDeletionFinishesAfterKeypress(t *testing.T) {
 			wantDeleted("t0"),
 		},
 		"timeout after the step that erases the logs": {
-			operatorStepsIntoDeletion, stepByEffect, exceedReadingTime,
+			operatorStepsIntoDeletion, stepOverPhase, exceedReadingTime,
 			wantDeleted("t0"), wantSameEpoch,
 		},
 	})
 }
 
 func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
+	// A broker's death shrinks the ISR, so such cases check the controller's memory instead of wantT0Intact.
 	wantT0NotQueued := wantFrame("t0 known, and not queued for deletion", func(f *model.Frame) bool {
 		return f.View.KnowsTopic("t0") && !f.View.IsQueued("t0")
 	})
+	stepPastDeletionEvent := inOrder(stepTo("end TopicDeletion"), stepToEventBoundary)
+	startBriskSlowMotion := command(model.SetPace{Pace: briskPace})
 
 	runScripts(t, controlMode(), scripts{
 		"timeout before the logs are erased": {
@@ -60,10 +65,12 @@ func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 			operatorStepsIntoDeletion, stepTo("send to broker 0 StopReplica"), exceedReadingTime,
 			wantT0Intact,
 		},
+		// With no broker to erase the logs, the event ends and leaves t0 queued. The pause must time out even so.
 		"timeout while the deletion waits for dead brokers": {
-			killAllBrokers, startSteppedDeletion, stepTo("end TopicDeletion"), stepToEventBoundary,
+			killAllBrokers, startSteppedDeletion, stepPastDeletionEvent,
 			wantFrame("an idle controller", isIdle),
-			exceedReadingTime, wantT0NotQueued,
+			exceedReadingTime,
+			wantT0NotQueued,
 		},
 		"follower's death": {
 			operatorStepsIntoDeletion, killBroker(2), waitASecond,
@@ -78,8 +85,10 @@ func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 			startResigning, releaseZooKeeper, waitASecond,
 			wantT0Intact,
 		},
+		// In slow motion, resuming doesn't permit the erasure. Quitting must undo even the write that is in flight.
 		"quitting during a write in slow motion": {
-			startSteppedDeletion, stepTo(t0StateWrite), command(model.SetPace{Pace: briskPace}), waitASecond,
+			startSteppedDeletion, stepTo(t0StateWrite), // the deletion is about to change t0-0's leader and ISR
+			startBriskSlowMotion, waitASecond,
 			stallZooKeeper, resume, // the write is now in flight
 			startResigning, releaseZooKeeper, waitASecond,
 			wantT0Intact,
@@ -91,7 +100,10 @@ func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 	})
 
 	runScripts(t, controlMode(withDeadManFlag), scripts{
-		"timeout with --dead-man": {operatorStepsIntoDeletion, exceedPauseLimit, wantT0Intact},
+		"timeout with --dead-man": {
+			operatorStepsIntoDeletion, exceedPauseLimit, // this flag leaves only the short limit
+			wantT0Intact,
+		},
 	})
 }
 
@@ -115,7 +127,8 @@ func TestSteppedDeletionAlongsideClientRequest(t *testing.T) {
 			wantT0Intact, wantNextStep("begin ApiPartitionReassignment"),
 		},
 		"abandoning the reassignment abandons the deletion too": {
-			queueBehindReassignment, abandonRequest, exceedPauseLimit,
+			queueBehindReassignment, abandonRequest,
+			exceedPauseLimit, // a deletion that had survived would get its chance to run
 			wantT0Intact, wantNotice("extra-0 along with the deletion of t0"),
 		},
 	})
@@ -159,7 +172,8 @@ func TestAnnounceWriteRejectsDeletionThatWouldRunUnattended(t *testing.T) {
 	})
 }
 
-// Resuming permits the whole deletion only if the operator has nothing else to watch.
+// Resuming normally permits the whole deletion. With slow motion, a breakpoint or RunUntil, the operator
+// evidently still wants to watch, so each erasure needs a keypress of its own.
 func TestSteppedDeletionStopsBeforeEachErasure(t *testing.T) {
 	resumeAndWait := inOrder(resume, sleep(10*time.Second))
 	runUntilNoMatch := command(model.RunUntil{Step: "no such step"})
@@ -214,8 +228,10 @@ func TestUnconfirmedAbandonmentWarnsOperator(t *testing.T) {
 			wantError("deadline"), wantNotice(warning),
 		},
 		"connection is lost": {
-			operatorStepsIntoDeletion, stallZooKeeper, abandonRequest, disconnect, wantWarningInFrame,
-			releaseZooKeeper, wantAbandonedNotice,
+			operatorStepsIntoDeletion, stallZooKeeper, abandonRequest, disconnect,
+			wantWarningInFrame,
+			releaseZooKeeper,
+			wantAbandonedNotice,
 		},
 	})
 }

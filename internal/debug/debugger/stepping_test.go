@@ -65,9 +65,14 @@ func TestStepByStopsAtItsGrain(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.stepBy.String(), func(t *testing.T) {
 			pauses := stepThroughStartup(t, tt.stepBy)
+			allSteps, got := grainsOfStepsAndStops(pauses)
 
-			got := grainsStoppedAt(pauses)
-			want := keepGrains(grainsTaken(pauses), tt.wantStopsAt)
+			var want []model.Grain
+			for _, grain := range allSteps {
+				if slices.Contains(tt.wantStopsAt, grain) {
+					want = append(want, grain)
+				}
+			}
 			if !slices.Equal(got, want) {
 				t.Errorf("got stops at %v, want %v", got, want)
 			}
@@ -78,27 +83,36 @@ func TestStepByStopsAtItsGrain(t *testing.T) {
 	}
 }
 
-// grainsStoppedAt returns the grain of the pending step at each pause. It leaves out the first pause, which
-// no command caused, and the last, whose step has not been taken.
-func grainsStoppedAt(pauses []model.Frame) (grains []model.Grain) {
-	for _, pause := range pauses[1 : len(pauses)-1] {
-		grains = append(grains, pause.At.Grain())
+// stepThroughStartup steps a new controller until it is idle, but at most 30 times. It returns the frame of
+// each pause, starting with the one before the first step.
+func stepThroughStartup(t *testing.T, grain model.Grain) []model.Frame {
+	const maxSteps = 30
+	session, frame := startPausedAtFirstStep(t)
+
+	pauses := []model.Frame{frame}
+	for i := 0; i < maxSteps && frame.At != nil; i++ {
+		from := frame.Position
+		session.Do(model.StepBy{Grain: grain, Position: from})
+		frame = session.waitFor("the next pause", func(f *model.Frame) bool { return isPaused(f) && f.Position > from })
+		pauses = append(pauses, frame)
 	}
-	return grains
+	return pauses
 }
 
-// grainsTaken returns the grains of the steps between the first pause's step and the last one's. These are
-// all the places at which a command could have stopped.
-func grainsTaken(pauses []model.Frame) (grains []model.Grain) {
-	lastPause := &pauses[len(pauses)-1]
-	for _, step := range stepsInHistory[model.Step](lastPause)[1:] {
-		grains = append(grains, step.Grain())
-	}
-	return grains
-}
+// grainsOfStepsAndStops returns the grains of all steps that were taken, and of those at which a command
+// stopped. Both lists cover the same stretch: after the first pause's step, and before the last one's.
+func grainsOfStepsAndStops(pauses []model.Frame) (allSteps, stops []model.Grain) {
+	last := len(pauses) - 1
+	taken := stepsInHistory[model.Step](&pauses[last])
 
-func keepGrains(grains, keep []model.Grain) []model.Grain {
-	return slices.DeleteFunc(grains, func(g model.Grain) bool { return !slices.Contains(keep, g) })
+	// Both loops skip the very first step, where the controller was paused without any command.
+	for _, step := range taken[1:] {
+		allSteps = append(allSteps, step.Grain())
+	}
+	for _, pause := range pauses[1:last] {
+		stops = append(stops, pause.At.Grain())
+	}
+	return allSteps, stops
 }
 
 func TestStepByEventStaysPausedAfterLastEvent(t *testing.T) {
@@ -117,22 +131,6 @@ func TestStepByIOAdvancesOnePosition(t *testing.T) {
 	for i := 1; i < len(pauses); i++ {
 		checkEqual(t, "position after a step", pauses[i].Position, pauses[i-1].Position+1)
 	}
-}
-
-// stepThroughStartup steps a new controller until it is idle, but at most 30 times. It returns the frame of
-// each pause, starting with the one before the first step.
-func stepThroughStartup(t *testing.T, grain model.Grain) []model.Frame {
-	const maxSteps = 30
-	session, frame := startPausedAtFirstStep(t)
-
-	pauses := []model.Frame{frame}
-	for i := 0; i < maxSteps && frame.At != nil; i++ {
-		from := frame.Position
-		session.Do(model.StepBy{Grain: grain, Position: from})
-		frame = session.waitFor("the next pause", func(f *model.Frame) bool { return isPaused(f) && f.Position > from })
-		pauses = append(pauses, frame)
-	}
-	return pauses
 }
 
 func startPausedAtFirstStep(t *testing.T) (*testSession, model.Frame) {

@@ -19,7 +19,9 @@ import (
 // In a step's text, extra-0@1 is the replica of partition extra-0 on broker 1. In a model.Pattern, * matches
 // any text. See testSession in helpers_test.go.
 
-// A breakpointFixture is an active controller with breakpoints, whose pauses end after 20 s on a fake clock.
+const breakpointTimeout = 20 * time.Second // how long a pause or slow motion may last
+
+// A breakpointFixture is an active controller with breakpoints, on a fake clock.
 type breakpointFixture struct {
 	cluster     *fakeCluster
 	session     *testSession
@@ -30,7 +32,7 @@ type breakpointFixture struct {
 func startWithBreakpoints(t *testing.T, breakpoints ...model.Breakpoint) *breakpointFixture {
 	fx := &breakpointFixture{cluster: newFakeCluster(1), clock: newFakeClock()}
 	options := fx.cluster.sessionOptions()
-	options.DeadMan = 20 * time.Second
+	options.DeadMan = breakpointTimeout
 	options.Clock = fx.clock.now
 	options.Breakpoints = &fx.breakpoints
 	options.Engine.TraceOrigins() // for breakpoints on methods
@@ -53,12 +55,15 @@ func TestBreakpointStopsBeforeMatchingStep(t *testing.T) {
 	}{
 		{when: "state=OnlinePartition", wantStep: "move partition extra-0 NewPartition"},
 		{when: "from=NewReplica broker=1", wantStep: "move replica extra-0@1 NewReplica"},
-		{when: "partition=extra-0", count: 2, wantStep: "move replica extra-0@0 NonExistentReplica"},
 		{when: "topic=extra read", wantStep: "call get /brokers/topics/extra"},
 		{when: "znode~state$ write", wantStep: "call create */state"},
 		{when: "request=LeaderAndIsr", wantStep: "send to broker 0 LeaderAndIsr"},
 		{when: "event=TopicChange", wantStep: "begin TopicChange"},
 		{when: "method=onNewPartitionCreation", wantStep: "new partition creation callback"},
+
+		// The first hit is the partition's own move to NewPartition.
+		{when: "partition=extra-0", count: 2, wantStep: "move replica extra-0@0 NonExistentReplica"},
+		// The first call moves the replicas to NewReplica, and the second moves them on to OnlineReplica.
 		{when: "method=ZkReplicaStateMachine.doHandleStateChanges", count: 2, wantStep: "move replica extra-0@0 NewReplica"},
 	}
 	for _, tt := range tests {
@@ -86,35 +91,43 @@ func TestBreakpointStopsBeforeMatchingStep(t *testing.T) {
 
 // Neither slow motion nor a breakpoint may delay the controller indefinitely.
 func TestTimeoutEndsSlowMotionAndDisablesBreakpoints(t *testing.T) {
-	const transitionsPerSecond = 20 // the next pace below full speed
 	fx := startWithBreakpoints(t, model.Breakpoint{When: "state=OnlineReplica"})
-	fx.session.Do(model.ChangePace{Slower: true})
-	fx.session.waitFor("slow motion", func(f *model.Frame) bool { return f.Pace == transitionsPerSecond })
-	fx.clock.advance(time.Second) // so that the first transition is due at once
-
-	// The new topic's further transitions each wait for the clock, until one hits the breakpoint.
+	fx.slowDown()
 	fx.cluster.createTopics("extra")
-	transitions := []model.Pattern{
-		"extra-0@0 NonExistentReplica",
-		"extra-0@1 NonExistentReplica",
-		"extra-0@2 NonExistentReplica",
-		"-> OnlinePartition",
-	}
-	for _, transition := range transitions {
-		fx.session.waitFor("a delay before "+string(transition), func(f *model.Frame) bool {
-			hasTimeLimit := f.ContinuesAt > 0
-			return isAtStep(f, transition) && f.Run == model.Running && hasTimeLimit
-		})
-		fx.clock.advance(time.Second / transitionsPerSecond)
-	}
+
+	// The first transition, to NewPartition, has no earlier one to wait for. These follow it.
+	fx.waitOutDelayBefore("extra-0@0 NonExistentReplica")
+	fx.waitOutDelayBefore("extra-0@1 NonExistentReplica")
+	fx.waitOutDelayBefore("extra-0@2 NonExistentReplica")
+	fx.waitOutDelayBefore("-> OnlinePartition")
 	fx.session.waitFor("a stop at the breakpoint", isPausedAtStep)
 
-	fx.clock.advance(20 * time.Second)
+	fx.clock.advance(breakpointTimeout)
+
 	frame := fx.session.waitFor("the event to finish", isIdle)
 	checkEqual(t, "pace after the timeout", frame.Pace, fullSpeedPace)
 	if b := fx.breakpoints.List()[0]; !b.Off {
 		t.Errorf("got breakpoint %+v after the timeout, want it off", b)
 	}
+}
+
+// transitionsPerSecond is the fastest slow motion, one notch below full speed.
+const transitionsPerSecond = 20
+
+// slowDown goes one notch below full speed, and lets enough time pass that the next transition is due at once.
+func (fx *breakpointFixture) slowDown() {
+	fx.session.Do(model.ChangePace{Slower: true})
+	fx.session.waitFor("slow motion", func(f *model.Frame) bool { return f.Pace == transitionsPerSecond })
+	fx.clock.advance(time.Second)
+}
+
+// waitOutDelayBefore waits until slow motion delays a transition, and then advances the clock until it is due.
+func (fx *breakpointFixture) waitOutDelayBefore(transition model.Pattern) {
+	fx.session.waitFor("a delay before "+string(transition), func(f *model.Frame) bool {
+		hasTimeLimit := f.ContinuesAt > 0
+		return isAtStep(f, transition) && f.Run == model.Running && hasTimeLimit
+	})
+	fx.clock.advance(time.Second / transitionsPerSecond)
 }
 
 func TestBreakpointsAreSaved(t *testing.T) {
@@ -190,16 +203,30 @@ func TestMethodBreakpointsNeedStacks(t *testing.T) {
 	if err := breakpoints.RefuseMethods(); !errors.Is(err, query.ErrNoStacks) {
 		t.Errorf("RefuseMethods with a method breakpoint: got error %v, want ErrNoStacks", err)
 	}
-	const failureOrMethod = "bad or method:elect" // "bad": something failed or went offline
-	if err := setBreakpoint(&breakpoints, failureOrMethod); !errors.Is(err, query.ErrNoStacks) {
+
+	// A method counts even as one of two alternatives. The other, "bad", matches any failure.
+	if err := setBreakpoint(&breakpoints, "bad or method:elect"); !errors.Is(err, query.ErrNoStacks) {
 		t.Errorf("setting a new method breakpoint: got error %v, want ErrNoStacks", err)
 	}
 
-	if err := breakpoints.Set(model.SetBreakpoint{Breakpoint: breakpoints.List()[0], Remove: true}); err != nil {
+	// The existing breakpoint can still be removed.
+	existing := breakpoints.List()[0]
+	if err := breakpoints.Set(model.SetBreakpoint{Breakpoint: existing, Remove: true}); err != nil {
 		t.Errorf("removing the method breakpoint: %v", err)
 	}
-	const quotedText = `"a method=elect"` // text to search for, not a condition on the method
-	if err := setBreakpoint(&breakpoints, quotedText); err != nil {
-		t.Errorf("setting a breakpoint on quoted text: %v", err)
+}
+
+// In quotes, method=elect is only text to search for, which needs no call stacks.
+func TestQuotedTextIsNotMethodBreakpoint(t *testing.T) {
+	var breakpoints debugger.Breakpoints
+	if err := breakpoints.RefuseMethods(); err != nil {
+		t.Fatal(err)
+	}
+
+	if err := setBreakpoint(&breakpoints, `method=elect`); !errors.Is(err, query.ErrNoStacks) {
+		t.Errorf("without quotes: got error %v, want ErrNoStacks", err)
+	}
+	if err := setBreakpoint(&breakpoints, `"a method=elect"`); err != nil {
+		t.Errorf("with quotes: got error %v, want none", err)
 	}
 }
