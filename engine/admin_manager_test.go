@@ -4,24 +4,33 @@ import (
 	"fmt"
 	"slices"
 	"testing"
-	"time"
 
 	"kstate/engine"
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
 // These tests cover the requests that create, grow and delete topics. newCluster takes broker IDs, and
 // returns a controller with an in-memory ZooKeeper (see cluster_test.go). c.call sends a request and
-// returns its response. c.sendAndRun and c.response do the same in two parts, with a request ID.
-// newTopic takes a name, a partition count and a replication factor.
+// returns its response. newTopic takes a name, a partition count and a replication factor.
+
+// Versions of the DeleteTopics API.
+const (
+	deleteByNameVersion     = 5
+	deleteByNameOrIDVersion = 6
+)
+
+// assignedTopic returns a topic with the given replicas for each partition. Kafka's protocol then wants -1 for
+// both counts.
+func assignedTopic(name string, assignment map[int32][]int32) model.NewTopic {
+	return model.NewTopic{Topic: name, Partitions: -1, ReplicationFactor: -1, Assignment: assignment}
+}
 
 func TestCreateTopicsRespondsOnceLeadersAreElected(t *testing.T) {
 	c := newCluster(t, 1, 2, 3)
-	c.sendAndRun(1, createRequest(newTopic("orders", 6, 2)))
+	response := c.call(createRequest(newTopic("orders", 6, 2)))
 
-	wantTopicErrors(t, c.response(1), model.ErrNone)
-	created := c.response(1).(*model.CreateTopicsResponse).Topics[0]
+	wantTopicErrors(t, response, model.ErrNone)
+	created := response.(*model.CreateTopicsResponse).Topics[0]
 	wantEqual(t, "partitions", created.Partitions, 6)
 	wantEqual(t, "replication factor", created.ReplicationFactor, 2)
 	wantEqual(t, "the ID is missing", created.ID.IsZero(), false)
@@ -41,11 +50,7 @@ func TestCreateTopicsRejectsInvalidTopics(t *testing.T) {
 	c.putTopic("here", []int32{1})
 	c.putTopic("dot.ted", []int32{1})
 	c.run()
-	c.putZnode(model.DeleteTopicPath("marked"), nil) // dropped by the controller: the topic is unknown
-
-	assigned := func(name string, assignment map[int32][]int32) model.NewTopic {
-		return model.NewTopic{Topic: name, Partitions: -1, ReplicationFactor: -1, Assignment: assignment}
-	}
+	c.markForDeletion("marked") // a stray marker, which must not affect the requests for other topics
 
 	configured := func(name, key, value string) model.NewTopic {
 		topic := smallTopic(name)
@@ -53,7 +58,7 @@ func TestCreateTopicsRejectsInvalidTopics(t *testing.T) {
 		return topic
 	}
 
-	countAndAssignment := assigned("both", map[int32][]int32{0: {1}})
+	countAndAssignment := assignedTopic("both", map[int32][]int32{0: {1}})
 	countAndAssignment.Partitions = 1
 	nullConfig := model.NewTopic{Topic: "null", Partitions: 1, ReplicationFactor: 1, NullConfig: true}
 
@@ -69,9 +74,9 @@ func TestCreateTopicsRejectsInvalidTopics(t *testing.T) {
 		{"more replicas than brokers", newTopic("wide", 1, 4), model.ErrInvalidReplicationFactor},
 		{"no replicas", newTopic("none", 1, 0), model.ErrInvalidReplicationFactor},
 		{"both a count and an assignment", countAndAssignment, model.ErrInvalidRequest},
-		{"duplicate replica", assigned("dup", map[int32][]int32{0: {1, 1}}), model.ErrInvalidReplicaAssignment},
-		{"uneven replicas", assigned("uneven", map[int32][]int32{0: {1}, 1: {1, 2}}), model.ErrInvalidReplicaAssignment},
-		{"missing partition", assigned("gap", map[int32][]int32{0: {1}, 2: {1}}), model.ErrInvalidReplicaAssignment},
+		{"duplicate replica", assignedTopic("dup", map[int32][]int32{0: {1, 1}}), model.ErrInvalidReplicaAssignment},
+		{"uneven replicas", assignedTopic("uneven", map[int32][]int32{0: {1}, 1: {1, 2}}), model.ErrInvalidReplicaAssignment},
+		{"missing partition", assignedTopic("gap", map[int32][]int32{0: {1}, 2: {1}}), model.ErrInvalidReplicaAssignment},
 		{"unknown config", configured("conf", "no.such", "1"), model.ErrInvalidConfig},
 		{"malformed config", configured("conf2", "retention.ms", "soon"), model.ErrInvalidConfig},
 		{"tiered storage", configured("tiered", "remote.storage.enable", "true"), model.ErrInvalidConfig},
@@ -93,16 +98,16 @@ func TestCreateTopicsRejectsInvalidTopics(t *testing.T) {
 
 func TestValidateOnlyWritesNothing(t *testing.T) {
 	c := newCluster(t, 1)
-	c.sendAndRun(1, &model.CreateTopics{ValidateOnly: true, Topics: []model.NewTopic{smallTopic("a")}})
-	wantTopicErrors(t, c.response(1), model.ErrNone)
+	response := c.call(&model.CreateTopics{ValidateOnly: true, Topics: []model.NewTopic{smallTopic("a")}})
+	wantTopicErrors(t, response, model.ErrNone)
 	c.wantNoZnode(model.TopicPath("a"))
 	c.wantNoZnode(model.TopicConfigPath("a"))
 }
 
 func TestCreateTopicsWithZeroTimeoutTimesOutButCreates(t *testing.T) {
 	c := newCluster(t, 1)
-	c.sendAndRun(1, &model.CreateTopics{Topics: []model.NewTopic{smallTopic("a")}})
-	wantTopicErrors(t, c.response(1), model.ErrRequestTimedOut)
+	response := c.call(&model.CreateTopics{Topics: []model.NewTopic{smallTopic("a")}})
+	wantTopicErrors(t, response, model.ErrRequestTimedOut)
 
 	if !c.engine.View().KnowsTopic("a") {
 		t.Fatal("the controller doesn't know the topic, want it created despite the timeout")
@@ -112,59 +117,55 @@ func TestCreateTopicsWithZeroTimeoutTimesOutButCreates(t *testing.T) {
 // A topic whose only broker is down gets no leader, so the request waits until its timer fires.
 func TestCreateTopicsTimesOutWithoutLeaders(t *testing.T) {
 	c := newCluster(t, 1)
-	topic := model.NewTopic{Topic: "a", Partitions: -1, ReplicationFactor: -1, Assignment: map[int32][]int32{0: {7}}}
+	topic := assignedTopic("a", map[int32][]int32{0: {7}}) // there is no broker 7
 
-	c.sendAndRun(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 500}, Topics: []model.NewTopic{topic}})
-	wantEqual(t, "response before the timeout", c.response(1), nil)
+	id := c.send(&model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 500}, Topics: []model.NewTopic{topic}})
+	c.run()
+	wantEqual(t, "response before the timeout", c.response(id), nil)
 	wantEqual(t, "running timers", len(c.world.Alarms), 1)
 
 	for name := range c.world.Alarms {
 		c.world.Push(&model.AlarmRang{Name: name})
 	}
 	c.run()
-	wantTopicErrors(t, c.response(1), model.ErrRequestTimedOut)
+	wantTopicErrors(t, c.response(id), model.ErrRequestTimedOut)
 }
 
 // The response doesn't wait for a dead broker to delete its replicas, so the marker is still there.
 func TestDeleteTopicsRespondsOnceMetadataIsGone(t *testing.T) {
 	c := newCluster(t, 1, 2)
-	c.sendAndRun(1, createRequest(newTopic("a", 2, 2), newTopic("b", 1, 2)))
-	idOfB := c.response(1).(*model.CreateTopicsResponse).Topics[1].ID
+	created := c.call(createRequest(newTopic("a", 2, 2), newTopic("b", 1, 2)))
+	idOfB := created.(*model.CreateTopicsResponse).Topics[1].ID
 	c.killBroker(2)
 	c.run()
 
 	topics := []model.TopicOrID{{Topic: "a"}, {ID: idOfB}, {Topic: "none"}, {ID: model.Uuid{9}}}
-	c.sendAndRun(2, &model.DeleteTopics{Version: 6, Mutation: oneSecond, Topics: topics})
+	response := c.call(&model.DeleteTopics{Version: deleteByNameOrIDVersion, Mutation: oneSecond, Topics: topics})
 
-	wantTopicErrors(t, c.response(2), model.ErrNone, model.ErrNone, model.ErrUnknownTopicOrPartition, model.ErrUnknownTopicID)
+	wantTopicErrors(t, response, model.ErrNone, model.ErrNone, model.ErrUnknownTopicOrPartition, model.ErrUnknownTopicID)
 	c.wantZnode(model.DeleteTopicPath("a"))
 }
 
 func TestFailoverForgetsTopicsThatAnotherControllerDeleted(t *testing.T) {
 	c := newCluster(t, 1)
-	c.sendAndRun(1, createRequest(smallTopic("gone"), newTopic("smaller", 2, 1)))
+	c.call(createRequest(smallTopic("gone"), newTopic("smaller", 2, 1)))
 
 	// While the engine has no session, both topics are deleted, and one comes back with fewer partitions.
-	c.world.Expire()
+	c.expireControllerSession()
 	c.run()
-	var paths []string
-	c.store.Walk(model.TopicsPath, func(path string, _ []byte, _ server.Stat) bool {
-		paths = append(paths, path)
-		return true
-	})
-	for _, path := range slices.Backward(paths[1:]) { // children first, and not /brokers/topics itself
-		c.store.Apply(0, server.Delete(path, server.AnyVersion))
-	}
+	c.deleteTree(model.TopicPath("gone"))
+	c.deleteTree(model.TopicPath("smaller"))
 	c.putZnode(model.TopicPath("smaller"), []byte(`{"version":1,"partitions":{"0":[1]}}`))
-	c.world.Renew()
+	c.renewControllerSession()
 	c.run()
 
 	// Neither request is misled by what the engine knew in its previous session.
-	c.sendAndRun(2, createRequest(smallTopic("gone")))
-	wantTopicErrors(t, c.response(2), model.ErrNone)
+	response := c.call(createRequest(smallTopic("gone")))
+	wantTopicErrors(t, response, model.ErrNone)
 
-	c.sendAndRun(3, &model.DeleteTopics{Version: 5, Mutation: oneSecond, Topics: []model.TopicOrID{{Topic: "smaller"}}})
-	wantTopicErrors(t, c.response(3), model.ErrNone)
+	smaller := []model.TopicOrID{{Topic: "smaller"}}
+	response = c.call(&model.DeleteTopics{Version: deleteByNameVersion, Mutation: oneSecond, Topics: smaller})
+	wantTopicErrors(t, response, model.ErrNone)
 }
 
 func TestCreatePartitions(t *testing.T) {
@@ -202,14 +203,14 @@ func TestCreatePartitions(t *testing.T) {
 
 func TestInactiveEngineRespondsNotController(t *testing.T) {
 	c := newCluster(t, 1)
-	c.store.Apply(0, server.Delete(model.ControllerPath, server.AnyVersion))
-	c.store.Apply(0, server.Create(model.ControllerPath, engine.ControllerZnode(1), server.Persistent))
+	c.deleteZnode(model.ControllerPath)
+	c.putZnode(model.ControllerPath, engine.ControllerZnode(1)) // broker 1 takes over
 	c.run()
 
 	response := c.call(&model.CreateTopics{Topics: []model.NewTopic{smallTopic("a")}})
 	wantTopicErrors(t, response, model.ErrNotController)
 
-	response = c.call(&model.DeleteTopics{Version: 6, Topics: []model.TopicOrID{{Topic: "a"}}})
+	response = c.call(&model.DeleteTopics{Version: deleteByNameOrIDVersion, Topics: []model.TopicOrID{{Topic: "a"}}})
 	wantTopicErrors(t, response, model.ErrNotController)
 
 	response = c.call(&model.CreatePartitions{Topics: []model.GrownTopic{{Topic: "a", Count: 2}}})
@@ -243,25 +244,17 @@ func TestTopicRequestsDoNotWaitForTheEventThread(t *testing.T) {
 	c := newCluster(t, 1)
 
 	// Queue an event, but don't take its first step.
-	c.store.Apply(0, server.Create(model.IsrChangeNotificationPath+"/isr_change_0000000000", nil, server.Persistent))
-	for input, ok := c.world.Next(); ok; input, ok = c.world.Next() {
-		c.engine.Accept(input)
-	}
+	c.putZnode(model.IsrChangeNotificationPath+"/isr_change_0000000000", nil)
+	c.deliverInputs()
 	pausedAt := c.engine.At()
 	if pausedAt == nil {
 		t.Fatal("the notification queued no event")
 	}
 
-	// Take only the request's steps. The engine calls such a request an "aside".
-	request := &model.CreateTopics{Topics: []model.NewTopic{smallTopic("a")}}
-	c.engine.Accept(model.TimedInput{At: c.world.Now, Of: &model.Asked{ID: 1, From: "client", Request: request}})
-	for len(c.engine.Asides()) > 0 {
-		aside := c.engine.Asides()[0]
-		c.engine.SettleAside(aside.ID, c.world.Perform(aside.Step))
-	}
+	response := c.callWithoutEventLoop(&model.CreateTopics{Topics: []model.NewTopic{smallTopic("a")}})
 
 	wantEqual(t, "next step of the paused event", c.engine.At(), pausedAt)
-	wantEqual(t, "the request got a response", c.response(1) != nil, true)
+	wantEqual(t, "the request got a response", response != nil, true)
 	c.wantZnode(model.TopicPath("a"))
 }
 
@@ -270,12 +263,7 @@ func TestPlacementByRack(t *testing.T) {
 	c := newCluster(t)
 	rackOf := map[int32]string{1: "a", 2: "a", 3: "b", 4: "b", 5: "c", 6: "c"}
 	for id, rack := range rackOf {
-		broker := model.Broker{ID: id, Endpoints: []model.Endpoint{localEndpoint(id)}, Rack: rack}
-		session, _ := c.store.CreateSession(time.Hour)
-		c.store.Multi(session, []server.Op{
-			server.Create(model.BrokerIDPath(id), nil, server.Ephemeral),
-			server.Set(model.BrokerIDPath(id), engine.BrokerZnode(broker), 0),
-		})
+		c.startBrokerAs(model.Broker{ID: id, Endpoints: []model.Endpoint{localEndpoint(id)}, Rack: rack})
 	}
 	c.run()
 

@@ -100,6 +100,13 @@ func (c *cluster) run() {
 	c.t.Fatalf("the controller is still busy after %d steps, at %v", maxSteps, c.engine.At())
 }
 
+// deliverInputs lets the controller queue the events for what has happened, but takes none of their steps.
+func (c *cluster) deliverInputs() {
+	for input, ok := c.world.Next(); ok; input, ok = c.world.Next() {
+		c.engine.Accept(input)
+	}
+}
+
 // stepsStartingWith returns the text of each recorded step that has this prefix.
 func (c *cluster) stepsStartingWith(prefix string) []string {
 	var texts []string
@@ -141,16 +148,32 @@ func (c *cluster) deleteZnode(path string) {
 	c.apply(server.Delete(path, server.AnyVersion))
 }
 
-// startBroker registers a broker in a new session. Like Kafka, it creates the znode empty and sets its
-// data in the same transaction.
-func (c *cluster) startBroker(id int32) {
-	session, _ := c.store.CreateSession(time.Hour)
-	c.session[id] = session
+// deleteTree deletes a znode, which must exist, and everything below it.
+func (c *cluster) deleteTree(path string) {
+	c.t.Helper()
+	children, _, _ := c.store.Children(path)
+	for _, child := range children {
+		c.deleteTree(path + "/" + child)
+	}
+	if code := c.apply(server.Delete(path, server.AnyVersion)); code != server.OK {
+		c.t.Fatalf("deleting %s: %v", path, code)
+	}
+}
 
-	data := engine.BrokerZnode(model.Broker{ID: id, Endpoints: engine.LocalEndpoints(9092 + id)})
+func (c *cluster) startBroker(id int32) {
+	c.startBrokerAs(model.Broker{ID: id, Endpoints: engine.LocalEndpoints(9092 + id)})
+}
+
+// startBrokerAs registers a broker in a new session. Like Kafka, it creates the znode empty and sets its
+// data in the same transaction.
+func (c *cluster) startBrokerAs(broker model.Broker) {
+	session, _ := c.store.CreateSession(time.Hour)
+	c.session[broker.ID] = session
+
+	path := model.BrokerIDPath(broker.ID)
 	c.store.Multi(session, []server.Op{
-		server.Create(model.BrokerIDPath(id), nil, server.Ephemeral),
-		server.Set(model.BrokerIDPath(id), data, 0),
+		server.Create(path, nil, server.Ephemeral),
+		server.Set(path, engine.BrokerZnode(broker), 0),
 	})
 }
 
@@ -169,6 +192,18 @@ func (c *cluster) markForDeletion(topic string) { c.putZnode(model.DeleteTopicPa
 func (c *cluster) call(request model.Request) model.Response {
 	id := c.send(request)
 	c.run()
+	return c.response(id)
+}
+
+// callWithoutEventLoop is like call, but takes only the steps of a request that bypasses the event queue.
+// The engine calls such a request an "aside".
+func (c *cluster) callWithoutEventLoop(request model.Request) model.Response {
+	id := c.send(request)
+	c.deliverInputs()
+	for len(c.engine.Asides()) > 0 {
+		aside := c.engine.Asides()[0]
+		c.engine.SettleAside(aside.ID, c.world.Perform(aside.Step))
+	}
 	return c.response(id)
 }
 

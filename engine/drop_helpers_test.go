@@ -34,9 +34,7 @@ const (
 func (c *cluster) runUntil(prefix string) {
 	c.t.Helper()
 	for {
-		for input, ok := c.world.Next(); ok; input, ok = c.world.Next() {
-			c.engine.Accept(input)
-		}
+		c.deliverInputs()
 
 		next := c.engine.At()
 		if next == nil {
@@ -49,9 +47,9 @@ func (c *cluster) runUntil(prefix string) {
 	}
 }
 
-// finishAdminRequests runs the admin requests that were sent, which don't go through the event queue,
-// and leaves the queued events waiting.
-func (c *cluster) finishAdminRequests() {
+// startTopicRequests takes the steps of the requests to create, grow or delete topics, which bypass the event
+// queue. It leaves the queued events waiting.
+func (c *cluster) startTopicRequests() {
 	c.world.TakeStep(c.engine) // this also delivers the requests
 	for len(c.engine.Asides()) > 0 {
 		c.world.TakeStep(c.engine)
@@ -59,8 +57,9 @@ func (c *cluster) finishAdminRequests() {
 }
 
 // dropStep drops the controller's next step, and runs the controller until it is idle.
-func (c *cluster) dropStep(withdrawal model.Withdrawal) {
-	c.world.Push(&model.StepDropped{Why: "a test", Withdraw: withdrawal})
+func (c *cluster) dropStep(drop model.StepDropped) {
+	drop.Why = "a test"
+	c.world.Push(&drop)
 	c.run()
 }
 

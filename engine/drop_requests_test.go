@@ -12,6 +12,8 @@ import (
 // The fields of the drop change that:
 //   - Refuse lists partitions whose requests get POLICY_VIOLATION instead, which no client retries.
 //   - Spare lists the IDs of requests that get no error, because the new term handles them.
+//   - Withdraw lists what to undo before the new term, such as the deletion of a topic.
+//   - Abandons describes the dropped work, for the message of a refusal.
 //
 // In newDropCluster (see drop_helpers_test.go), partition t-0 has the replicas 1,2 and the leader 1, and
 // broker 3 has no replicas. runUntil stops the controller just before the given step.
@@ -23,7 +25,7 @@ func TestDroppedShutdownResponseBecomesError(t *testing.T) {
 	shutdown := c.requestShutdown(1)
 	c.runUntil(responseStep)
 
-	c.dropStep(model.Withdrawal{})
+	c.dropStep(model.StepDropped{})
 
 	response := c.response(shutdown).(*model.ControlledShutdownResponse)
 	wantEqual(t, "error", response.Error, model.ErrStaleControllerEpoch)
@@ -38,7 +40,7 @@ func TestDropFencesWaitingRequestToAddFailedBrokerToISR(t *testing.T) {
 	c.run()
 	proposal := c.proposeISR(partitionT0, []int32{1, 2})
 
-	c.dropStep(model.Withdrawal{Gone: []int32{2}})
+	c.dropStep(model.StepDropped{Withdraw: model.Withdrawal{Gone: []int32{2}}})
 
 	c.wantLeader(partitionT0, 1)
 	c.wantISR(partitionT0, []int32{1})
@@ -52,22 +54,21 @@ func TestDropRefusesOnlyRequestsForItsPartitions(t *testing.T) {
 	c.putTopic("other", []int32{1, 2})
 	c.run()
 
-	// The election and the reassignment wait in the event queue. The deletion has marked both topics.
+	// The election and the reassignment wait in the event queue. The deletion marks both topics, and then waits too.
 	electAll := c.send(&model.ElectLeaders{Type: model.PreferredElection})
 	reassignOther := c.send(reassignRequest(model.TP("other", 0), []int32{3}))
 	deleteBoth := c.send(&model.DeleteTopics{
-		Version:  5,
+		Version:  deleteByNameVersion,
 		Mutation: model.Mutation{TimeoutMillis: 60_000},
 		Topics:   []model.TopicOrID{{Topic: "t"}, {Topic: "other"}},
 	})
-	c.finishAdminRequests()
+	c.startTopicRequests()
 
-	c.world.Push(&model.StepDropped{
+	c.dropStep(model.StepDropped{
 		Abandons: "the deletion of t",
 		Refuse:   []model.TopicPartition{partitionT0},
 		Withdraw: model.Withdrawal{Deletions: []string{"t"}},
 	})
-	c.run()
 
 	// The election is for all partitions, so it includes t-0.
 	elections := c.response(electAll).(*model.ElectLeadersResponse).Results
@@ -91,8 +92,7 @@ func TestDropDoesNotRefuseStartedReassignment(t *testing.T) {
 	reassignment := c.send(reassignRequest(partitionT0, []int32{3}))
 	c.runUntil(responseStep)
 
-	c.world.Push(&model.StepDropped{Refuse: []model.TopicPartition{partitionT0}})
-	c.run()
+	c.dropStep(model.StepDropped{Refuse: []model.TopicPartition{partitionT0}})
 
 	response := c.response(reassignment).(*model.AlterPartitionReassignmentsResponse)
 	wantEqual(t, "partition error", response.Partitions[0].Error, model.ErrNone)
@@ -110,8 +110,7 @@ func TestDropLeavesSparedRequestsToNewTerm(t *testing.T) {
 			reassignment := c.send(reassignRequest(partitionT0, []int32{3}))
 			c.runUntil(tt.droppedStep)
 
-			c.world.Push(&model.StepDropped{Refuse: []model.TopicPartition{partitionT0}, Spare: []uint64{reassignment}})
-			c.run()
+			c.dropStep(model.StepDropped{Refuse: []model.TopicPartition{partitionT0}, Spare: []uint64{reassignment}})
 
 			response := c.response(reassignment).(*model.AlterPartitionReassignmentsResponse)
 			wantEqual(t, "top-level error", response.Error, model.ErrNone)

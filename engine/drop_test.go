@@ -18,7 +18,7 @@ func TestDroppedWriteIsNotPerformed(t *testing.T) {
 	shutdown := c.requestShutdown(1)
 	c.runUntil(stateWriteStep)
 
-	c.dropStep(model.Withdrawal{})
+	c.dropStep(model.StepDropped{})
 
 	c.wantLeader(partitionT0, 1)
 	c.wantISR(partitionT0, []int32{1, 2})
@@ -37,7 +37,7 @@ func TestDropLeavesRoleWithOtherController(t *testing.T) {
 	c.runUntil(deletionEventStep)
 	c.setZnode(model.ControllerPath, oldControllerZnode(2))
 
-	c.dropStep(model.Withdrawal{Deletions: []string{"t"}})
+	c.dropStep(model.StepDropped{Withdraw: model.Withdrawal{Deletions: []string{"t"}}})
 
 	c.wantInactive()
 	wantEqual(t, "active controller", c.engine.ActiveController(), 2)
@@ -52,7 +52,7 @@ func TestWithdrawnDeletionRestoresLeaderAndISR(t *testing.T) {
 	c.markForDeletion("t")
 	c.runUntil(replicaDeletionStep)
 
-	c.dropStep(model.Withdrawal{Deletions: []string{"t"}, Leaders: leadersBeforeDeletion})
+	c.dropStep(model.StepDropped{Withdraw: model.Withdrawal{Deletions: []string{"t"}, Leaders: leadersBeforeDeletion}})
 
 	c.wantLeader(partitionT0, 1)
 	c.wantISR(partitionT0, []int32{1, 2})
@@ -68,7 +68,7 @@ func TestWithdrawnReassignmentRemovesOnlyAddedReplica(t *testing.T) {
 	c.runUntil(electionStep)
 
 	original := model.ReassignmentTarget{TopicPartition: partitionT0, Target: []int32{1, 2}}
-	c.dropStep(model.Withdrawal{Reassignments: []model.ReassignmentTarget{original}})
+	c.dropStep(model.StepDropped{Withdraw: model.Withdrawal{Reassignments: []model.ReassignmentTarget{original}}})
 
 	c.wantLeader(partitionT0, 1)
 	c.wantISR(partitionT0, []int32{1, 2})
@@ -94,7 +94,7 @@ func TestWithdrawalKeepsNewTermFromRepeatingElection(t *testing.T) {
 	c.killBroker(1)
 	c.runUntil(stateWriteStep)
 
-	c.dropStep(model.Withdrawal{ForbidUnclean: []string{"t"}, StopBalancer: true})
+	c.dropStep(model.StepDropped{Withdraw: model.Withdrawal{ForbidUnclean: []string{"t"}, StopBalancer: true}})
 
 	c.wantLeader(partitionT0, model.NoLeader)
 	c.wantISR(partitionT0, []int32{1})
@@ -119,7 +119,7 @@ func TestDropRemovesFailedBrokersFromISRInOrder(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			c := newDropCluster(t)
 
-			c.dropStep(model.Withdrawal{Gone: tt.gone})
+			c.dropStep(model.StepDropped{Withdraw: model.Withdrawal{Gone: tt.gone}})
 
 			c.wantLeader(partitionT0, tt.wantLeader)
 			c.wantISR(partitionT0, tt.wantISR)
