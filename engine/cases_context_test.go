@@ -1,11 +1,7 @@
 package engine
 
 import (
-	"encoding/json"
 	"fmt"
-	"regexp"
-	"strconv"
-	"strings"
 	"testing"
 
 	"kstate/model"
@@ -29,45 +25,46 @@ type imbalanceCountFact struct {
 func (c *imbalanceCountFact) check(t *testing.T) {
 	f := newEventFixture(t)
 	for _, step := range c.Steps {
-		applyContextChange(f, step.Change)
+		parseContextChange(t, step.Change).apply(f)
 		wantEqual(t, "imbalanced partitions after "+step.Change, f.ctx.PreferredReplicaImbalanceCount, step.Count)
 	}
 }
 
-// topicOrPartitionName matches a topic such as "A" or a partition such as "A-0".
-var topicOrPartitionName = regexp.MustCompile(`\b[A-Z](-\d+)?\b`)
+// A contextChange is one change to the context. The cases give it in words, which parseContextChange reads
+// (see cases_context_parse_test.go).
+type contextChange struct {
+	kind     contextChangeKind
+	names    []string // of the partitions or topics that change
+	replicas []int32  // for assignReplicas
+	leader   int32    // for changeLeader
+}
 
-// applyContextChange makes a change that a case describes in words. Each branch has a sample.
-func applyContextChange(f *fixture, change string) {
-	names := topicOrPartitionName.FindAllString(change, -1)
-	setLeader := func(leader int32) {
-		tp := f.parsePartition(names[0])
-		f.setLeader(tp, leader, f.ctx.Assignment(tp).Replicas)
-	}
+type contextChangeKind int
 
-	switch {
-	case strings.HasPrefix(change, "assign "): // assign A-0 and B-0 to [1,2,3]
-		var assignment model.ReplicaAssignment
-		_, list, _ := strings.Cut(change, " to ")
-		mustReadCase(f.t, json.Unmarshal, []byte(list), &assignment.Replicas)
-		for _, tp := range f.parsePartitions(names) {
-			f.setAssignment(tp, assignment)
+const (
+	assignReplicas contextChangeKind = iota
+	changeLeader
+	queueForDeletion
+	removeTopics
+)
+
+func (c contextChange) apply(f *fixture) {
+	switch c.kind {
+	case assignReplicas:
+		for _, tp := range f.parsePartitions(c.names) {
+			f.setAssignment(tp, model.ReplicaAssignment{Replicas: c.replicas})
 		}
-	case strings.HasPrefix(change, "leader "): // leader of A-0 is 1
-		_, id, _ := strings.Cut(change, " is ")
-		setLeader(int32(mustParse(f.t, strconv.Atoi, id)))
-	case strings.HasSuffix(change, " has no leader"): // A-0 has no leader
-		setLeader(model.NoLeader)
-	case strings.HasPrefix(change, "queue "): // queue A and B for deletion
-		for _, topic := range names {
+	case changeLeader:
+		tp := f.parsePartition(c.names[0])
+		f.setLeader(tp, c.leader, f.ctx.Assignment(tp).Replicas)
+	case queueForDeletion:
+		for _, topic := range c.names {
 			f.ctx.QueueTopicDeletion(topic)
 		}
-	case strings.HasPrefix(change, "remove "): // remove A, then B
-		for _, topic := range names {
+	case removeTopics:
+		for _, topic := range c.names {
 			f.ctx.RemoveTopic(topic)
 		}
-	default:
-		f.t.Fatalf("unknown change %q", change)
 	}
 }
 
@@ -118,35 +115,49 @@ func (c *assignmentUpdatesFact) check(t *testing.T) {
 	wantJSON(t, "after the updates", AssignmentObject(f.ctx.Assignment(tp)), c.Expect)
 }
 
-// A lookupFact gives the result of looking up assignments in a context that has only the partition A-0. The
-// query is a topic, or a list of partitions that each have the expected assignment:
+// newLookupFixture returns a fixture whose context has only the partition A-0.
+func newLookupFixture(t *testing.T) *fixture {
+	f := newEventFixture(t)
+	f.setAssignment(model.TP("A", 0), model.ReplicaAssignment{Replicas: []int32{1, 2}})
+	return f
+}
+
+// A topicLookupFact gives the assignments of a topic, by partition name:
 //
 //	"query": "NONEXISTENT", "expect": {}
-//	"query": ["NONEXISTENT-0", "A-100"], "expect": {"replicas": [], "adding": [], "removing": []}
-type lookupFact struct {
+type topicLookupFact struct {
 	factHeader
-	Query  any    `json:"query"`
+	Topic  string `json:"query"`
 	Expect Object `json:"expect"`
 }
 
-func (c *lookupFact) check(t *testing.T) {
-	f := newEventFixture(t)
-	f.setAssignment(model.TP("A", 0), model.ReplicaAssignment{Replicas: []int32{1, 2}})
+func (c *topicLookupFact) check(t *testing.T) {
+	f := newLookupFixture(t)
 
-	switch query := c.Query.(type) {
-	case string:
-		got := Object{}
-		for number := range f.ctx.Topic(query).Partitions() {
-			tp := model.TP(query, number)
-			got[tp.String()] = AssignmentObject(f.ctx.Assignment(tp))
-		}
-		wantJSON(t, query, got, c.Expect)
-	case []any:
-		for _, name := range query {
-			tp := f.parsePartition(name.(string))
-			wantJSON(t, tp.String(), AssignmentObject(f.ctx.Assignment(tp)), c.Expect)
-		}
-	default:
-		t.Fatalf("got the query %v, want a topic or a list of partitions", query)
+	got := Object{}
+	for number := range f.ctx.Topic(c.Topic).Partitions() {
+		tp := model.TP(c.Topic, number)
+		got[tp.String()] = AssignmentObject(f.ctx.Assignment(tp))
+	}
+
+	wantJSON(t, c.Topic, got, c.Expect)
+}
+
+// A partitionLookupFact gives the assignment that each of some partitions has:
+//
+//	"query": ["NONEXISTENT-0", "A-100"], "expect": {"replicas": [], "adding": [], "removing": []}
+type partitionLookupFact struct {
+	factHeader
+	Partitions []string `json:"query"`
+	Expect     Object   `json:"expect"`
+}
+
+func (c *partitionLookupFact) check(t *testing.T) {
+	f := newLookupFixture(t)
+	if c.Partitions == nil {
+		t.Fatal("the query is null, want a topic or a list of partitions")
+	}
+	for _, tp := range f.parsePartitions(c.Partitions) {
+		wantJSON(t, tp.String(), AssignmentObject(f.ctx.Assignment(tp)), c.Expect)
 	}
 }

@@ -29,31 +29,51 @@ type singleEventFact struct {
 
 func (c *singleEventFact) check(t *testing.T) {
 	f := newEventFixture(t)
-	stateGauge := func() string { return model.ControllerState(f.Gauges()["ControllerState"]).String() }
 	if c.Fails {
 		f.intercept = func(*model.Call) *model.Result { return &model.Result{Code: model.CodeSessionExpired} }
 	}
 
 	f.deliver(inputForEvent(t, c.Event))
 	f.takeStep() // the event begins
-	if c.StateDuring != "" {
-		wantEqual(t, "state during the event", stateGauge(), c.StateDuring)
-	}
-
+	stateDuring := controllerStateGauge(f)
 	f.runUntilIdle()
+
 	wantEqual(t, "the event failed", onlyEventEnd(f).Err != nil, c.Fails)
-	if c.StateAfter != "" {
-		wantEqual(t, "state after the event", stateGauge(), c.StateAfter)
+	c.checkStates(t, stateDuring, controllerStateGauge(f))
+	c.checkTimers(t, timerCounts(f))
+
+	// The event loop goes on with the next event.
+	f.intercept = nil
+	f.steps = nil
+	f.deliver(inputForEvent(t, "TopicChange"))
+	f.runUntilIdle()
+	if len(f.steps) == 0 {
+		t.Error("the next event took no steps")
 	}
+}
+
+// checkStates checks the states that the case gives.
+func (c *singleEventFact) checkStates(t *testing.T, during, after string) {
+	if c.StateDuring != "" {
+		wantEqual(t, "state during the event", during, c.StateDuring)
+	}
+	if c.StateAfter != "" {
+		wantEqual(t, "state after the event", after, c.StateAfter)
+	}
+}
+
+// checkTimers checks that only the case's timer has counted the event, or that none has.
+func (c *singleEventFact) checkTimers(t *testing.T, counts map[string]int) {
 	if c.Timer != "" {
-		wantEqual(t, "timer counts", timerCounts(f), map[string]int{c.Timer: c.TimerCountDelta})
+		wantEqual(t, "timer counts", counts, map[string]int{c.Timer: c.TimerCountDelta})
 	}
 	if c.HandledUntimed {
-		wantEqual(t, "timer counts", timerCounts(f), map[string]int{})
+		wantEqual(t, "timer counts", counts, map[string]int{})
 	}
+}
 
-	f.intercept = nil
-	checkLoopGoesOn(f)
+func controllerStateGauge(f *fixture) string {
+	return model.ControllerState(f.Gauges()["ControllerState"]).String()
 }
 
 // onlyEventEnd returns the last step of the only event that has run.
@@ -70,22 +90,12 @@ func onlyEventEnd(f *fixture) *model.End {
 func timerCounts(f *fixture) map[string]int {
 	counts := map[string]int{}
 	for _, end := range OfType[*model.End](f.steps) {
-		if timer := end.Event.Event.State().Timer(); timer != "" {
+		state := end.Event.Event.State() // the ControllerState while the event ran
+		if timer := state.Timer(); timer != "" {
 			counts[timer]++
 		}
 	}
 	return counts
-}
-
-// checkLoopGoesOn queues another event, and checks that it runs.
-func checkLoopGoesOn(f *fixture) {
-	f.t.Helper()
-	f.steps = nil
-	f.deliver(inputForEvent(f.t, "TopicChange"))
-	f.runUntilIdle()
-	if len(f.steps) == 0 {
-		f.t.Error("the next event took no steps")
-	}
 }
 
 // A preemptionFact says that an expired session lets the running event end, and that the waiting ones never begin:
@@ -109,8 +119,7 @@ func (c *preemptionFact) check(t *testing.T) {
 	f.takeStep() // the first event begins
 
 	f.deliver(&model.SessionExpired{})
-	_, queueLength := f.Queue(10)
-	wantEqual(t, "waiting events, including Expire", queueLength, 1)
+	wantEqual(t, "waiting events, including Expire", len(f.events.queue), 1)
 
 	f.runUntilIdle()
 	var handled []string
@@ -120,7 +129,7 @@ func (c *preemptionFact) check(t *testing.T) {
 	wantEqual(t, "handled events", handled, []string{"TopicChange", "Expire"})
 }
 
-// A queueTimeFact gives the waiting times of events that are queued together, and take 500 ms each:
+// A queueTimeFact gives the waiting times of events that are queued together, and take eventMillis each:
 //
 //	"queue_time_ms": [0, 500]
 type queueTimeFact struct {
@@ -148,12 +157,14 @@ type quietPeriodFact struct {
 func (c *quietPeriodFact) check(t *testing.T) {
 	loop := &clockedEventLoop{fixture: newEventFixture(t)}
 
-	wantEqual(t, "queue times before the quiet period", loop.runTogether(2), []int64{0, 500})
+	wantEqual(t, "queue times before the quiet period", loop.runTogether(2), []int64{0, eventMillis})
 	loop.clockMillis += c.QuietMillis
-	wantEqual(t, "queue times after the quiet period", loop.runTogether(2), []int64{0, 500})
+	wantEqual(t, "queue times after the quiet period", loop.runTogether(2), []int64{0, eventMillis})
 }
 
-// A clockedEventLoop is a fixture in which each event takes 500 ms.
+const eventMillis = 500
+
+// A clockedEventLoop is a fixture in which each event takes eventMillis.
 type clockedEventLoop struct {
 	*fixture
 	clockMillis int64
@@ -165,14 +176,20 @@ func (l *clockedEventLoop) runTogether(events int) (waitedMillis []int64) {
 		l.Accept(model.TimedInput{At: l.clockMillis, Of: inputForEvent(l.t, "TopicChange")})
 	}
 
+	// At returns the engine's next step, or nil once it is idle.
 	for step := l.At(); step != nil; step = l.At() {
 		if begin, ok := step.(*model.Begin); ok {
 			waitedMillis = append(waitedMillis, l.clockMillis-begin.Event.EnqueuedAt)
-			l.clockMillis += 500
+			l.clockMillis += eventMillis
 		}
-		result := l.world.Perform(step)
-		result.At = l.clockMillis
-		l.Settle(result)
+		l.takeStepOnClock(step)
 	}
 	return waitedMillis
+}
+
+// takeStepOnClock performs the engine's next step, and gives it the result with the current time.
+func (l *clockedEventLoop) takeStepOnClock(step model.Step) {
+	result := l.world.Perform(step)
+	result.At = l.clockMillis
+	l.Settle(result)
 }

@@ -30,15 +30,26 @@ type eventFact struct {
 }
 
 func (c *eventFact) check(t *testing.T) {
-	c.checkWhenActive(t)
-	c.checkWhenInactive(t)
+	active := newEventFixture(t)
+	active.deliver(inputForEvent(t, c.Event))
+	c.checkQueued(t, active)
+
+	if c.Event != "ShutdownEventThread" { // the one event that an expired session doesn't preempt
+		active.deliver(&model.SessionExpired{})
+		active.runUntilIdle()
+		c.checkPreempted(t, active)
+	} else if c.PreemptedAnswer != "" {
+		t.Errorf("the case expects %q after preemption, but this event is never preempted", c.PreemptedAnswer)
+	}
+
+	inactive := newInactiveEventFixture(t)
+	inactive.deliver(inputForEvent(t, c.Event))
+	queued := len(inactive.events.queue) > 0
+	inactive.runUntilIdle()
+	c.checkWhenInactive(t, inactive, queued)
 }
 
-func (c *eventFact) checkWhenActive(t *testing.T) {
-	f := newEventFixture(t)
-
-	f.deliver(inputForEvent(t, c.Event))
-
+func (c *eventFact) checkQueued(t *testing.T, f *fixture) {
 	if len(f.events.queue) != 1 {
 		t.Fatalf("got the queue %v, want one %s event", f.events.queue, c.Event)
 	}
@@ -46,15 +57,9 @@ func (c *eventFact) checkWhenActive(t *testing.T) {
 	name, _, _ := strings.Cut(event.String(), "(") // the event's arguments follow its name
 	wantEqual(t, "queued event", name, c.Event)
 	wantEqual(t, "controller state", event.State().String(), c.State)
+}
 
-	// An expired session preempts the event, unless that is the one that ends the event loop.
-	if c.Event == "ShutdownEventThread" {
-		wantEqual(t, "the case's response after preemption", c.PreemptedAnswer, "")
-		return
-	}
-	f.deliver(&model.SessionExpired{})
-	f.runUntilIdle()
-
+func (c *eventFact) checkPreempted(t *testing.T, f *fixture) {
 	if c.PreemptedAnswer == "" {
 		wantEqual(t, "errors in the response after preemption", responseErrors(f), nil)
 	} else {
@@ -62,24 +67,48 @@ func (c *eventFact) checkWhenActive(t *testing.T) {
 	}
 }
 
-func (c *eventFact) checkWhenInactive(t *testing.T) {
-	f := newInactiveEventFixture(t)
-
-	f.deliver(inputForEvent(t, c.Event))
-	queued := len(f.events.queue) > 0
-	f.runUntilIdle()
-
-	switch want := c.WhenInactive; {
-	case want == "ignored" || strings.HasSuffix(want, "; ignored"): // such as "not queued when inactive; ignored"
-		wantQueued := !strings.HasPrefix(want, "not queued")
-		wantEqual(t, "queued while inactive", queued, wantQueued)
+func (c *eventFact) checkWhenInactive(t *testing.T, f *fixture, queued bool) {
+	switch parseInactiveBehavior(c.WhenInactive) {
+	case ignoresWithoutQueuing:
+		wantEqual(t, "queued while inactive", queued, false)
 		wantEventIgnored(f)
-	case want == "runs always":
-		wantEqual(t, "the inactive engine did some work", slices.ContainsFunc(f.steps, isWork), true)
-	case want == "ends the event loop":
+	case queuesAndIgnores:
 		wantEqual(t, "queued while inactive", queued, true)
-	default:
-		wantErrorResponse(f, "while inactive", want)
+		wantEventIgnored(f)
+	case runsAnyway:
+		wantEqual(t, "the inactive engine did some work", slices.ContainsFunc(f.steps, isWork), true)
+	case endsEventLoop:
+		wantEqual(t, "queued while inactive", queued, true)
+	case respondsWithError:
+		wantErrorResponse(f, "while inactive", c.WhenInactive)
+	}
+}
+
+// An inactiveBehavior is what an engine that isn't the controller does with an event.
+type inactiveBehavior int
+
+const (
+	ignoresWithoutQueuing inactiveBehavior = iota
+	queuesAndIgnores
+	runsAnyway
+	endsEventLoop
+	respondsWithError
+)
+
+// parseInactiveBehavior reads a case's "when_inactive".
+func parseInactiveBehavior(phrase string) inactiveBehavior {
+	hasRemarkAndIgnores := strings.HasSuffix(phrase, "; ignored")
+	switch {
+	case hasRemarkAndIgnores && strings.HasPrefix(phrase, "not queued"): // "not queued when inactive; ignored"
+		return ignoresWithoutQueuing
+	case hasRemarkAndIgnores || phrase == "ignored":
+		return queuesAndIgnores
+	case phrase == "runs always":
+		return runsAnyway
+	case phrase == "ends the event loop":
+		return endsEventLoop
+	default: // such as "NOT_CONTROLLER for the request"
+		return respondsWithError
 	}
 }
 
@@ -106,7 +135,7 @@ func wantErrorResponse(f *fixture, when, description string) {
 	switch {
 	case strings.HasPrefix(description, "NOT_CONTROLLER"): // such as "NOT_CONTROLLER per named partition"
 		want = model.ErrNotController
-	case description == "controller-moved error":
+	case description == "controller-moved error": // Kafka's ControllerMovedException
 		want = model.ErrStaleControllerEpoch
 	default:
 		f.t.Fatalf("unknown response %q", description)
