@@ -27,11 +27,12 @@ type deletionCase struct {
 	Brokers       []int32            `json:"brokers"`
 	DeleteEnabled bool               `json:"delete_enabled"`
 	Assignment    map[string][]int32 `json:"assignment"`
-	Steps         []deletionStep     `json:"steps"`
+	Actions       []deletionAction   `json:"steps"`
 }
 
-// A deletionStep is one call and its expected result. Op determines which other fields apply.
-type deletionStep struct {
+// A deletionAction is one of a case's "steps": a call and its expected result. Op determines which other fields
+// apply. In this file, a step is what the engine does, such as a ZooKeeper call or a request to a broker.
+type deletionAction struct {
 	Op         string   `json:"op"`
 	Queued     []string `json:"queued"`
 	Ineligible []string `json:"ineligible"`
@@ -46,26 +47,33 @@ type deletionStep struct {
 func RunDeletionCase(t *testing.T, text []byte) {
 	var c deletionCase
 	mustReadCase(t, json.Unmarshal, text, &c)
-	if len(c.Steps) == 0 {
+	if len(c.Actions) == 0 {
 		t.Fatal("the case has no steps")
 	}
 	f := c.setUp(t)
 
-	for i, step := range c.Steps {
-		name := fmt.Sprintf("step %d (%s)", i, step.Op)
+	for i, action := range c.Actions {
+		name := fmt.Sprintf("steps[%d] (%s)", i, action.Op)
 		f.steps = nil
-		for _, topic := range step.Topics {
-			f.addChangeHandler(model.TopicPath(topic)) // the topic may have no partitions, or be muted already
-		}
+		watchTopics(f, action.Topics)
 
-		if err := f.runEvent(func() error { return step.apply(f) }); err != nil {
+		if err := f.runEvent(func() error { return action.apply(f) }); err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		wantJSON(t, name, observeDeletion(f), step.Expect)
+		wantJSON(t, name, observeDeletion(f), action.Expect)
 	}
 }
 
-// observeDeletion returns the state after a step, under the keys of its "expect" object.
+// watchTopics adds a handler for each topic's znode. Kafka's mock records every call that mutes a topic, but the
+// engine takes a step only if it has a handler to remove. It has none for a topic without partitions, or for one
+// that an earlier action has muted.
+func watchTopics(f *fixture, topics []string) {
+	for _, topic := range topics {
+		f.addChangeHandler(model.TopicPath(topic))
+	}
+}
+
+// observeDeletion returns the state after an action, under the keys of its "expect" object.
 func observeDeletion(f *fixture) Object {
 	partitions, replicas, _ := StateObjects(&f.ctx.View)
 	return Object{
@@ -98,38 +106,38 @@ func (c *deletionCase) setUp(t *testing.T) *fixture {
 	return f
 }
 
-// apply performs the step. Some methods take a reason, which is only for display.
-func (s deletionStep) apply(f *fixture) error {
-	switch s.Op {
+// apply performs the action. Some methods take a reason, which is only for display.
+func (a deletionAction) apply(f *fixture) error {
+	switch a.Op {
 	// These ops call the deletion manager.
 	case "init":
 		ineligible := map[string]model.IneligibleReason{}
-		for _, topic := range s.Ineligible {
+		for _, topic := range a.Ineligible {
 			ineligible[topic] = model.OfflineReplicas
 		}
-		return f.deletion.init(s.Queued, ineligible)
+		return f.deletion.init(a.Queued, ineligible)
 	case "enqueue":
-		return f.deletion.enqueueTopicsForDeletion(s.Topics)
+		return f.deletion.enqueueTopicsForDeletion(a.Topics)
 	case "resume":
-		return f.deletion.resumeDeletionForTopics(s.Topics, "the case")
+		return f.deletion.resumeDeletionForTopics(a.Topics, "the case")
 	case "mark_ineligible":
-		f.deletion.markTopicIneligibleForDeletion(s.Topics, "the case", model.OfflineReplicas)
+		f.deletion.markTopicIneligibleForDeletion(a.Topics, "the case", model.OfflineReplicas)
 	case "try_deletion":
 		return f.deletion.resumeDeletions()
 	case "complete_replicas":
-		return f.deletion.completeReplicaDeletion(f.parseReplicas(s.Replicas))
+		return f.deletion.completeReplicaDeletion(f.parseReplicas(a.Replicas))
 	case "fail_replicas":
-		return f.deletion.failReplicaDeletion(f.parseReplicas(s.Replicas), "the case")
+		return f.deletion.failReplicaDeletion(f.parseReplicas(a.Replicas), "the case")
 
 	// These ops change the controller's state directly.
 	case "broker_gone":
-		f.ctx.RemoveBroker(s.Broker)
-		delete(f.channels.open, s.Broker)
+		f.ctx.RemoveBroker(a.Broker)
+		delete(f.channels.open, a.Broker)
 	case "broker_back":
-		f.addBrokers(s.Broker)
+		f.addBrokers(a.Broker)
 	case "replicas_to":
-		target := mustParse(f.t, parseReplicaState, s.State)
-		for _, replica := range f.parseReplicas(s.Replicas) {
+		target := mustParse(f.t, parseReplicaState, a.State)
+		for _, replica := range f.parseReplicas(a.Replicas) {
 			f.ctx.PutReplicaState(replica, target)
 		}
 	default:
@@ -148,25 +156,37 @@ func (s deletionStep) apply(f *fixture) error {
 func deletionClientCalls(f *fixture) []string {
 	calls := []string{}
 	for i, step := range f.steps {
-		switch step := step.(type) {
-		case *model.CloseBatch:
-			if step.Machine == model.ControllerItself {
-				calls = append(calls, metadataCall(f.steps[i+1:]))
-			}
-		case *model.Watch:
-			calls = append(calls, "mute "+model.ChildName(step.Path))
-		case *model.Call:
-			if step.Purpose == "delete_topic_config" {
-				calls = append(calls, "delete_topic "+model.ChildName(step.Ops[0].Path))
-			}
-			if step.Purpose == "delete_topic_deletions" && !f.cfg.DeleteTopicEnable {
-				for _, op := range step.Ops {
-					calls = append(calls, "remove_requests "+model.ChildName(op.Path))
-				}
+		switch {
+		case closesControllersBatch(step):
+			laterSteps := f.steps[i+1:] // a batch sends its requests after it is closed
+			calls = append(calls, metadataCall(laterSteps))
+		case changesHandler(step): // the deletion manager only removes handlers
+			calls = append(calls, "mute "+model.ChildName(step.(*model.Watch).Path))
+		case isCallFor(step, "delete_topic_config"):
+			calls = append(calls, "delete_topic "+model.ChildName(step.(*model.Call).Ops[0].Path))
+		case isCallFor(step, "delete_topic_deletions") && !f.cfg.DeleteTopicEnable:
+			for _, op := range step.(*model.Call).Ops {
+				calls = append(calls, "remove_requests "+model.ChildName(op.Path))
 			}
 		}
 	}
 	return calls
+}
+
+func closesControllersBatch(step model.Step) bool {
+	closing, ok := step.(*model.CloseBatch)
+	return ok && closing.Machine == model.ControllerItself
+}
+
+func changesHandler(step model.Step) bool {
+	_, ok := step.(*model.Watch)
+	return ok
+}
+
+// isCallFor reports whether a step is a ZooKeeper call with the given purpose.
+func isCallFor(step model.Step, purpose string) bool {
+	call, ok := step.(*model.Call)
+	return ok && call.Purpose == purpose
 }
 
 // metadataCall describes the first UpdateMetadata request among steps. Each broker gets the same one.

@@ -31,27 +31,27 @@ type decodeCase struct {
 	ControllerReadsAs json.RawMessage `json:"controller_reads_as"`
 }
 
-// alwaysFound is for decoders that return either a value or an error.
-const alwaysFound = true
-
 func (c *decodeCase) check(t *testing.T) {
 	var data []byte
 	if c.Payload != nil {
 		data = []byte(*c.Payload)
 	}
 
-	got, found, err := c.decode(t, data)
+	result := c.decode(t, data)
 
 	switch {
 	case c.Expect.Error != "":
-		c.checkError(t, err)
-	case err != nil:
-		t.Errorf("decoding failed: %v", err)
+		c.checkError(t, result.err)
+	case result.err != nil:
+		t.Errorf("decoding failed: %v", result.err)
 	case c.Expect.Absent:
-		wantEqual(t, "the decoder found a value", found, false)
+		wantEqual(t, "the decoder found no value", result.absent, true)
 	default:
-		wantEqual(t, "the decoder found a value", found, true)
-		wantEqual(t, "decoded value", got, c.wantValue(t))
+		wantEqual(t, "the decoder found no value", result.absent, false)
+		result.checkValue()
+	}
+	if c.Znode == "controller" && c.Reader != "registration" {
+		checkControllerDecodersAgree(t, c.Path, data)
 	}
 }
 
@@ -63,128 +63,126 @@ func (c *decodeCase) checkError(t *testing.T, err error) {
 	wantEqual(t, "category of the error", decodeErr.Category, c.Expect.Error)
 	wantEqual(t, "path of the error", decodeErr.Path, c.Path)
 	wantContains(t, "message of the error", decodeErr.Error(), c.Path)
-	wantEqual(t, "the controller ignores the error", decodeErr.Ignored, string(c.ControllerReadsAs) == "{}")
+	readsAsEmpty := string(c.ControllerReadsAs) == "{}"
+	wantEqual(t, "the controller ignores the error", decodeErr.Ignored, readsAsEmpty)
 }
 
-// decode passes data to the decoder for the case's type of znode. It returns the value in the same form as
-// wantValue, in which lists are never nil.
-func (c *decodeCase) decode(t *testing.T, data []byte) (value any, found bool, err error) {
+// A decodeResult is the outcome of a decoder.
+type decodeResult struct {
+	err        error
+	absent     bool   // the decoder found no value, which only some decoders can report
+	checkValue func() // compares the decoded value with the case's, which must have one
+}
+
+// decode passes data to the decoder for the case's type of znode.
+func (c *decodeCase) decode(t *testing.T, data []byte) decodeResult {
 	switch c.Znode {
 	case "controller":
 		return c.decodeController(t, data)
 	case "controller_epoch":
 		epoch, err := model.DecodeControllerEpoch(c.Path, data)
-		return epoch, alwaysFound, err
+		return decodeResult{err: err, checkValue: func() {
+			wantEqual(t, "epoch", epoch, c.want(t).Epoch)
+		}}
 	case "broker":
 		registration, err := model.DecodeBroker(c.Path, data)
-		c.checkJMXPort(t, registration.JMXPort)
-		return comparableBroker(registration.Broker), alwaysFound, err
+		return decodeResult{err: err, checkValue: func() {
+			want := c.want(t)
+			wantEqual(t, "broker", comparableBroker(registration.Broker), comparableBroker(*want.broker(t)))
+			if want.JMXPort != nil {
+				wantEqual(t, "JMX port", registration.JMXPort, *want.JMXPort)
+			}
+		}}
 	case "topic":
 		topic, _, err := model.DecodeTopic(c.Path, data) // invalid JSON is a topic without partitions
-		return comparableTopic(topic), alwaysFound, err
+		return decodeResult{err: err, checkValue: func() {
+			wantEqual(t, "topic", comparableTopic(topic), comparableTopic(c.want(t).topic(t)))
+		}}
 	case "state":
 		state, found, err := model.DecodePartitionState(c.Path, data)
 		state.ISR = engine.NonNil(state.ISR)
-		return state, found, err
+		return decodeResult{err: err, absent: !found, checkValue: func() {
+			wantEqual(t, "state", state, c.want(t).state())
+		}}
 	case "isr_change":
 		tps, err := model.DecodeIsrChange(c.Path, data)
-		return engine.NonNil(tps), alwaysFound, err
+		return decodeResult{err: err, checkValue: func() {
+			wantEqual(t, "partitions", engine.NonNil(tps), partitionNames(t, c.Expect.Value))
+		}}
 	case "preferred_replica_election":
 		tps, err := model.DecodePreferredReplicaElection(c.Path, data)
-		return engine.NonNil(tps), alwaysFound, err
+		return decodeResult{err: err, checkValue: func() {
+			wantEqual(t, "partitions", engine.NonNil(tps), partitionNames(t, c.Expect.Value))
+		}}
 	case "log_dir_event":
-		return model.DecodeLogDirEvent(c.Path, data)
+		broker, found, err := model.DecodeLogDirEvent(c.Path, data)
+		return decodeResult{err: err, absent: !found, checkValue: func() {
+			wantEqual(t, "broker", broker, c.want(t).Broker)
+		}}
 	case "reassign_partitions":
 		list, err := model.DecodeReassignPartitions(c.Path, data)
-		return engine.NonNil(list), alwaysFound, err
+		return decodeResult{err: err, checkValue: func() {
+			wantEqual(t, "reassignments", engine.NonNil(list), reassignments(t, c.Expect.Value))
+		}}
 	case "config":
 		settings, err := model.DecodeConfig(c.Path, data)
-		return settings, alwaysFound, err
+		return decodeResult{err: err, checkValue: func() {
+			wantEqual(t, "settings", settings, configSettings(t, c.Expect.Value))
+		}}
 	case "config_change":
 		change, found, err := model.DecodeConfigChange(c.Path, data)
-		return change.EntityPath, found, err
+		return decodeResult{err: err, absent: !found, checkValue: func() {
+			wantEqual(t, "entity path", change.EntityPath, c.want(t).EntityPath)
+		}}
 	case "cluster_id":
 		id, err := model.DecodeClusterID(c.Path, data)
-		return id, alwaysFound, err
+		return decodeResult{err: err, checkValue: func() {
+			wantEqual(t, "cluster ID", id, c.want(t).ID)
+		}}
 	case "producer_id_block":
 		block, err := model.DecodeProducerIDBlock(c.Path, data)
-		return blockWithLastID{block, block.Last()}, alwaysFound, err
+		return decodeResult{err: err, checkValue: func() {
+			wantEqual(t, "block", block, c.want(t).producerIDBlock())
+			wantEqual(t, "last ID of the block", block.Last(), c.want(t).Last)
+		}}
 	case "feature":
 		features, err := model.DecodeFeatures(c.Path, data)
-		return features, alwaysFound, err
+		return decodeResult{err: err, checkValue: func() {
+			wantEqual(t, "features", features, c.want(t).finalized(t))
+		}}
 	}
 	t.Fatalf("no decoder for %q", c.Znode)
-	return nil, false, nil
+	return decodeResult{}
 }
 
-// wantValue converts the case's expected value to the types of package model.
-func (c *decodeCase) wantValue(t *testing.T) any {
-	// These values are lists, or objects with arbitrary keys.
-	switch c.Znode {
-	case "isr_change", "preferred_replica_election":
-		return partitionNames(t, c.Expect.Value)
-	case "reassign_partitions":
-		return reassignments(t, c.Expect.Value)
-	case "config":
-		return configSettings(t, c.Expect.Value)
-	}
+// want returns the case's expected value, for the types of znodes whose value is an object with fixed keys.
+func (c *decodeCase) want(t *testing.T) *layoutValue { return parseLayoutValue(t, c.Expect.Value) }
 
-	value := parseLayoutValue(t, c.Expect.Value)
-	switch c.Znode {
-	case "controller":
-		return value.BrokerID
-	case "controller_epoch":
-		return value.Epoch
-	case "broker":
-		return comparableBroker(*value.broker(t))
-	case "topic":
-		return comparableTopic(value.topic(t))
-	case "state":
-		return value.state()
-	case "log_dir_event":
-		return value.Broker
-	case "config_change":
-		return value.EntityPath
-	case "cluster_id":
-		return value.ID
-	case "producer_id_block":
-		return blockWithLastID{value.producerIDBlock(), value.Last}
-	case "feature":
-		return value.finalized(t)
-	}
-	t.Fatalf("no values for %q", c.Znode)
-	return nil
-}
-
-// decodeController returns the broker ID in /controller. That znode has two decoders: one for the ID alone, and
-// one for the whole registration. Whenever the first finds an ID, the second must agree.
-func (c *decodeCase) decodeController(t *testing.T, data []byte) (id int32, found bool, err error) {
-	registration, registrationErr := model.DecodeControllerRegistration(c.Path, data)
+// decodeController decodes /controller, which has two decoders: one for the whole registration, and one for the
+// broker ID alone.
+func (c *decodeCase) decodeController(t *testing.T, data []byte) decodeResult {
 	if c.Reader == "registration" {
-		return registration.Broker, alwaysFound, registrationErr
+		registration, err := model.DecodeControllerRegistration(c.Path, data)
+		return decodeResult{err: err, checkValue: func() {
+			wantEqual(t, "controller", registration.Broker, c.want(t).BrokerID)
+		}}
 	}
 
-	id, found, err = model.DecodeController(c.Path, data)
-	if err == nil && found {
-		wantEqual(t, "error of DecodeControllerRegistration", registrationErr, nil)
-		wantEqual(t, "broker in the registration", registration.Broker, id)
-	}
-	return id, found, err
+	id, found, err := model.DecodeController(c.Path, data)
+	return decodeResult{err: err, absent: !found, checkValue: func() {
+		wantEqual(t, "controller", id, c.want(t).BrokerID)
+	}}
 }
 
-// checkJMXPort checks a broker's JMX port, if the case gives one.
-func (c *decodeCase) checkJMXPort(t *testing.T, got int32) {
-	if c.Expect.Value == nil {
+// checkControllerDecodersAgree checks that whenever /controller has a broker ID, its registration has the same.
+func checkControllerDecodersAgree(t *testing.T, path string, data []byte) {
+	id, found, err := model.DecodeController(path, data)
+	if err != nil || !found {
 		return
 	}
-	if want := parseLayoutValue(t, c.Expect.Value).JMXPort; want != nil {
-		wantEqual(t, "JMX port", got, *want)
-	}
-}
-
-type blockWithLastID struct {
-	block model.ProducerIDBlock
-	last  int64
+	registration, err := model.DecodeControllerRegistration(path, data)
+	wantEqual(t, "error of DecodeControllerRegistration", err, nil)
+	wantEqual(t, "broker in the registration", registration.Broker, id)
 }
 
 // comparableBroker removes the differences between nil and empty collections.

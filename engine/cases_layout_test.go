@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -37,11 +38,12 @@ func runLayoutCase(t *testing.T, text []byte) {
 // A pathCase gives a template for a path, and the mode in which such a znode is created:
 //
 //	"path": "/brokers/ids/<id>", "mode": "ephemeral"
+//
+// Instead of a template, it may give the path of one consumer offset, with that offset's parts as its "value".
 type pathCase struct {
 	Path string `json:"path"`
 	Mode string `json:"mode"`
 
-	// ConsumerOffset is set if Path is not a template, but the path of this offset.
 	ConsumerOffset *struct {
 		Group, Topic string
 		Partition    int32
@@ -74,8 +76,8 @@ func (c *pathCase) buildPath() (path string, hasBuilder bool) {
 	return path, hasBuilder
 }
 
-// To turn a template into a path, its numeric placeholders become 7. Others, such as <topic>, stay
-// as they are and serve as names.
+// To turn a template into a path, its numeric placeholders become 7, because ParsePath wants numbers there.
+// Any text can be a name, so the others stay: the example topic is called "<topic>".
 const exampleSequence = "0000000007"
 
 var (
@@ -125,21 +127,21 @@ type pathListCase struct {
 }
 
 func (c *pathListCase) check(t *testing.T) {
-	switch c.ID {
-	case "zk-secure-roots":
-		wantEqual(t, "SecureRootPaths", model.SecureRootPaths(), c.Paths)
-	case "zk-sensitive-roots":
-		wantEqual(t, "SensitiveRootPaths", model.SensitiveRootPaths(), c.Paths)
-	case "zk-acl-extended-paths":
-		wantEqual(t, "paths of prefixed ACLs", layoutACLPaths(model.PrefixedPattern), c.Paths)
-	default:
-		lists := [][]string{
-			model.PersistentPaths(), model.SecureRootPaths(), model.SensitiveRootPaths(),
-			layoutACLPaths(model.LiteralPattern), layoutACLPaths(model.PrefixedPattern),
-		}
-		if !slices.ContainsFunc(lists, func(list []string) bool { return slices.Equal(list, c.Paths) }) {
-			t.Errorf("got the lists %q, want one of them to be %q", lists, c.Paths)
-		}
+	listsByCaseID := map[string][]string{
+		"zk-secure-roots":       model.SecureRootPaths(),
+		"zk-sensitive-roots":    model.SensitiveRootPaths(),
+		"zk-acl-extended-paths": layoutACLPaths(model.PrefixedPattern),
+	}
+	if list, ok := listsByCaseID[c.ID]; ok {
+		wantEqual(t, "paths", list, c.Paths)
+		return
+	}
+
+	// A case with another ID doesn't say which list it means, so any of package model's lists will do.
+	lists := slices.Collect(maps.Values(listsByCaseID))
+	lists = append(lists, model.PersistentPaths(), layoutACLPaths(model.LiteralPattern))
+	if !slices.ContainsFunc(lists, func(list []string) bool { return slices.Equal(list, c.Paths) }) {
+		t.Errorf("got the lists %q, want one of them to be %q", lists, c.Paths)
 	}
 }
 
@@ -169,7 +171,7 @@ func (c *versionCase) check(t *testing.T) {
 		"broker":  ibp.BrokerZnodeVersion(),
 		"feature": ibp.FeatureZnodeVersion(),
 
-		// Package model has no choice to make for these.
+		// These versions don't depend on the protocol, so package model has no function that returns them.
 		"controller": 2,
 		"topic":      3,
 		"state":      1,
