@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
@@ -44,7 +43,7 @@ func zkValidateTopicCreation(f *fixture, c *zkCase) (Object, error) {
 		Assignment          map[int32][]int32
 		Existing            []string // other topics
 		Exists              bool     // whether this topic exists from the start
-		ExistsAtFirstCheck  bool     `json:"exists_at_first_check"` // the same
+		ExistsAtFirstCheck  bool     `json:"exists_at_first_check"` // how the cases about a race spell "exists"
 		MarkedForDeletion   bool     `json:"marked_for_deletion"`
 		ListedAtSecondCheck bool     `json:"listed_at_second_check"` // whether it appears between the checks
 	}{Topic: "t"}
@@ -90,10 +89,7 @@ func zkAddPartitions(f *fixture, c *zkCase) (Object, error) {
 		brokers = append(brokers, model.Broker{ID: id})
 	}
 
-	request := &model.GrownTopic{Topic: "t", Count: given.To, Assignment: given.Assignment}
-	allowance := partitionAllowance(model.MostPartitions)
-	var throttleMillis int32
-	err := f.admin.growTopic(request, brokers, &model.CreatePartitions{}, &allowance, &throttleMillis)
+	err := growWithoutLimits(f, &model.GrownTopic{Topic: "t", Count: given.To, Assignment: given.Assignment}, brokers)
 	if _, hasErrorCode := err.(*kafkaFailure); hasErrorCode {
 		return nil, err
 	}
@@ -109,16 +105,14 @@ func zkAddPartitions(f *fixture, c *zkCase) (Object, error) {
 		leaders = append(leaders, partition.Replicas[0])
 		replicaSets = append(replicaSets, slices.Sorted(slices.Values(partition.Replicas)))
 	}
-	sortExpectedReplicaSets(c)
 	return Object{"leaders": leaders, "replica_sets": replicaSets}, err
 }
 
-// sortExpectedReplicaSets sorts each set in the case, whose order doesn't matter. JSON numbers are float64.
-func sortExpectedReplicaSets(c *zkCase) {
-	sets, _ := c.Expect["replica_sets"].([]any)
-	for _, set := range sets {
-		slices.SortFunc(set.([]any), func(a, b any) int { return cmp.Compare(a.(float64), b.(float64)) })
-	}
+// growWithoutLimits grows a topic as the only one in its request, for a client without a quota.
+func growWithoutLimits(f *fixture, topic *model.GrownTopic, brokers []model.Broker) error {
+	partitionsLeft := partitionAllowance(model.MostPartitions) // how many the request may still add
+	var throttleMillis int32                                   // a result that no case looks at
+	return f.admin.growTopic(topic, brokers, &model.CreatePartitions{}, &partitionsLeft, &throttleMillis)
 }
 
 // zkRequestDeletion creates a topic's marker in /admin/delete_topics, as AdminZkClient.deleteTopic does.
@@ -142,16 +136,18 @@ func zkRequestDeletion(f *fixture, c *zkCase) (Object, error) {
 
 	absent := []string{}
 	if !f.exists(model.DeleteTopicPath("t")) {
-		absent = append(absent, "/admin/delete_topics/<topic>") // the case doesn't name its topic
+		absent = append(absent, model.DeleteTopicPath("<topic>")) // the cases write this in place of a name
 	}
 	return Object{"absent": absent}, err
 }
 
 func createDeletionMarker(f *fixture, topic string) error {
 	exists, err := f.zk.existsUnwatched(model.TopicPath(topic))
-	if err != nil || !exists {
-		// The cases compare only the error code. The message matters only if the read has failed.
-		return kafkaFailuref(model.ErrUnknownTopicOrPartition, "%v", err)
+	if err != nil {
+		return err
+	}
+	if !exists {
+		return kafkaFailuref(model.ErrUnknownTopicOrPartition, "topic %s does not exist", topic)
 	}
 
 	code, err := f.zk.createRecursive("create_delete_marker", model.DeleteTopicPath(topic), nil)

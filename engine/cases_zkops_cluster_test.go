@@ -36,7 +36,7 @@ func zkRegisterBroker(f *fixture, c *zkCase) (Object, error) {
 	}{Exists: true}
 	c.readGiven(f.t, &given)
 	f.cfg.Registration = BrokerZnode(model.Broker{ID: 1})
-	f.zk.session = f.world.Session
+	f.zk.session = f.world.Session // the client needs its session ID to recognize a znode as its own
 
 	if given.Exists {
 		return registerOverExistingZnode(f, given.Owner)
@@ -55,10 +55,16 @@ func registerForFirstTime(f *fixture) (Object, error) {
 
 	brokers, err := f.zk.getAllBrokerAndEpochsInCluster()
 	stat, _ := f.store.Exists(model.BrokerIDPath(1))
-	if len(brokers) != 1 || brokers[0].Epoch != stat.Czxid {
-		return Object{"broker_epoch": fmt.Sprintf("not %d in %v", stat.Czxid, brokers)}, err
+	if len(brokers) != 1 {
+		f.t.Errorf("got the brokers %v, want one", brokers)
+		return nil, err
 	}
-	return Object{"changed": true, "broker_epoch": "creation zxid"}, err
+
+	var epoch any = brokers[0].Epoch
+	if brokers[0].Epoch == stat.Czxid {
+		epoch = "creation zxid" // the cases can't know the number
+	}
+	return Object{"changed": f.exists(model.BrokerIDPath(1)), "broker_epoch": epoch}, err
 }
 
 // registerOverExistingZnode reports whether the znode has "changed". The broker's epoch is "new" if the znode
@@ -99,9 +105,9 @@ func (f *fixture) putEphemeral(path string, session int64) {
 	}
 }
 
-// zkUpdateBroker overwrites the registration of broker 1, which belongs to another session.
+// zkUpdateBroker overwrites the registration of broker 1, whose znode always belongs to another session here.
 //
-//	given:  {"exists": true, "owner": "other session"}
+//	given:  {"exists": true}
 //	expect: {"error": null, "changed": true}
 func zkUpdateBroker(f *fixture, c *zkCase) (Object, error) {
 	given := struct{ Exists bool }{Exists: true}
@@ -120,6 +126,9 @@ func zkUpdateBroker(f *fixture, c *zkCase) (Object, error) {
 	changedInPlace := before.Mzxid != after.Mzxid && before.Czxid == after.Czxid
 	return Object{"changed": changedInPlace}, err
 }
+
+// The next two operations are a broker's job, so the engine has no function for them. They make Kafka's calls
+// through the engine's client, to check that it passes on the versions and codes on which a broker relies.
 
 // zkGenerateBrokerID generates IDs as brokers do, from the data version of /brokers/seqid. "difference" is
 // the last ID minus the first.

@@ -7,7 +7,8 @@ import "kstate/model"
 // returns the results that a case may expect. Its comment shows a sample case. See cases_zkops_test.go.
 
 // zkSetControllerEpoch sends the same conditional write of /controller_epoch twice, to show that only the
-// first can succeed. "codes" has both results, "code" the first one, and "value" the epoch afterwards.
+// first can succeed. A case expects both results ("codes") or only the first ("code"). "value" is the epoch
+// afterwards.
 //
 //	given:  {"expected_version": 0, "value": 1}
 //	expect: {"codes": ["OK version 1", "BADVERSION"], "value": 1}
@@ -16,7 +17,7 @@ func zkSetControllerEpoch(f *fixture, c *zkCase) (Object, error) {
 		Exists          bool
 		ExpectedVersion int32 `json:"expected_version"`
 		Value           int32
-	}{Exists: true}
+	}{Exists: true} // unless the case says otherwise
 	c.readGiven(f.t, &given)
 	if !given.Exists {
 		f.deleteZnode(model.ControllerEpochPath)
@@ -28,17 +29,13 @@ func zkSetControllerEpoch(f *fixture, c *zkCase) (Object, error) {
 		Version: given.ExpectedVersion,
 		Data:    model.EncodeControllerEpoch(given.Value),
 	}
-	var codes []string
-	for range 2 {
-		result, err := f.performOp("write_controller_epoch", write)
-		if err != nil {
-			return nil, err
-		}
-		codes = append(codes, describeWrite(result.Code, result.Stat.Version))
+	first, second, err := performTwice(f, write)
+	if err != nil {
+		return nil, err
 	}
 
+	codes := []string{describeWrite(first.Code, first.Stat.Version), describeWrite(second.Code, second.Stat.Version)}
 	results := Object{"code": codes[0], "codes": codes}
-	var err error
 	if f.exists(model.ControllerEpochPath) {
 		results["value"], _, err = f.zk.getControllerEpoch()
 	}
@@ -53,24 +50,29 @@ func zkCreateControllerEpoch(f *fixture, c *zkCase) (Object, error) {
 	given := struct {
 		Exists bool
 		Value  int32
-	}{Exists: true}
+	}{Exists: true} // unless the case says otherwise
 	c.readGiven(f.t, &given)
 	if !given.Exists {
 		f.deleteZnode(model.ControllerEpochPath)
 	}
 
 	create := model.Op{Kind: model.OpCreate, Path: model.ControllerEpochPath, Data: model.EncodeControllerEpoch(given.Value)}
-	var codes []string
-	for range 2 {
-		result, err := f.performOp("write_controller_epoch", create)
-		if err != nil {
-			return nil, err
-		}
-		codes = append(codes, result.Code.String())
+	first, second, err := performTwice(f, create)
+	if err != nil {
+		return nil, err
 	}
 
+	codes := []string{first.Code.String(), second.Code.String()}
 	epoch, _, err := f.zk.getControllerEpoch()
 	return Object{"code": codes[0], "codes": codes, "value": epoch}, err
+}
+
+func performTwice(f *fixture, write model.Op) (first, second model.OpResult, err error) {
+	first, err = f.performOp("write_controller_epoch", write)
+	if err == nil {
+		second, err = f.performOp("write_controller_epoch", write)
+	}
+	return first, second, err
 }
 
 // zkRegisterController runs the controller election, a transaction that creates /controller and raises the
@@ -84,8 +86,9 @@ func zkRegisterController(f *fixture, c *zkCase) (Object, error) {
 		ControllerExists bool   `json:"controller_exists"`
 		Epoch            *int32 // nil if /controller_epoch is missing
 		EpochVersion     int32  `json:"epoch_version"`
-		Transaction      string // if set, the error code that the transaction returns
-		Holder           string // "self" if the transaction takes effect despite that error
+
+		TransactionError string `json:"transaction"` // if set, the code that the transaction returns
+		HolderAfterError string `json:"holder"`      // who has /controller despite that error: "self" or nobody
 	}
 	c.readGiven(f.t, &given)
 
@@ -99,9 +102,9 @@ func zkRegisterController(f *fixture, c *zkCase) (Object, error) {
 		rival := given.ID + 1
 		f.putZnode(model.ControllerPath, ControllerZnode(rival))
 	}
-	if given.Transaction != "" {
-		takesEffect := given.Holder == "self"
-		f.failNextTransaction(mustParse(f.t, model.ParseCode, given.Transaction), takesEffect)
+	if given.TransactionError != "" {
+		takesEffect := given.HolderAfterError == "self"
+		f.failNextTransaction(mustParse(f.t, model.ParseCode, given.TransactionError), takesEffect)
 	}
 
 	epoch, version, err := f.zk.registerControllerAndIncrementControllerEpoch()
@@ -128,7 +131,8 @@ func (f *fixture) failNextTransaction(code model.Code, takesEffect bool) {
 	}
 }
 
-// zkDeleteController deletes /controller with a fenced write.
+// zkDeleteController deletes /controller if /controller_epoch has the expected version. The version that it
+// really has, "controller_epoch_version", is set for all operations by zkCase.newFixture.
 //
 //	given:  {"controller_epoch_version": 3, "expected_version": 2}
 //	expect: {"error": "CONTROLLER_MOVED", "exists": true}

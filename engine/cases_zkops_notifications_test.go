@@ -15,7 +15,7 @@ import (
 // returns the results that a case may expect. Its comment shows a sample case. See cases_zkops_test.go.
 
 // zkDeleteNotifications deletes the named ISR change notifications from among those that are present. A case
-// may expect the names of the remaining ones ("left") or their number ("present").
+// may expect the names of the remaining ones ("left"), or how many are still "present".
 //
 //	given:  {"present": ["isr_change_0000000000", "isr_change_0000000001"], "names": ["isr_change_0000000001"]}
 //	expect: {"left": ["isr_change_0000000000"]}
@@ -30,7 +30,8 @@ func zkDeleteNotifications(f *fixture, c *zkCase) (Object, error) {
 	err := f.zk.deleteNotifications(parent, given.Names)
 
 	left := f.children(parent)
-	return Object{"left": left, "present": len(left)}, err
+	stillPresent := len(left)
+	return Object{"left": left, "present": stillPresent}, err
 }
 
 // zkListNotifications lists the ISR change notifications, and reads the partitions in them.
@@ -67,8 +68,9 @@ func zkReadNotifications(f *fixture, c *zkCase) (Object, error) {
 	var isrChanges, logDirEvents []string
 	for _, sequence := range slices.Sorted(maps.Keys(given.Notifications)) {
 		content := given.Notifications[sequence]
-		if isList := content[0] == '['; isList {
-			isrChanges = append(isrChanges, f.putISRChange(sequence, content))
+		var partitions []string
+		if err := json.Unmarshal(content, &partitions); err == nil && partitions != nil {
+			isrChanges = append(isrChanges, f.putISRChange(sequence, partitions))
 		} else {
 			logDirEvents = append(logDirEvents, f.putLogDirEvent(sequence, content))
 		}
@@ -84,10 +86,8 @@ func zkReadNotifications(f *fixture, c *zkCase) (Object, error) {
 	return Object{"partitions": partitions, "brokers": NonNil(brokers)}, cmp.Or(isrErr, logDirErr)
 }
 
-// putISRChange writes a notification for a JSON list of partitions, and returns its name.
-func (f *fixture) putISRChange(sequence string, content json.RawMessage) string {
-	var partitions []string
-	mustReadCase(f.t, json.Unmarshal, content, &partitions)
+// putISRChange writes a notification for some partitions, and returns its name.
+func (f *fixture) putISRChange(sequence string, partitions []string) string {
 	path := model.IsrChangePath(sequence)
 	f.putZnode(path, model.EncodeIsrChange(f.parsePartitions(partitions)))
 	return model.ChildName(path)
@@ -102,26 +102,34 @@ func (f *fixture) putLogDirEvent(sequence string, content json.RawMessage) strin
 	return model.ChildName(path)
 }
 
+// The steps that a case can take on /admin/reassign_partitions.
+const (
+	createWithFourPartitions = "create with four partitions"
+	setWithThreePartitions   = "set with three"
+	deleteReassignments      = "delete"
+	readReassignments        = "read"
+)
+
 // zkSetOrCreateReassignment performs the given steps on /admin/reassign_partitions. By default, it only
 // creates the znode. "read" has the target replicas that the step of that name finds.
 //
 //	given:  {"steps": ["create with four partitions", "set with three", "delete", "read"]}
 //	expect: {"read": {}}
 func zkSetOrCreateReassignment(f *fixture, c *zkCase) (Object, error) {
-	given := struct{ Steps []string }{Steps: []string{"create with four partitions"}}
+	given := struct{ Steps []string }{Steps: []string{createWithFourPartitions}}
 	c.readGiven(f.t, &given)
 
 	results := Object{}
 	for _, step := range given.Steps {
 		var err error
 		switch step {
-		case "create with four partitions":
+		case createWithFourPartitions:
 			err = f.zk.setOrCreatePartitionReassignment(sampleReassignments(4))
-		case "set with three":
+		case setWithThreePartitions:
 			err = f.zk.setOrCreatePartitionReassignment(sampleReassignments(3))
-		case "delete":
+		case deleteReassignments:
 			err = f.zk.deleteRecursive(model.ReassignPartitionsPath)
-		case "read":
+		case readReassignments:
 			results["read"], err = readReassignmentTargets(f)
 		default:
 			err = fmt.Errorf("unknown step %q", step)
@@ -152,7 +160,8 @@ func readReassignmentTargets(f *fixture) (Object, error) {
 	return targets, err
 }
 
-// zkDeletePreferredElection deletes /admin/preferred_replica_election with a fenced write.
+// zkDeletePreferredElection deletes /admin/preferred_replica_election if /controller_epoch has the version that
+// the controller expects. Both versions are set for all operations by zkCase.newFixture.
 //
 //	given:  {"controller_epoch_version": 0, "expected_version": 1}
 //	expect: {"error": "CONTROLLER_MOVED", "exists": true}

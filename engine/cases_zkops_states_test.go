@@ -22,14 +22,15 @@ var sampleState = model.LeaderIsrAndControllerEpoch{
 	ControllerEpoch: 1,
 }
 
+// noDisplayedIntent stands for the description of a write, which is only for display.
+var noDisplayedIntent *model.Intent
+
 // stateVersions gives the versions of state znodes, by partition name.
 type stateVersions map[string]stateVersion
 
-// A stateVersion is the version that a znode has, or the one that a write expects. A partition's epoch is
-// the version of its state znode.
 type stateVersion struct {
-	Version        int32
-	PartitionEpoch int32 `json:"partition_epoch"`
+	Version         int32 // that the znode has
+	ExpectedVersion int32 `json:"partition_epoch"` // by a write; a partition's epoch is the version of its znode
 }
 
 // UnmarshalJSON also accepts a plain list of partitions, as a shorthand for version 0.
@@ -64,13 +65,13 @@ func zkUpdateStates(f *fixture, c *zkCase) (Object, error) {
 	c.readGiven(f.t, &given)
 	f.putSampleStates(given.States)
 	var writes []partitionRecord
-	for name, expected := range given.Update {
-		state := sampleState.WithPartitionEpoch(expected.PartitionEpoch)
+	for name, update := range given.Update {
+		state := sampleState.WithPartitionEpoch(update.ExpectedVersion)
 		writes = append(writes, partitionRecord{f.parsePartition(name), state})
 	}
 	slices.SortFunc(writes, func(a, b partitionRecord) int { return a.tp.Compare(b.tp) })
 
-	finished, retry, err := f.zk.updateLeaderAndIsr(writes, nil)
+	finished, retry, err := f.zk.updateLeaderAndIsr(writes, noDisplayedIntent)
 
 	succeeded := Object{}
 	failed := Object{}
@@ -144,14 +145,18 @@ func zkSetStates(f *fixture, c *zkCase) (Object, error) {
 
 	var outcomes []string
 	for _, step := range given.Steps {
-		outcomes = append(outcomes, performStateStep(f, tp, step))
+		outcome, err := performStateStep(f, tp, step)
+		if err != nil {
+			return nil, err
+		}
+		outcomes = append(outcomes, outcome)
 	}
 	return Object{"codes": outcomes}, nil
 }
 
 // performStateStep performs "create", "set missing", or a step such as "set expecting version 1", which may end
 // in " from another client".
-func performStateStep(f *fixture, tp model.TopicPartition, step string) (outcome string) {
+func performStateStep(f *fixture, tp model.TopicPartition, step string) (outcome string, err error) {
 	switch step {
 	case "create":
 		return createSampleState(f, tp)
@@ -161,35 +166,35 @@ func performStateStep(f *fixture, tp model.TopicPartition, step string) (outcome
 
 	var version int32
 	if _, err := fmt.Sscanf(step, "set expecting version %d", &version); err != nil {
-		return fmt.Sprintf("unknown step %q", step)
+		return "", fmt.Errorf("unknown step %q", step)
 	}
 	if strings.HasSuffix(step, " from another client") {
 		write := server.Set(model.TopicPartitionStatePath(tp), model.EncodePartitionState(sampleState), version)
 		result := f.applyAsOtherClient(write)
-		return describeWrite(model.Code(result.Code), result.Stat.Version)
+		return describeWrite(model.Code(result.Code), result.Stat.Version), nil
 	}
 	return updateSampleState(f, tp, version)
 }
 
-func createSampleState(f *fixture, tp model.TopicPartition) (outcome string) {
+func createSampleState(f *fixture, tp model.TopicPartition) (outcome string, err error) {
 	contents := []*model.LeaderIsrAndControllerEpoch{&sampleState}
 	results, err := f.zk.createTopicPartitionStatesRaw([]model.TopicPartition{tp}, contents)
 	if err != nil {
-		return err.Error()
+		return "", err
 	}
-	return results[0].Code.String()
+	return results[0].Code.String(), nil
 }
 
-func updateSampleState(f *fixture, tp model.TopicPartition, expectedVersion int32) (outcome string) {
+func updateSampleState(f *fixture, tp model.TopicPartition, expectedVersion int32) (outcome string, err error) {
 	writes := []partitionRecord{{tp, sampleState.WithPartitionEpoch(expectedVersion)}}
-	finished, retry, err := f.zk.updateLeaderAndIsr(writes, nil)
+	finished, retry, err := f.zk.updateLeaderAndIsr(writes, noDisplayedIntent)
 	if err != nil {
-		return err.Error()
+		return "", err
 	}
 	if len(retry) > 0 {
-		return "BADVERSION"
+		return "BADVERSION", nil
 	}
-	return describeWrite(keeperCode(finished[tp].err), finished[tp].leaderAndIsr.PartitionEpoch)
+	return describeWrite(keeperCode(finished[tp].err), finished[tp].leaderAndIsr.PartitionEpoch), nil
 }
 
 // zkLeaderUpdatesState writes a state as a leader without AlterPartition does. That is a broker's job, so the
@@ -226,5 +231,6 @@ func zkLeaderUpdatesState(f *fixture, c *zkCase) (Object, error) {
 	if bytes.Equal(data, wanted) {
 		return Object{"ok": true, "version": stat.Version}, err
 	}
-	return Object{"ok": false, "version": model.AnyVersion}, err
+	const versionAfterFailure = -1 // as Kafka reports it
+	return Object{"ok": false, "version": versionAfterFailure}, err
 }

@@ -50,7 +50,7 @@ func zkListPartitions(f *fixture, c *zkCase) (Object, error) {
 		f.putZnode(model.TopicPath(name), model.EncodeTopic(topic))
 	}
 
-	// The controller reads the topics' znodes in the same call that sets its watches on them.
+	// Despite its name, this is how the controller reads the topics' znodes: the same call sets its watches.
 	topics, err := f.controller.registerPartitionModificationsHandlers(slices.Sorted(maps.Keys(given.Topics)))
 
 	var tps []model.TopicPartition
@@ -62,8 +62,11 @@ func zkListPartitions(f *fixture, c *zkCase) (Object, error) {
 	return Object{"partitions": SortedNames(tps)}, err
 }
 
-// zkGetLogConfigs reads a topic's config on top of the broker's defaults. If the topic changes nothing, the
-// result is the word "defaults".
+// sampleBrokerDefaults serves a case that gives no defaults. It differs from Kafka's own, so that its use shows.
+var sampleBrokerDefaults = map[string]string{model.UncleanSetting: "true"}
+
+// zkGetLogConfigs reads a topic's config on top of the broker's defaults. Of all settings, getLogConfigs returns
+// only whether unclean elections are allowed, so the others come from the engine's function effectiveSetting.
 //
 //	given:  {"defaults": {"segment.bytes": "128"}, "topic_config": {"segment.bytes": "1024"}}
 //	expect: {"config": {"segment.bytes": "1024"}}
@@ -74,7 +77,7 @@ func zkGetLogConfigs(f *fixture, c *zkCase) (Object, error) {
 	}
 	c.readGiven(f.t, &given)
 	if given.Defaults == nil {
-		given.Defaults = map[string]string{model.UncleanSetting: "true"} // not Kafka's default, so that it shows
+		given.Defaults = sampleBrokerDefaults
 	}
 	f.cfg.BrokerConfig = given.Defaults
 	if given.TopicConfig != nil {
@@ -86,17 +89,22 @@ func zkGetLogConfigs(f *fixture, c *zkCase) (Object, error) {
 		return nil, err
 	}
 
-	// The controller keeps only the unclean election setting. Look up all of them in the same way.
 	effective, err := effectiveSettings(given.Defaults, given.TopicConfig)
 	if err != nil {
 		return nil, err
 	}
-	wantEqual(f.t, "unclean elections are allowed", configs["t"].uncleanAllowed, effective[model.UncleanSetting] == "true")
-
-	if maps.Equal(effective, given.Defaults) {
-		return Object{"config": "defaults"}, nil
+	if allowed := configs["t"].uncleanAllowed; allowed != (effective[model.UncleanSetting] == "true") {
+		f.t.Errorf("getLogConfigs allows unclean elections: %t, which contradicts the settings %v", allowed, effective)
 	}
-	return Object{"config": effective}, nil
+	return Object{"config": describeConfig(effective, given.Defaults)}, nil
+}
+
+// describeConfig returns a config as the cases write it: its settings, or "defaults" if it changes none.
+func describeConfig(config, defaults map[string]string) any {
+	if maps.Equal(config, defaults) {
+		return "defaults"
+	}
+	return config
 }
 
 // effectiveSettings calls effectiveSetting for each key of either config.
@@ -114,7 +122,8 @@ func effectiveSettings(brokerConfig, topicConfig map[string]string) (map[string]
 	return effective, nil
 }
 
-// zkSetConfig writes a topic's config.
+// zkSetConfig writes a topic's config. Kafka allows that only while /controller names a ZooKeeper-mode
+// controller, and otherwise throws ControllerMovedException.
 //
 //	given:  {"controller_exists": false}
 //	expect: {"error": "CONTROLLER_MOVED"}
