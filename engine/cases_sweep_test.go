@@ -15,7 +15,7 @@ import (
 
 // A failed call must not send the controller into an endless loop. A case's expectations no longer hold after
 // the failure, so the test checks only that the cluster becomes idle. TestEveryCallFailsInEveryWay checks the
-// invariants after such failures.
+// invariants after such failures. A normal run tries only a sample of the calls (see caseSamplingRate).
 func TestEveryCallOfEveryCaseFails(t *testing.T) {
 	for _, file := range jsonFiles(t, "testdata/scenarios") {
 		t.Run(fileStem(file), func(t *testing.T) {
@@ -28,7 +28,7 @@ func TestEveryCallOfEveryCaseFails(t *testing.T) {
 			runs := 0
 			for _, s := range scenarios {
 				if s.Level == "controller" {
-					runs += replayWithEachFailure(t, s.ID, readTraceCase(t, s.text))
+					runs += replayWithSampledFailures(t, s.ID, readTraceCase(t, s.text))
 				}
 			}
 			t.Logf("%d runs", runs)
@@ -39,12 +39,12 @@ func TestEveryCallOfEveryCaseFails(t *testing.T) {
 // caseSamplingRate keeps a normal run short: it tries one in this many pairs of a call and a failure.
 const caseSamplingRate = 256
 
-// replayWithEachFailure replays a case for a sample of all pairs of a ZooKeeper call and a failure.
+// replayWithSampledFailures replays a case for a sample of all pairs of a ZooKeeper call and a failure.
 // It returns the size of the sample.
-func replayWithEachFailure(t *testing.T, id string, c *traceCase) (runs int) {
+func replayWithSampledFailures(t *testing.T, id string, c *traceCase) (runs int) {
 	// Count the calls in a run without failures.
 	calls := 0
-	replayUnchecked(t, id, c, func(*candidate, *model.Call) *model.Result {
+	replayAndWantIdle(t, id, c, func(*candidate, *model.Call) *model.Result {
 		calls++
 		return nil
 	})
@@ -53,7 +53,7 @@ func replayWithEachFailure(t *testing.T, id string, c *traceCase) (runs int) {
 		for _, failure := range caseFailures {
 			name := fmt.Sprintf("%s: %s at call %d", id, failure.name, number)
 			if isSampled(name, caseSamplingRate) {
-				replayUnchecked(t, name, c, onlyAtCall(number, failure.inject))
+				replayAndWantIdle(t, name, c, onlyAtCall(number, failure.inject))
 				runs++
 			}
 		}
@@ -61,59 +61,44 @@ func replayWithEachFailure(t *testing.T, id string, c *traceCase) (runs int) {
 	return runs
 }
 
-// replayUnchecked performs a case's steps as far as possible, and ignores their expectations. It
+// replayAndWantIdle performs a case's steps as far as possible, and ignores their expectations. It
 // fails the test if the cluster never becomes idle.
-func replayUnchecked(t *testing.T, name string, c *traceCase, intercept callInterceptor) {
-	l := newLab(silentReporter{t})
-	defer l.close() // don't keep thousands of engines until the test ends
+func replayAndWantIdle(t *testing.T, name string, c *traceCase, intercept callInterceptor) {
+	l := newLenientLab(t) // see cases_lenient_lab_test.go
+	defer l.close()       // don't keep thousands of engines until the test ends
 	l.maxSteps = 20_000
 	l.intercept = intercept
 
-	runUntilAborted(func() {
-		l.startCluster(c)
-		for i := range c.Steps {
-			if _, err := l.performStep(&c.Steps[i]); err != nil {
-				return
-			}
-			l.runUntilIdle()
-		}
-	})
-	wantNoEndlessLoop(t, name, l)
+	loop, isStuck := l.findEndlessLoop(func() { performSteps(l, c) })
+	if isStuck && !hasFailingTakeover(l) {
+		t.Fatalf("%s: the cluster never becomes idle: %s", name, loop)
+	}
 
 	// The case may have stopped while a controller was paused. Let that one finish too.
 	for _, candidate := range l.candidates {
 		candidate.paused = false
 	}
-	l.endlessLoop = ""
-	runUntilAborted(l.runUntilIdle)
-	wantNoEndlessLoop(t, name, l)
-}
-
-// wantNoEndlessLoop tolerates one loop: as in Kafka, a controller that fails to start keeps trying.
-func wantNoEndlessLoop(t *testing.T, name string, l *lab) {
-	t.Helper()
-	failsToStart := func(c *candidate) bool { return c.engine.TakeoverError() != nil }
-	if l.endlessLoop != "" && !slices.ContainsFunc(l.candidates, failsToStart) {
-		t.Fatalf("%s: the cluster never becomes idle: %s", name, l.endlessLoop)
+	loop, isStuck = l.findEndlessLoop(l.runUntilIdle)
+	if isStuck && !hasFailingTakeover(l) {
+		t.Fatalf("%s: the cluster never becomes idle after the case: %s", name, loop)
 	}
 }
 
-// A silentReporter keeps a lab from failing the test. It ignores errors, and a fatal one only aborts the
-// function that was passed to runUntilAborted.
-type silentReporter struct{ *testing.T }
-
-type runAborted struct{}
-
-func (silentReporter) Errorf(string, ...any) {}
-func (silentReporter) Fatalf(string, ...any) { panic(runAborted{}) }
-
-func runUntilAborted(run func()) {
-	defer func() {
-		if value := recover(); value != nil && value != (runAborted{}) {
-			panic(value)
+// performSteps starts a case's cluster, and performs its steps until one is impossible.
+func performSteps(l *lab, c *traceCase) {
+	l.startCluster(c)
+	for i := range c.Steps {
+		if _, err := l.performStep(&c.Steps[i]); err != nil {
+			return
 		}
-	}()
-	run()
+		l.runUntilIdle()
+	}
+}
+
+// hasFailingTakeover reports whether a candidate fails to start as the controller. As in Kafka, it then keeps
+// trying, which is the one endless loop that is allowed.
+func hasFailingTakeover(l *lab) bool {
+	return slices.ContainsFunc(l.candidates, func(c *candidate) bool { return c.engine.TakeoverError() != nil })
 }
 
 // caseFailures are the ways in which a call fails. A request that is lost on its way to ZooKeeper

@@ -51,8 +51,10 @@ func TestBrokerChangeIgnoresBrokerWithoutFinalizedFeature(t *testing.T) {
 
 	f.mustRunEvent(f.controller.processBrokerChange)
 
-	// Only broker 4 is ignored. Broker 5 starts, and has no replicas whose deletion it could resume.
+	wantEqual(t, "live brokers", f.ctx.Live(), []int32{5}) // brokers 1 to 3 have no znodes
 	f.wantLogLines(1, "ignoring registration")
+
+	// Neither new broker has replicas whose deletion it could resume.
 	f.wantLogLines(0, "restart of topic deletion")
 }
 
@@ -92,11 +94,13 @@ func TestBrokerFailureSkipsTopicQueuedForDeletion(t *testing.T) {
 	wantEqual(t, "state of t-0", f.ctx.PartitionState(t0), model.OnlinePartition)
 }
 
-// Broker 5 has no replicas, so its failure only repeats the hopeless election for t-0, whose one replica is
-// down. No transition sends metadata then, but the live brokers must still learn that broker 5 is gone.
+// Broker 5 has no replicas, so its failure only makes the controller retry the election for t-0. That fails, since
+// its only replica is down. No transition sends metadata then, but the live brokers must still learn that
+// broker 5 is gone.
 func TestBrokerFailureIsAnnouncedIfEveryElectionFails(t *testing.T) {
 	f := newThreeBrokerFixture(t)
-	f.addOnline(t0, onBrokers(4), withISR(4))
+	const deadBroker = 4
+	f.addOnline(t0, onBrokers(deadBroker), withISR(deadBroker))
 
 	f.mustRunEvent(func() error { return f.controller.onBrokerFailure([]int32{5}) })
 
@@ -135,17 +139,20 @@ func TestLogDirNotificationReturnsZooKeeperErrors(t *testing.T) {
 	f := newThreeBrokerFixture(t)
 	f.putZnode(model.LogDirEventPath("0000000001"), []byte(`{"version":1,"broker":1,"event":1}`))
 
-	f.failFirstOp("children", noAuthResult) // the listing of the notifications
+	// The first event can't list the notifications, so it leaves this one in place.
+	f.failFirstOp("children", noAuthResult)
 	err := f.runEvent(f.controller.processLogDirEventNotification)
 	wantEqual(t, "error from listing the notifications", keeperCode(err), model.CodeNoAuth)
 
-	f.raiseStoredEpoch() // as if another controller had been elected
+	// The next event reads it, but can't delete it, because another controller has been elected.
+	f.raiseStoredEpoch()
 	err = f.runEvent(f.controller.processLogDirEventNotification)
 	wantEqual(t, "error from deleting the notification", err, ErrControllerMoved)
 }
 
 // Like Kafka (LogDirEventNotificationSequenceZNode.sequenceNumber), the controller takes whatever follows
-// the prefix as the sequence number. The stray letter is one character but two bytes long.
+// the prefix as the sequence number. Java counts characters where Go counts bytes. The stray letter is one
+// character but two bytes long, so mixing up the two would cut the name in the wrong place.
 func TestNotificationNameIgnoresTextBeforePrefix(t *testing.T) {
 	f := newThreeBrokerFixture(t)
 	const strayLetter = "ä"

@@ -132,12 +132,14 @@ func newImbalancedSimulation(t *testing.T, configure func(*engine.Config)) *simu
 	return s
 }
 
+// The timer starts with the controller, and is set again after each check of the preferred leaders, even one
+// whose election fails. Once the controller has resigned, it is never set again.
 func TestAutoRebalanceTimer(t *testing.T) {
 	s := newImbalancedSimulation(t, withAutoRebalance)
 
 	// The first check of the preferred leaders fails to write its election.
 	s.relaxInvariants("a write fails")
-	s.replaceNextResult("update_state", model.Result{Code: model.CodeNoAuth})
+	s.failNextCallAsWhole("update_state", model.CodeNoAuth)
 	s.fireRebalanceTimer()
 	s.run()
 
@@ -158,7 +160,7 @@ func TestAutoRebalanceTimer(t *testing.T) {
 func TestAutoRebalanceSetsTimerAfterFailedEvent(t *testing.T) {
 	s := newImbalancedSimulation(t, withAutoRebalance)
 	s.relaxInvariants("a fenced write fails")
-	s.replaceNextResult("update_state", model.Result{Ops: []model.OpResult{engine.EpochCheckFailure}})
+	s.failNextEpochCheck("update_state")
 	s.forgetSteps()
 
 	s.fireRebalanceTimer()
@@ -190,13 +192,13 @@ func TestAutoRebalanceThresholdIsStrict(t *testing.T) {
 			s.putTopic("orders", []int32{1, 2}, []int32{1, 2})
 			s.run()
 
-			// Broker 1 loses both of its partitions, and gets orders-0 back.
+			// Broker 1 is down long enough to lose both of its partitions. It then gets orders-0 back.
 			s.killBroker(1)
 			s.run()
 			s.startBroker(1)
 			s.run()
 			catchUpAllReplicas(s)
-			s.send(&model.ElectLeaders{Partitions: []model.TopicPartition{orders0}})
+			s.send(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{orders0}})
 			s.run()
 
 			s.fireRebalanceTimer()

@@ -23,7 +23,8 @@ func TestControllerElectionSurvivesLostResponse(t *testing.T) {
 		s.world.Perform(call)
 		return failWith(model.CodeConnectionLoss)(call)
 	}
-	s.setFault(&callFault{purpose: "controller_epoch", act: performButLoseResponse})
+	const registration = "controller_epoch" // the transaction that creates /controller and raises the epoch
+	s.setFault(&callFault{purpose: registration, act: performButLoseResponse})
 
 	s.startController()
 
@@ -89,8 +90,11 @@ func TestUnsentRequestsBlockStateMachineInNextTerm(t *testing.T) {
 		s.putTopic("later", []int32{1, 2})
 		s.run()
 
-		wantEqual(t, "the new replica is online", s.replicaState(partition0("later"), 1) == model.OnlineReplica, false)
-		s.wantSteps("KAFKA-12315")
+		if got := s.replicaState(partition0("later"), 1); got == model.OnlineReplica {
+			t.Errorf("state of the new replica: got %v, want its transition to fail", got)
+		}
+		const unsentRequestsNotice = "KAFKA-12315" // the engine's messages about unsent requests cite the bug
+		s.wantSteps(unsentRequestsNotice)
 	})
 
 	t.Run("fixed", func(t *testing.T) {
@@ -155,7 +159,7 @@ func TestForcedResignationAfterRivalsElectionSkipsCleanUp(t *testing.T) {
 	s.forgetSteps()
 	s.store.Expire(s.rivalSession)
 	s.run()
-	s.wantSteps("already been started")
+	s.wantSteps("this scheduler has already been started")
 	s.wantActive()
 	s.wantEpoch(4)
 }
@@ -172,12 +176,14 @@ func TestControllerCleansUpBeforeDeletingControllerZnode(t *testing.T) {
 	s.wantSteps("forcing the controller to resign", "log controller INFO resigned", "delete "+model.ControllerPath)
 }
 
-// The error names the kind of request that was left in a batch. Of several kinds, it names LeaderAndIsr.
+// The error names the kind of request that was left in a batch. Here, a new topic leaves both LeaderAndIsr and
+// UpdateMetadata requests, and the error names the first.
 func TestUnsentRequestsErrorNamesTheirKind(t *testing.T) {
 	s := newSimulation(t, defaultConfig, 1, 2)
 	s.relaxInvariants("a batch can't be sent")
 
-	// The requests for topic a can't be sent, because its leader has lost the controller's listener.
+	// The requests for topic a can't be sent, because its leader, broker 2, no longer has the listener on
+	// which the controller connects to brokers.
 	s.loseControllersListener(2)
 	s.run()
 	s.putTopic("a", []int32{2})

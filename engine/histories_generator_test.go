@@ -56,9 +56,10 @@ const (
 // genHistory returns a generator of histories. It draws configs and moves by their sorted names, so renaming
 // one can change the histories of a given seed.
 func genHistory(faults bool) *rapid.Generator[randomHistory] {
-	kinds := slices.Concat(sortedNames(ordinaryMoves), frequentMoves)
+	// The order of the kinds means nothing, but it too determines the histories of a seed.
+	kinds := slices.Concat(sortedNames(ordinaryMoves), repeatKinds(frequentMoves))
 	if faults {
-		faultKinds := append(sortedNames(faultMoves), frequentFaultMoves...)
+		faultKinds := slices.Concat(sortedNames(faultMoves), repeatKinds(frequentFaultMoves))
 		slices.Sort(faultKinds)
 		kinds = append(kinds, faultKinds...)
 	}
@@ -76,14 +77,33 @@ func genHistory(faults bool) *rapid.Generator[randomHistory] {
 	})
 }
 
-// These moves get one more chance of being drawn each time that they are listed.
+// Each kind of move has one chance of being drawn. A frequentMove has more.
+type frequentMove struct {
+	kind         string
+	extraChances int
+}
+
 var (
-	frequentMoves = []string{
-		"create topic", "create topic", "kill broker", "start broker",
-		"release a response", "mark for deletion", "catch up all replicas", "reassign by request",
+	frequentMoves = []frequentMove{
+		{"create topic", 2},
+		{"kill broker", 1},
+		{"start broker", 1},
+		{"release a response", 1},
+		{"mark for deletion", 1},
+		{"catch up all replicas", 1},
+		{"reassign by request", 1},
 	}
-	frequentFaultMoves = []string{"call fails"}
+	frequentFaultMoves = []frequentMove{{"call fails", 1}}
 )
+
+// repeatKinds lists each move's kind once for each of its extra chances.
+func repeatKinds(moves []frequentMove) []string {
+	var kinds []string
+	for _, m := range moves {
+		kinds = append(kinds, slices.Repeat([]string{m.kind}, m.extraChances)...)
+	}
+	return kinds
+}
 
 // genMove returns a generator of moves. All arguments of a move derive from three rolls. Those that share a
 // roll are related, but few kinds of moves use two of them.
@@ -100,7 +120,7 @@ func genMove(kinds []string) *rapid.Generator[move] {
 			broker:        pick(first, historyBrokers),
 			tp:            model.TP(pick(second, historyTopics), int32(third.between(0, 2))),
 			replicas:      first.replicas(),
-			otherReplicas: (first + third).replicas(),
+			otherReplicas: (first + third).replicas(), // the sum serves as a fourth roll
 			callNumber:    second.between(1, 12),
 			roll:          first,
 			otherRoll:     third,
@@ -118,21 +138,23 @@ func (r roll) between(low, high int) int { return low + int(r)%(high-low+1) }
 // oneIn reports true for one in n rolls.
 func (r roll) oneIn(n int) bool { return int(r)%n == 0 }
 
-// coin returns the result of the roll's ith coin toss.
+// coin returns the result of the roll's ith coin toss, which is true if its ith bit is 0.
 func (r roll) coin(i int) bool { return (r >> i).oneIn(2) }
 
 func pick[T any](r roll, choices []T) T { return choices[r.between(0, len(choices)-1)] }
 
 // replicas returns a list of one to four distinct brokers.
 func (r roll) replicas() []int32 {
-	count := r.between(1, 4)
-	r /= 4 // each division discards the part of the roll that has been used
+	// Read the roll as digits: one in base 4 for the count, and then one in base 5 for each broker.
+	const countBase, brokerBase = 4, 5
+	count := r.between(1, countBase)
+	r /= countBase
 
 	free := slices.Clone(historyBrokers)
 	var chosen []int32
 	for range count {
 		i := r.between(0, len(free)-1)
-		r /= 5
+		r /= brokerBase
 		chosen = append(chosen, free[i])
 		free = slices.Delete(free, i, i+1)
 	}

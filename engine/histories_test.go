@@ -128,12 +128,24 @@ func (s *simulation) play(moves []move) {
 // heal removes everything that can hold up a reassignment or a deletion.
 func (s *simulation) heal() {
 	s.endBrokerFaults()
-	if s.hasReplicaWithoutState() {
-		s.failOver() // only a new controller gives it one, and until then its topic can't be deleted
-	}
+	s.giveAllReplicasStates()
 	s.restartAllBrokers()
+	s.completeReassignments()
+	s.resumeBlockedDeletions()
+	s.checkInvariants("healed")
+}
 
-	// Catching up can complete a reassignment, and so change a partition's replicas or leader. Allow for that.
+// giveAllReplicasStates fails over if a replica has no state. Only a new controller gives it one, and until then
+// its topic can't be deleted.
+func (s *simulation) giveAllReplicasStates() {
+	if s.hasReplicaWithoutState() {
+		s.failOver()
+	}
+}
+
+// completeReassignments lets all replicas catch up, and removes any request that is left in ZooKeeper.
+func (s *simulation) completeReassignments() {
+	// A round that completes a reassignment changes a partition's replicas or leader, so one isn't enough.
 	const catchUpRounds = 3
 	for range catchUpRounds {
 		catchUpAllReplicas(s)
@@ -142,13 +154,15 @@ func (s *simulation) heal() {
 	// The controller hasn't noticed if this znode was overwritten, but a new one would read it.
 	s.deleteZnode(model.ReassignPartitionsPath)
 	s.run()
+}
 
-	// A reassignment that remains now can fail whenever a broker starts, which ends that event before it
-	// resumes the deletion. Only a new controller can continue.
+// resumeBlockedDeletions fails over if a reassignment still holds up a deletion. When a broker starts, the
+// controller resumes reassignments first and deletions second, so a reassignment that fails each time keeps it
+// from ever reaching the deletion.
+func (s *simulation) resumeBlockedDeletions() {
 	if s.isDeletingReassignedTopic() {
 		s.failOver()
 	}
-	s.checkInvariants("healed")
 }
 
 // endBrokerFaults makes the brokers respond at once and without errors.
@@ -202,7 +216,8 @@ func (s *simulation) hasReplicaWithoutState() bool {
 // checkDeletionsFinished checks that no topic is queued or marked for deletion.
 func (s *simulation) checkDeletionsFinished() {
 	view := s.engine.View()
-	for topic := range view.TopicsToBeDeleted.All() {
+	if queued := view.TopicsToBeDeleted.Slice(); len(queued) > 0 {
+		topic := queued[0]
 		s.t.Fatalf("%s is still queued for deletion (ineligible: %q), with the partitions %q",
 			topic, view.IneligibleReason(topic), describePartitions(view.Topic(topic)))
 	}
@@ -224,7 +239,7 @@ func (s *simulation) checkSameAsAfterFailover() {
 	after := successor.engine.View()
 	for topic := range before.Topics() {
 		if before.IsQueued(topic.Name) {
-			continue
+			continue // it is queued for deletion, which the new controller would carry on with
 		}
 		for number, partition := range topic.Partitions() {
 			tp := model.TP(topic.Name, number)
@@ -243,7 +258,7 @@ func (s *simulation) checkSameAsAfterFailover() {
 func (s *simulation) startSuccessorOnCopy() *simulation {
 	successor := newEmptySimulation(s.t, func(cfg *engine.Config) {
 		*cfg = s.engine.Config()
-		cfg.ID = 2000
+		cfg.ID = 2000 // any ID that neither a broker nor the first controller has
 	})
 	znodes := slices.DeleteFunc(s.allZnodes(), func(z server.Znode) bool { return z.Path == model.ControllerPath })
 	if err := successor.store.Load(znodes); err != nil {

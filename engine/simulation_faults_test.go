@@ -62,6 +62,16 @@ func (s *simulation) failNextCall(purpose string, code model.Code) {
 	s.setFault(&callFault{purpose: purpose, act: failWith(code)})
 }
 
+// failNextCallAsWhole is like failNextCall, but the call itself fails, so its operations have no results.
+func (s *simulation) failNextCallAsWhole(purpose string, code model.Code) {
+	s.replaceNextResult(purpose, model.Result{Code: code})
+}
+
+// failNextEpochCheck makes the next call with this purpose fail as if another controller had been elected.
+func (s *simulation) failNextEpochCheck(purpose string) {
+	s.replaceNextResult(purpose, model.Result{Ops: []model.OpResult{engine.EpochCheckFailure}})
+}
+
 // replaceNextResult gives the next call with this purpose the given result, without performing it.
 func (s *simulation) replaceNextResult(purpose string, result model.Result) {
 	s.setFault(&callFault{purpose: purpose, act: func(*model.Call) *model.Result { return &result }})

@@ -1,7 +1,7 @@
 package engine_test
 
 import (
-	"fmt"
+	"testing"
 
 	"kstate/engine"
 	"kstate/internal/zk/server"
@@ -22,32 +22,39 @@ type script struct {
 	action    func(*simulation)
 }
 
-var scripts = []script{
-	// Becoming the controller.
+// allScripts returns the scripts that start a controller on prepared znodes, and then all others.
+func allScripts(t *testing.T) []script {
+	startUpScripts := []script{
+		{
+			name:   "failover over everything pending", // the new controller finds many kinds of unfinished work
+			znodes: znodesWithPendingWork(t, defaultConfig),
+			action: (*simulation).startController,
+		},
+		{
+			name:      "failover before protocol 2.8",
+			configure: withIBP26,
+			znodes:    znodesWithPendingWork(t, withIBP26),
+			action:    (*simulation).startController,
+		},
+		{
+			name:   "the first controller ever",
+			znodes: rootZnodesOnly(t),
+			action: (*simulation).startController,
+		},
+	}
+	return append(startUpScripts, runningClusterScripts...)
+}
+
+var runningClusterScripts = []script{
+	// Becoming the controller again, or without being a broker.
 	{
-		name:   "failover over everything pending",
-		znodes: everythingPending(nil),
-		action: (*simulation).startController,
-	},
-	{
-		name:      "failover before protocol 2.8",
-		configure: withIBP26,
-		znodes:    everythingPending(withIBP26),
-		action:    (*simulation).startController,
-	},
-	{
-		name:   "the first controller ever",
-		znodes: rootZnodesOnly(),
-		action: (*simulation).startController,
-	},
-	{
-		name:      "a new session of a broker",
+		name:      "a new session of a broker", // the controller's own broker must register again
 		configure: runningInBroker,
 		setUp:     createOrders,
 		action:    (*simulation).failOver,
 	},
 	{
-		name: "another controller goes",
+		name: "another controller goes", // its session expires, and the engine takes over
 		setUp: func(s *simulation) {
 			createOrders(s)
 			s.electRival()
@@ -176,7 +183,7 @@ var scripts = []script{
 		},
 	},
 	{
-		name:  "broker endpoint",
+		name:  "broker endpoint", // broker 1 moves to another port
 		setUp: createOrders,
 		action: func(s *simulation) {
 			s.apply(server.Set(model.BrokerIDPath(1), brokerData(1, 19092), server.AnyVersion))
@@ -272,7 +279,7 @@ var scripts = []script{
 			s.setTopicConfig("payments", "unclean.leader.election.enable", "true")
 			s.world.Push(&model.UncleanEnabled{Topic: "payments"})
 			s.run()
-			s.world.Push(&model.UncleanEnabled{})
+			s.world.Push(&model.UncleanEnabled{}) // without a topic: as the default for all topics
 			s.run()
 		},
 	},
@@ -308,7 +315,7 @@ var scripts = []script{
 	{
 		name: "producer ids and features",
 		action: func(s *simulation) {
-			for range 2 {
+			for range 2 { // the first block of IDs, and one that follows a stored block
 				s.send(&model.AllocateProducerIDs{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
 				s.run()
 			}
@@ -328,7 +335,8 @@ var scripts = []script{
 			s.run()
 			s.send(&model.CreatePartitions{Mutation: mutation, Topics: []model.GrownTopic{{Topic: "orders.a", Count: 3}}})
 			s.run()
-			s.send(&model.DeleteTopics{Mutation: mutation, Version: 6, Topics: []model.TopicOrID{{Topic: "orders.a"}}})
+			topics := []model.TopicOrID{{Topic: "orders.a"}}
+			s.send(&model.DeleteTopics{Mutation: mutation, Version: deleteByNameOrIDVersion, Topics: topics})
 			s.run()
 		},
 	},
@@ -344,19 +352,19 @@ var scripts = []script{
 }
 
 // rootZnodesOnly returns the znodes that the first broker creates.
-func rootZnodesOnly() []server.Znode {
-	s := newEmptySimulation(panicReporter{}, nil)
+func rootZnodesOnly(t *testing.T) []server.Znode {
+	s := newEmptySimulation(t, nil)
 	s.createRootZnodes()
 	return s.allZnodes()
 }
 
-// everythingPending returns the znodes of a cluster with many kinds of unfinished work for a new controller.
-func everythingPending(configure func(*engine.Config)) []server.Znode {
-	s := newSimulation(panicReporter{}, configure, 1, 2, 3, 4)
+// znodesWithPendingWork returns the znodes of a cluster with many kinds of unfinished work for a new controller.
+func znodesWithPendingWork(t *testing.T, configure func(*engine.Config)) []server.Znode {
+	s := newSimulation(t, configure, 1, 2, 3, 4)
 	createOrdersLedByBroker3(s)
 	s.putTopic("doomed", []int32{1, 2}, []int32{4})
 	s.putTopic("moving", []int32{1, 2})
-	s.putTopic("unled", []int32{absentBroker})
+	s.putTopic("unled", []int32{absentBroker}) // never gets a leader, because that broker never starts
 	s.run()
 
 	// The old controller starts a reassignment and a deletion, which broker 4's death keeps from finishing.
@@ -381,10 +389,3 @@ func everythingPending(configure func(*engine.Config)) []server.Znode {
 	s.markForDeletion("orders")
 	return s.allZnodes()
 }
-
-// A panicReporter stands in for a test while the package is being initialized.
-type panicReporter struct{}
-
-func (panicReporter) Helper()                           {}
-func (panicReporter) Errorf(format string, args ...any) { panic(fmt.Sprintf(format, args...)) }
-func (panicReporter) Fatalf(format string, args ...any) { panic(fmt.Sprintf(format, args...)) }

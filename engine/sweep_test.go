@@ -16,7 +16,7 @@ import (
 
 // Without a failure, each request of a script must also get exactly one response.
 func TestHistoriesWithoutFaults(t *testing.T) {
-	for _, sc := range scripts {
+	for _, sc := range allScripts(t) {
 		t.Run(sc.name, func(t *testing.T) {
 			s := sc.prepare(t)
 			defer s.engine.Close()
@@ -33,7 +33,7 @@ func TestHistoriesWithoutFaults(t *testing.T) {
 
 func TestEveryCallFailsInEveryWay(t *testing.T) {
 	const oneRunIn = 16
-	for _, sc := range scripts {
+	for _, sc := range allScripts(t) {
 		t.Run(sc.name, func(t *testing.T) {
 			t.Parallel()
 
