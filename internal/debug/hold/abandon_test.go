@@ -7,6 +7,9 @@ import (
 )
 
 // These tests check that abandoning a request undoes it, and what its client and the operator are told.
+// To abandon a request is to discard the paused controller's next step, and to withdraw the request.
+// Beforehand, Hold.Request describes it: Done says what has happened so far, and Lost what can't be undone.
+//
 // They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
 // pauseBefore steps the controller up to the named step, and leaves it paused there.
 
@@ -41,10 +44,14 @@ func TestAbandoningRetryUndoesFirstAttempt(t *testing.T) {
 	for _, stepOfRetry := range []string{startOf("ApiPartitionReassignment"), leaderAndISRWrite} {
 		t.Run(stepOfRetry, func(t *testing.T) {
 			r := newRig(t)
+
+			// The first attempt has written its assignment when the client gives up and retries.
 			firstAttempt := r.clientReassignsT0To(4, 2)
 			r.pauseBefore(leaderAndISRWrite)
 			r.world.Push(&model.ClientLeft{ID: firstAttempt})
 			retry := r.clientReassignsT0To(4, 2)
+
+			// The controller finishes the first attempt, and goes on to the retry.
 			r.pauseBefore(endOf("ApiPartitionReassignment"))
 			r.pauseBefore(stepOfRetry)
 
@@ -72,7 +79,7 @@ func TestAbandoningWarnsIfClientGotSuccess(t *testing.T) {
 
 	t.Run("deletion", func(t *testing.T) {
 		r := newRig(t)
-		r.sendDeleteTopics()
+		r.clientSendsDeleteTopics("t")
 		r.pauseBefore(startOfLogDeletion)
 
 		r.operatorAbandonsRequest()
@@ -81,7 +88,8 @@ func TestAbandoningWarnsIfClientGotSuccess(t *testing.T) {
 	})
 }
 
-// Moving the offline partition to broker 4 would elect a replica that has no records.
+// All replicas of t-0 are down, and its topic allows unclean elections. Moving it to broker 4 would therefore
+// elect a replica that has no records. Only the operator may allow that, so a pause that times out rejects it.
 func TestTimerRejectsReassignmentThatNeedsConfirmation(t *testing.T) {
 	r := newOfflineUncleanRig(t)
 	request := r.clientReassignsT0To(4)
@@ -93,7 +101,7 @@ func TestTimerRejectsReassignmentThatNeedsConfirmation(t *testing.T) {
 }
 
 func TestAbandonedReassignmentDoesNotElectItsEmptyReplica(t *testing.T) {
-	r := newOfflineUncleanRig(t)
+	r := newOfflineUncleanRig(t) // t-0 has no leader, and only the dead broker 1 in its ISR
 	r.clientReassignsT0To(4)
 	r.pauseBefore(responseToClient)
 
@@ -109,7 +117,7 @@ func TestReassignmentOfUnknownPartitionHasNothingToAbandon(t *testing.T) {
 	r.pauseBefore(startOf("ApiPartitionReassignment"))
 
 	wantEqual(t, "held request", r.hold.Request(), nil)
-	wantEqual(t, "DropsUnattended", r.hold.DropsUnattended(), false)
+	wantEqual(t, "a timeout would discard the step", r.hold.DropsUnattended(), false)
 }
 
 // The controller still remembers the ISR 1,2,3, but broker 2 has left it.
@@ -164,7 +172,7 @@ func TestTieredStorageWarningWaitsUntilReplicasStop(t *testing.T) {
 
 func TestAbandoningElectionSparesQueuedCancellation(t *testing.T) {
 	r := newRig(t)
-	r.clientReassignsT0To(2, 4)
+	r.clientReassignsT0To(2, 4) // puts the target first: the replicas are now 2, 4, 1, 3
 	r.run()
 	election := r.clientRequestsElection(model.PreferredElection)
 	r.clientSends(reassignment(model.ReassignmentTarget{TopicPartition: t0, Cancel: true}))
@@ -172,7 +180,7 @@ func TestAbandoningElectionSparesQueuedCancellation(t *testing.T) {
 
 	r.operatorAbandonsRequest()
 
-	r.wantReplicas(2, 1, 3)
+	r.wantReplicas(2, 1, 3) // the cancellation has removed broker 4, and kept the order
 	response := r.lastResponse(election).(*model.ElectLeadersResponse)
 	wantEqual(t, "the election's error", response.Results[0].Error, model.ErrPolicyViolation)
 }

@@ -3,7 +3,6 @@ package hold_test
 import (
 	"testing"
 
-	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
@@ -19,24 +18,36 @@ import (
 // Its controller moves only when told to: run lets it work until it is idle, and pauseBefore steps it up to
 // the named step and leaves it paused there. noticeChanges lets the Hold see what has just happened.
 
+// These name two moments of a failover.
+const (
+	// It has read /admin/delete_topics, and is about to queue the topics that it found there.
+	failoverQueuesDeletions = nextDeletionMark
+	// It has queued them, and is about to start its replica state machine.
+	failoverHasQueuedDeletions = nextReplicaTransition
+)
+
 // A new controller can't know how far an earlier one got, so the Hold goes by the partitions' state znodes.
 // A deletion shrinks their ISRs before it deletes the logs.
 func TestInheritedDeletionIsTooLateIfItsStatesHaveChanged(t *testing.T) {
-	tests := []struct{ name, roleLostBefore, wantTooLate string }{
-		{name: "states are untouched", roleLostBefore: startOfEvent},
-		{name: "ISR has shrunk", roleLostBefore: startOfLogDeletion, wantTooLate: "an earlier controller may have"},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			r := newRig(t)
-			r.clientMarksForDeletion("t")
-			r.pauseBefore(tt.roleLostBefore)
+	t.Run("states are untouched", func(t *testing.T) {
+		r := newRig(t)
+		r.clientMarksForDeletion("t")
+		r.pauseBefore(startOfEvent)
 
-			r.loseAndRegainRole()
+		r.loseAndRegainRole()
 
-			wantPhrase(t, "reason why it is too late", r.heldRequest().TooLate, tt.wantTooLate)
-		})
-	}
+		r.wantCanBeAbandoned()
+	})
+
+	t.Run("ISR has shrunk", func(t *testing.T) {
+		r := newRig(t)
+		r.clientMarksForDeletion("t")
+		r.pauseBefore(startOfLogDeletion)
+
+		r.loseAndRegainRole()
+
+		r.wantTooLateToAbandon("an earlier controller may have")
+	})
 }
 
 func TestInheritedDeletionIsTooLateIfItsStatesAreGone(t *testing.T) {
@@ -56,9 +67,9 @@ func (r *rig) loseAndRegainRole() {
 	r.t.Helper()
 	r.triggerFailover()
 	r.noticeChanges()
-	r.hold.Release(hold.ByLosingRole) // drops the step that was pending
-	r.pauseBefore(startOf("Reelect"))
-	r.pauseBefore(nextReplicaTransition)
+	r.announceRoleLoss()
+	r.pauseBefore(startOf("Reelect")) // the pending step has been dropped, and the failover is next
+	r.pauseBefore(failoverHasQueuedDeletions)
 }
 
 func TestInheritedDeletionMayHaveErasedOffsets(t *testing.T) {
@@ -66,7 +77,7 @@ func TestInheritedDeletionMayHaveErasedOffsets(t *testing.T) {
 	r.triggerFailover()
 	r.clientMarksForDeletion("t")
 
-	r.pauseBefore(nextReplicaTransition)
+	r.pauseBefore(failoverHasQueuedDeletions)
 
 	wantPhrase(t, "what is already lost", r.heldRequest().Lost, "offsets for t may have been deleted")
 	wantEqual(t, "effect of abandoning", r.heldRequest().Returns, "Abandoning removes the request, and the logs stay intact.")
@@ -79,7 +90,7 @@ func TestDeletionRequestedDuringFailoverIsNotInherited(t *testing.T) {
 	r.pauseBefore(zkGetChildren("/brokers/topics"))
 
 	r.operatorRequestsSteppedDeletion("t")
-	r.pauseBefore(nextReplicaTransition)
+	r.pauseBefore(failoverHasQueuedDeletions)
 
 	wantEqual(t, "what is already lost", r.heldRequest().Lost, "")
 }
@@ -139,7 +150,7 @@ func newHalfDeletedTopicRig(t *testing.T) *rig {
 func TestDeletionThatFailoverHasNotQueuedIsNotOffered(t *testing.T) {
 	r := newHalfDeletedTopicRig(t)
 	r.triggerFailover()
-	r.pauseBefore(nextDeletionMark) // the failover has read /admin/delete_topics, which doesn't list u yet
+	r.pauseBefore(failoverQueuesDeletions) // it has found only t
 
 	r.clientMarksForDeletion("u")
 
@@ -152,11 +163,10 @@ func TestDeletionOffersOnlyIntactTopics(t *testing.T) {
 	r.triggerFailover()
 	r.clientMarksForDeletion("u")
 
-	r.pauseBefore(nextReplicaTransition)
+	r.pauseBefore(failoverHasQueuedDeletions)
 
-	held := r.heldRequest()
-	wantEqual(t, "reason why it is too late", held.TooLate, "")
-	wantEqual(t, "topics that abandoning would save", held.Withdrawal.Deletions, []string{"u"})
+	r.wantCanBeAbandoned()
+	wantEqual(t, "topics that abandoning would save", r.heldRequest().Withdrawal.Deletions, []string{"u"})
 }
 
 // The shrunken ISR of t-0 suggests that its logs may be gone, but the Hold has seen that no broker was told
@@ -171,10 +181,11 @@ func TestDeletionHaltedByDropCanStillBeAbandoned(t *testing.T) {
 	r.startBroker(3) // resumes the deletion
 	r.pauseBefore(startOfLogDeletion)
 
-	wantEqual(t, "reason why it is too late", r.heldRequest().TooLate, "")
+	r.wantCanBeAbandoned()
 }
 
 // The timer drops the step to abandon the operator's deletion of u. The new epoch goes on to delete t.
+// That work is part of the drop itself, during which the Hold offers nothing.
 func TestDeletionResumedByDropIsNotOffered(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", onBrokers(4))
@@ -182,7 +193,7 @@ func TestDeletionResumedByDropIsNotOffered(t *testing.T) {
 	r.pauseBefore(startOfEvent)
 	r.operatorRequestsSteppedDeletion("u")
 	r.noticeChanges()
-	r.scheduleDropByTimer()
+	r.announceTimeout()
 
 	r.pauseBefore(transitionOf(t0))
 

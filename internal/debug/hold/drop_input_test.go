@@ -3,7 +3,6 @@ package hold_test
 import (
 	"testing"
 
-	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
@@ -14,10 +13,13 @@ import (
 //	abandon    To drop the step, and also withdraw the request that it belongs to.
 //	outdated   The cluster has changed during the pause, so that the step would do harm.
 //	stepped    Describes a topic deletion that the operator requested during a pause. Any drop withdraws it.
+//	spare      To carry a queued request over to the new epoch.
+//	refuse     To answer a waiting client with an error.
 //
 // The rig (see rig_test.go) has brokers 1 to 4, and partition t-0 on brokers 1, 2 and 3, led by broker 1.
 // Its controller moves only when told to: run lets it work until it is idle, and pauseBefore steps it up to
 // the named step and leaves it paused there. noticeChanges lets the Hold see what has just happened.
+// The announce methods tell the Hold how the pause ends, but unlike resumeByTimer don't let the controller run.
 
 func pauseBeforeElectionIsWritten(r *rig) {
 	requestPreferredElection(r)
@@ -100,41 +102,43 @@ func TestOperatorMayDropAnyStepDuringSteppedDeletion(t *testing.T) {
 	wantEqual(t, "a drop is scheduled", r.hold.IsDropDue(), true)
 }
 
+// The way in which the pause ends decides the drop's reason, whether the new epoch is paused, and whether
+// the deletion's clients are refused.
 func TestDropOfSteppedDeletionDependsOnExit(t *testing.T) {
 	tests := []struct {
-		name          string
-		endPause      func(*rig)
-		wantWhy       string
-		wantPause     bool // in the new epoch
-		wantRejection bool // of clients that wait for the deletion
+		name        string
+		endPause    func(*rig)
+		wantWhy     string
+		wantPause   bool // in the new epoch
+		wantRefusal bool // of clients that wait for the deletion
 	}{
 		{
 			name: "keypress",
 			endPause: func(r *rig) {
-				r.hold.Release(hold.ByKeypress)
+				r.announceKeypress()
 				r.mustRequestDrop(model.DropStep{Abandon: true})
 			},
-			wantWhy:       "you asked",
-			wantPause:     true,
-			wantRejection: true,
+			wantWhy:     "you asked",
+			wantPause:   true,
+			wantRefusal: true,
 		},
 		{
-			name:          "timer",
-			endPause:      func(r *rig) { r.hold.Release(hold.Unattended) },
-			wantWhy:       "ended automatically",
-			wantRejection: true,
+			name:        "timer",
+			endPause:    func(r *rig) { r.announceTimeout() },
+			wantWhy:     "ended automatically",
+			wantRefusal: true,
 		},
 		{
-			name:          "quitting",
-			endPause:      func(r *rig) { r.hold.Release(hold.ByResigning) },
-			wantWhy:       "is resigning",
-			wantRejection: true,
+			name:        "quitting",
+			endPause:    func(r *rig) { r.announceQuit() },
+			wantWhy:     "is resigning",
+			wantRefusal: true,
 		},
 		{
-			name:          "losing the role",
-			endPause:      func(r *rig) { r.hold.Release(hold.ByLosingRole) },
-			wantWhy:       "lost the controller role",
-			wantRejection: false, // the next controller will complete the deletion
+			name:        "losing the role",
+			endPause:    func(r *rig) { r.announceRoleLoss() },
+			wantWhy:     "lost the controller role",
+			wantRefusal: false, // the next controller will complete the deletion
 		},
 	}
 	for _, tt := range tests {
@@ -149,12 +153,13 @@ func TestDropOfSteppedDeletionDependsOnExit(t *testing.T) {
 			wantPhrase(t, "reason", drop.Why, tt.wantWhy)
 			wantEqual(t, "abandoned request", drop.Abandons, "the deletion of t")
 			wantEqual(t, "the new epoch is paused", drop.Pauses, tt.wantPause)
-			wantEqual(t, "clients are rejected", drop.Refuse != nil, tt.wantRejection)
+			wantEqual(t, "clients are refused", drop.Refuse != nil, tt.wantRefusal)
 		})
 	}
 }
 
-// A spared request is carried over to the new controller epoch.
+// Abandoning a reassignment of t-0 also discards its retry. Any other client request is spared, even an
+// election for the same partition.
 func TestDropSparesUnrelatedClientRequests(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", onBrokers(1, 2))
@@ -189,10 +194,10 @@ func TestQuittingDuringDropSchedulesNoSecondDrop(t *testing.T) {
 	r := newRig(t)
 	r.operatorRequestsSteppedDeletion("t")
 	r.pauseBefore(startOfLogDeletion)
-	r.scheduleDropByTimer()
+	r.announceTimeout()
 	r.hold.BeginDrop()
 
-	r.hold.Release(hold.ByResigning) // the operator quits
+	r.announceQuit()
 
 	wantEqual(t, "another drop is scheduled", r.hold.IsDropDue(), false)
 }
@@ -205,7 +210,7 @@ func TestDropWithdrawsDeletionOnce(t *testing.T) {
 	r.deleteZnode(model.DeleteTopicPath("t"))
 	r.noticeChanges()
 
-	r.scheduleDropByTimer()
+	r.announceTimeout()
 	drop := r.hold.BeginDrop().Input
 
 	wantEqual(t, "withdrawn deletions", drop.Withdraw.Deletions, []string{"t"})

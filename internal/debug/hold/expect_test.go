@@ -61,6 +61,18 @@ func (r *rig) wantNoHeldRequest() {
 	wantEqual(r.t, "held request", r.hold.Request(), nil)
 }
 
+// wantCanBeAbandoned checks that there is a held request, and that it is not too late to abandon it.
+func (r *rig) wantCanBeAbandoned() {
+	r.t.Helper()
+	wantEqual(r.t, "reason why it is too late", r.heldRequest().TooLate, "")
+}
+
+// wantTooLateToAbandon checks that the held request can't be abandoned any more, for the given reason.
+func (r *rig) wantTooLateToAbandon(reason string) {
+	r.t.Helper()
+	wantPhrase(r.t, "reason why it is too late", r.heldRequest().TooLate, reason)
+}
+
 // wantUnwrittenRequest checks that the held request has the given description and has not changed ZooKeeper yet.
 func (r *rig) wantUnwrittenRequest(what string) {
 	r.t.Helper()

@@ -61,7 +61,7 @@ func TestListingWaitsIfItMightOmitReassignment(t *testing.T) {
 			// If the pause times out during the operator's deletion, the Hold drops the controller's
 			// next step, which means starting a new epoch in its place.
 			r.operatorRequestsSteppedDeletion("t")
-			r.scheduleDropByTimer()
+			r.announceTimeout()
 		}},
 	}
 	for _, tt := range tests {

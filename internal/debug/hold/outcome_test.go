@@ -3,6 +3,7 @@ package hold_test
 import (
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 
 	"kstate/internal/debug/hold"
@@ -18,19 +19,21 @@ import (
 // Each of these phrases stands for one claim that an outcome can make.
 const (
 	saysDropped            = "the step was dropped"
-	saysAbandoned          = "is abandoned"
-	saysWhyAbandoned       = "abandoned because"
-	saysYouAsked           = "you asked"
-	saysRequestLost        = "was discarded"
-	saysRecordsKept        = "All records in"
-	saysNotRestored        = "Not restored"
-	saysClientGotSuccess   = "has already been told"
-	saysUncleanOff         = "is now false"
-	saysLeftISR            = "left every ISR"
-	saysRestartUndetected  = "can't detect a restart"
-	saysUnconfirmed        = "has not confirmed"
-	saysMayBeDeleted       = "may be deleted"
-	saysISRMayLackReplicas = "may be missing replicas"
+	saysAbandoned          = "is abandoned"            // the request has been withdrawn
+	saysWhyAbandoned       = "abandoned because"       // needed only if the operator didn't ask for it
+	saysRequestLost        = "was discarded"           // a request was only in memory, and ended with the epoch
+	saysNotRestored        = "Not restored"            // some damage remains, such as deleted offsets
+	saysClientGotSuccess   = "has already been told"   // a client believes that its request succeeded
+	saysUncleanOff         = "is now false"            // unclean.leader.election.enable has been turned off
+	saysLeftISR            = "left every ISR"          // a broker that went down has been removed from the ISRs
+	saysRestartUndetected  = "can't detect a restart"  // a restarted broker may wrongly stay in an ISR
+	saysUnconfirmed        = "has not confirmed"       // ZooKeeper may not have the withdrawal
+	saysMayBeDeleted       = "may be deleted"          // the topic's deletion may go ahead after all
+	saysISRMayLackReplicas = "may be missing replicas" // the ISRs that a deletion shrank may not be restored
+
+	// These would be out of place in any of the outcomes below.
+	saysYouAsked    = "you asked"
+	saysRecordsKept = "All records in"
 )
 
 var allClaims = []string{
@@ -41,6 +44,7 @@ var allClaims = []string{
 
 // These functions end a pause with a drop.
 
+func abandon(r *rig)       { r.operatorAbandonsRequest() }
 func endByTimer(r *rig)    { r.resumeByTimer() }
 func endByQuitting(r *rig) { r.quit() }
 
@@ -58,7 +62,7 @@ func loseRoleAfterRestartOf(broker int32) func(*rig) {
 
 // loseRoleDuringDrop loses the role just before a drop restores the state of t-0.
 func loseRoleDuringDrop(r *rig) {
-	r.scheduleDropByTimer()
+	r.announceTimeout()
 	r.pauseBefore(leaderAndISRWrite)
 	r.makeBroker2Controller()
 	r.run()
@@ -72,7 +76,6 @@ func killBroker2AndDrop(r *rig) {
 }
 
 func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
-	abandon := (*rig).operatorAbandonsRequest
 	requestSteppedDeletion := func(r *rig) { r.operatorRequestsSteppedDeletion("t") }
 	requestReassignmentThenDeletion := func(r *rig) {
 		r.createTopic("u", onBrokers(1))
@@ -93,84 +96,137 @@ func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
 		wantClaims  []string
 	}{
 		{
-			name:  "abandoned election",
-			cause: requestPreferredElection, pauseBefore: leaderAndISRWrite, end: abandon,
-			wantLevel: model.Info, wantClaims: []string{saysAbandoned},
+			name:        "abandoned election",
+			cause:       requestPreferredElection,
+			pauseBefore: leaderAndISRWrite,
+			end:         abandon,
+			wantLevel:   model.Info,
+			wantClaims:  []string{saysAbandoned},
 		},
 		{
-			name:  "abandoned unclean election after a death",
-			cause: killLastInSync, pauseBefore: leaderAndISRWrite, end: abandon,
-			wantLevel: model.Info, wantClaims: []string{saysAbandoned, saysUncleanOff, saysLeftISR},
+			// The topic's config calls for this election, so abandoning it has to change the config.
+			name:        "abandoned unclean election after a death",
+			cause:       killLastInSync,
+			pauseBefore: leaderAndISRWrite,
+			end:         abandon,
+			wantLevel:   model.Info,
+			wantClaims:  []string{saysAbandoned, saysUncleanOff, saysLeftISR},
 		},
 		{
-			name:  "deletion abandoned before it begins",
-			cause: requestSteppedDeletion, pauseBefore: startOfEvent, end: abandon,
-			wantLevel: model.Info, wantClaims: []string{saysAbandoned},
+			name:        "deletion abandoned before it begins",
+			cause:       requestSteppedDeletion,
+			pauseBefore: startOfEvent,
+			end:         abandon,
+			wantLevel:   model.Info,
+			wantClaims:  []string{saysAbandoned},
 		},
 		{
-			name:  "deletion abandoned after offsets are erased",
-			cause: requestSteppedDeletion, pauseBefore: startOfLogDeletion, end: abandon,
-			wantLevel: model.Warn, wantClaims: []string{saysAbandoned, saysNotRestored},
+			name:        "deletion abandoned after offsets are erased",
+			cause:       requestSteppedDeletion,
+			pauseBefore: startOfLogDeletion,
+			end:         abandon,
+			wantLevel:   model.Warn,
+			wantClaims:  []string{saysAbandoned, saysNotRestored},
 		},
 		{
-			name:  "reassignment abandoned after the response",
-			cause: requestReassignment, pauseBefore: endOfEvent, end: abandon,
-			wantLevel: model.Warn, wantClaims: []string{saysAbandoned, saysClientGotSuccess},
+			name:        "reassignment abandoned after the response",
+			cause:       requestReassignment,
+			pauseBefore: endOfEvent,
+			end:         abandon,
+			wantLevel:   model.Warn,
+			wantClaims:  []string{saysAbandoned, saysClientGotSuccess},
 		},
 		{
-			name:  "outdated election",
-			cause: requestPreferredElection, pauseBefore: leaderAndISRWrite, end: killBroker2AndDrop,
-			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost, saysLeftISR},
+			// Broker 2, the candidate, dies during the pause. The drop takes it out of the ISR.
+			name:        "outdated election",
+			cause:       requestPreferredElection,
+			pauseBefore: leaderAndISRWrite,
+			end:         killBroker2AndDrop,
+			wantLevel:   model.Warn,
+			wantClaims:  []string{saysDropped, saysRequestLost, saysLeftISR},
 		},
 		{
-			name:  "timer drops an unclean election",
-			cause: requestUncleanElection, pauseBefore: leaderAndISRWrite, end: endByTimer,
-			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost},
+			name:        "timer drops an unclean election",
+			cause:       requestUncleanElection,
+			pauseBefore: leaderAndISRWrite,
+			end:         endByTimer,
+			wantLevel:   model.Warn,
+			wantClaims:  []string{saysDropped, saysRequestLost},
 		},
 		{
-			name:  "timer spares a client's request",
-			cause: requestReassignmentThenDeletion, pauseBefore: startOfEvent, end: endByTimer,
-			wantLevel: model.Warn, wantClaims: []string{saysAbandoned, saysWhyAbandoned},
+			name:        "timer spares a client's request",
+			cause:       requestReassignmentThenDeletion,
+			pauseBefore: startOfEvent,
+			end:         endByTimer,
+			wantLevel:   model.Warn,
+			wantClaims:  []string{saysAbandoned, saysWhyAbandoned},
 		},
 		{
-			name:  "quitting discards a client's request",
-			cause: requestReassignmentThenDeletion, pauseBefore: startOfEvent, end: endByQuitting,
-			wantLevel: model.Warn, wantClaims: []string{saysAbandoned, saysWhyAbandoned, saysRequestLost},
+			name:        "quitting discards a client's request",
+			cause:       requestReassignmentThenDeletion,
+			pauseBefore: startOfEvent,
+			end:         endByQuitting,
+			wantLevel:   model.Warn,
+			wantClaims:  []string{saysAbandoned, saysWhyAbandoned, saysRequestLost},
 		},
 		{
-			name:  "quitting keeps a request in a znode",
-			cause: requestPreferredElectionByZnode, pauseBefore: leaderAndISRWrite, end: endByQuitting,
-			wantLevel: model.Warn, wantClaims: []string{saysDropped},
+			name:        "quitting keeps a request in a znode",
+			cause:       requestPreferredElectionByZnode,
+			pauseBefore: leaderAndISRWrite,
+			end:         endByQuitting,
+			wantLevel:   model.Warn,
+			wantClaims:  []string{saysDropped},
 		},
 		{
-			name:  "role lost",
-			cause: requestReassignment, pauseBefore: startOfEvent, end: loseRole,
-			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost},
+			name:        "role lost",
+			cause:       requestReassignment,
+			pauseBefore: startOfEvent,
+			end:         loseRole,
+			wantLevel:   model.Warn,
+			wantClaims:  []string{saysDropped, saysRequestLost},
 		},
 		{
-			name:  "role lost after the leader restarts",
-			cause: requestReassignment, pauseBefore: startOfEvent, end: loseRoleAfterRestartOf(1),
-			wantLevel: model.Error, wantClaims: []string{saysDropped, saysRequestLost, saysRestartUndetected},
+			// Broker 1 may have lost records, yet stays in the ISR beside replicas that have them.
+			name:        "role lost after the leader restarts",
+			cause:       requestReassignment,
+			pauseBefore: startOfEvent,
+			end:         loseRoleAfterRestartOf(1),
+			wantLevel:   model.Error,
+			wantClaims:  []string{saysDropped, saysRequestLost, saysRestartUndetected},
 		},
 		{
-			name:  "role lost after an empty broker restarts",
-			cause: requestReassignment, pauseBefore: startOfEvent, end: loseRoleAfterRestartOf(4),
-			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost},
+			// Broker 4 is in no ISR, so its restart puts nothing at risk.
+			name:        "role lost after an empty broker restarts",
+			cause:       requestReassignment,
+			pauseBefore: startOfEvent,
+			end:         loseRoleAfterRestartOf(4),
+			wantLevel:   model.Warn,
+			wantClaims:  []string{saysDropped, saysRequestLost},
 		},
 		{
-			name:  "role lost after the last in-sync replica restarts",
-			cause: requestReassignmentWithISROfOne, pauseBefore: startOfEvent, end: loseRoleAfterRestartOf(1),
-			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost},
+			// Broker 1 is alone in the ISR, and would stay there even if its restart were detected.
+			name:        "role lost after the last in-sync replica restarts",
+			cause:       requestReassignmentWithISROfOne,
+			pauseBefore: startOfEvent,
+			end:         loseRoleAfterRestartOf(1),
+			wantLevel:   model.Warn,
+			wantClaims:  []string{saysDropped, saysRequestLost},
 		},
 		{
-			name:  "role lost before a deletion is withdrawn",
-			cause: requestSteppedDeletion, pauseBefore: startOfLogDeletion, end: loseRole,
-			wantLevel: model.Error, wantClaims: []string{saysUnconfirmed, saysMayBeDeleted},
+			name:        "role lost before a deletion is withdrawn",
+			cause:       requestSteppedDeletion,
+			pauseBefore: startOfLogDeletion,
+			end:         loseRole,
+			wantLevel:   model.Error,
+			wantClaims:  []string{saysUnconfirmed, saysMayBeDeleted},
 		},
 		{
-			name:  "role lost before a deletion's ISR is restored",
-			cause: requestSteppedDeletion, pauseBefore: startOfLogDeletion, end: loseRoleDuringDrop,
-			wantLevel: model.Error, wantClaims: []string{saysAbandoned, saysISRMayLackReplicas, saysNotRestored},
+			name:        "role lost before a deletion's ISR is restored",
+			cause:       requestSteppedDeletion,
+			pauseBefore: startOfLogDeletion,
+			end:         loseRoleDuringDrop,
+			wantLevel:   model.Error,
+			wantClaims:  []string{saysAbandoned, saysISRMayLackReplicas, saysNotRestored},
 		},
 	}
 	for _, tt := range tests {
@@ -188,9 +244,16 @@ func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
 			for _, claim := range allClaims {
 				wantPhraseIf(t, "Text", r.dropOutcome.Text, claim, slices.Contains(tt.wantClaims, claim))
 			}
-			const emptySentence = ". ."
-			wantNoPhrase(t, "Text with a final period", r.dropOutcome.Text+".", emptySentence)
+			wantNoEmptySentence(t, r.dropOutcome.Text)
 		})
+	}
+}
+
+// wantNoEmptySentence checks that the claims that don't apply have left no stray periods in a text.
+func wantNoEmptySentence(t *testing.T, text string) {
+	t.Helper()
+	if strings.Contains(text, ". .") || strings.HasSuffix(text, ". ") {
+		t.Errorf("Text: got %q, want it without an empty sentence", text)
 	}
 }
 
@@ -218,7 +281,7 @@ func TestOutcomeSaysOnlyWhatZooKeeperHasConfirmed(t *testing.T) {
 			r := newRig(t)
 			r.operatorRequestsSteppedDeletion("t")
 			r.pauseBefore(startOfLogDeletion)
-			r.scheduleDropByTimer()
+			r.announceTimeout()
 			r.pauseBefore(tt.roleLostAt)
 
 			r.makeBroker2Controller()
@@ -247,7 +310,7 @@ func TestUnfinishedDropIsNotCalledAbandoned(t *testing.T) {
 	}
 	wantEqual(t, "outcome without a drop", r.hold.UnfinishedDrop(timeout), nil)
 
-	r.hold.Release(hold.ByResigning)
+	r.announceQuit()
 	checkUnfinished("while the drop is due")
 
 	r.hold.BeginDrop()
@@ -270,7 +333,7 @@ func TestOutcomeIgnoresISRsOfTopicThatClientDeletes(t *testing.T) {
 	r.clientMarksForDeletion("t")
 	r.pauseBefore(startOfLogDeletion)
 	r.operatorRequestsSteppedDeletion("u")
-	r.hold.Release(hold.ByResigning)
+	r.announceQuit()
 
 	text := r.hold.UnfinishedDrop(errors.New("timeout")).Text
 

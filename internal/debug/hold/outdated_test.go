@@ -189,7 +189,7 @@ func TestDeletionIsOutdatedOnceItsMarkerIsRemoved(t *testing.T) {
 
 func TestClientOfWithdrawnDeletionGetsError(t *testing.T) {
 	r := newRig(t)
-	request := r.sendDeleteTopics()
+	request := r.clientSendsDeleteTopics("t")
 	r.pauseBefore(nextPartitionTransition)
 
 	r.deleteZnode(model.DeleteTopicPath("t"))

@@ -33,6 +33,15 @@ import (
 //	r.killBroker(2)
 //	r.wantStepOutdated("broker 2 is down, and taking the step would leave t-0 without a working leader")
 //
+// The methods that drive the controller differ in how far they let it go:
+//
+//	noticeChanges   takes no step, but lets the Hold and the engine learn what has happened
+//	takeStep        takes one step, without asking the Hold
+//	run, runUpTo    take steps for as long as the Hold allows, up to idleness or to a named step
+//	stepThrough     is run during a pause: the operator takes each step by hand, and the pause goes on
+//	pauseBefore     pauses, and steps up to a named step
+//	resumeBy...     end the pause, and run
+//
 // The steps are named in steps_test.go, the methods that change the cluster are in situations_test.go, and
 // the checks are in expect_test.go.
 
@@ -98,12 +107,6 @@ func withoutMirror(_ *engine.Config, opt *hold.Options) {
 	opt.Znodes = func() model.Znodes { return nil }
 }
 
-// inject passes an input straight to the Hold and the engine.
-func (r *rig) inject(in model.Input) {
-	r.hold.Input(in)
-	r.engine.Accept(model.TimedInput{Of: in})
-}
-
 // pause and unpause change only whether the controller counts as paused. They take no step.
 func (r *rig) pause()   { r.paused = true }
 func (r *rig) unpause() { r.paused = false }
@@ -113,39 +116,6 @@ func (r *rig) noticeChanges() {
 	r.deliverInputs()
 	r.now = r.now.Add(time.Second)
 	r.pollIfDue()
-}
-
-// deliverInputs passes on the queued inputs. It also runs CreateTopics, DeleteTopics and CreatePartitions
-// requests, which the engine calls asides because they bypass the event queue.
-func (r *rig) deliverInputs() {
-	for {
-		for in, ok := r.world.Next(); ok; in, ok = r.world.Next() {
-			r.inject(in.Of)
-		}
-
-		adminRequests := r.engine.Asides()
-		if len(adminRequests) == 0 {
-			return
-		}
-		request := adminRequests[0]
-		result := r.perform(request.Step)
-		r.engine.SettleAside(request.ID, result)
-	}
-}
-
-func (r *rig) pollIfDue() {
-	if poll, _ := r.hold.NextPoll(r.now); poll != nil {
-		poll.Read(r.world.Perform)
-		r.hold.FinishPoll(poll, r.now)
-	}
-}
-
-// perform carries out a step in the simulated cluster and returns its result.
-func (r *rig) perform(step model.Step) model.Result {
-	if reply, ok := step.(*model.Reply); ok {
-		r.hold.Replied(reply)
-	}
-	return r.world.Perform(step)
 }
 
 // takeStep takes the pending step, whether or not the Hold allows it.
@@ -159,12 +129,6 @@ func (r *rig) finishStepWith(result model.Result) {
 	}
 }
 
-// startDrop makes the engine begin the drop that the Hold has scheduled.
-func (r *rig) startDrop() {
-	drop := r.hold.BeginDrop()
-	r.inject(&drop.Input)
-}
-
 func (r *rig) hasDroppedStep() bool { return r.dropOutcome != nil }
 
 // isBefore reports whether the pending step is the named one (see steps_test.go).
@@ -173,38 +137,20 @@ func (r *rig) isBefore(step string) bool {
 	return pending != nil && strings.HasPrefix(pending.String(), step)
 }
 
-// run takes steps until the controller is idle or the Hold forbids a step. During a pause, that is as if
-// the operator stepped through them all.
+// run takes steps until the controller is idle or the Hold forbids a step.
 func (r *rig) run() {
 	r.runUntil(func() bool { return false })
+}
+
+// stepThrough pauses the controller, and takes all its steps as an operator would by hand. It stays paused.
+func (r *rig) stepThrough() {
+	r.pause()
+	r.run()
 }
 
 // runUpTo is like run, but also stops before the named step. It reports whether it got there.
 func (r *rig) runUpTo(step string) (reached bool) {
 	return r.runUntil(func() bool { return r.isBefore(step) })
-}
-
-// runUntil implements run and runUpTo. It carries out any drop that the Hold schedules on the way.
-func (r *rig) runUntil(isAtTarget func() bool) (reached bool) {
-	for {
-		r.noticeChanges()
-		if r.engine.At() == nil {
-			return false // the controller is idle
-		}
-		if isAtTarget() {
-			return true
-		}
-
-		verdict := r.hold.Judge() // may schedule a drop
-		switch {
-		case r.hold.IsDropDue():
-			r.startDrop()
-		case verdict == hold.Proceed:
-			r.takeStep()
-		default:
-			return false
-		}
-	}
 }
 
 // pauseBefore pauses the controller and steps it up to the named step.
@@ -233,9 +179,19 @@ func (r *rig) resumeByKeypress() { r.endPause(hold.ByKeypress) }
 func (r *rig) resumeByTimer()    { r.endPause(hold.Unattended) }
 func (r *rig) quit()             { r.endPause(hold.ByResigning) }
 
-// scheduleDropByTimer tells the Hold that the pause has timed out, in a situation where that calls for a drop.
-// Unlike resumeByTimer, it doesn't let the controller run, so the drop has yet to begin.
-func (r *rig) scheduleDropByTimer() { r.hold.Release(hold.Unattended) }
+// These methods only announce to the Hold how the pause ends. The Hold may schedule a drop in response, but
+// the controller doesn't run, so that a test can look at the drop before it begins.
+
+func (r *rig) announceKeypress() { r.hold.Release(hold.ByKeypress) }
+func (r *rig) announceTimeout()  { r.hold.Release(hold.Unattended) }
+func (r *rig) announceQuit()     { r.hold.Release(hold.ByResigning) }
+func (r *rig) announceRoleLoss() { r.hold.Release(hold.ByLosingRole) }
+
+// resumeWithoutRunning ends the pause by a keypress, and leaves it to the test to take the next steps.
+func (r *rig) resumeWithoutRunning() {
+	r.announceKeypress()
+	r.unpause()
+}
 
 // mustRequestDrop asks, as the operator, for the pending step to be dropped.
 func (r *rig) mustRequestDrop(command model.DropStep) {

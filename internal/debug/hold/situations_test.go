@@ -167,12 +167,12 @@ func (r *rig) operatorRequestsSteppedDeletion(topic string) {
 	r.putZnode(model.DeleteTopicPath(topic), nil)
 }
 
-// sendDeleteTopics asks for the deletion of t as a client that waits for the response.
-func (r *rig) sendDeleteTopics() uint64 {
+// clientSendsDeleteTopics asks for the deletion of a topic as a client that waits for the response.
+func (r *rig) clientSendsDeleteTopics(topic string) uint64 {
 	return r.clientSends(&model.DeleteTopics{
 		Version:  5,
 		Mutation: model.Mutation{TimeoutMillis: 60_000},
-		Topics:   []model.TopicOrID{{Topic: "t"}},
+		Topics:   []model.TopicOrID{{Topic: topic}},
 	})
 }
 

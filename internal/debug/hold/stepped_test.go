@@ -140,7 +140,7 @@ func TestSteppedDeletionIsCarriedOutUnlessDropIsDue(t *testing.T) {
 		r := newRig(t)
 		r.operatorRequestsSteppedDeletion("t")
 		r.pauseBefore(leaderAndISRWrite)
-		r.scheduleDropByTimer()
+		r.announceTimeout()
 
 		carriedOut := r.hold.CarryOutStepped()
 		r.run()
