@@ -13,6 +13,18 @@ import (
 //	stepped    The operator requested the deletion during a pause, and it has deleted no logs yet.
 //	outdated   The cluster has changed during the pause, so that the controller's next step would do harm.
 //
+// A deletion takes these steps, in this order:
+//
+//	startOfEvent                          The TopicDeletion event begins.
+//	nextPartitionTransition               The partitions go offline. No broker has been told yet.
+//	(UpdateMetadata requests)             The brokers forget the topic, and delete its committed offsets.
+//	leaderAndISRWrite                     The replicas leave the ISR, and are stopped.
+//	startOfLogDeletion                    StopReplica requests follow, which delete the logs.
+//	startOf("TopicDeletionStopReplica")   The brokers' responses arrive. After the last, the znodes are deleted.
+//
+// In the held request, Done says what has happened so far, Lost what abandoning can't undo, and Returns
+// what it would restore.
+//
 // The rig (see rig_test.go) has brokers 1 to 4, and partition t-0 on brokers 1, 2 and 3, led by broker 1.
 // Its controller moves only when told to: run lets it work until it is idle, and pauseBefore steps it up to
 // the named step and leaves it paused there. noticeChanges lets the Hold see what has just happened.
@@ -63,7 +75,7 @@ func TestDeletionOfOfflineTopicCanBeAbandoned(t *testing.T) {
 
 	r.pauseBefore(nextPartitionTransition)
 
-	wantEqual(t, "reason why it is too late", r.heldRequest().TooLate, "")
+	r.wantCanBeAbandoned()
 }
 
 func TestAbandoningPromisesPreviousLeadersUnlessBrokerWentDown(t *testing.T) {
@@ -91,8 +103,9 @@ func TestAbandoningRestoresStateBeforeFirstSuccessfulWrite(t *testing.T) {
 	r.wantLeaderAndISR(1, []int32{1, 3})
 }
 
-func TestResumedDeletionComesBeforeQueuedRequests(t *testing.T) {
-	// The deletion waits for broker 3, and resumes when that returns.
+// newResumedDeletionRig returns a rig in which brokers 1 and 2 have deleted their logs of t. Broker 3 was down
+// and is back, and the controller is paused before it deletes that last log. A reassignment of u-0 is queued.
+func newResumedDeletionRig(t *testing.T) *rig {
 	r := newRig(t)
 	r.createTopic("u", onBrokers(1))
 	r.killBroker(3)
@@ -100,12 +113,24 @@ func TestResumedDeletionComesBeforeQueuedRequests(t *testing.T) {
 	r.run()
 	r.startBroker(3)
 	r.pauseBefore(logDeletionOnBroker(3, t0))
-
 	r.clientSends(reassignment(moveTo(u0, 2)))
-	wantEqual(t, "held request", r.heldRequest().What, "the deletion of t")
+	r.noticeChanges()
+	return r
+}
 
-	// Withdrawing the deletion is no reason to stop, because the other brokers have deleted their logs.
+func TestResumedDeletionComesBeforeQueuedRequests(t *testing.T) {
+	r := newResumedDeletionRig(t)
+
+	wantEqual(t, "held request", r.heldRequest().What, "the deletion of t")
+}
+
+// Removing a deletion's znode normally stops the controller, to save the logs. Here it is too late for that.
+func TestResumedDeletionIsNotOutdatedByRemovalOfItsZnode(t *testing.T) {
+	r := newResumedDeletionRig(t)
+	r.heldRequest() // the operator has been shown the deletion
+
 	r.deleteZnode(model.DeleteTopicPath("t"))
+
 	r.wantStepNotOutdated()
 }
 
@@ -121,7 +146,7 @@ func TestDeletionAfterAbandonedOneStartsAfresh(t *testing.T) {
 	wantEqual(t, "what is already lost", r.heldRequest().Lost, "")
 }
 
-// The Hold warns against abandoning a deletion once a client has been told that it succeeded.
+// Neither an error for t nor a success for u may count as telling a client that t is deleted.
 func TestDeletionIgnoresErrorsAndResponsesForOtherTopics(t *testing.T) {
 	r := newRig(t)
 	r.clientMarksForDeletion("t")
@@ -162,12 +187,16 @@ func TestDeletionIsNeitherOfferedNorOutdatedOnceItsTopicIsGone(t *testing.T) {
 	r.pauseBefore(zkDelete("/admin/delete_topics/t"))
 	r.killBroker(1)
 
-	// Go through the rest of this event, in the course of which the controller forgets t.
+	// The controller takes its last steps for t, and forgets the topic.
+	for r.engine.View().KnowsTopic("t") {
+		r.wantStepNotOutdated()
+		r.takeStep()
+	}
+
+	// It takes the remaining steps of this event.
 	for !r.isBefore(startOfEvent) {
 		r.wantStepNotOutdated()
-		if !r.engine.View().KnowsTopic("t") {
-			r.wantNoHeldRequest()
-		}
+		r.wantNoHeldRequest()
 		r.takeStep()
 	}
 }
@@ -202,7 +231,7 @@ func TestDeletionAfterCancelledOneStartsAfresh(t *testing.T) {
 
 	r.pauseBefore(startOf("TopicDeletionStopReplica"))
 	wantEqual(t, "the deletion is stepped after the logs are deleted", r.hold.HasStepped(), false)
-	wantPhrase(t, "reason why it is too late", r.heldRequest().TooLate, "told to delete the logs")
+	r.wantTooLateToAbandon("told to delete the logs")
 }
 
 // Without a failover, the controller goes on with a deletion even though its znode has been removed.

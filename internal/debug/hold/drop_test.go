@@ -14,15 +14,19 @@ import (
 //	drop       To discard the step, by starting a new controller epoch in its place.
 //	outdated   The cluster has changed during the pause, so that the step would do harm.
 //	stepped    Describes a topic deletion that the operator requested during a pause.
+//	held       Describes the next step of a paused controller.
+//	lab        kstate's simulated cluster. No real data is at stake there, so outdated steps are taken.
 //	verdict    What Hold.Judge says about the step: Proceed takes it, Stop leaves the decision to the operator,
 //	           and Wait means that a drop or a read of ZooKeeper must come first.
 //
 // The rig (see rig_test.go) has brokers 1 to 4, and partition t-0 on brokers 1, 2 and 3, led by broker 1.
 // Its controller moves only when told to: run lets it work until it is idle, and pauseBefore steps it up to
 // the named step and leaves it paused there. noticeChanges lets the Hold see what has just happened.
+// The resumeBy methods end the pause and let the controller run, so a drop is carried out. The announce methods
+// only tell the Hold how the pause ends, so a drop is merely scheduled.
 
-// Every election here would make broker 2 the leader. An unclean one needs the operator's confirmation only
-// if somebody requested it, and not if the topic's config calls for it.
+// An unclean election needs the operator's confirmation if somebody requested it, but not if the topic's config
+// calls for it. An election that goes ahead makes broker 2 the leader. One that is dropped leaves t-0 offline.
 func TestTimerDropsOnlyRequestsThatCanLoseRecords(t *testing.T) {
 	killLastInSyncThenRequestPreferred := func(r *rig) {
 		killLastInSync(r)
@@ -84,7 +88,7 @@ func TestTimerDropsOnlyRequestsThatCanLoseRecords(t *testing.T) {
 			name:        "reassignment is queued",
 			cause:       requestReassignment,
 			pauseBefore: startOfEvent,
-			wantLeader:  1,
+			wantLeader:  1, // there is no election
 		},
 	}
 	for _, tt := range tests {
@@ -92,7 +96,7 @@ func TestTimerDropsOnlyRequestsThatCanLoseRecords(t *testing.T) {
 			r := newRig(t)
 			tt.cause(r)
 			r.pauseBefore(tt.pauseBefore)
-			wantEqual(t, "a drop is predicted", r.hold.DropsUnattended(), tt.wantDrop)
+			wantEqual(t, "the Hold predicts that a timeout drops the step", r.hold.DropsUnattended(), tt.wantDrop)
 
 			r.resumeByTimer()
 
@@ -120,7 +124,7 @@ func TestTimerDropsChangeThatWillElectUncleanly(t *testing.T) {
 			r.clientReassignsT0To(4, 2)
 			r.pauseBefore(startOfEvent)
 
-			r.hold.Release(hold.Unattended) // the timer expires
+			r.announceTimeout()
 
 			wantEqual(t, "a drop is scheduled", r.hold.IsDropDue(), tt.wantDrop)
 		})
@@ -150,18 +154,13 @@ func TestKeypressTakesStepThatTimerWouldDrop(t *testing.T) {
 }
 
 func TestQuittingDropsOnlyHeldStep(t *testing.T) {
-	// announceQuit tells the Hold that the operator quits, but doesn't stop the controller yet.
-	announceQuit := func(r *rig) {
-		r.noticeChanges()
-		r.hold.Release(hold.ByResigning)
-	}
-
 	t.Run("paused with work", func(t *testing.T) {
 		r := newRig(t)
 		r.clientReassignsT0To(4, 2)
 		r.pause()
+		r.noticeChanges()
 
-		announceQuit(r)
+		r.announceQuit()
 
 		wantEqual(t, "a drop is scheduled", r.hold.IsDropDue(), true)
 		wantEqual(t, "verdict", r.hold.Judge(), hold.Wait)
@@ -170,8 +169,9 @@ func TestQuittingDropsOnlyHeldStep(t *testing.T) {
 	t.Run("paused without work", func(t *testing.T) {
 		r := newRig(t)
 		r.pause()
+		r.noticeChanges()
 
-		announceQuit(r)
+		r.announceQuit()
 
 		wantEqual(t, "verdict", r.hold.Judge(), hold.Proceed)
 	})
@@ -179,8 +179,9 @@ func TestQuittingDropsOnlyHeldStep(t *testing.T) {
 	t.Run("running with work", func(t *testing.T) {
 		r := newRig(t)
 		r.clientReassignsT0To(4, 2)
+		r.noticeChanges()
 
-		announceQuit(r)
+		r.announceQuit()
 
 		wantEqual(t, "verdict", r.hold.Judge(), hold.Proceed)
 	})
@@ -189,8 +190,9 @@ func TestQuittingDropsOnlyHeldStep(t *testing.T) {
 		r := newRig(t, inLab)
 		r.clientReassignsT0To(4, 2)
 		r.pause()
+		r.noticeChanges()
 
-		announceQuit(r)
+		r.announceQuit()
 
 		wantEqual(t, "verdict", r.hold.Judge(), hold.Proceed)
 	})
@@ -216,7 +218,10 @@ func TestLabShowsOutdatedStepButTakesIt(t *testing.T) {
 
 func TestOutdatedStepStopsWhileOperatorIsPresent(t *testing.T) {
 	r := newRig(t)
-	r.resumeByTimer() // the operator's absence from an earlier pause must not count
+
+	// An earlier pause has timed out. The operator's absence from that one must not count.
+	r.pause()
+	r.resumeByTimer()
 
 	r.pauseAtOutdatedElection()
 	wantEqual(t, "verdict during the pause", r.hold.Judge(), hold.Stop)
@@ -237,8 +242,7 @@ func TestJudgeChecksOnlyWritesOnceAllWorkWasFoundSafe(t *testing.T) {
 	r.noticeChanges()
 
 	// A keypress ends the pause. The election is still safe, and runs until it is about to choose the leader.
-	r.hold.Release(hold.ByKeypress)
-	r.unpause()
+	r.resumeWithoutRunning()
 	r.runUpTo(electionOf(t0))
 
 	r.killBroker(2)

@@ -22,11 +22,12 @@ func TestReassignmentIsDescribedAtEachStage(t *testing.T) {
 	requestByAPI := func(r *rig) { r.clientReassignsT0To(4, 2) }
 	requestByZnode := func(r *rig) { r.clientReassignsT0ByZnodeTo(4, 2) }
 	tests := []struct {
-		name         string
-		cause        func(*rig)
-		pauseBefore  string
-		wantDone     string
-		wantInMemory bool // otherwise there is something to withdraw from ZooKeeper
+		name           string
+		cause          func(*rig)
+		pauseBefore    string
+		wantDone       string
+		wantInMemory   bool // the request is not in ZooKeeper, so it ends with the controller epoch
+		wantWithdrawal bool // abandoning it takes changes in ZooKeeper
 	}{
 		{
 			name:         "queued",
@@ -36,28 +37,32 @@ func TestReassignmentIsDescribedAtEachStage(t *testing.T) {
 			wantInMemory: true,
 		},
 		{
-			name:        "written",
-			cause:       requestByAPI,
-			pauseBefore: leaderAndISRWrite, // follows the write of the assignment
-			wantDone:    written,
+			name:           "written",
+			cause:          requestByAPI,
+			pauseBefore:    leaderAndISRWrite, // follows the write of the assignment
+			wantDone:       written,
+			wantWithdrawal: true,
 		},
 		{
-			name:        "between its events",
-			cause:       requestByAPI,
-			pauseBefore: startOf("LeaderAndIsrResponse"),
-			wantDone:    written,
+			name:           "between its events",
+			cause:          requestByAPI,
+			pauseBefore:    startOf("LeaderAndIsrResponse"),
+			wantDone:       written,
+			wantWithdrawal: true,
 		},
 		{
-			name:        "by znode, queued",
-			cause:       requestByZnode,
-			pauseBefore: startOfEvent,
-			wantDone:    unwritten,
+			name:           "by znode, queued",
+			cause:          requestByZnode,
+			pauseBefore:    startOfEvent,
+			wantDone:       unwritten,
+			wantWithdrawal: true,
 		},
 		{
-			name:        "by znode, written",
-			cause:       requestByZnode,
-			pauseBefore: leaderAndISRWrite,
-			wantDone:    written,
+			name:           "by znode, written",
+			cause:          requestByZnode,
+			pauseBefore:    leaderAndISRWrite,
+			wantDone:       written,
+			wantWithdrawal: true,
 		},
 		{
 			name: "replacing another",
@@ -71,10 +76,15 @@ func TestReassignmentIsDescribedAtEachStage(t *testing.T) {
 			wantInMemory: true,
 		},
 		{
-			name:        "about to complete",
-			cause:       func(r *rig) { r.reassignT0AndCatchUp(1, 4) },
-			pauseBefore: "move replica t-0@2 OnlineReplica -> OfflineReplica", // stops the old replica on broker 2
-			wantDone:    written,
+			name: "about to complete",
+			cause: func(r *rig) {
+				r.clientReassignsT0To(1, 4)
+				r.run()
+				r.leaderProposesISR(1, 2, 3, 4) // broker 4 has caught up
+			},
+			pauseBefore:    "move replica t-0@2 OnlineReplica -> OfflineReplica", // stops the old replica on broker 2
+			wantDone:       written,
+			wantWithdrawal: true,
 		},
 	}
 	for _, tt := range tests {
@@ -91,36 +101,32 @@ func TestReassignmentIsDescribedAtEachStage(t *testing.T) {
 			wantPhrase(t, "Done", held.Done, tt.wantDone)
 			wantNoPhrase(t, "Done", held.Done, "too late")
 			wantEqual(t, "InMemory", held.InMemory, tt.wantInMemory)
-			wantEqual(t, "there is something to withdraw", held.Withdrawal.Reassignments != nil, !tt.wantInMemory)
+			wantEqual(t, "there is something to withdraw", held.Withdrawal.Reassignments != nil, tt.wantWithdrawal)
 		})
 	}
-}
-
-// reassignT0AndCatchUp starts moving t-0 to the given brokers. The leader then reports that the new replica
-// on broker 4 is in sync, which the controller has yet to handle.
-func (r *rig) reassignT0AndCatchUp(brokers ...int32) {
-	r.clientReassignsT0To(brokers...)
-	r.run()
-	r.leaderProposesISR(1, 2, 3, 4)
 }
 
 func TestReassignmentIsTooLateOnceOldReplicasCannotReturn(t *testing.T) {
 	t.Run("they are deleted", func(t *testing.T) {
 		r := newRig(t)
-		r.reassignT0AndCatchUp(1, 4)
+		r.clientReassignsT0To(1, 4)
+		r.run()
+		r.leaderProposesISR(1, 2, 3, 4) // broker 4 has caught up
 
 		r.pauseBefore(endOf("AlterPartition"))
 
-		wantPhrase(t, "TooLate", r.heldRequest().TooLate, "told to delete the old replicas")
+		r.wantTooLateToAbandon("told to delete the old replicas")
 	})
 
 	t.Run("they have left the ISR", func(t *testing.T) {
 		r := newRig(t)
-		r.reassignT0AndCatchUp(4)
+		r.clientReassignsT0To(4)
+		r.run()
+		r.leaderProposesISR(1, 2, 3, 4) // broker 4 has caught up
 
 		r.pauseBefore(logDeletionOnBroker(1, t0))
 
-		wantPhrase(t, "TooLate", r.heldRequest().TooLate, "none of the original replicas is in sync")
+		r.wantTooLateToAbandon("none of the original replicas is in sync")
 	})
 }
 
@@ -129,7 +135,9 @@ func TestUnwrittenReassignmentIsNotTooLate(t *testing.T) {
 	r := newRig(t)
 	r.startBroker(5)
 	r.run()
-	r.reassignT0AndCatchUp(4, 5) // broker 5 still lags
+	r.clientReassignsT0To(4, 5)
+	r.run()
+	r.leaderProposesISR(1, 2, 3, 4) // broker 5 still lags
 	r.run()
 	r.killBroker(1, 2, 3)
 	r.run()
@@ -138,6 +146,7 @@ func TestUnwrittenReassignmentIsNotTooLate(t *testing.T) {
 	r.pauseBefore(startOfEvent)
 
 	r.wantUnwrittenRequest("the reassignment of t-0")
+	r.wantCanBeAbandoned()
 }
 
 func TestReassignmentOfSeveralPartitionsIsAbandonedAsFarAsPossible(t *testing.T) {
@@ -190,7 +199,7 @@ func TestReassignmentByZnodeCanBeAbandonedWithoutMirror(t *testing.T) {
 	r.wantReplicas(1, 2, 3)
 }
 
-// The Hold warns against abandoning a reassignment once its client has been told that it succeeded.
+// Neither an error nor another request's success may count as telling the client that its reassignment succeeded.
 func TestReassignmentIgnoresErrorsAndResponsesToOtherRequests(t *testing.T) {
 	r := newRig(t)
 	requestID := r.clientReassignsT0To(4, 2)
@@ -220,6 +229,7 @@ func TestChangeOfTargetIsNotOutdatedByFollowerDeath(t *testing.T) {
 
 	r.killBroker(3)
 
+	// Let the controller run up to its response. It gets there only if no step on the way is outdated.
 	reached := r.runUpTo(responseToClient)
 	if !reached {
 		t.Errorf("the controller stopped at %v, want it to write all states", r.engine.At())

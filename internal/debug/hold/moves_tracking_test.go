@@ -7,10 +7,18 @@ import (
 )
 
 // A reassignment takes several events. These tests check how long the Hold keeps offering it for abandoning.
-// "Offered" means that it is the held request: the one that the operator sees, and could undo.
+// "Offered" means that it is the held request: the one that the operator sees, and could undo. Its Done field
+// says what has happened so far. It is "unwritten" while it has changed nothing in ZooKeeper.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// pauseBefore steps the controller up to the named step, and leaves it paused there.
+// pauseBefore steps the controller up to the named step, and leaves it paused there. stepThrough takes all
+// its steps, and leaves it paused too. run lets it work without a pause.
+
+// These are targets for t-0.
+var (
+	withoutBroker3 = onBrokers(1, 2) // needs no new replica, so the reassignment completes at once
+	withNewBroker4 = onBrokers(4, 2) // stays in progress, because broker 4 never catches up
+)
 
 // wantRevertsTo checks that abandoning the held request would put t-0 back on the given brokers.
 func (r *rig) wantRevertsTo(brokers ...int32) {
@@ -24,29 +32,35 @@ func TestReassignmentIsNotOfferedOnceItIsOver(t *testing.T) {
 		name  string
 		cause func(*rig)
 	}{
-		{"completed at once", func(r *rig) { r.clientReassignsT0To(1, 2) }},
+		{"completed at once", func(r *rig) { r.clientReassignsT0To(withoutBroker3...) }},
 		{"rejected for an unknown broker", func(r *rig) { r.clientReassignsT0To(7) }},
-		{"started without a pause", func(r *rig) {
-			r.unpause()
-			r.clientReassignsT0To(4, 2)
-		}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
-			r.pause()
 
 			tt.cause(r)
-			r.run()
+			r.stepThrough()
 
 			r.wantNoHeldRequest()
 		})
 	}
 }
 
+func TestReassignmentIsNotOfferedIfItStartsAfterPause(t *testing.T) {
+	r := newRig(t)
+	r.pause()
+	r.unpause()
+
+	r.clientReassignsT0To(withNewBroker4...)
+	r.run()
+
+	r.wantNoHeldRequest()
+}
+
 func TestRunningReassignmentIsNotOfferedDuringItsCancellation(t *testing.T) {
 	r := newRig(t)
-	r.clientReassignsT0To(4, 2)
+	r.clientReassignsT0To(withNewBroker4...)
 	r.run()
 
 	r.clientSends(reassignment(model.ReassignmentTarget{TopicPartition: t0, Cancel: true}))
@@ -58,9 +72,8 @@ func TestRunningReassignmentIsNotOfferedDuringItsCancellation(t *testing.T) {
 func TestReassignmentOfAnotherPartitionIsNewRequest(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", onBrokers(1))
-	r.pause()
-	r.clientReassignsT0To(4, 2)
-	r.run()
+	r.clientReassignsT0To(withNewBroker4...)
+	r.stepThrough()
 
 	r.clientSends(reassignment(moveTo(u0, 4, 2)))
 
@@ -79,12 +92,11 @@ func TestReassignmentStaysOfferedAfterRequestThatChangesNothing(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
-			r.pause()
-			r.clientReassignsT0To(4, 2)
-			r.run()
+			r.clientReassignsT0To(withNewBroker4...)
+			r.stepThrough()
 
 			tt.ask(r)
-			r.run()
+			r.stepThrough()
 
 			r.wantRevertsTo(1, 2, 3)
 		})
@@ -93,23 +105,22 @@ func TestReassignmentStaysOfferedAfterRequestThatChangesNothing(t *testing.T) {
 
 func TestRetryOfCompletedReassignmentIsTooLate(t *testing.T) {
 	r := newRig(t)
-	r.pause()
-	r.clientReassignsT0To(1, 2)
-	r.run()
+	r.clientReassignsT0To(withoutBroker3...)
+	r.stepThrough()
 
-	r.clientReassignsT0To(1, 2)
+	r.clientReassignsT0To(withoutBroker3...)
 
-	wantPhrase(t, "TooLate", r.heldRequest().TooLate, "complete")
+	r.wantTooLateToAbandon("complete")
 }
 
-// The client of the first request got a success, but the client of the second has not.
+// The client of the first request got a success. Done must not claim that for the client of the second.
 func TestReassignmentAfterAbandonedOneStartsAfresh(t *testing.T) {
 	r := newRig(t)
-	r.clientReassignsT0To(4, 2)
+	r.clientReassignsT0To(withNewBroker4...)
 	r.pauseBefore(endOfEvent)
 	r.operatorAbandonsRequest()
 
-	r.clientReassignsT0To(4, 2)
+	r.clientReassignsT0To(withNewBroker4...)
 	r.pauseBefore(responseToClient)
 
 	wantNoPhrase(t, "Done", r.heldRequest().Done, saysClientGotSuccess)
@@ -118,24 +129,23 @@ func TestReassignmentAfterAbandonedOneStartsAfresh(t *testing.T) {
 func TestReassignmentStaysOfferedAfterUnrelatedDrop(t *testing.T) {
 	r := newRig(t)
 	r.createTopic("u", onBrokers(1))
-	r.clientReassignsT0To(4, 2)
+	r.clientReassignsT0To(withNewBroker4...)
 	r.pauseBefore(endOfEvent)
 
-	r.operatorRequestsSteppedDeletion("u")
-	r.mustRequestDrop(model.DropStep{})
-	r.run()
+	r.operatorRequestsSteppedDeletion("u") // during the pause, which lets the operator drop any step
+	r.mustRequestDrop(model.DropStep{})    // withdraws only that deletion
+	r.stepThrough()
 
 	r.wantRevertsTo(1, 2, 3)
 }
 
 func TestReassignmentIsForgottenWithItsTopic(t *testing.T) {
 	r := newRig(t)
-	r.pause()
-	r.clientReassignsT0To(4, 2)
-	r.run()
+	r.clientReassignsT0To(withNewBroker4...)
+	r.stepThrough()
 
 	r.makeBroker2Controller() // a controller that resigns forgets all topics
-	r.run()
+	r.stepThrough()
 
 	r.wantNoHeldRequest()
 }
@@ -145,7 +155,7 @@ func TestAbandonedReassignmentIsNotOfferedAgain(t *testing.T) {
 	r := newRig(t)
 	r.killBroker(3)
 	r.run()
-	r.clientReassignsT0To(4, 2)
+	r.clientReassignsT0To(withNewBroker4...)
 	r.pauseBefore(responseToClient)
 
 	r.operatorAbandonsRequest()
@@ -155,7 +165,7 @@ func TestAbandonedReassignmentIsNotOfferedAgain(t *testing.T) {
 
 func TestReassignmentIsOfferedAgainIfAbandoningFails(t *testing.T) {
 	r := newRig(t)
-	r.clientReassignsT0To(4, 2)
+	r.clientReassignsT0To(withNewBroker4...)
 	r.pauseBefore(responseToClient)
 
 	// ZooKeeper refuses to restore the assignment.

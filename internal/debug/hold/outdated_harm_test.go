@@ -11,6 +11,7 @@ import (
 // A harmful change outdates the pending step, which a keypress must then not take. Otherwise it stays current.
 //
 // The test uses the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
+// Broker 1 leads t-0, brokers 2 and 3 follow it, and broker 4 has no replica.
 // pauseBefore steps the controller up to the named step, and leaves it paused there.
 
 // Changes during the pause.
@@ -129,16 +130,19 @@ func TestStepIsOutdatedOnlyByHarmfulChange(t *testing.T) {
 			wantHarm: leavesNoLeader,
 		},
 		{
+			// Broker 2 was out of sync, so the elections find no leader with or without it.
 			name:  "two elections without a candidate, replica dies",
 			cause: killLastInSyncOfTwoTopics, pauseBefore: electionOf(u0), change: brokerDies(2),
 			wantHarm: harmless,
 		},
 		{
+			// Broker 3 is dead, so the ISR gives up no replica that could take over.
 			name:  "dead follower leaves the ISR, leader dies",
 			cause: brokerDies(3), pauseBefore: leaderAndISRWrite, change: brokerDies(1),
 			wantHarm: harmless,
 		},
 		{
+			// Here it does give one up: broker 3 could have taken over.
 			name:  "live follower leaves the ISR, leader dies",
 			cause: dropBroker3FromISR, pauseBefore: leaderAndISRWrite, change: brokerDies(1),
 			wantHarm: leavesNoLeader,
@@ -176,6 +180,7 @@ func TestStepIsOutdatedOnlyByHarmfulChange(t *testing.T) {
 			wantHarm: losesRecords,
 		},
 		{
+			// The controller will know that broker 4 is dead by the time it handles the request.
 			name:  "reassignment is queued behind the death of its new replica",
 			cause: killBroker4ThenRequestReassignment, pauseBefore: startOfEvent, change: brokerDies(3),
 			wantHarm: harmless,
@@ -203,6 +208,7 @@ func TestStepIsOutdatedOnlyByHarmfulChange(t *testing.T) {
 			wantHarm: harmless,
 		},
 		{
+			// Broker 2 is up again, so it can still delete its log.
 			name:  "deletion, replica restarts",
 			cause: requestDeletion, pauseBefore: leaderAndISRWrite, change: brokerRestarts(2),
 			wantHarm: harmless,
@@ -226,7 +232,9 @@ func TestStepIsOutdatedOnlyByHarmfulChange(t *testing.T) {
 
 			tt.change(r)
 			r.noticeChanges()
-			r.hold.Judge() // reviews only the next step, which must not hide the harm of later ones
+			// The debugger asks for a verdict on the next step alone. Whatever that is, the Hold's cached
+			// review of that one step must not hide the harm of later steps.
+			_ = r.hold.Judge()
 
 			cost := harmless
 			if outdated := r.hold.Outdated(); outdated != nil {
@@ -234,9 +242,13 @@ func TestStepIsOutdatedOnlyByHarmfulChange(t *testing.T) {
 			}
 			wantPhrase(t, "Cost", cost, tt.wantHarm)
 
-			r.hold.Release(hold.ByKeypress)
+			wantVerdict := hold.Stop
+			if tt.wantHarm == harmless {
+				wantVerdict = hold.Proceed
+			}
+			r.announceKeypress()
 			r.noticeChanges()
-			wantEqual(t, "a keypress takes the step", r.hold.Judge() == hold.Proceed, tt.wantHarm == harmless)
+			wantEqual(t, "verdict after a keypress", r.hold.Judge(), wantVerdict)
 		})
 	}
 }

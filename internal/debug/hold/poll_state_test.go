@@ -12,11 +12,12 @@ import (
 // These tests check what it reports from those polls.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
-// pauseBefore steps the controller up to the named step, and leaves it paused there.
+// pauseBefore steps the controller up to the named step, and leaves it paused there. run and runUpTo let it
+// work without pausing it. noticeChanges lets the Hold see what has just happened, and poll if that is due.
 
 // Each change in this test is more urgent than those before it.
 func TestDescribeBrokerChangeNamesMostUrgent(t *testing.T) {
-	const generic = "a broker has"
+	const namesNoBroker = "a broker has stopped or started"
 	r := newRig(t)
 	r.killBroker(1)
 	r.run()
@@ -26,10 +27,10 @@ func TestDescribeBrokerChangeNamesMostUrgent(t *testing.T) {
 		r.noticeChanges()
 		wantPhrase(t, "DescribeBrokerChange", r.hold.DescribeBrokerChange(), phrase)
 	}
-	wantDescription(generic)
+	wantDescription(namesNoBroker)
 
 	r.killBroker(4) // has no replica
-	wantDescription(generic)
+	wantDescription(namesNoBroker)
 
 	r.startBroker(1)
 	wantDescription("broker 1 is back")
@@ -41,6 +42,12 @@ func TestDescribeBrokerChangeNamesMostUrgent(t *testing.T) {
 	wantDescription("broker 3 is down")
 }
 
+// CorrectBrokers updates the states that the dashboard shows for brokers. Live, ShuttingDown and Dead are what
+// the paused controller believes. The others describe a broker's process in kstate's simulated cluster:
+//
+//	Running   It is up, but the controller doesn't count it as live.
+//	Killed    It has died, but is still registered.
+//	Down      It is not running, and not registered.
 func TestCorrectBrokersFollowsPolledRegistrations(t *testing.T) {
 	const registered, unregistered = 1, 2
 	r := newRig(t)
@@ -68,35 +75,48 @@ func TestCorrectBrokersFollowsPolledRegistrations(t *testing.T) {
 	}
 }
 
-func TestBrokersArePolledUntilDelayedChangeIsHandled(t *testing.T) {
-	r := newRig(t)
-	// polledBrokers returns nil unless the Hold is polling the brokers.
-	polledBrokers := func() []int32 {
-		r.noticeChanges()
-		return slices.Sorted(maps.Keys(r.hold.RegisteredEpochs()))
-	}
+// wantPolledBrokers checks that the Hold is polling the brokers, and finds the given ones registered.
+func (r *rig) wantPolledBrokers(brokers ...int32) {
+	r.t.Helper()
+	r.noticeChanges()
+	wantEqual(r.t, "polled brokers", slices.Sorted(maps.Keys(r.hold.RegisteredEpochs())), brokers)
+}
 
+func (r *rig) wantBrokersNotPolled() {
+	r.t.Helper()
+	r.wantPolledBrokers()
+}
+
+func TestBrokersArePolledOnlyOnceControllerIsPaused(t *testing.T) {
+	r := newRig(t)
 	r.killBroker(4)
-	wantEqual(t, "without a pause", polledBrokers(), nil)
+	r.wantBrokersNotPolled()
 
 	r.pause()
-	wantEqual(t, "during the pause", polledBrokers(), []int32{1, 2, 3})
+
+	r.wantPolledBrokers(1, 2, 3)
+}
+
+func TestBrokersArePolledUntilDelayedChangeIsHandled(t *testing.T) {
+	// A pause delays the handling of broker 4's death.
+	r := newRig(t)
+	r.killBroker(4)
+	r.noticeChanges()
+	r.pauseBefore(endOf("BrokerChange"))
 
 	// The pause ends, but a second broker dies before the controller has caught up.
-	r.pauseBefore(endOf("BrokerChange"))
 	r.unpause()
 	r.killBroker(3)
-	wantEqual(t, "at the end of the first change", polledBrokers(), []int32{1, 2})
-
+	r.wantPolledBrokers(1, 2)
 	r.runUpTo(startOf("BrokerChange"))
-	wantEqual(t, "before the second change", polledBrokers(), []int32{1, 2})
+	r.wantPolledBrokers(1, 2)
 
+	// Polling stops once both deaths are handled, and a pause without a broker change doesn't restart it.
 	r.run()
-	wantEqual(t, "after both changes", polledBrokers(), nil)
-
+	r.wantBrokersNotPolled()
 	r.clientMarksForDeletion("t")
 	r.pauseBefore(nextPartitionTransition)
-	wantEqual(t, "during a pause without a broker change", polledBrokers(), nil)
+	r.wantBrokersNotPolled()
 }
 
 func TestBrokersAreNotPolledOnStandby(t *testing.T) {

@@ -55,8 +55,7 @@ func TestPollsStopWhenControllerRuns(t *testing.T) {
 func TestPollStartsAtOnceWhenPauseEnds(t *testing.T) {
 	r := newPollingRig(t)
 
-	r.hold.Release(hold.ByKeypress) // the operator resumes the controller
-	r.unpause()
+	r.resumeWithoutRunning()
 
 	r.mustStartPoll(r.now)
 }
@@ -70,18 +69,19 @@ func TestPollIsNotNeededWhileNothingIsWatched(t *testing.T) {
 }
 
 func TestPollThatBeganBeforeChangeIsIgnored(t *testing.T) {
-	// A poll reads brokers 1, 2, 3 and 5. Broker 5 would give it away if the Hold used its result.
+	// The last poll has found brokers 1, 2 and 3. A new one also finds broker 5, but doesn't finish yet.
 	r := newPollingRig(t)
 	r.startBroker(5)
 	poll := r.mustStartPoll(r.now.Add(time.Second))
 	poll.Read(r.world.Perform)
 
-	// Broker 3 dies before that poll finishes.
+	// The watch reports the death of broker 3 before that poll finishes.
 	r.killBroker(3)
-	r.noticeChanges()
+	r.noticeChanges() // starts no poll while one is in flight
 	r.hold.FinishPoll(poll, r.now)
 
-	r.wantNextStepToWait()
+	// The Hold has discarded the result, so it doesn't know broker 5.
+	r.wantNextStepToAwaitPoll()
 	wantEqual(t, "last known brokers", model.BrokerIDs(r.hold.Registrations()), []int32{1, 2, 3})
 }
 
@@ -113,7 +113,7 @@ func TestFailedPollCountsNoBrokerAsDeparted(t *testing.T) {
 			r.noticeChanges()
 
 			r.wantDepartedBrokers(4) // it was dead before the failed poll
-			r.wantNextStepToWait()
+			r.wantNextStepToAwaitPoll()
 			wantEqual(t, "last known brokers", model.BrokerIDs(r.hold.Registrations()), []int32{1, 2, 3})
 		})
 	}
@@ -122,16 +122,18 @@ func TestFailedPollCountsNoBrokerAsDeparted(t *testing.T) {
 // The listing has a child that is not a broker ID, and broker 4, whose registration is gone when it is read.
 func TestPollSkipsChildrenWithoutRegistration(t *testing.T) {
 	r := newPollingRig(t)
+	var readsPerCall []int
 	r.world.Fault = func(call *model.Call) *model.Result {
 		if call.Ops[0].Kind == model.OpChildren {
 			return &model.Result{Ops: []model.OpResult{{Children: []string{"1", "2", "3", "4", "typo"}}}}
 		}
-		wantEqual(t, "registrations read", len(call.Ops), 4)
+		readsPerCall = append(readsPerCall, len(call.Ops))
 		return nil // the read goes to ZooKeeper
 	}
 
 	r.noticeChanges()
 
+	wantEqual(t, "registrations read, by call", readsPerCall, []int{4}) // all but "typo"
 	wantEqual(t, "registered brokers", slices.Sorted(maps.Keys(r.hold.RegisteredEpochs())), []int32{1, 2, 3})
 }
 
@@ -142,7 +144,7 @@ func TestPollIsAwaitedFromFirstSignOfDeath(t *testing.T) {
 
 	r.fireRegistrationWatch(2) // as if broker 2 had died
 
-	r.wantNextStepToWait()
+	r.wantNextStepToAwaitPoll()
 }
 
 // The controller's own list of brokers may be newer than the last poll's.
@@ -151,7 +153,7 @@ func TestPollIsRepeatedOnceControllerHasListedBrokers(t *testing.T) {
 
 	r.pauseBefore(zkGetChildren("/brokers/ids"))
 	r.takeStep()
-	r.wantNextStepToWait()
+	r.wantNextStepToAwaitPoll()
 
 	// Reading the registrations calls for no further poll.
 	r.pauseBefore(zkGet("/brokers/ids/"))
@@ -168,7 +170,7 @@ func TestPollIsStillAwaitedAfterUnrelatedEvent(t *testing.T) {
 
 	r.takeStep() // ends the election event
 
-	r.wantNextStepToWait()
+	r.wantNextStepToAwaitPoll()
 }
 
 func (r *rig) mustStartPoll(now time.Time) *hold.Poll {
@@ -186,7 +188,8 @@ func (r *rig) wantNoPollDue(now time.Time) {
 	wantEqual(r.t, "due poll", poll, nil)
 }
 
-func (r *rig) wantNextStepToWait() {
+// wantNextStepToAwaitPoll checks that the Hold demands a new poll before it lets the controller go on.
+func (r *rig) wantNextStepToAwaitPoll() {
 	r.t.Helper()
 	wantEqual(r.t, "verdict on the next step", r.hold.Judge(), hold.Wait)
 }

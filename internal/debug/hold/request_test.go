@@ -15,7 +15,9 @@ import (
 //
 // The rig (see rig_test.go) has brokers 1 to 4, and partition t-0 on brokers 1, 2 and 3, led by broker 1.
 // Its controller moves only when told to: run lets it work until it is idle, and pauseBefore steps it up to
-// the named step and leaves it paused there. noticeChanges lets the Hold see what has just happened.
+// the named step and leaves it paused there. stepThrough takes all its steps, and leaves it paused too.
+// The checks first let the Hold see what has just happened. Between two actions, noticeChanges does that, and
+// so fixes the order in which they are queued.
 
 func TestRequestIsFoundWhileItsPartitionIsBeingCreated(t *testing.T) {
 	r := newRig(t)
@@ -29,9 +31,8 @@ func TestRequestIsFoundWhileItsPartitionIsBeingCreated(t *testing.T) {
 
 func TestRequestToMoveBackIsNewRequest(t *testing.T) {
 	r := newRig(t)
-	r.pause()
 	r.clientSends(reassignment(moveTo(t0, 3, 2)))
-	r.run()
+	r.stepThrough()
 
 	r.clientSends(reassignment(moveTo(t0, 1, 2, 3)))
 	r.wantUnwrittenRequest("the reassignment of t-0")
@@ -44,12 +45,11 @@ func TestRequestToMoveBackIsNewRequest(t *testing.T) {
 
 func TestFinishedDeletionIsForgottenEvenIfTopicIsRecreated(t *testing.T) {
 	r := newRig(t)
-	r.pause()
 	r.clientMarksForDeletion("t")
-	r.run()
+	r.stepThrough()
 
 	r.writeTopicT(onBrokers(1)) // creates t anew
-	r.run()
+	r.stepThrough()
 
 	wantEqual(t, "held request", r.hold.Request(), nil)
 }
@@ -59,12 +59,13 @@ func TestRequestBehindOtherWorkIsFound(t *testing.T) {
 		r := newRig(t)
 		r.createTopic("u", onBrokers(1))
 		r.leaderProposesISR(1, 2)
-		r.pauseBefore(endOf("AlterPartition")) // has written a state, but elected nobody
-		r.wantNoHeldRequest()
+		r.pauseBefore(endOf("AlterPartition"))
+		r.wantNoHeldRequest() // an ISR change writes the state znode, as an election does, but can't be abandoned
 
+		// A client's request is queued, and then the operator asks to delete u. The client's stays first.
 		r.clientSends(reassignment(moveTo(t0, 4, 2)))
 		r.noticeChanges()
-		r.operatorRequestsSteppedDeletion("u") // the operator's own deletion must not jump the queue
+		r.operatorRequestsSteppedDeletion("u")
 		r.wantUnwrittenRequest("the reassignment of t-0")
 	})
 
@@ -96,7 +97,7 @@ func TestRequestZnodeMayBeRemovedIfReadingItFailed(t *testing.T) {
 			r.pauseBefore(zkGet(model.PreferredReplicaElectionPath))
 
 			r.deleteZnode(model.PreferredReplicaElectionPath)
-			r.finishStepWith(tt.readResult)
+			r.finishStepWith(tt.readResult) // the pending read gets this result
 
 			r.wantStepNotOutdated()
 		})
