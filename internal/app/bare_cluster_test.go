@@ -78,10 +78,10 @@ func (b *bareCluster) beforeNextRead(hook func())  { b.beforeRead.Store(&hook) }
 func (b *bareCluster) runHook(req server.Request) server.Verdict {
 	var hook *func()
 	switch {
-	case req.Peer == "": // the test's own request
-	case len(req.Ops) > 0:
+	case isFromTest(req): // hooks are only for kstate's requests
+	case isWriteRequest(req):
 		hook = b.beforeWrite.Swap(nil)
-	case len(req.Paths) > 0:
+	case isReadRequest(req):
 		hook = b.beforeRead.Swap(nil)
 	}
 	if hook != nil {
@@ -89,6 +89,10 @@ func (b *bareCluster) runHook(req server.Request) server.Verdict {
 	}
 	return server.Verdict{}
 }
+
+func isFromTest(req server.Request) bool     { return req.Peer == "" } // it has no network address
+func isWriteRequest(req server.Request) bool { return len(req.Ops) > 0 }
+func isReadRequest(req server.Request) bool  { return len(req.Paths) > 0 }
 
 // write executes ops in one transaction of the test's session.
 func (b *bareCluster) write(ops ...server.Op) {
@@ -102,18 +106,21 @@ func (b *bareCluster) write(ops ...server.Op) {
 
 // createController returns the operation with which a broker claims /controller.
 func createController(broker int32) server.Op {
-	return server.Create(model.ControllerPath, model.EncodeController(2, broker, 1, -1), server.Ephemeral)
+	const formatVersion, timestamp, noKRaftEpoch = 2, 1, -1
+	data := model.EncodeController(formatVersion, broker, timestamp, noKRaftEpoch)
+	return server.Create(model.ControllerPath, data, server.Ephemeral)
 }
 
-// electBroker gives the vacant /controller to broker 1.
-func (b *bareCluster) electBroker() { b.write(createController(1)) }
+// makeBroker1Controller gives the vacant /controller to broker 1.
+func (b *bareCluster) makeBroker1Controller() { b.write(createController(1)) }
 
 // replaceController gives the occupied /controller to broker 1, in one transaction with the extra writes.
 func (b *bareCluster) replaceController(extra ...server.Op) {
+	const newEpoch = "9" // above any that kstate reaches, counting from 1
 	ops := append(extra,
 		server.Delete(model.ControllerPath, server.AnyVersion),
 		createController(1),
-		server.Set(model.ControllerEpochPath, []byte("9"), server.AnyVersion),
+		server.Set(model.ControllerEpochPath, []byte(newEpoch), server.AnyVersion),
 	)
 	b.write(ops...)
 }
@@ -127,8 +134,9 @@ func (b *bareCluster) controllerOwner() int64 {
 func (b *bareCluster) hasController() bool      { return b.controllerOwner() != 0 }
 func (b *bareCluster) brokerIsController() bool { return b.controllerOwner() == b.session }
 
-// addRefusingBroker registers a broker that closes every connection.
-func (b *bareCluster) addRefusingBroker(id int32) {
+// addIdleBroker registers a broker that serves no requests, and never runs for controller. It closes
+// every connection.
+func (b *bareCluster) addIdleBroker(id int32) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	must(b.t, err)
 	b.t.Cleanup(func() { listener.Close() })
@@ -148,8 +156,9 @@ func (b *bareCluster) addRefusingBroker(id int32) {
 
 // brokerRegistration returns the znode data of a broker that listens on a loopback port.
 func brokerRegistration(port int32) []byte {
+	const formatVersion, noJMXPort, timestamp = 5, -1, 0
 	endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: port}
-	return model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, 5, -1, 0)
+	return model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, formatVersion, noJMXPort, timestamp)
 }
 
 // runControl runs control mode, with operate in place of the dashboard. It quits when operate

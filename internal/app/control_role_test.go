@@ -17,7 +17,7 @@ import (
 func TestStartingOnStandbyPlansNoTakeover(t *testing.T) {
 	t.Parallel()
 	cluster := newBareCluster(t)
-	cluster.electBroker()
+	cluster.makeBroker1Controller()
 
 	must(t, cluster.startAndQuit())
 
@@ -51,7 +51,7 @@ func TestUnauditedTakeoverContinuesOnlyIfRoleIsVacant(t *testing.T) {
 			cluster := newBareCluster(t)
 			cluster.options.TakeOver = true
 			if tt.brokerIsController {
-				cluster.electBroker()
+				cluster.makeBroker1Controller()
 			}
 			control, err := NewControl(t.Context(), cluster.options)
 			must(t, err)
@@ -77,7 +77,7 @@ func TestUnauditedTakeoverContinuesOnlyIfRoleIsVacant(t *testing.T) {
 func TestTakeoverOfVacantRoleDoesNotDeposeBrokerThatWonIt(t *testing.T) {
 	t.Parallel()
 	cluster := newBareCluster(t)
-	cluster.electBroker()
+	cluster.makeBroker1Controller()
 
 	err := cluster.runControl(func(ctx context.Context, control *Control) {
 		// This takeover was planned while there was no controller.
@@ -101,7 +101,7 @@ func TestTakeoverOfVacantRoleDoesNotDeposeBrokerThatWonIt(t *testing.T) {
 func TestKstateDoesNotTakeOverWhileNoBrokerAcceptsIt(t *testing.T) {
 	t.Parallel()
 	cluster := newBareCluster(t)
-	cluster.addRefusingBroker(1)
+	cluster.addIdleBroker(1)
 
 	// kstate stays out of the election for a vacant /controller.
 	err := cluster.runControl(func(_ context.Context, control *Control) {
@@ -114,7 +114,7 @@ func TestKstateDoesNotTakeOverWhileNoBrokerAcceptsIt(t *testing.T) {
 	}
 
 	// It also refuses an explicit takeover.
-	cluster.electBroker()
+	cluster.makeBroker1Controller()
 	cluster.options.TakeOver = true
 	checkError(t, cluster.startAndQuit(), "cannot take over: no broker accepts")
 	if !cluster.brokerIsController() {

@@ -16,10 +16,14 @@ import (
 // These tests copy made-up clusters. A clusterShape (fork_cluster_test.go) spreads three replicas of each
 // partition over the first hostingBrokers brokers, and names the first topic load-00000.
 
+// The dashboard's commands to start and cancel a copy.
+var (
+	startCopying  = model.Rehearse{On: true}
+	cancelCopying = model.Rehearse{On: false}
+)
+
 func TestCopyShowsProgressAndCanBeCancelled(t *testing.T) {
-	startCopying := model.Rehearse{On: true}
-	cancelCopying := model.Rehearse{On: false}
-	observed, snapshot := clusterShape{brokers: 3, hostingBrokers: 3, topics: 1, partitions: 3}.observe()
+	observedFrame, takeSnapshot := clusterShape{brokers: 3, hostingBrokers: 3, topics: 1, partitions: 3}.observe()
 
 	// The first snapshot reports some progress, and then hangs until it is cancelled.
 	var calls atomic.Int32
@@ -32,9 +36,9 @@ func TestCopyShowsProgressAndCanBeCancelled(t *testing.T) {
 			<-ctx.Done()
 			close(cancelled)
 		}
-		return snapshot(ctx)
+		return takeSnapshot(ctx)
 	}
-	dashboard := startObservingScreen(t, observed, hangOnce)
+	dashboard := startObservingScreen(t, observedFrame, hangOnce)
 
 	dashboard.Do(startCopying)
 	waitForCopyProgress(t, dashboard, "listing: 1 of 2 znodes")
@@ -49,27 +53,30 @@ func TestCopyShowsProgressAndCanBeCancelled(t *testing.T) {
 	// The second attempt succeeds.
 	dashboard.Do(startCopying)
 	frame = waitForCopyResult(t, dashboard, "this is a copy with")
-	if frame.Original == nil {
-		t.Error("the frame has no Original, want a frame of the copy")
+	if !showsCopy(frame) {
+		t.Error("got a frame of the observed cluster, want one of the copy")
 	}
 }
 
 // startObservingScreen returns a screen that has shown the observed frame, and that can switch to a copy
-// of the cluster. It calls snapshot to read the cluster for each copy.
-func startObservingScreen(t *testing.T, observed *model.Frame, snapshot snapshotFunc) Screen {
+// of the cluster. It calls takeSnapshot to read the cluster for each copy.
+func startObservingScreen(t *testing.T, observedFrame *model.Frame, takeSnapshot snapshotFunc) Screen {
 	observerFrames := make(chan model.Frame, 1)
-	observerFrames <- *observed
+	observerFrames <- *observedFrame
 	observer := Screen{Frames: observerFrames, Do: func(model.Command) {}}
 
 	shown := make(chan model.Frame, 1)
 	commands, do := newCommandQueue(t.Context())
-	switcher := &forkSwitch{live: observer, snapshot: snapshot, out: shown}
+	switcher := &forkSwitch{live: observer, snapshot: takeSnapshot, out: shown} // shows the observer or its copy
 	go switcher.run(t.Context(), commands)
 
 	screen := Screen{Frames: shown, Do: do}
 	waitForFrame(t, screen, "the observed cluster", func(f model.Frame) bool { return !isCopying(f) })
 	return screen
 }
+
+// showsCopy reports whether f is a frame of a copy. Only a copy has an original.
+func showsCopy(f model.Frame) bool { return f.Original != nil }
 
 func isCopying(f model.Frame) bool { return f.Copying != "" }
 
@@ -104,22 +111,23 @@ func waitForFrame(t *testing.T, screen Screen, what string, matches func(model.F
 	}
 }
 
+// A topic is half deleted if its deletion marker was removed after the brokers were told to delete its
+// logs. So there is no marker. The only trace is a partition without a leader, whose one ISR member is alive.
 func TestCopyOfHalfDeletedTopicWarns(t *testing.T) {
+	// Broker 3 is dead. That is what makes a deletion hang, so that somebody removes its marker.
 	shape := clusterShape{brokers: 3, deadBrokers: 1, hostingBrokers: 3, topics: 1, partitions: 1}
-	observed, snapshot := shape.observe()
-	snap, err := snapshot(t.Context())
+	observedFrame, takeSnapshot := shape.observe()
+	intact, err := takeSnapshot(t.Context())
 	must(t, err)
 
-	// An interrupted deletion leaves a partition without a leader, although its ISR member is alive.
 	leaderless := model.LeaderAndIsr{Leader: model.NoLeader, ISR: []int32{2}}
-	snap = snap.Fork()
-	snap.Apply(model.Znode{
+	halfDeleted := intact.Fork()
+	halfDeleted.Apply(model.Znode{
 		Path: model.TopicPartitionStatePath(model.TP("load-00000", 0)),
 		Data: model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: leaderless}),
 	})
-	halfDeleted := func(context.Context) (*state.Snapshot, error) { return snap, nil }
 
-	copied, err := startCopyAt(t.Context(), halfDeleted, observed, TimeOptions{})
+	copied, err := startCopyAt(t.Context(), fixedSnapshot(halfDeleted), observedFrame, TimeOptions{})
 
 	must(t, err)
 	checkGreetingWarns(t, copied.greeting, "unfinished deletion of load-00000")

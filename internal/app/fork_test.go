@@ -27,41 +27,63 @@ func TestUndisturbedCopyEndsLikeOriginal(t *testing.T) {
 	if testing.Short() {
 		t.Skip("-short: no labs")
 	}
-	const everySecond = 2 // a thorough run plays all incidents
-	for _, incident := range rounds.Sample(incidents, everySecond) {
+	const everyOtherIncident = 2 // a thorough run plays them all
+	for _, incident := range rounds.Sample(incidents, everyOtherIncident) {
 		t.Run(incident.name, func(t *testing.T) {
 			t.Parallel()
-			journalPath := filepath.Join(t.TempDir(), "journal")
-			original := incident.play(t, journal.Options{Path: journalPath})
-			opt := TimeOptions{HistoryBytes: 1 << 20, labOptions: original.lab.Cluster().OptionsForCopy}
-
-			// With the original closed, a copy that used one of its addresses would get stuck.
-			must(t, original.lab.Close())
-			sources := []*model.Frame{&original.finalFrame}
-			if !incident.skipJournal {
-				sources = append(sources, loadJournal(t, journalPath))
-			}
-
-			for _, record := range chooseForkRecords(t, original, incident.wantEvent) {
-				for _, source := range sources {
-					past := timeline.FrameAt(source, source.History, record)
-					t.Run(fmt.Sprint(source.Mode, record), func(t *testing.T) {
-						t.Parallel()
-						copied := startCopyFrom(t, past, opt)
-
-						copied.Session().Do(model.Continue{})
-
-						waitForState(t, copied, original.finalFrame.View)
-					})
-				}
-			}
+			testCopiesOfIncident(t, incident)
 		})
 	}
 }
 
+// testCopiesOfIncident plays an incident, and runs a subtest for each past frame that it makes a copy of.
+func testCopiesOfIncident(t *testing.T, incident incident) {
+	journalPath := filepath.Join(t.TempDir(), "journal")
+	original := incident.play(t, journal.Options{Path: journalPath})
+	opt := TimeOptions{HistoryBytes: 1 << 20, labOptions: original.lab.Cluster().OptionsForCopy}
+
+	// With the original closed, a copy that used one of its addresses would get stuck.
+	must(t, original.lab.Close())
+
+	// A final frame carries the whole history: the one in memory, or the one from the journal.
+	finalFrames := []*model.Frame{&original.finalFrame}
+	if !incident.skipJournal {
+		finalFrames = append(finalFrames, loadJournal(t, journalPath))
+	}
+
+	for _, record := range chooseForkRecords(t, original, incident.wantEvent) {
+		for _, final := range finalFrames {
+			past := rewindTo(final, record)
+			t.Run(fmt.Sprint(final.Mode, record), func(t *testing.T) {
+				t.Parallel()
+				testCopyOfPastFrame(t, past, opt, original.finalFrame.View)
+			})
+		}
+	}
+}
+
+// rewindTo returns the frame that the operator sees just before a record of final's history.
+func rewindTo(final *model.Frame, record int) *model.Frame {
+	return timeline.FrameAt(final, final.History, record)
+}
+
+// testCopyOfPastFrame makes a copy, which must start like the past frame and end in wantFinal.
+func testCopyOfPastFrame(t *testing.T, past *model.Frame, opt TimeOptions, wantFinal *model.View) {
+	prepared := mustPrepareCopy(t, past)
+	checkForkStartsLike(t, prepared, past)
+
+	copied, err := prepared.start(t.Context(), opt)
+	must(t, err)
+	t.Cleanup(func() { copied.Close() })
+	copied.Session().Do(model.Continue{})
+
+	waitForState(t, copied, wantFinal)
+}
+
 // chooseForkRecords returns evenly spaced records of an incident, and one inside the given event.
 func chooseForkRecords(t *testing.T, played playedIncident, event string) []int {
-	count := rounds.Tiered(1, 4, 25) // in a normal run, a thorough run and a sweep
+	const inNormalRun, inThoroughRun, inSweep = 1, 4, 25
+	count := rounds.Tiered(inNormalRun, inThoroughRun, inSweep)
 	end := played.finalFrame.History.End()
 	stride := max(1, (end-played.firstRecord)/count)
 
@@ -86,27 +108,22 @@ func firstRecordInside(t *testing.T, played playedIncident, event string) int {
 	return 0
 }
 
-// startCopyFrom starts a copy of the cluster in a past frame. The test ends unless the fork has
-// that frame's state and next step (Frame.At).
-func startCopyFrom(t *testing.T, past *model.Frame, opt TimeOptions) *Lab {
-	point := mustPrepareCopy(t, past)
-	if point.fork == nil {
-		t.Fatalf("got no fork before step %v: %v", past.At, point.forkErr)
+// checkForkStartsLike ends the test unless the prepared copy's controller has the state and the next
+// step of the past frame.
+func checkForkStartsLike(t *testing.T, prepared *forkPoint, past *model.Frame) {
+	wantNextStep := past.At // nil if the controller was idle
+	if prepared.fork == nil {
+		t.Fatalf("got no fork before step %v: %v", wantNextStep, prepared.forkErr)
 	}
+	controller := prepared.fork.Engine
 
-	fork := point.fork.Engine
 	want := describeState(past.View)
-	if got := describeState(fork.View()); got != want {
-		t.Fatalf("state of the fork before step %v: got\n%swant\n%s", past.At, got, want)
+	if got := describeState(controller.View()); got != want {
+		t.Fatalf("state of the fork before step %v: got\n%swant\n%s", wantNextStep, got, want)
 	}
-	if past.At != nil && fork.At().String() != past.At.String() {
-		t.Fatalf("next step of the fork: got %v, want %v", fork.At(), past.At)
+	if nextStep := controller.At(); wantNextStep != nil && nextStep.String() != wantNextStep.String() {
+		t.Fatalf("next step of the fork: got %v, want %v", nextStep, wantNextStep)
 	}
-
-	l, err := point.start(t.Context(), opt)
-	must(t, err)
-	t.Cleanup(func() { l.Close() })
-	return l
 }
 
 // waitForState waits until a lab's controller has the wanted state and nothing left to do.
@@ -118,7 +135,8 @@ func waitForState(t *testing.T, l *Lab, wantView *model.View) {
 	for {
 		frame := currentFrame(t, l)
 		got := describeState(frame.View)
-		idle := frame.At == nil && !slices.ContainsFunc(frame.Channels, hasRequests)
+		hasNextStep := frame.At != nil
+		idle := !hasNextStep && !slices.ContainsFunc(frame.Channels, hasRequests)
 		if idle && got == want {
 			return
 		}

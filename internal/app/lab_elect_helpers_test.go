@@ -100,13 +100,44 @@ type electionEffect struct {
 
 func isManualElection(event model.Event) bool { return event.State() == model.StateManualLeaderBalance }
 
-// elect runs an election and returns its effect on tp.
-func (l electionLab) elect(strategy model.Strategy, scope model.Scope, tp model.TopicPartition) electionEffect {
+// A finishedElection is the part of the controller's history in which an election ran.
+type finishedElection struct {
+	from  uint64      // the history's position before the election
+	frame model.Frame // after it
+}
+
+func (e finishedElection) effectOn(tp model.TopicPartition) electionEffect {
+	return lastElectionEffect(&e.frame, e.from, tp)
+}
+
+func (e finishedElection) considered(tp model.TopicPartition) bool { return e.effectOn(tp).included }
+
+// newLeader returns the leader of tp that the election wrote to ZooKeeper.
+func (e finishedElection) newLeader(tp model.TopicPartition) int32 {
+	return e.effectOn(tp).written.Leader
+}
+
+// runElection runs an election and waits until it has ended.
+func (l electionLab) runElection(strategy model.Strategy, scope model.Scope) finishedElection {
 	l.T.Helper()
 	from := historyPosition(l.Lab)
 	l.Do(model.RunElection{Strategy: strategy, Scope: scope})
 	frame := awaitEventEnd(l.Lab, "the election has ended", from, isManualElection)
-	return lastElectionEffect(&frame, from, tp)
+	return finishedElection{from: from, frame: frame}
+}
+
+// elect runs an election and returns its effect on tp.
+func (l electionLab) elect(strategy model.Strategy, scope model.Scope, tp model.TopicPartition) electionEffect {
+	l.T.Helper()
+	return l.runElection(strategy, scope).effectOn(tp)
+}
+
+// eventsBegunBetween returns the text of each controller event that began between two frames.
+func eventsBegunBetween(before, after *model.Frame) (events []string) {
+	for _, begin := range labtest.Steps[*model.Begin](after, labtest.LastPosition(before)) {
+		events = append(events, begin.Event.Event.String())
+	}
+	return events
 }
 
 // lastElectionEffect returns the effect on tp of the operator's last election after a history position.

@@ -44,7 +44,7 @@ func TestElectionScopes(t *testing.T) {
 	// In the topic orders, only the first partition needs an election.
 	wantErrors := []model.KafkaError{model.ErrNone, model.ErrElectionNotNeeded, model.ErrElectionNotNeeded}
 	checkEqual(t, "previewed errors for orders", previewedErrors(ofOrders), wantErrors)
-	checkEqual(t, "partitions in the cluster", ofCluster.Total, defaultPartitions)
+	checkEqual(t, "partitions in the cluster", ofCluster.Total, 6)
 	checkEqual(t, "partitions on broker 1", ofBroker1.Total, 5) // all but unclean-0
 }
 
@@ -52,14 +52,15 @@ func TestOneElectionRestoresAllLeadersOfBroker(t *testing.T) {
 	t.Parallel()
 	l := startLabWithBroker1Demoted(t)
 
-	// elect runs the election for the whole scope, and returns its effect on one partition.
-	effectOnOrders0 := l.elect(model.PreferredStrategy, broker1Scope, orders0)
-	checkEqual(t, "the first election considered orders-0", effectOnOrders0.included, true)
-	checkEqual(t, "leader of orders-0 in ZooKeeper", effectOnOrders0.written.Leader, 1)
+	first := l.runElection(model.PreferredStrategy, broker1Scope)
+
+	checkEqual(t, "the first election considered orders-0", first.considered(orders0), true)
+	checkEqual(t, "leader of orders-0 in ZooKeeper", first.newLeader(orders0), 1)
 
 	// That election has restored clicks-0 too, so a second one leaves it out.
-	effectOnClicks0 := l.elect(model.PreferredStrategy, broker1Scope, clicks0)
-	checkEqual(t, "the second election considered clicks-0", effectOnClicks0.included, false)
+	second := l.runElection(model.PreferredStrategy, broker1Scope)
+
+	checkEqual(t, "the second election considered clicks-0", second.considered(clicks0), false)
 }
 
 // The preview reports a partition that never existed, or no longer does. Its election is no failure.
@@ -70,7 +71,8 @@ func TestElectionOfUnknownPartitionIsNoFailure(t *testing.T) {
 	awaitDeletion(l.Lab, "unclean")
 
 	for _, tp := range []model.TopicPartition{model.TP("nosuch", 7), unclean0} {
-		notice := l.Try(model.RunElection{Strategy: model.PreferredStrategy, Scope: partitionScope(tp)})
+		election := model.RunElection{Strategy: model.PreferredStrategy, Scope: partitionScope(tp)}
+		notice := l.Try(election) // unlike Do, it tolerates a failure
 		if notice.Level != model.Info {
 			t.Errorf("election of %s: got %s %q, want level %s", tp, notice.Level, notice.Text, model.Info)
 		}
@@ -93,7 +95,7 @@ func previewedErrors(preview *model.ElectionPreview) []model.KafkaError {
 // scenario, it is kstate's own OperatorElection event.
 func TestPreferredElectionUsesElectLeadersExceptInScenarios(t *testing.T) {
 	t.Parallel()
-	l := labtest.Start(t, lab.Options{Brokers: 3})
+	l := electionLab{labtest.Start(t, lab.Options{Brokers: 3})}
 	l.AwaitDefaultTopics()
 
 	dashboard := l.Session()
@@ -106,12 +108,11 @@ func TestPreferredElectionUsesElectLeadersExceptInScenarios(t *testing.T) {
 		{sender: scenario, wantEvent: "OperatorElection"},
 	}
 	for _, tt := range tests {
-		l.KillAndExpire(1)
-		l.RestartBroker(1)
+		l.crashAndRestart(1)
 
 		events := electBroker1(l, tt.sender)
 
-		isWanted := func(begin *model.Begin) bool { return strings.HasPrefix(begin.Event.Event.String(), tt.wantEvent) }
+		isWanted := func(event string) bool { return strings.HasPrefix(event, tt.wantEvent) }
 		if !slices.ContainsFunc(events, isWanted) {
 			t.Errorf("got events %v, want %s among them", events, tt.wantEvent)
 		}
@@ -119,8 +120,8 @@ func TestPreferredElectionUsesElectLeadersExceptInScenarios(t *testing.T) {
 }
 
 // electBroker1 runs a preferred election of orders-0 through sender, once broker 1 is in sync. It
-// returns the controller events that began before the result was shown.
-func electBroker1(l *labtest.Lab, sender script.Stage) []*model.Begin {
+// returns the names of the controller events that began before the result was shown.
+func electBroker1(l electionLab, sender script.Stage) []string {
 	l.T.Helper()
 	before := l.Await("broker 1 is in sync", func(f *model.Frame) bool {
 		return slices.Contains(f.View.Partition(orders0).ISR(), 1)
@@ -135,5 +136,5 @@ func electBroker1(l *labtest.Lab, sender script.Stage) []*model.Begin {
 	after := l.Await("the result is shown", func(f *model.Frame) bool {
 		return slices.ContainsFunc(f.Notices, isResult)
 	})
-	return labtest.Steps[*model.Begin](&after, labtest.LastPosition(&before))
+	return eventsBegunBetween(&before, &after)
 }

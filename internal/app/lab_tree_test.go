@@ -19,12 +19,15 @@ import (
 // A lab, which is a simulated cluster, can start from an existing tree of znodes. It then runs a simulated
 // broker in place of each registered one.
 
-// startNewBroker adds a broker, whose ID the lab chooses above the existing ones.
-var startNewBroker = model.StartBroker{Broker: -1}
+// nextFreeBrokerID makes the lab choose an ID above the existing ones.
+const nextFreeBrokerID = -1
 
+var startNewBroker = model.StartBroker{Broker: nextFreeBrokerID}
+
+// startLabFromZnodes starts a lab with exactly the brokers that the znodes register.
 func startLabFromZnodes(t *testing.T, znodes []server.Znode) *labtest.Lab {
-	const withBrokers = 3 // any positive number starts exactly the registered brokers
-	return labtest.Start(t, lab.Options{Brokers: withBrokers, Znodes: znodes})
+	const anyPositiveCount = 3 // with znodes, the count only says whether to run brokers at all
+	return labtest.Start(t, lab.Options{Brokers: anyPositiveCount, Znodes: znodes})
 }
 
 // The reports are trees of broken clusters. No controller can load some of them, so the test only
@@ -45,34 +48,47 @@ func TestLabStartsFromEachReport(t *testing.T) {
 			ids := registeredBrokers(znodes)
 
 			l := startLabFromZnodes(t, znodes)
-			frame := l.Await("the controller has handled two events", hasHandledTwoEvents)
+			frame := l.Await("the controller has got past its start", isPastControllerStart)
 
-			for _, id := range ids {
-				checkEqual(t, fmt.Sprintf("broker %d is registered", id), znodeExists(l, model.BrokerIDPath(id)), true)
-			}
-			for _, broker := range frame.Brokers {
-				if slices.Contains(ids, broker.ID) && broker.State == "down" {
-					t.Errorf("broker %d is down, want it running", broker.ID)
-				}
-			}
+			checkBrokersAreRegistered(t, l, ids)
+			checkNoBrokerIsDown(t, frame, ids)
 
-			// The lab still answers commands. A new broker must start if there is an ID for it.
+			// The lab must still obey commands. Try and Pause fail the test if it doesn't respond.
 			notice := l.Try(startNewBroker)
-			if hasNextBrokerID(ids) && notice.Level != model.Info {
+			mustSucceed := hasNextBrokerID(ids) // otherwise the lab may refuse
+			if mustSucceed && notice.Level != model.Info {
 				t.Errorf("starting a new broker: got %s %q, want success", notice.Level, notice.Text)
 			}
-			l.Pause() // waits until the controller has paused
+			l.Pause()
 		})
 	}
 }
 
-// hasHandledTwoEvents reports whether the controller has got past its first two events. If the history has
-// already dropped its oldest records, they can't be counted, but the controller has clearly been working.
-func hasHandledTwoEvents(f *model.Frame) bool {
-	if droppedRecords := f.History.First; droppedRecords > 0 {
-		return true
+// isPastControllerStart reports whether the controller has finished two events: Startup, in which it
+// tries to load the tree, and one more, which shows that it has survived the attempt.
+func isPastControllerStart(f *model.Frame) bool {
+	const fromBeginning = 0
+	finishedEvents := len(labtest.Steps[*model.End](f, fromBeginning))
+	historyOverflowed := f.History.First > 0 // then those two events may have been dropped
+	return finishedEvents >= 2 || historyOverflowed
+}
+
+func checkBrokersAreRegistered(t *testing.T, l *labtest.Lab, ids []int32) {
+	t.Helper()
+	for _, id := range ids {
+		if !znodeExists(l, model.BrokerIDPath(id)) {
+			t.Errorf("broker %d is not registered", id)
+		}
 	}
-	return len(labtest.Steps[*model.End](f, 0)) >= 2
+}
+
+func checkNoBrokerIsDown(t *testing.T, frame model.Frame, ids []int32) {
+	t.Helper()
+	for _, broker := range frame.Brokers {
+		if slices.Contains(ids, broker.ID) && broker.State == "down" {
+			t.Errorf("broker %d is down, want it running", broker.ID)
+		}
+	}
 }
 
 // hasNextBrokerID reports whether there is a highest ID, and an ID above it.

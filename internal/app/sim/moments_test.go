@@ -52,7 +52,7 @@ func checkMoments(t *testing.T, seed uint64, history model.HistoryView, wantView
 func countOmittedMoments(history model.HistoryView) int {
 	count := 0
 	for n := range history.N {
-		if history.At(n).Before == nil {
+		if storedMoment := history.At(n).Before; storedMoment == nil {
 			count++
 		}
 	}
@@ -91,7 +91,8 @@ func replayIntoHistory(t *testing.T, path string) (model.HistoryView, []string) 
 	defer replay.Close()
 
 	recorder := newSparseRecorder()
-	replay.Before = func(next model.Record) { recorder.add(next, replay.Engine) } // called for each record
+	onEachRecord := func(next model.Record) { recorder.add(next, replay.Engine) }
+	replay.Before = onEachRecord
 	for {
 		_, err := replay.Next()
 		if err == io.EOF {
@@ -104,35 +105,22 @@ func replayIntoHistory(t *testing.T, path string) (model.HistoryView, []string) 
 }
 
 // A sparseRecorder builds a history that stores as few moments as that of a large cluster.
-//
-// History.NeedsMoment asks for a moment at the start of each chunk of 256 records, and for about the first 32
-// steps in a run of similar ones. A small cluster has no longer runs, so nothing would need rebuilding.
-// The recorder therefore asks a second history, in which every record is repeated.
 type sparseRecorder struct {
-	history  *model.History
-	repeated *model.History // only decides which records get a moment
-	views    []string       // the engine's view before each record
+	history *model.History
+	policy  *largeClusterPolicy // decides which records get a moment
+	views   []string            // the engine's view before each record
 }
 
-// recordRepeats makes a single record a run of more than 32. It shares no factor with 256, so a record
-// starts a chunk in both histories or in neither.
-const recordRepeats = 33
-
 func newSparseRecorder() *sparseRecorder {
-	const (
-		keepAllRecords = 1 << 30 // bytes
-		defaultLimit   = 0
-	)
-	return &sparseRecorder{history: model.NewHistory(keepAllRecords), repeated: model.NewHistory(defaultLimit)}
+	const keepAllRecords = 1 << 30 // bytes
+	return &sparseRecorder{history: model.NewHistory(keepAllRecords), policy: newLargeClusterPolicy()}
 }
 
 // add appends a record that the controller is about to process.
 func (r *sparseRecorder) add(record model.Record, controller *engine.Engine) {
 	record.Digest = controller.Digest() // lets History.Moment verify what it rebuilds
-	needsMoment := r.repeated.NeedsMoment(&record)
-	for range recordRepeats {
-		r.repeated.Append(record)
-	}
+	needsMoment := r.policy.needsMoment(record)
+	r.policy.append(record)
 
 	if needsMoment {
 		record.Before = debugger.MomentOf(controller)
