@@ -26,10 +26,10 @@ import (
 
 // recordSimulation returns the journal of one controller in a simulated cluster with random faults.
 func recordSimulation(t *testing.T, seed uint64) string {
-	const controllerID = 1000
+	const recordedController = 1000 // the ID of the first one
 	path := filepath.Join(t.TempDir(), "journal")
 	w := must(journal.Create(journal.Options{Path: path, Header: journal.Header{Mode: model.LabMode}}))
-	sim.Play(sim.Options{Seed: seed, Journal: w, Of: controllerID})
+	sim.Play(sim.Options{Seed: seed, Journal: w, Of: recordedController})
 	mustSucceed(w.Close())
 	return path
 }
@@ -62,21 +62,26 @@ func openDivergingMidEvent(t *testing.T, path string) *replay.Source {
 func TestJournalShowsSameHistoryIfEngineDiverges(t *testing.T) {
 	const quickSeeds, thoroughSeeds, allSeeds = 2, 4, 100
 	lastSeed := uint64(rounds.Tiered(quickSeeds, thoroughSeeds, allSeeds))
-	for seed := uint64(1); seed <= lastSeed; seed++ {
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			// The seeds alternate between the two places to diverge.
-			openDiverging := openDivergingAtFirstCall
-			if seed%2 == 1 {
-				openDiverging = openDivergingMidEvent
-			}
-			path := recordSimulation(t, seed)
+	divergences := []struct {
+		name      string
+		firstSeed uint64 // each takes every other seed
+		open      func(t *testing.T, path string) *replay.Source
+	}{
+		{name: "mid-event", firstSeed: 1, open: openDivergingMidEvent},
+		{name: "at the first call", firstSeed: 2, open: openDivergingAtFirstCall},
+	}
+	for _, divergence := range divergences {
+		for seed := divergence.firstSeed; seed <= lastSeed; seed += 2 {
+			t.Run(fmt.Sprintf("%s, seed %d", divergence.name, seed), func(t *testing.T) {
+				path := recordSimulation(t, seed)
 
-			original := must(replay.Open(path))
-			diverging := openDiverging(t, path)
+				original := must(replay.Open(path))
+				diverging := divergence.open(t, path)
 
-			checkSameLines(t, "listing", linesAsJSON(t, diverging), linesAsJSON(t, original))
-			checkRebuiltHistory(t, loadAll(diverging).Frame.History, loadAll(original).Frame.History)
-		})
+				checkSameLines(t, "listing", linesAsJSON(t, diverging), linesAsJSON(t, original))
+				checkRebuiltHistory(t, loadAll(diverging).Frame.History, loadAll(original).Frame.History)
+			})
+		}
 	}
 }
 
@@ -96,14 +101,14 @@ func TestForkFailsOnlyAfterEngineDiverges(t *testing.T) {
 
 	t.Run("original journal", func(t *testing.T) {
 		checkForkSucceeds(t, original, original.Last)
-		if original.Remark != "" {
-			t.Errorf("got the remark %q, want none", original.Remark)
+		if note := original.Remark; note != "" {
+			t.Errorf("got the note %q for the operator, want none", note)
 		}
 	})
 
 	t.Run("before the divergence", func(t *testing.T) {
-		const earlyRecord = 5
-		checkForkSucceeds(t, diverging, earlyRecord)
+		const recordDuringStartup = 5 // the controller has not updated any state znode yet
+		checkForkSucceeds(t, diverging, recordDuringStartup)
 	})
 
 	t.Run("after the divergence", func(t *testing.T) {
@@ -116,10 +121,14 @@ func TestForkFailsOnlyAfterEngineDiverges(t *testing.T) {
 	})
 
 	t.Run("operator is told in advance", func(t *testing.T) {
-		// L is the key that would otherwise fork the recorded controller.
-		if want := "L starts a new controller"; !strings.Contains(diverging.Remark, want) {
-			t.Errorf("got the remark %q, want one with %q", diverging.Remark, want)
+		// On the dashboard, the key L forks the recorded controller. A note says that it can't here.
+		const wantNote = "L starts a new controller"
+		if note := diverging.Remark; !strings.Contains(note, wantNote) {
+			t.Errorf("got the note %q for the operator, want one with %q", note, wantNote)
 		}
+	})
+
+	t.Run("divergence does not count as damage", func(t *testing.T) {
 		if damagedSections := diverging.Frame.Doubts; damagedSections != 0 {
 			t.Errorf("%d sections count as damaged or missing, want 0", damagedSections)
 		}
@@ -146,7 +155,8 @@ func TestUnknownStepKeepsItsText(t *testing.T) {
 	if want := "a new batch of Controller"; !strings.Contains(listing, want) {
 		t.Errorf("got a listing without %q: %.2000s", want, listing)
 	}
-	if warningMark := "! "; strings.Contains(listing, warningMark) {
+	const warningPrefix = "! " // starts each line that reports damaged or missing data
+	if strings.Contains(listing, warningPrefix) {
 		t.Errorf("got a listing with a warning, want none: %.2000s", listing)
 	}
 }

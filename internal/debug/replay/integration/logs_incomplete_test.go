@@ -15,11 +15,15 @@ import (
 
 // A replay reconstructs a cluster's history from Kafka's state-change logs. These tests check that it draws what
 // it can from partial logs, and claims nothing more. The helpers that read and query logs are in helpers_test.go.
+//
+// Where data is damaged or missing, a replay emits a warning, which its API calls a "doubt". A listing shows it
+// as a line of its own. The dashboard counts the warnings in Frame.Doubts, and shows them in Frame.Notices.
 
 func TestEmptyFileIsReportedAsEmpty(t *testing.T) {
 	files := []userfile.Source{userfile.Stream("server.log", strings.NewReader(""))}
+	discardMessages := func(string) {}
 
-	_, err := replay.OpenRecording(t.Context(), replay.PastOptions{Files: files, Say: ignoreNote})
+	_, err := replay.OpenRecording(t.Context(), replay.PastOptions{Files: files, Say: discardMessages})
 
 	if want := "server.log is empty"; err == nil || err.Error() != want {
 		t.Errorf("got the error %v, want %q", err, want)
@@ -27,50 +31,47 @@ func TestEmptyFileIsReportedAsEmpty(t *testing.T) {
 }
 
 // In each of these log fragments, controller 1 elects broker 2 for partition a-b-3.
+// The first two follow the format strings in the source of those Kafka versions.
 var electionFragments = map[string]string{
-	"0.11":             electionIn011 + "\n" + leaderAndIsrSentIn011 + "\n" + staleLeaderAndIsrReceivedIn011,
-	"1.0":              electionIn10,
-	"pasted from grep": stackTraceLine + "\r\n" + grepPrefix + electionWithISOTime + "\r\n" + cutOffLine,
+	// Only the second line has the ISR and the leader epoch. The third has an older leader epoch,
+	// so its leader must not replace the elected one.
+	"0.11": `[2017-07-01 03:12:00,001] TRACE Controller 1 epoch 4 changed partition [a-b,3] from OfflinePartition to OnlinePartition with leader 2 (state.change.logger)
+[2017-07-01 03:12:00,002] TRACE Controller 1 epoch 4 sending become-leader LeaderAndIsr request (Leader:2,ISR:2,3,LeaderEpoch:7,ControllerEpoch:4) to broker 2 for partition [a-b,3] (state.change.logger)
+[2017-07-01 03:12:00,003] TRACE Broker 3 received LeaderAndIsr request PartitionState(controllerEpoch=4, leader=1, leaderEpoch=6, isr=1,2,3, zkVersion=8, replicas=1,2,3) correlation id 5 from controller 1 epoch 4 for partition [a-b,3] (state.change.logger)`,
+
+	"1.0": `[2018-07-01 03:12:00,001] TRACE [Controller id=1 epoch=4] Changed partition a-b-3 from OfflinePartition to OnlinePartition with state {"leader":2,"leader_epoch":7,"isr":[2,3]} (state.change.logger)`,
+
+	// The election has grep's prefix. Above it is a line of a stack trace, and below it a line that was cut off.
+	"pasted from grep": "  at kafka.Foo(Foo.scala:1)\r\n" +
+		"b1/state-change.log:17:2026-12-17T03:12:00.001+01:00 INFO [Controller id=1 epoch=4] Changed partition a-b-3 from OfflinePartition to OnlinePartition with state LeaderAndIsr(leader=2, leaderEpoch=7, isr=List(2, 3), zkVersion=9)\r\n" +
+		"[2026-12",
 }
-
-// These lines follow the format strings in the source of Kafka 0.11 and 1.0.
-const (
-	electionIn011 = `[2017-07-01 03:12:00,001] TRACE Controller 1 epoch 4 changed partition [a-b,3] from OfflinePartition to OnlinePartition with leader 2 (state.change.logger)`
-
-	// The ISR and the leader epoch of that election appear only here.
-	leaderAndIsrSentIn011 = `[2017-07-01 03:12:00,002] TRACE Controller 1 epoch 4 sending become-leader LeaderAndIsr request (Leader:2,ISR:2,3,LeaderEpoch:7,ControllerEpoch:4) to broker 2 for partition [a-b,3] (state.change.logger)`
-
-	// This line is logged last, but has an older leader epoch. Its leader must not replace the elected one.
-	staleLeaderAndIsrReceivedIn011 = `[2017-07-01 03:12:00,003] TRACE Broker 3 received LeaderAndIsr request PartitionState(controllerEpoch=4, leader=1, leaderEpoch=6, isr=1,2,3, zkVersion=8, replicas=1,2,3) correlation id 5 from controller 1 epoch 4 for partition [a-b,3] (state.change.logger)`
-
-	electionIn10 = `[2018-07-01 03:12:00,001] TRACE [Controller id=1 epoch=4] Changed partition a-b-3 from OfflinePartition to OnlinePartition with state {"leader":2,"leader_epoch":7,"isr":[2,3]} (state.change.logger)`
-)
-
-// A paste has one useful line. The noise around it must be skipped.
-const (
-	stackTraceLine      = "  at kafka.Foo(Foo.scala:1)"
-	grepPrefix          = "b1/state-change.log:17:"
-	electionWithISOTime = "2026-12-17T03:12:00.001+01:00 INFO [Controller id=1 epoch=4] Changed partition a-b-3 from OfflinePartition to OnlinePartition with state LeaderAndIsr(leader=2, leaderEpoch=7, isr=List(2, 3), zkVersion=9)"
-	cutOffLine          = "[2026-12"
-)
 
 func TestLogFragmentShowsItsElection(t *testing.T) {
 	const wantChange = "controller 1  leader 2, ISR 2,3, leader epoch 7"
 	wantTransitions := []string{"a-b-3 OfflinePartition OnlinePartition"}
 	for name, log := range electionFragments {
 		t.Run(name, func(t *testing.T) {
-			if got := sortedTransitions(t, readLogs(log)); !slices.Equal(got, wantTransitions) {
+			source := readLogs(log)
+
+			if got := sortedTransitions(t, source); !slices.Equal(got, wantTransitions) {
 				t.Errorf("got the transitions %q, want %q", got, wantTransitions)
 			}
 
-			history := leadershipHistory(readLogs(log), "a-b-3")
+			history := leadershipHistory(source, "a-b-3")
 			if len(history) != 1 || !strings.HasSuffix(history[0].String(), wantChange) {
 				t.Errorf("got the history %v, want one line that ends in %q", history, wantChange)
 			}
 
 			// No line says whether a broker is up.
-			if got := lastMoment(readLogs(log)).Brokers[0]; got.State != model.BrokerUnknown {
-				t.Errorf("got the broker %+v, want its state unknown", got)
+			brokers := lastMoment(source).Brokers
+			if len(brokers) == 0 {
+				t.Fatal("got no brokers, want those that the log mentions")
+			}
+			for _, broker := range brokers {
+				if broker.State != model.BrokerUnknown {
+					t.Errorf("got the broker %+v, want its state unknown", broker)
+				}
 			}
 		})
 	}
@@ -89,7 +90,8 @@ func TestTruncatedGzipIsReadUpToDamage(t *testing.T) {
 	if len(lines) < minLines {
 		t.Fatalf("got %d lines, want at least %d: %v", len(lines), minLines, lines)
 	}
-	if last := lines[len(lines)-1]; last.Doubt != "damaged" {
+	last := lines[len(lines)-1]
+	if kindOfWarning := last.Doubt; kindOfWarning != "damaged" {
 		t.Errorf("got the last line %v, want a warning about the damage", last)
 	}
 
@@ -120,12 +122,14 @@ func TestDeletedTopicIsGoneInIncompleteLogs(t *testing.T) {
 func TestUnlistedBrokersDoNotCountAsDown(t *testing.T) {
 	log := timestamped("INFO [Controller id=3 epoch=6] Changed partition a-1 from OfflinePartition to OnlinePartition with state LeaderAndIsr(leader=5, leaderEpoch=1, isr=List(5, 6), zkVersion=1)")
 
-	if lastMoment(readLogs(log)).View.ShowsWhoIsDown() {
-		t.Error("brokers 5 and 6 count as down, want their state unknown")
+	view := lastMoment(readLogs(log)).View
+
+	if view.ShowsWhoIsDown() {
+		t.Error("the view claims to know which brokers are down, although the log never lists them")
 	}
 }
 
-// The notice that the beginning of a history doesn't fit in memory has two possible origins: a source that skips
+// The warning that the beginning of a history doesn't fit in memory has two possible origins: a source that skips
 // its oldest data, and loading, which drops the oldest records. If both apply, the operator must get it only once.
 func TestHistoryThatDoesNotFitIsReportedOnce(t *testing.T) {
 	const (
@@ -145,15 +149,15 @@ func TestHistoryThatDoesNotFitIsReportedOnce(t *testing.T) {
 		t.Error("the history starts at record 0, want its beginning left out")
 	}
 	if len(frame.Notices) != 1 {
-		t.Errorf("got the notices %v, want one", frame.Notices)
+		t.Errorf("got the warnings %v, want one", frame.Notices)
 	}
 }
 
 // withSkippedBeginning returns a source that warns that its beginning doesn't fit in memory, and then plays rest.
 func withSkippedBeginning(rest *replay.Source) *replay.Source {
 	return &replay.Source{Play: func(p *replay.Player) error {
-		const kind, text = "cut", replay.Earlier
-		p.Doubt(kind, text)
+		const kindOfWarning = "cut"
+		p.Doubt(kindOfWarning, replay.Earlier) // Earlier is the text that loading uses too
 		return rest.Play(p)
 	}}
 }

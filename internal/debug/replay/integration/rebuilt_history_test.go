@@ -19,30 +19,43 @@ func checkRebuiltHistory(t *testing.T, got, want model.HistoryView) {
 		t.Errorf("got %d records, want %d", got.N, want.N)
 	}
 	for n := range min(got.N, want.N) {
-		gotRecord, wantRecord := got.Record(n), want.Record(n)
-		if kindOfRecord(gotRecord) != kindOfRecord(wantRecord) {
-			t.Fatalf("record %d: got %+v, want %+v", n, gotRecord, wantRecord)
-		}
-
-		// The rebuilt history must have a state for every record, whether stored or reconstructed.
-		gotState, warning := got.Moment(n)
-		if warning != "" {
-			t.Fatalf("record %d: got the warning %q, want an exact state", n, warning)
-		}
-
-		// Only a stored state comes straight from the engine, so only that serves as a reference.
-		wantState := wantRecord.Before
-		if wantState != nil {
-			checkRebuiltQueue(t, n, gotState, wantState)
-		}
-
-		// The rest is compared at the end of each event, for which a state is always stored.
-		if _, endsEvent := gotRecord.Step.(*model.End); endsEvent {
-			where := fmt.Sprintf("record %d, %s", n, gotRecord.Step)
-			checkRebuiltLeaders(t, where, gotState, wantState)
-			checkSameLines(t, where, describeState(gotState), describeState(wantState))
+		checkRebuiltRecord(t, n, got, want)
+		if _, endsEvent := got.Record(n).Step.(*model.End); endsEvent {
+			checkStateAtEndOfEvent(t, n, got, want)
 		}
 	}
+}
+
+// checkRebuiltRecord checks what holds even in the middle of an event: record n is of the right kind, and has
+// an exact state with a plausible event queue.
+func checkRebuiltRecord(t *testing.T, n int, got, want model.HistoryView) {
+	gotRecord, wantRecord := got.Record(n), want.Record(n)
+	if kindOfRecord(gotRecord) != kindOfRecord(wantRecord) {
+		t.Fatalf("record %d: got %+v, want %+v", n, gotRecord, wantRecord)
+	}
+
+	gotState, warning := got.Moment(n)
+	if warning != "" {
+		t.Fatalf("record %d: got the warning %q, want an exact state", n, warning)
+	}
+
+	// Only a stored state comes straight from the engine, so only that serves as a reference.
+	if wantState := wantRecord.Before; wantState != nil {
+		checkRebuiltQueue(t, n, gotState, wantState)
+	}
+}
+
+// checkStateAtEndOfEvent compares the whole state at record n, which ends a controller event.
+func checkStateAtEndOfEvent(t *testing.T, n int, got, want model.HistoryView) {
+	where := fmt.Sprintf("record %d, %s", n, got.Record(n).Step)
+	gotState, _ := got.Moment(n)
+	wantState := want.Record(n).Before
+	if wantState == nil {
+		t.Fatalf("%s: the reference has no stored state", where)
+	}
+
+	checkRebuiltLeaders(t, where, gotState, wantState)
+	checkSameLines(t, where, describeState(gotState), describeState(wantState))
 }
 
 type recordKind struct {
@@ -54,7 +67,8 @@ func kindOfRecord(r *model.Record) recordKind {
 	return recordKind{reflect.TypeOf(r.Step), reflect.TypeOf(r.Input), r.Result != nil}
 }
 
-// checkRebuiltQueue checks that the event queue, which may be incomplete, is no longer or older than the real one.
+// checkRebuiltQueue checks the event queue. It may lack events, but must not have more than the real one,
+// and its first event must not be older.
 func checkRebuiltQueue(t *testing.T, record int, got, want *model.Moment) {
 	if got.QueueLen == 0 {
 		return
@@ -67,9 +81,7 @@ func checkRebuiltQueue(t *testing.T, record int, got, want *model.Moment) {
 	}
 }
 
-// checkRebuiltLeaders checks that each leader and ISR is the one that the controller remembers. It also accepts
-// one that has the version of the partition's state znode, because a controller sometimes reads that znode
-// without keeping the result, and the records don't show when.
+// checkRebuiltLeaders checks each partition's leader and ISR.
 func checkRebuiltLeaders(t *testing.T, where string, got, want *model.Moment) {
 	t.Helper()
 	for topic := range want.View.Entries() {
@@ -80,15 +92,21 @@ func checkRebuiltLeaders(t *testing.T, where string, got, want *model.Moment) {
 				continue // describeState shows whether it is known
 			}
 
-			if !sameLeaderAndISR(rebuilt.LeaderAndIsr, original.LeaderAndIsr) && !hasVersionOfStateZnode(got, tp) {
+			if !isAcceptableLeadership(got, tp, original.LeaderAndIsr) {
 				t.Fatalf("%s: %s has %v, want %v", where, tp, rebuilt, original)
 			}
 		}
 	}
 }
 
-// sameLeaderAndISR compares the printed forms, so that a nil ISR equals an empty one.
-func sameLeaderAndISR(a, b model.LeaderAndIsr) bool { return fmt.Sprint(a) == fmt.Sprint(b) }
+// isAcceptableLeadership reports whether tp's leader and ISR in m are those that the controller remembers, or
+// are as new as the state znode. A controller sometimes reads that znode without keeping the result, and the
+// records don't show when.
+func isAcceptableLeadership(m *model.Moment, tp model.TopicPartition, remembered model.LeaderAndIsr) bool {
+	rebuilt := m.View.Leadership(tp).LeaderAndIsr
+	isRemembered := fmt.Sprint(rebuilt) == fmt.Sprint(remembered) // in print, a nil ISR equals an empty one
+	return isRemembered || hasVersionOfStateZnode(m, tp)
+}
 
 // hasVersionOfStateZnode reports whether tp's partition epoch in m is the version of its state znode in m.
 // describeState separately checks that znode against the reference.
@@ -105,7 +123,8 @@ func describeState(m *model.Moment) (lines []string) {
 	addf := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
 	view := m.View
 	currentEvent := m.Event.Event
-	existingReplicaCounts := view.ReplicaCounts[:model.NonExistentReplica] // indexed by state; this one comes last
+	existingReplicaCounts := view.ReplicaCounts // an array, so this is a copy
+	existingReplicaCounts[model.NonExistentReplica] = 0
 
 	addf("controller %+v, epoch %d", m.Controller, view.Epoch)
 	addf("event %v, controller state %v", currentEvent, currentEvent.State())
