@@ -3,60 +3,52 @@
 package cli
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"slices"
-	"sync"
 	"testing"
 	"time"
 
 	"kstate/internal/app"
-	"kstate/internal/cluster/probe"
-	"kstate/internal/cluster/source"
-	"kstate/internal/cluster/state"
-	"kstate/internal/debug/analysis"
-	"kstate/internal/kafka/security"
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
 	"kstate/internal/testkit/cost"
 	"kstate/model"
-	"kstate/zkwatch"
 )
 
-const (
-	queriedBrokers = 30 // with IDs from 1
-	measuredRounds = 3  // in a round, the dashboard queries every broker
-
-	// maxBytesPerSecond limits the dashboard's traffic with each broker.
-	maxBytesPerSecond = 100_000
-)
+const queriedBrokers = 30 // with IDs from 1
 
 // BenchmarkAskingALargeCluster measures what it costs to query 30 simulated brokers with 100,000
 // partitions, in an audit and on the dashboard. The brokers and ZooKeeper share the machine with kstate.
-// Only maxBytesPerSecond is enforced. The targets for time and memory are logged beside the figures.
+// The audit's figures are only logged, beside their targets. The dashboard's part, which enforces a limit
+// on traffic, is in ask_polling_cost_test.go. They share a benchmark because the cluster is slow to start.
 func BenchmarkAskingALargeCluster(b *testing.B) {
-	cluster := startLargeLab(b).Cluster()
+	simulated := startLargeLab(b).Cluster()
 	for b.Loop() {
-		measureAudits(b, cluster)
-		measureDashboardPolling(b, cluster.Addr())
+		measureAudits(b, simulated)
+		measureDashboardPolling(b, simulated.Addr())
 	}
 }
 
 // measureAudits compares audits without queries, with queries, and with a broker that doesn't respond.
-func measureAudits(b *testing.B, cluster *lab.Lab) {
-	plain := fastestOfThree(b, exitOK, "audit", "--zookeeper", cluster.Addr())
-	querying := fastestOfThree(b, exitOK, "audit", "--zookeeper", cluster.Addr(), "--ask-brokers")
+func measureAudits(b *testing.B, simulated *lab.Lab) {
+	addr := simulated.Addr()
+	plain := fastestOfThree(b, exitOK, "audit", "--zookeeper", addr)
+	querying := fastestOfThree(b, exitOK, "audit", "--zookeeper", addr, "--ask-brokers")
+	timeRatio := float64(querying.Millis) / float64(plain.Millis)
+	memoryRatio := float64(querying.PeakMB) / float64(plain.PeakMB)
 	b.Logf("audit: %v", plain)
-	b.Logf("audit --ask-brokers: %v; %.2f times the time, %.2f times the memory (target 2)", querying,
-		float64(querying.Millis)/float64(plain.Millis), float64(querying.PeakMB)/float64(plain.PeakMB))
+	b.Logf("audit --ask-brokers: %v; %.2f times the time, %.2f times the memory (target 2)",
+		querying, timeRatio, memoryRatio)
 
 	const lastBrokerID = queriedBrokers
-	lastBroker := cluster.Cluster().Broker(lastBrokerID)
-	lastBroker.SetBehavior(broker.Behavior{Mode: model.Frozen})
-	silent := fastestOfThree(b, exitFound, "audit", "--zookeeper", cluster.Addr(), "--ask-brokers")
-	lastBroker.SetBehavior(broker.Behavior{})
-	b.Logf("with a silent broker: %v; that costs %d ms (target 5s)", silent, silent.Millis-querying.Millis)
+	frozen, healthy := broker.Behavior{Mode: model.Frozen}, broker.Behavior{}
+	lastBroker := simulated.Cluster().Broker(lastBrokerID)
+	lastBroker.SetBehavior(frozen)
+	silent := fastestOfThree(b, exitFound, "audit", "--zookeeper", addr, "--ask-brokers")
+	lastBroker.SetBehavior(healthy)
+	extraMillis := silent.Millis - querying.Millis
+	b.Logf("with a silent broker: %v; that costs %d ms (target 5s)", silent, extraMillis)
 }
 
 // patientLabOptions returns options with timeouts so long that a slow machine changes no session or ISR.
@@ -105,103 +97,4 @@ func startLargeLab(b *testing.B) *app.Lab {
 	}
 	b.Fatalf("the lab is not up after %v", startTimeout)
 	return nil
-}
-
-// A meteredProber records the start and the traffic of each round of broker queries.
-type meteredProber struct {
-	probe.Prober
-
-	mu     sync.Mutex
-	starts []time.Time
-	bytes  []int64 // for each round, the traffic of the busiest broker
-}
-
-func (p *meteredProber) Ask(
-	ctx context.Context, snap *state.Snapshot, cluster *state.Cluster, read probe.Read,
-) (state.BrokerAnswers, error) {
-	start := time.Now()
-	answers, err := p.Prober.Ask(ctx, snap, cluster, read)
-	var busiest int64
-	for _, answer := range answers.Brokers {
-		busiest = max(busiest, answer.Traffic)
-	}
-
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.starts = append(p.starts, start)
-	p.bytes = append(p.bytes, busiest)
-	return answers, err
-}
-
-// done reports whether the measured rounds are over, which is when another round has followed them.
-func (p *meteredProber) done() bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return len(p.starts) > measuredRounds
-}
-
-// rate returns the bytes per second and the mean period of the measured rounds, which must be done.
-func (p *meteredProber) rate() (perSecond float64, period time.Duration) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-
-	var sum int64
-	for _, n := range p.bytes[:measuredRounds] {
-		sum += n
-	}
-	took := p.starts[measuredRounds].Sub(p.starts[0])
-	return float64(sum) / took.Seconds(), took / measuredRounds
-}
-
-// measureDashboardPolling observes the cluster during the measured rounds. Meanwhile it inspects
-// one broker after another, to measure whether the dashboard stays responsive.
-func measureDashboardPolling(b *testing.B, addr string) {
-	conn, err := source.Connect(b.Context(), zkwatch.Options{Servers: addr, Gate: zkwatch.ReadOnly()})
-	if err != nil {
-		b.Fatal(err)
-	}
-	defer conn.Close()
-
-	prober := &meteredProber{Prober: probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}}}
-	const enabled = true
-	poller := analysis.NewPoller(prober, brokerPollInterval, enabled)
-	options := app.ObserveOptions{Conn: conn, Source: addr, Poller: poller}
-	var slowest time.Duration
-	err = app.Observe(b.Context(), options, func(screen app.Screen) error {
-		// Wait for the brokers' first responses.
-		for frame := range screen.Frames {
-			if frame.Attention != nil && frame.Attention.Brokers != nil {
-				break
-			}
-		}
-		for i := int32(0); !prober.done(); i++ {
-			brokerID := i%queriedBrokers + 1
-			slowest = max(slowest, timeInspection(screen, brokerID))
-			time.Sleep(100 * time.Millisecond)
-		}
-		return nil
-	})
-	if err != nil {
-		b.Fatal(err)
-	}
-
-	rate, period := prober.rate()
-	b.Logf("queries every %v: %.0f bytes a second for each broker (limit %d); the slowest inspection took %v",
-		period.Round(time.Millisecond), rate, maxBytesPerSecond, slowest.Round(time.Millisecond))
-	if rate >= maxBytesPerSecond {
-		b.Errorf("got %.0f bytes a second for a broker, want fewer than %d", rate, maxBytesPerSecond)
-	}
-}
-
-// timeInspection returns how long the dashboard takes to show a broker in its inspector.
-func timeInspection(screen app.Screen, brokerID int32) time.Duration {
-	start := time.Now()
-	subject := model.Subject{Kind: model.BrokerSubject, Broker: brokerID}
-	screen.Do(model.Inspect{Subject: subject})
-	for frame := range screen.Frames {
-		if frame.Inspection != nil && frame.Inspection.Subject == subject {
-			break
-		}
-	}
-	return time.Since(start)
 }
