@@ -20,13 +20,18 @@ import (
 // Some commands predict a result by simulating a controller on a copy of the cluster. This file measures
 // what that costs. Its clusters have 30 brokers, of which broker 2 is down.
 
-var simulatingCommands = []struct {
-	name, line string
-	wantStdout string
+// A measuredCommand is a command line to run on a tree file.
+type measuredCommand struct {
+	name       string // of its sub-benchmark
+	line       string
+	wantStdout string // shows that it has done its work
 
 	// The allocation budget for each partition, in addition to what kstate check needs.
+	// Only simulatingCommands have one.
 	maxObjects, maxBytes int
-}{
+}
+
+var simulatingCommands = []measuredCommand{
 	{
 		name: "if-down", line: "check --if-down 7", wantStdout: "safe to stop",
 		maxObjects: 12, maxBytes: 1600,
@@ -49,10 +54,11 @@ func TestSimulatingCommandsStayWithinAllocationBudget(t *testing.T) {
 	const topics, partitionsPerTopic = 30, 100
 	const partitions = topics * partitionsPerTopic
 	tree := writeTreeWithBroker2Down(t, topics, partitionsPerTopic)
-	baseObjects, baseBytes := cost.Allocations(func() { mustRunOnTree(t, tree, "check", "is down") })
+	baseline := measuredCommand{line: "check", wantStdout: "is down"}
+	baseObjects, baseBytes := cost.Allocations(func() { mustRunOnTree(t, tree, baseline) })
 
 	for _, command := range simulatingCommands {
-		objects, size := cost.Allocations(func() { mustRunOnTree(t, tree, command.line, command.wantStdout) })
+		objects, size := cost.Allocations(func() { mustRunOnTree(t, tree, command) })
 
 		if got := (objects - baseObjects) / partitions; got > command.maxObjects {
 			t.Errorf("%s: got %d objects per partition, want at most %d", command.line, got, command.maxObjects)
@@ -63,13 +69,13 @@ func TestSimulatingCommandsStayWithinAllocationBudget(t *testing.T) {
 	}
 }
 
-// BenchmarkCopies runs the commands that simulate on a copy, with 100,000 partitions. For comparison,
-// its "state" case shows the cost of merely reading the file.
+// BenchmarkCopies measures simulatingCommands, which each copy the cluster, with 100,000 partitions.
+// For comparison, its "state" case shows the cost of merely reading the file.
 func BenchmarkCopies(b *testing.B) {
 	tree := writeTreeWithBroker2Down(b, 1000, 100)
-	benchmarkOnTree(b, "state", tree, "state", "partitions")
+	benchmarkOnTree(b, tree, measuredCommand{name: "state", line: "state", wantStdout: "partitions"})
 	for _, command := range simulatingCommands {
-		benchmarkOnTree(b, command.name, tree, command.line, command.wantStdout)
+		benchmarkOnTree(b, tree, command)
 	}
 }
 
@@ -77,16 +83,19 @@ func BenchmarkCopies(b *testing.B) {
 // its remedies on a copy.
 func BenchmarkAuditOfTreeFile(b *testing.B) {
 	const wantRemedy = "start broker 2"
-	benchmarkOnTree(b, "audit", writeTreeWithBroker2Down(b, 1000, 100), "audit", wantRemedy)
-	benchmarkOnTree(b, "audit-small-topics", writeTreeWithBroker2Down(b, 50_000, 2), "audit", wantRemedy)
+	largeTopics := writeTreeWithBroker2Down(b, 1000, 100)
+	benchmarkOnTree(b, largeTopics, measuredCommand{name: "audit", line: "audit", wantStdout: wantRemedy})
+
+	smallTopics := writeTreeWithBroker2Down(b, 50_000, 2)
+	benchmarkOnTree(b, smallTopics, measuredCommand{name: "audit-small-topics", line: "audit", wantStdout: wantRemedy})
 }
 
-func benchmarkOnTree(b *testing.B, name, tree, line, wantStdout string) {
-	b.Run(name, func(b *testing.B) {
+func benchmarkOnTree(b *testing.B, tree string, command measuredCommand) {
+	b.Run(command.name, func(b *testing.B) {
 		b.ReportAllocs()
 		cpuBefore := cpuTime()
 		for b.Loop() {
-			mustRunOnTree(b, tree, line, wantStdout)
+			mustRunOnTree(b, tree, command)
 		}
 		b.ReportMetric((cpuTime()-cpuBefore).Seconds()/float64(b.N), "cpu-s/op")
 	})
@@ -104,6 +113,8 @@ func BenchmarkStopPreview(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
+
+	// A preview works on the cluster that the monitor has last checked, so give it one.
 	var monitor audit.Monitor
 	frame := &model.Frame{Mode: model.ObserveMode}
 	monitor.Check(snap, frame)
@@ -140,6 +151,8 @@ func writeTreeWithBroker2Down(t testing.TB, topics, partitionsPerTopic int) stri
 	return writeTree(t, treeOf(znodes))
 }
 
+// giveTopicsDistinctIDs adds the topic IDs that ClusterZnodes leaves out. Otherwise a simulated controller
+// would start by assigning them, and that would be measured too.
 func giveTopicsDistinctIDs(znodes []server.Znode) {
 	for i, z := range znodes {
 		if model.ParsePath(z.Path).Kind == model.TopicZnode {
@@ -151,11 +164,11 @@ func giveTopicsDistinctIDs(znodes []server.Znode) {
 }
 
 // mustRunOnTree runs a command, and checks its output so that a failure isn't measured by mistake.
-func mustRunOnTree(t testing.TB, tree, line, wantStdout string) {
+func mustRunOnTree(t testing.TB, tree string, command measuredCommand) {
 	t.Helper()
-	got := runKstate(t, line+" --tree", tree)
-	if !strings.Contains(got.stdout, wantStdout) {
-		got.errorf("want %q in stdout", wantStdout)
+	got := runKstate(t, command.line+" --tree", tree)
+	if !strings.Contains(got.stdout, command.wantStdout) {
+		got.errorf("want %q in stdout", command.wantStdout)
 		t.FailNow()
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -33,7 +34,7 @@ import (
 
 // An observerCost is the child's result.
 type observerCost struct {
-	// The milestones, counted from the start of the observer. They are 0 until they are reached.
+	// The milestones, counted from the start of the observer. ProgressMillis is 0 if none was shown.
 	ProgressMillis  int64
 	LoadedMillis    int64
 	FollowingMillis int64
@@ -54,11 +55,12 @@ type observerCost struct {
 
 // observerChild observes a cluster and prints an observerCost.
 func observerChild(job childJob) error {
+	start := time.Now()
 	meter := &observerMeter{
 		job:       job,
-		start:     time.Now(),
-		loaded:    make(chan struct{}),
-		following: make(chan struct{}),
+		progress:  newMilestone(start),
+		loaded:    newMilestone(start),
+		following: newMilestone(start),
 	}
 	setGCPercent(observerGCPercent) // as kstate observe does
 	conn, err := zkwatch.Dial(context.Background(), zkwatch.Options{Servers: job.ZooKeeper, Gate: zkwatch.ReadOnly()})
@@ -74,16 +76,44 @@ func observerChild(job childJob) error {
 	return meter.observeWithDashboard(ctx, conn)
 }
 
+// A milestone records when something first happens.
+type milestone struct {
+	start   time.Time
+	once    sync.Once
+	millis  atomic.Int64  // from start until it was reached
+	reached chan struct{} // closed then
+}
+
+func newMilestone(start time.Time) *milestone {
+	return &milestone{start: start, reached: make(chan struct{})}
+}
+
+// reach records the time. Only the first call counts.
+func (m *milestone) reach() {
+	m.once.Do(func() {
+		m.millis.Store(time.Since(m.start).Milliseconds())
+		close(m.reached)
+	})
+}
+
+// await reports whether the milestone is reached within the limit.
+func (m *milestone) await(limit time.Duration) bool {
+	select {
+	case <-m.reached:
+		return true
+	case <-time.After(limit):
+		return false
+	}
+}
+
 // An observerMeter watches an observer's frames for the milestones.
 type observerMeter struct {
-	job   childJob
-	start time.Time
+	job                         childJob
+	progress, loaded, following *milestone
 
-	loaded, following chan struct{} // closed at their milestones
-	sawFailover       atomic.Bool
-
-	mu     sync.Mutex
-	result observerCost
+	frames           atomic.Int64
+	loadedPartitions atomic.Int64 // online in the first frame with the whole cluster
+	sawFailover      atomic.Bool
 }
 
 func (m *observerMeter) observeHeadless(ctx context.Context, conn *zkwatch.Conn) error {
@@ -91,9 +121,12 @@ func (m *observerMeter) observeHeadless(ctx context.Context, conn *zkwatch.Conn)
 	go observer.Run(ctx)
 	go func() {
 		for frame := range observer.Frames() {
-			m.recordFrame(&frame, isFollowing)
+			m.recordFrame(&frame)
+			if isFollowing(&frame) {
+				m.following.reach()
+			}
 			if frame.Progress != nil && frame.Progress.Done > 0 {
-				m.recordProgress()
+				m.progress.reach()
 			}
 		}
 	}()
@@ -106,12 +139,15 @@ func (m *observerMeter) observeWithDashboard(ctx context.Context, conn *zkwatch.
 		toDraw := make(chan model.Frame, 1)
 		go func() {
 			for frame := range screen.Frames {
-				m.recordFrame(&frame, isFollowingWithRemedies)
+				m.recordFrame(&frame)
+				if isFollowingWithRemedies(&frame) {
+					m.following.reach()
+				}
 				replacePendingFrame(toDraw, frame)
 			}
 		}()
 
-		terminal := &progressTerminal{onProgress: m.recordProgress}
+		terminal := &progressTerminal{onProgress: m.progress.reach}
 		go drawDashboard(ctx, app.Screen{Frames: toDraw, Do: screen.Do}, terminal, m.job.Screen)
 		return m.measureAndPrint()
 	})
@@ -133,38 +169,26 @@ func replacePendingFrame(toDraw chan model.Frame, frame model.Frame) {
 	toDraw <- frame
 }
 
-func (m *observerMeter) recordProgress() {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.result.ProgressMillis == 0 {
-		m.result.ProgressMillis = time.Since(m.start).Milliseconds()
+// recordFrame records what a frame shows with and without a dashboard alike.
+func (m *observerMeter) recordFrame(frame *model.Frame) {
+	m.frames.Add(1)
+	if stillLoading := frame.Progress != nil; !stillLoading {
+		if online := frame.View.PartitionCounts[model.OnlinePartition]; online > 0 {
+			m.loadedPartitions.CompareAndSwap(0, int64(online)) // keeps the first count
+			m.loaded.reach()
+		}
+	}
+	if showsFailoverOfLargeCluster(frame) {
+		m.sawFailover.Store(true)
 	}
 }
 
-// recordFrame counts a frame and records its milestones. reachedFollowing tests for the last one.
-func (m *observerMeter) recordFrame(frame *model.Frame, reachedFollowing func(*model.Frame) bool) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.result.Frames++
-	elapsed := max(1, time.Since(m.start).Milliseconds()) // 0 means not reached
-
-	if m.result.LoadedMillis == 0 && frame.Progress == nil {
-		if online := frame.View.PartitionCounts[model.OnlinePartition]; online > 0 {
-			m.result.LoadedMillis = elapsed
-			m.result.Partitions = online
-			close(m.loaded)
-		}
-	}
-	if m.result.FollowingMillis == 0 && reachedFollowing(frame) {
-		m.result.FollowingMillis = elapsed
-		close(m.following)
-	}
-
-	for _, notice := range frame.Notices {
-		if strings.Contains(notice.Text, "steps of the new controller") {
-			m.sawFailover.Store(true)
-		}
-	}
+// showsFailoverOfLargeCluster looks for the notice that kstate gives when it follows such a failover:
+// "the cluster is large, so the steps of the new controller leave out the replicas that stay online".
+func showsFailoverOfLargeCluster(frame *model.Frame) bool {
+	return slices.ContainsFunc(frame.Notices, func(notice model.Notice) bool {
+		return strings.Contains(notice.Text, "steps of the new controller")
+	})
 }
 
 // measureAndPrint waits for the milestones, takes the remaining measurements and prints the result.
@@ -190,20 +214,19 @@ func (m *observerMeter) measureAndPrint() error {
 }
 
 func (m *observerMeter) awaitMilestones() (observerCost, error) {
-	select {
-	case <-m.loaded:
-	case <-time.After(5 * time.Minute):
+	if !m.loaded.await(5 * time.Minute) {
 		return observerCost{}, errors.New("the cluster is not loaded after 5 minutes")
 	}
-	select {
-	case <-m.following:
-	case <-time.After(5 * time.Minute):
+	if !m.following.await(5 * time.Minute) {
 		return observerCost{}, errors.New("the controller is not followed after 5 minutes")
 	}
-
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.result, nil
+	return observerCost{
+		ProgressMillis:  m.progress.millis.Load(),
+		LoadedMillis:    m.loaded.millis.Load(),
+		FollowingMillis: m.following.millis.Load(),
+		Partitions:      int(m.loadedPartitions.Load()),
+		Frames:          int(m.frames.Load()),
+	}, nil
 }
 
 // measureResources adds the figures for CPU and memory to result.
@@ -257,18 +280,25 @@ func measureFailover(addr string) (result commandCost, err error) {
 		return result, err
 	}
 
-	// The work is done once the process uses at most a tenth of a core for a whole interval.
-	const interval = 2 * time.Second
-	for busy := true; busy; {
-		cpuAtLastCheck := cpuTime()
-		result.Millis = time.Since(start).Milliseconds()
-		time.Sleep(interval)
-		busy = cpuTime()-cpuAtLastCheck > interval/10
-	}
-
+	idleSince := waitUntilProcessIsIdle()
+	result.Millis = idleSince.Sub(start).Milliseconds()
 	result.CPUMillis = (cpuTime() - cpuBefore).Milliseconds()
 	result.PeakMB, err = cost.Peak(os.Getpid())
 	return result, err
+}
+
+// waitUntilProcessIsIdle waits for an interval in which this process uses at most a tenth of a core.
+// It returns the start of that interval, since the work was over by then.
+func waitUntilProcessIsIdle() (idleSince time.Time) {
+	const interval = 2 * time.Second
+	for {
+		cpuBefore := cpuTime()
+		intervalStart := time.Now()
+		time.Sleep(interval)
+		if cpuTime()-cpuBefore <= interval/10 {
+			return intervalStart
+		}
+	}
 }
 
 // A progressTerminal calls onProgress whenever the dashboard draws its loading progress.

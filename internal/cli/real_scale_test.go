@@ -19,9 +19,10 @@ import (
 
 // BenchmarkRealObservingALargeCluster measures what it costs to load and follow a large cluster.
 func BenchmarkRealObservingALargeCluster(b *testing.B) {
-	addr := startRealZooKeeper(b, largeCluster(), clitest.ControllerData())
+	served := largeCluster()
+	addr := startRealZooKeeper(b, served, clitest.ControllerData())
 	for b.Loop() {
-		compareObserverWithBareRead(b, addr)
+		compareObserverWithBareRead(b, addr, served)
 	}
 }
 

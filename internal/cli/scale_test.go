@@ -3,10 +3,12 @@
 package cli
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
 	"kstate/internal/testkit/cost"
+	"kstate/internal/zk/server"
 )
 
 // These tests and benchmarks measure kstate on large clusters (see large_cluster_test.go). The
@@ -16,41 +18,57 @@ func TestAuditAllocationsGrowLinearly(t *testing.T) {
 	const (
 		partitionsPerTopic = 100
 		deadBroker         = 2 // gives the audit something to find
+
+		smallSize, largeSize = 500, 5000 // partitions
+		maxGrowth            = 12        // ten times the partitions, and some slack
+		maxPerPartition      = 100
 	)
+	audit := measuredCommand{line: "audit", wantStdout: "partition"}
 	allocationsFor := func(partitions int) int {
 		znodes := clusterOfSize(partitions/partitionsPerTopic, partitionsPerTopic)
 		tree := writeTree(t, treeOf(withoutBroker(znodes, deadBroker)))
-		objects, _ := cost.Allocations(func() { mustRunOnTree(t, tree, "audit", "partition") })
+		objects, _ := cost.Allocations(func() { mustRunOnTree(t, tree, audit) })
 		return objects
 	}
 
-	small := allocationsFor(500)
-	large := allocationsFor(5000)
+	small := allocationsFor(smallSize)
+	large := allocationsFor(largeSize)
 
-	t.Logf("%d allocations for 500 partitions, %d for 5,000", small, large)
-	if large > 12*small {
-		t.Errorf("got %d allocations for ten times the partitions, want at most 12 times %d", large, small)
+	t.Logf("%d allocations for %d partitions, %d for %d", small, smallSize, large, largeSize)
+	if large > maxGrowth*small {
+		t.Errorf("got %d allocations for ten times the partitions, want at most %d times %d", large, maxGrowth, small)
 	}
-	if large > 100*5000 {
-		t.Errorf("got %d allocations for 5,000 partitions, want at most 100 each", large)
+	if large > maxPerPartition*largeSize {
+		t.Errorf("got %d allocations for %d partitions, want at most %d each", large, largeSize, maxPerPartition)
 	}
 }
 
-// BenchmarkObservingALargeCluster measures kstate observe. Each case is named TOPICSxPARTITIONS.
+// BenchmarkObservingALargeCluster measures kstate observe. Each case is named after its cluster's size,
+// TOPICSxPARTITIONS.
 func BenchmarkObservingALargeCluster(b *testing.B) {
-	b.Run("1000x100", func(b *testing.B) {
-		stop, addr := serveLarge(b, scaleTopics, scalePartitions)
-		defer stop()
-		for b.Loop() {
-			compareObserverWithBareRead(b, addr)
-		}
-	})
-	b.Run("50000x2", func(b *testing.B) {
-		benchmarkDashboardMemory(b, 50_000, 2, childJob{Kind: observeJob, Screen: largeScreen})
-	})
-	b.Run("10000x100", func(b *testing.B) {
-		benchmarkDashboardMemory(b, 10_000, 100, childJob{Kind: observeJob, Screen: largeScreen, Failover: true})
-	})
+	b.Run(fmt.Sprintf("%dx%d", scaleTopics, scalePartitions), benchmarkLoadingTime)
+	b.Run("50000x2", benchmarkMemoryWithManySmallTopics)
+	b.Run("10000x100", benchmarkMemoryDuringFailover)
+}
+
+func benchmarkLoadingTime(b *testing.B) {
+	stop, addr := serveLarge(b, scaleTopics, scalePartitions)
+	defer stop()
+	served := largeCluster() // the znodes of that size
+	for b.Loop() {
+		compareObserverWithBareRead(b, addr, served)
+	}
+}
+
+func benchmarkMemoryWithManySmallTopics(b *testing.B) {
+	const topics, partitionsPerTopic = 50_000, 2
+	benchmarkDashboardMemory(b, topics, partitionsPerTopic, childJob{Kind: observeJob, Screen: largeScreen})
+}
+
+func benchmarkMemoryDuringFailover(b *testing.B) {
+	const topics, partitionsPerTopic = 10_000, 100
+	job := childJob{Kind: observeJob, Screen: largeScreen, Failover: true}
+	benchmarkDashboardMemory(b, topics, partitionsPerTopic, job)
 }
 
 // benchmarkDashboardMemory runs an observer's job on a new cluster, and fails if it needs too much memory.
@@ -71,15 +89,16 @@ func benchmarkDashboardMemory(b *testing.B, topics, partitionsPerTopic int, job 
 	}
 }
 
-// compareObserverWithBareRead observes the largeCluster at addr, with and without the dashboard. It compares
-// the loading time with a "bare read", which fetches the same znodes without decoding them.
+// compareObserverWithBareRead observes the cluster at addr, with and without the dashboard. It compares
+// the loading time with a "bare read", which fetches the served znodes without decoding them.
+// The cluster must have scaleTopics topics with scalePartitions partitions each.
 //
 // The figures depend on the machine, so they are only logged. Good ones are: progress shown within 1 s,
 // the cluster loaded in the time of five bare reads, a peak of 300 MB, and 1% of a core at rest.
-func compareObserverWithBareRead(t testing.TB, addr string) {
+func compareObserverWithBareRead(t testing.TB, addr string, served []server.Znode) {
 	t.Helper()
 	var paths []string
-	for _, z := range largeCluster() {
+	for _, z := range served {
 		paths = append(paths, z.Path)
 	}
 	bareMultiRead(t, addr, paths[:1000]) // warms the server up
