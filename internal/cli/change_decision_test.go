@@ -3,10 +3,12 @@ package cli
 import (
 	"fmt"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"kstate/internal/app"
 	"kstate/internal/lab"
+	"kstate/internal/lab/broker"
 	"kstate/internal/lab/script"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
@@ -69,7 +71,7 @@ func TestRestorePromptShowsDecision(t *testing.T) {
 	t.Parallel()
 	_, changer := startProductionLab(t)
 	savedOrder := filepath.Join(t.TempDir(), "order.json")
-	changer.RunJSON(exitOK, "elect drain --broker 2 --topic "+inventoryTopic+" --save "+savedOrder)
+	mustApplyChange(changer, "elect drain --broker 2 --topic "+inventoryTopic+" --save "+savedOrder)
 
 	cancelAtPrompt(changer, "elect restore "+savedOrder).wantDecisionVisible("1 reordered partition")
 }
@@ -79,7 +81,9 @@ func TestUncleanElectionPromptShowsDecision(t *testing.T) {
 	t.Parallel()
 	const seed = 0
 	busy := clitest.StartBusyLab(t, seed) // it has an offline partition
-	bootstrapFlag := busy.Expand("VIA")   // --bootstrap-server HOST:PORT
+	const runningBroker = 4
+	endpoint := busy.Frame().View.Broker(runningBroker).Endpoints[0]
+	bootstrapFlag := fmt.Sprintf("--bootstrap-server %s:%d", endpoint.Host, endpoint.Port)
 
 	cancelAtPrompt(busy.Changer, "elect run --strategy unclean --all "+bootstrapFlag).wantDecisionVisible("unclean")
 }
@@ -93,38 +97,63 @@ func TestMigrateBackPromptShowsDecision(t *testing.T) {
 	cancelAtPrompt(changer, "migrate back").wantDecisionVisible("epoch from 12 to 13")
 }
 
+// The stuck work accumulates on one cluster, so that each plan has more to warn about than the one before.
 func TestPlansShowDecisionDuringUnfinishedWork(t *testing.T) {
 	skipUnlessThorough(t)
 	t.Parallel()
 	cluster, changer := startProductionLab(t)
 	bootstrapFlag := "--bootstrap-server " + broker1Address(cluster)
-	startStuckReassignment(cluster, changer)
 
-	// Canceling the reassignment, and then a deletion that is stuck too.
+	startStuckReassignment(cluster, changer)
 	cancelAtPrompt(changer, "reassign --cancel --topic "+inventoryTopic+" --partition 0 "+bootstrapFlag).
 		wantDecisionVisible("remove 1 replica from broker 1")
+
 	startStuckDeletion(cluster, changer)
 	cancelAtPrompt(changer, "topics delete --cancel "+checkoutTopic).wantDecisionVisible("This will keep 6 partitions")
 
-	// An election prompts only if it can elect a leader, so create such a partition.
-	changer.RunJSON(exitOK, "topics create skewed --replica-assignment 2:3")
-	changer.RunJSON(exitOK, "reassign --topic skewed --partition 0 --replicas 3,2 "+bootstrapFlag)
+	// One partition can get its preferred leader, so there is a prompt. The plan must warn of those that can't.
+	createPartitionWithoutPreferredLeader(changer, bootstrapFlag)
 	cancelAtPrompt(changer, "elect run --all").wantDecisionVisible("no new leader can be elected")
 
 	// --take-over is its own confirmation, so there is no prompt. The plan must still end in the same way.
-	control := clitest.StartControl(t,
-		"--take-over", "--zookeeper", changer.Addr, "--listener", "127.0.0.1:0", "--id", "2000")
-	const linesBeforeTakeOver = `(?s)^(.*?\n)[^\n]*is the controller, epoch`
-	plan := control.AwaitStderr(linesBeforeTakeOver)[1]
+	plan := takeOverAndReturnPlan(t, changer.Addr)
 	checkLastScreen(t, plan, wantVisible{
 		phrases: []string{"as the controller", changer.Addr, "will resume 1 deletion and 1 reassignment"},
 	})
 }
 
+// mustApplyChange runs a command without a prompt, to set up a test.
+func mustApplyChange(changer *clitest.Changer, line string) {
+	changer.T.Helper()
+	changer.RunJSON(exitOK, line)
+}
+
+// createPartitionWithoutPreferredLeader creates a partition that broker 2 leads, and makes broker 3 preferred.
+func createPartitionWithoutPreferredLeader(changer *clitest.Changer, bootstrapFlag string) {
+	mustApplyChange(changer, "topics create skewed --replica-assignment 2:3")
+	mustApplyChange(changer, "reassign --topic skewed --partition 0 --replicas 3,2 "+bootstrapFlag)
+}
+
+// takeOverAndReturnPlan makes kstate the controller, and returns the lines that it prints before announcing that.
+func takeOverAndReturnPlan(t *testing.T, addr string) string {
+	const announcement = "is the controller, epoch"
+	control := clitest.StartControl(t, "--take-over", "--zookeeper", addr, "--listener", "127.0.0.1:0", "--id", "2000")
+	control.AwaitStderr(announcement)
+
+	var plan string
+	for line := range strings.Lines(control.Errs.String()) {
+		if strings.Contains(line, announcement) {
+			break
+		}
+		plan += line
+	}
+	return plan
+}
+
 // startStuckReassignment moves partition 0 of inventoryTopic onto broker 1, which never catches up.
 func startStuckReassignment(cluster *labtest.Lab, changer *clitest.Changer) {
-	cluster.Cluster().Cluster().Broker(1).SetBehavior(clitest.Lagging)
-	changer.RunJSON(exitOK, "reassign --timeout 0 --topic "+inventoryTopic+" --partition 0 --replicas 2,3,1")
+	simulatedBroker1(cluster).SetBehavior(clitest.Lagging)
+	mustApplyChange(changer, "reassign --timeout 0 --topic "+inventoryTopic+" --partition 0 --replicas 2,3,1")
 	cluster.Await("the reassignment runs", func(f *model.Frame) bool {
 		return f.View.IsBeingReassigned(model.TP(inventoryTopic, 0))
 	})
@@ -132,14 +161,20 @@ func startStuckReassignment(cluster *labtest.Lab, changer *clitest.Changer) {
 
 // startStuckDeletion deletes checkoutTopic, which has to wait for the dead broker.
 func startStuckDeletion(cluster *labtest.Lab, changer *clitest.Changer) {
-	changer.RunJSON(exitOK, "topics delete --timeout 0 "+checkoutTopic)
+	mustApplyChange(changer, "topics delete --timeout 0 "+checkoutTopic)
 	cluster.Await("the deletion waits", func(f *model.Frame) bool {
 		return f.View.IsQueued(checkoutTopic) && labtest.Idle(f)
 	})
 }
 
+func simulatedBroker1(cluster *labtest.Lab) *broker.Broker {
+	simulated := cluster.Cluster() // ZooKeeper and the brokers
+	brokers := simulated.Cluster()
+	return brokers.Broker(1)
+}
+
 func broker1Address(cluster *labtest.Lab) string {
-	endpoint, _ := cluster.Cluster().Cluster().Broker(1).ClientAddress()
+	endpoint, _ := simulatedBroker1(cluster).ClientAddress()
 	return fmt.Sprintf("%s:%d", endpoint.Host, endpoint.Port)
 }
 

@@ -57,7 +57,7 @@ func TestPromisedFields(t *testing.T) {
 		treeFields(t),
 		whyFields(t),
 		recordingFields(t),
-		commandFields(t, "version --json"),
+		jsonFields(t, "version --json", stdoutOfKstate(t, "version --json")),
 		metricNames(t),
 		simulationFields(t),
 		journalFields(t),
@@ -68,9 +68,8 @@ func TestPromisedFields(t *testing.T) {
 	checkPromises(t, "fields.txt", facts)
 }
 
-// commandFields runs a command with further arguments. The facts name it without them.
-func commandFields(t *testing.T, command string, args ...string) []string {
-	return jsonFields(t, command, runKstate(t, command, args...).stdout)
+func stdoutOfKstate(t *testing.T, line string, args ...string) string {
+	return runKstate(t, line, args...).stdout
 }
 
 // promisedTrees names the tree files in testdata/promised.
@@ -81,7 +80,7 @@ func treeFields(t *testing.T) (facts []string) {
 		for _, arguments := range variants {
 			for _, tree := range promisedTrees {
 				args := append(strings.Fields(arguments), "--tree", promisedDir+tree+".json")
-				facts = append(facts, commandFields(t, command, args...)...)
+				facts = append(facts, jsonFields(t, command, stdoutOfKstate(t, command, args...))...)
 			}
 		}
 	}
@@ -93,7 +92,7 @@ func whyFields(t *testing.T) (facts []string) {
 	subjects := []string{"topic orders", "partition orders-0", "replica orders-0@3", "broker 3", "leadership", "controller"}
 	for _, subject := range subjects {
 		for _, tree := range promisedTrees {
-			output := runKstate(t, "why "+subject+" --json", "--tree", promisedDir+tree+".json").stdout
+			output := stdoutOfKstate(t, "why "+subject+" --json", "--tree", promisedDir+tree+".json")
 			facts = append(facts, jsonFields(t, "why --json", output)...)
 		}
 	}
@@ -103,23 +102,25 @@ func whyFields(t *testing.T) (facts []string) {
 // recordingFields covers the commands that read journals, scenarios and ZooKeeper's transaction logs.
 func recordingFields(t *testing.T) []string {
 	const (
-		release       = releasesDir + "2847ee3/"
-		zooKeeperData = "../../internal/debug/replay/testdata/kafka-3.9.2/zookeeper"
+		storedRelease  = releasesDir + "2847ee3/" // files that kstate wrote at that commit
+		labJournal     = storedRelease + "lab.journal"
+		observeJournal = storedRelease + "observe.journal"
+		scenario       = storedRelease + "scenario.kstate"
+		zooKeeperData  = "../../internal/debug/replay/testdata/kafka-3.9.2/zookeeper"
 	)
-	transactions := runKstate(t, "replay --json --zookeeper-data", zooKeeperData).stdout
 	return slices.Concat(
-		commandFields(t, "replay --json", release+"lab.journal"),
-		commandFields(t, "replay --json", release+"observe.journal"),
-		commandFields(t, "history partition --json", "kept-0", release+"lab.journal"),
-		commandFields(t, "run --json", release+"scenario.kstate"),
-		jsonFields(t, "replay --zookeeper-data --json", transactions),
+		jsonFields(t, "replay --json", stdoutOfKstate(t, "replay --json", labJournal)),
+		jsonFields(t, "replay --json", stdoutOfKstate(t, "replay --json", observeJournal)),
+		jsonFields(t, "history partition --json", stdoutOfKstate(t, "history partition --json kept-0", labJournal)),
+		jsonFields(t, "run --json", stdoutOfKstate(t, "run --json", scenario)),
+		jsonFields(t, "replay --zookeeper-data --json", stdoutOfKstate(t, "replay --json --zookeeper-data", zooKeeperData)),
 	)
 }
 
 func metricNames(t *testing.T) (facts []string) {
 	metricName := regexp.MustCompile(`(?m)^kstate_\w+`)
 	for _, tree := range []string{"healthy", "offline"} {
-		metrics := runKstate(t, "check --format prometheus --tree", promisedDir+tree+".json").stdout
+		metrics := stdoutOfKstate(t, "check --format prometheus --tree", promisedDir+tree+".json")
 		for _, name := range metricName.FindAllString(metrics, -1) {
 			facts = append(facts, "check --format prometheus: "+name)
 		}
@@ -127,7 +128,8 @@ func metricNames(t *testing.T) (facts []string) {
 	return facts
 }
 
-// simulationFields runs a simulation that fails, so that the fields of a failure appear.
+// simulationFields runs a simulation that fails, so that the fields of a failure appear. It fails
+// because 50 steps are too few for the cluster to settle.
 func simulationFields(t *testing.T) []string {
 	simulated := runKstate(t, "sim --json --seed 1 --max-steps 50 --traces", t.TempDir())
 	simulated.wantExit(exitFound).wantInStdout(`"failures"`).wantInStderr("kstate-sim-1.journal")
@@ -143,7 +145,7 @@ func migrationFields(t *testing.T) []string {
 		Finalized: true,
 		Findings:  []migrate.Finding{{Setting: "a", Lines: []string{"a=b"}}},
 	}
-	st := migrate.Status{
+	status := migrate.Status{
 		UnsyncedBrokers:  []string{"1"},
 		WaitsFor:         []string{"1"},
 		Since:            1,
@@ -152,19 +154,22 @@ func migrationFields(t *testing.T) []string {
 		Controllers:      migrate.Controllers{{Flag: new(true), Problem: "a"}},
 	}
 
-	var check, status strings.Builder
-	if err := errors.Join(report.WriteJSON(&check), st.WriteJSON(&status)); err != nil {
+	var reportJSON, statusJSON strings.Builder
+	if err := errors.Join(report.WriteJSON(&reportJSON), status.WriteJSON(&statusJSON)); err != nil {
 		t.Fatal(err)
 	}
 	return slices.Concat(
-		jsonFields(t, "migrate check --json", check.String()),
-		jsonFields(t, "migrate status --json", status.String()),
+		jsonFields(t, "migrate check --json", reportJSON.String()),
+		jsonFields(t, "migrate status --json", statusJSON.String()),
 	)
 }
 
 func contextFields(t *testing.T) []string {
 	runKstate(t, "context save promised --replace --offline --zookeeper z").wantExit(exitOK)
-	return slices.Concat(commandFields(t, "context list --json"), commandFields(t, "context show --json", "promised"))
+	return slices.Concat(
+		jsonFields(t, "context list --json", stdoutOfKstate(t, "context list --json")),
+		jsonFields(t, "context show --json", stdoutOfKstate(t, "context show --json promised")),
+	)
 }
 
 // journalFields covers a journal's header, settings and steps. Its other lines depend on timing.
@@ -176,15 +181,24 @@ func journalFields(t *testing.T) []string {
 		t.Fatal(err)
 	}
 
-	headerSettingsOrStep := regexp.MustCompile(`"(kstate_journal|engine|step)":`)
-	var stableLines string
-	for line := range strings.Lines(readGzipFile(t, path)) {
-		isReply := strings.Contains(line, `"step":"Reply"`)
-		if headerSettingsOrStep.MatchString(line) && !isReply {
-			stableLines += line
+	return jsonFields(t, "a journal", keepJSONLines(t, readGzipFile(t, path), isStableJournalLine))
+}
+
+func isStableJournalLine(line map[string]any) bool {
+	_, isHeader := line["kstate_journal"]
+	_, isSettings := line["engine"]
+	step, isStep := line["step"]
+	return isHeader || isSettings || (isStep && step != "Reply")
+}
+
+// keepJSONLines returns the lines of text whose decoded objects pass the filter.
+func keepJSONLines(t *testing.T, text string, keep func(map[string]any) bool) (kept string) {
+	for line := range strings.Lines(text) {
+		if keep(decodeJSON[map[string]any](t, line)) {
+			kept += line
 		}
 	}
-	return jsonFields(t, "a journal", stableLines)
+	return kept
 }
 
 // liveClusterFields creates a topic, and covers the output of that command, the audit log and kstate watch.
@@ -202,19 +216,18 @@ func liveClusterFields(t *testing.T) []string {
 	wait.For(t, "kstate watch to show the topic", func() bool { return strings.Contains(watched(), "OnlineReplica") })
 	watcher.Stop()
 
-	// Keep only the events that don't depend on timing.
-	var events string
-	for line := range strings.Lines(watched()) {
-		isTopicZnode := strings.Contains(line, `"type":"znode"`) && strings.Contains(line, "/brokers/topics/new")
-		if isTopicZnode || strings.Contains(line, `"type":"transition"`) {
-			events += line
-		}
-	}
 	return slices.Concat(
 		jsonFields(t, "topics create --json", change.stdout),
 		jsonFields(t, "the audit log", mustReadFile(t, log)),
-		jsonFields(t, "watch", events),
+		jsonFields(t, "watch", keepJSONLines(t, watched(), isStableWatchEvent)),
 	)
+}
+
+// isStableWatchEvent selects the events whose fields don't depend on timing.
+func isStableWatchEvent(event map[string]any) bool {
+	path, _ := event["path"].(string)
+	isZnodeOfNewTopic := event["type"] == "znode" && strings.HasPrefix(path, "/brokers/topics/new")
+	return isZnodeOfNewTopic || event["type"] == "transition"
 }
 
 // keyedByData lists the objects whose keys are data, not fields.
@@ -226,12 +239,12 @@ var keyedByData = []string{
 	".of.Broker.Features",
 }
 
-// jsonFields returns a fact for each path in JSON or JSON lines.
-func jsonFields(t *testing.T, name, text string) (facts []string) {
+// jsonFields returns a fact for each path in JSON or JSON lines. Each fact starts with label.
+func jsonFields(t *testing.T, label, text string) (facts []string) {
 	t.Helper()
 	for _, value := range clitest.JSONValues[any](t, text) {
 		for _, field := range typedPaths("", value) {
-			facts = append(facts, name+": "+field)
+			facts = append(facts, label+": "+field)
 		}
 	}
 	return facts

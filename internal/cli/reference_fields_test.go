@@ -12,11 +12,19 @@ import (
 // This file generates the sections on JSON fields in docs/json.md, from two files:
 //
 //	testdata/promised/fields.txt  their types, as in "state --json: .brokers[].leads number"
-//	testdata/field_meanings.txt   their meanings, in the forms listed at addMeanings
+//	testdata/field_meanings.txt   their meanings, in the forms listed at meaningLine
 
 func writeFieldSections(t *testing.T, page *strings.Builder) {
 	sections := parsePromisedFields(t)
-	generalMeanings := addMeanings(t, sections)
+	generalMeanings := map[string]string{} // by field name
+	for _, meaning := range parseMeaningLines(t) {
+		if meaning.title == "*" {
+			generalMeanings[meaning.path] = meaning.text
+		} else {
+			addMeaning(t, sections, meaning)
+		}
+	}
+
 	for _, title := range slices.Sorted(maps.Keys(sections)) {
 		writeFieldSection(page, title, sections[title], generalMeanings)
 	}
@@ -60,37 +68,36 @@ func sectionTitle(output string) string {
 	return strings.TrimSuffix(output, " --json")
 }
 
-// variableKey matches the keys that depend on the test clusters: their partitions, topics, IDs and configs.
-var variableKey = regexp.MustCompile(`\.(orders-\d|orders|broken|\d+|min\.insync\.replicas)\b`)
+// pathRewrites are applied in order to "SECTION: PATH TYPE", to give each field its place on the page.
+var pathRewrites = []struct {
+	pattern     *regexp.Regexp
+	replacement string
+}{
+	// Some keys are the test clusters' partitions, topics, IDs, configs and flags:
+	// ".partitions.orders-0.leader" becomes ".partitions.NAME.leader".
+	{regexp.MustCompile(`\.(orders-\d|orders|broken|\d+|min\.insync\.replicas)\b`), ".NAME"},
+	{regexp.MustCompile(`\.flags\.zookeeper`), ".flags.NAME"},
 
-// withoutVariableKeys turns ".partitions.orders-0.leader" into ".partitions.NAME.leader".
-func withoutVariableKeys(path string) string {
-	path = variableKey.ReplaceAllString(path, ".NAME")
-	return strings.ReplaceAll(path, ".flags.zookeeper", ".flags.NAME")
+	// Remedies and findings appear in several outputs, so they have sections of their own:
+	// "audit: .problems[].fix[].kind" becomes "Remedy: .kind".
+	{regexp.MustCompile(`^.*?\.(fix|advice)\[\]\.`), "Remedy: ."},
+	{regexp.MustCompile(`^.*?\.problems\[\]\.`), "Finding: ."},
+
+	// A remedy's "else" is another remedy, so its fields aren't listed again.
+	{regexp.MustCompile(`^Remedy: \.else\..*`), "Remedy: .else object"},
+
+	// A step has the same fields as the whole failover.
+	{regexp.MustCompile(`^failover: \.steps\[\]\.`), "failover: ."},
 }
 
-// sharedObjects have their own sections, so that each is described once. For example,
-// ".problems[].fix[].kind" is the field "kind" of a Remedy. A finding contains remedies, so it comes last.
-var sharedObjects = []struct{ array, title string }{
-	{".fix[].", "Remedy"},
-	{".advice[].", "Remedy"},
-	{".problems[].", "Finding"},
-}
-
-// placeOnPage returns the section in which the page lists the field, and its path within that section.
-func (f promisedField) placeOnPage() (title, path string) {
-	path = withoutVariableKeys(f.path)
-	for _, object := range sharedObjects {
-		if _, pathInObject, found := strings.Cut(path, object.array); found {
-			return object.title, pathInObject
-		}
+// placeOnPage returns the section in which the page lists the field, and its path and type there.
+func (f promisedField) placeOnPage() (title, path, fieldType string) {
+	line := fmt.Sprintf("%s: %s %s", sectionTitle(f.output), f.path, f.fieldType)
+	for _, rewrite := range pathRewrites {
+		line = rewrite.pattern.ReplaceAllString(line, rewrite.replacement)
 	}
-
-	title = sectionTitle(f.output)
-	if title == "failover" {
-		path = strings.Replace(path, ".steps[].", ".", 1) // a step has the same fields as the whole failover
-	}
-	return title, strings.TrimPrefix(path, ".")
+	placed := parsePromisedField(line)
+	return placed.output, strings.TrimPrefix(placed.path, "."), placed.fieldType
 }
 
 // parsePromisedFields returns the sections by title, with the types from fields.txt.
@@ -101,15 +108,7 @@ func parsePromisedFields(t *testing.T) map[string]*fieldSection {
 		if !field.isListed() {
 			continue
 		}
-		title, path := field.placeOnPage()
-		fieldType := field.fieldType
-
-		// A remedy's "else" is another remedy, so its fields aren't listed again.
-		if title == "Remedy" && strings.HasPrefix(path, "else.") {
-			path = "else"
-			fieldType = "object"
-		}
-
+		title, path, fieldType := field.placeOnPage()
 		if sections[title] == nil {
 			sections[title] = &fieldSection{types: map[string]string{}, meanings: map[string]string{}}
 		}
@@ -125,42 +124,50 @@ func parsePromisedFields(t *testing.T) map[string]*fieldSection {
 	return sections
 }
 
-// addMeanings adds the contents of field_meanings.txt to sections, and returns the general meanings
-// by field name. A line of that file has one of these forms:
+// A meaningLine is a line of field_meanings.txt, in one of these forms:
 //
-//	*: NAME = text             the general meaning of fields with that name
-//	SECTION = text             the introduction of a section
-//	SECTION: PATH = text       the meaning of a field in fields.txt
-//	SECTION: PATH TYPE = text  an optional field that fields.txt lacks
-func addMeanings(t *testing.T, sections map[string]*fieldSection) (general map[string]string) {
-	general = map[string]string{}
+//	*: NAME = text           the general meaning of fields with that name
+//	TITLE = text             the introduction of a section
+//	TITLE: PATH = text       the meaning of a field in fields.txt
+//	TITLE: PATH TYPE = text  an optional field that fields.txt lacks
+//
+// The parts that a form lacks are empty.
+type meaningLine struct{ title, path, fieldType, text string }
+
+func parseMeaningLines(t *testing.T) (meanings []meaningLine) {
 	for line := range strings.Lines(mustReadFile(t, "testdata/field_meanings.txt")) {
 		line = strings.TrimSpace(line)
 		if line == "" || strings.HasPrefix(line, "#") {
 			continue
 		}
 		key, text, _ := strings.Cut(line, " = ")
-		title, field, _ := strings.Cut(key, ": ")
-		path, fieldType, hasType := strings.Cut(field, " ")
-
-		section := sections[title]
-		switch {
-		case title == "*":
-			general[path] = text
-		case section == nil:
-			t.Errorf("field_meanings.txt explains %s, but fields.txt has no such output", key)
-		case path == "":
-			section.intro = text
-		case hasType:
-			section.types[path] = fieldType
-			section.meanings[path] = text
-		case section.types[path] == "":
-			t.Errorf("field_meanings.txt explains %s, but fields.txt has no such field", key)
-		default:
-			section.meanings[path] = text
-		}
+		field := parsePromisedField(key) // the key has the syntax of fields.txt
+		meanings = append(meanings, meaningLine{
+			title: field.output, path: field.path, fieldType: field.fieldType, text: text,
+		})
 	}
-	return general
+	return meanings
+}
+
+// addMeaning adds a line of field_meanings.txt to its section.
+func addMeaning(t *testing.T, sections map[string]*fieldSection, meaning meaningLine) {
+	section := sections[meaning.title]
+	isIntro := meaning.path == ""
+	isOptionalField := meaning.fieldType != ""
+
+	switch {
+	case section == nil:
+		t.Errorf("field_meanings.txt explains %s, but fields.txt has no such output", meaning.title)
+	case isIntro:
+		section.intro = meaning.text
+	case isOptionalField:
+		section.types[meaning.path] = meaning.fieldType
+		section.meanings[meaning.path] = meaning.text
+	case section.types[meaning.path] == "":
+		t.Errorf("field_meanings.txt explains %s: %s, but fields.txt has no such field", meaning.title, meaning.path)
+	default:
+		section.meanings[meaning.path] = meaning.text
+	}
 }
 
 // writeFieldSection writes a section's table. A field without a meaning of its own gets the general

@@ -155,10 +155,14 @@ func TestStoredBundles(t *testing.T) {
 		replay := runKstate(t, "replay --json", path).wantExit(exitOK)
 		checkReplayedInOrder(t, clitest.JSONValues[storedEvent](t, replay.stdout), readBundleEvents(t, path))
 
-		loaded := clitest.LoadHistory(t, path)
-		end, _ := loaded.Frame.History.Moment(loaded.Last)
-		checkPartitionZnodes(t, end.Znodes, filepath.Dir(path))
+		checkPartitionZnodes(t, znodesAtEndOfBundle(t, path), filepath.Dir(path))
 	})
+}
+
+func znodesAtEndOfBundle(t *testing.T, path string) model.Znodes {
+	loaded := clitest.LoadHistory(t, path)
+	finalState, _ := loaded.Frame.History.Moment(loaded.Last) // Last is the last record with a known state
+	return finalState.Znodes
 }
 
 // checkPartitionZnodes compares assignments and states with the tree file in a release's directory.
@@ -202,24 +206,23 @@ func readBundleEvents(t *testing.T, path string) []storedEvent {
 func checkReplayedInOrder(t *testing.T, replayed, stored []storedEvent) {
 	t.Helper()
 	for _, want := range stored {
-		// In "move partition ... with assigned replicas 1,2", the end may differ between releases.
-		phrase, _, _ := strings.Cut(want.What, " with assigned")
-		i := slices.IndexFunc(replayed, func(got storedEvent) bool {
-			return got.At == want.At && strings.Contains(got.What, phrase)
-		})
-
-		mustBeReplayed := want.What != "" // a line without text is optional
-		if i < 0 && mustBeReplayed {
+		i := slices.IndexFunc(replayed, want.isReplayedAs)
+		if i < 0 {
 			t.Fatalf("the replay lacks %+v", want)
 		}
-		if i >= 0 {
-			replayed = replayed[i:]
-		}
+		replayed = replayed[i:] // keeps the match, since the next stored event may be the same
 	}
 }
 
-// loadBreakpoints returns the breakpoints in the text of a file. Their PersistTo method is what loads a file.
-// It would also save changes there, so it gets a copy.
+// isReplayedAs reports whether got has e's time and contains its text. It ignores an ending such as
+// " with assigned replicas 1,2", which differs between releases.
+func (e storedEvent) isReplayedAs(got storedEvent) bool {
+	text, _, _ := strings.Cut(e.What, " with assigned")
+	return got.At == e.At && strings.Contains(got.What, text)
+}
+
+// loadBreakpoints loads a copy of a breakpoints file, given its text. It has to be a copy, because
+// PersistTo not only reads the file, but also saves later changes to it.
 func loadBreakpoints(t *testing.T, text string) *debugger.Breakpoints {
 	var breakpoints debugger.Breakpoints
 	if err := breakpoints.PersistTo(writeTempFile(t, "breakpoints.json", text)); err != nil {
@@ -231,15 +234,17 @@ func loadBreakpoints(t *testing.T, text string) *debugger.Breakpoints {
 func TestStoredBreakpoints(t *testing.T) {
 	forEachStoredFile(t, "breakpoints.json", storedBreakpointFiles, func(t *testing.T, path string) {
 		saved := mustReadFile(t, path)
-		wantCount := strings.Count(saved, `"when"`) // each breakpoint has this field
+		want := decodeJSON[[]struct{ When string }](t, saved)
 
 		loaded := loadBreakpoints(t, saved).List()
 
-		if len(loaded) != wantCount || len(loaded) == 0 {
-			t.Fatalf("got %d breakpoints, want %d and at least one", len(loaded), wantCount)
+		if len(loaded) != len(want) || len(loaded) == 0 {
+			t.Fatalf("got %d breakpoints, want %d and at least one", len(loaded), len(want))
 		}
-		for _, breakpoint := range loaded {
-			checkContains(t, path, saved, `"`+breakpoint.When+`"`)
+		for i, breakpoint := range loaded {
+			if breakpoint.When != want[i].When {
+				t.Errorf("breakpoint %d: got the condition %q, want %q", i, breakpoint.When, want[i].When)
+			}
 			if !breakpoint.Stops() {
 				t.Errorf("breakpoint %+v does not stop", breakpoint)
 			}
@@ -251,18 +256,28 @@ func TestStoredBreakpoints(t *testing.T) {
 // /controller was edited to name broker 2, but all brokers still name 1000.
 func TestStoredOtherController(t *testing.T) {
 	const path = "testdata/format7/tree.json"
-	runKstate(t, "audit --tree", path).wantExit(exitFound).wantInStdout("somebody has edited /controller")
 
-	cluster := state.ClusterOf(labtest.LoadSnapshot(t, path))
-	for id := int32(1); id <= 3; id++ {
-		if named, other := cluster.OtherController(id); !other || named != 1000 {
-			t.Errorf("broker %d names broker %d as the controller, want 1000", id, named)
+	t.Run("audit reports the edit", func(t *testing.T) {
+		runKstate(t, "audit --tree", path).wantExit(exitFound).wantInStdout("somebody has edited /controller")
+	})
+
+	t.Run("each broker's controller is loaded", func(t *testing.T) {
+		cluster := state.ClusterOf(labtest.LoadSnapshot(t, path))
+		for id := int32(1); id <= 3; id++ {
+			controller, disagrees := cluster.OtherController(id)
+			if !disagrees {
+				t.Errorf("broker %d agrees with ZooKeeper, want it to name controller 1000", id)
+			} else if controller != 1000 {
+				t.Errorf("broker %d names controller %d, want 1000", id, controller)
+			}
 		}
-	}
+	})
 
-	want := decodeJSON[map[string]any](t, mustReadFile(t, path))
-	got := decodeJSON[map[string]any](t, runKstate(t, "export --out - --tree", path).stdout)
-	if !hasAllFields(got, want) {
-		t.Errorf("got %v\nwant %v", got, want)
-	}
+	t.Run("export keeps every field", func(t *testing.T) {
+		want := decodeJSON[map[string]any](t, mustReadFile(t, path))
+		got := decodeJSON[map[string]any](t, runKstate(t, "export --out - --tree", path).stdout)
+		if !hasAllFields(got, want) {
+			t.Errorf("got %v\nwant %v", got, want)
+		}
+	})
 }
