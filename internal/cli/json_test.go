@@ -70,6 +70,7 @@ func TestEveryCommandReportsFailureAsJSON(t *testing.T) {
 	t.Parallel()
 	openAddr := clitest.Serve(t, labtest.LoadTree(t, offlinePartitionsTree))
 	deniedAddr := serveWithoutPermissions(t, offlinePartitionsTree)
+	closedAddr := clitest.ClosedAddress(t)
 	missingFile := filepath.Join(t.TempDir(), "missing")
 	truncatedFile := writeTempFile(t, "tree.json", `{"format": 1, "znodes": [`)
 
@@ -79,7 +80,7 @@ func TestEveryCommandReportsFailureAsJSON(t *testing.T) {
 		wantExit  int
 		wantCode  errorCode
 	}{
-		{"--zookeeper 127.0.0.1:1 --zookeeper-timeout 100ms", []string{"zookeeper"}, exitUnknown, "no-connection"},
+		{"--zookeeper " + closedAddr + " --zookeeper-timeout 100ms", []string{"zookeeper"}, exitUnknown, "no-connection"},
 		{"--zookeeper " + openAddr + "/elsewhere", []string{"zookeeper"}, exitError, "wrong-chroot"},
 		{"--zookeeper " + deniedAddr, []string{"zookeeper"}, exitUnknown, "permission-denied"},
 		{"--tree " + missingFile, []string{"tree"}, exitError, "file-not-found"},
@@ -138,7 +139,7 @@ func TestFailuresOfSingleCommandsAreReportedAsJSON(t *testing.T) {
 	runKstate(t, "run --json", missingFile).wantJSONFailure(exitError, "file-not-found")
 	runKstate(t, "context show missing --json").wantJSONFailure(exitError, "failed")
 	runKstate(t, "check --if-down 2 --json --tree", testTree("kraft")).wantJSONFailure(exitUnknown, "undetermined")
-	runKstate(t, "check --timeout 200ms --json --zookeeper 127.0.0.1:1").wantJSONFailure(exitUnknown, "timeout")
+	runKstate(t, "check --timeout 200ms --json --zookeeper", clitest.ClosedAddress(t)).wantJSONFailure(exitUnknown, "timeout")
 	runKstate(t, "check --format nagios --json --tree", missingFile).wantJSONFailure(int(nagiosUnknown), "file-not-found")
 }
 

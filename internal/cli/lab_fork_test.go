@@ -235,8 +235,9 @@ func TestForkRejectsInvalidFlags(t *testing.T) {
 		runKstate(t, "lab --headless "+tt.flags).wantExit(exitUsage).wantInStderr(tt.wantStderr)
 	}
 
-	runKstate(t, "lab --headless --zookeeper-timeout 200 --fork 127.0.0.1:1").
-		wantExit(exitUnknown).wantInStderr("127.0.0.1:1")
+	closedAddr := clitest.ClosedAddress(t)
+	runKstate(t, "lab --headless --zookeeper-timeout 200 --fork", closedAddr).
+		wantExit(exitUnknown).wantInStderr(closedAddr)
 }
 
 // A fork must list each znode that it couldn't read, but fail only if a controller can't work without it.

@@ -111,8 +111,9 @@ func TestExportIsReadBack(t *testing.T) {
 
 func TestUnreachableZooKeeperMakesResultUnknown(t *testing.T) {
 	t.Parallel()
-	const unreachable = " --zookeeper 127.0.0.1:1 --zookeeper-timeout 300"
+	closedAddr := clitest.ClosedAddress(t)
+	unreachable := " --zookeeper " + closedAddr + " --zookeeper-timeout 300"
 
-	runKstate(t, "state"+unreachable).wantExit(exitUnknown).wantInStderr("127.0.0.1:1").wantEmptyStdout()
-	runKstate(t, "export --out -"+unreachable).wantExit(exitUnknown).wantInStderr("127.0.0.1:1")
+	runKstate(t, "state"+unreachable).wantExit(exitUnknown).wantInStderr(closedAddr).wantEmptyStdout()
+	runKstate(t, "export --out -"+unreachable).wantExit(exitUnknown).wantInStderr(closedAddr)
 }

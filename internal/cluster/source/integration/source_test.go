@@ -12,6 +12,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/lab"
+	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -140,7 +141,8 @@ func TestControllerThatKeepsResigningIsUnstable(t *testing.T) {
 // Scripts must be able to tell a wrong chroot from a cluster whose state is unknown, so only the
 // latter is an UnknownError.
 func TestLiveSnapshotExplainsFailure(t *testing.T) {
-	noServer := source.Live{ZooKeeper: zkwatch.Options{Servers: "127.0.0.1:1", SessionTimeout: 300 * time.Millisecond}}
+	closedAddr := clitest.ClosedAddress(t)
+	noServer := source.Live{ZooKeeper: zkwatch.Options{Servers: closedAddr, SessionTimeout: 300 * time.Millisecond}}
 
 	unreadable := loadReportTree(t, "04-delete-decommissioned-broker.json")
 	for i := range unreadable.Znodes {
@@ -158,7 +160,7 @@ func TestLiveSnapshotExplainsFailure(t *testing.T) {
 		wantErr     string
 		wantUnknown bool
 	}{
-		{name: "no server", from: noServer, wantErr: "127.0.0.1:1", wantUnknown: true},
+		{name: "no server", from: noServer, wantErr: closedAddr, wantUnknown: true},
 		{name: "no permission", from: serveLive(t, unreadable), wantErr: "NOAUTH", wantUnknown: true},
 		{name: "chroot does not exist", from: missingChroot, wantErr: "there is one under /"},
 		{name: "chroot is unused", from: unusedChroot, wantErr: "is the chroot wrong?"},

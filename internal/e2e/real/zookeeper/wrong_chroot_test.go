@@ -43,7 +43,7 @@ func TestRealWrongChrootIsReported(t *testing.T) {
 			}
 
 			// An address without a server has a different exit code.
-			const noServer = "127.0.0.1:1"
+			noServer := clitest.ClosedAddress(t)
 			result := kstateAt(t, noServer, command+" --zookeeper-timeout 300")
 			result.Check(t, clitest.ExitUnknown, "", noServer)
 		})
