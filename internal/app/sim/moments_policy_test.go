@@ -6,8 +6,8 @@ import "kstate/model"
 // (see moments_test.go), as if the cluster were large.
 //
 // History.NeedsMoment omits moments only in a run of more than 32 similar steps, such as one for each
-// partition. A small cluster has no such runs, and the limit is not configurable. So the policy asks a
-// history of its own, in which it repeats every record.
+// partition, or of more than 256 znode changes. A small cluster has no such runs, and the limits are not
+// configurable. So the policy asks a history of its own, in which it repeats every record.
 type largeClusterPolicy struct{ inflated *model.History }
 
 // recordRepeats must exceed 32, so that one record makes a long run.
