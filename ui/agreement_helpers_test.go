@@ -39,6 +39,7 @@ func (s *screen) showsTopicInRed(topic string) bool {
 // its rows in the same order when it draws, searches and scrolls back.
 func checkPartitionListHasOneOrder(t *testing.T, s *screen) {
 	list := &s.partitions
+	rows, _ := list.refreshedRows(s.frame) // the second result is the frame from which the rows are drawn
 	drawn := list.visible
 
 	var searched []model.TopicPartition
@@ -46,7 +47,6 @@ func checkPartitionListHasOneOrder(t *testing.T, s *screen) {
 		searched = append(searched, tp)
 	}
 
-	rows, _ := list.refreshedRows(s.frame) // the second result is the frame from which the rows are drawn
 	var scrolledBack []model.TopicPartition
 	for tp, ok := rows.Last(); ok; tp, ok = rows.Before(tp) {
 		scrolledBack = slices.Insert(scrolledBack, 0, tp)

@@ -111,8 +111,9 @@ func inspectedFramesOfDeath(cluster *simCluster) []*model.Frame {
 	beforeDeath := newInspection(cluster.frameWithoutFindings(), cluster.Store.Znodes(), request).Now
 
 	var frames []*model.Frame
+	firstStop := cluster.stepCount + stepsPerInspection - 1 // just before the reaction's 25,000th step
 	cluster.killBroker(1)
-	for cluster.tryTakeSteps(stepsPerInspection) {
+	for stop := firstStop; cluster.tryRunToStepCount(stop); stop += stepsPerInspection {
 		f := cluster.frameWithoutFindings()
 		f.Run = model.Running
 		f.Attention = findings
@@ -124,9 +125,9 @@ func inspectedFramesOfDeath(cluster *simCluster) []*model.Frame {
 	return frames
 }
 
-// tryTakeSteps takes n steps of the controller. It returns false if the controller became idle first.
-func (s *simCluster) tryTakeSteps(n uint64) bool {
-	target := s.stepCount + n
+// tryRunToStepCount runs the controller until it has taken target steps in all. It returns false if the
+// controller became idle first.
+func (s *simCluster) tryRunToStepCount(target uint64) bool {
 	s.runUntil(func(model.Step) bool { return s.stepCount >= target })
 	return s.stepCount >= target
 }

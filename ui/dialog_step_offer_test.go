@@ -89,7 +89,7 @@ func (c *questionCrawler) tryToStep(q crawledQuestion) (isSteppable bool) {
 	}
 
 	change := commandTypeName(q.change)
-	if _, hasReason := reasonsNotToStep[change]; hasReason {
+	if reasonsNotToStep[change] != "" {
 		return false
 	}
 	if c.frame.Mode == model.AdminMode && saysHowToStepElsewhere(q.screen) {
