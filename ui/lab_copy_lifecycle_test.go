@@ -10,14 +10,7 @@ import (
 // The operator can copy the cluster on the screen into a lab, and the screen then says COPY. These tests cover
 // starting, resetting and leaving such a copy. The scenarios are in the language of docs/scenarios.md.
 
-// enterLabCopy copies the cluster on the screen, and waits until the screen shows the copy.
-func enterLabCopy(o *operator) {
-	o.t.Helper()
-	o.pressKeys(keyLabCopy)
-	o.waitForText("COPY")
-}
-
-// discardLabCopy presses the same key in the copy, and waits until the screen is back at the original.
+// discardLabCopy undoes switchToNewCopy, and waits until the screen is back at the original.
 func discardLabCopy(o *operator) {
 	o.t.Helper()
 	o.pressKeys(keyLabCopy)
@@ -31,7 +24,7 @@ func TestResetRestoresCopyWithItsProblem(t *testing.T) {
 	const offeredFix = "f get broker 2 responding to the controller again" // f is its key
 
 	// Apply the offered fix in a copy, and set a breakpoint.
-	enterLabCopy(o)
+	o.switchToNewCopy()
 	o.waitForInOrder("COPY", offeredFix)
 	o.pressKeys(keyFix, keyYes)
 	o.waitForText("0 topics")
@@ -63,7 +56,7 @@ func TestCopyOfSlowedLabStartsPaused(t *testing.T) {
 	// Copy the lab in the middle of a deletion, when its next step is to change a partition's state.
 	o.deleteTopicInLab("orders")
 	o.waitForNextRecord("RUNNING", "move partition")
-	enterLabCopy(o)
+	o.switchToNewCopy()
 
 	o.waitForInOrder("COPY", "PAUSED")
 }
@@ -78,14 +71,14 @@ start:
 `)
 
 	// A copy of the lab keeps the lab's controller.
-	enterLabCopy(inLab)
+	inLab.switchToNewCopy()
 	inLab.pressKeys(keyMessages)
 	inLab.waitForText("this is a copy with simulated brokers; press = to compare")
 
 	// An observer's copy needs a new one.
 	observeLabWithOptions(t, l, app.ObserveOptions{}, func(observer *operator) {
 		observer.waitForText("1 topic")
-		enterLabCopy(observer)
+		observer.switchToNewCopy()
 		observer.pressKeys(keyMessages)
 		observer.waitForText("this is a copy, but its new controller cannot take over")
 	})

@@ -139,7 +139,7 @@ func TestCopyOfPastMomentLeavesHistoryPlayable(t *testing.T) {
 	t.Parallel()
 	o := stepBackInBlockedDeletion(t)
 
-	enterLabCopy(o)
+	o.switchToNewCopy()
 	o.waitForNextRecord("PAUSED", "orders-0@1 "+startingReplicaDeletion)
 	finishDeletionInCopyAndCompare(o)
 

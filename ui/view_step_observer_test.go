@@ -118,10 +118,10 @@ func TestObserverStepsBackThroughDeletion(t *testing.T) {
 			"Ask brokers 1, 2 and 3 to delete 9 replicas")
 
 		// esc zooms out to the whole cluster. The queue marks its progress as inferred, with "~".
-		o.pressKeys("esc")
 		//
 		//	─ Deletion queue ─ 1 topic ──────────
 		//	   orders  ▱▱▱▱▱▱▱▱▱▱ ~ 0 of 9
+		o.pressKeys("esc")
 		const restOfLine = `[^\n]*`
 		o.waitForMatch("Deletion queue" + restOfLine + "\n +orders " + restOfLine + "~ 0 of 9")
 	})

@@ -156,7 +156,7 @@ var (
 	requestHeadingRows = regexp.MustCompile(`(?m)^─ ([^─]+) ─.*\n   (.*)`)
 
 	// currentRequestStage captures "electing leaders" in "● electing leaders ─ ○ replicas offline".
-	currentRequestStage = regexp.MustCompile(`● ([a-z ]+[a-z])`)
+	currentRequestStage = regexp.MustCompile(`.*● ([a-z ]+[a-z])`)
 )
 
 func parseRequestHeading(t *testing.T, text string) stepViewHeading {
