@@ -21,8 +21,8 @@ import (
 // sizeRatio is how many times as large the second cluster of a comparison is.
 const sizeRatio = 4
 
-// It may allocate this many times as much. Quadratic cost would be 16 times. The limits leave room for
-// slices and maps, which grow in steps.
+// The larger cluster's audit may allocate this many times as much. Quadratic cost would be 16 times. The
+// limits leave room for slices and maps, which grow in steps.
 const (
 	maxObjectsRatio = sizeRatio + 1
 	maxBytesRatio   = sizeRatio + 2
@@ -41,10 +41,14 @@ func checkLinearGrowth(t *testing.T, name string, small, large *state.Snapshot) 
 	}
 }
 
-// Each kind of remedy is measured on the smallest of the troubledClusters that needs it.
+// troubledClusters has a broken cluster for nearly every rule. Enlarging them all would be slow, so the
+// test first audits each as it is, to learn which remedies it needs. It then measures each kind of remedy
+// on the smallest cluster that needs it.
 func TestNoRemedyGrowsFasterThanItsCluster(t *testing.T) {
 	skipUnlessMeasuringGrowth(t)
-	const fewCopies = 21 // up to 20 findings of a kind are simulated one by one
+
+	// Up to 20 findings of a kind are simulated one by one. Both sizes must be above that to be comparable.
+	const fewCopies = 21
 	const manyCopies = fewCopies * sizeRatio
 
 	clusters := troubledClusters(t)
@@ -139,24 +143,30 @@ func TestBalancingLargeTopicIsSimulatedAndGrowsLinearly(t *testing.T) {
 	c.removeTopic("u")
 	c.setState("t-0", leader(1), isr(1, 2))
 
-	isTestedBalancing := func(advice model.Advice) bool { return advice.Kind == rules.BalanceLeaders && advice.Tested }
-	bytesFor := func(partitions int) int {
-		snap := multiplyPartitions(c.Snapshot, partitions)
-		var findings []model.Finding
-		var text string
-		_, bytes := cost.Allocations(func() { findings, text = runShortAudit(t, snap) })
+	const partitions = 1000
+	small := bytesToAdviseBalancing(t, c, partitions)
+	large := bytesToAdviseBalancing(t, c, partitions*sizeRatio)
 
-		if !slices.ContainsFunc(mustFind(t, findings, rules.PreferredReplicasUneven).Advice, isTestedBalancing) {
-			t.Errorf("%d partitions: got no tested advice to balance the leaders:\n%s", partitions, text)
-		}
-		return bytes
-	}
-
-	small := bytesFor(1000)
-	large := bytesFor(1000 * sizeRatio)
 	if large > maxBytesRatio*small {
 		t.Errorf("got %d bytes, want at most %d times %d", large, maxBytesRatio, small)
 	}
+}
+
+// bytesToAdviseBalancing enlarges c's topic to the given size, and returns how many bytes an audit
+// allocates. It checks that the audit has simulated the advice to balance the leaders.
+func bytesToAdviseBalancing(t *testing.T, c *cluster, partitions int) int {
+	t.Helper()
+	snap := multiplyPartitions(c.Snapshot, partitions)
+
+	var findings []model.Finding
+	var text string
+	_, bytes := cost.Allocations(func() { findings, text = runShortAudit(t, snap) })
+
+	isTestedBalancing := func(advice model.Advice) bool { return advice.Kind == rules.BalanceLeaders && advice.Tested }
+	if !slices.ContainsFunc(mustFind(t, findings, rules.PreferredReplicasUneven).Advice, isTestedBalancing) {
+		t.Errorf("%d partitions: got no tested advice to balance the leaders:\n%s", partitions, text)
+	}
+	return bytes
 }
 
 func TestLargeReassignmentGrowsLinearly(t *testing.T) {

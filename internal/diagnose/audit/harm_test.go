@@ -18,23 +18,31 @@ func TestNoAdviceDoesHarm(t *testing.T) {
 	files := mustGlob(t, "testdata/harm/*.json")
 	files = append(files, rounds.Sample(mustGlob(t, reportsDir+"*.json"), sampleStride)...)
 
-	var ran, checked int
+	var filesRun, failoversChecked int
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
-			ran++
+			filesRun++
 			a := mustAudit(t, loadFile(t, file))
-			for _, advice := range slices.Concat(failoversAdvisedByWhy(t, a), failoversAdvisedByAudit(a)) {
+
+			failovers := slices.Concat(failoversAdvisedByWhy(t, a), failoversAdvisedByAudit(a))
+			for _, advice := range failovers {
 				checkFailover(t, a, advice)
-				checked++
 			}
+			failoversChecked += len(failovers)
 		})
 	}
 
-	if ran < len(files) {
-		return // -run has selected only some files
+	// The count means nothing if -run has selected only some files.
+	if filesRun == len(files) {
+		wantEnoughFailovers(t, failoversChecked)
 	}
+}
+
+// wantEnoughFailovers keeps the test from passing only because the snapshots lead to no such advice.
+func wantEnoughFailovers(t *testing.T, checked int) {
+	t.Helper()
 	wantAtLeast := 1
-	if rounds.Thorough() {
+	if rounds.Thorough() { // all files are used, not just a sample
 		wantAtLeast = 50
 	}
 	if checked < wantAtLeast {
@@ -50,11 +58,9 @@ func failoversAdvisedByWhy(t *testing.T, a *Audit) []model.Advice {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, cause := range explanation.Causes {
-			for _, advice := range cause.Resumes {
-				if advice.Tried && replacesController(advice.Steps, a.Cluster.Controller().ID) {
-					failovers = append(failovers, advice)
-				}
+		for _, advice := range adviceIn(explanation) {
+			if advice.Tried && replacesController(advice.Steps, a.Cluster.Controller().ID) {
+				failovers = append(failovers, advice)
 			}
 		}
 	}
@@ -67,7 +73,8 @@ func replacesController(steps []model.Change, controller int32) bool {
 	return slices.ContainsFunc(steps, func(step model.Change) bool {
 		stopsController := step.Do == "broker_down" && step.Broker == controller
 		startsFirstController := step.Do == "broker_up" && controller < 0
-		return step.Path == model.ControllerPath || stopsController || startsFirstController
+		editsControllerZnode := step.Path == model.ControllerPath
+		return editsControllerZnode || stopsController || startsFirstController
 	})
 }
 
@@ -95,6 +102,7 @@ func checkFailover(t *testing.T, a *Audit, advice model.Advice) {
 	}
 	defer successor.Close()
 
+	// advice.Loses lists the partitions that it warns of. If that list was cut short, More counts the rest.
 	listIsComplete := advice.More == 0
 	for _, partition := range whatif.Names(successor.Lost()) {
 		if listIsComplete && !slices.Contains(advice.Loses, partition) {

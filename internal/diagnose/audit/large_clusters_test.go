@@ -69,22 +69,7 @@ func outageCluster(topics int, hasFailed func(id int32) bool) *cluster {
 	turnToFail := random.Perm(outageBrokers) // by broker ID; a broker with a higher number failed later
 	failedEarlier := func(a, b int32) int { return cmp.Compare(turnToFail[a], turnToFail[b]) }
 
-	c := &cluster{state.NewSnapshot("")}
-	for _, path := range model.PersistentPaths() {
-		c.put(path, "")
-	}
-	c.put(model.ControllerEpochPath, "1")
-	var survivors []int32
-	for id := range int32(outageBrokers) {
-		if !hasFailed(id) {
-			c.addBrokerCountedFromZero(id)
-			survivors = append(survivors, id)
-		}
-	}
-	if len(survivors) > 0 {
-		c.setController(slices.Max(survivors))
-	}
-
+	c := clusterOfSurvivors(hasFailed)
 	for i := range topics {
 		topic := numberedTopic(i)
 		var lists [][]int32
@@ -93,9 +78,11 @@ func outageCluster(topics int, hasFailed func(id int32) bool) *cluster {
 			lists = append(lists, ids)
 
 			partition := fmt.Sprint(topic, "-", n)
-			if live := slices.DeleteFunc(slices.Clone(ids), hasFailed); len(live) > 0 {
+			live := slices.DeleteFunc(slices.Clone(ids), hasFailed)
+			if len(live) > 0 {
 				c.setState(partition, leader(live[0]), isr(live...))
 			} else {
+				// An offline partition keeps its last leader in the ISR.
 				lastToFail := slices.MaxFunc(ids, failedEarlier)
 				c.setState(partition, noLeader, isr(lastToFail))
 			}
@@ -110,6 +97,30 @@ func outageCluster(topics int, hasFailed func(id int32) bool) *cluster {
 	return c
 }
 
+// clusterOfSurvivors returns an outageCluster without topics. The live broker with the highest ID, if
+// there is one, is the controller.
+func clusterOfSurvivors(hasFailed func(id int32) bool) *cluster {
+	c := &cluster{state.NewSnapshot("")}
+	for _, path := range model.PersistentPaths() {
+		c.put(path, "")
+	}
+	c.put(model.ControllerEpochPath, "1")
+
+	var survivors []int32
+	for id := range int32(outageBrokers) {
+		if !hasFailed(id) {
+			c.addBrokerCountedFromZero(id)
+			survivors = append(survivors, id)
+		}
+	}
+	if len(survivors) > 0 {
+		c.setController(slices.Max(survivors))
+	}
+	return c
+}
+
+// randomBrokerInEachRack returns a replica list with the racks in random order. Rack 0 has brokers 0, 3,
+// 6 and so on.
 func randomBrokerInEachRack(random *rand.Rand) []int32 {
 	var ids []int32
 	for _, rack := range random.Perm(outageRacks) {
@@ -126,7 +137,14 @@ const shortLimit = 12
 // a dead broker once instead of once for each replica.
 func runShortAudit(t testing.TB, snap *state.Snapshot) (findings []model.Finding, text string) {
 	a := mustAudit(t, snap)
-	findings = a.checker.FindingsExcept(nil, rules.ByBroker, nil) // skips no topics, and reports no progress
+	result := checkInDetail(a, rules.ByBroker)
+	return result.Findings, resultText(t, result, shortLimit)
+}
+
+// checkInDetail is like checkAndAddRemedies, but reports a dead broker either once (rules.ByBroker) or
+// for each of its replicas (rules.ByReplica).
+func checkInDetail(a *Audit, detail rules.Detail) *Result {
+	findings := a.checker.FindingsExcept(nil, detail, nil) // skips no topics, and reports no progress
 	a.AddRemedies(findings)
-	return findings, resultText(t, &Result{Audit: a, Findings: findings}, shortLimit)
+	return &Result{Audit: a, Findings: findings}
 }

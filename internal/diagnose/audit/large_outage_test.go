@@ -44,7 +44,7 @@ func TestLargeOutageIsOneCauseWithOneRemedy(t *testing.T) {
 		t.Run(scenario.name, func(t *testing.T) {
 			findings, text := runShortAudit(t, outageCluster(topics, scenario.hasFailed).Snapshot)
 
-			wantCount(t, text, " down", 1)
+			wantCount(t, text, " down", 1) // one sentence names all dead brokers
 			wantCount(t, text, "Fix:", 1)
 			wantShortOutput(t, text)
 
@@ -57,43 +57,67 @@ func TestLargeOutageIsOneCauseWithOneRemedy(t *testing.T) {
 
 // Each topic that allows unclean elections adds steps to the advice for lost disks.
 func TestLargeOutageStaysShortInEveryFormat(t *testing.T) {
-	const topics = 12
+	const someTopics, allTopics = 7, 12
 	withOfflinePartitions := []outageScenario{mostBrokersDown, allBrokersDown}
 
+	// Only the first scenario runs, except in a thorough run.
 	for _, scenario := range rounds.Sample(withOfflinePartitions, sampleStride) {
-		for _, uncleanTopics := range []int{7, topics} {
+		for _, uncleanTopics := range []int{someTopics, allTopics} {
 			t.Run(fmt.Sprintf("%s/%d unclean topics", scenario.name, uncleanTopics), func(t *testing.T) {
-				c := outageCluster(topics, scenario.hasFailed)
+				c := outageCluster(allTopics, scenario.hasFailed)
 				for i := range uncleanTopics {
 					c.setTopicConfig(numberedTopic(i), model.UncleanSetting, "true")
 				}
+
 				result := runAudit(t, c.Snapshot)
 
-				// The abbreviated text still warns of the loss, and the full text leaves nothing out.
-				short := resultText(t, result, shortLimit)
-				wantShortOutput(t, short)
-				wantContains(t, short, "lost")
-				full := resultText(t, result, noLimit)
-				wantContains(t, full, "lost their disks")
-				wantAbsent(t, full, "--limit 0")
-
-				// The JSON has few alternatives for each finding.
-				var asJSON strings.Builder
-				if err := report.WriteAudit(&asJSON, result.Cluster, result.Findings, nil); err != nil {
-					t.Fatal(err)
-				}
-				limit := 3 * len(result.Findings)
-				if got := strings.Count(asJSON.String(), `"else"`); got > limit {
-					t.Errorf("got %d alternatives in the JSON, want at most %d", got, limit)
-				}
-
-				// The dashboard has one line for all dead brokers.
-				isBrokerDown := func(concern model.Concern) bool { return rules.Kind(concern.Kind) == rules.BrokerDown }
-				concern := mustBeOneConcern(t, filter(rules.Concerns(result.Findings), isBrokerDown))
-				wantEqual(t, "brokers in the concern", len(concern.Others), outageBrokers-len(result.Cluster.View().Live()))
+				wantShortTextToWarnOfLoss(t, result)
+				wantFullTextToOmitNothing(t, result)
+				wantFewAlternativesInJSON(t, result)
+				wantOneConcernForAllDeadBrokers(t, result)
 			})
 		}
 	}
+}
+
+func wantShortTextToWarnOfLoss(t *testing.T, result *Result) {
+	t.Helper()
+	text := resultText(t, result, shortLimit)
+	wantShortOutput(t, text)
+	wantContains(t, text, "lost")
+}
+
+func wantFullTextToOmitNothing(t *testing.T, result *Result) {
+	t.Helper()
+	const hintAtOmission = "--limit 0"
+	text := resultText(t, result, noLimit)
+	wantContains(t, text, "lost their disks")
+	wantAbsent(t, text, hintAtOmission)
+}
+
+// wantFewAlternativesInJSON counts the "else" fields, each of which holds an alternative to a remedy.
+func wantFewAlternativesInJSON(t *testing.T, result *Result) {
+	t.Helper()
+	var asJSON strings.Builder
+	if err := report.WriteAudit(&asJSON, result.Cluster, result.Findings, nil); err != nil {
+		t.Fatal(err)
+	}
+
+	const maxPerFinding = 3
+	limit := maxPerFinding * len(result.Findings)
+	if got := strings.Count(asJSON.String(), `"else"`); got > limit {
+		t.Errorf("got %d alternatives in the JSON, want at most %d", got, limit)
+	}
+}
+
+// wantOneConcernForAllDeadBrokers checks the dashboard, where a concern is one line.
+func wantOneConcernForAllDeadBrokers(t *testing.T, result *Result) {
+	t.Helper()
+	isBrokerDown := func(concern model.Concern) bool { return rules.Kind(concern.Kind) == rules.BrokerDown }
+	concern := mustBeOneConcern(t, filter(rules.Concerns(result.Findings), isBrokerDown))
+
+	deadBrokers := outageBrokers - len(result.Cluster.View().Live())
+	wantEqual(t, "brokers in the concern", len(concern.Others), deadBrokers)
 }
 
 func TestLargeOutageGrowsLinearly(t *testing.T) {
@@ -113,14 +137,10 @@ func TestTextIsSameWithoutPerReplicaFindings(t *testing.T) {
 		if rules.First(a.Check(), rules.ReplicaOnMissingBroker) == nil {
 			continue
 		}
-		textWith := func(detail rules.Detail) string {
-			findings := a.checker.FindingsExcept(nil, detail, nil)
-			a.AddRemedies(findings)
-			return resultText(t, &Result{Audit: a, Findings: findings}, noLimit)
-		}
 
-		want := textWith(rules.ByReplica)
-		if got := textWith(rules.ByBroker); got != want {
+		want := resultText(t, checkInDetail(a, rules.ByReplica), noLimit)
+		got := resultText(t, checkInDetail(a, rules.ByBroker), noLimit)
+		if got != want {
 			t.Errorf("%s: without per-replica findings, got:\n%s\nwant:\n%s", name, got, want)
 		}
 	}

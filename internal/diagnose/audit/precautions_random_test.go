@@ -26,7 +26,9 @@ func TestRestartWarningsAgreeWithIfDown(t *testing.T) {
 		remedy := result.checker.WithPrecautions(restartPlan(t, broker)).Remedy(rules.Target{})
 
 		warnings := warningsOf(remedy)
-		wantContains(t, warnings, onlinePartitions(result, affectedPartitions(outage))...)
+		newlyAffected := onlinePartitions(result, affectedPartitions(outage))
+		wantContains(t, warnings, newlyAffected...)
+
 		hasWarning := warnings != ""
 		if want := needsWarning(result, outage, remedy); hasWarning != want {
 			t.Errorf("got a warning: %t, want %t\nremedy: %s\ncheck --if-down: %s",
@@ -69,7 +71,7 @@ func onlinePartitions(result *Result, partitions []string) []string {
 // clusterWithRandomISRs returns a cluster with up to four single-partition topics on brokers 1 to 4,
 // and one of its live brokers. Broker 4 is down, and so may be broker 3. Live replicas may lag.
 func clusterWithRandomISRs(seed uint64) (c *cluster, liveBroker int32) {
-	const brokers, maxTopics, maxMinISR = 4, 4, 3
+	const maxTopics, maxMinISR = 4, 3
 	const stream = 11 // an arbitrary second half of the random seed
 	random := rand.New(rand.NewPCG(seed, stream))
 
@@ -77,30 +79,38 @@ func clusterWithRandomISRs(seed uint64) (c *cluster, liveBroker int32) {
 	c.setRelease(model.LatestIBP, model.LatestIBP)
 	c.removeTopic("t")
 	c.removeTopic("u")
-	liveCount := 2 + random.Int32N(2)
-	if liveCount == 2 {
+
+	highestLiveID := 2 + random.Int32N(2) // 2 or 3
+	if highestLiveID == 2 {
 		c.removeBrokers(3)
 	}
 
-	for i := range 1 + random.IntN(maxTopics) {
-		assigned := randomReplicas(random, brokers, brokers)
-		live := filter(assigned, func(id int32) bool { return id <= liveCount })
-		inSync := filter(live, func(int32) bool { return !oneIn(random, 5) }) // one in five lags
-		if len(inSync) == 0 {
-			c.setTopic(numberedTopic(i), assigned, noLeader, isr(assigned[0]))
-		} else {
-			c.setTopic(numberedTopic(i), assigned, leader(inSync[0]), isr(inSync...))
-		}
+	topicCount := 1 + random.IntN(maxTopics)
+	for i := range topicCount {
+		addTopicWithRandomISR(c, random, numberedTopic(i), highestLiveID)
 	}
 	c.setStaticMinISR(1 + random.IntN(maxMinISR))
-	liveBroker = 1 + random.Int32N(liveCount)
+	liveBroker = 1 + random.Int32N(highestLiveID)
 
-	// Each of the other live brokers has a chance of one in twelve to be the one that doesn't respond.
-	const odds = 12
-	other := 1 + random.Int32N(odds)
-	isLive := other <= liveCount
-	if isLive && other != liveBroker {
-		c.response(other).Contact = state.Silent
+	// Occasionally, another live broker doesn't respond. Most IDs from 1 to 12 match no such broker.
+	silentID := 1 + random.Int32N(12)
+	if silentID <= highestLiveID && silentID != liveBroker {
+		c.response(silentID).Contact = state.Silent
 	}
 	return c, liveBroker
+}
+
+// addTopicWithRandomISR adds a partition on some of brokers 1 to 4. One in five live replicas lags, and the
+// partition is offline if none is in sync.
+func addTopicWithRandomISR(c *cluster, random *rand.Rand, topic string, highestLiveID int32) {
+	const brokers, maxReplicas = 4, 4
+	assigned := randomReplicas(random, brokers, maxReplicas)
+	live := filter(assigned, func(id int32) bool { return id <= highestLiveID })
+	inSync := filter(live, func(int32) bool { return !oneIn(random, 5) })
+
+	if len(inSync) == 0 {
+		c.setTopic(topic, assigned, noLeader, isr(assigned[0]))
+	} else {
+		c.setTopic(topic, assigned, leader(inSync[0]), isr(inSync...))
+	}
 }
