@@ -55,19 +55,30 @@ func (w *flapWatcher) commit(path string) {
 	w.dashboard = observe(&w.monitor, w.cluster.freeze(), w.elapsed)
 }
 
-// checkFlapping checks whether broker 1's replica of t-0 counts as flapping. If so, that must be the
-// first concern, and must replace the advice to elect it.
-func (w *flapWatcher) checkFlapping(t *testing.T, when string, kind rules.Kind, want bool) {
+// replicaOnBroker1 is the replica that flaps. Attention.Flapping marks it for the election dialog.
+var replicaOnBroker1 = model.Replica{TopicPartition: model.TP("t", 0), Broker: 1}
+
+// wantFlapping checks that the first concern is of the given kind, and doesn't advise electing broker 1.
+func (w *flapWatcher) wantFlapping(t *testing.T, when string, kind rules.Kind) {
 	t.Helper()
-	replica := model.Replica{TopicPartition: model.TP("t", 0), Broker: 1}
-	wantEqual(t, when+": marked as flapping for the election dialog", w.dashboard.Flapping[replica], want)
-
 	first := w.dashboard.Concerns[0]
-	wantEqual(t, when+": first concern is about flapping", rules.Kind(first.Kind) == kind, want)
+	wantEqual(t, when+": marked as flapping", w.dashboard.Flapping[replicaOnBroker1], true)
+	wantEqual(t, when+": first concern", rules.Kind(first.Kind), kind)
+	wantEqual(t, when+": election is advised", advisesElection(first), false)
+}
 
-	// The election is the only fix here that kstate can simulate.
-	isElection := func(fix model.Fix) bool { return fix.Tried }
-	wantEqual(t, when+": election is advised", slices.ContainsFunc(first.Fix, isElection), !want)
+// wantNotFlapping checks that the first concern is of another kind, and advises electing broker 1.
+func (w *flapWatcher) wantNotFlapping(t *testing.T, when string, kind rules.Kind) {
+	t.Helper()
+	first := w.dashboard.Concerns[0]
+	wantEqual(t, when+": marked as flapping", w.dashboard.Flapping[replicaOnBroker1], false)
+	wantEqual(t, when+": first concern is about flapping", rules.Kind(first.Kind) == kind, false)
+	wantEqual(t, when+": election is advised", advisesElection(first), true)
+}
+
+// advisesElection relies on the election being the only fix in these tests that kstate can simulate.
+func advisesElection(concern model.Concern) bool {
+	return slices.ContainsFunc(concern.Fix, func(fix model.Fix) bool { return fix.Tried })
 }
 
 func TestFlappingBrokerIsNotElected(t *testing.T) {
@@ -83,14 +94,17 @@ func TestFlappingBrokerIsNotElected(t *testing.T) {
 			// Broker 1 is the preferred leader of t-0 and in sync, so it would normally be elected.
 			w := newFlapWatcher(clusterWith(withState("t-0", leader(2), isr(2, 3, 1))))
 
-			for count := 1; count <= flapLimit; count++ {
+			for count := 1; count < flapLimit; count++ {
 				flap(w)
-				w.checkFlapping(t, fmt.Sprintf("after %d flaps", count), kind, count == flapLimit)
+				w.wantNotFlapping(t, fmt.Sprintf("after %d flaps", count), kind)
 			}
+
+			flap(w)
+			w.wantFlapping(t, "at the limit", kind)
 
 			w.elapsed += state.FlapWindow
 			w.writeUnrelatedZnode()
-			w.checkFlapping(t, "after a quiet period", kind, false)
+			w.wantNotFlapping(t, "after a quiet period", kind)
 		})
 	}
 }
@@ -101,24 +115,30 @@ func TestDeadBrokerKeepsFlappingOnlyIfItHasReplicas(t *testing.T) {
 		broker            int32
 		wantStillFlapping bool
 	}{
-		{"broker with replicas", 3, true},
-		{"broker without replicas", 4, false},
+		{name: "broker with replicas", broker: 3, wantStillFlapping: true},
+		{name: "broker without replicas", broker: 4, wantStillFlapping: false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			c := clusterWith(withBroker(tt.broker))
 			var m Monitor
 			var elapsed time.Duration
-
-			// The monitor sees the first registration, and then one restart per second.
-			for restarts := range flapLimit + 1 {
+			registerAndCheck := func() {
 				registration := c.Znodes.Edit(model.BrokerIDPath(tt.broker))
 				registration.Czxid++
 				registration.Mzxid = registration.Czxid
 				elapsed += time.Second
 				m.Check(c.freeze(), observerFrame(elapsed))
-				wantFindingIf(t, restarts == flapLimit, m.znodeFindings, rules.BrokerFlapping)
 			}
+
+			// The first registration that the monitor sees is no restart, so these stay below the limit.
+			for range flapLimit {
+				registerAndCheck()
+				wantNoFinding(t, m.znodeFindings, rules.BrokerFlapping)
+			}
+
+			registerAndCheck()
+			mustFind(t, m.znodeFindings, rules.BrokerFlapping)
 
 			c.removeBrokers(tt.broker)
 			m.Check(c.freeze(), observerFrame(elapsed+time.Second))

@@ -16,31 +16,50 @@ import (
 // Broker 1 is the controller in both healthyCluster and gridCluster. A Monitor keeps the snapshot that
 // it gets, so a test that edits the cluster afterwards passes c.freeze(). See monitor_helpers_test.go.
 
-func TestWorkWaitingForPausedControllerIsOnlyANote(t *testing.T) {
+func TestPausedControllerWithoutPendingWorkIsNoConcern(t *testing.T) {
+	attention := monitorOnce(gridCluster(1).Snapshot, pausedLabFrame())
+
+	wantNoConcerns(t, attention)
+}
+
+func wantNoConcerns(t *testing.T, attention *model.Attention) {
+	t.Helper()
+	if len(attention.Concerns) > 0 {
+		t.Errorf("got concerns, want none:\n%s", concernsText(attention.Concerns))
+	}
+}
+
+// clusterWithNewTopic returns a cluster in which the controller has yet to create the partition x-0.
+func clusterWithNewTopic() *cluster {
 	c := gridCluster(1)
+	c.setReplicas("x", replicas(1))
+	return c
+}
+
+// The new topic is listed as an effect of the pause, and the only fix is to continue.
+func TestWorkWaitingForPausedControllerIsOnlyANote(t *testing.T) {
 	frame := pausedLabFrame()
 
-	// A pause alone is no problem.
-	if concerns := monitorOnce(c.freeze(), frame).Concerns; len(concerns) > 0 {
-		t.Errorf("without pending work, got concerns, want none:\n%s", concernsText(concerns))
-	}
+	attention := monitorOnce(clusterWithNewTopic().Snapshot, frame)
 
-	// A new topic is an effect of the pause, and the only fix is to continue.
-	c.setReplicas("x", replicas(1))
-	attention := monitorOnce(c.freeze(), frame)
-	wantEqual(t, "Offline while paused", attention.Offline, 0)
+	wantEqual(t, "offline partitions", attention.Offline, 0)
 	note := mustBeOneConcern(t, attention.Concerns)
-	wantEqual(t, "severity while paused", note.Severity, model.SeverityInfo)
+	wantEqual(t, "severity", note.Severity, model.SeverityInfo)
 	wantEqual(t, "Since", note.Since, frame.Now)
 	wantEqual(t, "number of effects", len(note.Effects), 1)
 	wantEqual(t, "number of fixes", len(note.Fix), 1)
 	wantEqual[any](t, "action of the fix", note.Fix[0].Act[0], model.Continue{})
+}
 
-	// With an empty queue, continuing would not create the partition.
+// With an empty queue, continuing would not create the partition.
+func TestWorkThatPausedControllerHasNotQueuedIsAnError(t *testing.T) {
+	frame := pausedLabFrame()
 	frame.QueueLen = 0
-	attention = monitorOnce(c.freeze(), frame)
-	wantEqual(t, "Offline with an empty queue", attention.Offline, 1)
-	wantEqual(t, "severity with an empty queue", attention.Concerns[0].Severity, model.SeverityError)
+
+	attention := monitorOnce(clusterWithNewTopic().Snapshot, frame)
+
+	wantEqual(t, "offline partitions", attention.Offline, 1)
+	wantEqual(t, "severity", attention.Concerns[0].Severity, model.SeverityError)
 }
 
 func TestElectionWaitingForPausedControllerIsOnlyANote(t *testing.T) {
@@ -74,9 +93,7 @@ func TestMonitorReportsReplacedController(t *testing.T) {
 
 	// It is newer, so the snapshot is just behind.
 	frame.Controller.Epoch = 2
-	if concerns := monitorOnce(snap, frame).Concerns; len(concerns) > 0 {
-		t.Errorf("with a newer epoch, got concerns, want none:\n%s", concernsText(concerns))
-	}
+	wantNoConcerns(t, monitorOnce(snap, frame))
 }
 
 // sentAt is when the controller sent the request in unansweredRequestTo, in milliseconds.
@@ -181,26 +198,23 @@ func TestMonitorForgetsTopicsWhenLabIsReset(t *testing.T) {
 	const broker, offlineSince = 1, 40
 	c := gridCluster(1)
 	c.addOfflineTopic("again", broker, offlineSince) // without a state znode, the remedy would mention the ID
-	createTopicZnode := func(id model.Uuid, zxid int64) {
-		c.putTopic("again", id, `"0":[1]`)
-		c.Znodes.Edit(model.TopicPath("again")).Czxid = zxid
-	}
-	firstID := model.Uuid{3, 1}
-	secondID := model.Uuid{3, 2}
-	thirdID := model.Uuid{3, 3}
 	var m Monitor
 
-	createTopicZnode(firstID, 1)
-	initial := concernsText(runMonitor(&m, c.freeze(), &model.Frame{Now: 100}).Concerns)
+	// recreateAndObserve gives the topic an ID and a creation zxid, and returns the dashboard as text.
+	recreateAndObserve := func(id model.Uuid, zxid int64, frame *model.Frame) string {
+		c.putTopic("again", id, `"0":[1]`)
+		c.Znodes.Edit(model.TopicPath("again")).Czxid = zxid
+		return concernsText(runMonitor(&m, c.freeze(), frame).Concerns)
+	}
 
-	createTopicZnode(secondID, 2)
-	withoutReset := concernsText(runMonitor(&m, c.freeze(), &model.Frame{Now: 100}).Concerns)
+	initial := recreateAndObserve(model.Uuid{3, 1}, 1, &model.Frame{Now: 100})
+
+	withoutReset := recreateAndObserve(model.Uuid{3, 2}, 2, &model.Frame{Now: 100})
 	if withoutReset == initial {
 		t.Fatalf("without a reset, the new ID was not noticed:\n%s", withoutReset)
 	}
 
-	createTopicZnode(thirdID, 3)
-	afterReset := concernsText(runMonitor(&m, c.freeze(), &model.Frame{Now: 100, Resets: 1}).Concerns)
+	afterReset := recreateAndObserve(model.Uuid{3, 3}, 3, &model.Frame{Now: 100, Resets: 1})
 	if afterReset != initial {
 		t.Errorf("after a reset, got:\n%s\nwant:\n%s", afterReset, initial)
 	}
@@ -222,13 +236,14 @@ func TestRemedyDropsRequestThatItsSimulationLacks(t *testing.T) {
 	c.addOfflineTopic("x", deadBroker, diedAt)
 	frame := pausedLabFrame()
 
+	// One monitor sees these steps in turn.
 	steps := []struct {
 		name     string
 		inMemory bool
 	}{
-		{"the request is in a znode", false},
-		{"it is only in memory", true},
-		{"it is in a znode again", false},
+		{name: "the request is in a znode", inMemory: false},
+		{name: "it is only in memory", inMemory: true},
+		{name: "it is in a znode again", inMemory: false},
 	}
 	var m Monitor
 	for _, step := range steps {

@@ -34,7 +34,8 @@ func showPoll(m *Monitor, c *cluster, p poll) {
 	updateFindings(m, c, p.at)
 }
 
-// Records are lost if a leader's log ends below a high watermark that was seen earlier.
+// Records are lost if a leader's log ends below a high watermark that was seen earlier. The loss is an
+// error for an hour, and then only a note.
 func TestMonitorReportsFallingLogEndOffset(t *testing.T) {
 	var m Monitor
 	c := clusterWith(withBroker3Down)
@@ -61,28 +62,30 @@ func TestMonitorReportsFallingLogEndOffset(t *testing.T) {
 	wantLoss("after committed records are gone", model.SeverityError)
 
 	showPoll(&m, c, poll{at: 62 * time.Minute, highWatermark: 80, end: 80})
-	wantLoss("59 minutes later", model.SeverityError)
+	wantLoss("59 minutes after the loss", model.SeverityError)
 
 	showPoll(&m, c, poll{at: 63 * time.Minute, highWatermark: 200, end: 200})
-	wantLoss("an hour later", model.SeverityInfo)
+	wantLoss("an hour after the loss", model.SeverityInfo)
 
 	c.Znodes.Edit(model.TopicPath("t")).Czxid++ // the topic is created again
 	showPoll(&m, c, poll{at: 64 * time.Minute, highWatermark: 0, end: 0})
 	wantNoLoss("after the topic was recreated")
 }
 
-// The monitor sees two states of t-0. In the second, broker 1 is the leader and alone in the ISR.
+// The monitor sees two states of t-0. In the second, broker 1 is the leader and alone in the ISR. Whether
+// it was elected uncleanly depends on the first state, and on the states that the monitor may have missed:
+// with two writes, the old leader may have added broker 1 to the ISR before the election.
 func TestMonitorReportsObservedUncleanElection(t *testing.T) {
 	tests := []struct {
 		name        string
 		before      []stateField
-		writes      int32 // to the state znode; the monitor sees only the last
+		writes      int32 // to the state znode, including the one that the monitor sees
 		wantUnclean bool
 	}{
-		{name: "was out of sync", before: []stateField{leader(3), isr(3)}, writes: 1, wantUnclean: true},
-		{name: "had no leader to catch up with", before: []stateField{noLeader, isr(3)}, writes: 3, wantUnclean: true},
-		{name: "was in sync", before: []stateField{leader(3), isr(3, 1)}, writes: 1},
-		{name: "may have caught up in between", before: []stateField{leader(3), isr(3)}, writes: 2},
+		{name: "broker 1 was out of sync", before: []stateField{leader(3), isr(3)}, writes: 1, wantUnclean: true},
+		{name: "it had no leader to catch up with", before: []stateField{noLeader, isr(3)}, writes: 3, wantUnclean: true},
+		{name: "it was in sync", before: []stateField{leader(3), isr(3, 1)}, writes: 1, wantUnclean: false},
+		{name: "it may have caught up in between", before: []stateField{leader(3), isr(3)}, writes: 2, wantUnclean: false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -100,6 +103,7 @@ func TestMonitorReportsObservedUncleanElection(t *testing.T) {
 			concern := concernOfKind(&m, rules.UncleanElection)
 			wantEqual(t, "warns of an unclean election", concern.Severity == model.SeverityWarning, tt.wantUnclean)
 
+			// After an unclean election, broker 3 would truncate its log on starting, so the fix saves it first.
 			withRemedies := m.Try()
 			firstFix := withRemedies.Concerns[0].Fix[0]
 			actions := actionsOf(&firstFix.Remedy)

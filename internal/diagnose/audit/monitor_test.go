@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -24,33 +25,44 @@ import (
 func TestMonitorAgreesWithAudit(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, file := range rounds.Sample(mustGlob(t, reportsDir+"*.json"), sampleStride) {
-		original := loadFile(t, file)
-		originalZnodes := slices.Collect(original.All)[1:] // without the root
+		checkMonitorWhileZnodesChange(t, file, random)
+	}
+}
 
-		tree := znodes.New()
-		var m Monitor
-		var latest *model.Attention // what the dashboard shows, which changes only if Check reports a change
-		for round := range 7 {
-			// Every third round restores all znodes. The others remove one.
-			if round%3 == 0 {
-				restoreZnodes(&tree, originalZnodes)
-			} else if len(originalZnodes) > 0 {
-				removeZnode(&tree, randomElement(random, originalZnodes))
-			}
-			snap := &state.Snapshot{Znodes: tree.Fork(), Config: original.Config}
+func checkMonitorWhileZnodesChange(t *testing.T, file string, random *rand.Rand) {
+	const restoreAll, removeOne = "restore all znodes", "remove one znode"
+	edits := []string{restoreAll, removeOne, removeOne, restoreAll, removeOne, removeOne, restoreAll}
 
-			if update := m.Check(snap, &model.Frame{}); update != nil {
-				latest = m.Try()
-			}
-			result := runAudit(t, snap)
+	original := loadFile(t, file)
+	originalZnodes := slices.Collect(original.All)[1:] // without the root
+	tree := znodes.New()
 
-			if got, want := concernsText(latest.Concerns), concernsText(rules.Concerns(result.Findings)); got != want {
-				t.Fatalf("%s, round %d: got the concerns\n%swant\n%s", file, round, got, want)
-			}
-			if got, want := latest.Health, result.Cluster.Health(); got != want {
-				t.Fatalf("%s, round %d: got the health %+v, want %+v", file, round, got, want)
-			}
+	var m Monitor
+	var dashboard *model.Attention // changes only if Check reports a change
+	for i, edit := range edits {
+		if edit == restoreAll {
+			restoreZnodes(&tree, originalZnodes)
+		} else if len(originalZnodes) > 0 {
+			removeZnode(&tree, randomElement(random, originalZnodes))
 		}
+		snap := &state.Snapshot{Znodes: tree.Fork(), Config: original.Config}
+
+		if update := m.Check(snap, &model.Frame{}); update != nil {
+			dashboard = m.Try()
+		}
+
+		when := fmt.Sprintf("%s, edit %d (%s)", file, i, edit)
+		mustAgreeWithAudit(t, when, dashboard, runAudit(t, snap))
+	}
+}
+
+func mustAgreeWithAudit(t *testing.T, when string, dashboard *model.Attention, result *Result) {
+	t.Helper()
+	if got, want := concernsText(dashboard.Concerns), concernsText(rules.Concerns(result.Findings)); got != want {
+		t.Fatalf("%s: got the concerns\n%swant\n%s", when, got, want)
+	}
+	if got, want := dashboard.Health, result.Cluster.Health(); got != want {
+		t.Fatalf("%s: got the health %+v, want %+v", when, got, want)
 	}
 }
 
@@ -69,23 +81,25 @@ func removeZnode(tree *znodes.Tree, znode model.Znode) {
 // A problem that was there at the start dates from its znodes, and is marked as Earlier because it may be
 // older still. One that appears later dates from when the monitor saw it.
 func TestMonitorDatesOldAndNewConcerns(t *testing.T) {
+	const znodesWrittenAt = 5 // by gridCluster and setState
+	const firstCheckAt, secondCheckAt, deathSeenAt = 100, 150, 200
 	c := gridCluster(1)
-	c.setState("t0-0", leader(0), isr(0, 1))
+	c.setState("t0-0", leader(0), isr(0, 1)) // broker 2 is out of sync
 	var m Monitor
-	runMonitor(&m, c.freeze(), &model.Frame{Now: 100})
+	runMonitor(&m, c.freeze(), &model.Frame{Now: firstCheckAt})
 
-	if update := m.Check(c.freeze(), &model.Frame{Now: 150}); update != nil {
+	if update := m.Check(c.freeze(), &model.Frame{Now: secondCheckAt}); update != nil {
 		t.Errorf("got an update without a change:\n%s", concernsText(update.Concerns))
 	}
 
 	c.removeBrokers(7)
-	attention := runMonitor(&m, c.freeze(), &model.Frame{Now: 200})
+	attention := runMonitor(&m, c.freeze(), &model.Frame{Now: deathSeenAt})
 
 	old := attention.Find("under-replicated")
-	wantEqual(t, "old concern: Since", old.Since, 5)
+	wantEqual(t, "old concern: Since", old.Since, znodesWrittenAt)
 	wantEqual(t, "old concern: Earlier", old.Earlier, true)
 	fresh := attention.Find("broker-down 7")
-	wantEqual(t, "new concern: Since", fresh.Since, 200)
+	wantEqual(t, "new concern: Since", fresh.Since, deathSeenAt)
 	wantEqual(t, "new concern: Earlier", fresh.Earlier, false)
 }
 
@@ -100,8 +114,9 @@ func TestCauseIsAsOldAsItsEffects(t *testing.T) {
 
 	attention := monitorOnce(c.Snapshot, &model.Frame{Now: 100})
 
-	wantEqual(t, "Offline", attention.Offline, 1)
-	wantEqual(t, "OfflineDeleting", attention.OfflineDeleting, 1)
+	wantEqual(t, "Offline", attention.Offline, 1)                 // x-0
+	wantEqual(t, "OfflineDeleting", attention.OfflineDeleting, 1) // y-0
+
 	cause := attention.Find("broker-down 20")
 	wantEqual(t, "Since of the cause", cause.Since, diedAt)
 	wantEqual(t, "number of effects", len(cause.Effects), 2)

@@ -27,30 +27,38 @@ type commandRunner struct {
 
 // startAndResume starts a new run, and resumes the runs that have waited long enough.
 func (r *commandRunner) startAndResume() {
-	w := r.cluster
-	runs := append(r.waiting, &commandRun{nextReadAt: w.now})
+	newRun := &commandRun{nextReadAt: r.cluster.now}
+	runs := append(r.waiting, newRun)
 
 	r.waiting = nil
 	for _, run := range runs {
-		if w.now.Before(run.nextReadAt) {
+		if finished := run.resume(r.cluster); !finished {
 			r.waiting = append(r.waiting, run)
-			continue
 		}
-
-		snap := run.readCluster(w)
-		if run.needsAnotherRead() {
-			run.nextReadAt = w.now.Add(snap.Timing.RecheckAfter)
-			r.waiting = append(r.waiting, run)
-			continue
-		}
-		w.checkCommands(snap)
 	}
 }
 
+// A commandRun is one run of the commands, from its first read of the cluster to its last.
 type commandRun struct {
 	reads      int
 	backlog    *state.Backlog // the controller's unfinished work at the last read
 	nextReadAt time.Time
+}
+
+// resume reads the cluster if it is time to. After the last read, it checks the commands' results.
+func (run *commandRun) resume(w *watchedCluster) (finished bool) {
+	if w.now.Before(run.nextReadAt) {
+		return false
+	}
+
+	snap := run.readCluster(w)
+	if run.needsAnotherRead() {
+		run.nextReadAt = w.now.Add(snap.Timing.RecheckAfter)
+		return false
+	}
+
+	w.checkCommands(snap)
+	return true
 }
 
 // readCluster takes a snapshot, and records in it whether the controller has progressed since the last.
