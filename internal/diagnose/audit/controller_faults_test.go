@@ -36,16 +36,24 @@ func TestMissedBrokerRestartNeedsEveryCondition(t *testing.T) {
 		change    func(*cluster)
 		wantFound bool
 	}{
-		{"all conditions hold", noChange, true},
-		{"release is unknown", running(model.Release{}), true},
-		{"release is before 2.2", running(releasesUntil(model.IBP_2_1_IV2)), false},
-		{"controller has written another state since", stateWrittenAt(afterRestart), false},
-		{"controller is newer than the restart", controllerElectedAt(afterRestart), false},
-		{"controller had written nothing, so it may have been starting", controllerElectedAt(beforeRestart), false},
-		{"topic is being deleted", withDeletionOf("u"), false},
-		{"leader is not a replica", withReplicas("u", replicas(3, 1)), false},
-		{"state is from a newer controller", withState("u-0", leader(2), isr(2, 3, 1), controllerEpoch(5)), false},
-		{"broker is only a follower", withState("u-0", leader(3), isr(2, 3, 1)), false},
+		{name: "all conditions hold", change: noChange, wantFound: true},
+		{name: "release is unknown", change: running(model.Release{}), wantFound: true},
+		{name: "release is before 2.2", change: running(releasesUntil(model.IBP_2_1_IV2)), wantFound: false},
+		{name: "controller has written another state since", change: stateWrittenAt(afterRestart), wantFound: false},
+		{name: "controller is newer than the restart", change: controllerElectedAt(afterRestart), wantFound: false},
+		{
+			name:      "controller had written nothing, so it may have been starting",
+			change:    controllerElectedAt(beforeRestart),
+			wantFound: false,
+		},
+		{name: "topic is being deleted", change: withDeletionOf("u"), wantFound: false},
+		{name: "leader is not a replica", change: withReplicas("u", replicas(3, 1)), wantFound: false},
+		{
+			name:      "state is from a newer controller",
+			change:    withState("u-0", leader(2), isr(2, 3, 1), controllerEpoch(5)),
+			wantFound: false,
+		},
+		{name: "broker is only a follower", change: withState("u-0", leader(3), isr(2, 3, 1)), wantFound: false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -93,6 +101,7 @@ func TestRecentRestartOrControllerEditNeedsRecheck(t *testing.T) {
 }
 
 // Normally, /controller has version 0 and belongs to the session of the broker that it names.
+// withControllerStat(owner, version) sets both.
 func TestEditedControllerZnodeIsDetectedByOwnerAndVersion(t *testing.T) {
 	const (
 		certain  = "error    there is no working controller"
@@ -100,8 +109,8 @@ func TestEditedControllerZnodeIsDetectedByOwnerAndVersion(t *testing.T) {
 		move     = "Fix: move the controller"
 	)
 	createdAfterBroker1Registered := func(c *cluster) {
-		registered := c.Znodes.Find(model.BrokerIDPath(1)).Czxid
-		c.Znodes.Edit(model.ControllerPath).Czxid = registered + 4
+		const laterZxid = 5 // broker 1 registered at zxid 1
+		c.Znodes.Edit(model.ControllerPath).Czxid = laterZxid
 	}
 	createdByHand := allOf(withControllerStat(otherSession, neverEdited), createdAfterBroker1Registered)
 	namesUnknownBroker := func(c *cluster) { c.setController(77) }

@@ -62,16 +62,16 @@ func TestCountedDropsAFindingOnlyIfAllItsTopicsAreIgnored(t *testing.T) {
 		ignore      IgnoreList
 		wantCounted bool
 	}{
-		{"nothing is ignored", aboutT, nil, true},
-		{"its kind is ignored", aboutNoTopic, inAllTopics, false},
-		{"another kind is ignored", aboutT, deadBrokers, true},
-		{"its topic is ignored", aboutT, inT, false},
-		{"its partition's topic is ignored", aboutT0, inT, false},
-		{"another topic is ignored", aboutU0, inT, true},
-		{"it names no topic", aboutNoTopic, inT, true},
-		{"one of its two topics is ignored", aboutTAndU, inT, true},
-		{"replica of a dead broker, which is ignored", deadReplica, deadBrokers, false},
-		{"replica of a dead broker, which is not ignored", deadReplica, inT, true},
+		{name: "nothing is ignored", finding: aboutT, ignore: nil, wantCounted: true},
+		{name: "its kind is ignored", finding: aboutNoTopic, ignore: inAllTopics, wantCounted: false},
+		{name: "another kind is ignored", finding: aboutT, ignore: deadBrokers, wantCounted: true},
+		{name: "its topic is ignored", finding: aboutT, ignore: inT, wantCounted: false},
+		{name: "its partition's topic is ignored", finding: aboutT0, ignore: inT, wantCounted: false},
+		{name: "another topic is ignored", finding: aboutU0, ignore: inT, wantCounted: true},
+		{name: "it names no topic", finding: aboutNoTopic, ignore: inT, wantCounted: true},
+		{name: "one of its two topics is ignored", finding: aboutTAndU, ignore: inT, wantCounted: true},
+		{name: "replica of a dead broker, which is ignored", finding: deadReplica, ignore: deadBrokers, wantCounted: false},
+		{name: "replica of a dead broker, which is not ignored", finding: deadReplica, ignore: inT, wantCounted: true},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -146,14 +146,16 @@ func TestIfDownAcceptsIgnoredHarmButNoLoss(t *testing.T) {
 			outage, err := result.IfDown(t.Context(), 3)
 
 			wantPrefix(t, formatVerdict(outage, err), tt.want)
-			if err == nil && outage.Safe && !slices.Equal(outage.Ignored, []string{"t-0"}) {
+			isSafe := err == nil && outage.Safe
+			if isSafe && !slices.Equal(outage.Ignored, []string{"t-0"}) {
 				t.Errorf("got the ignored partitions %q, want t-0", outage.Ignored)
 			}
 		})
 	}
 }
 
-// An operator can accept downtime, but not the unclean election that would happen instead.
+// An operator can accept downtime, but not the unclean election that would happen instead. Here broker 3
+// stops while it is the last in-sync replica of k-0, and broker 2 is out of sync.
 func TestIgnoringDowntimeDoesNotHideUncleanElection(t *testing.T) {
 	tests := []struct {
 		name       string
@@ -161,9 +163,24 @@ func TestIgnoringDowntimeDoesNotHideUncleanElection(t *testing.T) {
 		wantReason string
 		wantSafe   bool
 	}{
-		{"the topic allows it", withUncleanElection("k"), "would lose records: k-0", false},
-		{"the topic forbids it", withTopicConfig("k", model.UncleanSetting, "false"), "apart from k-0", true},
-		{"the config is unknown", noChange, "k-0 would lose records unless", false},
+		{
+			name:       "the topic allows it",
+			change:     withUncleanElection("k"),
+			wantReason: "would lose records: k-0",
+			wantSafe:   false,
+		},
+		{
+			name:       "the topic forbids it",
+			change:     withTopicConfig("k", model.UncleanSetting, "false"),
+			wantReason: "apart from k-0",
+			wantSafe:   true,
+		},
+		{
+			name:       "the config is unknown",
+			change:     noChange,
+			wantReason: "k-0 would lose records unless",
+			wantSafe:   false,
+		},
 	}
 	modes := map[string]func(*cluster){"ZooKeeper mode": noChange, "dual-write": inDualWrite}
 

@@ -26,19 +26,27 @@ func stopRequest(how model.Strategy, broker int32) model.PreviewElection {
 	return model.PreviewElection{Strategy: how, Scope: scope, Stops: true}
 }
 
+// The preview must be at least as cautious as kstate check --if-down, for every live broker of every
+// saved broken cluster.
 func TestStopPreviewIsSafeOnlyIfCheckAgrees(t *testing.T) {
 	t.Parallel()
 	for name, snap := range brokenClusters(t) {
 		result := runAudit(t, snap)
 		for _, broker := range result.Cluster.View().Live() {
-			outage, err := result.IfDown(t.Context(), broker)
-			for _, how := range []model.Strategy{crash, cleanShutdown} {
-				preview := result.PreviewStop(t.Context(), stopRequest(how, broker))
-				if problem := compareWithCheck(preview, outage, err); problem != nil {
-					t.Errorf("%s, %s of broker %d: %v: got the preview %+v, but check --if-down says %q",
-						name, how, broker, problem, preview.Stop, formatVerdict(outage, err))
-				}
-			}
+			wantPreviewsAsCautiousAsCheck(t, name, result, broker)
+		}
+	}
+}
+
+func wantPreviewsAsCautiousAsCheck(t *testing.T, clusterName string, result *Result, broker int32) {
+	t.Helper()
+	outage, checkErr := result.IfDown(t.Context(), broker)
+
+	for _, how := range []model.Strategy{crash, cleanShutdown} {
+		preview := result.PreviewStop(t.Context(), stopRequest(how, broker))
+		if problem := compareWithCheck(preview, outage, checkErr); problem != nil {
+			t.Errorf("%s, %s of broker %d: %v: got the preview %+v, but check --if-down says %q",
+				clusterName, how, broker, problem, preview.Stop, formatVerdict(outage, checkErr))
 		}
 	}
 }
@@ -87,7 +95,7 @@ func TestStopPreviewListsTheWorstFirst(t *testing.T) {
 		wantLeader    int32
 		wantHarm      model.StopHarm
 
-		wantUnknown []string
+		wantUnknown []string // phrases in preview.Stop.Unknown, which must otherwise be empty
 	}{
 		{
 			name:          "crash",
@@ -158,12 +166,13 @@ func TestStopPreviewListsTheWorstFirst(t *testing.T) {
 			wantEqual(t, "partition", first.TopicPartition.String(), tt.wantPartition)
 			wantEqual(t, "leader", first.Verdict.Leader, tt.wantLeader)
 			wantEqual(t, "harm", first.Harm, tt.wantHarm)
-			if tt.wantHarm == harmless {
+			wantSafe := tt.wantHarm == harmless
+			if wantSafe {
 				// The new leader comes from the election that Kafka runs for this way of stopping.
 				wantEqual(t, "strategy", first.Verdict.Strategy, tt.how)
 			}
 
-			wantEqual(t, "called safe", isCalledSafe(preview.Stop), tt.wantHarm == harmless)
+			wantEqual(t, "called safe", isCalledSafe(preview.Stop), wantSafe)
 			checkUnknowns(t, preview.Stop.Unknown, tt.wantUnknown)
 		})
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
@@ -14,110 +15,158 @@ import (
 // result tells a script. configuredSnapshot applies a change to healthyCluster (cluster_test.go), where
 // brokers 1 to 3 all hold t-0 and u-0, with min.insync.replicas=1 and no unclean elections.
 
-func TestIfDownConsidersOnlyWhatTheStopChanges(t *testing.T) {
-	const safe = "safe: every online partition will keep a leader and enough in-sync replicas"
-	notOnBroker3 := withTopic("t", replicas(1, 2), leader(1), isr(1, 2))
-	onlyOnBroker3 := withTopic("t", replicas(3), leader(3), isr(3))
-	belowMinISRElsewhere := allOf(withTopic("t", replicas(1, 2), leader(1), isr(1)), withMinISR("t", "2"))
+const safeToStop = "safe: every online partition will keep a leader and enough in-sync replicas"
 
-	tests := []struct {
-		name       string
-		change     func(*cluster)
-		stop       []int32
-		wantPrefix string
-	}{
-		// The broker is already down.
+var (
+	withTNotOnBroker3         = withTopic("t", replicas(1, 2), leader(1), isr(1, 2))
+	withTOnlyOnBroker3        = withTopic("t", replicas(3), leader(3), isr(3))
+	withTBelowMinISRElsewhere = allOf(withTopic("t", replicas(1, 2), leader(1), isr(1)), withMinISR("t", "2"))
+)
+
+// A verdictTest checks how the verdict begins for stopping some brokers in a changed cluster.
+type verdictTest struct {
+	name       string
+	change     func(*cluster)
+	stop       []int32
+	wantPrefix string
+}
+
+func runVerdictTests(t *testing.T, tests []verdictTest) {
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			result := runRules(t, configuredSnapshot(tt.change))
+			wantPrefix(t, stopVerdict(t, result, tt.stop...), tt.wantPrefix)
+		})
+	}
+}
+
+func TestIfDownIsSafeForBrokerThatIsAlreadyDown(t *testing.T) {
+	runVerdictTests(t, []verdictTest{
 		{
-			name: "one broker is down", change: withBroker3Down, stop: []int32{3},
+			name:       "one broker is down",
+			change:     withBroker3Down,
+			stop:       []int32{3},
 			wantPrefix: "safe: broker 3 is already down",
 		},
 		{
-			name: "both brokers are down", stop: []int32{3, 4},
+			name:       "both brokers are down",
 			change:     allOf(withBroker3Down, withTopic("t", replicas(1, 4), leader(1), isr(1))),
+			stop:       []int32{3, 4},
 			wantPrefix: "safe: they are already down",
 		},
+	})
+}
 
-		// A broker in trouble may stop, but the others may not.
-		{name: "it is the silent broker", change: withSilentBroker(2), stop: []int32{2}, wantPrefix: safe},
+func TestIfDownLetsOnlyTheBrokerInTroubleStop(t *testing.T) {
+	runVerdictTests(t, []verdictTest{
 		{
-			name: "it is the stalled follower", change: damage[rules.FollowerNotFetching], stop: []int32{3},
-			wantPrefix: safe,
+			name:       "it is the silent broker",
+			change:     withSilentBroker(2),
+			stop:       []int32{2},
+			wantPrefix: safeToStop,
 		},
-		{name: "it is the failing leader", change: withLeaderRejectingT0, stop: []int32{1}, wantPrefix: safe},
 		{
-			name: "another broker is silent", change: withSilentBroker(2), stop: []int32{3},
+			name:       "it is the stalled follower",
+			change:     withBroker3StalledOnU(state.FetchesNothing),
+			stop:       []int32{3},
+			wantPrefix: safeToStop,
+		},
+		{
+			name:       "it is the failing leader",
+			change:     withLeaderRejectingT0,
+			stop:       []int32{1},
+			wantPrefix: safeToStop,
+		},
+		{
+			name:       "another broker is silent",
+			change:     withSilentBroker(2),
+			stop:       []int32{3},
 			wantPrefix: "unsafe: another broker is already in trouble",
 		},
 		{
-			name: "another leader is failing", change: withLeaderRejectingT0, stop: []int32{3},
+			name:       "another leader is failing",
+			change:     withLeaderRejectingT0,
+			stop:       []int32{3},
 			wantPrefix: "unsafe: ZooKeeper does not show",
 		},
+	})
+}
 
-		// Missing knowledge matters only if it could change the verdict.
+func TestIfDownIgnoresMissingKnowledgeThatCannotChangeVerdict(t *testing.T) {
+	runVerdictTests(t, []verdictTest{
 		{
-			name: "a state elsewhere keeps changing", stop: []int32{3},
-			change:     allOf(notOnBroker3, withUnstable(statePath("t-0"))),
-			wantPrefix: safe,
+			name:       "a state elsewhere keeps changing",
+			change:     allOf(withTNotOnBroker3, withUnstable(statePath("t-0"))),
+			stop:       []int32{3},
+			wantPrefix: safeToStop,
 		},
 		{
-			name: "an assignment elsewhere keeps changing", stop: []int32{3},
-			change:     allOf(notOnBroker3, withUnstable(model.TopicPath("t"))),
+			name:       "an assignment elsewhere keeps changing",
+			change:     allOf(withTNotOnBroker3, withUnstable(model.TopicPath("t"))),
+			stop:       []int32{3},
 			wantPrefix: "unknown: ",
 		},
 		{
-			name: "the harm is certain despite unknown configs", stop: []int32{3},
-			change:     allOf(onlyOnBroker3, withoutStaticConfigs, withNoAuth(model.ConfigBrokersPath)),
+			name:       "the harm is certain despite unknown configs",
+			change:     allOf(withTOnlyOnBroker3, withoutStaticConfigs, withNoAuth(model.ConfigBrokersPath)),
+			stop:       []int32{3},
 			wantPrefix: "unsafe: 1 partition would go offline",
 		},
 		{
-			name: "pasted output shows the harm", stop: []int32{3},
-			change:     allOf(asPaste, onlyOnBroker3),
+			name:       "pasted output shows the harm",
+			change:     allOf(asPaste, withTOnlyOnBroker3),
+			stop:       []int32{3},
 			wantPrefix: "unsafe: 1 partition would go offline",
 		},
 		{
-			name: "no config could elect a leader for an offline partition", stop: []int32{3},
+			name:       "no config could elect a leader for an offline partition",
 			change:     allOf(withTopic("t", replicas(4, 5), noLeader, isr(4)), withoutStaticConfigs),
-			wantPrefix: safe,
+			stop:       []int32{3},
+			wantPrefix: safeToStop,
 		},
+	})
+}
 
-		// A problem that the stop doesn't affect is only mentioned.
-		{
-			name: "another partition is below min ISR", change: belowMinISRElsewhere, stop: []int32{3},
-			wantPrefix: safe + ", except for 1 partition already below the minimum",
-		},
+func TestIfDownOnlyMentionsProblemThatTheStopDoesNotAffect(t *testing.T) {
+	result := runRules(t, configuredSnapshot(withTBelowMinISRElsewhere))
 
-		// The same holds under a KRaft controller.
+	wantPrefix(t, stopVerdict(t, result, 3), safeToStop+", except for 1 partition already below the minimum")
+}
+
+// In dual-write mode, a KRaft controller has taken over, and copies its metadata to ZooKeeper.
+func TestIfDownInDualWriteConsidersOnlyWhatTheStopChanges(t *testing.T) {
+	runVerdictTests(t, []verdictTest{
 		{
-			name: "dual-write, it has no replica", stop: []int32{4},
+			name:       "it has no replica",
 			change:     allOf(inDualWrite, withBroker(4)),
-			wantPrefix: safe,
+			stop:       []int32{4},
+			wantPrefix: safeToStop,
 		},
 		{
-			name: "dual-write, it runs in KRaft mode", stop: []int32{4},
+			name:       "it runs in KRaft mode",
 			change:     allOf(inDualWrite, withTopic("t", replicas(1, 4), leader(1), isr(1, 4))),
-			wantPrefix: safe,
+			stop:       []int32{4},
+			wantPrefix: safeToStop,
 		},
 		{
-			name: "dual-write, another partition is below min ISR", stop: []int32{3},
-			change:     allOf(inDualWrite, belowMinISRElsewhere),
-			wantPrefix: safe,
+			name:       "another partition is below min ISR",
+			change:     allOf(inDualWrite, withTBelowMinISRElsewhere),
+			stop:       []int32{3},
+			wantPrefix: safeToStop,
 		},
 		{
-			name: "dual-write, its only replica is being deleted", stop: []int32{3},
-			change:     allOf(inDualWrite, onlyOnBroker3, withDeletionOf("t")),
-			wantPrefix: safe,
+			name:       "its only replica is being deleted",
+			change:     allOf(inDualWrite, withTOnlyOnBroker3, withDeletionOf("t")),
+			stop:       []int32{3},
+			wantPrefix: safeToStop,
 		},
 		{
-			name: "dual-write, its partition is already offline", stop: []int32{4},
+			name:       "its partition is already offline",
 			change:     allOf(inDualWrite, withTopic("t", replicas(4), noLeader, isr(4))),
-			wantPrefix: safe,
+			stop:       []int32{4},
+			wantPrefix: safeToStop,
 		},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			wantPrefix(t, stopVerdict(t, runRules(t, configuredSnapshot(tt.change)), tt.stop...), tt.wantPrefix)
-		})
-	}
+	})
 }
 
 // A script that waits for a safe verdict gives up if Outage.Never lists a partition.
