@@ -16,8 +16,12 @@ import (
 // still be needed, and must leave it to the operator to supply a value that kstate can't know. They
 // start from healthyCluster (cluster_test.go): brokers 1 to 3, with topics t and u.
 
-// placeholder marks where the operator must fill in a value. The JSON around it is in single quotes, so
-// its own quotes expose <NEW_VALUE> to the shell, which fails on it as a redirection.
+// placeholder marks where the operator must fill in a value, as in:
+//
+//	set /config/topics/t '{..."retention.ms":"'<NEW_VALUE>'"...}'
+//
+// Its quotes interrupt those around the JSON. If it is left in, the shell takes <NEW_VALUE> for a
+// redirection, and the command fails.
 const placeholder = "'<NEW_VALUE>'"
 
 // fillPlaceholder types a value in single quotes over <NEW_VALUE>, as an operator would.
@@ -120,25 +124,35 @@ func dataWrittenBy(t *testing.T, command string) (string, error) {
 	return string(data), err
 }
 
+// t-1 is an orphan: it has a state znode, but t's znode lists only partition 0.
 func TestOrphanPartitionIsKeptWhileBrokerHasItsLog(t *testing.T) {
 	const deleteOrphan = "delete /brokers/topics/t/partitions/1"
-	c := healthyCluster()
-	c.setState("t-1", leader(2), isr(2)) // t's znode lists only partition 0
+	withOrphan := withState("t-1", leader(2), isr(2))
 
-	// Without the brokers' responses, the advice covers both cases: delete the state, or add partition 1
-	// to the topic with its ISR as the replicas.
-	wantInOrder(t, auditText(t, c.Snapshot), "if no broker has a log for t-1", deleteOrphan, "If a broker has", `"1":[2]`)
+	t.Run("brokers were not queried", func(t *testing.T) {
+		text := auditText(t, clusterWith(withOrphan).Snapshot)
 
-	// If no broker has a log, the znode can go.
-	c.queryBrokers()
-	wantInOrder(t, auditText(t, c.Snapshot), "follow these steps", deleteOrphan)
+		// The advice covers both cases: delete the state, or add the partition with its ISR as the replicas.
+		wantInOrder(t, text, "if no broker has a log for t-1", deleteOrphan, "If a broker has", `"1":[2]`)
+	})
 
-	// If broker 3 has one, partition 1 is added back with that broker as a further replica.
-	c.response(3).Logs["t"] = append(c.response(3).Logs["t"], state.Log{Partition: 1})
-	c.response(3).Strays = map[string][]int32{"t": {1}}
-	text := auditText(t, c.Snapshot)
-	wantInOrder(t, text, "add t-1 back", `"1":[2,3]`)
-	wantAbsent(t, text, deleteOrphan, "stray")
+	t.Run("no broker has a log", func(t *testing.T) {
+		text := auditText(t, clusterWith(withOrphan, withBrokersQueried).Snapshot)
+
+		wantInOrder(t, text, "follow these steps", deleteOrphan)
+	})
+
+	t.Run("broker 3 has a log", func(t *testing.T) {
+		c := clusterWith(withOrphan)
+		broker3 := c.response(3)
+		broker3.Logs["t"] = append(broker3.Logs["t"], state.Log{Partition: 1})
+		broker3.Strays = map[string][]int32{"t": {1}}
+
+		text := auditText(t, c.Snapshot)
+
+		wantInOrder(t, text, "add t-1 back", `"1":[2,3]`) // with broker 3 as a further replica
+		wantAbsent(t, text, deleteOrphan, "stray")
+	})
 }
 
 // The brokers may have seen a higher epoch than any state znode shows, so the advice adds 50,000.

@@ -29,12 +29,17 @@ func withT0DroppedFromMetadata(c *cluster) {
 	c.Brokers.Disputes = []state.ReportedPartition{{Observed: observedT0, Missing: true}}
 }
 
+// isPlainStartOrMove reports whether a remedy only starts a broker, or only moves the controller.
+func isPlainStartOrMove(remedy model.Remedy) bool {
+	return remedy.Kind == rules.StartBroker || remedy.Kind == rules.MoveController
+}
+
 func TestHalfDeletedTopicGetsAdviceThatKeepsTheLastCopy(t *testing.T) {
 	tests := []struct {
 		name      string
 		change    func(*cluster)
 		wantFirst []string // in the first remedy, in order
-		wantRisky bool     // whether just starting the broker or moving the controller warns of lost records
+		wantRisky bool     // whether a plain start or move warns of lost records
 	}{
 		{
 			name:      "brokers were not queried",
@@ -64,6 +69,7 @@ func TestHalfDeletedTopicGetsAdviceThatKeepsTheLastCopy(t *testing.T) {
 			name:      "the logs are still there",
 			change:    withBrokersQueried,
 			wantFirst: []string{"controller move"},
+			wantRisky: false,
 		},
 	}
 	for _, tt := range tests {
@@ -75,10 +81,9 @@ func TestHalfDeletedTopicGetsAdviceThatKeepsTheLastCopy(t *testing.T) {
 
 			wantInOrder(t, remedies[0].Text(""), tt.wantFirst...)
 			wantEqual(t, "harm of the first remedy", remedies[0].Harm, model.Harmless)
-			for _, remedy := range remedies {
-				if remedy.Kind == rules.StartBroker || remedy.Kind == rules.MoveController {
-					wantEqual(t, remedy.Do+" loses records", remedy.Harm >= model.LosesRecords, tt.wantRisky)
-				}
+			for _, remedy := range filter(remedies, isPlainStartOrMove) {
+				warnsOfLoss := remedy.Harm >= model.LosesRecords
+				wantEqual(t, remedy.Do+" warns of lost records", warnsOfLoss, tt.wantRisky)
 			}
 		})
 	}
@@ -153,8 +158,9 @@ func TestDashboardRemembersAnUnfinishedDeletion(t *testing.T) {
 	var m Monitor
 	c := halfDeletedCluster()
 	c.requestDeletion("t")
-	updateFindings(&m, c, 0)
+	updateFindings(&m, c, 0) // the monitor sees the request
 
+	// Someone removes the request, and a new controller brings t-0 back online.
 	c.Znodes.Remove(model.DeleteTopicPath("t"))
 	electLeaderForT0(c)
 	updateFindings(&m, c, time.Minute)

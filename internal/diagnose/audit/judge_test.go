@@ -35,29 +35,31 @@ func auditWithTinySimulations(t *testing.T, change func(*cluster)) *Audit {
 	return a
 }
 
+// planToRestart returns a plan that does nothing but restart the broker.
+func planToRestart(t *testing.T, broker int32) rules.Plan { return addRestart(t, rules.Plan{}, broker) }
+
 // withCorruptZnodeOfU makes a failover harmful: only the running controller still knows u's replicas.
 func withCorruptZnodeOfU(c *cluster) { c.put(model.TopicPath("u"), "{") }
 
 // withFourTopicsAtRisk adds topics that have lost their state znodes. Each has other replicas, so no
 // topic can stand for another in a simulation.
 func withFourTopicsAtRisk(c *cluster) {
-	for i, assigned := range [][]int32{{1}, {2}, {1, 2}, {2, 1}} {
+	for i, assigned := range [][]int32{replicas(1), replicas(2), replicas(1, 2), replicas(2, 1)} {
 		c.setReplicas(numberedTopic(i), assigned)
 		c.put(model.TopicPartitionsPath(numberedTopic(i)), "")
 	}
 }
 
 // A plan is labeled "Fix" only if the simulation covered everything at risk, and otherwise "Try".
-func TestJudgeLabelsOrRejectsPlan(t *testing.T) {
+func TestJudgeLabelsPlanByWhatWasSimulated(t *testing.T) {
 	start := planToStartBroker3(t, rules.StartBroker)
 	startEmpty := planToStartBroker3(t, rules.StartEmptyBroker)
-	restartController := addRestart(t, rules.Plan{}, 1)
-	restartBroker2 := addRestart(t, rules.Plan{}, 2)
+	restartBroker2 := planToRestart(t, 2)
 
 	broker2LastInSync := withState("u-0", leader(2), isr(2))
 	uncleanDisabled := func(c *cluster) { c.Snapshot = c.With(override(model.UncleanSetting, "false")) }
 
-	accepted := []struct {
+	tests := []struct {
 		name       string
 		change     func(*cluster)
 		plan       rules.Plan
@@ -100,7 +102,7 @@ func TestJudgeLabelsOrRejectsPlan(t *testing.T) {
 			wantAdvice: "Try: set unclean.leader.election.enable=false for u",
 		},
 	}
-	for _, tt := range accepted {
+	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			advice, err := evaluatePlan(auditWithTinySimulations(t, tt.change), tt.plan)
 			if err != nil {
@@ -109,8 +111,14 @@ func TestJudgeLabelsOrRejectsPlan(t *testing.T) {
 			wantPrefix(t, advice, tt.wantAdvice)
 		})
 	}
+}
 
-	rejected := []struct {
+func TestJudgeRejectsHarmfulPlan(t *testing.T) {
+	const controller = 1
+	startEmpty := planToStartBroker3(t, rules.StartEmptyBroker)
+	restartController := planToRestart(t, controller)
+
+	tests := []struct {
 		name    string
 		change  func(*cluster)
 		plan    rules.Plan
@@ -129,7 +137,7 @@ func TestJudgeLabelsOrRejectsPlan(t *testing.T) {
 			wantErr: "another controller would do harm",
 		},
 	}
-	for _, tt := range rejected {
+	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			advice, err := evaluatePlan(auditWithTinySimulations(t, tt.change), tt.plan)
 			if err == nil {
@@ -207,14 +215,16 @@ func TestJudgeKeepsOnlySafeguardThatHelps(t *testing.T) {
 	}
 }
 
-// If a config is unknown, the judge also simulates the plan with the config's other value, and rejects
-// it if that fails. Here that second simulation is replaced with a cluster in which no controller can start.
+// If a config is unknown, the judge also simulates the plan in an alternative: a copy of the cluster with
+// the config's other value. It must reject a plan that fails there, even if it works in the cluster itself.
 func TestJudgeRejectsPlanThatFailsOnAlternative(t *testing.T) {
+	const controller = 1
 	a := mustAudit(t, healthyCluster().Snapshot)
-	restartController := a.checker.RestartAfter(rules.Plan{}, []int32{1})
+	restartController := a.checker.RestartAfter(rules.Plan{}, []int32{controller})
 	j := a.newJudge(a.Check())
 	defer j.close()
 
+	// The judge caches its alternatives, so the test can plant one in which no new controller can start.
 	broken := clusterWith(withNonNumericBrokerID).Snapshot
 	brokenSandbox := newSandbox(whatif.Part{Snapshot: broken}, state.ClusterOf(broken), nil)
 	j.sandboxFor(restartController).cachedAlternatives = []alternative{{sandbox: brokenSandbox}}

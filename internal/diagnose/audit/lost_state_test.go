@@ -19,12 +19,16 @@ const (
 	ifOnlyStateWasLost  = "(only the state was lost)"
 )
 
-// The topic carts, on brokers 1 to 3, was removed with rmr and created again, and has no states. Moving the
-// controller is not enough while the brokers hold logs with the topic's previous ID.
+// In this incident, the topic carts, on brokers 1 to 3, was removed with rmr and created again. It has
+// no state znodes.
+const cartsRecreated = "removed-by-hand-and-made-again"
+
+// Moving the controller is not enough while the brokers hold logs with the topic's previous ID.
 func TestOldLogsOfRecreatedTopicAreRemovedBeforeControllerMoves(t *testing.T) {
-	snap := loadIncident(t, "removed-by-hand-and-made-again")
+	snap := loadIncident(t, cartsRecreated)
 
 	explanation := runWhy(t, snap, "partition carts-0")
+
 	wantRemedyKinds(t, explanation,
 		rules.InOrder(rules.RemoveLogs, rules.MoveController),
 		rules.InOrder(rules.MoveController, rules.RecreateTopic))
@@ -37,21 +41,29 @@ func TestOldLogsOfRecreatedTopicAreRemovedBeforeControllerMoves(t *testing.T) {
 		ifOnlyStateWasLost)
 	wantInOrder(t, text,
 		"kstate topics delete --topic carts", "kstate topics create --topic carts --replica-assignment 1:2,2:3")
-	wantInOrder(t, auditText(t, snap),
+}
+
+func TestAuditOfRecreatedTopicStartsWithRecreationBranch(t *testing.T) {
+	wantInOrder(t, auditText(t, loadIncident(t, cartsRecreated)),
 		"Fix: if carts-0/partition.metadata on brokers 1 and 2 has a topic id other than",
 		ifTopicWasRecreated,
 		"DATA LOSS: all records in carts will be lost",
 		ifOnlyStateWasLost)
+}
 
-	// If the brokers report that they have no logs, there is nothing to remove.
+func TestRecreatedTopicNeedsNoLogRemovalIfBrokersHaveNoLogs(t *testing.T) {
+	snap := loadIncident(t, cartsRecreated)
 	snap.Brokers = responsesWithLogs(map[int32]logsByTopic{1: nil, 2: nil, 3: nil})
+
 	wantRemedyKinds(t, runWhy(t, snap, "partition carts-0"), rules.MoveController, rules.RestartBroker)
 }
 
-// The state znode of meters-0, on brokers 1 and 2, was removed. A new state starts at leader epoch 0,
-// which the brokers reject until they restart.
+// In this incident, the state znode of meters-0, on brokers 1 and 2, was removed.
+const metersStateRemoved = "state-removed-by-hand"
+
+// A new state starts at leader epoch 0, which the brokers reject until they restart.
 func TestBrokersRestartAfterStateZnodeWasRemoved(t *testing.T) {
-	snap := loadIncident(t, "state-removed-by-hand")
+	snap := loadIncident(t, metersStateRemoved)
 
 	explanation := runWhy(t, snap, "partition meters-0")
 
@@ -65,7 +77,10 @@ func TestBrokersRestartAfterStateZnodeWasRemoved(t *testing.T) {
 		"Or:  if meters-0/partition.metadata",
 		"write its last leader and ISR to /brokers/topics/meters/partitions/0/state",
 		"with a leader epoch above the one its brokers have")
-	wantInOrder(t, auditText(t, snap),
+}
+
+func TestAuditOfRemovedStateStartsWithLostStateBranch(t *testing.T) {
+	wantInOrder(t, auditText(t, loadIncident(t, metersStateRemoved)),
 		ifOnlyStateWasLost,
 		"1. move the controller",
 		"2. restart brokers 1 and 2",
@@ -75,7 +90,7 @@ func TestBrokersRestartAfterStateZnodeWasRemoved(t *testing.T) {
 }
 
 func TestLostStateWarningComesBeforeSteps(t *testing.T) {
-	wantInOrder(t, auditText(t, loadIncident(t, "state-removed-by-hand")),
+	wantInOrder(t, auditText(t, loadIncident(t, metersStateRemoved)),
 		"DATA LOSS: records from meters-0", "1. move the controller", "the commands to raise the leader epoch")
 }
 
@@ -108,8 +123,8 @@ func TestEditedStateIsRewrittenWithHigherLeaderEpoch(t *testing.T) {
 
 	firstCause := runWhy(t, c.Snapshot, "partition t-0").Causes[0]
 
-	steps := firstCause.Resumes[0].Order // of its first advice
-	write := steps[1]                    // the first step saves the old value
+	firstAdvice := firstCause.Resumes[0]
+	write := firstAdvice.Order[1] // the step before it saves the old value
 	wantContains(t, write.Command, " set -v 0 /brokers/topics/t/partitions/0/state", `"leader":2`, `"leader_epoch":1`)
 }
 

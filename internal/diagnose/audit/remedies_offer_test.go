@@ -50,7 +50,9 @@ func TestOfferAddsOnlyAdviceThatIsNeededAndWorks(t *testing.T) {
 	onlyStart := []string{"simulated: start broker 3"}
 	var noAdvice []string
 
-	// All plans are offered for the finding that broker 3 is down. A Proven one is safe by construction.
+	// All plans are offered for the finding that broker 3 is down. A Proven one is safe by construction,
+	// and is offered even if no simulation confirms it. A LastResort is only for a finding that has no
+	// harmless fix yet.
 	tests := []struct {
 		name      string
 		proposals []rules.Proposal
@@ -111,6 +113,7 @@ func TestOfferAddsNoAdviceIfSimulationLacksTheProblem(t *testing.T) {
 	}
 }
 
+// A finding of severity info is not worth a remedy that loses records, or that is known to harm writes.
 func TestAddAdviceLimitsTheHarmForAnInformationalFinding(t *testing.T) {
 	harmsWrites := model.Remedy{Harm: model.HarmsWrites}
 	losesRecords := model.Remedy{Harm: model.LosesRecords}
@@ -123,12 +126,42 @@ func TestAddAdviceLimitsTheHarmForAnInformationalFinding(t *testing.T) {
 		advice    model.Advice
 		wantAdded bool
 	}{
-		{"it is harmless", model.SeverityInfo, model.Advice{Tried: true}, true},
-		{"it was shown to harm writes", model.SeverityInfo, model.Advice{Remedy: harmsWrites, Tried: true}, false},
-		{"it only might harm writes", model.SeverityInfo, model.Advice{Remedy: harmsWrites}, true},
-		{"it might lose records", model.SeverityInfo, model.Advice{Remedy: losesRecords}, false},
-		{"it undoes the operator's work", model.SeverityInfo, model.Advice{Remedy: undoesWork}, true},
-		{"the finding is an error", model.SeverityError, model.Advice{Remedy: losesRecords}, true},
+		{
+			name:      "it is harmless",
+			severity:  model.SeverityInfo,
+			advice:    model.Advice{Tried: true},
+			wantAdded: true,
+		},
+		{
+			name:      "it was shown to harm writes",
+			severity:  model.SeverityInfo,
+			advice:    model.Advice{Remedy: harmsWrites, Tried: true},
+			wantAdded: false,
+		},
+		{
+			name:      "it only might harm writes",
+			severity:  model.SeverityInfo,
+			advice:    model.Advice{Remedy: harmsWrites},
+			wantAdded: true,
+		},
+		{
+			name:      "it might lose records",
+			severity:  model.SeverityInfo,
+			advice:    model.Advice{Remedy: losesRecords},
+			wantAdded: false,
+		},
+		{
+			name:      "it undoes the operator's work",
+			severity:  model.SeverityInfo,
+			advice:    model.Advice{Remedy: undoesWork},
+			wantAdded: true,
+		},
+		{
+			name:      "the finding is an error",
+			severity:  model.SeverityError,
+			advice:    model.Advice{Remedy: losesRecords},
+			wantAdded: true,
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -33,35 +33,50 @@ func forEachTroubledCluster(t *testing.T, test func(t *testing.T, result *Result
 }
 
 func TestWhyShowsSameRemediesAsAudit(t *testing.T) {
-	maxPerKind := rounds.Of(2, 100)
-
 	forEachTroubledCluster(t, func(t *testing.T, result *Result) {
-		countByKind := map[string]int{}
-		for _, finding := range result.Findings {
-			countByKind[finding.Kind]++
-			if finding.Advice == nil || countByKind[finding.Kind] > maxPerKind {
-				continue
-			}
-
-			explanation, err := result.Explain(finding.About())
-			if err != nil {
-				t.Fatal(err)
-			}
-			if explanation.Undecided {
-				continue // kstate why lacks the evidence to confirm this problem
-			}
-
-			shown := map[string]bool{}
-			for _, advice := range adviceIn(explanation) {
-				shown[advice.Do] = true
-			}
-			for _, advice := range finding.Advice {
-				if !shown[advice.Do] {
-					t.Errorf("%s: why lacks the remedy %q", finding.Text, advice.Do)
-				}
+		for _, finding := range sampleOfEachKind(result.Findings) {
+			if finding.Advice != nil {
+				wantWhyToShowRemedies(t, result, finding)
 			}
 		}
 	})
+}
+
+// sampleOfEachKind returns the first two findings of each kind, or the first 100 in a sweep.
+func sampleOfEachKind(findings []model.Finding) []model.Finding {
+	maxPerKind := rounds.Of(2, 100)
+
+	var sample []model.Finding
+	countByKind := map[string]int{}
+	for _, finding := range findings {
+		countByKind[finding.Kind]++
+		if countByKind[finding.Kind] <= maxPerKind {
+			sample = append(sample, finding)
+		}
+	}
+	return sample
+}
+
+// wantWhyToShowRemedies checks that kstate why, asked about a finding's subject, gives all its advice.
+func wantWhyToShowRemedies(t *testing.T, result *Result, finding model.Finding) {
+	t.Helper()
+	explanation, err := result.Explain(finding.About())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if explanation.Undecided {
+		return // kstate why lacks the evidence to confirm this problem
+	}
+
+	shown := map[string]bool{}
+	for _, advice := range adviceIn(explanation) {
+		shown[advice.Do] = true
+	}
+	for _, advice := range finding.Advice {
+		if !shown[advice.Do] {
+			t.Errorf("%s: why lacks the remedy %q", finding.Text, advice.Do)
+		}
+	}
 }
 
 func TestWhyHasAdviceForEverythingStuck(t *testing.T) {
@@ -106,20 +121,18 @@ func TestRetiringBrokerIsLastAdvice(t *testing.T) {
 	})
 }
 
-// A remedy that has commands in a small cluster must not turn into manual work in a large one. The
-// exception is a large number of reassignments to a broker that has never run.
+// A remedy that has commands in a small cluster must not turn into manual work in a large one.
 func TestLargerClusterNeedsNoMoreManualSteps(t *testing.T) {
-	const factor = 9
+	const copies = 9 // of each topic, or of each partition
 
 	// This is slow, so even a thorough run takes only a sample.
 	for name, snap := range sampleUnlessSweep(troubledClusters(t)) {
-		inSmall := manualSteps(t, snap)
-		inLarge := manualSteps(t, multiplyTopics(snap, factor))
-		inLarge = append(inLarge, manualSteps(t, multiplyPartitions(snap, factor))...)
+		smallNeedsNone := len(manualSteps(t, snap)) == 0
+		forMoreTopics := manualSteps(t, multiplyTopics(snap, copies))
+		forMorePartitions := manualSteps(t, multiplyPartitions(snap, copies))
 
-		for _, step := range inLarge {
-			isReassignment := strings.Contains(step.Do+step.Command, "kstate reassign")
-			if len(inSmall) == 0 && !isReassignment {
+		for _, step := range slices.Concat(forMoreTopics, forMorePartitions) {
+			if smallNeedsNone && !mayBecomeManual(step) {
 				t.Errorf("%s: only the larger cluster needs the manual step %q", name, step.Do)
 			}
 			if step.Command == "" && editsZnode(step.Do) {
@@ -127,6 +140,12 @@ func TestLargerClusterNeedsNoMoreManualSteps(t *testing.T) {
 			}
 		}
 	}
+}
+
+// mayBecomeManual exempts reassignments. A large number of them to a broker that has never run is left
+// to the operator.
+func mayBecomeManual(step model.Action) bool {
+	return strings.Contains(step.Do+step.Command, "kstate reassign")
 }
 
 // editsZnode reports whether an instruction is like "delete the znode /admin/reassign_partitions".

@@ -23,20 +23,32 @@ func collectAdvice(t *testing.T, snap *state.Snapshot, random *rand.Rand) []mode
 	a.maxPartitions = tinySimulation
 	result := checkAndAddRemedies(a)
 
-	unsimulated := unsimulatedAdviceOfAuditAndWhy(result)
-	if pasted := pasteOf(snap); pasted != nil {
-		unsimulated = append(unsimulated, unsimulatedAdviceOfAuditAndWhy(runAudit(t, pasted))...)
-	}
-	for i := range unsimulated {
-		unsimulated[i].Steps = changesFromSteps(&unsimulated[i].Remedy, a.Cluster)
-	}
-
-	// Simulations are expensive, so kstate why runs them for only one finding.
-	finding := randomElement(random, result.Findings)
-	all := slices.Concat(adviceFor(result.Findings), adviceOfWhy(a, finding.About()), adviceOfDashboard(snap))
-	simulated := filter(all, wasSimulated)
-
+	unsimulated := collectUnsimulatedAdvice(t, snap, result)
+	simulated := collectSimulatedAdvice(snap, result, random)
 	return distinctWithSteps(slices.Concat(unsimulated, simulated))
+}
+
+// collectUnsimulatedAdvice also fills in the Steps. result is the audit of snap.
+func collectUnsimulatedAdvice(t *testing.T, snap *state.Snapshot, result *Result) []model.Advice {
+	all := unsimulatedAdviceOfAuditAndWhy(result)
+	if pasted := pasteOf(snap); pasted != nil {
+		all = append(all, unsimulatedAdviceOfAuditAndWhy(runAudit(t, pasted))...)
+	}
+
+	for i := range all {
+		all[i].Steps = changesFromSteps(&all[i].Remedy, result.Cluster)
+	}
+	return all
+}
+
+// collectSimulatedAdvice asks kstate why about only one random finding, because simulations are expensive.
+func collectSimulatedAdvice(snap *state.Snapshot, result *Result, random *rand.Rand) []model.Advice {
+	finding := randomElement(random, result.Findings)
+
+	fromAudit := adviceFor(result.Findings)
+	fromWhy := adviceOfWhy(result.Audit, finding.About())
+	fromDashboard := adviceOfDashboard(snap)
+	return filter(slices.Concat(fromAudit, fromWhy, fromDashboard), wasSimulated)
 }
 
 func wasSimulated(advice model.Advice) bool { return advice.Tried }
@@ -62,7 +74,8 @@ func adviceOfDashboard(snap *state.Snapshot) []model.Advice {
 	m.Check(snap, &model.Frame{})
 	m.audit.maxPartitions = tinySimulation
 
-	// The result of Try lacks Advice.Steps. Try also stores the advice in these findings, and then lets go of them.
+	// The result of Try lacks Advice.Steps, so the advice has to come from the monitor's own findings. Try
+	// fills those in but then clears the field, so they must be taken first.
 	findings := m.znodeFindings
 	m.Try()
 	return adviceFor(findings)
