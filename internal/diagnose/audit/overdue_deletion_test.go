@@ -18,17 +18,20 @@ func withDeletionBegun(c *cluster) {
 	c.setState("t-0", noLeader, isr(1))
 }
 
-// auditOverdueDeletion returns the audit after two minutes. It checks what holds whoever is to blame: the
-// deletion was still in progress after one minute, and the controller's broker may not stop now.
-func auditOverdueDeletion(t *testing.T, c *cluster) *Result {
-	t.Helper()
-	early := mustFind(t, runAudit(t, c.snapshotAfter(time.Minute)).Findings, rules.DeletionNotBlocked)
-	wantEqual(t, "in progress after a minute", early.InProgress, true)
+// The ages at which the tests audit a deletion: before and after the 90 seconds.
+const (
+	recentDeletion  = time.Minute
+	overdueDeletion = 2 * time.Minute
+)
 
-	const controller = 1
-	result := runAudit(t, c.snapshotAfter(2*time.Minute))
-	wantNotSafeToStop(t, result, controller)
-	return result
+// controllerBroker is the controller in healthyCluster.
+const controllerBroker = 1
+
+// wantDeletionInProgress checks that kstate blames nobody for the deletion while it is recent.
+func wantDeletionInProgress(t *testing.T, c *cluster) {
+	t.Helper()
+	finding := mustFind(t, runAudit(t, c.snapshotAfter(recentDeletion)).Findings, rules.DeletionNotBlocked)
+	wantEqual(t, "in progress after a minute", finding.InProgress, true)
 }
 
 // wantTopicProblem checks that kstate why topic t finds a problem, and has the phrase in its answer.
@@ -87,7 +90,12 @@ func TestStalledDeletionIsBlamedAccordingToEvidence(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			result := auditOverdueDeletion(t, clusterWith(withDeletionBegun, tt.change))
+			c := clusterWith(withDeletionBegun, tt.change)
+			wantDeletionInProgress(t, c)
+
+			result := runAudit(t, c.snapshotAfter(overdueDeletion))
+
+			wantNotSafeToStop(t, result, controllerBroker)
 
 			finding := mustFind(t, warningsAndErrors(result), tt.wantKind)
 			wantContains(t, finding.Text, tt.wantText)
@@ -106,8 +114,11 @@ func TestStalledDeletionIsBlamedAccordingToEvidence(t *testing.T) {
 func TestStalledDeletionIsBlamedOnControllerIfNoBrokerHasALog(t *testing.T) {
 	c := clusterWith(withDeletionBegun)
 	c.deleteLogs("t", 1, 2, 3)
+	wantDeletionInProgress(t, c)
 
-	result := auditOverdueDeletion(t, c)
+	result := runAudit(t, c.snapshotAfter(overdueDeletion))
+
+	wantNotSafeToStop(t, result, controllerBroker)
 
 	finding := mustFind(t, warningsAndErrors(result), rules.ControllerNotDraining)
 	wantContains(t, finding.Text, "has stopped working")
@@ -118,8 +129,7 @@ func TestStalledDeletionIsBlamedOnControllerIfNoBrokerHasALog(t *testing.T) {
 }
 
 func TestBrokerMayStopDuringOverdueDeletionIfControllerWorks(t *testing.T) {
-	const controller = 1
-	snap := clusterWith(withDeletionBegun).busySnapshotAfter(2 * time.Minute) // it has just finished other work
+	snap := clusterWith(withDeletionBegun).busySnapshotAfter(overdueDeletion) // it has just finished other work
 
-	wantPrefix(t, stopVerdict(t, runAudit(t, snap), controller), "safe: ")
+	wantPrefix(t, stopVerdict(t, runAudit(t, snap), controllerBroker), "safe: ")
 }

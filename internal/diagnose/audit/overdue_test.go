@@ -74,55 +74,65 @@ func TestOldRequestForMissingTopicIsLeftover(t *testing.T) {
 
 			wantOnlyNotes(t, runAudit(t, c.snapshotAfter(time.Second)))
 
-			for _, snap := range []*state.Snapshot{c.snapshotAfter(2 * time.Minute), c.busySnapshotAfter(2 * time.Minute)} {
-				result := runAudit(t, snap)
-				finding := mustFind(t, result.Findings, kind)
-				wantEqual(t, "number of findings", len(result.Findings), 1)
-				wantEqual(t, "severity", finding.Severity, model.SeverityWarning)
-				wantEqual(t, "has a fix", finding.Fix != nil, true)
-				wantContains(t, explanationText(t, mustExplain(t, result.Audit, "controller")), "left behind")
-			}
+			// An old request is a leftover, whether or not the controller is doing other work.
+			wantOnlyLeftover(t, runAudit(t, c.snapshotAfter(2*time.Minute)), kind)
+			wantOnlyLeftover(t, runAudit(t, c.busySnapshotAfter(2*time.Minute)), kind)
 		})
 	}
 }
 
-// A partition without a state znode was either just added, or its state was removed by hand.
+// wantOnlyLeftover checks that the only finding is a warning of the given kind, with a fix, and that
+// kstate why controller calls the request left behind.
+func wantOnlyLeftover(t *testing.T, result *Result, kind rules.Kind) {
+	t.Helper()
+	finding := mustFind(t, result.Findings, kind)
+	wantEqual(t, "number of findings", len(result.Findings), 1)
+	wantEqual(t, "severity", finding.Severity, model.SeverityWarning)
+	wantEqual(t, "has a fix", finding.Fix != nil, true)
+	wantContains(t, explanationText(t, mustExplain(t, result.Audit, "controller")), "left behind")
+}
+
+// withT1Added adds a second partition to t's znode. The controller has yet to write its state.
+func withT1Added(c *cluster) {
+	c.setReplicas("t", replicas(1, 2, 3), replicas(2, 3))
+	c.Znodes.Edit(model.TopicPath("t")).Version++ // the znode was rewritten
+}
+
+func TestPartitionThatWasJustAddedIsOnlyANote(t *testing.T) {
+	wantOnlyNotes(t, runAudit(t, clusterWith(withT1Added).snapshotAfter(time.Second)))
+}
+
+// A partition without a state znode was either just added, or its state was removed by hand. kstate
+// assumes that it was added, unless there is a sign that it existed before.
 func TestAddedPartitionIsNotMistakenForLostState(t *testing.T) {
-	addT1 := func(c *cluster) {
-		c.setReplicas("t", replicas(1, 2, 3), replicas(2, 3))
-		c.Znodes.Edit(model.TopicPath("t")).Version++ // the znode was rewritten, as it is to add a partition
-	}
 	logOfT1Exists := func(c *cluster) { c.response(2).Logs["t"] = []state.Log{{Partition: 0}, {Partition: 1, Bytes: 10}} }
 	childZnodeWasDeleted := func(c *cluster) { c.Pruned = map[string]bool{"t": true} }
-
-	// Right after the partition was added, nothing is wrong.
-	wantOnlyNotes(t, runAudit(t, clusterWith(addT1).snapshotAfter(time.Second)))
 
 	runOutputTests(t, []outputTest{
 		{
 			name:     "audit",
-			change:   addT1,
+			change:   withT1Added,
 			command:  "audit",
 			want:     []string{"was added", "lasted"},
 			dontWant: []string{"DATA LOSS", "restart"},
 		},
 		{
 			name:     "why partition",
-			change:   addT1,
+			change:   withT1Added,
 			command:  "why partition t-1",
 			want:     []string{"was added"},
 			dontWant: []string{"DATA LOSS", "restart"},
 		},
 		{
 			name:     "a broker has its log",
-			change:   allOf(addT1, logOfT1Exists),
+			change:   allOf(withT1Added, logOfT1Exists),
 			command:  "audit",
 			want:     []string{"removed by hand"},
 			dontWant: []string{"was added"},
 		},
 		{
 			name:     "a znode below its topic was deleted",
-			change:   allOf(addT1, childZnodeWasDeleted),
+			change:   allOf(withT1Added, childZnodeWasDeleted),
 			command:  "audit",
 			want:     []string{"removed by hand"},
 			dontWant: []string{"was added"},

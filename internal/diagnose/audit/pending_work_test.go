@@ -50,16 +50,22 @@ func TestPendingWorkOfUnknownAgeIsNeitherInProgressNorStuck(t *testing.T) {
 
 				wantNoFinding(t, findings, rules.ControllerNotDraining)
 				for _, finding := range findings {
-					if finding.InProgress {
-						t.Errorf("%q is marked as in progress", finding.Text)
-					}
-					for _, fix := range finding.Fix {
-						if fix.Kind == rules.MoveController && fix.If == "" {
-							t.Errorf("the fix for %q moves the controller without a condition", finding.Text)
-						}
-					}
+					wantNoAssumptionAboutAge(t, finding)
 				}
 			})
+		}
+	}
+}
+
+// wantNoAssumptionAboutAge checks that a finding treats its work neither as recent nor as overdue.
+func wantNoAssumptionAboutAge(t *testing.T, finding model.Finding) {
+	t.Helper()
+	if finding.InProgress {
+		t.Errorf("%q is marked as in progress", finding.Text)
+	}
+	for _, move := range filter(finding.Fix, isOfKind(rules.MoveController)) {
+		if move.If == "" {
+			t.Errorf("the fix for %q moves the controller without a condition", finding.Text)
 		}
 	}
 }
@@ -76,36 +82,50 @@ func TestOldPendingWorkShowsThatControllerIsStuck(t *testing.T) {
 			wantEqual(t, "its condition", first.If, "")
 
 			// kstate why and kstate check --if-down agree.
-			for _, finding := range result.Findings {
-				explanation, err := result.Explain(finding.About())
-				if err != nil {
-					t.Fatal(err)
-				}
-				if !explanation.Found {
-					t.Errorf("got the answer %q, want a problem because %s", explanation.Answer, finding.Text)
-				}
-			}
+			wantWhyToConfirmFindings(t, result)
 			wantPrefix(t, stopVerdict(t, result, anyBroker), "unsafe: ")
 		})
 	}
 }
 
+// wantWhyToConfirmFindings checks that kstate why finds a problem with the subject of each finding.
+func wantWhyToConfirmFindings(t *testing.T, result *Result) {
+	t.Helper()
+	for _, finding := range result.Findings {
+		explanation, err := result.Explain(finding.About())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !explanation.Found {
+			t.Errorf("got the answer %q, want a problem because %s", explanation.Answer, finding.Text)
+		}
+	}
+}
+
 func TestWhyAndIfDownAdviseMovingStuckController(t *testing.T) {
-	check := func(t *testing.T, work func(*cluster), wantCommand string) {
-		result := runAudit(t, clusterWith(work).snapshotAfter(2*time.Minute))
-
-		fixes := mustExplain(t, result.Audit, "controller").Causes[0].Fix
-		wantEqual(t, "first fix of why controller", fixes[0].Kind, rules.MoveController)
-		wantInOrder(t, stopVerdict(t, result, anyBroker), "unsafe: ", wantCommand)
-	}
-
 	for name, work := range workOnExistingTopics {
-		t.Run(name, func(t *testing.T) { check(t, work, "kstate controller move") })
-	}
+		t.Run(name, func(t *testing.T) {
+			result := runAudit(t, clusterWith(work).snapshotAfter(2*time.Minute))
 
-	// A new topic may replace one that was removed by hand, and then a move loses records. The verdict has
-	// no room for that warning, so it refers to kstate why.
-	t.Run("new topic", func(t *testing.T) { check(t, withNewTopicV, "kstate why controller") })
+			wantWhyToMoveController(t, result)
+			wantInOrder(t, stopVerdict(t, result, anyBroker), "unsafe: ", "kstate controller move")
+		})
+	}
+}
+
+// A new topic may replace one that was removed by hand, and then a move loses records. The verdict has
+// no room for that warning, so it refers to kstate why.
+func TestIfDownRefersToWhyIfControllerIsStuckOnNewTopic(t *testing.T) {
+	result := runAudit(t, clusterWith(withNewTopicV).snapshotAfter(2*time.Minute))
+
+	wantWhyToMoveController(t, result)
+	wantInOrder(t, stopVerdict(t, result, anyBroker), "unsafe: ", "kstate why controller")
+}
+
+func wantWhyToMoveController(t *testing.T, result *Result) {
+	t.Helper()
+	fixes := mustExplain(t, result.Audit, "controller").Causes[0].Fix
+	wantEqual(t, "first fix of why controller", fixes[0].Kind, rules.MoveController)
 }
 
 func TestAdviceMentionsPauseOnlyForKstateController(t *testing.T) {

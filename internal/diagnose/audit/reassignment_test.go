@@ -24,23 +24,26 @@ func TestWaitingComesBeforeCancelling(t *testing.T) {
 // In this incident, orders-0 is moving from brokers 1 and 2 to 3, 4 and 5. Brokers 2 and 5 are down.
 const incidentWithBrokers2And5Down = "way-back-of-a-move-is-down"
 
-// These are flags of an advised kstate reassign command, each with the space that ends its value.
+// These are flags of an advised kstate reassign command. The trailing space keeps each from matching a
+// longer list of replicas.
 const (
 	toBroker1Alone = "--replicas 1 "
 	toBrokers3And4 = "--replicas 3,4 "
 )
 
 func TestReassignmentIsCancelledOnlyIfOriginalReplicasAreUp(t *testing.T) {
-	c := &cluster{loadIncident(t, incidentWithBrokers2And5Down)}
+	snap := loadIncident(t, incidentWithBrokers2And5Down)
 
-	explanation := runWhy(t, c.Snapshot, "partition orders-0")
+	explanation := runWhy(t, snap, "partition orders-0")
+
+	// Cancelling needs broker 2, an original replica, so that remedy starts it first.
 	wantRemedyKinds(t, explanation,
 		rules.StartBroker, rules.ReplaceMove, rules.InOrder(rules.StartBroker, rules.CancelMove))
 	wantInOrder(t, explanationText(t, explanation),
 		"start broker 5",
 		"--replicas 3,4,1",
 		"start broker 2 and wait until it is in sync", "2. cancel the reassignment")
-	wantInOrder(t, auditText(t, c.Snapshot), "cannot be reassigned to broker 5", "Fix: start broker 5")
+	wantInOrder(t, auditText(t, snap), "cannot be reassigned to broker 5", "Fix: start broker 5")
 }
 
 // Cancelling would leave no leader.
@@ -98,8 +101,9 @@ func TestReassignmentToUnknownBrokerCanBeUndone(t *testing.T) {
 	}
 }
 
-func TestManyReassignmentsAreAwaitedWithoutSimulation(t *testing.T) {
-	// All partitions are adding broker 2, except for the last, which is adding broker 3.
+// clusterWithManyReassignments returns a cluster in which every partition of t is adding broker 2, except
+// for the last, which is adding broker 3.
+func clusterWithManyReassignments() *cluster {
 	const partitions = 60
 	c := healthyCluster()
 	topic := model.TopicAssignment{ID: topicID("t")}
@@ -115,13 +119,14 @@ func TestManyReassignmentsAreAwaitedWithoutSimulation(t *testing.T) {
 		c.setState(fmt.Sprint("t-", n), leader(1), isr(1))
 	}
 	c.put(model.TopicPath("t"), string(model.EncodeTopic(topic)))
+	return c
+}
 
-	result := runAudit(t, c.Snapshot)
+func TestManyReassignmentsAreAwaitedWithoutSimulation(t *testing.T) {
+	result := runAudit(t, clusterWithManyReassignments().Snapshot)
 
-	for _, finding := range result.Findings {
-		if !finding.Is(rules.ReassignmentInProgress) {
-			continue
-		}
+	isReassignment := func(f model.Finding) bool { return f.Is(rules.ReassignmentInProgress) }
+	for _, finding := range filter(result.Findings, isReassignment) {
 		if finding.Fix == nil {
 			t.Fatalf("got no fix for: %s", finding.Text)
 		}
@@ -149,7 +154,8 @@ func TestThrottledReassignmentIsAwaitedFirst(t *testing.T) {
 }
 
 func TestReassignmentThatCannotFinishUnderThrottleIsWarning(t *testing.T) {
-	// Broker 3 is copying t-0 from broker 1. That leader's log has 1000 bytes, and the throttle allows 10 bytes per second.
+	// Broker 3 is copying t-0 from broker 1, whose log has 1000 bytes. The throttle allows 10 bytes per
+	// second. The advice is to wait, unless kstate can tell that the reassignment will never finish.
 	tests := []struct {
 		name         string
 		age          time.Duration

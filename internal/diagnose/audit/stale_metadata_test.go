@@ -72,9 +72,9 @@ func TestStopIsOfferedOnlyIfOthersCanTakeOver(t *testing.T) {
 		wantStop bool
 	}{
 		{name: "the others are up to date", change: noChange, stale: []int32{2}, wantStop: true},
-		{name: "another is stale too", change: noChange, stale: []int32{2, 3}},
-		{name: "it is the controller", change: noChange, stale: []int32{1}},
-		{name: "it is in no ISR", change: withBroker3InNoISR, stale: []int32{3}},
+		{name: "another is stale too", change: noChange, stale: []int32{2, 3}, wantStop: false},
+		{name: "it is the controller", change: noChange, stale: []int32{1}, wantStop: false},
+		{name: "it is in no ISR", change: withBroker3InNoISR, stale: []int32{3}, wantStop: false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -88,19 +88,18 @@ func TestStopIsOfferedOnlyIfOthersCanTakeOver(t *testing.T) {
 	}
 }
 
-// Brokers ignore a controller whose epoch is lower than one they have seen. These are parts of the advice
-// to write a higher one, and of the condition under which it applies.
+// These are phrases from the advice.
 const (
+	// Brokers ignore a controller whose epoch is lower than one they have seen. So the advice may be to
+	// write a higher epoch, under a condition.
 	raiseEpoch           = "to /controller_epoch"
 	onlyIfMoveDidNotHelp = "the controller connects to them and a move didn't help"
+
+	repairConnection = "can reach broker" // as in "fix the cause so that the controller can reach broker 2"
+	repeatedRemedy   = "remedy above"     // a second finding refers to the first one's remedy
 )
 
-// repairConnection is part of "fix the cause so that the controller can reach broker N".
-const repairConnection = "can reach broker"
-
-// repeatedRemedy is part of "see the remedy above", which a second finding prints instead of the same remedy.
-const repeatedRemedy = "remedy above"
-
+// If one broker names the wrong controller, its connection is the suspect. If all do, the epoch is.
 func TestBrokersThatIgnoreTheController(t *testing.T) {
 	allIgnore := withWrongControllerOn(1, 2, 3)
 
@@ -211,6 +210,8 @@ func TestStaleBrokerIsAssumedBusyFor30Seconds(t *testing.T) {
 	}
 }
 
+// A broker may be just busy for rules.BusyFor, which is 30 seconds. A new write to the partition's state
+// must not restart that period.
 func TestStaleMetadataBecomesErrorEvenIfZnodesKeepChanging(t *testing.T) {
 	c := clusterWith(withStaleMetadataOn(2))
 	steps := []struct {

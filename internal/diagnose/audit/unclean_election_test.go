@@ -32,11 +32,17 @@ func TestLogsAreComparedBeforeUncleanElection(t *testing.T) {
 	wantInOrder(t, auditText(t, c.Snapshot), "1. if you can, rerun with --ask-brokers", "2. run an unclean election")
 }
 
-func TestUncleanElectionPicksLongestLog(t *testing.T) {
+// clusterWithT0Offline returns a cluster with only t-0, whose last in-sync replica, broker 3, is down.
+func clusterWithT0Offline() *cluster {
 	c := healthyCluster()
 	c.removeTopic("u")
 	c.removeBrokers(3)
 	c.setState("t-0", noLeader, isr(3))
+	return c
+}
+
+func TestUncleanElectionPicksLongestLog(t *testing.T) {
+	c := clusterWithT0Offline()
 	c.Brokers = responsesWithLogs(map[int32]logsByTopic{
 		1: {"t": {{End: 100}}},
 		2: {"t": {{End: 400}}},
@@ -55,10 +61,7 @@ func TestUncleanElectionPicksLongestLog(t *testing.T) {
 
 func TestUncleanElectionPicksLongestLogForManyPartitions(t *testing.T) {
 	const partitions = 30
-	c := healthyCluster()
-	c.removeTopic("u")
-	c.removeBrokers(3)
-	c.setState("t-0", noLeader, isr(3))
+	c := clusterWithT0Offline()
 	snap := multiplyPartitions(c.Snapshot, partitions)
 
 	var shortLogs, longLogs []state.Log
@@ -81,25 +84,30 @@ func TestUncleanElectionPicksLongestLogForManyPartitions(t *testing.T) {
 		"2. start an empty broker")
 }
 
+// withBothOfflineOnKafka22 takes t-0 and u-0 offline. Their last in-sync replica, broker 3, is down.
+func withBothOfflineOnKafka22(c *cluster) {
+	c.setRelease(model.IBP_2_2_IV1, model.IBP_2_2_IV1)
+	c.removeBrokers(3)
+	c.setState("t-0", noLeader, isr(3))
+	c.setState("u-0", noLeader, isr(3))
+}
+
+// withLongestLogsOnSecondLiveReplicas gives the longest log to broker 2 for t-0, which has the replicas
+// 1,2,3, and to broker 1 for u-0, which has 2,3,1.
+func withLongestLogsOnSecondLiveReplicas(c *cluster) {
+	const longest = 40 // the other logs end at offset 10
+	c.response(2).Logs["t"][0].End = longest
+	c.response(1).Logs["u"][0].End = longest
+	delete(c.Brokers.Brokers, 3) // a dead broker doesn't respond
+}
+
 // Before Kafka 2.4, an unclean election picks the first live replica. To keep the longest log, the
 // advice has to reorder the replicas.
 func TestUncleanElectionKeepsTheLongestLogBefore24(t *testing.T) {
-	bothOffline := func(c *cluster) {
-		c.setRelease(model.IBP_2_2_IV1, model.IBP_2_2_IV1)
-		c.removeBrokers(3)
-		c.setState("t-0", noLeader, isr(3))
-		c.setState("u-0", noLeader, isr(3))
-	}
-	// Each partition's longest log is on its second live replica. t-0 has the replicas 1,2,3, and u-0 has 2,3,1.
-	logsKnown := func(c *cluster) {
-		const longest = 40 // the other logs end at offset 10
-		bothOffline(c)
-		c.response(2).Logs["t"][0].End = longest
-		c.response(1).Logs["u"][0].End = longest
-		delete(c.Brokers.Brokers, 3) // a dead broker doesn't respond
-	}
 	const t0Reordered, u0Reordered = `"0":[2,1,3]`, `"0":[1,2,3]`
 	const lossOfKnownRecords = "at least" // as in "will be lost (at least 30 offsets, ...)"
+
+	logsKnown := allOf(withBothOfflineOnKafka22, withLongestLogsOnSecondLiveReplicas)
 	reassigningT := withZnode("/admin/reassign_partitions",
 		`{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2]}]}`)
 	t1OnlyOnBroker3 := allOf(withReplicas("t", replicas(1, 2, 3), replicas(3)), withState("t-1", noLeader, isr(3)))
@@ -125,7 +133,7 @@ func TestUncleanElectionKeepsTheLongestLogBefore24(t *testing.T) {
 		},
 		{
 			name:     "brokers were not queried",
-			change:   bothOffline,
+			change:   withBothOfflineOnKafka22,
 			command:  "audit",
 			want:     []string{"rerun with --ask-brokers"},
 			dontWant: []string{"reorder"},
@@ -145,6 +153,7 @@ func TestUncleanElectionKeepsTheLongestLogBefore24(t *testing.T) {
 	})
 }
 
+// With an empty ISR, any replica may have the most records, including the dead broker 3.
 func TestAllReplicasStartBeforeElectionWithEmptyISR(t *testing.T) {
 	c := clusterWithoutBroker3(noLeader, isr())
 
