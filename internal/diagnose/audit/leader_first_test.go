@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -17,6 +16,16 @@ import (
 
 const examineBroker1 = "examine the leader, broker 1"
 
+var commandsAboutT0 = []string{"audit", "why topic t", "why partition t-0"}
+
+// textBefore returns the text up to the first occurrence of the phrase.
+func textBefore(text, phrase string) string {
+	before, _, _ := strings.Cut(text, phrase)
+	return before
+}
+
+func withLeaderAloneInT0(c *cluster) { c.setState("t-0", leader(1), isr(1)) }
+
 // withOneLaggingFollowerEach gives t two partitions led by broker 1. Broker 2 lags on one of them,
 // and broker 3 on the other.
 func withOneLaggingFollowerEach(c *cluster) {
@@ -26,31 +35,37 @@ func withOneLaggingFollowerEach(c *cluster) {
 }
 
 func TestLeaderThatLostAllFollowersIsExaminedFirst(t *testing.T) {
-	aloneInT0 := withState("t-0", leader(1), isr(1))
 	tests := []struct {
 		name   string
 		change func(*cluster)
-
-		// Pasted output shows that a follower is up only if it is in some ISR.
-		visibleInPaste bool
 	}{
-		{name: "one partition", change: aloneInT0, visibleInPaste: true},
-		{name: "one follower in each partition", change: withOneLaggingFollowerEach, visibleInPaste: true},
-		{name: "all partitions", change: allOf(aloneInT0, withTopic("u", replicas(1, 2, 3), leader(1), isr(1)))},
+		{name: "one partition", change: withLeaderAloneInT0},
+		{name: "one follower in each partition", change: withOneLaggingFollowerEach},
+		{name: "all partitions", change: allOf(withLeaderAloneInT0, withTopic("u", replicas(1, 2, 3), leader(1), isr(1)))},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			c := clusterWith(tt.change)
 
-			for _, command := range []string{"audit", "why topic t", "why partition t-0"} {
+			for _, command := range commandsAboutT0 {
 				text := commandText(t, c.Snapshot, command)
 				wantContains(t, text, examineBroker1)
-				earlierAdvice, _, _ := strings.Cut(text, examineBroker1)
-				wantAbsent(t, earlierAdvice, "wait for", "restart")
+				wantAbsent(t, textBefore(text, examineBroker1), "wait for", "restart")
 			}
-			if tt.visibleInPaste {
-				wantContains(t, commandText(t, pasteOf(c.Snapshot), "audit"), examineBroker1)
-			}
+		})
+	}
+}
+
+// Pasted output shows that a follower is up only if it is in some ISR. Here both are in that of u-0.
+func TestLeaderThatLostAllFollowersIsExaminedInPastedOutput(t *testing.T) {
+	changes := map[string]func(*cluster){
+		"one partition":                  withLeaderAloneInT0,
+		"one follower in each partition": withOneLaggingFollowerEach,
+	}
+	for name, change := range changes {
+		t.Run(name, func(t *testing.T) {
+			pasted := pasteOf(clusterWith(change).Snapshot)
+			wantContains(t, commandText(t, pasted, "audit"), examineBroker1)
 		})
 	}
 }
@@ -58,51 +73,66 @@ func TestLeaderThatLostAllFollowersIsExaminedFirst(t *testing.T) {
 func TestLeaderIsNotBlamedForOneFollower(t *testing.T) {
 	runOutputTests(t, []outputTest{
 		{
-			name: "the other follower keeps up", command: "audit",
+			name:     "the other follower keeps up",
+			command:  "audit",
 			change:   withState("t-0", leader(1), isr(1, 2)),
 			want:     []string{"wait for broker 3"},
 			dontWant: []string{examineBroker1},
 		},
 		{
-			name: "it is the only follower", command: "audit",
+			name:     "it is the only follower",
+			command:  "audit",
 			change:   withTopic("t", replicas(1, 2), leader(1), isr(1)),
 			want:     []string{"wait for broker 2"},
 			dontWant: []string{examineBroker1},
 		},
 		{
-			name: "the other follower is down", command: "audit",
+			name:     "the other follower is down",
+			command:  "audit",
 			change:   withTopic("t", replicas(1, 2, 9), leader(1), isr(1)),
 			want:     []string{"start broker 9"},
 			dontWant: []string{examineBroker1},
 		},
 		{
-			name: "one follower also lags behind another leader", command: "audit",
+			name:     "one follower also lags behind another leader",
+			command:  "audit",
 			change:   allOf(withOneLaggingFollowerEach, withState("u-0", leader(2), isr(2, 1))),
 			dontWant: []string{examineBroker1},
 		},
 	})
 }
 
+// stallsWithLag are the kinds of stall in which a follower lacks records.
+var stallsWithLag = []state.StallKind{state.FetchesNothing, state.FetchesOthers}
+
 func TestLeaderIsExaminedFirstIfAllFollowersReportStalls(t *testing.T) {
-	for _, kind := range []state.StallKind{state.FetchesNothing, state.FetchesOthers} {
-		t.Run(fmt.Sprint(kind, "/both followers"), func(t *testing.T) {
-			c := clusterWith(withState("t-0", leader(1), isr(1)))
+	const firstStep = "1. " + examineBroker1
+	const discardFollowerLog = "out of its log directories"
+
+	for _, kind := range stallsWithLag {
+		t.Run(string(kind), func(t *testing.T) {
+			c := clusterWith(withLeaderAloneInT0)
 			c.addStalledFollower(observedT0, 2, kind)
 			c.addStalledFollower(observedT0, 3, kind)
 
-			for _, command := range []string{"audit", "why topic t", "why partition t-0"} {
+			for _, command := range commandsAboutT0 {
 				text := commandText(t, c.Snapshot, command)
 
-				// It is the first step of the first remedy, and no follower gives up its log.
-				wantContains(t, text, "1. "+examineBroker1)
-				earlierText, _, _ := strings.Cut(text, "1. "+examineBroker1)
+				wantContains(t, text, firstStep)
+				wantAbsent(t, text, discardFollowerLog)
+
+				// The step belongs to the first remedy: only its own label comes before it.
+				earlierText := textBefore(text, firstStep)
 				wantCount(t, earlierText, "Try:", 1)
 				wantAbsent(t, earlierText, "Or:")
-				wantAbsent(t, text, "out of its log directories")
 			}
 		})
+	}
+}
 
-		t.Run(fmt.Sprint(kind, "/one follower"), func(t *testing.T) {
+func TestFollowerIsExaminedIfItAloneReportsStall(t *testing.T) {
+	for _, kind := range stallsWithLag {
+		t.Run(string(kind), func(t *testing.T) {
 			c := clusterWith(withState("t-0", leader(1), isr(1, 2)))
 			c.addStalledFollower(observedT0, 3, kind)
 
@@ -140,14 +170,7 @@ func TestFollowersThatFlapTogetherNameTheirLeader(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			// The ISR shrinks four times and recovers in between, with a change every 20 seconds.
-			var m Monitor
-			c := healthyCluster()
-			for i, ids := range slices.Repeat([][]int32{{1, 2, 3}, tt.shrunkISR}, 4) {
-				c.setState("t-0", leader(1), isr(ids...))
-				c.Znodes.Edit(statePath("t-0")).Mzxid = int64(10 + i)
-				updateFindings(&m, c, time.Duration(i)*20*time.Second)
-			}
+			m := monitorAfterISRFlaps(tt.shrunkISR)
 
 			explanation, err := m.Explain(parseSubject(t, "broker 2"), includeRemedies)
 			if err != nil {
@@ -158,4 +181,21 @@ func TestFollowersThatFlapTogetherNameTheirLeader(t *testing.T) {
 			wantInOrder(t, finding.Text+"\n"+finding.Advice[0].Do, tt.want...)
 		})
 	}
+}
+
+// monitorAfterISRFlaps returns a Monitor that has seen the ISR of t-0 shrink four times, and recover in
+// between.
+func monitorAfterISRFlaps(shrunkISR []int32) *Monitor {
+	const shrinks, interval, firstZxid = 4, 20 * time.Second, 10
+	fullISR := []int32{1, 2, 3}
+	history := slices.Repeat([][]int32{fullISR, shrunkISR}, shrinks)
+
+	var m Monitor
+	c := healthyCluster()
+	for i, inSync := range history {
+		c.setState("t-0", leader(1), isr(inSync...))
+		c.Znodes.Edit(statePath("t-0")).Mzxid = int64(firstZxid + i) // marks the state as a new write
+		updateFindings(&m, c, time.Duration(i)*interval)
+	}
+	return &m
 }

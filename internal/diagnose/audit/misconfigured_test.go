@@ -29,7 +29,9 @@ func TestLocalOnlyAdvertisedHostIsDetected(t *testing.T) {
 			wantContains(t, text, "error    broker 3 advertises", asEffect("t-0 has only"))
 		})
 	}
+}
 
+func TestRoutableAdvertisedHostIsAccepted(t *testing.T) {
 	routable := []string{"10.0.0.3", "172.17.0.3", "fd00::3", "localhost-3.example", "localhost.example"}
 	for _, host := range routable {
 		t.Run(host, func(t *testing.T) {
@@ -42,6 +44,49 @@ func TestLocalOnlyAdvertisedHostIsDetected(t *testing.T) {
 func TestLocalOnlyAdvertisedHostExplainsItsEffects(t *testing.T) {
 	broker3OnLocalhost := withBroker3Advertising("localhost")
 	deletingT := allOf(broker3OnLocalhost, withDeletionOf("t"))
+	fix := []string{"localhost:9030", "set broker 3's advertised.listeners"}
+	futileAdvice := []string{"catch up", "move the controller", "nothing in ZooKeeper is blocking"}
+
+	runOutputTests(t, []outputTest{
+		{
+			name:     "why replica",
+			change:   broker3OnLocalhost,
+			command:  "why replica t-0@3",
+			want:     fix,
+			dontWant: futileAdvice,
+		},
+		{
+			name:     "why partition",
+			change:   broker3OnLocalhost,
+			command:  "why partition t-0",
+			want:     fix,
+			dontWant: futileAdvice,
+		},
+		{
+			name:     "why broker",
+			change:   broker3OnLocalhost,
+			command:  "why broker 3",
+			want:     fix,
+			dontWant: futileAdvice,
+		},
+		{
+			name:     "why topic during a deletion",
+			change:   deletingT,
+			command:  "why topic t",
+			want:     append(fix, "Deletion of t is stuck"),
+			dontWant: futileAdvice,
+		},
+		{
+			name:     "audit during a deletion",
+			change:   deletingT,
+			command:  "audit",
+			want:     []string{"the deletion of t is waiting for broker 3"},
+			dontWant: append(futileAdvice, "is being deleted"),
+		},
+	})
+}
+
+func TestLocalOnlyAdvertisedHostIsJudgedByWhoMustReachIt(t *testing.T) {
 	leaderOnLocalhost := func(c *cluster) {
 		c.setHosts(1, "localhost")
 		c.setState("t-0", leader(1), isr(1))
@@ -57,27 +102,8 @@ func TestLocalOnlyAdvertisedHostExplainsItsEffects(t *testing.T) {
 		c.setHosts(2, routable, routable)
 		c.setHosts(3, routable, "localhost")
 	}
-	fix := []string{"localhost:9030", "set broker 3's advertised.listeners"}
-	futile := []string{"catch up", "move the controller", "nothing in ZooKeeper is blocking"}
 
 	runOutputTests(t, []outputTest{
-		{name: "why replica", change: broker3OnLocalhost, command: "why replica t-0@3", want: fix, dontWant: futile},
-		{name: "why partition", change: broker3OnLocalhost, command: "why partition t-0", want: fix, dontWant: futile},
-		{name: "why broker", change: broker3OnLocalhost, command: "why broker 3", want: fix, dontWant: futile},
-		{
-			name:     "why topic during a deletion",
-			change:   deletingT,
-			command:  "why topic t",
-			want:     append(fix, "Deletion of t is stuck"),
-			dontWant: futile,
-		},
-		{
-			name:     "audit during a deletion",
-			change:   deletingT,
-			command:  "audit",
-			want:     []string{"the deletion of t is waiting for broker 3"},
-			dontWant: append(futile, "is being deleted"),
-		},
 		{
 			name:    "the leader's address",
 			change:  leaderOnLocalhost,
@@ -105,19 +131,9 @@ func TestLocalOnlyAdvertisedHostExplainsItsEffects(t *testing.T) {
 	})
 }
 
-func TestBrokerResponsesRevealMisconfiguration(t *testing.T) {
-	deletionDisabledOnController := func(c *cluster) {
-		c.response(1).Settings = map[string]string{config.DeleteTopicEnable: "false"}
-		c.response(2).Settings = map[string]string{config.DeleteTopicEnable: "true"}
-		c.Snapshot = c.WithAnswers(c.Brokers) // adopts the reported configs, as a live query does
-	}
-	broker9InOtherCluster := func(c *cluster) {
-		c.setTopic("t", replicas(1, 9), leader(1), isr(1))
-		c.symptoms().ForeignBrokers = []state.ForeignBroker{{Broker: 9, Address: "a:9", ClusterID: "other"}}
-	}
-
-	// In withHalfDoneUpgrade, broker 2 still runs Kafka 2.8 and has stale metadata. Unless the protocol
-	// version explains that, kstate suspects the controller's connection to it.
+// In withHalfDoneUpgrade, broker 2 still runs Kafka 2.8 and has stale metadata. Unless the protocol
+// version explains that, kstate suspects the controller's connection to it.
+func TestProtocolVersionIsBlamedOnlyIfTooNewForBroker(t *testing.T) {
 	const blamesConnection = "connection"
 	runOutputTests(t, []outputTest{
 		{
@@ -134,21 +150,31 @@ func TestBrokerResponsesRevealMisconfiguration(t *testing.T) {
 			want:     []string{blamesConnection},
 			dontWant: []string{"too old"},
 		},
-		{
-			name:     "deletion is disabled on the controller",
-			change:   deletionDisabledOnController,
-			command:  "why topic t",
-			want:     []string{"broker 1, will drop", "delete.topic.enable", "true on broker 2"},
-			dontWant: []string{"nobody asked"},
-		},
-		{
-			name:     "broker has the wrong chroot",
-			change:   broker9InOtherCluster,
-			command:  "audit",
-			want:     []string{"has joined another cluster", "1. stop broker 9", "meta.properties"},
-			dontWant: []string{"is down", "gone for good"},
-		},
 	})
+}
+
+func TestWhyTopicReportsDeletionDisabledOnController(t *testing.T) {
+	c := healthyCluster() // broker 1 is the controller
+	c.response(1).Settings = map[string]string{config.DeleteTopicEnable: "false"}
+	c.response(2).Settings = map[string]string{config.DeleteTopicEnable: "true"}
+	snap := c.WithAnswers(c.Brokers) // adopts the reported configs, as a live query does
+
+	text := commandText(t, snap, "why topic t")
+
+	wantContains(t, text, "broker 1, will drop", "delete.topic.enable", "true on broker 2")
+	wantAbsent(t, text, "nobody asked")
+}
+
+// A broker with the wrong chroot is missing from this cluster, and responds with another cluster's ID.
+func TestBrokerWithWrongChrootIsNotCalledDown(t *testing.T) {
+	c := healthyCluster()
+	c.setTopic("t", replicas(1, 9), leader(1), isr(1))
+	c.symptoms().ForeignBrokers = []state.ForeignBroker{{Broker: 9, Address: "a:9", ClusterID: "other"}}
+
+	text := commandText(t, c.Snapshot, "audit")
+
+	wantContains(t, text, "has joined another cluster", "1. stop broker 9", "meta.properties")
+	wantAbsent(t, text, "is down", "gone for good")
 }
 
 func TestReplicasInOneRackAreReportedIfAvoidable(t *testing.T) {

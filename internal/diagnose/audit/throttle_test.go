@@ -35,6 +35,7 @@ func TestThrottleExplainsOutOfSyncReplica(t *testing.T) {
 	broker3Throttled := withLagUnder(throttle{side: "follower", replicas: "*", broker: "3", rate: "10"})
 	blamesFollower := []string{"too slowly or not at all", "restart broker"}
 	blamesThrottle := []string{"bytes per second"}
+	const maxLong = "9223372036854775807" // Kafka's default rate
 
 	runOutputTests(t, []outputTest{
 		{
@@ -91,11 +92,18 @@ func TestThrottleExplainsOutOfSyncReplica(t *testing.T) {
 		},
 		{
 			name:     "rate is unlimited",
-			change:   withLagUnder(throttle{side: "follower", replicas: "*", broker: "3", rate: "9223372036854775807"}),
+			change:   withLagUnder(throttle{side: "follower", replicas: "*", broker: "3", rate: maxLong}),
 			command:  "why replica t-0@3",
 			dontWant: blamesThrottle,
 		},
 	})
+}
+
+// withBroker3CopyingT0 drops broker 3 from the ISR of t-0. It has 400 of the leader's 1000 bytes, which
+// are 4 of its 10 records.
+func withBroker3CopyingT0(c *cluster) {
+	c.setState("t-0", leader(1), isr(1, 2))
+	c.response(3).Logs["t"][0] = state.Log{Bytes: 400, End: 4}
 }
 
 func TestCatchUpTimeIsEstimatedFromThrottle(t *testing.T) {
@@ -129,15 +137,12 @@ func TestCatchUpTimeIsEstimatedFromThrottle(t *testing.T) {
 				c.setState("u-0", leader(2), isr(2, 1))
 				c.response(3).Logs["u"][0].Bytes = 900
 			},
-			wantSuffix: "about 70 s left",
+			wantSuffix: "about 70 s left", // 600 + 100 bytes at 10 per second
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			c := healthyCluster()
-			c.setState("t-0", leader(1), isr(1, 2))
-			c.response(3).Logs["t"][0] = state.Log{Bytes: 400, End: 4} // the leader has 1000 bytes, up to offset 10
-			tt.change(c)
+			c := clusterWith(withBroker3CopyingT0, tt.change)
 
 			finding := mustFind(t, runRules(t, c.Snapshot).Findings, rules.UnderReplicated)
 			wantSuffix(t, finding.Text, tt.wantSuffix)
@@ -157,19 +162,25 @@ func TestThrottleIsLiftedFirstIfWaitingTakesTooLong(t *testing.T) {
 		{name: "high rate, long wait", rate: 50e6, minutesLeft: 300},
 		{name: "high rate, very long wait", rate: 50e6, minutesLeft: 3000, wantLifted: true},
 	}
+
+	// Broker 3 is either a new replica or one that fell behind. The advice is on a different finding for each.
+	reasonsToCatchUp := map[rules.Kind]func(*cluster){
+		rules.ReassignmentInProgress: withReassignmentAdding3,
+		rules.UnderReplicated:        noChange,
+	}
+
 	for _, tt := range tests {
-		for _, kind := range []rules.Kind{rules.ReassignmentInProgress, rules.UnderReplicated} {
+		for kind, reason := range reasonsToCatchUp {
 			t.Run(tt.name+"/"+string(kind), func(t *testing.T) {
-				c := healthyCluster()
-				if kind == rules.ReassignmentInProgress {
-					withReassignmentAdding3(c)
-				}
-				c.setState("t-0", leader(1), isr(1, 2))
+				c := clusterWith(reason, withBroker3CopyingT0)
 				c.throttleBroker3(tt.rate, "t")
-				c.response(1).Logs["t"][0].Bytes = tt.rate * tt.minutesLeft * 60 // the size of the leader's log
-				c.response(3).Logs["t"][0] = state.Log{Bytes: 400, End: 4}
+
+				// The leader's log is so large that copying it at that rate takes the given time.
+				secondsLeft := tt.minutesLeft * 60
+				c.response(1).Logs["t"][0].Bytes = tt.rate * secondsLeft
 
 				first := mustFind(t, runAudit(t, c.Snapshot).Findings, kind).Advice[0]
+
 				if lifted := first.Kind == rules.RemoveThrottle; lifted != tt.wantLifted {
 					t.Errorf("got the first advice %q, want the throttle lifted: %t", first.Do, tt.wantLifted)
 				}
@@ -184,8 +195,8 @@ func TestThrottleExplainsStuckHighWatermark(t *testing.T) {
 		follower      int32 // holds back the high watermark of t-0
 		wantThrottled bool
 	}{
-		{"follower is not throttled", 2, false},
-		{"follower is throttled", 3, true},
+		{name: "follower is not throttled", follower: 2, wantThrottled: false},
+		{name: "follower is throttled", follower: 3, wantThrottled: true},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
