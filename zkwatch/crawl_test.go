@@ -23,7 +23,7 @@ func TestReadTree(t *testing.T) {
 		srv.seedCluster("/k")
 		srv.createWithACL("/k/hidden", nil, unreadableACL)
 		conn := srv.connect(Options{Servers: "zk/k"})
-		srv.cutAfterRequest(5)
+		srv.cutAfterRequest(5) // while ReadTree is under way
 
 		znodes, err := conn.ReadTree(t.Context(), nil, nil)
 		must(t, err)
@@ -33,8 +33,10 @@ func TestReadTree(t *testing.T) {
 		for _, znode := range znodes {
 			gotPaths = append(gotPaths, znode.Path)
 			if znode.Path == "/hidden" {
-				wantNoAuth(t, znode.Err, "/k/hidden")
-			} else if got := describeZnode(znode.Data, znode.Stat.Version, znode.Stat.Czxid); got != want[znode.Path] {
+				wantNoAuth(t, znode.Err, "/k/hidden") // an error's path includes the chroot
+				continue
+			}
+			if got := describeZnode(znode.Data, znode.Stat.Version, znode.Stat.Czxid); got != want[znode.Path] {
 				t.Errorf("%s: got %s, want %s", znode.Path, got, want[znode.Path])
 			}
 		}
@@ -42,6 +44,14 @@ func TestReadTree(t *testing.T) {
 			t.Errorf("paths:\n got %q\nwant %q", gotPaths, wantPaths)
 		}
 	})
+}
+
+func wantNoAuth(t *testing.T, err error, path string) {
+	t.Helper()
+	got, ok := errors.AsType[*PathError](err)
+	if !ok || got.Code != model.CodeNoAuth || got.Path != path {
+		t.Errorf("got error %v, want a PathError with NOAUTH for %s", err, path)
+	}
 }
 
 // serverTreeUnder describes the znodes under a chroot, by their paths as a client sees them.
@@ -74,18 +84,12 @@ func TestReadTreeReadsOnlyGivenRoots(t *testing.T) {
 	})
 }
 
-func wantNoAuth(t *testing.T, err error, path string) {
-	t.Helper()
-	got, ok := errors.AsType[*PathError](err)
-	if !ok || got.Code != model.CodeNoAuth || got.Path != path {
-		t.Errorf("got error %v, want a PathError with NOAUTH for %s", err, path)
-	}
-}
-
 func TestReadTreeEndsWithItsContext(t *testing.T) {
 	srv := newTestServer(t)
 	srv.seed("/a")
 	conn := srv.connect(Options{})
+
+	// The server responds to nothing until the test is over, so only the context can end ReadTree.
 	release := make(chan struct{})
 	defer close(release)
 	srv.applyToAllRequests(server.Verdict{Hold: release})

@@ -44,7 +44,8 @@ func newTestServer(t testing.TB) *testServer {
 }
 
 // forNewAndOldServer runs a test twice: with a server that supports multiRead and recursive watches,
-// and with one that, like ZooKeeper before 3.6, has only single reads and one-shot watches.
+// and with one that, like ZooKeeper before 3.6, has only single reads and one-shot watches. The
+// subtests are named after the kind of watch.
 func forNewAndOldServer(t *testing.T, test func(t *testing.T, srv *testServer)) {
 	t.Run("recursive", func(t *testing.T) { test(t, newTestServer(t)) })
 	t.Run("one-shot", func(t *testing.T) {
@@ -184,6 +185,7 @@ func (s *testServer) connectController(opt Options) (*Conn, *recorder[string]) {
 	return s.connect(opt), inputs
 }
 
+// noChroot is the chroot of a cluster at the root of the server.
 const noChroot = ""
 
 // noSession is the session ID for writing directly to the store.
@@ -204,9 +206,9 @@ func (s *testServer) seed(znodes ...string) {
 	for _, znode := range znodes {
 		path, data := parseSeed(znode)
 		for _, parent := range ancestorsOf(path) {
-			s.store.Apply(noSession, server.Create(parent, nil, 0)) // it may exist already
+			s.store.Apply(noSession, server.Create(parent, nil, server.Persistent)) // it may exist already
 		}
-		s.mustApply(server.Create(path, data, 0))
+		s.mustApply(server.Create(path, data, server.Persistent))
 	}
 }
 
@@ -272,34 +274,4 @@ func (s *testServer) createWithACL(path string, data []byte, acl []server.ACL) {
 func (s *testServer) setACL(path string, acl []server.ACL) {
 	s.t.Helper()
 	s.mustApply(server.Op{Kind: server.OpSetACL, Path: path, ACL: acl, Version: anyVersion})
-}
-
-// A flakyNetwork can cut a client off from a testServer, and knows when the client has noticed.
-type flakyNetwork struct {
-	srv    *testServer
-	states *recorder[State]
-	dials  *recorder[string]
-}
-
-func newFlakyNetwork(srv *testServer) *flakyNetwork {
-	return &flakyNetwork{srv: srv, states: newRecorder[State](), dials: newRecorder[string]()}
-}
-
-// options returns the options with which the client must connect.
-func (n *flakyNetwork) options() Options {
-	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
-		n.dials.add(address)
-		return n.srv.dialContext(ctx, network, address)
-	}
-	return Options{Dialer: dial, OnState: n.states.add}
-}
-
-// partition cuts off a session until the server's HealSession is called. It returns once the client
-// has begun to reconnect, after which no request goes to the old connection.
-func (n *flakyNetwork) partition(t *testing.T, session int64) {
-	t.Helper()
-	n.dials.takeAll()
-	n.srv.PartitionSession(session)
-	waitForPhase(t, n.states, Disconnected)
-	n.dials.next(t, "an attempt to reconnect")
 }

@@ -9,7 +9,14 @@ import (
 )
 
 // A pass is one read of a Mirror's whole tree. These tests check the limits that keep a pass from
-// using too much memory. They drive a hand-built Mirror, without a server.
+// using too much memory. They drive a hand-built Mirror without a server, by calling the methods that
+// take a znode through a pass:
+//
+//	queueDataRead          queues a read in mirror.bulk
+//	sendReads              sends the queued reads
+//	handleRecursiveResult  takes in a response: a znode's data, or a listing of its children
+//	addListing             keeps a listing's names until they can be visited
+//	visitListed            queues reads for some of those names
 
 // newOfflineMirror returns a Mirror at the start of its first pass. It queues its reads in mirror.bulk,
 // but nothing sends them, and nobody receives its changes.
@@ -44,6 +51,7 @@ func simulateListing(mirror *Mirror, path string, n int) {
 // simulateSending empties the mirror's queue of reads, as if they had been sent, and returns their number.
 func simulateSending(mirror *Mirror) int { return len(mirror.bulk.takeQueued()) }
 
+// The first pass sends no reads while too many changes wait for the receiver.
 func TestInitialReadPausesForSlowReceiver(t *testing.T) {
 	mirror := newOfflineMirror(Options{})
 	mirror.bulk.add(read{path: "/a"})
@@ -70,7 +78,8 @@ func TestListedChildrenAreQueuedGradually(t *testing.T) {
 
 		// The mirror stops once it has queued as many reads as can be in flight. The last partition may
 		// overshoot that.
-		maxQueued = minWindowBatches*maxBatchReads + znodesPerPartition
+		maxInFlight = minWindowBatches * maxBatchReads
+		maxQueued   = maxInFlight + znodesPerPartition
 	)
 	found := 0
 	mirror := newOfflineMirror(Options{OnFound: func(n int) { found = n }})
@@ -85,7 +94,7 @@ func TestListedChildrenAreQueuedGradually(t *testing.T) {
 	simulateSending(mirror)
 	simulateListing(mirror, path, partitions)
 
-	// Each call to visitListed turns more of the listed children into reads.
+	// Alternate between queuing and sending reads, until the listing yields no more.
 	reads := 0
 	for {
 		mirror.visitListed()
@@ -122,6 +131,7 @@ func TestSecondPassDoesNotCountZnodesTwice(t *testing.T) {
 		if got := mirror.known.count; got != len(children) {
 			t.Fatalf("pass %d: got %d known znodes, want %d", mirror.pass, got, len(children))
 		}
-		mirror.pass++
+
+		mirror.pass++ // start over, as after a lost connection
 	}
 }

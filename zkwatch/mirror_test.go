@@ -15,38 +15,16 @@ import (
 // receiver's copy, which takes in changes during its wait methods (see helpers_mirror_test.go).
 // The server runs in-process. Its address "zk/k" means the chroot /k, and seed takes "path=data".
 
+// A mirror copies the DefaultPaths and nothing else. It then follows their changes without a resync.
 func TestMirrorFollows(t *testing.T) {
 	forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
 		srv.seedCluster("/k")
-
-		// The initial copy has the default paths and nothing else.
 		copied := startMirror(t, srv.connect(Options{Servers: "zk/k"}), MirrorOptions{})
 		copied.waitForSync()
-		if want := srv.tree("/k", DefaultPaths()...); !maps.Equal(copied.znodes, want) {
-			t.Fatalf("initial copy:\n got %v\nwant %v", copied.znodes, want)
-		}
-		if want := srv.store.Zxid(); copied.syncedZxid != want {
-			t.Errorf("got Synced at zxid %d, want %d", copied.syncedZxid, want)
-		}
-		if _, ok := copied.znodes["/config/users/u"]; ok {
-			t.Error("the copy has /config/users/u, want only the default paths")
-		}
+		checkInitialCopy(t, srv, copied)
 		copied.log = nil
 
-		// Set, recreate, create and delete znodes.
-		srv.set("/k/brokers/topics/a/partitions/1/state", "new")
-		srv.remove("/k/controller")
-		srv.seed("/k/controller=again", "/k/feature={}")
-		srv.seed("/k/brokers/topics/c=x", "/k/brokers/topics/c/partitions/0/state=s")
-		srv.seed("/k/admin/delete_topics/b", "/k/config/topics/b={}")
-		srv.set("/k/controller_epoch", "2")
-		for i := range 3 {
-			srv.remove(fmt.Sprintf("/k/brokers/topics/b/partitions/%d/state", i))
-			srv.remove(fmt.Sprintf("/k/brokers/topics/b/partitions/%d", i))
-		}
-		srv.remove("/k/brokers/topics/b/partitions")
-		srv.remove("/k/brokers/topics/b")
-		srv.remove("/k/brokers/ids/2")
+		makeEachKindOfChange(srv)
 		copied.waitForSameTree(srv, "/k")
 
 		// The mirror follows /feature, which didn't exist at the start, but still ignores the users' configs.
@@ -66,8 +44,41 @@ func TestMirrorFollows(t *testing.T) {
 	})
 }
 
+// checkInitialCopy checks the first synced copy of the cluster under /k.
+func checkInitialCopy(t *testing.T, srv *testServer, copied *mirrorCopy) {
+	if want := srv.tree("/k", DefaultPaths()...); !maps.Equal(copied.znodes, want) {
+		t.Fatalf("initial copy:\n got %v\nwant %v", copied.znodes, want)
+	}
+	if want := srv.store.Zxid(); copied.syncedZxid != want {
+		t.Errorf("got Synced at zxid %d, want %d", copied.syncedZxid, want)
+	}
+	if _, ok := copied.znodes["/config/users/u"]; ok {
+		t.Error("the copy has /config/users/u, want only the default paths")
+	}
+}
+
+// makeEachKindOfChange sets, recreates, creates and deletes znodes of the cluster under /k.
+func makeEachKindOfChange(srv *testServer) {
+	srv.set("/k/brokers/topics/a/partitions/1/state", "new")
+	srv.remove("/k/controller")
+	srv.seed("/k/controller=again", "/k/feature={}")
+	srv.seed("/k/brokers/topics/c=x", "/k/brokers/topics/c/partitions/0/state=s")
+	srv.seed("/k/admin/delete_topics/b", "/k/config/topics/b={}")
+	srv.set("/k/controller_epoch", "2")
+
+	// Topic b and broker 2 disappear.
+	for i := range 3 {
+		srv.remove(fmt.Sprintf("/k/brokers/topics/b/partitions/%d/state", i))
+		srv.remove(fmt.Sprintf("/k/brokers/topics/b/partitions/%d", i))
+	}
+	srv.remove("/k/brokers/topics/b/partitions")
+	srv.remove("/k/brokers/topics/b")
+	srv.remove("/k/brokers/ids/2")
+}
+
 // Znodes change at random during and after the initial read, while connections break and sessions expire.
 func TestMirrorConvergesAfterRandomChanges(t *testing.T) {
+	const repeats, writesBeforeFault, writesAfterFault = 3, 200, 50
 	forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
 		rng := rand.New(rand.NewPCG(1, 2))
 		srv.seedCluster(noChroot)
@@ -79,12 +90,12 @@ func TestMirrorConvergesAfterRandomChanges(t *testing.T) {
 		expireSession := func() { srv.store.Expire(conn.State().SessionID) }
 		faults := []func(){noFault, cutConnection, noFault, expireSession}
 
-		for _, injectFault := range slices.Repeat(faults, 3) {
-			for range 200 {
+		for _, injectFault := range slices.Repeat(faults, repeats) {
+			for range writesBeforeFault {
 				tryRandomWrite(srv, rng)
 			}
 			injectFault()
-			for range 50 {
+			for range writesAfterFault {
 				tryRandomWrite(srv, rng)
 			}
 
@@ -106,7 +117,7 @@ func tryRandomWrite(srv *testServer, rng *rand.Rand) {
 
 	switch rng.IntN(3) {
 	case 0:
-		srv.store.Apply(noSession, server.Create(path, randomData(), 0))
+		srv.store.Apply(noSession, server.Create(path, randomData(), server.Persistent))
 	case 1:
 		// Nobody sets the data of a znode that Kafka uses only as a parent.
 		if kafkaKeepsDataIn(path) {
@@ -145,10 +156,12 @@ func checkResync(t *testing.T, srv *testServer, chroot string, endOutage func(se
 	session := conn.State().SessionID
 	srv.PartitionSession(session)
 	copied.waitFor("Lost", func() bool { return slices.Contains(copied.log, "lost") })
+
 	srv.set(chroot+"/brokers/topics/a", "changed")
 	srv.remove(chroot + "/brokers/ids/1")
 	srv.remove(chroot + "/controller")
 	srv.seed(chroot+"/controller={}", chroot+"/brokers/ids/3=b3")
+
 	endOutage(session)
 	copied.waitForSameTree(srv, chroot)
 
@@ -204,8 +217,9 @@ func TestMirrorNeedsFewReads(t *testing.T) {
 		topics     = 50
 		partitions = 20
 
-		znodesPerTopic = 2 + 2*partitions          // the topic and its partitions znode, and each partition and its state
-		wantZnodes     = topics*znodesPerTopic + 2 // including /brokers and /brokers/topics
+		znodesPerPartition = 2                                 // the partition's own, and its state
+		znodesPerTopic     = 2 + partitions*znodesPerPartition // with the topic's own, and its partitions znode
+		wantZnodes         = 2 + topics*znodesPerTopic         // with /brokers and /brokers/topics
 
 		maxRequests = 60
 		spareReads  = 50 // leeway, as for the mirror's roots that don't exist here
@@ -219,12 +233,15 @@ func TestMirrorNeedsFewReads(t *testing.T) {
 		}
 	}
 	conn := srv.connect(Options{})
-	srv.takeRequests()
+	srv.takeRequests() // don't count the set-up
 
 	var previous Progress
 	checkProgress := func(progress Progress) {
-		if progress.Read > progress.Found || progress.Read < previous.Read {
-			t.Errorf("got progress %+v after %+v, want Read to grow but not exceed Found", progress, previous)
+		if progress.Read > progress.Found {
+			t.Errorf("got progress %+v, want Read not to exceed Found", progress)
+		}
+		if progress.Read < previous.Read {
+			t.Errorf("got progress %+v after %+v, want Read not to decrease", progress, previous)
 		}
 		previous = progress
 	}

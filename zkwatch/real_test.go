@@ -32,8 +32,8 @@ func forEachRealServer(t *testing.T, test func(t *testing.T, srv realServer)) {
 		kafkaRelease string // a release that comes with this ZooKeeper
 		multiRead    bool
 	}{
-		{"ZooKeeper 3.8.4", "3.9.2", true},
-		{"ZooKeeper 3.5", "2.4.1", false},
+		{name: "ZooKeeper 3.8.4", kafkaRelease: "3.9.2", multiRead: true},
+		{name: "ZooKeeper 3.5", kafkaRelease: "2.4.1", multiRead: false},
 	}
 	for _, version := range versions {
 		t.Run(version.name, func(t *testing.T) {
@@ -75,7 +75,7 @@ const (
 // TestRealCalls takes one connection through the calls of a controller. Each stage builds on those before it.
 func TestRealCalls(t *testing.T) {
 	forEachRealServer(t, func(t *testing.T, srv realServer) {
-		srv.seed(t, "/k/controller_epoch=0", "/k/brokers/topics/t=a", "/k/brokers/topics/e=", "/k/brokers/topics/n")
+		srv.seed(t, "/k/controller_epoch=0", "/k"+topicWithData+"=a", "/k"+topicWithEmptyData+"=", "/k"+topicWithNullData)
 		inputs := newRecorder[string]()
 		states := newRecorder[State]()
 		conn := mustDial(t, Options{
@@ -107,24 +107,24 @@ func TestRealCalls(t *testing.T) {
 }
 
 func readAndSetThreeWatches(t *testing.T, conn *Conn) {
-	const emptyRead, nullRead = 3, 4
 	reads := []opCase{
 		{op: watched(getOp(topicWithData)), want: model.CodeOK},
 		{op: watched(existsOp("/controller")), want: model.CodeNoNode},
 		{op: watched(childrenOp("/brokers/topics")), want: model.CodeOK},
-		emptyRead: {op: getOp(topicWithEmptyData), want: model.CodeOK},
-		nullRead:  {op: getOp(topicWithNullData), want: model.CodeOK},
+		{op: getOp(topicWithEmptyData), want: model.CodeOK},
+		{op: getOp(topicWithNullData), want: model.CodeOK},
 		{op: getOp("/none"), want: model.CodeNoNode},
 	}
 
 	result := conn.Do(newCall(opsOf(reads)...))
 
 	wantOpCodes(t, result, reads)
-	if result.Ops[emptyRead].Data == nil {
+	emptyRead, nullRead := result.Ops[3], result.Ops[4]
+	if emptyRead.Data == nil {
 		t.Errorf("%s: got null data, want empty data", topicWithEmptyData)
 	}
-	if got := result.Ops[nullRead].Data; got != nil {
-		t.Errorf("%s: got %#v, want null data", topicWithNullData, got)
+	if nullRead.Data != nil {
+		t.Errorf("%s: got %#v, want null data", topicWithNullData, nullRead.Data)
 	}
 }
 
@@ -181,6 +181,8 @@ func reconnectInSameSession(t *testing.T, conn *Conn, states *recorder[State]) {
 // dropConnection closes conn's network connection, but not its session.
 func dropConnection(conn *Conn) { conn.session().currentLink().Close() }
 
+// A controller's connection reports an expired session, and opens a new one only after Proceed.
+// A sessionKiller ends the session from outside, with the ID and password that it saw in the handshake.
 func TestRealExpiry(t *testing.T) {
 	forEachRealServer(t, func(t *testing.T, srv realServer) {
 		srv.seed(t, "/controller_epoch=0")
@@ -216,6 +218,7 @@ func TestRealMirror(t *testing.T) {
 		for i := range 30 {
 			srv.seed(t, fmt.Sprintf("/k/brokers/topics/a/partitions/%d/state=%d", i, i))
 		}
+
 		killer := &sessionKiller{}
 		servers := srv.address + "/k"
 		conn := mustDial(t, Options{Servers: servers, Dialer: killer.dialContext, SessionTimeout: 6 * time.Second})
@@ -237,20 +240,32 @@ func TestRealMirror(t *testing.T) {
 			killer.endSession(t, srv.address)
 			copied.waitFor("Lost", func() bool { return !copied.synced })
 		}
-		for round, injectFault := range []func(){noFault, loseConnection, loseSession, noFault} {
-			newTopic := fmt.Sprintf("/k/brokers/topics/r%d", round)
-			srv.seed(t, "/k/feature=f", "/k/controller=c", "/k/admin/delete_topics/b")
-			srv.seed(t, newTopic+"=1", newTopic+"/partitions/0/state=1")
-			srv.set(t, "/k/brokers/topics/a/partitions/7/state", strconv.Itoa(round))
+		faults := []func(){noFault, loseConnection, loseSession, noFault}
+
+		for round, injectFault := range faults {
+			writeRound(t, srv, round)
 			injectFault()
 			copied.waitFor("the new znodes", upToDate)
 
-			for _, path := range []string{"/k/feature", "/k/controller", "/k/admin/delete_topics/b"} {
-				must(t, srv.client.Delete(path, anyVersion))
-			}
+			deleteShortLivedZnodes(t, srv)
 			copied.waitFor("the deletions", upToDate)
 		}
 	})
+}
+
+// writeRound creates three short-lived znodes and a new topic, and changes the state of a partition.
+func writeRound(t *testing.T, srv realServer, round int) {
+	srv.seed(t, "/k/feature=f", "/k/controller=c", "/k/admin/delete_topics/b")
+	newTopic := fmt.Sprintf("/k/brokers/topics/r%d", round)
+	srv.seed(t, newTopic+"=1", newTopic+"/partitions/0/state=1")
+	srv.set(t, "/k/brokers/topics/a/partitions/7/state", strconv.Itoa(round))
+}
+
+// deleteShortLivedZnodes deletes the znodes that writeRound creates anew in each round.
+func deleteShortLivedZnodes(t *testing.T, srv realServer) {
+	for _, path := range []string{"/k/feature", "/k/controller", "/k/admin/delete_topics/b"} {
+		must(t, srv.client.Delete(path, anyVersion))
+	}
 }
 
 // readTreeAsCopy reads the subtrees at roots, and returns them in the form of mirrorCopy.znodes.

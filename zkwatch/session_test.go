@@ -16,7 +16,7 @@ import (
 
 // These tests cover how sessions end and are replaced. A controller's connection has Options.OnInput,
 // and opens a new session only after Proceed. An observer's does so by itself. The in-process server
-// and its faults are in helpers_server_test.go.
+// is in helpers_server_test.go, and the flakyNetwork that causes outages in helpers_network_test.go.
 
 // When a controller's session ends, calls in flight fail, and no write or watch from the old session
 // carries over to the new one.
@@ -27,10 +27,11 @@ func TestExpiredSessionLeavesNothingToNextSession(t *testing.T) {
 	srv.seed("/controller_epoch=1", topic+"=a")
 	network := newFlakyNetwork(srv)
 	conn, inputs := srv.connectController(network.options())
-	conn.Do(newCall(watched(getOp(topic))))
+	conn.Do(newCall(watched(getOp(topic)))) // this watch must end with the session
 	oldSession := conn.State().SessionID
 
-	// Start two writes during an outage: one through Do, and one that waits inside go-zookeeper.
+	// Start two writes during an outage. The first goes through Do, as part of a call that is fenced by
+	// a check of the controller epoch. The second waits inside go-zookeeper.
 	network.partition(t, oldSession)
 	staleCall := []opCase{
 		{op: setOp(topic, "stale", initialVersion), wantCheck: model.CodeSessionExpired, want: model.CodeSessionExpired},
@@ -54,7 +55,7 @@ func TestExpiredSessionLeavesNothingToNextSession(t *testing.T) {
 	wantCodes(t, conn.Do(newCall(getOp(topic))), "OK")
 	wantNextInput(t, inputs, "new ZooKeeper session")
 
-	// This is the topic's first change, and the old watch doesn't fire for it.
+	// Neither stale write was applied, so this is the topic's first change. The old watch doesn't fire for it.
 	srv.set(topic, "b")
 	if got := conn.Do(newCall(getOp(topic))).Ops[0]; string(got.Data) != "b" || got.Stat.Version != 1 {
 		t.Errorf("got data %q at version %d, want b at version 1", got.Data, got.Stat.Version)
@@ -128,20 +129,15 @@ func TestObserverRenewsExpiredSession(t *testing.T) {
 	}
 }
 
-// A server whose zxid is behind the client's closes the connection every time. So does one that has
-// lost its quorum, but that one may recover. The session is therefore given up, but only after twice
-// its timeout.
+// A server whose zxid is behind the client's closes the connection at each attempt to resume the session.
+// The client can't tell it from a server that has lost its quorum and may recover. It therefore gives
+// the session up, but only after twice its timeout.
 func TestStuckSessionIsGivenUp(t *testing.T) {
 	t.Parallel()
 	const sessionTimeout = time.Second
-	startServer := func(firstZxid int64) *server.Server {
-		store := server.NewStore(server.Options{FirstZxid: firstZxid})
-		srv := server.NewServer(store, server.ServerOptions{TickTime: 50 * time.Millisecond})
-		t.Cleanup(func() { srv.Close() })
-		return srv
-	}
-	ahead := startServer(1 << 40)
-	behind := startServer(1)
+	const highZxid, lowZxid = 1 << 40, 1
+	ahead := newServerAtZxid(t, highZxid)
+	behind := newServerAtZxid(t, lowZxid)
 
 	var dialTarget atomic.Pointer[server.Server]
 	dialTarget.Store(ahead)
@@ -171,11 +167,19 @@ func TestStuckSessionIsGivenUp(t *testing.T) {
 	wantNextInput(t, inputs, "new ZooKeeper session")
 }
 
+func newServerAtZxid(t *testing.T, firstZxid int64) *server.Server {
+	store := server.NewStore(server.Options{FirstZxid: firstZxid})
+	srv := server.NewServer(store, server.ServerOptions{TickTime: 50 * time.Millisecond})
+	t.Cleanup(func() { srv.Close() })
+	return srv
+}
+
 func TestStatesAreReportedInOrder(t *testing.T) {
 	srv := newTestServer(t)
 	states := newRecorder[State]()
 	conn := srv.connect(Options{OnState: states.add})
 
+	// The call returns once the client has reconnected.
 	srv.Cut(conn.State().SessionID)
 	mustFinish(t, "a call after the cut", func() { conn.Do(newCall(existsOp("/"))) })
 	go conn.Close()
