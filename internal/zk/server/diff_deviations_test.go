@@ -18,11 +18,13 @@ import (
 //	client 0: no reply to check
 //	client 0: event NodeDataChanged state 3 "/s1", zxid -1 code 0
 
-// The random sequences of TestRealDifferential run into these three. toleratedDeviation recognizes the
-// first two by their lines. The third leaves no line, so compareStep (real_diff_test.go) looks for it.
+// The random sequences of TestRealDifferential run into these three, and tolerate them.
 const (
-	silentCheck              = "ZooKeeper doesn't reply to a successful check outside a multi"
-	emptyPath                = "ZooKeeper treats the empty path as the root"
+	// toleratedDeviation recognizes these by their lines.
+	silentCheck = "ZooKeeper doesn't reply to a successful check outside a multi"
+	emptyPath   = "ZooKeeper treats the empty path as the root"
+
+	// This one leaves no line, so compareStep (real_diff_test.go) checks diffPeer.ownerDisconnected.
 	wrongPasswordDisconnects = "ZooKeeper closes a session's connection when another gives a wrong password"
 )
 
@@ -36,13 +38,13 @@ const (
 
 // toleratedDeviation returns the deviation that explains why the servers' first lines of output for
 // a step differ, if there is one.
-func toleratedDeviation(s step, ours, real []string) (deviation string, found bool) {
+func toleratedDeviation(s step, ourLines, realLines []string) (deviation string, found bool) {
 	switch {
-	case len(ours) == 0 || len(real) == 0:
+	case len(ourLines) == 0 || len(realLines) == 0:
 		return "", false
-	case isSilentCheck(s, ours[0], real[0]):
+	case isSilentCheck(s, ourLines[0], realLines[0]):
 		return silentCheck, true
-	case isEmptyPathAsRoot(s, ours[0], real[0]):
+	case isEmptyPathAsRoot(s, ourLines[0], realLines[0]):
 		return emptyPath, true
 	}
 	return "", false
@@ -55,7 +57,8 @@ func isSilentCheck(s step, ourReply, realReply string) bool {
 }
 
 func isEmptyPathAsRoot(s step, ourReply, realReply string) bool {
-	hasEmptyPath := s.path == "" && s.op != OpMulti && s.op != OpMultiRead
+	isMulti := s.op == OpMulti || s.op == OpMultiRead // has no path of its own
+	hasEmptyPath := s.path == "" && !isMulti
 	oursFoundNothing := strings.HasSuffix(ourReply, fmt.Sprintf("code %d", NoNode))
 	return hasEmptyPath && oursFoundNothing && !hasErrorCode(realReply)
 }
@@ -120,7 +123,7 @@ var deviationCases = []deviationCase{
 		name:     surrogates,
 		steps:    []step{{op: OpSync, path: sequenceRoot + "/\U0001f600"}},
 		wantOurs: "\U0001f600",
-		wantReal: `\xed\xa0\xbd\xed\xb8\x80`,
+		wantReal: `\xed\xa0\xbd\xed\xb8\x80`, // U+D83D and U+DE00, as escaped in a line
 	},
 	{
 		name:     brokenText,
@@ -135,14 +138,14 @@ func (sp *serverPair) checkDeviations() {
 	sp.t.Helper()
 	for _, tc := range deviationCases {
 		root := sp.beginSequence()
-		ours := sp.provoke(sp.ours, tc, root)
-		real := sp.provoke(sp.real, tc, root)
+		ourOutcome := sp.provoke(sp.ours, tc, root)
+		realOutcome := sp.provoke(sp.real, tc, root)
 
-		if !strings.Contains(ours, tc.wantOurs) || strings.Contains(ours, tc.wantReal) {
-			sp.t.Errorf("%s: got %q from our server, want %q and not %q", tc.name, ours, tc.wantOurs, tc.wantReal)
+		if !containsButNot(ourOutcome, tc.wantOurs, tc.wantReal) {
+			sp.t.Errorf("%s: got %q from our server, want %q and not %q", tc.name, ourOutcome, tc.wantOurs, tc.wantReal)
 		}
-		if !strings.Contains(real, tc.wantReal) || strings.Contains(real, tc.wantOurs) {
-			sp.t.Errorf("%s: got %q from ZooKeeper, want %q and not %q", tc.name, real, tc.wantReal, tc.wantOurs)
+		if !containsButNot(realOutcome, tc.wantReal, tc.wantOurs) {
+			sp.t.Errorf("%s: got %q from ZooKeeper, want %q and not %q", tc.name, realOutcome, tc.wantReal, tc.wantOurs)
 		}
 
 		if err := sp.endSequence(root); err != nil {
@@ -150,6 +153,10 @@ func (sp *serverPair) checkDeviations() {
 		}
 		sp.alignZxids()
 	}
+}
+
+func containsButNot(text, wanted, unwanted string) bool {
+	return strings.Contains(text, wanted) && !strings.Contains(text, unwanted)
 }
 
 // provoke runs a case on one server and returns the outcome of its last step. That is the first line

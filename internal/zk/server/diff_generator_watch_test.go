@@ -4,13 +4,17 @@ package server
 
 import "slices"
 
-// This is the part of the stepGenerator (diff_generator_test.go) that makes requests about watches.
+// This is the part of the stepGenerator (diff_generator_test.go) that makes random requests about
+// watches, which TestRealDifferential sends to our server and to a real ZooKeeper.
+//
 // In ZooKeeper, unlike our server, a connection's one-shot and persistent watches on a path replace
-// each other. The generator tracks each client's watches, and avoids that by two rules:
+// each other. To avoid that known difference, the generator tracks the paths on which each client may
+// have a persistent watch (persistentWatches) or a one-shot child watch (childWatches). It sets:
 //
 //   - no one-shot watch where the client may have a persistent one, recursive or not
 //   - no recursive watch where the client may have a one-shot child watch
 
+// fillWatchRequest makes s one of the requests below. The weights are percentages.
 func (g *stepGenerator) fillWatchRequest(s *step) {
 	fill := pickWeighted(g.rand.IntN, []weighted[func(*step)]{
 		{50, g.fillAddWatch},
@@ -21,11 +25,11 @@ func (g *stepGenerator) fillWatchRequest(s *step) {
 }
 
 func (g *stepGenerator) fillCheckOrRemoveWatches(s *step) {
-	s.op = pick(g, OpCheckWatches, OpRemoveWatches, OpRemoveWatches)
+	s.op = pick(g, OpCheckWatches, OpRemoveWatches, OpRemoveWatches) // twice as many removals
 	s.path = g.readPath()
 	s.mode = g.between(watcherTypeChildren, watcherTypeAny)
 	if g.percentChance(5) {
-		s.mode = g.between(-1, 4) // the valid types are 1 to 3
+		s.mode = g.between(-1, watcherTypeAny+1) // includes invalid types
 	}
 }
 
@@ -34,10 +38,11 @@ func (g *stepGenerator) fillAddWatch(s *step) {
 	s.path = g.readPath()
 	s.mode = g.between(modePersistent, modeRecursive)
 	if g.percentChance(8) {
-		s.mode = g.between(-1, 3) // the valid modes are 0 and 1
+		s.mode = g.between(-1, modeRecursive+2) // includes invalid modes
 	}
+
 	if g.childWatches[s.client][s.path] {
-		s.mode = modePersistent // by the second rule, it must not be recursive
+		s.mode = modePersistent // a recursive watch would conflict with the child watch
 	}
 	g.persistentWatches[s.client][s.path] = true
 }
@@ -56,10 +61,10 @@ func (g *stepGenerator) fillSetWatches(s *step) {
 
 // oneShotLists returns the three lists of paths in a setWatches request.
 func (g *stepGenerator) oneShotLists(client int) [][]string {
-	hasPersistent := g.persistentWatches[client]
-	data := without(g.watchPaths(), hasPersistent)
-	exists := without(g.watchPaths(), hasPersistent)
-	child := without(g.watchPaths(), hasPersistent)
+	persistentPaths := g.persistentWatches[client]
+	data := without(g.watchPaths(), persistentPaths)
+	exists := without(g.watchPaths(), persistentPaths)
+	child := without(g.watchPaths(), persistentPaths)
 
 	addPaths(g.childWatches[client], child)
 	return [][]string{data, exists, child}
@@ -67,22 +72,23 @@ func (g *stepGenerator) oneShotLists(client int) [][]string {
 
 // oneShotAndPersistentLists returns the five lists of paths in a setWatches2 request.
 func (g *stepGenerator) oneShotAndPersistentLists(client int) [][]string {
-	hasPersistent, hasChild := g.persistentWatches[client], g.childWatches[client]
+	persistentPaths, childPaths := g.persistentWatches[client], g.childWatches[client]
 	data := g.watchPaths()
 	exists := g.watchPaths()
-	child := without(g.watchPaths(), hasPersistent)
+	child := without(g.watchPaths(), persistentPaths)
 	persistent := g.watchPaths()
-	recursive := without(g.watchPaths(), hasChild)
+	recursive := without(g.watchPaths(), childPaths)
 
-	addPaths(hasChild, child)
-	addPaths(hasPersistent, persistent)
-	addPaths(hasPersistent, recursive)
+	// Remember the new watches for later steps.
+	addPaths(childPaths, child)
+	addPaths(persistentPaths, persistent)
+	addPaths(persistentPaths, recursive)
 
-	// The first rule also applies to this request's own persistent watches.
+	// persistentPaths now includes this request's own persistent watches, which one-shot ones must avoid too.
 	return [][]string{
-		without(data, hasPersistent),
-		without(exists, hasPersistent),
-		without(child, hasPersistent),
+		without(data, persistentPaths),
+		without(exists, persistentPaths),
+		without(child, persistentPaths),
 		persistent,
 		recursive,
 	}

@@ -10,7 +10,12 @@ import (
 )
 
 // A diffPeer drives one of the two servers that TestRealDifferential compares. runStep executes a step
-// (see diff_steps_test.go) and records what the clients received, as lines of text.
+// (see diff_steps_test.go) and records what the clients received, as lines of text such as
+//
+//	client 0: sync at 17: "/s1"
+//
+// where 17 is the reply's zxid. The test compares the two servers' lines. Anything unexpected, such as a
+// malformed frame, therefore becomes a line too. An error means that the step couldn't be completed.
 type diffPeer struct {
 	name  string
 	addr  string
@@ -65,11 +70,11 @@ func (p *diffPeer) collectEvents(s step) error {
 		}
 	}
 	for client, c := range p.clients {
-		start := len(p.lines)
+		firstNewLine := len(p.lines)
 		if err := p.recordUntilReply(c, clientName(client), OpPing); err != nil {
 			return fmt.Errorf("reply to the ping from client %d: %w", client, err)
 		}
-		sortIfUnordered(s, p.lines[start:])
+		sortIfUnordered(s, p.lines[firstNewLine:])
 	}
 	return nil
 }
@@ -96,7 +101,7 @@ func (p *diffPeer) runRequest(s step, root string) error {
 		if err := c.sendPing(); err != nil {
 			return err
 		}
-		err = p.recordCheckUntilPong(c, who)
+		err = p.recordCheckAndPing(c, who)
 	} else {
 		err = p.recordUntilReply(c, who, s.op)
 	}
@@ -137,8 +142,9 @@ func (p *diffPeer) recordUntilReply(c *diffConn, who string, op OpCode) error {
 	return nil
 }
 
-// recordCheckUntilPong is like recordUntilReply, for a check that was followed by a ping.
-func (p *diffPeer) recordCheckUntilPong(c *diffConn, who string) error {
+// recordCheckAndPing reads up to the reply to a ping that was sent after a check. It records the reply
+// to the check, or that there was none.
+func (p *diffPeer) recordCheckAndPing(c *diffConn, who string) error {
 	first, err := p.awaitReply(c, who)
 	if err != nil {
 		return err
@@ -151,10 +157,13 @@ func (p *diffPeer) recordCheckUntilPong(c *diffConn, who string) error {
 
 	// Discard the reply to the ping. Anything else is unexpected, so record it.
 	second, err := p.awaitReply(c, who)
-	if err == nil && second.xid != xidPing {
+	if err != nil {
+		return err
+	}
+	if second.xid != xidPing {
 		p.recordReply(c, who, OpCheck, second)
 	}
-	return err
+	return nil
 }
 
 // awaitReply returns the next reply. It records the watch events and malformed frames that precede it.
