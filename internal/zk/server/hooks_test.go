@@ -10,6 +10,10 @@ import (
 
 // These tests check the Intercept hook, which injects faults, and that the server survives a panic in
 // a hook. Those that need a connection use the raw client of client_test.go.
+//
+// Intercept returns a Verdict for each request. It can fail the request with a Code, Cut the connection
+// before or after executing it, drop the reply, or Hold the request until a channel is closed. The zero
+// Verdict lets the request through.
 
 // A faultInjector is an Intercept hook that applies one verdict to requests with one opcode.
 type faultInjector struct {
@@ -60,13 +64,26 @@ func TestInjectedErrorIsReturnedWithoutExecuting(t *testing.T) {
 	faults.inject(OpGetData, Verdict{Code: NoNode})
 	client.wantError(NoNode, OpGetData, readBody("/", withWatch))
 
-	// In a multi, At selects the operation that fails.
+	checkInjectedErrorInMulti(t, faults, client)
+
+	faults.inject(OpReconfig, Verdict{Code: NoAuth})
+	client.wantError(NoAuth, OpReconfig, reconfigBody(0))
+
+	// Neither /a nor /m was created, so the root has only its built-in child.
+	checkChildren(t, server.Store(), "/", "zookeeper")
+}
+
+// checkInjectedErrorInMulti checks that Verdict.At selects the operation of a multi that fails, and that
+// the hook sees all of its operations.
+func checkInjectedErrorInMulti(t *testing.T, faults *faultInjector, client *rawClient) {
 	faults.inject(OpMulti, Verdict{Code: BadVersion, At: 1})
-	reply = client.mustCall(OpMulti, multiBody(
+
+	reply := client.mustCall(OpMulti, multiBody(
 		rawRequest{OpCreate, createBody("/m", nil, Persistent)},
 		rawRequest{OpCheck, versionBody("/", 0)},
 		rawRequest{OpCheck, versionBody("/", 0)},
 	))
+
 	checkBody(t, "multi", reply.body,
 		multiErrorBytes(OK), // rolled back
 		multiErrorBytes(BadVersion),
@@ -79,11 +96,6 @@ func TestInjectedErrorIsReturnedWithoutExecuting(t *testing.T) {
 		Op:      OpMulti,
 		Ops:     []Op{{Kind: OpCreate, Path: "/m", ACL: OpenACL}, Check("/", 0), Check("/", 0)},
 	})
-
-	faults.inject(OpReconfig, Verdict{Code: NoAuth})
-	client.wantError(NoAuth, OpReconfig, reconfigBody(0))
-
-	checkChildren(t, server.Store(), "/", "zookeeper")
 }
 
 // Of three writes that get no reply, only the one that was cut before its execution has no effect.
@@ -117,6 +129,7 @@ func TestHeldRequestKeepsSessionAlive(t *testing.T) {
 	server, addr := startServer(t, faults.install)
 	store := server.Store()
 	client := newClient(t, addr)
+
 	release := make(chan struct{})
 	faults.inject(OpCreate, Verdict{Hold: release, Delay: time.Millisecond}) // a short delay must not end the hold
 	heldXid := client.send(OpCreate, createBody("/held", nil, Persistent))
@@ -147,6 +160,7 @@ func makeSessionOverdue(store *Store, session int64) {
 	store.sessions[session].deadline = time.Time{}
 }
 
+// A direct call has no connection to cut, so a Cut makes it return ConnectionLoss.
 func TestFaultsApplyToDirectStoreCalls(t *testing.T) {
 	faults := &faultInjector{}
 	store := newTestStore(t, faults.install)
@@ -160,7 +174,8 @@ func TestFaultsApplyToDirectStoreCalls(t *testing.T) {
 	checkExists(t, store, "/a", OK)
 
 	// If At is beyond the end of a multi, its last operation fails.
-	faults.inject(OpMulti, Verdict{Code: BadVersion, At: 7})
+	const beyondTheEnd = 7
+	faults.inject(OpMulti, Verdict{Code: BadVersion, At: beyondTheEnd})
 	results, _ := store.Multi(noSession, []Op{Check("/", AnyVersion), Check("/", AnyVersion)})
 	checkEqual(t, "codes of the multi", codesOf(results), []Code{OK, BadVersion})
 }

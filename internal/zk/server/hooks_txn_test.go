@@ -1,11 +1,14 @@
 package server
 
 import (
+	"fmt"
 	"testing"
 	"time"
 )
 
-// These types hold the parts of a Txn that the test compares.
+// The OnTxn hook receives a Txn for each transaction, with the value of each changed znode before and
+// after it. These types hold the parts of a Txn that the test compares, without times and the rest of
+// each Stat.
 type (
 	txnSummary struct {
 		zxid    int64
@@ -21,7 +24,7 @@ type (
 	valueSummary struct {
 		missing           bool
 		data              string
-		version, aversion int32
+		version, aversion int32 // of the data, and of the ACL
 	}
 )
 
@@ -48,6 +51,7 @@ func TestTxnHookSeesValuesBeforeAndAfter(t *testing.T) {
 		o.OnTxn = func(txn Txn) { got = append(got, summarizeTxn(txn)) }
 	})
 
+	// Each call on the store makes one transaction. Their outcomes are checked through the hook.
 	const wrongVersion = 9
 	session, _ := store.CreateSession(time.Second)
 	store.Apply(session, Create("/a", []byte("x"), Ephemeral))
@@ -61,8 +65,8 @@ func TestTxnHookSeesValuesBeforeAndAfter(t *testing.T) {
 
 	// A second later, both the TTL and the session have run out.
 	clock.advance(time.Second)
-	store.Sweep()
-	store.ExpireDue()
+	store.Sweep()     // deletes /t
+	store.ExpireDue() // ends the session, which deletes /a
 
 	var (
 		missing     = valueSummary{missing: true}
@@ -106,7 +110,7 @@ func TestOpCodeAndErrorNames(t *testing.T) {
 		OpCode(0):      "op 0",
 	}
 	for op, want := range wantNames {
-		checkEqual(t, "name of an opcode", op.String(), want)
+		checkEqual(t, fmt.Sprintf("name of opcode %d", op), op.String(), want)
 	}
 	checkEqual(t, "OK", OK.String(), "OK")
 	checkEqual(t, "BadVersion", BadVersion.String(), "BADVERSION")

@@ -25,10 +25,12 @@ func listBytes(elements ...[]byte) []byte {
 // nullBytes stands for a null string, buffer or list.
 var nullBytes = intBytes(-1)
 
-// multiErrorBytes returns the entry for a failed operation in the reply to a multi.
+// multiErrorBytes returns the entry for a failed operation in the reply to a multi. It gives the error
+// code twice: in its header, and as its body.
 func multiErrorBytes(code Code) []byte {
 	noOpCode, notDone := intBytes(-1), []byte{0}
-	return slices.Concat(noOpCode, notDone, intBytes(int32(code)), intBytes(int32(code)))
+	header := slices.Concat(noOpCode, notDone, intBytes(int32(code)))
+	return slices.Concat(header, intBytes(int32(code)))
 }
 
 // checkBody checks that a body consists of exactly the given fields.
@@ -61,6 +63,9 @@ func newClientWithTree(t *testing.T) *rawClient {
 	return client
 }
 
+// anyTTLMillis is a valid TTL. No test in this file waits for it to run out.
+const anyTTLMillis = 5000
+
 func TestReplyBodyOfEachOperation(t *testing.T) {
 	const allPermissions = 0x1f
 	tests := []struct {
@@ -82,7 +87,7 @@ func TestReplyBodyOfEachOperation(t *testing.T) {
 		},
 		{
 			name:       "sequential createTTL counts the earlier creation of /a",
-			request:    rawRequest{OpCreateTTL, createTTLBody("/t", SequentialTTL, 5000)},
+			request:    rawRequest{OpCreateTTL, createTTLBody("/t", SequentialTTL, anyTTLMillis)},
 			wantFields: textBytes("/t0000000001"),
 			wantStat:   true,
 		},
@@ -158,7 +163,7 @@ func TestExistsReturnsOnlyStat(t *testing.T) {
 	fields, stat := splitStat(t, reply.body)
 	checkBody(t, "fields before the stat", fields, nil)
 	checkEqual(t, "number of children", stat.NumChildren, 1)
-	checkEqual(t, "data length", stat.DataLength, 2)
+	checkEqual(t, "data length", stat.DataLength, int32(len("xy")))
 	checkEqual(t, "pzxid", stat.Pzxid, reply.zxid) // the latest write created the child
 }
 
@@ -183,18 +188,20 @@ func TestSetACLRaisesOnlyACLVersion(t *testing.T) {
 
 func TestCheckOutsideMultiComparesDataVersion(t *testing.T) {
 	client := newClientWithTree(t)
-	client.mustCall(OpSetData, setDataBody("/a/b", []byte{}, 0))
-	client.mustCall(OpSetACL, setACLBody("/a", OpenACL, 0))
+	client.mustCall(OpSetData, setDataBody("/a/b", []byte{}, 0)) // raises the data version to 1
+	client.mustCall(OpSetACL, setACLBody("/a", OpenACL, 0))      // leaves the data version at 0
 
 	client.mustCall(OpCheck, versionBody("/a/b", 1))
 	client.mustCall(OpCheck, versionBody("/a", 0))
-	client.wantError(BadVersion, OpCheck, versionBody("/a", 4))
+
+	const wrongVersion = 4
+	client.wantError(BadVersion, OpCheck, versionBody("/a", wrongVersion))
 }
 
 func TestGetEphemeralsOmitsContainerAndTTLZnodes(t *testing.T) {
 	client := newClientWithTree(t)
 	client.mustCall(OpCreateContainer, createBody("/c", nil, Container))
-	client.mustCall(OpCreateTTL, createTTLBody("/t", SequentialTTL, 5000))
+	client.mustCall(OpCreateTTL, createTTLBody("/t", SequentialTTL, anyTTLMillis))
 
 	reply := client.mustCall(OpGetEphemerals, pathBody("/"))
 
@@ -205,17 +212,20 @@ func TestSequenceNumberCountsContainers(t *testing.T) {
 	client := newClientWithTree(t)
 	client.mustCall(OpCreateContainer, createBody("/c", nil, Container))
 
-	reply := client.mustCall(OpCreateTTL, createTTLBody("/t", SequentialTTL, 5000))
+	reply := client.mustCall(OpCreateTTL, createTTLBody("/t", SequentialTTL, anyTTLMillis))
 
 	path, _ := splitStat(t, reply.body)
 	checkBody(t, "path", path, textBytes("/t0000000002")) // after /a and /c
 }
 
 func TestGetAllChildrenNumberCountsEveryKindOfZnode(t *testing.T) {
-	const created, builtIn = 4, 3
+	const (
+		created = 4 // /a, /a/b, the container and the TTL znode
+		builtIn = 3 // /zookeeper and its children config and quota
+	)
 	client := newClientWithTree(t)
 	client.mustCall(OpCreateContainer, createBody("/c", nil, Container))
-	client.mustCall(OpCreateTTL, createTTLBody("/t", SequentialTTL, 5000))
+	client.mustCall(OpCreateTTL, createTTLBody("/t", SequentialTTL, anyTTLMillis))
 
 	reply := client.mustCall(OpCountChildren, pathBody("/"))
 
@@ -232,10 +242,12 @@ func TestMultiReadContinuesAfterErrorAndSetsNoWatches(t *testing.T) {
 		rawRequest{OpGetChildren, readBody("/a", withWatch)},
 	))
 
+	// The first entry ends in a Stat, whose times vary, so it is decoded rather than compared as bytes.
 	d := jute.NewDecoder(reply.body)
 	wantMultiEntry(t, d, OpGetData)
 	checkEqual(t, "data", string(d.Buffer()), "xy")
 	checkEqual(t, "aversion", decodeStat(d).AVersion, 1)
+
 	checkBody(t, "other entries", d.Rest(),
 		unhex(hexNoNodeEntry),
 		unhex("00000008 00 00000000"), // getChildren, not done, OK
@@ -252,7 +264,8 @@ func TestRepliesToRequestsWithoutPath(t *testing.T) {
 	_, addr := startServer(t)
 	client := newClient(t, addr)
 
-	client.wantError(ReconfigDisabled, OpReconfig, reconfigBody(-1))
+	const anyConfigID = -1
+	client.wantError(ReconfigDisabled, OpReconfig, reconfigBody(anyConfigID))
 
 	reply := client.mustCall(OpSASL, saslBody([]byte("token")))
 	checkBody(t, "sasl token", reply.body, nullBytes)

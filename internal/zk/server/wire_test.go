@@ -22,6 +22,8 @@ func TestZxidsOfReplies(t *testing.T) {
 	checkMissing := rawRequest{OpCheck, versionBody("/none", 0)}
 	getA := rawRequest{OpGetData, readBody("/a", noWatch)}
 
+	// The steps run in order on one connection, so each zxid follows from the steps before it.
+	const unknownMode = 2
 	steps := []struct {
 		name     string
 		request  rawRequest
@@ -35,7 +37,7 @@ func TestZxidsOfReplies(t *testing.T) {
 		{"sync", rawRequest{OpSync, pathBody("/a")}, OK, 3},
 		{"auth", rawRequest{OpAuth, authBody("digest", "u:p")}, OK, 0},
 		{"addWatch", rawRequest{OpAddWatch, addWatchBody("/w", modePersistent)}, OK, 3},
-		{"addWatch with unknown mode", rawRequest{OpAddWatch, addWatchBody("/w", 2)}, MarshallingError, 3},
+		{"addWatch with unknown mode", rawRequest{OpAddWatch, addWatchBody("/w", unknownMode)}, MarshallingError, 3},
 		{"multi", rawRequest{OpMulti, multiBody(createB, createC)}, OK, 4},
 		{"failed multi", rawRequest{OpMulti, multiBody(checkMissing)}, OK, 5}, // the error is in the body
 		{"reconfig", rawRequest{OpReconfig, reconfigBody(0)}, ReconfigDisabled, 6},
@@ -50,7 +52,7 @@ func TestZxidsOfReplies(t *testing.T) {
 		checkEqual(t, "code of "+step.name, reply.code, step.wantCode)
 		checkEqual(t, "zxid of "+step.name, reply.zxid, step.wantZxid)
 	}
-	client.wantClosed()
+	client.wantClosed() // after closeSession
 }
 
 func TestPipelinedRepliesArriveInOrder(t *testing.T) {
@@ -81,10 +83,12 @@ func TestPipelinedRepliesArriveInOrder(t *testing.T) {
 
 // The limit of 1 MB on a frame applies only to requests.
 func TestReplyMayExceedRequestSizeLimit(t *testing.T) {
+	const children, nameBytes = 2000, 1000 // a listing of 2 MB
 	server, addr := startServer(t)
 	var want []string
-	for i := range 2000 { // names of 1,000 bytes each
-		name := fmt.Sprintf("%04d%s", i, strings.Repeat("n", 996))
+	for i := range children {
+		number := fmt.Sprintf("%04d", i) // keeps want sorted
+		name := number + strings.Repeat("n", nameBytes-len(number))
 		mustApply(t, server.Store(), Create("/"+name, nil, Persistent))
 		want = append(want, name)
 	}
@@ -97,16 +101,20 @@ func TestReplyMayExceedRequestSizeLimit(t *testing.T) {
 	}
 }
 
+// A small multiRead can ask for a huge reply. The server rejects it if the reply would exceed
+// ServerOptions.MaxBacklog, which is 64 MiB by default.
 func TestMultiReadReplySizeIsLimited(t *testing.T) {
+	const znodeBytes = 1_000_000
+	const tooManyReads, fewReads = 40_000, 3
 	server, addr := startServer(t)
-	mustApply(t, server.Store(), Create("/big", make([]byte, 1_000_000), Persistent))
+	mustApply(t, server.Store(), Create("/big", make([]byte, znodeBytes), Persistent))
 	client := newClient(t, addr)
 	readBig := []rawRequest{{OpGetData, readBody("/big", noWatch)}}
 
-	client.wantError(QuotaExceeded, OpMultiRead, multiBody(slices.Repeat(readBig, 40_000)...))
+	client.wantError(QuotaExceeded, OpMultiRead, multiBody(slices.Repeat(readBig, tooManyReads)...))
 
-	reply := client.mustCall(OpMultiRead, multiBody(slices.Repeat(readBig, 3)...))
-	if len(reply.body) < 3_000_000 {
-		t.Errorf("three reads: got %d bytes, want at least 3 MB", len(reply.body))
+	reply := client.mustCall(OpMultiRead, multiBody(slices.Repeat(readBig, fewReads)...))
+	if want := fewReads * znodeBytes; len(reply.body) < want {
+		t.Errorf("%d reads: got %d bytes, want at least %d", fewReads, len(reply.body), want)
 	}
 }
