@@ -29,11 +29,11 @@ func creationInTransaction(path string) Record {
 	return record
 }
 
-// These describe the records of newObservedDeletion.
+// These describe the records of newObservedDeletion, which are numbered from 0.
 const (
-	topicQueuedRecord    = 1
-	firstPartitionRecord = 3
-	recordsPerPartition  = 2
+	topicQueuedRecord    = 1 // marks the topic as ToBeDeleted
+	firstPartitionRecord = 3 // removes partition 0
+	recordsPerPartition  = 2 // one removes the partition, and the next deletes its replica on broker 1
 )
 
 // newObservedDeletion returns a history in which topic t is half deleted: broker 1 has deleted its
@@ -67,11 +67,13 @@ func deletedReplicas(v *View) int { return v.ReplicaCounts[ReplicaDeletionSucces
 
 // Tracking ends when the deletion completes, or when the tracked states can no longer be trusted.
 func TestDeletionTrackingEnds(t *testing.T) {
+	const partitions = 3 // each has one deleted replica
 	tests := []struct {
 		name        string
 		record      Record
-		wantTracked bool
+		wantTracked bool // after the record
 	}{
+		// These records end the tracking.
 		{name: "missed znode changes", record: Record{Input: &ZnodeSeen{Path: BrokerIDPath(2), Missed: true}}},
 		{name: "new controller epoch", record: Record{Input: &ZnodeSeen{Path: ControllerEpochPath, Version: 2}}},
 		{name: "controller startup", record: Record{Step: &Begin{Event: QueuedEvent{Event: &Startup{}}}}},
@@ -79,6 +81,8 @@ func TestDeletionTrackingEnds(t *testing.T) {
 		{name: "topic recreated in a transaction", record: creationInTransaction(TopicPath("t"))},
 		{name: "lost steps", record: deletionStepsLost},
 		{name: "deletion completed", record: deletionCompleted},
+
+		// These don't.
 		{
 			name:        "not when the marker is removed",
 			record:      Record{Input: &ZnodeSeen{Path: DeleteTopicPath("t"), Gone: true}},
@@ -92,17 +96,23 @@ func TestDeletionTrackingEnds(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			h, znodes := newObservedDeletion(3)
+			h, znodes := newObservedDeletion(partitions)
 
 			h.Append(tt.record)
 
 			now := h.WithDeletions(znodes.Freeze())
 			checkEqual(t, "deletion is tracked", now.InferredDeletions.Has("t"), tt.wantTracked)
-			checkEqual(t, "view shows the 3 deleted replicas", deletedReplicas(now) == 3, tt.wantTracked)
+			wantDeleted := 0 // the znodes alone show no deleted replicas
+			if tt.wantTracked {
+				wantDeleted = partitions
+			}
+			checkEqual(t, "deleted replicas", deletedReplicas(now), wantDeleted)
 
+			// A view of the moment before the record still has the tracked states.
 			past := h.Snapshot()
-			before := past.WithDeletions(znodes.Freeze(), past.End()-1)
-			checkEqual(t, "deleted replicas before the record", deletedReplicas(before), 3)
+			lastRecord := past.End() - 1
+			before := past.WithDeletions(znodes.Freeze(), lastRecord)
+			checkEqual(t, "deleted replicas before the record", deletedReplicas(before), partitions)
 		})
 	}
 }
@@ -110,11 +120,12 @@ func TestDeletionTrackingEnds(t *testing.T) {
 // The znodes can be ahead of the history: they may show the partitions offline, or the topic gone.
 // An earlier record must still be shown with the states of its own time.
 func TestDeletionTrackingShowsPastStates(t *testing.T) {
-	h, znodes := newObservedDeletion(300)
+	const partitions, removed = 300, 200
+	h, znodes := newObservedDeletion(partitions)
 	laterViews := map[string]*View{"partitions offline": znodes.Freeze(), "topic gone": {}}
 	tests := []struct{ record, wantOnline int }{
-		{record: topicQueuedRecord, wantOnline: 300},
-		{record: firstPartitionRecord + 200*recordsPerPartition, wantOnline: 100},
+		{record: topicQueuedRecord, wantOnline: partitions},
+		{record: firstPartitionRecord + removed*recordsPerPartition, wantOnline: partitions - removed},
 	}
 
 	for name, later := range laterViews {
@@ -130,8 +141,10 @@ func TestDeletionTrackingShowsPastStates(t *testing.T) {
 	}
 }
 
+// While a broker is down, the controller may resume and halt a deletion any number of times.
 func TestDeletionTrackingStaysSmallDuringRetries(t *testing.T) {
-	h, znodes := newObservedDeletion(3)
+	const partitions = 3 // each has one deleted replica
+	h, znodes := newObservedDeletion(partitions)
 	offline := Replica{TP("t", 0), 2}
 	retry := func(times int) {
 		for range times {
@@ -143,7 +156,7 @@ func TestDeletionTrackingStaysSmallDuringRetries(t *testing.T) {
 	}
 
 	const oneMiB = 1 << 20
-	retry(5000)
+	retry(5000) // fills the history up to its memory limit
 	early := liveHeapBytes()
 	retry(50_000)
 	if late := liveHeapBytes(); late > early+oneMiB {
@@ -157,8 +170,8 @@ func TestDeletionTrackingStaysSmallDuringRetries(t *testing.T) {
 	}
 	now := h.WithDeletions(znodes.Freeze())
 	oldest := past.WithDeletions(znodes.Freeze(), past.First)
-	checkEqual(t, "deleted replicas now", deletedReplicas(now), 3)
-	checkEqual(t, "deleted replicas at the oldest record", deletedReplicas(oldest), 3)
+	checkEqual(t, "deleted replicas now", deletedReplicas(now), partitions)
+	checkEqual(t, "deleted replicas at the oldest record", deletedReplicas(oldest), partitions)
 }
 
 func liveHeapBytes() uint64 {

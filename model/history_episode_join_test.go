@@ -2,29 +2,37 @@ package model
 
 // To keep the dashboard's log short, a History merges related episodes. It folds similar routine
 // events into one entry, and joins an inferred event with the znode changes that revealed it.
-// An episode's Folded field counts the events that were merged into its first one. The recorder and the
-// other helpers are in history_episode_helpers_test.go.
+// An episode's Folded field counts the events that were merged into its first one, and Seen counts its
+// znode changes. The recorder and the other helpers are in history_episode_helpers_test.go.
 
 import "testing"
 
+// addISRChange records an event in which the controller writes a leader's new ISR.
+func (h *recorder) addISRChange() { h.addEvent(&AlterPartitionReceived{}, znodeWrite) }
+
+// addReassignmentCompletion records an ISR change that also takes a replica offline, because it
+// completes a reassignment.
+func (h *recorder) addReassignmentCompletion() {
+	h.addEvent(&AlterPartitionReceived{}, &MoveReplica{From: OnlineReplica, To: OfflineReplica}, znodeWrite)
+}
+
 func TestRoutineEventsAreFolded(t *testing.T) {
 	h := newRecorder()
-	changeISR := func() { h.addEvent(&AlterPartitionReceived{}, znodeWrite) }
 
 	// Three plain ISR changes make one episode.
-	changeISR()
+	h.addISRChange()
 	early := h.Snapshot().Episodes
-	changeISR()
-	changeISR()
+	h.addISRChange()
+	h.addISRChange()
 	endOfThirdChange := h.lastRecord()
 
 	// One that completes a reassignment gets its own episode, and so does the next plain one.
-	h.addEvent(&AlterPartitionReceived{}, &MoveReplica{From: OnlineReplica, To: OfflineReplica}, znodeWrite)
-	changeISR()
+	h.addReassignmentCompletion()
+	h.addISRChange()
 
 	// A pause starts a fourth episode.
 	h.nowMillis += routineMillis
-	changeISR()
+	h.addISRChange()
 
 	first := mustHaveEpisodes(t, h.History, 4)[0]
 	checkEqual(t, "folded events", first.Folded, 2)
@@ -32,6 +40,7 @@ func TestRoutineEventsAreFolded(t *testing.T) {
 	checkEqual(t, "writes", firstEffect[*Call](t, first).Count, 3)
 	checkEqual(t, "Trouble", first.Trouble, false)
 
+	// Folding doesn't alter a snapshot that was taken before it.
 	checkEqual(t, "folded events in the earlier snapshot", early.At(0).Folded, 0)
 	checkEqual(t, "writes in the earlier snapshot", firstEffect[*Call](t, early.At(0)).Count, 1)
 }
@@ -41,7 +50,7 @@ func TestReassignmentCompletionsAreFolded(t *testing.T) {
 
 	for range 3 {
 		h.addZnodeChange(TopicPath("t"))
-		h.addEvent(&AlterPartitionReceived{}, &MoveReplica{From: OnlineReplica, To: OfflineReplica}, znodeWrite)
+		h.addReassignmentCompletion()
 	}
 
 	episode := mustHaveEpisodes(t, h.History, 1)[0]
@@ -92,17 +101,17 @@ func TestInferredEventJoinsItsZnodeChanges(t *testing.T) {
 	// Three ISR changes are folded, along with their znode changes.
 	for partition := range int32(3) {
 		h.addZnodeChange(TopicPartitionStatePath(TP("orders", partition)))
-		h.addEvent(&AlterPartitionReceived{}, znodeWrite)
+		h.addISRChange()
 	}
 
 	// A config change must not disappear among those routine events.
 	h.addZnodeChange(TopicConfigPath("orders"))
-	h.addEvent(&AlterPartitionReceived{}, znodeWrite)
+	h.addISRChange()
 
 	episodes := mustHaveEpisodes(t, h.History, 3)
 	registration := episodes[0]
 	checkEqual(t, "registration: first record", registration.First, 0)
-	checkEqual(t, "registration: Done", registration.Done(), endOfBrokerChange)
+	checkEqual(t, "registration: record that shows all effects", registration.Done(), endOfBrokerChange)
 	checkEqual(t, "registration: znode changes", registration.Seen, 1)
 	checkEqual(t, "registration: has an event", registration.Event != nil, true)
 	checkEqual(t, "registration: Trouble", registration.Trouble, false)
@@ -116,7 +125,7 @@ func TestInferredEventJoinsItsZnodeChanges(t *testing.T) {
 func TestISRShrinkStartsNewEpisode(t *testing.T) {
 	expansion := []ISRChange{{Broker: 2, Count: 1}}
 	shrink := []ISRChange{{Broker: 2, Left: true, Count: 1}}
-	arrivals := []Episode{
+	arrivals := []Episode{ // At is in milliseconds
 		{At: 0, ISRChanges: expansion},
 		{At: 40_000, ISRChanges: shrink},    // starts a new episode
 		{At: 40_100, ISRChanges: shrink},    // is folded, because it follows within a second
@@ -136,11 +145,13 @@ func TestISRShrinkStartsNewEpisode(t *testing.T) {
 	checkEqual(t, "events folded into it", episodes[1].Folded, 2)
 }
 
-// Two notes mark the start and end of a leader change. Its episode also takes in the election event
-// that follows, but neither the next leader change nor an unrelated event.
+// In a leader change, such as draining a broker, kstate moves leaders between two notes that mark its
+// start and end. Its episode also takes in the election event that follows, but neither the next leader
+// change nor an unrelated event.
 func TestLeaderChangeEpisodeKeepsItsEffects(t *testing.T) {
 	h := newRecorder()
 
+	// Two leader changes and an unrelated event make three episodes.
 	for range 2 {
 		h.add(Record{Input: &Remarked{Text: "electing", Leaders: Begins}})
 		h.addZnodeChange(TopicPartitionStatePath(TP("t", 0)))
@@ -150,7 +161,7 @@ func TestLeaderChangeEpisodeKeepsItsEffects(t *testing.T) {
 	h.addEvent(&BrokerChange{}, &MovePartition{From: OnlinePartition, To: OfflinePartition})
 
 	second := mustHaveEpisodes(t, h.History, 3)[1]
-	checkEqual(t, "Event", second.Event, nil)
+	checkEqual(t, "Event", second.Event, nil) // it takes over the election's effects, but not its event
 	checkEqual(t, "znode changes", second.Seen, 1)
 	checkEqual(t, "number of effects", len(second.Effects), 1)
 	checkEqual(t, "moved partitions", firstEffect[*MovePartition](t, second).Count, 1)

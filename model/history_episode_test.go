@@ -29,12 +29,13 @@ func TestEpisodesOutliveTheirRecords(t *testing.T) {
 	// An event that only reads makes no episode.
 	h.addEvent(&TopicChange{}, &Call{Ops: []Op{{Kind: OpGet}}})
 
-	// The next event moves 1,000 replicas, and a note arrives while it runs.
+	// The next event moves more replicas than the history keeps records. A note arrives after the first.
+	const replicas = 1000
 	h.add(Record{Step: &Begin{QueuedEvent{Event: &BrokerChange{}}}})
 	beginRecord := h.lastRecord()
 	h.add(replicaGoesOffline(3))
 	h.addNote("meanwhile")
-	for range 999 {
+	for range replicas - 1 {
 		h.add(replicaGoesOffline(2))
 	}
 	h.add(Record{Step: &End{}})
@@ -46,7 +47,7 @@ func TestEpisodesOutliveTheirRecords(t *testing.T) {
 	checkEqual(t, "last record", event.Last, endRecord)
 	checkEqual(t, "number of effects", len(event.Effects), 1)
 	moves := firstEffect[*MoveReplica](t, event)
-	checkEqual(t, "moved replicas", moves.Count, 1000)
+	checkEqual(t, "moved replicas", moves.Count, replicas)
 	checkEqual(t, "brokers", moves.Brokers, []int32{2, 3})
 	checkEqual(t, "note", note.Input.String(), "meanwhile")
 }
@@ -79,7 +80,7 @@ func TestOldEpisodesAreDroppedAndCounted(t *testing.T) {
 	if all.Len() > 2*episodesKept {
 		t.Errorf("got %d episodes, want at most %d", all.Len(), 2*episodesKept)
 	}
-	checkEqual(t, "kept plus dropped episodes", all.Len()+all.Dropped, 1+notes)
+	checkEqual(t, "kept plus dropped episodes", all.Len()+all.Dropped, 1+notes) // the event and the notes
 }
 
 // A controller disconnects from all brokers when it resigns. Those brokers haven't failed.
@@ -109,7 +110,8 @@ func TestEpisodeReportsBrokerWithNewAddress(t *testing.T) {
 	h := newRecorder()
 
 	// Broker 1 restarts twice, the second time on another host. Each step makes an episode.
-	for _, step := range []Step{connect("a"), disconnect(1), connect("a"), disconnect(1), connect("b")} {
+	steps := []Step{connect("a"), disconnect(1), connect("a"), disconnect(1), connect("b")}
+	for _, step := range steps {
 		h.addEvent(&BrokerChange{}, step)
 	}
 
@@ -120,7 +122,8 @@ func TestEpisodeReportsBrokerWithNewAddress(t *testing.T) {
 			relocated = append(relocated, i)
 		}
 	}
-	checkEqual(t, "episodes with a relocated broker", relocated, []int{4})
+	lastEpisode := len(steps) - 1
+	checkEqual(t, "episodes with a relocated broker", relocated, []int{lastEpisode})
 }
 
 // A restarted broker rejects metadata that was sent to its previous incarnation. That is harmless.
@@ -176,6 +179,7 @@ func TestEpisodeCountsISRChangesByBroker(t *testing.T) {
 		h.addEvent(&AlterPartitionReceived{}, znodeWrite)
 	}
 
+	// Broker 2 joins two ISRs, and broker 3 leaves one. Both changes are folded into one episode.
 	changeISR(0, []int32{1}, []int32{1, 2})
 	early := h.Snapshot().Episodes
 	changeISR(1, []int32{1, 3}, []int32{1, 2})
@@ -195,13 +199,14 @@ func stateZnodeWithISR(path string, isr []int32) Znode {
 // The debugger can pause an election between its decision and its write. Whatever happens during the pause
 // precedes the new leader, so the election's episode then starts at the write, not at its Begin step.
 func TestNoteIsListedBeforePausedElection(t *testing.T) {
+	const noteAt, writeAt = 5, 9 // in milliseconds after the election's Begin step
 	h := NewHistory(0)
 
 	h.Append(Record{Step: &Begin{QueuedEvent{Event: &OperatorElection{}}}})
 	h.Append(Record{Step: &Elect{}})
-	h.Append(Record{At: 5, Input: &Remarked{Text: "broker 3 started"}})
-	h.Append(Record{At: 9, Step: znodeWrite})
-	h.Append(Record{At: 9, Step: &End{}})
+	h.Append(Record{At: noteAt, Input: &Remarked{Text: "broker 3 started"}})
+	h.Append(Record{At: writeAt, Step: znodeWrite})
+	h.Append(Record{At: writeAt, Step: &End{}})
 
 	episodes := mustHaveEpisodes(t, h, 2)
 	note := episodes[0]
@@ -212,5 +217,5 @@ func TestNoteIsListedBeforePausedElection(t *testing.T) {
 	if election.First <= note.First {
 		t.Errorf("the election starts at record %d, want it after the note's record %d", election.First, note.First)
 	}
-	checkEqual(t, "time of the election", election.At, 9)
+	checkEqual(t, "time of the election", election.At, writeAt)
 }

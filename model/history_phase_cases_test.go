@@ -8,6 +8,8 @@ package model
 //   - Deciding an election or opening a new batch ends the phase, so the next change begins another.
 
 // A phaseCase is a sequence of steps, grouped into the phases that the history must find in it.
+// TestPhaseBoundaries (history_phase_test.go) appends the steps in order. The first step of each group
+// must begin a phase, and no other step may.
 type phaseCase struct {
 	name   string
 	leadIn []Step // the steps before the first phase, which change nothing
@@ -24,7 +26,8 @@ func phaseCases() []phaseCase {
 	reassigned := original.ReassignTo([]int32{1, 3})
 
 	var (
-		// Request batches, requests and responses.
+		// Request batches, requests and responses. A batch collects requests to brokers. It is opened by
+		// a state machine, or by the controller itself.
 		openBatch             = &OpenBatch{Machine: ReplicaStateMachine}
 		openControllerBatch   = &OpenBatch{Machine: ControllerItself}
 		closeBatch            = &CloseBatch{}
@@ -101,7 +104,8 @@ func phaseCases() []phaseCase {
 			leadIn: []Step{openBatch, readState},
 			phases: [][]Step{
 				{
-					writeState, replicaOffline, replicaOffline, readState, writeState, replicaOffline,
+					writeState, replicaOffline, replicaOffline, // the first broker
+					readState, writeState, replicaOffline, // the second broker
 					closeBatch, sendRequest,
 				},
 			},
@@ -142,7 +146,8 @@ func phaseCases() []phaseCase {
 			},
 		},
 		{
-			// The controller's own batch announces a lone state write. After any other write, it ends the phase.
+			// A batch of the controller's own belongs to the phase of a lone write to a state znode, and so do
+			// its requests. After any other write, such a batch ends the phase, so its request begins a new one.
 			name:   "new leader epoch",
 			leadIn: []Step{readState},
 			phases: [][]Step{
@@ -179,13 +184,15 @@ func phaseCases() []phaseCase {
 			},
 		},
 		{
-			// The controller's first batch of its own announces the removal. Its second ends the phase.
+			// The requests of the first openControllerBatch tell the brokers about the removal, so they belong
+			// to its phase. The second openControllerBatch ends that phase.
 			name:   "removed partitions are announced",
 			leadIn: []Step{openBatch},
 			phases: [][]Step{
 				{
-					partitionRemoved, partitionRemoved, closeBatch, openControllerBatch, closeBatch,
-					sendRequest, sendRequest, openControllerBatch, closeBatch,
+					partitionRemoved, partitionRemoved, closeBatch,
+					openControllerBatch, closeBatch, sendRequest, sendRequest,
+					openControllerBatch, closeBatch,
 				},
 				{sendRequest},
 			},
@@ -204,7 +211,8 @@ func phaseCases() []phaseCase {
 			phases: [][]Step{
 				{
 					reorderReplicas, readState, bumpEpoch, openControllerBatch, closeBatch, sendRequest,
-					finishReorder, openControllerBatch, closeBatch, sendRequest, reorderReplicas, bumpEpoch,
+					finishReorder, openControllerBatch, closeBatch, sendRequest,
+					reorderReplicas, bumpEpoch, // a second reorder
 					endEvent,
 				},
 				{reorderReplicas},
@@ -215,7 +223,8 @@ func phaseCases() []phaseCase {
 			phases: [][]Step{
 				{
 					reorderReplicas, openBatch, readState, electNobody, rejectOnline, closeBatch,
-					finishReorder, openControllerBatch, closeBatch, sendRequest, reorderReplicas,
+					finishReorder, openControllerBatch, closeBatch, sendRequest,
+					reorderReplicas, // a second reorder
 				},
 			},
 		},

@@ -10,12 +10,8 @@ func TestPhaseBoundaries(t *testing.T) {
 	for _, tt := range phaseCases() {
 		t.Run(tt.name, func(t *testing.T) {
 			h := NewHistory(0)
-			for i, want := range tt.flatten() {
-				predicted := h.Snapshot().BeginsPhase(want.step)
-				h.Append(Record{EventSeq: 1, Step: want.step})
-
-				want.check(t, i, "predicted", predicted)
-				want.check(t, i, "recorded", lastRecordBeginsPhase(h))
+			for i, step := range tt.flatten() {
+				appendAndCheckStep(t, h, i, step)
 			}
 		})
 	}
@@ -29,16 +25,12 @@ func TestAdminWritesDoNotAffectPhases(t *testing.T) {
 	for _, tt := range phaseCases() {
 		t.Run(tt.name, func(t *testing.T) {
 			h := NewHistory(0)
-			for i, want := range tt.flatten() {
-				predicted := h.Snapshot().BeginsPhase(want.step)
-				h.Append(Record{EventSeq: 1, Step: want.step})
-
-				want.check(t, i, "predicted", predicted)
-				want.check(t, i, "recorded", lastRecordBeginsPhase(h))
+			for i, step := range tt.flatten() {
+				appendAndCheckStep(t, h, i, step)
 
 				h.Append(adminWrite)
 				if lastRecordBeginsPhase(h) {
-					t.Errorf("after step %d (%T): an admin request's write begins a phase", i, want.step)
+					t.Errorf("after step %d (%T): an admin request's write begins a phase", i, step.Step)
 				}
 			}
 		})
@@ -47,14 +39,22 @@ func TestAdminWritesDoNotAffectPhases(t *testing.T) {
 
 // A phaseStep is a step, and whether it must begin a phase.
 type phaseStep struct {
-	step        Step
-	beginsPhase bool
+	Step         Step
+	wantNewPhase bool
 }
 
-func (want phaseStep) check(t *testing.T, index int, what string, got bool) {
+// appendAndCheckStep appends a step to h. It checks whether the step begins a phase, both as the history
+// predicts beforehand and as it records afterwards. index identifies the step in failure messages.
+func appendAndCheckStep(t *testing.T, h *History, index int, s phaseStep) {
 	t.Helper()
-	if got != want.beginsPhase {
-		t.Errorf("step %d (%T): %s BeginsPhase = %t, want %t", index, want.step, what, got, want.beginsPhase)
+	if got := h.Snapshot().BeginsPhase(s.Step); got != s.wantNewPhase {
+		t.Errorf("step %d (%T): predicted BeginsPhase = %t, want %t", index, s.Step, got, s.wantNewPhase)
+	}
+
+	h.Append(Record{EventSeq: 1, Step: s.Step})
+
+	if got := lastRecordBeginsPhase(h); got != s.wantNewPhase {
+		t.Errorf("step %d (%T): recorded BeginsPhase = %t, want %t", index, s.Step, got, s.wantNewPhase)
 	}
 }
 
@@ -62,11 +62,11 @@ func (want phaseStep) check(t *testing.T, index int, what string, got bool) {
 func (c phaseCase) flatten() []phaseStep {
 	var steps []phaseStep
 	for _, step := range c.leadIn {
-		steps = append(steps, phaseStep{step: step})
+		steps = append(steps, phaseStep{Step: step})
 	}
 	for _, phase := range c.phases {
 		for i, step := range phase {
-			steps = append(steps, phaseStep{step: step, beginsPhase: i == 0})
+			steps = append(steps, phaseStep{Step: step, wantNewPhase: i == 0})
 		}
 	}
 	return steps
