@@ -28,31 +28,17 @@ const (
 func TestReplayMatchesLoggedDigests(t *testing.T) {
 	tests := []struct {
 		fixture    string
-		minDigests int
+		minDigests int // guards against a replay that compares too little
 	}{
-		{"3.6.4", 600},
-		{"kafka-3.9.2", 90},
-		{"server-2", 100},
+		{fixture: "3.6.4", minDigests: 600},
+		{fixture: "kafka-3.9.2", minDigests: 90},
+		{fixture: "server-2", minDigests: 100},
 	}
 	for _, tt := range tests {
 		t.Run(tt.fixture, func(t *testing.T) {
 			d := mustOpen(t, unpackData(t, tt.fixture))
 
-			// A step shows the tree before its transaction, which is the tree after an earlier one.
-			loggedDigests := map[int64]uint64{} // by zxid
-			compared := 0
-			mustReplay(t, d, 0, math.MaxInt64, func(step Step) {
-				tree := step.Before
-				if want, ok := loggedDigests[tree.Zxid]; ok {
-					compared++
-					if tree.digest != want {
-						t.Errorf("after %#x: got digest %x, want %x", tree.Zxid, tree.digest, want)
-					}
-				}
-				if txn := step.Txn; txn != nil && txn.hasDigest {
-					loggedDigests[txn.Zxid] = txn.digest
-				}
-			})
+			compared := compareLoggedDigests(t, d)
 
 			if compared < tt.minDigests {
 				t.Errorf("compared %d digests, want at least %d", compared, tt.minDigests)
@@ -61,10 +47,31 @@ func TestReplayMatchesLoggedDigests(t *testing.T) {
 	}
 }
 
+// compareLoggedDigests replays all of d, checks the tree against each logged digest that it can, and
+// returns their number. A step shows only the tree before its transaction, so a transaction's digest
+// is kept until a later step shows the tree at that zxid.
+func compareLoggedDigests(t *testing.T, d *Dir) (compared int) {
+	digestsByZxid := map[int64]uint64{}
+	mustReplay(t, d, 0, math.MaxInt64, func(step Step) {
+		tree := step.Before
+		if want, ok := digestsByZxid[tree.Zxid]; ok {
+			compared++
+			if tree.digest != want {
+				t.Errorf("after %#x: got digest %x, want %x", tree.Zxid, tree.digest, want)
+			}
+		}
+
+		if txn := step.Txn; txn != nil && txn.hasDigest {
+			digestsByZxid[txn.Zxid] = txn.digest
+		}
+	})
+	return compared
+}
+
 // A snapshot's trailers give the last zxid whose changes it may contain. ZooKeeper 3.6 added a trailer
 // with a digest, and 3.9 one with only a zxid. Either can be turned off.
 func TestSnapshotTrailersGiveLastZxid(t *testing.T) {
-	const digestTrailerBytes = 33
+	const digestTrailerBytes = 33 // a zxid (8), a versioned digest (12), a checksum (8) and the string "/" (5)
 	const laterZxid = 0x60
 	withDigest := mustRead(t, dataFile(unpackKafkaData(t), "snapshot.53"))
 	withoutTrailers := withDigest[:len(withDigest)-digestTrailerBytes]
@@ -95,7 +102,8 @@ func TestSnapshotTrailersGiveLastZxid(t *testing.T) {
 func withZxidTrailer(snapshot []byte, zxid uint64) []byte {
 	b := binary.BigEndian.AppendUint64(bytes.Clone(snapshot), zxid)
 	b = binary.BigEndian.AppendUint64(b, uint64(adler32.Checksum(b)))
-	return append(b, 0, 0, 0, 1, '/')
+	b = binary.BigEndian.AppendUint32(b, uint32(len("/")))
+	return append(b, '/')
 }
 
 // A server with a dataLogDir keeps its logs apart from its snapshots.
@@ -115,7 +123,9 @@ func TestOpenCombinesSnapshotAndLogDirectories(t *testing.T) {
 	snapshotsOnly := mustOpen(t, snapshotDir)
 	checkZxid(t, "end of the snapshots alone", snapshotsOnly.Last.Zxid, kafkaSnapshotZxid)
 
-	_, err := Open(userfile.Path(logDir), userfile.Path(unpackData(t, "3.4.14")))
+	// The logs can't be combined with another server's directory.
+	otherServerDir := unpackData(t, "3.4.14")
+	_, err := Open(userfile.Path(logDir), userfile.Path(otherServerDir))
 	checkErrorContains(t, "Open with the data of two servers", err, "one server only")
 }
 
