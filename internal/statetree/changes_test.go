@@ -43,11 +43,10 @@ func TestChangeOfZnode(t *testing.T) {
 	setStat := func(stat model.Stat) edit {
 		return func(f *fixture) { f.znodes[epochZnode] = model.Znode{Data: []byte("1"), Stat: stat} }
 	}
-	const originalCzxid = 7 // of every znode in the fixture
-	recreate := setStat(model.Stat{Czxid: originalCzxid + 1})
-	rewrite := setStat(model.Stat{Czxid: originalCzxid, Version: 1})
+	recreate := setStat(model.Stat{Czxid: fixtureCzxid + 1})
+	rewrite := setStat(model.Stat{Czxid: fixtureCzxid, Version: 1})
 	forgetZxid := setStat(model.Stat{})
-	learnZxid := setStat(model.Stat{Czxid: originalCzxid})
+	learnZxid := setStat(model.Stat{Czxid: fixtureCzxid})
 
 	runRowChangeCases(t, []rowChangeCase{
 		{"recreated", []edit{beginStep, recreate}, epochZnode, Modified},
@@ -108,6 +107,7 @@ func TestZnodeHasItsFormerData(t *testing.T) {
 	}
 }
 
+// ChangeAfter jumps from one changed row to the next, in the order of the tree.
 func TestChangeAfterVisitsEachChangeOnce(t *testing.T) {
 	f := newFixture(beginStep)
 	f.PutPartitionState(model.TP("orders", 1), model.OfflinePartition)

@@ -109,11 +109,12 @@ func TestDetailsNotesAndErrors(t *testing.T) {
 }
 
 // The dashboard's lists show details too, from a tree that has no Inspection. They must agree with
-// the Inspect view about whether a topic is to be deleted.
+// the Inspect view about whether a topic is to be deleted. An observer learns that from the markers
+// below /admin/delete_topics.
 func TestDetailsAreSameWithoutInspection(t *testing.T) {
 	tests := []struct {
 		name    string
-		markers edit
+		markers edit // sets up /admin/delete_topics
 		want    string
 	}{
 		{"no deletion markers", setZnode(model.DeleteTopicsPath, ""), "no"},
@@ -137,11 +138,12 @@ func TestDetailsAreSameWithoutInspection(t *testing.T) {
 	}
 }
 
+// A list's frame has znodes whose secrets aren't masked, so its tree must treat ZooKeeper as unknown.
 func TestTreeHidesUnmaskedZnodes(t *testing.T) {
 	tree := New(listFrame(newFixture(observeOnly)), nil)
 
 	if tree.IsKnown(ZooKeeper) {
-		t.Error("the list's tree shows znodes whose secrets aren't masked")
+		t.Error("IsKnown(ZooKeeper) = true for unmasked znodes, want false")
 	}
 }
 
@@ -159,7 +161,8 @@ func listFrame(f *fixture) *model.Frame {
 // pastListFrame is like listFrame, but for a moment in the past, whose znodes are only in the history.
 func pastListFrame(f *fixture) *model.Frame {
 	present := listFrame(f)
-	history := model.NewHistory(1 << 20)
+	const historyBytes = 1 << 20
+	history := model.NewHistory(historyBytes)
 	history.Append(model.Record{Step: &model.Call{}, Before: MomentOf(present)})
 	return &model.Frame{Mode: model.ObserveMode, View: present.View, Past: &model.Past{}, History: history.Snapshot()}
 }

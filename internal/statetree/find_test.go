@@ -1,6 +1,8 @@
 package statetree
 
-// These tests search the cluster of fixture_test.go, whose topics clicks and orders have two partitions each.
+// These tests search the cluster of fixture_test.go, whose topics clicks and orders have two partitions
+// each. Find returns the IDs of the matching rows, and their number. An ID that starts with "Controller"
+// belongs to the controller's in-memory state, and one that starts with "/" is a znode's path.
 
 import (
 	"slices"
@@ -85,11 +87,11 @@ func TestWhyFoundExplainsRowWithAnotherName(t *testing.T) {
 	for _, v := range kafkaVariables() {
 		why := WhyFound(v.row, v.name)
 
-		if v.name == v.row.Name() {
-			if why != "" {
-				t.Errorf("WhyFound(%s, %q) = %q, want no explanation", v.row, v.name, why)
-			}
-		} else if !strings.HasPrefix(why, v.name+" ") {
+		rowHasSameName := v.name == v.row.Name()
+		if rowHasSameName && why != "" {
+			t.Errorf("WhyFound(%s, %q) = %q, want no explanation", v.row, v.name, why)
+		}
+		if !rowHasSameName && !strings.HasPrefix(why, v.name+" ") {
 			t.Errorf("WhyFound(%s, %q) = %q, want a sentence that starts with the variable", v.row, v.name, why)
 		}
 	}

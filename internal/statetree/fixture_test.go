@@ -17,6 +17,9 @@ import (
 	"kstate/model"
 )
 
+// fixtureCzxid is the czxid of each znode that putZnode sets. It is thus also the epoch of both brokers.
+const fixtureCzxid = 7
+
 // noRow is what the tree's navigation methods return if there is no further row.
 const noRow = Root
 
@@ -71,7 +74,7 @@ func newFixture(edits ...edit) *fixture {
 	f.putZnode(model.ControllerEpochPath, "1")
 
 	for _, id := range []int32{1, 2} {
-		f.PutBroker(model.Broker{ID: id, Epoch: 7})
+		f.PutBroker(model.Broker{ID: id, Epoch: fixtureCzxid})
 		f.putZnode(model.BrokerIDPath(id), `{"version":1,"host":"a","port":1,"jmx_port":-1}`)
 	}
 	f.addTopic("clicks", 2)
@@ -108,7 +111,10 @@ func (f *fixture) addTopic(name string, partitions int32) {
 	stored := model.TopicAssignment{Version: 2}
 	for n := range partitions {
 		tp := model.TP(name, n)
-		replicas := []int32{1 + n%2, 2 - n%2}
+		replicas := []int32{1, 2}
+		if n%2 == 1 {
+			replicas = []int32{2, 1}
+		}
 		assignment := model.ReplicaAssignment{Replicas: replicas}
 		stored.Partitions = append(stored.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: assignment})
 
@@ -137,7 +143,7 @@ func (f *fixture) setLeaderAndISR(tp model.TopicPartition, leader int32, isr []i
 
 // putZnode sets a znode's data, and creates any missing ancestors.
 func (f *fixture) putZnode(path, data string) {
-	f.znodes[path] = model.Znode{Data: []byte(data), Stat: model.Stat{Czxid: 7}}
+	f.znodes[path] = model.Znode{Data: []byte(data), Stat: model.Stat{Czxid: fixtureCzxid}}
 	if parent := ID(path).Parent(); parent != Root && f.znodes.Znode(string(parent)).Missing {
 		f.putZnode(string(parent), "")
 	}
@@ -211,13 +217,13 @@ func stallDeletion(f *fixture) {
 // makeBusy gives the controller queued events, queued and batched requests, a config and watches.
 func makeBusy(f *fixture) {
 	f.frame.Queue = []model.QueuedEvent{{Event: &model.BrokerChange{}}, {Event: &model.TopicChange{}}}
-	f.frame.QueueLen = 5
+	f.frame.QueueLen = 5 // the frame holds only the first two events
 	f.frame.Channels = []model.Channel{{Broker: 1}, {Broker: 2, Depth: 3, Head: "StopReplica"}}
 	f.frame.Open = &model.OpenRequests{
 		Total: 2,
 		Entries: []model.BatchEntry{
 			{Broker: 2, Kind: model.LeaderAndIsrKind, Text: "orders-0"},
-			{Broker: -1, Kind: model.UpdateMetadataKind, Text: "orders-0"},
+			{Broker: -1, Kind: model.UpdateMetadataKind, Text: "orders-0"}, // not for one particular broker
 		},
 	}
 	f.frame.Term = &model.Term{
@@ -235,6 +241,7 @@ type znodeMap map[string]model.Znode
 func (znodeMap) Copied() int64        { return 0 }
 func (znodeMap) IsMasked(string) bool { return false }
 
+// Touched returns every path in either map, which includes all that have changed.
 func (m znodeMap) Touched(before Znodes) []string {
 	return slices.AppendSeq(slices.Collect(maps.Keys(m)), maps.Keys(before.(znodeMap)))
 }

@@ -69,30 +69,41 @@ func descendantsOf(tree *Tree, parent ID) []ID {
 	return rows
 }
 
-// wantAliases returns the sorted IDs of the rows that the groups should have.
+// wantAliases returns the sorted IDs of the rows that the groups should have, such as
+//
+//	Controller/partitionStates/OnlinePartition/orders-0
+//	Controller/partitionLeadershipInfo/1/orders-0
+//	Controller/replicaStates/OnlineReplica/orders-0@2
 func wantAliases(f *fixture) []ID {
 	want := map[ID]bool{}
 	for topic := range f.Topics() {
 		for n, p := range topic.Partitions() {
 			name := model.TP(topic.Name, n).String()
-			want[partitionStates.child(p.State.String()).child(name)] = true
-			want[leadershipInfo.child(model.LeaderName(p.Leader())).child(name)] = true
+			stateGroup := partitionStates.child(p.State.String())
+			leaderGroup := leadershipInfo.child(model.LeaderName(p.Leader()))
+			want[stateGroup.child(name)] = true
+			want[leaderGroup.child(name)] = true
+
 			for _, replica := range p.Replicas {
-				want[replicaStates.child(replica.State.String()).child(name+"@"+itoa(replica.Broker))] = true
+				replicaGroup := replicaStates.child(replica.State.String())
+				want[replicaGroup.child(name+"@"+itoa(replica.Broker))] = true
 			}
 		}
 	}
 	return slices.Sorted(maps.Keys(want))
 }
 
-// changeAtRandom makes a dozen random changes to the controller's state.
+// changeAtRandom makes random changes to the controller's state. Its values are chosen to be hard to
+// sort: the topic a-1 looks like a partition of a, and numbers from 10 on sort differently as text.
 func (f *fixture) changeAtRandom(r *rand.Rand) {
-	for range 12 {
+	const changes, partitionsOfNewTopic = 12, 12
+	for range changes {
 		topic := pickOne(r, "a", "a-1", "clicks", "orders")
 		if !f.KnowsTopic(topic) {
-			f.addTopic(topic, 12)
+			f.addTopic(topic, partitionsOfNewTopic)
 		}
-		tp := model.TP(topic, r.Int32N(int32(f.Topic(topic).PartitionCount())))
+		partitions := int32(f.Topic(topic).PartitionCount())
+		tp := model.TP(topic, r.Int32N(partitions))
 
 		switch r.IntN(6) {
 		case 0:
@@ -104,8 +115,8 @@ func (f *fixture) changeAtRandom(r *rand.Rand) {
 			leader := pickOne[int32](r, model.NoLeader, 0, 2, 10)
 			f.setLeaderAndISR(tp, leader, []int32{1})
 		case 3:
-			twoTimesInThree := r.IntN(3) > 0
-			f.SetReassigning(tp, twoTimesInThree)
+			reassigning := pickOne(r, false, true, true)
+			f.SetReassigning(tp, reassigning)
 		case 4:
 			f.QueueTopicDeletion(topic)
 		case 5:
