@@ -23,6 +23,12 @@ func lastingKinds() []triage.KindCase {
 	return slices.DeleteFunc(triage.KindCases(), func(kind triage.KindCase) bool { return kind.EndsAtOnce })
 }
 
+// kindsEndedOnlyByRestart returns the lasting kinds that neither silence nor a line ends.
+func kindsEndedOnlyByRestart() []triage.KindCase {
+	hasOtherEnd := func(kind triage.KindCase) bool { return kind.EndsBySilence || kind.EndLine != "" }
+	return slices.DeleteFunc(lastingKinds(), hasOtherEnd)
+}
+
 // isFatal reports whether kstate concludes from a problem that the broker has exited.
 func isFatal(kind triage.KindCase) bool {
 	return strings.Contains(summaryOf(logReporting(kind)), "stopped by an error")
@@ -42,6 +48,7 @@ func TestOnlyOneOffProblemIsOverAtOnce(t *testing.T) {
 	}
 }
 
+// If Kafka repeats a line for as long as a problem lasts, its absence shows that the problem is over.
 func TestSilenceEndsOnlyProblemThatKafkaRepeats(t *testing.T) {
 	for _, kind := range lastingKinds() {
 		if isFatal(kind) {
@@ -62,7 +69,7 @@ func TestSilenceEndsOnlyProblemThatKafkaRepeats(t *testing.T) {
 func TestEndLineEndsProblem(t *testing.T) {
 	for _, kind := range lastingKinds() {
 		if kind.EndLine == "" {
-			continue
+			continue // no line ends this kind
 		}
 		t.Run(kind.Title, func(t *testing.T) {
 			log := logReporting(kind) + lineAt(51, "INFO "+kind.EndLine)
@@ -89,17 +96,16 @@ func TestEachKindOfProblemHasAnEnd(t *testing.T) {
 // If only a restart ends a problem and the broker is still running, the user must be told so.
 func TestNextStepMentionsRequiredRestart(t *testing.T) {
 	for _, kind := range kindsEndedOnlyByRestart() {
-		if !isFatal(kind) && !strings.Contains(kind.NextStep, "start") {
+		if isFatal(kind) {
+			continue // the broker has already stopped
+		}
+		if !strings.Contains(kind.NextStep, "start") {
 			t.Errorf("%s: next step = %q, want it to mention a start", kind.Title, kind.NextStep)
 		}
 	}
 }
 
-func kindsEndedOnlyByRestart() []triage.KindCase {
-	hasOtherEnd := func(kind triage.KindCase) bool { return kind.EndsBySilence || kind.EndLine != "" }
-	return slices.DeleteFunc(lastingKinds(), hasOtherEnd)
-}
-
+// listsCurrentProblem reports whether a summary has a section for problems that aren't over.
 func listsCurrentProblem(summary string) bool {
 	return strings.Contains(summary, "To act on:") || strings.Contains(summary, "Not known to be over")
 }

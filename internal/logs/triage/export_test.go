@@ -9,6 +9,9 @@ import (
 // This file lets the tests in package triage_test go through the table of problem kinds. Each kind
 // describes one thing that can go wrong in a broker, such as a full disk: the phrases by which it is
 // recognized in a log, and the evidence that it is over.
+//
+// All sample lines come from the log of broker 3. Where they name a partition it is a-1, and broker 2 is
+// the peer that it has trouble with. An "x" is filler.
 
 // A KindCase shows how one kind of problem begins and ends in a log.
 type KindCase struct {
@@ -34,11 +37,14 @@ func KindCases() []KindCase {
 		if kind.course == harmless || kind.losesRecords {
 			continue
 		}
+
+		// A kind ends as a whole, or partition by partition. The sample for the first way takes precedence.
+		sampleEnd := cmp.Or(sampleEnds[kind.end.line], samplePartitionEnds[kind.end.perPartition])
 		cases = append(cases, KindCase{
 			Title:          kind.title,
 			NextStep:       kind.next,
 			Line:           sampleLineFor(kind),
-			EndLine:        cmp.Or(sampleEnds[kind.end.line], samplePartitionEnds[kind.end.perPartition]),
+			EndLine:        sampleEnd,
 			EndsBySilence:  kind.isRepeated(),
 			EndsByElection: kind.end.line == controllerElected,
 			EndsAtOnce:     endsAtOnce(kind),
@@ -69,7 +75,7 @@ func sampleLineFor(kind *problemKind) string {
 func fillWildcards(phrase string) string { return strings.ReplaceAll(phrase, "*", " x ") }
 
 // sampleLines holds a line for each kind that needs more than a phrase. Most kinds have no Go name, so
-// they are identified by their titles.
+// they are identified by their titles, placeholders included. If you change a title, change it here too.
 var sampleLines = []struct{ title, line string }{
 	{
 		title: "{broker} heard nothing from ZooKeeper for a while",

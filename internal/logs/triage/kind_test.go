@@ -72,13 +72,15 @@ func checkPlaceholders(t *testing.T, kind *problemKind) {
 		known = append(known, groupNames...)
 	}
 
-	for _, match := range placeholderPattern.FindAllStringSubmatch(kind.title+kind.cause+kind.next, -1) {
+	texts := kind.title + kind.cause + kind.next
+	for _, match := range placeholderPattern.FindAllStringSubmatch(texts, -1) {
 		if name := match[1]; !slices.Contains(known, name) {
 			t.Errorf("%q uses the placeholder {%s}, want one of %q", kind.title, name, known)
 		}
 	}
 }
 
+// A summary blames some problems on others. No chain of such causes may lead back to where it started.
 func TestNoProblemIsItsOwnCause(t *testing.T) {
 	for _, kind := range problemKinds {
 		checkNoCycle(t, []*problemKind{kind})
@@ -102,5 +104,6 @@ func checkNoCycle(t *testing.T, chain []*problemKind) {
 // canCause reports whether cause leads to a symptom, such as failed storage, from which effect follows.
 // Both fields are bit sets of symptoms.
 func canCause(cause, effect *problemKind) bool {
-	return cause.links.leadsTo&effect.links.followsFrom != 0
+	sharedSymptoms := cause.links.leadsTo & effect.links.followsFrom
+	return sharedSymptoms != 0
 }

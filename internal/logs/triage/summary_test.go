@@ -12,7 +12,8 @@ import (
 )
 
 // These tests check a summary's scope, size and cost. Logs are built with lineAt and everySecond, whose
-// numbers are seconds after 14:00:00 (see helpers_test.go).
+// numbers are seconds after 14:00:00, and with logOf, which puts lines one second apart (see
+// helpers_test.go). A span is the period that the user asks about, which may be shorter than the log.
 
 func TestSummaryCoversOnlyItsSpan(t *testing.T) {
 	logs := readLogs(lineAt(0, brokerStarted) +
@@ -41,6 +42,7 @@ func TestStartAfterSpanDoesNotHideStoppedBroker(t *testing.T) {
 	})
 
 	t.Run("killed", func(t *testing.T) {
+		// Broker 3 logs no shutdown. Only the controller's list of live brokers shows that it is gone.
 		const listing = "INFO [Controller id=1] Newly added brokers: , all live brokers: "
 		brokerLog := lineAt(0, brokerStarted) + laterStart
 		controllerLog := lineAt(1, listing+"1,3") + lineAt(20, listing+"1")
@@ -105,16 +107,18 @@ func TestSummaryMasksSecrets(t *testing.T) {
 
 // However many problems there are, each is either listed or counted in "... and N more".
 func TestSummaryHasAtMostFortyLines(t *testing.T) {
+	const maxLines = 40
 	random := rand.New(rand.NewPCG(1, 2))
 	for range rounds.Of(30, 500) {
+		// Either kind of failure alone can be too many to list.
 		eventFailures := random.IntN(45)
 		deletionFailures := random.IntN(45)
 		stoppingBrokers := 1 + random.IntN(9)
 
 		summary := summaryOf(crowdedLog(eventFailures, deletionFailures, stoppingBrokers))
 
-		if lines := strings.Count(summary, "\n"); lines > 40 {
-			t.Fatalf("got %d lines, want at most 40:%s", lines, summary)
+		if lines := strings.Count(summary, "\n"); lines > maxLines {
+			t.Fatalf("got %d lines, want at most %d:%s", lines, maxLines, summary)
 		}
 		listed, omitted := countListedProblems(summary), countOmittedProblems(summary)
 		if want := eventFailures + deletionFailures; listed+omitted != want {
@@ -159,7 +163,8 @@ func TestRepeatedLinesTakeNoMemory(t *testing.T) {
 	const (
 		repeats    = 4000
 		totalLines = 2 * repeats
-		maxGrowth  = 8 * totalLines // in bytes
+		earlyLine  = 100
+		maxGrowth  = 8 * totalLines // in bytes: no more than one pointer for each line
 	)
 	logs := readLogs(everySecond(1, repeats, fetchDenied) + everySecond(1, repeats, "WARN something new"))
 
@@ -169,7 +174,7 @@ func TestRepeatedLinesTakeNoMemory(t *testing.T) {
 	_, err := logs.LinesAndSummary(replay.Span{}, func(*replay.Line) error {
 		lines++
 		switch lines {
-		case 100:
+		case earlyLine:
 			earlyHeap = liveHeapBytes()
 		case totalLines:
 			lateHeap = liveHeapBytes()
@@ -184,7 +189,7 @@ func TestRepeatedLinesTakeNoMemory(t *testing.T) {
 		t.Fatalf("got %d lines, want %d", lines, totalLines)
 	}
 	if growth := lateHeap - earlyHeap; growth > maxGrowth {
-		t.Errorf("the heap grew by %d bytes from line 100 to line %d, want at most %d", growth, totalLines, maxGrowth)
+		t.Errorf("the heap grew by %d bytes from line %d to line %d, want at most %d", growth, earlyLine, totalLines, maxGrowth)
 	}
 }
 
