@@ -27,6 +27,7 @@ func TestMethodMatchesWhereItIsEntered(t *testing.T) {
 	eventStep := func(stack model.Origin) model.Record { return model.Record{Step: &model.Log{}, Origin: &stack} }
 	beginEvent := model.Record{Step: &model.Begin{Event: model.QueuedEvent{Event: &model.Startup{}}}, Origin: &inEventLoop}
 
+	// All cases search this one history, and refer to its steps by name.
 	steps := []struct {
 		name   string
 		record model.Record
@@ -35,10 +36,10 @@ func TestMethodMatchesWhereItIsEntered(t *testing.T) {
 		{"first event moves online", eventStep(inMoveOnline)},
 		{"admin request arrives", model.Record{Input: &model.Asked{ID: adminRequestID, Request: &model.ElectLeaders{}}}},
 		{"admin request reads", adminStep},
-		{"move reads", eventStep(inNestedRead)},
+		{"first event reads within the move", eventStep(inNestedRead)},
 		{"first event moves offline", eventStep(inMoveOffline)},
 		{"admin request is still reading", adminStep},
-		{"move has returned", eventStep(inEventLoop)},
+		{"first event is back in the event loop", eventStep(inEventLoop)},
 		{"second event begins", beginEvent},
 		{"second event moves online", eventStep(inMoveOnline)},
 	}
@@ -81,7 +82,7 @@ func TestMethodMatchesWhereItIsEntered(t *testing.T) {
 		{
 			name:      "event and admin request enter a method separately",
 			condition: "method=read",
-			wantSteps: []string{"admin request reads", "move reads"},
+			wantSteps: []string{"admin request reads", "first event reads within the move"},
 		},
 		{name: "plain word doesn't search the call stack", condition: "move"},
 		{name: "field's name alone is a plain word", condition: "method"},
@@ -103,12 +104,14 @@ func TestMethodMatchesWhereItIsEntered(t *testing.T) {
 	}
 }
 
-// isTopicEligibleForDeletion takes no step for an ineligible topic, so it is an alias for its caller.
+// A breakpoint can stop only at a step, and isTopicEligibleForDeletion takes none for an ineligible topic.
+// A breakpoint on it therefore stops in its caller, resumeDeletions.
 func TestEligibilityBreakpointStopsInCaller(t *testing.T) {
 	origin := model.Origin{"TopicDeletionManager.resumeDeletions"}
 	matches := mustCompile(t, RecordsWith(origin), "method=isTopicEligibleForDeletion")
 
-	if !matches(Record{Record: &model.Record{Step: &model.Log{}, Origin: &origin}}) {
+	stepInCaller := Record{Record: &model.Record{Step: &model.Log{}, Origin: &origin}}
+	if !matches(stepInCaller) {
 		t.Errorf("the breakpoint doesn't match a step in %s", origin[0])
 	}
 }
@@ -116,12 +119,13 @@ func TestEligibilityBreakpointStopsInCaller(t *testing.T) {
 // The user gets a note if a breakpoint may not stop in the method that it names.
 func TestStopNote(t *testing.T) {
 	wantNote := map[string]bool{
-		"method=isTopicEligibleForDeletion":       true, // an alias for its caller
+		"method=isTopicEligibleForDeletion":       true, // stops in its caller
 		"method=addLeaderAndIsrRequestForBrokers": true, // seldom takes a step
 		"method=resumeDeletions":                  false,
 	}
 	for condition, want := range wantNote {
-		if note := StopNote(condition); (note != "") != want {
+		note := StopNote(condition)
+		if hasNote := note != ""; hasNote != want {
 			t.Errorf("StopNote(%q) = %q, want a note: %t", condition, note, want)
 		}
 	}
