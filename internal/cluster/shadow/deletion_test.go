@@ -2,11 +2,11 @@ package shadow
 
 // Most of a topic deletion leaves no trace in ZooKeeper, so the tracker has to assume it. These tests
 // check those assumptions. The rig and the notation of transitions are explained in rig_test.go.
-// elapse takes milliseconds.
 
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"kstate/engine"
 	"kstate/model"
@@ -36,17 +36,17 @@ func TestAssumedConfirmationIsRetractedIfTopicRemains(t *testing.T) {
 
 	// After 10 seconds, the assumption is neither reported nor retracted.
 	rig.requestDeletion("t")
-	rig.elapse(10_000)
+	rig.elapse(10 * time.Second)
 	checkEqual(t, "notices after 10 s", len(rig.output.Notices), 0)
 	const confirmation = "t-0@2 ReplicaDeletionStarted>ReplicaDeletionSuccessful"
 	checkEqual(t, "confirmation reported after 10 s", slices.Contains(rig.reported, confirmation), false)
 
 	// After 20 seconds it has been retracted. The tracker can't tell which broker is at fault.
-	rig.elapse(10_000)
+	rig.elapse(10 * time.Second)
 	checkEqual(t, "notices after 20 s", len(rig.output.Notices), 1)
 	rig.checkNotice("deletion of t,")
 	rig.checkNoDivergence()
-	rig.elapse(10_000)
+	rig.elapse(10 * time.Second)
 	replicasByState := rig.tracker.status().Deleting["t"]
 	checkEqual(t, "replicas in ReplicaDeletionStarted", replicasByState[model.ReplicaDeletionStarted], 2)
 
@@ -59,7 +59,7 @@ func TestAssumedConfirmationIsRetractedIfTopicRemains(t *testing.T) {
 		Request:  &model.StopReplicaRequest{Callback: true, Entries: []model.StopReplicaEntry{deleteReplica}},
 		Response: model.ControlResponse{Partitions: []model.PartitionError{{TopicPartition: tp}}},
 	})
-	rig.elapse(2_000)
+	rig.elapse(2 * time.Second)
 	for _, replica := range []string{"t-0@1", "t-0@2"} {
 		rig.checkReported(replica + " ReplicaDeletionStarted>ReplicaDeletionSuccessful")
 		rig.checkReported(replica + " ReplicaDeletionSuccessful>NonExistentReplica")
@@ -72,17 +72,17 @@ func TestConfirmationIsNotAssumedFromBrokerThatDies(t *testing.T) {
 	rig.attachTracker()
 	rig.ignoresStopReplica[2] = true
 	rig.requestDeletion("t")
-	rig.elapse(1_000)
+	rig.elapse(time.Second)
 
 	rig.killBroker(2)
-	rig.elapse(2_000)
+	rig.elapse(2 * time.Second)
 	replicasByState := rig.tracker.status().Deleting["t"]
 	checkEqual(t, "replicas in OfflineReplica", replicasByState[model.OfflineReplica], 1)
 	checkEqual(t, "replicas in ReplicaDeletionSuccessful", replicasByState[model.ReplicaDeletionSuccessful], 1)
 
 	rig.ignoresStopReplica[2] = false
 	rig.startBroker(2)
-	rig.elapse(3_000)
+	rig.elapse(3 * time.Second)
 	rig.checkSameTransitions("the whole deletion", rig.actual)
 }
 
@@ -118,9 +118,9 @@ func TestBlockedDeletionIsFollowedRightAfterReordering(t *testing.T) {
 	rig.checkFollows("broker 3 dies", func() { rig.killBroker(3) })
 
 	rig.reassignByZnode([]int32{2, 1}, model.TP("t", 0))
-	rig.elapse(800)
+	rig.elapse(800 * time.Millisecond)
 	rig.requestDeletion("t")
-	rig.elapse(2_000)
+	rig.elapse(2 * time.Second)
 
 	rig.checkReported("t-0@1 OfflineReplica>ReplicaDeletionStarted")
 }
@@ -138,7 +138,7 @@ func TestDeletionBegunBeforeAttachDoesNotDiverge(t *testing.T) {
 	rig.attachTracker()
 
 	rig.startBroker(2)
-	rig.elapse(20_000)
+	rig.elapse(20 * time.Second)
 
 	rig.checkTrackerIsActive()
 	rig.checkDivergedPartitions(0)
@@ -154,7 +154,7 @@ func TestEmptyTopicDeletedDuringAttachCanBeRecreated(t *testing.T) {
 	rig.requestDeletion("e")
 	rig.attachTracker()
 	rig.controllerPaused = false
-	rig.elapse(5_000)
+	rig.elapse(5 * time.Second)
 
 	rig.checkFollows("e is created again", func() { rig.createTopic("e", []int32{1, 2}) })
 	rig.checkFollows("broker 1 dies", func() { rig.killBroker(1) })
@@ -166,7 +166,7 @@ func TestTopicRemovedByHandIsNotReportedAsDeletion(t *testing.T) {
 	rig.attachTracker()
 
 	rig.removeTopicByHand("t")
-	rig.elapse(10_000)
+	rig.elapse(10 * time.Second)
 
 	rig.checkNothingReported()
 }
@@ -183,7 +183,7 @@ func TestBlockedDeletionFinishedByHandIsNotReported(t *testing.T) {
 
 	rig.removeTopicByHand("t")
 	rig.remove(model.DeleteTopicPath("t"))
-	rig.elapse(3_000)
+	rig.elapse(3 * time.Second)
 
 	rig.checkNothingReported()
 	checkEqual(t, "the tracker knows t", rig.trackerView().KnowsTopic("t"), false)
@@ -199,7 +199,7 @@ func TestDroppedRequestsAreNotReportedAsDeletions(t *testing.T) {
 
 	for range 2 {
 		rig.requestDeletion("t")
-		rig.elapse(15_000)
+		rig.elapse(15 * time.Second)
 	}
 
 	rig.checkNothingReported()
@@ -215,9 +215,9 @@ func TestRequestDroppedLateIsExplained(t *testing.T) {
 
 	rig.controllerPaused = true
 	rig.requestDeletion("t")
-	rig.elapse(1_000)
+	rig.elapse(time.Second)
 	rig.controllerPaused = false
-	rig.elapse(20_000)
+	rig.elapse(20 * time.Second)
 
 	rig.checkNothingReported()
 	checkEqual(t, "t is queued for deletion in the tracker", rig.trackerView().IsQueued("t"), false)
@@ -237,13 +237,13 @@ func TestTrackerLearnsThatDeletionIsEnabledAfterAll(t *testing.T) {
 	rig.remove(model.DeleteTopicPath("t"))
 	rig.deliverChanges()
 	rig.controllerPaused = false
-	rig.elapse(15_000)
+	rig.elapse(15 * time.Second)
 	if !rig.tracker.assumptions.deletionDisabled {
 		t.Fatal("the tracker does not assume that deletion is disabled")
 	}
 
 	// The next deletion corrects that assumption.
 	rig.requestDeletion("u")
-	rig.elapse(20_000)
+	rig.elapse(20 * time.Second)
 	rig.checkFollows("t is deleted", func() { rig.requestDeletion("t") })
 }

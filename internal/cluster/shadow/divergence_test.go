@@ -2,12 +2,13 @@ package shadow
 
 // If the controller writes something that the tracker did not predict, the tracker must adopt it. It
 // may report a divergence only if Kafka would never make that write. The rig is explained in
-// rig_test.go. elapse takes milliseconds.
+// rig_test.go.
 
 import (
 	"fmt"
 	"math/rand/v2"
 	"testing"
+	"time"
 
 	"kstate/engine"
 	"kstate/internal/testkit/rounds"
@@ -23,9 +24,9 @@ func TestUnpredictedUncleanElectionIsAdopted(t *testing.T) {
 	rig.checkFollows("broker 2 dies", func() { rig.killBroker(2) })
 
 	rig.killBroker(1)
-	rig.elapse(300)
+	rig.elapse(300 * time.Millisecond)
 	rig.startBroker(2)
-	rig.elapse(20_000)
+	rig.elapse(20 * time.Second)
 
 	rig.checkTrackedLeader(model.TP("t", 0), 2)
 }
@@ -37,7 +38,7 @@ func TestImpossibleStateIsAdoptedAsDivergence(t *testing.T) {
 	rig.attachTracker()
 
 	rig.writeState("t", model.LeaderAndIsr{Leader: 3, LeaderEpoch: 7, ISR: []int32{1, 2, 3}})
-	rig.elapse(12_000)
+	rig.elapse(12 * time.Second)
 
 	if got := rig.output.Divergences; len(got) == 0 || got[0].Subject != "t-0" {
 		t.Errorf("got divergences %v, want one for t-0", got)
@@ -58,7 +59,7 @@ func TestWrongLeaderIsAdoptedAsDivergence(t *testing.T) {
 	// Kafka would elect broker 3, the next replica in the assignment.
 	rig.killBroker(2)
 	rig.writeState("t", model.LeaderAndIsr{Leader: 1, LeaderEpoch: 1, ISR: []int32{1, 3}})
-	rig.elapse(3_000)
+	rig.elapse(3 * time.Second)
 
 	if len(rig.output.Divergences) != 1 {
 		t.Fatalf("got divergences %v, want one", rig.output.Divergences)
@@ -90,12 +91,12 @@ func TestKafkaControllerNeverDiverges(t *testing.T) {
 				rig.watchPaused = random.IntN(8) == 0
 				rig.controllerPaused = random.IntN(8) == 0
 				doRandomAction(rig, random)
-				rig.elapse(pickOne[int64](random, 20, 600, 7_000))
+				rig.elapse(pickOne(random, 20*time.Millisecond, 600*time.Millisecond, 7*time.Second))
 			}
 
 			rig.watchPaused = false
 			rig.controllerPaused = false
-			rig.elapse(30_000)
+			rig.elapse(30 * time.Second)
 			rig.checkNoDivergence()
 		})
 	}

@@ -6,6 +6,7 @@ package shadow
 
 import (
 	"testing"
+	"time"
 
 	"kstate/model"
 )
@@ -30,23 +31,23 @@ func TestEnablingUncleanElectionIsFollowed(t *testing.T) {
 
 // The dynamic config of the controller's own broker overrides the default for all brokers.
 func TestTrackerUsesControllersDynamicConfig(t *testing.T) {
-	const configChangeMillis = 5_000 // enough for the tracker to adopt a new config
+	const adoptionTime = 5 * time.Second // enough for the tracker to adopt a new config
 	rig := newRig(t, 1, 2)
 	rig.attachTracker()
 	ownConfigPath := model.BrokerConfigPath(rig.tracker.run.engine.Config().ID)
 	uncleanEnabled := func() bool { return rig.tracker.run.engine.Config().BrokerConfig[model.UncleanSetting] == "true" }
 
 	rig.create(ownConfigPath, uncleanElectionConfig("false"))
-	rig.elapse(configChangeMillis)
+	rig.elapse(adoptionTime)
 	rig.create(model.BrokerDefaultConfigPath(), uncleanElectionConfig("true"))
-	rig.elapse(configChangeMillis)
+	rig.elapse(adoptionTime)
 	checkEqual(t, "unclean elections with both configs", uncleanEnabled(), false)
 
 	rig.remove(ownConfigPath)
-	rig.elapse(configChangeMillis)
+	rig.elapse(adoptionTime)
 	checkEqual(t, "unclean elections with only the default", uncleanEnabled(), true)
 
 	rig.remove(model.BrokerDefaultConfigPath())
-	rig.elapse(configChangeMillis)
+	rig.elapse(adoptionTime)
 	checkEqual(t, "unclean elections with neither config", uncleanEnabled(), false)
 }

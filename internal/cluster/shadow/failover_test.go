@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"kstate/model"
 )
@@ -32,7 +33,7 @@ func loseControllerAndBroker3(rig *testRig) {
 	rig.expireControllerSession()
 	rig.killBroker(3)
 	rig.runController()
-	rig.elapse(vacancyMillis)
+	rig.elapse(controllerVacancy)
 }
 
 func TestTakeoverOfLargeClusterOmitsReplicasThatStayOnline(t *testing.T) {
@@ -95,8 +96,8 @@ func checkShortenedTakeover(t *testing.T, rig *testRig) {
 func TestControllerLossAbandonsPendingWrites(t *testing.T) {
 	// Together, these are well below the 5 seconds for which the tracker otherwise awaits a write.
 	const (
-		betweenAdditionsMillis = 500
-		afterLossMillis        = 1_500
+		betweenAdditions = 500 * time.Millisecond
+		afterLoss        = 1500 * time.Millisecond
 	)
 	rig := newRig(t, 1, 2)
 	rig.createTopic("a", []int32{1, 2})
@@ -106,11 +107,11 @@ func TestControllerLossAbandonsPendingWrites(t *testing.T) {
 
 	// Two partitions are added. The controller gets only as far as one parent znode.
 	rig.addPartition("a", []int32{2, 1})
-	rig.elapse(betweenAdditionsMillis)
+	rig.elapse(betweenAdditions)
 	rig.addPartition("b", []int32{2, 1})
 	rig.create(model.TopicPartitionPath(model.TP("b", 1)), nil)
 	rig.expireControllerSession()
-	rig.elapse(afterLossMillis)
+	rig.elapse(afterLoss)
 
 	checkEqual(t, "Following", rig.tracker.status().Following, false)
 	rig.checkNoDivergence()
@@ -121,13 +122,13 @@ func TestControllerLossAbandonsPendingWrites(t *testing.T) {
 // never creates the new partition.
 func growAndDeleteDuringTakeover(rig *testRig, topic string) {
 	rig.expireControllerSession()
-	rig.elapse(vacancyMillis)
+	rig.elapse(controllerVacancy)
 
-	const slowStartMillis = 500
+	const slowStart = 500 * time.Millisecond
 	isElected := func() bool { return rig.exists(model.ControllerPath) }
 	rig.pauseControllerIf = isElected
 	rig.renewControllerSession()
-	rig.elapse(slowStartMillis)
+	rig.elapse(slowStart)
 
 	rig.addPartition(topic, []int32{2, 1})
 	rig.letReact()

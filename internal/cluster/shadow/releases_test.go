@@ -2,12 +2,13 @@ package shadow
 
 // The tracker's engine behaves like Kafka 3.9, and so expects writes that older controllers never
 // make. These tests check that it follows those controllers anyway. Most of them pause the rig's
-// controller (see rig_test.go) and make the old release's writes by hand. elapse takes milliseconds.
+// controller (see rig_test.go) and make the old release's writes by hand.
 
 import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"kstate/engine"
 	"kstate/model"
@@ -45,7 +46,7 @@ func TestOldTakeoverWritesNothing(t *testing.T) {
 	rig.create(model.IsrChangeNotificationPath+"/isr_change_0000000001", model.EncodeIsrChange(nil))
 
 	rig.makeBroker3Controller()
-	rig.elapse(20_000)
+	rig.elapse(20 * time.Second)
 
 	rig.checkPartitionTransitions() // none
 	rig.checkNoEventAbandoned()
@@ -67,12 +68,12 @@ func TestOldTakeoverOnlyElects(t *testing.T) {
 			rig.killBroker(1)
 			rig.makeBroker3Controller()
 			rig.writeState("a", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 1, ISR: []int32{2}})
-			rig.elapse(optionalWriteGraceMillis + 100)
+			rig.elapse((optionalWriteGraceMillis + 100) * time.Millisecond)
 			rig.checkPartitionTransitions("a-0 OfflinePartition>OnlinePartition")
 
 			// The leader of b-0 drops the dead follower itself, which keeps the leader epoch.
 			rig.writeState("b", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 0, ISR: []int32{2}})
-			rig.elapse(20_000)
+			rig.elapse(20 * time.Second)
 			rig.checkPartitionTransitions("a-0 OfflinePartition>OnlinePartition")
 			rig.checkNoEventAbandoned()
 			if unwanted := "a-0@1 ReplicaDeletionIneligible>OfflineReplica"; slices.Contains(rig.reported, unwanted) {
@@ -87,14 +88,14 @@ func TestOldTakeoverMayTakeReplicasOffline(t *testing.T) {
 	rig := newKafka22Rig(t)
 	rig.killBroker(1)
 	rig.makeBroker3Controller()
-	rig.elapse(3_000)
+	rig.elapse(3 * time.Second)
 
 	// The controller removes broker 1 from both ISRs, and then elects a leader for a-0.
 	rig.writeState("a", model.LeaderAndIsr{Leader: model.NoLeader, LeaderEpoch: 1, ISR: []int32{2}})
 	rig.writeState("b", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 1, ISR: []int32{2}})
 	rig.deliverChanges()
 	rig.writeState("a", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 2, ISR: []int32{2}})
-	rig.elapse(20_000)
+	rig.elapse(20 * time.Second)
 
 	rig.checkPartitionTransitions("a-0 OfflinePartition>OnlinePartition")
 	rig.checkReportedAsObserved("b-0@1 ReplicaDeletionIneligible>OfflineReplica")
@@ -116,7 +117,7 @@ func TestOldReassignmentToSameReplicasIsIgnored(t *testing.T) {
 	rig.deliverChanges()
 
 	rig.remove(model.ReassignPartitionsPath)
-	rig.elapse(20_000)
+	rig.elapse(20 * time.Second)
 
 	rig.checkPartitionTransitions() // none
 	rig.checkNoEventAbandoned()
@@ -133,7 +134,7 @@ func TestOldReassignmentThatOnlyRemovesWritesTopicOnce(t *testing.T) {
 	rig.writeState("a", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 2, ISR: []int32{2}})
 	rig.set(model.TopicPath("a"), oldTopicZnode("2"))
 	rig.remove(model.ReassignPartitionsPath)
-	rig.elapse(20_000)
+	rig.elapse(20 * time.Second)
 
 	rig.checkPartitionTransitions("a-0 OnlinePartition>OnlinePartition")
 	rig.checkNoEventAbandoned()
@@ -145,7 +146,7 @@ func TestOldControllerThatHangsReassignsNothing(t *testing.T) {
 
 	rig.reassignByZnode([]int32{2, 3}, model.TP("a", 0))
 	rig.deliverChanges()
-	rig.elapse(30_000)
+	rig.elapse(30 * time.Second)
 
 	rig.checkNothingReported()
 }

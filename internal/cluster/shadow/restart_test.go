@@ -8,11 +8,10 @@ package shadow
 
 import (
 	"testing"
+	"time"
 
 	"kstate/model"
 )
-
-const secondMillis = 1_000 // elapse takes milliseconds
 
 func TestTrackerResumesAfterLostConnection(t *testing.T) {
 	rig := newRig(t, 1, 2)
@@ -27,7 +26,7 @@ func TestTrackerResumesAfterLostConnection(t *testing.T) {
 	rig.killBroker(2)
 	rig.runController()
 	rig.feed(Update{Mark: Synced})
-	rig.elapse(secondMillis)
+	rig.elapse(time.Second)
 	rig.checkTrackerIsActive()
 	checkEqual(t, "broker 2 is live in the tracker", rig.trackerView().IsLive(2), false)
 	rig.checkNothingReported()
@@ -45,7 +44,7 @@ func TestReconnectEndsRestartBackoff(t *testing.T) {
 	rig.feed(Update{Mark: Lost}, Update{Mark: Synced})
 	checkEqual(t, "Why", rig.tracker.status().Why, whyCatchingUp)
 
-	rig.elapse(2 * secondMillis)
+	rig.elapse(2 * time.Second)
 	rig.checkTrackerIsActive()
 }
 
@@ -58,7 +57,7 @@ func TestInvalidBrokerIDBlocksTrackerUntilRemoved(t *testing.T) {
 	rig.create(invalidBrokerPath, nil)
 
 	rig.attachTrackerUnchecked()
-	rig.elapse(secondMillis / 2)
+	rig.elapse(500 * time.Millisecond)
 
 	rig.checkTrackerIsBlocked("nobody")
 	if got := rig.output.Notices; len(got) != 1 || got[0].Level != model.Warn {
@@ -66,7 +65,7 @@ func TestInvalidBrokerIDBlocksTrackerUntilRemoved(t *testing.T) {
 	}
 
 	rig.remove(invalidBrokerPath)
-	rig.elapse(20 * secondMillis) // longer than the first backoff
+	rig.elapse(20 * time.Second) // longer than the first backoff
 	rig.checkTrackerIsActive()
 }
 
@@ -82,13 +81,13 @@ func TestRepairedZnodeEndsRestartBackoff(t *testing.T) {
 	// A malformed topic ID makes the next engine fail.
 	intact := rig.read(model.TopicPath("t")).Data
 	rig.set(model.TopicPath("t"), []byte(`{"version":3,"topic_id":"x!","partitions":{"0":[1,2]}}`))
-	rig.elapse(secondMillis)
+	rig.elapse(time.Second)
 	restartEngineWithLongestBackoff(rig)
-	rig.elapse(secondMillis)
+	rig.elapse(time.Second)
 	rig.checkTrackerIsBlocked("topic_id")
 
 	rig.set(model.TopicPath("t"), intact)
-	rig.elapse(10 * secondMillis) // far less than the backoff
+	rig.elapse(10 * time.Second) // far less than the backoff
 	rig.checkTrackerIsActive()
 	rig.checkNoDivergence()
 }

@@ -150,7 +150,7 @@ func (r *testRig) makeBroker3Controller() {
 	session, _ := r.store.CreateSession(time.Hour)
 	r.store.Apply(session, server.Create(model.ControllerPath, []byte(oldControllerZnode), server.Ephemeral))
 	r.set(model.ControllerEpochPath, model.EncodeControllerEpoch(r.tracker.epoch+1))
-	r.elapse(200)
+	r.elapse(200 * time.Millisecond)
 }
 
 // sendRequest gives the controller a request of the Kafka protocol. The tracker can't see it. The

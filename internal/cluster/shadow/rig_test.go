@@ -115,7 +115,7 @@ func (r *testRig) attachTracker() {
 	})
 	updates = append(updates, Update{Mark: Synced, View: r.decodeStore()})
 	r.feed(updates...)
-	r.elapse(1_000)
+	r.elapse(time.Second)
 
 	if status := r.tracker.status(); !status.Following {
 		r.t.Fatalf("the tracker is not following: %s", status.Why)
@@ -146,9 +146,9 @@ func (r *testRig) resetResults() {
 }
 
 // elapse lets the controller and the tracker run for the given simulated time.
-func (r *testRig) elapse(millis int64) {
+func (r *testRig) elapse(d time.Duration) {
 	const tickMillis = 20
-	end := r.now + millis
+	end := r.now + d.Milliseconds()
 	for r.now < end {
 		r.now += tickMillis
 		r.runController()
@@ -158,17 +158,17 @@ func (r *testRig) elapse(millis int64) {
 
 // letReact gives the controller and the tracker a moment to take up the latest change, so that the
 // next one is a separate event.
-func (r *testRig) letReact() { r.elapse(200) }
+func (r *testRig) letReact() { r.elapse(200 * time.Millisecond) }
 
 // settle lets enough time pass for the tracker to report an event of a working controller.
-func (r *testRig) settle() { r.elapse(2_000) }
+func (r *testRig) settle() { r.elapse(2 * time.Second) }
 
 // outlastTimeouts lets so much time pass that the tracker has stopped waiting for any write that is
 // missing, and has replaced its engine if it had to.
-func (r *testRig) outlastTimeouts() { r.elapse(20_000) }
+func (r *testRig) outlastTimeouts() { r.elapse(20 * time.Second) }
 
-// vacancyMillis is how long the tests leave a cluster without a controller during a failover.
-const vacancyMillis = 500
+// controllerVacancy is how long the tests leave a cluster without a controller during a failover.
+const controllerVacancy = 500 * time.Millisecond
 
 // runController runs the controller until it is idle or paused. No time passes.
 func (r *testRig) runController() {

@@ -7,6 +7,7 @@ package shadow
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"kstate/model"
 )
@@ -43,10 +44,10 @@ func checkFollowsCommonEvents(rig *testRig) {
 }
 
 func checkFollowsTopicCreations(rig *testRig) {
-	const quickSuccessionMillis = 100 // the tracker has yet to take up the first topic
+	const quickSuccession = 100 * time.Millisecond // the tracker has yet to take up the first topic
 	rig.checkFollows("topics are created", func() {
 		rig.createTopic("orders", []int32{1, 2, 3}, []int32{2, 3, 1}, []int32{3, 1, 2})
-		rig.elapse(quickSuccessionMillis)
+		rig.elapse(quickSuccession)
 		rig.createTopic("clicks", []int32{1, 2}, []int32{2, 1})
 		rig.create(model.TopicConfigPath("unclean"), uncleanElectionConfig("true"))
 		rig.createTopic("unclean", []int32{2, 3})
@@ -91,16 +92,17 @@ func checkFollowsLossOfAllReplicas(rig *testRig) {
 }
 
 func checkFollowsControlledShutdown(rig *testRig) {
-	const shutdownMillis = 500 // from the broker's request until it exits
+	const shutdownTime = 500 * time.Millisecond // from the broker's request until it exits
 	rig.checkFollows("broker 3 shuts down", func() {
 		rig.requestShutdown(3)
-		rig.elapse(shutdownMillis)
+		rig.elapse(shutdownTime)
 		rig.killBroker(3)
 	})
 }
 
 // Reordering replicas happens too fast to follow, so the tracker pauses until it is over.
 func TestReplicaReorderingPausesTracker(t *testing.T) {
+	const pause = resumeAfterReorderMillis * time.Millisecond
 	partitions := []model.TopicPartition{model.TP("t", 0), model.TP("t", 1), model.TP("t", 2)}
 	for _, count := range []int{1, 3} {
 		t.Run(fmt.Sprint(count, " reordered"), func(t *testing.T) {
@@ -110,12 +112,12 @@ func TestReplicaReorderingPausesTracker(t *testing.T) {
 			rig.slowWatch = true
 
 			rig.reassignByZnode([]int32{2, 1}, partitions[:count]...)
-			rig.elapse(resumeAfterReorderMillis / 2)
+			rig.elapse(pause / 2)
 			paused := rig.tracker.status()
 			checkEqual(t, "Following", paused.Following, false)
 			checkEqual(t, "Why", paused.Why, "it is reordering replicas")
 
-			rig.elapse(2 * resumeAfterReorderMillis)
+			rig.elapse(2 * pause)
 			rig.checkTrackerIsActive()
 			rig.checkDivergedPartitions(0)
 			rig.checkFollows("broker 1 dies", func() { rig.killBroker(1) })
@@ -133,7 +135,7 @@ func TestReassignmentToSameReplicasNeedsNoRestart(t *testing.T) {
 	firstEngine := rig.tracker.run.engine
 
 	rig.reassign(tp, []int32{1, 2})
-	rig.elapse(10_000) // within these 10 s, a missing write would cause a restart
+	rig.elapse(10 * time.Second) // within these 10 s, a missing write would cause a restart
 
 	if rig.tracker.run.engine != firstEngine {
 		t.Fatalf("the tracker restarted its engine; records: %v", rig.output.Records)
@@ -152,7 +154,7 @@ func TestFailedLogDirIsFollowed(t *testing.T) {
 
 			// Broker 1 loses a leader, a follower and an only replica. It keeps t-3.
 			rig.failLogDir(1, model.TP("t", 0), model.TP("t", 1), model.TP("t", 2))
-			rig.elapse(10_000) // within these 10 s, a missing write would become a divergence
+			rig.elapse(10 * time.Second) // within these 10 s, a missing write would become a divergence
 
 			checkEqual(t, "broker 1's replicas in offline directories", rig.trackerView().OnOfflineDirs(1), 3)
 			checkEqual(t, "broker 1 is live", rig.trackerView().IsLive(1), true)

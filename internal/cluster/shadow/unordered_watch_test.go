@@ -3,6 +3,7 @@ package shadow
 import (
 	"math/rand/v2"
 	"slices"
+	"time"
 
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -63,6 +64,11 @@ func (w *unorderedWatch) deliverAtOnce() {
 	w.rig.feed(w.updates...)
 }
 
+// deliveryPauses range from one tick of the rig to much longer than the tracker waits for a write.
+var deliveryPauses = []time.Duration{
+	20 * time.Millisecond, 140 * time.Millisecond, 500 * time.Millisecond, 6 * time.Second, 20 * time.Second,
+}
+
 // deliverWithPauses feeds all updates to the tracker, with random pauses, and lets it settle.
 func (w *unorderedWatch) deliverWithPauses() {
 	w.readAll()
@@ -70,11 +76,10 @@ func (w *unorderedWatch) deliverWithPauses() {
 	for _, update := range w.updates {
 		w.rig.feed(update)
 		if oneIn(w.random, updatesPerPause) {
-			pauseMillis := pickOne[int64](w.random, 20, 140, 500, 6_000, 20_000)
-			w.rig.elapse(pauseMillis)
+			w.rig.elapse(pickOne(w.random, deliveryPauses...))
 		}
 	}
-	w.rig.elapse(20_000)
+	w.rig.elapse(20 * time.Second)
 }
 
 // beforeEachStep makes the rig call f before each of the controller's steps.
