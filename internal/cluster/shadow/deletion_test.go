@@ -2,6 +2,7 @@ package shadow
 
 // Most of a topic deletion leaves no trace in ZooKeeper, so the tracker has to assume it. These tests
 // check those assumptions. The rig and the notation of transitions are explained in rig_test.go.
+// Its checkFollows runs an action, and compares the tracker's transitions with the controller's.
 
 import (
 	"slices"
@@ -28,7 +29,6 @@ func TestUnseenDeletionStepsAreMarkedAsInferred(t *testing.T) {
 
 // The tracker assumes that brokers confirm a deletion, but only for 15 seconds.
 func TestAssumedConfirmationIsRetractedIfTopicRemains(t *testing.T) {
-	tp := model.TP("t", 0)
 	rig := newRig(t, 1, 2)
 	rig.createTopic("t", []int32{1, 2})
 	rig.attachTracker()
@@ -53,17 +53,23 @@ func TestAssumedConfirmationIsRetractedIfTopicRemains(t *testing.T) {
 	// Broker 2 responds at last, and the deletion finishes.
 	rig.resetResults()
 	rig.ignoresStopReplica[2] = false
-	deleteReplica := model.StopReplicaEntry{TopicPartition: tp, Delete: true}
-	rig.world.Push(&model.Responded{
-		Broker:   2,
-		Request:  &model.StopReplicaRequest{Callback: true, Entries: []model.StopReplicaEntry{deleteReplica}},
-		Response: model.ControlResponse{Partitions: []model.PartitionError{{TopicPartition: tp}}},
-	})
+	confirmReplicaDeletion(rig, 2, model.TP("t", 0))
 	rig.elapse(2 * time.Second)
 	for _, replica := range []string{"t-0@1", "t-0@2"} {
 		rig.checkReported(replica + " ReplicaDeletionStarted>ReplicaDeletionSuccessful")
 		rig.checkReported(replica + " ReplicaDeletionSuccessful>NonExistentReplica")
 	}
+}
+
+// confirmReplicaDeletion gives the controller a broker's successful response to the StopReplica
+// request that deletes its replica of tp.
+func confirmReplicaDeletion(rig *testRig, broker int32, tp model.TopicPartition) {
+	deleteReplica := model.StopReplicaEntry{TopicPartition: tp, Delete: true}
+	rig.world.Push(&model.Responded{
+		Broker:   broker,
+		Request:  &model.StopReplicaRequest{Callback: true, Entries: []model.StopReplicaEntry{deleteReplica}},
+		Response: model.ControlResponse{Partitions: []model.PartitionError{{TopicPartition: tp}}},
+	})
 }
 
 func TestConfirmationIsNotAssumedFromBrokerThatDies(t *testing.T) {
@@ -105,7 +111,10 @@ func TestDeletionIsReportedBeforeUnrelatedBrokerReturns(t *testing.T) {
 
 	deletion := slices.Index(rig.reported, "t-0@2 OfflineReplica>ReplicaDeletionStarted")
 	broker3Returns := slices.Index(rig.reported, "other-0@3 OfflineReplica>OnlineReplica")
-	if deletion < 0 || broker3Returns < deletion {
+	if deletion < 0 {
+		t.Errorf("got transitions %q, want them to include the deletion", rig.reported)
+	}
+	if broker3Returns < deletion {
 		t.Errorf("got transitions %q, want the deletion before broker 3's return", rig.reported)
 	}
 }

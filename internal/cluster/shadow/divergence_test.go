@@ -7,6 +7,7 @@ package shadow
 import (
 	"fmt"
 	"math/rand/v2"
+	"strconv"
 	"testing"
 	"time"
 
@@ -81,15 +82,15 @@ func TestKafkaControllerNeverDiverges(t *testing.T) {
 	for seed := range rounds.Of(50, 2000) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(uint64(seed), 0))
-			allowUnclean := fmt.Sprint(seed%3 == 0)
+			allowUnclean := strconv.FormatBool(seed%3 == 0) // in every third cluster
 			configure := func(c *engine.Config) { c.BrokerConfig = engine.WithUnclean(c.BrokerConfig, allowUnclean) }
 			rig := newRigWithConfig(t, configure, 1, 2, 3, 4)
 			rig.attachTracker()
 
 			for range 25 {
-				rig.slowWatch = random.IntN(2) == 0
-				rig.watchPaused = random.IntN(8) == 0
-				rig.controllerPaused = random.IntN(8) == 0
+				rig.slowWatch = oneIn(random, 2)
+				rig.watchPaused = oneIn(random, 8)
+				rig.controllerPaused = oneIn(random, 8)
 				doRandomAction(rig, random)
 				rig.elapse(pickOne(random, 20*time.Millisecond, 600*time.Millisecond, 7*time.Second))
 			}
@@ -102,6 +103,22 @@ func TestKafkaControllerNeverDiverges(t *testing.T) {
 	}
 }
 
+// The actions from which doRandomAction draws.
+const (
+	actionKillBroker = iota
+	actionShutDownBroker
+	actionFailLogDir
+	actionReassign
+	actionReassignToSameReplicas
+	actionElectPreferred
+	actionElectUnclean
+	actionDeleteTopic
+	actionMoveController
+
+	// Three more values stand for followers that catch up, so that ISRs grow back.
+	actionCount = iota + 3
+)
+
 // doRandomAction does something to one of brokers 1 to 4, or to a partition of topic a or b.
 func doRandomAction(rig *testRig, random *rand.Rand) {
 	broker := 1 + random.Int32N(4)
@@ -109,7 +126,7 @@ func doRandomAction(rig *testRig, random *rand.Rand) {
 	tp := model.TP(topic, random.Int32N(2))
 	shuffled := []int32{1, 2, 3, 4}
 	random.Shuffle(len(shuffled), func(i, j int) { shuffled[i], shuffled[j] = shuffled[j], shuffled[i] })
-	action := random.IntN(12)
+	action := random.IntN(actionCount)
 
 	view := rig.controller.View()
 	switch {
@@ -119,23 +136,23 @@ func doRandomAction(rig *testRig, random *rand.Rand) {
 	case !rig.exists(model.BrokerIDPath(broker)):
 		rig.startBroker(broker)
 
-	case action == 0:
+	case action == actionKillBroker:
 		rig.killBroker(broker)
-	case action == 1 && view.IsLive(broker):
+	case action == actionShutDownBroker && view.IsLive(broker):
 		rig.requestShutdown(broker)
-	case action == 2:
+	case action == actionFailLogDir:
 		rig.failLogDir(broker, tp)
-	case action == 3:
-		rig.reassign(tp, shuffled[:random.IntN(4)])
-	case action == 4:
+	case action == actionReassign:
+		rig.reassign(tp, shuffled[:random.IntN(4)]) // an empty list cancels a reassignment
+	case action == actionReassignToSameReplicas:
 		rig.reassign(tp, view.Assignment(tp).Replicas)
-	case action == 5:
+	case action == actionElectPreferred:
 		rig.requestElection(model.PreferredElection, tp)
-	case action == 6:
+	case action == actionElectUnclean:
 		rig.requestElection(model.UncleanElection, tp)
-	case action == 7:
+	case action == actionDeleteTopic:
 		rig.requestDeletion(topic)
-	case action == 8 && rig.exists(model.ControllerPath):
+	case action == actionMoveController && rig.exists(model.ControllerPath):
 		rig.remove(model.ControllerPath)
 	default:
 		letFollowersCatchUp(rig, tp)
@@ -150,9 +167,10 @@ func letFollowersCatchUp(rig *testRig, tp model.TopicPartition) {
 		return
 	}
 
+	const includeShuttingDown = false
 	var followers []int32
 	for _, id := range view.Assignment(tp).Replicas {
-		if id != current.Leader && view.IsReplicaOnline(id, tp, false) {
+		if id != current.Leader && view.IsReplicaOnline(id, tp, includeShuttingDown) {
 			followers = append(followers, id)
 		}
 	}

@@ -3,9 +3,10 @@ package shadow
 // The tracker's engine behaves like Kafka 3.9, and so expects writes that older controllers never
 // make. These tests check that it follows those controllers anyway. Most of them pause the rig's
 // controller (see rig_test.go) and make the old release's writes by hand.
+//
+// "a-0 A>B" is a partition's transition from state A to B, and "a-0@1 A>B" that of its replica on broker 1.
 
 import (
-	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -26,9 +27,8 @@ func newKafka22Rig(t *testing.T) *testRig {
 	// Remove the traces of a newer release.
 	rig.remove(model.FeaturePath)
 	rig.set(model.ControllerPath, []byte(oldControllerZnode))
-	const oldRegistrationVersion = 4
 	for _, b := range rig.controller.View().Brokers() {
-		rig.set(model.BrokerIDPath(b.ID), model.EncodeBroker(&b, oldRegistrationVersion, -1, 1))
+		rig.set(model.BrokerIDPath(b.ID), encodeRegistration(&b, oldRegistrationVersion))
 	}
 
 	rig.attachTracker()
@@ -46,9 +46,9 @@ func TestOldTakeoverWritesNothing(t *testing.T) {
 	rig.create(model.IsrChangeNotificationPath+"/isr_change_0000000001", model.EncodeIsrChange(nil))
 
 	rig.makeBroker3Controller()
-	rig.elapse(20 * time.Second)
+	rig.outlastTimeouts()
 
-	rig.checkPartitionTransitions() // none
+	rig.checkNoPartitionTransitions()
 	rig.checkNoEventAbandoned()
 	rig.checkReportedAsInferred("a-0@1 OnlineReplica>OnlineReplica")
 	rig.checkOutputLacks("write_feature")
@@ -57,29 +57,35 @@ func TestOldTakeoverWritesNothing(t *testing.T) {
 
 // Before Kafka 2.3, a new controller elects leaders but doesn't remove dead followers from ISRs.
 func TestOldTakeoverOnlyElects(t *testing.T) {
-	for _, upgrading := range []bool{false, true} {
-		t.Run(fmt.Sprint("upgrading=", upgrading), func(t *testing.T) {
-			rig := newKafka22Rig(t)
-			if upgrading { // one topic already has the format of Kafka 2.4
-				const newerTopic = `{"version":2,"partitions":{"0":[2,1]},"adding_replicas":{},"removing_replicas":{}}`
-				rig.set(model.TopicPath("b"), []byte(newerTopic))
-			}
+	t.Run("all topics have the old format", func(t *testing.T) {
+		checkTakeoverOnlyElects(t, newKafka22Rig(t))
+	})
+	t.Run("one topic already has the format of Kafka 2.4", func(t *testing.T) {
+		const newerTopic = `{"version":2,"partitions":{"0":[2,1]},"adding_replicas":{},"removing_replicas":{}}`
+		rig := newKafka22Rig(t)
+		rig.set(model.TopicPath("b"), []byte(newerTopic))
 
-			rig.killBroker(1)
-			rig.makeBroker3Controller()
-			rig.writeState("a", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 1, ISR: []int32{2}})
-			rig.elapse((optionalWriteGraceMillis + 100) * time.Millisecond)
-			rig.checkPartitionTransitions("a-0 OfflinePartition>OnlinePartition")
+		checkTakeoverOnlyElects(t, rig)
+	})
+}
 
-			// The leader of b-0 drops the dead follower itself, which keeps the leader epoch.
-			rig.writeState("b", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 0, ISR: []int32{2}})
-			rig.elapse(20 * time.Second)
-			rig.checkPartitionTransitions("a-0 OfflinePartition>OnlinePartition")
-			rig.checkNoEventAbandoned()
-			if unwanted := "a-0@1 ReplicaDeletionIneligible>OfflineReplica"; slices.Contains(rig.reported, unwanted) {
-				t.Errorf("got transition %q, which an old controller doesn't make", unwanted)
-			}
-		})
+func checkTakeoverOnlyElects(t *testing.T, rig *testRig) {
+	// The new controller finds broker 1 dead, and elects a leader for a-0. The tracker waits a moment
+	// for the writes that a newer release would make.
+	const waitForNewerWrites = optionalWriteGraceMillis * time.Millisecond
+	rig.killBroker(1)
+	rig.makeBroker3Controller()
+	rig.writeState("a", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 1, ISR: []int32{2}})
+	rig.elapse(waitForNewerWrites + 100*time.Millisecond)
+	rig.checkPartitionTransitions("a-0 OfflinePartition>OnlinePartition")
+
+	// The leader of b-0 drops the dead follower itself, which keeps the leader epoch.
+	rig.writeState("b", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 0, ISR: []int32{2}})
+	rig.outlastTimeouts()
+	rig.checkPartitionTransitions("a-0 OfflinePartition>OnlinePartition")
+	rig.checkNoEventAbandoned()
+	if unwanted := "a-0@1 ReplicaDeletionIneligible>OfflineReplica"; slices.Contains(rig.reported, unwanted) {
+		t.Errorf("got transition %q, which an old controller doesn't make", unwanted)
 	}
 }
 
@@ -95,7 +101,7 @@ func TestOldTakeoverMayTakeReplicasOffline(t *testing.T) {
 	rig.writeState("b", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 1, ISR: []int32{2}})
 	rig.deliverChanges()
 	rig.writeState("a", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 2, ISR: []int32{2}})
-	rig.elapse(20 * time.Second)
+	rig.outlastTimeouts()
 
 	rig.checkPartitionTransitions("a-0 OfflinePartition>OnlinePartition")
 	rig.checkReportedAsObserved("b-0@1 ReplicaDeletionIneligible>OfflineReplica")
@@ -117,9 +123,9 @@ func TestOldReassignmentToSameReplicasIsIgnored(t *testing.T) {
 	rig.deliverChanges()
 
 	rig.remove(model.ReassignPartitionsPath)
-	rig.elapse(20 * time.Second)
+	rig.outlastTimeouts()
 
-	rig.checkPartitionTransitions() // none
+	rig.checkNoPartitionTransitions()
 	rig.checkNoEventAbandoned()
 }
 
@@ -134,7 +140,7 @@ func TestOldReassignmentThatOnlyRemovesWritesTopicOnce(t *testing.T) {
 	rig.writeState("a", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 2, ISR: []int32{2}})
 	rig.set(model.TopicPath("a"), oldTopicZnode("2"))
 	rig.remove(model.ReassignPartitionsPath)
-	rig.elapse(20 * time.Second)
+	rig.outlastTimeouts()
 
 	rig.checkPartitionTransitions("a-0 OnlinePartition>OnlinePartition")
 	rig.checkNoEventAbandoned()

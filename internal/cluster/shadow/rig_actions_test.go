@@ -21,11 +21,11 @@ func (r *testRig) create(path string, data []byte) {
 	r.t.Helper()
 	for i := 1; i < len(path); i++ {
 		if path[i] == '/' {
-			r.store.Apply(noSession, server.Create(path[:i], nil, 0))
+			r.store.Apply(noSession, server.Create(path[:i], nil, server.Persistent))
 		}
 	}
 
-	result, _ := r.store.Apply(noSession, server.Create(path, data, 0))
+	result, _ := r.store.Apply(noSession, server.Create(path, data, server.Persistent))
 	if result.Code != server.OK && result.Code != server.NodeExists {
 		r.t.Fatalf("create %s: %s", path, result.Code)
 	}
@@ -61,8 +61,19 @@ func (r *testRig) startBroker(id int32) {
 
 	path := model.BrokerIDPath(id)
 	endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "h", Port: 9092}
-	data := model.EncodeBroker(&model.Broker{ID: id, Endpoints: []model.Endpoint{endpoint}}, 5, -1, 1)
+	data := encodeRegistration(&model.Broker{ID: id, Endpoints: []model.Endpoint{endpoint}}, latestRegistrationVersion)
 	r.store.Multi(session, []server.Op{server.Create(path, nil, server.Ephemeral), server.Set(path, data, 0)})
+}
+
+// Versions of a broker's registration.
+const (
+	oldRegistrationVersion    = 4 // before Kafka 2.7
+	latestRegistrationVersion = 5
+)
+
+func encodeRegistration(broker *model.Broker, version int32) []byte {
+	const noJMXPort, timestampMillis = -1, 1
+	return model.EncodeBroker(broker, version, noJMXPort, timestampMillis)
 }
 
 func (r *testRig) killBroker(id int32) { r.store.Expire(r.sessions[id]) }
@@ -85,7 +96,7 @@ func (r *testRig) failLogDir(broker int32, partitions ...model.TopicPartition) {
 // createTopic creates a topic with one partition for each list of replicas.
 func (r *testRig) createTopic(name string, replicas ...[]int32) {
 	topic := model.TopicAssignment{Version: 3}
-	copy(topic.ID[:], name)
+	copy(topic.ID[:], name) // a different ID for each topic
 	for _, ids := range replicas {
 		appendPartition(&topic, ids)
 	}
@@ -142,7 +153,7 @@ func (r *testRig) writeState(topic string, state model.LeaderAndIsr) {
 const oldControllerZnode = `{"version":1,"brokerid":3,"timestamp":"1"}`
 
 // makeBroker3Controller makes broker 3 the controller, with two separate writes as before Kafka 2.1. No
-// controller actually runs there. It then lets 200 ms pass.
+// controller actually runs there. It then lets the tracker react.
 func (r *testRig) makeBroker3Controller() {
 	r.remove(model.ControllerPath)
 	r.deliverChanges()
@@ -150,7 +161,7 @@ func (r *testRig) makeBroker3Controller() {
 	session, _ := r.store.CreateSession(time.Hour)
 	r.store.Apply(session, server.Create(model.ControllerPath, []byte(oldControllerZnode), server.Ephemeral))
 	r.set(model.ControllerEpochPath, model.EncodeControllerEpoch(r.tracker.epoch+1))
-	r.elapse(200 * time.Millisecond)
+	r.letReact()
 }
 
 // sendRequest gives the controller a request of the Kafka protocol. The tracker can't see it. The

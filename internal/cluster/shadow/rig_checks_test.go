@@ -61,6 +61,12 @@ func (r *testRig) checkPartitionTransitions(want ...string) {
 	r.checkOutputLacks("cannot follow")
 }
 
+// checkNoPartitionTransitions is like checkPartitionTransitions, and allows only transitions of replicas.
+func (r *testRig) checkNoPartitionTransitions() {
+	r.t.Helper()
+	r.checkPartitionTransitions()
+}
+
 func (r *testRig) checkNothingReported() {
 	r.t.Helper()
 	if len(r.reported) > 0 {

@@ -82,7 +82,8 @@ func newRigWithConfig(t *testing.T, configure func(*engine.Config), brokers ...i
 	r.store = server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(r.now) }})
 	r.world = world.New(world.Options{Store: r.store, Respond: r.respondAsBroker})
 
-	config := engine.DefaultConfig(1000)
+	const controllerID = 1000
+	config := engine.DefaultConfig(controllerID)
 	config.AutoRebalance = false
 	configure(&config)
 	r.controller = engine.New(config)
@@ -174,13 +175,19 @@ const controllerVacancy = 500 * time.Millisecond
 func (r *testRig) runController() {
 	const maxSteps = 100_000
 	for range maxSteps {
-		if r.controllerPaused || (r.pauseControllerIf != nil && r.pauseControllerIf()) {
+		if r.controllerPaused {
 			break
 		}
+		if r.pauseControllerIf != nil && r.pauseControllerIf() {
+			break
+		}
+
+		// Hand over the pending inputs: watch events, requests and responses.
 		for input, ok := r.world.Next(); ok; input, ok = r.world.Next() {
 			r.controller.Accept(input)
 		}
 
+		// Perform the controller's next step, and give it the result.
 		step := r.controller.At()
 		if step == nil {
 			break
@@ -239,7 +246,7 @@ func (r *testRig) deliverChanges() {
 	for _, path := range r.unreadPaths {
 		updates = append(updates, Update{Znode: r.read(path)})
 	}
-	updates[len(updates)-1].View = r.decodeStore()
+	updates[len(updates)-1].View = r.decodeStore() // the cluster after the whole batch
 	r.unreadPaths = nil
 
 	r.feed(updates...)
@@ -267,6 +274,7 @@ func (r *testRig) advanceTracker() {
 // trackerView returns the controller's in-memory state, as the tracker has inferred it.
 func (r *testRig) trackerView() *model.View { return r.tracker.run.engine.View() }
 
+// decodeStore returns the cluster as the znodes show it now.
 func (r *testRig) decodeStore() *model.View {
 	return state.ClusterOf(state.SnapshotOf(r.store.Znodes(), nil)).Freeze()
 }

@@ -16,8 +16,8 @@ import (
 type unorderedWatch struct {
 	rig     *testRig
 	random  *rand.Rand
-	unread  []string
-	updates []Update
+	unread  []string // the paths of the znodes that have changed since they were last read
+	updates []Update // in the order in which the tracker will get them
 }
 
 // startUnorderedWatch replaces the rig's watch with one that reads znodes at random, between the
@@ -79,10 +79,11 @@ func (w *unorderedWatch) deliverWithPauses() {
 			w.rig.elapse(pickOne(w.random, deliveryPauses...))
 		}
 	}
-	w.rig.elapse(20 * time.Second)
+	w.rig.outlastTimeouts()
 }
 
-// beforeEachStep makes the rig call f before each of the controller's steps.
+// beforeEachStep makes the rig call f before each of the controller's steps. It uses the hook for pausing
+// the controller, but never pauses it.
 func (r *testRig) beforeEachStep(f func()) {
 	r.pauseControllerIf = func() bool {
 		f()
@@ -110,4 +111,5 @@ func (r *testRig) deliverLate(znode model.Znode) { r.feed(Update{Znode: znode}) 
 // deliverRemoval makes the rig's watch notice that a znode is gone, when it next runs.
 func (r *testRig) deliverRemoval(path string) { r.Notify(server.Event{Path: path}) }
 
+// oneIn returns true with a probability of 1/n.
 func oneIn(random *rand.Rand, n int) bool { return random.IntN(n) == 0 }
