@@ -1,8 +1,9 @@
 package observe
 
 // These tests check what the operator is shown between confirming a change and its taking effect.
-// They use adminRig (admin_rig_test.go), whose plans are numbered from 1 and are all called "a change".
-// Their progress is faked: after reportProgress(op, "waiting"), op describes itself as "now waiting".
+// They use adminRig (admin_rig_test.go), whose plans are all called "a change". Planning and writing
+// run in the background, and finishJob handles the result of either. admin.Follow polls the written changes.
+// Progress is faked: after reportProgress(op, "waiting"), op describes itself as "now waiting".
 
 import (
 	"testing"
@@ -10,10 +11,13 @@ import (
 	"kstate/model"
 )
 
+// firstPlan is the number of the first plan that a rig offers.
+const firstPlan = 1
+
 func TestLostConnectionDuringWriteIsReportedOnce(t *testing.T) {
 	rig := newAdminRig(t)
 	rig.planDeletion()
-	rig.confirm(1)
+	rig.confirm(firstPlan)
 
 	// The event loop polls the write twice without a connection, before its result arrives.
 	rig.loseConnection()
@@ -32,7 +36,7 @@ func TestLostConnectionDuringWriteIsReportedOnce(t *testing.T) {
 func TestWrittenChangeIsFollowedUntilDone(t *testing.T) {
 	rig := newAdminRig(t)
 	rig.planDeletion()
-	rig.confirm(1)
+	rig.confirm(firstPlan)
 	rig.finishJob()
 	written := rig.planner.latest
 
@@ -66,7 +70,7 @@ func TestOwnDeletionGetsNoDuplicateNotices(t *testing.T) {
 
 	// The operator deletes t and somebody else deletes u. Both requests show before the write returns.
 	rig.planDeletion()
-	rig.confirm(1)
+	rig.confirm(firstPlan)
 	noticesBefore := len(rig.out.notices)
 	rig.seeRequest("t")
 	rig.seeRequest("u")

@@ -20,19 +20,21 @@ func TestKRaftBrokersAreLiveOnlyDuringDualWrite(t *testing.T) {
 	live := startObserver(t)
 
 	// A KRaft controller takes over, and both brokers leave ZooKeeper.
-	offset := 7
+	offset := 7 // in the controller's metadata log; only its changes matter
 	live.create("/migration", migrationAt(offset))
 	live.create("/controller", controllerIsKRaft)
 	live.delete(broker1Path)
 	live.delete(broker2Path)
+
+	// Until it writes again, all states are unknown. No frame on the way may show an outage.
 	deadline := time.Now().Add(testTimeout)
-	for !allStatesAre(&live.frame, model.BrokerUnknown, model.NoPartitionState) {
+	for !allStatesUnknown(&live.frame) {
 		live.waitForNextFrame(deadline)
 		checkNoOutageUnderKRaft(t, &live.frame)
 	}
 
 	// Dual-write: the controller keeps advancing its metadata offset.
-	for !allStatesAre(&live.frame, model.BrokerLive, model.OnlinePartition) {
+	for !allLiveAndOnline(&live.frame) {
 		offset++
 		live.set("/migration", migrationAt(offset))
 		live.waitForNextFrame(deadline)
@@ -42,7 +44,7 @@ func TestKRaftBrokersAreLiveOnlyDuringDualWrite(t *testing.T) {
 	// The controller has stopped writing.
 	live.waitForNotice("What ZooKeeper shows may be old")
 	checkNoOutageUnderKRaft(t, &live.frame)
-	if !allStatesAre(&live.frame, model.BrokerUnknown, model.NoPartitionState) {
+	if !allStatesUnknown(&live.frame) {
 		t.Errorf("got brokers %+v and partition counts %v, want all states unknown",
 			live.frame.Brokers, live.frame.View.PartitionCounts)
 	}
@@ -53,6 +55,14 @@ func migrationAt(offset int) string {
 	const format = `{"version":0,"kraft_metadata_offset":%d,` +
 		`"kraft_controller_id":3000,"kraft_metadata_epoch":1,"kraft_controller_epoch":1}`
 	return fmt.Sprintf(format, offset)
+}
+
+func allStatesUnknown(f *model.Frame) bool {
+	return allStatesAre(f, model.BrokerUnknown, model.NoPartitionState)
+}
+
+func allLiveAndOnline(f *model.Frame) bool {
+	return allStatesAre(f, model.BrokerLive, model.OnlinePartition)
 }
 
 // allStatesAre reports whether both brokers and both partitions are in the given states.

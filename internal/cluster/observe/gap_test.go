@@ -3,6 +3,7 @@ package observe
 // A gap is the time from the loss of the connection (zkwatch.Lost) until the missed changes have all
 // been read (zkwatch.Synced). These tests check how an Observer presents those changes. They
 // start from testCluster (fixture_test.go), where broker 1 leads t-0 and the controller epoch is 3.
+// An episode is an entry in the dashboard's history: a cause, and the records of what followed from it.
 
 import (
 	"slices"
@@ -27,7 +28,7 @@ func TestMissedChangesAreAppliedTogether(t *testing.T) {
 		Reported: func(e Event) { events = append(events, e) },
 	})
 	loadTestCluster(o)
-	events = nil
+	events = nil // ignore those of the first read
 
 	// The connection is lost, a minute after ZooKeeper's last response.
 	lastHeard := time.Now().Add(-time.Minute).UnixMilli()
@@ -46,21 +47,31 @@ func TestMissedChangesAreAppliedTogether(t *testing.T) {
 	checkEqual(t, "Connected after the gap", after.Connection.Connected, true)
 	checkEqual(t, "leader after the gap", after.View.Partition(tp).Leader(), 2)
 
-	// The history has one episode for the loss, and one for the reconnection with both changes.
-	episodes := after.History.Episodes
+	checkHistoryOfGap(t, &after, lastHeard)
+	checkEventsOfGap(t, events, lastHeard)
+}
+
+// checkHistoryOfGap checks that the history has one episode for the loss of the connection, and one for
+// the reconnection with both missed changes.
+func checkHistoryOfGap(t *testing.T, frame *model.Frame, lastHeard int64) {
+	episodes := frame.History.Episodes
 	if episodes.Len() != 2 {
 		t.Fatalf("got %d episodes, want 2", episodes.Len())
 	}
 	checkEqual(t, "time of the loss", episodes.At(0).At, lastHeard)
+
 	reconnection := episodes.At(1)
-	records := reconnection.Last - reconnection.First + 1
+	records := reconnection.Last - reconnection.First + 1 // both ends are inclusive
 	checkEqual(t, "records of the reconnection (the summary and both changes)", records, 3)
 	const wantSummary = "broker 1 went down, the state of 1 partition changed"
 	if got := reconnection.Input.String(); !strings.HasSuffix(got, wantSummary) {
 		t.Errorf("got summary %q, want it to end with %q", got, wantSummary)
 	}
+}
 
-	// No event claims an exact time: each may have happened at any point in the gap.
+// checkEventsOfGap checks that the gap and its changes are reported, and that no event claims an exact
+// time: each may have happened at any point since lastHeard.
+func checkEventsOfGap(t *testing.T, events []Event, lastHeard int64) {
 	var reported []string
 	for _, e := range events {
 		checkEqual(t, "Since of the "+e.Type+" event", e.Since, lastHeard)
@@ -89,15 +100,18 @@ func TestHistorySummarizesMissedChanges(t *testing.T) {
 	live.restoreNetwork()
 
 	const want = "broker 1 went down, topic fresh was created"
-	live.waitForFrame("an episode ends with "+want, func(f *model.Frame) bool {
-		episodes := f.History.Episodes
-		for i := range episodes.Len() {
-			if input := episodes.At(i).Input; input != nil && strings.HasSuffix(input.String(), want) {
-				return true
-			}
+	live.waitForFrame("an episode ends with "+want, func(f *model.Frame) bool { return hasEpisodeEndingWith(f, want) })
+}
+
+// hasEpisodeEndingWith reports whether the summary of any episode in the history ends with suffix.
+func hasEpisodeEndingWith(f *model.Frame, suffix string) bool {
+	episodes := f.History.Episodes
+	for i := range episodes.Len() {
+		if input := episodes.At(i).Input; input != nil && strings.HasSuffix(input.String(), suffix) {
+			return true
 		}
-		return false
-	})
+	}
+	return false
 }
 
 // The controller epoch only grows. If it vanishes or falls during a gap, ZooKeeper has lost data.

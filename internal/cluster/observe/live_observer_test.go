@@ -110,6 +110,7 @@ func (l *liveObserver) startServer(setup []server.Op) {
 	l.t.Cleanup(func() { l.server.Close() })
 }
 
+// countRequest lets every request through, and counts those that came over a connection.
 func (l *liveObserver) countRequest(r server.Request) server.Verdict {
 	if r.Peer != "" {
 		l.requests.Add(1)
@@ -164,7 +165,7 @@ func (l *liveObserver) mustApply(session int64, op server.Op) {
 
 func (l *liveObserver) create(path, data string) {
 	l.t.Helper()
-	l.mustApply(noSession, server.Create(path, []byte(data), 0))
+	l.mustApply(noSession, server.Create(path, []byte(data), server.Persistent))
 }
 
 func (l *liveObserver) set(path, data string) {
@@ -241,13 +242,16 @@ func (l *liveObserver) checkNotice(phrases ...string) {
 
 // hasNotice reports whether one of the notices contains all the phrases.
 func hasNotice(notices []model.Notice, phrases ...string) bool {
-	for _, notice := range notices {
-		isMissing := func(phrase string) bool { return !strings.Contains(notice.Text, phrase) }
-		if !slices.ContainsFunc(phrases, isMissing) {
-			return true
+	return slices.ContainsFunc(notices, func(n model.Notice) bool { return containsAll(n.Text, phrases) })
+}
+
+func containsAll(text string, phrases []string) bool {
+	for _, phrase := range phrases {
+		if !strings.Contains(text, phrase) {
+			return false
 		}
 	}
-	return false
+	return true
 }
 
 // An eventLog collects the events that a running Observer reports.
