@@ -46,6 +46,7 @@ func TestOldBrokerIsAskedOnlyAboutServedLogs(t *testing.T) {
 		}
 	})
 
+	// Both ways to query offsets must leave out all but the served log.
 	b.findOffsets(t.Context(), offsetQueriesAt([]model.TopicPartition{served, unserved, absent}, earliestOffset))
 	b.askLogEnds(t.Context(), []partitionQuery{
 		{TopicPartition: served},
@@ -54,41 +55,43 @@ func TestOldBrokerIsAskedOnlyAboutServedLogs(t *testing.T) {
 	})
 
 	if got := offsetQueries.Load(); got != 2 {
-		t.Errorf("got %d offset queries, want 2, one for each call; gaps: %v", got, b.Gaps)
+		t.Errorf("got %d offset queries, want 2, one for each call; failed queries: %v", got, b.Gaps)
 	}
 }
 
 // Before Kafka 2.8, a broker tries to create an internal topic that it doesn't know. It logs an error
 // if it has no metadata from a controller yet.
 func TestOldBrokerIsAskedAboutInternalTopicsOnlyOnceItHasMetadata(t *testing.T) {
-	tests := []struct {
-		name        string
-		hasMetadata bool
-	}{
-		{name: "without metadata", hasMetadata: false},
-		{name: "with metadata", hasMetadata: true},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			var askedForTopics atomic.Bool
-			b := connectToOldBroker(t, func(_ net.Conn, req kmsg.Request, resp kmsg.Response) {
-				askedForTopics.Store(len(req.(*kmsg.MetadataRequest).Topics) > 0)
-				if tt.hasMetadata {
-					resp.(*kmsg.MetadataResponse).Brokers = []kmsg.MetadataResponseBroker{{NodeID: 1}}
-				}
-			})
+	t.Run("without metadata", func(t *testing.T) {
+		var noBrokers []kmsg.MetadataResponseBroker
 
-			resp := b.metadata(t.Context(), metadataRequest([]string{model.GroupMetadataTopic, "t"}))
+		resp, askedForTopics := queryInternalAndOrdinaryTopic(t, noBrokers)
 
-			if resp == nil {
-				t.Fatalf("got no metadata; gaps: %v", b.Gaps)
-			}
-			checkEqual(t, "broker was asked for topics", askedForTopics.Load(), tt.hasMetadata)
-			if !tt.hasMetadata {
-				checkEqual(t, "topics that kstate filled in itself", len(resp.Topics), 2)
-			}
-		})
+		checkEqual(t, "broker was asked for topics", askedForTopics, false)
+		checkEqual(t, "topics that kstate filled in itself", len(resp.Topics), 2)
+	})
+	t.Run("with metadata", func(t *testing.T) {
+		_, askedForTopics := queryInternalAndOrdinaryTopic(t, []kmsg.MetadataResponseBroker{{NodeID: 1}})
+
+		checkEqual(t, "broker was asked for topics", askedForTopics, true)
+	})
+}
+
+// queryInternalAndOrdinaryTopic gets the metadata of two topics from an old broker whose cache lists
+// the given brokers. It also reports whether the last request to that broker named any topic.
+func queryInternalAndOrdinaryTopic(t *testing.T, cached []kmsg.MetadataResponseBroker) (*kmsg.MetadataResponse, bool) {
+	t.Helper()
+	var askedForTopics atomic.Bool
+	b := connectToOldBroker(t, func(_ net.Conn, req kmsg.Request, resp kmsg.Response) {
+		askedForTopics.Store(len(req.(*kmsg.MetadataRequest).Topics) > 0)
+		resp.(*kmsg.MetadataResponse).Brokers = cached
+	})
+
+	resp := b.metadata(t.Context(), metadataRequest([]string{model.GroupMetadataTopic, "t"}))
+	if resp == nil {
+		t.Fatalf("got no metadata; failed queries: %v", b.Gaps)
 	}
+	return resp, askedForTopics.Load()
 }
 
 // kstate uses the first bootstrap server that responds, but must not hang up on the others.
@@ -102,6 +105,8 @@ func TestSlowerBootstrapServerMayFinishItsResponse(t *testing.T) {
 		_, err := conn.Read(make([]byte, 1))
 		slowReadError <- err
 	})
+
+	// The fast server responds as soon as the slow one is busy.
 	fast := startOldBroker(t, func(net.Conn, kmsg.Request, kmsg.Response) { <-slowHasRequest })
 	prober := &Prober{
 		Channel:        security.Channel{Protocol: security.Plaintext},
@@ -177,12 +182,13 @@ func serveOldBroker(conn net.Conn, handle requestHandler) {
 		req.SetVersion(int16(binary.BigEndian.Uint16(frame[2:4])))
 		correlationID := frame[4:8]
 		clientIDLength := binary.BigEndian.Uint16(frame[8:10])
+		body := frame[10+clientIDLength:]
 
 		resp := req.ResponseKind()
 		if versions, ok := resp.(*kmsg.ApiVersionsResponse); ok {
 			versions.ApiKeys = oldBrokerVersions
 		} else {
-			req.ReadFrom(frame[10+clientIDLength:])
+			req.ReadFrom(body)
 			handle(conn, req, resp)
 		}
 		writeFrame(conn, resp.AppendTo(slices.Clone(correlationID)))

@@ -15,40 +15,23 @@ import (
 	"kstate/model"
 )
 
+var plaintextChannel = security.Channel{Protocol: security.Plaintext}
+
 // The brokers of newTestRound have the listeners SECURE (SSL), INTERNAL and CLIENT (both PLAINTEXT).
 func TestChooseListener(t *testing.T) {
-	plaintext := security.Channel{Protocol: security.Plaintext}
-	ssl := security.Channel{Protocol: "SSL"}
-	sasl := security.Channel{Protocol: "SASL_SSL"}
-
+	const clientAddressOfBroker1 = "b:301"
 	tests := []struct {
 		name   string
 		prober Prober
-		want   string // the listener, or the start of the error
+		want   string
 	}{
-		{name: "first with PLAINTEXT", prober: Prober{Channel: plaintext}, want: "INTERNAL"},
-		{name: "first with SSL", prober: Prober{Channel: ssl}, want: "SECURE"},
-		{name: "named in lower case", prober: Prober{Channel: plaintext, Listener: "client"}, want: "CLIENT"},
-		{name: "by bootstrap address", prober: Prober{Channel: plaintext, Bootstrap: []string{"b:301"}}, want: "CLIENT"},
+		{name: "first with PLAINTEXT", prober: Prober{Channel: plaintextChannel}, want: "INTERNAL"},
+		{name: "first with SSL", prober: Prober{Channel: security.Channel{Protocol: "SSL"}}, want: "SECURE"},
+		{name: "named in lower case", prober: Prober{Channel: plaintextChannel, Listener: "client"}, want: "CLIENT"},
 		{
-			name:   "named listener has another protocol",
-			prober: Prober{Channel: plaintext, Listener: "SECURE"},
-			want:   "listener SECURE uses SSL, and kstate PLAINTEXT",
-		},
-		{
-			name:   "named listener does not exist",
-			prober: Prober{Channel: plaintext, Listener: "OTHER"},
-			want:   "the brokers have no listener OTHER; they have SECURE (SSL), INTERNAL (PLAINTEXT), CLIENT (PLAINTEXT)",
-		},
-		{
-			name:   "no listener has the protocol",
-			prober: Prober{Channel: sasl},
-			want:   "the brokers have no listener with SASL_SSL",
-		},
-		{
-			name:   "security settings are unusable",
-			prober: Prober{Channel: sasl, NoChannel: errors.New("no JAAS file")},
-			want:   "no JAAS file",
+			name:   "by bootstrap address",
+			prober: Prober{Channel: plaintextChannel, Bootstrap: []string{clientAddressOfBroker1}},
+			want:   "CLIENT",
 		},
 	}
 	for _, tt := range tests {
@@ -56,12 +39,51 @@ func TestChooseListener(t *testing.T) {
 			r := newTestRound(&tt.prober, clusterSize{brokers: 2})
 
 			got, _, err := r.chooseListener(t.Context())
-			if err != nil {
-				got = err.Error()
-			}
 
-			if !strings.HasPrefix(got, tt.want) {
-				t.Errorf("got %q, want %q", got, tt.want)
+			if err != nil {
+				t.Fatal(err)
+			}
+			checkEqual(t, "listener", got, tt.want)
+		})
+	}
+}
+
+func TestChooseListenerExplainsFailure(t *testing.T) {
+	sasl := security.Channel{Protocol: "SASL_SSL"}
+	tests := []struct {
+		name       string
+		prober     Prober
+		wantPrefix string
+	}{
+		{
+			name:       "named listener has another protocol",
+			prober:     Prober{Channel: plaintextChannel, Listener: "SECURE"},
+			wantPrefix: "listener SECURE uses SSL, and kstate PLAINTEXT",
+		},
+		{
+			name:       "named listener does not exist",
+			prober:     Prober{Channel: plaintextChannel, Listener: "OTHER"},
+			wantPrefix: "the brokers have no listener OTHER; they have SECURE (SSL), INTERNAL (PLAINTEXT), CLIENT (PLAINTEXT)",
+		},
+		{
+			name:       "no listener has the protocol",
+			prober:     Prober{Channel: sasl},
+			wantPrefix: "the brokers have no listener with SASL_SSL",
+		},
+		{
+			name:       "security settings are unusable",
+			prober:     Prober{Channel: sasl, NoChannel: errors.New("no JAAS file")},
+			wantPrefix: "no JAAS file",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			r := newTestRound(&tt.prober, clusterSize{brokers: 2})
+
+			_, _, err := r.chooseListener(t.Context())
+
+			if err == nil || !strings.HasPrefix(err.Error(), tt.wantPrefix) {
+				t.Errorf("got error %v, want one that starts with %q", err, tt.wantPrefix)
 			}
 		})
 	}
@@ -77,7 +99,7 @@ func TestOnlyRegisteredBrokersHaveAddresses(t *testing.T) {
 	put("/brokers/topics/t", `{"partitions":{"0":[1,2]}}`)
 	put("/brokers/topics/t/partitions/0/state", `{"controller_epoch":4,"leader":1,"version":1,"leader_epoch":3,"isr":[1,2]}`)
 	cluster.SetDualWrite(true)
-	prober := &Prober{Channel: security.Channel{Protocol: security.Plaintext}}
+	prober := &Prober{Channel: plaintextChannel}
 
 	got, err := prober.Addresses(t.Context(), cluster)
 	if got != nil || err != nil {
