@@ -12,6 +12,9 @@ import (
 // In the result, Broker and End describe the longest live log. Lost is the most offsets that any one
 // replica would have to truncate if the candidate were elected. Diverged is set if another log has newer
 // records than the longest one. Best is the broker that should be elected.
+//
+// The cases write Lost as a subtraction: the end of the log that is truncated, minus the offset to which it
+// is truncated.
 
 func TestLongestLog(t *testing.T) {
 	// From Offset on, the two logs differ, and broker Newer has the more recent records.
@@ -22,10 +25,10 @@ func TestLongestLog(t *testing.T) {
 
 	tests := []struct {
 		name        string
-		logEnds     map[int32]int64 // by broker
+		logEnds     map[int32]int64 // by broker, as the query found them
 		divergences Divergences
-		afterQuery  treeChange
-		candidate   int32
+		afterQuery  treeChange // optional; makes the brokers' responses outdated
+		candidate   int32      // the broker to be elected
 		want        LongestLog
 		wantBest    int32
 	}{

@@ -9,7 +9,13 @@ import (
 
 // After a failover, a broker failure or a restart, the controller gets a few seconds to react before
 // kstate judges it. Patience names the work that it is being given time for. These tests check when
-// that time begins and ends, on a testTree (see fixture_test.go).
+// that time begins and ends, on a testTree (see fixture_test.go). The values are:
+//
+//   - ForVacancy: to elect a controller, after the last one has gone.
+//   - ForTakeover: for a new controller to deal with the cluster as it found it.
+//   - ForFailure: to handle a broker that has gone.
+//   - ForReturn: to elect a broker that has come back.
+//   - NoPatience: kstate judges the cluster as it is.
 
 // How long kstate is patient.
 const (
@@ -166,21 +172,25 @@ func TestPatience(t *testing.T) {
 func TestPatienceForVacancyRequiresSeeingControllerGo(t *testing.T) {
 	controllerGone := model.Znode{Path: model.ControllerPath, Missing: true}
 
-	watched := newTestTree().cluster()
-	tickAt(watched, testNow)
+	t.Run("controller goes while kstate is watching", func(t *testing.T) {
+		s := newTestTree().cluster()
+		tickAt(s, testNow)
 
-	const seenGoneAt = testNow + 10_000 // kstate has been watching for a while
-	watched.Apply(controllerGone)
-	tickAt(watched, seenGoneAt)
-	checkPatience(t, "just after the controller has gone", watched.Backlog(), ForVacancy)
+		seenGoneAt := testNow + (10 * time.Second).Milliseconds()
+		s.Apply(controllerGone)
+		tickAt(s, seenGoneAt)
+		checkPatience(t, "just after the controller has gone", s.Backlog(), ForVacancy)
 
-	tickAt(watched, seenGoneAt+recheckLimit.Milliseconds())
-	checkPatience(t, "at the limit", watched.Backlog(), NoPatience)
+		tickAt(s, seenGoneAt+recheckLimit.Milliseconds())
+		checkPatience(t, "at the limit", s.Backlog(), NoPatience)
+	})
+	t.Run("controller was gone from the start", func(t *testing.T) {
+		s := newTestTree().cluster()
+		s.Apply(controllerGone)
+		tickAt(s, testNow)
 
-	openedLater := newTestTree().cluster()
-	openedLater.Apply(controllerGone)
-	tickAt(openedLater, testNow)
-	checkPatience(t, "if the controller was gone from the start", openedLater.Backlog(), NoPatience)
+		checkPatience(t, "at the first read", s.Backlog(), NoPatience)
+	})
 }
 
 func TestPatienceForBrokerFailureExpires(t *testing.T) {
@@ -200,8 +210,9 @@ func TestPatienceForBrokerFailureExpires(t *testing.T) {
 			tree := newTestTree()
 			tree.setLeaderAndISR("t", tt.leader, "1,2,3")
 			s := tree.cluster()
-			tickAt(s, ago(time.Minute))
+			tickAt(s, ago(time.Minute)) // kstate begins to watch
 
+			// The first tick after the change dates the broker's departure.
 			s.Apply(model.Znode{Path: model.BrokerIDPath(3), Missing: true})
 			tickAt(s, ago(tt.downFor))
 			tickAt(s, testNow)

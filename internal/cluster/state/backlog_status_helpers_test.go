@@ -6,7 +6,13 @@ import (
 	"time"
 )
 
-// This file runs the tables in the backlog_judge*_test.go files.
+// This file runs the tables in the backlog_judge*_test.go files. A backlog lists the controller's pending
+// tasks, and withStatuses decides from their ages whether each is in progress or late. For example, this
+// case says that an idle controller is stuck if it has not begun a deletion after two minutes:
+//
+//	statusTest{task: requestedDeletionTask(twoMinutesAgo), want: Stuck}
+//
+// All points in time are Unix milliseconds.
 
 // Points in time for those tables. A task is late after Timeouts.StuckAfter (90 seconds). Behind
 // a busy controller, it may wait for Timeouts.OverdueAfter (10 minutes).
@@ -34,15 +40,15 @@ type circumstances struct {
 	// The controller.
 	electedAt         int64
 	lastWriteAt       int64
-	takeoverAllowance time.Duration
-	otherTasks        []Task
+	takeoverAllowance time.Duration // the extra time that it gets if it is new
+	otherTasks        []Task        // pending too, but for another topic
 
 	// What kstate has seen.
-	queueAdvancedAt    int64
-	finishedWork       []Served
-	brokerDeaths       map[int32]int64
-	firstRead          bool
-	noTimestamps       bool
+	queueAdvancedAt    int64           // when it last saw the controller finish something
+	finishedWork       []Served        // when tasks ended, and since when they had been ready
+	brokerDeaths       map[int32]int64 // when each broker's registration vanished
+	firstRead          bool            // kstate has no earlier read to compare with
+	noTimestamps       bool            // the source, such as a file, has none
 	kstateIsController bool
 }
 
@@ -54,6 +60,8 @@ func justFinishedTaskFrom(readyAt int64) circumstances {
 	}
 }
 
+// backlogWith returns a backlog whose first task is the given one. Progress on any task counts as a write
+// by the controller.
 func (c circumstances) backlogWith(task Task) Backlog {
 	dayAgo := ago(24 * time.Hour)
 	backlog := Backlog{
@@ -96,6 +104,8 @@ func runStatusTests(t *testing.T, tests []statusTest) {
 			checkEqual(t, "status", backlog.tasks[0].Status, tt.want)
 			_, inDoubt := backlog.ControllerInDoubt()
 			checkEqual(t, "ControllerInDoubt", inDoubt, tt.wantControllerInDoubt)
+
+			// In every case, the controller counts as stopped exactly if some task is stuck.
 			hasStuckTask := backlog.Tasks(Stuck) != nil
 			checkEqual(t, "ControllerStopped", backlog.ControllerStopped(), hasStuckTask)
 		})

@@ -20,13 +20,17 @@ func newBegunDeletionSnapshot() *Snapshot {
 	return snapshotAfter(newHalfDeletedSnapshot(), forgetAnswers, electInEpoch(1), writeState(leaderless))
 }
 
-// lossesAfter starts from a begun deletion. It makes each group of changes, and then shows the cluster
-// to a LossTracker. It returns the losses that the tracker reports in the end.
-func lossesAfter(observations [][]snapshotChange) []Loss {
+// A changeGroup is what happens between two of the tracker's looks at the cluster. So in the history
+// {{addMarker}, {removeMarker}} it sees the marker, and in {{addMarker, removeMarker}} it doesn't.
+type changeGroup []snapshotChange
+
+// lossesAfter starts from a begun deletion, and shows the cluster to a LossTracker after each group of
+// changes. It returns the losses that the tracker reports in the end.
+func lossesAfter(history []changeGroup) []Loss {
 	snap := newBegunDeletionSnapshot()
 	var tracker LossTracker
 	var losses []Loss
-	for _, changes := range observations {
+	for _, changes := range history {
 		snap = snapshotAfter(snap, changes...)
 		cluster := ClusterOf(snap)
 		showToTracker(&tracker, cluster)
@@ -55,39 +59,39 @@ func TestLossTrackerFollowsInterruptedDeletion(t *testing.T) {
 	noChange := func(*Snapshot) {}
 
 	tests := []struct {
-		name         string
-		observations [][]snapshotChange
-		wantFate     DeletionFate
+		name     string
+		history  []changeGroup
+		wantFate DeletionFate
 	}{
 		{
-			name:         "marker is removed",
-			observations: [][]snapshotChange{{addMarker}, {removeMarker}},
-			wantFate:     StillQueued,
+			name:     "marker is removed",
+			history:  []changeGroup{{addMarker}, {removeMarker}},
+			wantFate: StillQueued,
 		},
 		{
-			name:         "new controller elects an emptied replica",
-			observations: [][]snapshotChange{{addMarker}, {removeMarker, electNextController, electBroker2}},
-			wantFate:     Forgotten,
+			name:     "new controller elects an emptied replica",
+			history:  []changeGroup{{addMarker}, {removeMarker, electNextController, electBroker2}},
+			wantFate: Forgotten,
 		},
 		{
-			name:         "marker was never seen",
-			observations: [][]snapshotChange{{noChange}, {electNextController}, {electBroker2}},
-			wantFate:     Forgotten,
+			name:     "marker was never seen",
+			history:  []changeGroup{{noChange}, {electNextController}, {electBroker2}},
+			wantFate: Forgotten,
 		},
 		{
-			name:         "emptied replica goes down later",
-			observations: [][]snapshotChange{{addMarker}, {stopBroker(2)}, {removeMarker, electNextController}},
-			wantFate:     Forgotten,
+			name:     "emptied replica goes down later",
+			history:  []changeGroup{{addMarker}, {stopBroker(2)}, {removeMarker, electNextController}},
+			wantFate: Forgotten,
 		},
 		{
-			name:         "emptied follower has rejoined",
-			observations: [][]snapshotChange{{addMarker}, {removeMarker, electNextController, rejoinISR(1)}},
-			wantFate:     Forgotten,
+			name:     "emptied follower has rejoined",
+			history:  []changeGroup{{addMarker}, {removeMarker, electNextController, rejoinISR(1)}},
+			wantFate: Forgotten,
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			losses := lossesAfter(tt.observations)
+			losses := lossesAfter(tt.history)
 
 			if len(losses) == 0 {
 				t.Fatal("got no loss, want one")
@@ -110,40 +114,40 @@ func TestLossTrackerReportsNothingIfNoRecordsAreAtRisk(t *testing.T) {
 	}
 
 	tests := []struct {
-		name         string
-		observations [][]snapshotChange
+		name    string
+		history []changeGroup
 	}{
 		{
-			name:         "deletion is merely blocked",
-			observations: [][]snapshotChange{{addMarker}},
+			name:    "deletion is merely blocked",
+			history: []changeGroup{{addMarker}},
 		},
 		{
 			// Its log now matches the leader's, so there is nothing left to save.
-			name:         "holder has rejoined",
-			observations: [][]snapshotChange{{addMarker}, {removeMarker, electNextController, electBroker2}, {rejoinISR(3)}},
+			name:    "holder has rejoined",
+			history: []changeGroup{{addMarker}, {removeMarker, electNextController, electBroker2}, {rejoinISR(3)}},
 		},
 		{
 			// Only the holder can be elected.
-			name:         "deletion is cancelled, with only the holder in the ISR",
-			observations: [][]snapshotChange{{addMarker}, {removeMarker, electNextController, leaveOnlyHolderInISR}},
+			name:    "deletion is cancelled, with only the holder in the ISR",
+			history: []changeGroup{{addMarker}, {removeMarker, electNextController, leaveOnlyHolderInISR}},
 		},
 		{
 			// An election would leave the leader alone in the ISR, so the former ISR was restored.
-			name:         "deletion is abandoned in time",
-			observations: [][]snapshotChange{{addMarker}, {removeMarker, electNextController, restoreFormerISR}},
+			name:    "deletion is abandoned in time",
+			history: []changeGroup{{addMarker}, {removeMarker, electNextController, restoreFormerISR}},
 		},
 		{
-			name:         "deletion finishes",
-			observations: [][]snapshotChange{{addMarker}, {removeTopic}},
+			name:    "deletion finishes",
+			history: []changeGroup{{addMarker}, {removeTopic}},
 		},
 		{
-			name:         "takeover explains the missing leader",
-			observations: [][]snapshotChange{{setClockToFirstTakeover}, {electNextController, electBroker2}},
+			name:    "takeover explains the missing leader",
+			history: []changeGroup{{setClockToFirstTakeover}, {electNextController, electBroker2}},
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			checkEqual(t, "losses", lossesAfter(tt.observations), nil)
+			checkEqual(t, "losses", lossesAfter(tt.history), nil)
 		})
 	}
 }
