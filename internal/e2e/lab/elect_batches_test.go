@@ -15,7 +15,8 @@ import (
 // tests change the cluster or interrupt the command when it prints such a line (op.runWithHook).
 //
 // startSkewedLab has one topic, t, whose partitions are all on brokers 1,2,3 and led by broker 1.
-// A perBroker value gives a number of partitions for each broker.
+// A perBroker value gives a number of partitions for each broker. A command that leaves part of its
+// work undone ends with ExitFound.
 
 func TestInterruptedDrainResumesAndKeepsOriginalOrder(t *testing.T) {
 	t.Parallel()
@@ -42,24 +43,36 @@ func TestInterruptedDrainResumesAndKeepsOriginalOrder(t *testing.T) {
 func TestBatchesNoticeConcurrentChanges(t *testing.T) {
 	t.Parallel()
 	cluster, op := startSkewedLab(t, 4)
-	t3 := model.TP("t", 3)
 
-	// A partition that is reassigned before its batch is left alone.
-	out := op.runWithHook(t.Context(), "elect run --leader 2 --topic t --batch-size 2 --pause 0", "1 of 2 batches", func() {
+	reassignBetweenBatches(t, cluster, op)   // moves t-0 to t-2 to broker 2
+	killBrokerBetweenBatches(t, cluster, op) // begins to move them back
+}
+
+// A partition that is reassigned before its batch is left alone.
+func reassignBetweenBatches(t *testing.T, cluster labCluster, op operator) {
+	const line = "elect run --leader 2 --topic t --batch-size 2 --pause 0"
+	t3 := model.TP("t", 3)
+	reassignT3 := func() {
 		cluster.Do(model.Reassign{TopicPartition: t3, Target: []int32{1, 2}})
 		cluster.Await("t-3 has been reassigned", func(f *model.Frame) bool {
 			return len(f.View.Assignment(t3).Replicas) == 2 && labtest.Idle(f)
 		})
-	})
+	}
+
+	out := op.runWithHook(t.Context(), line, "1 of 2 batches", reassignT3)
+
 	checkStdout(t, out, clitest.ExitFound, "not t-3: its replicas have changed since the plan")
 	if replicas := cluster.Frame().View.Assignment(t3).Replicas; len(replicas) != 2 {
 		t.Errorf("t-3 has the replicas %v, want the two that it was reassigned to", replicas)
 	}
+}
 
-	// A broker's death stops the command.
-	out = op.runWithHook(t.Context(), "elect run --leader 1 --topic t --batch-size 1 --pause 0", "1 of 3 batches", func() {
-		cluster.killBroker(3)
-	})
+// A broker's death stops the command.
+func killBrokerBetweenBatches(t *testing.T, cluster labCluster, op operator) {
+	const line = "elect run --leader 1 --topic t --batch-size 1 --pause 0"
+
+	out := op.runWithHook(t.Context(), line, "1 of 3 batches", func() { cluster.killBroker(3) })
+
 	checkStdout(t, out, clitest.ExitFound,
 		"broker 3 has gone down; after 1 of 3 batches",
 		"kstate can't query broker 1 between")
@@ -69,43 +82,44 @@ func TestBatchesNoticeConcurrentChanges(t *testing.T) {
 // that it can't lead.
 func TestBatchesStopIfNewLeaderStopsResponding(t *testing.T) {
 	t.Parallel()
-	tests := []struct {
-		name             string
-		alreadyPreferred bool // broker 2 is the first replica, so the first write is the election itself
-		crashAt          string
-		want             string
-	}{
-		{
-			name:    "between batches",
-			crashAt: "1 of 3 batches",
-			want:    "broker 2 has stopped answering",
-		},
-		{
-			name:             "after an election was requested",
-			alreadyPreferred: true,
-			crashAt:          "0 of 3 batches",
-			want:             "t-0 may be unavailable because the new leader is not responding",
-		},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			cluster, op := startSkewedLab(t, 3)
-			if tt.alreadyPreferred {
-				for n := range int32(3) {
-					cluster.Do(model.Reassign{TopicPartition: model.TP("t", n), Target: []int32{2, 1, 3}})
-				}
-				cluster.waitForLeadersAndPreferred(perBroker{broker1: 3, broker2: 0, broker3: 0}, perBroker{broker1: 0, broker2: 3, broker3: 0})
-			}
+	t.Run("between batches", func(t *testing.T) {
+		cluster, op := startSkewedLab(t, 3)
 
-			const line = "elect run --leader 2 --topic t --batch-size 1 --pause 0 --ask-brokers"
-			out := op.runWithHook(t.Context(), line, tt.crashAt, func() { cluster.Do(model.KillBroker{Broker: 2}) })
+		out := electBroker2AndCrashIt(t, cluster, op, "1 of 3 batches")
 
-			checkStdout(t, out, clitest.ExitFound, tt.want)
-			checkOmits(t, "the output", out.Out, "can't query")
-			if got := cluster.Frame().View.Partition(model.TP("t", 1)).Leader(); got != 1 {
-				t.Errorf("t-1, of the second batch, has leader %d, want still 1", got)
-			}
-		})
+		checkStdout(t, out, clitest.ExitFound, "broker 2 has stopped answering")
+		checkStoppedBeforeSecondBatch(t, cluster, out)
+	})
+	t.Run("after an election was requested", func(t *testing.T) {
+		// Broker 2 is already the preferred replica, so the command's first write is the election itself.
+		cluster, op := startSkewedLab(t, 3)
+		for n := range int32(3) {
+			cluster.Do(model.Reassign{TopicPartition: model.TP("t", n), Target: []int32{2, 1, 3}})
+		}
+		leaders := perBroker{broker1: 3, broker2: 0, broker3: 0}
+		preferred := perBroker{broker1: 0, broker2: 3, broker3: 0}
+		cluster.waitForLeadersAndPreferred(leaders, preferred)
+
+		out := electBroker2AndCrashIt(t, cluster, op, "0 of 3 batches")
+
+		checkStdout(t, out, clitest.ExitFound, "t-0 may be unavailable because the new leader is not responding")
+		checkStoppedBeforeSecondBatch(t, cluster, out)
+	})
+}
+
+// electBroker2AndCrashIt moves the leaders to broker 2 one by one, and kills that broker when the
+// command prints crashAt.
+func electBroker2AndCrashIt(t *testing.T, cluster labCluster, op operator, crashAt string) clitest.Output {
+	const line = "elect run --leader 2 --topic t --batch-size 1 --pause 0 --ask-brokers"
+	return op.runWithHook(t.Context(), line, crashAt, func() { cluster.Do(model.KillBroker{Broker: 2}) })
+}
+
+// checkStoppedBeforeSecondBatch checks that the command could query the brokers, and left t-1 alone.
+func checkStoppedBeforeSecondBatch(t *testing.T, cluster labCluster, out clitest.Output) {
+	t.Helper()
+	checkOmits(t, "the output", out.Out, "can't query")
+	if got := cluster.Frame().View.Partition(model.TP("t", 1)).Leader(); got != 1 {
+		t.Errorf("t-1, of the second batch, has leader %d, want still 1", got)
 	}
 }
 
@@ -117,23 +131,30 @@ func TestElectReportsUnfinishedWork(t *testing.T) {
 	op.apply(clitest.ExitFound, "elect drain --broker 1,2,3 --dry-run")
 
 	// A command that is interrupted after its first write lists the partitions it didn't reach.
-	ctx, interrupt := context.WithCancel(t.Context())
-	go func() {
-		defer interrupt()
-		wait.Within(clitest.Timeout, func() bool { return op.AuditRecordCount() > 0 })
-	}()
-	out := runKstateContext(ctx, "elect run --leader 2 --topic t --batch-size 1 --pause 1h --json --yes",
-		"--zookeeper", op.Addr, "--audit-log", op.Log)
-	var result clitest.ChangeOutput
-	mustDecodeJSON(t, out, &result)
+	result := interruptAfterFirstAuditRecord(t, op, "elect run --leader 2 --topic t --batch-size 1 --pause 1h")
 	if len(result.Missed) != 1 || result.Missed["t-1"] == "" {
 		t.Errorf("got not_done = %v, want only t-1, with a reason", result.Missed)
 	}
 
 	// With --timeout 0, it says that it hasn't waited for the result.
-	out = op.run("elect run --leader 2 --topic t --yes --timeout 0")
+	out := op.run("elect run --leader 2 --topic t --yes --timeout 0")
 	checkStdout(t, out, clitest.ExitOK, "requested: not followed")
 	cluster.waitForLeaders(perBroker{broker1: 0, broker2: 2, broker3: 0})
+}
+
+// interruptAfterFirstAuditRecord runs a command line with --json and --yes, interrupts it once it has
+// logged a write, and returns its result.
+func interruptAfterFirstAuditRecord(t *testing.T, op operator, line string) clitest.ChangeOutput {
+	ctx, interrupt := context.WithCancel(t.Context())
+	go func() {
+		defer interrupt()
+		wait.Within(clitest.Timeout, func() bool { return op.AuditRecordCount() > 0 })
+	}()
+	out := runKstateContext(ctx, line+" --json --yes", "--zookeeper", op.Addr, "--audit-log", op.Log)
+
+	var result clitest.ChangeOutput
+	mustDecodeJSON(t, out, &result)
+	return result
 }
 
 func TestDrainThatSkippedPartitionCanBeRepeated(t *testing.T) {
@@ -143,6 +164,7 @@ func TestDrainThatSkippedPartitionCanBeRepeated(t *testing.T) {
 	orderFile := tempPath(t, "order.json")
 	drain := "elect drain --broker 1 --batch-size 1 --pause 0 --save " + orderFile
 
+	// The drain skips t-1, because somebody reorders its replicas before its batch.
 	out := op.runWithHook(t.Context(), drain+" --ask-brokers", "1 of 2 batches", func() {
 		cluster.Do(model.Reassign{TopicPartition: t1, Target: []int32{1, 3, 2}})
 		cluster.Await("t-1 has been reordered", func(f *model.Frame) bool {

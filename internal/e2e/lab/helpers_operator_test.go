@@ -134,16 +134,33 @@ func (c labCluster) waitForLeadersAndPreferred(wantLeaders, wantPreferred perBro
 	c.T.Helper()
 	goal := fmt.Sprintf("brokers 1 to 3 lead %v partitions and are preferred for %v", wantLeaders, wantPreferred)
 	c.Await(goal, func(f *model.Frame) bool {
-		leaders := map[int32]int{}
-		preferred := map[int32]int{}
-		for _, partition := range f.View.Topic("t").Partitions() {
-			if !partition.IsOnline() || partition.Leader() < 1 || len(partition.Assignment.Replicas) != 3 {
-				return false
-			}
-			leaders[partition.Leader()]++
-			preferred[partition.Assignment.Replicas[0]]++
-		}
-		return wantLeaders == perBroker{leaders[1], leaders[2], leaders[3]} &&
-			wantPreferred == perBroker{preferred[1], preferred[2], preferred[3]}
+		leaders, preferred, ready := countLeadersOfT(f)
+		return ready && leaders == wantLeaders && preferred == wantPreferred
 	})
+}
+
+// countLeadersOfT counts the partitions of topic t that each broker leads, and for which it is the
+// preferred replica. ready is false unless every partition is online with three replicas.
+func countLeadersOfT(f *model.Frame) (leaders, preferred perBroker, ready bool) {
+	for _, partition := range f.View.Topic("t").Partitions() {
+		hasLeader := partition.IsOnline() && partition.Leader() >= 1
+		if !hasLeader || len(partition.Assignment.Replicas) != 3 {
+			return perBroker{}, perBroker{}, false
+		}
+		leaders.add(partition.Leader())
+		preferred.add(partition.Assignment.Replicas[0])
+	}
+	return leaders, preferred, true
+}
+
+// add counts one more partition for a broker.
+func (p *perBroker) add(id int32) {
+	switch id {
+	case 1:
+		p.broker1++
+	case 2:
+		p.broker2++
+	case 3:
+		p.broker3++
+	}
 }

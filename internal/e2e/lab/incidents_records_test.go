@@ -17,49 +17,45 @@ import (
 
 // The last ISR member crashes and is restarted, with or without its data.
 func TestIncidentLeaderComesBackEmpty(t *testing.T) {
-	tests := []struct {
-		name      string
-		eraseDisk bool
-		want      auditCondition
-	}{
-		{
-			name:      "disk erased",
-			eraseDisk: true,
-			want:      hasFinding("leader-started-empty", fields{"partition": "orders-0"}),
-		},
-		{
-			name: "disk intact",
-			want: exactAlarms("broker-down", "replica-on-missing-broker", "under-replicated"),
-		},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			t.Parallel()
-			incident := startIncident(t, twoReplicaScenario+`
+	// Broker 2 shuts down, and then broker 1 crashes as the only member of the ISR.
+	const lastISRMemberCrashes = twoReplicaScenario + `
 		shut down broker 2
 		expect eventually isr orders-0 1
 		kill broker 1
 		expire session of broker 1
-		expect eventually leader orders-0 none`)
-			if tt.eraseDisk {
-				leader := incident.broker(1)
-				if err := leader.EraseLogDir(leader.Dirs()[0].Path); err != nil {
-					t.Fatal(err)
-				}
-			}
+		expect eventually leader orders-0 none`
 
-			incident.Do(model.StartBroker{Broker: 1})
-			incident.waitForAudit(clitest.ExitFound, tt.want)
+	t.Run("disk erased", func(t *testing.T) {
+		t.Parallel()
+		incident := startIncident(t, lastISRMemberCrashes)
+		leader := incident.broker(1)
+		if err := leader.EraseLogDir(leader.Dirs()[0].Path); err != nil {
+			t.Fatal(err)
+		}
 
-			// New records must not change the diagnosis.
-			incident.AwaitSettled()
-			incident.Do(model.Produce{TopicPartition: orders0, Records: 500, Size: 100})
-			report := incident.waitForAudit(clitest.ExitFound, tt.want)
-			if got := strings.Contains(report.Output.Out, "save-logs"); got != tt.eraseDisk {
-				t.Errorf("the audit advises saving logs: got %v, want %v\n%s", got, tt.eraseDisk, report.Output.Out)
-			}
-		})
-	}
+		audit := restartBroker1AndAudit(incident, hasFinding("leader-started-empty", fields{"partition": "orders-0"}))
+
+		checkContains(t, "the audit", audit, "save-logs")
+	})
+	t.Run("disk intact", func(t *testing.T) {
+		t.Parallel()
+		incident := startIncident(t, lastISRMemberCrashes)
+
+		audit := restartBroker1AndAudit(incident, exactAlarms("broker-down", "replica-on-missing-broker", "under-replicated"))
+
+		checkOmits(t, "the audit", audit, "save-logs")
+	})
+}
+
+// restartBroker1AndAudit starts broker 1, and waits for the audit to meet want, both before and after
+// new records are written. It returns the output of the last audit.
+func restartBroker1AndAudit(incident *incident, want auditCondition) string {
+	incident.Do(model.StartBroker{Broker: 1})
+	incident.waitForAudit(clitest.ExitFound, want)
+
+	incident.AwaitSettled()
+	incident.Do(model.Produce{TopicPartition: orders0, Records: 500, Size: 100})
+	return incident.waitForAudit(clitest.ExitFound, want).Output.Out
 }
 
 // After a shared start of 100 records, broker 2 takes 300 more as the only ISR member. After an unclean
@@ -96,11 +92,14 @@ start:
 	incident.AwaitSettled()
 
 	got := incident.previewElection("unclean")
-	if got.Leader != 2 || got.LongestLog != 2 || got.RecordsLost != 200 {
-		t.Errorf("got the preview %+v, want Leader 2, LongestLog 2 and RecordsLost 200", got)
+	if got.Leader != 2 || got.LongestLog != 2 {
+		t.Errorf("got the preview %+v, want it to elect broker 2, which has the longest log", got)
+	}
+	if got.RecordsLost != 200 {
+		t.Errorf("got RecordsLost %v, want the 200 records that broker 2 lacks", got.RecordsLost)
 	}
 
-	// The audit offers broker 1 instead, and says what that would lose.
+	// The audit offers broker 1 instead, and says that this would lose the 300 records of broker 2.
 	report := incident.waitForAudit(clitest.ExitFound)
 	checkContains(t, "the advice", report.Only("offline-partition").Commands(), "--leader 1 ")
 	checkContains(t, "the audit", report.Output.Out, "at least 300")
@@ -126,6 +125,7 @@ func TestIncidentZooKeeperRolledBack(t *testing.T) {
 }
 
 // Kafka's unclean election takes the first live replica, here broker 1, even if another has more records.
+// In the scenario, broker 1 has 100 records and broker 2 has 400, so 300 are lost.
 func TestIncidentUncleanElectionPicksShorterLog(t *testing.T) {
 	t.Parallel()
 	incident := startIncident(t, builtInScenario("unclean-choice"))

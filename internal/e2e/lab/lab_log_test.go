@@ -44,6 +44,22 @@ func parseStateChange(line string) (message string, ok bool) {
 	return message, slices.ContainsFunc(kafkaMessages, func(kind *regexp.Regexp) bool { return kind.MatchString(message) })
 }
 
+// readStateChanges checks that every line of a log has Kafka's format, and returns the messages.
+func readStateChanges(t *testing.T, logFile string) []string {
+	t.Helper()
+	var messages []string
+	log := strings.TrimSuffix(string(clitest.MustReadFile(t, logFile)), "\n")
+	for line := range strings.SplitSeq(log, "\n") {
+		message, ok := parseStateChange(line)
+		if !ok {
+			t.Errorf("this line doesn't have Kafka's format: %s", line)
+			continue
+		}
+		messages = append(messages, message)
+	}
+	return messages
+}
+
 func TestLabWritesStateChangeLogInKafkasFormat(t *testing.T) {
 	t.Parallel()
 	logFile := tempPath(t, "state-change.log")
@@ -57,17 +73,7 @@ func TestLabWritesStateChangeLogInKafkasFormat(t *testing.T) {
 	})
 	mustTerminate(t, process)
 
-	// Every line has Kafka's format.
-	var messages []string
-	log := strings.TrimSuffix(string(clitest.MustReadFile(t, logFile)), "\n")
-	for line := range strings.SplitSeq(log, "\n") {
-		message, ok := parseStateChange(line)
-		if !ok {
-			t.Errorf("this line doesn't have Kafka's format: %s", line)
-			continue
-		}
-		messages = append(messages, message)
-	}
+	messages := readStateChanges(t, logFile)
 
 	// The partition's first election and each step of its replicas' deletion are logged.
 	wantMessages := []string{
@@ -83,7 +89,7 @@ func TestLabWritesStateChangeLogInKafkasFormat(t *testing.T) {
 	}
 	for _, want := range wantMessages {
 		if !slices.Contains(messages, want) {
-			t.Errorf("the log lacks %q:\n%s", want, log)
+			t.Errorf("the log lacks %q:\n%s", want, strings.Join(messages, "\n"))
 		}
 	}
 }
