@@ -92,15 +92,7 @@ var disturbances = []disturbance{
 
 func TestCommandWritesConfirmedPlanOrNothing(t *testing.T) {
 	t.Parallel()
-	commands := confirmedCommands[:1] // the test is slow, so a quick run tries only one
-	if rounds.Thorough() {
-		commands = confirmedCommands
-	}
-	if rounds.All() { // a sweep: each command on three different clusters
-		commands = slices.Repeat(confirmedCommands, 3)
-	}
-
-	for seed, command := range commands {
+	for seed, command := range commandsToTest() {
 		t.Run(fmt.Sprintf("%s (seed %d)", command.line, seed), func(t *testing.T) {
 			t.Parallel()
 			testConfirmedCommand(t, seed, command)
@@ -108,6 +100,19 @@ func TestCommandWritesConfirmedPlanOrNothing(t *testing.T) {
 	}
 }
 
+// commandsToTest returns as many commands as this kind of test run has time for.
+func commandsToTest() []confirmedCommand {
+	switch {
+	case rounds.All(): // a sweep (KSTATE_SWEEP=1) tries each command on three different clusters
+		return slices.Repeat(confirmedCommands, 3)
+	case rounds.Thorough():
+		return confirmedCommands
+	default:
+		return confirmedCommands[:1]
+	}
+}
+
+// testConfirmedCommand runs a command once undisturbed, and then with each of the seed's disturbances.
 func testConfirmedCommand(t *testing.T, seed int, command confirmedCommand) {
 	// An undisturbed cluster with the same seed shows what the plan means.
 	want, _ := runDisturbed(t, seed, command, func(busyCluster) {})

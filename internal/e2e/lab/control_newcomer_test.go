@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"kstate/internal/lab"
+	"kstate/internal/lab/broker"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
@@ -61,7 +62,6 @@ func testRestartDuringDeletion(t *testing.T, tc restartCase) {
 
 	restarted := cluster.broker(tc.brokerID)
 	neighbor := cluster.broker(tc.brokerID%restartCaseBrokers + 1) // the next ID, wrapping around
-	haveSamePartitions := func() bool { return slices.Equal(restarted.Snapshot().Cached, neighbor.Snapshot().Cached) }
 
 	// kstate takes over as the controller, and pauses at the start of deleting orders. It quits when this
 	// function returns.
@@ -74,26 +74,37 @@ func testRestartDuringDeletion(t *testing.T, tc restartCase) {
 			t.Fatal(err)
 		}
 
-		// During the pause, the broker gets metadata, but no replicas.
-		wait.For(t, "the same metadata during the pause", haveSamePartitions)
-		got := restarted.Snapshot()
-		if len(got.Hosted) > 0 {
-			t.Errorf("the restarted broker hosts %v, want no replicas", got.Hosted)
-		}
-		if want := neighbor.Snapshot().Alive; !slices.Equal(got.Alive, want) {
-			t.Errorf("the restarted broker knows the brokers %v, want %v", got.Alive, want)
-		}
+		checkMetadataButNoReplicas(t, restarted, neighbor)
 
 		endPausedDeletion(dash, tc.ending)
 	})
 
+	// Whether or not the topic has survived, the caches must agree with each other and with ZooKeeper.
 	topicExists := znodeExists(cluster.store(), model.TopicPath("orders"))
 	wait.For(t, "the same metadata as in ZooKeeper", func() bool {
 		topicCached := slices.Contains(restarted.Snapshot().Cached, model.TP("orders", 0))
-		return haveSamePartitions() && topicCached == topicExists
+		return cacheSamePartitions(restarted, neighbor) && topicCached == topicExists
 	})
 }
 
+func cacheSamePartitions(a, b *broker.Broker) bool {
+	return slices.Equal(a.Snapshot().Cached, b.Snapshot().Cached)
+}
+
+// checkMetadataButNoReplicas checks that a broker that restarted during the pause gets the same metadata
+// as its neighbor, but is given no replicas.
+func checkMetadataButNoReplicas(t *testing.T, restarted, neighbor *broker.Broker) {
+	wait.For(t, "the same metadata during the pause", func() bool { return cacheSamePartitions(restarted, neighbor) })
+	got := restarted.Snapshot()
+	if len(got.Hosted) > 0 {
+		t.Errorf("the restarted broker hosts %v, want no replicas", got.Hosted)
+	}
+	if want := neighbor.Snapshot().Alive; !slices.Equal(got.Alive, want) {
+		t.Errorf("the restarted broker knows the brokers %v, want %v", got.Alive, want)
+	}
+}
+
+// endPausedDeletion completes or abandons the deletion, or leaves it paused for kstate to quit.
 func endPausedDeletion(dash dashboard, ending deletionEnding) {
 	// If the restart has invalidated the paused step, the deletion is abandoned instead of completed.
 	stepIsValid := dash.waitForPausedStep().Outdated == nil

@@ -32,7 +32,8 @@ import (
 
 func TestControlCleansUpWhenTermEnds(t *testing.T) {
 	t.Parallel()
-	for seed, tc := range slices.Repeat(allTermCases(), rounds.Of(1, 6)) { // six times each in a sweep
+	repeats := rounds.Of(1, 6) // more in a sweep (KSTATE_SWEEP=1)
+	for seed, tc := range slices.Repeat(allTermCases(), repeats) {
 		t.Run(fmt.Sprintf("%d %s paused=%v %s", seed, tc.ending.name, tc.paused, tc.protocol), func(t *testing.T) {
 			testEndOfTerm(t, tc, rand.New(rand.NewPCG(uint64(seed), 0)))
 		})
@@ -50,7 +51,7 @@ func allTermCases() []termCase {
 	for _, protocol := range []model.InterBrokerProtocol{model.IBP_2_8_IV1, model.IBP_3_9_IV0} {
 		for _, paused := range []bool{true, false} {
 			for _, ending := range termEndings {
-				cases = append(cases, termCase{ending, paused, protocol})
+				cases = append(cases, termCase{ending: ending, paused: paused, protocol: protocol})
 			}
 		}
 	}
@@ -59,7 +60,7 @@ func allTermCases() []termCase {
 
 type termEnding struct {
 	name      string
-	voluntary bool
+	voluntary bool // kstate resigns by itself, and so has time to move its replicas
 	end       func(controllerTerm)
 }
 
@@ -110,12 +111,11 @@ func testEndOfTerm(t *testing.T, tc termCase, random *rand.Rand) {
 	ctx, sendSignal := context.WithCancel(t.Context())
 	defer sendSignal()
 
+	// runControl runs kstate with the function in place of its dashboard, and returns when kstate has quit.
 	var creating sync.WaitGroup
 	var topicsBeforeEnd int32
-	err := runControl(ctx, t, options, func(dash dashboard) { // the function stands in for the dashboard
-		responses := startMetadataPoller(t, listenerAddress(t, output.String()))
-		dash.waitFor("the takeover", func(f *model.Frame) bool { return f.Controller.Self && labtest.Idle(f) })
-		wait.For(t, "a metadata response", func() bool { return responses.Load() > 0 })
+	err := runControl(ctx, t, options, func(dash dashboard) {
+		pollMetadataAndAwaitTakeover(t, dash, listenerAddress(t, output.String()))
 
 		topics.rememberTerm()
 		if tc.paused {
@@ -142,6 +142,14 @@ func testEndOfTerm(t *testing.T, tc termCase, random *rand.Rand) {
 	checkContains(t, "the output", output.String(), topics.wantInReport()...)
 }
 
+// pollMetadataAndAwaitTakeover starts a client that checks kstate's metadata for the rest of the test. It
+// waits until kstate is the controller and has responded to that client.
+func pollMetadataAndAwaitTakeover(t *testing.T, dash dashboard, addr string) {
+	responses := startMetadataPoller(t, addr)
+	dash.waitFor("the takeover", func(f *model.Frame) bool { return f.Controller.Self && labtest.Idle(f) })
+	wait.For(t, "a metadata response", func() bool { return responses.Load() > 0 })
+}
+
 // listenerAddress returns the address of kstate's listener, as given in its output.
 func listenerAddress(t *testing.T, output string) string {
 	t.Helper()
@@ -161,7 +169,11 @@ func pauseDuringTopicCreation(dash dashboard, topics *autoTopics, random *rand.R
 	frame := dash.waitFor("the notice about the new topic", func(f *model.Frame) bool {
 		return f.Urgent == "a new topic is waiting for its first leader"
 	})
-	for steps := random.IntN(10); steps > 0 && frame.At != nil; steps-- { // At is the next step
+
+	for range random.IntN(10) {
+		if frame.At == nil { // the creation has no more steps
+			break
+		}
 		frame = dash.step(frame, model.IOGrain)
 	}
 	topics.createNext()
@@ -176,7 +188,8 @@ func waitForCleanupAsStandby(term controllerTerm) {
 			return true
 		case labControllerID:
 			unregistered := !znodeExists(term.store, model.BrokerIDPath(kstateID))
-			return unregistered && clitest.ContainsAll(term.topics.wantInReport()...)(fmt.Sprint(f.Notices))
+			namesLeftReplicas := clitest.ContainsAll(term.topics.wantInReport()...)
+			return unregistered && namesLeftReplicas(fmt.Sprint(f.Notices))
 		default: // the election isn't over
 			return false
 		}

@@ -126,7 +126,7 @@ func encodeTree(t *testing.T, tree *state.File) string {
 var worldReadable = server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"}
 
 // startControl runs "kstate control" in the background, with a listener on a free port. The result's
-// Says method waits for a line on standard error that matches a pattern, and returns its submatches.
+// AwaitStderr method waits for a line on standard error that matches a pattern, and returns its submatches.
 func startControl(t *testing.T, zooKeeperAddr string, flags ...string) *clitest.BackgroundCommand {
 	t.Helper()
 	args := []string{"--zookeeper", zooKeeperAddr, "--listener", "127.0.0.1:0"}

@@ -16,7 +16,8 @@ import (
 	"kstate/model"
 )
 
-// These helpers play the brokers and a client of kstate in control_term_test.go.
+// These helpers play the brokers and a client of kstate in control_term_test.go. While kstate is the
+// controller, it is registered as the broker kstateID, so brokers may assign new replicas to it.
 
 // autoTopics creates topics as brokers would while kstate is the controller. Each has one partition,
 // with one replica on a real broker and one on kstate's ID.
@@ -76,7 +77,7 @@ func (a *autoTopics) wantInReport() []string {
 	if len(left) == 0 {
 		return nil
 	}
-	return append(left, "kstate reassign --replace-broker 1001")
+	return append(left, fmt.Sprint("kstate reassign --replace-broker ", kstateID))
 }
 
 // startMetadataPoller requests metadata from kstate until the test ends, and checks that each response
@@ -94,11 +95,9 @@ func startMetadataPoller(t *testing.T, addr string) *atomic.Int32 {
 		defer client.Close()
 		for t.Context().Err() == nil {
 			metadata, err := kmsg.NewPtrMetadataRequest().RequestWith(t.Context(), client.SeedBrokers()[0])
-			if err == nil {
+			if err == nil { // errors are expected, because kstate quits during the test
 				responses.Add(1)
-				if len(metadata.Brokers) != 4 || len(metadata.Topics) < 3 {
-					t.Errorf("got metadata with the brokers %v and %d topics, want 3 brokers and kstate, and at least 3 topics",
-						metadata.Brokers, len(metadata.Topics))
+				if !checkMetadataIsComplete(t, metadata) {
 					return
 				}
 			}
@@ -106,4 +105,17 @@ func startMetadataPoller(t *testing.T, addr string) *atomic.Int32 {
 		}
 	})
 	return &responses
+}
+
+// checkMetadataIsComplete checks that a response has all of the lab's brokers and topics, and reports
+// whether it does.
+func checkMetadataIsComplete(t *testing.T, metadata *kmsg.MetadataResponse) bool {
+	const wantBrokers = 4 // the lab's three, and kstate
+	const minTopics = 3   // the lab's default topics
+	complete := len(metadata.Brokers) == wantBrokers && len(metadata.Topics) >= minTopics
+	if !complete {
+		t.Errorf("got metadata with the brokers %v and %d topics, want %d brokers and at least %d topics",
+			metadata.Brokers, len(metadata.Topics), wantBrokers, minTopics)
+	}
+	return complete
 }

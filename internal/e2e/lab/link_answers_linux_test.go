@@ -29,8 +29,10 @@ func TestBadNetworkCausesNoFalseAlarms(t *testing.T) {
 	clusters := []*baselineCluster{healthy, degraded}
 	recordBaselines(t, clusters)
 
-	subtests := newLimitedSubtestGroup(t, 40)                                  // a round mostly waits, so many can run at once
-	for seed, tc := range slices.Repeat(allNetworkCases(), rounds.Of(1, 10)) { // ten times each in a sweep
+	const roundsAtOnce = 40     // a round mostly waits
+	repeats := rounds.Of(1, 10) // more in a sweep (KSTATE_SWEEP=1)
+	subtests := newLimitedSubtestGroup(t, roundsAtOnce)
+	for seed, tc := range slices.Repeat(allNetworkCases(), repeats) {
 		random := rand.New(rand.NewPCG(78, uint64(seed)))
 		fault := networkFault{kind: tc.kind, toBrokers: tc.toBrokers, afterPackets: randomPacketsBeforeFault(random)}
 		cluster := clusters[random.IntN(len(clusters))]
@@ -55,7 +57,7 @@ func allNetworkCases() []networkCase {
 	for _, toBrokers := range []bool{false, true} {
 		for _, kind := range []linkFault{delays, stalls, cuts, drops} {
 			for _, reporter := range healthReporters {
-				cases = append(cases, networkCase{reporter, kind, toBrokers})
+				cases = append(cases, networkCase{reporter: reporter, kind: kind, toBrokers: toBrokers})
 			}
 		}
 	}
@@ -86,6 +88,7 @@ func recordBaselines(t *testing.T, clusters []*baselineCluster) {
 	for _, cluster := range clusters {
 		cluster.baselines = map[string]*healthReport{}
 		for _, reporter := range healthReporters {
+			// The subtests run concurrently, so each fills in an entry that is already in the map.
 			baseline := new(healthReport)
 			cluster.baselines[reporter.name] = baseline
 			subtests.start(reporter.name+" of "+cluster.name+" cluster", func(t *testing.T) {
@@ -107,6 +110,7 @@ func checkBaseline(t *testing.T, got healthReport, wantAlarms bool) {
 	}
 }
 
+// compareWithBaseline checks that got has no additional alarms, and lacks none if it claims to be complete.
 func compareWithBaseline(t *testing.T, got, baseline healthReport) {
 	t.Helper()
 	for _, alarm := range got.alarms {
@@ -153,9 +157,15 @@ func startProxies(t *testing.T, cluster labCluster, fault networkFault) string {
 		brokerLink.countPacket() // starts the fault before the first connection
 	}
 
-	hostPort, chroot, _ := strings.Cut(cluster.addr(), "/")
+	return forwardZooKeeper(zooKeeperLink, cluster.addr())
+}
+
+// forwardZooKeeper makes proxy forward to the ZooKeeper at connectString. It returns the proxy's own
+// connect string, with the same chroot.
+func forwardZooKeeper(proxy *link, connectString string) string {
+	hostPort, chroot, _ := strings.Cut(connectString, "/")
 	zooKeeperPort := int(netip.MustParseAddrPort(hostPort).Port())
-	addr := fmt.Sprint("127.0.0.1:", zooKeeperLink.forward(zooKeeperPort))
+	addr := fmt.Sprint("127.0.0.1:", proxy.forward(zooKeeperPort))
 	if chroot != "" {
 		addr += "/" + chroot
 	}
