@@ -44,13 +44,19 @@ func TestAdminDashboardMakesChanges(t *testing.T) {
 	pane.Keys("q")
 	pane.AwaitExit()
 
-	// The deletion, the creation and the move have each left three records: an intent, an outcome and an end.
-	recorded := readAuditLog(auditLog)
-	if got := strings.Count(recorded, "\n"); got != 9 {
-		t.Errorf("got %d audit records, want 9:\n%s", got, recorded)
+	const changes = 3 // the deletion, the creation and the move
+	checkAuditedChanges(t, readAuditLog(auditLog), changes)
+}
+
+// checkAuditedChanges checks that an audit log has the records of the given number of changes.
+func checkAuditedChanges(t *testing.T, recorded string, changes int) {
+	t.Helper()
+	const recordsPerChange = 3 // its intent, its outcome and its end
+	if got, want := strings.Count(recorded, "\n"), changes*recordsPerChange; got != want {
+		t.Errorf("got %d audit records, want %d:\n%s", got, want, recorded)
 	}
-	if got := strings.Count(recorded, `"stage":"intent"`); got != 3 {
-		t.Errorf("got %d intents, want 3:\n%s", got, recorded)
+	if got := strings.Count(recorded, `"stage":"intent"`); got != changes {
+		t.Errorf("got %d intents, want %d:\n%s", got, changes, recorded)
 	}
 }
 
@@ -124,8 +130,9 @@ func moveController(pane *clitest.Pane, cluster *labtest.Lab) {
 	pane.LeaveDialogs()
 }
 
-// Which writes are folded into one event depends on the pauses between them, so this test doesn't count
-// the events. The tests of packages replay and journal do that, with fixed times.
+// A drain and a restore show in the dashboard, in an observer and in a replay. The log folds the many writes
+// of each into events, depending on the pauses between them, so this test doesn't count the events. The
+// tests of packages replay and journal do that, with fixed times.
 func TestAdminDashboardDrainsAndRestoresBroker(t *testing.T) {
 	t.Parallel()
 	clitest.NeedTmux(t)
@@ -140,26 +147,16 @@ func TestAdminDashboardDrainsAndRestoresBroker(t *testing.T) {
 	pane := clitest.OpenPane(t, 80, 24, "admin", "--zookeeper", addr, "--audit-log", auditLog, "--journal", journal)
 	waitForText(pane, "ZooKeeper shows no problems")
 
-	// Drain broker 1 from the list of brokers, to which the dashboard then returns.
-	const brokerListHeading = "ENDPOINTS"
-	const drainTab = "7"
-	press(pane, brokersView).waitFor(brokerListHeading)
-	press(pane, "V").waitFor("6 balance   7 drain")
-	press(pane, drainTab).waitFor("y show the plan")
-	press(pane, "y").waitFor("Confirm", "drain broker 1")
-	pane.ConfirmPlan("y") // after a pause, so that the second y doesn't count as a held key
-	waitForText(pane, "changed as planned", brokerListHeading)
+	drainBroker1(pane)
 
 	// Other views show the drain, and so does a kstate that only observes.
 	press(pane, homeView).waitFor("broker 1 has been drained since", "f restore")
 	press(pane, stepView).waitFor("Broker 1 drained: 2 leaders moved")
 	waitForText(observer, "reordered: ")
 
-	// Restore the broker's leaderships from the home view.
+	// After a restore, the log shows both changes.
+	restoreDrainedBroker(pane)
 	bothEvents := []string{"broker 1 restored: 2 leaders moved", "broker 1 drained: 2 leaders moved"}
-	press(pane, homeView).waitFor("f restore")
-	press(pane, "f").waitFor("y move")
-	press(pane, "y").waitFor("changed as planned")
 	press(pane, logView).waitFor(bothEvents...)
 	pane.Keys("q")
 	pane.AwaitExit()
@@ -168,4 +165,23 @@ func TestAdminDashboardDrainsAndRestoresBroker(t *testing.T) {
 	replay := clitest.OpenPane(t, 80, 24, "replay", journal)
 	replay.AwaitHome()
 	press(replay, logView).waitFor(bothEvents...)
+}
+
+// drainBroker1 drains the broker from the list of brokers, to which the dashboard then returns.
+func drainBroker1(pane *clitest.Pane) {
+	const brokerListHeading = "ENDPOINTS"
+	const drainTab = "7"
+	press(pane, brokersView).waitFor(brokerListHeading)
+	press(pane, "V").waitFor("6 balance   7 drain")
+	press(pane, drainTab).waitFor("y show the plan")
+	press(pane, "y").waitFor("Confirm", "drain broker 1")
+	pane.ConfirmPlan("y") // after a pause, so that the second y doesn't count as a held key
+	waitForText(pane, "changed as planned", brokerListHeading)
+}
+
+// restoreDrainedBroker accepts the home view's offer to give the broker its leaderships back.
+func restoreDrainedBroker(pane *clitest.Pane) {
+	press(pane, homeView).waitFor("f restore")
+	press(pane, "f").waitFor("y move")
+	press(pane, "y").waitFor("changed as planned")
 }

@@ -24,6 +24,8 @@ import (
 // online(6, 15) is the condition that this many partitions and replicas are online. press(pane, keys...)
 // types keys, and its waitFor waits for texts on the screen.
 
+// Each action builds on the earlier ones. After it, checkAfter waits until ZooKeeper meets a condition and
+// the graphs agree with ZooKeeper.
 func TestLabGraphsMatchZooKeeperAfterEachAction(t *testing.T) {
 	t.Parallel()
 	for _, size := range testSizes() {
@@ -40,11 +42,10 @@ func TestLabGraphsMatchZooKeeperAfterEachAction(t *testing.T) {
 			checkAfter("kill broker 3", online(6, 11)) // it has 4 replicas
 
 			startBroker(pane, "3")
-			checkAfter("start broker 3", func(state *clitest.ClusterState) bool {
-				return clitest.HasOnline(state, 6, 15) && len(isrOf(state, "orders", 2)) == 3
-			})
+			checkAfter("start broker 3", allOf(online(6, 15), isrSize(model.TP("orders", 2), 3)))
 
-			createTopicInLab(pane, "fresh", 4, 2)
+			const partitions, replicationFactor = 4, 2
+			createTopicInLab(pane, "fresh", partitions, replicationFactor)
 			checkAfter("create 4 partitions of 2 replicas", online(10, 23))
 
 			growTopic(pane, "fresh", 6)
@@ -56,21 +57,40 @@ func TestLabGraphsMatchZooKeeperAfterEachAction(t *testing.T) {
 			checkAfter("elect preferred leaders", online(12, 27))
 
 			reassignPartition(pane, "visits-0", "1,2,3")
-			checkAfter("add a replica to visits-0", func(state *clitest.ClusterState) bool {
-				return clitest.HasOnline(state, 12, 28) && len(isrOf(state, "visits", 0)) == 3
-			})
+			checkAfter("add a replica to visits-0", allOf(online(12, 28), isrSize(model.TP("visits", 0), 3)))
 
 			shutDownBroker(pane, "2")
-			checkAfter("shut down broker 2", func(state *clitest.ClusterState) bool {
-				counts := countsOf(state)
-				return len(isrOf(state, "visits", 0)) == 2 && counts["OnlinePartition"] == 12 && counts["OfflineReplica"] > 0
-			})
+			checkAfter("shut down broker 2", allOf(isrSize(model.TP("visits", 0), 2), onlineDespiteOfflineReplicas(12)))
 
 			resetLab(pane)
-			checkAfter("reset the lab", func(state *clitest.ClusterState) bool {
-				return clitest.HasOnline(state, 6, 15) && len(state.Brokers) == 3
-			})
+			checkAfter("reset the lab", allOf(online(6, 15), brokerCount(3)))
 		})
+	}
+}
+
+func allOf(conditions ...clusterCondition) clusterCondition {
+	return func(state *clitest.ClusterState) bool {
+		for _, holds := range conditions {
+			if !holds(state) {
+				return false
+			}
+		}
+		return true
+	}
+}
+
+func isrSize(tp model.TopicPartition, want int) clusterCondition {
+	return func(state *clitest.ClusterState) bool { return len(isrOf(state, tp.Topic, tp.Partition)) == want }
+}
+
+func brokerCount(want int) clusterCondition {
+	return func(state *clitest.ClusterState) bool { return len(state.Brokers) == want }
+}
+
+func onlineDespiteOfflineReplicas(partitions int) clusterCondition {
+	return func(state *clitest.ClusterState) bool {
+		counts := countsOf(state)
+		return counts["OnlinePartition"] == partitions && counts["OfflineReplica"] > 0
 	}
 }
 
@@ -102,14 +122,7 @@ func TestLabShowsInMemoryStateOfStuckDeletion(t *testing.T) {
 			openDeletionQueue(pane)
 			waitForText(pane, "6 of 9", "waiting for broker 3", "topicsIneligibleForDeletion")
 
-			// No znode contradicts the state of orders-0, so the inspector must not mark it with ≠.
-			press(pane, topicsView).waitFor("TOPIC")
-			press(pane, "Home", "Down", "Right").waitFor("orders-0") // expand the second topic, orders
-			pane.Keys("Enter")                                       // inspect orders-0
-			showsPartition := clitest.ContainsAll("[6 Inspect]", "Partition orders-0", "NonExistent", "ZooKeeper")
-			waitForScreen(pane, "orders-0 without a ≠", func(screen string) bool {
-				return showsPartition(screen) && !strings.Contains(screen, "≠")
-			})
+			inspectDeletedPartition(pane)
 
 			// The deletion finishes when the broker returns.
 			pane.Keys(homeView)
@@ -117,6 +130,19 @@ func TestLabShowsInMemoryStateOfStuckDeletion(t *testing.T) {
 			waitForGraphsToMatch(pane, addr, "delete orders", ordersDeleted)
 		})
 	}
+}
+
+// inspectDeletedPartition opens orders-0 in the inspector, which puts a ≠ next to an in-memory state that a
+// znode contradicts. None does here.
+func inspectDeletedPartition(pane *clitest.Pane) {
+	press(pane, topicsView).waitFor("TOPIC")
+	press(pane, "Home", "Down", "Right").waitFor("orders-0") // expand the second topic, orders
+	pane.Keys("Enter")                                       // inspect orders-0
+
+	showsPartition := clitest.ContainsAll("[6 Inspect]", "Partition orders-0", "NonExistent", "ZooKeeper")
+	waitForScreen(pane, "orders-0 without a ≠", func(screen string) bool {
+		return showsPartition(screen) && !strings.Contains(screen, "≠")
+	})
 }
 
 // countsWithoutTopic is like countsOf, but leaves out the partitions and replicas of one topic.
@@ -141,7 +167,7 @@ func countsWithoutTopic(state *clitest.ClusterState, topic string) stateCounts {
 // The first screen offers an election, which the leader balancer must not run before the operator does.
 func TestDefaultLabDisablesLeaderBalancer(t *testing.T) {
 	t.Parallel()
-	pane, _ := openLab(t, terminalSize{120, 36})
+	pane, _ := openLab(t, terminalSize{width: 120, height: 36})
 	waitForText(pane, "► Step through a deletion")
 
 	const inspectController, search = "8", "/"
@@ -172,16 +198,21 @@ func TestLabRunsUncleanElection(t *testing.T) {
 	press(pane, uncleanTab).waitFor("[3 unclean]", "none → 2", "clicks-0 will lose records")
 	pane.Keys("y")
 
-	clitest.AwaitState(t, addr, "that broker 2 leads clicks-0", func(state *clitest.ClusterState) bool {
-		for i := range state.Partitions {
-			if p := &state.Partitions[i]; p.Topic == "clicks" && p.Partition == 0 {
-				return p.Leader != nil && *p.Leader == 2 && slices.Equal(p.ISR, []int32{2})
-			}
-		}
-		return false
-	})
+	clitest.AwaitState(t, addr, "that broker 2 leads clicks-0", broker2AloneLeadsClicks0)
 	pane.Keys(homeView)
 	waitForCounts(pane, stateCounts{"OfflinePartition": 1})
+}
+
+// broker2AloneLeadsClicks0 reports whether broker 2 is the leader of clicks-0, and its only ISR member.
+func broker2AloneLeadsClicks0(state *clitest.ClusterState) bool {
+	for i := range state.Partitions {
+		p := &state.Partitions[i]
+		if p.Topic == "clicks" && p.Partition == 0 {
+			ledByBroker2 := p.Leader != nil && *p.Leader == 2
+			return ledByBroker2 && slices.Equal(p.ISR, []int32{2})
+		}
+	}
+	return false
 }
 
 // waitForOnlineReplicas waits until ZooKeeper, and then the screen, show this many online replicas.
