@@ -82,7 +82,7 @@ func TestListOffsets(t *testing.T) {
 	// The leader has 105 records, broker 2 has only 100, and broker 3 has lost its log.
 	lab := startLab(t, labOptions{clock: newManualClock(), settings: Settings{LogDirs: 2}})
 	lab.sendMetadata(toBrokers(1, 2, 3))
-	lab.setLeader(partitionState{leader: 1, leaderEpoch: 4, isr: []int32{1, 2, 3}}, 1, 2, 3)
+	lab.setLeader(partitionState{leader: 1, leaderEpoch: 4, isr: []int32{1, 2, 3}}, toBrokers(1, 2, 3))
 	lab.produce(100)
 	lab.broker(2).SetBehavior(Behavior{Mode: model.Lagging})
 	lab.produce(5)
@@ -136,46 +136,71 @@ func TestListOffsets(t *testing.T) {
 		checkEqual(t, tt.name+": offset", got.Offset, tt.wantOffset)
 	}
 
+	// What holds back the high watermark also blocks writes with acks=all.
 	if lab.cluster.Writable(tp0) == nil {
 		t.Error("Writable: got nil, want an error because in-sync followers aren't fetching")
 	}
 }
 
-func TestDescribeLogDirs(t *testing.T) {
-	// The logs go to the three directories in this order: lost-0, stray-0, t-0.
+// The directories and the log of startBrokerWithThreeDirs.
+const (
+	failedDirIndex  = 0 // had lost-0
+	strayDirIndex   = 1 // has stray-0, which the controller has not assigned to the broker
+	replicaDirIndex = 2 // has t-0
+
+	t0LogBytes = 10 * recordBytes
+)
+
+// startBrokerWithThreeDirs starts broker 1 as the leader of t-0, with 10 records. Other data fills 97%
+// of its disks.
+func startBrokerWithThreeDirs(t *testing.T) *testLab {
 	lab := startLab(t, labOptions{brokers: []int32{1}, settings: Settings{
 		LogDirs:  3,
 		LostLogs: []model.TopicPartition{model.TP("lost", 0)},
 		Logs:     []model.TopicPartition{model.TP("stray", 0), tp0},
 	}})
 	lab.sendMetadata(toBrokers(1))
-	lab.setLeader(partitionState{leader: 1, isr: []int32{1}}, 1)
+	lab.setLeader(partitionState{leader: 1, isr: []int32{1}}, toBrokers(1))
 	lab.produce(10)
-	const logBytes = 10 * recordBytes
 	lab.broker(1).SetBehavior(Behavior{DiskFilled: 97})
+	return lab
+}
+
+func TestDescribeLogDirs(t *testing.T) {
+	lab := startBrokerWithThreeDirs(t)
 
 	dirs := query[*kmsg.DescribeLogDirsResponse](lab, 1, kmsg.NewPtrDescribeLogDirsRequest()).Dirs
 
-	failed := dirs[0]
+	const unknownSize = -1
+	failed := dirs[failedDirIndex]
 	checkEqual(t, "error of the failed directory", failed.ErrorCode, codeKafkaStorageError)
 	checkEqual(t, "topics in the failed directory", len(failed.Topics), 0)
-	checkEqual(t, "size of the failed directory", failed.TotalBytes, -1)
+	checkEqual(t, "size of the failed directory", failed.TotalBytes, unknownSize)
 
-	stray := dirs[1].Topics[0]
+	stray := dirs[strayDirIndex].Topics[0]
 	checkEqual(t, "topic of the stray log", stray.Topic, "stray")
 	checkEqual(t, "lag of the stray log", stray.Partitions[0].OffsetLag, unknownOffsetLag)
 
-	replica := dirs[2].Topics[0].Partitions[0]
-	checkEqual(t, "size of t-0", replica.Size, logBytes)
+	replicaDir := dirs[replicaDirIndex]
+	replica := replicaDir.Topics[0].Partitions[0]
+	checkEqual(t, "size of t-0", replica.Size, t0LogBytes)
 	checkEqual(t, "lag of t-0", replica.OffsetLag, 0)
-	threePercent := dirs[2].TotalBytes / 100 * 3
-	checkEqual(t, "usable bytes", dirs[2].UsableBytes, threePercent-logBytes)
+	leftByOtherData := replicaDir.TotalBytes / 100 * (100 - 97)
+	checkEqual(t, "usable bytes", replicaDir.UsableBytes, leftByOtherData-t0LogBytes)
+}
 
-	// Unlike a null list of topics, an empty list asks for no logs.
-	noTopics := &kmsg.DescribeLogDirsRequest{Topics: []kmsg.DescribeLogDirsRequestTopic{}}
-	dirs = query[*kmsg.DescribeLogDirsResponse](lab, 1, noTopics).Dirs
+// Unlike a null list of topics, an empty list asks for no logs.
+func TestDescribeLogDirsWithEmptyTopicList(t *testing.T) {
+	lab := startBrokerWithThreeDirs(t)
+
+	nullList := kmsg.NewPtrDescribeLogDirsRequest()
+	dirs := query[*kmsg.DescribeLogDirsResponse](lab, 1, nullList).Dirs
+	checkEqual(t, "topics for a null list", len(dirs[replicaDirIndex].Topics), 1)
+
+	emptyList := &kmsg.DescribeLogDirsRequest{Topics: []kmsg.DescribeLogDirsRequestTopic{}}
+	dirs = query[*kmsg.DescribeLogDirsResponse](lab, 1, emptyList).Dirs
 	mustEqual(t, "directories for an empty list", len(dirs), 3)
-	checkEqual(t, "topics for an empty list", len(dirs[2].Topics), 0)
+	checkEqual(t, "topics for an empty list", len(dirs[replicaDirIndex].Topics), 0)
 }
 
 // kstate lists the consumer groups when it plans a topic deletion, and warns if it gets no response.
@@ -208,11 +233,12 @@ func TestDescribeConfigs(t *testing.T) {
 	resources := query[*kmsg.DescribeConfigsResponse](lab, 1, describeBrokerConfigs("1", "2")).Resources
 
 	configs := resources[0].Configs
-	checkEqual(t, "delete.topic.enable", *configs[0].Value, "true")
-	checkEqual(t, "source of delete.topic.enable", configs[0].Source, kmsg.ConfigSourceDefaultConfig)
-	checkEqual(t, "min.insync.replicas", *configs[1].Value, "2")
-	checkEqual(t, "source of min.insync.replicas", configs[1].Source, kmsg.ConfigSourceStaticBrokerConfig)
-	checkEqual(t, "ssl.key.password", configs[2].Value, nil)
+	unset, set, secret := configs[0], configs[1], configs[2] // in the order of the request
+	checkEqual(t, "delete.topic.enable", *unset.Value, "true")
+	checkEqual(t, "source of delete.topic.enable", unset.Source, kmsg.ConfigSourceDefaultConfig)
+	checkEqual(t, "min.insync.replicas", *set.Value, "2")
+	checkEqual(t, "source of min.insync.replicas", set.Source, kmsg.ConfigSourceStaticBrokerConfig)
+	checkEqual(t, "ssl.key.password", secret.Value, nil)
 	checkEqual(t, "error for another broker's configs", resources[1].ErrorCode, codeInvalidRequest)
 }
 

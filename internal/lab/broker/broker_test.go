@@ -70,18 +70,22 @@ func TestRegistration(t *testing.T) {
 			data = timestamp.ReplaceAllString(data, `"T"`)
 			checkSameJSON(t, "registration", data, fmt.Sprintf(tt.want, address.Port, address.Port))
 			checkEqual(t, "broker epoch", broker.Snapshot().Epoch, stat.Czxid)
-			checkEqual(t, "version of the registration", stat.Version, 1)
+			checkEqual(t, "version of the registration", stat.Version, 1) // Kafka creates the znode and then sets it
 			checkEqual(t, "owner of the registration", stat.EphemeralOwner, broker.SessionID())
 
-			// The first broker also creates the znodes that a cluster needs.
-			for _, path := range model.PersistentPaths() {
-				data, _ := lab.znode("/kafka" + path)
-				checkEqual(t, "data of "+path, data, "")
-			}
-			data, _ = lab.znode("/kafka/cluster/id")
-			checkEqual(t, "cluster ID", data, `{"version":"1","id":"a3N0YXRlLWxhYi1jbHVzdA"}`)
+			checkClusterZnodesExist(t, lab, "/kafka")
 		})
 	}
+}
+
+// checkClusterZnodesExist checks the znodes that the first broker of a cluster creates.
+func checkClusterZnodesExist(t *testing.T, lab *testLab, chroot string) {
+	for _, path := range model.PersistentPaths() {
+		data, _ := lab.znode(chroot + path)
+		checkEqual(t, "data of "+path, data, "")
+	}
+	data, _ := lab.znode(chroot + "/cluster/id")
+	checkEqual(t, "cluster ID", data, `{"version":"1","id":"`+labClusterID+`"}`)
 }
 
 func TestTwentyBrokersRegister(t *testing.T) {
@@ -131,28 +135,23 @@ func TestRestartKeepsDiskButNotMemory(t *testing.T) {
 	lab.sendLeaderAndISR(state, toBrokers(1, 2, 3))
 	broker := lab.broker(2)
 	before := broker.Snapshot()
-	oldSession := broker.SessionID()
 
-	// The broker can't start until the session that it left behind has expired.
-	broker.Kill()
-	if err := broker.Start(lab.ctx); !errors.Is(err, errOwnedByOtherSession) {
-		t.Fatalf("Start before the old session expired: got %v, want %v", err, errOwnedByOtherSession)
-	}
-	checkEqual(t, "up after the failed start", broker.Snapshot().Up, false)
-	lab.store.Expire(oldSession)
-	must(t, broker.Start(lab.ctx))
+	killAndRestart(t, lab, broker)
 
+	// The broker has forgotten all that the controller told it.
 	after := broker.Snapshot()
 	checkEqual(t, "hosted replicas", len(after.Hosted), 0)
 	checkEqual(t, "controller", after.Controller, noController)
 	checkEqual(t, "controller epoch", after.ControllerEpoch, 0)
+
+	// It has its old port and log, but a new epoch.
 	checkEqual(t, "port", after.Port, before.Port)
 	checkEqual(t, "logs on disk", after.Dirs[0].Logs, []model.TopicPartition{tp0})
 	if after.Epoch <= before.Epoch {
 		t.Errorf("broker epoch: got %d, want more than %d", after.Epoch, before.Epoch)
 	}
 
-	// The log on disk still has its topic ID.
+	// The log on disk still has its topic ID, so the broker rejects another ID and accepts the old one.
 	lab.sendMetadata(toBrokers(2))
 	req := lab.epochsFor(2).leaderAndISR(partitionState{tp: tp0, id: otherTopicID, leader: 1})
 	checkEqual(t, "errors for another topic ID", codesOf(lab.mustCall(2, req)), partitionCodes(codeInconsistentTopicID))
@@ -161,6 +160,20 @@ func TestRestartKeepsDiskButNotMemory(t *testing.T) {
 	if err := broker.Start(lab.ctx); err == nil {
 		t.Error("Start of a running broker succeeded, want an error")
 	}
+}
+
+// killAndRestart restarts a broker. It checks that the broker can't start until the session that it left
+// behind has expired.
+func killAndRestart(t *testing.T, lab *testLab, broker *Broker) {
+	oldSession := broker.SessionID()
+	broker.Kill()
+	if err := broker.Start(lab.ctx); !errors.Is(err, errOwnedByOtherSession) {
+		t.Fatalf("Start before the old session expired: got %v, want %v", err, errOwnedByOtherSession)
+	}
+	checkEqual(t, "up after the failed start", broker.Snapshot().Up, false)
+
+	lab.store.Expire(oldSession)
+	must(t, broker.Start(lab.ctx))
 }
 
 func TestStartCanWaitForOldRegistration(t *testing.T) {

@@ -31,14 +31,15 @@ func (l *testLab) leadThroughZooKeeper(partitionEpoch int32) {
 	l.createZnode("/brokers/topics/t/partitions", "")
 	l.createZnode("/brokers/topics/t/partitions/0", "")
 	l.createZnode(statePath, data)
-	for range stateVersion {
-		l.store.Apply(0, server.Op{Kind: server.OpSetData, Path: statePath, Data: []byte(data), Version: anyVersion})
+	for range stateVersion { // each write raises the version
+		l.store.Apply(noSession, server.Op{Kind: server.OpSetData, Path: statePath, Data: []byte(data), Version: anyVersion})
 	}
 
+	const leaderAndISRVersion = 4 // that of Kafka 2.6
 	l.sendMetadata(toBrokers(1, 2, 3))
 	state := partitionState{tp: tp0, leader: 1, leaderEpoch: 4, partitionEpoch: partitionEpoch, isr: []int32{1, 2}}
 	for _, id := range []int32{1, 2, 3} {
-		resp := l.mustCall(id, l.epochsFor(id).leaderAndISRInVersion(4, state))
+		resp := l.mustCall(id, l.epochsFor(id).leaderAndISRInVersion(leaderAndISRVersion, state))
 		mustEqual(l.t, "LeaderAndIsr errors", codesOf(resp), partitionCodes(codeNone))
 	}
 }
@@ -50,6 +51,13 @@ func TestLeaderChangesISRThroughZooKeeper(t *testing.T) {
 	lab.leadThroughZooKeeper(stateVersion)
 	lab.waitForISR(tp0, []int32{1, 2, 3})
 
+	checkExpandedISRIsStored(t, lab)
+	checkChangeIsAnnouncedLater(t, lab, clock)
+	checkEqual(t, "requests to the controller", len(lab.events(1, Sent)), 0)
+}
+
+// The leader changes only the ISR, and takes the znode's new version as the partition epoch.
+func checkExpandedISRIsStored(t *testing.T, lab *testLab) {
 	data, stat := lab.znode(statePath)
 	stored, ok, err := model.DecodePartitionState("", []byte(data))
 	if !ok || err != nil {
@@ -61,8 +69,10 @@ func TestLeaderChangesISRThroughZooKeeper(t *testing.T) {
 	checkEqual(t, "stored ISR", stored.ISR, []int32{1, 2, 3})
 	checkEqual(t, "znode version", stat.Version, stateVersion+1)
 	checkEqual(t, "partition epoch", lab.replica(1, tp0).PartitionEpoch, stateVersion+1)
+}
 
-	// The change is announced at the first check at which it is more than 5 seconds old.
+// A change is announced at the first check at which it is more than 5 seconds old.
+func checkChangeIsAnnouncedLater(t *testing.T, lab *testLab, clock *manualClock) {
 	clock.advance(5 * time.Second)
 	mustEqual(t, "notifications after 5s", len(lab.children(model.IsrChangeNotificationPath)), 0)
 	clock.advance(isrCheckInterval)
@@ -72,7 +82,6 @@ func TestLeaderChangesISRThroughZooKeeper(t *testing.T) {
 	mustEqual(t, "notifications", names, []string{"isr_change_0000000000"})
 	notification, _ := lab.znode(model.IsrChangeNotificationPath + "/" + names[0])
 	checkEqual(t, "notification", notification, `{"version":1,"partitions":[{"topic":"t","partition":0}]}`)
-	checkEqual(t, "requests to the controller", len(lab.events(1, Sent)), 0)
 }
 
 // After more than a minute without an announcement, a change doesn't have to be 5 seconds old.
@@ -91,7 +100,8 @@ func TestISRChangeIsAnnouncedAtNextCheckAfterQuietMinute(t *testing.T) {
 func TestVersionConflictLeavesISRChangePending(t *testing.T) {
 	lab := startLab(t, labOptions{settings: protocol26})
 
-	lab.leadThroughZooKeeper(stateVersion - 1)
+	const outdatedPartitionEpoch = stateVersion - 1
+	lab.leadThroughZooKeeper(outdatedPartitionEpoch)
 	write := lab.waitForEvent(1, ISRWritten)
 
 	if write.Err == nil {
@@ -109,7 +119,7 @@ func TestVersionConflictLeavesISRChangePending(t *testing.T) {
 func TestISRWriteSurvivesLostResponse(t *testing.T) {
 	var brokerWrites atomic.Int32
 	loseFirstResponse := func(req server.Request) server.Verdict {
-		if req.Op != server.OpSetData || req.Session == 0 { // the test writes without a session
+		if req.Op != server.OpSetData || req.Session == noSession { // the test writes without a session
 			return server.Verdict{}
 		}
 		if brokerWrites.Add(1) == 1 {

@@ -158,7 +158,7 @@ func (l *testLab) znode(path string) (string, server.Stat) {
 
 func (l *testLab) createZnode(path, data string) {
 	l.t.Helper()
-	result, _ := l.store.Apply(0, server.Create(path, []byte(data), server.Persistent))
+	result, _ := l.store.Apply(noSession, server.Create(path, []byte(data), server.Persistent))
 	if result.Code != server.OK {
 		l.t.Fatalf("create %s: %v", path, result.Code)
 	}

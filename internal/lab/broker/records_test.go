@@ -17,7 +17,7 @@ import (
 const recordBytes = 100
 
 // setLeader sends a state for t-0 to the given brokers, and updates their metadata caches to match.
-func (l *testLab) setLeader(state partitionState, ids ...int32) {
+func (l *testLab) setLeader(state partitionState, ids []int32) {
 	l.t.Helper()
 	state.tp = tp0
 	state.id = topicID
@@ -63,22 +63,25 @@ func (l *testLab) checkStored(id int32, want ...Range) {
 	checkEqual(l.t, fmt.Sprint("records on broker ", id), l.broker(id).Stored(tp0), want)
 }
 
+// Broker.Write is a write with acks=all, and Broker.Read returns what a consumer would see.
 func TestAcksAllWriteNeedsWholeISR(t *testing.T) {
 	lab := startLab(t, labOptions{clock: newManualClock()})
 	lab.sendMetadata(toBrokers(1, 2, 3))
-	lab.setLeader(partitionState{leader: 1, leaderEpoch: 4, isr: []int32{1, 2, 3}}, 1, 2, 3)
+	lab.setLeader(partitionState{leader: 1, leaderEpoch: 4, isr: []int32{1, 2, 3}}, toBrokers(1, 2, 3))
 	leader := lab.broker(1)
+	follower := lab.broker(2)
 	acknowledged := Range{Epoch: 4, Start: 0, End: 10}
+	const cut = true
 
 	// Cutting a follower off from a broker that isn't the leader does no harm.
-	lab.broker(2).CutFromLeader(3, true)
+	follower.CutFromLeader(3, cut)
 	written, err := leader.Write(tp0, 10, recordBytes)
 	must(t, err)
 	mustEqual(t, "written records", written, acknowledged)
 	mustEqual(t, "ISR change expected", leader.ExpectsISRChange(), false)
 
 	// Cutting it off from the leader makes the write fail, and consumers don't see the records.
-	lab.broker(2).CutFromLeader(1, true)
+	follower.CutFromLeader(1, cut)
 	if _, err := leader.Write(tp0, 5, recordBytes); err == nil {
 		t.Error("Write without broker 2 succeeded, want an error")
 	}
@@ -88,7 +91,7 @@ func TestAcksAllWriteNeedsWholeISR(t *testing.T) {
 	}
 
 	// When broker 2 takes over, the old leader truncates the unacknowledged records.
-	lab.setLeader(partitionState{leader: 2, leaderEpoch: 5, partitionEpoch: 1, isr: []int32{1, 2, 3}}, 1, 2, 3)
+	lab.setLeader(partitionState{leader: 2, leaderEpoch: 5, partitionEpoch: 1, isr: []int32{1, 2, 3}}, toBrokers(1, 2, 3))
 	lab.produce(2)
 	lab.checkStored(1, acknowledged, Range{Epoch: 5, Start: 10, End: 12})
 }
@@ -97,7 +100,7 @@ func TestFailedLogDirKeepsRecordsUntilErased(t *testing.T) {
 	const dir = "/lab/broker-1/0"
 	lab := startLab(t, labOptions{brokers: []int32{1}, settings: Settings{LogDirs: 2}})
 	lab.sendMetadata(toBrokers(1))
-	lab.setLeader(partitionState{leader: 1, isr: []int32{1}}, 1)
+	lab.setLeader(partitionState{leader: 1, isr: []int32{1}}, toBrokers(1))
 	lab.produce(10)
 	broker := lab.broker(1)
 
@@ -115,7 +118,7 @@ func TestFailedLogDirKeepsRecordsUntilErased(t *testing.T) {
 func TestUncleanElectionTruncatesFollower(t *testing.T) {
 	lab := startLab(t, labOptions{clock: newManualClock()})
 	lab.sendMetadata(toBrokers(1, 2, 3))
-	lab.setLeader(partitionState{leader: 3, leaderEpoch: 1, isr: []int32{1, 2, 3}}, 1, 2, 3)
+	lab.setLeader(partitionState{leader: 3, leaderEpoch: 1, isr: []int32{1, 2, 3}}, toBrokers(1, 2, 3))
 
 	// The followers stop fetching one after the other.
 	lab.produce(100)
@@ -127,8 +130,10 @@ func TestUncleanElectionTruncatesFollower(t *testing.T) {
 
 	// The leader dies, and the replica with the shortest log takes over.
 	lab.broker(3).Kill()
-	lab.setLeader(partitionState{leader: 1, leaderEpoch: 2, partitionEpoch: 1, isr: []int32{1}}, 1, 2)
+	lab.setLeader(partitionState{leader: 1, leaderEpoch: 2, partitionEpoch: 1, isr: []int32{1}}, toBrokers(1, 2))
 	lab.produce(7)
+
+	// Broker 2 fetches again, and gives up the 300 records that the new leader never had.
 	lab.broker(2).SetBehavior(Behavior{})
 	lab.mustHaveLogEnds(107, 107, 1000)
 }
@@ -150,12 +155,12 @@ func TestThrottleSlowsNewFollower(t *testing.T) {
 	// Broker 3 starts to fetch when the log already has 1000 records.
 	state := partitionState{leader: 1, leaderEpoch: 1, isr: []int32{1, 2}}
 	lab.sendMetadata(toBrokers(1, 2, 3))
-	lab.setLeader(state, 1, 2)
+	lab.setLeader(state, toBrokers(1, 2))
 	lab.produce(1000)
-	lab.setLeader(state, 3)
+	lab.setLeader(state, toBrokers(3))
 
 	clock.advance(10 * time.Second)
-	lab.mustHaveLogEnds(1000, 1000, 200)
+	lab.mustHaveLogEnds(1000, 1000, 200) // 10 seconds at 20 records each
 	checkEqual(t, "proposed ISR while broker 3 lags", lab.replica(1, tp0).Pending, nil)
 
 	// Remove the throttle.

@@ -23,9 +23,11 @@ func (l *testLab) waitForISR(tp model.TopicPartition, isr []int32) {
 	l.waitFor(fmt.Sprintf("ISR %v of %s", isr, tp), func() bool { return slices.Equal(l.replica(1, tp).ISR, isr) })
 }
 
+const catchUpTime = 10 * time.Second
+
 func TestLeaderChangesISRThroughController(t *testing.T) {
 	clock := newManualClock()
-	lab := startLab(t, labOptions{clock: clock, settings: Settings{CatchUp: 10 * time.Second}})
+	lab := startLab(t, labOptions{clock: clock, settings: Settings{CatchUp: catchUpTime}})
 	state := partitionState{tp: tp0, id: topicID, leader: 1, leaderEpoch: 4, partitionEpoch: 7, isr: []int32{1, 2}}
 	lab.sendMetadata(toBrokers(1, 2, 3))
 	lab.sendLeaderAndISR(state, toBrokers(1, 2, 3))
@@ -33,8 +35,13 @@ func TestLeaderChangesISRThroughController(t *testing.T) {
 		return lab.replica(2, tp0).Fetching && lab.replica(3, tp0).Fetching
 	})
 
-	// Broker 3 is proposed when it has fetched for the CatchUp time.
-	clock.advance(10*time.Second - time.Millisecond)
+	expandISRWithBroker3(t, lab, clock) // raises the partition epoch from 7 to 8
+	shrinkISRWithoutBroker2(t, lab, clock)
+}
+
+// A follower is proposed for the ISR when it has fetched for the CatchUp time.
+func expandISRWithBroker3(t *testing.T, lab *testLab, clock *manualClock) {
+	clock.advance(catchUpTime - time.Millisecond)
 	mustEqual(t, "followers caught up too early", lab.replica(1, tp0).CaughtUp, []int32{2})
 	mustEqual(t, "pending ISR too early", lab.replica(1, tp0).Pending, nil)
 	clock.advance(time.Millisecond)
@@ -56,15 +63,18 @@ func TestLeaderChangesISRThroughController(t *testing.T) {
 	lab.waitForISR(tp0, []int32{1, 2, 3})
 	checkEqual(t, "partition epoch after the response", lab.replica(1, tp0).PartitionEpoch, 8)
 	checkEqual(t, "pending ISR after the response", lab.replica(1, tp0).Pending, nil)
+}
 
-	// A dead follower is removed after replica.lag.time.max.ms.
+// A dead follower is removed after replica.lag.time.max.ms.
+func shrinkISRWithoutBroker2(t *testing.T, lab *testLab, clock *manualClock) {
+	const defaultLagTime = 30 * time.Second
 	lab.broker(2).Kill()
-	clock.advance(30*time.Second - time.Nanosecond)
+	clock.advance(defaultLagTime - time.Nanosecond)
 	mustEqual(t, "pending ISR before the lag time ends", lab.replica(1, tp0).Pending, nil)
 	clock.advance(time.Nanosecond)
 
 	shrink := lab.nextAlterPartition()
-	proposal = shrink.onlyPartition(t)
+	proposal := shrink.onlyPartition(t)
 	checkEqual(t, "proposed ISR", proposedISR(proposal), []int32{1, 3})
 	checkEqual(t, "partition epoch", proposal.PartitionEpoch, 8)
 	shrink.accept()
@@ -101,6 +111,8 @@ func TestProposalsAreBatchedWhileRequestIsInFlight(t *testing.T) {
 
 	causeProposal(tp0, topicID)
 	lab.waitFor("the first request", func() bool { return lab.countRequests(1, Sent, keyAlterPartition) == 1 })
+
+	// These two have to wait for the response, and then share one request.
 	causeProposal(tp1, topicID)
 	causeProposal(u0, otherTopicID)
 
@@ -138,40 +150,72 @@ func TestLeaderRetriesUntilItReachesController(t *testing.T) {
 
 func TestLeaderProposesAgainAfterRejection(t *testing.T) {
 	tests := []struct {
-		name                   string
-		topCode, partitionCode int16
-		needsNewEpoch          bool // the proposal is stuck until the next LeaderAndIsr request
+		name      string
+		rejection rejectionCodes
 	}{
-		{name: "top-level error", topCode: codeStaleBrokerEpoch},
-		{name: "unknown server error", partitionCode: codeUnknownServerError},
-		{name: "ineligible replica", partitionCode: codeIneligibleReplica},
-		{name: "operation not attempted", partitionCode: codeOperationNotAttempted},
-		{name: "invalid update version", partitionCode: codeInvalidUpdateVersion, needsNewEpoch: true},
-		{name: "unknown topic ID", partitionCode: codeUnknownTopicID, needsNewEpoch: true},
+		{"top-level error", rejectionCodes{top: codeStaleBrokerEpoch}},
+		{"unknown server error", rejectionCodes{partition: codeUnknownServerError}},
+		{"ineligible replica", rejectionCodes{partition: codeIneligibleReplica}},
+		{"operation not attempted", rejectionCodes{partition: codeOperationNotAttempted}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			lab := startLab(t, labOptions{brokers: []int32{1, 2}, settings: Settings{FetchInterval: time.Millisecond}})
-			state := followerOutOfSync
-			lab.sendMetadata(toBrokers(1, 2))
-			lab.sendLeaderAndISR(state, toBrokers(1, 2))
+			lab := startLabWithRejectedProposal(t, tt.rejection)
 
-			lab.nextAlterPartition().respond(tt.topCode, tt.partitionCode)
-			lab.waitFor("the rejection", func() bool { return lab.countRequests(1, Returned, keyAlterPartition) == 1 })
-			if tt.needsNewEpoch {
-				state.leaderEpoch++
-				state.partitionEpoch++
-				lab.sendLeaderAndISR(state, toBrokers(1, 2))
-			}
-
-			retry := lab.nextAlterPartition()
-			proposal := retry.onlyPartition(t)
-			checkEqual(t, "leader epoch of the retry", proposal.LeaderEpoch, state.leaderEpoch)
-			checkEqual(t, "partition epoch of the retry", proposal.PartitionEpoch, state.partitionEpoch)
-			retry.accept()
-			lab.waitForISR(tp0, []int32{1, 2})
+			lab.acceptProposalBasedOn(followerOutOfSync)
 		})
 	}
+}
+
+// After these errors, the proposal is stuck until the next LeaderAndIsr request.
+func TestLeaderProposesAgainInNextEpoch(t *testing.T) {
+	tests := []struct {
+		name      string
+		rejection rejectionCodes
+	}{
+		{"invalid update version", rejectionCodes{partition: codeInvalidUpdateVersion}},
+		{"unknown topic ID", rejectionCodes{partition: codeUnknownTopicID}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			lab := startLabWithRejectedProposal(t, tt.rejection)
+
+			next := followerOutOfSync
+			next.leaderEpoch++
+			next.partitionEpoch++
+			lab.sendLeaderAndISR(next, toBrokers(1, 2))
+
+			lab.acceptProposalBasedOn(next)
+		})
+	}
+}
+
+// rejectionCodes are the error codes of an AlterPartition response.
+type rejectionCodes struct{ top, partition int16 }
+
+// startLabWithRejectedProposal starts a lab in the state followerOutOfSync, and rejects the leader's
+// first proposal to add broker 2.
+func startLabWithRejectedProposal(t *testing.T, codes rejectionCodes) *testLab {
+	lab := startLab(t, labOptions{brokers: []int32{1, 2}, settings: Settings{FetchInterval: time.Millisecond}})
+	lab.sendMetadata(toBrokers(1, 2))
+	lab.sendLeaderAndISR(followerOutOfSync, toBrokers(1, 2))
+
+	lab.nextAlterPartition().respond(codes.top, codes.partition)
+	lab.waitFor("the rejection", func() bool { return lab.countRequests(1, Returned, keyAlterPartition) == 1 })
+	return lab
+}
+
+// acceptProposalBasedOn checks that the next proposal has the epochs of state, accepts it, and waits
+// until broker 2 is in the ISR.
+func (l *testLab) acceptProposalBasedOn(state partitionState) {
+	l.t.Helper()
+	retry := l.nextAlterPartition()
+	proposal := retry.onlyPartition(l.t)
+	checkEqual(l.t, "leader epoch of the retry", proposal.LeaderEpoch, state.leaderEpoch)
+	checkEqual(l.t, "partition epoch of the retry", proposal.PartitionEpoch, state.partitionEpoch)
+
+	retry.accept()
+	l.waitForISR(tp0, []int32{1, 2})
 }
 
 func TestCatchUpJitterDependsOnlyOnSeed(t *testing.T) {

@@ -75,14 +75,7 @@ func TestControlledShutdown(t *testing.T) {
 	checkEqual(t, "broker ID", call.req.BrokerID, 1)
 	checkEqual(t, "broker epoch", call.req.BrokerEpoch, epoch)
 
-	// While it waits, the broker still accepts a new leader, but doesn't fetch from it.
-	state := partitionState{tp: tp0, id: topicID, leader: 2, replicas: []int32{1, 2}, isr: []int32{2}}
-	lab.sendLeaderAndISR(state, toBrokers(1, 2))
-	checkEqual(t, "up", broker.Snapshot().Up, true)
-	checkEqual(t, "stopping", broker.Snapshot().Stopping, true)
-	checkEqual(t, "leader of t-0", lab.replica(1, tp0).Leader, 2)
-	checkEqual(t, "fetching", lab.replica(1, tp0).Fetching, false)
-	checkEqual(t, "registered before the response", lab.isRegistered(1), true)
+	checkAcceptsLeaderWhileStopping(t, lab)
 
 	// Once the controller agrees, the broker closes its session and its port.
 	call.respond(codeNone)
@@ -93,6 +86,7 @@ func TestControlledShutdown(t *testing.T) {
 		t.Errorf("dial: got %v, want connection refused", err)
 	}
 
+	// It can now be started again, but not stopped.
 	if _, err := broker.Stop(lab.ctx); err == nil {
 		t.Error("Stop of a stopped broker succeeded, want an error")
 	}
@@ -101,11 +95,24 @@ func TestControlledShutdown(t *testing.T) {
 	}
 }
 
+// While broker 1 waits for the controller, it still accepts a new leader, but doesn't fetch from it.
+func checkAcceptsLeaderWhileStopping(t *testing.T, lab *testLab) {
+	state := partitionState{tp: tp0, id: topicID, leader: 2, replicas: []int32{1, 2}, isr: []int32{2}}
+	lab.sendLeaderAndISR(state, toBrokers(1, 2))
+
+	checkEqual(t, "up", lab.broker(1).Snapshot().Up, true)
+	checkEqual(t, "stopping", lab.broker(1).Snapshot().Stopping, true)
+	checkEqual(t, "leader of t-0", lab.replica(1, tp0).Leader, 2)
+	checkEqual(t, "fetching", lab.replica(1, tp0).Fetching, false)
+	checkEqual(t, "registered before the response", lab.isRegistered(1), true)
+}
+
 func TestControlledShutdownGivesUpAfterThreeAttempts(t *testing.T) {
 	lab := startLab(t, labOptions{brokers: []int32{1}, settings: Settings{ControlledShutdownBackoff: time.Millisecond}})
 	lab.sendMetadata(toBrokers(1))
 	stillLed := []model.TopicPartition{model.TP("t", 4), model.TP("t", 5)}
 
+	// Each attempt fails in another way: an error, a lost connection, and partitions that the broker still leads.
 	done := lab.stopInBackground()
 	lab.nextControlledShutdown().respond(codeStaleControllerEpoch)
 	lab.nextControlledShutdown().hangUp()
