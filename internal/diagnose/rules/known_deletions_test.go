@@ -55,29 +55,38 @@ func (r *controllerRig) reportFailedLogDir(broker int32, tp model.TopicPartition
 // noEarlierBlockers is the last argument of BlockersOf if there is no earlier result to build on.
 var noEarlierBlockers Blockers
 
-// Broker 2 dies after each step of a deletion in turn. The controller must finish the deletion exactly
-// if BlockersOf has found no blockers.
+// currentBlockers returns the blockers of each deletion, by topic.
+func (r *controllerRig) currentBlockers() Blockers {
+	return BlockersOf(r.deletionZnodes(), r.currentFrame(), noEarlierBlockers)
+}
+
+// Broker 2 dies after the first step of a deletion, then in a new cluster after the second, and so on.
+// Each time, the controller must finish the deletion if, and only if, BlockersOf has found no blockers.
 func TestBlockersPredictWhetherDeletionFinishes(t *testing.T) {
 	var sawBlocked, sawUnblocked bool
 	for _, broker2Response := range []model.KafkaError{model.ErrNone, model.ErrUnknownServerError} {
 		for steps := 1; ; steps++ {
 			rig, underWay := startDeletionForSteps(t, steps, broker2Response)
 			if !underWay {
-				break
+				break // every step has been tried
 			}
 			rig.store.Expire(rig.sessions[2]) // broker 2 dies
 			rig.queuePendingInputs()
 
-			blockers := BlockersOf(rig.deletionZnodes(), rig.currentFrame(), noEarlierBlockers)["t"].list
+			blockers := rig.currentBlockers()["t"].list
 			rig.run()
 
-			blocked := len(blockers) > 0
-			if unfinished := rig.exists(model.DeleteTopicPath("t")); unfinished != blocked {
-				t.Errorf("broker 2 responds %v and dies after %d steps: got blockers %v, but unfinished = %t",
-					broker2Response, steps, blockers, unfinished)
+			predictedStuck := len(blockers) > 0
+			stuck := rig.exists(model.DeleteTopicPath("t"))
+			if stuck != predictedStuck {
+				t.Errorf("broker 2 responds %v and dies after %d steps: got blockers %v, but the deletion is stuck: %t",
+					broker2Response, steps, blockers, stuck)
 			}
-			sawBlocked = sawBlocked || blocked
-			sawUnblocked = sawUnblocked || !blocked
+			if predictedStuck {
+				sawBlocked = true
+			} else {
+				sawUnblocked = true
+			}
 		}
 	}
 
@@ -110,14 +119,16 @@ func TestDeletionPastDeadBrokerStillWaitsForFailedLogDir(t *testing.T) {
 	rig.killBroker(3)
 	rig.reportFailedLogDir(2, model.TP("t", 0))
 
-	blockers := BlockersOf(rig.deletionZnodes(), rig.currentFrame(), noEarlierBlockers)
+	blockers := rig.currentBlockers()
 
 	checker := rig.checker().WithBlockers(blockers)
-	checkList(t, "BlockedBy", mustExplain(t, checker, model.TopicSubject, "t").BlockedBy, logDirRoot(2))
+	explanation := mustExplain(t, checker, model.TopicSubject, "t")
+	checkList(t, "BlockedBy", explanation.BlockedBy, logDirRoot(2))
 }
 
 // The controller keeps a deletion queued after its request is removed, and finishes it when the dead
-// broker returns. The znodes look like any other outage.
+// broker returns. The znodes look like any other outage, whose remedy is to start that broker. So the
+// plan to start it must warn that records will be lost.
 func TestStartingBrokerOfWithdrawnDeletionLosesRecords(t *testing.T) {
 	rig := newControllerRig(t, 1, 2, 3)
 	rig.createTopic("t", 1, 2, 3)
@@ -143,7 +154,8 @@ func TestStartingBrokerOfWithdrawnDeletionLosesRecords(t *testing.T) {
 	}
 }
 
-// The znodes show a broker's return before the controller has handled it.
+// The znodes show a broker's return before the controller has handled it. Although the controller still
+// takes the broker for dead, it no longer counts as a blocker.
 func TestDeletionIsNotStuckWhileItsBrokerRegisters(t *testing.T) {
 	rig := newControllerRig(t, 1, 2, 3)
 	rig.createTopic("t", 1, 2, 3)

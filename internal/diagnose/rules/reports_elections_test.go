@@ -66,6 +66,7 @@ func checkAccountsForElection(t *testing.T, e *model.Explanation, electionType s
 	}
 }
 
+// explainsLeader reports whether e predicts that the election chooses this leader.
 func explainsLeader(e *model.Explanation, electionType string, leader int32) bool {
 	if electionType == "preferred" {
 		replica := preferredReplica(e)
@@ -73,15 +74,14 @@ func explainsLeader(e *model.Explanation, electionType string, leader int32) boo
 	}
 
 	// An unclean election is needed only if there is a problem, and chooses the first replica that it can.
-	foundProblem := e.Found
-	for _, replica := range e.Replicas {
-		if replica.Unclean {
-			return foundProblem && replica.Broker == leader
-		}
+	if !e.Found {
+		return false
 	}
-	return false
+	first := slices.IndexFunc(e.Replicas, func(r model.ReplicaVerdict) bool { return r.Unclean })
+	return first >= 0 && e.Replicas[first].Broker == leader
 }
 
+// explainsElectionError reports whether e gives a reason for the election to fail with this Kafka error.
 func explainsElectionError(e *model.Explanation, electionType, code string) bool {
 	switch code {
 	case "INVALID_TOPIC_EXCEPTION":
@@ -118,12 +118,12 @@ func hasUnusableZnodes(e *model.Explanation) bool {
 // A preferred election can be needless if the partition has a leader, or may get one during the takeover.
 func needsNoPreferredElection(e *model.Explanation) bool {
 	hasLeader := e.Leadership == preferred || e.Leadership == notPreferred || preferredReplica(e).Leader
-	return hasLeader || isElectedAtTakeover(e) || looksNew(e)
+	return hasLeader || isElectedAtTakeover(e) || isTreatedAsNew(e)
 }
 
 // An unclean election is needless if the partition is online, or comes online during the takeover.
 func needsNoUncleanElection(e *model.Explanation) bool {
-	isInitializedAtTakeover := looksNew(e) && hasLiveReplica(e)
+	isInitializedAtTakeover := isTreatedAsNew(e) && hasLiveReplica(e)
 	return e.Availability == available || isElectedAtTakeover(e) || isInitializedAtTakeover
 }
 
@@ -132,8 +132,8 @@ func isElectedAtTakeover(e *model.Explanation) bool {
 	return hasCause(e, state.ElectableNow, "unclean-election-imminent")
 }
 
-// A controller takes a partition without a state znode for a new one.
-func looksNew(e *model.Explanation) bool { return hasCause(e, state.NoStateZnode) }
+// A controller treats a partition without a state znode as a new one, and tries to give it a leader.
+func isTreatedAsNew(e *model.Explanation) bool { return hasCause(e, state.NoStateZnode) }
 
 func hasLiveReplica(e *model.Explanation) bool {
 	return slices.ContainsFunc(e.Replicas, func(r model.ReplicaVerdict) bool { return r.Live })

@@ -52,7 +52,8 @@ func TestTopicExplanationsMatchReports(t *testing.T) {
 
 func checkTopic(t *testing.T, e *model.Explanation, want expectedTopic) {
 	t.Helper()
-	checkEqual(t, e.Name+" is being deleted", e.State != NotDeleting, want.Deleting)
+	gotDeleting := e.State != NotDeleting
+	checkEqual(t, e.Name+" is being deleted", gotDeleting, want.Deleting)
 
 	switch {
 	case !want.Deleting:
@@ -63,7 +64,7 @@ func checkTopic(t *testing.T, e *model.Explanation, want expectedTopic) {
 		checkFindsProblem(t, e)
 		checkCause(t, e, "stale-delete-marker")
 
-	default:
+	default: // the topic exists, and is being deleted
 		checkSameSet(t, "IneligibleReasons of "+e.Name, e.IneligibleReasons, want.Reasons)
 		checkSameSet(t, "BlockedBy of "+e.Name, e.BlockedBy, want.BlockedBy)
 		if len(want.Reasons) > 0 {
@@ -88,12 +89,14 @@ func TestPartitionExplanationsMatchReports(t *testing.T) {
 
 func checkPartition(t *testing.T, e *model.Explanation, want expectedPartition) {
 	t.Helper()
-	online := want.State == "OnlinePartition"
-
+	wantOnline := want.State == "OnlinePartition"
 	checkEqual(t, "State of "+e.Name, e.State, want.State)
-	checkEqual(t, e.Name+" is available", e.Availability == available, online)
-	wantProblem := !online || hasErrorFinding(e)
+	checkEqual(t, e.Name+" is available", e.Availability == available, wantOnline)
+
+	// An online partition counts as a problem only if it has a finding as severe as an error.
+	wantProblem := !wantOnline || hasErrorFinding(e)
 	checkEqual(t, "a problem is found with "+e.Name, e.Found, wantProblem)
+
 	checkSameSet(t, "Why of "+e.Name, e.Why, want.Why)
 	for _, kind := range want.Why {
 		checkCause(t, e, kind)
@@ -153,8 +156,11 @@ func TestReportedProblemsAreCausesOfTheirSubjects(t *testing.T) {
 		}
 	})
 
-	if len(checkedKinds) < 15 {
-		t.Errorf("the reports cover only %v, want at least 15 kinds of problems", slices.Sorted(maps.Keys(checkedKinds)))
+	// Make sure that the loop above hasn't skipped most kinds.
+	const minKinds = 15
+	if len(checkedKinds) < minKinds {
+		t.Errorf("the reports cover only %v, want at least %d kinds of problems",
+			slices.Sorted(maps.Keys(checkedKinds)), minKinds)
 	}
 }
 

@@ -38,16 +38,11 @@ func isField(expr ast.Expr, name string) bool {
 	return ok && selector.Sel.Name == name
 }
 
-func TestVerdictIsSetOnceAndRulesIgnoreInputSource(t *testing.T) {
-	t.Run("verdict is set once", testVerdictIsSetOnce)
-	t.Run("rules ignore input source", testRulesIgnoreInputSource)
-}
-
 // The verdict of an explanation is in its fields Found, Undecided and Answer. If a later pass corrected
 // one of them, explanations of the same cluster could disagree. So a second assignment is forbidden:
 //
 //	e.Found = true
-func testVerdictIsSetOnce(t *testing.T) {
+func TestVerdictIsSetOnce(t *testing.T) {
 	assignments := map[string][]string{} // by field, the file of each assignment to it
 	forEachSourceNode(t, func(fileName string, node ast.Node) {
 		assignment, ok := node.(*ast.AssignStmt)
@@ -63,9 +58,11 @@ func testVerdictIsSetOnce(t *testing.T) {
 
 	want := []string{"explain_conclude.go"}
 	for _, field := range []string{"Found", "Undecided", "Answer"} {
-		if got := assignments[field]; !slices.Equal(got, want) {
-			t.Errorf("got assignments to %s in %q, want exactly one, in %q", field, got, want)
-		}
+		t.Run(field, func(t *testing.T) {
+			if got := assignments[field]; !slices.Equal(got, want) {
+				t.Errorf("got assignments to %s in %q, want exactly one, in %q", field, got, want)
+			}
+		})
 	}
 }
 
@@ -73,7 +70,7 @@ func testVerdictIsSetOnce(t *testing.T) {
 // So it may not find out which, by a comparison such as:
 //
 //	if c.znodes != nil {
-func testRulesIgnoreInputSource(t *testing.T) {
+func TestRulesIgnoreInputSource(t *testing.T) {
 	forEachSourceNode(t, func(fileName string, node ast.Node) {
 		if comparison, ok := node.(*ast.BinaryExpr); ok && isField(comparison.X, "znodes") {
 			t.Errorf("%s tests whether there are znodes; ask for the fact that it needs instead", fileName)
@@ -82,7 +79,7 @@ func testRulesIgnoreInputSource(t *testing.T) {
 }
 
 // WithPrecautions adds safety steps to the plans that start a broker. It can't see a start that is only
-// mentioned in free text, such as:
+// mentioned in free text, so such a step must be built with start, restart or startByHand. This is forbidden:
 //
 //	byHand("fix the disk, then restart the broker")
 func TestBrokerStartsAreNotHiddenInFreeText(t *testing.T) {
@@ -106,7 +103,7 @@ func TestBrokerStartsAreNotHiddenInFreeText(t *testing.T) {
 
 		unwrapped := concatenation.ReplaceAll(source, nil)
 		for _, match := range hiddenStart.FindAll(unwrapped, -1) {
-			t.Errorf("%s: use start, restart or startByHand: %s", fileName, match)
+			t.Errorf("%s starts a broker in free text; use start, restart or startByHand: %s", fileName, match)
 		}
 	}
 }
