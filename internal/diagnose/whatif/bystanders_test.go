@@ -18,7 +18,11 @@ import (
 // run the same simulation on such a reduced Copy and on a full one, and compare the results as text.
 // If a Copy can't be made, its result is the error, which must be the same for both.
 //
-// anyCluster (see random_cluster_test.go) returns a random cluster whose controller is broker 1.
+// anyCluster (see random_cluster_test.go) returns a random cluster. rounds.Of(few, all) says how many to
+// try: normally few, and all with KSTATE_SWEEP=1.
+
+// randomClusterController is the broker that is the controller in every result of anyCluster.
+const randomClusterController = 1
 
 func toJSON(value any) string {
 	text, _ := json.Marshal(value)
@@ -54,9 +58,10 @@ func TestReducedCopyPredictsSameBrokerStops(t *testing.T) {
 		}
 	}
 
-	if copiedPartitions > totalPartitions*4/5 {
-		t.Errorf("reduced copies kept %d of %d partitions, want at most 80%% for a meaningful comparison",
-			copiedPartitions, totalPartitions)
+	const maxCopiedPercent = 80
+	if copiedPartitions > totalPartitions*maxCopiedPercent/100 {
+		t.Errorf("reduced copies kept %d of %d partitions, want at most %d%% for a meaningful comparison",
+			copiedPartitions, totalPartitions, maxCopiedPercent)
 	}
 }
 
@@ -76,7 +81,7 @@ func effectOfStopping(before *Copy, ids []int32) string {
 	for _, id := range ids {
 		steps = append(steps, brokerDown(id))
 	}
-	if stopsController := slices.Contains(ids, 1); stopsController {
+	if slices.Contains(ids, randomClusterController) {
 		steps = append(steps, controllerFailover)
 	}
 
@@ -175,7 +180,7 @@ func (e randomElection) hold(ctx context.Context, c *Copy, batchSize int) (strin
 func anyChange(r *rand.Rand) model.Change {
 	const ledByBroker1 = `{"controller_epoch":3,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`
 	tp := model.TP(fmt.Sprint("t", r.IntN(randomTopics)), 0)
-	otherBroker := func() int32 { return 2 + r.Int32N(randomBrokers-1) }
+	otherBroker := func() int32 { return 2 + r.Int32N(randomBrokers-1) } // from 2 to randomBrokers
 	return pickOne(r,
 		brokerUp(otherBroker()),
 		brokerDown(otherBroker()),
@@ -186,6 +191,7 @@ func anyChange(r *rand.Rand) model.Change {
 	)
 }
 
+// Up to three random steps change a cluster. A failover is then simulated twice from that same state.
 func TestReducedCopyPredictsSameFailover(t *testing.T) {
 	for seed := range uint64(rounds.Of(100, 5000)) {
 		r := rand.New(rand.NewPCG(seed, 3))
@@ -196,24 +202,17 @@ func TestReducedCopyPredictsSameFailover(t *testing.T) {
 			steps = append(steps, anyChange(r))
 		}
 
-		// Apply the steps before the failover, in a third of the rounds with no controller running.
-		var c *Copy
-		var err error
-		if withoutController := r.IntN(3) == 0; withoutController {
-			c, err = Unattended(snap, original, nil)
-		} else {
-			c, err = Adopt(snap, state.ClusterOf(snap))
-		}
+		c, err := anyFullCopy(r, snap, original)
 		if err != nil {
 			continue // this cluster can't be simulated
 		}
 		applyPossibleSteps(c, steps)
 		changed := state.ClusterOf(c.Snapshot())
 
-		reducedFailover := func() (*Copy, error) { return c.NextController(changed) }
-		fullFailover := func() (*Copy, error) { return c.nextController(Everything, changed) }
-		got := effectOfFailover(original, reducedFailover)
-		want := effectOfFailover(original, fullFailover)
+		reduced, err := c.NextController(changed)
+		got := effectOfFailover(original, reduced, err)
+		full, err := c.nextController(Everything, changed)
+		want := effectOfFailover(original, full, err)
 		c.Close()
 
 		if got != want {
@@ -221,6 +220,14 @@ func TestReducedCopyPredictsSameFailover(t *testing.T) {
 				seed, toJSON(steps), got, want)
 		}
 	}
+}
+
+// anyFullCopy returns a full Copy of snap. One time in three, no controller runs in it.
+func anyFullCopy(r *rand.Rand, snap *state.Snapshot, cluster *state.Cluster) (*Copy, error) {
+	if r.IntN(3) == 0 {
+		return Unattended(snap, cluster, nil)
+	}
+	return Adopt(snap, state.ClusterOf(snap))
 }
 
 // applyPossibleSteps applies the steps to c, ignoring errors: a step that is impossible changes nothing.
@@ -236,13 +243,14 @@ func applyPossibleSteps(c *Copy, steps []model.Change) {
 	}
 }
 
-// effectOfFailover runs a failover, and describes how its result differs from the original cluster.
-func effectOfFailover(original *state.Cluster, failover func() (*Copy, error)) string {
-	next, err := failover()
-	if err != nil {
-		return err.Error()
+// effectOfFailover describes how next, the result of a failover, differs from the original cluster, and
+// closes next. If the failover has failed, it returns the text of its error.
+func effectOfFailover(original *state.Cluster, next *Copy, failoverErr error) string {
+	if failoverErr != nil {
+		return failoverErr.Error()
 	}
 	defer next.Close()
+
 	diff := next.Since(original)
 	diff.Gone = nil // topics left out of a reduced copy would appear to be deleted
 	return toJSON(diff)

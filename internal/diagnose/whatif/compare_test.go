@@ -43,9 +43,13 @@ func checkEffects(t *testing.T, d *Difference, want []effect) {
 		leaderIsGuessed:     len(d.Guessed) > 0,
 		noController:        d.NoController != nil,
 	}
-	for e, got := range occurs {
-		if got != slices.Contains(want, e) {
-			t.Errorf("the effect %s occurs: %t; want exactly %v", e, got, want)
+	for e, occurred := range occurs {
+		wanted := slices.Contains(want, e)
+		if occurred && !wanted {
+			t.Errorf("got the effect %s, want only %v", e, want)
+		}
+		if wanted && !occurred {
+			t.Errorf("the effect %s is missing, want all of %v", e, want)
 		}
 	}
 }
@@ -179,16 +183,17 @@ func TestCreatingTopicDoesNoHarm(t *testing.T) {
 }
 
 // A simulation of a large cluster leaves most topics out. It must still report their losses. Here t-0 is
-// left out, and has only two replicas: the leader, which stops, and broker 2, which is out of sync.
+// left out. It allows unclean elections, and has only two replicas: on its leader, broker 1, which stops,
+// and on broker 2, which is out of sync.
 func TestOmittedPartitionCanLoseRecords(t *testing.T) {
 	tests := []struct {
 		name     string
 		snap     *state.Snapshot
 		wantLoss bool
 	}{
-		{name: "its follower is out of sync", snap: smallCluster(ledBy(1), withISR(1)), wantLoss: true},
+		{name: "broker 2 is elected uncleanly", snap: smallCluster(ledBy(1), withISR(1)), wantLoss: true},
 		{
-			name:     "its follower can't be elected",
+			name:     "broker 2 can't be elected",
 			snap:     withResponses(smallCluster(ledBy(1), withISR(1)), broker2HasFailedDir),
 			wantLoss: false,
 		},

@@ -39,7 +39,8 @@ func previewElections(t *testing.T, snap *state.Snapshot, strategy model.Strateg
 }
 
 func TestPartitionsSelectsOneTopicOrAll(t *testing.T) {
-	c := mustAdopt(t, withZnode(smallCluster(ledBy(1), withISR(1)), model.TopicPath("u"), `{"version":2,"partitions":{"0":[1]}}`))
+	snap := withZnode(smallCluster(ledBy(1), withISR(1)), model.TopicPath("u"), `{"version":2,"partitions":{"0":[1]}}`)
+	c := mustAdopt(t, snap)
 
 	if got, want := Names(c.Partitions("u")), []string{"u-0"}; !slices.Equal(got, want) {
 		t.Errorf("topic u: got %q, want %q", got, want)
@@ -58,14 +59,17 @@ func TestElectReportsControllersResponse(t *testing.T) {
 
 	elections := previewElections(t, snap, model.OfflineUncleanStrategy, t0, neverLed)
 
-	elected := elections[0]
-	if elected.Leader == nil || *elected.Leader != 1 {
-		t.Errorf("%s: got %+v, want leader 1", t0, elected)
+	ofT0, ofNeverLed := elections[0], elections[1]
+	if ofT0.Leader == nil || *ofT0.Leader != 1 {
+		t.Errorf("%s: got %+v, want leader 1", t0, ofT0)
 	}
-	if !elected.Unclean || elected.OldLeader != nil {
-		t.Errorf("%s: got %+v, want an unclean election without an old leader", t0, elected)
+	if !ofT0.Unclean {
+		t.Errorf("%s: got a clean election, want an unclean one", t0)
 	}
-	checkElectionFails(t, &elections[1], NoAnswer)
+	if ofT0.OldLeader != nil {
+		t.Errorf("%s: got the old leader %d, want none", t0, *ofT0.OldLeader)
+	}
+	checkElectionFails(t, &ofNeverLed, NoAnswer)
 }
 
 func TestElectionPreviewWarnsOfRiskyLeader(t *testing.T) {

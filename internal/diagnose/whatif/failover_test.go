@@ -13,10 +13,12 @@ import (
 // smallCluster, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
 // Its replicas are on brokers 3, 1 and 2. Broker 3 is down, and broker 1 is the controller.
 
+// If kstate doesn't know a config, it assumes a value. It must say so if that could affect an election.
 func TestFailoverListsAssumptionsThatDecideLeader(t *testing.T) {
+	// These are the endings of the two assumptions.
 	const (
-		unclean    = "otherwise an unclean election will lose records from t-0"
-		unreadable = "nothing is set in /config/topics/t, which could not be read"
+		uncleanIsDisabled = "otherwise an unclean election will lose records from t-0"
+		configIsEmpty     = "nothing is set in /config/topics/t, which could not be read"
 	)
 	configPath := model.TopicConfigPath("t")
 
@@ -27,7 +29,7 @@ func TestFailoverListsAssumptionsThatDecideLeader(t *testing.T) {
 		want  []string // how each assumption ends
 	}{
 		{name: "the partition is online", snap: smallCluster(ledBy(1), withISR(1))},
-		{name: "the partition stays offline", snap: smallCluster(leaderless, withISR(3)), want: []string{unclean}},
+		{name: "the partition stays offline", snap: smallCluster(leaderless, withISR(3)), want: []string{uncleanIsDisabled}},
 		{
 			name: "the setting is known",
 			snap: withSetting(smallCluster(leaderless, withISR(3)), model.UncleanSetting, "false"),
@@ -36,7 +38,7 @@ func TestFailoverListsAssumptionsThatDecideLeader(t *testing.T) {
 			name:  "a step stops the last in-sync replica",
 			snap:  smallCluster(ledBy(2), withISR(2)),
 			steps: []model.Change{brokerDown(2)},
-			want:  []string{unclean},
+			want:  []string{uncleanIsDisabled},
 		},
 		{
 			name:  "a step stops a leader that has a successor",
@@ -46,7 +48,7 @@ func TestFailoverListsAssumptionsThatDecideLeader(t *testing.T) {
 		{
 			name: "an offline partition's config is unreadable",
 			snap: withUnreadable(smallCluster(leaderless, withISR(3)), configPath),
-			want: []string{unreadable, unclean},
+			want: []string{configIsEmpty, uncleanIsDisabled},
 		},
 		{
 			name: "an online partition's config is unreadable",
@@ -55,7 +57,7 @@ func TestFailoverListsAssumptionsThatDecideLeader(t *testing.T) {
 		{
 			name: "the config of a partition that gets a leader is unreadable",
 			snap: withUnreadable(smallCluster(ledBy(3), withISR(3, 1)), configPath),
-			want: []string{unreadable},
+			want: []string{configIsEmpty},
 		},
 	}
 	for _, tt := range tests {
@@ -89,7 +91,8 @@ func TestFailoverSkipsStepsIfNoControllerStarts(t *testing.T) {
 }
 
 func TestFailoverReportsPossibleLossOnlyOnceThereIsLeader(t *testing.T) {
-	// The last in-sync replica of the half-deleted topic may have deleted its log before it went down.
+	// The deletion of t was withdrawn halfway. Broker 2, the last in-sync replica, may have deleted its log
+	// before it went down. The live brokers report that they have no logs.
 	snap := halfDeletedTopic()
 	snap.Znodes.Remove(model.BrokerIDPath(2))
 	snap = withoutLogs(snap)
@@ -99,8 +102,8 @@ func TestFailoverReportsPossibleLossOnlyOnceThereIsLeader(t *testing.T) {
 		steps    []model.Change
 		wantLoss bool
 	}{
-		{name: "the replica stays down"},
-		{name: "a step starts the replica", steps: []model.Change{brokerUp(2)}, wantLoss: true},
+		{name: "broker 2 stays down"},
+		{name: "a step starts broker 2", steps: []model.Change{brokerUp(2)}, wantLoss: true},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -115,21 +118,33 @@ func TestFailoverReportsPossibleLossOnlyOnceThereIsLeader(t *testing.T) {
 	}
 }
 
+// A step may add a topic or depose the controller. Neither affects t-0, which stays offline unless unclean
+// elections are enabled.
 func TestFailoverFollowsStepsThatChangeTheClusterItself(t *testing.T) {
 	const newTopic = `{"version":2,"partitions":{"0":[1]}}`
-	broker99IsController := string(model.EncodeController(2, 99, 1, -1))
-	steps := map[string]model.Change{
-		"a topic is created":     {Do: "create", Path: model.TopicPath("new"), Data: new(newTopic)},
-		"the controller resigns": {Do: "set", Path: model.ControllerPath, Data: &broker99IsController},
+	const version, otherBroker, timestamp, noKRaftEpoch = 2, 99, 1, -1
+	otherController := string(model.EncodeController(version, otherBroker, timestamp, noKRaftEpoch))
+
+	tests := []struct {
+		name string
+		step model.Change
+	}{
+		{"a topic is created", model.Change{Do: "create", Path: model.TopicPath("new"), Data: new(newTopic)}},
+		{"the controller resigns", model.Change{Do: "set", Path: model.ControllerPath, Data: &otherController}},
 	}
-	for name, step := range steps {
-		takeover, err := Failover(t.Context(), smallCluster(leaderless, withISR(3)), []model.Change{step})
-		if err != nil {
-			t.Fatalf("%s: %v", name, err)
-		}
-		if len(takeover.PossibleLosses) != 0 || len(takeover.Assumed) != 1 {
-			t.Errorf("%s: got the losses %q and the assumptions %q, want only an assumption about t-0",
-				name, takeover.PossibleLosses, takeover.Assumed)
-		}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			takeover, err := Failover(t.Context(), smallCluster(leaderless, withISR(3)), []model.Change{tt.step})
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			if len(takeover.PossibleLosses) != 0 {
+				t.Errorf("got the possible losses %q, want none", takeover.PossibleLosses)
+			}
+			if len(takeover.Assumed) != 1 {
+				t.Errorf("got the assumptions %q, want one, about t-0", takeover.Assumed)
+			}
+		})
 	}
 }

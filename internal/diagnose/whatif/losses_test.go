@@ -12,8 +12,10 @@ import (
 // smallCluster, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
 // Its replicas are on brokers 3, 1 and 2. Broker 3 is down, and broker 1 is the controller.
 //
-// A Loss is definite unless its field If names a condition that kstate can't check.
+// A Loss is definite unless its field If names a condition that kstate can't check. AtLeast counts the
+// offsets that are known to be lost, and All means that the new leader is empty.
 
+// Condition returns the words that qualify a warning of data loss, or "" if it needs no qualification.
 func TestConditionAppliesOnlyIfNoLossIsDefinite(t *testing.T) {
 	definite := Loss{TopicPartition: t0}
 	conditional := Loss{TopicPartition: t0, If: state.IfRecreated}
@@ -70,7 +72,7 @@ func TestFailoverLossesReflectWhatIsKnown(t *testing.T) {
 			// Broker 1 is elected uncleanly. Its log ends at offset 10, and broker 2's at 20.
 			name: "the brokers have reported their log ends",
 			snap: withResponses(withSetting(smallCluster(leaderless, withISR(3)), model.UncleanSetting, "true")),
-			want: []Loss{{AtLeast: 20 - 10}},
+			want: []Loss{{AtLeast: 10}},
 		},
 		{
 			name: "a half-deleted topic's leader may be empty",
@@ -97,7 +99,8 @@ func TestFailoverLossesReflectWhatIsKnown(t *testing.T) {
 
 // Difference.Erased lists the topics whose logs the brokers have been told to delete.
 func TestErasedListsTopicOnceIfDeletionDestroysRecords(t *testing.T) {
-	onlyOnBroker2 := withZnode(smallCluster(ledBy(2), withISR(2)), model.TopicPath("t"), `{"version":2,"partitions":{"0":[2]}}`)
+	onlyOnBroker2 := smallCluster(ledBy(2), withISR(2))
+	onlyOnBroker2 = withZnode(onlyOnBroker2, model.TopicPath("t"), `{"version":2,"partitions":{"0":[2]}}`)
 	deletion := model.Change{Do: "create", Path: model.DeleteTopicPath("t")}
 
 	tests := []struct {

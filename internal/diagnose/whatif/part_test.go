@@ -13,25 +13,15 @@ import (
 
 // To save time, kstate simulates only a part of a large cluster: the topics that PartFor selects. That
 // simulation must find every partition that would lose records in the whole cluster. Now and then it may
-// find more, because the whole cluster's controller can fail at an election.
+// overstate the loss, because the whole cluster's controller can fail at an election.
 func TestPartFindsEveryLossOfWholeCluster(t *testing.T) {
-	var clustersWithLoss, overstated int
+	var clustersWithLoss, clustersOverstated int
 	for seed := range uint64(rounds.Of(300, 5000)) {
-		r := rand.New(rand.NewPCG(seed, 0))
-		allowsUnclean := seed%2 == 0
-		snap := withUncleanDefault(anyCluster(r), allowsUnclean) // see random_cluster_test.go
-		cluster := state.ClusterOf(snap)
-		if len(cluster.ZnodeErrors()) > 0 || snap.Znodes.Find(model.FeaturePath) != nil {
-			continue // malformed znodes and finalized features are beside the point here
+		whole, part, ok := simulateWholeAndPart(seed)
+		if !ok {
+			continue
 		}
-		steps := randomRecovery(r, cluster.View())
 
-		whole := simulateRecovery(snap, cluster, steps)
-		part := simulateRecovery(smallestPart(snap, cluster), cluster, steps)
-
-		if !whole.completed {
-			continue // there is nothing to compare with
-		}
 		for _, partition := range whole.lost {
 			if !slices.Contains(part.lost, partition) {
 				t.Errorf("seed %d: the part loses records in %v, want %s among them", seed, part.lost, partition)
@@ -41,16 +31,40 @@ func TestPartFindsEveryLossOfWholeCluster(t *testing.T) {
 			clustersWithLoss++
 		}
 		if len(part.lost) > len(whole.lost) {
-			overstated++
+			clustersOverstated++
 		}
 	}
 
-	if clustersWithLoss < 10 {
-		t.Errorf("%d clusters lose records, want at least 10 for a meaningful comparison", clustersWithLoss)
+	const minClustersWithLoss = 10
+	if clustersWithLoss < minClustersWithLoss {
+		t.Errorf("%d clusters lose records, want at least %d for a meaningful comparison",
+			clustersWithLoss, minClustersWithLoss)
 	}
-	if overstated > clustersWithLoss/4 {
-		t.Errorf("the part overstates the loss of %d clusters, want at most %d", overstated, clustersWithLoss/4)
+
+	// A part that always predicted a loss would pass the checks above, but would be useless.
+	if maxOverstated := clustersWithLoss / 4; clustersOverstated > maxOverstated {
+		t.Errorf("the part overstates the loss of %d clusters, want at most %d", clustersOverstated, maxOverstated)
 	}
+}
+
+// simulateWholeAndPart draws a cluster (see random_cluster_test.go) and a recovery of its dead brokers. It
+// simulates the recovery on the whole cluster and on a part. ok is false if the seed gives nothing to compare.
+func simulateWholeAndPart(seed uint64) (whole, part recoveryResult, ok bool) {
+	r := rand.New(rand.NewPCG(seed, 0))
+	allowsUnclean := seed%2 == 0
+	snap := withUncleanDefault(anyCluster(r), allowsUnclean)
+	cluster := state.ClusterOf(snap)
+
+	hasMalformedZnodes := len(cluster.ZnodeErrors()) > 0
+	hasFinalizedFeatures := snap.Znodes.Find(model.FeaturePath) != nil
+	if hasMalformedZnodes || hasFinalizedFeatures {
+		return recoveryResult{}, recoveryResult{}, false // these are beside the point here
+	}
+
+	steps := randomRecovery(r, cluster.View())
+	whole = simulateRecovery(snap, cluster, steps)
+	part = simulateRecovery(smallestPart(snap, cluster), cluster, steps)
+	return whole, part, whole.completed
 }
 
 // withUncleanDefault sets the brokers' unclean.leader.election.enable in snap, and returns snap.
@@ -83,6 +97,7 @@ func randomRecovery(r *rand.Rand, view *model.View) []model.Change {
 		steps = append(steps, brokerUp(id))
 	}
 
+	// The failover may come at any point, and then the remaining steps are dropped.
 	stepsTaken := r.IntN(len(steps) + 1)
 	return append(steps[:stepsTaken], controllerFailover)
 }

@@ -27,10 +27,8 @@ func (s *replicaSet) mustFind(t *testing.T, broker int32) *replica {
 // Broker 1 becomes the leader, and broker 2 follows. A Loss says which brokers had the lost records (On),
 // how many those are if that is known (AtLeast), and whether the new leader is empty (All).
 func TestLossIfLedByComparesLogs(t *testing.T) {
-	log := func(holds recordShare, end int64) replica { return replica{holds: holds, logEnd: end} }
-
 	// A replica must remember that it once had all records, even if its empty disk is replaced again.
-	wipedTwice := log(allRecords, 9)
+	wipedTwice := replica{holds: allRecords, logEnd: 9}
 	wipedTwice.wipe()
 	wipedTwice.wipe()
 
@@ -43,48 +41,73 @@ func TestLossIfLedByComparesLogs(t *testing.T) {
 		diverged         state.Divergences
 		want             *Loss // nil if nothing is lost
 	}{
-		{name: "leader is in sync", leader: log(allRecords, 5), follower: log(allRecords, 9), want: nil},
-		{name: "leader has the longer log", leader: log(someRecords, 9), follower: log(someRecords, 5), want: nil},
-		{name: "follower is empty", leader: log(someRecords, state.Unknown), follower: log(noRecords, 0), want: nil},
 		{
-			name:   "leader has the shorter log",
-			leader: log(someRecords, 5), follower: log(someRecords, 9),
-			want: &Loss{On: []int32{2}, AtLeast: 9 - 5},
+			name:     "leader is in sync",
+			leader:   replica{holds: allRecords, logEnd: 5},
+			follower: replica{holds: allRecords, logEnd: 9},
+			want:     nil,
 		},
 		{
-			name:   "leader's log end is unknown",
-			leader: log(someRecords, state.Unknown), follower: log(someRecords, 9),
-			want: &Loss{On: []int32{2}},
+			name:     "leader has the longer log",
+			leader:   replica{holds: someRecords, logEnd: 9},
+			follower: replica{holds: someRecords, logEnd: 5},
+			want:     nil,
 		},
 		{
-			name:   "follower's log end is unknown",
-			leader: log(someRecords, 5), follower: log(someRecords, state.Unknown),
-			want: &Loss{On: []int32{2}},
+			name:     "follower is empty",
+			leader:   replica{holds: someRecords, logEnd: state.Unknown},
+			follower: replica{holds: noRecords, logEnd: 0},
+			want:     nil,
 		},
 		{
-			name:   "both logs are empty",
-			leader: log(noRecords, 0), follower: log(noRecords, 0),
-			want: &Loss{All: true}, // the partition had records, and nobody has them now
+			name:     "leader has the shorter log",
+			leader:   replica{holds: someRecords, logEnd: 5},
+			follower: replica{holds: someRecords, logEnd: 9},
+			want:     &Loss{On: []int32{2}, AtLeast: 9 - 5},
 		},
 		{
-			name:   "follower had all records before it lost its disk",
-			leader: log(someRecords, 5), follower: wipedTwice,
-			want: &Loss{On: []int32{2}},
+			name:     "leader's log end is unknown",
+			leader:   replica{holds: someRecords, logEnd: state.Unknown},
+			follower: replica{holds: someRecords, logEnd: 9},
+			want:     &Loss{On: []int32{2}},
 		},
 		{
-			name:   "leader is in the ISR but has stopped fetching",
-			leader: replica{holds: allRecords, logEnd: 5, stalled: true}, follower: log(allRecords, 5),
-			want: &Loss{}, // it may have missed records, but no log shows which
+			name:     "follower's log end is unknown",
+			leader:   replica{holds: someRecords, logEnd: 5},
+			follower: replica{holds: someRecords, logEnd: state.Unknown},
+			want:     &Loss{On: []int32{2}},
 		},
 		{
-			name:   "follower's diverged log has been emptied",
-			leader: log(someRecords, 9), follower: log(noRecords, 0), diverged: divergedAt3,
-			want: nil,
+			name:     "both logs are empty",
+			leader:   replica{holds: noRecords, logEnd: 0},
+			follower: replica{holds: noRecords, logEnd: 0},
+			want:     &Loss{All: true}, // the partition had records, and nobody has them now
 		},
 		{
-			name:   "leader's log is longer but has diverged",
-			leader: log(someRecords, 9), follower: log(someRecords, 5), diverged: divergedAt3,
-			want: &Loss{On: []int32{2}, AtLeast: 5 - 3}, // the follower's records from offset 3 on
+			name:     "follower had all records before it lost its disk",
+			leader:   replica{holds: someRecords, logEnd: 5},
+			follower: wipedTwice,
+			want:     &Loss{On: []int32{2}},
+		},
+		{
+			name:     "leader is in the ISR but has stopped fetching",
+			leader:   replica{holds: allRecords, logEnd: 5, stalled: true},
+			follower: replica{holds: allRecords, logEnd: 5},
+			want:     &Loss{}, // it may have missed records, but no log shows which
+		},
+		{
+			name:     "follower's diverged log has been emptied",
+			leader:   replica{holds: someRecords, logEnd: 9},
+			follower: replica{holds: noRecords, logEnd: 0},
+			diverged: divergedAt3,
+			want:     nil,
+		},
+		{
+			name:     "leader's log is longer but has diverged",
+			leader:   replica{holds: someRecords, logEnd: 9},
+			follower: replica{holds: someRecords, logEnd: 5},
+			diverged: divergedAt3,
+			want:     &Loss{On: []int32{2}, AtLeast: 5 - 3}, // the follower's records from offset 3 on
 		},
 	}
 	for _, tt := range tests {
@@ -109,6 +132,8 @@ func TestLossIfLedByComparesLogs(t *testing.T) {
 // brokers' responses if withResponses adds them.
 func TestInitialReplicasEstimateTheirRecords(t *testing.T) {
 	broker2HasNoLog := func(b *state.BrokerAnswer) { b.Logs = nil }
+	newOnBroker3 := withZnode(clusterWithoutState(), model.TopicPath("t"), `{"version":2,"partitions":{"0":[3]}}`)
+
 	tests := []struct {
 		name string
 		snap *state.Snapshot
@@ -133,7 +158,7 @@ func TestInitialReplicasEstimateTheirRecords(t *testing.T) {
 		{
 			// It has no state yet, and the brokers that respond are not its replicas.
 			name: "partition is new",
-			snap: withResponses(withZnode(clusterWithoutState(), model.TopicPath("t"), `{"version":2,"partitions":{"0":[3]}}`)),
+			snap: withResponses(newOnBroker3),
 			want: nil,
 		},
 		{
@@ -234,9 +259,14 @@ func TestInitialReplicasKnowEpochOnlyOnRunningBrokers(t *testing.T) {
 	}
 }
 
-// After an election, the new leader's log defines what all records are.
+// After an election, the new leader's log counts as complete. A replica outside the new ISR then holds only
+// some of the records, even if it held all before, or none if it is empty.
 func TestSetLeaderLeavesEmptyReplicaEmpty(t *testing.T) {
-	set := replicaSet{replicas: []replica{{broker: 1, holds: someRecords}, {broker: 2, holds: allRecords}, emptyReplica(3)}}
+	set := replicaSet{replicas: []replica{
+		{broker: 1, holds: someRecords},
+		{broker: 2, holds: allRecords},
+		emptyReplica(3),
+	}}
 
 	var otherISRMembers []int32 // none
 	set.setLeader(set.mustFind(t, 1), otherISRMembers)
