@@ -15,8 +15,8 @@ import (
 // These tests cover how the steps are sent, on a ZooKeeper without a controller (see server_test.go).
 // In testCluster, broker 2 leads both t-0 (replicas 1,2) and t-1 (replicas 2,3).
 
-// Here a step is refused because KRaft has taken over since the plan was made. A write would be stopped
-// by a later check too, but a request wouldn't.
+// KRaft takes over after the plan was made, so the step must be refused. That matters most for a request:
+// unlike a ZooKeeper write, it has no later check that would stop it.
 func TestRefusedStepSendsNoRequest(t *testing.T) {
 	rig := prepareOperation(t, testCluster(), planElection("t"))
 	run := rig.newBatchRun()
@@ -32,6 +32,7 @@ func TestRefusedStepSendsNoRequest(t *testing.T) {
 	checkError(t, err, "KRaft controller 3000")
 }
 
+// Of these failures, only a changed topic makes kstate try again.
 func TestBatchStepFailures(t *testing.T) {
 	election := planElection("t")
 	reorder := planReassignment(moveTo("t-0", 2, 1))
@@ -66,7 +67,7 @@ func TestBatchStepFailures(t *testing.T) {
 		{
 			name:         "another reassignment comes first",
 			change:       reorder,
-			beforeWrite:  func(zk *testServer) { zk.store.Apply(0, createOp(model.ReassignPartitionsPath)) },
+			beforeWrite:  func(zk *testServer) { zk.store.Apply(noSession, createOp(model.ReassignPartitionsPath)) },
 			wantAttempts: 1,
 			wantErr:      "someone else created it",
 		},
@@ -74,7 +75,7 @@ func TestBatchStepFailures(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			rig := prepareOperation(t, testCluster(), tt.change)
-			rig.options.Timeout = time.Millisecond
+			rig.options.Timeout = time.Millisecond // no controller runs, so waiting is pointless
 			rig.beforeEachWrite(func() server.Verdict {
 				tt.beforeWrite(rig.testServer)
 				return server.Verdict{} // let the write proceed
@@ -115,25 +116,31 @@ func TestReorderWithLostResponseIsNotRetried(t *testing.T) {
 	rig.checkExists(model.ReassignPartitionsPath, false) // a retry would have created it again
 }
 
+// A fault makes the next write fail.
+type fault func(*testServer, *Administrator)
+
 // Once a run has written a step, its errors must not claim that nothing was written.
 func TestFailedStepSaysWhetherEarlierStepsWereWritten(t *testing.T) {
-	faults := map[string]func(*testServer, *Administrator){
-		"version conflict": func(zk *testServer, _ *Administrator) { zk.rejectWrites(model.CodeBadVersion) },
-		"no permission":    func(zk *testServer, _ *Administrator) { zk.rejectWrites(model.CodeNoAuth) },
-		"invalid ACL":      func(zk *testServer, _ *Administrator) { zk.rejectWrites(model.CodeInvalidACL) },
-		"lost request":     func(zk *testServer, _ *Administrator) { zk.cutNextWrite(server.CutBefore) },
-		"closed audit log": func(zk *testServer, _ *Administrator) { zk.audit.Close() },
-		"kstate's own controller forbids the write": func(_ *testServer, admin *Administrator) {
+	tests := []struct {
+		name        string
+		injectFault fault
+	}{
+		{"version conflict", func(zk *testServer, _ *Administrator) { zk.rejectWrites(model.CodeBadVersion) }},
+		{"no permission", func(zk *testServer, _ *Administrator) { zk.rejectWrites(model.CodeNoAuth) }},
+		{"invalid ACL", func(zk *testServer, _ *Administrator) { zk.rejectWrites(model.CodeInvalidACL) }},
+		{"lost request", func(zk *testServer, _ *Administrator) { zk.cutNextWrite(server.CutBefore) }},
+		{"closed audit log", func(zk *testServer, _ *Administrator) { zk.audit.Close() }},
+		{"kstate's own controller forbids the write", func(_ *testServer, admin *Administrator) {
 			admin.Engine = &recordingEngine{announceErr: errors.New("the pause ended")}
-		},
+		}},
 	}
 	const (
 		nothingWritten = "nothing was written"
 		earlierWritten = "this step was not written, but the earlier ones were"
 	)
-	for name, injectFault := range faults {
-		t.Run(name+" at the first step", func(t *testing.T) {
-			run, step := newRunWithFault(t, injectFault)
+	for _, tt := range tests {
+		t.Run(tt.name+" at the first step", func(t *testing.T) {
+			run, step := newRunWithFault(t, tt.injectFault)
 
 			err := run.sendStep(step, noRequest)
 
@@ -141,9 +148,9 @@ func TestFailedStepSaysWhetherEarlierStepsWereWritten(t *testing.T) {
 			checkOmits(t, "error", fmt.Sprint(err), earlierWritten)
 		})
 
-		t.Run(name+" at a later step", func(t *testing.T) {
-			run, step := newRunWithFault(t, injectFault)
-			run.wrote = true
+		t.Run(tt.name+" at a later step", func(t *testing.T) {
+			run, step := newRunWithFault(t, tt.injectFault)
+			run.wrote = true // as if an earlier step had been written
 
 			err := run.sendStep(step, noRequest)
 
@@ -158,7 +165,7 @@ var noRequest func() (string, error)
 
 // newRunWithFault returns a run that writes to a new ZooKeeper, and a step that the fault will make fail.
 // What the step writes doesn't matter.
-func newRunWithFault(t *testing.T, injectFault func(*testServer, *Administrator)) (run *batchRun, step *draft) {
+func newRunWithFault(t *testing.T, injectFault fault) (run *batchRun, step *draft) {
 	zk := startServer(t, testCluster())
 	admin := &Administrator{Conn: zk.conn, Audit: zk.audit}
 	run = &batchRun{batches: &batches{via: byZnode}, admin: admin, workCtx: t.Context()}

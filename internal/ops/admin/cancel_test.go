@@ -20,34 +20,40 @@ var halfDeletedT = znodes{
 	stateOfT1:        partitionState(model.NoLeader, "2"),
 }
 
-// halfDeletedSnapshots returns three views of halfDeletedT after somebody has removed its deletion request.
-// ZooKeeper then can't show whether the live brokers have deleted their logs. Only they can.
-func halfDeletedSnapshots() (notQueried, logsIntact, logsGone *state.Snapshot) {
-	tree := testCluster(halfDeletedT)
-	withLogs := func(logs ...state.Log) *state.Snapshot {
-		return withBrokerAnswers(tree, func(answers *state.BrokerAnswers) {
-			for _, broker := range answers.Brokers {
-				broker.Logs["t"] = logs
-			}
-		})
-	}
-	notQueried = withUncleanElection(tree.Snapshot(), "false")
-	logsIntact = withUncleanElection(withLogs(state.Log{Partition: 0}, state.Log{Partition: 1}), "false")
-	logsGone = withUncleanElection(withLogs(), "false")
-	return notQueried, logsIntact, logsGone
+// Once somebody has removed the deletion request of halfDeletedT, ZooKeeper can't show whether the live
+// brokers have deleted their logs. These functions return the three things that kstate may then observe.
+// In each, unclean elections are known to be disabled.
+
+func halfDeletedNotQueried() *state.Snapshot {
+	return withUncleanElection(testCluster(halfDeletedT).Snapshot(), "false")
+}
+
+func halfDeletedWithLogs() *state.Snapshot {
+	return halfDeletedReporting([]state.Log{{Partition: 0}, {Partition: 1}})
+}
+
+func halfDeletedWithoutLogs() *state.Snapshot { return halfDeletedReporting(nil) }
+
+// halfDeletedReporting returns a snapshot in which each live broker reports these logs of t.
+func halfDeletedReporting(logs []state.Log) *state.Snapshot {
+	snap := withBrokerAnswers(testCluster(halfDeletedT), func(answers *state.BrokerAnswers) {
+		for _, broker := range answers.Brokers {
+			broker.Logs["t"] = logs
+		}
+	})
+	return withUncleanElection(snap, "false")
 }
 
 // A new controller would elect broker 2. That loses records if broker 2 has deleted its logs.
 func TestBrokerLogsDecidePlansForHalfDeletedTopic(t *testing.T) {
-	notQueried, logsIntact, logsGone := halfDeletedSnapshots()
 	tests := []struct {
 		name     string
 		snap     *state.Snapshot
 		wantRisk model.Risk
 	}{
-		{"brokers were not queried", notQueried, model.MayLoseData},
-		{"brokers still have the logs", logsIntact, model.NoDataLoss},
-		{"logs are gone", logsGone, model.MayLoseData},
+		{"brokers were not queried", halfDeletedNotQueried(), model.MayLoseData},
+		{"brokers still have the logs", halfDeletedWithLogs(), model.NoDataLoss},
+		{"logs are gone", halfDeletedWithoutLogs(), model.MayLoseData},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -61,20 +67,19 @@ func TestBrokerLogsDecidePlansForHalfDeletedTopic(t *testing.T) {
 // Cancelling a deletion rewrites the ISR, which could push out replicas that have all records. So without a
 // deletion request, kstate needs proof that their logs are gone.
 func TestCancellationIsRefusedWithoutSignOfDeletion(t *testing.T) {
-	notQueried, logsIntact, _ := halfDeletedSnapshots()
 	tests := []struct {
 		name string
 		snap *state.Snapshot
 	}{
-		{"brokers were not queried", notQueried},
-		{"brokers still have the logs", logsIntact},
+		{"brokers were not queried", halfDeletedNotQueried()},
+		{"brokers still have the logs", halfDeletedWithLogs()},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			plan := mustPrepare(t, tt.snap, planCancelDeletion("t"))
 
 			checkContains(t, "refusal", plan.Refused(), "there is no request to delete t")
-			if makesBroker3ISROfT1(plan) {
+			if setsISROfT1ToBroker3(plan) {
 				t.Errorf("the plan rewrites the ISR of t-1, want it left alone:\n%v", plan.Text(0))
 			}
 		})
@@ -83,19 +88,17 @@ func TestCancellationIsRefusedWithoutSignOfDeletion(t *testing.T) {
 
 // Broker 3 was down, so it alone still has the records of t-1.
 func TestCancellationRepairsISRIfLogsAreGone(t *testing.T) {
-	_, _, logsGone := halfDeletedSnapshots()
-
-	plan := mustPrepare(t, logsGone, planCancelDeletion("t"))
+	plan := mustPrepare(t, halfDeletedWithoutLogs(), planCancelDeletion("t"))
 
 	if why := plan.Refused(); why != "" {
 		t.Errorf("the plan is refused: %s", why)
 	}
-	if !makesBroker3ISROfT1(plan) {
+	if !setsISROfT1ToBroker3(plan) {
 		t.Errorf("the plan doesn't make broker 3 the ISR of t-1:\n%v", plan.Text(0))
 	}
 }
 
-func makesBroker3ISROfT1(plan *model.Plan) bool {
+func setsISROfT1ToBroker3(plan *model.Plan) bool {
 	return slices.ContainsFunc(plan.Writes, func(w model.PlannedWrite) bool {
 		return w.Op.Path == stateOfT1 && strings.Contains(string(w.Op.Data), `"isr":[3]`)
 	})

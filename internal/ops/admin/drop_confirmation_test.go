@@ -21,8 +21,8 @@ var (
 )
 
 func TestDropAsksForYOnlyIfDeletionHappensAnyway(t *testing.T) {
-	// A TopicDeletion event begins by reading the deletion markers. So a queued one will see the marker
-	// of u, but one that has begun has seen it only if u is among the controller's topics to be deleted.
+	// A TopicDeletion event begins by reading the deletion markers. A queued event will therefore see the
+	// marker of u. An event that has begun has seen it only if the controller's memory says so.
 	begunDeletion := &model.QueuedEvent{Seq: 1, Event: &model.TopicDeletion{}}
 	queuedDeletion := []model.QueuedEvent{{Seq: 2, Event: &model.TopicDeletion{}}}
 
@@ -112,7 +112,8 @@ func TestDropAsksForYOnlyIfDeletionHappensAnyway(t *testing.T) {
 			plan := planDropStep(t, snap, paused, model.DropStep{Abandon: true})
 
 			checkRisk(t, plan.Risk, model.MayLoseData)
-			if got := (dataLossPrompt{plan.Asks(), plan.RiskText()}); got != tt.want {
+			got := dataLossPrompt{word: plan.Asks(), warning: plan.RiskText()}
+			if got != tt.want {
 				t.Errorf("got the prompt %q, want %q", got, tt.want)
 			}
 		})

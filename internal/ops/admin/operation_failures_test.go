@@ -79,8 +79,8 @@ func TestRunReportsFailuresAroundWrite(t *testing.T) {
 		name        string
 		injectFault func(rig *operationRig)
 		wantErr     string
-		wantUnknown bool
-		wantMarker  bool
+		wantUnknown bool // the error is an UnknownError
+		wantMarker  bool // the marker exists afterwards
 	}{
 		{
 			name:        "plan cannot be shown",
@@ -177,7 +177,7 @@ func TestRunReportsFailuresAroundRequest(t *testing.T) {
 		name        string
 		controller  fakeController
 		wantErr     string
-		wantUnknown bool
+		wantUnknown bool // the error is an UnknownError
 	}{
 		{
 			name:        "no response",

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -22,6 +23,10 @@ func TestRunRechecksUnlessPlanIsFreshAndUnprompted(t *testing.T) {
 	fresh := time.Now().Add(time.Hour) // a plan from the future stays fresh on a slow machine
 	old := time.Now().Add(-time.Hour)
 	confirm := func(word string) (string, error) { return word, nil }
+
+	// Any recheck fails, so Run's error shows whether there was one.
+	failToPlanAgain := func(*Planner) (*Plan, error) { return nil, context.DeadlineExceeded }
+
 	tests := []struct {
 		name        string
 		plannedAt   time.Time
@@ -35,21 +40,17 @@ func TestRunRechecksUnlessPlanIsFreshAndUnprompted(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			// Planning again fails, so that the error shows whether the recheck has run.
 			zk := startServer(t, testCluster())
 			operation := &Operation{
 				admin:     &Administrator{Ctx: t.Context(), Conn: zk.conn, Planner: zk.planner, Audit: zk.audit},
 				plan:      zk.mustPlan(planCreation(model.CreateTopic{Topic: "new", Assignment: [][]int32{{1}}})),
 				plannedAt: tt.plannedAt,
-				planFunc:  func(*Planner) (*Plan, error) { return nil, context.DeadlineExceeded },
+				planFunc:  failToPlanAgain,
 			}
+			options := confirmingOptions()
+			options.Ask = tt.prompt
 
-			_, err := operation.Run(RunOptions{
-				Show:   func(*model.Plan) error { return nil },
-				Ask:    tt.prompt,
-				Wrote:  func() {},
-				Report: func(Progress) {},
-			})
+			_, err := operation.Run(options)
 
 			rechecked := strings.Contains(fmt.Sprint(err), "could not be checked again")
 			if rechecked != tt.wantRecheck {
@@ -140,17 +141,21 @@ func TestPollRecordsEndOfChangeOnce(t *testing.T) {
 		stateOfT1:           absent,
 	}))
 
-	// Poll once a simulated minute, until it reports that the deletion is over.
-	for now := time.Now(); ; now = now.Add(time.Minute) {
-		if _, _, done := rig.operation.Poll(deleted, now); done {
-			break
-		}
-	}
+	pollUntilDone(rig.operation, deleted)
 	rig.admin.Close()
 
 	rig.checkAuditStages("intent", "outcome", "end")
 	if got := rig.lastAuditOutcome(); !strings.HasPrefix(got, "done") {
 		t.Errorf("recorded the end %q, want done", got)
+	}
+}
+
+// pollUntilDone polls once a simulated minute, until the operation reports that its change is over.
+func pollUntilDone(operation *Operation, cluster *state.Cluster) {
+	for now := time.Now(); ; now = now.Add(time.Minute) {
+		if _, _, done := operation.Poll(cluster, now); done {
+			return
+		}
 	}
 }
 
@@ -165,10 +170,10 @@ func TestPollDoesNotNameBlockersOfDeletion(t *testing.T) {
 	}
 	blocked := clusterOf(testCluster(markedForDeletion("t"), brokerDown(1)))
 
-	state, line, done := operation.Poll(blocked, time.Now())
+	stage, line, done := operation.Poll(blocked, time.Now())
 
-	if state != "waiting" || done {
-		t.Errorf("got state %q and done = %t, want waiting and not done", state, done)
+	if stage != "waiting" || done {
+		t.Errorf("got %q and done = %t, want waiting and not done", stage, done)
 	}
 	checkOmits(t, "status line", line.Text, "broker 1")
 }

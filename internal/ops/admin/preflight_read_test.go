@@ -14,7 +14,7 @@ import (
 // that copy must include, and which znodes must be stable: they must not keep changing while they are
 // read. In testCluster (see cluster_test.go), t-0 is on brokers 1,2, t-1 on 2,3, and u-0 on 3.
 
-func TestPreflightNeedsPlansZnodesToBeStable(t *testing.T) {
+func TestPreflightNeedsOnlyRelevantZnodesToBeStable(t *testing.T) {
 	tests := []struct {
 		name         string
 		unstablePath string
@@ -65,9 +65,13 @@ func TestFailoverNeedsOfflineTopicsToBeStable(t *testing.T) {
 		unstable     state.UnstablePaths
 		wantTryAgain bool
 	}{
-		{"online topic", state.UnstablePaths{onlineTopic}, false},
-		{"offline topic", state.UnstablePaths{offlineTopic}, true},
-		{"broker list and offline topic", state.UnstablePaths{model.BrokerIDsPath, offlineTopic}, true},
+		{name: "online topic", unstable: state.UnstablePaths{onlineTopic}, wantTryAgain: false},
+		{name: "offline topic", unstable: state.UnstablePaths{offlineTopic}, wantTryAgain: true},
+		{
+			name:         "broker list and offline topic",
+			unstable:     state.UnstablePaths{model.BrokerIDsPath, offlineTopic},
+			wantTryAgain: true,
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -76,7 +80,8 @@ func TestFailoverNeedsOfflineTopicsToBeStable(t *testing.T) {
 
 			_, err := prepare(t, snap, planControllerMove)
 
-			if tryAgain := err != nil && strings.Contains(err.Error(), "try again"); tryAgain != tt.wantTryAgain {
+			tryAgain := strings.Contains(fmt.Sprint(err), "try again")
+			if tryAgain != tt.wantTryAgain {
 				t.Errorf("got the error %v, want advice to try again: %t", err, tt.wantTryAgain)
 			}
 		})
@@ -103,8 +108,8 @@ func TestPreflightCopyIncludesTopicsOfPendingRequests(t *testing.T) {
 // could make a controller fail, even if it comes last.
 func TestPreflightSampleIncludesUnusualPartitions(t *testing.T) {
 	const (
-		sampleSize  = 200 // the sample has only this many ordinary partitions
-		topicCount  = sampleSize + 2
+		sampleSize  = 200            // the sample has only this many ordinary partitions
+		topicCount  = sampleSize + 2 // one ordinary partition too many, and then the unusual one
 		stateFormat = `{"controller_epoch":%d,"leader":1,"version":1,"leader_epoch":0,"isr":[1,2]}`
 
 		currentEpoch, futureEpoch = 7, 9
@@ -113,7 +118,7 @@ func TestPreflightSampleIncludesUnusualPartitions(t *testing.T) {
 	for i := range topicCount {
 		controllerEpoch := currentEpoch
 		if i == topicCount-1 {
-			controllerEpoch = futureEpoch
+			controllerEpoch = futureEpoch // the controller refuses to change this partition
 		}
 		tp := model.TP(fmt.Sprintf("m%03d", i), 0)
 		topics[model.TopicPath(tp.Topic)] = `{"version":2,"partitions":{"0":[1,2]}}`

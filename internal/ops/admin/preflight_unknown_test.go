@@ -32,10 +32,29 @@ func TestFailoverNamesAssumptionOnlyIfItMatters(t *testing.T) {
 		wantAssumption bool
 		wantYConfirms  bool // a plain "y" confirms the plan
 	}{
-		{name: "all partitions online", snap: online, wantRisk: model.NoDataLoss, wantYConfirms: true},
-		{name: "offline, config unknown", snap: offline, wantRisk: model.NoDataLossAssumed, wantAssumption: true},
-		{name: "offline, disabled", snap: withUncleanElection(offline, "false"), wantRisk: model.NoDataLoss, wantYConfirms: true},
-		{name: "offline, enabled", snap: withUncleanElection(offline, "true"), wantRisk: model.MayLoseData},
+		{
+			name:          "all partitions are online",
+			snap:          online,
+			wantRisk:      model.NoDataLoss,
+			wantYConfirms: true,
+		},
+		{
+			name:           "t-1 is offline, and unclean elections may be enabled",
+			snap:           offline,
+			wantRisk:       model.NoDataLossAssumed,
+			wantAssumption: true,
+		},
+		{
+			name:          "t-1 is offline, and unclean elections are disabled",
+			snap:          withUncleanElection(offline, "false"),
+			wantRisk:      model.NoDataLoss,
+			wantYConfirms: true,
+		},
+		{
+			name:     "t-1 is offline, and unclean elections are enabled",
+			snap:     withUncleanElection(offline, "true"),
+			wantRisk: model.MayLoseData,
+		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -93,6 +112,8 @@ func TestPlanIsUntestableIfUnknownConfigCouldRefuseIt(t *testing.T) {
 }
 
 // The same plan is simulated twice: with the assumed value of a config, and in case that is wrong.
+// addAssumption compares the two. The plan must name the assumption if the second result has a higher risk,
+// or loses further partitions. It lists such partitions as at risk, and warns of them.
 func TestAssumptionIsAddedIfBeingWrongDoesMoreHarm(t *testing.T) {
 	assumption := state.Assumption{Setting: model.UncleanSetting, Value: "false", Missing: &state.MissingFacts{}}
 	tests := []struct {

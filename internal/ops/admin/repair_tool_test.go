@@ -16,9 +16,11 @@ func planRepairByTool(goal placement.Goal) PlanFunc {
 	return func(p *Planner) (*Plan, error) { return p.Repair(goal, viaTool) }
 }
 
-// kstate's throttle sets no rate on dead brokers, and covers the running reassignments of the same topic.
-// The tool's own --throttle sets a rate on every broker of every reassignment, in any topic. So the tool
-// can't throttle if one of those is down.
+// Throttle returns the replication throttle that kstate suggests for a repair. It names only live brokers,
+// and also covers the running reassignments of the same topic.
+//
+// ToolCanThrottle reports whether the tool's own --throttle would work. That option sets a rate on every
+// broker of every reassignment, in any topic, so it fails if one of those brokers is down.
 func TestRepairThrottle(t *testing.T) {
 	// Replacing broker 1 copies t-0 to broker 3.
 	copyT0 := []TopicThrottle{{Topic: "t", Leaders: []string{"0:1", "0:2"}, Followers: []string{"0:3"}}}
@@ -89,6 +91,7 @@ func TestRepairThrottle(t *testing.T) {
 }
 
 func TestRepairTooLargeForZnodeIsAllowedByTool(t *testing.T) {
+	// The request repeats the topic's name for each partition, which makes it too large for a znode.
 	const partitions, formatVersion = 4000, 3
 	longName := strings.Repeat("n", 240)
 	planner := newPlanner(testCluster(largeTopic(longName, partitions, formatVersion)))
@@ -99,5 +102,6 @@ func TestRepairTooLargeForZnodeIsAllowedByTool(t *testing.T) {
 	checkContains(t, "refusal", plan.Refused(), "--bootstrap-server", "--topic")
 
 	// repairByTool tries that same plan first. It must then fall back to one for the tool, which has no such limit.
-	mustPlanAccepted(t, planner, func(p *Planner) (*Plan, error) { return p.repairByTool(goal, byZnode) })
+	planWithFallback := func(p *Planner) (*Plan, error) { return p.repairByTool(goal, byZnode) }
+	mustPlanAccepted(t, planner, planWithFallback)
 }

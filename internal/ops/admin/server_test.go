@@ -98,18 +98,29 @@ func (s *testServer) intercept(request server.Request) server.Verdict {
 	}
 
 	if isWrite := len(request.Ops) > 0; isWrite {
-		if hook := s.writeHook.Load(); hook != nil {
-			return (*hook)()
-		}
-		return server.Verdict{Cut: server.Cut(s.pendingCut.Swap(int32(server.NoCut)))}
+		return s.interceptWrite()
 	}
-
-	if server.Cut(s.pendingCut.Load()) == server.NoCut {
-		if hook := s.afterCutHook.Swap(nil); hook != nil {
-			(*hook)()
-		}
-	}
+	s.runAfterCutHookOnce()
 	return server.Verdict{}
+}
+
+// interceptWrite decides what happens to one of kstate's writes. A write hook takes precedence over a cut.
+func (s *testServer) interceptWrite() server.Verdict {
+	if hook := s.writeHook.Load(); hook != nil {
+		return (*hook)()
+	}
+	cut := s.pendingCut.Swap(int32(server.NoCut)) // a cut affects only one write
+	return server.Verdict{Cut: server.Cut(cut)}
+}
+
+// runAfterCutHookOnce runs and removes the hook that beforeReconnect has set, unless the cut is still to come.
+func (s *testServer) runAfterCutHookOnce() {
+	if server.Cut(s.pendingCut.Load()) != server.NoCut {
+		return
+	}
+	if hook := s.afterCutHook.Swap(nil); hook != nil {
+		(*hook)()
+	}
 }
 
 // cutNextWrite breaks kstate's connection at its next write, before or after the write is applied.
@@ -141,14 +152,18 @@ func (s *testServer) mustPlan(change PlanFunc) *Plan {
 
 // execute writes a plan. After a lost response, it waits for the connection without a time limit.
 func (s *testServer) execute(plan *Plan) error {
-	return Execute(s.t.Context(), s.conn, plan, s.audit, 0)
+	const noTimeout = 0
+	return Execute(s.t.Context(), s.conn, plan, s.audit, noTimeout)
 }
+
+// noSession is the session of a write that a test makes directly to the store.
+const noSession = 0
 
 // apply makes writes as another client would.
 func (s *testServer) apply(ops ...server.Op) {
 	s.t.Helper()
 	for _, op := range ops {
-		if result, _ := s.store.Apply(0, op); result.Code != server.OK {
+		if result, _ := s.store.Apply(noSession, op); result.Code != server.OK {
 			s.t.Fatalf("%v: %s", op, result.Code)
 		}
 	}
@@ -228,7 +243,7 @@ type operationRig struct {
 	*testServer
 	admin     *Administrator
 	operation *Operation
-	options   RunOptions         // those of an operator who confirms the plan; tests may change them
+	options   RunOptions         // confirmingOptions at first; tests may change them
 	interrupt context.CancelFunc // acts like Ctrl-C
 }
 
@@ -245,13 +260,17 @@ func prepareOperation(t *testing.T, tree *state.File, change PlanFunc) *operatio
 		t.Fatal(err)
 	}
 
-	options := RunOptions{
+	return &operationRig{testServer: zk, admin: admin, operation: operation, options: confirmingOptions(), interrupt: interrupt}
+}
+
+// confirmingOptions returns the options of an operator who confirms any plan, and ignores all output.
+func confirmingOptions() RunOptions {
+	return RunOptions{
 		Show:   func(*model.Plan) error { return nil },
 		Ask:    func(word string) (string, error) { return word, nil },
 		Wrote:  func() {},
 		Report: func(Progress) {},
 	}
-	return &operationRig{testServer: zk, admin: admin, operation: operation, options: options, interrupt: interrupt}
 }
 
 // run runs the operation as a command would.

@@ -13,7 +13,8 @@ import (
 // applied, it was not, or that is unclear. These tests check that other clients and the controller
 // can't mislead it. They use an embedded ZooKeeper (server_test.go) that has the topics t and u.
 
-// unansweredWrite returns kstate's record of a plan that it has just sent. ZooKeeper receives nothing.
+// unansweredWrite returns kstate's record of a plan that it has just sent, without sending anything. The
+// test then makes ZooKeeper's state show whatever it wants kstate to find.
 func unansweredWrite(zk *testServer, plan *Plan) *sentWrite {
 	return &sentWrite{conn: zk.conn, plan: plan, at: time.Now(), session: zk.conn.State(), zxid: zk.conn.Zxid()}
 }
@@ -139,7 +140,8 @@ func TestVerdictIsNotMisledByOtherClients(t *testing.T) {
 		laterWrites []server.Op // what ZooKeeper receives before kstate looks
 		want        verdict
 	}{
-		// A new sibling hides whether our request has come and gone.
+		// The controller deletes a request znode once it has handled it, so only the parent shows whether
+		// ours has come and gone. Another client's znode under the same parent hides that evidence.
 		{
 			name:        "sibling of a deletion",
 			ourChange:   planDeletion("t"),
@@ -188,7 +190,7 @@ func TestVerdictIsNotMisledByOtherClients(t *testing.T) {
 		},
 		{
 			// Only our write can have had that ID, even if the znode isn't byte for byte what we sent.
-			name:        "our topic in other JSON",
+			name:        "our topic, formatted differently",
 			ourChange:   planOurTopic,
 			laterWrites: []server.Op{createConfig, createTopic(ourID, 1)},
 			want:        applied,
@@ -211,8 +213,8 @@ func TestVerdictWaitsForWriteThatMayStillArrive(t *testing.T) {
 	zk := startServer(t, testCluster())
 	write := unansweredWriteOfOtherSession(zk, zk.mustPlan(planDeletion("t")))
 	zk.syncs.Store(0)
-	deliverWrite := func() { zk.store.Apply(0, createOp(model.DeleteTopicPath("t"))) }
-	time.AfterFunc(3*rereadInterval, deliverWrite)
+	deliverWrite := func() { zk.store.Apply(noSession, createOp(model.DeleteTopicPath("t"))) }
+	time.AfterFunc(3*rereadInterval, deliverWrite) // late enough for kstate's first reads to miss it
 
 	got := waitForVerdict(t, write)
 

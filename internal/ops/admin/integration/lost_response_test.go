@@ -28,7 +28,8 @@ type lostResponseCase struct {
 	outage  outage
 }
 
-// lostResponseCases returns several rounds of all changes. The write is applied in every other round.
+// lostResponseCases returns several rounds of cases, each with one case for every kind of change. The write
+// is applied in even rounds and lost in odd ones. After the first round, the kind of outage is random.
 func lostResponseCases() []lostResponseCase {
 	changes := []model.Command{
 		model.CreateTopic{Topic: "new", Partitions: 2, ReplicationFactor: 2},
@@ -46,9 +47,10 @@ func lostResponseCases() []lostResponseCase {
 		cases = append(cases, lostResponseCase{change: change, applied: true, outage: linkReturns})
 	}
 	for round := 1; round < rounds.Of(3, 12); round++ {
+		applied := round%2 == 0
 		for _, change := range changes {
 			seed := uint64(len(cases))
-			cases = append(cases, lostResponseCase{change: change, applied: round%2 == 0, outage: randomOutage(seed)})
+			cases = append(cases, lostResponseCase{change: change, applied: applied, outage: randomOutage(seed)})
 		}
 	}
 	return cases
@@ -89,13 +91,14 @@ func (c lostResponseCase) test(t *testing.T) {
 	cluster := startUnbalancedLab(t)
 	administrator, _ := connectThroughLink(t, cluster, c.outage)
 	operation := mustPlan(t, administrator, c.change)
-	cluster.Cluster().DropConnectionAt(administrator.Conn.State().SessionID, firstWriteOf(operation.Plan()), c.applied)
+	session := administrator.Conn.State().SessionID
+	cluster.Cluster().DropConnectionAt(session, firstWriteOf(operation.Plan()), c.applied)
 
 	reportedWritten := false
 	options := newRunOptions(t)
 	options.Wrote = func() { reportedWritten = true }
 	if c.outage == linkStaysDown {
-		options.Timeout = 100 * time.Millisecond
+		options.Timeout = 100 * time.Millisecond // kstate will wait this long in vain
 	}
 
 	_, err := operation.Run(options)
@@ -109,18 +112,26 @@ func (c lostResponseCase) test(t *testing.T) {
 		checkRecordedOutcome(t, options.AuditLog, "whether the change was written")
 
 	case c.applied:
-		if err != nil || !reportedWritten {
-			t.Fatalf("got error %v and written = %t, want success", err, reportedWritten)
+		if err != nil {
+			t.Fatalf("the write was applied: got error %v, want success", err)
+		}
+		if !reportedWritten {
+			t.Fatal("the write was applied, but kstate didn't report it as written")
 		}
 		checkRecordedOutcome(t, options.AuditLog, `"outcome":"written"`)
 
 	default:
-		if isUnknownError(err) || reportedWritten {
-			t.Fatalf("got error %v and written = %t, want a definite failure", err, reportedWritten)
+		if isUnknownError(err) {
+			t.Fatalf("the write was lost: got the UnknownError %q, want a definite failure", err)
+		}
+		if reportedWritten {
+			t.Fatalf("the write was lost, but kstate reported it as written; error: %v", err)
 		}
 		checkError(t, err, "nothing was written")
 		checkRecordedOutcome(t, options.AuditLog, "nothing was written")
 	}
+
+	// After a successful write, a change may go on to further steps. Otherwise it must stop.
 	if !reportedWritten {
 		checkWriteWasNotRepeated(t, options.AuditLog)
 	}

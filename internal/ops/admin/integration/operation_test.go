@@ -20,6 +20,7 @@ type deletionTest struct {
 	t             *testing.T
 	administrator *admin.Administrator
 	store         *server.Store
+	initialZxid   int64 // once kstate has connected
 	auditLog      string
 	calls         []string // "show", "ask" and "wrote", for the latest run
 }
@@ -28,10 +29,12 @@ func newDeletionTest(t *testing.T) *deletionTest {
 	t.Helper()
 	tree := labtest.LoadTree(t, "../../../cluster/state/testdata/reports/20-isr-only-member-dead.json")
 	store, addr := labtest.ServeTree(t, tree)
+	administrator := connect(t, zkwatch.Options{Servers: addr})
 	return &deletionTest{
 		t:             t,
-		administrator: connect(t, zkwatch.Options{Servers: addr}),
+		administrator: administrator,
 		store:         store,
+		initialZxid:   store.Zxid(),
 		auditLog:      filepath.Join(t.TempDir(), "audit.log"),
 	}
 }
@@ -73,7 +76,8 @@ func (d *deletionTest) isMarkedForDeletion(topic string) bool {
 // removeRequest removes a topic's deletion request, if there is one, and leaves the topic alone.
 func (d *deletionTest) removeRequest(topic string) {
 	if d.isMarkedForDeletion(topic) {
-		d.store.Apply(0, server.Delete(model.DeleteTopicPath(topic), server.AnyVersion))
+		const noSession = 0
+		d.store.Apply(noSession, server.Delete(model.DeleteTopicPath(topic), server.AnyVersion))
 	}
 }
 
@@ -92,14 +96,25 @@ func (d *deletionTest) checkAuditRecords(want int) {
 	}
 }
 
+// checkNothingWritten checks that the audit log is empty, and that ZooKeeper is as it was at the start.
+func (d *deletionTest) checkNothingWritten() {
+	d.t.Helper()
+	d.checkAuditRecords(0)
+	if got := d.store.Zxid(); got != d.initialZxid {
+		d.t.Fatalf("ZooKeeper was written to: got zxid %d, want %d", got, d.initialZxid)
+	}
+}
+
+// The attempts share one connection and one audit log, so the last also shows that the earlier ones have
+// left them usable.
 func TestRunWritesOnlyAfterConfirmation(t *testing.T) {
 	d := newDeletionTest(t)
-	zxidBefore := d.store.Zxid()
 
 	// A refused plan is only shown.
 	_, err := d.deleteTopic("nosuch", d.typing("nosuch"))
 	checkError(t, err, "cannot delete topic nosuch: there is no topic nosuch")
 	d.checkCalls("show")
+	d.checkNothingWritten()
 
 	// So is the plan of a dry run.
 	dryRun := d.typing("payments")
@@ -108,19 +123,16 @@ func TestRunWritesOnlyAfterConfirmation(t *testing.T) {
 		t.Errorf("dry run: %v", err)
 	}
 	d.checkCalls("show")
+	d.checkNothingWritten()
 
 	// "y" isn't enough to confirm a deletion.
 	_, err = d.deleteTopic("payments", d.typing("y\n"))
 	checkError(t, err, "you did not type payments, so nothing was written")
 	d.checkCalls("show", "ask")
-
-	d.checkAuditRecords(0)
-	if d.store.Zxid() != zxidBefore {
-		t.Fatal("ZooKeeper was written to without confirmation")
-	}
+	d.checkNothingWritten()
 
 	// The topic's name confirms it.
-	end, err := d.deleteTopic("payments", d.typing("payments\n"))
+	finalProgress, err := d.deleteTopic("payments", d.typing("payments\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -129,8 +141,8 @@ func TestRunWritesOnlyAfterConfirmation(t *testing.T) {
 	if !d.isMarkedForDeletion("payments") {
 		t.Error("the topic isn't marked for deletion")
 	}
-	if end != nil {
-		t.Errorf("got the end %+v, want none for a change that isn't followed", end)
+	if finalProgress != nil {
+		t.Errorf("got the final progress %+v, want none, since Run doesn't wait without a timeout", finalProgress)
 	}
 }
 
@@ -143,13 +155,13 @@ func TestRunFollowsChangeToItsEnd(t *testing.T) {
 	// The first progress report shows that Run has written the request, and is waiting.
 	options.Report = func(admin.Progress) { d.removeRequest("payments") }
 
-	end, err := d.deleteTopic("payments", options)
+	finalProgress, err := d.deleteTopic("payments", options)
 
 	// Depending on timing, the error says that the controller or that someone else has removed the request.
 	const commonToBothErrors = " the request"
 	checkError(t, err, commonToBothErrors)
-	if end == nil || end.Result != admin.Refused {
-		t.Errorf("got the end %+v, want Refused", end)
+	if finalProgress == nil || finalProgress.Result != admin.Refused {
+		t.Errorf("got the final progress %+v, want Refused", finalProgress)
 	}
 	d.checkCalls("show", "wrote")
 	d.checkAuditRecords(3) // intent, outcome and end
