@@ -25,12 +25,10 @@ func TestAskQuorumMatchesScenario(t *testing.T) {
 		KRaftMetadataEpoch:   claimedEpoch,
 	}
 	tests := []struct {
-		name            string
-		scenario        quorumScenario
-		wantControllers Controllers
-		wantLeaderKnown bool
-		wantLeaderless  bool // it is known that there is no leader
-		wantFinalized   bool
+		name          string
+		scenario      quorumScenario
+		want          expectedQuorum
+		wantFinalized bool
 	}{
 		{
 			name: "leader responds",
@@ -38,12 +36,14 @@ func TestAskQuorumMatchesScenario(t *testing.T) {
 				controllers: [3]trueController{{follower, withoutFlag}, {active, withFlag}, {stopped, withFlag}},
 				brokerMode:  HybridMode,
 			},
-			wantControllers: Controllers{
-				{ID: 3001, Contact: Answered, Flag: new(withoutFlag)},
-				{ID: 3002, Contact: Answered, Flag: new(withFlag), Active: true},
-				{ID: 3003, Contact: NoAnswer},
+			want: expectedQuorum{
+				controllers: Controllers{
+					{ID: 3001, Contact: Answered, Flag: new(withoutFlag)},
+					{ID: 3002, Contact: Answered, Flag: new(withFlag), Active: true},
+					{ID: 3003, Contact: NoAnswer},
+				},
+				leaderKnown: true,
 			},
-			wantLeaderKnown: true,
 		},
 		{
 			name: "quorum is lost",
@@ -51,12 +51,14 @@ func TestAskQuorumMatchesScenario(t *testing.T) {
 				controllers: [3]trueController{{follower, withFlag}, {stopped, withFlag}, {stopped, withFlag}},
 				brokerMode:  KRaftMode,
 			},
-			wantControllers: Controllers{
-				{ID: 3001, Contact: Answered, Flag: new(withFlag)},
-				{ID: 3002, Contact: NoAnswer},
-				{ID: 3003, Contact: NoAnswer},
+			want: expectedQuorum{
+				controllers: Controllers{
+					{ID: 3001, Contact: Answered, Flag: new(withFlag)},
+					{ID: 3002, Contact: NoAnswer},
+					{ID: 3003, Contact: NoAnswer},
+				},
+				leaderless: true,
 			},
-			wantLeaderless: true,
 		},
 		{
 			name: "leader refuses the login",
@@ -64,12 +66,14 @@ func TestAskQuorumMatchesScenario(t *testing.T) {
 				controllers: [3]trueController{{follower, withFlag}, {refusingActive, withFlag}, {stopped, withFlag}},
 				brokerMode:  HybridMode,
 			},
-			wantControllers: Controllers{
-				{ID: 3001, Contact: Answered, Flag: new(withFlag)},
-				{ID: 3002, Contact: Refused, Flag: new(withFlag)},
-				{ID: 3003, Contact: NoAnswer},
+			want: expectedQuorum{
+				controllers: Controllers{
+					{ID: 3001, Contact: Answered, Flag: new(withFlag)},
+					{ID: 3002, Contact: Refused, Flag: new(withFlag)},
+					{ID: 3003, Contact: NoAnswer},
+				},
+				leaderKnown: false, // a hybrid broker can't name it either
 			},
-			wantLeaderKnown: false, // a hybrid broker can't name it either
 		},
 		{
 			name: "only the broker names the leader",
@@ -79,13 +83,15 @@ func TestAskQuorumMatchesScenario(t *testing.T) {
 				},
 				brokerMode: KRaftMode,
 			},
-			wantControllers: Controllers{
-				{ID: 3001, Contact: Refused, Flag: new(withFlag)},
-				{ID: 3002, Contact: Refused, Flag: new(withoutFlag), Active: true},
-				{ID: 3003, Contact: Refused, Flag: new(withFlag)},
+			want: expectedQuorum{
+				controllers: Controllers{
+					{ID: 3001, Contact: Refused, Flag: new(withFlag)},
+					{ID: 3002, Contact: Refused, Flag: new(withoutFlag), Active: true},
+					{ID: 3003, Contact: Refused, Flag: new(withFlag)},
+				},
+				leaderKnown: true,
 			},
-			wantLeaderKnown: true,
-			wantFinalized:   true, // because the leader lacks the flag
+			wantFinalized: true, // because the leader lacks the flag
 		},
 		{
 			name: "finalized by an earlier leader",
@@ -94,13 +100,15 @@ func TestAskQuorumMatchesScenario(t *testing.T) {
 				finalizedEarlier: true,
 				brokerMode:       KRaftMode,
 			},
-			wantControllers: Controllers{
-				{ID: 3001, Contact: Answered, Flag: new(withoutFlag)},
-				{ID: 3002, Contact: Answered, Flag: new(withFlag)},
-				{ID: 3003, Contact: Answered, Flag: new(withFlag), Active: true},
+			want: expectedQuorum{
+				controllers: Controllers{
+					{ID: 3001, Contact: Answered, Flag: new(withoutFlag)},
+					{ID: 3002, Contact: Answered, Flag: new(withFlag)},
+					{ID: 3003, Contact: Answered, Flag: new(withFlag), Active: true},
+				},
+				leaderKnown: true,
 			},
-			wantLeaderKnown: true,
-			wantFinalized:   true, // according to the metadata log
+			wantFinalized: true, // according to the metadata log
 		},
 	}
 	for _, tt := range tests {
@@ -109,23 +117,37 @@ func TestAskQuorumMatchesScenario(t *testing.T) {
 
 			got := AskQuorum(t.Context(), newSASLClient(t), brokers, nil, migration)
 
-			// Other tests use the scenario's own prediction in place of AskQuorum, so check that too.
-			for source, quorum := range map[string]Quorum{"AskQuorum": got, "prediction": tt.scenario.quorum()} {
-				if got, want := describeControllers(quorum.Controllers), describeControllers(tt.wantControllers); got != want {
-					t.Errorf("%s: got the controllers\n%swant\n%s", source, got, want)
-				}
-				if known := quorum.Leader != nil; known != tt.wantLeaderKnown {
-					t.Errorf("%s: Leader = %+v, want one: %t", source, quorum.Leader, tt.wantLeaderKnown)
-				}
-				if quorum.Leaderless != tt.wantLeaderless {
-					t.Errorf("%s: Leaderless = %t, want %t", source, quorum.Leaderless, tt.wantLeaderless)
-				}
-			}
-			if got.isFinalized() != tt.wantFinalized || tt.scenario.isFinalized() != tt.wantFinalized {
-				t.Errorf("isFinalized() = %t, predicted %t, want %t", got.isFinalized(), tt.scenario.isFinalized(), tt.wantFinalized)
+			checkQuorum(t, "AskQuorum", got, tt.want)
+			if got.isFinalized() != tt.wantFinalized {
+				t.Errorf("AskQuorum: isFinalized() = %t, want %t", got.isFinalized(), tt.wantFinalized)
 			}
 			checkProblemsAreExplained(t, got.Controllers)
+
+			// Other tests use the scenario's own prediction in place of AskQuorum, so check that too.
+			checkQuorum(t, "prediction", tt.scenario.quorum(), tt.want)
+			if tt.scenario.isFinalized() != tt.wantFinalized {
+				t.Errorf("prediction: isFinalized() = %t, want %t", tt.scenario.isFinalized(), tt.wantFinalized)
+			}
 		})
+	}
+}
+
+type expectedQuorum struct {
+	controllers Controllers
+	leaderKnown bool
+	leaderless  bool // it is known that there is no leader
+}
+
+func checkQuorum(t *testing.T, source string, got Quorum, want expectedQuorum) {
+	t.Helper()
+	if got, want := describeControllers(got.Controllers), describeControllers(want.controllers); got != want {
+		t.Errorf("%s: got the controllers\n%swant\n%s", source, got, want)
+	}
+	if known := got.Leader != nil; known != want.leaderKnown {
+		t.Errorf("%s: Leader = %+v, want one: %t", source, got.Leader, want.leaderKnown)
+	}
+	if got.Leaderless != want.leaderless {
+		t.Errorf("%s: Leaderless = %t, want %t", source, got.Leaderless, want.leaderless)
 	}
 }
 
@@ -151,7 +173,11 @@ func checkProblemsAreExplained(t *testing.T, controllers Controllers) {
 
 // A controller that replies with a TLS alert is running, although kstate can't query it.
 func TestAskQuorumCountsTLSAlertAsRefusal(t *testing.T) {
-	tlsAlert := []byte{0x15, 3, 3, 0, 2, 2, 0x50}
+	tlsAlert := []byte{
+		0x15, 3, 3, // an alert record of TLS 1.2
+		0, 2, // its length
+		2, 0x50, // fatal, internal_error
+	}
 	settings := map[string]string{"controller.quorum.voters": "3001@" + startClosingServer(t, tlsAlert)}
 	nodes := map[int32]*Node{1: {Settings: settings}}
 

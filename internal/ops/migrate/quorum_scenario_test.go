@@ -20,9 +20,10 @@ type quorumScenario struct {
 	brokerMode       Mode
 }
 
+// A trueController is the real state of a controller, which kstate may be unable to see.
 type trueController struct {
 	role controllerRole
-	flag bool // the migration flag
+	flag bool // zookeeper.metadata.migration.enable, the "migration flag"
 }
 
 const (
@@ -81,7 +82,8 @@ func (s quorumScenario) isFinalized() bool {
 }
 
 func (s quorumScenario) isInDualWrite() bool {
-	hasMajority := s.count(stopped) < 2
+	running := len(s.controllers) - s.count(stopped)
+	hasMajority := running > len(s.controllers)/2
 	return s.hasLeader() && hasMajority && !s.isFinalized()
 }
 
@@ -91,7 +93,7 @@ func (s quorumScenario) isVisiblyLeaderless() bool { return !s.hasLeader() && s.
 // leaderEpoch returns the current leader's epoch. Finalizing takes a restart, which raises it.
 func (s quorumScenario) leaderEpoch() int32 {
 	if s.isFinalized() {
-		return claimedEpoch + 2
+		return claimedEpoch + 2 // any later epoch
 	}
 	return claimedEpoch
 }
@@ -133,10 +135,13 @@ func (s quorumScenario) observation() Observation {
 		controllerFormat = `{"version":2,"brokerid":%d,"timestamp":"1","kraftControllerEpoch":%d}`
 		migrationFormat  = `{"version":0,"kraft_controller_id":%d,"kraft_controller_epoch":%d,"kraft_metadata_offset":%d,"kraft_metadata_epoch":%[2]d}`
 	)
+
+	// In dual write, the znodes name the current leader. Otherwise they still name the first controller.
 	lastWriter := int32(firstControllerID)
 	if s.isInDualWrite() {
 		lastWriter, _ = s.leader()
 	}
+
 	brokerOffset := int64(writtenOffset)
 	if s.isFinalized() {
 		brokerOffset += 50 // the metadata log has moved on without ZooKeeper
@@ -155,21 +160,8 @@ func (s quorumScenario) observation() Observation {
 
 // allQuorumScenarios returns every scenario with at most one active controller.
 func allQuorumScenarios() []quorumScenario {
-	var choices []trueController
-	for _, role := range []controllerRole{active, refusingActive, follower, refusingFollower, stopped} {
-		choices = append(choices, trueController{role, withFlag}, trueController{role, withoutFlag})
-	}
-	var quorums [][3]trueController
-	for _, third := range choices {
-		for _, second := range choices {
-			for _, first := range choices {
-				quorums = append(quorums, [3]trueController{first, second, third})
-			}
-		}
-	}
-
 	var all []quorumScenario
-	for _, controllers := range quorums {
+	for _, controllers := range allControllerTriples() {
 		s := quorumScenario{controllers: controllers}
 		if s.count(active, refusingActive) > 1 {
 			continue
@@ -181,4 +173,22 @@ func allQuorumScenarios() []quorumScenario {
 		}
 	}
 	return all
+}
+
+// allControllerTriples returns every combination of roles and flags for three controllers.
+func allControllerTriples() [][3]trueController {
+	var choices []trueController
+	for _, role := range []controllerRole{active, refusingActive, follower, refusingFollower, stopped} {
+		choices = append(choices, trueController{role, withFlag}, trueController{role, withoutFlag})
+	}
+
+	var triples [][3]trueController
+	for _, third := range choices {
+		for _, second := range choices {
+			for _, first := range choices {
+				triples = append(triples, [3]trueController{first, second, third})
+			}
+		}
+	}
+	return triples
 }

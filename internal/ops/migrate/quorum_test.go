@@ -16,12 +16,13 @@ import (
 // The migration is finalized once a controller without the flag has been active. Until then it is in
 // dual write, provided that a controller is active and a majority runs.
 
-// Each rule below has the form "when X is true of the scenario, the status must say Y".
+// The test tries every combination of the controllers' states. Each check below is a list of rules of the
+// form "if this is true of the scenario, the status must say that". A failure prints the scenario and its status.
 func TestStatusOfEveryThreeControllerQuorum(t *testing.T) {
 	for _, scenario := range allQuorumScenarios() {
 		seen := scenario.observation()
 		status := StatusOf(seen)
-		c := quorumCheck{t: t, truth: scenario, seen: seen, status: status, text: statusOnOneLine(t, status)}
+		c := quorumCheck{t: t, scenario: scenario, seen: seen, status: status, text: statusOnOneLine(t, status)}
 
 		c.checkPhase()
 		c.checkVerdicts()
@@ -34,18 +35,18 @@ func TestStatusOfEveryThreeControllerQuorum(t *testing.T) {
 
 // A quorumCheck compares the status of one scenario with the truth.
 type quorumCheck struct {
-	t      *testing.T
-	truth  quorumScenario
-	seen   Observation
-	status *Status
-	text   string // the status as it is printed
+	t        *testing.T
+	scenario quorumScenario
+	seen     Observation
+	status   *Status
+	text     string // the status as it is printed
 }
 
-// require ends the test unless ok is true.
+// require ends the test unless ok is true. want describes what the status should have shown.
 func (c *quorumCheck) require(ok bool, want string) {
 	if !ok {
 		c.t.Helper()
-		c.t.Fatalf("scenario %+v:\nwant %s\n got %s", c.truth, want, c.text)
+		c.t.Fatalf("scenario %+v:\nwant %s\n got %s", c.scenario, want, c.text)
 	}
 }
 
@@ -55,24 +56,25 @@ func (c *quorumCheck) finalizingIsSafe() bool    { return *c.status.Finalize.Saf
 func (c *quorumCheck) hasNoProblem() bool        { return len(c.status.Problems()) == 0 }
 
 func (c *quorumCheck) checkPhase() {
-	if c.truth.isInDualWrite() {
+	if c.scenario.isInDualWrite() {
 		c.require(c.status.Is(DualWrite), "the phase DualWrite")
 	}
-	if c.truth.isFinalized() {
+	if c.scenario.isFinalized() {
 		c.require(slices.Contains(c.status.Phases, Finalized), "Finalized among the possible phases")
 	}
-	if c.truth.hasLeader() && !c.truth.isFinalized() {
+	if c.scenario.hasLeader() && !c.scenario.isFinalized() {
 		c.require(!c.status.Is(Finalized), "a phase other than Finalized")
 	}
 
 	// When the active controller tells kstate that it lacks the flag, there is no doubt.
-	if _, leader := c.truth.leader(); leader.role == active && leader.flag == withoutFlag {
+	if _, leader := c.scenario.leader(); leader.role == active && leader.flag == withoutFlag {
 		c.require(c.status.Is(Finalized), "the phase Finalized")
 	}
 }
 
+// checkVerdicts checks whether the status offers to finalize the migration, or to roll it back.
 func (c *quorumCheck) checkVerdicts() {
-	if c.truth.isInDualWrite() {
+	if c.scenario.isInDualWrite() {
 		c.require(c.rollbackIsSafe(), "a safe rollback")
 		c.require(c.status.Next() != "", "a next step")
 	} else {
@@ -80,21 +82,21 @@ func (c *quorumCheck) checkVerdicts() {
 		c.require(!c.prints("Next: wait"), "no advice to wait")
 	}
 
-	if c.truth.isFinalized() {
+	if c.scenario.isFinalized() {
 		c.require(!c.finalizingIsSafe(), "no offer to finalize again")
 		c.require(!c.rollbackIsSafe(), "an unsafe rollback")
 		c.require(!c.prints("Go back: yes"), "no offer to roll back")
 	}
 
 	// A rollback restarts a broker that is in KRaft mode. Without an active controller, it would stay down.
-	runsWithoutLeader := c.anyControllerRuns() && !c.truth.hasLeader()
-	if runsWithoutLeader && c.truth.brokerMode == KRaftMode {
+	runsWithoutLeader := c.anyControllerRuns() && !c.scenario.hasLeader()
+	if runsWithoutLeader && c.scenario.brokerMode == KRaftMode {
 		c.require(!c.rollbackIsSafe(), "an unsafe rollback")
 	}
 }
 
 func (c *quorumCheck) anyControllerRuns() bool {
-	return c.truth.count(stopped) < len(c.truth.controllers)
+	return c.scenario.count(stopped) < len(c.scenario.controllers)
 }
 
 // checkRollbackCommand checks the function Back, which decides whether "kstate migrate back" may go ahead.
@@ -112,10 +114,10 @@ func (c *quorumCheck) checkRollbackCommand() {
 // In dual write, a failover to a controller without the flag would finalize the migration. That would rule
 // out a rollback, and cut off a broker that is still in ZooKeeper mode.
 func (c *quorumCheck) checkMissingFlags() {
-	if !c.truth.isInDualWrite() {
+	if !c.scenario.isInDualWrite() {
 		return
 	}
-	for i, controller := range c.truth.controllers {
+	for i, controller := range c.scenario.controllers {
 		if controller.role == stopped || controller.flag == withFlag {
 			continue
 		}
@@ -123,7 +125,7 @@ func (c *quorumCheck) checkMissingFlags() {
 		c.require(strings.Contains(c.status.Back.Reason, id), "the rollback verdict to name each controller without the flag")
 
 		reportsDanger := slices.Contains(c.status.Dangers, FlagMissing)
-		if c.truth.brokerMode == HybridMode {
+		if c.scenario.brokerMode == HybridMode {
 			c.require(reportsDanger, "the danger FlagMissing")
 		} else {
 			c.require(!reportsDanger, "no danger FlagMissing, since the broker is in KRaft mode")
@@ -136,7 +138,7 @@ func (c *quorumCheck) checkLostQuorum() {
 	reportsLoss := slices.Contains(c.status.Problems(), QuorumLost)
 
 	// kstate knows of the loss only if a follower accepts its login, and says that there is no leader.
-	if c.truth.isVisiblyLeaderless() {
+	if c.scenario.isVisiblyLeaderless() {
 		c.require(reportsLoss, "the problem QuorumLost")
 		c.require(strings.HasPrefix(c.text, "The KRaft controllers have lost their quorum"), "the lost quorum to come first")
 		c.require(next != "", "a next step")
@@ -145,20 +147,21 @@ func (c *quorumCheck) checkLostQuorum() {
 		c.require(!reportsLoss, "no QuorumLost")
 	}
 
-	if c.truth.count(stopped) > 0 && c.hasNoProblem() {
+	anyStopped := c.scenario.count(stopped) > 0
+	if anyStopped && c.hasNoProblem() {
 		c.require(!strings.HasPrefix(next, "restart"), "no advice to restart, which could cost the quorum")
 	}
 }
 
 func (c *quorumCheck) checkRefusedLogins() {
-	if anyRefuses := c.truth.count(refusingFollower, refusingActive) > 0; anyRefuses {
+	if anyRefuses := c.scenario.count(refusingFollower, refusingActive) > 0; anyRefuses {
 		c.require(c.prints("--command-config"), "a mention of --command-config")
 	}
 
 	// If a follower refuses a login that another controller accepts, the fault is the follower's. It may
 	// be unable to vote, and must be repaired before any restart.
-	anyAccepts := c.truth.count(active, follower) > 0
-	followerIsAtFault := c.truth.count(refusingFollower) > 0 && anyAccepts
+	anyAccepts := c.scenario.count(active, follower) > 0
+	followerIsAtFault := c.scenario.count(refusingFollower) > 0 && anyAccepts
 	if followerIsAtFault {
 		c.require(!c.status.Known(), "a status that is not fully known")
 		c.require(!c.prints(fixLoginAdvice), "no advice to fix kstate's login")
@@ -167,8 +170,8 @@ func (c *quorumCheck) checkRefusedLogins() {
 		c.require(strings.HasPrefix(c.status.Next(), "check the keytab"), "checking the keytab as the next step")
 	}
 
-	// Otherwise, a working migration must not get that advice.
-	if !followerIsAtFault && c.truth.isInDualWrite() {
+	// If no follower is at fault, a working migration must not send the operator to check a keytab.
+	if !followerIsAtFault && c.scenario.isInDualWrite() {
 		c.require(!c.prints("keytab"), "no mention of a keytab")
 	}
 }
