@@ -10,9 +10,10 @@ import (
 // migrations (see recorded_helpers_test.go). Others change the znodes of a healthy cluster with one
 // topic, t, by giving "PATH DATA" (see znode_helpers_test.go).
 
-// HighestEpoch is the highest controller epoch in the step's partition states, or the KRaft epoch if that
-// is higher. A rollback has to go above it. The values here are those in the recorded znodes. In the
-// migration named "back", the KRaft quorum had epoch 41, far above ZooKeeper's.
+// Back reports two things here. Obstacle says why the rollback can't start yet. HighestEpoch is the epoch
+// that the next ZooKeeper controller must exceed: the highest controller epoch in the partition states, or
+// the KRaft epoch if that is higher. The wanted epochs are those in the recorded znodes. In the migration
+// named "back", the KRaft quorum had epoch 41, far above ZooKeeper's.
 func TestBackAtRecordedSteps(t *testing.T) {
 	steps := mustReadRecordedSteps(t)
 	tests := []struct {
@@ -33,12 +34,9 @@ func TestBackAtRecordedSteps(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.step, func(t *testing.T) {
-			i := slices.IndexFunc(steps, func(s recordedStep) bool { return s.Step == tt.step })
-			if i < 0 {
-				t.Fatal("no such step is recorded")
-			}
+			seen := mustFindStep(t, steps, tt.step).observation()
 
-			got := Back(steps[i].observation())
+			got := Back(seen)
 
 			if tt.wantObstacle == "" && got.Obstacle != "" {
 				t.Errorf("Obstacle = %q, want none", got.Obstacle)
@@ -51,6 +49,15 @@ func TestBackAtRecordedSteps(t *testing.T) {
 			}
 		})
 	}
+}
+
+func mustFindStep(t *testing.T, steps []recordedStep, name string) *recordedStep {
+	t.Helper()
+	i := slices.IndexFunc(steps, func(s recordedStep) bool { return s.Step == name })
+	if i < 0 {
+		t.Fatalf("no step named %q is recorded", name)
+	}
+	return &steps[i]
 }
 
 // Broker 2 has a replica but isn't registered. Only the brokers can tell whether it is down or runs
@@ -156,8 +163,11 @@ func checkBackAgreesWithStatus(t *testing.T, seen Observation) {
 	obstacle := Back(seen).Obstacle
 
 	calledSafe := verdict.Safe != nil && *verdict.Safe
-	if want := firstStepOf(verdict); calledSafe && obstacle != "" && !strings.HasPrefix(obstacle, want) {
-		t.Errorf("Obstacle = %q, want none or %q", obstacle, want)
+	if !calledSafe || obstacle == "" {
+		return // only refusing a safe rollback can be a contradiction
+	}
+	if want := firstStepOf(verdict); !strings.HasPrefix(obstacle, want) {
+		t.Errorf("the status calls the rollback safe: got Obstacle = %q, want none or %q", obstacle, want)
 	}
 }
 

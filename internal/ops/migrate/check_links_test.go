@@ -19,14 +19,21 @@ import (
 //
 // If a node can't connect to the controllers, the migration never begins: the outcome is Waits. If the
 // controller can't connect to the brokers, it takes over and the cluster fails later: the outcome is Breaks.
+// GoesThrough means that the migration succeeds, although the report may name conditions.
 
 type connectionCase struct {
-	name                     string
-	both, broker, controller []string // name=value lines for both files, for B and for C; "name=" unsets one
-	znodes                   []string // "PATH DATA" to add to a healthy cluster
-	wantOutcome              Outcome
-	want                     []string // phrases of the report, in order
-	wantAbsent               []string
+	name string
+
+	// These name=value lines change the two files. "name=" unsets a config.
+	both       []string
+	broker     []string // for B only
+	controller []string // for C only
+
+	znodes []string // "PATH DATA" to add to a healthy cluster
+
+	wantOutcome Outcome
+	want        []string // phrases of the report, in order
+	wantAbsent  []string
 }
 
 func runConnectionCases(t *testing.T, tests []connectionCase) {
@@ -71,7 +78,9 @@ func TestCheckFindsTLSProblems(t *testing.T) {
 		"ssl.keystore.location=k", // kstate can't read this, so it doesn't know the nodes' users
 		"ssl.client.auth=required",
 	}
-	// It can read this one, whose user is CN=ctl.
+	mutualTLSWithMapping := slices.Concat(mutualTLS, []string{mapCtlToKafka})
+
+	// kstate can read this key store, whose user is CN=ctl.
 	localKeyStore := []string{"ssl.keystore.type=PEM", "ssl.keystore.location=" + writeKeyStore(t, "ctl")}
 
 	runConnectionCases(t, []connectionCase{
@@ -137,7 +146,7 @@ func TestCheckFindsTLSProblems(t *testing.T) {
 		},
 		{
 			name:        "mapping rule makes the certificate a super user",
-			both:        append(mutualTLS, mapCtlToKafka),
+			both:        mutualTLSWithMapping,
 			controller:  localKeyStore,
 			wantOutcome: GoesThrough,
 			want:        []string{"The migration goes through"},
@@ -145,7 +154,7 @@ func TestCheckFindsTLSProblems(t *testing.T) {
 		},
 		{
 			name:        "local key store may belong to a broker",
-			both:        append(mutualTLS, mapCtlToKafka),
+			both:        mutualTLSWithMapping,
 			controller:  append(localKeyStore, extraSuperUserC),
 			wantOutcome: GoesThrough,
 			want:        []string{onlyIfUserIsAccepted, brokerRejectsUserC},
@@ -292,7 +301,7 @@ func TestCheckFindsZooKeeperConnectionProblems(t *testing.T) {
 	})
 }
 
-func TestCheckFindsConnectionProblems(t *testing.T) {
+func TestCheckFindsAnonymousNodesAndMissingRole(t *testing.T) {
 	runConnectionCases(t, []connectionCase{
 		{
 			name:        "no authentication at all",

@@ -17,12 +17,14 @@ import (
 func TestBrokersOfAnotherClusterAreRejected(t *testing.T) {
 	const anyLeaderEpoch = 0
 	broker := startMetadataBroker(t, anyLeaderEpoch, namesZKController)
+	fromZooKeeper := queryInputs{clusterID: "staging"}
 
-	err := observeNodesWith(t.Context(), newPlaintextClient(t, broker), &Observation{}, queryInputs{clusterID: "staging"})
+	err := observeNodesWith(t.Context(), newPlaintextClient(t, broker), &Observation{}, fromZooKeeper)
 
 	checkInOrder(t, fmt.Sprint(err), broker, "another cluster id (ours) than ZooKeeper (staging)")
 }
 
+// The same controller is queried in three situations, which the functions below describe.
 func TestControllersOfAnotherClusterAreDetected(t *testing.T) {
 	tests := []struct {
 		name          string
@@ -36,7 +38,7 @@ func TestControllersOfAnotherClusterAreDetected(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			controller := startTheirController(t, tt.describeError)
 
-			t.Run("same cluster", func(t *testing.T) { testControllerOfSameCluster(t, controller) })
+			t.Run("ZooKeeper has the same ID", func(t *testing.T) { testControllerOfSameCluster(t, controller) })
 			t.Run("before a takeover", func(t *testing.T) { testForeignControllerIsLeftAlone(t, controller, tt.wantShownID) })
 			t.Run("after a takeover", func(t *testing.T) { testForeignControllerIsError(t, controller) })
 		})
@@ -96,7 +98,8 @@ func startTheirController(t *testing.T, describeError int16) (address string) {
 			resp.ClusterID = "theirs"
 			resp.ErrorCode = describeError
 		case *kmsg.FetchResponse:
-			if *req.(*kmsg.FetchRequest).ClusterID != "theirs" {
+			fetch := req.(*kmsg.FetchRequest)
+			if *fetch.ClusterID != "theirs" {
 				resp.ErrorCode = kerr.InconsistentClusterID.Code
 			}
 		}

@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"strings"
 	"testing"
@@ -20,8 +21,8 @@ import (
 // A controllerNamer returns the controller ID for a fake broker's next Metadata response.
 type controllerNamer func() int32
 
-// namesRandomBroker is what a real broker does once a KRaft controller has reached it. kstate recognizes
-// that by asking several times.
+// Once a KRaft controller has reached a real broker, that broker names a random live broker as the
+// controller in each Metadata response. kstate recognizes this by asking several times.
 func namesRandomBroker() int32 { return 1 + rand.Int32N(2) }
 
 // Until then, a broker keeps naming the old controller, or none.
@@ -54,7 +55,8 @@ func startMetadataBroker(t *testing.T, leaderEpoch int32, nameController control
 
 // connectToMetadataBroker returns a client for a new fake broker whose partitions have leader epoch 0.
 func connectToMetadataBroker(t *testing.T, nameController controllerNamer) *client.Client {
-	return newPlaintextClient(t, startMetadataBroker(t, 0, nameController))
+	const leaderEpoch = 0
+	return newPlaintextClient(t, startMetadataBroker(t, leaderEpoch, nameController))
 }
 
 // dualWriteWithTopicAt returns a cluster in dual-write mode whose topic t was created at czxid. Only
@@ -73,25 +75,27 @@ func dualWriteWithTopicAt(czxid int64) *state.Cluster {
 func dualWriteWithNewTopic() *state.Cluster { return dualWriteWithTopicAt(takeoverZxid + 1) }
 func dualWriteWithOldTopic() *state.Cluster { return dualWriteWithTopicAt(takeoverZxid - 1) }
 
-// In ZooKeeper, t-0 reached leader epoch 3 long ago. Topic u is new, and u-0 has just reached epoch 4.
+// kstate compares a broker's leader epochs with those in ZooKeeper. There, t-0 reached its epoch long ago.
+// Topic u is new, and u-0 has only just reached its epoch. The fake broker reports one epoch for both.
 func TestQueryMetadataSync(t *testing.T) {
+	const settledEpoch, recentEpoch = 3, 4 // of t-0 and u-0
 	tests := []struct {
 		name           string
 		leaderEpoch    int32 // in the broker's metadata
 		nameController controllerNamer
 		want           MetadataSync
 	}{
-		{"up to date", 4, namesRandomBroker, SyncConfirmed},
-		{"lacks a recent change", 3, namesRandomBroker, SyncLagging},
-		{"still names the old controller", 3, namesZKController, SyncNeverStarted},
-		{"names no controller", 3, namesNoController, SyncNeverStarted},
-		{"lacks an old change", 2, namesRandomBroker, SyncOutdated},
+		{"up to date", recentEpoch, namesRandomBroker, SyncConfirmed},
+		{"lacks a recent change", settledEpoch, namesRandomBroker, SyncLagging},
+		{"still names the old controller", settledEpoch, namesZKController, SyncNeverStarted},
+		{"names no controller", settledEpoch, namesNoController, SyncNeverStarted},
+		{"lacks an old change", settledEpoch - 1, namesRandomBroker, SyncOutdated},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			changes := &recentChanges{
-				settled: leaderEpochs{"t": {0: 3}},
-				recent:  leaderEpochs{"u": {0: 4}},
+				settled: leaderEpochs{"t": {0: settledEpoch}},
+				recent:  leaderEpochs{"u": {0: recentEpoch}},
 				created: leaderEpochs{"u": {}}, // only the name counts here
 			}
 			broker := startMetadataBroker(t, tt.leaderEpoch, tt.nameController)
@@ -117,7 +121,8 @@ func TestRecentChangesDependOnAge(t *testing.T) {
 		{age: time.Minute, wantRecent: 1, wantSettled: 1},
 	}
 	for _, tt := range tests {
-		const writtenAt = 1_700_000_000_000
+		const writtenAt = 1_700_000_000_000 // in Unix milliseconds
+		const supervised = false
 		cluster := state.NewCluster(state.DefaultConfig())
 		cluster.Apply(model.Znode{Path: "/brokers/topics/t", Data: []byte(`{"partitions":{"0":[1]}}`)})
 		cluster.Apply(model.Znode{
@@ -125,7 +130,7 @@ func TestRecentChangesDependOnAge(t *testing.T) {
 			Data: []byte(`{"controller_epoch":7,"leader":1,"version":1,"leader_epoch":3,"isr":[1]}`),
 			Stat: model.Stat{Mtime: writtenAt},
 		})
-		cluster.Tick(writtenAt+tt.age.Milliseconds(), state.DefaultTimeouts, false)
+		cluster.Tick(writtenAt+tt.age.Milliseconds(), state.DefaultTimeouts, supervised)
 
 		got := recentChangesOf(cluster)
 
@@ -169,8 +174,11 @@ func TestStopRequiresOtherBrokersToReceiveMetadata(t *testing.T) {
 
 	t.Run("broker 2 does not", func(t *testing.T) {
 		objection, err := AgainstAStop(t.Context(), cluster, connectToMetadataBroker(t, namesZKController), []int32{1})
-		if want := "broker 2 does not hear from the KRaft controller"; !strings.HasPrefix(objection, want) || err != nil {
-			t.Errorf("stopping broker 1: got %q, %v; want an objection that starts with %q", objection, err, want)
+		if err != nil {
+			t.Fatalf("stopping broker 1: %v", err)
+		}
+		if want := "broker 2 does not hear from the KRaft controller"; !strings.HasPrefix(objection, want) {
+			t.Errorf("stopping broker 1: got the objection %q, want one that starts with %q", objection, want)
 		}
 	})
 }
@@ -186,9 +194,7 @@ func TestStopRequiresOtherBrokersToRespond(t *testing.T) {
 	brokers := connectToMetadataBroker(t, namesRandomBroker)
 
 	_, err := AgainstAStop(t.Context(), cluster, brokers, []int32{1})
-	if want := "cannot tell whether broker 3 hears from the KRaft controller"; err == nil || !strings.Contains(err.Error(), want) {
-		t.Errorf("stopping broker 1: error = %v, want one that contains %q", err, want)
-	}
+	checkContains(t, fmt.Sprint(err), "cannot tell whether broker 3 hears from the KRaft controller")
 
 	objection, err := AgainstAStop(t.Context(), cluster, brokers, []int32{3})
 	if objection != "" || err != nil {
@@ -202,9 +208,7 @@ func TestTopicFromBeforeTakeoverDoesNotAllowStop(t *testing.T) {
 
 	_, err := AgainstAStop(t.Context(), cluster, connectToMetadataBroker(t, namesRandomBroker), []int32{1})
 
-	if want := "kafka-topics.sh"; err == nil || !strings.Contains(err.Error(), want) {
-		t.Errorf("stopping broker 1: error = %v, want one that contains %q", err, want)
-	}
+	checkContains(t, fmt.Sprint(err), "kafka-topics.sh")
 }
 
 func TestEarlierTopicOfSameNameDoesNotAllowStop(t *testing.T) {

@@ -91,17 +91,21 @@ func (m moment) withMetadataSync(sync MetadataSync) moment {
 // observation returns what kstate observes at this moment.
 func (m moment) observation() Observation {
 	seen := Observation{Cluster: m.cluster(), Nodes: map[int32]*Node{}, Quorum: Quorum{Leader: m.leader}}
+	const brokerOffset = 200 // in the metadata log; past the offset in migrationCopied
 	for i, mode := range m.modes {
-		seen.Nodes[int32(i+1)] = &Node{Mode: mode, MetadataSync: m.metadataSync, Offset: 200}
+		brokerID := int32(i + 1)
+		seen.Nodes[brokerID] = &Node{Mode: mode, MetadataSync: m.metadataSync, Offset: brokerOffset}
 	}
-	if m.contact == "" {
+
+	if controllersUnknown := m.contact == ""; controllersUnknown {
 		return seen
 	}
 
 	for _, id := range []int32{3001, 3002, 3003} {
-		controller := Controller{ID: id, Contact: m.contact, Active: m.leader != nil && m.leader.ID == id}
+		isLeader := m.leader != nil && m.leader.ID == id
+		controller := Controller{ID: id, Contact: m.contact, Active: isLeader}
 		if m.contact == Answered {
-			controller.Flag = new(true)
+			controller.Flag = new(withFlag)
 		}
 		seen.Quorum.Controllers = append(seen.Quorum.Controllers, controller)
 	}
@@ -116,9 +120,9 @@ func (m moment) cluster() *state.Cluster {
 		cluster.Apply(model.Znode{Path: path, Data: []byte(data), Stat: stat})
 	}
 
-	kraftEpoch := -1
+	kraftEpoch := -1 // none
 	if m.owner == kraftLeader {
-		kraftEpoch = 4
+		kraftEpoch = 4 // as in migrationCopying and migrationCopied
 	}
 	put("/controller", fmt.Sprintf(`{"version":2,"brokerid":%d,"timestamp":"1","kraftControllerEpoch":%d}`, m.owner, kraftEpoch))
 	put("/controller_epoch", "7")
@@ -127,6 +131,7 @@ func (m moment) cluster() *state.Cluster {
 	}
 
 	cluster.SetDualWrite(m.dualWrite)
-	cluster.Tick(takeoverMillis+m.age.Milliseconds(), state.DefaultTimeouts, false)
+	const supervised = false
+	cluster.Tick(takeoverMillis+m.age.Milliseconds(), state.DefaultTimeouts, supervised)
 	return cluster
 }

@@ -21,20 +21,15 @@ func TestRealMigrationClasses(t *testing.T) {
 	jars := realkafka.Require(t, "3.9.2")
 	dir := t.TempDir()
 
-	// Write the snapshots, and predict the outcome of each.
-	reports := map[string]*Report{}
-	changes := map[string][]string{}
+	predictions := map[string]prediction{} // by the name of the snapshot's file
 	for seed := range uint64(150) {
 		name := fmt.Sprintf("seed-%d.json", seed)
-		g := changeGenerator{rand.New(rand.NewPCG(seed, 1))}
-		for range 1 + g.rand.IntN(3) {
-			changes[name] = append(changes[name], g.change())
-		}
-		data := healthyClusterJSON(t, changes[name]...)
+		changes := randomChanges(seed)
+		data := healthyClusterJSON(t, changes...)
 		if err := os.WriteFile(filepath.Join(dir, name), data, 0o644); err != nil {
 			t.Fatal(err)
 		}
-		reports[name] = Check(mustParseSnapshot(t, data), Inputs{})
+		predictions[name] = prediction{changes: changes, report: Check(mustParseSnapshot(t, data), Inputs{})}
 	}
 
 	out, err := jars.Tool(t, "", "testdata/Migration.java", dir)
@@ -43,24 +38,46 @@ func TestRealMigrationClasses(t *testing.T) {
 	}
 
 	lines := strings.Split(strings.TrimSpace(out), "\n")
-	if len(lines) != len(reports) {
-		t.Fatalf("got %d lines from Kafka, want one for each of %d snapshots", len(lines), len(reports))
+	if len(lines) != len(predictions) {
+		t.Fatalf("got %d lines from Kafka, want one for each of %d snapshots", len(lines), len(predictions))
 	}
 	for _, line := range lines {
 		name, kafkaResult, _ := strings.Cut(line, " ")
-		report := reports[name]
-		if report == nil {
+		kafkaOutcome, _, _ := strings.Cut(kafkaResult, " ")
+
+		predicted, ok := predictions[name]
+		if !ok {
 			t.Errorf("Kafka's line %q names no snapshot", line)
 			continue
 		}
-		if slices.ContainsFunc(report.Findings, func(f Finding) bool { return f.Kind == "duplicate-topic-id" }) {
+		if predicted.hasDuplicateTopicID() {
 			continue // unpredictable: KRaft keeps the topic that comes last in a hash table
 		}
-		if want, _, _ := strings.Cut(kafkaResult, " "); string(report.Outcome) != want {
+		if string(predicted.report.Outcome) != kafkaOutcome {
 			t.Errorf("%s: outcome = %s, want Kafka's %s\nchanges: %q\nreport: %+v",
-				name, report.Outcome, kafkaResult, changes[name], report)
+				name, predicted.report.Outcome, kafkaResult, predicted.changes, predicted.report)
 		}
 	}
+}
+
+// A prediction is Check's report on the healthy cluster with some changes.
+type prediction struct {
+	changes []string
+	report  *Report
+}
+
+func (p prediction) hasDuplicateTopicID() bool {
+	return slices.ContainsFunc(p.report.Findings, func(f Finding) bool { return f.Kind == "duplicate-topic-id" })
+}
+
+// randomChanges returns one to three changes, each of the form "PATH DATA".
+func randomChanges(seed uint64) []string {
+	g := changeGenerator{rand.New(rand.NewPCG(seed, 1))}
+	var changes []string
+	for range 1 + g.rand.IntN(3) {
+		changes = append(changes, g.change())
+	}
+	return changes
 }
 
 // A changeGenerator makes random changes to the healthy cluster (see znode_helpers_test.go). Most are

@@ -15,8 +15,9 @@ import (
 
 func TestStatusOfRecordedMigrations(t *testing.T) {
 	steps := mustReadRecordedSteps(t)
-	if len(steps) < 30 {
-		t.Fatalf("got %d recorded steps, want at least 30", len(steps))
+	const minSteps = 30 // fewer would mean that the recording is incomplete
+	if len(steps) < minSteps {
+		t.Fatalf("got %d recorded steps, want at least %d", len(steps), minSteps)
 	}
 
 	for _, step := range steps {
@@ -78,13 +79,17 @@ func checkVerdict(t *testing.T, name string, got Verdict, wantSafe *bool) {
 	}
 }
 
-// None of the recorded migrations ran into these dangers. A controller that has skipped the copy deletes
-// all topics once its metadata log passes the epoch or the offset in /migration. An idle log grows by two
-// records a second.
+// None of the recorded migrations ran into these dangers.
+//
+// A controller skips the copy if it finds the /migration of an earlier attempt. It then deletes all topics
+// once its metadata log passes the epoch or the offset in that znode.
 func TestStatusReportsDangers(t *testing.T) {
 	const (
 		epoch, migrationOffset = 2, 178 // as in the znodes below
 		logOffset              = 100    // where the controller's log ends
+		recordsPerSecond       = 2      // how fast an idle log grows
+
+		secondsUntilOffsetIsPassed int64 = (migrationOffset - logOffset) / recordsPerSecond
 	)
 	znodes := map[string]string{
 		"/controller":       `{"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":2}`,
@@ -103,7 +108,7 @@ func TestStatusReportsDangers(t *testing.T) {
 			name:          "copy was skipped",
 			controller:    controllerThatSkippedCopy(epoch, logOffset),
 			wantDanger:    CopySkipped,
-			wantDeletesIn: new(int64((migrationOffset - logOffset) / 2)),
+			wantDeletesIn: new(secondsUntilOffsetIsPassed),
 			wantBackSafe:  true,
 		},
 		{
@@ -143,7 +148,9 @@ func TestStatusReportsDangers(t *testing.T) {
 				t.Errorf("DeletesInSeconds = %s, want %s",
 					formatOptional(got.DeletesInSeconds), formatOptional(tt.wantDeletesIn))
 			}
-			if onDashboard := Summary(seen, "").Dangers; rules.First(onDashboard, rules.Kind(tt.wantDanger)) == nil {
+
+			onDashboard := Summary(seen, "").Dangers
+			if rules.First(onDashboard, rules.Kind(tt.wantDanger)) == nil {
 				t.Errorf("the dashboard's dangers = %+v, want them to include %s", onDashboard, tt.wantDanger)
 			}
 		})

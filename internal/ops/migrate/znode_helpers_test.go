@@ -43,9 +43,15 @@ func migrationAtOffset(offset int) string {
 		`"kraft_metadata_offset":%d,"kraft_metadata_epoch":2}`, offset)
 }
 
-func deleted(path string) string { return "-" + path }
+// A change that starts with one of these makes a znode disappear or become unreadable.
+const (
+	deletedPrefix    = "-"
+	unreadablePrefix = "?"
+)
 
-func unreadable(path string) string { return "?" + path }
+func deleted(path string) string { return deletedPrefix + path }
+
+func unreadable(path string) string { return unreadablePrefix + path }
 
 // configData returns the data of a znode below /config, ready to be appended to its path.
 func configData(settings string) string { return ` {"version":1,"config":{` + settings + `}}` }
@@ -58,6 +64,7 @@ func topicData(partitions, id string) string {
 // healthyClusterJSON returns a snapshot file of the healthy cluster, with the changes applied in order.
 func healthyClusterJSON(t *testing.T, changes ...string) []byte {
 	t.Helper()
+	// The file is edited as plain JSON, so that its other fields stay as they are.
 	var file map[string]any
 	mustReadJSON(t, treesDir+"single-healthy.json", &file)
 
@@ -81,8 +88,15 @@ func healthyClusterJSON(t *testing.T, changes ...string) []byte {
 // jsonZnodes holds the JSON objects of a snapshot file's znodes, by path.
 type jsonZnodes map[string]map[string]any
 
+// apply makes one change, in the notation described at the top of this file.
 func (znodes jsonZnodes) apply(change string) {
-	path, data, hasData := strings.Cut(strings.TrimLeft(change, "-?"), " ")
+	if path, ok := strings.CutPrefix(change, deletedPrefix); ok {
+		znodes.deleteTree(path)
+		return
+	}
+
+	change, isUnreadable := strings.CutPrefix(change, unreadablePrefix)
+	path, data, hasData := strings.Cut(change, " ")
 	znode := map[string]any{"path": path}
 	if hasData {
 		znode["data"] = data
@@ -90,17 +104,11 @@ func (znodes jsonZnodes) apply(change string) {
 	if old := znodes[path]; old != nil {
 		znode["ephemeral"] = old["ephemeral"]
 	}
-
-	switch change[0] {
-	case '-':
-		znodes.deleteTree(path)
-	case '?':
-		znodes.deleteTree(path)
+	if isUnreadable {
+		znodes.deleteTree(path) // its children can't be listed either
 		znode["error"] = "NoAuth"
-		znodes[path] = znode
-	default:
-		znodes[path] = znode
 	}
+	znodes[path] = znode
 }
 
 func (znodes jsonZnodes) deleteTree(root string) {
