@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
@@ -69,6 +70,27 @@ func TestFailoverWarnsOfLeaderBalancer(t *testing.T) {
 			plan := mustPrepare(t, snap, planControllerMove)
 
 			checkContains(t, "outcome and warnings", plan.Outcome+joinLines(plan.Warnings)+"\n", tt.want)
+		})
+	}
+}
+
+func TestFailoverWarnsIfOnlyOneBrokerIsUp(t *testing.T) {
+	tests := []struct {
+		name        string
+		cluster     znodes
+		wantWarning bool
+	}{
+		{"one broker", znodes{"/brokers/ids/2": absent, "/brokers/ids/3": absent}, true},
+		{"two brokers", znodes{"/brokers/ids/3": absent}, false},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			plan := mustPrepare(t, testCluster(tt.cluster).Snapshot(), planControllerMove)
+
+			got := strings.Contains(joinLines(plan.Warnings), "the same controller may take over again")
+			if got != tt.wantWarning {
+				t.Errorf("warns that the same controller may return: got %v, want %v; warnings: %q", got, tt.wantWarning, plan.Warnings)
+			}
 		})
 	}
 }
