@@ -134,6 +134,7 @@ func TestUncleanElectionIsOutdatedOnceDisabled(t *testing.T) {
 	r.configure(model.UncleanSetting, "false")
 	r.wantStepOutdated("unclean election has been disabled, and taking the step would lose records from t-0")
 
+	// The Hold must go on checking the event's preconditions after the pause, or it would elect broker 2.
 	r.resumeByTimer()
 	r.wantLeaderAndISR(model.NoLeader, []int32{1})
 }

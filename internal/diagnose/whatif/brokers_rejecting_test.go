@@ -48,7 +48,7 @@ func TestRejectingReplicasAllowOnlyFollowersOneMoreEpoch(t *testing.T) {
 				got = append(got, r.Answer)
 			}
 			if !slices.Equal(got, tt.want) {
-				t.Errorf("got %v, want %v", got, tt.want)
+				t.Errorf("errors of the replicas that reject the leader: got %v, want %v", got, tt.want)
 			}
 		})
 	}

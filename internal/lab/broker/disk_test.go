@@ -19,7 +19,8 @@ func TestDeletedLogIsRenamedUntilDelayEnds(t *testing.T) {
 	applyStates(r, partitionState{tp: tp0, leader: 1})
 	renamed := func() []string { return r.disk.Dirs()[0].Deleting }
 
-	handle(r, currentEpochs.stopReplica(deleteTP0))
+	got := handle(r, currentEpochs.stopReplica(deleteTP0))
+	mustEqual(t, "StopReplica errors", got, partitionCodes(codeNone))
 	mustEqual(t, "renamed logs", renamed(), []string{"t-0.00000000000000000000000000000001-delete"})
 
 	r.disk.purge(startTime.Add(time.Minute - time.Nanosecond))
