@@ -68,12 +68,15 @@ func (s *randomStepper) checkConflictIsReported(step takenStep) {
 }
 
 // checkFailures checks that the graphs show as many failed transitions as the row Last reports, if it does.
+// The graphs also show those that the next step will have.
 func (s *randomStepper) checkFailures(captures []graphCapture) {
 	for _, capture := range captures {
-		want, ok := failuresInLastRow(capture.text)
+		lastFailures, ok := lastFailuresToShow(capture)
 		if !ok {
 			continue
 		}
+
+		want := lastFailures + capture.nextFailures
 		if got := failuresOnEdges(capture.text); got != want {
 			s.violationf("the graph shows %d failed transitions, want %d:\n%s", got, want, capture.text)
 		}
@@ -82,18 +85,24 @@ func (s *randomStepper) checkFailures(captures []graphCapture) {
 
 var (
 	// Last ━  Could not move orders-0@1 to Offline
-	oneFailedTransition = regexp.MustCompile(`Last ━  Could not move \S+-\d\S* to `)
+	oneFailedTransition = regexp.MustCompile(`Last ━  Could not move (\S+)-\d\S* to `)
 	// Last ━  Could not move 6 replicas to Offline
 	severalFailedTransitions = regexp.MustCompile(`Last ━  Could not move (\d+) \w+ to `)
 	// An edge with six failed transitions has the label ✗6.
 	edgeFailureLabel = regexp.MustCompile(`✗(\d+)`)
 )
 
-func failuresInLastRow(screen string) (count int, ok bool) {
-	if oneFailedTransition.MatchString(screen) {
+// lastFailuresToShow returns how many of the failed transitions in the row Last belong in the graphs. It
+// returns false if the row reports none.
+func lastFailuresToShow(capture graphCapture) (count int, ok bool) {
+	if match := oneFailedTransition.FindStringSubmatch(capture.text); match != nil {
+		showsOtherTopic := capture.topic != "" && capture.topic != match[1]
+		if showsOtherTopic {
+			return 0, true
+		}
 		return 1, true
 	}
-	if match := severalFailedTransitions.FindStringSubmatch(screen); match != nil {
+	if match := severalFailedTransitions.FindStringSubmatch(capture.text); match != nil {
 		count, _ = strconv.Atoi(match[1])
 		return count, true
 	}

@@ -16,6 +16,9 @@ type graphCapture struct {
 	text       string               // the whole screen
 	boxCorners []graph.Point        // each box's upper left corner
 	edges      map[graph.Edge]style // the style of each edge that is drawn
+
+	topic        string // the only topic that the graphs show; empty if they show the whole cluster
+	nextFailures int    // how many of the failures on the edges belong to the next step
 }
 
 // captureGraphsAtEachSize returns a capture for each of stepViewSizes.
@@ -34,6 +37,13 @@ func (s *randomStepper) captureGraphsAtEachSize() []graphCapture {
 func (s *screen) captureGraphs() graphCapture {
 	capture := graphCapture{text: s.text(), edges: map[graph.Edge]style{}}
 	cells := s.canvas.All()
+
+	capture.topic = s.graphs.scene.Topic
+	for _, failed := range s.graphs.scene.Failed {
+		if failed.Style == nextEdge {
+			capture.nextFailures += failed.N
+		}
+	}
 
 	for y := range cells.H {
 		for x := range cells.W {
