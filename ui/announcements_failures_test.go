@@ -68,16 +68,16 @@ func (s *randomStepper) checkConflictIsReported(step takenStep) {
 }
 
 // checkFailures checks that the graphs show as many failed transitions as the row Last reports, if it does.
-// The graphs also show those that the next step will have.
 func (s *randomStepper) checkFailures(captures []graphCapture) {
 	for _, capture := range captures {
-		lastFailures, ok := lastFailuresToShow(capture)
+		want, ok := lastFailuresToShow(capture)
 		if !ok {
 			continue
 		}
 
-		want := lastFailures + capture.nextFailures
-		if got := failuresOnEdges(capture.text); got != want {
+		// The next step's failures may be labelled too. Those without an edge share one place with the last step's.
+		got := failuresOnEdges(capture.text)
+		if got != want && got != want+capture.nextFailures {
 			s.violationf("the graph shows %d failed transitions, want %d:\n%s", got, want, capture.text)
 		}
 	}
@@ -88,6 +88,8 @@ var (
 	oneFailedTransition = regexp.MustCompile(`Last ━  Could not move (\S+)-\d\S* to `)
 	// Last ━  Could not move 6 replicas to Offline
 	severalFailedTransitions = regexp.MustCompile(`Last ━  Could not move (\d+) \w+ to `)
+	// Either of those, but not for partitions.
+	failedReplicas = regexp.MustCompile(`Last ━  Could not move (\S+@\d+|\d+ replicas) to `)
 	// An edge with six failed transitions has the label ✗6.
 	edgeFailureLabel = regexp.MustCompile(`✗(\d+)`)
 )
@@ -95,6 +97,10 @@ var (
 // lastFailuresToShow returns how many of the failed transitions in the row Last belong in the graphs. It
 // returns false if the row reports none.
 func lastFailuresToShow(capture graphCapture) (count int, ok bool) {
+	if failedReplicas.MatchString(capture.text) && !capture.hasReplicas {
+		return 0, true
+	}
+
 	if match := oneFailedTransition.FindStringSubmatch(capture.text); match != nil {
 		showsOtherTopic := capture.topic != "" && capture.topic != match[1]
 		if showsOtherTopic {

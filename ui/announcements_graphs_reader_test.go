@@ -18,6 +18,7 @@ type graphCapture struct {
 	edges      map[graph.Edge]style // the style of each edge that is drawn
 
 	topic        string // the only topic that the graphs show; empty if they show the whole cluster
+	hasReplicas  bool   // false if the layout has only the graph of partitions
 	nextFailures int    // how many of the failures on the edges belong to the next step
 }
 
@@ -61,6 +62,7 @@ func (s *screen) captureGraphs() graphCapture {
 		}
 	}
 	layout := s.graphs.pair
+	capture.hasReplicas = len(layout.Replicas.Edges) > 0
 	origin := s.findPartitionsHeading()
 	readEdges(layout.Partitions, origin.X, origin.Y)
 	readEdges(layout.Replicas, origin.X+layout.ReplicasAt.X, origin.Y+layout.ReplicasAt.Y)
