@@ -138,7 +138,7 @@ func TestUnreachableBootstrapServerIsNamed(t *testing.T) {
 	t.Parallel()
 	cluster := startRequestCluster(t)
 	cluster.killPreferredLeaderOfT1(t) // gives the election something to request
-	unreachable := closedAddr(t)
+	unreachable := clitest.ClosedAddress(t)
 
 	out := cluster.op.run("elect run --strategy preferred --topic t --yes --timeout 1000 --bootstrap-server " + unreachable)
 

@@ -241,9 +241,3 @@ func checkNoZnode(t *testing.T, store *server.Store, path string) {
 		t.Errorf("Exists(%s) = %v, want %v", path, code, server.NoNode)
 	}
 }
-
-// closedAddr returns a loopback address whose port the test has just opened and closed.
-func closedAddr(t *testing.T) string {
-	t.Helper()
-	return "127.0.0.1:" + clitest.FreePort(t)
-}

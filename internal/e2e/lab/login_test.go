@@ -22,7 +22,7 @@ func TestZooKeeperAddressFromBrokerProperties(t *testing.T) {
 	t.Parallel()
 	addr := serveTree(t, healthyTree)
 	properties := byteOrderMark + "zookeeper.connect = " + addr + " \r\n"
-	deadAddrFile := writeTempFile(t, "server.properties", "zookeeper.connect="+closedAddr(t)+"\n")
+	deadAddrFile := writeTempFile(t, "server.properties", "zookeeper.connect="+clitest.ClosedAddress(t)+"\n")
 
 	t.Run("reading command", func(t *testing.T) {
 		out := runKstateWithInput(t, properties, "state --json --properties -")
@@ -164,7 +164,7 @@ func TestUnusableJAASFile(t *testing.T) {
 }
 
 func TestCommandConfigWithoutProtocolGetsWarning(t *testing.T) {
-	bootstrap := closedAddr(t)
+	bootstrap := clitest.ClosedAddress(t)
 	line := "elect run --strategy unclean --topic payments --dry-run --bootstrap-server " + bootstrap +
 		" --command-config - --tree"
 	treeFile := clitest.TreeFile(t, offlinePartitionTree)

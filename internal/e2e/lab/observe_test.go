@@ -51,7 +51,7 @@ func TestObserveRequiresKafkaCluster(t *testing.T) {
 		checkStderr(t, out, clitest.ExitError, "there are Kafka trees under /")
 	})
 	t.Run("unreachable server", func(t *testing.T) {
-		unreachable := closedAddr(t)
+		unreachable := clitest.ClosedAddress(t)
 		out := observeFor(clitest.Timeout, "--zookeeper", unreachable, "--zookeeper-timeout", "300")
 		checkStderr(t, out, clitest.ExitUnknown, unreachable)
 	})

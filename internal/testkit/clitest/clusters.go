@@ -4,12 +4,14 @@ import (
 	"context"
 	"io"
 	"net"
+	"strconv"
 	"testing"
 	"time"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/realkafka"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -88,19 +90,11 @@ func StartZooKeeperProxy(t *testing.T, intercept func(client, server net.Conn) n
 	return proxyAddr + tree.Chroot
 }
 
-// FreePort returns a local port that was free a moment ago.
+// FreePort returns a free loopback port for a server that the test is about to start. The port is outside
+// the range that the system assigns by itself, so a parallel test's connection can't take it meanwhile.
 func FreePort(t *testing.T) string {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer listener.Close()
-	_, port, err := net.SplitHostPort(listener.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	return port
+	return strconv.Itoa(realkafka.FreePort(t))
 }
 
 // ClosedAddress returns a loopback address that refuses connections until the test ends.

@@ -86,7 +86,7 @@ func StartCluster(t testing.TB, jars *Jars, opts Options) *Cluster {
 		modes:   map[int32]Mode{},
 	}
 	for id := int32(1); id <= int32(opts.Brokers); id++ {
-		c.ports[id] = freePort(t)
+		c.ports[id] = FreePort(t)
 		if opts.Links {
 			c.links[id] = startLink(t)
 		}

@@ -52,7 +52,7 @@ type KDC struct {
 func StartKDC(t testing.TB) *KDC {
 	t.Helper()
 	k := &KDC{t: t, dir: t.TempDir()}
-	address := loopback(freePort(t))
+	address := loopback(FreePort(t))
 	k.Config = WriteFile(t, k.dir, "krb5.conf", fmt.Sprintf(krb5ConfFormat, Realm, address))
 	WriteFile(t, k.dir, "kdc.conf", fmt.Sprintf(kdcConfFormat, Realm, address, k.dir))
 	k.Run("kdb5_util", "create", "-s", "-P", "master")

@@ -28,8 +28,8 @@ type Link struct {
 func startLink(t testing.TB) *Link {
 	t.Helper()
 	l := &Link{
-		address: loopback(freePort(t)),
-		target:  loopback(freePort(t)),
+		address: loopback(FreePort(t)),
+		target:  loopback(FreePort(t)),
 		blocked: map[string]bool{},
 		rates:   map[string]int{},
 		peers:   map[net.Conn]string{},
@@ -44,7 +44,7 @@ func (c *Cluster) Link(id int32) *Link { return c.links[id] }
 // AdvertiseUnusedPort makes a broker advertise a client port on which nobody listens, from its next
 // start on. It returns that address, and a function that undoes the change. It needs Options.Links.
 func (c *Cluster) AdvertiseUnusedPort(id int32) (address string, undo func()) {
-	address = loopback(freePort(c.t))
+	address = loopback(FreePort(c.t))
 	c.unusedAddresses = map[int32]string{id: address}
 	return address, func() { c.unusedAddresses = nil }
 }

@@ -63,7 +63,7 @@ func (c *Cluster) NewQuorum() *Quorum {
 func (c *Cluster) PlanQuorum() *Quorum {
 	q := &Quorum{Jars: c.jars, cluster: c, ports: map[int32]int{}, procs: map[int32]*process{}}
 	for id := int32(3001); id <= 3003; id++ {
-		q.ports[id] = freePort(c.t)
+		q.ports[id] = FreePort(c.t)
 	}
 	c.quorum = q
 	return q

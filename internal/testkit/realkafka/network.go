@@ -19,14 +19,14 @@ const (
 	portsToTry            = 200
 )
 
-// usedPorts holds the ports that freePort has returned.
+// usedPorts holds the ports that FreePort has returned.
 var usedPorts = struct {
 	sync.Mutex
 	set map[int]bool
 }{set: map[int]bool{}}
 
-// freePort returns a free loopback port that it has not returned before.
-func freePort(t testing.TB) int {
+// FreePort returns a free loopback port that it has not returned before.
+func FreePort(t testing.TB) int {
 	t.Helper()
 	limit := ephemeralStart()
 	usedPorts.Lock()

@@ -168,9 +168,9 @@ func awaitExit(t *testing.T, pid int) {
 func TestFreePortNeverRepeats(t *testing.T) {
 	seen := map[int]bool{}
 	for range 20 {
-		port := freePort(t)
+		port := FreePort(t)
 		if seen[port] {
-			t.Errorf("freePort returned %d twice", port)
+			t.Errorf("FreePort returned %d twice", port)
 		}
 		seen[port] = true
 	}

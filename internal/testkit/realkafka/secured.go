@@ -41,7 +41,7 @@ type SecuredCluster struct {
 // StartSecured starts ZooKeeper, but not the broker. Call StartBroker for that.
 func StartSecured(t testing.TB, jars *Jars, security Security) *SecuredCluster {
 	t.Helper()
-	c := &SecuredCluster{t: t, jars: jars, security: security, workDir: t.TempDir(), Bootstrap: localhost(freePort(t))}
+	c := &SecuredCluster{t: t, jars: jars, security: security, workDir: t.TempDir(), Bootstrap: localhost(FreePort(t))}
 	c.DataDir = filepath.Join(c.workDir, "data")
 
 	var addresses []string
@@ -49,7 +49,7 @@ func StartSecured(t testing.TB, jars *Jars, security Security) *SecuredCluster {
 	for id := 1; id <= max(security.Servers, 1); id++ {
 		addresses = append(addresses, c.addZooKeeper(id))
 		// Each member has one port for the quorum and one for leader elections.
-		ensembleConf[fmt.Sprintf("server.%d", id)] = fmt.Sprintf("%s:%d", loopback(freePort(t)), freePort(t))
+		ensembleConf[fmt.Sprintf("server.%d", id)] = fmt.Sprintf("%s:%d", loopback(FreePort(t)), FreePort(t))
 	}
 	c.Connect = strings.Join(addresses, ",") + "/kafka"
 
@@ -79,7 +79,7 @@ func (c *SecuredCluster) addZooKeeper(id int) (address string) {
 		return localhost(z.port)
 	}
 
-	tlsPort := freePort(c.t)
+	tlsPort := FreePort(c.t)
 	maps.Copy(z.overrides, map[string]string{
 		"secureClientPort":        strconv.Itoa(tlsPort),
 		"secureClientPortAddress": "127.0.0.1",

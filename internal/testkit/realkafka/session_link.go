@@ -36,7 +36,7 @@ var closeSessionRequest = []byte{0, 0, 0, 1, 0xff, 0xff, 0xff, 0xf5}
 // StartSessionLink starts a proxy to the ZooKeeper server at target.
 func StartSessionLink(t testing.TB, target string) *SessionLink {
 	t.Helper()
-	l := &SessionLink{Addr: loopback(freePort(t)), target: target}
+	l := &SessionLink{Addr: loopback(FreePort(t)), target: target}
 	listen(t, l.Addr, l.serve)
 	return l
 }

@@ -47,7 +47,7 @@ func StartZooKeeper(t testing.TB, jars *Jars, overrides ...map[string]string) *Z
 func newZooKeeper(t testing.TB, jars *Jars, overrides ...map[string]string) *ZooKeeper {
 	t.Helper()
 	workDir := t.TempDir()
-	port := freePort(t)
+	port := FreePort(t)
 	z := &ZooKeeper{
 		Addr:      loopback(port),
 		DataDir:   filepath.Join(workDir, "data"),

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/system"
 )
 
@@ -120,7 +121,7 @@ func TestSuspendedServerExpiresNoSessions(t *testing.T) {
 func startServerProcess(t *testing.T) (process *os.Process, addr string) {
 	t.Helper()
 	dir := t.TempDir()
-	port := freePort(t)
+	port := realkafka.FreePort(t)
 	configPath := filepath.Join(dir, "zoo.cfg")
 	config := fmt.Sprintf("dataDir=%s\ntickTime=500\nclientPort=%d\n", dir, port)
 	if err := os.WriteFile(configPath, []byte(config), 0o666); err != nil {
@@ -141,17 +142,6 @@ func startServerProcess(t *testing.T) (process *os.Process, addr string) {
 		cmd.Wait()
 	})
 	return cmd.Process, fmt.Sprintf("127.0.0.1:%d", port)
-}
-
-// freePort returns a loopback port that was free a moment ago.
-func freePort(t *testing.T) int {
-	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer listener.Close()
-	return listener.Addr().(*net.TCPAddr).Port
 }
 
 // dialWhenListening is like dialRaw, but retries until the server accepts the connection.
