@@ -10,6 +10,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/texttest"
 	"kstate/internal/util/term"
 )
 
@@ -60,12 +61,12 @@ func runBothWays(t *testing.T, line string) bothWays {
 
 func (b bothWays) wantOnTerminal(phrasesInOrder ...string) {
 	b.t.Helper()
-	checkPhrasesInOrder(b.t, b.terminal, phrasesInOrder)
+	texttest.CheckInOrder(b.t, b.terminal, phrasesInOrder...)
 }
 
 func (b bothWays) wantInPipe(phrasesInOrder ...string) {
 	b.t.Helper()
-	checkPhrasesInOrder(b.t, b.pipe, phrasesInOrder)
+	texttest.CheckInOrder(b.t, b.pipe, phrasesInOrder...)
 }
 
 func (b bothWays) wantInNeither(phrases ...string) {
@@ -82,18 +83,5 @@ func checkWrappedAt80(t *testing.T, text string) {
 		if ansi.StringWidth(line) > 80 && !isCommand {
 			t.Errorf("got a line wider than 80 columns: %s", line)
 		}
-	}
-}
-
-func checkPhrasesInOrder(t *testing.T, text string, phrases []string) {
-	t.Helper()
-	rest := text
-	for _, phrase := range phrases {
-		_, after, found := strings.Cut(rest, phrase)
-		if !found {
-			t.Errorf("%q is missing or out of order in:\n%s", phrase, text)
-			return
-		}
-		rest = after
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/texttest"
 )
 
 // These tests check what kstate concludes if a broker can't be reached or doesn't respond. They start from
@@ -19,7 +20,7 @@ func TestNoBrokerIsBlamedIfNoneCanBeReached(t *testing.T) {
 	wantCleanAudit(t, c.Snapshot)
 	note := c.Brokers.Unasked()
 	wantPrefix(t, note, "brokers 1, 2 and 3 could not be queried")
-	wantInOrder(t, note, "can't reach them", "advertised.listeners")
+	texttest.CheckInOrder(t, note, "can't reach them", "advertised.listeners")
 }
 
 func TestConnectTimeoutOfAllBrokersIsNoFinding(t *testing.T) {
@@ -38,7 +39,7 @@ func TestConnectTimeoutOfOneBrokerIsAWarning(t *testing.T) {
 	c := clusterWith(withStaticMinISR(1))
 	c.firewallBrokers(2)
 
-	wantInOrder(t, commandText(t, c.Snapshot, "audit"),
+	texttest.CheckInOrder(t, commandText(t, c.Snapshot, "audit"),
 		"warning  broker 2 is hung or behind a firewall", "1. run ss -ltn on broker 2's host")
 	wantNotSafeToStop(t, runRules(t, c.Snapshot), 3)
 	wantEqual(t, "availability of u-0", runWhy(t, c.Snapshot, "partition u-0").Availability, "unknown")

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -76,9 +77,9 @@ func TestNoBrokerMayStopAfterMissedRestart(t *testing.T) {
 func TestMissedBrokerRestartBecomesCertainWithAge(t *testing.T) {
 	c := clusterWith(withMissedRestart)
 
-	wantInOrder(t, auditText(t, c.snapshotAfter(10*time.Second)),
+	texttest.CheckInOrder(t, auditText(t, c.snapshotAfter(10*time.Second)),
 		"may have stopped working", "not serving u-0", "Fix: move the controller")
-	wantInOrder(t, auditText(t, c.snapshotAfter(time.Hour)),
+	texttest.CheckInOrder(t, auditText(t, c.snapshotAfter(time.Hour)),
 		"has stopped working", "not serving u-0", "Fix: move the controller")
 }
 

@@ -8,6 +8,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -35,7 +36,7 @@ func TestEmptyBrokerStartsOnlyAfterElection(t *testing.T) {
 		auditText(t, c.Snapshot),
 	}
 	for _, text := range texts {
-		wantInOrder(t, text,
+		texttest.CheckInOrder(t, text,
 			"Fix: start broker 3 if it still has its data",
 			"If broker 3 has lost its disk:",
 			"DATA LOSS: the newest records in ledger-0 will be lost (stored on broker 3)",
@@ -46,7 +47,7 @@ func TestEmptyBrokerStartsOnlyAfterElection(t *testing.T) {
 	// If the only other replica is down too, it has to start before the election.
 	c.removeBrokers(2)
 	c.put(model.TopicPath("ledger"), `{"version":1,"partitions":{"0":[3,2]}}`)
-	wantInOrder(t, whyText(t, c.Snapshot, "broker 3"),
+	texttest.CheckInOrder(t, whyText(t, c.Snapshot, "broker 3"),
 		"If broker 3 has lost its disk", "1. start broker 2", "2. run an unclean election", "3. start an empty broker")
 }
 
@@ -58,7 +59,7 @@ func TestLastInSyncBrokerStartsFirst(t *testing.T) {
 	c.setTopicConfig("t", model.UncleanSetting, "true")
 	c.removeBrokers(2, 3)
 
-	wantInOrder(t, whyText(t, c.Snapshot, "broker 2"),
+	texttest.CheckInOrder(t, whyText(t, c.Snapshot, "broker 2"),
 		"Fix: if broker 3 still has its data:", "1. start broker 3 and wait until it is up", "2. start broker 2")
 }
 
@@ -71,7 +72,7 @@ func TestStartOrderWaitsForTheBrokersOfEachStep(t *testing.T) {
 
 	text := auditText(t, c.Snapshot)
 
-	wantInOrder(t, text, "If broker 2 has lost its disk", "start broker 1 and wait until it is up")
+	texttest.CheckInOrder(t, text, "If broker 2 has lost its disk", "start broker 1 and wait until it is up")
 	wantAbsent(t, text, "start broker 1 and wait until they are up")
 }
 
@@ -84,7 +85,7 @@ func TestSeveralBrokersAreStartedByOneFix(t *testing.T) {
 
 	text := auditText(t, c.Snapshot)
 
-	wantInOrder(t, text,
+	texttest.CheckInOrder(t, text,
 		"Fix: if broker 4 still has its data:", "1. start broker 4", "2. start broker 5", "If broker 4 has lost its disk")
 	wantCount(t, text, "Fix: ", 1)
 	wantCount(t, text, "If ", 1)
@@ -149,7 +150,8 @@ func TestInvalidConfigOfOtherTopicIsCorrectedBeforeStart(t *testing.T) {
 
 	explanation := runWhy(t, c.Snapshot, "partition t-0")
 
-	wantInOrder(t, explanationText(t, explanation), "correct retention.ms in /config/topics/u", "3. start broker 3")
+	texttest.CheckInOrder(t, explanationText(t, explanation),
+		"correct retention.ms in /config/topics/u", "3. start broker 3")
 	first := explanation.Causes[0].Resumes[0]
 	wantEqual(t, "first advice was simulated", first.Tried, true)
 	wantEqual(t, "harm of first advice", first.Worst(), model.Harmless)
@@ -158,14 +160,15 @@ func TestInvalidConfigOfOtherTopicIsCorrectedBeforeStart(t *testing.T) {
 func TestWhyDeadBrokerNamesPartitionsBelowMinISR(t *testing.T) {
 	c := clusterWith(withBroker3Down, withMinISR("t", "3"))
 
-	wantInOrder(t, whyText(t, c.Snapshot, "broker 3"),
+	texttest.CheckInOrder(t, whyText(t, c.Snapshot, "broker 3"),
 		"acks=all writes are being rejected without it: t-0", "Fix: start broker 3")
 }
 
 func TestUnregisteredBrokerMayStillBeRunning(t *testing.T) {
 	c := clusterWithoutBroker3(leader(1), isr(1, 2))
 
-	wantInOrder(t, whyText(t, c.Snapshot, "broker 3"), "Unknown", "cut off from ZooKeeper", "--bootstrap-server")
+	texttest.CheckInOrder(t, whyText(t, c.Snapshot, "broker 3"),
+		"Unknown", "cut off from ZooKeeper", "--bootstrap-server")
 }
 
 func TestUnregisteredBrokerMayBeStarting(t *testing.T) {
@@ -173,11 +176,11 @@ func TestUnregisteredBrokerMayBeStarting(t *testing.T) {
 
 	for _, command := range []string{"audit", "why broker 9", "why topic t", "why partition t-0"} {
 		t.Run(command, func(t *testing.T) {
-			wantInOrder(t, commandText(t, c.Snapshot, command),
+			texttest.CheckInOrder(t, commandText(t, c.Snapshot, command),
 				"start broker 9", "recovering its logs", "kstate replay server.log", "gone for good")
 		})
 	}
-	wantInOrder(t, whyText(t, c.Snapshot, "broker 9"),
+	texttest.CheckInOrder(t, whyText(t, c.Snapshot, "broker 9"),
 		"gone for good", "1. make sure that broker 9 is not starting", "2. save the old value")
 }
 
@@ -210,6 +213,6 @@ func TestEmptyZooKeeperMayHaveLostItsData(t *testing.T) {
 	c.put(model.BrokerIDsPath, "")
 	c.put(model.TopicsPath, "")
 
-	wantInOrder(t, auditText(t, c.Snapshot),
+	texttest.CheckInOrder(t, auditText(t, c.Snapshot),
 		"restore ZooKeeper's data before any broker restarts", "If the cluster is new", "start a broker")
 }

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -48,7 +49,7 @@ func TestDeletionPointsToFailedLogDir(t *testing.T) {
 	c := clusterWith(withDeletionOf("t"))
 	c.response(3).Dirs[0].Failed = true
 
-	wantInOrder(t, whyText(t, c.Snapshot, "topic t"),
+	texttest.CheckInOrder(t, whyText(t, c.Snapshot, "topic t"),
 		"Deletion of t may be stuck: a log directory on broker 3",
 		"which will block the deletion if it holds a replica",
 		"broker 3's failed log directory")

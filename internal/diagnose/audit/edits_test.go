@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/system"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -133,13 +134,13 @@ func TestOrphanPartitionIsKeptWhileBrokerHasItsLog(t *testing.T) {
 		text := auditText(t, clusterWith(withOrphan).Snapshot)
 
 		// The advice covers both cases: delete the state, or add the partition with its ISR as the replicas.
-		wantInOrder(t, text, "if no broker has a log for t-1", deleteOrphan, "If a broker has", `"1":[2]`)
+		texttest.CheckInOrder(t, text, "if no broker has a log for t-1", deleteOrphan, "If a broker has", `"1":[2]`)
 	})
 
 	t.Run("no broker has a log", func(t *testing.T) {
 		text := auditText(t, clusterWith(withOrphan, withBrokersQueried).Snapshot)
 
-		wantInOrder(t, text, "follow these steps", deleteOrphan)
+		texttest.CheckInOrder(t, text, "follow these steps", deleteOrphan)
 	})
 
 	t.Run("broker 3 has a log", func(t *testing.T) {
@@ -150,7 +151,7 @@ func TestOrphanPartitionIsKeptWhileBrokerHasItsLog(t *testing.T) {
 
 		text := auditText(t, c.Snapshot)
 
-		wantInOrder(t, text, "add t-1 back", `"1":[2,3]`) // with broker 3 as a further replica
+		texttest.CheckInOrder(t, text, "add t-1 back", `"1":[2,3]`) // with broker 3 as a further replica
 		wantAbsent(t, text, deleteOrphan, "stray")
 	})
 }
@@ -167,7 +168,8 @@ func TestPlaceholderForZnodeIsUnquotedAndShowsFormat(t *testing.T) {
 	c := healthyCluster()
 	c.put(model.TopicPath("t"), `{"version":2,"partitions":{"0":[1,2,3]}}`) // the topic ID is lost
 
-	wantInOrder(t, auditText(t, c.Snapshot), " /brokers/topics/t <NEW_VALUE>", "full value", `"topic_id":"ID"`)
+	texttest.CheckInOrder(t, auditText(t, c.Snapshot),
+		" /brokers/topics/t <NEW_VALUE>", "full value", `"topic_id":"ID"`)
 }
 
 func TestReadOnlyStateZnodeIsSuspectedIfBrokerIdentityIsUnknown(t *testing.T) {
@@ -177,7 +179,7 @@ func TestReadOnlyStateZnodeIsSuspectedIfBrokerIdentityIsUnknown(t *testing.T) {
 
 	text := whyText(t, c.Snapshot, "partition t-0")
 
-	wantInOrder(t, text,
+	texttest.CheckInOrder(t, text,
 		"only digest:alice may write",
 		"unless the brokers authenticate",
 		"<NEW_ACL>",

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -79,7 +80,7 @@ func TestHalfDeletedTopicGetsAdviceThatKeepsTheLastCopy(t *testing.T) {
 
 			remedies := remediesFor(t, c.Snapshot)
 
-			wantInOrder(t, remedies[0].Text(""), tt.wantFirst...)
+			texttest.CheckInOrder(t, remedies[0].Text(""), tt.wantFirst...)
 			wantEqual(t, "harm of the first remedy", remedies[0].Harm, model.Harmless)
 			for _, remedy := range filter(remedies, isPlainStartOrMove) {
 				warnsOfLoss := remedy.Harm >= model.LosesRecords
@@ -98,7 +99,7 @@ func TestHalfDeletedTopicWithTwoBrokersDownIsSavedBeforeEitherStarts(t *testing.
 
 	first := firstRemedy(t, c.Snapshot).Text("")
 
-	wantInOrder(t, first,
+	texttest.CheckInOrder(t, first,
 		"--cancel --topic t --ask-brokers", "start broker", "save a copy of their logs before you start one")
 	wantContains(t, first, "records from t-0 will be lost if the new leader deleted its logs")
 	wantCount(t, first, "--cancel", 1)

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -21,7 +22,7 @@ func TestInternalTopicDeletionIsCancelledBeforeBrokerStarts(t *testing.T) {
 	t.Run("offsets topic", func(t *testing.T) {
 		snap := loadIncident(t, "offsets-topic-marked")
 
-		wantInOrder(t, auditText(t, snap),
+		texttest.CheckInOrder(t, auditText(t, snap),
 			"error ",
 			"every consumer group will lose its committed offsets",
 			"Fix: follow these steps",
@@ -45,7 +46,7 @@ func TestInternalTopicDeletionIsCancelledBeforeBrokerStarts(t *testing.T) {
 func TestOfflineOffsetsPartitionNamesEffectOnConsumers(t *testing.T) {
 	snap := loadIncident(t, "some-consumers-hang")
 
-	wantInOrder(t, auditText(t, snap),
+	texttest.CheckInOrder(t, auditText(t, snap),
 		"about 33% of the consumer groups",
 		"partitions 2,5",
 		"Fix: start broker 3",
@@ -66,7 +67,7 @@ func TestMissingOffsetsTopicDependsOnReplicationFactor(t *testing.T) {
 
 	t.Run("too few brokers", func(t *testing.T) {
 		text := auditText(t, snap.With(override(factor, "3")))
-		wantInOrder(t, text, "error    no consumer group can start", factor+" is 3", "add a broker")
+		texttest.CheckInOrder(t, text, "error    no consumer group can start", factor+" is 3", "add a broker")
 	})
 
 	t.Run("enough brokers", func(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/texttest"
 )
 
 // These tests check the advice for leaders that are unevenly spread or not the preferred replicas.
@@ -18,7 +19,7 @@ func TestUnevenPreferredReplicasAreNotCalledBalanced(t *testing.T) {
 
 	explanation := runWhy(t, c.Snapshot, "leadership")
 
-	wantInOrder(t, explanationText(t, explanation),
+	texttest.CheckInOrder(t, explanationText(t, explanation),
 		"The preferred replicas are unevenly spread, so elections alone won't balance the leaders: broker 1 is preferred for 12 partitions and broker 3 for 0",
 		fix)
 	wantEqual(t, "State", explanation.State, "uneven")
@@ -45,7 +46,7 @@ func TestDrainedBrokerIsRestoredRatherThanBalanced(t *testing.T) {
 	const restore = "if you have drained broker 1, restore"
 	const balance = "if you have not drained broker 1, balance"
 	for _, text := range []string{whyText(t, c.Snapshot, "leadership"), auditText(t, c.Snapshot)} {
-		wantInOrder(t, text, restore, balance)
+		texttest.CheckInOrder(t, text, restore, balance)
 		beforeRestore, _, _ := strings.Cut(text, restore)
 		wantAbsent(t, beforeRestore, balance)
 	}
@@ -121,7 +122,7 @@ func TestPreferredElectionIsNotAdvisedIfOneBrokerGetsWholeTopic(t *testing.T) {
 func TestUnresponsiveBrokerIsNotElected(t *testing.T) {
 	c := healthyCluster()
 	c.setState("u-0", leader(3), isr(2, 3, 1)) // broker 2 is preferred
-	wantInOrder(t, auditText(t, c.Snapshot),
+	texttest.CheckInOrder(t, auditText(t, c.Snapshot),
 		"Fix: elect the preferred leaders", "this assumes the controller can reach the new leaders")
 
 	c.Brokers = responsesWithLogs(map[int32]logsByTopic{1: nil, 2: nil, 3: nil})

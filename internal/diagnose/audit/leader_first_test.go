@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/texttest"
 )
 
 // If several followers lag behind the same leader, the leader is the likely cause. These tests check
@@ -178,7 +179,7 @@ func TestFollowersThatFlapTogetherNameTheirLeader(t *testing.T) {
 			}
 
 			finding := mustFind(t, explanation.Problems, rules.ReplicaFlapping)
-			wantInOrder(t, finding.Text+"\n"+finding.Advice[0].Do, tt.want...)
+			texttest.CheckInOrder(t, finding.Text+"\n"+finding.Advice[0].Do, tt.want...)
 		})
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -33,18 +34,18 @@ func TestOldLogsOfRecreatedTopicAreRemovedBeforeControllerMoves(t *testing.T) {
 		rules.InOrder(rules.RemoveLogs, rules.MoveController),
 		rules.InOrder(rules.MoveController, rules.RecreateTopic))
 	text := explanationText(t, explanation)
-	wantInOrder(t, text,
+	texttest.CheckInOrder(t, text,
 		"the brokers still have the old logs and reject the new topic id",
 		"all records in carts will be lost, including any written since it was recreated",
 		"stop the broker, remove carts-0, carts-1 from its log.dirs",
 		"If carts-0/partition.metadata on brokers 1 and 2 has topic id",
 		ifOnlyStateWasLost)
-	wantInOrder(t, text,
+	texttest.CheckInOrder(t, text,
 		"kstate topics delete --topic carts", "kstate topics create --topic carts --replica-assignment 1:2,2:3")
 }
 
 func TestAuditOfRecreatedTopicStartsWithRecreationBranch(t *testing.T) {
-	wantInOrder(t, auditText(t, loadIncident(t, cartsRecreated)),
+	texttest.CheckInOrder(t, auditText(t, loadIncident(t, cartsRecreated)),
 		"Fix: if carts-0/partition.metadata on brokers 1 and 2 has a topic id other than",
 		ifTopicWasRecreated,
 		"DATA LOSS: all records in carts will be lost",
@@ -68,7 +69,7 @@ func TestBrokersRestartAfterStateZnodeWasRemoved(t *testing.T) {
 	explanation := runWhy(t, snap, "partition meters-0")
 
 	wantRemedyKinds(t, explanation, rules.InOrder(rules.MoveController, rules.RestartBroker))
-	wantInOrder(t, explanationText(t, explanation),
+	texttest.CheckInOrder(t, explanationText(t, explanation),
 		"the brokers still remember the old leader epoch",
 		"Try: if meters-0/partition.metadata on brokers 2 and 1 has topic id",
 		"the followers of meters-0 will stay out of sync until you raise the leader epoch",
@@ -80,7 +81,7 @@ func TestBrokersRestartAfterStateZnodeWasRemoved(t *testing.T) {
 }
 
 func TestAuditOfRemovedStateStartsWithLostStateBranch(t *testing.T) {
-	wantInOrder(t, auditText(t, loadIncident(t, metersStateRemoved)),
+	texttest.CheckInOrder(t, auditText(t, loadIncident(t, metersStateRemoved)),
 		ifOnlyStateWasLost,
 		"1. move the controller",
 		"2. restart brokers 1 and 2",
@@ -90,7 +91,7 @@ func TestAuditOfRemovedStateStartsWithLostStateBranch(t *testing.T) {
 }
 
 func TestLostStateWarningComesBeforeSteps(t *testing.T) {
-	wantInOrder(t, auditText(t, loadIncident(t, metersStateRemoved)),
+	texttest.CheckInOrder(t, auditText(t, loadIncident(t, metersStateRemoved)),
 		"DATA LOSS: records from meters-0", "1. move the controller", "the commands to raise the leader epoch")
 }
 
@@ -107,7 +108,7 @@ func TestRecreatedStateGetsHigherLeaderEpoch(t *testing.T) {
 	// A much younger one was recreated, so the lagging follower may be rejecting its epoch. Nobody knows
 	// the old epoch, so the advice writes a million, which is higher than any real one.
 	c.Znodes.Edit(statePath("t-0")).Ctime = topicWrittenAt + 59_000
-	wantInOrder(t, auditText(t, c.Snapshot),
+	texttest.CheckInOrder(t, auditText(t, c.Snapshot),
 		"wait for broker 3",
 		"get /brokers/topics/t/partitions/0/state",
 		"set /brokers/topics/t/partitions/0/state",
@@ -155,7 +156,7 @@ func TestRestoredISRDoesNotMakeDeletedReplicaTheLeader(t *testing.T) {
 
 	// The znodes must be repaired before any broker or controller acts on them.
 	text := auditText(t, c.Snapshot)
-	wantInOrder(t, text,
+	texttest.CheckInOrder(t, text,
 		"older than what the brokers know",
 		"DATA LOSS: records from t-0 may be lost",
 		"set /brokers/topics/t/partitions/0/state", `"leader":3`, `"isr":[3]`,
@@ -175,7 +176,7 @@ func TestBrokersRestartAfterRestoredZnodesWereRepaired(t *testing.T) {
 
 	text := auditText(t, c.Snapshot)
 
-	wantInOrder(t, text,
+	texttest.CheckInOrder(t, text,
 		"unavailable until their brokers have restarted: u-0", "kstate controller move", "restart brokers 1 and 3")
 	wantAbsent(t, text, "Fix:") // that label is for tested remedies
 }

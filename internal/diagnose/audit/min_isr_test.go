@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/texttest"
 )
 
 // These tests check the advice for partitions below min.insync.replicas. Lowering the minimum reduces
@@ -14,32 +15,34 @@ import (
 
 func TestAddingReplicasComesBeforeLoweringMinISR(t *testing.T) {
 	offsets := loadIncident(t, "offsets-below-the-minimum-on-kafka-1").With(override(config.MinISR, "2"))
-	wantInOrder(t, auditText(t, offsets),
+	texttest.CheckInOrder(t, auditText(t, offsets),
 		"Fix: ", "raise the replication factor", "Or:  set min.insync.replicas=1", "kafka-configs.sh --zookeeper")
 }
 
 func TestLoweringMinISRIsFirstFixIfThereIsOnlyOneBroker(t *testing.T) {
 	transactions := loadIncident(t, "transactions-below-the-minimum-on-kafka-2-4")
-	wantInOrder(t, auditText(t, transactions), "Fix: set min.insync.replicas=1", "kafka-configs.sh --zookeeper")
+	texttest.CheckInOrder(t, auditText(t, transactions),
+		"Fix: set min.insync.replicas=1", "kafka-configs.sh --zookeeper")
 }
 
 func TestMoreReplicasAreOfferedWhileTheirBrokerIsDown(t *testing.T) {
 	c := clusterWith(withBroker3Down, withReplicas("t", replicas(1, 2)), withMinISR("t", "3"))
 
-	wantInOrder(t, auditText(t, c.Snapshot), "at least 3 as soon as 3 brokers are up", "set min.insync.replicas=2")
+	texttest.CheckInOrder(t, auditText(t, c.Snapshot),
+		"at least 3 as soon as 3 brokers are up", "set min.insync.replicas=2")
 }
 
 func TestRestoringISRComesBeforeLoweringMinISR(t *testing.T) {
 	c := clusterWith(withState("t-0", leader(1), isr(1)), withMinISR("t", "2"))
 
-	wantInOrder(t, auditText(t, c.Snapshot),
+	texttest.CheckInOrder(t, auditText(t, c.Snapshot),
 		"examine the leader", "wait for brokers 2 and 3", "restart broker 2", "set min.insync.replicas=1")
 }
 
 func TestWhyBelowMinISRNamesStalledFollower(t *testing.T) {
 	c := clusterWith(damage[rules.FollowerNotFetching], withMinISR("u", "3"))
 
-	wantInOrder(t, runWhy(t, c.Snapshot, "partition u-0").Answer, "acks=all", "too slowly or not at all")
+	texttest.CheckInOrder(t, runWhy(t, c.Snapshot, "partition u-0").Answer, "acks=all", "too slowly or not at all")
 }
 
 func TestTopicBelowMinISRGetsOneCountAndOneCommand(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -56,7 +57,8 @@ func TestRecreatedTopicWithoutStatesRequiresBrokerQuery(t *testing.T) {
 			// It is blamed once the brokers report that they have no logs.
 			c.deleteLogs("t", 1, 2, 3)
 			c.Brokers.At++ // a later poll, so that the monitor reads the responses
-			wantInOrder(t, dashboardText(&m, c.liveSnapshot(), 200*time.Second), "has stopped working", "controller move")
+			texttest.CheckInOrder(t, dashboardText(&m, c.liveSnapshot(), 200*time.Second),
+				"has stopped working", "controller move")
 		})
 	}
 }
@@ -74,7 +76,7 @@ func TestLogDirFailureIsReportedUntilBrokerRestarts(t *testing.T) {
 
 	c.ObservedChanges.FailedDirs = []int64{registrationCzxid}
 	text := dashboardText(&m, c.liveSnapshot(), time.Hour)
-	wantInOrder(t, text, "a log directory on broker 2 has failed", "query the brokers", "restart broker 2")
+	texttest.CheckInOrder(t, text, "a log directory on broker 2 has failed", "query the brokers", "restart broker 2")
 	wantAbsent(t, text, "catch up", "controller move")
 
 	// The failure doesn't apply to a later registration.
@@ -88,7 +90,7 @@ func TestDroppedDeletionRequestIsReported(t *testing.T) {
 	c.Znodes.Edit(model.TopicPath("t")).Czxid = topicCzxid
 	c.ObservedChanges.DroppedDeletions = []int64{topicCzxid}
 
-	wantInOrder(t, dashboardText(&Monitor{}, c.liveSnapshot(), time.Hour),
+	texttest.CheckInOrder(t, dashboardText(&Monitor{}, c.liveSnapshot(), time.Hour),
 		"the request to delete t was dropped", "delete.topic.enable=true")
 
 	text := whyText(t, c.snapshotAfter(time.Minute), "topic t")
@@ -106,7 +108,7 @@ func TestDeletionRequestIsLeftoverAtOnceIfTopicVanishedWhileBlocked(t *testing.T
 
 	// It is not if the topic went while the controller was unable to delete it.
 	c.ObservedChanges.StrandedDeletions = []int64{defaultCzxid}
-	wantInOrder(t, dashboardText(&m, c.liveSnapshot(), 11*time.Second),
+	texttest.CheckInOrder(t, dashboardText(&m, c.liveSnapshot(), 11*time.Second),
 		"its deletion request was left behind", "controller move")
 	wantEqual(t, "LeftBehind in the deletion queue", m.last.Deletions["t"].LeftBehind, true)
 }

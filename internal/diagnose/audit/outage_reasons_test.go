@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -61,7 +62,7 @@ func TestIfDownNamesClientsOfInternalTopic(t *testing.T) {
 	for topic, clients := range clientsByTopic {
 		t.Run(topic, func(t *testing.T) {
 			c := clusterWith(withTopic(topic, replicas(3), leader(3), isr(3)))
-			wantInOrder(t, stopVerdict(t, runRules(t, c.Snapshot), 3), "unsafe: ", clients)
+			texttest.CheckInOrder(t, stopVerdict(t, runRules(t, c.Snapshot), 3), "unsafe: ", clients)
 		})
 	}
 }
@@ -70,7 +71,7 @@ func TestIfDownNamesClientsOfInternalTopic(t *testing.T) {
 // those that aren't on that broker.
 func TestNoBrokerMayStopIfAnUnknownSettingCouldLoseRecords(t *testing.T) {
 	c := clusterWith(withTopic("v", replicas(4, 2), noLeader, isr(4)))
-	wantInOrder(t, stopVerdict(t, runRules(t, c.Snapshot), 3), "unknown: ", model.UncleanSetting)
+	texttest.CheckInOrder(t, stopVerdict(t, runRules(t, c.Snapshot), 3), "unknown: ", model.UncleanSetting)
 
 	c.setTopicConfig("v", model.UncleanSetting, "false")
 	wantPrefix(t, stopVerdict(t, runRules(t, c.Snapshot), 3), "safe: ")

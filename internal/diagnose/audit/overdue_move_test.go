@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -66,7 +67,7 @@ func TestMovingStuckControllerStartsWithPrecautions(t *testing.T) {
 
 			// kstate check --if-down has no room for the precautions, so it refers to kstate why.
 			verdict := stopVerdict(t, result, 3)
-			wantInOrder(t, verdict, "unsafe: ", "kstate why controller")
+			texttest.CheckInOrder(t, verdict, "unsafe: ", "kstate why controller")
 			wantAbsent(t, verdict, "controller move")
 		})
 	}
@@ -97,7 +98,7 @@ func TestControllerMoveIsHarmfulEvenIfBrokersSeemOutOfTouch(t *testing.T) {
 // A topic without states may be new, or may replace one that was removed by hand and still has logs.
 func TestBrokersAreQueriedBeforeMovingControllerStuckOnNewTopic(t *testing.T) {
 	c := clusterWith(withNewTopicV)
-	wantInOrder(t, auditText(t, c.snapshotAfter(2*time.Minute)),
+	texttest.CheckInOrder(t, auditText(t, c.snapshotAfter(2*time.Minute)),
 		"DATA LOSS: records from v-0 will be lost if v was removed by hand and recreated",
 		"1. query the brokers",
 		"2. move the controller")

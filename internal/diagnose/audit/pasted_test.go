@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/paste"
 	"kstate/internal/cluster/state"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -75,7 +76,8 @@ func TestExtraReplicaInPasteMayBeReassignment(t *testing.T) {
 	for _, command := range []string{"audit", "why topic t", "why partition t-1"} {
 		t.Run(command, func(t *testing.T) {
 			text := commandText(t, pastedTopic(t, header, healthyLine, extraReplica), command)
-			wantInOrder(t, text, "reassignment", "Try: check whether a reassignment is running", "kstate reassign --list")
+			texttest.CheckInOrder(t, text,
+				"reassignment", "Try: check whether a reassignment is running", "kstate reassign --list")
 		})
 	}
 
@@ -100,7 +102,7 @@ func TestPasteShowsPendingUncleanElection(t *testing.T) {
 
 	for _, command := range []string{"audit", "why topic t", "why partition t-1"} {
 		t.Run(command, func(t *testing.T) {
-			wantInOrder(t, commandText(t, topicWithUnclean(t, "true"), command),
+			texttest.CheckInOrder(t, commandText(t, topicWithUnclean(t, "true"), command),
 				"the next election will make broker 4 the leader of t-1", "in effect")
 			wantAbsent(t, commandText(t, topicWithUnclean(t, "false"), command), "next election")
 		})
@@ -131,7 +133,7 @@ func TestPasteWithEmptyISRsGetsOneRemedyEndingInElection(t *testing.T) {
 			"Partition: 2\tLeader: -1\tReplicas: 4,5\tIsr: ")
 
 		text := commandText(t, snap, "audit")
-		wantInOrder(t, text, "start brokers 3, 4 and 5", "elect the replica with the most records")
+		texttest.CheckInOrder(t, text, "start brokers 3, 4 and 5", "elect the replica with the most records")
 		wantCount(t, text, "Try:", 1)
 	})
 
@@ -158,7 +160,8 @@ func TestPasteShowsWhatPendingWorkWaitsFor(t *testing.T) {
 		t.Run(command, func(t *testing.T) {
 			for _, snap := range []*state.Snapshot{deletion, reassignment} {
 				text := commandText(t, snap, command)
-				wantInOrder(t, text, "is waiting for broker 3 if that broker is down", "start broker 3 if it is down")
+				texttest.CheckInOrder(t, text,
+					"is waiting for broker 3 if that broker is down", "start broker 3 if it is down")
 				wantCount(t, text, "waiting for broker 3", 1)
 			}
 			wantContains(t, commandText(t, deletionDuringReassignment, command), "is waiting for the reassignment of t-0")
@@ -170,7 +173,7 @@ func TestPasteAdviceCoversLostDisk(t *testing.T) {
 	snap := mustParsePaste(t, "Topic: pay\tPartition: 0\tLeader: none\tReplicas: 1,2,3\tIsr: 3\n")
 
 	for _, text := range []string{whyText(t, snap, "broker 3"), auditText(t, snap)} {
-		wantInOrder(t, text,
+		texttest.CheckInOrder(t, text,
 			"if broker 3 still has its data", "start broker 3", "If broker 3 has lost its disk", "do not start it yet")
 	}
 }
@@ -182,6 +185,6 @@ func TestPasteAdviceStartsBrokersInSafeOrder(t *testing.T) {
 	// Now broker 3 would be elected uncleanly if it started before broker 4.
 	c.setTopic("payments", replicas(4, 3), noLeader, isr(4))
 	c.setTopicConfig("payments", model.UncleanSetting, "true")
-	wantInOrder(t, whyText(t, pasteOf(c.Snapshot), "broker 3"),
+	texttest.CheckInOrder(t, whyText(t, pasteOf(c.Snapshot), "broker 3"),
 		"if broker 4 still has its data", "1. start broker 4", "2. start broker 3", "do not start it yet")
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -23,11 +24,11 @@ func TestTakeoverGetsOnlyTheAdviceToWait(t *testing.T) {
 	c.removeBrokers(2) // it still leads u-0
 
 	early := auditText(t, c.snapshotAfter(withinGracePeriod))
-	wantInOrder(t, early, "error", "u-0 is offline", "wait a few seconds", "has not finished taking over")
+	texttest.CheckInOrder(t, early, "error", "u-0 is offline", "wait a few seconds", "has not finished taking over")
 	wantAbsent(t, early, "move the controller", "start broker")
 
 	verdict := stopVerdict(t, runAudit(t, c.snapshotAfter(withinGracePeriod)), 3)
-	wantInOrder(t, verdict, "unknown: ", "has not finished taking over")
+	texttest.CheckInOrder(t, verdict, "unknown: ", "has not finished taking over")
 
 	wantContains(t, auditText(t, c.snapshotAfter(afterGracePeriod)), "move the controller")
 }
@@ -37,7 +38,8 @@ func TestTakeoverDoesNotDelayARepair(t *testing.T) {
 	c.removeBrokers(2)
 	c.setState("t-0", noLeader, isr(1), controllerEpoch(9)) // the controller, in epoch 1, can't change this
 
-	wantInOrder(t, auditText(t, c.snapshotAfter(time.Second)), model.ControllerEpochPath, "move the controller")
+	texttest.CheckInOrder(t, auditText(t, c.snapshotAfter(time.Second)),
+		model.ControllerEpochPath, "move the controller")
 }
 
 func TestTakeoverThatCannotSucceedGetsNoTime(t *testing.T) {
@@ -53,7 +55,7 @@ func TestHalfDeletedTopicIsNotSuspectedWhileElectionMayBePending(t *testing.T) {
 	c := halfDeletedCluster()
 
 	early := auditText(t, c.snapshotAfter(withinGracePeriod))
-	wantInOrder(t, early, "t-0 is offline", "wait a few seconds")
+	texttest.CheckInOrder(t, early, "t-0 is offline", "wait a few seconds")
 	wantAbsent(t, early, "by hand", "DATA LOSS", "start broker 3")
 
 	result := runAudit(t, c.snapshotAfter(withinGracePeriod))

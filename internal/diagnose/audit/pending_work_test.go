@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -108,7 +109,7 @@ func TestWhyAndIfDownAdviseMovingStuckController(t *testing.T) {
 			result := runAudit(t, clusterWith(work).snapshotAfter(2*time.Minute))
 
 			wantWhyToMoveController(t, result)
-			wantInOrder(t, stopVerdict(t, result, anyBroker), "unsafe: ", "kstate controller move")
+			texttest.CheckInOrder(t, stopVerdict(t, result, anyBroker), "unsafe: ", "kstate controller move")
 		})
 	}
 }
@@ -119,7 +120,7 @@ func TestIfDownRefersToWhyIfControllerIsStuckOnNewTopic(t *testing.T) {
 	result := runAudit(t, clusterWith(withNewTopicV).snapshotAfter(2*time.Minute))
 
 	wantWhyToMoveController(t, result)
-	wantInOrder(t, stopVerdict(t, result, anyBroker), "unsafe: ", "kstate why controller")
+	texttest.CheckInOrder(t, stopVerdict(t, result, anyBroker), "unsafe: ", "kstate why controller")
 }
 
 func wantWhyToMoveController(t *testing.T, result *Result) {

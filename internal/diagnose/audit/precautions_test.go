@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -47,7 +48,7 @@ func runPrecautionTests(t *testing.T, tests []precautionTest) {
 			if guarded.Else != nil {
 				text += "\n" + guarded.Else.Words() // the alternative, such as what to do if a disk is lost
 			}
-			wantInOrder(t, text, tt.want...)
+			texttest.CheckInOrder(t, text, tt.want...)
 			wantAbsent(t, text, tt.dontWant...)
 		})
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -18,7 +19,7 @@ func TestWaitingComesBeforeCancelling(t *testing.T) {
 	explanation := runWhy(t, loadIncident(t, "move-that-is-going-well"), "partition scans-0")
 
 	wantRemedyKinds(t, explanation, rules.AwaitMove, rules.CancelMove)
-	wantInOrder(t, explanationText(t, explanation), "Fix: wait for broker 13", "Or:  cancel the reassignment")
+	texttest.CheckInOrder(t, explanationText(t, explanation), "Fix: wait for broker 13", "Or:  cancel the reassignment")
 }
 
 // In this incident, orders-0 is moving from brokers 1 and 2 to 3, 4 and 5. Brokers 2 and 5 are down.
@@ -39,11 +40,11 @@ func TestReassignmentIsCancelledOnlyIfOriginalReplicasAreUp(t *testing.T) {
 	// Cancelling needs broker 2, an original replica, so that remedy starts it first.
 	wantRemedyKinds(t, explanation,
 		rules.StartBroker, rules.ReplaceMove, rules.InOrder(rules.StartBroker, rules.CancelMove))
-	wantInOrder(t, explanationText(t, explanation),
+	texttest.CheckInOrder(t, explanationText(t, explanation),
 		"start broker 5",
 		"--replicas 3,4,1",
 		"start broker 2 and wait until it is in sync", "2. cancel the reassignment")
-	wantInOrder(t, auditText(t, snap), "cannot be reassigned to broker 5", "Fix: start broker 5")
+	texttest.CheckInOrder(t, auditText(t, snap), "cannot be reassigned to broker 5", "Fix: start broker 5")
 }
 
 // Cancelling would leave no leader.
@@ -57,7 +58,7 @@ func TestReassignmentIsNotCancelledIfAllOriginalReplicasAreDown(t *testing.T) {
 	explanation := runWhy(t, c.Snapshot, "partition orders-0")
 
 	wantRemedyKinds(t, explanation, rules.StartBroker, rules.ReplaceMove)
-	wantInOrder(t, explanationText(t, explanation), "only 2 of its intended 3 replicas", toBrokers3And4)
+	texttest.CheckInOrder(t, explanationText(t, explanation), "only 2 of its intended 3 replicas", toBrokers3And4)
 }
 
 // clusterMovingToDeadBroker5 returns a cluster in which t-0 needs two in-sync replicas, and is moving from
@@ -79,7 +80,7 @@ func TestReplacementReassignmentWarnsIfTooFewBrokersAreLeft(t *testing.T) {
 	c := clusterMovingToDeadBroker5()
 	c.removeBrokers(2)
 
-	wantInOrder(t, whyText(t, c.Snapshot, "partition t-0"),
+	texttest.CheckInOrder(t, whyText(t, c.Snapshot, "partition t-0"),
 		"writes will be rejected until you add replicas", toBroker1Alone)
 }
 
@@ -89,7 +90,7 @@ func TestReassignmentToUnknownBrokerCanBeUndone(t *testing.T) {
 	snap := loadIncident(t, "wrong-id-in-the-plan")
 
 	for _, text := range []string{whyText(t, snap, "broker 7"), auditText(t, snap)} {
-		wantInOrder(t, text,
+		texttest.CheckInOrder(t, text,
 			"has never run",
 			"Fix: start broker 7",
 			"If broker 7 does not exist",

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -30,12 +31,13 @@ func TestWhyReportsRecreationOnlyWithHistory(t *testing.T) {
 // Someone who asks about a healthy topic may have just deleted it, and a client has created it again.
 func TestWhyHintsAtAutoCreationForYoungTopic(t *testing.T) {
 	young := runWhy(t, healthyCluster().snapshotAfter(12*time.Second), "topic t")
-	wantInOrder(t, young.Answer, "t is healthy", "It was created 12s ago", config.AutoCreateTopics)
+	texttest.CheckInOrder(t, young.Answer, "t is healthy", "It was created 12s ago", config.AutoCreateTopics)
 
 	// For an old topic, the hint moves from the answer to the evidence.
 	old := runWhy(t, healthyCluster().snapshotAfter(time.Hour), "topic t")
 	wantAbsent(t, old.Answer, "created")
-	wantInOrder(t, explanationText(t, old), "Evidence", "if you deleted it before that", config.AutoCreateTopics)
+	texttest.CheckInOrder(t, explanationText(t, old),
+		"Evidence", "if you deleted it before that", config.AutoCreateTopics)
 }
 
 func TestMonitorNoticesRecreatedTopic(t *testing.T) {
@@ -96,7 +98,8 @@ func TestUnservedLogIsSuspectOnlyAfterBrokerHasStarted(t *testing.T) {
 			wantAbsent(t, starting, "old log", "earlier topic", "was recreated")
 
 			started := dashboardText(&m, snap, 2*time.Minute)
-			wantInOrder(t, started, "an old log", "if all topic ids are the same", "reject writes", "delete the topic t")
+			texttest.CheckInOrder(t, started,
+				"an old log", "if all topic ids are the same", "reject writes", "delete the topic t")
 		})
 	}
 }

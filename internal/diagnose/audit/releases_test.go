@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/internal/config"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -148,5 +149,5 @@ func TestUnknownReleaseGetsCommandsThatWorkOnAllReleases(t *testing.T) {
 	oldFormat := model.TopicAssignment{Version: 1, Partitions: topic.Partitions}
 	c.put(model.TopicPath("t0"), string(model.EncodeTopic(oldFormat)))
 
-	wantInOrder(t, auditText(t, c.Snapshot), ` set /config/topics/t0 '`, "only if you pass it with -v")
+	texttest.CheckInOrder(t, auditText(t, c.Snapshot), ` set /config/topics/t0 '`, "only if you pass it with -v")
 }

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -204,7 +205,7 @@ func TestStaleBrokerIsAssumedBusyFor30Seconds(t *testing.T) {
 			wantAbsent(t, early, "stop broker")
 
 			late := dashboardText(&m, snap, 40*time.Second)
-			wantInOrder(t, late, "is not hearing from the controller", "stop broker 2")
+			texttest.CheckInOrder(t, late, "is not hearing from the controller", "stop broker 2")
 			wantAbsent(t, late, "busy")
 		})
 	}

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -58,7 +59,7 @@ func TestSlowFollowerOfTwoLeadersGetsOneFinding(t *testing.T) {
 func TestStalledFollowerOfTwoLeadersGetsOneFinding(t *testing.T) {
 	snap := configuredSnapshot(allOf(withBroker3StalledOnU(state.FetchesNothing), withBroker3StalledOnT(state.FetchesNothing)))
 
-	wantInOrder(t, commandText(t, snap, "audit"),
+	texttest.CheckInOrder(t, commandText(t, snap, "audit"),
 		"broker 3 is fetching from brokers 1 and 2 too slowly or not at all",
 		"the leaders, brokers 1 and 2",
 		"move only the damaged logs")
@@ -133,7 +134,7 @@ func TestStallSaysHowLongWritesWait(t *testing.T) {
 
 	finding := mustFind(t, runRules(t, c.Snapshot).Findings, rules.HighWatermarkStuck)
 
-	wantInOrder(t, finding.Text, "have been waiting for at least 3 s", " behind")
+	texttest.CheckInOrder(t, finding.Text, "have been waiting for at least 3 s", " behind")
 }
 
 // A query may catch a slow follower during a burst, between two, or with only some logs growing.
@@ -191,7 +192,8 @@ func TestCauseOfStallIsFoundBeforeLogsAreSaved(t *testing.T) {
 
 	text := commandText(t, c.Snapshot, "audit")
 
-	wantInOrder(t, text, "1. find the cause", "kstate replay server.log", "2. save a copy", "3. fix the cause")
+	texttest.CheckInOrder(t, text,
+		"1. find the cause", "kstate replay server.log", "2. save a copy", "3. fix the cause")
 	wantAbsent(t, text, "Try: save a copy")
 	beforeCause, _, _ := strings.Cut(text, "find the cause")
 	wantAbsent(t, beforeCause, "save a copy")

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -17,14 +18,14 @@ func TestNoLogIsMovedBeforeTheTopicIDsAreCompared(t *testing.T) {
 		", with t-0/partition.metadata on brokers 1, 2 and 3"
 
 	t.Run("leader has an unserved log", func(t *testing.T) {
-		wantInOrder(t, auditText(t, clusterWith(withUnservedLeaderLog).Snapshot),
+		texttest.CheckInOrder(t, auditText(t, clusterWith(withUnservedLeaderLog).Snapshot),
 			"or the topic id in ZooKeeper has changed",
 			compareIDs, "move /data/t-0",
 			"If all replicas agree on a different topic id", "write /brokers/topics/t again", "kstate controller move")
 	})
 
 	t.Run("leader only rejects requests", func(t *testing.T) {
-		wantInOrder(t, auditText(t, clusterWith(withLeaderRejectingT0).Snapshot),
+		texttest.CheckInOrder(t, auditText(t, clusterWith(withLeaderRejectingT0).Snapshot),
 			compareIDs, "restart broker 1 if the ids are the same",
 			"If all replicas agree on a different topic id", "write /brokers/topics/t again", "kstate controller move")
 	})
@@ -48,7 +49,8 @@ func TestLongerFollowerLogIsSavedBeforeLeaderRestarts(t *testing.T) {
 	})
 	c.response(1).Refusals = []state.Refusal{{Observed: observedT0, Code: model.ErrFencedLeaderEpoch}}
 
-	wantInOrder(t, auditText(t, c.Snapshot), "1. save a copy of the logs for t-0 on broker 3", "restart brokers")
+	texttest.CheckInOrder(t, auditText(t, c.Snapshot),
+		"1. save a copy of the logs for t-0 on broker 3", "restart brokers")
 }
 
 // A working controller would confirm the empty broker as leader, and its followers would truncate.
@@ -111,5 +113,5 @@ func TestHangingTransactionCommandsAskForAdminCredentials(t *testing.T) {
 
 	remedy := rules.Advice(checkAndAddRemedies(a).Findings)[0]
 
-	wantInOrder(t, remedy.Text(""), "<ADMIN_PROPERTIES>", "find-hanging", "<ADMIN_PROPERTIES>", "abort")
+	texttest.CheckInOrder(t, remedy.Text(""), "<ADMIN_PROPERTIES>", "find-hanging", "<ADMIN_PROPERTIES>", "abort")
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -29,7 +30,8 @@ func TestNoUncleanElectionWhileInSyncReplicaIsUp(t *testing.T) {
 func TestLogsAreComparedBeforeUncleanElection(t *testing.T) {
 	c := clusterWithoutBroker3(noLeader, isr(3))
 
-	wantInOrder(t, auditText(t, c.Snapshot), "1. if you can, rerun with --ask-brokers", "2. run an unclean election")
+	texttest.CheckInOrder(t, auditText(t, c.Snapshot),
+		"1. if you can, rerun with --ask-brokers", "2. run an unclean election")
 }
 
 // clusterWithT0Offline returns a cluster with only t-0, whose last in-sync replica, broker 3, is down.
@@ -48,7 +50,7 @@ func TestUncleanElectionPicksLongestLog(t *testing.T) {
 		2: {"t": {{End: 400}}},
 	})
 
-	wantInOrder(t, whyText(t, c.Snapshot, "partition t-0"),
+	texttest.CheckInOrder(t, whyText(t, c.Snapshot, "partition t-0"),
 		// The first choice loses only what broker 3 alone had.
 		"make broker 2 the leader of t-0 with an unclean election",
 		"kstate elect run --leader 2 --topic t --partition 0 --bootstrap-server",
@@ -77,7 +79,7 @@ func TestUncleanElectionPicksLongestLogForManyPartitions(t *testing.T) {
 
 	// The short output summarizes them.
 	_, short := runShortAudit(t, snap)
-	wantInOrder(t, short,
+	texttest.CheckInOrder(t, short,
 		"will be lost (stored on broker 3)",
 		"1. run an unclean election that picks the replica with the most records",
 		"to see the commands, pass --limit 0",
@@ -161,7 +163,7 @@ func TestAllReplicasStartBeforeElectionWithEmptyISR(t *testing.T) {
 	fromAudit := auditText(t, c.Snapshot)
 
 	for _, text := range []string{fromWhy, fromAudit} {
-		wantInOrder(t, text,
+		texttest.CheckInOrder(t, text,
 			"1. set unclean.leader.election.enable=false for t",
 			"2. start broker 3",
 			"3. run kstate audit again with --ask-brokers",
@@ -177,7 +179,7 @@ func TestAllReplicasStartBeforeElectionWithEmptyISR(t *testing.T) {
 func TestElectingTheOnlyReplicaLosesNothing(t *testing.T) {
 	text := auditText(t, loadIncident(t, "only-replica-with-an-empty-isr"))
 
-	wantInOrder(t, text,
+	texttest.CheckInOrder(t, text,
 		"unclean.leader.election.enable=true for meters",
 		"kafka-configs.sh --zookeeper",
 		"move the controller",
@@ -191,7 +193,7 @@ func TestElectingTheOnlyReplicaLosesNothing(t *testing.T) {
 func TestLogsAreSavedAfterUncleanElection(t *testing.T) {
 	c := clusterWithoutBroker3(leader(1), isr(1), leaderEpoch(2), recovering)
 	for _, text := range []string{whyText(t, c.Snapshot, "partition t-0"), auditText(t, c.Snapshot)} {
-		wantInOrder(t, text,
+		texttest.CheckInOrder(t, text,
 			"acks=all",
 			"1. save a copy of the logs for t-0 on broker 3",
 			"2. start broker 3",
@@ -205,7 +207,7 @@ func TestLogsAreSavedAfterUncleanElection(t *testing.T) {
 	// Once they have started, it is too late.
 	c.addBroker(2)
 	c.addBroker(3)
-	wantInOrder(t, auditText(t, c.Snapshot), "has lost records", "Kafka can't recover them")
+	texttest.CheckInOrder(t, auditText(t, c.Snapshot), "has lost records", "Kafka can't recover them")
 }
 
 // Broker 3 was elected uncleanly, but went down before the others truncated their logs.
@@ -214,7 +216,7 @@ func TestFollowerLogsAreSavedBeforeUncleanLeaderReturns(t *testing.T) {
 	c.setState("t-0", noLeader, isr(3), leaderEpoch(3), recovering)
 
 	const saveLogs = "1. save a copy of the logs for t-0 on brokers 1 and 2"
-	wantInOrder(t, auditText(t, c.Snapshot),
+	texttest.CheckInOrder(t, auditText(t, c.Snapshot),
 		saveLogs, "2. start broker 3",
 		"If broker 3 has lost its disk", saveLogs, "run an unclean election for t-0",
 		"see the remedy above") // a later finding refers to these steps instead of repeating them

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -152,6 +153,6 @@ func TestZooKeeperServerWithoutStatusIsUnknown(t *testing.T) {
 		{Address: "zk2:2181", State: model.ServerUnreachable},
 	}}
 
-	wantInOrder(t, auditText(t, c.Snapshot),
+	texttest.CheckInOrder(t, auditText(t, c.Snapshot),
 		"Unknown: whether ZooKeeper server zk1:2181 is working", "zk2:2181 is working: it cannot be reached")
 }

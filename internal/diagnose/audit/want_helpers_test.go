@@ -32,19 +32,6 @@ func runOutputTests(t *testing.T, tests []outputTest) {
 	}
 }
 
-// wantInOrder checks that text contains the phrases in the given order.
-func wantInOrder(t *testing.T, text string, phrases ...string) {
-	t.Helper()
-	rest := text
-	for _, phrase := range phrases {
-		_, after, found := strings.Cut(rest, phrase)
-		if !found {
-			t.Fatalf("%q is missing or out of order in:\n%s", phrase, text)
-		}
-		rest = after
-	}
-}
-
 // wantContains checks that text contains the phrases in any order.
 func wantContains(t *testing.T, text string, phrases ...string) {
 	t.Helper()

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -45,7 +46,7 @@ func TestTopicsRejectedByLeaderGetOneRemedyEach(t *testing.T) {
 
 			text := auditText(t, c.Snapshot)
 
-			wantInOrder(t, text, "t-0/partition.metadata", "u-0/partition.metadata")
+			texttest.CheckInOrder(t, text, "t-0/partition.metadata", "u-0/partition.metadata")
 			wantCount(t, text, "compare the topic id", 2)
 			wantContainsIf(t, unserved, text, "50 folders (u-0 to u-49)") // only unserved logs are moved away
 		})
@@ -100,7 +101,7 @@ func TestUnevenReplicaCountsAssumeMajorityIsRight(t *testing.T) {
 			c := healthyCluster()
 			c.setPartitionsLedBy1("t", tt.lists...)
 
-			wantInOrder(t, whyText(t, c.Snapshot, "topic t"), tt.want...)
+			texttest.CheckInOrder(t, whyText(t, c.Snapshot, "topic t"), tt.want...)
 		})
 	}
 }
@@ -117,10 +118,10 @@ func TestSurplusReplicaOfALostBrokerIsNotReplaced(t *testing.T) {
 	// If the other two replicas are in sync, it is just dropped.
 	c.setState("t-0", leader(1), isr(1, 2))
 	text := whyText(t, c.Snapshot, "broker 9")
-	wantInOrder(t, text, "gone for good", "--topic t --partition 0 --replicas 1,2")
+	texttest.CheckInOrder(t, text, "gone for good", "--topic t --partition 0 --replicas 1,2")
 	wantAbsent(t, text, "--replace-broker")
 
 	// Otherwise it is replaced as usual.
 	c.setState("t-0", leader(1), isr(1))
-	wantInOrder(t, whyText(t, c.Snapshot, "broker 9"), "gone for good", "--replace-broker 9")
+	texttest.CheckInOrder(t, whyText(t, c.Snapshot, "broker 9"), "gone for good", "--replace-broker 9")
 }

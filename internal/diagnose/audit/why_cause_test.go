@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -72,7 +73,7 @@ func TestWhyTopicListsEachCauseOnceWithEffectsAndRemedy(t *testing.T) {
 
 	explanation := runWhy(t, c.Snapshot, "topic t")
 
-	wantInOrder(t, explanationText(t, explanation),
+	texttest.CheckInOrder(t, explanationText(t, explanation),
 		"2 of 4 partitions in t (0,1) are offline. In each case, its only in-sync replica is on broker 5, which is down\n",
 		"  - t-3 is under-replicated, because broker 5 is down\n",
 		"Fix: ", "start broker",
@@ -94,7 +95,7 @@ func TestWhyTopicListsEachCauseOnceWithEffectsAndRemedy(t *testing.T) {
 func TestWhyTopicGroupsLeastCommonCauses(t *testing.T) {
 	c := clusterWith(withPartitionsOn(replicas(4), replicas(5), replicas(6), replicas(7), replicas(8), replicas(8)))
 
-	wantInOrder(t, whyText(t, c.Snapshot, "topic t"),
+	texttest.CheckInOrder(t, whyText(t, c.Snapshot, "topic t"),
 		"(4,5) are offline", // broker 8 affects the most partitions
 		"Also: t-0",
 		"Also: t-1",

@@ -3,6 +3,8 @@ package triage_test
 import (
 	"strings"
 	"testing"
+
+	"kstate/internal/testkit/texttest"
 )
 
 // These tests check that a problem ends when the log shows that it has, and not before. The numbers
@@ -46,7 +48,7 @@ func TestNewIncidentInheritsNothingFromEarlierOne(t *testing.T) {
 			if got := nowSection(both); got != want {
 				t.Errorf("got this present:\n%s\nwant the same as without the earlier incident:\n%s", got, want)
 			}
-			checkInOrder(t, both, "Earlier:")
+			texttest.CheckInOrder(t, both, "Earlier:")
 		})
 	}
 }
@@ -89,7 +91,7 @@ func TestUnrelatedLineDoesNotEndProblem(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			summary := summaryOf(tt.log)
-			checkInOrder(t, summary, "1 problem to act on")
+			texttest.CheckInOrder(t, summary, "1 problem to act on")
 			checkAbsent(t, summary, "Earlier")
 		})
 	}

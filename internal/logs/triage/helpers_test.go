@@ -10,6 +10,7 @@ import (
 
 	"kstate/internal/debug/replay"
 	"kstate/internal/logs/triage"
+	"kstate/internal/testkit/texttest"
 	"kstate/internal/util/limit"
 	"kstate/internal/util/term"
 	"kstate/internal/util/userfile"
@@ -20,7 +21,7 @@ import (
 // then. Unless its lines say otherwise, a log is broker 3's. For example:
 //
 //	log := lineAt(0, brokerStarted) + everySecond(10, 15, fetchDenied)
-//	checkInOrder(t, summaryOf(log), "1 problem to act on", "ClusterAction")
+//	texttest.CheckInOrder(t, summaryOf(log), "1 problem to act on", "ClusterAction")
 
 var logBegins = time.Date(2025, 3, 4, 14, 0, 0, 0, time.UTC)
 
@@ -177,23 +178,9 @@ func runSummaryCases(t *testing.T, tests []summaryCase) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			summary := summaryOf(tt.log)
-			checkInOrder(t, summary, tt.want...)
+			texttest.CheckInOrder(t, summary, tt.want...)
 			checkAbsent(t, summary, tt.wantAbsent...)
 		})
-	}
-}
-
-// checkInOrder checks that a summary contains the phrases, in the given order.
-func checkInOrder(t *testing.T, summary string, phrases ...string) {
-	t.Helper()
-	rest := summary
-	for _, phrase := range phrases {
-		_, after, found := strings.Cut(rest, phrase)
-		if !found {
-			t.Errorf("%q is missing or out of order; want %q in:%s", phrase, phrases, summary)
-			return
-		}
-		rest = after
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/testkit/texttest"
 )
 
 // Incidents that are over must not change what a summary says about the present. This test joins real
@@ -21,7 +22,7 @@ func TestPastIncidentsDoNotChangePresent(t *testing.T) {
 
 		switch endings[random.IntN(len(endings))] {
 		case endsHealthy:
-			checkInOrder(t, past.summary(), "nothing to act on")
+			texttest.CheckInOrder(t, past.summary(), "nothing to act on")
 		case endsWithDataLoss:
 			testDataLossOutlastsRestart(t, past)
 		case endsWithIncident:
@@ -53,7 +54,7 @@ func testDataLossOutlastsRestart(t *testing.T, log *history) {
 	log.add(secondRun)
 	log.addLines(idleLine)
 
-	checkInOrder(t, log.summary(), "1 problem to act on", "DATA LOSS")
+	texttest.CheckInOrder(t, log.summary(), "1 problem to act on", "DATA LOSS")
 }
 
 func testIncidentIsDescribedAsWithoutPast(t *testing.T, log *history, incident string) {
@@ -63,7 +64,7 @@ func testIncidentIsDescribedAsWithoutPast(t *testing.T, log *history, incident s
 	withoutPast := nowSection(summaryOfRolledFiles(log.random, incidentRecords, 1))
 	withPast := nowSection(log.summary())
 
-	checkInOrder(t, withoutPast, "To act on:", incidentHeadlines[incident])
+	texttest.CheckInOrder(t, withoutPast, "To act on:", incidentHeadlines[incident])
 	if withPast != withoutPast {
 		t.Errorf("%s: got this present:\n%s\nwant the same as without a past:\n%s", incident, withPast, withoutPast)
 	}

@@ -1,6 +1,10 @@
 package triage_test
 
-import "testing"
+import (
+	"testing"
+
+	"kstate/internal/testkit/texttest"
+)
 
 // These tests check that single log lines are understood as Kafka's source means them. Each line has
 // the wording and level of the release in its case's name, if that matters.
@@ -19,7 +23,7 @@ func runLineCases(t *testing.T, tests []lineCase) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			summary := summaryOf(logOf(brokerStarted, tt.line))
-			checkInOrder(t, summary, tt.want...)
+			texttest.CheckInOrder(t, summary, tt.want...)
 			checkAbsent(t, summary, tt.wantAbsent...)
 		})
 	}
@@ -151,7 +155,7 @@ func TestOffsetResetLoggedTwiceIsOneDataLoss(t *testing.T) {
 		"ERROR [ReplicaFetcherThread-0-2]: Current offset 9 for partition [a,1] out of range; reset offset to 5",
 	))
 
-	checkInOrder(t, summary, "DATA LOSS")
+	texttest.CheckInOrder(t, summary, "DATA LOSS")
 	checkAbsent(t, summary, "anew", "cannot explain")
 }
 

@@ -1,6 +1,10 @@
 package triage_test
 
-import "testing"
+import (
+	"testing"
+
+	"kstate/internal/testkit/texttest"
+)
 
 // A run is a broker's life from one start to the next. These tests check which problems of earlier
 // runs a summary still counts as current. The numbers given to lineAt, startAt, stopAt and so on are
@@ -170,7 +174,7 @@ func TestProblemsAcrossRestarts(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			summary := summaryOf(startAt(0) + tt.log)
-			checkInOrder(t, summary, tt.want...)
+			texttest.CheckInOrder(t, summary, tt.want...)
 			checkAbsent(t, summary, tt.wantAbsent...)
 		})
 	}
@@ -209,8 +213,8 @@ func TestListenerFailureLastsUntilNextRun(t *testing.T) {
 	)
 
 	sameRun := log + lineAt(600, idleLine)
-	checkInOrder(t, summaryOf(sameRun), "To act on:", "could not open a listener")
+	texttest.CheckInOrder(t, summaryOf(sameRun), "To act on:", "could not open a listener")
 
 	nextRun := log + lineAt(600, "INFO starting") + lineAt(601, brokerStarted)
-	checkInOrder(t, summaryOf(nextRun), nothingToActOn)
+	texttest.CheckInOrder(t, summaryOf(nextRun), nothingToActOn)
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"kstate/internal/debug/replay"
+	"kstate/internal/testkit/texttest"
 	"kstate/internal/util/userfile"
 )
 
@@ -68,7 +69,7 @@ func TestControllerLogShowsWhatBecameOfBroker(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			checkInOrder(t, summaryOf(tt.logs...), tt.want...)
+			texttest.CheckInOrder(t, summaryOf(tt.logs...), tt.want...)
 		})
 	}
 }
@@ -80,7 +81,7 @@ func TestControlledShutdownIsReportedIfOnlyControllerLogsIt(t *testing.T) {
 		"INFO [Controller id=1] Newly added brokers: , all live brokers: 1",
 	)
 
-	checkInOrder(t, summaryOf(lineAt(0, brokerStarted), controllerLog), "after a controlled shutdown\n  - ")
+	texttest.CheckInOrder(t, summaryOf(lineAt(0, brokerStarted), controllerLog), "after a controlled shutdown\n  - ")
 }
 
 // The lines of the failed start name no broker, so it may be that of either stopped broker.
@@ -94,11 +95,11 @@ func TestFailedStartInSharedLogLastsUntilBothBrokersStart(t *testing.T) {
 		lineAt(201, "ERROR Fatal error during KafkaServer startup.\njava.net.BindException: in use")
 
 	log += asBroker("1", startAt(300))
-	checkInOrder(t, summaryOf(log), "1 problem to act on", "listener")
+	texttest.CheckInOrder(t, summaryOf(log), "1 problem to act on", "listener")
 
 	log += asBroker("2", startAt(310))
 	summary := summaryOf(log)
-	checkInOrder(t, summary, "nothing to act on")
+	texttest.CheckInOrder(t, summary, "nothing to act on")
 	checkAbsent(t, summary, "again and again")
 }
 
@@ -118,7 +119,7 @@ func TestLogWithoutBrokerIDBelongsToBrokerInSameDirectory(t *testing.T) {
 
 	summary := summaryOfSpan(replay.Span{}, readFiles(userfile.Path(dir)))
 
-	checkInOrder(t, summary, "nothing to act on", "Earlier:", "broker 3 stopped compacting")
+	texttest.CheckInOrder(t, summary, "nothing to act on", "Earlier:", "broker 3 stopped compacting")
 }
 
 func TestLinesOfOtherProgramsAreIgnored(t *testing.T) {
@@ -172,7 +173,7 @@ func TestLinesOfOtherProgramsAreIgnored(t *testing.T) {
 			"INFO Kafka Connect started (org.apache.kafka.connect.runtime.Connect:57)",
 			"WARN [Producer clientId=x] something new (org.apache.kafka.clients.NetworkClient:7)",
 		)
-		checkInOrder(t, summaryOf(startAt(0), connectLog), "nothing to act on")
+		texttest.CheckInOrder(t, summaryOf(startAt(0), connectLog), "nothing to act on")
 	})
 }
 

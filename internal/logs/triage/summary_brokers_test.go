@@ -1,6 +1,10 @@
 package triage_test
 
-import "testing"
+import (
+	"testing"
+
+	"kstate/internal/testkit/texttest"
+)
 
 // These tests check what a summary says about the state of each broker when its log ends. logOf puts
 // lines one second apart, and lineAt puts a line at a given second after 14:00:00. See helpers_test.go
@@ -145,7 +149,7 @@ func TestSummaryReportsBrokerStateAtEndOfLog(t *testing.T) {
 func TestConcatenatedLogsEndSeparately(t *testing.T) {
 	log := lineAt(0, "INFO [KafkaServer id=1] started") + lineAt(0, brokerStarted) + lineAt(500, idleLine)
 
-	checkInOrder(t, summaryOf(log),
+	texttest.CheckInOrder(t, summaryOf(log),
 		"broker 1 started at 14:00:00; its log ends at 14:00:00",
 		"broker 3 started at 14:00:00; its log ends at 14:08:20")
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"kstate/internal/testkit/texttest"
 )
 
 // These tests check that a summary reports one problem for each fault, however many lines the fault
@@ -186,7 +188,7 @@ func TestOneFaultIsOneProblem(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			summary := summaryOf(tt.log)
-			checkInOrder(t, summary, append([]string{"1 problem to act on"}, tt.want...)...)
+			texttest.CheckInOrder(t, summary, append([]string{"1 problem to act on"}, tt.want...)...)
 			checkAbsent(t, summary, tt.wantAbsent...)
 		})
 	}
@@ -249,7 +251,7 @@ func TestRoutineEventIsNoProblem(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			checkInOrder(t, summaryOf(tt.log), "nothing to act on")
+			texttest.CheckInOrder(t, summaryOf(tt.log), "nothing to act on")
 		})
 	}
 }
@@ -263,7 +265,7 @@ func TestRollingRestartLeavesNothingToActOn(t *testing.T) {
 			}
 			for _, log := range logs {
 				summary := summaryOf(log)
-				checkInOrder(t, summary, "nothing to act on", " started at ")
+				texttest.CheckInOrder(t, summary, "nothing to act on", " started at ")
 				checkAbsent(t, summary, "Not explained")
 			}
 		})
@@ -279,7 +281,7 @@ func TestRecoveryIsNotEffectOfLaterError(t *testing.T) {
 
 	summary := summaryOf(log)
 
-	checkInOrder(t, summary, "ran out of heap", "unclean shutdown")
+	texttest.CheckInOrder(t, summary, "ran out of heap", "unclean shutdown")
 	checkAbsent(t, summary, "Effects")
 }
 

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"kstate/internal/testkit/texttest"
 )
 
 // These tests check that a summary explains a failure by its exception, in whatever form that is
@@ -72,8 +74,8 @@ func TestExceptionExplainsFailedLogDirectory(t *testing.T) {
 				"ERROR Shutdown broker because all log dirs in /d have failed",
 			))
 
-			checkInOrder(t, summary, "1 problem to act on", "stopped by an error", tt.wantAdvice)
-			checkInOrder(t, summary, "Effects: broker 3 took /d offline; broker 3 shut down")
+			texttest.CheckInOrder(t, summary, "1 problem to act on", "stopped by an error", tt.wantAdvice)
+			texttest.CheckInOrder(t, summary, "Effects: broker 3 took /d offline; broker 3 shut down")
 		})
 	}
 }
@@ -103,7 +105,7 @@ func TestRootCauseIsFoundInEachLogFormat(t *testing.T) {
 	}
 	for name, log := range logs {
 		t.Run(name, func(t *testing.T) {
-			checkInOrder(t, summaryOf(log), "broker 2 presented an expired certificate", "NotAfter")
+			texttest.CheckInOrder(t, summaryOf(log), "broker 2 presented an expired certificate", "NotAfter")
 		})
 	}
 }
@@ -142,7 +144,7 @@ func TestUncaughtExceptionIsErrorButNotExit(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			summary := summaryOf(logOf(brokerStarted, idleLine) + tt.line + "\n")
-			checkInOrder(t, summary, tt.want)
+			texttest.CheckInOrder(t, summary, tt.want)
 			checkAbsent(t, summary, "stopped by an error")
 		})
 	}

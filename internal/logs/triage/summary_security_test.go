@@ -3,6 +3,8 @@ package triage_test
 import (
 	"fmt"
 	"testing"
+
+	"kstate/internal/testkit/texttest"
 )
 
 // These tests check that a summary names the cause of failed logins, handshakes and authorizations.
@@ -39,7 +41,7 @@ func TestRefusedFollowerNamesCause(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.log, func(t *testing.T) {
 			want := append([]string{"1 problem to act on", "To act on:"}, tt.want...)
-			checkInOrder(t, summaryOf(realLogs(tt.log)...), want...)
+			texttest.CheckInOrder(t, summaryOf(realLogs(tt.log)...), want...)
 		})
 	}
 }
@@ -51,7 +53,7 @@ func TestPostHandshakeFailureIsNotWrongPassword(t *testing.T) {
 
 	summary := summaryOf(everySecond(0, 20, line))
 
-	checkInOrder(t, summary, "To act on", "broker 2 refused the TLS certificate of broker 3", "has expired")
+	texttest.CheckInOrder(t, summary, "To act on", "broker 2 refused the TLS certificate of broker 3", "has expired")
 	checkAbsent(t, summary, "password")
 }
 
@@ -178,7 +180,7 @@ func TestRefusedLoginIsExplainedByItsMechanism(t *testing.T) {
 
 			summary := summaryOf(everySecond(1, 70, line))
 
-			checkInOrder(t, summary, tt.want...)
+			texttest.CheckInOrder(t, summary, tt.want...)
 			checkAbsent(t, summary, tt.wantAbsent...)
 		})
 	}

@@ -1,6 +1,10 @@
 package triage_test
 
-import "testing"
+import (
+	"testing"
+
+	"kstate/internal/testkit/texttest"
+)
 
 // These tests check whether a summary counts a problem as current, as possibly over, or as over. The
 // numbers given to lineAt and everySecond are seconds after 14:00:00, and idleLine shows that the
@@ -157,7 +161,7 @@ func TestVerdictSaysWhetherProblemIsOver(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			checkInOrder(t, summaryOf(tt.log), tt.want)
+			texttest.CheckInOrder(t, summaryOf(tt.log), tt.want)
 		})
 	}
 }
@@ -191,7 +195,7 @@ func TestOnlySilenceOfRunningBrokerEndsProblem(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			checkInOrder(t, summaryOf(lineAt(0, brokerStarted)+tt.log), tt.want)
+			texttest.CheckInOrder(t, summaryOf(lineAt(0, brokerStarted)+tt.log), tt.want)
 		})
 	}
 }
@@ -202,7 +206,7 @@ func TestRepeatedTimeoutsAreOneIncident(t *testing.T) {
 		log += lineAt(61*i, fetchUnanswered)
 	}
 
-	checkInOrder(t, summaryOf(log), "it has lasted for 19 min")
+	texttest.CheckInOrder(t, summaryOf(log), "it has lasted for 19 min")
 }
 
 func TestFailingRequestMattersOnlyIfItKeepsFailing(t *testing.T) {
@@ -222,10 +226,10 @@ func TestFailingRequestMattersOnlyIfItKeepsFailing(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			forMinutes := lineAt(0, brokerStarted) + everySecond(1, 200, tt.line)
-			checkInOrder(t, summaryOf(forMinutes), "To act on:", tt.want)
+			texttest.CheckInOrder(t, summaryOf(forMinutes), "To act on:", tt.want)
 
 			once := logOf(brokerStarted, tt.line) + lineAt(200, idleLine)
-			checkInOrder(t, summaryOf(once), nothingToActOn)
+			texttest.CheckInOrder(t, summaryOf(once), nothingToActOn)
 		})
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/debug/replay"
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/testkit/texttest"
 )
 
 // These tests check a summary's scope, size and cost. Logs are built with lineAt and everySecond, whose
@@ -23,12 +24,12 @@ func TestSummaryCoversOnlyItsSpan(t *testing.T) {
 
 	// The first 15 seconds hold six of the denied fetches, and neither later line.
 	beginning := summaryOfSpan(replay.Span{To: millisAt(15)}, logs)
-	checkInOrder(t, beginning, "1 problem", "has logged no shutdown by 14:00:15", "6 times")
+	texttest.CheckInOrder(t, beginning, "1 problem", "has logged no shutdown by 14:00:15", "6 times")
 	checkAbsent(t, beginning, "something new")
 
 	// From second 100 on, the denied fetches are over.
 	end := summaryOfSpan(replay.Span{From: millisAt(100)}, logs)
-	checkInOrder(t, end, "not serving", "shutting down", "1 error", "something new")
+	texttest.CheckInOrder(t, end, "not serving", "shutting down", "1 error", "something new")
 	checkAbsent(t, end, "ACL")
 }
 
@@ -38,7 +39,7 @@ func TestStartAfterSpanDoesNotHideStoppedBroker(t *testing.T) {
 
 	t.Run("clean stop", func(t *testing.T) {
 		log := logOf(brokerStarted, brokerStopping, brokerStopped) + laterStart
-		checkInOrder(t, summaryOfSpan(firstMinute, readLogs(log)), "broker 3 shut down cleanly")
+		texttest.CheckInOrder(t, summaryOfSpan(firstMinute, readLogs(log)), "broker 3 shut down cleanly")
 	})
 
 	t.Run("killed", func(t *testing.T) {
@@ -47,7 +48,7 @@ func TestStartAfterSpanDoesNotHideStoppedBroker(t *testing.T) {
 		brokerLog := lineAt(0, brokerStarted) + laterStart
 		controllerLog := lineAt(1, listing+"1,3") + lineAt(20, listing+"1")
 		summary := summaryOfSpan(firstMinute, readLogs(brokerLog, controllerLog))
-		checkInOrder(t, summary, "the controller lost it at 14:00:20")
+		texttest.CheckInOrder(t, summary, "the controller lost it at 14:00:20")
 	})
 }
 
@@ -62,7 +63,7 @@ func TestProblemFromBeforeSpanIsReportedWhileItLasts(t *testing.T) {
 
 	summary := summaryOfSpan(replay.Span{From: millisAt(60)}, readLogs(log))
 
-	checkInOrder(t, summary, "To act on:", "a-1 went offline", "down: brokers 1,2,4")
+	texttest.CheckInOrder(t, summary, "To act on:", "a-1 went offline", "down: brokers 1,2,4")
 	checkAbsent(t, summary, "could not fetch")
 }
 
@@ -73,7 +74,7 @@ func TestSimilarProblemsShareOneEntry(t *testing.T) {
 	)
 
 	// Topics a and c share an entry, which suggests the command "why topic a".
-	checkInOrder(t, summaryOf(log),
+	texttest.CheckInOrder(t, summaryOf(log),
 		"To act on", "deletion of a, c is waiting for a replica", "why topic a ",
 		"Earlier:", "deletion of b was put off")
 }
@@ -101,7 +102,7 @@ func TestSummaryMasksSecrets(t *testing.T) {
 		"WARN token=hunter2",
 	))
 
-	checkInOrder(t, summary, "masked", "masked")
+	texttest.CheckInOrder(t, summary, "masked", "masked")
 	checkAbsent(t, summary, "hunter2")
 }
 
@@ -124,7 +125,7 @@ func TestSummaryHasAtMostFortyLines(t *testing.T) {
 		if want := eventFailures + deletionFailures; listed+omitted != want {
 			t.Fatalf("got %d problems listed and %d counted, want %d in all:%s", listed, omitted, want, summary)
 		}
-		checkInOrder(t, summary, "Not explained: 1 warning")
+		texttest.CheckInOrder(t, summary, "Not explained: 1 warning")
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/internal/logs/triage"
+	"kstate/internal/testkit/texttest"
 )
 
 // A line with a newer controller epoch shows that another controller has taken over, even if its
@@ -69,7 +70,7 @@ func TestNewerEpochEndsControllerProblem(t *testing.T) {
 			checkAbsent(t, summaryOf(sameEpoch), "a new controller took over")
 
 			newerEpoch := problemInEpoch8 + lineAt(20, requestFromEpoch(9)) + threeQuietMinutes
-			checkInOrder(t, summaryOf(newerEpoch), "a new controller took over")
+			texttest.CheckInOrder(t, summaryOf(newerEpoch), "a new controller took over")
 		})
 	}
 }

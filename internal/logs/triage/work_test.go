@@ -3,6 +3,8 @@ package triage_test
 import (
 	"strings"
 	"testing"
+
+	"kstate/internal/testkit/texttest"
 )
 
 // These tests check how a summary reports topic deletions and reassignments that the controller,
@@ -161,7 +163,7 @@ func TestUnfinishedDeletions(t *testing.T) {
 func TestJustResumedDeletionNeedsNoAction(t *testing.T) {
 	log := logOf(deletionRequested, replicaOn2IsDead) + lineAt(3600, deletionPrefix+"Deletion of topic a (re)started")
 
-	checkInOrder(t, summaryOf(log), ": 1 unfinished deletion.")
+	texttest.CheckInOrder(t, summaryOf(log), ": 1 unfinished deletion.")
 }
 
 // The reassignment moves a-1 from brokers 2 and 1 to brokers 4 and 2.

@@ -1,6 +1,10 @@
 package migrate
 
-import "testing"
+import (
+	"testing"
+
+	"kstate/internal/testkit/texttest"
+)
 
 // A broker gets a new file when it is restarted in KRaft mode. These tests check that Check reports
 // what would change by accident. The report calls the old file B and the new one K. Both start out
@@ -141,7 +145,7 @@ func TestCheckComparesBrokersOldAndNewFile(t *testing.T) {
 
 			text := reportText(t, reportOn(t, files))
 
-			checkInOrder(t, text, tt.want...)
+			texttest.CheckInOrder(t, text, tt.want...)
 			checkAbsent(t, text, tt.wantAbsent...)
 		})
 	}
@@ -193,7 +197,7 @@ func TestCheckFindsChangedListenerProtocol(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			text := reportText(t, reportOn(t, tt.processes))
-			checkInOrder(t, text, tt.want...)
+			texttest.CheckInOrder(t, text, tt.want...)
 			checkAbsent(t, text, tt.wantAbsent...)
 		})
 	}
@@ -205,6 +209,6 @@ func TestCheckLetsKRaftBrokerDropControlPlaneListener(t *testing.T) {
 
 	text := reportText(t, reportOn(t, threeFiles(oldFile, controllerFile, newFile)))
 
-	checkInOrder(t, text, "goes through")
+	texttest.CheckInOrder(t, text, "goes through")
 	checkAbsent(t, text, "listeners is")
 }

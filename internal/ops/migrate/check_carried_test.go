@@ -1,6 +1,10 @@
 package migrate
 
-import "testing"
+import (
+	"testing"
+
+	"kstate/internal/testkit/texttest"
+)
 
 // Some settings must be carried over from the ZooKeeper-mode brokers to the KRaft nodes. These tests
 // change three files that agree (see config_helpers_test.go), and check the printed report. It calls
@@ -28,7 +32,7 @@ func runFileCases(t *testing.T, tests []fileCase) {
 				t.Errorf("outcome = %s, want %s", report.Outcome, tt.wantOutcome)
 			}
 			text := reportText(t, report)
-			checkInOrder(t, text, tt.want...)
+			texttest.CheckInOrder(t, text, tt.want...)
 			checkAbsent(t, text, tt.wantAbsent...)
 		})
 	}

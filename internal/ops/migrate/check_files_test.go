@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"kstate/internal/testkit/texttest"
 )
 
 // These tests check how Check combines the settings of several files and running brokers, and that its
@@ -20,7 +22,7 @@ func TestCheckComparesFilesOfSameRole(t *testing.T) {
 			configFile("B2", with(hybridFile, allowEveryone)),
 			configFile("C", with(controllerFile, allowEveryone)),
 		})
-		checkInOrder(t, reportText(t, report), "warning  B2 differs", "true there, and false in B1")
+		texttest.CheckInOrder(t, reportText(t, report), "warning  B2 differs", "true there, and false in B1")
 	})
 
 	t.Run("second controller has no authorizer", func(t *testing.T) {
@@ -28,7 +30,7 @@ func TestCheckComparesFilesOfSameRole(t *testing.T) {
 			configFile("C1", controllerFile),
 			configFile("C2", with(controllerFile, "node.id=3001", authorizerSetting+"=")),
 		})
-		checkInOrder(t, reportText(t, report), "error    C2 has no authorizer")
+		texttest.CheckInOrder(t, reportText(t, report), "error    C2 has no authorizer")
 	})
 }
 
@@ -39,7 +41,7 @@ func TestCheckUsesSettingsOfRunningBroker(t *testing.T) {
 
 	t.Run("without a controller's file", func(t *testing.T) {
 		text := reportText(t, reportOn(t, []Process{running}))
-		checkInOrder(t, text,
+		texttest.CheckInOrder(t, text,
 			"must have in their own file", "authorizer.class.name="+standardAuthorizer, "num.partitions=4",
 			"Not checked: super.users")
 		checkAbsent(t, text, "min.insync")
@@ -47,7 +49,7 @@ func TestCheckUsesSettingsOfRunningBroker(t *testing.T) {
 
 	t.Run("with a controller's file", func(t *testing.T) {
 		text := reportText(t, reportOn(t, []Process{running, configFile("C", controllerFile)}))
-		checkInOrder(t, text, "Set num.partitions=4", "Not checked: super.users")
+		texttest.CheckInOrder(t, text, "Set num.partitions=4", "Not checked: super.users")
 		checkAbsent(t, text, "own file", "has super.users")
 	})
 }
@@ -71,14 +73,14 @@ func TestCheckComparesFilesInDualWrite(t *testing.T) {
 
 	t.Run("files agree", func(t *testing.T) {
 		text := textInDualWrite(t, threeFiles(hybridFile, controllerFile, kraftFile))
-		checkInOrder(t, text, "dual-write", "0 errors, 0 warnings")
+		texttest.CheckInOrder(t, text, "dual-write", "0 errors, 0 warnings")
 		checkAbsent(t, text, "migrate back")
 	})
 
 	t.Run("controller would finalize and KRaft broker has no authorizer", func(t *testing.T) {
 		controller := with(controllerFile, "zookeeper.metadata.migration.enable=false", "zookeeper.connect=")
 		text := textInDualWrite(t, threeFiles(hybridFile, controller, with(kraftFile, "authorizer.class.name=")))
-		checkInOrder(t, text,
+		texttest.CheckInOrder(t, text,
 			"1 error, 1 warning", "K has no authorizer", "Fix: Set authorizer.class.name", "finalizes the migration")
 	})
 }

@@ -10,6 +10,7 @@ import (
 
 	"kstate/internal/config"
 	"kstate/internal/testkit/testcert"
+	"kstate/internal/testkit/texttest"
 )
 
 // These tests check that Check finds TLS, SASL and ACL settings that would keep the nodes from connecting to
@@ -48,7 +49,7 @@ func runConnectionCases(t *testing.T, tests []connectionCase) {
 				t.Errorf("outcome = %s, want %s", report.Outcome, tt.wantOutcome)
 			}
 			text := reportText(t, report)
-			checkInOrder(t, text, tt.want...)
+			texttest.CheckInOrder(t, text, tt.want...)
 			checkAbsent(t, text, tt.wantAbsent...)
 		})
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"kstate/internal/config"
+	"kstate/internal/testkit/texttest"
 	"kstate/internal/util/userfile"
 )
 
@@ -200,7 +201,7 @@ func TestCheckValidatesFileLikeKafka(t *testing.T) {
 				t.Errorf("outcome = %s, want %s", report.Outcome, tt.wantOutcome)
 			}
 			text := reportText(t, report)
-			checkInOrder(t, text, tt.want...)
+			texttest.CheckInOrder(t, text, tt.want...)
 			checkAbsent(t, text, tt.wantAbsent...)
 		})
 	}

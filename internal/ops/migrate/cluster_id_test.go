@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
 
@@ -21,7 +22,7 @@ func TestBrokersOfAnotherClusterAreRejected(t *testing.T) {
 
 	err := observeNodesWith(t.Context(), newPlaintextClient(t, broker), &Observation{}, fromZooKeeper)
 
-	checkInOrder(t, fmt.Sprint(err), broker, "another cluster id (ours) than ZooKeeper (staging)")
+	texttest.CheckInOrder(t, fmt.Sprint(err), broker, "another cluster id (ours) than ZooKeeper (staging)")
 }
 
 // The same controller is queried in three situations, which the functions below describe.
@@ -64,7 +65,7 @@ func testForeignControllerIsLeftAlone(t *testing.T, controller, wantShownID stri
 	status := statusOnOneLine(t, StatusOf(seen))
 	rollbackObstacle := Back(seen).Obstacle
 
-	checkInOrder(t, status,
+	texttest.CheckInOrder(t, status,
 		"controller 3001 at "+controller+" has another cluster id ("+wantShownID+") than ZooKeeper (ours)",
 		"Next: check whether you meant",
 		"Only if those controllers are new and serve no other cluster",

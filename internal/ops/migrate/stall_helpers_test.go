@@ -3,6 +3,8 @@ package migrate
 import (
 	"slices"
 	"testing"
+
+	"kstate/internal/testkit/texttest"
 )
 
 // A stallCase is a moment of a migration, and the status that kstate must show for it.
@@ -37,7 +39,7 @@ func runStallCases(t *testing.T, tests []stallCase) {
 				t.Errorf("Problems() = %v, want %v", got, wantProblems)
 			}
 			text := statusOnOneLine(t, status)
-			checkInOrder(t, text, tt.want...)
+			texttest.CheckInOrder(t, text, tt.want...)
 			checkAbsent(t, text, tt.wantAbsent...)
 		})
 	}

@@ -42,20 +42,6 @@ func checkContains(t *testing.T, text, phrase string) {
 	}
 }
 
-// checkInOrder checks that text contains the phrases, in the given order.
-func checkInOrder(t *testing.T, text string, phrases ...string) {
-	t.Helper()
-	rest := text
-	for _, phrase := range phrases {
-		_, after, found := strings.Cut(rest, phrase)
-		if !found {
-			t.Errorf("%q is missing or out of order; want %q in:\n%s", phrase, phrases, text)
-			return
-		}
-		rest = after
-	}
-}
-
 // checkAbsent checks that text contains none of the phrases.
 func checkAbsent(t *testing.T, text string, phrases ...string) {
 	t.Helper()

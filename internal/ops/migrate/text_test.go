@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"kstate/internal/testkit/texttest"
 )
 
 // These tests check the printed report and status for a healthy cluster with some znodes changed.
@@ -95,7 +97,7 @@ func TestReportSuggestsNoHarmfulFix(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			text := reportText(t, Check(healthyClusterWith(t, tt.changes...), Inputs{}))
-			checkInOrder(t, text, tt.want...)
+			texttest.CheckInOrder(t, text, tt.want...)
 			checkAbsent(t, text, tt.wantAbsent...)
 		})
 	}
@@ -221,7 +223,7 @@ func TestStatusSaysWhatIsNotKnown(t *testing.T) {
 			}
 			text := b.String()
 
-			checkInOrder(t, text, tt.want...)
+			texttest.CheckInOrder(t, text, tt.want...)
 			checkAbsent(t, text, tt.wantAbsent...)
 			if got := status.Known(); got != tt.wantKnown {
 				t.Errorf("Known() = %t, want %t:\n%s", got, tt.wantKnown, text)
