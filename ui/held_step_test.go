@@ -79,6 +79,8 @@ func TestRemedyAbandonsPausedElectionFirst(t *testing.T) {
 	o.pressKeys(keyFix, "y") // apply that fix
 	o.waitForText("is abandoned")
 	o.waitFor("broker 3 to register", func() bool { return o.frame.IsRegistered(3) && o.frame.Run == model.Paused })
+
+	// If broker 3 registered after the controller paused again, it is elected only when the controller continues.
 	o.pressSpace()
 	o.waitForOrdersInSync()
 

@@ -159,7 +159,7 @@ func (o *operator) waitUntilIdle() {
 	o.waitFor("an idle controller", func() bool { return labtest.Idle(o.frame) && !awaitsBrokerResponse(o.frame) })
 }
 
-// waitForOrdersInSync waits until no partition of the topic orders is under-replicated.
+// waitForOrdersInSync waits until each partition of the topic orders is online, with all replicas in its ISR.
 func (o *operator) waitForOrdersInSync() {
 	o.t.Helper()
 	o.waitFor("orders to be in sync", o.ordersIsInSync)
@@ -167,7 +167,8 @@ func (o *operator) waitForOrdersInSync() {
 
 func (o *operator) ordersIsInSync() bool {
 	for _, p := range o.frame.View.Topic("orders").Partitions() {
-		if p.IsUnderReplicated() {
+		// An offline partition doesn't count as under-replicated, so both must be checked.
+		if !p.IsOnline() || p.IsUnderReplicated() {
 			return false
 		}
 	}
