@@ -1,6 +1,8 @@
 package compat
 
 import (
+	"errors"
+	"io/fs"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -26,5 +28,16 @@ func TestNewItemFailsUntilListIsUpdated(t *testing.T) {
 	}
 	if err := readOnly.Check(items); err != nil {
 		t.Errorf("after the update: %v", err)
+	}
+}
+
+// If a missing list counted as empty, deleting the file would release all of its promises.
+func TestMissingListIsAnError(t *testing.T) {
+	list := List{Path: filepath.Join(t.TempDir(), "missing")}
+
+	err := list.Check(nil)
+
+	if !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("got error %v, want %v", err, fs.ErrNotExist)
 	}
 }

@@ -26,3 +26,14 @@ func TestAllocationsAreCounted(t *testing.T) {
 		t.Errorf("got %d bytes, want %d to %d", bytes, wantBytes, 2*wantBytes)
 	}
 }
+
+// A benchmark must not report 0 MB for a process that it couldn't measure.
+func TestPeakOfMissingProcessIsAnError(t *testing.T) {
+	const noSuchProcess = -1
+
+	megabytes, err := Peak(noSuchProcess)
+
+	if err == nil {
+		t.Errorf("got %d MB, want an error", megabytes)
+	}
+}
