@@ -27,12 +27,12 @@ import (
 const releasesDir = "testdata/releases/"
 
 const (
-	storedReleases = 13
+	storedReleases = 14
 	storedTopics   = 3
 
 	// One release has neither a bundle nor breakpoints.
-	storedBundles         = 12
-	storedBreakpointFiles = 12
+	storedBundles         = 13
+	storedBreakpointFiles = 13
 )
 
 // forEachStoredFile runs a subtest for each release's files that match pattern. There must be
