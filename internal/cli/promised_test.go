@@ -15,7 +15,7 @@ import (
 )
 
 // These tests guard the promises of docs/compatibility.md. Each promise is a line of text, a "fact",
-// in a list that may grow but must not shrink.
+// in a list that changes only with -update.
 
 const promisedDir = "testdata/promised/"
 

@@ -1,6 +1,6 @@
-// Package compat checks the compatibility promises in docs/compatibility.md. The promised
-// interfaces are recorded in lists with one item per line. The package's own tests check the list
-// of exported Go names.
+// Package compat guards the promises in docs/compatibility.md. A List records commands, flags or JSON
+// fields, one per line, so that a change to them is seen in review. The package's own tests check the
+// documented Go program and the methods that a breakpoint can name.
 //
 // It is used only by tests and imports only the standard library.
 package compat

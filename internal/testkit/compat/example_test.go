@@ -10,6 +10,8 @@ import (
 	"testing"
 )
 
+const moduleRoot = "../../.."
+
 // The example program in docs/compatibility.md must print what its comment says. It runs in a module
 // of its own, which proves that it needs no internal package.
 func TestDocumentedExampleRunsOutsideModule(t *testing.T) {

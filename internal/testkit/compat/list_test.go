@@ -8,26 +8,37 @@ import (
 	"testing"
 )
 
-func TestNewItemFailsUntilListIsUpdated(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "list")
-	readOnly := List{Path: path}
-	updating := List{Path: path, Update: true}
-	if err := updating.Check([]string{"old"}); err != nil {
-		t.Fatal(err)
+func TestChangeFailsUntilListIsUpdated(t *testing.T) {
+	tests := []struct {
+		name     string
+		items    []string
+		wantItem string
+	}{
+		{name: "added", items: []string{"kept", "old", "new"}, wantItem: "new"},
+		{name: "removed", items: []string{"kept"}, wantItem: "old"},
 	}
-	items := []string{"old", "added"}
+	for _, test := range tests {
+		t.Run(test.name, func(t *testing.T) {
+			path := filepath.Join(t.TempDir(), "list")
+			readOnly := List{Path: path}
+			updating := List{Path: path, Update: true}
+			if err := updating.Check([]string{"kept", "old"}); err != nil {
+				t.Fatal(err)
+			}
 
-	// The error ends with the command that updates the list, followed by the new item.
-	const wantSuffix = "-update\nadded"
-	if err := readOnly.Check(items); err == nil || !strings.HasSuffix(err.Error(), wantSuffix) {
-		t.Errorf("before the update: got error %v, want one ending in %q", err, wantSuffix)
-	}
+			// The error ends with the command that updates the list, followed by the item.
+			wantSuffix := "-update\n" + test.wantItem
+			if err := readOnly.Check(test.items); err == nil || !strings.HasSuffix(err.Error(), wantSuffix) {
+				t.Errorf("before the update: got error %v, want one ending in %q", err, wantSuffix)
+			}
 
-	if err := updating.Check(items); err != nil {
-		t.Errorf("updating the list: %v", err)
-	}
-	if err := readOnly.Check(items); err != nil {
-		t.Errorf("after the update: %v", err)
+			if err := updating.Check(test.items); err != nil {
+				t.Errorf("updating the list: %v", err)
+			}
+			if err := readOnly.Check(test.items); err != nil {
+				t.Errorf("after the update: %v", err)
+			}
+		})
 	}
 }
 
