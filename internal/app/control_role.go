@@ -2,6 +2,7 @@ package app
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -52,6 +53,9 @@ func (c *Control) announce() error {
 		if err == nil {
 			return nil // the takeover's plan has already shown the lines
 		}
+		if errors.Is(err, admin.ErrLossNotAccepted) {
+			return err
+		}
 		c.opt.Say(fmt.Sprintf("WARNING: %v. kstate will try anyway, because the cluster has no controller", err))
 	case c.opt.TakeOver:
 		return c.takeOver()
@@ -72,13 +76,23 @@ func (c *Control) takeOverVacantRole() error {
 }
 
 // takeOver plans the takeover, shows the plan and carries it out. It is a change like any other,
-// except that the operator has already agreed to it by starting kstate.
+// except that the operator has already agreed to it by starting kstate. Like --yes, that doesn't
+// accept a loss.
 func (c *Control) takeOver() error {
 	op, err := c.admin.TakeOver()
 	if err != nil {
 		return fmt.Errorf("cannot tell what the takeover would do: %w", err)
 	}
-	_, err = op.Run(admin.RunOptions{Show: c.showTakeover, Wrote: func() {}, Report: func(admin.Progress) {}})
+
+	// Without --take-over, kstate only runs for a vacant role, and any winner would do the same.
+	joinsElection := !c.opt.TakeOver
+	_, err = op.Run(admin.RunOptions{
+		Show:   c.showTakeover,
+		Wrote:  func() {},
+		Report: func(admin.Progress) {},
+
+		AcceptDataLoss: c.opt.AcceptDataLoss || joinsElection,
+	})
 	return err
 }
 

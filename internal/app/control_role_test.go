@@ -8,6 +8,7 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/testkit/wait"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -119,5 +120,32 @@ func TestKstateDoesNotTakeOverWhileNoBrokerAcceptsIt(t *testing.T) {
 	checkError(t, cluster.startAndQuit(), "cannot take over: no broker accepts")
 	if !cluster.brokerIsController() {
 		t.Error("broker 1 has lost /controller")
+	}
+}
+
+func TestTakeoverThatDeletesTopicNeedsAcceptDataLoss(t *testing.T) {
+	t.Parallel()
+	for _, role := range []string{"vacant", "occupied"} {
+		t.Run(role, func(t *testing.T) {
+			cluster := newBareCluster(t)
+			cluster.options.TakeOver = true
+			if role == "occupied" {
+				cluster.makeBroker1Controller()
+			}
+			cluster.write(
+				server.Create(model.TopicPath("t"), []byte(`{"version":1,"partitions":{}}`), server.Persistent),
+				server.Create(model.AdminPath, nil, server.Persistent),
+				server.Create(model.DeleteTopicsPath, nil, server.Persistent),
+				server.Create(model.DeleteTopicPath("t"), nil, server.Persistent),
+			)
+
+			checkError(t, cluster.startAndQuit(), "--accept-data-loss")
+			if stat, _ := cluster.store.Exists(model.ControllerEpochPath); stat.Version != 0 {
+				t.Errorf("got %d writes to /controller_epoch, want none", stat.Version)
+			}
+
+			cluster.options.AcceptDataLoss = true
+			must(t, cluster.runControl(func(_ context.Context, control *Control) { cluster.waitForTerm(control) }))
+		})
 	}
 }

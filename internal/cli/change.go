@@ -25,12 +25,17 @@ func auditLogFlag() flags {
 	return fileFlag("audit-log", "FILE", "append every change to this file as a JSON line (default: kstate/audit.log in $XDG_STATE_HOME or ~/.local/state); kstate won't make a change it cannot record")
 }
 
+// acceptDataLossFlag must not become one of the connectionFlags: a variable or a context would accept
+// losses in commands that nobody has thought about.
+func acceptDataLossFlag(usage string) flags { return boolFlag("accept-data-loss", usage) }
+
 // changeFlags returns the flags of the commands that make one change.
 func changeFlags() flags {
 	return slices.Concat(
 		znodeFlags(),
 		boolFlag("dry-run", "print the full plan and its exact writes without changing anything; required with --tree and --zookeeper-data"),
-		boolFlag("yes", "skip the confirmation prompt"),
+		boolFlag("yes", "skip the confirmation prompt; this accepts only a data loss that the command names"),
+		acceptDataLossFlag("with --yes, go ahead even if the plan can lose data that the command doesn't name"),
 		durationFlag("timeout", inMilliseconds, 0, maxTimeout, "how long to wait for the outcome (default 1m; 0: do not wait)"),
 		intFlag("limit", "N", 0, unbounded, "limit the expected outcome and the list of new leaders to N lines each (default: up to 40 on a terminal, otherwise all; 0: all)"),
 		auditAndSettingsFlags(),

@@ -33,6 +33,8 @@ func (c *changeReporter) run(op *admin.Operation) error {
 		Wrote:    func() { c.recordWrite(op.Plan()) },
 		Timeout:  c.inv.duration("timeout", defaultOutcomeTimeout),
 		Report:   c.printProgress,
+
+		AcceptDataLoss: c.inv.has("accept-data-loss"),
 	}
 	if !c.inv.has("yes") {
 		opt.Ask = func(string) (string, error) { return c.confirm(op.Plan()) }

@@ -56,6 +56,7 @@ kstate takes the controller's configuration from the brokers; --properties and -
 		repeated(stringFlag("listener", "NAME://HOST:PORT", "address where brokers and clients can reach kstate (NAME defaults to PLAINTEXT)")),
 		intFlag("id", "N", 0, unbounded, "kstate's broker id, which must not be in use (default: the first free id, starting at 1000)"),
 		boolFlag("take-over", "print the takeover plan and replace the current controller without asking"),
+		acceptDataLossFlag("with --take-over, go ahead even if the takeover can lose data"),
 		stringFlag("inter-broker-protocol", "V", "inter.broker.protocol.version (default: the version the brokers use)"),
 		fileFlag("properties", "FILE", "a broker's server.properties, which supplies the ZooKeeper address and the TLS, listener security and controller settings"),
 		overrideFlag(),
@@ -132,6 +133,8 @@ func controlOptions(inv *invocation) (app.ControlOptions, error) {
 		Journal:     journalOptions(inv),
 		AuditLog:    inv.text("audit-log"),
 		Say:         inv.notify,
+
+		AcceptDataLoss: inv.has("accept-data-loss"),
 	}
 	if !inv.has("dead-man") {
 		opt.ReadingTime = ownRequestPauseLimit

@@ -19,13 +19,13 @@ func electRunCommand() *cobra.Command {
 		Short: "Elect leaders",
 		Long: `A preferred election covers only partitions that are not led by their preferred replica. An unclean election covers only partitions without a live leader and requires --bootstrap-server. The other strategies cannot be triggered externally, so kstate tells you what to do instead.
 
---leader moves the given broker to the front of the replica list and then elects it. If the broker is not in sync, electing it requires an unclean election, which Kafka allows only for a partition without a leader. Pass --strategy preferred to prevent an unclean election.` + batchingHelp + planAndConfirmHelp,
+--leader moves the given broker to the front of the replica list and then elects it. A broker that is not in sync also needs --strategy unclean, because electing it can lose records. Kafka allows that only for a partition without a leader.` + batchingHelp + planAndConfirmHelp,
 		Annotations: changeExits.annotations(),
 		Example: `  kstate elect run --strategy preferred --all --zookeeper zk1:2181/kafka
   kstate elect run --leader 2 --topic orders --partition 0 --zookeeper zk1:2181/kafka`,
 		RunE: handler(runElection),
 	},
-		choiceFlag("strategy", "STRATEGY", strategyNames(), "preferred or unclean (default preferred, except with --leader)"),
+		choiceFlag("strategy", "STRATEGY", strategyNames(), "preferred or unclean (default preferred)"),
 		withCompletion(intFlag("leader", "BROKER", 0, unbounded, "elect the replica on this broker"), completeBrokers),
 		boolFlag("all", "all partitions"),
 		topicFlag("only this topic's partitions"),

@@ -20,9 +20,6 @@ func electionStrategy(inv *invocation) (model.Strategy, error) {
 	}
 
 	if !inv.has("strategy") {
-		if inv.has("leader") { // the named leader is elected even if it is not in sync
-			return model.OfflineUncleanStrategy, nil
-		}
 		return model.PreferredStrategy, nil
 	}
 	strategy, err := model.ParseStrategy(inv.text("strategy"))

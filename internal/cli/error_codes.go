@@ -40,7 +40,8 @@ var errorCodes = []struct {
 	{"unfinished", "a change was written, but kstate did not see it finish", causedBy(errUnfinished)},
 	{"timeout", "there was no response within --timeout", causedBy(errTimeout)},
 	{"interrupted", "the command was interrupted by a signal", causedBy(errInterrupted)},
-	{"refused", "the plan failed a check, so nothing was written", causedBy(errRefused)},
+	{"refused", "the plan failed a check or needs --accept-data-loss, so nothing was written",
+		causedBy(errRefused, admin.ErrLossNotAccepted)},
 	{"read-only", "the context or KSTATE_READ_ONLY forbids changes", causedBy(errReadOnly)},
 
 	// The connection.

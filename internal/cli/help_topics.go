@@ -74,7 +74,9 @@ const changesHelp = `Every change begins with a plan that shows the expected out
 
 Enter y to confirm. If data could be lost, you must type the displayed name instead. kstate then recomputes the plan from current data and writes nothing if the outcome or the risk has changed. It records the change in the audit log, waits for the result (up to --timeout), and verifies it. If you repeat a command while its change is still running, the command exits with 0 only after the change is complete. Pass --timeout 0 to skip the wait.
 
-Scripts should run the command with --dry-run --json and check the "plan.verdict" field before passing --yes. The verdict is no-data-loss, depends-on-assumption, may-lose-data, not-tested, nothing-to-do, in-progress or refused.
+With --json, "plan.verdict" is no-data-loss, depends-on-assumption, may-lose-data, not-tested, nothing-to-do, in-progress or refused.
+
+Scripts pass --yes, which skips the prompt but accepts only a loss that the command names: topics delete, --strategy unclean or migrate back. Any other plan whose verdict is may-lose-data or depends-on-assumption, including topics delete --cancel, also needs --accept-data-loss. Without it, kstate writes nothing and exits with 1.
 
 When many partitions are involved, kstate elects leaders and reorders replicas in batches rather than in one transaction. Before each batch, kstate skips partitions that have changed and stops if the cluster's health has degraded. Ctrl-C stops after the current batch; run the same command again to continue.`
 

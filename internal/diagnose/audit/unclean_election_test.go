@@ -53,7 +53,7 @@ func TestUncleanElectionPicksLongestLog(t *testing.T) {
 	texttest.CheckInOrder(t, whyText(t, c.Snapshot, "partition t-0"),
 		// The first choice loses only what broker 3 alone had.
 		"make broker 2 the leader of t-0 with an unclean election",
-		"kstate elect run --leader 2 --topic t --partition 0 --bootstrap-server",
+		"kstate elect run --strategy unclean --leader 2 --topic t --partition 0 --bootstrap-server",
 		"the newest records in t-0 will be lost (stored on broker 3)",
 
 		// Kafka's own unclean election comes last. It picks the first live replica, and so loses more.
@@ -75,7 +75,7 @@ func TestUncleanElectionPicksLongestLogForManyPartitions(t *testing.T) {
 
 	// The full output has a command for each partition. Its last resort, retiring broker 3, isn't counted.
 	beforeLastResort, _, _ := strings.Cut(auditText(t, snap), "if broker 3 is gone for good")
-	wantCount(t, beforeLastResort, "kstate elect run --leader 2 ", partitions)
+	wantCount(t, beforeLastResort, "kstate elect run --strategy unclean --leader 2 ", partitions)
 
 	// The short output summarizes them.
 	_, short := runShortAudit(t, snap)

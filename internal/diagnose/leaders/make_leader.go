@@ -98,7 +98,7 @@ func (p *planner) whyNoUncleanElection(tp model.TopicPartition, part *model.Part
 		}
 	}
 	if !p.plan.Command.Unclean {
-		return fmt.Sprintf("broker %d is not in sync, so it needs an unclean election", id)
+		return fmt.Sprintf("broker %d is not in sync, so it needs --strategy unclean, which can lose records", id)
 	}
 	return ""
 }

@@ -183,7 +183,7 @@ func TestPlanNamedLeader(t *testing.T) {
 			command:    model.MoveLeaders{Goal: model.NamedLeader, Leader: 2},
 			down:       []int32{1},
 			partitions: []string{"replicas=1,3,2 leader=-1 isr=1"},
-			want:       []string{refused + "(broker 2 is not in sync, so it needs an unclean election): t-0"},
+			want:       []string{refused + "(broker 2 is not in sync, so it needs --strategy unclean, which can lose records): t-0"},
 		},
 		{
 			name:       "out of sync while another broker leads",

@@ -87,14 +87,15 @@ func (pl *planner) electLongestLog(tp model.TopicPartition) (plan Plan, order []
 		Leader:  best,
 		Unclean: true,
 	}
-	leaderOption := option("--leader", fmt.Sprint(best))
+	electCommand := kstate("elect run", option("--strategy", "unclean"), option("--leader", fmt.Sprint(best)),
+		partitionOptions(tp), pl.bootstrapOption())
 
 	plan = pl.markRecordsAtRisk([]model.TopicPartition{tp})
 	plan.actions = []action{{
 		kind:              InOrder(ReorderReplicas, ElectUnclean),
 		verb:              model.ActionRun,
 		words:             words,
-		command:           kstate("elect run", leaderOption, partitionOptions(tp), pl.bootstrapOption()),
+		command:           electCommand,
 		dashboardCommands: []model.Command{moveLeader},
 		changes:           []model.Change{reassignRequest(tp, order), uncleanRequest(tp)},
 	}}

@@ -47,9 +47,37 @@ func TestDeletionNeedsConfirmationAndAuditLog(t *testing.T) {
 	op.checkAuditRecords(2) // intent and outcome
 
 	// A change that doesn't finish in time is still reported as written.
-	out = op.run("controller move --yes --timeout 300")
+	out = op.run("controller move --yes --accept-data-loss --timeout 300")
 	checkStdout(t, out, clitest.ExitUnknown, "no broker has taken over yet")
 	checkContains(t, "stderr", out.Err, "written, but not finished within 300ms")
+}
+
+func TestYesDoesNotAcceptUnnamedLoss(t *testing.T) {
+	store, op := servePlainCluster(t)
+	topic, marker := clitest.PlainClusterTopic(t)
+	cancel := "topics delete --cancel --timeout 0 " + topic
+	op.apply(clitest.ExitOK, "topics delete --timeout 0 "+topic)
+
+	// No variable can stand in for the flag.
+	t.Setenv("KSTATE_ACCEPT_DATA_LOSS", "true")
+
+	for _, line := range []string{"controller move", cancel} {
+		checkStderr(t, op.run(line+" --yes"), clitest.ExitError, "pass --accept-data-loss")
+		checkExit(t, op.run(line+" --yes --dry-run"), clitest.ExitOK)
+
+		out := op.run(line + " --yes --json")
+		checkStdout(t, out, clitest.ExitError,
+			`"verdict": "may-lose-data"`, `"written": false`, `"code": "refused"`, "--accept-data-loss")
+	}
+	checkZnodeExists(t, store, marker)
+	op.checkAuditRecords(2) // the deletion's intent and outcome
+
+	// The flag doesn't replace the prompt.
+	out := op.runAndType(cancel+" --accept-data-loss", "y\n")
+	checkStderr(t, out, clitest.ExitError, "you did not type "+topic)
+
+	checkWritten(t, op.apply(clitest.ExitOK, cancel+" --accept-data-loss"))
+	checkNoZnode(t, store, marker)
 }
 
 func TestDeletionNeedsWritePermission(t *testing.T) {

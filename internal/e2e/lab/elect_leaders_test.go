@@ -152,6 +152,7 @@ func TestElectingOutOfSyncLeaderNeedsUncleanElection(t *testing.T) {
 	t.Parallel()
 	cluster, op := startSkewedLab(t, 1)
 	const electBroker3 = "elect run --leader 3 --topic t --partition 0"
+	const uncleanly = " --strategy unclean"
 
 	// Broker 1 dies as the last ISR member, and only the others come back.
 	cluster.killBroker(2)
@@ -159,15 +160,23 @@ func TestElectingOutOfSyncLeaderNeedsUncleanElection(t *testing.T) {
 	cluster.killBroker(1)
 	cluster.startBroker(2)
 	cluster.startBroker(3)
+	endpoint := cluster.Frame().View.Broker(2).Endpoints[0]
+	viaBroker := fmt.Sprintf(" --bootstrap-server %s:%d", endpoint.Host, endpoint.Port)
+
+	// The command must name the strategy. Accepting a loss doesn't choose it.
+	for _, flags := range []string{"", " --accept-data-loss"} {
+		result := op.apply(clitest.ExitError, electBroker3+viaBroker+flags)
+		checkNotWritten(t, result)
+		checkContains(t, "the error", result.Error, "needs --strategy unclean")
+	}
 
 	// An unclean election can't be requested through ZooKeeper.
-	result := op.apply(clitest.ExitError, electBroker3)
+	result := op.apply(clitest.ExitError, electBroker3+uncleanly)
 	checkNotWritten(t, result)
 	checkContains(t, "the error", result.Error, "pass --bootstrap-server")
 
 	// It loses records, so the operator must confirm it by typing the topic's name, t, and not just "y".
-	endpoint := cluster.Frame().View.Broker(2).Endpoints[0]
-	line := fmt.Sprintf("%s --bootstrap-server %s:%d", electBroker3, endpoint.Host, endpoint.Port)
+	line := electBroker3 + uncleanly + viaBroker
 	out := op.runAndType(line, "y\n")
 	checkStdout(t, out, clitest.ExitError, "then ElectLeaders UNCLEAN of 1 partition", "records will be LOST: t-0")
 	checkContains(t, "stderr", out.Err, "you did not type t")

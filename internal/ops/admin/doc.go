@@ -10,6 +10,9 @@
 // it in an [Operation]. Once the operator confirms it, the operation is planned again and compared
 // with the original (the recheck). It is then recorded in the audit log, written and followed.
 //
+// A caller may skip the confirmation, but that accepts only a loss that the request names (see
+// [ErrLossNotAccepted]).
+//
 // If the same work was requested earlier and is still running, the plan writes nothing and only
 // follows that work (see [UnderWay]).
 //

@@ -80,6 +80,7 @@ func (s electionScope) has(tp model.TopicPartition) bool {
 func (d *draft) elect(strategy model.Strategy, scope electionScope, via string) {
 	if strategy == model.OfflineUncleanStrategy {
 		d.plan.Risk = model.MayLoseData
+		d.plan.namesLoss = true
 	}
 	d.referToKafkasTool(strategy, scope)
 	cluster := d.surveyElection(scope)

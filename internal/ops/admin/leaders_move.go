@@ -17,6 +17,7 @@ import (
 func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*Plan, error) {
 	topic := command.Scope.Subject.Topic
 	d := p.newDraft("change leaders", topic)
+	d.plan.namesLoss = command.Unclean
 	cluster := d.surveyTopicOrAll(topic, command.Partitions)
 	if d.err != nil {
 		return d.finish()

@@ -30,6 +30,7 @@ type Migration struct {
 // leftover /migration.
 func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
 	d := p.newDraftAllowingKRaft("go back to ZooKeeper mode", "back")
+	d.plan.namesLoss = true
 	znodes := migrationZnodes{
 		controller: d.get(model.ControllerPath),
 		epoch:      d.get(model.ControllerEpochPath),

@@ -51,6 +51,10 @@ type RunOptions struct {
 	Wrote    func()                                      // called once the change has been written or accepted
 	Timeout  time.Duration                               // how long to follow the change, or each batch step; 0 means don't follow
 	Report   func(Progress)                              // called with each progress update
+
+	// AcceptDataLoss lets a plan go ahead without Ask, even if it can lose data that its request
+	// doesn't name.
+	AcceptDataLoss bool
 }
 
 // waitsForOutcome reports whether to wait for the outcome of the change.
@@ -90,6 +94,14 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 	if needsConfirmation && c.plan.election.allFail {
 		const why = "no leader can be elected now, so nothing was written"
 		return &Progress{State: "refused", Result: Partly, Text: why}, errors.New(why)
+	}
+
+	// This also covers what is planned later. The recheck stops at a change of the risk, and a batch
+	// skips an unclean election that is not in this plan.
+	if !needsConfirmation && !opt.AcceptDataLoss {
+		if err := c.plan.checkLossIsNamed(); err != nil {
+			return nil, err
+		}
 	}
 
 	if c.admin.Audit == nil {

@@ -24,6 +24,7 @@ type Plan struct {
 	auditRequest []string            // like Request, but with every partition listed, for the audit log
 	effects      effects             // the predicted consequences, which must still hold right before the write
 	severities   map[string]severity // by the text of each warning
+	namesLoss    bool                // the request itself asks for a loss; see checkLossIsNamed
 
 	// Details that only some kinds of change need.
 	failover     failoverDetails

@@ -69,8 +69,11 @@ func (p *Plan) addAssumption(a state.Assumption, ifWrong *Plan) {
 	}
 
 	p.Assumed = append(p.Assumed, a.String())
-	if p.Risk == model.NoDataLoss {
+	switch {
+	case p.Risk == model.NoDataLoss:
 		p.Risk = model.NoDataLossAssumed
+	case p.Risk == model.Untested && ifWrong.Risk == model.MayLoseData:
+		p.Risk = model.MayLoseData // one trial has shown a loss, and none has shown that the plan is safe
 	}
 	if len(alsoLost) > 0 {
 		p.effects.atRisk = append(p.effects.atRisk, alsoLost...)

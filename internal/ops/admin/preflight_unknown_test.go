@@ -154,3 +154,13 @@ func TestAssumptionIsAddedIfBeingWrongDoesMoreHarm(t *testing.T) {
 		})
 	}
 }
+
+// The brokers may dispute a partition, which leaves a plan untested. That must not hide a loss.
+func TestUntestedPlanMayLoseDataIfAssumptionIsWrong(t *testing.T) {
+	assumption := state.Assumption{Setting: model.UncleanSetting, Value: "false", Missing: &state.MissingFacts{}}
+	plan := &Plan{Plan: model.Plan{Risk: model.Untested}}
+
+	plan.addAssumption(assumption, &Plan{Plan: model.Plan{Risk: model.MayLoseData}})
+
+	checkRisk(t, plan.Risk, model.MayLoseData)
+}

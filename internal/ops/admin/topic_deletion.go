@@ -14,6 +14,7 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d.plan.Topics = []string{topic}
 	d.plan.Risk = model.MayLoseData
 	d.plan.Erases = true
+	d.plan.namesLoss = true
 
 	topicZnode, assignment, ok := d.readExistingTopic(topic)
 	if !ok {

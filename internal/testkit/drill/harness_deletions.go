@@ -27,7 +27,9 @@ func (r *round) cancelDeletion(topic string) {
 	}
 
 	epoch := r.controllerEpoch()
-	result := r.runKstate([]string{"topics", "delete", "--cancel", "--topic", topic, "--yes", "--zookeeper", r.zkConnect})
+	result := r.runKstate([]string{
+		"topics", "delete", "--cancel", "--topic", topic, "--yes", "--accept-data-loss", "--zookeeper", r.zkConnect,
+	})
 	r.logf("cancel: %v", result)
 	if result.code == exitOK {
 		r.withdrawnDeletions[topic] = epoch

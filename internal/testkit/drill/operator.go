@@ -198,7 +198,8 @@ func (r *round) runCommandNow(s step) bool {
 		return r.expect(CommandsRun, err == nil, "%v: %v", s, err)
 	}
 
-	result := r.runKstate(slices.Concat(s.Argv[1:], []string{"--yes", "--timeout", "20000"}))
+	// This operator confirms whatever the plan says. The oracles judge what is lost.
+	result := r.runKstate(slices.Concat(s.Argv[1:], []string{"--yes", "--accept-data-loss", "--timeout", "20000"}))
 	r.logf("%v: %v", s, result)
 	ran := result.code != exitError && result.code != exitUsage
 	return r.expect(CommandsRun, ran, "%v: %v", s, result)

@@ -149,7 +149,7 @@ func (p *Operator) ApplyAdvice(prefix string, flags ...string) {
 }
 
 // carryOut performs an action from kstate's JSON output, after checking that the text output, printed,
-// has the same action. To a kstate command it adds only --yes and an audit log.
+// has the same action. To a kstate command it adds only an audit log and the flags that confirm any plan.
 func (p *Operator) carryOut(action model.Action, printed string) {
 	p.T.Helper()
 	if action.Kind != model.ActionRun {
@@ -167,7 +167,7 @@ func (p *Operator) carryOut(action model.Action, printed string) {
 	switch program {
 	case "kstate":
 		auditLog := filepath.Join(p.T.TempDir(), "audit.log")
-		output := clitest.Kstate(p.T, append(args, "--yes", "--audit-log", auditLog)...)
+		output := clitest.Kstate(p.T, append(args, "--yes", "--accept-data-loss", "--audit-log", auditLog)...)
 		// ExitFound is fine, because some changes wait for a broker that is down.
 		if output.Code != clitest.ExitOK && output.Code != clitest.ExitFound {
 			p.T.Fatalf("%s: exit code %d\n%s%s", line, output.Code, output.Out, output.Err)

@@ -66,7 +66,7 @@ func testInterruptedDeletion(t *testing.T, version string) {
 
 	// Under a new controller, the progress is unknown ("?").
 	logged.resetForNewController()
-	kstate("controller", "move")
+	kstate("controller", "move", "--accept-data-loss")
 	waitForStage(deletionStage{
 		name:       "the inherited deletion",
 		want:       []string{"? of 9", "broker 3", "topicsIneligibleForDeletion"},
@@ -75,7 +75,7 @@ func testInterruptedDeletion(t *testing.T, version string) {
 
 	// Cancelling a deletion also moves the controller.
 	logged.resetForNewController()
-	kstate("topics", "delete", "orders", "--cancel")
+	kstate("topics", "delete", "orders", "--cancel", "--accept-data-loss")
 	waitForStage(deletionStage{name: "the cancellation", wantAbsent: "topicsToBeDeleted"})
 
 	cluster.Put(model.DeleteTopicPath("orders"), "")

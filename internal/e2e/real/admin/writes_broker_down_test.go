@@ -184,6 +184,6 @@ func (c *toolComparison) checkDeletionCancellation() {
 	const stillWaiting = clitest.ExitFound
 	c.mustWrite("topics delete --topic spared --timeout 3000", stillWaiting)
 	c.checkCausesOneFailover("after-cancel", func() {
-		c.mustWrite("topics delete --cancel --topic spared", clitest.ExitOK)
+		c.mustWrite("topics delete --cancel --topic spared --accept-data-loss", clitest.ExitOK)
 	})
 }

@@ -28,7 +28,7 @@ func TestRealControlOffersNoRescueOfErasedLogs(t *testing.T) {
 	testLogsErasedByEarlierController(op)
 
 	// Bring "doomed" back, so that kstate can delete it itself.
-	op.takeOver()
+	op.takeOver("--accept-data-loss")
 	cancelDeletionAndStartBroker3(op)
 	doomed.waitForNewAcks()
 
@@ -46,7 +46,7 @@ func testLogsErasedByEarlierController(op *operator) {
 
 	// kstate takes over, and pauses at a breakpoint as it inherits that deletion. Meanwhile, someone
 	// requests another one.
-	op.startTakeover("--break", "method=TopicDeletionManager.init", pauseTimeoutFlag, "2m")
+	op.startTakeover("--accept-data-loss", "--break", "method=TopicDeletionManager.init", pauseTimeoutFlag, "2m")
 	op.waitFor("PAUSED")
 	op.markForDeletion("second")
 	op.waitWithoutPauseTimeout(2*time.Minute, "second is being deleted")
@@ -64,7 +64,7 @@ func cancelDeletionAndStartBroker3(op *operator) {
 	// Cancelling elects a new controller. Suspend the brokers, so that kstate wins.
 	op.cluster.PauseBroker(1)
 	op.cluster.PauseBroker(2)
-	cancellation := op.runCommand("topics", "delete", "doomed", "--cancel")
+	cancellation := op.runCommand("topics", "delete", "doomed", "--cancel", "--accept-data-loss")
 	checkContains(op.t, "topics delete --cancel", cancellation.Out, "broker 1000 is the controller") // kstate's ID
 	op.cluster.ResumeBroker(1)
 	op.cluster.ResumeBroker(2)

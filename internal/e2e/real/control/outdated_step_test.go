@@ -65,7 +65,7 @@ func endPauseByQuitting(op *operator) { op.quit() }
 func endPauseBySIGTERM(op *operator) { op.terminate() }
 
 func endPauseByMovingController(op *operator) {
-	op.runCommand("controller", "move")
+	op.runCommand("controller", "move", "--accept-data-loss")
 	op.waitFor("The step was dropped: kstate has lost the controller role") // it may win the role again
 	op.quit()
 }

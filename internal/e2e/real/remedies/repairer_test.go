@@ -203,7 +203,7 @@ func (r *repairer) runKstate(args []string) {
 		return // it would only reveal the cause, which the test knows
 	}
 	auditLog := filepath.Join(r.T.TempDir(), "audit.log")
-	result := clitest.Kstate(r.T, append(args, "--yes", "--audit-log", auditLog)...)
+	result := clitest.Kstate(r.T, append(args, "--yes", "--accept-data-loss", "--audit-log", auditLog)...)
 	if result.Code != clitest.ExitOK {
 		r.T.Fatalf("kstate %q: exit code %d, want 0\n%s%s", args, result.Code, result.Out, result.Err)
 	}
