@@ -9,7 +9,7 @@ import (
 type changeReport struct {
 	Plan      *planJSON                `json:"plan"`
 	DryRun    bool                     `json:"dry_run"`
-	Written   bool                     `json:"written"`
+	Written   *bool                    `json:"written"` // nil if unknown
 	Outcome   *outcomeJSON             `json:"outcome"`
 	Elections map[string]*electionJSON `json:"elections,omitempty"`
 	leadersReport

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
 	"kstate/internal/ops/admin"
 	"kstate/internal/util/progress"
 	"kstate/internal/util/term"
@@ -18,6 +19,7 @@ import (
 type changeReporter struct {
 	inv    *invocation
 	report changeReport
+	wrote  bool // the cluster has confirmed a write or a request
 
 	// progressTask counts the finished partitions of a large reassignment or of a change in
 	// batches. It is nil until the first such update, and stays nil without a status line.
@@ -42,10 +44,18 @@ func (c *changeReporter) run(op *admin.Operation) error {
 	final, err := op.Run(opt)
 	c.progressTask.End()
 
-	// A reordering that is in effect, through this run or an earlier one, can be undone.
+	written := state.Yes
+	if !c.wrote {
+		written = admin.WrittenDespite(err)
+	}
+	if written != state.Undecided {
+		c.report.Written = new(written == state.Yes)
+	}
+
+	// A reordering that may be in effect, through this run or an earlier one, can be undone.
 	plan := op.Plan()
 	nothingToDo := plan.Nothing != ""
-	inEffect := c.report.Written || (nothingToDo && !opt.DryRun)
+	inEffect := written != state.No || (nothingToDo && !opt.DryRun)
 	if plan.OrderFile != "" && inEffect {
 		defer c.printRestoreCommand(plan.OrderFile) // it follows the outcome, even if printing that panics
 	}
@@ -76,7 +86,7 @@ func (c *changeReporter) finish(op *admin.Operation, final *admin.Progress, err 
 // explainUnknownOutcome extends the error of a change whose outcome is unknown. It marks a change
 // that may still be running, and adds the command that shows the cluster's state.
 func (c *changeReporter) explainUnknownOutcome(op *admin.Operation, err error) error {
-	if c.report.Written || admin.UnderWay(op.Plan()) {
+	if c.wrote || admin.UnderWay(op.Plan()) {
 		err = source.Tag(errUnfinished, err)
 	}
 	if c.inv.has("dry-run") || isPermissionDenied(err) {
@@ -128,7 +138,7 @@ func (c *changeReporter) confirm(plan *model.Plan) (string, error) {
 
 // recordWrite is called once the znodes are written, or the controller has accepted the request.
 func (c *changeReporter) recordWrite(plan *model.Plan) {
-	c.report.Written = true
+	c.wrote = true
 	if wroteZnodes := len(plan.Request) == 0; wroteZnodes {
 		c.printLine(term.Strong.Of("written"))
 	}

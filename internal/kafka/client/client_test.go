@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -54,6 +55,9 @@ func TestChangeIsExecutedAtMostOnce(t *testing.T) {
 		err := send(t.Context(), client)
 
 		checkChangeError(t, err, "it may have been carried out")
+		if !errors.Is(err, ErrNoAnswer) {
+			t.Errorf("got the error %v, want ErrNoAnswer", err)
+		}
 		checkAttempts(t, broker, 1)
 	})
 }

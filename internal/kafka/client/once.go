@@ -19,6 +19,9 @@ const (
 	resendPause  = 250 * time.Millisecond
 )
 
+// ErrNoAnswer is wrapped by the error of a change that was sent, and may have been carried out.
+var ErrNoAnswer = errors.New("no answer came")
+
 // An unsentError wraps an error that occurred before the request was sent to the controller.
 type unsentError struct{ error }
 
@@ -47,7 +50,8 @@ func (c *Client) sendOnce(ctx context.Context, req kmsg.Request) (kmsg.Response,
 		case errors.Is(err, errTooOld):
 			return nil, err
 		case outcomeUnknown:
-			return nil, fmt.Errorf("no answer came (%w), so it may have been carried out: check the cluster before you try again", err)
+			return nil, fmt.Errorf("%w (%w), so it may have been carried out: check the cluster before you try again",
+				ErrNoAnswer, err)
 		}
 
 		// The request had no effect, so it is safe to try again.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -31,7 +32,7 @@ func Execute(ctx context.Context, conn *zkwatch.Conn, p *Plan, log *Audit, timeo
 		return err
 	}
 	if err := log.Outcome(&p.Plan, session, "written"); err != nil {
-		return fmt.Errorf("%w: %w", errUnrecorded, err)
+		return unrecordedError{fmt.Errorf("it was written, but its outcome could not be recorded: %w", err)}
 	}
 	return nil
 }
@@ -48,16 +49,8 @@ func (e *WriteError) Error() string {
 	return fmt.Sprintf("%s: %s: %s", e.Op.String(), e.Code, e.Why)
 }
 
-var errUnrecorded = errors.New("it was written, but its outcome could not be recorded")
-
 // mayHaveWritten reports whether the cluster may have changed, given the result of Execute.
-func mayHaveWritten(err error) bool {
-	if err == nil || errors.Is(err, errUnrecorded) {
-		return true
-	}
-	failure, ok := errors.AsType[*WriteError](err)
-	return ok && failure.Unknown
-}
+func mayHaveWritten(err error) bool { return err == nil || WrittenDespite(err) != state.No }
 
 // sendTransaction sends the plan's transaction and turns a failure into an error for the operator.
 func sendTransaction(ctx context.Context, conn *zkwatch.Conn, p *Plan, timeout time.Duration) error {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/kafka/client"
 	"kstate/internal/zk/server"
@@ -278,4 +279,46 @@ func TestDrainWritesNothingIfOrderCannotBeSaved(t *testing.T) {
 	checkError(t, err, "nothing was written because the previous order could not be saved")
 	rig.checkExists(model.ReassignPartitionsPath, false)
 	rig.checkExists(model.PreferredReplicaElectionPath, false)
+}
+
+func TestWrittenDespiteFailure(t *testing.T) {
+	failWrite := func(injectFault func(*operationRig)) func(*testing.T) error {
+		return func(t *testing.T) error {
+			rig := prepareOperation(t, testCluster(), planDeletion("t"))
+			injectFault(rig)
+			return rig.run()
+		}
+	}
+	failRequest := func(err error) func(*testing.T) error {
+		return func(t *testing.T) error { return prepareRequest(t, &fakeController{err: err}).run() }
+	}
+	closeAuditDuringRequest := func(t *testing.T) error {
+		controller := &fakeController{}
+		rig := prepareRequest(t, controller)
+		controller.onRequest = func() { rig.audit.Close() }
+		return rig.run()
+	}
+
+	tests := []struct {
+		name string
+		run  func(*testing.T) error
+		want state.Verdict
+	}{
+		{"write is denied", failWrite(denyWrites), state.No},
+		{"response to the write is lost", failWrite(loseResponseAndRemoveMarker), state.Undecided},
+		{"write is not recorded", failWrite(closeAuditDuringWrite), state.Yes},
+		{"request is not sent", failRequest(errors.New("nothing was sent")), state.No},
+		{"request is rejected", failRequest(&client.Refusal{Code: model.ErrNotController}), state.No},
+		{"response to the request is lost", failRequest(client.ErrNoAnswer), state.Undecided},
+		{"request is not recorded", closeAuditDuringRequest, state.Yes},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			err := tt.run(t)
+
+			if got := WrittenDespite(err); got != tt.want {
+				t.Errorf("WrittenDespite(%v) = %v, want %v", err, got, tt.want)
+			}
+		})
+	}
 }

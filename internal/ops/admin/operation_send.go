@@ -46,11 +46,14 @@ func (c *Operation) sendToController() (string, error) {
 	if err != nil {
 		outcome = err.Error()
 	}
-	if auditErr := c.admin.Audit.Outcome(c.Plan(), session, outcome); auditErr != nil {
-		return text, errors.Join(err, fmt.Errorf("the request was sent, but its outcome could not be recorded: %w", auditErr))
-	}
-	if err == nil {
+	auditErr := c.admin.Audit.Outcome(c.Plan(), session, outcome)
+	switch {
+	case err == nil && auditErr == nil:
 		return text, nil
+	case err == nil:
+		return text, unrecordedError{fmt.Errorf("the request was sent, but its outcome could not be recorded: %w", auditErr)}
+	case auditErr != nil:
+		err = errors.Join(err, fmt.Errorf("that could not be recorded: %w", auditErr))
 	}
 
 	// Only a refusal is a definite failure. A lack of permission is an UnknownError, as it is for a write.

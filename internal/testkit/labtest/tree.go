@@ -42,6 +42,13 @@ func ServeTreeOfUnknownAge(t testing.TB, f *state.File) (addr string) {
 	return addr
 }
 
+// ServeTreeWithFaults is like ServeTree, but intercept decides how each request is handled.
+func ServeTreeWithFaults(t testing.TB, f *state.File, intercept func(server.Request) server.Verdict) (addr string) {
+	t.Helper()
+	_, addr = serveTree(t, f, server.Options{Intercept: intercept}, nil)
+	return addr
+}
+
 func serveTree(t testing.TB, file *state.File, options server.Options, publicACL []server.ACL) (*server.Store, string) {
 	t.Helper()
 	store := server.NewStore(options)
