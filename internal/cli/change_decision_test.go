@@ -94,7 +94,7 @@ func TestMigrateBackPromptShowsDecision(t *testing.T) {
 	tree := labtest.LoadTree(t, clitest.MigrationTrees+"two-after-rollback.json")
 	changer := clitest.NewChanger(t, clitest.Serve(t, tree)+tree.Chroot)
 
-	cancelAtPrompt(changer, "migrate back").wantDecisionVisible("epoch from 12 to 13")
+	cancelAtPrompt(changer, "migrate back --accept-data-loss").wantDecisionVisible("epoch from 12 to 13")
 }
 
 // The stuck work accumulates on one cluster, so that each plan has more to warn about than the one before.

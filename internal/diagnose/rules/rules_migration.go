@@ -136,7 +136,7 @@ func fixStateEpochAbove(adv *adviser, _ *model.Finding) []Plan {
 	if adv.dualWrite() {
 		return nil
 	}
-	return []Plan{migrateBack("raise the controller's epoch")}
+	return []Plan{migrateBack("raise the controller's epoch", adv.bootstrapOption()...)}
 }
 
 // SkipsCopy reports whether new KRaft controllers would skip copying the metadata from ZooKeeper if

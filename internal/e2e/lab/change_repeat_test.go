@@ -97,7 +97,7 @@ func TestRepeatedMigrateBackIsNotReportedDone(t *testing.T) {
 	// No broker runs here, so none becomes the controller, and the rollback stays unfinished.
 	tree := labtest.LoadTree(t, clitest.MigrationTrees+"two-after-rollback.json")
 	op := newOperator(t, clitest.Serve(t, tree)+tree.Chroot)
-	interruptAfterWrite(t, op, "migrate back")
+	interruptAfterWrite(t, op, "migrate back --accept-data-loss")
 
 	repeatExpectingWait(t, op, "migrate back")
 }

@@ -210,14 +210,16 @@ func TestMigrateBack(t *testing.T) {
 	op := newOperator(t, addr+tree.Chroot)
 
 	// Neither a dry run nor a refused command writes anything.
-	out := op.run("migrate back --timeout 0 --dry-run")
+	out := op.run("migrate back --timeout 0 --dry-run --accept-data-loss")
 	checkStdout(t, out, clitest.ExitOK, "set /controller_epoch, which must have version 0\n    old 12\n    new 13\n")
 	out = op.run("migrate back --timeout 0 --clean --yes")
 	checkStderr(t, out, clitest.ExitError, "/controller belongs to KRaft controller 3000; omit --clean")
+	out = op.run("migrate back --timeout 0 --yes")
+	checkStderr(t, out, clitest.ExitError, "Pass --bootstrap-server")
 	checkZnodeExists(t, store, tree.Chroot+"/migration")
 
 	// The rollback removes the KRaft controller's znodes, and increments the controller epoch.
-	out = op.run("migrate back --timeout 0 --yes")
+	out = op.run("migrate back --timeout 0 --yes --accept-data-loss")
 	checkStdout(t, out, clitest.ExitOK, "written\n")
 	checkNoZnode(t, store, tree.Chroot+"/controller")
 	checkNoZnode(t, store, tree.Chroot+"/migration")
@@ -234,7 +236,7 @@ func TestMigrateBackDryRunReportsMissingLogin(t *testing.T) {
 	t.Parallel()
 	addr := serveMigrationTree(t, migrationTreeFile("two-after-rollback"), worldReadable)
 
-	out := runKstate(t, "migrate back --dry-run --zookeeper", addr)
+	out := runKstate(t, "migrate back --dry-run --accept-data-loss --zookeeper", addr)
 
 	checkStderr(t, out, clitest.ExitError, "kstate is not authenticated")
 }

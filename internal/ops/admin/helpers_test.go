@@ -101,7 +101,7 @@ func planRepair(goal placement.Goal) PlanFunc {
 
 // planRollback plans to roll back a migration to KRaft.
 func planRollback(migration Migration) PlanFunc {
-	return func(p *Planner) (*Plan, error) { return p.TakeBack(migration, false) }
+	return func(p *Planner) (*Plan, error) { return p.TakeBack(migration, RollbackOptions{}) }
 }
 
 // moveTo returns the reassignment of a partition, such as "t-0", to the given brokers.

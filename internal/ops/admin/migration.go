@@ -16,19 +16,24 @@ import (
 
 // A Migration holds the facts needed to roll back a migration to KRaft.
 type Migration struct {
-	HighestEpoch        int32    // the highest controller epoch found anywhere
-	UnreadablePath      string   // a znode that could hold a higher epoch but denies read access, if any
-	TopicsWithoutID     []string // topics that have lost their ID
-	Obstacle            string   // why a rollback isn't possible now; empty if it is
-	NoControllerAddress bool     // no KRaft controller address is known
-	Warnings            []string // things the operator must verify
+	HighestEpoch    int32    // the highest controller epoch found anywhere
+	UnreadablePath  string   // a znode that could hold a higher epoch but denies read access, if any
+	TopicsWithoutID []string // topics that have lost their ID
+	Obstacle        string   // why a rollback isn't possible now; empty if it is
+	Unverified      string   // why kstate can't check that the KRaft controllers have stopped; empty if it has
+	Warnings        []string // things the operator must verify
+}
+
+// RollbackOptions holds the operator's choices for TakeBack.
+type RollbackOptions struct {
+	Clean          bool // only delete a leftover /migration
+	AcceptDataLoss bool // go ahead even if the Migration is Unverified
 }
 
 // TakeBack plans the rollback of a migration to KRaft. In one transaction, it raises the controller
 // epoch above all other epochs and deletes /controller and /migration, so that a broker becomes the
-// controller. Steps that aren't needed are skipped. If clean is set, the plan only deletes a
-// leftover /migration.
-func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
+// controller. Steps that aren't needed are skipped.
+func (p *Planner) TakeBack(m Migration, opt RollbackOptions) (*Plan, error) {
 	d := p.newDraftAllowingKRaft("go back to ZooKeeper mode", "back")
 	d.plan.namesLoss = true
 	znodes := migrationZnodes{
@@ -40,14 +45,14 @@ func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
 		return nil, d.err
 	}
 
-	if clean {
+	if opt.Clean {
 		d.planCleanup(m, znodes)
 		return d.finish()
 	}
 	if m.UnreadablePath != "" {
 		return nil, &ReadError{Path: m.UnreadablePath, Code: model.CodeNoAuth}
 	}
-	d.planRollback(m, znodes)
+	d.planRollback(m, znodes, opt)
 	return d.finish()
 }
 
@@ -81,13 +86,19 @@ func (d *draft) planCleanup(m Migration, znodes migrationZnodes) {
 }
 
 // planRollback plans the steps of a rollback that are still needed.
-func (d *draft) planRollback(m Migration, znodes migrationZnodes) {
+func (d *draft) planRollback(m Migration, znodes migrationZnodes, opt RollbackOptions) {
 	d.plan.Risk = model.MayLoseData // what was changed under KRaft may not be in ZooKeeper
 
 	storedEpoch, _ := model.DecodeControllerEpoch(znodes.epoch.Path, znodes.epoch.Data) // 0 if there is none
 	highestEpoch := max(storedEpoch, m.HighestEpoch)
 	needsElection := blocksBrokers(znodes.controller) || highestEpoch > storedEpoch
+	hasWork := needsElection || !znodes.migration.Missing
 
+	// A KRaft controller that still runs would take over again. The operator may skip the check,
+	// because the cluster can be without a controller until the rollback is written.
+	if m.Obstacle == "" && m.Unverified != "" && hasWork && !opt.AcceptDataLoss {
+		m.Obstacle = m.Unverified + ". If you are sure that all of them are stopped, pass --accept-data-loss"
+	}
 	d.checkNoKRaft(m)
 	d.check("no topic would be emptied", len(m.TopicsWithoutID) == 0, "%s", describeLostTopicIDs(m.TopicsWithoutID))
 	if needsElection {
@@ -96,7 +107,7 @@ func (d *draft) planRollback(m Migration, znodes migrationZnodes) {
 	if d.refused() {
 		return
 	}
-	if znodes.migration.Missing && !needsElection {
+	if !hasWork {
 		d.plan.Nothing = nothingToRollBack
 		d.followEarlierRollback()
 		return
@@ -125,7 +136,7 @@ func (d *draft) checkNoKRaft(m Migration) {
 	switch {
 	case m.Obstacle != "":
 		d.refuse(what, "%s", m.Obstacle)
-	case m.NoControllerAddress:
+	case m.Unverified != "":
 		d.pass(what, "none was found, but kstate has no controller address to query")
 	default:
 		d.pass(what, "none was found")

@@ -137,7 +137,7 @@ func TestRollbackPlan(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			plan, err := newPlanner(tt.tree).TakeBack(tt.migration, tt.clean)
+			plan, err := newPlanner(tt.tree).TakeBack(tt.migration, RollbackOptions{Clean: tt.clean})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -149,6 +149,47 @@ func TestRollbackPlan(t *testing.T) {
 				t.Errorf("got the message %q, want %q", got, tt.wantMessage)
 			}
 		})
+	}
+}
+
+func TestRollbackIsRefusedIfControllersCannotBeChecked(t *testing.T) {
+	leftover := znodes{model.MigrationPath: "{}"}
+	tests := []struct {
+		name        string
+		cluster     znodes
+		options     RollbackOptions
+		wantRefusal bool
+	}{
+		{name: "KRaft is in charge", cluster: kraftInCharge, wantRefusal: true},
+		{name: "only /migration is left", cluster: leftover, wantRefusal: true},
+		{name: "loss is accepted", cluster: kraftInCharge, options: RollbackOptions{AcceptDataLoss: true}},
+		{name: "cleanup", cluster: leftover, options: RollbackOptions{Clean: true}},
+		{name: "nothing to roll back"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			plan, err := newPlanner(testCluster(tt.cluster)).TakeBack(Migration{Unverified: "no address"}, tt.options)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			if refused := plan.Refused() != ""; refused != tt.wantRefusal {
+				t.Errorf("got the refusal %q, want one: %t", plan.Refused(), tt.wantRefusal)
+			}
+		})
+	}
+}
+
+func TestAcceptingLossDoesNotOverrideKnownObstacle(t *testing.T) {
+	running := Migration{Obstacle: "a KRaft controller is running", Unverified: "no address"}
+
+	plan, err := newPlanner(testCluster(kraftInCharge)).TakeBack(running, RollbackOptions{AcceptDataLoss: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if got := plan.Refused(); got != running.Obstacle {
+		t.Errorf("got the refusal %q, want %q", got, running.Obstacle)
 	}
 }
 

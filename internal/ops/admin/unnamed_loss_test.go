@@ -85,7 +85,7 @@ func TestRequestsThatNameTheirLoss(t *testing.T) {
 		change  PlanFunc
 	}{
 		{"deletion", nil, func(p *Planner) (*Plan, error) { return p.DeleteTopic("u") }},
-		{"rollback", kraftInCharge, func(p *Planner) (*Plan, error) { return p.TakeBack(Migration{}, false) }},
+		{"rollback", kraftInCharge, planRollback(Migration{})},
 		{"unclean election", t1NeedsUncleanElection, func(p *Planner) (*Plan, error) {
 			return p.Elect(model.OfflineUncleanStrategy, "t", nil, viaBroker)
 		}},

@@ -27,7 +27,7 @@ func Back(seen Observation) admin.Migration {
 		facts.Warnings = append(facts.Warnings, mayBeFinalizedWarning)
 	}
 	if controllers := b.status.Controllers; len(controllers) == 0 {
-		facts.NoControllerAddress = true
+		facts.Unverified = b.whyUnverified()
 		facts.Warnings = append(facts.Warnings, unknownControllersWarning)
 	} else {
 		facts.Warnings = append(facts.Warnings, fmt.Sprintf(silentControllersWarning, controllers))
@@ -56,6 +56,23 @@ func (b *statusBuilder) whyNotRollBackNow() string {
 		return fmt.Sprintf(kraftBrokersRunReason, nameBrokers(inKRaftMode))
 	}
 	return b.rollbackObstacle()
+}
+
+// whyUnverified says what kstate needs to check the KRaft controllers, whose addresses it doesn't know.
+// It returns "" if a running controller could do no harm.
+func (b *statusBuilder) whyUnverified() string {
+	if !b.status.nodes.brokersQueried {
+		return unverifiedReason + "Pass --bootstrap-server"
+	}
+
+	// After a rollback by hand, the brokers no longer name the controllers. But a KRaft controller takes
+	// over only once every broker has the migration flag.
+	brokerHoldsItBack := len(b.brokers(ZooKeeperMode)) > 0
+	if brokerHoldsItBack && !b.kraftOwnsController() {
+		return ""
+	}
+	return unverifiedReason + "The brokers at --bootstrap-server don't show " + votersSetting +
+		", so pass a controller's file with --properties"
 }
 
 // stillRunning returns a remark such as " (controller 3000 is up)", or "" if none is known to run.
@@ -131,6 +148,7 @@ const (
 	controllerRunsReason  = "a KRaft controller is running, and would begin again: stop all KRaft controllers first"
 	kraftBrokersRunReason = "restart %s in ZooKeeper mode first: " +
 		"in KRaft mode, brokers don't listen to a controller in ZooKeeper"
+	unverifiedReason   = "kstate has no address at which to check that the KRaft controllers have stopped. "
 	unregisteredReason = "not registered in ZooKeeper, and so either down or in KRaft mode: %s. " +
 		"Pass --bootstrap-server to find out"
 )

@@ -53,6 +53,34 @@ func TestBackWarnsIfNoControllerWasQueried(t *testing.T) {
 	checkContains(t, fmt.Sprint(Back(seen).Warnings), "can't see whether a KRaft controller is running")
 }
 
+func TestBackSaysHowToFindControllers(t *testing.T) {
+	brokerIn := func(mode Mode) map[int32]*Node { return map[int32]*Node{1: {ID: 1, Mode: mode}} }
+	tests := []struct {
+		name   string
+		znodes []string
+		nodes  map[int32]*Node
+		want   string // a part of Unverified, or "" if that must be empty
+	}{
+		{name: "brokers were not queried", want: "Pass --bootstrap-server"},
+		{name: "brokers hide their settings", nodes: brokerIn(HybridMode), want: "--properties"},
+		{name: "KRaft is in charge", znodes: []string{kraftController}, nodes: brokerIn(ZooKeeperMode), want: "--properties"},
+		{name: "broker without the flag holds KRaft back", nodes: brokerIn(ZooKeeperMode)},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			seen := observationWith(t, tt.znodes...)
+			seen.Nodes = tt.nodes
+
+			got := Back(seen).Unverified
+
+			if tt.want == "" && got != "" {
+				t.Errorf("Unverified = %q, want none", got)
+			}
+			checkContains(t, got, tt.want)
+		})
+	}
+}
+
 func TestBackWarnsOfUnregisteredBrokers(t *testing.T) {
 	t.Run("brokers were not queried", func(t *testing.T) {
 		seen := observeRunningMigration(t, deleted("/brokers/ids"))

@@ -185,13 +185,12 @@ func readStatus(ctx context.Context, from source.Source, brokers *client.Client,
 	return StatusOf(seen), nil
 }
 
-// PlanBack prepares the rollback of a migration to KRaft. If clean is set, it only removes the
-// leftovers of an earlier migration.
-func PlanBack(a *admin.Administrator, clean bool) (*admin.Operation, error) {
-	return a.Prepare(func(*admin.Planner) (*admin.Plan, error) { return planBack(a, clean) })
+// PlanBack prepares the rollback of a migration to KRaft.
+func PlanBack(a *admin.Administrator, opt admin.RollbackOptions) (*admin.Operation, error) {
+	return a.Prepare(func(*admin.Planner) (*admin.Plan, error) { return planBack(a, opt) })
 }
 
-func planBack(a *admin.Administrator, clean bool) (*admin.Plan, error) {
+func planBack(a *admin.Administrator, opt admin.RollbackOptions) (*admin.Plan, error) {
 	var seen Observation
 	if a.Conn == nil {
 		seen.Cluster = state.ClusterOf(a.Saved)
@@ -209,7 +208,7 @@ func planBack(a *admin.Administrator, clean bool) (*admin.Plan, error) {
 	if err := observeNodes(a.Ctx, a.Brokers, &seen); err != nil {
 		return nil, err
 	}
-	return a.Planner.TakeBack(Back(seen), clean)
+	return a.Planner.TakeBack(Back(seen), opt)
 }
 
 // SummaryByZnodes returns the migration status for the dashboard, based only on the znodes.

@@ -61,6 +61,9 @@ func (st *Status) summaryOfNextStep(unasked string) string {
 	return cmp.Or(st.Next(), "do not finalize: "+st.Finalize.Reason)
 }
 
+// rollbackCommand names --bootstrap-server, without which the command is refused.
+const rollbackCommand = "kstate migrate back --bootstrap-server ..."
+
 // finding converts a danger to a finding for the dashboard. Its remedy is left untried, because the
 // copy of the cluster on which kstate tries remedies has no KRaft controllers.
 func (st *Status) finding(d Danger) model.Finding {
@@ -73,7 +76,7 @@ func (st *Status) finding(d Danger) model.Finding {
 			Act:     []model.Command{model.WriteZnode{Path: model.MigrationPath, Delete: true}},
 		}}
 	case CopySkipped:
-		f.Try = []model.Remedy{{Do: "stop the KRaft controllers, then go back", Command: "kstate migrate back"}}
+		f.Try = []model.Remedy{{Do: "stop the KRaft controllers, then go back", Command: rollbackCommand}}
 		if st.DeletesInSeconds != nil {
 			f.Text = fmt.Sprintf("At least %v are left. %s", time.Duration(*st.DeletesInSeconds)*time.Second, f.Text)
 		}
@@ -93,7 +96,7 @@ func (st *Status) finding(d Danger) model.Finding {
 		case st.znodes.kraftOwnsController: // it matters only after a rollback
 			f.Severity = model.SeverityWarning
 		default:
-			f.Try = []model.Remedy{{Do: "raise the controller's epoch", Command: "kstate migrate back"}}
+			f.Try = []model.Remedy{{Do: "raise the controller's epoch", Command: rollbackCommand}}
 		}
 	}
 	return f
