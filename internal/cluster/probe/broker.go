@@ -20,6 +20,9 @@ import (
 	"kstate/model"
 )
 
+// startupGrace is how long after its registration a broker may still be starting.
+const startupGrace = 25 * time.Second
+
 // A broker holds the connection to one Kafka broker and its responses so far. It is not safe for
 // concurrent use.
 type broker struct {
@@ -34,11 +37,13 @@ type broker struct {
 	// wasRefused is set if the broker refused the connection, or rejected kstate while other brokers
 	// responded. It may have been starting, so the recheck contacts it again.
 	wasRefused bool
-	// startedRecently is set if the broker registered within creationGrace or was refusing
+	// startedRecently is set if the broker registered within startupGrace or was refusing
 	// connections when first queried.
 	startedRecently bool
 	// hasFailedRequest is set if a request after the first contact timed out or lost its connection.
 	hasFailedRequest bool
+	// isBusy is set if the broker may still be applying a change. See setAsideBusyBrokers.
+	isBusy bool
 
 	// The broker's config.
 	controlPlaneListener string        // control.plane.listener.name
@@ -116,7 +121,7 @@ func (r *round) contact(ctx context.Context, b *broker) {
 	}
 
 	registeredAt := time.UnixMilli(r.lastWritten(model.BrokerIDPath(b.id)))
-	b.startedRecently = wasDown || time.Since(registeredAt) < creationGrace
+	b.startedRecently = wasDown || time.Since(registeredAt) < startupGrace
 	b.askLogs(ctx)
 }
 

@@ -32,7 +32,7 @@ func (r *round) confirm(ctx context.Context, s *suspects, read Read, answers *st
 
 	unchanged := map[model.TopicPartition]bool{}
 	for _, tp := range sortedPartitions(s.partitions) {
-		if r.isUnchanged(tp, fresh) {
+		if r.isUnchanged(tp, fresh) && !r.hasBusyReplica(tp) {
 			unchanged[tp] = true
 			r.confirmPartition(tp, answers)
 		}

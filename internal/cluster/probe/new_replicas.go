@@ -1,8 +1,6 @@
 package probe
 
 import (
-	"context"
-	"maps"
 	"slices"
 	"time"
 
@@ -10,51 +8,38 @@ import (
 	"kstate/model"
 )
 
+// A broker handles the controller's requests in order, so its metadata is outdated while it creates the
+// logs of a new topic or works through a large reassignment. That can outlast the recheck. Instead of
+// waiting for such a broker, a round says that its work is in progress, and concludes nothing from it.
+
+// The time that a broker is given for a change of the assignments.
 const (
-	// creationGrace is how long a broker may take to create the logs after a topic's replicas change.
-	// It handles the controller's requests in order, so its metadata is outdated until then.
-	creationGrace = 25 * time.Second
-	// maxCreationPolls bounds the wait in case ZooKeeper's clock is ahead of kstate's.
-	maxCreationPolls = 20
+	newLogsGrace    = 10 * time.Second // once, if the change adds replicas
+	perNewPartition = 25 * time.Millisecond
+	perReorder      = 200 * time.Millisecond // the controller sends a request for each
+	maxChangeGrace  = 90 * time.Second
 )
 
-// awaitNewReplicas delays the recheck until the brokers' metadata includes recently created or
-// reassigned topics, or until the grace period ends.
-func (r *round) awaitNewReplicas(ctx context.Context) {
-	// A silent broker is a real fault, whose report shouldn't be delayed.
-	if r.anyBrokerHas(state.Silent) {
-		return
-	}
-
-	r.eachBroker(func(b *broker) {
-		// Polling replaces the observation, but the recheck needs the one from the first pass.
-		firstPass := b.current
-		r.pollNewTopics(ctx, b)
-		b.current = firstPass
-	})
-}
-
-// pollNewTopics requests b's metadata until topicsBeingApplied returns nothing for it. Each poll
-// replaces b.current.
-func (r *round) pollNewTopics(ctx context.Context, b *broker) {
-	for poll := range maxCreationPolls {
-		topics := r.topicsBeingApplied(b.current, time.Now())
-		if topics == nil {
-			return
-		}
-		if poll > 0 && !r.Clock.Sleep(ctx, r.shortPause()) {
-			return
+// setAsideBusyBrokers discards the recheck's metadata of the brokers that may still be applying a change.
+func (r *round) setAsideBusyBrokers(now time.Time) {
+	for _, b := range r.brokers {
+		if b.Contact != state.Answered || !r.mayBeApplyingChange(b.current, now) {
+			continue
 		}
 
-		b.current = newObservation()
-		r.askMetadata(ctx, b, topics)
+		b.isBusy = true
+		b.addGap(state.AboutLeaders, state.ChangeInProgress)
+		clear(b.current.mismatches)
+		clear(b.current.describedTopics)
+		clear(b.current.offlineReplicas)
+		b.current.otherController = nil
 	}
 }
 
-// topicsBeingApplied returns the recently created or reassigned topics for which the metadata in o
-// is not yet up to date.
-func (r *round) topicsBeingApplied(o *observation, now time.Time) []string {
-	topics := map[string]bool{}
+// mayBeApplyingChange reports whether the metadata in o lacks assignments that are younger than such work takes.
+func (r *round) mayBeApplyingChange(o *observation, now time.Time) bool {
+	var grace, once time.Duration
+	var newest time.Time
 	for tp, reported := range o.mismatches {
 		p := r.view.Partition(tp)
 		predatesReassignment := reported.Epoch < p.Leadership.LeaderEpoch &&
@@ -63,10 +48,28 @@ func (r *round) topicsBeingApplied(o *observation, now time.Time) []string {
 			continue
 		}
 
+		// A broker that has missed an old change is not merely busy with a new one.
 		assignedAt := time.UnixMilli(r.lastWritten(model.TopicPath(tp.Topic)))
-		if now.Sub(assignedAt) < creationGrace {
-			topics[tp.Topic] = true
+		if now.Sub(assignedAt) > maxChangeGrace {
+			return false
+		}
+		if assignedAt.After(newest) {
+			newest = assignedAt
+		}
+
+		if addsReplicas := len(model.Without(p.Assignment.Replicas, reported.Replicas)) > 0; addsReplicas {
+			once = newLogsGrace
+			grace += perNewPartition
+		} else {
+			grace += perReorder
 		}
 	}
-	return slices.Sorted(maps.Keys(topics))
+	return grace > 0 && now.Sub(newest) < once+grace
+}
+
+// hasBusyReplica reports whether one of tp's brokers was set aside. It may not lead or fetch tp yet.
+func (r *round) hasBusyReplica(tp model.TopicPartition) bool {
+	return slices.ContainsFunc(r.view.Assignment(tp).Replicas, func(id int32) bool {
+		return r.byID[id] != nil && r.byID[id].isBusy
+	})
 }

@@ -11,57 +11,57 @@ import (
 	"kstate/model"
 )
 
-// A broker's metadata is outdated while it creates the logs of new replicas, so the recheck waits
-// for it. No other mismatch may delay the recheck.
-func TestRecheckWaitsOnlyForNewReplicas(t *testing.T) {
-	// In ZooKeeper, the partition's only replica is on broker 0, and its leader epoch is 1.
-	tp := model.TP("t0", 0)
-	r := newTestRound(&Prober{}, clusterSize{brokers: 1, topics: 1})
-	r.cluster.Apply(stateZnode(tp, model.LeaderAndIsr{Leader: 0, LeaderEpoch: 1, ISR: []int32{0}}))
-	assignedAt := time.UnixMilli(0)
+// Outdated metadata is work in progress only for as long as the missing change can take.
+func TestBrokerIsBusyOnlyWithYoungChanges(t *testing.T) {
+	missing := state.ReportedPartition{Missing: true}
+	reordered := state.ReportedPartition{Replicas: []int32{1, 0}, Epoch: 0}
 
 	tests := []struct {
-		name          string
-		reported      state.ReportedPartition
-		assignmentAge time.Duration
-		wantWait      bool
+		name       string
+		reported   state.ReportedPartition
+		partitions int32
+		age        time.Duration
+		wantBusy   bool
 	}{
+		{name: "new topic", reported: missing, partitions: 1, age: 4 * time.Second, wantBusy: true},
+		{name: "small topic, overdue", reported: missing, partitions: 1, age: 11 * time.Second},
+		{name: "larger topic of that age", reported: missing, partitions: 100, age: 11 * time.Second, wantBusy: true},
 		{
-			name:          "new topic",
-			reported:      state.ReportedPartition{Missing: true},
-			assignmentAge: time.Second,
-			wantWait:      true,
+			name:       "new reassignment",
+			reported:   state.ReportedPartition{Replicas: []int32{1}, Epoch: 0},
+			partitions: 1, age: 4 * time.Second, wantBusy: true,
+		},
+		{name: "one reorder needs no logs", reported: reordered, partitions: 1, age: 3 * time.Second},
+		{name: "many reorders", reported: reordered, partitions: 100, age: 3 * time.Second, wantBusy: true},
+		{
+			name:       "broker is ahead of ZooKeeper",
+			reported:   state.ReportedPartition{Replicas: []int32{1}, Epoch: 2},
+			partitions: 1, age: time.Second,
 		},
 		{
-			name:          "old topic",
-			reported:      state.ReportedPartition{Missing: true},
-			assignmentAge: time.Minute,
-		},
-		{
-			name:          "new reassignment",
-			reported:      state.ReportedPartition{Replicas: []int32{1}, Epoch: 0},
-			assignmentAge: time.Second,
-			wantWait:      true,
-		},
-		{
-			name:          "broker is ahead of ZooKeeper",
-			reported:      state.ReportedPartition{Replicas: []int32{1}, Epoch: 2},
-			assignmentAge: time.Second,
-		},
-		{
-			name:          "broker missed an election",
-			reported:      state.ReportedPartition{Replicas: []int32{0}, Epoch: 0},
-			assignmentAge: time.Second,
+			name:       "broker missed an election",
+			reported:   state.ReportedPartition{Replicas: []int32{0}, Epoch: 0},
+			partitions: 1, age: time.Second,
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			firstPass := newObservation()
-			firstPass.mismatches[tp] = tt.reported
+			// In ZooKeeper, each partition's only replica is on broker 0, and its leader epoch is 1.
+			r := newTestRound(&Prober{}, clusterSize{brokers: 1, topics: 1})
+			r.indexBrokers()
+			b := r.brokers[0]
+			b.Contact = state.Answered
+			for n := range tt.partitions {
+				r.setInitialState(model.TP("t0", n), model.LeaderAndIsr{Leader: 0, LeaderEpoch: 1, ISR: []int32{0}})
+				b.current.mismatches[model.TP("t0", n)] = tt.reported
+			}
+			assignedAt := time.UnixMilli(0)
 
-			awaited := r.topicsBeingApplied(firstPass, assignedAt.Add(tt.assignmentAge))
+			r.setAsideBusyBrokers(assignedAt.Add(tt.age))
 
-			checkEqual(t, "waits for the topic", awaited != nil, tt.wantWait)
+			checkEqual(t, "the partition is set aside", r.hasBusyReplica(model.TP("t0", 0)), tt.wantBusy)
+			checkEqual(t, "the mismatches are dropped", len(b.current.mismatches) == 0, tt.wantBusy)
+			checkEqual(t, "the leaders are unknown", b.hasGap(state.AboutLeaders), tt.wantBusy)
 		})
 	}
 }

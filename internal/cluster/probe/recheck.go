@@ -13,14 +13,14 @@ import (
 // recheck pauses and then runs the second pass of queries, which covers only what looked wrong in the
 // first. Afterwards each broker has the responses of both passes, in b.first and b.current.
 func (r *round) recheck(ctx context.Context, s *suspects) {
-	// Give the brokers time to catch up. Slow followers and new replicas may extend the pause.
+	// Give the brokers time to catch up. Slow followers may extend the pause.
 	r.Clock.Sleep(ctx, r.pauseFor(s))
 	r.watchFollowers(ctx)
-	r.awaitNewReplicas(ctx)
 
 	r.findLeadersBehind(ctx)
 	topicsByBroker := r.topicsToAskAgain()
 	r.eachBroker(func(b *broker) { r.recheckBroker(ctx, b, s, topicsByBroker[b.id]) })
+	r.setAsideBusyBrokers(time.Now())
 	r.dropTrackedTransactions(ctx)
 	r.findDisputes()
 

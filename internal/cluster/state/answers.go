@@ -122,6 +122,9 @@ type Gap struct {
 // the BrokerAnswer.Err for a connection that was neither accepted nor refused.
 const TimedOut = "timed out"
 
+// ChangeInProgress is the Gap.Why for a broker whose metadata lacks a change that it may still be applying.
+const ChangeInProgress = "a recent change of replicas is still in progress"
+
 // validate checks responses loaded from a file, because the other methods assume that they are
 // well formed.
 func (a BrokerAnswers) validate() error {

@@ -31,6 +31,7 @@ const (
 	TimingOut     // connecting times out, or some requests do, as with a hanging disk
 	Stopping      // it is shutting down, or may be
 	Leaving       // it stopped, or began to stop, while it was being queried
+	Behind        // it lacks a recent change, and is either busy with that or cut off from the controller
 
 	// Defects of one replica.
 	NotFetching // it is in the ISR but lacks records
@@ -88,8 +89,10 @@ func (s *Cluster) MayLead(id int32) Fitness {
 	// The broker responded, but with stale or incomplete data.
 	case s.IsStale(id):
 		return unfit(StaleMetadata, "broker %d is not hearing from the controller", id)
-	case slices.ContainsFunc(b.Gaps, func(g Gap) bool { return g.Why == TimedOut }):
+	case b.hasGapBecause(TimedOut):
 		return undecidedFitness(TimingOut, "a request to broker %d timed out", id)
+	case b.hasGapBecause(ChangeInProgress):
+		return undecidedFitness(Behind, "broker %d has not applied a recent change yet", id)
 	case !s.answers.Knows(id, AboutLeaders) || !s.answers.Knows(id, AboutOffsets):
 		return undecidedFitness(NoDefect, "broker %d did not respond for all topics", id)
 	}

@@ -63,6 +63,7 @@ func TestMayLeadDependsOnFailedRequests(t *testing.T) {
 		want Fitness
 	}{
 		{"timeout", Gap{About: AboutLogs, Why: TimedOut}, Fitness{Verdict: Undecided, Defect: TimingOut}},
+		{"still applying a change", Gap{About: AboutLeaders, Why: ChangeInProgress}, Fitness{Verdict: Undecided, Defect: Behind}},
 		{"leaders are missing", Gap{About: AboutLeaders, Why: "not authorized"}, Fitness{Verdict: Undecided}},
 		{"offsets are missing", Gap{About: AboutOffsets, Why: "not authorized"}, Fitness{Verdict: Undecided}},
 		{"settings are missing", Gap{About: AboutSettings, Why: "not authorized"}, Fitness{Verdict: Yes}},

@@ -65,6 +65,10 @@ func (b *BrokerAnswer) HasFailedDir() bool {
 	return slices.ContainsFunc(b.Dirs, func(d LogDir) bool { return d.Failed })
 }
 
+func (b *BrokerAnswer) hasGapBecause(why string) bool {
+	return slices.ContainsFunc(b.Gaps, func(g Gap) bool { return g.Why == why })
+}
+
 // ConnectTimedOut reports whether kstate's attempt to connect to the broker timed out. Either a
 // firewall is blocking a healthy broker, or the broker is hung and its listen backlog is full.
 func (b *BrokerAnswer) ConnectTimedOut() bool { return b.Contact == Unreachable && b.Err == TimedOut }
