@@ -17,9 +17,9 @@ type Read func(*model.Call) model.Result
 // snap holds earlier responses, Ask uses them to locate brokers that have lost their registration
 // and to avoid repeating log searches.
 //
-// An unresponsive broker is not an error. Ask fails if there is no usable listener, ZooKeeper can't
-// be reread or ctx is cancelled. It also fails if it needs the bootstrap servers and they don't
-// respond or belong to another cluster.
+// An unresponsive broker is not an error. Ask fails if ZooKeeper can't be reread or ctx is cancelled.
+// Unless p is Optional, it also fails if there is no usable listener, or if it needs the bootstrap
+// servers and they don't respond or belong to another cluster.
 func (p *Prober) Ask(
 	ctx context.Context, snap *state.Snapshot, cluster *state.Cluster, read Read,
 ) (state.BrokerAnswers, error) {
@@ -39,6 +39,16 @@ func (p *Prober) Ask(
 	defer r.task.End()
 
 	listener, bootstrapped, err := r.chooseListener(ctx)
+	if err != nil && p.Optional {
+		for _, registered := range r.view.Brokers() {
+			answers.Brokers[registered.ID] = &state.BrokerAnswer{
+				Epoch:   registered.Epoch,
+				Contact: state.NoListener,
+				Err:     err.Error(),
+			}
+		}
+		return answers, nil
+	}
 	if err != nil {
 		return state.BrokerAnswers{}, err
 	}
@@ -119,14 +129,9 @@ func (r *round) hasLostNetwork(ctx context.Context) bool {
 	}
 
 	toRetry := responded[:min(len(responded), maxNetworkChecks)]
-	return !slices.ContainsFunc(toRetry, func(b *broker) bool { return r.stillResponds(ctx, b) })
-}
-
-// stillResponds reports whether b responds to an ApiVersions request, without recording the outcome.
-func (r *round) stillResponds(ctx context.Context, b *broker) bool {
-	ctx, cancel := r.Clock.WithTimeout(ctx, r.contactTimeout())
-	defer cancel()
-
-	_, err := b.node.APIVersions(ctx)
-	return err == nil
+	stillResponds := func(b *broker) bool {
+		_, err := r.askVersions(ctx, b)
+		return err == nil
+	}
+	return !slices.ContainsFunc(toRetry, stillResponds)
 }

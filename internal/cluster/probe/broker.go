@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"slices"
 	"strconv"
@@ -15,6 +16,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/kafka/client"
+	"kstate/internal/kafka/security"
 	"kstate/internal/util/clock"
 	"kstate/internal/util/oserr"
 	"kstate/model"
@@ -30,9 +32,17 @@ type broker struct {
 	id                 int32
 
 	// The connection.
+	prober         *Prober
 	node           *client.Node // nil if the broker has no usable address
+	isReused       bool         // an earlier round opened the connection
+	earlierTraffic int64        // the connection's traffic in those rounds
 	clock          *clock.Clock
 	requestTimeout time.Duration
+
+	// refused holds what the broker has refused so far, and refusedEarlier the questions that it had
+	// denied before this round. A question that was denied in part is still rechecked in the same round.
+	refused        refusals
+	refusedEarlier map[state.Question]string
 
 	// wasRefused is set if the broker refused the connection, or rejected kstate while other brokers
 	// responded. It may have been starting, so the recheck contacts it again.
@@ -63,7 +73,7 @@ type broker struct {
 func (p *Prober) newBroker(registered *model.Broker, listener string) *broker {
 	var b *broker
 	if endpoint, found := endpointOf(registered, listener); found {
-		b = p.newBrokerAt(registered.ID, addressOf(endpoint.Host, endpoint.Port))
+		b = p.newBrokerAt(registered.ID, registered.Epoch, addressOf(endpoint.Host, endpoint.Port))
 	} else {
 		b = &broker{id: registered.ID, current: newObservation()}
 		b.setContact(state.NoListener, "its registration shows no listener "+listener)
@@ -74,26 +84,59 @@ func (p *Prober) newBroker(registered *model.Broker, listener string) *broker {
 	return b
 }
 
-// newBrokerAt returns a broker for the given address. The broker is assumed to be responsive until
-// a request fails.
-func (p *Prober) newBrokerAt(id int32, address string) *broker {
-	b := &broker{id: id, clock: p.Clock, requestTimeout: p.requestTimeout(), current: newObservation()}
+// newBrokerAt returns a broker for the given registration epoch and address. The broker is assumed to be
+// responsive until a request fails.
+func (p *Prober) newBrokerAt(id int32, epoch int64, address string) *broker {
+	b := &broker{id: id, prober: p, clock: p.Clock, requestTimeout: p.requestTimeout(), current: newObservation()}
+	b.Epoch = epoch
 	b.Address = address
 	b.Contact = state.Answered
 
-	var err error
-	b.node, err = client.NewNodeOn(p.Clock, address, p.Channel, p.contactTimeout())
-	if err != nil {
-		b.setContact(state.Unreachable, "that is not a valid address")
+	known := p.Memory.take(address, epoch)
+	b.refused = known.refused
+	b.refusedEarlier = maps.Clone(known.refused.questions)
+	if known.idle == nil {
+		b.useNewConnection()
+		return b
 	}
+
+	b.node = known.idle
+	b.isReused = true
+	b.earlierTraffic = b.node.Traffic()
 	return b
 }
 
-func (b *broker) close() {
+// useNewConnection makes b's next request connect and log in.
+func (b *broker) useNewConnection() {
 	if b.node != nil {
-		b.Traffic = b.node.Traffic()
 		b.node.Close()
 	}
+	b.isReused = false
+	b.earlierTraffic = 0
+
+	var err error
+	b.node, err = client.NewNodeOn(b.clock, b.Address, b.prober.Channel, b.prober.contactTimeout())
+	if err != nil {
+		b.setContact(state.Unreachable, "that is not a valid address")
+	}
+}
+
+// close ends b's part in a round, and leaves what it has learned to the Prober's Memory.
+func (b *broker) close() {
+	if b.node == nil {
+		return
+	}
+	b.Traffic = b.node.Traffic() - b.earlierTraffic
+	b.noteSilentDenials()
+
+	// Without Kerberos, each round connects anew. That also tests whether a new client could.
+	latest := remembered{epoch: b.Epoch, refused: b.refused}
+	if b.prober.Channel.UsesKerberos() && b.Contact == state.Answered && !b.hasFailedRequest {
+		latest.idle = b.node
+	} else {
+		b.node.Close()
+	}
+	b.prober.Memory.put(b.Address, latest)
 }
 
 // setContact records the outcome of the attempt to reach b, and the reason if it failed.
@@ -147,11 +190,17 @@ func (r *round) greet(ctx context.Context, b *broker) {
 	if b.node == nil {
 		return
 	}
+	if b.refused.login != "" {
+		b.setContact(state.Rejected, b.refused.login)
+		return
+	}
 	r.Channel.FetchTickets(ctx, b.Address)
 
-	ctx, cancel := r.Clock.WithTimeout(ctx, r.contactTimeout())
-	defer cancel()
-	versions, err := b.node.APIVersions(ctx)
+	versions, err := r.askVersions(ctx, b)
+	if err != nil && b.isReused && !isTimeout(err) { // the broker may have ended an old session
+		b.useNewConnection()
+		versions, err = r.askVersions(ctx, b)
+	}
 
 	b.wasRefused = oserr.IsRefused(err)
 	switch {
@@ -166,9 +215,20 @@ func (r *round) greet(ctx context.Context, b *broker) {
 	case isTimeout(err) || isDialFailure(err):
 		b.setContact(state.Unreachable, describeNetworkError(err))
 	default:
-		advice := fmt.Sprintf(" (kstate uses %s; see --command-config)", r.Channel.Describe(err))
-		b.setContact(state.Rejected, describeNetworkError(err)+advice)
+		b.setContact(state.Rejected, fmt.Sprintf("%s (kstate uses %s)", describeNetworkError(err), r.Channel.Describe(err)))
+
+		// A plaintext connection that merely closes was no login. A tunnel does that while it is down.
+		mayBeTunnel := r.Channel.Protocol == security.Plaintext && isDisconnect(err)
+		if b.node.HasConnected() && !mayBeTunnel && ctx.Err() == nil {
+			b.refused.login = b.Err
+		}
 	}
+}
+
+func (r *round) askVersions(ctx context.Context, b *broker) (*kmsg.ApiVersionsResponse, error) {
+	ctx, cancel := r.Clock.WithTimeout(ctx, r.contactTimeout())
+	defer cancel()
+	return b.node.APIVersions(ctx)
 }
 
 // anyVersion makes supports check only that the broker knows a request.

@@ -139,7 +139,7 @@ type requestHandler func(net.Conn, kmsg.Request, kmsg.Response)
 func connectToOldBroker(t *testing.T, handle requestHandler) *broker {
 	t.Helper()
 	r := &round{Prober: &Prober{Channel: security.Channel{Protocol: security.Plaintext}}}
-	b := r.newBrokerAt(1, startOldBroker(t, handle))
+	b := r.newBrokerAt(1, 0, startOldBroker(t, handle))
 	t.Cleanup(b.close)
 
 	r.greet(t.Context(), b)

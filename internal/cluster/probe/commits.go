@@ -96,7 +96,7 @@ func (r *round) fetchCommits(
 			return err
 		}
 		if code != model.ErrNone {
-			b.addGap(state.AboutCommits, describeCode(kmsg.OffsetFetch, code))
+			b.addErrorGap(state.AboutCommits, kmsg.OffsetFetch, code)
 		}
 	}
 	return nil

@@ -69,6 +69,9 @@ func latestOffsetsRequest(partitions []partitionQuery) offsetsRequest {
 func (b *broker) listOffsets(
 	ctx context.Context, about state.Question, req offsetsRequest, handle func(model.TopicPartition, *offsetResult),
 ) {
+	req.Topics = slices.DeleteFunc(req.Topics, func(t kmsg.ListOffsetsRequestTopic) bool {
+		return b.skipsTopic(state.AboutOffsets, t.Topic)
+	})
 	if len(req.Topics) == 0 {
 		return
 	}
@@ -82,7 +85,7 @@ func (b *broker) listOffsets(
 			for i := range t.Partitions {
 				result := &t.Partitions[i]
 				if code := model.KafkaError(result.ErrorCode); code == model.ErrTopicAuthorizationFailed {
-					b.addGap(state.AboutOffsets, describeCode(kmsg.ListOffsets, code))
+					b.addDeniedTopic(state.AboutOffsets, t.Topic)
 				}
 				handle(model.TP(t.Topic, result.Partition), result)
 			}

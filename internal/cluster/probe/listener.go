@@ -41,7 +41,7 @@ func (r *round) suggestListeners() {
 		return
 	}
 
-	const advice = ". kstate tried the brokers' listener %s; %s. Choose another with --listener-name, and give its client settings with --command-config"
+	const advice = ". kstate tried the brokers' listener %s; %s. --listener-name chooses another"
 	for _, b := range r.brokers {
 		if b.Contact == state.Unreachable || b.Contact == state.Rejected {
 			b.Err += fmt.Sprintf(advice, b.Listener, r.describeListeners())
@@ -83,8 +83,7 @@ func (r *round) namedListener() (string, error) {
 			continue
 		}
 		if e.Protocol != string(r.Channel.Protocol) {
-			return "", fmt.Errorf("listener %s uses %s, and kstate %s: give its settings with --command-config",
-				e.Listener, e.Protocol, r.Channel.Protocol)
+			return "", fmt.Errorf("listener %s uses %s, and kstate %s", e.Listener, e.Protocol, r.Channel.Protocol)
 		}
 		return e.Listener, nil
 	}
@@ -112,8 +111,7 @@ func (r *round) listenerOfProtocol(except string) (string, error) {
 	if r.NoChannel != nil {
 		return "", r.NoChannel
 	}
-	return "", fmt.Errorf("the brokers have no listener with %s; %s. Give the client settings with --command-config",
-		r.Channel.Protocol, r.describeListeners())
+	return "", fmt.Errorf("the brokers have no listener with %s; %s", r.Channel.Protocol, r.describeListeners())
 }
 
 // listenerAt returns the listener on which a registered broker advertises one of the addresses, or

@@ -71,6 +71,7 @@ func (b *broker) sendMetadata(ctx context.Context, req *kmsg.MetadataRequest) *k
 
 // askMetadata requests b's metadata for topics and records where it differs from ZooKeeper.
 func (r *round) askMetadata(ctx context.Context, b *broker, topics []string) {
+	topics = slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return b.skipsTopic(state.AboutLeaders, topic) })
 	resp := b.metadata(ctx, metadataRequest(topics))
 	if resp == nil {
 		return
@@ -87,6 +88,8 @@ func (r *round) askMetadata(ctx context.Context, b *broker, topics []string) {
 		t := &resp.Topics[i]
 		code := model.KafkaError(t.ErrorCode)
 		switch {
+		case code == model.ErrTopicAuthorizationFailed && t.Topic != nil:
+			b.addDeniedTopic(state.AboutLeaders, *t.Topic)
 		case code != model.ErrNone && code != model.ErrUnknownTopicOrPartition:
 			b.addGap(state.AboutLeaders, describeCode(kmsg.Metadata, code))
 		case t.Topic != nil && r.view.KnowsTopic(*t.Topic):

@@ -30,6 +30,7 @@ func (r *round) observe(ctx context.Context, topicsByBroker map[int32][]string) 
 	r.eachBroker(func(b *broker) {
 		r.contact(ctx, b)
 		r.askMetadata(ctx, b, topicsByBroker[b.id])
+		b.markIfAllIsDenied(topicsByBroker[b.id])
 		r.askCommits(ctx, b)
 	})
 
@@ -94,9 +95,10 @@ func (r *round) scanPartitions() (*suspects, offsetPlan) {
 func (r *round) collectSuspects(s *suspects) {
 	someResponded := r.anyBrokerHas(state.Answered)
 	for _, b := range r.brokers {
-		// If others accept kstate's credentials, a broker that rejects them may still be starting.
-		if someResponded && b.Contact == state.Rejected {
+		// If others accept kstate's credentials, a new broker that rejects them may still be starting.
+		if someResponded && b.Contact == state.Rejected && b.startedRecently {
 			b.wasRefused = true
+			b.refused.login = ""
 		}
 		b.current.strays = b.strayLogs(r.cluster)
 		r.keepOverruns(b)

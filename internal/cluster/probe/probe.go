@@ -38,6 +38,12 @@ type Prober struct {
 	// has Channel's protocol.
 	Listener string
 
+	// Optional is set if nobody asked for the queries. If there is no usable listener, Ask then reports
+	// that for each broker instead of failing.
+	Optional bool
+	// Memory, if set, prevents repeated logins and denials. Probers with the same Channel may share it.
+	Memory *Memory
+
 	// Everything makes the Prober query each broker about all topics and groups, even on a large cluster.
 	Everything bool
 	// StandIns is set if the brokers simulate those of a copied cluster, and so all began with empty logs.

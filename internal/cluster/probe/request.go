@@ -19,7 +19,8 @@ import (
 )
 
 // ask calls send with a timeout and reports whether it succeeded. If the request fails, ask records
-// the reason in a state.Gap. It sends nothing to a broker that is known to be unresponsive.
+// the reason in a state.Gap. It sends nothing to a broker that is known to be unresponsive, and no
+// question that the broker has denied in an earlier round.
 //
 // After one request goes unanswered, ask sends only the queries that clients depend on (leaders and
 // offsets), using a new connection. If one of those also goes unanswered, the broker is considered
@@ -29,6 +30,10 @@ func (b *broker) ask(ctx context.Context, about state.Question, send func(contex
 		return false
 	}
 	essential := about == state.AboutLeaders || about == state.AboutOffsets
+	if why := b.refusedEarlier[about]; why != "" && !essential {
+		b.addGap(about, why)
+		return false
+	}
 	if b.hasFailedRequest && !essential {
 		b.addGap(about, "an earlier request got no answer")
 		return false
@@ -43,7 +48,7 @@ func (b *broker) ask(ctx context.Context, about state.Question, send func(contex
 
 	// The broker responded, but with an error code.
 	if rejection, ok := errors.AsType[*client.NodeError](err); ok {
-		b.addGap(about, describeCode(rejection.Request, rejection.Code))
+		b.addErrorGap(about, rejection.Request, rejection.Code)
 		return false
 	}
 
@@ -70,8 +75,10 @@ func (b *broker) markUnresponsive(err error) {
 	case isTimeout(err):
 		b.setContact(state.Silent, fmt.Sprintf("it answers ApiVersions, and then nothing within %v", b.requestTimeout))
 	default:
-		const advice = " after ApiVersions (if this listener needs authentication, see --command-config)"
-		b.setContact(state.Rejected, describeNetworkError(err)+advice)
+		b.setContact(state.Rejected, describeNetworkError(err)+" after ApiVersions, so this listener may need authentication")
+		if b.prober.Channel.Credential == nil && b.hasGap(state.AboutSettings) { // not one request got through
+			b.refused.login = b.Err
+		}
 	}
 }
 

@@ -90,7 +90,7 @@ func (r *round) recordOldTransactions(
 ) {
 	code := model.KafkaError(result.ErrorCode)
 	if code != model.ErrNone && !slices.Contains(notLeaderErrors, code) {
-		b.addGap(state.AboutTransactions, describeCode(kmsg.DescribeProducers, code))
+		b.addErrorGap(state.AboutTransactions, kmsg.DescribeProducers, code)
 	}
 
 	stableOffset, requested := b.current.stableOffsets[tp]
@@ -139,6 +139,9 @@ func (r *round) dropTrackedTransactions(ctx context.Context) {
 		})
 		if !ok {
 			return nil
+		}
+		if tracked.hidesSome {
+			b.refused.addQuestion(state.AboutTransactions, "kstate lacks Describe on some transactional ids")
 		}
 		return []trackedTransactions{tracked}
 	})

@@ -13,6 +13,9 @@ import (
 
 // This file finds the brokers and topics that are still in service although ZooKeeper doesn't have them.
 
+// unregisteredEpoch stands for the epoch of a broker that has no registration.
+const unregisteredEpoch = -1
+
 // findZombies returns the brokers that aren't registered in ZooKeeper but are still running and
 // have assigned replicas. Brokers that have joined another cluster are returned separately.
 func (r *round) findZombies(ctx context.Context) ([]state.Zombie, []state.ForeignBroker) {
@@ -111,7 +114,7 @@ func (r *round) askOtherBootstrapServers(ctx context.Context) []*kmsg.MetadataRe
 // they claim to lead.
 func (r *round) askZombies(ctx context.Context, candidates []state.Zombie) []state.Zombie {
 	return inParallel(candidates, func(z state.Zombie) []state.Zombie {
-		b := r.newBrokerAt(z.Broker, z.Address)
+		b := r.newBrokerAt(z.Broker, unregisteredEpoch, z.Address)
 		defer b.close()
 
 		// The request for the config reveals whether a different broker now has the address.

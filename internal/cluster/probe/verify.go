@@ -26,7 +26,7 @@ func (p *Prober) followUpRound(earlier state.BrokerAnswers, ids []int32) *round 
 			continue
 		}
 		answer := earlier.Brokers[id]
-		b := p.newBrokerAt(id, answer.Address)
+		b := p.newBrokerAt(id, answer.Epoch, answer.Address)
 		b.Oldest = answer.Oldest
 		b.Newest = answer.Newest
 		r.addBroker(b)

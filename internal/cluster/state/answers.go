@@ -125,6 +125,9 @@ const TimedOut = "timed out"
 // ChangeInProgress is the Gap.Why for a broker whose metadata lacks a change that it may still be applying.
 const ChangeInProgress = "a recent change of replicas is still in progress"
 
+// AllDenied is the Gap.Why about the leaders for a broker whose ACLs allow kstate nothing.
+const AllDenied = "kstate lacks Describe on the cluster and on the topics, so every request is denied"
+
 // validate checks responses loaded from a file, because the other methods assume that they are
 // well formed.
 func (a BrokerAnswers) validate() error {

@@ -26,6 +26,28 @@ func (a BrokerAnswers) Reached() bool {
 	return a.Bootstrapped || slices.ContainsFunc(a.IDs(), a.HasAnswered)
 }
 
+// Informative reports whether any broker has told kstate something. If none has, a diagnosis knows no
+// more than it would without the queries.
+func (a BrokerAnswers) Informative() bool {
+	for _, b := range a.Brokers {
+		if b.Contact == Answered && !b.deniesAll() {
+			return true
+		}
+	}
+	return false
+}
+
+// Fruitless reports whether the queries have shown nothing at all, not even that some broker is at fault.
+func (a BrokerAnswers) Fruitless() bool { return a.Asked() && len(a.unaskedIDs()) == len(a.Brokers) }
+
+// unaskedIDs returns the brokers that kstate failed to query, possibly through no fault of theirs.
+func (a BrokerAnswers) unaskedIDs() []int32 {
+	return slices.DeleteFunc(a.IDs(), func(id int32) bool {
+		b := a.Brokers[id]
+		return !a.mayBeOwnFailure(b) && !b.ConnectTimedOut() && !b.deniesAll()
+	})
+}
+
 // Knows reports whether the broker gave a complete response to q.
 func (a BrokerAnswers) Knows(broker int32, q Question) bool {
 	isAboutQ := func(g Gap) bool { return g.About == q }
@@ -64,6 +86,8 @@ func (b *BrokerAnswer) FindLog(tp model.TopicPartition) (log Log, found bool) {
 func (b *BrokerAnswer) HasFailedDir() bool {
 	return slices.ContainsFunc(b.Dirs, func(d LogDir) bool { return d.Failed })
 }
+
+func (b *BrokerAnswer) deniesAll() bool { return b.Contact == Answered && b.hasGapBecause(AllDenied) }
 
 func (b *BrokerAnswer) hasGapBecause(why string) bool {
 	return slices.ContainsFunc(b.Gaps, func(g Gap) bool { return g.Why == why })

@@ -2,7 +2,6 @@ package state
 
 import (
 	"fmt"
-	"slices"
 
 	"kstate/model"
 )
@@ -23,9 +22,7 @@ func WhyNotAsked(v *model.View) string {
 // Unasked returns a message naming the brokers that kstate failed to query, or "" if there are
 // none. It includes only failures that may be kstate's problem rather than the broker's.
 func (a BrokerAnswers) Unasked() string {
-	ids := slices.DeleteFunc(a.IDs(), func(id int32) bool {
-		return !a.mayBeOwnFailure(a.Brokers[id]) && !a.Brokers[id].ConnectTimedOut()
-	})
+	ids := a.unaskedIDs()
 	if len(ids) == 0 {
 		return ""
 	}
@@ -37,6 +34,9 @@ func (a BrokerAnswers) Unasked() string {
 		text += first.Address + ": "
 	}
 
+	if first.deniesAll() {
+		return text + AllDenied
+	}
 	if first.Contact == Silent {
 		return text + first.Err + ". Since none is responding, the cause may be a tunnel or proxy between kstate and the brokers"
 	}
@@ -71,6 +71,9 @@ func (a BrokerAnswers) NotKnown() (lines []string) {
 	var gaps []Gap
 	brokersByGap := map[Gap][]int32{}
 	for _, id := range a.IDs() {
+		if a.Brokers[id].deniesAll() {
+			continue // Unasked names it
+		}
 		for _, g := range a.Brokers[id].Gaps {
 			if brokersByGap[g] == nil {
 				gaps = append(gaps, g)

@@ -56,6 +56,9 @@ func (c Channel) String() string {
 	return string(c.Protocol)
 }
 
+// UsesKerberos reports whether the channel logs in with GSSAPI.
+func (c Channel) UsesKerberos() bool { return c.Credential != nil && c.Credential.Mechanism == GSSAPI }
+
 // Describe is like String, but for a description that will be shown next to err. If err is a
 // LoginError, Describe omits the client identity because the error already includes it.
 func (c Channel) Describe(err error) string {

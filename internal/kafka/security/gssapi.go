@@ -28,7 +28,7 @@ const ticketTimeout = 10 * time.Second
 // doesn't count against the dial timeout. It does nothing unless the channel uses GSSAPI. Errors
 // are ignored here and will surface when the broker is dialled.
 func (c Channel) FetchTickets(ctx context.Context, addresses ...string) {
-	if c.Credential == nil || c.Credential.Mechanism != GSSAPI {
+	if !c.UsesKerberos() {
 		return
 	}
 
