@@ -58,7 +58,7 @@ func (pl *planner) balanceLeaders() Plan {
 // that the new leaders are only assumed to be reachable. If the brokers have been queried,
 // reachabilityCaveat returns "".
 func (pl *planner) reachabilityCaveat() string {
-	if pl.answers().Asked() {
+	if pl.answers().Informative() {
 		return ""
 	}
 	return "this assumes the controller can reach the new leaders"

@@ -126,7 +126,7 @@ func (pl *planner) markRecordsAtRisk(list []model.TopicPartition) (plan Plan) {
 // queried, or if querying them wouldn't help to choose a leader.
 func (pl *planner) suggestComparingLogs(list []model.TopicPartition) Plan {
 	hasUnknownLogs := func(tp model.TopicPartition) bool { return pl.unknownLogsCaveat(tp) != "" }
-	if pl.answers().Asked() || !slices.ContainsFunc(list, hasUnknownLogs) {
+	if pl.answers().Informative() || !slices.ContainsFunc(list, hasUnknownLogs) {
 		return Plan{}
 	}
 	return planOf(action{

@@ -8,13 +8,16 @@ import (
 )
 
 // This file adds the brokers' answers to an explanation. An answer is what a broker told kstate when it was
-// queried, as with --ask-brokers. Answers can reveal a fault that ZooKeeper doesn't show: a broker that is
+// queried. Answers can reveal a fault that ZooKeeper doesn't show: a broker that is
 // registered but not working, for example because it is hung.
 
 // addUnknownUnlessAsked adds an item to the explanation's list of unknowns, unless the brokers have been queried.
 func (e *explainer) addUnknownUnlessAsked(what string) {
-	if !e.answers().Asked() {
+	switch {
+	case !e.answers().Asked():
 		e.NotKnown = append(e.NotKnown, what+": "+state.WhyNotAsked(e.view))
+	case e.answers().Unasked() != "" && !e.answers().Informative():
+		e.NotKnown = append(e.NotKnown, what+": the brokers could not be queried")
 	}
 }
 

@@ -97,7 +97,7 @@ func (e *explainer) addBrokerCauses(id int32, w *brokerWorkload) {
 	e.addCauses(append([]Kind{LogDirOffline}, BrokerOutOfAction...)...)
 
 	// If the brokers were queried, the cause for a failed directory already covers its replicas.
-	if e.answers().Asked() {
+	if e.answers().Informative() {
 		onFailedDir := func(tp model.TopicPartition) bool { return e.view.OnOfflineDir(id, tp) }
 		w.offline = slices.DeleteFunc(w.offline, onFailedDir)
 		w.lagging = slices.DeleteFunc(w.lagging, onFailedDir)

@@ -92,7 +92,7 @@ func (e *explainer) conclude(o opening, effects answerEffects, missing *state.Mi
 	nothingToReport := !e.Found && !e.Undecided && len(e.Causes)+len(e.Problems) == 0
 	if nothingToReport && o.wordsIfFlawless != "" {
 		o.words = o.wordsIfFlawless
-		if !e.answers().Asked() || len(e.NotKnown) > 0 {
+		if !e.answers().Informative() || len(e.NotKnown) > 0 {
 			o.words += " as far as kstate can tell"
 		}
 	}

@@ -38,7 +38,7 @@ func (adv *adviser) letCatchUp(tp model.TopicPartition, p *model.Partition) []Pl
 // lag again. A single measurement can't show whether the lag is shrinking.
 func (adv *adviser) awaitFollowers(tp model.TopicPartition, ids ...int32) Plan {
 	_, isRecreated := adv.znodes.RecreatedTopic(tp.Topic)
-	if isRecreated && !adv.answers().Asked() {
+	if isRecreated && !adv.answers().Informative() {
 		query := askBrokers(fmt.Sprintf("query the brokers to see whether they are serving %s, "+
 			"which was deleted and recreated", tp.Topic))
 		return then(query, waitFor(ids...).withTextAppended(" if they are")).withoutTrial()

@@ -14,7 +14,7 @@ import (
 // would lead with an empty log, and the other replicas would truncate all their records.
 func (adv *adviser) repairLogDir(id int32) Plan {
 	find := findCause(id, "a failed or full disk, its permissions, or too many open files", serverLog)
-	if adv.hasUnlocatedDirFailure(id) && !adv.answers().Asked() {
+	if adv.hasUnlocatedDirFailure(id) && !adv.answers().Informative() {
 		find = then(askBrokers("query the brokers to find out which directory has failed"), find)
 	}
 	fixAndRestart := func(how string) Plan {
@@ -89,7 +89,7 @@ func (adv *adviser) giveUpLogDir(id int32, atRisk []model.TopicPartition) Plan {
 // the usual reason why a partition has no leader even though a broker in its ISR is live. It
 // returns "" if p isn't in that state or the brokers have already been queried.
 func (adv *adviser) failedDirCaveat(p *model.Partition) string {
-	if adv.answers().Asked() || p.Leadership == nil {
+	if adv.answers().Informative() || p.Leadership == nil {
 		return ""
 	}
 	if p.Leader() == model.NoLeader && slices.ContainsFunc(p.ISR(), adv.view.IsLive) {

@@ -52,7 +52,7 @@ func (adv *adviser) downHosts(topic string) []int32 {
 // moving the controller. Moving the controller is the right fix only if the logs still exist.
 func (adv *adviser) lookForLogs(findings []*model.Finding) []Proposal {
 	check := askBrokers("query the brokers to see whether they still have the logs")
-	if adv.answers().Asked() {
+	if adv.answers().Informative() {
 		check = look("check the brokers' disks to see whether the in-sync replicas still have their logs")
 	}
 	return append([]Proposal{{Plan: check}}, anotherController(adv, findings)...)

@@ -36,7 +36,7 @@ func (adv *adviser) repairLeftover(tp model.TopicPartition) []Plan {
 		return plans
 	}
 
-	if _, isRecreated := adv.znodes.RecreatedTopic(tp.Topic); isRecreated && !adv.answers().Asked() {
+	if _, isRecreated := adv.znodes.RecreatedTopic(tp.Topic); isRecreated && !adv.answers().Informative() {
 		query := askBrokers("query the brokers to see whether they still have the earlier topic " + tp.Topic).
 			withCaveat("if they do, waiting will not help, " +
 				"and moving the controller without restarting them can stop all writes to it")

@@ -135,7 +135,7 @@ func (adv *adviser) reachDeletingBroker(id int32) []Plan {
 // determines whether a broker or the controller is at fault.
 func (adv *adviser) diagnoseOverdueDeletion() []Plan {
 	diagnose := askBrokers("query the brokers to see which one still has logs to delete")
-	if adv.answers().Asked() {
+	if adv.answers().Informative() {
 		const causes = "requests to a broker are failing, or the controller has stopped"
 		diagnose = adv.findCauseAtController(adv.firstResponder(), causes)
 	}

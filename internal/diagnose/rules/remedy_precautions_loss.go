@@ -96,7 +96,7 @@ func (adv *adviser) withCostOfElections(p Plan) Plan {
 		return p
 	}
 
-	if !adv.answers().Asked() {
+	if !adv.answers().Informative() {
 		p = QueryFirst(p)
 	}
 	warning := "records from " + NamePartitions(atRisk) + " will be lost " + conditions.Text()

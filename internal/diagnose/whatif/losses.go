@@ -45,7 +45,7 @@ func Condition(losses []Loss) string {
 // conditional losses. It returns false if the brokers have already been queried.
 func QueryCouldSettle(losses []Loss, cluster *state.Cluster) bool {
 	dependsOnLiveBrokers := func(l Loss) bool { return l.If == state.IfRequestRemoved || l.If == state.IfRecreated }
-	return !cluster.BrokerAnswers().Asked() && slices.ContainsFunc(losses, dependsOnLiveBrokers)
+	return !cluster.BrokerAnswers().Informative() && slices.ContainsFunc(losses, dependsOnLiveBrokers)
 }
 
 // partitionsOf returns the distinct partitions of losses, in order of first appearance.
