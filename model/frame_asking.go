@@ -8,6 +8,8 @@ type Asking struct {
 	On      bool   // polling is turned on; see AskBrokers
 	At      int64  // time of the latest results from the brokers, in Unix milliseconds; 0 if there are none
 	Problem string // why some or all brokers couldn't be queried; empty if there was no problem
+	Failed  bool   // the Problem concerns every broker, so the findings rest on the znodes alone
+	Skipped string // why there is nobody to query; empty if there is
 }
 
 // A BrokerReport summarizes the results of querying one broker.

@@ -13,6 +13,8 @@ import (
 // An Asker runs one round of broker queries. It is implemented by probe.Prober.
 type Asker interface {
 	Ask(context.Context, *state.Snapshot, *state.Cluster, probe.Read) (state.BrokerAnswers, error)
+	// Forget makes the next round repeat the logins and requests that the brokers have refused.
+	Forget()
 }
 
 // A Poller queries the brokers periodically while it is switched on. Run does the querying, in
@@ -25,10 +27,12 @@ type Poller struct {
 	restart signal // tells Run to stop resting, because polling was switched or reset
 	changed signal
 
-	mu        sync.Mutex
-	status    model.Asking
-	answers   state.BrokerAnswers
-	lastFrame frameSummary
+	mu         sync.Mutex
+	status     model.Asking
+	switchedOn bool // see WasSwitchedOn
+	isFresh    bool // no round has begun since the last reset
+	answers    state.BrokerAnswers
+	lastFrame  frameSummary
 
 	// The current round.
 	cancelRound    context.CancelFunc
@@ -78,7 +82,15 @@ func (p *Poller) Switch(on bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.status.On = on
+	p.switchedOn = on
 	p.reset()
+}
+
+// WasSwitchedOn reports whether polling is on because the operator has turned it on.
+func (p *Poller) WasSwitchedOn() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.switchedOn
 }
 
 // See notifies p of a new frame. It must be called with every live frame.
@@ -121,6 +133,7 @@ func (p *Poller) reset() {
 	p.cancelRound()
 	p.status = model.Asking{On: p.status.On}
 	p.answers = state.BrokerAnswers{}
+	p.isFresh = true
 	p.restart.raise()
 	p.changed.raise()
 }

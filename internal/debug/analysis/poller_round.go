@@ -26,10 +26,6 @@ const (
 	retryDelay = 200 * time.Millisecond
 )
 
-// errKRaft explains why a round has no responses during a migration, when the brokers' registrations
-// are incomplete.
-var errKRaft = errors.New("a KRaft controller is in charge")
-
 // A roundDelay holds the two waits before a Poller's next round. They run at the same time.
 type roundDelay struct {
 	throttle time.Duration // enforces the traffic limit, and is mandatory
@@ -45,6 +41,10 @@ func (p *Poller) runRound(ctx context.Context, snapshot func() (*state.Snapshot,
 	p.cancelRound = cancel
 	p.roundUnsettled = p.lastFrame.unsettled
 	mayQuery := p.status.On && !p.lastFrame.stale
+	if p.isFresh { // only now is a cancelled round sure to have ended
+		p.asker.Forget()
+		p.isFresh = false
+	}
 	p.mu.Unlock()
 
 	snap, err := snapshot()
@@ -60,15 +60,12 @@ func (p *Poller) runRound(ctx context.Context, snapshot func() (*state.Snapshot,
 	snap = snap.Fork()
 	snap.Brokers = p.Answers()
 	answers, err := p.asker.Ask(ctx, snap, cluster, readFromLatest(snapshot))
-	if err == nil && cluster.View().KRaft {
-		err = errKRaft
-	}
 
 	for _, b := range answers.Brokers {
 		delay.throttle = max(delay.throttle, time.Duration(b.Traffic)*time.Second/maxBytesPerSecond)
 		b.Traffic = 0 // Otherwise, two rounds with the same content would compare as different.
 	}
-	p.storeRound(ctx, answers, err)
+	p.storeRound(ctx, cluster.View(), answers, err)
 	return delay
 }
 
@@ -85,7 +82,7 @@ func readFromLatest(snapshot func() (*state.Snapshot, error)) probe.Read {
 }
 
 // storeRound stores the result of a round, unless the round was cancelled or couldn't reread the znodes.
-func (p *Poller) storeRound(round context.Context, answers state.BrokerAnswers, err error) {
+func (p *Poller) storeRound(round context.Context, view *model.View, answers state.BrokerAnswers, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if round.Err() != nil || errors.Is(err, probe.ErrNoSecondRead) {
@@ -98,25 +95,23 @@ func (p *Poller) storeRound(round context.Context, answers state.BrokerAnswers, 
 		keepComparisons(&answers, p.answers)
 	}
 
-	p.status.At = answers.At
-	p.status.Problem = describeProblem(answers, err)
+	failure := probe.FailureOf(answers, err)
+	p.status = model.Asking{On: p.status.On, At: answers.At, Problem: failure.String(), Failed: failure.Total}
+	if err == nil && !answers.Asked() {
+		p.status.Skipped = whySkipped(view)
+	}
 	if !equalExceptTime(answers, p.answers) {
 		p.answers = answers
 	}
 	p.changed.raise()
 }
 
-// describeProblem returns why some or all brokers couldn't be queried, or "" if there was no problem.
-func describeProblem(answers state.BrokerAnswers, err error) string {
-	switch {
-	case errors.Is(err, errKRaft):
-		return "the brokers are not queried about partitions: " + err.Error()
-	case err != nil:
-		return "the brokers could not be queried: " + err.Error()
-	case !answers.Asked():
-		return "the brokers could not be queried: none is registered in ZooKeeper"
+// whySkipped says why a round had nobody to query. That is no failure.
+func whySkipped(view *model.View) string {
+	if view.KRaft { // during a migration, the brokers' registrations are incomplete
+		return "brokers are not queried while KRaft is the controller"
 	}
-	return answers.Unasked()
+	return "no broker is registered"
 }
 
 func equalExceptTime(a, b state.BrokerAnswers) bool {

@@ -25,6 +25,8 @@ type fakeBroker struct {
 	response  state.BrokerAnswer
 	err       error
 	bytesSent int64
+
+	timesForgotten int
 }
 
 func (b *fakeBroker) Ask(context.Context, *state.Snapshot, *state.Cluster, probe.Read) (state.BrokerAnswers, error) {
@@ -39,6 +41,8 @@ func (b *fakeBroker) Ask(context.Context, *state.Snapshot, *state.Cluster, probe
 	}
 	return state.BrokerAnswers{At: start, Brokers: map[int32]*state.BrokerAnswer{1: new(b.response)}}, nil
 }
+
+func (b *fakeBroker) Forget() { b.update(func() { b.timesForgotten++ }) }
 
 // update calls f with the broker locked.
 func (b *fakeBroker) update(f func()) {

@@ -9,6 +9,9 @@ import (
 	"kstate/ui/internal/words"
 )
 
+// queriesFailedText fits in 80 columns. A notice and each broker's Why view give the reason.
+const queriesFailedText = "No broker could be queried; see --command-config and --zookeeper-only"
+
 // AssumptionLines returns a note on the assumptions and missing data that affect the health counts.
 // The note appears below the health strip. If there are no findings, AssumptionLines returns nil
 // because the Home tab shows the assumptions instead.
@@ -16,6 +19,11 @@ func AssumptionLines(f *model.Frame, w int) []line {
 	attention := f.Attention
 	if attention == nil || attention.Unknown != "" || len(attention.Concerns) == 0 {
 		return nil
+	}
+
+	// Nothing that the brokers would tell is known, so one line covers the assumptions too.
+	if f.Asking != nil && f.Asking.Failed && f.Mode != model.LabMode {
+		return noticeLines(warn, queriesFailedText, w)[:1]
 	}
 
 	assumed := attention.Assumed

@@ -38,6 +38,8 @@ func noProblemsMessage(f *model.Frame) (style, string) {
 		switch {
 		case polling.Problem != "":
 			return warn, zooKeeperOK + ", but " + polling.Problem + "."
+		case polling.Skipped != "":
+			return good, "✓ " + zooKeeperOK + "; " + polling.Skipped + "."
 		case !polling.On:
 			return good, "✓ " + zooKeeperOK + "; brokers were not queried (press a to query)."
 		case awaitsBrokerReports(attention):
