@@ -82,6 +82,9 @@ const (
 // bootstrapFlag matches the --bootstrap-server option and its value in a command line.
 var bootstrapFlag = regexp.MustCompile(` --bootstrap-server \S+`)
 
+// queryFlag matches the options with which a command line asks to query the brokers.
+var queryFlag = regexp.MustCompile(` --(ask-brokers|bootstrap-server|command-config)\b`)
+
 // CommandLine returns the action's complete shell command. If it is a kstate command, CommandLine appends the
 // given flags, which identify the cluster. The exception is "kstate replay", which only reads files.
 //
@@ -94,6 +97,11 @@ func (a Action) CommandLine(flags string) string {
 	const askFlag = " --ask-brokers"
 	if strings.Contains(flags+" ", askFlag+" ") {
 		command = strings.TrimSuffix(command, askFlag)
+	}
+
+	// A command that needs the brokers would be rejected with --zookeeper-only.
+	if queryFlag.MatchString(command) {
+		flags = strings.Replace(flags, " --zookeeper-only", "", 1)
 	}
 
 	needsCluster := strings.HasPrefix(command, "kstate ") && !strings.HasPrefix(command, "kstate replay ")

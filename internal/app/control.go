@@ -36,9 +36,10 @@ type ControlOptions struct {
 	Paused      bool            // pause after the takeover
 	AllowFaults bool
 
-	Time   TimeOptions      // used only with a dashboard
-	Poller *analysis.Poller // queries the brokers for the dashboard; may be nil
-	Probe  *probe.Prober    // queries the brokers for plans; may be nil
+	Time     TimeOptions      // used only with a dashboard
+	Poller   *analysis.Poller // queries the brokers for the dashboard; may be nil
+	Probe    *probe.Prober    // queries the brokers for plans; may be nil
+	ProbeOff func() bool      // see admin.Administrator
 
 	AuditLog       string        // see admin.OpenAudit
 	DeadMan        time.Duration // a pause ends by itself after this long without a command

@@ -42,7 +42,7 @@ func (c *Control) Run(ctx context.Context, show func(context.Context, Screen) er
 	defer cancel(nil)
 	c.end = cancel
 	c.headless = show == nil
-	c.admin = &admin.Administrator{Ctx: ctx, Engine: ownEngine{c}, Probe: c.opt.Probe}
+	c.admin = &admin.Administrator{Ctx: ctx, Engine: ownEngine{c}, Probe: c.opt.Probe, ProbeOff: c.opt.ProbeOff}
 	defer c.admin.Close()
 
 	if err := c.setUp(ctx); err != nil {

@@ -12,45 +12,34 @@ import (
 	"kstate/internal/util/clock"
 )
 
-// This file decides whether and how kstate queries the brokers for what ZooKeeper doesn't show,
-// such as the state of their logs. A probe.Prober sends the queries.
+// This file decides how kstate queries the brokers for what ZooKeeper doesn't show, such as the state
+// of their logs. A probe.Prober sends the queries. ask_mode.go decides whether to.
 
 // brokerQueryFlags returns the flags that let a command query the brokers.
 func brokerQueryFlags() flags {
-	return brokerQueryFlagsWithUsage("also query the brokers, using the listener at these addresses")
+	return brokerQueryFlagsWithUsage("query the brokers on the listener at these addresses")
 }
 
 // brokerQueryFlagsWithUsage is like brokerQueryFlags, for a command in which --bootstrap-server has
 // a further purpose.
 func brokerQueryFlagsWithUsage(bootstrapUsage string) flags {
 	return slices.Concat(
-		boolFlag("ask-brokers", "also query each broker's status, leadership and logs, using its registered address (read-only)"),
+		boolFlag("ask-brokers", "query the brokers even where that is not the default, and fail if they can't be queried"),
 		stringFlag("listener-name", "NAME", "query the brokers on this listener (default: the first that matches security.protocol in --command-config)"),
 		boolFlag("ask-everything", "query every broker about every topic; on a large cluster, the default is to query recently changed topics and a sample of the rest"),
 		clientFlags(bootstrapUsage))
 }
 
-// queryOnlyFlagNames lists the flags that have no purpose other than querying the brokers.
-var queryOnlyFlagNames = []string{"ask-brokers", "listener-name", "ask-everything"}
-
-// queriesBrokers reports whether the command can query the brokers and a flag tells it to.
-func queriesBrokers(inv *invocation) bool {
-	if !inv.accepts("ask-brokers") {
-		return false
-	}
-	return inv.hasAny(queryOnlyFlagNames...) || inv.hasAny("bootstrap-server", "command-config")
-}
-
 // The errors for broker queries that are not possible.
 const (
-	msgQueriesNeedDashboard = "broker responses are shown only on the dashboard. Without it, use kstate check --ask-brokers"
-	msgQueriesNeedZooKeeper = "querying brokers requires --zookeeper. To save their responses to a file, run kstate export --ask-brokers"
-	msgBrokerLoginFailed    = "cannot connect to the brokers with their own settings: %w. Correct that, or pass a client's settings with --command-config"
+	msgQueriesNeedDashboard = "broker responses are shown only on the dashboard. Without it, use kstate check"
+	msgQueriesNeedZooKeeper = "querying brokers requires --zookeeper. To save their responses to a file, run kstate export"
+	msgBrokerLoginFailed    = "cannot connect to the brokers with their own settings: %w"
 )
 
-// optionalProber returns a prober if the flags say to query the brokers, and otherwise nil.
+// optionalProber returns a prober if the command queries the brokers, and otherwise nil.
 func optionalProber(inv *invocation) (*probe.Prober, error) {
-	if !queriesBrokers(inv) {
+	if queryModeOf(inv) == noQueries {
 		return nil, nil
 	}
 	return newProber(inv)
@@ -59,20 +48,25 @@ func optionalProber(inv *invocation) (*probe.Prober, error) {
 // brokerPollInterval is the shortest time between two rounds of the dashboard's queries.
 const brokerPollInterval = 5 * time.Second
 
-// newPoller returns the poller that queries the brokers for the dashboard. It is on from the start
-// if the flags say so. Otherwise the operator can turn it on with a key.
-func newPoller(inv *invocation) (*analysis.Poller, error) {
+// newPoller returns the poller that queries the brokers for the dashboard, and its prober. The operator
+// can turn the poller on and off with a key.
+func newPoller(inv *invocation) (*analysis.Poller, *probe.Prober, error) {
 	if inv.has("headless") && slices.ContainsFunc(queryOnlyFlagNames, inv.onCommandLine) {
-		return nil, inv.usageErrorf(msgQueriesNeedDashboard)
+		return nil, nil, inv.usageErrorf(msgQueriesNeedDashboard)
 	}
 	prober, err := newProber(inv)
-	return analysis.NewPoller(prober, brokerPollInterval, queriesBrokers(inv)), err
+	return analysis.NewPoller(prober, brokerPollInterval, queryModeOf(inv) != noQueries), prober, err
 }
 
 // newProber returns a prober for the brokers, whether or not the flags say to query them.
 func newProber(inv *invocation) (*probe.Prober, error) {
-	p := &probe.Prober{Listener: inv.text("listener-name"), Everything: inv.has("ask-everything")}
-	p.Clock = clock.New() // a stall in kstate itself must not count against a broker
+	p := &probe.Prober{
+		Listener:   inv.text("listener-name"),
+		Everything: inv.has("ask-everything"),
+		Optional:   queryModeOf(inv) != requestedQueries,
+		Memory:     &probe.Memory{},
+		Clock:      clock.New(), // a stall in kstate itself must not count against a broker
+	}
 
 	var err error
 	if inv.has("bootstrap-server") {
@@ -90,9 +84,9 @@ func newProber(inv *invocation) (*probe.Prober, error) {
 		p.NoChannel = fmt.Errorf(msgBrokerLoginFailed, err)
 	}
 
-	// If no flag asks for queries, the dashboard reports this error when the operator turns them on.
-	if p.NoChannel != nil && queriesBrokers(inv) {
-		return nil, p.NoChannel
+	// If no flag asks for the queries, this error is only reported once they are tried.
+	if p.NoChannel != nil && !p.Optional {
+		return nil, fmt.Errorf("%w. Correct that, or pass a client's settings with --command-config", p.NoChannel)
 	}
 	return p, nil
 }
@@ -131,19 +125,20 @@ func rejectBrokerQueries(inv *invocation) error {
 	return nil
 }
 
-// askBrokersArguments returns the flags with which a suggested command queries the brokers as this
+// brokerQueryArguments returns the flags with which a suggested command queries the brokers as this
 // command did. It omits --bootstrap-server, which would change how some commands write.
-func askBrokersArguments(inv *invocation, answers state.BrokerAnswers) string {
+func brokerQueryArguments(inv *invocation, answers state.BrokerAnswers) string {
 	if !answers.Asked() || !inv.has("zookeeper") {
 		return ""
 	}
 
-	arguments := " --ask-brokers"
+	var arguments string
 	if ids := answers.IDs(); len(ids) > 0 && inv.hasAny("listener-name", "bootstrap-server") {
 		arguments += " --listener-name " + quoteArgument(answers.Brokers[ids[0]].Listener)
 	}
-	if inv.onCommandLine("command-config") {
-		arguments += " --command-config " + quoteArgument(inv.text("command-config"))
+	arguments += repeatedArguments(inv, "command-config")
+	if arguments == "" && overrulesZooKeeperOnly(inv) {
+		return " --ask-brokers"
 	}
 	return arguments
 }

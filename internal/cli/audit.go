@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -35,7 +36,7 @@ A remedy is marked "Fix" if it worked on an in-memory copy of the cluster and th
 				"also returned if an otherwise clean audit could not read a znode or broker",
 		}.annotations(),
 		Example: `  kstate audit --zookeeper zk1:2181/kafka
-  kstate audit --zookeeper zk1:2181/kafka --ask-brokers
+  kstate audit --zookeeper zk1:2181/kafka --zookeeper-only
   kstate audit --tree tree.json --json`,
 		RunE: queryHandler(runAudit),
 	},
@@ -88,12 +89,17 @@ func runAudit(inv *invocation) error {
 
 // auditCluster reads the cluster that the flags name, and finds everything that is wrong with it.
 func auditCluster(inv *invocation, detail rules.Detail) (source.Source, *audit.Result, error) {
-	from, err := sourceOf(inv)
+	from, err := sourceToJudge(inv)
 	if err != nil {
 		return nil, nil, err
 	}
 	result, err := audit.RunWith(inv.ctx, from, detail)
-	return from, result, err
+	if err != nil {
+		return nil, nil, err
+	}
+
+	inv.noteAge(result.Snapshot.Brokers, time.Now())
+	return from, result, nil
 }
 
 // problemsAreConclusive reports whether a problem that was found decides the exit code even though

@@ -19,7 +19,7 @@ import (
 // controllerRequestFlags returns brokerQueryFlags for a command that can also send its change to
 // the controller. Some changes can't be made by writing a znode.
 func controllerRequestFlags() flags {
-	return brokerQueryFlagsWithUsage("also query the brokers, and send the change to the controller over the Kafka protocol instead of writing to ZooKeeper")
+	return brokerQueryFlagsWithUsage("query the brokers on this listener, and send the change to the controller over the Kafka protocol instead of writing to ZooKeeper")
 }
 
 // bootstrapOnlyFlags returns the flags for a command that queries the brokers only through

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -68,6 +69,9 @@ func (c *changeReporter) run(op *admin.Operation) error {
 func (c *changeReporter) finish(op *admin.Operation, final *admin.Progress, err error) error {
 	if err != nil && op.Plan().Refused() != "" {
 		return source.Tag(errRefused, err)
+	}
+	if errors.Is(err, admin.ErrBrokersNotQueried) {
+		return fmt.Errorf("%w\nTo go by the znodes alone:\n  %s", err, commandWithoutQueries(c.inv))
 	}
 	if hasType[*source.UnknownError](err) {
 		err = c.explainUnknownOutcome(op, err)

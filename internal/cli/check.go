@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"slices"
+
 	"github.com/spf13/cobra"
 
 	"kstate/internal/cluster/source"
@@ -18,7 +20,7 @@ func checkCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "check",
 		Short: "Check whether the cluster is healthy or brokers are safe to stop",
-		Long:  `Prints a one-line result for monitoring systems and scripts. --if-down simulates stopping the brokers on an in-memory copy. The simulation needs min.insync.replicas, which may not be in ZooKeeper, so pass --ask-brokers or --properties. With --format nagios, the exit codes follow the Nagios plugin convention.`,
+		Long:  `Prints a one-line result for monitoring systems and scripts. --if-down simulates stopping the brokers on an in-memory copy. The simulation needs min.insync.replicas, which may not be in ZooKeeper, so with --zookeeper-only, pass --properties too. With --format nagios, the exit codes follow the Nagios plugin convention.`,
 		Annotations: exitCodeHelp{
 			exitOK:    "healthy, or safe to stop",
 			exitError: "the broker or rack was not found, or another error occurred",
@@ -71,6 +73,9 @@ type checkResult struct {
 	// decides whether the check passes, instead of Healthy.
 	IfDown *audit.Outage `json:"if_down,omitempty"`
 
+	// undecided is the error that ends a check without an answer, after it has printed its metrics.
+	undecided error
+
 	unread  state.Coverage // the facts that are unknown because znodes could not be read
 	audited *audit.Result
 }
@@ -89,6 +94,9 @@ func runCheck(inv *invocation) error {
 		return err
 	}
 
+	if result.undecided != nil {
+		return result.undecided
+	}
 	if inv.text("format") == formatNagios {
 		return result.nagiosState().exit()
 	}
@@ -121,23 +129,46 @@ func evaluateCheck(inv *invocation) (*checkResult, error) {
 	}
 
 	result := newCheckResult(audited, &verdict)
-	if result.IfDown, err = simulateOutage(inv, audited); err != nil {
-		return nil, err
+	err = result.decide(inv, from, &verdict)
+
+	// The gauges count what the znodes show, so they stay valid if only the brokers are out of reach.
+	lacksOnlyBrokers := slices.Equal(inv.doubts, []string{inv.queryFailure})
+	printsMetrics := inv.text("format") == formatPrometheus && !inv.has("json")
+	if printsMetrics && lacksOnlyBrokers && err != nil && exitCodeOf(err) == exitUnknown {
+		return result, result.leaveUndecided(inv)
 	}
-	if result.IfDown != nil {
-		if err := result.confirmStopInDualWrite(inv, from); err != nil {
-			return nil, err
+	return result, err
+}
+
+// decide completes the result. It returns an error if the check has no certain answer.
+func (c *checkResult) decide(inv *invocation, from source.Source, verdict *audit.Verdict) (err error) {
+	if c.IfDown, err = simulateOutage(inv, c.audited); err != nil {
+		return err
+	}
+	if c.IfDown != nil {
+		if err := c.confirmStopInDualWrite(inv, from); err != nil {
+			return err
 		}
-		result.Ignored += len(result.IfDown.Ignored)
+		c.Ignored += len(c.IfDown.Ignored)
 	} else if verdict.Healthy == state.Undecided {
-		return nil, undecidedError(inv, result.unread, verdict.Doubt)
+		return undecidedError(inv, c.unread, verdict.Doubt)
 	}
 
 	// A check must not pass on data that may be incomplete or stale.
-	if result.passed() && len(inv.doubts) > 0 {
-		return nil, inv.uncertainResultError(inv.doubts[0])
+	if c.passed() && len(inv.doubts) > 0 {
+		return inv.uncertainResultError(inv.doubts[0])
 	}
-	return result, nil
+	return nil
+}
+
+// leaveUndecided makes the result one that doesn't pass, and ends the command with exitUnknown.
+func (c *checkResult) leaveUndecided(inv *invocation) error {
+	c.undecided = &exitCodeError{code: exitUnknown} // the reason has been printed
+	stopping, err := stoppingBrokers(inv, c.audited.Cluster.View())
+	if len(stopping) > 0 {
+		c.IfDown = &audit.Outage{Brokers: stopping}
+	}
+	return err
 }
 
 // undecidedError returns the error for a check that can't tell whether the cluster is healthy.

@@ -78,13 +78,13 @@ func stoppingBrokers(inv *invocation, view *model.View) ([]int32, error) {
 }
 
 // confirmStopInDualWrite double-checks a stop that looks safe in ZooKeeper during a migration to
-// KRaft. It queries the brokers that are still in ZooKeeper mode, and marks the stop as unsafe if
+// KRaft. If a flag asks for it, it queries the brokers that are still in ZooKeeper mode, and marks the stop as unsafe if
 // their responses speak against it. c.IfDown must be set.
 func (c *checkResult) confirmStopInDualWrite(inv *invocation, from source.Source) error {
 	cluster := c.audited.Cluster
-	live, _ := from.(source.Live) // the zero value has no prober
-	canQueryBrokers := live.Brokers != nil
-	if !c.IfDown.Safe || !canQueryBrokers || !cluster.View().KRaft {
+	live, isLive := from.(source.Live)
+	mayQueryBrokers := isLive && queryModeOf(inv) == requestedQueries
+	if !c.IfDown.Safe || !mayQueryBrokers || !cluster.View().KRaft {
 		return nil
 	}
 

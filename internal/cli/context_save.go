@@ -25,7 +25,7 @@ func contextSaveCommand() *cobra.Command {
 
 To use a context, pass --context NAME or set KSTATE_CONTEXT. See kstate help connection.`,
 		Example: `  kstate context save prod --read-only --properties /etc/kafka/server.properties
-  kstate context save test --zookeeper zk1:2181/kafka --ask-brokers`,
+  kstate context save test --zookeeper zk1:2181/kafka --zookeeper-only`,
 		RunE: handler(saveContext),
 	},
 		connectionFlags(),

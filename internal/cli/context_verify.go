@@ -25,7 +25,7 @@ func contextTestCommand() *cobra.Command {
 		Use:               "test [NAME]",
 		ValidArgsFunction: completeContexts,
 		Short:             "Test a context's connection and authentication",
-		Long:              `NAME defaults to the value of KSTATE_CONTEXT. The test reads from ZooKeeper and also queries the brokers if the context enables broker queries. The cluster is not changed. kstate saves the cluster id if the context does not have one yet.`,
+		Long:              `NAME defaults to the value of KSTATE_CONTEXT. The test reads from ZooKeeper and queries the brokers, unless the context has --zookeeper-only. The cluster is not changed. kstate saves the cluster id if the context does not have one yet.`,
 		Annotations: exitCodeHelp{
 			exitOK:      "the connection works",
 			exitError:   "the cluster id doesn't match, or the context is invalid",

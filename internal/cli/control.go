@@ -144,12 +144,10 @@ func controlOptions(inv *invocation) (app.ControlOptions, error) {
 	if opt.Time, err = historyOptions(inv, liveHistoryMB, noBreakpointFile); err != nil {
 		return opt, err
 	}
-	if opt.Poller, err = newPoller(inv); err != nil {
+	if opt.Poller, opt.Probe, err = newPoller(inv); err != nil {
 		return opt, err
 	}
-	if opt.Probe, err = newProber(inv); err != nil {
-		return opt, err
-	}
+	opt.ProbeOff = func() bool { return forbidsQueries(inv) && !opt.Poller.Status().On }
 	if opt.Listeners, err = parseListeners(inv, settings); err != nil {
 		return opt, err
 	}

@@ -212,6 +212,9 @@ func (inv *invocation) envForContext(fromEnv, fromContext flagLayer) flagLayer {
 // fillFlags copies a layer's values to the command's flags that no earlier source has set. The
 // layer's "zookeeper" goes into addressFlag. origin names the source of a value, for messages.
 func (inv *invocation) fillFlags(addressFlag string, layer flagLayer, origin func(flag string) string) error {
+	// An earlier source's --zookeeper-only overrules the flags that would query the brokers.
+	onlyZooKeeper := inv.has("zookeeper-only")
+
 	for _, layerName := range slices.Sorted(maps.Keys(layer)) {
 		name := layerName
 		if layerName == "zookeeper" {
@@ -223,6 +226,9 @@ func (inv *invocation) fillFlags(addressFlag string, layer flagLayer, origin fun
 		if flag == nil || inv.has(name) || inv.flagOrigins[name] != "" {
 			continue
 		}
+		if onlyZooKeeper && slices.Contains(queryFlagNames, name) {
+			continue
+		}
 
 		values, err := parseFlagValues(flag, layer[layerName])
 		if err != nil {
@@ -230,6 +236,11 @@ func (inv *invocation) fillFlags(addressFlag string, layer flagLayer, origin fun
 		}
 		inv.flagValues[name] = values
 		inv.flagOrigins[name] = origin(layerName)
+	}
+
+	// Otherwise, those flags overrule it.
+	if inv.hasAny(queryFlagNames...) {
+		delete(inv.flagValues, "zookeeper-only")
 	}
 	return nil
 }

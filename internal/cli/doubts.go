@@ -4,8 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
 )
 
 // A doubt is a reason why the data that was read may be incomplete or stale. It doesn't stop the
@@ -22,6 +24,23 @@ func (inv *invocation) reportDoubt(why string) {
 
 // addDoubts records doubts without printing them.
 func (inv *invocation) addDoubts(reasons ...string) { inv.doubts = append(inv.doubts, reasons...) }
+
+// reportQueryFailure reports the doubt that brokers could not be queried.
+func (inv *invocation) reportQueryFailure(why string) {
+	inv.queryFailure = why
+	inv.reportDoubt(why)
+}
+
+// maxSilentAge is how old the data behind an answer may be before kstate says so.
+const maxSilentAge = 10 * time.Second
+
+// noteAge says how old an answer about a live cluster is, if querying the brokers took long.
+func (inv *invocation) noteAge(answers state.BrokerAnswers, now time.Time) {
+	age := now.Sub(time.UnixMilli(answers.At))
+	if inv.has("zookeeper") && answers.Asked() && age > maxSilentAge {
+		inv.notify(fmt.Sprintf("this is the cluster as it was %v ago, because querying the brokers took that long", age.Round(time.Second)))
+	}
+}
 
 // reportNoQuorum reports the doubt for a ZooKeeper server in read-only mode.
 func (inv *invocation) reportNoQuorum(server string) {

@@ -21,7 +21,7 @@ func electPreviewCommand() *cobra.Command {
 		Short: "Show who would be elected and why",
 		Long: `The election runs on an in-memory copy; the cluster is not changed. The preview shows each broker's leader count before and after the election and lists the candidates for each leader change. It also explains why the other partitions keep their leaders.
 
-For an offline partition, the preview shows the outcome of the controller's next election and whether records will be lost. With --ask-brokers, the preview includes log end offsets, the minimum data loss from an unclean election, and warnings about unsuitable leaders.`,
+For an offline partition, the preview shows the outcome of the controller's next election and whether records will be lost. If the brokers can be queried, the preview includes log end offsets, the minimum data loss from an unclean election, and warnings about unsuitable leaders.`,
 		Annotations: exitCodeHelp{
 			exitOK:      "every partition would get a new leader",
 			exitFound:   "some partitions would not get a usable leader or do not need an election (for example, the cluster is already balanced)",

@@ -68,6 +68,8 @@ func helpTopics() []helpTopic {
 
 const connectionHelp = `To connect to a live cluster, pass --zookeeper or --context, or point --properties at a broker's server.properties. To read a file instead, pass --tree or --zookeeper-data. Each command's help lists the flags that it accepts.
 
+On a live cluster, kstate also queries the brokers, over read-only connections. If they need a login, pass --command-config, or a broker's own --properties. If you can reach only ZooKeeper, pass --zookeeper-only.
+
 You can also set the flags for a live cluster through environment variables (such as KSTATE_ZOOKEEPER) or save them with kstate context save. The exceptions are --override and --ask-everything. Flags override environment variables, and both override the context. KSTATE_READ_ONLY=true forbids all changes.`
 
 const changesHelp = `Every change begins with a plan that shows the expected outcome and the risks. On a terminal, the risks appear at the end, starting with the most serious. --dry-run also prints the exact writes with each znode's version and content, then exits.

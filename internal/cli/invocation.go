@@ -46,6 +46,7 @@ type invocation struct {
 	// doubtPrinted is set once reportDoubt has printed one of them.
 	doubts       []string
 	doubtPrinted bool
+	queryFailure string // the doubt that brokers could not be queried, if there is one
 
 	// The progress display. See showProgress.
 	statusLine  *term.StatusLine // nil without a terminal
@@ -95,7 +96,7 @@ func (inv *invocation) validateCommandLine() error {
 			return inv.usageErrorf("%q is not one of %s", arg, strings.Join(c.ValidArgs, ", "))
 		}
 	}
-	return nil
+	return inv.checkQueryFlags()
 }
 
 // duplicateFlag returns the name of a flag that was repeated although it takes one value, or "".

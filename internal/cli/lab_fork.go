@@ -27,6 +27,8 @@ func forkFlags() flags {
 		switch f.Name {
 		case "zookeeper":
 			continue // the address is in --fork, and the lab's own --zookeeper means something else
+		case "zookeeper-only":
+			continue // a fork never queries the real brokers
 		case "context":
 			adapted = append(adapted, contextFlag("start from a copy of this context's cluster, as with --fork")...)
 		case "read-rate":

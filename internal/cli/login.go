@@ -92,7 +92,9 @@ func addLogin(inv *invocation, opt *zkwatch.Options) (err error) {
 
 	// A file without credentials for ZooKeeper is probably a mistake, unless the command may need
 	// it to log in to brokers.
-	if opt.SASL == nil && inv.hasJAAS() && !queriesBrokers(inv) && commandName(inv.command) != "control" {
+	queriesAsBroker := queryModeOf(inv) == defaultQueries && inv.has("properties")
+	mayLogInToBrokers := queriesAsBroker || queryModeOf(inv) == requestedQueries || commandName(inv.command) == "control"
+	if opt.SASL == nil && inv.hasJAAS() && !mayLogInToBrokers {
 		inv.notify(fmt.Sprintf("--jaas %s has no Client section, so it has no credentials for ZooKeeper", inv.text("jaas")))
 	}
 	return nil

@@ -15,7 +15,7 @@ func observeCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "observe",
 		Short: "Watch a live cluster on the dashboard, read-only",
-		Long: `Everything on the dashboard comes from ZooKeeper unless you also query the brokers by passing --ask-brokers or pressing "a". The controller's in-memory state cannot be read directly. kstate infers that state by running a read-only controller that tracks what the real controller writes. Inferred state is marked with ~ on the dashboard and (inferred) in the log.
+		Long: `The dashboard shows what ZooKeeper and the brokers say. Pressing "a" turns the broker queries off and on. The controller's in-memory state cannot be read directly. kstate infers that state by running a read-only controller that tracks what the real controller writes. Inferred state is marked with ~ on the dashboard and (inferred) in the log.
 
 A controller that has not reacted to a change for 90 seconds is reported as unresponsive. The dashboard shows the progress of any ongoing KRaft migration. Pass --bootstrap-server to see each broker's mode as well.`,
 		Example: `  kstate observe --zookeeper zk1:2181,zk2:2181/kafka`,
@@ -28,7 +28,7 @@ func runObserve(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	poller, err := newPoller(inv)
+	poller, _, err := newPoller(inv)
 	if err != nil {
 		return err
 	}

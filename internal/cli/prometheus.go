@@ -42,7 +42,7 @@ var gauges = [...]struct {
 }{
 	// The result of the check.
 	gaugeUp:          {name: "kstate_up", help: "1 if the check produced a result"},
-	gaugeHealthy:     {name: "kstate_healthy", help: "1 if nothing is wrong; omitted with --if-down"},
+	gaugeHealthy:     {name: "kstate_healthy", help: "1 if the check is complete and nothing is wrong; omitted with --if-down"},
 	gaugeMayStop:     {name: "kstate_may_stop_broker", labels: []string{"broker"}, help: "1 if the brokers in --if-down are safe to stop together"},
 	gaugeComplete:    {name: "kstate_check_complete", help: "1 if kstate could read everything that the check needs"},
 	gaugeAssumptions: {name: "kstate_assumptions", help: "1 if the result or the count of partitions below min.insync.replicas depends on an assumed broker config"},

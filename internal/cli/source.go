@@ -65,8 +65,13 @@ func sourceWithSettings(inv *invocation, settings *config.Broker) (source.Source
 		}
 		opt.OnReadOnly = inv.reportNoQuorum
 		opt.OnState = inv.recordConnectAttempt
-		prober, err := optionalProber(inv)
-		return source.Live{ZooKeeper: opt, Given: settings, Brokers: prober, OnUnasked: inv.reportDoubt}, err
+		live := source.Live{ZooKeeper: opt, Given: settings, OnUnasked: inv.reportQueryFailure}
+		if queryModeOf(inv) == defaultQueries { // a failure then changes no exit code; see sourceToJudge
+			live.OnUnasked = inv.notify
+			live.OmitFruitless = true
+		}
+		live.Brokers, err = optionalProber(inv)
+		return live, err
 	}
 }
 

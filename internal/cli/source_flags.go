@@ -31,6 +31,7 @@ func zookeeperFlags() flags {
 	return slices.Concat(
 		serversFlag("zookeeper", "HOST:PORT[,...]/CHROOT", "ZooKeeper connection string; the port defaults to 2181, and the chroot goes at the very end (default: zookeeper.connect in --properties)"),
 		contextFlag("saved context to connect with, or none to disable (default: $KSTATE_CONTEXT); see kstate context"),
+		zookeeperOnlyFlag(),
 		durationFlag("zookeeper-timeout", inMilliseconds, 100*time.Millisecond, time.Hour, "session and connection timeout (default 18s)"),
 		loginFlags(),
 		zookeeperTLSFlags(),

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/pflag"
+
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
@@ -18,7 +20,7 @@ import (
 
 // commandTarget returns the flags and addresses for the commands that remedies suggest.
 func commandTarget(inv *invocation, from source.Source, answers state.BrokerAnswers) rules.Target {
-	target := rules.Target{Flags: clusterArguments(inv, from) + askBrokersArguments(inv, answers)}
+	target := rules.Target{Flags: clusterArguments(inv, from) + brokerQueryArguments(inv, answers)}
 	if files := sourceFileArguments(inv); files != "" {
 		target.WhyFlags = files + settingsArguments(inv)
 	}
@@ -51,6 +53,9 @@ func clusterArguments(inv *invocation, from source.Source) string {
 	connection := " --zookeeper ..."
 	if _, live := from.(source.Live); live {
 		connection = addressArguments(inv, from) + loginArguments(inv)
+		if inv.onCommandLine("zookeeper-only") {
+			connection += " --zookeeper-only"
+		}
 	}
 	return connection + settingsArguments(inv)
 }
@@ -74,7 +79,7 @@ func settingsArguments(inv *invocation) string {
 	for _, override := range inv.flagValues["override"] {
 		key, value, _ := strings.Cut(override, "=")
 		key = strings.TrimSpace(key)
-		if !model.IsSecretBrokerSetting(key) && !strings.HasPrefix(key, "listener.name.") {
+		if !mayBeSecretSetting(key) {
 			arguments += " --override " + key + "=" + quoteArgument(value)
 		}
 	}
@@ -122,16 +127,73 @@ func loginArguments(inv *invocation) string {
 
 // brokerConnectionArguments repeats the flags on the command line that say how to reach the brokers.
 func brokerConnectionArguments(inv *invocation) string {
-	var arguments string
-	for _, name := range []string{"bootstrap-server", "listener-name", "command-config"} {
-		if inv.onCommandLine(name) {
-			arguments += " --" + name + " " + quoteArgument(inv.text(name))
-		}
-	}
-	if arguments == "" && slices.ContainsFunc(queryOnlyFlagNames, inv.onCommandLine) {
+	arguments := repeatedArguments(inv, "bootstrap-server", "listener-name", "command-config")
+	if arguments == "" && overrulesZooKeeperOnly(inv) {
 		return " --ask-brokers"
 	}
 	return arguments
+}
+
+// repeatedArguments repeats those of the named flags that are on the command line.
+func repeatedArguments(inv *invocation, names ...string) (arguments string) {
+	for _, name := range names {
+		if inv.onCommandLine(name) {
+			arguments += repeatFlag(inv.command.Flags().Lookup(name))
+		}
+	}
+	return arguments
+}
+
+// overrulesZooKeeperOnly reports whether the command line asks for queries that a variable or a context
+// forbids. A suggested command must then ask for them too.
+func overrulesZooKeeperOnly(inv *invocation) bool {
+	return inv.flagOrigins["zookeeper-only"] != "" && slices.ContainsFunc(queryFlagNames, inv.onCommandLine)
+}
+
+// commandWithoutQueries returns the current command line with --zookeeper-only in place of the flags that
+// query the brokers.
+func commandWithoutQueries(inv *invocation) string {
+	line := inv.command.CommandPath()
+	inv.command.Flags().Visit(func(f *pflag.Flag) {
+		if !slices.Contains(queryFlagNames, f.Name) {
+			line += repeatFlag(f)
+		}
+	})
+	line += " --zookeeper-only"
+
+	if slices.ContainsFunc(inv.args, func(arg string) bool { return strings.HasPrefix(arg, "-") }) {
+		line += " --"
+	}
+	for _, arg := range inv.args {
+		line += " " + quoteArgument(arg)
+	}
+	return line
+}
+
+// repeatFlag returns a flag as it was given, except for its secrets.
+func repeatFlag(f *pflag.Flag) (arguments string) {
+	value := valueOf(f)
+	if value.placeholder == boolKind {
+		return " --" + f.Name
+	}
+
+	for _, text := range value.values {
+		key, _, _ := strings.Cut(text, "=")
+		word := quoteArgument(text)
+		switch {
+		case f.Name == "zookeeper-digest" && !strings.HasPrefix(text, "@"):
+			word = rules.BlankLogin
+		case f.Name == "override" && mayBeSecretSetting(key):
+			word = quoteArgument(key) + "=..."
+		}
+		arguments += " --" + f.Name + " " + word
+	}
+	return arguments
+}
+
+func mayBeSecretSetting(key string) bool {
+	key = strings.TrimSpace(key)
+	return model.IsSecretBrokerSetting(key) || strings.HasPrefix(key, "listener.name.")
 }
 
 // quoteArgument makes a value, such as a path or an address, safe to paste into a shell. It follows

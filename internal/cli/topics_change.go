@@ -56,7 +56,7 @@ func topicsDeleteCommand() *cobra.Command {
 		Short:             "Delete topics, or cancel a deletion",
 		Long: `TOPIC is a literal name, whereas kafka-topics takes a regular expression. Topics are deleted one at a time; each deletion starts when the previous one has finished or is blocked. kstate stops if a deletion is refused or fails.
 
-A client that still uses a deleted topic will recreate it if auto.create.topics.enable is on. With --ask-brokers, the plan shows that setting and which consumer groups read the topic.
+A client that still uses a deleted topic will recreate it if auto.create.topics.enable is on. If the brokers can be queried, the plan shows that setting and which consumer groups read the topic.
 
 Use --cancel to stop a stuck deletion and keep the topic. kstate first shows what is left of the topic. The topic's committed consumer offsets are usually gone, and transactions that ended during the deletion may be wrongly committed or aborted. For that reason, --yes also needs --accept-data-loss here. Cancelling also forces a controller election because the current controller still has the deletion queued. If the deletion request was removed from ZooKeeper by hand, add --ask-brokers.` + planAndConfirmHelp,
 		Annotations: changeExits.annotations(),

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -27,7 +28,7 @@ var whyExits = exitCodeHelp{
 	exitError: "the name was not found, or another error occurred",
 	exitFound: "something is blocked or unavailable, or kstate audit reports an error for the resource you asked about " +
 		"(including a topic's partitions)",
-	exitUnknown: "the cluster could not be read in full",
+	exitUnknown: "the cluster could not be read in full, or no broker could be queried",
 }
 
 // A whySpec describes the subcommand for one kind of subject.
@@ -113,7 +114,7 @@ func runWhy(inv *invocation, kind model.SubjectKind) error {
 	if err != nil {
 		return err
 	}
-	from, err := sourceOf(inv)
+	from, err := sourceToJudge(inv)
 	if err != nil {
 		return err
 	}
@@ -121,6 +122,7 @@ func runWhy(inv *invocation, kind model.SubjectKind) error {
 	if err != nil {
 		return err
 	}
+	inv.noteAge(snap.Brokers, time.Now())
 
 	// ZooKeeper's transaction logs can show what became of a topic that no longer exists.
 	if dir, ok := from.(*source.DataDir); ok && kind == model.TopicSubject {

@@ -3,6 +3,7 @@ package source
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"kstate/internal/cluster/probe"
@@ -12,8 +13,8 @@ import (
 )
 
 // askBrokers queries the brokers, if l.Brokers is set, and returns snap with their responses added.
-// snap must cover the whole cluster. If no bootstrap server responds, it calls l.OnUnasked and
-// returns snap unchanged, because the ZooKeeper data is still useful.
+// snap must cover the whole cluster. If brokers don't respond, it calls l.OnUnasked and goes on, because
+// the ZooKeeper data is still useful.
 func (l Live) askBrokers(ctx context.Context, conn *zkwatch.Conn, snap *state.Snapshot) (*state.Snapshot, error) {
 	if l.Brokers == nil {
 		return snap, nil
@@ -22,16 +23,20 @@ func (l Live) askBrokers(ctx context.Context, conn *zkwatch.Conn, snap *state.Sn
 	cluster := state.Decode(ctx, snap)
 	answers, err := l.Brokers.Ask(ctx, snap, cluster, conn.Do)
 	switch {
-	case errors.Is(err, probe.ErrNoBootstrap):
-		l.OnUnasked("the brokers could not be queried: " + err.Error())
-		return snap, nil
 	case errors.Is(err, probe.ErrNoSecondRead):
 		return nil, Unknown(err)
-	case err != nil:
-		return nil, err
+	case ctx.Err() != nil:
+		return nil, ctx.Err()
+	case err != nil && !errors.Is(err, probe.ErrNoBootstrap):
+		return nil, fmt.Errorf("%w. %s", err, probe.Advice)
 	}
-	if why := answers.Unasked(); why != "" {
-		l.OnUnasked(why)
+
+	if failure := probe.FailureOf(answers, err); failure.Why != "" {
+		l.OnUnasked(failure.String())
+	}
+	omitted := l.OmitFruitless && answers.Fruitless()
+	if err != nil || omitted {
+		return snap, nil
 	}
 
 	dropNewerLogs(answers, cluster, conn.Do)

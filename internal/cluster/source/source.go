@@ -38,6 +38,9 @@ type Live struct {
 	Brokers *probe.Prober
 	// OnUnasked is called if some brokers could not be queried. It must be set if Brokers is.
 	OnUnasked func(why string)
+	// OmitFruitless leaves the responses out of a snapshot if they show nothing. A file that is saved from
+	// it is then like one of ZooKeeper alone.
+	OmitFruitless bool
 
 	sharedConn *zkwatch.Conn // set by InOneSession
 }

@@ -30,10 +30,14 @@ type Administrator struct {
 	Brokers *client.Client // sends requests to the controller; may be nil
 	Engine  Engine         // replaces Brokers in control mode; otherwise nil
 
-	Probe    *probe.Prober   // queries the brokers during planning; may be nil
-	ProbeOff func() bool     // reports whether the operator has turned off broker queries; may be nil
-	Saved    *state.Snapshot // the snapshot that Planner reads if Conn is nil
-	Held     atomic.Bool     // the Engine is paused or in slow motion
+	Probe    *probe.Prober // queries the brokers during planning; may be nil
+	ProbeOff func() bool   // reports whether the operator has turned off broker queries; may be nil
+	// ProbeOnlyReads reports whether Probe has borrowed a broker's login without being asked to. kstate
+	// then changes nothing with it. It may be nil.
+	ProbeOnlyReads func() bool
+
+	Saved *state.Snapshot // the snapshot that Planner reads if Conn is nil
+	Held  atomic.Bool     // the Engine is paused or in slow motion
 
 	stages          *progress.Task // planning progress (see CountStages); may be nil
 	checkerOverride leaderChecker  // replaces Probe during a change; nil except in tests

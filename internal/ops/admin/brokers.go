@@ -1,6 +1,8 @@
 package admin
 
 import (
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -11,8 +13,8 @@ import (
 	"kstate/model"
 )
 
-// ZooKeeper doesn't show everything, for example that a broker hangs or has lost a log directory. If
-// the operator allows it, kstate therefore queries the brokers before each plan. This file holds the
+// ZooKeeper doesn't show everything, for example that a broker hangs or has lost a log directory. Unless
+// the operator forbids it, kstate therefore queries the brokers before each plan. This file holds the
 // checks and warnings that use their responses. Without responses, a check passes.
 
 // queryBrokers gives the Planner the brokers' current responses, or those in the saved snapshot. A
@@ -20,7 +22,7 @@ import (
 func (a *Administrator) queryBrokers() error {
 	p := a.Planner
 	p.queried = nil
-	p.queryFailure = ""
+	p.queryFailure = probe.Failure{}
 	p.findReaders = nil
 
 	snap := a.Saved
@@ -36,7 +38,7 @@ func (a *Administrator) queryBrokers() error {
 
 		responses, err := a.Probe.Ask(a.Ctx, znodes, state.Decode(a.Ctx, znodes), a.Conn.Do)
 		if err != nil {
-			p.queryFailure = "the brokers could not be queried: " + err.Error()
+			p.queryFailure = probe.FailureOf(responses, err)
 			return a.Ctx.Err()
 		}
 		snap = znodes.WithAnswers(responses)
@@ -45,10 +47,14 @@ func (a *Administrator) queryBrokers() error {
 		return nil
 	}
 
+	p.queryFailure = probe.FailureOf(snap.Brokers, nil)
+	if snap.Brokers.Fruitless() {
+		return nil
+	}
+
 	p.queried = state.Decode(a.Ctx, snap)
-	p.queryFailure = snap.Brokers.Unasked()
 	p.Settings.Broker = snap.Config.Settings
-	if a.Saved == nil {
+	if a.Saved == nil && !p.queryFailure.Total {
 		p.findReaders = func(topic string) probe.Readers { return a.Probe.Readers(a.Ctx, p.queried, topic) }
 	}
 	return nil
@@ -114,27 +120,50 @@ func (d *draft) withoutUnfitLeaders(elections []model.PreviewResult) (kept []mod
 // warnOfBrokers warns of the brokers that couldn't be queried, and of those that would fail to do
 // their part in any change.
 func (d *draft) warnOfBrokers() {
-	if d.planner.queryFailure != "" {
-		d.warn("%s", d.planner.queryFailure)
+	switch failure := d.planner.queryFailure; {
+	case failure.Total:
+		d.warn("this plan rests on the znodes alone, because %s", failure)
+	case failure.Why != "":
+		d.warn("%s", failure)
 	}
 	for _, id := range d.planner.brokerResponses().IDs() {
 		if why := d.planner.queried.MayLead(id).Objection(); why != "" {
-			d.warn("%s. See: kstate why broker %d --ask-brokers", why, id)
+			d.warn("%s. See: kstate why broker %d", why, id)
 		}
 	}
 }
 
+// ErrBrokersNotQueried is wrapped by Run's error for a change that it won't make unattended without the brokers.
+var ErrBrokersNotQueried = errors.New("the brokers could not be queried, so a hung one could become a leader")
+
+// checkBrokersWereQueried returns an error if the plan chooses leaders or replicas, and kstate has failed to
+// see whether their brokers work. Other changes may be the remedy when every broker hangs.
+func (c *Operation) checkBrokersWereQueried() error {
+	startsMoves := len(c.plan.reassignment.partitions) > 0 && !c.plan.reassignment.onlyCancels
+	choosesBrokers := c.plan.batches != nil || startsMoves
+	if choosesBrokers && c.admin.Planner.queryFailure.Total {
+		return source.Unknown(fmt.Errorf("nothing was written: %w", ErrBrokersNotQueried))
+	}
+	return nil
+}
+
 // addNoteOnNewLeaders says how much kstate knows about whether the new leaders can lead.
 func (d *draft) addNoteOnNewLeaders() {
-	if d.planner.queried != nil {
+	switch {
+	case d.planner.queryFailure.Total: // warnOfBrokers says so
+	case d.planner.queried != nil:
 		d.addNote(noteLeadersCheckedLater)
-	} else if d.planner.queryFailure == "" {
+	default:
 		d.addNote("ZooKeeper does not show whether the new leaders can lead; %s", state.NotAsked)
 	}
 }
 
 // warnOfUncheckableLeaders warns of the live new leaders that kstate can't check between two batches.
 func (d *draft) warnOfUncheckableLeaders(v *model.View, changes []model.LeaderChange) {
+	if d.planner.queryFailure.Total {
+		return // warnOfBrokers says so
+	}
+
 	var unchecked []int32
 	for _, id := range leaders.Targets(changes) {
 		if v.IsLive(id) && !d.planner.brokerResponses().HasAnswered(id) {
@@ -227,5 +256,5 @@ const (
 	warnBetterReplica = model.WarnBetterReplica +
 		"%s. For %s, %s. To elect broker %d: kstate elect run --leader %[4]d --topic %s --partition %d"
 	warnOldLogs = "broker %d still has logs from an earlier topic %s, " +
-		"so it would reject the new partitions or serve the old records. See: kstate why broker %[1]d --ask-brokers"
+		"so it would reject the new partitions or serve the old records. See: kstate why broker %[1]d"
 )

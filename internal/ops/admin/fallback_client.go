@@ -23,6 +23,9 @@ const fallbackTimeout = time.Minute
 
 var errBrokersNotQueried = errors.New("an unclean election needs a connection to the brokers; close this and press a to query them")
 
+var errLoginOnlyReads = errors.New("an unclean election is a write, and kstate uses the broker's own login only to read. " +
+	"To allow it, close this and press a twice")
+
 // prepareLeadersCommand prepares the dashboard's change of leaders. If the new leader is out of sync, the
 // change needs an unclean election, and so it may need the fallback client.
 func (a *Administrator) prepareLeadersCommand(c model.MoveLeaders) (*Operation, error) {
@@ -62,6 +65,9 @@ func (a *Administrator) connectFallback() (*client.Client, error) {
 	if !a.canQueryBrokers() {
 		return nil, errBrokersNotQueried
 	}
+	if a.ProbeOnlyReads != nil && a.ProbeOnlyReads() {
+		return nil, errLoginOnlyReads
+	}
 	if c := a.dashboard.fallback.Load(); c != nil {
 		return c, nil
 	}
@@ -77,7 +83,7 @@ func (a *Administrator) connectFallback() (*client.Client, error) {
 		}
 	}
 	if len(addresses) == 0 {
-		why := cmp.Or(a.Planner.queryFailure, "none has responded")
+		why := cmp.Or(a.Planner.queryFailure.Why, "none has responded")
 		return nil, fmt.Errorf("an unclean election needs a connection to the brokers, but %s", why)
 	}
 

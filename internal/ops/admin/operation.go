@@ -96,6 +96,12 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 		return &Progress{State: "refused", Result: Partly, Text: why}, errors.New(why)
 	}
 
+	if !needsConfirmation {
+		if err := c.checkBrokersWereQueried(); err != nil {
+			return nil, err
+		}
+	}
+
 	// This also covers what is planned later. The recheck stops at a change of the risk, and a batch
 	// skips an unclean election that is not in this plan.
 	if !needsConfirmation && !opt.AcceptDataLoss {
@@ -116,6 +122,11 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 	}
 	if needsConfirmation || time.Since(c.plannedAt) > maxUncheckedAge {
 		if err := c.recheck(); err != nil {
+			return nil, err
+		}
+	}
+	if !needsConfirmation { // the recheck may have lost the way to the brokers
+		if err := c.checkBrokersWereQueried(); err != nil {
 			return nil, err
 		}
 	}

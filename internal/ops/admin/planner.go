@@ -34,7 +34,7 @@ type Planner struct {
 
 	// Administrator.queryBrokers sets these before each plan.
 	queried      *state.Cluster                   // the cluster with the brokers' responses; nil if there are none
-	queryFailure string                           // why some responses are missing
+	queryFailure probe.Failure                    // why some responses are missing
 	findReaders  func(topic string) probe.Readers // queries the brokers for a topic's readers; nil if that is impossible
 }
 

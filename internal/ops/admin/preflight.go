@@ -193,5 +193,5 @@ const (
 	noteUntested = "kstate could not test this on a copy, " +
 		"because the controller's behaviour cannot be predicted: %v"
 	warnDisputed = "a copy can't show what this does, " +
-		"because the brokers disagree with the znodes for %s. See: kstate audit --ask-brokers"
+		"because the brokers disagree with the znodes for %s. See: kstate audit"
 )

@@ -30,7 +30,7 @@ func describeTrial(p *Plan, diff *whatif.Difference, before, after decodedSnapsh
 
 	if len(diff.Online) > 0 {
 		p.Expect = append(p.Expect, model.ExpectOnline+model.FirstOf(diff.Online, namesShown, ", "))
-		if !before.snap.Brokers.Asked() {
+		if !before.snap.Brokers.Informative() {
 			p.Notes = append(p.Notes, "a partition will stay offline if its log directory has failed (pass --ask-brokers)")
 		}
 	}

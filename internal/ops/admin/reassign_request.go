@@ -27,6 +27,7 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 
 	title, confirmWord := requestTitle(len(list), cancellations, topics)
 	d := p.newDraft(title, confirmWord)
+	d.plan.reassignment.onlyCancels = cancellations == len(list)
 	if cancellations > 0 && !d.checkRequestSupported(via, "to cancel a reassignment", adviceAbandonMoves) {
 		return d.finish()
 	}
@@ -57,7 +58,7 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 	if len(d.moves.replaced) > 0 {
 		d.warn("this will replace the running reassignment of %s", model.FirstOf(d.moves.replaced, maxListed, ", "))
 	}
-	if startsMoves := cancellations < len(list); startsMoves {
+	if !d.plan.reassignment.onlyCancels {
 		d.warnOfShrinking()
 		d.warnOfOtherMoves(moves)
 	}

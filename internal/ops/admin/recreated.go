@@ -34,7 +34,7 @@ func (d *draft) warnOfRecreatedTopic(topic string) {
 		d.warn("%s is true on some brokers (%s): %s. Stop them first", setting, model.JoinIDs(enabledOn), danger)
 	case known:
 		d.addNote("%s is false (from %s), so producers and consumers won't recreate the topic", setting, given.Source)
-	case responses.Asked():
+	case responses.Asked() || d.planner.queryFailure.Total:
 		d.warnOfUnknown(sideEffect, setting, warnAutoCreateUnreported, setting, danger)
 	default:
 		d.warnOfUnknown(sideEffect, setting, warnAutoCreateUnknown, setting, danger)
@@ -48,10 +48,10 @@ func (d *draft) warnOfReaders(topic string) {
 	const unknown = "kstate can't tell which consumer groups read the topic: "
 	if d.planner.findReaders == nil {
 		switch {
+		case d.planner.queryFailure.Total:
+			d.addNote(unknown + "the brokers could not be queried")
 		case d.planner.queried != nil:
 			d.addNote(unknown + "a saved cluster does not include them")
-		case d.planner.queryFailure != "":
-			d.addNote(unknown + "the brokers could not be queried")
 		default:
 			d.addNote(unknown + state.NotAsked)
 		}

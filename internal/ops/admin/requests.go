@@ -40,7 +40,7 @@ func (d *draft) addRequest(title, via string, lines []string, request model.Requ
 // These are the alternatives that checkRequestSupported offers for a change that a znode can request
 // too, and for a cancellation.
 const (
-	adviceUseZooKeeper = "pass --ask-brokers instead of --bootstrap-server, so that kstate writes to ZooKeeper"
+	adviceUseZooKeeper = "leave out --bootstrap-server, so that kstate writes to ZooKeeper"
 	adviceAbandonMoves = "wait for it, or abandon all moves: delete " + model.ReassignPartitionsPath +
 		", then move the controller. The partitions will then keep both their old and new replicas"
 )
