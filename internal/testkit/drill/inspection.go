@@ -98,14 +98,14 @@ func (r *round) isPastHarm(f finding) bool {
 	return f.Past && len(partitions) > 0 && every(partitions, r.mayHaveLostData.has)
 }
 
-// runAll runs the commands concurrently against the round's cluster, each with --ask-brokers.
+// runAll runs the commands concurrently against the round's cluster, with no flag but its address.
 func (r *round) runAll(commands []commandLine) map[commandLine]commandResult {
 	results := map[commandLine]commandResult{}
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	for _, command := range commands {
 		wg.Go(func() {
-			args := append(strings.Fields(string(command)), "--zookeeper", r.zkConnect, "--ask-brokers")
+			args := append(strings.Fields(string(command)), "--zookeeper", r.zkConnect)
 			result := r.runKstate(args)
 
 			mu.Lock()

@@ -19,7 +19,7 @@ type claimSource uint8
 
 const (
 	fromZooKeeperOnly claimSource = iota // a command that read only ZooKeeper
-	fromBrokerQueries                    // a command with --ask-brokers
+	fromBrokerQueries                    // a command that also queried the brokers
 	fromDashboard                        // the dashboard, which has watched the whole round
 )
 
@@ -31,7 +31,7 @@ func (r *round) stopIfAllowed(ids []int32) {
 	for _, id := range ids {
 		checks = append(checks, commandLine(fmt.Sprint("check --if-down ", id)))
 	}
-	before := r.inspect(checks...) // runs them with --ask-brokers
+	before := r.inspect(checks...)
 
 	for i, id := range ids {
 		stop := func() { r.stop(id) }
@@ -45,7 +45,7 @@ func (r *round) stopIfAllowed(ids []int32) {
 		}
 
 		// ZooKeeper alone hides too many faults for this approval to promise that writes continue.
-		result = r.runKstate([]string{"check", "--if-down", fmt.Sprint(id), "--zookeeper", r.zkConnect})
+		result = r.runKstate([]string{"check", "--if-down", fmt.Sprint(id), "--zookeeper", r.zkConnect, "--zookeeper-only"})
 		if result.code == exitOK {
 			r.testClaim(fromZooKeeperOnly, result.String(), stop)
 			return
@@ -159,11 +159,11 @@ type sourcedResult struct {
 	source claimSource
 }
 
-// runBothWays runs a command with and without --ask-brokers. The result with that flag comes first,
+// runBothWays runs a command without and with --zookeeper-only. The default's result comes first,
 // because its claims are tested more strictly.
 func (r *round) runBothWays(args ...string) []sourcedResult {
-	withQueries := slices.Concat(args, []string{"--zookeeper", r.zkConnect, "--ask-brokers"})
-	withoutQueries := slices.Concat(args, []string{"--zookeeper", r.zkConnect})
+	withQueries := slices.Concat(args, []string{"--zookeeper", r.zkConnect})
+	withoutQueries := slices.Concat(args, []string{"--zookeeper", r.zkConnect, "--zookeeper-only"})
 	return []sourcedResult{
 		{r.runKstate(withQueries), fromBrokerQueries},
 		{r.runKstate(withoutQueries), fromZooKeeperOnly},
@@ -235,7 +235,7 @@ func (r *round) deletionsRevealedByBrokers() []string {
 		if r.hasForgottenDeletion(topic) {
 			continue
 		}
-		why := r.runKstate([]string{"why", "topic", topic, "--ask-brokers", "--zookeeper", r.zkConnect})
+		why := r.runKstate([]string{"why", "topic", topic, "--zookeeper", r.zkConnect})
 		if strings.Contains(why.stdout, "the request was removed by hand") {
 			topics = append(topics, topic)
 		}

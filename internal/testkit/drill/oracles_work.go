@@ -22,7 +22,7 @@ import (
 var concurrentAudits = []commandLine{
 	cmdAuditJSON,
 	cmdAuditJSON + " --read-rate 60",
-	cmdAuditJSON + " --ask-brokers",
+	cmdAuditJSON + " --zookeeper-only",
 }
 
 // restartFindings are the kinds of findings that are justified during a rolling restart.
@@ -36,7 +36,7 @@ var restartFindings = []string{
 	"listener-unreachable", // a broker registers a moment before it responds
 }
 
-// runAsGiven runs a command against the round's cluster. Unlike runAll, it doesn't add --ask-brokers.
+// runAsGiven runs a command against the round's cluster.
 func (r *workRound) runAsGiven(command commandLine) commandResult {
 	return r.runKstate(append(strings.Fields(string(command)), "--zookeeper", r.zkConnect))
 }
@@ -165,7 +165,7 @@ func (r *workRound) isWaitingForController(before zkState) bool {
 // checkControllerIsBlamed checks that kstate attributes a stuck job to the controller. If so, it
 // returns the first remedy.
 func (r *workRound) checkControllerIsBlamed(job Job) (first remedy, blamed bool) {
-	audit := pick(r.gen.Rand, cmdAuditJSON, cmdAuditJSON+" --ask-brokers")
+	audit := pick(r.gen.Rand, cmdAuditJSON+" --zookeeper-only", cmdAuditJSON)
 	report := r.decodeAudit(r.runAsGiven(audit))
 
 	for _, command := range []commandLine{"why controller", "check --if-down 3"} {
@@ -235,7 +235,7 @@ func (r *workRound) killLeaderWhileHeld() {
 
 	r.withImpatientKstate(func() {
 		for _, id := range model.Without(r.brokers, []int32{victim}) {
-			flag := pick(r.gen.Rand, "", " --ask-brokers")
+			flag := pick(r.gen.Rand, " --zookeeper-only", "")
 			command := commandLine(fmt.Sprint("check --if-down ", id, flag))
 			result := r.runAsGiven(command)
 			r.expect(StallIsFound, result.code != exitOK,
