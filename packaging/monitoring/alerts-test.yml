@@ -43,4 +43,4 @@ tests:
           - exp_labels: { cluster: a, severity: warning }
             exp_annotations:
               summary: kstate does not know min.insync.replicas
-              description: KafkaUnderMinISR cannot fire. Set KSTATE_PROPERTIES, or add --ask-brokers.
+              description: KafkaUnderMinISR cannot fire. Set KSTATE_PROPERTIES, or let kstate query the brokers.

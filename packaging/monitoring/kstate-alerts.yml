@@ -29,7 +29,7 @@ groups:
           severity: warning
         annotations:
           summary: "kstate does not know min.insync.replicas"
-          description: KafkaUnderMinISR cannot fire. Set KSTATE_PROPERTIES, or add --ask-brokers.
+          description: KafkaUnderMinISR cannot fire. Set KSTATE_PROPERTIES, or let kstate query the brokers.
       - alert: KstateMetricsMissing
         expr: absent(kstate_up)
         for: 10m
@@ -85,7 +85,7 @@ groups:
           severity: warning
         annotations:
           summary: "Under-replicated partitions: {{ $value }}"
-          description: Run kstate audit --ask-brokers.
+          description: Run kstate audit.
       - alert: KafkaTopicDeletionStuck
         expr: sum without (severity) (kstate:findings_by_kind:bridged{kind="deletion-blocked"}) > 0
         for: 30m

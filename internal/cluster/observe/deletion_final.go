@@ -38,7 +38,7 @@ func (d *Deletion) finalStatus(cluster *state.Cluster, now int64) DeletionStatus
 		if d.started {
 			status.Why += "; some of its logs may already be deleted. " +
 				"Before you start or stop a broker or move the controller, run: " +
-				"kstate why topic " + model.QuoteTopic(status.Topic) + " --ask-brokers"
+				"kstate why topic " + model.QuoteTopic(status.Topic)
 		}
 	}
 	return status

@@ -29,7 +29,7 @@ var (
 	}
 	logDirsOutput = &otherOutput{
 		name:   "the output of kafka-log-dirs",
-		advice: "It has no leaders and no ISR. To find failed log directories, run kstate audit --zookeeper HOST:PORT --ask-brokers",
+		advice: "It has no leaders and no ISR. To find failed log directories, run kstate audit --zookeeper HOST:PORT",
 		signs:  []string{"Querying brokers for log directories", `"logDirs"`},
 	}
 )

@@ -18,7 +18,7 @@ var bounceRules = []Rule{
 	{
 		Kind:     LeaderWithoutLog,
 		Severity: model.SeverityError,
-		Means: "with `--ask-brokers`: a broker has come back without its data, and no controller has noticed. " +
+		Means: "from the brokers: a broker has come back without its data, and no controller has noticed. " +
 			"Once it is a leader again, its followers will delete their records",
 		Needs:        state.Znodes | state.LiveBrokers | state.States,
 		Cluster:      eachAnswer(findLeaderWithoutLog),

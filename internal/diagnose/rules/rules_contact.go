@@ -25,7 +25,7 @@ var contactRules = []Rule{
 	{
 		Kind:     BrokerSilent,
 		Severity: model.SeverityError,
-		Means: "with `--ask-brokers`: a registered broker accepts connections but doesn't respond to client requests. " +
+		Means: "from the brokers: a registered broker accepts connections but doesn't respond to client requests. " +
 			"The dashboard also warns when a broker has not responded to kstate's own controller for 10 s",
 		Needs:         state.Znodes | state.LiveBrokers,
 		Cluster:       eachAnswer(findBrokerSilent),
@@ -38,7 +38,7 @@ var contactRules = []Rule{
 	{
 		Kind:     ListenerUnreachable,
 		Severity: model.SeverityWarning,
-		Means: "with `--ask-brokers`: a registered broker's advertised address refuses connections, " +
+		Means: "from the brokers: a registered broker's advertised address refuses connections, " +
 			"times out while other brokers respond, can't be resolved or routed, leads to another broker, " +
 			"or is the only one to fail TLS or authentication. " +
 			"This is the view from kstate's machine; others may still reach it",
@@ -51,7 +51,7 @@ var contactRules = []Rule{
 	{
 		Kind:     BrokerMetadataStale,
 		Severity: model.SeverityError,
-		Means: "with `--ask-brokers`: a broker is giving clients stale metadata or naming the wrong controller. " +
+		Means: "from the brokers: a broker is giving clients stale metadata or naming the wrong controller. " +
 			"Either the controller's requests aren't reaching it or it is ignoring them " +
 			"(a warning during the first 30 seconds, when it may only be busy)",
 		Many:     "brokers are not hearing from the controller",

@@ -42,7 +42,7 @@ var diskRules = []Rule{
 		Kind:     DiskNearlyFull,
 		Severity: model.SeverityWarning,
 		Needs:    state.Znodes | state.LiveBrokers,
-		Means: "with `--ask-brokers`: a log directory's disk has less than 5% free (an error below 1%). " +
+		Means: "from the brokers: a log directory's disk has less than 5% free (an error below 1%). " +
 			"Brokers report this in Kafka 3.3 and later",
 		Many:    "disks are nearly full",
 		Cluster: eachAnswer(findDiskNearlyFull),
@@ -54,7 +54,7 @@ var diskRules = []Rule{
 		Kind:     StrayReplica,
 		Severity: model.SeverityInfo,
 		Needs:    state.LiveBrokers | state.TopicNames | state.Assignments,
-		Means: "with `--ask-brokers`: a broker has a log for a partition that is not assigned to it. " +
+		Means: "from the brokers: a broker has a log for a partition that is not assigned to it. " +
 			"The log takes up space and will break any later topic with that name",
 		Many:     "logs don't belong to any replica",
 		Cluster:  eachAnswer(findStrayReplica),

@@ -19,7 +19,7 @@ var lifecycleRules = []Rule{
 		Kind:     BrokerStopping,
 		Severity: model.SeverityWarning,
 		Needs:    state.Znodes | state.LiveBrokers,
-		Means: "with `--ask-brokers`: a registered broker is, or may be, shutting down. " +
+		Means: "from the brokers: a registered broker is, or may be, shutting down. " +
 			"Its replicas are offline with no sign of a failed disk. " +
 			"This is an error if it is still a leader but has stopped responding",
 		Cluster:      eachAnswer(findBrokerStopping),

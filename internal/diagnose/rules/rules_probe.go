@@ -26,7 +26,7 @@ var probeRules = []Rule{
 		Kind:     ZooKeeperRolledBack,
 		Severity: model.SeverityError,
 		Needs:    state.Znodes | state.LiveBrokers,
-		Means: "with `--ask-brokers`: the brokers have higher leader epochs than the znodes, " +
+		Means: "from the brokers: the brokers have higher leader epochs than the znodes, " +
 			"which can happen after a restore from a backup. " +
 			"They would ignore a new controller, so fix this before anything else",
 		Cluster:      findZooKeeperRolledBack,
@@ -39,7 +39,7 @@ var probeRules = []Rule{
 		Kind:     TopicOnlyOnBrokers,
 		Severity: model.SeverityWarning,
 		Needs:    state.Znodes | state.LiveBrokers | state.TopicNames,
-		Means: "with `--ask-brokers`: the brokers are serving a topic that is missing from ZooKeeper, " +
+		Means: "from the brokers: the brokers are serving a topic that is missing from ZooKeeper, " +
 			"so no controller will elect leaders for it",
 		Many:         "topics are being served but are missing from ZooKeeper",
 		Cluster:      findTopicOnlyOnBrokers,
@@ -50,7 +50,7 @@ var probeRules = []Rule{
 		Kind:     ZombieBroker,
 		Severity: model.SeverityError,
 		Needs:    state.Znodes | state.LiveBrokers,
-		Means: "with `--ask-brokers`: an unregistered broker is responding and may still accept writes. " +
+		Means: "from the brokers: an unregistered broker is responding and may still accept writes. " +
 			"kstate needs its address, from `--bootstrap-server` or an earlier response",
 		Cluster:      findZombieBroker,
 		Root:         brokerAsRoot,

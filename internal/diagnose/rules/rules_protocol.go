@@ -13,7 +13,7 @@ var protocolRules = []Rule{
 		Kind:     ProtocolUnsupported,
 		Severity: model.SeverityWarning,
 		Needs:    state.Znodes | state.LiveBrokers,
-		Means: "with `--ask-brokers`: a broker's release is older than the `inter.broker.protocol.version` " +
+		Means: "from the brokers: a broker's release is older than the `inter.broker.protocol.version` " +
 			"on other brokers, so it may not understand their requests",
 		Cluster:  eachAnswer(findProtocolUnsupported),
 		Root:     kindAndBrokerAsRoot,

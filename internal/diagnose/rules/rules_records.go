@@ -35,7 +35,7 @@ var recordRules = []Rule{
 		Kind:     OffsetBeyondLogEnd,
 		Severity: model.SeverityWarning,
 		Needs:    state.Znodes | state.LiveBrokers | state.States,
-		Means: "with `--ask-brokers`: a consumer group has committed an offset beyond the end of the log " +
+		Means: "from the brokers: a consumer group has committed an offset beyond the end of the log " +
 			"(an error if there are other signs of data loss)",
 		Many:         "partitions end before a group's committed offset",
 		Cluster:      findOffsetBeyondLogEnd,
@@ -47,7 +47,7 @@ var recordRules = []Rule{
 		Kind:     LeaderStartedEmpty,
 		Severity: model.SeverityWarning,
 		Needs:    state.Znodes | state.LiveBrokers | state.States,
-		Means: "with `--ask-brokers`: a leader has no records from before its restart. " +
+		Means: "from the brokers: a leader has no records from before its restart. " +
 			"An out-of-sync replica may still have some, but will delete them when it follows the leader",
 		Many:         "partitions were empty when their leader restarted",
 		Cluster:      findLeaderStartedEmpty,
@@ -58,7 +58,7 @@ var recordRules = []Rule{
 	{
 		Kind:     LogEndFell,
 		Severity: model.SeverityError,
-		Means: "dashboard only, with `--ask-brokers`: " +
+		Means: "dashboard only, from the brokers: " +
 			"a log ends below a high watermark that kstate has seen before (info after an hour)",
 		Many:  "partitions have lost acknowledged records",
 		Frame: findLogEndFell,
@@ -82,7 +82,7 @@ var recordRules = []Rule{
 		Kind:     HangingTransaction,
 		Severity: model.SeverityError,
 		Needs:    state.Znodes | state.LiveBrokers | state.States,
-		Means: "with `--ask-brokers`: a transaction has been open for longer than `transaction.max.timeout.ms`, " +
+		Means: "from the brokers: a transaction has been open for longer than `transaction.max.timeout.ms`, " +
 			"and no coordinator will end it. Compaction and read_committed consumers can't get past it",
 		Many:         "partitions have a hanging transaction",
 		Cluster:      findHangingTransaction,

@@ -23,7 +23,7 @@ var servingRules = []Rule{
 		Kind:     LeaderNotServing,
 		Severity: model.SeverityError,
 		Needs:    state.Znodes | state.LiveBrokers | state.States,
-		Means: "with `--ask-brokers`: " +
+		Means: "from the brokers: " +
 			"the broker that the controller elected as leader is rejecting requests for the partition",
 		Many:     "partitions are not being served by their leader",
 		Cluster:  eachAnswer(findLeaderNotServing),
@@ -34,7 +34,7 @@ var servingRules = []Rule{
 		Kind:     StateDiffers,
 		Severity: model.SeverityWarning,
 		Needs:    state.Znodes | state.LiveBrokers | state.States,
-		Means: "with `--ask-brokers`: a partition's znodes disagree with every broker, including the controller. " +
+		Means: "from the brokers: a partition's znodes disagree with every broker, including the controller. " +
 			"This usually means that someone edited them. " +
 			"For 30 seconds after the controller's write, the brokers may only be busy",
 		Many:     "partitions differ between ZooKeeper and the brokers",
@@ -46,7 +46,7 @@ var servingRules = []Rule{
 		Kind:     HighWatermarkStuck,
 		Severity: model.SeverityError,
 		Needs:    state.Znodes | state.LiveBrokers | state.States,
-		Means: "with `--ask-brokers`: a follower is in the ISR but is fetching too slowly or not at all, " +
+		Means: "from the brokers: a follower is in the ISR but is fetching too slowly or not at all, " +
 			"so acks=all writes stall",
 		Many:     "in-sync replicas are stalling acks=all writes",
 		Cluster:  eachAnswer(findHighWatermarkStuck),

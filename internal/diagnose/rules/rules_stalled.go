@@ -17,14 +17,14 @@ const (
 // Each rule just reports the stalls of its own kind.
 var stalledFollowerRules = []Rule{
 	stalledFollowerRule(FollowerNotFetching,
-		"with `--ask-brokers`: a follower is out of sync and did not reduce its lag between two checks. "+
+		"from the brokers: a follower is out of sync and did not reduce its lag between two checks. "+
 			"If it received records, it is too slow. "+
 			"If it received none, also check the network, TLS, authentication and ACLs"),
 	stalledFollowerRule(LogNotReplicating,
-		"with `--ask-brokers`: some of a follower's logs are stalled while it fetches others from the same leader. "+
+		"from the brokers: some of a follower's logs are stalled while it fetches others from the same leader. "+
 			"Either it is slow, or its log or the leader's is damaged"),
 	stalledFollowerRule(ISRNotExpanding,
-		"with `--ask-brokers`: a follower has caught up, but the leader is not adding it to the ISR. "+
+		"from the brokers: a follower has caught up, but the leader is not adding it to the ISR. "+
 			"Usually the leader can't reach the controller"),
 }
 

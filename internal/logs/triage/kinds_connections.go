@@ -112,7 +112,7 @@ var zooKeeperProblems = []*problemKind{
 }
 
 // checkPeer is the advice for a broker that can't be reached.
-const checkPeer = "run kstate audit --ask-brokers to see whether that broker is down. If it is running, check its " +
+const checkPeer = "run kstate audit to see whether that broker is down. If it is running, check its " +
 	"advertised.listeners and the network path to that address"
 
 var failedFetch = &problemKind{

@@ -112,7 +112,7 @@ var diskProblems = []*problemKind{
 		phrases: []string{"Found stray partitions", "Loaded stray log", "marked stray and renamed", "marked as stray and renamed"},
 		title:   "{broker} had logs that the controller does not assign to it",
 		cause:   "they were deleted or moved while it was away, or ZooKeeper has lost their topics",
-		next: "check that the broker's zookeeper.connect names the right cluster, and run kstate audit --ask-brokers. " +
+		next: "check that the broker's zookeeper.connect names the right cluster, and run kstate audit. " +
 			"Keep these logs until you know that their topics were deleted or moved; the next start lists those that are left",
 		quoted:   true,
 		severity: model.SeverityWarning,

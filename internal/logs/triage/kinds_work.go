@@ -18,19 +18,19 @@ var (
 	deletionBehindReplica = &problemKind{
 		title:    "the deletion of {topics} is waiting for replicas on {peer}",
 		cause:    "the replicas can't be deleted because the broker is down or its log directory has failed",
-		next:     "kstate why topic {topic} --ask-brokers shows which",
+		next:     "kstate why topic {topic} shows which",
 		severity: model.SeverityWarning,
 	}
 	deletionBehindSomeReplica = &problemKind{
 		title:    "the deletion of {topics} is waiting for a replica",
 		cause:    "the replica can't be deleted because its broker is down or its log directory has failed",
-		next:     "kstate why topic {topic} --ask-brokers names the broker",
+		next:     "kstate why topic {topic} names the broker",
 		severity: model.SeverityWarning,
 	}
 	deletionBehindMove = &problemKind{
 		title:    "the deletion of {topics} is waiting for a reassignment",
 		cause:    "Kafka won't delete a topic while one of its partitions is being reassigned",
-		next:     "kstate why topic {topic} --ask-brokers shows whether the reassignment is progressing",
+		next:     "kstate why topic {topic} shows whether the reassignment is progressing",
 		severity: model.SeverityInfo,
 	}
 	haltedDeletion = &problemKind{
@@ -42,7 +42,7 @@ var (
 	runningDeletion = &problemKind{
 		title:    "the deletion of {topics} has not ended",
 		cause:    "the controller needs a response from each broker with a replica, which usually takes seconds",
-		next:     "kstate why topic {topic} --ask-brokers shows what it is waiting for",
+		next:     "kstate why topic {topic} shows what it is waiting for",
 		severity: model.SeverityWarning,
 	}
 	// delayedDeletion is the only one that has ended (see Reader.CompleteDeletion).
@@ -77,7 +77,7 @@ var (
 	runningMove = &problemKind{
 		title:    "the reassignment of {partitions} is waiting for {peer} to be in sync",
 		cause:    "the replicas may still be copying, or be throttled or stuck; the controller logs no progress",
-		next:     "kstate why partition {partition} --ask-brokers shows the progress or what is blocking it",
+		next:     "kstate why partition {partition} shows the progress or what is blocking it",
 		severity: model.SeverityInfo,
 	}
 	moveElsewhere = &problemKind{

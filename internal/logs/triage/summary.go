@@ -42,7 +42,7 @@ const (
 
 // The fixed sentences of a summary.
 const (
-	nextForUnexplained = "Next: read these lines in the log; kstate audit --ask-brokers shows whether the cluster has a problem now."
+	nextForUnexplained = "Next: read these lines in the log; kstate audit shows whether the cluster has a problem now."
 	hintForEarlier     = "For the cause of an earlier problem, pass --to with a time just after it."
 	harmlessFormat     = "Harmless: %s that healthy brokers log too."
 	notReadFormat      = "Not read: %s. Kafka has rolled the log, so a cause or recovery may be in those files. Pass the directory or a pattern such as server.log*"

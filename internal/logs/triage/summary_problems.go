@@ -220,7 +220,7 @@ func (p *problem) detailLines() []string {
 	case kind.course == transient:
 		return appendDetail(lines, "It usually ends by itself. If it persists", next)
 	}
-	return appendDetail(lines, "Next", "kstate audit --ask-brokers shows whether it is over. If not, "+next)
+	return appendDetail(lines, "Next", "kstate audit shows whether it is over. If not, "+next)
 }
 
 // appendDetail appends a labelled line unless text is empty. It adds no full stop, which users would
