@@ -14,6 +14,7 @@ import (
 // A Report predicts the result of starting a migration now with a new KRaft quorum.
 type Report struct {
 	Outcome     Outcome   `json:"outcome"`
+	OnlyIf      []string  `json:"only_if,omitempty"`    // the conditions of the outcome GoesThrough
 	Begun       bool      `json:"begun,omitempty"`      // a KRaft controller has taken over, so a migration is running or finished
 	DualWrite   bool      `json:"dual_write,omitempty"` // the migration is in dual-write mode, so only the settings were checked
 	Finalized   bool      `json:"finalized,omitempty"`  // the KRaft controllers report it finalized, so nothing was checked
@@ -22,7 +23,6 @@ type Report struct {
 	NotChecked  []string  `json:"not_checked"`          // what kstate couldn't check, and how to enable those checks
 
 	uncheckedLogins string // the NotChecked entry shown next to the verdict, if any
-	hasFiles        bool   // config files were given, so NotChecked includes kafkasOwnCheck
 }
 
 // A checker collects the findings for Check. Its methods are spread over the check_*.go files.
@@ -94,16 +94,20 @@ func (c *checker) report(inputs Inputs) *Report {
 		Controllers:     c.freeIDs(),
 		NotChecked:      c.notChecked,
 		uncheckedLogins: c.uncheckedLogins(),
-		hasFiles:        slices.ContainsFunc(inputs.Processes, func(p Process) bool { return p.FromFile }),
 	}
 	if r.uncheckedLogins != "" {
 		r.NotChecked = append(r.NotChecked, r.uncheckedLogins)
 	}
-	if r.hasFiles {
+	hasFiles := slices.ContainsFunc(inputs.Processes, func(p Process) bool { return p.FromFile })
+	if hasFiles {
 		r.NotChecked = append(r.NotChecked, kafkasOwnCheck)
 	}
+
 	r.sort()
 	r.Outcome = predictOutcome(r.Findings)
+	if r.Outcome == GoesThrough {
+		r.OnlyIf = conditionsOf(r.Findings, hasFiles)
+	}
 	return r
 }
 

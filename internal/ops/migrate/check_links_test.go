@@ -90,7 +90,8 @@ func TestCheckFindsTLSProblems(t *testing.T) {
 			both:        mutualTLS,
 			wantOutcome: GoesThrough,
 			want: []string{
-				"The migration goes through. Not checked: whether the KRaft controllers and the brokers accept each other's logins",
+				"The migration goes through if Kafka accepts these files.",
+				"Not checked: whether the KRaft controllers and the brokers accept each other's logins",
 			},
 			wantAbsent: []string{"warning"},
 		},

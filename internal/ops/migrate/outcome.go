@@ -1,5 +1,7 @@
 package migrate
 
+import "slices"
+
 // This file predicts the outcome of a migration from the findings. Each fault takes effect at some
 // stage, and the migration ends at the earliest of those.
 
@@ -84,6 +86,28 @@ func predictOutcome(findings []Finding) Outcome {
 		return Unknown
 	}
 	return GoesThrough
+}
+
+// kafkaAcceptsFiles is a condition of every good outcome that rests on config files, because kstate
+// repeats only a few of Kafka's rules for them.
+const kafkaAcceptsFiles = "Kafka accepts these files"
+
+// conditionsOf returns what kstate can't verify, although a good outcome depends on it. Each condition
+// is worded to follow "if".
+func conditionsOf(findings []Finding, hasFiles bool) (conditions []string) {
+	if hasKind(findings, "controller-user-refused") {
+		conditions = append(conditions, "the brokers accept the controllers' user")
+	}
+	if slices.ContainsFunc(findings, func(f Finding) bool { return f.Setting == zooKeeperTLSSetting }) {
+		conditions = append(conditions, "the controllers can connect to ZooKeeper")
+	}
+	if hasKind(findings, "voter-port-differs") {
+		conditions = append(conditions, "the nodes reach the controllers")
+	}
+	if hasFiles {
+		conditions = append(conditions, kafkaAcceptsFiles)
+	}
+	return conditions
 }
 
 // outcomeTexts describes each outcome for the user.

@@ -70,6 +70,7 @@ func CheckCluster(ctx context.Context, from source.Source, files []Process, over
 			r.NotChecked = append(caveats, r.NotChecked...)
 			if r.Outcome == GoesThrough {
 				r.Outcome = Unknown
+				r.OnlyIf = nil
 			}
 		}
 	}

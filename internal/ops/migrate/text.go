@@ -81,25 +81,29 @@ func (r *Report) printVerdict(p *term.Printer) (shown []string) {
 		p.Verdict(style, style.Of(r.outcomeText()))
 	}
 
-	if r.hasFiles && r.Outcome == GoesThrough {
+	if slices.Contains(r.OnlyIf, kafkaAcceptsFiles) {
 		p.Item(term.Plain.Of("Not checked: "), term.Plain.Of(kafkasOwnCheck))
 		shown = append(shown, kafkasOwnCheck)
 	}
 	return shown
 }
 
-// outcomeText describes the outcome. Some warnings qualify a good one.
+// outcomeText describes the outcome, along with the conditions and side effects of a good one.
 func (r *Report) outcomeText() string {
+	conditions := strings.Join(r.OnlyIf, ", and ")
+	isDoubtful := len(without(r.OnlyIf, []string{kafkaAcceptsFiles})) > 0
+	changesBehaviour := hasKind(r.Findings, "setting-differs") || hasKind(r.Findings, "broker-files-differ")
+
 	if r.Outcome == GoesThrough {
 		switch {
-		case hasKind(r.Findings, "controller-user-refused"):
-			return "The migration would succeed only if the brokers accept the controllers' user."
-		case slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Setting == zooKeeperTLSSetting }):
-			return "The migration would succeed only if the controllers can connect to ZooKeeper."
-		case hasKind(r.Findings, "voter-port-differs"):
-			return "The migration would succeed only if the nodes reach the controllers."
-		case hasKind(r.Findings, "setting-differs"), hasKind(r.Findings, "broker-files-differ"):
+		case isDoubtful:
+			return "The migration would succeed only if " + conditions + "."
+		case changesBehaviour && conditions != "":
+			return "If " + conditions + ", the migration would succeed, but change how the cluster behaves."
+		case changesBehaviour:
 			return "The migration would succeed, but change how the cluster behaves."
+		case conditions != "":
+			return "The migration goes through if " + conditions + "."
 		}
 	}
 

@@ -231,3 +231,35 @@ func TestStatusSaysWhatIsNotKnown(t *testing.T) {
 		})
 	}
 }
+
+func TestGoodVerdictCarriesItsConditions(t *testing.T) {
+	tests := []struct {
+		findingKinds []string
+		hasFiles     bool
+		want         string
+	}{
+		{want: "The migration goes through."},
+		{hasFiles: true, want: "The migration goes through if Kafka accepts these files."},
+		{
+			findingKinds: []string{"setting-differs"},
+			hasFiles:     true,
+			want:         "If Kafka accepts these files, the migration would succeed, but change how the cluster behaves.",
+		},
+		{
+			findingKinds: []string{"voter-port-differs"},
+			hasFiles:     true,
+			want:         "The migration would succeed only if the nodes reach the controllers, and Kafka accepts these files.",
+		},
+	}
+	for _, tt := range tests {
+		report := &Report{Outcome: GoesThrough}
+		for _, kind := range tt.findingKinds {
+			report.Findings = append(report.Findings, Finding{Kind: kind})
+		}
+		report.OnlyIf = conditionsOf(report.Findings, tt.hasFiles)
+
+		if got := report.outcomeText(); got != tt.want {
+			t.Errorf("got the verdict %q, want %q", got, tt.want)
+		}
+	}
+}

@@ -100,6 +100,8 @@ func (b *statusBuilder) safeRollbackVerdict() Verdict {
 		return safeVerdict("but first start %s in ZooKeeper mode, with the migration flag", nameBrokers(down))
 	case b.LacksLogin:
 		return safeVerdict(lacksLoginReason)
+	case !b.status.nodes.brokersQueried:
+		return safeVerdict("stop the KRaft controllers, then run kstate migrate back with --bootstrap-server")
 	}
 	return safeVerdict("stop the KRaft controllers, then run kstate migrate back")
 }
