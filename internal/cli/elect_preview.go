@@ -99,7 +99,7 @@ func runElectPreview(inv *invocation) error {
 		return err
 	}
 
-	getsNoUsableLeader := func(e whatif.Election) bool { return e.Error != nil || e.NotAdvised != "" }
+	getsNoUsableLeader := func(e whatif.Election) bool { return e.Error != nil || e.IsNotAdvised() }
 	if slices.ContainsFunc(elections, getsNoUsableLeader) {
 		return &exitCodeError{code: exitFound}
 	}

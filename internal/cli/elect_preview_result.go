@@ -19,10 +19,9 @@ type previewedElection struct {
 	result   model.PreviewResult
 }
 
-// isHarmless reports whether the election loses no data and is not marked NotAdvised. It ignores
-// that mark on a pending election.
+// isHarmless reports whether the election loses no data and is not advised against.
 func (e previewedElection) isHarmless() bool {
-	return !e.result.Verdict.Unclean && e.election.NotAdvised == ""
+	return !e.result.Verdict.Unclean && !e.election.IsNotAdvised()
 }
 
 // compareWithCluster returns the effect of each election, and a summary. It first sorts the
@@ -55,7 +54,7 @@ func previewResult(e *whatif.Election, view *model.View) model.PreviewResult {
 	if partition := view.Partition(e.Partition); partition != nil {
 		r.OldLeader = partition.Leader()
 	}
-	r.Verdict.Unclean = e.Unclean || (e.Pending != nil && e.Pending.LosesRecords)
+	r.Verdict.Unclean = e.Unclean || (e.Pending != nil && e.Pending.Unclean)
 
 	switch {
 	case e.Leader != nil:
@@ -97,7 +96,7 @@ func changeText(e *whatif.Election) string {
 		notAdvised = pending.NotAdvised
 
 		text = fmt.Sprintf("currently leaderless. The controller's next election will pick broker %d", pending.Leader)
-		if pending.LosesRecords {
+		if pending.Unclean {
 			text += ", which is not in sync, so any records it is missing will be LOST"
 		}
 		text += pending.Prospect.Text()

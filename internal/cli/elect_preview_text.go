@@ -74,8 +74,7 @@ func (p *previewPrinter) write(strategy model.Strategy, risky []whatif.RiskyAssu
 func (p *previewPrinter) printOutcome(risky []whatif.RiskyAssumption) {
 	notAdvised := 0
 	for _, preview := range p.previews {
-		e := preview.election
-		if e.NotAdvised != "" || (e.Pending != nil && e.Pending.NotAdvised != "") {
+		if preview.election.IsNotAdvised() {
 			notAdvised++
 		}
 	}

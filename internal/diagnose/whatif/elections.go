@@ -38,6 +38,12 @@ type Election struct {
 	Pending *PendingElection `json:"pending,omitempty"`
 }
 
+// IsNotAdvised reports whether there is a reason not to elect the new leader, whether the request or
+// the pending election would choose it.
+func (e *Election) IsNotAdvised() bool {
+	return e.NotAdvised != "" || (e.Pending != nil && e.Pending.NotAdvised != "")
+}
+
 // NoAnswer is an Election's error if the controller's event fails. A real client would never get a response.
 const NoAnswer = "NO_ANSWER"
 

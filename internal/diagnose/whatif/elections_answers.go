@@ -85,7 +85,7 @@ func AddBrokerDetails(elections []Election, cluster *state.Cluster, strategy mod
 
 			// Keep AddPendingElections's warning unless the brokers' responses give another.
 			earlierWarning := pending.NotAdvised
-			pending.Prospect = prospectOf(cluster, tp, pending.Leader, pending.LosesRecords)
+			pending.Prospect = prospectOf(cluster, tp, pending.Leader, pending.Unclean)
 			pending.NotAdvised = cmp.Or(pending.NotAdvised, earlierWarning)
 		}
 	}

@@ -13,8 +13,9 @@ import (
 // its next automatic election.
 type PendingElection struct {
 	Leader       int32       `json:"leader"`
-	LosesRecords bool        `json:"loses_records"`
-	Candidates   []Candidate `json:"candidates"` // in their current state
+	LosesRecords bool        `json:"loses_records"` // also if that depends on the condition in NotAdvised
+	Unclean      bool        `json:"-"`             // the leader is not in the ISR
+	Candidates   []Candidate `json:"candidates"`    // in their current state
 	Prospect
 }
 
@@ -49,11 +50,14 @@ func pendingElections(cluster *state.Cluster, tps []model.TopicPartition) map[mo
 		if preview.Error != model.ErrNone || elected == nil {
 			continue
 		}
+
+		whyAtRisk := possibleLoss(preview.TopicPartition, elected.Leader)
 		pending[preview.TopicPartition] = &PendingElection{
 			Leader:       elected.Leader,
-			LosesRecords: preview.Verdict.Unclean,
+			LosesRecords: preview.Verdict.Unclean || whyAtRisk != "",
+			Unclean:      preview.Verdict.Unclean,
 			Candidates:   candidatesOf(&preview.Verdict),
-			Prospect:     Prospect{NotAdvised: possibleLoss(preview.TopicPartition, elected.Leader)},
+			Prospect:     Prospect{NotAdvised: whyAtRisk},
 		}
 	}
 	return pending

@@ -83,6 +83,33 @@ func TestRequestedElectionEndangersHalfDeletedTopic(t *testing.T) {
 	checkPossibleLoss(t, c.brokers.losses, state.IfRequestRemoved)
 }
 
+// A remedy is tried in steps, which must show the same risk as a plan's request.
+func TestElectionStepEndangersHalfDeletedTopic(t *testing.T) {
+	diff := simulate(t, halfDeletedTopic(), model.Change{Do: "elect", Partition: "t-0", Strategy: "unclean"})
+
+	checkPossibleLoss(t, diff.Losses, state.IfRequestRemoved)
+}
+
+func TestPreviewReportsLossOfHalfDeletedTopic(t *testing.T) {
+	for name, snap := range map[string]*state.Snapshot{
+		"by the znodes":  halfDeletedTopic(),
+		"by the brokers": withoutLogs(halfDeletedTopic()),
+	} {
+		t.Run(name, func(t *testing.T) {
+			cluster := state.ClusterOf(snap)
+			elections := []Election{{Partition: t0}}
+
+			AddPendingElections(elections, cluster)
+			AddBrokerDetails(elections, cluster, model.OfflineUncleanStrategy)
+
+			pending := elections[0].Pending
+			if !elections[0].IsNotAdvised() || !pending.LosesRecords || pending.Unclean {
+				t.Errorf("got %+v, want a clean election that loses records and is not advised", pending)
+			}
+		})
+	}
+}
+
 // A simulation that leaves t out must not forget the risk when a broker starts: it is still there for the failover.
 func TestOmittedHalfDeletedTopicStaysAtRiskUntilFailover(t *testing.T) {
 	c := mustAdoptWithoutTopics(t, smallCluster(leaderless, withISR(2)))

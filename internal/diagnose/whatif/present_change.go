@@ -38,7 +38,7 @@ func (c *Copy) Change(steps ...model.Change) error {
 // Write applies ops as if an external client had written them to ZooKeeper, then runs the
 // simulation until it is idle. Paths must not include the chroot.
 func (c *Copy) Write(ops []model.Op) error {
-	c.brokers.operatorActed = true
+	c.noteOperatorAction()
 	if err := c.applyOps(ops); err != nil {
 		return err
 	}
@@ -69,16 +69,19 @@ func (c *Copy) applyOps(ops []model.Op) error {
 // Ask sends request to the controller and runs the simulation until it is idle. The response is nil
 // if the controller sent none, as happens when it fails while handling the request.
 func (c *Copy) Ask(request model.Request) (model.Response, error) {
-	switch request.(type) {
-	case *model.ElectLeaders, *model.OperatorElects:
-		c.brokers.operatorActed = true
-	}
-
 	response, err := c.sendRequest(request)
 	if err != nil {
 		return response, err
 	}
 	return response, c.runUntilIdle()
+}
+
+// noteOperatorAction records that the elections from now on may have been asked for, so that their
+// possible losses count (see brokers.maySkipElection).
+func (c *Copy) noteOperatorAction() {
+	if c.simulatesBrokers() {
+		c.brokers.operatorActed = true
+	}
 }
 
 // Lost returns the partitions that have lost records in the simulation, or may have.

@@ -77,6 +77,11 @@ func isResignation(step model.Step) bool {
 // sendRequest sends a request to the controller, runs the controller and returns the response. The
 // response is nil if the controller sent none, as happens when the request's event fails.
 func (c *Copy) sendRequest(request model.Request) (model.Response, error) {
+	switch request.(type) {
+	case *model.ElectLeaders, *model.OperatorElects:
+		c.noteOperatorAction()
+	}
+
 	// An operator's election is a direct input to kstate's own controller, and has no response.
 	if election, ok := request.(*model.OperatorElects); ok {
 		c.world.Push(election)

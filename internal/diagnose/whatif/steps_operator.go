@@ -56,6 +56,7 @@ func (c *Copy) electAllPreferred() error {
 		toElect = append(toElect, tp)
 	}
 
+	c.noteOperatorAction()
 	data := model.EncodePreferredReplicaElection(toElect)
 	return c.applyOp(server.Create(model.PreferredReplicaElectionPath, data, server.Persistent))
 }
