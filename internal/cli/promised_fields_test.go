@@ -46,7 +46,7 @@ var argumentsOnTrees = map[string][]string{
 	"topics delete --dry-run --json":   {"--topic orders"},
 	"topics alter --dry-run --json":    {"--topic orders --partitions 3 --replica-assignment 1:2:3"},
 	"reassign --dry-run --json":        {"--topic orders --partition 0 --replicas 2,1"},
-	"migrate back --dry-run --json":    {noArguments},
+	"migrate back --dry-run --json":    {noArguments, "--accept-data-loss"},
 }
 
 const noArguments = ""

@@ -73,7 +73,7 @@ func checkPlan(t *testing.T, cluster *randomCluster, command changeCommand) clit
 
 	exportFile, before := cluster.op.export(bootstrapFlags...)
 	dryRun := mustDecodePlan(t, runKstate(t, line+" --dry-run --tree", exportFile))
-	live := mustDecodePlan(t, cluster.op.run(line+" --yes"))
+	live := mustDecodePlan(t, cluster.op.run(line+" --yes --accept-data-loss"))
 
 	if got, want := comparablePlan(live.Plan), comparablePlan(dryRun.Plan); got != want {
 		t.Fatalf("%s: got this plan for the live cluster:\n%s\nwant the plan for its export:\n%s", line, got, want)

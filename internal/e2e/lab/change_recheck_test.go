@@ -82,7 +82,7 @@ var disturbances = []disturbance{
 		})
 	}},
 	{name: "the controller changes", cause: func(c busyCluster) {
-		c.op.apply(clitest.ExitOK, "controller move")
+		c.op.apply(clitest.ExitOK, "controller move --accept-data-loss") // a partition is offline
 	}},
 	{name: "a log grows and another topic is created", harmless: true, cause: func(c busyCluster) {
 		c.Do(model.Produce{TopicPartition: model.TP("t", 0), Records: 10, Size: 10})

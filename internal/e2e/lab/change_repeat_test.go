@@ -132,9 +132,9 @@ func TestRepeatedCancellationOfDeletionIsRefused(t *testing.T) {
 	op.apply(clitest.ExitOK, "topics delete t --timeout 0")
 	cluster.AwaitSettled()
 	cluster.Pause()
-	interruptAfterWrite(t, op, "topics delete t --cancel")
+	interruptAfterWrite(t, op, "topics delete t --cancel --accept-data-loss")
 
-	repeatExpectingRefusal(t, op, "topics delete t --cancel")
+	repeatExpectingRefusal(t, op, "topics delete t --cancel --accept-data-loss")
 }
 
 func TestRepeatedElectionIsRefusedUntilFirstRequestEnds(t *testing.T) {

@@ -51,7 +51,8 @@ func (c *Operation) sendToController() (string, error) {
 	case err == nil && auditErr == nil:
 		return text, nil
 	case err == nil:
-		return text, unrecordedError{fmt.Errorf("the request was sent, but its outcome could not be recorded: %w", auditErr)}
+		err = fmt.Errorf("the request was sent, but its outcome could not be recorded: %w", auditErr)
+		return text, unrecordedError{err}
 	case auditErr != nil:
 		err = errors.Join(err, fmt.Errorf("that could not be recorded: %w", auditErr))
 	}

@@ -153,7 +153,7 @@ func (c *incidentCluster) checkKstate(command string, wantCode int, wantText str
 // only ZooKeeper's address.
 func (c *incidentCluster) mustChange(command string) {
 	c.t.Helper()
-	c.changer.RunJSON(clitest.ExitOK, command)
+	c.changer.RunJSON(clitest.ExitOK, command+" --accept-data-loss")
 }
 
 func (c *incidentCluster) audit() *clitest.AuditReport {
