@@ -168,7 +168,7 @@ func (s *adminSession) checkChangesFromDashboard() {
 }
 
 func (s *adminSession) checkControllerMove() {
-	move := s.checkDone("controller move")
+	move := s.checkDone("controller move --accept-data-loss")
 	checkContains(s.t, "outcome of controller move", move.Outcome.Text, "epoch")
 }
 

@@ -71,7 +71,7 @@ func testWritesBesideKafkasTools(t *testing.T, version string) {
 func (c *toolComparison) checkCommandsWithoutKafkaTool() {
 	c.checkDeletionCancellation()
 	c.checkCausesOneFailover("after-move", func() {
-		c.mustWrite("controller move", clitest.ExitOK)
+		c.mustWrite("controller move --accept-data-loss", clitest.ExitOK)
 	})
 
 	// There is no migration to roll back here. TestRealMigration has one.
