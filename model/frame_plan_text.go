@@ -221,8 +221,12 @@ func MaskedPayload(path string, data []byte) *string {
 
 // MaskedData returns a znode's data with any secrets hidden. It replaces the value of each
 // potentially secret config with ***. If the data may contain a secret but can't be parsed as
-// configs, MaskedData returns a placeholder instead.
+// configs, or belongs to another application, MaskedData returns a placeholder instead.
 func MaskedData(path string, data []byte) []byte {
+	if len(data) > 0 && HasForeignData(path) {
+		return []byte("*** (not Kafka's)")
+	}
+
 	config, secretNames, readable := SecretSettings(path, data)
 	if !readable {
 		return fmt.Appendf(nil, "***, %d bytes that cannot be read as settings and may hold a secret", len(data))

@@ -2,7 +2,6 @@ package model
 
 import (
 	_ "embed"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -71,47 +70,19 @@ func isSecretSetting(entityType, name, value string) bool {
 	return !slices.Contains(quotaSettings, name)
 }
 
-// foreignSecretWords holds the lowercase substrings that suggest a secret in another application's
-// znode. They are too broad to use on Kafka's own configs.
-var foreignSecretWords = []string{
-	"pass", "pwd", "secret", "token", "credential", "jaas",
-	"privatekey", "private key", "private_key", "private-key", "private.key",
-}
-
-var (
-	// keyInName matches "key" or "keys" as a separate word in a name. It matches api_key, apikey,
-	// aes-key-value and accessKeyId, but not keyspace or monkey.
-	keyInName = regexp.MustCompile(`(?i:(^|[^a-z]|api)keys?([^a-z]|$))|Keys?([^a-z]|$)`)
-
-	// loginInURL matches the login in a URL such as mysql://bob:abc@db or ftp://bob@host. The
-	// slashes may be escaped, as JSON allows: ftp:\/\/bob@host.
-	loginInURL = regexp.MustCompile(`:\\?/\\?/[^\s"/@:]*(:[^\s"@]*)?@`)
-)
-
-// mentionsSecret reports whether text, the path or data of another application's znode, looks like
-// it contains a secret.
-func mentionsSecret(text string) bool {
-	lower := strings.ToLower(text)
-	hasWord := slices.ContainsFunc(foreignSecretWords, func(w string) bool { return strings.Contains(lower, w) })
-	return hasWord || keyInName.MatchString(text) || loginInURL.MatchString(text)
-}
-
 // SecretSettings decodes a config znode and returns its settings and the sorted names of those that
 // may hold secrets. If data can't be decoded but may contain a secret, readable is false.
 //
-// Kafka's own znodes outside /config are assumed to hold no secrets. An unrecognized znode under
-// /config is treated as a broker's config znode. For any other unrecognized znode, readable is
-// false if the path or data looks like it contains a secret.
+// Kafka's own znodes outside /config are assumed to hold no secrets. Another application's data is
+// never readable.
 func SecretSettings(path string, data []byte) (config map[string]string, secret []string, readable bool) {
 	// Deal with the znodes that are not an entity's config first.
 	ref := ParsePath(path)
 	switch {
 	case len(data) == 0:
 		return nil, nil, true
-	case ref.Kind == UnknownZnode && strings.HasPrefix(path, ConfigPath+"/"):
-		ref.Entity = ConfigTypeBrokers
-	case ref.Kind == UnknownZnode, ref.Kind == RootZnode:
-		return nil, nil, !mentionsSecret(path) && !mentionsSecret(string(data))
+	case HasForeignData(path):
+		return nil, nil, false
 	case ref.Kind != ConfigEntityZnode:
 		return nil, nil, true
 	}

@@ -166,7 +166,7 @@ func TestMaskedPayload(t *testing.T) {
 	}
 }
 
-// Other applications keep znodes too. Their data is masked if it or the path suggests a secret.
+// Other applications keep znodes too. Their data is masked, however harmless it looks.
 func TestMaskedDataOfUnknownZnodes(t *testing.T) {
 	tests := []struct {
 		path, data string
@@ -175,7 +175,8 @@ func TestMaskedDataOfUnknownZnodes(t *testing.T) {
 		{path: "/app/login", data: "PassWd=x", wantMasked: true},
 		{path: "/app/tokens/a", data: "x", wantMasked: true},
 		{path: "/config/cluster-links/a", data: `{"version":1,"config":{"api.key":"x"}}`, wantMasked: true},
-		{path: "/app/owner", data: "x"},
+		{path: "/app/db", data: `{"user":"bob","pw":"x"}`, wantMasked: true},
+		{path: TopicDeletionFlagPath, data: "true"},
 		{path: "/config/topics/passes", data: `{"version":1,"config":{"bypass":"x"}}`},
 	}
 	for _, tt := range tests {

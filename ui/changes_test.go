@@ -19,7 +19,7 @@ func TestZnodeDiffMarksChangedFields(t *testing.T) {
  }
 `
 	var payloads dump.Payloads
-	got := znodeDiffText(payloads.Changed("/x", before, after))
+	got := znodeDiffText(payloads.Changed("/brokers/topics/t/partitions/0/state", before, after))
 
 	if got != want {
 		t.Errorf("got\n%swant\n%s", got, want)

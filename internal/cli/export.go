@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -16,9 +17,9 @@ func exportCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "export",
 		Short: "Save the cluster's ZooKeeper tree to a file for use with --tree",
-		Long: `The file contains every znode under the chroot except delegation tokens. Secrets (passwords, SCRAM credentials, JAAS, keys) are omitted, as are broker configs that Kafka does not recognise. Configs from --properties and --override are saved only if they affect kstate's analysis.
+		Long: `The file contains Kafka's znodes, except delegation tokens. Secrets (passwords, SCRAM credentials, JAAS, keys) are omitted, as are broker configs that Kafka does not recognise. Configs from --properties and --override are saved only if they affect kstate's analysis.
 
-Other applications' znodes are saved too. With --zookeeper-data, the export also includes everything outside the cluster's chroot unless you pass --chroot. Data in these znodes is omitted if it looks like a secret, but the check is a heuristic and can miss secrets. To share a cluster's state, use kstate bundle.
+Other applications' znodes are left out. If one is inside Kafka's own paths, such as /brokers/ids, only its name is saved.
 
 If kstate is denied access to a znode, it records the znode as unreadable. When you use the file later, results that depend on that znode are reported as unknown.`,
 		Example: `  kstate export --zookeeper zk1:2181/kafka --out tree.json`,
@@ -37,8 +38,11 @@ func runExport(inv *invocation) error {
 		return err
 	}
 
-	snap, err := snapshotOf(inv, source.AllZnodes)
+	snap, err := snapshotOf(inv, source.KafkaZnodes)
 	if err != nil {
+		return err
+	}
+	if err := checkHasCluster(snap); err != nil {
 		return err
 	}
 
@@ -55,20 +59,19 @@ func runExport(inv *invocation) error {
 		fmt.Fprintf(inv.console.err, "kstate: %s written to %s%s\n",
 			model.Plural(len(file.Znodes), "znode"), name, omittedSecretsNote(znodesWithSecrets))
 	}
-	warnOfForeignZnodes(inv, snap.ForeignPaths())
 	return nil
 }
 
-// warnOfForeignZnodes lists the exported znodes that don't belong to Kafka, if there are any.
-func warnOfForeignZnodes(inv *invocation, paths []string) {
-	if len(paths) == 0 {
-		return
+// checkHasCluster returns an error if snap's clusters are all under other chroots, which an export
+// leaves out. A tree file may hold a whole ZooKeeper.
+func checkHasCluster(snap *state.Snapshot) error {
+	others := snap.OtherChroots()
+	if len(others) == 0 || snap.Znodes.Find(model.BrokersPath) != nil {
+		return nil
 	}
-
-	const maxPathsListed = 30
-	fmt.Fprintf(inv.console.err, "kstate: the export includes other applications' znodes, which may contain secrets: %s\n",
-		model.Printable(model.FirstOf(paths, maxPathsListed, ", ")))
-	fmt.Fprintln(inv.console.err, "kstate: to share this cluster, use kstate bundle instead")
+	return source.Tag(source.ErrWrongChroot, fmt.Errorf(
+		`%s has no cluster under its chroot, but there are Kafka trees under %s: set its "chroot" field`,
+		snap.Source, model.Printable(strings.Join(others, ", "))))
 }
 
 // omittedSecretsNote returns a clause that says that n znodes had secrets, or "" if n is 0.

@@ -101,7 +101,7 @@ func copyCluster(inv *invocation, opt *app.LabOptions) error {
 	return nil
 }
 
-// forkCluster copies the znodes of the live cluster in --fork, without its secrets. It also returns
+// forkCluster copies Kafka's znodes from the live cluster in --fork, without secrets. It also returns
 // which cluster that was, and when. The connection is read-only, and is closed before the lab starts.
 func forkCluster(inv *invocation) ([]server.Znode, *model.ForkOrigin, error) {
 	opt, err := zookeeperOptionsFrom(inv, "fork")
@@ -119,7 +119,7 @@ func forkCluster(inv *invocation) ([]server.Znode, *model.ForkOrigin, error) {
 	defer conn.Close()
 
 	start := time.Now()
-	snap, err := source.ReadSnapshot(inv.ctx, conn, source.AllZnodes)
+	snap, err := source.ReadSnapshot(inv.ctx, conn, source.KafkaZnodes)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -25,7 +25,7 @@ import (
 // simulated brokers. These tests check that the copy is faithful and leaves the original alone.
 
 // A sourceCluster plays the live cluster. It is a ZooKeeper server with brokers 5 and 7, and with the
-// topic orders, which also has a replica on the dead broker 9. Three znodes hold the secret "hunter2".
+// topic orders, which also has a replica on the dead broker 9. Several znodes hold the secret "hunter2".
 type sourceCluster struct {
 	store *server.Store
 	addr  string // with the chroot
@@ -66,6 +66,10 @@ func startSourceCluster(t *testing.T) *sourceCluster {
 		{Path: "/kafka/config/users/u", Data: []byte(`{"version":1,"config":{"SCRAM-SHA-256":"salt=hunter2"}}`)},
 		{Path: "/kafka/config/brokers/<default>", Data: []byte(`{"version":1,"config":{"ssl.keystore.password":"hunter2"}}`)},
 		{Path: "/kafka/delegation_token/tokens/t", Data: []byte("hunter2")},
+
+		// Other applications' secrets.
+		{Path: "/kafka/app/db", Data: []byte(`{"user":"bob","pw":"hunter2"}`)},
+		{Path: "/kafka/config/app/db", Data: []byte(`{"user":"bob","pw":"hunter2"}`)},
 
 		// The topic.
 		{Path: "/kafka/brokers/topics/orders", Data: []byte(`{"version":2,"partitions":{"0":[5,7],"1":[7,9]},"adding_replicas":{},"removing_replicas":{}}`)},
@@ -279,7 +283,8 @@ func TestForkRefusesDataDirectoryWithCluster(t *testing.T) {
 func TestExportOmitsSecrets(t *testing.T) {
 	src := startSourceCluster(t)
 	got := runKstate(t, "export --out - --zookeeper", src.addr).wantExit(exitOK)
-	got.wantInStdout("/kafka/config/users/u").wantNotInStdout("hunter2", "/delegation_token/tokens/t")
+	got.wantInStdout("/kafka/config/users/u", "/kafka/config/app/db")
+	got.wantNotInStdout("hunter2", "/delegation_token/tokens/t", "/kafka/app")
 
 	file := filepath.Join(t.TempDir(), "tree.json")
 	runKstate(t, "export --zookeeper", src.addr, "--out", file).

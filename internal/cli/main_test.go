@@ -85,14 +85,6 @@ func TestStateIsUnknownWithoutPermission(t *testing.T) {
 	got.wantExit(exitUnknown).wantInStderr("no permission to read /brokers/ids, so the answer is incomplete")
 }
 
-func TestExportWarnsOfOtherApplicationsZnodes(t *testing.T) {
-	const tree = `{"format":1,"chroot":"","znodes":[{"path":"/brokers/ids"},{"path":"/dubbo/providers","data":"x"}]}`
-	for _, out := range []string{"-", filepath.Join(t.TempDir(), "tree.json")} {
-		got := runOnTreeText(t, tree, "export --out", out)
-		got.wantExit(exitOK).wantInStderr("may contain secrets: /dubbo\n", "kstate bundle")
-	}
-}
-
 func TestExportIsReadBack(t *testing.T) {
 	out := filepath.Join(t.TempDir(), "tree.json")
 	file := unparsableStateTree

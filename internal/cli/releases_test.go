@@ -70,15 +70,21 @@ func hasAllFields(got, want map[string]any) bool {
 	return true
 }
 
+// reencodeTree returns everything that kstate loads from a tree file. An export would leave out the
+// znodes that aren't Kafka's.
+func reencodeTree(t *testing.T, path string) string {
+	return encodeTree(t, labtest.LoadSnapshot(t, path).File())
+}
+
 func TestStoredTreeFiles(t *testing.T) {
 	forEachStoredFile(t, "tree.json", storedReleases, func(t *testing.T, path string) {
 		want := decodeJSON[storedTree](t, mustReadFile(t, path))
-		got := decodeJSON[storedTree](t, runKstate(t, "export --out - --tree", path).stdout)
+		got := decodeJSON[storedTree](t, reencodeTree(t, path))
 		if !slices.EqualFunc(got.Znodes, want.Znodes, hasAllFields) {
-			t.Errorf("exported znodes:\n got %v\nwant %v", got.Znodes, want.Znodes)
+			t.Errorf("znodes:\n got %v\nwant %v", got.Znodes, want.Znodes)
 		}
 		if !hasAllFields(got.Config, want.Config) {
-			t.Errorf("exported config:\n got %v\nwant %v", got.Config, want.Config)
+			t.Errorf("config:\n got %v\nwant %v", got.Config, want.Config)
 		}
 
 		runKstate(t, "topics list --tree", path).wantExit(exitOK).wantInStdout("kept")
@@ -273,9 +279,9 @@ func TestStoredOtherController(t *testing.T) {
 		}
 	})
 
-	t.Run("export keeps every field", func(t *testing.T) {
+	t.Run("every field is loaded", func(t *testing.T) {
 		want := decodeJSON[map[string]any](t, mustReadFile(t, path))
-		got := decodeJSON[map[string]any](t, runKstate(t, "export --out - --tree", path).stdout)
+		got := decodeJSON[map[string]any](t, reencodeTree(t, path))
 		if !hasAllFields(got, want) {
 			t.Errorf("got %v\nwant %v", got, want)
 		}

@@ -151,19 +151,17 @@ func (p *DataDir) ChrootHint() string {
 	return "; there are Kafka trees under " + strings.Join(names, ", ")
 }
 
-// Snapshot implements Source. If the extent is AllZnodes and the operator didn't specify a chroot,
-// the snapshot includes other applications' znodes. ZooKeeper's own znodes are always omitted.
-func (p *DataDir) Snapshot(_ context.Context, extent Extent) (*state.Snapshot, error) {
+// Snapshot implements Source. It returns everything under the chroot, regardless of the extent,
+// except ZooKeeper's own znodes.
+func (p *DataDir) Snapshot(context.Context, Extent) (*state.Snapshot, error) {
 	clusterIsElsewhere := len(p.Roots) > 0 && !slices.Contains(p.Roots, p.Chroot)
-	if extent.Scope == ScopeController && clusterIsElsewhere {
+	if clusterIsElsewhere {
 		return nil, fmt.Errorf("%s has no cluster under %s%s: pass --chroot", p, chrootPath(p.Chroot), p.ChrootHint())
 	}
 
 	snap := state.SnapshotAt(asClientsSee(&p.rebuilt.Tree), p.Chroot)
 	snap.Source = p.String()
-	if p.chrootGiven || extent.Scope != ScopeAll {
-		snap.Outside = nil
-	}
+	snap.Outside = nil
 
 	// Now and the znodes' times both come from ZooKeeper's clock, so the age of pending work is
 	// known without watching the cluster. There is no recheck to wait for.

@@ -100,20 +100,11 @@ func TestDataDirSuggestsRightChroot(t *testing.T) {
 	}
 }
 
-// Unless the operator gives a chroot, an export has the whole tree, except ZooKeeper's own znodes.
-func TestDataDirExportIsLimitedToGivenChroot(t *testing.T) {
-	tests := []struct {
-		chroot        string
-		wantFirstPath string
-		wantZnodes    int
-	}{
-		{chroot: "", wantFirstPath: "/", wantZnodes: 43},
-		{chroot: "/kafka/", wantFirstPath: "/kafka", wantZnodes: 42},
-	}
-	for _, tt := range tests {
-		t.Run("chroot="+tt.chroot, func(t *testing.T) {
-			dir := mustOpenDataDir(t, pastDir, dataDirOptions{chroot: tt.chroot})
-			snap, err := dir.Snapshot(t.Context(), source.AllZnodes)
+func TestDataDirSnapshotIsLimitedToCluster(t *testing.T) {
+	for _, chroot := range []string{"", "/kafka/"} {
+		t.Run("chroot="+chroot, func(t *testing.T) {
+			dir := mustOpenDataDir(t, pastDir, dataDirOptions{chroot: chroot})
+			snap, err := dir.Snapshot(t.Context(), source.KafkaZnodes)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -123,11 +114,11 @@ func TestDataDirExportIsLimitedToGivenChroot(t *testing.T) {
 			if file.Chroot != "/kafka" {
 				t.Errorf("got chroot %q, want /kafka", file.Chroot)
 			}
-			if got := len(file.Znodes); got != tt.wantZnodes {
-				t.Fatalf("got %d znodes, want %d", got, tt.wantZnodes)
+			if got := len(file.Znodes); got != 42 {
+				t.Fatalf("got %d znodes, want 42", got)
 			}
-			if got := file.Znodes[0].Path; got != tt.wantFirstPath {
-				t.Errorf("got first path %s, want %s", got, tt.wantFirstPath)
+			if got := file.Znodes[0].Path; got != "/kafka" {
+				t.Errorf("got first path %s, want /kafka", got)
 			}
 		})
 	}

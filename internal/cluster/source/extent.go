@@ -6,13 +6,12 @@ import (
 	"kstate/zkwatch"
 )
 
-// A Scope selects which znodes to read, from just those that a controller needs to the whole tree.
+// A Scope selects which znodes to read, either those that a controller needs or all of Kafka's.
 type Scope uint8
 
 const (
 	ScopeController Scope = iota // the znodes that a controller needs
 	ScopeKafka                   // all of Kafka's znodes
-	ScopeAll                     // also the znodes of other programs
 )
 
 // An Extent specifies the znodes that a snapshot must include. The snapshot may include others.
@@ -32,7 +31,6 @@ type Extent struct {
 var (
 	ControllerZnodes = Extent{Scope: ScopeController}
 	KafkaZnodes      = Extent{Scope: ScopeKafka}
-	AllZnodes        = Extent{Scope: ScopeAll}
 )
 
 // sampledTopics is how many unneeded topics are read anyway, to see which format the cluster writes.
@@ -63,7 +61,7 @@ func (e Extent) reach(snap *state.Snapshot, path string) zkwatch.Reach {
 	isTopicConfig := ref.Kind == model.ConfigEntityZnode && ref.Topic != ""
 
 	switch {
-	case e.Scope == ScopeKafka && isForeignRoot(path, ref):
+	case e.Scope == ScopeKafka && model.IsForeignRoot(path):
 		return zkwatch.ReachNothing
 	case isTopicConfig && !e.needsTopic(ref.Topic):
 		return zkwatch.ReachNothing
@@ -77,11 +75,6 @@ func (e Extent) reach(snap *state.Snapshot, path string) zkwatch.Reach {
 		return zkwatch.ReachZnode
 	}
 	return zkwatch.ReachSubtree
-}
-
-// isForeignRoot reports whether path is a top-level znode that doesn't belong to Kafka.
-func isForeignRoot(path string, ref model.ZnodeRef) bool {
-	return ref.Kind == model.UnknownZnode && model.ParentPath(path) == "/" && path != model.TopicDeletionFlagPath
 }
 
 // leaveOut removes a topic from snap. It is used when the topic's partition states were not read

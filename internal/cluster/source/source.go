@@ -110,7 +110,7 @@ func (l Live) Snapshot(ctx context.Context, extent Extent) (*state.Snapshot, err
 	return l.askBrokers(ctx, conn, snap.With(l.Given))
 }
 
-// connect opens a connection for one snapshot. The wider scopes skip Connect's check for a wrong
+// connect opens a connection for one snapshot. The wider scope skips Connect's check for a wrong
 // chroot, because somebody may want to export an empty cluster.
 func (l Live) connect(ctx context.Context, scope Scope) (*zkwatch.Conn, error) {
 	if scope == ScopeController {

@@ -1,60 +1,59 @@
 package state
 
 import (
-	"cmp"
 	"strings"
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
-// WithoutSecrets returns a copy of the snapshot with secrets removed, and the number of znodes that
-// it removed or changed. It removes:
+// WithoutSecrets returns a copy of the snapshot that is safe to save or to serve, and the number of
+// Kafka's znodes that had secrets. The copy lacks:
 //   - delegation tokens and their notifications
 //   - SCRAM credentials, passwords, keys and unrecognized broker settings under /config
 //   - the data of any config that may hold secrets but can't be decoded
-//   - the data of any other application's znode that looks like a secret
-func (s *Snapshot) WithoutSecrets() (clean *Snapshot, dropped int) {
+//   - other clusters, and the znodes of other applications. Those inside Kafka's paths keep their
+//     names, because a stray child of a znode such as /brokers/ids can stop the controller.
+func (s *Snapshot) WithoutSecrets() (clean *Snapshot, withSecrets int) {
 	clean = s.Fork()
-	dropped = dropSecrets(&clean.Znodes)
-	if clean.Outside != nil {
-		dropped += dropSecrets(clean.Outside)
-	}
-	return clean, dropped
+	clean.Outside = nil
+
+	// Walk an unchanging copy, because the walk modifies the tree.
+	before := clean.Znodes.Fork()
+	withSecrets = dropSecrets(&clean.Znodes, "/", before.Find("/"))
+	return clean, withSecrets
 }
 
-// dropSecrets removes the secrets of every cluster in t and returns the number of znodes affected.
-// Each znode belongs to the nearest enclosing cluster.
-func dropSecrets(t *znodes.Tree) (dropped int) {
-	// chroot is the root of the nearest enclosing cluster, and fullPath is the path of n. Both are ""
-	// for the root of the tree.
-	var visit func(chroot, fullPath string, n *znodes.Node)
-	visit = func(chroot, fullPath string, n *znodes.Node) {
-		path := strings.TrimPrefix(fullPath, chroot)
+// dropSecrets cleans n, which is the znode at path in t, and its descendants. It returns how many of
+// Kafka's znodes had secrets.
+func dropSecrets(t *znodes.Tree, path string, n *znodes.Node) (withSecrets int) {
+	switch {
+	case below(model.DelegationTokensPath, path), below(model.DelegationTokenChangesPath, path):
+		t.Remove(path) // a token's name is part of the credential
+		return 1 + n.Below()
+	case model.IsForeignRoot(path), isNestedCluster(path, n):
+		t.Remove(path)
+		return 0
+	}
 
-		// Remove tokens and their notifications altogether. Other znodes only lose secret data.
-		if below(model.DelegationTokensPath, path) || below(model.DelegationTokenChangesPath, path) {
-			dropped += 1 + n.Below()
-			t.Remove(fullPath)
-			return
-		}
-		if clean, changed := withoutSecrets(path, n.Data); changed {
-			t.Edit(cmp.Or(fullPath, "/")).Data = clean
-			dropped++
-		}
-
-		if beginsCluster(path, n) {
-			chroot = fullPath
-		}
-		for name, child := range n.Children() {
-			visit(chroot, fullPath+"/"+name, child)
+	if data, changed := withoutSecrets(path, n.Data); changed {
+		t.Edit(path).Data = data
+		if !model.HasForeignData(path) {
+			withSecrets++
 		}
 	}
 
-	// Walk an unchanging copy, because visit modifies t.
-	before := t.Fork()
-	visit("", "", before.Find("/"))
-	return dropped
+	parent := strings.TrimSuffix(path, "/")
+	for name, child := range n.Children() {
+		withSecrets += dropSecrets(t, parent+"/"+name, child)
+	}
+	return withSecrets
+}
+
+// isNestedCluster reports whether n is the root of another cluster inside one of Kafka's paths, as
+// with the chroot /cluster/test.
+func isNestedCluster(path string, n *znodes.Node) bool {
+	return model.ParsePath(path).Kind == model.UnknownZnode && beginsCluster(path, n)
 }
 
 // PathInCluster converts a znode's full path to a path relative to the nearest enclosing Kafka

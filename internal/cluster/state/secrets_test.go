@@ -17,7 +17,7 @@ type secretTest struct {
 }
 
 // runSecretTests puts all the znodes in one snapshot and checks what WithoutSecrets leaves of each.
-// It returns the number of znodes that WithoutSecrets claims to have removed or changed.
+// It returns the number of znodes that WithoutSecrets claims had secrets.
 func runSecretTests(t *testing.T, chroot string, tests []secretTest) (dropped int) {
 	t.Helper()
 	file := &File{Chroot: chroot}
@@ -87,84 +87,50 @@ func TestWithoutSecretsCleansKafkaZnodes(t *testing.T) {
 }
 
 // The file of a whole ZooKeeper may have clusters below other paths than its chroot.
-func TestWithoutSecretsCleansClustersOutsideChroot(t *testing.T) {
+func TestWithoutSecretsKeepsOnlyItsOwnCluster(t *testing.T) {
 	znodes := []Znode{
 		{Path: "/a/brokers/topics/config/partitions/0/state", Data: []byte(`{"leader":1}`)}, // a topic named config
-		{Path: "/a/config/users"},
 		{Path: "/a/config/users/u", Data: []byte(`{"version":1,"config":{"SCRAM-SHA-256":"salt=hunter2"}}`)},
-		{Path: "/a/delegation_token/tokens"},
-		{Path: "/a/delegation_token/tokens/t", Data: []byte("hunter2")},
+		{Path: "/a/delegation_token/tokens/hunter2"},
+		{Path: "/app/hunter2"},
 	}
 	for _, chroot := range []string{"", "/a", "/b"} {
 		t.Run("chroot="+chroot, func(t *testing.T) {
 			file := &File{Chroot: chroot, Znodes: znodes}
 
-			clean, dropped := file.Snapshot().WithoutSecrets()
+			clean, _ := file.Snapshot().WithoutSecrets()
 
-			checkEqual(t, "znodes removed or changed", dropped, 2)
 			text := mustWrite(t, clean.File())
 			if strings.Contains(text, "hunter2") {
 				t.Errorf("the export contains a secret:\n%s", text)
 			}
-			if !strings.Contains(text, "leader") {
-				t.Errorf("the export lacks the partition state:\n%s", text)
-			}
+			checkEqual(t, "the export has the partition state", strings.Contains(text, "leader"), chroot == "/a")
 		})
 	}
 }
 
-func TestWithoutSecretsCleansOtherApplications(t *testing.T) {
-	secret := func(path, data string) secretTest { return secretTest{path: path, data: data, want: ""} }
-	harmless := func(path, data string) secretTest { return secretTest{path: path, data: data, want: data} }
+func TestWithoutSecretsCopiesNoDataOfOtherApplications(t *testing.T) {
+	const login = `{"user":"bob","pw":"hunter2"}`
+	removed := func(path string) secretTest { return secretTest{path: path, data: login, wantRemoved: true} }
+	onlyName := func(path string) secretTest { return secretTest{path: path, data: login} }
 
-	runSecretTests(t, "", []secretTest{
-		secret("/", "password=hunter2"),
-		secret("/kafka-manager/configs/prod", `{"jmxPass":"hunter2"}`),
-		secret("/kafka-manager/configs/test", `{"jaasConfig":"hunter2"}`),
-		secret("/app/DB_PWD/current", "hunter2"),
-		secret("/app/tls", "-----BEGIN PRIVATE KEY-----hunter2"),
-		secret("/app/db", "postgres://shop:hun/ter2@db1/shop"),
-		secret("/app/cache", `{"url":"redis:\/\/:hunter2@cache1"}`),
-		secret("/app/mail", "API_KEY=hunter2"),
-		secret("/app/store", `{"accessKeyId":"hunter2"}`),
-		secret("/app/aes-key-value", "hunter2"),
-		secret("/config/application/key", "hunter2"),
-		secret("/passenger/Credentials", "hunter2"),
+	dropped := runSecretTests(t, "", []secretTest{
+		removed("/app"),
+		removed("/app/db"),
+		removed("/cluster/test/delegation_token/tokens/t"),
 
-		// These only resemble secrets.
-		harmless("/kafka-manager/clusters/prod", `{"name":"prod"}`),
-		harmless("/app/site", `{"url":"http://web1:80/a","mail":"ops@example.org"}`),
-		harmless("/app/monkey", "Keyspace=KEYCLOAK"),
-		harmless("/app/private", "10.0.0.0/8"),
-		harmless("/passenger/brokers/topics/tokens", `{"partitions":{"0":[1]}}`),
-		harmless("/passenger/brokers/topics/tokens/partitions/0/state", `{"leader":1}`),
-		harmless("/passenger/owner", "team"),
+		onlyName("/"),
+		onlyName("/config"),
+		onlyName("/config/application/db"),
+		onlyName("/brokers/ids/stray"),
+		onlyName("/admin/delete_topics/orders/stray"),
+		onlyName("/consumers/app/db"),
+		{path: "/config/cluster-links/a", data: `{"version":1,"config":{"num.replica.fetchers":"2"}}`},
 
-		// A config in Kafka's format loses only its secret entries.
-		{
-			path: "/config/cluster-links/a",
-			data: `{"version":1,"config":{"sasl.jaas.config":"hunter2","num.replica.fetchers":"2"}}`,
-			want: `{"version":1,"config":{"num.replica.fetchers":"2"}}`,
-		},
-		{
-			path: "/passenger/config/cluster-links/b",
-			data: `{"version":1,"config":{"api.key":"hunter2"}}`,
-			want: `{"version":1,"config":{}}`,
-		},
+		// These are Kafka's.
+		{path: "/topic_deletion_flag", data: "true", want: "true"},
+		{path: "/consumers/g/offsets/orders/0", data: "7", want: "7"},
 	})
-}
 
-func TestForeignPathsListsTopmostZnodesOfOtherApplications(t *testing.T) {
-	file := &File{Chroot: "/prod/kafka", Znodes: []Znode{
-		{Path: "/prod/kafka/brokers/ids/1"},
-		{Path: "/prod/kafka/topic_deletion_flag"},
-		{Path: "/prod/kafka/kafka-manager/a/b"},
-		{Path: "/prod/hbase/master"},
-		{Path: "/test/kafka/brokers/ids/1"},
-		{Path: "/dubbo/providers/a"},
-		{Path: "/zookeeper/quota"},
-	}}
-
-	want := []string{"/dubbo", "/prod/hbase", "/prod/kafka/kafka-manager"}
-	checkEqual(t, "ForeignPaths", file.Snapshot().ForeignPaths(), want)
+	checkEqual(t, "Kafka's znodes with secrets", dropped, 0)
 }

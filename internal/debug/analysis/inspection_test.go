@@ -130,7 +130,11 @@ func TestInspectionAndExportHideSameData(t *testing.T) {
 	}
 	for path := range data {
 		check("inspection", path, shown.Znode(path).Data)
-		check("export", path, exported.Znodes.Znode(path).Data)
+
+		// An export has only one of the clusters.
+		if !model.IsForeignRoot("/" + strings.Split(path, "/")[1]) {
+			check("export", path, exported.Znodes.Znode(path).Data)
+		}
 	}
 }
 

@@ -12,9 +12,8 @@ import (
 )
 
 // maskedZnodes wraps a znode tree and hides its secrets as each znode is read. It hides the data
-// that state.Snapshot.WithoutSecrets removes, as well as all data that belongs to other
-// applications. The inspector has no other access to znodes, so it can't show, compare, search or
-// copy a secret.
+// that state.Snapshot.WithoutSecrets removes. The inspector has no other access to znodes, so it
+// can't show, compare, search or copy a secret.
 type maskedZnodes struct{ tree znodes.Tree }
 
 var _ statetree.Znodes = (*maskedZnodes)(nil)
@@ -46,11 +45,6 @@ func (m *maskedZnodes) Znode(path string) model.Znode {
 
 	z := n.Znode(path)
 	z.Stat.NumChildren = int32(n.Len())
-	if state.IsForeign(inCluster) && len(z.Data) > 0 {
-		z.Data = []byte("*** (not Kafka's)")
-		return z
-	}
-
 	z.Data = model.MaskedData(inCluster, z.Data)
 
 	// The delegation tokens are hidden, so show how many there are instead.

@@ -19,6 +19,8 @@ func (m *mask) data(path string, data []byte) []byte {
 	switch {
 	case len(data) == 0:
 		return data
+	case model.HasForeignData(path):
+		return nil
 	case kind == model.ConfigEntityZnode:
 		return m.configData(path, data)
 	case !m.masksNames():

@@ -191,7 +191,7 @@ func TestDetailsShowStatOfZnode(t *testing.T) {
 // data reaches the terminal or the clipboard.
 func TestAnyDataIsShownSafely(t *testing.T) {
 	const (
-		path     = "/consumers/odd\x1b[31m"
+		path     = "/brokers/topics/odd\x1b[31m"
 		megabyte = 1 << 20
 	)
 	isControl := func(r rune) bool { return r != '\n' && unicode.In(r, unicode.Cc, unicode.Cf) }

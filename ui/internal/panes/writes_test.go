@@ -45,7 +45,7 @@ func TestWritesShowMostDetailThatFits(t *testing.T) {
 }
 
 func TestWriteLines(t *testing.T) {
-	refused := newSetWrite("/a", `{"x":1}`, `{"x":2}`)
+	refused := newSetWrite("/feature", `{"x":1}`, `{"x":2}`)
 	refused.Failure = model.CodeBadVersion
 	tests := []struct {
 		name  string
@@ -56,14 +56,14 @@ func TestWriteLines(t *testing.T) {
 			name:  "refused",
 			write: refused,
 			want: `
- set /a
+ set /feature
    refused: BADVERSION`,
 		},
 		{
 			name:  "one field added and one removed",
-			write: newSetWrite("/a", `{"old":1}`, `{"new":{"x":2}}`),
+			write: newSetWrite("/feature", `{"old":1}`, `{"new":{"x":2}}`),
 			want: `
- set /a
+ set /feature
    new.x none → 2  old 1 → none`,
 		},
 		{
@@ -86,12 +86,12 @@ func TestWriteLines(t *testing.T) {
 
 func TestRefusedWriteIsNotCountedAsWritten(t *testing.T) {
 	step := &narration.ShownStep{Source: narration.StepSource{Tense: narration.PastTense}}
-	step.Writes = []story.Write{newSetWrite("/a", `{"x":1}`, `{"x":2}`)}
+	step.Writes = []story.Write{newSetWrite("/feature", `{"x":1}`, `{"x":2}`)}
 	step.Writes[0].Failure = model.CodeBadVersion
 
 	checkScreen(t, render(36, 3, func(a area) { DrawWrites(a, step) }), `
 ─ Wrote ─ 0 of 1 znode ─────────────
- set /a
+ set /feature
    refused: BADVERSION`)
 }
 

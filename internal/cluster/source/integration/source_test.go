@@ -61,8 +61,8 @@ func TestLiveClusterMatchesItsTreeFile(t *testing.T) {
 	if mustSnapshot(t, live, source.ControllerZnodes).Znodes.Find(consumerPath) != nil {
 		t.Errorf("the snapshot of ControllerZnodes has %s, want it left out", consumerPath)
 	}
-	if mustSnapshot(t, live, source.AllZnodes).Znodes.Find(consumerPath) == nil {
-		t.Errorf("the snapshot of AllZnodes lacks %s", consumerPath)
+	if mustSnapshot(t, live, source.KafkaZnodes).Znodes.Find(consumerPath) == nil {
+		t.Errorf("the snapshot of KafkaZnodes lacks %s", consumerPath)
 	}
 }
 

@@ -48,6 +48,7 @@ func TestBundleHasNoSecrets(t *testing.T) {
 		"/config/brokers/2":          `password hunter2`,
 		"/config/users/hunter2":      `{"version":1,"config":{"SCRAM-SHA-256":"hunter2"}}`,
 		"/delegation_token/tokens/a": `hunter2`,
+		"/config":                    `{"user":"bob","pw":"hunter2"}`, // another application's
 	}
 	cluster := znodes.New()
 	for path, content := range data {
