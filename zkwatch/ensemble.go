@@ -153,7 +153,7 @@ func (c *Conn) queryAddress(ctx context.Context, name, address string) model.Ens
 
 	conn := socket
 	if c.opt.TLS != nil {
-		conn, err = startTLS(ctx, socket, c.opt.TLS, name)
+		conn, err = c.startTLS(ctx, socket, name)
 		if err != nil {
 			return model.EnsembleServer{State: model.ServerUnknown}
 		}

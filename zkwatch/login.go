@@ -347,8 +347,7 @@ func (l *link) closeLoginRequired() error {
 // handleTLSAlert checks whether err is a TLS alert, by which a server rejects the client. If so, it
 // records a failed login and returns an error that explains the alert. Otherwise it returns nil.
 func (s *session) handleTLSAlert(server string, err error) error {
-	opErr, ok := errors.AsType[*net.OpError](err)
-	if !ok || opErr.Op != "remote error" { // crypto/tls reports the peer's alerts with this Op
+	if !isTLSAlert(err) {
 		return nil
 	}
 
@@ -362,4 +361,10 @@ func (s *session) handleTLSAlert(server string, err error) error {
 	}
 	s.loginFailed(err, false)
 	return err
+}
+
+// isTLSAlert reports whether err is a TLS alert from the server.
+func isTLSAlert(err error) bool {
+	opErr, ok := errors.AsType[*net.OpError](err)
+	return ok && opErr.Op == "remote error" // crypto/tls reports the peer's alerts with this Op
 }

@@ -41,6 +41,8 @@ type Options struct {
 	TLS *tls.Config
 	// TLSIdentity describes the client certificate's owner and source file. It is used only in messages.
 	TLSIdentity string
+	// NoTLSAdvice, if set, is added to the error if a server doesn't answer the TLS handshake.
+	NoTLSAdvice string
 	// SASL, if set, authenticates each connection. If the server doesn't support SASL, the
 	// connection continues without the login.
 	SASL SASL

@@ -205,7 +205,7 @@ func (c *Conn) dialSocket(ctx context.Context, network string, try *attempt) (ne
 	if err != nil || c.opt.TLS == nil {
 		return conn, err
 	}
-	return startTLS(ctx, conn, c.opt.TLS, try.server)
+	return c.startTLS(ctx, conn, try.server)
 }
 
 // dialFirst connects to the first address that accepts. If none does, it returns the first error.
@@ -229,7 +229,8 @@ func (c *Conn) dialFirst(ctx context.Context, network string, addresses []string
 }
 
 // startTLS performs the TLS handshake on conn. If the handshake fails, it closes conn.
-func startTLS(ctx context.Context, conn net.Conn, cfg *tls.Config, server string) (net.Conn, error) {
+func (c *Conn) startTLS(ctx context.Context, conn net.Conn, server string) (net.Conn, error) {
+	cfg := c.opt.TLS
 	if cfg.ServerName == "" {
 		cfg = cfg.Clone()
 		cfg.ServerName, _, _ = net.SplitHostPort(server)
@@ -240,6 +241,12 @@ func startTLS(ctx context.Context, conn net.Conn, cfg *tls.Config, server string
 		conn.Close()
 		if _, wrongName := errors.AsType[x509.HostnameError](err); wrongName {
 			return nil, fmt.Errorf("TLS: %w. Give the name in the certificate with --zookeeper-tls-server-name", err)
+		}
+
+		// Whatever else is wrong, a server that has agreed on a cipher suite does speak TLS.
+		serverAnswered := tlsConn.ConnectionState().CipherSuite != 0 || isTLSAlert(err)
+		if !serverAnswered && c.opt.NoTLSAdvice != "" {
+			return nil, fmt.Errorf("TLS: %w. %s", err, c.opt.NoTLSAdvice)
 		}
 		return nil, fmt.Errorf("TLS: %w", err)
 	}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 
-	"kstate/internal/config"
 	"kstate/internal/kafka/keystore"
 	"kstate/internal/kafka/security"
 	"kstate/internal/util/userfile"
@@ -29,11 +28,11 @@ func zookeeperTLSFlags() flags {
 		repeated(stringFlag("zookeeper-tls-server-name", "NAME", "verify server certificates against this name instead of the host name")))
 }
 
-// The messages about incomplete or unused TLS settings.
+// The messages about incomplete or unsuitable TLS settings.
 const (
-	msgPEMNeedsPassword    = "it needs a password. Name it and its password in a file for --zk-tls-config-file (zookeeper.ssl.keystore.*, zookeeper.ssl.truststore.*)"
-	msgTLSNotTurnedOn      = "--zk-tls-config-file %s does not turn TLS on: add %s=true to it, or pass --zookeeper-tls"
-	msgOtherPortWithoutTLS = "connecting without TLS, because the port is not that of zookeeper.connect in %s. To use its stores here too: --zookeeper-tls"
+	msgPEMNeedsPassword  = "it needs a password. Name it and its password in a file for --zk-tls-config-file (zookeeper.ssl.keystore.*, zookeeper.ssl.truststore.*)"
+	msgTLSNotTurnedOn    = "--zk-tls-config-file %s does not turn TLS on: add %s=true to it, or pass --zookeeper-tls"
+	msgTLSFromProperties = "TLS is turned on in %s. If this port has no TLS, pass %s %s=false"
 )
 
 // addTLS sets up TLS to the servers in opt, if the flags or the settings turn it on.
@@ -46,7 +45,7 @@ func addTLS(inv *invocation, opt *zkwatch.Options, servers zkwatch.Address) erro
 	serverNames := inv.flagValues["zookeeper-tls-server-name"]
 	hasCertificates := fromFlags.RootCAs != nil || fromFlags.Certificates != nil
 	requestedByFlag := inv.has("zookeeper-tls") || hasCertificates || len(serverNames) > 0
-	settings, enabled, err := tlsSettings(inv, servers, requestedByFlag)
+	settings, enabled, err := tlsSettings(inv, requestedByFlag)
 	if err != nil || !enabled {
 		return err
 	}
@@ -56,14 +55,27 @@ func addTLS(inv *invocation, opt *zkwatch.Options, servers zkwatch.Address) erro
 	}
 	opt.TLSIdentity = cmp.Or(identity, opt.TLSIdentity)
 
+	// ZooKeeper often has a second port without TLS, which the broker's settings don't suit.
+	if !requestedByFlag && !inv.has("zk-tls-config-file") {
+		opt.NoTLSAdvice = adviseTurningTLSOff(inv, settings.Origin)
+	}
+
 	// Choose the names against which the servers' certificates are verified.
 	if len(serverNames) > 0 {
 		security.ExpectNames(opt.TLS, serverNames)
 	} else {
-		hosts, _ := hostsAndPorts(servers)
-		security.ExpectOwnName(opt.TLS, hosts...)
+		security.ExpectOwnName(opt.TLS, hostsOf(servers)...)
 	}
 	return nil
+}
+
+// adviseTurningTLSOff says how to connect without the TLS that the broker's settings in origin turn on.
+func adviseTurningTLSOff(inv *invocation, origin string) string {
+	flag := "--override"
+	if !inv.accepts("override") { // a context can't store it
+		flag = "--zk-tls-config-file with a file that has"
+	}
+	return fmt.Sprintf(msgTLSFromProperties, origin, flag, security.ZooKeeperTLSSwitch)
 }
 
 // certificatesInFlags reads the PEM files that the flags name into a partial TLS configuration.
@@ -114,9 +126,7 @@ func explainMissingPassword(err error) error {
 
 // tlsSettings returns the zookeeper.ssl.* settings, and whether TLS is enabled. requestedByFlag is
 // true if a flag asks for TLS, which enables it whatever the settings say.
-func tlsSettings(
-	inv *invocation, servers zkwatch.Address, requestedByFlag bool,
-) (settings security.Settings, enabled bool, err error) {
+func tlsSettings(inv *invocation, requestedByFlag bool) (settings security.Settings, enabled bool, err error) {
 	if name := inv.text("zk-tls-config-file"); name != "" {
 		if settings, err = securitySettingsInFile(inv, "zk-tls-config-file"); err != nil {
 			return settings, false, err
@@ -129,7 +139,7 @@ func tlsSettings(
 	}
 
 	// Otherwise, connect as the broker in --properties does.
-	broker, settings, err := connectionSettings(inv)
+	_, settings, err = connectionSettings(inv)
 	if err != nil {
 		return settings, false, err
 	}
@@ -141,33 +151,13 @@ func tlsSettings(
 		// The broker doesn't use its other zookeeper.ssl.* settings, so they may be wrong.
 		return security.Settings{}, requestedByFlag, nil
 	}
-
-	// ZooKeeper often has one port with TLS and one without.
-	connect, _ := broker.Resolved(config.ZooKeeperConnect)
-	if !requestedByFlag && sharesNoPort(connect, servers) {
-		inv.notify(fmt.Sprintf(msgOtherPortWithoutTLS, settings.Origin))
-		return settings, false, nil
-	}
 	return settings, true, nil
 }
 
-// sharesNoPort reports whether connect is a valid address that has no port in common with servers.
-func sharesNoPort(connect string, servers zkwatch.Address) bool {
-	parsed, err := zkwatch.ParseServers(connect)
-	if err != nil {
-		return false
-	}
-
-	_, connectPorts := hostsAndPorts(parsed)
-	_, serverPorts := hostsAndPorts(servers)
-	return !slices.ContainsFunc(serverPorts, func(port int) bool { return slices.Contains(connectPorts, port) })
-}
-
-func hostsAndPorts(address zkwatch.Address) (hosts []string, ports []int) {
+func hostsOf(address zkwatch.Address) (hosts []string) {
 	for _, server := range address.Servers {
-		host, port, _ := splitPort(server) // ParseServers has checked it
+		host, _, _ := splitPort(server) // ParseServers has checked it
 		hosts = append(hosts, host)
-		ports = append(ports, port)
 	}
-	return hosts, ports
+	return hosts
 }

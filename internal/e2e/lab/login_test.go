@@ -87,11 +87,6 @@ func TestZooKeeperTLSSettings(t *testing.T) {
 			"--zk-tls-config-file", missingTruststore, "--zookeeper-tls-ca", truststore)
 		checkStdout(t, out, clitest.ExitOK, "healthy")
 	})
-	t.Run("another server is reached without TLS", func(t *testing.T) {
-		out := runKstate(t, "check", "--properties", missingStores, "--zookeeper", serveTree(t, healthyTree))
-		checkStdout(t, out, clitest.ExitOK, "healthy")
-		checkContains(t, "stderr", out.Err, "connecting without TLS")
-	})
 	t.Run("TLS config file without ZooKeeper settings", func(t *testing.T) {
 		clientConfig := writeTempFile(t, "client.properties", "ssl.truststore.location="+truststore)
 		out := runKstate(t, "check", "--zookeeper", addr, "--zk-tls-config-file", clientConfig)
