@@ -21,8 +21,7 @@ func repairFlags() flags {
 		boolFlag("allow-fewer-replicas", "with --replace-broker, drop a replica if no broker is left to take it"),
 		intFlag("replication-factor", "N", 1, unbounded, "increase the topic's replication factor to N; this copies data"),
 		fileFlag("out", "FILE", "save the plan for kafka-reassign-partitions and print the commands to run it with a "+
-			"throttle, without changing the cluster; if a broker is down, also write the deprecated FILE.first (do not "+
-			"run it: it lowers the replication factor)"))
+			"throttle, without changing the cluster"))
 }
 
 func isRepair(inv *invocation) bool { return inv.hasAny("replace-broker", "replication-factor") }
@@ -130,22 +129,12 @@ func exportRepair(inv *invocation, goal placement.Goal) error {
 // run it. zookeeper is the cluster's address.
 func saveRepair(inv *invocation, repair *admin.Repair, zookeeper string) ([]string, error) {
 	name := inv.text("out")
-
-	// This second file is deprecated, but scripts may expect it.
-	if first := repair.WithoutDeadBrokers(); first != nil && repair.ToolAsksBrokers() {
-		if err := saveMoves(name+".first", first); err != nil {
-			return nil, err
-		}
-	}
-	if err := saveMoves(name, repair.Moves); err != nil {
+	err := writeFile(name, func(w io.Writer) error {
+		_, err := w.Write(append(model.EncodeReassignPartitions(repair.Moves), '\n'))
+		return err
+	})
+	if err != nil {
 		return nil, err
 	}
 	return repairInstructions(repair, name, toolConnection(inv, repair, zookeeper)), nil
-}
-
-func saveMoves(name string, moves []model.PartitionReassignment) error {
-	return writeFile(name, func(w io.Writer) error {
-		_, err := w.Write(append(model.EncodeReassignPartitions(moves), '\n'))
-		return err
-	})
 }

@@ -1,6 +1,8 @@
 package lab_test
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -32,7 +34,9 @@ func TestReassignReplacesDeadBroker(t *testing.T) {
 	checkContains(t, "the plan", result.Plan.Expect[0], "will copy")
 	notes := strings.Join(result.Plan.Notes, "\n")
 	checkContains(t, "the notes", notes, shell.Quote(movesFile)+" --execute\n", "throttled.replicas=[0:2,1:1]")
-	checkOmits(t, "the notes", notes, ".first")
+	if files, _ := os.ReadDir(filepath.Dir(movesFile)); len(files) != 1 {
+		t.Errorf("got the files %v, want only the one in --out", files)
+	}
 
 	// As text, those commands come last, and kstate doesn't claim that it will follow the moves.
 	out := op.run(saveMoves)
@@ -41,9 +45,6 @@ func TestReassignReplacesDeadBroker(t *testing.T) {
 	}
 	checkOmits(t, "stdout", out.Out, "kstate will then monitor")
 
-	// The ".first" file only drops the dead replica. It is deprecated, but must still be written.
-	op.apply(clitest.ExitOK, "reassign --reassignment-json-file "+movesFile+".first")
-	waitForReplicas(cluster, model.TP("new", 0), "1")
 	op.apply(clitest.ExitOK, "reassign --reassignment-json-file "+movesFile)
 	waitForReplicas(cluster, model.TP("new", 0), "2,1")
 

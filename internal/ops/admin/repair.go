@@ -180,22 +180,3 @@ func (d *draft) unparsableTopics() (topics []string) {
 	}
 	return topics
 }
-
-// WithoutDeadBrokers returns reassignments that remove the dead brokers from the repair's
-// partitions without replacing them. This lowers the replication factor, so kstate never recommends
-// it. It is used only for the deprecated FILE.first output of --out.
-func (r *Repair) WithoutDeadBrokers() (moves []model.PartitionReassignment) {
-	v := r.Cluster.View()
-	for _, move := range r.Moves {
-		p := v.Partition(move.TopicPartition)
-		dead := model.Without(p.Assignment.Replicas, v.Live())
-		if len(dead) == 0 {
-			continue
-		}
-
-		catchingUp := model.Without(p.Assignment.Adding, p.ISR())
-		move.Replicas = model.Without(p.Assignment.Replicas, slices.Concat(dead, catchingUp))
-		moves = append(moves, move)
-	}
-	return moves
-}
