@@ -10,6 +10,8 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/lab"
+	"kstate/internal/util/shell"
+	"kstate/internal/zk/datadir"
 	"kstate/model"
 )
 
@@ -64,7 +66,7 @@ SCENARIO is a file or one of the names shown by --list. The lab sets up the scen
 		boolFlag("yes", "with --zookeeper, create the lab's znode without asking"),
 		intFlag("zookeeper-port", "N", 0, maxPort, "port for the built-in ZooKeeper (default 0: any free port)"),
 		durationFlag("zookeeper-tick", inMilliseconds, minTick, maxTick, "tickTime for the built-in ZooKeeper (default 2s)"),
-		dirFlag("zookeeper-data", "DIR", "store ZooKeeper data and breakpoints in this directory, and resume from it on the next start"),
+		dirFlag("zookeeper-data", "DIR", "store the lab's own data and breakpoints in this directory, and resume from it on the next start"),
 		settingsFlags(), fixFlag(), recordingFlags(), dashboardFlags(), forkFlags())
 }
 
@@ -125,6 +127,9 @@ func labOptions(inv *invocation) (app.LabOptions, error) {
 	if err := checkLabSourceFlags(inv); err != nil {
 		return opt, err
 	}
+	if err := checkLabDataDir(opt.Cluster.DataDir); err != nil {
+		return opt, err
+	}
 
 	var err error
 	if opt.Given, err = analysisSettings(inv); err != nil {
@@ -146,6 +151,21 @@ func labOptions(inv *invocation) (app.LabOptions, error) {
 	}
 	opt.Time, err = historyOptions(inv, liveHistoryMB, breakpointFile)
 	return opt, err
+}
+
+const msgRealDataDir = "--zookeeper-data %s has a real ZooKeeper's data (%s), but the lab uses this flag for storing its own. " +
+	"To try out that cluster, run kstate export --zookeeper-data %s --out tree.json, and then kstate lab --tree tree.json"
+
+// checkLabDataDir refuses the directory of a real ZooKeeper. Every other command reads the cluster in
+// --zookeeper-data, whereas the lab would write there and show a cluster of its own.
+func checkLabDataDir(dir string) error {
+	if dir == "" {
+		return nil
+	}
+	if found := datadir.Detect(dir); found != "" {
+		return fmt.Errorf(msgRealDataDir, dir, found, shell.Word(dir))
+	}
+	return nil
 }
 
 // labClusterOptions reads the flags for the lab's ZooKeeper and brokers.

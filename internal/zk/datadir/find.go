@@ -16,6 +16,9 @@ import (
 
 // This file finds the snapshots and logs in the directories and archives that the user has named.
 
+// versionDirectory is where ZooKeeper keeps its files, within its dataDir and its dataLogDir.
+const versionDirectory = "version-2"
+
 // fileNamePattern matches names such as "log.5f4" and "snapshot.5f3.gz", and captures the kind and
 // the zxid. Only the name says which transaction a snapshot belongs to.
 var fileNamePattern = regexp.MustCompile(`^(log|snapshot)\.([0-9a-fA-F]{1,16})(?:\.(?:gz|snappy|bz2|zst|zip|xz|lz4))?$`)
@@ -44,7 +47,7 @@ func (d *Dir) listFor(path string) (list *[]file, zxid int64) {
 func (d *Dir) addSource(s userfile.Source) error {
 	if s.IsDir() {
 		before := len(d.logs) + len(d.snapshots)
-		for _, dir := range []string{s.Name, filepath.Join(s.Name, "version-2")} {
+		for _, dir := range []string{s.Name, filepath.Join(s.Name, versionDirectory)} {
 			if err := d.addDirectory(s, dir); err != nil {
 				return err
 			}
