@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"kstate/internal/kafka/javaregex"
+	"kstate/internal/util/limit"
 )
 
 // A ShortNamer maps Kerberos principals to user names using auth_to_local rules.
@@ -51,6 +52,10 @@ func NewShortNamer(defaultRealm string, rules []string) (*ShortNamer, error) {
 	if len(rules) == 0 {
 		rules = []string{"DEFAULT"}
 	}
+	if err := limit.NameRules.Check(int64(len(strings.Join(rules, ",")))); err != nil {
+		return nil, err
+	}
+
 	n := &ShortNamer{defaultRealm: defaultRealm}
 	for i, text := range rules {
 		r, err := parseNameRule(text)

@@ -1,8 +1,11 @@
 package kerberos
 
 import (
+	"slices"
 	"strings"
 	"testing"
+
+	"kstate/internal/util/limit"
 )
 
 // The rules have the syntax of Kafka's sasl.kerberos.principal.to.local.rules.
@@ -41,5 +44,13 @@ func TestNewShortNamerIdentifiesBadRule(t *testing.T) {
 	_, err := NewShortNamer("", []string{"DEFAULT", "RULE:ann"})
 	if want := "rule 2:"; err == nil || !strings.HasPrefix(err.Error(), want) {
 		t.Errorf("got error %v, want one starting with %q", err, want)
+	}
+}
+
+func TestNameRulesHaveSizeLimit(t *testing.T) {
+	rules := slices.Repeat([]string{"DEFAULT"}, int(limit.NameRules.Max)/len("DEFAULT"))
+
+	if _, err := NewShortNamer("EXAMPLE.COM", rules); !limit.Exceeded(err) {
+		t.Errorf("got %v, want the limit's error", err)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/text/language"
 
 	"kstate/internal/kafka/javaregex"
+	"kstate/internal/util/limit"
 )
 
 const certificateRulesSetting = "ssl.principal.mapping.rules"
@@ -39,6 +40,10 @@ var nextMappingRule = regexp.MustCompile(`^(DEFAULT|RULE:((?:[^/\\]|\\.)*)/((?:[
 
 // splitMappingRules splits the value of ssl.principal.mapping.rules into its rules.
 func splitMappingRules(text string) (rules []mappingRuleText, err error) {
+	if err := limit.NameRules.Check(int64(len(text))); err != nil {
+		return nil, err
+	}
+
 	for {
 		text = strings.TrimLeft(text, ", \t\r\n\f")
 		if text == "" {

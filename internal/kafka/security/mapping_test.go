@@ -3,6 +3,8 @@ package security
 import (
 	"strings"
 	"testing"
+
+	"kstate/internal/util/limit"
 )
 
 // These tests cover ssl.principal.mapping.rules, which turn a certificate's subject into a user
@@ -152,5 +154,17 @@ func TestMappingErrorOmitsRuleText(t *testing.T) {
 		} else if strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("%s: error reveals the password: %v", rules, err)
 		}
+	}
+}
+
+func TestMappingRulesHaveSizeLimit(t *testing.T) {
+	const rule = "DEFAULT,"
+	largest := strings.Repeat(rule, int(limit.NameRules.Max)/len(rule))
+
+	if _, err := newPrincipalMapper(largest); err != nil {
+		t.Errorf("at the limit: %v", err)
+	}
+	if _, err := newPrincipalMapper(largest + rule); !limit.Exceeded(err) {
+		t.Errorf("over the limit: got %v, want the limit's error", err)
 	}
 }

@@ -44,12 +44,15 @@ var (
 	PathDepth = Limit{"the path of a znode", 1000, "names"}
 	Replicas  = Limit{"a partition", 1000, "replicas"}
 	Filter    = Limit{"a filter", 4 * kB, bytes}
+
+	// NameRules is small because a compiled pattern can be 10,000 times the size of its text.
+	NameRules = Limit{"the rules that map principals to user names", 64 * kB, bytes}
 )
 
 // All lists the limits in the order in which the manual documents them.
 var All = []Limit{
 	SmallFile, Scenario, Plan, Tree, Line, PastedLine, JSONDepth, Nesting, Files, Unpacked,
-	Znodes, PathDepth, Replicas, Filter,
+	Znodes, PathDepth, Replicas, Filter, NameRules,
 }
 
 // maxExpansion is a compression ratio far above that of real logs, and half of what gzip achieves
