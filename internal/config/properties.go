@@ -59,20 +59,23 @@ func ParseProperties(file userfile.Source) (Properties, error) {
 		firstLine := i + 1
 
 		// Join the continuation lines.
+		var joined strings.Builder
 		for endsInContinuation(line) {
-			line = strings.TrimSuffix(line, `\`)
+			joined.WriteString(strings.TrimSuffix(line, `\`))
+			line = ""
 			if i+1 == len(lines) {
 				break
 			}
+
 			i++
-			next := strings.TrimLeftFunc(lines[i], unicode.IsSpace)
-			if name, _ := splitProperty(next); Knows(name) {
+			line = strings.TrimLeftFunc(lines[i], unicode.IsSpace)
+			if name, _ := splitProperty(line); Knows(name) {
 				p.ContinuedLines = append(p.ContinuedLines, ContinuedLine{Line: i + 1, Name: name})
 			}
-			line += next
 		}
+		joined.WriteString(line)
 
-		key, value, err := parseProperty(line)
+		key, value, err := parseProperty(joined.String())
 		if err != nil {
 			return Properties{}, fmt.Errorf("line %d: %w", i+1, err)
 		}

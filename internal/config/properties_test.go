@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
+
+	"kstate/internal/testkit/cost"
 )
 
 func checkReadProperties(t *testing.T, r io.Reader, want map[string]string) {
@@ -144,5 +146,21 @@ func TestProcessesRejectsLookalikesOfProperties(t *testing.T) {
 			_, err := mustParseProperties(t, tt.text).Processes()
 			checkErrorContains(t, err, tt.tool)
 		})
+	}
+}
+
+// Copying the value so far for each of its lines would take quadratic time.
+func TestContinuedLinesCostInProportionToTheirSize(t *testing.T) {
+	const lines = 20_000
+	text := "key=" + strings.Repeat("0123456789\\\n", lines)
+
+	var values map[string]string
+	_, allocated := cost.Allocations(func() { values, _ = ReadProperties(strings.NewReader(text)) })
+
+	if got, want := len(values["key"]), 10*lines; got != want {
+		t.Errorf("the value has %d bytes, want %d", got, want)
+	}
+	if most := 100 * len(text); int(allocated) > most {
+		t.Errorf("allocated %d bytes, want at most %d", int(allocated), most)
 	}
 }
