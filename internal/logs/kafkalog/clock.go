@@ -11,7 +11,8 @@ import (
 //
 //  1. The zone in the timestamp itself.
 //  2. The UTC offset inferred from the outer timestamps that a container or collector has added.
-//  3. Options.Zone. A time may then be ambiguous, because daylight saving time (DST) repeats an hour.
+//  3. The UTC offset that a broker's start shows (see zone_starts.go).
+//  4. Options.Zone. A time may then be ambiguous, because daylight saving time (DST) repeats an hour.
 
 const (
 	// zoneStep divides every zone's UTC offset, and every time at which an offset changes.
@@ -51,6 +52,7 @@ func (r *fileReader) timeOf(e *entry, c *clock) int64 {
 	r.zone.resolve(&e.outerTime)
 
 	if e.time.hasOffset {
+		r.zoneKnown = true
 		at := wall - e.time.offset
 		if !evidence.statedOther && e.time.offset != r.zone.offsetAt(at) {
 			evidence.statedOther = true
@@ -63,6 +65,7 @@ func (r *fileReader) timeOf(e *entry, c *clock) int64 {
 		r.inferZone(wall-outerAt, c)
 	}
 	if c.inferred.hasOffset {
+		r.zoneKnown = true
 		at := wall - c.inferred.offset
 		if c.inferred.offset != r.zone.offsetAt(at) {
 			evidence.inferredFrom = r.name
@@ -71,6 +74,7 @@ func (r *fileReader) timeOf(e *entry, c *clock) int64 {
 		return at
 	}
 
+	r.zoneAssumed = true
 	evidence.assumedFor = r.name
 	if e.time.zoneName != "" {
 		r.doubtOnce(Ambiguous, fmt.Sprintf(unclearZoneFormat, r.name, e.time.zoneName))
@@ -118,10 +122,8 @@ func (r *fileReader) assumeOffset(wall int64, c *clock) int64 {
 // timestamp. It ignores a difference that isn't close to a real zone's offset, because that is a
 // collector's delay.
 func (r *fileReader) inferZone(ahead int64, c *clock) {
-	// Round to the nearest step. The added day keeps the dividend positive for any real offset.
-	const day = 24 * hour
-	offset := (ahead+day+zoneStep/2)/zoneStep*zoneStep - day
-	if !isZoneOffset(offset) || distance(ahead, offset) > maxCollectorDelay {
+	offset, ok := nearestZoneOffset(ahead)
+	if !ok {
 		return
 	}
 
@@ -131,6 +133,15 @@ func (r *fileReader) inferZone(ahead int64, c *clock) {
 		r.doubtOnce(Ambiguous, r.name+conflictingTimesSuffix)
 	}
 	c.inferred = stamp{hasOffset: true, offset: offset}
+}
+
+// nearestZoneOffset rounds how far a wall clock is ahead of UTC to a real zone's offset. ok is false
+// if none is close enough.
+func nearestZoneOffset(ahead int64) (offset int64, ok bool) {
+	// The added day keeps the dividend positive for any real offset.
+	const day = 24 * hour
+	offset = (ahead+day+zoneStep/2)/zoneStep*zoneStep - day
+	return offset, isZoneOffset(offset) && distance(ahead, offset) <= maxCollectorDelay
 }
 
 // fractionalOffsets are the real UTC offsets that aren't whole hours, in minutes.
@@ -156,15 +167,14 @@ type zoneEvidence struct {
 	assumedFor  string // a file whose timestamps have no time zone
 	statedOther bool   // some timestamps specify a zone that differs from Options.Zone
 
-	inferredFrom   string // a file whose outer timestamps imply a zone other than Options.Zone
+	inferredFrom   string // a file whose outer timestamps or starts imply a zone other than Options.Zone
 	inferredOffset int64  // that zone's UTC offset
 }
 
 // reportZones tells the user if there is evidence that the brokers aren't in Options.Zone.
 func (l *Log) reportZones() {
 	z := l.zoneEvidence
-	inferredZone := time.FixedZone("", int(z.inferredOffset/second))
-	name := time.Unix(0, 0).In(inferredZone).Format("UTC-07:00")
+	name := offsetName(z.inferredOffset)
 
 	switch {
 	case z.inferredFrom != "" && z.assumedFor != "":

@@ -16,6 +16,9 @@ type file struct {
 	name   string
 	order  order
 	coarse bool // its timestamps have one-second resolution
+
+	zoneKnown   bool // some of its times have a zone, their own or that of an outer timestamp
+	zoneAssumed bool // some of its times were read in Options.Zone
 }
 
 const (

@@ -31,6 +31,8 @@ type Doubt struct {
 	At   int64 // lines up to this time are unaffected; Unix milliseconds, or 0
 	Kind DoubtKind
 	Text string
+
+	file *file // the file whose time At is, if At is set
 }
 
 // A DoubtKind classifies a Doubt. It appears as the "doubt" field in a replay's JSON output.
@@ -46,7 +48,7 @@ const (
 
 // Options configures Read.
 type Options struct {
-	// Zone is the time zone for timestamps that don't specify one.
+	// Zone is the time zone for timestamps that don't specify one, unless the logs show another.
 	Zone *time.Location
 	// Matters selects the lines to keep. Of the other lines, only an occasional bracketed prefix is
 	// kept, to show that the broker was still running.
@@ -116,6 +118,10 @@ func Read(ctx context.Context, sources []userfile.Source, opt Options) (*Log, er
 	l.OmittedRotations = l.findOmittedRotations(sources)
 	l.joinRotations()
 	l.skipOtherPrograms()
+	if err := l.adoptZoneOfStarts(); err != nil {
+		l.Close()
+		return nil, err
+	}
 
 	l.reportSkipped()
 	l.reportZones()
@@ -125,11 +131,7 @@ func Read(ctx context.Context, sources []userfile.Source, opt Options) (*Log, er
 }
 
 // Close releases the temporary file used for sorting, if any.
-func (l *Log) Close() {
-	if l.sorter.disk != nil {
-		l.sorter.disk.Close()
-	}
-}
+func (l *Log) Close() { l.sorter.close() }
 
 func (l *Log) addDoubt(kind DoubtKind, text string) {
 	l.doubts = append(l.doubts, Doubt{Kind: kind, Text: text})

@@ -82,6 +82,7 @@ func (r *fileReader) addMessage(e *entry) error {
 		return nil
 	}
 
+	r.observeStart(e, o)
 	r.offerTimeToFatals(e)
 	r.truncation.loggerLast = r.truncation.loggerLast || e.loggerLast
 	r.causesDropped = r.causesDropped || e.exception.causesDropped

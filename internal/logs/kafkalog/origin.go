@@ -29,8 +29,9 @@ type origin struct {
 	lastLineAt       map[string]int64 // by broker ID
 	lastSignOfLife   int64            // the last line kept by storeSignOfLife
 
-	clock clock
-	spans map[component]*span // see observeWallTime
+	clock  clock
+	starts []start             // without repetitions
+	spans  map[component]*span // see observeWallTime
 }
 
 // maxTracked bounds each of the collections that grow with the content of a file.

@@ -118,6 +118,7 @@ func (r *fileReader) reportDamage(err error) {
 	// If the file is oldest first, nothing is missing up to the last line that was read.
 	if r.order.descents == 0 || mostly(r.order.ascents, r.order.descents) {
 		d.At = r.order.at
+		d.file = r.file
 	}
 	r.log.doubts = append(r.log.doubts, d)
 
@@ -129,7 +130,7 @@ func (r *fileReader) reportDamage(err error) {
 
 func (r *fileReader) reportTornLine() {
 	text := r.name + ": the last line is cut off, so it is left out"
-	r.log.doubts = append(r.log.doubts, Doubt{At: r.order.at, Kind: Torn, Text: text})
+	r.log.doubts = append(r.log.doubts, Doubt{At: r.order.at, Kind: Torn, Text: text, file: r.file})
 }
 
 // doubtOnce adds a doubt, unless this file has already caused one with the same text.

@@ -32,6 +32,7 @@ type skimTemplate struct {
 	logger string // "" if the layout doesn't end with the logger name
 
 	aboutNeedle  needle // finds Options.About
+	startNeedle  needle // finds a broker's start, which shows the zone of all other lines
 	prefixNeedle needle // finds a second copy of prefix, which shows that two lines were joined
 }
 
@@ -59,6 +60,7 @@ func (r *fileReader) newSkimTemplate(line string, e *entry) skimTemplate {
 		prefix:       prefix,
 		milli:        e.time.wall % second,
 		aboutNeedle:  needleFor(r.log.opt.About, rest),
+		startNeedle:  needleFor(startTimePrefix, rest),
 		prefixNeedle: needleFor(prefix, rest),
 	}
 	if e.loggerLast {
@@ -89,7 +91,7 @@ func (r *fileReader) trySkim(line []byte) bool {
 	}
 
 	rest := bytes.TrimLeft(line[milliEnd:], "] ")
-	if !hasRoutineLevel(rest) || t.aboutNeedle.in(rest) || t.prefixNeedle.in(rest) {
+	if !hasRoutineLevel(rest) || t.aboutNeedle.in(rest) || t.startNeedle.in(rest) || t.prefixNeedle.in(rest) {
 		return false
 	}
 

@@ -144,6 +144,13 @@ func (s *sorter) sort() {
 	slices.SortFunc(s.index, func(a, b slot) int { return a.compare(b.position) })
 }
 
+// close releases the temporary file, if any.
+func (s *sorter) close() {
+	if s.disk != nil {
+		s.disk.Close()
+	}
+}
+
 // spill moves the records in memory to disk, as a sorted run.
 func (s *sorter) spill() (err error) {
 	if s.disk == nil {
