@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"io"
@@ -13,6 +14,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/diagnose/whatif"
 	"kstate/internal/util/term"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 
@@ -41,7 +43,7 @@ func runFailover(inv *invocation) error {
 	var steps []model.Change
 	if inv.has("steps") {
 		var err error
-		if steps, err = parseFileInFlag(inv, "steps", whatif.ReadSteps); err != nil {
+		if steps, err = parseFileInFlag(inv, "steps", readSteps); err != nil {
 			return err
 		}
 	}
@@ -199,4 +201,14 @@ func formatCounts(counts map[string]int) string {
 		parts = append(parts, fmt.Sprintf("%d %s", counts[name], name))
 	}
 	return strings.Join(parts, ", ")
+}
+
+// readSteps parses the file in --steps, in which partition names may be keys.
+func readSteps(r io.Reader) ([]model.Change, error) {
+	var text bytes.Buffer
+	steps, err := whatif.ReadSteps(io.TeeReader(r, &text))
+	if err != nil {
+		return nil, err
+	}
+	return steps, userfile.CheckUniqueExactKeys(text.Bytes())
 }

@@ -85,3 +85,11 @@ func TestFailoverRejectsInvalidInput(t *testing.T) {
 
 	runKstate(t, "failover").wantExit(exitUsage).wantInStderr("which cluster?")
 }
+
+func TestFailoverRefusesStepsThatRunTogether(t *testing.T) {
+	steps := writeTempFile(t, "steps.json", `{"steps":[{"do":"a","do":"b"}]}`)
+
+	got := runKstate(t, "failover --tree", stuckDeletionTree, "--steps", steps)
+
+	got.wantExit(exitError).wantInStderr(`"do" appears twice`)
+}

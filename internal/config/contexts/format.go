@@ -41,7 +41,7 @@ func decode(data []byte) (Set, error) {
 		return nil, fmt.Errorf(`its "version" is %d, but this kstate reads version %d`, head.Version, formatVersion)
 	}
 
-	if err := noKeyTwice(json.NewDecoder(bytes.NewReader(data)), data); err != nil {
+	if err := userfile.CheckUniqueKeys(data); err != nil {
 		return nil, err
 	}
 	doc := document{Contexts: Set{}}
@@ -92,42 +92,6 @@ func describeKind(kind reflect.Kind) string {
 // lineAt returns the number of the line that contains a byte offset, counted from 1.
 func lineAt(data []byte, offset int64) int {
 	return 1 + bytes.Count(data[:min(offset, int64(len(data)))], []byte("\n"))
-}
-
-// noKeyTwice consumes one valid JSON value from in, and returns an error if any object in it repeats
-// a key. encoding/json would silently use the last one, even if the keys differ in case. data is the
-// decoder's whole input, for line numbers.
-func noKeyTwice(in *json.Decoder, data []byte) error {
-	first, err := in.Token()
-	if err != nil {
-		return err
-	}
-	if _, isObjectOrArray := first.(json.Delim); !isObjectOrArray {
-		return nil
-	}
-
-	isObject := first == json.Delim('{')
-	seen := map[string]bool{}
-	for in.More() {
-		if isObject {
-			token, err := in.Token()
-			if err != nil {
-				return err
-			}
-			key := strings.ToLower(fmt.Sprint(token))
-			if seen[key] {
-				return fmt.Errorf("line %d: %q appears twice; names are case-insensitive", lineAt(data, in.InputOffset()), token)
-			}
-			seen[key] = true
-		}
-		if err := noKeyTwice(in, data); err != nil {
-			return err
-		}
-	}
-
-	// Consume the closing brace or bracket.
-	_, err = in.Token()
-	return err
 }
 
 // MarshalJSON encodes a single value as a string or boolean, and any other number of values as a list.

@@ -43,8 +43,10 @@ func readBreakpoints(file string) ([]model.Breakpoint, error) {
 	}
 
 	var saved []model.Breakpoint
-	err = json.Unmarshal([]byte(data), &saved)
-	return saved, err
+	if err := json.Unmarshal([]byte(data), &saved); err != nil {
+		return saved, err
+	}
+	return saved, userfile.CheckUniqueKeys([]byte(data))
 }
 
 // save writes the list to t.file, if there is one. It doesn't hold t.mu while writing, because the

@@ -2,8 +2,10 @@ package debugger_test
 
 import (
 	"errors"
+	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -228,5 +230,19 @@ func TestQuotedTextIsNotMethodBreakpoint(t *testing.T) {
 	}
 	if err := setBreakpoint(&breakpoints, `"a method=elect"`); err != nil {
 		t.Errorf("with quotes: got error %v, want none", err)
+	}
+}
+
+func TestBreakpointsFileMayNotRepeatKey(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "breakpoints.json")
+	if err := os.WriteFile(file, []byte(`[{"id":1,"id":2}]`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	var breakpoints debugger.Breakpoints
+	err := breakpoints.PersistTo(file)
+
+	if err == nil || !strings.Contains(err.Error(), `"id" appears twice`) {
+		t.Errorf("got %v, want an error about the repeated key", err)
 	}
 }

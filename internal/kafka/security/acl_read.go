@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"kstate/internal/util/userfile"
 )
 
 // This file reads ACLs from a file and from ZooKeeper. Each format is first read into a ruleText,
@@ -21,8 +23,8 @@ import (
 //
 // In that format, # starts a comment. Errors identify the offending line or rule.
 func ReadRules(data []byte) ([]Rule, error) {
-	if text := bytes.TrimSpace(data); bytes.HasPrefix(text, []byte("[")) {
-		return readJSON(text)
+	if bytes.HasPrefix(bytes.TrimSpace(data), []byte("[")) {
+		return readJSON(data)
 	}
 
 	var rules []Rule
@@ -48,6 +50,9 @@ func readJSON(text []byte) ([]Rule, error) {
 	}
 	if d.More() {
 		return nil, errors.New("there is something after the array")
+	}
+	if err := userfile.CheckUniqueKeys(text); err != nil {
+		return nil, err
 	}
 
 	var rules []Rule

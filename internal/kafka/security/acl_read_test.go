@@ -2,6 +2,7 @@ package security
 
 import (
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -161,5 +162,16 @@ func TestReadSuperUsers(t *testing.T) {
 
 	if _, err := ReadSuperUsers("a"); err == nil {
 		t.Error("a super user without a type was accepted, want an error")
+	}
+}
+
+// If two rules run together, the first would be lost, and it may be the one that denies.
+func TestReadRulesRejectsRepeatedKey(t *testing.T) {
+	const rule = `"principal":"User:a","host":"*","operation":"All","resourceType":"Topic","patternType":"Literal","name":"t"`
+
+	_, err := ReadRules([]byte(`[{"permission":"Deny",` + rule + `,"permission":"Allow",` + rule + `}]`))
+
+	if err == nil || !strings.Contains(err.Error(), `"permission" appears twice`) {
+		t.Errorf("got %v, want an error about the repeated key", err)
 	}
 }

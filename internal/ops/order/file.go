@@ -130,6 +130,9 @@ func decode(data []byte) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := userfile.CheckUniqueKeys(data); err != nil {
+		return nil, err
+	}
 	if whole.Partitions == nil {
 		return nil, errors.New(`"partitions" is missing`)
 	}

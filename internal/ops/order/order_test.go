@@ -80,6 +80,7 @@ func TestReadExplainsInvalidFile(t *testing.T) {
 		{"wrong type", edited(`"partition":4`, `"partition":"4"`), "line 3: partitions.partition"},
 		{"no partition number", edited(`"partition":0,`, ""), "entry 1 has no topic or no part"},
 		{"duplicate partition", edited(`"views","partition":4`, `"clicks","partition":0`), "clicks-0 is in it twice"},
+		{"repeated key", edited(`"partition":4`, `"partition":3,"partition":4`), `line 3: "partition" appears twice`},
 		{"duplicate replica", edited("[1,2,3]", "[1,1,3]"), "the same broker twice"},
 		{"orders of different replicas", edited("[1,2,3]", "[1,2]"), "must list other orders"},
 	}

@@ -168,7 +168,7 @@ func decodeToolFile(text []byte, file any) error {
 	if _, err := d.Token(); err != io.EOF {
 		return fmt.Errorf("there is more text after the JSON object, which ends at byte %d", end)
 	}
-	return nil
+	return userfile.CheckUniqueKeys(text)
 }
 
 // explainDecodeError rewords a JSON decoder's error for the user, without the names of Go types.

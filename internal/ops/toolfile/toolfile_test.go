@@ -44,6 +44,11 @@ func TestReadReassignmentsExplainsInvalidFile(t *testing.T) {
 		{"two objects", validPlan + validPlan, "there is more text after the JSON object, which ends at byte"},
 		{"no topic", `{"version":1,"partitions":[{"partition":0}]}`, "entry 1 has no topic"},
 		{
+			name:    "two entries run together",
+			input:   `{"partitions":[{"topic":"t","partition":0,"replicas":[1],"topic":"u","partition":0,"replicas":[2]}]}`,
+			wantErr: `line 1: "topic" appears twice`,
+		},
+		{
 			name:    "list of topics to move",
 			input:   `{"version":1,"topics":[{"topic":"t"}]}`,
 			wantErr: "kafka-reassign-partitions --generate makes a plan of it",

@@ -33,9 +33,7 @@ func LocateJSONError(text []byte, err error) error {
 	// Offset counts the offending byte too.
 	end := min(int(syntax.Offset), len(text))
 	before := text[:max(0, end-1)]
-	line := 1 + bytes.Count(before, []byte("\n"))
-	lineStart := bytes.LastIndexByte(before, '\n') + 1
-	column := 1 + utf8.RuneCount(before[lineStart:])
+	line, column := locate(before)
 
 	// The decoder reports only the first byte of a character, which reads as an unrelated letter.
 	if char, size := utf8.DecodeRune(text[len(before):]); size > 1 {
@@ -43,6 +41,12 @@ func LocateJSONError(text []byte, err error) error {
 	}
 
 	return fmt.Errorf("line %d is not valid JSON at column %d: %w", line, column, err)
+}
+
+// locate returns the line and column, counted from 1, of the character that follows the text before.
+func locate(before []byte) (line, column int) {
+	lineStart := bytes.LastIndexByte(before, '\n') + 1
+	return 1 + bytes.Count(before, []byte("\n")), 1 + utf8.RuneCount(before[lineStart:])
 }
 
 // misplacedCharacter returns the error for a non-ASCII character outside a JSON string. Such
