@@ -57,11 +57,23 @@ func loadContext(name string) (contextInUse, flagLayer, error) {
 		return contextInUse{}, nil, err
 	}
 
+	addTimeoutUnit(c.Flags)
 	savedFlags, err := storableFlags(c.Flags, file.Resolve)
 	if err != nil {
 		return contextInUse{}, nil, fmt.Errorf("%s: context %s: %w", file, name, err)
 	}
 	return contextInUse{name: name, clusterID: c.ClusterID, readOnly: c.ReadOnly, connect: c.Connect}, savedFlags, nil
+}
+
+// addTimeoutUnit gives a saved timeout the unit that the command line requires. Stored contexts may
+// have a small bare number, which means milliseconds.
+func addTimeoutUnit(saved flagLayer) {
+	timeouts := saved["zookeeper-timeout"]
+	for i, text := range timeouts {
+		if inMilliseconds.isAmbiguous(text) {
+			timeouts[i] += inMilliseconds.suffix
+		}
+	}
 }
 
 func (inv *invocation) useContext(c contextInUse) {

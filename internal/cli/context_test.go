@@ -182,3 +182,11 @@ func TestReadOnlyContextMakesConnectionsReadOnly(t *testing.T) {
 		t.Errorf("ElectLeaders: got error %v, want a ReadOnlyError", err)
 	}
 }
+
+func TestStoredContextMayHaveTimeoutWithoutUnit(t *testing.T) {
+	contextsFile := clitest.UseTempContexts(t)
+	runKstate(t, saveStaging+"--zookeeper zk1 --zookeeper-timeout 500ms").wantExit(exitOK)
+	mustWriteFile(t, contextsFile, strings.Replace(mustReadFile(t, contextsFile), "500ms", "500", 1))
+
+	runKstate(t, "context show staging").wantExit(exitOK).wantInStdout("500ms")
+}

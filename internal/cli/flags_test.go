@@ -12,9 +12,11 @@ import (
 // A number without a unit is in the flag's own default unit.
 func TestDurationsTakeUnits(t *testing.T) {
 	wantByLine := map[string]time.Duration{
-		"check --timeout 30":           30 * time.Millisecond,
+		"check --timeout 1000":         time.Second,
+		"check --timeout 30ms":         30 * time.Millisecond,
+		"check --timeout 0":            0,
 		"reassign --timeout 30s":       30 * time.Second,
-		"reassign --pause 1.5":         1500 * time.Microsecond,
+		"reassign --pause 1.5ms":       1500 * time.Microsecond,
 		"control --dead-man 30":        30 * time.Second,
 		"control --dead-man 2m":        2 * time.Minute,
 		"state --zookeeper-timeout 5s": 5 * time.Second,

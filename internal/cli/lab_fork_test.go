@@ -240,7 +240,7 @@ func TestForkRejectsInvalidFlags(t *testing.T) {
 	}
 
 	closedAddr := clitest.ClosedAddress(t)
-	runKstate(t, "lab --headless --zookeeper-timeout 200 --fork", closedAddr).
+	runKstate(t, "lab --headless --zookeeper-timeout 200ms --fork", closedAddr).
 		wantExit(exitUnknown).wantInStderr(closedAddr)
 }
 

@@ -104,7 +104,7 @@ func TestExportIsReadBack(t *testing.T) {
 func TestUnreachableZooKeeperMakesResultUnknown(t *testing.T) {
 	t.Parallel()
 	closedAddr := clitest.ClosedAddress(t)
-	unreachable := " --zookeeper " + closedAddr + " --zookeeper-timeout 300"
+	unreachable := " --zookeeper " + closedAddr + " --zookeeper-timeout 300ms"
 
 	runKstate(t, "state"+unreachable).wantExit(exitUnknown).wantInStderr(closedAddr).wantEmptyStdout()
 	runKstate(t, "export --out -"+unreachable).wantExit(exitUnknown).wantInStderr(closedAddr)

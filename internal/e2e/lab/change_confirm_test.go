@@ -47,7 +47,7 @@ func TestDeletionNeedsConfirmationAndAuditLog(t *testing.T) {
 	op.checkAuditRecords(2) // intent and outcome
 
 	// A change that doesn't finish in time is still reported as written.
-	out = op.run("controller move --yes --accept-data-loss --timeout 300")
+	out = op.run("controller move --yes --accept-data-loss --timeout 300ms")
 	checkStdout(t, out, clitest.ExitUnknown, "no broker has taken over yet")
 	checkContains(t, "stderr", out.Err, "written, but not finished within 300ms")
 }

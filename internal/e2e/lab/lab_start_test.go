@@ -175,7 +175,7 @@ func TestLabRejectsBadArguments(t *testing.T) {
 		{"--brokers -1", "must be a whole number from 0 to 200"},
 		{"--brokers many", "must be a whole number from 0 to 200"},
 		{"--zookeeper-tick 0", "--zookeeper-tick 0: must be at least 50ms"},
-		{"--zookeeper-tick 5", "--zookeeper-tick 5: must be at least 50ms"},
+		{"--zookeeper-tick 5", "--zookeeper-tick 5: needs a unit, as in 5s"},
 		{"--zookeeper-port 70000", "--zookeeper-port 70000: must be a whole number from 0 to 65535"},
 		{"--state-change-log -", "the dashboard already uses standard output"},
 		{"somewhere", "neither a file nor one of the built-in scenarios"},

@@ -52,7 +52,7 @@ func TestObserveRequiresKafkaCluster(t *testing.T) {
 	})
 	t.Run("unreachable server", func(t *testing.T) {
 		unreachable := clitest.ClosedAddress(t)
-		out := observeFor(clitest.Timeout, "--zookeeper", unreachable, "--zookeeper-timeout", "300")
+		out := observeFor(clitest.Timeout, "--zookeeper", unreachable, "--zookeeper-timeout", "300ms")
 		checkStderr(t, out, clitest.ExitUnknown, unreachable)
 	})
 	t.Run("no address", func(t *testing.T) {

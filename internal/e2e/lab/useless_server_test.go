@@ -80,7 +80,7 @@ func checkCommandsGiveUp(t *testing.T, startServer serverStarter) {
 		expanded := strings.NewReplacer("ADDRESS", addr, "DIR", dir).Replace(line)
 		running[line] = true
 		go func() {
-			results <- result{line, addr, runKstateContext(context.Background(), expanded+" --zookeeper-timeout 500")}
+			results <- result{line, addr, runKstateContext(context.Background(), expanded+" --zookeeper-timeout 500ms")}
 		}()
 	}
 

@@ -226,7 +226,7 @@ func checkSurvivesHang(c *recordedCluster, observer *realtest.Watcher, dashboard
 func checkSurvivesRestart(c *recordedCluster, observer *realtest.Watcher, dashboard *clitest.Pane) {
 	c.server.Stop()
 	observer.Await(clitest.Timeout, "the connection is lost", isDisconnected)
-	c.kstate("state --zookeeper-timeout 500").Check(c.t, clitest.ExitUnknown, "", c.server.Addr)
+	c.kstate("state --zookeeper-timeout 500ms").Check(c.t, clitest.ExitUnknown, "", c.server.Addr)
 
 	// Make a change right away, which may be before the observer has reconnected.
 	c.server.Start()

@@ -44,7 +44,7 @@ func TestRealWrongChrootIsReported(t *testing.T) {
 
 			// An address without a server has a different exit code.
 			noServer := clitest.ClosedAddress(t)
-			result := kstateAt(t, noServer, command+" --zookeeper-timeout 300")
+			result := kstateAt(t, noServer, command+" --zookeeper-timeout 300ms")
 			result.Check(t, clitest.ExitUnknown, "", noServer)
 		})
 	}
