@@ -36,7 +36,8 @@ import (
 //
 //   - With --context, all of them are dropped if one that names a cluster differs from the context.
 //   - Otherwise, if KSTATE_ZOOKEEPER differs from the address on the command line, those that name
-//     a cluster are dropped. The others, such as credentials, still apply.
+//     a cluster are dropped. The others still apply, except a digest password that goes with
+//     dropped properties.
 //
 // Third, once the flags are filled in, checkProperties compares the address with zookeeper.connect.
 //
@@ -122,9 +123,7 @@ func (inv *invocation) addDefaultsFor(addressFlag string) error {
 	if inv.hasContextFlag() {
 		fromEnv = inv.envForContext(fromEnv, fromContext)
 	} else if explicitAddress != "" && fromEnv.hasOtherAddress(explicitAddress) {
-		for _, flag := range clusterNamingFlags {
-			delete(fromEnv, flag)
-		}
+		inv.dropClusterVariables(fromEnv)
 	}
 
 	if err := inv.fillFlags(addressFlag, fromEnv, envVarName); err != nil {
@@ -150,6 +149,7 @@ const (
 	msgContextNotUsed    = "context %s from %s is not used, because it has another address"
 	msgContextNeedsID    = "context %s does not know its cluster's id, so it cannot be used at another address. To learn it: kstate context test %[1]s"
 	msgVariablesConflict = "which cluster? %s and %s have different addresses. Unset one, or pass --context or --zookeeper"
+	msgDigestNotUsed     = "%s and %s are not used, because %s has another address"
 	msgVariablesNotUsed  = "the KSTATE_ variables are not used, because %s differs from context %s"
 )
 
@@ -189,6 +189,19 @@ func (inv *invocation) chooseContext(explicitAddress string, fromEnv flagLayer) 
 
 	inv.useContext(c)
 	return savedFlags, nil
+}
+
+// dropClusterVariables removes the variables that name another cluster than the command line does.
+func (inv *invocation) dropClusterVariables(fromEnv flagLayer) {
+	// The properties may be what turns TLS on, and without TLS a digest password is sent in the clear.
+	if fromEnv["properties"] != nil && fromEnv["zookeeper-digest"] != nil {
+		inv.notify(fmt.Sprintf(msgDigestNotUsed, envVarName("properties"), envVarName("zookeeper-digest"), envVarName("zookeeper")))
+		delete(fromEnv, "zookeeper-digest")
+	}
+
+	for _, flag := range clusterNamingFlags {
+		delete(fromEnv, flag)
+	}
 }
 
 // envForContext returns the environment's flags, or nil if they name another cluster than --context

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"strings"
 	"testing"
 )
 
@@ -233,4 +234,23 @@ func TestEitherVariableOrContextMakesCommandReadOnly(t *testing.T) {
 			want:        prodFlags,
 		},
 	})
+}
+
+// The properties may turn TLS on, so the password must not be sent without them.
+func TestDigestVariableIsDroppedWithPropertiesVariable(t *testing.T) {
+	t.Setenv("KSTATE_ZOOKEEPER", "e")
+	t.Setenv("KSTATE_PROPERTIES", "server.properties")
+	t.Setenv("KSTATE_ZOOKEEPER_DIGEST", "u:"+savedPassword)
+	inv := mustParseArgs(t, "state --zookeeper tunnel")
+	var warnings strings.Builder
+	inv.console.err = &warnings
+
+	if err := inv.addDefaults(); err != nil {
+		t.Fatal(err)
+	}
+
+	if inv.has("zookeeper-digest") {
+		t.Error("the digest login is used without the properties")
+	}
+	checkContains(t, "the warnings", warnings.String(), "KSTATE_ZOOKEEPER_DIGEST are not used")
 }
