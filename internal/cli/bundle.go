@@ -11,6 +11,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/debug/replay"
+	"kstate/internal/util/shell"
 )
 
 // The defaults and limits for the history in a bundle.
@@ -70,14 +71,17 @@ func runBundle(inv *invocation) error {
 		return nil
 	}
 
-	if bundle.Past == nil {
+	switch {
+	case opt.Past == nil:
 		inv.notify("the bundle has no history; pass --journal or --zookeeper-data to add it")
-	} else {
+	case bundle.Past == nil:
+		inv.notify("the bundle has no history, because the recording has no records")
+	default:
 		for _, notice := range bundle.Past.Frame.Notices {
 			inv.notify(notice.Text)
 		}
 	}
-	inv.notify("written; open it with: kstate replay " + name)
+	inv.notify("written; open it with: kstate replay " + shell.Word(name))
 	return nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/clitest"
+	"kstate/internal/util/shell"
 )
 
 // kstate history and kstate replay read ZooKeeper's data files, bundles and brokers' logs. A number such as
@@ -39,7 +40,7 @@ func TestHistoryAndBundle(t *testing.T) {
 	t.Parallel()
 	bundle := filepath.Join(t.TempDir(), "bundle.zip")
 
-	runOnZooKeeperData(t, "bundle --out", bundle).wantExit(exitOK).wantInStderr("kstate replay " + bundle)
+	runOnZooKeeperData(t, "bundle --out", bundle).wantExit(exitOK).wantInStderr("kstate replay " + shell.Word(bundle))
 	runKstate(t, "bundle --journal", bundle, "--out", bundle).wantExit(exitUsage).wantInStderr("would replace")
 
 	runKstate(t, "history partition orders-0", bundle).wantExit(exitOK).wantInStdout(orders0Election)

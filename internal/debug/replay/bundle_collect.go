@@ -2,6 +2,7 @@ package replay
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"time"
@@ -42,6 +43,12 @@ func CollectBundle(ctx context.Context, opt BundleOptions) (*Bundle, error) {
 	var err error
 	if opt.Past != nil {
 		b.Past, err = loadEnd(ctx, *opt.Past, opt.Last, opt.Bytes)
+
+		// A journal may have no records yet. That leaves only the cluster to save, if there is one.
+		hasOtherSource := opt.Cluster != nil || opt.Otherwise != nil
+		if errors.Is(err, errNoRecords) && hasOtherSource {
+			err = nil
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -49,17 +56,18 @@ func CollectBundle(ctx context.Context, opt BundleOptions) (*Bundle, error) {
 
 	// Without a cluster, take the snapshot from the end of the history if that has znodes.
 	cluster := opt.Cluster
-	if cluster == nil {
+	if cluster == nil && b.Past != nil {
 		end := timeline.FrameAt(&b.Past.Frame, b.Past.Frame.History, b.Past.Last)
 		if tree := timeline.Znodes(end); tree != nil {
 			b.Snapshot = b.Past.Snapshot(end, tree, opt.Past.Given)
 			b.At = end.Now
 			return b, nil
 		}
-
 		if opt.Otherwise == nil {
 			return nil, fmt.Errorf("%s has no znodes: pass --zookeeper, --context or --tree as well", end.Source)
 		}
+	}
+	if cluster == nil {
 		cluster, err = opt.Otherwise()
 		if err != nil {
 			return nil, err

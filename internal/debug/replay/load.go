@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"errors"
 	"fmt"
 
 	"kstate/model"
@@ -11,6 +12,8 @@ const Earlier = "the beginning of this recording does not fit in memory; give an
 
 // endDoesNotFit is the corresponding notice for the newest part.
 const endDoesNotFit = "the end of this recording does not fit in memory; give a later --at, or a larger --history-size"
+
+var errNoRecords = errors.New("no records from that time")
 
 // Load reads the records in the span into memory, using at most about the given number of bytes. If
 // the records don't all fit, it keeps those around the first entry that satisfies isStart. If there
@@ -36,7 +39,7 @@ func (s *Source) Load(span Span, bytes int64, isStart func(*Entry) bool) (*Loade
 		return nil, err
 	}
 	if l.count == 0 {
-		return nil, fmt.Errorf("%s has no records from that time", s.Name)
+		return nil, fmt.Errorf("%s has %w", s.Name, errNoRecords)
 	}
 	return l.finish(), nil
 }
