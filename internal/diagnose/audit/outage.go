@@ -28,7 +28,7 @@ type Outage struct {
 	Safe bool `json:"safe"`
 	// Reason explains the value of Safe.
 	Reason string `json:"reason"`
-	// Assumed is the assumption about an unknown setting that Safe depends on, if there is one.
+	// Assumed is always empty, because a stop is never called safe on an assumption.
 	Assumed string `json:"assumed,omitempty"`
 
 	// Offline lists the partitions that would be left without a leader.
@@ -145,7 +145,7 @@ func (a *Result) assessEffects(
 		return nil, source.Unknown(doubt)
 	}
 
-	a.qualifySafeVerdict(o, effects)
+	a.qualifySafeVerdict(o)
 	return o, nil
 }
 

@@ -13,33 +13,30 @@ import (
 // ZooKeeper doesn't show a min.insync.replicas that is set only in server.properties. This file decides
 // whether stopping brokers can be called safe without it, and tells the operator how to supply it.
 
-// checkUnknownMinISR examines the partitions whose ISR would shrink and whose min.insync.replicas
-// is unknown. Most clusters require two in-sync replicas, so it returns an error unless each
-// partition would keep at least two.
+// checkUnknownMinISR returns an error if there are partitions whose ISR would shrink and whose
+// min.insync.replicas is unknown. However many replicas remain, the setting may require one more.
 func (a *Result) checkUnknownMinISR(brokers []int32, shrunk []whatif.Shrunk) error {
 	if len(shrunk) == 0 {
 		return nil
 	}
-	smallest := smallestISR(shrunk)
-	if smallest.InSync > 1 {
-		return nil
-	}
 
-	var single []model.TopicPartition
+	// Name only the partitions with the smallest ISR, which are the likeliest to reject writes.
+	smallest := slices.MinFunc(shrunk, func(a, b whatif.Shrunk) int { return a.InSync - b.InSync })
+	var named []model.TopicPartition
 	for _, p := range shrunk {
-		if p.InSync == 1 {
-			single = append(single, p.TopicPartition)
+		if p.InSync == smallest.InSync {
+			named = append(named, p.TopicPartition)
 		}
 	}
-	return fmt.Errorf(
-		"cannot tell whether it is safe to stop %s: %s would be left with one replica in sync (%s), and %s",
-		state.NameBrokers(brokers), model.Plural(len(single), "partition"),
-		model.FirstOf(single, maxNamedInReason, ", "), a.explainUnknownMinISR(smallest.Missing))
-}
 
-// smallestISR returns the partition with the fewest in-sync replicas. The list must not be empty.
-func smallestISR(shrunk []whatif.Shrunk) whatif.Shrunk {
-	return slices.MinFunc(shrunk, func(a, b whatif.Shrunk) int { return a.InSync - b.InSync })
+	remaining := "one replica"
+	if smallest.InSync > 1 {
+		remaining = model.Plural(smallest.InSync, "replica")
+	}
+	return fmt.Errorf(
+		"cannot tell whether it is safe to stop %s: %s would be left with %s in sync (%s), and %s",
+		state.NameBrokers(brokers), model.Plural(len(named), "partition"), remaining,
+		model.FirstOf(named, maxNamedInReason, ", "), a.explainUnknownMinISR(smallest.Missing))
 }
 
 // explainUnknownMinISR says why min.insync.replicas is unknown, and which flags would supply it.

@@ -57,6 +57,6 @@ func (a *Result) ifDownInDualWrite(o *Outage) (*Outage, error) {
 		return nil, source.Unknown(doubt)
 	}
 
-	a.qualifySafeVerdict(o, effects)
+	a.qualifySafeVerdict(o)
 	return o, nil
 }

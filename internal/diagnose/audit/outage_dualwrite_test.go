@@ -30,8 +30,8 @@ func TestIfDownInDualWrite(t *testing.T) {
 			wantVerdict: "safe", wantReason: "will keep a leader",
 		},
 		{
-			name: "min ISR is assumed", isr: []int32{1, 2, 3},
-			wantVerdict: "safe", wantReason: "assuming",
+			name: "unknown min ISR may be 3", isr: []int32{1, 2, 3},
+			wantVerdict: "unknown", wantReason: "2 replicas in sync (k-0)",
 		},
 		{
 			name: "one replica is still behind", isr: []int32{1, 2}, minISR: "2",
@@ -52,7 +52,7 @@ func TestIfDownInDualWrite(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			c := healthyCluster()
+			c := clusterWith(withMinISR("t", "1"), withMinISR("u", "1"))
 			c.put(model.ControllerPath, kraftController)
 			c.Config.DualWrite = !tt.phaseUnknown
 			c.setTopic("k", replicas(1, 2, 3), leader(leaderOfK), isr(tt.isr...))

@@ -136,18 +136,12 @@ func (a *Result) explainIfWaitingWontHelp(o *Outage, effects *whatif.Difference)
 	}
 }
 
-// qualifySafeVerdict extends o.Reason with the limits of a verdict of "safe": the partitions that it
-// doesn't cover, and what it assumes about an unknown min.insync.replicas.
-func (a *Result) qualifySafeVerdict(o *Outage, effects *whatif.Difference) {
+// qualifySafeVerdict extends o.Reason with the partitions that a verdict of "safe" doesn't cover.
+func (a *Result) qualifySafeVerdict(o *Outage) {
 	if len(o.Ignored) > 0 {
 		o.Reason = "apart from " + shortList(o.Ignored) + ", " + o.Reason
 	}
 	if n := a.Cluster.Health().UnderMinISR; n > 0 {
 		o.Reason += fmt.Sprintf(", except for %s already below the minimum", model.Plural(n, "partition"))
-	}
-	if len(effects.Unsure) > 0 {
-		smallest := smallestISR(effects.Unsure)
-		o.Assumed = state.EnoughInSync(smallest.InSync, smallest.Missing).String()
-		o.Reason += ", assuming " + o.Assumed
 	}
 }

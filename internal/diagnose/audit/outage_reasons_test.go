@@ -70,7 +70,7 @@ func TestIfDownNamesClientsOfInternalTopic(t *testing.T) {
 // Whenever a broker stops, the controller tries to elect leaders for all offline partitions, even
 // those that aren't on that broker.
 func TestNoBrokerMayStopIfAnUnknownSettingCouldLoseRecords(t *testing.T) {
-	c := clusterWith(withTopic("v", replicas(4, 2), noLeader, isr(4)))
+	c := clusterWith(withMinISR("t", "1"), withMinISR("u", "1"), withTopic("v", replicas(4, 2), noLeader, isr(4)))
 	texttest.CheckInOrder(t, stopVerdict(t, runRules(t, c.Snapshot), 3), "unknown: ", model.UncleanSetting)
 
 	c.setTopicConfig("v", model.UncleanSetting, "false")

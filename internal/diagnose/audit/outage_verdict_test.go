@@ -120,7 +120,7 @@ func TestIfDownIgnoresMissingKnowledgeThatCannotChangeVerdict(t *testing.T) {
 		},
 		{
 			name:       "no config could elect a leader for an offline partition",
-			change:     allOf(withTopic("t", replicas(4, 5), noLeader, isr(4)), withoutStaticConfigs),
+			change:     allOf(withTopic("t", replicas(4, 5), noLeader, isr(4)), withoutStaticConfigs, withMinISR("u", "1")),
 			stop:       []int32{3},
 			wantPrefix: safeToStop,
 		},
@@ -242,4 +242,43 @@ func TestIfDownIsUnknownWhileAnotherBrokerKeepsDeletedLogs(t *testing.T) {
 	wantPrefix(t, stopVerdict(t, result, 2),
 		"unknown: cannot tell whether it is safe to stop broker 2: broker 3 has not deleted its logs")
 	wantPrefix(t, stopVerdict(t, result, 3), "safe: ")
+}
+
+// min.insync.replicas may be 3, so even two remaining replicas prove nothing.
+func TestIfDownIsUnknownIfAnISRShrinksAndMinISRIsUnknown(t *testing.T) {
+	const twoRemain = "unknown: cannot tell whether it is safe to stop broker 3: " +
+		"2 partitions would be left with 2 replicas in sync (t-0, u-0), and ZooKeeper does not show min.insync.replicas"
+
+	runVerdictTests(t, []verdictTest{
+		{
+			name:       "two replicas remain",
+			change:     withoutStaticConfigs,
+			stop:       []int32{3},
+			wantPrefix: twoRemain,
+		},
+		{
+			name:       "the brokers don't report the setting",
+			change:     allOf(withoutStaticConfigs, withBrokersQueried),
+			stop:       []int32{3},
+			wantPrefix: twoRemain,
+		},
+		{
+			name:       "the cluster is in dual-write mode",
+			change:     allOf(withoutStaticConfigs, inDualWrite),
+			stop:       []int32{3},
+			wantPrefix: twoRemain,
+		},
+		{
+			name:       "every topic has its own value",
+			change:     allOf(withoutStaticConfigs, withMinISR("t", "2"), withMinISR("u", "2")),
+			stop:       []int32{3},
+			wantPrefix: safeToStop,
+		},
+		{
+			name:       "no ISR shrinks",
+			change:     allOf(withoutStaticConfigs, withBroker(4)),
+			stop:       []int32{4},
+			wantPrefix: safeToStop,
+		},
+	})
 }

@@ -129,7 +129,8 @@ func TestStalledDeletionIsBlamedOnControllerIfNoBrokerHasALog(t *testing.T) {
 }
 
 func TestBrokerMayStopDuringOverdueDeletionIfControllerWorks(t *testing.T) {
-	snap := clusterWith(withDeletionBegun).busySnapshotAfter(overdueDeletion) // it has just finished other work
+	c := clusterWith(withStaticMinISR(1), withDeletionBegun)
+	snap := c.busySnapshotAfter(overdueDeletion) // it has just finished other work
 
 	wantPrefix(t, stopVerdict(t, runAudit(t, snap), controllerBroker), "safe: ")
 }

@@ -52,9 +52,8 @@ func TestNoBrokerMayStopWhileDeadBrokerIsStillInISR(t *testing.T) {
 	leaders := map[string]int32{"dead broker leads": deadBroker, "dead broker follows": 1}
 	for name, id := range leaders {
 		t.Run(name, func(t *testing.T) {
-			c := healthyCluster()
+			c := clusterWith(withStaticMinISR(1))
 			c.setTopic("t", replicas(deadBroker, 1, 2, 3), leader(id), isr(deadBroker, 1, 2, 3))
-			c.setTopicConfig("t", model.UncleanSetting, "false")
 
 			// A saved snapshot doesn't show how long this has lasted, but a live one does.
 			wantPrefix(t, stopVerdict(t, runAudit(t, c.Snapshot), 3), "safe: ")

@@ -122,7 +122,7 @@ func TestWhyLeavesOutWhatIsUnreadable(t *testing.T) {
 
 // If a partition keeps changing while kstate reads it, its znodes may contradict one another.
 func TestUnstablePartitionIsOnlyANoteButHidesNoOutage(t *testing.T) {
-	c := clusterWith(withUnstable("/brokers/topics/t/partitions/0"))
+	c := clusterWith(withStaticMinISR(1), withUnstable("/brokers/topics/t/partitions/0"))
 
 	// The ISR lists broker 3, which is no longer a replica. That is not reported as a problem.
 	c.setReplicas("t", replicas(1, 2))
