@@ -16,7 +16,8 @@ import (
 //
 //  1. Look for problems that would keep the cluster from failing over at all (outage_obstacles.go).
 //  2. Predict what the stop would do to each partition (outage_predict.go).
-//  3. Turn the prediction into a verdict and a reason (outage_reason.go).
+//  3. Turn the prediction into a verdict and a reason (outage_reason.go), and protect the partitions
+//     that are offline already (outage_offline.go).
 //  4. If the stop looks safe, check that nothing unknown could make it unsafe (outage_doubts.go).
 
 // An Outage describes what would happen to a cluster if some of its brokers stopped together.
@@ -31,7 +32,8 @@ type Outage struct {
 	// Assumed is always empty, because a stop is never called safe on an assumption.
 	Assumed string `json:"assumed,omitempty"`
 
-	// Offline lists the partitions that would be left without a leader.
+	// Offline lists the partitions that would be left without a leader, or that have none and may
+	// need the brokers to get one.
 	Offline []string `json:"offline"`
 	// Refusing lists the partitions that would reject acks=all writes or keep them waiting.
 	Refusing []string `json:"under_min_isr"`
@@ -120,7 +122,7 @@ func (a *Result) assessEffects(
 		o.Reason += " (see kstate audit --ask-brokers)"
 	}
 	if o.Safe {
-		a.markUnsafeIfLastCandidates(o)
+		a.markUnsafeIfNeededForRecovery(o)
 	} else if effects.NoController == nil {
 		a.explainClientEffects(o, effects)
 		a.explainIfWaitingWontHelp(o, effects)

@@ -35,9 +35,13 @@ func (a *Result) ifDownInDualWrite(o *Outage) (*Outage, error) {
 	dropUnstable(effects, unstable)
 
 	o.setVerdict(effects)
-	if !o.Safe {
+	if o.Safe {
+		a.markUnsafeIfNeededForRecovery(o)
+	} else {
 		a.explainClientEffects(o, effects)
 		a.explainIfWaitingWontHelp(o, effects)
+	}
+	if !o.Safe {
 		return o, nil
 	}
 

@@ -61,34 +61,6 @@ func partitionsWould(effect string, partitions []string) string {
 	return fmt.Sprintf("%s would %s: %s", model.Plural(len(partitions), "partition"), effect, shortList(partitions))
 }
 
-// markUnsafeIfLastCandidates marks o as unsafe if its brokers are the only live in-sync replicas of
-// a partition that is already offline. Once they stop, no other replica could become its leader.
-func (a *Result) markUnsafeIfLastCandidates(o *Outage) {
-	v := a.Cluster.View()
-	for t := range v.Topics() {
-		if t.PartitionCounts[model.OfflinePartition] == 0 || v.IsQueued(t.Name) {
-			continue
-		}
-		for n, p := range t.Partitions() {
-			if p.State != model.OfflinePartition {
-				continue
-			}
-			tp := model.TP(t.Name, n)
-			candidates := filter(p.Leadership.ISR, v.IsLive)
-			allWouldStop := len(candidates) > 0 && len(model.Without(candidates, o.Brokers)) == 0
-			if allWouldStop && !a.recordIfIgnored(o, rules.OfflinePartition, tp) {
-				o.Offline = append(o.Offline, tp.String())
-			}
-		}
-	}
-
-	if len(o.Offline) > 0 {
-		o.Safe = false
-		o.Reason = "only " + state.NameBrokers(o.Brokers) +
-			" can lead these leaderless partitions: " + shortList(o.Offline)
-	}
-}
-
 // explainClientEffects adds to o how consumer groups and transactions would be affected if the
 // outage hits partitions of Kafka's internal topics.
 func (a *Result) explainClientEffects(o *Outage, effects *whatif.Difference) {

@@ -88,7 +88,7 @@ func TestIfDownReportsObstacles(t *testing.T) {
 			change:      withTopic("t", replicas(3, 4), noLeader, isr(3)),
 			stop:        []int32{3},
 			wantVerdict: "unsafe",
-			wantReason:  "only broker 3 can lead",
+			wantReason:  "broker 3 may be needed",
 		},
 		{
 			name:        "its registration is persistent",
