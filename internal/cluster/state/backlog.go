@@ -74,8 +74,7 @@ func (b *Backlog) ControllerStopped() bool { return b.stopped }
 func (b *Backlog) ControllerEdited() RoleEdit { return b.confirmedEdit }
 
 // ControllerInDoubt returns a task that suggests, but doesn't prove, that the controller has
-// stopped working. It returns false if the controller has shown signs of working or no timestamps
-// are available.
+// stopped working. It returns false if there is no such task.
 func (b *Backlog) ControllerInDoubt() (id TaskID, found bool) {
 	return b.doubtfulTask, b.doubtfulTask.Kind != 0
 }

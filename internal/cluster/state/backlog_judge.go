@@ -166,6 +166,8 @@ func castsDoubt(task *Task, t *Timing) bool {
 	switch task.Kind {
 	case ReplaceBroker, HandleReturn:
 		return t.Watched && task.Status != NotPending
+	case ElectLeader:
+		return task.Status == Unexplained
 	case DeleteTopic:
 		// The controller has done nothing since it began the deletion. Allow a moment for the other
 		// writes of the same batch.

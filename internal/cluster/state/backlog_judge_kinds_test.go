@@ -116,3 +116,36 @@ func TestStatusOfDeadLeader(t *testing.T) {
 		},
 	})
 }
+
+func TestMissingElectionCastsDoubtOnceItsTimeIsUp(t *testing.T) {
+	electionReadyAt := func(readyAt int64) Task {
+		return Task{TaskID: TaskID{Kind: ElectLeader, Topic: "t"}, readyAt: readyAt, momentary: true}
+	}
+
+	runStatusTests(t, []statusTest{
+		{
+			name: "the broker has just returned",
+			task: electionReadyAt(secondAgo),
+			want: InProgress,
+		},
+		{
+			name:                  "it returned half a minute ago",
+			task:                  electionReadyAt(halfMinuteAgo),
+			want:                  Unexplained,
+			wantControllerInDoubt: true,
+		},
+		{
+			name:                  "the source has no timestamps",
+			task:                  electionReadyAt(0),
+			given:                 circumstances{noTimestamps: true},
+			want:                  Unexplained,
+			wantControllerInDoubt: true,
+		},
+		{
+			name:  "kstate is the controller",
+			task:  electionReadyAt(halfMinuteAgo),
+			given: circumstances{kstateIsController: true},
+			want:  NotPending,
+		},
+	})
+}

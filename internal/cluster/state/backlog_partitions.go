@@ -58,10 +58,11 @@ func (l *taskLister) addLeaderless(entry *topicEntry, tp model.TopicPartition, p
 
 	id := TaskID{Kind: ElectLeader, Topic: entry.name}
 	l.add(Task{TaskID: id, momentary: true, inherited: entry.partitionsCzxid <= l.controllerCzxid()})
+	task := &l.result.tasks[l.result.index[id]]
+	task.Leaderless = append(task.Leaderless, tp)
 
 	// The task dates from the last return of any broker that the topic is waiting for. A broker that
 	// registered before the partitions were created has not returned.
-	task := &l.result.tasks[l.result.index[id]]
 	for _, broker := range p.ISR() {
 		if canLead(broker) && l.registered[broker].Epoch >= entry.partitionsCzxid {
 			task.readyAt = max(task.readyAt, l.RegisteredAt(broker))

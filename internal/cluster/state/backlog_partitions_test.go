@@ -60,7 +60,13 @@ func TestListBacklogOfflinePartition(t *testing.T) {
 				tree.setLeaderAndISR("t", model.NoLeader, "3")
 				tree.registerBroker(3)
 			},
-			want: &Task{TaskID: TaskID{Kind: ElectLeader, Topic: "t"}, readyAt: hourAgo, momentary: true, inherited: true},
+			want: &Task{
+				TaskID:     TaskID{Kind: ElectLeader, Topic: "t"},
+				Leaderless: []model.TopicPartition{t0},
+				readyAt:    hourAgo,
+				momentary:  true,
+				inherited:  true,
+			},
 		},
 	})
 }

@@ -82,14 +82,14 @@ func (b *Backlog) isTakingOver(t *Timing) bool {
 	return t.TakeoverTime > 0 && t.isYoungerThan(t.toLocalTime(b.electedAt), t.TakeoverTime+b.takeoverAllowance)
 }
 
-// electionStatus returns the status of an ElectLeader task. Once its time is up, the task no longer counts as the
-// controller's work, because a failed log directory or an interrupted deletion leaves the same znodes.
+// electionStatus returns the status of an ElectLeader task. Even when its time is up, the task doesn't prove that
+// the controller has stopped, because a failed log directory or an interrupted deletion leaves the same znodes.
 func (b *Backlog) electionStatus(task *Task, t *Timing) TaskStatus {
 	hasJustReturned := t.ReturnTime > 0 && t.isYoungerThan(t.toLocalTime(task.readyAt), t.ReturnTime+b.takeoverAllowance)
 	if hasJustReturned || (task.inherited && b.isTakingOver(t)) {
 		return InProgress
 	}
-	return NotPending
+	return Unexplained
 }
 
 // sawBrokerJustGo reports whether a broker went down too recently for a recheck to have confirmed anything.

@@ -88,6 +88,9 @@ const (
 	AgeUnknown
 	// InProgress means that the task is recent, or is waiting its turn while other work advances.
 	InProgress
+	// Unexplained means that partitions lack a leader although an in-sync replica is up, and the controller
+	// is not being given time. It may have stopped, or the replica may have lost its log.
+	Unexplained
 	// Neglected means that a broker has died or returned, and the controller has done nothing for
 	// longer than it needs to react.
 	Neglected
@@ -116,6 +119,8 @@ type Task struct {
 	AwaitsBrokers bool
 	// Undeleted lists the brokers that still report logs of a topic whose deletion has begun.
 	Undeleted []int32
+	// Leaderless lists the partitions of an ElectLeader task.
+	Leaderless []model.TopicPartition
 
 	// These times are Unix milliseconds by ZooKeeper's clock, or 0 if unknown.
 	readyAt    int64 // when the task became possible

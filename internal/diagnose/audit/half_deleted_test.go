@@ -121,8 +121,7 @@ func TestIfDownWarnsOfFailoverWhileTopicIsHalfDeleted(t *testing.T) {
 			wantReason: "lose records: t-0 if a request to delete t was removed by hand (see kstate audit --ask-brokers)",
 		},
 		{name: "the logs are gone", change: withLogsOfTDeleted, stop: controller, wantReason: "lose records: t-0"},
-		{name: "the logs are there", change: withBrokersQueried, stop: controller, wantReason: "will keep a leader"},
-		{name: "another broker stops", change: noChange, stop: brokerWithoutReplicas, wantReason: "will keep a leader"},
+		{name: "another broker stops", change: withLogsOfTDeleted, stop: brokerWithoutReplicas, wantReason: "will keep a leader"},
 		{
 			name:       "another topic has no state",
 			change:     withReplicas("v", replicas(2)),
@@ -147,6 +146,16 @@ func TestIfDownWarnsOfFailoverWhileTopicIsHalfDeleted(t *testing.T) {
 			}
 		})
 	}
+}
+
+// If the logs are there, a failover loses nothing. But nothing explains the missing leader either.
+func TestIfDownDoubtsOnlyTheControllerIfNoLogWasDeleted(t *testing.T) {
+	c := halfDeletedCluster()
+	c.queryBrokers()
+
+	verdict := stopVerdict(t, runAudit(t, c.Snapshot), 1)
+
+	texttest.CheckInOrder(t, verdict, "unknown: ", "has not elected leaders for t")
 }
 
 // electLeaderForT0 lets a new controller elect broker 2, which removes ZooKeeper's last sign of the deletion.

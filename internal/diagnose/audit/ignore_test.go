@@ -114,10 +114,10 @@ func TestIfDownAcceptsIgnoredHarmButNoLoss(t *testing.T) {
 			want:   "unsafe: 1 partition would go offline",
 		},
 		{
-			name:   "it loses its only candidate for leader",
+			name:   "the controller has not elected it",
 			change: withTopic("t", replicas(3, 4), noLeader, isr(3)),
 			ignore: offlineT,
-			want:   "safe: apart from t-0,",
+			want:   "unknown: cannot tell whether it is safe to stop broker 3: the controller has not elected",
 		},
 		{
 			name:   "it rejects writes",

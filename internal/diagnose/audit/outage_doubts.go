@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -69,9 +70,8 @@ func (a *Result) checkTakeover(brokers []int32) error {
 // wouldn't be notified. A simulation can't show either problem, because its controller always works
 // and its brokers always respond.
 func (a *Result) checkControllerWorks(brokers []int32) error {
-	backlog := a.Cluster.Backlog()
-	if task, found := backlog.ControllerInDoubt(); found {
-		return fmt.Errorf("the controller has not %s, so it may have stopped. See kstate why controller", task)
+	if doubt := a.doubtAboutController(); doubt != "" {
+		return errors.New(doubt)
 	}
 
 	timeIsKnown := a.Cluster.Timing().Now != 0
@@ -79,13 +79,23 @@ func (a *Result) checkControllerWorks(brokers []int32) error {
 		return fmt.Errorf("%s. Try again; if this persists, see kstate why controller", f.Text)
 	}
 
-	for _, task := range backlog.Tasks(state.Blocked) {
+	for _, task := range a.Cluster.Backlog().Tasks(state.Blocked) {
 		if others := model.Without(task.Undeleted, brokers); len(others) > 0 {
 			return fmt.Errorf("broker %d has not deleted its logs for %s, so it may not be hearing from the controller",
 				others[0], model.Printable(task.Topic))
 		}
 	}
 	return nil
+}
+
+// doubtAboutController describes pending work that suggests that the controller has stopped. It
+// returns "" if there is none.
+func (a *Audit) doubtAboutController() string {
+	task, found := a.Cluster.Backlog().ControllerInDoubt()
+	if !found {
+		return ""
+	}
+	return fmt.Sprintf("the controller has not %s, so it may have stopped. See kstate why controller", task)
 }
 
 // checkFactsWereRead returns an error if any of the required facts couldn't be read. It also returns

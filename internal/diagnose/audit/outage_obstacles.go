@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 
@@ -73,7 +74,7 @@ func connectionRemains(endpoints, stopped []int32) bool {
 }
 
 // objectionToStop returns the function for rules.Facts.ObjectionToStop, which lets the rules ask
-// for the failoverObstacle of a single broker.
+// whether the cluster would fail over from a single broker.
 func (a *Audit) objectionToStop(facts rules.Facts) func(id int32) string {
 	// The audit's own checker may call the function while it is running its rules. So the findings
 	// that the answer depends on come from a separate checker with the same facts.
@@ -87,6 +88,6 @@ func (a *Audit) objectionToStop(facts rules.Facts) func(id int32) string {
 		if a.Cluster.Pasted() || a.Cluster.CheckFacts(state.ZooKeeperMode) != nil {
 			return ""
 		}
-		return separateResult().failoverObstacle([]int32{id})
+		return cmp.Or(separateResult().failoverObstacle([]int32{id}), a.doubtAboutController())
 	}
 }

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -30,6 +31,9 @@ func (e *explainer) controller() opening {
 	// Delayed work is worth mentioning only if nothing else is wrong and everything could be read.
 	if len(e.Causes) == 0 && e.known.CheckFacts(state.AllFacts) == nil {
 		e.Causes = append(e.delayCauses(), e.untimedWorkCauses()...)
+	}
+	if len(trouble) == 0 {
+		e.addMissingElectionCause()
 	}
 
 	e.addPendingFacts()
@@ -97,6 +101,27 @@ func (e *explainer) addLaterEpochCause() {
 	})
 }
 
+// addMissingElectionCause adds a cause listing any partitions that the controller has left without a
+// leader for no known reason. It doesn't block, because the fault may be the replica's.
+func (e *explainer) addMissingElectionCause() {
+	var leaderless []model.TopicPartition
+	for _, task := range e.tasks(state.Unexplained) {
+		leaderless = append(leaderless, task.Leaderless...)
+	}
+	if len(leaderless) == 0 {
+		return
+	}
+	slices.SortFunc(leaderless, model.TopicPartition.Compare)
+
+	e.Causes = append(e.Causes, model.Cause{
+		What: workPending,
+		Subject: fmt.Sprintf("it may have stopped working: it has not elected a leader for %s, although an in-sync replica is up",
+			model.FirstOf(leaderless, maxItemsShown, ", ")),
+		Evidence: e.stateEvidenceOfFirstFew(leaderless),
+		Resumes:  seePartition(leaderless[0]),
+	})
+}
+
 // addPendingFacts adds facts about the reassignments, deletions and notifications that are pending in ZooKeeper.
 func (e *explainer) addPendingFacts() {
 	var moving []model.TopicPartition
@@ -158,7 +183,7 @@ func (e *explainer) untimedWorkCauses() []model.Cause {
 	return []model.Cause{cause}
 }
 
-// workPending is the keyword (Cause.What) for work that is overdue, left over or of unknown age.
+// workPending is the keyword (Cause.What) for work that is overdue, left over, unexplained or of unknown age.
 const workPending = "work-pending"
 
 // delayCauses returns up to two causes for the output of "kstate why controller". One describes the
