@@ -79,33 +79,50 @@ func (t *Tree) Apply(z *model.Znode) {
 	n := t.Make(z.Path)
 	t.copied += int64(max(0, len(n.Data)-smallDataBytes))
 	n.setFrom(z)
+
+	// The last change to these lists dates events that leave no znode behind, such as a broker's departure.
+	switch z.Path {
+	case model.BrokerIDsPath, model.TopicsPath, model.DeleteTopicsPath:
+		n.Pzxid = max(n.Pzxid, z.Stat.Pzxid)
+	}
 }
 
-// ApplyWatched is like Apply, for a change reported by a zkwatch.Mirror. It also updates the Pzxid
-// of /brokers/ids, which shows when a broker last joined or left. The value is only a lower bound,
-// because a mirror doesn't reread parent znodes.
+// ApplyWatched is like Apply, for a change reported by a zkwatch.Mirror. A mirror doesn't reread
+// parent znodes, so ApplyWatched also adjusts the Pzxid of the lists of brokers and deletion requests.
 //
 // Pass false for inOrder while the mirror is catching up, because deletions may then be reported
 // out of order.
 func (t *Tree) ApplyWatched(z *model.Znode, inOrder bool) {
 	t.Apply(z)
 
-	isBrokerList := z.Path == model.BrokerIDsPath
-	if !isBrokerList && model.ParentPath(z.Path) != model.BrokerIDsPath {
-		return
+	switch model.ParentPath(z.Path) {
+	case model.BrokerIDsPath:
+		t.noteBrokerChange(z, inOrder)
+	case model.DeleteTopicsPath:
+		requests := t.Edit(model.DeleteTopicsPath)
+		if requests != nil && z.Missing {
+			requests.Pzxid = 0 // the removal's zxid is unknown
+		}
 	}
+}
+
+// noteBrokerChange raises the Pzxid of /brokers/ids after z, a registration, has come or gone. The
+// value is only a lower bound.
+func (t *Tree) noteBrokerChange(z *model.Znode, inOrder bool) {
 	brokers := t.Edit(model.BrokerIDsPath)
 	if brokers == nil {
 		return
 	}
-
-	switch {
-	case isBrokerList:
-		brokers.Pzxid = z.Stat.Pzxid
-	case !z.Missing:
+	if !z.Missing {
 		brokers.Pzxid = max(brokers.Pzxid, z.Stat.Czxid)
-	case inOrder:
-		// The deletion's zxid is unknown, but it is higher than that of the previous change.
+		return
+	}
+
+	// The deletion's zxid is unknown, but it is higher than any that the initial read returned.
+	if requests := t.Find(model.DeleteTopicsPath); requests != nil {
+		brokers.Pzxid = max(brokers.Pzxid, requests.Pzxid)
+	}
+	if inOrder {
 		brokers.Pzxid++
 	}
 }
