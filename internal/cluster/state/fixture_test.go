@@ -226,12 +226,15 @@ func (tree *testTree) notifyISRChange(topic string) {
 
 // The brokers' responses. Call queryBrokers before the other methods.
 
-// queryBrokers records a response from each broker, which lists a working log directory but no logs.
+// queryBrokers records a response from each live broker, which lists a working log directory but no logs.
 func (tree *testTree) queryBrokers() {
 	tree.Brokers = BrokerAnswers{At: testNow, ControllerEpoch: 1, Brokers: map[int32]*BrokerAnswer{}}
 	for id := int32(1); id <= 3; id++ {
-		epoch := tree.Znodes.Find(model.BrokerIDPath(id)).Czxid
-		tree.Brokers.Brokers[id] = &BrokerAnswer{Epoch: epoch, Contact: Answered, Dirs: []LogDir{{Path: "/data"}}}
+		registration := tree.Znodes.Find(model.BrokerIDPath(id))
+		if registration == nil {
+			continue
+		}
+		tree.Brokers.Brokers[id] = &BrokerAnswer{Epoch: registration.Czxid, Contact: Answered, Dirs: []LogDir{{Path: "/data"}}}
 	}
 }
 

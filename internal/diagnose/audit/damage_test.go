@@ -70,6 +70,9 @@ var damage = map[rules.Kind]func(c *cluster){
 		c.Ensemble = &model.Ensemble{Servers: []model.EnsembleServer{{Address: "zk1:2181", State: model.ServerNotServing}}}
 	},
 
+	// A deletion whose request was removed by hand
+	rules.UnfinishedDeletion: withForgottenDeletionOfT,
+
 	// An abandoned migration to KRaft
 	rules.MigrationLeftBehind: withMigrationZnode,
 	rules.StateEpochAbove:     allOf(withMigrationZnode, withState("t-0", leader(1), isr(1, 2, 3), controllerEpoch(9))),

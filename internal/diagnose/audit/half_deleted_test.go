@@ -158,7 +158,7 @@ func TestIfDownDoubtsOnlyTheControllerIfNoLogWasDeleted(t *testing.T) {
 	texttest.CheckInOrder(t, verdict, "unknown: ", "has not elected leaders for t")
 }
 
-// electLeaderForT0 lets a new controller elect broker 2, which removes ZooKeeper's last sign of the deletion.
+// electLeaderForT0 lets a new controller elect broker 2, so that t-0's state no longer shows the deletion.
 func electLeaderForT0(c *cluster) {
 	c.put(model.ControllerEpochPath, "2")
 	c.setState("t-0", leader(2), isr(2), controllerEpoch(2))
@@ -193,6 +193,48 @@ func TestDashboardThatNeverSawTheRequestSuspectsNoDeletion(t *testing.T) {
 	withRemedies := m.Try()
 	for _, actions := range fixesThatStartBroker3(withRemedies) {
 		wantAbsent(t, actions, saveLogsOfBroker3)
+	}
+}
+
+// withForgottenDeletionOfT gives the znodes the zxids of this history: broker 3 dies, a deletion request is removed
+// without any topic, and a new controller elects a leader for t-0.
+func withForgottenDeletionOfT(c *cluster) {
+	withBroker3Down(c)
+	c.put(model.ControllerEpochPath, "2")
+	c.setState("t-0", leader(2), isr(2), leaderEpoch(3), controllerEpoch(2))
+	c.Znodes.Edit(statePath("t-0")).Version = 3
+
+	c.Znodes.Edit(model.TopicsPath).Pzxid = 10
+	c.Znodes.Edit(model.BrokerIDsPath).Pzxid = 20
+	c.Znodes.Edit(model.DeleteTopicsPath).Pzxid = 30
+	c.Znodes.Edit(model.ControllerPath).Czxid = 40
+	c.Znodes.Edit(statePath("t-0")).Mzxid = 50
+}
+
+func TestForgottenDeletionIsSavedBeforeTheBrokerStarts(t *testing.T) {
+	c := clusterWith(withStaticMinISR(1), withForgottenDeletionOfT)
+
+	for _, command := range []string{"audit", "why broker 3", "why partition t-0", "why topic t"} {
+		t.Run(command, func(t *testing.T) {
+			text := commandText(t, c.Snapshot, command)
+
+			texttest.CheckInOrder(t, text, "save a copy of the logs for t-0 on broker 3", "start broker 3")
+			wantAbsent(t, text, "Fix: start broker 3")
+		})
+	}
+}
+
+func TestDashboardFindsADeletionThatWasForgottenBeforeItStarted(t *testing.T) {
+	var m Monitor
+	updateFindings(&m, clusterWith(withStaticMinISR(1), withForgottenDeletionOfT), 0)
+
+	fixes := fixesThatStartBroker3(m.Try())
+
+	if len(fixes) == 0 {
+		t.Error("got no fix that starts broker 3")
+	}
+	for _, actions := range fixes {
+		wantPrefix(t, actions, saveLogsOfBroker3)
 	}
 }
 

@@ -23,7 +23,6 @@ var kindsTestedElsewhere = map[rules.Kind]string{
 	rules.LeaderWithoutLog:   "TestEmptyLeaderIsStoppedBeforeControllerMoves",
 	rules.LogEndFell:         "TestMonitorReportsFallingLogEndOffset",
 	rules.UncleanElection:    "TestMonitorReportsObservedUncleanElection",
-	rules.UnfinishedDeletion: "TestDashboardRemembersAnUnfinishedDeletion",
 	rules.DeletionDropped:    "TestDroppedDeletionRequestIsReported",
 	rules.ControllerPaused:   "TestWorkWaitingForPausedControllerIsOnlyANote",
 	rules.ControllerReplaced: "TestMonitorReportsReplacedController",

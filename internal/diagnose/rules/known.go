@@ -69,8 +69,9 @@ type knownCluster struct {
 	throttleBacklogs func() map[throttleID][]int64
 
 	// Lost state and lost records.
-	rolledBack func() []state.ReportedPartition
-	lastCopies func() map[model.TopicPartition][]int32
+	rolledBack         func() []state.ReportedPartition
+	forgottenDeletions func() []state.Loss
+	lastCopies         func() map[model.TopicPartition][]int32
 
 	// Caches that are filled one entry at a time.
 	findingKeys       map[Kind]map[string]bool // see Reached
@@ -81,7 +82,7 @@ type knownCluster struct {
 // Facts holds the information that the rules need in addition to the znodes' contents. Every field
 // is optional.
 type Facts struct {
-	Snapshot        *state.Snapshot    // for remedies that edit znodes
+	Snapshot        *state.Snapshot    // for zxids, and for remedies that edit znodes
 	StartupBlockers []state.ZnodeError // the znodes that would keep every controller from starting
 	Losses          []state.Loss       // the losses that kstate saw happen while it was running
 	Chroots         []string           // the other chroots under which the source has a cluster
@@ -134,6 +135,7 @@ func (c *knownCluster) prepare() {
 	c.throttleBacklogs = sync.OnceValue(c.measureThrottleBacklogs)
 
 	c.rolledBack = sync.OnceValue(c.findRolledBack)
+	c.forgottenDeletions = sync.OnceValue(c.findForgottenDeletions)
 	c.lastCopies = sync.OnceValue(c.findLastCopies)
 
 	c.findingKeys = map[Kind]map[string]bool{}

@@ -36,6 +36,11 @@ func (c *knownCluster) findLastCopies() map[model.TopicPartition][]int32 {
 		}
 	}
 
+	// The znodes suggest that a deletion has emptied the leader.
+	for _, loss := range c.forgottenDeletions() {
+		addHolders(loss.TopicPartition, loss.Holders)
+	}
+
 	// The leader is recovering from an unclean election.
 	for tp, p := range partitionsNotBeingDeleted(c.view) {
 		if p.Leadership != nil && p.Leadership.Recovery == model.Recovering {
@@ -54,6 +59,24 @@ func (c *knownCluster) findLastCopies() map[model.TopicPartition][]int32 {
 		}
 	}
 	return holders
+}
+
+// findForgottenDeletions returns the losses that the znodes suggest after an unfinished deletion. It
+// omits the topics whose deletion kstate has watched, about which Facts.Losses knows more.
+func (c *knownCluster) findForgottenDeletions() []state.Loss {
+	if c.facts.Snapshot == nil {
+		return nil
+	}
+
+	watched := map[string]bool{}
+	for _, loss := range c.facts.Losses {
+		if loss.Deletion != state.NoDeletion {
+			watched[loss.Topic] = true
+		}
+	}
+
+	suspected := state.ForgottenDeletions(c.facts.Snapshot, c.znodes)
+	return slices.DeleteFunc(suspected, func(loss state.Loss) bool { return watched[loss.Topic] })
 }
 
 // partitionsWithShortenedLog returns the partitions whose leader restarted with an empty log, or

@@ -25,8 +25,8 @@ const lossAlertPeriod = time.Hour
 
 // recordRules detect records that are lost or can't be consumed. They have two sources.
 //
-// The Cluster checks use symptoms found by querying the brokers. The partition may have changed
-// since the query, so each check first confirms that the observation still holds.
+// Most Cluster checks use symptoms found by querying the brokers. The partition may have changed
+// since the query, so each of them first confirms that the observation still holds.
 //
 // The Frame checks use Facts.Losses, which the dashboard collects by comparing each partition with
 // an earlier observation of it.
@@ -73,10 +73,14 @@ var recordRules = []Rule{
 	{
 		Kind:     UnfinishedDeletion,
 		Severity: model.SeverityWarning,
-		Means: "dashboard only: a deletion began and a new controller has kept the topic, " +
-			"so a replica that was down may have the last copy (info after an hour)",
-		Many:  "partitions may have been emptied by an unfinished deletion",
-		Frame: findUnfinishedDeletion,
+		Needs:    state.Znodes | state.LiveBrokers | state.States | state.Deletions,
+		Means: "a deletion seems to have begun and a new controller has kept the topic, " +
+			"so a replica that was down may have the last copy (info an hour after a dashboard saw the deletion)",
+		Many:         "partitions may have been emptied by an unfinished deletion",
+		Cluster:      findForgottenDeletion,
+		Frame:        findUnfinishedDeletion,
+		Remedies:     only((*adviser).salvageLostRecords),
+		BeyondCopies: true,
 	},
 	{
 		Kind:     HangingTransaction,
@@ -192,6 +196,21 @@ func findUncleanElection(r *finder, frame *model.Frame) {
 			details := fmt.Sprintf("any records that broker %d was missing are lost", loss.Leader)
 			r.addLoss(&loss, frame.Now, "has had an unclean election", details)
 		}
+	}
+}
+
+// findForgottenDeletion is like findUnfinishedDeletion, for a deletion that kstate has not seen.
+func findForgottenDeletion(r *finder) {
+	for _, loss := range r.forgottenDeletions() {
+		tp := loss.TopicPartition
+		holders := r.lastCopies()[tp]
+		if len(holders) == 0 {
+			continue
+		}
+
+		f := r.add(ofPartition(tp), "%s may have been emptied by an unfinished deletion", tp)
+		f.Because = r.firstOfflineRoot(tp, holders)
+		appendDetails(f, ": if its request was removed by hand, only %s may still have the records", nameBrokers(holders))
 	}
 }
 

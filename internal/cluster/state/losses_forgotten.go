@@ -1,0 +1,186 @@
+package state
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// Once a new controller has elected leaders for a half-deleted topic (see half_deleted.go), the topic looks like any
+// other whose replica is out of sync. But that replica may have the last copy, and truncates it when it returns.
+//
+// What remains is the order of events: /admin/delete_topics records the zxid at which a request was last removed. A
+// topic is a candidate if the controller has changed since then, and each of its partitions may have had an election.
+// That is true of most topics in most clusters, so kstate also requires two of these three signs:
+//
+//   - The replica was already out of sync when the request was removed.
+//   - No topic was deleted along with the request.
+//   - The topic is empty on all its leaders.
+//
+// No sign is enough by itself. Other topics are deleted during an outage, requests for misspelt topics are dropped,
+// and some topics are never used.
+
+// ForgottenDeletions returns a suspected loss for each partition that an unfinished deletion may have emptied before
+// the present controller took over. Unlike a LossTracker, it needs no history. It finds nothing in a source without
+// zxids. s must have been decoded from snap.
+func ForgottenDeletions(snap *Snapshot, s *Cluster) (losses []Loss) {
+	removal, found := lastRemovedRequest(snap, s)
+	if !found {
+		return nil
+	}
+
+	for t := range s.View().Topics() {
+		if removal.mayConcern(t) {
+			losses = append(losses, removal.lossesIn(t)...)
+		}
+	}
+	return losses
+}
+
+// A removedRequest is the most recent removal of a znode from /admin/delete_topics. Its topic is unknown.
+type removedRequest struct {
+	snap    *Snapshot
+	cluster *Cluster
+
+	zxid          int64
+	topicListZxid int64 // the last creation or deletion of a topic; 0 if unknown
+
+	topicListGrewLast bool            // that change was a creation
+	outOfSyncSince    map[int32]int64 // by broker, a zxid at which it was out of sync, as it has been ever since
+}
+
+// lastRemovedRequest returns false if the removal's zxid is unknown, or if the controller of that time is still in
+// office. That controller would still have the topic queued, and elect no leader.
+func lastRemovedRequest(snap *Snapshot, s *Cluster) (r *removedRequest, found bool) {
+	requests := snap.Znodes.Find(model.DeleteTopicsPath)
+	if requests == nil || requests.Pzxid <= requests.Czxid || s.View().KRaft {
+		return nil, false
+	}
+	for _, request := range requests.Children() {
+		if request.Czxid == requests.Pzxid {
+			return nil, false // the last change was a new request
+		}
+	}
+	if s.controller != nil && s.controllerCzxid() < requests.Pzxid {
+		return nil, false
+	}
+
+	r = &removedRequest{snap: snap, cluster: s, zxid: requests.Pzxid, outOfSyncSince: outOfSyncSince(snap, s)}
+	if topics := snap.Znodes.Find(model.TopicsPath); topics != nil {
+		r.topicListZxid = topics.Pzxid
+		for _, topic := range topics.Children() {
+			r.topicListGrewLast = r.topicListGrewLast || topic.Czxid == topics.Pzxid
+		}
+	}
+	return r, true
+}
+
+// outOfSyncSince returns, for each broker that is missing from an ISR, the earliest zxid that shows it missing.
+func outOfSyncSince(snap *Snapshot, s *Cluster) map[int32]int64 {
+	since := map[int32]int64{}
+	note := func(id int32, zxid int64) {
+		if earlier, noted := since[id]; zxid > 0 && (!noted || zxid < earlier) {
+			since[id] = zxid
+		}
+	}
+
+	for t := range s.View().Topics() {
+		for _, p := range t.Partitions() {
+			for _, id := range laggingReplicas(p) {
+				note(id, s.findTopic(t.Name).stateZxid)
+			}
+		}
+	}
+
+	// A broker that is down left no later than the last change to the list of brokers.
+	if brokers := snap.Znodes.Find(model.BrokerIDsPath); brokers != nil {
+		for id := range since {
+			if !s.IsRegistered(id) {
+				note(id, brokers.Pzxid)
+			}
+		}
+	}
+	return since
+}
+
+// laggingReplicas returns the replicas that have left p's ISR. It omits those that a reassignment is adding.
+func laggingReplicas(p *model.Partition) []int32 {
+	isHealthy := p.IsOnline() && !p.IsUnderReplicated()
+	if isHealthy || p.Assignment == nil || p.Leadership == nil {
+		return nil
+	}
+	return model.Without(p.Assignment.Origin(), p.ISR())
+}
+
+// mayConcern reports whether t is older than the removal, has changed since, and is not being deleted again.
+func (r *removedRequest) mayConcern(t *model.Topic) bool {
+	entry := r.cluster.findTopic(t.Name)
+	return entry != nil && !entry.hasDeletionMarker && entry.partitionsCzxid < r.zxid && r.zxid < entry.stateZxid
+}
+
+// lossesIn returns the suspected losses in t, or nil if the request was evidently not for t.
+func (r *removedRequest) lossesIn(t *model.Topic) (losses []Loss) {
+	isEmpty := r.isEmptyOnLeaders(t)
+	lacksSigns := func(id int32) bool { return !r.hasTwoSigns(id, isEmpty) }
+	for n, p := range t.Partitions() {
+		if holders := slices.DeleteFunc(laggingReplicas(p), lacksSigns); len(holders) > 0 {
+			loss := Loss{TopicPartition: model.TP(t.Name, n), Leader: p.Leader(), Holders: holders, Deletion: Forgotten}
+			losses = append(losses, loss)
+		}
+	}
+	if losses == nil {
+		return nil
+	}
+
+	// A deletion takes every leader away. A partition that has none yet has lost nothing to an election.
+	for n, p := range t.Partitions() {
+		if p.Leader() >= 0 && !r.mayHaveBeenElectedSince(model.TP(t.Name, n)) {
+			return nil
+		}
+	}
+	return slices.DeleteFunc(losses, func(l Loss) bool { return !r.mayHaveBeenElectedSince(l.TopicPartition) })
+}
+
+// hasTwoSigns reports whether enough speaks for broker id having the last copy of a topic. See the top of this file.
+func (r *removedRequest) hasTwoSigns(id int32, topicIsEmpty bool) bool {
+	since, known := r.outOfSyncSince[id]
+	wasOutOfSync := known && since < r.zxid
+
+	// A controller that finishes a deletion removes the request right after the topic, so nothing comes between them.
+	topicListIsOlder := 0 < r.topicListZxid && r.topicListZxid < r.zxid
+	leftInBetween := wasOutOfSync && r.topicListZxid < since
+	deletedNoTopic := topicListIsOlder && (r.topicListGrewLast || leftInBetween)
+
+	if topicIsEmpty {
+		return wasOutOfSync || deletedNoTopic
+	}
+	return wasOutOfSync && deletedNoTopic
+}
+
+// isEmptyOnLeaders reports whether t has leaders, and they have all reported logs that end at offset 0.
+func (r *removedRequest) isEmptyOnLeaders(t *model.Topic) bool {
+	for n, p := range t.Partitions() {
+		if !p.IsOnline() {
+			continue
+		}
+		if end, known := r.cluster.LogEnd(p.Leader(), model.TP(t.Name, n)); !known || end > 0 {
+			return false
+		}
+	}
+	return t.PartitionCounts[model.OnlinePartition] > 0
+}
+
+// mayHaveBeenElectedSince reports whether tp's state fits a partition that lost its leader to a deletion, and got a
+// new one after the removal.
+func (r *removedRequest) mayHaveBeenElectedSince(tp model.TopicPartition) bool {
+	leadership := r.cluster.View().Leadership(tp)
+	znode := r.snap.Znodes.Find(model.TopicPartitionStatePath(tp))
+	if leadership == nil || znode == nil || znode.Mzxid < r.zxid {
+		return false
+	}
+
+	// Both events raise the leader epoch. The new leader starts alone in the ISR, and must add each follower itself.
+	const minLeaderEpoch = 2
+	followers := len(leadership.ISR) - 1
+	return leadership.LeaderEpoch >= minLeaderEpoch && int(leaderWriteCount(leadership)) >= followers
+}
