@@ -33,7 +33,7 @@ type measuredCommand struct {
 
 var simulatingCommands = []measuredCommand{
 	{
-		name: "if-down", line: "check --if-down 7", wantStdout: "safe to stop",
+		name: "if-down", line: "check --if-down 7 --override min.insync.replicas=2", wantStdout: "safe to stop",
 		maxObjects: 12, maxBytes: 1600,
 	},
 	{

@@ -27,7 +27,7 @@ import (
 var argumentsOnTrees = map[string][]string{
 	"state --json":           {noArguments},
 	"audit --json":           {noArguments},
-	"check --json":           {noArguments, "--if-down 2", "--if-down 1,2"},
+	"check --json":           {noArguments, "--if-down 2", "--if-down 1,2", "--if-down 9"},
 	"export":                 {"--out -"},
 	"failover --json":        {noArguments, "--steps testdata/promised/steps.json"},
 	"topics list --json":     {noArguments},

@@ -204,13 +204,13 @@ func TestDeniedZnodeIsTreatedAsUnknown(t *testing.T) {
 			wantAbsent: "safe to stop",
 		},
 		{
-			name:       "one stop rests on an assumption",
+			name:       "nor is one stop",
 			tree:       healthyTree,
 			deny:       model.ConfigBrokersPath,
 			line:       "check --if-down 2 --format prometheus --properties " + properties,
-			wantExit:   exitOK,
-			want:       "kstate_assumptions 1\n",
-			wantAbsent: "kstate_up 0",
+			wantExit:   exitUnknown,
+			want:       "kstate_may_stop_broker{broker=\"2\"} 0\n",
+			wantAbsent: "kstate_assumptions 1",
 		},
 	}
 	for _, tt := range tests {
