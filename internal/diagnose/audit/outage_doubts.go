@@ -74,9 +74,15 @@ func (a *Result) checkControllerWorks(brokers []int32) error {
 		return errors.New(doubt)
 	}
 
-	timeIsKnown := a.Cluster.Timing().Now != 0
-	if f := rules.First(a.Findings, rules.ISRMemberDown); f != nil && timeIsKnown {
+	if f := rules.First(a.Findings, rules.ISRMemberDown); f != nil {
 		return fmt.Errorf("%s. Try again; if this persists, see kstate why controller", f.Text)
+	}
+
+	// A file doesn't show how long a dead leader has been waiting, so it can't clear the controller.
+	for _, task := range a.Cluster.Backlog().Tasks(state.AgeUnknown) {
+		if task.Kind == state.ReplaceBroker {
+			return fmt.Errorf("the controller has not %s yet. See kstate why controller", task)
+		}
 	}
 
 	for _, task := range a.Cluster.Backlog().Tasks(state.Blocked) {

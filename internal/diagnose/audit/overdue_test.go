@@ -56,7 +56,7 @@ func TestNoBrokerMayStopWhileDeadBrokerIsStillInISR(t *testing.T) {
 			c.setTopic("t", replicas(deadBroker, 1, 2, 3), leader(id), isr(deadBroker, 1, 2, 3))
 
 			// A saved snapshot doesn't show how long this has lasted, but a live one does.
-			wantPrefix(t, stopVerdict(t, runAudit(t, c.Snapshot), 3), "safe: ")
+			wantPrefix(t, stopVerdict(t, runAudit(t, c.Snapshot), 3), "unknown: ")
 			wantNotSafeToStop(t, runAudit(t, c.snapshotAfter(time.Hour)), 3)
 		})
 	}

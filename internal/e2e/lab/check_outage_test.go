@@ -118,7 +118,7 @@ func TestCheckIfRackIsDownSkipsDeadBroker(t *testing.T) {
 	tree := newRackedTree()
 	tree.Znodes = slices.DeleteFunc(tree.Znodes, func(z state.Znode) bool { return z.Path == model.BrokerIDPath(2) })
 
-	out := runKstateWithInput(t, encodeTree(t, tree), "check --tree - --if-down-rack a --override min.insync.replicas=1")
+	out := runKstateWithInput(t, encodeTree(t, tree), "check --tree - --if-down-rack a --override min.insync.replicas=3")
 
 	checkContains(t, "stdout", out.Out, "a broker that is down, so this skips broker 2")
 }
