@@ -34,7 +34,8 @@ func (a *Result) markUnsafeIfNeededForRecovery(o *Outage) {
 	}
 }
 
-// hindersRecovery reports whether stopping the given brokers takes away a replica that the offline partition p may need.
+// hindersRecovery reports whether stopping the given brokers takes away a replica that the offline
+// partition p may need.
 func hindersRecovery(v *model.View, p *model.Partition, stopped []int32) bool {
 	// One in-sync replica is enough for a clean election.
 	if inSync := filter(p.ISR(), v.IsLive); len(inSync) > 0 {

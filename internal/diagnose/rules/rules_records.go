@@ -210,7 +210,8 @@ func findForgottenDeletion(r *finder) {
 
 		f := r.add(ofPartition(tp), "%s may have been emptied by an unfinished deletion", tp)
 		f.Because = r.firstOfflineRoot(tp, holders)
-		appendDetails(f, ": if its request was removed by hand, only %s may still have the records", nameBrokers(holders))
+		appendDetails(f, ": if its request was removed by hand, only %s may still have the records",
+			nameBrokers(holders))
 	}
 }
 
