@@ -181,12 +181,13 @@ func undecidedError(inv *invocation, coverage state.Coverage, why string) error 
 }
 
 func newCheckResult(audited *audit.Result, verdict *audit.Verdict) *checkResult {
+	answers := audited.Snapshot.Brokers
 	result := &checkResult{
 		Healthy:      verdict.Healthy == state.Yes,
 		Verdict:      verdict.Summary,
 		Assumed:      verdict.Assumed,
 		Complete:     verdict.Doubt == "",
-		BrokersAsked: audited.Snapshot.Brokers.Asked(),
+		BrokersAsked: answers.Asked() && !answers.Fruitless(),
 		NotKnown:     verdict.NotKnown,
 		Found:        map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 0},
 		Health:       audited.Cluster.Health(),

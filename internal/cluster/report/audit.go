@@ -26,12 +26,16 @@ func WriteAudit(w io.Writer, s *state.Cluster, findings []model.Finding, advice 
 	// Appending to an empty slice makes a nil list appear as [] instead of null.
 	liveBrokers := append([]int32{}, s.View().Live()...)
 	notKnown := append([]string{}, s.NotKnown()...)
+	answers := s.BrokerAnswers()
+	if why := answers.Unasked(); why != "" {
+		notKnown = append(notKnown, why)
+	}
 
 	o := newJSONStream(w)
 	o.raw("{")
 	o.field("controller", describeController(s.Controller()))
 	o.fieldOnNewLine("live_brokers", liveBrokers)
-	o.fieldOnNewLine("brokers_asked", s.BrokerAnswers().Asked())
+	o.fieldOnNewLine("brokers_asked", answers.Asked() && !answers.Fruitless())
 	o.fieldOnNewLine("not_known", notKnown)
 
 	o.objectField("topics", func(next func(key string)) {
