@@ -57,7 +57,9 @@ func TestMergeWarningsRecognizesBetterReplica(t *testing.T) {
 	plan := planUncleanElectionAsAdmin(t, lab.Cluster().Addr(), uncleanForecast.betterReplica.Topic)
 
 	// Only the plan's version of the warning names the command that elects the better replica.
-	namesCommand := func(text string) bool { return strings.Contains(text, "kstate elect run --leader 2") }
+	namesCommand := func(text string) bool {
+		return strings.Contains(text, "kstate elect run --strategy unclean --leader 2")
+	}
 	if !slices.ContainsFunc(plan.Warnings, namesCommand) {
 		t.Fatalf("got the plan's warnings %q, want one that advises broker 2", plan.Warnings)
 	}

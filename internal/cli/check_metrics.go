@@ -50,7 +50,7 @@ func (m *metrics) addVerdict(c *checkResult) {
 
 	assumed := c.Assumed
 	if c.IfDown != nil {
-		assumed = c.IfDown.Assumed
+		assumed = "" // a stop is never called safe on an assumption
 		m.addMayStop(c.IfDown.Brokers, oneIf(c.passed()))
 	} else {
 		m.add(gaugeHealthy, oneIf(c.passed()))

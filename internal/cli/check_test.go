@@ -56,7 +56,7 @@ func TestCheck(t *testing.T) {
 func TestCheckIfDownPredictsEffectOfStop(t *testing.T) {
 	runCheckCases(t, []checkCase{
 		{
-			name: "healthy cluster", tree: healthyTree, flags: "--if-down 2",
+			name: "healthy cluster", tree: healthyTree, flags: "--if-down 2 --override min.insync.replicas=2",
 			wantExit: exitOK, wantStdout: "safe to stop broker 2: every online partition will keep a leader",
 		},
 		{
@@ -139,7 +139,9 @@ func TestCheckIfDownPredictsEffectOfStop(t *testing.T) {
 			wantExit: exitOK, wantStdout: "replicas, except for 1 partition already below the minimum",
 		},
 		{
-			name: "negative partition number", tree: testTree("negative-partition"), flags: "--if-down 2",
+			name:     "negative partition number",
+			tree:     testTree("negative-partition"),
+			flags:    "--if-down 2 --override min.insync.replicas=2",
 			wantExit: exitOK, wantStdout: "safe to stop",
 		},
 		{
@@ -174,7 +176,9 @@ func TestCheckSupportsMachineReadableFormats(t *testing.T) {
 			wantExit: exitFound, wantStdout: "# TYPE kstate_healthy gauge\nkstate_healthy 0\n",
 		},
 		{
-			name: "Prometheus safe stop", tree: healthyTree, flags: "--format prometheus --if-down 1",
+			name:     "Prometheus safe stop",
+			tree:     healthyTree,
+			flags:    "--format prometheus --if-down 1 --override min.insync.replicas=2",
 			wantExit: exitOK, wantStdout: "kstate_may_stop_broker{broker=\"1\"} 1\n",
 		},
 		{
@@ -209,9 +213,9 @@ func TestCheckIgnoresSelectedFindings(t *testing.T) {
 		},
 		{
 			name:     "predicted outage",
-			tree:     offlinePartitionsTree,
-			flags:    "--if-down 3 --override unclean.leader.election.enable=false --ignore offline-partition:payments",
-			wantExit: exitOK, wantStdout: "apart from payments-1",
+			tree:     testTree("moved-to-the-only-copy"),
+			flags:    "--if-down 2 --override unclean.leader.election.enable=false --ignore offline-partition:t",
+			wantExit: exitOK, wantStdout: "apart from t-0",
 		},
 		{
 			name:     "predicted data loss still counts",
@@ -268,7 +272,7 @@ func TestPropertiesStandInForDeniedBrokerConfigs(t *testing.T) {
 	runOnTreeText(t, tree, "audit").wantExit(exitOK).wantInStdout("no permission to read /config/brokers")
 	runOnTreeText(t, tree, "check --if-down 2").wantExit(exitUnknown).wantInStderr("min.insync.replicas")
 
-	// With the file, both checks pass.
+	// With the file, the cluster is healthy. But the hidden configs may override its min.insync.replicas.
 	runOnTreeText(t, tree, "check --properties", properties).wantExit(exitOK).wantInStdout("healthy")
-	runOnTreeText(t, tree, "check --if-down 2 --properties", properties).wantExit(exitOK).wantInStdout("safe to stop")
+	runOnTreeText(t, tree, "check --if-down 2 --properties", properties).wantExit(exitUnknown).wantInStderr("--override")
 }

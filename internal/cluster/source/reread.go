@@ -100,11 +100,6 @@ func (r *reader) store(read zkwatch.Znode) {
 	}
 	r.snap.Apply(z)
 
-	// Package probe uses this Pzxid to tell whether a broker has come or gone.
-	if z.Path == model.BrokerIDsPath && !z.Missing {
-		r.snap.Znodes.Edit(z.Path).Pzxid = z.Stat.Pzxid
-	}
-
 	// CVersion counts both creations and deletions of children.
 	hasLostChild := z.Stat.CVersion > z.Stat.NumChildren
 	if hasLostChild {

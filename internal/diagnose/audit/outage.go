@@ -29,8 +29,6 @@ type Outage struct {
 	Safe bool `json:"safe"`
 	// Reason explains the value of Safe.
 	Reason string `json:"reason"`
-	// Assumed is always empty, because a stop is never called safe on an assumption.
-	Assumed string `json:"assumed,omitempty"`
 
 	// Offline lists the partitions that would be left without a leader, or that have none and may
 	// need the brokers to get one.

@@ -254,7 +254,7 @@ const (
 		"A broker that dies or hangs in the meantime can still be elected until ZooKeeper shows it as down or " +
 		"out of sync"
 	warnBetterReplica = model.WarnBetterReplica +
-		"%s. For %s, %s. To elect broker %d: kstate elect run --leader %[4]d --topic %s --partition %d"
+		"%s. For %s, %s. To elect broker %d: kstate elect run --strategy unclean --leader %[4]d --topic %s --partition %d"
 	warnOldLogs = "broker %d still has logs from an earlier topic %s, " +
 		"so it would reject the new partitions or serve the old records. See: kstate why broker %[1]d"
 )
