@@ -92,12 +92,16 @@ func addLogin(inv *invocation, opt *zkwatch.Options) (err error) {
 
 	// A file without credentials for ZooKeeper is probably a mistake, unless the command may need
 	// it to log in to brokers.
-	queriesAsBroker := queryModeOf(inv) == defaultQueries && inv.has("properties")
-	mayLogInToBrokers := queriesAsBroker || queryModeOf(inv) == requestedQueries || commandName(inv.command) == "control"
-	if opt.SASL == nil && inv.hasJAAS() && !mayLogInToBrokers {
+	if opt.SASL == nil && inv.hasJAAS() && !mayLogInToBrokers(inv) {
 		inv.notify(fmt.Sprintf("--jaas %s has no Client section, so it has no credentials for ZooKeeper", inv.text("jaas")))
 	}
 	return nil
+}
+
+func mayLogInToBrokers(inv *invocation) bool {
+	mode := queryModeOf(inv)
+	queriesAsBroker := mode == defaultQueries && inv.has("properties")
+	return queriesAsBroker || mode == requestedQueries || commandName(inv.command) == "control"
 }
 
 // readDigest returns USER:PASSWORD from --zookeeper-digest, or "" without that flag. The form @FILE

@@ -10,6 +10,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/util/shell"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -179,7 +180,7 @@ func repeatFlag(f *pflag.Flag) (arguments string) {
 
 	for _, text := range value.values {
 		key, _, _ := strings.Cut(text, "=")
-		word := quoteArgument(text)
+		word := shell.Word(text)
 		switch {
 		case f.Name == "zookeeper-digest" && !strings.HasPrefix(text, "@"):
 			word = rules.BlankLogin
