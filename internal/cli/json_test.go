@@ -70,7 +70,7 @@ func TestEveryCommandReportsFailureAsJSON(t *testing.T) {
 	t.Parallel()
 	openAddr := clitest.Serve(t, labtest.LoadTree(t, offlinePartitionsTree))
 	deniedAddr := serveWithoutPermissions(t, offlinePartitionsTree)
-	closedAddr := clitest.ClosedAddress(t)
+	closedAddr := labtest.ClosedAddress(t)
 	missingFile := filepath.Join(t.TempDir(), "missing")
 	truncatedFile := writeTempFile(t, "tree.json", `{"format": 1, "znodes": [`)
 
@@ -139,7 +139,7 @@ func TestFailuresOfSingleCommandsAreReportedAsJSON(t *testing.T) {
 	runKstate(t, "run --json", missingFile).wantJSONFailure(exitError, "file-not-found")
 	runKstate(t, "context show missing --json").wantJSONFailure(exitError, "failed")
 	runKstate(t, "check --if-down 2 --json --tree", testTree("kraft")).wantJSONFailure(exitUnknown, "undetermined")
-	runKstate(t, "check --timeout 200ms --json --zookeeper", clitest.ClosedAddress(t)).wantJSONFailure(exitUnknown, "timeout")
+	runKstate(t, "check --timeout 200ms --json --zookeeper", labtest.ClosedAddress(t)).wantJSONFailure(exitUnknown, "timeout")
 	runKstate(t, "check --format nagios --json --tree", missingFile).wantJSONFailure(int(nagiosUnknown), "file-not-found")
 }
 

@@ -239,7 +239,7 @@ func TestForkRejectsInvalidFlags(t *testing.T) {
 		runKstate(t, "lab --headless "+tt.flags).wantExit(exitUsage).wantInStderr(tt.wantStderr)
 	}
 
-	closedAddr := clitest.ClosedAddress(t)
+	closedAddr := labtest.ClosedAddress(t)
 	runKstate(t, "lab --headless --zookeeper-timeout 200ms --fork", closedAddr).
 		wantExit(exitUnknown).wantInStderr(closedAddr)
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/system"
 )
 
@@ -103,7 +104,7 @@ func TestExportIsReadBack(t *testing.T) {
 
 func TestUnreachableZooKeeperMakesResultUnknown(t *testing.T) {
 	t.Parallel()
-	closedAddr := clitest.ClosedAddress(t)
+	closedAddr := labtest.ClosedAddress(t)
 	unreachable := " --zookeeper " + closedAddr + " --zookeeper-timeout 300ms"
 
 	runKstate(t, "state"+unreachable).wantExit(exitUnknown).wantInStderr(closedAddr).wantEmptyStdout()

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
 
@@ -150,7 +151,7 @@ func TestIncidentUncleanElectionPicksShorterLog(t *testing.T) {
 
 	// The plan warns of it, and suggests the broker with the longer log.
 	var dryRun clitest.ChangeOutput
-	incident.runJSON("elect run --strategy unclean --topic orders --dry-run --bootstrap-server "+clitest.ClosedAddress(t), &dryRun)
+	incident.runJSON("elect run --strategy unclean --topic orders --dry-run --bootstrap-server "+labtest.ClosedAddress(t), &dryRun)
 	warnings := strings.Join(dryRun.Plan.Warnings, "\n")
 	checkContains(t, "the warnings", warnings, "at least 300 offsets lost", "--leader 2")
 

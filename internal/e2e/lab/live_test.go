@@ -17,11 +17,12 @@ func TestLiveStateMatchesTreeFileAndExport(t *testing.T) {
 	names := []string{"04-delete-decommissioned-broker.json", "45-wide-cluster-counts.json", "62-state-znode-unparsable.json"}
 	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
-			addr := clitest.Serve(t, clitest.LoadReport(t, name))
+			tree := clitest.LoadReport(t, name)
+			addr := clitest.Serve(t, tree)
 
 			live := runKstate(t, "state --json --zookeeper", addr)
 			checkStdout(t, live, clitest.ExitOK, `{"mode": "observe", "source": "`+addr+`"`)
-			clitest.CheckSameState(t, runKstate(t, "state --json --tree", clitest.Reports+name), live)
+			clitest.CheckSameState(t, runKstateWithInput(t, encodeTree(t, tree), "state --json --tree -"), live)
 
 			exportFile := tempPath(t, "tree.json")
 			checkStderr(t, runKstate(t, "export", "--zookeeper", addr, "--out", exportFile), clitest.ExitOK, "znodes written")

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/testcert"
 )
 
@@ -22,7 +23,7 @@ func TestZooKeeperAddressFromBrokerProperties(t *testing.T) {
 	t.Parallel()
 	addr := serveTree(t, healthyTree)
 	properties := byteOrderMark + "zookeeper.connect = " + addr + " \r\n"
-	deadAddrFile := writeTempFile(t, "server.properties", "zookeeper.connect="+clitest.ClosedAddress(t)+"\n")
+	deadAddrFile := writeTempFile(t, "server.properties", "zookeeper.connect="+labtest.ClosedAddress(t)+"\n")
 
 	t.Run("reading command", func(t *testing.T) {
 		out := runKstateWithInput(t, properties, "state --json --properties -")
@@ -71,35 +72,35 @@ func TestZooKeeperTLSSettings(t *testing.T) {
 	missingStores := writeProperties(keystore+"-gone", truststore+"-gone")
 
 	t.Run("from the broker's properties", func(t *testing.T) {
-		checkStdout(t, runKstate(t, "check --properties", good), clitest.ExitOK, "healthy")
+		checkStdout(t, runKstate(t, "check --zookeeper-only --properties", good), clitest.ExitOK, "healthy")
 	})
 	t.Run("missing stores", func(t *testing.T) {
-		out := runKstate(t, "check --properties", missingStores)
+		out := runKstate(t, "check --zookeeper-only --properties", missingStores)
 		checkStderr(t, out, clitest.ExitError, "zookeeper.ssl.truststore.location in "+missingStores+": cannot read")
 	})
 	t.Run("TLS config file overrides the properties", func(t *testing.T) {
-		out := runKstate(t, "check", "--properties", missingStores, "--zk-tls-config-file", good)
+		out := runKstate(t, "check --zookeeper-only", "--properties", missingStores, "--zk-tls-config-file", good)
 		checkStdout(t, out, clitest.ExitOK, "healthy")
 	})
 	t.Run("flag overrides the TLS config file", func(t *testing.T) {
 		missingTruststore := writeProperties(keystore, truststore+"-gone")
-		out := runKstate(t, "check", "--properties", missingStores,
+		out := runKstate(t, "check --zookeeper-only", "--properties", missingStores,
 			"--zk-tls-config-file", missingTruststore, "--zookeeper-tls-ca", truststore)
 		checkStdout(t, out, clitest.ExitOK, "healthy")
 	})
 	t.Run("TLS config file without ZooKeeper settings", func(t *testing.T) {
 		clientConfig := writeTempFile(t, "client.properties", "ssl.truststore.location="+truststore)
-		out := runKstate(t, "check", "--zookeeper", addr, "--zk-tls-config-file", clientConfig)
+		out := runKstate(t, "check --zookeeper-only", "--zookeeper", addr, "--zk-tls-config-file", clientConfig)
 		checkStderr(t, out, clitest.ExitError, "does not turn TLS on")
 	})
 	t.Run("no client certificate", func(t *testing.T) {
-		out := runKstate(t, "check --properties", writeProperties("", truststore))
+		out := runKstate(t, "check --zookeeper-only --properties", writeProperties("", truststore))
 		checkStderr(t, out, clitest.ExitUnknown, "refuses TLS without a client certificate")
 	})
 	t.Run("untrusted client certificate", func(t *testing.T) {
 		eveCert, eveKey := testcert.NewAuthority(t).Issue(t, pkix.Name{CommonName: "eve"}, "")
 		eveKeystore := clitest.PEMFile(t, eveKey+eveCert)
-		out := runKstate(t, "check --properties", writeProperties(eveKeystore, truststore))
+		out := runKstate(t, "check --zookeeper-only --properties", writeProperties(eveKeystore, truststore))
 		checkStderr(t, out, clitest.ExitUnknown, "refuses TLS with the certificate CN=eve in "+eveKeystore)
 	})
 }
@@ -123,7 +124,7 @@ func startMutualTLSZooKeeper(t *testing.T, ca *testcert.Authority, cert, key str
 // kstate picks up a JAAS file from KAFKA_OPTS without being asked, and this ZooKeeper has no SASL. Only
 // a malformed file that the user named explicitly is an error.
 func TestUnusableJAASFile(t *testing.T) {
-	check := "check --zookeeper " + serveTree(t, healthyTree)
+	check := "check --zookeeper-only --zookeeper " + serveTree(t, healthyTree)
 	malformed := writeTempFile(t, "jaas.conf", "Client {\n a.DigestLoginModule required password="+clitest.Password+"\n};")
 	t.Setenv("KAFKA_OPTS", clitest.JaasOption+malformed)
 
@@ -159,7 +160,7 @@ func TestUnusableJAASFile(t *testing.T) {
 }
 
 func TestCommandConfigWithoutProtocolGetsWarning(t *testing.T) {
-	bootstrap := clitest.ClosedAddress(t)
+	bootstrap := labtest.ClosedAddress(t)
 	line := "elect run --strategy unclean --topic payments --dry-run --bootstrap-server " + bootstrap +
 		" --command-config - --tree"
 	treeFile := clitest.TreeFile(t, offlinePartitionTree)
@@ -181,7 +182,7 @@ func TestFailedConnectionSuggestsFix(t *testing.T) {
 		jaas := writeTempFile(t, "jaas.conf", `Client { com.sun.security.auth.module.Krb5LoginModule required `+
 			`useKeyTab=true keyTab="`+t.TempDir()+`/gone" principal="ann@A.TEST"; };`)
 
-		out := runKstate(t, "check", "--properties", properties, "--jaas", jaas)
+		out := runKstate(t, "check --zookeeper-only", "--properties", properties, "--jaas", jaas)
 
 		checkStderr(t, out, clitest.ExitUnknown, "\n(most clusters can be read without authentication: --jaas none)")
 	})

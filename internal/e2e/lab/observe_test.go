@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/labtest"
 	"kstate/internal/util/term"
 	"kstate/internal/zk/server"
 )
@@ -51,7 +52,7 @@ func TestObserveRequiresKafkaCluster(t *testing.T) {
 		checkStderr(t, out, clitest.ExitError, "there are Kafka trees under /")
 	})
 	t.Run("unreachable server", func(t *testing.T) {
-		unreachable := clitest.ClosedAddress(t)
+		unreachable := labtest.ClosedAddress(t)
 		out := observeFor(clitest.Timeout, "--zookeeper", unreachable, "--zookeeper-timeout", "300ms")
 		checkStderr(t, out, clitest.ExitUnknown, unreachable)
 	})

@@ -97,24 +97,6 @@ func FreePort(t *testing.T) string {
 	return strconv.Itoa(realkafka.FreePort(t))
 }
 
-// ClosedAddress returns a loopback address that refuses connections until the test ends.
-func ClosedAddress(t *testing.T) string {
-	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { listener.Close() })
-
-	// Nothing listens on the client's end of a connection, and the system gives its port to no other test.
-	client, err := net.Dial("tcp", listener.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { client.Close() })
-	return client.LocalAddr().String()
-}
-
 // ServeStore starts an embedded ZooKeeper for store, and returns its address.
 func ServeStore(t testing.TB, store *server.Store) string {
 	t.Helper()

@@ -26,6 +26,7 @@ func LoadTree(t testing.TB, path string) *state.File {
 }
 
 // ServeTree starts a ZooKeeper that holds a tree file's znodes, without a controller or brokers.
+// It first changes the brokers' addresses in f to closed ones on loopback.
 //
 // By default, znodes keep the ACLs in the file, and those with the error NoAuth are accessible only to
 // the digest user kafka:secret. If publicACL is given, every znode also grants it, and full access to
@@ -51,6 +52,7 @@ func ServeTreeWithFaults(t testing.TB, f *state.File, intercept func(server.Requ
 
 func serveTree(t testing.TB, file *state.File, options server.Options, publicACL []server.ACL) (*server.Store, string) {
 	t.Helper()
+	closeBrokerAddresses(t, file)
 	store := server.NewStore(options)
 	session, _ := store.CreateSession(time.Hour)
 

@@ -12,7 +12,6 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/lab"
-	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -141,7 +140,7 @@ func TestControllerThatKeepsResigningIsUnstable(t *testing.T) {
 // Scripts must be able to tell a wrong chroot from a cluster whose state is unknown, so only the
 // latter is an UnknownError.
 func TestLiveSnapshotExplainsFailure(t *testing.T) {
-	closedAddr := clitest.ClosedAddress(t)
+	closedAddr := labtest.ClosedAddress(t)
 	noServer := source.Live{ZooKeeper: zkwatch.Options{Servers: closedAddr, SessionTimeout: 300 * time.Millisecond}}
 
 	unreadable := loadReportTree(t, "04-delete-decommissioned-broker.json")

@@ -9,6 +9,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/labtest"
 )
 
 // If --zookeeper has the wrong chroot, the commands that read the cluster must fail and suggest the
@@ -43,7 +44,7 @@ func TestRealWrongChrootIsReported(t *testing.T) {
 			}
 
 			// An address without a server has a different exit code.
-			noServer := clitest.ClosedAddress(t)
+			noServer := labtest.ClosedAddress(t)
 			result := kstateAt(t, noServer, command+" --zookeeper-timeout 300ms")
 			result.Check(t, clitest.ExitUnknown, "", noServer)
 		})
