@@ -14,3 +14,11 @@ func TestDrill(t *testing.T) {
 	lastSeed := rounds.Tiered(6, 15, 500)
 	newDrillRunner(drilltest.RunKstate).CheckSeeds(t, 1, lastSeed) // fails if any of these rounds goes wrong
 }
+
+// The same holds for an operator who passes --zookeeper-only, as far as the znodes can show it.
+func TestDrillWithZooKeeperOnly(t *testing.T) {
+	parallelUnlessHeavy(t)
+	runner := newDrillRunner(drilltest.RunKstate)
+	runner.Site = runner.Site.WithZooKeeperOnly()
+	runner.CheckSeeds(t, 1, rounds.Tiered(6, 15, 500))
+}

@@ -20,6 +20,15 @@ type Site struct {
 
 	// maxWaits is how many times in a row the drill waits in vain for a cluster to recover by itself.
 	maxWaits int
+
+	zooKeeperOnly bool
+}
+
+// WithZooKeeperOnly returns a site whose operator passes --zookeeper-only, except when kstate's advice is to
+// query the brokers.
+func (s Site) WithZooKeeperOnly() Site {
+	s.zooKeeperOnly = true
+	return s
 }
 
 // A cluster hides the differences between the lab's simulated brokers and real Kafka.

@@ -46,7 +46,8 @@ func (r *round) inspect(extra ...commandLine) *inspection {
 	var seen *inspection
 	waitUntil(r.t, "the cluster stays unchanged while kstate runs", func() bool {
 		seen = r.inspectOnce(extra)
-		return r.isUnchangedSince(seen) && !slices.ContainsFunc(seen.audit.Problems, r.isSpuriousTimeout)
+		isSettled := !slices.ContainsFunc(seen.audit.NotKnown, isChangeInProgress)
+		return isSettled && r.isUnchangedSince(seen) && !slices.ContainsFunc(seen.audit.Problems, r.isSpuriousTimeout)
 	})
 
 	for _, f := range seen.audit.Problems {
@@ -86,6 +87,10 @@ func (r *round) isUnchangedSince(seen *inspection) bool {
 	return maps.Equal(writes, seen.writes) && seen.state.equal(r.readState())
 }
 
+// isChangeInProgress reports whether an audit's unknown is about a broker that may still be applying a
+// change. After some seconds, kstate knows.
+func isChangeInProgress(unknown string) bool { return strings.HasSuffix(unknown, "still in progress") }
+
 // isSpuriousTimeout reports whether f says that a working broker doesn't respond. On a busy machine,
 // a broker can miss kstate's timeout.
 func (r *round) isSpuriousTimeout(f finding) bool {
@@ -98,7 +103,7 @@ func (r *round) isPastHarm(f finding) bool {
 	return f.Past && len(partitions) > 0 && every(partitions, r.mayHaveLostData.has)
 }
 
-// runAll runs the commands concurrently against the round's cluster, with no flag but its address.
+// runAll runs the commands concurrently against the round's cluster.
 func (r *round) runAll(commands []commandLine) map[commandLine]commandResult {
 	results := map[commandLine]commandResult{}
 	var mu sync.Mutex
@@ -106,6 +111,9 @@ func (r *round) runAll(commands []commandLine) map[commandLine]commandResult {
 	for _, command := range commands {
 		wg.Go(func() {
 			args := append(strings.Fields(string(command)), "--zookeeper", r.zkConnect)
+			if r.seesOnlyZooKeeper() {
+				args = append(args, "--zookeeper-only")
+			}
 			result := r.runKstate(args)
 
 			mu.Lock()

@@ -3,6 +3,7 @@ package drill
 import (
 	"maps"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -159,6 +160,7 @@ func (r *round) follow(fix remedy) {
 		switch s.Action {
 		case stepLook:
 			// Looking has no effect on the cluster.
+			r.advisedToQuery = r.advisedToQuery || strings.Contains(s.Do+s.Command, "--ask-brokers")
 		case stepStart:
 			r.start(s.Brokers...)
 		case stepRepairNetwork:

@@ -129,10 +129,11 @@ func (r *round) openLedger(seen *inspection) (atRisk bool) {
 func (r *round) excuseMissingFromISR(missing set[record], tp model.TopicPartition, id int32, state zkState) {
 	restartedEmpty := r.everWiped[id] && !r.diskless[id]
 
-	// In these two cases, the znodes look like those after an ordinary restart, and no broker can
-	// reveal the empty log.
+	// In these two cases, the znodes look like those after an ordinary restart, and no broker that
+	// is queried can reveal the empty log.
 	deletionIsHidden := r.hasForgottenDeletion(tp.Topic) && !r.hiddenOnAdvice[tp.Topic]
-	emptyDiskIsHidden := restartedEmpty && !state.isLive(id)
+	isQueried := state.isLive(id) && !r.seesOnlyZooKeeper()
+	emptyDiskIsHidden := restartedEmpty && !isQueried
 
 	switch {
 	case deletionIsHidden || emptyDiskIsHidden:

@@ -23,6 +23,13 @@ const (
 	fromDashboard                        // the dashboard, which has watched the whole round
 )
 
+func (r *round) sourceOfInspections() claimSource {
+	if r.seesOnlyZooKeeper() {
+		return fromZooKeeperOnly
+	}
+	return fromBrokerQueries
+}
+
 // stopIfAllowed stops the first of the given brokers that check --if-down approves, with or without
 // querying the brokers.
 func (r *round) stopIfAllowed(ids []int32) {
@@ -39,7 +46,7 @@ func (r *round) stopIfAllowed(ids []int32) {
 		result := before.results[checks[i]]
 		if result.code == exitOK {
 			excused := r.endsOfHiddenCuts(before.state)
-			r.testClaim(fromBrokerQueries, result.String(), stop)
+			r.testClaim(r.sourceOfInspections(), result.String(), stop)
 			r.checkWritesContinue(before, excused, result)
 			return
 		}

@@ -123,8 +123,10 @@ func (r *workRound) holdDuring(job Job) {
 	defer r.waitForWork()
 	defer release()
 
-	// At first, the job merely looks unfinished.
-	r.checkNoFalseAlarm(job, cmdAuditJSON, r.runAsGiven(cmdAuditJSON))
+	// In ZooKeeper, the job merely looks unfinished at first. The brokers may rightly show that they lack
+	// what the controller has written.
+	const audit = cmdAuditJSON + " --zookeeper-only"
+	r.checkNoFalseAlarm(job, audit, r.runAsGiven(audit))
 
 	if !r.isWaitingForController(before) {
 		r.logf("the job may not be waiting for the controller, so an election is requested too")

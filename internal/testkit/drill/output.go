@@ -34,6 +34,7 @@ type auditReport struct {
 	Code     string // an error code, if the command failed
 	Problems []finding
 	Advice   []remedy
+	NotKnown []string `json:"not_known"`
 }
 
 // A finding is one problem in an audit.
@@ -102,9 +103,10 @@ type condition struct {
 }
 
 type step struct {
-	Action  stepAction
-	Brokers []int32
-	Argv    []string // the command, for stepRun
+	Do, Command string // the step in words, and its command line, if any
+	Action      stepAction
+	Brokers     []int32
+	Argv        []string // the command, for stepRun
 }
 
 func (s step) String() string {

@@ -68,6 +68,8 @@ type round struct {
 	violations   map[Oracle]string
 	followed     []remedy // the remedies from kstate audit that were followed so far
 	claimsTested int
+
+	advisedToQuery bool // a remedy that was followed queries the brokers; see Site.WithZooKeeperOnly
 }
 
 func newRound(t testing.TB, site Site, kstate Kstate, brokers []int32) *round {
@@ -128,10 +130,23 @@ func (r *round) perform(a action) {
 	r.writeAll(r.readState())
 }
 
+// seesOnlyZooKeeper reports whether the operator passes --zookeeper-only.
+func (r *round) seesOnlyZooKeeper() bool { return r.site.zooKeeperOnly && !r.advisedToQuery }
+
+// needBrokers lists the oracles that kstate can't keep from the znodes alone, while a broker that is registered
+// or running has a fault.
+var needBrokers = []Oracle{AuditSees, CheckSees, WhySees, SafeToStop, AdviceEnds, EndsWritable}
+
+// isExcused reports whether the oracle demands something that the operator has told kstate not to look at.
+func (r *round) isExcused(oracle Oracle) bool {
+	hasHiddenFault := len(r.paused)+len(r.cuts)+len(r.failedDir)+len(r.everWiped) > 0
+	return r.seesOnlyZooKeeper() && hasHiddenFault && slices.Contains(needBrokers, oracle)
+}
+
 // expect records a violation of the oracle if ok is false, and returns ok. Only the first violation
 // of each oracle is kept.
 func (r *round) expect(oracle Oracle, ok bool, format string, args ...any) bool {
-	if !ok && r.violations[oracle] == "" {
+	if !ok && r.violations[oracle] == "" && !r.isExcused(oracle) {
 		r.violations[oracle] = fmt.Sprintf(format, args...)
 		r.logf("WRONG %s: %s", oracle, r.violations[oracle])
 	}
