@@ -92,6 +92,20 @@ func TestPollerQueriesOnlyWhileSwitchedOn(t *testing.T) {
 	})
 }
 
+// The operator turns the queries on again after correcting a login or an ACL.
+func TestPollerRetriesRefusalsOnlyWhenSwitchedOn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		poller, broker := startPoller(t, switchedOn)
+		time.Sleep(time.Minute)
+		broker.update(func() { checkEqual(t, "retries while it runs", broker.timesForgotten, 0) })
+
+		poller.Switch(false)
+		poller.Switch(true)
+		time.Sleep(time.Minute)
+		broker.update(func() { checkEqual(t, "retries after switching on", broker.timesForgotten, 1) })
+	})
+}
+
 // The limit holds even if an impatient operator keeps switching the poller on.
 func TestPollerLimitsTrafficPerBroker(t *testing.T) {
 	const (

@@ -1,6 +1,7 @@
 package panes
 
 import (
+	"strings"
 	"testing"
 
 	"kstate/model"
@@ -34,6 +35,12 @@ func TestAssumptionLines(t *testing.T) {
 			polling:   &model.Asking{On: true, Problem: "no listener fits"},
 			attention: model.Attention{Concerns: oneProblem},
 			want:      " No listener fits",
+		},
+		{
+			name:      "polling fails for every broker",
+			polling:   &model.Asking{On: true, Problem: strings.Repeat("a long reason ", 20), Failed: true},
+			attention: model.Attention{Concerns: oneProblem, Assumed: "x is 1 (--flag)"},
+			want:      " No broker could be queried; see --command-config and --zookeeper-only",
 		},
 		{
 			name:      "polling leaves a gap",

@@ -1,0 +1,18 @@
+package model
+
+import "testing"
+
+// A command line can't both need the brokers and forbid querying them.
+func TestCommandLineKeepsZooKeeperOnlyWhereItCan(t *testing.T) {
+	const flags = " --zookeeper zk --zookeeper-only"
+	tests := map[string]string{
+		"kstate controller move":                  "kstate controller move --zookeeper zk --zookeeper-only",
+		"kstate audit --ask-brokers":              "kstate audit --ask-brokers --zookeeper zk",
+		"kstate elect run --bootstrap-server b:1": "kstate elect run --bootstrap-server b:1 --zookeeper zk",
+	}
+	for command, want := range tests {
+		if got := (Action{Command: command}).CommandLine(flags); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
