@@ -50,6 +50,7 @@ wait_until() {
 	done
 }
 
+# --ask-brokers overrides a KSTATE_ZOOKEEPER_ONLY or a context that would hide a hung broker.
 check() {
 	kstate check --ask-brokers ${IGNORE:+--ignore "$IGNORE"} "$@"
 }

@@ -11,7 +11,7 @@ const findingsDocIntro = "# Findings\n\n" +
 	"`kstate audit` reports these kinds of findings, " +
 	"with [remedies](troubleshooting.md#remedies) for your cluster. " +
 	"[Troubleshooting](troubleshooting.md) covers the common ones. " +
-	"Some need [`--ask-brokers`](brokers.md). " +
+	"Some need [the brokers' responses](brokers.md). " +
 	"The kinds also appear in [JSON](json.md#finding), in metrics and in `check --ignore`.\n"
 
 // docs/findings.md is generated from the list of all rules. Run this test with -update to rewrite it.
