@@ -50,7 +50,7 @@ start:
 
 		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Denying})
 		o.openPage("Home")
-		o.waitForMatch("No problems found. Unknown: .*broker 3")
+		o.waitForMatch("ZooKeeper shows no problems, but broker 3 could not be queried")
 
 		brokers.Broker(3).Kill()
 		o.waitForText("broker 3 has stopped responding and is probably dead")

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -33,22 +34,30 @@ func BenchmarkAskingALargeCluster(b *testing.B) {
 // measureAudits compares audits without queries, with queries, and with a broker that doesn't respond.
 func measureAudits(b *testing.B, simulated *lab.Lab) {
 	addr := simulated.Addr()
-	plain := fastestOfThree(b, exitOK, "audit", "--zookeeper", addr)
-	querying := fastestOfThree(b, exitOK, "audit", "--zookeeper", addr, "--ask-brokers")
-	timeRatio := float64(querying.Millis) / float64(plain.Millis)
-	memoryRatio := float64(querying.PeakMB) / float64(plain.PeakMB)
-	b.Logf("audit: %v", plain)
-	b.Logf("audit --ask-brokers: %v; %.2f times the time, %.2f times the memory (target 2)",
-		querying, timeRatio, memoryRatio)
+	querying := compareWithZooKeeperOnly(b, addr, "audit") // the target is twice the CPU and memory
+	compareWithZooKeeperOnly(b, addr, "why topic orders-of-the-day-0001")
+	compareWithZooKeeperOnly(b, addr, "topics delete orders-of-the-day-0001 --dry-run")
 
 	const lastBrokerID = queriedBrokers
 	frozen, healthy := broker.Behavior{Mode: model.Frozen}, broker.Behavior{}
 	lastBroker := simulated.Cluster().Broker(lastBrokerID)
 	lastBroker.SetBehavior(frozen)
-	silent := fastestOfThree(b, exitFound, "audit", "--zookeeper", addr, "--ask-brokers")
+	silent := fastestOfThree(b, exitFound, "audit", "--zookeeper", addr)
 	lastBroker.SetBehavior(healthy)
 	extraMillis := silent.Millis - querying.Millis
 	b.Logf("with a silent broker: %v; that costs %d ms (target 5s)", silent, extraMillis)
+}
+
+// compareWithZooKeeperOnly logs what the broker queries add to a command, and returns its cost with them.
+func compareWithZooKeeperOnly(b *testing.B, addr, line string) commandCost {
+	args := append(strings.Fields(line), "--zookeeper", addr)
+	querying := fastestOfThree(b, exitOK, args...)
+	plain := fastestOfThree(b, exitOK, append(args, "--zookeeper-only")...)
+
+	b.Logf("%s --zookeeper-only: %v", line, plain)
+	b.Logf("%s: %v; %.2f times the CPU, %.2f times the memory", line, querying,
+		float64(querying.CPUMillis)/float64(plain.CPUMillis), float64(querying.PeakMB)/float64(plain.PeakMB))
+	return querying
 }
 
 // patientLabOptions returns options with timeouts so long that a slow machine changes no session or ISR.

@@ -96,6 +96,9 @@ type pollingRound struct {
 	bytes  int64         // the traffic of the busiest broker
 }
 
+// Forget does nothing, because these brokers refuse nothing.
+func (p *meteredProber) Forget() {}
+
 // Ask runs one round.
 func (p *meteredProber) Ask(
 	ctx context.Context, snap *state.Snapshot, cluster *state.Cluster, read probe.Read,

@@ -46,7 +46,7 @@ func BenchmarkQuestions(b *testing.B) {
 		b.Run(fmt.Sprintf("%dx%d", cluster.topics, scalePartitions), func(b *testing.B) {
 			addr, znodeReads := serveDegraded(b, cluster.topics, scalePartitions)
 			for _, command := range cluster.commands {
-				args := append(strings.Fields(command.line), "--zookeeper", addr)
+				args := append(strings.Fields(command.line), "--zookeeper", addr, "--zookeeper-only")
 				b.Run(command.line, func(b *testing.B) {
 					var fastest commandCost
 					for b.Loop() { // only the last iteration is reported

@@ -68,7 +68,7 @@ func measureState(b *testing.B, addr string) commandCost {
 }
 
 func measureAudit(b *testing.B, addr string) commandCost {
-	return measureInChild(b, exitFound, "audit", "--zookeeper", addr)
+	return measureInChild(b, exitFound, "audit", "--zookeeper", addr, "--zookeeper-only")
 }
 
 // measureDashboardStart returns what kstate observe costs until it has its remedies and follows the

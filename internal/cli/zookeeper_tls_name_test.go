@@ -43,7 +43,7 @@ func TestOneOfSeveralZooKeeperServerNamesIsEnough(t *testing.T) {
 		return tls.Server(conn, cert.serverConfig)
 	})
 
-	got := runKstate(t, "check --zookeeper-tls-server-name zk0 --zookeeper-tls-server-name zk1",
+	got := runKstate(t, "check --zookeeper-only --zookeeper-tls-server-name zk0 --zookeeper-tls-server-name zk1",
 		"--zookeeper", healthyCluster, "--zookeeper-tls-ca", cert.caFile)
 
 	got.wantExit(exitOK).wantInStdout("healthy")

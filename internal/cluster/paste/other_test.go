@@ -15,7 +15,7 @@ const logDirsJSON = `{"brokers":[{"broker":4,"logDirs":[` +
 // The error must name the tool that printed the text, or a command that gives kstate what it needs.
 func TestReadRejectsOtherToolsOutputWithAdvice(t *testing.T) {
 	tests := []struct{ name, text, wantErr string }{
-		{"log directories", logDirsJSON, "--ask-brokers"},
+		{"log directories", logDirsJSON, "run kstate audit --zookeeper"},
 		{"log directories, version first", `{"version":1,"brokers":[{"broker":4,"logDirs":[]}]}`, "kafka-log-dirs"},
 		{"brokers with a state", `{"brokers":[{"id":1,"name":"a","state":"DEAD"}]}`, "kstate export"},
 		{"brokers in an unknown format", `{"brokers":[{"nodeId":1}],"topics":[]}`, "kstate export"},

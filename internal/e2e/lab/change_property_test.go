@@ -61,17 +61,18 @@ func isSideEffectWarning(warning string) bool {
 // checkPlan runs a command, checks the three properties above, and returns the command's result.
 func checkPlan(t *testing.T, cluster *randomCluster, command changeCommand) clitest.ChangeOutput {
 	t.Helper()
-	var bootstrapFlags []string
+	// An export lacks the consumer groups, so a plan that has queried the brokers would say more.
+	queryFlags := []string{"--zookeeper-only"}
 	if command.request != nil {
-		bootstrapFlags = []string{"--bootstrap-server", cluster.controllerAddr}
+		queryFlags = []string{"--bootstrap-server", cluster.controllerAddr}
 	}
 	line := command.line + " --timeout 0 --json" +
 		" --override delete.topic.enable=true" +
 		" --override auto.create.topics.enable=false" +
 		" --override auto.leader.rebalance.enable=false " +
-		strings.Join(bootstrapFlags, " ")
+		strings.Join(queryFlags, " ")
 
-	exportFile, before := cluster.op.export(bootstrapFlags...)
+	exportFile, before := cluster.op.export(queryFlags...)
 	dryRun := mustDecodePlan(t, runKstate(t, line+" --dry-run --tree", exportFile))
 	live := mustDecodePlan(t, cluster.op.run(line+" --yes --accept-data-loss"))
 

@@ -114,8 +114,9 @@ func tryKstateLogins(t *testing.T, c secureControl, topic, oldPassword, newPassw
 	op := newOperator(t, c.zooKeeperAddr)
 	reassignWith := func(settings ...string) clitest.Output {
 		t.Helper()
-		out := op.run("reassign --topic " + topic + " --partition 0 --replicas 1 --yes --timeout 20000" +
-			" --bootstrap-server " + c.secureAddr + " --command-config " + writeProperties(t, settings...))
+		// The brokers have no such listener and can't be queried, so --yes would not go ahead.
+		out := op.runAndType("reassign --topic "+topic+" --partition 0 --replicas 1 --timeout 20000"+
+			" --bootstrap-server "+c.secureAddr+" --command-config "+writeProperties(t, settings...), "y")
 		checkOmits(t, "the command's output", out.Out+out.Err, "hush")
 		return out
 	}

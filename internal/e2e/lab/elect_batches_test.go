@@ -69,7 +69,7 @@ func reassignBetweenBatches(t *testing.T, cluster labCluster, op operator) {
 
 // A broker's death stops the command.
 func killBrokerBetweenBatches(t *testing.T, cluster labCluster, op operator) {
-	const line = "elect run --leader 1 --topic t --batch-size 1 --pause 0"
+	const line = "elect run --leader 1 --topic t --batch-size 1 --pause 0 --zookeeper-only"
 
 	out := op.runWithHook(t.Context(), line, "1 of 3 batches", func() { cluster.killBroker(3) })
 
@@ -173,11 +173,11 @@ func TestDrainThatSkippedPartitionCanBeRepeated(t *testing.T) {
 	})
 	checkExit(t, out, clitest.ExitFound)
 
-	// The suggested restore command keeps the drain's --ask-brokers.
+	// The suggested restore command queries the brokers without a flag.
 	_, suggestion, _ := strings.Cut(out.Out, "To restore")
 	suggestion, _, _ = strings.Cut(suggestion, "\n")
-	if !strings.HasSuffix(suggestion, " --ask-brokers") {
-		t.Errorf("the suggested restore command does not end with --ask-brokers:\n%s", out.Out)
+	if !strings.HasSuffix(suggestion, " --zookeeper "+op.Addr) {
+		t.Errorf("the suggested restore command does not end with the address:\n%s", out.Out)
 	}
 
 	op.apply(clitest.ExitOK, drain)

@@ -87,7 +87,7 @@ func TestRemedyNamesSideEffectWhenAnotherTopicAlsoBlocksController(t *testing.T)
 	t.Parallel()
 	addr := clitest.Serve(t, treeWithTwoMalformedStates(t))
 
-	out := runKstate(t, "why partition wide-00-0 --zookeeper", addr)
+	out := runKstate(t, "why partition wide-00-0 --zookeeper-only --zookeeper", addr)
 
 	checkStdout(t, out, clitest.ExitOK, "brokers will reject the controller's requests for wide-00-1")
 	checkContains(t, "stderr", out.Err, "wide-00")

@@ -25,7 +25,7 @@ type exportedCluster struct {
 func serveAndExport(t *testing.T, tree *state.File) exportedCluster {
 	addr := labtest.ServeTreeOfUnknownAge(t, tree) + tree.Chroot
 	exportFile := tempPath(t, "tree.json")
-	runKstate(t, "export", "--zookeeper", addr, "--out", exportFile)
+	runKstate(t, "export --zookeeper-only", "--zookeeper", addr, "--out", exportFile)
 	topics := strings.Fields(runKstate(t, "topics list --tree", exportFile).Out)
 	return exportedCluster{addr: addr, exportFile: exportFile, topics: topics}
 }
@@ -34,11 +34,11 @@ func serveAndExport(t *testing.T, tree *state.File) exportedCluster {
 func compareLiveWithExport(t *testing.T, c exportedCluster, topic string) {
 	lines := []string{"why topic --json", "why partition --json --partition 0", "topics describe", "topics list --json"}
 	for _, line := range lines {
-		live := runKstate(t, line, "--topic", topic, "--zookeeper", c.addr)
+		live := runKstate(t, line, "--topic", topic, "--zookeeper", c.addr, "--zookeeper-only")
 		saved := runKstate(t, line, "--topic", topic, "--tree", c.exportFile)
 
 		// The commands that an answer suggests name its own source.
-		got := strings.ReplaceAll(live.Out, "--zookeeper "+c.addr, "--tree "+c.exportFile)
+		got := strings.ReplaceAll(live.Out, "--zookeeper "+c.addr+" --zookeeper-only", "--tree "+c.exportFile)
 		want := saved.Out
 		if strings.Contains(line, "--json") {
 			got = editJSON(t, got, removeRemedySteps, removeZnodeTimes)

@@ -95,7 +95,7 @@ start:
 	checkOmits(t, "the advice", advice, "repair or replace")
 
 	// ZooKeeper alone doesn't show the failed directory, so that advice comes with a caveat.
-	out := runKstate(t, "audit --zookeeper", incident.addr())
+	out := runKstate(t, "audit --zookeeper-only --zookeeper", incident.addr())
 	checkStdout(t, out, clitest.ExitFound, "this won't help if a log directory has failed (pass --ask-brokers)")
 }
 

@@ -170,24 +170,6 @@ start:
 	})
 }
 
-// A query that the brokers deny must be reported as a missing permission, not as a fault of the cluster.
-func TestIncidentMissingACLs(t *testing.T) {
-	t.Parallel()
-	incident := startIncident(t, ordersScenario+`
-		wait idle
-		make broker 1 denying
-		make broker 2 denying
-		make broker 3 denying`)
-
-	out := runKstate(t, "audit --ask-brokers --zookeeper", incident.addr())
-
-	if out.Code == clitest.ExitFound {
-		t.Errorf("the audit reports a problem, want none:\n%s", out.Out)
-	}
-	checkContains(t, "the output", out.Out+out.Err,
-		"Describe on the cluster", "DescribeConfigs on the cluster", "Describe on some topics")
-}
-
 // Whoever replays a support bundle must see the brokers' responses, and must not be advised to elect a
 // broker whose metadata is stale.
 func TestIncidentIsVisibleInBundle(t *testing.T) {

@@ -18,7 +18,7 @@ func TestDecisionsDoNotTrustLaggingZooKeeper(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.line, func(t *testing.T) {
-			out := runKstate(t, tt.line, "--zookeeper", startLaggingZooKeeper(t))
+			out := runKstate(t, tt.line, "--zookeeper-only", "--zookeeper", startLaggingZooKeeper(t))
 
 			if out.Code == clitest.ExitOK {
 				t.Error("the command succeeded, want a refusal")

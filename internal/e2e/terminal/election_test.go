@@ -26,7 +26,7 @@ func TestUncleanElectionUsesQueriedBrokers(t *testing.T) {
 	cluster.KillAndExpire(1)
 	cluster.RestartBroker(2)
 	auditLog := filepath.Join(t.TempDir(), "audit.log")
-	pane := clitest.OpenPane(t, 100, 30, "admin", "--zookeeper", addr, "--audit-log", auditLog)
+	pane := clitest.OpenPane(t, 100, 30, "admin", "--zookeeper", addr, "--zookeeper-only", "--audit-log", auditLog)
 	pane.AwaitHome()
 
 	// Select clicks-0. As long as kstate isn't querying the brokers, there is no plan.

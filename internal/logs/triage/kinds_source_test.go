@@ -261,7 +261,7 @@ func TestIllegalStateTransitionsAreExplained(t *testing.T) {
 		replicaExists    = "java.lang.IllegalStateException: Replica [Topic=a,Partition=1,Replica=2] should be in the NonExistentReplica states before moving to NewReplica state."
 		partitionExists  = "java.lang.IllegalStateException: Partition a-1 should be in one of NonExistentPartition states before moving to NewPartition state."
 	)
-	staleTopicAdvice := []string{"an earlier topic", "--ask-brokers first, then move the controller"}
+	staleTopicAdvice := []string{"an earlier topic", "kstate audit first, then move the controller"}
 	runLineCases(t, []lineCase{
 		{
 			name: "resumed reassignment is routine in 3.9.2",

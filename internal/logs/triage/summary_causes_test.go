@@ -123,7 +123,7 @@ func TestOneFaultIsOneProblem(t *testing.T) {
 		{
 			name: "client finds no leader",
 			log:  everySecond(0, 100, "WARN [Producer clientId=x] Error while fetching metadata with correlation id 3 : {a=LEADER_NOT_AVAILABLE}"),
-			want: []string{"kstate why topic a "},
+			want: []string{"kstate why topic a\n"},
 		},
 		{
 			name: "directory fails with two exceptions",

@@ -28,7 +28,7 @@ func newPlannerWithControllerOn(tree *state.File, release model.InterBrokerProto
 // kstate's admin requests need a controller on Kafka 2.4. With an older one, each change to testCluster
 // (see cluster_test.go) must be refused, with advice on another way to make it.
 func TestRequestIsRefusedIfControllerPredatesKafka24(t *testing.T) {
-	const useZnode = "--ask-brokers instead of --bootstrap-server"
+	const useZnode = "leave out --bootstrap-server"
 	u0Offline := testCluster(znodes{
 		"/brokers/topics/u": `{"partitions":{"0":[3,4]},"version":1}`,
 		stateOfU0:           `{"controller_epoch":7,"leader":-1,"version":1,"leader_epoch":1,"isr":[4]}`,
