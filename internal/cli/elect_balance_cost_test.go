@@ -23,8 +23,8 @@ func BenchmarkBalance(b *testing.B) {
 		b.Run(flag, func(b *testing.B) {
 			var audit, balance commandTimer
 			for b.Loop() {
-				audit.run(b, "uneven", "audit", flag, value)
-				balance.run(b, "No data will be copied", "elect balance --dry-run", flag, value)
+				audit.run(b, "uneven", "audit --zookeeper-only", flag, value)
+				balance.run(b, "No data will be copied", "elect balance --dry-run --zookeeper-only", flag, value)
 			}
 
 			b.ReportMetric(float64(balance.wall)/float64(audit.wall), "balance/audit")
