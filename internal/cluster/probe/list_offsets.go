@@ -114,24 +114,26 @@ type foundOffsets map[model.TopicPartition]offsetResult
 
 // findOffsets looks up offsets in b's local logs, whether or not b is the leader. The queries must be sorted.
 func (b *broker) findOffsets(ctx context.Context, queries []offsetQuery) foundOffsets {
-	return b.searchLogs(ctx, state.AboutHistory, queries)
+	found := foundOffsets{}
+	b.searchLogs(ctx, state.AboutHistory, queries, func(tp model.TopicPartition, result *offsetResult) { found[tp] = *result })
+	return found
 }
 
-// searchLogs is like findOffsets, but records a failure as a gap in the given question. It is the
-// only function that sends ListOffsets with the debugging replica ID.
-func (b *broker) searchLogs(ctx context.Context, about state.Question, queries []offsetQuery) foundOffsets {
+// searchLogs passes each offset that the queries find to handle, and records a failure as a gap in the given
+// question. It is the only function that sends ListOffsets with the debugging replica ID.
+func (b *broker) searchLogs(
+	ctx context.Context, about state.Question, queries []offsetQuery, handle func(model.TopicPartition, *offsetResult),
+) {
 	req := newOffsetsRequest(asDebugger)
 	for _, query := range b.withoutAbsentLogs(ctx, queries) {
 		req.add(partitionQuery{TopicPartition: query.TopicPartition}, query.timestamp)
 	}
 
-	found := foundOffsets{}
 	b.listOffsets(ctx, about, req, func(tp model.TopicPartition, result *offsetResult) {
 		if result.ErrorCode == 0 && result.Offset >= 0 {
-			found[tp] = *result
+			handle(tp, result)
 		}
 	})
-	return found
 }
 
 // withoutAbsentLogs filters out queries for logs that b isn't currently serving. Before Kafka 2.6,

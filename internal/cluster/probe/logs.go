@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"iter"
+	"maps"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -99,10 +100,17 @@ func (b *broker) askLogs(ctx context.Context) {
 		b.addDir(&resp.Dirs[i], resp.Version)
 	}
 
+	// A large cluster has many logs, so make room for each topic's at once.
 	b.Logs = map[string][]state.Log{}
+	for i := range resp.Dirs {
+		for _, t := range resp.Dirs[i].Topics {
+			b.Logs[t.Topic] = slices.Grow(b.Logs[t.Topic], len(t.Partitions))
+		}
+	}
 	for topic, log := range logsOf(resp) {
 		b.Logs[topic] = append(b.Logs[topic], log)
 	}
+	maps.DeleteFunc(b.Logs, func(_ string, logs []state.Log) bool { return len(logs) == 0 })
 	for _, logs := range b.Logs {
 		slices.SortFunc(logs, func(x, y state.Log) int { return cmp.Compare(x.Partition, y.Partition) })
 	}

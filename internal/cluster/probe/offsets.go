@@ -56,6 +56,7 @@ func (plan offsetPlan) addFollowers(tp model.TopicPartition, replicas []int32, l
 func (r *round) askOffsets(ctx context.Context, plan offsetPlan) {
 	r.eachBroker(func(b *broker) {
 		wanted := plan[b.id]
+		b.current.highWatermarks = make(map[model.TopicPartition]int64, len(wanted.highWatermarks))
 		b.askLogEnds(ctx, wanted.logEnds)
 		b.current.endsKnownAt = r.Clock.Now()
 
@@ -67,16 +68,16 @@ func (r *round) askOffsets(ctx context.Context, plan offsetPlan) {
 // askLogEnds queries and records b's log end offsets for the given partitions. It ignores their
 // leader epochs.
 func (b *broker) askLogEnds(ctx context.Context, partitions []partitionQuery) {
-	var queries []offsetQuery
-	for _, p := range partitions {
-		queries = append(queries, offsetQuery{p.TopicPartition, latestOffset})
+	queries := make([]offsetQuery, len(partitions))
+	for i, p := range partitions {
+		queries[i] = offsetQuery{p.TopicPartition, latestOffset}
 	}
 
-	for tp, found := range b.searchLogs(ctx, state.AboutOffsets, queries) {
+	b.searchLogs(ctx, state.AboutOffsets, queries, func(tp model.TopicPartition, found *offsetResult) {
 		log := b.logEntry(tp)
 		log.End = found.Offset
 		log.Epoch = found.LeaderEpoch
-	}
+	})
 }
 
 // readCommitted is the isolation level at which ListOffsets returns the last stable offset.
