@@ -52,6 +52,8 @@ type broker struct {
 	startedRecently bool
 	// hasFailedRequest is set if a request after the first contact timed out or lost its connection.
 	hasFailedRequest bool
+	// isCreatingLogs is set if the broker has created assigned logs between the two passes.
+	isCreatingLogs bool
 	// isBusy is set if the broker may still be applying a change. See setAsideBusyBrokers.
 	isBusy bool
 

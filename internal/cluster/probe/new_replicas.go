@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -12,7 +13,7 @@ import (
 // logs of a new topic or works through a large reassignment. That can outlast the recheck. Instead of
 // waiting for such a broker, a round says that its work is in progress, and concludes nothing from it.
 
-// The time that a broker is given for a change of the assignments.
+// The time that a broker is given for a change of the assignments, unless it is seen to create logs.
 const (
 	newLogsGrace    = 10 * time.Second // once, if the change adds replicas
 	perNewPartition = 25 * time.Millisecond
@@ -20,10 +21,32 @@ const (
 	maxChangeGrace  = 90 * time.Second
 )
 
+// askNewLogs records whether b has created logs since the first pass, for partitions that it didn't know then.
+func (r *round) askNewLogs(ctx context.Context, b *broker) {
+	var awaited []model.TopicPartition
+	for _, tp := range sortedPartitions(b.first.mismatches) {
+		_, hadLog := b.FindLog(tp)
+		if !hadLog && slices.Contains(r.view.Assignment(tp).Replicas, b.id) {
+			awaited = append(awaited, tp)
+		}
+	}
+	if awaited == nil || b.first.sizesMeasuredAt.IsZero() {
+		return
+	}
+
+	if resp := b.describeLogDirs(ctx, awaited); resp != nil {
+		for range logsOf(resp) {
+			b.isCreatingLogs = true
+		}
+	}
+}
+
 // setAsideBusyBrokers discards the recheck's metadata of the brokers that may still be applying a change.
 func (r *round) setAsideBusyBrokers(now time.Time) {
 	for _, b := range r.brokers {
-		if b.Contact != state.Answered || !r.mayBeApplyingChange(b.current, now) {
+		showsProgress := b.isCreatingLogs && len(b.current.mismatches) > 0
+		hasExcuse := showsProgress || r.mayBeApplyingChange(b.current, now)
+		if b.Contact != state.Answered || !hasExcuse {
 			continue
 		}
 
@@ -53,8 +76,11 @@ func (r *round) mayBeApplyingChange(o *observation, now time.Time) bool {
 		if now.Sub(assignedAt) > maxChangeGrace {
 			return false
 		}
-		if assignedAt.After(newest) {
-			newest = assignedAt
+
+		// The controller tells the brokers only once it has written the state.
+		sentAt := time.UnixMilli(r.lastWritten(model.TopicPath(tp.Topic), model.TopicPartitionStatePath(tp)))
+		if sentAt.After(newest) {
+			newest = sentAt
 		}
 
 		if addsReplicas := len(model.Without(p.Assignment.Replicas, reported.Replicas)) > 0; addsReplicas {

@@ -21,10 +21,12 @@ func TestBrokerIsBusyOnlyWithYoungChanges(t *testing.T) {
 		reported   state.ReportedPartition
 		partitions int32
 		age        time.Duration
+		newLogs    bool // it has created some between the passes
 		wantBusy   bool
 	}{
 		{name: "new topic", reported: missing, partitions: 1, age: 4 * time.Second, wantBusy: true},
 		{name: "small topic, overdue", reported: missing, partitions: 1, age: 11 * time.Second},
+		{name: "slow but advancing", reported: missing, partitions: 1, age: time.Hour, newLogs: true, wantBusy: true},
 		{name: "larger topic of that age", reported: missing, partitions: 100, age: 11 * time.Second, wantBusy: true},
 		{
 			name:       "new reassignment",
@@ -51,6 +53,7 @@ func TestBrokerIsBusyOnlyWithYoungChanges(t *testing.T) {
 			r.indexBrokers()
 			b := r.brokers[0]
 			b.Contact = state.Answered
+			b.isCreatingLogs = tt.newLogs
 			for n := range tt.partitions {
 				r.setInitialState(model.TP("t0", n), model.LeaderAndIsr{Leader: 0, LeaderEpoch: 1, ISR: []int32{0}})
 				b.current.mismatches[model.TP("t0", n)] = tt.reported

@@ -62,7 +62,30 @@ func (r *round) askOffsets(ctx context.Context, plan offsetPlan) {
 
 		remaining := b.askStableOffsets(ctx, wanted.highWatermarks)
 		b.askHighWatermarks(ctx, remaining)
+		r.awaitCommits(ctx, b, remaining)
 	})
+}
+
+// commitPolls is how often awaitCommits asks again. The waits double, and add up to an eighth of a pause.
+const commitPolls = 4
+
+// awaitCommits gives b's followers a moment to fetch the records that were uncommitted when b was queried.
+// A partition with a producer usually has some, and would otherwise cost every command the whole pause.
+func (r *round) awaitCommits(ctx context.Context, b *broker, partitions []partitionQuery) {
+	isCommitted := func(p partitionQuery) bool {
+		_, uncommitted := b.current.uncommittedEnds[p.TopicPartition]
+		return !uncommitted
+	}
+
+	wait := r.fullPause() / (8 << commitPolls)
+	for range commitPolls {
+		partitions = slices.DeleteFunc(partitions, isCommitted)
+		if len(partitions) == 0 || b.current.unanswered || !r.Clock.Sleep(ctx, wait) {
+			return
+		}
+		b.askHighWatermarks(ctx, partitions)
+		wait *= 2
+	}
 }
 
 // askLogEnds queries and records b's log end offsets for the given partitions. It ignores their
@@ -134,6 +157,7 @@ func (b *broker) recordHighWatermark(tp model.TopicPartition, result *offsetResu
 	switch {
 	case slices.Contains(notLeaderErrors, code):
 		b.current.refusals[tp] = code
+		delete(b.current.highWatermarks, tp) // from an earlier poll
 
 	case code == errOffsetNotAvailable:
 		b.current.highWatermarks[tp] = state.Unknown
@@ -143,6 +167,8 @@ func (b *broker) recordHighWatermark(tp model.TopicPartition, result *offsetResu
 		b.current.highWatermarks[tp] = highWatermark
 		if end := b.logEntry(tp).End; highWatermark < end {
 			b.current.uncommittedEnds[tp] = end
+		} else {
+			delete(b.current.uncommittedEnds, tp)
 		}
 
 		// A last stable offset that has reached the high watermark isn't held back by a transaction.

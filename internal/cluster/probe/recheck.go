@@ -70,6 +70,7 @@ func (r *round) recheckBroker(ctx context.Context, b *broker, s *suspects, topic
 		r.askMetadata(ctx, b, topics)
 	}
 
+	r.askNewLogs(ctx, b)
 	stillExists := b.remeasureLogs(ctx, r.logsToMeasure(b, s))
 	b.current.strays = slices.DeleteFunc(b.first.strays, func(tp model.TopicPartition) bool { return !stillExists[tp] })
 
