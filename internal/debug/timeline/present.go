@@ -60,9 +60,10 @@ func (t *timeline) followHistory(previous *model.Frame) {
 func (t *timeline) handleBrokerResponses() {
 	status := t.Brokers.Status()
 
-	// In the lab, the operator has caused the problem and needs no warning.
+	// Home always shows the problem, so the notice is only for an operator who has just asked for the
+	// queries. In the lab, the operator has caused the problem.
 	hasNewProblem := status.Problem != "" && status.Problem != t.present.Asking.Problem
-	if hasNewProblem && t.present.Mode != model.LabMode {
+	if hasNewProblem && t.Brokers.WasSwitchedOn() && t.present.Mode != model.LabMode {
 		t.notify(model.Warn, status.Problem)
 	}
 

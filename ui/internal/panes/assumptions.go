@@ -9,7 +9,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// queriesFailedText fits in 80 columns. A notice and each broker's Why view give the reason.
+// queriesFailedText fits in 80 columns. Each broker's Why view gives the reason.
 const queriesFailedText = "No broker could be queried; see --command-config and --zookeeper-only"
 
 // AssumptionLines returns a note on the assumptions and missing data that affect the health counts.

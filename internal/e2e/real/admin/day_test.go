@@ -63,8 +63,8 @@ type operatorsDay struct {
 
 func (d *operatorsDay) drainAndRestoreBroker() {
 	d.mustRun("topics create clicks --partitions 3 --replication-factor 3")
-	d.retryUntilOK("audit --ask-brokers")
-	d.retryUntilOK("check --if-down 1 --ask-brokers")
+	d.retryUntilOK("audit")
+	d.retryUntilOK("check --if-down 1")
 
 	orderFile := filepath.Join(d.t.TempDir(), "order.json")
 	d.mustRun("elect drain --broker 1 --save " + orderFile)
@@ -81,7 +81,7 @@ func (d *operatorsDay) deleteTopicWhileBrokerIsDown() {
 
 	// The deletion has to wait, and "kstate why" names the remedy.
 	d.kstate.RunJSON(clitest.ExitFound, "topics delete clicks --timeout 10s")
-	why := d.brokers.Why("topic clicks", "--ask-brokers")
+	why := d.brokers.Why("topic clicks")
 	if want := "start broker 3"; !strings.Contains(why.Out, want) {
 		d.t.Fatalf("why topic clicks: got %+v, want %q in the output", why, want)
 	}
@@ -92,19 +92,19 @@ func (d *operatorsDay) deleteTopicWhileBrokerIsDown() {
 		return replicas == nil
 	})
 	d.brokers.AwaitISR("spare", 2, 3)
-	d.retryUntilOK("audit --ask-brokers")
+	d.retryUntilOK("audit")
 }
 
 func (d *operatorsDay) electAndReassign() {
-	const useZnodes = "--ask-brokers instead of --bootstrap-server"
+	const useZnodes = "leave out --bootstrap-server"
 
 	d.mustHaveLeader("spare", 2)
 	d.runViaBroker("elect run --all", useZnodes)
-	d.retryUntilOK("elect run --all --ask-brokers --yes --audit-log " + d.kstate.Log)
+	d.retryUntilOK("elect run --all --yes --audit-log " + d.kstate.Log)
 	d.mustHaveLeader("spare", 3)
 
 	d.runViaBroker("reassign --topic spare --partition 0 --replicas 3,2,1", useZnodes)
-	d.mustRun("reassign --topic spare --replication-factor 3 --ask-brokers")
+	d.mustRun("reassign --topic spare --replication-factor 3")
 	d.brokers.AwaitISR("spare", 1, 2, 3)
 	d.mustRun("topics delete spare")
 }
@@ -132,7 +132,7 @@ func (d *operatorsDay) runKstateAsController(producer *realtest.Writer) {
 		d.t.Fatal(err)
 	}
 	realtest.AwaitController(d.t, cluster, func(id int32) bool { return slices.Contains(cluster.IDs(), id) })
-	d.retryUntilOK("audit --ask-brokers")
+	d.retryUntilOK("audit")
 }
 
 func (d *operatorsDay) recoverFromLostBroker() {
@@ -156,7 +156,7 @@ func (d *operatorsDay) recoverFromLostBroker() {
 
 	d.mustRun("reassign --replace-broker 3")
 	d.brokers.AwaitReplicas("ledger", 1, 2)
-	d.retryUntilOK("audit --ask-brokers")
+	d.retryUntilOK("audit")
 }
 
 func (d *operatorsDay) mustRun(command string) {
