@@ -65,9 +65,12 @@ func (r *round) mayBeApplyingChange(o *observation, now time.Time) bool {
 	var newest time.Time
 	for tp, reported := range o.mismatches {
 		p := r.view.Partition(tp)
-		predatesReassignment := reported.Epoch < p.Leadership.LeaderEpoch &&
+		predatesReassignment := !reported.Missing && reported.Epoch < p.Leadership.LeaderEpoch &&
 			!slices.Equal(reported.Replicas, p.Assignment.Replicas)
-		if !reported.Missing && !predatesReassignment {
+
+		// The brokers also forget a topic whose deletion has begun, but that raises the leader epochs.
+		predatesCreation := reported.Missing && p.Leadership.LeaderEpoch == 0
+		if !predatesCreation && !predatesReassignment {
 			continue
 		}
 
