@@ -14,7 +14,7 @@ type Asking struct {
 
 // A BrokerReport summarizes the results of querying one broker.
 type BrokerReport struct {
-	Answers string // whether the broker responds, e.g. "yes", "stale", "silent" or "unreachable"
+	Answers string // whether the broker responds, e.g. "yes", "stale", "silent", "denied" or "unreachable"
 	Unfit   string // why the broker must not be made a leader; empty if there is no objection
 	Disks   []Disk // nil if unknown
 	Stopped bool   // the broker used to respond at its address but no longer accepts connections

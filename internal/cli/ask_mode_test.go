@@ -3,6 +3,7 @@ package cli
 import (
 	"bytes"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -153,6 +154,26 @@ func TestOldAnswerSaysItsAge(t *testing.T) {
 
 		if hasNote := strings.Contains(stderr.String(), fmt.Sprint(seconds, "s ago")); hasNote != wantNote {
 			t.Errorf("after %d s: got %q, want a note: %t", seconds, stderr.String(), wantNote)
+		}
+	}
+}
+
+func TestCheckIsIncompleteIfBrokersHideTopics(t *testing.T) {
+	t.Parallel()
+	_, addr := startLabWithMisplacedLeader(t)
+	export := runKstate(t, "export --out - --zookeeper", addr).stdout
+	const answered = `"contact":"answered"`
+	tree := filepath.Join(t.TempDir(), "tree.json")
+
+	for gaps, wantComplete := range map[string]bool{"": true, `,"gaps":[{"about":"leaders","why":"denied"}]`: false} {
+		if err := os.WriteFile(tree, []byte(strings.Replace(export, answered, answered+gaps, 1)), 0o600); err != nil {
+			t.Fatal(err)
+		}
+
+		got := runKstate(t, "check --json --tree", tree).wantExit(exitOK)
+
+		if complete := decodeJSON[checkResult](t, got.stdout).Complete; complete != wantComplete {
+			t.Errorf("with the gaps %q: complete = %t, want %t", gaps, complete, wantComplete)
 		}
 	}
 }

@@ -182,11 +182,13 @@ func undecidedError(inv *invocation, coverage state.Coverage, why string) error 
 
 func newCheckResult(audited *audit.Result, verdict *audit.Verdict) *checkResult {
 	answers := audited.Snapshot.Brokers
+	hidesLeaders := func(id int32) bool { return answers.HasAnswered(id) && !answers.Knows(id, state.AboutLeaders) }
+
 	result := &checkResult{
 		Healthy:      verdict.Healthy == state.Yes,
 		Verdict:      verdict.Summary,
 		Assumed:      verdict.Assumed,
-		Complete:     verdict.Doubt == "",
+		Complete:     verdict.Doubt == "" && !slices.ContainsFunc(answers.IDs(), hidesLeaders),
 		BrokersAsked: answers.Asked() && !answers.Fruitless(),
 		NotKnown:     verdict.NotKnown,
 		Found:        map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 0},

@@ -67,7 +67,11 @@ func (r *round) listeners() (all []model.Endpoint) {
 func (r *round) describeListeners() string {
 	var names []string
 	for _, e := range r.listeners() {
-		names = append(names, fmt.Sprintf("%s (%s)", e.Listener, e.Protocol))
+		name := e.Listener
+		if e.Protocol != name {
+			name += " (" + e.Protocol + ")"
+		}
+		names = append(names, name)
 	}
 	if names == nil {
 		return "their registrations show none"

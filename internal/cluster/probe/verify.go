@@ -102,12 +102,14 @@ func (p *Prober) NotLeading(
 			doubts[tp] = Doubt{Refuses: true, Why: fmt.Sprintf("broker %d does not lead it: it answers %s", b.id, code)}
 		}
 
-		// If the query failed even in part, the broker's other partitions are unconfirmed as well.
+		// If the query failed in part, the partitions that it left out are unconfirmed.
 		if len(b.Gaps) == 0 {
 			continue
 		}
 		for _, query := range queries[b.id] {
-			if _, refused := doubts[query.TopicPartition]; !refused {
+			_, refused := doubts[query.TopicPartition]
+			_, leads := b.current.highWatermarks[query.TopicPartition]
+			if !refused && !leads {
 				doubts[query.TopicPartition] = b.failedQueryDoubt(ctx)
 			}
 		}

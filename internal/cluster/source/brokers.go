@@ -28,7 +28,7 @@ func (l Live) askBrokers(ctx context.Context, conn *zkwatch.Conn, snap *state.Sn
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
 	case err != nil && !errors.Is(err, probe.ErrNoBootstrap):
-		return nil, fmt.Errorf("%w. %s", err, probe.Advice)
+		return nil, fmt.Errorf("%w. %s", err, probe.FailureOf(answers, err).Advice())
 	}
 
 	if failure := probe.FailureOf(answers, err); failure.Why != "" {

@@ -30,7 +30,7 @@ func (a BrokerAnswers) Reached() bool {
 // more than it would without the queries.
 func (a BrokerAnswers) Informative() bool {
 	for _, b := range a.Brokers {
-		if b.Contact == Answered && !b.deniesAll() {
+		if b.Contact == Answered && !b.DeniesAll() {
 			return true
 		}
 	}
@@ -44,7 +44,7 @@ func (a BrokerAnswers) Fruitless() bool { return a.Asked() && len(a.unaskedIDs()
 func (a BrokerAnswers) unaskedIDs() []int32 {
 	return slices.DeleteFunc(a.IDs(), func(id int32) bool {
 		b := a.Brokers[id]
-		return !a.mayBeOwnFailure(b) && !b.ConnectTimedOut() && !b.deniesAll()
+		return !a.mayBeOwnFailure(b) && !b.ConnectTimedOut() && !b.DeniesAll()
 	})
 }
 
@@ -87,7 +87,8 @@ func (b *BrokerAnswer) HasFailedDir() bool {
 	return slices.ContainsFunc(b.Dirs, func(d LogDir) bool { return d.Failed })
 }
 
-func (b *BrokerAnswer) deniesAll() bool { return b.Contact == Answered && b.hasGapBecause(AllDenied) }
+// DeniesAll reports whether the broker responds, but its ACLs allow kstate nothing.
+func (b *BrokerAnswer) DeniesAll() bool { return b.Contact == Answered && b.hasGapBecause(AllDenied) }
 
 func (b *BrokerAnswer) hasGapBecause(why string) bool {
 	return slices.ContainsFunc(b.Gaps, func(g Gap) bool { return g.Why == why })

@@ -34,7 +34,7 @@ func (a BrokerAnswers) Unasked() string {
 		text += first.Address + ": "
 	}
 
-	if first.deniesAll() {
+	if first.DeniesAll() {
 		return text + AllDenied
 	}
 	if first.Contact == Silent {
@@ -71,7 +71,7 @@ func (a BrokerAnswers) NotKnown() (lines []string) {
 	var gaps []Gap
 	brokersByGap := map[Gap][]int32{}
 	for _, id := range a.IDs() {
-		if a.Brokers[id].deniesAll() {
+		if a.Brokers[id].DeniesAll() {
 			continue // Unasked names it
 		}
 		for _, g := range a.Brokers[id].Gaps {

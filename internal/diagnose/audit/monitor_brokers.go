@@ -36,6 +36,8 @@ func brokerReports(c *state.Cluster, stopped []int32) map[int32]model.BrokerRepo
 		switch {
 		case c.IsStale(id):
 			report.Answers = "stale"
+		case answer.DeniesAll():
+			report.Answers = "denied"
 		case answer.Contact == state.Answered:
 			report.Answers = "yes"
 		}

@@ -127,8 +127,12 @@ func (d *draft) warnOfBrokers() {
 		d.warn("%s", failure)
 	}
 	for _, id := range d.planner.brokerResponses().IDs() {
-		if why := d.planner.queried.MayLead(id).Objection(); why != "" {
-			d.warn("%s. See: kstate why broker %d", why, id)
+		fitness := d.planner.queried.MayLead(id)
+		switch {
+		case fitness.Defect == state.NotAnswering && id == d.planner.queried.Controller().ID:
+			d.warn("%s, and it is the controller. See: kstate why controller", fitness.Why)
+		case fitness.Objection() != "":
+			d.warn("%s. See: kstate why broker %d", fitness.Why, id)
 		}
 	}
 }

@@ -135,7 +135,7 @@ func (r *round) seesOnlyZooKeeper() bool { return r.site.zooKeeperOnly && !r.adv
 
 // needBrokers lists the oracles that kstate can't keep from the znodes alone, while a broker that is registered
 // or running has a fault.
-var needBrokers = []Oracle{AuditSees, CheckSees, WhySees, SafeToStop, AdviceEnds, EndsWritable}
+var needBrokers = []Oracle{AuditSees, CheckSees, WhySees, SafeToStop, CommandsRun, AdviceEnds, EndsWritable}
 
 // isExcused reports whether the oracle demands something that the operator has told kstate not to look at.
 func (r *round) isExcused(oracle Oracle) bool {

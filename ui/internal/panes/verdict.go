@@ -36,6 +36,8 @@ func noProblemsMessage(f *model.Frame) (style, string) {
 	// f.Asking is nil if the brokers can't be queried, as in a replay.
 	if polling := f.Asking; polling != nil {
 		switch {
+		case polling.Failed:
+			return warn, zooKeeperOK + ", but " + polling.Problem + ". To try again, press a twice."
 		case polling.Problem != "":
 			return warn, zooKeeperOK + ", but " + polling.Problem + "."
 		case polling.Skipped != "":

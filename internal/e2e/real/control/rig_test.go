@@ -94,7 +94,7 @@ func (op *operator) runCommand(args ...string) clitest.Output {
 // as "3,1,2".
 func (op *operator) reorderReplicas(topic, replicas string) {
 	op.t.Helper()
-	op.runCommand("reassign", "--topic", topic, "--partition", "0", "--replicas", replicas)
+	op.runCommand("reassign", "--topic", topic, "--partition", "0", "--replicas", replicas, "--zookeeper-only")
 }
 
 // markForDeletion requests a deletion by znode, as someone other than the operator would.

@@ -167,7 +167,7 @@ func logCostOfReadingCommands(b *testing.B, sim *simulatedCluster) {
 	b.Helper()
 	for _, name := range []string{"state", "audit", "check"} {
 		peakFile := filepath.Join(b.TempDir(), "peak")
-		cmd := kstateCommand(b, name, "--json", "--zookeeper", sim.connect())
+		cmd := kstateCommand(b, name, "--json", "--zookeeper", sim.connect(), "--zookeeper-only")
 		cmd.Env = append(cmd.Env, clitest.PeakMemoryFileEnv+"="+peakFile)
 
 		start := time.Now()
