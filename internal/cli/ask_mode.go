@@ -56,7 +56,8 @@ func forbidsQueries(inv *invocation) bool {
 // checkQueryFlags returns a usage error if the command line both asks for the queries and forbids them.
 func (inv *invocation) checkQueryFlags() error {
 	if i := slices.IndexFunc(queryFlagNames, inv.has); i >= 0 && inv.has("zookeeper-only") {
-		return inv.usageErrorf("--%s queries the brokers, so it can't be used with --zookeeper-only. Pass only one", queryFlagNames[i])
+		const conflict = "--%s queries the brokers, so it can't be used with --zookeeper-only. Pass only one"
+		return inv.usageErrorf(conflict, queryFlagNames[i])
 	}
 	return nil
 }

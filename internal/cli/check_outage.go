@@ -78,8 +78,8 @@ func stoppingBrokers(inv *invocation, view *model.View) ([]int32, error) {
 }
 
 // confirmStopInDualWrite double-checks a stop that looks safe in ZooKeeper during a migration to
-// KRaft. If a flag asks for it, it queries the brokers that are still in ZooKeeper mode, and marks the stop as unsafe if
-// their responses speak against it. c.IfDown must be set.
+// KRaft. If a flag asks for it, it queries the brokers that are still in ZooKeeper mode, and marks the
+// stop as unsafe if their responses speak against it. c.IfDown must be set.
 func (c *checkResult) confirmStopInDualWrite(inv *invocation, from source.Source) error {
 	cluster := c.audited.Cluster
 	live, isLive := from.(source.Live)

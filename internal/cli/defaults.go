@@ -195,7 +195,8 @@ func (inv *invocation) chooseContext(explicitAddress string, fromEnv flagLayer) 
 func (inv *invocation) dropClusterVariables(fromEnv flagLayer) {
 	// The properties may be what turns TLS on, and without TLS a digest password is sent in the clear.
 	if fromEnv["properties"] != nil && fromEnv["zookeeper-digest"] != nil {
-		inv.notify(fmt.Sprintf(msgDigestNotUsed, envVarName("properties"), envVarName("zookeeper-digest"), envVarName("zookeeper")))
+		inv.notify(fmt.Sprintf(msgDigestNotUsed,
+			envVarName("properties"), envVarName("zookeeper-digest"), envVarName("zookeeper")))
 		delete(fromEnv, "zookeeper-digest")
 	}
 

@@ -38,7 +38,8 @@ const maxSilentAge = 10 * time.Second
 func (inv *invocation) noteAge(answers state.BrokerAnswers, now time.Time) {
 	age := now.Sub(time.UnixMilli(answers.At))
 	if inv.has("zookeeper") && answers.Asked() && age > maxSilentAge {
-		inv.notify(fmt.Sprintf("this is the cluster as it was %v ago, because querying the brokers took that long", age.Round(time.Second)))
+		const note = "this is the cluster as it was %v ago, because querying the brokers took that long"
+		inv.notify(fmt.Sprintf(note, age.Round(time.Second)))
 	}
 }
 

@@ -217,7 +217,8 @@ func (r *round) greet(ctx context.Context, b *broker) {
 	case isTimeout(err) || isDialFailure(err):
 		b.setContact(state.Unreachable, describeNetworkError(err))
 	default:
-		b.setContact(state.Rejected, fmt.Sprintf("%s (kstate uses %s)", describeNetworkError(err), r.Channel.Describe(err)))
+		why := fmt.Sprintf("%s (kstate uses %s)", describeNetworkError(err), r.Channel.Describe(err))
+		b.setContact(state.Rejected, why)
 
 		// A plaintext connection that merely closes was no login. A tunnel does that while it is down.
 		mayBeTunnel := r.Channel.Protocol == security.Plaintext && isDisconnect(err)

@@ -115,7 +115,9 @@ type foundOffsets map[model.TopicPartition]offsetResult
 // findOffsets looks up offsets in b's local logs, whether or not b is the leader. The queries must be sorted.
 func (b *broker) findOffsets(ctx context.Context, queries []offsetQuery) foundOffsets {
 	found := foundOffsets{}
-	b.searchLogs(ctx, state.AboutHistory, queries, func(tp model.TopicPartition, result *offsetResult) { found[tp] = *result })
+	b.searchLogs(ctx, state.AboutHistory, queries, func(tp model.TopicPartition, result *offsetResult) {
+		found[tp] = *result
+	})
 	return found
 }
 

@@ -71,7 +71,9 @@ func (b *broker) sendMetadata(ctx context.Context, req *kmsg.MetadataRequest) *k
 
 // askMetadata requests b's metadata for topics and records where it differs from ZooKeeper.
 func (r *round) askMetadata(ctx context.Context, b *broker, topics []string) {
-	topics = slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return b.skipsTopic(state.AboutLeaders, topic) })
+	isDenied := func(topic string) bool { return b.skipsTopic(state.AboutLeaders, topic) }
+	topics = slices.DeleteFunc(slices.Clone(topics), isDenied)
+
 	resp := b.metadata(ctx, metadataRequest(topics))
 	if resp == nil {
 		return

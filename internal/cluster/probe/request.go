@@ -75,7 +75,8 @@ func (b *broker) markUnresponsive(err error) {
 	case isTimeout(err):
 		b.setContact(state.Silent, fmt.Sprintf("it answers ApiVersions, and then nothing within %v", b.requestTimeout))
 	default:
-		b.setContact(state.Rejected, describeNetworkError(err)+" after ApiVersions, so this listener may need authentication")
+		const cause = " after ApiVersions, so this listener may need authentication"
+		b.setContact(state.Rejected, describeNetworkError(err)+cause)
 		if b.prober.Channel.Credential == nil && b.hasGap(state.AboutSettings) { // not one request got through
 			b.refused.login = b.Err
 		}

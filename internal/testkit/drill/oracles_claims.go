@@ -52,7 +52,7 @@ func (r *round) stopIfAllowed(ids []int32) {
 		}
 
 		// ZooKeeper alone hides too many faults for this approval to promise that writes continue.
-		result = r.runKstate([]string{"check", "--if-down", fmt.Sprint(id), "--zookeeper", r.zkConnect, "--zookeeper-only"})
+		result = r.runKstate(append(strings.Fields(string(checks[i])), "--zookeeper", r.zkConnect, "--zookeeper-only"))
 		if result.code == exitOK {
 			r.testClaim(fromZooKeeperOnly, result.String(), stop)
 			return
