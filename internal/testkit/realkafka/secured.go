@@ -145,6 +145,9 @@ func (c *SecuredCluster) StartController(conf map[string]string) {
 	})
 }
 
+// BrokerLogPath returns the path of the broker's log. The broker must have been started.
+func (c *SecuredCluster) BrokerLogPath() string { return c.broker.logPath }
+
 // AwaitBrokerLog waits until the broker has logged a text.
 func (c *SecuredCluster) AwaitBrokerLog(text string) {
 	c.t.Helper()

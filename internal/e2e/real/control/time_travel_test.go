@@ -96,7 +96,7 @@ func TestRealDeletionIsSteppedOnTheScreen(t *testing.T) {
 	op.waitFor("kstate epoch")
 	cluster.StartAll()
 	cluster.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
-	op.waitFor("3 partitions", "ZooKeeper shows no problems")
+	op.waitFor("3 partitions", "No problems found")
 
 	op.markForDeletion("orders")
 	op.waitFor("PAUSED", "stopped at breakpoint 1")

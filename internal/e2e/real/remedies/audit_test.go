@@ -29,7 +29,7 @@ func TestRealRemediesHelp(t *testing.T) {
 		changer:   clitest.NewChanger(t, cluster.Connect()),
 		dashboard: clitest.OpenPane(t, 160, 50, "observe", "--zookeeper", cluster.Connect()),
 	}
-	c.dashboard.Await(clitest.Timeout, "a healthy cluster", clitest.ContainsAll("ZooKeeper shows no problems"))
+	c.dashboard.Await(clitest.Timeout, "a healthy cluster", clitest.ContainsAll("No problems found"))
 	startBroker3 := func() { c.StartBroker(3) }
 
 	// A broker dies.

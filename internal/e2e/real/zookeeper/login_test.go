@@ -58,13 +58,13 @@ func TestRealLogins(t *testing.T) {
 const referenceTopic = "proof"
 
 func checkReadCommands(c *securedCluster) {
-	c.checkKstate("healthy", "check")
+	c.checkKstate("healthy", "check", "--zookeeper-only")
 	c.checkKstate("healthy", "check", "--command-config", c.setup.ClientFile())
 
 	// An operator who has only a ticket cache can't use the broker's own login.
 	hasOnlyTicketCache := c.setup.KDC != nil && c.setup.Client["sasl.jaas.config"] == ""
 	if !hasOnlyTicketCache {
-		c.checkKstate("healthy", "check", "--ask-brokers")
+		c.checkKstate("healthy", "check")
 	}
 
 	c.checkKstate(`"1": "zookeeper"`,

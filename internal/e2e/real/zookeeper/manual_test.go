@@ -3,6 +3,7 @@
 package zookeeper_test
 
 import (
+	"os"
 	"strings"
 	"testing"
 
@@ -33,11 +34,28 @@ func TestRealReadmeOnKerberos(t *testing.T) {
 		found = true
 
 		dashboard := clitest.OpenPane(t, 120, 30, command.Arguments(t, examplePaths)...)
-		dashboard.Await(clitest.Timeout, "a healthy cluster", clitest.ContainsAll("OBSERVE", "1 broker", "no problems"))
-		dashboard.Keys("a") // queries the brokers
-		dashboard.Await(clitest.Timeout, "the broker's response", clitest.ContainsAll("No problems found"))
+		dashboard.Await(clitest.Timeout, "a healthy cluster", clitest.ContainsAll("OBSERVE", "1 broker", "No problems found"))
+
+		// The broker logs each login. Only a later round of queries can show the new topic's size.
+		clitest.Kstate(t, "topics", "create", "later", "--replica-assignment", "1", "--yes", "--zookeeper-only",
+			"--properties", c.Properties, "--jaas", setup.BrokerJAAS).Check(t, clitest.ExitOK, "", "")
+		logins := countLogins(t, c)
+		dashboard.Keys("2")
+		dashboard.Await(clitest.Timeout, "the new topic's size", clitest.ContainsAll("later", " 0 B"))
+		if later := countLogins(t, c); later != logins || logins == 0 {
+			t.Errorf("the broker had logged %d logins, and %d after more queries; want no new ones", logins, later)
+		}
 	}
 	if !found {
 		t.Error("README.md has no block for this test")
 	}
+}
+
+// countLogins returns how many Kerberos logins the broker has logged.
+func countLogins(t *testing.T, c *realkafka.SecuredCluster) int {
+	log, err := os.ReadFile(c.BrokerLogPath())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return strings.Count(string(log), "Successfully authenticated client")
 }
