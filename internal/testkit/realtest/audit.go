@@ -20,7 +20,7 @@ import (
 //
 // A finding that is wanted must also get a tested remedy. That can take a moment: while a young controller
 // has yet to replace a dead leader, kstate only advises waiting.
-func AwaitFinding(t *testing.T, c *realkafka.Cluster, kind string, wantPresent bool) model.Finding {
+func AwaitFinding(t *testing.T, c *realkafka.Cluster, kind string, wantPresent bool, flags ...string) model.Finding {
 	t.Helper()
 	var finding model.Finding
 	var auditTime time.Duration
@@ -32,7 +32,7 @@ func AwaitFinding(t *testing.T, c *realkafka.Cluster, kind string, wantPresent b
 
 	wait.For(t, goal, func() bool {
 		start := time.Now()
-		output := clitest.Kstate(t, "audit", "--json", "--zookeeper", c.Connect())
+		output := clitest.Kstate(t, append([]string{"audit", "--json", "--zookeeper", c.Connect()}, flags...)...)
 		auditTime = time.Since(start)
 
 		var report struct{ Problems []model.Finding }

@@ -66,8 +66,17 @@ func (r *whyReport) findRemedy(kind model.RemedyKind) *model.Remedy {
 
 // Why runs kstate why on a subject such as "topic orders".
 func (p *Operator) Why(subject string, flags ...string) clitest.Output {
-	args := slices.Concat([]string{"why"}, strings.Fields(subject), flags, p.Flags)
+	args := withWitnesses(slices.Concat([]string{"why"}, strings.Fields(subject), flags, p.Flags))
 	return clitest.Kstate(p.T, append(args, "--zookeeper", p.Cluster.Connect())...)
+}
+
+// withWitnesses adds --zookeeper-only, unless args has --ask-brokers. The brokers' responses can change the
+// remedy, and each proof is about one remedy.
+func withWitnesses(args []string) []string {
+	if slices.Contains(args, "--ask-brokers") {
+		return args
+	}
+	return slices.Clip(append(args, "--zookeeper-only"))
 }
 
 // awaitWhy runs kstate why until accept returns true for its report, and returns that report. A subject
@@ -127,7 +136,7 @@ func (p *Operator) ApplyRemedy(kind model.RemedyKind, finding rules.Kind, subjec
 // condition ("if ..., ").
 func (p *Operator) ApplyAdvice(prefix string, flags ...string) {
 	p.T.Helper()
-	args := slices.Concat([]string{"audit", "--limit", "0", "--zookeeper", p.Cluster.Connect()}, flags)
+	args := withWitnesses(slices.Concat([]string{"audit", "--limit", "0", "--zookeeper", p.Cluster.Connect()}, flags))
 	asJSON := clitest.Kstate(p.T, append(args, "--json")...).Out
 	var report struct{ Advice []model.Remedy }
 	if err := json.Unmarshal([]byte(asJSON), &report); err != nil {

@@ -81,7 +81,7 @@ func (d *operatorsDay) deleteTopicWhileBrokerIsDown() {
 
 	// The deletion has to wait, and "kstate why" names the remedy.
 	d.kstate.RunJSON(clitest.ExitFound, "topics delete clicks --timeout 10s")
-	why := d.brokers.Why("topic clicks")
+	why := d.brokers.Why("topic clicks", "--ask-brokers")
 	if want := "start broker 3"; !strings.Contains(why.Out, want) {
 		d.t.Fatalf("why topic clicks: got %+v, want %q in the output", why, want)
 	}

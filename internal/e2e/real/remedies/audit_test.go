@@ -75,7 +75,8 @@ func checkThrottledReassignment(c *auditedCluster) {
 	c.alterConfig(kmsg.ConfigResourceTypeBroker, "3", throttledRate, new("1000"))
 	c.changer.RunJSON(clitest.ExitUnknown, "reassign --topic metrics --partition 0 --replicas 3,1 --timeout 1000")
 
-	remedies := c.waitForFinding("reassignment-throttled").Fix
+	// The brokers would show at once that the copy takes hours.
+	remedies := realtest.AwaitFinding(t, c.Cluster, "reassignment-throttled", true, "--zookeeper-only").Fix
 	if len(remedies) < 2 {
 		t.Fatalf("got remedies %+v, want at least 2", remedies)
 	}
