@@ -153,6 +153,11 @@ func (c *incidentCluster) checkKstate(command string, wantCode int, wantText str
 // only ZooKeeper's address.
 func (c *incidentCluster) mustChange(command string) {
 	c.t.Helper()
+
+	// The change sets up an incident, which kstate might refuse if it saw the brokers.
+	if !strings.Contains(command, "--bootstrap-server") {
+		command += " --zookeeper-only"
+	}
 	c.changer.RunJSON(clitest.ExitOK, command+" --accept-data-loss")
 }
 

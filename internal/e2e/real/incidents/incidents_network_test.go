@@ -22,11 +22,11 @@ func brokerCutOffFromController(c *incidentCluster) {
 	c.waitForAudit(onlyAlarm("broker-metadata-stale"), "broker-metadata-stale broker=3 partitions=[deaf-0]")
 	c.checkKstate("elect preview --strategy preferred --topic deaf", clitest.ExitFound,
 		"NOT ADVISED: broker 3 is not hearing from the controller")
-	c.changer.RunJSON(clitest.ExitError, "elect run --strategy preferred --all --ask-brokers")
+	c.changer.RunJSON(clitest.ExitError, "elect run --strategy preferred --all")
 
 	// Make broker 2 the preferred leader of deaf-1. kstate elects it, and skips deaf-0.
 	c.mustChange("reassign --topic deaf --partition 1 --replicas 2,1,3")
-	result := c.changer.RunJSON(clitest.ExitFound, "elect run --strategy preferred --all --ask-brokers")
+	result := c.changer.RunJSON(clitest.ExitFound, "elect run --strategy preferred --all")
 	if len(result.Elections) != 1 {
 		c.t.Errorf("got elections %+v, want only deaf-1", result.Elections)
 	}
@@ -38,7 +38,7 @@ func brokerCutOffFromController(c *incidentCluster) {
 		c.t.Errorf("first warning = %q, want it to contain %q", got, wantWarning)
 	}
 
-	// Without --ask-brokers, kstate can't see the danger and elects broker 3.
+	// From the znodes alone, kstate can't see the danger and elects broker 3.
 	c.mustChange("elect run --strategy preferred --topic deaf")
 	c.waitForAudit("leader-not-serving partition=deaf-0 broker=3 severity=error")
 	c.checkKstate("why partition deaf-0", clitest.ExitFound, "it has not been notified of its election")

@@ -34,7 +34,7 @@ func leaderChangesUnderLoad(c *incidentCluster) {
 
 	for _, replicas := range []string{"2,3,1", "3,1,2", "1,2,3", "2,3,1"} {
 		c.mustChange("reassign --topic busy --partition 0 --replicas " + replicas)
-		result := c.changer.RunJSON(clitest.ExitOK, "elect run --strategy preferred --topic busy --ask-brokers")
+		result := c.changer.RunJSON(clitest.ExitOK, "elect run --strategy preferred --topic busy")
 		if election := result.Elections["busy-0"]; !election.Verified {
 			c.t.Errorf("election with replicas %s = %+v, want it verified", replicas, election)
 		}
