@@ -108,8 +108,13 @@ func addTopicWithRandomISR(c *cluster, random *rand.Rand, topic string, highestL
 	live := filter(assigned, func(id int32) bool { return id <= highestLiveID })
 	inSync := filter(live, func(int32) bool { return !oneIn(random, 5) })
 
+	// A working controller would have elected a live member of the ISR, so the last member is down.
+	down := model.Without(assigned, live)
+	if len(inSync) == 0 && len(down) == 0 {
+		inSync = live[:1]
+	}
 	if len(inSync) == 0 {
-		c.setTopic(topic, assigned, noLeader, isr(assigned[0]))
+		c.setTopic(topic, assigned, noLeader, isr(down[0]))
 	} else {
 		c.setTopic(topic, assigned, leader(inSync[0]), isr(inSync...))
 	}
