@@ -53,6 +53,12 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 	d.plan.Outcome = total.String()
 
 	d.planControllerElection()
+
+	// Right after a cancellation, the brokers still show the deletion, but every znode is repaired.
+	changesZnode := func(w model.PlannedWrite) bool { return w.Op.Kind != model.OpCheck }
+	if !d.refused() && !slices.ContainsFunc(d.plan.Writes, changesZnode) {
+		d.refuse("something is left to cancel", refuseAlreadyCancelled)
+	}
 	d.checkSize(splitTheChange)
 	d.plan.followCancellation(topics)
 	return d.finish()
@@ -238,6 +244,8 @@ const (
 		"because every broker that had their records may have been told to delete them: %s"
 	refuseNoMarker = "there is no request to delete %s: %s does not exist. If it was removed by hand, " +
 		"add --ask-brokers"
+	refuseAlreadyCancelled = "the request is gone and the ISRs need no repair, so the next controller will keep the topic. " +
+		"See: kstate why controller"
 	refuseNoSignOfDeletion = "there is no request to delete %s: %s does not exist, " +
 		"and the brokers show no sign of deleted logs"
 )
