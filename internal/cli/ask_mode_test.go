@@ -112,6 +112,7 @@ func TestCommandsIfNoBrokerCanBeQueried(t *testing.T) {
 	for _, tt := range tests {
 		got := runKstate(t, tt.line+" --zookeeper", addr).wantExit(tt.wantExit).wantInStdout(tt.want...)
 
+		got.wantInOutput("lacks Describe on the cluster and on the topics")
 		for _, flag := range []string{"--command-config", "--zookeeper-only"} {
 			if n := strings.Count(got.stdout+got.stderr, flag); n != 1 {
 				t.Errorf("%s names %s %d times, want once:\n%s%s", tt.line, flag, n, got.stdout, got.stderr)

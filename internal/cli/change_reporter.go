@@ -70,7 +70,7 @@ func (c *changeReporter) finish(op *admin.Operation, final *admin.Progress, err 
 	if err != nil && op.Plan().Refused() != "" {
 		return source.Tag(errRefused, err)
 	}
-	if errors.Is(err, admin.ErrBrokersNotQueried) {
+	if errors.Is(err, admin.ErrBrokersUnchecked) {
 		return fmt.Errorf("%w\nTo go by the znodes alone:\n  %s", err, commandWithoutQueries(c.inv))
 	}
 	if hasType[*source.UnknownError](err) {

@@ -39,7 +39,7 @@ func (f Failure) Advice() string {
 	case state.Rejected:
 		return "Pass settings that the brokers accept with --command-config" + orSkip
 	case state.Unreachable, state.Silent:
-		return "Open the way or pass another listener's settings with --command-config" + orSkip
+		return "Check the firewall or pass another listener's settings with --command-config" + orSkip
 	}
 	return "Pass the brokers' client settings with --command-config" + orSkip
 }

@@ -137,8 +137,8 @@ func (d *draft) warnOfBrokers() {
 	}
 }
 
-// ErrBrokersNotQueried is wrapped by Run's error for a change that it won't make unattended without the brokers.
-var ErrBrokersNotQueried = errors.New("the brokers could not be queried, so a hung one could become a leader")
+// ErrBrokersUnchecked is wrapped by Run's error for a change that it won't make unattended without the brokers.
+var ErrBrokersUnchecked = errors.New("the brokers could not be queried, so a hung one could become a leader")
 
 // checkBrokersWereQueried returns an error if the plan chooses leaders or replicas, and kstate has failed to
 // see whether their brokers work. Other changes may be the remedy when every broker hangs.
@@ -146,7 +146,7 @@ func (c *Operation) checkBrokersWereQueried() error {
 	startsMoves := len(c.plan.reassignment.partitions) > 0 && !c.plan.reassignment.onlyCancels
 	choosesBrokers := c.plan.batches != nil || startsMoves
 	if choosesBrokers && c.admin.Planner.queryFailure.Total {
-		return source.Unknown(fmt.Errorf("nothing was written: %w", ErrBrokersNotQueried))
+		return source.Unknown(fmt.Errorf("nothing was written: %w", ErrBrokersUnchecked))
 	}
 	return nil
 }

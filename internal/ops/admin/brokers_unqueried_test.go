@@ -43,7 +43,7 @@ func TestUnattendedChangeNeedsTheBrokers(t *testing.T) {
 
 			err = rig.run()
 
-			if refused := errors.Is(err, ErrBrokersNotQueried); refused != tt.wantRefusal || wrote == refused {
+			if refused := errors.Is(err, ErrBrokersUnchecked); refused != tt.wantRefusal || wrote == refused {
 				t.Errorf("got the error %v, and wrote: %t; want a refusal: %t", err, wrote, tt.wantRefusal)
 			}
 			saysSo := func(warning string) bool { return strings.Contains(warning, "rests on the znodes alone") }
