@@ -40,7 +40,7 @@ func (l Live) askBrokers(ctx context.Context, conn *zkwatch.Conn, snap *state.Sn
 	}
 
 	dropNewerLogs(answers, cluster, conn.Do)
-	return snap.WithAnswers(answers), nil
+	return snap.WithAnswersFor(cluster, answers), nil
 }
 
 // dropNewerLogs removes logs from the brokers' responses if their partitions were initialized while

@@ -85,3 +85,23 @@ func TestSetConfigMatchesDecodingWithThatConfig(t *testing.T) {
 		}
 	}
 }
+
+// Commands decode a cluster to query its brokers, and then again with the responses.
+func TestDecodeReusesTheQueriedCluster(t *testing.T) {
+	answers := BrokerAnswers{At: 1, Brokers: map[int32]*BrokerAnswer{
+		1: {Contact: Answered, Settings: map[string]string{config.DeleteTopicEnable: "false"}},
+	}}
+	for _, path := range reportFiles(t) {
+		snap := mustLoadFile(t, path).Snapshot()
+		queried := ClusterOf(snap)
+		answered := snap.WithAnswersFor(queried, answers)
+
+		ofCopy, first, second := ClusterOf(answered.Fork()), ClusterOf(answered), ClusterOf(answered)
+		if first != queried || ofCopy == queried || second == queried {
+			t.Fatalf("%s: only the first Decode of the snapshot itself may reuse the cluster", path)
+		}
+		if got, want := dumpCluster(first), dumpCluster(second); got != want {
+			t.Fatalf("%s: got\n%s\nwant\n%s", path, got, want)
+		}
+	}
+}

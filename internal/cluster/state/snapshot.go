@@ -3,6 +3,7 @@ package state
 import (
 	"cmp"
 	"maps"
+	"sync/atomic"
 
 	"kstate/internal/config"
 	"kstate/internal/zk/znodes"
@@ -47,6 +48,8 @@ type Snapshot struct {
 
 	defaultACL *znodes.ACL       // in a tree file, the ACL shared by the znodes that have none of their own
 	readErrors map[string]string // the source's own wording of each read error, by full path
+
+	decoded *atomic.Pointer[Cluster] // see WithAnswersFor; nil after any change
 }
 
 // NewSnapshot returns an empty snapshot of a cluster at chroot.
@@ -81,6 +84,7 @@ func SnapshotAt(whole znodes.Tree, chroot string) *Snapshot {
 // modify s afterwards: that could change the copy too.
 func (s *Snapshot) Fork() *Snapshot {
 	f := *s
+	f.decoded = nil
 	f.Znodes = f.Znodes.Fork()
 	f.readErrors = maps.Clone(s.readErrors)
 	if s.Outside != nil {
@@ -100,6 +104,7 @@ func (s *Snapshot) With(settings *config.Broker) *Snapshot {
 
 // Apply updates the snapshot with the result of reading one znode. The path must not include the chroot.
 func (s *Snapshot) Apply(z model.Znode) {
+	s.decoded = nil
 	s.Znodes.Apply(&z)
 	if z.Err == "" {
 		return

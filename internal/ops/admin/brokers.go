@@ -36,12 +36,13 @@ func (a *Administrator) queryBrokers() error {
 		}
 		znodes = znodes.With(p.Settings.Broker)
 
-		responses, err := a.Probe.Ask(a.Ctx, znodes, state.Decode(a.Ctx, znodes), a.Conn.Do)
+		cluster := state.Decode(a.Ctx, znodes)
+		responses, err := a.Probe.Ask(a.Ctx, znodes, cluster, a.Conn.Do)
 		if err != nil {
 			p.queryFailure = probe.FailureOf(responses, err)
 			return a.Ctx.Err()
 		}
-		snap = znodes.WithAnswers(responses)
+		snap = znodes.WithAnswersFor(cluster, responses)
 	}
 	if snap == nil || !snap.Brokers.Asked() {
 		return nil
