@@ -29,7 +29,11 @@ type wantedOffsets struct {
 func (r *round) newOffsetPlan() offsetPlan {
 	plan := offsetPlan{}
 	for _, b := range r.brokers {
-		plan[b.id] = &wantedOffsets{}
+		led := r.view.Leads(b.id)
+		plan[b.id] = &wantedOffsets{
+			logEnds:        make([]partitionQuery, 0, led),
+			highWatermarks: make([]partitionQuery, 0, led),
+		}
 	}
 	return plan
 }
