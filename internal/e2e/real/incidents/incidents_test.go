@@ -63,6 +63,7 @@ func TestRealIncidentsOnOlderReleases(t *testing.T) {
 // missingPermissions adds ACLs that let the brokers keep working, but deny kstate most of its queries.
 // kstate must name each permission that it lacks.
 func missingPermissions(c *incidentCluster) {
+	c.CreateTopic("open", [][]int32{{1, 2, 3}}, nil) // a broker that denies everything counts as not queried
 	c.waitForNoAlarms()
 
 	// Once a resource has an ACL, everything that the ACL doesn't allow is denied.
