@@ -95,13 +95,17 @@ type Frame struct {
 	// What the operator needs to know before running the pending step or discarding it (see DropStep).
 
 	// Stepped describes the topic deletions that the operator is stepping through in control mode,
-	// or is nil if there are none. The topics' logs are deleted only when the operator presses a
-	// key. Any DropStep command cancels these deletions. The Request field points to the same
+	// or is nil if there are none. They are not in ZooKeeper until the operator confirms the loss of
+	// their logs. Any DropStep command cancels these deletions. The Request field points to the same
 	// value, unless the controller is paused while handling a different request.
 	Stepped *HeldRequest
 
 	Erases     bool // the next step belongs to a phase that deletes offsets or logs on real brokers
 	ErasesLogs bool // the next step belongs to a phase that deletes logs on real brokers
+
+	// Unconfirmed lists the topics whose offsets or logs that phase erases. It is nil if there is no
+	// such phase, or the operator has confirmed it. See StepBy.Confirms.
+	Unconfirmed []string
 
 	// Registered maps the ID of each broker now registered in ZooKeeper to its broker epoch. It is
 	// set only if a broker has started or stopped and the paused controller has yet to handle that.

@@ -34,6 +34,10 @@ type (
 	StepBy struct {
 		Grain    Grain
 		Position uint64
+
+		// Confirms is set if the operator has agreed to the erasure in Frame.Unconfirmed. Without it,
+		// such a step is rejected.
+		Confirms bool `json:"-"`
 	}
 
 	// RunUntil runs the controller until it reaches a step whose text contains the pattern. The

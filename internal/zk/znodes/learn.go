@@ -58,6 +58,9 @@ func (u *callUpdate) applyOp(op *model.Op, result *model.OpResult) {
 		u.removeSubtree(op.Path)
 	case op.Kind == model.OpChildren:
 		u.applyChildren(op.Path, result.Children)
+		if op.Path == model.DeleteTopicsPath {
+			u.applyMarkers(result)
+		}
 	case op.Kind == model.OpCreate && n == nil:
 		z := model.Znode{Path: op.Path, Data: op.Data, Stat: model.Stat{Ctime: u.at, Mtime: u.at}}
 		if op.Ephemeral {
@@ -81,15 +84,22 @@ func (u *callUpdate) applyChildren(path string, names []string) {
 			u.removeSubtree(model.ChildPath(path, name))
 		}
 	}
+}
 
-	// A request to delete a topic consists of its name alone. Other new children are added later,
-	// when their data is read.
-	if path != model.DeleteTopicsPath {
-		return
-	}
-	for _, name := range names {
-		if u.tree.Find(path).Child(name) == nil {
-			u.put(model.Znode{Path: model.DeleteTopicPath(name), Stat: model.Stat{Ctime: u.at, Mtime: u.at}})
+// applyMarkers adds the markers in a listing of the requests to delete topics, which consist of their names
+// alone. Other new children are added later, when their data is read.
+func (u *callUpdate) applyMarkers(listing *model.OpResult) {
+	unwritten := listing.Unwritten()
+	for _, topic := range listing.Children {
+		marker := model.UnwrittenMarker(topic, u.at)
+		if !slices.Contains(unwritten, topic) {
+			marker.Stat.Version = 0
+		}
+
+		known := u.tree.Find(marker.Path)
+		hasBeenWritten := u.tree.IsUnwritten(topic) && !slices.Contains(unwritten, topic)
+		if known == nil || hasBeenWritten {
+			u.put(marker)
 		}
 	}
 }

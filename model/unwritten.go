@@ -1,0 +1,39 @@
+package model
+
+import "strings"
+
+// The marker of a stepped deletion (see Frame.Stepped) is not written to ZooKeeper until the operator has
+// confirmed the loss of the records. Until then, the controller and the dashboard get a stand-in for it.
+
+// UnwrittenVersion is the version of a stand-in. ZooKeeper counts from 0.
+const UnwrittenVersion int32 = -1
+
+// UnwrittenText describes a stand-in to the operator.
+const UnwrittenText = "not written yet: until you confirm NO WAY BACK, the request exists only in this kstate"
+
+// UnwrittenMarker returns the stand-in for the marker of a deletion that was requested at the given time.
+func UnwrittenMarker(topic string, at int64) Znode {
+	return Znode{Path: DeleteTopicPath(topic), Stat: Stat{Ctime: at, Mtime: at, Version: UnwrittenVersion}}
+}
+
+// IsUnwritten reports whether the znode with the given path and version is a stand-in.
+func IsUnwritten(path string, version int32) bool {
+	return version == UnwrittenVersion && ParentPath(path) == DeleteTopicsPath
+}
+
+// AddUnwritten adds topics to r, a listing of DeleteTopicsPath that lacks them. It also names them in
+// r.Data, which a listing doesn't use, so that a journal's reader can tell them from real markers.
+func (r *OpResult) AddUnwritten(topics []string) {
+	if len(topics) > 0 {
+		r.Children = sortedUnion(r.Children, topics)
+		r.Data = []byte(strings.Join(topics, "/"))
+	}
+}
+
+// Unwritten returns the topics that AddUnwritten has added to r.
+func (r *OpResult) Unwritten() []string {
+	if len(r.Data) == 0 {
+		return nil
+	}
+	return strings.Split(string(r.Data), "/")
+}
