@@ -36,10 +36,11 @@ type controlRig struct {
 	t       *testing.T
 	session *debugger.Session
 
-	mu      sync.Mutex // guards the fields below
-	cluster *simCluster
-	newest  model.Frame
-	erased  erasedData
+	mu         sync.Mutex // guards the fields below
+	cluster    *simCluster
+	newest     model.Frame
+	erased     erasedData
+	hasStandIn bool // for the marker of orders
 }
 
 // newControlRig returns a rig with a paused controller and the topic orders, on a screen of w by h cells.
@@ -62,6 +63,7 @@ func newControlRig(t *testing.T, w, h int) *controlRig {
 		DeadMan:      20 * time.Second,
 		ReadingTime:  longestPause,
 		HistoryBytes: rigHistoryBytes,
+		ShowStandIn:  func(_ string, shown bool) { r.withLock(func() { r.hasStandIn = shown }) },
 		Znodes:       func() model.Znodes { return new(r.znodes()) },
 	})
 
@@ -92,11 +94,9 @@ const (
 
 // requestDeletion requests the deletion of orders, as kstate does after the operator has confirmed it.
 func (r *controlRig) requestDeletion() {
-	created := []string{model.DeleteTopicPath("orders")}
-	if err := r.session.AnnounceWrite(r.t.Context(), created, time.Now()); err != nil {
+	if err := r.session.RequestStepped(r.t.Context(), "orders"); err != nil {
 		r.t.Fatal(err)
 	}
-	r.withLock(func() { r.cluster.deleteTopic("orders") })
 	r.advance(time.Second)
 }
 
@@ -136,7 +136,12 @@ func (r *controlRig) erasedSoFar() erasedData {
 func (r *controlRig) znodes() znodes.Tree {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.cluster.Store.Znodes()
+
+	tree := r.cluster.Store.Znodes()
+	if standIn := model.UnwrittenMarker("orders", 0); r.hasStandIn && tree.Find(standIn.Path) == nil {
+		tree.Apply(&standIn)
+	}
+	return tree
 }
 
 // withLock runs f under r.mu, and then passes the cluster's pending inputs, such as fired watches, to

@@ -96,14 +96,18 @@ func (e ownEngine) Ask(ctx context.Context, r model.Request) (model.Response, er
 }
 
 // AnnounceWrite tells the session that the operator is about to write, and which znodes that creates.
-func (e ownEngine) AnnounceWrite(ctx context.Context, created []string, planned time.Time) error {
+func (e ownEngine) AnnounceWrite(ctx context.Context, created []string, planned time.Time) (bool, error) {
 	if e.stopping.Load() {
-		return errors.New("kstate is shutting down")
+		return false, errors.New("kstate is shutting down")
 	}
 	// The operator is back, and may be about to repeat an abandoned request. The old outcome would
 	// then be misleading at exit.
 	e.drops.unseenOutcome.Store(nil)
 	return e.Session().AnnounceWrite(ctx, created, planned)
+}
+
+func (e ownEngine) RequestStepped(ctx context.Context, topic string) error {
+	return e.Session().RequestStepped(ctx, topic)
 }
 
 func (e ownEngine) RetractWrite(created []string) { e.Session().RetractWrite(created) }

@@ -84,9 +84,7 @@ func (c *Control) leftoversAtExit(zooKeeperResponds bool) []string {
 	return withTimeout(c.opt.atLeastMinTimeout(leftoversTimeout), cannotTell, c.findLeftovers)
 }
 
-// awaitLastWrite waits for the operator's writes, and reports whether they finished in time. A
-// resignation does not raise the controller epoch, so nothing else keeps a deletion marker from
-// arriving after it has been withdrawn.
+// awaitLastWrite waits for the operator's writes, and reports whether they finished in time.
 func (c *Control) awaitLastWrite() (finished bool) {
 	const onTimeout = false
 	return withTimeout(c.opt.atLeastMinTimeout(lastWriteTimeout), onTimeout, func() bool {

@@ -230,6 +230,8 @@ func (c *Control) newSession() *debugger.Session {
 	}
 	if !c.headless {
 		options.Znodes = c.mirror.znodes
+		options.ShowStandIn = c.mirror.showStandIn
+		options.AuditMarkers = c.auditMarkers
 		options.HistoryBytes = c.opt.Time.HistoryBytes
 		options.Breakpoints = c.opt.Time.Breakpoints
 	}

@@ -28,9 +28,10 @@ type mirror struct {
 	settings  func() *config.Broker
 	published atomic.Pointer[mirrorState]
 
-	mu      sync.Mutex
-	working mirrorState    // the state that changes are applied to
-	decoded *state.Cluster // the same znodes in decoded form
+	mu       sync.Mutex
+	working  mirrorState    // the state that changes are applied to
+	decoded  *state.Cluster // the same znodes in decoded form
+	lastZxid int64          // of the newest change to them
 }
 
 type mirrorState struct {
@@ -88,11 +89,17 @@ func (m *mirror) apply(changes ...zkwatch.Change) {
 		case zkwatch.Lost:
 			m.working.err = fmt.Errorf("kstate is missing changes: %v", change.Err)
 		default:
+			m.lastZxid = max(m.lastZxid, change.Stat.Mzxid)
 			inOrder := m.working.err == nil
 			m.working.tree.ApplyWatched(new(change.Znode()), inOrder)
 			m.decoded.Apply(change.Znode())
 		}
 	}
+	m.publish()
+}
+
+// publish makes the working state available to readers. The caller must hold m.mu.
+func (m *mirror) publish() {
 	m.published.Store(&mirrorState{tree: m.working.tree.Fork(), err: m.working.err})
 }
 

@@ -47,6 +47,7 @@ func (s *Session) callWorker(ctx context.Context) {
 			s.runInLoop(func() {
 				if s.generation == job.generation {
 					s.inFlight.finishEventStep()
+					s.hold.AddStepped(job.call, &result)
 					s.recordResult(job.journalSeq, job.call, result)
 					s.settle(job.call, result)
 				}

@@ -81,7 +81,7 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 	case model.Pause:
 		s.pauseOnRequest(c)
 	case model.Continue:
-		s.continueFrom(c.Seen)
+		s.continueFrom(ctx, c.Seen)
 	case model.KeepPaused:
 		// handleCommand has already extended the pause, if that is allowed.
 	case model.Consent:

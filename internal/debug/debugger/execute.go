@@ -95,6 +95,19 @@ func (s *Session) Frame(ctx context.Context) (model.Frame, error) {
 	}
 }
 
+// awaitInLoop runs f in the session's loop and returns its error, unless ctx is done first.
+func (s *Session) awaitInLoop(ctx context.Context, f func() error) error {
+	done := make(chan error, 1)
+	s.runInLoop(func() { done <- f() })
+
+	select {
+	case err := <-done:
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
 // Remark adds a note to the history about something that was done to the controller's environment.
 // It may be called from any goroutine and never blocks.
 func (s *Session) Remark(text string) { s.Input(&model.Remarked{Text: text}) }

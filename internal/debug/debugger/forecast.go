@@ -73,7 +73,7 @@ func fillForecast(forecast *model.Forecast, f *model.Frame, tree *znodes.Tree) e
 		if position > 0 {
 			stops.markIfPassed(&r)
 			_, stop := stops.stopsBefore(&r, position, model.Phase{})
-			if stop || (f.Mode == model.ControlMode && beginsErasure(e, &r)) {
+			if stop || (f.Mode == model.ControlMode && beginsErasure(f, e, &r)) {
 				return nil
 			}
 		}
@@ -143,12 +143,16 @@ func rejectAsExpired(call *model.Call) *model.Result {
 	return &model.Result{Ops: slices.Repeat([]model.OpResult{failure}, len(call.Ops))}
 }
 
-// beginsErasure reports whether r starts a deletion phase that erases offsets or logs. Control mode
-// stops before such a record regardless of the step size (see hold.Hold.NeedsKeypress).
-func beginsErasure(e *engine.Engine, r *model.Record) bool {
-	if !r.BeginsPhase {
-		return false
+// beginsErasure reports whether r starts a deletion phase that erases offsets or logs, other than the one
+// that f is paused in. Control mode stops before such a record regardless of the step size (see
+// hold.Hold.NeedsKeypress).
+func beginsErasure(f *model.Frame, e *engine.Engine, r *model.Record) bool {
+	if topic := hold.ErasedTopic(r.Step); topic != "" {
+		_, deletesLog := r.Step.(*model.MoveReplica)
+		isConfirmedWithFirstStep := deletesLog && f.ErasesLogs
+		return r.BeginsPhase && e.View().IsQueued(topic) && !isConfirmedWithFirstStep
 	}
-	topic := hold.ErasedTopic(r.Step)
-	return topic != "" && e.View().IsQueued(topic)
+
+	needsMarker := func(topic string) bool { return slices.Contains(f.SteppedTopics(), topic) && e.View().IsQueued(topic) }
+	return f.Stepped != nil && !f.ErasesLogs && slices.ContainsFunc(hold.RewrittenTopics(r.Step), needsMarker)
 }

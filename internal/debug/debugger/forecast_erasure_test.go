@@ -27,14 +27,14 @@ func TestForecastStopsBeforeErasureInControlMode(t *testing.T) {
 		"real cluster has one stage per step": {
 			startSteppedDeletion, wantForecast(takeOffline),
 			stepBy(model.EventGrain), wantPausedBeforeOffsetErasure, wantForecast(eraseOffsets),
-			stepBy(model.EventGrain), wantPausedBeforeLogErasure, wantForecast(eraseLogs),
+			stepBy(model.EventGrain), wantPausedBeforeLogErasure, wantForecast(t0StateWrite, eraseLogs),
 		},
 	})
 
 	runScripts(t, labMode(withHistory), scripts{
 		"lab has all stages in one step": {
 			pause, clientDeletes("t0"),
-			wantForecast(takeOffline, eraseOffsets, eraseLogs),
+			wantForecast(takeOffline, eraseOffsets, t0StateWrite, eraseLogs),
 		},
 	})
 }
@@ -43,10 +43,14 @@ func TestForecastStopsBeforeErasureInControlMode(t *testing.T) {
 func wantForecast(want ...model.Pattern) action {
 	return func(r *rig) {
 		frame := r.frame()
-		forecast := debugger.Forecast(frame, model.EventGrain, frame.Znodes.(*znodes.Tree))
+		tree := frame.Znodes.(*znodes.Tree).Fork()
+		for _, topic := range frame.SteppedTopics() {
+			tree.Apply(new(model.UnwrittenMarker(topic, frame.Now)))
+		}
+		forecast := debugger.Forecast(frame, model.EventGrain, &tree)
 
 		var got []model.Pattern
-		for _, stage := range []model.Pattern{takeOffline, eraseOffsets, eraseLogs} {
+		for _, stage := range []model.Pattern{takeOffline, eraseOffsets, t0StateWrite, eraseLogs} {
 			isOfStage := func(record model.Record) bool { return stage.In(record.Step.String()) }
 			if slices.ContainsFunc(forecast.Records, isOfStage) {
 				got = append(got, stage)

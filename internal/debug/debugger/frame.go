@@ -167,6 +167,7 @@ func (s *Session) addHeldWork(f *model.Frame) {
 	f.Stepped = s.hold.Stepped()
 	f.Erases = s.hold.Erases()
 	f.ErasesLogs = s.hold.ErasesLogs()
+	f.Unconfirmed = s.hold.Unconfirmed()
 
 	if f.Run == model.Paused && s.isPausedOrSlowed() {
 		f.Outdated = s.hold.Outdated()

@@ -30,16 +30,6 @@ func (s *Session) releaseHold(by hold.Exit) {
 	}
 }
 
-// releaseHoldByKeypress is like releaseHold, but is called when the operator presses a key to take the
-// displayed step. If the controller is paused in a phase of topic deletion that erases offsets or
-// logs, the keypress also permits the erasure.
-func (s *Session) releaseHoldByKeypress() {
-	if s.stepper.is(paused) {
-		s.hold.PermitErasure()
-	}
-	s.releaseHold(hold.ByKeypress)
-}
-
 // approveStep decides whether the next step may be taken now. If changes in the cluster have made the
 // step outdated, approveStep either pauses the controller or drops the step (see hold.Hold.Judge).
 func (s *Session) approveStep() (approved bool) {

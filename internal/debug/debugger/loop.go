@@ -41,6 +41,7 @@ func (s *Session) Run(ctx context.Context) {
 		s.resumeIfBrokerDied()
 		s.resumeIfDone()
 		s.updatePostponedPause()
+		s.hideEndedStandIns()
 
 		wait := s.runTimedTasks()
 		if moreAdminSteps || s.checkNextStep() != nil || s.hasQueuedWork() {

@@ -57,6 +57,10 @@ type Options struct {
 	// ResumeOnBrokerDeath ends a pause when a broker that hosts replicas dies.
 	ResumeOnBrokerDeath bool
 
+	// AuditMarkers, if set, is called on a goroutine of its own when the operator has confirmed the stepped
+	// deletions of topics. It must call write, which creates their markers, unless it returns an error.
+	AuditMarkers func(topics []string, write func() error) error
+
 	// The following callbacks may be nil. They are called on Run's goroutine.
 
 	// Dropping is called before a step is dropped (discarded by ending the controller epoch), and
@@ -71,6 +75,9 @@ type Options struct {
 	// IsUnderWay reports whether a confirmed plan is still being written or taking effect. Send the
 	// session the plan's model.Consent only after the plan has begun, and call Redraw when it has ended.
 	IsUnderWay func(plan uint64) bool
+	// ShowStandIn adds a model.UnwrittenMarker to what Znodes returns, or removes it. It must leave a real
+	// marker alone.
+	ShowStandIn func(topic string, shown bool)
 	// ServeNewcomers sends metadata to the brokers that have started during a pause or slow motion.
 	// See env.Newcomers.Serve.
 	ServeNewcomers func(registered []model.Broker) []int32

@@ -6,11 +6,12 @@ import (
 	"fmt"
 	"time"
 
+	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
 // This file pauses and resumes the controller, and handles the operator's commands to pause, continue and
-// step. Before they let a pending step be taken, these commands call releaseHoldByKeypress, which tells
+// step. Before they let a pending step be taken, these commands call releaseHold, which tells
 // package hold that the operator has ended the wait.
 
 // pause stops the controller before its next step and shows reason in the UI. It replaces any pause
@@ -53,28 +54,44 @@ func (s *Session) pauseOnRequest(c model.Pause) {
 // continueFrom resumes a paused controller. seen is the frame that was on the operator's screen, or
 // nil. If that frame has outdated information about topic deletions requested during the pause,
 // continueFrom warns the operator instead of resuming.
-func (s *Session) continueFrom(seen *model.Frame) {
+func (s *Session) continueFrom(ctx context.Context, seen *model.Frame) {
 	fromScreen := seen != nil
 	if fromScreen && !s.showsSteppedDeletions(seen) {
 		s.notify(model.Warn, "can't continue: the screen was out of date")
 		return
 	}
+	if s.hold.HasStepped() && s.inFlight.hasEventStep() {
+		s.notify(model.Warn, "can't continue: the last step is still waiting for ZooKeeper")
+		return
+	}
 
-	// A deletion that the operator chose to step through may not have been written to ZooKeeper yet.
+	// A deletion that the operator chose to step through may not have been announced yet.
 	// This timestamp makes admitWrite reject it, now that the pause is over.
 	if fromScreen && s.stepper.isManual() {
 		s.pauseEndedAt = time.Now()
 	}
 
-	s.releaseHoldByKeypress()
+	s.releaseHold(hold.ByKeypress)
 	promisedToStop := fromScreen && seen.StopsToErase()
-	if !promisedToStop {
-		s.permitSteppedDeletions()
-	}
+	s.writeMarkers(ctx, s.confirmByResuming(promisedToStop))
 
 	s.resume()
 	s.role.cancelPause()
 	s.autoResumed = resumption{}
+}
+
+// confirmByResuming records what the operator allows by resuming the controller, and returns the stepped
+// deletions that become final. That is all of them, unless the operator evidently still wants to watch.
+func (s *Session) confirmByResuming(promisedToStop bool) (final []string) {
+	if s.stepper.is(paused) {
+		final = s.hold.PermitErasure()
+	}
+	if promisedToStop || s.isOperatorWatching() || !s.hold.HasStepped() {
+		return final
+	}
+
+	s.notify(model.Info, s.hold.Stepped().What+" will finish without asking you again, even if it has to wait")
+	return s.hold.SteppedTopics()
 }
 
 // stepBy performs the pending step and then advances the controller by the step size in c.Grain, such
@@ -91,10 +108,16 @@ func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
 		s.notify(model.Info, "nothing to step: the controller is idle")
 	case c.Position != s.position():
 		s.notify(model.Warn, "can't step: "+s.describeMovedOn(c.Position))
+	case s.hold.Unconfirmed() != nil && !c.Confirms:
+		s.pause(erasureReason)
+		s.notify(model.Warn, "can't step: this step erases data, so it needs your confirmation")
 	default:
-		s.releaseHoldByKeypress()
+		s.releaseHold(hold.ByKeypress)
 		s.stepper.stepBy(c.Grain, step, s.position())
-		if s.approveStep() {
+		if c.Confirms {
+			s.writeMarkers(ctx, s.hold.PermitErasure())
+		}
+		if !s.inFlight.hasEventStep() && s.approveStep() {
 			s.startStep(ctx, step)
 		}
 	}
@@ -113,7 +136,7 @@ func (s *Session) runUntil(c model.RunUntil) {
 		return
 	}
 
-	s.releaseHoldByKeypress()
+	s.releaseHold(hold.ByKeypress)
 	s.stepper.seek(c.Step)
 	s.notify(model.Info, "running until a step contains: "+string(c.Step))
 }

@@ -70,8 +70,8 @@ func TestPauseForPlanEndsWithPlan(t *testing.T) {
 			pauseAndConfirm(1), breakAt("topic=extra"),
 			plans.finishAndWait(1), wantPaused,
 		},
-		"stays paused if the operator has announced a deletion": {
-			pauseAndConfirm(1), announceDeletion("t0"),
+		"stays paused if the operator has requested a deletion": {
+			pauseAndConfirm(1), operatorDeletes("t0"),
 			plans.finishAndWait(1), wantPaused,
 		},
 		"stays paused if a client's request is pending": {

@@ -57,10 +57,13 @@ var (
 	stepOverPhase = stepBy(model.EffectGrain)
 )
 
+// stepBy takes a step, and confirms it if it erases data.
 func stepBy(grain model.Grain) action {
-	return func(r *rig) {
-		r.lastErr = r.session.tryExecute(model.StepBy{Grain: grain, Position: r.frame().Position})
-	}
+	return func(r *rig) { r.lastErr = r.session.tryExecute(confirmedStep(grain, r.frame())) }
+}
+
+func confirmedStep(grain model.Grain, screen *model.Frame) model.StepBy {
+	return model.StepBy{Grain: grain, Position: screen.Position, Confirms: screen.Unconfirmed != nil}
 }
 
 // stepTo takes single steps until the pending step matches a pattern.
@@ -87,7 +90,7 @@ func startResigning(r *rig) { go r.session.Resign(r.t.Context()) }
 // The operator planned it planAge ago. The error is kept for wantError.
 func announceWrite(path string, planAge time.Duration) action {
 	return func(r *rig) {
-		r.lastErr = r.session.AnnounceWrite(r.t.Context(), []string{path}, time.Now().Add(-planAge))
+		r.mustStep, r.lastErr = r.session.AnnounceWrite(r.t.Context(), []string{path}, time.Now().Add(-planAge))
 	}
 }
 
@@ -97,13 +100,23 @@ func announceDeletionPlannedAgo(topic string, planAge time.Duration) action {
 	return announceWrite(model.DeleteTopicPath(topic), planAge)
 }
 
-// operatorDeletes announces a deletion, and then requests it as a client would.
+// operatorDeletes announces a deletion, and then requests it in the way that the debugger asks for.
 func operatorDeletes(topic string) action {
-	return inOrder(announceDeletion(topic), clientDeletes(topic))
+	return inOrder(announceDeletion(topic), requestAnnouncedDeletion(topic))
+}
+
+func requestAnnouncedDeletion(topic string) action {
+	return func(r *rig) {
+		if r.mustStep {
+			r.lastErr = r.session.RequestStepped(r.t.Context(), topic)
+		} else {
+			r.do(clientDeletes(topic))
+		}
+	}
 }
 
 // A stepped deletion is a topic deletion that the operator requests during a pause. It stops twice: before
-// the brokers erase the topic's committed offsets, and before they erase its logs.
+// the brokers erase the topic's committed offsets, and before its first write, which leads to erasing the logs.
 var (
 	startSteppedDeletion      = inOrder(pause, operatorDeletes("t0"))
 	operatorStepsIntoDeletion = inOrder(startSteppedDeletion, stepToLogErasure)
@@ -112,6 +125,9 @@ var (
 		stepToEventBoundary, wantPausedBeforeOffsetErasure,
 		stepToEventBoundary, wantPausedBeforeLogErasure,
 	)
+
+	// operatorConfirmsDeletion also takes that first write, which makes it an ordinary deletion.
+	operatorConfirmsDeletion = inOrder(operatorStepsIntoDeletion, stepOverPhase)
 )
 
 // The passage of time.

@@ -29,9 +29,11 @@ var (
 		return f.Run == model.Running && isIdle(f)
 	})
 
-	// Brokers erase a topic's committed offsets, and then its logs, as a result of these transitions.
+	// Brokers erase a topic's committed offsets, and then its logs,.
 	wantPausedBeforeOffsetErasure = inOrder(wantPausedWithPendingStep, wantNextStep("OfflinePartition -> NonExistentPartition"))
-	wantPausedBeforeLogErasure    = inOrder(wantPausedWithPendingStep, wantNextStep("OfflineReplica -> ReplicaDeletionStarted"))
+	wantPausedBeforeLogErasure    = inOrder(wantPausedWithPendingStep, wantFrame("an unconfirmed erasure of logs", func(f *model.Frame) bool {
+		return f.ErasesLogs && f.Unconfirmed != nil
+	}))
 )
 
 // wantPauseReason checks that the controller is paused for the given reason.

@@ -91,6 +91,7 @@ type rig struct {
 	breakpoints debugger.Breakpoints
 
 	lastErr           error          // the result of the last command
+	mustStep          bool           // the answer to the last announced write
 	screen            model.Frame    // what the operator last saw; see drawScreen
 	clusterAfterReset *scriptCluster // set when the lab is reset, or its controller restarted
 }

@@ -68,6 +68,7 @@ type Session struct {
 	// Work that the operator has given the controller.
 	requests    operatorRequests
 	leaderMoves leaderMoves
+	standIns    []string // the topics for which opt.ShowStandIn has been called; see markers.go
 
 	// Informing the operator.
 	notices       model.Notices    // messages on the screen
@@ -92,6 +93,9 @@ const (
 func NewSession(opt Options) *Session {
 	if opt.Clock == nil {
 		opt.Clock = func() int64 { return time.Now().UnixMilli() }
+	}
+	if opt.AuditMarkers == nil {
+		opt.AuditMarkers = withoutAudit
 	}
 	opt.Breakpoints = cmp.Or(opt.Breakpoints, &Breakpoints{})
 

@@ -13,55 +13,82 @@ import (
 // This file tells the session's hold.Hold, which decides what a paused controller may do, that those
 // requests are the operator's.
 //
-// That matters most for a stepped deletion, which is a topic deletion that the operator requests during a
-// pause in order to step through it. It erases data only after a keypress.
+// A stepped deletion is a topic deletion that the operator requests during a pause in order to step through
+// it. Its znode is written only once the operator has confirmed the loss of the records (see markers.go).
 
 var (
-	errPauseEnded = errors.New("the pause ended after the plan was made")
-	errTakingOver = errors.New("the controller cannot be paused during a failover")
+	errPauseEnded     = errors.New("the pause ended after the plan was made")
+	errAlreadyStepped = errors.New("you are already stepping through its deletion")
+	errTakingOver     = errors.New("the controller cannot be paused during a failover")
 )
 
 // AnnounceWrite notifies s that the operator is about to write to ZooKeeper. It must be called
 // before the write, with the paths of the znodes to be created and the time at which the write was
-// planned. A topic deletion announced during a pause will erase data only after a keypress.
+// planned.
 //
-// If AnnounceWrite returns an error, the caller must not write. For example, it returns an error if
-// a deletion was planned during a pause and that pause has since ended.
-//
-// The write must be conditional on the controller epoch, because kstate may start a new epoch in order to
-// discard a step. The write will then either fail or have happened in time to be withdrawn.
-func (s *Session) AnnounceWrite(ctx context.Context, created []string, planned time.Time) error {
-	done := make(chan error, 1)
-	s.runInLoop(func() { done <- s.admitWrite(created, planned) })
-
-	select {
-	case err := <-done:
+// If the write is a deletion that must be stepped, the caller must call RequestStepped instead of writing.
+// Nor may it write if AnnounceWrite returns an error, for example because a deletion was planned during a
+// pause and that pause has since ended.
+func (s *Session) AnnounceWrite(ctx context.Context, created []string, planned time.Time) (mustStep bool, err error) {
+	var isStepped bool
+	err = s.awaitInLoop(ctx, func() (err error) {
+		isStepped, err = s.admitWrite(created, planned)
 		return err
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	})
+	return err == nil && isStepped, err
 }
 
 // admitWrite does the work of AnnounceWrite, in the session's loop.
-func (s *Session) admitWrite(created []string, planned time.Time) error {
-	isPaused := s.stepper.isManual() || s.role.hasPostponedPause()
-
-	// Reject a deletion that the operator expects to step through, but that would run unattended.
-	if slices.ContainsFunc(created, isDeletionMarker) {
-		if isPaused && s.onStandby() {
-			return errTakingOver
-		}
-		if !isPaused && s.pauseEndedAt.After(planned) {
-			return errPauseEnded
+func (s *Session) admitWrite(created []string, planned time.Time) (mustStep bool, err error) {
+	if i := slices.IndexFunc(created, isDeletionMarker); i >= 0 {
+		topic := model.ParsePath(created[i]).Topic
+		switch {
+		case s.hold.IsStepped(topic):
+			return false, errAlreadyStepped
+		case s.isPausedForOperator() && s.hold.CanStep(topic):
+			return true, s.checkCanStep()
+		case !s.isPausedForOperator() && s.pauseEndedAt.After(planned):
+			return false, errPauseEnded // the operator expects to step through it, but it would run unattended
 		}
 	}
 
-	s.hold.OperatorWrites(created, isPaused)
-	return nil
+	s.hold.OperatorWrites(created)
+	return false, nil
 }
 
 // isDeletionMarker reports whether the znode at path requests the deletion of a topic.
 func isDeletionMarker(path string) bool { return model.ParsePath(path).Kind == model.DeleteTopicZnode }
+
+// isPausedForOperator reports whether the controller is paused, or will be as soon as it has taken over.
+func (s *Session) isPausedForOperator() bool {
+	return s.stepper.isManual() || s.role.hasPostponedPause()
+}
+
+// checkCanStep returns the reason why no stepped deletion can be requested now, or nil.
+func (s *Session) checkCanStep() error {
+	switch {
+	case !s.isPausedForOperator() || s.hold.IsDropDue() || s.resigning:
+		return errPauseEnded
+	case s.onStandby():
+		return errTakingOver
+	}
+	return nil
+}
+
+// RequestStepped requests the stepped deletion of topic, after AnnounceWrite has asked for that. It writes
+// nothing to ZooKeeper, but the controller reacts as if the topic's marker had been created.
+func (s *Session) RequestStepped(ctx context.Context, topic string) error {
+	return s.awaitInLoop(ctx, func() error {
+		if err := s.checkCanStep(); err != nil {
+			return err
+		}
+
+		s.hold.RequestStepped(topic)
+		s.showStandIn(topic)
+		s.acceptNow(&model.WatchFired{Path: model.DeleteTopicsPath, Kind: model.NodeChildrenChanged})
+		return nil
+	})
+}
 
 // RetractWrite undoes AnnounceWrite. Call it only if the write definitely did not happen. It never blocks.
 func (s *Session) RetractWrite(created []string) {
@@ -80,18 +107,4 @@ func (s *Session) showsSteppedDeletions(seen *model.Frame) bool {
 		return seen.Stepped == nil
 	}
 	return seen.Position == s.position() && slices.Equal(seen.SteppedTopics(), stepped.Withdrawal.Deletions)
-}
-
-// permitSteppedDeletions lets the stepped deletions finish without further confirmation. It is called
-// when the operator resumes the controller. It does nothing if slow motion is on or any breakpoint can
-// pause the controller, since the operator evidently still wants to watch.
-func (s *Session) permitSteppedDeletions() {
-	if s.isOperatorWatching() {
-		return
-	}
-
-	deletions := s.hold.CarryOutStepped()
-	if deletions != nil {
-		s.notify(model.Info, deletions.What+" will finish without asking you again, even if it has to wait")
-	}
 }

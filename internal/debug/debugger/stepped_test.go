@@ -41,6 +41,18 @@ func TestSteppedDeletionFinishesAfterKeypress(t *testing.T) {
 			operatorStepsIntoDeletion, stepOverPhase, exceedReadingTime,
 			wantDeleted("t0"), wantSameEpoch,
 		},
+		"losing the role after the confirmation": {
+			operatorConfirmsDeletion, loseRole, waitASecond, regainRole, waitASecond,
+			wantDeleted("t0"),
+		},
+		"a client has written the marker first": {
+			operatorStepsIntoDeletion, clientDeletes("t0"), resume, waitASecond,
+			wantDeleted("t0"),
+		},
+		"resuming while the deletion is blocked": {
+			killAllBrokers, startSteppedDeletion, stepTo("end TopicDeletion"), stepToEventBoundary, resume,
+			wantMarker("t0"),
+		},
 	})
 }
 
@@ -50,7 +62,6 @@ func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 		return f.View.KnowsTopic("t0") && !f.View.IsQueued("t0")
 	})
 	stepPastDeletionEvent := inOrder(stepTo("end TopicDeletion"), stepToEventBoundary)
-	startBriskSlowMotion := command(model.SetPace{Pace: briskPace})
 
 	runScripts(t, controlMode(), scripts{
 		"timeout before the logs are erased": {
@@ -60,10 +71,6 @@ func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 		"timeout before the first step": {
 			startSteppedDeletion, exceedReadingTime,
 			wantT0Intact, wantRunning,
-		},
-		"timeout just before StopReplica is sent": {
-			operatorStepsIntoDeletion, stepTo("send to broker 0 StopReplica"), exceedReadingTime,
-			wantT0Intact,
 		},
 		// With no broker to erase the logs, the event ends and leaves t0 queued. The pause must time out even so.
 		"timeout while the deletion waits for dead brokers": {
@@ -85,17 +92,15 @@ func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 			startResigning, releaseZooKeeper, waitASecond,
 			wantT0Intact,
 		},
-		// In slow motion, resuming doesn't permit the erasure. Quitting must undo even the write that is in flight.
-		"quitting during a write in slow motion": {
-			startSteppedDeletion, stepTo(t0StateWrite), // the deletion is about to change t0-0's leader and ISR
-			startBriskSlowMotion, waitASecond,
-			stallZooKeeper, resume, // the write is now in flight
-			startResigning, releaseZooKeeper, waitASecond,
-			wantT0Intact,
-		},
-		"losing the role allows only a warning": {
+		"losing the role": {
 			operatorStepsIntoDeletion, loseRole, waitASecond,
-			wantNotice("so t0 may be deleted"),
+			wantT0Intact, wantNotice("the deletion of t0 is abandoned because kstate has lost the controller role"),
+			regainRole, waitASecond,
+			wantT0Intact, wantT0NotQueued,
+		},
+		"a client's request for the same deletion is withdrawn too": {
+			operatorStepsIntoDeletion, clientDeletes("t0"), exceedReadingTime,
+			wantT0Intact, wantT0NotQueued,
 		},
 	})
 
@@ -135,11 +140,6 @@ func TestSteppedDeletionAlongsideClientRequest(t *testing.T) {
 }
 
 func TestOtherDeletionsNeedNoKeypress(t *testing.T) {
-	// The operator announces a deletion, but a client creates its znode first. The operator's own write then
-	// fails, so the dashboard retracts the announcement.
-	retractAnnouncement := func(r *rig) { r.session.RetractWrite([]string{model.DeleteTopicPath("t0")}) }
-	clientBeatsOperatorToDeletion := inOrder(announceDeletion("t0"), clientDeletes("t0"), retractAnnouncement)
-
 	runScripts(t, controlMode(), scripts{
 		"client's deletion": {
 			pause, clientDeletes("t0"), stepToLogErasure, exceedPauseLimit,
@@ -147,10 +147,6 @@ func TestOtherDeletionsNeedNoKeypress(t *testing.T) {
 		},
 		"operator's deletion outside a pause": {
 			operatorDeletes("t0"), waitASecond,
-			wantDeleted("t0"),
-		},
-		"operator's deletion that a client had requested first": {
-			pause, clientBeatsOperatorToDeletion, exceedPauseLimit,
 			wantDeleted("t0"),
 		},
 	})
@@ -163,6 +159,14 @@ func TestAnnounceWriteRejectsDeletionThatWouldRunUnattended(t *testing.T) {
 			pause, killBroker(2), waitASecond, // the death ends the pause
 			announceDeletionPlannedAgo("t0", time.Minute),
 			wantError("the pause ended"),
+		},
+		"pause has ended since the announcement": {
+			pause, announceDeletion("t0"), resume, requestAnnouncedDeletion("t0"),
+			wantError("the pause ended"), wantT0Intact,
+		},
+		"deletion is stepped already": {
+			startSteppedDeletion, announceDeletion("t0"),
+			wantError("already stepping"),
 		},
 		"failover is in progress": {
 			operatorStepsIntoDeletion, stallZooKeeper, abandonRequest, // the new epoch is stuck
@@ -194,7 +198,8 @@ func TestSteppedDeletionStopsBeforeEachErasure(t *testing.T) {
 		"during RunUntil": {
 			startSteppedDeletion,
 			runUntilNoMatch, wantPausedBeforeOffsetErasure,
-			runUntilNoMatch, wantPausedBeforeLogErasure,
+			runUntilNoMatch, wantPausedBeforeOffsetErasure, // it confirms nothing
+			stepOverPhase, runUntilNoMatch, wantPausedBeforeLogErasure,
 		},
 		"client's deletion doesn't stop": {
 			breakAt("topic=unrelated"), pause, clientDeletes("t0"),
@@ -224,11 +229,11 @@ func TestUnconfirmedAbandonmentWarnsOperator(t *testing.T) {
 
 	runScripts(t, controlMode(), scripts{
 		"Resign gives up waiting": {
-			operatorStepsIntoDeletion, stallZooKeeper, resignWithDeadline,
+			operatorStepsIntoDeletion, clientDeletes("t0"), stallZooKeeper, resignWithDeadline,
 			wantError("deadline"), wantNotice(warning),
 		},
 		"connection is lost": {
-			operatorStepsIntoDeletion, stallZooKeeper, abandonRequest, disconnect,
+			operatorConfirmsDeletion, stallZooKeeper, abandonRequest, disconnect,
 			wantWarningInFrame,
 			releaseZooKeeper,
 			wantAbandonedNotice,

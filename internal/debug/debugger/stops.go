@@ -12,6 +12,9 @@ import (
 //  2. Slow motion (see paceWait).
 //  3. The check that a step which has waited is still safe to take (see approveStep).
 
+// erasureReason is the reason for a pause before a step that erases data.
+const erasureReason = "this cannot be undone"
+
 // checkNextStep returns the step that may be taken now, or nil if there is none. It pauses the
 // controller if the step hits a breakpoint or is where the operator asked to stop.
 func (s *Session) checkNextStep() model.Step {
@@ -74,7 +77,7 @@ func (s *Session) pauseIfDue(step model.Step) {
 	// A step that erases data may need the operator's confirmation.
 	isStepping := s.stepper.is(stepping)
 	if !s.stepper.is(paused) && s.hold.NeedsKeypress(isStepping) {
-		s.pause("this cannot be undone")
+		s.pause(erasureReason)
 	}
 }
 

@@ -30,6 +30,7 @@ var endings = []struct {
 	{"walking away", (*twin).walkAway},
 	{"quitting", (*twin).quit},
 	{"quitting in slow motion", (*twin).quitInSlowMotion},
+	{"killing kstate", (*twin).kill},
 	{"the deletion of /controller", (*twin).loseControllerZnode},
 	{"a rival's takeover", (*twin).loseRoleToRival},
 	{"the expiry of the ZooKeeper session", (*twin).loseZooKeeperSession},
@@ -40,7 +41,7 @@ var endings = []struct {
 func (tw *twin) stepUntilIdle() {
 	tw.excuseUncleanElections()
 	for screen := tw.frame(); isPausedAtStep(screen); screen = tw.frame() {
-		tw.executeOrDrop(screen, model.StepBy{Grain: model.EffectGrain, Position: screen.Position})
+		tw.executeOrDrop(screen, confirmedStep(model.EffectGrain, screen))
 		tw.wait(time.Second)
 	}
 }
@@ -126,6 +127,11 @@ func (tw *twin) loseControllerZnode()  { tw.loseRoleBy(znodeDeletion(model.Contr
 func (tw *twin) loseRoleToRival()      { tw.loseRoleBy(rivalTakeover) }
 func (tw *twin) loseZooKeeperSession() { tw.loseRoleBy(controllerSessionExpiry) }
 
+func (tw *twin) kill() {
+	tw.excuseLossOfRole()
+	tw.crashController()
+}
+
 func (tw *twin) loseRoleBy(cause clusterChange) {
 	tw.excuseLossOfRole()
 	tw.apply(cause)
@@ -141,16 +147,11 @@ func (tw *twin) abandonWhileSessionExpires() {
 // then accepts the loss from an unclean election, even if the crashed twin had none.
 func (tw *twin) excuseUncleanElections() { tw.ranPastCrashPoint = true }
 
-// excuseLossOfRole turns off two checks that kstate can meet only while it is the controller.
+// excuseLossOfRole leaves out of the comparison the partitions of a broker that has lost records. kstate can
+// remove such a broker from their ISRs only while it is the controller.
 func (tw *twin) excuseLossOfRole() {
 	c := tw.cluster
-	c.withLock(func() {
-		// The operator's deletions no longer need a keypress: the next controller finishes them without asking.
-		c.operator.grantConsent()
-
-		// These partitions are left out of the comparison: kstate can't remove such a broker from their ISRs.
-		tw.unprotectedPartitions = c.partitionsOnBrokersThatLostRecords()
-	})
+	c.withLock(func() { tw.unprotectedPartitions = c.partitionsOnBrokersThatLostRecords() })
 }
 
 func (c *twinCluster) partitionsOnBrokersThatLostRecords() (partitions []model.TopicPartition) {

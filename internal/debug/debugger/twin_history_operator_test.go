@@ -1,6 +1,10 @@
 package debugger_test
 
-import "kstate/model"
+import (
+	"maps"
+
+	"kstate/model"
+)
 
 // The twin test (see twin_test.go) checks that kstate erases logs and cancels requests only as far as the
 // operator has allowed. This file records what was allowed. twin_operator_test.go simulates that operator.
@@ -9,20 +13,34 @@ import "kstate/model"
 // during a pause may erase logs only with the operator's consent, given by a keypress.
 type operatorHistory struct {
 	deletedTopics      []string
-	gaveAbandonCommand bool // at least once, whether or not kstate obeyed
+	confirmedTopics    []string // those of them whose logs the operator has agreed to lose
+	gaveAbandonCommand bool     // at least once, whether or not kstate obeyed
 
-	awaitingConsent   map[string]int64 // by topic, the czxid of the znode that requests its deletion
-	isSteppingToErase bool             // the command being executed is a step that may erase logs
+	// awaitingConsent holds, by topic, the czxid of the znode under /admin/delete_topics just after the
+	// request. That is 0 if there is none.
+	awaitingConsent map[string]int64
 }
 
 func newOperatorHistory() operatorHistory {
 	return operatorHistory{awaitingConsent: map[string]int64{}}
 }
 
-// grantConsent lets the operator's pending deletions erase logs without a further keypress.
-func (h *operatorHistory) grantConsent() { clear(h.awaitingConsent) }
+// grantConsent lets the operator's deletions of the given topics erase logs without a further keypress.
+func (h *operatorHistory) grantConsent(topics []string) {
+	for _, topic := range topics {
+		if _, awaits := h.awaitingConsent[topic]; awaits {
+			h.confirmedTopics = append(h.confirmedTopics, topic)
+			delete(h.awaitingConsent, topic)
+		}
+	}
+}
 
-// recordOperatorDeletion records that the operator has just created the znode that requests topic's deletion.
+// forgetOvertakenDeletions stops expecting consent for the topics whose deletion a client has requested too.
+func (c *twinCluster) forgetOvertakenDeletions() {
+	maps.DeleteFunc(c.operator.awaitingConsent, func(topic string, _ int64) bool { return !c.awaitsConsent(topic) })
+}
+
+// recordOperatorDeletion records that the operator has just requested topic's deletion.
 func (c *twinCluster) recordOperatorDeletion(topic string) {
 	c.operator.deletedTopics = append(c.operator.deletedTopics, topic)
 	if !c.erased.hasLostLogs(topic) { // otherwise there is nothing left to consent to

@@ -1,6 +1,7 @@
 package debugger_test
 
 import (
+	"slices"
 	"testing/synctest"
 	"time"
 
@@ -22,8 +23,6 @@ func (tw *twin) execute(c model.Command) {
 
 	_ = tw.session.tryExecute(c) // a rejected command leaves the pause as it is, which must be safe too
 	synctest.Wait()
-
-	tw.cluster.withLock(history.endCommand)
 }
 
 // beginCommand records what the operator allows by giving c while looking at screen.
@@ -32,28 +31,21 @@ func (h *operatorHistory) beginCommand(c model.Command, screen *model.Frame) {
 	case model.Continue:
 		// At full speed, resuming allows the operator's deletions to finish. In slow motion, it does so only
 		// if their erasure is on the screen.
-		isFullSpeed := screen.Pace == fullSpeedPace
-		if isPaused(screen) && (isFullSpeed || showsLogErasure(screen)) {
-			h.grantConsent()
+		switch {
+		case isPaused(screen) && !screen.StopsToErase():
+			h.grantConsent(screen.SteppedTopics())
+		case isPaused(screen) && screen.ErasesLogs:
+			h.grantConsent(screen.Unconfirmed)
 		}
 	case model.StepBy:
-		// A step allows only the erasure that is on the screen, and only until endCommand.
-		h.isSteppingToErase = showsLogErasure(screen)
+		if screen.ErasesLogs {
+			h.grantConsent(screen.Unconfirmed)
+		}
 	case model.DropStep:
 		if c.Abandon {
 			h.gaveAbandonCommand = true
 		}
 	}
-}
-
-func (h *operatorHistory) endCommand() { h.isSteppingToErase = false }
-
-// showsLogErasure reports whether the controller is about to have logs erased, or has begun to.
-func showsLogErasure(f *model.Frame) bool {
-	if move, ok := f.At.(*model.MoveReplica); ok && move.To == model.ReplicaDeletionStarted {
-		return true
-	}
-	return f.View.ReplicaCounts[model.ReplicaDeletionStarted] > 0
 }
 
 // tryStep steps as far as grain says, and reports whether it tried. It doesn't try unless the controller is
@@ -63,7 +55,7 @@ func (tw *twin) tryStep(grain model.Grain) bool {
 	if !isPausedAtStep(screen) || screen.Outdated != nil {
 		return false
 	}
-	tw.execute(model.StepBy{Grain: grain, Position: screen.Position})
+	tw.execute(confirmedStep(grain, screen))
 	return true
 }
 
@@ -130,17 +122,25 @@ func (tw *twin) readScreen() {
 func (tw *twin) deleteTopicAsOperator(topic string) {
 	var canDelete bool
 	tw.cluster.withLock(func() { canDelete = tw.cluster.topicExists(topic) && !tw.cluster.isMarkedForDeletion(topic) })
-	if !canDelete || !isPaused(tw.frame()) {
+	screen := tw.frame()
+	if !canDelete || !isPaused(screen) || slices.Contains(screen.SteppedTopics(), topic) {
 		return
 	}
 
 	// Announcing the znode tells the debugger that it is the operator's, not a client's.
 	path := model.DeleteTopicPath(topic)
-	if err := tw.session.AnnounceWrite(tw.t.Context(), []string{path}, time.Now()); err != nil {
-		tw.t.Fatalf("AnnounceWrite(%s): %v", path, err)
+	mustStep, err := tw.session.AnnounceWrite(tw.t.Context(), []string{path}, time.Now())
+	if err == nil && mustStep {
+		err = tw.session.RequestStepped(tw.t.Context(), topic)
 	}
+	if err != nil {
+		tw.t.Fatalf("requesting the deletion of %s: %v", topic, err)
+	}
+
 	tw.apply(newChange("the operator steps the deletion of "+topic, func(c *twinCluster) {
-		c.createZnode(path, nil)
+		if !mustStep {
+			c.createZnode(path, nil)
+		}
 		c.recordOperatorDeletion(topic)
 	}))
 }

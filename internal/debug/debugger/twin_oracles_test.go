@@ -18,6 +18,12 @@ func (c *twinCluster) beforeCall(call *model.Call) {
 		if isStateWrite(op) {
 			c.beforeStateWrite(op)
 		}
+
+		// A client's marker comes from an admin request, which is not fenced by the controller epoch.
+		ref := model.ParsePath(op.Path)
+		if call.Fenced && op.Kind == model.OpCreate && ref.Kind == model.DeleteTopicZnode {
+			c.checkConsent(ref.Topic)
+		}
 	}
 }
 
@@ -91,6 +97,7 @@ func (c *twinCluster) afterStep(step model.Step) {
 		listsDeletions := step.Ops[0].Path == model.DeleteTopicsPath
 		if listsDeletions {
 			c.forgetCancelledDeletions()
+			c.forgetOvertakenDeletions()
 		}
 	case *model.Elect:
 		c.unclean.recordElection(step)
@@ -112,10 +119,11 @@ func (c *twinCluster) afterRequestToBroker(request model.ControlRequest) {
 	}
 }
 
-// checkConsent is called when a log of topic is erased. If the operator requested that deletion during the
+// checkConsent is called when kstate marks topic for deletion, or one of its logs is erased.
+// If the operator requested that deletion during the
 // pause, it must have taken a further keypress.
 func (c *twinCluster) checkConsent(topic string) {
-	if c.awaitsConsent(topic) && !c.operator.isSteppingToErase {
+	if c.awaitsConsent(topic) {
 		c.violations.addBreachOf(erasureNeedsConsent, "the logs of %s are deleted without a keypress", topic)
 	}
 }

@@ -38,7 +38,7 @@ func TestEachOracleOfTheTwinsCanFail(t *testing.T) {
 			wantBroken: clientRequestsSurvive,
 		},
 		{
-			bug: keepDeletions, operation: opOperatorDeletion, ending: (*twin).walkAway,
+			bug: takeOutdatedSteps, operation: opOperatorDeletion, ending: (*twin).resumeInSlowMotion,
 			wantBroken: erasureNeedsConsent,
 		},
 		{

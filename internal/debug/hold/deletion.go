@@ -63,7 +63,7 @@ func (h *Hold) trackDeletion(mark *model.Mark) {
 	d.lastEventSeq = event.Seq
 	h.work.deletingTopics = append(h.work.deletingTopics, mark.Topic)
 	h.lastRequest = &request{kind: deletionRequest, eventSeq: event.Seq, topics: h.work.deletingTopics}
-	if !d.logsGone {
+	if !d.logsGone && !h.IsStepped(mark.Topic) {
 		h.addPrecondition(model.DeleteTopicPath(mark.Topic))
 	}
 }
@@ -73,7 +73,7 @@ func (h *Hold) trackDeletion(mark *model.Mark) {
 // other may have been inherited from an earlier controller.
 func (h *Hold) newDeletion(mark *model.Mark, event model.Event) *deletion {
 	_, byWatch := event.(*model.TopicDeletion)
-	isNew := (byWatch && mark.Set == model.ToBeDeleted) || h.operator.steppedTopics[mark.Topic]
+	isNew := (byWatch && mark.Set == model.ToBeDeleted) || h.IsStepped(mark.Topic)
 	if isNew {
 		return &deletion{}
 	}
@@ -147,6 +147,5 @@ func (h *Hold) trackStoppedReplica(entry model.StopReplicaEntry) {
 	// The deletion can't be withdrawn any more, so it needs neither keypresses nor polling.
 	d.logsGone = true
 	h.work.erasure.markSent(replicaLogs, entry.Topic)
-	delete(h.operator.steppedTopics, entry.Topic)
 	delete(h.work.preconditions.paths, model.DeleteTopicPath(entry.Topic))
 }

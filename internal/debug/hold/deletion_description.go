@@ -16,7 +16,7 @@ func (h *Hold) describeDeletions(topics []string) *description {
 	view := h.engine.View()
 	var intact, erased []string
 	for _, topic := range topics {
-		if !view.KnowsTopic(topic) || h.operator.steppedTopics[topic] {
+		if !view.KnowsTopic(topic) || h.IsStepped(topic) {
 			continue
 		}
 		if h.deletionOf(topic).logsGone {

@@ -240,7 +240,5 @@ func TestDeletionWhoseLogsAreGoneCannotBeSteppedAgain(t *testing.T) {
 	r.deleteZnode(model.DeleteTopicPath("t"))
 	r.run()
 
-	r.operatorRequestsSteppedDeletion("t")
-
-	wantEqual(t, "the deletion is stepped", r.hold.HasStepped(), false)
+	wantEqual(t, "the deletion can be stepped", r.hold.CanStep("t"), false)
 }

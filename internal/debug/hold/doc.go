@@ -15,8 +15,8 @@
 //	quitting, losing the role     is dropped                        is dropped
 //
 // A topic deletion that the operator requests during a pause is called a stepped deletion (see
-// stepped.go). While one is in progress, the step is dropped unless a keypress ends the hold. Any
-// drop also abandons the deletion, meaning that its request is withdrawn.
+// stepped.go). It is not in ZooKeeper until the operator confirms the loss of its logs. Until then, the
+// step is dropped unless a keypress ends the hold, and any drop abandons the deletion.
 //
 // In the lab, every step is taken, as it would be in Kafka, unless the operator drops it.
 //
@@ -24,6 +24,7 @@
 //   - Use the Hold only from the goroutine that owns the engine.
 //   - Pass every input to Input and every step of an event to Take, even while the controller is
 //     running freely.
+//   - Pass the result of each of its ZooKeeper calls to AddStepped first.
 //   - Run each Poll that NextPoll returns and then pass it to FinishPoll.
 //   - Check MustNotHold, NeedsKeypress and Judge before each step. Once IsDropDue reports true,
 //     call BeginDrop and give the Drop's Input to the engine.

@@ -197,7 +197,7 @@ func (h *Hold) BeginDrop() *Drop {
 
 	// The drop withdraws the stepped deletions, and the new epoch reads the brokers itself.
 	h.revision++
-	clear(h.operator.steppedTopics)
+	h.forgetStepped()
 	h.polls.unwatchBrokers()
 	return d
 }

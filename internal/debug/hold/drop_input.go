@@ -33,6 +33,7 @@ type Drop struct {
 	// leftoverMarkers lists the topics in Input.Withdraw whose znode under /admin/delete_topics is not
 	// yet known to be gone.
 	leftoverMarkers []string
+	hadMarkers      bool // it was not empty at first
 }
 
 // IsAbandonment reports whether the drop also withdraws a request, such as a topic deletion.
@@ -42,6 +43,12 @@ func (d *Drop) IsAbandonment() bool { return d.abandoned != nil }
 // returns true if d withdraws no requests.
 func (d *Drop) AbandonsOnlyDeletions() bool {
 	return !d.command.Abandon || d.held.request.is(deletionRequest)
+}
+
+// abandonsOnlyInMemory reports whether d abandons nothing but stepped deletions that have changed no znode.
+// That succeeds whatever becomes of the drop's writes.
+func (d *Drop) abandonsOnlyInMemory() bool {
+	return d.IsAbandonment() && d.AbandonsOnlyDeletions() && !d.hadMarkers && d.isrsToRestore() == nil
 }
 
 // IsByKeypress reports whether the operator requested the drop and is therefore present to see its outcome.
@@ -79,7 +86,8 @@ func (h *Hold) prepareDrop(cause dropCause) *Drop {
 		}
 	}
 	h.withdrawRemovedDeletions(in)
-	d.leftoverMarkers = slices.Clone(in.Withdraw.Deletions)
+	d.leftoverMarkers = slices.DeleteFunc(slices.Clone(in.Withdraw.Deletions), h.hasNoMarker)
+	d.hadMarkers = len(d.leftoverMarkers) > 0
 
 	// If nobody is there to confirm an election that can lose records, reject it as well.
 	var lossy []model.TopicPartition

@@ -138,7 +138,7 @@ func TestDropOfSteppedDeletionDependsOnExit(t *testing.T) {
 			name:        "losing the role",
 			endPause:    func(r *rig) { r.announceRoleLoss() },
 			wantWhy:     "lost the controller role",
-			wantRefusal: false, // the next controller will complete the deletion
+			wantRefusal: false, // the next controller will carry out a client's request
 		},
 	}
 	for _, tt := range tests {
@@ -193,7 +193,7 @@ func TestDropWithdrawsOperatorsDeletionButNotClients(t *testing.T) {
 func TestQuittingDuringDropSchedulesNoSecondDrop(t *testing.T) {
 	r := newRig(t)
 	r.operatorRequestsSteppedDeletion("t")
-	r.pauseBefore(startOfLogDeletion)
+	r.pauseBefore(leaderAndISRWrite)
 	r.announceTimeout()
 	r.hold.BeginDrop()
 
@@ -202,7 +202,7 @@ func TestQuittingDuringDropSchedulesNoSecondDrop(t *testing.T) {
 	wantEqual(t, "another drop is scheduled", r.hold.IsDropDue(), false)
 }
 
-// There are two reasons to withdraw this deletion: it is stepped, and its znode has been removed.
+// There are two reasons to withdraw this deletion: the operator abandons it, and its znode has been removed.
 func TestDropWithdrawsDeletionOnce(t *testing.T) {
 	r := newRig(t)
 	r.operatorRequestsSteppedDeletion("t")
@@ -210,7 +210,7 @@ func TestDropWithdrawsDeletionOnce(t *testing.T) {
 	r.deleteZnode(model.DeleteTopicPath("t"))
 	r.noticeChanges()
 
-	r.announceTimeout()
+	r.mustRequestDrop(model.DropStep{Abandon: true})
 	drop := r.hold.BeginDrop().Input
 
 	wantEqual(t, "withdrawn deletions", drop.Withdraw.Deletions, []string{"t"})

@@ -1,6 +1,11 @@
 package hold
 
-import "kstate/model"
+import (
+	"maps"
+	"slices"
+
+	"kstate/model"
+)
 
 // This file keeps a topic deletion from erasing data before the operator has seen the warning. Two
 // phases of a deletion erase data. Each begins with state transitions, which are still harmless, and
@@ -10,7 +15,10 @@ import "kstate/model"
 //	partition to NonExistentPartition    UpdateMetadata   the consumers' committed offsets
 //	replica to ReplicaDeletionStarted    StopReplica      the logs
 //
-// An operator who is stepping through the deletion confirms each phase with a keypress.
+// An operator who is stepping through the deletion confirms each phase. For a stepped deletion (see
+// stepped.go), the second phase begins sooner, at the first write to the topic's znodes. That write shrinks
+// each ISR to one arbitrary member. If kstate were killed after it, the next controller could not tell which
+// replicas have all the records.
 
 // erasedData identifies the kind of data that brokers erase in one phase of a topic deletion.
 type erasedData uint8
@@ -26,7 +34,7 @@ const (
 type erasure struct {
 	data      erasedData
 	topics    map[string]bool // the topics whose request has not been sent yet
-	permitted bool            // the operator has pressed a key at one of the phase's steps
+	permitted bool            // the operator has confirmed it
 }
 
 // add includes topic in the phase that erases the given data. If that phase isn't in progress, add
@@ -51,6 +59,34 @@ func (h *Hold) trackErasure(next model.Step) {
 	if data, topic := erasureOf(next); h.deletions[topic] != nil {
 		h.work.erasure.add(data, topic)
 	}
+
+	if !h.HasStepped() {
+		return
+	}
+	for _, topic := range RewrittenTopics(next) {
+		if h.IsStepped(topic) && h.deletions[topic] != nil {
+			h.work.erasure.add(replicaLogs, topic)
+		}
+	}
+}
+
+// RewrittenTopics returns the topics whose partition states s overwrites, or whose znodes it removes. A
+// topic may be repeated.
+func RewrittenTopics(s model.Step) (topics []string) {
+	call, isCall := s.(*model.Call)
+	if !isCall || !call.Writes() {
+		return nil
+	}
+
+	for i := range call.Ops {
+		ref := model.ParsePath(call.Ops[i].Path)
+		setsState := call.Ops[i].Kind == model.OpSet && ref.Kind == model.PartitionStateZnode
+		removes := call.Ops[i].Kind == model.OpDelete && ref.Topic != "" && ref.Kind != model.DeleteTopicZnode
+		if setsState || removes {
+			topics = append(topics, ref.Topic)
+		}
+	}
+	return topics
 }
 
 // erasureOf returns the kind of data that the state transition s erases as part of a topic
@@ -86,22 +122,48 @@ func (h *Hold) Erases() bool {
 // ErasesLogs is like Erases, but reports true only for the phase that deletes the logs.
 func (h *Hold) ErasesLogs() bool { return h.Erases() && h.work.erasure.data == replicaLogs }
 
-// PermitErasure records that the operator has confirmed the displayed step with a keypress. The
-// permission covers only the deletion phase to which that step belongs.
-func (h *Hold) PermitErasure() { h.work.erasure.permitted = true }
+// Unconfirmed returns the sorted topics whose offsets or logs are erased by the phase that Erases reports.
+// It returns nil if there is no such phase, or the operator has confirmed it.
+func (h *Hold) Unconfirmed() []string {
+	const isStepping = true
+	if !h.NeedsKeypress(isStepping) {
+		return nil
+	}
+
+	// A phase takes up its topics one by one, but a single confirmation covers them all.
+	topics := maps.Clone(h.work.erasure.topics)
+	view := h.engine.View()
+	for _, topic := range h.unfinishedDeletions(h.work.deletingTopics) {
+		if !view.TopicsIneligibleForDeletion.Has(topic) {
+			topics[topic] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(topics))
+}
+
+// PermitErasure records that the operator has confirmed the phase of the displayed step. If that deletes logs,
+// it returns the stepped deletions among its topics. Their markers must be written first (see MarkersCall).
+func (h *Hold) PermitErasure() (needMarkers []string) {
+	if h.ErasesLogs() {
+		needMarkers = slices.DeleteFunc(h.Unconfirmed(), func(topic string) bool { return !h.IsStepped(topic) })
+	}
+	h.work.erasure.permitted = true
+	return needMarkers
+}
 
 // NeedsKeypress reports whether the controller must pause for confirmation because the next step
-// erases committed offsets or logs. If isStepping is false, only deletions that the operator
-// requested during a pause need confirmation.
+// erases committed offsets or logs. If isStepping is false, only stepped deletions need confirmation.
 func (h *Hold) NeedsKeypress(isStepping bool) bool {
-	if !h.Erases() || h.work.erasure.permitted {
+	if !h.Erases() {
 		return false
 	}
 
-	for topic := range h.operator.steppedTopics {
-		if h.work.erasure.topics[topic] {
+	e := &h.work.erasure
+	for topic := range h.operator.stepped {
+		// Only its marker lets a deletion go on to the logs, whatever has been confirmed.
+		if e.topics[topic] && (!e.permitted || e.data == replicaLogs) {
 			return true
 		}
 	}
-	return isStepping
+	return isStepping && !e.permitted
 }

@@ -60,20 +60,13 @@ type Hold struct {
 	lastSummary requestSummary // the descriptions of the pending requests
 }
 
-// operatorRequests tells the operator's own requests apart from those of other clients.
-type operatorRequests struct {
-	znodes        map[string]bool // the paths of the request znodes that the operator created
-	steppedTopics map[string]bool // the topics whose deletion the operator requested during a pause
-	hasAsked      bool            // the operator has made a request since the controller was last idle and not held
-}
-
 // New returns a Hold for a controller that has not started yet.
 func New(opt Options) *Hold {
 	return &Hold{
 		opt:         opt,
 		engine:      opt.Engine,
 		deletions:   map[string]*deletion{},
-		operator:    operatorRequests{znodes: map[string]bool{}, steppedTopics: map[string]bool{}},
+		operator:    operatorRequests{znodes: map[string]bool{}, stepped: map[string]*steppedDeletion{}},
 		departures:  departures{connected: map[int32]int64{}},
 		lastRelease: release{scope: nextStep},
 	}

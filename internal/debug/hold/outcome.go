@@ -83,6 +83,12 @@ func (d *Drop) outcome(failure error) *Outcome {
 
 	withdrawn := d.Input.Withdraw
 	switch {
+	case failure != nil && d.abandonsOnlyInMemory():
+		if d.StaleISRWarning != "" {
+			o.Level = model.Error
+		}
+		o.Text = sentences(d.describeInterruptedAbandonment(failure), d.describeLostRequest(), d.StaleISRWarning)
+
 	case failure != nil && d.IsAbandonment():
 		o.Level = model.Error
 		o.Text = sentences(d.describeFailure(o), d.describeLostRequest(), d.StaleISRWarning)

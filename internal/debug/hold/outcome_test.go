@@ -60,14 +60,6 @@ func loseRoleAfterRestartOf(broker int32) func(*rig) {
 	}
 }
 
-// loseRoleDuringDrop loses the role just before a drop restores the state of t-0.
-func loseRoleDuringDrop(r *rig) {
-	r.announceTimeout()
-	r.pauseBefore(leaderAndISRWrite)
-	r.makeBroker2Controller()
-	r.run()
-}
-
 func killBroker2AndDrop(r *rig) {
 	r.killBroker(2)
 	r.noticeChanges()
@@ -213,20 +205,20 @@ func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
 			wantClaims:  []string{saysDropped, saysRequestLost},
 		},
 		{
-			name:        "role lost before a deletion is withdrawn",
+			name:        "role lost before a deletion is confirmed",
 			cause:       requestSteppedDeletion,
-			pauseBefore: startOfLogDeletion,
+			pauseBefore: leaderAndISRWrite,
+			end:         loseRole,
+			wantLevel:   model.Warn,
+			wantClaims:  []string{saysAbandoned, saysWhyAbandoned, saysNotRestored},
+		},
+		{
+			name:        "role lost before a deletion that a client wants too is withdrawn",
+			cause:       func(r *rig) { requestSteppedDeletion(r); r.clientMarksForDeletion("t") },
+			pauseBefore: leaderAndISRWrite,
 			end:         loseRole,
 			wantLevel:   model.Error,
 			wantClaims:  []string{saysUnconfirmed, saysMayBeDeleted},
-		},
-		{
-			name:        "role lost before a deletion's ISR is restored",
-			cause:       requestSteppedDeletion,
-			pauseBefore: startOfLogDeletion,
-			end:         loseRoleDuringDrop,
-			wantLevel:   model.Error,
-			wantClaims:  []string{saysAbandoned, saysISRMayLackReplicas, saysNotRestored},
 		},
 	}
 	for _, tt := range tests {
@@ -281,7 +273,7 @@ func TestOutcomeSaysOnlyWhatZooKeeperHasConfirmed(t *testing.T) {
 			r := newRig(t)
 			r.operatorRequestsSteppedDeletion("t")
 			r.pauseBefore(startOfLogDeletion)
-			r.announceTimeout()
+			r.mustRequestDrop(model.DropStep{Abandon: true})
 			r.pauseBefore(tt.roleLostAt)
 
 			r.makeBroker2Controller()
@@ -310,7 +302,7 @@ func TestUnfinishedDropIsNotCalledAbandoned(t *testing.T) {
 	}
 	wantEqual(t, "outcome without a drop", r.hold.UnfinishedDrop(timeout), nil)
 
-	r.announceQuit()
+	r.mustRequestDrop(model.DropStep{Abandon: true})
 	checkUnfinished("while the drop is due")
 
 	r.hold.BeginDrop()
@@ -337,6 +329,6 @@ func TestOutcomeIgnoresISRsOfTopicThatClientDeletes(t *testing.T) {
 
 	text := r.hold.UnfinishedDrop(errors.New("timeout")).Text
 
-	wantPhrase(t, "Text", text, "so u "+saysMayBeDeleted)
+	wantPhrase(t, "Text", text, "the deletion of u "+saysAbandoned)
 	wantNoPhrase(t, "Text", text, saysISRMayLackReplicas)
 }

@@ -56,6 +56,21 @@ func (d *Drop) describeAbandonment() (model.Level, string) {
 	return level, sentences(parts...)
 }
 
+// describeInterruptedAbandonment returns the message for stepped deletions that have ended with their
+// controller epoch, although kstate has not begun another.
+func (d *Drop) describeInterruptedAbandonment(failure error) string {
+	headline := fmt.Sprintf("%s is abandoned, but %v", d.Input.Abandons, failure)
+	if d.exit == ByLosingRole {
+		headline = d.Input.Abandons + " is abandoned because " + d.Input.Why
+	}
+
+	parts := []string{headline, "Nothing was written to ZooKeeper, so the next controller will keep all records"}
+	for _, abandoned := range d.abandoned {
+		parts = append(parts, abandoned.describeLeftovers())
+	}
+	return sentences(parts...)
+}
+
 // describeFailure returns the message to show when an error occurs while withdrawing a request. The message
 // lists the topics that may still get deleted and the topics whose ISRs may be missing replicas.
 func (d *Drop) describeFailure(o *Outcome) string {

@@ -204,7 +204,7 @@ func originOfID(id uint64) origin {
 }
 
 func (h *Hold) originOfZnode(path string) origin {
-	if h.operator.znodes[path] {
+	if h.IsOperators(path) {
 		return fromOperator
 	}
 	return fromClient

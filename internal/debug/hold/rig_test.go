@@ -118,11 +118,20 @@ func (r *rig) noticeChanges() {
 	r.pollIfDue()
 }
 
-// takeStep takes the pending step, whether or not the Hold allows it.
-func (r *rig) takeStep() { r.finishStepWith(r.perform(r.engine.At())) }
+// takeStep takes the pending step, whether or not the Hold allows it. If the step is a stepped deletion's point of
+// no return, the operator confirms that first.
+func (r *rig) takeStep() {
+	if r.hold.HasStepped() && r.hold.ErasesLogs() {
+		r.operatorConfirms()
+	}
+	r.finishStepWith(r.perform(r.engine.At()))
+}
 
 // finishStepWith completes the pending step with the given result.
 func (r *rig) finishStepWith(result model.Result) {
+	if call, isCall := r.engine.At().(*model.Call); isCall {
+		r.hold.AddStepped(call, &result)
+	}
 	outcome := r.hold.Take(r.engine.At(), result)
 	if outcome != nil {
 		r.dropOutcome = outcome

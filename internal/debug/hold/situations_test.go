@@ -160,11 +160,18 @@ func (r *rig) clientMarksForDeletion(topics ...string) {
 	}
 }
 
-// operatorRequestsSteppedDeletion creates that znode as the operator, who means to step through the deletion.
+// operatorRequestsSteppedDeletion requests a deletion without that znode, in order to step through it.
 func (r *rig) operatorRequestsSteppedDeletion(topic string) {
-	const isPaused = true
-	r.hold.OperatorWrites([]string{model.DeleteTopicPath(topic)}, isPaused)
-	r.putZnode(model.DeleteTopicPath(topic), nil)
+	r.hold.RequestStepped(topic)
+	r.world.Push(&model.WatchFired{Path: model.DeleteTopicsPath, Kind: model.NodeChildrenChanged})
+}
+
+// operatorConfirms confirms the erasure to which the pending step belongs, and writes the markers that are due.
+func (r *rig) operatorConfirms() {
+	if topics := r.hold.PermitErasure(); len(topics) > 0 {
+		r.world.Perform(r.hold.MarkersCall(topics))
+		r.hold.FinishMarkers(topics)
+	}
 }
 
 // clientSendsDeleteTopics asks for the deletion of a topic as a client that waits for the response.

@@ -8,48 +8,42 @@ import (
 )
 
 // A topic deletion is stepped if the operator requested it while the controller was paused, in order to
-// watch it step by step. It stays stepped until the operator continues at full speed or a broker is
-// told to delete its logs. Only a keypress can take it that far (see erasure.go), and dropping the
-// controller's pending step withdraws it.
+// watch it step by step. Its request exists only here, and only for the present controller epoch, so no
+// crash or failover can complete it. The caller shows it to the engine with AddStepped.
+//
+// Once the operator has confirmed the loss of the logs (see erasure.go), the caller writes the marker
+// under /admin/delete_topics. That makes it an ordinary deletion.
 
-// OperatorWrites records that the operator is about to create the znodes at paths. It must be
-// called before the write. If isPaused is true, any topic deletions that these znodes request will
-// wait for a keypress before erasing data (see HasStepped).
-func (h *Hold) OperatorWrites(paths []string, isPaused bool) {
-	h.revision++
-	h.operator.hasAsked = true
-
-	for _, path := range paths {
-		ref := model.ParsePath(path)
-		switch ref.Kind {
-		case model.DeleteTopicZnode, model.PreferredReplicaElectionZnode, model.ReassignPartitionsZnode:
-			h.operator.znodes[path] = true
-		}
-
-		// The logs can already be gone if somebody removed the znode of a deletion that is still queued.
-		isTooLate := h.deletionOf(ref.Topic).logsGone
-		if ref.Kind == model.DeleteTopicZnode && isPaused && !isTooLate {
-			h.operator.steppedTopics[ref.Topic] = true
-		}
-	}
+// A steppedDeletion is what a Hold knows about a stepped deletion, besides its progress.
+type steppedDeletion struct {
+	// mayHaveMarker is set if a client has requested the same deletion, or kstate has tried to write the
+	// marker. The deletion then counts as abandoned only once ZooKeeper has confirmed the marker's removal.
+	mayHaveMarker bool
 }
 
-// Disown stops attributing the znode at path to the operator. If the znode requested a topic
-// deletion, HasStepped no longer counts that deletion. Call Disown when the znode has been deleted
-// or was never created, since any later znode at that path belongs to another client.
-func (h *Hold) Disown(path string) {
-	if h.operator.znodes[path] {
-		h.revision++
-		delete(h.operator.znodes, path)
-		delete(h.operator.steppedTopics, model.ParsePath(path).Topic)
-	}
+// CanStep reports whether a deletion of topic can be stepped. It can't if the logs are already gone, as
+// when somebody has removed the marker of a deletion that is still queued.
+func (h *Hold) CanStep(topic string) bool { return !h.deletionOf(topic).logsGone }
+
+// RequestStepped requests a stepped deletion. The caller must then fire the watch on /admin/delete_topics.
+func (h *Hold) RequestStepped(topic string) {
+	h.OperatorWrites([]string{model.DeleteTopicPath(topic)})
+	h.operator.stepped[topic] = &steppedDeletion{}
+
+	// If the topic was still queued, the pending step may be one of its deletion already.
+	h.trackErasure(h.engine.At())
 }
 
-// HasStepped reports whether there are any stepped deletions, which are topic deletions that the
-// operator requested during a pause.
-func (h *Hold) HasStepped() bool { return len(h.operator.steppedTopics) > 0 }
+// IsStepped reports whether topic's deletion is stepped.
+func (h *Hold) IsStepped(topic string) bool { return h.operator.stepped[topic] != nil }
 
-// Stepped returns a description of the stepped deletions (see HasStepped), or nil if there are none.
+// HasStepped reports whether there are any stepped deletions.
+func (h *Hold) HasStepped() bool { return len(h.operator.stepped) > 0 }
+
+// SteppedTopics returns the sorted topics of the stepped deletions.
+func (h *Hold) SteppedTopics() []string { return slices.Sorted(maps.Keys(h.operator.stepped)) }
+
+// Stepped returns a description of the stepped deletions, or nil if there are none.
 func (h *Hold) Stepped() *model.HeldRequest {
 	if !h.HasStepped() {
 		return nil
@@ -62,19 +56,69 @@ func (h *Hold) describeStepped() *description {
 	if !h.HasStepped() {
 		return nil
 	}
-	return h.describeIntact(slices.Sorted(maps.Keys(h.operator.steppedTopics)))
+	return h.describeIntact(h.SteppedTopics())
 }
 
-// CarryOutStepped stops requiring keypresses for the stepped deletions (see HasStepped), so that they
-// can finish. It returns a description of those deletions. It returns nil if there are none or if a
-// scheduled Drop is about to withdraw them.
-func (h *Hold) CarryOutStepped() *model.HeldRequest {
-	if h.IsDropDue() {
-		return nil
+// AddStepped adds the stepped deletions to the result of call, if that lists /admin/delete_topics. It must
+// be called before the result is recorded, so that a replay gives the engine the same result.
+func (h *Hold) AddStepped(call *model.Call, result *model.Result) {
+	if !h.HasStepped() {
+		return
 	}
 
-	deletions := h.Stepped()
+	for i := range result.Ops {
+		op, listing := &call.Ops[i], &result.Ops[i]
+		if op.Kind != model.OpChildren || op.Path != model.DeleteTopicsPath || listing.Code != model.CodeOK {
+			continue
+		}
+
+		var unwritten []string
+		for _, topic := range h.SteppedTopics() {
+			if slices.Contains(listing.Children, topic) {
+				h.operator.stepped[topic].mayHaveMarker = true
+			} else {
+				unwritten = append(unwritten, topic)
+			}
+		}
+		listing.AddUnwritten(unwritten)
+	}
+}
+
+// MarkersCall returns the call that writes the markers of the given stepped deletions, to which the
+// operator has agreed. The caller must perform it and pass the result to FinishMarkers. It must take and
+// drop no step until then.
+func (h *Hold) MarkersCall(topics []string) *model.Call {
+	call := &model.Call{Purpose: "create_delete_marker", Fenced: true, Epoch: h.engine.View().EpochZkVersion}
+	for _, topic := range topics {
+		h.operator.stepped[topic].mayHaveMarker = true
+		call.Ops = append(call.Ops, model.Op{Kind: model.OpCreate, Path: model.DeleteTopicPath(topic)})
+	}
+	return call
+}
+
+// FinishMarkers makes ordinary deletions of those whose markers have been written. The others stay stepped,
+// and need a new confirmation.
+func (h *Hold) FinishMarkers(written []string) {
 	h.revision++
-	clear(h.operator.steppedTopics)
-	return deletions
+	for _, topic := range written {
+		delete(h.operator.stepped, topic)
+		if slices.Contains(h.work.deletingTopics, topic) {
+			h.addPrecondition(model.DeleteTopicPath(topic))
+		}
+	}
+}
+
+// hasNoMarker reports whether topic's deletion is stepped, and ZooKeeper is not known to have any trace of it.
+func (h *Hold) hasNoMarker(topic string) bool {
+	deletion := h.operator.stepped[topic]
+	isInZooKeeper := h.tree().Find(model.DeleteTopicPath(topic)) != nil && !h.tree().IsUnwritten(topic)
+	return deletion != nil && !deletion.mayHaveMarker && !isInZooKeeper
+}
+
+// forgetStepped ends the stepped deletions. None may outlive its controller epoch, or the next one would
+// carry it out unasked.
+func (h *Hold) forgetStepped() {
+	for topic := range h.operator.stepped {
+		h.Disown(model.DeleteTopicPath(topic))
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/internal/debug/hold"
+	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
@@ -27,7 +28,7 @@ const (
 
 func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 	exits := map[string]hold.Exit{"timer": hold.Unattended, "quitting": hold.ByResigning}
-	for _, step := range []string{startOf("TopicDeletion"), leaderAndISRWrite, startOfLogDeletion} {
+	for _, step := range []string{startOf("TopicDeletion"), nextRequestToBroker, leaderAndISRWrite} {
 		for name, exit := range exits {
 			t.Run(name+" at "+step, func(t *testing.T) {
 				r := newRig(t)
@@ -56,11 +57,68 @@ func TestSteppedDeletionNeedsKeypressForEachErasure(t *testing.T) {
 	r.hold.PermitErasure()
 	wantEqual(t, "offsets: NeedsKeypress after a keypress", r.hold.NeedsKeypress(stepByStep), false)
 
-	r.pauseBefore(startOfLogDeletion)
+	r.pauseBefore(leaderAndISRWrite)
 	wantEqual(t, "logs: NeedsKeypress", r.hold.NeedsKeypress(atFullSpeed), true)
 	wantEqual(t, "logs: ErasesLogs", r.hold.ErasesLogs(), true)
 	r.hold.PermitErasure()
-	wantEqual(t, "logs: NeedsKeypress after a keypress", r.hold.NeedsKeypress(stepByStep), false)
+	wantEqual(t, "logs: NeedsKeypress without a marker", r.hold.NeedsKeypress(atFullSpeed), true)
+	r.operatorConfirms()
+	wantEqual(t, "logs: NeedsKeypress with the marker", r.hold.NeedsKeypress(stepByStep), false)
+}
+
+func TestSteppedDeletionChangesNoZnodeBeforeConfirmation(t *testing.T) {
+	noReplicas := func(r *rig) { r.createTopic("u", onBrokers()) }
+	deadISR := func(r *rig) {
+		r.createTopic("u", onBrokers(3, 4))
+		r.killBroker(4)
+		r.run()
+		r.killBroker(3)
+		r.run()
+		r.startBroker(4)
+	}
+	healthy := func(r *rig) { r.createTopic("u", onBrokers(3, 4)) }
+
+	for name, prepare := range map[string]func(*rig){"healthy": healthy, "dead ISR": deadISR, "no replicas": noReplicas} {
+		t.Run(name, func(t *testing.T) {
+			r := newRig(t)
+			prepare(r)
+			r.run()
+			before := r.store.Znodes()
+
+			r.operatorRequestsSteppedDeletion("u")
+			r.pause()
+			r.runUntil(r.hold.ErasesLogs)
+
+			after := r.store.Znodes()
+			znodes.Diff(&before, &after, func(z model.Znode) { t.Errorf("%s has changed", z.Path) })
+			wantEqual(t, "the topics to confirm", r.hold.Unconfirmed(), []string{"u"})
+		})
+	}
+}
+
+// The confirmation names t, whose deletion is under way. It must not cover u, which still waits in the queue.
+func TestConfirmationCoversOnlyTheTopicsOfItsStep(t *testing.T) {
+	r := newRig(t)
+	r.createTopic("u", onBrokers(4))
+	r.operatorRequestsSteppedDeletion("t")
+	r.pauseBefore(leaderAndISRWrite)
+	r.operatorRequestsSteppedDeletion("u")
+
+	wantEqual(t, "the topics to confirm", r.hold.Unconfirmed(), []string{"t"})
+	r.operatorConfirms()
+	wantEqual(t, "the stepped deletions", r.hold.SteppedTopics(), []string{"u"})
+}
+
+// A request that outlived its controller epoch would be carried out by the next, without a question.
+func TestSteppedDeletionEndsWithItsEpoch(t *testing.T) {
+	r := newRig(t)
+	r.operatorRequestsSteppedDeletion("t")
+	r.pauseBefore(leaderAndISRWrite)
+
+	r.operatorAbandonsRequest()
+
+	wantEqual(t, "a deletion is stepped", r.hold.HasStepped(), false)
+	wantEqual(t, "t is queued", r.engine.View().IsQueued("t"), false)
 }
 
 // One BrokerChange resumes deletions twice: for the new brokers, and then for those that have restarted.
@@ -85,69 +143,6 @@ func TestSecondLogErasureInOneEventNeedsItsOwnKeypress(t *testing.T) {
 
 	r.pauseBefore(logDeletionOnBroker(4, u0))
 	wantEqual(t, "NeedsKeypress for u", r.hold.NeedsKeypress(stepByStep), true)
-}
-
-// OperatorWrites announces the znodes that the operator is about to create.
-func TestOnlyDeletionRequestedDuringPauseIsStepped(t *testing.T) {
-	const whilePaused, whileRunning = true, false
-	r := newRig(t)
-
-	r.hold.OperatorWrites([]string{model.ReassignPartitionsPath}, whilePaused)
-	r.hold.OperatorWrites([]string{model.DeleteTopicPath("t")}, whileRunning)
-	wantEqual(t, "stepped deletion after other requests", r.hold.Stepped(), nil)
-
-	r.hold.OperatorWrites([]string{model.DeleteTopicPath("t")}, whilePaused)
-	r.wantSteppedDeletion()
-}
-
-// Disown takes such an announcement back, because the znode was never created or has been deleted.
-func TestDeletionIsNotSteppedWithoutItsZnode(t *testing.T) {
-	r := newRig(t)
-	const whilePaused = true
-	r.hold.OperatorWrites([]string{model.DeleteTopicPath("t")}, whilePaused)
-
-	r.hold.Disown(model.TopicConfigPath("t")) // another znode of the topic must not count
-	r.wantSteppedDeletion()
-
-	r.hold.Disown(model.DeleteTopicPath("t"))
-	wantEqual(t, "stepped deletion without its znode", r.hold.Stepped(), nil)
-}
-
-func (r *rig) wantSteppedDeletion() {
-	r.t.Helper()
-	deletion := r.hold.Stepped()
-	if deletion == nil {
-		r.t.Fatal("got no stepped deletion, want one")
-	}
-	wantEqual(r.t, "the deletion is attributed to the operator", deletion.Own, true)
-}
-
-// When the operator resumes at full speed, CarryOutStepped turns a stepped deletion into an ordinary one,
-// which needs no more keypresses. It returns that deletion.
-func TestSteppedDeletionIsCarriedOutUnlessDropIsDue(t *testing.T) {
-	t.Run("no drop is due", func(t *testing.T) {
-		r := newRig(t)
-		r.operatorRequestsSteppedDeletion("t")
-		r.pauseBefore(leaderAndISRWrite)
-
-		carriedOut := r.hold.CarryOutStepped()
-
-		wantEqual(t, "a deletion is carried out", carriedOut != nil, true)
-		wantEqual(t, "it is still stepped", r.hold.HasStepped(), false)
-	})
-
-	t.Run("drop is due", func(t *testing.T) {
-		r := newRig(t)
-		r.operatorRequestsSteppedDeletion("t")
-		r.pauseBefore(leaderAndISRWrite)
-		r.announceTimeout()
-
-		carriedOut := r.hold.CarryOutStepped()
-		r.run()
-
-		wantEqual(t, "a deletion is carried out", carriedOut != nil, false)
-		r.wantLeaderAndISR(1, []int32{1, 2, 3})
-	})
 }
 
 func TestSteppedDeletionComesBeforeLaterRequests(t *testing.T) {
@@ -188,14 +183,14 @@ func TestReassignmentDeletesOldReplicaWithoutKeypress(t *testing.T) {
 }
 
 // The permission lasts for the whole phase, which covers every replica.
-func TestOneKeypressErasesAllLogs(t *testing.T) {
+func TestOneConfirmationErasesAllLogs(t *testing.T) {
 	r := newRig(t)
 	r.operatorRequestsSteppedDeletion("t")
-	r.pauseBefore(nextReplicaTransition)
-	wantEqual(t, "NeedsKeypress to stop a replica", r.hold.NeedsKeypress(stepByStep), false)
+	r.pauseBefore(leaderAndISRWrite)
+	r.operatorConfirms()
 
 	r.pauseBefore(startOfLogDeletion)
-	r.hold.PermitErasure()
+	wantEqual(t, "NeedsKeypress at the first log", r.hold.NeedsKeypress(stepByStep), false)
 	r.pauseBefore(nextRequestToBroker)
-	wantEqual(t, "NeedsKeypress after the first keypress", r.hold.NeedsKeypress(stepByStep), false)
+	wantEqual(t, "NeedsKeypress at the first request", r.hold.NeedsKeypress(stepByStep), false)
 }

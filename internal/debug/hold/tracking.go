@@ -87,7 +87,7 @@ func (h *Hold) forgetRequestsIfRunningFreely() {
 func (h *Hold) forgetRequestsIfRoleLost() {
 	if !h.engine.IsActive() && !h.IsDropping() {
 		clear(h.deletions)
-		clear(h.operator.steppedTopics)
+		h.forgetStepped()
 		clear(h.operator.znodes)
 	}
 }

@@ -28,8 +28,12 @@ type Engine interface {
 	// Ask submits a request and waits for the response, however long the controller stays paused.
 	Ask(context.Context, model.Request) (model.Response, error)
 	// AnnounceWrite notifies the engine of the znodes that a plan is about to create and of when
-	// the plan was made. If it returns an error, the plan must not be written.
-	AnnounceWrite(ctx context.Context, created []string, planned time.Time) error
+	// the plan was made. If it returns an error, the plan must not be written. If it returns true, the
+	// plan is a deletion that must be passed to RequestStepped instead.
+	AnnounceWrite(ctx context.Context, created []string, planned time.Time) (mustStep bool, err error)
+	// RequestStepped begins a topic's deletion in the engine's memory. The engine writes the marker
+	// once the operator has confirmed the loss of the records.
+	RequestStepped(ctx context.Context, topic string) error
 	// RetractWrite undoes AnnounceWrite if nothing was written.
 	RetractWrite(created []string)
 }

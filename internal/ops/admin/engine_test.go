@@ -3,7 +3,9 @@ package admin
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -18,12 +20,21 @@ import (
 type recordingEngine struct {
 	Engine
 	announceErr error // the result of AnnounceWrite
+	mustStep    bool
 	announced   []string
+	stepped     []string
 }
 
-func (e *recordingEngine) AnnounceWrite(_ context.Context, created []string, _ time.Time) error {
-	e.announced = created
-	return e.announceErr
+func (e *recordingEngine) AnnounceWrite(_ context.Context, created []string, _ time.Time) (bool, error) {
+	if e.announceErr == nil {
+		e.announced = created
+	}
+	return e.mustStep, e.announceErr
+}
+
+func (e *recordingEngine) RequestStepped(_ context.Context, topic string) error {
+	e.stepped = append(e.stepped, topic)
+	return nil
 }
 
 func (e *recordingEngine) RetractWrite([]string) { e.announced = nil }
@@ -59,6 +70,42 @@ func TestEngineKnowsWhetherOperatorWroteMarker(t *testing.T) {
 			rig.checkExists(marker, tt.wantMarker)
 			if got := slices.Contains(engine.announced, marker); got != tt.wantWritten {
 				t.Errorf("the engine takes the marker for the operator's = %t, want %t", got, tt.wantWritten)
+			}
+		})
+	}
+}
+
+// A stepped deletion erases offsets before its marker is written, so it may begin only if that write would succeed.
+func TestSteppedDeletionIsRehearsedButNotWritten(t *testing.T) {
+	readOnly := []server.ACL{{Perms: server.PermRead, Scheme: "world", ID: "anyone"}}
+	tests := []struct {
+		name          string
+		earlierWrites []server.Op
+		forbidsCreate bool
+		wantErr       string
+	}{
+		{name: "write would succeed"},
+		{name: "permission is missing", forbidsCreate: true, wantErr: "NOAUTH"},
+		{name: "controller epoch has changed", earlierWrites: []server.Op{setOp(model.ControllerEpochPath, "99")}, wantErr: "BADVERSION"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			rig := prepareOperation(t, testCluster(), planDeletion("t"))
+			engine := &recordingEngine{mustStep: true}
+			rig.admin.Engine = engine
+			rig.apply(tt.earlierWrites...)
+			if tt.forbidsCreate {
+				rig.apply(server.Op{Kind: server.OpSetACL, Path: model.DeleteTopicsPath, ACL: readOnly, Version: server.AnyVersion})
+			}
+
+			_, err := rig.operation.send(t.Context())
+
+			rig.checkExists(model.DeleteTopicPath("t"), false)
+			if tt.wantErr == "" && (err != nil || engine.stepped == nil) {
+				t.Errorf("got error %v and the stepped deletions %v, want that of t", err, engine.stepped)
+			}
+			if tt.wantErr != "" && (!strings.Contains(fmt.Sprint(err), tt.wantErr) || engine.stepped != nil) {
+				t.Errorf("got error %v and the stepped deletions %v, want %s and none", err, engine.stepped, tt.wantErr)
 			}
 		})
 	}

@@ -54,40 +54,51 @@ func mayHaveWritten(err error) bool { return err == nil || WrittenDespite(err) !
 
 // sendTransaction sends the plan's transaction and turns a failure into an error for the operator.
 func sendTransaction(ctx context.Context, conn *zkwatch.Conn, p *Plan, timeout time.Duration) error {
-	ops := opsOf(p)
-	var writes []model.Op // ops without the version checks
-	for _, op := range ops {
-		if op.Kind.Writes() {
-			writes = append(writes, op)
-		}
-	}
-	if err := conn.Gate().Permit(writes...); err != nil {
+	sent := &sentWrite{conn: conn, plan: p, at: time.Now(), session: conn.State(), zxid: conn.Zxid()}
+	failure, err := tryTransaction(context.Background(), conn, p, opsOf(p))
+	switch {
+	case err != nil || failure == nil:
 		return err
+	case failure.isUnanswered() && !failure.Unknown:
+		return sent.verify(ctx, timeout, failure)
+	}
+	return failure
+}
+
+// isUnanswered reports whether ZooKeeper has not said what became of the write.
+func (e *WriteError) isUnanswered() bool {
+	return e.Unknown || e.Code == model.CodeConnectionLoss || e.Code == model.CodeSessionExpired
+}
+
+// tryTransaction sends ops for p once. It returns the operation that failed, if any, or else the reason why
+// nothing was sent.
+func tryTransaction(ctx context.Context, conn *zkwatch.Conn, p *Plan, ops []model.Op) (*WriteError, error) {
+	writes := slices.DeleteFunc(slices.Clone(ops), func(op model.Op) bool { return !op.Kind.Writes() })
+	if err := conn.Gate().Permit(writes...); err != nil {
+		return nil, err
 	}
 
-	sent := &sentWrite{conn: conn, plan: p, at: time.Now(), session: conn.State(), zxid: conn.Zxid()}
 	call := &model.Call{Purpose: p.What, Ops: ops, Atomic: len(ops) > 1}
-	result, err := conn.DoCopyingACLs(context.Background(), call, p.ACLs)
+	result, err := conn.DoCopyingACLs(ctx, call, p.ACLs)
 	if denied, ok := errors.AsType[*zkwatch.PathError](err); ok && denied.Code == model.CodeNoAuth {
-		return &WriteError{Op: writes[0], Code: denied.Code, Why: p.explainNoAuth(conn, writes[0])}
+		return &WriteError{Op: writes[0], Code: denied.Code, Why: p.explainNoAuth(conn, writes[0])}, nil
 	}
 	if err != nil {
-		return fmt.Errorf("%s: %w", p.notWritten(), err)
+		return nil, fmt.Errorf("%s: %w", p.notWritten(), err)
 	}
 	if len(result.Ops) != len(ops) {
 		const why = "ZooKeeper returned no result; check the cluster before you try again"
-		return &WriteError{Op: ops[0], Code: result.Code, Unknown: true, Why: why}
+		return &WriteError{Op: ops[0], Code: result.Code, Unknown: true, Why: why}, nil
 	}
 
 	i := indexOfFailure(result.Ops)
 	if i < 0 {
-		return nil
+		return nil, nil
 	}
 	failure := &WriteError{Op: ops[i], Code: result.Ops[i].Code}
 	switch failure.Code {
 	case model.CodeConnectionLoss, model.CodeSessionExpired:
 		failure.Op = writes[0] // the first operation may be a version check, which has not failed
-		return sent.verify(ctx, timeout, failure)
 	case model.CodeNoAuth:
 		failure.Why = p.explainNoAuth(conn, failure.Op)
 	case model.CodeInvalidACL:
@@ -95,7 +106,7 @@ func sendTransaction(ctx context.Context, conn *zkwatch.Conn, p *Plan, timeout t
 	default:
 		failure.Why = p.explainCode(failure.Op.Kind, failure.Code)
 	}
-	return failure
+	return failure, nil
 }
 
 // indexOfFailure returns the index of the operation that made a transaction fail, or -1 if all

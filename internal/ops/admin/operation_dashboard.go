@@ -72,7 +72,11 @@ func (c *Operation) pollForDashboard(s *state.Cluster, now time.Time) Progress {
 	// A deletion's follower would blame the brokers for the time that passes during a pause.
 	isPaused := c.admin.Held.Load()
 	if current.Result == Open && isPaused {
-		return Progress{State: "held", Text: "the controller is paused or in slow motion"}
+		text := "the controller is paused or in slow motion"
+		if marker, _ := s.Znode(model.DeleteTopicPath(c.plan.Topics[0])); model.IsUnwritten(marker.Path, marker.Stat.Version) {
+			text += ", and the request is not written yet"
+		}
+		return Progress{State: "held", Text: text}
 	}
 	if current.Blocked {
 		current.Text = "the deletion queue shows what is blocking it"

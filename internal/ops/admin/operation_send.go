@@ -25,11 +25,11 @@ func (c *Operation) send(ctx context.Context) (string, error) {
 
 	c.admin.writing.RLock()
 	defer c.admin.writing.RUnlock()
-	err := c.writeZnodes(ctx)
+	text, err := c.writeZnodes(ctx)
 	if e, ok := errors.AsType[*WriteError](err); ok && (e.Unknown || e.Code == model.CodeNoAuth) {
 		err = source.Unknown(err)
 	}
-	return "written", err
+	return text, err
 }
 
 // sendToController sends the request to the controller, between its two records in the audit log.
@@ -65,11 +65,11 @@ func (c *Operation) sendToController() (string, error) {
 }
 
 // writeZnodes writes the plan to ZooKeeper. If there is an Engine, it is notified first, because
-// ZooKeeper doesn't show who has made a request.
-func (c *Operation) writeZnodes(ctx context.Context) error {
+// ZooKeeper doesn't show who has made a request. It returns a message for the operator.
+func (c *Operation) writeZnodes(ctx context.Context) (string, error) {
 	a := c.admin
 	if a.Engine == nil {
-		return Execute(ctx, a.Conn, c.plan, a.Audit, a.reconnectTimeout)
+		return "written", Execute(ctx, a.Conn, c.plan, a.Audit, a.reconnectTimeout)
 	}
 
 	var created []string
@@ -79,16 +79,19 @@ func (c *Operation) writeZnodes(ctx context.Context) error {
 		}
 	}
 
-	err := a.Engine.AnnounceWrite(ctx, created, c.plannedAt)
+	mustStep, err := a.Engine.AnnounceWrite(ctx, created, c.plannedAt)
 	if err != nil {
-		err = fmt.Errorf("%s: %w", c.plan.notWritten(), err)
-	} else {
-		err = Execute(ctx, a.Conn, c.plan, a.Audit, a.reconnectTimeout)
+		return "", fmt.Errorf("%s: %w", c.plan.notWritten(), err)
 	}
+	if mustStep {
+		return steppedText, c.requestStepped(ctx)
+	}
+
+	err = Execute(ctx, a.Conn, c.plan, a.Audit, a.reconnectTimeout)
 	if !mayHaveWritten(err) {
 		a.Engine.RetractWrite(created)
 	}
-	return err
+	return "written", err
 }
 
 // AwaitWrites blocks until all writes in progress have finished.
