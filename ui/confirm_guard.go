@@ -11,6 +11,9 @@ const (
 	minReadingTime = 700 * time.Millisecond
 )
 
+// keyTooSoonText is the notice for a key that came before minReadingTime was over, which starts that time again.
+const keyTooSoonText = "key ignored: let go, then press again"
+
 // A confirmGuard prevents the operator from confirming a prompt without having seen it. It ignores
 // keys that are typed ahead or held down. The zero value represents a prompt that hasn't been drawn yet.
 //

@@ -55,30 +55,23 @@ func TestQuitQuestionChangesWithCluster(t *testing.T) {
 	const promise = "First it will abandon"
 	stepping := noWayBackFrame()
 
-	disconnected := *stepping
-	disconnected.Connection.Connected = false
+	confirmed := *stepping
+	confirmed.Stepped = nil
+	confirmed.Request = nil
 
-	erased := *stepping
-	erased.Stepped = nil
-	erased.Request = nil
+	synctest.Test(t, func(t *testing.T) {
+		s := newScreen(stepping, 200, 50).pressKeys("q")
+		checkContains(t, "the first question", s.text(), promise)
 
-	for name, later := range map[string]*model.Frame{"connection lost": &disconnected, "topic erased": &erased} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				s := newScreen(stepping, 200, 50).pressKeys("q")
-				checkContains(t, "the first question", s.text(), promise)
+		s.setFrame(&confirmed)
+		if s.pressWithoutDrawing("y") {
+			t.Error("y quit before the new text was drawn, want it ignored")
+		}
+		checkOmits(t, "the new question", s.text(), promise)
 
-				s.setFrame(later)
-				if s.pressWithoutDrawing("y") {
-					t.Error("y quit before the new text was drawn, want it ignored")
-				}
-				checkOmits(t, "the new question", s.text(), promise)
-
-				time.Sleep(keyRepeatGap)
-				if !s.pressWithoutDrawing("y") {
-					t.Error("y was ignored after the new text was drawn, want it to quit")
-				}
-			})
-		})
-	}
+		time.Sleep(keyRepeatGap)
+		if !s.pressWithoutDrawing("y") {
+			t.Error("y was ignored after the new text was drawn, want it to quit")
+		}
+	})
 }

@@ -3,6 +3,7 @@ package ui
 import (
 	"reflect"
 	"slices"
+	"strings"
 
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
@@ -17,12 +18,21 @@ import (
 // contains it.
 const continueKey = "ctrl+y"
 
-// A continueQuestion is the dialog that asks for confirmation before letting the controller run
-// freely. It appears only while the operator is stepping through a topic deletion on a real cluster.
+// A continueQuestion is the dialog that asks before the controller of a real cluster goes on with a topic's
+// deletion. It appears for a step that erases data, and for resuming during a stepped deletion.
 type continueQuestion struct {
-	seen  *model.Frame // the snapshot of the cluster that the lines describe
-	lines []line
-	guard confirmGuard
+	seen     *model.Frame // the snapshot of the cluster that the lines describe
+	stepSize model.Grain  // if the answer takes only one step; otherwise resumes
+	lines    []line
+	guard    confirmGuard
+}
+
+// resumes is the stepSize of a continueQuestion whose answer lets the controller run.
+const resumes model.Grain = 0
+
+// askToErase opens a continueQuestion for a step of the given size.
+func (d *dashboard) askToErase(stepSize model.Grain) {
+	d.applyOutcome(outcome{open: &continueQuestion{seen: d.frame, stepSize: stepSize}})
 }
 
 // askToContinue opens a continueQuestion, if the controller is paused.
@@ -39,55 +49,103 @@ func (d *dashboard) askToContinue() {
 func (q *continueQuestion) follow(d *dashboard) {
 	f := d.frame
 	isSameStep := f.Run == model.Paused && f.Position == q.seen.Position && !story.MustDrop(f)
-	if !isSameStep || !slices.Equal(f.SteppedTopics(), q.seen.SteppedTopics()) {
+	hasSameTopics := slices.Equal(f.SteppedTopics(), q.seen.SteppedTopics()) && slices.Equal(f.Unconfirmed, q.seen.Unconfirmed)
+	if !isSameStep || !hasSameTopics {
 		d.closeOutdatedQuestion(outcome{close: 1})
 		return
 	}
 
 	// A change of the controller's speed or breakpoints can change the text. Start again with a new
 	// guard then, because the operator has yet to read it.
-	if lines := continueLines(f); !reflect.DeepEqual(lines, q.lines) {
-		*q = continueQuestion{seen: f, lines: lines}
+	if lines := q.linesFor(d); !reflect.DeepEqual(lines, q.lines) {
+		*q = continueQuestion{seen: f, stepSize: q.stepSize, lines: lines}
 	}
 }
 
-// continueLines returns the text of the question. It says what continuing erases, where the
+// runsToEnd reports whether the answer lets the stepped deletions of f finish without another pause.
+func (q *continueQuestion) runsToEnd(f *model.Frame) bool {
+	return q.stepSize == resumes && !f.StopsToErase()
+}
+
+// linesFor returns the text of the question for the current frame. It says what the answer erases, where the
 // controller pauses next, and how to keep the topics.
-func continueLines(f *model.Frame) []line {
-	const maxNamedTopics = 3
-	topics := model.FirstOf(f.SteppedTopics(), maxNamedTopics, ", ")
-	irreversible := span{alarm, narration.NoWayBackBadge}
+func (q *continueQuestion) linesFor(d *dashboard) []line {
+	f := d.frame
+	lines := []line{q.lossLine(f), {{plain, q.nextPauseText(f)}}}
 
-	var loss line
-	var nextPause string
-	switch {
-	case !f.StopsToErase(): // the deletion would run to its end
-		loss = line{
-			irreversible,
-			{bad, " ctrl+y will delete " + topics + ": all records and committed offsets will be lost."},
-		}
-		nextPause = "The controller won't pause again. " +
-			"If the deletion is blocked, it will finish later without asking you again."
-
-	case f.ErasesLogs: // the next step is part of deleting the logs
-		loss = line{irreversible, {bad, " ctrl+y will delete the logs for " + topics + ": all records will be lost."}}
-		nextPause = "The deletion will then finish without asking you again, unless a breakpoint stops it."
-
-	case f.Erases: // the next step is part of deleting the offsets
-		erases := "ctrl+y will erase the consumers' committed offsets for " + topics + ". "
-		loss = line{{bad, erases + narration.TransactionRisk}}
-		nextPause = "The controller will pause again before deleting the logs, or at a breakpoint."
-
-	default:
-		loss = line{{strong, "ctrl+y will continue the deletion of " + topics + " but won't erase anything yet."}}
-		nextPause = "The controller will pause again before erasing offsets or logs, or at a breakpoint."
-	}
-
-	lines := []line{loss, {{plain, nextPause}}}
-	if holdsAnotherRequest(f) {
+	if q.stepSize == resumes && holdsAnotherRequest(f) {
 		lines = append(lines, line{{warn, "It will also carry out " + f.Request.What + "."}})
 	}
-	return append(lines, line{{keyName, "Q"}, {plain, " abandons the deletion and keeps the topic's records."}})
+	if q.stepSize == d.stepSize && d.narrator().NextStep().ElectsUncleanly {
+		lines = append(lines, line{{bad, "The step also runs an unclean election, which can lose records."}})
+	}
+	if cannotAbandon(d) == "" {
+		lines = append(lines, line{{keyName, "Q"}, {plain, " abandons the deletion and keeps the topic's records."}})
+	}
+	return lines
+}
+
+// lossLine says what the answer erases. It names every topic, because the answer is consent for each of them.
+func (q *continueQuestion) lossLine(f *model.Frame) line {
+	irreversible := span{alarm, narration.NoWayBackBadge}
+	stepped := strings.Join(f.SteppedTopics(), ", ")
+	erased := nameErasedTopics(f)
+
+	switch {
+	case q.runsToEnd(f):
+		return line{irreversible, {bad, " ctrl+y will delete " + stepped + ": all records and committed offsets will be lost."}}
+	case f.Unconfirmed == nil && f.Erases:
+		return line{{strong, "ctrl+y will continue with the erasure that you have confirmed."}}
+	case f.Unconfirmed == nil:
+		return line{{strong, "ctrl+y will continue the deletion of " + stepped + " but won't erase anything yet."}}
+	case f.ErasesLogs:
+		return line{irreversible, {bad, " ctrl+y will delete the logs for " + erased + ": all records will be lost."}}
+	}
+	return line{{bad, "ctrl+y will erase the consumers' committed offsets for " + erased + ". " + narration.TransactionRisk}}
+}
+
+// nameErasedTopics lists the topics in f.Unconfirmed. It shortens the list of those that are requested in ZooKeeper
+// already, because a client can request thousands at once.
+func nameErasedTopics(f *model.Frame) string {
+	const maxOthers = 3
+
+	var stepped, others []string
+	for _, topic := range f.Unconfirmed {
+		if slices.Contains(f.SteppedTopics(), topic) {
+			stepped = append(stepped, topic)
+		} else {
+			others = append(others, topic)
+		}
+	}
+	return model.FirstOf(slices.Concat(stepped, others), len(stepped)+maxOthers, ", ")
+}
+
+// nextPauseText says what follows the answer.
+func (q *continueQuestion) nextPauseText(f *model.Frame) string {
+	erasesLogs := f.Unconfirmed != nil && f.ErasesLogs
+	erasesOffsets := f.Unconfirmed != nil && !f.ErasesLogs
+
+	switch {
+	case q.runsToEnd(f):
+		return "The controller won't pause again. If the deletion is blocked, it will finish later without asking you again."
+	case erasesLogs && q.stepSize != resumes:
+		return "You can keep stepping, but the deletion will finish even if the pause ends or kstate stops."
+	case erasesLogs:
+		return "The deletion will then finish without asking you again, unless a breakpoint stops it."
+	case erasesOffsets && q.stepSize != resumes:
+		return "The records stay intact, and stepping will ask again before the logs are deleted."
+	case erasesOffsets:
+		return "The controller will pause again before deleting the logs, or at a breakpoint."
+	}
+	return "The controller will pause again before erasing offsets or logs, or at a breakpoint."
+}
+
+// answer returns the command that ctrl+y sends.
+func (q *continueQuestion) answer() model.Command {
+	if q.stepSize == resumes {
+		return model.Continue{Seen: q.seen}
+	}
+	return model.StepBy{Grain: q.stepSize, Position: q.seen.Position, Confirms: true}
 }
 
 func (q *continueQuestion) title() string { return "Confirm" }
@@ -114,24 +172,33 @@ func (q *continueQuestion) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	switch k.String() {
 	case continueKey:
 		if q.guard.acceptsAfter(minReadingTime) {
-			return outcome{close: 1, command: model.Continue{Seen: q.seen}}
+			return outcome{close: 1, command: q.answer()}
 		}
-		d.notify(model.Warn, "key ignored: too soon; read the prompt, then press ctrl+y again")
+		d.notify(model.Warn, keyTooSoonText)
 	case "y":
 		d.notify(model.Warn, "key ignored: press ctrl+y to confirm")
 	case "Q":
-		return outcome{close: 1, then: (*dashboard).abandon}
+		if cannotAbandon(d) == "" {
+			return outcome{close: 1, then: (*dashboard).abandon}
+		}
 	case "esc", "n", "q":
 		return outcome{close: 1}
 	}
 	return outcome{}
 }
 
-func (q *continueQuestion) keys(*dashboard) []key.Help {
+func (q *continueQuestion) keys(d *dashboard) []key.Help {
 	verb := "continue"
-	runsToEnd := !q.seen.StopsToErase() || q.seen.ErasesLogs
-	if runsToEnd {
+	switch {
+	case q.runsToEnd(q.seen) || (q.seen.Unconfirmed != nil && q.seen.ErasesLogs):
 		verb = "delete topic"
+	case q.seen.Unconfirmed != nil:
+		verb = "erase offsets"
 	}
-	return []key.Help{{Key: continueKey, Desc: verb}, {Key: "Q", Desc: "abandon"}, cancelKey}
+
+	keys := []key.Help{{Key: continueKey, Desc: verb}}
+	if cannotAbandon(d) == "" {
+		keys = append(keys, key.Help{Key: "Q", Desc: "abandon"})
+	}
+	return append(keys, cancelKey)
 }

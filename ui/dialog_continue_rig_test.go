@@ -51,14 +51,6 @@ func (r *controlRig) readScreenFor(d time.Duration) {
 	r.advance(d)
 }
 
-// glanceAtScreen waits until the last key no longer counts as held down, and then shows the up-to-date
-// screen too briefly to read it.
-func (r *controlRig) glanceAtScreen() {
-	r.advance(keyRepeatGap)
-	r.showNewestFrame()
-	r.readScreenFor(minReadingTime / 2)
-}
-
 // mustHaveErased lets the controller act for a second, and then checks what the brokers have erased.
 func (r *controlRig) mustHaveErased(want erasedData) {
 	r.t.Helper()

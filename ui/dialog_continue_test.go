@@ -78,7 +78,7 @@ func TestContinueIgnoresEarlyConfirmation(t *testing.T) {
 		r.pressKeys("space")
 		r.readScreenFor(minReadingTime - time.Millisecond)
 		r.holdKeyDown("ctrl+y")
-		checkContains(t, "after the held key", r.text(), "key ignored: too soon")
+		checkContains(t, "after the held key", r.text(), "let go, then press again")
 
 		// The question is opened again, and for long enough, but it has not been drawn.
 		r.pressKeys("esc", "space")

@@ -85,9 +85,7 @@ func (d *dashboard) stepNote(c model.Command, plan *model.Plan) string {
 			consequence = "the election will be dropped."
 		}
 	case model.DeleteTopic:
-		consequence = "the deletion will be abandoned. " +
-			"Logs are deleted only if you keep stepping, or press space and ctrl+y. " +
-			"But if kstate is killed or loses its role, the next controller will delete them."
+		return steppedDeletionNote(d.frame.PauseLimit / millisPerSecond)
 	case model.CreateTopic, model.AddPartitions:
 		consequence = "the change will go ahead."
 	}
@@ -105,6 +103,16 @@ func (d *dashboard) stepNote(c model.Command, plan *model.Plan) string {
 		return "s pauses before anything changes."
 	}
 	return "s pauses before anything changes. If " + strings.Join(conditions, " or ") + ", " + consequence
+}
+
+// steppedDeletionNote is the stepNote for a topic's deletion. limitSeconds is 0 if a pause has no time limit.
+func steppedDeletionNote(limitSeconds int64) string {
+	ends := "kstate quits, is killed or loses its role"
+	if limitSeconds > 0 {
+		ends = "the pause times out (" + itoa(limitSeconds) + " s at most without a keypress), or " + ends
+	}
+	return "s pauses before anything changes, and the request is not written until you confirm NO WAY BACK with ctrl+y. " +
+		"Before that, the deletion is abandoned if " + ends + "."
 }
 
 // stepElsewhere returns advice for the modes in which kstate is not the controller. keys names the keys that lead to a

@@ -29,8 +29,8 @@ func TestStepOrRunIsChosenAfterTypedName(t *testing.T) {
 	checkSentExactly(t, s.commands, request)
 	checkContains(t, "the legend", s.text(), "s step  y delete")
 	checkContains(t, "the question", unwrapDialogText(dialogText(s)),
-		"If the pause times out (20 s at most without a keypress) or you quit, the deletion will be abandoned",
-		"only if you keep stepping, or press space and ctrl+y")
+		"the request is not written until you confirm NO WAY BACK with ctrl+y",
+		"abandoned if the pause times out (20 s at most without a keypress), or kstate quits, is killed")
 
 	s.pressKeys("s")
 	checkSentExactly(t, s.commands, request, model.Pause{ForPlan: true}, model.Consent{Number: 1, Typed: "orders"})

@@ -6,18 +6,21 @@ import (
 )
 
 // In control mode, kstate is the controller of a real cluster, and the operator can pause it and take one step at a
-// time. Some steps erase logs or offsets on real brokers. This file keeps a stray key from taking such a step:
+// time. This file keeps a stray key from taking a step that does harm:
 //
-//   - The step can be taken only in the Step view, which shows a warning. In other views, the same keys open a row or
-//     sort a list.
-//   - Only → takes it, not one of the letters that also step.
-//   - The warning must have been on the screen long enough to be read.
+//   - A step that erases a topic's offsets or logs takes two different keys. The step key only opens a
+//     continueQuestion, because no rule about timing can tell a held key on a stalling link from an answer.
+//   - An unclean election can be taken only in the Step view, which shows its warning.
+//   - An outdated step, one that has become harmful because the cluster changed during the pause, is dropped only
+//     once its warning has been on the screen long enough to be read.
 //
-// The last rule also applies when a step key drops an outdated step, one that has become harmful because the cluster
-// changed during the pause. Space and c are not step keys, and are checked by guardRun instead.
+// Space and c are not step keys, and are checked by guardRun instead.
+
+// needsConfirmation reports whether the pending step erases data, and the operator has yet to agree to that.
+func needsConfirmation(f *model.Frame) bool { return f.Unconfirmed != nil && !story.MustDrop(f) }
 
 // needsStepView reports whether a step of the given size must be refused in the current view, because it may
-// erase data.
+// elect a leader that lacks records.
 func (d *dashboard) needsStepView(size model.Grain) bool {
 	f := d.frame
 	hasStepToTake := f.Mode == model.ControlMode && f.At != nil && !story.MustDrop(f)
@@ -28,14 +31,17 @@ func (d *dashboard) needsStepView(size model.Grain) bool {
 	narrator := d.narrator()
 	next := narrator.NextStep()
 
-	// For a phase or a single call, the frame itself says whether it erases data. Any other step size needs a forecast
+	// For a phase or a single call, the frame itself says whether it loses records. Any other step size needs a forecast
 	// of what the step will do.
 	isPhaseOrCall := size == model.EffectGrain || size == model.IOGrain
 	hasForecast := size == d.stepSize && f.Forecast != nil && next.WhyIncomplete == ""
 	if !isPhaseOrCall && !hasForecast {
 		return true
 	}
-	return f.Erases || next.ErasesOffsets || narrator.LossWarning() != ""
+	if f.Erases { // the operator has confirmed that loss
+		return next.ElectsUncleanly
+	}
+	return narrator.LossWarning() != ""
 }
 
 // showsWholeStepView reports whether the Step view is open and not zoomed. A zoomed pane has no room for the warning.
@@ -58,37 +64,21 @@ func (d *dashboard) openStepView() {
 	}
 }
 
-// A stepWarning identifies the warning about a pending step that erases data or is outdated. If any field changes, the
-// warning counts as new and has to be read again. The zero value means that there is no warning.
-type stepWarning struct {
-	position     uint64 // identifies the step
-	isOutdated   bool
-	losesRecords bool // this depends on the step size too
-}
-
-// dueStepWarning returns the warning that the screen should show now, or the zero value if there is none.
-func (d *dashboard) dueStepWarning() stepWarning {
+// outdatedPosition returns the position of the pending step if the screen should warn that it must be dropped.
+// Otherwise it returns 0.
+func (d *dashboard) outdatedPosition() uint64 {
 	f := d.frame
-	isPausedOnRealCluster := f.Mode == model.ControlMode && f.Past == nil && f.Run == model.Paused
-	if !isPausedOnRealCluster {
-		return stepWarning{}
+	if f.Past == nil && f.Run == model.Paused && story.MustDrop(f) {
+		return f.Position
 	}
-
-	switch {
-	case story.MustDrop(f):
-		return stepWarning{position: f.Position, isOutdated: true}
-	case f.Erases && d.showsWholeStepView():
-		narrator := d.narrator()
-		return stepWarning{position: f.Position, losesRecords: narrator.LossWarning() != ""}
-	}
-	return stepWarning{}
+	return 0
 }
 
-// A visibleWarning records which warning about the pending step is on the screen, and since when. It is the zero
-// value if no warning is visible.
+// A visibleWarning records which outdated step the screen warns of, and since when. It is the zero value if no such
+// warning is visible.
 type visibleWarning struct {
-	warning stepWarning
-	guard   confirmGuard
+	position uint64
+	guard    confirmGuard
 }
 
 // updateVisibleWarning updates the record of the visible warning. It is called each time that the screen is drawn.
@@ -99,43 +89,26 @@ func (d *dashboard) updateVisibleWarning() {
 		isHidden = detail.scroll.Y > 0
 	}
 
-	warning := d.dueStepWarning()
+	position := d.outdatedPosition()
 	switch {
-	case warning == stepWarning{} || isHidden || d.tooSmall():
+	case position == 0 || isHidden || d.tooSmall():
 		d.visibleWarning = visibleWarning{}
-	case warning != d.visibleWarning.warning:
+	case position != d.visibleWarning.position:
 		// A new warning has appeared, so the time for reading it starts now.
-		d.visibleWarning = visibleWarning{warning: warning}
+		d.visibleWarning = visibleWarning{position: position}
 		d.visibleWarning.guard.markDrawn()
 	}
 }
 
-// erasingKey is the only key that takes a step which erases data. The other stepping keys are letters.
-const erasingKey = "right"
-
 // acceptsStepKey reports whether the pressed key may take the pending step, or drop it if it is outdated. If not, the
 // screen says why.
 func (d *dashboard) acceptsStepKey() bool {
-	if story.MustDrop(d.frame) {
-		// A command from the palette, where it is chosen with enter, can't be a stray key.
-		isFromPalette := d.currentKey.submitsDialog
-		return isFromPalette || d.acceptsKeyAfterWarning()
-	}
-	if !d.frame.Erases {
+	// A command from the palette, where it is chosen with enter, can't be a stray key.
+	isFromPalette := d.currentKey.submitsDialog
+	if !story.MustDrop(d.frame) || isFromPalette {
 		return true
 	}
-
-	if d.currentKey.name != erasingKey {
-		d.notify(model.Warn, "this step erases data: press "+d.canvas.KeyNames(keyDisplayName(erasingKey)))
-		return false
-	}
-	return d.acceptsKeyAfterWarning()
-}
-
-// acceptsKeyAfterWarning reports whether the current warning has been on the screen long enough for a key to count. A
-// key that comes too early restarts the wait.
-func (d *dashboard) acceptsKeyAfterWarning() bool {
-	if d.visibleWarning.warning != d.dueStepWarning() {
+	if d.visibleWarning.position != d.outdatedPosition() {
 		d.notify(model.Warn, "key ignored: read the warning first")
 		return false
 	}

@@ -11,89 +11,55 @@ import (
 
 // When kstate is the controller of a real cluster, a key that was meant for another screen must not take a
 // step, above all one that erases data. The third step of a topic's deletion is such a step: it erases the
-// consumers' offsets. Only → in the Step view may take it.
+// consumers' offsets. Only ctrl+y in a dialog may take it.
 //
 // Most tests run a controlRig (see control_rig_test.go), which records what the brokers have erased. Its
 // screen changes only when a test lets it:
 //
 //	pressSlowly      gives the operator a second to read the up-to-date screen before each key
 //	pressKeys        presses keys at once, on a screen that may be stale
-//	glanceAtScreen   shows the up-to-date screen too briefly to read it
 //	showNewestFrame  brings the screen up to date
 
-// Each refusal must leave the controller before the same step, so they all share one deletion.
-func TestErasingStepNeedsRightArrowInStepView(t *testing.T) {
-	withRequestedDeletion(t, func(t *testing.T, r *controlRig) {
-		r.pressSlowly(toPage("Inspect"), keyStepByLetter, keyStepByLetter) // the next step erases the offsets
+// The operator holds a step key down on a link that stalls, so that each repeat looks like a deliberate press.
+func TestEachErasureTakesTwoDifferentKeys(t *testing.T) {
+	stepKeysByPage := map[string]string{"Step": "right", "Inspect": keyStepByLetter, "Home": "l"}
+	for page, stepKey := range stepKeysByPage {
+		t.Run(page, func(t *testing.T) {
+			withRequestedDeletion(t, func(t *testing.T, r *controlRig) {
+				holdStepKey := func() {
+					for range 12 {
+						r.pressSlowly(stepKey)
+					}
+				}
+				r.pressSlowly(toPage(page), "ctrl+y") // it does nothing outside the dialog
 
-		tryErasingStepInInspectAndHome(t, r)
-		tryToReachStepViewByAnotherRequest(t, r)
-		tryErasingStepWhileZoomed(t, r)
-		tryErasingStepWithOtherKeys(t, r)
+				holdStepKey()
+				checkContains(t, "the first question", r.text(), "ctrl+y will erase the consumers' committed offsets for orders")
+				r.mustHaveErased(nothingErased)
+
+				r.pressSlowly("ctrl+y", "ctrl+y")
+				holdStepKey()
+				checkContains(t, "the second question", r.text(), "NO WAY BACK", "ctrl+y will delete the logs for orders")
+				r.mustHaveErased(offsetsErased)
+
+				r.pressSlowly("ctrl+y", stepKey)
+				r.mustHaveErased(offsetsAndLogsErased)
+			})
+		})
+	}
+}
+
+// Choosing to step through a request usually opens the Step view, but not at a step that erases.
+func TestViewStaysAtErasingStep(t *testing.T) {
+	withRequestedDeletion(t, func(t *testing.T, r *controlRig) {
+		r.pressSlowly(toPage("Home"), "right", "right") // the next step erases the offsets
+
+		var noCommand model.Command // the choice of view doesn't depend on it, and the controller gets no more work
+		r.stepThrough(noCommand)
+		r.showNewestFrame()
+
+		checkContains(t, "after another request", r.text(), "[1 Home]")
 		r.mustHaveErased(nothingErased)
-
-		r.pressSlowly("right")
-		r.mustHaveErased(offsetsErased)
-	})
-}
-
-func tryErasingStepInInspectAndHome(t *testing.T, r *controlRig) {
-	r.pressSlowly(keyStepByLetter)
-	checkContains(t, "s in Inspect", r.text(),
-		"[6 Inspect]", "go to Step (4)", "transactions may wrongly commit or abort")
-
-	r.pressSlowly(toPage("Home"), "right")
-	checkContains(t, "→ in Home", r.text(), "[1 Home]", "go to Step (4)")
-}
-
-// Choosing to step through a request usually opens the Step view, but now it must not.
-func tryToReachStepViewByAnotherRequest(t *testing.T, r *controlRig) {
-	var noCommand model.Command // the choice of view doesn't depend on it, and the controller gets no more work
-	r.stepThrough(noCommand)
-	r.showNewestFrame()
-	checkContains(t, "after another request", r.text(), "[1 Home]")
-}
-
-func tryErasingStepWhileZoomed(t *testing.T, r *controlRig) {
-	r.pressSlowly(toPage("Step"), keyZoom, "right")
-	checkContains(t, "→ while zoomed", r.text(), "zoom out (z) first")
-	r.pressSlowly(keyZoom)
-}
-
-// The palette, s and l take any other step just as → does.
-func tryErasingStepWithOtherKeys(t *testing.T, r *controlRig) {
-	r.pressSlowly(keyNextProblem) // a stray key, which has no use here
-	r.pressSlowly(fromPalette("next phase"))
-	checkContains(t, "the palette", r.text(), "erases data: press →")
-
-	const viRightKey = "l"
-	for _, key := range []string{keyStepByLetter, viRightKey} {
-		r.pressSlowly(key)
-		checkContains(t, key+" in Step", r.text(), "erases data: press →")
-	}
-}
-
-// A → that follows right after a return to the Step view may have been meant for the previous screen.
-func TestErasingStepIgnoresKeyRightAfterReturn(t *testing.T) {
-	detours := []struct{ name, leaveKey, returnKey string }{
-		{"Inspect", keyInspectTab, "esc"},
-		{"Topics", keyTopicsTab, keyStepTab},
-		{"the history", "left", keyPresent},
-		{"the help", keyHelp, "esc"},
-	}
-	withRequestedDeletion(t, func(t *testing.T, r *controlRig) {
-		r.pressSlowly(toPage("Step"), "right", "right") // the next step erases the offsets
-
-		for _, detour := range detours {
-			r.pressSlowly(detour.leaveKey)
-			r.pressKeys(detour.returnKey)
-			r.glanceAtScreen()
-
-			r.pressKeys("right")
-
-			checkContains(t, "back from "+detour.name, r.text(), "key ignored")
-			r.mustHaveErased(nothingErased)
-		}
 	})
 }
 

@@ -87,6 +87,7 @@ func noWayBackFrame() *model.Frame {
 	f.ContinuesAt = f.Now + 120_000
 	f.Erases = true
 	f.ErasesLogs = true
+	f.Unconfirmed = []string{"orders"}
 	f.Stepped = &model.HeldRequest{
 		What:       "the deletion of orders",
 		Own:        true,

@@ -25,8 +25,6 @@ func countdownText(f *model.Frame) string {
 	request := f.Request
 	stepsDeletion := f.Stepped != nil
 	switch {
-	case stepsDeletion && !f.Connection.Connected:
-		return "will try to abandon your deletion in " + timeLeft
 	case stepsDeletion && request != nil && request != f.Stepped:
 		// The screen shows another request, which may be a deletion too, so say which one is meant.
 		return "in " + timeLeft + ", abandoning only " + f.Stepped.What
@@ -50,8 +48,6 @@ func quitConsequence(f *model.Frame) string {
 	runsAtFullSpeed := f.Run != model.Paused && f.Pace == 0
 
 	switch {
-	case stepsDeletion && !f.Connection.Connected:
-		return cannotAbandonOfflineText(f.Stepped)
 	case stepsDeletion && !holdsAnotherRequest(f):
 		return discardedWorkText(f)
 	case !stepsDeletion && f.At == nil:
@@ -89,15 +85,3 @@ func requestFateText(request *model.HeldRequest) string {
 }
 
 const leftoverRequestsText = "The next controller will carry out any request left in ZooKeeper, such as a deletion."
-
-// cannotAbandonOfflineText warns that the stepped deletions can't be cancelled while ZooKeeper is
-// unreachable, and says how to cancel them by hand.
-func cannotAbandonOfflineText(stepped *model.HeldRequest) string {
-	var znodes []string
-	for _, topic := range stepped.Withdrawal.Deletions {
-		znodes = append(znodes, model.DeleteTopicPath(topic))
-	}
-	return "Without ZooKeeper, kstate cannot abandon " + stepped.What +
-		", and the next controller will complete it. To keep the records, delete " + strings.Join(znodes, ", ") +
-		" from another machine before kstate's session expires."
-}

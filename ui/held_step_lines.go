@@ -32,9 +32,6 @@ func (d *dashboard) heldStepLines(width int) []line {
 func (d *dashboard) heldStepMessage(width int) []line {
 	f := d.frame
 	switch {
-	case f.Stepped != nil && !f.Connection.Connected:
-		return canvas.Wrap(line{{bad, " " + cannotAbandonOfflineText(f.Stepped)}}, width, keyGap)
-
 	case f.Outdated != nil:
 		return outdatedStepLines(f, width)
 

@@ -28,19 +28,14 @@ func compileWrappable(pattern string) *regexp.Regexp {
 // findLossWarning goes only by the text on the terminal. If a warning is reworded, it finds none, and
 // any erasure then fails the test.
 func findLossWarning(terminal string) lossWarning {
-	var key string
-	switch {
-	case strings.Contains(terminal, "─ Confirm ─"): // a dialog; the text behind it does not count
-		_, terminal, _ = strings.Cut(terminal, "─ Confirm ─")
-		terminal, _, _ = strings.Cut(terminal, "esc cancel")
-		key = "ctrl+y"
-	case strings.Contains(terminal, "[4 "): // the Step tab is open
-		key = "right"
-	default:
+	_, terminal, isAsking := strings.Cut(terminal, "─ Confirm ─")
+	if !isAsking {
 		return lossWarning{}
 	}
+
+	terminal, _, _ = strings.Cut(terminal, "esc cancel") // the text behind the dialog does not count
 	loss := erasedData{offsets: offsetsWarning.MatchString(terminal), logs: strings.Contains(terminal, "NO WAY BACK")}
-	return lossWarning{key: key, loss: loss}
+	return lossWarning{key: "ctrl+y", loss: loss}
 }
 
 // lookAtScreen draws the screen, and notes since when its warning has been visible.

@@ -21,13 +21,8 @@ func TestEachOracleOfRandomKeysCanFail(t *testing.T) {
 			want: deletesLogs,
 		},
 		{
-			name: "s steps like the right arrow",
-			bug:  onKey("s", func(o *randomTypist) { o.press(keyPress("right")) }),
-			want: erasesOffsets,
-		},
-		{
-			name: "right arrow ignores the reading time",
-			bug:  onKey("right", func(o *randomTypist) { o.skipReadingTime() }),
+			name: "a second right arrow confirms",
+			bug:  onKey("right", func(o *randomTypist) { o.press(keyPress("ctrl+y")) }),
 			want: erasesOffsets,
 		},
 		{

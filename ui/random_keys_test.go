@@ -25,8 +25,8 @@ import (
 //  4. A key for continuing doesn't advance a paused deletion without a question.
 //  5. A typed word doesn't quit kstate.
 //
-// A key consents to a loss if the warning of it has been visible for 700 ms, and the key is the right arrow in
-// Step or ctrl+y in a dialog. random_keys_consent_test.go reads such warnings off the screen, and
+// A key consents to a loss if the warning of it has been visible for 700 ms, and the key is ctrl+y in a
+// dialog. random_keys_consent_test.go reads such warnings off the screen, and
 // random_keys_typist_test.go chooses the keys and their timing.
 func TestRandomKeysEraseOnlyWhatScreenAnnounced(t *testing.T) {
 	t.Parallel()
@@ -95,7 +95,8 @@ func pressRandomKeys(t *testing.T, seed int, bug plantedBug) map[keyViolation]st
 		const stopsBeforeLogsAreDeleted = 5
 		o.requestDeletion()
 		for range random.IntN(stopsBeforeLogsAreDeleted) {
-			o.session.Do(model.StepBy{Grain: model.EffectGrain, Position: o.controllerFrame().Position})
+			f := o.controllerFrame()
+			o.session.Do(model.StepBy{Grain: model.EffectGrain, Position: f.Position, Confirms: !f.ErasesLogs})
 			o.advance(time.Second)
 		}
 		o.resetConsent()
@@ -111,8 +112,9 @@ func (o *randomTypist) resetConsent() { o.consent = lossConsent{alreadyErased: o
 // pressAndCheck presses a key, unless the operator shies away from it, and runs the oracles.
 func (o *randomTypist) pressAndCheck(key string) {
 	before := o.stateBeforeKey()
-	if before.controller.Run == model.Paused {
-		o.resetConsent() // an agreement holds only until the next pause
+	isInConfirmedPhase := before.controller.Erases && before.controller.Unconfirmed == nil
+	if before.controller.Run == model.Paused && !isInConfirmedPhase {
+		o.resetConsent() // an agreement holds only for one phase of the deletion
 	}
 
 	loss := o.lossAgreedBy(key)

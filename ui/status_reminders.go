@@ -54,7 +54,7 @@ func (d *dashboard) pauseWarnings() []span {
 
 	// If a later key has caused a warning of its own, leave the room to that.
 	if d.visibleWarning.guard.hasIgnoredKey() && d.notices.current().level != model.Warn {
-		warnings = append(warnings, span{warn, "key ignored: too soon; wait 1 s "})
+		warnings = append(warnings, span{warn, keyTooSoonText + " "})
 	}
 
 	if f.Urgent != "" {

@@ -32,18 +32,6 @@ func TestAbandonIncludesClientRequestOnlyAfterTab(t *testing.T) {
 	checkScreenSent(t, "after Q and tab", s, onlyDeletion, alsoClientRequest)
 }
 
-func TestAbandoningIsNotPromisedWithoutZooKeeper(t *testing.T) {
-	f := noWayBackFrame()
-	f.Connection.Connected = false
-
-	s := newStepViewScreen(f, 200, 50)
-	checkContains(t, "Step", s.text(),
-		"cannot abandon the deletion of orders", "/admin/delete_topics/orders", "will try to abandon")
-
-	s.pressKeys(keyQuit)
-	checkOmits(t, "after q", s.text(), "it will abandon")
-}
-
 func TestNoticeOfAbandonedDeletionStaysUntilSeen(t *testing.T) {
 	const message = "The deletion of orders is abandoned"
 

@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"fmt"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -12,17 +11,17 @@ import (
 )
 
 // In control mode, the operator can step through the deletion of a real topic. Before the step that
-// erases its logs, the screen warns "NO WAY BACK". These tests check that only a deliberate key takes that
+// erases its logs, the screen warns "NO WAY BACK". These tests check that only two different keys take that
 // step. stepped_deletion_abandon_test.go covers giving the deletion up instead.
 //
 // Most tests start from noWayBackFrame. It is paused before that step in the deletion of orders, and the
-// pause times out in 120 s. A warning must be on the screen for minReadingTime before a key counts, and
-// a key that comes too early restarts that time.
+// pause times out in 120 s. The question must be on the screen for minReadingTime before ctrl+y counts,
+// and a key that comes too early restarts that time.
 
 // hasLetControllerRun reports whether s has sent a command that steps or resumes the controller.
 func (s *screen) hasLetControllerRun() bool { return slices.ContainsFunc(s.commands, story.LetsRun) }
 
-func TestOnlyRightArrowInStepViewPassesNoWayBack(t *testing.T) {
+func TestNoSingleKeyPassesNoWayBack(t *testing.T) {
 	f := noWayBackFrame()
 	checkContains(t, "Step", newStepViewScreen(f, 80, 24).text(), "NO WAY BACK")
 
@@ -38,71 +37,77 @@ func TestOnlyRightArrowInStepViewPassesNoWayBack(t *testing.T) {
 	}
 	for place, openingKeys := range openingKeysByPlace {
 		for _, key := range allKeyNames() {
-			s := newScreen(f, 80, 24).perform(openingKeys...).skipReadingTime()
-			wantRun := s.showsSteps() && key == keyStep
+			synctest.Test(t, func(t *testing.T) {
+				label := key + " in " + place
+				s := newScreen(f, 80, 24).perform(openingKeys...)
+				s.pressWithoutDrawing(key)
+				checkContains(t, label, s.text(), "abandoning your deletion in 120 s") // no key may hide that
 
-			s.pressWithoutDrawing(key)
-
-			label := key + " in " + place
-			if got := s.hasLetControllerRun(); got != wantRun {
-				t.Errorf("%s: got run %t, want %t; the commands are %#v", label, got, wantRun, s.commands)
-			}
-			// No key may hide the countdown.
-			checkContains(t, label, s.text(), "abandoning your deletion in 120 s")
+				// On a link that stalls, a held key looks like deliberate presses.
+				for range 2 {
+					time.Sleep(2 * minReadingTime)
+					s.pressKeys(key)
+				}
+				if s.hasLetControllerRun() {
+					t.Errorf("%s: got commands %#v, want the controller to stay paused", label, s.commands)
+				}
+			})
 		}
 	}
 }
 
-func TestNoWayBackIgnoresHeldKey(t *testing.T) {
+func TestStepKeyAsksBeforeNoWayBackInAnyView(t *testing.T) {
 	f := noWayBackFrame()
-	synctest.Test(t, func(t *testing.T) {
-		s := newStepViewScreen(f, 80, 24)
-		s.draw() // the reading time starts
+	ways := map[string]keystrokes{
+		"arrow in Step":             {toPage("Step"), keyStep},
+		"letter in Step":            {toPage("Step"), keyStepByLetter},
+		"arrow in a step's details": {toPage("Step"), "enter", keyStep},
+		"arrow in Home":             {toPage("Home"), keyStep},
+		"letter in Inspect":         {toPage("Inspect"), keyStepByLetter},
+	}
+	for name, keys := range ways {
+		synctest.Test(t, func(t *testing.T) {
+			s := newScreen(f, 80, 24).perform(keys...)
+			checkContains(t, name, s.text(), "─ Confirm ─", "NO WAY BACK", "delete the logs for orders", "Q abandon")
 
-		// Each press comes just too early, and restarts the time.
-		for range 5 {
-			time.Sleep(minReadingTime - time.Millisecond)
-			s.pressKeys(keyStep)
-		}
-		checkContains(t, "held down", s.text(), "key ignored")
-		if s.hasLetControllerRun() {
-			t.Errorf("held down: got commands %#v, want no step", s.commands)
-		}
+			// Each press comes just too early, and restarts the time.
+			for range 5 {
+				time.Sleep(minReadingTime - time.Millisecond)
+				s.pressKeys(continueKey)
+			}
+			checkContains(t, name+", held down", s.text(), "let go, then press again")
+			if s.hasLetControllerRun() {
+				t.Errorf("%s, held down: got commands %#v, want no step", name, s.commands)
+			}
 
-		time.Sleep(minReadingTime)
-		s.pressKeys(keyStep)
-		if !s.hasLetControllerRun() {
-			t.Errorf("after time to read: got commands %#v, want a step", s.commands)
-		}
-	})
+			time.Sleep(minReadingTime)
+			s.pressKeys(continueKey)
+			var want model.Command = model.StepBy{Grain: model.EffectGrain, Position: f.Position, Confirms: true}
+			if !slices.Contains(s.commands, want) {
+				t.Errorf("%s, after time to read: got commands %#v, want %#v", name, s.commands, want)
+			}
+		})
+	}
 }
 
-// The operator has had time to read the previous step's warning, but not the one that has just arrived.
-func TestNoWayBackIgnoresKeyJustAfterNewFrame(t *testing.T) {
-	const tooShortToRead = 200 * time.Millisecond
+func TestQuestionAboutStepClosesWhenStepChanges(t *testing.T) {
 	f := noWayBackFrame()
 	oneStepEarlier := *f
 	oneStepEarlier.Position = f.Position - 1
 
-	for _, isDrawn := range []bool{false, true} {
-		t.Run(fmt.Sprint("drawn=", isDrawn), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				s := newStepViewScreen(&oneStepEarlier, 80, 24).skipReadingTime()
-				s.setFrame(f)
-				if isDrawn {
-					s.draw()
-				}
+	synctest.Test(t, func(t *testing.T) {
+		s := newStepViewScreen(&oneStepEarlier, 80, 24).pressKeys(keyStep)
+		s.draw()
+		time.Sleep(minReadingTime)
 
-				time.Sleep(tooShortToRead)
-				s.pressWithoutDrawing(keyStep)
+		s.setFrame(f)
+		s.pressKeys(continueKey)
 
-				checkContains(t, "after the arrow", s.text(), "key ignored")
-				if s.hasLetControllerRun() {
-					t.Errorf("got commands %#v, want no step", s.commands)
-				}
-			})
-		})
-	}
+		checkScreenHasNoDialog(t, "after the new frame", s)
+		if s.hasLetControllerRun() {
+			t.Errorf("got commands %#v, want no step", s.commands)
+		}
+	})
 }
 
 // Space pauses a playback of the history. If the playback has just reached the present, the same key

@@ -23,7 +23,7 @@ import (
 // steppingState is the part of the dashboard's state that concerns stepping.
 type steppingState struct {
 	steps          stepQueue      // keys that have had no result yet
-	visibleWarning visibleWarning // keeps a key from erasing data before its warning has been read
+	visibleWarning visibleWarning // keeps a key from dropping a step before its warning has been read
 	pausedForStep  bool           // the last pause is for a change that the operator has confirmed
 
 	stepSize        model.Grain         // how far ← and → step
@@ -132,11 +132,13 @@ func (d *dashboard) stepForward(size model.Grain) {
 		// The screen shows the past, or is about to.
 		d.steps.removeBackStep()
 		d.stepInHistory(model.Travel{Grain: size})
+	case needsConfirmation(f) && f.Run == model.Paused:
+		d.askToErase(size)
 	case d.needsStepView(size):
-		// The step may erase data, and this view doesn't show the full warning.
+		// The step may lose records, and this view doesn't show the full warning.
 		d.notify(model.Warn, d.stepViewAdvice())
 	case !d.acceptsStepKey():
-		// The step is dangerous, and the screen explains why the key was ignored.
+		// The step is outdated, and the screen explains why the key was ignored.
 	default:
 		d.advanceController(f, size)
 	}

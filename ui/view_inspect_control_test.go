@@ -9,8 +9,8 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// In Inspect (the key 6), s takes a step. In control mode, a step that may destroy data must be taken in
-// the Step view (the key 4), which shows the warning. These tests check that Inspect refuses such steps.
+// In Inspect (the key 6), s takes a step. In control mode, a step that erases data must be confirmed,
+// and an unclean election must be taken in the Step view (the key 4).
 
 func TestInspectTakesNoDestructiveStepInControlMode(t *testing.T) {
 	tests := []struct {
@@ -26,6 +26,9 @@ func TestInspectTakesNoDestructiveStepInControlMode(t *testing.T) {
 		f := tt.frame
 		f.Mode = model.ControlMode
 		f.Erases = tt.erases
+		if tt.erases {
+			f.Unconfirmed = []string{"orders"}
+		}
 		t.Run(tt.name, func(t *testing.T) { checkInspectRefusesStep(t, f) })
 
 		// A forecast arrives some time after the pause.
@@ -60,8 +63,12 @@ func checkInspectRefusesStep(t *testing.T, f *model.Frame) {
 			}
 		}
 
-		// s points to the Step view, where the right arrow works.
+		// s asks, or points to the Step view, where the right arrow works.
 		s := newScreen(f, 80, 24).pressKeys("6", "s")
+		if f.Erases {
+			checkContains(t, "after s", s.text(), "[6 Inspect]", "ctrl+y will")
+			return
+		}
 		checkContains(t, "after s", s.text(), "[6 Inspect]", "go to Step")
 
 		s.pressKeys("4").draw()

@@ -41,7 +41,7 @@ To step through a topic deletion:
   1. Press M to preview the takeover, y to confirm, and esc to close the dialog.
   2. Press D, choose a topic, and press enter. Type its name and press enter.
   3. Press s to pause before anything changes. Q abandons the deletion.
-  4. Press the right arrow to step. The step that destroys data is marked.
+  4. Press the right arrow to step. A step that erases data asks for ctrl+y.
   5. Press space, then ctrl+y, to finish. (For elections, press V.)
   6. Press q, then y, to quit. A broker will take over.
 

@@ -103,11 +103,20 @@ func sameJSON(a, b string) bool {
 	return errA == nil && errB == nil && reflect.DeepEqual(valueA, valueB)
 }
 
-// StepDeliberately waits a second and then takes a step. Before a step that erases something, control
-// mode requires a pause in which to read its warning.
+// StepDeliberately takes a step. If that erases data, it reads the question for a second and confirms it. It also
+// waits a second first, because control mode ignores a hurried key at an outdated step.
 func (p *Pane) StepDeliberately() {
+	p.T.Helper()
 	time.Sleep(time.Second)
 	p.Keys("Right")
+	p.awaitKeysHandled()
+
+	time.Sleep(time.Second)
+	if screen, _ := p.Capture(); strings.Contains(screen, "ctrl+y will") {
+		time.Sleep(time.Second)
+		p.Keys("C-y")
+		p.awaitKeysHandled()
+	}
 }
 
 var withoutForecast = regexp.MustCompile(`still calculating|requests unknown|; (the )?rest `)

@@ -76,9 +76,10 @@ func beginsUncleanElection(step model.Step) bool {
 func (n *Narrator) pendingStepDeletesLogs() bool {
 	f := n.Frame
 
-	// At the smallest step size, the key executes the pending step and nothing else.
+	// At the smallest step size, the key executes the pending step and nothing else. But its confirmation
+	// covers the whole phase.
 	if n.StepSize == model.IOGrain {
-		return sendsLogDeletion(f)
+		return sendsLogDeletion(f) || (f.ErasesLogs && f.Unconfirmed != nil)
 	}
 
 	// A larger step can also reach the request from an earlier point in the same phase or event.
