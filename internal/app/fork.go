@@ -60,6 +60,7 @@ func startCopyAt(ctx context.Context, snapshot snapshotFunc, shown *model.Frame,
 		return labCopy{}, err
 	}
 	point.given = snap.Config.Settings
+	point.tree.RemoveUnwritten()
 
 	c, err := point.openCopy(ctx, opt)
 	if err != nil {

@@ -59,6 +59,7 @@ func CollectBundle(ctx context.Context, opt BundleOptions) (*Bundle, error) {
 	if cluster == nil && b.Past != nil {
 		end := timeline.FrameAt(&b.Past.Frame, b.Past.Frame.History, b.Past.Last)
 		if tree := timeline.Znodes(end); tree != nil {
+			tree.RemoveUnwritten()
 			b.Snapshot = b.Past.Snapshot(end, tree, opt.Past.Given)
 			b.At = end.Now
 			return b, nil

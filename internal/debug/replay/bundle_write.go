@@ -121,10 +121,20 @@ func (w *pastWriter) writeRecords(past *Loaded) {
 
 		var tree *znodes.Tree
 		if record.Before != nil {
-			tree, _ = record.Before.Znodes.(*znodes.Tree)
+			tree = writtenZnodes(record.Before)
 		}
 		w.writeLine(w.mask.line(&Entry{Record: *record}), tree)
 	}
+}
+
+// writtenZnodes returns the znodes that ZooKeeper had at m, or nil if they are unknown.
+func writtenZnodes(m *model.Moment) *znodes.Tree {
+	tree, known := znodes.Of(m)
+	if !known {
+		return nil
+	}
+	tree.RemoveUnwritten()
+	return &tree
 }
 
 // writeLine writes line, together with the changes that lead to tree if that isn't nil. It skips a

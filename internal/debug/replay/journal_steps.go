@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"kstate/internal/debug/hold"
 	"kstate/internal/debug/journal"
 	"kstate/model"
 )
@@ -102,9 +103,24 @@ func (c *journalController) applyResult(recordNumber uint64, result model.Result
 	}
 
 	c.tree.Learn(call, &result, c.external.Session)
+	c.noteWrittenMarkers(call)
 
 	// The controller learns of an admin request's writes through its watches, as it does of anyone's.
 	if !awaited.ofAdminRequest {
 		c.memory.applyCallResult(call, &result)
+	}
+}
+
+// noteWrittenMarkers turns the stand-ins of the topics that call rewrites into real markers. A journal lacks the
+// call that creates a stepped deletion's marker, but no such write is made before it.
+func (c *journalController) noteWrittenMarkers(call *model.Call) {
+	if !c.tree.HasChildren(model.DeleteTopicsPath) {
+		return
+	}
+
+	for _, topic := range hold.RewrittenTopics(call) {
+		if c.tree.IsUnwritten(topic) {
+			c.tree.Edit(model.DeleteTopicPath(topic)).Version = 0
+		}
 	}
 }
