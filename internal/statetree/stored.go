@@ -42,7 +42,8 @@ func (m *moment) readStored(subject model.Subject) storedState {
 
 	if subject.Topic != "" && !m.isUnreadable(model.DeleteTopicsPath) {
 		deletionRequest := s.znodes.Znode(model.DeleteTopicPath(subject.Topic))
-		s.values.add(attrToBeDeleted, yesOrNo(!deletionRequest.Missing))
+		isWritten := !deletionRequest.Missing && !model.IsUnwritten(deletionRequest.Path, deletionRequest.Stat.Version)
+		s.values.add(attrToBeDeleted, yesOrNo(isWritten))
 	}
 	return s
 }

@@ -64,6 +64,9 @@ func (s *Cluster) KRaftController() (reg model.ControllerRegistration, ok bool) 
 	return *s.controllerReg, s.controllerReg.IsKRaft()
 }
 
+// KstateControls reports whether a kstate in control mode is the active controller.
+func (s *Cluster) KstateControls() bool { return s.outsider() >= 0 }
+
 // outsider returns the active controller's ID if kstate itself is the controller, and -1 otherwise.
 // As the controller, kstate registers as a broker so that brokers older than Kafka 3.0 can find it.
 // Unlike a real broker, it can't host replicas.

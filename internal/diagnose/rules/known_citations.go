@@ -26,6 +26,9 @@ func (c *knownCluster) citeZnode(path, ifExists, ifMissing string) model.Evidenc
 	case !info.Exists:
 		evidence.Missing = true
 		evidence.Says = ifMissing
+	case wasRead && model.IsUnwritten(path, *info.Version):
+		evidence.Version = nil
+		evidence.Says = model.UnwrittenText
 	}
 	return evidence
 }

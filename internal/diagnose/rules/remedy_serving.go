@@ -168,6 +168,12 @@ func (adv *adviser) settleDispute(tp model.TopicPartition, p *model.Partition) [
 	reported := adv.disputeOf(tp)
 	stored := *p.Leadership
 
+	if adv.mayBePausedInDeletion(reported) {
+		const check = "see whether the dashboard of kstate control (broker %d) is paused in a deletion of %s; Q there abandons it"
+		move := moveController().when("if nobody is using that dashboard").withoutTrial()
+		return []Plan{look(check, adv.controllerStatus().ID, tp.Topic), move}
+	}
+
 	// The brokers may simply not have applied the latest state yet.
 	if adv.mayAwaitState(reported) {
 		return []Plan{waitForBusyBrokers()}

@@ -87,6 +87,9 @@ func findStateDiffers(r *finder) {
 		p := r.view.Partition(tp)
 		f := r.add(ofPartition(tp), "the brokers disagree with the znodes for %s", tp)
 		appendDetails(f, ": %s", describeStateDifference(p, &reported))
+		if r.mayBePausedInDeletion(&reported) {
+			f.Text = fmt.Sprintf("a deletion of %s may be paused in kstate, the controller: %s", tp.Topic, f.Text)
+		}
 		f.Reported = &model.Reported{ZooKeeperLeader: new(p.Leader()), BrokersLeader: &reported.Leader}
 
 		// Blame a rollback of ZooKeeper's data, or else a controller whose broker isn't working.
@@ -101,6 +104,12 @@ func findStateDiffers(r *finder) {
 			f.Severity = model.SeverityError
 		}
 	}
+}
+
+// mayBePausedInDeletion reports whether a stepped deletion can explain what the brokers have reported. It makes
+// them forget a topic before any znode changes, so only the kstate that controls the cluster knows of it.
+func (c *knownCluster) mayBePausedInDeletion(reported *state.ReportedPartition) bool {
+	return reported.Missing && c.znodes.KstateControls() && !c.knows(state.ControllerMemory)
 }
 
 // describeStateDifference describes the first difference between a partition's state in ZooKeeper

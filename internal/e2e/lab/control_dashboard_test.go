@@ -130,7 +130,7 @@ func (d dashboard) waitForPausedStep() *model.Frame {
 // step advances the paused controller from the given frame, and waits until it has paused again.
 func (d dashboard) step(from *model.Frame, size model.Grain) *model.Frame {
 	d.t.Helper()
-	d.Do(model.StepBy{Grain: size, Position: from.Position})
+	d.Do(model.StepBy{Grain: size, Position: from.Position, Confirms: from.Unconfirmed != nil})
 	return d.waitFor("the next pause", func(f *model.Frame) bool {
 		return f.Run == model.Paused && f.Position > from.Position
 	})

@@ -1,12 +1,16 @@
 package lab_test
 
 import (
+	"encoding/json"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/wait"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
@@ -17,7 +21,7 @@ func TestSteppedDeletionIsAbandonedOnExit(t *testing.T) {
 	t.Parallel()
 	cluster := startLab(t)
 
-	auditLog, output := runPausedDeletion(t, cluster, func(dashboard) {})
+	auditLog, output, _ := runPausedDeletion(t, cluster, func(dashboard) {})
 
 	const outcome = "the deletion of orders is abandoned because kstate is resigning"
 	checkContains(t, "the output", output, outcome)
@@ -27,28 +31,98 @@ func TestSteppedDeletionIsAbandonedOnExit(t *testing.T) {
 	checkZnodeExists(t, cluster.store(), model.TopicPath("orders"))
 }
 
-// If kstate loses its session just as it tries to remove the deletion marker, the deletion goes ahead.
+// Until the confirmation, the deletion is only in kstate. The dashboard says so, and no file or copy has its marker.
+func TestUnconfirmedDeletionIsOnlyInKstate(t *testing.T) {
+	t.Parallel()
+	cluster := startLab(t)
+	marker := model.DeleteTopicPath("orders")
+
+	auditLog, _, journal := runPausedDeletion(t, cluster, func(dash dashboard) {
+		dash.stepToNoWayBack()
+		checkNoZnode(t, cluster.store(), marker)
+
+		dash.Do(model.Explain{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}})
+		dash.waitFor("an explanation that calls the marker unwritten", func(f *model.Frame) bool {
+			text, _ := json.Marshal(f.Explanation)
+			return strings.Contains(string(text), "not written yet")
+		})
+
+		// Another kstate sees only that the brokers have forgotten the topic.
+		// It first gives them time to create a topic that is so young.
+		var audit clitest.Output
+		wait.For(t, "a finding", func() bool {
+			audit = runKstate(t, "audit --zookeeper", cluster.addr())
+			return !strings.Contains(audit.Out, "No problems found")
+		})
+		checkContains(t, "audit", audit.Out, "a deletion of orders may be paused in kstate", "Q there abandons it")
+
+		dash.Do(model.Rehearse{On: true})
+		copied := dash.waitFor("the copy", func(f *model.Frame) bool { return f.Original != nil && f.Znodes != nil })
+		if !copied.Znodes.Znode(marker).Missing {
+			t.Errorf("the copy has %s, want it left out", marker)
+		}
+	})
+	checkContains(t, "the audit log", auditLog, "without creating "+marker)
+	checkOmits(t, "the audit log", auditLog, "confirm the deletion")
+
+	bundle := filepath.Join(t.TempDir(), "bundle.zip")
+	runKstate(t, "bundle --journal", journal, "--out", bundle)
+	history := clitest.LoadHistory(t, bundle).Frame.History
+	for n := history.First; n < history.End(); n++ {
+		if before := history.Record(n).Before; before != nil && before.Znodes != nil && !before.Znodes.Znode(marker).Missing {
+			t.Fatalf("record %d of the bundle has %s, want it left out", n, marker)
+		}
+	}
+}
+
+func TestConfirmedDeletionOutlivesKstate(t *testing.T) {
+	t.Parallel()
+	cluster := startLab(t)
+
+	auditLog, _, _ := runPausedDeletion(t, cluster, func(dash dashboard) {
+		dash.step(dash.stepToNoWayBack(), model.IOGrain)
+		checkZnodeExists(t, cluster.store(), model.DeleteTopicPath("orders"))
+	})
+
+	checkContains(t, "the audit log", auditLog, "confirm the deletion of orders")
+	checkOmits(t, "the audit log", auditLog, "is abandoned")
+	wait.For(t, "the next controller to delete orders", func() bool {
+		_, code := cluster.store().Exists(model.TopicPath("orders"))
+		return code == server.NoNode
+	})
+}
+
+// If kstate loses its session just as it writes the marker, it can't tell whether the deletion goes ahead.
 func TestSteppedDeletionReportsFailureToAbandon(t *testing.T) {
 	t.Parallel()
 	cluster := startLab(t)
-	expireOnMarkerRemoval := model.Fault{
+	expireOnMarker := model.Fault{
 		Match: model.FaultMatch{
 			At:   model.AtOp,
-			Op:   model.DeleteOp,
+			Op:   model.CreateOp,
 			Path: model.Pattern(model.DeleteTopicPath("orders")),
 			Nth:  1,
 		},
 		Effect: model.FaultEffect{Kind: model.ExpiresSession},
 	}
 
-	auditLog, _ := runPausedDeletion(t, cluster, func(dash dashboard) {
-		dash.Do(model.InjectFault{Fault: expireOnMarkerRemoval})
-		dash.Do(model.DropStep{}) // abandon the deletion
-		dash.waitFor("the end of the deletion", func(f *model.Frame) bool { return f.Outcome.Done })
+	auditLog, _, _ := runPausedDeletion(t, cluster, func(dash dashboard) {
+		dash.Do(model.InjectFault{Fault: expireOnMarker})
+		dash.Do(model.Continue{})
+		dash.waitFor("the outcome", func(f *model.Frame) bool { return f.Dropped != nil })
 	})
 
 	checkOmits(t, "the audit log", auditLog, "is abandoned", `"abandoned`)
-	checkContains(t, "the audit log", auditLog, "so orders may be deleted", "done: the topic is gone")
+	checkContains(t, "the audit log", auditLog, "so orders may be deleted")
+}
+
+// stepToNoWayBack steps a deletion until its logs are at stake, and confirms the loss of the offsets on the way.
+func (dash dashboard) stepToNoWayBack() *model.Frame {
+	f := dash.waitForPausedStep()
+	for !f.ErasesLogs {
+		f = dash.step(f, model.EventGrain)
+	}
+	return f
 }
 
 // The space bar resumes the controller, which would complete the deletion.
@@ -69,7 +143,7 @@ func TestSteppedDeletionWarnsAboutSpaceBar(t *testing.T) {
 
 // runPausedDeletion makes a paused kstate the controller and requests the deletion of orders. It then
 // calls operate, quits, and checks that the session's journal can be replayed.
-func runPausedDeletion(t *testing.T, cluster labCluster, operate func(dashboard)) (auditLog, output string) {
+func runPausedDeletion(t *testing.T, cluster labCluster, operate func(dashboard)) (auditLog, output, journal string) {
 	var printed clitest.SharedText
 	options := newControlOptions(t, cluster)
 	options.TakeOver = true
@@ -95,5 +169,5 @@ func runPausedDeletion(t *testing.T, cluster labCluster, operate func(dashboard)
 	if replayed.Doubts > 0 {
 		t.Errorf("the journal's replay has %d caveats, want none", replayed.Doubts)
 	}
-	return string(clitest.MustReadFile(t, options.AuditLog)), printed.String()
+	return string(clitest.MustReadFile(t, options.AuditLog)), printed.String(), options.Journal.Path
 }

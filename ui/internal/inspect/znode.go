@@ -80,6 +80,8 @@ func (in *Inspector) contentLines(z statetree.Znode, w int) []line {
 		addText(faint, "This znode does not exist.")
 	case z.Err != "":
 		addText(bad, "This znode cannot be read: "+z.Err)
+	case model.IsUnwritten(z.Path, z.Stat.Version):
+		addText(warn, "This znode is "+model.UnwrittenText+".")
 	case statetree.IsImplied(&z.Znode):
 		addText(faint, "Its data and stat are unknown, and it may have more children.")
 	default:
