@@ -38,7 +38,7 @@ func testAbandonedDeletions(op *operator) {
 
 		pauseAndRequestDeletion(op, topic)
 		offsetsErased := takeDeletionSteps(op, steps)
-		nextStepErasesLogs := strings.Contains(op.screen(), "NO WAY BACK")
+		nextStepErasesLogs := strings.Contains(op.screen(), "Next ═  Ask")
 
 		op.press(keyAbandon).waitFor("abandon the deletion of "+topic, "the logs stay")
 		checkWarnsOfLostOffsets(op, offsetsErased)

@@ -3,10 +3,9 @@
 package control_test
 
 import (
+	"strings"
 	"testing"
 	"time"
-
-	"kstate/internal/testkit/wait"
 )
 
 // An operator (see rig_test.go) runs "kstate control" in a terminal, as the controller of a real
@@ -32,19 +31,22 @@ func TestRealControlResumesWhenSteppedRequestEnds(t *testing.T) {
 	kept.checkNothingLost()
 }
 
-// testHeldKeyDoesNotEraseLogs leaves a stepped deletion just before the step that erases the logs.
+// testHeldKeyDoesNotEraseLogs leaves a stepped deletion at the question about its logs.
 func testHeldKeyDoesNotEraseLogs(op *operator, topic string) {
-	op.stepUpToLogErasure()
+	op.stepUpToNoWayBack()
 	op.holdStepKeyFor(2 * time.Second)
+	for range 3 { // the same key on a link that stalls
+		op.pressSlowly(keyStep)
+	}
 
-	if got := op.countLogsOnDisk(topic); got != 3 {
-		op.t.Fatalf("got %d logs after holding the key down, want 3", got)
+	if got := op.countLogsOnDisk(topic); got != 3 || op.isMarkedForDeletion(topic) {
+		op.t.Fatalf("got %d logs after holding the key down, want 3 and no marker", got)
 	}
 }
 
 // testResumesAfterDeletion steps that deletion to its end.
 func testResumesAfterDeletion(op *operator, topic string) {
-	op.takeStep() // erases the logs
+	op.pressSlowly(keyFinishDeletion)
 	op.holdStepKeyUntilRequestEnds()
 
 	// Keys that were still meant for the deletion must not start a new pause.
@@ -75,12 +77,11 @@ func testStaysPausedForSecondDeletion(op *operator, first, second string) {
 	op.takeStep()
 	op.waitFor("Record that") // the next step: "Record that broker N deleted ..."
 
-	op.requestSteppedDeletion(second)
-	wait.For(op.t, "the second request", func() bool { return op.isMarkedForDeletion(second) })
+	op.requestSteppedDeletion(second).waitFor("abandoning")
 	holdStepKeyUntilDeleted(op, first)
 
 	op.waitUntilIdle("PAUSED")
-	if !op.isMarkedForDeletion(second) {
+	if !strings.Contains(op.screen(), "abandoning") {
 		op.t.Error("the second deletion has ended, want it still pending")
 	}
 	op.checkLogsOnDisk(second, 3)

@@ -12,18 +12,25 @@ import (
 
 // These methods of dashboard (see dashboard_test.go) step a paused controller through a request.
 
-// takeStep takes one step. It waits a second first, because kstate ignores a hurried key before a
-// step that erases something.
+// takeStep takes one step, and confirms it if it erases something.
 func (d dashboard) takeStep() { d.StepDeliberately() }
 
-// stepUpToLogErasure steps the deletion of a topic with three replicas from its first stop up to the
-// step that would erase the logs.
-func (d dashboard) stepUpToLogErasure() {
+// stepUpToNoWayBack steps the deletion of a topic from its first stop up to its last confirmation. The offsets
+// are gone by then, but no znode has changed.
+func (d dashboard) stepUpToNoWayBack() {
 	d.T.Helper()
-	for _, next := range []string{"may wrongly commit or abort", "Take 3 replicas", "NO WAY BACK"} {
+	for _, next := range []string{"may wrongly commit or abort", "NO WAY BACK"} {
 		d.takeStep()
 		d.waitFor(next)
 	}
+}
+
+// stepUpToLogErasure goes on through that confirmation, up to the step that tells the brokers to erase the logs.
+func (d dashboard) stepUpToLogErasure() {
+	d.T.Helper()
+	d.stepUpToNoWayBack()
+	d.takeStep()
+	d.waitFor("Next ═  Ask")
 }
 
 // confirmAbandon waits for the prompt of keyAbandon, confirms it, and waits until the request is
@@ -76,10 +83,11 @@ func (d dashboard) stepUntilNextChecking(next string, check func()) {
 		if strings.Contains(stop, "Next ═  "+next) {
 			return
 		}
-		if strings.Contains(stop, "erases") { // kstate ignores a hurried key there
-			time.Sleep(time.Second)
+		if screen := d.screen(); strings.Contains(stop, "erases") || strings.Contains(screen, "NO WAY BACK") {
+			d.takeStep()
+		} else {
+			d.Keys(keyStep)
 		}
-		d.Keys(keyStep)
 	}
 }
 

@@ -4,6 +4,7 @@ package control_test
 
 import (
 	"fmt"
+	"os"
 	"strconv"
 	"strings"
 	"testing"
@@ -123,12 +124,29 @@ func (d dashboard) quit() {
 // terminate sends SIGTERM to kstate, and waits until it has exited.
 func (d dashboard) terminate() {
 	d.T.Helper()
+	mustSendSIGTERM(d.T, d.pid())
+	d.AwaitExit()
+}
+
+// kill ends kstate as kill -9 does.
+func (d dashboard) kill() {
+	d.T.Helper()
+	process, err := os.FindProcess(d.pid())
+	if err == nil {
+		err = process.Kill()
+	}
+	if err != nil {
+		d.T.Fatal(err)
+	}
+}
+
+func (d dashboard) pid() int {
+	d.T.Helper()
 	pid, err := strconv.Atoi(strings.TrimSpace(d.Tmux("display-message", "-p", "#{pane_pid}")))
 	if err != nil {
 		d.T.Fatal(err)
 	}
-	mustSendSIGTERM(d.T, pid)
-	d.AwaitExit()
+	return pid
 }
 
 // resumeAndQuit resumes the controller until it stays running, and quits. On the way, it passes

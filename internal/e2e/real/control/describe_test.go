@@ -62,7 +62,7 @@ func startClusterWithDescribeACL(t *testing.T, jars *realkafka.Jars) *realkafka.
 func testDescribeAtEachStop(op *operator, tools *realkafka.Toolbox, topic string) {
 	const maxStops = 12
 	t := op.t
-	for stop := 1; op.isMarkedForDeletion(topic); stop++ {
+	for stop := 1; op.topicExists(topic); stop++ {
 		if stop > maxStops {
 			t.Fatalf("the deletion has more than %d stops:\n%s", maxStops, op.screen())
 		}

@@ -48,33 +48,26 @@ func TestRealInspectAgreesWithZkCli(t *testing.T) {
 	stepDeletionFromInspect(op, "doomed")
 	compareZnodes(doomedState, "/admin/delete_topics")
 
-	op.press(keyResume).waitFor("y will delete doomed")
-	op.pressSlowly(keyFinishDeletion).waitFor("doomed was deleted", "RUNNING")
+	op.press(keyResume).waitFor("doomed was deleted", "RUNNING")
 	compareZnodes("/brokers/topics", "/admin/delete_topics")
 }
 
-// stepDeletionFromInspect steps a deletion up to the erasure of the logs. Inspect must refuse the steps
-// that erase data, and refer to the Step view for them.
+// stepDeletionFromInspect steps a deletion up to the erasure of the logs. Inspect must ask before the steps
+// that erase data.
 func stepDeletionFromInspect(op *operator, topic string) {
-	const inspectView, stepView = "[6 Inspect]", "[4 Step]" // as the tab bar marks the current view
+	const inspectView = "[6 Inspect]" // as the tab bar marks the current view
 	op.requestSteppedDeletion(topic).waitFor(inspectView, "no client impact yet")
 
 	// Step 1 takes the partition offline. Inspect marks what has changed, and warns of the next step.
 	op.pressSlowly(keyStepInInspect).waitFor(inspectView, "* changed", "committed offsets")
 
-	// Step 2 removes the partition, which erases its committed offsets. That takes the Step view, and
-	// that view's own key.
-	op.pressSlowly(keyStepInInspect).waitFor(inspectView, "go to Step (4)")
-	op.pressSlowly(keyStepView).waitFor(stepView, "committed offsets")
-	op.pressSlowly(keyStepInInspect).waitFor("erases data: press")
-	op.pressSlowly(keyStep).waitFor("Take 2 replicas")
+	// Step 2 removes the partition, which erases its committed offsets.
+	op.pressSlowly(keyStepInInspect).waitFor("ctrl+y erase offsets")
+	op.pressSlowly(keyFinishDeletion).waitFor(inspectView, "NO WAY BACK")
 
 	// Step 3 takes the replicas offline. Inspect shows the new state znode as a diff.
-	op.pressSlowly(keyInspectView).waitFor(inspectView)
-	op.pressSlowly(keyStepInInspect).waitFor(inspectView, `+  "leader": -1`, "NO WAY BACK")
-
-	// Step 4 would erase the logs.
-	op.pressSlowly(keyStepInInspect).waitFor(inspectView, "go to Step (4)", "NO WAY BACK")
+	op.pressSlowly(keyStepInInspect).waitFor("ctrl+y delete topic")
+	op.pressSlowly(keyFinishDeletion).waitFor(inspectView, `+  "leader": -1`)
 }
 
 // A zkCliZnode is a znode as zkCli prints it.

@@ -9,7 +9,7 @@ const (
 	keyStep           = "Right" // take one step
 	keyStartStepping  = "s"     // in a plan: carry it out step by step
 	keyAbandon        = "Q"     // abandon the request that is being stepped
-	keyFinishDeletion = "C-y"   // confirm that resuming will complete a stepped deletion
+	keyFinishDeletion = "C-y"   // confirm a deletion's step that erases data, or resuming
 	keySlower         = "-"
 	keyStepSize       = "u"
 

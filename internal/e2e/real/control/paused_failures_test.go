@@ -31,7 +31,7 @@ func TestRealControlPausedDuringFailures(t *testing.T) {
 	op.waitFor("kstate epoch", "PAUSED")
 	op.press(keyStepView)
 	op.requestSteppedDeletion("doomed").waitFor("no client impact yet", "abandoning your deletion in")
-	op.stepUpToLogErasure()
+	op.stepUpToNoWayBack()
 
 	// The death of a leader ends the pause, and abandons the deletion.
 	cluster.KillBroker(3)

@@ -110,6 +110,12 @@ func (op *operator) isMarkedForDeletion(topic string) bool {
 	return err != nil || exists
 }
 
+// topicExists reports whether a topic has its znode. If ZooKeeper can't be read, it assumes so.
+func (op *operator) topicExists(topic string) bool {
+	exists, _, err := op.cluster.Conn.Exists(op.cluster.Chroot + model.TopicPath(topic))
+	return err != nil || exists
+}
+
 // waitUntilUnmarked waits until a topic's deletion has been completed or withdrawn.
 func (op *operator) waitUntilUnmarked(topic string) {
 	op.t.Helper()

@@ -62,7 +62,7 @@ func stepDeletionWithBrokerFailure(op *operator) {
 	op.press("BSpace")
 	op.press("Enter").waitFor("s step  y delete", "times out (120 s at most")
 
-	// At the first stop, the partition is untouched. At the last safe one, its logs still exist.
+	// At the first stop, the partition is untouched. At the last one that can be rescued, its logs still exist.
 	op.press("s").waitFor("[4 Step]", "no client impact yet", "PAUSED")
 	op.checkLeader("doomed", 2)
 	if isr := op.stateOf("doomed").ISR; len(isr) != 3 {
@@ -72,7 +72,6 @@ func stepDeletionWithBrokerFailure(op *operator) {
 	op.checkLogsOnDisk("doomed", 3)
 
 	// Kill a broker, and take the step before its session expires. The deletion must wait for it.
-	time.Sleep(time.Second) // a hurried key would be ignored
 	op.cluster.KillBroker(3)
 	op.press(keyStep).waitUpTo(2*time.Minute, "RUNNING", "waiting for broker 3", "deleted automatically")
 	op.cluster.StartBroker(3)

@@ -103,7 +103,8 @@ func TestRealDeletionIsSteppedOnTheScreen(t *testing.T) {
 	op.press(keyStepView).waitFor("0 of 9", "Remove 3 partitions") // the replicas deleted so far, and the next step
 
 	// Take a step, and look back at it.
-	op.pressSlowly(keyStep).waitFor("PAUSED", "Take 9 replicas on brokers 1, 2 and 3 offline")
+	op.takeStep()
+	op.waitFor("PAUSED", "Take 9 replicas on brokers 1, 2 and 3 offline")
 	op.press(keyLookBack).waitFor("PAST", "Remove 3 partitions")
 
 	// Fork the past, let the copy finish the deletion, and return to the present.

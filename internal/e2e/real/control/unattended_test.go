@@ -15,7 +15,7 @@ import (
 // An operator (see rig_test.go) runs "kstate control" in a terminal, as the controller of a real
 // cluster. op.press(key).waitFor(texts...) presses a key, and waits until the screen shows the texts.
 
-// The operator stops just before the step that erases a topic's logs, and never takes it. However
+// The operator stops at a deletion's NO WAY BACK, and never takes it. However
 // that pause ends, kstate must abandon the deletion, and the topic must keep its records.
 func TestRealControlAbandonsUnconfirmedDeletion(t *testing.T) {
 	cluster := startProductionCluster(t, 4)
@@ -41,11 +41,10 @@ func TestRealControlAbandonsUnconfirmedDeletion(t *testing.T) {
 		topic := tt.name
 		writes := op.createTopicWithProducer(topic, []int32{1, 2, 3})
 		op.takeOverAndStepDeletion(topic)
-		op.stepUpToLogErasure()
+		op.stepUpToNoWayBack()
 
 		tt.endPause(op)
 
-		op.waitUntilUnmarked(topic)
 		writes.waitForNewAcks()
 		op.waitForISR(topic, 1, 2, 3)
 		writes.checkNothingLost()
@@ -121,7 +120,7 @@ func TestRealControlWaitsForSlowReader(t *testing.T) {
 	op.createTopicWithProducer("doomed", []int32{1, 2, 3})
 	op.takeOverAndStepDeletion("doomed")
 
-	for steps := 0; op.isMarkedForDeletion("doomed"); steps++ {
+	for steps := 0; op.topicExists("doomed"); steps++ {
 		time.Sleep(time.Minute)
 		screen := op.screen()
 		if !strings.Contains(screen, "PAUSED") {
@@ -130,7 +129,7 @@ func TestRealControlWaitsForSlowReader(t *testing.T) {
 		if steps > maxSteps {
 			t.Fatalf("the deletion takes more than %d steps:\n%s", maxSteps, screen)
 		}
-		op.press(keyStep)
+		op.takeStep()
 		op.waitUntilIdle()
 	}
 
