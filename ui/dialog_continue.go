@@ -193,7 +193,7 @@ func (q *continueQuestion) keys(d *dashboard) []key.Help {
 	case q.runsToEnd(q.seen) || (q.seen.Unconfirmed != nil && q.seen.ErasesLogs):
 		verb = "delete topic"
 	case q.seen.Unconfirmed != nil:
-		verb = "erase offsets"
+		verb = "continue and erase offsets"
 	}
 
 	keys := []key.Help{{Key: continueKey, Desc: verb}}

@@ -62,7 +62,7 @@ func stepDeletionFromInspect(op *operator, topic string) {
 	op.pressSlowly(keyStepInInspect).waitFor(inspectView, "* changed", "committed offsets")
 
 	// Step 2 removes the partition, which erases its committed offsets.
-	op.pressSlowly(keyStepInInspect).waitFor("ctrl+y erase offsets")
+	op.pressSlowly(keyStepInInspect).waitFor("ctrl+y continue and erase offsets")
 	op.pressSlowly(keyFinishDeletion).waitFor(inspectView, "NO WAY BACK")
 
 	// Step 3 takes the replicas offline. Inspect shows the new state znode as a diff.
