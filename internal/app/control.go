@@ -52,8 +52,6 @@ type ControlOptions struct {
 	Say func(string)
 	// AcceptDataLoss lets TakeOver go ahead even if its plan can lose data.
 	AcceptDataLoss bool
-	// ResumeOnBrokerDeath ends a pause at once when a broker that has replicas dies.
-	ResumeOnBrokerDeath bool
 	// MinTimeout raises the timeouts at the end of a term, so that a test does not depend on the machine's speed.
 	MinTimeout time.Duration
 }

@@ -208,22 +208,21 @@ func (c *Control) newSession() *debugger.Session {
 	newcomers := c.conns.NewNewcomers() // sends metadata to brokers that start during a pause
 
 	options := debugger.Options{
-		Engine:              eng,
-		Env:                 &controlEnvironment{Live: c.conns, control: c, engine: eng, newcomers: newcomers},
-		Mode:                model.ControlMode,
-		Source:              c.opt.ZooKeeper.Servers,
-		Context:             c.opt.Context,
-		StateChangeLog:      c.opt.StateChangeLog,
-		Journal:             c.journal,
-		DeadMan:             c.opt.DeadMan,
-		Paused:              c.opt.Paused,
-		ResumeOnBrokerDeath: c.opt.ResumeOnBrokerDeath,
-		ReadingTime:         c.opt.ReadingTime,
-		ServeNewcomers:      newcomers.Serve,
-		Dropping:            c.dropping,
-		Dropped:             c.dropped,
-		IsUnderWay:          c.isUnderWay,
-		ElectsUncleanly:     c.admin.ElectsUncleanly,
+		Engine:          eng,
+		Env:             &controlEnvironment{Live: c.conns, control: c, engine: eng, newcomers: newcomers},
+		Mode:            model.ControlMode,
+		Source:          c.opt.ZooKeeper.Servers,
+		Context:         c.opt.Context,
+		StateChangeLog:  c.opt.StateChangeLog,
+		Journal:         c.journal,
+		DeadMan:         c.opt.DeadMan,
+		Paused:          c.opt.Paused,
+		ReadingTime:     c.opt.ReadingTime,
+		ServeNewcomers:  newcomers.Serve,
+		Dropping:        c.dropping,
+		Dropped:         c.dropped,
+		IsUnderWay:      c.isUnderWay,
+		ElectsUncleanly: c.admin.ElectsUncleanly,
 	}
 	if !c.opt.AllowFaults {
 		options.NoFaults = noFaults

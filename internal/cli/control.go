@@ -138,7 +138,6 @@ func controlOptions(inv *invocation) (app.ControlOptions, error) {
 	}
 	if !inv.has("dead-man") {
 		opt.ReadingTime = ownRequestPauseLimit
-		opt.ResumeOnBrokerDeath = true
 	}
 
 	if opt.Time, err = historyOptions(inv, liveHistoryMB, noBreakpointFile); err != nil {

@@ -107,15 +107,15 @@ func (s *Session) describeTimeout(hadReadingTime bool) string {
 	return fmt.Sprintf("paused for %s without a command; resuming because the cluster needs its controller", s.opt.DeadMan)
 }
 
-// resumeIfBrokerDied ends a pause or slow motion if a broker that hosts replicas has died. Until
-// the controller reacts, the partitions that the broker led can't accept writes. A second failure
-// could also lose records in the broker's other partitions.
+// resumeIfBrokerDied ends a pause or slow motion if a real broker that hosts replicas has died, whatever
+// the time limits are. Until the controller reacts, the partitions that the broker led can't accept
+// writes. A second failure could also lose records in the broker's other partitions.
 //
 // Breakpoints stay enabled, because operators use them to watch a failover. For the same reason, a
 // controller that is stopped at a breakpoint isn't resumed.
 func (s *Session) resumeIfBrokerDied() {
 	dead := s.hold.DeadBroker()
-	if dead == model.NoBroker || !s.opt.ResumeOnBrokerDeath || s.stepper.atBreakpoint() {
+	if dead == model.NoBroker || s.opt.Mode != model.ControlMode || s.stepper.atBreakpoint() {
 		return
 	}
 
@@ -138,6 +138,7 @@ func (s *Session) autoResume(cause string) {
 	s.releaseHold(hold.Unattended)
 	s.resume()
 	s.pace = 0
+	s.hold.EndHold()
 	s.pauseTimer.stop()
 	s.autoResumed = resumption{at: s.opt.Clock(), cause: cause}
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // When a broker dies, a paused controller of a real cluster resumes to handle the failover, unless the
-// operator has opted out with --dead-man or a breakpoint. In these tests, broker 0 leads the only
+// operator has opted out with a breakpoint. In these tests, broker 0 leads the only
 // partition, and broker 1 follows it. The clock stands still, so no pause times out.
 
 func TestBrokerDeathEndsPause(t *testing.T) {
@@ -17,6 +17,7 @@ func TestBrokerDeathEndsPause(t *testing.T) {
 	const leaderNotice = "broker 0 died while leading 1 partition; resuming the controller"
 	tests := []struct {
 		name       string
+		configure  func(*debugger.Options)
 		breakpoint string
 		pause      func(*fakeCluster, *testSession)
 		kill       int32
@@ -25,6 +26,14 @@ func TestBrokerDeathEndsPause(t *testing.T) {
 	}{
 		{
 			name:       "leader dies during an idle pause",
+			pause:      pauseWhileIdle,
+			kill:       0,
+			wantCause:  "broker 0 died",
+			wantNotice: leaderNotice,
+		},
+		{
+			name:       "leader dies during a pause without a time limit",
+			configure:  func(options *debugger.Options) { options.DeadMan = 0 },
 			pause:      pauseWhileIdle,
 			kill:       0,
 			wantCause:  "broker 0 died",
@@ -69,7 +78,7 @@ func TestBrokerDeathEndsPause(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			cluster, session := startWithStoppedClock(t, tt.breakpoint, nil)
+			cluster, session := startWithStoppedClock(t, tt.breakpoint, tt.configure)
 			tt.pause(cluster, session)
 
 			cluster.killBroker(tt.kill)
@@ -92,17 +101,23 @@ func TestFailoverWaitsIfOperatorOptedOut(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
 		name           string
-		configure      func(*debugger.Options)
 		breakpoint     string
 		pause          func(*fakeCluster, *testSession)
 		wantStopReason string
 		wantUrgent     string
 	}{
 		{
-			name:           "--dead-man is given",
-			configure:      withDeadManFlag,
+			name:           "breakpoint on the event, without a pause",
+			breakpoint:     "event=BrokerChange",
+			pause:          func(*fakeCluster, *testSession) {},
+			wantStopReason: "breakpoint 1: event=BrokerChange",
+			wantUrgent:     "broker 0 is down",
+		},
+		{
+			name:           "breakpoint on the event, during a pause",
+			breakpoint:     "event=BrokerChange",
 			pause:          pauseWhileIdle,
-			wantStopReason: "paused on request",
+			wantStopReason: "breakpoint 1: event=BrokerChange",
 			wantUrgent:     "broker 0 is down",
 		},
 		{
@@ -123,7 +138,7 @@ func TestFailoverWaitsIfOperatorOptedOut(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			cluster, session := startWithStoppedClock(t, tt.breakpoint, tt.configure)
+			cluster, session := startWithStoppedClock(t, tt.breakpoint, nil)
 			tt.pause(cluster, session)
 
 			cluster.killBroker(0)
@@ -137,6 +152,15 @@ func TestFailoverWaitsIfOperatorOptedOut(t *testing.T) {
 	}
 }
 
+// A death ends one pause only. It must not also end the next, when the operator steps away from the breakpoint.
+func TestFailoverCanBeSteppedAfterDeathHasEndedPause(t *testing.T) {
+	runScript(t, controlMode(),
+		breakAt("event=BrokerChange"), pause, killLeader, waitASecond,
+		takeOneStep, waitASecond,
+		wantPausedWithPendingStep, wantLeaderUnchanged,
+	)
+}
+
 // stoppedTime is the time on the stopped clock, in Unix milliseconds.
 const stoppedTime = 1_000_000
 
@@ -148,7 +172,6 @@ func startWithStoppedClock(t *testing.T, breakpoint string, configure func(*debu
 	options.Mode = model.ControlMode
 	options.Clock = func() int64 { return stoppedTime }
 	options.DeadMan = 20 * time.Second
-	options.ResumeOnBrokerDeath = true
 	options.Breakpoints = &debugger.Breakpoints{}
 	if configure != nil {
 		configure(&options)

@@ -9,13 +9,15 @@ import (
 // A paused controller's pending step becomes outdated if the cluster changes so that the step would do
 // harm. On a real cluster, such a step is dropped: the controller starts a new epoch instead of taking it.
 //
-// By default, a broker's death ends a pause at once. Most of these tests run withDeadManFlag, under which
-// it doesn't, so that the controller stays paused at the outdated step.
+// A broker's death ends a pause at once, except at a breakpoint. So the tests in which the controller stays
+// paused after one use asIfAtBreakpoint.
 //
 // Each case is a script: a list of actions and checks (see rig_test.go). At its start, kstate is the
 // controller of brokers 0, 1 and 2, and broker 0 leads the only partition, t0-0.
 
 var (
+	asIfAtBreakpoint = func(r *rig) { r.session.TreatPauseAsBreakpoint() }
+
 	makeBroker2Preferred = clientReassigns(t0Partition, toBrokers(2, 0, 1))
 
 	// pauseBeforeUncleanElection pauses before the write that makes broker 1 the leader. Broker 0 is
@@ -39,7 +41,7 @@ var (
 
 	// In outdatedPreferredElection, the chosen leader dies during the pause.
 	outdatedPreferredElection = inOrder(
-		pauseBeforePreferredElection, killBroker(2), waitASecond,
+		pauseBeforePreferredElection, asIfAtBreakpoint, killBroker(2), waitASecond,
 		wantOutdated(model.Outdated{Change: "broker 2 is down", Cost: "leave t0-0 without a working leader"}),
 	)
 
@@ -120,7 +122,7 @@ func TestPauseEndsAtOutdatedStep(t *testing.T) {
 			wantLeaderUnchanged, wantPausedWithPendingStep,
 		},
 		"step is up to date again once the change is undone": {
-			outdatedUncleanElection, killBroker(0), waitASecond,
+			outdatedUncleanElection, asIfAtBreakpoint, killBroker(0), waitASecond,
 			wantNotOutdated,
 		},
 		"drop for another position is rejected": {
@@ -130,7 +132,7 @@ func TestPauseEndsAtOutdatedStep(t *testing.T) {
 	})
 }
 
-// Without --dead-man, the death of a broker that has replicas ends the pause.
+// The death of a broker that has replicas ends the pause.
 func TestBrokerDiesDuringPausedElection(t *testing.T) {
 	runScripts(t, controlMode(), scripts{
 		"chosen leader's death drops the step and resumes": {

@@ -54,8 +54,6 @@ type Options struct {
 	// ReadingTime replaces a shorter DeadMan while the operator steps through their own request and
 	// nobody else is waiting.
 	ReadingTime time.Duration
-	// ResumeOnBrokerDeath ends a pause when a broker that hosts replicas dies.
-	ResumeOnBrokerDeath bool
 
 	// AuditMarkers, if set, is called on a goroutine of its own when the operator has confirmed the stepped
 	// deletions of topics. It must call write, which creates their markers, unless it returns an error.

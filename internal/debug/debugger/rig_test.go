@@ -76,10 +76,8 @@ func labMode(configure ...func(*debugger.Options)) rigSetup {
 	return rigSetup{mode: model.LabMode, configure: configure}
 }
 
-// withDeadManFlag has the effect of --dead-man: pauseLimit applies to every pause, and a broker's death
-// doesn't end one.
+// withDeadManFlag has the effect of --dead-man: pauseLimit applies to every pause.
 func withDeadManFlag(options *debugger.Options) {
-	options.ResumeOnBrokerDeath = false
 	options.ReadingTime = 0
 }
 
@@ -109,7 +107,6 @@ func newRig(t *testing.T, setup rigSetup) *rig {
 	options.Breakpoints = &r.breakpoints
 	options.DeadMan = pauseLimit
 	options.ReadingTime = readingTime
-	options.ResumeOnBrokerDeath = true
 	options.Znodes = r.snapshotZnodes
 	for _, adjust := range setup.configure {
 		adjust(&options)

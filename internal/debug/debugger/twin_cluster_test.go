@@ -39,7 +39,7 @@ type twinCluster struct {
 	uncleanByDefault bool // the brokers' unclean.leader.election.enable
 
 	// pauseOutlastsFailures says that the operator has chosen to stay paused when a broker dies, with
-	// --dead-man or a breakpoint. Otherwise kstate resumes at once, to handle the failure.
+	// a breakpoint. Otherwise kstate resumes at once, to handle the failure.
 	pauseOutlastsFailures bool
 
 	acked      map[model.TopicPartition][]int // the records that were acknowledged to producers

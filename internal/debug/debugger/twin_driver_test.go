@@ -20,8 +20,8 @@ import (
 // A round is one such comparison, for one seed and one way of ending the pause. An offer is what a paused kstate
 // tells the operator about a request: that it can be cancelled, and what that would save.
 
-// deadManLimit is the time limit of a pause in the rounds that simulate the flag --dead-man. With that flag, a
-// broker's death doesn't end a pause.
+// deadManLimit is the time limit of a pause in the rounds that simulate the flag --dead-man. Their pause
+// also counts as a stop at a breakpoint, so that a broker's death doesn't end it.
 const deadManLimit = 70 * time.Second
 
 // A twin is a cluster, together with the debugger that runs its controller and the story of its round.
@@ -104,7 +104,6 @@ func (tw *twin) debuggerOptions() debugger.Options {
 
 	options.DeadMan = tw.timeLimit()
 	if !tw.hasDeadManFlag {
-		options.ResumeOnBrokerDeath = true
 		options.ReadingTime = readingTime
 	}
 	return options
@@ -187,6 +186,10 @@ func (c *twinCluster) forgetPast() {
 
 // apply makes a change to the cluster, and lets the controller react.
 func (tw *twin) apply(change clusterChange) {
+	if tw.hasDeadManFlag {
+		tw.session.TreatPauseAsBreakpoint()
+		synctest.Wait()
+	}
 	tw.trace = append(tw.trace, change.text)
 	tw.cluster.withLock(func() { change.do(tw.cluster) })
 	synctest.Wait()

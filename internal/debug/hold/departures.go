@@ -101,6 +101,10 @@ func (h *Hold) DeadBroker() int32 {
 	return model.NoBroker
 }
 
+// EndHold records that a pause has ended, so that the deaths during it don't end the next one too.
+// That one may begin at the very next step, before DeadBroker sees the controller run.
+func (h *Hold) EndHold() { h.departures.endHold() }
+
 // MustNotHold reports whether it is unsafe to pause the controller now. On a real cluster, pausing
 // is unsafe during a failover until the controller has connected to the brokers. The controller
 // wouldn't notice a broker restarting during such a pause. It would keep the broker in the ISRs

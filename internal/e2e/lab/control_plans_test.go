@@ -48,7 +48,7 @@ func TestControlPlansAndAuditsEveryChange(t *testing.T) {
 		}
 
 		// A change that is still unfinished when kstate quits must be recorded too.
-		dash.Do(model.Pause{})
+		dash.Do(model.Pause{AtBreakpoint: true}) // so that it outlasts the broker's death below
 		plan = dash.plan(model.DeleteTopic{Topic: "orders"})
 		dash.confirmWithoutWaiting(plan)
 		dash.waitFor("the write", func(f *model.Frame) bool { return f.Outcome != nil && f.Outcome.State != "writing" })

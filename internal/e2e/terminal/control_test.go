@@ -49,7 +49,7 @@ func TestPausedControllerResumesByItselfAndResignsOnHangup(t *testing.T) {
 	wait.For(t, "the controller has resigned", func() bool { return !cluster.exists(model.ControllerPath) })
 }
 
-// The death of a leader ends a pause even without --dead-man.
+// The death of a leader ends a pause at once.
 func TestPauseEndsWhenLeaderDies(t *testing.T) {
 	t.Parallel()
 	cluster, addr := startCluster(t)

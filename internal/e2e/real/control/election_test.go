@@ -22,16 +22,15 @@ func TestRealControlStepsThroughElections(t *testing.T) {
 		BrokerConf:  map[string]string{"zookeeper.session.timeout.ms": "18000"},
 	})
 	op := newOperator(t, cluster)
-	op.startKstate(80, 24, pauseTimeoutFlag, "120", "--audit-log", filepath.Join(t.TempDir(), "audit.log"),
-		"--override", "auto.leader.rebalance.enable=false")
+	op.startKstate(80, 24, "--take-over", pauseTimeoutFlag, "120", "--audit-log", filepath.Join(t.TempDir(), "audit.log"),
+		"--override", "auto.leader.rebalance.enable=false", "--break", "state=OfflinePartition partition=orders-0")
 	op.waitFor("kstate epoch")
 	cluster.StartAll()
 	cluster.CreateTopic("orders", [][]int32{{1, 2, 3}}, nil)
 	stopProducing := produceWithoutErrors(t, cluster, "orders")
 
-	// The leader dies.
+	// The leader dies. Only a breakpoint keeps the controller from handling that at once.
 	op.showStepView()
-	op.pause()
 	cluster.KillBroker(1)
 	stepThroughElection(op, wantElection{strategy: "offline", from: 1, to: 2, reason: "broker 1  down"})
 

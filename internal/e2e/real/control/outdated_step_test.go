@@ -93,8 +93,11 @@ func testChosenBrokerDies(op *operator, topic string, endPause func(*operator)) 
 	writes := op.createTopicWithProducer(topic, []int32{1, 2, 3})
 	op.reorderReplicas(topic, "3,1,2") // broker 1 still leads, but broker 3 is preferred
 	before := op.stateOf(topic)
-	op.takeOver(pauseTimeoutFlag, "8s")
-	op.requestSteppedPreferredElection().waitFor("Elect broker 3 for " + topic)
+	op.takeOver(append(breakBeforeElection(topic), pauseTimeoutFlag, "8s")...)
+	op.showStepView()
+	op.waitUntilIdle("RUNNING") // a failover deletes a request that arrives in its midst
+	op.requestPreferredElection(topic)
+	op.waitFor("PAUSED", "Elect broker 3 for "+topic)
 
 	op.cluster.KillBroker(3)
 	op.waitWithoutPauseTimeout(2*time.Minute, "OUTDATED", "broker 3 is down")

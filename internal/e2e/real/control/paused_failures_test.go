@@ -50,6 +50,33 @@ func TestRealControlPausedDuringFailures(t *testing.T) {
 	stopProducing()
 }
 
+// A longer time limit doesn't keep a pause through a leader's death. A breakpoint does, and the operator
+// can then step through the failover.
+func TestRealControlKeepsPauseThroughDeathOnlyAtBreakpoint(t *testing.T) {
+	cluster := startThreeBrokers(t)
+	op := newOperator(t, cluster)
+	ledger := op.createTopicWithProducer("ledger", []int32{1, 2, 3})
+
+	op.takeOver(pauseTimeoutFlag, "1h")
+	op.pause()
+	cluster.KillBroker(1)
+	op.waitFor("broker 1 died", "RUNNING")
+	op.waitForISR("ledger", 2, 3)
+	op.quit()
+
+	op.takeOver(pauseTimeoutFlag, "1h", "--break", "event=BrokerChange")
+	op.showStepView()
+	op.pause()
+	cluster.KillBroker(2)
+	op.waitFor("PAUSED", "URGENT: broker 2 is down")
+	op.stepUntilNextChecking("Elect broker 3 for ledger-0", func() { op.checkLeader("ledger", 2) })
+
+	op.resume()
+	op.waitForISR("ledger", 3)
+	ledger.waitForNewAcks()
+	ledger.checkNothingLost()
+}
+
 // A follower that leads nothing loses its session during a pause. That must end the pause too, so
 // that the follower is in sync again when its leader loses power.
 func TestRealControlSurvivesFollowerThenLeaderFailure(t *testing.T) {

@@ -14,13 +14,15 @@ import (
 	"kstate/internal/testkit/wait"
 )
 
-// A broker that restarts while the controller is paused must still get the cluster's metadata, and
+// A broker that starts while the controller is paused must still get the cluster's metadata, and
 // the pause must stay at the same step. op is the operator rig of rig_test.go.
 func TestRealControlServesABrokerThatStartsDuringAPause(t *testing.T) {
 	cluster := startProductionCluster(t, 3)
 	op := newOperator(t, cluster)
 	unrelated := op.createTopicWithProducer("unrelated", []int32{3, 1, 2})
 	op.createTopicWithProducer("doomed", []int32{1, 2})
+	cluster.KillBroker(3)
+	op.waitForISR("unrelated", 1, 2)
 	op.takeOverAndStepDeletion("doomed", pauseTimeoutFlag, "1h")
 
 	waitForSameMetadata := func(wantTopics int) {
@@ -32,10 +34,9 @@ func TestRealControlServesABrokerThatStartsDuringAPause(t *testing.T) {
 	}
 
 	// During the pause, the restarted broker learns of both topics.
-	cluster.KillBroker(3)
 	op.restartKilledBroker(3)
 	waitForSameMetadata(2)
-	op.waitFor("PAUSED", "broker 3 has restarted", "no client impact yet")
+	op.waitFor("PAUSED", "broker 3 is back", "no client impact yet")
 
 	// Afterwards, it learns of the deletion, and catches up.
 	op.resumeAndQuit()

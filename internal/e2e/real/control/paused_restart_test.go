@@ -5,8 +5,6 @@ package control_test
 import (
 	"fmt"
 	"testing"
-
-	"kstate/model"
 )
 
 // An operator (see rig_test.go) runs "kstate control" in a terminal, as the controller of a real
@@ -83,12 +81,11 @@ func restartDuringOtherElection(op *operator, topic string, flags ...string) {
 	op.cluster.CreateTopic(other, [][]int32{{2, 3}}, nil)
 	op.reorderReplicas(other, "3,2")
 
-	op.takeOver(flags...)
+	op.takeOver(append(breakBeforeElection(other), flags...)...)
 	op.showStepView()
-	op.pause()
-	request := model.EncodePreferredReplicaElection([]model.TopicPartition{model.TP(other, 0)})
-	op.cluster.Put(model.PreferredReplicaElectionPath, string(request))
-	op.stepUntilNext("Elect broker 3 for " + other)
+	op.waitUntilIdle("RUNNING") // a failover deletes a request that arrives in its midst
+	op.requestPreferredElection(other)
+	op.waitFor("PAUSED", "Elect broker 3 for "+other)
 
 	op.cutPowerOfBroker1(topic)
 	op.restartKilledBroker(1)

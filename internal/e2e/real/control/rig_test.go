@@ -40,6 +40,12 @@ type operator struct {
 // stepping their own request. pauseTimeoutFlag sets another limit.
 const pauseTimeoutFlag = "--dead-man"
 
+// breakBeforeElection returns the flags for a breakpoint at which the controller is about to write the
+// state of a topic's partition. Unlike other pauses, that one outlasts a broker's death.
+func breakBeforeElection(topic string) []string {
+	return []string{"--break", "write znode=" + model.TopicPartitionStatePath(model.TP(topic, 0))}
+}
+
 func newOperator(t *testing.T, cluster *realkafka.Cluster) *operator {
 	return &operator{t: t, cluster: cluster}
 }
@@ -95,6 +101,13 @@ func (op *operator) runCommand(args ...string) clitest.Output {
 func (op *operator) reorderReplicas(topic, replicas string) {
 	op.t.Helper()
 	op.runCommand("reassign", "--topic", topic, "--partition", "0", "--replicas", replicas, "--zookeeper-only")
+}
+
+// requestPreferredElection requests an election by znode, as someone other than the operator would.
+func (op *operator) requestPreferredElection(topic string) {
+	op.t.Helper()
+	request := model.EncodePreferredReplicaElection([]model.TopicPartition{model.TP(topic, 0)})
+	op.cluster.Put(model.PreferredReplicaElectionPath, string(request))
 }
 
 // markForDeletion requests a deletion by znode, as someone other than the operator would.
