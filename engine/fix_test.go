@@ -18,6 +18,8 @@ func TestParseFixes(t *testing.T) {
 		want engine.Fixes
 	}{
 		{"", engine.Fixes{}},
+		{"clear-batches,none", engine.Fixes{}},
+		{"clear-batches,none,ghost-states", engine.Fixes{GhostStates: true}},
 		{"clear-batches", engine.Fixes{ClearBatches: true}},
 		{"ghost-states, half-deleted-topics", engine.Fixes{GhostStates: true, HalfDeletedTopics: true}},
 		{"clear-batches,ghost-states,", engine.Fixes{ClearBatches: true, GhostStates: true}},

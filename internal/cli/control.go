@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kstate/engine"
 	"kstate/internal/app"
 	"kstate/internal/cluster/source"
 	"kstate/internal/config"
@@ -28,6 +29,9 @@ const (
 	ownRequestPauseLimit = 2 * time.Minute
 )
 
+// controlFixes are the fixes that are on by default, because a real cluster must not suffer these bugs.
+var controlFixes = engine.Fixes{ClearBatches: true, GhostStates: true}
+
 // firstFreeID is the app.ControlOptions.ID that lets the controller choose its own broker id.
 const firstFreeID = -1
 
@@ -35,7 +39,7 @@ func controlCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "control",
 		Short: "Run as a real cluster's controller and step through its work",
-		Long: `A Kafka controller runs inside the kstate process. Brokers and clients see kstate as a broker with no replicas. While a broker is the controller, kstate waits on standby. To take over, press M or pass --take-over. kstate also takes over if the cluster has no controller and kstate wins the election.
+		Long: `A Kafka controller runs inside the kstate process. Brokers and clients see kstate as a broker with no replicas. kstate waits on standby until you ask it to take over. M asks for one term. With --take-over, kstate takes over at once and also runs in every later election.
 
 To step through a topic deletion:
   1. Press M to preview the takeover, y to confirm, and esc to close the dialog.
@@ -45,9 +49,9 @@ To step through a topic deletion:
   5. Press space, then ctrl+y, to finish. (For elections, press V.)
   6. Press q, then y, to quit. A broker will take over.
 
-A paused controller does not react when a broker fails, so pauses have a time limit. If you are stepping through your own request, the controller resumes after 2 minutes without a keypress. Otherwise, it resumes once work has been waiting for 20 seconds. If urgent work is waiting, you must keep stepping to stay paused. A pause ends immediately if a broker hosting replicas dies, unless you are at a breakpoint or passed --dead-man. If you quit or a pause ends automatically, kstate abandons any deletion you were stepping through.
+A paused controller does not react when a broker fails, so pauses have a time limit. If you are stepping through your own request, the controller resumes after 2 minutes without a keypress. Otherwise, it resumes once work has been waiting for 20 seconds. If urgent work is waiting, you must keep stepping to stay paused. A pause ends immediately if a broker hosting replicas dies, unless you are at a breakpoint. If you quit or a pause ends automatically, kstate abandons any deletion you were stepping through.
 
-kstate takes the controller's configuration from the brokers; --properties and --override take precedence. The brokers' authorizer settings are not copied, so supply them with --properties. Every change is planned, confirmed and recorded in the audit log, and the journal records every step. See docs/control.md for details.`,
+kstate takes the controller's configuration from the brokers; --properties and --override take precedence. The brokers' authorizer settings are not copied, so supply them with --properties. kstate refuses to take over if it would protect the cluster less than the brokers do. Every change is planned, confirmed and recorded in the audit log, and the journal records every step. See docs/control.md for details.`,
 		Example: `  kstate control --zookeeper zk1:2181/kafka --listener kstate-host:9092
   kstate control --take-over --paused --zookeeper zk1:2181/kafka --listener kstate-host:9092`,
 		RunE: handler(runControl),
@@ -55,19 +59,19 @@ kstate takes the controller's configuration from the brokers; --properties and -
 		zookeeperFlags(),
 		repeated(stringFlag("listener", "NAME://HOST:PORT", "address where brokers and clients can reach kstate (NAME defaults to PLAINTEXT)")),
 		intFlag("id", "N", 0, unbounded, "kstate's broker id, which must not be in use (default: the first free id, starting at 1000)"),
-		boolFlag("take-over", "print the takeover plan and replace the current controller without asking"),
+		boolFlag("take-over", "print the takeover plan, become the controller without asking, and run in every later election"),
 		acceptDataLossFlag("with --take-over, go ahead even if the takeover can lose data"),
 		stringFlag("inter-broker-protocol", "V", "inter.broker.protocol.version (default: the version the brokers use)"),
 		fileFlag("properties", "FILE", "a broker's server.properties, which supplies the ZooKeeper address and the TLS, listener security and controller settings"),
 		overrideFlag(),
 		auditLogFlag(),
-		fileFlag("authorization", "FILE", "authorization rules, written as kafka-acls options (default: the ACLs in ZooKeeper if authorizer.class.name is set; otherwise everything is allowed)"),
+		fileFlag("authorization", "FILE", "authorization rules, written as kafka-acls options (default: the ACLs in ZooKeeper if authorizer.class.name is set; otherwise the brokers must have no authorizer)"),
 		boolFlag("paused", "pause as soon as kstate has taken over"),
 		boolFlag("allow-faults", "enable fault injection (ZooKeeper errors, session expiry, and held, dropped or altered responses); never use this on a cluster that matters"),
-		durationFlag("dead-man", inSeconds, 0, unbounded*time.Second, "resume a paused controller only after this long without a keypress "+
-			"(0: never). With this flag, a broker failure won't end the pause, and a second broker failure could cause data loss "+
+		durationFlag("dead-man", inSeconds, 0, unbounded*time.Second, "resume a paused controller after this long without a keypress "+
+			"(0: never). A broker's death still ends a pause, except at a breakpoint "+
 			"(default: 2m for your own request, otherwise 20s)"),
-		fixFlag(), brokerQueryFlags(), recordingFlags(), dashboardFlags())
+		fixFlag(controlFixes), brokerQueryFlags(), recordingFlags(), dashboardFlags())
 }
 
 func runControl(inv *invocation) error {

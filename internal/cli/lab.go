@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kstate/engine"
 	"kstate/internal/app"
 	"kstate/internal/lab"
 	"kstate/internal/util/shell"
@@ -67,7 +68,7 @@ SCENARIO is a file or one of the names shown by --list. The lab sets up the scen
 		intFlag("zookeeper-port", "N", 0, maxPort, "port for the built-in ZooKeeper (default 0: any free port)"),
 		durationFlag("zookeeper-tick", inMilliseconds, minTick, maxTick, "tickTime for the built-in ZooKeeper (default 2s)"),
 		dirFlag("zookeeper-data", "DIR", "store the lab's own data and breakpoints in this directory, and resume from it on the next start"),
-		settingsFlags(), fixFlag(), recordingFlags(), dashboardFlags(), forkFlags())
+		settingsFlags(), fixFlag(engine.Fixes{}), recordingFlags(), dashboardFlags(), forkFlags())
 }
 
 func runLab(inv *invocation) error {
@@ -141,7 +142,7 @@ func labOptions(inv *invocation) (app.LabOptions, error) {
 	if opt.Scenario, err = scenarioOf(inv); err != nil {
 		return opt, err
 	}
-	if opt.Fix, err = readFixes(inv); err != nil {
+	if opt.Fix, err = readFixes(inv, engine.Fixes{}); err != nil {
 		return opt, err
 	}
 

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -107,7 +108,7 @@ func controllerSettings(inv *invocation) (*config.Controller, error) {
 	if _, settings.Security, err = connectionSettings(inv); err != nil {
 		return nil, err
 	}
-	if settings.Engine.Fix, err = readFixes(inv); err != nil {
+	if settings.Engine.Fix, err = readFixes(inv, controlFixes); err != nil {
 		return nil, err
 	}
 	if protocol := inv.text("inter-broker-protocol"); protocol != "" {
@@ -174,14 +175,16 @@ func mergedSettings(inv *invocation) (*config.Broker, error) {
 	return addOverridesAndValidate(inv, merged)
 }
 
-// fixFlag returns the flag that selects which known bugs of Kafka's controller to fix. readFixes
-// reads it.
-func fixFlag() flags {
-	return stringFlag("fix", "NAME[,NAME]", "fix these known bugs in Kafka's controller (default: behave as Kafka does): "+strings.Join(engine.FixNames, ", "))
+// fixFlag returns the flag that selects which known bugs of Kafka's controller to fix, besides the
+// command's defaults. readFixes reads it.
+func fixFlag(defaults engine.Fixes) flags {
+	usage := fmt.Sprintf("also fix these known bugs in Kafka's controller: %s; or %s, to behave as Kafka does (default: %s)",
+		strings.Join(engine.FixNames, ", "), engine.NoFixes, cmp.Or(defaults.String(), engine.NoFixes))
+	return stringFlag("fix", "NAME[,NAME]", usage)
 }
 
-func readFixes(inv *invocation) (engine.Fixes, error) {
-	fixes, err := engine.ParseFixes(inv.text("fix"))
+func readFixes(inv *invocation, defaults engine.Fixes) (engine.Fixes, error) {
+	fixes, err := engine.ParseFixes(defaults.String() + "," + inv.text("fix"))
 	if err != nil {
 		return fixes, inv.usageErrorf("--fix %s: %v", inv.text("fix"), err)
 	}
