@@ -19,7 +19,7 @@ func standbyText(f *model.Frame) string {
 		who = fmt.Sprintf("Broker %d is the controller", f.Controller.ID)
 	}
 
-	if hasController && f.OnStandby() && f.Past == nil {
+	if f.OnStandby() && f.Past == nil {
 		return who + "; press M to take over"
 	}
 	return who + "; kstate has no data until it takes over"

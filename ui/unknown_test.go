@@ -54,7 +54,7 @@ func TestStandbyDoesNotLookLikeEmptyCluster(t *testing.T) {
 			f.Controller = model.ControllerStatus{Status: model.ControllerAbsent, ID: -1, Epoch: -1}
 			s.setFrame(f)
 			s.openPage("Home")
-			checkContains(t, "without a controller", s.text(), "There is no controller; kstate has no data")
+			checkContains(t, "without a controller", s.text(), "There is no controller; press M to take over")
 		})
 	}
 }

@@ -25,7 +25,7 @@ import (
 //
 //	cluster := newBareCluster(t)
 //	err := cluster.runControl(func(ctx context.Context, control *Control) {
-//		cluster.waitForTerm(control) // kstate wins the vacant /controller
+//		cluster.waitForTerm(control) // with --take-over, kstate wins the vacant /controller
 //		cluster.replaceController()  // broker 1 takes it away
 //	})
 type bareCluster struct {
@@ -63,6 +63,7 @@ func newBareCluster(t *testing.T) *bareCluster {
 		ZooKeeper:  zkwatch.Options{Servers: addr.String(), SessionTimeout: time.Minute},
 		Settings:   settings,
 		ID:         firstOwnID,
+		TakeOver:   true,
 		Listeners:  []env.Listener{{Name: "PLAINTEXT", Address: "127.0.0.1:0"}},
 		MinTimeout: time.Minute,
 		Journal:    journal.Options{Path: filepath.Join(dir, "journal")},
@@ -172,6 +173,12 @@ func (b *bareCluster) runControl(operate func(context.Context, *Control)) error 
 	})
 }
 
+// runOnStandby is like runControl, but without --take-over.
+func (b *bareCluster) runOnStandby(operate func(context.Context, *Control)) error {
+	b.options.TakeOver = false
+	return b.runControl(operate)
+}
+
 // startAndQuit runs control mode and quits as soon as it has started.
 func (b *bareCluster) startAndQuit() error {
 	return b.runControl(func(context.Context, *Control) {})
@@ -188,6 +195,14 @@ func (b *bareCluster) waitForNotice(control *Control, text string) {
 		frame, _ := control.Session().Frame(b.t.Context())
 		return strings.Contains(fmt.Sprint(frame.Notices), text)
 	})
+}
+
+// checkTermsBegun checks how often /controller_epoch has been raised.
+func (b *bareCluster) checkTermsBegun(want int32) {
+	b.t.Helper()
+	if stat, _ := b.store.Exists(model.ControllerEpochPath); stat.Version != want {
+		b.t.Errorf("got %d writes to /controller_epoch, want %d", stat.Version, want)
+	}
 }
 
 func (b *bareCluster) checkPrinted(want string) {

@@ -32,7 +32,7 @@ type ControlOptions struct {
 	Listeners   []env.Listener  // where brokers and clients reach the controller
 	Rules       *security.Rules // who may do what; nil to use the authorizer from Settings
 	ID          int32           // the controller's ID; if negative, the first free one from 1000 on
-	TakeOver    bool            // become the controller even if there is one
+	TakeOver    bool            // become the controller now, and run in every later election
 	Paused      bool            // pause after the takeover
 	AllowFaults bool
 
@@ -58,15 +58,17 @@ type ControlOptions struct {
 
 // A Control runs kstate as the controller of a real Kafka cluster.
 //
-// While it runs, it is either on standby, waiting to win the controller election, or in a term,
-// which is a period during which it is the controller. It can switch between the two any number of
-// times. The files named control_*.go each implement one aspect of it, starting with control_run.go.
+// While it runs, it is either on standby or in a term, which is a period during which it is the
+// controller. It can switch between the two any number of times, but begins a term only when asked.
+// The files named control_*.go each implement one aspect of it, starting with control_run.go.
 type Control struct {
 	callbacks
 	opt     ControlOptions
 	journal *journal.Writer
 	controllerIdentity
 	runResources
+
+	request atomic.Pointer[takeoverRequest] // nil unless a confirmed takeover awaits its claim
 
 	term     atomic.Pointer[term] // nil on standby
 	hadTerm  atomic.Bool          // kstate has been the controller, so its ID may have replicas
@@ -97,7 +99,6 @@ func NewControl(ctx context.Context, opt ControlOptions) (*Control, error) {
 		settings: clusterSettings{
 			given:     opt.Settings,
 			listeners: opt.Listeners,
-			ownRules:  opt.Rules != nil,
 			wake:      make(chan struct{}, 1),
 		},
 		traffic: brokerTraffic{deniedSince: map[int32]time.Time{}},

@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"maps"
 	"net"
+	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -116,7 +118,19 @@ func newBrokerClient(b model.Broker, given *config.Controller) (*client.Node, er
 
 // mayAuthorize reports whether the broker has an authorizer, or might because its configs are unknown.
 func (c brokerContact) mayAuthorize() bool {
-	return c.settingsErr != nil || config.Reported{Values: c.settings}.Authorizer() != ""
+	return c.settingsErr != nil || strings.TrimSpace(c.settings[config.Authorizer]) != ""
+}
+
+// hidesConfigs reports whether kstate has logged in to the broker, but hasn't learned its configs.
+func (c brokerContact) hidesConfigs() bool {
+	loggedIn := c.err == nil || c.err == errNoClusterAction
+	return loggedIn && c.settingsErr != nil
+}
+
+// deniesConfigs reports whether the broker hides its configs because kstate may not read them.
+func (c brokerContact) deniesConfigs() bool {
+	response, ok := errors.AsType[*client.NodeError](c.settingsErr)
+	return ok && response.Code == model.ErrClusterAuthorizationFailed
 }
 
 // reportedSettings returns a copy of the configs of the first broker that has reported them.
@@ -136,16 +150,19 @@ func (s *brokerSurvey) reportedSettings() (config.Reported, error) {
 // noAuthorizer reports whether the cluster is known to have no authorizer. At least one broker must
 // have reported that it has none, and so must every other broker that kstate could log in to.
 func (s *brokerSurvey) noAuthorizer() bool {
-	reportedNone := false
+	_, err := s.reportedSettings()
+	allHaveReported := err == nil && !slices.ContainsFunc(s.contacts, brokerContact.hidesConfigs)
+	return allHaveReported && s.reported(config.Authorizer) == ""
+}
+
+// reported returns the first value that is not empty which any broker has reported for a config.
+func (s *brokerSurvey) reported(name string) string {
 	for _, c := range s.contacts {
-		switch {
-		case !c.mayAuthorize():
-			reportedNone = true
-		case c.err == nil || c.err == errNoClusterAction: // the login succeeded
-			return false
+		if value := strings.TrimSpace(c.settings[name]); value != "" {
+			return value
 		}
 	}
-	return reportedNone
+	return ""
 }
 
 func (s *brokerSurvey) brokers() (list []model.Broker) {

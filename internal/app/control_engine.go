@@ -28,9 +28,12 @@ func (e ownEngine) ID() int32 { return e.id }
 
 func (e ownEngine) Settings() *config.Broker { return e.settings.current.Load().InForce() }
 
-// Terms returns what the operator should know before kstate becomes the controller. If no broker
-// accepts kstate, the refusal says why it must not.
+func (e ownEngine) Fixes() engine.Fixes { return e.opt.Settings.Engine.Fix }
+
+// Terms returns what the operator should know before kstate becomes the controller. If it must not,
+// the refusal says why, and which flag would settle that.
 func (e ownEngine) Terms() (notes, warnings []string, refusal error) {
+	survey := e.freshSurvey(e.admin.Ctx) // this also updates the settings
 	known := e.settings.current.Load()
 	notes = known.Origins()
 	if value, path := e.dynamicUnclean(); path != "" {
@@ -40,12 +43,8 @@ func (e ownEngine) Terms() (notes, warnings []string, refusal error) {
 		notes = append(notes, fmt.Sprintf(unprotectedFormat, strings.Join(unprotected, ", ")))
 	}
 
-	survey := e.freshSurvey(e.admin.Ctx)
 	warnings = slices.Concat(survey.warnings(e.conns.Self()), e.conns.ListenerWarnings(), known.warnings)
-	if warning := e.authorizerWarning(survey); warning != "" {
-		warnings = append(warnings, warning)
-	}
-	return notes, warnings, survey.checkFitness()
+	return notes, warnings, e.checkBrokers(survey, brokerContact.hidesConfigs)
 }
 
 // dynamicUnclean returns the dynamic value of unclean.leader.election.enable for kstate's ID, and
@@ -62,13 +61,11 @@ func (e ownEngine) Urgent(ctx context.Context) (string, error) {
 	return f.Urgent, err
 }
 
-// TakeOver makes kstate replace the current controller, which has the given broker ID. If the ID is
-// engine.NoController, the normal election decides who becomes the controller. With --take-over,
-// kstate also replaces a broker that wins that election.
+// TakeOver makes kstate the controller for one term, in place of the broker with the given ID, which
+// may be engine.NoController. Only with --take-over does it replace another broker that was faster.
 func (e ownEngine) TakeOver(from int32) {
-	if from != engine.NoController || e.opt.TakeOver {
-		e.input(&model.OperatorTakesOver{From: from})
-	}
+	e.request.Store(&takeoverRequest{from: from})
+	e.input(&model.OperatorTakesOver{From: from})
 }
 
 var errNotController = errors.New("kstate is no longer the controller")

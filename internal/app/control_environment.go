@@ -3,7 +3,6 @@ package app
 import (
 	"fmt"
 	"regexp"
-	"time"
 
 	"kstate/engine"
 	"kstate/internal/debug/env"
@@ -22,12 +21,8 @@ type controlEnvironment struct {
 
 // Perform implements debugger.Environment.
 func (e *controlEnvironment) Perform(s model.Step) model.Result {
-	if joinsElection(s) {
-		mayJoin := e.control.awaitFitness()
-		if !mayJoin {
-			// kstate is stopping, and is about to close its ZooKeeper session.
-			return model.Result{At: time.Now().UnixMilli(), Code: model.CodeSessionExpired}
-		}
+	if call, ok := s.(*model.Call); ok && isClaim(call) {
+		return e.control.performClaim(call)
 	}
 	if send, ok := s.(*model.Send); ok {
 		e.newcomers.Sent(send)
@@ -35,21 +30,12 @@ func (e *controlEnvironment) Perform(s model.Step) model.Result {
 	return e.Live.Perform(s)
 }
 
-// joinsElection reports whether a step claims a vacant /controller.
-func joinsElection(s model.Step) bool {
-	call, ok := s.(*model.Call)
-	if !ok || len(call.Ops) == 0 {
-		return false
-	}
-	first := call.Ops[0]
-	return first.Kind == model.OpCreate && first.Path == model.ControllerPath
-}
-
 // EventEnded implements debugger.Environment.
 func (e *controlEnvironment) EventEnded(ev model.Event, v *model.View, active bool) {
 	e.Live.EventEnded(ev, v, active)
 	e.newcomers.EventEnded(v, active)
 	e.control.updateTerm(active, e.engine.Epoch())
+	e.control.expireRequest(ev, e.engine)
 
 	if _, brokersChanged := ev.(*model.BrokerChange); brokersChanged {
 		sendLatest(e.control.settings.wake, struct{}{})

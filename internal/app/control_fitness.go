@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"kstate/engine"
 	"kstate/internal/kafka/security"
 	"kstate/model"
 )
@@ -26,32 +25,7 @@ const (
 	// unreachableLimit is how long it stays while no broker responds. A broker that has died loses
 	// its registration sooner than that.
 	unreachableLimit = 30 * time.Second
-	// vacancyPollPeriod is how often an unfit kstate checks whether it may join the election.
-	vacancyPollPeriod = 250 * time.Millisecond
 )
-
-// awaitFitness keeps kstate out of the election for a vacant /controller while it is unfit. It
-// returns true when a broker accepts kstate, or when another controller has won, so that kstate's
-// attempt will fail. It returns false if kstate is stopping.
-func (c *Control) awaitFitness() bool {
-	err := c.settings.survey.Load().checkFitness()
-	if err == nil {
-		return true
-	}
-
-	c.Session().Notify(model.Warn, model.Printable("staying out of the election: "+err.Error()))
-	for !c.stopping.Load() {
-		controller, _ := c.reader().controllerID() // NoController if it can't be read
-		if controller != engine.NoController {
-			return true
-		}
-		if c.freshSurvey(c.admin.Ctx).checkFitness() == nil {
-			return true
-		}
-		time.Sleep(vacancyPollPeriod)
-	}
-	return false
-}
 
 // watchFitness checks the controller's channels to the brokers once a second. It returns an error
 // when kstate has been unfit for too long, or nil at the end of the term.
@@ -72,18 +46,6 @@ func (c *Control) watchFitness(
 		}
 	}
 	return nil
-}
-
-// freshSurvey returns the latest survey, after replacing it if it is too old. It keeps the old one
-// if ZooKeeper doesn't respond.
-func (c *Control) freshSurvey(ctx context.Context) *brokerSurvey {
-	if time.Since(c.settings.survey.Load().at) > surveyLifetime {
-		survey, err := surveyBrokers(ctx, c.reader(), c.opt.Settings)
-		if err == nil {
-			c.settings.survey.Store(survey)
-		}
-	}
-	return c.settings.survey.Load()
 }
 
 // withDenials returns a copy of s in which the given brokers reject kstate as unauthorized.

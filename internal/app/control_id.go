@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"kstate/engine"
 	"kstate/internal/kafka/security"
 	"kstate/model"
 )
@@ -26,12 +27,12 @@ func (e *TakenError) Error() string { return fmt.Sprintf("%d: %s", e.ID, e.Why) 
 // chooseID returns the wanted ID, or a TakenError if that isn't free. If wanted is negative, it
 // returns the first free ID from firstOwnID on. It also fails if the znodes that it reads show a problem
 // for the controller: an invalid topic, or a broker without the inter-broker listener.
-func (zr *znodeReader) chooseID(wanted int32, interBrokerListener string) (int32, error) {
+func (zr *znodeReader) chooseID(wanted int32, cfg engine.Config) (int32, error) {
 	taken := takenIDs{}
-	if err := taken.addReplicaHosts(zr); err != nil {
+	if err := taken.addReplicaHosts(zr, cfg.Fix); err != nil {
 		return 0, err
 	}
-	if err := taken.addRegistered(zr, interBrokerListener); err != nil {
+	if err := taken.addRegistered(zr, cfg.InterBrokerListener); err != nil {
 		return 0, err
 	}
 
@@ -57,8 +58,9 @@ func (zr *znodeReader) chooseID(wanted int32, interBrokerListener string) (int32
 // takenIDs maps each broker ID that is in use to a sentence that says how it is used.
 type takenIDs map[int32]string
 
-// addReplicaHosts adds the IDs that replicas are assigned to. It fails if a topic's znode is invalid.
-func (taken takenIDs) addReplicaHosts(zr *znodeReader) error {
+// addReplicaHosts adds the IDs that replicas are assigned to. It fails if a topic's znode is invalid,
+// unless the controller will skip that topic.
+func (taken takenIDs) addReplicaHosts(zr *znodeReader, fixes engine.Fixes) error {
 	topics, err := zr.topics()
 	if err != nil {
 		return err
@@ -66,7 +68,7 @@ func (taken takenIDs) addReplicaHosts(zr *znodeReader) error {
 
 	for _, z := range topics {
 		assignment, _, err := model.DecodeTopic(z.Path, z.Data)
-		if err != nil {
+		if err != nil && !fixes.HalfDeletedTopics {
 			return unstartable(err)
 		}
 		topic := model.ChildName(z.Path)

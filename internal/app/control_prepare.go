@@ -54,7 +54,7 @@ func (c *Control) prepare(ctx context.Context) (identity controllerIdentity, err
 		}
 	}
 
-	identity.id, err = zr.chooseID(c.opt.ID, c.opt.Settings.Engine.InterBrokerListener)
+	identity.id, err = zr.chooseID(c.opt.ID, c.opt.Settings.Engine)
 	if err != nil {
 		return identity, err
 	}

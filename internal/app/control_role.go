@@ -2,7 +2,6 @@ package app
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -23,8 +22,8 @@ type term struct {
 	end context.CancelFunc
 }
 
-// announce tells the operator what kstate will do as the controller. It also starts the takeover if
-// the cluster has no controller or the operator has passed --take-over.
+// announce tells the operator what kstate will do as the controller. With --take-over, it also starts
+// the takeover.
 func (c *Control) announce() error {
 	lines, warnings, refusal := ownEngine{c}.Terms()
 	for _, warning := range warnings {
@@ -34,64 +33,52 @@ func (c *Control) announce() error {
 		c.Session().Remark(model.Printable(line)) // for the journal and the log
 	}
 
-	controller, err := c.reader().controllerID()
-	if err != nil {
-		return err
-	}
-	vacant := controller == engine.NoController
-
 	switch {
 	case refusal != nil && c.opt.TakeOver:
 		for _, warning := range c.settings.survey.Load().warnings(c.conns.Self()) {
 			c.opt.Say("WARNING: " + warning)
 		}
 		return fmt.Errorf("cannot take over: %w", refusal)
+	case c.opt.TakeOver:
+		return c.takeOver() // its plan shows the lines
 	case refusal != nil:
 		c.Session().Notify(model.Warn, model.Printable("WARNING: kstate cannot take over: "+refusal.Error()))
-	case vacant:
-		err := c.takeOverVacantRole()
-		if err == nil {
-			return nil // the takeover's plan has already shown the lines
-		}
-		if errors.Is(err, admin.ErrLossNotAccepted) {
-			return err
-		}
-		c.opt.Say(fmt.Sprintf("WARNING: %v. kstate will try anyway, because the cluster has no controller", err))
-	case c.opt.TakeOver:
-		return c.takeOver()
 	}
 
 	for _, line := range lines {
 		c.opt.Say(line)
 	}
+	if c.headless {
+		c.opt.Say("on standby: without --take-over, kstate never becomes the controller")
+	}
 	return nil
 }
 
-// takeOverVacantRole is like takeOver, but doesn't query the brokers for the plan. A cluster without
-// a controller must not wait for brokers that don't respond.
-func (c *Control) takeOverVacantRole() error {
-	c.admin.Probe = nil
-	defer func() { c.admin.Probe = c.opt.Probe }()
-	return c.takeOver()
-}
-
 // takeOver plans the takeover, shows the plan and carries it out. It is a change like any other,
-// except that the operator has already agreed to it by starting kstate. Like --yes, that doesn't
+// except that the operator has already agreed to it with --take-over. Like --yes, that doesn't
 // accept a loss.
 func (c *Control) takeOver() error {
+	controller, err := c.reader().controllerID()
+	if err != nil {
+		return err
+	}
+
+	// A cluster without a controller must not wait for brokers that don't respond to the plan's queries.
+	if controller == engine.NoController {
+		c.admin.Probe = nil
+		defer func() { c.admin.Probe = c.opt.Probe }()
+	}
+
 	op, err := c.admin.TakeOver()
 	if err != nil {
 		return fmt.Errorf("cannot tell what the takeover would do: %w", err)
 	}
-
-	// Without --take-over, kstate only runs for a vacant role, and any winner would do the same.
-	joinsElection := !c.opt.TakeOver
 	_, err = op.Run(admin.RunOptions{
 		Show:   c.showTakeover,
 		Wrote:  func() {},
 		Report: func(admin.Progress) {},
 
-		AcceptDataLoss: c.opt.AcceptDataLoss || joinsElection,
+		AcceptDataLoss: c.opt.AcceptDataLoss,
 	})
 	return err
 }
@@ -125,7 +112,7 @@ func (c *Control) showTakeover(p *model.Plan) error {
 }
 
 // updateTerm begins or ends a term, depending on whether the controller is active after an event. So
-// the audit log also gets the terms that begin without a plan, because /controller became vacant.
+// the audit log also gets the terms that begin without a plan, in the later elections of --take-over.
 func (c *Control) updateTerm(active bool, epoch int32) {
 	current := c.term.Load()
 	switch {
@@ -140,6 +127,7 @@ func (c *Control) beginTerm(epoch int32) {
 	ctx, end := context.WithCancel(context.Background())
 	c.term.Store(&term{Context: ctx, end: end})
 	c.hadTerm.Store(true)
+	sendLatest(c.settings.wake, struct{}{}) // a broker may have started since the claim
 
 	go func() {
 		if err := c.watchFitness(ctx, c.conns.Channels, c.freshSurvey); err != nil {

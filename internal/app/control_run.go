@@ -30,7 +30,7 @@ type runResources struct {
 	mirror   *mirror                 // the znodes that the dashboard shows; nil if headless
 }
 
-// Run takes part in the controller election and acts as the controller whenever it wins. It resigns
+// Run stands by until it is asked to take over, and then acts as the controller. It resigns
 // and returns when ctx is done or the dashboard callback (show) returns. It returns an error if the
 // controller can't continue.
 //
@@ -186,6 +186,7 @@ func (c *Control) connectionOptions(ctx context.Context) env.Options {
 		OnInput:        func(in model.Input) { c.onInput(ctx, in) },
 		OnFailure:      c.connectionFailed,
 		NoAuthorizer:   func() bool { return c.settings.survey.Load().noAuthorizer() },
+		TopicPolicy:    c.settings.topicPolicy,
 	}
 	if c.opt.Rules == nil && settings.Authorizer != "" {
 		opt.Authorizer = &env.Authorizer{SuperUsers: settings.SuperUsers, EveryoneIfNone: settings.EveryoneIfNone}

@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,7 +18,7 @@ import (
 	"kstate/model"
 )
 
-// The brokers are queried at growing intervals while their settings are unknown or kstate is on standby.
+// The brokers are queried at growing intervals, because they can restart with other settings.
 const (
 	minQueryInterval = time.Second
 	maxQueryInterval = 30 * time.Second
@@ -30,13 +31,14 @@ type clusterSettings struct {
 	// What the operator has specified.
 	given     *config.Controller
 	listeners []env.Listener
-	ownRules  bool // --authorization was passed
 
 	wake    chan struct{} // signals that the registered brokers have changed
 	queryMu sync.Mutex    // held from the start of a query until its result is applied
 
 	current atomic.Pointer[knownSettings] // the settings in use
 	survey  atomic.Pointer[brokerSurvey]  // the latest survey; never nil
+
+	reportedPolicy atomic.Value // a string: the brokers' create.topic.policy.class.name
 }
 
 // knownSettings holds the result of querying the brokers' configs: the settings for kstate's
@@ -55,7 +57,10 @@ func (s *clusterSettings) query(ctx context.Context, zr *znodeReader) *knownSett
 		Adopted:  s.given.Adopt(reported),
 		broker:   reported.Broker,
 		err:      err,
-		warnings: s.given.Unenforced(reported, s.ownRules),
+		warnings: s.given.AuthorizerWarnings(),
+	}
+	if class := s.topicPolicy(); class != "" {
+		known.warnings = append(known.warnings, fmt.Sprintf(topicPolicyFormat, class))
 	}
 	for _, l := range s.listeners {
 		known.warnings = append(known.warnings, security.NamingWarnings(l.Name, l.Protocol, s.given.Security, reported.Values)...)
@@ -65,6 +70,27 @@ func (s *clusterSettings) query(ctx context.Context, zr *znodeReader) *knownSett
 		known.warnings = append(known.warnings, known.assumptionWarning(assumed))
 	}
 	return known
+}
+
+const topicPolicyFormat = "the brokers apply the policy %s to new topics. kstate cannot run it, " +
+	"so clients cannot create topics while kstate is the controller"
+
+// topicPolicy returns the class with which the brokers validate new topics, or "" if none is known.
+func (s *clusterSettings) topicPolicy() string {
+	reported, _ := s.reportedPolicy.Load().(string)
+	given, _ := s.given.Given.Lookup(config.CreateTopicPolicy)
+	return cmp.Or(reported, strings.TrimSpace(given.Text))
+}
+
+// storeSurvey makes survey the latest one. A topic policy stays in force until every broker has
+// reported that it has none.
+func (s *clusterSettings) storeSurvey(survey *brokerSurvey) {
+	isUnknown := func(c brokerContact) bool { return c.settingsErr != nil }
+	isComplete := len(survey.contacts) > 0 && !slices.ContainsFunc(survey.contacts, isUnknown)
+	if class := survey.reported(config.CreateTopicPolicy); class != "" || isComplete {
+		s.reportedPolicy.Store(class)
+	}
+	s.survey.Store(survey)
 }
 
 // assumptionWarning returns the warning that kstate has to assume the values of some settings.
@@ -81,10 +107,11 @@ func (k *knownSettings) assumptionWarning(assumed []string) string {
 // the earliest registered broker that reports them.
 func (s *clusterSettings) fetchConfigs(ctx context.Context, zr *znodeReader) (config.Reported, error) {
 	survey, err := surveyBrokers(ctx, zr, s.given)
+	err = cmp.Or(err, ctx.Err()) // an interrupted survey says nothing about the brokers
 	if err != nil {
 		return config.Reported{}, err
 	}
-	s.survey.Store(survey)
+	s.storeSurvey(survey)
 
 	reported, err := survey.reportedSettings()
 	if err != nil {
@@ -125,25 +152,45 @@ func (c *Control) followSettings(ctx context.Context) {
 	}
 }
 
-// learnSettings queries the brokers and passes any changed settings to the controller.
-func (c *Control) learnSettings(ctx context.Context) {
-	s := &c.settings
-	s.queryMu.Lock()
-	defer s.queryMu.Unlock()
+// freshSurvey returns the latest survey, after querying the brokers again if it is too old. It keeps
+// the old one if ZooKeeper doesn't respond.
+func (c *Control) freshSurvey(ctx context.Context) *brokerSurvey {
+	if time.Since(c.settings.survey.Load().at) > surveyLifetime {
+		c.learnSettings(ctx)
+	}
+	return c.settings.survey.Load()
+}
 
-	// As in Kafka, a controller that has its settings keeps them during its term.
-	old := s.current.Load()
-	if old.err == nil && c.term.Load() != nil {
-		if _, err := s.survey.Load().reportedSettings(); err != nil {
-			s.query(ctx, c.reader()) // only to replace a survey in which no broker has reported its configs
-		}
+// learnSettings queries the brokers and passes any changed settings to the controller. It makes kstate
+// resign if the brokers turn out to protect the cluster better than it does.
+func (c *Control) learnSettings(ctx context.Context) {
+	c.settings.queryMu.Lock()
+	defer c.settings.queryMu.Unlock()
+
+	latest := c.settings.query(ctx, c.reader())
+	if ctx.Err() != nil {
 		return
 	}
+	c.adoptSettings(latest)
 
-	latest := s.query(ctx, c.reader())
-	knowsLess := latest.err != nil && old.err == nil
-	if knowsLess || ctx.Err() != nil {
-		return
+	gap := c.protection().check(c.settings.survey.Load(), brokerContact.deniesConfigs)
+	if gap != nil && c.term.Load() != nil {
+		c.end(fmt.Errorf("resigned as the controller: %w", gap))
+	}
+}
+
+// adoptSettings makes latest the settings in use, unless the present ones are better.
+func (c *Control) adoptSettings(latest *knownSettings) {
+	s := &c.settings
+	old := s.current.Load()
+	if old.err == nil {
+		// As in Kafka, a controller that has its settings keeps them during its term. But Kafka's would
+		// have been restarted along with the brokers that now forbid deletions.
+		forbidsDeletion := old.Engine.DeleteTopicEnable && !latest.Engine.DeleteTopicEnable
+		keepsForTerm := c.term.Load() != nil && !forbidsDeletion
+		if knowsLess := latest.err != nil; knowsLess || keepsForTerm {
+			return
+		}
 	}
 
 	s.current.Store(latest)

@@ -46,7 +46,7 @@ func TestLeftoversWarnThatBrokersMayStillListKstate(t *testing.T) {
 	cluster.addIdleBroker(1) // nobody becomes the controller after kstate, so nobody updates its metadata
 
 	var leftovers []string
-	err := cluster.runControl(func(_ context.Context, control *Control) {
+	err := cluster.runOnStandby(func(_ context.Context, control *Control) {
 		leftovers = control.findLeftovers()
 	})
 
@@ -142,9 +142,9 @@ func TestKstateResignsIfNoControllerCanStart(t *testing.T) {
 	t.Parallel()
 	const badRegistration = model.BrokerIDsPath + "/one" // a controller fails on an ID that isn't a number
 	cluster := newBareCluster(t)
-	cluster.makeBroker1Controller()
 
-	err := cluster.runControl(func(ctx context.Context, _ *Control) {
+	err := cluster.runControl(func(ctx context.Context, control *Control) {
+		roleScene{cluster, control}.waitUntilIdle()
 		cluster.write(
 			server.Create(badRegistration, nil, server.Persistent),
 			server.Delete(model.ControllerPath, server.AnyVersion),

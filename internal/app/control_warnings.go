@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/kafka/security"
 	"kstate/internal/kafka/wire"
@@ -83,15 +82,4 @@ func (s *brokerSurvey) warnings(self model.Broker) (warnings []string) {
 
 func missingListeners(names []string) string {
 	return fmt.Sprintf("clients on these listeners cannot find the controller: %s; pass a --listener for each", strings.Join(names, ", "))
-}
-
-// authorizerWarning returns a warning if kstate has no authorization of its own and the survey
-// doesn't show whether the brokers have an authorizer. Otherwise it returns "".
-func (c *Control) authorizerWarning(s *brokerSurvey) string {
-	reported, err := s.reportedSettings()
-	hasOwn := c.opt.Rules != nil || c.opt.Settings.Authorizer != ""
-	if hasOwn || s.noAuthorizer() || reported.Authorizer() != "" || errors.Is(err, errNoBroker) {
-		return ""
-	}
-	return "the brokers may have an authorizer. " + config.NoAuthorizer
 }

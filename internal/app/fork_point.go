@@ -59,10 +59,11 @@ func forkPointOf(f *model.Frame, present znodes.Tree) (*forkPoint, error) {
 }
 
 // hasControllerToFork reports whether f shows a controller of kstate's that is worth forking. That
-// is not so if kstate only observes the cluster, or is on standby beside a real controller.
+// is not so if kstate only observes the cluster, or is on standby.
 func hasControllerToFork(f *model.Frame) bool {
 	otherIsController := !f.Controller.Self && f.Controller.ID >= 0
-	onStandby := f.Mode != model.LabMode && otherIsController && isBetweenEvents(f)
+	lacksRole := otherIsController || f.OnStandby()
+	onStandby := f.Mode != model.LabMode && lacksRole && isBetweenEvents(f)
 	return !f.Mode.Beside() && !onStandby
 }
 

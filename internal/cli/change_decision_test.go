@@ -137,7 +137,7 @@ func createPartitionWithoutPreferredLeader(changer *clitest.Changer, bootstrapFl
 // takeOverAndReturnPlan makes kstate the controller, and returns the lines that it prints before announcing that.
 func takeOverAndReturnPlan(t *testing.T, addr string) string {
 	const announcement = "is the controller, epoch"
-	control := clitest.StartControl(t, "--take-over", "--zookeeper", addr, "--listener", "127.0.0.1:0", "--id", "2000")
+	control := clitest.StartControl(t, "--zookeeper", addr, "--listener", "127.0.0.1:0", "--id", "2000")
 	control.AwaitStderr(announcement)
 
 	var plan string

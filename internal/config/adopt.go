@@ -9,12 +9,6 @@ import (
 	"kstate/model"
 )
 
-const (
-	authorizerClass   = "authorizer.class.name"
-	superUsers        = "super.users"
-	alterConfigPolicy = "alter.config.policy.class.name"
-)
-
 // When kstate replaces a cluster's controller, it should behave like the controller that it replaces.
 // So it adopts the settings that a broker reports, except those that the operator has set. For the
 // most important settings, it assumes a safe value if neither has given one.
@@ -44,9 +38,6 @@ type Reported struct {
 	Broker int32
 	Values map[string]string
 }
-
-// Authorizer returns the broker's authorizer class name, or "" if it didn't report one.
-func (r Reported) Authorizer() string { return strings.TrimSpace(r.Values[authorizerClass]) }
 
 // Adopted holds the settings that kstate's controller uses when it replaces a cluster's own controller.
 type Adopted struct {
@@ -125,6 +116,9 @@ func (a Adopted) Assumed() []string {
 	_, settings := a.bySource()
 	return settings[assumedSource]
 }
+
+// Assumes reports whether neither the operator nor a broker has given the value of the named setting.
+func (a Adopted) Assumes(name string) bool { return a.Broker.values[name].Source == assumedSource }
 
 // bySource groups the settings that are worth reporting by their source, as NAME=VALUE strings. It
 // also returns the sources in order of first appearance.

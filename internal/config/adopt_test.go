@@ -71,48 +71,10 @@ func TestAdoptPrefersOverridesToReportedValues(t *testing.T) {
 	checkEqual(t, "AutoRebalance in force", enabled, false)
 }
 
-func TestUnenforcedWarnsAboutACLsAndPolicies(t *testing.T) {
-	const class = "kafka.security.authorizer.AclAuthorizer"
-	tests := []struct {
-		name        string
-		reported    string // the setting for which the brokers report a class
-		overrides   []string
-		wantWarning string // empty if there must be none
-	}{
-		{
-			name:        "only the brokers have an authorizer",
-			reported:    authorizerClass,
-			wantWarning: "checks no ACLs",
-		},
-		{
-			name:        "authorizer is given without super users",
-			reported:    authorizerClass,
-			overrides:   []string{authorizerClass + "=" + class},
-			wantWarning: "without super.users",
-		},
-		{
-			name:      "authorizer is given with super users",
-			reported:  authorizerClass,
-			overrides: []string{authorizerClass + "=" + class, "super.users=User:kafka"},
-		},
-		{
-			name:        "brokers have a topic creation policy",
-			reported:    CreateTopicPolicy,
-			wantWarning: "have a policy",
-		},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			const hasOwnRules = false
-			reported := Reported{Values: map[string]string{tt.reported: class}}
+func TestAuthorizerWithoutSuperUsersGetsWarning(t *testing.T) {
+	const authorizer = Authorizer + "=kafka.security.authorizer.AclAuthorizer"
 
-			got := strings.Join(mustController(t, tt.overrides...).Unenforced(reported, hasOwnRules), "\n")
-
-			if tt.wantWarning == "" {
-				checkEqual(t, "warnings", got, "")
-			} else if !strings.Contains(got, tt.wantWarning) {
-				t.Errorf("got warnings %q, want %q among them", got, tt.wantWarning)
-			}
-		})
-	}
+	checkEqual(t, "warnings without an authorizer", len(mustController(t).AuthorizerWarnings()), 0)
+	checkEqual(t, "warnings without super users", len(mustController(t, authorizer).AuthorizerWarnings()), 1)
+	checkEqual(t, "warnings with both", len(mustController(t, authorizer, "super.users=User:kafka").AuthorizerWarnings()), 0)
 }

@@ -49,7 +49,7 @@ var parsers = map[string]parser{
 	"listener.security.protocol.map": parseProtocolMap,
 
 	// Authorization.
-	authorizerClass:                  parseAuthorizer,
+	Authorizer:                       parseAuthorizer,
 	superUsers:                       parseSuperUsers,
 	"allow.everyone.if.no.acl.found": trueOrFalse(func(c *Controller, on bool) { c.EveryoneIfNone = on }),
 

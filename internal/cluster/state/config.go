@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strconv"
 
+	"kstate/engine"
 	"kstate/internal/config"
 	"kstate/model"
 )
@@ -17,6 +18,8 @@ type Config struct {
 	// ControllerID is the broker that becomes the controller when the cluster is simulated. It is -1
 	// unless a tree file or the caller names one.
 	ControllerID int32
+	// Fix selects the bugs that this controller doesn't have. It is set only if that is kstate's own.
+	Fix engine.Fixes
 
 	// DualWrite reports whether a KRaft controller was seen keeping the znodes up to date. A single
 	// read of the tree can't show this.

@@ -135,9 +135,11 @@ func (s *Session) reportTakeoverFailure() {
 		return
 	}
 
-	if errors.Is(err, engine.ErrControllerMoved) { // normal when several brokers try at once
+	switch {
+	case !errors.Is(err, engine.ErrControllerMoved):
+		const failed = "this process was elected as the controller, but could not start and resigned: "
+		s.notify(model.Error, failed+err.Error())
+	case s.opt.Mode != model.ControlMode: // there, it also stands for an election that kstate has stayed out of
 		s.notify(model.Warn, "another broker became the controller first")
-		return
 	}
-	s.notify(model.Error, "this process was elected as the controller, but could not start and resigned: "+err.Error())
 }

@@ -88,6 +88,7 @@ func (o *Live) serverOptions() wire.ServerOptions {
 		OnInput:     o.opt.OnInput,
 		Cluster:     o.cluster,
 		Channels:    o.channels,
+		TopicPolicy: o.opt.TopicPolicy,
 		QueuedBytes: o.opt.QueuedBytes,
 		NextID:      o.opt.NextID,
 		Clock:       o.opt.Clock,

@@ -26,6 +26,8 @@ type Options struct {
 	Relay        bool
 	NoAuthorizer func() bool
 
+	TopicPolicy func() string // see wire.ServerOptions
+
 	RequestTimeout time.Duration // for requests to brokers
 
 	// Configs makes Live watch config changes and tell the controller about those that affect

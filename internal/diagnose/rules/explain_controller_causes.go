@@ -48,7 +48,7 @@ func (e *explainer) inactiveControllerCauses() []model.Cause {
 		Holds:    true,
 		Evidence: []model.Evidence{e.citeZnode(model.ControllerPath, describeController(role), "there is no controller")},
 	}
-	// The --take-over flag is needed only to displace another controller.
+	// Without another controller, this may be the lab's own, which needs no flag to be elected.
 	if role.ID >= 0 {
 		cause.Resumes = advise("restart kstate control with --take-over")
 	}

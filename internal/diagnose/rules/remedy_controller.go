@@ -84,7 +84,7 @@ func (adv *adviser) unblockTopic(name string) (plans []Plan) {
 		takeControl := planOf(action{
 			verb:    model.ActionOther,
 			words:   "make kstate the controller, since it can skip this topic",
-			command: kstate("control --fix half-deleted-topics"),
+			command: kstate("control --take-over --fix half-deleted-topics"),
 		})
 		plans = append(plans, adv.remove(remaining...), takeControl)
 	}

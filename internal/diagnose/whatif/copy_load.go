@@ -99,6 +99,7 @@ func (c *Copy) engineConfig(registeredID int32) (engine.Config, error) {
 	cfg.InterBrokerListener = cluster.Listener()
 	cfg.DeleteTopicEnable = cluster.DeleteTopicEnable()
 	cfg.AutoRebalance = false
+	cfg.Fix = cluster.Fix
 	cfg.BrokerConfig = engine.WithDynamicSettings(cluster.BrokerConfig(), id, func(path string) []byte {
 		data, _, _ := c.store.Get(path)
 		return data

@@ -18,7 +18,7 @@ func TestControlTakesOverOnlyIfABrokerAcceptsIt(t *testing.T) {
 	}
 
 	// --take-over fails, and leaves the existing controller in place.
-	refused := startControl(t, cluster.addr(), "--inter-broker-protocol", "3.9", "--take-over")
+	refused := startControl(t, cluster.addr(), "--inter-broker-protocol", "3.9")
 	refused.AwaitStderr(`cannot take over: no broker accepts kstate`)
 	if code := refused.Wait(); code != clitest.ExitError {
 		t.Fatalf("--take-over: got exit code %d, want %d", code, clitest.ExitError)
@@ -27,20 +27,14 @@ func TestControlTakesOverOnlyIfABrokerAcceptsIt(t *testing.T) {
 		t.Fatalf("after the failed takeover, the controller is %d, want %d", got, labControllerID)
 	}
 
-	// A standby doesn't take the role even when it is vacant.
-	standby := startControl(t, cluster.addr(), "--inter-broker-protocol", "3.9")
-	standby.AwaitStderr(`waiting: the controller is 1000`)
-	cluster.Pause() // keeps the lab's controller from electing itself again
-	deleteZnode(cluster.store(), model.ControllerPath)
-	standby.AwaitStderr(`staying out of the election`)
-	standby.Cancel()
-	if code := standby.Wait(); code != clitest.ExitOK {
-		t.Fatalf("standby: got exit code %d, want %d", code, clitest.ExitOK)
-	}
-	checkOmits(t, "the standby's stderr", standby.Errs.String(), "is the controller, epoch")
-
-	// One broker that accepts connections is enough, even if it denies client requests.
+	// One broker that accepts connections is enough. If it denies client requests, kstate must be told
+	// what it can't ask.
 	cluster.broker(1).SetBehavior(broker.Behavior{Mode: model.Denying})
-	accepted := startControl(t, cluster.addr(), "--inter-broker-protocol", "3.9", "--take-over")
-	accepted.AwaitStderr(`(?s)some brokers do not accept kstate.*may have an authorizer.*is the controller, epoch 2`)
+	unsure := startControl(t, cluster.addr(), "--inter-broker-protocol", "3.9")
+	unsure.AwaitStderr(`cannot take over: .*--override authorizer.class.name=.*--override delete.topic.enable=`)
+	unsure.Wait()
+
+	accepted := startControl(t, cluster.addr(), "--inter-broker-protocol", "3.9",
+		"--override", "authorizer.class.name=", "--override", "delete.topic.enable=true")
+	accepted.AwaitStderr(`(?s)some brokers do not accept kstate.*is the controller, epoch 2`)
 }

@@ -16,7 +16,7 @@ func tryControl(t *testing.T, zooKeeperAddr, flags string) clitest.Output {
 	if !strings.Contains(flags, "--listener") {
 		flags += " --listener 127.0.0.1:0"
 	}
-	return runKstate(t, "control --headless --zookeeper "+zooKeeperAddr+" "+flags)
+	return runKstate(t, "control --headless --take-over --zookeeper "+zooKeeperAddr+" "+flags)
 }
 
 func TestControlRefusesUnsuitableCluster(t *testing.T) {

@@ -2,13 +2,11 @@ package lab_test
 
 import (
 	"slices"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -22,21 +20,20 @@ func TestControlWaitsAndTakesOver(t *testing.T) {
 	// A second instance waits, and names the controller.
 	first := startControl(t, addr)
 	first.AwaitStderr(`is the controller, epoch 1`)
-	second := startControl(t, addr, "--id", "1001")
+	second := startStandby(t, addr, "--id", "1001")
 	second.AwaitStderr(`waiting: the controller is 1000`)
 
 	// With --take-over, a third one takes the role.
-	third := startControl(t, addr, "--id", "1002", "--take-over")
+	third := startControl(t, addr, "--id", "1002")
 	third.AwaitStderr(`is the controller, epoch 2`)
 	first.AwaitStderr(`no longer the controller: the controller is 1002`)
 	second.AwaitStderr(`waiting: the controller is 1002`)
 
-	// When it exits, one of the others succeeds it.
+	// When it exits, the first succeeds it, because only that one has --take-over.
 	third.Cancel()
 	third.Wait()
-	wait.For(t, "a successor", func() bool {
-		return strings.Contains(first.Errs.String()+second.Errs.String(), "is the controller, epoch 3")
-	})
+	first.AwaitStderr(`is the controller, epoch 3`)
+	second.AwaitStderr(`(?s)the controller is 1002.*waiting: the controller is 1000`)
 }
 
 func TestControlInstancesGetDifferentIDsAndJournals(t *testing.T) {
@@ -47,12 +44,12 @@ func TestControlInstancesGetDifferentIDsAndJournals(t *testing.T) {
 	first.AwaitStderr(`recording to \S+-1000\.journal`)
 	first.AwaitStderr(`is the controller, epoch 1`)
 
-	second := startControl(t, addr)
+	second := startStandby(t, addr)
 	second.AwaitStderr(`recording to \S+-1001\.journal`)
 	second.AwaitStderr(`waiting: the controller is 1000\n`)
 
 	// An instance that is given the controller's ID points out the clash.
-	third := startControl(t, addr, "--id", "1000", "--journal", tempPath(t, "third.journal"))
+	third := startStandby(t, addr, "--id", "1000", "--journal", tempPath(t, "third.journal"))
 	third.AwaitStderr(`waiting: the controller is 1000: another kstate with this id`)
 }
 

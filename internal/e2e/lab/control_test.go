@@ -215,20 +215,16 @@ func TestControlAdoptsSettingsOfFirstBroker(t *testing.T) {
 		[]byte(`{"controller_epoch":0,"leader":-1,"version":1,"leader_epoch":1,"isr":[1]}`))
 	mustCreateZnodeWithParents(t, store, "/admin/delete_topics/t", nil)
 
-	control := startControl(t, zooKeeper.Addr())
+	control := startControl(t, zooKeeper.Addr(), "--accept-data-loss")
 	control.AwaitStderr(`WARNING: some settings are unknown \(no broker is registered yet\).* delete.topic.enable=true.* --override`)
 	control.AwaitStderr(`resume 1 deletion`)
 	control.AwaitStderr(`is the controller, epoch 1`)
 
 	brokers := newBrokers(t, zooKeeper.Addr(), "", 1, broker.Settings{})
-	brokers.SetProperties(map[string]string{
-		"delete.topic.enable":   "false",
-		"authorizer.class.name": "kafka.security.authorizer.AclAuthorizer",
-	})
+	brokers.SetProperties(map[string]string{"delete.topic.enable": "false"})
 	startBrokers(t, brokers)
 
 	control.AwaitStderr(`settings from broker 1: .*delete.topic.enable=false`)
-	control.AwaitStderr(`WARNING: the brokers have an authorizer`)
 	waitForOnline(t, zooKeeper.Addr(), 1, 1)
 	checkNoZnode(t, store, model.DeleteTopicPath("t"))
 }

@@ -125,12 +125,19 @@ func encodeTree(t *testing.T, tree *state.File) string {
 // only the brokers' user, kafka:secret, write.
 var worldReadable = server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"}
 
-// startControl runs "kstate control" in the background, with a listener on a free port. The result's
+// startControl runs "kstate control --take-over" in the background, with a listener on a free port. The result's
 // AwaitStderr method waits for a line on standard error that matches a pattern, and returns its submatches.
 func startControl(t *testing.T, zooKeeperAddr string, flags ...string) *clitest.BackgroundCommand {
 	t.Helper()
 	args := []string{"--zookeeper", zooKeeperAddr, "--listener", "127.0.0.1:0"}
 	return clitest.StartControl(t, append(args, flags...)...)
+}
+
+// startStandby is like startControl, but without --take-over.
+func startStandby(t *testing.T, zooKeeperAddr string, flags ...string) *clitest.BackgroundCommand {
+	t.Helper()
+	args := []string{"--zookeeper", zooKeeperAddr, "--listener", "127.0.0.1:0"}
+	return clitest.StartStandby(t, append(args, flags...)...)
 }
 
 // newBrokers returns count simulated brokers, numbered from 1, that have not been started yet.

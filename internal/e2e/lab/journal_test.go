@@ -100,7 +100,7 @@ func TestKilledControllerLeavesReplayableJournal(t *testing.T) {
 	addr := clitest.StartEmptyZooKeeper(t).Addr()
 	journalFile := tempPath(t, "killed.journal")
 	cmd := exec.Command(testBinary(t),
-		"control", "--headless", "--zookeeper", addr, "--listener", "127.0.0.1:0", "--journal", journalFile)
+		"control", "--headless", "--take-over", "--zookeeper", addr, "--listener", "127.0.0.1:0", "--journal", journalFile)
 	cmd.Env = append(os.Environ(), clitest.RunAsKstateEnv+"=1")
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)

@@ -28,7 +28,8 @@ type controlledCluster struct {
 func startControl(t *testing.T, flags ...string) *controlledCluster {
 	t.Helper()
 	zooKeeper := clitest.StartEmptyZooKeeper(t)
-	args := []string{"control", "--zookeeper", zooKeeper.Addr() + controlChroot, "--listener", "127.0.0.1:" + clitest.FreePort(t)}
+	args := []string{"control", "--take-over", "--zookeeper", zooKeeper.Addr() + controlChroot,
+		"--listener", "127.0.0.1:" + clitest.FreePort(t)}
 	pane := clitest.OpenPane(t, 120, 40, slices.Concat(args, flags)...)
 	waitForText(pane, "CONTROL", "controller kstate")
 	return &controlledCluster{t: t, zooKeeper: zooKeeper, pane: pane}

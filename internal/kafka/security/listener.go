@@ -142,6 +142,15 @@ func (l *Listener) Authenticates() bool {
 	return l.SASL() || (l != nil && l.TLS != nil && l.TLS.ClientAuth == tls.RequireAndVerifyClientCert)
 }
 
+// RequiresLogin reports whether a broker with these settings makes clients authenticate on the named
+// listener, which uses protocol p.
+func (s Settings) RequiresLogin(listener string, p Protocol) bool {
+	if p == SSL {
+		return strings.EqualFold(s.forListener(listener).get("ssl.client.auth"), "required")
+	}
+	return p != Plaintext
+}
+
 // UserOf maps a client certificate to a user name on a listener that doesn't use SASL.
 // Kafka: DefaultKafkaPrincipalBuilder.applySslPrincipalMapper.
 func (l *Listener) UserOf(c *x509.Certificate) (string, error) {

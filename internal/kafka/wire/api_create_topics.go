@@ -1,6 +1,8 @@
 package wire
 
 import (
+	"fmt"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/kafka/security"
@@ -34,7 +36,41 @@ func createTopicsToController(c *call, q *kmsg.CreateTopicsRequest) (model.Reque
 		t.Denied = !mayCreateAny && !c.allowedOnTopic(security.Create, t.Topic)
 		request.Topics = append(request.Topics, t)
 	}
+
+	if policy := c.conn.server.opt.TopicPolicy; policy != nil {
+		if class := policy(); class != "" {
+			return nil, createTopicsToClient(c, q, rejectForPolicy(request, c.cluster.View, class))
+		}
+	}
 	return request, nil
+}
+
+const policyFormat = "kstate is the controller, and cannot run the brokers' policy %s: try again once a broker is the controller"
+
+// rejectForPolicy rejects every topic, because the policy might. The errors that Kafka finds before
+// it runs the policy come first: many clients create their topics at each start, and expect to hear
+// that they exist. view is nil unless this process is the controller.
+// Kafka: KafkaApis.handleCreateTopicsRequest, ZkAdminManager.createTopics.
+func rejectForPolicy(request *model.CreateTopics, view *model.View, class string) *model.CreateTopicsResponse {
+	response := &model.CreateTopicsResponse{}
+	for _, t := range request.Topics {
+		result := model.CreatedTopic{Topic: t.Topic}
+		switch {
+		case view == nil:
+			result.Error = model.ErrNotController
+		case t.Denied:
+			result.Error = model.ErrTopicAuthorizationFailed
+			result.Message = "Authorization failed."
+		case view.KnowsTopic(t.Topic):
+			result.Error = model.ErrTopicAlreadyExists
+			result.Message = fmt.Sprintf("topic '%s' already exists", t.Topic)
+		default:
+			result.Error = model.ErrPolicyViolation
+			result.Message = fmt.Sprintf(policyFormat, class)
+		}
+		response.Topics = append(response.Topics, result)
+	}
+	return response
 }
 
 func createTopicsToClient(_ *call, q *kmsg.CreateTopicsRequest, a *model.CreateTopicsResponse) kmsg.Response {

@@ -36,6 +36,9 @@ type ServerOptions struct {
 	// Rules returns the current authorization rules, and must not block. If it is nil or returns
 	// nil, everything is allowed.
 	Rules func() *security.Rules
+	// TopicPolicy returns the Java class with which the brokers validate new topics, or "" if they
+	// have none. While they have one, no client can create a topic. It must not block, and may be nil.
+	TopicPolicy func() string
 	// AlterScram sets a user's SCRAM credentials, which are encoded as in ZooKeeper, and deletes
 	// those that are "". It may block. If it is nil, AlterUserScramCredentials is not served.
 	AlterScram func(user string, credentials map[security.Mechanism]string) (_ model.KafkaError, text string)

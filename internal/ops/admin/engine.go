@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"kstate/engine"
 	"kstate/internal/config"
 	"kstate/internal/kafka/client"
 	"kstate/model"
@@ -17,6 +18,8 @@ type Engine interface {
 	ID() int32
 	// Settings returns the broker config that applies while the engine is the controller.
 	Settings() *config.Broker
+	// Fixes returns which of Kafka's bugs the engine doesn't have.
+	Fixes() engine.Fixes
 	// Terms returns notes on where the engine's settings come from and warnings about how it
 	// differs from the cluster's own controller. A non-nil refusal means that the engine can't act
 	// as the controller.

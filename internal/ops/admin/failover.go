@@ -33,6 +33,8 @@ type failoverDetails struct {
 	engineID      int32 // the engine's broker ID, for engineTakeover and droppedStep
 	oldController int32 // the broker ID of the replaced controller, for engineTakeover
 
+	fixes engine.Fixes // for engineTakeover; they may let the engine start where Kafka's controller can't
+
 	// For droppedStep.
 	pausedFrame *model.Frame     // the frame with the step to drop
 	withdrawal  model.Withdrawal // the requests to withdraw before the step is dropped

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/model"
@@ -100,6 +101,7 @@ type idleEngine struct{ Engine }
 
 func (idleEngine) ID() int32                                        { return 1000 }
 func (idleEngine) Settings() *config.Broker                         { return nil }
+func (idleEngine) Fixes() engine.Fixes                              { return engine.Fixes{} }
 func (idleEngine) Terms() (notes, warnings []string, refusal error) { return nil, nil, nil }
 
 // ACLs that admit only the brokers are normal. The simulated takeover must not report them as a problem.

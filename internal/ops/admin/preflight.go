@@ -26,6 +26,7 @@ func (a *Administrator) preflight(p *Plan) error {
 		return err
 	}
 	snap = snap.With(a.Planner.Settings.Broker).WithAnswers(a.Planner.brokerResponses())
+	snap.Config.Fix = p.failover.fixes
 	before := decodeSnapshot(a.Ctx, snap)
 	a.reportStage(clusterRead)
 

@@ -34,6 +34,7 @@ func (d *draft) planTakeover(e Engine) {
 	p := d.plan
 	p.failover.kind = engineTakeover
 	p.failover.engineID = e.ID()
+	p.failover.fixes = e.Fixes()
 
 	// The engine's terms replace the draft's warning that nothing happens without a controller.
 	var refusal error
@@ -47,7 +48,7 @@ func (d *draft) planTakeover(e Engine) {
 		firstWrite = fmt.Sprintf("replace %s, which is %s", z.Path, z.Data)
 	}
 	if refusal != nil {
-		d.refuse("a broker accepts kstate", "%v", refusal)
+		d.refuse("kstate can stand in for the brokers' controller", "%v", refusal)
 		return
 	}
 

@@ -39,9 +39,15 @@ type BackgroundCommand struct {
 	exitCode chan int // holds the exit code once the command has ended
 }
 
-// StartControl runs kstate control in the background, without a terminal and without automatic leader
-// rebalancing.
+// StartControl is like StartStandby, with --take-over.
 func StartControl(t testing.TB, args ...string) *BackgroundCommand {
+	t.Helper()
+	return StartStandby(t, append([]string{"--take-over"}, args...)...)
+}
+
+// StartStandby runs kstate control in the background, without a terminal and without automatic leader
+// rebalancing.
+func StartStandby(t testing.TB, args ...string) *BackgroundCommand {
 	t.Helper()
 	control := []string{"control", "--headless", "--override", "auto.leader.rebalance.enable=false"}
 	return StartCommand(t, append(control, args...)...)

@@ -40,6 +40,8 @@ type Jars struct {
 	Dir     string   // the directory that holds the jars
 	java    string   // path of the java command
 	options []string // extra JVM options; see With
+
+	classDirs []string // directories with further classes
 }
 
 // Require returns the jars of a Kafka release (see Versions), and downloads them if necessary. It
@@ -92,4 +94,7 @@ func (j *Jars) With(options ...string) *Jars {
 	return &clone
 }
 
-func (j *Jars) classPath() string { return filepath.Join(j.Dir, "*") }
+func (j *Jars) classPath() string {
+	entries := append([]string{filepath.Join(j.Dir, "*")}, j.classDirs...)
+	return strings.Join(entries, string(filepath.ListSeparator))
+}

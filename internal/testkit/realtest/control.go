@@ -28,9 +28,15 @@ type Control struct {
 	done chan error // holds the result of cmd.Wait once the process has exited
 }
 
-// TakeControl starts kstate control on a cluster, with args as further flags. The process is killed at
-// the end of the test.
+// TakeControl is like StandBy, with --take-over.
 func TakeControl(t testing.TB, cluster *realkafka.Cluster, args ...string) *Control {
+	t.Helper()
+	return StandBy(t, cluster, append([]string{"--take-over"}, args...)...)
+}
+
+// StandBy starts kstate control on a cluster, with args as further flags. The process is killed at
+// the end of the test.
+func StandBy(t testing.TB, cluster *realkafka.Cluster, args ...string) *Control {
 	t.Helper()
 	testBinary, err := os.Executable()
 	if err != nil {

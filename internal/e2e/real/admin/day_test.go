@@ -111,7 +111,7 @@ func (d *operatorsDay) electAndReassign() {
 
 func (d *operatorsDay) runKstateAsController(producer *realtest.Writer) {
 	cluster := d.brokers.Cluster
-	controller := realtest.TakeControl(d.t, cluster, "--take-over", "--override", "zookeeper.session.timeout.ms=12000")
+	controller := realtest.TakeControl(d.t, cluster, "--override", "zookeeper.session.timeout.ms=12000")
 	controller.AwaitStderr(time.Minute, "is the controller, epoch")
 
 	d.mustRun("topics create visits --replica-assignment 1:2:3,2:3:1")

@@ -21,7 +21,7 @@ func TestRealControlResignsWhenEveryBrokerDeniesIt(t *testing.T) {
 		Brokers:    1,
 		BrokerConf: map[string]string{"authorizer.class.name": authorizer, "allow.everyone.if.no.acl.found": "true"},
 	})
-	kstate := realtest.TakeControl(t, cluster, "--take-over",
+	kstate := realtest.TakeControl(t, cluster,
 		"--override", "authorizer.class.name="+authorizer, "--override", "allow.everyone.if.no.acl.found=true")
 	kstate.AwaitStderr(time.Minute, "is the controller, epoch 2")
 
@@ -40,6 +40,6 @@ func TestRealControlResignsWhenEveryBrokerDeniesIt(t *testing.T) {
 	}
 	realtest.AwaitController(t, cluster, func(id int32) bool { return id == 1 })
 
-	retry := realtest.TakeControl(t, cluster, "--take-over")
+	retry := realtest.TakeControl(t, cluster)
 	retry.AwaitStderr(time.Minute, "cannot take over: no broker accepts kstate (broker 1: kstate's principal lacks")
 }

@@ -41,33 +41,29 @@ func TestRealControlRoleMovesDuringDeletions(t *testing.T) {
 	waitForTopicRemoval(t, cluster, "one")
 
 	// That broker is killed, while a second kstate stands by. The deletion waits until the broker is back.
-	second := realtest.TakeControl(t, cluster)
-	second.AwaitStderr(time.Minute, "waiting: ")
+	standby := realtest.StandBy(t, cluster)
+	standby.AwaitStderr(time.Minute, "waiting: ")
 	killed := cluster.ControllerID()
 	startDeletion(t, cluster, "two", cluster.LogPath(killed))
 	cluster.KillBroker(killed)
-	realtest.AwaitController(t, cluster, func(id int32) bool {
-		return id == kstateBrokerID || (isBroker(id) && id != killed)
-	})
+	realtest.AwaitController(t, cluster, func(id int32) bool { return isBroker(id) && id != killed })
 	cluster.StartBroker(killed)
 	cluster.WaitBrokers(cluster.IDs()...)
 	waitForTopicRemoval(t, cluster, "two")
 
-	// If a broker has won that election, take the role from it.
-	if cluster.ControllerID() != kstateBrokerID {
-		second.Signal(syscall.SIGTERM)
-		second.Wait()
-		second = realtest.TakeControl(t, cluster, "--take-over")
-	}
-	second.AwaitStderr(time.Minute, "is the controller")
+	// A third kstate takes the role.
+	standby.Signal(syscall.SIGTERM)
+	standby.Wait()
+	third := realtest.TakeControl(t, cluster)
+	third.AwaitStderr(time.Minute, "is the controller")
 
 	// kstate is suspended until its session has expired. When it wakes up, it must write nothing more.
-	startDeletion(t, cluster, "three", second.Log)
-	second.Signal(system.Suspend)
+	startDeletion(t, cluster, "three", third.Log)
+	third.Signal(system.Suspend)
 	realtest.AwaitController(t, cluster, isBroker)
 	waitForTopicRemoval(t, cluster, "three")
-	second.Signal(system.Resume)
-	second.AwaitStderr(time.Minute, "no longer the controller")
+	third.Signal(system.Resume)
+	third.AwaitStderr(time.Minute, "no longer the controller")
 	checkNoWritesFromOldEpochs(t, cluster)
 }
 

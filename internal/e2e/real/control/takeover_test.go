@@ -131,7 +131,8 @@ func measureKafka(b *testing.B, sim *simulatedCluster, jars *realkafka.Jars, tak
 func measureKstate(b *testing.B, sim *simulatedCluster, takeovers int) measurement {
 	b.Helper()
 	journal := filepath.Join(b.TempDir(), "takeover.journal")
-	cmd := kstateCommand(b, "control", "--headless", "--zookeeper", sim.connect(), "--listener", "127.0.0.1:0",
+	cmd := kstateCommand(b, "control", "--headless", "--take-over", "--zookeeper", sim.connect(), "--listener", "127.0.0.1:0",
+		"--override", "authorizer.class.name=", "--override", "delete.topic.enable=true", // the brokers report no configs
 		"--inter-broker-protocol", "3.9", "--override", "auto.leader.rebalance.enable=false", "--journal", journal)
 	var output clitest.SharedText
 	cmd.Stdout = &output

@@ -91,7 +91,7 @@ func TestRealDeletionIsSteppedOnTheScreen(t *testing.T) {
 		NoAutoStart: true, // the brokers start after kstate
 	})
 	op := newOperator(t, cluster)
-	op.startKstate(timeTravelWidth, timeTravelHeight,
+	op.startKstate(timeTravelWidth, timeTravelHeight, "--take-over",
 		pauseTimeoutFlag, "120", "--break", "state=NonExistentPartition partition=orders-0")
 	op.waitFor("kstate epoch")
 	cluster.StartAll()
