@@ -22,18 +22,23 @@ type Backlog struct {
 	roleWrittenAt int64 // the last write to /controller
 
 	// Other evidence that listBacklog found in the znodes.
+	controllerID      int32
+	controllerCzxid   int64         // identifies the controller's term
 	takeoverAllowance time.Duration // extra time that a new controller gets because of the cluster's size
 	lacksController   bool          // brokers are up, but there is no controller
 	piledUp           bool          // more work is waiting than a working controller would leave
 	deadFollower      bool          // a dead broker is still in the ISR of a partition that has a leader
+	inheritedFailure  bool          // a dead broker in an ISR may have died before the controller's election
 	live              []int32       // the live brokers
 	suspectedEdit     RoleEdit      // the result of Cluster.detectRoleEdit
 
 	// The conclusions that withStatuses draws.
-	confirmedEdit RoleEdit // see ControllerEdited
-	patience      Patience // see Patience
-	stopped       bool     // see ControllerStopped
-	doubtfulTask  TaskID   // see ControllerInDoubt
+	confirmedEdit RoleEdit       // see ControllerEdited
+	patience      Patience       // see Patience
+	stopped       bool           // see ControllerStopped
+	doubtfulTask  TaskID         // see ControllerInDoubt
+	loop          ControllerLoop // see ControllerLoop
+	term          term           // Cluster.Tick carries it over to the next backlog
 }
 
 // wasListed reports whether listBacklog looked for tasks at all. It doesn't when no controller can
@@ -92,7 +97,7 @@ func (b *Backlog) Idle() (idle time.Duration) {
 
 // Agrees reports whether b and other have the same tasks and statuses and reach the same conclusions.
 func (b *Backlog) Agrees(other *Backlog) bool {
-	if b.confirmedEdit != other.confirmedEdit || b.patience != other.patience {
+	if b.confirmedEdit != other.confirmedEdit || b.patience != other.patience || b.loop != other.loop {
 		return false
 	}
 	return slices.EqualFunc(b.tasks, other.tasks, func(x, y Task) bool {

@@ -46,6 +46,11 @@ func (b Backlog) withStatuses(t *Timing) Backlog {
 
 	b.doubtfulTask = b.firstDoubtfulTask(t)
 	b.patience = b.choosePatience(t)
+
+	b.followTerm(t)
+	if _, isLooping := b.ControllerLoop(); isLooping {
+		b.patience = NoPatience
+	}
 	return b
 }
 

@@ -23,7 +23,7 @@ func (l *taskLister) addPartitions(entry *topicEntry, t *model.Topic) {
 		case p.Leadership.ControllerEpoch > l.cluster.Epoch:
 			// The controller may not change a state that has a newer epoch.
 		case p.IsOnline():
-			l.result.deadFollower = l.result.deadFollower || l.hasDeadFollower(p)
+			l.noteDeadFollowers(p)
 			if p.Reassigning && l.allInSync(p, p.Assignment.Target()) {
 				id := TaskID{Kind: FinishMove, Topic: entry.name}
 				l.add(Task{TaskID: id, readyAt: max(entry.writtenAt, entry.writtenBelowAt)})
@@ -37,6 +37,7 @@ func (l *taskLister) addPartitions(entry *topicEntry, t *model.Topic) {
 		case p.Leader() >= 0:
 			if !l.electionsFail() {
 				l.add(Task{TaskID: TaskID{Kind: ReplaceBroker, Broker: p.Leader()}})
+				l.noteFailure(p.Leader())
 			}
 		default:
 			l.addLeaderless(entry, tp, p)
@@ -76,11 +77,22 @@ func (l *taskLister) electionsFail() bool {
 	return err != nil
 }
 
-// hasDeadFollower reports whether an assigned replica of p is down but still in the ISR.
-func (l *taskLister) hasDeadFollower(p *model.Partition) bool {
-	return slices.ContainsFunc(p.ISR(), func(id int32) bool {
-		return !l.cluster.IsLiveOrShuttingDown(id) && slices.Contains(p.Assignment.Replicas, id)
-	})
+// noteDeadFollowers records whether an assigned replica of p is down but still in the ISR.
+func (l *taskLister) noteDeadFollowers(p *model.Partition) {
+	for _, id := range p.ISR() {
+		if !l.cluster.IsLiveOrShuttingDown(id) && slices.Contains(p.Assignment.Replicas, id) {
+			l.result.deadFollower = true
+			l.noteFailure(id)
+		}
+	}
+}
+
+// noteFailure records whether a dead broker may have died before the controller's election. A state
+// that has been written since, and names it as the leader, suggests that it died later.
+func (l *taskLister) noteFailure(id int32) {
+	if l.stateZxidByLeader[id] <= l.result.controllerCzxid {
+		l.result.inheritedFailure = true
+	}
 }
 
 // allInSync reports whether ids is not empty and all of its brokers are live and in p's ISR.

@@ -1,6 +1,9 @@
 package state
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // A controller needs time to elect leaders, and meanwhile the znodes look like those of a stuck controller or of an
 // interrupted deletion. This file alone decides how much time it gets.
@@ -29,7 +32,7 @@ func (p Patience) String() string {
 	case ForReturn:
 		return "the controller has yet to elect a broker that has just returned"
 	case ForTakeover:
-		return "the controller was only just elected and has not finished taking over"
+		return "the controller is new and has not finished taking over"
 	case ForVacancy:
 		return "the controller has only just gone and the next one has yet to be elected"
 	}
@@ -37,7 +40,7 @@ func (p Patience) String() string {
 }
 
 // Patience returns the work that the controller is being given time to finish. It returns NoPatience if that work is
-// done, its time is up, or the backlog shows that the controller is in trouble.
+// done, its time is up, or the backlog shows that the controller is in trouble or part of a ControllerLoop.
 func (b *Backlog) Patience() Patience { return b.patience }
 
 // AwaitsElection reports whether a topic has leaderless partitions that the controller is still being given time to
@@ -54,17 +57,18 @@ func (b *Backlog) choosePatience(t *Timing) Patience {
 	}
 
 	hasLeaderless := b.hasTask(ElectLeader, InProgress)
-	hasDeadLeader := b.hasTask(ReplaceBroker, InProgress, AgeUnknown)
+	hasFailure := b.hasTask(ReplaceBroker, InProgress, AgeUnknown) || b.deadFollower
+	hasFailureWhileNew := hasFailure && b.isTakingOver(t)
 	switch {
 	case b.lacksController && t.isYoungerThan(t.Vacated, t.RecheckAfter):
 		return ForVacancy
 	case !b.wasListed():
 		return NoPatience // no controller is at work
-	case b.isTakingOver(t) && (hasLeaderless || hasDeadLeader || b.deadFollower):
+	case hasLeaderless && b.isTakingOver(t), hasFailureWhileNew && b.inheritedFailure:
 		return ForTakeover
 	case hasLeaderless:
 		return ForReturn
-	case b.hasTask(ReplaceBroker, InProgress), t.sawBrokerJustGo():
+	case hasFailureWhileNew, b.hasTask(ReplaceBroker, InProgress), t.sawBrokerJustGo():
 		return ForFailure
 	}
 	return NoPatience
@@ -76,17 +80,32 @@ func (b *Backlog) hasTask(kind TaskKind, status ...TaskStatus) bool {
 	return slices.ContainsFunc(b.tasks, matches)
 }
 
-// isTakingOver reports whether the controller is so new that it may not have finished its failover.
+// isTakingOver reports whether the controller may not have finished its failover.
 // Kafka: KafkaController.onControllerFailover.
-func (b *Backlog) isTakingOver(t *Timing) bool {
-	return t.TakeoverTime > 0 && t.isYoungerThan(t.toLocalTime(b.electedAt), t.TakeoverTime+b.takeoverAllowance)
+func (b *Backlog) isTakingOver(t *Timing) bool { return b.mayBeAtWork(t, b.electedAt, t.TakeoverTime) }
+
+// mayBeAtWork reports whether the controller may still be busy with work that became ready at the given
+// time, by ZooKeeper's clock. It gets the allowed time, and then more for as long as it keeps writing.
+// That ends when the work is overdue, because the znodes don't show which work a write belongs to.
+func (b *Backlog) mayBeAtWork(t *Timing, readyAt int64, allowed time.Duration) bool {
+	if allowed == 0 {
+		return false
+	}
+	ready := t.toLocalTime(readyAt)
+	if t.isYoungerThan(ready, allowed+b.takeoverAllowance) {
+		return true
+	}
+
+	longestGap := min(allowed, failoverTime) + b.takeoverAllowance
+	keepsWriting := t.isYoungerThan(t.toLocalTime(b.lastWriteAt), longestGap)
+	return keepsWriting && t.isYoungerThan(ready, t.overdueAfter())
 }
 
 // electionStatus returns the status of an ElectLeader task. Even when its time is up, the task doesn't prove that
 // the controller has stopped, because a failed log directory or an interrupted deletion leaves the same znodes.
 func (b *Backlog) electionStatus(task *Task, t *Timing) TaskStatus {
-	hasJustReturned := t.ReturnTime > 0 && t.isYoungerThan(t.toLocalTime(task.readyAt), t.ReturnTime+b.takeoverAllowance)
-	if hasJustReturned || (task.inherited && b.isTakingOver(t)) {
+	isHandlingReturn := b.mayBeAtWork(t, task.readyAt, t.ReturnTime)
+	if isHandlingReturn || (task.inherited && b.isTakingOver(t)) {
 		return InProgress
 	}
 	return Unexplained

@@ -259,3 +259,31 @@ func TestPatienceIgnoresEventsThatDoNotApply(t *testing.T) {
 		})
 	}
 }
+
+func TestProgressExtendsPatience(t *testing.T) {
+	tests := []struct {
+		name      string
+		elected   time.Duration // how long ago
+		returned  time.Duration // the only in-sync replica of t-0
+		lastWrite time.Duration
+		want      Patience
+	}{
+		{"takeover keeps writing", 2 * time.Minute, time.Hour, electionLimit - time.Second, ForTakeover},
+		{"takeover has stopped writing", 2 * time.Minute, time.Hour, electionLimit, NoPatience},
+		{"takeover is overdue", DefaultTimeouts.OverdueAfter, time.Hour, time.Second, NoPatience},
+		{"election keeps writing", time.Hour, time.Minute, electionLimit - time.Second, ForReturn},
+		{"election has stopped writing", time.Hour, time.Minute, electionLimit, NoPatience},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			election := Task{TaskID: TaskID{Kind: ElectLeader, Topic: "t"}, readyAt: ago(tt.returned), inherited: true}
+			given := circumstances{electedAt: ago(tt.elected), lastWriteAt: ago(tt.lastWrite)}
+			backlog := given.backlogWith(election)
+			backlog.index = map[TaskID]int{election.TaskID: 0}
+
+			backlog = backlog.withStatuses(given.timing())
+
+			checkPatience(t, "after the last write", &backlog, tt.want)
+		})
+	}
+}

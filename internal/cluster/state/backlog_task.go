@@ -23,6 +23,10 @@ const (
 	HandleElection                       // run the election in /admin/preferred_replica_election
 	ReadISRChanges                       // process the ISR change notifications
 	ReadLogDirEvents                     // process the log directory failure notifications
+
+	// ShrinkISRs removes dead followers from the ISRs. It is never listed as a Task, because old releases
+	// leave that to the leaders.
+	ShrinkISRs
 )
 
 // A TaskID identifies a task by its kind and, for some kinds, a topic or a broker.
@@ -46,6 +50,8 @@ func (id TaskID) String() string {
 		return "elected leaders for " + topic
 	case ReplaceBroker:
 		return fmt.Sprintf("moved leadership off dead broker %d", id.Broker)
+	case ShrinkISRs:
+		return "removed a dead broker from the ISRs"
 	case HandleReturn:
 		return fmt.Sprintf("handled the return of broker %d", id.Broker)
 	case HandleMoves:

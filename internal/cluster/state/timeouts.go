@@ -15,7 +15,8 @@ type Timeouts struct {
 	// OverdueAfter is how long a task may wait while the controller does other work. 0 selects the default.
 	OverdueAfter time.Duration
 
-	// Backlog.Patience allows these times, besides the takeover allowance. With 0, it allows none.
+	// Backlog.Patience allows these times, besides the takeover allowance, and more while the controller
+	// keeps writing. With 0, it allows none.
 	TakeoverTime time.Duration // for a new controller to take over
 	ReturnTime   time.Duration // for the controller to elect a broker that has returned
 }

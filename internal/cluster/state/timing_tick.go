@@ -48,6 +48,8 @@ func (s *Cluster) Interrupt() { s.sinceTick.firstTickAt = 0 }
 // noteProgressSince records which tasks the controller has served since the earlier backlog, and
 // whether the cluster has lost its controller since then.
 func (s *Cluster) noteProgressSince(earlier *Backlog) {
+	s.backlog.term = earlier.term
+
 	readyAt, _ := s.backlog.servedSince(earlier)
 	s.timing.recordServed(readyAt)
 

@@ -15,13 +15,14 @@ import (
 // To hold its controller still, they edit the brokers' registrations without letting it run.
 
 // At no point during a working controller's reaction may the dashboard or a command blame it, or warn
-// of lost records.
+// of lost records. That includes takeovers and elections that keep writing for up to two minutes.
 func TestWorkingControllerIsNeverBlamed(t *testing.T) {
 	t.Parallel()
 	for seed := range rounds.Tiered(4, 20, 300) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			w := newWatchedCluster(t, seed)
+			w.makeLarge()
 			commands := &commandRunner{cluster: w}
 			w.afterRefresh = func() {
 				w.checkNoFalseAlarm("the dashboard", w.dashboard.Concerns)
@@ -29,6 +30,7 @@ func TestWorkingControllerIsNeverBlamed(t *testing.T) {
 			}
 
 			w.runRandomEvents(8)
+			w.runLongestTakeover()
 		})
 	}
 }

@@ -96,8 +96,12 @@ func (a *Result) assessOutage(ctx context.Context, brokers []int32, simulate sto
 	// The znodes are about to change during a controller failover, or if partitions are waiting to
 	// elect a broker that has just returned.
 	if patience := a.checker.Patience(); patience.SuspendsJudgement() {
-		const undecided = "cannot tell whether it is safe to stop %s: %s; try again in a few seconds"
-		return nil, source.Unknown(fmt.Errorf(undecided, state.NameBrokers(brokers), patience))
+		const undecided = "cannot tell whether it is safe to stop %s: %s; %s"
+		nextStep := "try again in a few seconds"
+		if otherwise := a.checker.IfControllerFails(); otherwise != "" {
+			nextStep += " (" + otherwise + ")"
+		}
+		return nil, source.Unknown(fmt.Errorf(undecided, state.NameBrokers(brokers), patience, nextStep))
 	}
 
 	effects, err := simulate(live)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
@@ -132,5 +133,26 @@ func TestLongerFollowerLogIsNotSavedRightAfterElection(t *testing.T) {
 
 			wantContainsIf(t, tt.wantSave, auditText(t, c.snapshotAfter(tt.age)), "save a copy of the logs")
 		})
+	}
+}
+
+// A broker that dies under a working controller is no part of a takeover, however new that controller is.
+func TestOrdinaryFailureHasItsFixBeforeControllerReacts(t *testing.T) {
+	for _, controllerAge := range []time.Duration{time.Second, 5 * time.Minute} {
+		w := newWatchedCluster(t, 0)
+		w.moveController()
+		w.makeLarge() // the new controller makes every broker a leader
+		w.wait(controllerAge)
+		broker, _ := w.randomNonControllerBroker()
+		w.reassignInstantly(model.TP("t", 0), w.controllerID())
+		w.unregister(broker)
+
+		result := runAudit(t, w.snapshot())
+
+		fixes := mustFind(t, result.Findings, rules.BrokerDown).Fix
+		if len(fixes) == 0 || fixes[0].Kind != rules.StartBroker {
+			t.Errorf("controller is %s old: the first fix doesn't start the broker:\n%s", controllerAge, auditText(t, w.snapshot()))
+		}
+		w.checkAuditResult(result)
 	}
 }

@@ -43,6 +43,8 @@ type watchedCluster struct {
 	world      *world.World   // carries out the controller's calls
 	deadline   time.Time      // when the controller must have finished its current work
 	starting   []int32        // brokers that may register in the middle of that work
+	isLarge    bool           // see makeLarge
+	longWork   longWork       // the controller's current work, if that is long
 
 	monitor      Monitor
 	dashboard    *model.Attention // the monitor's latest result

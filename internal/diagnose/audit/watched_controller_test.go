@@ -28,7 +28,7 @@ func (w *watchedCluster) electController() {
 	if len(w.view().Live()) > 0 {
 		w.wait(w.randomDelay(longestVacancy))
 		w.electIdleController()
-		w.letControllerWork(longestTakeover)
+		w.letControllerElectLeaders(longestTakeover)
 	}
 }
 
@@ -40,7 +40,7 @@ func (w *watchedCluster) electIdleController() {
 	w.logEvent("%d is elected", engineConfig.ID)
 
 	w.controller = engine.New(engineConfig)
-	w.world = world.New(world.Options{Store: w.zooKeeper, Respond: world.Obey, Fault: w.delayWrite})
+	w.world = world.New(world.Options{Store: w.zooKeeper, Respond: world.Obey, Fault: w.delayWrite, May: w.delayState})
 	w.world.Push(&model.Started{Session: w.world.Session})
 
 	w.endDelays()
@@ -74,7 +74,10 @@ func (w *watchedCluster) letControllerWork(longest time.Duration) {
 func (w *watchedCluster) letControllerWorkInstantly() { w.letControllerWork(0) }
 
 // endDelays lets the controller's further writes take no time.
-func (w *watchedCluster) endDelays() { w.deadline = w.now }
+func (w *watchedCluster) endDelays() {
+	w.deadline = w.now
+	w.longWork = longWork{}
+}
 
 func (w *watchedCluster) runUntilIdle() {
 	for {

@@ -148,7 +148,7 @@ func (w *watchedCluster) start(id int32) {
 		w.electController()
 		return
 	}
-	w.letControllerWork(timeAllowed)
+	w.letControllerElectLeaders(timeAllowed)
 }
 
 // pause freezes a broker until its session expires. When it resumes, it rejoins the ISR of t-0 before it

@@ -5,12 +5,13 @@ import "kstate/model"
 // A hint is advice that belongs to a cause in the output of "kstate why", for a problem that no
 // finding covers. Unlike the remedies of findings, a hint is never simulated, so it is never called a fix.
 
-// hints converts plans into advice, adding any necessary precautions. If the controller is paused,
-// hints omits plans that only move it to another broker, since a paused controller isn't stuck.
+// hints converts plans into advice, adding any necessary precautions. It omits plans that only move
+// the controller if that is paused, and so not stuck, or keeps changing anyway.
 // While the controller is at work, it replaces premature plans with the advice to wait.
 func (adv *adviser) hints(plans ...Plan) (list []model.Advice) {
+	isMoveUseless := adv.guard.facts.Hold.Paused || adv.guard.controllerTrouble() == ControllerNotAnswering
 	for _, p := range plans {
-		if p.Kind() == MoveController && adv.guard.facts.Hold.Paused {
+		if p.Kind() == MoveController && isMoveUseless {
 			continue
 		}
 		if adv.guard.isPremature(p) {

@@ -54,5 +54,6 @@ func isRepair(p Plan) bool {
 
 // awaitWork returns a plan that waits for the controller to finish its current work.
 func (adv *adviser) awaitWork() Plan {
-	return wait("wait a few seconds and check again, because " + adv.Patience().String())
+	return wait("wait a few seconds and check again, because " + adv.Patience().String()).
+		withCaveat(adv.IfControllerFails())
 }

@@ -22,10 +22,15 @@ func (c *knownCluster) classifyController() Kind {
 	if c.isUnparsableZnode(model.ControllerEpochPath) {
 		return ControllerEpochUnparsable
 	}
+	backlog := c.znodes.Backlog()
+	_, isLooping := backlog.ControllerLoop()
 	switch c.znodes.Role().Status {
 	case model.ControllerUnstable:
 		return ControllerNotAnswering
 	case model.ControllerAbsent:
+		if isLooping {
+			return ControllerNotAnswering
+		}
 		if c.Patience() == state.ForVacancy {
 			return "" // the brokers still have time to elect one
 		}
@@ -41,7 +46,6 @@ func (c *knownCluster) classifyController() Kind {
 	}
 
 	// Then check whether it keeps up with its backlog, which is its pending work according to ZooKeeper.
-	backlog := c.znodes.Backlog()
 	switch {
 	case backlog.ControllerEdited() == state.RoleEdited:
 		return ControllerZnodeEdited
@@ -51,6 +55,8 @@ func (c *knownCluster) classifyController() Kind {
 		return ControllerNotDraining
 	case backlog.Tasks(state.Neglected) != nil:
 		return ControllerNotReacting
+	case isLooping:
+		return ControllerNotAnswering
 	case backlog.ControllerEdited() == state.RoleMaybeEdited:
 		return ControllerZnodeEdited
 	}
@@ -64,6 +70,17 @@ func (c *knownCluster) Patience() state.Patience {
 		return state.NoPatience
 	}
 	return c.znodes.Backlog().Patience()
+}
+
+// IfControllerFails tells the operator how to recognize controllers that keep failing, each of which would
+// get time for the same work anew. It returns "" unless a new controller is being given such time.
+func (c *knownCluster) IfControllerFails() string {
+	controller := c.controllerStatus()
+	if !c.znodes.Backlog().HasInheritedWork() || controller.Epoch < 0 || c.isOwnController(controller.ID) {
+		return ""
+	}
+	return fmt.Sprintf("if the controller epoch has risen above %d by the next check, read broker %d's %s instead",
+		controller.Epoch, controller.ID, controllerLog)
 }
 
 // idleControllerRoot returns the Finding.Because value (the root cause) for work that the controller

@@ -12,9 +12,9 @@ import (
 // This file decides whether to propose the move, and with which condition or caveat.
 
 // anotherController is a Proposer that suggests moving the controller to another broker. It doesn't
-// suggest a move if no other broker could take over.
+// suggest a move if no other broker could take over, or if the controller keeps changing anyway.
 func anotherController(adv *adviser, findings []*model.Finding) []Proposal {
-	if !adv.hasSuccessor() || adv.controllerStatus().ID < 0 {
+	if !adv.hasSuccessor() || adv.controllerStatus().ID < 0 || adv.controllerTrouble() == ControllerNotAnswering {
 		return nil
 	}
 

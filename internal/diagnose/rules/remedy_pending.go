@@ -181,7 +181,7 @@ func (adv *adviser) StuckSample() []string {
 // awaitController is the Proposer for findings that the controller is about to resolve. It proposes
 // waiting. For a topic deletion in progress, it also proposes cancelling the deletion.
 func awaitController(adv *adviser, findings []*model.Finding) []Proposal {
-	proposals := []Proposal{{Plan: wait("wait for the controller to finish")}}
+	proposals := []Proposal{{Plan: wait("wait for the controller to finish").withCaveat(adv.IfControllerFails())}}
 	for _, f := range findings[:min(len(findings), maxOneByOne)] {
 		if f.Is(DeletionNotBlocked) {
 			cancel := adv.cancelDeletion(f.Topic).withTextAppended(" to keep what is left of it").asRetreat().withoutTrial()

@@ -90,11 +90,15 @@ var controllerRules = []Rule{
 	{
 		Kind:     ControllerNotAnswering,
 		Severity: model.SeverityError,
-		Means:    "on a live cluster: controllers keep being elected and resigning",
+		Means: "on a live cluster: controllers keep being elected and resigning, " +
+			"or (dashboard only) two in a row have ended with the same work undone",
 		Needs:    state.Znodes,
 		Cluster:  findControllerNotAnswering,
 		Frame:    findControllerNotAnsweringInFrame,
-		Advice:   "check controller.log on the most recently elected broker",
+		Remedies: only(fixControllerNotAnswering),
+		FrameRemedies: func(adv *adviser, _ *model.Frame, f *model.Finding) []Plan {
+			return []Plan{fixControllerNotAnswering(adv, f)}
+		},
 	},
 	{
 		Kind:     ControllerNotDraining,
@@ -260,9 +264,24 @@ func findControllerZnodeUnparsable(r *finder) {
 }
 
 func findControllerNotAnswering(r *finder) {
-	if r.controllerTrouble() == ControllerNotAnswering {
+	if r.controllerTrouble() != ControllerNotAnswering {
+		return
+	}
+
+	if loop, found := r.znodes.Backlog().ControllerLoop(); found {
+		f := r.add(model.Finding{}, "the controller keeps changing")
+		appendDetails(f, ": the last %d ended before they had %s", loop.Length, loop.Undone)
+	} else {
 		r.add(model.Finding{}, "the controller keeps changing: one broker after another is elected and then resigns")
 	}
+}
+
+func fixControllerNotAnswering(adv *adviser, _ *model.Finding) Plan {
+	loop, found := adv.znodes.Backlog().ControllerLoop()
+	if !found {
+		return byHand("check controller.log on the most recently elected broker")
+	}
+	return findCause(loop.Last, "an expired ZooKeeper session, long GC pauses or a crash", controllerLog, serverLog)
 }
 
 // findControllerNotAnsweringInFrame repeats the dashboard's alert about an unstable controller.

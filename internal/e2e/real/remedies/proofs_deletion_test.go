@@ -103,7 +103,7 @@ func removeMarkerAndRecover(op *realtest.Operator, producer *realtest.Writer) {
 
 	// The znodes look like a controller takeover in progress, so kstate first gives a new controller time.
 	wait.For(op.T, "the end of the takeover", func() bool {
-		return !strings.Contains(op.Why(subject).Out, "only just elected")
+		return !strings.Contains(op.Why(subject).Out, "has not finished taking over")
 	})
 
 	// ZooKeeper alone doesn't show the cause, so kstate must suggest querying the brokers.
