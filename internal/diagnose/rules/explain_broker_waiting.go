@@ -82,7 +82,7 @@ func (e *explainer) waitingReassignmentsCause(
 	id int32, moves []model.TopicPartition, advice []model.Advice,
 ) model.Cause {
 	registered := e.view.Broker(id) != nil
-	return model.Cause{
+	cause := model.Cause{
 		What: string(ReassignmentInProgress),
 		Subject: fmt.Sprintf("it is the target of %s: %s",
 			model.Plural(len(moves), "running reassignment"), Examples(moves)),
@@ -90,6 +90,16 @@ func (e *explainer) waitingReassignmentsCause(
 		Evidence: e.stateEvidenceOfFirstFew(moves),
 		Resumes:  advice,
 	}
+
+	for _, tp := range moves {
+		p := e.view.Partition(tp)
+		if slices.Contains(e.moveOf(tp, p).blocked, id) {
+			cause.Subject += fmt.Sprintf("; %s is blocked, because %s", tp, e.describeBlock(tp, p, id))
+			cause.Resumes = seePartition(tp)
+			break
+		}
+	}
+	return cause
 }
 
 func (e *explainer) waitingReplicationCause(id int32, lagging []model.TopicPartition) model.Cause {

@@ -89,6 +89,12 @@ func (e *explainer) explainMove(tp model.TopicPartition, p *model.Partition, cau
 		cause.Evidence = append(cause.Evidence, evidence...)
 
 	case targetsLagging:
+		if len(reassignment.blocked) > 0 {
+			cause.Subject = itsReassignment + " is blocked, because " + e.describeBlock(tp, p, reassignment.blocked[0])
+			e.addLagEvidence(cause, reassignment.blocked[0], []model.TopicPartition{tp})
+			return
+		}
+
 		cause.Subject = itsReassignment + " is waiting for " + nameBrokers(reassignment.lagging) + " to catch up"
 		if progress := e.Progress(tp, reassignment.lagging); progress != nil {
 			cause.Subject += " (" + progress.String() + ")"

@@ -39,6 +39,8 @@ func (e *explainer) replicaVerdicts(tp model.TopicPartition, p *model.Partition)
 			verdict.OfflineDir = new(candidate.OfflineDir)
 		case !verdict.Live:
 			verdict.ShuttingDown = new(false) // the broker is already gone
+		case e.lacksLogBesideFailedDir(id, tp):
+			verdict.OfflineDir = new(true)
 		case candidate.OfflineDir || e.answers().Knows(id, state.AboutLeaders):
 			verdict.OfflineDir = new(candidate.OfflineDir)
 		}

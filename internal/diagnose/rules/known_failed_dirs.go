@@ -16,15 +16,27 @@ func (c *knownCluster) hasUnlocatedDirFailure(id int32) bool {
 	return c.znodes.ReportedFailedDir(id) && !c.answers().Knows(id, state.AboutLogs)
 }
 
-// mayBeOnFailedDir reports whether the broker's replica of tp may be in a failed log directory
-// whose contents are unknown. It returns true only if the replica is out of sync or the partition
-// has no leader.
+// mayBeOnFailedDir reports whether the broker's replica of tp may be in a failed log directory,
+// although it isn't known to be offline. It returns true only if the replica is out of sync or the
+// partition has no leader.
 func (c *knownCluster) mayBeOnFailedDir(id int32, tp model.TopicPartition) bool {
-	if !c.hasUnlocatedDirFailure(id) {
+	if !c.hasUnlocatedDirFailure(id) && !c.lacksLogBesideFailedDir(id, tp) {
 		return false
 	}
 	p := c.view.Partition(tp)
 	return p.Leader() == model.NoLeader || !slices.Contains(p.ISR(), id)
+}
+
+// lacksLogBesideFailedDir reports whether a broker has a failed log directory, and no log for tp in the
+// others. The controller doesn't always learn that such a replica is offline, for example while a
+// reassignment is adding it.
+func (c *knownCluster) lacksLogBesideFailedDir(id int32, tp model.TopicPartition) bool {
+	answer := c.answer(id)
+	if answer == nil || !answer.HasFailedDir() || c.view.OnOfflineDir(id, tp) {
+		return false
+	}
+	_, hasLog := answer.FindLog(tp)
+	return !hasLog && c.answers().Knows(id, state.AboutLogs)
 }
 
 // inSyncWithDirFailure returns the members of tp's ISR that may be offline because of a failed log

@@ -25,6 +25,9 @@ type move struct {
 	offline   []int32 // target replicas that are out of sync and offline
 	lagging   []int32 // target replicas that are out of sync but online
 	addedDown []int32 // new replicas whose brokers are not live
+
+	// blocked lists the lagging replicas that time alone won't bring in sync; see evidentLagCause.
+	blocked []int32
 }
 
 // moveOf returns the progress of p's reassignment.
@@ -47,10 +50,19 @@ func (c *knownCluster) moveOf(tp model.TopicPartition, p *model.Partition) (m mo
 		m.stage = targetsOffline
 	case len(m.lagging) > 0:
 		m.stage = targetsLagging
+		m.blocked = slices.DeleteFunc(slices.Clone(m.lagging), func(id int32) bool {
+			cause := c.evidentLagCause(tp, p, id)
+			return cause == "" || cause == ReplicationThrottled
+		})
 	default:
 		m.stage = targetsInSync
 	}
 	return m
+}
+
+// describeBlock returns a clause that says why a replica in move.blocked isn't catching up.
+func (c *knownCluster) describeBlock(tp model.TopicPartition, p *model.Partition, id int32) string {
+	return c.describeLagCause(c.evidentLagCause(tp, p, id), tp, p, id)
 }
 
 // throttleEvidence returns evidence that replication to a partition's new replicas is throttled, or nil if it isn't.

@@ -43,7 +43,7 @@ func (c *knownCluster) measureReplication() *replicationSummary {
 				continue
 			}
 			hasKnownCause := isFaulty[id] || isFaulty[p.Leader()] ||
-				c.view.OnOfflineDir(id, tp) || c.hasUnlocatedDirFailure(id)
+				c.view.OnOfflineDir(id, tp) || c.mayBeOnFailedDir(id, tp)
 			if !hasKnownCause {
 				summary.behind[id]++
 			}

@@ -46,12 +46,14 @@ func (adv *adviser) unblockDeletion(f *model.Finding) (plans []Plan) {
 // let them finish, or abandon them.
 func (adv *adviser) endMovesBlockingDeletion(t *model.Topic) (plans []Plan) {
 	var replicating []int32
+	waitingHelps := true
 	for n, p := range t.Partitions() {
 		if m := adv.moveOf(model.TP(t.Name, n), p); p.Reassigning && m.stage == targetsLagging {
 			replicating = append(replicating, model.Without(m.lagging, replicating)...)
+			waitingHelps = waitingHelps && len(m.blocked) == 0
 		}
 	}
-	if replicating != nil {
+	if replicating != nil && waitingHelps {
 		plans = append(plans, waitFor(replicating...))
 	}
 

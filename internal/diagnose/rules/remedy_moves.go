@@ -18,7 +18,11 @@ func (adv *adviser) finishMove(tp model.TopicPartition, p *model.Partition) (pla
 	case targetsOffline:
 		plans = adv.replaceMove(tp, p)
 	case targetsLagging:
-		plans = adv.letMoveReplicate(tp, p, m.lagging)
+		if len(m.blocked) > 0 {
+			plans = adv.lagRemedies(tp, p, m.blocked)
+		} else {
+			plans = adv.letMoveReplicate(tp, p, m.lagging)
+		}
 	}
 
 	switch {
@@ -52,13 +56,8 @@ func (adv *adviser) letMoveReplicate(tp model.TopicPartition, p *model.Partition
 		return []Plan{unthrottle, await.withoutTrial()}
 	}
 
-	var lagRemedies []Plan
-	for _, id := range lagging {
-		_, remedies := adv.lagCause(tp, p, id)
-		lagRemedies = append(lagRemedies, remedies...)
-	}
-	if lagRemedies != nil {
-		return lagRemedies
+	if remedies := adv.lagRemedies(tp, p, lagging); remedies != nil {
+		return remedies
 	}
 
 	// Simulated followers catch up even if the brokers' responses don't show the real ones doing so.
@@ -66,6 +65,15 @@ func (adv *adviser) letMoveReplicate(tp model.TopicPartition, p *model.Partition
 		return []Plan{await.withoutTrial()}
 	}
 	return []Plan{await}
+}
+
+// lagRemedies returns the plans for the known causes of the followers' lag.
+func (adv *adviser) lagRemedies(tp model.TopicPartition, p *model.Partition, followers []int32) (plans []Plan) {
+	for _, id := range followers {
+		_, remedies := adv.lagCause(tp, p, id)
+		plans = append(plans, remedies...)
+	}
+	return plans
 }
 
 // maxMoveTrials limits the cost of simulating remedies for reassignments. The cost is the number of

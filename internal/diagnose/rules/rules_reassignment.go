@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"cmp"
+
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
@@ -38,8 +40,9 @@ var runningReassignmentRules = []Rule{
 		Kind:           ReassignmentInProgress,
 		Severity:       model.SeverityInfo,
 		Needs:          state.ZooKeeperMode | state.States,
-		Means:          "a partition is being reassigned",
+		Means:          "a partition is being reassigned (a warning if a new replica is known to be unable to catch up)",
 		Many:           "partitions are being reassigned",
+		ManyIfWorse:    "reassignments are blocked",
 		ManyInProgress: beingReassigned,
 		Partition:      eachMove(findReassignmentInProgress),
 		Since:          sinceAssigned,
@@ -88,7 +91,7 @@ func eachMove(
 
 func findReassignmentThrottled(r *finder, tp model.TopicPartition, p *model.Partition, m move) {
 	throttles := r.throttleEvidence(tp, p)
-	if m.stage != targetsLagging || len(throttles) == 0 {
+	if m.stage != targetsLagging || len(m.blocked) > 0 || len(throttles) == 0 {
 		return
 	}
 	description := throttles[0].Says
@@ -112,6 +115,10 @@ func findReassignmentInProgress(r *finder, tp model.TopicPartition, p *model.Par
 	if len(m.addedDown) > 0 {
 		return // ReassignmentTargetMissing reports it
 	}
+	if len(m.blocked) > 0 {
+		r.addBlockedReassignment(tp, p, m)
+		return
+	}
 
 	targets := nameBrokers(p.Assignment.Target())
 	switch m.stage {
@@ -130,6 +137,14 @@ func findReassignmentInProgress(r *finder, tp model.TopicPartition, p *model.Par
 	case targetsInSync:
 		// ReassignmentCompleteInISR reports it.
 	}
+}
+
+// addBlockedReassignment adds a warning about a reassignment that waiting won't finish.
+func (r *finder) addBlockedReassignment(tp model.TopicPartition, p *model.Partition, m move) {
+	f := r.add(ofPartition(tp), "the reassignment of %s to %s is blocked", tp, nameBrokers(p.Assignment.Target()))
+	f.Severity = model.SeverityWarning
+	f.Because = cmp.Or(r.firstOfflineRoot(tp, m.blocked), r.unreachableLeaderRoot(p, m.blocked[0]))
+	appendDetails(f, ": %s", r.describeBlock(tp, p, m.blocked[0]))
 }
 
 // addPastedReassignment adds a finding for a reassignment that is known only from pasted
@@ -178,16 +193,10 @@ func sinceAssigned(_ *knownCluster, f *model.Finding) []string {
 // isReplicatingFreely reports whether a reassignment is replicating data with no known obstacle, so
 // that it only needs time.
 func (r *finder) isReplicatingFreely(tp model.TopicPartition, p *model.Partition, m move) bool {
-	if m.stage != targetsLagging || r.cannotFinishUnderThrottle(tp, p, m.lagging) {
+	if m.stage != targetsLagging || len(m.blocked) > 0 {
 		return false
 	}
-	for _, id := range m.lagging {
-		_, unroutable := r.blockingAddress(p, id)
-		if unroutable || r.brokerFault(id) != "" || r.stallOf(tp, id) != nil {
-			return false
-		}
-	}
-	return true
+	return r.stallOf(tp, m.lagging...) == nil && !r.cannotFinishUnderThrottle(tp, p, m.lagging)
 }
 
 // cannotFinishUnderThrottle reports whether broker responses show that tp's reassignment is
