@@ -15,7 +15,7 @@ type Read func(*model.Call) model.Result
 
 // Ask queries all registered brokers concurrently. The cluster must have been decoded from snap. If
 // snap holds earlier responses, Ask uses them to locate brokers that have lost their registration
-// and to avoid repeating log searches.
+// and to avoid repeating log searches. It also looks for such brokers at the addresses in snap.LastSeen.
 //
 // An unresponsive broker is not an error. Ask fails if ZooKeeper can't be reread or ctx is cancelled.
 // Unless p is Optional, it also fails if there is no usable listener, or if it needs the bootstrap
@@ -53,6 +53,7 @@ func (p *Prober) Ask(
 		return state.BrokerAnswers{}, err
 	}
 	defer r.close()
+	r.listener = listener
 	answers.Bootstrapped = bootstrapped
 
 	// Each broker's part of answers is filled in as that broker responds.

@@ -82,6 +82,8 @@ type round struct {
 	cluster *state.Cluster // decoded from snap
 	view    *model.View    // cluster's view
 
+	listener string // the name of the listener on which the brokers are queried
+
 	// The brokers that are queried. In Ask, these are the registered brokers, sorted by ID.
 	brokers []*broker
 	byID    map[int32]*broker

@@ -50,7 +50,8 @@ func (r *round) findZombies(ctx context.Context) ([]state.Zombie, []state.Foreig
 }
 
 // lastKnownAddresses returns the brokers' addresses without relying on their registrations. It uses
-// the advertised addresses, and falls back on those from the previous round of queries.
+// the advertised addresses, and falls back on the last registrations that kstate saw, and then on the
+// previous round of queries.
 func (r *round) lastKnownAddresses(advertised []kmsg.MetadataResponseBroker) map[int32]string {
 	addresses := map[int32]string{}
 	previous := &r.snap.Brokers
@@ -59,6 +60,11 @@ func (r *round) lastKnownAddresses(advertised []kmsg.MetadataResponseBroker) map
 	}
 	for _, z := range previous.Symptoms.Zombies {
 		addresses[z.Broker] = z.Address
+	}
+	for _, b := range r.snap.LastSeen {
+		if endpoint, found := endpointOf(&b, r.listener); found {
+			addresses[b.ID] = addressOf(endpoint.Host, endpoint.Port)
+		}
 	}
 	for _, b := range advertised {
 		addresses[b.NodeID] = addressOf(b.Host, b.Port)

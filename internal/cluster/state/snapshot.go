@@ -35,6 +35,8 @@ type Snapshot struct {
 
 	Config  Config
 	Brokers BrokerAnswers
+	// LastSeen holds the last registrations of brokers that were seen to go down. Only a dashboard has them.
+	LastSeen []model.Broker
 
 	// Elections is the number of controllers that were elected just after the znodes were read. Only
 	// a live source can count them.

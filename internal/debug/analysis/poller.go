@@ -33,6 +33,7 @@ type Poller struct {
 	isFresh    bool // no round has begun since the last reset
 	answers    state.BrokerAnswers
 	lastFrame  frameSummary
+	departed   map[int32]model.Departure // see model.Attention.Departed
 
 	// The current round.
 	cancelRound    context.CancelFunc
@@ -115,6 +116,18 @@ func (p *Poller) See(f *model.Frame) {
 	justReachedGoal := p.lastFrame.goalReached && !previous.goalReached
 	if wasReset || justReachedGoal {
 		p.reset()
+	}
+}
+
+// SeeFindings notifies p of the latest findings about the live cluster, which may be nil. They have the
+// addresses of brokers that have lost their registration, but may still be running.
+func (p *Poller) SeeFindings(a *model.Attention) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	p.departed = nil
+	if a != nil {
+		p.departed = a.Departed
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"reflect"
+	"slices"
 	"time"
 
 	"kstate/internal/cluster/probe"
@@ -40,6 +41,7 @@ func (p *Poller) runRound(ctx context.Context, snapshot func() (*state.Snapshot,
 	p.mu.Lock()
 	p.cancelRound = cancel
 	p.roundUnsettled = p.lastFrame.unsettled
+	departed := p.departed
 	mayQuery := p.status.On && !p.lastFrame.stale
 	if p.isFresh { // only now is a cancelled round sure to have ended
 		p.asker.Forget()
@@ -56,9 +58,13 @@ func (p *Poller) runRound(ctx context.Context, snapshot func() (*state.Snapshot,
 	cluster := p.Decode.clusterOf(snap)
 	delay := roundDelay{rest: max(p.period, decodeRestFactor*time.Since(began))}
 
-	// The previous responses have the addresses of brokers that have since lost their registration.
+	// These have the addresses of brokers that have lost their registration.
 	snap = snap.Fork()
 	snap.Brokers = p.Answers()
+	for _, id := range slices.Sorted(maps.Keys(departed)) {
+		snap.LastSeen = append(snap.LastSeen, departed[id].Broker)
+	}
+
 	answers, err := p.asker.Ask(ctx, snap, cluster, readFromLatest(snapshot))
 
 	for _, b := range answers.Brokers {

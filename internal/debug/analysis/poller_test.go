@@ -27,14 +27,18 @@ type fakeBroker struct {
 	bytesSent int64
 
 	timesForgotten int
+	lastSeen       []model.Broker // from the latest round's snapshot
 }
 
-func (b *fakeBroker) Ask(context.Context, *state.Snapshot, *state.Cluster, probe.Read) (state.BrokerAnswers, error) {
+func (b *fakeBroker) Ask(
+	_ context.Context, snap *state.Snapshot, _ *state.Cluster, _ probe.Read,
+) (state.BrokerAnswers, error) {
 	start := time.Now().UnixMilli()
 	time.Sleep(time.Second)
 
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	b.lastSeen = snap.LastSeen
 	b.bytesSent += b.response.Traffic
 	if b.err != nil {
 		return state.BrokerAnswers{}, b.err
@@ -221,5 +225,18 @@ func TestPollerDiscardsResponsesOnceWhenGoalIsReached(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		poller.See(goalReached)
 		checkEqual(t, "has responses at a later frame", poller.Answers().Asked(), true)
+	})
+}
+
+// A broker that has lost its registration may still be running, also if it went while the poller was off.
+func TestPollerPassesOnDepartedBrokers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		poller, broker := startPoller(t, switchedOff)
+		poller.SeeFindings(&model.Attention{Departed: map[int32]model.Departure{3: {Broker: model.Broker{ID: 3}}}})
+
+		poller.Switch(true)
+		time.Sleep(2 * time.Second)
+
+		broker.update(func() { checkEqual(t, "brokers last seen", model.JoinIDs(model.BrokerIDs(broker.lastSeen)), "3") })
 	})
 }

@@ -92,6 +92,9 @@ func (t *timeline) attachPresentAnalysis() {
 	oldFindings := t.present.Attention
 	results, _ := t.presentWorker.Answers()
 	results.Attach(&t.present)
+	if t.Brokers != nil {
+		t.Brokers.SeeFindings(t.present.Attention)
+	}
 
 	if oldFindings != nil && results.Attention != oldFindings {
 		t.checkNewFindings(oldFindings, results.Attention)
