@@ -146,3 +146,19 @@ func TestDeadBrokerKeepsFlappingOnlyIfItHasReplicas(t *testing.T) {
 		})
 	}
 }
+
+func TestBrokerInCrashLoopIsNotJustStartedAgain(t *testing.T) {
+	for restarts, wantLogFirst := range map[int]bool{flapLimit - 1: false, flapLimit: true} {
+		w := newFlapWatcher(clusterWith(withState("t-0", leader(1), isr(1, 2)), withState("u-0", leader(2), isr(2, 1))))
+		for range restarts {
+			w.restartBroker(3)
+		}
+		w.cluster.removeBrokers(3)
+		w.writeUnrelatedZnode()
+
+		fix := concernOfKind(&w.monitor, rules.BrokerDown).Fix[0]
+		wantContainsIf(t, wantLogFirst, fix.Order[0].Do, "server.log")
+		wantContains(t, fix.Do, "start broker 3")
+		wantEqual(t, "the fix is called tested", fix.Tested, !wantLogFirst)
+	}
+}

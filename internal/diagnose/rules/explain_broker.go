@@ -115,6 +115,9 @@ func (e *explainer) addRegistrationCause(id int32, w *brokerWorkload) {
 	b := e.view.Broker(id)
 	startupAdvice := e.hints(
 		checkStart(id).withCaveat("that log will also reveal a wrong chroot or cluster id, or a duplicate broker id"))
+	if e.isInCrashLoop(id) {
+		startupAdvice = nil // it has shown that it can start, and its remedy reads that log
+	}
 
 	switch {
 	case e.hasUnparsableRegistration(id), b == nil && e.lookup(model.BrokerIDPath(id)).Exists:

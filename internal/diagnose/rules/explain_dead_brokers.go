@@ -25,8 +25,8 @@ func (e *explainer) addStartCheck() {
 			if !slices.Contains(cause.BlockedBy, downBrokerRoot(id)) {
 				continue
 			}
-			// Skip a broker that is known to be running, or that may never have existed.
-			if e.runsUnregistered(id) || e.onlyTargetOf(id) != nil {
+			// Skip a broker that is known to be running or to start quickly, or that may never have existed.
+			if e.runsUnregistered(id) || e.isInCrashLoop(id) || e.onlyTargetOf(id) != nil {
 				continue
 			}
 			cause.Resumes = append(slices.Clip(cause.Resumes), e.hints(checkStart(id))...)

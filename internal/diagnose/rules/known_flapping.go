@@ -45,6 +45,12 @@ func (c *knownCluster) droppedBy(
 	return leader, others
 }
 
+// isInCrashLoop reports whether a broker is down once more after it has kept registering anew.
+func (c *knownCluster) isInCrashLoop(id int32) bool {
+	isDown := !c.view.IsLiveOrShuttingDown(id) && !c.runsUnregistered(id)
+	return isDown && c.znodes.Flaps().Registrations[id] > 0
+}
+
 // flapRoot returns the Finding.Because value to use if the broker keeps re-registering or keeps
 // leaving tp's ISR. It returns "" if neither is happening.
 func (c *knownCluster) flapRoot(tp model.TopicPartition, id int32) string {

@@ -116,9 +116,9 @@ func QueryFirst(p Plan) Plan {
 	return then(query, p)
 }
 
-// WithPrerequisites prepends steps to fix any topic configs that would prevent a broker from
-// starting. It returns p unchanged if p starts no brokers. A simulation wouldn't show the need for
-// these steps, because only real brokers fail on those configs.
+// WithPrerequisites prepends steps that deal with what would make a broker fail again: a crash loop,
+// or a topic's config. It returns p unchanged if p starts no brokers. A simulation wouldn't show the
+// need for these steps, because only real brokers fail in those ways.
 func (adv *adviser) WithPrerequisites(p Plan) Plan {
 	if !p.StartsBrokers() {
 		return p
@@ -134,7 +134,19 @@ func (adv *adviser) WithPrerequisites(p Plan) Plan {
 		summary := fmt.Sprintf("fix the configuration of %d topics, which prevents brokers from starting", len(steps))
 		fixConfigs = fixConfigs.asOneStep(summary)
 	}
-	return then(fixConfigs, p)
+	return then(adv.examineCrashLoops(p), fixConfigs, p)
+}
+
+// examineCrashLoops returns steps that read the logs of the brokers that p starts, if they have
+// stopped after each of their last starts.
+func (adv *adviser) examineCrashLoops(p Plan) (steps Plan) {
+	for _, id := range adv.downOf(p.Brokers(model.ActionStart, model.ActionStartEmpty)) {
+		if adv.isInCrashLoop(id) {
+			words := fmt.Sprintf("find out from broker %d's %s why it keeps stopping, and fix that", id, serverLog)
+			steps = then(steps, readLogs(words, serverLog))
+		}
+	}
+	return steps
 }
 
 // PrerequisiteTopics returns the topics whose configs WithPrerequisites may change. A simulated
