@@ -34,6 +34,7 @@ type DataDir struct {
 	Roots       []string // the chroots of the Kafka clusters in the tree
 
 	rebuilt *datadir.State // ZooKeeper's state at Moment
+	asked   Moment         // the operator's --at; the zero value for the end of the logs
 }
 
 // OpenDataDir reads ZooKeeper's data directory (see datadir.Open) and reconstructs the tree as of
@@ -66,9 +67,12 @@ func (p *DataDir) rebuild(at string) error {
 		p.rebuilt, p.Anomalies, err = p.Dir.AtEnd()
 	} else {
 		var target datadir.Moment
-		target, p.ResolvedTime, err = findMoment(p.Dir, at)
+		target, p.asked, err = findMoment(p.Dir, at)
 		if err != nil {
 			return err
+		}
+		if p.asked.Daily {
+			p.ResolvedTime = p.asked.Time
 		}
 		p.rebuilt, p.Anomalies, err = p.Dir.At(target.Zxid)
 	}
@@ -162,9 +166,30 @@ func (p *DataDir) Snapshot(context.Context, Extent) (*state.Snapshot, error) {
 	snap := state.SnapshotAt(asClientsSee(&p.rebuilt.Tree), p.Chroot)
 	snap.Source = p.String()
 	snap.Outside = nil
-
-	// Now and the znodes' times both come from ZooKeeper's clock, so the age of pending work is
-	// known without watching the cluster. There is no recheck to wait for.
-	snap.Timing = state.Timing{Timeouts: state.DefaultTimeouts, Now: p.Moment.Time, Watched: true}
+	snap.Timing = p.timing()
 	return snap.With(p.Given), nil
+}
+
+// timing returns the Timing at the moment in question. Its times and those of the znodes all come from
+// ZooKeeper's clock, so the age of pending work is known without watching the cluster.
+func (p *DataDir) timing() state.Timing {
+	t := state.Timing{Timeouts: state.DefaultTimeouts, Now: p.Moment.Time, Watched: true}
+	if !p.asked.IsZxid {
+		// The logs don't show how long ZooKeeper stayed as they leave it, so a broker's failure at
+		// their end may be of any age.
+		if p.Moment.Zxid >= p.Dir.Last.Zxid {
+			return t
+		}
+		t.Now = max(t.Now, p.asked.Time.UnixMilli())
+	}
+
+	t.Departed = map[int32]int64{}
+	for path, at := range p.rebuilt.Unregistered {
+		inCluster, ok := model.StripChroot(p.Chroot, path)
+		ref := model.ParsePath(inCluster)
+		if ok && ref.Kind == model.BrokerZnode && p.rebuilt.Tree.Find(path) == nil {
+			t.Departed[ref.Broker] = at
+		}
+	}
+	return t
 }

@@ -141,3 +141,37 @@ func TestDataDirFindsDeletedTopics(t *testing.T) {
 		t.Errorf("EndedTopics(clicks): got %v, %v; want none", ended, err)
 	}
 }
+
+// The logs show when a broker went down, so the controller gets time to react, as it does on a dashboard.
+func TestDataDirDatesBrokerFailures(t *testing.T) {
+	const death = 1797524713077 // of broker 1, which returns later and goes down again at 0x85
+	afterDeath := time.UnixMilli(death + 10).UTC().Format(time.RFC3339Nano)
+
+	tests := []struct {
+		name        string
+		at          string
+		wantKnown   bool
+		wantDownFor int64 // in milliseconds
+	}{
+		{name: "zxid of the death", at: "0x4e", wantKnown: true},
+		{name: "time before the next transaction", at: afterDeath, wantKnown: true, wantDownFor: 10},
+		{name: "broker has returned", at: "0x84"},
+		{name: "end of the log, which may be long ago", at: ""},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			snap, err := mustOpenDataDir(t, pastDir, dataDirOptions{at: tt.at}).Snapshot(t.Context(), source.ControllerZnodes)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			departed, known := snap.Timing.Departed[1]
+			if known != tt.wantKnown {
+				t.Fatalf("the time of broker 1's failure is known: got %t, want %t", known, tt.wantKnown)
+			}
+			if downFor := snap.Timing.Now - departed; known && downFor != tt.wantDownFor {
+				t.Errorf("broker 1 has been down for %d ms, want %d", downFor, tt.wantDownFor)
+			}
+		})
+	}
+}

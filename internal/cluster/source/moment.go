@@ -103,27 +103,26 @@ func Latest(end, now time.Time) time.Time {
 // LatestIn is like Latest for the transaction logs in dir.
 func LatestIn(dir *datadir.Dir) time.Time { return Latest(time.UnixMilli(dir.Ends), time.Now()) }
 
-// findMoment returns the last transaction at or before the zxid or time in text. If text is a time
-// of day without a date, findMoment also returns the full time that it resolved to. Otherwise the
-// returned time is zero.
-func findMoment(dir *datadir.Dir, text string) (found datadir.Moment, resolved time.Time, err error) {
-	m, err := ParseMoment(text)
+// findMoment returns the last transaction at or before the zxid or time in text, and what text means.
+// A time of day has its date there, but is still marked as Daily.
+func findMoment(dir *datadir.Dir, text string) (found datadir.Moment, asked Moment, err error) {
+	asked, err = ParseMoment(text)
 	if err != nil {
-		return datadir.Moment{}, time.Time{}, err
+		return found, asked, err
 	}
-	if m.IsZxid {
-		return datadir.Moment{Zxid: m.Zxid}, time.Time{}, nil
+	if asked.IsZxid {
+		return datadir.Moment{Zxid: asked.Zxid}, asked, nil
 	}
 
-	if m.Daily {
-		m.resolveAtOrBefore(LatestIn(dir))
-		resolved = m.Time
-	}
-	found, err = dir.Find(m.Time)
+	dated := asked
+	dated.resolveAtOrBefore(LatestIn(dir))
+	asked.Time = dated.Time
+
+	found, err = dir.Find(asked.Time)
 	if err != nil {
-		return found, resolved, Unknown(err)
+		return found, asked, Unknown(err)
 	}
-	return found, resolved, nil
+	return found, asked, nil
 }
 
 // Hex formats a zxid or session ID in hexadecimal, as ZooKeeper does.

@@ -2,6 +2,7 @@ package datadir
 
 import (
 	"slices"
+	"strings"
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
@@ -124,6 +125,9 @@ func (s *State) remove(t *Txn, path string) {
 		return true
 	})
 	s.Tree.Remove(path)
+	if strings.HasSuffix(model.ParentPath(path), model.BrokerIDsPath) {
+		s.Unregistered[path] = t.Time
+	}
 	s.edit(model.ParentPath(path), func(parent *znodes.Node) { parent.Pzxid = max(parent.Pzxid, t.Zxid) })
 }
 

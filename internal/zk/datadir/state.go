@@ -29,6 +29,10 @@ type State struct {
 	Zxid int64
 	Time int64 // ms since 1970, of the last transaction that was applied; 0 if there was none
 
+	// Unregistered holds the time at which each broker's registration was last removed, by its full
+	// path. It covers only the transactions that were applied, not those before the snapshot.
+	Unregistered map[string]int64
+
 	ephemerals map[int64]map[string]bool // the set of each session's ephemeral znodes
 	acls       map[string]*znodes.ACL    // the lists that znodes share, by their text
 
@@ -53,6 +57,7 @@ var openACL = &znodes.ACL{Entries: []znodes.Permission{{Perms: allPermissions, S
 func newState() *State {
 	return &State{
 		Tree:         znodes.New(),
+		Unregistered: map[string]int64{},
 		ephemerals:   map[int64]map[string]bool{},
 		acls:         map[string]*znodes.ACL{},
 		containsUpTo: noZxid,
