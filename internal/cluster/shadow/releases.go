@@ -49,14 +49,18 @@ func (tr *tracker) removesDeadReplicas(call *model.Call) bool {
 }
 
 // electionIsNext reports whether the next queued change to the state znode at path elects a
-// different leader.
+// leader. Before Kafka 2.4, a dead broker stays the leader of a partition without other replicas, so its
+// return elects the same one.
 func (tr *tracker) electionIsNext(path string) bool {
 	p := tr.changes.oldestOf(path)
 	if p == nil {
 		return false
 	}
 	change, ok := tr.stateChangeOf(p)
-	return ok && change.leaderEpochs() == 1 && change.electsNewLeader()
+	if !ok || change.leaderEpochs() != 1 {
+		return false
+	}
+	return change.electsNewLeader() || change.reelectsLeader()
 }
 
 // laterWrite returns the real controller's newest queued write to a partition state or the

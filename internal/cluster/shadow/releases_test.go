@@ -16,11 +16,15 @@ import (
 )
 
 // newKafka22Rig returns a rig with the znodes of Kafka 2.2, a paused controller and an attached
-// tracker. It has brokers 1 to 3, partition a-0 with replicas 1,2, and b-0 with replicas 2,1.
-func newKafka22Rig(t *testing.T) *testRig {
+// tracker. It has brokers 1 to 3, partition a-0 with replicas 1,2, and b-0 with replicas 2,1. If replicas
+// are given, it also has partition c-0 with those.
+func newKafka22Rig(t *testing.T, replicasOfC ...int32) *testRig {
 	rig := newRigWithConfig(t, func(c *engine.Config) { c.IBP = model.IBP_2_2_IV1 }, 1, 2, 3)
 	rig.create(model.TopicPath("a"), oldTopicZnode("1,2"))
 	rig.create(model.TopicPath("b"), oldTopicZnode("2,1"))
+	if replicasOfC != nil {
+		rig.create(model.TopicPath("c"), oldTopicZnode(model.JoinIDs(replicasOfC)))
+	}
 	rig.runController()
 	rig.controllerPaused = true
 
@@ -155,4 +159,22 @@ func TestOldControllerThatHangsReassignsNothing(t *testing.T) {
 	rig.elapse(30 * time.Second)
 
 	rig.checkNothingReported()
+}
+
+// Before Kafka 2.4, a dead broker stays the leader of a partition that has no other replica. The election
+// at its return must not be taken for the write in which a newer controller removes it.
+func TestOldControllerElectsSameLeaderRightAfterTakeover(t *testing.T) {
+	rig := newKafka22Rig(t, 1)
+	rig.killBroker(1)
+	rig.makeBroker3Controller()
+	rig.writeState("a", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 1, ISR: []int32{2}})
+	rig.letReact()
+
+	rig.startBroker(1)
+	rig.writeState("c", model.LeaderAndIsr{Leader: 1, LeaderEpoch: 1, ISR: []int32{1}})
+	rig.outlastTimeouts()
+
+	rig.checkReportedAsObserved("c-0 OfflinePartition>OnlinePartition")
+	rig.checkNoEventAbandoned()
+	rig.checkNoDivergence()
 }

@@ -63,6 +63,12 @@ func (c *stateChange) electsNewLeader() bool {
 	return !c.keepsLeader() && c.after.Leader != model.NoLeader
 }
 
+// reelectsLeader reports whether the leader has been elected again, with the same ISR.
+func (c *stateChange) reelectsLeader() bool {
+	hasLeader := c.after.Leader != model.NoLeader
+	return hasLeader && c.keepsLeader() && c.raisesLeaderEpoch() && slices.Equal(c.before.ISR, c.after.ISR)
+}
+
 // losesLeader reports whether broker was the leader and the partition now has none.
 func (c *stateChange) losesLeader(broker int32) bool {
 	return c.before.Leader == broker && c.after.Leader == model.NoLeader
