@@ -19,7 +19,7 @@ func watchCommand() *cobra.Command {
 - znode: "what" is "created", "changed", "deleted" or "unreadable". Includes "path" and "version". May also include "topic", "partition", "broker", "leader", "isr" and "leader_epoch".
 - transition: "what" is "partition" or "replica". Includes "topic", "partition", "broker", "from", "to", "reason" and "evidence". The evidence is "observed", "inferred" or "diverged".
 - diverged: a partition's new state does not match anything Kafka's controller would write. Includes "subject", "topic" and "evidence" (always "diverged").
-- deletion: "state" is "queued", "running", "waiting", "retrying", "done", "refused", "withdrawn" or "dropped". The state is "dropped" when kstate cannot tell whether the deletion was refused or withdrawn. Includes "topic", "reason", "blocked_by" and "evidence".
+- deletion: "state" is "queued", "running", "waiting", "retrying", "done", "refused", "withdrawn" or "dropped". The state is "dropped" when kstate cannot tell whether the deletion was refused or withdrawn. "done" follows "withdrawn" or "dropped" if the controller deletes the topic anyway. Includes "topic", "reason", "blocked_by" and "evidence".
 - recreated: a topic was deleted and recreated while kstate was watching. Includes "topic". If topic ids are available, "from" is the old id and "to" is the new one.
 - unclean_election: an out-of-sync replica became the leader. Includes "topic", "partition", "leader" and "isr". The "isr" field lists the previously in-sync brokers, which may still have the lost records.
 - controller: identifies the current controller. Includes "status", "controller" and "controller_epoch".

@@ -93,8 +93,8 @@ func (d *Deletion) Poll(cluster *state.Cluster, now int64) (DeletionStatus, bool
 
 	d.trackTopic(cluster)
 	d.trackController(cluster, now)
+	d.trackProgress(cluster, now)
 	if cluster.View().IsQueued(d.status.Topic) {
-		d.trackProgress(cluster, now)
 		d.updatePendingStatus(cluster, now)
 	} else {
 		d.status = d.finalStatus(cluster, now)

@@ -1,17 +1,15 @@
 package observe
 
 import (
+	"time"
+
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
 // This file decides how a topic deletion has ended, once its request under /admin/delete_topics is
-// gone. If the topic is gone too, the deletion is done. Otherwise ZooKeeper does not show who removed
-// the request, so the timing decides: a controller with deletion disabled removes it at once.
-
-// refusalMillis is the time allowed for a controller with delete.topic.enable=false to remove a
-// request. A request that lasted longer was removed by somebody else.
-const refusalMillis = 5_000
+// gone. If the topic is gone too, the deletion is done. Otherwise state.VanishedRequest decides
+// who may have removed the request.
 
 // finalStatus returns the status of a deletion whose request no longer exists.
 func (d *Deletion) finalStatus(cluster *state.Cluster, now int64) DeletionStatus {
@@ -27,7 +25,7 @@ func (d *Deletion) finalStatus(cluster *state.Cluster, now int64) DeletionStatus
 		_, setting := cluster.DeletionSwitch()
 		status.State = DeletionRefused
 		status.Why = "the controller's " + setting + " is false"
-	case now-d.pendingSince < refusalMillis && !d.removedByOtherClient(cluster):
+	case d.vanishedRequest(cluster, now).MayBeRefusal():
 		status.State = DeletionDropped
 		status.Inferred = true
 		status.Why = WhyDropped
@@ -44,27 +42,15 @@ func (d *Deletion) finalStatus(cluster *state.Cluster, now int64) DeletionStatus
 	return status
 }
 
-// removedByOtherClient reports whether someone other than the controller must have removed the
-// deletion request. This is the case if there is no controller or if the controller is known to
-// have deletion enabled.
-func (d *Deletion) removedByOtherClient(cluster *state.Cluster) bool {
-	seenDeleting := d.deletionEnabledEpoch != 0 && d.deletionEnabledEpoch == d.controllerEpoch
-	if cluster.Controller().Status == model.ControllerAbsent || seenDeleting {
-		return true
+// vanishedRequest returns what is known about the deletion's request, which has just disappeared.
+func (d *Deletion) vanishedRequest(cluster *state.Cluster, now int64) state.VanishedRequest {
+	controller, exists := cluster.Znode(model.ControllerPath)
+	controller.Missing = !exists
+	return state.VanishedRequest{
+		CreatedAt:    d.requestedAt,
+		PendingFor:   time.Duration(now-d.pendingSince) * time.Millisecond,
+		Controller:   controller,
+		SeenDeleting: d.deletionEnabledEpoch != 0 && d.deletionEnabledEpoch == d.controllerEpoch,
+		Requests:     cluster.Children(model.DeleteTopicsPath),
 	}
-
-	// A controller with deletion disabled removes every request. So deletion is enabled if this
-	// controller has left an older request in place for long enough.
-	controller, _ := cluster.Znode(model.ControllerPath)
-	for topic := range cluster.View().TopicsToBeDeleted.All() {
-		other, ok := cluster.Znode(model.DeleteTopicPath(topic))
-		if !ok {
-			continue
-		}
-		toleratedSince := max(other.Stat.Ctime, controller.Stat.Ctime)
-		if d.requestedAt-toleratedSince >= refusalMillis {
-			return true
-		}
-	}
-	return false
 }

@@ -18,6 +18,10 @@ type deletionWatch struct {
 	needsPoll       map[string]bool // followed topics that a change has affected since the last pollDue
 	recentlyRemoved map[string]removedTopic
 
+	// unrequested holds the deletions whose request has vanished. A controller that had read the request
+	// keeps the topic queued, and may still delete it.
+	unrequested map[string]*Deletion
+
 	// deletionEnabledEpoch is the last controller epoch in which a deletion was seen to advance, which
 	// proves delete.topic.enable=true for that controller. The watch shares it among the Deletions.
 	deletionEnabledEpoch int32
@@ -41,6 +45,7 @@ func newDeletionWatch(cluster *state.Cluster, report func(DeletionStatus, int64)
 		followed:        map[string]*Deletion{},
 		needsPoll:       map[string]bool{},
 		recentlyRemoved: map[string]removedTopic{},
+		unrequested:     map[string]*Deletion{},
 	}
 }
 
@@ -64,6 +69,7 @@ func (w *deletionWatch) follow(topic string, now int64) {
 		czxid = w.recentlyRemoved[topic].czxid
 	}
 	delete(w.recentlyRemoved, topic)
+	delete(w.unrequested, topic)
 
 	deletion := FollowDeletion(topic, czxid, w.cluster, now)
 	if !deletion.Status().State.Over() {
@@ -91,10 +97,11 @@ func (w *deletionWatch) noteChange(ref model.ZnodeRef, deleted bool, now int64) 
 		if !deleted || topicWasRemoved {
 			w.follow(ref.Topic, now)
 		} else {
-			w.poll(ref.Topic, now)
+			w.pollRemovedRequest(ref.Topic, now)
 		}
 	case model.TopicZnode:
 		w.poll(ref.Topic, now)
+		w.finishUnrequested(ref.Topic, now)
 	case model.PartitionStateZnode:
 		if w.isFollowed(ref.Topic) {
 			w.needsPoll[ref.Topic] = true
@@ -103,6 +110,34 @@ func (w *deletionWatch) noteChange(ref model.ZnodeRef, deleted bool, now int64) 
 		for topic := range w.followed {
 			w.needsPoll[topic] = true
 		}
+	}
+}
+
+// pollRemovedRequest polls the deletion of a topic whose request has just disappeared.
+func (w *deletionWatch) pollRemovedRequest(topic string, now int64) {
+	// The latest progress of other deletions helps to tell who removed the request.
+	if w.isFollowed(topic) && w.cluster.View().KnowsTopic(topic) {
+		for _, other := range slices.Sorted(maps.Keys(w.needsPoll)) {
+			if other != topic {
+				w.poll(other, now)
+			}
+		}
+	}
+	w.poll(topic, now)
+}
+
+// finishUnrequested reports a deletion as done if its topic has gone after its request did, and under
+// the same controller.
+func (w *deletionWatch) finishUnrequested(topic string, now int64) {
+	deletion := w.unrequested[topic]
+	if deletion == nil || w.cluster.TopicCzxid(topic) == deletion.czxid {
+		return
+	}
+
+	delete(w.unrequested, topic)
+	if deletion.controllerEpoch == w.cluster.Controller().Epoch {
+		delete(w.recentlyRemoved, topic) // no late request is to be expected
+		w.report(DeletionStatus{Topic: topic, State: DeletionDone, Why: WhyDone(w.cluster, topic)}, now)
 	}
 }
 
@@ -139,6 +174,9 @@ func (w *deletionWatch) poll(topic string, now int64) {
 
 	if status.State.Over() {
 		delete(w.followed, topic)
+	}
+	if status.State == DeletionWithdrawn || status.State == DeletionDropped {
+		w.unrequested[topic] = deletion
 	}
 	w.report(status, now)
 }

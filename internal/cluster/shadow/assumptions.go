@@ -12,7 +12,8 @@ import (
 // survives engine restarts. The zero value assumes that deletion is enabled and that every deletion
 // proceeds normally.
 type deletionAssumptions struct {
-	deletionDisabled bool // the controller has delete.topic.enable=false
+	deletionDisabled bool  // the controller has delete.topic.enable=false
+	deletingEpoch    int32 // the last controller epoch in which a deletion was seen to advance, or 0
 
 	// beganEarly holds the topics whose deletion began before the engine learned of it. The engine
 	// doesn't know how far they have come, so the real controller's writes may differ from its own.

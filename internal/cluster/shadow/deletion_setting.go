@@ -1,12 +1,18 @@
 package shadow
 
-import "kstate/model"
+import (
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
 
 // ZooKeeper does not show the real controller's delete.topic.enable, so the tracker guesses it from
 // what follows a request to delete a topic:
 //
 //   - If the controller changes the topic's znodes, deletion is enabled.
-//   - If the request disappears at once and the topic stays as it was, deletion is disabled.
+//   - If the request disappears and the topic stays as it was, deletion is disabled, unless
+//     state.VanishedRequest shows that somebody else removed the request.
 //
 // The engine, the tracker's copy of the controller, is started with the current guess.
 
@@ -23,36 +29,64 @@ func (tr *tracker) inferDeletionSetting(p *pendingChange) {
 			later.ref.Kind != model.DeleteTopicZnode &&
 			isControllerWrite(later, tr.tree.Find(later.Znode.Path))
 	})
-	requestDisappears := tr.changes.deletes(p.Znode.Path)
-
-	switch {
-	case controllerChangesTopic:
+	if controllerChangesTopic {
 		// Deletion is enabled, regardless of any earlier guess. An engine that was started with
 		// the wrong setting is replaced once it mispredicts the controller.
 		tr.assumptions.deletionDisabled = false
-	case requestDisappears && !tr.assumptions.deletionDisabled:
-		tr.assumeDeletionDisabled()
+		return
+	}
+
+	for _, later := range tr.changes.byPath[p.Znode.Path] {
+		if later.Znode.Missing {
+			tr.assumeDisabledIfRefused(tr.vanishedRequest(p.Znode, later.seenAt-p.seenAt))
+			return
+		}
 	}
 }
 
-// handleRemovedDeletionRequest handles a deletion request that has disappeared while its topic
-// still exists. It assumes that the controller discarded the request because deletion is disabled,
-// unless the deletion had begun. In that case another client must have removed the request. view is
-// the engine's in-memory state, and seenAt is when the request was seen to disappear.
-func (tr *tracker) handleRemovedDeletionRequest(view *model.View, topic string, seenAt int64) {
-	if !view.IsQueued(topic) || tr.tree.Find(model.TopicPath(topic)) == nil || tr.assumptions.deletionDisabled {
+// noteDeletionProgress records whether p shows the controller at work on a requested deletion.
+func (tr *tracker) noteDeletionProgress(p *pendingChange) {
+	if p.ref.Kind != model.PartitionStateZnode || !tr.hasSeen(model.DeleteTopicPath(p.ref.Topic)) {
+		return
+	}
+	if written, ok := decodeState(p.Znode.Path, p.Znode.Data); ok && written.Leader == model.NoLeader {
+		tr.assumptions.deletingEpoch = written.ControllerEpoch
+	}
+}
+
+// handleRemovedDeletionRequest handles p, the removal of a deletion request whose topic may still exist.
+// view is the engine's in-memory state.
+func (tr *tracker) handleRemovedDeletionRequest(view *model.View, p *pendingChange) {
+	topic := p.ref.Topic
+	if !view.IsQueued(topic) || tr.tree.Find(model.TopicPath(topic)) == nil {
 		return
 	}
 
-	// A controller that discards a request does so at once.
-	if d := tr.deletions.topics[topic]; d != nil && seenAt-d.trackedSince > awaitMillis {
-		return
+	var pendingMillis int64
+	if d := tr.deletions.topics[topic]; d != nil {
+		pendingMillis = p.seenAt - d.trackedSince
 	}
-	// A deletion begins by taking the partitions' leaders away.
-	if tr.hasLeaderlessPartition(view, topic) {
-		return
+	request := tr.vanishedRequest(tr.tree.Znode(p.Znode.Path), pendingMillis)
+
+	// The deletion may have begun before the tracker did. It first takes the partitions' leaders away.
+	request.SeenDeleting = request.SeenDeleting || tr.hasLeaderlessPartition(view, topic)
+	tr.assumeDisabledIfRefused(request)
+}
+
+// vanishedRequest returns what is known about a deletion request that disappears after the given time.
+func (tr *tracker) vanishedRequest(request model.Znode, pendingMillis int64) state.VanishedRequest {
+	vanished := state.VanishedRequest{
+		CreatedAt:    request.Stat.Ctime,
+		PendingFor:   time.Duration(pendingMillis) * time.Millisecond,
+		Controller:   tr.tree.Znode(model.ControllerPath),
+		SeenDeleting: tr.assumptions.deletingEpoch != 0 && tr.assumptions.deletingEpoch == tr.epoch,
 	}
-	tr.assumeDeletionDisabled()
+	if requests := tr.tree.Find(model.DeleteTopicsPath); requests != nil {
+		for topic := range requests.Children() {
+			vanished.Requests = append(vanished.Requests, tr.tree.Znode(model.DeleteTopicPath(topic)))
+		}
+	}
+	return vanished
 }
 
 // hasLeaderlessPartition reports whether a partition of topic has no leader, according to its state
@@ -67,7 +101,7 @@ func (tr *tracker) hasLeaderlessPartition(view *model.View, topic string) bool {
 
 		path := model.TopicPartitionStatePath(model.TP(topic, n))
 		if node := tr.tree.Find(path); node != nil {
-			if state, ok := decodeState(path, node.Data); ok && state.Leader == model.NoLeader {
+			if written, ok := decodeState(path, node.Data); ok && written.Leader == model.NoLeader {
 				return true
 			}
 		}
@@ -75,9 +109,13 @@ func (tr *tracker) hasLeaderlessPartition(view *model.View, topic string) bool {
 	return false
 }
 
-// assumeDeletionDisabled restarts the engine with delete.topic.enable=false and notifies the
-// operator of the assumption.
-func (tr *tracker) assumeDeletionDisabled() {
+// assumeDisabledIfRefused restarts the engine with delete.topic.enable=false and notifies the operator
+// of the assumption, if the controller may have removed the request.
+func (tr *tracker) assumeDisabledIfRefused(request state.VanishedRequest) {
+	if tr.assumptions.deletionDisabled || !request.MayBeRefusal() {
+		return
+	}
+
 	tr.assumptions.deletionDisabled = true
 	tr.reportLostDeletions(allTopics)
 	tr.deletions.unqueueAll()

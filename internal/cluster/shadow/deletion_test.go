@@ -5,6 +5,7 @@ package shadow
 // Its checkFollows runs an action, and compares the tracker's transitions with the controller's.
 
 import (
+	"maps"
 	"slices"
 	"testing"
 	"time"
@@ -255,4 +256,41 @@ func TestTrackerLearnsThatDeletionIsEnabledAfterAll(t *testing.T) {
 	rig.requestDeletion("u")
 	rig.elapse(20 * time.Second)
 	rig.checkFollows("t is deleted", func() { rig.requestDeletion("t") })
+}
+
+// A controller that has begun to delete t has deletion enabled, so it wasn't the one that removed u's request.
+func TestWithdrawnRequestLeavesOtherDeletionAlone(t *testing.T) {
+	for _, pending := range []time.Duration{0, time.Second} {
+		t.Run("request is pending for "+pending.String(), func(t *testing.T) {
+			rig := newRig(t, 1, 2)
+			rig.createTopic("t", []int32{1, 2})
+			rig.createTopic("u", []int32{1})
+			rig.attachTracker()
+			rig.checkFollows("broker 2 dies", func() { rig.killBroker(2) })
+			rig.requestDeletion("t")
+			rig.settle()
+			before := maps.Clone(rig.tracker.deletions.topics["t"].replicas)
+			rig.resetResults()
+
+			rig.controllerPaused = true
+			rig.requestDeletion("u")
+			rig.deliverChanges()
+			rig.elapse(pending)
+			rig.remove(model.DeleteTopicPath("u"))
+			rig.deliverChanges()
+			rig.controllerPaused = false
+			rig.outlastTimeouts()
+
+			checkEqual(t, "deletion is assumed to be disabled", rig.tracker.assumptions.deletionDisabled, false)
+			rig.checkOutputLacks("lost track of the deletion of t")
+			if after := rig.tracker.deletions.topics["t"].replicas; !maps.Equal(after, before) {
+				t.Errorf("got replica states %v for t, want %v as before", after, before)
+			}
+
+			rig.startBroker(2)
+			rig.outlastTimeouts()
+			rig.checkReported("t-0@2 ReplicaDeletionSuccessful>NonExistentReplica")
+			checkEqual(t, "u is queued for deletion in the tracker", rig.trackerView().IsQueued("u"), false)
+		})
+	}
 }

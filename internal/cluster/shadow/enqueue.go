@@ -59,6 +59,7 @@ func (tr *tracker) findEarlyRemoval(z model.Znode) (index int, found bool) {
 func (tr *tracker) enqueueInOrder(c Update) {
 	p := tr.changes.add(c, tr.treeCzxid(c.Znode.Path), tr.clock.now)
 	tr.recordLogDirFailure(p)
+	tr.noteDeletionProgress(p)
 
 	// The change may be a write that the engine (the tracker's copy of the controller) is waiting for.
 	if w := tr.run.awaited; w != nil {

@@ -108,7 +108,7 @@ func (tr *tracker) applyUnexplained(p *pendingChange) {
 
 	switch {
 	case removesRequest:
-		tr.handleRemovedDeletionRequest(view, p.ref.Topic, p.seenAt)
+		tr.handleRemovedDeletionRequest(view, p)
 
 	case writesState && !view.IsQueued(p.ref.Topic): // a topic that is queued for deletion is exempt
 		path := p.Znode.Path
