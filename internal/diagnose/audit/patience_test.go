@@ -151,7 +151,7 @@ func TestOrdinaryFailureHasItsFixBeforeControllerReacts(t *testing.T) {
 
 		fixes := mustFind(t, result.Findings, rules.BrokerDown).Fix
 		if len(fixes) == 0 || fixes[0].Kind != rules.StartBroker {
-			t.Errorf("controller is %s old: the first fix doesn't start the broker:\n%s", controllerAge, auditText(t, w.snapshot()))
+			t.Errorf("controller is %s old: got fixes %+v, want to start the broker first", controllerAge, fixes)
 		}
 		w.checkAuditResult(result)
 	}

@@ -54,8 +54,13 @@ func (w *watchedCluster) letControllerElectLeaders(longest time.Duration) {
 func (w *watchedCluster) runLongestTakeover() {
 	w.logEvent("the longest takeover")
 	for _, id := range model.Without(watchedBrokers, w.view().Live()) {
-		w.start(id)
+		w.register(id)
 	}
+	if w.controller == nil {
+		w.electIdleController()
+	}
+	w.letControllerWorkInstantly()
+
 	w.unregister(w.controllerID())
 	w.stopController()
 	w.electIdleController()
