@@ -23,10 +23,16 @@ func (l *taskLister) addDeletion(entry *topicEntry, t *model.Topic) {
 		return // a broker may be unable to delete its replicas
 	}
 
+	// The marker is removed a moment after the topic. Any broker may be the one whose return ended a long wait.
+	awaited := hosts
+	if t == nil {
+		awaited = l.cluster.Live()
+	}
+
 	marker, _ := l.Znode(model.DeleteTopicPath(entry.name))
 	task := Task{
 		TaskID:     TaskID{Kind: DeleteTopic, Topic: entry.name},
-		readyAt:    max(marker.Stat.Ctime, l.RegisteredAt(hosts...)),
+		readyAt:    max(marker.Stat.Ctime, l.RegisteredAt(awaited...)),
 		znodesLeft: len(entry.partitionZnodes),
 		obsolete:   t == nil,
 		stranded:   t == nil && l.IsStranded(entry.name),

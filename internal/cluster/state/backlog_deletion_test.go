@@ -28,6 +28,15 @@ func TestListBacklogRequestedDeletion(t *testing.T) {
 			want:  &Task{TaskID: TaskID{Kind: DeleteTopic, Topic: "gone"}, readyAt: hourAgo, obsolete: true},
 		},
 		{
+			name: "topic is gone just after a broker has returned",
+			setup: func(tree *testTree) {
+				tree.markForDeletion("gone")
+				tree.writeTime = ago(time.Second)
+				tree.registerBroker(3)
+			},
+			want: &Task{TaskID: TaskID{Kind: DeleteTopic, Topic: "gone"}, readyAt: ago(time.Second), obsolete: true},
+		},
+		{
 			name: "broker returned after the request",
 			setup: func(tree *testTree) {
 				tree.markForDeletion("t")
