@@ -27,7 +27,7 @@ func failoverCommand() *cobra.Command {
 A tree file can specify which broker takes over and what settings it uses. With --steps, kstate then performs the steps in the given file and shows the outcome of each.`,
 		Annotations: exitCodeHelp{
 			exitOK:      "the controller starts",
-			exitFound:   "no controller can start on this tree",
+			exitFound:   "no controller can start on this tree, or it would never become idle",
 			exitUnknown: "kstate could not read a znode that the controller needs",
 		}.annotations(),
 		Example: `  kstate failover --zookeeper zk1:2181/kafka`,
@@ -62,7 +62,7 @@ func runFailover(inv *invocation) error {
 	} else {
 		err = writeTakeover(inv.console.out, takeover, inv.number("limit", defaultListLimit))
 	}
-	if err == nil && !takeover.Starts {
+	if err == nil && (!takeover.Starts || takeover.NeverIdle) {
 		return &exitCodeError{code: exitFound}
 	}
 	return err
@@ -77,7 +77,12 @@ func writeTakeover(w io.Writer, takeover *whatif.Takeover, limit int) error {
 		return p.Flush()
 	}
 
-	p.Verdict(term.Good, term.Good.Sprintf("a new controller would start with epoch %d", takeover.Epoch))
+	starts := fmt.Sprintf("a new controller would start with epoch %d", takeover.Epoch)
+	if takeover.NeverIdle {
+		p.Verdict(term.Bad, term.Bad.Of(starts+", but "+whatif.NeverIdle+". See: kstate audit"))
+	} else {
+		p.Verdict(term.Good, term.Good.Of(starts))
+	}
 	for _, assumption := range takeover.Assumed {
 		p.Line(term.Warn.Of("assuming " + assumption))
 	}
@@ -87,6 +92,9 @@ func writeTakeover(w io.Writer, takeover *whatif.Takeover, limit int) error {
 
 	for i, step := range takeover.Steps {
 		p.Section("after step %d:", i+1)
+		if step.NeverIdle {
+			p.Verdict(term.Bad, term.Bad.Of(whatif.NeverIdle))
+		}
 		if step.Active {
 			printControllerState(p, step.Memory, limit)
 		} else {

@@ -50,6 +50,8 @@ func (o *Outage) setVerdict(effects *whatif.Difference) {
 		o.Reason = partitionsWould("go offline", o.Offline)
 	case len(effects.Refusing) > 0:
 		o.Reason = partitionsWould("reject acks=all writes", o.Refusing)
+	case effects.NeverIdle:
+		o.Reason = whatif.NeverIdle + ". See kstate audit"
 	default:
 		o.Safe = true
 		o.Reason = "every online partition will keep a leader and enough in-sync replicas"

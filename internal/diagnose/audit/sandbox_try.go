@@ -17,7 +17,8 @@ import (
 //  3. Subtract the baseline, which is what a failover would have done without the plan.
 //
 // The plan fails if it takes a partition offline, or if it leaves the cluster without a controller
-// when it could have one before. Any other damage is recorded as the plan's harm.
+// when it could have one before, or with one that never becomes idle. Any other damage is
+// recorded as the plan's harm.
 
 // try simulates p, followed by a controller failover. It returns an error if the plan fails.
 func (s *sandbox) try(p rules.Plan) (*outcome, error) {
@@ -34,6 +35,9 @@ func (s *sandbox) try(p rules.Plan) (*outcome, error) {
 	effects, err := s.effectsOf(p, sim, o)
 	if err != nil {
 		return nil, err
+	}
+	if s.causesEndlessWork(effects) {
+		return nil, errors.New(whatif.NeverIdle)
 	}
 	if err := s.recordHarm(o, effects); err != nil {
 		return nil, err
@@ -77,6 +81,15 @@ func (s *sandbox) apply(p rules.Plan) (*whatif.Copy, error) {
 type planEffects struct {
 	immediate     *whatif.Difference
 	afterFailover *whatif.Difference // the same as immediate if no new controller can start
+}
+
+// causesEndlessWork reports whether a plan is to blame for a controller that never becomes idle. For a
+// new controller, it is only if one would have started and become idle without the plan.
+func (s *sandbox) causesEndlessWork(effects planEffects) bool {
+	if effects.immediate.NeverIdle && s.canCopyController() {
+		return true
+	}
+	return effects.afterFailover.NeverIdle && !s.startupWasBlocked() && !s.baseline().effects.NeverIdle
 }
 
 // effectsOf returns the effects of p, which has been applied to sim and has left the cluster in

@@ -44,11 +44,7 @@ func StartFor(
 		task := c.CountSteps(ctx, TakeoverLabel)
 		defer task.End()
 
-		takeover, err = c.Start()
-		if err != nil {
-			c.Close()
-			return nil, err
-		}
+		takeover = c.Start()
 		return c, nil
 	}
 

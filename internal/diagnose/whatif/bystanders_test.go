@@ -140,10 +140,7 @@ func (e randomElection) onFullCopy(ctx context.Context, snap *state.Snapshot) (s
 		return "", err
 	}
 	defer c.Close()
-	takeover, err := c.Start()
-	if err != nil {
-		return "", err
-	}
+	takeover := c.Start()
 
 	const batchSize = 1
 	results, err := e.hold(ctx, c, batchSize)

@@ -13,17 +13,15 @@ import (
 // give the controller more work, such as finishing a reassignment, so the two alternate.
 
 // runUntilIdle runs the simulation until the controller is idle and no more replicas can catch up.
-func (c *Copy) runUntilIdle() error {
+func (c *Copy) runUntilIdle() {
 	caughtUp := map[model.Replica]bool{}
 	for {
-		if err := c.runController(); err != nil {
-			return err
-		}
+		c.runController()
 		c.updateOmitted()
 
 		queuedRequests := c.catchUp(caughtUp)
 		if !queuedRequests {
-			return nil
+			return
 		}
 	}
 }

@@ -36,6 +36,8 @@ type Difference struct {
 
 	// NoController says why the cluster no longer has a working controller. It is nil if it has one.
 	NoController error
+	// NeverIdle is true if the controller works, but keeps giving itself new work.
+	NeverIdle bool
 }
 
 // Shrunk describes a partition whose ISR has shrunk and whose min.insync.replicas is unknown.
@@ -89,6 +91,8 @@ func compare(before clusterState, c *Copy) *Difference {
 		d.NoController = cmp.Or(c.engine.TakeoverError(), c.firstEventErr, notElected)
 		return d
 	}
+
+	d.NeverIdle = c.neverIdle
 
 	changes := model.DiffViews(before.view, after.view)
 	for _, topic := range changes.Topics {

@@ -32,6 +32,7 @@ type Copy struct {
 	// What the controller has done so far.
 	wasElected    bool                // it has won the controller election, even if it resigned at once
 	firstEventErr error               // the error of the first event that failed
+	neverIdle     bool                // its last run has exceeded the runLimit
 	generatedIDs  map[model.Uuid]bool // the topic IDs that it has generated
 
 	// Optional recording.

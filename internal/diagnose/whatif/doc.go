@@ -23,6 +23,8 @@
 //   - remove_logs erases a broker's logs for the topic at a given path.
 //   - balance simulates "kstate elect balance".
 //
+// Every simulation ends. If the controller would never become idle, the result says so (see runLimit).
+//
 // The package writes nothing outside the Copy. Unlike in the lab, no time passes and nothing
 // happens unless the caller triggers it.
 //

@@ -26,11 +26,7 @@ func (c *Copy) requestElections(elections []Election, electionType model.Electio
 		byPartition[e.Partition] = e
 	}
 
-	reply, err := c.sendRequest(request)
-	if err != nil {
-		return err
-	}
-	response, ok := reply.(*model.ElectLeadersResponse)
+	response, ok := c.sendRequest(request).(*model.ElectLeadersResponse)
 	if !ok || len(response.Results) == 0 {
 		return c.retrySeparately(elections, electionType)
 	}

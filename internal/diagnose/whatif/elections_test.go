@@ -24,9 +24,7 @@ func previewElections(t *testing.T, snap *state.Snapshot, strategy model.Strateg
 		t.Fatal(err)
 	}
 	defer c.Close()
-	if _, err := c.Start(); err != nil {
-		t.Fatal(err)
-	}
+	c.Start()
 
 	elections, err := c.Elect(t.Context(), strategy, tps)
 	if err != nil {

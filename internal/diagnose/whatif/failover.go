@@ -50,9 +50,9 @@ func takeOverAndDo(ctx context.Context, snap *state.Snapshot, steps []model.Chan
 	task := c.CountSteps(ctx, TakeoverLabel)
 	defer task.End()
 
-	t, err := c.TakeOver()
-	if err != nil || !t.Starts {
-		return t, err
+	t := c.TakeOver()
+	if !t.Starts {
+		return t, nil
 	}
 
 	for _, step := range steps {

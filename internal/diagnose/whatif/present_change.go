@@ -28,9 +28,7 @@ func (c *Copy) Change(steps ...model.Change) error {
 			continue
 		}
 
-		if err := c.runUntilIdle(); err != nil {
-			return err
-		}
+		c.runUntilIdle()
 	}
 	return nil
 }
@@ -42,7 +40,8 @@ func (c *Copy) Write(ops []model.Op) error {
 	if err := c.applyOps(ops); err != nil {
 		return err
 	}
-	return c.runUntilIdle()
+	c.runUntilIdle()
+	return nil
 }
 
 // SnapshotAfterWrites returns a copy of snap with ops applied, before any controller has reacted to them.
@@ -68,12 +67,10 @@ func (c *Copy) applyOps(ops []model.Op) error {
 
 // Ask sends request to the controller and runs the simulation until it is idle. The response is nil
 // if the controller sent none, as happens when it fails while handling the request.
-func (c *Copy) Ask(request model.Request) (model.Response, error) {
-	response, err := c.sendRequest(request)
-	if err != nil {
-		return response, err
-	}
-	return response, c.runUntilIdle()
+func (c *Copy) Ask(request model.Request) model.Response {
+	response := c.sendRequest(request)
+	c.runUntilIdle()
+	return response
 }
 
 // noteOperatorAction records that the elections from now on may have been asked for, so that their

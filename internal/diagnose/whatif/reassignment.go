@@ -22,10 +22,7 @@ func PreviewReassignment(snap *state.Snapshot, move model.Reassign) (string, err
 	defer c.Close()
 
 	target := model.ReassignmentTarget(move)
-	reply, err := c.Ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{target}})
-	if err != nil {
-		return "", err
-	}
+	reply := c.Ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{target}})
 	response, ok := reply.(*model.AlterPartitionReassignmentsResponse)
 	if !ok || len(response.Partitions) == 0 {
 		return "The controller will reject this request.", nil

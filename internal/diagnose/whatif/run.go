@@ -1,7 +1,6 @@
 package whatif
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
@@ -13,27 +12,28 @@ import (
 // ZooKeeper call or a request to a broker. Clients give it work by writing a znode (applyOp) or by
 // sending it a request (sendRequest).
 
-// stepLimit stops a controller that never runs out of work. It is far more than any cluster needs.
-const stepLimit = 1_000_000_000
-
-var errNeverIdle = errors.New("the controller never becomes idle on this cluster")
-
 // runController steps the controller until it is idle or resigns after a failed takeover.
 // Continuing after such a failure would loop forever, because every broker would fail in the same way.
-func (c *Copy) runController() error {
-	for range stepLimit {
+//
+// If the controller would never become idle, runController records that and returns. The simulation
+// can go on, because such a controller still handles other events between those of its loop.
+func (c *Copy) runController() {
+	var limit runLimit
+	c.neverIdle = false
+	for !c.neverIdle {
 		step, result := c.world.TakeStep(c.engine)
 		c.stepCounter.Add(1)
+		stepsTaken.Add(1)
 		if step == nil {
-			return nil
+			return
 		}
 
 		c.recordStep(step, &result)
 		if isResignation(step) && c.engine.TakeoverError() != nil {
-			return nil
+			return
 		}
+		c.neverIdle = limit.isExceeded(step, c.world.Now, c.engine.View)
 	}
-	return errNeverIdle
 }
 
 // recordStep keeps what c needs to know about a step that the controller has just taken.
@@ -76,7 +76,7 @@ func isResignation(step model.Step) bool {
 
 // sendRequest sends a request to the controller, runs the controller and returns the response. The
 // response is nil if the controller sent none, as happens when the request's event fails.
-func (c *Copy) sendRequest(request model.Request) (model.Response, error) {
+func (c *Copy) sendRequest(request model.Request) model.Response {
 	switch request.(type) {
 	case *model.ElectLeaders, *model.OperatorElects:
 		c.noteOperatorAction()
@@ -85,23 +85,22 @@ func (c *Copy) sendRequest(request model.Request) (model.Response, error) {
 	// An operator's election is a direct input to kstate's own controller, and has no response.
 	if election, ok := request.(*model.OperatorElects); ok {
 		c.world.Push(election)
-		return nil, c.runController()
+		c.runController()
+		return nil
 	}
 
 	c.queueRequest("kstate", request)
-	if err := c.runController(); err != nil {
-		return nil, err
-	}
+	c.runController()
 	c.requestOmittedElection(request)
 
 	replies := c.world.Replies
 	c.world.Replies = nil
 	for _, reply := range replies {
 		if reply.RequestID == c.lastRequestID {
-			return reply.Response, nil
+			return reply.Response
 		}
 	}
-	return nil, nil
+	return nil
 }
 
 // queueRequest queues a client's request for the controller under a new request ID.

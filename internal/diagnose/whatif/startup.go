@@ -116,9 +116,8 @@ func (b *bisector) tryTakeover(n int) (failure, err error) {
 	defer c.Close()
 	c.stepCounter = b.stepCounter
 
-	takeover, err := c.Start()
-	if err != nil || takeover.Starts {
-		return nil, err
+	if c.Start().Starts {
+		return nil, nil
 	}
 	return cmp.Or(c.engine.TakeoverError(), c.firstEventErr), nil
 }

@@ -21,8 +21,9 @@ import (
 
 // After describes the controller's state and responses after one simulated step.
 type After struct {
-	Active  bool `json:"active"` // false if the controller has resigned
-	*Memory      // nil unless Active
+	Active    bool `json:"active"` // false if the controller has resigned
+	NeverIdle bool `json:"never_idle,omitempty"`
+	*Memory        // nil unless Active
 
 	// The controller's response, if the step was a request of that kind.
 	AlterPartitionError string            `json:"alter_partition_error,omitempty"`
@@ -57,11 +58,10 @@ func (c *Copy) Do(step model.Change) (*After, error) {
 	if err := c.applyStep(&step, after); err != nil {
 		return nil, fmt.Errorf("step %s: %w", step.Do, err)
 	}
-	if err := c.runController(); err != nil {
-		return nil, err
-	}
+	c.runController()
 
 	after.Active = c.engine.IsActive()
+	after.NeverIdle = c.neverIdle
 	after.Requests = c.takeRequests()
 	if after.Active {
 		after.Memory = c.memory()
@@ -89,7 +89,8 @@ func (c *Copy) applyStep(step *model.Change, after *After) error {
 	case "alter_partition":
 		return c.alterPartition(step, after)
 	case "controlled_shutdown":
-		return c.controlledShutdown(step, after)
+		c.controlledShutdown(step, after)
+		return nil
 
 	// A client writes to ZooKeeper.
 	case "create":
@@ -105,7 +106,8 @@ func (c *Copy) applyStep(step *model.Change, after *After) error {
 	case "elect_all_preferred":
 		return c.electAllPreferred()
 	case "balance":
-		return c.balanceLeaders()
+		c.balanceLeaders()
+		return nil
 	case "reassign":
 		return c.reassign(step, after)
 	case "auto_rebalance":

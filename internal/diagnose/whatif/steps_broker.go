@@ -88,15 +88,15 @@ func (c *Copy) alterPartition(step *model.Change, after *After) error {
 		entry.TopicID = t.ID
 	}
 
-	reply, err := c.sendRequest(&model.AlterPartition{
+	reply := c.sendRequest(&model.AlterPartition{
 		Version:     3,
 		BrokerID:    step.Broker,
 		BrokerEpoch: c.brokerEpoch(step.Broker),
 		Partitions:  []model.AlterPartitionEntry{entry},
 	})
 	response, ok := reply.(*model.AlterPartitionResponse)
-	if err != nil || !ok {
-		return err
+	if !ok {
+		return nil
 	}
 
 	code := response.Error
@@ -109,16 +109,16 @@ func (c *Copy) alterPartition(step *model.Change, after *After) error {
 
 // controlledShutdown simulates a broker asking to shut down. It records in after either the error
 // or the partitions that the broker still leads.
-func (c *Copy) controlledShutdown(step *model.Change, after *After) error {
+func (c *Copy) controlledShutdown(step *model.Change, after *After) {
 	request := &model.ControlledShutdown{BrokerID: step.Broker, BrokerEpoch: c.brokerEpoch(step.Broker)}
-	reply, err := c.sendRequest(request)
+	reply := c.sendRequest(request)
 	response, ok := reply.(*model.ControlledShutdownResponse)
-	if err != nil || !ok {
-		return err
+	if !ok {
+		return
 	}
 	if response.Error != model.ErrNone {
 		after.Error = response.Error.String()
-		return nil
+		return
 	}
 
 	remaining := []string{} // not nil, so that it is encoded as []
@@ -127,7 +127,6 @@ func (c *Copy) controlledShutdown(step *model.Change, after *After) error {
 	}
 	slices.Sort(remaining)
 	after.RemainingLeaders = &remaining
-	return nil
 }
 
 // brokerEpoch returns the epoch that the controller has recorded for a broker, or -1 if it doesn't

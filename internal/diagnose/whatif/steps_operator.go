@@ -36,8 +36,8 @@ func (c *Copy) electLeaders(step *model.Change) error {
 		request.Partitions = append(request.Partitions, tp)
 	}
 
-	_, err := c.sendRequest(request)
-	return err
+	c.sendRequest(request)
+	return nil
 }
 
 // electAllPreferred requests preferred elections for the topics in c by writing the same znode as
@@ -73,7 +73,7 @@ func (c *Copy) preferredReplicaIsUnfit(v *model.View, tp model.TopicPartition) b
 
 // balanceLeaders simulates "kstate elect balance" for the topics in c. It uses the largest possible
 // batches, because small ones serve only to limit the load on real brokers.
-func (c *Copy) balanceLeaders() error {
+func (c *Copy) balanceLeaders() {
 	cluster := leaders.OfEngine(c.engine.View())
 	if c.simulatesBrokers() {
 		cluster.Asked = c.brokers.original
@@ -83,33 +83,25 @@ func (c *Copy) balanceLeaders() error {
 
 	rollout := leaders.NewRollout(plan.What, leaders.Batches(plan.Changes, len(plan.Changes)))
 	for rollout.Batch() != nil {
-		if err := c.runBatch(rollout); err != nil {
-			return err
-		}
+		c.runBatch(rollout)
 	}
-	return nil
 }
 
 // runBatch carries out the rollout's current batch and advances to the next. It reorders the
 // replicas so that each planned leader comes first, and then holds a preferred election.
-func (c *Copy) runBatch(rollout *leaders.Rollout) error {
+func (c *Copy) runBatch(rollout *leaders.Rollout) {
 	current := func() leaders.Cluster { return leaders.OfEngine(c.engine.View()) }
 
 	reorder := leaders.ReorderRequest(rollout.ToReorder(current()))
-	if _, err := c.sendRequest(reorder); err != nil {
-		return err
-	}
+	c.sendRequest(reorder)
 
 	toElect := rollout.ToElect(current().View, model.PreferredStrategy)
 	if len(toElect) > 0 {
 		election := &model.ElectLeaders{Type: model.PreferredElection, Partitions: toElect}
-		if _, err := c.sendRequest(election); err != nil {
-			return err
-		}
+		c.sendRequest(election)
 	}
 
 	rollout.EndBatch(current().View)
-	return nil
 }
 
 // reassign sends an AlterPartitionReassignments request and records the error codes in after. The
@@ -133,10 +125,10 @@ func (c *Copy) reassign(step *model.Change, after *After) error {
 		})
 	}
 
-	reply, err := c.sendRequest(request)
+	reply := c.sendRequest(request)
 	response, ok := reply.(*model.AlterPartitionReassignmentsResponse)
-	if err != nil || !ok {
-		return err
+	if !ok {
+		return nil
 	}
 
 	after.ReassignResult = map[string]string{}

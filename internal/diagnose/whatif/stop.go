@@ -39,11 +39,7 @@ func (c *Copy) TraceStop() {
 // ShutDown sends the controller a ControlledShutdown request on behalf of broker. The broker stays
 // registered. Call TraceStop first.
 func (c *Copy) ShutDown(broker int32) error {
-	reply, err := c.Ask(&model.ControlledShutdown{BrokerID: broker, BrokerEpoch: c.brokerEpoch(broker)})
-	if err != nil {
-		return err
-	}
-
+	reply := c.Ask(&model.ControlledShutdown{BrokerID: broker, BrokerEpoch: c.brokerEpoch(broker)})
 	response, ok := reply.(*model.ControlledShutdownResponse)
 	if !ok || response.Error != model.ErrNone {
 		return fmt.Errorf("the controller would reject broker %d's shutdown request", broker)

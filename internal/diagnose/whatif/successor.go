@@ -80,14 +80,13 @@ func (c *Copy) takeOverAfter(steps []model.Change, inputs []model.Input) error {
 	for _, input := range inputs {
 		c.world.Push(input)
 	}
-	if err := c.runController(); err != nil {
-		return err
-	}
+	c.runController()
 	if !c.engine.IsActive() || c.engine.TakeoverError() != nil {
 		return errors.New("no controller starts")
 	}
 
-	return c.runUntilIdle()
+	c.runUntilIdle()
+	return nil
 }
 
 // NextController simulates a controller failover in c and returns the result as a new Copy. The

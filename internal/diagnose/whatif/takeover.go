@@ -8,6 +8,8 @@ import (
 // A Takeover describes the outcome of a new controller taking over a cluster.
 type Takeover struct {
 	Starts bool `json:"starts"`
+	// NeverIdle is true if the controller starts, but keeps giving itself new work.
+	NeverIdle bool `json:"never_idle,omitempty"`
 
 	// These fields are set only if no controller starts. CrashLoop is true if one broker after the
 	// other is elected and fails, and false if none is elected.
@@ -30,15 +32,13 @@ const controllerMovedException = "ControllerMovedException"
 
 // Start runs the controller's election and takeover. The result says only whether the takeover
 // succeeded and, if not, why.
-func (c *Copy) Start() (*Takeover, error) {
+func (c *Copy) Start() *Takeover {
 	c.world.Push(&model.Started{Session: c.world.Session})
-	if err := c.runController(); err != nil {
-		return nil, err
-	}
+	c.runController()
 
 	takeoverErr := c.engine.TakeoverError()
 	if c.engine.IsActive() && takeoverErr == nil {
-		return &Takeover{Starts: true}, nil
+		return &Takeover{Starts: true, NeverIdle: c.neverIdle}
 	}
 
 	// A controller that wins the election and then fails resigns, and the next broker repeats that.
@@ -56,23 +56,20 @@ func (c *Copy) Start() (*Takeover, error) {
 		takeover.ErrorClass = engine.ExceptionClass(cause)
 		takeover.Error = cause.Error()
 	}
-	return takeover, nil
+	return takeover
 }
 
 // TakeOver is like Start, but its result also includes the controller's in-memory state and the
 // requests that it sent.
-func (c *Copy) TakeOver() (*Takeover, error) {
+func (c *Copy) TakeOver() *Takeover {
 	c.keepsRequests = true
-	takeover, err := c.Start()
-	if err != nil {
-		return nil, err
-	}
+	takeover := c.Start()
 
 	takeover.Requests = c.takeRequests()
 	if takeover.Starts {
 		takeover.Memory = c.memory()
 	}
-	return takeover, nil
+	return takeover
 }
 
 // A Request summarizes a request that the controller sent to a broker.

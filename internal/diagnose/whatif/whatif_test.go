@@ -52,11 +52,7 @@ func mustTakeOver(t *testing.T, tree string) (*Copy, *Takeover) {
 	}
 	t.Cleanup(c.Close)
 
-	takeover, err := c.TakeOver()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return c, takeover
+	return c, c.TakeOver()
 }
 
 func mustDo(t *testing.T, c *Copy, step model.Change) *After {

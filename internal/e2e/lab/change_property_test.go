@@ -132,7 +132,7 @@ func simulateCommand(t *testing.T, before *state.Snapshot, command changeCommand
 	defer simulated.Close()
 
 	if command.request != nil && result.Written {
-		_, err = simulated.Ask(command.request(state.ClusterOf(before).View()))
+		simulated.Ask(command.request(state.ClusterOf(before).View()))
 	} else {
 		err = simulated.Write(plannedOps(result.Plan))
 	}

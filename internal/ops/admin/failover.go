@@ -81,7 +81,7 @@ func describeFailover(p *Plan, before *model.View) {
 				p.expect("%s", reassignmentLine(tp, e.from, e.to))
 			} else if partition.Assignment.IsBeingReassigned() {
 				work.reassignments++
-				p.expect("%s: the reassignment to %s will continue", tp, model.JoinIDs(partition.Assignment.Target()))
+				p.expect("%s: the reassignment to %s will continue", tp, model.IDsOrNone(partition.Assignment.Target()))
 			}
 		}
 	}

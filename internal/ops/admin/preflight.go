@@ -157,11 +157,15 @@ func (a *Administrator) simulateChange(p *Plan, before decodedSnapshot) (*trial,
 	return &trial{diff: diff, start: decodeSnapshot(a.Ctx, unchanged.Snapshot()), end: end}, nil
 }
 
-// refuseHarm refuses a plan that leaves the cluster without a controller, and a reassignment that
-// takes a partition offline.
+// refuseHarm refuses a plan that leaves the cluster without a working controller, and a reassignment
+// that takes a partition offline.
 func refuseHarm(p *Plan, diff *whatif.Difference) {
 	if diff.NoController != nil {
 		p.refuseAndClear(workingControllerCheck, "no other broker can become the controller: "+diff.NoController.Error())
+		return
+	}
+	if diff.NeverIdle {
+		p.refuseAndClear(workingControllerCheck, afterwardsNeverIdle)
 		return
 	}
 

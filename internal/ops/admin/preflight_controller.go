@@ -17,6 +17,9 @@ import (
 // workingControllerCheck names the check that a change leaves the cluster able to elect a controller.
 const workingControllerCheck = "the cluster will have a working controller"
 
+// afterwardsNeverIdle is the result of a trial in which the controller keeps giving itself new work.
+const afterwardsNeverIdle = "afterwards, " + whatif.NeverIdle + ". See: kstate audit"
+
 // checkNewController checks a plan that starts a new controller. It refuses the plan if no controller can
 // start, and warns of the damage that a new one would do.
 func checkNewController(ctx context.Context, p *Plan, s decodedSnapshot) error {

@@ -55,15 +55,12 @@ func (b *batches) stepFor(request model.Request, path string, data []byte) simul
 	return simulationStep{request: request}
 }
 
-func applySteps(ctx context.Context, c *whatif.Copy, steps []simulationStep) (err error) {
+func applySteps(ctx context.Context, c *whatif.Copy, steps []simulationStep) error {
 	defer c.CountSteps(ctx, "simulating the plan on a copy").End()
 	for _, step := range steps {
 		if step.request != nil {
-			_, err = c.Ask(step.request)
-		} else {
-			err = c.Write(step.writes)
-		}
-		if err != nil {
+			c.Ask(step.request)
+		} else if err := c.Write(step.writes); err != nil {
 			return err
 		}
 	}

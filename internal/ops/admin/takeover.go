@@ -82,6 +82,9 @@ func (a *Administrator) simulateTakeover(p *Plan, whole decodedSnapshot) (*trial
 
 	diff := after.Since(before.cluster)
 	end := withoutLogs(after.Snapshot(), diff.Erased)
+	if diff.NeverIdle {
+		p.warnOf(lossOfService, afterwardsNeverIdle)
+	}
 
 	// Keep the ACL of the old /controller, because nothing else shows the brokers' identity.
 	if acl := before.snap.ACL(model.ControllerPath); acl != nil {
