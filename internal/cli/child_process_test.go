@@ -47,6 +47,7 @@ const (
 	observeJob       jobKind = "observe"         // observe a cluster
 	labFirstFrameJob jobKind = "lab first frame" // start the default lab, until it is drawn
 	largeLabJob      jobKind = "large lab"       // start a lab from a large cluster, until it is served
+	pausedLabJob     jobKind = "paused lab"      // leave a lab idle, and then paused
 	commandJob       jobKind = "command"         // run a kstate command
 	serveJob         jobKind = "serve"           // serve a cluster, and print its address instead of JSON
 )
@@ -84,6 +85,8 @@ func childMain(encodedJob string) error {
 		return observerChild(job)
 	case labFirstFrameJob, largeLabJob:
 		return labChild(job)
+	case pausedLabJob:
+		return pausedLabChild(job)
 	case commandJob:
 		return commandChild(job.Args)
 	case serveJob:

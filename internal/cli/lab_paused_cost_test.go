@@ -1,0 +1,102 @@
+//go:build unix
+
+package cli
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"os"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"kstate/internal/app"
+	"kstate/internal/lab"
+	"kstate/model"
+)
+
+// BenchmarkPausedLab compares the CPU that a lab of 5,000 partitions uses while it is paused in a
+// deletion with what it uses while idle. Both include the dashboard.
+func BenchmarkPausedLab(b *testing.B) {
+	const maxRatio = 1.6
+	tree := writeTree(b, treeOf(clusterOfSize(pausedLabTopics, pausedLabPartitions)))
+	var load labLoad
+	for b.Loop() {
+		runChild(b, childJob{Kind: pausedLabJob, TreeFile: tree, Screen: largeScreen}, &load)
+	}
+
+	ratio := load.Paused / load.Idle
+	b.ReportMetric(100*load.Idle, "idle-%")
+	b.ReportMetric(100*load.Paused, "paused-%")
+	b.ReportMetric(ratio, "paused/idle")
+	if ratio > maxRatio {
+		b.Errorf("got %.1f%% of a core while paused and %.1f%% while idle, want at most %v times as much",
+			100*load.Paused, 100*load.Idle, maxRatio)
+	}
+}
+
+const (
+	pausedLabTopics     = 1
+	pausedLabPartitions = 5000 // per topic
+	pausedLabKeypresses = 6    // enough to get to the deletion's transitions
+
+	labSettlingTime = 6 * time.Second // outlasts the first check of the leaders' balance
+	labLoadWindow   = 10 * time.Second
+)
+
+// A labLoad holds the shares of a core that a lab uses.
+type labLoad struct{ Idle, Paused float64 }
+
+// pausedLabChild runs a lab with its dashboard, and prints a labLoad.
+func pausedLabChild(job childJob) error {
+	znodes, err := loadLabSource(job)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), labStartTimeout)
+	defer cancel()
+	running, err := app.StartLab(ctx, app.LabOptions{Cluster: lab.Options{TickTime: 2 * time.Second, Znodes: znodes}})
+	if err != nil {
+		return err
+	}
+
+	screen := running.Screen(ctx)
+	var latest atomic.Pointer[model.Frame]
+	frames := make(chan model.Frame)
+	go func() {
+		for frame := range screen.Frames {
+			latest.Store(&frame)
+			frames <- frame
+		}
+	}()
+	go drawDashboard(ctx, app.Screen{Frames: frames, Do: screen.Do}, io.Discard, job.Screen)
+
+	var load labLoad
+	load.Idle = settledLoad()
+
+	screen.Do(model.Pause{})
+	for topic := range latest.Load().View.Topics() {
+		screen.Do(model.DeleteTopic{Topic: topic.Name})
+		break
+	}
+	for range pausedLabKeypresses {
+		time.Sleep(time.Second)
+		screen.Do(model.StepBy{Grain: model.EffectGrain, Position: latest.Load().Position})
+	}
+	load.Paused = settledLoad()
+
+	if f := latest.Load(); f.Run != model.Paused || f.At == nil || f.View.TopicsToBeDeleted.Len() == 0 {
+		return errors.New("the lab is not paused in a deletion")
+	}
+	return json.NewEncoder(os.Stdout).Encode(load)
+}
+
+// settledLoad returns the share of a core that this process uses once it has settled.
+func settledLoad() float64 {
+	time.Sleep(labSettlingTime)
+	before := cpuTime()
+	time.Sleep(labLoadWindow)
+	return float64(cpuTime()-before) / float64(labLoadWindow)
+}
