@@ -22,6 +22,15 @@ func InTopics(topics map[string]bool) PartitionFilter {
 	return func(tp model.TopicPartition, _ *model.Partition) bool { return topics[tp.Topic] }
 }
 
+// Among returns a filter that matches the given partitions.
+func Among(partitions []model.TopicPartition) PartitionFilter {
+	isListed := make(map[model.TopicPartition]bool, len(partitions))
+	for _, tp := range partitions {
+		isListed[tp] = true
+	}
+	return func(tp model.TopicPartition, _ *model.Partition) bool { return isListed[tp] }
+}
+
 // Everything is a PartitionFilter that matches all partitions.
 func Everything(model.TopicPartition, *model.Partition) bool { return true }
 

@@ -110,9 +110,21 @@ func (a *Administrator) simulateChange(p *Plan, before decodedSnapshot) (*trial,
 	successor := successorCheck{plan: p, before: before}
 	steps := p.simulationSteps()
 
+	// The simulations leave out the partitions that neither the plan nor a controller would change.
+	filter := whatif.Everything
+	if moved := p.movedPartitions(); len(moved) > 0 {
+		filter = whatif.Among(moved)
+	}
+	simulated := before.snap
+	unchanged, whyNoCopy := whatif.AdoptFor(a.Ctx, filter, before.snap, before.cluster)
+	if whyNoCopy == nil {
+		defer unchanged.Close()
+		simulated = unchanged.Origin()
+	}
+
 	// The controller may fail before it has seen a write, so a successor must cope with the bare write.
 	if first := steps[0]; first.request == nil {
-		written, err := whatif.SnapshotAfterWrites(before.snap, first.writes)
+		written, err := whatif.SnapshotAfterWrites(simulated, first.writes)
 		if err != nil {
 			return nil, err
 		}
@@ -123,12 +135,10 @@ func (a *Administrator) simulateChange(p *Plan, before decodedSnapshot) (*trial,
 	a.reportStage(writeTried)
 
 	// Apply the plan to one of two copies, and compare them.
-	unchanged, err := whatif.AdoptFor(a.Ctx, whatif.Everything, before.snap, before.cluster)
-	if err != nil {
-		p.Notes = append(p.Notes, fmt.Sprintf(noteUntested, err))
+	if whyNoCopy != nil {
+		p.Notes = append(p.Notes, fmt.Sprintf(noteUntested, whyNoCopy))
 		return nil, nil
 	}
-	defer unchanged.Close()
 	changed := unchanged.Fork()
 	defer changed.Close()
 	if err := applySteps(a.Ctx, changed, steps); err != nil {
@@ -148,13 +158,19 @@ func (a *Administrator) simulateChange(p *Plan, before decodedSnapshot) (*trial,
 	}
 
 	// A successor must also cope with the final state.
-	end := decodeSnapshot(a.Ctx, withoutLogs(changed.Snapshot(), diff.Erased))
+	end := decodeSnapshot(a.Ctx, withoutLogs(whatif.WithChanges(before.snap, unchanged, changed), diff.Erased))
 	if err := successor.run(a.Ctx, end); err != nil || p.Refused() != "" {
 		return nil, err
 	}
 	successor.report()
 	a.reportStage(successorTried)
-	return &trial{diff: diff, start: decodeSnapshot(a.Ctx, unchanged.Snapshot()), end: end}, nil
+
+	// The start must come from the same place as the end, or their findings couldn't be compared.
+	start := before
+	if simulated == before.snap {
+		start = decodeSnapshot(a.Ctx, unchanged.Snapshot())
+	}
+	return &trial{diff: diff, start: start, end: end}, nil
 }
 
 // refuseHarm refuses a plan that leaves the cluster without a working controller, and a reassignment

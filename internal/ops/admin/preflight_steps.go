@@ -46,6 +46,15 @@ func (p *Plan) simulationSteps() []simulationStep {
 	return steps
 }
 
+// movedPartitions returns the partitions whose leaders or replicas the simulation steps move. A plan
+// that has any changes nothing else.
+func (p *Plan) movedPartitions() []model.TopicPartition {
+	if p.batches != nil {
+		return partitionsOfChanges(p.batches.simulated)
+	}
+	return p.reassignment.partitions
+}
+
 // stepFor returns a step that either sends the request or creates the equivalent znode, depending on
 // b's route.
 func (b *batches) stepFor(request model.Request, path string, data []byte) simulationStep {

@@ -24,9 +24,10 @@ func simulateUnknownSettings(p *Plan, before decodedSnapshot, simulate func(*Pla
 		return err
 	}
 
-	// No setting affects an election or a reorder of a partition that is online.
+	// No setting affects an election or a reassignment of a partition that is online.
 	v := before.cluster.View()
-	if p.batches != nil && v.PartitionCounts[model.OnlinePartition] == v.PartitionCount() {
+	onlyMoves := p.batches != nil || len(p.reassignment.partitions) > 0
+	if onlyMoves && v.PartitionCounts[model.OnlinePartition] == v.PartitionCount() {
 		return nil
 	}
 
