@@ -16,7 +16,11 @@ import (
 type dropBasis struct {
 	command   model.DropStep
 	request   *model.HeldRequest
-	znodeRoot *znodes.Node // any change to the znodes replaces the root
+	znodeRoot *znodes.Node
+}
+
+func (b dropBasis) equal(other dropBasis) bool {
+	return b.command == other.command && b.request == other.request && b.znodeRoot.Equal(other.znodeRoot)
 }
 
 // wantedDrop returns the DropStep command whose effects should be previewed, if any. It prefers the
@@ -45,7 +49,7 @@ func (j *job) wantedDrop() (c model.DropStep, ok bool) {
 // be about to confirm it.
 func (w *Worker) updateDrop(j *job, s *Snapshot, c model.DropStep) {
 	basis := dropBasis{command: c, request: j.frame.Request, znodeRoot: s.Znodes.Find("/")}
-	if j.answers.Drop != nil && basis == j.dropBasis {
+	if j.answers.Drop != nil && basis.equal(j.dropBasis) {
 		return
 	}
 

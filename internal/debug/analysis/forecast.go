@@ -13,7 +13,11 @@ import (
 type forecastBasis struct {
 	step       model.StepBy
 	historyEnd int
-	znodeRoot  *znodes.Node // any change to the znodes replaces the root; nil if they are unknown
+	znodeRoot  *znodes.Node // nil if the znodes are unknown
+}
+
+func (b forecastBasis) equal(other forecastBasis) bool {
+	return b.step == other.step && b.historyEnd == other.historyEnd && b.znodeRoot.Equal(other.znodeRoot)
 }
 
 // PreviewStep sets the step size that forecasts use.
@@ -44,7 +48,7 @@ func (w *Worker) updateForecast(j *job, s *Snapshot) {
 		basis.znodeRoot = s.Znodes.Find("/")
 		tree = new(s.Znodes.Fork())
 	}
-	if basis == j.forecastBasis {
+	if basis.equal(j.forecastBasis) {
 		return
 	}
 

@@ -81,12 +81,11 @@ func isSameInspection(a, b *model.Inspection) bool {
 
 	sameMemory := a.Record == b.Record && a.Now.Controller == b.Now.Controller
 	sameQueues := a.Now.QueueLen == b.Now.QueueLen && slices.Equal(a.Now.Channels, b.Now.Channels)
-	sameZnodes := a.NoZnodes == b.NoZnodes && rootOf(a.Now) == rootOf(b.Now)
+	sameZnodes := a.NoZnodes == b.NoZnodes && rootOf(a.Now).Equal(rootOf(b.Now))
 	return sameMemory && sameQueues && sameZnodes && a.Since == b.Since
 }
 
-// rootOf returns the root of m's znode tree, or nil if the znodes are unknown. Any change to the
-// tree replaces the root, so comparing roots detects changes.
+// rootOf returns the root of m's znode tree, or nil if the znodes are unknown.
 func rootOf(m *model.Moment) *znodes.Node {
 	if z, ok := m.Znodes.(*maskedZnodes); ok {
 		return z.tree.Find("/")

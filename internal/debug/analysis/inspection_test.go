@@ -201,3 +201,19 @@ func TestInspectionDuringCallIsNotReusedForItsResult(t *testing.T) {
 	}
 	checkEqual(t, "record of the inspection after the call", afterCall.Record, frame.Moment())
 }
+
+// Each snapshot has a root of its own, because it leaves out ZooKeeper's znodes.
+func TestInspectionIsKeptUntilZnodesChange(t *testing.T) {
+	tree := treeOf(map[string]string{"/zookeeper/quota": "", "/controller_epoch": "1"})
+	frame := frameAfterStep(model.LabMode, model.Record{Step: &model.Log{}}, tree.Fork(), tree.Fork())
+	frame.Znodes = nil
+	inspect := func(previous *model.Inspection) *model.Inspection {
+		snap := &analysis.Snapshot{Snapshot: *state.SnapshotOf(tree.Fork(), nil)}
+		return analysis.Inspect(frame, snap, model.Inspect{Tree: true}, previous)
+	}
+
+	first := inspect(nil)
+	checkEqual(t, "kept without a change", inspect(first) == first, true)
+	tree.Edit("/controller_epoch").Data = []byte("2")
+	checkEqual(t, "kept after a change", inspect(first) == first, false)
+}

@@ -2,6 +2,7 @@ package znodes
 
 import (
 	"bytes"
+	"reflect"
 
 	"kstate/model"
 )
@@ -51,6 +52,31 @@ func isModified(before, now *Node) bool {
 		before.Owner != now.Owner ||
 		before.Code != now.Code ||
 		!bytes.Equal(before.Data, now.Data)
+}
+
+// Equal reports whether two subtrees hold the same znodes. Either may be nil. Like Diff, it skips what
+// they share, so it is cheap for forks of one tree.
+func (n *Node) Equal(other *Node) bool {
+	if n == other {
+		return true
+	}
+	if n == nil || other == nil || n.Len() != other.Len() {
+		return false
+	}
+
+	own := *n
+	own.children = other.children
+	own.gen = other.gen
+	if !reflect.DeepEqual(&own, other) {
+		return false
+	}
+
+	for name, child := range n.Children() {
+		if !child.Equal(other.Child(name)) {
+			return false
+		}
+	}
+	return true
 }
 
 // Znode converts n to a model.Znode with the given path.

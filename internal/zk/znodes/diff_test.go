@@ -43,3 +43,33 @@ func TestWatchedRemovalOfRequestHasNoZxid(t *testing.T) {
 		t.Errorf("got the Pzxid %d, want 0", got)
 	}
 }
+
+func TestTreesAreEqualIfTheirZnodesAre(t *testing.T) {
+	const path = "/brokers/ids/1"
+	tests := []struct {
+		name      string
+		change    func(*Tree)
+		wantEqual bool
+	}{
+		{"copied without a change", func(t *Tree) { t.Edit(path) }, true},
+		{"other data", func(t *Tree) { t.Edit(path).Data = []byte("x") }, false},
+		{"other ACL", func(t *Tree) { t.Edit(path).ACL = &ACL{Open: true} }, false},
+		{"one more znode", func(t *Tree) { t.Make(path + "/x") }, false},
+		{"another name", func(t *Tree) {
+			renamed := *t.Find(path)
+			t.Remove(path)
+			t.Add(path+"0", &renamed)
+		}, false},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			original := watchedTree()
+			fork := original.Fork()
+			tt.change(&fork)
+
+			if got := fork.Find("/").Equal(original.Find("/")); got != tt.wantEqual {
+				t.Errorf("got %v, want %v", got, tt.wantEqual)
+			}
+		})
+	}
+}
