@@ -28,6 +28,7 @@ With --replace-broker or --replication-factor, kstate chooses the new brokers. I
 		Example: `  kstate reassign --topic orders --partition 0 --replicas 4,5 --zookeeper zk1:2181/kafka
   kstate reassign --replace-broker 3 --zookeeper zk1:2181/kafka
   kstate reassign --topic orders --replication-factor 3 --out plan.json --zookeeper zk1:2181/kafka
+  kstate reassign --cancel --all --bootstrap-server broker1:9092 --zookeeper zk1:2181/kafka
   kstate reassign --list --zookeeper zk1:2181/kafka`,
 		RunE: handler(runReassign),
 	},
@@ -37,7 +38,8 @@ With --replace-broker or --replication-factor, kstate chooses the new brokers. I
 		fileFlag("reassignment-json-file", "FILE", "reassign the partitions in this file, which can be a kafka-reassign-partitions plan or "+
 			"that tool's --generate output (-: standard input)"),
 		boolFlag("execute", "start the reassignment (the default)"),
-		boolFlag("cancel", "cancel the running reassignments of these partitions; needs --bootstrap-server"),
+		boolFlag("cancel", "cancel the running reassignments of these partitions, or of the whole --topic; needs --bootstrap-server"),
+		boolFlag("all", "with --cancel, cancel every running reassignment"),
 		boolFlag("list", "list the running reassignments"),
 		boolFlag("verify", "show reassignment progress for these partitions"),
 		repairFlags(), paceFlags(), controllerRequestFlags(), changeFlags())
@@ -57,8 +59,19 @@ func runReassign(inv *invocation) error {
 		return err
 	}
 
+	namesPartitions := inv.hasAny("partition", "replicas", "reassignment-json-file")
+	if inv.has("all") && !inv.has("cancel") {
+		return inv.usageErrorf("--all needs --cancel")
+	}
+	if inv.has("all") && (namesPartitions || inv.has("topic")) {
+		return inv.usageErrorf("--all cancels every reassignment, so omit the topic and the partitions")
+	}
+
 	if isRepair(inv) {
 		return repairReplicas(inv)
+	}
+	if inv.has("cancel") && !namesPartitions {
+		return cancelRunningReassignments(inv)
 	}
 	if inv.has("list") {
 		return doUntilInterrupted(inv, func() error { return showMoves(inv, nil) })
@@ -83,6 +96,20 @@ func runReassign(inv *invocation) error {
 		return errors.New(admin.NoCancelFromOutside)
 	}
 	return runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.Reassign(list) })
+}
+
+// cancelRunningReassignments cancels the reassignments of the topic in --topic, or all of them.
+func cancelRunningReassignments(inv *invocation) error {
+	topic := inv.text("topic")
+	if topic == "" && !inv.has("all") {
+		return inv.usageErrorf("cancel which reassignments? Pass --all, --topic or --reassignment-json-file")
+	}
+	if !inv.has("bootstrap-server") {
+		return errors.New(admin.NoCancelFromOutside)
+	}
+	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
+		return a.CancelReassignments(topic)
+	})
 }
 
 // reassignmentList returns the partitions and their new replicas, from a file or from the flags.

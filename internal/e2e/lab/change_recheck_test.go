@@ -36,6 +36,7 @@ var confirmedCommands = []confirmedCommand{
 	{line: "reassign --topic t --partition 0 --replicas 3,2 --bootstrap-server $BROKER4"},
 	{line: "reassign --topic t --partition 0 --replicas 2,1"},
 	{line: "reassign --cancel --topic moving --partition 0 --bootstrap-server $BROKER4"},
+	{line: "reassign --cancel --all --bootstrap-server $BROKER4"},
 	{line: "elect run --strategy preferred --topic skewed"},
 	{line: "elect run --strategy unclean --all --bootstrap-server $BROKER4"},
 	{line: "elect run --leader 2 --topic t --partition 0"},

@@ -87,8 +87,8 @@ func (a *Administrator) prepareReassignment(plan PlanFunc) (*Operation, error) {
 		return op, err
 	}
 
-	if request, ok := op.plan.Ask.(*model.AlterPartitionReassignments); ok {
-		call := &reassignmentCall{admin: a, targets: request.Partitions}
+	if _, ok := op.plan.Ask.(*model.AlterPartitionReassignments); ok {
+		call := &reassignmentCall{operation: op}
 		op.callController = call.send
 		op.rejection = call.rejection
 	}
@@ -98,13 +98,17 @@ func (a *Administrator) prepareReassignment(plan PlanFunc) (*Operation, error) {
 // A reassignmentCall sends an AlterPartitionReassignments request and remembers the partitions that
 // the controller has rejected.
 type reassignmentCall struct {
-	admin    *Administrator
-	targets  []model.ReassignmentTarget
-	rejected []client.ReassignResult
+	operation *Operation
+	rejected  []client.ReassignResult
+}
+
+// targets returns the entries of the request. A recheck may leave fewer (see excuseEndedMoves).
+func (c *reassignmentCall) targets() []model.ReassignmentTarget {
+	return c.operation.plan.Ask.(*model.AlterPartitionReassignments).Partitions
 }
 
 func (c *reassignmentCall) send(ctx context.Context) (string, error) {
-	results, err := c.admin.alterReassignments(ctx, c.targets)
+	results, err := c.operation.admin.alterReassignments(ctx, c.targets())
 	for _, r := range results {
 		if r.Error != model.ErrNone {
 			c.rejected = append(c.rejected, r)
@@ -121,8 +125,8 @@ func (c *reassignmentCall) rejection() *Progress {
 
 	first := &c.rejected[0]
 	text := fmt.Sprintf("%d of %d rejected, starting with %s: %s %s",
-		len(c.rejected), len(c.targets), first.TopicPartition, first.Error, first.Message)
-	if len(c.rejected) == len(c.targets) {
+		len(c.rejected), len(c.targets()), first.TopicPartition, first.Error, first.Message)
+	if len(c.rejected) == len(c.targets()) {
 		return &Progress{State: "refused", Result: Refused, Text: text, Denied: c.rejected}
 	}
 	return &Progress{State: "partly", Result: Partly, Text: text, Denied: c.rejected}

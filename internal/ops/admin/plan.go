@@ -34,12 +34,13 @@ type Plan struct {
 
 // reassignmentDetails describes the reassignments of a plan.
 type reassignmentDetails struct {
-	partitions  []model.TopicPartition        // the partitions to reassign
-	copies      []model.PartitionReassignment // the replicas that the reassignments add
-	repair      *Repair                       // nil unless kstate chose the new replicas
-	onlyCancels bool                          // the plan cancels reassignments, and starts none
-	byTool      bool                          // kafka-reassign-partitions carries out the repair
-	shortfall   string                        // describes the part of the repair that the plan leaves out
+	partitions        []model.TopicPartition        // the partitions to reassign
+	copies            []model.PartitionReassignment // the replicas that the reassignments add
+	repair            *Repair                       // nil unless kstate chose the new replicas
+	onlyCancels       bool                          // the plan cancels reassignments, and starts none
+	cancelsAllRunning bool                          // the operator has named no partitions; see CancelReassignments
+	byTool            bool                          // kafka-reassign-partitions carries out the repair
+	shortfall         string                        // describes the part of the repair that the plan leaves out
 }
 
 // electionDetails describes the elections and replica reorders of a plan.

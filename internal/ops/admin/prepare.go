@@ -42,7 +42,7 @@ func (c *Operation) recheck() error {
 	if err != nil {
 		return fmt.Errorf("nothing was written because the plan could not be checked again: %w", err)
 	}
-	if changed := whatChanged(c.plan, fresh); changed != "" {
+	if changed := whatChanged(excuseEndedMoves(c.plan, fresh), fresh); changed != "" {
 		return fmt.Errorf("nothing was written because the cluster has changed since the plan: %s. Try again to see the new plan",
 			changed)
 	}

@@ -160,13 +160,15 @@ func (d *draft) planRepairWithoutMoves(repair *Repair, goal placement.Goal, skip
 	}
 }
 
-// setShortfall records why a repair skips some partitions, if it does.
+// setShortfall records why a plan skips some partitions, if it does.
 func (p *Plan) setShortfall(reasons []string) {
 	for _, reason := range reasons {
 		p.warn("skipped: %s", reason)
-	}
-	if len(reasons) > 0 {
-		p.reassignment.shortfall = "skipped: " + strings.Join(reasons, "; ")
+		if p.reassignment.shortfall == "" {
+			p.reassignment.shortfall = "skipped: " + reason
+		} else {
+			p.reassignment.shortfall += "; " + reason
+		}
 	}
 }
 
