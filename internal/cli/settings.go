@@ -102,7 +102,7 @@ func controllerSettings(inv *invocation) (*config.Controller, error) {
 	}
 	settings, err := broker.Controller()
 	if err != nil {
-		return nil, inv.usageErrorf("%v", err)
+		return nil, invalidSettingError(inv, err)
 	}
 
 	if _, settings.Security, err = connectionSettings(inv); err != nil {
@@ -141,7 +141,7 @@ func (inv *invocation) addAddressFromSettings() error {
 	}
 	connect, err := broker.Resolved(config.ZooKeeperConnect)
 	if err != nil {
-		return err
+		return invalidSettingError(inv, err)
 	}
 
 	if connect != "" {

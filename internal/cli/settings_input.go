@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -83,9 +84,18 @@ func addOverridesAndValidate(inv *invocation, broker *config.Broker) (*config.Br
 		return nil, err
 	}
 	if err := broker.Check(); err != nil {
-		return nil, inv.usageErrorf("%v", err)
+		return nil, invalidSettingError(inv, err)
 	}
 	return broker, nil
+}
+
+// invalidSettingError blames an invalid setting on the file that it came from, or else on the command line.
+func invalidSettingError(inv *invocation, err error) error {
+	invalid, ok := errors.AsType[*config.SourceError](err)
+	if ok && invalid.Source != config.OverrideSource {
+		return source.Tag(errBadFile, err)
+	}
+	return inv.usageErrorf("%v", err)
 }
 
 // addOverrides returns the broker's settings with --override applied.

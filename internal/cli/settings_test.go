@@ -52,7 +52,7 @@ func TestOnlyControlRejectsUnsupportedSettings(t *testing.T) {
 	}
 
 	runKstate(t, "control --headless --properties", properties).
-		wantExit(exitUsage).wantInStderr("authorizer.class.name")
+		wantExit(exitError).wantInStderr("authorizer.class.name")
 }
 
 func TestExportPreservesBrokerSettings(t *testing.T) {
@@ -149,4 +149,17 @@ func TestSuggestedCommandsKeepTreeFile(t *testing.T) {
 
 	tree = oddTopicNamesTree
 	runKstate(t, "audit --tree", tree).wantExit(exitFound).wantInStdout(" --tree " + shell.Quote(tree) + "\n")
+}
+
+func TestInvalidSettingIsBlamedOnItsSource(t *testing.T) {
+	for _, setting := range []string{"min.insync.replicas=0", "delete.topic.enable=maybe", "inter.broker.protocol.version=x"} {
+		t.Run(setting, func(t *testing.T) {
+			file := writeTempFile(t, "server.properties", setting+"\n")
+			name, _, _ := strings.Cut(setting, "=")
+
+			runKstate(t, "audit --json --tree", healthyTree, "--properties", file).
+				wantExit(exitError).wantInStdout(`"bad-file"`).wantInStderr(name).wantNotInOutput("--help")
+			runKstate(t, "audit --json --tree", healthyTree, "--override", setting).wantExit(exitUsage)
+		})
+	}
 }

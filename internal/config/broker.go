@@ -165,7 +165,7 @@ func (b *Broker) Texts() map[string]string {
 func (b *Broker) Resolved(name string) (string, error) {
 	v, _ := b.Lookup(name)
 	if v.unresolved != nil {
-		return "", fmt.Errorf("%s: %s: %w", v.Source, name, v.unresolved)
+		return "", &SourceError{Source: v.Source, Err: fmt.Errorf("%s: %w", name, v.unresolved)}
 	}
 	return strings.TrimSpace(v.Text), nil
 }

@@ -14,6 +14,15 @@ import (
 // This file validates a Broker's settings, either for analyzing a cluster or for acting as its
 // controller. An error names the source of the invalid setting.
 
+// A SourceError reports an invalid setting, and where it came from.
+type SourceError struct {
+	Source string // see Value
+	Err    error
+}
+
+func (e *SourceError) Error() string { return e.Source + ": " + e.Err.Error() }
+func (e *SourceError) Unwrap() error { return e.Err }
+
 // Check validates the main settings that kstate's analysis depends on. It ignores all others, so it
 // doesn't guarantee that kstate can act as the controller with these settings.
 func (b *Broker) Check() error {
@@ -25,8 +34,8 @@ func (b *Broker) Check() error {
 
 	if v, given := b.Lookup(MinISR); given {
 		if _, valid := b.MinISR(); !valid {
-			return fmt.Errorf("%s: %s must be a number from 1 up, not %.40s%s",
-				v.Source, MinISR, cmp.Or(model.Printable(v.Text), "empty"), security.QuotesHint(MinISR, v.Text))
+			return &SourceError{Source: v.Source, Err: fmt.Errorf("%s must be a number from 1 up, not %.40s%s",
+				MinISR, cmp.Or(model.Printable(v.Text), "empty"), security.QuotesHint(MinISR, v.Text))}
 		}
 	}
 
@@ -58,7 +67,7 @@ func (b *Broker) Controller() (*Controller, error) {
 func (b *Broker) parseNamingSource(values map[string]string) (*Controller, error) {
 	c, err := Read(values)
 	if e, ok := errors.AsType[*Error](err); ok {
-		return nil, fmt.Errorf("%s: %w", b.values[e.Name].Source, e)
+		return nil, &SourceError{Source: b.values[e.Name].Source, Err: e}
 	}
 	return c, err
 }
