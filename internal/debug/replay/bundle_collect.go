@@ -109,5 +109,19 @@ func loadEnd(ctx context.Context, opt PastOptions, duration time.Duration, maxBy
 	if err != nil {
 		return nil, err
 	}
-	return r.Load(Span{From: endMillis - duration.Milliseconds()}, maxBytes, r.Opens)
+	past, err := r.Load(Span{From: endMillis - duration.Milliseconds()}, maxBytes, r.Opens)
+	if err != nil {
+		return nil, err
+	}
+
+	// Unlike a replay, a bundle can't open at an earlier moment to see the rest.
+	for i := range past.Frame.Notices {
+		if notice := &past.Frame.Notices[i]; notice.Text == Earlier {
+			notice.Text = historyIsCut
+			past.doubtKinds[historyIsCut] = past.doubtKinds[Earlier]
+		}
+	}
+	return past, nil
 }
+
+const historyIsCut = "the bundle lacks the beginning of its history; to include it, make the bundle with a larger --history-size"

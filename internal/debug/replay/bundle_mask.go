@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/internal/query"
+	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
@@ -19,6 +20,10 @@ type mask struct {
 	hosts     aliases // also used for racks
 	listeners aliases
 	topics    aliases
+
+	// A tree, before and after masking. Most of its znodes appear in the history too, and masking
+	// their data again would take much longer than looking it up. Both are nil until then.
+	original, masked *znodes.Tree
 }
 
 // aliases maps real names to their aliases. A nil map leaves all names unchanged.

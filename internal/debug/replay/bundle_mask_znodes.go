@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"bytes"
 	"strings"
 
 	"kstate/internal/zk/znodes"
@@ -27,8 +28,24 @@ func (m *mask) znode(z model.Znode) (masked bundleZnode, ok bool) {
 		return bundleZnode{}, false
 	}
 
-	data := m.data(z.Path, z.Data)
+	data, isKnown := m.knownData(z, path)
+	if !isKnown {
+		data = m.data(z.Path, z.Data)
+	}
 	return bundleZnode{Path: path, Data: string(data), Stat: z.Stat, Missing: z.Missing, Err: z.Err}, true
+}
+
+// knownData returns the masked data of z if m.masked already has it, at maskedPath.
+func (m *mask) knownData(z model.Znode, maskedPath string) (data []byte, isKnown bool) {
+	if m.original == nil {
+		return nil, false
+	}
+	original := m.original.Find(z.Path)
+	masked := m.masked.Find(maskedPath)
+	if original == nil || masked == nil || !bytes.Equal(original.Data, z.Data) {
+		return nil, false
+	}
+	return masked.Data, true
 }
 
 // paths masks each path in list, and leaves out those of omitted znodes.

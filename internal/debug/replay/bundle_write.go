@@ -32,6 +32,8 @@ func (b *Bundle) Write(ctx context.Context, w io.Writer) error {
 	m := newMask(b.Versions.Masked)
 	masked := state.NewSnapshot("")
 	b.copyZnodes(ctx, masked, m)
+	m.original = &b.Snapshot.Znodes
+	m.masked = &masked.Znodes
 
 	writing := progress.Begin(ctx, "writing the bundle", progress.Bytes)
 	defer writing.End()

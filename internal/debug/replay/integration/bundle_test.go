@@ -3,16 +3,19 @@ package integration_test
 import (
 	"archive/zip"
 	"bytes"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/replay"
+	"kstate/internal/util/userfile"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
@@ -81,5 +84,26 @@ func TestBundleHasNoSecrets(t *testing.T) {
 				t.Errorf("got a controller that is %s, want %s", got, model.ControllerActive)
 			}
 		})
+	}
+}
+
+func TestBundleWithCutHistoryAdvisesOnlyWhatHelps(t *testing.T) {
+	const line = "[2025-03-04 14:00:00,000] INFO [Controller id=1 epoch=1] Changed partition t-%d state " +
+		"from NonExistentPartition to NewPartition with assigned replicas 1 (state.change.logger)\n"
+	var log strings.Builder
+	for partition := range 10_000 {
+		fmt.Fprintf(&log, line, partition)
+	}
+
+	bundle := must(replay.CollectBundle(t.Context(), replay.BundleOptions{
+		Cluster: source.File{Saved: state.NewSnapshot("")},
+		Past:    &replay.PastOptions{Logs: []userfile.Source{userfile.Stream("log", strings.NewReader(log.String()))}, Say: func(string) {}},
+		Last:    time.Hour,
+		Bytes:   100_000,
+	}))
+
+	notices := fmt.Sprint(bundle.Past.Frame.Notices)
+	if !strings.Contains(notices, "--history-size") || strings.Contains(notices, "--at") {
+		t.Errorf("got the notices %s, want the advice to raise --history-size, and none about --at", notices)
 	}
 }
