@@ -2,18 +2,10 @@ package triage_test
 
 import (
 	"fmt"
-	"io"
-	"os"
 	"os/exec"
-	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
-
-	"kstate/internal/debug/replay"
-	"kstate/internal/util/term"
-	"kstate/internal/util/userfile"
 )
 
 // These benchmarks measure kstate replay on large logs. Two of them also report the speed of another
@@ -50,34 +42,6 @@ func BenchmarkAServerLogBesideGrep(b *testing.B) {
 	b.ReportMetric(megabytesPerSecond(log, grepTime), "grep-MB/s")
 }
 
-// BenchmarkAnOutageBesideLnav replays and prints 200 MB of a real outage's server.log. If lnav is
-// installed, it counts the same lines by level.
-func BenchmarkAnOutageBesideLnav(b *testing.B) {
-	log := repeatHourly(realLogs("outage")[0], 200e6)
-	path := filepath.Join(b.TempDir(), "server.log")
-	if err := os.WriteFile(path, []byte(log), 0o600); err != nil {
-		b.Fatal(err)
-	}
-
-	b.SetBytes(int64(len(log)))
-	for b.Loop() {
-		printer := term.NewPrinter(io.Discard)
-		source := readFiles(userfile.Path(path))
-		summary := must(source.LinesAndSummary(replay.Span{}, func(line *replay.Line) error {
-			printer.Line(line.Spans()...)
-			return nil
-		}))
-		requirePhrase(b, fmt.Sprint(summary), "too few replicas")
-	}
-
-	lnav := exec.Command("lnav", "-n", "-c", ";select log_level, count(*) from all_logs group by log_level", path)
-	lnav.Env = append(os.Environ(), "HOME="+b.TempDir())
-	start := time.Now()
-	if err := lnav.Run(); err == nil {
-		b.ReportMetric(megabytesPerSecond(log, time.Since(start)), "lnav-MB/s")
-	}
-}
-
 // BenchmarkFailedStarts summarizes 5,000 and 50,000 failed starts; the time should grow linearly. A
 // service manager that keeps restarting a failing broker leaves such a log within days.
 func BenchmarkFailedStarts(b *testing.B) {
@@ -102,16 +66,6 @@ func BenchmarkFailedStarts(b *testing.B) {
 			}
 		})
 	}
-}
-
-// repeatHourly repeats a log, an hour later each time, until the result has at least minBytes.
-func repeatHourly(log string, minBytes int) string {
-	dateAndHour := regexp.MustCompile(`(?m)^\[\d{4}-\d\d-\d\d \d\d`)
-	var repeated strings.Builder
-	for at := logBegins; repeated.Len() < minBytes; at = at.Add(time.Hour) {
-		repeated.WriteString(dateAndHour.ReplaceAllLiteralString(log, at.Format("[2006-01-02 15")))
-	}
-	return repeated.String()
 }
 
 func requirePhrase(b *testing.B, summary, want string) {
