@@ -41,7 +41,49 @@ func DecodeReassignPartitions(path string, data []byte) ([]PartitionReassignment
 	if data == nil {
 		return nil, &DecodeError{Path: path, Category: NullPayload}
 	}
+	if list, ok := scanReassignPartitions(data); ok {
+		return list, nil
+	}
+	return decodeReassignPartitionsSlow(path, data)
+}
 
+// scanReassignPartitions decodes a list exactly as EncodeReassignPartitions writes it, and returns false
+// for any other data. It is much faster than the full parser, which matters because the controller
+// reads the whole list again for each reassignment that it completes.
+func scanReassignPartitions(data []byte) ([]PartitionReassignment, bool) {
+	s := byteScanner{data: data}
+	expectKey := func(separator byte, key string) {
+		s.expect(separator)
+		if string(s.plainString()) != key {
+			s.failed = true
+		}
+		s.expect(':')
+	}
+
+	expectKey('{', "version")
+	s.int32() // Kafka ignores the value
+	expectKey(',', "partitions")
+	s.expect('[')
+
+	bound := boundReassignments{positions: map[TopicPartition]int{}}
+	for more := true; more && !s.failed; more = s.accept(',') {
+		var entry PartitionReassignment
+		expectKey('{', "topic")
+		entry.Topic = string(s.plainString())
+		expectKey(',', "partition")
+		entry.Partition = s.int32()
+		expectKey(',', "replicas")
+		entry.Replicas = s.appendInt32s(nil)
+		s.expect('}')
+		bound.put(entry)
+	}
+	s.expect(']')
+	s.expect('}')
+	return bound.entries, !s.failed
+}
+
+// decodeReassignPartitionsSlow is the slow path of DecodeReassignPartitions. It handles any data but nil.
+func decodeReassignPartitionsSlow(path string, data []byte) ([]PartitionReassignment, error) {
 	root, syntaxErr := parseJSONWithDuplicateKeys(data)
 	if syntaxErr == nil && root.kind == jsonMissing {
 		syntaxErr = &jsonSyntaxError{reason: "there is no content"}

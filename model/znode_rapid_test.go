@@ -71,6 +71,16 @@ func TestBrokerRoundTrip(t *testing.T) {
 	})
 }
 
+// drawReassignments returns a few reassignments, which may name a partition twice.
+func drawReassignments(t *rapid.T) (list []PartitionReassignment) {
+	for range rapid.IntRange(1, 3).Draw(t, "entries") {
+		tp := TP(rapid.StringMatching(`[ab]`).Draw(t, "topic"), rapid.Int32Range(0, 1).Draw(t, "partition"))
+		replicas := rapid.SliceOfN(rapid.Int32Range(-1, 12), 0, 3).Draw(t, "replicas")
+		list = append(list, PartitionReassignment{TopicPartition: tp, Replicas: replicas})
+	}
+	return list
+}
+
 // If a scanner accepts a slightly corrupted text, the general decoder must read the same value.
 func TestScannersAgreeWithGeneralDecoders(t *testing.T) {
 	property.Check(t, func(t *rapid.T) {
@@ -88,6 +98,12 @@ func TestScannersAgreeWithGeneralDecoders(t *testing.T) {
 			want, present, err := decodeTopicSlow("/t", data)
 			checkPresent(t, string(data), present)
 			checkDecoded(t, string(data), topic, want, err)
+		}
+
+		data = corrupt(t, EncodeReassignPartitions(drawReassignments(t)))
+		if list, ok := scanReassignPartitions(data); ok {
+			want, err := decodeReassignPartitionsSlow("/r", data)
+			checkDecoded(t, string(data), list, want, err)
 		}
 
 		words := rapid.StringMatching(`[a-c.,:{} ]{0,3}`)
@@ -109,6 +125,11 @@ func TestScannersAcceptKafkaFormatting(t *testing.T) {
 		data := EncodePartitionState(drawStateZnode(t))
 		if !scanPartitionState(data, new(LeaderIsrAndControllerEpoch)) {
 			t.Fatalf("scanPartitionState gave up on %s", data)
+		}
+
+		data = EncodeReassignPartitions(drawReassignments(t))
+		if _, ok := scanReassignPartitions(data); !ok {
+			t.Fatalf("scanReassignPartitions gave up on %s", data)
 		}
 
 		data = EncodeConfig(map[string]string{"retention.ms": "1", "cleanup.policy": "compact,delete"})
