@@ -24,7 +24,7 @@ func BenchmarkPlans(b *testing.B) {
 		maxCPU, maxMemory float64 // in audits
 	}{
 		{name: "replace a dead broker", line: "reassign --replace-broker 7", maxCPU: 7, maxMemory: 3},
-		{name: "elect after a restart", line: "elect run --strategy preferred --all", brokerIsBack: true, maxCPU: 2, maxMemory: 2},
+		{name: "elect after a restart", line: "elect run --strategy preferred --all", brokerIsBack: true, maxCPU: 2, maxMemory: 3},
 	}
 	for _, tt := range tests {
 		b.Run(tt.name, func(b *testing.B) {

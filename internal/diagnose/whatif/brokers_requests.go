@@ -12,12 +12,6 @@ import (
 // respond simulates a broker handling a controller request. It returns false if the broker doesn't
 // respond. It is used as world.Options.Respond.
 func (b *brokers) respond(broker int32, request model.ControlRequest) (model.ControlResponse, bool) {
-	// The response to UpdateMetadata would be an event that changes nothing, and a reassignment
-	// causes several for each partition and broker.
-	if request.Kind() == model.UpdateMetadataKind {
-		return model.ControlResponse{}, false
-	}
-
 	b.recordRiskyLeaders(broker, request)
 	if b.unresponsive[broker] {
 		b.recordQueuedDeletions(broker, request)

@@ -116,7 +116,7 @@ func withoutBystanders(filter PartitionFilter, snap *state.Snapshot, whole *stat
 }
 
 // indivisibleTopics returns the topics that must be copied with all their partitions, because the
-// controller may fail on them or rewrite their topic znode.
+// controller may fail on them or is reassigning them.
 func indivisibleTopics(cluster *state.Cluster) map[string]bool {
 	topics := map[string]bool{}
 	for _, name := range SuspectTopics(cluster) {
@@ -126,10 +126,8 @@ func indivisibleTopics(cluster *state.Cluster) map[string]bool {
 		topics[model.ParsePath(damaged.Path).Topic] = true
 	}
 
-	protocol, _ := cluster.Config().Protocol() // if this fails, so does making the Copy
 	for t := range cluster.View().Topics() {
-		needsTopicID := t.ID.IsZero() && protocol.TopicIDs()
-		if t.Reassigning > 0 || needsTopicID {
+		if t.Reassigning > 0 {
 			topics[t.Name] = true
 		}
 	}

@@ -15,7 +15,7 @@ import (
 var crashTopics = []string{"a", "b", "c"}
 
 // ClusterAfterControllerCrash requests random reassignments and deletions in a healthy cluster, lets the
-// controller take a random number of steps, and returns what is in ZooKeeper at that point.
+// controller make a random number of writes, and returns what is in ZooKeeper at that point.
 func ClusterAfterControllerCrash(t *testing.T, r *rand.Rand) *state.Snapshot {
 	t.Helper()
 	snap := healthyCluster()
@@ -32,8 +32,12 @@ func ClusterAfterControllerCrash(t *testing.T, r *rand.Rand) *state.Snapshot {
 		}
 	}
 
-	for range r.IntN(400) {
+	// Only writes change what a crash leaves behind.
+	for writesLeft := r.IntN(40); writesLeft > 0; {
 		step, _ := c.world.TakeStep(c.engine)
+		if call, ok := step.(*model.Call); ok && call.Writes() {
+			writesLeft--
+		}
 		if step != nil {
 			continue
 		}

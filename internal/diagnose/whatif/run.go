@@ -18,6 +18,10 @@ import (
 // If the controller would never become idle, runController records that and returns. The simulation
 // can go on, because such a controller still handles other events between those of its loop.
 func (c *Copy) runController() {
+	if !c.keepsRequests {
+		c.engine.OmitMetadataRequests()
+	}
+
 	var limit runLimit
 	c.neverIdle = false
 	for !c.neverIdle {
