@@ -34,6 +34,9 @@ type LabOptions struct {
 	ForkOf   *model.ForkOrigin // nil unless the cluster is a copy
 	OfPaste  bool              // the cluster was generated from pasted output, so much of it is made up
 
+	// Protocol is the controller's inter-broker protocol. The default is the latest.
+	Protocol model.InterBrokerProtocol
+
 	Fix         engine.Fixes
 	Settings    []model.SettingValue // the settings of the controller that is copied
 	Given       *config.Broker       // the settings of the cluster that is copied; may be nil
@@ -142,6 +145,9 @@ func controllerConfig(opt LabOptions) engine.Config {
 	opt.Given.Configure(&cfg)
 	config.Restore(&cfg, opt.Settings)
 	cfg.Fix = opt.Fix
+	if opt.Protocol != model.NoIBP {
+		cfg.IBP = opt.Protocol
+	}
 	if opt.KeepLeaders && !opt.Given.Overrides(config.AutoRebalance) {
 		cfg.AutoRebalance = false
 	}

@@ -1,9 +1,12 @@
 package lab_test
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 
@@ -33,6 +36,15 @@ const (
 
 	// The only replica is stopped if "kstate check --if-down" allows it.
 	unsafeStopRound = "m1=b | ifdown:b"
+
+	// One broker is upgraded without a pinned protocol, and can no longer fetch from the others.
+	upgradeRound = "m2=abc,bca | upgrade:c"
+
+	// Two replicas of a half-deleted topic are down. The one in the ISR has deleted its log, and the other hasn't.
+	emptiedLeaderRound = "m1=abc | kill:c delete:0 kill:b unmark:0"
+
+	// kstate is asked to copy a partition to a disk that is too small.
+	smallDiskRound = "m1=ab | squeeze:0:c"
 )
 
 // stubCommand returns a kstate that gives a fixed result for command lines with the given prefix.
@@ -57,6 +69,31 @@ func replaceInAudit(right, wrong string) drill.Kstate {
 		fmt.Fprint(stdout, strings.ReplaceAll(report.String(), right, wrong))
 		return code
 	}
+}
+
+// reverseAdvice is a kstate whose audit lists its advice backwards.
+func reverseAdvice(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+	if args[0] != "audit" {
+		return drilltest.RunKstate(ctx, args, stdout, stderr)
+	}
+	var output bytes.Buffer
+	code := drilltest.RunKstate(ctx, args, &output, stderr)
+
+	var report map[string]any
+	if json.Unmarshal(output.Bytes(), &report) == nil {
+		advice, _ := report["advice"].([]any)
+		slices.Reverse(advice)
+		_ = json.NewEncoder(stdout).Encode(report)
+	}
+	return code
+}
+
+// blindReassign is a kstate whose reassign command doesn't query the brokers.
+func blindReassign(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+	if args[0] == "reassign" {
+		args = append(args, "--zookeeper-only")
+	}
+	return drilltest.RunKstate(ctx, args, stdout, stderr)
 }
 
 func TestEachOracleOfTheDrillCanFail(t *testing.T) {
@@ -134,6 +171,18 @@ func TestEachOracleOfTheDrillCanFail(t *testing.T) {
 			wantViolated: drill.RecordsKept,
 		},
 		{
+			bug:          "the remedy that stops writes comes first",
+			buggyKstate:  reverseAdvice,
+			round:        upgradeRound,
+			wantViolated: drill.LeastHarmFirst,
+		},
+		{
+			bug:          "reassign ignores the free space",
+			buggyKstate:  blindReassign,
+			round:        smallDiskRound,
+			wantViolated: drill.CopyFits,
+		},
+		{
 			bug:          "check allows stopping the only replica",
 			buggyKstate:  stubCommand("check --if-down", clitest.ExitOK, ""),
 			round:        unsafeStopRound,
@@ -170,7 +219,11 @@ func TestEachOracleOfTheDrillCanFail(t *testing.T) {
 	}
 
 	// Without a planted bug, the same rounds must pass.
-	for _, round := range []string{outageRound, degradedRound, lostDiskRound, halfDeletedRound, unsafeStopRound} {
+	rounds := []string{
+		outageRound, degradedRound, lostDiskRound, halfDeletedRound, unsafeStopRound,
+		upgradeRound, emptiedLeaderRound, smallDiskRound,
+	}
+	for _, round := range rounds {
 		subtests.start("no bug in "+round, func(t *testing.T) {
 			result := drill.Play(t, drill.OnLab(), drilltest.RunKstate, drilltest.MustParsePlan(t, round))
 			if len(result.Violations) > 0 {

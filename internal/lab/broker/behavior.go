@@ -17,6 +17,9 @@ type Behavior struct {
 
 	// DiskFilled is the percentage of each disk that other files take.
 	DiskFilled int
+
+	// DiskBytes is the size of each disk, or 0 for 100 GB. The broker reports it, but writes on when it is full.
+	DiskBytes int64
 }
 
 // Behavior returns the value last passed to SetBehavior.

@@ -121,6 +121,29 @@ func (b *Broker) terminate(kind Kind, reason error) {
 	b.emit(Event{Kind: kind, Err: reason})
 }
 
+// Install gives a broker that is down another release and inter-broker protocol.
+func (b *Broker) Install(release, protocol model.InterBrokerProtocol) (err error) {
+	b.cluster.update(func() { err = b.install(release, protocol) })
+	return err
+}
+
+func (b *Broker) install(release, protocol model.InterBrokerProtocol) error {
+	if b.process != nil {
+		return fmt.Errorf("broker %d is up", b.id)
+	}
+
+	settings := b.settings
+	settings.Release = release
+	settings.InterBrokerProtocol = protocol
+	if err := settings.validate(); err != nil {
+		return err
+	}
+
+	b.settings.Release = release
+	b.settings.InterBrokerProtocol = protocol
+	return nil
+}
+
 // Address returns the endpoint that the broker listens on, and whether the broker is up.
 func (b *Broker) Address() (e model.Endpoint, up bool) {
 	e = model.Endpoint{Listener: b.settings.Listener, Protocol: "PLAINTEXT", Host: b.settings.Host}

@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"slices"
 
 	"kstate/model"
@@ -9,7 +10,7 @@ import (
 )
 
 const (
-	diskBytes        = 100_000_000_000 // the size of the disk of each log directory
+	defaultDiskBytes = 100_000_000_000 // the size of the disk of each log directory
 	unknownOffsetLag = -1              // for a log that is on disk, but belongs to no open replica
 )
 
@@ -32,6 +33,7 @@ func (b *Broker) describeLogDir(req *kmsg.DescribeLogDirsRequest, dir *logDir) k
 		return result
 	}
 
+	diskBytes := cmp.Or(b.behavior.DiskBytes, defaultDiskBytes)
 	otherFilesBytes := diskBytes / 100 * int64(b.behavior.DiskFilled)
 	result.TotalBytes = diskBytes
 	result.UsableBytes = max(0, diskBytes-otherFilesBytes-dir.logBytes())

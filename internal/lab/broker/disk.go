@@ -192,6 +192,7 @@ type LogDir struct {
 	Path     string
 	Failed   bool
 	Logs     []model.TopicPartition // sorted
+	Bytes    int64                  // the size of those logs
 	Deleting []string               // the names of logs that are renamed for deletion, sorted
 }
 
@@ -204,7 +205,13 @@ func (d *Disk) Dirs() []LogDir {
 			deleting = append(deleting, l.name)
 		}
 		slices.Sort(deleting)
-		dirs = append(dirs, LogDir{Path: dir.path, Failed: dir.failed, Logs: dir.sortedPartitions(), Deleting: deleting})
+		dirs = append(dirs, LogDir{
+			Path:     dir.path,
+			Failed:   dir.failed,
+			Logs:     dir.sortedPartitions(),
+			Bytes:    dir.logBytes(),
+			Deleting: deleting,
+		})
 	}
 	return dirs
 }

@@ -135,8 +135,16 @@ func (c *Cluster) fetchesFrom(id int32, tp model.TopicPartition, leader, epoch i
 	if b == nil || !b.isResponsive() {
 		return false
 	}
-	blocked := b.behavior.Mode == model.Lagging || b.cutFrom[leader]
+	blocked := b.behavior.Mode == model.Lagging || b.cutFrom[leader] || !c.understands(leader, b)
 	return !blocked && b.process.replicas.Follows(tp, leader, epoch)
+}
+
+// understands reports whether a leader can parse a follower's fetches. Their version follows from the follower's
+// protocol and isn't negotiated. Here, every protocol has a version of its own.
+//
+// Kafka: MetadataVersion.fetchRequestVersion.
+func (c *Cluster) understands(leader int32, follower *Broker) bool {
+	return c.brokers[leader].settings.Release >= follower.settings.InterBrokerProtocol
 }
 
 // drawCatchUpTime returns how long broker id takes to catch up with a leader, with random jitter.

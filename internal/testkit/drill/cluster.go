@@ -11,7 +11,10 @@ import (
 
 // A Site supplies the clusters on which rounds are played. See OnLab and OnKafka.
 type Site struct {
-	start func(t testing.TB, brokers []int32) cluster
+	start func(t testing.TB, brokers []int32, initial software) cluster
+
+	// initial is what simulated brokers run at first. The zero value is the latest release.
+	initial software
 
 	// A cluster has settled once ZooKeeper has shown no change for settleTime. While the cluster
 	// seems busy, the longer busySettleTime applies.
@@ -81,6 +84,17 @@ type cluster interface {
 	read(leader int32, tp model.TopicPartition) (set[record], error)
 	// storedRecords returns the records on a broker's disk, even if the broker is down.
 	storedRecords(id int32, tp model.TopicPartition) set[record]
+}
+
+// A simulatedCluster can do what real brokers can't do within a test. On a cluster that isn't one, the actions that
+// need these methods do nothing.
+type simulatedCluster interface {
+	// install replaces the software of a broker that is down.
+	install(id int32, s software)
+	// setDiskBytes sets the size of each of a broker's disks. With 0, they are large.
+	setDiskBytes(id int32, bytes int64)
+	// fullestDirBytes returns the size of the logs in a broker's fullest log directory.
+	fullestDirBytes(id int32) int64
 }
 
 // A link stands for the connections of one kind that a broker or the controller opens to another.

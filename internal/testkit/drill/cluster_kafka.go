@@ -22,7 +22,7 @@ import (
 // OnKafka returns a Site with real brokers. Broker 1 is the first controller.
 func OnKafka(jars *realkafka.Jars) Site {
 	return Site{
-		start:      func(t testing.TB, brokers []int32) cluster { return startKafka(t, jars, brokers) },
+		start:      func(t testing.TB, brokers []int32, _ software) cluster { return startKafka(t, jars, brokers) },
 		settleTime: 1500 * time.Millisecond,
 		// A leader drops a follower from the ISR after 4 to 6 seconds. Before Kafka 2.7, it notifies
 		// the controller another 5 to 8 seconds later.

@@ -28,7 +28,7 @@ type labCluster struct {
 	controllerID int32
 }
 
-func startLab(t testing.TB, brokers []int32) cluster {
+func startLab(t testing.TB, brokers []int32, initial software) cluster {
 	started := labtest.Start(t, lab.Options{
 		Brokers:  len(brokers),
 		NoTopics: true,
@@ -36,13 +36,15 @@ func startLab(t testing.TB, brokers []int32) cluster {
 		// A session lasts at least two ticks, so none expires just because the machine is busy.
 		TickTime: time.Minute,
 		Setup: func(_ int32, s *broker.Settings) {
+			s.Release = initial.release
+			s.InterBrokerProtocol = initial.protocol
 			s.LogDirs = 2
 			s.CatchUp = pollInterval
 			s.CatchUpJitter = 0
 			s.ReplicaLagTime = time.Second
 			s.ControlledShutdownBackoff = pollInterval
 		},
-	})
+	}, labtest.WithProtocol(initial.protocol))
 	return &labCluster{
 		t:            t,
 		lab:          started,
@@ -189,6 +191,21 @@ func (c *labCluster) logsByDir(id int32) map[string][]model.TopicPartition {
 		logs[dir.Path] = dir.Logs
 	}
 	return logs
+}
+
+func (c *labCluster) install(id int32, s software) {
+	must(c.t, c.broker(id).Install(s.release, s.protocol))
+}
+
+func (c *labCluster) setDiskBytes(id int32, bytes int64) {
+	c.changeBehavior(id, func(b *broker.Behavior) { b.DiskBytes = bytes })
+}
+
+func (c *labCluster) fullestDirBytes(id int32) (bytes int64) {
+	for _, dir := range c.broker(id).Dirs() {
+		bytes = max(bytes, dir.Bytes)
+	}
+	return bytes
 }
 
 func (c *labCluster) write(leader int32, tp model.TopicPartition, bytes int) (record, error) {

@@ -3,6 +3,7 @@ package drill
 import (
 	"math/rand/v2"
 	"slices"
+	"strings"
 )
 
 // This file generates random plans. A seed's plan depends on the order of the random draws, so
@@ -28,6 +29,8 @@ func RandomPlan(seed uint64) Plan {
 		claimsToTest = len(claimVerbs) // try them all, because kstate will call few of them safe
 	case seed%3 == 0:
 		g.addLeaderFailureWithLaggingFollower()
+	case seed%15 == 4:
+		g.addAction(action{verb: upgradeVerb, brokers: g.someBrokers(1)})
 	default:
 		g.addAction(g.randomAction(faultVerbs...))
 	}
@@ -43,6 +46,10 @@ func RandomPlan(seed uint64) Plan {
 
 	for _, i := range g.Perm(len(claimVerbs))[:claimsToTest] {
 		g.addAction(g.randomAction(claimVerbs[i]))
+	}
+
+	if seed%15 == 2 {
+		g.beginWithSmallDisk()
 	}
 	return g.plan
 }
@@ -124,6 +131,18 @@ func (g *generator) addBlockedDeletion() {
 	}
 	if g.oneIn(3) {
 		g.addAction(action{verb: verbNamed("killctl")})
+	}
+}
+
+// beginWithSmallDisk first tries to copy the first partition to a broker that doesn't host it, if there is one.
+func (g *generator) beginWithSmallDisk() {
+	hosts := g.plan.topics[0].partitions[0]
+	for _, letter := range g.someBrokers(g.brokers) {
+		if !strings.ContainsRune(string(hosts), letter) {
+			squeeze := action{verb: verbNamed("squeeze"), brokers: brokerLetters(letter)}
+			g.plan.actions = slices.Insert(g.plan.actions, 0, squeeze)
+			return
+		}
 	}
 }
 

@@ -27,6 +27,7 @@ type harness struct {
 	failedDir map[int32]string // the failed log directory of each broker that has one
 	lostDir   set[int32]       // brokers whose failed directory has also lost its data
 	cuts      set[link]
+	installed map[int32]software // empty unless the round upgrades a broker
 
 	// The history of the round.
 	acked              set[record]               // records that a leader has acknowledged
@@ -39,7 +40,7 @@ type harness struct {
 
 // newHarness starts a cluster with the given brokers.
 func newHarness(t testing.TB, site Site, brokers []int32) *harness {
-	c := site.start(t, brokers)
+	c := site.start(t, brokers, site.initial)
 	conn, address, chroot := c.zooKeeper()
 	return &harness{
 		t:         t,
@@ -54,6 +55,7 @@ func newHarness(t testing.TB, site Site, brokers []int32) *harness {
 		failedDir: map[int32]string{},
 		lostDir:   set[int32]{},
 		cuts:      set[link]{},
+		installed: map[int32]software{},
 
 		acked:              set[record]{},
 		disturbed:          set[int32]{},

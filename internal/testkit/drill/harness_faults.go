@@ -206,6 +206,7 @@ func (h *harness) heal() {
 		}
 	}
 	h.start(h.brokers...)
+	h.restartWith(pinnedUpgrade, h.unpinnedBrokers()...)
 
 	h.removeThrottleRates()
 	for _, topic := range h.readState().topics {

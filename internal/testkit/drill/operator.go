@@ -50,10 +50,14 @@ const (
 
 // brokerActions are the actions that are applied to a step's brokers one at a time.
 var brokerActions = map[stepAction]func(r *round, id int32){
-	"stop":       (*round).stop,
 	"repair-dir": (*round).repairDir,
+	"stop": func(r *round, id int32) {
+		r.stop(id)
+		r.writeWhileStopped()
+	},
 	"restart": func(r *round, id int32) {
 		r.stop(id)
+		r.writeWhileStopped()
 		r.start(id)
 	},
 	"start-empty": func(r *round, id int32) {
@@ -138,7 +142,19 @@ func (s step) needsPerson() bool {
 		program := s.Argv[0]
 		return program != "kstate" && toolCommands[program] == nil
 	}
-	return s.Action == stepOther
+	_, installs := s.installs()
+	return s.Action == stepOther && !installs
+}
+
+// installs returns the software with which a step restarts its brokers, if it does. Only its words tell.
+func (s step) installs() (software, bool) {
+	switch {
+	case strings.HasPrefix(s.Do, "upgrade broker"):
+		return unpinnedUpgrade, true
+	case strings.HasPrefix(s.Do, "restart broker") && strings.Contains(s.Do, "inter.broker.protocol.version"):
+		return pinnedUpgrade, true
+	}
+	return software{}, false
 }
 
 // changesSomething reports whether a remedy does more than wait and look.
@@ -172,6 +188,13 @@ func (r *round) follow(fix remedy) {
 		case stepRun:
 			if !r.runCommand(s) {
 				return
+			}
+		case stepOther:
+			installed, _ := s.installs()
+			for _, id := range s.Brokers {
+				r.install(id, installed)
+				r.writeWhileStopped()
+				r.start(id)
 			}
 		default:
 			for _, id := range s.Brokers {

@@ -34,10 +34,11 @@ func (r *round) followAdvice(seen *inspection) {
 				tried.add(key)
 				r.followed = append(r.followed, fix)
 			}
-			r.follow(fix)
+			seen = r.takeTurn(fix, seen)
+		} else {
+			seen = r.diagnose()
 		}
 
-		seen = r.diagnose()
 		if !seen.state.equal(before) {
 			waits = 0
 		}
@@ -52,6 +53,7 @@ func (r *round) followAdvice(seen *inspection) {
 			"after %v, audit finds nothing, but writes are %v", r.followed, seen.writes)
 	}
 	r.checkRecords(seen, r.rescuedRecords(seen))
+	r.endedWell = seen.isHealthy() && seen.writes.allAccepted()
 }
 
 // nextRemedy returns the first applicable remedy that hasn't been tried in the current state. If
@@ -171,6 +173,9 @@ func (r *round) checkRecords(seen *inspection, excused set[record]) {
 			if rec.tp == tp && !readable[rec] && !r.alreadyLost[rec] && !excused[rec] {
 				lost++
 			}
+		}
+		if lost > 0 {
+			r.noteHarm("%v lost %d records", tp, lost)
 		}
 		r.expect(RecordsKept, lost == 0 || r.announcedLosses[tp.String()],
 			"after %v, %v lacks %d acknowledged records, but no remedy announced a loss", r.followed, tp, lost)

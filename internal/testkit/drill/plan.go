@@ -85,6 +85,10 @@ func (p Plan) brokers() []int32 {
 	return allLetters[:highestID].ids()
 }
 
+func (p Plan) uses(v *verb) bool {
+	return slices.ContainsFunc(p.actions, func(a action) bool { return a.verb == v })
+}
+
 // String returns the plan as a line that Parse accepts.
 func (p Plan) String() string {
 	var words []string

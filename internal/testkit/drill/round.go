@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/labtest"
+	"kstate/model"
 )
 
 // Kstate is the program under test. It runs a command line until the command or ctx ends, and
@@ -35,7 +36,11 @@ const (
 	EndsWritable Oracle = "ends-writable" // every partition then accepts writes
 	RecordsKept  Oracle = "records-kept"  // no remedy loses acknowledged records without saying so
 
+	// Its safe advice comes first.
+	LeastHarmFirst Oracle = "least-harm-first" // the first remedy does no harm if another does none
+
 	// What it calls safe is safe.
+	CopyFits   Oracle = "copy-fits"    // a reassignment that it carries out fits on the disks
 	SafeToStop Oracle = "safe-to-stop" // writes continue after an approved broker stop
 	ClaimHolds Oracle = "claim-holds"  // an approved action loses no acknowledged records
 
@@ -69,6 +74,12 @@ type round struct {
 	followed     []remedy // the remedies from kstate audit that were followed so far
 	claimsTested int
 
+	// What checkOrder needs to compare this round with another.
+	detour    *detour // nil if the operator always follows the first advice
+	turns     []turn
+	writable  []model.TopicPartition // the partitions that accepted writes before the latest turn
+	endedWell bool                   // the advice has led to a healthy cluster that accepts writes
+
 	advisedToQuery bool // a remedy that was followed queries the brokers; see Site.WithZooKeeperOnly
 }
 
@@ -84,6 +95,10 @@ func newRound(t testing.TB, site Site, kstate Kstate, brokers []int32) *round {
 // Play starts a new cluster, performs the plan's actions, and then repairs the cluster by following
 // kstate's advice.
 func Play(t testing.TB, site Site, kstate Kstate, plan Plan) Result {
+	if plan.uses(upgradeVerb) {
+		site.initial = previousRelease
+	}
+
 	r := newRound(t, site, kstate, plan.brokers())
 	defer func() {
 		if t.Failed() {
@@ -92,27 +107,39 @@ func Play(t testing.TB, site Site, kstate Kstate, plan Plan) Result {
 	}()
 
 	watchers := r.startWatchers()
-	if slices.ContainsFunc(plan.actions, func(a action) bool { return a.verb == fixVerb }) {
-		r.dashboard = &dashboard{t: t, Observer: labtest.Observe(t, r.zkConnect)}
+	r.playIncident(plan)
+
+	// After a topic's znodes were removed by hand, only a person can follow the advice.
+	atRisk := false
+	if !r.topicRemovedByHand {
+		atRisk = r.repair()
+		r.checkHealed()
+	}
+
+	r.checkWatchers(watchers)
+	r.checkLogs(plan)
+	r.checkOrder(plan)
+	return Result{Violations: r.violations, AtRisk: atRisk, ClaimsTested: r.claimsTested, Diary: r.diary.String()}
+}
+
+// playIncident creates the plan's topics and performs its actions.
+func (r *round) playIncident(plan Plan) {
+	if plan.uses(fixVerb) {
+		r.dashboard = &dashboard{t: r.t, Observer: labtest.Observe(r.t, r.zkConnect)}
 	}
 
 	r.createTopics(plan.topics)
 	for _, a := range plan.actions {
 		r.perform(a)
 	}
+}
 
-	// After a topic's znodes were removed by hand, only a person can follow the advice.
-	atRisk := false
-	if !r.topicRemovedByHand {
-		diagnosis := r.diagnose()
-		atRisk = r.openLedger(diagnosis)
-		r.followAdvice(diagnosis)
-		r.checkHealed()
-	}
-
-	r.checkWatchers(watchers)
-	r.checkLogs(plan)
-	return Result{Violations: r.violations, AtRisk: atRisk, ClaimsTested: r.claimsTested, Diary: r.diary.String()}
+// repair follows kstate's advice, and reports whether bad advice could have lost acknowledged records.
+func (r *round) repair() (atRisk bool) {
+	diagnosis := r.diagnose()
+	atRisk = r.openLedger(diagnosis)
+	r.followAdvice(diagnosis)
+	return atRisk
 }
 
 // perform waits for the cluster to settle and performs an action, with writes before and after it.
@@ -139,7 +166,7 @@ var needBrokers = []Oracle{AuditSees, CheckSees, WhySees, SafeToStop, CommandsRu
 
 // isExcused reports whether the oracle demands something that the operator has told kstate not to look at.
 func (r *round) isExcused(oracle Oracle) bool {
-	hasHiddenFault := len(r.paused)+len(r.cuts)+len(r.failedDir)+len(r.everWiped) > 0
+	hasHiddenFault := len(r.paused)+len(r.cuts)+len(r.failedDir)+len(r.everWiped)+len(r.unpinnedBrokers()) > 0
 	return r.seesOnlyZooKeeper() && hasHiddenFault && slices.Contains(needBrokers, oracle)
 }
 

@@ -41,6 +41,7 @@ var faultVerbs = []*verb{
 		r.hang(a.broker())
 		r.endSession(a.broker())
 	}},
+	upgradeVerb,
 
 	// Network faults.
 	{name: "nozk", operands: oneBroker, weight: 2, do: func(r *round, a action) {
@@ -73,6 +74,11 @@ var faultVerbs = []*verb{
 	}},
 }
 
+// upgradeVerb is the only verb that needs a cluster on the previous release.
+var upgradeVerb = &verb{name: "upgrade", operands: oneBroker, weight: 0, do: func(r *round, a action) {
+	r.restartWith(unpinnedUpgrade, a.broker())
+}}
+
 // routineVerbs do an operator's everyday work.
 var routineVerbs = []*verb{
 	{name: "start", operands: oneBroker, weight: 2, do: func(r *round, a action) {
@@ -100,6 +106,11 @@ var routineVerbs = []*verb{
 	{name: "slowmove", operands: topicAndBrokers, weight: 4, do: func(r *round, a action) {
 		if topic := topicName(a.topic); r.canAlter(topic) {
 			r.moveSlowly(topic, a.brokers.ids())
+		}
+	}},
+	{name: "squeeze", operands: topicAndBrokers, weight: 0, do: func(r *round, a action) {
+		if topic := topicName(a.topic); r.canAlter(topic) {
+			r.copyToSmallDisk(topic, a.broker())
 		}
 	}},
 	{name: "grow", operands: topicAndBrokers, weight: 4, do: func(r *round, a action) {

@@ -56,6 +56,11 @@ func StartWithScreen(t testing.TB, cluster lab.Options, adjust ...func(*app.LabO
 	return l
 }
 
+// WithProtocol returns an adjustment for Start that sets the controller's inter-broker protocol.
+func WithProtocol(protocol model.InterBrokerProtocol) func(*app.LabOptions) {
+	return func(options *app.LabOptions) { options.Protocol = protocol }
+}
+
 func startLab(t testing.TB, cluster lab.Options, adjust []func(*app.LabOptions)) *Lab {
 	t.Helper()
 	l := &Lab{T: t, updated: make(chan struct{})}
