@@ -150,22 +150,27 @@ func (c *Cause) followsFrom(other *Cause) bool {
 	return len(c.BlockedBy) > 0
 }
 
-// advice returns the advice for the group's cause followed by the advice for its effects. Remedies
-// that lose records or give something up come after all the others.
-func (g causeGroup) advice() []Advice {
-	isLastResort := func(a Advice) bool { return a.rank() >= lastResortRank }
-
-	var preferred, lastResorts []Advice
-	for _, c := range append([]*Cause{g.cause}, g.effects...) {
-		// Split the cause's advice at its first last resort, so that it keeps its own order.
-		split := slices.IndexFunc(c.Resumes, isLastResort)
-		if split < 0 {
-			split = len(c.Resumes)
-		}
-		preferred = append(preferred, c.Resumes[:split]...)
-		lastResorts = append(lastResorts, c.Resumes[split:]...)
+// advice merges the advice for the group's cause and for its effects, least harmful first. Each list keeps its own
+// order, in which a remedy's Else cases come after it.
+func (g causeGroup) advice() (merged []Advice) {
+	lists := [][]Advice{g.cause.Resumes}
+	for _, effect := range g.effects {
+		lists = append(lists, effect.Resumes)
 	}
-	return append(preferred, lastResorts...)
+
+	for {
+		best := -1
+		for i, list := range lists {
+			if len(list) > 0 && (best < 0 || LeastHarmFirst(list[0].Remedy, lists[best][0].Remedy) < 0) {
+				best = i
+			}
+		}
+		if best < 0 {
+			return merged
+		}
+		merged = append(merged, lists[best][0])
+		lists[best] = lists[best][1:]
+	}
 }
 
 func (c *Cause) lineKind() LineKind {
@@ -295,7 +300,7 @@ func (w *explanationWriter) addAdvice(advice []Advice) {
 
 		// If the better remedies were skipped, this one must not look like the first choice. It is
 		// then shown as an alternative to a reference to them.
-		betterIsAbove := previous == nil && remedy.rank() > advice[0].rank()
+		betterIsAbove := previous == nil && LeastHarmFirst(*remedy, advice[0].Remedy) > 0
 		label := remedy.labelAfter(previous)
 		if betterIsAbove {
 			label = OrLabel

@@ -40,7 +40,7 @@ type Remedy struct {
 	AllLosses []string `json:"-"`
 
 	// Retreat reports whether the remedy undoes the operator's work or reduces durability. Such
-	// remedies are ranked after those that fix the problem outright.
+	// remedies are ranked after others that do the same harm.
 	Retreat bool `json:"-"`
 
 	// Implied reports whether this remedy is an alternative (see Else) that the preceding remedy
@@ -63,6 +63,9 @@ func (r *Remedy) ID() RemedyKey { return cmp.Or(r.Key, RemedyKey(r.Do)) }
 // the names are joined in order with "+".
 type RemedyKind string
 
+// RetireBroker is the kind of a remedy that moves every replica off a broker that is gone for good.
+const RetireBroker RemedyKind = "retire-broker"
+
 // Harm ranks the side effects of remedies by severity.
 type Harm uint8
 
@@ -84,22 +87,25 @@ func (r *Remedy) Worst() Harm {
 	return r.Harm
 }
 
-// LeastHarmFirst is a comparison function for sorting remedies. Those that fix the problem outright
-// come first. Next are those that undo the operator's work or reduce durability (see
-// Remedy.Retreat). Those that lose records come last.
-func LeastHarmFirst(a, b Remedy) int { return a.rank() - b.rank() }
+// LeastHarmFirst is the comparison function that orders all remedies. One that can neither lose records nor stop
+// writes comes first, even if it is a retreat. Of two that do the same harm, the retreat comes second. Retiring a
+// broker comes last, because it is only for the case that no other remedy is possible.
+func LeastHarmFirst(a, b Remedy) int {
+	return cmp.Or(
+		trueLast(a.Kind == RetireBroker, b.Kind == RetireBroker),
+		cmp.Compare(a.Worst(), b.Worst()),
+		trueLast(a.Retreat, b.Retreat),
+	)
+}
 
-// lastResortRank is the lowest rank of a remedy that is a retreat or loses records. Every other
-// remedy has a lower rank, because its harm is less than LosesRecords.
-const lastResortRank = int(LosesRecords)
-
-// rank returns r's sort key for LeastHarmFirst. Lower is better.
-func (r *Remedy) rank() int {
-	harm := r.Worst()
-	if r.Retreat || harm >= LosesRecords {
-		return lastResortRank + int(harm)
+func trueLast(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return 1
 	}
-	return int(harm)
+	return -1
 }
 
 // Label returns the word that introduces the remedy in text output, which is "Fix" if the remedy is

@@ -5,6 +5,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
+	"kstate/internal/testkit/texttest"
+	"kstate/model"
 )
 
 // These tests check that kstate traces a problem back to a broker's configuration: its advertised
@@ -151,6 +153,28 @@ func TestProtocolVersionIsBlamedOnlyIfTooNewForBroker(t *testing.T) {
 			dontWant: []string{"too old"},
 		},
 	})
+}
+
+// withBroker3UpgradedUnpinned leaves brokers 1 and 2 on Kafka 2.8, from which broker 3 can no longer fetch.
+func withBroker3UpgradedUnpinned(c *cluster) {
+	withBroker3InNoISR(c)
+	for id, release := range map[int32]model.InterBrokerProtocol{1: model.IBP_2_8_IV1, 2: model.IBP_2_8_IV1, 3: model.IBP_3_9_IV0} {
+		c.response(id).Oldest = release
+		c.response(id).Newest = release
+		c.response(id).Settings = map[string]string{config.Protocol: release.String()}
+	}
+}
+
+// Even if the upgraded broker's restart stops no writes, it can't fetch from the remaining old broker afterwards.
+func TestUnpinnedUpgradeIsUndoneBeforeTheNextBrokerIsUpgraded(t *testing.T) {
+	for _, minISR := range []int{1, 2} {
+		c := clusterWith(withStaticMinISR(minISR), withBroker3UpgradedUnpinned)
+
+		for _, command := range []string{"audit", "why broker 1"} {
+			texttest.CheckInOrder(t, commandText(t, c.Snapshot, command),
+				"Try: restart broker 3 with inter.broker.protocol.version=2.8", "upgrade broker 1", "can't fetch from broker 2")
+		}
+	}
 }
 
 func TestWhyTopicReportsDeletionDisabledOnController(t *testing.T) {

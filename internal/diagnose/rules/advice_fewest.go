@@ -1,10 +1,8 @@
 package rules
 
 import (
-	"cmp"
 	"slices"
 
-	"kstate/internal/util/term"
 	"kstate/model"
 )
 
@@ -92,12 +90,9 @@ func waitForAll(base *model.Advice, findings []*model.Finding) *model.Advice {
 	return &merged
 }
 
-// SortAdvice sorts list in place from least to most harmful, except that retiring a broker always
-// comes last. It returns the remedies that worked in a simulation.
+// SortAdvice sorts list in place from least to most harmful. It returns the remedies that worked in a simulation.
 func SortAdvice(list []model.Advice) (tried []model.Remedy) {
-	slices.SortStableFunc(list, func(a, b model.Advice) int {
-		return cmp.Or(term.TrueLast(isRetirement(a), isRetirement(b)), model.LeastHarmFirst(a.Remedy, b.Remedy))
-	})
+	slices.SortStableFunc(list, func(a, b model.Advice) int { return model.LeastHarmFirst(a.Remedy, b.Remedy) })
 
 	for i := range list {
 		if list[i].Tried {

@@ -39,6 +39,29 @@ func (c *knownCluster) tooNewFor(oldBroker int32) (ids []int32) {
 	return ids
 }
 
+// tooOldFor returns the brokers whose release is too old for the protocol of any of the given brokers.
+func (c *knownCluster) tooOldFor(newBrokers []int32) (ids []int32) {
+	for _, id := range c.answers().IDs() {
+		if overlap(c.tooNewFor(id), newBrokers) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// lowestProtocol returns the lowest inter-broker protocol that the given brokers use, and whether all have reported it.
+func (c *knownCluster) lowestProtocol(ids []int32) (lowest model.InterBrokerProtocol, known bool) {
+	lowest = model.LatestIBP
+	for _, id := range ids {
+		protocol, err := model.ParseInterBrokerProtocol(c.answer(id).Settings[config.Protocol])
+		if err != nil {
+			return model.NoIBP, false
+		}
+		lowest = min(lowest, protocol)
+	}
+	return lowest, true
+}
+
 // tooOldToReplicate checks whether the follower is out of sync because some broker runs too old a Kafka
 // release. If so, it returns that broker and true. Either the leader can't parse the follower's
 // fetch requests, or the follower can't parse the controller's requests.

@@ -15,7 +15,7 @@ const (
 	AwaitReplica     model.RemedyKind = "await-replica"
 	AwaitMove        model.RemedyKind = "await-move"
 	AddReplicas      model.RemedyKind = "add-replicas"
-	RetireBroker     model.RemedyKind = "retire-broker"
+	RetireBroker     model.RemedyKind = model.RetireBroker
 	DisableUnclean   model.RemedyKind = "disable-unclean"
 	AllowUnclean     model.RemedyKind = "allow-unclean"
 	RemoveLogs       model.RemedyKind = "remove-logs"

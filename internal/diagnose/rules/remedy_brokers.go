@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/config"
 	"kstate/model"
 )
 
@@ -117,16 +116,4 @@ func (adv *adviser) awaitStart(f *model.Finding) []Plan {
 
 func waitForStart(id int32) Plan {
 	return wait(fmt.Sprintf("wait a minute; broker %d has only just registered and may still be starting", id))
-}
-
-// matchProtocols returns the plans for a broker whose Kafka release is too old for the inter-broker
-// protocol of others: upgrade it, or lower their protocol.
-func (adv *adviser) matchProtocols(old int32) []Plan {
-	newer := adv.tooNewFor(old)
-	upgrade := startByHand([]int32{old},
-		"upgrade broker %d to the same release as %s and restart it", old, nameBrokers(newer))
-	downgrade := startByHand(newer, "restart %s with the same %s as broker %d", brokersInTurn(newer), config.Protocol, old).
-		asRetreat().
-		withCaveat("Kafka doesn't support this once the newer protocol has changed stored data, such as topic ids")
-	return []Plan{upgrade, downgrade}
 }

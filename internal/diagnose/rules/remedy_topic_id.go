@@ -81,7 +81,9 @@ func (adv *adviser) removeOldLog(id int32, tp model.TopicPartition, log state.Lo
 		return []Plan{plan}
 	}
 	recreate := byHand("delete the topic %s, which also removes the old log, and create it again", tp.Topic).
-		when(fmt.Sprintf("if %s was recreated and the new topic has no records yet", tp.Topic)).asRetreat()
+		when(fmt.Sprintf("if %s was recreated and the new topic has no records yet", tp.Topic)).
+		withSideEffect(model.HarmsWrites, "writes to "+tp.Topic+" will fail until it exists again").
+		asRetreat()
 	return []Plan{plan, recreate}
 }
 

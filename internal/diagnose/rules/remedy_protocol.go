@@ -1,0 +1,32 @@
+package rules
+
+import (
+	"fmt"
+
+	"kstate/internal/config"
+	"kstate/model"
+)
+
+// matchProtocols returns the plans for a broker whose Kafka release is too old for the inter-broker
+// protocol of others: upgrade it, or lower their protocol.
+func (adv *adviser) matchProtocols(old int32) []Plan {
+	newer := adv.tooNewFor(old)
+	allOld := adv.tooOldFor(newer)
+
+	upgrade := startByHand([]int32{old},
+		"upgrade broker %d to the same release as %s and restart it", old, nameBrokers(newer))
+	if others := model.Without(allOld, []int32{old}); len(others) > 0 {
+		upgrade = upgrade.withSideEffect(model.HarmsWrites, fmt.Sprintf(
+			"on the new protocol, broker %d can't fetch from %s, so writes may fail until every broker is upgraded",
+			old, nameBrokers(others)))
+	}
+
+	setting := fmt.Sprintf("the same %s as %s", config.Protocol, nameBrokers(allOld))
+	if protocol, known := adv.lowestProtocol(allOld); known {
+		setting = fmt.Sprintf("%s=%s", config.Protocol, protocol)
+	}
+	downgrade := startByHand(newer, "restart %s with %s", brokersInTurn(newer), setting).
+		asRetreat().
+		withCaveat("Kafka doesn't support this once the newer protocol has changed stored data, such as topic ids")
+	return []Plan{upgrade, downgrade}
+}

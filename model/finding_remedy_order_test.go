@@ -1,0 +1,41 @@
+package model
+
+import (
+	"slices"
+	"testing"
+)
+
+func TestLeastHarmFirstPutsHarmlessRetreatBeforeAnyHarm(t *testing.T) {
+	ordered := []Remedy{
+		{Do: "fix"},
+		{Do: "retreat", Retreat: true},
+		{Do: "fix that stops writes", Harm: HarmsWrites},
+		{Do: "retreat that stops writes", Harm: HarmsWrites, Retreat: true},
+		{Do: "fix that loses records", Loses: []string{"t-0"}},
+		{Do: "retirement", Kind: RetireBroker, Retreat: true},
+	}
+
+	for i, better := range ordered {
+		for _, worse := range ordered[i+1:] {
+			if LeastHarmFirst(better, worse) >= 0 || LeastHarmFirst(worse, better) <= 0 {
+				t.Errorf("%q does not come before %q", better.Do, worse.Do)
+			}
+		}
+	}
+}
+
+func TestHarmlessRetreatOfAnEffectComesBeforeHarmfulFixOfItsCause(t *testing.T) {
+	restart := Advice{Remedy: Remedy{Do: "restart", Harm: HarmsWrites}}
+	otherwise := Advice{Remedy: Remedy{Do: "otherwise"}}
+	cancel := Advice{Remedy: Remedy{Do: "cancel", Retreat: true}}
+	group := causeGroup{cause: &Cause{Resumes: []Advice{restart, otherwise}}, effects: []*Cause{{Resumes: []Advice{cancel}}}}
+
+	var got []string
+	for _, advice := range group.advice() {
+		got = append(got, advice.Do)
+	}
+
+	if want := []string{"cancel", "restart", "otherwise"}; !slices.Equal(got, want) {
+		t.Errorf("got the advice %q, want %q", got, want)
+	}
+}
