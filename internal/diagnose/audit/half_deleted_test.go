@@ -90,19 +90,37 @@ func TestHalfDeletedTopicGetsAdviceThatKeepsTheLastCopy(t *testing.T) {
 	}
 }
 
-func TestHalfDeletedTopicWithTwoBrokersDownIsSavedBeforeEitherStarts(t *testing.T) {
-	c := halfDeletedCluster()
+// withBroker2DownToo stops the last in-sync replica of t-0, which has probably deleted its log.
+func withBroker2DownToo(c *cluster) {
 	withLogsOfTDeleted(c)
 	withT0DroppedFromMetadata(c)
 	c.removeBrokers(2)
 	c.setState("u-0", leader(1), isr(1))
+}
 
-	first := firstRemedy(t, c.Snapshot).Text("")
+func TestHalfDeletedTopicWithTwoBrokersDownStartsTheInSyncReplicaLast(t *testing.T) {
+	c := halfDeletedCluster()
+	withBroker2DownToo(c)
 
-	texttest.CheckInOrder(t, first,
-		"--cancel --topic t --ask-brokers", "start broker", "save a copy of their logs before you start one")
-	wantContains(t, first, "records from t-0 will be lost if the new leader deleted its logs")
-	wantCount(t, first, "--cancel", 1)
+	first := firstRemedy(t, c.Snapshot)
+
+	text := first.Text("")
+	texttest.CheckInOrder(t, text, "--cancel --topic t --ask-brokers", "start broker 3", "before you start broker 2")
+	wantCount(t, text, "--cancel", 1)
+	wantAbsent(t, text, "still has its data")
+	wantEqual(t, "harm", first.Worst(), model.Harmless)
+}
+
+// Cancelling moves the controller, and the new one would elect broker 1, which is empty.
+func TestHalfDeletedTopicWithTwoBrokersDownDisablesUncleanElectionBeforeCancelling(t *testing.T) {
+	c := halfDeletedCluster()
+	withUncleanElection("t")(c)
+	withBroker2DownToo(c)
+
+	text := firstRemedy(t, c.Snapshot).Text("")
+
+	texttest.CheckInOrder(t, text, model.UncleanSetting+"=false for t", "--cancel", "start broker 3")
+	wantCount(t, text, model.UncleanSetting+"=false for t", 1)
 }
 
 // A new controller would elect the in-sync replica, which may have deleted its log.

@@ -3,6 +3,7 @@ package rules
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	"kstate/internal/cluster/state"
@@ -83,7 +84,6 @@ func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 		command: kstate("topics delete --cancel"),
 	}
 
-	severalAreDown := false
 	for _, topic := range topics {
 		a.command.args = append(a.command.args, "--topic", topic)
 		a.dashboardCommands = append(a.dashboardCommands, model.CancelDeletion{Topic: topic})
@@ -94,23 +94,20 @@ func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 			}
 			tp := model.TP(topic, n)
 			leadership := *p.Leadership
-			isr, begun := state.KeptISR(&leadership.LeaderAndIsr, p.Assignment.Replicas, pl.view.Live())
-			if !begun {
+			cancellation := pl.cancellationOf(p)
+			if !cancellation.Begun {
 				continue
 			}
-			if len(isr) == 0 {
+			if cancellation.ComesBackEmpty() {
 				// All replicas are on live brokers, so none is sure to have kept its log.
 				plan.loses = append(plan.loses, tp)
 				continue
 			}
 
-			leadership.ISR = isr
+			leadership.ISR = cancellation.ISR
 			data := model.EncodePartitionState(leadership)
 			a.changes = append(a.changes, writeChange(znodeSet, model.TopicPartitionStatePath(tp), data))
 			plan.caveat = "the deletion has started, so only brokers that are down may still have the records"
-			if down := model.Without(p.Assignment.Replicas, pl.view.Live()); len(down) > 1 {
-				severalAreDown = true
-			}
 		}
 
 		// A topic that is known to be half-deleted has already lost its deletion request.
@@ -125,8 +122,8 @@ func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 	}
 
 	plan.actions = []action{a}
-	if severalAreDown {
-		return plan.withCaveat("any of them may be empty, so save a copy of their logs before you start one")
+	if slices.ContainsFunc(topics, pl.cancelNeedsElection) {
+		return plan.withCaveat("any of them may be empty, so none will lead until you elect the one with the most records")
 	}
 	return plan
 }

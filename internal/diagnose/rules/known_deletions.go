@@ -133,3 +133,21 @@ func (c *knownCluster) awaitsOnlyFinishedHosts(f *model.Finding) bool {
 	remaining := c.blockersInZnodes(f.Topic)
 	return len(remaining) > 0 && remaining[0].kind == downHost
 }
+
+// cancellationOf returns what cancelling its topic's deletion would do to p.
+func (c *knownCluster) cancellationOf(p *model.Partition) state.Cancellation {
+	if p.Leadership == nil {
+		return state.Cancellation{}
+	}
+	return state.CancellationOf(&p.Leadership.LeaderAndIsr, p.Assignment.Replicas, c.view.Live())
+}
+
+// cancelNeedsElection reports whether cancelling topic's deletion leaves a partition to wait for an election.
+func (c *knownCluster) cancelNeedsElection(topic string) bool {
+	for _, p := range c.view.Topic(topic).Partitions() {
+		if c.cancellationOf(p).NeedsElection() {
+			return true
+		}
+	}
+	return false
+}

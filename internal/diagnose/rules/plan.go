@@ -57,6 +57,8 @@ func (a *action) isReadOnly() bool { return a.verb == model.ActionLook && a.chan
 type Plan struct {
 	actions []action
 
+	postponed []int32 // the dead brokers whose start it prepares, but leaves to the next audit
+
 	// When the plan applies.
 	condition         string            // a clause that begins with "if"
 	trailingCondition string            // a shorter clause that goes last instead; see endsInCondition
@@ -96,6 +98,7 @@ func then(parts ...Plan) Plan {
 	for i := range parts {
 		p := &parts[i]
 		whole.actions = append(whole.actions, p.actions...)
+		whole.postponed = append(whole.postponed, p.postponed...)
 
 		whole.condition = joinDistinct(whole.condition, ", and ", p.condition)
 		whole.trailingCondition = cmp.Or(whole.trailingCondition, p.trailingCondition)
@@ -165,6 +168,14 @@ func (p Plan) withTextAppended(format string, args ...any) Plan {
 	return p
 }
 
+// without returns a copy of p that lacks the actions of other.
+func (p Plan) without(other Plan) Plan {
+	p.actions = slices.DeleteFunc(slices.Clone(p.actions), func(a action) bool {
+		return slices.ContainsFunc(other.actions, func(b action) bool { return a.key() == b.key() })
+	})
+	return p
+}
+
 // withCaveat returns a copy of p with another caveat.
 func (p Plan) withCaveat(caveat string) Plan { return then(p, Plan{caveat: caveat}) }
 
@@ -173,7 +184,7 @@ func (p Plan) withSideEffect(harm model.Harm, description string) Plan {
 	return then(p, Plan{harm: harm, sideEffects: description})
 }
 
-// asRetreat returns a copy of p that is ranked after the plans that fix the problem outright.
+// asRetreat returns a copy of p that is ranked after other plans that do the same harm.
 func (p Plan) asRetreat() Plan { return then(p, Plan{retreat: true}) }
 
 // withoutTrial returns a copy of p that won't be simulated.

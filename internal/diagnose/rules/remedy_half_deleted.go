@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"slices"
+
 	"kstate/internal/cluster/state"
 	"kstate/model"
 )
@@ -25,17 +27,61 @@ func (adv *adviser) cancelHalfDeletions() Plan {
 		}
 	}
 
-	cancel := adv.cancelToKeepLogs(topics)
-	return then(cancel, adv.startInOrder(adv.startGroup(down), adv.leaderlessPartitions()))
+	// If some of the brokers have to wait, their own remedy applies. WithFirstAid adds the cancellation to it.
+	group := adv.startGroup(down)
+	if adv.startLast(group) != nil {
+		return adv.bringBack(group)
+	}
+	return adv.cancelToKeepLogs(topics, adv.startInOrder(group, adv.leaderlessPartitions()))
 }
 
-// cancelToKeepLogs returns the step that must precede the start of any broker that hosts the given half-deleted topics.
-func (adv *adviser) cancelToKeepLogs(topics []string) Plan {
-	plan := adv.cancelDeletion(topics...).withTextAppended(" to keep what is left")
+// cancelToKeepLogs returns a plan that cancels the deletion of half-deleted topics before it carries out starts, which
+// starts brokers that host them.
+func (adv *adviser) cancelToKeepLogs(topics []string, starts Plan) Plan {
+	cancel := adv.cancelDeletion(topics...).withTextAppended(" to keep what is left")
 
 	// kstate refuses to cancel such a deletion without querying the brokers.
-	cmd := &plan.actions[0].command
+	cmd := &cancel.actions[0].command
 	cmd.args = append(cmd.args, "--ask-brokers")
+
+	if !slices.ContainsFunc(topics, adv.cancelNeedsElection) {
+		return then(cancel, starts)
+	}
+	if !starts.actions[len(starts.actions)-1].isReadOnly() {
+		starts = then(starts, adv.auditToCompareLogs())
+	}
+
+	// The controller that takes over must not elect an emptied replica by itself.
+	mayNotBeUnclean := func(topic string) bool { return !adv.mayBeUnclean(topic) }
+	disableUnclean := adv.disableUnclean(slices.DeleteFunc(slices.Clone(topics), mayNotBeUnclean))
+	return then(disableUnclean, cancel, starts.without(disableUnclean))
+}
+
+// startLast returns the brokers of a group that are in the ISR of a half-deleted partition with several replicas
+// down. Such a broker may have an intact disk and no records, because it was up when the deletion began. If that
+// holds for all of the group or for none, the result is nil.
+func (adv *adviser) startLast(group []int32) []int32 {
+	isSuspect := map[int32]bool{}
+	for _, p := range adv.leaderlessPartitions() {
+		isHalfDeleted := adv.halfDeleted()[p.Topic] == state.Yes
+		if isHalfDeleted && adv.cancellationOf(adv.view.Partition(p.TopicPartition)).NeedsElection() {
+			for _, id := range p.deadInSync {
+				isSuspect[id] = true
+			}
+		}
+	}
+
+	suspects := slices.DeleteFunc(slices.Clone(group), func(id int32) bool { return !isSuspect[id] })
+	if len(suspects) == 0 || len(suspects) == len(group) {
+		return nil
+	}
+	return suspects
+}
+
+// auditBeforeStarting returns a step that leaves the start of the given brokers to the next audit.
+func auditBeforeStarting(ids []int32) Plan {
+	plan := auditAgain().withTextAppended(" before you start %s", nameBrokers(ids))
+	plan.postponed = ids
 	return plan
 }
 

@@ -30,7 +30,7 @@ func (adv *adviser) startWithLostDisks(group, lost []int32) Plan {
 	allDown := len(adv.view.Live()) == 0
 	if impact.needUnclean != nil && (allDown || impact.mustCompareLogs) {
 		startKept := adv.startInOrder(kept, adv.leaderlessPartitions())
-		return then(startKept, auditAgain().withTextAppended(" before you start %s", nameBrokers(lost)))
+		return then(startKept, auditBeforeStarting(lost))
 	}
 
 	plan := then(Plan{loses: impact.emptied}, adv.disableUnclean(topicsOf(impact.riskUnclean)))

@@ -46,7 +46,7 @@ func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 	}
 
 	if len(toCancel) > 0 {
-		p = adv.withCostOfElections(then(adv.cancelToKeepLogs(toCancel), p))
+		p = adv.withCostOfElections(adv.cancelToKeepLogs(toCancel, p), toCancel...)
 	}
 	if len(toWarnAbout) == 0 {
 		return p
@@ -74,13 +74,13 @@ func (adv *adviser) withCostOfFailover(p Plan) Plan {
 }
 
 // withCostOfElections adds a data loss warning to p if electing the last in-sync replicas of the offline partitions may
-// lose records.
-func (adv *adviser) withCostOfElections(p Plan) Plan {
+// lose records. It skips the topics whose deletion p cancels, because that repairs their ISRs.
+func (adv *adviser) withCostOfElections(p Plan, cancelled ...string) Plan {
 	risks := adv.znodes.ElectionRisks()
 	var conditions state.PossibleLosses
 	var atRisk []model.TopicPartition
 	for tp, partition := range partitionsNotBeingDeleted(adv.view) {
-		if partition.IsOnline() {
+		if partition.IsOnline() || slices.Contains(cancelled, tp.Topic) {
 			continue
 		}
 		nextLeader := model.NoLeader

@@ -77,8 +77,9 @@ func (adv *adviser) auditToCompareLogs() Plan {
 // Its plans are offered even if they can't be simulated, because the ISRs prove the start order safe.
 func startReportedBrokers(adv *adviser, findings []*model.Finding) (proposals []Proposal) {
 	for _, proposal := range adv.startProposals() {
+		served := append(proposal.Brokers(model.ActionStart), proposal.postponed...)
 		for _, f := range findings {
-			if slices.Contains(proposal.Brokers(model.ActionStart), *f.Broker) {
+			if slices.Contains(served, *f.Broker) {
 				proposal.For = f
 				proposal.Proven = true
 				proposals = append(proposals, proposal)

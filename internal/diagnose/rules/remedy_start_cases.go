@@ -17,6 +17,11 @@ import (
 // of them is a partition's last in-sync replica, the plan includes alternatives in case that broker
 // has lost its disk.
 func (adv *adviser) bringBack(group []int32) Plan {
+	// The condition that a broker still has its data is no help if a deletion may have emptied it.
+	if last := adv.startLast(group); last != nil {
+		return then(adv.bringBack(model.Without(group, last)), auditBeforeStarting(last))
+	}
+
 	plan := adv.startInOrder(group, adv.leaderlessPartitions())
 	holders := slices.DeleteFunc(slices.Clone(group), func(id int32) bool { return !adv.holdsLastCopy(id) })
 

@@ -16,7 +16,7 @@ import (
 // If a deletion has already started, the brokers that were up have lost the topic's records but may
 // still be in the ISR. If one of them became leader, the other replicas would discard their records
 // too. The plan therefore limits the ISR to brokers that are down, because they never received the
-// request to delete.
+// request to delete. See state.CancellationOf.
 func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 	confirmWord := ""
 	if len(topics) == 1 {
@@ -95,11 +95,11 @@ type keptPartitions struct {
 	doubtful []int32
 }
 
-// addOffline counts an offline partition, given its replicas that are down.
-func (k *keptPartitions) addOffline(down []int32) {
+// addOffline counts an offline partition.
+func (k *keptPartitions) addOffline(c state.Cancellation) {
 	k.offline++
-	if len(down) > 1 {
-		k.doubtful = append(k.doubtful, model.Without(down, k.doubtful)...)
+	if c.NeedsElection() {
+		k.doubtful = append(k.doubtful, model.Without(c.Down, k.doubtful)...)
 	}
 }
 
@@ -133,22 +133,21 @@ func (d *draft) keepPartitions(topic string, assignment *model.TopicAssignment) 
 			continue
 		}
 
-		isr, deletionBegun := state.KeptISR(&leadership.LeaderAndIsr, partition.Replicas, live)
+		cancellation := state.CancellationOf(&leadership.LeaderAndIsr, partition.Replicas, live)
 		switch {
-		case !deletionBegun:
+		case !cancellation.Begun:
 			kept.untouched++
 			d.requireUnchanged(z)
-		case len(isr) == 0:
+		case cancellation.ComesBackEmpty():
 			kept.empty = append(kept.empty, tp)
 			d.requireUnchanged(z)
 		default:
-			down := model.Without(partition.Replicas, live)
-			kept.addOffline(down)
-			d.expectOffline(tp, isr, down)
-			if slices.Equal(leadership.ISR, isr) {
+			kept.addOffline(cancellation)
+			d.expectOffline(tp, cancellation)
+			if slices.Equal(leadership.ISR, cancellation.ISR) {
 				d.requireUnchanged(z)
 			} else {
-				leadership.ISR = isr
+				leadership.ISR = cancellation.ISR
 				d.setKeepingForeignFields(z, model.EncodePartitionState(leadership))
 			}
 		}
@@ -157,14 +156,15 @@ func (d *draft) keepPartitions(topic string, assignment *model.TopicAssignment) 
 	return kept
 }
 
-// expectOffline describes a partition that stays offline until a broker in its new ISR returns. The
-// down argument lists all its replicas that are down.
-func (d *draft) expectOffline(tp model.TopicPartition, isr, down []int32) {
-	outlook := "which may still have its records; the others may have been told to delete them"
-	if len(down) > 1 {
-		outlook = "which may have deleted its records; save the logs of " + state.NameBrokers(down) + " first"
+// expectOffline describes a partition that stays offline after the cancellation.
+func (d *draft) expectOffline(tp model.TopicPartition, c state.Cancellation) {
+	if c.NeedsElection() {
+		d.expect("%s: offline until you start %s and elect the replica with the most records",
+			tp, state.NameBrokers(c.Down))
+		return
 	}
-	d.expect("%s: offline until you start broker %s, %s", tp, model.JoinIDs(isr), outlook)
+	d.expect("%s: offline until you start broker %s, which may still have its records; "+
+		"the others may have been told to delete them", tp, model.JoinIDs(c.ISR))
 }
 
 // describeKept adds the effects and warnings that follow from what is left of a topic.
@@ -238,8 +238,8 @@ const (
 		"or commit or abort with its producer's next one, " +
 		"so read_committed consumers may miss committed records or see aborted ones"
 	warnDoubtfulLogs = "any of %s may have deleted its logs for %s before it went down. " +
-		"If such a broker leads, the others will delete their records too, " +
-		"so save a copy of those logs before you start any of them"
+		"If such a broker led, the others would delete their records too, so none of them stays in the ISR. " +
+		"Start them, then run kstate audit to elect the replica with the most records"
 	warnComesBackEmpty = "these partitions will come back empty, " +
 		"because every broker that had their records may have been told to delete them: %s"
 	refuseNoMarker = "there is no request to delete %s: %s does not exist. If it was removed by hand, " +

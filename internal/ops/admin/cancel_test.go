@@ -127,3 +127,17 @@ func TestCancellationWarnsIfSeveralReplicasAreDown(t *testing.T) {
 		checkContains(t, "warnings", warnings, recentRecordsAreGone, survivorIsUncertain)
 	})
 }
+
+// Broker 2, the last in sync, may have deleted its log before it went down. It must not lead just by starting.
+func TestCancellationEmptiesISRIfSeveralReplicasAreDown(t *testing.T) {
+	tree := testCluster(halfDeletedT, markedForDeletion("t"), brokerDown(2))
+
+	plan := mustPrepare(t, withUncleanElection(tree.Snapshot(), "false"), planCancelDeletion("t"))
+
+	emptiesISR := func(w model.PlannedWrite) bool {
+		return w.Op.Path == stateOfT1 && strings.Contains(string(w.Op.Data), `"isr":[]`)
+	}
+	if !slices.ContainsFunc(plan.Writes, emptiesISR) {
+		t.Errorf("the plan doesn't empty the ISR of t-1:\n%v", plan.Text(0))
+	}
+}
