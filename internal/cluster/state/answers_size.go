@@ -49,3 +49,25 @@ func (s *Cluster) replicaSize(tp model.TopicPartition, id int32) int64 {
 	}
 	return Unknown
 }
+
+// BytesToCopy returns how much of tp's log broker id has yet to copy, or Unknown. Only the replicas in sync show the
+// log's size.
+func (s *Cluster) BytesToCopy(tp model.TopicPartition, id int32) int64 {
+	leadership := s.View().Leadership(tp)
+	if leadership == nil {
+		return Unknown
+	}
+
+	size := s.replicaSize(tp, leadership.Leader)
+	if size == Unknown {
+		for _, replica := range leadership.ISR {
+			size = max(size, s.replicaSize(tp, replica))
+		}
+	}
+	if size == Unknown {
+		return Unknown
+	}
+
+	copied := max(s.replicaSize(tp, id), 0)
+	return max(size-copied, 0)
+}

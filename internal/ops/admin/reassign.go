@@ -47,6 +47,7 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 		sizeAdvice = "pass --bootstrap-server so that kstate asks the controller instead, or " + sizeAdvice
 	}
 	d.checkSize(sizeAdvice)
+	d.checkSpace()
 
 	d.plan.Outcome = d.moves.tally.String()
 	d.warnOfShrinking()

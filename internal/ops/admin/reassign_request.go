@@ -59,6 +59,7 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 		d.warn("this will replace the running reassignment of %s", model.FirstOf(d.moves.replaced, maxListed, ", "))
 	}
 	if !d.plan.reassignment.onlyCancels {
+		d.checkSpace()
 		d.warnOfShrinking()
 		d.warnOfOtherMoves(moves)
 	}
