@@ -20,6 +20,22 @@ const refusedLogin = "[SocketServer *Failed authentication with "
 // listenerProblems are incoming connections that a broker has refused. Kafka: Selector.pollSelectionKeys.
 var listenerProblems = []*problemKind{
 	{
+		// Kafka: RequestContext.parseRequest, Processor.parseRequestHeader.
+		phrases: []string{
+			"Error getting request for apiKey",
+			"Received request api key * with version * which is not enabled",
+		},
+		details: regexp.MustCompile(`Closing socket for \S+?:\d+-(?P<client>\S+):\d+(?:-\d+)* because`),
+		title:   "{broker} could not read the requests of {clients}",
+		cause: "the sender uses a request version that is too new for this release: it is a broker that was upgraded without " +
+			"a pinned inter.broker.protocol.version, or a client that is too new. Otherwise the request is damaged",
+		next: "run kstate audit. If that address is a broker's, restart it with inter.broker.protocol.version at the oldest " +
+			"release in the cluster before you upgrade another; if it is a client's, use a version that supports this release",
+		quoted:   true,
+		severity: model.SeverityError,
+		timing:   timing{repeatsWithin: timeoutInterval},
+	},
+	{
 		phrases: []string{"[SocketServer *Failed authentication with *(SSL handshake failed"},
 		details: refusedClient,
 		title:   "{clients} failed the TLS handshake with {broker}",

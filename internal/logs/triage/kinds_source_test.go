@@ -283,3 +283,22 @@ func TestIllegalStateTransitionsAreExplained(t *testing.T) {
 		},
 	})
 }
+
+func TestRequestThatIsTooNewIsExplained(t *testing.T) {
+	const closing = "ERROR Closing socket for 10.0.0.1:9092-10.0.0.3:41200-2 because of error\n" +
+		"org.apache.kafka.common.errors.InvalidRequestException: "
+	want := []string{"could not read the requests of 10.0.0.3", "too new", "inter.broker.protocol.version"}
+
+	runLineCases(t, []lineCase{
+		{
+			name: "request can't be parsed",
+			line: closing + "Error getting request for apiKey: FETCH, apiVersion: 17",
+			want: want,
+		},
+		{
+			name: "version is rejected first",
+			line: closing + "Received request api key FETCH with version 17 which is not enabled",
+			want: want,
+		},
+	})
+}
