@@ -86,3 +86,21 @@ func TestLeftoverThrottlesHaveDistinctConcernKeys(t *testing.T) {
 		t.Errorf("got the key %q twice, want distinct keys", concerns[0].Key)
 	}
 }
+
+func TestBrokerRatesGoWithTheLastLeftoverThrottle(t *testing.T) {
+	const removesRate = "--entity-type brokers --entity-name 3 --delete-config follower.replication.throttled.rate"
+	withOnlyUThrottled := func(c *cluster) { c.throttleBroker3(1000, "u") }
+
+	runOutputTests(t, []outputTest{
+		{name: "one topic", change: withOnlyUThrottled, command: "audit", want: []string{"Fix:", removesRate}},
+		{name: "the last of two topics", change: withTAndUThrottled, command: "why topic u", want: []string{removesRate}},
+		{name: "the first of two topics", change: withTAndUThrottled, command: "why topic t", dontWant: []string{removesRate}},
+		{
+			name:     "a reassignment is running",
+			change:   allOf(withOnlyUThrottled, withBroker3CopyingT),
+			command:  "audit",
+			want:     []string{"--entity-name u"},
+			dontWant: []string{removesRate},
+		},
+	})
+}

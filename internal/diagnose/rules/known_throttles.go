@@ -30,6 +30,9 @@ const (
 // listKey returns the name of the topic config that lists the throttled replicas.
 func (s throttleSide) listKey() string { return string(s) + ".replication.throttled.replicas" }
 
+// rateKey returns the name of the broker config that sets the rate.
+func (s throttleSide) rateKey() string { return string(s) + ".replication.throttled.rate" }
+
 // A rateLimit is a replication throttle on one broker. Kafka: ReplicationQuotaManager.
 type rateLimit struct {
 	side   throttleSide
@@ -43,7 +46,7 @@ type rateLimit struct {
 }
 
 // key returns the name of the broker config that sets the rate.
-func (l rateLimit) key() string { return string(l.side) + ".replication.throttled.rate" }
+func (l rateLimit) key() string { return l.side.rateKey() }
 
 func (l rateLimit) String() string {
 	verb := "copies"

@@ -113,12 +113,7 @@ var settingRules = []Rule{
 		Explain: func(e *explainer, f *model.Finding, cause *model.Cause) {
 			cause.Evidence = []model.Evidence{e.znodeEvidence(model.TopicConfigPath(f.Topic))}
 		},
-		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
-			if f.InProgress {
-				return wait("when all partitions have moved, remove the throttle with kafka-reassign-partitions --verify")
-			}
-			return adv.unconfigure(RemoveThrottle, f.Topic, adv.throttledReplicaKeysOf(f.Topic)...)
-		}),
+		Remedies: only((*adviser).removeLeftoverThrottle),
 	},
 	{
 		Kind:     ConfigChangesPending,
