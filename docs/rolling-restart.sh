@@ -55,6 +55,19 @@ check() {
 	kstate check --ask-brokers ${IGNORE:+--ignore "$IGNORE"} "$@"
 }
 
+# can_do_without ends the script if no amount of waiting will make the broker safe to stop.
+can_do_without() {
+	local code=0 answer
+	check --if-down "$broker" || code=$?
+	if ((code == 2)); then
+		answer=$(check --if-down "$broker" --json) || true
+		if jq -es '.[0].if_down.waiting_does_not_help' <<<"$answer" >/dev/null; then
+			stop "the cluster cannot do without broker $broker"
+		fi
+	fi
+	return "$code"
+}
+
 # broker_epoch prints a number that changes whenever the broker registers in ZooKeeper.
 # It returns 2 while the broker is down.
 broker_epoch() {
@@ -65,7 +78,7 @@ broker_epoch() {
 
 # may_stop also notes the broker's epoch, for has_restarted.
 may_stop() {
-	check && old_epoch=$(broker_epoch) && check --if-down "$broker"
+	check && old_epoch=$(broker_epoch) && can_do_without
 }
 
 # The restart program may return before the broker has stopped, while the cluster still
@@ -94,7 +107,7 @@ done
 wait_until "the cluster is healthy" check
 for broker; do
 	[[ $broker =~ ^[0-9]+$ ]] || stop "$broker is not a broker id"
-	wait_until "the cluster can do without broker $broker" check --if-down "$broker"
+	wait_until "the cluster can do without broker $broker" can_do_without
 done
 order_dir=$(mktemp -d "$PWD/rolling-restart.XXXXXX")
 

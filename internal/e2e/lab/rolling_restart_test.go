@@ -36,7 +36,7 @@ func TestRollingRestartRefusesToTakePartitionOffline(t *testing.T) {
 	out, restarted := script.run(t, "1", "3")
 
 	checkStdout(t, out, scriptStopped, "no other broker has a replica of scratch-0")
-	checkContains(t, "stderr", out.Err, "STOPPED")
+	checkContains(t, "stderr", out.Err, "STOPPED: the cluster cannot do without broker 3")
 	checkOmits(t, "stdout", out.Out, "draining")
 	if len(restarted) > 0 {
 		t.Errorf("restarted the brokers %v, want none", restarted)
