@@ -73,19 +73,22 @@ var configRepairs = []repairCase{
 	{
 		// A throttle on broker 3 stalls a reassignment.
 		name:       "throttle",
-		proposedBy: []string{"removeRateLimits", "LeftoverThrottle"},
+		proposedBy: []string{"removeRateLimits", "removeLeftoverThrottle", "removeBrokerRates"},
 		assignment: [][]int32{{1, 2}},
 		config:     map[string]string{"retention.ms": "-1", "follower.replication.throttled.replicas": "*"},
 		run: func(r *repairer) {
 			fillPartition0(r.Operator, r.topic)
-			throttle := []kadm.AlterConfig{{Name: "follower.replication.throttled.rate", Value: new("1000")}}
+			throttle := []kadm.AlterConfig{
+				{Name: "follower.replication.throttled.rate", Value: new("1000")},
+				{Name: "leader.replication.throttled.rate", Value: new("1000")}, // slows nothing, and is left over
+			}
 			_, err := r.Admin.AlterBrokerConfigs(clitest.TimeoutContext(r.T), throttle, 3)
 			must(r.T, err)
 			r.writeRecords()
 			r.Reassign(r.topic, 3, 1)
 
 			r.applyRemedy("remove the follower throttle from")
-			r.applyRemedy("remove follower.replication.throttled.replicas")
+			r.applyRemedy("replicas from throttle, then remove the throttle rates from broker 3")
 		},
 	},
 	{
