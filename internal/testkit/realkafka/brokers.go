@@ -1,6 +1,7 @@
 package realkafka
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -45,7 +46,7 @@ func (c *Cluster) StartBroker(id int32) {
 		c.t.Fatalf("start broker %d: it is already running", id)
 	}
 
-	jars := c.jars
+	jars := cmp.Or(c.installed[id].jars, c.jars)
 	if c.opts.Debuggable {
 		jars = jars.With(debuggerOption)
 	}
@@ -57,6 +58,17 @@ func (c *Cluster) StartBroker(id int32) {
 		heap:       c.opts.Heap,
 		production: c.opts.AsInProduction,
 	})
+}
+
+// An installation replaces the cluster's release and some of its configs on one broker.
+type installation struct {
+	jars *Jars
+	conf map[string]string
+}
+
+// Install gives a broker another release and additional configs, from its next start on.
+func (c *Cluster) Install(id int32, jars *Jars, conf map[string]string) {
+	c.installed[id] = installation{jars: jars, conf: conf}
 }
 
 // PID returns the process id of a running broker.

@@ -62,6 +62,7 @@ type Cluster struct {
 	links           map[int32]*Link
 	modes           map[int32]Mode   // absent means ZooKeeperMode
 	unusedAddresses map[int32]string // see AdvertiseUnusedPort
+	installed       map[int32]installation
 }
 
 // StartCluster starts ZooKeeper and the brokers, and waits until each broker knows all
@@ -74,16 +75,18 @@ func StartCluster(t testing.TB, jars *Jars, opts Options) *Cluster {
 	opts.Heap = cmp.Or(opts.Heap, "400m")
 
 	c := &Cluster{
-		ZKAddr:  opts.ZooKeeper,
-		Chroot:  strings.TrimSuffix(opts.Chroot, "/"),
-		t:       t,
-		jars:    jars,
-		opts:    opts,
-		workDir: t.TempDir(),
-		ports:   map[int32]int{},
-		procs:   map[int32]*process{},
-		links:   map[int32]*Link{},
-		modes:   map[int32]Mode{},
+		ZKAddr: opts.ZooKeeper,
+		Chroot: strings.TrimSuffix(opts.Chroot, "/"),
+		t:      t,
+		jars:   jars,
+
+		installed: map[int32]installation{},
+		opts:      opts,
+		workDir:   t.TempDir(),
+		ports:     map[int32]int{},
+		procs:     map[int32]*process{},
+		links:     map[int32]*Link{},
+		modes:     map[int32]Mode{},
 	}
 	for id := int32(1); id <= int32(opts.Brokers); id++ {
 		c.ports[id] = FreePort(t)
@@ -172,6 +175,7 @@ func (c *Cluster) settings(id int32) map[string]string {
 
 	maps.Copy(conf, c.opts.BrokerConf)
 	maps.Copy(conf, c.opts.PerBrokerConf[id])
+	maps.Copy(conf, c.installed[id].conf)
 	c.addModeSettings(id, conf)
 	c.addLogin(conf)
 	return conf
