@@ -18,7 +18,7 @@ type Behavior struct {
 	// DiskFilled is the percentage of each disk that other files take.
 	DiskFilled int
 
-	// DiskBytes is the size of each disk, or 0 for 100 GB. The broker reports it, but writes on when it is full.
+	// DiskBytes is the size of each disk, or 0 for 200 GB. The broker reports it, but writes on when it is full.
 	DiskBytes int64
 }
 

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	defaultDiskBytes = 100_000_000_000 // the size of the disk of each log directory
+	defaultDiskBytes = 200_000_000_000 // the size of the disk of each log directory
 	unknownOffsetLag = -1              // for a log that is on disk, but belongs to no open replica
 )
 
