@@ -53,7 +53,7 @@ func moveOntoOldLog(op *realtest.Operator, logDirs []string) {
 	op.Reassign("reused", 3, 1)
 
 	oldLog := findLog(op, logDirs, "reused-0")
-	awaitFirstRemedy(op, "reused-0", "stop broker 3, move "+oldLog+" out of its log directory, and start it again")
+	awaitBlockedMove(op, "reused-0", "stop broker 3, move "+oldLog+" out of its log directory, and start it again")
 	op.Stop(3)
 	must(op.T, os.Rename(oldLog, filepath.Join(op.T.TempDir(), "reused-0")))
 	op.Start(3)
@@ -75,7 +75,7 @@ func moveIntoFailedDir(op *realtest.Operator, logDirs []string) {
 	must(op.T, os.Rename(dir, dir+".away"))
 	must(op.T, os.WriteFile(dir, nil, 0o600))
 
-	awaitFirstRemedy(op, "bulk-0", "repair or replace broker 3's failed log directory", "restart broker 3")
+	awaitBlockedMove(op, "bulk-0", "repair or replace broker 3's failed log directory", "restart broker 3")
 	throttleBroker3(op, unlimitedRate)
 	must(op.T, os.Remove(dir))
 	must(op.T, os.Rename(dir+".away", dir))
@@ -100,9 +100,9 @@ func findLog(op *realtest.Operator, logDirs []string, partition string) (path st
 	return path
 }
 
-// awaitFirstRemedy waits until the audit calls a partition's reassignment blocked, and checks that its
+// awaitBlockedMove waits until the audit calls a partition's reassignment blocked, and checks that its
 // first remedy has the given steps.
-func awaitFirstRemedy(op *realtest.Operator, partition string, steps ...string) {
+func awaitBlockedMove(op *realtest.Operator, partition string, steps ...string) {
 	op.T.Helper()
 	var audit clitest.Output
 	defer func() { op.T.Log(audit.Out) }()
