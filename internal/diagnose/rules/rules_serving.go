@@ -85,11 +85,12 @@ func findStateDiffers(r *finder) {
 		}
 
 		p := r.view.Partition(tp)
-		f := r.add(ofPartition(tp), "the brokers disagree with the znodes for %s", tp)
-		appendDetails(f, ": %s", describeStateDifference(p, &reported))
+		headline := "the brokers disagree with the znodes for " + tp.String()
 		if r.mayBePausedInDeletion(&reported) {
-			f.Text = fmt.Sprintf("a deletion of %s may be paused in kstate, the controller: %s", tp.Topic, f.Text)
+			headline = "a deletion of " + tp.Topic + " may be paused in kstate, the controller, because " + headline
 		}
+		f := r.add(ofPartition(tp), "%s", headline)
+		appendDetails(f, ": %s", describeStateDifference(p, &reported))
 		f.Reported = &model.Reported{ZooKeeperLeader: new(p.Leader()), BrokersLeader: &reported.Leader}
 
 		// Blame a rollback of ZooKeeper's data, or else a controller whose broker isn't working.

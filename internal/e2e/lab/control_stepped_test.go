@@ -54,7 +54,9 @@ func TestUnconfirmedDeletionIsOnlyInKstate(t *testing.T) {
 			audit = runKstate(t, "audit --zookeeper", cluster.addr())
 			return !strings.Contains(audit.Out, "No problems found")
 		})
-		checkContains(t, "audit", audit.Out, "a deletion of orders may be paused in kstate", "Q there abandons it")
+		const hint = "a deletion of orders may be paused in kstate"
+		checkContains(t, "audit", audit.Out, hint, "Q there abandons it")
+		checkContains(t, "why", runKstate(t, "why topic orders --zookeeper", cluster.addr()).Out, "Q there abandons it")
 
 		dash.Do(model.Rehearse{On: true})
 		copied := dash.waitFor("the copy", func(f *model.Frame) bool { return f.Original != nil && f.Znodes != nil })
