@@ -25,6 +25,8 @@ func countdownText(f *model.Frame) string {
 	request := f.Request
 	stepsDeletion := f.Stepped != nil
 	switch {
+	case stepsDeletion && request != nil && request != f.Stepped && len(request.Withdrawal.Deletions) > 0:
+		return "in " + timeLeft + ", deleting " + nameFirstTopic(request) + " and abandoning " + nameFirstTopic(f.Stepped)
 	case stepsDeletion && request != nil && request != f.Stepped:
 		// The screen shows another request, which may be a deletion too, so say which one is meant.
 		return "in " + timeLeft + ", abandoning only " + f.Stepped.What
@@ -35,10 +37,15 @@ func countdownText(f *model.Frame) string {
 	case request != nil && request.LosesRecords:
 		return "resuming in " + timeLeft + "; records can be lost"
 	case request != nil && len(request.Withdrawal.Deletions) > 0:
-		topics := canvas.Clean(model.FirstOf(request.Withdrawal.Deletions, 1, ", "))
-		return "resuming in " + timeLeft + "; will delete " + canvas.ShortMiddle(topics, countdownTopicWidth)
+		return "resuming in " + timeLeft + "; will delete " + nameFirstTopic(request)
 	}
 	return "resuming in " + timeLeft
+}
+
+// nameFirstTopic names the first topic of a deletion and counts the others, briefly enough for the countdown.
+func nameFirstTopic(deletion *model.HeldRequest) string {
+	topics := canvas.Clean(model.FirstOf(deletion.Withdrawal.Deletions, 1, ", "))
+	return canvas.ShortMiddle(topics, countdownTopicWidth)
 }
 
 // quitConsequence says what will become of the controller's work if kstate quits. It returns "" if
@@ -48,7 +55,7 @@ func quitConsequence(f *model.Frame) string {
 	runsAtFullSpeed := f.Run != model.Paused && f.Pace == 0
 
 	switch {
-	case stepsDeletion && !holdsAnotherRequest(f):
+	case stepsDeletion && (f.Request == nil || f.Request == f.Stepped):
 		return discardedWorkText(f)
 	case !stepsDeletion && f.At == nil:
 		return ""
@@ -76,8 +83,10 @@ func discardedWorkText(f *model.Frame) string {
 // requestFateText says whether a request, which may be nil, outlives kstate's controller.
 func requestFateText(request *model.HeldRequest) string {
 	switch {
-	case request == nil || request.TooLate != "":
+	case request == nil:
 		return leftoverRequestsText
+	case request.TooLate != "":
+		return "It is too late to abandon " + request.What + ". " + leftoverRequestsText
 	case request.InMemory && request.Repeats == "":
 		return "The request for " + request.What + " will be discarded."
 	}

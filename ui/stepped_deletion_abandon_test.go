@@ -52,3 +52,15 @@ func TestNoticeOfAbandonedDeletionStaysUntilSeen(t *testing.T) {
 	s.pressKeys("down")
 	checkOmits(t, "after another key", s.text(), message)
 }
+
+// The operator has confirmed one deletion and is stepping through another. The screen must not name only the one
+// that is kept.
+func TestConfirmedDeletionIsNamedBesideSteppedOne(t *testing.T) {
+	f := noWayBackFrame()
+	f.Request = &model.HeldRequest{What: "the deletion of clicks", Withdrawal: model.Withdrawal{Deletions: []string{"clicks"}}}
+	checkContains(t, "the countdown", newStepViewScreen(f, 80, 24).text(), "deleting clicks and abandoning orders")
+
+	f.Request = &model.HeldRequest{What: "the deletion of clicks", TooLate: "the brokers have been told to delete the logs"}
+	question := unwrapDialogText(dialogText(newScreen(f, 80, 24).pressKeys(keyQuit)))
+	checkContains(t, "after q", question, "abandon the deletion of orders", "too late to abandon the deletion of clicks")
+}

@@ -140,6 +140,9 @@ func describeDrop(p *Plan, c model.DropStep, abandoned []*model.HeldRequest) {
 	// Each description goes in front of the Outcome, so add the last one first.
 	for _, request := range slices.Backward(abandoned) {
 		describeAbandonment(p, request, c.Prevent)
+		if len(abandoned) > 1 {
+			p.Outcome = "For " + request.What + ": " + p.Outcome
+		}
 	}
 	if len(abandoned) > 0 && f.Request != nil && !slices.Contains(abandoned, f.Request) {
 		p.Notes = append(p.Notes, "this will not withdraw "+f.Request.What)
