@@ -70,8 +70,7 @@ func (h *Hold) trackErasure(next model.Step) {
 	}
 }
 
-// RewrittenTopics returns the topics whose partition states s overwrites, or whose znodes it removes. A
-// topic may be repeated.
+// RewrittenTopics returns the topics whose znodes s changes, apart from their markers. A topic may be repeated.
 func RewrittenTopics(s model.Step) (topics []string) {
 	call, isCall := s.(*model.Call)
 	if !isCall || !call.Writes() {
@@ -80,9 +79,7 @@ func RewrittenTopics(s model.Step) (topics []string) {
 
 	for i := range call.Ops {
 		ref := model.ParsePath(call.Ops[i].Path)
-		setsState := call.Ops[i].Kind == model.OpSet && ref.Kind == model.PartitionStateZnode
-		removes := call.Ops[i].Kind == model.OpDelete && ref.Topic != "" && ref.Kind != model.DeleteTopicZnode
-		if setsState || removes {
+		if call.Ops[i].Kind.Writes() && ref.Topic != "" && ref.Kind != model.DeleteTopicZnode {
 			topics = append(topics, ref.Topic)
 		}
 	}

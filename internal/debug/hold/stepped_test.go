@@ -96,6 +96,21 @@ func TestSteppedDeletionChangesNoZnodeBeforeConfirmation(t *testing.T) {
 	}
 }
 
+// Kafka's controller takes back the partitions that are added to a topic that is being deleted.
+// Kafka: KafkaController.processPartitionModifications.
+func TestBlockedSteppedDeletionRemovesNoNewPartitionUnasked(t *testing.T) {
+	r := newRig(t)
+	r.killBroker(1, 2, 3)
+	r.run()
+	r.operatorRequestsSteppedDeletion("t")
+	r.stepThrough()
+
+	r.writeTopicT(onBrokers(1, 2, 3), onBrokers(4))
+	r.pauseBefore("call set /brokers/topics/t")
+
+	wantEqual(t, "the topics to confirm", r.hold.Unconfirmed(), []string{"t"})
+}
+
 // The confirmation names t, whose deletion is under way. It must not cover u, which still waits in the queue.
 func TestConfirmationCoversOnlyTheTopicsOfItsStep(t *testing.T) {
 	r := newRig(t)
