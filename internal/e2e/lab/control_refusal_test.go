@@ -113,7 +113,6 @@ func TestControlRejectsBadFlags(t *testing.T) {
 		{"--override sasl.jaas:hush", "--override sasl.jaas...: must be KEY=VALUE"},
 		{"--override process.roles=broker", "KRaft"},
 		{"--override zookeeper.metadata.migration.enable=true", "cannot take part in a migration"},
-		{"--properties " + badProperties, "delete.topic.enable=maybe: must be true or false"},
 
 		// Listeners.
 		{"--listener A://127.0.0.1:0 --listener B://127.0.0.1:0", "map=A:PLAINTEXT,B:PLAINTEXT"},
@@ -156,6 +155,10 @@ func TestControlRejectsBadFlags(t *testing.T) {
 			checkOmits(t, "the output", out.Out+out.Err, "hush") // the password in some of the flags
 		})
 	}
+
+	// A bad value in a file is no fault of the command line.
+	out := tryControl(t, zooKeeper.Addr()+"/x", "--properties "+badProperties)
+	checkStderr(t, out, clitest.ExitError, "delete.topic.enable=maybe: must be true or false")
 
 	// A rejected command line must not create the chroot.
 	checkNoZnode(t, zooKeeper.Store(), "/x")
