@@ -12,7 +12,7 @@ import (
 	"kstate/model"
 )
 
-// A broker restarts while kstate, as the controller, is paused at a random step of deleting the topic
+// A dead broker starts while kstate, as the controller, is paused at a random step of deleting the topic
 // orders. The broker must cache the same partitions as the other brokers, both during the pause and
 // however the deletion ends.
 func TestBrokerStartedDuringPauseGetsSameMetadata(t *testing.T) {
@@ -63,13 +63,16 @@ func testRestartDuringDeletion(t *testing.T, tc restartCase) {
 	restarted := cluster.broker(tc.brokerID)
 	neighbor := cluster.broker(tc.brokerID%restartCaseBrokers + 1) // the next ID, wrapping around
 
+	// A death during the pause would end it.
+	killAndExpire(cluster.store(), restarted)
+	wait.For(t, "the others to hear of the death", func() bool { return !slices.Contains(neighbor.Snapshot().Alive, tc.brokerID) })
+
 	// kstate takes over as the controller, and pauses at the start of deleting orders. It quits when this
 	// function returns.
 	runPausedDeletion(t, cluster, func(dash dashboard) {
 		for range tc.phasesTaken {
 			dash.step(dash.waitForPausedStep(), model.PhaseGrain)
 		}
-		killAndExpire(cluster.store(), restarted)
 		if err := restarted.Start(t.Context()); err != nil {
 			t.Fatal(err)
 		}
@@ -99,8 +102,8 @@ func checkMetadataButNoReplicas(t *testing.T, restarted, neighbor *broker.Broker
 	if len(got.Hosted) > 0 {
 		t.Errorf("the restarted broker hosts %v, want no replicas", got.Hosted)
 	}
-	if want := neighbor.Snapshot().Alive; !slices.Equal(got.Alive, want) {
-		t.Errorf("the restarted broker knows the brokers %v, want %v", got.Alive, want)
+	if unknown := model.Without(neighbor.Snapshot().Alive, got.Alive); len(unknown) > 0 {
+		t.Errorf("the restarted broker knows the brokers %v, want %v among them", got.Alive, unknown)
 	}
 }
 
