@@ -57,7 +57,7 @@ func TestRealControlRecipeFromHelp(t *testing.T) {
 	// Step a deletion. The logs stay until the step that is marked NO WAY BACK.
 	op.waitUntilIdle("RUNNING")
 	op.openDeletionPlan("doomed")
-	op.press("Enter").waitFor("s step  y delete", "120 s at most without a keypress")
+	op.press("Enter").waitFor("s step  y delete", "times out (120 s at most")
 	op.press(keyStartStepping).waitFor("[4 Step]", "no client impact yet", "abandoning your deletion in")
 	op.stepUpToLogErasure()
 	op.checkLogsOnDisk("doomed", 3)
