@@ -29,6 +29,9 @@ func (f *reassignmentFollower) Poll(s *state.Cluster, now time.Time) Progress {
 	status := f.status(s.View())
 	total := len(f.list)
 	text := fmt.Sprintf("%d of %s moved", status.onTarget, model.Plural(total, "partition"))
+	if status.blocked != "" {
+		return Progress{State: "running", Text: text + "; " + status.blocked, Blocked: true, Moved: status.onTarget, Moves: total}
+	}
 	if status.moving != "" {
 		return Progress{State: "running", Text: text + "; " + status.moving, Moved: status.onTarget, Moves: total}
 	}
@@ -58,6 +61,7 @@ type reassignmentStatus struct {
 	onTarget  int    // the number of partitions that have exactly their target replicas
 	anyMoved  bool   // one of them had other replicas at first, so the controller has started
 	moving    string // describes the first partition that is being reassigned, if any
+	blocked   string // describes the first of them that waits for a dead broker, if any
 	offTarget string // describes a partition that is neither moving nor on its target, if any
 }
 
@@ -67,6 +71,9 @@ func (f *reassignmentFollower) status(v *model.View) (status reassignmentStatus)
 		current := v.Assignment(tp)
 		switch {
 		case current.IsBeingReassigned():
+			if dead := deadTargets(v, current); dead != nil && status.blocked == "" {
+				status.blocked = fmt.Sprintf("%s is blocked: %s", tp, describeDeadTargets(dead))
+			}
 			if status.moving == "" {
 				status.moving = fmt.Sprintf("%s: adding %s, removing %s, in sync %s",
 					tp, model.IDsOrNone(current.Adding), model.IDsOrNone(current.Removing), isrText(v, tp))

@@ -18,7 +18,8 @@ type Move struct {
 	Adding              []int32 `json:"adding"`
 	Removing            []int32 `json:"removing"`
 	Target              []int32 `json:"target,omitempty"`
-	State               string  `json:"state,omitempty"` // set by VerifyMoves
+	State               string  `json:"state,omitempty"`       // set by VerifyMoves
+	WaitingFor          []int32 `json:"waiting_for,omitempty"` // see deadTargets
 	*model.CopyProgress         // nil unless the brokers were queried
 }
 
@@ -28,11 +29,32 @@ func (m *Move) String() string {
 	if m.CopyProgress != nil {
 		progress = "; " + m.CopyProgress.String()
 	}
+	status := m.State
+	if m.WaitingFor != nil {
+		status = "blocked"
+		progress = "; " + describeDeadTargets(m.WaitingFor)
+	}
 
 	if m.State == "" { // not from VerifyMoves
 		return fmt.Sprintf("%s  replicas %v, adding %v, removing %v%s", tp, m.Replicas, m.Adding, m.Removing, progress)
 	}
-	return fmt.Sprintf("%s  %s: replicas %v, wanted %v%s", tp, m.State, m.Replicas, m.Target, progress)
+	return fmt.Sprintf("%s  %s: replicas %v, wanted %v%s", tp, status, m.Replicas, m.Target, progress)
+}
+
+// deadTargets returns the brokers that are down, and without which a partition's reassignment can't finish.
+// Kafka: KafkaController.isReassignmentComplete.
+func deadTargets(v *model.View, a model.ReplicaAssignment) []int32 {
+	if !a.IsBeingReassigned() || v.Unlisted {
+		return nil
+	}
+	if dead := slices.DeleteFunc(slices.Clone(a.Target()), v.IsLiveOrShuttingDown); len(dead) > 0 {
+		return dead
+	}
+	return nil
+}
+
+func describeDeadTargets(ids []int32) string {
+	return "it can't finish until you start " + state.NameBrokers(ids)
 }
 
 // AddProgress fills in the replication progress of each move's new replicas, if the brokers have reported it.
@@ -67,7 +89,7 @@ func Moves(v *model.View) []Move {
 	for t := range v.Topics() {
 		for n, p := range t.Partitions() {
 			if p.Assignment.IsBeingReassigned() {
-				moves = append(moves, moveOf(model.TP(t.Name, n), *p.Assignment))
+				moves = append(moves, moveOf(v, model.TP(t.Name, n), *p.Assignment))
 			}
 		}
 	}
@@ -79,7 +101,7 @@ func VerifyMoves(v *model.View, list []model.PartitionReassignment) (moves []Mov
 	moves = []Move{}
 	for _, wanted := range list {
 		current := v.Assignment(wanted.TopicPartition)
-		move := moveOf(wanted.TopicPartition, current)
+		move := moveOf(v, wanted.TopicPartition, current)
 		move.Target = wanted.Replicas
 		switch {
 		case len(current.Replicas) == 0:
@@ -101,12 +123,14 @@ func VerifyMoves(v *model.View, list []model.PartitionReassignment) (moves []Mov
 }
 
 // moveOf converts an assignment to a Move. Its lists are never nil, so that JSON shows them as [].
-func moveOf(tp model.TopicPartition, a model.ReplicaAssignment) Move {
+func moveOf(v *model.View, tp model.TopicPartition, a model.ReplicaAssignment) Move {
 	return Move{
 		Topic:     tp.Topic,
 		Partition: tp.Partition,
 		Replicas:  append([]int32{}, a.Replicas...),
 		Adding:    append([]int32{}, a.Adding...),
 		Removing:  append([]int32{}, a.Removing...),
+
+		WaitingFor: deadTargets(v, a),
 	}
 }
