@@ -70,10 +70,10 @@ func (p *Operator) Why(subject string, flags ...string) clitest.Output {
 	return clitest.Kstate(p.T, append(args, "--zookeeper", p.Cluster.Connect())...)
 }
 
-// withWitnesses adds --zookeeper-only, unless args asks for the queries. The brokers' responses can change the
+// withWitnesses adds --zookeeper-only, unless args has --ask-brokers. The brokers' responses can change the
 // remedy, and each proof is about one remedy.
 func withWitnesses(args []string) []string {
-	if slices.Contains(args, "--ask-brokers") || slices.Contains(args, "--listener-name") {
+	if slices.Contains(args, "--ask-brokers") {
 		return args
 	}
 	return slices.Clip(append(args, "--zookeeper-only"))

@@ -155,7 +155,8 @@ func (c *incidentCluster) mustChange(command string) {
 	c.t.Helper()
 
 	// The change sets up an incident, which kstate might refuse if it saw the brokers.
-	if !strings.Contains(command, "--bootstrap-server") {
+	asksBrokers := strings.Contains(command, "--bootstrap-server") || strings.Contains(command, "--listener-name")
+	if !asksBrokers {
 		command += " --zookeeper-only"
 	}
 	c.changer.RunJSON(clitest.ExitOK, command+" --accept-data-loss")
