@@ -92,13 +92,14 @@ func (r *Remedy) Worst() Harm {
 // broker comes last, because it is only for the case that no other remedy is possible.
 func LeastHarmFirst(a, b Remedy) int {
 	return cmp.Or(
-		trueLast(a.Kind == RetireBroker, b.Kind == RetireBroker),
+		TrueLast(a.Kind == RetireBroker, b.Kind == RetireBroker),
 		cmp.Compare(a.Worst(), b.Worst()),
-		trueLast(a.Retreat, b.Retreat),
+		TrueLast(a.Retreat, b.Retreat),
 	)
 }
 
-func trueLast(a, b bool) int {
+// TrueLast compares two booleans, ordering false before true.
+func TrueLast(a, b bool) int {
 	switch {
 	case a == b:
 		return 0

@@ -100,7 +100,7 @@ func progressStyle(update *admin.Progress) term.Style {
 // results without an issue.
 func printElected(p *term.Printer, outcomes []admin.ElectionOutcome, limit int) {
 	outcomes = slices.SortedStableFunc(slices.Values(outcomes), func(a, b admin.ElectionOutcome) int {
-		return term.TrueLast(electedWithoutIssue(a), electedWithoutIssue(b))
+		return model.TrueLast(electedWithoutIssue(a), electedWithoutIssue(b))
 	})
 
 	for i, o := range outcomes {

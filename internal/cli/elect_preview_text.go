@@ -166,7 +166,7 @@ func (p *previewPrinter) printChanges() {
 		return
 	}
 	slices.SortStableFunc(changed, func(a, b previewedElection) int {
-		return term.TrueLast(a.isHarmless(), b.isHarmless())
+		return model.TrueLast(a.isHarmless(), b.isHarmless())
 	})
 
 	shown := term.First(changed, p.limit)

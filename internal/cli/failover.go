@@ -175,7 +175,7 @@ func printPartitionStates(p *term.Printer, memory *whatif.Memory, limit int) {
 
 	// Partitions that are being deleted are expected to be offline, so they come last.
 	slices.SortFunc(notOnline, func(a, b string) int {
-		return cmp.Or(term.TrueLast(beingDeleted[a], beingDeleted[b]), term.NaturalOrder(a, b))
+		return cmp.Or(model.TrueLast(beingDeleted[a], beingDeleted[b]), term.NaturalOrder(a, b))
 	})
 	shown := term.First(notOnline, limit)
 	table := term.NewTable()

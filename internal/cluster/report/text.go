@@ -97,7 +97,7 @@ func (st *State) printBrokers(p *term.Printer, limit int) {
 	}
 
 	shown := slices.SortedStableFunc(slices.Values(st.Brokers), func(a, b Broker) int {
-		return term.TrueLast(a.State == model.BrokerLive, b.State == model.BrokerLive)
+		return model.TrueLast(a.State == model.BrokerLive, b.State == model.BrokerLive)
 	})
 	if p.OnTerminal() {
 		shown = term.First(shown, limit)
@@ -179,7 +179,7 @@ func countsTable(list []namedCount) *term.Table {
 // printDeletions prints the topics queued for deletion, starting with the blocked ones.
 func (st *State) printDeletions(p *term.Printer, limit int) {
 	queue := slices.SortedFunc(slices.Values(st.Deletion.Topics), func(a, b TopicDeletion) int {
-		blockedFirst := term.TrueLast(a.State != DeletionWaiting, b.State != DeletionWaiting)
+		blockedFirst := model.TrueLast(a.State != DeletionWaiting, b.State != DeletionWaiting)
 		return cmp.Or(blockedFirst, term.NaturalOrder(a.Topic, b.Topic))
 	})
 

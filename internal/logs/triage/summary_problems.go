@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"kstate/internal/util/term"
 	"kstate/model"
 )
 
@@ -147,12 +146,12 @@ func compareProblems(a, b *problem) int {
 	newestFirst := cmp.Compare(b.lastAt, a.lastAt)
 	switch a.status {
 	case needsAction:
-		currentFirst := term.TrueLast(!a.current, !b.current)
+		currentFirst := model.TrueLast(!a.current, !b.current)
 		return cmp.Or(currentFirst, worstFirst)
 	case maybeOver, unfinished:
 		return cmp.Or(worstFirst, newestFirst)
 	default:
-		transientLast := term.TrueLast(a.kind.course == transient, b.kind.course == transient)
+		transientLast := model.TrueLast(a.kind.course == transient, b.kind.course == transient)
 		return cmp.Or(transientLast, newestFirst)
 	}
 }

@@ -45,17 +45,6 @@ func leadingDigits(s string) (n int) {
 	return n
 }
 
-// TrueLast compares two booleans, ordering false before true.
-func TrueLast(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return 1
-	}
-	return -1
-}
-
 // First returns the first limit elements of list, or the whole list if it is shorter or limit is 0.
 // Use [Printer.More] to report how many were omitted.
 func First[T any](list []T, limit int) []T {
