@@ -49,8 +49,9 @@ func (d *dashboard) askToContinue() {
 func (q *continueQuestion) follow(d *dashboard) {
 	f := d.frame
 	isSameStep := f.Run == model.Paused && f.Position == q.seen.Position && !story.MustDrop(f)
-	hasSameTopics := slices.Equal(f.SteppedTopics(), q.seen.SteppedTopics()) && slices.Equal(f.Unconfirmed, q.seen.Unconfirmed)
-	if !isSameStep || !hasSameTopics {
+	stepsSameTopics := slices.Equal(f.SteppedTopics(), q.seen.SteppedTopics())
+	erasesSameTopics := slices.Equal(f.Unconfirmed, q.seen.Unconfirmed)
+	if !isSameStep || !stepsSameTopics || !erasesSameTopics {
 		d.closeOutdatedQuestion(outcome{close: 1})
 		return
 	}
@@ -93,7 +94,8 @@ func (q *continueQuestion) lossLine(f *model.Frame) line {
 
 	switch {
 	case q.runsToEnd(f):
-		return line{irreversible, {bad, " ctrl+y will delete " + stepped + ": all records and committed offsets will be lost."}}
+		loss := " ctrl+y will delete " + stepped + ": all records and committed offsets will be lost."
+		return line{irreversible, {bad, loss}}
 	case f.Unconfirmed == nil && f.Erases:
 		return line{{strong, "ctrl+y will continue with the erasure that you have confirmed."}}
 	case f.Unconfirmed == nil:
@@ -101,7 +103,9 @@ func (q *continueQuestion) lossLine(f *model.Frame) line {
 	case f.ErasesLogs:
 		return line{irreversible, {bad, " ctrl+y will delete the logs for " + erased + ": all records will be lost."}}
 	}
-	return line{{bad, "ctrl+y will erase the consumers' committed offsets for " + erased + ". " + narration.TransactionRisk}}
+
+	loss := "ctrl+y will erase the consumers' committed offsets for " + erased + ". "
+	return line{{bad, loss + narration.TransactionRisk}}
 }
 
 // nameErasedTopics lists the topics in f.Unconfirmed. It shortens the list of those that are requested in ZooKeeper

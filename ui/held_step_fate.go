@@ -24,10 +24,11 @@ func countdownText(f *model.Frame) string {
 
 	request := f.Request
 	stepsDeletion := f.Stepped != nil
+	showsOtherRequest := stepsDeletion && request != nil && request != f.Stepped
 	switch {
-	case stepsDeletion && request != nil && request != f.Stepped && len(request.Withdrawal.Deletions) > 0:
+	case showsOtherRequest && len(request.Withdrawal.Deletions) > 0:
 		return "in " + timeLeft + ", deleting " + nameFirstTopic(request) + " and abandoning " + nameFirstTopic(f.Stepped)
-	case stepsDeletion && request != nil && request != f.Stepped:
+	case showsOtherRequest:
 		// The screen shows another request, which may be a deletion too, so say which one is meant.
 		return "in " + timeLeft + ", abandoning only " + f.Stepped.What
 	case stepsDeletion:

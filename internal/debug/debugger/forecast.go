@@ -153,6 +153,8 @@ func beginsErasure(f *model.Frame, e *engine.Engine, r *model.Record) bool {
 		return r.BeginsPhase && e.View().IsQueued(topic) && !isConfirmedWithFirstStep
 	}
 
-	needsMarker := func(topic string) bool { return slices.Contains(f.SteppedTopics(), topic) && e.View().IsQueued(topic) }
+	needsMarker := func(topic string) bool {
+		return slices.Contains(f.SteppedTopics(), topic) && e.View().IsQueued(topic)
+	}
 	return f.Stepped != nil && !f.ErasesLogs && slices.ContainsFunc(hold.RewrittenTopics(r.Step), needsMarker)
 }

@@ -4,9 +4,10 @@ import "kstate/model"
 
 // operatorRequests tells the operator's own requests apart from those of other clients.
 type operatorRequests struct {
-	znodes   map[string]bool             // the paths of the request znodes that the operator created
-	stepped  map[string]*steppedDeletion // by topic; see stepped.go
-	hasAsked bool                        // the operator has made a request since the controller was last idle and not held
+	znodes  map[string]bool             // the paths of the request znodes that the operator created
+	stepped map[string]*steppedDeletion // by topic; see stepped.go
+
+	hasAsked bool // the operator has made a request since the controller was last idle and not held
 }
 
 // OperatorWrites records that the operator is about to create the znodes at paths. It must be

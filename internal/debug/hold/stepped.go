@@ -67,7 +67,8 @@ func (h *Hold) AddStepped(call *model.Call, result *model.Result) {
 	}
 
 	for i := range result.Ops {
-		op, listing := &call.Ops[i], &result.Ops[i]
+		op := &call.Ops[i]
+		listing := &result.Ops[i]
 		if op.Kind != model.OpChildren || op.Path != model.DeleteTopicsPath || listing.Code != model.CodeOK {
 			continue
 		}

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -29,11 +30,9 @@ func (f *reassignmentFollower) Poll(s *state.Cluster, now time.Time) Progress {
 	status := f.status(s.View())
 	total := len(f.list)
 	text := fmt.Sprintf("%d of %s moved", status.onTarget, model.Plural(total, "partition"))
-	if status.blocked != "" {
-		return Progress{State: "running", Text: text + "; " + status.blocked, Blocked: true, Moved: status.onTarget, Moves: total}
-	}
 	if status.moving != "" {
-		return Progress{State: "running", Text: text + "; " + status.moving, Moved: status.onTarget, Moves: total}
+		text += "; " + cmp.Or(status.blocked, status.moving)
+		return Progress{State: "running", Text: text, Blocked: status.blocked != "", Moved: status.onTarget, Moves: total}
 	}
 
 	// No partition is moving, so the controller has either finished or not started yet.

@@ -73,7 +73,8 @@ func (c *Operation) pollForDashboard(s *state.Cluster, now time.Time) Progress {
 	isPaused := c.admin.Held.Load()
 	if current.Result == Open && isPaused {
 		text := "the controller is paused or in slow motion"
-		if marker, _ := s.Znode(model.DeleteTopicPath(c.plan.Topics[0])); model.IsUnwritten(marker.Path, marker.Stat.Version) {
+		marker, _ := s.Znode(model.DeleteTopicPath(c.plan.Topics[0]))
+		if model.IsUnwritten(marker.Path, marker.Stat.Version) {
 			text += ", and the request is not written yet"
 		}
 		return Progress{State: "held", Text: text}

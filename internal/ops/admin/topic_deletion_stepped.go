@@ -14,7 +14,8 @@ const steppedText = "requested, but not written yet"
 
 // requestStepped records a deletion in the audit log, and hands it to the Engine. It writes nothing.
 func (c *Operation) requestStepped(ctx context.Context) error {
-	a, topic := c.admin, c.plan.Topics[0]
+	a := c.admin
+	topic := c.plan.Topics[0]
 	session := a.Conn.State().SessionID
 
 	intent := c.plan.Plan
@@ -41,10 +42,10 @@ func (c *Operation) requestStepped(ctx context.Context) error {
 // would show only after the deletion has erased the committed offsets.
 func (c *Operation) rehearse(ctx context.Context) error {
 	const impossibleVersion = -2
-	conn, p := c.admin.Conn, c.plan
+	p := c.plan
 	ops := append(opsOf(p), model.Op{Kind: model.OpCheck, Path: model.ControllerEpochPath, Version: impossibleVersion})
 
-	failure, err := tryTransaction(ctx, conn, p, ops)
+	failure, err := tryTransaction(ctx, c.admin.Conn, p, ops)
 	switch {
 	case err != nil:
 		return err
