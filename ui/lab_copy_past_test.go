@@ -60,9 +60,7 @@ start:
 	o.waitForInOrder("COPY", "paused before the same step")
 
 	// Inject a fault that fails the write, and resume.
-	o.pressKeys(keyFaultMenu)
-	o.waitForText("BADVERSION")
-	o.pressKeys("y")
+	injectBadVersion(o)
 	o.pressSpace()
 	o.waitForText("RUNNING")
 
