@@ -2,7 +2,6 @@ package debugger
 
 import (
 	"context"
-	"fmt"
 
 	"kstate/model"
 )
@@ -46,7 +45,7 @@ func (s *Session) performInParts(ctx context.Context, job callJob) model.Result 
 		if fired.opIndex < done {
 			continue // another fault has already supplied this operation's result
 		}
-		s.Remark(fmt.Sprintf("fault: %s: %s", &fired.fault, &ops[fired.opIndex]))
+		s.remarkFault(describeOpFault(&fired.fault.Effect, &ops[fired.opIndex]))
 		performUpTo(fired.opIndex)
 
 		opResult, replaced := s.injectInto(ctx, job, fired)
@@ -79,7 +78,7 @@ func (job callJob) performPart(ops []model.Op) model.Result {
 func (s *Session) performAtomic(ctx context.Context, job callJob) model.Result {
 	ops := job.call.Ops
 	for _, fired := range job.faults {
-		s.Remark(fmt.Sprintf("fault: %s: %s", &fired.fault, &ops[fired.opIndex]))
+		s.remarkFault(describeOpFault(&fired.fault.Effect, &ops[fired.opIndex]))
 		opResult, replaced := s.injectInto(ctx, job, fired)
 		if !replaced {
 			continue
@@ -110,7 +109,7 @@ func (s *Session) injectInto(ctx context.Context, job callJob, fired firedFault)
 		labOf(job.env).LoseConnection(job.call.Ops[fired.opIndex], effect.Kind == model.LostAfter)
 	case model.ExpiresSession:
 		if err := job.env.ExpireSession(); err != nil {
-			s.Remark(fmt.Sprintf("fault: %s: failed: %v", &fired.fault, err))
+			s.remarkFault("the session could not be expired: " + err.Error())
 		}
 	case model.DoFirst:
 		s.runFaultCommand(ctx, labOf(job.env), effect.Do)

@@ -2,7 +2,6 @@ package debugger
 
 import (
 	"context"
-	"fmt"
 
 	"kstate/model"
 )
@@ -29,7 +28,7 @@ func (s *Session) InterceptResponse(broker int32, request model.ControlRequest, 
 
 	for i := range faults {
 		fault := &faults[i]
-		s.Remark(fmt.Sprintf("fault: %s: %s of broker %d", fault, request.Kind(), broker))
+		s.remarkFault(describeResponseFault(&fault.Effect, broker, request.Kind()))
 
 		switch fault.Effect.Kind {
 		case model.DelayAnswer:

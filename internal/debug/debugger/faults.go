@@ -1,6 +1,7 @@
 package debugger
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -57,9 +58,9 @@ func (s *Session) clearFault(c model.ClearFault) {
 func (s *Session) runFaultCommand(ctx context.Context, lab Lab, c model.Command) {
 	text, err := lab.Operate(ctx, c)
 	if err != nil {
-		text = "failed: " + err.Error()
+		text = "could not " + model.CommandText(c) + ": " + err.Error()
 	}
-	s.Remark("fault: " + model.CommandText(c) + ": " + text)
+	s.remarkFault(cmp.Or(text, model.CommandText(c)))
 }
 
 // injectBeforeStep runs the commands of any faults that fire before step, in the background, and

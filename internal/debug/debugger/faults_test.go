@@ -40,7 +40,8 @@ func TestFaultFailsOnlySecondMatchingWrite(t *testing.T) {
 	})
 	checkEqual(t, "matching operations", frame.Faults[0].Seen, 2)
 	checkEqual(t, "failed operations", frame.Faults[0].Hit, 1)
-	if want := "answers NOAUTH: create /brokers/topics/b/partitions"; !historyHasRemark(&frame, want) {
+	const want = "injected fault: ZooKeeper answered the request to create /brokers/topics/b/partitions with NOAUTH"
+	if !historyHasRemark(&frame, want) {
 		t.Errorf("the history lacks the remark %q", want)
 	}
 	if cluster.readZnode("/brokers/topics/a/partitions").Missing {
@@ -159,7 +160,7 @@ func TestDoFirstFaultRunsCommandBeforeStep(t *testing.T) {
 	if want := "send to broker 2 LeaderAndIsr"; !strings.HasPrefix(waitingSteps[2], want) {
 		t.Errorf("third step: got %q, want prefix %q", waitingSteps[2], want)
 	}
-	if want := "kill broker 1: failed: no such process"; !historyHasRemark(&frame, want) {
+	if want := "injected fault: could not kill broker 1: no such process"; !historyHasRemark(&frame, want) {
 		t.Errorf("the history lacks the remark %q", want)
 	}
 }
