@@ -59,7 +59,7 @@ func (b *episodeBuilder) add(r *Record, n int) {
 	}
 
 	change, isChange := r.Input.(*ZnodeSeen)
-	_, isNote := r.Input.(*Remarked)
+	note, isNote := r.Input.(*Remarked)
 	_, beginsEvent := r.Step.(*Begin)
 
 	switch {
@@ -68,6 +68,8 @@ func (b *episodeBuilder) add(r *Record, n int) {
 		b.extendLastNote(n)
 	case beginsEvent:
 		b.startEpisode(r, n)
+	case isNote && note.Background:
+		// Only the detailed log lists it.
 	case isNote:
 		b.addNote(episodeStartingAt(r, n))
 	case b.inEvent():

@@ -219,3 +219,14 @@ func TestNoteIsListedBeforePausedElection(t *testing.T) {
 	}
 	checkEqual(t, "time of the election", election.At, writeAt)
 }
+
+func TestBackgroundNoteGetsNoEpisode(t *testing.T) {
+	h := newRecorder()
+
+	h.add(Record{Input: &Remarked{Text: "delete.topic.enable=true (from the brokers)", Background: true}})
+	h.addNote("broker 2 killed")
+
+	if got := mustHaveEpisodes(t, h.History, 1)[0].Input.String(); got != "broker 2 killed" {
+		t.Errorf("got an episode for %q, want the one for the killed broker", got)
+	}
+}

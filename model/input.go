@@ -178,6 +178,9 @@ type (
 		Text    string
 		Leaders Bracket `json:",omitempty"` // set if the note starts or ends a leader change
 		Routine bool    `json:"-"`          // consecutive routine notes are merged into one Episode
+
+		// Background marks a note about how kstate is set up. Nothing has happened, so it gets no Episode.
+		Background bool `json:",omitempty"`
 	}
 )
 

@@ -30,7 +30,7 @@ func (c *Control) announce() error {
 		lines = append(lines, "WARNING: "+warning)
 	}
 	for _, line := range lines {
-		c.Session().Remark(model.Printable(line)) // for the journal and the log
+		c.Session().Input(&model.Remarked{Text: model.Printable(line), Background: true}) // for the journal and the log
 	}
 
 	switch {
