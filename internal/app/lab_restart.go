@@ -19,9 +19,9 @@ import (
 // This file starts and stops the two parts of a Lab. A restart replaces only the controller, and a
 // reset replaces the simulated cluster as well.
 
-// demoRecords is how many records each partition starts with after the operator has left a scenario,
-// so that sizes mean something.
-const demoRecords = 50_000
+// SampleRecords is how many records each partition of the dashboard's sample topics starts with, so that sizes
+// mean something.
+const SampleRecords = 50_000
 
 // A labController is a new controller that is connected to the lab's cluster, but doesn't run yet.
 type labController struct {
@@ -84,7 +84,7 @@ func (l *Lab) leaveScenario() {
 	port := l.next.cluster.Port
 	l.next = l.plain
 	l.next.cluster.Port = port
-	l.next.cluster.Records = demoRecords
+	l.next.cluster.Records = SampleRecords
 	l.next.controller.BrokerConfig = maps.Clone(l.plain.controller.BrokerConfig)
 	l.next.controller.AutoRebalance = false // the balancer would run the election that a demo offers to the operator
 	l.scenario.Store(nil)

@@ -192,6 +192,7 @@ func labClusterOptions(inv *invocation) lab.Options {
 	}
 	if !inv.has("headless") {
 		cluster.RiskyTopic = riskyTopic
+		cluster.Records = app.SampleRecords
 	}
 	return cluster
 }

@@ -25,3 +25,9 @@ func TestLabRefusesDirectoryOfRealZooKeeper(t *testing.T) {
 		})
 	}
 }
+
+func TestSampleTopicsOfDashboardHaveRecords(t *testing.T) {
+	if got := labClusterOptions(&invocation{}).Records; got == 0 {
+		t.Error("the partitions start without records, so a deletion would erase 0 B")
+	}
+}
