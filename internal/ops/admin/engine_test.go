@@ -129,3 +129,20 @@ func TestAbandonmentEndsChangeOnlyOnceConfirmed(t *testing.T) {
 		}
 	}
 }
+
+func TestAbandonedDeletionWithoutMarkerIsNotWithdrawn(t *testing.T) {
+	const stopsBatches = false
+	abandonment := new(Administrator).Abandon(model.Withdrawal{}, stopsBatches)
+	deletion := &Operation{isUnwritten: true}
+	deletion.abandonment.Store(abandonment)
+
+	if got, want := deletion.withdrawalProgress().State, "held"; got != want {
+		t.Errorf("before Settle: got %q, want it to stay %q", got, want)
+	}
+
+	abandonment.Settle(true)
+
+	if got, want := deletion.withdrawalProgress().summary(), "abandoned: the request was never written"; got != want {
+		t.Errorf("after Settle: got %q, want %q", got, want)
+	}
+}

@@ -60,7 +60,8 @@ func (c *Operation) Poll(s *state.Cluster, now time.Time) (state string, line mo
 // pollForDashboard polls the follower, and corrects its result where the dashboard knows more than
 // the znodes show.
 func (c *Operation) pollForDashboard(s *state.Cluster, now time.Time) Progress {
-	if withdrawal := c.abandonment.Load().progress(); withdrawal != nil {
+	c.noteMarker(s)
+	if withdrawal := c.withdrawalProgress(); withdrawal != nil {
 		return *withdrawal
 	}
 
@@ -72,15 +73,43 @@ func (c *Operation) pollForDashboard(s *state.Cluster, now time.Time) Progress {
 	// A deletion's follower would blame the brokers for the time that passes during a pause.
 	isPaused := c.admin.Held.Load()
 	if current.Result == Open && isPaused {
-		text := "the controller is paused or in slow motion"
-		marker, _ := s.Znode(model.DeleteTopicPath(c.plan.Topics[0]))
-		if model.IsUnwritten(marker.Path, marker.Stat.Version) {
-			text += ", and the request is not written yet"
-		}
-		return Progress{State: "held", Text: text}
+		return c.heldProgress()
 	}
 	if current.Blocked {
 		current.Text = "the deletion queue shows what is blocking it"
 	}
 	return current
+}
+
+// noteMarker records whether a deletion's marker is only a stand-in. Once the marker is gone, the last answer holds.
+func (c *Operation) noteMarker(s *state.Cluster) {
+	if isDeletion := c.plan.Erases; !isDeletion {
+		return
+	}
+	if marker, exists := s.Znode(model.DeleteTopicPath(c.plan.Topics[0])); exists {
+		c.isUnwritten = model.IsUnwritten(marker.Path, marker.Stat.Version)
+	}
+}
+
+// withdrawalProgress is Abandonment.progress, except that a request that was never written has nothing to withdraw.
+func (c *Operation) withdrawalProgress() *Progress {
+	withdrawal := c.abandonment.Load().progress()
+	if withdrawal == nil || !c.isUnwritten {
+		return withdrawal
+	}
+
+	if withdrawal.Result == Open {
+		return new(c.heldProgress())
+	}
+	withdrawal.Text = "the request was never written"
+	return withdrawal
+}
+
+// heldProgress describes a deletion that is waiting for kstate's own controller to continue.
+func (c *Operation) heldProgress() Progress {
+	text := "the controller is paused or in slow motion"
+	if c.isUnwritten {
+		text += ", and the request is not written yet"
+	}
+	return Progress{State: "held", Text: text}
 }
