@@ -113,6 +113,9 @@ type Evidence struct {
 	Background bool `json:"-"`
 }
 
+// InMemoryClause separates what a znode says in Evidence.Says from what the controller remembers instead.
+const InMemoryClause = "; in memory "
+
 // String returns the source of the evidence, such as a znode path and version, followed by the fact itself.
 func (e *Evidence) String() string {
 	switch {

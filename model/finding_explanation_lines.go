@@ -198,12 +198,19 @@ func distinctEvidence(causes []Cause, facts []Evidence) []string {
 	}
 	all = append(all, facts...)
 
+	// An entry that goes on to compare a znode with the controller's memory replaces the one about the znode alone.
 	var texts []string
-	seen := map[string]bool{}
+	indexOf := map[string]int{}
 	for _, evidence := range all {
-		if text := evidence.String(); !seen[text] {
-			seen[text] = true
+		text := evidence.String()
+		aboutZnode, _, comparesMemory := strings.Cut(text, InMemoryClause)
+
+		i, seen := indexOf[aboutZnode]
+		if !seen {
+			indexOf[aboutZnode] = len(texts)
 			texts = append(texts, text)
+		} else if comparesMemory {
+			texts[i] = text
 		}
 	}
 	return texts

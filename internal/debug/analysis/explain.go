@@ -115,8 +115,9 @@ func (d *diagnosis) publishExplanation(j *job, e *model.Explanation) {
 func (a *Auditor) explain(f *model.Frame, s *Snapshot, subject model.Subject, tryRemedies bool) *model.Explanation {
 	isOwnController := !f.Mode.Beside()
 
-	// f.Registered is set if the controller has yet to learn that a broker has started or stopped.
-	memoryIsCurrent := f.Registered == nil
+	// A controller that isn't the active one has no memory of the cluster. f.Registered is set if it has yet to
+	// learn that a broker has started or stopped.
+	memoryIsCurrent := f.Controller.Self && f.Registered == nil
 
 	var e *model.Explanation
 	var err error

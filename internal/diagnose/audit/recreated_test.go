@@ -28,16 +28,15 @@ func TestWhyReportsRecreationOnlyWithHistory(t *testing.T) {
 	wantContains(t, whyText(t, c.Snapshot, "topic t"), idChangeOfT, "auto.create.topics.enable")
 }
 
-// Someone who asks about a healthy topic may have just deleted it, and a client has created it again.
-func TestWhyHintsAtAutoCreationForYoungTopic(t *testing.T) {
-	young := runWhy(t, healthyCluster().snapshotAfter(12*time.Second), "topic t")
-	texttest.CheckInOrder(t, young.Answer, "t is healthy", "It was created 12s ago", config.AutoCreateTopics)
+// Someone who asks about a healthy topic may have just deleted it, but its age alone is no sign of that.
+func TestWhyKeepsAutoCreationOutOfAnswer(t *testing.T) {
+	for _, age := range []time.Duration{12 * time.Second, time.Hour} {
+		explanation := runWhy(t, healthyCluster().snapshotAfter(age), "topic t")
 
-	// For an old topic, the hint moves from the answer to the evidence.
-	old := runWhy(t, healthyCluster().snapshotAfter(time.Hour), "topic t")
-	wantAbsent(t, old.Answer, "created")
-	texttest.CheckInOrder(t, explanationText(t, old),
-		"Evidence", "if you deleted it before that", config.AutoCreateTopics)
+		wantAbsent(t, explanation.Answer, "created")
+		texttest.CheckInOrder(t, explanationText(t, explanation),
+			"t is healthy", "Evidence", "if you deleted it before that", config.AutoCreateTopics)
+	}
 }
 
 func TestMonitorNoticesRecreatedTopic(t *testing.T) {

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"slices"
+	"strings"
 
 	"kstate/model"
 )
@@ -19,6 +20,8 @@ func BehindPause(list []model.Finding) []model.Finding {
 	}
 
 	list = slices.Clone(list)
+	spareHeldRequest(list)
+
 	anyWaiting := false
 	for i := range list {
 		if f := &list[i]; waitsForPausedController(f) {
@@ -31,6 +34,25 @@ func BehindPause(list []model.Finding) []model.Finding {
 		list = slices.DeleteFunc(list, func(f model.Finding) bool { return KindOf(&f) == ControllerPaused })
 	}
 	return list
+}
+
+// spareHeldRequest removes the remedies of notes that would abandon the paused controller's request. A note isn't
+// worth that, and the request is often the very election that resolves it.
+func spareHeldRequest(list []model.Finding) {
+	abandons := func(r model.Remedy) bool { return strings.HasPrefix(string(r.Kind), string(AbandonRequest)+"+") }
+	for i := range list {
+		f := &list[i]
+		isNote := f.Severity == model.SeverityInfo && !waitsForPausedController(f)
+		if isNote && slices.ContainsFunc(slices.Concat(f.Fix, f.Try), abandons) {
+			removeRemedies(f)
+		}
+	}
+}
+
+func removeRemedies(f *model.Finding) {
+	f.Fix = nil
+	f.Try = nil
+	f.Advice = nil
 }
 
 // waitsForPausedController reports whether the paused controller is expected to resolve f once it continues.
@@ -66,9 +88,7 @@ func markAsEffectOfPause(f *model.Finding) {
 	}
 
 	f.Because = string(ControllerPaused)
-	f.Fix = nil
-	f.Try = nil
-	f.Advice = nil
+	removeRemedies(f)
 }
 
 // BlamePause adds the controller's pause to e as its first cause, if any of the findings that e is
@@ -79,6 +99,9 @@ func BlamePause(e *model.Explanation, findings, frameFindings []model.Finding) [
 	if pause == nil || pause.Try == nil {
 		return findings
 	}
+
+	findings = slices.Clone(findings)
+	spareHeldRequest(findings)
 
 	// BehindPause needs the pause in its list, and removes it if nothing is waiting.
 	marked := findings

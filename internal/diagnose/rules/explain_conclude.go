@@ -23,8 +23,6 @@ type opening struct {
 
 	// wordsIfFlawless, if set, replaces words when there are no causes or findings at all.
 	wordsIfFlawless string
-	// afterword is appended to the answer unless a problem was found.
-	afterword string
 }
 
 // A link is the text that joins an explanation's opening statement to its first cause, such as ", but ".
@@ -118,7 +116,6 @@ func (e *explainer) composeAnswer(o opening, effects answerEffects, missing *sta
 		if isTopicReplicationCause(&e.Causes[0]) && o.healthy == state.Yes {
 			// A reassuring opening would distract from the outage, so state the outage alone.
 			answer = firstCause
-			o.afterword = ""
 		} else {
 			answer += string(o.link) + e.withControllerPronoun(firstCause)
 		}
@@ -131,9 +128,6 @@ func (e *explainer) composeAnswer(o opening, effects answerEffects, missing *sta
 
 	if e.Undecided && o.healthy == state.Yes {
 		answer += ". There may be other problems: " + missing.Why()
-	}
-	if !e.Found {
-		answer += o.afterword
 	}
 	return answer
 }

@@ -19,10 +19,14 @@ func (e *explainer) addOnlinePartitionCauses(tp model.TopicPartition, p *model.P
 		e.Causes = append(e.Causes, e.topicDeletingCause(tp.Topic))
 	}
 	if leader := p.Leader(); !e.view.IsReplicaOnline(leader, tp, false) {
+		condition := "offline"
+		if e.view.IsReplicaOnline(leader, tp, true) {
+			condition = "shutting down"
+		}
 		e.Causes = append(e.Causes, model.Cause{
 			What: state.LeaderNotLive,
-			Subject: fmt.Sprintf("its leader, broker %d, is offline, and the controller has not replaced it yet",
-				leader),
+			Subject: fmt.Sprintf("its leader, broker %d, is %s, and the controller has not replaced it yet",
+				leader, condition),
 			Evidence: e.offlineReplicaEvidence(tp, []int32{leader}),
 		})
 	}

@@ -58,6 +58,9 @@ func (e *explainer) deletionOpening(name string) opening {
 	switch {
 	case e.State == deletionRefused:
 		return unwell("%s will not be deleted: %s", name, e.Causes[firstBlocking].Subject)
+	case firstBlocking >= 0 && e.queued > 0:
+		// The controller is still at work, perhaps one step at a time, so the deletion hasn't come to a halt.
+		return unwell("Deletion of %s can't finish yet: %s", name, e.Causes[firstBlocking].Subject)
 	case firstBlocking >= 0:
 		return unwell("Deletion of %s is stuck: %s", name, e.Causes[firstBlocking].Subject)
 	case len(e.znodes.DeletionWaitsFor(name)) > 0:
@@ -65,9 +68,9 @@ func (e *explainer) deletionOpening(name string) opening {
 	case e.State == deletionRunning:
 		return well("Deletion of %s is running: some brokers have not responded yet", name).linkedBy(besides)
 	case e.view.TopicsWithDeletionStarted.Has(name):
-		return well("Deletion of %s has started, and nothing is blocking it", name).linkedBy(besides)
+		return well("Deletion of %s has started", name).linkedBy(besides)
 	case e.knows(state.ControllerMemory):
-		return well("Deletion of %s is queued, and nothing is blocking it", name).linkedBy(besides)
+		return well("Deletion of %s is queued", name).linkedBy(besides)
 	}
 
 	// The znodes show no blocker, so go by how long the deletion has been waiting.

@@ -1,21 +1,20 @@
 package rules
 
 import (
-	"fmt"
 	"time"
 
 	"kstate/internal/config"
 	"kstate/model"
 )
 
-// This file explains a topic that isn't being deleted: whether its partitions have leaders, whether it was
-// recreated recently, and what would hinder its deletion.
+// This file explains a topic that isn't being deleted: whether its partitions have leaders, when it was
+// created, and what would hinder its deletion.
 
 // topicHealth explains the health of a topic that isn't being deleted.
 func (e *explainer) topicHealth(name string) opening {
 	e.State = NotDeleting
 	e.addTopicFact(name)
-	recreationHint := e.addCreationTime(name)
+	e.addCreationTime(name)
 
 	// The user may have tried to delete the topic, so show anything that would have stopped the request.
 	if e.deletionFlaggedOff() {
@@ -29,7 +28,6 @@ func (e *explainer) topicHealth(name string) opening {
 		return e.brokenTopic(name, why)
 	}
 	statement := e.topicAvailability(name)
-	statement.afterword = recreationHint
 
 	// Also warn of anything that would hinder a future deletion.
 	e.Causes = append(e.Causes, e.droppedRequestCauses(name)...)
@@ -77,32 +75,20 @@ func (e *explainer) topicAvailability(name string) opening {
 	return statement
 }
 
-// recentTopicAge is the age up to which a topic's creation may be news to the user.
-const recentTopicAge = 10 * time.Minute
-
-// addCreationTime adds the topic's creation time to the explanation. This helps a user who deleted the
-// topic but finds that it still exists. In a single snapshot, the creation time is the only sign
-// that the topic was recreated. If the topic is recent, addCreationTime returns text to append to the
-// answer. Otherwise it returns "".
-func (e *explainer) addCreationTime(name string) (recreationHint string) {
+// addCreationTime adds the topic's creation time to the evidence. This helps a user who deleted the topic but
+// finds that it still exists. It stays out of the answer, because most young topics are simply new.
+func (e *explainer) addCreationTime(name string) {
 	if e.facts.Created == nil || First(e.Problems, TopicRecreated) != nil || e.znodes.DeletionWasDropped(name) {
-		return ""
+		return
 	}
 	path := model.TopicPath(name)
 	createdMillis := e.facts.Created(path)
 	if createdMillis <= 0 {
-		return ""
+		return
 	}
 
 	created := "created " + time.UnixMilli(createdMillis).Format(time.DateTime)
-	age, ageKnown := e.znodes.Age(createdMillis)
-	if !ageKnown || age > recentTopicAge {
-		e.addBackground(e.citeZnode(path, created+"; if you deleted it before that, "+e.whoRecreates(), ""))
-		return ""
-	}
-	e.addBackground(e.citeZnode(path, created, ""))
-	return fmt.Sprintf(". It was created %s ago. If you deleted it before that, %s",
-		age.Round(time.Second), e.whoRecreates())
+	e.addBackground(e.citeZnode(path, created+"; if you deleted it before that, "+e.whoRecreates(), ""))
 }
 
 // whoRecreates returns a clause that says what probably recreated a deleted topic and how to

@@ -91,9 +91,9 @@ func (c *knownCluster) controllerEvidence() model.Evidence {
 	id, namesBroker, err := model.DecodeController(z.Path, z.Data)
 	switch {
 	case err != nil || !namesBroker:
-		evidence.Says = "cannot be read; in memory " + describeController(controller)
+		evidence.Says = "cannot be read" + model.InMemoryClause + describeController(controller)
 	case id != controller.ID:
-		evidence.Says = fmt.Sprintf("broker %d is the controller; in memory %s", id, describeController(controller))
+		evidence.Says = fmt.Sprintf("broker %d is the controller", id) + model.InMemoryClause + describeController(controller)
 	}
 	return evidence
 }
