@@ -44,6 +44,23 @@ func (f *Frame) Unaware() bool {
 	return showsOwnController && !f.Controller.Self && f.Cluster().TopicCount == 0
 }
 
+// AsObserved returns a copy of an unaware frame that shows the cluster as the znodes describe it, as observe mode
+// would. The znodes' state comes from the background analysis in f.Attention. If f is not Unaware, or the analysis is
+// missing or unreliable, AsObserved returns f itself.
+func (f *Frame) AsObserved() *Frame {
+	analysis := f.Attention
+	isReliable := analysis != nil && analysis.View != nil && analysis.Unknown == ""
+	if !f.Unaware() || !isReliable {
+		return f
+	}
+
+	observed := *f
+	observed.Mode = ObserveMode
+	observed.View = analysis.View
+	observed.Brokers = analysis.View.BrokerStatuses()
+	return &observed
+}
+
 // Plans reports whether changes in mode m affect a real cluster and so require a Plan and the
 // operator's confirmation.
 func (m Mode) Plans() bool { return m == AdminMode || m == ControlMode }

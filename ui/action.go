@@ -50,7 +50,7 @@ func move(m canvas.Movement) action {
 			return
 		}
 
-		d.view.move(d.frame, m)
+		d.view.move(d.frameFor(d.view), m)
 		d.lookAtCursor(d.view)
 	}
 }
@@ -63,7 +63,7 @@ func scrollSideways(m canvas.Movement) action {
 		d.render()
 		before := d.canvas.Text()
 
-		d.view.move(d.frame, m)
+		d.view.move(d.frameFor(d.view), m)
 
 		d.render()
 		if d.canvas.Text() == before {

@@ -37,7 +37,7 @@ func (d *dashboard) setFilter(text string) { d.view.(filterable).setFilter(text)
 
 // goToNextProblem moves the cursor to the next row that has a problem. The current view must be a list.
 func (d *dashboard) goToNextProblem() {
-	found := d.view.(searchable).nextBad(d.frame)
+	found := d.view.(searchable).nextBad(d.frameFor(d.view))
 	if !found {
 		d.notify(model.Info, "no problems in this list")
 		return

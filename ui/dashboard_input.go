@@ -112,7 +112,7 @@ func (d *dashboard) pressView(k tea.KeyPressMsg) {
 	// result. A key that only leaves the view need not.
 	leavesView := bound.group == viewGroup || k.String() == "esc"
 	if v, ok := d.view.(searchable); ok && d.hasFrame() && !leavesView {
-		v.await(d.frame)
+		v.await(d.frameFor(d.view))
 	}
 
 	bound.runIfEnabled(d)

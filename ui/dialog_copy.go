@@ -55,7 +55,7 @@ func newClipboardMenu(d *dashboard) dialog {
 		}
 	}
 	if table, ok := d.view.(searchable); ok {
-		cells := table.cells(f)
+		cells := table.cells(d.frameFor(d.view))
 		add("row", canvas.Clean(strings.TrimSpace(strings.Join(cells, "  "))))
 		for i, title := range table.titles() {
 			if i > 0 && i < len(cells) { // skip the first column, which usually has the name

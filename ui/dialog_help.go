@@ -7,6 +7,7 @@ import (
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 
+	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/dump"
 )
@@ -143,18 +144,32 @@ func mainKeyHelpLines(d *dashboard) []line {
 	})
 }
 
-// helpGroupLines lists the groups one below the other. Keys that are unavailable are faint.
+// helpGroupLines lists the groups one below the other, except for those that have no key to list.
 func helpGroupLines(d *dashboard, groups ...helpGroup) (lines []line) {
 	for _, group := range groups {
-		lines = append(lines, line{{heading, group.name}})
-		for _, entry := range group.keys {
-			l := keyHelpLine(d, entry.keys, entry.description)
-			if entry.isUnavailable(d) {
-				l = line{{faint, l.Text()}}
-			}
-			lines = append(lines, l)
+		if keys := group.keyLines(d); keys != nil {
+			title := line{{heading, group.name}}
+			lines = slices.Concat(lines, []line{title}, keys, []line{nil})
 		}
-		lines = append(lines, nil)
+	}
+	return lines
+}
+
+// keyLines returns a line for each of the group's keys. An unavailable key is faint if it is only waiting for the
+// right moment, and is otherwise left out.
+func (g helpGroup) keyLines(d *dashboard) (lines []line) {
+	mode := d.frame.Mode
+	pausesRealCluster := mode == model.ControlMode && g.name == stepHelp.name
+	allowsEveryKey := mode == model.LabMode || pausesRealCluster
+
+	for _, entry := range g.keys {
+		l := keyHelpLine(d, entry.keys, entry.description)
+		switch {
+		case !entry.isUnavailable(d):
+			lines = append(lines, l)
+		case allowsEveryKey || !d.hasFrame():
+			lines = append(lines, line{{faint, l.Text()}})
+		}
 	}
 	return lines
 }

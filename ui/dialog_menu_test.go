@@ -90,3 +90,13 @@ func TestWriteZnodeFormStartsWithSelectedZnode(t *testing.T) {
 
 	o.waitForMatch(`path +/brokers/topics/orders .*data +\{.*"partitions"`)
 }
+
+func TestHelpOmitsKeysThatModeRefuses(t *testing.T) {
+	refused := []string{"pause or continue", "abandon the paused request", "create or delete a topic", "kill, start"}
+
+	observing := newScreen(frameInMode(model.ObserveMode), 120, 36).pressKeys("?").text()
+	checkContains(t, "observe", observing, "step back", "explain what is wrong", "try things on a copy")
+	checkOmits(t, "observe", observing, refused...)
+
+	checkContains(t, "the lab", newScreen(labFrame(), 120, 36).pressKeys("?").text(), refused...)
+}

@@ -115,8 +115,15 @@ func (s *scenarioDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	return outcome{}
 }
 
-func (s *scenarioDialog) keys(*dashboard) []key.Help {
-	return []key.Help{{Key: "h", Desc: "hint"}, {Key: "s", Desc: "solution"}, {Key: "↑ ↓", Desc: "scroll"}, closeKey}
+func (s *scenarioDialog) keys(d *dashboard) (keys []key.Help) {
+	scenario := cmp.Or(d.frame.Scenario, &model.Scenario{})
+	if len(scenario.Hints) > 0 {
+		keys = append(keys, key.Help{Key: "h", Desc: "hint"})
+	}
+	if len(scenario.Solution) > 0 {
+		keys = append(keys, key.Help{Key: "s", Desc: "solution"})
+	}
+	return append(keys, key.Help{Key: "↑ ↓", Desc: "scroll"}, closeKey)
 }
 
 // newDemoMenuDialog returns the menu of demos and scenarios.

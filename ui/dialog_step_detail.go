@@ -68,7 +68,6 @@ func (s *stepDetail) follow(d *dashboard) {
 	}
 	s.addSection("Requests", slices.Concat(
 		stepRequestLines(step),
-		panes.SenderLines(step, detailWidth),
 		panes.NoteLines(step.SendsNote(f), detailWidth),
 	))
 	s.addSection("Znodes, before and after", stepWriteLines(step, &d.payloads))
@@ -127,10 +126,10 @@ func stepWriteLines(step *narration.ShownStep, payloads *dump.Payloads) (lines [
 		block := changeLines([]model.ZnodeChange{write.ZnodeChange}, payloads)
 		header := block[0]
 
-		// A rejected write changed nothing, so keep only its operation and path, and give the error.
+		// A failed write changed nothing, so keep only its operation and path, and give the reason.
 		if write.Failure != model.CodeOK {
 			operation := header[0]
-			header = line{operation, {warn, "  refused: " + write.Failure.String()}}
+			header = line{operation, {warn, "  " + write.FailureText()}}
 			block = block[:1]
 		}
 		if write.Times > 1 {

@@ -38,7 +38,7 @@ func (d *dashboard) heldStepMessage(width int) []line {
 	case d.hasUnreadDrop():
 		return d.dropOutcomeLines(width)
 
-	case f.ContinuedBecause == model.RequestEnded && d.pauseReminder.isDue(f):
+	case f.ContinuedBecause == model.RequestEnded && f.Present().Now-f.ContinuedAt < noticeMillis:
 		message := line{{strong, " The controller is running again,"}, {plain, " because " + model.RequestEnded + "."}}
 		return canvas.Wrap(message, width, keyGap)
 

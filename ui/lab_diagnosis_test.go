@@ -70,7 +70,7 @@ func TestFixOnCopyLeavesObservedClusterAlone(t *testing.T) {
 	}
 }
 
-func TestReplacedControllerResignsAndShowsNoData(t *testing.T) {
+func TestReplacedControllerResignsAndShowsZnodes(t *testing.T) {
 	t.Parallel()
 	o, _ := startShippedScenario(t, "zombie-controller")
 	o.waitForText("broker 2 has taken over")
@@ -79,7 +79,7 @@ func TestReplacedControllerResignsAndShowsNoData(t *testing.T) {
 	o.openPage("Events")
 	o.waitForText("broker 1 went down, then the controller resigned")
 	o.openPage("Topics")
-	o.waitForText("Broker 2 is the controller; kstate has no data")
+	o.waitForMatch("controller 2.*Topics ─ 1 topic.*1 offline")
 }
 
 // A killed broker stays registered until its session expires. It must not be mistaken for a slow one.

@@ -201,14 +201,9 @@ func (d *dashboard) drawView(a area, v view) {
 	a.AddTarget(v)
 	onClick(a, func(d *dashboard) { d.activate(v) })
 
-	// A standby controller has no state of its own, but the znodes still show the deletion queue.
-	if observed := asObserved(d.frame); v == &d.deletion && observed != d.frame {
-		v.draw(a, observed, focused)
-		return
-	}
 	if reason := d.whyNoData(v); reason != "" {
 		d.drawUnknown(a, v, reason)
 		return
 	}
-	v.draw(a, d.frame, focused)
+	v.draw(a, d.frameFor(v), focused)
 }

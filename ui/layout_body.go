@@ -86,13 +86,14 @@ func (d *dashboard) drawTopics(a area) {
 	d.drawView(list, &d.topics)
 
 	// The selected row may come from an older frame while the list is being filtered or sorted.
-	row, ok := d.topics.current(d.frame)
-	if !ok || grid.H == 0 || row.View != d.frame.View {
+	f := d.observedFrame()
+	row, ok := d.topics.current(f)
+	if !ok || grid.H == 0 || row.View != f.View {
 		return
 	}
 	gridHeight := max(panes.MinGridHeight, listChrome+row.PartitionCount())
 	d.drawDetailsBelow(&grid, gridHeight)
-	panes.DrawTopicGrid(grid, d.frame, row.Topic)
+	panes.DrawTopicGrid(grid, f, row.Topic)
 }
 
 // drawBrokers draws the list of brokers with its related panes: a KRaft migration, ZooKeeper's

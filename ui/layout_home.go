@@ -155,7 +155,7 @@ func (d *dashboard) drawHome(a area) {
 	d.drawView(l.events, &d.episodes)
 
 	// The remaining panes need the cluster's state. On a standby, that comes from the znodes.
-	f := asObserved(d.frame)
+	f := d.observedFrame()
 	if f.Unaware() || f.View == nil {
 		l.leaders.Title(panes.LeadersTitle, false, "unknown")
 		return

@@ -146,7 +146,7 @@ func (d *dashboard) wheel(x, y int, up bool) {
 		d.dirty = true
 	case handler.view != nil && handler.view != &d.graphs:
 		for range rowsPerWheelNotch {
-			handler.view.move(d.frame, movement)
+			handler.view.move(d.frameFor(handler.view), movement)
 		}
 		d.lookAtCursor(handler.view)
 		d.dirty = true

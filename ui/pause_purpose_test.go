@@ -92,3 +92,25 @@ func TestPauseTimeoutNoticeStaysUntilOperatorReturns(t *testing.T) {
 	s.setFrame(&later)
 	checkOmits(t, "some time after that key", s.text(), message)
 }
+
+func TestMessageAboutResumingExpiresWithoutKeypress(t *testing.T) {
+	s := screenAfterPauseEndedWithRequest()
+
+	later := *s.frame
+	later.Now += noticeMillis
+	s.setFrame(&later)
+
+	checkOmits(t, "the screen", s.text(), model.RequestEnded)
+}
+
+func TestHealthStripDoesNotRepeatPause(t *testing.T) {
+	f := pausedFrame()
+	f.Attention = &model.Attention{Concerns: []model.Concern{
+		{Key: pauseCause, Kind: pauseCause, Severity: model.SeverityWarning, Text: "the controller is paused"},
+	}}
+
+	step := newScreen(f, 120, 36).pressKeys("4").text()
+
+	checkContains(t, "Step", step, "0 offline")
+	checkOmits(t, "Step", step, "the controller is paused")
+}

@@ -64,11 +64,13 @@ func (d *dashboard) drawHealthCounts(a area, x int) int {
 		x = end + keyGap
 	}
 
-	// If the counts are all zero, the cluster may still have a problem of another kind. Show the worst one.
+	// If the counts are all zero, the cluster may still have a problem of another kind. Show the worst one, but leave
+	// a pause to the status row.
 	allZero := !slices.ContainsFunc(counts, func(c healthCount) bool { return c.number > 0 })
+	isProblem := func(c model.Concern) bool { return c.Severity != model.SeverityInfo && c.Kind != pauseCause }
 	concerns := d.frame.Attention.Concerns
-	if allZero && len(concerns) > 0 && concerns[0].Severity != model.SeverityInfo {
-		x = a.Put(x, 0, panes.SeveritySigns[concerns[0].Severity].Style, concerns[0].Text)
+	if worst := slices.IndexFunc(concerns, isProblem); allZero && worst >= 0 {
+		x = a.Put(x, 0, panes.SeveritySigns[concerns[worst].Severity].Style, concerns[worst].Text)
 	}
 	return x
 }

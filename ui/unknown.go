@@ -38,21 +38,24 @@ func nameNotFoundError(f *model.Frame, noun, name string) error {
 	return fmt.Errorf("there is no %s %s", noun, canvas.Clean(name))
 }
 
-// asObserved returns a copy of a standby's frame that shows the cluster as the znodes describe it, as observe mode
-// would. The znodes' state comes from the background analysis in f.Attention. If f is not a standby's frame, or the
-// analysis is missing or unreliable, asObserved returns f itself.
-func asObserved(f *model.Frame) *model.Frame {
-	analysis := f.Attention
-	isReliable := analysis != nil && analysis.View != nil && analysis.Unknown == ""
-	if !f.OnStandby() || !isReliable {
-		return f
-	}
+// observedFrames caches the result of model.Frame.AsObserved, because the lists tell frames apart by their addresses.
+type observedFrames struct{ original, observed *model.Frame }
 
-	observed := *f
-	observed.Mode = model.ObserveMode
-	observed.View = analysis.View
-	observed.Brokers = analysis.View.BrokerStatuses()
-	return &observed
+// observedFrame returns the current frame or, if its controller has no state, one that shows the znodes instead.
+func (d *dashboard) observedFrame() *model.Frame {
+	if d.observed.original != d.frame {
+		d.observed = observedFrames{original: d.frame, observed: d.frame.AsObserved()}
+	}
+	return d.observed.observed
+}
+
+// frameFor returns the frame that v shows. The lists of topics and partitions fall back on the znodes.
+func (d *dashboard) frameFor(v view) *model.Frame {
+	switch v {
+	case &d.deletion, &d.topics, &d.partitions, &d.replicas:
+		return d.observedFrame()
+	}
+	return d.frame
 }
 
 // whyNoData returns the reason why kstate has no data for v, or "" if the view can be drawn.
@@ -67,12 +70,15 @@ func (d *dashboard) whyNoData(v view) string {
 		}
 	}
 
+	if !d.frameFor(v).Unaware() {
+		return ""
+	}
 	if d.frame.OnStandby() {
 		return standbyText(d.frame) + ". To see the cluster now, run kstate observe."
 	}
 
 	// The controller has resigned or hasn't started. A simulated cluster still knows its brokers.
-	if d.frame.Unaware() && v != &d.brokers {
+	if v != &d.brokers {
 		return standbyText(d.frame) + "."
 	}
 	return ""

@@ -2,6 +2,7 @@ package ui
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"kstate/model"
@@ -95,4 +96,30 @@ func TestStandbyHomeTakesItsPanesFromFindings(t *testing.T) {
 	checkContains(t, "the badge", text, "STANDBY")
 	checkContains(t, "the deletion of clicks, whose progress is unknown", text, "Deletion queue ─ 1 topic", "? of 4")
 	checkContains(t, "the bar chart of leaders", text, "broker 2  1 ▇")
+}
+
+// In this scenario, the lab's controller is elected, fails to start and resigns.
+func TestLabWithoutControllerShowsZnodes(t *testing.T) {
+	t.Parallel()
+	o, _ := startShippedScenario(t, "half-deleted-topic")
+	o.resize(120, 36)
+	o.waitForText("no controller")
+	o.waitForText("no other broker can become the controller")
+
+	o.waitForText("Deletion queue ─ 1 topic")
+	if census := o.following.Census(o.frame, ""); !census.Known {
+		t.Error("the graphs have no counts")
+	}
+
+	o.pressKeys("w")
+	o.waitForMatch("from the znodes.*Evidence")
+	if got := strings.Count(o.text(), "/controller (version"); got != 1 {
+		t.Errorf("/controller is cited %d times, want once:\n%s", got, o.text())
+	}
+
+	o.pressKeys("esc", "2", "down")
+	o.waitForText("Topics ─ 2 topics")
+	if got := o.chosen().Topic; got != "clicks" {
+		t.Errorf("the second row is %q, want clicks", got)
+	}
 }

@@ -1,6 +1,8 @@
 package ui
 
 import (
+	"slices"
+
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/panes"
@@ -11,6 +13,7 @@ import (
 //   - A title that counts the topics.
 //   - A row for the followed topic if it is outside the queue, just before or after its time there.
 //   - A row for each queued topic that fits.
+//   - In the rows that are left, the other topics that were deleted in the last minute.
 //
 // The followed topic is the one whose progress the Step tab shows. It has lines of details below its row.
 
@@ -22,10 +25,11 @@ func (l *deletionList) height(f *model.Frame, maxTopics, detailLines int) int {
 	if _, ok := l.following.Deletion(f, l.following.Topic()); !ok {
 		detailLines = 0
 	}
-	return 1 + min(l.count(f), maxTopics) + detailLines
+	_, deleted := l.following.RecentlyDeleted(f, 0)
+	return 1 + min(l.count(f)+deleted, maxTopics) + detailLines
 }
 
-// count returns the number of topics to list, including the followed topic if it is outside the queue.
+// count returns the number of queued topics, including the followed topic if it is outside the queue.
 func (l *deletionList) count(f *model.Frame) int {
 	return f.Cluster().TopicsToBeDeleted.Len() + len(l.following.UnqueuedDeletion(f))
 }
@@ -34,7 +38,8 @@ func (l *deletionList) count(f *model.Frame) int {
 type deletionPaneSizes struct {
 	maxRows    int  // the number of topics that fit if there are no details
 	maxDetails int  // the number of lines below the followed topic
-	narrow     bool // each row takes two lines
+	narrow     bool // there is no room for details, or for all the columns
+	twoLines   bool // each row takes two lines
 }
 
 // A deletionLayout holds the part of the deletion queue that fits in the pane.
@@ -43,6 +48,10 @@ type deletionLayout struct {
 	deletions   []story.Deletion // one for each row
 	firstQueued int              // index of the first deletion that is in the controller's queue
 	hidden      int              // number of deletions without a row; 0 while the list is filtered
+
+	// The recently deleted topics, other than the followed one, are not among the above.
+	deleted      []story.Deletion // those that have a row
+	deletedCount int
 
 	// listFrame is the frame from which the topics were listed. It may be a little older than the frame that is
 	// being drawn, because filters run in the background.
@@ -60,7 +69,7 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	body := a.Title(deletionQueueTitle, focused, l.titleInfo(a, f, &layout, focused))
 
 	switch {
-	case len(layout.deletions) > 0:
+	case len(layout.deletions)+len(layout.deleted) > 0:
 		l.drawDeletions(body, f, &layout, focused)
 	case l.query != "":
 		l.drawEmpty(body.Indented(), "")
@@ -77,8 +86,19 @@ func (l *deletionList) layOut(
 	deletions := l.following.UnqueuedDeletion(f)
 	unqueued := len(deletions)
 
+	var deleted []story.Deletion
+	deletedCount := 0
+	if l.query == "" {
+		deleted, deletedCount = l.following.RecentlyDeleted(f, a.H)
+	}
+
+	// A deletion that is under way keeps its details, even if a finished one then has no row.
 	prefersDetails := focused || (queued > 1 && l.inStepTab)
-	sizes := measureDeletionPane(a, unqueued+queued, prefersDetails)
+	topics := unqueued + queued
+	if queued == 0 || a.W < narrowPaneWidth {
+		topics += deletedCount
+	}
+	sizes := measureDeletionPane(a, topics, prefersDetails)
 
 	queuedRows := max(0, sizes.maxRows-unqueued-sizes.maxDetails)
 	for _, topic := range l.rows(source, queuedRows) {
@@ -91,19 +111,35 @@ func (l *deletionList) layOut(
 		deletionPaneSizes: sizes,
 		deletions:         deletions[:min(len(deletions), sizes.maxRows)],
 		firstQueued:       unqueued,
+		deletedCount:      deletedCount,
 		listFrame:         listFrame,
 	}
 	if l.query == "" {
 		layout.hidden = unqueued + queued - len(layout.deletions)
 	}
+
+	spareRows := sizes.maxRows - len(layout.deletions) - l.shownDetailCount(f, sizes)
+	layout.deleted = deleted[:min(len(deleted), max(0, spareRows))]
 	return layout
+}
+
+// shownDetailCount returns the number of lines that the followed topic's details take.
+func (l *deletionList) shownDetailCount(f *model.Frame, sizes deletionPaneSizes) int {
+	followed, ok := l.following.Deletion(f, l.following.Topic())
+	if !ok {
+		return 0
+	}
+	return min(len(l.detailLines(f, &followed)), sizes.maxDetails)
 }
 
 // measureDeletionPane shares the lines of a between the given number of topics and the details.
 func measureDeletionPane(a area, topics int, prefersDetails bool) deletionPaneSizes {
 	lines := max(0, a.H-1) // without the title
 	if a.W < narrowPaneWidth {
-		return deletionPaneSizes{maxRows: lines / 2, narrow: true}
+		if topics <= lines/2 {
+			return deletionPaneSizes{maxRows: lines / 2, narrow: true, twoLines: true}
+		}
+		return deletionPaneSizes{maxRows: lines, narrow: true}
 	}
 
 	// The details get the lines that the topics leave over or, if preferred, up to half of the pane.
@@ -117,14 +153,18 @@ func measureDeletionPane(a area, topics int, prefersDetails bool) deletionPaneSi
 // drawDeletions draws the rows of the layout, and the details below the followed topic.
 func (l *deletionList) drawDeletions(a area, f *model.Frame, layout *deletionLayout, focused bool) {
 	const detailsWithFix = 2 // the fix is the second line of the details
-	commonColumns := panes.FitDeletions(f, layout.deletions, a.W)
+	listed := slices.Concat(layout.deletions, layout.deleted)
+	commonColumns := panes.FitDeletions(f, listed, a.W)
+	if layout.narrow {
+		commonColumns = panes.FitBriefDeletions(listed, a.W)
+	}
 
-	for i := range layout.deletions {
-		deletion := &layout.deletions[i]
+	for i := range listed {
+		deletion := &listed[i]
 		isFollowed := deletion.Topic == l.following.Topic()
 
 		row := a.Take(1)
-		if layout.narrow {
+		if layout.twoLines {
 			panes.DrawNarrowDeletion(row, a.Take(1), f, deletion, isFollowed)
 		} else {
 			columns := commonColumns
@@ -135,7 +175,7 @@ func (l *deletionList) drawDeletions(a area, f *model.Frame, layout *deletionLay
 		}
 
 		// Only topics in the queue can be selected.
-		if i >= layout.firstQueued {
+		if i >= layout.firstQueued && i < len(layout.deletions) {
 			l.makeSelectable(row, deletion.Topic, focused && deletion.Topic == l.cursor)
 		}
 

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"regexp"
 	"testing"
 
 	"kstate/model"
@@ -81,4 +82,59 @@ func TestObserverInfersKafkaSetsOfBlockedDeletion(t *testing.T) {
 		o.pressKeys("4")
 		o.waitForMatch("~ .*topicsWithDeletionStarted, topicsIneligibleForDeletion")
 	})
+}
+
+// newClusterWithTopicsToDelete returns a cluster whose topics, which it also returns, have a replica on broker 2.
+func newClusterWithTopicsToDelete(n int) (cluster *simCluster, topics []string) {
+	cluster = newSimClusterWith(func(s *simCluster) {
+		s.startBrokers(2)
+		for i := range n {
+			topics = append(topics, "topic"+itoa(i))
+			s.createTopic(topics[i], []int32{1, 2})
+		}
+	})
+	return cluster, topics
+}
+
+func TestHomeListsEveryDeletionUntilMinuteAfterItsEnd(t *testing.T) {
+	cluster, topics := newClusterWithTopicsToDelete(3)
+	defer cluster.engine.Close()
+	s := newScreen(cluster.killBroker(2).frameWhenIdle(), 120, 36)
+	checkRows := func(when, status string, want int) {
+		t.Helper()
+		row := regexp.MustCompile(`topic\d +\d of 2 +` + status)
+		if got := len(row.FindAllString(s.text(), -1)); got != want {
+			t.Errorf("%s: got %d rows with %q, want %d:\n%s", when, got, status, want, s.text())
+		}
+	}
+
+	for _, topic := range topics {
+		s.setFrame(cluster.deleteTopic(topic).frameWhenIdle())
+	}
+	checkRows("while broker 2 is down", "(awaits|waiting for) broker 2", len(topics))
+
+	s.setFrame(cluster.startBroker(2).frameWhenIdle())
+	cluster.Now += 55_000
+	s.setFrame(cluster.frame())
+	checkRows("within the minute", "deleted", len(topics))
+
+	cluster.Now += 10_000
+	s.setFrame(cluster.frame())
+	checkRows("after the minute", "deleted", 0)
+	checkContains(t, "the followed topic, which stays until the controller turns to other work", s.text(), "► topic2")
+}
+
+func TestQueueCountsDeletedTopicsThatDoNotFit(t *testing.T) {
+	cluster, topics := newClusterWithTopicsToDelete(40)
+	defer cluster.engine.Close()
+	for _, topic := range topics {
+		cluster.deleteTopic(topic)
+	}
+
+	s := newScreen(cluster.frameWhenIdle(), 120, 36)
+	checkContains(t, "Home", s.text(), "40 deleted")
+
+	cluster.createTopic(topics[0], []int32{1})
+	s.setFrame(cluster.frameWhenIdle())
+	checkContains(t, "after a topic was created again", s.text(), "39 deleted")
 }

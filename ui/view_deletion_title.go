@@ -3,6 +3,7 @@ package ui
 import (
 	"kstate/model"
 	"kstate/ui/internal/panes"
+	"kstate/ui/internal/story"
 )
 
 // This file words the title of the deletion queue's pane. Besides the queued topics, the pane may list the
@@ -17,6 +18,8 @@ func (l *deletionList) titleInfo(a area, f *model.Frame, layout *deletionLayout,
 	switch {
 	case layout.hidden > 0 && !focused:
 		return l.hiddenTopicsHint(layout, count)
+	case layout.hidden == 0 && layout.deletedCount > 0:
+		return deletedCountText(layout)
 	case layout.hidden > 0 || layout.narrow || l.query != "":
 		return count
 	case len(layout.deletions) > 1:
@@ -29,6 +32,24 @@ func (l *deletionList) titleInfo(a area, f *model.Frame, layout *deletionLayout,
 		return panes.DeletionSetsTitle(count, &followed, roomBesideTitle(a, deletionQueueTitle))
 	}
 	return count
+}
+
+// deletedCountText counts the recently deleted topics apart from the others, as in "1 left, 5 deleted". Some of the
+// deleted ones may have no row.
+func deletedCountText(layout *deletionLayout) string {
+	left, deleted := 0, layout.deletedCount
+	for i := range layout.deletions {
+		if layout.deletions[i].Stage == story.Deleted {
+			deleted++
+		} else {
+			left++
+		}
+	}
+
+	if left == 0 {
+		return itoa(deleted) + " deleted"
+	}
+	return itoa(left) + " left, " + itoa(deleted) + " deleted"
 }
 
 // hiddenTopicsHint says how to reach the hidden topics. The key 4 opens the Step tab, and pressing it there

@@ -101,7 +101,7 @@ func (l *partitionList) keys() []binding {
 func moveReplicaSelection(offset int) action {
 	return func(d *dashboard) {
 		l := &d.partitions
-		p, _ := l.current(d.frame)
+		p, _ := l.current(d.observedFrame())
 		l.choose(p.Name) // pin the cursor, which otherwise follows the worst partition
 
 		replicas := p.Assignment.Replicas

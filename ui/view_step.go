@@ -164,7 +164,7 @@ func (d *dashboard) followTopic() {
 
 // followQueueCursor follows the topic that is selected in the deletion queue.
 func (d *dashboard) followQueueCursor() {
-	topic := d.deletion.chosen(d.frame).Topic
+	topic := d.deletion.chosen(d.observedFrame()).Topic
 	if topic != "" && topic != d.following.Topic() {
 		d.following.Follow(d.frame, topic, operatorsChoice)
 	}

@@ -161,7 +161,7 @@ func (l *topicList) chosen(f *model.Frame) model.Subject {
 // showPartitions lists the partitions of the selected topic. If the topic has none, it opens the topic in Inspect
 // instead, where its znode shows why.
 func showPartitions(d *dashboard) {
-	topic, _ := d.topics.current(d.frame)
+	topic, _ := d.topics.current(d.observedFrame())
 	if topic.PartitionCount() == 0 {
 		d.inspect()
 		return

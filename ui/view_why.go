@@ -24,7 +24,7 @@ type whyView struct {
 	pausedForSubject bool // that step concerns the subject
 }
 
-// pauseCause is the value of model.Cause.What that blames a paused controller.
+// pauseCause is the value of model.Cause.What and model.Concern.Kind that blames a paused controller.
 const pauseCause = "controller-paused"
 
 func (v *whyView) keys() []binding {

@@ -111,6 +111,7 @@ func TestWhyBeginsWithFailureOfLastStep(t *testing.T) {
 	o.pressKeys("w")
 	o.waitForMatch(`Last step failed: ZooKeeper rejected the write to /brokers/topics/orders/partitions/0/state \(NOAUTH\)` +
 		".*ACL does not let the controller write it.*Next: Fail to move")
+	checkOmits(t, "the topic's explanation", o.text(), "nothing is blocking")
 
 	// The transition that fails as a result has the same cause.
 	o.pressKeys("esc", "right")
@@ -156,4 +157,50 @@ func TestWhyOutsideStepViewBlamesPause(t *testing.T) {
 	o.waitForMatch("Why ─ topic orders.*Cause: the controller is paused")
 
 	checkOmits(t, "the explanation", o.text(), "Next: ")
+}
+
+func TestWhyDoesNotAdviseAbandoningHealthyElection(t *testing.T) {
+	t.Parallel()
+	o, _ := startScenario(t, "why", `brokers 2
+topic orders assignment 1,2
+start:
+ wait idle
+ kill broker 1
+ expect eventually isr orders-0 2
+ start broker 1
+ expect eventually isr orders-0 1,2
+`)
+	o.resize(160, 48)
+	o.waitForText("1 not preferred")
+	o.waitFor("the end of the setup", func() bool { return o.frame.Scenario.Doing == "" })
+
+	o.pressKeys("V")
+	o.waitForText("1 leader will change")
+	o.pressKeys("s")
+	o.waitForText("Next ═  Elect broker 1")
+	o.pressKeys("w")
+	o.waitForMatch("Next: Elect broker 1.*broker 1 is preferred.*Evidence")
+
+	checkOmits(t, "the explanation", o.text(), "abandon the preferred election")
+}
+
+func TestWhyDoesNotCallSteppedDeletionStuck(t *testing.T) {
+	t.Parallel()
+	o, _ := startScenario(t, "why", `brokers 2
+topic orders assignment 1,2
+start:
+ wait idle
+ kill broker 2
+`)
+	o.resize(160, 48)
+	o.waitForText("1 broker down")
+	o.waitUntilIdle()
+
+	o.pressKeys("2", "D")
+	o.waitForText("delete topic orders")
+	o.pressKeys("s")
+	o.waitForText("Next ═  Take orders-0 offline")
+	o.pressKeys("w")
+
+	o.waitForText("Deletion of orders can't finish yet")
 }

@@ -199,7 +199,7 @@ func roomBesideTitle(a area, title string) int {
 }
 
 // chosen returns the subject under the cursor of the focused view.
-func (d *dashboard) chosen() model.Subject { return d.view.chosen(d.frame) }
+func (d *dashboard) chosen() model.Subject { return d.view.chosen(d.frameFor(d.view)) }
 
 // subjectToChange returns the subject for keys that change the cluster. It is like chosen, but returns no subject
 // in Home and in the graphs, where the selection moves without the operator's doing, or if the row selected in Inspect

@@ -8,6 +8,7 @@ import (
 	"kstate/internal/statetree"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/sample"
 )
 
 // These tests check what the inspector shows of an outage, at various screen sizes. They use the
@@ -154,4 +155,29 @@ func TestEarlierDepartureFromGroupIsNotShownAsChange(t *testing.T) {
 	f.inspector.Reveal("Controller/replicaStates/OnlineReplica/orders-0@1")
 
 	f.mustShow(t, `Not in OnlineReplica`)
+}
+
+func TestPathsOfSimilarTopicsStayDistinct(t *testing.T) {
+	topics := []string{
+		"prod.eu-central-1.search.query-log.v1",
+		"prod.eu-west-1.search.query-log.v1",
+		"prod.us-east-1.search.query-log.v1",
+	}
+	cluster := model.NewCluster()
+	for _, topic := range topics {
+		sample.AddTopic(cluster, topic, []int32{1})
+	}
+	view := cluster.Freeze()
+
+	const width = 45
+	for _, pathOf := range []func(string) string{model.TopicPath, model.TopicConfigPath} {
+		topicOf := map[string]string{}
+		for _, topic := range topics {
+			short := shortenRowName(view, statetree.Controller, pathOf(topic), width)
+			if other, isTaken := topicOf[short]; isTaken || canvas.Width(short) > width {
+				t.Errorf("%s became %q, which is too wide or also stands for %q", pathOf(topic), short, other)
+			}
+			topicOf[short] = topic
+		}
+	}
 }

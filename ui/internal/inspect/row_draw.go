@@ -124,16 +124,33 @@ func (in *Inspector) layOutRow(id statetree.ID, columns rowColumns) line {
 	return append(line{name, {plain, spaces(max(minGap, gap))}}, value...)
 }
 
-// shortenRowName shortens a row's name to w columns. If the name starts with a topic, as in
-// "orders-0 on broker 3", it shortens only the topic, provided that enough of it would remain.
+// shortenRowName shortens a row's name to w columns. If the name contains a topic, as in "orders-0 on broker 3" or
+// "/config/topics/orders", it shortens only the topic, provided that enough of it would remain. That keeps the
+// rows of similar topics apart.
 func shortenRowName(v *model.View, id statetree.ID, name string, w int) string {
 	const minTopicWidth = 5
 
-	topic := id.Subject().Topic
-	suffix, startsWithTopic := strings.CutPrefix(name, topic)
-	topicWidth := w - len(suffix)
-	if topic == "" || !startsWithTopic || topicWidth < minTopicWidth {
+	prefix, topic := topicInRowName(v, id, name)
+	topicWidth := w - (len(name) - len(topic))
+	if topic == "" || topicWidth < minTopicWidth {
 		return canvas.ShortMiddle(name, w)
 	}
-	return words.ShortName(v, topic, topicWidth) + suffix
+
+	suffix := name[len(prefix)+len(topic):]
+	return prefix + words.ShortName(v, topic, topicWidth) + suffix
+}
+
+// topicInRowName returns the topic in a row's name, or "" if there is none, and the text before it.
+func topicInRowName(v *model.View, id statetree.ID, name string) (prefix, topic string) {
+	if subject := id.Subject(); subject.Topic != "" && strings.HasPrefix(name, subject.Topic) {
+		return "", subject.Topic
+	}
+
+	for part := range strings.SplitSeq(name, "/") {
+		if v.KnowsTopic(part) {
+			return prefix, part
+		}
+		prefix += part + "/"
+	}
+	return "", ""
 }

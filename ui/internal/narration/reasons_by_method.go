@@ -241,8 +241,9 @@ var reasons = map[string]map[action]string{
 const (
 	replicaOnKstateReason = "A broker has assigned a replica to kstate, which holds no logs. " +
 		"It is replaced or dropped before the partition gets a leader."
-	initialLeaderReason = "A new partition has no records to lose, so its first live replica leads, " +
-		"and all live replicas start out in sync."
+	initialLeaderReason = "Without a state znode there is no ISR, so the first live replica leads, " +
+		"and all live replicas count as in sync. " +
+		"That is safe for a new partition, but if the znode was lost, so are the records that this replica lacks."
 	epochBumpReason = "A broker ignores a partition's new state unless the leader epoch is newer. " +
 		"So the epoch rises whenever the controller announces a reassignment's replicas, even though the leader stays."
 )

@@ -122,10 +122,10 @@ func (s *ShownStep) SendsNote(f *model.Frame) string {
 		return "" // there is no step
 	case f.Mode.Beside():
 		return "Only StopReplica is inferred for another controller"
+	case s.Sends != nil:
+		return ""
 	case s.ISRReports > 0:
-		return "Also handles " + model.Plural(s.ISRReports, "ISR report")
-	case s.Sends == nil:
-		return "nothing"
+		return "only for " + model.Plural(s.ISRReports, "ISR report")
 	}
-	return ""
+	return "nothing"
 }

@@ -18,7 +18,7 @@ func (s *ShownStep) explainFailure() (explanation Paragraph, failed bool) {
 	if i := slices.IndexFunc(s.Writes, story.Write.IsRejected); i >= 0 {
 		write := s.Writes[i]
 		heading := label + "ZooKeeper rejected the write to " + write.Op.Path + " (" + write.Failure.String() + ")"
-		cause := usualCauses[write.Failure]
+		cause := usualCause(write.Op.Kind, write.Failure)
 		if write.Fenced {
 			cause = "/controller_epoch has changed, so another controller has been elected since this one."
 		}
@@ -38,6 +38,15 @@ func (s *ShownStep) explainFailure() (explanation Paragraph, failed bool) {
 		return Paragraph{Heading: span{bad, heading}, Texts: nonEmpty(usualCauseOf(transition))}, true
 	}
 	return Paragraph{}, false
+}
+
+// usualCause returns the most common cause of an error for the given kind of write.
+func usualCause(op model.OpKind, code model.Code) string {
+	changesChildren := op == model.OpCreate || op == model.OpDelete
+	if code == model.CodeNoAuth && changesChildren {
+		return "The ACL of the znode's parent does not let the controller " + op.String() + " children."
+	}
+	return usualCauses[code]
 }
 
 // usualCauses holds the most common cause of each error that ZooKeeper can return for a write.
@@ -66,10 +75,16 @@ func usualCauseOf(failed graph.Transition) string {
 		return previousStatesText(failed.To)
 	}
 
+	// A partition's first election creates its state znode, and every other transition updates it.
+	op := model.OpSet
+	if failed.From.Partition == model.NewPartition {
+		op = model.OpCreate
+	}
+
 	// The transition has only the text of its error. If ZooKeeper rejected a write, that text ends in the code.
-	for code, cause := range usualCauses {
+	for code := range usualCauses {
 		if strings.HasSuffix(failed.Reason, code.String()) {
-			return cause
+			return usualCause(op, code)
 		}
 	}
 	return ""

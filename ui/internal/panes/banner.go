@@ -23,7 +23,11 @@ func DrawBanner(a *area, f *model.Frame) {
 	goal := line{{heading, "Goal: "}, {strong, scenario.Goal}}
 
 	text := goal
-	key := line{{keyName, "H"}, {faint, " hints"}}
+	var key line
+	if len(scenario.Hints) > 0 {
+		key = line{{keyName, "H"}, {faint, " hints"}}
+	}
+
 	switch {
 	case scenario.Reached && f.Past == nil:
 		text = line{{good, "✓ Goal reached: "}, {good, scenario.Goal}}

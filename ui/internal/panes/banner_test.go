@@ -8,6 +8,7 @@ import (
 
 // The banner shows the goal or setup status of a scenario, which is an exercise on a simulated cluster.
 func TestBanner(t *testing.T) {
+	hints := []string{"Look at broker 3."}
 	tests := []struct {
 		name     string
 		scenario model.Scenario
@@ -15,14 +16,14 @@ func TestBanner(t *testing.T) {
 	}{
 		{
 			name:     "a goal",
-			scenario: model.Scenario{Goal: "Delete orders"},
+			scenario: model.Scenario{Hints: hints, Goal: "Delete orders"},
 			want: `
 Goal: Delete orders                  H hints
 (the view)`,
 		},
 		{
 			name:     "a long goal",
-			scenario: model.Scenario{Goal: "Delete orders, although one of its brokers is down"},
+			scenario: model.Scenario{Hints: hints, Goal: "Delete orders, although one of its brokers is down"},
 			want: `
 Goal: Delete orders, although one of H hints
   its brokers is down
@@ -30,31 +31,31 @@ Goal: Delete orders, although one of H hints
 		},
 		{
 			name:     "reached",
-			scenario: model.Scenario{Goal: "Delete orders", Reached: true},
+			scenario: model.Scenario{Hints: hints, Goal: "Delete orders", Reached: true},
 			want: `
 ✓ Goal reached: Delete orders        H hints
 (the view)`,
 		},
 		{
 			name:     "not ready",
-			scenario: model.Scenario{Doing: "kill broker 3"},
+			scenario: model.Scenario{Hints: hints, Doing: "kill broker 3"},
 			want: `
 Setting up: kill broker 3            H hints
 (the view)`,
 		},
 		{
 			name:     "failed",
-			scenario: model.Scenario{Failed: "line 3: kill broker 9: there is no broker 9"},
+			scenario: model.Scenario{Hints: hints, Failed: "line 3: kill broker 9: there is no broker 9"},
 			want: `
 Setup failed: line 3: kill broker 9: H hints
   there is no broker 9
 (the view)`,
 		},
 		{
-			name:     "no goal",
+			name:     "no goal and no hints",
 			scenario: model.Scenario{Name: "mine"},
 			want: `
-Scenario: mine                       H hints
+Scenario: mine
 (the view)`,
 		},
 	}

@@ -1,6 +1,7 @@
 package panes
 
 import (
+	"cmp"
 	"slices"
 
 	"kstate/model"
@@ -21,6 +22,8 @@ type DeletionColumns struct {
 	age      int
 	retries  int
 	HasFix   bool // the rest of the row shows how to unblock the deletion
+
+	isBrief bool // the blockers have their shorter wording
 }
 
 const (
@@ -100,10 +103,36 @@ func contentWidths(f *model.Frame, deletions []story.Deletion) DeletionColumns {
 		c.topic = max(c.topic, canvas.Width(d.Topic))
 		c.count = max(c.count, canvas.Width(deletedCountText(d)))
 		c.stage = max(c.stage, len(deletionStageLabels[d.Stage].active))
-		c.blockers = max(c.blockers, canvas.Width(blockersText(d)))
+		c.blockers = max(c.blockers, canvas.Width(c.blockersText(d)))
 		c.age = max(c.age, len(deletionAgeText(f, d)), minAgeWidth)
 		c.retries = max(c.retries, len(retriesText(d)))
 	}
+	return c
+}
+
+// FitBriefDeletions is like FitDeletions, for a narrow pane that has only one row for each deletion.
+// The count gives way if it would leave too little of the topic's name.
+func FitBriefDeletions(deletions []story.Deletion, w int) DeletionColumns {
+	const readableTopicWidth = 10
+
+	c := DeletionColumns{isBrief: true}
+	for i := range deletions {
+		d := &deletions[i]
+		c.topic = max(c.topic, canvas.Width(d.Topic))
+		c.count = max(c.count, canvas.Width(deletedCountText(d)))
+		c.blockers = max(c.blockers, canvas.Width(cmp.Or(c.blockersText(d), deletionStageLabels[d.Stage].active)))
+	}
+
+	minTopic := min(c.topic, readableTopicWidth)
+	room := w - markerWidth - withGap(c.blockers)
+	if room-withGap(c.count) >= minTopic {
+		room -= withGap(c.count)
+	} else {
+		c.count = 0
+	}
+
+	c.topic = min(c.topic, max(room, minTopic))
+	c.blockers = min(c.blockers, w-markerWidth-withGap(c.topic))
 	return c
 }
 
@@ -115,7 +144,7 @@ func fitNarrowDeletion(d *story.Deletion, w int) (upper, lower DeletionColumns) 
 
 	// The blockers matter more than the bar.
 	roomBesideBar := room - progressBarWidth - progressBarGap
-	if canvas.Width(blockersText(d)) > roomBesideBar {
+	if canvas.Width(lower.blockersText(d)) > roomBesideBar {
 		return upper, DeletionColumns{blockers: room}
 	}
 	return upper, DeletionColumns{bar: progressBarWidth, blockers: roomBesideBar}

@@ -57,7 +57,7 @@ func (c DeletionColumns) Draw(a area, f *model.Frame, d *story.Deletion, followe
 	if c.stage == 0 && !isBlocked {
 		putColumn(c.blockers, stage.Style, stage.Text)
 	} else {
-		putColumn(c.blockers, warn, blockersText(d))
+		putColumn(c.blockers, warn, c.blockersText(d))
 	}
 
 	putColumn(c.age, faint, deletionAgeText(f, d))
@@ -114,9 +114,12 @@ func deletedCountText(d *story.Deletion) string {
 	return words.MarkInferred(fmt.Sprintf("%d of %d", deleted, total), d.Inferred)
 }
 
-func blockersText(d *story.Deletion) string {
-	if d.BlockedBy == nil {
+func (c DeletionColumns) blockersText(d *story.Deletion) string {
+	switch {
+	case d.BlockedBy == nil:
 		return ""
+	case c.isBrief:
+		return "awaits " + words.BlockersText(d.BlockedBy)
 	}
 	return "waiting for " + words.BlockersText(d.BlockedBy)
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/ui/internal/sample"
 	"kstate/ui/internal/story"
 )
 
@@ -71,5 +72,22 @@ func TestElectionShowsPartitionsThatFitAndCountsRest(t *testing.T) {
 				t.Errorf("got%s\nwant it to end with %q", text, tt.wantEnding)
 			}
 		})
+	}
+}
+
+// A broker that was shutting down is expected to go, so its reason stays. Any other broker's departure is news.
+func TestCandidateReasonAfterItsBrokerHasGone(t *testing.T) {
+	const goneBroker = 9
+	for isShuttingDown, want := range map[bool]string{
+		true:  "shutting down",
+		false: "went down after the leader was chosen",
+	} {
+		candidate := model.Candidate{Broker: goneBroker, Registered: true, InISR: true, ShuttingDown: isShuttingDown}
+
+		got := candidateReason(sample.LabFrame(), &candidate, &model.Verdict{Leader: 1}).full.Text
+
+		if got != want {
+			t.Errorf("ShuttingDown=%t: got %q, want %q", isShuttingDown, got, want)
+		}
 	}
 }

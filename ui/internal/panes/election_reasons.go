@@ -92,6 +92,8 @@ func changeSinceElection(f *model.Frame, c *model.Candidate) string {
 	switch {
 	case c.Registered == f.IsRegistered(c.Broker):
 		return ""
+	case c.ShuttingDown:
+		return "" // the election expected the broker to go
 	case c.Registered:
 		return "went down after the leader was chosen"
 	case c.InISR:

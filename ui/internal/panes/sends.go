@@ -2,10 +2,8 @@ package panes
 
 import (
 	"slices"
-	"strings"
 
 	"kstate/model"
-	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/narration"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
@@ -30,7 +28,6 @@ func RecipientsSuffix(brokers []int32) string {
 //	StopReplica delete=true to 1,2
 //	  orders-0
 //	  orders-1
-//	sent by ZkReplicaStateMachine.handleStateChanges
 func DrawSends(a area, f *model.Frame, step *narration.ShownStep) {
 	tense := step.Source.Tense
 
@@ -42,7 +39,7 @@ func DrawSends(a area, f *model.Frame, step *narration.ShownStep) {
 	}
 	body := a.Title(tense.Choose("Sent", "Sends"), false, info)
 
-	notes := sendsNotes(f, step, body.W, body.H)
+	notes := NoteLines(step.SendsNote(f), body.W)
 	headingRows := len(step.Sends)
 	contentRows := body.H - headingRows - len(notes)
 
@@ -68,52 +65,6 @@ func sendsHeading(sends *story.Sends, tense narration.Tense) line {
 	name := narration.RequestName(sends)
 	name.Text = " " + words.MarkInferred(name.Text, sends.Inferred && tense == narration.PastTense)
 	return line{name, {plain, RecipientsSuffix(sends.Brokers)}}
-}
-
-// sendsNotes returns the notes that follow the requests in a pane of w by h cells. It names the
-// sender only if that leaves each kind of request its heading, and all but one a row of contents.
-func sendsNotes(f *model.Frame, step *narration.ShownStep, w, h int) []line {
-	notes := NoteLines(step.SendsNote(f), w)
-	sender := SenderLines(step, w)
-
-	headingRows := len(step.Sends)
-	minContentRows := len(step.Sends) - 1
-	if headingRows+minContentRows+len(sender)+len(notes) > h {
-		return notes
-	}
-	return append(sender, notes...)
-}
-
-// SenderLines returns a "sent by" note that names the Kafka method responsible for the step's first
-// broker requests. The note supplements the call stack pane, which shows only where the step
-// begins. If that pane already includes the method, SenderLines returns nil.
-func SenderLines(step *narration.ShownStep, w int) []line {
-	const label = " sent by "
-	if step.Sends == nil || step.Sends[0].Origin == nil {
-		return nil
-	}
-
-	// The sender is the innermost call that does more than deliver the requests.
-	stack := *step.Sends[0].Origin
-	i := slices.IndexFunc(stack, func(call string) bool { return !deliversRequests(call) })
-	if i < 0 {
-		return nil
-	}
-	sender := stack[i]
-	if step.Origin != nil && slices.Contains(*step.Origin, sender) {
-		return nil
-	}
-
-	class, method, _ := strings.Cut(sender, ".")
-	method, _, _ = strings.Cut(method, "(") // without its arguments
-	return canvas.Wrap(line{{faint, label}, {jsonName, class}, {plain, "." + method}}, w, len(label))
-}
-
-// deliversRequests reports whether a call, given as "Class.method", is part of Kafka's code for
-// batching and sending requests.
-func deliversRequests(call string) bool {
-	class, _, _ := strings.Cut(call, ".")
-	return strings.HasSuffix(class, "RequestBatch") || strings.HasSuffix(class, "ChannelManager")
 }
 
 // NoteLines wraps a faint note to w columns. It returns nil if text is empty.

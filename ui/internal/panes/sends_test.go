@@ -33,7 +33,6 @@ func TestSendsPane(t *testing.T) {
 	step := newStopReplicaStep()
 	draw := func(a area) { DrawSends(a, sample.LabFrame(), step) }
 
-	// The sending method isn't named if the step's call stack already shows it.
 	checkScreen(t, render(52, 8, draw), `
 ─ Sends ────────────────────────────────────────────
  StopReplica delete=true to 1,2
@@ -41,22 +40,21 @@ func TestSendsPane(t *testing.T) {
    orders-1
    orders-2`)
 
-	// Otherwise it is.
-	step.Origin = &model.Origin{"TopicDeletionManager.onTopicDeletion"}
-	checkScreen(t, render(52, 8, draw), `
+	// The ISR reports that the step runs through take no room from its own requests.
+	step.ISRReports = 3
+	checkScreen(t, render(52, 5, draw), `
 ─ Sends ────────────────────────────────────────────
  StopReplica delete=true to 1,2
    orders-0
    orders-1
-   orders-2
- sent by ZkReplicaStateMachine.handleStateChanges`)
+   orders-2`)
 
 	// Partitions that don't fit are counted.
 	checkScreen(t, render(52, 4, draw), `
 ─ Sends ────────────────────────────────────────────
  StopReplica delete=true to 1,2
-   3 partitions each
- sent by ZkReplicaStateMachine.handleStateChanges`)
+   orders-0
+   3 partitions each`)
 }
 
 func TestStepSummaryShortensToFit(t *testing.T) {

@@ -128,10 +128,10 @@ func describeWrite(write *story.Write, w int) []line {
 	rows := []line{{{opStyles[op.Kind], verb}, {plain, shortZnodePath(op.Path, w-len(verb))}}}
 
 	switch {
-	case write.Failure == model.CodeNoNode:
-		return append(rows, line{{faint, "   no such znode"}})
+	case write.IsRejected():
+		return append(rows, line{{bad, "   " + write.FailureText()}})
 	case write.Failure != model.CodeOK:
-		return append(rows, line{{bad, "   refused: " + write.Failure.String()}})
+		return append(rows, line{{faint, "   " + write.FailureText()}})
 	case op.Kind == model.OpDelete || len(op.Data) == 0:
 		return rows
 	case len(op.Data)+len(write.Before.Data) > dump.HighlightLimit:

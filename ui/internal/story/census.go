@@ -69,11 +69,9 @@ func (c *Census) Undo(edges ...EdgeCount) {
 // Census returns the number of partitions and replicas in each state for topic, or for the whole
 // cluster if topic is "".
 func (w *Following) Census(f *model.Frame, topic string) Census {
-	// A standby controller has no in-memory state, but the findings include a view of the znodes.
-	if f.OnStandby() && topic == "" {
-		if a := f.Attention; a != nil && a.View != nil && a.Unknown == "" {
-			return Census{partitions: a.View.PartitionCounts, replicas: a.View.ReplicaCounts, Known: true}
-		}
+	// A controller that isn't active has no in-memory state, but the findings include a view of the znodes.
+	if observed := f.AsObserved(); observed != f {
+		return censusOfZnodes(observed.View, topic)
 	}
 	if f.View == nil || f.Unaware() {
 		return Census{}
@@ -86,6 +84,17 @@ func (w *Following) Census(f *model.Frame, topic string) Census {
 	c.hasUncertainDeletion = f.View.DoubtedDeletions.Len() > 0
 	w.undoStepsAhead(f, &w.Cluster, &c)
 	return c
+}
+
+// censusOfZnodes returns the census of topic, or of the whole cluster, in a view that was read from ZooKeeper.
+func censusOfZnodes(v *model.View, topic string) Census {
+	if topic == "" {
+		return Census{partitions: v.PartitionCounts, replicas: v.ReplicaCounts, Known: true}
+	}
+	if t := v.Topic(topic); t != nil {
+		return Census{partitions: t.PartitionCounts, replicas: t.ReplicaCounts, Known: true}
+	}
+	return Census{Known: true}
 }
 
 // topicCensus returns the census of one topic. f.View must not be nil.

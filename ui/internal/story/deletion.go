@@ -1,7 +1,9 @@
 package story
 
 import (
+	"cmp"
 	"slices"
+	"sort"
 
 	"kstate/model"
 	"kstate/ui/internal/graph"
@@ -58,6 +60,38 @@ func (w *Following) Deletion(f *model.Frame, topic string) (d Deletion, ok bool)
 		return Deletion{}, false
 	}
 	return d, true
+}
+
+const (
+	finishedListedMillis = 60_000 // how long a finished deletion stays in the list
+	maxExaminedDeletions = 200    // limits the work of RecentlyDeleted for one frame
+)
+
+// RecentlyDeleted returns the deletions that finished in the minute before frame f, newest first, and their number.
+// The list has at most limit entries. It leaves out the followed topic, and topics that exist again.
+func (w *Following) RecentlyDeleted(f *model.Frame, limit int) (list []Deletion, total int) {
+	entries := w.deletions.finished[:w.deletions.finishedBefore(f.Moment())]
+	firstRecent := sort.Search(len(entries), func(i int) bool { return f.Now-entries[i].at < finishedListedMillis })
+	recent := entries[firstRecent:]
+
+	for i, entry := range slices.Backward(recent) {
+		// Thousands of topics can be deleted at once. Count the rest without looking at them.
+		if total == maxExaminedDeletions {
+			return list, total + i + 1
+		}
+
+		m := w.deletions.byTopic[entry.topic]
+		isLatest := m != nil && m.deletedRecord == entry.record
+		if !isLatest || entry.topic == w.Topic() || f.Cluster().KnowsTopic(entry.topic) {
+			continue
+		}
+
+		total++
+		if len(list) < limit {
+			list = append(list, finishedDeletion(f, entry.topic, m))
+		}
+	}
+	return list, total
 }
 
 // describeRequested completes d for a topic whose deletion request is in ZooKeeper, but which isn't
@@ -132,8 +166,10 @@ func (d *Deletion) addMilestones(m *deletionMilestones, n int) {
 	}
 
 	d.Retries = m.droppedRetries + countBefore(m.retryRecords, n)
-	if d.Since == 0 && d.Stage != Deleted && m.queuedRecord < n {
-		d.Since = m.queuedAt
+
+	// The marker of a stepped deletion is written long after its topic was queued.
+	if d.Stage != Deleted && m.queuedRecord < n {
+		d.Since = min(cmp.Or(d.Since, m.queuedAt), m.queuedAt)
 	}
 
 	// The controller stops tracking a replica once it has removed it, so count those from the history.

@@ -3,6 +3,7 @@ package story
 import (
 	"maps"
 	"slices"
+	"sort"
 
 	"kstate/model"
 )
@@ -32,6 +33,13 @@ type deletionMilestones struct {
 	replicasRemovedBefore int   // the highest count of replicas before that
 }
 
+// A finishedEntry says when a topic left the deletion queue.
+type finishedEntry struct {
+	topic  string
+	record int
+	at     int64 // in Unix milliseconds
+}
+
 // A deletionLog scans the history incrementally and maintains the deletionMilestones of each topic.
 // It relies mainly on model.Mark steps, each of which adds a topic to one of the sets in Kafka's
 // ControllerContext, such as topicsToBeDeleted, or removes it from one.
@@ -40,6 +48,7 @@ type deletionLog struct {
 	oldestRecord int // the oldest record that the history had at the last update
 
 	byTopic         map[string]*deletionMilestones
+	finished        []finishedEntry // oldest first
 	lastQueuedTopic string
 	queuedCount     int      // number of deletions that have been queued so far
 	justAbandoned   []string // topics whose deletion was found to be cancelled in the current frame
@@ -68,11 +77,17 @@ func (l *deletionLog) update(h model.HistoryView) {
 // before n, it keeps only the count.
 func (l *deletionLog) forgetBefore(n int) {
 	maps.DeleteFunc(l.byTopic, func(_ string, m *deletionMilestones) bool { return m.deletedRecord < n })
+	l.finished = l.finished[l.finishedBefore(n):]
 	for _, m := range l.byTopic {
 		dropped := countBefore(m.retryRecords, n)
 		m.droppedRetries += dropped
 		m.retryRecords = m.retryRecords[dropped:]
 	}
+}
+
+// finishedBefore returns how many of the entries in l.finished come before record n.
+func (l *deletionLog) finishedBefore(n int) int {
+	return sort.Search(len(l.finished), func(i int) bool { return l.finished[i].record >= n })
 }
 
 // abandon forgets a deletion that has been cancelled.
@@ -144,6 +159,7 @@ func (l *deletionLog) readMark(mark *model.Mark, r *model.Record, n int) {
 		l.queuedCount++
 	case leavesQueue:
 		m.deletedRecord = n
+		l.finished = append(l.finished, finishedEntry{topic: mark.Topic, record: n, at: r.At})
 	case mark.Set == model.DeletionStarted:
 		m.replicasRemovedBefore = max(m.replicasRemovedBefore, len(m.replicaRemovalRecords))
 		m.replicaRemovalRecords = nil

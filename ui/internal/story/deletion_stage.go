@@ -29,6 +29,10 @@ type deletionEvidence struct {
 	isBlocked   bool // it is ineligible for deletion, or something else is known to block it
 	isInherited bool // an earlier controller left the deletion unfinished
 
+	// A controller removes the leaders from the state znodes before it deletes any log. Unlike the partitions'
+	// states, that doesn't change while a new controller starts up.
+	hasLeaderlessZnode bool
+
 	hasLostLeaders        bool // some of the topic's partitions aren't online
 	somePartitionsRemoved bool
 	allPartitionsRemoved  bool
@@ -44,9 +48,9 @@ func (e deletionEvidence) stage() Stage {
 		return DeletesReplicas
 	case e.somePartitionsRemoved:
 		return RemovesPartitions
-	case e.hasLostLeaders && e.isInherited:
+	case e.isInherited && e.hasLeaderlessZnode:
 		return Inherited
-	case e.hasLostLeaders && !e.isBlocked:
+	case e.hasLostLeaders && !e.isBlocked && !e.isInherited:
 		return RemovesPartitions
 	}
 	return Queued
@@ -65,6 +69,9 @@ func (d *Deletion) setProgress(f *model.Frame, m *deletionMilestones) {
 		somePartitionsRemoved: removedPartitions > 0,
 		allPartitionsRemoved:  removedPartitions > 0 && removedPartitions == allPartitions,
 		allReplicasDeleted:    deletedReplicas == allReplicas,
+	}
+	if evidence.isInherited {
+		evidence.hasLeaderlessZnode = hasLeaderlessZnode(f.Cluster().Topic(d.Topic))
 	}
 
 	d.Stage = StageUnknown
@@ -87,4 +94,19 @@ func (d *Deletion) isInherited(f *model.Frame, m *deletionMilestones) bool {
 	// as it is after a failover.
 	// Kafka: KafkaController.fetchTopicDeletionsInProgress
 	return d.isIn(model.IneligibleForDeletion) && !d.isIn(model.DeletionStarted)
+}
+
+// hasLeaderlessZnode reports whether one of t's state znodes is missing or names no leader. A deletion treats all
+// partitions alike, so the first few stand for a large topic.
+func hasLeaderlessZnode(t *model.Topic) bool {
+	const maxExamined = 100
+	for n, p := range t.Partitions() {
+		if n >= maxExamined {
+			break
+		}
+		if p.Leadership == nil || p.Leader() < 0 {
+			return true
+		}
+	}
+	return false
 }

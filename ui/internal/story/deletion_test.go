@@ -26,3 +26,31 @@ func TestLeftBehindDeletionRequestIsNotReportedAsDeleted(t *testing.T) {
 		t.Errorf("Stage = %v, want %v (LeftBehind)", deletion.Stage, LeftBehind)
 	}
 }
+
+// A new controller takes the partitions of an unfinished deletion through several states before it resumes it.
+func TestInheritedDeletionKeepsItsStageDuringFailover(t *testing.T) {
+	for hasLeaderlessZnode, want := range map[bool]Stage{true: Inherited, false: Queued} {
+		for _, hasLostLeaders := range []bool{true, false} {
+			evidence := deletionEvidence{
+				isInherited:        true,
+				hasLeaderlessZnode: hasLeaderlessZnode,
+				hasLostLeaders:     hasLostLeaders,
+			}
+			if got := evidence.stage(); got != want {
+				t.Errorf("%+v: got stage %v, want %v", evidence, got, want)
+			}
+		}
+	}
+}
+
+// The findings date a deletion by its marker, which a stepped deletion writes last.
+func TestDeletionKeepsItsAgeWhenMarkerIsWrittenLate(t *testing.T) {
+	const queuedAt, markerWrittenAt, afterQueuing = 1_000, 50_000, 1
+	deletion := Deletion{Since: markerWrittenAt}
+
+	deletion.addMilestones(&deletionMilestones{queuedAt: queuedAt}, afterQueuing)
+
+	if deletion.Since != queuedAt {
+		t.Errorf("Since = %d, want %d", deletion.Since, queuedAt)
+	}
+}

@@ -41,13 +41,26 @@ type Write struct {
 }
 
 // IsRejected reports whether ZooKeeper rejected the last write to the znode.
-func (w Write) IsRejected() bool { return isRejection(w.Op.Kind, w.Failure) }
+func (w Write) IsRejected() bool { return isRejection(&w.Op, w.Failure) }
 
 // isRejection reports whether code means that an operation was rejected. Deleting a missing znode
 // doesn't count, because Kafka deletes some znodes without checking that they exist.
-func isRejection(op model.OpKind, code model.Code) bool {
-	alreadyDeleted := op == model.OpDelete && code == model.CodeNoNode
-	return code != model.CodeOK && !alreadyDeleted
+func isRejection(op *model.Op, code model.Code) bool {
+	alreadyDeleted := op.Kind == model.OpDelete && code == model.CodeNoNode
+	return code != model.CodeOK && !alreadyDeleted && !isExistingParent(op, code)
+}
+
+// FailureText says why the last write to the znode had no effect. It returns "" if the write succeeded.
+func (w Write) FailureText() string {
+	switch {
+	case w.Failure == model.CodeOK:
+		return ""
+	case w.IsRejected():
+		return "refused: " + w.Failure.String()
+	case w.Op.Kind == model.OpCreate:
+		return "already exists"
+	}
+	return "no such znode"
 }
 
 // Sends summarizes a step's broker requests of one kind.
@@ -61,7 +74,6 @@ type Sends struct {
 	Fewest int
 	Most   int
 
-	Origin   *model.Origin // Kafka's call stack for the first request; nil if unknown
 	Inferred bool
 }
 
@@ -131,7 +143,7 @@ func (e *Effects) addWrites(r *model.Record, call *model.Call) {
 		index, isListed := indexByPath[op.Path]
 		if !isListed && !e.hasRoomFor(&op) {
 			e.Unlisted++
-			if isRejection(op.Kind, failure) {
+			if isRejection(&op, failure) {
 				e.UnlistedRejected++
 			}
 			continue
@@ -220,7 +232,7 @@ func (e *Effects) addSend(r *model.Record, send *model.Send) {
 	i := slices.IndexFunc(e.Sends, func(s Sends) bool { return s.Kind == kind && s.Deletes == deletes })
 	if i < 0 {
 		i = len(e.Sends)
-		e.Sends = append(e.Sends, Sends{Kind: kind, Deletes: deletes, Fewest: size, Origin: r.Origin})
+		e.Sends = append(e.Sends, Sends{Kind: kind, Deletes: deletes, Fewest: size})
 	}
 
 	s := &e.Sends[i]

@@ -155,7 +155,7 @@ func (l *phaseList) takeResult(write *model.Record) {
 		return
 	}
 	p := l.current()
-	p.Failure = firstFailure(write.Result)
+	p.Failure = failureOfWrite(write)
 	p.Conflicts = conflictsOf(write)
 	l.lastWrite.awaitsResult = false
 }

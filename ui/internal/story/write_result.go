@@ -31,6 +31,32 @@ func firstFailure(r *model.Result) model.Code {
 	return r.Code
 }
 
+// isExistingParent reports whether op only found that a parent of a partition's state znode exists. Kafka always
+// tries to create both parents, and ignores that result.
+// Kafka: KafkaZkClient.createTopicPartitionStatesRaw.
+func isExistingParent(op *model.Op, code model.Code) bool {
+	if op.Kind != model.OpCreate || code != model.CodeNodeExists {
+		return false
+	}
+	kind := model.ParsePath(op.Path).Kind
+	return kind == model.TopicPartitionsZnode || kind == model.TopicPartitionZnode
+}
+
+// failureOfWrite is like firstFailure, but doesn't count parents that exist already. The record must have a result.
+func failureOfWrite(write *model.Record) model.Code {
+	call, ok := write.Step.(*model.Call)
+	if !ok {
+		return firstFailure(write.Result)
+	}
+
+	for i := range call.Ops {
+		if code := failureOf(write.Result, i); code != model.CodeOK && !isExistingParent(&call.Ops[i], code) {
+			return code
+		}
+	}
+	return write.Result.Code
+}
+
 // isConflict reports whether an operation failed because its znode had changed since the controller
 // read it. A failed check of the controller epoch doesn't count, because the controller then resigns
 // instead of retrying.
