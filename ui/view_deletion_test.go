@@ -2,10 +2,13 @@ package ui
 
 import (
 	"regexp"
+	"slices"
 	"testing"
 
+	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/ui/internal/narration"
+	"kstate/ui/internal/story"
 )
 
 // These tests check how the tabs Home, Step and Log (the keys 1, 4 and 5) show the deletion of a topic.
@@ -137,4 +140,50 @@ func TestQueueCountsDeletedTopicsThatDoNotFit(t *testing.T) {
 	cluster.createTopic(topics[0], []int32{1})
 	s.setFrame(cluster.frameWhenIdle())
 	checkContains(t, "after a topic was created again", s.text(), "39 deleted")
+}
+
+func TestDeletionKeepsItsStageWhileNewControllerStarts(t *testing.T) {
+	tests := []struct {
+		name       string
+		failoverAt func(model.Step) bool
+		want       []story.Stage
+	}{
+		{
+			name:       "the leaders are intact",
+			failoverAt: isStepOfType[*model.MovePartition],
+			want:       []story.Stage{story.Queued, story.RemovesPartitions, story.DeletesReplicas},
+		},
+		{
+			name:       "the leaders are gone",
+			failoverAt: startsReplicaDeletion,
+			want:       []story.Stage{story.Inherited, story.RemovesPartitions, story.DeletesReplicas},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			cluster := newSimCluster()
+			defer cluster.engine.Close()
+			cluster.deleteTopic("orders").runUntil(tt.failoverAt)
+
+			// Another controller epoch makes the next write fail, so this controller resigns and is elected again.
+			cluster.write(server.Set(model.ControllerEpochPath, []byte("2"), server.AnyVersion))
+			cluster.write(server.Delete(model.ControllerPath, server.AnyVersion))
+
+			var following story.Following
+			var got []story.Stage
+			cluster.forEachStep(func(model.Step) {
+				f := cluster.frameWithoutFindings()
+				following.Update(f)
+				deletion, ok := following.Deletion(f, "orders")
+				isNewController := f.Cluster().Epoch > 2
+				if ok && isNewController && deletion.Stage != story.RemovesZnodes && deletion.Stage != story.Deleted {
+					got = append(got, deletion.Stage)
+				}
+			})
+
+			if got = slices.Compact(got); !slices.Equal(got, tt.want) {
+				t.Errorf("got the stages %v, want %v", got, tt.want)
+			}
+		})
+	}
 }
