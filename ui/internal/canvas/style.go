@@ -41,4 +41,6 @@ const (
 
 	// Selected is a flag that is ORed into the style of each cell in a selected row.
 	Selected Style = 0x80
+	// Shaded is a flag that gives a cell a subtle background.
+	Shaded Style = 0x40
 )

@@ -17,6 +17,11 @@ const (
 	darkRed lipgloss.ANSIColor = 124
 	white   lipgloss.ANSIColor = 231
 	grey    lipgloss.ANSIColor = 242
+
+	black      lipgloss.ANSIColor = 16
+	lightGrey  lipgloss.ANSIColor = 248
+	darkShade  lipgloss.ANSIColor = 237
+	lightShade lipgloss.ANSIColor = 254
 )
 
 // A Theme maps each Style to the escape sequence that turns it on.
@@ -71,10 +76,30 @@ func NewTheme(palette string, light bool) *Theme {
 	var theme Theme
 	for style := range styleCount {
 		theme[style] = startSequence(looks[style])
+		theme[style|Shaded] = startSequence(shaded(looks[style], light))
+
 		// A selected row is one uniform bar, whatever the styles of its cells.
 		theme[style|Selected] = startSequence(inverse)
+		theme[style|Shaded|Selected] = startSequence(inverse)
 	}
 	return &theme
+}
+
+// shaded adds a background to a look. Text without a colour gets one, so that it stays readable if
+// the terminal's own background has been misjudged.
+func shaded(look lipgloss.Style, light bool) lipgloss.Style {
+	background, text, faintText := darkShade, white, lightGrey
+	if light {
+		background, text, faintText = lightShade, black, grey
+	}
+
+	switch {
+	case look.GetFaint():
+		look = look.Foreground(faintText)
+	case look.GetForeground() == (lipgloss.NoColor{}):
+		look = look.Foreground(text)
+	}
+	return look.Faint(false).Background(background)
 }
 
 // startSequence returns the escape sequence that turns on a lipgloss style. It renders a placeholder
