@@ -88,10 +88,25 @@ func TestEventQueue(t *testing.T) {
 			frame: sample.DeletionFrame(),
 			want: `
 ─ Event queue ─ 5 waiting ──────────────
- ► TopicDeletionStopReplicaResponse
-     Received(broker 2, 1 partition)
+ ► TopicDeletionStopReplicaResponseRece…
    BrokerChange
-   TopicDeletion`,
+   TopicDeletion
+   and 3 more`,
+		},
+		{
+			name: "repeats",
+			frame: &model.Frame{QueueLen: 4, Queue: []model.QueuedEvent{
+				{Event: &model.UpdateMetadataResponseReceived{Broker: 1}},
+				{Event: &model.UpdateMetadataResponseReceived{Broker: 2}},
+				{Event: &model.PartitionModifications{Topic: "orders"}},
+				{Event: &model.UpdateMetadataResponseReceived{Broker: 3}},
+			}},
+			want: `
+─ Event queue ─ 4 waiting ──────────────
+   no event is running
+   UpdateMetadataResponseReceived x2
+   PartitionModifications(orders)
+   UpdateMetadataResponseReceived`,
 		},
 		{
 			name:  "observed",
