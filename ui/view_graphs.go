@@ -19,14 +19,14 @@ import (
 // The transitions come from a story, which is the controller's recorded work for one topic or for the whole cluster.
 // A story is divided into phases, each of which is a batch of transitions to the same state.
 
-// litEvent returns the last event that changed the state of a partition or replica, along with its transitions. Home
-// lights these while the controller runs. The event is nil if there is none, or if the graphs show single steps.
+// litEvent returns the first event of the last thing that happened, along with all of its transitions. Home lights
+// these while the controller runs. The event is nil if there is none, or if the graphs show single steps.
 func (d *dashboard) litEvent() (event *model.Episode, transitions story.Moves) {
 	f := d.frame
 	if d.showsSteps() || d.pace.IsPaused(f) || f.Past != nil {
 		return nil, story.Moves{}
 	}
-	return story.LastMoves(f.History.Episodes)
+	return d.following.LastMoves(f.History.Episodes)
 }
 
 // atFullSpeed reports whether the screen shows a running controller that is not in slow motion.

@@ -35,6 +35,8 @@ func (m *Moves) addRefusal(t graph.Transition, n int) {
 	}
 }
 
+func (m *Moves) isEmpty() bool { return m.Edges == nil && m.Refusals == nil }
+
 // Include adds the totals of other to m.
 func (m *Moves) Include(other *Moves) {
 	m.Edges.Add(other.Edges...)

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"iter"
 	"slices"
 	"sort"
 
@@ -14,18 +15,57 @@ import (
 // maxEpisodesSearched limits the work that LastMoves does for one frame.
 const maxEpisodesSearched = 500
 
-// LastMoves returns the most recent event that tried to change the state of a partition or replica,
-// along with the event's transitions, both those that were made and those that failed. The first
-// result is nil if there is no such event in the recent history.
+// LastMoves returns the transitions of the last thing that happened, both those that were made and
+// those that failed, and the event with which it began. That event is nil if nothing in the recent
+// history tried to change the state of a partition or replica.
+//
+// The thing is a whole Request, such as a controlled shutdown, which may take several events.
+func (w *Following) LastMoves(episodes model.Episodes) (cause *model.Episode, moves Moves) {
+	last, moves := lastEventWithMoves(episodes)
+	if last == nil {
+		return nil, moves
+	}
+
+	cause = last
+	for earlier := range w.requests.episodesBefore(episodes, last) {
+		if attempted := transitionsOf(earlier); !attempted.isEmpty() {
+			moves.Include(&attempted)
+			cause = earlier
+		}
+	}
+	return cause, moves
+}
+
+// episodesBefore yields the episodes between the start of last's request and last itself, newest
+// first. It yields none unless last has the request's last transition.
+func (l *requestLog) episodesBefore(episodes model.Episodes, last *model.Episode) iter.Seq[*model.Episode] {
+	return func(yield func(*model.Episode) bool) {
+		r := l.at(last.Last)
+		if r == nil || r.milestones.lastTransitionRecord < last.First {
+			return
+		}
+
+		end := episodes.Search(last.First)
+		start := max(episodes.Search(r.First), end-maxEpisodesSearched)
+		for i := end - 1; i >= start; i-- {
+			if !yield(episodes.At(i)) {
+				return
+			}
+		}
+	}
+}
+
+// lastEventWithMoves returns the most recent event that tried to change the state of a partition or
+// replica, along with its transitions.
 //
 // A broker's response to a replica deletion request is attributed to the event that sent the
 // request, even if other events came in between.
-func LastMoves(episodes model.Episodes) (cause *model.Episode, moves Moves) {
+func lastEventWithMoves(episodes model.Episodes) (cause *model.Episode, moves Moves) {
 	var lastResponse *model.Episode
 	for i := episodes.Len() - 1; i >= max(0, episodes.Len()-maxEpisodesSearched); i-- {
 		e := episodes.At(i)
 		attempted := transitionsOf(e)
-		if attempted.Edges == nil && attempted.Refusals == nil {
+		if attempted.isEmpty() {
 			continue
 		}
 
@@ -50,7 +90,7 @@ func startsReplicaDeletion(e EdgeCount) bool { return e.To.Replica == model.Repl
 
 // MainEvent summarizes the controller event in which request r made its last state transition. It
 // returns the phase that contains that transition, but its Edges and Refusals cover the whole
-// event. Routine work that follows, such as the ISR updates after a broker restarts, is ignored. ok
+// request. Routine work that follows, such as the ISR updates after a broker restarts, is ignored. ok
 // is false if the transition isn't in the history.
 func (w *Following) MainEvent(f *model.Frame, r *Request) (summary Phase, ok bool) {
 	if r == nil || r.milestones.lastTransitionRecord <= f.History.First {
@@ -66,6 +106,10 @@ func (w *Following) MainEvent(f *model.Frame, r *Request) (summary Phase, ok boo
 	}
 
 	attempted := transitionsOf(episode)
+	for earlier := range w.requests.episodesBefore(f.History.Episodes, episode) {
+		attempted.Include(new(transitionsOf(earlier)))
+	}
+
 	summary = phases[i]
 	summary.Edges = attempted.Edges
 	summary.Refusals = attempted.Refusals
