@@ -65,7 +65,7 @@ func (s *screen) captureGraphs() graphCapture {
 	capture.hasReplicas = len(layout.Replicas.Edges) > 0
 	origin := s.findPartitionsHeading()
 	readEdges(layout.Partitions, origin.X, origin.Y)
-	readEdges(layout.Replicas, origin.X+layout.ReplicasAt.X, origin.Y+layout.ReplicasAt.Y)
+	readEdges(layout.Replicas, origin.X, origin.Y+layout.Partitions.H)
 	return capture
 }
 
@@ -74,7 +74,7 @@ func (s *screen) findPartitionsHeading() graph.Point {
 	firstLetter := canvas.Cell{Text: "P", Style: heading}
 	cells := s.canvas.All()
 	for y := range cells.H {
-		for _, x := range []int{0, 1} { // without and with a border around the pane
+		for x := range cells.W / 4 { // the graphs may be centred in their pane
 			if cells.At(x, y) == firstLetter {
 				return graph.Point{X: x, Y: y}
 			}

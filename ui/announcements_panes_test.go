@@ -3,11 +3,13 @@ package ui
 import (
 	"regexp"
 	"strings"
+
+	"kstate/ui/internal/graph"
 )
 
 // For TestStepDoesOnlyWhatWasAnnounced, this file reads two panes of the Step view. Writes lists the
 // znodes that the next step will change, and Sends lists its requests to brokers. On a wide terminal,
-// they are in the second column, which is as wide as the first:
+// they are in the second column:
 //
 //	╭─ the state graphs ─╮╭─ Writes ──────────────────────────────────────╮
 //	│                    ││ set /brokers/topics/orders/partitions/0/state │
@@ -30,7 +32,7 @@ var (
 )
 
 // roomyTerminal is so large that no pane of the Step view is cut.
-var roomyTerminal = terminalSize{200, 140}
+var roomyTerminal = terminalSize{240, 140}
 
 // textAt returns the screen's text at another size.
 func (s *randomStepper) textAt(size terminalSize) string {
@@ -73,10 +75,9 @@ func listedRequests(panes string) map[delivery]bool {
 
 // secondColumn returns the non-empty rows of the second column, without its side borders.
 func secondColumn(screen string) string {
-	const (
-		leftBorder  = graphsColumnWidth
-		rightBorder = leftBorder + graphsColumnWidth - 1
-	)
+	leftBorder := graphsColumnWidth(graph.Wide)
+	rightBorder := leftBorder + maxEngineColumnWidth - 1
+
 	var b strings.Builder
 	for _, row := range newRuneGrid(screen) {
 		if len(row) <= rightBorder+1 {

@@ -101,7 +101,7 @@ func (s *randomStepper) checkPanePositions() {
 	for _, size := range []terminalSize{{120, 36}, {200, 50}} {
 		screen := s.textAt(size)
 		layout := stepLayout{width: size.w, graphs: graphsFor(s.shownRequest())}
-		got := fmt.Sprint(paneCorners(newRuneGrid(screen)))
+		got := fmt.Sprint(paneCorners(newRuneGrid(screen), graphsColumnWidth(drawingFor(size.w, size.h))))
 
 		want, seen := s.panePositions[layout]
 		if !seen {
@@ -113,10 +113,10 @@ func (s *randomStepper) checkPanePositions() {
 }
 
 // paneCorners lists the coordinates of the corners and junctions in the left border of each column of panes.
-func paneCorners(grid runeGrid) []image.Point {
+func paneCorners(grid runeGrid, columnWidth int) []image.Point {
 	var corners []image.Point
 	for y, row := range grid {
-		for x := 0; x < len(row); x += graphsColumnWidth {
+		for x := 0; x < len(row); x += columnWidth {
 			if strings.ContainsRune("╭├╰", row[x]) {
 				corners = append(corners, image.Pt(x, y))
 			}

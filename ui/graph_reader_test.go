@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 	"unicode"
@@ -16,10 +17,12 @@ import (
 //
 // It shares no code with package graph, which draws the picture.
 
+var replicasHeading = regexp.MustCompile(`\n│? *Replicas`)
+
 // splitGraphs cuts the text of a screen between its two graphs, whose states have the same short names.
 func splitGraphs(text string) (partitions, replicas runeGrid) {
-	cut := max(strings.Index(text, "\nReplicas"), strings.Index(text, "\n│Replicas"))
-	return newRuneGrid(text[:max(cut, 0)]), newRuneGrid(text[cut+1:])
+	cut := replicasHeading.FindStringIndex(text)[0]
+	return newRuneGrid(text[:cut]), newRuneGrid(text[cut+1:])
 }
 
 // A stateBox is the position of a state's box, borders included.

@@ -126,7 +126,7 @@ func checkOnlyEdgeHighlighted(t *testing.T, f *model.Frame, size terminalSize, w
 }
 
 func TestGraphsKeepEdgeCountsOfLastEvent(t *testing.T) {
-	const edgeTakenTwice = "┝━ 2 ━►"
+	const edgeTakenTwice = "┝━━━━ 2 ━━━━━►"
 	step := &model.MoveReplica{From: model.OnlineReplica, To: model.OfflineReplica}
 
 	for name, elapsedMillis := range map[string]int64{"at once": 0, "ten minutes later": 600_000} {
@@ -170,11 +170,14 @@ func checkCountInStateBox(t *testing.T, g runeGrid, state string, want int) {
 	if cmp.Or(count, "0") != itoa(want) {
 		t.Errorf("%s shows %q, want the count %d", state, row, want)
 	}
-	if want > panes.MaxDots {
-		if !strings.HasPrefix(symbols, "▇") {
-			t.Errorf("%s shows %q, want a bar", state, row)
-		}
-	} else if len([]rune(symbols)) != want {
+	const dotsThatAlwaysFit = 9
+	isBar := strings.HasPrefix(symbols, "▇")
+	switch {
+	case want > panes.MaxDots && !isBar:
+		t.Errorf("%s shows %q, want a bar", state, row)
+	case want > dotsThatAlwaysFit && isBar:
+		// The box may be too narrow for the dots.
+	case len([]rune(symbols)) != want:
 		t.Errorf("%s shows %q, want %d dots", state, row, want)
 	}
 }

@@ -2,7 +2,6 @@ package ui
 
 import (
 	"kstate/model"
-	"kstate/ui/internal/graph"
 	"kstate/ui/internal/inspect"
 	"kstate/ui/internal/panes"
 )
@@ -52,7 +51,7 @@ func (d *dashboard) drawZoomedGraphs(a area) {
 
 	// Choose the largest diagrams that fit, and add a border only if there is still room for it.
 	const borderRows = 2
-	diagrams := graph.AllStates.Fitting(a.W, a.H)
+	diagrams := largestGraphs(a.W, a.H)
 	if hasRoomForFrames(a) && diagrams != nil && diagrams.Height()+borderRows <= a.H {
 		d.drawGraphsPane(framed(a), diagrams, "")
 	} else {
@@ -153,7 +152,7 @@ func (d *dashboard) drawMigration(a area) area {
 	case d.view == &d.brokers:
 		minViewHeight = minListPaneHeight
 	case d.view == &d.graphs:
-		minViewHeight = graph.Flat().Height() + narrationHeight
+		minViewHeight = d.allStatesHeight() + narrationHeight
 	default:
 		return a
 	}

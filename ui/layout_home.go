@@ -9,11 +9,12 @@ import (
 // A homeLayout holds the positions of the Home tab's panes. It depends only on the screen size, so
 // panes don't move when the cluster changes. A pane that doesn't fit has zero height.
 //
-// A wide screen has two columns:
+// A wide screen has two columns. On a large one, the events and the partitions trade places, so that
+// the longer list gets the taller pane:
 //
-//	findings   | chart
-//	graphs     | leaders
-//	partitions | queue
+//	findings   | chart          findings | chart, leaders
+//	graphs     | leaders        graphs   | queue
+//	partitions | queue          events   | partitions
 //	           | events
 //
 // A narrow screen has no partitions and no chart, and the other lists go below the graphs.
@@ -49,17 +50,23 @@ var (
 )
 
 // layOutHome divides a among the Home tab's panes. On a wide screen, it also draws their borders.
-func layOutHome(a area, withChart bool) homeLayout {
-	if a.W < wideScreenWidth {
-		return layOutNarrowHome(a)
+func layOutHome(a area, drawing graph.Drawing, withChart bool) homeLayout {
+	switch {
+	case a.W < wideScreenWidth:
+		return layOutNarrowHome(a, drawing)
+	case drawing == graph.Wide && a.H >= minLargeHomeHeight:
+		return layOutLargeHome(a, withChart)
 	}
+	return layOutWideHome(a, drawing, withChart)
+}
 
+func layOutWideHome(a area, drawing graph.Drawing, withChart bool) homeLayout {
 	// The left column gets three of every eight extra cells.
-	leftWidth := graphsColumnWidth + (a.W-wideScreenWidth)/8*3
+	leftWidth := max(graphsColumnWidth(drawing), usualColumnWidth+(a.W-wideScreenWidth)/8*3)
 	left := a.TakeLeft(leftWidth).Stack()
 	right := a.Stack()
 
-	graphs := homeGraphs(left.W, left.H)
+	graphs := homeGraphs(drawing, left.H)
 	findingsHeight := limitFindingsHeight(left.H - graphs.height)
 
 	l := homeLayout{diagrams: graphs.diagrams}
@@ -74,10 +81,10 @@ func layOutHome(a area, withChart bool) homeLayout {
 	return l
 }
 
-func layOutNarrowHome(a area) homeLayout {
+func layOutNarrowHome(a area, drawing graph.Drawing) homeLayout {
 	// The findings and the lists share the rows that the graphs leave. The lists get half, unless that
 	// would cramp the findings.
-	graphs := homeGraphs(a.W, a.H)
+	graphs := homeGraphs(drawing, a.H)
 	room := a.H - graphs.height
 	uncrampedHeight := min(usualFindingsHeight, room-minQueuePaneHeight)
 	findingsHeight := limitFindingsHeight(max(room/2, uncrampedHeight))
@@ -101,19 +108,13 @@ func (l *homeLayout) placeLists(a area, maxLeadersHeight int) {
 	l.queue = a
 }
 
-// homeGraphs chooses the state diagrams for a column of the given size. They squeeze the findings to
-// their minimum only if no diagrams would fit otherwise.
-func homeGraphs(columnWidth, columnHeight int) sizedGraphs {
-	const titleHeight = 1
-	room := columnHeight - minQueuePaneHeight
-	graphs := fittingGraphs(graph.AllStates, columnWidth, room-usualFindingsHeight-titleHeight)
-	if !graphs.hasDiagrams() {
-		graphs = fittingGraphs(graph.AllStates, columnWidth, room-minFindingsHeight)
-	}
+// homeGraphs returns the state diagrams for a column of the given height.
+func homeGraphs(drawing graph.Drawing, columnHeight int) sizedGraphs {
+	graphs := fittingGraphs(drawing, graph.AllStates, columnHeight-minQueuePaneHeight-minFindingsHeight)
 
-	// Only a screen that fits the largest diagrams can spare a row for their title.
-	if graphs.diagrams == graph.Boxed() {
-		graphs.height += titleHeight
+	// A screen that gets the flat drawing can't spare a row for a title.
+	if graphs.hasDiagrams() && drawing != graph.Flat {
+		graphs.height++
 	}
 	return graphs
 }
@@ -128,7 +129,7 @@ func limitFindingsHeight(height int) int {
 
 // drawHome draws the Home tab.
 func (d *dashboard) drawHome(a area) {
-	l := layOutHome(a, !d.frame.Mode.Replays())
+	l := layOutHome(a, d.drawing(), !d.frame.Mode.Replays())
 	if l.chart.H > 0 {
 		d.charts.draw(l.chart, d.frame)
 	}

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"regexp"
 	"testing"
 
 	"kstate/model"
@@ -38,4 +39,17 @@ func TestHomeListsAsManyDeletionsAsFit(t *testing.T) {
 
 	checkContains(t, "a small screen", newScreen(f, 80, 24).text(), "Deletion queue ─ 1 of 3 topics")
 	checkPhraseCount(t, newScreen(f, 120, 44).text(), "▱ waiting for broker 3", 3)
+}
+
+func TestLargeHomeListsManyProblemTopics(t *testing.T) {
+	outage := newProductionCluster(t).killBroker(5).frameWhenIdle()
+	listed := regexp.MustCompile(`Problem topics ─ (\d+) of`)
+
+	for size, want := range map[terminalSize]int{{160, 48}: 15, {200, 50}: 20} {
+		text := newScreen(outage, size.w, size.h).text()
+
+		if got, _ := findCountOnHome(listed, text); got < want {
+			t.Errorf("Home lists %d problem topics, want at least %d:\n%s", got, want, text)
+		}
+	}
 }

@@ -45,22 +45,6 @@ func graphsFor(r *story.Request) graph.Need {
 // about leaders or brokers, which are the ones for which graphsFor leaves out some states.
 func reservesElectionPane(need graph.Need) bool { return need != graph.AllStates }
 
-// sizedGraphs is a choice of state diagrams, with the height of their pane.
-type sizedGraphs struct {
-	diagrams *graph.Pair // nil if there is room only for the count of each state
-	height   int
-}
-
-func (g sizedGraphs) hasDiagrams() bool { return g.diagrams != nil }
-
-// fittingGraphs returns the largest state diagrams that fit in the given size, or else the counts.
-func fittingGraphs(need graph.Need, width, height int) sizedGraphs {
-	if diagrams := need.Fitting(width, height); diagrams != nil {
-		return sizedGraphs{diagrams: diagrams, height: diagrams.Height()}
-	}
-	return sizedGraphs{height: panes.CountsHeight}
-}
-
 // isElecting reports whether e is still the main subject of the view. It stops being so when the brokers
 // have been told the result and the request, if it is more than an election, turns to other work.
 func (d *dashboard) isElecting(e *story.Election) bool {

@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"kstate/ui/internal/graph"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/story"
 )
@@ -49,8 +48,8 @@ func (d *dashboard) drawStepHeader(a area) {
 func (d *dashboard) largeStepHeaderHeight(columnHeight int) int {
 	height := minStepHeaderHeight
 
-	// Add rows for a deletion's details if the largest graphs, a grid and an election still fit.
-	otherPanes := graph.Boxed().Height() + panes.MinGridHeight + panes.MinElectionHeight
+	// Add rows for a deletion's details if the complete graphs, a grid and an election still fit.
+	otherPanes := d.allStatesHeight() + panes.MinGridHeight + panes.MinElectionHeight
 	if columnHeight >= minStepHeaderHeight+maxDeletionDetails+otherPanes {
 		height += stepHeaderDetailRows
 	}
@@ -67,7 +66,7 @@ func (d *dashboard) smallStepHeaderHeight(columnHeight int) int {
 	case d.view == &d.deletion:
 		return d.focusedQueueHeight(columnHeight)
 	case d.showsDeletionQueue():
-		return unfocusedQueueHeight(columnHeight)
+		return d.unfocusedQueueHeight(columnHeight)
 	}
 	return panes.RequestHeight
 }
@@ -78,22 +77,28 @@ func (d *dashboard) focusedQueueHeight(columnHeight int) int {
 	const minTopicRows = 3
 	topicRows := max(minTopicRows, columnHeight/3)
 	height := d.deletion.height(d.frame, topicRows, maxDeletionDetails)
-	return min(height, maxQueueHeight(columnHeight))
+	return min(height, d.maxQueueHeight(columnHeight))
 }
 
 // unfocusedQueueHeight returns the height of the deletion queue at other times. It grows with the rows
 // that the graphs and the grid can spare.
-func unfocusedQueueHeight(columnHeight int) int {
+func (d *dashboard) unfocusedQueueHeight(columnHeight int) int {
 	const spareRowsPerTopic = 5
-	spareRows := columnHeight - panes.MinGridHeight - graph.Flat().Height()
+	spareRows := columnHeight - panes.MinGridHeight - d.allStatesHeight()
 	topics := max(1, spareRows/spareRowsPerTopic)
 
 	height := minStepHeaderHeight + topics - 1 // the minimum includes one topic
-	if spareRows > graph.Boxed().Height() {
+	if spareRows > 2*spareRowsPerTopic {
 		height += stepHeaderDetailRows
 	}
-	return min(height, maxQueueHeight(columnHeight))
+	return min(height, d.maxQueueHeight(columnHeight))
 }
 
-// maxQueueHeight returns the height that leaves just enough room for the count of each state.
-func maxQueueHeight(columnHeight int) int { return columnHeight - panes.CountsHeight }
+// maxQueueHeight returns the height that leaves just enough room for the graphs. If that would hide a
+// deletion's details, the graphs give way to the count of each state.
+func (d *dashboard) maxQueueHeight(columnHeight int) int {
+	if height := columnHeight - d.allStatesHeight(); height >= minStepHeaderHeight+stepHeaderDetailRows {
+		return height
+	}
+	return columnHeight - panes.CountsHeight
+}

@@ -1,16 +1,21 @@
 package ui
 
-import "kstate/ui/internal/panes"
+import (
+	"kstate/ui/internal/narration"
+	"kstate/ui/internal/panes"
+)
 
 // On a large screen, the Step view has two main columns and some lists:
 //
-//	graphs column              | engine column    | lists
-//	---------------------------+------------------+-------------------
-//	header                     | call stack       | event queue
-//	state diagrams             | ZooKeeper writes | list of steps
-//	grid of replicas           | broker requests  | leaders per broker
-//	election, or recent events |                  |
-//	the last step's changes    |                  |
+//	graphs column              | engine column     | lists
+//	---------------------------+-------------------+-------------------
+//	header                     | the step's reason | event queue
+//	state diagrams             | call stack        | list of steps
+//	grid of replicas           | ZooKeeper writes  | leaders per broker
+//	election, or recent events | broker requests   |
+//	the last step's changes    |                   |
+//
+// If there is no room for a third column, the lists and the changes go below the graphs column.
 //
 // This file draws the panes, with the sizes from layout_step_large_sizes.go.
 
@@ -19,38 +24,48 @@ func (d *dashboard) drawLargeStepView(a area, remarks []line) {
 	sizes := d.measureLargeStepView(a.W, a.H)
 	a.TakeLast(len(remarks)).PutLines(remarks)
 
-	mainColumns := a.Sub(0, 0, sizes.mainWidth, sizes.mainHeight+columnBorderHeight)
+	graphsColumn := a.TakeLeft(sizes.graphs.width)
+	engineColumn := a.TakeLeft(sizes.engine.width)
+	d.drawGraphsColumn(graphsColumn.Take(sizes.graphs.height+columnBorderHeight).Stack(), sizes.graphs)
+	d.drawEngineColumn(engineColumn.Take(sizes.engine.height+columnBorderHeight).Stack(), sizes.engine)
+
 	switch sizes.lists {
 	case listsBeside:
-		d.drawListsColumn(a.Sub(mainColumns.W, 0, a.W, a.H).Stack(), sizes)
+		d.drawListsColumn(a.Stack(), sizes.engine.height)
 	case listsBelow:
-		d.drawListsRow(a.Below(mainColumns.H))
+		d.drawListsBelowGraphs(graphsColumn)
 	}
-
-	d.drawGraphsColumn(mainColumns.TakeLeft(graphsColumnWidth).Stack(), sizes.graphsColumn)
-	d.drawEngineColumn(mainColumns.Stack(), sizes)
 }
 
-func (d *dashboard) drawListsColumn(a area, sizes largeStepSizes) {
-	panes.DrawEventQueue(a.Take(sizes.eventQueueHeight), d.frame)
-	d.drawSteps(a.Take(sizes.stepListHeight))
+func (d *dashboard) drawListsColumn(a area, height int) {
+	panes.DrawEventQueue(a.Take(eventQueueShare.of(height)), d.frame)
+	d.drawSteps(a.Take(stepListShare.of(height)))
 	panes.DrawElectionLeaders(a, d.frame, d.election())
 }
 
-func (d *dashboard) drawListsRow(a area) {
-	d.drawSteps(a.TakeLeft(graphsColumnWidth).Stack())
-	panes.DrawEventQueue(a.Stack(), d.frame)
+func (d *dashboard) drawListsBelowGraphs(a area) {
+	d.drawSteps(a.TakeLeft(stepListInRowShare.of(a.W)).Stack())
+
+	a = a.Stack()
+	if d.stepShowsChanges() {
+		d.drawStepChanges(a.Take(a.H - eventQueueBelowHeight))
+	}
+	panes.DrawEventQueue(a, d.frame)
+}
+
+func (d *dashboard) drawStepChanges(a area) {
+	d.inspector.SetFrame(d.frame)
+	d.inspector.DrawChanges(a, " in Inspect (6)")
 }
 
 func (d *dashboard) drawGraphsColumn(column area, sizes graphsColumnSizes) {
-	a := column.Take(sizes.total)
+	a := column.Take(sizes.height - sizes.changes)
 	d.drawStepHeader(a.Take(sizes.header))
 	d.drawGraphsPane(a.Take(sizes.graphs.height), sizes.graphs.diagrams, "")
 	d.drawBelowGraphs(a, sizes.grid)
 
-	if d.stepShowsChanges() {
-		d.inspector.SetFrame(d.frame)
-		d.inspector.DrawChanges(column, " in Inspect (6)")
+	if sizes.changes > 0 {
+		d.drawStepChanges(column)
 	}
 }
 
@@ -70,14 +85,31 @@ func (d *dashboard) drawBelowGraphs(a area, gridHeight int) {
 	}
 }
 
-func (d *dashboard) drawEngineColumn(a area, sizes largeStepSizes) {
+func (d *dashboard) drawEngineColumn(a area, sizes engineColumnSizes) {
 	hasDetails := cannotOpenStep(d) == ""
 	if hasDetails {
 		onClick(a, open(newStepDetail))
 	}
 
 	step := d.narrator().DisplayedStep()
-	panes.DrawStack(a.Take(sizes.callStackHeight), step)
-	panes.DrawWrites(a.Take(sizes.writesHeight), step)
+	if sizes.reason > 0 {
+		d.drawStepReason(a.Take(sizes.reason))
+	}
+	panes.DrawStack(a.Take(sizes.callStack), step)
+	panes.DrawWrites(a.Take(sizes.writes), step)
 	panes.DrawSends(a, d.frame, step)
+}
+
+// drawStepReason draws the start of the Why view for the displayed step. A click opens the rest.
+func (d *dashboard) drawStepReason(a area) {
+	narrator := d.narrator()
+
+	// An outdated step will be dropped, so the reasons for it no longer hold.
+	var paragraphs []narration.Paragraph
+	if d.frame.Outdated == nil {
+		paragraphs = narrator.Why()
+	}
+
+	panes.DrawStepReason(a, narrator.DisplayedStep(), paragraphs)
+	onClick(a, (*dashboard).explain)
 }

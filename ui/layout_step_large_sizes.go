@@ -11,22 +11,27 @@ import (
 
 // Sizes of the columns. The widths include the borders.
 const (
-	graphsColumnWidth  = usualWidth + 2
-	minStepColumnWidth = wideScreenWidth - graphsColumnWidth // for each of the other columns
-	columnBorderHeight = 1                                   // the bottom border; a title forms the top one
+	minSideColumnWidth   = 39 // for the engine and for the lists, if each has a column
+	maxEngineColumnWidth = 60
+	columnBorderHeight   = 1 // the bottom border; a title forms the top one
 
-	threeColumnsWidth      = 160 // the screen width from which the lists have a column
-	minHeightForListsBelow = 40  // the column height from which a narrower screen has them at the bottom
-	maxCallStackHeight     = 15
+	minHeightForListsBelow = 37 // the column height from which a screen without a third column has the lists below
+	eventQueueBelowHeight  = 4  // if it shares the rows below the graphs column with the changes
+	maxCallStackHeight     = 14
+	minSendsHeight         = 5
+	maxReasonHeight        = 11
 )
 
 // How the panes share the rows.
 var (
-	mainColumnsShare = share{3, 4} // of the view, if the lists are below
+	aboveListsShare = share{3, 4} // of the view, for the graphs column if the lists are below
 
 	eventQueueShare = share{1, 4} // of the lists' column
 	stepListShare   = share{1, 2} // of the lists' column
 
+	stepListInRowShare = share{3, 7} // of the width of the graphs column, if the lists are below it
+
+	reasonShare    = share{1, 4} // of the engine column
 	callStackShare = share{4, 9} // of the engine column
 	writesShare    = share{2, 3} // of the rows below the call stack
 
@@ -41,30 +46,37 @@ type listsPlacement int
 const (
 	listsOmitted listsPlacement = iota
 	listsBeside                 // in a third column
-	listsBelow                  // below the main columns, without the leaders per broker
+	listsBelow                  // below the graphs column, without the leaders per broker
 )
 
 // largeStepSizes holds the sizes of the panes. The last pane of each column gets the rows that are left.
 type largeStepSizes struct {
-	lists                 listsPlacement
-	mainWidth, mainHeight int // of the two main columns together
-
-	graphsColumn                     graphsColumnSizes
-	callStackHeight, writesHeight    int // in the engine column
-	eventQueueHeight, stepListHeight int // in the lists' column, if there is one
+	lists  listsPlacement
+	graphs graphsColumnSizes
+	engine engineColumnSizes
 }
 
-// graphsColumnSizes holds the heights of the panes in the graphs column.
+// engineColumnSizes holds the size of the engine column, and the heights of its panes.
+type engineColumnSizes struct {
+	width, height int // the width includes the borders
+
+	reason            int // 0 unless the screen is large
+	callStack, writes int
+}
+
+// graphsColumnSizes holds the size of the graphs column, and the heights of its panes.
 type graphsColumnSizes struct {
-	total  int // without the pane of changes
-	header int
-	graphs sizedGraphs
-	grid   int
+	width, height int // the width includes the borders
+
+	changes int // 0 if that pane is elsewhere or omitted
+	header  int
+	graphs  sizedGraphs
+	grid    int
 }
 
 // fitsLargeStepView reports whether a has room for the two main columns.
 func fitsLargeStepView(a area) bool {
-	minColumnHeight := minStepHeaderHeight + graph.Flat().Height() + panes.MinGridHeight
+	minColumnHeight := minStepHeaderHeight + graph.Flat.For(graph.AllStates).Height() + panes.MinGridHeight
 	return a.W >= wideScreenWidth && a.H >= minColumnHeight+columnBorderHeight
 }
 
@@ -72,60 +84,73 @@ func fitsLargeStepView(a area) bool {
 // tab's pane of changes.
 func (d *dashboard) stepShowsChanges() bool {
 	const minScreenHeight = 48
-	return d.showsSteps() && !d.zoomed && d.w >= threeColumnsWidth && d.h >= minScreenHeight
+	return d.showsSteps() && !d.zoomed && d.w >= largeScreenWidth && d.h >= minScreenHeight
 }
 
 func (d *dashboard) measureLargeStepView(width, height int) largeStepSizes {
-	s := largeStepSizes{lists: listsOmitted, mainWidth: width, mainHeight: height - columnBorderHeight}
+	height -= columnBorderHeight
+	graphsWidth := graphsColumnWidth(d.drawing())
+	sideWidth := width - graphsWidth
+
 	switch {
-	case width >= threeColumnsWidth:
-		s.lists = listsBeside
-		s.mainWidth = min(2*graphsColumnWidth, width-minStepColumnWidth-keyGap)
-		s.eventQueueHeight = eventQueueShare.of(s.mainHeight)
-		s.stepListHeight = stepListShare.of(s.mainHeight)
-	case s.mainHeight >= minHeightForListsBelow:
-		s.lists = listsBelow
-		s.mainHeight = mainColumnsShare.of(s.mainHeight)
+	case sideWidth >= 2*minSideColumnWidth:
+		changesHeight := 0
+		if d.stepShowsChanges() {
+			changesHeight = changesShare.of(height)
+		}
+		return largeStepSizes{
+			lists:  listsBeside,
+			graphs: d.measureGraphsColumn(graphsWidth, height, changesHeight),
+			engine: d.measureEngineColumn(min(sideWidth/2, maxEngineColumnWidth), height),
+		}
+	case height >= minHeightForListsBelow:
+		return largeStepSizes{
+			lists:  listsBelow,
+			graphs: d.measureGraphsColumn(graphsWidth, aboveListsShare.of(height), 0),
+			engine: d.measureEngineColumn(sideWidth, height),
+		}
 	}
-
-	changesHeight := 0
-	if d.stepShowsChanges() {
-		changesHeight = changesShare.of(s.mainHeight)
+	return largeStepSizes{
+		lists:  listsOmitted,
+		graphs: d.measureGraphsColumn(graphsWidth, height, 0),
+		engine: d.measureEngineColumn(sideWidth, height),
 	}
-	s.graphsColumn = d.measureGraphsColumn(s.mainHeight - changesHeight)
+}
 
-	s.callStackHeight = min(maxCallStackHeight, callStackShare.of(s.mainHeight))
-	s.writesHeight = writesShare.of(s.mainHeight - s.callStackHeight)
+func (d *dashboard) measureEngineColumn(width, height int) engineColumnSizes {
+	s := engineColumnSizes{width: width, height: height}
+	if d.w >= largeScreenWidth {
+		s.reason = min(maxReasonHeight, reasonShare.of(height))
+	}
+	s.callStack = min(maxCallStackHeight, callStackShare.of(height))
+
+	rest := height - s.reason - s.callStack
+	s.writes = max(rest/2, min(writesShare.of(rest), rest-minSendsHeight))
 	return s
 }
 
-func (d *dashboard) measureGraphsColumn(height int) graphsColumnSizes {
+func (d *dashboard) measureGraphsColumn(width, columnHeight, changesHeight int) graphsColumnSizes {
+	height := columnHeight - changesHeight
 	need := graphsFor(d.shownRequest())
 	header := d.largeStepHeaderHeight(height)
-	graphs := graphsAboveGrid(need, height-header)
+
+	graphs := stepGraphs(d.drawing(), need, height-header)
+	canSpareTitleRow := height-header-graphs.height > panes.MinGridHeight
+	if graphs.hasDiagrams() && canSpareTitleRow {
+		graphs.height++
+	}
 	belowGraphs := height - header - graphs.height
 
 	grid := gridShare.of(belowGraphs)
 	if reservesElectionPane(need) {
 		grid = gridAboveElectionShare.of(belowGraphs)
 	}
-	return graphsColumnSizes{total: height, header: header, graphs: graphs, grid: grid}
-}
-
-// graphsAboveGrid chooses diagrams that leave room for the grid in the given height. They also leave room
-// for an election, but to do so they shrink no further than their smallest form.
-func graphsAboveGrid(need graph.Need, height int) sizedGraphs {
-	const innerWidth = graphsColumnWidth - 2 // without the borders
-	room := height - panes.MinGridHeight
-	if reservesElectionPane(need) {
-		roomWithElection := max(room-panes.MinElectionHeight, need.Smallest().Height())
-		room = min(room, roomWithElection)
+	return graphsColumnSizes{
+		width:   width,
+		height:  columnHeight,
+		changes: changesHeight,
+		header:  header,
+		graphs:  graphs,
+		grid:    grid,
 	}
-
-	graphs := fittingGraphs(need, innerWidth, room)
-	canSpareTitleRow := height-graphs.height > panes.MinElectionHeight
-	if graphs.hasDiagrams() && canSpareTitleRow {
-		graphs.height++
-	}
-	return graphs
 }

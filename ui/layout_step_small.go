@@ -8,7 +8,8 @@ import (
 // On a small screen, the Step view has a single column:
 //
 //	header
-//	state diagrams, perhaps with the leaders per broker beside them
+//	state diagrams
+//	a row with the leaders per broker, if the request is about leaders
 //	grid of replicas, election or list of steps: one or two of these
 //	remarks
 //	a row that sums up the step's call stack, writes and requests
@@ -20,7 +21,7 @@ type smallStepSizes struct {
 	summary int // 0 if the other panes need the row
 }
 
-func (d *dashboard) measureSmallStepView(width, height int) smallStepSizes {
+func (d *dashboard) measureSmallStepView(height int) smallStepSizes {
 	var s smallStepSizes
 	essentialHeight := panes.RequestHeight + panes.CountsHeight + panes.MinElectionHeight
 	if height > essentialHeight {
@@ -28,22 +29,12 @@ func (d *dashboard) measureSmallStepView(width, height int) smallStepSizes {
 	}
 	s.header = d.smallStepHeaderHeight(height - s.summary)
 
-	need := graphsFor(d.shownRequest())
-	graphsAndGrid := height - s.summary - s.header
-	if reservesElectionPane(need) {
-		graphsAndGrid -= panes.MinElectionHeight
-	}
-
-	// If no diagrams fit together with the grid, the smallest ones may take the grid's rows.
-	s.graphs = fittingGraphs(need, width, graphsAndGrid-panes.MinGridHeight)
-	if !s.graphs.hasDiagrams() {
-		s.graphs = fittingGraphs(need, width, min(graphsAndGrid, need.Smallest().Height()))
-	}
+	s.graphs = stepGraphs(d.drawing(), graphsFor(d.shownRequest()), height-s.summary-s.header)
 	return s
 }
 
 func (d *dashboard) drawSmallStepView(a area, remarks []line) {
-	sizes := d.measureSmallStepView(a.W, a.H)
+	sizes := d.measureSmallStepView(a.H)
 
 	if sizes.summary > 0 {
 		row := a.TakeLast(sizes.summary).Indented()
@@ -51,19 +42,12 @@ func (d *dashboard) drawSmallStepView(a area, remarks []line) {
 	}
 	d.drawStepHeader(a.Take(sizes.header))
 	a.TakeLast(len(remarks)).PutLines(remarks)
-	d.drawSmallGraphs(a.Take(sizes.graphs.height), sizes.graphs.diagrams)
-	d.drawBelowSmallGraphs(a)
-}
+	d.drawGraphs(a.Take(sizes.graphs.height), sizes.graphs.diagrams)
 
-// drawSmallGraphs draws the diagrams. If they need at most half of the width, the leaders per broker go
-// beside them.
-func (d *dashboard) drawSmallGraphs(a area, diagrams *graph.Pair) {
-	if diagrams != nil && diagrams.Width() <= a.W/2 {
-		beside := a.Sub(diagrams.Width()+1, 0, a.W, a.H)
-		panes.DrawElectionLeaders(beside, d.frame, d.election())
-		a.W = diagrams.Width()
+	if graphsFor(d.shownRequest()) == graph.PartitionsOnly && a.H > panes.MinElectionHeight {
+		panes.DrawElectionLeadersRow(a.Take(1), d.frame, d.election())
 	}
-	d.drawGraphs(a, diagrams)
+	d.drawBelowSmallGraphs(a)
 }
 
 // drawBelowSmallGraphs fills the rest of the single column with one or two panes.

@@ -194,7 +194,7 @@ start:
 	o.waitForText("PAST")
 
 	// The box counts the replica only once its marker has arrived.
-	const twoOnlineReplicas, threeOnlineReplicas = "│ 2 ●● ", "│ 3 ●●● "
+	const twoOnlineReplicas, threeOnlineReplicas = "[Online 2 ●● ", "[Online 3 ●●● "
 	var columns []int
 	o.playAnimation(func() {
 		marker, column, isTravelling := o.firstMarker()

@@ -29,6 +29,7 @@ const (
 	sgrBold    = "1"
 	sgrReverse = "7"
 	sgrWhite   = "231" // an alarm's background color, which is reversed to become that of its text
+	sgrShade   = "237" // the background of a node in the flat graphs
 )
 
 // svgColors maps SGR parameters to text colors.
@@ -40,6 +41,7 @@ var svgColors = map[string]string{
 	"35":  "#d694f0", // magenta
 	"36":  "#63c9d8", // cyan
 	"124": "#af0000", // dark red
+	"248": "#a8a8a8", // light grey
 }
 
 // A screenshot is a copy of a screen, with its styles.
@@ -141,6 +143,9 @@ func writeSVGRun(b *strings.Builder, text, sequence string, x, width int) {
 	if slices.Contains(parameters, sgrReverse) {
 		fmt.Fprintf(b, `<rect x="%d" width="%d" height="%d" fill="%s"/>`, x, width, cellHeight, color)
 		color = svgBackground
+	}
+	if slices.Contains(parameters, sgrShade) {
+		fmt.Fprintf(b, `<rect x="%d" width="%d" height="%d" fill="#33363d"/>`, x, width, cellHeight)
 	}
 	if slices.Contains(parameters, sgrWhite) {
 		color = "#ffffff"

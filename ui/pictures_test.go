@@ -37,7 +37,7 @@ func stillOf(s *screen) []screenshot { return []screenshot{takeScreenshot(s, 0)}
 // productionOutageScreen shows Home, 12 seconds after a production cluster has lost broker 5.
 func productionOutageScreen(t *testing.T) *screen {
 	cluster := newProductionCluster(t)
-	s := newScreen(cluster.frame(), 120, 34)
+	s := newScreen(cluster.frame(), 120, 36)
 
 	outage := cluster.killBroker(5).frameWhenIdle()
 	outage.Now += 12_000

@@ -19,12 +19,11 @@ import (
 // The graphs draw the edge of the last step with ━, and that of the next one with ═. Each has its count. A box
 // has the number of partitions or replicas in its state, and as many marks:
 //
-//	[Online 6 ●●●●●●  ]═ 6 ►[Offline        ]
+//	[Online 6 ●●●●●●  ]════ 6 ════►[Offline        ]
 
-// These return the text of an edge with its count. On a long edge, the line goes on after the count.
-func lastEdgeText(count int) string     { return fmt.Sprintf("━ %d ►", count) }
-func nextEdgeText(count int) string     { return fmt.Sprintf("═ %d ►", count) }
-func longNextEdgeText(count int) string { return fmt.Sprintf("═ %d ═", count) }
+// These return the text of an edge around its count.
+func lastEdgeText(count int) string { return fmt.Sprintf("━ %d ━", count) }
+func nextEdgeText(count int) string { return fmt.Sprintf("═ %d ═", count) }
 
 // These are parts of two boxes, each with a count of 3.
 const (
@@ -48,7 +47,7 @@ var blockedDeletionScreens = []deletionScreen{
 		effect: "In-memory change only",
 	},
 	{
-		graphs: []string{lastEdgeText(3) + threeOfflineBox, longNextEdgeText(3)},
+		graphs: []string{lastEdgeText(3), threeOfflineBox, nextEdgeText(3)},
 		last:   `Took 3 partitions offline`,
 		next:   `Remove 3 partitions: this erases the consumers' committed offsets`,
 	},
@@ -63,7 +62,7 @@ var blockedDeletionScreens = []deletionScreen{
 		next:   `Take 6 replicas on brokers 1 and 2 offline`,
 	},
 	{
-		graphs:  []string{lastEdgeText(6), longNextEdgeText(6)},
+		graphs:  []string{lastEdgeText(6), nextEdgeText(6)},
 		gridRow: []string{"▾ stopped", "▾ stopped", "✗ waiting"},
 		last:    `Took 6 replicas on brokers 1 and 2 offline`,
 		next:    `Ask brokers 1 and 2 to delete 6 replicas`,

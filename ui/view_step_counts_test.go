@@ -8,9 +8,8 @@ import (
 // This file reads the counts of a tiny cluster off the Step view's two state graphs, as they are drawn in an
 // 80x24 terminal. A box has a number and that many dots, or is empty:
 //
-//	Partitions                               Replicas
-//	┌─Online─────┐         ┌─Offline────┐    ┌─Online─────┐
-//	│            ┝━━━ 1 ━━━► 1 ●        │    │ 3 ●●●      ├─ ...
+//	[Online          ]━━━━ 1 ━━━━►[Offline 1 ●        ]   partitions
+//	[Online 3 ●●●    ]───────────►[Offline            ]   replicas
 
 // graphCounts describes the three boxes above, and the edge between the first two.
 type graphCounts struct {
@@ -22,23 +21,23 @@ type graphCounts struct {
 
 // The ways to draw an edge with at most one transition.
 const (
-	edgeNotLit    screenPattern = `├─+►`
-	edgeJustTaken screenPattern = `┝[━ 1]+►`
-	edgeTakenNext screenPattern = `╞[═ 1]+►`
+	edgeNotLit    screenPattern = `─+►`
+	edgeJustTaken screenPattern = `[━ 1]+►`
+	edgeTakenNext screenPattern = `[═ 1]+►`
 )
 
 func waitForGraphCounts(o *operator, want graphCounts) {
 	o.t.Helper()
-	partitions := "│" + stateBoxPattern(want.onlinePartitions) + string(want.edgeToOffline) +
-		stateBoxPattern(want.offlinePartitions) + "│"
-	replicas := "│" + stateBoxPattern(want.onlineReplicas)
-	o.waitForMatch(partitions + " +" + replicas)
+	partitions := stateBoxPattern("Online", want.onlinePartitions) + string(want.edgeToOffline) +
+		stateBoxPattern("Offline", want.offlinePartitions)
+	replicas := stateBoxPattern("Online", want.onlineReplicas)
+	o.waitForMatch(partitions + `(?s:.*)` + replicas)
 }
 
-// stateBoxPattern matches the inside of a box with the given count.
-func stateBoxPattern(count int) string {
+// stateBoxPattern matches a state's box with the given count.
+func stateBoxPattern(name string, count int) string {
 	if count == 0 {
-		return " +"
+		return `\[` + name + ` +\]`
 	}
-	return fmt.Sprintf(" %d %s +", count, strings.Repeat("●", count))
+	return fmt.Sprintf(`\[%s %d %s +\]`, name, count, strings.Repeat("●", count))
 }

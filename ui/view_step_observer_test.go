@@ -17,7 +17,7 @@ import (
 // that are done, and ● the current one. Below the stages are two state graphs, and a grid of the replicas:
 //
 //	   ✓ queued ─ ✓ partitions gone ─ ● deleting replicas ─ ○ znodes removed
-//	[Online      ]━ 9 ►[Offline 9 ▇▇▇▇▇]             a box has a count, and a bar or as many marks
+//	[Online      ]━━━━ 9 ━━━━►[Offline 9 ●●●●●●●●●]  a box has a count, and a bar or as many marks
 //	─────────── broker 1 ──── broker 2 ──── broker 3 ──
 //	 orders-0   ▾ stopped     ▾ stopped     ▾ stopped
 
@@ -103,8 +103,8 @@ func TestObserverStepsBackThroughDeletion(t *testing.T) {
 		o.waitForInOrder("Next ═  ", "Remove znodes for orders")
 		o.pressKeys(keyStepBack)
 		o.waitForInOrder(
-			"9 ✓✓✓✓✓✓✓✓✓", // the graph's box for DeletionSuccessful
-			"✓ deleted",   // the grid of replicas
+			"[DeletionSuccessful 9 ", // the graph
+			"✓ deleted",              // the grid of replicas
 			"Remove 9 replicas from memory")
 
 		// Go back past the three brokers' responses, and past the request to them.
@@ -113,7 +113,7 @@ func TestObserverStepsBackThroughDeletion(t *testing.T) {
 		}
 		o.waitForInOrder(
 			"0 of 9",      // the progress
-			"Offline 9 ▇", // the graph
+			"Offline 9 ●", // the graph
 			"▾ stopped",   // the grid
 			"Ask brokers 1, 2 and 3 to delete 9 replicas")
 

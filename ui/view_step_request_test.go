@@ -44,7 +44,7 @@ func TestRequestKeepsItsTitleThroughItsStages(t *testing.T) {
 				"Put broker 2 first for orders-0: replicas 1,2,3 → 2,1,3.",
 				"► next leader",
 				"◇ former leader",
-				"broker 2  0 → 1  +1",
+				"broker 2: 0 → 1",
 			},
 		},
 		{
@@ -55,7 +55,7 @@ func TestRequestKeepsItsTitleThroughItsStages(t *testing.T) {
 				"reordering replicas: 0 of 2",
 				"Reorder replicas for 2 partitions.",
 				"Elect leaders for 2 partitions (strategy: preferred).",
-				"broker 1  2 → 0  -2",
+				"broker 1: 2 → 0",
 			},
 		},
 		{

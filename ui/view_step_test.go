@@ -76,7 +76,7 @@ func TestStepViewFollowsChosenTopic(t *testing.T) {
 	f := frameWithTwoBlockedDeletions(t)
 	for _, tt := range topicChoiceCases {
 		t.Run(tt.name, func(t *testing.T) {
-			text := newScreen(f, 80, 24).perform(tt.keys...).text()
+			text := newScreen(f, 80, 36).perform(tt.keys...).text()
 
 			checkContains(t, "Step", text, tt.want...)
 		})

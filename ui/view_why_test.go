@@ -164,7 +164,7 @@ func TestEscEndsExplanation(t *testing.T) {
 				s := newScreen(deletionFrame(), size.w, size.h).perform(keys...)
 
 				s.pressKeys("esc")
-				checkOmits(t, "after esc", s.text(), "─ Why ─")
+				checkOmits(t, "after esc", s.text(), "from the controller's memory", "from the znodes", "looking for the cause")
 				if s.view == &s.why {
 					t.Error("after esc: got the Why view, want the previous one")
 				}

@@ -17,18 +17,13 @@ import (
 //
 //	[Online 12]   in brackets, with the count after the name
 //
-//	+2 New        in the graph's title, if only Online and Offline have room for a box
+//	+2 New        in a note, if the graph leaves the state out
 //
 // A box has no number if the count is 0, and "-" if it is unknown.
 
 var (
 	graphTitle    = regexp.MustCompile(`\n│? *(Partitions|Replicas) `)
 	leadingNumber = regexp.MustCompile(`^ ?(\d*)`)
-
-	// compactGraphs matches two graphs side by side that have only the boxes Online and Offline. It
-	// captures the rest of each title, and then the two counts of each graph.
-	compactGraphs = regexp.MustCompile(
-		`\nPartitions(.*) Replicas(.*)\n┌─Online.*\n` + strings.Repeat(`.*?│ (\d*) .*?► (\d*) `, 2))
 
 	// labeler turns a state's name into its label in a graph, such as OnlinePartition into Online.
 	labeler = strings.NewReplacer("Partition", "", "Replica", "")
@@ -37,23 +32,12 @@ var (
 // GraphCounts returns the count of each partition and replica state on a screen, by the state's name.
 // It returns nil if a count is not visible or unknown.
 func GraphCounts(screen string) map[string]int {
-	if m := compactGraphs.FindStringSubmatch(screen); m != nil {
-		partitions := compactGraph{title: m[1], online: m[3], offline: m[4]}
-		replicas := compactGraph{title: m[2], online: m[5], offline: m[6]}
-		return readCounts(partitions, replicas)
-	}
-
 	// Split the screen into what precedes the graphs, the partition graph and the replica graph.
 	parts := graphTitle.Split(screen, 3)
 	if len(parts) < 3 {
 		return nil
 	}
-	return readCounts(fullGraph(parts[1]), fullGraph(parts[2]))
-}
-
-type graph interface {
-	// count returns the count of the state with the given label, and whether it is shown.
-	count(label string) (n int, ok bool)
+	return readCounts(graph(parts[1]), graph(parts[2]))
 }
 
 func readCounts(partitions, replicas graph) map[string]int {
@@ -76,29 +60,15 @@ func readCounts(partitions, replicas graph) map[string]int {
 	return counts
 }
 
-// A compactGraph has boxes only for Online and Offline. Other states with members appear in its title.
-type compactGraph struct{ title, online, offline string }
+// A graph is the text of one state machine's graph.
+type graph string
 
-func (g compactGraph) count(label string) (int, bool) {
-	var digits string
-	switch label {
-	case "Online":
-		digits = g.online
-	case "Offline":
-		digits = g.offline
-	}
-	if m := regexp.MustCompile(`\+(\d+) ` + label + `\b`).FindStringSubmatch(g.title); m != nil {
-		digits = m[1]
+// count returns the count of the state with the given label, and whether it is shown.
+func (g graph) count(label string) (int, bool) {
+	if note := regexp.MustCompile(`\+(\d+) ` + label + `\b`).FindStringSubmatch(string(g)); note != nil {
+		return parseCount(note[1])
 	}
 
-	n, _ := strconv.Atoi(digits) // no digits mean 0
-	return n, true
-}
-
-// A fullGraph is the text of a graph that has a box or brackets for every state.
-type fullGraph string
-
-func (g fullGraph) count(label string) (int, bool) {
 	// The label follows either a bracket, or a box's left edge and a space.
 	labelPattern := regexp.MustCompile(`(?:\[|[│►◄┤┥╡ ] )(` + label + `)\b`)
 	lines := strings.Split(string(g), "\n")
@@ -117,7 +87,9 @@ func (g fullGraph) count(label string) (int, bool) {
 		below := []rune(lines[row+1])
 		return parseCount(string(below[min(column, len(below)):]))
 	}
-	return 0, false
+
+	// A state that is left out, and has no note, is empty. Every graph has the state Offline.
+	return 0, label != "Offline"
 }
 
 // parseCount reads the count at the start of text.

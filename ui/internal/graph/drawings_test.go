@@ -7,25 +7,57 @@ import (
 	"kstate/model"
 )
 
-// The state diagrams are parsed from hand-made drawings, of which each Need has several sizes. This
-// test checks each drawing against its state machine.
+// The state diagrams are parsed from hand-made drawings. This test checks each against its state machine.
 func TestDrawingsMatchStateMachines(t *testing.T) {
-	for need, layouts := range pairsByNeed {
-		for size, layout := range layouts {
+	for _, drawing := range Drawings {
+		for _, need := range []Need{AllStates, NoDeletion, PartitionsOnly} {
 			pictures := map[model.Machine]*Picture{
-				model.PartitionStateMachine: layout().Partitions,
-				model.ReplicaStateMachine:   layout().Replicas,
+				model.PartitionStateMachine: drawing.For(need).Partitions,
+				model.ReplicaStateMachine:   drawing.For(need).Replicas,
 			}
 			for machine, picture := range pictures {
-				t.Run(fmt.Sprintf("need %d, size %d, %v", need, size, machine), func(t *testing.T) {
+				t.Run(fmt.Sprintf("drawing %d, need %d, %v", drawing, need, machine), func(t *testing.T) {
 					legal := Of(machine).Edges
 					checkEdges(t, picture, legal)
 					checkNoEdgeMeetsCorner(t, picture)
+					checkNoStrayLine(t, picture)
 
-					if Need(need) == AllStates && len(picture.Edges) != len(legal) {
+					if need == AllStates && len(picture.Edges) != len(legal) {
 						t.Errorf("got %d edges, want all %d legal ones", len(picture.Edges), len(legal))
 					}
 				})
+			}
+		}
+	}
+}
+
+func TestStatesKeepTheirPlacesIfOthersAreLeftOut(t *testing.T) {
+	for _, drawing := range Drawings {
+		all, cropped := drawing.For(AllStates).Replicas, drawing.For(NoDeletion).Replicas
+
+		if cropped.H >= all.H {
+			t.Errorf("drawing %d: got %d rows, want fewer than %d", drawing, cropped.H, all.H)
+		}
+		for _, node := range cropped.Nodes {
+			if want := *all.Node(node.State); node != want {
+				t.Errorf("drawing %d: got %v, want %v", drawing, node, want)
+			}
+		}
+	}
+}
+
+// checkNoStrayLine checks that each glyph belongs to a node or an edge, and each port or arrowhead to an edge.
+func checkNoStrayLine(t *testing.T, picture *Picture) {
+	t.Helper()
+	for y, row := range picture.Rows {
+		for x, glyph := range row {
+			cell := Point{x, y}
+			_, isOnEdge := picture.edgeAt(cell)
+			_, isPort := ports[glyph]
+			isInNode := picture.nodeAt(cell) != nil && !isPort && !picture.isArrowhead(cell)
+
+			if glyph != " " && !isOnEdge && !isInNode {
+				t.Errorf("%s at %v belongs to no edge", glyph, cell)
 			}
 		}
 	}

@@ -29,19 +29,19 @@ type Node struct {
 	NameWidth  int
 }
 
-// A node has one of three shapes, each with its own height:
+// A node has one of two shapes, each with its own height:
 //
-//	[Online   ]    ┌─Online───┐    ┌──────────┐
-//	               │          │    │ Online   │
-//	               └──────────┘    │          │
-//	                               └──────────┘
+//	[Online   ]    ┌──────────┐
+//	               │ Online   │
+//	               │          │
+//	               └──────────┘
 const (
-	bracketsHeight  = 1
-	titledBoxHeight = 3
-	fullBoxHeight   = 4
+	bracketsHeight = 1
+	boxHeight      = 4
 )
 
-func (n *Node) isBrackets() bool { return n.H == bracketsHeight }
+// IsBrackets reports whether the node is a name in brackets, as opposed to a box.
+func (n *Node) IsBrackets() bool { return n.H == bracketsHeight }
 
 func (n *Node) contains(p Point) bool {
 	return p.X >= n.X && p.X < n.X+n.W && p.Y >= n.Y && p.Y < n.Y+n.H
@@ -54,6 +54,9 @@ type Picture struct {
 	Rows  [][]string // one glyph per cell; a row may be shorter than W
 	Nodes []Node
 	Edges map[Edge][]Point
+
+	Places map[Edge]Place // where the counts of each edge go
+	Notes  Block          // where to say what has no node or edge
 }
 
 // ports maps each glyph at which an edge leaves a box to the direction in which it leaves.
@@ -73,14 +76,16 @@ var exits = map[string]map[Point]Point{
 	"╰": {left: up, down: right},
 	"►": {right: right},
 	"◄": {left: left},
-	"▼": {down: down},
-	"▲": {up: up},
+
+	// A flat drawing has no row to spare for a corner before an arrowhead, so these can turn a line too.
+	"▼": {down: down, right: down, left: down},
+	"▲": {up: up, right: up, left: up},
 }
 
 // parsePicture parses a text drawing of machine m. It finds the nodes by their top left corners,
 // and then finds the edges by tracing the lines that leave each node.
 func parsePicture(m model.Machine, drawing string) *Picture {
-	p := &Picture{Edges: map[Edge][]Point{}}
+	p := &Picture{Edges: map[Edge][]Point{}, Places: map[Edge]Place{}}
 
 	drawing = strings.TrimSuffix(strings.TrimPrefix(drawing, "\n"), "\n")
 	for line := range strings.SplitSeq(drawing, "\n") {
@@ -89,6 +94,9 @@ func parsePicture(m model.Machine, drawing string) *Picture {
 		p.W = max(p.W, len(row))
 	}
 	p.H = len(p.Rows)
+
+	p.Notes = p.takeBlocks(notesGlyph)[0]
+	blocks := p.takeBlocks(countsGlyph)
 
 	for y, row := range p.Rows {
 		for x, glyph := range row {
@@ -101,6 +109,9 @@ func parsePicture(m model.Machine, drawing string) *Picture {
 	for i := range p.Nodes {
 		p.findEdges(&p.Nodes[i])
 	}
+	for _, block := range blocks {
+		p.assignPlace(block)
+	}
 	return p
 }
 
@@ -112,31 +123,26 @@ func (p *Picture) At(cell Point) string {
 	return p.Rows[cell.Y][cell.X]
 }
 
-// parseNode parses the node with the given top left corner. It must be labelled with the full or
-// short name of one of the states.
+// parseNode parses the node with the given top left corner. It must be labelled with the short
+// name of one of the states.
 func (p *Picture) parseNode(states []State, corner Point) Node {
 	top := p.Rows[corner.Y][corner.X:]
 	rightCorner := slices.IndexFunc(top, func(glyph string) bool { return glyph == "┐" || glyph == "]" })
 	node := Node{X: corner.X, Y: corner.Y, W: rightCorner + 1}
 
-	title := Point{corner.X + 2, corner.Y}
-	switch {
-	case top[0] == "[":
+	if top[0] == "[" {
 		node.H = bracketsHeight
 		node.NameStart = corner.plus(right)
-	case isNameGlyph(p.At(title)):
-		node.H = titledBoxHeight
-		node.NameStart = title
-	default:
-		node.H = fullBoxHeight
-		node.NameStart = title.plus(down)
+	} else {
+		node.H = boxHeight
+		node.NameStart = Point{corner.X + len("| "), corner.Y + 1}
 	}
 
 	name := ""
 	for cell := node.NameStart; isNameGlyph(p.At(cell)); cell = cell.plus(right) {
 		name += p.At(cell)
 	}
-	i := slices.IndexFunc(states, func(s State) bool { return s.String() == name || s.Short() == name })
+	i := slices.IndexFunc(states, func(s State) bool { return s.Short() == name })
 	node.State = states[i]
 	node.NameWidth = len(name)
 	return node
@@ -152,7 +158,7 @@ func (p *Picture) findEdges(source *Node) {
 			cell := Point{x, y}
 			if direction, isPort := ports[p.At(cell)]; isPort {
 				p.traceEdge(source, []Point{cell}, cell, direction)
-			} else if source.isBrackets() {
+			} else if source.IsBrackets() {
 				// Brackets have no ports, so an edge can start next to any of their cells.
 				for _, direction := range []Point{right, left, down, up} {
 					p.traceEdge(source, nil, cell, direction)
@@ -207,45 +213,6 @@ func (p *Picture) Node(s State) *Node {
 	return nil
 }
 
-// LabelPosition returns the position on edge e for a label that is w columns wide. It centers the label on the
-// edge's horizontal part if there is room for both the label and the given margin. Otherwise it puts the
-// label next to a vertical part. ok is false if the label fits in neither place.
-func (p *Picture) LabelPosition(e Edge, w, margin int) (start Point, ok bool) {
-	path := p.Edges[e]
-
-	horizontal := slices.DeleteFunc(slices.Clone(path), func(cell Point) bool { return p.At(cell) != "─" })
-	if len(horizontal) >= w+margin {
-		first, last := horizontal[0], horizontal[len(horizontal)-1]
-		leftEnd := min(first.X, last.X)
-		spare := len(horizontal) - w
-		return Point{leftEnd + (spare+1)/2, first.Y}, true
-	}
-
-	for _, cell := range path {
-		if p.At(cell) != "│" {
-			continue
-		}
-		// Try the right side of the line, then the left.
-		for _, x := range []int{cell.X + 1, cell.X - w} {
-			start = Point{x, cell.Y}
-			if x+w <= p.W && p.isBlank(start, w) {
-				return start, true
-			}
-		}
-	}
-	return Point{}, false
-}
-
-// isBlank reports whether the w cells from start to the right are all empty.
-func (p *Picture) isBlank(start Point, w int) bool {
-	for dx := range w {
-		if p.At(Point{start.X + dx, start.Y}) != " " {
-			return false
-		}
-	}
-	return true
-}
-
 // FreeColumns returns the half-open range of free columns around the given cell of an edge. Drawing in
 // these columns won't hide any node's name or contents.
 func (p *Picture) FreeColumns(cell Point) (from, to int) {
@@ -253,7 +220,7 @@ func (p *Picture) FreeColumns(cell Point) (from, to int) {
 	for _, node := range p.Nodes {
 		// The border of a box may be drawn over, but brackets may not.
 		occupied := node
-		if !node.isBrackets() {
+		if !node.IsBrackets() {
 			occupied = Node{X: node.X + 1, Y: node.Y + 1, W: node.W - 2, H: node.H - 2}
 		}
 		if cell.Y < occupied.Y || cell.Y >= occupied.Y+occupied.H {

@@ -73,7 +73,9 @@ func membersLabel(census *story.Census, state graph.State, w, widest int) span {
 	case allDotsFit && n <= room:
 		return span{appearance.style, count + " " + strings.Repeat(appearance.dot, n)}
 	}
-	return span{appearance.style, count + " " + words.Bar("▇", n, total, room)}
+
+	// A full bar would merge with the node's border, or with an arrowhead in it.
+	return span{appearance.style, count + " " + words.Bar("▇", n, total, room-1)}
 }
 
 // membersArea returns the area for a node's membersLabel. It follows the state's name in a node of
@@ -86,7 +88,7 @@ func membersArea(a area, node *graph.Node) area {
 	)
 	w := node.W - 2*borderWidth - spaceWidth
 
-	if node.H == 1 {
+	if node.IsBrackets() {
 		nameEnd := node.NameStart.X + node.NameWidth
 		return a.Sub(nameEnd+spaceWidth, node.Y, w-node.NameWidth, 1)
 	}

@@ -74,6 +74,17 @@ func (s *Scene) LightMoves(moves *story.Moves, st style) {
 	}
 }
 
+// trafficOn returns the successful transitions along an edge. If the edge is lit twice, that is the
+// later entry, which is drawn on top.
+func (s *Scene) trafficOn(e graph.Edge) Traffic {
+	for _, t := range slices.Backward(s.Traffic) {
+		if t.Edge == e {
+			return t
+		}
+	}
+	return Traffic{}
+}
+
 // failuresOn returns the number of failed transitions along an edge.
 func (s *Scene) failuresOn(e graph.Edge) int {
 	for _, t := range s.Failed {
@@ -95,8 +106,7 @@ func (s *Scene) Draw(a area, pair *graph.Pair, onItem func(GraphItem, []area)) {
 
 	s.drawDiagram(a, pair.Partitions, model.PartitionStateMachine, onItem)
 	if pair.Replicas.H > 0 {
-		at := pair.ReplicasAt
-		s.drawDiagram(a.Sub(at.X, at.Y, a.W, a.H), pair.Replicas, model.ReplicaStateMachine, onItem)
+		s.drawDiagram(a.Below(pair.Partitions.H), pair.Replicas, model.ReplicaStateMachine, onItem)
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
-	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
 
@@ -136,37 +135,4 @@ func signedText(n int) string {
 		return "+" + itoa(n)
 	}
 	return itoa(n)
-}
-
-// DrawElectionLeaders draws how election e changes each broker's leader count. If e is nil or its effect
-// isn't fully known, it draws only the current counts.
-func DrawElectionLeaders(a area, f *model.Frame, e *story.Election) {
-	if e == nil || e.Unwritten > 0 || e.Partial || e.Selected.Was == nil {
-		DrawBrokerBars(a, f)
-		return
-	}
-
-	// The frame's counts include the election once it is written. If kstate only observes the
-	// controller, it has seen the write before it infers the election.
-	isWritten := e.Stage(f) >= story.Written
-	countsIncludeElection := isWritten || f.Mode.Beside()
-
-	counts := LeadersNow(f)
-	for i, current := range counts {
-		gain := e.Gains[current.Broker]
-		before := current.Before
-		if !f.Cluster().IsLiveOrShuttingDown(current.Broker) {
-			// Count only what a dead broker loses in this election. It loses the rest a step later.
-			before = max(0, -gain)
-		} else if countsIncludeElection {
-			before = max(0, before-gain)
-		}
-		counts[i] = NewLeaderCount(current.Broker, before, max(0, before+gain))
-	}
-
-	label := NowAndAfter
-	if isWritten {
-		label = beforeAndNow
-	}
-	DrawLeaderChanges(a, f, label, counts)
 }

@@ -18,7 +18,7 @@ type topicEntryLayout struct {
 func fitTopicEntry(w int) topicEntryLayout {
 	const (
 		minNoteWidth      = len(" 100 under-replicated")
-		minOneRowWidth    = 2*minNoteWidth + words.MaxShortNameWidth/2
+		minOneRowWidth    = minNoteWidth + words.MaxShortNameWidth
 		stackedNoteIndent = 3
 	)
 	if w < minOneRowWidth {

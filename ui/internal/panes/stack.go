@@ -67,8 +67,7 @@ func DrawStack(a area, step *narration.ShownStep) {
 		return
 	}
 
-	which := step.Source.Tense.Choose("last step", "next step")
-	a = a.Title(StackTitle, false, words.MarkInferred(which, step.Inferred))
+	a = a.Title(StackTitle, false, whichStep(step))
 
 	// Show the event loop's calls only if one of them is highlighted.
 	highlighted := highlightedMethod(step)
@@ -169,7 +168,12 @@ func StackLines(calls model.Origin, step *narration.ShownStep, w int) []line {
 	return lines
 }
 
-// listEntryLines formats the name of a method or an event as an indented list entry.
+// whichStep says whether step is the last or the next one, for the title of a pane about it.
+func whichStep(step *narration.ShownStep) string {
+	return words.MarkInferred(step.Source.Tense.Choose("last step", "next step"), step.Inferred)
+}
+
+// listEntryLines formats the name of a method as an indented list entry.
 func listEntryLines(name string, highlighted bool, w int) []line {
 	if highlighted {
 		return wrapName(span{nextEdge, " ► "}, span{strong, name}, w)

@@ -1,0 +1,72 @@
+package ui
+
+import (
+	"maps"
+	"testing"
+
+	"kstate/model"
+	"kstate/ui/internal/graph"
+)
+
+// statePlaces returns where each state of the graphs on the screen is, measured from its graph's corner.
+func statePlaces(s *screen) map[graph.State]graph.Node {
+	s.text()
+	places := map[graph.State]graph.Node{}
+	if pair := s.graphs.pair; pair != nil {
+		for _, picture := range []*graph.Picture{pair.Partitions, pair.Replicas} {
+			for _, node := range picture.Nodes {
+				places[node.State] = node
+			}
+		}
+	}
+	return places
+}
+
+// framesOfEachRequest returns a paused deletion, broker failure and election.
+func framesOfEachRequest() map[string]*model.Frame {
+	deletion := newSimCluster().deleteTopic("orders")
+	deletion.runUntil(startsReplicaDeletion)
+
+	election := newOrdersCluster([]int32{3, 1, 2})
+	election.killBroker(3).runUntilIdle()
+	election.startBroker(3).runUntilIdle()
+	election.expandISRs().runUntilIdle()
+	election.requestElection(model.PreferredStrategy, model.TP("orders", 0))
+
+	return map[string]*model.Frame{
+		"a deletion":  deletion.frame(),
+		"a failure":   newOrdersCluster([]int32{3, 1, 2}).killBroker(3).runUntilLeaderChosen().frame(),
+		"an election": election.runUntilLeaderChosen().frame(),
+	}
+}
+
+func TestHomeAndStepHaveEachStateInTheSamePlace(t *testing.T) {
+	for name, f := range framesOfEachRequest() {
+		s := newScreen(f, usualWidth, usualHeight)
+
+		for _, width := range []int{80, 115, 116, 159, 160, 184, 200} {
+			for height := usualHeight; height <= 52; height++ {
+				s.resize(width, height)
+				onHome := statePlaces(s.openPage("Home"))
+				inStep := statePlaces(s.openPage("Step"))
+
+				together := maps.Clone(onHome)
+				maps.Copy(together, inStep)
+				if len(inStep) == 0 || !maps.Equal(together, onHome) {
+					t.Fatalf("%s at %dx%d: Step's graphs are not those of Home:\n%s", name, width, height, s.text())
+				}
+			}
+		}
+	}
+}
+
+func TestLargeStepViewGivesReasonWithoutKey(t *testing.T) {
+	const reason = "ReplicaDeletionStarted can only follow"
+	f := framesOfEachRequest()["a deletion"]
+
+	for _, size := range []terminalSize{{160, 48}, {200, 50}} {
+		text := newScreen(f, size.w, size.h).openPage("Step").text()
+
+		checkContains(t, "the Step view", text, "─ Why ─ next step ─", reason)
+	}
+}
