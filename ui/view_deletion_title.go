@@ -37,7 +37,8 @@ func (l *deletionList) titleInfo(a area, f *model.Frame, layout *deletionLayout,
 // deletedCountText counts the recently deleted topics apart from the others, as in "1 left, 5 deleted". Some of the
 // deleted ones may have no row.
 func deletedCountText(layout *deletionLayout) string {
-	left, deleted := 0, layout.deletedCount
+	left := 0
+	deleted := layout.deletedCount
 	for i := range layout.deletions {
 		if layout.deletions[i].Stage == story.Deleted {
 			deleted++

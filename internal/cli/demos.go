@@ -21,7 +21,12 @@ func printDemos(ctx context.Context, out io.Writer) error {
 	defer signal.Reset(syscall.SIGPIPE)
 
 	demoLab, err := app.StartLab(ctx, app.LabOptions{
-		Cluster:     lab.Options{Brokers: defaultLabBrokers, Seed: 1, RiskyTopic: riskyTopic, Records: app.SampleRecords},
+		Cluster: lab.Options{
+			Brokers:    defaultLabBrokers,
+			Seed:       1,
+			RiskyTopic: riskyTopic,
+			Records:    app.SampleRecords,
+		},
 		KeepLeaders: true,
 		Time:        app.TimeOptions{HistoryBytes: liveHistoryMB * megabyte},
 	})

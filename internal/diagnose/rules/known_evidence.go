@@ -93,7 +93,8 @@ func (c *knownCluster) controllerEvidence() model.Evidence {
 	case err != nil || !namesBroker:
 		evidence.Says = "cannot be read" + model.InMemoryClause + describeController(controller)
 	case id != controller.ID:
-		evidence.Says = fmt.Sprintf("broker %d is the controller", id) + model.InMemoryClause + describeController(controller)
+		inZnode := fmt.Sprintf("broker %d is the controller", id)
+		evidence.Says = inZnode + model.InMemoryClause + describeController(controller)
 	}
 	return evidence
 }

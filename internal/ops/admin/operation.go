@@ -40,7 +40,9 @@ type Operation struct {
 	follower    Follower
 	background  *backgroundRun              // the batch run started by Write, if any
 	abandonment atomic.Pointer[Abandonment] // set by Administrator.Abandon
-	isUnwritten bool                        // the change is a stepped deletion whose marker was only a stand-in when Poll last saw it
+
+	// isUnwritten is set for a stepped deletion whose marker was only a stand-in when Poll last saw it.
+	isUnwritten bool
 }
 
 // RunOptions configures Operation.Run.
