@@ -168,7 +168,7 @@ type (
 		Stops bool
 
 		// Move previews the election that would complete this reassignment. The caller must not
-		// modify it afterwards. Only MoveOutcome is set in the result.
+		// modify it afterwards. See ElectionPreview.Move.
 		Move *Reassign `json:"-"`
 	}
 

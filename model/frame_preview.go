@@ -48,8 +48,10 @@ type ElectionPreview struct {
 	// If the resulting elections can't be simulated, the Leaders field is nil.
 	Stop *StopVerdict
 
-	// MoveOutcome describes whether the reassignment in PreviewElection.Move will change the
-	// leader, and to which broker.
+	// Move is the PreviewElection.Move that this preview answers, or nil. MoveOutcome describes whether
+	// that reassignment will change the leader, and to which broker. If it could not be simulated,
+	// Results is empty.
+	Move        *Reassign
 	MoveOutcome string
 }
 

@@ -17,11 +17,7 @@ func (w *Worker) updateElectionPreview(j *job, s *Snapshot) {
 	case j.answers.Preview != nil:
 		preview = *j.answers.Preview
 	case request.Move != nil:
-		preview = model.ElectionPreview{
-			Strategy:    request.Strategy,
-			Scope:       request.Scope,
-			MoveOutcome: moveOutcome(s, *request.Move),
-		}
+		preview = previewMove(j.frame, s, request)
 	default:
 		preview = *previewElection(j.frame, s, *request)
 		addBalanceAdvice(&preview, j.frame.View, request)
@@ -79,17 +75,22 @@ func addBalanceAdvice(p *model.ElectionPreview, v *model.View, request *model.Pr
 	p.Uneven = p.Strategy == model.PreferredStrategy && leaders.LessEven(v, p.Leaders) != ""
 }
 
-// moveOutcome describes how the given reassignment would affect the partition's leader. See
-// model.ElectionPreview.MoveOutcome.
-func moveOutcome(s *Snapshot, move model.Reassign) string {
+// previewMove computes how the reassignment in request.Move would affect the partition's leader.
+func previewMove(f *model.Frame, s *Snapshot, request *model.PreviewElection) model.ElectionPreview {
 	const unknown = "The next leader is unknown: "
+
+	preview := model.ElectionPreview{Strategy: request.Strategy, Scope: request.Scope, Move: request.Move}
 	if s.Err != nil {
-		return unknown + s.Err.Error() + "."
+		preview.MoveOutcome = unknown + s.Err.Error() + "."
+		return preview
 	}
 
-	text, err := whatif.PreviewReassignment(&s.Snapshot, move)
+	simulated, err := whatif.PreviewReassignment(&s.Snapshot, *request.Move)
 	if err != nil {
-		return unknown + err.Error() + "."
+		preview.MoveOutcome = unknown + err.Error() + "."
+		return preview
 	}
-	return text
+	preview.MoveOutcome = simulated.Text
+	preview.Summarize(f.Cluster(), []model.PreviewResult{simulated.Result})
+	return preview
 }

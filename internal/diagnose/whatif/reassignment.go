@@ -1,6 +1,7 @@
 package whatif
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,33 +10,59 @@ import (
 	"kstate/model"
 )
 
-// PreviewReassignment simulates a reassignment on a Copy of its topic and returns a message
-// describing the outcome. The message either explains how the leader will change (see
-// DescribeLeaders) or says that the controller will reject the request.
-func PreviewReassignment(snap *state.Snapshot, move model.Reassign) (string, error) {
+// A ReassignmentPreview is the predicted effect of reassigning one partition.
+type ReassignmentPreview struct {
+	// Text explains how the leader will change (see DescribeLeaders), or says that the controller
+	// will reject the request.
+	Text string
+
+	// Result has the leaders before and after, and the error with which the request is rejected.
+	Result model.PreviewResult
+}
+
+// PreviewReassignment simulates a reassignment on a Copy of its topic.
+func PreviewReassignment(snap *state.Snapshot, move model.Reassign) (ReassignmentPreview, error) {
 	snap = snap.OnlyTopics(func(topic string) bool { return topic == move.Topic })
 	before := state.ClusterOf(snap)
 	c, err := Adopt(snap, before)
 	if err != nil {
-		return "", err
+		return ReassignmentPreview{}, err
 	}
 	defer c.Close()
 
+	tp := move.TopicPartition
+	result := model.PreviewResult{
+		TopicPartition: tp,
+		OldLeader:      before.View().Partition(tp).Leader(),
+		Error:          c.requestReassignment(move),
+	}
+	after := c.engine.View()
+	result.Verdict.Leader = after.Partition(tp).Leader()
+
+	var text string
+	switch result.Error {
+	case model.ErrNone:
+		text = DescribeLeaders(before.View(), after, []model.TopicPartition{tp})
+	case model.ErrInvalidReplicaAssignment:
+		text = "The controller will reject this request: brokers receiving a replica must be up."
+	default:
+		text = "The controller will reject this request with " + result.Error.String() + "."
+	}
+	return ReassignmentPreview{Text: text, Result: result}, nil
+}
+
+// requestReassignment asks the copy's controller for a reassignment, and returns its error code.
+func (c *Copy) requestReassignment(move model.Reassign) model.KafkaError {
 	target := model.ReassignmentTarget(move)
 	reply := c.Ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{target}})
 	response, ok := reply.(*model.AlterPartitionReassignmentsResponse)
-	if !ok || len(response.Partitions) == 0 {
-		return "The controller will reject this request.", nil
+	switch {
+	case !ok:
+		return model.ErrUnknownServerError
+	case len(response.Partitions) == 0:
+		return cmp.Or(response.Error, model.ErrUnknownServerError)
 	}
-
-	switch code := response.Partitions[0].Error; code {
-	case model.ErrNone:
-		return DescribeLeaders(before.View(), c.engine.View(), []model.TopicPartition{move.TopicPartition}), nil
-	case model.ErrInvalidReplicaAssignment:
-		return "The controller will reject this request: brokers receiving a replica must be up.", nil
-	default:
-		return "The controller will reject this request with " + code.String() + ".", nil
-	}
+	return response.Partitions[0].Error
 }
 
 // leaderOutcomes groups reassigned partitions by what happens to their leaders.

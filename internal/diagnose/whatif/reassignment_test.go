@@ -17,7 +17,7 @@ func clusterWithTopic(assignment, partitionState string) *state.Snapshot {
 	return withZnode(snap, model.TopicPartitionStatePath(t0), partitionState)
 }
 
-func mustPreviewReassignment(t *testing.T, snap *state.Snapshot, request model.Reassign) string {
+func mustPreviewReassignment(t *testing.T, snap *state.Snapshot, request model.Reassign) ReassignmentPreview {
 	t.Helper()
 	preview, err := PreviewReassignment(snap, request)
 	if err != nil {
@@ -28,14 +28,16 @@ func mustPreviewReassignment(t *testing.T, snap *state.Snapshot, request model.R
 
 func TestPreviewReassignmentNamesLeader(t *testing.T) {
 	tests := []struct {
-		target []int32
-		want   string
+		target     []int32
+		want       string
+		wantLeader int32
+		rejected   bool
 	}{
-		{[]int32{2, 1}, "Broker 1 will remain the leader until a preferred election picks broker 2."},
-		{[]int32{1, 3}, "Broker 1 will remain the leader."},
-		{[]int32{3, 2}, "The leader will change from broker 1 to broker 3."},
-		{[]int32{2}, "The leader will change from broker 1 to broker 2."},
-		{[]int32{4, 2}, "The controller will reject this request: brokers receiving a replica must be up."},
+		{[]int32{2, 1}, "Broker 1 will remain the leader until a preferred election picks broker 2.", 1, false},
+		{[]int32{1, 3}, "Broker 1 will remain the leader.", 1, false},
+		{[]int32{3, 2}, "The leader will change from broker 1 to broker 3.", 3, false},
+		{[]int32{2}, "The leader will change from broker 1 to broker 2.", 2, false},
+		{[]int32{4, 2}, "The controller will reject this request: brokers receiving a replica must be up.", 1, true},
 	}
 	for _, tt := range tests {
 		snap := clusterWithTopic(
@@ -45,8 +47,14 @@ func TestPreviewReassignmentNamesLeader(t *testing.T) {
 
 		got := mustPreviewReassignment(t, snap, model.Reassign{TopicPartition: t0, Target: tt.target})
 
-		if got != tt.want {
-			t.Errorf("moving to %v: got %q, want %q", tt.target, got, tt.want)
+		if got.Text != tt.want {
+			t.Errorf("moving to %v: got %q, want %q", tt.target, got.Text, tt.want)
+		}
+		if r := got.Result; r.OldLeader != 1 || r.Verdict.Leader != tt.wantLeader {
+			t.Errorf("moving to %v: got leader %d -> %d, want 1 -> %d", tt.target, r.OldLeader, r.Verdict.Leader, tt.wantLeader)
+		}
+		if rejected := got.Result.Error != model.ErrNone; rejected != tt.rejected {
+			t.Errorf("moving to %v: got rejected=%t, want %t", tt.target, rejected, tt.rejected)
 		}
 	}
 }
@@ -57,7 +65,7 @@ func TestPreviewReassignmentDoesNotGuessForOfflinePartition(t *testing.T) {
 		`{"version":1,"controller_epoch":1,"leader":-1,"leader_epoch":1,"isr":[4]}`,
 	)
 
-	got := mustPreviewReassignment(t, snap, model.Reassign{TopicPartition: t0, Target: []int32{3}})
+	got := mustPreviewReassignment(t, snap, model.Reassign{TopicPartition: t0, Target: []int32{3}}).Text
 
 	if want := "The next leader of t-0 is unknown"; !strings.HasPrefix(got, want) {
 		t.Errorf("got %q, want it to start with %q", got, want)
@@ -71,7 +79,7 @@ func TestPreviewReassignmentWarnsIfCancellingRemovesLeader(t *testing.T) {
 		`{"version":1,"controller_epoch":1,"leader":1,"leader_epoch":1,"isr":[1]}`,
 	)
 
-	got := mustPreviewReassignment(t, snap, model.Reassign{TopicPartition: t0, Cancel: true})
+	got := mustPreviewReassignment(t, snap, model.Reassign{TopicPartition: t0, Cancel: true}).Text
 
 	if want := "WARNING: the partition will go offline"; !strings.HasPrefix(got, want) {
 		t.Errorf("got %q, want it to start with %q", got, want)
