@@ -41,8 +41,13 @@ func planTexts(f *model.Frame, p *model.Plan) (summary, details []model.PlanText
 	}
 
 	// Replace a long list of expected results, one for each partition, with one line for each topic.
-	if byTopic := words.ExpectedByTopic(p); byTopic != nil {
-		short.Expect = byTopic
+	// Where every partition must be named, at least say each result only once.
+	shortened := words.ExpectedByTopic(p)
+	if shortened == nil {
+		shortened = words.ExpectedByResult(p)
+	}
+	if shortened != nil {
+		short.Expect = shortened
 		details = append(details, model.PlanText{Kind: model.PlanHeading, Text: "expected:"})
 		for _, expected := range p.Expect {
 			details = append(details, model.PlanText{Kind: model.PlanFact, Text: "  " + expected})
