@@ -103,7 +103,6 @@ func (d *dashboard) applyOutcome(o outcome) {
 	if o.command != nil {
 		// Remember the form that is closed, to reopen it with its text if the command is refused.
 		d.dialogs.popSubmitted(o.close, d.frame.Present().Now, d.notices.lastSeq())
-		d.closeElectionAfterSubdialog()
 	} else {
 		d.dialogs.pop(o.close)
 	}

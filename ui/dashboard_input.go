@@ -130,6 +130,7 @@ func (d *dashboard) paste(text string) {
 		// No text field is visible.
 	case acceptsText:
 		topDialog.paste(text)
+		d.updateTopDialog()
 	case d.prompt != nil:
 		d.prompt.insert(text)
 		d.setFilter(d.prompt.value())

@@ -59,20 +59,17 @@ func (d *dashboard) offersNextDemo() bool {
 	return d.frame.Past == nil && d.view == &d.graphs && !d.graphs.hasSelection()
 }
 
-// demoAwaitsStepKey reports whether a demo has opened a dialog in which the operator should press s, to
-// step through the change.
+// demoAwaitsStepKey reports whether the deletion demo has opened its question, in which the operator
+// should press s to step through the change.
 func (d *dashboard) demoAwaitsStepKey() bool {
 	if d.demo == nil {
 		return false
 	}
-	if deletion, ok := d.demo.script.(*deletionScript); ok {
-		return deletion.questionOpen
-	}
-	election := d.demoElectionDialog()
-	return election != nil && election.method == preferredMethod
+	deletion, ok := d.demo.script.(*deletionScript)
+	return ok && deletion.questionOpen
 }
 
-// demoKey returns the name of a key. In a demo's dialog it treats → as s, because the operator is
+// demoKey returns the name of a key. In a demo's question it treats → as s, because the operator is
 // about to step with → anyway.
 func (d *dashboard) demoKey(k tea.KeyPressMsg) string {
 	if k.String() == "right" && d.demoAwaitsStepKey() {

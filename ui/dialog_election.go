@@ -10,23 +10,24 @@ import (
 
 // The election dialog lets the operator choose a method of changing partition leaders, and a scope:
 // one partition, a topic, the partitions on a broker, or all partitions. It previews the result, and
-// runs the change when the operator presses y.
+// runs the change when the operator presses y. Each method has a tab, and a key means the same in all
+// of them (dialog_election_keys.go).
 //
 // This file opens the dialog. The other dialog_election_*.go files each deal with one of its parts.
 
 // leaderElectionDialog is the dialog that previews a leadership change and runs it when the operator presses y.
 type leaderElectionDialog struct {
 	// What to preview.
-	method      int  // an index into electionMethods, or undecidedMethod
-	autoSelects bool // the dialog may switch to a better method, until the operator presses a key
-	whatIf      bool // the tab previews a broker's failure or shutdown, instead of an election to run
-	scopes      electionScopes
+	method int  // an index into electionMethods, or undecidedMethod
+	whatIf bool // the tab previews a broker's failure or shutdown, instead of an election to run
+	scopes electionScopes
 	electionBrokers
+	reassign reassignChoice
 
 	// The preview.
 	requests previewRequests
 	forecast *forecast // the formatted preview; nil until one arrives for the current choices
-	forecastSelection
+	electionFocus
 	message span // a remark on the last key, or on a choice that the dialog has made
 
 	// The confirmation.
@@ -52,9 +53,9 @@ func newElection(d *dashboard) dialog {
 // newElectionWith returns an election dialog that starts with the given method and scope.
 func newElectionWith(d *dashboard, method int, scope model.Scope) *leaderElectionDialog {
 	e := &leaderElectionDialog{
-		method:      method,
-		autoSelects: method == undecidedMethod,
-		scopes:      newElectionScopes(d.subjectToChange()),
+		method:   method,
+		scopes:   newElectionScopes(d.subjectToChange()),
+		reassign: newReassignChoice(d.subjectToChange()),
 	}
 	e.broker = model.NoBroker
 	e.selectScope(scope)
@@ -99,12 +100,16 @@ func (e *leaderElectionDialog) chosenMethod() electionMethod {
 func (e *leaderElectionDialog) selectMethod(method int) {
 	e.method = method
 	e.whatIf = false
+	e.focusOn(0)
 	e.discardPreview()
 }
 
 func (e *leaderElectionDialog) title() string {
 	if e.whatIf && e.broker != model.NoBroker {
 		return e.whatIfTitle()
+	}
+	if e.method == reassignMethod {
+		return e.reassign.title()
 	}
 
 	scope := e.chosenScope()

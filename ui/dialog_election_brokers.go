@@ -36,7 +36,7 @@ func (e *leaderElectionDialog) previewsCursorBroker() bool {
 func (e *leaderElectionDialog) listedBrokers(f *model.Frame) sliceSource[int32] {
 	// Only a partition's own replicas can be named as its leader.
 	var replicas []int32
-	subject := e.scopes.regular().Subject
+	subject := e.scopes.regular.Subject
 	if e.method == namedLeaderMethod && subject.Kind == model.PartitionSubject {
 		replicas = f.Cluster().Assignment(model.TP(subject.Topic, subject.Partition)).Replicas
 	}
@@ -72,6 +72,7 @@ func (e *leaderElectionDialog) followBrokerCursor(f *model.Frame) {
 		e.message = span{warn, text}
 	}
 	e.broker = e.brokers.cursor
+	e.focusOn(0)
 	e.discardPreview()
 }
 
@@ -112,7 +113,8 @@ func (e *leaderElectionDialog) drawBrokerList(a area, f *model.Frame) area {
 	} else {
 		pane, a = a.Split(width)
 	}
-	pane = pane.Title("Brokers", true, "")
+	isFocused := e.focusedPart() == brokersPart
+	pane = pane.Title("Brokers", isFocused, "")
 
 	// Scroll a copy of the list, because drawing must not move the cursor away from the previewed
 	// broker. Only the scroll position is kept.
@@ -126,10 +128,13 @@ func (e *leaderElectionDialog) drawBrokerList(a area, f *model.Frame) area {
 		pane.Put(nameX, y, st, "broker "+itoa(id))
 		if e.previewsBroker(f, id) {
 			pane.Put(markX, y, plain, "►")
-			pane.Select(y)
+			if isFocused {
+				pane.Select(y)
+			}
 		}
 
 		onClick(pane.Sub(0, y, pane.W, 1), func(d *dashboard) {
+			e.focusOn(0)
 			e.brokers.choose(id)
 			e.useBrokerCursor()
 			e.follow(d)

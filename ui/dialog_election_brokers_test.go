@@ -22,21 +22,6 @@ func openElectionTab(mode model.Mode, tab string) *screen {
 	return newScreen(f, 80, 24).pressKeys(keyElect, tab)
 }
 
-func TestDigitsSwitchEveryElectionTab(t *testing.T) {
-	s := openElectionTab(model.LabMode, drainTab)
-
-	// Leave each tab that lists brokers, whose list must not take the digit, and come back to it.
-	tabs := []string{
-		restoreTab, namedLeaderTab, reassignTab, drainTab,
-		namedLeaderTab, offlineTab, shutdownTab, drainTab,
-	}
-	for _, tab := range tabs {
-		s.pressKeys(tab)
-		checkDialogsOpen(t, s, 1)
-		checkContains(t, "after "+tab, s.text(), "["+tab+" ") // the current tab is in brackets: [1 preferred]
-	}
-}
-
 func TestBrokerListActsOnlyOnDrawnPreview(t *testing.T) {
 	t.Run("drain", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {

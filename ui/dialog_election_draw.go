@@ -13,43 +13,36 @@ import (
 // changing leaders, a summary of the forecast (the formatted preview), and the panes that give the
 // details (dialog_election_panes.go).
 
+const computingPreviewText = "computing the preview …"
+
 func (e *leaderElectionDialog) draw(a area, d *dashboard) {
 	belowTabs := e.drawMethodTabs(a.Indented())
 	body := a.Below(belowTabs.Y - a.Y)
 
-	noPreview := e.whyNoPreview(d)
-	if e.listsBrokers() && noPreview == nil {
+	if why := e.whyNoPreview(d.frame); why != "" {
+		body.Indented().PutText(strong, why)
+		return
+	}
+	if e.listsBrokers() {
 		body = e.drawBrokerList(body, d.frame)
 	}
 
 	switch {
-	case noPreview != nil:
-		e.drawNoPreview(body, d, noPreview)
+	case e.method == reassignMethod:
+		e.drawReassignment(body, d)
 	case e.forecast != nil:
-		e.drawForecast(body, d)
+		e.drawPanes(body.Below(e.drawSummary(body, d)), d)
 	case e.requests.pending != nil:
 		text := body.Indented()
-		d.drawWaiting(text, "computing the preview …", e.requests.pending.lastNoticeSeq)
+		d.drawWaiting(text, computingPreviewText, e.requests.pending.lastNoticeSeq)
 		text.Put(0, 1, e.message.Style, e.message.Text)
 	default:
 		// A preview has become possible while another dialog is on top, so none has been requested yet.
 	}
 }
 
-// drawNoPreview draws the note that replaces a preview, and the brokers' current leader counts.
-func (e *leaderElectionDialog) drawNoPreview(body area, d *dashboard, note *noPreviewNote) {
-	text := body.Indented()
-	lines := canvas.WrapText(strong, note.text, text.W, 0)
-	if d.demoAwaitingElection() != nil { // the election demo has an instruction here
-		lines = append(lines, line{e.remark(d)})
-	}
-	text.PutLines(lines)
-
-	panes.DrawBrokerBars(framed(body.Below(len(lines)+1)), d.frame)
-}
-
-// drawForecast draws the summary of the forecast and the panes below it.
-func (e *leaderElectionDialog) drawForecast(body area, d *dashboard) {
+// drawSummary draws the summary of the forecast at the top of body, and returns the rows that it takes.
+func (e *leaderElectionDialog) drawSummary(body area, d *dashboard) (height int) {
 	// A y counts only after the operator has seen the forecast, and its plan if it needs one.
 	if e.hasRequestedPlan() && !e.planReady() {
 		e.guard.markChanged()
@@ -65,11 +58,10 @@ func (e *leaderElectionDialog) drawForecast(body area, d *dashboard) {
 	summary = append(summary, warningLines...)
 	text.PutLines(summary)
 
-	panesY := len(summary)
 	if text.H > 2*reasonsRows {
-		panesY++ // there is room for a blank row
+		return len(summary) + 1 // there is room for a blank row
 	}
-	e.drawPanes(body.Below(panesY), d)
+	return len(summary)
 }
 
 // summaryLines returns the outcome and the risk of the change, and any remarks on how to run it.
@@ -82,14 +74,17 @@ func (e *leaderElectionDialog) summaryLines(d *dashboard, risk line, hasWarnings
 		}
 	}
 
-	lines := e.forecast.losslessFixLines(d.frame, width)
+	var lines []line
+	for _, advice := range e.forecast.losslessAdvice(d.frame) {
+		lines = append(lines, canvas.WrapText(good, advice, width, 0)...)
+	}
 	lines = append(lines, canvas.Wrap(slices.Concat(e.forecast.outcome, risk), width, 0)...)
 	if remark := e.remark(d); remark.Text != "" {
 		lines = append(lines, canvas.WrapText(remark.Style, remark.Text, width, 0)...)
 	}
 
 	// Say where the change can be stepped through, or what stepping through it would mean.
-	if !canStepThrough(d) && e.forecast.canRun() {
+	if !canStepThrough(d) && e.forecast.canRun() && e.whyOnlyPreview(d.frame) == "" {
 		lines = append(lines, canvas.WrapText(faint, stepElsewhere("L"), width, 0)...)
 	} else if e.planReady() && e.planDialog.awaitsConfirmation() {
 		note := d.stepNote(e.planDialog.command, e.planDialog.plan)
@@ -139,10 +134,10 @@ func (e *leaderElectionDialog) remark(d *dashboard) span {
 		return span{}
 	case !e.forecast.canRun():
 		return span{faint, e.howToTry(d)}
-	case f.Mode == model.ObserveMode:
+	case f.Mode == model.ObserveMode && e.whyOnlyPreview(f) == "":
 		return span{warn, "Preview only: observe mode is read-only. To apply it, run kstate admin."}
-	case cannotWrite(d) != "":
-		return span{warn, "Preview only: " + cannotWrite(d) + "."}
+	case e.whyCannotRun(d) != "":
+		return span{warn, "Preview only: " + e.whyCannotRun(d) + "."}
 	case queriesAreOff && f.Mode != model.ControlMode: // in control mode, a plan queries the brokers anyway
 		return span{faint, "Brokers were not queried. To query them, close this and press a."}
 	}
@@ -155,18 +150,17 @@ func (e *leaderElectionDialog) drawMethodTabs(a area) area {
 	const fullNamesWidth = 75 // the least width at which the strategies' full names fit into one row
 
 	var labels []string
-	var indexes []int
 	for i, m := range electionMethods {
-		label := itoa(i+1) + " " + m.name
+		label := tabKeyOf(i) + " " + m.name
 		if a.W < fullNamesWidth {
 			label = strings.Replace(label, "controlled ", "", 1)
 		}
 		labels = append(labels, label)
-		indexes = append(indexes, i)
 	}
+
 	secondRow := len(model.Strategies) // the index of its first tab
-	a = drawTabRow(a, labels[:secondRow], e.method, indexes[:secondRow])
-	a = drawTabRow(a, labels[secondRow:], e.method-secondRow, indexes[secondRow:])
+	a = drawTabRow(a, labels[:secondRow], e.method, e.clickOnTab(0))
+	a = drawTabRow(a, labels[secondRow:], e.method-secondRow, e.clickOnTab(secondRow))
 
 	// Explain the method, and name Kafka's class for it if that fits.
 	if e.method != undecidedMethod {
@@ -182,4 +176,17 @@ func (e *leaderElectionDialog) drawMethodTabs(a area) area {
 		return a.Below(1)
 	}
 	return a.Below(2)
+}
+
+// clickOnTab returns the actions for clicks on a row of tabs that begins with the given method.
+func (e *leaderElectionDialog) clickOnTab(firstMethod int) func(tab int) action {
+	return func(tab int) action {
+		return func(d *dashboard) {
+			e.message = span{}
+			if method := firstMethod + tab; method != e.method {
+				e.selectMethod(method)
+				e.follow(d)
+			}
+		}
+	}
 }

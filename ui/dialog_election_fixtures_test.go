@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/engine"
 	"kstate/model"
 )
 
@@ -44,6 +45,49 @@ func openElectionDialog(f *model.Frame) *screen {
 // previewElectionTab is like openElectionDialog, for the tab of one of Kafka's strategies.
 func previewElectionTab(f *model.Frame, tab string) *screen {
 	return newScreen(f, 80, 24).pressKeys(keyElect, tab).answerElectionPreview()
+}
+
+// answerAnyPreview answers the last command if it requests a preview of any kind. A what-if moves the
+// broker's leaders and is safe. A reassignment elects its first broker.
+func answerAnyPreview(s *screen) {
+	if _, reorders := s.lastCommand().(model.PreviewLeaders); reorders {
+		s.answerLeaderPreview()
+		return
+	}
+	request, elects := s.lastCommand().(model.PreviewElection)
+	if !elects {
+		return
+	}
+
+	f := *s.frame
+	f.Preview = &model.ElectionPreview{Strategy: request.Strategy, Scope: request.Scope, Move: request.Move}
+	change := func(tp model.TopicPartition, leader int32) model.PreviewResult {
+		verdict := model.Verdict{Leader: leader, New: &model.LeaderAndIsr{Leader: leader, ISR: []int32{leader}}}
+		return model.PreviewResult{TopicPartition: tp, OldLeader: f.View.Partition(tp).Leader(), Verdict: verdict}
+	}
+
+	switch {
+	case request.Move != nil:
+		leader := request.Move.Target[0]
+		f.Preview.MoveOutcome = "Broker " + itoa(leader) + " will become the leader."
+		f.Preview.Summarize(f.View, []model.PreviewResult{change(request.Move.TopicPartition, leader)})
+
+	case request.Stops:
+		var results []model.PreviewResult
+		for _, tp := range engine.PartitionsOf(f.View, request.Scope.Subject) {
+			survivors := model.Without(f.View.Partition(tp).ISR(), []int32{request.Scope.Subject.Broker})
+			if len(survivors) > 0 {
+				results = append(results, change(tp, survivors[0]))
+			}
+		}
+		f.Preview.Stop = &model.StopVerdict{Safe: "all is well"}
+		f.Preview.Summarize(f.View, results)
+
+	default:
+		s.answerElectionPreview()
+		return
+	}
+	s.setFrame(&f)
 }
 
 // selectBrokerInElection moves the cursor to a broker, in a tab that lists brokers. It returns s.

@@ -10,7 +10,8 @@ import (
 
 // A forecast is a preview of a leadership change, formatted for the election dialog. It is built
 // from the preview of an election (dialog_election_strategy.go), of a reordering of replicas
-// (dialog_election_reorder_plan.go) or of a broker's failure or shutdown (dialog_election_stop.go).
+// (dialog_election_reorder_plan.go), of a broker's failure or shutdown (dialog_election_stop.go) or
+// of a reassignment (dialog_election_reassign_forecast.go).
 type forecast struct {
 	preview     *model.ElectionPreview // the preview that it formats; nil for a reordering
 	description string                 // of a reordering, such as "drain broker 1"
@@ -29,7 +30,7 @@ type forecast struct {
 
 	// What speaks against it.
 	objections    leaderObjections
-	atRisk        []model.TopicPartition // a few of the partitions that would lose records
+	atRisk        []model.TopicPartition // a few of the partitions that an unclean election would make lose records
 	betterReplica *model.PreviewResult   // the first result for which another replica would lose less, or nil
 }
 
@@ -47,11 +48,16 @@ type forecastGroup struct {
 	reason    string // includes the count, as in "3 prefer broker 4, which is down"
 	blockedBy int32  // the broker that is in the way, or model.NoBroker
 
-	// The rows are built on demand, because there can be very many.
-	rows     intRangeSource // their indexes, from 0
-	row      func(f *model.Frame, index int) forecastRow
-	byTopic  bool // each row is a topic instead of a partition
-	unlisted int  // the number of partitions that no row covers
+	// The partitions' rows are built on demand, because there can be very many.
+	listed    int // the number of partitions that have a row; a preview keeps only the first ones
+	partition func(f *model.Frame, index int) forecastRow
+
+	// If the partitions belong to several topics, Kafka's internal ones are listed last, and a long group
+	// may get a row for each topic instead. Otherwise order and topics are nil.
+	order    []int            // the partitions' indexes, as they are listed
+	topics   []intRangeSource // the indexes of each topic's partitions
+	inTopics int              // the number of partitions that topics covers
+	byTopic  bool             // see foldLongGroups
 }
 
 var electionEffectTitles = [...]string{
@@ -64,7 +70,46 @@ var electionEffectTitles = [...]string{
 
 func (g *forecastGroup) heading() string { return cmp.Or(g.title, electionEffectTitles[g.effect]) }
 
-func (g *forecastGroup) rowCount() int { return g.rows.to }
+// rows returns the indexes of the group's rows.
+func (g *forecastGroup) rows() intRangeSource { return intRangeSource{to: g.rowCount()} }
+
+func (g *forecastGroup) rowCount() int {
+	if g.byTopic {
+		return len(g.topics)
+	}
+	return g.listed
+}
+
+// partitionsIn returns the indexes of the partitions that a row stands for.
+func (g *forecastGroup) partitionsIn(row int) intRangeSource {
+	if g.byTopic {
+		return g.topics[row]
+	}
+
+	index := row
+	if g.order != nil {
+		index = g.order[row]
+	}
+	return intRangeSource{from: index, to: index + 1}
+}
+
+func (g *forecastGroup) row(f *model.Frame, index int) forecastRow {
+	partitions := g.partitionsIn(index)
+	row := g.partition(f, partitions.from)
+	if g.byTopic {
+		row.partitions = partitions.to - partitions.from
+		row.detail = ""
+	}
+	return row
+}
+
+// unlisted returns the number of partitions that no row covers.
+func (g *forecastGroup) unlisted() int {
+	if g.byTopic {
+		return g.count - g.inTopics
+	}
+	return g.count - g.listed
+}
 
 // A forecastRow describes the predicted leader change for one partition, or for a whole topic if
 // the rows are grouped by topic.
@@ -73,7 +118,7 @@ type forecastRow struct {
 	oldLeader, newLeader int32
 	detail               string // such as the new ISR
 	warning              string
-	why                  []line // explains the result while the row is selected
+	why                  func() []line // explains the result; only the selected row needs that
 
 	// partitions is the number of partitions in the row of a topic, and 0 in any other row. The other
 	// fields then describe the first of those partitions.
@@ -90,50 +135,48 @@ func (r *forecastRow) name(v *model.View, width int) string {
 	return words.ShortPartition(v, r.TopicPartition, width)
 }
 
-// addGroup adds a group whose rows are sorted partitions. topicOf returns the topic of a row. If the
-// partitions belong to several topics and would be tedious to read, each topic gets one row instead.
+// addGroup adds a group whose partitions are sorted. topicOf returns the topic of a partition.
 func (fc *forecast) addGroup(group forecastGroup, topicOf func(index int) string) {
-	const maxPartitionRows = 12
-
-	group.unlisted = group.count - group.rowCount()
-
-	// Find the range of rows that belongs to each topic.
 	var topics []intRangeSource
-	for i := range group.rowCount() {
+	for i := range group.listed {
 		if i == 0 || topicOf(i) != topicOf(i-1) {
 			topics = append(topics, intRangeSource{from: i})
 		}
 		topics[len(topics)-1].to = i + 1
 	}
 
-	// Also summarize if one of Kafka's internal topics would come before the operator's own.
-	if len(topics) > 1 && (group.count > maxPartitionRows || model.IsInternalTopic(topicOf(0))) {
-		group.summarizeByTopic(topics, topicOf)
+	if len(topics) > 1 {
+		slices.SortStableFunc(topics, func(a, b intRangeSource) int {
+			return model.InternalLast(topicOf(a.from), topicOf(b.from))
+		})
+		group.listInOrderOf(topics)
 	}
 	fc.groups = append(fc.groups, group)
 }
 
-// summarizeByTopic replaces the group's rows with one for each topic, with Kafka's internal topics
-// last. Each element of topics is the range of the present rows that belongs to one topic.
-func (g *forecastGroup) summarizeByTopic(topics []intRangeSource, topicOf func(index int) string) {
-	// If the list was cut short, its last topic may be incomplete, so leave that out too.
-	if g.unlisted > 0 {
-		last := len(topics) - 1
-		g.unlisted = g.count - topics[last].from
-		topics = topics[:last]
-	}
-	slices.SortStableFunc(topics, func(a, b intRangeSource) int {
-		return model.InternalLast(topicOf(a.from), topicOf(b.from))
-	})
+// listInOrderOf sets the order of the group's rows. Each element of topics has the partitions of one topic.
+func (g *forecastGroup) listInOrderOf(topics []intRangeSource) {
+	g.order = make([]int, 0, g.listed)
+	for _, topic := range topics {
+		for i := topic.from; i < topic.to; i++ {
+			g.order = append(g.order, i)
+		}
 
-	partitionRow := g.row
-	g.byTopic = true
-	g.rows.to = len(topics)
-	g.row = func(f *model.Frame, index int) forecastRow {
-		topic := topics[index]
-		row := partitionRow(f, topic.from)
-		row.partitions = topic.to - topic.from
-		row.detail = ""
-		return row
+		// If the list was cut short, its last topic may be incomplete, so that one can't be counted.
+		mayBeIncomplete := topic.to == g.listed && g.listed < g.count
+		if !mayBeIncomplete {
+			g.topics = append(g.topics, topic)
+			g.inTopics += topic.to - topic.from
+		}
+	}
+}
+
+// foldLongGroups gives a row to each topic instead of each partition in the groups that have more than
+// maxRows partitions. A topic's row doesn't name the leaders, so that must at least halve the list.
+func (fc *forecast) foldLongGroups(maxRows int) {
+	for i := range fc.groups {
+		g := &fc.groups[i]
+		halvesList := g.topics != nil && 2*len(g.topics) <= g.inTopics
+		g.byTopic = halvesList && g.count > maxRows
 	}
 }

@@ -9,58 +9,45 @@ import (
 )
 
 // This file draws the election dialog's pane of partitions. A forecast (a formatted preview) sorts
-// the partitions into groups by what would happen to them, and one group at a time is open:
+// the partitions into groups by what would happen to them. Each group is a list of its own:
 //
 //	Will change: 2                        a title
-//	 ► orders-0     1 → 2     ISR 2,1     the rows of the open group
+//	 ► orders-0     1 → 2     ISR 2,1     the rows of a group
 //	   orders-3     1 → 2     ISR 2,1
 //	Cannot change: 5                      a title that two groups share
 //	 3 prefer broker 4, which is down     the reason of each group
 //	 2 prefer broker 5, which is down
 
-// A forecastSelection is the part of a forecast that the operator is looking at.
-type forecastSelection struct {
-	openGroup   int       // the index of the group whose partitions are listed
-	rows        list[int] // the cursor in that group
-	showReasons bool      // on a narrow screen, explain the selected row instead of showing the brokers
-}
-
-// showGroup opens the group with the given index, with the cursor on its first row.
-func (e *leaderElectionDialog) showGroup(index int) {
-	e.openGroup = index
-	e.rows = list[int]{}
-}
-
-func (e *leaderElectionDialog) hasSeveralGroups() bool {
-	return e.forecast != nil && len(e.forecast.groups) > 1
-}
-
-func (e *leaderElectionDialog) showNextGroup() {
-	if e.hasSeveralGroups() {
-		e.showGroup((e.openGroup + 1) % len(e.forecast.groups))
-	}
-}
-
-// drawGroups draws the titles of all groups, the reasons that fit, and the rows of the open group.
+// drawGroups draws the titles of all groups, and as many of their reasons and rows as fit.
 func (e *leaderElectionDialog) drawGroups(a area, d *dashboard) {
 	groups := e.forecast.groups
+	current := e.currentGroup()
 
 	partitionsByTitle := map[string]int{}
 	for i := range groups {
 		partitionsByTitle[groups[i].heading()] += groups[i].count
 	}
 
-	// The reasons may take half of the height that the titles leave. The open group gets the rest.
+	// The reasons may take half of the height that the titles leave. The rows get the rest.
 	freeHeight := a.H - len(partitionsByTitle)
 	reasons := e.visibleReasons(freeHeight / 2)
-	maxRowsHeight := freeHeight - reasons.shown
+	var windows []groupWindow
+	for i, height := range e.groupHeights(freeHeight-reasons.shown, reasons) {
+		windows = append(windows, e.scrollGroup(d.frame, i, height))
+	}
+	columns := fitGroupColumns(d.frame.Cluster(), windows, a.W)
 
 	for i := range groups {
 		group := &groups[i]
+		window := &windows[i]
 		title := group.heading()
 		hasReason := group.reason != ""
-		keyHint := e.groupKeyHint(i)
-		openThisGroup := func(*dashboard) { e.showGroup(i) }
+		focusThisGroup := func(*dashboard) { e.focusOnGroup(i) }
+
+		keyHint := ""
+		if len(window.rows) == 0 && i == e.nextFocusedGroup() {
+			keyHint = "tab lists them"
+		}
 
 		if i == 0 || title != groups[i-1].heading() {
 			// A group with a reason has its key hint beside that reason instead of in the title.
@@ -68,23 +55,52 @@ func (e *leaderElectionDialog) drawGroups(a area, d *dashboard) {
 			if hasReason {
 				titleInfo = reasons.overflowHint()
 			}
-			isFocused := title == groups[e.openGroup].heading()
-			onClick(a.Sub(0, 0, a.W, 1), openThisGroup)
+			isFocused := e.focusedPart() == partitionsPart && title == groups[current].heading()
+			onClick(a.Sub(0, 0, a.W, 1), focusThisGroup)
 			a = a.Title(title+": "+itoa(partitionsByTitle[title]), isFocused, titleInfo)
 		}
 
 		if hasReason && reasons.includes(i) {
 			e.drawGroupReason(a, d, group, keyHint)
-			onClick(a.Sub(0, 0, a.W, 1), openThisGroup)
+			onClick(a.Sub(0, 0, a.W, 1), focusThisGroup)
 			a = a.Below(1)
 		}
 
-		if i == e.openGroup {
-			height := min(maxRowsHeight, group.rowCount()+1) // one more for the count of hidden rows
-			e.drawGroupRows(a.Sub(0, 0, a.W, height), d.frame, group)
-			a = a.Below(height)
+		if len(window.rows) > 0 {
+			e.drawGroupRows(a.Take(window.height), d.frame, window, columns)
 		}
 	}
+}
+
+// groupHeights divides the given height among the rows of the groups. Short groups are listed whole.
+// The current group comes next, and the others get what it leaves.
+func (e *leaderElectionDialog) groupHeights(height int, reasons reasonWindow) []int {
+	const minPartialHeight = 3 // fewer rows of a long group aren't worth showing
+
+	height = max(0, height)
+	groups := e.forecast.groups
+	heights := make([]int, len(groups))
+	isVisible := func(i int) bool { return groups[i].reason == "" || reasons.includes(i) }
+	grant := func(i int) {
+		extra := min(height, groups[i].fullHeight()-heights[i])
+		heights[i] += extra
+		height -= extra
+	}
+
+	fairShare := height / len(groups)
+	for i := range groups {
+		if isVisible(i) && groups[i].fullHeight() <= fairShare {
+			grant(i)
+		}
+	}
+
+	grant(e.currentGroup())
+	for i := range groups {
+		if isVisible(i) && height >= min(minPartialHeight, groups[i].fullHeight()) {
+			grant(i)
+		}
+	}
+	return heights
 }
 
 // A reasonWindow says which groups' reasons are on the screen. The groups with a reason are adjacent.
@@ -95,7 +111,7 @@ type reasonWindow struct {
 }
 
 // visibleReasons returns a window of at most maxShown reasons, but at least one if there are any. It
-// scrolls just far enough to include the open group.
+// scrolls just far enough to include the current group.
 func (e *leaderElectionDialog) visibleReasons(maxShown int) reasonWindow {
 	groups := e.forecast.groups
 	total := 0
@@ -107,8 +123,8 @@ func (e *leaderElectionDialog) visibleReasons(maxShown int) reasonWindow {
 	shown := min(total, max(1, maxShown))
 
 	firstWithReason := slices.IndexFunc(groups, func(g forecastGroup) bool { return g.reason != "" })
-	upToOpenGroup := min(e.openGroup-firstWithReason+1, total)
-	scrolledOff := max(0, upToOpenGroup-shown)
+	upToCurrent := min(e.currentGroup()-firstWithReason+1, total)
+	scrolledOff := max(0, upToCurrent-shown)
 	return reasonWindow{firstGroup: firstWithReason + scrolledOff, shown: shown, total: total}
 }
 
@@ -121,20 +137,7 @@ func (w reasonWindow) overflowHint() string {
 	if w.shown == w.total {
 		return ""
 	}
-	return fmt.Sprintf("%d of %d reasons; enter for more", w.shown, w.total)
-}
-
-// groupKeyHint names the key that opens the group with the given index, if that group is the next one.
-func (e *leaderElectionDialog) groupKeyHint(index int) string {
-	next := (e.openGroup + 1) % len(e.forecast.groups)
-	switch {
-	case index != next || index == e.openGroup:
-		return ""
-	case e.whatIf: // there, enter stops the broker
-		return "tab lists them"
-	default:
-		return "enter lists them"
-	}
+	return fmt.Sprintf("%d of %d reasons; tab for more", w.shown, w.total)
 }
 
 // drawGroupReason draws why a group's leaders can't change, followed by the keys that apply to it.

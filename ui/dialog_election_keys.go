@@ -8,51 +8,22 @@ import (
 )
 
 // This file handles the keys of the election dialog. The dialog has a tab for each method of changing
-// leaders, and shows a forecast (a formatted preview) of the change. A key goes to the first of these
-// that has a use for it: the list of brokers, a what-if forecast, the keys that confirm or close the
-// dialog, the keys that choose what to preview, and the forecast.
+// leaders, and shows a forecast (a formatted preview) of the change. These keys mean the same in every tab:
+//
+//	digits, ← →   switch tabs; while a text field has the focus, digits are typed into it
+//	↑ ↓           move in the focused list (dialog_election_focus.go)
+//	tab           moves the focus
+//	enter         opens the explanation of the selected partition (dialog_election_reasons.go)
+//	y, s          run the change, or step through it (dialog_election_run.go)
 
 func (e *leaderElectionDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	e.message = span{}
-	e.autoSelects = false
 
-	// In a tab with a list of brokers, the arrows move in that list, and j and k in the partitions.
-	if e.listsBrokers() && (k.String() == "up" || k.String() == "down") {
-		e.brokers.move(e.listedBrokers(d.frame), movementOf(k))
-		e.useBrokerCursor()
-		return outcome{}
-	}
-
-	noPreview := e.whyNoPreview(d)
-	if e.whatIf && noPreview == nil {
-		result, handled := e.pressInWhatIf(d, k)
-		if handled {
-			return result
-		}
-	}
-
-	pressed := d.demoKey(k)
-	confirms := pressed == "enter" || pressed == "y" || pressed == stepThroughKey.Key
-	switch {
-	case pressed == "esc", pressed == "q":
-		return e.cancel()
-	case pressed == "L": // try it on a simulated copy of the cluster
-		return outcome{close: 1, then: labCopyKey.runIfEnabled}
-	case confirms && noPreview != nil:
-		return noPreview.openAlternative(d)
-	case pressed == "y":
-		return e.run(d, atOnce)
-	case pressed == stepThroughKey.Key && canStepThrough(d):
-		return e.run(d, stepByStep)
-	}
-	return e.pressToChoose(d, k)
-}
-
-// pressToChoose handles the keys that choose what to preview, and passes the others on to the forecast.
-func (e *leaderElectionDialog) pressToChoose(d *dashboard, k tea.KeyPressMsg) outcome {
 	pressed := k.String()
 	digitMethod, isMethodDigit := electionMethodForDigit(pressed)
 	switch {
+	case e.focusedPart() == targetPart && editsTarget(pressed):
+		e.reassign.target.press(k)
 	case tabDirectionOf(k) != 0:
 		from := max(0, e.method) // an undecided method counts as the first
 		e.selectMethod((from + tabDirectionOf(k) + len(electionMethods)) % len(electionMethods))
@@ -61,15 +32,39 @@ func (e *leaderElectionDialog) pressToChoose(d *dashboard, k tea.KeyPressMsg) ou
 		if digitMethod != e.method {
 			e.selectMethod(digitMethod)
 		}
-	case pressed == "tab" && e.canChooseScope() && len(e.scopes.all) > 1:
-		e.selectScope(e.nextScope())
-	case pressed == "/" && e.canChooseScope():
-		return outcome{open: e.scopeForm()}
-	case pressed == "b" && e.method == drainMethod:
-		return outcome{open: e.drainForm()}
+	case movementOf(k) != 0:
+		e.moveInFocusedList(d.frame, movementOf(k))
+	default:
+		return e.pressNamedKey(d, pressed)
+	}
+	return outcome{}
+}
 
-	case e.forecast != nil:
-		return e.pressInForecast(d, k)
+// pressNamedKey handles the keys that neither switch tabs, move a cursor nor type.
+func (e *leaderElectionDialog) pressNamedKey(d *dashboard, pressed string) outcome {
+	switch pressed {
+	case "tab":
+		e.moveFocus(+1)
+	case "shift+tab":
+		e.moveFocus(-1)
+	case "enter", "w":
+		return outcome{open: e.reasonsDialog(d.frame)}
+	case "y":
+		return e.run(d, atOnce)
+	case stepThroughKey.Key:
+		return e.run(d, stepByStep)
+	case "p":
+		return e.showPlan(d)
+	case "f":
+		return e.offerFix(d)
+	case "b":
+		return e.chooseOtherBrokers()
+	case "/":
+		return outcome{open: e.findForm()}
+	case "L": // try it on a simulated copy of the cluster
+		return outcome{close: 1, then: labCopyKey.runIfEnabled}
+	case "esc", "q":
+		return e.cancel()
 	}
 	return outcome{}
 }
@@ -83,31 +78,35 @@ func electionMethodForDigit(pressed string) (method int, ok bool) {
 	return method, method >= 0 && method < len(electionMethods)
 }
 
-// pressInForecast handles the keys that need a forecast.
-func (e *leaderElectionDialog) pressInForecast(d *dashboard, k tea.KeyPressMsg) outcome {
-	fc := e.forecast
-	switch k.String() {
-	case "p":
-		if e.planReady() {
-			return outcome{close: 1, open: e.planDialog}
-		}
-		if e.plansOnRequest(d) {
-			return e.run(d, notAnswered) // this only opens the plan
-		}
-	case "w":
-		e.showReasons = !e.showReasons
-	case "b":
-		if fc.betterReplica != nil {
-			e.switchToBetterReplica()
-		}
-	case "f":
-		return e.offerFix(d)
-	case "enter":
-		e.showNextGroup()
-	default:
-		if movementOf(k) != 0 && e.openGroup < len(fc.groups) {
-			e.rows.move(fc.groups[e.openGroup].rows, movementOf(k))
-		}
+// findForm returns the form that chooses which partitions the tab is about, or nil if there is no choice.
+func (e *leaderElectionDialog) findForm() dialog {
+	switch {
+	case e.method == reassignMethod:
+		return e.reassign.findForm()
+	case e.canChooseScope():
+		return e.scopeForm()
+	}
+	return nil
+}
+
+// chooseOtherBrokers asks for the brokers to drain, or switches to the replica that would lose the fewest records.
+func (e *leaderElectionDialog) chooseOtherBrokers() outcome {
+	if e.method == drainMethod {
+		return outcome{open: e.drainForm()}
+	}
+	if e.forecast != nil && e.forecast.betterReplica != nil {
+		e.switchToBetterReplica()
+	}
+	return outcome{}
+}
+
+// showPlan opens the whole plan, if the change has one.
+func (e *leaderElectionDialog) showPlan(d *dashboard) outcome {
+	switch {
+	case e.planReady():
+		return outcome{close: 1, open: e.planDialog}
+	case e.plansOnRequest(d):
+		return e.run(d, notAnswered) // this only opens the plan
 	}
 	return outcome{}
 }
@@ -115,6 +114,9 @@ func (e *leaderElectionDialog) pressInForecast(d *dashboard, k tea.KeyPressMsg) 
 // offerFix offers a remedy that avoids the forecast's data loss or, failing that, offers to start a
 // broker that blocks the election.
 func (e *leaderElectionDialog) offerFix(d *dashboard) outcome {
+	if e.forecast == nil {
+		return outcome{}
+	}
 	if fixes := e.forecast.losslessFixes(d.frame); fixes != nil {
 		result := e.cancel()
 		result.open = newFixMenu(d, fixes[0])
@@ -144,29 +146,4 @@ func (e *leaderElectionDialog) cancel() outcome {
 		return e.planDialog.cancel()
 	}
 	return outcome{close: 1}
-}
-
-// run sends the command that was previewed. On a real cluster, it confirms or opens the plan instead.
-func (e *leaderElectionDialog) run(d *dashboard, how answer) outcome {
-	if why := e.planRefusal(d); why != "" {
-		e.message = span{warn, "Nothing was done: " + why + "."}
-		return outcome{}
-	}
-
-	wasSeen := e.guard.accepts()
-	switch {
-	case !wasSeen || e.forecast == nil:
-		e.message = span{warn, "Nothing was done: the preview wasn't ready. Press the key again."}
-	case cannotWrite(d) != "":
-		e.message = span{warn, "Nothing was done: " + cannotWrite(d) + "."}
-	case e.hasRequestedPlan():
-		return e.confirmPlan(d, how)
-	case e.plansOnRequest(d):
-		return e.openPlan(d, how)
-	case !e.forecast.canRun():
-		e.message = span{plain, "There is nothing to do."}
-	default:
-		return outcome{close: 1, command: e.forecast.command, steps: how == stepByStep}
-	}
-	return outcome{}
 }

@@ -1,69 +1,68 @@
 package ui
 
-import (
-	"cmp"
+import "charm.land/bubbles/v2/key"
 
-	"charm.land/bubbles/v2/key"
-)
-
-// This file lists the keys of the election dialog for its footer. They depend on the tab, and on what
-// the forecast (the formatted preview of the change) allows.
-
-var (
-	strategyKeys = key.Help{Key: "← →", Desc: "strategy"}
-	brokerKeys   = key.Help{Key: "↑ ↓", Desc: "broker"}
-	tryOnCopyKey = key.Help{Key: "L", Desc: "try on a copy"}
-)
+// This file lists the keys of the election dialog for its footer. Every tab lists them in the same
+// order, and leaves out those that have nothing to do there.
 
 // keys returns the keys for the footer. The most useful come first, because a narrow screen drops
 // the later ones.
 func (e *leaderElectionDialog) keys(d *dashboard) []key.Help {
+	tryOnCopyKey := key.Help{Key: "L", Desc: "try on a copy"}
+
+	// Add the keys that act. Where nothing else can, trying it on a copy takes their place.
 	var keys []key.Help
-	if noPreview := e.whyNoPreview(d); noPreview != nil {
-		if noPreview.openDialog != nil {
-			keys = append(keys, key.Help{Key: "enter", Desc: noPreview.enterLabel})
-		}
-		return append(keys, strategyKeys, tryOnCopyKey, cancelKey)
-	}
-	if e.whatIf {
-		return e.whatIfKeys(d)
-	}
-
-	rowKeys := key.Help{Key: "↑ ↓", Desc: "row"}
-	if e.listsBrokers() {
-		keys = append(keys, brokerKeys)
-		rowKeys.Key = "j k"
-	}
-
-	// Add the keys that act on the forecast.
 	if e.forecast != nil {
 		keys = e.appendForecastKeys(keys, d)
 	}
 	if e.planReady() {
 		keys = append(keys, key.Help{Key: "p", Desc: "plan"})
 	}
+	onlyPreviews := e.whyCannotRun(d) != ""
+	if onlyPreviews {
+		keys = append(keys, tryOnCopyKey)
+	}
 
-	// Add the keys that choose what to preview.
-	if e.method == drainMethod {
-		keys = append(keys, key.Help{Key: "b", Desc: "brokers or rack"})
+	if e.whyNoPreview(d.frame) == "" {
+		keys = e.appendBrowsingKeys(keys, d)
 	}
-	if !d.demoAwaitsStepKey() { // in a demo, → steps through the election instead
-		keys = append(keys, strategyKeys)
-	}
-	if e.canChooseScope() {
-		if len(e.scopes.all) > 1 {
-			keys = append(keys, key.Help{Key: "tab", Desc: cmp.Or(e.nextScope().Subject.Kind.String(), "all")})
-		}
+	keys = append(keys, key.Help{Key: "← →", Desc: "strategy"})
+
+	switch {
+	case e.method == reassignMethod:
+		keys = append(keys, key.Help{Key: "/", Desc: "find"})
+	case e.canChooseScope():
 		keys = append(keys, key.Help{Key: "/", Desc: "filter"})
 	}
-
-	// Add the keys that browse the forecast.
-	keys = append(keys, e.toggleReasonsKeys(d)...)
-	keys = append(keys, rowKeys)
-	if e.hasSeveralGroups() {
-		keys = append(keys, key.Help{Key: "enter", Desc: "next group"})
+	if !onlyPreviews {
+		keys = append(keys, tryOnCopyKey)
 	}
-	return append(keys, tryOnCopyKey, cancelKey)
+	return append(keys, cancelKey)
+}
+
+// appendBrowsingKeys appends the keys that move around in the tab.
+func (e *leaderElectionDialog) appendBrowsingKeys(keys []key.Help, d *dashboard) []key.Help {
+	switch {
+	case e.focusedPart() == brokersPart:
+		keys = append(keys, key.Help{Key: "↑ ↓", Desc: "broker"})
+	case e.hasSelectedRow():
+		keys = append(keys, key.Help{Key: "↑ ↓", Desc: "row"})
+	}
+
+	if e.focusCount() > 1 {
+		keys = append(keys, key.Help{Key: "tab", Desc: e.nextFocusName()})
+	}
+	if e.method == drainMethod {
+		label := "brokers or rack"
+		if d.w < electionTwoColumnWidth {
+			label = "brokers"
+		}
+		keys = append(keys, key.Help{Key: "b", Desc: label})
+	}
+	if e.hasSelectedRow() {
+		keys = append(keys, key.Help{Key: "enter", Desc: "why"})
+	}
+	return keys
 }
 
 // appendForecastKeys appends the keys that run the previewed change, after those for safer alternatives.
@@ -77,7 +76,7 @@ func (e *leaderElectionDialog) appendForecastKeys(keys []key.Help, d *dashboard)
 	}
 
 	planAllowsYes := !e.hasRequestedPlan() || e.planDialog.awaitsConfirmation()
-	if !fc.canRun() || cannotWrite(d) != "" || !planAllowsYes {
+	if !fc.canRun() || e.whyCannotRun(d) != "" || !planAllowsYes {
 		return keys
 	}
 
@@ -90,17 +89,4 @@ func (e *leaderElectionDialog) appendForecastKeys(keys []key.Help, d *dashboard)
 		keys = append(keys, stepThroughKey)
 	}
 	return keys
-}
-
-// toggleReasonsKeys returns the key that switches between the brokers' leader counts and the reasons
-// for the selected row. It returns nil if the screen has room for both.
-func (e *leaderElectionDialog) toggleReasonsKeys(d *dashboard) []key.Help {
-	switch {
-	case d.w >= electionTwoColumnWidth:
-		return nil
-	case e.showReasons:
-		return []key.Help{{Key: "w", Desc: "brokers"}}
-	default:
-		return []key.Help{{Key: "w", Desc: "why"}}
-	}
 }

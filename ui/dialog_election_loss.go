@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"kstate/model"
-	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
@@ -95,9 +94,8 @@ func (e *leaderElectionDialog) switchToBetterReplica() {
 	preview := e.forecast.preview
 	logs := preview.Logs[result.TopicPartition]
 
-	const uncleanDigitKey = uncleanMethod + 1
-	text := fmt.Sprintf("Kafka's own unclean election (press %d) would pick broker %d, with %s.",
-		uncleanDigitKey, result.Verdict.Leader, logs.Loss)
+	text := fmt.Sprintf("Kafka's own unclean election (press %s) would pick broker %d, with %s.",
+		tabKeyOf(uncleanMethod), result.Verdict.Leader, logs.Loss)
 	if others := preview.Tally.Changes() - 1; others > 0 {
 		text += " Afterwards, press V for " + model.Plural(others, "more offline partition") + "."
 	}
@@ -129,13 +127,11 @@ func (fc *forecast) losslessFixes(f *model.Frame) []*model.Concern {
 	return problems
 }
 
-// losslessFixLines returns a sentence for each of the losslessFixes, wrapped to the given width. The
-// dialog shows them above the rest of the forecast.
-func (fc *forecast) losslessFixLines(f *model.Frame, width int) []line {
-	var lines []line
+// losslessAdvice returns a sentence for each of the losslessFixes.
+func (fc *forecast) losslessAdvice(f *model.Frame) []string {
+	var advice []string
 	for _, problem := range fc.losslessFixes(f) {
-		advice := "To avoid data loss, " + words.FixTitle(&problem.Fix[0].Remedy) + "."
-		lines = append(lines, canvas.WrapText(good, advice, width, 0)...)
+		advice = append(advice, "To avoid data loss, "+words.FixTitle(&problem.Fix[0].Remedy)+".")
 	}
-	return lines
+	return advice
 }

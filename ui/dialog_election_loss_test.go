@@ -13,23 +13,23 @@ import (
 // needsUncleanElectionFrame, in which the only live replica of the offline orders-0 is out of sync.
 
 // Broker 3 was the last in-sync replica, and is down. Kafka would elect broker 1, but broker 2 has more records.
-func TestElectionOpensOnReplicaThatLosesLeast(t *testing.T) {
+func TestUncleanTabLeadsToReplicaThatLosesLeast(t *testing.T) {
 	t.Parallel()
 	o, _ := startShippedScenario(t, "unclean-choice")
 
 	o.pressKeys(keyElect)
-	o.waitForInOrder(
-		"Make broker 2 the leader",
-		"To avoid data loss, start broker 3",
-		"will change",
-		"(press 3) would pick broker 1") // 3 is the key of uncleanTab
+	o.waitForInOrder("[2 offline]", "To avoid data loss, start broker 3", "Only an unclean", "(press 3)")
 
-	// The tab of Kafka's unclean election leads back to the better replica.
 	const bestReplicaKey = "b"
 	o.pressKeys(uncleanTab)
 	o.waitForInOrder("Another replica would lose less", "goes to broker 1", bestReplicaKey+" best replica")
 	o.pressKeys(bestReplicaKey)
-	o.waitForText("goes to broker 2")
+	o.waitForInOrder(
+		"Make broker 2 the leader",
+		"To avoid data loss, start broker 3",
+		"will change",
+		"(press 3) would pick broker 1",
+		"goes to broker 2")
 }
 
 // A partition is offline, and its last in-sync replica is on broker 1. The scenario's goal is to restart that.
@@ -40,7 +40,7 @@ func TestElectionOffersLosslessFixFirst(t *testing.T) {
 	o.pressKeys(keyElect)
 	o.waitForInOrder(
 		"To avoid data loss, start broker 1 if it still has its data",
-		"will lose records",
+		"will stay offline",
 		"f fix without data loss")
 
 	o.pressKeys(keyFix, "y")
@@ -48,7 +48,7 @@ func TestElectionOffersLosslessFixFirst(t *testing.T) {
 }
 
 func TestElectionSaysWhenLogLengthsAreUnknown(t *testing.T) {
-	s := openElectionDialog(twoUncleanCandidatesFrame())
+	s := previewElectionTab(twoUncleanCandidatesFrame(), uncleanTab)
 
 	checkContains(t, "the dialog", s.text(), "kstate can't tell which replica has the most records for orders-0")
 }
@@ -66,7 +66,7 @@ func TestElectionAnnouncesLossOnce(t *testing.T) {
 func TestLossOfOnePartitionIsConfirmedByItsName(t *testing.T) {
 	f := needsUncleanElectionFrame()
 	f.Mode = model.AdminMode
-	s := openElectionDialog(f)
+	s := previewElectionTab(f, uncleanTab)
 	s.setFrame(withPlan(s.frame, &model.Plan{Number: 1, Confirm: "orders", Risk: model.MayLoseData}, nil))
 
 	s.pressKeys("y")
@@ -77,6 +77,32 @@ func TestLossOfOnePartitionIsConfirmedByItsName(t *testing.T) {
 
 	s.retypeField("orders-0").pressKeys("enter")
 	checkLastSent(t, s, model.Consent{Number: 1, Typed: "orders"})
+}
+
+// The confirmation names every partition that loses records, but says only once what happens to them.
+func TestUncleanPlanStatesEachResultOnce(t *testing.T) {
+	const loss = "any records it is missing will be lost"
+	plan := &model.Plan{Number: 1, Confirm: "orders", Risk: model.MayLoseData, Leaders: &model.LeaderPlan{}}
+	for n, leader := range []int32{2, 3, 2, 2} {
+		tp := model.TP("orders", int32(n))
+		change := model.LeaderChange{TopicPartition: tp, OldLeader: model.NoLeader, Leader: leader, Unclean: true}
+		plan.Leaders.Changes = append(plan.Leaders.Changes, change)
+		plan.Expect = append(plan.Expect, change.String())
+	}
+	f := needsUncleanElectionFrame()
+	f.Mode = model.ControlMode
+	s := previewElectionTab(f, uncleanTab).answerPlanRequest(plan)
+	s.resize(120, 36)
+
+	s.pressKeys("y")
+	checkContains(t, "the confirmation", s.text(),
+		"3 partitions: leader none → 2, UNCLEAN: "+loss,
+		"orders-0, orders-2, orders-3",
+		"orders-1: leader none → 3, UNCLEAN: "+loss)
+	checkOmits(t, "the confirmation", s.text(), "orders-2: leader")
+
+	s.pressKeys("tab")
+	checkContains(t, "the details", s.text(), "orders-2: leader none -> 2")
 }
 
 func TestElectionVerdictIsGreenOnlyWithoutWarning(t *testing.T) {

@@ -92,6 +92,9 @@ var electionMethods = []electionMethod{
 	},
 }
 
+// tabKeyOf returns the digit key that selects a method.
+func tabKeyOf(method int) string { return itoa(method + 1) }
+
 // methodForStrategy returns the index of the method that runs one of Kafka's strategies.
 func methodForStrategy(strategy model.Strategy) int {
 	return slices.IndexFunc(electionMethods, func(m electionMethod) bool {

@@ -1,16 +1,17 @@
 package ui
 
 import (
+	"slices"
+
 	"kstate/model"
-	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/panes"
-	"kstate/ui/internal/words"
 )
 
 // This file lays out the three panes of the election dialog:
-//   - partitions: grouped by what would happen to them (dialog_election_groups.go)
+//   - partitions: grouped by what would happen to them (dialog_election_groups.go), or all of them to
+//     choose from for a reassignment (dialog_election_reassign_draw.go)
 //   - bars: the number of partitions that each broker leads, now and afterwards
-//   - reasons: why the selected partition gets its result
+//   - reasons: why the selected partition gets its result (dialog_election_reasons.go)
 //
 //	 a wide screen                a narrow screen
 //	┌────────────┬─────────┐     ┌─────────────────┐
@@ -22,70 +23,109 @@ import (
 const (
 	electionTwoColumnWidth = 110 // the least width of a wide screen
 	reasonsRows            = 8   // the usual height of the pane of reasons
+	minPartitionsHeight    = 3   // a title, a reason and the selected row
 	electionPaneExtraRows  = 2   // a pane's title, and a blank row below the pane
 
 	// The shares of the panes, in percent.
 	partitionsWidthPercent  = 55 // of a wide screen's width
+	reassignWidthPercent    = 63 // likewise, for the list of a reassignment, which has more columns
 	maxReasonsHeightPercent = 60 // of the height that a narrow screen has for the panes
 	maxBarsHeightPercent    = 40 // likewise
+
+	// A group lists its partitions instead of their topics if they are few, or fit the screen.
+	fewPartitions        = 12
+	rowsAroundPartitions = 14 // the usual height of the tabs, the summary, the groups' titles and the footer
 )
+
+// leaderBars holds the numbers for the pane of bars.
+type leaderBars []model.LeaderCount
 
 // drawPanes draws the panes that fit the forecast and the screen.
 func (e *leaderElectionDialog) drawPanes(a area, d *dashboard) {
-	fc := e.forecast
-	if fc.leaders == nil {
+	var bars leaderBars
+	if fc := e.forecast; fc != nil {
+		fc.foldLongGroups(max(fewPartitions, d.h-rowsAroundPartitions))
+		bars = fc.leaders
+	}
+	if bars == nil {
 		if e.whatIf {
 			return // the broker's stop could not be simulated
 		}
-		fc.leaders = panes.LeadersNow(d.frame)
-	}
-	if len(fc.groups) == 0 {
-		panes.DrawLeaderChanges(framed(a), d.frame, panes.NowAndAfter, fc.leaders)
-		return
+		bars = panes.LeadersNow(d.frame)
 	}
 
-	// Find the selected row. A new forecast may have fewer groups or rows than the previous one.
-	e.openGroup = min(e.openGroup, len(fc.groups)-1)
-	group := &fc.groups[e.openGroup]
-	e.rows.ensureCursor(group.rows)
-	selected := group.row(d.frame, e.rows.cursor)
-
-	if d.w >= electionTwoColumnWidth {
-		e.drawWidePanes(a, d, &selected)
-	} else {
-		e.drawNarrowPanes(a, d, &selected)
+	switch {
+	case !e.hasSelectedRow():
+		panes.DrawLeaderChanges(framed(a), d.frame, panes.NowAndAfter, bars)
+	case d.w >= electionTwoColumnWidth:
+		e.drawWidePanes(a, d, bars)
+	default:
+		e.drawNarrowPanes(a, d, bars)
 	}
 }
 
-func (e *leaderElectionDialog) drawWidePanes(a area, d *dashboard, selected *forecastRow) {
+func (e *leaderElectionDialog) drawWidePanes(a area, d *dashboard, bars leaderBars) {
 	// Go by the screen's width, so that a list of brokers takes no room from the partitions' names.
-	left, right := framedColumns(a, d.w*partitionsWidthPercent/100)
-	barsHeight := min(e.forecast.fullBarsHeight(), right.H-reasonsRows)
-
-	e.forecast.drawBars(right, d.frame, barsHeight)
-	drawReasons(right.Below(barsHeight), selected)
-	e.drawGroups(left, d)
-}
-
-func (e *leaderElectionDialog) drawNarrowPanes(a area, d *dashboard, selected *forecastRow) {
-	var upperHeight int
-	if e.showReasons {
-		fullHeight := len(selected.why) + electionPaneExtraRows
-		upperHeight = min(fullHeight, reasonsRows, a.H*maxReasonsHeightPercent/100)
-		drawReasons(a.Sub(0, 0, a.W, upperHeight), selected)
-	} else {
-		upperHeight = e.forecast.narrowBarsHeight(a.H)
-		e.forecast.drawBars(a, d.frame, upperHeight)
+	percent := partitionsWidthPercent
+	if e.method == reassignMethod {
+		percent = reassignWidthPercent
 	}
-	e.drawGroups(a.Below(upperHeight), d)
+	left, right := framedColumns(a, d.w*percent/100)
+	barsHeight := min(bars.fullHeight(), right.H-reasonsRows)
+
+	bars.draw(right, d.frame, barsHeight)
+	e.drawReasons(right.Below(barsHeight), d.frame)
+	e.drawPartitions(left, d)
 }
 
-// fullBarsHeight returns the height at which the pane of bars shows every broker.
-func (fc *forecast) fullBarsHeight() int { return len(fc.leaders) + electionPaneExtraRows }
+func (e *leaderElectionDialog) drawNarrowPanes(a area, d *dashboard, bars leaderBars) {
+	// If an election is harmful or records are at stake, the reasons matter more than the leader counts.
+	showsReasons := e.method != reassignMethod && (e.forecast.harmful || e.forecast.atRisk != nil)
 
-// narrowBarsHeight returns the bars' part of the height that a narrow screen has for the panes.
-func (fc *forecast) narrowBarsHeight(available int) int {
-	full := fc.fullBarsHeight()
+	// Bars that hardly change don't take rows from the partitions.
+	barsHeight := bars.narrowHeight(a.H)
+	barsMatter := bars.anyChange() && e.method != reassignMethod
+	hasRoomForBoth := barsHeight+e.fullPartitionsHeight(d.frame) <= a.H
+
+	switch {
+	case showsReasons:
+		maxHeight := min(reasonsRows, a.H*maxReasonsHeightPercent/100, a.H-minPartitionsHeight)
+		a = a.Below(e.drawReasons(a.Sub(0, 0, a.W, maxHeight), d.frame))
+	case barsMatter || hasRoomForBoth:
+		bars.draw(a.Take(barsHeight), d.frame, barsHeight)
+	}
+	e.drawPartitions(a, d)
+}
+
+// fullPartitionsHeight returns about the height at which the pane of partitions shows all its rows.
+func (e *leaderElectionDialog) fullPartitionsHeight(f *model.Frame) (height int) {
+	if e.method == reassignMethod {
+		return listChrome + f.Cluster().PartitionCount()
+	}
+	for i := range e.forecast.groups {
+		height += 1 + e.forecast.groups[i].fullHeight() // with a title or a reason
+	}
+	return height
+}
+
+func (e *leaderElectionDialog) drawPartitions(a area, d *dashboard) {
+	if e.method == reassignMethod {
+		e.drawPartitionsToReassign(a, d.frame)
+	} else {
+		e.drawGroups(a, d)
+	}
+}
+
+func (b leaderBars) anyChange() bool {
+	return slices.ContainsFunc(b, func(c model.LeaderCount) bool { return c.Gains+c.Loses > 0 })
+}
+
+// fullHeight returns the height at which the pane shows every broker.
+func (b leaderBars) fullHeight() int { return len(b) + electionPaneExtraRows }
+
+// narrowHeight returns the bars' part of the height that a narrow screen has for the panes.
+func (b leaderBars) narrowHeight(available int) int {
+	full := b.fullHeight()
 	areFew := full <= reasonsRows
 	leaveRoomForPartitions := available-full >= panes.MinGridHeight
 	if areFew && leaveRoomForPartitions {
@@ -94,31 +134,7 @@ func (fc *forecast) narrowBarsHeight(available int) int {
 	return min(full, available*maxBarsHeightPercent/100)
 }
 
-// drawBars draws the pane of bars at the top of a. The last row of the given height stays blank.
-func (fc *forecast) drawBars(a area, f *model.Frame, height int) {
-	panes.DrawLeaderChanges(a.Sub(0, 0, a.W, height-1), f, panes.NowAndAfter, fc.leaders)
-}
-
-// drawReasons draws the pane that explains the result for one partition.
-func drawReasons(a area, row *forecastRow) {
-	const hangingIndent = 3
-
-	var title string
-	switch {
-	case row.newLeader == model.NoLeader:
-		title = "Why " + row.String() + " gets no leader"
-	case row.newLeader == row.oldLeader:
-		title = "Why " + row.String() + " stays on broker " + itoa(row.newLeader)
-	default:
-		title = "Why " + row.String() + " goes to broker " + itoa(row.newLeader)
-	}
-	shortTitle := words.WithoutTopic(line{{plain, title}}, row.Topic, a.W-frameWidth)
-	a = a.Title(shortTitle.Text(), false, "")
-
-	var lines []line
-	for _, reason := range row.why {
-		indented := append(line{{plain, " "}}, reason...)
-		lines = append(lines, canvas.Wrap(indented, a.W, hangingIndent)...)
-	}
-	a.PutLines(lines)
+// draw draws the pane at the top of a. The last row of the given height stays blank.
+func (b leaderBars) draw(a area, f *model.Frame, height int) {
+	panes.DrawLeaderChanges(a.Sub(0, 0, a.W, height-1), f, panes.NowAndAfter, b)
 }

@@ -13,8 +13,8 @@ import (
 // simulated copy, and lists its risks. The election dialog requests the plan for its forecast (the
 // formatted preview) and keeps it in a planDialog that is not open. Pressing y confirms that plan.
 //
-// A preview of the broker under the list's cursor is an exception. Moving the cursor must not reread
-// the cluster, and the cursor starts on a broker that nobody has chosen. So there, y only requests
+// A preview that follows a cursor or a text field is an exception. Moving the cursor or typing must not
+// reread the cluster, and the cursor starts on a row that nobody has chosen. So there, y only requests
 // and opens the plan, which needs its own confirmation.
 
 // hasRequestedPlan reports whether the dialog has requested a plan for the current forecast.
@@ -27,17 +27,18 @@ func (e *leaderElectionDialog) planReady() bool {
 
 // canPlan reports whether the previewed change needs a plan that kstate could carry out.
 func (e *leaderElectionDialog) canPlan(d *dashboard) bool {
-	return e.forecast != nil && needsPlan(d, e.forecast.command) && cannotWrite(d) == ""
+	return e.forecast != nil && needsPlan(d, e.forecast.command) && e.whyCannotRun(d) == ""
 }
 
 // plansOnRequest reports whether the previewed change needs a plan that only a key will request.
 func (e *leaderElectionDialog) plansOnRequest(d *dashboard) bool {
-	return e.previewsCursorBroker() && e.canPlan(d)
+	followsCursor := e.previewsCursorBroker() || e.method == reassignMethod
+	return followsCursor && e.canPlan(d)
 }
 
 // requestPlanIfNeeded requests the plan for a new forecast, unless that has to wait for a key.
 func (e *leaderElectionDialog) requestPlanIfNeeded(d *dashboard) {
-	if e.hasRequestedPlan() || e.requests.pending != nil || e.previewsCursorBroker() {
+	if e.hasRequestedPlan() || e.requests.pending != nil || e.plansOnRequest(d) {
 		return
 	}
 	if e.canPlan(d) {
@@ -179,10 +180,10 @@ func (e *leaderElectionDialog) planRefusal(d *dashboard) string {
 	return d.lastNoticeAfter(e.planDialog.noticeSeqAtOpen, model.Warn)
 }
 
-// confirmPlan agrees to the plan if one key is enough for that, and all its warnings were on the
-// screen. Otherwise it opens the plan.
+// confirmPlan agrees to the plan if it is harmless, one key is enough for that, and all its warnings
+// were on the screen. Otherwise it opens the plan.
 func (e *leaderElectionDialog) confirmPlan(d *dashboard, how answer) outcome {
-	keyIsEnough := e.planDialog.stage == planAsksAnswer
+	keyIsEnough := e.planDialog.stage == planAsksAnswer && !e.forecast.harmful
 	if !keyIsEnough || e.hiddenWarnings > 0 {
 		return e.openPlan(d, how)
 	}

@@ -67,6 +67,16 @@ func TestYConfirmsOnlySafePlanShownInFull(t *testing.T) {
 		})
 	}
 
+	t.Run("only the preview finds harm", func(t *testing.T) {
+		f := needsUncleanElectionFrame()
+		f.Mode = model.AdminMode
+		s := previewElectionTab(f, uncleanTab).answerPlanRequest(&model.Plan{Number: 1, Risk: model.NoDataLoss})
+
+		s.pressKeys("y")
+
+		checkNoneSent[model.Consent](t, s)
+	})
+
 	t.Run("plan not drawn yet", func(t *testing.T) {
 		s := plannedElectionScreen()
 		s.pressWithoutDrawing("y")
@@ -107,6 +117,21 @@ func TestHeldYDoesNotConfirmPlanThatItOpened(t *testing.T) {
 		s.pressKeys("y")
 		checkSentAfterPlanRequest(t, s, model.Consent{Number: 1, Typed: "y"})
 	})
+}
+
+// Kafka's controller takes no request for its offline strategy, even if that would elect a leader.
+func TestOfflineStrategyIsOnlyPreviewedInAdminMode(t *testing.T) {
+	const deadBroker, leaderEpoch = 9, 1
+	orders0 := model.TP("orders", 0)
+	c := needsUncleanElectionFrame().View.Thaw()
+	c.PutLeadership(orders0, leadership(model.NoLeader, leaderEpoch, deadBroker, 1))
+	f := frameWithCluster(c)
+	f.Mode = model.AdminMode
+
+	s := previewElectionTab(f, offlineTab).pressKeys("y")
+
+	checkContains(t, "the tab", s.text(), "1 leader will change", "only the controller runs this election")
+	checkNothingSent(t, s.commandsWithoutPreviews())
 }
 
 func TestYSaysWhyThereIsNoElectionPlan(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 // later frame (snapshot of the cluster). A preview goes through these states:
 //
 //  1. Needed (e.requests.needed). discardPreview leads here whenever the operator changes the method,
-//     the scope or the broker.
+//     the scope, the broker or the target of a reassignment.
 //  2. Requested (e.requests.pending).
 //  3. Shown (e.forecast). When the cluster changes, the preview is requested again, and the old
 //     forecast stays on the screen until the response arrives.
@@ -56,7 +56,7 @@ func (e *leaderElectionDialog) discardPreview() {
 	e.forecast = nil
 	e.planDialog = nil
 	e.guard = confirmGuard{}
-	e.showGroup(0)
+	e.rows = list[int]{}
 }
 
 // follow is called after each frame and key. It shows a preview that has arrived, and requests a
@@ -66,9 +66,15 @@ func (e *leaderElectionDialog) follow(d *dashboard) {
 	e.beginWhatIf(f)
 	e.followBrokerCursor(f)
 
-	if e.whyNoPreview(d) != nil {
+	if e.whyNoPreview(f) != "" {
 		e.discardPreview()
 		return
+	}
+	if e.method == reassignMethod {
+		e.followReassignChoice(d)
+		if e.reassign.move == nil {
+			return // there is nothing to simulate yet
+		}
 	}
 	if e.hasRequestedPlan() {
 		// Don't change the preview while the operator reads it. The plan is checked again after the y.
@@ -77,10 +83,6 @@ func (e *leaderElectionDialog) follow(d *dashboard) {
 	}
 
 	e.receivePreview(f)
-	if e.autoSelects && e.forecast != nil && e.forecast.betterReplica != nil {
-		e.switchToBetterReplica()
-	}
-
 	e.requestPlanIfNeeded(d)
 	if e.hasRequestedPlan() {
 		return
@@ -129,7 +131,12 @@ func (e *leaderElectionDialog) requestPreview(d *dashboard) {
 	if chosen.reordersReplicas() {
 		d.sendCommand(model.PreviewLeaders(e.reorderCommand()))
 	} else {
-		d.sendCommand(model.PreviewElection{Strategy: chosen.strategy, Scope: e.previewScope(), Stops: e.whatIf})
+		d.sendCommand(model.PreviewElection{
+			Strategy: chosen.strategy,
+			Scope:    e.previewScope(),
+			Stops:    e.whatIf,
+			Move:     e.previewedMove(),
+		})
 	}
 }
 
@@ -138,7 +145,7 @@ func (e *leaderElectionDialog) previewScope() model.Scope {
 	if e.whatIf {
 		return model.Scope{Subject: words.BrokerSubject(e.broker)}
 	}
-	scope := e.scopes.regular()
+	scope := e.scopes.regular
 	scope.OnlyOffline = e.method == offlineMethod
 	return scope
 }

@@ -59,14 +59,12 @@ func TestElectionPreviewIsRenewedWhenClusterChanges(t *testing.T) {
 }
 
 func TestElectionKeepsPreviewWhenCurrentTabIsChosen(t *testing.T) {
-	s := openElectionDialog(needsUncleanElectionFrame())
-	checkContains(t, "the dialog", s.text(), "[3 unclean]")
+	s := openElectionDialog(electionFrame())
+	checkContains(t, "the dialog", s.text(), "[1 preferred]")
 
-	s.pressKeys(uncleanTab, "y")
+	s.pressKeys(preferredTab, "y")
 
-	if got := mustHaveSent[model.RunElection](t, s).Strategy; got != model.OfflineUncleanStrategy {
-		t.Errorf("got the strategy %v, want %v", got, model.OfflineUncleanStrategy)
-	}
+	checkLastSent(t, s, electPreferred)
 	checkDialogsOpen(t, s, 0)
 }
 
@@ -108,6 +106,25 @@ start:
 	checkOmits(t, "the new preview", o.text(), "nothing to do")
 }
 
+func TestElectionFrameAllocationsDoNotGrowWithCluster(t *testing.T) {
+	allocationsPerFrame := func(partitions int, tab string) float64 {
+		cluster := newLargeCluster(partitions)
+		defer cluster.engine.Close()
+		s := newScreen(cluster.frameWithoutFindings(), 160, 50).pressKeys(keyElect, tab)
+		answerAnyPreview(s)
+		return testing.AllocsPerRun(2, func() { s.drawFrame(s.frame) })
+	}
+
+	// In both clusters, a row for each topic fills the screen.
+	for _, tab := range []string{reassignTab, drainTab} {
+		small := allocationsPerFrame(5000, tab)
+		large := allocationsPerFrame(10_000, tab)
+		if large > small*1.2 {
+			t.Errorf("tab %s: got %.0f allocations for 10,000 partitions, want about the %.0f for 5,000", tab, large, small)
+		}
+	}
+}
+
 func BenchmarkElectionDialog(b *testing.B) {
 	s := newScreen(hugeFrame(), 160, 50).pressKeys(keyElect)
 	b.Run("preview", func(b *testing.B) {
@@ -115,10 +132,17 @@ func BenchmarkElectionDialog(b *testing.B) {
 			s.answerElectionPreview()
 		}
 	})
-	b.Run("frame", func(b *testing.B) {
+	drawFrames := func(b *testing.B) {
+		b.ReportAllocs()
 		for b.Loop() {
 			s.setFrame(s.frame)
 			s.draw()
 		}
-	})
+	}
+
+	s.answerElectionPreview()
+	b.Run("frame", drawFrames)
+
+	s.pressKeys(reassignTab, "end")
+	b.Run("reassign", drawFrames)
 }

@@ -26,6 +26,7 @@ func (e *leaderElectionDialog) setDrainTarget(target drainTarget) {
 	if len(target.brokers) > 0 {
 		e.brokers.choose(target.brokers[0])
 	}
+	e.focusOn(0)
 	e.discardPreview()
 }
 
@@ -99,11 +100,8 @@ func parseDrainTarget(d *dashboard, brokers, rack string) (drainTarget, error) {
 		return drainTarget{rack: rack}, nil
 	}
 
-	ids, err := parseBrokerIDs(brokers)
+	ids, err := parseExistingBrokers(d, brokers)
 	if err != nil {
-		return drainTarget{}, err
-	}
-	if err := checkBrokersExist(d, ids); err != nil {
 		return drainTarget{}, err
 	}
 	return drainTarget{brokers: ids, rack: rack}, nil

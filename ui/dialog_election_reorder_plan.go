@@ -99,8 +99,8 @@ func (fc *forecast) addChangeGroups(changes []model.LeaderChange) model.Election
 			effect:    model.ElectionEffect(effect),
 			count:     len(members),
 			blockedBy: model.NoBroker,
-			rows:      intRangeSource{to: len(members)},
-			row:       func(_ *model.Frame, index int) forecastRow { return leaderChangeRow(members[index]) },
+			listed:    len(members),
+			partition: func(_ *model.Frame, index int) forecastRow { return leaderChangeRow(members[index]) },
 		}
 		if group.effect == onlyReordered {
 			group.title = "Same leader, new order"
@@ -135,7 +135,7 @@ func (fc *forecast) addSkippedGroup(skip model.LeaderSkip) {
 			TopicPartition: partitions[index],
 			oldLeader:      leader,
 			newLeader:      leader,
-			why:            []line{{{plain, skip.Why}}},
+			why:            func() []line { return []line{{{plain, skip.Why}}} },
 		}
 	}
 
@@ -144,25 +144,37 @@ func (fc *forecast) addSkippedGroup(skip model.LeaderSkip) {
 		count:     len(partitions),
 		reason:    model.Plural(len(partitions), "partition") + ": " + skip.Why,
 		blockedBy: model.NoBroker,
-		rows:      intRangeSource{to: len(partitions)},
-		row:       skippedRow,
+		listed:    len(partitions),
+		partition: skippedRow,
 	}
 	fc.addGroup(group, func(index int) string { return partitions[index].Topic })
 }
 
 // leaderChangeRow returns the row that shows and explains the change to one partition.
 func leaderChangeRow(change *model.LeaderChange) forecastRow {
-	row := forecastRow{
+	return forecastRow{
 		TopicPartition: change.TopicPartition,
 		oldLeader:      change.OldLeader,
 		newLeader:      change.Leader,
-		detail:         "replicas " + model.JoinIDs(change.From),
+		detail:         reorderText(change),
+		why:            func() []line { return explainLeaderChange(change) },
 	}
-	explain := func(st style, text string) { row.why = append(row.why, line{{st, text}}) }
+}
+
+// reorderText returns a text such as "replicas 1,2 → 2,1".
+func reorderText(change *model.LeaderChange) string {
+	text := "replicas " + model.JoinIDs(change.From)
+	if change.Reorders() {
+		text += " → " + model.JoinIDs(change.To)
+	}
+	return text
+}
+
+func explainLeaderChange(change *model.LeaderChange) (lines []line) {
+	explain := func(st style, text string) { lines = append(lines, line{{st, text}}) }
 
 	if change.Reorders() {
-		row.detail += " → " + model.JoinIDs(change.To)
-		explain(plain, words.Sentence(row.detail))
+		explain(plain, words.Sentence(reorderText(change)))
 		explain(plain, fmt.Sprintf("Broker %d will become the first replica, so the automatic balancer will prefer it.",
 			change.To[0]))
 	}
@@ -176,5 +188,5 @@ func leaderChangeRow(change *model.LeaderChange) forecastRow {
 		explain(plain, fmt.Sprintf("Broker %d is in sync, so a preferred election will make it the leader.",
 			change.Leader))
 	}
-	return row
+	return lines
 }

@@ -60,7 +60,7 @@ func TestNamedLeaderIsUncleanOnlyAfterWarning(t *testing.T) {
 		s.pressKeys(keyElect, namedLeaderTab).answerLeaderPreview()
 		checkContains(t, "the preview", s.text(), "orders-0 will lose records.")
 
-		s.pressKeys("y")
+		s.pressKeys("y", "y") // the second confirms the loss
 
 		move := mustHaveSent[model.MoveLeaders](t, s)
 		if !move.Unclean {

@@ -36,7 +36,7 @@ func (e *leaderElectionDialog) receiveElection(f *model.Frame) {
 	}
 
 	if e.method == undecidedMethod {
-		if method, why := adviseOnUnevenLeaders(f, p); method != undecidedMethod {
+		if method, why := methodToOpenOn(f, p); method != undecidedMethod {
 			e.selectMethod(method)
 			e.message = span{plain, why}
 			return
@@ -47,7 +47,7 @@ func (e *leaderElectionDialog) receiveElection(f *model.Frame) {
 	if requested := e.previewScope(); p.Scope != requested {
 		text := "No election is needed for " + scopeName(requested) + "; showing all partitions instead."
 		e.message = span{warn, text}
-		e.scopes.regularIndex = slices.Index(e.scopes.all, allPartitionsScope)
+		e.scopes.regular = allPartitionsScope
 	}
 	e.method = methodForStrategy(p.Strategy)
 	e.showForecast(forecastOfElection(f, p))
@@ -56,21 +56,24 @@ func (e *leaderElectionDialog) receiveElection(f *model.Frame) {
 // matchesChoices reports whether p previews the election that the dialog is set to.
 func (e *leaderElectionDialog) matchesChoices(p *model.ElectionPreview) bool {
 	isWhatIf := p.Stop != nil
-	if isWhatIf != e.whatIf {
+	if isWhatIf != e.whatIf || p.Move != e.previewedMove() {
 		return false
 	}
 	if e.method == undecidedMethod {
 		// The response picks a strategy, and may widen the scope to all partitions.
-		return p.Scope == e.scopes.regular() || p.Scope == allPartitionsScope
+		return p.Scope == e.scopes.regular || p.Scope == allPartitionsScope
 	}
 	return p.Strategy == e.chosenMethod().strategy && p.Scope == e.previewScope()
 }
 
-// adviseOnUnevenLeaders returns the method to open on, and why, if p shows uneven leadership that no
-// election would fix. Otherwise it returns undecidedMethod.
-func adviseOnUnevenLeaders(f *model.Frame, p *model.ElectionPreview) (method int, why string) {
+// methodToOpenOn returns the method to open on, and why, if that is not the one that p previews.
+// Otherwise it returns undecidedMethod.
+func methodToOpenOn(f *model.Frame, p *model.ElectionPreview) (method int, why string) {
 	restorable := restorableBrokers(f, p.Drained)
 	switch {
+	case p.Strategy == model.OfflineUncleanStrategy:
+		// Losing records takes a choice of the operator's. The offline tab says how to make it.
+		return offlineMethod, ""
 	case len(restorable) > 0:
 		return restoreMethod, "kstate has drained " + words.BrokersText(restorable) + "; this will undo the drain."
 	case p.Drained != nil:
@@ -103,14 +106,8 @@ func (e *leaderElectionDialog) receiveReordering(f *model.Frame) {
 
 // showForecast puts a formatted preview on the screen.
 func (e *leaderElectionDialog) showForecast(fc *forecast) {
-	// If the first forecast is harmful, its reasons matter more than the brokers' leader counts.
-	isFirst := e.forecast == nil
-	if isFirst && !e.whatIf {
-		e.showReasons = fc.harmful
-	}
-
 	// A message about the previous preview, such as "There is nothing to do", must not contradict this one.
-	if !isFirst && e.forecast.canRun() != fc.canRun() {
+	if e.forecast != nil && e.forecast.canRun() != fc.canRun() {
 		e.message = span{}
 	}
 

@@ -58,8 +58,9 @@ func (fc *forecast) assessRisk(f *model.Frame) {
 	}
 
 	// Unclean elections, if there are any, are the first group.
-	if group := &fc.groups[0]; group.effect == model.ChangesUncleanly {
-		example := group.row(f, 0).TopicPartition
+	if len(fc.groups) > 0 && fc.groups[0].effect == model.ChangesUncleanly {
+		group := &fc.groups[0]
+		example := group.partition(f, 0).TopicPartition
 		addHarm(model.LossText([]model.TopicPartition{example}, group.count))
 	}
 

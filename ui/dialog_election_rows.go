@@ -7,7 +7,7 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-// This file draws the rows of the open group in the election dialog's pane of partitions:
+// This file draws the rows of a group in the election dialog's pane of partitions:
 //
 //	► orders-0     1 → 2     ISR 2,1
 //	  orders-3     1 → 2     ISR 2,1    not advised: broker 2 is flapping
@@ -15,74 +15,121 @@ import (
 
 // The layout of a group's rows. Each has a name, the change of leader, a detail and a warning.
 const (
-	groupRowIndent = "   " // leaves room for the cursor
+	groupRowIndent = 3 // leaves room for the cursor
 
 	leaderChangeWidth   = 11                    // as in "1001 → 1002"
 	partitionCountWidth = len("100 partitions") // replaces the change of leader in the row of a topic
 )
 
-// drawGroupRows lists a group's partitions or topics. The last line counts those that follow, if any.
-func (e *leaderElectionDialog) drawGroupRows(a area, f *model.Frame, group *forecastGroup) {
-	height := max(1, a.H-1)
-	if group.rowCount() == a.H && group.unlisted == 0 {
-		height = a.H // the rows fit exactly, so nothing needs to be counted
+// fullHeight returns the height at which a group shows all its rows.
+func (g *forecastGroup) fullHeight() int {
+	if g.unlisted() > 0 {
+		return g.rowCount() + 1 // a last line counts the rest
 	}
-
-	indexes := e.rows.rows(group.rows, height)
-	var rows []forecastRow
-	for _, index := range indexes {
-		rows = append(rows, group.row(f, index))
-	}
-	nameWidth, detailsWidth := fitGroupColumns(f.Cluster(), rows, group.byTopic, a.W)
-
-	for y := range rows {
-		row := &rows[y]
-		var detail, warning string
-		if detailsWidth > 0 {
-			detail = "  " + canvas.Pad(row.detail, detailsWidth)
-		}
-		if row.warning != "" {
-			warning = "  " + row.warning
-		}
-		a.PutLine(y, line{
-			{plain, groupRowIndent + canvas.Pad(row.name(f.Cluster(), nameWidth), nameWidth+keyGap)},
-			{strong, row.changeText()},
-			{faint, detail},
-			{bad, warning},
-		})
-
-		if indexes[y] == e.rows.cursor {
-			a.Put(1, y, plain, "►")
-			a.Select(y)
-		}
-		onRow(a.Sub(0, y, a.W, 1), false, func() { e.rows.choose(indexes[y]) })
-	}
-
-	rowsBelow := group.rowCount() - e.rows.top - len(rows)
-	if text := e.moreRowsText(rowsBelow, group.unlisted); text != "" {
-		a.Put(len(groupRowIndent), len(rows), faint, text)
-	}
+	return g.rowCount()
 }
 
-// fitGroupColumns returns the widths of the names and the details of rows. If both don't fit,
-// detailsWidth is 0. The pane of reasons still shows the details then.
-func fitGroupColumns(v *model.View, rows []forecastRow, byTopic bool, width int) (nameWidth, detailsWidth int) {
-	for i := range rows {
-		nameWidth = max(nameWidth, canvas.Width(rows[i].name(v, width)))
-		detailsWidth = max(detailsWidth, canvas.Width(rows[i].detail))
+// A groupWindow is the part of a group that is on the screen.
+type groupWindow struct {
+	group   int
+	height  int // of the rows and of the line that counts the rest
+	indexes []int
+	rows    []forecastRow
+}
+
+// scrollGroup returns the rows of a group that fit the given height. Only the current group has a cursor
+// to scroll to. The others show their first rows.
+func (e *leaderElectionDialog) scrollGroup(f *model.Frame, groupIndex, height int) groupWindow {
+	w := groupWindow{group: groupIndex, height: height}
+	if height <= 0 {
+		return w
 	}
 
+	group := &e.forecast.groups[groupIndex]
+	rowsHeight := max(1, height-1)
+	if group.rowCount() == height && group.unlisted() == 0 {
+		rowsHeight = height // the rows fit exactly, so nothing needs to be counted
+	}
+
+	position := &list[int]{}
+	if groupIndex == e.currentGroup() {
+		position = &e.rows
+	}
+	w.indexes = position.rows(group.rows(), rowsHeight)
+	w.rows = make([]forecastRow, 0, len(w.indexes))
+	for _, index := range w.indexes {
+		w.rows = append(w.rows, group.row(f, index))
+	}
+	return w
+}
+
+// drawGroupRows lists a group's partitions or topics. The last line counts those that follow, if any.
+func (e *leaderElectionDialog) drawGroupRows(a area, f *model.Frame, w *groupWindow, columns groupColumns) {
+	group := &e.forecast.groups[w.group]
+	isCurrent := w.group == e.currentGroup()
+	isFocused := isCurrent && e.focusedPart() == partitionsPart
+
+	for y, index := range w.indexes {
+		w.rows[y].draw(a.Sub(0, y, a.W, 1), f.Cluster(), columns)
+
+		hasCursor := isCurrent && index == e.rows.cursor
+		if hasCursor {
+			a.Put(1, y, plain, "►")
+		}
+		if hasCursor && isFocused {
+			a.Select(y)
+		}
+		onRow(a.Sub(0, y, a.W, 1), hasCursor && isFocused, func() {
+			e.focusOnGroup(w.group)
+			e.rows.choose(index)
+		})
+	}
+
+	rowsBelow := group.rowCount() - w.indexes[0] - len(w.rows)
+	a.Put(groupRowIndent, len(w.rows), faint, e.moreRowsText(rowsBelow, group.unlisted(), isFocused))
+}
+
+func (r *forecastRow) draw(a area, v *model.View, columns groupColumns) {
+	changeStyle := strong
+	if r.oldLeader == r.newLeader && r.newLeader != model.NoLeader {
+		changeStyle = faint // let the changes stand out
+	}
+
+	a.Put(groupRowIndent, 0, plain, r.name(v, columns.name))
+	x := a.Put(groupRowIndent+columns.name+keyGap, 0, changeStyle, r.changeText()) + keyGap
+	if columns.details > 0 && !r.isTopic() {
+		a.Put(x, 0, faint, r.detail)
+		x += columns.details + keyGap
+	}
+	a.Put(x, 0, bad, r.warning)
+}
+
+// groupColumns holds the widths that align the rows of all groups.
+type groupColumns struct {
+	name    int
+	details int // 0 if they don't fit beside the names; the pane of reasons still shows them then
+}
+
+func fitGroupColumns(v *model.View, windows []groupWindow, width int) groupColumns {
+	var columns groupColumns
 	changeWidth := leaderChangeWidth
-	if byTopic {
-		changeWidth = partitionCountWidth
+	for _, w := range windows {
+		for i := range w.rows {
+			row := &w.rows[i]
+			columns.name = max(columns.name, canvas.Width(row.name(v, width)))
+			columns.details = max(columns.details, canvas.Width(row.detail))
+			if row.isTopic() {
+				changeWidth = partitionCountWidth
+			}
+		}
 	}
-	available := width - len(groupRowIndent) - keyGap - changeWidth
 
-	nameWidth = min(nameWidth, available)
-	if nameWidth+keyGap+detailsWidth > available {
-		detailsWidth = 0
+	available := width - groupRowIndent - keyGap - changeWidth
+	columns.name = min(columns.name, available)
+	if columns.name+keyGap+columns.details > available {
+		columns.details = 0
 	}
-	return nameWidth, detailsWidth
+	return columns
 }
 
 // changeText returns the row's change of leader, or its number of partitions if it is a topic.
@@ -101,16 +148,16 @@ func (r *forecastRow) changeText() string {
 
 // moreRowsText returns the line below a group's rows, or "". It counts the rows that scrolling would
 // reveal or, at the end of the list, the partitions that the preview has left out.
-func (e *leaderElectionDialog) moreRowsText(rowsBelow, unlisted int) string {
+func (e *leaderElectionDialog) moreRowsText(rowsBelow, unlisted int, isFocused bool) string {
 	switch {
-	case rowsBelow > 0 && e.listsBrokers(): // there, ↓ moves in the list of brokers
-		return itoa(rowsBelow) + " more; j to scroll"
-	case rowsBelow > 0:
+	case rowsBelow > 0 && isFocused:
 		return "↓ " + itoa(rowsBelow) + " more"
-	case rowsBelow == 0 && unlisted > 0 && e.whatIf:
-		return itoa(unlisted) + " more not shown"
-	case rowsBelow == 0 && unlisted > 0:
+	case rowsBelow > 0:
+		return itoa(rowsBelow) + " more"
+	case unlisted > 0 && e.canChooseScope():
 		return itoa(unlisted) + " more not shown; / to filter"
+	case unlisted > 0:
+		return itoa(unlisted) + " more not shown"
 	}
 	return ""
 }

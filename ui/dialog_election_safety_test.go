@@ -84,7 +84,7 @@ func TestReadOnlyElectionSendsOnlyPreviews(t *testing.T) {
 			f.Brokers = append(sampleBrokers(), model.BrokerStatus{ID: 9, State: model.BrokerDown})
 
 			// In the lab, y would run the unclean election, and f would offer to start broker 9.
-			s := openElectionDialog(f).pressKeys("y")
+			s := previewElectionTab(f, uncleanTab).pressKeys("y", "y")
 			s.pressKeys(preferredTab).answerElectionPreview().pressKeys("f")
 
 			checkNothingSent(t, s.commandsWithoutPreviews())

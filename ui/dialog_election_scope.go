@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"iter"
 	"slices"
 	"strings"
 
@@ -12,43 +13,43 @@ import (
 // The scope of an election is the set of partitions that it covers: one partition, a topic, the
 // partitions on a broker, or all partitions. This file has the election dialog's choice of scope.
 
-// electionScopes holds the scopes that the tab key cycles through, and the operator's choice among them.
-// The cluster-wide methods, such as a drain, remember their choice separately from the others.
+// electionScopes holds the operator's choice of scope. The cluster-wide methods, such as a drain,
+// remember theirs separately from the others.
 type electionScopes struct {
-	all          []model.Scope
-	wideIndex    int // the choice of the cluster-wide methods
-	regularIndex int // the choice of the other methods
+	wide    model.Scope
+	regular model.Scope // of the other methods, which include Kafka's strategies
+
+	// ofSelectedRow lists the scopes that fit the row on which the dialog was opened.
+	ofSelectedRow []model.Scope
 }
 
 // newElectionScopes returns the scopes that fit the selected row. The cluster-wide methods start with
 // all partitions, and the others with the narrowest scope.
 func newElectionScopes(selected model.Subject) electionScopes {
-	all := scopesOf(selected)
-	return electionScopes{all: all, wideIndex: len(all) - 1}
+	fitting := scopesOf(selected)
+	return electionScopes{wide: allPartitionsScope, regular: fitting[0], ofSelectedRow: fitting}
 }
 
-// regular returns the scope of the methods that aren't cluster-wide, which include Kafka's strategies.
-func (s *electionScopes) regular() model.Scope { return s.all[s.regularIndex] }
-
-// indexFor returns the index in s.all of the scope that is chosen for a method.
-func (s *electionScopes) indexFor(m electionMethod) int {
-	if m.isClusterWide() {
-		return s.wideIndex
-	}
-	return s.regularIndex
-}
-
-// choose sets the scope for a method, and adds it to s.all if it is new.
-func (s *electionScopes) choose(m electionMethod, scope model.Scope) {
-	if !slices.Contains(s.all, scope) {
-		s.all = append(s.all, scope)
+// offer is a choiceSource like offerScopes. Until something is typed, the scopes of the selected row come first.
+func (s *electionScopes) offer(f *model.Frame, typed string) iter.Seq[choice] {
+	var first []string
+	for _, scope := range s.ofSelectedRow {
+		if typed == "" && scope.Subject.Topic != "" {
+			first = append(first, scope.Subject.Name())
+		}
 	}
 
-	index := slices.Index(s.all, scope)
-	if m.isClusterWide() {
-		s.wideIndex = index
-	} else {
-		s.regularIndex = index
+	return func(yield func(choice) bool) {
+		for _, name := range first {
+			if !yield(choice{value: name, note: span{faint, "selected"}}) {
+				return
+			}
+		}
+		for c := range offerScopes(f, typed) {
+			if !slices.Contains(first, c.value) && !yield(c) {
+				return
+			}
+		}
 	}
 }
 
@@ -85,21 +86,25 @@ func scopeName(s model.Scope) string {
 }
 
 // canChooseScope reports whether the current tab lets the operator choose a scope.
-func (e *leaderElectionDialog) canChooseScope() bool { return e.method != restoreMethod && !e.whatIf }
-
-func (e *leaderElectionDialog) chosenScope() model.Scope {
-	return e.scopes.all[e.scopes.indexFor(e.chosenMethod())]
+func (e *leaderElectionDialog) canChooseScope() bool {
+	return e.method != restoreMethod && e.method != reassignMethod && !e.whatIf
 }
 
-// nextScope returns the scope that the tab key switches to.
-func (e *leaderElectionDialog) nextScope() model.Scope {
-	next := e.scopes.indexFor(e.chosenMethod()) + 1
-	return e.scopes.all[next%len(e.scopes.all)]
+func (e *leaderElectionDialog) chosenScope() model.Scope {
+	if e.chosenMethod().isClusterWide() {
+		return e.scopes.wide
+	}
+	return e.scopes.regular
 }
 
 // selectScope sets the scope of the selected method.
 func (e *leaderElectionDialog) selectScope(scope model.Scope) {
-	e.scopes.choose(e.chosenMethod(), scope)
+	if e.chosenMethod().isClusterWide() {
+		e.scopes.wide = scope
+	} else {
+		e.scopes.regular = scope
+	}
+	e.focusOn(0)
 	e.discardPreview()
 }
 
@@ -109,7 +114,7 @@ func (e *leaderElectionDialog) scopeForm() dialog {
 		name:        "Elect leaders for",
 		submitLabel: "preview",
 		about:       []string{"Enter a topic, a partition such as orders-0, or broker 3."},
-		fields:      []formField{newField("name", "", "empty: all partitions").withPicker(offerScopes)},
+		fields:      []formField{newField("name", "", "empty: all partitions").withPicker(e.scopes.offer)},
 		build: func(d *dashboard, values []string) (model.Command, error) {
 			scope, err := parseElectionScope(d.frame, values[0])
 			if err != nil {

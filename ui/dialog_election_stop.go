@@ -4,9 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"charm.land/bubbles/v2/key"
-	tea "charm.land/bubbletea/v2"
-
 	"kstate/model"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
@@ -31,12 +28,13 @@ func (e *leaderElectionDialog) beginWhatIf(f *model.Frame) {
 	}
 }
 
-// stopCommand returns the lab's command that stops the broker as previewed, and a verb for it.
-func (e *leaderElectionDialog) stopCommand() (command model.Command, verb string) {
-	if e.method == controlledShutdownMethod {
-		return model.ShutDownBroker{Broker: e.broker}, "shut down"
+// stopCommand returns the lab's command that stops the broker as p previews it, and a verb for it.
+func stopCommand(p *model.ElectionPreview) (command model.Command, verb string) {
+	broker := p.Scope.Subject.Broker
+	if p.Strategy == model.ControlledShutdownStrategy {
+		return model.ShutDownBroker{Broker: broker}, "shut down"
 	}
-	return model.KillBroker{Broker: e.broker}, "kill"
+	return model.KillBroker{Broker: broker}, "kill"
 }
 
 func (e *leaderElectionDialog) whatIfTitle() string {
@@ -44,64 +42,6 @@ func (e *leaderElectionDialog) whatIfTitle() string {
 		return "Simulation: what if broker " + itoa(e.broker) + " shuts down?"
 	}
 	return "Simulation: what if broker " + itoa(e.broker) + " fails?"
-}
-
-// pressInWhatIf handles the keys that mean something else in a what-if.
-func (e *leaderElectionDialog) pressInWhatIf(d *dashboard, k tea.KeyPressMsg) (result outcome, handled bool) {
-	switch k.String() {
-	case "tab":
-		e.showNextGroup()
-		return outcome{}, true
-
-	case "enter", "y", stepThroughKey.Key:
-		if needsLab(d) != "" {
-			e.message = span{warn, "Nothing was done: this is only a simulation. Press L to try it on a copy."}
-			return outcome{}, true
-		}
-		command, _ := e.stopCommand()
-		q := stopQuestion{question: newChangeQuestion(outcome{command: command}), whatIf: e}
-		return outcome{open: q}, true
-	}
-	return outcome{}, false
-}
-
-// A stopQuestion is the dialog that confirms stopping a broker in the lab. It keeps its preview of
-// the effects up to date while it is open.
-type stopQuestion struct {
-	*question
-	whatIf *leaderElectionDialog // the dialog below
-}
-
-func (q stopQuestion) follow(d *dashboard) {
-	// Only the top dialog is told of new frames, so pass this one on.
-	e := q.whatIf
-	e.follow(d)
-
-	// Show the effects, unless the what-if has moved on to another broker.
-	q.lines = describeChange(q.onYes.command)
-	previewed, _ := e.stopCommand()
-	if previewed == q.onYes.command && e.forecast != nil {
-		effects := slices.Concat(e.forecast.outcome, e.forecast.risk)
-		q.lines = append(q.lines, "", effects.Text())
-	}
-}
-
-// whatIfKeys returns the keys for the footer of a what-if.
-func (e *leaderElectionDialog) whatIfKeys(d *dashboard) []key.Help {
-	// The lab can stop the broker. Any other mode can only try that on a simulated copy.
-	tryKey := tryOnCopyKey
-	inLab := needsLab(d) == ""
-	if inLab {
-		_, verb := e.stopCommand()
-		tryKey = key.Help{Key: "enter", Desc: verb}
-	}
-
-	keys := []key.Help{brokerKeys, tryKey}
-	if e.hasSeveralGroups() {
-		keys = append(keys, key.Help{Key: "tab", Desc: "next group"})
-	}
-	keys = append(keys, e.toggleReasonsKeys(d)...)
-	return append(keys, key.Help{Key: "j k", Desc: "row"}, strategyKeys, cancelKey)
 }
 
 // noStopHarm is the harm to a partition that only gets another leader when a broker stops.
@@ -116,17 +56,18 @@ var stopHarmPhrases = [...]string{
 	model.StopLosesRecords:  "lose records",
 }
 
-// forecastOfStop formats the preview of a what-if for the dialog. The forecast has no command to run.
+// forecastOfStop formats the preview of a what-if for the dialog.
 func forecastOfStop(f *model.Frame, p *model.ElectionPreview) *forecast {
 	fc := &forecast{preview: p, leaders: p.Leaders}
+	fc.command, fc.verb = stopCommand(p)
+
 	for _, group := range p.Groups {
 		fc.groups = append(fc.groups, forecastGroup{
 			title:     "Would " + stopHarmPhrases[group.Harm],
 			count:     group.Count,
 			blockedBy: model.NoBroker,
-			rows:      intRangeSource{to: len(group.Shown)},
-			unlisted:  group.Count - len(group.Shown),
-			row: func(f *model.Frame, index int) forecastRow {
+			listed:    len(group.Shown),
+			partition: func(f *model.Frame, index int) forecastRow {
 				return stopResultRow(f, &p.Results[group.Shown[index]])
 			},
 		})
@@ -190,22 +131,27 @@ func describeStopHarms(p *model.ElectionPreview) []string {
 
 // stopResultRow returns the row that shows and explains what the stop would do to one partition.
 func stopResultRow(f *model.Frame, r *model.PreviewResult) forecastRow {
-	verdict := &r.Verdict
-	row := forecastRow{
+	return forecastRow{
 		TopicPartition: r.TopicPartition,
 		oldLeader:      r.OldLeader,
-		newLeader:      verdict.Leader,
-		detail:         "ISR " + model.JoinIDs(verdict.New.ISR),
-		why:            describeCandidates(f, r.TopicPartition, verdict, model.LogEnds{}),
+		newLeader:      r.Verdict.Leader,
+		detail:         "ISR " + model.JoinIDs(r.Verdict.New.ISR),
+		why:            func() []line { return explainStopResult(f, r) },
 	}
+}
+
+func explainStopResult(f *model.Frame, r *model.PreviewResult) []line {
+	verdict := &r.Verdict
+	lines := describeCandidates(f, r.TopicPartition, verdict, model.LogEnds{})
 
 	switch {
 	case r.Harm == model.StopRejectsWrites:
-		row.why = append(row.why, line{{bad, "With " + row.detail + ", it would " + stopHarmPhrases[r.Harm] + "."}})
+		text := "With ISR " + model.JoinIDs(verdict.New.ISR) + ", it would " + stopHarmPhrases[r.Harm] + "."
+		lines = append(lines, line{{bad, text}})
 	case r.Harm == model.StopLosesRecords:
-		row.why = append(row.why, line{{bad, "The new leader may be missing records."}})
+		lines = append(lines, line{{bad, "The new leader may be missing records."}})
 	case verdict.Why != "":
-		row.why = append(row.why, line{{bad, words.Sentence(verdict.Why)}})
+		lines = append(lines, line{{bad, words.Sentence(verdict.Why)}})
 	}
-	return row
+	return lines
 }

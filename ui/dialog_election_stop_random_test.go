@@ -66,9 +66,8 @@ func openWhatIf(o *operator, tab string, broker int32) *model.ElectionPreview {
 
 // stopPreviewedBroker carries out the open what-if, and waits until the controller has handled the stop.
 func stopPreviewedBroker(o *operator, broker int32) {
-	const questionLegend = "s step"
-	o.pressKeys("enter")
-	o.waitForText(questionLegend)
+	o.pressKeys("y")
+	o.waitForText("Are you sure?")
 	o.pressKeys("y")
 	o.waitFor("the controller to handle the stop", func() bool {
 		isIdle := o.frame.Event == nil && o.frame.QueueLen == 0

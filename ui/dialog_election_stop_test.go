@@ -8,7 +8,7 @@ import (
 
 // Two tabs of the election dialog simulate stopping a broker: offlineTab a crash, and shutdownTab a
 // controlled shutdown. Such a preview is called a what-if, and its verdict says whether the stop is safe.
-// In the lab, enter then asks whether to stop the broker. On a real cluster, nothing may happen.
+// In the lab, y then asks whether to stop the broker. On a real cluster, nothing may happen.
 
 // answerWhatIf answers a PreviewElection request with the given verdict, and with no change of leaders.
 func answerWhatIf(s *screen, request model.Command, verdict model.StopVerdict) {
@@ -42,16 +42,32 @@ func TestWhatIfShowsCurrentVerdictOfSelectedBroker(t *testing.T) {
 	checkContains(t, "a doubt", s.text(), "Cannot tell.")
 
 	// While the confirmation is open, a new verdict appears both in it and in the dialog behind it.
-	s.pressKeys("enter")
+	s.pressKeys("y")
 	answerWhatIf(s, requestForBroker2, model.StopVerdict{Objection: "a new topic"})
 	checkOmits(t, "the confirmation", s.text(), "Cannot tell")
 	checkPhraseCount(t, s.text(), "a new topic", 2)
 }
 
+// The what-if moves on to another broker if its own stops. The open question must not stop either of them.
+func TestWhatIfQuestionExpiresWithItsPreview(t *testing.T) {
+	s := newScreen(frameWithCluster(sampleCluster()), 80, 24).pressKeys(keyElect, shutdownTab)
+	answerWhatIf(s, s.lastCommand(), model.StopVerdict{Safe: "all is well"})
+	s.pressKeys("y")
+
+	withoutBroker1 := *s.frame
+	withoutBroker1.Brokers = s.frame.Brokers[1:]
+	s.setFrame(&withoutBroker1)
+	answerWhatIf(s, s.lastCommand(), model.StopVerdict{Safe: "all is well"})
+	checkContains(t, "the question", s.text(), "The cluster has changed")
+
+	s.pressKeys("y")
+	checkNothingSent(t, s.commandsWithoutPreviews())
+}
+
 func TestWhatIfKeysDoNotChangeRealCluster(t *testing.T) {
 	// Each of these keys does something in another tab of the dialog, or elsewhere.
 	var (
-		otherTabsKeys  = []string{"f", "b", "p", "/", "tab"} // fix, best replica, plan, type a scope, next scope
+		otherTabsKeys  = []string{"f", "b", "p", "/"} // fix, best replica, plan, type a scope
 		dashboardKeys  = []string{"space", keyKillBroker, keyShutDownBroker}
 		confirmingKeys = []string{"ctrl+y", "enter", "s", "y", "y"}
 	)

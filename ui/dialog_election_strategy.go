@@ -21,6 +21,9 @@ func forecastOfElection(f *model.Frame, p *model.ElectionPreview) *forecast {
 	if p.Stop != nil {
 		return forecastOfStop(f, p)
 	}
+	if p.Move != nil {
+		return forecastOfReassignment(f, p)
+	}
 
 	fc := &forecast{preview: p, leaders: p.Leaders, outcome: line{{strong, p.Tally.String() + " "}}}
 	for _, group := range p.Groups {
@@ -53,7 +56,7 @@ func forecastOfElection(f *model.Frame, p *model.ElectionPreview) *forecast {
 	// The operator confirms a single lossy election by typing the partition's name. Narrow the scope,
 	// so that no other partition can join that election later.
 	command := model.RunElection{Strategy: p.Strategy, Scope: p.Scope}
-	if changes+reelected == 1 && len(fc.atRisk) == 1 {
+	if changes+reelected == 1 && p.Tally[model.ChangesUncleanly] == 1 {
 		command.Scope = model.Scope{Subject: model.PartitionAsSubject(fc.atRisk[0])}
 	}
 	fc.command = command
@@ -68,8 +71,8 @@ func (fc *forecast) addPreviewGroup(p *model.ElectionPreview, source model.Previ
 		effect:    source.Effect,
 		count:     source.Count,
 		blockedBy: model.NoBroker,
-		rows:      intRangeSource{to: len(source.Shown)},
-		row:       func(f *model.Frame, index int) forecastRow { return electionResultRow(f, p, result(index)) },
+		listed:    len(source.Shown),
+		partition: func(f *model.Frame, index int) forecastRow { return electionResultRow(f, p, result(index)) },
 	}
 	if source.Effect == model.CannotChange {
 		group.reason, group.blockedBy = whyLeaderStays(result(0), source.Count)
@@ -85,8 +88,17 @@ func (fc *forecast) warnOfOfflinePartitions(v *model.View, p *model.ElectionPrev
 	}
 
 	isUnclean := p.Strategy == model.OfflineUncleanStrategy || p.Tally[model.ChangesUncleanly] > 0
-	if text := offline.uncleanWarning(); text != "" && !isUnclean {
-		fc.warnings = append(fc.warnings, text)
+	text := offline.uncleanWarning()
+	if text == "" || isUnclean {
+		return
+	}
+	fc.warnings = append(fc.warnings, text)
+
+	// The dialog opens on the offline strategy in this case, so name the way out that loses nothing there.
+	if p.Strategy == model.OfflineStrategy {
+		for _, tp := range offline.lossy {
+			fc.addAtRisk(v, tp)
+		}
 	}
 }
 
@@ -122,14 +134,11 @@ func whyLeaderStays(r *model.PreviewResult, count int) (reason string, blockedBy
 func electionResultRow(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult) forecastRow {
 	tp := r.TopicPartition
 	verdict := &r.Verdict
-	row := forecastRow{TopicPartition: tp, oldLeader: r.OldLeader, newLeader: r.OldLeader}
-
-	row.why = describeCandidates(f, tp, verdict, p.Logs[tp])
-	if r.Error != model.ErrNone {
-		row.why = append(row.why, line{{faint, r.Error.String() + ": " + r.Why}})
-	}
-	if note := uncleanConfigNote(f, p, r); note != "" {
-		row.why = append(row.why, line{{faint, note}})
+	row := forecastRow{
+		TopicPartition: tp,
+		oldLeader:      r.OldLeader,
+		newLeader:      r.OldLeader,
+		why:            func() []line { return explainElectionResult(f, p, r) },
 	}
 	if verdict.New == nil {
 		return row // the election would write nothing
@@ -137,13 +146,28 @@ func electionResultRow(f *model.Frame, p *model.ElectionPreview, r *model.Previe
 
 	row.newLeader = verdict.Leader
 	row.detail = "ISR " + model.JoinIDs(verdict.New.ISR)
-	requestText := fmt.Sprintf("Leader epoch %d. LeaderAndIsr recipients: %s.",
-		verdict.New.LeaderEpoch, model.IDsOrNone(verdict.Recipients))
-	row.why = append(row.why, line{{faint, requestText}})
 	if why := cmp.Or(p.PossibleLosses[tp], objectionTo(f, tp, verdict.Leader)); why != "" {
 		row.warning = "not advised: " + why
 	}
 	return row
+}
+
+func explainElectionResult(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult) []line {
+	verdict := &r.Verdict
+	lines := describeCandidates(f, r.TopicPartition, verdict, p.Logs[r.TopicPartition])
+	if r.Error != model.ErrNone {
+		lines = append(lines, line{{faint, r.Error.String() + ": " + r.Why}})
+	}
+	if note := uncleanConfigNote(f, p, r); note != "" {
+		lines = append(lines, line{{faint, note}})
+	}
+
+	if verdict.New != nil {
+		requestText := fmt.Sprintf("Leader epoch %d. LeaderAndIsr recipients: %s.",
+			verdict.New.LeaderEpoch, model.IDsOrNone(verdict.Recipients))
+		lines = append(lines, line{{faint, requestText}})
+	}
+	return lines
 }
 
 // uncleanConfigNote says whether the config allows an unclean election of r's partition, or why the

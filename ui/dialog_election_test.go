@@ -26,10 +26,17 @@ func TestElectionDialogPictures(t *testing.T) {
 
 		s := openOn(outage)
 		addPicture("three brokers are down", s)
-		s.pressKeys("enter", keyWhy) // list the next group of partitions, with reasons
-		addPicture("those that cannot change, and why", s)
+		s.pressKeys("tab")
+		addPicture("those that cannot change", s)
 		addPicture("healthy", openOn(frameWithCluster(sampleCluster())))
-		addPicture("unclean", openOn(needsUncleanElectionFrame()))
+
+		s = openOn(needsUncleanElectionFrame()).answerElectionPreview()
+		addPicture("offline", s)
+		addPicture("unclean", s.pressKeys(uncleanTab).answerElectionPreview())
+
+		s.pressKeys(reassignTab, "tab").typeText("2,3")
+		answerAnyPreview(s)
+		addPicture("reassign", s)
 
 		checkGolden(t, fmt.Sprintf("election_%dx%d", size.w, size.h), pictures.String())
 	}
@@ -46,8 +53,11 @@ func TestElectionOpensOnStrategyThatHelps(t *testing.T) {
 	})
 
 	t.Run("no in-sync replica is up", func(t *testing.T) {
-		s := openElectionDialog(needsUncleanElectionFrame())
-		checkContains(t, "the dialog", s.text(), "[3 unclean]", "orders-0 will lose records.")
+		s := openElectionDialog(needsUncleanElectionFrame()).answerElectionPreview()
+		checkContains(t, "the dialog", s.text(), "[2 offline]", "orders-0 will stay offline", "(press 3)")
+
+		s.pressKeys("y", "y")
+		checkNothingSent(t, s.commandsWithoutPreviews())
 	})
 
 	t.Run("healthy cluster", func(t *testing.T) {
@@ -83,15 +93,23 @@ func TestElectionScope(t *testing.T) {
 	})
 
 	t.Run("typed scope", func(t *testing.T) {
-		const typeScopeKey, nextScopeKey = "/", "tab"
+		const typeScopeKey = "/"
 		s := openElectionDialog(f).pressKeys(typeScopeKey).typeText("nope").pressKeys("enter")
 		checkContains(t, "an unknown name", s.text(), "there is no topic, partition or broker nope")
 
 		s.retypeField("broker 3").pressKeys("enter").answerElectionPreview()
 		checkContains(t, "a broker", s.text(), "for the partitions on broker 3", "1 leader will change. 3 unchanged.")
 
-		s.pressKeys(nextScopeKey).answerElectionPreview()
-		checkContains(t, "the next scope", s.text(), "for all 6 partitions")
+		s.pressKeys(typeScopeKey, "enter").answerElectionPreview()
+		checkContains(t, "an empty name", s.text(), "for all 6 partitions")
+	})
+
+	t.Run("topic of the selected partition", func(t *testing.T) {
+		s := newScreen(f, 80, 24).openPage("Partitions").pressKeys("end", keyElect, preferredTab)
+
+		s.pressKeys("/", "down", "down", "enter") // the partition is the first choice
+
+		checkContains(t, "the dialog", s.text(), "Elect leaders for topic unclean")
 	})
 }
 
@@ -106,10 +124,10 @@ func TestUncleanElectionRunsOnlyForShownLoss(t *testing.T) {
 	c.PutPartitionState(last, model.OfflinePartition)
 	s := previewElectionTab(frameWithCluster(c), uncleanTab)
 
-	s.pressKeys("enter", "end") // go to the end of the unchanged partitions
+	s.pressKeys("tab", "end") // go to the end of the unchanged partitions
 	checkContains(t, "the dialog", s.text(), "2999 more not shown", "wide-2999 will lose records.")
 
-	s.pressKeys("y")
+	s.pressKeys("y", "y") // the second confirms the loss
 	onlyLast := model.Scope{Subject: model.PartitionAsSubject(last)}
 	checkLastSent(t, s, model.RunElection{Strategy: model.OfflineUncleanStrategy, Scope: onlyLast})
 }
@@ -132,6 +150,37 @@ func TestElectionNamesPartitionsThatStayOffline(t *testing.T) {
 	checkContains(t, "with all replicas down", allReplicasDown.text(),
 		"partitions will stay offline", "no live replica to elect. Start brokers 4, 5 and 12.")
 
-	outOfSyncReplicaUp := newScreen(needsUncleanElectionFrame(), 160, 50).pressKeys(keyElect).answerElectionPreview()
+	outOfSyncReplicaUp := previewElectionTab(needsUncleanElectionFrame(), offlineTab)
 	checkOmits(t, "with an out-of-sync replica up", outOfSyncReplicaUp.text(), "no live replica to elect")
+}
+
+func TestLargeElectionDialogListsMore(t *testing.T) {
+	// Broker 1 leads two topics of 15 partitions, and a drain moves them all.
+	c := sampleCluster()
+	for _, topic := range []string{"left", "right"} {
+		addTopic(c, topic, slices.Repeat([][]int32{{1, 2}}, 15)...)
+	}
+	s := newScreen(frameWithCluster(c), 80, 24).pressKeys(keyElect, drainTab).answerLeaderPreview()
+	checkContains(t, "a small screen", s.text(), "15 partitions")
+
+	s.resize(200, 50)
+	checkContains(t, "a large screen", s.text(), "left-0 ", "right-14 ")
+
+	// The groups without the focus use the rows that are left.
+	s = newScreen(needsUncleanElectionFrame(), 200, 50).pressKeys(keyElect, uncleanTab).answerElectionPreview()
+	checkContains(t, "the other group", s.text(), "Unchanged: 5", "clicks-1 ")
+}
+
+// A topic's row doesn't name the leaders, so topics with one affected partition each aren't summarized.
+func TestElectionListsPartitionsOfManySmallTopics(t *testing.T) {
+	c := sampleCluster()
+	addTopic(c, model.GroupMetadataTopic, []int32{1, 2})
+	for i := range 20 {
+		addTopic(c, "small"+itoa(i), []int32{1, 2})
+	}
+	s := newScreen(frameWithCluster(c), 80, 24).pressKeys(keyElect, drainTab).answerLeaderPreview()
+	checkContains(t, "the first rows", s.text(), "► clicks-0", "1 → 2")
+
+	s.pressKeys("tab", "end")
+	checkContains(t, "the last row", s.text(), "► __consumer_offsets-0")
 }

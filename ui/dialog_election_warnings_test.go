@@ -47,9 +47,7 @@ func TestMergeWarningsRecognizesBetterReplica(t *testing.T) {
 
 	// Preview Kafka's unclean election, which picks broker 1 although broker 2 has more records.
 	o, lab := startShippedScenario(t, "unclean-choice")
-	o.pressKeys(keyElect)
-	o.waitForText("Make broker 2 the leader")
-	o.pressKeys(uncleanTab)
+	o.pressKeys(keyElect, uncleanTab)
 	o.waitForText("Another replica would lose less")
 	uncleanForecast := electionDialogOf(o.screen).forecast
 
@@ -99,7 +97,7 @@ func planUncleanElectionAsAdmin(t *testing.T, zooKeeperAddr, topic string) *mode
 // is dropped if the plan knows what is lost.
 func TestMergeWarningsRecognizesUnknownLogs(t *testing.T) {
 	const unknownLogs = "kstate can't tell which replica has the most records for orders-0"
-	s := openElectionDialog(twoUncleanCandidatesFrame())
+	s := previewElectionTab(twoUncleanCandidatesFrame(), uncleanTab)
 	warningsWith := func(change model.LeaderChange) []string {
 		plan := &model.Plan{Leaders: &model.LeaderPlan{Changes: []model.LeaderChange{change}}}
 		return electionDialogOf(s).forecast.mergeWarnings(s.frame, plan)

@@ -62,6 +62,15 @@ func checkBrokersExist(d *dashboard, ids []int32) error {
 	return nil
 }
 
+// parseExistingBrokers is like parseBrokerIDs, but also checks that the brokers exist.
+func parseExistingBrokers(d *dashboard, text string) ([]int32, error) {
+	ids, err := parseBrokerIDs(text)
+	if err != nil {
+		return nil, err
+	}
+	return ids, checkBrokersExist(d, ids)
+}
+
 // continueLabel is the key legend's word for enter in a form whose change must then be confirmed with y.
 const continueLabel = "continue"
 

@@ -85,8 +85,7 @@ func (u unelectablePartitions) uncleanWarning() string {
 		partitions = u.lossy[0].String()
 	}
 
-	// The election dialog selects its methods with the digit keys, starting at 1.
-	uncleanKey := itoa(uncleanMethod + 1)
+	uncleanKey := tabKeyOf(uncleanMethod)
 	return partitions + " will stay offline: no in-sync replica is up. " +
 		"Only an unclean election (press " + uncleanKey + ") would help right away, and it would lose records"
 }

@@ -10,9 +10,9 @@ func TestReassignmentConfirmationNamesLeader(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "move", "brokers 4\ntopic orders assignment 1,2\nstart:\n wait idle\n")
 
-	// Open the form from the election dialog's reassign tab, and choose orders-0.
+	// Open the form, and choose orders-0.
 	o.waitUntilIdle()
-	o.pressKeys("V", "4", "enter", "enter")
+	o.pressKeys(keyReassign, "enter")
 	o.waitForMatch("orders-0 +on 1,2")
 	o.pressKeys("enter")
 

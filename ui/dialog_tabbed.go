@@ -63,8 +63,8 @@ func (t *tabbed) keys(d *dashboard) []key.Help {
 // drawTabRow draws a row of tabs, such as "Keys [Filters] Symbols", and returns the area below it. The row wraps if
 // it is too long.
 //
-// If numbers isn't nil, the tabs can be clicked. A click on tab i presses the digit key numbers[i]+1.
-func drawTabRow(a area, names []string, chosen int, numbers []int) area {
+// If click isn't nil, it returns the action for a click on each tab.
+func drawTabRow(a area, names []string, chosen int, click func(tab int) action) area {
 	x := 0
 	for i, name := range names {
 		label := line{{plain, " " + name + " "}}
@@ -80,11 +80,8 @@ func drawTabRow(a area, names []string, chosen int, numbers []int) area {
 
 		tabArea := a.Sub(x, 0, width, 1)
 		tabArea.PutLine(0, label)
-		if numbers != nil {
-			onClick(tabArea, func(d *dashboard) {
-				digit := numbers[i] + 1
-				d.press(tea.KeyPressMsg{Code: rune('0' + digit), Text: itoa(digit)})
-			})
+		if click != nil {
+			onClick(tabArea, click(i))
 		}
 		x += width + 1
 	}

@@ -165,11 +165,8 @@ func buildReassign(d *dashboard, values []string) (model.Command, error) {
 		return model.Reassign{TopicPartition: tp, Cancel: true}, nil
 	}
 
-	target, err := parseBrokerIDs(brokers)
+	target, err := parseExistingBrokers(d, brokers)
 	if err != nil {
-		return nil, err
-	}
-	if err := checkBrokersExist(d, target); err != nil {
 		return nil, err
 	}
 	return model.Reassign{TopicPartition: tp, Target: target}, nil

@@ -27,7 +27,7 @@ func pauseBeforeUncleanElection(t *testing.T) *operator {
 
 	o.pressKeys(keyElect, uncleanTab)
 	o.waitForInOrder("at least 300 offsets lost", "s step")
-	o.pressKeys("s") // step through the election
+	o.pressKeys("s", "s") // step through the election, and confirm its loss
 	o.waitForInOrder(nextStepLabel+"Elect broker 1", "NO WAY BACK  At least 300 offsets lost", "Q abandon")
 	return o
 }

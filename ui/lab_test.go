@@ -78,9 +78,11 @@ var scenarioSolutions = map[string]func(*operator){
 		o.pressKeys("y")
 	},
 	"unclean-choice": func(o *operator) {
-		o.pressKeys(keyElect)
+		o.pressKeys(keyElect, uncleanTab)
+		o.waitForText("b best replica")
+		o.pressKeys("b")
 		o.waitForInOrder("Make broker 2 the leader", "will change")
-		o.pressKeys("y")
+		o.pressKeys("y", "y") // the second confirms the loss
 	},
 	"balancer": func(o *operator) { o.runCommand("auto").pressKeys("y") }, // finds auto.leader.rebalance.enable
 	"offline-unclean-election": func(o *operator) {
@@ -89,6 +91,7 @@ var scenarioSolutions = map[string]func(*operator){
 		o.waitForInOrder("Fix: ", "unclean")
 		o.pressKeys(keyFix).selectMenuItem("run an unclean election").pressKeys("enter")
 		confirmElectionPreview(o)
+		o.pressKeys("y") // confirm the loss
 		o.waitForText("1 leader changed: broker 2 now leads orders-0")
 	},
 	"unclean-loses": func(o *operator) {

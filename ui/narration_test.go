@@ -83,11 +83,11 @@ func TestNoWayBackWarningNamesLossFirst(t *testing.T) {
 	t.Parallel()
 	o, _ := startShippedScenario(t, "offline-unclean-election")
 
-	// The election dialog suggests an unclean election, which would make broker 2 the leader.
+	// An unclean election would make broker 2 the leader.
 	o.waitForText("1 offline")
-	o.pressKeys(keyElect)
+	o.pressKeys(keyElect, uncleanTab)
 	o.waitForInOrder("any records", "s step")
-	o.pressKeys(keyStepThrough)
+	o.pressKeys(keyStepThrough, keyStepThrough) // the second confirms the loss
 	o.waitForText("NO WAY BACK")
 
 	checkContains(t, "at 80 columns", o.text(), "NO WAY BACK  Any records that broker 2 is missing will be lost.")

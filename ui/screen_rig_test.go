@@ -181,6 +181,7 @@ func (s *screen) answerElectionPreview() *screen {
 func (s *screen) answerLeaderPreview() *screen {
 	request := s.lastCommand().(model.PreviewLeaders)
 	f := *s.frame
+	request.Order = f.SavedOrder
 	f.LeaderPreview = leaders.Plan(leaders.OfEngine(f.View), model.MoveLeaders(request))
 	s.setFrame(&f)
 	return s

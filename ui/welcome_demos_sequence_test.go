@@ -39,7 +39,7 @@ func playElectionDemo(o *operator) {
 	waitForElectionDemo(o)
 
 	const electsLeaders screenPattern = `Next ═  Elect leaders for \d+ partitions \(strategy: preferred\)`
-	o.pressKeys(keyStep)
+	o.pressKeys(keyStepThrough)
 	o.waitForInOrder("Demo 2 of 3: press →", electsLeaders)
 
 	o.pressKeys(keyStep)

@@ -103,8 +103,8 @@ func TestElectionDemoRestoresPreferredLeaders(t *testing.T) {
 	waitForElectionDemo(o)
 
 	// If the operator chooses another kind of election, the hint leads back.
-	const secondKind, previousKind = "2", "left"
-	o.pressKeys(secondKind)
+	const nextKind, previousKind = "right", "left"
+	o.pressKeys(nextKind)
 	o.waitForText("press 1 for the preferred election")
 	o.pressKeys(previousKind)
 	o.waitForInOrder("leaders will change", "No data loss")

@@ -196,6 +196,7 @@ func TestLabRunsUncleanElection(t *testing.T) {
 	pane.Keys("Home") // the first row
 	press(pane, "V").waitFor("Elect leaders")
 	press(pane, uncleanTab).waitFor("[3 unclean]", "none → 2", "clicks-0 will lose records")
+	press(pane, "y").waitFor("Are you sure?")
 	pane.Keys("y")
 
 	clitest.AwaitState(t, addr, "that broker 2 leads clicks-0", broker2AloneLeadsClicks0)

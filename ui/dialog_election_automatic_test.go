@@ -9,7 +9,7 @@ import (
 )
 
 // Kafka uses some election strategies only in reaction to an event, such as a broker's shutdown. In their
-// tabs of the election dialog (key V), enter offers to cause that event.
+// tabs of the election dialog (key V), y and s cause that event.
 
 func TestStrategyTabLeadsToItsElection(t *testing.T) {
 	t.Parallel()
@@ -22,8 +22,8 @@ func TestStrategyTabLeadsToItsElection(t *testing.T) {
 			strategy: "OfflinePartition",
 			tab:      offlineTab,
 			cause: func(o *operator) {
-				o.waitForText("what if broker 1 fails")
-				o.pressKeys("enter")
+				o.waitForInOrder("what if broker 1 fails", "s step")
+				o.pressKeys("s")
 				o.waitForText("kill broker 1")
 				o.pressKeys("s")
 			},
@@ -32,9 +32,7 @@ func TestStrategyTabLeadsToItsElection(t *testing.T) {
 			strategy: "ReassignPartition",
 			tab:      reassignTab,
 			cause: func(o *operator) {
-				o.pressKeys("enter")
-				o.waitForText("Reassign a partition")
-				o.typeText("orders-0").pressKeys("tab").typeText("2,3").pressKeys("enter")
+				o.pressKeys("tab").typeText("2,3")
 				o.waitForText("s step")
 				o.pressKeys("s")
 			},
@@ -43,7 +41,8 @@ func TestStrategyTabLeadsToItsElection(t *testing.T) {
 			strategy: "ControlledShutdownPartition",
 			tab:      shutdownTab,
 			cause: func(o *operator) {
-				o.pressKeys("enter")
+				o.waitForText("s step")
+				o.pressKeys("s")
 				o.waitForText("shut down broker 1")
 				o.pressKeys("s")
 			},
@@ -79,27 +78,14 @@ func TestStrategyTabLeadsToItsElection(t *testing.T) {
 	}
 }
 
-func TestStrategyTabSuggestsCopyInObserveMode(t *testing.T) {
-	f := frameWithCluster(sampleCluster())
-	f.Mode = model.ObserveMode
-	f.ReadOnly = true
-	s := openElectionDialog(f).pressKeys(reassignTab)
-	sentBefore := len(s.commands)
-
-	s.pressKeys("enter", "y")
-
-	checkContains(t, "the tab", s.text(),
-		"To try it on a copy, press L, then R.", "7 drain   8 restore   9 named leader")
-	checkNothingSent(t, s.commands[sentBefore:])
-}
-
 func TestStrategyTabClosesOnlyWhenCauseIsConfirmed(t *testing.T) {
 	s := openElectionDialog(frameWithCluster(sampleCluster())).pressKeys(shutdownTab)
+	answerWhatIf(s, s.lastCommand(), model.StopVerdict{Safe: "all is well"})
 
-	s.pressKeys("enter", "esc")
+	s.pressKeys("y", "esc")
 	checkContains(t, "after declining", s.text(), "[5 controlled shutdown]")
 
-	s.pressKeys("enter", "y")
+	s.pressKeys("y", "y")
 	checkLastSent(t, s, model.ShutDownBroker{Broker: 1})
 	checkDialogsOpen(t, s, 0)
 }
@@ -116,22 +102,4 @@ func TestOfflineStrategyLeavesOnlinePartitionsAlone(t *testing.T) {
 	s := openElectionDialog(f).pressKeys(offlineTab).answerElectionPreview()
 
 	checkContains(t, "the tab", s.text(), "for 1 offline partition", "No leaders would change.", "audit-0")
-}
-
-func TestElectionDigitsSelectTabsInOrder(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).pressKeys("V")
-
-	// These are the tabs before drain. The digit 1 selects the one with index 0.
-	for index := range methodForGoal(model.DrainLeaders) {
-		digit := itoa(index + 1)
-		s.pressKeys(digit)
-
-		dialog, ok := s.dialogs.top().(*leaderElectionDialog)
-		if !ok {
-			t.Fatalf("after %s, got the dialog %T, want the election dialog", digit, s.dialogs.top())
-		}
-		if dialog.method != index {
-			t.Fatalf("after %s, got the tab with index %d, want %d", digit, dialog.method, index)
-		}
-	}
 }

@@ -1,0 +1,95 @@
+package ui
+
+import (
+	"iter"
+
+	"kstate/model"
+	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
+)
+
+// This file explains the selected row of the election dialog. A pane shows as much as fits about one
+// partition. Enter opens the whole text, which covers each partition if the row is a topic.
+
+// A partitionReasons says why one partition gets its result.
+type partitionReasons struct {
+	topic string
+	title string
+	lines []line
+}
+
+// reasons returns the explanation of a partition's row.
+func (r *forecastRow) reasons() partitionReasons {
+	var result string
+	switch {
+	case r.newLeader == model.NoLeader:
+		result = "gets no leader"
+	case r.newLeader == r.oldLeader:
+		result = "stays on broker " + itoa(r.newLeader)
+	default:
+		result = "goes to broker " + itoa(r.newLeader)
+	}
+	return partitionReasons{topic: r.Topic, title: "Why " + r.String() + " " + result, lines: r.why()}
+}
+
+// selectedReasons yields the explanation of the selected partition, or of each partition of the selected topic.
+func (e *leaderElectionDialog) selectedReasons(f *model.Frame) iter.Seq[partitionReasons] {
+	return func(yield func(partitionReasons) bool) {
+		if e.method == reassignMethod {
+			yield(e.reassignReasons(f))
+			return
+		}
+
+		// A new forecast may have fewer rows than the previous one.
+		group := &e.forecast.groups[e.currentGroup()]
+		if !group.rows().Has(e.rows.cursor) {
+			e.rows = list[int]{}
+		}
+
+		partitions := group.partitionsIn(e.rows.cursor)
+		for i := partitions.from; i < partitions.to; i++ {
+			row := group.partition(f, i)
+			if !yield(row.reasons()) {
+				return
+			}
+		}
+	}
+}
+
+// drawReasons draws a pane with the first of the selectedReasons, and returns the rows that it takes.
+func (e *leaderElectionDialog) drawReasons(a area, f *model.Frame) (height int) {
+	const hangingIndent = 3
+
+	var reasons partitionReasons
+	for first := range e.selectedReasons(f) {
+		reasons = first
+		break
+	}
+
+	var lines []line
+	for _, reason := range reasons.lines {
+		indented := append(line{{plain, " "}}, reason...)
+		lines = append(lines, canvas.Wrap(indented, a.W, hangingIndent)...)
+	}
+
+	title := words.WithoutTopic(line{{plain, reasons.title}}, reasons.topic, a.W-frameWidth)
+	a.Title(title.Text(), false, "").PutLines(lines)
+	return min(len(lines)+electionPaneExtraRows, a.H)
+}
+
+// reasonsDialog returns a dialog with all of the selectedReasons, or nil if no row is selected.
+func (e *leaderElectionDialog) reasonsDialog(f *model.Frame) dialog {
+	if !e.hasSelectedRow() || e.whyNoPreview(f) != "" {
+		return nil
+	}
+
+	p := &pages{name: "Why", indent: canvas.OwnIndent, width: detailWidth}
+	for reasons := range e.selectedReasons(f) {
+		if p.lines != nil {
+			p.addLine()
+		}
+		p.addLine(span{strong, reasons.title})
+		p.lines = append(p.lines, reasons.lines...)
+	}
+	return p
+}

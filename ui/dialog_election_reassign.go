@@ -1,0 +1,135 @@
+package ui
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+
+	"kstate/model"
+	"kstate/ui/internal/facts"
+	"kstate/ui/internal/words"
+)
+
+// Kafka runs the reassign strategy when a reassignment leaves out a partition's leader. So that tab of
+// the election dialog lists the partitions, and has a field for the new replicas of the selected one.
+// This file turns those two choices into the reassignment to preview.
+
+// A reassignChoice is what the operator has chosen in the reassign tab.
+type reassignChoice struct {
+	partitions list[model.TopicPartition]
+	target     input // the new replicas; the text stays when the cursor moves
+
+	// move is the reassignment that is previewed, or nil while the choices don't amount to one. Its
+	// address identifies the preview that answers it.
+	move *model.Reassign
+}
+
+// newReassignChoice puts the cursor on the selected partition, or on the first one of the selected topic.
+func newReassignChoice(selected model.Subject) reassignChoice {
+	r := reassignChoice{target: newInput("")}
+	switch {
+	case words.HasPartition(selected):
+		r.partitions.choose(model.TP(selected.Topic, selected.Partition))
+	case selected.Topic != "":
+		r.partitions.choose(model.TP(selected.Topic, 0))
+	}
+	return r
+}
+
+// partitionsToReassign returns all partitions in the order of their names, so that no row moves by itself.
+func partitionsToReassign(f *model.Frame) facts.PartitionSource {
+	return facts.PartitionSource{View: f.Cluster()}
+}
+
+func hasPartitions(f *model.Frame) bool {
+	_, exists := partitionsToReassign(f).First()
+	return exists
+}
+
+func (r *reassignChoice) title() string {
+	if !r.partitions.hasCursor {
+		return "Reassign a partition"
+	}
+	return "Reassign " + r.partitions.cursor.String()
+}
+
+// editsTarget reports whether a key belongs to the field for new replicas. A list of brokers has no
+// letters, so those keep their meaning while the field has the focus.
+func editsTarget(pressed string) bool {
+	switch pressed {
+	case ",", "backspace", "ctrl+u", "ctrl+w":
+		return true
+	}
+	return len(pressed) == 1 && pressed[0] >= '0' && pressed[0] <= '9'
+}
+
+// paste inserts a list of brokers into the field for new replicas.
+func (e *leaderElectionDialog) paste(text string) {
+	if e.focusedPart() != targetPart {
+		e.message = span{plain, "Paste ignored: no field has the focus."}
+		return
+	}
+	e.reassign.target.insert(text)
+}
+
+// typedMove returns the reassignment that the choices amount to. It returns nil if they leave the
+// replicas as they are.
+func (r *reassignChoice) typedMove(d *dashboard) (*model.Reassign, error) {
+	// The operator may be about to type another broker after a comma.
+	text := strings.TrimRight(r.target.value(), ", ")
+	if text == "" {
+		return nil, nil
+	}
+
+	target, err := parseExistingBrokers(d, text)
+	if err != nil {
+		return nil, err
+	}
+
+	tp := r.partitions.cursor
+	if slices.Equal(target, d.frame.Cluster().Assignment(tp).Target()) {
+		return nil, nil
+	}
+	return &model.Reassign{TopicPartition: tp, Target: target}, nil
+}
+
+// followReassignChoice discards the preview once the partition or its new replicas have changed. Until
+// there is a reassignment to simulate, the forecast says what is missing.
+func (e *leaderElectionDialog) followReassignChoice(d *dashboard) {
+	r := &e.reassign
+	r.partitions.ensureCursor(partitionsToReassign(d.frame))
+
+	move, err := r.typedMove(d)
+	if !reflect.DeepEqual(move, r.move) {
+		r.move = move
+		e.discardPreview()
+	}
+	if move == nil {
+		e.forecast = e.forecastWithoutMove(d.frame, err)
+	}
+}
+
+// previewedMove returns the reassignment that the current tab previews, or nil.
+func (e *leaderElectionDialog) previewedMove() *model.Reassign {
+	if e.method != reassignMethod {
+		return nil
+	}
+	return e.reassign.move
+}
+
+// findForm returns a form that puts the cursor on a partition.
+func (r *reassignChoice) findForm() dialog {
+	return &form{
+		name:        "Find a partition",
+		submitLabel: "select",
+		fields:      []formField{newField("partition", "", "e.g. orders-0").withPicker(offerPartitions)},
+		build: func(d *dashboard, values []string) (model.Command, error) {
+			tp, err := model.ParseTopicPartition(values[0])
+			if err != nil || !partitionsToReassign(d.frame).Has(tp) {
+				return nil, nameNotFoundError(d.frame, "partition", values[0])
+			}
+			r.partitions.choose(tp)
+			return nil, nil // there is no command to send
+		},
+	}
+}

@@ -1,0 +1,167 @@
+package ui
+
+import (
+	"slices"
+
+	"kstate/model"
+	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
+)
+
+// This file draws the reassign tab of the election dialog:
+//
+//	New replicas  2,3        now 1,2
+//	The leader will change from broker 1 to broker 2.
+//
+//	   PARTITION  LEADER  REPLICAS   ISR
+//	 ► orders-0   1 → 2   1,2 → 2,3  1,2
+//	   orders-1   2       2,3        2,3
+
+// reassignSummaryRows is the least height of the summary. It keeps the list in place while the operator types.
+const reassignSummaryRows = 3
+
+func (e *leaderElectionDialog) drawReassignment(body area, d *dashboard) {
+	// Only the top dialog follows the cluster, so the selected partition may be gone.
+	e.followReassignChoice(d)
+	e.drawTargetField(body.Take(1).Indented(), d.frame)
+
+	summaryHeight := reassignSummaryRows
+	switch {
+	case e.forecast != nil:
+		summaryHeight = max(summaryHeight, e.drawSummary(body, d))
+	case e.requests.pending != nil:
+		text := body.Sub(0, 0, body.W, summaryHeight).Indented()
+		d.drawWaiting(text, computingPreviewText, e.requests.pending.lastNoticeSeq)
+		text.Put(0, 1, e.message.Style, e.message.Text)
+	}
+	e.drawPanes(body.Below(summaryHeight), d)
+}
+
+// drawTargetField draws the field for the new replicas, followed by the present ones.
+func (e *leaderElectionDialog) drawTargetField(a area, f *model.Frame) {
+	isFocused := e.focusedPart() == targetPart
+	labelStyle := plain
+	if isFocused {
+		labelStyle = heading
+	}
+
+	x := a.Put(0, 0, labelStyle, "New replicas") + keyGap
+	e.reassign.target.draw(a.Sub(x, 0, formInputWidth, 1), isFocused)
+	present := f.Cluster().Assignment(e.reassign.partitions.cursor)
+	a.Put(x+formInputWidth+keyGap, 0, faint, "now "+words.AssignmentText(present))
+
+	onClick(a, func(*dashboard) { e.focusOn(slices.Index(reassignParts, targetPart)) })
+}
+
+// A reassignRow holds the cells of a row in the list of partitions.
+type reassignRow struct {
+	name, leader, replicas, isr span
+}
+
+var reassignHeader = reassignRow{
+	name:     span{faint, "PARTITION"},
+	leader:   span{faint, "LEADER"},
+	replicas: span{faint, "REPLICAS"},
+	isr:      span{faint, "ISR"},
+}
+
+// drawPartitionsToReassign lists the partitions. The selected row shows the previewed change.
+func (e *leaderElectionDialog) drawPartitionsToReassign(a area, f *model.Frame) {
+	partitions := &e.reassign.partitions
+	isFocused := e.focusedPart() == partitionsPart
+	a = a.Title("Partitions: "+itoa(f.Cluster().PartitionCount()), isFocused, "")
+	header := a.Take(1)
+
+	visible := partitions.rows(partitionsToReassign(f), a.H)
+	rows := make([]reassignRow, 0, len(visible))
+	for _, tp := range visible {
+		rows = append(rows, e.reassignRowOf(f, tp))
+	}
+	widths := fitReassignColumns(rows, a.W)
+	reassignHeader.draw(header, widths)
+
+	for y, tp := range visible {
+		row := &rows[y]
+		if canvas.Width(row.name.Text) > widths.name {
+			row.name.Text = words.ShortPartition(f.Cluster(), tp, widths.name)
+		}
+		row.draw(a.Sub(0, y, a.W, 1), widths)
+
+		hasCursor := tp == partitions.cursor
+		if hasCursor {
+			a.Put(1, y, plain, "►")
+		}
+		if hasCursor && isFocused {
+			a.Select(y)
+		}
+		onClick(a.Sub(0, y, a.W, 1), func(d *dashboard) {
+			e.focusOn(0)
+			partitions.choose(tp)
+			e.follow(d)
+		})
+	}
+}
+
+func (e *leaderElectionDialog) reassignRowOf(f *model.Frame, tp model.TopicPartition) reassignRow {
+	p := f.Cluster().Partition(tp)
+	row := reassignRow{
+		name:     span{plain, tp.String()},
+		leader:   span{plain, model.LeaderName(p.Leader())},
+		replicas: span{plain, words.AssignmentText(f.Cluster().Assignment(tp))},
+		isr:      span{faint, model.JoinIDs(p.ISR())},
+	}
+	if p.Leader() == model.NoLeader {
+		row.leader.Style = bad
+	}
+
+	newLeader, isSimulated := e.reassignedLeader()
+	if !isSimulated || tp != e.reassign.partitions.cursor {
+		return row
+	}
+	row.replicas = span{strong, row.replicas.Text + " → " + model.JoinIDs(e.reassign.move.Target)}
+	if newLeader != p.Leader() {
+		row.leader = span{strong, row.leader.Text + " → " + model.LeaderName(newLeader)}
+	}
+	return row
+}
+
+// reassignWidths holds the widths of the columns before the last one, which is the ISR.
+type reassignWidths struct {
+	name, leader, replicas int
+	showsISR               bool
+}
+
+// fitReassignColumns fits the rows into the given width. If the names would be shortened, the ISR goes first.
+func fitReassignColumns(rows []reassignRow, width int) reassignWidths {
+	const arrowWidth = len(" > ")
+
+	w := reassignWidths{
+		name:     len(reassignHeader.name.Text),
+		leader:   len("none") + arrowWidth + 1,
+		replicas: len("1,2,3") + arrowWidth + len("1,2,3"), // so that the columns seldom move during typing
+	}
+	isrWidth := len(reassignHeader.isr.Text)
+	for i := range rows {
+		w.name = max(w.name, canvas.Width(rows[i].name.Text))
+		w.leader = max(w.leader, canvas.Width(rows[i].leader.Text))
+		w.replicas = max(w.replicas, canvas.Width(rows[i].replicas.Text))
+		isrWidth = max(isrWidth, canvas.Width(rows[i].isr.Text))
+	}
+
+	available := width - groupRowIndent - keyGap - w.leader - keyGap - w.replicas
+	w.showsISR = w.name+keyGap+isrWidth <= available
+	w.name = min(w.name, max(available, len(reassignHeader.name.Text)))
+	return w
+}
+
+func (r *reassignRow) draw(a area, w reassignWidths) {
+	leaderX := groupRowIndent + w.name + keyGap
+	replicasX := leaderX + w.leader + keyGap
+
+	a.Put(groupRowIndent, 0, r.name.Style, r.name.Text)
+	a.Put(leaderX, 0, r.leader.Style, r.leader.Text)
+	a.Put(replicasX, 0, r.replicas.Style, r.replicas.Text)
+	if w.showsISR {
+		a.Put(replicasX+w.replicas+keyGap, 0, r.isr.Style, r.isr.Text)
+	}
+}

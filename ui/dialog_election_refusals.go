@@ -1,0 +1,61 @@
+package ui
+
+import (
+	"cmp"
+
+	"kstate/model"
+)
+
+// This file has what the election dialog says when it has nothing to preview or nothing to run.
+
+// whyNoPreview returns the text that replaces the preview if the tab's list is empty, and otherwise "".
+func (e *leaderElectionDialog) whyNoPreview(f *model.Frame) string {
+	switch {
+	case e.listsBrokers() && len(e.listedBrokers(f).rows) == 0:
+		return "No broker is known to be running."
+	case e.method == reassignMethod && !hasPartitions(f):
+		return "There are no partitions to reassign."
+	}
+	return ""
+}
+
+// whyOnlyPreview returns why the tab's election can't be requested in this mode, even with permission
+// to write. It returns "" if it can.
+func (e *leaderElectionDialog) whyOnlyPreview(f *model.Frame) string {
+	const onlyController = "only the controller runs this election"
+
+	switch {
+	case e.whatIf && f.Mode != model.LabMode:
+		return "this is only a simulation. Press L to try it on a copy"
+	case e.method != offlineMethod || !f.Mode.Beside(): // in the other modes, kstate is the controller
+		return ""
+	case f.ReadOnly:
+		return onlyController
+	}
+	return onlyController + ". To request one, press " + tabKeyOf(uncleanMethod)
+}
+
+// whyCannotRun returns why y and s do nothing in this tab, whatever it previews. It returns "" if they work.
+func (e *leaderElectionDialog) whyCannotRun(d *dashboard) string {
+	return cmp.Or(e.whyOnlyPreview(d.frame), cannotWrite(d))
+}
+
+// howToTry returns advice on how to try a preferred or unclean election when no partition needs one.
+// It returns "" in any other case.
+func (e *leaderElectionDialog) howToTry(d *dashboard) string {
+	cluster := d.frame.Cluster()
+	switch {
+	case e.method == uncleanMethod && cluster.OfflinePartitionCount == 0:
+		return "No partitions are offline. Try kstate lab offline-unclean-election."
+
+	case e.method == preferredMethod && cluster.PreferredReplicaImbalanceCount == 0:
+		// Only a simulated cluster's brokers can be restarted.
+		firstKey := "L for a copy"
+		inLab := needsLab(d) == ""
+		if inLab {
+			firstKey = "esc"
+		}
+		return "To try it, press " + firstKey + ", then r to restart a broker."
+	}
+	return ""
+}
