@@ -133,7 +133,7 @@ type drawnStroke struct {
 // followStroke follows the stroke that starts at column x of row y. It returns false unless the stroke
 // ends in an arrowhead that points along it.
 func followStroke(g runeGrid, x, y int, heading strokeHeading) (drawnStroke, bool) {
-	const maxLength, maxCountWidth = 1000, 6
+	const maxLength, maxCountWidth = 1000, 14
 	glyphs := string(g.at(x, y))
 	countWidth := 0
 
@@ -146,7 +146,7 @@ func followStroke(g runeGrid, x, y int, heading strokeHeading) (drawnStroke, boo
 		}
 
 		// A count may interrupt a horizontal line, as in "━ 2 ━".
-		isPartOfCount := heading.dy == 0 && (glyph == ' ' || unicode.IsDigit(glyph))
+		isPartOfCount := heading.dy == 0 && (glyph == ' ' || unicode.IsDigit(glyph) || unicode.IsLower(glyph))
 		if isPartOfCount && countWidth < maxCountWidth {
 			countWidth++
 			continue

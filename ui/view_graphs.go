@@ -10,6 +10,7 @@ import (
 	"kstate/ui/internal/narration"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 // This file prepares the graphs of Kafka's partition and replica state machines for the Home and Step tabs. Each
@@ -40,7 +41,15 @@ func (d *dashboard) litEventText() string {
 	if event == nil {
 		return ""
 	}
-	return "━ " + d.formatTime(event.At) + " " + narration.EpisodeTitle(event)
+	return "highlighted: " + d.formatTime(event.At) + " " + litEventTitle(event)
+}
+
+// litEventTitle names the thing that began with event.
+func litEventTitle(event *model.Episode) string {
+	if shutdown, ok := event.Event.(*model.ControlledShutdownEvent); ok {
+		return words.MarkInferred("shutdown of broker "+itoa(shutdown.Request.BrokerID), event.Assumed)
+	}
+	return narration.EpisodeTitle(event)
 }
 
 // shownStory returns the story that the graphs show, or nil if they are not on the screen. Home shows the whole
@@ -63,6 +72,11 @@ func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
 	scene := &panes.Scene{Topic: shown.Topic, View: f.Cluster(), Census: d.following.Census(f, shown.Topic)}
 	if shown.Topic == "" {
 		scene.Remark = panes.PartitionRemark(f.Cluster())
+	}
+
+	// The flat drawing has no title bar, and no list of events beside it.
+	if event, _ := d.litEvent(); event != nil && d.drawing() == graph.Flat {
+		scene.Legend = litEventTitle(event)
 	}
 
 	d.lightLastEdges(scene, shown)

@@ -98,7 +98,7 @@ func TestFailoverClearsEdgesOfOldController(t *testing.T) {
 }
 
 func TestNextEdgeHasSameCountAsNextSentence(t *testing.T) {
-	countOnNextEdge := regexp.MustCompile(`[═╞] ?(\d+) ?[═►]`) // as in "═ 9 ═", or "╞9►" on a short edge
+	countOnNextEdge := regexp.MustCompile(`[═╞╚╔] ?(\d+)[ a-z]*[═►╝╗▲▼]`) // as in "═ 9 ═", or "╞9►" on a short edge
 	cluster := newSimCluster()
 	defer cluster.engine.Close()
 

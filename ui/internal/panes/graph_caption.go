@@ -23,24 +23,32 @@ func (s *Scene) drawCaption(a area, pic *graph.Picture, machine model.Machine) {
 	// A failure matters more than the rest, so it comes first and may take all the room.
 	putNote(&notes, bad, s.failuresWithoutEdge(pic, machine, notes.W))
 
-	// The flat drawings leave too little of the corner for anything but the title. Away from that,
-	// "in orders" would seem to be about the nearest node.
+	// The flat drawings leave too little of the corner for anything but the title.
 	const minSubtitleWidth = len("in orders")
-	subtitle, topicPrefix := &corner, "in "
-	if corner.W < minSubtitleWidth {
-		subtitle, topicPrefix = &notes, "only "
+	if corner.W >= minSubtitleWidth {
+		s.putTopic(&corner, "in ", "")
+		putNote(&corner, warn, remark)
+	} else if machine == model.PartitionStateMachine {
+		s.putTopic(&notes, "(topic ", ")")
+		putNote(&notes, warn, remark)
 	}
-
-	if s.Topic != "" {
-		putNote(subtitle, plain, topicPrefix+s.topicName(subtitle.W-len(topicPrefix)))
-	}
-	putNote(subtitle, warn, remark)
 
 	// Count the members of the states that the picture leaves out.
 	for _, state := range graph.States(machine) {
 		if n, _ := s.Count(state); n > 0 && pic.Node(state) == nil {
 			putNote(&notes, appearanceOf(&s.Census, state).style, "+"+itoa(n)+" "+state.Short())
 		}
+	}
+
+	if machine == model.PartitionStateMachine && s.Legend != "" {
+		putNote(&notes, lastEdge, s.Legend)
+	}
+}
+
+// putTopic names the scene's topic, if it has one, between the given texts.
+func (s *Scene) putTopic(row *area, before, after string) {
+	if s.Topic != "" {
+		putNote(row, plain, before+s.topicName(row.W-len(before+after))+after)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/story"
@@ -71,6 +72,9 @@ func (s *Scene) labelEdge(a area, edge graph.Edge, place graph.Place) {
 	case made.N == 0 && failures == 0:
 		// The edge is idle.
 	case failures == 0:
+		if suffix := loopSuffix(edge, made.N); len(count.Text+suffix) <= place.W {
+			count.Text += suffix
+		}
 		putLabel(a, place, place.CountsRow, line{count})
 	case made.N == 0:
 		putLabel(a, place, place.CountsRow, line{failed})
@@ -80,6 +84,20 @@ func (s *Scene) labelEdge(a area, edge graph.Edge, place graph.Place) {
 	default:
 		putLabel(a, place, place.CountsRow, joinCounts(made, failed, place.W))
 	}
+}
+
+// loopSuffix returns the word that follows the count on a loop, whose meaning isn't obvious from its
+// states. It returns "" for other edges.
+func loopSuffix(edge graph.Edge, n int) string {
+	switch {
+	case edge.From != edge.To:
+		return ""
+	case edge.To.Partition != model.OnlinePartition:
+		return " again"
+	case n == 1:
+		return " leader"
+	}
+	return " leaders"
 }
 
 // joinCounts returns a label of at most w columns that has both counts of an edge.

@@ -42,7 +42,7 @@ func (d litDiagram) String() string {
 func (d litDiagram) labelCells() (cells []graph.Point, text string) {
 	for y, row := range d.lit {
 		for x, glyph := range row {
-			if glyph != d.idle[y][x] && strings.ContainsRune("0123456789kM✗", glyph) {
+			if glyph != d.idle[y][x] && strings.ContainsRune("0123456789k✗", glyph) {
 				cells = append(cells, graph.Point{X: x, Y: y})
 				text += string(glyph)
 			}

@@ -21,6 +21,7 @@ type Scene struct {
 	story.Census
 	Topic  string      // the topic that is shown; empty for the whole cluster
 	Remark string      // a note for the title of the partitions' diagram; see PartitionRemark
+	Legend string      // what the edges are lit for, if no title above the diagrams says so
 	View   *model.View // the cluster, for abbreviating the topic's name
 
 	Traffic []Traffic // the lit edges; later entries are drawn over earlier ones
