@@ -33,7 +33,38 @@ func (w *Following) LastMoves(episodes model.Episodes) (cause *model.Episode, mo
 			cause = earlier
 		}
 	}
+
+	for _, shutdown := range shutdownsBefore(episodes, cause) {
+		moves.Include(new(transitionsOf(shutdown)))
+		cause = shutdown
+	}
 	return cause, moves
+}
+
+// shutdownsBefore returns the requests for a controlled shutdown that have led to event, newest first,
+// if that is a failover. The controller's own broker exits with a failover, which is a Request of its own.
+func shutdownsBefore(episodes model.Episodes, event *model.Episode) (shutdowns []*model.Episode) {
+	if event.Event == nil || event.Event.State() != model.StateControllerChange {
+		return nil
+	}
+
+	gone := event.Gone
+	end := episodes.Search(event.First)
+
+	for i := end - 1; i >= max(0, end-maxEpisodesSearched); i-- {
+		e := episodes.At(i)
+		shutdown, isShutdown := e.Event.(*model.ControlledShutdownEvent)
+
+		switch attempted := transitionsOf(e); {
+		case isShutdown && slices.Contains(gone, shutdown.Request.BrokerID):
+			shutdowns = append(shutdowns, e)
+		case attempted.isEmpty():
+			gone = slices.Concat(gone, e.Gone)
+		default:
+			return shutdowns
+		}
+	}
+	return shutdowns
 }
 
 // episodesBefore yields the episodes between the start of last's request and last itself, newest
