@@ -146,6 +146,7 @@ func controllerMemory(f *model.Frame, s *Snapshot) rules.Memory {
 	m := rules.Memory{
 		View:       f.View,
 		Controller: f.Controller,
+		OnStandby:  f.OnStandby() && f.Past == nil,
 		Config:     s.Controller,
 		Settings:   s.Config.Settings,
 		Channels:   f.Channels,

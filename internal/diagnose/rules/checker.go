@@ -36,14 +36,15 @@ func OfMemory(m Memory) *Checker {
 
 	c := &knownCluster{}
 	c.input = input{
-		view:     m.View,
-		role:     m.Controller,
-		settings: empty.Settings().ReadWith(c.content),
-		znodes:   empty,
-		reader:   peekReader{m.Peek, map[string]model.Znode{}},
-		channels: m.Channels,
-		now:      m.Now,
-		queued:   m.Queued,
+		view:      m.View,
+		role:      m.Controller,
+		settings:  empty.Settings().ReadWith(c.content),
+		znodes:    empty,
+		reader:    peekReader{m.Peek, map[string]model.Znode{}},
+		onStandby: m.OnStandby,
+		channels:  m.Channels,
+		now:       m.Now,
+		queued:    m.Queued,
 	}
 	return newChecker(c)
 }

@@ -48,9 +48,8 @@ func (e *explainer) inactiveControllerCauses() []model.Cause {
 		Holds:    true,
 		Evidence: []model.Evidence{e.citeZnode(model.ControllerPath, describeController(role), "there is no controller")},
 	}
-	// Without another controller, this may be the lab's own, which needs no flag to be elected.
-	if role.ID >= 0 {
-		cause.Resumes = advise("restart kstate control with --take-over")
+	if e.onStandby {
+		cause.Resumes = advise("press M to take over, or restart kstate control with --take-over")
 	}
 	return []model.Cause{cause}
 }

@@ -11,6 +11,7 @@ import (
 type Memory struct {
 	View       *model.View
 	Controller model.ControllerStatus
+	OnStandby  bool // kstate control is waiting to be told to take over
 	Config     engine.Config
 	Settings   *config.Broker // the brokers' configs; may be nil
 	Channels   []model.Channel
@@ -33,9 +34,10 @@ type input struct {
 	znodes *state.Cluster
 
 	// These are copied from Memory. They are zero in a Checker from OfCluster.
-	channels []model.Channel
-	now      int64
-	queued   int
+	onStandby bool
+	channels  []model.Channel
+	now       int64
+	queued    int
 }
 
 // knows reports whether the given facts are known for the cluster as a whole. They may still be

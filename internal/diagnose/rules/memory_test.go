@@ -5,6 +5,8 @@ package rules
 // takes the broker IDs, and createTopic takes the replicas of a single partition.
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"kstate/engine"
@@ -255,4 +257,18 @@ func TestOnlyShutdownComesWithAdviceToStartBroker(t *testing.T) {
 
 	checkEqual(t, "advises a start after a shutdown", advisesStart(BrokerShuttingDown), true)
 	checkEqual(t, "advises a start after a log directory failure", advisesStart(OfflineLogDir), false)
+}
+
+// The lab's own controller is inactive at times too, but needs no help to be elected.
+func TestOnlyStandbyIsToldHowToTakeOver(t *testing.T) {
+	for _, onStandby := range []bool{true, false} {
+		memory := newControllerRig(t, 1, 2).memory()
+		memory.View = model.NewCluster().Freeze()
+		memory.Controller = model.ControllerStatus{Status: model.ControllerAbsent, ID: -1, Epoch: -1}
+		memory.OnStandby = onStandby
+
+		e := mustExplain(t, OfMemory(memory), model.ControllerSubject, "")
+
+		checkEqual(t, "says how to take over", strings.Contains(fmt.Sprint(e.Causes), "press M to take over"), onStandby)
+	}
 }
