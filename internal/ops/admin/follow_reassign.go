@@ -20,6 +20,7 @@ type reassignmentFollower struct {
 	list     []model.PartitionReassignment   // the targets
 	expected map[model.TopicPartition]effect // each partition's old replicas and predicted leader
 	request  requestTracker                  // tracks /admin/reassign_partitions
+	cancels  bool                            // the targets are the replicas from before cancelled reassignments
 	endedAt  time.Time                       // when all the reassignments were first seen to have ended
 }
 
@@ -30,6 +31,9 @@ func (f *reassignmentFollower) Poll(s *state.Cluster, now time.Time) Progress {
 	status := f.status(s.View())
 	total := len(f.list)
 	text := fmt.Sprintf("%d of %s moved", status.onTarget, model.Plural(total, "partition"))
+	if f.cancels {
+		text = fmt.Sprintf("%d of %s cancelled", status.onTarget, model.Plural(total, "reassignment"))
+	}
 	if status.moving != "" {
 		text += "; " + cmp.Or(status.blocked, status.moving)
 		return Progress{State: "running", Text: text, Blocked: status.blocked != "", Moved: status.onTarget, Moves: total}

@@ -221,7 +221,9 @@ func (p *Plan) followMoves(description string, moves []model.PartitionReassignme
 	for _, topic := range topicsOf(p.reassignment.partitions) {
 		p.Watch = append(p.Watch, model.TopicPath(topic))
 	}
-	p.newFollower = func() Follower { return &reassignmentFollower{list: moves, expected: p.effects.partitions} }
+	p.newFollower = func() Follower {
+		return &reassignmentFollower{list: moves, expected: p.effects.partitions, cancels: p.reassignment.onlyCancels}
+	}
 }
 
 // The longer reasons for refusing a move.

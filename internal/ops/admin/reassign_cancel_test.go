@@ -3,6 +3,7 @@ package admin
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"kstate/model"
 )
@@ -89,4 +90,14 @@ func TestRecheckCancelsOnlyConfirmedReassignments(t *testing.T) {
 		_, err := recheck(t, []znodes{t1IsMoving}, []znodes{u0IsMoving})
 		checkError(t, err, "nothing was written")
 	})
+}
+
+func TestCancelledReassignmentIsNotCalledMoved(t *testing.T) {
+	plan := mustPlan(t, newPlanner(testCluster(t1IsMoving)), planCancelRunning("t"))
+
+	progress := plan.Follower().Poll(clusterOf(testCluster()), time.Now())
+
+	if want := "1 of 1 reassignment cancelled"; progress.Result != Done || progress.Text != want {
+		t.Errorf("got %+v, want it done with the text %q", progress, want)
+	}
 }

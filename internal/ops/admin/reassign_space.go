@@ -28,8 +28,13 @@ type intake struct {
 
 // checkSpace adds a line for each broker that receives data, and refuses the plan if one has too little room.
 func (d *draft) checkSpace() {
+	if len(d.plan.reassignment.copies) == 0 {
+		return
+	}
+
 	cluster := d.planner.queried
-	if cluster == nil || len(d.plan.reassignment.copies) == 0 {
+	if cluster == nil {
+		d.addNoteOnUncheckedSpace()
 		return
 	}
 
@@ -52,6 +57,15 @@ func (d *draft) checkSpace() {
 	if shortages != nil {
 		d.refuse("the new replicas fit", refuseNoSpace, model.FirstOf(shortages, maxListed, "; "))
 	}
+}
+
+// addNoteOnUncheckedSpace says that kstate has no responses from which to tell whether the copies fit.
+func (d *draft) addNoteOnUncheckedSpace() {
+	reason := state.NotAsked
+	if d.planner.queryFailure.Total {
+		reason = "the brokers could not be queried"
+	}
+	d.addNote("disk space was not checked; %s", reason)
 }
 
 // intakes returns the intake of each of the plan's targets, sorted by broker.

@@ -118,3 +118,26 @@ func TestReassignmentMustFitOnItsTargets(t *testing.T) {
 		})
 	}
 }
+
+func TestPlanSaysIfDiskSpaceWasNotChecked(t *testing.T) {
+	const note = "disk space was not checked"
+	copyT0 := planReassignment(moveTo("t-0", 1, 2, 3))
+	tests := []struct {
+		name     string
+		snap     *state.Snapshot
+		change   PlanFunc
+		wantNote bool
+	}{
+		{name: "brokers were not queried", snap: testCluster().Snapshot(), change: copyT0, wantNote: true},
+		{name: "no broker responds", snap: withBrokerAnswers(testCluster(), silentBrokers(1, 2, 3)), change: copyT0, wantNote: true},
+		{name: "brokers were queried", snap: withBrokerAnswers(testCluster()), change: copyT0},
+		{name: "nothing is copied", snap: testCluster().Snapshot(), change: planReassignment(moveTo("t-0", 2))},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			plan := mustPrepare(t, tt.snap, tt.change)
+
+			checkMentions(t, "plan", fmt.Sprint(plan.Text(0)), note, tt.wantNote)
+		})
+	}
+}
