@@ -1,9 +1,11 @@
 package audit
 
 import (
+	"strings"
 	"testing"
 	"time"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 )
 
@@ -133,4 +135,30 @@ func TestBrokerMayStopDuringOverdueDeletionIfControllerWorks(t *testing.T) {
 	snap := c.busySnapshotAfter(overdueDeletion) // it has just finished other work
 
 	wantPrefix(t, stopVerdict(t, runAudit(t, snap), controllerBroker), "safe: ")
+}
+
+// A follower that has every record joins the ISR with its next fetch, so waiting long for one is no remedy.
+func TestDeletionWaitsForANewReplicaOnlyWhileItMayBeCopying(t *testing.T) {
+	const waitForBroker3 = "wait for broker 3 to catch up"
+	tests := []struct {
+		name   string
+		copied state.Log
+		age    time.Duration
+		want   string
+	}{
+		{name: "it has records to copy", copied: state.Log{Bytes: 500, End: 5}, age: time.Hour, want: waitForBroker3},
+		{name: "it has only just begun", copied: state.Log{Bytes: 1000, End: 10}, age: time.Second, want: waitForBroker3},
+		{name: "it stands still", copied: state.Log{Bytes: 1000, End: 10}, age: time.Hour, want: "has nothing left to copy"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			c := clusterWith(withReassignmentAdding3, withState("t-0", leader(1), isr(1, 2)), withDeletionOf("t"))
+			c.response(3).Logs["t"] = []state.Log{tt.copied}
+
+			text := commandText(t, c.snapshotAfter(tt.age), "audit")
+
+			wantContains(t, text, tt.want)
+			wantEqual(t, "the advice is to wait", strings.Contains(text, waitForBroker3), tt.want == waitForBroker3)
+		})
+	}
 }
