@@ -185,10 +185,16 @@ func planThatDuplicatesTopicID(t *testing.T) rules.Plan {
 // simulatePlan tries a plan on healthyCluster after a change.
 func simulatePlan(t *testing.T, plan rules.Plan, change func(*cluster)) (*outcome, error) {
 	t.Helper()
+	return sandboxAfter(t, change).try(plan)
+}
+
+// sandboxAfter returns a sandbox for healthyCluster after a change. It is closed when the test ends.
+func sandboxAfter(t *testing.T, change func(*cluster)) *sandbox {
+	t.Helper()
 	result := runRules(t, configuredSnapshot(change))
 	box := newSandbox(whatif.Part{Snapshot: result.Snapshot}, result.Cluster, result.startupBlockers)
-	defer box.close()
-	return box.try(plan)
+	t.Cleanup(box.close)
+	return box
 }
 
 func mustSimulatePlan(t *testing.T, plan rules.Plan, change func(*cluster)) *outcome {
