@@ -14,6 +14,7 @@ import (
 // In ZooKeeper, each partition of such a topic has no leader and one replica left in its ISR. An
 // ordinary outage looks the same while that replica is down. So kstate suspects a deletion if the
 // replica is up and still not elected, and is certain if the brokers report that the logs are gone.
+// While it is down, other signs may still raise the doubt; see half_deleted_offline.go.
 
 // HalfDeleted returns the topics whose deletion was interrupted. Their deletion markers were
 // removed after the brokers had been told to delete the logs. Each topic's verdict is Yes if this
@@ -78,10 +79,14 @@ func (s *Cluster) IsEmptied(tp model.TopicPartition) Verdict {
 
 // mayKeepLog reports whether broker id is registered and has not shown that it deleted its log for tp.
 func (s *Cluster) mayKeepLog(id int32, tp model.TopicPartition) bool {
-	// A log that a broker doesn't list may still exist in a failed log directory.
+	return s.View().IsLiveOrShuttingDown(id) && (s.showsKeptLog(id, tp) || !s.hasListedAllLogs(id))
+}
+
+// hasListedAllLogs reports whether broker id has no logs but those in its responses. It doesn't
+// list the ones in a failed log directory.
+func (s *Cluster) hasListedAllLogs(id int32) bool {
 	answer := s.Answer(id)
-	listsAllLogs := answer != nil && s.answers.Knows(id, AboutLogs) && !answer.HasFailedDir()
-	return s.View().IsLiveOrShuttingDown(id) && (s.showsKeptLog(id, tp) || !listsAllLogs)
+	return answer != nil && s.answers.Knows(id, AboutLogs) && !answer.HasFailedDir()
 }
 
 // looksDeleted reports whether tp is in the state that a topic deletion leaves behind, with no

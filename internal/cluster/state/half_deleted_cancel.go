@@ -8,26 +8,43 @@ import (
 
 // A Cancellation describes a partition after its topic's deletion is cancelled.
 type Cancellation struct {
-	Begun bool    // the deletion has reached the partition; otherwise nothing changes
-	Down  []int32 // the replicas that are down, which alone may still have the records
-	ISR   []int32
+	Begun   bool    // the deletion has reached the partition; otherwise nothing changes
+	Holders []int32 // the replicas that may still have the records
+	ISR     []int32
 }
 
-// CancellationOf works out what cancelling its topic's deletion does to a partition.
+// CancellationOf works out what cancelling its topic's deletion does to a partition. The emptied brokers are
+// those that count as having deleted their logs: the live ones, apart from Cluster.LiveHolders.
 //
-// If several replicas are down, nothing shows which of them deleted its log before it went down. An empty one that
+// If several replicas remain, nothing shows which of them deleted its log before it went down. An empty one that
 // led would make the others truncate theirs. So the ISR is emptied, and no broker leads just by starting.
-func CancellationOf(l *model.LeaderAndIsr, replicas, live []int32) Cancellation {
-	c := Cancellation{Down: model.Without(replicas, live)}
-	c.ISR, c.Begun = KeptISR(l, replicas, live)
+func CancellationOf(l *model.LeaderAndIsr, replicas, emptied []int32) Cancellation {
+	c := Cancellation{Holders: model.Without(replicas, emptied)}
+	c.ISR, c.Begun = KeptISR(l, replicas, emptied)
 	if c.NeedsElection() {
 		c.ISR = []int32{}
 	}
 	return c
 }
 
+// LiveHolders returns the live replicas of tp that may have its records even if its deletion has begun. Once the
+// request is gone, a broker can return and keep its log. The result is nil unless the brokers were queried.
+func (s *Cluster) LiveHolders(tp model.TopicPartition) (ids []int32) {
+	v := s.View()
+	if v.IsQueued(tp.Topic) || !s.answers.Asked() {
+		return nil
+	}
+
+	for _, id := range v.Assignment(tp).Replicas {
+		if v.IsLive(id) && !s.showsNoRecords(id, tp) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
 // NeedsElection reports whether the partition stays offline until the operator elects the longest log.
-func (c Cancellation) NeedsElection() bool { return c.Begun && len(c.Down) > 1 }
+func (c Cancellation) NeedsElection() bool { return c.Begun && len(c.Holders) > 1 }
 
 // ComesBackEmpty reports whether every replica may have been told to delete its log.
 func (c Cancellation) ComesBackEmpty() bool { return c.Begun && len(c.ISR) == 0 && !c.NeedsElection() }

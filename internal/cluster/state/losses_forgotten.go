@@ -25,12 +25,14 @@ import (
 // zxids. s must have been decoded from snap.
 func ForgottenDeletions(snap *Snapshot, s *Cluster) (losses []Loss) {
 	removal, found := lastRemovedRequest(snap, s)
-	if !found {
+
+	// The controller of that time would still have the topic queued, and elect no leader.
+	if !found || removal.controllerRemains {
 		return nil
 	}
 
 	for t := range s.View().Topics() {
-		if removal.mayConcern(t) {
+		if removal.mayConcern(t) && removal.zxid < s.findTopic(t.Name).stateZxid {
 			losses = append(losses, removal.lossesIn(t)...)
 		}
 	}
@@ -46,11 +48,11 @@ type removedRequest struct {
 	topicListZxid int64 // the last creation or deletion of a topic; 0 if unknown
 
 	topicListGrewLast bool            // that change was a creation
+	controllerRemains bool            // the controller of that time is still in office
 	outOfSyncSince    map[int32]int64 // by broker, a zxid at which it was out of sync, as it has been ever since
 }
 
-// lastRemovedRequest returns false if the removal's zxid is unknown, or if the controller of that time is still in
-// office. That controller would still have the topic queued, and elect no leader.
+// lastRemovedRequest returns false if the removal's zxid is unknown.
 func lastRemovedRequest(snap *Snapshot, s *Cluster) (r *removedRequest, found bool) {
 	requests := snap.Znodes.Find(model.DeleteTopicsPath)
 	if requests == nil || requests.Pzxid <= requests.Czxid || s.View().KRaft {
@@ -61,11 +63,9 @@ func lastRemovedRequest(snap *Snapshot, s *Cluster) (r *removedRequest, found bo
 			return nil, false // the last change was a new request
 		}
 	}
-	if s.controller != nil && s.controllerCzxid() < requests.Pzxid {
-		return nil, false
-	}
 
 	r = &removedRequest{snap: snap, cluster: s, zxid: requests.Pzxid, outOfSyncSince: outOfSyncSince(snap, s)}
+	r.controllerRemains = s.controller != nil && s.controllerCzxid() < r.zxid
 	if topics := snap.Znodes.Find(model.TopicsPath); topics != nil {
 		r.topicListZxid = topics.Pzxid
 		for _, topic := range topics.Children() {
@@ -112,10 +112,10 @@ func laggingReplicas(p *model.Partition) []int32 {
 	return model.Without(p.Assignment.Origin(), p.ISR())
 }
 
-// mayConcern reports whether t is older than the removal, has changed since, and is not being deleted again.
+// mayConcern reports whether t is older than the removal, and is not being deleted again.
 func (r *removedRequest) mayConcern(t *model.Topic) bool {
 	entry := r.cluster.findTopic(t.Name)
-	return entry != nil && !entry.hasDeletionMarker && entry.partitionsCzxid < r.zxid && r.zxid < entry.stateZxid
+	return entry != nil && !entry.hasDeletionMarker && entry.partitionsCzxid < r.zxid
 }
 
 // lossesIn returns the suspected losses in t, or nil if the request was evidently not for t.
@@ -128,33 +128,42 @@ func (r *removedRequest) lossesIn(t *model.Topic) (losses []Loss) {
 			losses = append(losses, loss)
 		}
 	}
-	if losses == nil {
+	if losses == nil || !r.mayHaveTakenAllLeaders(t) {
 		return nil
 	}
 
-	// A deletion takes every leader away. A partition that has none yet has lost nothing to an election.
-	for n, p := range t.Partitions() {
-		if p.Leader() >= 0 && !r.mayHaveBeenElectedSince(model.TP(t.Name, n)) {
-			return nil
-		}
-	}
+	// A partition that has had no leader since has lost nothing to an election.
 	return slices.DeleteFunc(losses, func(l Loss) bool { return !r.mayHaveBeenElectedSince(l.TopicPartition) })
 }
 
+// mayHaveTakenAllLeaders reports whether each leader of t may be newer than the removal, as it is after a deletion.
+func (r *removedRequest) mayHaveTakenAllLeaders(t *model.Topic) bool {
+	for n, p := range t.Partitions() {
+		if p.Leader() >= 0 && !r.mayHaveBeenElectedSince(model.TP(t.Name, n)) {
+			return false
+		}
+	}
+	return true
+}
+
 // hasTwoSigns reports whether enough speaks for broker id having the last copy of a topic. See the top of this file.
-func (r *removedRequest) hasTwoSigns(id int32, topicIsEmpty bool) bool {
+func (r *removedRequest) hasTwoSigns(id int32, looksEmptied bool) bool {
 	since, known := r.outOfSyncSince[id]
 	wasOutOfSync := known && since < r.zxid
 
 	// A controller that finishes a deletion removes the request right after the topic, so nothing comes between them.
-	topicListIsOlder := 0 < r.topicListZxid && r.topicListZxid < r.zxid
-	leftInBetween := wasOutOfSync && r.topicListZxid < since
-	deletedNoTopic := topicListIsOlder && (r.topicListGrewLast || leftInBetween)
+	leftInBetween := wasOutOfSync && 0 < r.topicListZxid && r.topicListZxid < since
+	deletedNoTopic := r.followsCreation() || leftInBetween
 
-	if topicIsEmpty {
+	if looksEmptied {
 		return wasOutOfSync || deletedNoTopic
 	}
 	return wasOutOfSync && deletedNoTopic
+}
+
+// followsCreation reports whether the last change to the list of topics was a creation, and came before the removal.
+func (r *removedRequest) followsCreation() bool {
+	return r.topicListGrewLast && 0 < r.topicListZxid && r.topicListZxid < r.zxid
 }
 
 // isEmptyOnLeaders reports whether t has leaders, and they have all reported logs that end at offset 0.

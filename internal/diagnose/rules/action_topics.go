@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -94,7 +93,7 @@ func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 			}
 			tp := model.TP(topic, n)
 			leadership := *p.Leadership
-			cancellation := pl.cancellationOf(p)
+			cancellation := pl.cancellationOf(tp)
 			if !cancellation.Begun {
 				continue
 			}
@@ -108,10 +107,13 @@ func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 			data := model.EncodePartitionState(leadership)
 			a.changes = append(a.changes, writeChange(znodeSet, model.TopicPartitionStatePath(tp), data))
 			plan.caveat = "the deletion has started, so only brokers that are down may still have the records"
+			if pl.doubtfulOutages()[topic] {
+				plan.caveat = "a deletion request was removed, perhaps after some of these replicas had deleted their logs"
+			}
 		}
 
-		// A topic that is known to be half-deleted has already lost its deletion request.
-		if pl.halfDeleted()[topic] != state.Yes {
+		// A topic that is half-deleted has already lost its deletion request.
+		if !pl.needsCancelling(topic) {
 			a.changes = append(a.changes, model.Change{Do: znodeDeleted, Path: model.DeleteTopicPath(topic)})
 		}
 	}

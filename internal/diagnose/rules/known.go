@@ -52,6 +52,7 @@ type knownCluster struct {
 	topicsWithoutISRs func() map[string]bool
 	usualReplicas     func() map[string]int
 	halfDeleted       func() map[string]state.Verdict
+	doubtfulOutages   func() map[string]bool
 
 	// Leaders and elections.
 	electionFailure     func() (model.TopicPartition, error)
@@ -120,6 +121,7 @@ func (c *knownCluster) prepare() {
 	c.topicsWithoutISRs = sync.OnceValue(c.findTopicsWithoutISRs)
 	c.usualReplicas = sync.OnceValue(c.countUsualReplicas)
 	c.halfDeleted = sync.OnceValue(c.findHalfDeleted)
+	c.doubtfulOutages = sync.OnceValue(c.findDoubtfulOutages)
 
 	c.electionFailure = sync.OnceValues(c.failingElection)
 	c.electionsRequested = sync.OnceValue(c.findElecting)

@@ -57,6 +57,27 @@ func (c *knownCluster) findHalfDeleted() map[string]state.Verdict {
 	return verdicts
 }
 
+// findDoubtfulOutages returns the topics of state.DoubtfulOutages, except those that are certainly half deleted.
+func (c *knownCluster) findDoubtfulOutages() map[string]bool {
+	if c.facts.Snapshot == nil {
+		return nil
+	}
+
+	topics := map[string]bool{}
+	for _, topic := range state.DoubtfulOutages(c.facts.Snapshot, c.znodes) {
+		if c.view.KnowsTopic(topic) && c.halfDeleted()[topic] != state.Yes {
+			topics[topic] = true
+		}
+	}
+	return topics
+}
+
+// needsCancelling reports whether topic has no deletion request, but its deletion has to be cancelled before its
+// brokers start.
+func (c *knownCluster) needsCancelling(topic string) bool {
+	return c.halfDeleted()[topic] == state.Yes || c.doubtfulOutages()[topic]
+}
+
 // suspectsDeletion returns the topic's entry in halfDeleted, for use in findings. It withholds the
 // entry while the controller may still elect the topic's leaders, unless kstate has seen the
 // deletion. Warnings on plans don't wait, so they use halfDeleted directly.
@@ -107,7 +128,7 @@ func (c *knownCluster) blameHalfDeletion(cause *model.Cause, tp model.TopicParti
 	case verdict == state.Yes:
 		cause.Subject = "the live brokers no longer have its records, " +
 			"probably because the topic was being deleted and the request was removed by hand"
-	case listed:
+	case listed || c.doubtfulOutages()[tp.Topic]:
 		cause.Subject += ". Its log may be gone if the topic was being deleted and the request was removed by hand"
 	}
 }
@@ -134,18 +155,21 @@ func (c *knownCluster) awaitsOnlyFinishedHosts(f *model.Finding) bool {
 	return len(remaining) > 0 && remaining[0].kind == downHost
 }
 
-// cancellationOf returns what cancelling its topic's deletion would do to p.
-func (c *knownCluster) cancellationOf(p *model.Partition) state.Cancellation {
+// cancellationOf returns what cancelling its topic's deletion would do to tp.
+func (c *knownCluster) cancellationOf(tp model.TopicPartition) state.Cancellation {
+	p := c.view.Partition(tp)
 	if p.Leadership == nil {
 		return state.Cancellation{}
 	}
-	return state.CancellationOf(&p.Leadership.LeaderAndIsr, p.Assignment.Replicas, c.view.Live())
+
+	emptied := model.Without(c.view.Live(), c.znodes.LiveHolders(tp))
+	return state.CancellationOf(&p.Leadership.LeaderAndIsr, p.Assignment.Replicas, emptied)
 }
 
 // cancelNeedsElection reports whether cancelling topic's deletion leaves a partition to wait for an election.
 func (c *knownCluster) cancelNeedsElection(topic string) bool {
-	for _, p := range c.view.Topic(topic).Partitions() {
-		if c.cancellationOf(p).NeedsElection() {
+	for n := range c.view.Topic(topic).Partitions() {
+		if c.cancellationOf(model.TP(topic, n)).NeedsElection() {
 			return true
 		}
 	}

@@ -60,7 +60,7 @@ func (c *knownCluster) whyNotOnline(tp model.TopicPartition, p *model.Partition,
 	case state.NoStateZnode:
 		return c.whyNotCreated(tp)
 	case state.NoLiveIsrMember:
-		if len(c.halfDeleted()) == 0 {
+		if len(c.halfDeleted()) == 0 && !c.doubtfulOutages()[tp.Topic] {
 			return c.describeLostISR(p.Leadership.ISR)
 		}
 	}

@@ -3,7 +3,6 @@ package rules
 import (
 	"slices"
 
-	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -13,15 +12,23 @@ import (
 //   - If those brokers start, the current controller finishes the deletion, which it still has queued.
 //   - If the controller moves, the new one elects an emptied replica, and the others truncate to match.
 //
-// See state.Cluster.HalfDeleted, whose verdict for a topic is either Yes or Undecided.
+// See state.Cluster.HalfDeleted, whose verdict for a topic is either Yes or Undecided, and
+// state.DoubtfulOutages, whose topics get the remedies of Yes because those lose nothing if the doubt is unfounded.
+
+// suspectedTopics returns the sorted topics that are or may be half deleted.
+func (adv *adviser) suspectedTopics() []string {
+	topics := slices.Concat(sortedKeys(adv.halfDeleted()), sortedKeys(adv.doubtfulOutages()))
+	slices.Sort(topics)
+	return slices.Compact(topics)
+}
 
 // cancelHalfDeletions returns a plan that cancels the deletion of half-deleted topics, saving the logs that
 // remain on dead brokers. Cancelling moves the controller, so one plan covers all the topics.
 func (adv *adviser) cancelHalfDeletions() Plan {
 	var topics []string
 	var down []int32
-	for _, topic := range sortedKeys(adv.halfDeleted()) {
-		if adv.halfDeleted()[topic] == state.Yes {
+	for _, topic := range adv.suspectedTopics() {
+		if adv.needsCancelling(topic) {
 			topics = append(topics, topic)
 			down = append(down, adv.downHosts(topic)...)
 		}
@@ -29,7 +36,7 @@ func (adv *adviser) cancelHalfDeletions() Plan {
 
 	// If some of the brokers have to wait, their own remedy applies. WithFirstAid adds the cancellation to it.
 	group := adv.startGroup(down)
-	if adv.startLast(group) != nil {
+	if adv.mustQueryBeforeStarting(group) || adv.startLast(group) != nil {
 		return adv.bringBack(group)
 	}
 	return adv.cancelToKeepLogs(topics, adv.startInOrder(group, adv.leaderlessPartitions()))
@@ -57,14 +64,35 @@ func (adv *adviser) cancelToKeepLogs(topics []string, starts Plan) Plan {
 	return then(disableUnclean, cancel, starts.without(disableUnclean))
 }
 
-// startLast returns the brokers of a group that are in the ISR of a half-deleted partition with several replicas
-// down. Such a broker may have an intact disk and no records, because it was up when the deletion began. If that
+// mustQueryBeforeStarting reports whether a group of dead brokers hosts a topic whose outage is doubtful, and the live
+// brokers have yet to be asked about it. Starting any of the group may lose records, or erase a sign.
+func (adv *adviser) mustQueryBeforeStarting(group []int32) bool {
+	if adv.answers().Asked() || len(adv.view.Live()) == 0 {
+		return false
+	}
+	isHosted := func(topic string) bool { return overlap(adv.downHosts(topic), group) }
+	return slices.ContainsFunc(sortedKeys(adv.doubtfulOutages()), isHosted)
+}
+
+// queryBeforeStarting returns a step that leaves the start of the given brokers to an audit that queries the others.
+func queryBeforeStarting(ids []int32) Plan {
+	plan := askBrokers("query the brokers before you start " + nameBrokers(ids) + ", and follow the advice that you get then")
+	plan.postponed = ids
+	return plan
+}
+
+// willLoseISR reports whether the cancellation that precedes any start of tp's brokers empties its ISR.
+func (adv *adviser) willLoseISR(tp model.TopicPartition) bool {
+	return adv.needsCancelling(tp.Topic) && adv.cancellationOf(tp).NeedsElection()
+}
+
+// startLast returns the brokers of a group that are in the ISR of a half-deleted partition with several possible
+// holders. Such a broker may have an intact disk and no records, because it was up when the deletion began. If that
 // holds for all of the group or for none, the result is nil.
 func (adv *adviser) startLast(group []int32) []int32 {
 	isSuspect := map[int32]bool{}
 	for _, p := range adv.leaderlessPartitions() {
-		isHalfDeleted := adv.halfDeleted()[p.Topic] == state.Yes
-		if isHalfDeleted && adv.cancellationOf(adv.view.Partition(p.TopicPartition)).NeedsElection() {
+		if adv.willLoseISR(p.TopicPartition) {
 			for _, id := range p.deadInSync {
 				isSuspect[id] = true
 			}

@@ -50,7 +50,7 @@ func (adv *adviser) delayOf(f *model.Finding) delayKind {
 		tp := partitionOf(f)
 		halfDeleted, suspected := adv.suspectsDeletion(tp.Topic)
 		switch {
-		case halfDeleted == state.Yes:
+		case halfDeleted == state.Yes || adv.doubtfulOutages()[tp.Topic]:
 			return delayMarkerRemoved
 		case adv.inSyncWithDirFailure(tp) != nil:
 			return delayOnFailedDir
@@ -71,7 +71,8 @@ func (adv *adviser) delayOf(f *model.Finding) delayKind {
 func (adv *adviser) GroupForRemedies(list []*model.Finding) (groups [][]*model.Finding) {
 	// Usually nothing is delayed, and the findings needn't be classified one by one.
 	anyDirFailed := slices.ContainsFunc(adv.view.Live(), adv.hasUnlocatedDirFailure)
-	if adv.tasks(state.Blocked, state.Overdue) == nil && len(adv.halfDeleted()) == 0 && !anyDirFailed {
+	suspectsAnyDeletion := len(adv.halfDeleted()) > 0 || len(adv.doubtfulOutages()) > 0
+	if adv.tasks(state.Blocked, state.Overdue) == nil && !suspectsAnyDeletion && !anyDirFailed {
 		return GroupByKind(list)
 	}
 

@@ -17,12 +17,12 @@ import (
 // withCostOfQueuedDeletions adds a data loss warning to p if it starts brokers that a topic
 // deletion is waiting for. It considers only deletions whose request znode was removed. The current
 // controller still has these queued in memory and would finish them. A simulation can't show this,
-// because it lacks that in-memory state. If several of a topic's brokers are down, the deletion is
-// cancelled first instead.
+// because it lacks that in-memory state. If several of a topic's brokers are down, or its outage is
+// doubtful, the deletion is cancelled first instead.
 func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 	queued := adv.queuedWithoutRequest()
-	topics := slices.Concat(sortedKeys(adv.halfDeleted()), queued)
-	if len(topics) == 0 || adv.replacesController(p) {
+	topics := slices.Concat(adv.suspectedTopics(), queued)
+	if len(topics) == 0 || p.Has(CancelDeletion) {
 		return p
 	}
 	slices.Sort(topics)
@@ -38,14 +38,19 @@ func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 		if !overlap(started, down) {
 			continue
 		}
-		if adv.halfDeleted()[topic] == state.Yes && len(down) > 1 {
+		isCertain := adv.halfDeleted()[topic] == state.Yes
+		if adv.doubtfulOutages()[topic] || (isCertain && len(down) > 1) {
 			toCancel = append(toCancel, topic)
-		} else {
+		} else if !adv.replacesController(p) {
 			toWarnAbout = append(toWarnAbout, topic)
 		}
 	}
 
 	if len(toCancel) > 0 {
+		// Starting a broker can erase the signs for the other doubtful topics, so they can't wait.
+		toCancel = append(toCancel, sortedKeys(adv.doubtfulOutages())...)
+		slices.Sort(toCancel)
+		toCancel = slices.Compact(toCancel)
 		p = adv.withCostOfElections(adv.cancelToKeepLogs(toCancel, p), toCancel...)
 	}
 	if len(toWarnAbout) == 0 {

@@ -17,6 +17,10 @@ import (
 // of them is a partition's last in-sync replica, the plan includes alternatives in case that broker
 // has lost its disk.
 func (adv *adviser) bringBack(group []int32) Plan {
+	if adv.mustQueryBeforeStarting(group) {
+		return queryBeforeStarting(group)
+	}
+
 	// The condition that a broker still has its data is no help if a deletion may have emptied it.
 	if last := adv.startLast(group); last != nil {
 		return then(adv.bringBack(model.Without(group, last)), auditBeforeStarting(last))
@@ -63,7 +67,7 @@ func (adv *adviser) bringBack(group []int32) Plan {
 // replicas would truncate all their records.
 func (adv *adviser) holdsLastCopy(id int32) bool {
 	return slices.ContainsFunc(adv.leaderlessPartitions(), func(p leaderless) bool {
-		return len(p.replicas) > 1 && slices.Contains(p.deadInSync, id)
+		return len(p.replicas) > 1 && slices.Contains(p.deadInSync, id) && !adv.willLoseISR(p.TopicPartition)
 	})
 }
 

@@ -22,6 +22,7 @@ import (
 func (a *Administrator) queryBrokers() error {
 	p := a.Planner
 	p.queried = nil
+	p.doubtfulOutages = nil
 	p.queryFailure = probe.Failure{}
 	p.findReaders = nil
 
@@ -38,6 +39,9 @@ func (a *Administrator) queryBrokers() error {
 
 		cluster := state.Decode(a.Ctx, znodes)
 		responses, err := a.Probe.Ask(a.Ctx, znodes, cluster, a.Conn.Do)
+		if err != nil || !responses.Asked() {
+			p.doubtfulOutages = state.DoubtfulOutages(znodes, cluster)
+		}
 		if err != nil {
 			p.queryFailure = probe.FailureOf(responses, err)
 			return a.Ctx.Err()
@@ -49,11 +53,13 @@ func (a *Administrator) queryBrokers() error {
 	}
 
 	p.queryFailure = probe.FailureOf(snap.Brokers, nil)
+	queried := state.Decode(a.Ctx, snap)
+	p.doubtfulOutages = state.DoubtfulOutages(snap, queried)
 	if snap.Brokers.Fruitless() {
 		return nil
 	}
 
-	p.queried = state.Decode(a.Ctx, snap)
+	p.queried = queried
 	p.Settings.Broker = snap.Config.Settings
 	if a.Saved == nil && !p.queryFailure.Total {
 		p.findReaders = func(topic string) probe.Readers { return a.Probe.Readers(a.Ctx, p.queried, topic) }

@@ -15,7 +15,7 @@ import (
 //
 // If a deletion has already started, the brokers that were up have lost the topic's records but may
 // still be in the ISR. If one of them became leader, the other replicas would discard their records
-// too. The plan therefore limits the ISR to brokers that are down, because they never received the
+// too. The plan therefore limits the ISR to brokers that may never have received the
 // request to delete. See state.CancellationOf.
 func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 	confirmWord := ""
@@ -66,22 +66,26 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 
 // checkDeleting checks that a topic is being deleted, and reports whether it is. The marker is its
 // znode in /admin/delete_topics. If that is missing, the brokers must show that the topic's logs are
-// gone. Otherwise the new ISR could replace replicas that have all the records.
+// gone, or there must be other signs of a deletion. Otherwise the new ISR could replace replicas that
+// have all the records.
 func (d *draft) checkDeleting(topic string, marker model.Znode) bool {
 	const what = "the topic is marked for deletion"
 	switch {
 	case !marker.Missing:
 		d.pass(what, "%s exists", marker.Path)
 		return true
+	case d.planner.queried != nil && d.planner.queried.HalfDeleted()[topic] == state.Yes:
+		d.pass(what, "%s does not exist, but the live brokers have deleted their logs", marker.Path)
+		return true
+	case slices.Contains(d.planner.doubtfulOutages, topic):
+		d.pass(what, "%s does not exist, but there are signs that it was removed by hand", marker.Path)
+		return true
 	case d.planner.queried == nil:
 		d.refuse(what, refuseNoMarker, topic, marker.Path)
 		return false
-	case d.planner.queried.HalfDeleted()[topic] != state.Yes:
-		d.refuse(what, refuseNoSignOfDeletion, topic, marker.Path)
-		return false
 	}
-	d.pass(what, "%s does not exist, but the live brokers have deleted their logs", marker.Path)
-	return true
+	d.refuse(what, refuseNoSignOfDeletion, topic, marker.Path)
+	return false
 }
 
 // keptPartitions sorts partitions by the state they will be in after their deletion is cancelled.
@@ -90,8 +94,8 @@ type keptPartitions struct {
 	offline   int                    // their records can only be on brokers that are down
 	empty     []model.TopicPartition // no replica is known to have their records
 
-	// doubtful lists the brokers that are down together with another replica of an offline
-	// partition. Any of them may have deleted its log before it went down.
+	// doubtful lists the brokers that are not the only possible holder of an offline
+	// partition's records. Any of them may have deleted its log.
 	doubtful []int32
 }
 
@@ -99,7 +103,7 @@ type keptPartitions struct {
 func (k *keptPartitions) addOffline(c state.Cancellation) {
 	k.offline++
 	if c.NeedsElection() {
-		k.doubtful = append(k.doubtful, model.Without(c.Down, k.doubtful)...)
+		k.doubtful = append(k.doubtful, model.Without(c.Holders, k.doubtful)...)
 	}
 }
 
@@ -133,7 +137,7 @@ func (d *draft) keepPartitions(topic string, assignment *model.TopicAssignment) 
 			continue
 		}
 
-		cancellation := state.CancellationOf(&leadership.LeaderAndIsr, partition.Replicas, live)
+		cancellation := state.CancellationOf(&leadership.LeaderAndIsr, partition.Replicas, d.emptiedOf(tp, live))
 		switch {
 		case !cancellation.Begun:
 			kept.untouched++
@@ -143,7 +147,7 @@ func (d *draft) keepPartitions(topic string, assignment *model.TopicAssignment) 
 			d.requireUnchanged(z)
 		default:
 			kept.addOffline(cancellation)
-			d.expectOffline(tp, cancellation)
+			d.expectOffline(tp, cancellation, live)
 			if slices.Equal(leadership.ISR, cancellation.ISR) {
 				d.requireUnchanged(z)
 			} else {
@@ -156,15 +160,31 @@ func (d *draft) keepPartitions(topic string, assignment *model.TopicAssignment) 
 	return kept
 }
 
-// expectOffline describes a partition that stays offline after the cancellation.
-func (d *draft) expectOffline(tp model.TopicPartition, c state.Cancellation) {
-	if c.NeedsElection() {
-		d.expect("%s: offline until you start %s and elect the replica with the most records",
-			tp, state.NameBrokers(c.Down))
-		return
+// emptiedOf returns the live brokers that count as having deleted their logs for tp.
+func (d *draft) emptiedOf(tp model.TopicPartition, live []int32) []int32 {
+	switch {
+	case d.planner.queried != nil:
+		return model.Without(live, d.planner.queried.LiveHolders(tp))
+	case slices.Contains(d.planner.doubtfulOutages, tp.Topic):
+		return nil // any of them may have returned with its log
 	}
-	d.expect("%s: offline until you start broker %s, which may still have its records; "+
-		"the others may have been told to delete them", tp, model.JoinIDs(c.ISR))
+	return live
+}
+
+// expectOffline describes a partition that stays offline after the cancellation.
+func (d *draft) expectOffline(tp model.TopicPartition, c state.Cancellation, live []int32) {
+	down := model.Without(c.Holders, live)
+	switch {
+	case c.NeedsElection() && len(down) > 0:
+		d.expect("%s: offline until you start %s and elect the replica with the most records", tp, state.NameBrokers(down))
+	case c.NeedsElection():
+		d.expect("%s: offline until you elect the replica with the most records", tp)
+	case len(down) > 0:
+		d.expect("%s: offline until you start broker %s, which may still have its records; "+
+			"the others may have been told to delete them", tp, model.JoinIDs(c.ISR))
+	default:
+		d.expect("%s: offline until broker %s can lead, which alone may still have its records", tp, model.JoinIDs(c.ISR))
+	}
 }
 
 // describeKept adds the effects and warnings that follow from what is left of a topic.
@@ -237,9 +257,9 @@ const (
 	warnTransactionsBroken = "a transaction that ended during the deletion will either hang, " +
 		"or commit or abort with its producer's next one, " +
 		"so read_committed consumers may miss committed records or see aborted ones"
-	warnDoubtfulLogs = "any of %s may have deleted its logs for %s before it went down. " +
+	warnDoubtfulLogs = "any of %s may have deleted its logs for %s. " +
 		"If such a broker led, the others would delete their records too, so none of them stays in the ISR. " +
-		"Start them, then run kstate audit to elect the replica with the most records"
+		"Once they are all up, run kstate audit to elect the replica with the most records"
 	warnComesBackEmpty = "these partitions will come back empty, " +
 		"because every broker that had their records may have been told to delete them: %s"
 	refuseNoMarker = "there is no request to delete %s: %s does not exist. If it was removed by hand, " +

@@ -134,10 +134,48 @@ func TestCancellationEmptiesISRIfSeveralReplicasAreDown(t *testing.T) {
 
 	plan := mustPrepare(t, withUncleanElection(tree.Snapshot(), "false"), planCancelDeletion("t"))
 
-	emptiesISR := func(w model.PlannedWrite) bool {
-		return w.Op.Path == stateOfT1 && strings.Contains(string(w.Op.Data), `"isr":[]`)
-	}
-	if !slices.ContainsFunc(plan.Writes, emptiesISR) {
+	if !slices.ContainsFunc(plan.Writes, emptiesISROfT1) {
 		t.Errorf("the plan doesn't empty the ISR of t-1:\n%v", plan.Text(0))
 	}
+}
+
+// After a failover, only the order of the zxids suggests a deletion. Broker 3 is back, and may have the last copy of t-1.
+func TestCancellationOfDoubtfulOutageEmptiesISR(t *testing.T) {
+	outage := testCluster(brokerDown(2), znodes{
+		stateOfT0: partitionState(model.NoLeader, "2"),
+		stateOfT1: partitionState(model.NoLeader, "2"),
+	})
+	broker3HasT1 := func(answers *state.BrokerAnswers) {
+		answers.Brokers[3].Logs["t"] = []state.Log{{Partition: 1, Bytes: 5}}
+	}
+	removeRequestByHand := func(snap *state.Snapshot) {
+		snap.Znodes.Edit(model.TopicsPath).Pzxid = testCzxid
+		snap.Znodes.Edit(model.DeleteTopicsPath).Pzxid = testCzxid + 1
+		snap.Znodes.Edit(model.ControllerPath).Czxid = testCzxid + 2
+		snap.Znodes.Edit(model.BrokerIDPath(3)).Czxid = testCzxid + 3
+		snap.Brokers.Brokers[3].Epoch = testCzxid + 3
+	}
+
+	responses := map[string]func(*state.BrokerAnswers){
+		"broker 3 shows its records": broker3HasT1,
+		"no broker responds":         silentBrokers(1, 3),
+	}
+	for name, respond := range responses {
+		t.Run(name, func(t *testing.T) {
+			snap := withUncleanElection(withBrokerAnswers(outage, respond), "false")
+			checkContains(t, "refusal", mustPrepare(t, snap, planCancelDeletion("t")).Refused(), "there is no request to delete t")
+
+			removeRequestByHand(snap)
+			plan := mustPrepare(t, snap, planCancelDeletion("t"))
+
+			checkRefused(t, plan.Refused(), false)
+			if !slices.ContainsFunc(plan.Writes, emptiesISROfT1) {
+				t.Errorf("the plan doesn't empty the ISR of t-1:\n%v", plan.Text(0))
+			}
+		})
+	}
+}
+
+func emptiesISROfT1(w model.PlannedWrite) bool {
+	return w.Op.Path == stateOfT1 && strings.Contains(string(w.Op.Data), `"isr":[]`)
 }

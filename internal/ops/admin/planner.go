@@ -33,9 +33,10 @@ type Planner struct {
 	confirmed *model.LeaderPlan // the confirmed plan during a recheck (see leaders.Cluster)
 
 	// Administrator.queryBrokers sets these before each plan.
-	queried      *state.Cluster                   // the cluster with the brokers' responses; nil if there are none
-	queryFailure probe.Failure                    // why some responses are missing
-	findReaders  func(topic string) probe.Readers // queries the brokers for a topic's readers; nil if that is impossible
+	queried         *state.Cluster                   // the cluster with the brokers' responses; nil if there are none
+	doubtfulOutages []string                         // see state.DoubtfulOutages; also set if no broker is up or responds
+	queryFailure    probe.Failure                    // why some responses are missing
+	findReaders     func(topic string) probe.Readers // queries the brokers for a topic's readers; nil if that is impossible
 }
 
 // A Source serves ZooKeeper reads (get, exists and children) and looks up znode ACLs. *zkwatch.Conn

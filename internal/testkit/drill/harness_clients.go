@@ -105,3 +105,12 @@ func (h *harness) ackedOnDisks(tp model.TopicPartition, brokers ...int32) set[re
 	maps.DeleteFunc(records, func(rec record, _ bool) bool { return !h.acked[rec] })
 	return records
 }
+
+// ackedOnAnyDisk returns the acknowledged records of the existing partitions that some broker stores.
+func (h *harness) ackedOnAnyDisk() set[record] {
+	records := set[record]{}
+	for tp := range h.readState().partitions {
+		maps.Copy(records, h.ackedOnDisks(tp, h.brokers...))
+	}
+	return records
+}

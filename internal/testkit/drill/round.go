@@ -58,6 +58,7 @@ const (
 type Result struct {
 	Violations   map[Oracle]string // the first violation of each violated oracle
 	AtRisk       bool              // whether bad advice could have lost acknowledged records
+	RecordsLost  int               // how many acknowledged records left their last disk during the repair, whatever the excuse
 	ClaimsTested int               // how many actions were performed because kstate called them safe
 	Diary        string            // a log of what was done and what kstate reported
 }
@@ -110,16 +111,22 @@ func Play(t testing.TB, site Site, kstate Kstate, plan Plan) Result {
 	r.playIncident(plan)
 
 	// After a topic's znodes were removed by hand, only a person can follow the advice.
-	atRisk := false
+	var result Result
 	if !r.topicRemovedByHand {
-		atRisk = r.repair()
+		stored := r.ackedOnAnyDisk()
+		result.AtRisk = r.repair()
+		result.RecordsLost = len(stored.minus(r.ackedOnAnyDisk()))
 		r.checkHealed()
 	}
 
 	r.checkWatchers(watchers)
 	r.checkLogs(plan)
 	r.checkOrder(plan)
-	return Result{Violations: r.violations, AtRisk: atRisk, ClaimsTested: r.claimsTested, Diary: r.diary.String()}
+
+	result.Violations = r.violations
+	result.ClaimsTested = r.claimsTested
+	result.Diary = r.diary.String()
+	return result
 }
 
 // playIncident creates the plan's topics and performs its actions.

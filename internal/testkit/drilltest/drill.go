@@ -40,7 +40,7 @@ type Runner struct {
 // for each violated oracle. It shrinks the first failed round and logs a command that replays it.
 func (d Runner) CheckSeeds(t *testing.T, first, last int) {
 	plans := selectPlans(t, first, last)
-	results := d.play(t, plans)
+	results := d.Play(t, plans)
 
 	firstFailure := slices.IndexFunc(results, hasViolations)
 	for i, result := range results {
@@ -131,9 +131,9 @@ func MustParsePlan(t *testing.T, line string) drill.Plan {
 	return plan
 }
 
-// play plays each plan in a subtest and returns the results in the same order. It doesn't use
+// Play plays each plan in a subtest and returns the results in the same order. It doesn't use
 // t.Parallel, whose limit would be too low and is shared with other tests.
-func (d Runner) play(t *testing.T, plans []drill.Plan) []drill.Result {
+func (d Runner) Play(t *testing.T, plans []drill.Plan) []drill.Result {
 	results := make([]drill.Result, len(plans))
 	slots := make(chan struct{}, d.Parallelism)
 	var wg sync.WaitGroup
@@ -157,7 +157,7 @@ func (d Runner) Shrink(t *testing.T, plan drill.Plan, failed drill.Result) drill
 	return drill.Shrink(plan, func(candidates []drill.Plan) int {
 		for start := 0; start < len(candidates); start += d.Parallelism {
 			batch := candidates[start:min(start+d.Parallelism, len(candidates))]
-			for i, result := range d.play(t, batch) {
+			for i, result := range d.Play(t, batch) {
 				if result.Violations[oracle] != "" {
 					return start + i
 				}

@@ -1,0 +1,84 @@
+package audit
+
+import (
+	"testing"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/testkit/texttest"
+	"kstate/model"
+)
+
+// These tests continue those in half_deleted_test.go. Broker 2, which the deletion has emptied and left in the ISR, is
+// down too, and the controller has changed. Only the order of the zxids sets this apart from an ordinary outage.
+
+// withOutageOfT0 leaves t-0 offline, with its last in-sync replica on broker 2.
+func withOutageOfT0(c *cluster) {
+	c.removeBrokers(2)
+	c.setState("t-0", noLeader, isr(2))
+	c.setState("u-0", leader(1), isr(1))
+}
+
+// withRequestRemovedByHand makes the last change to the topics a creation, which is older than a removed request.
+func withRequestRemovedByHand(c *cluster) {
+	c.Znodes.Edit(model.TopicsPath).Pzxid = 1
+	c.Znodes.Edit(model.DeleteTopicsPath).Pzxid = 30
+	c.Znodes.Edit(model.ControllerPath).Czxid = 40
+}
+
+func withEmptyLogOfTOnBroker1(c *cluster) { c.response(1).Logs["t"] = []state.Log{{}} }
+
+func TestDoubtfulOutageStartsNoBrokerThatMayEraseTheLastCopy(t *testing.T) {
+	tests := []struct {
+		name       string
+		change     func(*cluster)
+		wantSteps  []string // in the first remedy, in order
+		wantAbsent string
+	}{
+		{
+			name:       "brokers were not queried",
+			change:     withBroker3Down,
+			wantSteps:  []string{"query the brokers before you start brokers 2 and 3"},
+			wantAbsent: "--cancel",
+		},
+		{
+			name:       "broker 3 is down",
+			change:     allOf(withBroker3Down, withEmptyLogOfTOnBroker1),
+			wantSteps:  []string{"--cancel --topic t", "start broker 3", "before you start broker 2"},
+			wantAbsent: "still has its data",
+		},
+		{
+			name:       "broker 3 is back",
+			change:     withEmptyLogOfTOnBroker1,
+			wantSteps:  []string{"--cancel --topic t", "start broker 2", "elect the replica with the most records"},
+			wantAbsent: "still has its data",
+		},
+	}
+	for _, tt := range tests {
+		c := clusterWith(withStaticMinISR(1), tt.change, withOutageOfT0, withRequestRemovedByHand)
+
+		t.Run(tt.name, func(t *testing.T) {
+			first := firstRemedy(t, c.Snapshot)
+
+			texttest.CheckInOrder(t, first.Text(""), tt.wantSteps...)
+			wantAbsent(t, first.Text(""), tt.wantAbsent)
+		})
+
+		for _, command := range []string{"audit", "why broker 2", "why partition t-0", "why topic t"} {
+			t.Run(tt.name+"/"+command, func(t *testing.T) {
+				text := commandText(t, c.Snapshot, command)
+
+				wantContains(t, text, tt.wantSteps[0])
+				wantAbsent(t, text, ": start broker")
+			})
+		}
+	}
+}
+
+func TestOutageWithoutARemovedRequestKeepsItsShortAnswer(t *testing.T) {
+	c := clusterWith(withStaticMinISR(1), withEmptyLogOfTOnBroker1, withOutageOfT0)
+
+	text := commandText(t, c.Snapshot, "audit")
+
+	wantContains(t, text, "Fix: start broker 2")
+	wantAbsent(t, text, "delet")
+}
