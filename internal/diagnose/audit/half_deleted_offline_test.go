@@ -2,8 +2,10 @@ package audit
 
 import (
 	"testing"
+	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
@@ -22,7 +24,14 @@ func withOutageOfT0(c *cluster) {
 func withRequestRemovedByHand(c *cluster) {
 	c.Znodes.Edit(model.TopicsPath).Pzxid = 1
 	c.Znodes.Edit(model.DeleteTopicsPath).Pzxid = 30
-	c.Znodes.Edit(model.ControllerPath).Czxid = 40
+	if c.Znodes.Find(model.ControllerPath) != nil {
+		c.Znodes.Edit(model.ControllerPath).Czxid = 40
+	}
+}
+
+func withAllBrokersDown(c *cluster) {
+	c.removeBrokers(1, 2, 3)
+	withoutController(c)
 }
 
 func withEmptyLogOfTOnBroker1(c *cluster) { c.response(1).Logs["t"] = []state.Log{{}} }
@@ -41,10 +50,22 @@ func TestDoubtfulOutageStartsNoBrokerThatMayEraseTheLastCopy(t *testing.T) {
 			wantAbsent: "--cancel",
 		},
 		{
+			name:       "broker 3 is back, and brokers were not queried",
+			change:     func(c *cluster) { c.Znodes.Edit(model.BrokerIDPath(3)).Czxid = 50 },
+			wantSteps:  []string{"query the brokers before you start broker 2"},
+			wantAbsent: "--cancel",
+		},
+		{
 			name:       "broker 3 is down",
 			change:     allOf(withBroker3Down, withEmptyLogOfTOnBroker1),
 			wantSteps:  []string{"--cancel --topic t", "start broker 3", "before you start broker 2"},
 			wantAbsent: "still has its data",
+		},
+		{
+			name:       "no broker is up to be queried",
+			change:     withAllBrokersDown,
+			wantSteps:  []string{"--cancel --topic t", "start brokers 1 and 3", "before you start broker 2"},
+			wantAbsent: "query the brokers",
 		},
 		{
 			name:       "broker 3 is back",
@@ -57,10 +78,13 @@ func TestDoubtfulOutageStartsNoBrokerThatMayEraseTheLastCopy(t *testing.T) {
 		c := clusterWith(withStaticMinISR(1), tt.change, withOutageOfT0, withRequestRemovedByHand)
 
 		t.Run(tt.name, func(t *testing.T) {
-			first := firstRemedy(t, c.Snapshot)
+			offline := mustFind(t, runAudit(t, c.Snapshot).Findings, rules.OfflinePartition)
 
-			texttest.CheckInOrder(t, first.Text(""), tt.wantSteps...)
-			wantAbsent(t, first.Text(""), tt.wantAbsent)
+			for _, first := range []*model.Remedy{firstRemedy(t, c.Snapshot), &offline.Advice[0].Remedy} {
+				texttest.CheckInOrder(t, first.Text(""), tt.wantSteps...)
+				wantAbsent(t, first.Text(""), tt.wantAbsent)
+			}
+			wantEqual(t, "number of remedies for t-0", len(offline.Advice), 1)
 		})
 
 		for _, command := range []string{"audit", "why broker 2", "why partition t-0", "why topic t"} {
@@ -81,4 +105,22 @@ func TestOutageWithoutARemovedRequestKeepsItsShortAnswer(t *testing.T) {
 
 	wantContains(t, text, "Fix: start broker 2")
 	wantAbsent(t, text, "delet")
+}
+
+// A dashboard doesn't learn the zxid of a removal that it has watched, but it has seen the deletion.
+func TestDashboardDoubtsTheOutageAfterADeletionThatItHasSeen(t *testing.T) {
+	var m Monitor
+	c := halfDeletedCluster()
+	c.requestDeletion("t")
+	updateFindings(&m, c, 0)
+
+	withOutageOfT0(c)
+	c.Znodes.Remove(model.DeleteTopicPath("t"))
+	c.put(model.ControllerEpochPath, "2")
+	withEmptyLogOfTOnBroker1(c)
+	updateFindings(&m, c, time.Minute)
+	m.Try()
+
+	fix := concernOfKind(&m, rules.BrokerDown).Fix[0]
+	texttest.CheckInOrder(t, fix.Text(""), "--cancel --topic t", "start broker 3", "before you start broker 2")
 }

@@ -57,19 +57,36 @@ func (c *knownCluster) findHalfDeleted() map[string]state.Verdict {
 	return verdicts
 }
 
-// findDoubtfulOutages returns the topics of state.DoubtfulOutages, except those that are certainly half deleted.
+// findDoubtfulOutages returns the topics of state.DoubtfulOutages, and those in which kstate has watched the same come
+// about. It omits the topics that are certainly half deleted.
 func (c *knownCluster) findDoubtfulOutages() map[string]bool {
 	if c.facts.Snapshot == nil {
 		return nil
 	}
 
+	doubtful := state.DoubtfulOutages(c.facts.Snapshot, c.znodes)
+	for _, loss := range c.facts.Losses {
+		if loss.Deletion == state.Forgotten && c.awaitsReplicaOtherThan(loss.Holders, loss.TopicPartition) {
+			doubtful = append(doubtful, loss.Topic)
+		}
+	}
+
 	topics := map[string]bool{}
-	for _, topic := range state.DoubtfulOutages(c.facts.Snapshot, c.znodes) {
+	for _, topic := range doubtful {
 		if c.view.KnowsTopic(topic) && c.halfDeleted()[topic] != state.Yes {
 			topics[topic] = true
 		}
 	}
 	return topics
+}
+
+// awaitsReplicaOtherThan reports whether tp is offline until its only in-sync replica starts, which is not among ids.
+func (c *knownCluster) awaitsReplicaOtherThan(ids []int32, tp model.TopicPartition) bool {
+	l := c.view.Leadership(tp)
+	if l == nil || l.Leader != model.NoLeader || len(l.ISR) != 1 {
+		return false
+	}
+	return !c.view.IsLiveOrShuttingDown(l.ISR[0]) && !slices.Contains(ids, l.ISR[0])
 }
 
 // needsCancelling reports whether topic has no deletion request, but its deletion has to be cancelled before its

@@ -18,7 +18,7 @@ import (
 // has lost its disk.
 func (adv *adviser) bringBack(group []int32) Plan {
 	if adv.mustQueryBeforeStarting(group) {
-		return queryBeforeStarting(group)
+		return then(adv.saveLogs(group), queryBeforeStarting(group))
 	}
 
 	// The condition that a broker still has its data is no help if a deletion may have emptied it.
