@@ -2,6 +2,7 @@ package audit
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -101,6 +102,21 @@ func TestUnservedLogIsSuspectOnlyAfterBrokerHasStarted(t *testing.T) {
 				"an old log", "if all topic ids are the same", "reject writes", "delete the topic t")
 		})
 	}
+}
+
+func TestRecreatingATopicCountsAsStoppingWrites(t *testing.T) {
+	attention := observe(&Monitor{}, clusterWith(withUnservedFollowerLog("t")).snapshotAfter(0), time.Hour)
+
+	harm := model.Harmless
+	for concern := range attention.All {
+		for _, fix := range concern.Fix {
+			if strings.Contains(fix.Do, "delete the topic t") {
+				harm = fix.Harm
+			}
+		}
+	}
+
+	wantEqual(t, "harm of deleting the topic", harm, model.HarmsWrites)
 }
 
 func TestInternalTopicIsNotDeletedForUnservedLog(t *testing.T) {

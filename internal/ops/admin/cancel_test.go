@@ -134,7 +134,7 @@ func TestCancellationEmptiesISRIfSeveralReplicasAreDown(t *testing.T) {
 
 	plan := mustPrepare(t, withUncleanElection(tree.Snapshot(), "false"), planCancelDeletion("t"))
 
-	if !slices.ContainsFunc(plan.Writes, emptiesISROfT1) {
+	if !emptiesISR(plan, stateOfT1) {
 		t.Errorf("the plan doesn't empty the ISR of t-1:\n%v", plan.Text(0))
 	}
 }
@@ -145,7 +145,8 @@ func TestCancellationOfDoubtfulOutageEmptiesISR(t *testing.T) {
 		stateOfT0: partitionState(model.NoLeader, "2"),
 		stateOfT1: partitionState(model.NoLeader, "2"),
 	})
-	broker3HasT1 := func(answers *state.BrokerAnswers) {
+	onlyBroker3HasRecords := func(answers *state.BrokerAnswers) {
+		answers.Brokers[1].Logs = nil
 		answers.Brokers[3].Logs["t"] = []state.Log{{Partition: 1, Bytes: 5}}
 	}
 	removeRequestByHand := func(snap *state.Snapshot) {
@@ -156,26 +157,32 @@ func TestCancellationOfDoubtfulOutageEmptiesISR(t *testing.T) {
 		snap.Brokers.Brokers[3].Epoch = testCzxid + 3
 	}
 
-	responses := map[string]func(*state.BrokerAnswers){
-		"broker 3 shows its records": broker3HasT1,
-		"no broker responds":         silentBrokers(1, 3),
+	tests := []struct {
+		name          string
+		respond       func(*state.BrokerAnswers)
+		wantT0Emptied bool
+	}{
+		{name: "only broker 3 shows records", respond: onlyBroker3HasRecords},
+		{name: "no broker responds", respond: silentBrokers(1, 3), wantT0Emptied: true},
 	}
-	for name, respond := range responses {
-		t.Run(name, func(t *testing.T) {
-			snap := withUncleanElection(withBrokerAnswers(outage, respond), "false")
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			snap := withUncleanElection(withBrokerAnswers(outage, tt.respond), "false")
 			checkContains(t, "refusal", mustPrepare(t, snap, planCancelDeletion("t")).Refused(), "there is no request to delete t")
 
 			removeRequestByHand(snap)
 			plan := mustPrepare(t, snap, planCancelDeletion("t"))
 
 			checkRefused(t, plan.Refused(), false)
-			if !slices.ContainsFunc(plan.Writes, emptiesISROfT1) {
-				t.Errorf("the plan doesn't empty the ISR of t-1:\n%v", plan.Text(0))
+			if !emptiesISR(plan, stateOfT1) || emptiesISR(plan, stateOfT0) != tt.wantT0Emptied {
+				t.Errorf("want an empty ISR for t-1, and for t-0 only if broker 1 may have records:\n%v", plan.Text(0))
 			}
 		})
 	}
 }
 
-func emptiesISROfT1(w model.PlannedWrite) bool {
-	return w.Op.Path == stateOfT1 && strings.Contains(string(w.Op.Data), `"isr":[]`)
+func emptiesISR(plan *model.Plan, statePath string) bool {
+	return slices.ContainsFunc(plan.Writes, func(w model.PlannedWrite) bool {
+		return w.Op.Path == statePath && strings.Contains(string(w.Op.Data), `"isr":[]`)
+	})
 }

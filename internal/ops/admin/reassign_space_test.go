@@ -31,10 +31,21 @@ func withDisksOn4(free []int64, logs map[string][]state.Log, changes ...znodes) 
 	})
 }
 
+func withFirstDirOf4Failed(snap *state.Snapshot) *state.Snapshot {
+	snap.Brokers.Brokers[4].Dirs[0].Failed = true
+	return snap
+}
+
+func withoutResponseFrom(id int32, snap *state.Snapshot) *state.Snapshot {
+	silentBrokers(id)(&snap.Brokers)
+	return snap
+}
+
 func TestReassignmentMustFitOnItsTargets(t *testing.T) {
 	copyT0 := planReassignment(moveTo("t-0", 1, 2, 4))
 	copyBoth := planReassignment(moveTo("t-0", 1, 2, 4), moveTo("t-1", 2, 3, 4))
 	logInSecondDir := map[string][]state.Log{"other": {{Dir: 1}}}
+	logInThirdDir := map[string][]state.Log{"other": {{Dir: 2}}}
 	copyingT1 := znodes{
 		"/brokers/topics/t": `{"version":3,"topic_id":"AAAAAAAAAAAAAAAAAAAAAg","partitions":{"0":[1,2],"1":[2,3,4]},` +
 			`"adding_replicas":{"1":[4]},"removing_replicas":{}}`,
@@ -107,6 +118,52 @@ func TestReassignmentMustFitOnItsTargets(t *testing.T) {
 			snap:   withDisksOn4([]int64{400, 9000}, nil),
 			change: copyT0,
 			want:   "may put up to 500 B in /d0",
+		},
+		{
+			name:   "it may get the larger log",
+			snap:   withDisksOn4([]int64{400, 9000}, nil),
+			change: copyBoth,
+			want:   "may put up to 500 B in /d0",
+		},
+		{
+			name:        "a log grows where it is",
+			snap:        withDisksOn4([]int64{100, 9000}, partOfT1),
+			change:      planReassignment(moveTo("t-1", 2, 3, 4)),
+			want:        "at least 200 B in /d0",
+			wantRefused: true,
+		},
+		{
+			name:   "a replaced reassignment takes no room",
+			snap:   withDisksOn4([]int64{600}, partOfT1, copyingT1),
+			change: planReassignmentRequest(moveTo("t-0", 1, 2, 4), moveTo("t-1", 2, 3, 1)),
+			want:   "broker 4 will receive 500 B, and has 600 B free",
+		},
+		{
+			name:   "the size is unknown",
+			snap:   withoutResponseFrom(3, withDisksOn4([]int64{900}, nil)),
+			change: planReassignment(moveTo("u-0", 3, 4)),
+			want:   "broker 4 will receive 1 replica of unknown size",
+		},
+		{
+			name:        "a failed directory has no room",
+			snap:        withFirstDirOf4Failed(withDisksOn4([]int64{9000, 400}, nil)),
+			change:      copyT0,
+			want:        "but has only 400 B free",
+			wantRefused: true,
+		},
+		{
+			name:        "nor can it take a large log",
+			snap:        withFirstDirOf4Failed(withDisksOn4([]int64{9000, 400, 400}, nil)),
+			change:      copyT0,
+			want:        "none of its log directories",
+			wantRefused: true,
+		},
+		{
+			name:        "nor will Kafka choose it",
+			snap:        withFirstDirOf4Failed(withDisksOn4([]int64{9000, 400, 9000}, logInThirdDir)),
+			change:      copyT0,
+			want:        "at least 500 B in /d1",
+			wantRefused: true,
 		},
 	}
 	for _, tt := range tests {
