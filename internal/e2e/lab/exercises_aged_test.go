@@ -66,7 +66,7 @@ var scenarioDiagnoses = map[string]diagnosis{
 	// Something else is wrong, but the controller works.
 	"deletion-failed-log-dir":      causedBy(rules.LogDirOffline, rules.DeletionBlocked, rules.DeletionNotBlocked),
 	"deletion-silent-broker":       causedBy(rules.DeletionBlocked, rules.DeletionNotBlocked),
-	"deletion-during-reassignment": causedBy(rules.DeletionBlocked, rules.ReassignmentEntryStale),
+	"deletion-during-reassignment": causedBy(rules.DeletionBlocked, rules.ReassignmentEntryStale, rules.ReassignmentInProgress),
 	"lost-reply":                   causedBy(rules.StateDiffers),
 	"migration-left-behind":        causedBy(rules.MigrationLeftBehind, rules.MigrationStatePresent),
 	"deaf-broker":                  causedBy(rules.BrokerMetadataStale, rules.LeaderNotServing),
