@@ -77,7 +77,7 @@ func (d *dashboard) focusedQueueHeight(columnHeight int) int {
 	const minTopicRows = 3
 	topicRows := max(minTopicRows, columnHeight/3)
 	height := d.deletion.height(d.frame, topicRows, maxDeletionDetails)
-	return min(height, d.maxQueueHeight(columnHeight))
+	return min(height, maxQueueHeight(columnHeight))
 }
 
 // unfocusedQueueHeight returns the height of the deletion queue at other times. It grows with the rows
@@ -91,14 +91,8 @@ func (d *dashboard) unfocusedQueueHeight(columnHeight int) int {
 	if spareRows > 2*spareRowsPerTopic {
 		height += stepHeaderDetailRows
 	}
-	return min(height, d.maxQueueHeight(columnHeight))
+	return min(height, maxQueueHeight(columnHeight))
 }
 
-// maxQueueHeight returns the height that leaves just enough room for the graphs. If that would hide a
-// deletion's details, the graphs give way to the count of each state.
-func (d *dashboard) maxQueueHeight(columnHeight int) int {
-	if height := columnHeight - d.allStatesHeight(); height >= minStepHeaderHeight+stepHeaderDetailRows {
-		return height
-	}
-	return columnHeight - panes.CountsHeight
-}
+// maxQueueHeight returns the height that leaves just enough room for the count of each state.
+func maxQueueHeight(columnHeight int) int { return columnHeight - panes.CountsHeight }
