@@ -258,24 +258,12 @@ func PhaseBrief(p *story.Phase, tense Tense, topic string, width int) string {
 
 	target := p.FirstMember.To
 	members := words.MarkInferred(model.Plural(p.Count, target.Noun()), p.Inferred)
-	stateName := target.Short()
+	brief := members + " → " + target.Short()
 
-	// Abbreviate the state's name before giving up on the brokers.
 	if p.Brokers != nil {
-		abbreviation := cmp.Or(stateAbbreviations[target.Replica], stateName)
-		for _, name := range []string{stateName, abbreviation} {
-			text := members + " → " + name + ", " + words.BrokersText(p.Brokers)
-			if canvas.Width(text) <= width {
-				return text
-			}
+		if withBrokers := brief + ", " + words.BrokersText(p.Brokers); canvas.Width(withBrokers) <= width {
+			return withBrokers
 		}
 	}
-	return members + " → " + stateName
-}
-
-// stateAbbreviations shortens the longest state names, to leave room for the brokers in a narrow list.
-var stateAbbreviations = map[model.ReplicaState]string{
-	model.ReplicaDeletionStarted:    "Started",
-	model.ReplicaDeletionSuccessful: "Successful",
-	model.ReplicaDeletionIneligible: "Ineligible",
+	return brief
 }

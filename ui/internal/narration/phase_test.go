@@ -193,12 +193,11 @@ func TestSentencesOfWritesAndRequests(t *testing.T) {
 	}
 }
 
-func TestPhaseBriefShortensStateBeforeDroppingBrokers(t *testing.T) {
+func TestPhaseBriefNamesBrokersIfTheyFit(t *testing.T) {
 	phase := newPausedNarrator(model.EffectGrain, nil, steps{startDeletion}).NextPhase()
 	wantByWidth := map[int]string{
 		40: "1 replica → DeletionStarted, broker 1",
-		30: "1 replica → Started, broker 1",
-		28: "1 replica → DeletionStarted",
+		30: "1 replica → DeletionStarted",
 	}
 	for width, want := range wantByWidth {
 		if got := PhaseBrief(&phase, Imperative, "orders", width); got != want {
