@@ -76,7 +76,8 @@ func (adv *adviser) mustQueryBeforeStarting(group []int32) bool {
 
 // queryBeforeStarting returns a step that leaves the start of the given brokers to an audit that queries the others.
 func queryBeforeStarting(ids []int32) Plan {
-	plan := askBrokers("query the brokers before you start " + nameBrokers(ids) + ", and follow the advice that you get then")
+	task := "query the brokers before you start " + nameBrokers(ids) + ", and follow the advice that you get then"
+	plan := askBrokers(task)
 	plan.postponed = ids
 	return plan
 }

@@ -34,9 +34,9 @@ type Planner struct {
 
 	// Administrator.queryBrokers sets these before each plan.
 	queried         *state.Cluster                   // the cluster with the brokers' responses; nil if there are none
-	doubtfulOutages []string                         // see state.DoubtfulOutages; also set if no broker is up or responds
+	doubtfulOutages []string                         // see state.DoubtfulOutages; set even if no broker responds
 	queryFailure    probe.Failure                    // why some responses are missing
-	findReaders     func(topic string) probe.Readers // queries the brokers for a topic's readers; nil if that is impossible
+	findReaders     func(topic string) probe.Readers // asks the brokers who reads a topic; nil if it can't
 }
 
 // A Source serves ZooKeeper reads (get, exists and children) and looks up znode ACLs. *zkwatch.Conn

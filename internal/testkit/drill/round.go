@@ -58,7 +58,7 @@ const (
 type Result struct {
 	Violations   map[Oracle]string // the first violation of each violated oracle
 	AtRisk       bool              // whether bad advice could have lost acknowledged records
-	RecordsLost  int               // how many acknowledged records left their last disk during the repair, whatever the excuse
+	RecordsLost  int               // how many acknowledged records the repair lost, announced or not
 	ClaimsTested int               // how many actions were performed because kstate called them safe
 	Diary        string            // a log of what was done and what kstate reported
 }

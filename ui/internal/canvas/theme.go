@@ -17,11 +17,14 @@ const (
 	darkRed lipgloss.ANSIColor = 124
 	white   lipgloss.ANSIColor = 231
 	grey    lipgloss.ANSIColor = 242
+)
 
-	black      lipgloss.ANSIColor = 16
-	lightGrey  lipgloss.ANSIColor = 248
-	darkShade  lipgloss.ANSIColor = 237
-	lightShade lipgloss.ANSIColor = 254
+// A shade holds the colours of a shaded cell.
+type shade struct{ background, text, faintText lipgloss.ANSIColor }
+
+var (
+	shadeOnDark  = shade{background: 237, text: white, faintText: 248}
+	shadeOnLight = shade{background: 254, text: 16, faintText: grey}
 )
 
 // A Theme maps each Style to the escape sequence that turns it on.
@@ -88,18 +91,18 @@ func NewTheme(palette string, light bool) *Theme {
 // shaded adds a background to a look. Text without a colour gets one, so that it stays readable if
 // the terminal's own background has been misjudged.
 func shaded(look lipgloss.Style, light bool) lipgloss.Style {
-	background, text, faintText := darkShade, white, lightGrey
+	colours := shadeOnDark
 	if light {
-		background, text, faintText = lightShade, black, grey
+		colours = shadeOnLight
 	}
 
 	switch {
 	case look.GetFaint():
-		look = look.Foreground(faintText)
+		look = look.Foreground(colours.faintText)
 	case look.GetForeground() == (lipgloss.NoColor{}):
-		look = look.Foreground(text)
+		look = look.Foreground(colours.text)
 	}
-	return look.Faint(false).Background(background)
+	return look.Faint(false).Background(colours.background)
 }
 
 // startSequence returns the escape sequence that turns on a lipgloss style. It renders a placeholder

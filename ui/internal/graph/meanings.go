@@ -46,5 +46,5 @@ var EdgeMeanings = map[Edge]string{
 	replicaEdge(model.ReplicaDeletionStarted, model.ReplicaDeletionIneligible): "its broker fails or goes down",
 	replicaEdge(model.ReplicaDeletionSuccessful, model.NonExistentReplica):     "the controller forgets it",
 	replicaEdge(model.ReplicaDeletionIneligible, model.OnlineReplica):          "its broker comes back",
-	replicaEdge(model.ReplicaDeletionIneligible, model.OfflineReplica):         "its broker is down at a failover, or for a retry",
+	replicaEdge(model.ReplicaDeletionIneligible, model.OfflineReplica):         "its broker is down, or a retry is due",
 }
