@@ -124,3 +124,20 @@ func TestDashboardDoubtsTheOutageAfterADeletionThatItHasSeen(t *testing.T) {
 	fix := concernOfKind(&m, rules.BrokerDown).Fix[0]
 	texttest.CheckInOrder(t, fix.Text(""), "--cancel --topic t", "start broker 3", "before you start broker 2")
 }
+
+// The dashboard hasn't seen whether broker 2, the last in-sync replica, deleted its log before it went down.
+func TestDashboardDoubtsTheOutageIfTheInSyncReplicaMayHaveItsLog(t *testing.T) {
+	var m Monitor
+	c := halfDeletedCluster()
+	c.requestDeletion("t")
+	withOutageOfT0(c)
+	updateFindings(&m, c, 0)
+
+	c.Znodes.Remove(model.DeleteTopicPath("t"))
+	c.put(model.ControllerEpochPath, "2")
+	updateFindings(&m, c, time.Minute)
+	m.Try()
+
+	fix := concernOfKind(&m, rules.BrokerDown).Fix[0]
+	wantContains(t, fix.Text(""), "before you start broker")
+}

@@ -66,7 +66,7 @@ func (c *knownCluster) findDoubtfulOutages() map[string]bool {
 
 	doubtful := state.DoubtfulOutages(c.facts.Snapshot, c.znodes)
 	for _, loss := range c.facts.Losses {
-		if loss.Deletion == state.Forgotten && c.awaitsReplicaOtherThan(loss.Holders, loss.TopicPartition) {
+		if loss.Deletion == state.Forgotten && c.startMayEraseOneOf(loss.Holders, loss.TopicPartition) {
 			doubtful = append(doubtful, loss.Topic)
 		}
 	}
@@ -80,13 +80,14 @@ func (c *knownCluster) findDoubtfulOutages() map[string]bool {
 	return topics
 }
 
-// awaitsReplicaOtherThan reports whether tp is offline until its only in-sync replica starts, which is not among ids.
-func (c *knownCluster) awaitsReplicaOtherThan(ids []int32, tp model.TopicPartition) bool {
+// startMayEraseOneOf reports whether tp is offline until its only in-sync replica starts, and another of the
+// brokers that may hold its records would then follow it.
+func (c *knownCluster) startMayEraseOneOf(holders []int32, tp model.TopicPartition) bool {
 	l := c.view.Leadership(tp)
 	if l == nil || l.Leader != model.NoLeader || len(l.ISR) != 1 {
 		return false
 	}
-	return !c.view.IsLiveOrShuttingDown(l.ISR[0]) && !slices.Contains(ids, l.ISR[0])
+	return !c.view.IsLiveOrShuttingDown(l.ISR[0]) && len(model.Without(holders, l.ISR)) > 0
 }
 
 // needsCancelling reports whether topic has no deletion request, but its deletion has to be cancelled before its
