@@ -15,7 +15,8 @@ import (
 //
 //   - The replica was already out of sync when the request was removed.
 //   - No topic was deleted along with the request.
-//   - The topic is empty on all its leaders.
+//   - The topic is empty on all its leaders. Together with the second sign, one empty partition will do, because
+//     producers may have filled the others again.
 //
 // No sign is enough by itself. Other topics are deleted during an outage, requests for misspelt topics are dropped,
 // and some topics are never used.
@@ -85,9 +86,9 @@ func outOfSyncSince(snap *Snapshot, s *Cluster) map[int32]int64 {
 	}
 
 	for t := range s.View().Topics() {
-		for _, p := range t.Partitions() {
+		for n, p := range t.Partitions() {
 			for _, id := range laggingReplicas(p) {
-				note(id, s.findTopic(t.Name).stateZxid)
+				note(id, lastStateChange(snap, s, model.TP(t.Name, n)))
 			}
 		}
 	}
@@ -101,6 +102,15 @@ func outOfSyncSince(snap *Snapshot, s *Cluster) map[int32]int64 {
 		}
 	}
 	return since
+}
+
+// lastStateChange returns the zxid of the last write to tp's state, or else to any state of its topic. A single
+// partition is the better witness, because the failure of another broker rewrites only some of them.
+func lastStateChange(snap *Snapshot, s *Cluster, tp model.TopicPartition) int64 {
+	if znode := snap.Znodes.Find(model.TopicPartitionStatePath(tp)); znode != nil {
+		return znode.Mzxid
+	}
+	return s.findTopic(tp.Topic).stateZxid
 }
 
 // laggingReplicas returns the replicas that have left p's ISR. It omits those that a reassignment is adding.
@@ -120,7 +130,10 @@ func (r *removedRequest) mayConcern(t *model.Topic) bool {
 
 // lossesIn returns the suspected losses in t, or nil if the request was evidently not for t.
 func (r *removedRequest) lossesIn(t *model.Topic) (losses []Loss) {
-	isEmpty := r.isEmptyOnLeaders(t)
+	empty := r.countEmptyLeaders(t)
+	isEmptyEnough := empty == t.PartitionCounts[model.OnlinePartition] || r.followsCreation()
+	isEmpty := empty > 0 && isEmptyEnough
+
 	lacksSigns := func(id int32) bool { return !r.hasTwoSigns(id, isEmpty) }
 	for n, p := range t.Partitions() {
 		if holders := slices.DeleteFunc(laggingReplicas(p), lacksSigns); len(holders) > 0 {
@@ -166,17 +179,17 @@ func (r *removedRequest) followsCreation() bool {
 	return r.topicListGrewLast && 0 < r.topicListZxid && r.topicListZxid < r.zxid
 }
 
-// isEmptyOnLeaders reports whether t has leaders, and they have all reported logs that end at offset 0.
-func (r *removedRequest) isEmptyOnLeaders(t *model.Topic) bool {
+// countEmptyLeaders returns the number of t's partitions whose leader has reported a log that ends at offset 0.
+func (r *removedRequest) countEmptyLeaders(t *model.Topic) (empty int) {
 	for n, p := range t.Partitions() {
 		if !p.IsOnline() {
 			continue
 		}
-		if end, known := r.cluster.LogEnd(p.Leader(), model.TP(t.Name, n)); !known || end > 0 {
-			return false
+		if end, known := r.cluster.LogEnd(p.Leader(), model.TP(t.Name, n)); known && end == 0 {
+			empty++
 		}
 	}
-	return t.PartitionCounts[model.OnlinePartition] > 0
+	return empty
 }
 
 // mayHaveBeenElectedSince reports whether tp's state fits a partition that lost its leader to a deletion, and got a

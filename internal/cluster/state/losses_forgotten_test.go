@@ -72,6 +72,21 @@ func leaderOfTReportsEnd(end int64) treeChange {
 	}
 }
 
+// gainsLedPartition gives a topic a partition 1, for which broker 1 has just been elected.
+func gainsLedPartition(topic string) treeChange {
+	return func(tree *testTree) {
+		path := model.TopicPartitionStatePath(model.TP(topic, 1))
+		tree.assign(topic, `"0":[1,2,3],"1":[1]`)
+		tree.put(path, `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":2,"isr":[1]}`)
+		tree.Znodes.Edit(path).Version = 2
+	}
+}
+
+func onlyT0IsEmpty(tree *testTree) {
+	tree.queryBrokers()
+	tree.answer(1).Logs = map[string][]Log{"t": {{End: 0}, {Partition: 1, End: 10}}}
+}
+
 // inOrder combines events into one.
 func inOrder(events ...treeChange) treeChange {
 	return func(tree *testTree) {
@@ -128,6 +143,21 @@ func TestForgottenDeletionNeedsTwoSigns(t *testing.T) {
 			want:    suspected,
 		},
 		{
+			name:    "only one partition of another topic dates the outage",
+			history: inOrder(topicIsDeleted, broker3Dies, forgotten, broker2Restarts, gainsLedPartition("u")),
+			want:    suspected,
+		},
+		{
+			name: "no topic was deleted, and a producer has filled only another partition",
+			history: inOrder(topicIsCreated, broker3Dies, forgotten, broker2Restarts, uIsRewritten,
+				gainsLedPartition("t"), onlyT0IsEmpty),
+			want: suspected,
+		},
+		{
+			name:    "during the outage, and only one partition is empty",
+			history: inOrder(broker3Dies, topicIsDeleted, forgotten, gainsLedPartition("t"), onlyT0IsEmpty),
+		},
+		{
 			name:    "during the outage, and the topic is empty",
 			history: inOrder(broker3Dies, forgotten, topicIsCreated, tIsEmpty),
 			want:    suspected,
@@ -164,12 +194,6 @@ func TestForgottenDeletionNeedsTwoSigns(t *testing.T) {
 // Each history begins with broker 3 dying after the last change to the list of topics, which makes two signs.
 func TestForgottenDeletionNeedsAnElectionAfterTheRemoval(t *testing.T) {
 	forgotten := inOrder(requestIsRemoved, controllerChanges)
-	addPartitionLedSinceBefore := func(tree *testTree) {
-		tree.assign("t", `"0":[1,2,3],"1":[1]`)
-		tree.put(model.TopicPartitionStatePath(model.TP("t", 1)),
-			`{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":2,"isr":[1]}`)
-		tree.Znodes.Edit(model.TopicPartitionStatePath(model.TP("t", 1))).Version = 2
-	}
 	createPartitionsOfT := func(tree *testTree) { tree.put(model.TopicPartitionsPath("t"), "") }
 
 	tests := []struct {
@@ -183,7 +207,7 @@ func TestForgottenDeletionNeedsAnElectionAfterTheRemoval(t *testing.T) {
 		{"a request was only made", inOrder(requestIsMadeFor("u"), controllerChanges, tGetsLeader), ""},
 		{"the controller is the same", inOrder(requestIsRemoved, tGetsLeader), ""},
 		{"its state is older", inOrder(tGetsLeader, forgotten), ""},
-		{"another partition kept its leader", inOrder(addPartitionLedSinceBefore, forgotten, tGetsLeader), ""},
+		{"another partition kept its leader", inOrder(gainsLedPartition("t"), forgotten, tGetsLeader), ""},
 		{"it is newer than the removal", inOrder(forgotten, createPartitionsOfT, tGetsLeader), ""},
 		{"its leader epoch is too low", inOrder(forgotten, stateChanges("t", 1, 1, "1")), ""},
 		{"its leader has added no follower", inOrder(forgotten, stateChanges("t", 3, 1, "1,2")), ""},
