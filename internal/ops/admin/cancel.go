@@ -202,7 +202,7 @@ func (d *draft) describeKept(topic string, kept keptPartitions) {
 		d.warnOf(lossOfRecords, warnDoubtfulLogs, state.NameBrokers(kept.doubtful), topic)
 	}
 	if kept.offline > 0 {
-		d.warnOf(lossOfRecords, "records that were written to %s after the surviving broker went down are gone", topic)
+		d.warnOf(lossOfRecords, "records that were written to %s after the surviving broker went down may be gone", topic)
 	}
 	if len(kept.empty) > 0 {
 		d.warnOf(lossOfRecords, warnComesBackEmpty, model.FirstOf(kept.empty, maxListed, ", "))

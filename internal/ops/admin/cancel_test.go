@@ -106,7 +106,7 @@ func setsISROfT1ToBroker3(plan *model.Plan) bool {
 
 func TestCancellationWarnsIfSeveralReplicasAreDown(t *testing.T) {
 	const (
-		recentRecordsAreGone = "records that were written to t after the surviving broker went down are gone"
+		recentRecordsAreGone = "records that were written to t after the surviving broker went down may be gone"
 		survivorIsUncertain  = "any of brokers 2 and 3 may have deleted its logs for t"
 	)
 	warningsFor := func(t *testing.T, tree *state.File) string {
