@@ -61,7 +61,7 @@ func newKillForm(d *dashboard) dialog {
 	f := form{
 		name:        "Kill a broker",
 		submitLabel: "kill",
-		about:       []string{"Like kill -9. The broker's znode remains until its session expires."},
+		about:       []string{"Like kill -9. The broker's znode remains until its session expires.", "V 2 previews the result."},
 	}
 	kill := func(id int32) model.Command { return model.KillBroker{Broker: id} }
 	return brokerForm(d, f, "no broker is running", facts.IsUp, kill)
@@ -72,7 +72,7 @@ func newShutDownForm(d *dashboard) dialog {
 	f := form{
 		name:        "Shut down a broker",
 		submitLabel: "shut down",
-		about:       []string{"The broker will hand off leadership, then stop."},
+		about:       []string{"The broker will hand off leadership, then stop.", "V 5 previews the result."},
 	}
 	shutDown := func(id int32) model.Command { return model.ShutDownBroker{Broker: id} }
 	return brokerForm(d, f, "no broker is running", facts.IsUp, shutDown)

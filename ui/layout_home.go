@@ -44,9 +44,9 @@ const (
 
 // How the Home tab's panes share the rows.
 var (
-	maxChartShare   = share{1, 3}  // of the right column
-	maxLeadersShare = share{1, 3}  // of the rows for the lists
-	eventsShare     = share{7, 10} // of the rows below the leaders
+	maxChartShare   = share{1, 3} // of the right column
+	maxLeadersShare = share{1, 3} // of the rows for the lists
+	eventsShare     = share{3, 5} // of the rows below the leaders
 )
 
 // layOutHome divides a among the Home tab's panes. On a wide screen, it also draws their borders.

@@ -100,7 +100,7 @@ func newClusterWithTopicsToDelete(n int) (cluster *simCluster, topics []string) 
 }
 
 func TestHomeListsEveryDeletionUntilMinuteAfterItsEnd(t *testing.T) {
-	cluster, topics := newClusterWithTopicsToDelete(3)
+	cluster, topics := newClusterWithTopicsToDelete(6)
 	defer cluster.engine.Close()
 	s := newScreen(cluster.killBroker(2).frameWhenIdle(), 120, 36)
 	checkRows := func(when, status string, want int) {
@@ -124,7 +124,7 @@ func TestHomeListsEveryDeletionUntilMinuteAfterItsEnd(t *testing.T) {
 	cluster.Now += 10_000
 	s.setFrame(cluster.frame())
 	checkRows("after the minute", "deleted", 0)
-	checkContains(t, "the followed topic, which stays until the controller turns to other work", s.text(), "► topic2")
+	checkContains(t, "the followed topic, which stays until the controller turns to other work", s.text(), "► topic5")
 }
 
 func TestQueueCountsDeletedTopicsThatDoNotFit(t *testing.T) {

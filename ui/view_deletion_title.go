@@ -4,6 +4,7 @@ import (
 	"kstate/model"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/story"
+	"kstate/ui/internal/words"
 )
 
 // This file words the title of the deletion queue's pane. Besides the queued topics, the pane may list the
@@ -17,6 +18,9 @@ func (l *deletionList) titleInfo(a area, f *model.Frame, layout *deletionLayout,
 
 	switch {
 	case layout.hidden > 0 && !focused:
+		if blocker := l.commonBlockerText(f); blocker != "" && !layout.narrow && layout.firstQueued == 0 {
+			count += ", " + blocker
+		}
 		return l.hiddenTopicsHint(layout, count)
 	case layout.hidden == 0 && layout.deletedCount > 0:
 		return deletedCountText(layout)
@@ -47,10 +51,35 @@ func deletedCountText(layout *deletionLayout) string {
 		}
 	}
 
-	if left == 0 {
-		return itoa(deleted) + " deleted"
+	text := itoa(deleted) + " deleted"
+	if left > 0 {
+		return itoa(left) + " left, " + text
 	}
-	return itoa(left) + " left, " + itoa(deleted) + " deleted"
+	if shown := len(layout.deletions) + len(layout.deleted); shown < deleted {
+		return text + ", " + itoa(shown) + " shown"
+	}
+	return text
+}
+
+// commonBlockerText says what all queued topics wait for, as in "all wait for broker 5". It returns "" if they
+// differ, or are too many to compare for each frame.
+func (l *deletionList) commonBlockerText(f *model.Frame) string {
+	const maxCompared = 50
+	queue := &f.Cluster().TopicsToBeDeleted
+	if queue.Len() > maxCompared {
+		return ""
+	}
+
+	common := ""
+	for _, topic := range queue.Slice() {
+		deletion, _ := l.following.Deletion(f, topic)
+		blockers := words.BlockersText(deletion.BlockedBy)
+		if blockers == "" || (common != "" && blockers != common) {
+			return ""
+		}
+		common = blockers
+	}
+	return "all wait for " + common
 }
 
 // hiddenTopicsHint says how to reach the hidden topics. The key 4 opens the Step tab, and pressing it there

@@ -37,11 +37,16 @@ func (d *dashboard) atFullSpeed() bool {
 
 // litEventText returns a legend that names the event whose edges are lit, or "" if there is none.
 func (d *dashboard) litEventText() string {
-	event, _ := d.litEvent()
+	event, transitions := d.litEvent()
 	if event == nil {
 		return ""
 	}
-	return "highlighted: " + d.formatTime(event.At) + " " + litEventTitle(event)
+
+	text := "highlighted: " + d.formatTime(event.At) + " " + litEventTitle(event)
+	if transitions.Refusals != nil {
+		text += " (✗ failed)"
+	}
+	return text
 }
 
 // litEventTitle names the thing that began with event.

@@ -74,7 +74,7 @@ func WithIneligibleCount(text string, f *model.Frame, deletions []story.Deletion
 		howMany = "both"
 	}
 	inferred := f.Mode.Beside() // kstate can't see the sets of a controller that it only observes
-	return text + ", " + words.MarkInferred(howMany+" ineligible", inferred)
+	return text + ", " + words.MarkInferred(howMany+" in topicsIneligibleForDeletion", inferred)
 }
 
 // DeletionSetsTitle returns the title text for a deletion queue whose only entry is d. The text names each

@@ -145,9 +145,9 @@ func TestQueueTitleCountsIneligibleTopics(t *testing.T) {
 		want  string
 	}{
 		{"none", []story.Deletion{eligible, eligible}, "topics"},
-		{"one of two", []story.Deletion{ineligible, eligible}, "topics, 1 ineligible"},
-		{"two of two", []story.Deletion{ineligible, ineligible}, "topics, both ineligible"},
-		{"three of three", []story.Deletion{ineligible, ineligible, ineligible}, "topics, all ineligible"},
+		{"one of two", []story.Deletion{ineligible, eligible}, "topics, 1 in topicsIneligibleForDeletion"},
+		{"two of two", []story.Deletion{ineligible, ineligible}, "topics, both in topicsIneligibleForDeletion"},
+		{"three of three", []story.Deletion{ineligible, ineligible, ineligible}, "topics, all in topicsIneligibleForDeletion"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
