@@ -55,7 +55,7 @@ func newElectionWith(d *dashboard, method int, scope model.Scope) *leaderElectio
 	e := &leaderElectionDialog{
 		method:   method,
 		scopes:   newElectionScopes(d.subjectToChange()),
-		reassign: newReassignChoice(d.subjectToChange()),
+		reassign: newReassignChoice(d.frame, d.subjectToChange()),
 	}
 	e.broker = model.NoBroker
 	e.selectScope(scope)

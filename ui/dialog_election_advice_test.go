@@ -29,7 +29,7 @@ start:
 
 	o.openPage("Topics").pressKeys("/").typeText("orders").pressKeys("enter", "V")
 
-	o.waitForMatch("Not advised.*in sync, but broker 3 is not hearing from the controller")
+	o.waitForMatch(`Not advised.*in sync, but broker 3 is not hearing\s+from the controller`)
 	o.waitForMatch(`writes\s+to\s+1\s+partition\s+would\s+fail`)
 }
 

@@ -75,7 +75,7 @@ func (e *leaderElectionDialog) nextFocusName() string {
 		return "new replicas"
 	}
 	if e.focusedPart() == partitionsPart {
-		return "next group"
+		return "group"
 	}
 	return "partitions"
 }

@@ -336,3 +336,13 @@ func TestElectionDialogNeverOpensOnUncleanElection(t *testing.T) {
 		})
 	}
 }
+
+func TestEveryElectionTabNamesSideArrowsAt80Columns(t *testing.T) {
+	forEachElectionTab(t, func(t *testing.T, c grammarCase) {
+		s := newScreen(c.frame(), 80, 24).pressKeys(keyElect, c.tab)
+		answerAnyPreview(s)
+		c.answerAnyPlan(s)
+
+		checkContains(t, "the tab", s.text(), "← → strategy")
+	})
+}

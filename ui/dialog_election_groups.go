@@ -18,6 +18,9 @@ import (
 //	 3 prefer broker 4, which is down     the reason of each group
 //	 2 prefer broker 5, which is down
 
+// reasonMargin is the number of blank columns before a group's reason.
+const reasonMargin = 1
+
 // drawGroups draws the titles of all groups, and as many of their reasons and rows as fit.
 func (e *leaderElectionDialog) drawGroups(a area, d *dashboard) {
 	groups := e.forecast.groups
@@ -31,8 +34,9 @@ func (e *leaderElectionDialog) drawGroups(a area, d *dashboard) {
 	// The reasons may take half of the height that the titles leave. The rows get the rest.
 	freeHeight := a.H - len(partitionsByTitle)
 	reasons := e.visibleReasons(freeHeight / 2)
+	reasonLines, reasonsHeight := e.wrapReasons(reasons, a.W-reasonMargin, freeHeight-1)
 	var windows []groupWindow
-	for i, height := range e.groupHeights(freeHeight-reasons.shown, reasons) {
+	for i, height := range e.groupHeights(freeHeight-reasonsHeight, reasons) {
 		windows = append(windows, e.scrollGroup(d.frame, i, height))
 	}
 	columns := fitGroupColumns(d.frame.Cluster(), windows, a.W)
@@ -60,10 +64,10 @@ func (e *leaderElectionDialog) drawGroups(a area, d *dashboard) {
 			a = a.Title(title+": "+itoa(partitionsByTitle[title]), isFocused, titleInfo)
 		}
 
-		if hasReason && reasons.includes(i) {
-			e.drawGroupReason(a, d, group, keyHint)
-			onClick(a.Sub(0, 0, a.W, 1), focusThisGroup)
-			a = a.Below(1)
+		if lines := reasonLines[i]; lines != nil {
+			e.drawGroupReason(a, d, group, lines, keyHint)
+			onClick(a.Sub(0, 0, a.W, len(lines)), focusThisGroup)
+			a = a.Below(len(lines))
 		}
 
 		if len(window.rows) > 0 {
@@ -140,9 +144,36 @@ func (w reasonWindow) overflowHint() string {
 	return fmt.Sprintf("%d of %d reasons; tab for more", w.shown, w.total)
 }
 
+// wrapReasons returns the lines of each group's reason, or nil if it isn't shown, and their total
+// height. A reason that would take the total beyond maxHeight stays on one line.
+func (e *leaderElectionDialog) wrapReasons(w reasonWindow, width, maxHeight int) (byGroup [][]line, height int) {
+	const hangingIndent = 2
+
+	byGroup = make([][]line, len(e.forecast.groups))
+	height = w.shown
+	for i := range byGroup {
+		reason := e.forecast.groups[i].reason
+		if reason == "" || !w.includes(i) {
+			continue
+		}
+
+		lines := canvas.WrapText(warn, reason, width, hangingIndent)
+		if height+len(lines)-1 > maxHeight {
+			lines = []line{{{warn, reason}}}
+		}
+		byGroup[i] = lines
+		height += len(lines) - 1
+	}
+	return byGroup, height
+}
+
 // drawGroupReason draws why a group's leaders can't change, followed by the keys that apply to it.
-func (e *leaderElectionDialog) drawGroupReason(a area, d *dashboard, group *forecastGroup, keyHint string) {
-	x := a.Put(1, 0, warn, group.reason) + keyGap
+func (e *leaderElectionDialog) drawGroupReason(a area, d *dashboard, group *forecastGroup, lines []line, keyHint string) {
+	a.Sub(reasonMargin, 0, a.W-reasonMargin, len(lines)).PutLines(lines)
+
+	last := len(lines) - 1
+	a = a.Below(last)
+	x := reasonMargin + canvas.Width(lines[last].Text()) + keyGap
 	if group.blockedBy != model.NoBroker && group.blockedBy == e.startableBroker(d) {
 		x = a.Put(x, 0, keyName, "f")
 		x = a.Put(x, 0, plain, " to start it") + keyGap

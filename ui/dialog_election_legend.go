@@ -23,10 +23,10 @@ func (e *leaderElectionDialog) keys(d *dashboard) []key.Help {
 		keys = append(keys, tryOnCopyKey)
 	}
 
+	keys = append(keys, key.Help{Key: "← →", Desc: "strategy"})
 	if e.whyNoPreview(d.frame) == "" {
 		keys = e.appendBrowsingKeys(keys, d)
 	}
-	keys = append(keys, key.Help{Key: "← →", Desc: "strategy"})
 
 	switch {
 	case e.method == reassignMethod:
@@ -42,15 +42,9 @@ func (e *leaderElectionDialog) keys(d *dashboard) []key.Help {
 
 // appendBrowsingKeys appends the keys that move around in the tab.
 func (e *leaderElectionDialog) appendBrowsingKeys(keys []key.Help, d *dashboard) []key.Help {
-	switch {
-	case e.focusedPart() == brokersPart:
+	choosesBroker := e.focusedPart() == brokersPart
+	if choosesBroker {
 		keys = append(keys, key.Help{Key: "↑ ↓", Desc: "broker"})
-	case e.hasSelectedRow():
-		keys = append(keys, key.Help{Key: "↑ ↓", Desc: "row"})
-	}
-
-	if e.focusCount() > 1 {
-		keys = append(keys, key.Help{Key: "tab", Desc: e.nextFocusName()})
 	}
 	if e.method == drainMethod {
 		label := "brokers or rack"
@@ -59,8 +53,17 @@ func (e *leaderElectionDialog) appendBrowsingKeys(keys []key.Help, d *dashboard)
 		}
 		keys = append(keys, key.Help{Key: "b", Desc: label})
 	}
+
+	if e.focusCount() > 1 {
+		keys = append(keys, key.Help{Key: "tab", Desc: e.nextFocusName()})
+	}
 	if e.hasSelectedRow() {
 		keys = append(keys, key.Help{Key: "enter", Desc: "why"})
+	}
+
+	// This key is the easiest to guess, so a narrow screen drops it first.
+	if e.hasSelectedRow() && !choosesBroker {
+		keys = append(keys, key.Help{Key: "↑ ↓", Desc: "row"})
 	}
 	return keys
 }

@@ -81,7 +81,7 @@ var electionMethods = []electionMethod{
 	restoreMethod: {
 		name:        "restore",
 		paletteName: "restore leaders",
-		explanation: "Moves leaders back to where they were before the last balance or drain.",
+		explanation: "Undoes the reordering by a balance or drain, and elects the preferred leaders.",
 		goal:        model.RestoreLeaders,
 	},
 	namedLeaderMethod: {

@@ -25,12 +25,17 @@ type reassignChoice struct {
 }
 
 // newReassignChoice puts the cursor on the selected partition, or on the first one of the selected topic.
-func newReassignChoice(selected model.Subject) reassignChoice {
+// Kafka doesn't reassign a topic that is being deleted, so the cursor avoids those if it can.
+func newReassignChoice(f *model.Frame, selected model.Subject) reassignChoice {
 	r := reassignChoice{target: newInput("")}
 	switch {
+	case selected.Topic == "" || f.Cluster().IsQueued(selected.Topic):
+		if tp, found := firstReassignable(f); found {
+			r.partitions.choose(tp)
+		}
 	case words.HasPartition(selected):
 		r.partitions.choose(model.TP(selected.Topic, selected.Partition))
-	case selected.Topic != "":
+	default:
 		r.partitions.choose(model.TP(selected.Topic, 0))
 	}
 	return r
@@ -39,6 +44,16 @@ func newReassignChoice(selected model.Subject) reassignChoice {
 // partitionsToReassign returns all partitions in the order of their names, so that no row moves by itself.
 func partitionsToReassign(f *model.Frame) facts.PartitionSource {
 	return facts.PartitionSource{View: f.Cluster()}
+}
+
+// firstReassignable returns the first partition in the list whose topic isn't being deleted.
+func firstReassignable(f *model.Frame) (tp model.TopicPartition, found bool) {
+	partitions := partitionsToReassign(f)
+	tp, found = partitions.First()
+	for found && f.Cluster().IsQueued(tp.Topic) {
+		tp, found = partitions.After(tp)
+	}
+	return tp, found
 }
 
 func hasPartitions(f *model.Frame) bool {

@@ -95,6 +95,9 @@ func (e *leaderElectionDialog) reassignReasons(f *model.Frame) partitionReasons 
 		case isElected:
 			text = append(text, span{good, "; will lead"})
 		}
+		if isElected && broker == target[0] {
+			text = append(text, span{good, ", as the first of the new replicas"})
+		}
 		reasons.lines = append(reasons.lines, text)
 	}
 	return reasons

@@ -41,7 +41,8 @@ start:
 	o.pressKeys("up")
 	o.waitForInOrder("from broker 1 to broker 3", rowWithCells("orders-0", "1 → 3", "1,2 → 3,2"))
 	checkContains(t, "the replicas", o.text(),
-		"broker 1 leads; will be removed", "broker 2 is in sync ", "broker 3 is new; will catch up and lead")
+		"broker 1 leads; will be removed", "broker 2 is in sync ", "broker 3 is new; will catch up and lead",
+		"as the first of the new replicas")
 
 	o.pressKeys("y")
 	o.waitFor("broker 3 to lead", func() bool { return o.frame.View.Partition(model.TP("orders", 0)).Leader() == 3 })
@@ -90,4 +91,23 @@ func TestReassignTabWithoutPartitions(t *testing.T) {
 
 	checkContains(t, "the tab", s.text(), "There are no partitions to reassign.")
 	checkNothingSent(t, s.commandsWithoutPreviews())
+}
+
+func TestReassignTabAvoidsTopicsBeingDeleted(t *testing.T) {
+	deleting := func(topics ...string) *screen {
+		c := sampleCluster()
+		for _, topic := range topics {
+			c.QueueTopicDeletion(topic)
+		}
+		return newScreen(frameWithCluster(c), 80, 24)
+	}
+
+	s := deleting("clicks").pressKeys(keyElect, reassignTab)
+	checkContains(t, "from Home", s.text(), "Reassign orders-0")
+
+	s = deleting("clicks").openPage("Topics").pressKeys(keyElect, reassignTab)
+	checkContains(t, "from the deleted topic's row", s.text(), "Reassign orders-0")
+
+	s = deleting("clicks", "orders", "unclean").pressKeys(keyElect, reassignTab)
+	checkContains(t, "with no other topic", s.text(), "Reassign clicks-0")
 }

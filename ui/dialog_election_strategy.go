@@ -187,6 +187,9 @@ func uncleanConfigNote(f *model.Frame, p *model.ElectionPreview, r *model.Previe
 func describeCandidates(f *model.Frame, tp model.TopicPartition, verdict *model.Verdict, logs model.LogEnds) []line {
 	lines := dump.CandidateLines(verdict)
 	for i, candidate := range verdict.Candidates {
+		if candidate.Broker == verdict.Leader {
+			lines[i] = winnerLine(verdict)
+		}
 		if end, known := logs.ByBroker[candidate.Broker]; known {
 			lines[i] = append(lines[i], span{plain, "; its log ends at " + itoa(end)})
 		}
@@ -199,4 +202,18 @@ func describeCandidates(f *model.Frame, tp model.TopicPartition, verdict *model.
 		lines = slices.Insert(lines, 0, line{{bad, logs.Loss}, {faint, words.AskedAgo(f)}})
 	}
 	return lines
+}
+
+// winnerLine says why the verdict's strategy chose its leader over the other replicas.
+func winnerLine(verdict *model.Verdict) line {
+	winner := "► broker " + itoa(verdict.Leader)
+	switch {
+	case verdict.Unclean:
+		return line{{warn, winner + " is not in sync, but is the first live replica"}}
+	case verdict.Strategy == model.PreferredStrategy:
+		return line{{good, winner + " is the preferred replica and in sync"}}
+	case verdict.Strategy == model.ControlledShutdownStrategy:
+		return line{{good, winner + " is the first in-sync replica that stays up"}}
+	}
+	return line{{good, winner + " is the first live, in-sync replica"}}
 }
