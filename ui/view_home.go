@@ -16,6 +16,9 @@ type homeView struct {
 	filteredList[string, *model.Concern]
 	worstKey string // the key of the worst finding, as last seen by followWorst
 
+	topicSuffixes  panes.TopicSuffixCache
+	suffixesAreFor *model.Attention
+
 	selectedDemo  demo // the selected row of the demo menu
 	summaryScroll canvas.Scroll
 }

@@ -16,8 +16,8 @@ type findingsPane struct {
 	frame         *model.Frame
 	width, height int
 	focused       bool
-	selected      *model.Concern         // may be nil
-	topicsTexts   panes.TopicSuffixCache // a cache for one redraw
+	selected      *model.Concern // may be nil
+	topicsTexts   panes.TopicSuffixCache
 
 	density findingsDensity
 	// effectRows holds the number of rows that each cause may use for its effects. It is used only with
@@ -150,7 +150,7 @@ func (h *homeView) fitFindings(a area, f *model.Frame, focused bool) findingsPan
 		height:      a.H,
 		focused:     focused,
 		selected:    f.Attention.Find(h.cursor),
-		topicsTexts: panes.TopicSuffixCache{},
+		topicsTexts: h.topicSuffixesFor(f.Attention),
 		density:     fullFindings,
 	}
 	if pane.fits() {
@@ -169,4 +169,14 @@ func (h *homeView) fitFindings(a area, f *model.Frame, focused bool) findingsPan
 func (h *homeView) drawSummary(a area, f *model.Frame, focused bool) {
 	a = a.Title("Summary", focused, "whole log, current problems first")
 	h.summaryScroll.Draw(a, panes.SummaryLines(f.Summary, a.W))
+}
+
+// topicSuffixesFor returns the cache for the given findings. It is kept until new ones arrive, because counting
+// the topics of a large outage would otherwise take most of each frame.
+func (h *homeView) topicSuffixesFor(attention *model.Attention) panes.TopicSuffixCache {
+	if h.topicSuffixes == nil || h.suffixesAreFor != attention {
+		h.topicSuffixes = panes.TopicSuffixCache{}
+		h.suffixesAreFor = attention
+	}
+	return h.topicSuffixes
 }

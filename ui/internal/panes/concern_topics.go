@@ -6,8 +6,7 @@ import (
 	"kstate/model"
 )
 
-// TopicSuffixCache caches the result of topicsSuffix for each entry in the "Needs attention" list. It
-// lasts for one redraw, during which an entry may be laid out several times.
+// TopicSuffixCache caches the result of topicsSuffix for each entry in the "Needs attention" list.
 type TopicSuffixCache map[*model.Concern]string
 
 // get returns the suffix for c's partitions, computing it on first use.
