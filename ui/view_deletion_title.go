@@ -55,7 +55,7 @@ func deletedCountText(layout *deletionLayout) string {
 	if left > 0 {
 		return itoa(left) + " left, " + text
 	}
-	if shown := len(layout.deletions) + len(layout.deleted); shown < deleted {
+	if shown := len(layout.deletions) + len(layout.deleted); shown < deleted && !layout.narrow {
 		return text + ", " + itoa(shown) + " shown"
 	}
 	return text

@@ -111,7 +111,7 @@ func contentWidths(f *model.Frame, deletions []story.Deletion) DeletionColumns {
 }
 
 // FitBriefDeletions is like FitDeletions, for a narrow pane that has only one row for each deletion.
-// The count gives way if it would leave too little of the topic's name.
+// The count gives way if the topic's name needs its room, since similar names must stay apart.
 func FitBriefDeletions(deletions []story.Deletion, w int) DeletionColumns {
 	const readableTopicWidth = 10
 
@@ -125,7 +125,7 @@ func FitBriefDeletions(deletions []story.Deletion, w int) DeletionColumns {
 
 	minTopic := min(c.topic, readableTopicWidth)
 	room := w - markerWidth - withGap(c.blockers)
-	if room-withGap(c.count) >= minTopic {
+	if room-withGap(c.count) >= c.topic {
 		room -= withGap(c.count)
 	} else {
 		c.count = 0

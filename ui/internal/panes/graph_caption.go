@@ -40,7 +40,8 @@ func (s *Scene) drawCaption(a area, pic *graph.Picture, machine model.Machine) {
 		}
 	}
 
-	if machine == model.PartitionStateMachine && s.Legend != "" {
+	// Among the edges, half a legend would only be clutter.
+	if machine == model.PartitionStateMachine && canvas.Width(s.Legend) <= notes.W {
 		putNote(&notes, lastEdge, s.Legend)
 	}
 }
