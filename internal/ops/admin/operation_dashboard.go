@@ -86,8 +86,11 @@ func (c *Operation) noteMarker(s *state.Cluster) {
 	if isDeletion := c.plan.Erases; !isDeletion {
 		return
 	}
-	if marker, exists := s.Znode(model.DeleteTopicPath(c.plan.Topics[0])); exists {
-		c.isUnwritten = model.IsUnwritten(marker.Path, marker.Stat.Version)
+
+	for _, topic := range c.plan.Topics {
+		if marker, exists := s.Znode(model.DeleteTopicPath(topic)); exists {
+			c.isUnwritten = model.IsUnwritten(marker.Path, marker.Stat.Version)
+		}
 	}
 }
 
