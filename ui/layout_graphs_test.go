@@ -61,7 +61,7 @@ func TestHomeAndStepHaveEachStateInTheSamePlace(t *testing.T) {
 }
 
 func TestLargeStepViewGivesReasonWithoutKey(t *testing.T) {
-	const reason = "ReplicaDeletionStarted can only follow"
+	const reason = "The logs are on the brokers"
 	f := framesOfEachRequest()["a deletion"]
 
 	for _, size := range []terminalSize{{160, 48}, {200, 50}} {

@@ -79,13 +79,14 @@ func checkHomeFindings(text string, f *model.Frame) error {
 	return nil
 }
 
-// A queued topic's row says how many of its replicas are deleted, or "?" if that is unknown. If rows are
-// missing, the title counts either those that are shown or those that aren't ("3 more"):
+// A queued topic's row says how many of its replicas are deleted, or "?" if that is unknown. In a narrow pane,
+// it may have only a status after the number that ends the topic's name. If rows are missing, the title
+// counts either those that are shown or those that aren't ("3 more"):
 //
 //	─ Deletion queue ─ 5 of 10 topics ─────────────
 //	 ► logs  510 of 600  waiting for broker 4
 var (
-	homeDeletionRow         = regexp.MustCompile(` [\d?]+ of \d+(  |│|\n)`)
+	homeDeletionRow         = regexp.MustCompile(` [\d?]+ of \d+(  |│|\n)|\d  +(awaits|queued|removing|deleting) `)
 	homeShownDeletionCount  = regexp.MustCompile(`Deletion queue ─ (\d+) of`)
 	homeHiddenDeletionCount = regexp.MustCompile(`Deletion queue ─ (\d+) more`)
 )

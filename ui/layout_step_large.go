@@ -9,13 +9,14 @@ import (
 //
 //	graphs column              | engine column     | lists
 //	---------------------------+-------------------+-------------------
-//	header                     | the step's reason | event queue
-//	state diagrams             | call stack        | list of steps
-//	grid of replicas           | ZooKeeper writes  | leaders per broker
-//	election, or recent events | broker requests   |
+//	header                     | call stack        | the step's reason
+//	state diagrams             | ZooKeeper writes  | event queue
+//	grid of replicas           | broker requests   | list of steps
+//	election, or recent events |                   | leaders per broker
 //	the last step's changes    |                   |
 //
-// If there is no room for a third column, the lists and the changes go below the graphs column.
+// If there is no room for a third column, the reason goes above the call stack, and the lists and
+// the changes below the graphs column.
 //
 // This file draws the panes, with the sizes from layout_step_large_sizes.go.
 
@@ -38,6 +39,7 @@ func (d *dashboard) drawLargeStepView(a area, remarks []line) {
 }
 
 func (d *dashboard) drawListsColumn(a area, height int) {
+	d.drawStepReason(a.Take(reasonBesideShare.of(height)))
 	panes.DrawEventQueue(a.Take(eventQueueShare.of(height)), d.frame)
 	d.drawSteps(a.Take(stepListShare.of(height)))
 	panes.DrawElectionLeaders(a, d.frame, d.election())

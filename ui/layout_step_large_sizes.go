@@ -12,12 +12,12 @@ import (
 // Sizes of the columns. The widths include the borders.
 const (
 	minSideColumnWidth   = 39 // for the engine and for the lists, if each has a column
-	maxEngineColumnWidth = 60
-	columnBorderHeight   = 1 // the bottom border; a title forms the top one
+	maxEngineColumnWidth = 54 // enough for the whole path of most state znodes
+	columnBorderHeight   = 1  // the bottom border; a title forms the top one
 
 	minHeightForListsBelow = 37 // the column height from which a screen without a third column has the lists below
 	eventQueueBelowHeight  = 4  // if it shares the rows below the graphs column with the changes
-	maxCallStackHeight     = 14
+	maxCallStackHeight     = 15
 	minSendsHeight         = 5
 	maxReasonHeight        = 11
 )
@@ -26,8 +26,9 @@ const (
 var (
 	aboveListsShare = share{3, 4} // of the view, for the graphs column if the lists are below
 
-	eventQueueShare = share{1, 4} // of the lists' column
-	stepListShare   = share{1, 2} // of the lists' column
+	reasonBesideShare = share{1, 3} // of the lists' column
+	eventQueueShare   = share{1, 7} // of the lists' column
+	stepListShare     = share{1, 3} // of the lists' column
 
 	stepListInRowShare = share{3, 7} // of the width of the graphs column, if the lists are below it
 
@@ -60,7 +61,7 @@ type largeStepSizes struct {
 type engineColumnSizes struct {
 	width, height int // the width includes the borders
 
-	reason            int // 0 unless the screen is large
+	reason            int // 0 unless the screen is large, and has no third column
 	callStack, writes int
 }
 
@@ -92,6 +93,11 @@ func (d *dashboard) measureLargeStepView(width, height int) largeStepSizes {
 	graphsWidth := graphsColumnWidth(d.drawing())
 	sideWidth := width - graphsWidth
 
+	reasonHeight := 0
+	if width >= largeScreenWidth {
+		reasonHeight = min(maxReasonHeight, reasonShare.of(height))
+	}
+
 	switch {
 	case sideWidth >= 2*minSideColumnWidth:
 		changesHeight := 0
@@ -101,27 +107,24 @@ func (d *dashboard) measureLargeStepView(width, height int) largeStepSizes {
 		return largeStepSizes{
 			lists:  listsBeside,
 			graphs: d.measureGraphsColumn(graphsWidth, height, changesHeight),
-			engine: d.measureEngineColumn(min(sideWidth/2, maxEngineColumnWidth), height),
+			engine: measureEngineColumn(min(sideWidth-minSideColumnWidth, maxEngineColumnWidth), height, 0),
 		}
 	case height >= minHeightForListsBelow:
 		return largeStepSizes{
 			lists:  listsBelow,
 			graphs: d.measureGraphsColumn(graphsWidth, aboveListsShare.of(height), 0),
-			engine: d.measureEngineColumn(sideWidth, height),
+			engine: measureEngineColumn(sideWidth, height, reasonHeight),
 		}
 	}
 	return largeStepSizes{
 		lists:  listsOmitted,
 		graphs: d.measureGraphsColumn(graphsWidth, height, 0),
-		engine: d.measureEngineColumn(sideWidth, height),
+		engine: measureEngineColumn(sideWidth, height, reasonHeight),
 	}
 }
 
-func (d *dashboard) measureEngineColumn(width, height int) engineColumnSizes {
-	s := engineColumnSizes{width: width, height: height}
-	if d.w >= largeScreenWidth {
-		s.reason = min(maxReasonHeight, reasonShare.of(height))
-	}
+func measureEngineColumn(width, height, reasonHeight int) engineColumnSizes {
+	s := engineColumnSizes{width: width, height: height, reason: reasonHeight}
 	s.callStack = min(maxCallStackHeight, callStackShare.of(height))
 
 	rest := height - s.reason - s.callStack

@@ -136,7 +136,8 @@ func (l *deletionList) shownDetailCount(f *model.Frame, sizes deletionPaneSizes)
 func measureDeletionPane(a area, topics int, prefersDetails bool) deletionPaneSizes {
 	lines := max(0, a.H-1) // without the title
 	if a.W < narrowPaneWidth {
-		if topics <= lines/2 {
+		const minOneLineWidth = 48 // enough for a name, its count and its status
+		if a.W < minOneLineWidth && topics <= lines/2 {
 			return deletionPaneSizes{maxRows: lines / 2, narrow: true, twoLines: true}
 		}
 		return deletionPaneSizes{maxRows: lines, narrow: true}

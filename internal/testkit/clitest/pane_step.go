@@ -19,7 +19,8 @@ import (
 //	│ delete /admin/delete_topics/orders
 var (
 	nextStepLine    = regexp.MustCompile(`Next ═.*`)
-	announcedSet    = regexp.MustCompile(`│ set (/\S+).*\n.*││   ((?:\w+ \S+ → \S+ +)+)`)
+	announcedSet    = regexp.MustCompile(`│ set (/\S+).*\n((?:.*[│┤]│   [a-z_]+ \S+ → .*\n)+)`)
+	announcedFields = regexp.MustCompile(`[│┤]│   (?:[a-z_]+ \S+ → \S+ +)+`) // one row, without the panes beside it
 	announcedField  = regexp.MustCompile(`(\w+) (\S+) → (\S+)`)
 	announcedDelete = regexp.MustCompile(`│ delete (/\S+)`)
 )
@@ -61,7 +62,8 @@ func (p *Pane) predictZnodes(screen string, readZnode func(path string) string) 
 	p.T.Helper()
 	predicted := map[string]string{}
 	for _, set := range announcedSet.FindAllStringSubmatch(screen, -1) {
-		path, changes := set[1], set[2]
+		path := set[1]
+		changes := strings.Join(announcedFields.FindAllString(set[2], -1), "")
 		data := readZnode(path)
 		for _, change := range announcedField.FindAllStringSubmatch(changes, -1) {
 			key := `"` + change[1] + `":`
