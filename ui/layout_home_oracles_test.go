@@ -86,7 +86,7 @@ func checkHomeFindings(text string, f *model.Frame) error {
 //	─ Deletion queue ─ 5 of 10 topics ─────────────
 //	 ► logs  510 of 600  waiting for broker 4
 var (
-	homeDeletionRow         = regexp.MustCompile(` [\d?]+ of \d+(  |│|\n)|\d  +(awaits|queued|removing|deleting) `)
+	homeDeletionRow         = regexp.MustCompile(` [\d?]+ of \d+(  |│|\n)|\d  +(awaits|queued|requested|removing|deleting)\b`)
 	homeShownDeletionCount  = regexp.MustCompile(`Deletion queue ─ (\d+) of`)
 	homeHiddenDeletionCount = regexp.MustCompile(`Deletion queue ─ (\d+) more`)
 )

@@ -113,7 +113,10 @@ func contentWidths(f *model.Frame, deletions []story.Deletion) DeletionColumns {
 // FitBriefDeletions is like FitDeletions, for a narrow pane that has only one row for each deletion.
 // The count gives way if the topic's name needs its room, since similar names must stay apart.
 func FitBriefDeletions(deletions []story.Deletion, w int) DeletionColumns {
-	const readableTopicWidth = 10
+	const (
+		readableTopicWidth = 10
+		distinctTopicWidth = 22
+	)
 
 	c := DeletionColumns{isBrief: true}
 	for i := range deletions {
@@ -125,7 +128,7 @@ func FitBriefDeletions(deletions []story.Deletion, w int) DeletionColumns {
 
 	minTopic := min(c.topic, readableTopicWidth)
 	room := w - markerWidth - withGap(c.blockers)
-	if room-withGap(c.count) >= c.topic {
+	if room-withGap(c.count) >= min(c.topic, distinctTopicWidth) {
 		room -= withGap(c.count)
 	} else {
 		c.count = 0

@@ -165,6 +165,11 @@ func (s *Scene) drawMark(a area, pic *graph.Picture, mark story.EdgeCount) {
 
 	// Keep clear of the nodes. Next to a node's count, the mark would read as part of that number.
 	freeStart, freeEnd := pic.FreeColumns(at)
+	if canvas.Width(text) > freeEnd-freeStart {
+		a.Put(at.X, at.Y, moving, arrowhead)
+		return
+	}
+
 	x = max(freeStart, min(x, freeEnd-canvas.Width(text)))
 	a.Put(x, at.Y, moving, text)
 }

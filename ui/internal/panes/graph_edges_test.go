@@ -8,6 +8,7 @@ import (
 
 	"kstate/model"
 	"kstate/ui/internal/graph"
+	"kstate/ui/internal/story"
 )
 
 // These tests find an edge's label by comparing a lit diagram with an idle one. They know the cells
@@ -155,6 +156,26 @@ func TestLabelsOfAllEdgesFitAtOnce(t *testing.T) {
 		for i, edge := range edges {
 			if !strings.Contains(text, itoa(98700+i)) || !strings.Contains(text, "✗"+itoa(40+i)) {
 				t.Errorf("the label of %v is damaged:\n%s", edge, text)
+			}
+		}
+	})
+}
+
+func TestMarkCoversNoStateName(t *testing.T) {
+	const positions = 40
+
+	forEachDiagram(t, func(t *testing.T, picture *graph.Picture, machine model.Machine) {
+		for _, edge := range graph.Of(machine).Edges {
+			for i := range positions {
+				marks := []story.EdgeCount{{Edge: edge, N: 98765}}
+				d := lightDiagram(picture, machine, &Scene{Marks: marks, Progress: float64(i) / positions})
+
+				for _, node := range picture.Nodes {
+					y, from, to := node.NameStart.Y, node.NameStart.X-1, node.NameStart.X+node.NameWidth
+					if !slices.Equal(d.lit[y][from:to], d.idle[y][from:to]) {
+						t.Fatalf("the mark on %v covers %v:\n%s", edge, node.State, d)
+					}
+				}
 			}
 		}
 	})
