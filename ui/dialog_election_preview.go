@@ -22,6 +22,7 @@ type previewRequests struct {
 	needed  bool            // no preview has been requested for the current choices
 	pending *previewRequest // the request that awaits its response, or nil
 	basis   previewBasis    // the cluster's state at the latest request
+	askedAt int64           // the time of the brokers' responses at that request
 	sentAt  int64           // the time of that request, in Unix milliseconds
 }
 
@@ -44,6 +45,14 @@ type previewBasis struct {
 
 func previewBasisOf(f *model.Frame) previewBasis {
 	return previewBasis{historyEnd: f.History.End(), findings: f.Attention, connected: f.Connection.Connected}
+}
+
+// brokersAskedAt returns the time of the brokers' latest responses in Unix milliseconds, or 0.
+func brokersAskedAt(f *model.Frame) int64 {
+	if f.Asking == nil {
+		return 0
+	}
+	return f.Asking.At
 }
 
 // previewedPartitionsPerMilli limits how often the preview of a large cluster is refreshed. For
@@ -107,7 +116,10 @@ func (e *leaderElectionDialog) isRefreshDue(f *model.Frame) bool {
 	} else {
 		changed = f.Run != model.Paused && f.History.End() != e.requests.basis.historyEnd
 	}
-	if !changed {
+
+	// A broker that had not applied a recent change may have done so by now, and can then lead.
+	needsNewResponses := e.chosenMethod().reordersReplicas() && brokersAskedAt(f) != e.requests.askedAt
+	if !changed && !needsNewResponses {
 		return false
 	}
 
@@ -123,8 +135,9 @@ func (e *leaderElectionDialog) requestPreview(d *dashboard) {
 			oldReordering: f.LeaderPreview,
 			lastNoticeSeq: d.notices.lastSeq(),
 		},
-		basis:  previewBasisOf(f),
-		sentAt: f.Now,
+		basis:   previewBasisOf(f),
+		askedAt: brokersAskedAt(f),
+		sentAt:  f.Now,
 	}
 
 	chosen := e.chosenMethod()

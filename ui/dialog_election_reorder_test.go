@@ -98,3 +98,22 @@ func TestRestoreIsNotProposedForUnrelatedSavedOrder(t *testing.T) {
 
 	checkContains(t, "the dialog", s.text(), "[1 preferred]", "If you drained broker 2, run kstate elect restore.")
 }
+
+func TestLeaderPlanIsRefreshedWhenBrokersRespondAgain(t *testing.T) {
+	f := labFrame()
+	f.Asking = &model.Asking{On: true, At: f.Now}
+	s := newScreen(f, 80, 24).pressKeys(keyElect, balanceTab)
+	dialog := s.dialogs.top().(*leaderElectionDialog)
+	dialog.requests.pending = nil // as if the plan had arrived
+
+	later := *f
+	later.Now += 5000
+	if dialog.isRefreshDue(&later) {
+		t.Error("got a refresh without new responses")
+	}
+
+	later.Asking = &model.Asking{On: true, At: later.Now}
+	if !dialog.isRefreshDue(&later) {
+		t.Error("got no refresh after new responses")
+	}
+}
