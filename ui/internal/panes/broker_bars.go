@@ -36,32 +36,14 @@ func DrawBrokerBars(a area, f *model.Frame) {
 		scale.include(b.ID, b.Leads)
 	}
 
-	share := evenShare(f.Brokers)
 	columns := (shown + rows - 1) / rows // rounded up
 	columnWidth := chart.W / columns
 	for i, b := range facts.WorstBrokers(f, f.Brokers, shown) {
 		column, y := i/rows, i%rows
 		row := chart.Sub(column*columnWidth, y, columnWidth, 1)
 		row.AddTarget(words.BrokerSubject(b.ID))
-		drawBrokerBar(row, facts.NewBrokerRow(f, &b), scale, share)
+		drawBrokerBar(row, facts.NewBrokerRow(f, &b), scale)
 	}
-}
-
-// evenShare returns the most partitions that a broker would lead if the running brokers had about as many each.
-// It allows the 10% that Kafka's leader.imbalance.per.broker.percentage does by default.
-func evenShare(brokers []model.BrokerStatus) int {
-	const allowancePercent = 110
-
-	leaders, running := 0, 0
-	for i := range brokers {
-		leaders += brokers[i].Leads
-		if facts.IsUp(&brokers[i]) || brokers[i].Leads > 0 {
-			running++
-		}
-	}
-
-	divisor := 100 * max(running, 1)
-	return (leaders*allowancePercent + divisor - 1) / divisor // rounded up
 }
 
 // A leaderScale holds the sizes that align the rows of a chart of leaders per broker.
@@ -82,8 +64,7 @@ func (s *leaderScale) include(broker int32, leads int) {
 func (s *leaderScale) countWidth() int { return len(itoa(s.maxLeads)) }
 
 // drawBrokerBar draws a broker's name, followed by its count and bar, or else by what is wrong with it.
-// The part of the bar beyond evenShare stands out.
-func drawBrokerBar(row area, broker *facts.BrokerRow, scale leaderScale, evenShare int) {
+func drawBrokerBar(row area, broker *facts.BrokerRow, scale leaderScale) {
 	const maxCellsPerPartition = 8 // keeps the bars short in a small cluster
 
 	st := BrokerStyle(broker)
@@ -99,8 +80,7 @@ func drawBrokerBar(row area, broker *facts.BrokerRow, scale leaderScale, evenSha
 	barWidth := min(row.W-barStart-canvas.Margin, maxCellsPerPartition*scale.maxLeads)
 
 	row.PutRight(countEnd, 0, st, itoa(broker.Leads))
-	row.Put(barStart, 0, warn, words.Bar("░", broker.Leads, scale.maxLeads, barWidth))
-	row.Put(barStart, 0, good, words.Bar("▇", min(broker.Leads, evenShare), scale.maxLeads, barWidth))
+	row.Put(barStart, 0, good, words.Bar("▇", broker.Leads, scale.maxLeads, barWidth))
 }
 
 // brokerTroubleText returns the text that replaces an unhealthy broker's bar, such as "down, leads 2".
