@@ -61,7 +61,7 @@ func newKillForm(d *dashboard) dialog {
 	f := form{
 		name:        "Kill a broker",
 		submitLabel: "kill",
-		about:       []string{"Like kill -9. The broker's znode remains until its session expires.", "V 2 previews the result."},
+		about:       []string{"Like kill -9. The broker's znode remains until its session expires."},
 	}
 	kill := func(id int32) model.Command { return model.KillBroker{Broker: id} }
 	return brokerForm(d, f, "no broker is running", facts.IsUp, kill)

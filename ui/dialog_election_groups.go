@@ -168,7 +168,9 @@ func (e *leaderElectionDialog) wrapReasons(w reasonWindow, width, maxHeight int)
 }
 
 // drawGroupReason draws why a group's leaders can't change, followed by the keys that apply to it.
-func (e *leaderElectionDialog) drawGroupReason(a area, d *dashboard, group *forecastGroup, lines []line, keyHint string) {
+func (e *leaderElectionDialog) drawGroupReason(
+	a area, d *dashboard, group *forecastGroup, lines []line, keyHint string,
+) {
 	a.Sub(reasonMargin, 0, a.W-reasonMargin, len(lines)).PutLines(lines)
 
 	last := len(lines) - 1

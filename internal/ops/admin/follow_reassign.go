@@ -36,7 +36,8 @@ func (f *reassignmentFollower) Poll(s *state.Cluster, now time.Time) Progress {
 	}
 	if status.moving != "" {
 		text += "; " + cmp.Or(status.blocked, status.moving)
-		return Progress{State: "running", Text: text, Blocked: status.blocked != "", Moved: status.onTarget, Moves: total}
+		isBlocked := status.blocked != ""
+		return Progress{State: "running", Text: text, Blocked: isBlocked, Moved: status.onTarget, Moves: total}
 	}
 
 	// No partition is moving, so the controller has either finished or not started yet.
