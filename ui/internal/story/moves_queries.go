@@ -26,25 +26,36 @@ func (w *Following) LastMoves(episodes model.Episodes) (cause *model.Episode, mo
 		return nil, moves
 	}
 
-	cause = last
-	for earlier := range w.requests.episodesBefore(episodes, last) {
-		if attempted := transitionsOf(earlier); !attempted.isEmpty() {
-			moves.Include(&attempted)
-			cause = earlier
-		}
-	}
-
-	for _, shutdown := range shutdownsBefore(episodes, cause) {
-		moves.Include(new(transitionsOf(shutdown)))
-		cause = shutdown
-	}
+	cause = w.includeEarlier(episodes, last, &moves)
 	return cause, moves
 }
 
+// includeEarlier adds the transitions of the earlier events that form one thing with last to moves. It
+// returns the first of all those events.
+func (w *Following) includeEarlier(episodes model.Episodes, last *model.Episode, moves *Moves) *model.Episode {
+	first := last
+	for earlier := range w.requests.episodesBefore(episodes, last) {
+		if attempted := transitionsOf(earlier); !attempted.isEmpty() {
+			moves.Include(&attempted)
+			first = earlier
+		}
+	}
+
+	for _, shutdown := range shutdownsBefore(episodes, first) {
+		moves.Include(new(transitionsOf(shutdown)))
+		first = shutdown
+	}
+	return first
+}
+
 // shutdownsBefore returns the requests for a controlled shutdown that have led to event, newest first,
-// if that is a failover. The controller's own broker exits with a failover, which is a Request of its own.
+// if that is a broker's exit or a failover. The requestLog doesn't join these: an observer may not have
+// the shutdown as a Request, and the controller's own broker exits with a failover.
 func shutdownsBefore(episodes model.Episodes, event *model.Episode) (shutdowns []*model.Episode) {
-	if event.Event == nil || event.Event.State() != model.StateControllerChange {
+	isFailover := event.Event != nil && event.Event.State() == model.StateControllerChange
+	_, isBrokerChange := event.Event.(*model.BrokerChange)
+	isExit := isBrokerChange && slices.ContainsFunc(transitionsOf(event).Edges, stopsReplica)
+	if !isFailover && !isExit {
 		return nil
 	}
 
@@ -54,13 +65,12 @@ func shutdownsBefore(episodes model.Episodes, event *model.Episode) (shutdowns [
 	for i := end - 1; i >= max(0, end-maxEpisodesSearched); i-- {
 		e := episodes.At(i)
 		shutdown, isShutdown := e.Event.(*model.ControlledShutdownEvent)
+		gone = slices.Concat(gone, e.Gone) // an observer may see the exit before it has inferred the shutdown
 
 		switch attempted := transitionsOf(e); {
 		case isShutdown && slices.Contains(gone, shutdown.Request.BrokerID):
 			shutdowns = append(shutdowns, e)
-		case attempted.isEmpty():
-			gone = slices.Concat(gone, e.Gone)
-		default:
+		case !attempted.isEmpty():
 			return shutdowns
 		}
 	}
@@ -117,6 +127,8 @@ func lastEventWithMoves(episodes model.Episodes) (cause *model.Episode, moves Mo
 	return lastResponse, moves
 }
 
+func stopsReplica(e EdgeCount) bool { return e.To.Replica == model.OfflineReplica }
+
 func startsReplicaDeletion(e EdgeCount) bool { return e.To.Replica == model.ReplicaDeletionStarted }
 
 // MainEvent summarizes the controller event in which request r made its last state transition. It
@@ -137,9 +149,7 @@ func (w *Following) MainEvent(f *model.Frame, r *Request) (summary Phase, ok boo
 	}
 
 	attempted := transitionsOf(episode)
-	for earlier := range w.requests.episodesBefore(f.History.Episodes, episode) {
-		attempted.Include(new(transitionsOf(earlier)))
-	}
+	w.includeEarlier(f.History.Episodes, episode, &attempted)
 
 	summary = phases[i]
 	summary.Edges = attempted.Edges

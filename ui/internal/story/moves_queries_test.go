@@ -25,25 +25,51 @@ func appendBrokerExit(history *model.History, broker int32) {
 	})
 }
 
-func TestShutdownOfControllersBrokerIncludesFailover(t *testing.T) {
+// The history has no Requests here, as an observer's may not.
+func TestShutdownIsLitTogetherWithItsExit(t *testing.T) {
 	const stopping = 1
-	tp := model.TP("orders", 0)
-	election := &model.MovePartition{TopicPartition: tp, From: model.OnlinePartition, To: model.OnlinePartition}
-	resend := &model.MoveReplica{From: model.OnlineReplica, To: model.OnlineReplica}
 	shutdown := &model.ControlledShutdownEvent{Request: &model.ControlledShutdown{BrokerID: stopping}}
+	election := &model.MovePartition{From: model.OnlinePartition, To: model.OnlinePartition}
 	leaderMoved, _ := graph.TransitionOf(election)
 
-	for exiting, wantOneThing := range map[int32]bool{stopping: true, stopping + 1: false} {
-		history := model.NewHistory(0)
-		appendEvent(history, 1, shutdown, election)
-		appendBrokerExit(history, exiting)
-		appendEvent(history, 2, &model.Reelect{}, resend)
+	resend := &model.MoveReplica{From: model.OnlineReplica, To: model.OnlineReplica}
+	stop := &model.MoveReplica{From: model.OnlineReplica, To: model.OfflineReplica}
+	start := &model.MoveReplica{From: model.OfflineReplica, To: model.OnlineReplica}
 
-		var following Following
-		_, moves := following.LastMoves(history.Snapshot().Episodes)
+	tests := []struct {
+		name      string
+		exiting   int32
+		exitFirst bool
+		event     model.Event
+		step      model.Step
+		want      bool
+	}{
+		{name: "a broker change", exiting: stopping, event: &model.BrokerChange{}, step: stop, want: true},
+		{name: "a failover", exiting: stopping, event: &model.Reelect{}, step: resend, want: true},
+		{name: "the exit is seen first", exiting: stopping, exitFirst: true, event: &model.Reelect{}, step: resend, want: true},
+		{name: "another broker exits", exiting: stopping + 1, event: &model.Reelect{}, step: resend},
+		{name: "the broker returns", exiting: stopping, event: &model.BrokerChange{}, step: start},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			history := model.NewHistory(0)
+			appendEvent(history, 1, shutdown, election)
+			if !tt.exitFirst {
+				appendBrokerExit(history, tt.exiting)
+			}
+			appendEvent(history, 2, tt.event, tt.step)
 
-		if got := slices.Contains(moves.Edges, EdgeCount{leaderMoved.Edge, 1}); got != wantOneThing {
-			t.Errorf("broker %d exits: got %v, want the shutdown's transition: %t", exiting, moves.Edges, wantOneThing)
-		}
+			episodes := history.Snapshot().Episodes
+			if tt.exitFirst {
+				episodes.At(0).Gone = []int32{tt.exiting}
+			}
+
+			var following Following
+			_, moves := following.LastMoves(episodes)
+
+			if got := slices.Contains(moves.Edges, EdgeCount{leaderMoved.Edge, 1}); got != tt.want {
+				t.Errorf("got %v, want the shutdown's transition: %t", moves.Edges, tt.want)
+			}
+		})
 	}
 }
