@@ -44,7 +44,7 @@ func (d *dashboard) litEventText() string {
 
 	text := "highlighted: " + d.formatTime(event.At) + " " + litEventTitle(event)
 	if transitions.Refusals != nil {
-		text += "; ✗ counts failed transitions"
+		text += "; ✗ counts failures"
 	}
 	return text
 }
