@@ -49,7 +49,7 @@ func commands() *cobra.Command {
 	}
 	root.AddCommand(simCommand()) // hidden, so it is in no section
 
-	root.SetGlobalNormalizationFunc(currentFlagName)
+	root.SetGlobalNormalizationFunc(ownFlagName)
 	root.SetHelpCommand(helpCommand())
 	root.SetHelpCommandGroupID("Tools")
 	root.InitDefaultHelpCmd()

@@ -1,8 +1,11 @@
 package cli
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/spf13/pflag"
 )
 
 // Some of kstate's commands replace one of Kafka's tools. A command line for such a tool either
@@ -13,6 +16,11 @@ var kafkaFlags = map[string]string{
 	"election-type":        "strategy",
 	"all-topic-partitions": "all",
 	"admin.config":         "command-config",
+}
+
+// ownFlagName translates Kafka's name for a flag into kstate's. Other names are returned unchanged.
+func ownFlagName(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+	return pflag.NormalizedName(cmp.Or(kafkaFlags[name], name))
 }
 
 // topicActions are flags in kafka-topics, but subcommands in kstate.

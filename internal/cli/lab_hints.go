@@ -44,7 +44,7 @@ func findZooKeeperFlag(args []string) (value string, found bool) {
 	for i, arg := range args {
 		flag, value, hasValue := strings.Cut(arg, "=")
 		name, isFlag := strings.CutPrefix(flag, "--")
-		if !isFlag || currentFlagName(nil, name) != "zookeeper" {
+		if !isFlag || ownFlagName(nil, name) != "zookeeper" {
 			continue
 		}
 		if !hasValue && i+1 < len(args) {

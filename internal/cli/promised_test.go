@@ -62,15 +62,12 @@ func scenarioFacts(t *testing.T) (facts []string) {
 	return facts
 }
 
-// promisedFlagNames returns the names of a command's flags, including deprecated names and the names in
-// Kafka's tools.
+// promisedFlagNames returns the names of a command's flags, including their names in Kafka's tools.
 func promisedFlagNames(c *cobra.Command) (names []string) {
 	c.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
-	for _, aliases := range []map[string]string{formerFlags, kafkaFlags} {
-		for _, alias := range slices.Sorted(maps.Keys(aliases)) {
-			if hasFlag(c, alias) {
-				names = append(names, alias)
-			}
+	for _, alias := range slices.Sorted(maps.Keys(kafkaFlags)) {
+		if hasFlag(c, alias) {
+			names = append(names, alias)
 		}
 	}
 	return names
@@ -92,13 +89,12 @@ func flagFacts(c *cobra.Command, name string) []string {
 	return []string{fact}
 }
 
-// --mend is the former name of --fix. The command sim is hidden because it only tests kstate itself.
-func TestDeprecatedNamesWorkButAreHidden(t *testing.T) {
-	runKstate(t, "lab --headless --mend nothing").wantExit(exitUsage).wantInStderr(`there is no fix "nothing"`)
+// The command sim is hidden because it only tests kstate itself.
+func TestSimWorksButIsHidden(t *testing.T) {
 	runKstate(t, "sim --seeds 2").wantExit(exitOK).wantInStdout("2 seeds")
 	runKstate(t, "sim --seed 1 --seeds 2").wantExit(exitUsage).wantInStderr("--seed plays one seed")
 
 	const simInCommandList = "\n  sim "
-	runKstate(t, "help").wantNotInStdout("--mend", simInCommandList)
-	runKstate(t, "help lab").wantNotInStdout("--mend", simInCommandList)
+	runKstate(t, "help").wantNotInStdout(simInCommandList)
+	runKstate(t, "help lab").wantNotInStdout(simInCommandList)
 }

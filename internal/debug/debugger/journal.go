@@ -12,18 +12,16 @@ import (
 // This file connects the session to its journal: a file of the controller's settings, inputs and steps, from
 // which a run can be replayed.
 
-// recordedConfig is the form in which the controller's config is stored in a journal. Mend is a
-// duplicate of Config.Fix, kept for compatibility. The first release's journals have only Mend, and
-// other programs may read it.
+// recordedConfig is the controller's config as it is read from a journal.
 type recordedConfig struct {
 	engine.Config
-	Mend *engine.Fixes
+	Mend *engine.Fixes // the name of Config.Fix in the first release
 }
 
 // EncodeSettings encodes cfg as JSON for a journal, with secrets masked.
 func EncodeSettings(cfg engine.Config) []byte {
 	cfg.BrokerConfig = journal.MaskSettings(cfg.BrokerConfig)
-	text, err := json.Marshal(recordedConfig{Config: cfg, Mend: &cfg.Fix})
+	text, err := json.Marshal(cfg)
 	if err != nil { // a Config always has a JSON form
 		return []byte("null")
 	}
