@@ -35,11 +35,11 @@ func (c *singleEventFact) check(t *testing.T) {
 
 	f.deliver(inputForEvent(t, c.Event))
 	f.takeStep() // the event begins
-	stateDuring := controllerStateGauge(f)
+	stateDuring := f.controllerState().String()
 	f.runUntilIdle()
 
 	wantEqual(t, "the event failed", onlyEventEnd(f).Err != nil, c.Fails)
-	c.checkStates(t, stateDuring, controllerStateGauge(f))
+	c.checkStates(t, stateDuring, f.controllerState().String())
 	c.checkTimers(t, timerCounts(f))
 
 	// The event loop goes on with the next event.
@@ -72,8 +72,26 @@ func (c *singleEventFact) checkTimers(t *testing.T, counts map[string]int) {
 	}
 }
 
-func controllerStateGauge(f *fixture) string {
-	return model.ControllerState(f.Gauges()["ControllerState"]).String()
+// controllerState returns the state of the running event, or Idle if there is none.
+// Kafka: ControllerEventManager.state.
+func (e *Engine) controllerState() model.ControllerState {
+	if e.events.eventCoroutine == nil {
+		return model.StateIdle
+	}
+	return e.events.eventCoroutine.event.Event.State()
+}
+
+// timerName returns the name of the Kafka metric that times events in a state, or "" if there is none.
+func timerName(state model.ControllerState) string {
+	switch state {
+	case model.StateIdle, model.StateUpdateMetadataResponseReceived:
+		return ""
+	case model.StateBrokerChange:
+		return "LeaderElectionRateAndTimeMs"
+	case model.StateAlterPartitionReassignment:
+		return "PartitionReassignmentRateAndTimeMs"
+	}
+	return state.String() + "RateAndTimeMs"
 }
 
 // onlyEventEnd returns the last step of the only event that has run.
@@ -91,7 +109,7 @@ func timerCounts(f *fixture) map[string]int {
 	counts := map[string]int{}
 	for _, end := range OfType[*model.End](f.steps) {
 		state := end.Event.Event.State() // the ControllerState while the event ran
-		if timer := state.Timer(); timer != "" {
+		if timer := timerName(state); timer != "" {
 			counts[timer]++
 		}
 	}

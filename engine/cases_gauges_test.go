@@ -20,7 +20,7 @@ type gaugeNamesFact struct {
 }
 
 func (c *gaugeNamesFact) check(t *testing.T) {
-	gauges := newMetricsFixture(t).Gauges()
+	gauges := newMetricsFixture(t).gauges()
 
 	wantEqual(t, "gauges", slices.Sorted(maps.Keys(gauges)), slices.Sorted(slices.Values(c.Gauges)))
 }
@@ -37,7 +37,7 @@ func (c *inactiveGaugesFact) check(t *testing.T) {
 	f := newMetricsFixture(t)
 	f.controller.activeControllerID = 2 // the engine is broker 1
 
-	for name, value := range f.Gauges() {
+	for name, value := range f.gauges() {
 		if name != "ZkMigrationState" { // not a count
 			wantEqual(t, name+" on an inactive controller", value, c.Counts)
 		}
@@ -58,7 +58,7 @@ func (c *gaugeValueFact) check(t *testing.T) {
 		t.Fatalf("unknown gauge %q", c.Gauge)
 	}
 
-	gauges := newMetricsFixture(t).Gauges()
+	gauges := newMetricsFixture(t).gauges()
 
 	wantEqual(t, c.Gauge, gauges[c.Gauge], want)
 }
@@ -109,4 +109,70 @@ func newMetricsFixture(t *testing.T) *fixture {
 	f.ctx.MarkIneligible("q", model.OfflineReplicas)
 	f.ctx.PutPartitionState(t1, model.OfflinePartition)
 	return f
+}
+
+// zkMigrationState is the value of Kafka's ZkMigrationState.ZK, which means that the cluster uses
+// ZooKeeper.
+const zkMigrationState = 4
+
+// gauges derives Kafka's metrics from the engine's state. The counts, which Kafka updates at the
+// end of each event, are zero unless the engine is the active controller.
+// Kafka: KafkaController.updateMetrics.
+func (e *Engine) gauges() map[string]int {
+	// An inactive controller reports the counts of an empty cluster.
+	cluster := model.NewCluster()
+	activeControllers := 0
+	if e.IsActive() {
+		cluster = e.ctx.Cluster
+		activeControllers = 1
+	}
+	replicasToDelete, replicasIneligible := countReplicasToDelete(cluster)
+
+	return map[string]int{
+		"ZkMigrationState":                zkMigrationState,
+		"ActiveControllerCount":           activeControllers,
+		"ControllerState":                 int(e.controllerState()),
+		"OfflinePartitionsCount":          cluster.OfflinePartitionCount,
+		"PreferredReplicaImbalanceCount":  cluster.PreferredReplicaImbalanceCount,
+		"GlobalTopicCount":                cluster.TopicCount,
+		"GlobalPartitionCount":            countPartitionsWithLeadership(cluster),
+		"TopicsToDeleteCount":             cluster.TopicsToBeDeleted.Len(),
+		"ReplicasToDeleteCount":           replicasToDelete,
+		"TopicsIneligibleToDeleteCount":   cluster.TopicsIneligibleForDeletion.Len(),
+		"ReplicasIneligibleToDeleteCount": replicasIneligible,
+		"ActiveBrokerCount":               len(cluster.Brokers()),
+		"FencedBrokerCount":               0,
+	}
+}
+
+// countPartitionsWithLeadership counts the partitions that have a leader and ISR record.
+func countPartitionsWithLeadership(cluster *model.Cluster) int {
+	count := 0
+	for topic := range cluster.Entries() {
+		for _, partition := range topic.Entries() {
+			if partition.Leadership != nil {
+				count++
+			}
+		}
+	}
+	return count
+}
+
+// countReplicasToDelete counts the replicas that remain in the topics queued for deletion, and how
+// many of those replicas are ineligible for deletion.
+func countReplicasToDelete(cluster *model.Cluster) (remaining, ineligible int) {
+	for topic := range cluster.TopicsToBeDeleted.All() {
+		for _, partition := range cluster.Topic(topic).Partitions() {
+			for _, broker := range partition.Assignment.Replicas {
+				replica, _ := partition.Replica(broker)
+				if replica.State != model.ReplicaDeletionSuccessful {
+					remaining++
+				}
+				if replica.State == model.ReplicaDeletionIneligible {
+					ineligible++
+				}
+			}
+		}
+	}
+	return remaining, ineligible
 }

@@ -2,7 +2,6 @@ package engine_test
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"regexp"
@@ -30,16 +29,25 @@ const layoutTimestamp = 1700000000000
 var timestampField = regexp.MustCompile(`"timestamp":"\d+"`)
 
 func (c *encodeCase) check(t *testing.T) {
+	if c.Znode == "acl_change" {
+		c.checkACLChangePath(t)
+		return
+	}
+
 	got := timestampField.ReplaceAllString(string(c.encode(t)), `"timestamp":"<ms>"`)
 	if got != c.Payload {
 		t.Errorf("got the payload\n%s\nwant\n%s", got, c.Payload)
 	}
+}
 
-	// The path of an ACL change notification depends on its value.
-	if c.Znode == "acl_change" {
-		got := model.ACLChangePath(aclPattern(parseLayoutValue(t, c.Value)), exampleSequence)
-		wantEqual(t, "path of the notification", got, fillTemplate.Replace(c.Path))
+// checkACLChangePath checks where an ACL change is announced. kstate only watches for these notifications,
+// so it has no encoder for them.
+func (c *encodeCase) checkACLChangePath(t *testing.T) {
+	watched := model.ACLChangesPath
+	if parseLayoutValue(t, c.Value).Pattern == model.PrefixedPattern {
+		watched = model.ExtendedACLChangesPath
 	}
+	wantEqual(t, "parent of the notification", watched, model.ParentPath(c.Path))
 }
 
 // encode passes the case's value to the encoder for its type of znode.
@@ -78,15 +86,10 @@ func (c *encodeCase) encode(t *testing.T) []byte {
 		return model.EncodeProducerIDBlock(value.producerIDBlock())
 	case "feature":
 		return model.EncodeFeatures(value.finalized(t))
-	case "acl_change":
-		return model.EncodeACLChange(aclPattern(value), value.Type, value.Name)
 	}
 	t.Fatalf("no encoder for %q", c.Znode)
 	return nil
 }
-
-// aclPattern returns an ACL's pattern type, which is LITERAL by default.
-func aclPattern(value *layoutValue) string { return cmp.Or(value.Pattern, model.LiteralPattern) }
 
 func encodeLayoutController(value *layoutValue) []byte {
 	const version, noKRaftEpoch = 2, -1

@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"encoding/json"
 	"maps"
 	"slices"
 	"strings"
@@ -38,22 +39,16 @@ func runLayoutCase(t *testing.T, text []byte) {
 // A pathCase gives a template for a path, and the mode in which such a znode is created:
 //
 //	"path": "/brokers/ids/<id>", "mode": "ephemeral"
-//
-// Instead of a template, it may give the path of one consumer offset, with that offset's parts as its "value".
 type pathCase struct {
-	Path string `json:"path"`
-	Mode string `json:"mode"`
-
-	ConsumerOffset *struct {
-		Group, Topic string
-		Partition    int32
-	} `json:"value"`
+	Path  string          `json:"path"`
+	Mode  string          `json:"mode"`
+	Parts json.RawMessage `json:"value"` // of an old consumer's offset, whose path kstate only parses
 }
 
 // check checks that package model builds the path, recognizes it, and knows how it is created.
 func (c *pathCase) check(t *testing.T) {
 	path := fillTemplate.Replace(c.Path)
-	if built, hasBuilder := c.buildPath(); hasBuilder {
+	if built, hasBuilder := pathsByTemplate[c.Path]; hasBuilder {
 		wantEqual(t, "path that package model builds", built, path)
 	}
 
@@ -67,15 +62,6 @@ func (c *pathCase) check(t *testing.T) {
 	}
 }
 
-// buildPath builds the path with package model. A path that pathsByTemplate lacks is only parsed.
-func (c *pathCase) buildPath() (path string, hasBuilder bool) {
-	if offset := c.ConsumerOffset; offset != nil {
-		return model.ConsumerOffsetPath(offset.Group, model.TP(offset.Topic, offset.Partition)), true
-	}
-	path, hasBuilder = pathsByTemplate[c.Path]
-	return path, hasBuilder
-}
-
 // To turn a template into a path, its numeric placeholders become 7, because ParsePath wants numbers there.
 // Any text can be a name, so the others stay: the example topic is called "<topic>".
 const exampleSequence = "0000000007"
@@ -85,7 +71,7 @@ var (
 	examplePartition = model.TP("<topic>", 7)
 )
 
-// pathsByTemplate has the path that package model builds for each template.
+// pathsByTemplate has the path that package model builds for each template. Any other path is only parsed.
 var pathsByTemplate = map[string]string{
 	"/controller":               model.ControllerPath,
 	"/controller_epoch":         model.ControllerEpochPath,
@@ -112,10 +98,9 @@ var pathsByTemplate = map[string]string{
 	"/config/topics/<topic>":              model.TopicConfigPath("<topic>"),
 
 	"/log_dir_event_notification/log_dir_event_<seq>": model.LogDirEventPath(exampleSequence),
-	"/delegation_token/tokens/<id>":                   model.DelegationTokenInfoPath("7"),
+	"/delegation_token/tokens/<id>":                   model.DelegationTokensPath + "/7",
 	"/isr_change_notification/isr_change_<seq>":       model.IsrChangePath(exampleSequence),
-	"/consumers/<group>/offsets/<topic>/<n>":          model.ConsumerOffsetPath("<group>", examplePartition),
-	"/kafka-acl/<Type>/<name>":                        model.ACLResourcePath(model.LiteralPattern, "<Type>", "<name>"),
+	"/kafka-acl/<Type>/<name>":                        model.ACLTypePath(model.LiteralPattern, "<Type>") + "/<name>",
 }
 
 // A pathListCase gives one of Kafka's lists of paths. No field says which, but the ID may:
@@ -130,7 +115,7 @@ func (c *pathListCase) check(t *testing.T) {
 	listsByCaseID := map[string][]string{
 		"zk-secure-roots":       model.SecureRootPaths(),
 		"zk-sensitive-roots":    model.SensitiveRootPaths(),
-		"zk-acl-extended-paths": layoutACLPaths(model.PrefixedPattern),
+		"zk-acl-extended-paths": layoutACLPaths(model.PrefixedPattern, model.ExtendedACLChangesPath),
 	}
 	if list, ok := listsByCaseID[c.ID]; ok {
 		wantEqual(t, "paths", list, c.Paths)
@@ -139,17 +124,16 @@ func (c *pathListCase) check(t *testing.T) {
 
 	// A case with another ID doesn't say which list it means, so any of package model's lists will do.
 	lists := slices.Collect(maps.Values(listsByCaseID))
-	lists = append(lists, model.PersistentPaths(), layoutACLPaths(model.LiteralPattern))
+	lists = append(lists, model.PersistentPaths(), layoutACLPaths(model.LiteralPattern, model.ACLChangesPath))
 	if !slices.ContainsFunc(lists, func(list []string) bool { return slices.Equal(list, c.Paths) }) {
 		t.Errorf("got the lists %q, want one of them to be %q", lists, c.Paths)
 	}
 }
 
 // layoutACLPaths returns the parents of a pattern type's ACLs, of its ACLs for topics, and of its notifications.
-func layoutACLPaths(pattern string) []string {
+func layoutACLPaths(pattern, notifications string) []string {
 	topicACLs := model.ACLTypePath(pattern, "TOPIC")
-	notification := model.ACLChangePath(pattern, exampleSequence)
-	return []string{model.ParentPath(topicACLs), topicACLs, model.ParentPath(notification)}
+	return []string{model.ParentPath(topicACLs), topicACLs, notifications}
 }
 
 // A versionCase gives the format version that Kafka writes under an inter-broker protocol:

@@ -96,6 +96,19 @@ func neverLedf(tp model.TopicPartition, format string, args ...any) error {
 	}
 }
 
+// NeverLed reports whether err was caused by a partition that has never had a leader, and if so
+// returns the partition. The controller fails in this way when a partition is reassigned before its
+// first leader election.
+func NeverLed(err error) (tp model.TopicPartition, ok bool) {
+	if cause, found := errors.AsType[*stateMissing](err); found {
+		return cause.tp, true
+	}
+	if cause, found := errors.AsType[*neverLed](err); found {
+		return cause.tp, true
+	}
+	return model.TopicPartition{}, false
+}
+
 // An outOfBounds error reports that a notification znode's name is too short to contain the prefix
 // that Kafka expects. It corresponds to a StringIndexOutOfBoundsException.
 type outOfBounds struct{ path string }

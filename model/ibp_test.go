@@ -52,8 +52,16 @@ func TestParseInterBrokerProtocolRejectsUnknownVersions(t *testing.T) {
 	}
 }
 
+// allProtocolVersions returns the inter-broker protocol versions, oldest first.
+func allProtocolVersions() (versions []InterBrokerProtocol) {
+	for i := 1; i < len(ibpNames); i++ { // the zero value isn't a version
+		versions = append(versions, InterBrokerProtocol(i))
+	}
+	return versions
+}
+
 func TestInterBrokerProtocolsAreListedInOrder(t *testing.T) {
-	all := InterBrokerProtocols()
+	all := allProtocolVersions()
 	checkEqual(t, "number of versions", len(all), 56)
 	checkEqual(t, "first version", all[0], IBP_0_8_0)
 	checkEqual(t, "last version", all[len(all)-1], IBP_4_0_IV0)
@@ -84,7 +92,7 @@ func TestInterBrokerProtocolNames(t *testing.T) {
 		}
 	}
 
-	for _, version := range InterBrokerProtocols() {
+	for _, version := range allProtocolVersions() {
 		if got, err := ParseInterBrokerProtocol(version.String()); err != nil || got != version {
 			t.Errorf("parsing the name of %v: got %v, %v; want the same version", version, got, err)
 		}
@@ -122,7 +130,7 @@ func TestInterBrokerProtocolCapabilities(t *testing.T) {
 // the method's result changes.
 func changesOf[T comparable](method func(InterBrokerProtocol) T) string {
 	var changes []string
-	all := InterBrokerProtocols()
+	all := allProtocolVersions()
 	for i, version := range all {
 		if i == 0 || method(version) != method(all[i-1]) {
 			changes = append(changes, fmt.Sprintf("%v:%v", version, method(version)))

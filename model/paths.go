@@ -61,7 +61,6 @@ const (
 	isrChangePrefix    = "isr_change_"
 	logDirEventPrefix  = "log_dir_event_"
 	configChangePrefix = "config_change_"
-	aclChangePrefix    = "acl_changes_"
 )
 
 // DefaultEntity is the entity name under which a config type's defaults are stored, as in

@@ -273,9 +273,7 @@ func TestIsSensitivePath(t *testing.T) {
 	}
 }
 
-func TestSecurityPaths(t *testing.T) {
-	checkEqual(t, "ACLResourcePath", ACLResourcePath(PrefixedPattern, "TRANSACTIONAL_ID", "x"),
-		"/kafka-acl-extended/prefixed/TransactionalId/x")
-	checkEqual(t, "ACLChangePath", ACLChangePath(LiteralPattern, "1"), "/kafka-acl-changes/acl_changes_1")
-	checkEqual(t, "DelegationTokenInfoPath", DelegationTokenInfoPath("id"), "/delegation_token/tokens/id")
+func TestACLTypePath(t *testing.T) {
+	got := ACLTypePath(PrefixedPattern, "TRANSACTIONAL_ID")
+	checkEqual(t, "path", got, "/kafka-acl-extended/prefixed/TransactionalId")
 }

@@ -56,3 +56,18 @@ func containsInOrder(text string, literals []string) bool {
 	}
 	return true
 }
+
+// formerLogLine returns the log line that kstate's first release printed for a step or an input, or ""
+// if the wording is still the same. Scenario files may still look for the old wording.
+func formerLogLine(stepOrInput fmt.Stringer) string {
+	switch x := stepOrInput.(type) {
+	case *AlarmRang:
+		return "alarm " + x.Name
+	case *Alarm:
+		if x.Cancel {
+			return "cancel alarm " + x.Name
+		}
+		return fmt.Sprintf("alarm %s in %d ms", x.Name, x.AfterMillis)
+	}
+	return ""
+}

@@ -22,6 +22,11 @@ func fuzzDecoder(f *testing.F, seeds []string, decode func(path string, data []b
 	})
 }
 
+var decodeCategories = []DecodeCategory{
+	MissingField, UnknownField, WrongType, NotObject, NotJSON,
+	UnsupportedVersion, InvalidValue, NotANumber, OutOfRange, NullPayload,
+}
+
 // checkDecodeError checks that err is nil, or a short DecodeError with the path and a known category.
 func checkDecodeError(t *testing.T, path string, data []byte, err error) {
 	t.Helper()
@@ -36,8 +41,8 @@ func checkDecodeError(t *testing.T, path string, data []byte, err error) {
 	if decodeErr.Path != path || !strings.Contains(err.Error(), path) {
 		t.Fatalf("%q: got error %q with path %q, want both to name %s", data, err, decodeErr.Path, path)
 	}
-	if !slices.Contains(DecodeCategories, decodeErr.Category) {
-		t.Fatalf("%q: got category %q, want one of DecodeCategories", data, decodeErr.Category)
+	if !slices.Contains(decodeCategories, decodeErr.Category) {
+		t.Fatalf("%q: got category %q, want one of decodeCategories", data, decodeErr.Category)
 	}
 	if size := len(err.Error()); size > 1600 {
 		t.Fatalf("%q: the error has %d bytes, want at most 1600", data, size)

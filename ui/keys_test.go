@@ -1,7 +1,10 @@
 package ui
 
 import (
+	"fmt"
 	"reflect"
+	"slices"
+	"strings"
 	"testing"
 
 	"kstate/model"
@@ -10,7 +13,41 @@ import (
 // These tests check the key table, and the commands that its keys send. docs/keys.md lists the keys.
 
 // docs/keys.md must match the key table.
-func TestKeysDocument(t *testing.T) { checkGoldenFile(t, "../docs/keys.md", KeysMarkdown()) }
+func TestKeysDocument(t *testing.T) { checkGoldenFile(t, "../docs/keys.md", keysMarkdown()) }
+
+// keysMarkdown returns the key reference that is published as docs/keys.md.
+func keysMarkdown() string {
+	var out strings.Builder
+	out.WriteString("# Keys\n\n" +
+		"Generated from the source by `go test ./ui -run TestKeysDocument -update`.\n" +
+		"If a key is unavailable, kstate explains why when you press it.\n")
+
+	// List the keys that work everywhere, and then each view's own keys.
+	d := newDashboard(nil, nil, nil)
+	bindings := slices.Clone(d.commonKeys)
+	for _, page := range d.allPages() {
+		for _, b := range page.view.keys() {
+			b.group = "Only in " + page.name
+			bindings = append(bindings, b)
+		}
+	}
+
+	// Write one table for each group.
+	group := ""
+	for _, b := range bindings {
+		if b.group != group {
+			group = b.group
+			fmt.Fprintf(&out, "\n## %s\n\n| Key | Name | Does |\n|---|---|---|\n", group)
+		}
+
+		var keys []string
+		for _, name := range b.Keys() {
+			keys = append(keys, "`"+keyDisplayName(name)+"`")
+		}
+		fmt.Fprintf(&out, "| %s | %s | %s |\n", strings.Join(keys, " "), b.Help().Desc, b.description)
+	}
+	return out.String()
+}
 
 func TestKeyBindingsAreUniqueAndDocumented(t *testing.T) {
 	for _, view := range viewNames() {
