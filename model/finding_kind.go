@@ -26,10 +26,10 @@ const (
 )
 
 // Is reports whether the finding is of one of the given kinds.
-func (x *Finding) Is(kinds ...FindingKind) bool { return slices.Contains(kinds, FindingKind(x.Kind)) }
+func (x *Finding) Is(kinds ...FindingKind) bool { return slices.Contains(kinds, x.Kind) }
 
 // Is reports whether the concern is of one of the given kinds.
-func (c *Concern) Is(kinds ...FindingKind) bool { return slices.Contains(kinds, FindingKind(c.Kind)) }
+func (c *Concern) Is(kinds ...FindingKind) bool { return slices.Contains(kinds, c.Kind) }
 
 // controllerFindingKinds lists the kinds of finding that name a broker only because it is the
 // controller. Their subject is the controller, not that broker.

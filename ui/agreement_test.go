@@ -53,8 +53,8 @@ type unhealthyCounts struct {
 	underReplicated int
 }
 
-func (c *unhealthyCounts) add(kind string, n int) {
-	switch model.FindingKind(kind) {
+func (c *unhealthyCounts) add(kind model.FindingKind, n int) {
+	switch kind {
 	case model.FindingOfflinePartition:
 		c.offline += n
 	case model.FindingUnderMinISR:

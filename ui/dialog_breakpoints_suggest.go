@@ -66,7 +66,7 @@ func (d *dashboard) conditionsOfView() conditionList {
 		}
 	case &d.home:
 		if concern := d.home.selectedConcern(d.frame); concern != nil {
-			conditions.add("finding", concern.Kind, "")
+			conditions.add("finding", string(concern.Kind), "")
 		}
 	case &d.requests:
 		conditions = append(conditions, "request=LeaderAndIsr", "request=UpdateMetadata", "request=StopReplica")

@@ -24,7 +24,7 @@ var concernRows = &rowKind[string, *model.Concern]{
 		{
 			Name:  "kind",
 			About: "as in kstate audit --json",
-			Text:  func(c *model.Concern) string { return c.Kind },
+			Text:  func(c *model.Concern) string { return string(c.Kind) },
 		},
 		{
 			Name:  "severity",

@@ -78,7 +78,7 @@ func (m *metrics) addFindings(c *checkResult) {
 	type series struct{ kind, severity string }
 	counts := map[series]int{}
 	for _, f := range c.audited.Counted() {
-		counts[series{kind: f.Kind, severity: string(f.Severity)}]++
+		counts[series{kind: string(f.Kind), severity: string(f.Severity)}]++
 	}
 	for s, n := range counts {
 		m.add(gaugeKinds, n, s.kind, s.severity)

@@ -259,7 +259,7 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 				got = report.Problems[i]
 			}
 
-			if got.Kind != tt.wantKind || got.Severity != tt.wantSeverity {
+			if string(got.Kind) != tt.wantKind || got.Severity != tt.wantSeverity {
 				t.Errorf("got finding %q (%s), want %q (%s)", got.Kind, got.Severity, tt.wantKind, tt.wantSeverity)
 			}
 			runKstate(t, "audit "+tt.flags+" --tree", tree).wantInStdout(tt.wantRemedy)

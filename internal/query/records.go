@@ -129,7 +129,7 @@ func (r Record) findingKind() string {
 	if r.Finding == nil {
 		return ""
 	}
-	return r.Finding.Kind
+	return string(r.Finding.Kind)
 }
 
 // noPartition stands in for the partition number where only a topic is involved, or not even that.

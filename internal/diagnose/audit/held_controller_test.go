@@ -96,7 +96,7 @@ func checkBlameForMissedFailure(w *watchedCluster, broker int32) {
 func checkSuspicionBecomesCertain(w *watchedCluster) {
 	w.wait(90 * time.Second)
 
-	if got := rules.Kind(w.dashboard.Concerns[0].Kind); got != rules.ControllerNotDraining {
+	if got := w.dashboard.Concerns[0].Kind; got != rules.ControllerNotDraining {
 		w.t.Fatalf("%v: the first concern is %s, want %s:\n%s",
 			w.history, got, rules.ControllerNotDraining, concernsText(w.dashboard.Concerns))
 	}

@@ -43,14 +43,14 @@ func TestParseIgnore(t *testing.T) {
 }
 
 func TestCountedDropsAFindingOnlyIfAllItsTopicsAreIgnored(t *testing.T) {
-	const kind = string(rules.UnderMinISR)
+	const kind = rules.UnderMinISR
 	var (
 		aboutNoTopic = model.Finding{Kind: kind}
 		aboutT       = model.Finding{Kind: kind, Topic: "t"}
 		aboutT0      = model.Finding{Kind: kind, Partition: "t-0"}
 		aboutU0      = model.Finding{Kind: kind, Partition: "u-0"}
 		aboutTAndU   = model.Finding{Kind: kind, Topics: []string{"t", "u"}}
-		deadReplica  = model.Finding{Kind: string(rules.ReplicaOnMissingBroker)}
+		deadReplica  = model.Finding{Kind: rules.ReplicaOnMissingBroker}
 
 		inAllTopics = IgnoreList{{Kind: rules.UnderMinISR}}
 		inT         = IgnoreList{{Kind: rules.UnderMinISR, Topic: "t"}}

@@ -94,7 +94,9 @@ func checkWhyReports(t *testing.T, checker *rules.Checker, finding *model.Findin
 	if explanation.Undecided || finding.Severity == model.SeverityInfo {
 		return
 	}
-	isItsCause := func(cause model.Cause) bool { return cause.What == finding.Kind || rules.Explains(&cause, finding) }
+	isItsCause := func(cause model.Cause) bool {
+		return cause.What == string(finding.Kind) || rules.Explains(&cause, finding)
+	}
 	if !slices.ContainsFunc(explanation.Causes, isItsCause) {
 		t.Errorf("the answer %q has no cause for the finding %q", explanation.Answer, finding.Text)
 	}

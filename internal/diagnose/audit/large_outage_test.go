@@ -113,7 +113,7 @@ func wantFewAlternativesInJSON(t *testing.T, result *Result) {
 // wantOneConcernForAllDeadBrokers checks the dashboard, where a concern is one line.
 func wantOneConcernForAllDeadBrokers(t *testing.T, result *Result) {
 	t.Helper()
-	isBrokerDown := func(concern model.Concern) bool { return rules.Kind(concern.Kind) == rules.BrokerDown }
+	isBrokerDown := func(concern model.Concern) bool { return concern.Kind == rules.BrokerDown }
 	concern := mustBeOneConcern(t, filter(rules.Concerns(result.Findings), isBrokerDown))
 
 	deadBrokers := outageBrokers - len(result.Cluster.View().Live())

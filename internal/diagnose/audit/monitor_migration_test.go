@@ -25,7 +25,7 @@ func TestKRaftControllerIsErrorOnlyIfNothingMoreIsKnown(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			findings := []model.Finding{{Kind: string(rules.KRaftController), Severity: model.SeverityError}}
+			findings := []model.Finding{{Kind: rules.KRaftController, Severity: model.SeverityError}}
 
 			demoteKRaftController(findings, tt.migration)
 

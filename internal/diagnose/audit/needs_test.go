@@ -69,7 +69,7 @@ func diagnose(t *testing.T, snap *state.Snapshot, subjects []model.Subject) diag
 		explanations: map[model.Subject]*model.Explanation{},
 	}
 	for _, finding := range result.Findings {
-		d.findings[finding.Kind+" of "+finding.About().Name()] = finding
+		d.findings[string(finding.Kind)+" of "+finding.About().Name()] = finding
 	}
 	for _, subject := range subjects {
 		if explanation, err := result.checker.Explain(subject); err == nil {
@@ -97,7 +97,7 @@ func checkVerdictWithout(t *testing.T, hidden hiddenZnode, full, partial diagnos
 func checkFindingsWithout(t *testing.T, hidden hiddenZnode, full, partial diagnosis) {
 	for key, finding := range partial.findings {
 		_, isReal := full.findings[key]
-		if !isReal && !hidden.mayReveal(rules.Kind(finding.Kind)) {
+		if !isReal && !hidden.mayReveal(finding.Kind) {
 			t.Errorf("%v: new finding %s: %s", hidden, key, finding.Text)
 		}
 	}

@@ -231,7 +231,7 @@ func TestStaleMetadataBecomesErrorEvenIfZnodesKeepChanging(t *testing.T) {
 
 		first := observe(&m, snap, step.elapsed).Concerns[0]
 
-		wantEqual(t, fmt.Sprint("concern after ", step.elapsed), rules.Kind(first.Kind), rules.BrokerMetadataStale)
+		wantEqual(t, fmt.Sprint("concern after ", step.elapsed), first.Kind, rules.BrokerMetadataStale)
 		wantEqual(t, fmt.Sprint("severity after ", step.elapsed), first.Severity, step.want)
 	}
 }

@@ -71,5 +71,5 @@ func isBlockerOfCause(f *model.Finding, cause *model.Cause) bool {
 // isCause reports whether the cause directly represents the finding f, rather than being a more
 // specific reason for it.
 func isCause(f *model.Finding, cause *model.Cause) bool {
-	return cause.What == f.Kind && Explains(cause, f)
+	return cause.What == string(f.Kind) && Explains(cause, f)
 }

@@ -34,7 +34,7 @@ func (p *paragraph) bundles(maxLinesPerKind int) []bundle {
 		return []bundle{{findings: p.effects, rule: workInProgress}}
 	}
 
-	effectsByKind := map[string][]*model.Finding{}
+	effectsByKind := map[Kind][]*model.Finding{}
 	for _, f := range p.effects {
 		countedByCause := p.cause != nil && f.Is(ReplicaOnMissingBroker)
 		if !countedByCause {
@@ -46,7 +46,7 @@ func (p *paragraph) bundles(maxLinesPerKind int) []bundle {
 	var bundles []bundle
 	for i := range all {
 		rule := &all[i]
-		findings := effectsByKind[string(rule.Kind)]
+		findings := effectsByKind[rule.Kind]
 		if len(findings) > maxLinesPerKind && rule.Many != "" {
 			bundles = append(bundles, bundle{findings: findings, rule: rule})
 			continue

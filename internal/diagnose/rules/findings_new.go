@@ -12,7 +12,7 @@ import (
 type reportedSet map[findingID]bool
 
 type findingID struct {
-	kind    string
+	kind    Kind
 	subject string // see subjectOf
 }
 

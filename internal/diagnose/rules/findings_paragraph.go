@@ -66,7 +66,7 @@ func paragraphs(list []model.Finding) []*paragraph {
 		case f.InProgress:
 			key = workInProgress.Label
 		default:
-			key = f.Kind + " " + string(f.Severity)
+			key = string(f.Kind) + " " + string(f.Severity)
 		}
 		if byKey[key] == nil {
 			startParagraph(key, &paragraph{severity: f.Severity})

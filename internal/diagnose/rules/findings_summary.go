@@ -45,7 +45,7 @@ func Summary(list []model.Finding, minSeverity model.Severity) (text string, omi
 // groupForSummary returns the sorted IDs of the dead brokers. It groups the other findings that are
 // worth a mention by kind, in order of first appearance.
 func groupForSummary(list []model.Finding, minSeverity model.Severity) (deadBrokers []int32, groups []bundle) {
-	indexOfKind := map[string]int{}
+	indexOfKind := map[Kind]int{}
 	for i := range list {
 		f := &list[i]
 		if f.Is(BrokerDown) {

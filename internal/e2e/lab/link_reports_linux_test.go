@@ -80,7 +80,7 @@ func reportFromCommand(t *testing.T, addr, line string) healthReport {
 	for _, answer := range clitest.JSONValues[healthJSON](t, out.Out) {
 		for _, finding := range slices.Concat(answer.Problems, answer.Causes) {
 			if finding.Severity != model.SeverityInfo {
-				report.alarms = append(report.alarms, finding.Kind+" "+finding.Partition)
+				report.alarms = append(report.alarms, string(finding.Kind)+" "+finding.Partition)
 			}
 		}
 		report.alarms = append(report.alarms, numberedAlarms(answer.CountBySeverity)...)
@@ -127,8 +127,8 @@ func reportFromDashboard(t *testing.T, addr string) healthReport {
 func (r *healthReport) addFrame(frame *model.Frame) {
 	r.complete = showsWholeCluster(frame)
 	for concern := range frame.Attention.All {
-		if concern.Severity != model.SeverityInfo && !slices.Contains(r.alarms, concern.Kind) {
-			r.alarms = append(r.alarms, concern.Kind)
+		if concern.Severity != model.SeverityInfo && !slices.Contains(r.alarms, string(concern.Kind)) {
+			r.alarms = append(r.alarms, string(concern.Kind))
 			r.output += concern.Text + "\n"
 		}
 	}

@@ -116,7 +116,7 @@ func monitorForAlarms(ctx context.Context, c *incidentCluster) {
 		OnUnasked: func(reason string) { t.Log(reason) },
 	}
 	var monitor audit.Monitor
-	seenKinds := map[string]bool{}
+	seenKinds := map[rules.Kind]bool{}
 
 	c.repeat(ctx, "monitor", func(ctx context.Context, _ int) error {
 		snap, err := live.Snapshot(ctx, source.ControllerZnodes)
@@ -127,7 +127,7 @@ func monitorForAlarms(ctx context.Context, c *incidentCluster) {
 		frame := &model.Frame{Now: time.Now().UnixMilli(), View: state.ClusterOf(snap).View()}
 		for concern := range monitor.Check(snap, frame).All {
 			now := time.Now().Format(time.TimeOnly)
-			if slices.Contains(neverInRoutine, rules.Kind(concern.Kind)) || concern.Severity == model.SeverityError {
+			if slices.Contains(neverInRoutine, concern.Kind) || concern.Severity == model.SeverityError {
 				t.Errorf("%s false alarm %s: %s", now, concern.Kind, concern.Text)
 				logSnapshot(t, snap)
 			} else if !seenKinds[concern.Kind] {
