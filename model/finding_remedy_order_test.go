@@ -25,10 +25,10 @@ func TestLeastHarmFirstPutsHarmlessRetreatBeforeAnyHarm(t *testing.T) {
 }
 
 func TestHarmlessRetreatOfAnEffectComesBeforeHarmfulFixOfItsCause(t *testing.T) {
-	restart := Advice{Remedy: Remedy{Do: "restart", Harm: HarmsWrites}}
-	otherwise := Advice{Remedy: Remedy{Do: "otherwise"}}
-	cancel := Advice{Remedy: Remedy{Do: "cancel", Retreat: true}}
-	group := causeGroup{cause: &Cause{Resumes: []Advice{restart, otherwise}}, effects: []*Cause{{Resumes: []Advice{cancel}}}}
+	restart := Remedy{Do: "restart", Harm: HarmsWrites}
+	otherwise := Remedy{Do: "otherwise"}
+	cancel := Remedy{Do: "cancel", Retreat: true}
+	group := causeGroup{cause: &Cause{Resumes: []Remedy{restart, otherwise}}, effects: []*Cause{{Resumes: []Remedy{cancel}}}}
 
 	var got []string
 	for _, advice := range group.advice() {

@@ -80,7 +80,7 @@ func TestDoubtfulOutageStartsNoBrokerThatMayEraseTheLastCopy(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			offline := mustFind(t, runAudit(t, c.Snapshot).Findings, rules.OfflinePartition)
 
-			for _, first := range []*model.Remedy{firstRemedy(t, c.Snapshot), &offline.Advice[0].Remedy} {
+			for _, first := range []*model.Remedy{firstRemedy(t, c.Snapshot), &offline.Advice[0]} {
 				texttest.CheckInOrder(t, first.Text(""), tt.wantSteps...)
 				wantAbsent(t, first.Text(""), tt.wantAbsent)
 			}
