@@ -1,6 +1,13 @@
 package audit
 
-import "testing"
+import (
+	"reflect"
+	"slices"
+	"testing"
+
+	"kstate/internal/diagnose/rules"
+	"kstate/model"
+)
 
 // If a broker is gone for good, the last resort is to retire it by replacing it in every replica list.
 // These tests check that advice. They start from healthyCluster (cluster_test.go), where only brokers
@@ -178,4 +185,37 @@ func TestRetirementSummaryDoesNotReassignTopicBeingDeleted(t *testing.T) {
 	c := clusterWith(withDeadFollower9, withDeletionOf("t"))
 
 	wantContains(t, briefAuditText(t, c), "gone for good, edit the replica lists")
+}
+
+// The JSON field causes[].fix is derived from the list that MentionRetirement shortens. It stays complete only
+// because a retirement is never simulated.
+func TestShorteningRetirementKeepsEveryFix(t *testing.T) {
+	tests := map[string]func(*cluster){
+		"a follower is dead":       withDeadFollower9,
+		"the only replica is dead": withOnlyReplicaOn9,
+		"no broker can replace it": withAllBrokersAnd9,
+	}
+	for name, change := range tests {
+		t.Run(name, func(t *testing.T) {
+			c := healthyCluster()
+			change(c)
+			result := runAudit(t, c.Snapshot)
+
+			// Only the explanation of a broker still has the whole retirement.
+			explanation := mustExplain(t, result.Audit, "broker 9")
+			cause := &explanation.Causes[0]
+			hasRetirement := func() bool { return slices.ContainsFunc(cause.Remedies, isOfKind(rules.RetireBroker)) }
+			want := cause.Fixes()
+			wantEqual(t, "has a fix", want != nil, true)
+			wantEqual(t, "has a retirement before", hasRetirement(), true)
+
+			explanation.Subject = model.PartitionAsSubject(model.TP("t", 0))
+			result.checker.MentionRetirement(explanation)
+
+			wantEqual(t, "has a retirement afterwards", hasRetirement(), false)
+			if got := cause.Fixes(); !reflect.DeepEqual(got, want) {
+				t.Errorf("got the fixes %+v, want %+v", got, want)
+			}
+		})
+	}
 }

@@ -31,7 +31,7 @@ func (e *UnknownError) Error() string {
 // sentence and a provisional verdict. Then it adds causes from the findings and from the brokers'
 // responses. Finally, conclude combines all of these into the verdict and the answer's text.
 //
-// In each model.Cause, Subject is the sentence to show and Resumes is the advice. Holds marks a
+// In each model.Cause, Subject is the sentence to show and Remedies say what to do. Holds marks a
 // blocking cause, which by itself makes the explanation's subject unavailable or stuck.
 type explainer struct {
 	*adviser
