@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"kstate/engine"
-	"kstate/internal/debug/invariants"
 	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/testkit/invariants"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )

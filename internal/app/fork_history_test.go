@@ -5,10 +5,10 @@ import (
 	"path/filepath"
 	"testing"
 
-	"kstate/internal/app/sim"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/testkit/sim"
 	"kstate/model"
 )
 

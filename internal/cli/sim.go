@@ -13,8 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/internal/app/sim"
 	"kstate/internal/debug/journal"
+	"kstate/internal/testkit/sim"
 	"kstate/internal/util/progress"
 	"kstate/model"
 )

@@ -6,8 +6,8 @@ import (
 	"sync"
 
 	"kstate/internal/app"
-	"kstate/internal/app/sim"
 	"kstate/internal/debug/debugger"
+	"kstate/internal/testkit/sim"
 	"kstate/model"
 )
 

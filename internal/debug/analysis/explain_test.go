@@ -7,12 +7,12 @@ import (
 	"testing"
 
 	"kstate/engine"
-	"kstate/internal/app/sim"
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/analysis"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/testkit/sim"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )

@@ -13,7 +13,7 @@ import (
 var allowedRecompilations = map[string][]string{
 	"engine": {
 		"internal/config", "internal/cluster/state", "internal/cluster/shadow",
-		"internal/debug/invariants", "internal/diagnose/leaders", "internal/diagnose/whatif",
+		"internal/testkit/invariants", "internal/diagnose/leaders", "internal/diagnose/whatif",
 	},
 	"internal/app":             {"internal/testkit/labtest"},
 	"internal/cluster/state":   {"internal/cluster/report"},

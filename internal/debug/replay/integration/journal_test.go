@@ -11,11 +11,11 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/app/sim"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
 	"kstate/internal/debug/replay"
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/testkit/sim"
 	"kstate/model"
 )
 

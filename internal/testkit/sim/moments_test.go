@@ -8,10 +8,10 @@ import (
 	"testing"
 
 	"kstate/engine"
-	"kstate/internal/app/sim"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/testkit/sim"
 	"kstate/model"
 )
 

@@ -2,7 +2,7 @@ package sim
 
 import (
 	"kstate/engine"
-	"kstate/internal/debug/invariants"
+	"kstate/internal/testkit/invariants"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
