@@ -47,7 +47,6 @@ func commands() *cobra.Command {
 			root.AddCommand(c)
 		}
 	}
-	root.AddCommand(simCommand()) // hidden, so it is in no section
 
 	root.SetGlobalNormalizationFunc(ownFlagName)
 	root.SetHelpCommand(helpCommand())

@@ -56,7 +56,7 @@ func runHelp(inv *invocation) error {
 func completeHelp(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 	var names []string
 	if group, _, err := c.Root().Find(args); err == nil {
-		for _, sub := range shownCommands(group) {
+		for _, sub := range group.Commands() {
 			names = append(names, cobra.CompletionWithDesc(sub.Name(), sub.Short))
 		}
 	}
@@ -120,7 +120,7 @@ func (p helpPrinter) printCommand(c *cobra.Command) {
 // printSubcommands lists c's subcommands. The root lists them in sections, followed by the help topics.
 func (p helpPrinter) printSubcommands(c *cobra.Command) {
 	bySection := map[string][]helpEntry{}
-	for _, sub := range shownCommands(c) {
+	for _, sub := range c.Commands() {
 		bySection[sub.GroupID] = append(bySection[sub.GroupID], helpEntry{sub.Name(), sub.Short})
 	}
 	if c.HasParent() {
@@ -238,16 +238,6 @@ func splitShared(all, topicFlags flags) (own flags, sharedNames []string) {
 func flagsOf(c *cobra.Command) (list flags) {
 	c.Flags().VisitAll(func(f *pflag.Flag) { list = append(list, f) })
 	return list
-}
-
-// shownCommands returns c's subcommands, except for hidden ones.
-func shownCommands(c *cobra.Command) (shown []*cobra.Command) {
-	for _, sub := range c.Commands() {
-		if !sub.Hidden {
-			shown = append(shown, sub)
-		}
-	}
-	return shown
 }
 
 func synopsis(c *cobra.Command) string {

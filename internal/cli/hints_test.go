@@ -62,7 +62,7 @@ func TestStraySourceGetsItsFlag(t *testing.T) {
 }
 
 func TestStrayAddressIsExplainedByEveryCommandThatConnects(t *testing.T) {
-	for _, command := range documentedCommands(commands()) {
+	for _, command := range leafCommands(commands()) {
 		takesArguments := strings.Contains(command.Use, " ")
 		if !hasFlag(command, "zookeeper") || takesArguments {
 			continue

@@ -37,7 +37,7 @@ func runMan(inv *invocation) error {
 
 // writeManPages writes the pages of a command and of all its subcommands.
 func writeManPages(dir string, c *cobra.Command) error {
-	for _, sub := range shownCommands(c) {
+	for _, sub := range c.Commands() {
 		if err := writeManPages(dir, sub); err != nil {
 			return err
 		}
@@ -66,7 +66,7 @@ func manPage(c *cobra.Command) string {
 	if c.HasSubCommands() {
 		b.WriteString(".SH COMMANDS\n")
 	}
-	for _, sub := range shownCommands(c) {
+	for _, sub := range c.Commands() {
 		fmt.Fprintf(&b, ".TP\n.BR %s (1)\n%s\n", roff(manName(sub)), roff(sub.Short))
 	}
 

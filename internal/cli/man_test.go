@@ -13,7 +13,7 @@ func TestManPagesListEveryCommandAndFlag(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "man1")
 	runKstate(t, "man", dir).wantExit(exitOK)
 
-	for _, command := range documentedCommands(commands()) {
+	for _, command := range leafCommands(commands()) {
 		name := manName(command) + ".1"
 		page := mustReadFile(t, filepath.Join(dir, name))
 		command.Flags().VisitAll(func(flag *pflag.Flag) {

@@ -59,7 +59,6 @@ func TestPromisedFields(t *testing.T) {
 		recordingFields(t),
 		jsonFields(t, "version --json", stdoutOfKstate(t, "version --json")),
 		metricNames(t),
-		simulationFields(t),
 		journalFields(t),
 		liveClusterFields(t),
 		contextFields(t),
@@ -126,14 +125,6 @@ func metricNames(t *testing.T) (facts []string) {
 		}
 	}
 	return facts
-}
-
-// simulationFields runs a simulation that fails, so that the fields of a failure appear. It fails
-// because 50 steps are too few for the cluster to settle.
-func simulationFields(t *testing.T) []string {
-	simulated := runKstate(t, "sim --json --seed 1 --max-steps 50 --traces", t.TempDir())
-	simulated.wantExit(exitFound).wantInStdout(`"failures"`).wantInStderr("kstate-sim-1.journal")
-	return jsonFields(t, "sim --json", simulated.stdout)
 }
 
 // migrationFields covers the optional fields that need KRaft controllers or config files to appear. The

@@ -88,13 +88,3 @@ func flagFacts(c *cobra.Command, name string) []string {
 	}
 	return []string{fact}
 }
-
-// The command sim is hidden because it only tests kstate itself.
-func TestSimWorksButIsHidden(t *testing.T) {
-	runKstate(t, "sim --seeds 2").wantExit(exitOK).wantInStdout("2 seeds")
-	runKstate(t, "sim --seed 1 --seeds 2").wantExit(exitUsage).wantInStderr("--seed plays one seed")
-
-	const simInCommandList = "\n  sim "
-	runKstate(t, "help").wantNotInStdout(simInCommandList)
-	runKstate(t, "help lab").wantNotInStdout(simInCommandList)
-}

@@ -52,7 +52,7 @@ func parsePromisedField(line string) promisedField {
 
 // isListed reports whether the page lists the field.
 func (f promisedField) isListed() bool {
-	hasNoSection := slices.Contains([]string{"a journal", "sim --json", "check --format prometheus"}, f.output)
+	hasNoSection := slices.Contains([]string{"a journal", "check --format prometheus"}, f.output)
 	isErrorCode := f.path == ".code" && f.fieldType == "string" // it has a table of its own
 	return !hasNoSection && !isErrorCode
 }

@@ -55,7 +55,7 @@ func outputReference(t *testing.T) string {
 func exitCodeRows() (rows []helpEntry) {
 	var distinctCodes []string // in the order of the commands
 	commandsByCodes := map[string][]string{}
-	for _, command := range documentedCommands(commands()) {
+	for _, command := range leafCommands(commands()) {
 		codes := formatExitCodes(exitEntries(command))
 		if !slices.Contains(distinctCodes, codes) {
 			distinctCodes = append(distinctCodes, codes)

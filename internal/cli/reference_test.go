@@ -54,7 +54,7 @@ func commandReference(root *cobra.Command) string {
 		writeMarkdownTable(&page, "flag | meaning", flagEntries(group.flags))
 	}
 
-	for _, command := range documentedCommands(root) {
+	for _, command := range leafCommands(root) {
 		writeCommandHelp(&page, command)
 		writeCommandFlags(&page, command)
 	}
@@ -65,7 +65,7 @@ func commandReference(root *cobra.Command) string {
 func writeCommandIndex(page *strings.Builder, root *cobra.Command) {
 	for _, group := range root.Groups() {
 		fmt.Fprintf(page, "\n| %s | |\n|---|---|\n", strings.TrimSuffix(group.Title, ":"))
-		for _, c := range documentedCommands(root) {
+		for _, c := range leafCommands(root) {
 			if c.GroupID == group.ID || c.Parent().GroupID == group.ID {
 				fmt.Fprintf(page, "| [`%s`](#%s) | %s |\n", c.CommandPath(), manName(c), escapeTableCell(c.Short))
 			}
@@ -102,11 +102,6 @@ func writeCommandFlags(page *strings.Builder, c *cobra.Command) {
 	if len(links) > 0 {
 		fmt.Fprintf(page, "\nShared flags: %s.\n", strings.Join(links, ", "))
 	}
-}
-
-// documentedCommands returns the commands below root that have no subcommands and are not hidden.
-func documentedCommands(root *cobra.Command) []*cobra.Command {
-	return slices.DeleteFunc(leafCommands(root), func(c *cobra.Command) bool { return c.Hidden })
 }
 
 // sharedFlagGroups returns the groups of flags that the page describes only once: the help topics that

@@ -7,15 +7,15 @@ import (
 
 // A Failure describes why a seed's simulation failed.
 type Failure struct {
-	Seed       uint64   `json:"seed"`
-	What       []string `json:"what"`            // what was wrong, in the order in which it was found
-	Step       int      `json:"step"`            // how many steps all controllers together had taken
-	Time       int64    `json:"virtual_ms"`      // virtual time since the beginning, in ms
-	Phase      string   `json:"phase"`           // whether faults were still happening
-	Plan       string   `json:"plan"`            // the kind of cluster, and the possible faults
-	Controller int32    `json:"controller"`      // the controller that caused it, otherwise the registered one, otherwise the first
-	Own        int      `json:"controller_step"` // how many steps this controller had taken
-	Again      string   `json:"again"`           // the command that plays this seed again
+	Seed       uint64
+	What       []string // what was wrong, in the order in which it was found
+	Step       int      // how many steps all controllers together had taken
+	Time       int64    // virtual time since the beginning, in ms
+	Phase      string   // whether faults were still happening
+	Plan       string   // the kind of cluster, and the possible faults
+	Controller int32    // the controller that caused it, otherwise the registered one, otherwise the first
+	Own        int      // how many steps this controller had taken
+	Again      string   // the command that plays this seed again
 }
 
 const failureFormat = `seed %d failed %s, at %.3f s of virtual time, step %d (%d of controller %d):
@@ -71,7 +71,7 @@ func (s *Sim) culprit() *controller {
 
 // command returns the command line that plays this seed again.
 func (o *Options) command() string {
-	c := fmt.Sprintf("kstate sim --seed %d", o.Seed)
+	c := fmt.Sprintf("go run ./internal/testkit/sim/play --seed %d", o.Seed)
 	if o.Plant != NoPlant {
 		c += " --plant " + string(o.Plant)
 	}

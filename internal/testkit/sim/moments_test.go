@@ -61,14 +61,14 @@ func countOmittedMoments(history model.HistoryView) int {
 
 // recordSimulation plays a seed and returns the path of its first controller's journal.
 func recordSimulation(t *testing.T, seed uint64) string {
-	const firstControllerID = 1000
+	const FirstControllerID = 1000
 	path := filepath.Join(t.TempDir(), "journal")
 	writer, err := journal.Create(journal.Options{Path: path, Header: journal.Header{Mode: model.LabMode}})
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	sim.Play(sim.Options{Seed: seed, Journal: writer, Of: firstControllerID})
+	sim.Play(sim.Options{Seed: seed, Journal: writer, Of: FirstControllerID})
 	if err := writer.Close(); err != nil {
 		t.Fatalf("seed %d: %v", seed, err)
 	}

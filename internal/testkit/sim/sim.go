@@ -27,7 +27,8 @@ type Options struct {
 // DefaultSteps is more than any successful seed needs.
 const DefaultSteps = 400_000
 
-const firstControllerID = 1000
+// FirstControllerID is the id of the first controller. The others count up from it.
+const FirstControllerID = 1000
 
 // A Sim is the simulation for a single seed.
 //
@@ -108,7 +109,7 @@ func New(opt Options) *Sim {
 		s.nodes = append(s.nodes, newNode(s, int32(i+1)))
 	}
 	for i := range s.plan.controllers {
-		s.controllers = append(s.controllers, newController(s, int32(firstControllerID+i)))
+		s.controllers = append(s.controllers, newController(s, int32(FirstControllerID+i)))
 	}
 	s.operator = newOperator(s)
 

@@ -10,24 +10,24 @@ import (
 
 // Stats holds event counts for one or more seeds.
 type Stats struct {
-	Seeds            int            `json:"seeds"`
-	Steps            int            `json:"steps"`
-	VirtualMillis    int64          `json:"virtual_ms"`
-	Faults           map[string]int `json:"faults"`
-	Actions          int            `json:"actions"` // of operators
-	Failovers        int            `json:"failovers"`
-	Elections        map[string]int `json:"elections"`
-	UncleanElections int            `json:"unclean_elections"`
-	Deletions        int            `json:"deletions"`
-	ReplicasDeleted  int            `json:"replicas_deleted"`
-	Reassignments    int            `json:"reassignments"`
-	Uncontrolled     int            `json:"uncontrolled_shutdowns"`
-	Requests         int            `json:"requests"` // from controllers to brokers
-	Refused          int            `json:"requests_refused"`
-	Resent           int            `json:"requests_resent"`
-	Unanswered       int            `json:"requests_unanswered"`
-	Transactions     int64          `json:"transactions"`
-	Excluded         map[string]int `json:"excluded"` // Kafka's own dead ends, which are not failures
+	Seeds            int
+	Steps            int
+	VirtualMillis    int64
+	Faults           map[string]int
+	Actions          int // of operators
+	Failovers        int
+	Elections        map[string]int
+	UncleanElections int
+	Deletions        int
+	ReplicasDeleted  int
+	Reassignments    int
+	Uncontrolled     int
+	Requests         int // from controllers to brokers
+	Refused          int
+	Resent           int
+	Unanswered       int
+	Transactions     int64
+	Excluded         map[string]int // Kafka's own dead ends, which are not failures
 }
 
 // NewStats returns an empty Stats with its maps initialized.

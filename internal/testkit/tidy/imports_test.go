@@ -41,6 +41,11 @@ func groupIndex(pkg string) int {
 
 // mayImport reports whether the package in the directory pkg may use an import path.
 func mayImport(pkg, importPath string) bool {
+	// Test support must not end up in the binary.
+	if isWithin(importPath, module+"/internal/testkit") && !isWithin(pkg, "internal/testkit") {
+		return false
+	}
+
 	rule := importRules[pkg]
 	if rule.anything || isStandardLibrary(importPath) {
 		return true
@@ -82,6 +87,7 @@ func TestMayImport(t *testing.T) {
 		{"ui", "kstate/internal/debug/debugger", forbidden},
 		{"cmd/kstate", "kstate/engine", forbidden},
 		{"internal/cli", "kstate/engine", allowed},
+		{"internal/cli", "kstate/internal/testkit/sim", forbidden},
 
 		// Packages in a group may import from the groups below it.
 		{"internal/ops/admin", "kstate/internal/diagnose/whatif", allowed},
