@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"net"
-	"slices"
 	"strconv"
 
 	"kstate/model"
@@ -67,24 +66,18 @@ func headerOf(r model.ControlRequest) (model.RequestHeader, error) {
 	return model.RequestHeader{}, fmt.Errorf("%T is not a control request", r)
 }
 
-// EncodeRequest returns the complete frame for a control request, encoded as Kafka's own controller
-// would send it. The client ID is the controller's ID, Type is 0 (unknown) and isKRaftController is
-// false.
-//
-// It returns an error if the request's version can't represent its contents. For example,
-// UpdateMetadata doesn't support custom listener names before version 3.
-// Kafka: AbstractControllerBrokerRequestBatch.
-func EncodeRequest(r model.ControlRequest, correlationID int32) ([]byte, error) {
-	parts, err := new(Encoder).Encode(r, correlationID)
-	return slices.Concat(parts...), err
-}
-
 // An Encoder encodes control requests for multiple brokers, reusing the data that they have in
 // common. The zero value is ready to use.
 type Encoder struct{ shared map[topicsKey]*sharedTopics }
 
-// Encode is like EncodeRequest but returns the frame as separate buffers. The caller must not modify
-// them, because UpdateMetadata requests from the same batch share the buffer that lists the partitions.
+// Encode returns the complete frame for a control request, encoded as Kafka's own controller would
+// send it. The client ID is the controller's ID, Type is 0 (unknown) and isKRaftController is false.
+// The caller must not modify the buffers, because UpdateMetadata requests from the same batch share
+// the one that lists the partitions.
+//
+// It returns an error if the request's version can't represent its contents. For example,
+// UpdateMetadata doesn't support custom listener names before version 3.
+// Kafka: AbstractControllerBrokerRequestBatch.
 func (e *Encoder) Encode(r model.ControlRequest, correlationID int32) (net.Buffers, error) {
 	var topics *sharedTopics
 	if um, ok := r.(*model.UpdateMetadataRequest); ok {

@@ -51,20 +51,20 @@ func TestEncodeRequestRejectsWhatVersionCannotExpress(t *testing.T) {
 		{stopReplicaRequest(-1), "StopReplica has no version -1"},
 	}
 	for _, tt := range tests {
-		_, err := EncodeRequest(tt.request, 1)
+		_, err := encodeAsOneBuffer(tt.request, 1)
 		checkErrorContains(t, err, tt.wantErr)
 	}
 }
 
 func TestEncodeRequestSortsCopyOfEntries(t *testing.T) {
 	request := stopReplicaRequest(2)
-	want, err := EncodeRequest(request, 1)
+	want, err := encodeAsOneBuffer(request, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	slices.Reverse(request.Entries)
-	got, err := EncodeRequest(request, 1)
+	got, err := encodeAsOneBuffer(request, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +73,7 @@ func TestEncodeRequestSortsCopyOfEntries(t *testing.T) {
 		t.Errorf("frame with reversed entries:\n got %x\nwant %x", got, want)
 	}
 	if request.Entries[0].Topic != "b" {
-		t.Error("EncodeRequest sorted the caller's entries, want them unchanged")
+		t.Error("Encode sorted the caller's entries, want them unchanged")
 	}
 }
 
@@ -141,7 +141,7 @@ func TestEncodeRequestAllocatesLinearly(t *testing.T) {
 	measure := func(partitions int) (allocations, bytes int) {
 		request := newLargeLeaderAndIsr(partitions)
 		return cost.Allocations(func() {
-			if _, err := EncodeRequest(request, 1); err != nil {
+			if _, err := encodeAsOneBuffer(request, 1); err != nil {
 				t.Fatal(err)
 			}
 		})
@@ -163,7 +163,7 @@ func BenchmarkEncodeLeaderAndIsr(b *testing.B) {
 	request := newLargeLeaderAndIsr(100_000)
 	b.ReportAllocs()
 	for b.Loop() {
-		if _, err := EncodeRequest(request, 1); err != nil {
+		if _, err := encodeAsOneBuffer(request, 1); err != nil {
 			b.Fatal(err)
 		}
 	}

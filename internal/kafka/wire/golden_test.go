@@ -21,7 +21,7 @@ func TestControlRequestsMatchKafka(t *testing.T) {
 	for _, request := range allControlRequests() {
 		name := goldenName(request)
 		t.Run(name, func(t *testing.T) {
-			encoded, err := EncodeRequest(request, goldenCorrelationID)
+			encoded, err := encodeAsOneBuffer(request, goldenCorrelationID)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -11,10 +11,15 @@ import (
 
 // These helpers decode this package's requests with an independent implementation, franz-go's kmsg.
 
+func encodeAsOneBuffer(request model.ControlRequest, correlationID int32) ([]byte, error) {
+	buffers, err := new(Encoder).Encode(request, correlationID)
+	return slices.Concat(buffers...), err
+}
+
 // encodeAndReadBack encodes request with this package, and decodes its body into result with kmsg.
 func encodeAndReadBack(t *testing.T, request model.ControlRequest, result kmsg.Request) {
 	t.Helper()
-	frame, err := EncodeRequest(request, 1)
+	frame, err := encodeAsOneBuffer(request, 1)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,7 +13,7 @@ import (
 // Each scenario in testdata/control_requests.json lists the requests that a controller sends under
 // some inter-broker protocol. This test checks their versions, and that they survive a round trip:
 //
-//	scenarioRequest -> model request -> EncodeRequest -> kmsg's decoder -> scenarioRequest
+//	scenarioRequest -> model request -> Encoder -> kmsg's decoder -> scenarioRequest
 func TestScenarioRequestsSurviveEncoding(t *testing.T) {
 	count := 0
 	for _, scenario := range loadScenarios(t) {

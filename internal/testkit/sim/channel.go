@@ -97,14 +97,14 @@ func (ch *channel) arriveAtBroker() {
 func (ch *channel) handleAtBroker(n *node) {
 	s := ch.c.s
 	request := ch.queue[0]
-	requestFrame, err := wire.EncodeRequest(request, ch.correlationID)
+	buffers, err := new(wire.Encoder).Encode(request, ch.correlationID)
 	if err != nil {
 		s.fail("%s: %s: %v", ch.c, request, err)
 		return
 	}
 
 	var response model.ControlResponse
-	responseFrame, err := n.replicas.HandleFrame(s.clock(), model.IBP_3_9_IV0, requestFrame)
+	responseFrame, err := n.replicas.HandleFrame(s.clock(), model.IBP_3_9_IV0, slices.Concat(buffers...))
 	if err == nil {
 		response, err = wire.DecodeResponse(request, ch.correlationID, responseFrame[sizePrefixLen:])
 	}
