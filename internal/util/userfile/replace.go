@@ -7,14 +7,11 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"strings"
 	"syscall"
-
-	"kstate/internal/util/filelock"
 )
 
 // partialPrefix starts the name of a partial file: the temporary file that Replace writes and then
-// renames. Its writer keeps it locked, so an unlocked one was abandoned by a killed process.
+// renames. Only a killed process leaves one behind.
 const partialPrefix = ".kstate-partial-"
 
 // Replace atomically replaces the file at path with the output of write, making it readable only by its
@@ -29,19 +26,18 @@ func Replace(path string, write func(io.Writer) error) error {
 	if err != nil {
 		return err
 	}
-	removeAbandoned(partial.Name())
+	defer os.Remove(partial.Name()) // does nothing once the file has been renamed
 
 	err = write(partial)
 	if err == nil {
 		err = partial.Sync()
 	}
-	if err != nil {
-		filelock.Remove(partial)
+	closeErr := partial.Close()
+	if err := cmp.Or(err, closeErr); err != nil {
 		return withoutPath(err)
 	}
 
-	if err := filelock.Rename(partial, target); err != nil {
-		os.Remove(partial.Name())
+	if err := os.Rename(partial.Name(), target); err != nil {
 		return errors.Unwrap(err) // an *os.LinkError would name both paths
 	}
 	return SyncDir(filepath.Dir(target))
@@ -75,53 +71,19 @@ func CheckCreatable(path string) error {
 	if err != nil {
 		return err
 	}
-	return filelock.Remove(file)
+	file.Close()
+	return os.Remove(file.Name())
 }
 
-// createPartial resolves the links in path and creates a locked partial file next to the target.
+// createPartial resolves the links in path and creates a partial file next to the target.
 func createPartial(path string) (partial *os.File, target string, err error) {
 	target, err = Target(path)
 	if err != nil {
 		return nil, "", err
 	}
 
-	// Until the new file is locked, another process may take it for abandoned. If so, try again.
-	const attempts = 10
-	for range attempts {
-		partial, err = os.CreateTemp(filepath.Dir(target), partialPrefix)
-		if err != nil {
-			return nil, "", withoutPath(err)
-		}
-		// Other errors are harmless. On a file system without locks, no process removes the file.
-		if err := filelock.Try(partial); !errors.Is(err, filelock.ErrLocked) {
-			return partial, target, nil
-		}
-		filelock.Remove(partial)
-	}
-	return nil, "", filelock.ErrLocked
-}
-
-// removeAbandoned removes the abandoned partial files in the same directory as ownPartial. It
-// ignores errors, because a failed clean-up is no reason to fail the write.
-func removeAbandoned(ownPartial string) {
-	dir := filepath.Dir(ownPartial)
-	entries, _ := os.ReadDir(dir)
-	for _, e := range entries {
-		isPartial := strings.HasPrefix(e.Name(), partialPrefix) && e.Type().IsRegular()
-		if !isPartial || e.Name() == filepath.Base(ownPartial) {
-			continue
-		}
-
-		file, err := os.OpenFile(filepath.Join(dir, e.Name()), os.O_RDWR, 0)
-		if err != nil {
-			continue
-		}
-		if err := filelock.Try(file); err != nil {
-			file.Close()
-			continue
-		}
-		filelock.Remove(file)
-	}
+	partial, err = os.CreateTemp(filepath.Dir(target), partialPrefix)
+	return partial, target, withoutPath(err)
 }
 
 // SyncDir flushes a directory to disk so that its new entries survive a power failure. It does

@@ -79,12 +79,11 @@ func TestReplaceWritesIntoDescriptor(t *testing.T) {
 	checkContent(t, "file", "old new")
 }
 
-// Replace writes to a partial file and renames it. It also cleans up partial files from earlier runs.
-func TestReplaceRemovesOnlyAbandonedPartialFiles(t *testing.T) {
+// Replace writes to a partial file and renames it.
+func TestReplaceLeavesNoPartialFiles(t *testing.T) {
 	t.Chdir(t.TempDir())
-	must(t, os.WriteFile(partialPrefix+"1", []byte("half"), 0o600))
 
-	// Writing quick must not remove the partial file of slow, which is still in use.
+	// Two writes in one directory must not disturb each other.
 	must(t, Replace("slow", func(io.Writer) error { return replaceWith("quick", "text") }))
 
 	// A failed write keeps the old content.
