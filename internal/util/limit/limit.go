@@ -32,7 +32,8 @@ var (
 	Nesting    = Limit{"nested archives", 8, "levels"}
 	Files      = Limit{"a directory or an archive", 100_000, "files"}
 
-	JSONDepth = Limit{"nested JSON", 1000, "levels"}
+	// JSONDepth is the limit that encoding/json enforces by itself.
+	JSONDepth = Limit{"nested JSON", 10_000, "levels"}
 
 	// Unpacked applies only to data that expands by more than maxExpansion, so real logs may have any size.
 	Unpacked = Limit{"what unpacks to over 500 times its size", 2 * gB, bytes}

@@ -2,7 +2,6 @@ package userfile
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,9 +12,8 @@ import (
 	"kstate/internal/util/limit"
 )
 
-// NewJSONDecoder is like [json.NewDecoder] but rejects values that are larger than limit.Line or
-// nested more deeply than limit.JSONDepth. A caller that reads token by token can still process a
-// document of any size.
+// NewJSONDecoder is like [json.NewDecoder] but rejects values that are larger than limit.Line. A
+// caller that reads token by token can still process a document of any size.
 func NewJSONDecoder(r io.Reader) *json.Decoder {
 	in := &jsonInput{in: r}
 	in.decoder = json.NewDecoder(in)
@@ -58,18 +56,12 @@ func misplacedCharacter(char rune) error {
 	return fmt.Errorf("JSON cannot have %q there", char)
 }
 
-// A jsonInput is the reader underneath a json.Decoder. It enforces the limits on the size and the
-// nesting of values before the decoder sees the data.
+// A jsonInput is the reader underneath a json.Decoder. It enforces the limit on the size of a value.
 type jsonInput struct {
 	in        io.Reader
 	decoder   *json.Decoder
 	delivered int64 // the bytes passed to the decoder so far
 	err       error // returned once the data before it has been delivered
-
-	// The state of trackDepth.
-	depth          int64 // the number of open arrays and objects
-	inString       bool
-	afterBackslash bool // within a string
 }
 
 func (j *jsonInput) Read(p []byte) (n int, err error) {
@@ -82,10 +74,9 @@ func (j *jsonInput) Read(p []byte) (n int, err error) {
 	// Fill at least half of p. The decoder rescans white space after each read, so short reads
 	// would take quadratic time.
 	for j.err == nil && n < (len(p)+1)/2 {
-		read, readErr := j.in.Read(p[n:])
-		accepted, depthErr := j.trackDepth(p[n : n+read])
-		n += accepted
-		j.err = cmp.Or(depthErr, readErr)
+		var read int
+		read, j.err = j.in.Read(p[n:])
+		n += read
 	}
 
 	if n == 0 {
@@ -93,27 +84,4 @@ func (j *jsonInput) Read(p []byte) (n int, err error) {
 	}
 	j.delivered += int64(n)
 	return n, nil
-}
-
-// trackDepth updates the nesting depth for data. It returns len(data), or an error and the number
-// of bytes before the bracket that exceeds limit.JSONDepth.
-func (j *jsonInput) trackDepth(data []byte) (int, error) {
-	for i, b := range data {
-		switch {
-		case j.afterBackslash:
-			j.afterBackslash = false
-		case b == '"':
-			j.inString = !j.inString
-		case j.inString:
-			j.afterBackslash = b == '\\'
-		case b == ']' || b == '}':
-			j.depth--
-		case b == '[' || b == '{':
-			j.depth++
-			if j.depth > limit.JSONDepth.Max {
-				return i, limit.JSONDepth.Check(j.depth)
-			}
-		}
-	}
-	return len(data), nil
 }

@@ -161,11 +161,19 @@ func TestReadRejectsZipBomb(t *testing.T) {
 	}
 }
 
+// The manual states this limit, but encoding/json enforces it.
 func TestJSONDecoderRejectsDeepNesting(t *testing.T) {
-	decoder := NewJSONDecoder(strings.NewReader(strings.Repeat(`{"[":`, 1001)))
+	decodeNested := func(depth int) error {
+		text := strings.Repeat("[", depth) + strings.Repeat("]", depth)
+		return NewJSONDecoder(strings.NewReader(text)).Decode(new(any))
+	}
+	deepest := int(limit.JSONDepth.Max)
 
-	if err := decoder.Decode(new(any)); !limit.Exceeded(err) {
-		t.Errorf("got error %v, want an exceeded limit", err)
+	if err := decodeNested(deepest); err != nil {
+		t.Errorf("at the limit: got error %v, want none", err)
+	}
+	if err := decodeNested(deepest + 1); err == nil || !strings.Contains(err.Error(), "max depth") {
+		t.Errorf("past the limit: got error %v, want one about the depth", err)
 	}
 }
 
