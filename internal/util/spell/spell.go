@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/agnivade/levenshtein"
 )
 
 // maxSuggestions is the most names that Near returns.
@@ -30,7 +32,7 @@ func Near(name string, names []string) []string {
 		case containsName || isPartOfName: // ranks like a single typo
 			matches = append(matches, match{candidate, 1})
 		case abs(len(candidate)-len(name)) <= maxDistance:
-			if d := editDistance(lowerName, lower); d <= maxDistance {
+			if d := levenshtein.ComputeDistance(lowerName, lower); d <= maxDistance {
 				matches = append(matches, match{candidate, d})
 			}
 		}
@@ -58,38 +60,12 @@ func Meant(name string, names []string) (meant string) {
 		if abs(len(candidate)-len(name)) > maxDistance {
 			continue
 		}
-		if d := editDistance(name, toDots.Replace(candidate)); d <= maxDistance {
+		if d := levenshtein.ComputeDistance(name, toDots.Replace(candidate)); d <= maxDistance {
 			meant = candidate
 			maxDistance = d - 1 // only a closer candidate can replace this one
 		}
 	}
 	return meant
-}
-
-// editDistance returns the Levenshtein distance: the number of bytes that must be inserted, deleted
-// or replaced to turn a into b.
-func editDistance(a, b string) int {
-	// Only one row of the usual table is kept. Before round i, row[j] is the distance between a[:i]
-	// and b[:j].
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			above := row[j+1]
-			replaceCost := 1
-			if a[i] == b[j] {
-				replaceCost = 0
-			}
-			row[j+1] = min(above+1, row[j]+1, diagonal+replaceCost)
-			diagonal = above
-		}
-	}
-	return row[len(b)]
 }
 
 func abs(n int) int { return max(n, -n) }
