@@ -1,8 +1,11 @@
 package model
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
+
+	"kstate/internal/util/shell"
 )
 
 // An Action is one step of a Remedy, which is a way to fix a problem in a cluster.
@@ -78,6 +81,29 @@ const (
 	FactDirLost  ConditionFact = "dir-lost"  // the data in that directory can't be recovered
 	FactOther    ConditionFact = "other"     // a fact that only a person can check; the Condition has no Broker
 )
+
+// WhyArguments returns the arguments that select s in a "kstate why" command. A topic name that
+// begins with a dash is passed with --topic so that it isn't mistaken for a flag.
+func WhyArguments(s Subject) shell.Args {
+	args := shell.Literals(s.Kind.String())
+	name := s.Name()
+	if name == "" {
+		return args
+	}
+	if !strings.HasPrefix(name, "-") {
+		return append(args, TopicArg(name))
+	}
+
+	// The name looks like a flag, so pass each of its parts as the value of a real one.
+	args = append(args, shell.Concat(shell.Literal("--topic="), TopicArg(s.Topic)))
+	if s.Kind != TopicSubject {
+		args = append(args, shell.Literals("--partition", fmt.Sprint(s.Partition))...)
+	}
+	if s.Kind == ReplicaSubject {
+		args = append(args, shell.Literals("--broker", fmt.Sprint(s.Broker))...)
+	}
+	return args
+}
 
 // bootstrapFlag matches the --bootstrap-server option and its value in a command line.
 var bootstrapFlag = regexp.MustCompile(` --bootstrap-server \S+`)

@@ -16,3 +16,20 @@ func TestCommandLineKeepsZooKeeperOnlyWhereItCan(t *testing.T) {
 		}
 	}
 }
+
+// On a command line, a topic name that starts with a dash would be mistaken for a flag.
+func TestWhyArgumentsProtectLeadingDash(t *testing.T) {
+	tests := []struct {
+		subject Subject
+		want    string
+	}{
+		{PartitionAsSubject(TP("x", 0)), "partition x-0"},
+		{PartitionAsSubject(TP("-x", 0)), "partition --topic=-x --partition 0"},
+		{Subject{Kind: TopicSubject, Topic: "-x"}, "topic --topic=-x"},
+	}
+	for _, tt := range tests {
+		if got := WhyArguments(tt.subject).String(); got != tt.want {
+			t.Errorf("got %q, want %q", got, tt.want)
+		}
+	}
+}

@@ -81,28 +81,6 @@ func PartitionAsSubject(tp TopicPartition) Subject {
 	return Subject{Kind: PartitionSubject, Topic: tp.Topic, Partition: tp.Partition}
 }
 
-// Arguments returns the shell-quoted arguments that select the subject in a "kstate why" command. A
-// topic name that begins with a dash is passed with --topic so that it isn't mistaken for a flag.
-func (s Subject) Arguments() string {
-	name := s.Name()
-	if name == "" {
-		return s.Kind.String()
-	}
-	if !strings.HasPrefix(name, "-") {
-		return s.Kind.String() + " " + QuoteTopic(name)
-	}
-
-	// The name looks like a flag, so pass each of its parts as the value of a real one.
-	args := s.Kind.String() + " --topic=" + QuoteTopic(s.Topic)
-	if s.Kind != TopicSubject {
-		args += " --partition " + itoa(s.Partition)
-	}
-	if s.Kind == ReplicaSubject {
-		args += " --broker " + itoa(s.Broker)
-	}
-	return args
-}
-
 // ParseSubject parses the name of a subject of the given kind, in the format returned by
 // Subject.Name. The name is ignored for LeadershipSubject and ControllerSubject.
 func ParseSubject(kind SubjectKind, name string) (Subject, error) {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"kstate/internal/util/shell"
 	"kstate/model"
 )
 
@@ -16,7 +15,7 @@ func seeWhy(s model.Subject) Plan {
 	if s.Name() == "" {
 		words = "look at the " + s.Kind.String()
 	}
-	return planOf(action{verb: model.ActionLook, words: words, command: kstate("why", shell.Split(s.Arguments()))})
+	return planOf(action{verb: model.ActionLook, words: words, command: kstate("why", model.WhyArguments(s).Values())})
 }
 
 // seeMigration returns a plan that tells the operator to check on the migration to KRaft.

@@ -14,6 +14,7 @@ import (
 	"github.com/jcmturner/gokrb5/v8/credentials"
 	"github.com/jcmturner/gokrb5/v8/keytab"
 
+	"kstate/internal/util/shell"
 	"kstate/internal/util/userfile"
 	"kstate/model"
 )
@@ -133,7 +134,7 @@ func unsupportedCacheType(name string) (kind string, ok bool) {
 
 // kinitCommand returns the shell command that puts a ticket for p into the login's cache.
 func (l Login) kinitCommand(p Principal) string {
-	return "kinit -c " + model.QuoteTopic("FILE:"+l.cacheName()) + " " + cmp.Or(p.String(), "PRINCIPAL")
+	return "kinit -c " + shell.Quote("FILE:"+l.cacheName()) + " " + cmp.Or(p.String(), "PRINCIPAL")
 }
 
 // readCache returns the ticket-granting ticket in the cache, even if it has expired.

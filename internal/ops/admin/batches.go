@@ -101,7 +101,7 @@ func (d *draft) checkBatchRequests(changes []model.LeaderChange, via string) {
 	for _, c := range changes {
 		if c.Election == model.OfflineUncleanStrategy {
 			alternative := fmt.Sprintf(adviceEnableUnclean,
-				model.UncleanSetting, model.PartitionAsSubject(c.TopicPartition).Arguments())
+				model.UncleanSetting, model.WhyArguments(model.PartitionAsSubject(c.TopicPartition)))
 			d.checkRequestSupported(via, "for an unclean election", alternative)
 			return
 		}

@@ -162,7 +162,7 @@ func (d *draft) checkNotBeingDeleted(topic string) bool {
 	if !marker.Missing {
 		subject := model.Subject{Kind: model.TopicSubject, Topic: topic}
 		d.refuse(what, "topic %s is being deleted. Wait until it is gone, or see what is blocking it: kstate why %s",
-			topic, subject.Arguments())
+			topic, model.WhyArguments(subject))
 		return false
 	}
 	d.pass(what, "%s does not exist", marker.Path)

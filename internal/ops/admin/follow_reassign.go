@@ -115,7 +115,7 @@ func (f *reassignmentFollower) progressAfterMoves(v *model.View, text string, no
 		return Progress{State: "running", Text: text}
 	}
 	text = fmt.Sprintf("%s, but there is no leader for %s. See: kstate why %s",
-		text, model.FirstOf(offline, maxListed, ", "), model.PartitionAsSubject(offline[0]).Arguments())
+		text, model.FirstOf(offline, maxListed, ", "), model.WhyArguments(model.PartitionAsSubject(offline[0])))
 	return Progress{State: "partly", Result: Partly, Text: text}
 }
 

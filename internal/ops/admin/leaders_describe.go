@@ -30,7 +30,7 @@ const whyStatelessCannotElect = "Kafka cannot run an election for a partition th
 
 func explainStateless(partitions []model.TopicPartition) string {
 	return fmt.Sprintf("%s: %s. See: kstate why %s", whyStatelessCannotElect,
-		model.FirstOf(partitions, maxListed, ", "), model.PartitionAsSubject(partitions[0]).Arguments())
+		model.FirstOf(partitions, maxListed, ", "), model.WhyArguments(model.PartitionAsSubject(partitions[0])))
 }
 
 // expectElections adds the elections to the expected results, those of Kafka's internal topics

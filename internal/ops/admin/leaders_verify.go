@@ -100,10 +100,10 @@ func badLeadersText(outcomes []ElectionOutcome) string {
 	switch {
 	case len(refusing) > 0:
 		return fmt.Sprintf("clients can't write to %s because the new leader has not taken over (see kstate why %s)",
-			model.FirstOf(refusing, maxListed, ", "), model.PartitionAsSubject(refusing[0]).Arguments())
+			model.FirstOf(refusing, maxListed, ", "), model.WhyArguments(model.PartitionAsSubject(refusing[0])))
 	case len(silent) > 0:
 		return fmt.Sprintf("%s may be unavailable because the new leader is not responding (see kstate why %s)",
-			model.FirstOf(silent, maxListed, ", "), model.PartitionAsSubject(silent[0]).Arguments())
+			model.FirstOf(silent, maxListed, ", "), model.WhyArguments(model.PartitionAsSubject(silent[0])))
 	}
 	return ""
 }

@@ -175,7 +175,7 @@ func (d *draft) planAsReorder(list []model.PartitionReassignment, via string) (h
 		whyUnsafe := cluster.Edited(tp)
 		if whyUnsafe != "" && leaders.SameReplicas(v.Assignment(tp).Replicas, move.Replicas) {
 			d.refuse("a reorder copies no data", "a reorder of %s could move its data: %s. See: kstate why %s",
-				tp, whyUnsafe, model.PartitionAsSubject(tp).Arguments())
+				tp, whyUnsafe, model.WhyArguments(model.PartitionAsSubject(tp)))
 			return true
 		}
 	}

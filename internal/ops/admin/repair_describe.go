@@ -73,7 +73,7 @@ func (r *Repair) hasReplicaUp(tp model.TopicPartition) bool {
 // explain describes an obstacle and what to do about it, using one of its partitions as the example.
 func (r *Repair) explain(obstacle placement.Obstacle, example model.TopicPartition, goal placement.Goal) string {
 	live := r.Cluster.View().Live()
-	see := "See: kstate why " + model.PartitionAsSubject(example).Arguments()
+	see := "See: kstate why " + model.WhyArguments(model.PartitionAsSubject(example)).String()
 	if down := model.Without(goal.Replace, live); len(down) > 0 {
 		see = fmt.Sprintf("See: kstate why broker %d", down[0])
 	}
