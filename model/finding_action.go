@@ -2,7 +2,7 @@ package model
 
 import (
 	"fmt"
-	"regexp"
+	"slices"
 	"strings"
 
 	"kstate/internal/util/shell"
@@ -12,7 +12,7 @@ import (
 type Action struct {
 	Do      string     `json:"do"` // the instruction for the operator, such as "start broker 2"
 	Kind    ActionKind `json:"action,omitempty"`
-	Command string     `json:"command,omitempty"` // shell command; kstate commands omit the cluster's address
+	Command shell.Args `json:"command,omitempty"` // kstate commands omit the cluster's address
 
 	// Abandons reports whether the action cancels a request that kstate's own controller is working on.
 	Abandons bool `json:"-"`
@@ -105,38 +105,48 @@ func WhyArguments(s Subject) shell.Args {
 	return args
 }
 
-// bootstrapFlag matches the --bootstrap-server option and its value in a command line.
-var bootstrapFlag = regexp.MustCompile(` --bootstrap-server \S+`)
-
-// queryFlag matches the options with which a command line asks to query the brokers.
-var queryFlag = regexp.MustCompile(` --(ask-brokers|bootstrap-server|command-config)\b`)
-
-// CommandLine returns the action's complete shell command. If it is a kstate command, CommandLine appends the
+// CommandLine returns the action's complete command. If it is a kstate command, CommandLine appends the
 // given flags, which identify the cluster. The exception is "kstate replay", which only reads files.
-//
-// A --bootstrap-server option in the flags replaces the command's own, because the brokers'
-// registered addresses may be unreachable.
-func (a Action) CommandLine(flags string) string {
+func (a Action) CommandLine(flags shell.Args) shell.Args {
 	command := a.Command
-
-	// Don't repeat --ask-brokers if the flags already have it.
-	const askFlag = " --ask-brokers"
-	if strings.Contains(flags+" ", askFlag+" ") {
-		command = strings.TrimSuffix(command, askFlag)
-	}
-
-	// A command that needs the brokers would be rejected with --zookeeper-only.
-	if queryFlag.MatchString(command) {
-		flags = strings.Replace(flags, " --zookeeper-only", "", 1)
-	}
-
-	needsCluster := strings.HasPrefix(command, "kstate ") && !strings.HasPrefix(command, "kstate replay ")
+	needsCluster := command.StartsWith("kstate") && !command.StartsWith("kstate", "replay")
 	if !needsCluster {
 		return command
 	}
 
-	if bootstrapFlag.MatchString(flags) {
-		command = bootstrapFlag.ReplaceAllString(command, "")
+	// Don't repeat --ask-brokers if the flags already have it.
+	if indexOfFlag(flags, "--ask-brokers") >= 0 {
+		command = withoutSwitch(command, "--ask-brokers")
 	}
-	return command + flags
+
+	// A command that needs the brokers would be rejected with --zookeeper-only.
+	if indexOfFlag(command, "--ask-brokers", "--bootstrap-server", "--command-config") >= 0 {
+		flags = withoutSwitch(flags, "--zookeeper-only")
+	}
+	return slices.Concat(command, flags)
+}
+
+// indexOfFlag returns the index of the first of the named flags in args, or -1.
+func indexOfFlag(args shell.Args, names ...string) int {
+	for i := 0; i < len(args); i++ {
+		arg := args[i].Value()
+		if slices.Contains(names, arg) {
+			return i
+		}
+
+		// Skip the topic, because a name such as "--ask-brokers" is legal.
+		if arg == "--topic" {
+			i++
+		}
+	}
+	return -1
+}
+
+// withoutSwitch returns args without the named flag, which must not take a value. It doesn't modify args.
+func withoutSwitch(args shell.Args, name string) shell.Args {
+	i := indexOfFlag(args, name)
+	if i < 0 {
+		return args
+	}
+	return slices.Concat(args[:i], args[i+1:])
 }

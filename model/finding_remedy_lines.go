@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"kstate/internal/util/shell"
 )
 
 // A RemedyWriter formats remedies as human-readable lines. The condition and any data loss come
@@ -20,10 +22,10 @@ import (
 //	     2. elect an out-of-sync replica
 //	        kstate elect run ...
 type RemedyWriter struct {
-	Flags    string // flags that identify the cluster in kstate commands
-	WhyFlags string // if set, replaces Flags in "kstate why" commands
-	Margin   string // prefix for each line
-	Whole    bool   // also list the individual commands of a summary action; see Operands.Series
+	Flags    shell.Args // flags that identify the cluster in kstate commands
+	WhyFlags shell.Args // if set, replaces Flags in "kstate why" commands
+	Margin   string     // prefix for each line
+	Whole    bool       // also list the individual commands of a summary action; see Operands.Series
 
 	seenRemedies map[RemedyKey]bool // the remedies formatted so far
 	seenCommands map[string]bool    // the commands of those remedies that have a single step
@@ -48,8 +50,8 @@ func (w *RemedyWriter) Lines(label string, r *Remedy) []ExplanationLine {
 
 	// A remedy that is just one command adds nothing if that command was shown before, for example
 	// as the alternative of another remedy.
-	isLoneCommand := len(r.Order) == 1 && r.Else == nil && r.Command != ""
-	if isLoneCommand && w.seenCommands[r.Command] {
+	isLoneCommand := len(r.Order) == 1 && r.Else == nil && r.Command != nil
+	if isLoneCommand && w.seenCommands[r.Command.String()] {
 		return nil
 	}
 
@@ -57,7 +59,7 @@ func (w *RemedyWriter) Lines(label string, r *Remedy) []ExplanationLine {
 	for remedy := r; remedy != nil && !w.seenRemedies[remedy.ID()]; remedy = remedy.Else {
 		w.seenRemedies[remedy.ID()] = true
 		if len(remedy.Order) == 1 {
-			w.seenCommands[remedy.Command] = true
+			w.seenCommands[remedy.Command.String()] = true
 		}
 
 		switch {
@@ -160,17 +162,17 @@ func (w *RemedyWriter) commandLines(indent string, action Action) []ExplanationL
 
 	var lines []ExplanationLine
 	for _, step := range action.Steps() {
-		if step.Command != "" {
-			lines = append(lines, remedyLine(indent, RemedyCommand, w.commandWithFlags(step)))
+		if step.Command != nil {
+			lines = append(lines, remedyLine(indent, RemedyCommand, w.commandWithFlags(step).String()))
 		}
 	}
 	return lines
 }
 
 // commandWithFlags returns the action's command, completed with the flags that identify the cluster.
-func (w *RemedyWriter) commandWithFlags(action Action) string {
-	if strings.HasPrefix(action.Command, "kstate why ") {
-		return action.CommandLine(cmp.Or(w.WhyFlags, w.Flags))
+func (w *RemedyWriter) commandWithFlags(action Action) shell.Args {
+	if w.WhyFlags != nil && action.Command.StartsWith("kstate", "why") {
+		return action.CommandLine(w.WhyFlags)
 	}
 	return action.CommandLine(w.Flags)
 }

@@ -59,6 +59,7 @@
 // Everything is drawn into a grid of cells (ui/internal/canvas, with short aliases in drawing.go). The
 // Bubbles library renders to strings instead, so only its text fields and key bindings are used.
 //
-// Package ui may import model, internal/query, internal/statetree, internal/util/term and
-// third-party terminal modules. It must never import engine or internal/debug/debugger.
+// Package ui may import model, internal/query, internal/statetree, internal/util/shell,
+// internal/util/term and third-party terminal modules. It must never import engine or
+// internal/debug/debugger.
 package ui

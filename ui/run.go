@@ -12,6 +12,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/colorprofile"
 
+	"kstate/internal/util/shell"
 	"kstate/internal/util/term"
 	"kstate/model"
 )
@@ -41,9 +42,9 @@ type Options struct {
 	Zone       *time.Location // time zone for displayed times; nil means local time
 
 	// ClusterFlags holds the command-line flags for connecting to the live cluster, which the dashboard
-	// appends to the kstate commands that it suggests. Each flag must be preceded by a space. If ClusterFlags
-	// is empty, the commands get only a --zookeeper flag with the frame's address.
-	ClusterFlags string
+	// appends to the kstate commands that it suggests. If it is nil, the commands get only a --zookeeper flag
+	// with the frame's address.
+	ClusterFlags shell.Args
 
 	// Transcript, if not nil, makes Run play the three guided demos non-interactively and write
 	// them to Transcript as plain text instead of showing the dashboard. Frames must come from a

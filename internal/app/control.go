@@ -18,6 +18,7 @@ import (
 	"kstate/internal/debug/env"
 	"kstate/internal/debug/journal"
 	"kstate/internal/kafka/security"
+	"kstate/internal/util/shell"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -26,7 +27,7 @@ import (
 type ControlOptions struct {
 	ZooKeeper    zkwatch.Options // how to connect; the Control sets Gate
 	Context      string          // the name under which the cluster is configured, if any
-	ClusterFlags string          // the flags that name the cluster in suggested commands; each begins with a space
+	ClusterFlags shell.Args      // the flags that name the cluster in suggested commands
 
 	Settings    *config.Controller
 	Listeners   []env.Listener  // where brokers and clients reach the controller

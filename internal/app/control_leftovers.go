@@ -60,11 +60,11 @@ func (c *Control) findLeftovers() (report []string) {
 		report = append(report,
 			fmt.Sprintf("WARNING: brokers have placed replicas of %s on kstate's id %d: %s",
 				model.Plural(count, "partition"), c.id, strings.Join(names, ", ")),
-			fmt.Sprintf("to move the replicas off id %d:\n  kstate reassign --replace-broker %[1]d --allow-fewer-replicas%s",
+			fmt.Sprintf("to move the replicas off id %d:\n  kstate reassign --replace-broker %[1]d --allow-fewer-replicas %s",
 				c.id, c.opt.ClusterFlags))
 	}
 	if stillListed {
-		report = append(report, fmt.Sprintf("some brokers still list id %d and may place new replicas on it. Check later:\n  kstate audit%s",
+		report = append(report, fmt.Sprintf("some brokers still list id %d and may place new replicas on it. Check later:\n  kstate audit %s",
 			c.id, c.opt.ClusterFlags))
 	}
 	return report
@@ -85,7 +85,7 @@ func partitionsOn(broker int32, topics []model.Znode) (names []string) {
 
 // unknownLeftovers returns the report for a search that failed with err.
 func (c *Control) unknownLeftovers(err error) []string {
-	return []string{fmt.Sprintf("kstate can't tell whether replicas are left on kstate's id %d (%v). See:\n  kstate audit%s",
+	return []string{fmt.Sprintf("kstate can't tell whether replicas are left on kstate's id %d (%v). See:\n  kstate audit %s",
 		c.id, err, c.opt.ClusterFlags)}
 }
 

@@ -10,6 +10,7 @@ import (
 	"kstate/internal/debug/analysis"
 	"kstate/internal/kafka/security"
 	"kstate/internal/util/clock"
+	"kstate/internal/util/shell"
 )
 
 // This file decides how kstate queries the brokers for what ZooKeeper doesn't show, such as the state
@@ -127,18 +128,18 @@ func rejectBrokerQueries(inv *invocation) error {
 
 // brokerQueryArguments returns the flags with which a suggested command queries the brokers as this
 // command did. It omits --bootstrap-server, which would change how some commands write.
-func brokerQueryArguments(inv *invocation, answers state.BrokerAnswers) string {
+func brokerQueryArguments(inv *invocation, answers state.BrokerAnswers) shell.Args {
 	if !answers.Asked() || !inv.has("zookeeper") {
-		return ""
+		return nil
 	}
 
-	var arguments string
+	var arguments shell.Args
 	if ids := answers.IDs(); len(ids) > 0 && inv.hasAny("listener-name", "bootstrap-server") {
-		arguments += " --listener-name " + quoteArgument(answers.Brokers[ids[0]].Listener)
+		arguments = shell.Option("--listener-name", quoteArgument(answers.Brokers[ids[0]].Listener))
 	}
-	arguments += repeatedArguments(inv, "command-config")
-	if arguments == "" && overrulesZooKeeperOnly(inv) {
-		return " --ask-brokers"
+	arguments = append(arguments, repeatedArguments(inv, "command-config")...)
+	if arguments == nil && overrulesZooKeeperOnly(inv) {
+		return shell.Literals("--ask-brokers")
 	}
 	return arguments
 }

@@ -96,7 +96,8 @@ func (c *changeReporter) explainUnknownOutcome(op *admin.Operation, err error) e
 	if c.inv.has("dry-run") || isPermissionDenied(err) {
 		return err
 	}
-	return fmt.Errorf("%w\nTo see the cluster's current state:\n  %s%s", err, op.StatusCommand(), liveClusterArguments(c.inv))
+	flags := liveClusterArguments(c.inv)
+	return fmt.Errorf("%w\nTo see the cluster's current state:\n  %s %s", err, op.StatusCommand(), flags)
 }
 
 // showPlan prints the plan and adds it to the report.
@@ -239,8 +240,8 @@ func (c *changeReporter) reportElections(final *admin.Progress) {
 
 // printRestoreCommand prints the command that restores the replica order saved in file.
 func (c *changeReporter) printRestoreCommand(file string) {
-	connection := liveClusterArguments(c.inv) + brokerConnectionArguments(c.inv)
-	command := "kstate elect restore " + quoteArgument(file) + connection
+	connection := slices.Concat(liveClusterArguments(c.inv), brokerConnectionArguments(c.inv))
+	command := fmt.Sprintf("kstate elect restore %s %s", quoteArgument(file), connection)
 	c.printLine(term.Plain.Of("To restore the replica order: "), term.Command.Of(command))
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/config"
 	"kstate/internal/config/contexts"
+	"kstate/internal/util/shell"
 	"kstate/internal/util/term"
 	"kstate/zkwatch"
 )
@@ -168,7 +169,8 @@ func carryOverSafeguards(inv *invocation, name string, old, c contexts.Context) 
 // They aren't saved, so the context may not work in another shell.
 func warnUnsavedEnvironment(inv *invocation) {
 	if file := systemProperties().FileName(); file != "" && !inv.has("jaas") {
-		inv.notify("the JAAS file in KAFKA_OPTS is not saved. To save it, add --replace --jaas " + quoteArgument(file))
+		jaas := shell.Option("--jaas", quoteArgument(file))
+		inv.notify("the JAAS file in KAFKA_OPTS is not saved. To save it, add --replace " + jaas.String())
 	}
 	for _, flag := range slices.Sorted(maps.Keys(flagsFromEnv())) {
 		if !inv.has(flag) {

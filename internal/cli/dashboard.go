@@ -121,7 +121,7 @@ func showDashboardUntil(ctx context.Context, inv *invocation, screen app.Screen)
 		ASCII:        inv.has("ascii") || term.OnlyASCII(),
 		NoMouse:      inv.has("no-mouse"),
 		NoMotion:     inv.has("no-motion"),
-		ClusterFlags: liveClusterArguments(inv) + repeatedArguments(inv, "listener-name", "command-config"),
+		ClusterFlags: dashboardArguments(inv),
 	})
 	if errors.Is(err, context.Canceled) {
 		return nil

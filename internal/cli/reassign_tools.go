@@ -42,7 +42,7 @@ const passwordNote = "if the tool asks for \"sensitive broker config entries\", 
 // repairInstructions returns the sentences and commands that say how to run the plan in a file with
 // Kafka's tools. connection is the result of toolConnection.
 func repairInstructions(repair *admin.Repair, file, connection string) []string {
-	tool := reassignTool + connection + " --reassignment-json-file " + quoteArgument(file)
+	tool := reassignTool + connection + " --reassignment-json-file " + quoteArgument(file).String()
 	execute := tool + " --execute"
 	if repair.ToolAsksBrokers() && repair.Cluster.View().ReassigningCount() > 0 {
 		execute += " --additional"
@@ -93,14 +93,14 @@ func toolConnection(inv *invocation, repair *admin.Repair, zookeeper string) str
 		if !inv.has("zookeeper") { // the cluster was read from a file
 			zookeeper = "..."
 		}
-		return " --zookeeper " + quoteArgument(zookeeper)
+		return " --zookeeper " + quoteArgument(zookeeper).String()
 	}
 
 	servers := cmp.Or(inv.text("bootstrap-server"), rules.OfCluster(repair.Cluster).Bootstrap())
-	arguments := " --bootstrap-server " + quoteArgument(servers)
+	arguments := " --bootstrap-server " + quoteArgument(servers).String()
 	switch {
 	case inv.has("command-config"):
-		arguments += " --command-config " + quoteArgument(inv.text("command-config"))
+		arguments += " --command-config " + quoteArgument(inv.text("command-config")).String()
 	case isSecured(repair.Cluster.View(), strings.Split(servers, ",")):
 		// kstate may have logged in with the settings in --properties, but the tools can't.
 		arguments += " --command-config ..."

@@ -92,8 +92,8 @@ func TestSuggestedCommandsRepeatLoginButNoPassword(t *testing.T) {
 	}
 	for _, tt := range tests {
 		flagValues := map[string][]string{"zookeeper-tls-ca": {"my ca.pem"}, "zookeeper-digest": {tt.digest}}
-		got := loginArguments(&invocation{flagValues: flagValues})
-		want := " --zookeeper-tls-ca " + shell.Quote("my ca.pem") + " --zookeeper-digest " + tt.wantShown
+		got := loginArguments(&invocation{flagValues: flagValues}).String()
+		want := "--zookeeper-tls-ca " + shell.Quote("my ca.pem") + " --zookeeper-digest " + tt.wantShown
 		if got != want {
 			t.Errorf("digest %s: got %q, want %q", tt.digest, got, want)
 		}

@@ -16,14 +16,13 @@ import (
 )
 
 // kstate often suggests a command to run next. This file builds the flags that point such a command
-// at the same cluster as the current one. Each flag in a result is preceded by a space, so that the
-// results can be concatenated. "..." stands for a value that the operator has to fill in.
+// at the same cluster as the current one. "..." stands for a value that the operator has to fill in.
 
 // commandTarget returns the flags and addresses for the commands that remedies suggest.
 func commandTarget(inv *invocation, from source.Source, answers state.BrokerAnswers) rules.Target {
-	target := rules.Target{Flags: clusterArguments(inv, from) + brokerQueryArguments(inv, answers)}
-	if files := sourceFileArguments(inv); files != "" {
-		target.WhyFlags = files + settingsArguments(inv)
+	target := rules.Target{Flags: slices.Concat(clusterArguments(inv, from), brokerQueryArguments(inv, answers))}
+	if files := sourceFileArguments(inv); files != nil {
+		target.WhyFlags = slices.Concat(files, settingsArguments(inv))
 	}
 	if _, live := from.(source.Live); live {
 		target.ZooKeeper = from.String()
@@ -34,15 +33,15 @@ func commandTarget(inv *invocation, from source.Source, answers state.BrokerAnsw
 }
 
 // sourceFileArguments repeats the flags that name the files from which the cluster was read. It
-// returns "" for a live cluster.
-func sourceFileArguments(inv *invocation) string {
-	var arguments string
+// returns nil for a live cluster.
+func sourceFileArguments(inv *invocation) shell.Args {
+	var arguments shell.Args
 	for _, name := range []string{"tree", "zookeeper-data", "chroot", "at"} {
 		for _, value := range inv.flagValues[name] {
 			if value == "-" { // standard input can't be read again
 				value = "..."
 			}
-			arguments += " --" + name + " " + quoteArgument(value)
+			arguments = append(arguments, shell.Option("--"+name, quoteArgument(value))...)
 		}
 	}
 	return arguments
@@ -50,19 +49,19 @@ func sourceFileArguments(inv *invocation) string {
 
 // clusterArguments returns the flags for a live cluster and its brokers' settings. Unless from is
 // live, the address is left for the operator to fill in.
-func clusterArguments(inv *invocation, from source.Source) string {
-	connection := " --zookeeper ..."
+func clusterArguments(inv *invocation, from source.Source) shell.Args {
+	connection := shell.Literals("--zookeeper", "...")
 	if _, live := from.(source.Live); live {
-		connection = addressArguments(inv, from) + loginArguments(inv)
+		connection = slices.Concat(addressArguments(inv, from), loginArguments(inv))
 		if inv.onCommandLine("zookeeper-only") {
-			connection += " --zookeeper-only"
+			connection = append(connection, shell.Literal("--zookeeper-only"))
 		}
 	}
-	return connection + settingsArguments(inv)
+	return slices.Concat(connection, settingsArguments(inv))
 }
 
 // liveClusterArguments is clusterArguments for the cluster in --zookeeper, if there is one.
-func liveClusterArguments(inv *invocation) string {
+func liveClusterArguments(inv *invocation) shell.Args {
 	var from source.Source // nil leaves the address to be filled in
 	if inv.has("zookeeper") {
 		from = source.Live{ZooKeeper: zkwatch.Options{Servers: inv.text("zookeeper")}}
@@ -70,18 +69,24 @@ func liveClusterArguments(inv *invocation) string {
 	return clusterArguments(inv, from)
 }
 
+// dashboardArguments returns the flags for the commands that the dashboard suggests.
+func dashboardArguments(inv *invocation) shell.Args {
+	return slices.Concat(liveClusterArguments(inv), repeatedArguments(inv, "listener-name", "command-config"))
+}
+
 // settingsArguments repeats the brokers' settings, without which a command could reach a different
 // conclusion. It omits the overrides that may be secret.
-func settingsArguments(inv *invocation) string {
-	var arguments string
+func settingsArguments(inv *invocation) shell.Args {
+	var arguments shell.Args
 	if inv.onCommandLine("properties") {
-		arguments += " --properties " + quoteArgument(inv.text("properties"))
+		arguments = shell.Option("--properties", quoteArgument(inv.text("properties")))
 	}
 	for _, override := range inv.flagValues["override"] {
 		key, value, _ := strings.Cut(override, "=")
 		key = strings.TrimSpace(key)
 		if !mayBeSecretSetting(key) {
-			arguments += " --override " + key + "=" + quoteArgument(value)
+			setting := shell.Concat(shell.Literal(key+"="), quoteArgument(value))
+			arguments = append(arguments, shell.Option("--override", setting)...)
 		}
 	}
 	return arguments
@@ -89,22 +94,22 @@ func settingsArguments(inv *invocation) string {
 
 // addressArguments returns the flags that select the cluster. It prefers a context, whose guards
 // then protect the suggested command too.
-func addressArguments(inv *invocation, from source.Source) string {
-	var arguments string
+func addressArguments(inv *invocation, from source.Source) shell.Args {
+	var arguments shell.Args
 	if name := cmp.Or(inv.savedContext.name, inv.text("context")); name != "" {
-		arguments = " --context " + name
+		arguments = shell.Literals("--context", name)
 	}
 	if inv.savedContext.name == "" || inv.onCommandLine("zookeeper") {
-		arguments += " --zookeeper " + from.String()
+		arguments = append(arguments, shell.Literals("--zookeeper", from.String())...)
 	}
 	return arguments
 }
 
 // loginArguments repeats the TLS and login flags for ZooKeeper, but never a password.
-func loginArguments(inv *invocation) string {
-	var arguments string
+func loginArguments(inv *invocation) shell.Args {
+	var arguments shell.Args
 	if inv.onCommandLine("zookeeper-tls") {
-		arguments = " --zookeeper-tls"
+		arguments = shell.Literals("--zookeeper-tls")
 	}
 
 	withValues := []string{
@@ -118,28 +123,28 @@ func loginArguments(inv *invocation) string {
 		for _, value := range inv.flagValues[name] {
 			word := quoteArgument(value)
 			if name == "zookeeper-digest" && !strings.HasPrefix(value, "@") {
-				word = rules.BlankLogin
+				word = shell.Unquoted(rules.BlankLogin)
 			}
-			arguments += " --" + name + " " + word
+			arguments = append(arguments, shell.Option("--"+name, word)...)
 		}
 	}
 	return arguments
 }
 
 // brokerConnectionArguments repeats the flags on the command line that say how to reach the brokers.
-func brokerConnectionArguments(inv *invocation) string {
+func brokerConnectionArguments(inv *invocation) shell.Args {
 	arguments := repeatedArguments(inv, "bootstrap-server", "listener-name", "command-config")
-	if arguments == "" && overrulesZooKeeperOnly(inv) {
-		return " --ask-brokers"
+	if arguments == nil && overrulesZooKeeperOnly(inv) {
+		return shell.Literals("--ask-brokers")
 	}
 	return arguments
 }
 
 // repeatedArguments repeats those of the named flags that are on the command line.
-func repeatedArguments(inv *invocation, names ...string) (arguments string) {
+func repeatedArguments(inv *invocation, names ...string) (arguments shell.Args) {
 	for _, name := range names {
 		if inv.onCommandLine(name) {
-			arguments += repeatFlag(inv.command.Flags().Lookup(name))
+			arguments = append(arguments, repeatFlag(inv.command.Flags().Lookup(name))...)
 		}
 	}
 	return arguments
@@ -154,40 +159,40 @@ func overrulesZooKeeperOnly(inv *invocation) bool {
 // commandWithoutQueries returns the current command line with --zookeeper-only in place of the flags that
 // query the brokers.
 func commandWithoutQueries(inv *invocation) string {
-	line := inv.command.CommandPath()
+	var arguments shell.Args
 	inv.command.Flags().Visit(func(f *pflag.Flag) {
 		if !slices.Contains(queryFlagNames, f.Name) {
-			line += repeatFlag(f)
+			arguments = append(arguments, repeatFlag(f)...)
 		}
 	})
-	line += " --zookeeper-only"
+	arguments = append(arguments, shell.Literal("--zookeeper-only"))
 
 	if slices.ContainsFunc(inv.args, func(arg string) bool { return strings.HasPrefix(arg, "-") }) {
-		line += " --"
+		arguments = append(arguments, shell.Literal("--"))
 	}
 	for _, arg := range inv.args {
-		line += " " + quoteArgument(arg)
+		arguments = append(arguments, quoteArgument(arg))
 	}
-	return line
+	return inv.command.CommandPath() + " " + arguments.String()
 }
 
 // repeatFlag returns a flag as it was given, except for its secrets.
-func repeatFlag(f *pflag.Flag) (arguments string) {
+func repeatFlag(f *pflag.Flag) (arguments shell.Args) {
 	value := valueOf(f)
 	if value.placeholder == boolKind {
-		return " --" + f.Name
+		return shell.Literals("--" + f.Name)
 	}
 
 	for _, text := range value.values {
 		key, _, _ := strings.Cut(text, "=")
-		word := shell.Word(text)
+		word := shell.Literal(text)
 		switch {
 		case f.Name == "zookeeper-digest" && !strings.HasPrefix(text, "@"):
-			word = rules.BlankLogin
+			word = shell.Unquoted(rules.BlankLogin)
 		case f.Name == "override" && mayBeSecretSetting(key):
-			word = quoteArgument(key) + "=..."
+			word = shell.Concat(quoteArgument(key), shell.Unquoted("=..."))
 		}
-		arguments += " --" + f.Name + " " + word
+		arguments = append(arguments, shell.Option("--"+f.Name, word)...)
 	}
 	return arguments
 }
@@ -199,4 +204,4 @@ func mayBeSecretSetting(key string) bool {
 
 // quoteArgument makes a value, such as a path or an address, safe to paste into a shell. It follows
 // the rule for topic names, which quotes all but plain words.
-func quoteArgument(value string) string { return model.QuoteTopic(value) }
+func quoteArgument(value string) shell.Arg { return model.TopicArg(value) }

@@ -61,12 +61,12 @@ func TestConfigCorrectionRunsOnlyAfterPlaceholderIsFilledIn(t *testing.T) {
 			// Neither a script, the dashboard nor a shell can run the command as it is printed.
 			wantEqual(t, "step is runnable", step.Kind == model.ActionRun, false)
 			wantEqual(t, "remedy has a dashboard action", remedy.Act != nil, false)
-			if data, err := dataWrittenBy(t, step.Command); err == nil {
+			if data, err := dataWrittenBy(t, step.Command.String()); err == nil {
 				t.Errorf("%s writes %s, want it to fail", step.Command, data)
 			}
 
 			// With the value filled in, it corrects that config and keeps the other.
-			command := fillPlaceholder(step.Command, tt.intended)
+			command := fillPlaceholder(step.Command.String(), tt.intended)
 			data, err := dataWrittenBy(t, command)
 			if err != nil {
 				t.Fatalf("%s: %v", command, err)
@@ -91,7 +91,7 @@ func TestConfigCorrectionDisablesUncleanElection(t *testing.T) {
 
 			step, _ := configCorrection(t, c)
 
-			wantContains(t, step.Command, `"`+model.UncleanSetting+`":"false"`)
+			wantContains(t, step.Command.String(), `"`+model.UncleanSetting+`":"false"`)
 		})
 	}
 }
@@ -105,7 +105,7 @@ func configCorrection(t *testing.T, c *cluster) (model.Action, model.Remedy) {
 	t.Helper()
 	for _, remedy := range remediesFor(t, c.Snapshot) {
 		for _, step := range remedy.Order {
-			if strings.Contains(step.Command, " set /config/topics/t ") {
+			if strings.Contains(step.Command.String(), " set /config/topics/t ") {
 				return step, remedy
 			}
 		}

@@ -81,8 +81,8 @@ func TestDoubtfulOutageStartsNoBrokerThatMayEraseTheLastCopy(t *testing.T) {
 			offline := mustFind(t, runAudit(t, c.Snapshot).Findings, rules.OfflinePartition)
 
 			for _, first := range []*model.Remedy{firstRemedy(t, c.Snapshot), &offline.Advice[0]} {
-				texttest.CheckInOrder(t, first.Text(""), tt.wantSteps...)
-				wantAbsent(t, first.Text(""), tt.wantAbsent)
+				texttest.CheckInOrder(t, first.Text(nil), tt.wantSteps...)
+				wantAbsent(t, first.Text(nil), tt.wantAbsent)
 			}
 			wantEqual(t, "number of remedies for t-0", len(offline.Advice), 1)
 		})
@@ -122,7 +122,7 @@ func TestDashboardDoubtsTheOutageAfterADeletionThatItHasSeen(t *testing.T) {
 	m.Try()
 
 	fix := concernOfKind(&m, rules.BrokerDown).Fix[0]
-	texttest.CheckInOrder(t, fix.Text(""), "--cancel --topic t", "start broker 3", "before you start broker 2")
+	texttest.CheckInOrder(t, fix.Text(nil), "--cancel --topic t", "start broker 3", "before you start broker 2")
 }
 
 // The dashboard hasn't seen whether broker 2, the last in-sync replica, deleted its log before it went down.
@@ -139,5 +139,5 @@ func TestDashboardDoubtsTheOutageIfTheInSyncReplicaMayHaveItsLog(t *testing.T) {
 	m.Try()
 
 	fix := concernOfKind(&m, rules.BrokerDown).Fix[0]
-	wantContains(t, fix.Text(""), "before you start broker")
+	wantContains(t, fix.Text(nil), "before you start broker")
 }

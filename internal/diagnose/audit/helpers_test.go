@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/util/shell"
 )
 
 // This file has the helpers that run kstate audit and kstate check --if-down on a snapshot. An audit has
@@ -16,7 +17,7 @@ import (
 //	auditText  also prints them
 
 // zkTarget addresses the cluster in the commands that remedies print.
-var zkTarget = rules.Target{Flags: " --zookeeper zk", ZooKeeper: "zk"}
+var zkTarget = rules.Target{Flags: shell.Literals("--zookeeper", "zk"), ZooKeeper: "zk"}
 
 // noLimit is the value of --limit that prints everything.
 const noLimit = 0

@@ -24,7 +24,7 @@ func evaluatePlan(a *Audit, plan rules.Plan) (string, error) {
 		return "", evaluated.err
 	}
 	advice := evaluated.advice()
-	return advice.Label() + ": " + advice.Text(""), nil
+	return advice.Label() + ": " + advice.Text(nil), nil
 }
 
 // auditWithTinySimulations returns an Audit of a changed cluster in which broker 3 is down. The size limit

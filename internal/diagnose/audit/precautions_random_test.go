@@ -32,7 +32,7 @@ func TestRestartWarningsAgreeWithIfDown(t *testing.T) {
 		hasWarning := warnings != ""
 		if want := needsWarning(result, outage, remedy); hasWarning != want {
 			t.Errorf("got a warning: %t, want %t\nremedy: %s\ncheck --if-down: %s",
-				hasWarning, want, remedy.Text(""), outage.Reason)
+				hasWarning, want, remedy.Text(nil), outage.Reason)
 		}
 	})
 }

@@ -56,7 +56,7 @@ func runPrecautionTests(t *testing.T, tests []precautionTest) {
 
 func planText(plan rules.Plan) string {
 	remedy := plan.Remedy(rules.Target{})
-	return remedy.Text("")
+	return remedy.Text(nil)
 }
 
 func TestPrecautionsHandlePendingDamageFirst(t *testing.T) {

@@ -43,7 +43,7 @@ func TestControllerMovesOnlyAfterItsLogWasRead(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			remedies := remediesFor(t, clusterWith(change).Snapshot)
 
-			first := remedies[0].Text("")
+			first := remedies[0].Text(nil)
 			wantContains(t, first, "controller.log")
 			wantAbsent(t, first, "controller move")
 

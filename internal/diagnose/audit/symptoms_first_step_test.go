@@ -125,10 +125,10 @@ func wantFirstStepToReplayLog(t *testing.T, remedy *model.Remedy) {
 	step := remedy.Order[0]
 	wantEqual(t, "kind of first step", step.Kind, model.ActionLook)
 
-	command := step.CommandLine(zkTarget.Flags)
+	command := step.CommandLine(zkTarget.Flags).String()
 	wantPrefix(t, command, "kstate replay ")
 	wantSuffix(t, command, ".log*")
-	if remedy.Command == command {
+	if remedy.Command.String() == command {
 		t.Errorf("got %q as the remedy's command, want it only in the first step", command)
 	}
 }

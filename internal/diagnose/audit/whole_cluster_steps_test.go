@@ -22,10 +22,10 @@ func changesFromSteps(remedy *model.Remedy, decoded *state.Cluster) []model.Chan
 	var changes []model.Change
 	isUp := setOf(decoded.View().Live())
 	for _, step := range steps {
-		if topic, ok := topicWithUncleanDisabledBy(step.Command); ok {
+		if topic, ok := topicWithUncleanDisabledBy(step.Command.String()); ok {
 			changes = append(changes, disableUncleanChange(decoded, topic))
 		}
-		if movesController(step.Command) {
+		if movesController(step.Command.String()) {
 			changes = append(changes, model.Change{Do: "delete", Path: model.ControllerPath})
 		}
 		if hasBrokerList(step) {

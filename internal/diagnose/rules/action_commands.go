@@ -18,8 +18,8 @@ import (
 // zero Target, the operator has to fill in the cluster's address.
 type Target struct {
 	// Options for kstate.
-	Flags    string // the connection flags, quoted for a shell
-	WhyFlags string // the flags for kstate why, which can also read a saved cluster; empty if the same as Flags
+	Flags    shell.Args // the connection flags
+	WhyFlags shell.Args // the flags for kstate why, which can also read a saved cluster; nil if the same as Flags
 
 	// Options for Kafka's tools.
 	ZooKeeper     string // the connection string
@@ -121,30 +121,43 @@ func (c command) words(to Target) []string {
 	return nil
 }
 
-// line returns the command as it is printed for the operator, quoted for a shell.
-func (c command) line(to Target) string {
-	words := c.words(to)
-
+// line returns the command's words, each with the quoting that it needs in a shell.
+func (c command) line(to Target) shell.Args {
 	// The arguments of kstate replay are glob patterns from readLogs, which the shell must expand.
-	if c.program == kstateProgram && c.args[0] == "replay" {
-		return strings.Join(words, " ")
-	}
+	hasPatterns := c.program == kstateProgram && c.args[0] == "replay"
 
-	for i, word := range words {
-		if !isBlank(word) {
-			// A gap is inside single quotes, so close them before the blank and reopen them after it.
-			words[i] = strings.ReplaceAll(shell.Word(word), gap, "'"+blankValue+"'")
+	var line shell.Args
+	for _, word := range c.words(to) {
+		switch {
+		case hasPatterns || isBlank(word):
+			line = append(line, shell.Unquoted(word))
+		case strings.Contains(word, gap):
+			line = append(line, withBlanksInGaps(word))
+		default:
+			line = append(line, shell.Literal(word))
 		}
 	}
-	return strings.Join(words, " ")
+	return line
 }
 
-// argv returns the arguments that a shell would parse from the printed command. It also reports
+// withBlanksInGaps returns word as a quoted argument, with a blank outside the quotes for each gap.
+func withBlanksInGaps(word string) shell.Arg {
+	pieces := strings.Split(word, gap)
+	arg := shell.Quoted(pieces[0])
+	for _, piece := range pieces[1:] {
+		arg = shell.Concat(arg, shell.Unquoted(blankValue), shell.Quoted(piece))
+	}
+	return arg
+}
+
+// argv returns the complete command as a program would run it, without a shell. It also reports
 // whether the command is ready to run, with no values left for the operator to fill in.
 func (c command) argv(to Target) (argv []string, complete bool) {
-	connectionFlags := cmp.Or(to.Flags, " --zookeeper "+placeholder)
-	printed := model.Action{Command: c.line(to)}.CommandLine(connectionFlags)
-	argv = shell.Split(printed)
+	flags := to.Flags
+	if flags == nil {
+		flags = shell.Literals("--zookeeper", placeholder)
+	}
+	argv = model.Action{Command: c.line(to)}.CommandLine(flags).Values()
 
 	needsInput := c.hasBlank() || slices.Contains(argv, placeholder) || slices.ContainsFunc(argv, isBlank)
 	return argv, !needsInput

@@ -1,6 +1,10 @@
 package rules
 
-import "testing"
+import (
+	"testing"
+
+	"kstate/internal/util/shell"
+)
 
 // Whatever a name contains, a shell must parse it from a printed command as a single argument.
 func FuzzAnArgumentStaysOneArgument(f *testing.F) {
@@ -11,7 +15,7 @@ func FuzzAnArgumentStaysOneArgument(f *testing.F) {
 	f.Fuzz(func(t *testing.T, topic string) {
 		cmd := kstate("topics delete --topic", []string{topic})
 
-		argv, _ := cmd.argv(Target{Flags: " --properties 'my file'"})
+		argv, _ := cmd.argv(Target{Flags: shell.Literals("--properties", "my file")})
 
 		checkList(t, "arguments", argv, "kstate", "topics", "delete", "--topic", topic, "--properties", "my file")
 	})

@@ -147,7 +147,7 @@ func (r *round) followFirstFix() {
 
 		claimsNoLoss := offered.Worst() < model.LosesRecords
 		if claimsNoLoss && fix.changesSomething() && !slices.ContainsFunc(fix.Order, step.needsPerson) {
-			r.testClaim(fromDashboard, "the dashboard's first fix: "+offered.Text(""), func() { r.follow(fix) })
+			r.testClaim(fromDashboard, "the dashboard's first fix: "+offered.Text(nil), func() { r.follow(fix) })
 		}
 		return
 	}

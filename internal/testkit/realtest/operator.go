@@ -113,7 +113,7 @@ func (p *Operator) ApplyRemedy(kind model.RemedyKind, finding rules.Kind, subjec
 	remedy := *report.findRemedy(kind)
 
 	printed := p.Why(subject).Out
-	p.T.Log(remedy.Text(""))
+	p.T.Log(remedy.Text(nil))
 	for _, action := range remedy.Actions() {
 		p.carryOut(action, printed)
 	}

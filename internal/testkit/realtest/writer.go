@@ -132,7 +132,7 @@ func (w *Writer) CheckLosses(remedy *model.Remedy) {
 		atRisk := w.riskStart <= i && i < w.riskEnd
 		if !atRisk || !w.mayLoseRecords(remedy) {
 			w.t.Fatalf("%s: record %d of %d is lost (at risk: %d to %d), and the remedy was: %s",
-				w.Topic, i, len(w.acked), w.riskStart, w.riskEnd, remedy.Text(""))
+				w.Topic, i, len(w.acked), w.riskStart, w.riskEnd, remedy.Text(nil))
 		}
 	}
 	w.t.Logf("%s: %d records acknowledged, %d lost", w.Topic, len(w.acked), lost)

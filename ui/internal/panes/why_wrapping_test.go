@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/util/shell"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 )
@@ -69,8 +70,13 @@ func TestWhyWrapsCommandOnlyBetweenArguments(t *testing.T) {
 		r.Shuffle(len(args), reflect.Swapper(args))
 		command := strings.Join(args, " ")
 
+		remedy := model.Remedy{Do: "run"}
+		for _, arg := range args {
+			remedy.Command = append(remedy.Command, shell.Unquoted(arg))
+		}
+
 		var why Why
-		screen := renderWhy(&why, newExplanation(model.Remedy{Do: "run", Command: command}), randomWidth(r), 30)
+		screen := renderWhy(&why, newExplanation(remedy), randomWidth(r), 30)
 
 		rows := textsInStyle(&why, commandStyle)
 		wrapped := strings.Join(rows, "\n")

@@ -3,12 +3,13 @@ package words
 import (
 	"testing"
 
+	"kstate/internal/util/shell"
 	"kstate/model"
 )
 
 // A command that is suggested for a simulated copy or a replay must not connect to the live cluster.
 func TestClusterFlagsMatchDisplayedCluster(t *testing.T) {
-	const liveFlags = " --zookeeper zk:2281 --properties server.properties"
+	liveFlags := ClusterFlags(shell.Literals("--zookeeper", "zk:2281", "--properties", "server.properties"))
 	tests := []struct {
 		name  string
 		flags ClusterFlags
@@ -19,29 +20,29 @@ func TestClusterFlagsMatchDisplayedCluster(t *testing.T) {
 			name:  "live cluster",
 			flags: liveFlags,
 			frame: &model.Frame{Mode: model.AdminMode},
-			want:  liveFlags,
+			want:  "--zookeeper zk:2281 --properties server.properties",
 		},
 		{
 			name:  "simulated copy",
 			flags: liveFlags,
 			frame: &model.Frame{Mode: model.LabMode, Source: "copy", Address: "127.0.0.1:4281"},
-			want:  " --zookeeper 127.0.0.1:4281",
+			want:  "--zookeeper 127.0.0.1:4281",
 		},
 		{
 			name:  "replay",
 			flags: liveFlags,
 			frame: &model.Frame{Mode: model.ReplayMode},
-			want:  " --zookeeper ...",
+			want:  "--zookeeper ...",
 		},
 		{
 			name:  "live cluster without flags",
 			frame: &model.Frame{Mode: model.ObserveMode, Source: "zk:2181"},
-			want:  " --zookeeper zk:2181",
+			want:  "--zookeeper zk:2181",
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			if got := tt.flags.Of(tt.frame); got != tt.want {
+			if got := tt.flags.Of(tt.frame).String(); got != tt.want {
 				t.Errorf("got %q, want %q", got, tt.want)
 			}
 		})

@@ -34,7 +34,7 @@ func TestRealFirstRemedyAfterUnpinnedUpgrade(t *testing.T) {
 	remedy := awaitFirstRemedy(op)
 	setting, isRestart := strings.CutPrefix(remedy.Do, "restart broker 3 with ")
 	if !isRestart {
-		t.Fatalf("the first remedy is: %s", remedy.Text(""))
+		t.Fatalf("the first remedy is: %s", remedy.Text(nil))
 	}
 	name, value, _ := strings.Cut(setting, "=")
 	restartBroker3(map[string]string{name: value})
