@@ -80,11 +80,11 @@ func TestDoubtfulOutageStartsNoBrokerThatMayEraseTheLastCopy(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			offline := mustFind(t, runAudit(t, c.Snapshot).Findings, rules.OfflinePartition)
 
-			for _, first := range []*model.Remedy{firstRemedy(t, c.Snapshot), &offline.Advice[0]} {
+			for _, first := range []*model.Remedy{firstRemedy(t, c.Snapshot), &offline.Remedies[0]} {
 				texttest.CheckInOrder(t, first.Text(nil), tt.wantSteps...)
 				wantAbsent(t, first.Text(nil), tt.wantAbsent)
 			}
-			wantEqual(t, "number of remedies for t-0", len(offline.Advice), 1)
+			wantEqual(t, "number of remedies for t-0", len(offline.Remedies), 1)
 		})
 
 		for _, command := range []string{"audit", "why broker 2", "why partition t-0", "why topic t"} {

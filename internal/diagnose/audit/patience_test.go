@@ -149,7 +149,7 @@ func TestOrdinaryFailureHasItsFixBeforeControllerReacts(t *testing.T) {
 
 		result := runAudit(t, w.snapshot())
 
-		fixes := mustFind(t, result.Findings, rules.BrokerDown).Fix
+		fixes := mustFind(t, result.Findings, rules.BrokerDown).Remedies.Fixes()
 		if len(fixes) == 0 || fixes[0].Kind != rules.StartBroker {
 			t.Errorf("controller is %s old: got fixes %+v, want to start the broker first", controllerAge, fixes)
 		}

@@ -9,7 +9,7 @@ import (
 // Each finding's remedies are in order already, but those of a later finding may do less harm.
 func TestFixesOfSeveralFindingsBeginWithTheLeastHarmful(t *testing.T) {
 	findingWith := func(remedy model.Remedy) *model.Finding {
-		return &model.Finding{Advice: []model.Remedy{remedy}}
+		return &model.Finding{Remedies: []model.Remedy{remedy}}
 	}
 	findings := []*model.Finding{
 		findingWith(model.Remedy{Do: "lose records", Harm: model.LosesRecords}),
