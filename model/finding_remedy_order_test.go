@@ -28,7 +28,10 @@ func TestHarmlessRetreatOfAnEffectComesBeforeHarmfulFixOfItsCause(t *testing.T) 
 	restart := Remedy{Do: "restart", Harm: HarmsWrites}
 	otherwise := Remedy{Do: "otherwise"}
 	cancel := Remedy{Do: "cancel", Retreat: true}
-	group := causeGroup{cause: &Cause{Remedies: []Remedy{restart, otherwise}}, effects: []*Cause{{Remedies: []Remedy{cancel}}}}
+	group := causeGroup{
+		cause:   &Cause{Remedies: []Remedy{restart, otherwise}},
+		effects: []*Cause{{Remedies: []Remedy{cancel}}},
+	}
 
 	var got []string
 	for _, advice := range group.advice() {

@@ -122,7 +122,8 @@ func (w *watchedCluster) wantLoopReported() {
 	wantAbsent(w.t, concernsText(concerns), "wait a few seconds")
 
 	for concern := range w.dashboard.All {
-		if slices.ContainsFunc(concern.Fix, func(fix model.Fix) bool { return isControllerMove(&fix.Remedy) }) {
+		movesController := func(r model.ConcernRemedy) bool { return isControllerMove(&r.Remedy) }
+		if slices.ContainsFunc(concern.Remedies, movesController) {
 			w.t.Fatalf("%v: the dashboard advises one more controller:\n%s", w.history, concernsText(concerns))
 		}
 	}

@@ -121,7 +121,7 @@ func TestDashboardDoubtsTheOutageAfterADeletionThatItHasSeen(t *testing.T) {
 	updateFindings(&m, c, time.Minute)
 	m.Try()
 
-	fix := concernOfKind(&m, rules.BrokerDown).Fix[0]
+	fix := concernOfKind(&m, rules.BrokerDown).Remedies[0]
 	texttest.CheckInOrder(t, fix.Text(nil), "--cancel --topic t", "start broker 3", "before you start broker 2")
 }
 
@@ -138,6 +138,6 @@ func TestDashboardDoubtsTheOutageIfTheInSyncReplicaMayHaveItsLog(t *testing.T) {
 	updateFindings(&m, c, time.Minute)
 	m.Try()
 
-	fix := concernOfKind(&m, rules.BrokerDown).Fix[0]
+	fix := concernOfKind(&m, rules.BrokerDown).Remedies[0]
 	wantContains(t, fix.Text(nil), "before you start broker")
 }

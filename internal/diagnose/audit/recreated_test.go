@@ -109,7 +109,7 @@ func TestRecreatingATopicCountsAsStoppingWrites(t *testing.T) {
 
 	harm := model.Harmless
 	for concern := range attention.All {
-		for _, fix := range concern.Fix {
+		for _, fix := range concern.Remedies {
 			if strings.Contains(fix.Do, "delete the topic t") {
 				harm = fix.Harm
 			}
