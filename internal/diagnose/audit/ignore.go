@@ -50,7 +50,7 @@ func (l IgnoreList) has(kind rules.Kind, topic string) bool {
 
 // covers reports whether l ignores f. A finding about several topics must be ignored for every one of them.
 func (l IgnoreList) covers(f *model.Finding) bool {
-	kind := rules.KindOf(f)
+	kind := f.Kind
 	if l.hasForAllTopics(kind) {
 		return true
 	}

@@ -52,7 +52,7 @@ func TestEveryKindIsRaised(t *testing.T) {
 	raised := map[rules.Kind]bool{}
 	for _, snap := range brokenClusters(t) {
 		for _, finding := range runRules(t, snap).Findings {
-			raised[rules.KindOf(&finding)] = true
+			raised[finding.Kind] = true
 		}
 	}
 
@@ -78,7 +78,7 @@ func TestWhyReportsEveryAuditFinding(t *testing.T) {
 // Unless the finding is only a note or the explanation is undecided, it must also give it as a cause.
 func checkWhyReports(t *testing.T, checker *rules.Checker, finding *model.Finding) {
 	subject := finding.About()
-	if rules.KindOf(finding) == rules.ControllerCannotStart { // whichever znode is to blame
+	if finding.Kind == rules.ControllerCannotStart { // whichever znode is to blame
 		subject = model.Subject{Kind: model.ControllerSubject}
 	}
 	explanation, err := checker.Explain(subject)

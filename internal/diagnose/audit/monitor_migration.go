@@ -38,7 +38,7 @@ func demoteKRaftController(findings []model.Finding, migration *model.Migration)
 	}
 
 	for i := range findings {
-		if f := &findings[i]; rules.KindOf(f) == rules.KRaftController && isError(*f) {
+		if f := &findings[i]; f.Kind == rules.KRaftController && isError(*f) {
 			f.Severity = model.SeverityWarning
 			f.Text = "KRaft controllers own the cluster: " + migration.Text
 		}

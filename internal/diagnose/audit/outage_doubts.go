@@ -54,7 +54,7 @@ func (a *Result) checkTakeover(brokers []int32) error {
 	}
 
 	for _, f := range a.Findings {
-		if rules.KindOf(&f) == rules.BrokerZnodePersistent && !slices.Contains(brokers, *f.Broker) {
+		if f.Kind == rules.BrokerZnodePersistent && !slices.Contains(brokers, *f.Broker) {
 			return fmt.Errorf("kstate can't tell whether broker %d is up: its registration is not tied to a session",
 				*f.Broker)
 		}

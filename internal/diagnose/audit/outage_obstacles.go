@@ -20,7 +20,7 @@ func (a *Result) failoverObstacle(brokers []int32) string {
 		return "no new leaders would be elected, because " + f.Text + a.nextStepForController(f)
 	}
 	for _, f := range a.Findings {
-		if rules.KindOf(&f) == rules.BrokerZnodePersistent && wouldStop(*f.Broker) {
+		if f.Kind == rules.BrokerZnodePersistent && wouldStop(*f.Broker) {
 			return "the controller wouldn't notice, because " + f.Text
 		}
 	}

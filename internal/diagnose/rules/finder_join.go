@@ -33,14 +33,14 @@ func supersededByFrame(fromFrame []model.Finding) func(model.Finding) bool {
 	blockedTopics := map[string]bool{}
 	for i := range fromFrame {
 		f := &fromFrame[i]
-		frameKinds[KindOf(f)] = true
+		frameKinds[f.Kind] = true
 		if f.Is(DeletionBlocked) {
 			blockedTopics[f.Topic] = true
 		}
 	}
 
 	return func(f model.Finding) bool {
-		switch kind := KindOf(&f); kind {
+		switch kind := f.Kind; kind {
 		case DeletionNotBlocked:
 			return blockedTopics[f.Topic]
 		case PreferredReplicasUneven:

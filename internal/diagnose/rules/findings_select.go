@@ -67,7 +67,7 @@ func GroupByKind(list []*model.Finding) (groups [][]*model.Finding) {
 
 	indexOf := map[groupKey]int{}
 	for _, f := range list {
-		key := groupKey{KindOf(f), awaitsController(f)}
+		key := groupKey{f.Kind, awaitsController(f)}
 		i, ok := indexOf[key]
 		if !ok {
 			i = len(groups)

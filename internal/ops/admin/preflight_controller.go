@@ -30,7 +30,7 @@ func checkNewController(ctx context.Context, p *Plan, s decodedSnapshot) error {
 
 	var damage []string
 	for _, finding := range rules.OfCluster(s.cluster).With(rules.Facts{StartupBlockers: blockers}).Findings() {
-		kind := rules.KindOf(&finding)
+		kind := finding.Kind
 		if kind == rules.ControllerCannotStart {
 			p.refuseAndClear(workingControllerCheck, finding.Text)
 			return nil

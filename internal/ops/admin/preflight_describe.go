@@ -99,7 +99,7 @@ func describeCompletedDeletions(p *Plan, topics []string) {
 func warnOfNewFindings(p *Plan, diff *whatif.Difference, before, after decodedSnapshot, delayed map[string]bool) {
 	described := setOf(whatif.Names(slices.Concat(diff.Lost, diff.Online)))
 	isIrrelevant := func(f model.Finding) bool {
-		kind := rules.KindOf(&f)
+		kind := f.Kind
 		if kind == rules.ControllerNotRegistered {
 			return true // the simulated controller is not a broker
 		}
