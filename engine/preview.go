@@ -43,10 +43,6 @@ func PartitionsIn(v *model.View, scope model.Scope) []model.TopicPartition {
 	})
 }
 
-// maxPartitionsToCompareStrategies is the largest scope for which a preview also counts the leaders
-// that each of the other strategies would change.
-const maxPartitionsToCompareStrategies = 20_000
-
 // PreviewScope runs [Preview] on the partitions in request.Scope and summarizes the results. If
 // request.Strategy is zero, PreviewScope looks for a strategy that would change a leader, and may
 // widen the scope to all partitions.
@@ -58,21 +54,13 @@ func PreviewScope(
 	brokerConfig map[string]string, readConfig func(path string) model.Znode,
 ) *model.ElectionPreview {
 	previewer := &scopePreviewer{
-		view:          v,
-		ibp:           ibp,
-		scope:         request.Scope,
-		partitions:    PartitionsIn(v, request.Scope),
-		brokerConfig:  brokerConfig,
-		readConfig:    readConfig,
-		previews:      map[model.Strategy]*model.ElectionPreview{},
-		leaderChanges: map[model.Strategy]int{},
-	}
-
-	// Previewing every strategy completes the Changes field of whichever preview is returned.
-	if len(previewer.partitions) <= maxPartitionsToCompareStrategies {
-		for _, strategy := range model.Strategies {
-			previewer.preview(strategy)
-		}
+		view:         v,
+		ibp:          ibp,
+		scope:        request.Scope,
+		partitions:   PartitionsIn(v, request.Scope),
+		brokerConfig: brokerConfig,
+		readConfig:   readConfig,
+		previews:     map[model.Strategy]*model.ElectionPreview{},
 	}
 
 	if request.Strategy != 0 {
@@ -90,9 +78,7 @@ type scopePreviewer struct {
 	brokerConfig map[string]string
 	readConfig   func(path string) model.Znode // may be nil
 
-	// The results so far. Every preview's Changes field refers to the same leaderChanges map.
-	previews      map[model.Strategy]*model.ElectionPreview
-	leaderChanges map[model.Strategy]int
+	previews map[model.Strategy]*model.ElectionPreview // the results so far
 }
 
 // preview returns the summary of an election with the given strategy, computing it on first use.
@@ -106,7 +92,6 @@ func (sp *scopePreviewer) preview(strategy model.Strategy) *model.ElectionPrevie
 		Scope:     sp.scope,
 		Settings:  map[string]string{},
 		ByDefault: map[string]bool{},
-		Changes:   sp.leaderChanges,
 	}
 
 	// Preview asks for a topic's setting only if it affects the election, so the summary lists just
@@ -119,7 +104,6 @@ func (sp *scopePreviewer) preview(strategy model.Strategy) *model.ElectionPrevie
 	summary.Summarize(sp.view, Preview(sp.view, sp.ibp, strategy, sp.partitions, uncleanAllowed))
 
 	sp.previews[strategy] = summary
-	sp.leaderChanges[strategy] = summary.Tally.Changes()
 	return summary
 }
 

@@ -167,7 +167,6 @@ type Frame struct {
 
 	Inspection  *Inspection      // result of the Inspect command
 	Explanation *Explanation     // result of the Explain command; nil until ready
-	StepZnodes  *StepZnodes      // unused; see Forecast for the next step's writes
 	Forecast    *Forecast        // predicted effects of the pending step; nil until ready
 	Preview     *ElectionPreview // result of the PreviewElection command
 

@@ -49,27 +49,3 @@ func (c *Channel) Silent(now int64) int64 {
 	}
 	return waitedMillis
 }
-
-// SilentDeleter returns the channel to an unresponsive broker that should be deleting one of the topic's
-// replicas, or nil if there is none. The controller waits for that broker as long as it is up.
-//
-// Deprecated: Attention.Deletions has all that blocks a deletion.
-func (f *Frame) SilentDeleter(topic string) *Channel {
-	t := f.View.Topic(topic)
-	if t == nil || t.ReplicaCounts[ReplicaDeletionStarted] == 0 {
-		return nil
-	}
-
-	for i := range f.Channels {
-		channel := &f.Channels[i]
-		if channel.Silent(f.Now) == 0 {
-			continue
-		}
-		for _, p := range t.Partitions() {
-			if p.replicaState(channel.Broker) == ReplicaDeletionStarted {
-				return channel
-			}
-		}
-	}
-	return nil
-}

@@ -325,5 +325,4 @@ type ArmedFault struct {
 type HeldAnswer struct {
 	Broker  int32
 	Request string
-	Since   int64 // in Unix milliseconds
 }

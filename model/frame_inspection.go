@@ -27,7 +27,6 @@ type Inspection struct {
 	Subject Subject
 	Znodes  []Znode  // the subject's znodes
 	Dirs    []LogDir // log directories, if the subject is a lab broker
-	At      int64    // the time of the inspected frame, in Unix milliseconds
 
 	// The remaining fields are set only if the command has Inspect.Tree set. They identify a row of
 	// the inspector's tree by its path.
@@ -55,8 +54,7 @@ type Inspection struct {
 
 // StepZnodes lists the znodes that a step changes, with their contents before and after.
 type StepZnodes struct {
-	Position uint64 // identifies the step; see Frame.Position
-	Changes  []ZnodeChange
+	Changes []ZnodeChange
 }
 
 // A ZnodeChange is one write to a znode, along with the znode's previous contents.

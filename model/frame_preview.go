@@ -31,10 +31,6 @@ type ElectionPreview struct {
 	Groups  []PreviewGroup // sorted by harm, then by effect, then largest first
 	Leaders []LeaderCount  // sorted by broker ID
 
-	// Changes holds the number of leaders that each strategy would change. If the scope is large,
-	// some strategies may be missing.
-	Changes map[Strategy]int
-
 	// Uneven reports whether reordering replicas would balance the leaders better than an election.
 	// It can be set if no strategy was requested and no election would help. It is also set if this
 	// is a preferred election that would clearly worsen the balance.

@@ -75,15 +75,4 @@ type Following struct {
 	On       bool   // kstate is tracking the controller
 	Why      string // why kstate isn't tracking the controller, if the On field is false
 	Diverged int    // number of partitions and znodes that the controller recently changed in unexpected ways
-
-	// Deletions holds the progress of each topic deletion. It includes replica states only while
-	// kstate is tracking the controller (the On field is true).
-	Deletions map[string]DeletionProgress
-}
-
-// DeletionProgress describes the progress of a topic deletion in an observed controller.
-type DeletionProgress struct {
-	State    string  // e.g. "queued", "running", "waiting" or "retrying"
-	Why      string  // the reason for the state
-	Replicas *[8]int // inferred replica counts, indexed by ReplicaState; nil if unknown
 }

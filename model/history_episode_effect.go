@@ -13,13 +13,12 @@ type Effect struct {
 	Brokers []int32 // sorted IDs of the brokers whose replicas, requests or links are involved
 
 	SeveralTopics bool // the partitions that changed state belong to more than one topic
-	Topics        int  // number of topics involved in the transitions or elections
 
 	Inferred bool // at least one of the steps was inferred and is uncertain
 
 	kind effectKind
 
-	// topicNames holds the topics that Topics counts. Only the History may use it, and it is
+	// topicNames holds the topics whose replicas changed state. Only the History may use it, and it is
 	// discarded once the episode can no longer grow.
 	topicNames map[string]bool
 }
@@ -35,20 +34,14 @@ func (x *Effect) addStep(r *Record) {
 
 	switch s := r.Step.(type) {
 	case *MovePartition:
-		x.addTopic(s.Topic)
 		if s.Topic != x.Step.(*MovePartition).Topic {
 			x.SeveralTopics = true
 		}
 	case *MoveReplica:
 		x.addTopic(s.Topic)
 		x.addBroker(s.Broker)
-	case *RefusePartition:
-		x.addTopic(s.Topic)
 	case *RefuseReplica:
-		x.addTopic(s.Topic)
 		x.addBroker(s.Broker)
-	case *Elect:
-		x.addTopic(s.Topic)
 	case *Link:
 		x.addBroker(s.Broker.ID)
 	case *Send:
@@ -70,7 +63,6 @@ func (x *Effect) merge(other *Effect) {
 	} else {
 		maps.Copy(x.topicNames, other.topicNames)
 	}
-	x.Topics = len(x.topicNames)
 
 	if move, ok := other.Step.(*MovePartition); ok {
 		if other.SeveralTopics || move.Topic != x.Step.(*MovePartition).Topic {
@@ -84,7 +76,6 @@ func (x *Effect) addTopic(topic string) {
 		x.topicNames = map[string]bool{}
 	}
 	x.topicNames[topic] = true
-	x.Topics = len(x.topicNames)
 }
 
 // addBroker inserts id into x.Brokers, unless it is NoBroker or already there.

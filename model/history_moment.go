@@ -39,7 +39,6 @@ type Znodes interface {
 // Past describes which earlier moment in the history a Frame shows.
 type Past struct {
 	Record  int    // the frame shows the moment just before this record; see HistoryView.Record
-	Behind  int    // number of records between that moment and the present
 	Present *Frame // the frame for the present
 
 	Differs  string // how the frame differs from the actual state at the time; empty if it is exact

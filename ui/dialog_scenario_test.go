@@ -36,7 +36,7 @@ func scenarioFrame() *model.Frame {
 		Effect: model.FaultEffect{Kind: model.LostAfter},
 	}
 	f.Faults = []model.ArmedFault{{ID: 4, Seen: 1, Fault: fault}}
-	f.Held = []model.HeldAnswer{{Broker: 2, Request: "StopReplica orders-0 epoch=-2 delete", Since: testNow - 900}}
+	f.Held = []model.HeldAnswer{{Broker: 2, Request: "StopReplica orders-0 epoch=-2 delete"}}
 	f.Brokers[1].Behavior = "silent"
 	return f
 }

@@ -215,8 +215,7 @@ func inspectedFrame() *model.Frame {
 	removeRequest := model.Op{Kind: model.OpDelete, Path: deleteRequest.Path, Version: model.AnyVersion}
 	f.At = &model.Call{Fenced: true, Epoch: 1, Ops: []model.Op{setState, removeRequest}}
 	changed := &model.StepZnodes{
-		Position: f.Position,
-		Changes:  []model.ZnodeChange{{Op: setState, Before: partitionState}, {Op: removeRequest, Before: deleteRequest}},
+		Changes: []model.ZnodeChange{{Op: setState, Before: partitionState}, {Op: removeRequest, Before: deleteRequest}},
 	}
 	f.Forecast = &model.Forecast{
 		Step:    model.StepBy{Grain: model.EffectGrain, Position: f.Position},

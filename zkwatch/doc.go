@@ -15,7 +15,7 @@
 //
 // # Rules for callers
 //
-//   - The callbacks OnInput, OnState, OnReadOnly, OnAnonymous, OnFound, OnResend, OnProgress and Log may run
+//   - The callbacks OnInput, OnState, OnReadOnly, OnAnonymous, OnResend, OnProgress and Log may run
 //     on the connection's goroutines or on the caller's. They must return promptly, must not call Conn
 //     methods and must not acquire a lock that is held while calling a Conn method.
 //   - If OnInput is set, call [Conn.Proceed] after the controller has handled a SessionExpired

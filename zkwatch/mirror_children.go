@@ -38,7 +38,6 @@ func (m *Mirror) addExpected(path string, children int) {
 	if guessedGrandchild(path) != "" {
 		m.expectedZnodes += children
 	}
-	m.c.opt.reportFound(m.expectedZnodes)
 }
 
 // addListing saves the children that the read r has returned, for visitListed.
@@ -114,7 +113,6 @@ func (m *Mirror) visitChildren(path string, res *readResult) {
 		}
 		m.visit(child, res.seq)
 	}
-	m.c.opt.reportFound(m.progress.Found)
 }
 
 // detectEndlessTree makes the mirror give up if the tree is too large to be real, or if the newly

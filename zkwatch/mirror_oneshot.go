@@ -123,7 +123,6 @@ func (m *Mirror) handleOneShotResult(r read, res *readResult) {
 
 	if r.kind != readExists {
 		m.progress.Read++
-		m.progress.Bytes += int64(len(res.data))
 	}
 
 	// Decide what to read next.

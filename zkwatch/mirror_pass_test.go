@@ -81,14 +81,13 @@ func TestListedChildrenAreQueuedGradually(t *testing.T) {
 		maxInFlight = minWindowBatches * maxBatchReads
 		maxQueued   = maxInFlight + znodesPerPartition
 	)
-	found := 0
-	mirror := newOfflineMirror(Options{OnFound: func(n int) { found = n }})
+	mirror := newOfflineMirror(Options{})
 	path := model.TopicPartitionsPath("orders")
 
 	// The parent's Stat already tells how many znodes to expect.
 	simulateDataRead(mirror, path, model.Stat{NumChildren: partitions})
-	if found != znodes {
-		t.Errorf("OnFound: got %d znodes before the listing, want %d", found, znodes)
+	if mirror.expectedZnodes != znodes {
+		t.Errorf("expected %d znodes before the listing, want %d", mirror.expectedZnodes, znodes)
 	}
 
 	simulateSending(mirror)

@@ -82,7 +82,6 @@ func (m *Mirror) handleRecursiveResult(r read, res *readResult) {
 	}
 
 	m.progress.Read++
-	m.progress.Bytes += int64(len(res.data))
 	z := m.completeRead(r, res)
 
 	// If the znode's name was a wrong guess, ask its parent for the real names.

@@ -89,9 +89,6 @@ type Options struct {
 	// OnAnonymous, if set, is called with the reason whenever a connection is about to be used
 	// without its SASL login.
 	OnAnonymous func(error)
-	// OnFound, if set, is called with the number of znodes that a Walk or Mirror has discovered so
-	// far. Most znodes are discovered long before they are read.
-	OnFound func(znodes int)
 	// OnResend, if set, is called for each request that is resent because the connection was lost
 	// before its response arrived.
 	OnResend func(Resend)
@@ -277,11 +274,5 @@ func (o *Options) transportName() string {
 func (o *Options) logf(format string, args ...any) {
 	if o.Log != nil {
 		o.Log(fmt.Sprintf(format, args...))
-	}
-}
-
-func (o *Options) reportFound(znodes int) {
-	if o.OnFound != nil {
-		o.OnFound(znodes)
 	}
 }

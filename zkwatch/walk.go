@@ -13,9 +13,8 @@ import (
 
 // Progress reports the progress of a Walk or of a Mirror's initial read.
 type Progress struct {
-	Found int   // number of znodes discovered so far
-	Read  int   // number of znodes read so far
-	Bytes int64 // total size of the data read so far
+	Found int // number of znodes discovered so far
+	Read  int // number of znodes read so far
 }
 
 // A Znode is a znode read by [Conn.Walk].
@@ -236,7 +235,6 @@ func (w *walk) handleData(r read, res *readResult) []read {
 	}
 
 	w.progress.Read++
-	w.progress.Bytes += int64(len(res.data))
 
 	if r.guess.mayBeWrong(res) {
 		return w.relist(model.ParentPath(r.path))
@@ -272,7 +270,7 @@ func (w *walk) guessedPartitionReads(parent string, states []string, guess parti
 		w.guessBuf = w.appendCounted(w.guessBuf, read{path: statePath, keepWithNext: true, leaf: true})
 		w.guessBuf = w.appendCounted(w.guessBuf, read{path: partitionPath, leaf: true, guess: guess})
 	}
-	w.reportFound(w.c.stripChroot(parent))
+	w.stopIfEndless(w.c.stripChroot(parent))
 	return w.guessBuf
 }
 
@@ -315,13 +313,12 @@ func (w *walk) handleChildren(r read, res *readResult) {
 		w.unexplored++
 	}
 	w.progress.Found += listing.znodesPerName * len(names)
-	w.reportFound(lastChild)
+	w.stopIfEndless(lastChild)
 }
 
-// reportFound reports the number of znodes found so far, of which lastPath is the latest. It stops
-// the walk if the tree is too large or too deep to be real.
-func (w *walk) reportFound(lastPath string) {
-	w.c.opt.reportFound(w.progress.Found)
+// stopIfEndless stops the walk if the tree is too large or too deep to be real. lastPath is the latest
+// znode found.
+func (w *walk) stopIfEndless(lastPath string) {
 	if err := w.c.checkTreeSize(lastPath, w.progress.Found); err != nil {
 		w.stop(err)
 	}

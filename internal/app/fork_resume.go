@@ -106,7 +106,7 @@ func handledRequests(fork *debugger.Fork, brokers []int32) map[int32][]model.Con
 
 	requests := map[int32][]model.ControlRequest{}
 	for view, ids := range brokersByView {
-		maps.Copy(requests, engine.RecapAll(fork.Engine.Config(), view, ids))
+		maps.Copy(requests, engine.Recap(fork.Engine.Config(), view, ids))
 	}
 	for _, id := range brokers {
 		requests[id] = slices.Concat(requests[id], fork.Links[id].Answered)

@@ -124,27 +124,14 @@ func (l *shadowLink) evidenceOf(r *model.Record, tp model.TopicPartition) string
 // divergenceDisplayTime is how long the dashboard counts a divergence. It stays in the log after that.
 const divergenceDisplayTime = 30 * time.Second
 
-// summary returns the shadow controller's status and the progress of the given deletions, for
-// display on the dashboard.
-func (l *shadowLink) summary(deletions map[string]*Deletion) *model.Following {
-	summary := &model.Following{
-		On:        l.status.Following,
-		Why:       l.status.Why,
-		Deletions: map[string]model.DeletionProgress{},
-	}
+// summary returns the shadow controller's status for display on the dashboard.
+func (l *shadowLink) summary() *model.Following {
+	summary := &model.Following{On: l.status.Following, Why: l.status.Why}
 
 	for _, d := range l.status.Diverged {
 		if time.Since(time.UnixMilli(d.At)) < divergenceDisplayTime {
 			summary.Diverged++
 		}
-	}
-
-	for topic, d := range deletions {
-		progress := model.DeletionProgress{State: string(d.status.State), Why: d.status.Why}
-		if replicas, ok := l.status.Deleting[topic]; ok && l.status.Following {
-			progress.Replicas = &replicas
-		}
-		summary.Deletions[topic] = progress
 	}
 	return summary
 }

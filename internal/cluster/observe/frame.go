@@ -63,8 +63,8 @@ func (o *Observer) frame() model.Frame {
 		Notices:    o.out.notices,
 		Alert:      o.controller.alert(o.cluster),
 		Migration:  o.migration.reported,
-		Following:  o.shadowLink.summary(o.deletions.followed), // how well the controller's steps can be inferred
-		Edges:      o.shadowLink.edges,                         // the transitions that the graphs highlight
+		Following:  o.shadowLink.summary(), // how well the controller's steps can be inferred
+		Edges:      o.shadowLink.edges,     // the transitions that the graphs highlight
 	}
 
 	o.admin.Attach(&f)

@@ -101,9 +101,6 @@ func TestBlockedOrSlowWorkRaisesNoAlert(t *testing.T) {
 	live.create("/brokers/topics/dead", `{"version":1,"partitions":{"0":[2]}}`)
 	live.create("/admin/reassign_partitions", `{"version":1,"partitions":[]}`)
 
-	live.waitForFrame("the deletion is waiting", func(f *model.Frame) bool {
-		return f.Following.Deletions["t"].State == "waiting"
-	})
 	deletion := events.waitFor(t, "the waiting deletion", func(e Event) bool {
 		return e.Type == DeletionEvent && e.State == "waiting"
 	})

@@ -48,7 +48,7 @@ func TestAssumedConfirmationIsRetractedIfTopicRemains(t *testing.T) {
 	rig.checkNotice("deletion of t,")
 	rig.checkNoDivergence()
 	rig.elapse(10 * time.Second)
-	replicasByState := rig.tracker.status().Deleting["t"]
+	replicasByState := inferredReplicaCounts(rig, "t")
 	checkEqual(t, "replicas in ReplicaDeletionStarted", replicasByState[model.ReplicaDeletionStarted], 2)
 
 	// Broker 2 responds at last, and the deletion finishes.
@@ -60,6 +60,12 @@ func TestAssumedConfirmationIsRetractedIfTopicRemains(t *testing.T) {
 		rig.checkReported(replica + " ReplicaDeletionStarted>ReplicaDeletionSuccessful")
 		rig.checkReported(replica + " ReplicaDeletionSuccessful>NonExistentReplica")
 	}
+}
+
+// inferredReplicaCounts returns how many of a topic's replicas the tracker believes to be in each state.
+func inferredReplicaCounts(rig *testRig, topic string) [8]int {
+	checkEqual(rig.t, "following", rig.tracker.status().Following, true)
+	return rig.tracker.run.engine.View().Topic(topic).ReplicaCounts
 }
 
 // confirmReplicaDeletion gives the controller a broker's successful response to the StopReplica
@@ -83,7 +89,7 @@ func TestConfirmationIsNotAssumedFromBrokerThatDies(t *testing.T) {
 
 	rig.killBroker(2)
 	rig.elapse(2 * time.Second)
-	replicasByState := rig.tracker.status().Deleting["t"]
+	replicasByState := inferredReplicaCounts(rig, "t")
 	checkEqual(t, "replicas in OfflineReplica", replicasByState[model.OfflineReplica], 1)
 	checkEqual(t, "replicas in ReplicaDeletionSuccessful", replicasByState[model.ReplicaDeletionSuccessful], 1)
 

@@ -1,7 +1,5 @@
 package shadow
 
-import "kstate/model"
-
 // Status describes whether a Shadow is able to follow the controller, and how accurately.
 type Status struct {
 	Following bool   // the shadow has caught up with the controller and reports its steps
@@ -10,10 +8,6 @@ type Status struct {
 
 	// Diverged lists the partitions whose state Kafka would not have written, oldest first.
 	Diverged []Divergence
-
-	// Deleting counts the replicas of each topic that is being deleted, indexed by
-	// model.ReplicaState.
-	Deleting map[string][8]int
 }
 
 // Common values of Status.Why.
@@ -23,8 +17,7 @@ const (
 	whyCatchingUp   = "kstate is still catching up"
 )
 
-// status returns a summary of whether the tracker is following the controller and how far its topic
-// deletions have progressed.
+// status returns a summary of whether the tracker is following the controller.
 func (tr *tracker) status() Status {
 	status := Status{
 		Following: tr.run.isRunning() && !tr.run.catchingUp,
@@ -43,26 +36,5 @@ func (tr *tracker) status() Status {
 	case !status.Following:
 		status.Why = whyCatchingUp
 	}
-
-	if status.Following {
-		status.Deleting = deletionProgress(tr.run.engine.View())
-	}
 	return status
-}
-
-// deletionProgress returns the value of Status.Deleting for the controller state in view. It
-// returns nil if no topic is being deleted.
-func deletionProgress(view *model.View) map[string][8]int {
-	var counts map[string][8]int
-	for name := range view.TopicsToBeDeleted.All() {
-		topic := view.Topic(name)
-		if topic == nil {
-			continue
-		}
-		if counts == nil {
-			counts = map[string][8]int{}
-		}
-		counts[name] = topic.ReplicaCounts
-	}
-	return counts
 }

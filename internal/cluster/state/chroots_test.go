@@ -11,15 +11,11 @@ import (
 // be mistaken for another cluster's.
 func TestChrootsOmitLabs(t *testing.T) {
 	tree := znodes.New()
-	var file File
 	for _, chroot := range []string{"/kafka", model.LabChrootPrefix + "abc"} {
 		for _, path := range []string{chroot, chroot + "/brokers", chroot + model.BrokerIDsPath} {
 			tree.Apply(&model.Znode{Path: path})
-			file.Znodes = append(file.Znodes, Znode{Path: path})
 		}
 	}
 
-	want := []string{"/kafka"}
-	checkEqual(t, "FindChroots", FindChroots(&tree), want)
-	checkEqual(t, "File.Chroots", file.Chroots(), want)
+	checkEqual(t, "FindChroots", FindChroots(&tree), []string{"/kafka"})
 }

@@ -42,7 +42,7 @@ func (w *Worker) updateInspection(j *job) {
 // Inspect returns the inspection that c requests. previous is the last result for the same command,
 // or nil. If that result is still up to date, Inspect returns it unchanged.
 func Inspect(f *model.Frame, s *Snapshot, c model.Inspect, previous *model.Inspection) *model.Inspection {
-	in := &model.Inspection{Subject: c.Subject, At: f.Now}
+	in := &model.Inspection{Subject: c.Subject}
 	read := s.reader(f)
 	for _, path := range c.Subject.Paths() {
 		in.Znodes = append(in.Znodes, read(path))

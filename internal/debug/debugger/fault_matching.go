@@ -57,7 +57,7 @@ func (t *faultTable) onStep(step model.Step) (fired []model.Fault) {
 // onResponse returns the faults that fire on the given broker's response to request. If it also returns
 // a non-nil channel, the response must not be delivered until the channel is closed.
 func (t *faultTable) onResponse(
-	broker int32, request model.ControlRequest, now int64,
+	broker int32, request model.ControlRequest,
 ) (fired []model.Fault, released chan struct{}) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -88,7 +88,7 @@ func (t *faultTable) onResponse(
 	if withhold {
 		released = make(chan struct{})
 		t.held = append(t.held, &heldResponse{
-			HeldAnswer: model.HeldAnswer{Broker: broker, Request: request.String(), Since: now},
+			HeldAnswer: model.HeldAnswer{Broker: broker, Request: request.String()},
 			released:   released,
 		})
 	}

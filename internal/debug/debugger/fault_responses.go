@@ -23,7 +23,7 @@ type Interference struct {
 // altered. Call it once per response, before the controller receives the response. It may be called
 // from any goroutine.
 func (s *Session) InterceptResponse(broker int32, request model.ControlRequest, response *model.ControlResponse) Interference {
-	faults, released := s.faults.onResponse(broker, request, s.clock())
+	faults, released := s.faults.onResponse(broker, request)
 	interference := Interference{Hold: released}
 
 	for i := range faults {

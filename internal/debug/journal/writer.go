@@ -69,7 +69,6 @@ func Create(opt Options) (*Writer, error) {
 	w := &Writer{
 		opt:         opt,
 		sink:        sink,
-		disk:        diskStatus{fileBytes: sink.Size()},
 		wakeEncoder: make(chan struct{}, 1),
 		wakeStore:   make(chan struct{}, 1),
 		done:        make(chan struct{}),

@@ -10,8 +10,6 @@ import (
 // Status describes a Writer's progress and any write error.
 type Status struct {
 	Path    string
-	Records uint64 // number of records so far, including the lost ones
-	Bytes   int64  // size of the current file
 	Lost    uint64 // number of records that were dropped
 	Err     string // why writing is failing now, or empty
 	Waiting int64  // bytes of memory used by records that are not written yet
@@ -30,8 +28,6 @@ func (w *Writer) Status() (Status, bool) {
 
 	status := Status{
 		Path:    w.opt.Path,
-		Records: w.entries.lastNumber,
-		Bytes:   w.disk.fileBytes,
 		Lost:    w.entries.lostCount,
 		Waiting: w.entries.bytes + w.outputs.bytes,
 	}

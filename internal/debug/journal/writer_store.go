@@ -35,7 +35,6 @@ type outputQueue struct {
 type diskStatus struct {
 	err       error     // the result of the latest attempt to write
 	busySince time.Time // when the operation in progress began; zero if there is none
-	fileBytes int64     // size of the current file
 }
 
 // storeState holds the parts of a Writer that belong to its storeLoop goroutine.
@@ -123,7 +122,6 @@ func (w *Writer) writeOutputs(isLastRound bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.disk.err = err
-	w.disk.fileBytes = w.sink.Size()
 }
 
 // drainOutputs writes and removes the outputs that are queued now. It stops at the first error.

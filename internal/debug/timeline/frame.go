@@ -75,10 +75,9 @@ func (t *timeline) frame() model.Frame {
 }
 
 // pastFrame returns a copy of t.past, completed with the parts that change while the dashboard stays
-// at one moment: its distance from the present, its analysis and the state of the playback.
+// at one moment: the present, its analysis and the state of the playback.
 func (t *timeline) pastFrame() model.Frame {
 	past := *t.past.Past
-	past.Behind = t.lastPosition(t.present.History) - past.Record
 	past.Present = new(t.present)
 
 	f := *t.past
