@@ -148,8 +148,9 @@ type Frame struct {
 	Event    *QueuedEvent  // the event being processed
 	Queue    []QueuedEvent // the first few queued events; QueueLen counts them all
 	QueueLen int
-	At       Step  // the next step; nil if there is none
-	Edges    Edges // the last and next state transitions
+	At       Step // the next step; nil if there is none
+
+	LastReplicaEdge *ReplicaEdge // nil if no replica has changed state
 
 	History HistoryView
 	Resets  int // number of times the history has been reset

@@ -30,6 +30,7 @@ type Moment struct {
 // Znodes is an immutable tree of znodes.
 type Znodes interface {
 	Znode(path string) Znode
+	HasChildren(path string) bool
 
 	// Copied returns the approximate total number of bytes copied or replaced by all the updates
 	// that produced this tree.
@@ -157,25 +158,6 @@ func (v HistoryView) rebuildMoment(from, n int) *Moment {
 // NotKept is the value of OpenRequests.Total when the unsent requests are unknown because the
 // Moment was reconstructed.
 const NotKept = -1
-
-// Edges returns the last partition and replica transitions before record n, along with the
-// transition that record n proposes, if any. n may be v.End().
-func (v HistoryView) Edges(n int) Edges {
-	var e Edges
-	for i := n - 1; i >= v.First && (e.LastPartition == nil || e.LastReplica == nil); i-- {
-		if e.LastPartition == nil {
-			e.LastPartition = partitionEdge(v.Record(i))
-		}
-		if e.LastReplica == nil {
-			e.LastReplica = replicaEdge(v.Record(i))
-		}
-	}
-
-	if n == v.End() {
-		return e
-	}
-	return e.Before(v.Record(n))
-}
 
 // Thaw returns a mutable copy of the frozen view v. The copy does not index the view's topics by
 // ID, so Cluster.TopicName won't find them.

@@ -110,7 +110,7 @@ func TestMarkerFromZooKeeperClientDeletesTopic(t *testing.T) {
 	checkEqual(t, "deleted znodes", deletions.List(), ordersZnodes())
 	removed := stepsContaining[*model.MoveReplica](&frame, "ReplicaDeletionSuccessful -> NonExistentReplica")
 	checkEqual(t, "replicas removed in the history", len(removed), 9)
-	if edge := frame.Edges.LastReplica; edge == nil || edge.To != model.NonExistentReplica {
+	if edge := frame.LastReplicaEdge; edge == nil || edge.To != model.NonExistentReplica {
 		t.Errorf("last replica transition: got %+v, want one to NonExistentReplica", edge)
 	}
 }

@@ -254,6 +254,8 @@ func (m znodeMap) Znode(path string) model.Znode {
 	return znode
 }
 
+func (m znodeMap) HasChildren(path string) bool { return m.Children(path).Len() > 0 }
+
 func (m znodeMap) Children(parent string) Children {
 	children := keyList{parent: ID(parent)}
 	for path := range m {

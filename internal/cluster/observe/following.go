@@ -20,9 +20,9 @@ type shadowLink struct {
 	shadow       *shadow.Shadow
 	updatesReady chan struct{} // receives a value when the shadow has updates
 
-	status         shadow.Status
-	edges          model.Edges // the latest state transitions, which the dashboard's graphs highlight
-	announcedEpoch int32       // the controller epoch that the operator was last told is followed, or 0
+	status          shadow.Status
+	lastReplicaEdge *model.ReplicaEdge // the latest transition of a replica
+	announcedEpoch  int32              // the controller epoch that the operator was last told is followed, or 0
 }
 
 func newShadowLink(opt *Options) shadowLink {
@@ -63,7 +63,9 @@ func (o *Observer) takeShadowUpdates() {
 
 	link.setStatus(&o.out, status)
 	for i := range updates.Records {
-		link.edges.Take(&updates.Records[i])
+		if edge := model.ReplicaEdgeOf(updates.Records[i].Step); edge != nil {
+			link.lastReplicaEdge = edge
+		}
 	}
 	o.out.markDirty()
 

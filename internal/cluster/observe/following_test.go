@@ -40,7 +40,7 @@ func TestTransitionsReachEventsFramesAndHistory(t *testing.T) {
 	})
 
 	// The history shows t-1 going offline and coming back online.
-	live.waitForFrame("a replica has changed state", func(f *model.Frame) bool { return f.Edges.LastReplica != nil })
+	live.waitForFrame("a replica has changed state", func(f *model.Frame) bool { return f.LastReplicaEdge != nil })
 	transitions := 0
 	for i := range live.frame.History.N {
 		if _, ok := live.frame.History.At(i).Step.(*model.MovePartition); ok {

@@ -64,7 +64,8 @@ func (o *Observer) frame() model.Frame {
 		Alert:      o.controller.alert(o.cluster),
 		Migration:  o.migration.reported,
 		Following:  o.shadowLink.summary(), // how well the controller's steps can be inferred
-		Edges:      o.shadowLink.edges,     // the transitions that the graphs highlight
+
+		LastReplicaEdge: o.shadowLink.lastReplicaEdge,
 	}
 
 	o.admin.Attach(&f)

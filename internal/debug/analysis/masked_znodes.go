@@ -55,6 +55,9 @@ func (m *maskedZnodes) Znode(path string) model.Znode {
 	return z
 }
 
+// HasChildren reports whether the znode at path has children that aren't hidden.
+func (m *maskedZnodes) HasChildren(path string) bool { return m.Children(path).Len() > 0 }
+
 // IsMasked reports whether Znode returns other data for path than the znode really has.
 func (m *maskedZnodes) IsMasked(path string) bool {
 	n, _ := m.find(path)

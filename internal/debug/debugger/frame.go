@@ -102,7 +102,7 @@ func (s *Session) frame() model.Frame {
 
 	// The controller.
 	f.Queue, f.QueueLen = e.Queue(maxFrameEvents)
-	f.Edges = s.highlightedEdges(f.At)
+	f.LastReplicaEdge = model.ReplicaEdgeOf(s.latest.replicaMove)
 	f.Controller = controllerStatus(e)
 	f.Settings = config.ChangeableSettings(e.Config())
 	f.Journal = s.checkJournal()
@@ -178,15 +178,6 @@ func (s *Session) addHeldWork(f *model.Frame) {
 
 	f.Registered = s.hold.RegisteredEpochs()
 	f.Dropped = s.dropNoticeToShow()
-}
-
-// highlightedEdges returns the transitions to highlight in the state graphs: the latest one of a
-// partition and of a replica, and the one that the pending step would make.
-func (s *Session) highlightedEdges(pending model.Step) model.Edges {
-	var edges model.Edges
-	edges.Take(&model.Record{Step: s.latest.partitionMove})
-	edges.Take(&model.Record{Step: s.latest.replicaMove})
-	return edges.Before(&model.Record{Step: pending})
 }
 
 // MomentOf returns a snapshot of e for the history. It fills in only the fields that the engine

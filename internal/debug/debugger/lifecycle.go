@@ -16,7 +16,6 @@ import (
 func (s *Session) resetState() {
 	s.history = model.NewHistory(s.opt.HistoryBytes)
 	s.recordCount = 0
-	s.latest.partitionMove = nil
 	s.latest.replicaMove = nil
 
 	s.pace = 0

@@ -15,9 +15,7 @@ type latestRecords struct {
 	transitionAt int64
 	phase        model.Phase // the group of transitions to which it belongs
 
-	// The screen highlights the newest transition of a partition and of a replica.
-	partitionMove model.Step
-	replicaMove   model.Step
+	replicaMove model.Step // the newest transition of a replica
 
 	// Breakpoints on methods compare each step's call stack with that of the step before it.
 	origin       *model.Origin            // of the newest step of an event
@@ -33,8 +31,6 @@ func (l *latestRecords) addStep(r *model.Record) {
 	}
 
 	switch r.Step.(type) {
-	case *model.MovePartition, *model.RefusePartition:
-		l.partitionMove = r.Step
 	case *model.MoveReplica, *model.RefuseReplica:
 		l.replicaMove = r.Step
 	}

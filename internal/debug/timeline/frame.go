@@ -55,9 +55,9 @@ func FrameAt(present *model.Frame, h model.HistoryView, n int) *model.Frame {
 		Open:       moment.Open,
 		Channels:   moment.Channels,
 
-		Past:    &model.Past{Record: n, Differs: differs, NoZnodes: moment.Znodes == nil},
-		Edges:   h.Edges(n),
-		History: h,
+		Past:            &model.Past{Record: n, Differs: differs, NoZnodes: moment.Znodes == nil},
+		LastReplicaEdge: h.LastReplicaEdge(n),
+		History:         h,
 	}
 }
 

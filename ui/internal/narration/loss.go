@@ -121,7 +121,7 @@ func startsLogDeletion(f *model.Frame) bool {
 // hasUnsentLogDeletions reports whether the controller may still be holding a batch of requests that delete the
 // logs of a topic in the deletion queue.
 func hasUnsentLogDeletions(f *model.Frame) bool {
-	lastMove := f.Edges.LastReplica
+	lastMove := f.LastReplicaEdge
 	if lastMove == nil || lastMove.To != model.ReplicaDeletionStarted {
 		return false
 	}
@@ -164,8 +164,7 @@ func eventDeletesTopic(f *model.Frame) bool {
 	}
 
 	// The event also fires at the end of a deletion, so check that a request is left.
-	tree, ok := f.Znodes.(interface{ HasChildren(path string) bool })
-	return ok && tree.HasChildren(model.DeleteTopicsPath)
+	return f.Znodes != nil && f.Znodes.HasChildren(model.DeleteTopicsPath)
 }
 
 // erasesOffsets reports whether the pending step is part of the phase that tells the brokers to drop a topic from

@@ -112,7 +112,7 @@ func newPausedNarrator(stepSize model.Grain, taken, ahead steps) *Narrator {
 		History: history.Snapshot(),
 		At:      ahead[0],
 	}
-	frame.Edges = frame.History.Edges(frame.Moment())
+	frame.LastReplicaEdge = frame.History.LastReplicaEdge(frame.Moment())
 	if len(ahead) > 1 {
 		frame.Forecast = &model.Forecast{}
 		beginsPhase := frame.History.PhaseTracker()
