@@ -72,9 +72,6 @@ func (s *fileSink) removePartialBlock() error {
 // Sync commits the current file to stable storage.
 func (s *fileSink) Sync() error { return s.current.Sync() }
 
-// Size returns the length of the current file in bytes.
-func (s *fileSink) Size() int64 { return s.size }
-
 // Close closes the file.
 func (s *fileSink) Close() error {
 	if s.current == nil {

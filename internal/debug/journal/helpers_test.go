@@ -154,7 +154,6 @@ func (d *fakeDisk) Append(block []byte) error {
 
 func (d *fakeDisk) Sync() error         { return nil }
 func (d *fakeDisk) Rotate(Header) error { return nil }
-func (d *fakeDisk) Size() int64         { return 0 }
 func (d *fakeDisk) Close() error        { return nil }
 
 func (d *fakeDisk) freeSpace() {

@@ -15,7 +15,6 @@ type Sink interface {
 	// Rotate starts a new file if the current one has reached its limit. It is only called
 	// between records.
 	Rotate(h Header) error
-	Size() int64
 	Close() error
 }
 
